@@ -13,19 +13,19 @@ import (
 // plantedBugs are bugs in our nodes that matter to a lesson, each with the check that must fail because of it.
 var plantedBugs = []struct{ lesson, name, file, right, wrong, check string }{
 	{"failures/two-masters", "half of the masters are a majority", "cluster/failure.go",
-		"m.health.size/2 + 1", "(m.health.size + 1) / 2", "no replica is elected within four times the node timeout"},
+		"m.health.mastersWithSlots/2 + 1", "(m.health.mastersWithSlots + 1) / 2", "no replica is elected within four times the node timeout"},
 	{"failures/racks", "nobody hears that a replica has another master", "cluster/receive.go",
 		"n.master != master", "n.master == nil", "node-6 is the master of slot 0"},
 	{"failures/cascade", "a replica stays with a master that was replaced", "cluster/ownership.go",
-		"c.taken > 0", "false", "the other replica follows it"},
+		"c.takenFromOurShard > 0", "false", "the other replica follows it"},
 	{"failures/silence", "a failed master that answers is taken back at once", "cluster/failure.go",
-		"m.now-n.failTime > undoTimeouts*m.timeout()", "m.now > n.failTime", "it was marked as failed for twice the node timeout or longer"},
+		"m.now-n.failedAt > failUndoTimeoutFactor*m.nodeTimeoutMs()", "m.now > n.failedAt", "it was marked as failed for twice the node timeout or longer"},
 	{"failures/stale-map", "a master without a majority goes on", "cluster/health.go",
 		"reachable < m.majority()", "false", "node-1 refuses .* with CLUSTERDOWN"},
 	{"failures/forced", "a replica takes over before it has all data", "cluster/manual_failover.go",
-		"uint64(m.manual.offset) == m.data.Offset()", "true", "no acknowledged write is lost"},
+		"uint64(m.manualFailover.masterOffset) == m.data.Offset()", "true", "no acknowledged write is lost"},
 	{"failures/rolling", "a replica counts what its master sends, and does not carry it out", "repl_stream.go",
-		"c.apply(argv)", "", "no acknowledged write is lost"},
+		"c.applyStreamCommand(argv)", "", "no acknowledged write is lost"},
 	{"living/skew", "keys that are moved to another master get lost", "data/dump.go",
 		"at != 0 && alreadyExpired(c, at)", "true", "all 3000 keys are there"},
 	{"living/hot-slot", "hash tags do not count", "slot/slot.go",
@@ -37,7 +37,7 @@ var plantedBugs = []struct{ lesson, name, file, right, wrong, check string }{
 	{"living/local-cache", "INFO does not count calls", "stats.go",
 		"st.calls++", "", "with the cache less than a tenth of the reads reach the master"},
 	{"living/replace", "a master that has lost its slots follows nobody", "cluster/ownership.go",
-		"c.taken > 0", "false", "node-1 is an attached replica of node-7"},
+		"c.takenFromOurShard > 0", "false", "node-1 is an attached replica of node-7"},
 }
 
 // TestPlantedBugsAreFound runs the lessons of the chapters "failures" and "living" on nodes with a bug. Although the lessons are solved

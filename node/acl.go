@@ -25,22 +25,22 @@ type aclState struct {
 	ruleIDs      []int // by Spec.ID: the command's ID in the ACL rules
 	authRequired bool  // connections have to authenticate first
 
-	denied [acl.DeniedChannel + 1]int64 // refusals by their reason, for INFO; CONFIG RESETSTAT leaves them
+	denialsByReason [acl.DeniedChannel + 1]int64 // refusals by their reason, for INFO; CONFIG RESETSTAT leaves them
 
-	refs []command.KeyRef // aclCall's memory for the keys of one command
-	keys []acl.Key
+	keyRefsScratch []command.KeyRef // newACLCall's memory for the keys of one command
+	keysScratch    []acl.Key
 }
 
-// makeUsers creates the users that the directives describe.
-func (n *Node) makeUsers() error {
+// createConfiguredUsers creates the users that the directives describe.
+func (n *Node) createConfiguredUsers() error {
 	users, err := n.directives.NewUsers()
 	if err != nil {
 		return err
 	}
 	n.directives.Users, n.acl.users, n.acl.log.Speaks = users, users, n.version
-	n.acl.ruleIDs = make([]int, n.table.Len())
+	n.acl.ruleIDs = make([]int, n.commandTable.Len())
 	for id := range n.acl.ruleIDs {
-		n.acl.ruleIDs[id] = users.Catalog().ID(n.table.ByID(id).FullName())
+		n.acl.ruleIDs[id] = users.Catalog().ID(n.commandTable.ByID(id).FullName())
 	}
 	n.updateAuthRequired()
 	return nil
@@ -59,9 +59,9 @@ func (n *Node) loadUsers() error {
 	if len(n.directives.UserLines()) > 0 {
 		return fmt.Errorf("Configuring %s with users defined in %s and at the same setting an ACL file path is invalid. "+
 			"This setup is very likely to lead to configuration errors and security holes, please define either an ACL file or declare "+
-			"users directly in your %[2]s, but not both.", n.version.Product(), n.valkeyText("redis.conf", "valkey.conf"))
+			"users directly in your %[2]s, but not both.", n.version.Product(), n.redisOrValkeyText("redis.conf", "valkey.conf"))
 	}
-	_, err := n.readUsers()
+	_, err := n.readACLFile()
 	if err == nil {
 		return nil
 	}
@@ -73,10 +73,10 @@ func (n *Node) loadUsers() error {
 	return err
 }
 
-// readUsers replaces all users with those in aclfile, or none if the file has an error.
-func (n *Node) readUsers() (acl.Loaded, error) {
+// readACLFile replaces all users with those in aclfile, or none if the file has an error.
+func (n *Node) readACLFile() (acl.Loaded, error) {
 	name := n.directives.String("aclfile")
-	text, err := os.ReadFile(n.path(name))
+	text, err := os.ReadFile(n.filePath(name))
 	if err != nil {
 		return acl.Loaded{}, fmt.Errorf("Error loading ACLs, opening file '%s': %w", name, rootCause(err))
 	}
@@ -93,17 +93,17 @@ func (n *Node) updateAuthRequired() {
 	u := n.acl.users.Default()
 	if guarded := !u.NoPass() || !u.Enabled(); guarded != n.acl.authRequired {
 		n.acl.authRequired = guarded
-		n.limitsChanged()
+		n.onLimitsChanged()
 	}
 }
 
 // needsAuth reports whether the client must authenticate before it may do anything else.
-func (c *client) needsAuth() bool { return c.n.acl.authRequired && !c.authed }
+func (c *client) needsAuth() bool { return c.n.acl.authRequired && !c.authenticated }
 
 // logOut gives the client the user and the rights of a new connection.
 func (c *client) logOut() {
-	c.user, c.authed = c.n.acl.users.Default(), !c.n.acl.authRequired
-	c.reader.Limits.Authenticated = c.authed
+	c.user, c.authenticated = c.n.acl.users.Default(), !c.n.acl.authRequired
+	c.reader.Limits.Authenticated = c.authenticated
 }
 
 // logIn authenticates the client as the named user. It reports whether the name and the password are right, and
@@ -114,7 +114,7 @@ func (c *client) logIn(name string, password []byte) bool {
 		c.logDenial(acl.DeniedAuth, name, string(c.ctx.Argv[0]))
 		return false
 	}
-	c.user, c.authed = u, true
+	c.user, c.authenticated = u, true
 	c.reader.Limits.Authenticated = true
 	return true
 }
@@ -124,7 +124,7 @@ func (c *client) checkACL(spec *command.Spec, argv [][]byte) acl.Reason {
 	if c.user.Unlimited() {
 		return acl.Allowed
 	}
-	denial := c.user.Check(c.n.aclCall(c.user, spec, argv))
+	denial := c.user.Check(c.n.newACLCall(c.user, spec, argv))
 	if denial.Reason == acl.Allowed {
 		return acl.Allowed
 	}
@@ -140,37 +140,37 @@ func (c *client) checkACL(spec *command.Spec, argv [][]byte) acl.Reason {
 func (c *client) logDenial(reason acl.Reason, user, object string) {
 	where := "toplevel"
 	switch {
-	case c.is(flagScript):
-		c, where = c.n.scripts.run.caller, "lua"
+	case c.hasFlag(flagScriptClient):
+		c, where = c.n.scripts.currentRun.caller, "lua"
 	case c.multi != nil:
 		where = "multi"
 	}
-	c.n.acl.denied[reason]++
-	c.n.acl.log.Add(acl.Event{Reason: reason, Context: where, Object: object, User: user, Client: c.infoLine(), At: c.n.nowMs})
+	c.n.acl.denialsByReason[reason]++
+	c.n.acl.log.Add(acl.Event{Reason: reason, Context: where, Object: object, User: user, Client: c.clientListLine(), At: c.n.nowMs})
 }
 
-// deniedInfo writes the last lines of INFO stats.
-func (n *Node) deniedInfo(t *infoText) {
+// writeACLDenialInfo writes the last lines of INFO stats.
+func (n *Node) writeACLDenialInfo(t *infoText) {
 	if !n.version.Behaves(denialCountsSince) {
 		return
 	}
-	t.line("acl_access_denied_auth", n.acl.denied[acl.DeniedAuth])
-	t.line("acl_access_denied_cmd", n.acl.denied[acl.DeniedCommand])
-	t.line("acl_access_denied_key", n.acl.denied[acl.DeniedKey])
-	t.line("acl_access_denied_channel", n.acl.denied[acl.DeniedChannel])
+	t.addLine("acl_access_denied_auth", n.acl.denialsByReason[acl.DeniedAuth])
+	t.addLine("acl_access_denied_cmd", n.acl.denialsByReason[acl.DeniedCommand])
+	t.addLine("acl_access_denied_key", n.acl.denialsByReason[acl.DeniedKey])
+	t.addLine("acl_access_denied_channel", n.acl.denialsByReason[acl.DeniedChannel])
 }
 
-// aclCall describes a command for package acl. The result is valid until the next call.
-func (n *Node) aclCall(u *acl.User, spec *command.Spec, argv [][]byte) *acl.Call {
+// newACLCall describes a command for package acl. The result is valid until the next call.
+func (n *Node) newACLCall(u *acl.User, spec *command.Spec, argv [][]byte) *acl.Call {
 	call := &acl.Call{Command: n.acl.ruleIDs[spec.ID], Public: spec.Flags&command.NoAuth != 0, Args: argv}
 	if spec.HasKeys() && u.NeedsKeys() {
 		a := &n.acl
-		a.refs, _ = spec.AppendKeys(a.refs[:0], argv) // with wrong arguments there are no keys: the command itself replies with the error
-		a.keys = a.keys[:0]
-		for _, ref := range a.refs {
-			a.keys = append(a.keys, acl.Key{At: ref.Pos, Access: requiredAccess(ref.Flags)})
+		a.keyRefsScratch, _ = spec.AppendKeys(a.keyRefsScratch[:0], argv) // with wrong arguments there are no keys: the command itself replies with the error
+		a.keysScratch = a.keysScratch[:0]
+		for _, ref := range a.keyRefsScratch {
+			a.keysScratch = append(a.keysScratch, acl.Key{At: ref.Pos, Access: requiredAccess(ref.Flags)})
 		}
-		call.Keys = a.keys
+		call.Keys = a.keysScratch
 	}
 	if spec.Parent == "" {
 		switch spec.Name {
@@ -220,5 +220,5 @@ func (c *client) denialReason(reason acl.Reason, spec *command.Spec) string {
 // ReadsEverything reports whether the user who runs the command may read all keys with it.
 func (n *Node) ReadsEverything(ctx *command.Ctx) bool {
 	c, _ := ctx.Client.(*client)
-	return c == nil || c.user.Unlimited() || c.user.ReadsEverything(n.aclCall(c.user, ctx.Spec, ctx.Argv))
+	return c == nil || c.user.Unlimited() || c.user.ReadsEverything(n.newACLCall(c.user, ctx.Spec, ctx.Argv))
 }

@@ -13,8 +13,8 @@ import (
 	"redislab/node/recording"
 )
 
-// aclErrors finds the errors that a real server logs before it gives up.
-var aclErrors = regexp.MustCompile(`(?m)# (Error loading ACL rule.*|Spaces not allowed.*|Aborting Redis startup.*|Configuring Redis with users.*)$`)
+// aclErrorPattern finds the errors that a real server logs before it gives up.
+var aclErrorPattern = regexp.MustCompile(`(?m)# (Error loading ACL rule.*|Spaces not allowed.*|Aborting Redis startup.*|Configuring Redis with users.*)$`)
 
 // TestInvalidUsersFailStartup compares the errors about users that cannot be loaded.
 func TestInvalidUsersFailStartup(t *testing.T) {
@@ -30,7 +30,7 @@ func TestInvalidUsersFailStartup(t *testing.T) {
 		{"aclfile users.acl", "user  a on"},
 	} {
 		files := compatCase{files: map[string]string{"redis.conf": c.conf, "users.acl": c.users}}
-		dir := files.dir(t)
+		dir := files.makeDir(t)
 		n, err := Start(context.Background(), Config{Args: []string{filepath.Join(dir, "redis.conf"), "--port", "0", "--dir", dir}, WorkDir: dir, AnyPort: true,
 			Logger: slog.New(slog.DiscardHandler)})
 		if err == nil {
@@ -39,10 +39,10 @@ func TestInvalidUsersFailStartup(t *testing.T) {
 			continue
 		}
 		want := said.Answer(c.conf+"\n"+c.users, func() string {
-			cmd := exec.Command(recording.Need(t), "redis.conf", "--port", "0", "--unixsocket", "s")
-			cmd.Dir = files.dir(t)
+			cmd := exec.Command(recording.RequireServer(t), "redis.conf", "--port", "0", "--unixsocket", "s")
+			cmd.Dir = files.makeDir(t)
 			out, _ := cmd.CombinedOutput() // it fails and prints the reason
-			found := aclErrors.FindSubmatch(out)
+			found := aclErrorPattern.FindSubmatch(out)
 			if found == nil {
 				t.Fatalf("%q: %s; want the output to give the reason", c, out)
 			}
@@ -58,7 +58,7 @@ func TestInvalidUsersFailStartup(t *testing.T) {
 // TestACLRulesThatCrashRedis sends commands that crash a real server.
 func TestACLRulesThatCrashRedis(t *testing.T) {
 	c := compatCase{files: map[string]string{"users.acl": "user default on nopass ~* &* +@all\n", "open/users.acl": "user a on (+get ~a*\nuser b on"}}
-	dir := c.dir(t)
+	dir := c.makeDir(t)
 	n := testNodeIn(t, dir, "--aclfile", "users.acl", "--enable-protected-configs", "yes")
 	conn := dialCompat(t, n.Addr().String())
 	for _, step := range []struct{ line, want string }{
@@ -80,7 +80,7 @@ func TestACLRulesThatCrashRedis(t *testing.T) {
 func TestFailedSaveKeepsTheFile(t *testing.T) {
 	const text = "user default on nopass ~* &* +@all\n"
 	c := compatCase{files: map[string]string{"users.acl": text, "file": ""}}
-	dir := c.dir(t)
+	dir := c.makeDir(t)
 	n := testNodeIn(t, dir, "--aclfile", "users.acl", "--enable-protected-configs", "yes")
 	conn := dialCompat(t, n.Addr().String())
 	if err := os.Mkdir(filepath.Join(dir, "gone"), 0o755); err != nil {

@@ -11,9 +11,9 @@ import (
 	"redislab/node/version"
 )
 
-// infoLines leaves only some lines of INFO.
-func infoLines(section string, names ...string) hideRule {
-	return on("info "+section, func(_ []string, r *reply) { r.text = keepLines(r.text, names...) })
+// keepInfoLines leaves only some lines of INFO.
+func keepInfoLines(section string, names ...string) hideRule {
+	return forCommand("info "+section, func(_ []string, r *reply) { r.text = keepLines(r.text, names...) })
 }
 
 // compareWithOldest is compare for conversations that later versions can't have.
@@ -30,7 +30,7 @@ func sortWords(_ []string, r *reply) {
 }
 
 func TestACLOfNewerVersions(t *testing.T) {
-	hide := []hideRule{on("acl log", hideLogTimes), infoLines("stats",
+	hide := []hideRule{forCommand("acl log", hideLogTimes), keepInfoLines("stats",
 		"acl_access_denied_auth", "acl_access_denied_cmd", "acl_access_denied_key", "acl_access_denied_channel")}
 	compareLater(t, []compatCase{
 		{name: "rules in order", script: `
@@ -47,7 +47,7 @@ func TestACLOfNewerVersions(t *testing.T) {
 			acl list
 			acl save
 		`},
-		{name: "refusals", hide: hide, script: `
+		{name: "refusals", hideRules: hide, script: `
 			acl setuser u on nopass ~a &c +@all -set
 			b| auth nobody x
 			b| auth u x
@@ -96,22 +96,22 @@ func TestACLOfNewerVersions(t *testing.T) {
 func TestACLFileOfDefaultVersion(t *testing.T) {
 	const old = "user default on nopass ~* &* +@all\nuser u on nopass ~* (+del (+get ~a) +@read -@hash +hget\n"
 	c := compatCase{files: map[string]string{"users.acl": old}, script: "acl save"}
-	dir := c.dir(t)
-	c.hold(t, nodeOf(t, version.All, dir, "--aclfile", "users.acl").Addr().String())
+	dir := c.makeDir(t)
+	c.runScript(t, startNodeOfVersion(t, version.All, dir, "--aclfile", "users.acl").Addr().String())
 	saved, err := os.ReadFile(filepath.Join(dir, "users.acl"))
 	if err != nil || !strings.Contains(string(saved), " -@all +@read -@hash +hget (~a ") {
 		t.Fatalf("got %q, %v; want it to contain %q", saved, err, " -@all +@read -@hash +hget (~a ")
 	}
 	c = compatCase{files: map[string]string{"users.acl": string(saved)}, script: "acl dryrun u hget h f\nacl dryrun u hlen h"}
-	got := c.hold(t, nodeOf(t, version.Redis70, c.dir(t), "--aclfile", "users.acl").Addr().String())
-	sameAs(t, recording.Open(t), got, func() []exchange { return c.hold(t, redisPeer(t, c.dir(t), "--aclfile", "users.acl")) })
+	got := c.runScript(t, startNodeOfVersion(t, version.Redis70, c.makeDir(t), "--aclfile", "users.acl").Addr().String())
+	sameAnswersAs(t, recording.Open(t), got, func() []exchange { return c.runScript(t, redisPeer(t, c.makeDir(t), "--aclfile", "users.acl")) })
 }
 
 func TestLaterTransactions(t *testing.T) {
 	compareLater(t, []compatCase{
 		{name: "nested", script: "multi\nmulti\nexec\nmulti\nwatch a\nexec"},
 		{name: "no memory left", args: []string{"--maxmemory", "1"}, script: "multi\nget a\nexec\nmulti\nget a\nset a 1\nexec"},
-		{name: "spoiled", hide: []hideRule{on("client list", hideMatch(`(?m)^id=.* (multi=\S+) .*$`, "$1")), on("client list", sortWords)}, script: `
+		{name: "spoiled", hideRules: []hideRule{forCommand("client list", hideMatch(`(?m)^id=.* (multi=\S+) .*$`, "$1")), forCommand("client list", sortWords)}, script: `
 			watch w
 			multi
 			get a
@@ -129,11 +129,11 @@ func TestLaterTransactions(t *testing.T) {
 
 func TestLaterBlocking(t *testing.T) {
 	hide := []hideRule{
-		on("info commandstats", hideMatch(`(?m)usec=\d+,usec_per_call=[0-9.]+,|^cmdstat_(info|config|client|acl).*\n`, "")),
-		on("info commandstats", sortLines),
+		forCommand("info commandstats", hideMatch(`(?m)usec=\d+,usec_per_call=[0-9.]+,|^cmdstat_(info|config|client|acl).*\n`, "")),
+		forCommand("info commandstats", sortLines),
 	}
 	compareLater(t, []compatCase{
-		{name: "refused when woken", hide: hide, script: `
+		{name: "refused when woken", hideRules: hide, script: `
 			config resetstat
 			acl setuser u on nopass ~* +@all
 			b| auth u x
@@ -156,7 +156,7 @@ func TestLaterBlocking(t *testing.T) {
 			info commandstats
 			info errorstats
 		`},
-		{name: "counted at the end", hide: hide, script: `
+		{name: "counted at the end", hideRules: hide, script: `
 			config resetstat
 			blpop q 0.001
 			wait 1 1

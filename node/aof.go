@@ -21,8 +21,8 @@ type aofHost struct {
 }
 
 func (h aofHost) NoteLatency(event string, took time.Duration) { h.n.recordLatency(event, took) }
-func (h aofHost) Saving() bool                                 { return h.n.persist.running != nil }
-func (h aofHost) Offset() int64                                { return h.n.history.Offset }
+func (h aofHost) Saving() bool                                 { return h.n.saveState.runningSnapshot != nil }
+func (h aofHost) Offset() int64                                { return h.n.replHistory.Offset }
 func (h aofHost) Synced()                                      { h.n.enterAndCheckWaits() }
 
 func (n *Node) aofConfig() persist.AOFConfig {
@@ -40,7 +40,7 @@ func (n *Node) aofConfig() persist.AOFConfig {
 // flushAOF writes the changes of the batch to the log. It must run before the replies are sent, because a reply
 // promises that the change is kept.
 func (n *Node) flushAOF() {
-	if slow := n.debug.flushSleep + n.diskFault().Slow; slow > 0 && n.aof.Pending() {
+	if slow := n.debug.aofFlushDelay + n.diskFault().Slow; slow > 0 && n.aof.Pending() {
 		n.host.Sleep(slow)
 	}
 	if err := n.aof.Flush(); err != nil {
@@ -56,7 +56,7 @@ func (n *Node) aofCron() {
 		return
 	}
 	n.flushAOF()
-	if n.persist.running == nil && n.aof.RewriteDue() {
+	if n.saveState.runningSnapshot == nil && n.aof.RewriteDue() {
 		_ = n.rewriteAOF() // the reason is in the log file already
 	}
 }
@@ -78,23 +78,23 @@ func (n *Node) rewriteAOF() error {
 		if !n.enter() {
 			return
 		}
-		n.persist.endSnapshot(r)
+		n.saveState.endSnapshot(r)
 		n.aof.EndRewrite(base, err)
-		n.checkWaits()
+		n.finishSatisfiedWaits()
 		n.leave()
 	})
 	return nil
 }
 
-// abortRewrite stops the rewrite of the log, if one is running.
-func (n *Node) abortRewrite() {
-	r := n.persist.running
+// abortAOFRewrite stops the rewrite of the log, if one is running.
+func (n *Node) abortAOFRewrite() {
+	r := n.saveState.runningSnapshot
 	if r == nil || r.Purpose != persist.ForRewrite {
 		return
 	}
 	n.noticef("Killing running AOF rewrite child: %d", os.Getpid())
 	r.Abort()
-	n.persist.endSnapshot(r)
+	n.saveState.endSnapshot(r)
 	n.aof.AbortRewrite()
 }
 
@@ -105,7 +105,7 @@ func (n *Node) applyAppendOnly() error {
 		return nil
 	}
 	if !on {
-		n.abortRewrite()
+		n.abortAOFRewrite()
 		if n.flushAOF(); !n.host.Ended() {
 			n.aof.Switch(false)
 		}
@@ -120,7 +120,7 @@ func (n *Node) applyAppendOnly() error {
 // startAOF turns the log on while the node runs.
 func (n *Node) startAOF() error {
 	n.aof.Switch(true)
-	r := n.persist.running
+	r := n.saveState.runningSnapshot
 	switch {
 	case r != nil && r.Purpose != persist.ForRewrite:
 		n.logReplEvent("AOF was enabled but there is already another background operation. An AOF background was scheduled to start when possible.")
@@ -130,7 +130,7 @@ func (n *Node) startAOF() error {
 		return nil
 	case r != nil:
 		n.logReplEvent("AOF was enabled but there is already an AOF rewriting in background. Stopping background AOF and starting a rewrite now.")
-		n.abortRewrite()
+		n.abortAOFRewrite()
 	}
 	if err := n.rewriteAOF(); err != nil {
 		n.aof.Switch(false)
@@ -150,13 +150,13 @@ func (n *Node) resumeAOF() {
 		return
 	}
 	n.aof.Switch(true)
-	if n.persist.running == nil && n.rewriteAOF() != nil {
+	if n.saveState.runningSnapshot == nil && n.rewriteAOF() != nil {
 		n.warnf("%s", repl.WordingFor(n.version, "Failed enabling the AOF after successful master synchronization! Trying it again in one second."))
 	}
 }
 
 func (n *Node) cmdBgrewriteaof(ctx *command.Ctx) {
-	r := n.persist.running
+	r := n.saveState.runningSnapshot
 	switch {
 	case r != nil && r.Purpose == persist.ForRewrite:
 		ctx.Error(command.ErrRewriteRunning)
@@ -173,7 +173,7 @@ func (n *Node) cmdBgrewriteaof(ctx *command.Ctx) {
 // writeEmptyAOFBase writes the base of a log that starts without data.
 func (n *Node) writeEmptyAOFBase(w io.Writer) error {
 	r := n.beginSnapshot(persist.ForRewrite, !n.directives.Bool("aof-use-rdb-preamble"))
-	defer n.persist.endSnapshot(r)
+	defer n.saveState.endSnapshot(r)
 	return r.EncodeLocked(w)
 }
 
@@ -192,7 +192,7 @@ func (n *Node) finishAOF(force bool) bool {
 			n.warnf("Writing initial AOF. Exit anyway.")
 		}
 		n.warnf("There is a child rewriting the AOF. Killing it!")
-		n.abortRewrite()
+		n.abortAOFRewrite()
 	}
 	if n.flushAOF(); n.host.Ended() {
 		return false
@@ -205,7 +205,7 @@ func (n *Node) finishAOF(force bool) bool {
 // aofWriteRefusal returns the error reply to a command while the log cannot be written. Commands from our master can't be refused: instead of
 // losing a write, the replica ends, unless replica-ignore-disk-write-errors is set.
 func (n *Node) aofWriteRefusal(c *client, write bool, reason error) string {
-	if !c.is(flagMaster) {
+	if !c.hasFlag(flagMaster) {
 		return fmt.Sprintf(command.ErrMisconfAOF, reason)
 	}
 	if write && !n.loading.active && !n.directives.Bool("replica-ignore-disk-write-errors") { // data that is being loaded is on disk already
@@ -215,45 +215,45 @@ func (n *Node) aofWriteRefusal(c *client, write bool, reason error) string {
 	return ""
 }
 
-func (n *Node) aofInfo(t *infoText) {
+func (n *Node) writeAOFInfo(t *infoText) {
 	i := n.aof.Info()
 	began, rewriting := n.aof.Rewriting()
-	t.line("aof_enabled", i.On)
-	t.line("aof_rewrite_in_progress", rewriting)
-	t.line("aof_rewrite_scheduled", i.Scheduled)
-	t.line("aof_last_rewrite_time_sec", wholeSeconds(i.LastTook))
+	t.addLine("aof_enabled", i.On)
+	t.addLine("aof_rewrite_in_progress", rewriting)
+	t.addLine("aof_rewrite_scheduled", i.Scheduled)
+	t.addLine("aof_last_rewrite_time_sec", infoSeconds(i.LastTook))
 	current := int64(-1)
 	if rewriting {
 		current = n.now.Unix() - began.Unix()
 	}
-	t.line("aof_current_rewrite_time_sec", current)
-	t.line("aof_last_bgrewrite_status", okOrErr(i.LastOK))
-	t.line("aof_rewrites", i.Rewrites)
-	t.line("aof_rewrites_consecutive_failures", i.Failures)
-	t.line("aof_last_write_status", okOrErr(i.WriteOK))
+	t.addLine("aof_current_rewrite_time_sec", current)
+	t.addLine("aof_last_bgrewrite_status", infoOKOrErr(i.LastOK))
+	t.addLine("aof_rewrites", i.Rewrites)
+	t.addLine("aof_rewrites_consecutive_failures", i.Failures)
+	t.addLine("aof_last_write_status", infoOKOrErr(i.WriteOK))
 	for _, f := range []string{"aof_last_cow_size", "module_fork_in_progress", "module_fork_last_cow_size"} {
-		t.line(f, 0)
+		t.addLine(f, 0)
 	}
 	if !i.On {
 		return
 	}
-	t.line("aof_current_size", i.Size)
-	t.line("aof_base_size", i.BaseSize)
-	t.line("aof_pending_rewrite", i.Scheduled)
-	t.line("aof_buffer_length", i.Buffered)
-	t.line("aof_pending_bio_fsync", i.PendingSyncs)
-	t.line("aof_delayed_fsync", i.PostponedSyncs)
+	t.addLine("aof_current_size", i.Size)
+	t.addLine("aof_base_size", i.BaseSize)
+	t.addLine("aof_pending_rewrite", i.Scheduled)
+	t.addLine("aof_buffer_length", i.Buffered)
+	t.addLine("aof_pending_bio_fsync", i.PendingSyncs)
+	t.addLine("aof_delayed_fsync", i.PostponedSyncs)
 }
 
-// wholeSeconds returns a duration as INFO prints it: in seconds, or -1 for none.
-func wholeSeconds(d time.Duration) int64 {
+// infoSeconds returns a duration as INFO prints it: in seconds, or -1 for none.
+func infoSeconds(d time.Duration) int64 {
 	if d < 0 {
 		return -1
 	}
 	return int64(d / time.Second)
 }
 
-func okOrErr(ok bool) string {
+func infoOKOrErr(ok bool) string {
 	if ok {
 		return "ok"
 	}

@@ -27,8 +27,8 @@ var aofFields = []string{
 	"rdb_bgsave_in_progress",
 }
 
-// rewritten waits until no rewrite is running or scheduled, and everything written is on disk.
-func (a *actor) rewritten() {
+// awaitRewriteDone waits until no rewrite is running or scheduled, and everything written is on disk.
+func (a *scenarioServer) awaitRewriteDone() {
 	a.p.t.Helper()
 	eventually(a.p.t, a.name+": the end of the rewrite", func() error {
 		if i := a.info("persistence"); i["aof_rewrite_in_progress"] != "0" || i["aof_rewrite_scheduled"] != "0" || i["aof_pending_bio_fsync"] == "1" {
@@ -38,21 +38,21 @@ func (a *actor) rewritten() {
 	})
 }
 
-// again starts a server that has ended, with its old folder. The server gets a new port, because the old one may be taken by now and
+// startAgain starts a server that has ended, with its old folder. The server gets a new port, because the old one may be taken by now and
 // clients may still have connections to it.
-func (a *actor) again() *actor {
+func (a *scenarioServer) startAgain() *scenarioServer {
 	a.p.t.Helper()
 	return a.p.startIn(a.name, a.dir, a.args...)
 }
 
 var (
-	bigNumber = regexp.MustCompile(`\b1[0-9]{12}\b`)
-	stamp     = regexp.MustCompile(`#TS:[0-9]+\r\n`)
+	unixTimePattern     = regexp.MustCompile(`\b1[0-9]{12}\b`)
+	aofTimestampPattern = regexp.MustCompile(`#TS:[0-9]+\r\n`)
 )
 
-// settled returns the files of the log once everything is written and the files that the manifest no longer names are deleted. A server
+// awaitSettledAOFFiles returns the files of the log once everything is written and the files that the manifest no longer names are deleted. A server
 // does both in its own time.
-func (a *actor) settled(dir string) (entries []os.DirEntry) {
+func (a *scenarioServer) awaitSettledAOFFiles(dir string) (entries []os.DirEntry) {
 	a.p.t.Helper()
 	eventually(a.p.t, a.name+": the log settles", func() error {
 		i := a.info("persistence")
@@ -83,13 +83,13 @@ func (a *actor) settled(dir string) (entries []os.DirEntry) {
 	return entries
 }
 
-// log records the manifest and the content of all files that consist of commands.
-func (a *actor) log(dir string) {
+// recordAOF records the manifest and the content of all files that consist of commands.
+func (a *scenarioServer) recordAOF(dir string) {
 	a.p.t.Helper()
 	if dir == "" {
 		dir = "appendonlydir"
 	}
-	entries := a.settled(filepath.Join(a.dir, dir))
+	entries := a.awaitSettledAOFFiles(filepath.Join(a.dir, dir))
 	stamped := false
 	for _, e := range entries {
 		text, err := os.ReadFile(filepath.Join(a.dir, dir, e.Name()))
@@ -99,40 +99,40 @@ func (a *actor) log(dir string) {
 		if strings.HasPrefix(string(text), aof.Magic) {
 			text = []byte("an RDB file")
 		}
-		text = stamp.ReplaceAllFunc(text, func([]byte) []byte {
+		text = aofTimestampPattern.ReplaceAllFunc(text, func([]byte) []byte {
 			if stamped { // there is one more for each second of the test
 				return nil
 			}
 			stamped = true
 			return []byte("<time>\r\n")
 		})
-		plain := strings.Split(strings.TrimSuffix(bigNumber.ReplaceAllString(string(text), "<ms>"), "\r\n"), "\r\n*")
+		plain := strings.Split(strings.TrimSuffix(unixTimePattern.ReplaceAllString(string(text), "<ms>"), "\r\n"), "\r\n*")
 		if strings.Contains(e.Name(), ".base.") {
 			slices.Sort(plain) // the keys are in the order of a hash table
 		}
-		a.p.note("%s has %s: %s", a.name, e.Name(), strings.ReplaceAll(strings.Join(plain, " *"), "\r\n", " "))
+		a.p.recordf("%s has %s: %s", a.name, e.Name(), strings.ReplaceAll(strings.Join(plain, " *"), "\r\n", " "))
 	}
 }
 
 // TestAOFContents compares the log of many commands byte for byte.
 func TestAOFContents(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m", "--appendonly", "yes")
-		m.fields("persistence", aofFields...)
-		for line := range strings.SplitSeq(strings.TrimSpace(appended), "\n") {
+		m.recordInfoFields("persistence", aofFields...)
+		for line := range strings.SplitSeq(strings.TrimSpace(rewrittenInAOFCommands), "\n") {
 			words := []any{}
 			for w := range strings.FieldsSeq(line) {
 				words = append(words, w)
 			}
 			m.do(words...)
 		}
-		m.log("")
-		m.fields("persistence", aofFields...)
+		m.recordAOF("")
+		m.recordInfoFields("persistence", aofFields...)
 	})
 }
 
-// appended lists commands that the log has in another form or not at all, together with some that it has unchanged.
-const appended = `
+// rewrittenInAOFCommands lists commands that the log has in another form or not at all, together with some that it has unchanged.
+const rewrittenInAOFCommands = `
 SET a 1
 SET a 2 EX 1000
 SETEX b 1000 v
@@ -170,9 +170,9 @@ SET last 1`
 
 // TestTransactionsInAOF runs a transaction over several databases, and one that changes nothing.
 func TestTransactionsInAOF(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m", "--appendonly", "yes", "--aof-timestamp-enabled", "yes")
-		conn := m.pretend()
+		conn := m.connectFakeReplica()
 		for _, block := range []string{
 			"MULTI,SET a 1,SELECT 2,SET b 1,EXEC", "MULTI,GET a,EXEC", "MULTI,PUBLISH a b,SET a 1,EXEC", "MULTI,SET a 1,EXEC",
 			"MULTI,SET a 1 PX 1,SET b 2,DISCARD", "SELECT 5,MULTI,SET x 1,INCR x,EXEC",
@@ -180,65 +180,65 @@ func TestTransactionsInAOF(t *testing.T) {
 			conn.send(strings.ReplaceAll(block, ",", "\r\n") + "\r\n")
 		}
 		conn.send("ECHO over\r\n")
-		for conn.line() != "over" {
+		for conn.readLine() != "over" {
 		}
-		m.log("")
+		m.recordAOF("")
 	})
 }
 
 // TestAOFRewriteLikeRedis switches the log on and off, rewrites it, and compares the replies to BGREWRITEAOF.
 func TestAOFRewriteLikeRedis(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m")
 		m.do("SET", "k", "v")
 		m.do("BGREWRITEAOF")
-		m.rewritten()
-		m.log("")
-		m.fields("persistence", aofFields[:9]...)
+		m.awaitRewriteDone()
+		m.recordAOF("")
+		m.recordInfoFields("persistence", aofFields[:9]...)
 		m.do("CONFIG", "SET", "appendonly", "yes")
 		m.do("SET", "k2", "v")
-		m.rewritten()
-		m.log("")
-		m.fields("persistence", aofFields...)
+		m.awaitRewriteDone()
+		m.recordAOF("")
+		m.recordInfoFields("persistence", aofFields...)
 		for range 2 {
 			m.do("BGREWRITEAOF")
-			m.rewritten()
+			m.awaitRewriteDone()
 			m.do("SET", "k3", "v")
 		}
-		m.log("")
+		m.recordAOF("")
 		m.do("CONFIG", "SET", "aof-disable-auto-gc", "yes", "aof-use-rdb-preamble", "no")
 		m.do("BGREWRITEAOF")
-		m.rewritten()
+		m.awaitRewriteDone()
 		m.do("CONFIG", "SET", "appendonly", "no")
 		m.do("SET", "lost", "v")
 		m.do("BGREWRITEAOF")
-		m.rewritten()
-		m.fields("persistence", aofFields[:9]...)
-		m.log("")
+		m.awaitRewriteDone()
+		m.recordInfoFields("persistence", aofFields[:9]...)
+		m.recordAOF("")
 		m.do("CONFIG", "SET", "appendonly", "yes")
-		m.rewritten()
+		m.awaitRewriteDone()
 		m.do("CONFIG", "SET", "aof-disable-auto-gc", "no")
 		m.do("BGREWRITEAOF", "x")
-		conn := m.pretend()
+		conn := m.connectFakeReplica()
 		conn.send("MULTI\r\nBGREWRITEAOF\r\nCONFIG SET appendonly no\r\nCONFIG SET appendonly yes\r\nEXEC\r\n")
 		for range 8 {
-			p.note("%s", conn.line())
+			p.recordf("%s", conn.readLine())
 		}
-		m.rewritten()
+		m.awaitRewriteDone()
 		m.do("DEBUG", "LOADAOF")
 		m.do("DBSIZE")
 		m.kill()
-		m = m.again()
+		m = m.startAgain()
 		m.do("DBSIZE")
-		m.fields("persistence", aofFields...)
+		m.recordInfoFields("persistence", aofFields...)
 		m.shutdown()
-		m.files()
+		m.recordFileNames()
 	})
 }
 
 // TestSingleFileAOFIsUpgraded starts with the single file that Redis used before version 7.
 func TestSingleFileAOFIsUpgraded(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		dir := p.t.TempDir()
 		if err := os.WriteFile(filepath.Join(dir, "old.aof"), []byte("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n"), 0o644); err != nil {
 			p.t.Fatal(err)
@@ -246,21 +246,21 @@ func TestSingleFileAOFIsUpgraded(t *testing.T) {
 		m := p.startIn("m", dir, "--appendonly", "yes", "--appendfilename", "old.aof", "--appenddirname", "log")
 		m.do("GET", "a")
 		m.do("SET", "b", "1")
-		m.log("log")
+		m.recordAOF("log")
 		m.kill()
-		m = m.again()
+		m = m.startAgain()
 		m.do("DBSIZE")
 		m.do("BGREWRITEAOF")
-		m.rewritten()
-		m.log("log")
-		m.files()
+		m.awaitRewriteDone()
+		m.recordAOF("log")
+		m.recordFileNames()
 	})
 }
 
 // TestTruncatedAOFLikeRedis cuts a log after each of its bytes and starts with it: both servers must have the same data. The files may
 // differ afterwards where Redis would lose later writes: Redis keeps half a transaction, or half an annotation, and appends to that.
 func TestTruncatedAOFLikeRedis(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m", "--appendonly", "yes")
 		const set = "*3\r\n$3\r\nSET\r\n$1\r\n%s\r\n$2\r\n12\r\n"
 		text := fmt.Sprintf(set, "a") + "#TS:17\r\n*1\r\n$5\r\nMULTI\r\n" + fmt.Sprintf(set, "b") + "*1\r\n$4\r\nEXEC\r\n"
@@ -270,8 +270,8 @@ func TestTruncatedAOFLikeRedis(t *testing.T) {
 			if err := os.WriteFile(file, []byte(text[:size]), 0o644); err != nil {
 				p.t.Fatal(err)
 			}
-			m = m.again()
-			p.note("cut at %d: %v", size, m.quietly("DEBUG", "DIGEST"))
+			m = m.startAgain()
+			p.recordf("cut at %d: %v", size, m.mustDo("DEBUG", "DIGEST"))
 		}
 	})
 }
@@ -287,7 +287,7 @@ func TestAOFFilesAreInterchangeable(t *testing.T) {
 			dir := t.TempDir()
 			n := testNodeIn(t, dir, args...)
 			c := testClient(t, n.Addr().String())
-			allTypes(t, c)
+			fillAllTypes(t, c)
 			rewriteUnderLoad(t, n.Addr().String())
 			digest := fmt.Sprint(c.Do(t.Context(), "DEBUG", "DIGEST").Val())
 			eventually(t, "all is in the log", func() error { // on a slow disk, a write waits up to two seconds for an fsync
@@ -297,7 +297,7 @@ func TestAOFFilesAreInterchangeable(t *testing.T) {
 				return nil
 			})
 			n.Kill()
-			checkLog(t, dir)
+			runCheckAOF(t, dir)
 			addr := redisPeer(t, dir, args...)
 			peer := testClient(t, addr)
 			eventually(t, "the log is loaded", func() error { return peer.Ping(t.Context()).Err() })
@@ -358,8 +358,8 @@ func rewriteUnderLoad(t *testing.T, addr string) {
 	writers.Wait()
 }
 
-// checkLog runs redis-check-aof on a log.
-func checkLog(t *testing.T, dir string) {
+// runCheckAOF runs redis-check-aof on a log.
+func runCheckAOF(t *testing.T, dir string) {
 	t.Helper()
 	tool, ok := testset.Optional(t, "redis-check-aof")
 	if !ok {
@@ -373,14 +373,14 @@ func checkLog(t *testing.T, dir string) {
 
 // TestReplicasWriteAOF has a replica write its own log after a full sync, and restart from that log.
 func TestReplicasWriteAOF(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m, r := p.start("m"), p.start("r", "--appendonly", "yes")
 		r.do("SET", "old", "1")
 		m.do("SET", "k", "v")
-		r.follows(m)
-		m.synced(r)
-		r.rewritten()
-		conn := m.pretend()
+		r.replicateFrom(m)
+		m.awaitReplicasSynced(r)
+		r.awaitRewriteDone()
+		conn := m.connectFakeReplica()
 		conn.send("MULTI\r\nSET a 1\r\nSELECT 3\r\nSET b 1\r\nEXEC\r\nSELECT 0\r\nSET soon 1 PX 100\r\n") // last, so that it cannot expire between other writes
 		eventually(p.t, "the key expires", func() error {
 			if m.info("stats")["expired_keys"] != "1" {
@@ -388,28 +388,28 @@ func TestReplicasWriteAOF(t *testing.T) {
 			}
 			return nil
 		})
-		m.synced(r)
-		r.log("")
-		r.fields("persistence", aofFields[:9]...)
+		m.awaitReplicasSynced(r)
+		r.recordAOF("")
+		r.recordInfoFields("persistence", aofFields[:9]...)
 		r.do("REPLICAOF", "NO", "ONE")
 		r.do("SET", "own", "1")
-		r.settled(filepath.Join(r.dir, "appendonlydir")) // a write may be waiting for an fsync
+		r.awaitSettledAOFFiles(filepath.Join(r.dir, "appendonlydir")) // a write may be waiting for an fsync
 		r.kill()
-		r = r.again()
+		r = r.startAgain()
 		r.do("DBSIZE")
 	})
 }
 
 // TestAOFInfo compares the names of all fields and their order.
 func TestAOFInfo(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m", "--appendonly", "yes")
-		text := fmt.Sprint(m.quietly("INFO", "persistence"))
+		text := fmt.Sprint(m.mustDo("INFO", "persistence"))
 		for line := range strings.SplitSeq(text, "\r\n") {
 			name, _, _ := strings.Cut(line, ":")
-			p.note("%s", name)
+			p.recordf("%s", name)
 		}
-		names := slices.Sorted(slices.Values(p.out))
-		p.note("%d fields", len(names))
+		names := slices.Sorted(slices.Values(p.transcript))
+		p.recordf("%d fields", len(names))
 	})
 }

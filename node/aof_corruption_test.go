@@ -17,17 +17,17 @@ import (
 	"redislab/node/resp"
 )
 
-// aboutLog matches the lines of a server's log that are about its append-only file.
-var aboutLog = regexp.MustCompile(`AOF|append only file|Fatal error: the truncated|Short read`)
+// aofLogLinePattern matches the lines of a server's log that are about its append-only file.
+var aofLogLinePattern = regexp.MustCompile(`AOF|append only file|Fatal error: the truncated|Short read`)
 
-// damagedLog is an append-only log of one or two files with damage in them.
-type damagedLog struct {
+// damagedAOF is an append-only log of one or two files with damage in them.
+type damagedAOF struct {
 	name, manifest string
 	files          [2]string
 }
 
-// damagedLogs returns logs of 20 commands, damaged as by power failures, editors and full disks.
-func damagedLogs() (all []damagedLog) {
+// damagedAOFs returns logs of 20 commands, damaged as by power failures, editors and full disks.
+func damagedAOFs() (all []damagedAOF) {
 	const incr, two, base = "file f0 seq 1 type i\n", "file f0 seq 1 type i\nfile f1 seq 2 type i\n", "file f0 seq 1 type b\nfile f1 seq 1 type i\n"
 	const dump = "REDIS0010\xfe\x00\x00\x01a\x01b\xff\x00\x00\x00\x00\x00\x00\x00\x00" // sets a to b
 	var commands []string
@@ -36,7 +36,7 @@ func damagedLogs() (all []damagedLog) {
 	}
 	text, middle, set := strings.Join(commands, ""), len(strings.Join(commands[:8], "")), commands[0]
 	add := func(name, manifest, first, second string) {
-		all = append(all, damagedLog{name, manifest, [2]string{first, second}})
+		all = append(all, damagedAOF{name, manifest, [2]string{first, second}})
 	}
 	for at := range len(set) { // each byte of a command in turn is the first one that was not written
 		from, to := middle+at, middle+at+300
@@ -61,9 +61,9 @@ func damagedLogs() (all []damagedLog) {
 	return all
 }
 
-// outcome describes a start: what the server said about its log, and how much of each file is left. If the server refuses to start, only
+// describeStart describes a start: what the server said about its log, and how much of each file is left. If the server refuses to start, only
 // the first line of what it said counts.
-func (d *damagedLog) outcome(t testing.TB, start func(dir string) (up bool, log []string)) string {
+func (d *damagedAOF) describeStart(t testing.TB, start func(dir string) (up bool, log []string)) string {
 	t.Helper()
 	dir := t.TempDir()
 	folder := filepath.Join(dir, "appendonlydir")
@@ -81,7 +81,7 @@ func (d *damagedLog) outcome(t testing.TB, start func(dir string) (up bool, log 
 		said = "refuses"
 	}
 	for _, line := range log {
-		if aboutLog.MatchString(line) && (up || said == "refuses") {
+		if aofLogLinePattern.MatchString(line) && (up || said == "refuses") {
 			said += ": " + line
 		}
 	}
@@ -144,11 +144,11 @@ func (w *warningLog) Handle(_ context.Context, r slog.Record) error {
 func TestCorruptAOFLikeRedis(t *testing.T) {
 	t.Parallel()
 	said := recording.Open(t)
-	for _, d := range damagedLogs() {
+	for _, d := range damagedAOFs() {
 		want := said.Answer(d.name, func() string {
-			return d.outcome(t, func(dir string) (bool, []string) { return startReal(t, recording.Server(), dir) })
+			return d.describeStart(t, func(dir string) (bool, []string) { return startReal(t, recording.Server(), dir) })
 		})
-		got := d.outcome(t, func(dir string) (bool, []string) {
+		got := d.describeStart(t, func(dir string) (bool, []string) {
 			var log warningLog
 			n, err := Start(t.Context(), Config{AnyPort: true, Logger: slog.New(&log),
 				Args: []string{"--bind", "127.0.0.1", "--port", "0", "--dir", dir, "--save", "", "--appendonly", "yes"}})

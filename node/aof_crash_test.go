@@ -17,47 +17,49 @@ import (
 	"redislab/node/transport"
 )
 
-// stillClock moves only when the test moves it, and its timers never fire: the test does the work of the node's cron.
-type stillClock struct {
+// manualClock moves only when the test moves it, and its timers never fire: the test does the work of the node's cron.
+type manualClock struct {
 	mu  sync.Mutex
 	now time.Time
 }
 
-func (c *stillClock) Now() time.Time {
+func (c *manualClock) Now() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.now
 }
 
-func (c *stillClock) pass(d time.Duration) {
+func (c *manualClock) advance(d time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.now = c.now.Add(d)
 }
 
-type noTimer struct{}
+type noopTimer struct{}
 
-func (noTimer) Stop() bool { return true }
+func (noopTimer) Stop() bool { return true }
 
-func (*stillClock) AfterFunc(time.Duration, func()) Timer { return noTimer{} }
+func (*manualClock) AfterFunc(time.Duration, func()) Timer { return noopTimer{} }
 
-// nobody is a network without clients.
-type nobody struct{}
+// clientlessNet is a network without clients.
+type clientlessNet struct{}
 
-func (nobody) Dial(context.Context, string, string) (net.Conn, error) { return nil, net.ErrClosed }
-
-func (nobody) Listen(string, string) (net.Listener, error) {
-	return &deafListener{closed: make(chan struct{})}, nil
+func (clientlessNet) Dial(context.Context, string, string) (net.Conn, error) {
+	return nil, net.ErrClosed
 }
 
-type deafListener struct {
+func (clientlessNet) Listen(string, string) (net.Listener, error) {
+	return &idleListener{closed: make(chan struct{})}, nil
+}
+
+type idleListener struct {
 	once   sync.Once
 	closed chan struct{}
 }
 
-func (l *deafListener) Accept() (net.Conn, error) { <-l.closed; return nil, net.ErrClosed }
-func (l *deafListener) Close() error              { l.once.Do(func() { close(l.closed) }); return nil }
-func (l *deafListener) Addr() net.Addr            { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
+func (l *idleListener) Accept() (net.Conn, error) { <-l.closed; return nil, net.ErrClosed }
+func (l *idleListener) Close() error              { l.once.Do(func() { close(l.closed) }); return nil }
+func (l *idleListener) Addr() net.Addr            { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
 
 // noopTransport is the transport of a client whose output the test reads itself.
 type noopTransport struct{ transport.Conn }
@@ -68,17 +70,17 @@ func (noopTransport) Cut()    {}
 // crashRun is a node on a disk that stops again and again. Its commands append 0, 1, 2 … to a list and store the last number in other
 // keys, so that the remaining data shows which commands it comes from.
 type crashRun struct {
-	t      *testing.T
-	name   string
-	r      *rand.Rand
-	fsync  string
-	power  bool // a power failure instead of kill -9
-	disk   *persist.Memory
-	clock  *stillClock
-	next   int         // number of the next command
-	acked  []time.Time // when each earlier command was answered
-	dir    string
-	starts int
+	t            *testing.T
+	name         string
+	r            *rand.Rand
+	fsync        string
+	powerFailure bool // a power failure instead of kill -9
+	disk         *persist.Memory
+	clock        *manualClock
+	nextCommand  int         // number of the next command
+	ackTimes     []time.Time // when each earlier command was answered
+	dir          string
+	starts       int
 }
 
 func (c *crashRun) start() (*Node, *client) {
@@ -86,7 +88,7 @@ func (c *crashRun) start() (*Node, *client) {
 	n, err := Start(context.Background(), Config{
 		Args: []string{"--dir", c.dir, "--save", "", "--appendonly", "yes", "--appendfsync", c.fsync, "--port", "1",
 			"--aof-timestamp-enabled", []string{"yes", "no"}[c.r.IntN(2)], "--aof-use-rdb-preamble", []string{"yes", "no"}[c.r.IntN(2)]},
-		Net: nobody{}, Clock: c.clock, Files: c.disk, Seed: c.r.Uint64() | 1, Logger: slog.New(slog.DiscardHandler),
+		Net: clientlessNet{}, Clock: c.clock, Files: c.disk, Seed: c.r.Uint64() | 1, Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		if c.disk.Stopped() {
@@ -116,8 +118,8 @@ func (c *crashRun) do(n *Node, from *client, lines ...string) string {
 	return string(out)
 }
 
-// settle waits until the disk has finished its background work, as if the disk were fast.
-func (c *crashRun) settle(n *Node) {
+// awaitDiskIdle waits until the disk has finished its background work, as if the disk were fast.
+func (c *crashRun) awaitDiskIdle(n *Node) {
 	for n.enter() {
 		idle := n.aof.Info().PendingSyncs == 0
 		n.leave()
@@ -128,50 +130,50 @@ func (c *crashRun) settle(n *Node) {
 	}
 }
 
-// write sends commands until the disk stops or enough have been sent.
-func (c *crashRun) write(n *Node, from *client) {
+// writeUntilDiskStops sends commands until the disk stops or enough have been sent.
+func (c *crashRun) writeUntilDiskStops(n *Node, from *client) {
 	for range c.r.IntN(60) {
-		c.settle(n)
+		c.awaitDiskIdle(n)
 		if n.enter() {
 			n.aofCron()
 			n.leave()
 		}
-		c.settle(n)
+		c.awaitDiskIdle(n)
 		switch c.r.IntN(12) {
 		case 0:
 			c.do(n, from, "BGREWRITEAOF")
-			c.settle(n)
+			c.awaitDiskIdle(n)
 		case 1:
 			runtime.Gosched()
 		}
-		lines := []string{fmt.Sprintf("RPUSH log %d", c.next), fmt.Sprintf("SET last %d PX 100000000", c.next), fmt.Sprintf("HSET h f%d %d", c.next%5, c.next)}
+		lines := []string{fmt.Sprintf("RPUSH log %d", c.nextCommand), fmt.Sprintf("SET last %d PX 100000000", c.nextCommand), fmt.Sprintf("HSET h f%d %d", c.nextCommand%5, c.nextCommand)}
 		reply := c.do(n, from, append(append([]string{"MULTI"}, lines...), "EXEC")...)
-		c.next++
+		c.nextCommand++
 		if !strings.Contains(reply, "*3\r\n:") || c.fsync != "always" && c.disk.Stopped() {
 			return // the node has ended, or refuses to write
 		}
-		c.acked = append(c.acked, c.clock.Now())
-		c.clock.pass(time.Duration(c.r.IntN(300)) * time.Millisecond)
+		c.ackTimes = append(c.ackTimes, c.clock.Now())
+		c.clock.advance(time.Duration(c.r.IntN(300)) * time.Millisecond)
 	}
 }
 
-// promised returns how many commands must have survived.
-func (c *crashRun) promised() int {
-	n := len(c.acked)
+// durableCount returns how many commands must have survived.
+func (c *crashRun) durableCount() int {
+	n := len(c.ackTimes)
 	switch {
-	case !c.power || c.fsync == "always":
+	case !c.powerFailure || c.fsync == "always":
 		return n
 	case c.fsync == "no":
 		return 0
 	}
-	for n > 0 && c.clock.Now().Sub(c.acked[n-1]) < 2*time.Second {
+	for n > 0 && c.clock.Now().Sub(c.ackTimes[n-1]) < 2*time.Second {
 		n--
 	}
 	return n
 }
 
-// check compares the data after a restart with what must have survived, and continues from there.
-func (c *crashRun) check(n *Node, from *client, least int) {
+// checkAfterRestart compares the data after a restart with what must have survived, and continues from there.
+func (c *crashRun) checkAfterRestart(n *Node, from *client, least int) {
 	list := strings.Fields(c.do(n, from, "LRANGE log 0 -1"))
 	count := (len(list) - 1) / 2
 	for i := range count {
@@ -179,8 +181,8 @@ func (c *crashRun) check(n *Node, from *client, least int) {
 			c.t.Fatalf("%s: start %d: element %d is %s; want %d", c.name, c.starts, i, list[2+2*i], i)
 		}
 	}
-	if count < least || count > c.next {
-		c.t.Fatalf("%s: start %d: %d commands are left, of %d sent %d must be", c.name, c.starts, count, c.next, least)
+	if count < least || count > c.nextCommand {
+		c.t.Fatalf("%s: start %d: %d commands are left, of %d sent %d must be", c.name, c.starts, count, c.nextCommand, least)
 	}
 	if count > 0 {
 		want := fmt.Sprintf("%d", count-1)
@@ -189,10 +191,10 @@ func (c *crashRun) check(n *Node, from *client, least int) {
 			c.t.Fatalf("%s: start %d: after %d commands the other keys are %q; want 4 values, the second and fourth being %v", c.name, c.starts, count, got, want)
 		}
 	}
-	c.next = count
-	c.acked = c.acked[:0]
+	c.nextCommand = count
+	c.ackTimes = c.ackTimes[:0]
 	for range count {
-		c.acked = append(c.acked, time.Time{})
+		c.ackTimes = append(c.ackTimes, time.Time{})
 	}
 }
 
@@ -206,23 +208,23 @@ func TestAOFCrashes(t *testing.T) {
 	}
 	for seed := range seeds {
 		r := rand.New(rand.NewPCG(seed, 270))
-		c := &crashRun{t: t, r: r, fsync: []string{"always", "always", "everysec", "no"}[seed%4], power: seed%8 >= 4, dir: dir,
-			disk: persist.NewMemory(dir), clock: &stillClock{now: time.Unix(1_700_000_000, 0)}}
-		c.name = fmt.Sprintf("seed %d, appendfsync %s, power failure %v", seed, c.fsync, c.power)
+		c := &crashRun{t: t, r: r, fsync: []string{"always", "always", "everysec", "no"}[seed%4], powerFailure: seed%8 >= 4, dir: dir,
+			disk: persist.NewMemory(dir), clock: &manualClock{now: time.Unix(1_700_000_000, 0)}}
+		c.name = fmt.Sprintf("seed %d, appendfsync %s, power failure %v", seed, c.fsync, c.powerFailure)
 		for range 4 {
 			c.disk.StopAfter(int64(1 + r.IntN(9000)))
 			if n, from := c.start(); n != nil {
-				c.write(n, from)
+				c.writeUntilDiskStops(n, from)
 				n.Kill()
 			}
-			least := c.promised()
+			least := c.durableCount()
 			var loses *rand.Rand
-			if c.power {
+			if c.powerFailure {
 				loses = r
 			}
 			c.disk = c.disk.Restart(loses)
 			n, from := c.start()
-			c.check(n, from, least)
+			c.checkAfterRestart(n, from, least)
 			n.Kill()
 		}
 	}

@@ -86,23 +86,23 @@ func TestFullDisk(t *testing.T) {
 	}
 }
 
-// noSync is a disk on which fsync fails once it is broken.
-type noSync struct {
+// failingSyncDisk is a disk on which fsync fails once it is broken.
+type failingSyncDisk struct {
 	*persist.Memory
 	broken atomic.Bool
 }
 
-func (d *noSync) OpenFile(name string, flag int, perm fs.FileMode) (persist.File, error) {
+func (d *failingSyncDisk) OpenFile(name string, flag int, perm fs.FileMode) (persist.File, error) {
 	f, err := d.Memory.OpenFile(name, flag, perm)
-	return noSyncFile{f, d}, err
+	return failingSyncFile{f, d}, err
 }
 
-type noSyncFile struct {
+type failingSyncFile struct {
 	persist.File
-	disk *noSync
+	disk *failingSyncDisk
 }
 
-func (f noSyncFile) Sync() error {
+func (f failingSyncFile) Sync() error {
 	if f.disk.broken.Load() {
 		return syscall.EIO
 	}
@@ -114,7 +114,7 @@ func (f noSyncFile) Sync() error {
 func TestFailedFsyncInBatch(t *testing.T) {
 	for _, next := range []string{"BGREWRITEAOF", "CONFIG SET appendonly no", "SHUTDOWN NOSAVE"} {
 		dir := t.TempDir()
-		disk := &noSync{Memory: persist.NewMemory(dir)}
+		disk := &failingSyncDisk{Memory: persist.NewMemory(dir)}
 		n, err := Start(t.Context(), Config{Args: []string{
 			"--bind",
 			"127.0.0.1",

@@ -13,13 +13,13 @@ import (
 	"redislab/node/store"
 )
 
-// listenAndReplay is listenAndLoad for a node with `appendonly yes`: it loads the data from the log and ignores the RDB file.
-func (n *Node) listenAndReplay(ctx context.Context) error {
+// listenAndReplayAOF is listenAndLoad for a node with `appendonly yes`: it loads the data from the log and ignores the RDB file.
+func (n *Node) listenAndReplayAOF(ctx context.Context) error {
 	stored, err := n.openAOF()
 	if err != nil {
 		n.warnf("%v", err)
 		if errors.Is(err, os.ErrNotExist) {
-			err = fmt.Errorf("%w. The manifest in %s names this file: restore it from a backup", err, n.path(n.directives.String("appenddirname")))
+			err = fmt.Errorf("%w. The manifest in %s names this file: restore it from a backup", err, n.filePath(n.directives.String("appenddirname")))
 		}
 		return err
 	}
@@ -66,11 +66,11 @@ func (n *Node) replayAOF(stored *persist.Stored) error {
 // aofReplay runs the commands of an append-only file. Its client has no connection and is trusted like our master: each command was
 // accepted when it was logged, so no current limit may refuse it.
 type aofReplay struct {
-	n     *Node
-	load  *persist.Load
-	c     *client
-	multi bool
-	queue [][][]byte
+	n              *Node
+	load           *persist.Load
+	c              *client
+	inMulti        bool
+	queuedCommands [][][]byte
 
 	presized bool // expect has been called
 }
@@ -91,11 +91,11 @@ func (r *aofReplay) LoadRDB(file *bufio.Reader) error {
 // LoadCommands runs the commands of one file.
 func (r *aofReplay) LoadCommands(commands *aof.Reader) error {
 	n := r.n
-	c := &client{n: n, authed: true, flags: flagMaster, db: n.ks.DB(0)}
+	c := &client{n: n, authenticated: true, flags: flagMaster, db: n.ks.DB(0)}
 	c.w.Proto = 2
 	c.ctx = command.Ctx{Writer: &c.w, Speaks: n.version, Keys: n.ks, Server: n, Client: c}
-	r.c, r.multi, r.queue = c, false, nil
-	err := r.load.Commands(commands, r.batch)
+	r.c, r.inMulti, r.queuedCommands = c, false, nil
+	err := r.load.Commands(commands, r.runBatch)
 	if errors.Is(err, persist.ErrAborted) {
 		return err
 	}
@@ -103,12 +103,12 @@ func (r *aofReplay) LoadCommands(commands *aof.Reader) error {
 	return err
 }
 
-// batch runs the commands of one batch.
-func (r *aofReplay) batch(b *aof.Batch) error {
+// runBatch runs the commands of one batch.
+func (r *aofReplay) runBatch(b *aof.Batch) error {
 	var keys [store.PrefetchKeys][]byte
 	for i := range b.Len() {
-		if !r.presized && (i > 0 || !isWord(b.Command(0)[0], "select")) {
-			r.presize(b) // a SELECT at the beginning has chosen the database
+		if !r.presized && (i > 0 || !argEqualsFold(b.Command(0)[0], "select")) {
+			r.presizeDatabase(b) // a SELECT at the beginning has chosen the database
 		}
 		if i%store.PrefetchKeys == 0 {
 			ahead := keys[:0]
@@ -119,7 +119,7 @@ func (r *aofReplay) batch(b *aof.Batch) error {
 			}
 			r.c.db.PrefetchArgs(ahead)
 		}
-		if err := r.command(b.Command(i)); err != nil {
+		if err := r.replayCommand(b.Command(i)); err != nil {
 			return err
 		}
 	}
@@ -129,8 +129,8 @@ func (r *aofReplay) batch(b *aof.Batch) error {
 // maxPresizedKeys is the largest number of keys for which expect reserves memory.
 const maxPresizedKeys = 4 << 20
 
-// presize reserves memory for the keys of an empty database if most commands of the first batch have a key of their own.
-func (r *aofReplay) presize(b *aof.Batch) {
+// presizeDatabase reserves memory for the keys of an empty database if most commands of the first batch have a key of their own.
+func (r *aofReplay) presizeDatabase(b *aof.Batch) {
 	r.presized = true
 	names := make(map[string]bool, b.Len())
 	for argv := range b.Commands() {
@@ -143,30 +143,30 @@ func (r *aofReplay) presize(b *aof.Batch) {
 	}
 }
 
-// command runs one command. Commands of a transaction wait for its EXEC; without an EXEC they never run.
-func (r *aofReplay) command(argv [][]byte) error {
+// replayCommand runs one command. Commands of a transaction wait for its EXEC; without an EXEC they never run.
+func (r *aofReplay) replayCommand(argv [][]byte) error {
 	n := r.n
-	spec, outcome := n.table.Lookup(argv)
+	spec, outcome := n.commandTable.Lookup(argv)
 	switch {
 	case outcome == command.BadArity:
 		return aof.ErrFormat
 	case outcome != command.Found:
 		return persist.UnknownCommand(argv[0])
 	case spec.Name == "multi":
-		r.multi = true
+		r.inMulti = true
 		return nil
 	case spec.Name == "exec":
-		r.multi = false
-		for _, argv := range r.queue {
-			spec, _ := n.table.Lookup(argv)
+		r.inMulti = false
+		for _, argv := range r.queuedCommands {
+			spec, _ := n.commandTable.Lookup(argv)
 			if err := r.run(spec, argv); err != nil {
 				return err
 			}
 		}
-		r.queue = r.queue[:0]
+		r.queuedCommands = r.queuedCommands[:0]
 		return nil
-	case r.multi:
-		r.queue = append(r.queue, copyArgs(argv))
+	case r.inMulti:
+		r.queuedCommands = append(r.queuedCommands, copyArgs(argv))
 		return nil
 	}
 	return r.run(spec, argv)
@@ -180,14 +180,14 @@ func (r *aofReplay) run(spec *command.Spec, argv [][]byte) error {
 	ctx.Spec, ctx.Argv, ctx.DB, ctx.Now = spec, argv, c.db, n.ks.Now
 	ctx.Dirty, ctx.Replaced, ctx.NoPropagate, ctx.Blocked = 0, nil, false, nil
 	n.ks.Expiry = store.ExpiryIgnore
-	others := len(n.toPropagate)
-	n.beginUnit()
+	others := len(n.pendingPropagation)
+	n.beginExecutionUnit()
 	spec.Handler(ctx)
 	n.ks.Settle()
-	n.unitDepth--
-	clear(n.toPropagate[others:]) // the log has these commands already
-	n.toPropagate = n.toPropagate[:others]
-	n.persist.dirty += int64(ctx.Dirty)
+	n.executionUnitDepth--
+	clear(n.pendingPropagation[others:]) // the log has these commands already
+	n.pendingPropagation = n.pendingPropagation[:others]
+	n.saveState.dirty += int64(ctx.Dirty)
 	defer c.w.Reset()
 	reply := c.w.Buf
 	if len(reply) <= 2 || reply[0] != '-' {
@@ -220,7 +220,7 @@ func (n *Node) debugLoadAOF(ctx *command.Ctx) {
 		n.host.End(err)
 		return
 	}
-	n.persist.dirty = 0
+	n.saveState.dirty = 0
 	n.logReplEvent("Append Only File loaded by DEBUG LOADAOF")
 	ctx.OK()
 }

@@ -10,8 +10,8 @@ import (
 	"redislab/node/resp"
 )
 
-// writeLog writes the lines as commands to an append-only file in dir.
-func writeLog(t testing.TB, dir string, lines ...string) {
+// writeAOF writes the lines as commands to an append-only file in dir.
+func writeAOF(t testing.TB, dir string, lines ...string) {
 	t.Helper()
 	var text []byte
 	for _, line := range lines {
@@ -28,10 +28,10 @@ func writeLog(t testing.TB, dir string, lines ...string) {
 
 // TestTrimmedStreamsSurvive trims streams and loads the log, which has these commands in a form that no client may send.
 func TestTrimmedStreamsSurvive(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m", "--appendonly", "yes", "--stream-node-max-entries", "10")
 		for i := range 100 {
-			m.quietly("XADD", "s", fmt.Sprintf("%d-1", i+1), "f", "v")
+			m.mustDo("XADD", "s", fmt.Sprintf("%d-1", i+1), "f", "v")
 		}
 		for _, line := range []string{
 			"XADD s MAXLEN ~ 55 LIMIT 30 101-1 f v", "XTRIM s MINID ~ 50 LIMIT 10", "XADD s MINID ~ 60 LIMIT 0 102-1 f v", "XTRIM s MAXLEN ~ 30", "XLEN s",
@@ -39,20 +39,20 @@ func TestTrimmedStreamsSurvive(t *testing.T) {
 			m.do(wordsOf(line)...)
 		}
 		m.do("EVAL", "return redis.call('XADD', KEYS[1], 'MAXLEN', '~', 15, 'LIMIT', 10, '103-1', 'f', 'v')", 1, "s")
-		m.log("")
+		m.recordAOF("")
 		m.do("XINFO", "STREAM", "s")
 		m.kill()
-		m = m.again()
+		m = m.startAgain()
 		m.do("XINFO", "STREAM", "s")
-		m.fields("stats", "unexpected_error_replies")
+		m.recordInfoFields("stats", "unexpected_error_replies")
 	})
 }
 
 // TestAOFReplayIgnoresLimits loads commands that a client could not send under the current directives.
 func TestAOFReplayIgnoresLimits(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		dir := p.t.TempDir()
-		writeLog(p.t, dir,
+		writeAOF(p.t, dir,
 			"XADD s 1-1 f v",
 			"XADD s 2-1 f v",
 			"XADD s MAXLEN = 2 LIMIT 30 3-1 f v",
@@ -69,7 +69,7 @@ func TestAOFReplayIgnoresLimits(t *testing.T) {
 		for _, line := range []string{"XRANGE s - +", "STRLEN long", "STRLEN bits", "GET old", "GET n", "SET k v"} {
 			m.do(wordsOf(line)...)
 		}
-		m.fields("stats", "unexpected_error_replies")
+		m.recordInfoFields("stats", "unexpected_error_replies")
 	})
 }
 
@@ -80,7 +80,7 @@ func TestScriptsInAOF(t *testing.T) {
 		"--min-replicas-to-write 2", "--maxmemory 1", "--replicaof 127.0.0.1 " + unusedPort(), "--cluster-enabled yes", "--user default on nopass ~none +@all",
 	} {
 		dir := t.TempDir()
-		writeLog(t, dir, "SET before 1", `EVAL "redis.call('SET', 'k', 'v') redis.call('XADD', 's', 'MAXLEN', '=', '5', 'LIMIT', '3', '1-1', 'f', 'v')" 0`, "SET after 1")
+		writeAOF(t, dir, "SET before 1", `EVAL "redis.call('SET', 'k', 'v') redis.call('XADD', 's', 'MAXLEN', '=', '5', 'LIMIT', '3', '1-1', 'f', 'v')" 0`, "SET after 1")
 		n := testNodeIn(t, dir, append([]string{"--appendonly", "yes"}, strings.Fields(args)...)...)
 		if got := testClient(t, n.Addr().String()).DBSize(t.Context()).Val(); got != 4 {
 			t.Errorf("%s: %d of 4 keys; want 4", args, got)

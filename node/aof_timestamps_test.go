@@ -14,25 +14,25 @@ import (
 
 // TestAOFTimestamps compares the places where a log has time annotations.
 func TestAOFTimestamps(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m", "--appendonly", "yes", "--aof-timestamp-enabled", "yes", "--aof-use-rdb-preamble", "no")
-		m.log("")
+		m.recordAOF("")
 		m.do("SET", "a", "1")
 		m.do("BGREWRITEAOF")
-		m.rewritten()
-		m.log("")
+		m.awaitRewriteDone()
+		m.recordAOF("")
 	})
 }
 
 // TestAOFPointInTimeRestore uses redis-check-aof to cut a log off at a given time.
 func TestAOFPointInTimeRestore(t *testing.T) {
-	recording.Need(t)
+	recording.RequireServer(t)
 	tool := testset.Peer(t, "redis-check-aof")
 	const start = 1_700_000_000
 	for after, keys := range map[int]string{1: ":1\r\n", 3: ":3\r\n", 9: ":4\r\n"} {
-		dir, clock := t.TempDir(), &stillClock{now: time.Unix(start, 0)}
+		dir, clock := t.TempDir(), &manualClock{now: time.Unix(start, 0)}
 		run := func(commands func(do func(lines ...string) string)) {
-			n, err := Start(t.Context(), Config{Net: nobody{}, Clock: clock, Logger: slog.New(slog.DiscardHandler),
+			n, err := Start(t.Context(), Config{Net: clientlessNet{}, Clock: clock, Logger: slog.New(slog.DiscardHandler),
 				Args: []string{"--dir", dir, "--save", "", "--appendonly", "yes", "--appendfsync", "always", "--aof-timestamp-enabled", "yes", "--port", "1"}})
 			if err != nil {
 				t.Fatal(err)
@@ -45,9 +45,9 @@ func TestAOFPointInTimeRestore(t *testing.T) {
 		}
 		run(func(do func(...string) string) {
 			do("SET a 1")
-			clock.pass(2 * time.Second)
+			clock.advance(2 * time.Second)
 			do("MULTI", "SET b 1", "SET c 1", "EXEC")
-			clock.pass(2 * time.Second)
+			clock.advance(2 * time.Second)
 			do("SET d 1")
 		})
 		manifest := filepath.Join(dir, "appendonlydir", "appendonly.aof.manifest")

@@ -10,31 +10,31 @@ import (
 
 // blockState is what a client waits for. Exactly one of the groups of fields is in use.
 type blockState struct {
-	// keys: the command is run again when one of them becomes ready
-	keys  *command.Block
-	serve command.Handler // what runs instead of the command, see Block.Serve
-	db    int
-	timer *host.Timer
+	// keyWait: the command is run again when one of them becomes ready
+	keyWait      *command.Block
+	serveHandler command.Handler // what runs instead of the command, see Block.Serve
+	db           int
+	timer        *host.Timer
 
-	recheck *host.Timer // see Block.Recheck
+	recheckTimer *host.Timer // see Block.Recheck
 
 	// the command, and how long it ran before it had to wait; spec is nil where its time does not count
-	spec *command.Spec
-	argv [][]byte
-	took time.Duration
+	spec    *command.Spec
+	argv    [][]byte
+	runTime time.Duration
 
-	asking bool // the command came after ASKING
+	afterAsking bool // the command came after ASKING
 
 	// wait: WAIT or WAITAOF for acknowledgements
-	forAcks         bool
+	waitsForAcks    bool
 	needsFsync      bool // WAITAOF: only what is on disk counts
 	needsLocalFsync bool // … and it must be on our own disk too
-	replicas        int
+	wantedAcks      int
 	offset          int64
 
-	external bool // something without the node's lock has the reply: MIGRATE's target, or Config.Own
-	paused   bool // CLIENT PAUSE: argv is processed from the start afterwards
-	shutdown bool // SHUTDOWN that waits for replicas
+	awaitsExternalReply bool // something without the node's lock has the reply: MIGRATE's target, or Config.Own
+	waitsForUnpause     bool // CLIENT PAUSE: argv is processed from the start afterwards
+	waitsForShutdown    bool // SHUTDOWN that waits for replicas
 }
 
 // blockedClients finds blocked clients by the keys that they wait for, in the order in which they began to wait.
@@ -77,7 +77,7 @@ func (n *Node) blockOnKeys(c *client, spec *command.Spec, argv [][]byte, took ti
 		return
 	}
 	b := c.ctx.Blocked
-	c.block = &blockState{keys: b, db: c.db.ID, spec: spec, argv: copyArgs(argv), took: took, asking: c.is(flagAsking)}
+	c.block = &blockState{keyWait: b, db: c.db.ID, spec: spec, argv: copyArgs(argv), runTime: took, afterAsking: c.hasFlag(flagAsking)}
 	n.blockedClients.count++
 	for _, key := range b.Keys {
 		k := watchKey{c.db.ID, key}
@@ -111,10 +111,10 @@ func (n *Node) timeOutBlock(c *client) {
 	n.unblock(c)
 	c.ctx.Writer, c.ctx.Argv, c.ctx.DB = &c.w, b.argv, n.ks.DB(b.db)
 	mark := c.beginReply()
-	b.keys.OnExpiry(&c.ctx)
+	b.keyWait.OnExpiry(&c.ctx)
 	c.ctx.Argv = nil
 	c.afterReply(mark)
-	n.resuming = append(n.resuming, c)
+	n.unblockedClients = append(n.unblockedClients, c)
 }
 
 // unblock ends the client's wait and removes the client from all queues. The caller must then add the client to n.resuming, unless the
@@ -126,21 +126,21 @@ func (n *Node) unblock(c *client) {
 	}
 	c.block = nil
 	b.timer.Stop()
-	b.recheck.Stop()
+	b.recheckTimer.Stop()
 	switch {
-	case b.external:
+	case b.awaitsExternalReply:
 		return
-	case b.paused:
+	case b.waitsForUnpause:
 		n.pause.waiting = removeClient(n.pause.waiting, c)
 		c.flags &^= flagPaused
 		return
-	case b.forAcks:
+	case b.waitsForAcks:
 		n.blockedClients.waitingForAcks = removeClient(n.blockedClients.waitingForAcks, c)
 		n.recordUnblockedCall(c, b, false) // however it has ended: after an error, Redis too counts it twice
-	case b.shutdown:
-		n.shutdown.callers = removeClient(n.shutdown.callers, c)
+	case b.waitsForShutdown:
+		n.shutdown.waitingClients = removeClient(n.shutdown.waitingClients, c)
 	default:
-		for _, key := range b.keys.Keys {
+		for _, key := range b.keyWait.Keys {
 			k := watchKey{b.db, key}
 			if rest := removeClient(n.blockedClients.byKey[k], c); len(rest) > 0 {
 				n.blockedClients.byKey[k] = rest
@@ -168,25 +168,25 @@ func removeClient(list []*client, c *client) []*client {
 // serveReadyKeys serves blocked clients from the keys that became ready, the client that has waited longest first. Serving a client may make
 // other keys ready (BLMOVE), so serveReadyKeys repeats until no key is left.
 func (n *Node) serveReadyKeys() {
-	if n.scripts.run != nil {
+	if n.scripts.currentRun != nil {
 		return // nobody may see the data in the middle of a script
 	}
-	for len(n.ready.list) > 0 {
-		list := n.ready.list
-		n.ready.list = nil
-		clear(n.ready.seen)
+	for len(n.readyKeys.list) > 0 {
+		list := n.readyKeys.list
+		n.readyKeys.list = nil
+		clear(n.readyKeys.seen)
 		for _, k := range list {
-			n.serveKey(k)
+			n.serveBlockedOnKey(k)
 		}
 	}
 }
 
-// serveKey offers a key to the waiting clients in turn. It stops when the key has nothing left for them, because there may be many.
+// serveBlockedOnKey offers a key to the waiting clients in turn. It stops when the key has nothing left for them, because there may be many.
 // Meanwhile only a client that was served leaves the queue, so at stays valid.
-func (n *Node) serveKey(k watchKey) {
+func (n *Node) serveBlockedOnKey(k watchKey) {
 	for at := 0; at < len(n.blockedClients.byKey[k]); {
 		c := n.blockedClients.byKey[k][at]
-		n.retryBlocked(c, k)
+		n.retryBlockedCommand(c, k)
 		if queue := n.blockedClients.byKey[k]; at < len(queue) && queue[at] == c {
 			at++ // this client waits on
 		}
@@ -196,19 +196,19 @@ func (n *Node) serveKey(k watchKey) {
 	}
 }
 
-// retryBlocked runs a blocked command again if the key now holds what the command waits for.
-func (n *Node) retryBlocked(c *client, k watchKey) {
+// retryBlockedCommand runs a blocked command again if the key now holds what the command waits for.
+func (n *Node) retryBlockedCommand(c *client, k watchKey) {
 	b := c.block
-	if b == nil || b.keys == nil || c.is(flagCloseNow) {
+	if b == nil || b.keyWait == nil || c.hasFlag(flagCloseNow) {
 		return
 	}
 	db := n.ks.DB(k.db)
 	o := db.Peek([]byte(k.key))
-	if b.keys.Serve != nil {
-		if b.serve = b.keys.Serve(k.key, o); b.serve == nil {
+	if b.keyWait.Serve != nil {
+		if b.serveHandler = b.keyWait.Serve(k.key, o); b.serveHandler == nil {
 			return
 		}
-	} else if o == nil || o.Kind() != b.keys.Kind {
+	} else if o == nil || o.Kind() != b.keyWait.Kind {
 		return
 	}
 	if n.heldByPause(c, k) {
@@ -221,32 +221,32 @@ func (n *Node) retryBlocked(c *client, k watchKey) {
 	c.ctx.Retry, c.ctx.Ready, c.ctx.Blocked = true, k.key, nil
 	own := c.db
 	c.db = n.ks.DB(b.db)
-	n.current = c
+	n.currentClient = c
 	if refusal := n.refusalOnWake(c, b); refusal != "" {
 		n.cmdStats[b.spec.ID].rejected++
 		c.w.Error(refusal)
 	} else {
 		n.call(c, b.spec, b.argv)
 	}
-	n.current = nil
+	n.currentClient = nil
 	c.db = own
 	c.ctx.Retry, c.ctx.Ready, c.ctx.Argv = false, "", nil
 	if c.ctx.Blocked != nil {
-		c.unmute()
-		n.requeue(c, k)
+		c.unmuteReplies()
+		n.requeueBlockedClient(c, k)
 		return
 	}
 	n.unblock(c)
 	c.afterReply(mark)
-	n.resuming = append(n.resuming, c)
+	n.unblockedClients = append(n.unblockedClients, c)
 }
 
-// markAllReady marks all keys of a database that clients wait for as ready, after a change of the whole database
+// markAllKeysReady marks all keys of a database that clients wait for as ready, after a change of the whole database
 // such as SWAPDB or a full sync.
-func (n *Node) markAllReady(db int) {
+func (n *Node) markAllKeysReady(db int) {
 	for k := range n.blockedClients.byKey {
 		if k.db == db {
-			n.ready.add(k.db, k.key)
+			n.readyKeys.add(k.db, k.key)
 		}
 	}
 }
@@ -254,15 +254,15 @@ func (n *Node) markAllReady(db int) {
 // unblockAll ends the waits with an error and closes the connections, because the node became a replica.
 func (n *Node) unblockAll(text string) {
 	for _, c := range n.clients {
-		if c.block == nil || c.block.paused || c.block.shutdown {
+		if c.block == nil || c.block.waitsForUnpause || c.block.waitsForShutdown {
 			continue
 		}
 		n.recordUnblockedCall(c, c.block, true)
 		n.unblock(c)
 		mark := c.beginReply()
 		c.w.Error(text)
-		c.flags |= flagCloseAfter
+		c.flags |= flagCloseAfterReply
 		c.afterReply(mark)
-		n.resuming = append(n.resuming, c)
+		n.unblockedClients = append(n.unblockedClients, c)
 	}
 }

@@ -19,10 +19,10 @@ func (n *Node) refusalOnWake(c *client, b *blockState) string {
 	}
 	refusal := n.accessRefusal(c, b.spec, b.argv)
 	if refusal == "" && n.cluster != nil {
-		if b.asking {
+		if b.afterAsking {
 			c.flags |= flagAsking
 		}
-		refusal = n.route(c, b.spec, b.argv, b.spec.Flags)
+		refusal = n.clusterRouteError(c, b.spec, b.argv, b.spec.Flags)
 		c.flags &^= flagAsking
 	}
 	if refusal == "" {
@@ -37,19 +37,19 @@ func (n *Node) heldByPause(c *client, k watchKey) bool {
 	if !n.version.Behaves(rerunOnWakeSince) || !n.pause.blocks(c, spec, spec.Flags) {
 		return false
 	}
-	if !slices.Contains(n.pause.keys, k) {
-		n.pause.keys = append(n.pause.keys, k)
+	if !slices.Contains(n.pause.deferredReadyKeys, k) {
+		n.pause.deferredReadyKeys = append(n.pause.deferredReadyKeys, k)
 	}
 	return true
 }
 
-// requeue moves a client that was woken for nothing to the back of the queues of its other keys. The queue of ready keeps its order, because all
+// requeueBlockedClient moves a client that was woken for nothing to the back of the queues of its other keys. The queue of ready keeps its order, because all
 // clients in it are woken in turn.
-func (n *Node) requeue(c *client, ready watchKey) {
+func (n *Node) requeueBlockedClient(c *client, ready watchKey) {
 	if !n.version.Behaves(rerunOnWakeSince) {
 		return
 	}
-	for _, key := range c.block.keys.Keys {
+	for _, key := range c.block.keyWait.Keys {
 		if k := (watchKey{ready.db, key}); k != ready {
 			n.blockedClients.byKey[k] = append(removeClient(n.blockedClients.byKey[k], c), c)
 		}
@@ -63,12 +63,12 @@ func (n *Node) recordBlockedCall(c *client, spec *command.Spec, argv [][]byte, t
 	case !n.version.Behaves(rerunOnWakeSince):
 		return false
 	case b == nil: // blockOnKeys keeps the time
-	case b.forAcks:
-		b.spec, b.argv, b.took = spec, copyArgs(argv), took
-	case b.keys == nil:
+	case b.waitsForAcks:
+		b.spec, b.argv, b.runTime = spec, copyArgs(argv), took
+	case b.keyWait == nil:
 		return false
 	default:
-		b.took += took
+		b.runTime += took
 		if c.ctx.Blocked == nil {
 			n.recordUnblockedCall(c, b, failed)
 		}
@@ -83,12 +83,12 @@ func (n *Node) recordUnblockedCall(c *client, b *blockState, failed bool) {
 	}
 	st := &n.cmdStats[b.spec.ID]
 	st.calls++
-	st.usec += b.took.Microseconds()
+	st.usec += b.runTime.Microseconds()
 	if failed {
 		st.failed++
 	}
 	n.stats.commands++
-	n.recordCallTime(c, b.spec, b.argv, b.took)
+	n.recordCallTime(c, b.spec, b.argv, b.runTime)
 }
 
 // recheckDelayWhilePaused is how long a recheck is put off while writes are paused.
@@ -97,17 +97,17 @@ const recheckDelayWhilePaused = 100 * time.Millisecond
 // startRecheckTimer makes the keys of a blocked client ready after some time, see Block.Recheck. It replaces the timer that the client had.
 func (n *Node) startRecheckTimer(c *client, after time.Duration) {
 	b := c.block
-	b.recheck.Stop()
+	b.recheckTimer.Stop()
 	if after <= 0 {
 		return
 	}
-	b.recheck = n.host.AfterFunc(after, func() {
+	b.recheckTimer = n.host.AfterFunc(after, func() {
 		switch {
 		case c.block != b:
 		case n.pause.blocksExpiry(): // the command would write
 			n.startRecheckTimer(c, recheckDelayWhilePaused)
 		default:
-			n.ready.add(b.db, b.keys.Keys[0])
+			n.readyKeys.add(b.db, b.keyWait.Keys[0])
 		}
 	})
 }

@@ -13,95 +13,95 @@ import (
 type clientFlags uint32
 
 const (
-	flagMaster        clientFlags = 1 << iota // our master: its commands are applied, nothing is replied
-	flagReplica                               // a replica fed by us
-	flagMonitor                               // sent MONITOR
-	flagDirtyExec                             // a queued command was refused: EXEC aborts
-	flagDirtyCAS                              // a watched key changed: EXEC answers nil
-	flagCloseAfter                            // close once the output is out
-	flagCloseNow                              // close and drop the output
-	flagNoEvict                               // CLIENT NO-EVICT ON
-	flagReplyOff                              // CLIENT REPLY OFF
-	flagReplySkip                             // CLIENT REPLY SKIP: the reply of the current command is dropped
-	flagReplySkipNext                         // … and this one makes the next command the skipped one
-	flagPaused                                // its command waits for the end of CLIENT PAUSE
-	flagRawSync                               // a replica that sent SYNC instead of PSYNC
-	flagAsking                                // sent ASKING: may use a slot that is being imported
-	flagReadOnly                              // sent READONLY: a replica in a cluster serves it
-	flagScript                                // stands for the running script
-	flagDebug                                 // SCRIPT DEBUG YES: its next script is run line by line
-	flagDebugSync                             // … in the node itself instead of a copy
-	flagDebugged                              // a debug session owns its connection
-	flagNoTouch                               // CLIENT NO-TOUCH ON
-	flagRedirect                              // CLIENT CAPA REDIRECT: a replica sends it to its master
+	flagMaster          clientFlags = 1 << iota // our master: its commands are applied, nothing is replied
+	flagReplica                                 // a replica fed by us
+	flagMonitor                                 // sent MONITOR
+	flagDirtyExec                               // a queued command was refused: EXEC aborts
+	flagDirtyCAS                                // a watched key changed: EXEC answers nil
+	flagCloseAfterReply                         // close once the output is out
+	flagCloseNow                                // close and drop the output
+	flagNoEvict                                 // CLIENT NO-EVICT ON
+	flagReplyOff                                // CLIENT REPLY OFF
+	flagReplySkip                               // CLIENT REPLY SKIP: the reply of the current command is dropped
+	flagReplySkipNext                           // … and this one makes the next command the skipped one
+	flagPaused                                  // its command waits for the end of CLIENT PAUSE
+	flagLegacySync                              // a replica that sent SYNC instead of PSYNC
+	flagAsking                                  // sent ASKING: may use a slot that is being imported
+	flagReadOnly                                // sent READONLY: a replica in a cluster serves it
+	flagScriptClient                            // stands for the running script
+	flagDebugNextScript                         // SCRIPT DEBUG YES: its next script is run line by line
+	flagDebugSync                               // … in the node itself instead of a copy
+	flagInDebugSession                          // a debug session owns its connection
+	flagNoTouch                                 // CLIENT NO-TOUCH ON
+	flagCapaRedirect                            // CLIENT CAPA REDIRECT: a replica sends it to its master
 )
 
 // client is one connection, or the stand-in for one, with everything that Redis keeps for it. Use it only between enter and leave,
 // except where a transport says otherwise.
 type client struct {
-	n      *Node
-	t      transport.Conn // nil for none
-	id     uint64
-	addr   string // remote ip:port
-	laddr  string // local ip:port
-	name   string
-	user   *acl.User // nil for the master, which may do everything
-	authed bool
-	flags  clientFlags
+	n             *Node
+	t             transport.Conn // nil for none
+	id            uint64
+	addr          string // remote ip:port
+	laddr         string // local ip:port
+	name          string
+	user          *acl.User // nil for the master, which may do everything
+	authenticated bool
+	flags         clientFlags
 
 	libName, libVer string
 
-	bytesIn, bytesOut, commands int64 // since it connected
+	bytesIn, bytesOut, commandCount int64 // since it connected
 
-	created    int64 // ms
-	lastActive int64 // ms
+	createdAt    int64 // ms
+	lastActiveAt int64 // ms
 
-	w                 resp.Writer // output that the transport has not taken yet
-	out               sentOutput  // … and output that it has
-	replyMuted        bool        // output from muteMark on is dropped, except for kept
+	w                 resp.Writer    // output that the transport has not taken yet
+	out               inFlightOutput // … and output that it has
+	replyMuted        bool           // output from muteMark on is dropped, except for kept
 	muteMark          resp.Mark
-	pushing           bool // a message that must be kept is being written
-	keptPushes        []byte
-	heldPushes        []byte // messages that wait for the reply to its own command
+	writingPush       bool // a message that must be kept is being written
+	pushesWhileMuted  []byte
+	deferredPushes    []byte // messages that wait for the reply to its own command
 	outputBeforeReset int64  // unread output from before RESET ended the login
 	softLimitSince    int64  // when the soft output limit was first exceeded (ms), 0 if it is not
 	holdOutput        bool   // output must not be taken (a replica waiting for its RDB)
-	queued            bool   // is in Node.pending
+	inOutputQueue     bool   // is in Node.clientsWithOutput
 
-	reader resp.Reader
-	in     []byte // input that is not a whole command yet, or that came while the client was blocked
+	reader   resp.Reader
+	queryBuf []byte // input that is not a whole command yet, or that came while the client was blocked
 
 	ctx         command.Ctx
 	db          *store.DB
 	lastCommand *command.Spec // the last command, nil if it was unknown
 
-	multi        *multi
-	watched      []watchedKey
+	multi        *transaction
+	watchedKeys  []watchedKey
 	tracking     *trackingOptions // nil unless it sent CLIENT TRACKING
 	block        *blockState
 	delayedFault *Trouble     // what is to go wrong with a command that was delayed for it, while that command runs
 	replica      *replicaLink // what a master keeps for a replica
 	writeOffset  int64        // replication offset after the client's last write, for WAIT
 
-	memoryAccount memoryAccount // its part of what maxmemory-clients limits
+	memoryAccount clientMemoryAccount // its part of what maxmemory-clients limits
 }
 
-func (c *client) is(f clientFlags) bool { return c.flags&f != 0 }
+func (c *client) hasFlag(f clientFlags) bool { return c.flags&f != 0 }
 
 // isPlaintext reports whether the connection was made without TLS.
 func (c *client) isPlaintext() bool { return c.t != nil && !c.t.TLS() }
 
 // isReplica reports whether the client is a replica. Redis counts monitors as replicas too; isReplica does not.
-func (c *client) isReplica() bool { return c.is(flagReplica) && !c.is(flagMonitor) }
+func (c *client) isReplica() bool { return c.hasFlag(flagReplica) && !c.hasFlag(flagMonitor) }
 
 // newClient registers a client; laddr and addr are ip:port.
 func (n *Node) newClient(t transport.Conn, addr, laddr string) *client {
 	n.nextClientID++
 	c := &client{
 		n: n, t: t, id: n.nextClientID, addr: addr, laddr: laddr,
-		created: n.nowMs, lastActive: n.nowMs, db: n.ks.DB(0),
+		createdAt: n.nowMs, lastActiveAt: n.nowMs, db: n.ks.DB(0),
 	}
-	c.w.Proto, c.w.Full = 2, c.blockFull
+	c.w.Proto, c.w.Full = 2, c.onOutputBlockFull
 	c.reader.Limits = resp.DefaultLimits()
 	c.reader.Limits.MaxBulk = n.maxBulkLen()
 	c.logOut()
@@ -110,11 +110,11 @@ func (n *Node) newClient(t transport.Conn, addr, laddr string) *client {
 	return c
 }
 
-// markPending has the transport look at the client at the end of the batch.
-func (c *client) markPending() {
-	if !c.queued && c.t != nil {
-		c.queued = true
-		c.n.pending = append(c.n.pending, c)
+// markHasOutput has the transport look at the client at the end of the batch.
+func (c *client) markHasOutput() {
+	if !c.inOutputQueue && c.t != nil {
+		c.inOutputQueue = true
+		c.n.clientsWithOutput = append(c.n.clientsWithOutput, c)
 	}
 }
 
@@ -124,20 +124,20 @@ func (c *client) closeAsync() {
 	if c.t != nil {
 		c.t.Cut()
 	}
-	c.markPending()
+	c.markHasOutput()
 }
 
 // Gone implements transport.Client.
 func (c *client) Gone() {
-	c.out.timeout.Stop()
+	c.out.closeTimer.Stop()
 	c.n.removeClient(c)
 }
 
 // afterPush must be called after writing to a client from outside its own command.
 func (c *client) afterPush() {
 	c.checkOutputLimit()
-	c.updateMemory()
-	c.markPending()
+	c.updateMemoryAccount()
+	c.markHasOutput()
 }
 
 // outputClass returns the client's row in client-output-buffer-limit.
@@ -145,7 +145,7 @@ func (c *client) outputClass() int {
 	switch {
 	case c.isReplica():
 		return 1
-	case c.n.hub.Count(c) > 0:
+	case c.n.pubsub.Count(c) > 0:
 		return 2
 	}
 	return 0
@@ -153,8 +153,8 @@ func (c *client) outputClass() int {
 
 // checkOutputLimit closes the client if it leaves too much output unread.
 func (c *client) checkOutputLimit() {
-	size := c.unread()
-	if size < 1024 || c.is(flagCloseNow|flagMaster) {
+	size := c.unsentBytes()
+	if size < 1024 || c.hasFlag(flagCloseNow|flagMaster) {
 		c.softLimitSince = 0
 		return
 	}
@@ -186,7 +186,7 @@ func (n *Node) removeClient(c *client) {
 	delete(n.clients, c.id)
 	c.flags |= flagCloseNow
 	c.countSent(-c.out.size)
-	n.hub.Leave(c)
+	n.pubsub.UnsubscribeAll(c)
 	n.watchers.remove(c)
 	n.tracking.untrack(c)
 	n.unblock(c)
@@ -194,24 +194,24 @@ func (n *Node) removeClient(c *client) {
 	if c.replica != nil {
 		n.removeReplica(c)
 	}
-	if c.is(flagMaster) {
-		n.masterLinkLost(c)
+	if c.hasFlag(flagMaster) {
+		n.onMasterLinkLost(c)
 	}
-	c.in, c.multi = nil, nil
+	c.queryBuf, c.multi = nil, nil
 	c.dropOutput()
 	if n.limitsClientMemory() {
-		c.recount()
+		c.recountMemory()
 	}
 }
 
 // clientTypeName returns the client's type for CLIENT LIST TYPE and CLIENT KILL TYPE.
 func (c *client) clientTypeName() string {
 	switch {
-	case c.is(flagMaster):
+	case c.hasFlag(flagMaster):
 		return "master"
 	case c.isReplica():
 		return "replica"
-	case c.n.hub.Count(c) > 0:
+	case c.n.pubsub.Count(c) > 0:
 		return "pubsub"
 	}
 	return "normal"

@@ -13,12 +13,12 @@ import (
 // TestOutputLimitLikeRedis requests more output than a client may leave unread, in one reply or in several at once.
 func TestOutputLimitLikeRedis(t *testing.T) {
 	const alone = "GET large\r\n"
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m", "--client-output-buffer-limit", "normal 1mb 0 0")
-		m.quietly("SETRANGE", "large", 3_000_000, "x")
-		m.quietly("SETRANGE", "part", 300_000, "x")
+		m.mustDo("SETRANGE", "large", 3_000_000, "x")
+		m.mustDo("SETRANGE", "part", 300_000, "x")
 		for range 100 {
-			m.quietly("RPUSH", "list", strings.Repeat("x", 30_000))
+			m.mustDo("RPUSH", "list", strings.Repeat("x", 30_000))
 		}
 		for _, ask := range []string{
 			alone, "PING\r\n" + alone, "LRANGE list 0 -1\r\n", strings.Repeat("GET part\r\n", 10), strings.Repeat("GET part\r\n", 2),
@@ -29,7 +29,7 @@ func TestOutputLimitLikeRedis(t *testing.T) {
 				p.t.Fatal(err)
 			}
 			got, _ := io.Copy(io.Discard, conn) // a reset ends the output too
-			p.note("%.40q: %d bytes", ask, got)
+			p.recordf("%.40q: %d bytes", ask, got)
 		}
 	})
 }
@@ -37,15 +37,15 @@ func TestOutputLimitLikeRedis(t *testing.T) {
 // TestBufferSizesLikeRedis compares what CLIENT LIST says about large buffers. The sizes need not be equal, only of the same order.
 func TestBufferSizesLikeRedis(t *testing.T) {
 	const mb = 1 << 20
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m")
-		m.quietly("SETRANGE", "large", 20*mb, "x")
+		m.mustDo("SETRANGE", "large", 20*mb, "x")
 		// seen waits until a field has about the given size. Then it records which other fields have that size, and which are small.
 		seen := func(name, field string, about int) {
 			var line string
 			eventually(p.t, field+" of "+name, func() error {
-				line = regexp.MustCompile(`name=` + name + ` .*`).FindString(fmt.Sprint(m.quietly("CLIENT", "LIST")))
-				if !near(sizeIn(line, field), about) {
+				line = regexp.MustCompile(`name=` + name + ` .*`).FindString(fmt.Sprint(m.mustDo("CLIENT", "LIST")))
+				if !sameOrderOfMagnitude(sizeIn(line, field), about) {
 					return errors.New(line)
 				}
 				return nil
@@ -53,11 +53,11 @@ func TestBufferSizesLikeRedis(t *testing.T) {
 			for _, f := range []string{"qbuf", "argv-mem", "multi-mem", "rbs", "rbp", "obl", "omem", "tot-mem"} {
 				switch have := sizeIn(line, f); {
 				case have <= 64<<10:
-					p.note("%s: %s is small", name, f)
-				case near(have, about):
-					p.note("%s: %s is about %d", name, f, about)
+					p.recordf("%s: %s is small", name, f)
+				case sameOrderOfMagnitude(have, about):
+					p.recordf("%s: %s is about %d", name, f, about)
 				default:
-					p.note("%s: %s", name, line)
+					p.recordf("%s: %s", name, line)
 				}
 			}
 		}
@@ -91,8 +91,8 @@ func TestBufferSizesLikeRedis(t *testing.T) {
 	})
 }
 
-// near reports whether two sizes are of the same order.
-func near(a, b int) bool { return a >= b/4 && a <= b*4 }
+// sameOrderOfMagnitude reports whether two sizes are of the same order.
+func sameOrderOfMagnitude(a, b int) bool { return a >= b/4 && a <= b*4 }
 
 func sizeIn(line, field string) int {
 	found := regexp.MustCompile(` ` + field + `=(\d+)`).FindStringSubmatch(line)
@@ -105,13 +105,13 @@ func sizeIn(line, field string) int {
 
 // TestLongLinesLikeRedis sends inline commands of about the longest length allowed.
 func TestLongLinesLikeRedis(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m")
 		for _, size := range []int{60_000, 100_000, 1_000_000} {
 			conn := dialCompat(p.t, m.addr)
 			_, _ = io.WriteString(conn, "PING "+strings.Repeat("x", size)+"\r\n")
 			line, _ := conn.r.ReadString('\n')
-			p.note("%d: %.60s", size, line)
+			p.recordf("%d: %.60s", size, line)
 		}
 	})
 }

@@ -11,33 +11,33 @@ import (
 	"redislab/node/host"
 )
 
-// delayedNet is a network on which a node notices the end of a connection only when the test is over.
-type delayedNet struct {
+// lateCloseNet is a network on which a node notices the end of a connection only when the test is over.
+type lateCloseNet struct {
 	host.SystemNet
 	over <-chan struct{}
 }
 
-func (l *delayedNet) Listen(network, address string) (net.Listener, error) {
+func (l *lateCloseNet) Listen(network, address string) (net.Listener, error) {
 	ln, err := l.SystemNet.Listen(network, address)
-	return delayedListener{ln, l.over}, err
+	return lateCloseListener{ln, l.over}, err
 }
 
-type delayedListener struct {
+type lateCloseListener struct {
 	net.Listener
 	over <-chan struct{}
 }
 
-func (l delayedListener) Accept() (net.Conn, error) {
+func (l lateCloseListener) Accept() (net.Conn, error) {
 	conn, err := l.Listener.Accept()
-	return delayedConn{conn, l.over}, err
+	return lateCloseConn{conn, l.over}, err
 }
 
-type delayedConn struct {
+type lateCloseConn struct {
 	net.Conn
 	over <-chan struct{}
 }
 
-func (c delayedConn) Read(p []byte) (int, error) {
+func (c lateCloseConn) Read(p []byte) (int, error) {
 	size, err := c.Conn.Read(p)
 	if err != nil {
 		<-c.over
@@ -45,9 +45,9 @@ func (c delayedConn) Read(p []byte) (int, error) {
 	return size, err
 }
 
-// nodeOn starts a node on a network, nil for the system's with the event loop.
-func nodeOn(t *testing.T, network Net, args ...string) *Node {
-	n := startOn(t, Config{
+// startNodeOnNet starts a node on a network, nil for the system's with the event loop.
+func startNodeOnNet(t *testing.T, network Net, args ...string) *Node {
+	n := startNodeOnPort(t, Config{
 		Args: append([]string{"--bind", "127.0.0.1", "--port", "0", "--save", ""}, args...),
 		Net:  network, WorkDir: t.TempDir(), AnyPort: true, NoSync: true, Logger: slog.New(slog.DiscardHandler),
 	})
@@ -74,8 +74,8 @@ func TestClientIsRemovedBeforeItSeesTheClose(t *testing.T) {
 		{name: "user deleted", other: []any{"ACL", "DELUSER", "ann"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			for _, network := range []Net{nil, &delayedNet{over: t.Context().Done()}} {
-				n := nodeOn(t, network)
+			for _, network := range []Net{nil, &lateCloseNet{over: t.Context().Done()}} {
+				n := startNodeOnNet(t, network)
 				other := testClient(t, n.Addr().String())
 				mustDo(t, other, "SET", "large", large)
 				for range 10 {
@@ -105,7 +105,7 @@ func TestKilledReplicationLinksAreGoneAtOnce(t *testing.T) {
 	for kind, killer := range map[string]string{"replica": master.Options().Addr, "master": replica.Options().Addr} {
 		mustDo(t, replica, "REPLICAOF", "NO", "ONE")
 		replicaOf(t, replica, n.Addr().String())
-		inSync(t, master, replica)
+		awaitInSync(t, master, replica)
 		p := testClient(t, killer).Pipeline()
 		p.Do(t.Context(), "CLIENT", "KILL", "TYPE", kind)
 		list := p.Do(t.Context(), "CLIENT", "LIST", "TYPE", kind)
@@ -136,12 +136,12 @@ func (p *pipeNet) Accept() (net.Conn, error) {
 func TestClientThatQuitsAndDoesNotRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := &pipeNet{conns: make(chan net.Conn)}
-		n := nodeOn(t, network, "--protected-mode", "no", "--hz", "1")
+		n := startNodeOnNet(t, network, "--protected-mode", "no", "--hz", "1")
 		ours, theirs := net.Pipe()
 		network.conns <- theirs
 		listed := func() (count int) {
 			synctest.Wait()
-			n.host.Look(func() { count = len(n.clients) })
+			n.host.Inspect(func() { count = len(n.clients) })
 			return count
 		}
 		conn := &rawConn{t: t, Conn: ours}

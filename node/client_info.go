@@ -10,15 +10,15 @@ import (
 // Since these releases, CLIENT LIST and INFO count watched keys.
 const watchCountsSince = version.Redis74 | version.Valkey80
 
-// infoLine returns the client's line in CLIENT LIST.
-func (c *client) infoLine() string { return c.formatLine(c.name, c.userName()) }
+// clientListLine returns the client's line in CLIENT LIST.
+func (c *client) clientListLine() string { return c.formatLine(c.name, c.userName()) }
 
-// logLine is infoLine for the log. With hide-user-data-from-log, Valkey leaves out who the client is.
+// logLine is clientListLine for the log. With hide-user-data-from-log, Valkey leaves out who the client is.
 func (c *client) logLine() string {
 	if c.n.version.Behaves(version.Valkey80) && c.n.hidesUserData() {
-		return c.formatLine(hiddenData, hiddenData)
+		return c.formatLine(userDataPlaceholder, userDataPlaceholder)
 	}
-	return c.infoLine()
+	return c.clientListLine()
 }
 
 func (c *client) formatLine(name, user string) string {
@@ -30,7 +30,7 @@ func (c *client) formatLine(name, user string) string {
 	queued := -1
 	multiMem := 0
 	if c.multi != nil {
-		queued, multiMem = len(c.multi.queue), c.multi.size
+		queued, multiMem = len(c.multi.queue), c.multi.argBytes
 	}
 	events := "r"
 	first, blocks, rest := c.outputBacklog()
@@ -39,18 +39,18 @@ func (c *client) formatLine(name, user string) string {
 	}
 	watch := ""
 	if n.version.Behaves(watchCountsSince) {
-		watch = fmt.Sprintf(" watch=%d", len(c.watched))
+		watch = fmt.Sprintf(" watch=%d", len(c.watchedKeys))
 	}
 	line := fmt.Sprintf("id=%d addr=%s laddr=%s fd=%d name=%s age=%d idle=%d flags=%s db=%d sub=%d psub=%d ssub=%d multi=%d%s qbuf=%d qbuf-free=%d argv-mem=%d multi-mem=%d rbs=%d rbp=%d obl=%d oll=%d omem=%d tot-mem=%d events=%s cmd=%s user=%s redir=%d resp=%d",
-		c.id, c.addr, c.laddr, c.fd(), name, (n.nowMs-c.created)/1000, (n.nowMs-c.lastActive)/1000, c.flagLetters(), c.db.ID,
-		n.hub.Channels.Count(c), n.hub.Patterns.Count(c), n.hub.Shard.Count(c), queued, watch,
-		len(c.in), max(cap(c.in)-len(c.in), 0), c.argvMemory(), multiMem, min(cap(c.w.Buf), outputBlockSize), c.out.peak,
-		first, blocks, rest, c.memory(), events, cmd, user, c.trackingRedirectID(), c.w.Proto)
+		c.id, c.addr, c.laddr, c.fd(), name, (n.nowMs-c.createdAt)/1000, (n.nowMs-c.lastActiveAt)/1000, c.flagLetters(), c.db.ID,
+		n.pubsub.Channels.Count(c), n.pubsub.Patterns.Count(c), n.pubsub.Shard.Count(c), queued, watch,
+		len(c.queryBuf), max(cap(c.queryBuf)-len(c.queryBuf), 0), c.argvMemory(), multiMem, min(cap(c.w.Buf), outputBlockSize), c.out.peakBytes,
+		first, blocks, rest, c.memoryBytes(), events, cmd, user, c.trackingRedirectID(), c.w.Proto)
 	if n.version.Behaves(version.Redis72) {
 		line += fmt.Sprintf(" lib-name=%s lib-ver=%s", c.libName, c.libVer)
 	}
 	if n.version.Behaves(version.Valkey80) {
-		line += fmt.Sprintf(" tot-net-in=%d tot-net-out=%d tot-cmds=%d", c.bytesIn, c.bytesOut, c.commands)
+		line += fmt.Sprintf(" tot-net-in=%d tot-net-out=%d tot-cmds=%d", c.bytesIn, c.bytesOut, c.commandCount)
 	}
 	return line
 }
@@ -68,22 +68,22 @@ func (c *client) flagLetters() string {
 		on     bool
 		letter byte
 	}{
-		{c.is(flagMonitor), 'O'},
+		{c.hasFlag(flagMonitor), 'O'},
 		{c.isReplica(), 'S'},
-		{c.is(flagMaster), 'M'},
-		{c.n.hub.Count(c) > 0, 'P'},
+		{c.hasFlag(flagMaster), 'M'},
+		{c.n.pubsub.Count(c) > 0, 'P'},
 		{c.multi != nil, 'x'},
 		{c.block != nil, 'b'},
 		{c.tracking != nil, 't'},
 		{c.tracking != nil && c.tracking.redirectBroken, 'R'},
 		{c.tracking != nil && c.tracking.bcast, 'B'},
-		{c.is(flagDirtyCAS), 'd'},
-		{c.is(flagCloseAfter), 'c'},
-		{c.is(flagCloseNow), 'A'},
+		{c.hasFlag(flagDirtyCAS), 'd'},
+		{c.hasFlag(flagCloseAfterReply), 'c'},
+		{c.hasFlag(flagCloseNow), 'A'},
 		{strings.HasSuffix(c.addr, ":0"), 'U'},
-		{c.is(flagReadOnly), 'r'},
-		{c.is(flagNoEvict), 'e'},
-		{c.is(flagNoTouch), 'T'},
+		{c.hasFlag(flagReadOnly), 'r'},
+		{c.hasFlag(flagNoEvict), 'e'},
+		{c.hasFlag(flagNoTouch), 'T'},
 	} {
 		if f.on {
 			b.WriteByte(f.letter)

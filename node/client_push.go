@@ -11,14 +11,14 @@ const replyBeforePushSince = version.Redis72
 // push sends the client a message that is not a reply. write must write one whole message.
 func (c *client) push(write func(w *resp.Writer)) {
 	n := c.n
-	if c == n.current && c.executing() && n.version.Behaves(replyBeforePushSince) && !c.is(flagCloseNow) {
-		if c.heldPushes == nil {
+	if c == n.currentClient && c.isExecuting() && n.version.Behaves(replyBeforePushSince) && !c.hasFlag(flagCloseNow) {
+		if c.deferredPushes == nil {
 			n.tracking.clientsWithHeld++
 			n.tracking.active = true // so that trackAfterCommand runs
 		}
-		w := resp.Writer{Proto: c.w.Proto, Buf: c.heldPushes}
+		w := resp.Writer{Proto: c.w.Proto, Buf: c.deferredPushes}
 		write(&w)
-		c.heldPushes = w.Buf
+		c.deferredPushes = w.Buf
 	} else {
 		mark := c.beginPush()
 		write(&c.w)
@@ -29,11 +29,11 @@ func (c *client) push(write func(w *resp.Writer)) {
 
 // flushHeldPushes sends the messages that have waited for the reply to the client's command.
 func (c *client) flushHeldPushes() {
-	if c.heldPushes == nil {
+	if c.deferredPushes == nil {
 		return
 	}
-	mark, held := c.beginPush(), c.heldPushes
-	c.heldPushes = nil
+	mark, held := c.beginPush(), c.deferredPushes
+	c.deferredPushes = nil
 	c.n.tracking.clientsWithHeld--
 	c.w.Raw(held)
 	c.endPush(mark)

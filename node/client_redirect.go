@@ -11,11 +11,11 @@ import (
 // Outside a cluster, a replica sends those clients to its master that have asked for it with CLIENT CAPA REDIRECT. They can still read
 // from the replica after READONLY.
 
-// clientCapa ignores capabilities that it doesn't know, so that newer clients can name theirs.
-func clientCapa(ctx *command.Ctx) {
+// cmdClientCapa ignores capabilities that it doesn't know, so that newer clients can name theirs.
+func cmdClientCapa(ctx *command.Ctx) {
 	for _, word := range ctx.Argv[2:] {
-		if isWord(word, "redirect") {
-			ctx.Client.(*client).flags |= flagRedirect
+		if argEqualsFold(word, "redirect") {
+			ctx.Client.(*client).flags |= flagCapaRedirect
 		}
 	}
 	ctx.OK()
@@ -23,26 +23,26 @@ func clientCapa(ctx *command.Ctx) {
 
 // mayUseReadOnly reports whether the client may set a flag that needs a cluster otherwise: that of READONLY and READWRITE.
 func (c *client) mayUseReadOnly(flag clientFlags) bool {
-	return flag == flagReadOnly && (c.is(flagRedirect) || c.n.version.Behaves(version.Valkey80))
+	return flag == flagReadOnly && (c.hasFlag(flagCapaRedirect) || c.n.version.Behaves(version.Valkey80))
 }
 
-// needsRedirect reports whether a command of a client with flagRedirect must go to the node's master.
+// needsRedirect reports whether a command of a client with flagCapaRedirect must go to the node's master.
 func (n *Node) needsRedirect(c *client, spec *command.Spec, flags command.Flags) bool {
 	if spec.Name == "exec" && c.multi != nil {
-		flags |= c.multi.flags
+		flags |= c.multi.combinedFlags
 	}
-	return n.cluster == nil && n.isReplica() && !c.is(flagMaster) && (flags&command.Write != 0 || flags&command.ReadOnly != 0 && !c.is(flagReadOnly))
+	return n.cluster == nil && n.isReplica() && !c.hasFlag(flagMaster) && (flags&command.Write != 0 || flags&command.ReadOnly != 0 && !c.hasFlag(flagReadOnly))
 }
 
 // redirectToMaster replies with the master's address, or lets the command wait and returns true. In the middle of a FAILOVER both nodes are
 // replicas, and would send the client back and forth.
 func (n *Node) redirectToMaster(c *client, spec *command.Spec, argv [][]byte) (waits bool) {
-	if n.replica.Handover() == repl.FailoverRunning {
+	if n.replica.FailoverState() == repl.FailoverRunning {
 		n.pause.postpone(c, argv)
 		return true
 	}
 	n.cmdStats[spec.ID].rejected++
 	master := n.replica.View().Master
-	c.redirect(spec, fmt.Sprintf(command.ErrRedirectF, master.Host, master.Port))
+	c.replyRedirect(spec, fmt.Sprintf(command.ErrRedirectF, master.Host, master.Port))
 	return false
 }

@@ -9,14 +9,14 @@ import (
 // clientTable holds the connected clients by ID.
 type clientTable map[uint64]*client
 
-// byID returns all clients in the order in which they connected.
-func (t clientTable) byID() []*client {
+// sortedByID returns all clients in the order in which they connected.
+func (t clientTable) sortedByID() []*client {
 	return slices.SortedFunc(maps.Values(t), func(a, b *client) int { return cmp.Compare(a.id, b.id) })
 }
 
-// byActivity returns all clients, those first that were active last.
-func (t clientTable) byActivity() []*client {
-	return slices.SortedFunc(maps.Values(t), func(a, b *client) int { return cmp.Compare(b.lastActive, a.lastActive) })
+// sortedByActivity returns all clients, those first that were active last.
+func (t clientTable) sortedByActivity() []*client {
+	return slices.SortedFunc(maps.Values(t), func(a, b *client) int { return cmp.Compare(b.lastActiveAt, a.lastActiveAt) })
 }
 
 // inEvictionOrder returns the clients that maxmemory-clients applies to, the largest first.
@@ -27,13 +27,13 @@ func (t clientTable) inEvictionOrder() (list []*client) {
 		}
 	}
 	slices.SortFunc(list, func(a, b *client) int {
-		return cmp.Or(cmp.Compare(b.memoryAccount.bucket, a.memoryAccount.bucket), cmp.Compare(a.memoryAccount.since, b.memoryAccount.since))
+		return cmp.Or(cmp.Compare(b.memoryAccount.bucket, a.memoryAccount.bucket), cmp.Compare(a.memoryAccount.moveNumber, b.memoryAccount.moveNumber))
 	})
 	return list
 }
 
-// count returns the number of clients of a type, as clientTypeName returns it.
-func (t clientTable) count(kind string) (count int) {
+// countOfType returns the number of clients of a type, as clientTypeName returns it.
+func (t clientTable) countOfType(kind string) (count int) {
 	for _, c := range t {
 		if c.clientTypeName() == kind {
 			count++
@@ -55,7 +55,7 @@ func (t clientTable) countBlockedWithTimeout() (count int) {
 // countWatching returns the number of clients that watch keys.
 func (t clientTable) countWatching() (count int) {
 	for _, c := range t {
-		if len(c.watched) > 0 {
+		if len(c.watchedKeys) > 0 {
 			count++
 		}
 	}

@@ -11,21 +11,21 @@ import (
 
 // trackingOptions holds the tracking options of a client.
 type trackingOptions struct {
-	redirect       uint64 // the client that gets the messages instead, 0 for none
-	redirectBroken bool   // … and had gone when there was a message
+	redirectClientID uint64 // the client that gets the messages instead, 0 for none
+	redirectBroken   bool   // … and had gone when there was a message
 
 	optin, optout, noloop bool
 
-	overrideNext bool // CLIENT CACHING: the next command is the exception
-	bcast        bool
-	newPrefixes  []string // prefixes that the current command adds
-	prefixes     tracking.Names
+	cachingOverride bool // CLIENT CACHING: the next command is the exception
+	bcast           bool
+	newPrefixes     []string // prefixes that the current command adds
+	prefixes        tracking.PrefixSet
 }
 
 // trackingState is the node's part of client-side caching.
 type trackingState struct {
 	active          bool // false while there is nothing to do: no client tracks, no key is remembered, and no message is held
-	clients         int  // number of clients that track
+	clientCount     int  // number of clients that track
 	readers         tracking.Readers
 	prefixes        tracking.Prefixes
 	deferred        []deferredInvalidation // messages for the client whose command is running: its reply comes first
@@ -42,12 +42,12 @@ type deferredInvalidation struct {
 func (s *trackingState) track(c *client, opts trackingOptions) {
 	if c.tracking == nil {
 		c.tracking = &trackingOptions{}
-		s.clients++
+		s.clientCount++
 	}
 	if opts.bcast && len(opts.newPrefixes) == 0 {
 		opts.newPrefixes = []string{""}
 	}
-	opts.prefixes, opts.overrideNext = c.tracking.prefixes, c.tracking.overrideNext
+	opts.prefixes, opts.cachingOverride = c.tracking.prefixes, c.tracking.cachingOverride
 	for _, prefix := range opts.newPrefixes {
 		s.prefixes.Add(prefix, c.id)
 		opts.prefixes.Add(prefix)
@@ -65,13 +65,13 @@ func (s *trackingState) untrack(c *client) {
 		s.prefixes.Remove(prefix, c.id)
 	}
 	c.tracking = nil
-	s.clients--
+	s.clientCount--
 }
 
 // recordReads records which keys a command has read.
 func (s *trackingState) recordReads(c *client, spec *command.Spec, argv [][]byte) {
 	k := c.tracking
-	if k.bcast || k.optin && !k.overrideNext || k.optout && k.overrideNext || spec.Flags&command.PubSub != 0 {
+	if k.bcast || k.optin && !k.cachingOverride || k.optout && k.cachingOverride || spec.Flags&command.PubSub != 0 {
 		return
 	}
 	keys, _ := spec.Keys(argv)
@@ -80,13 +80,13 @@ func (s *trackingState) recordReads(c *client, spec *command.Spec, argv [][]byte
 	}
 }
 
-// invalidate reports a changed key: now to the clients that have read it, and at the end of the batch to those that track its prefix.
-func (n *Node) invalidate(key []byte) {
+// invalidateKey reports a changed key: now to the clients that have read it, and at the end of the batch to those that track its prefix.
+func (n *Node) invalidateKey(key []byte) {
 	by := uint64(0)
-	if n.current != nil && n.current.executing() {
-		by = n.current.id
+	if n.currentClient != nil && n.currentClient.isExecuting() {
+		by = n.currentClient.id
 	}
-	n.tracking.prefixes.Changed(key, by)
+	n.tracking.prefixes.RecordChange(key, by)
 	n.invalidateReaders(key)
 }
 
@@ -101,7 +101,7 @@ func (n *Node) invalidateReaders(key []byte) {
 	list.Bulk(key)
 	for _, id := range readers {
 		c := n.clients[id]
-		if c != nil && c.tracking != nil && !c.tracking.bcast && !(c.tracking.noloop && c == n.current) {
+		if c != nil && c.tracking != nil && !c.tracking.bcast && !(c.tracking.noloop && c == n.currentClient) {
 			n.sendOrDeferInvalidation(c, list.Buf)
 		}
 	}
@@ -113,7 +113,7 @@ func (n *Node) invalidateAll() {
 		return
 	}
 	n.tracking.readers = tracking.Readers{}
-	for _, c := range n.clients.byID() {
+	for _, c := range n.clients.sortedByID() {
 		if c.tracking != nil {
 			n.sendOrDeferInvalidation(c, nil)
 		}
@@ -122,30 +122,30 @@ func (n *Node) invalidateAll() {
 
 // sendOrDeferInvalidation is tell, except that the client whose command is running gets the reply first.
 func (n *Node) sendOrDeferInvalidation(c *client, keys []byte) {
-	if c == n.current && c.executing() {
+	if c == n.currentClient && c.isExecuting() {
 		n.tracking.deferred = append(n.tracking.deferred, deferredInvalidation{c.tracking, keys})
 		return
 	}
 	n.sendInvalidation(c, c.tracking, keys)
 }
 
-// executing reports whether a command of the client has passed the checks and is running.
-func (c *client) executing() bool { return c.ctx.Argv != nil }
+// isExecuting reports whether a command of the client has passed the checks and is running.
+func (c *client) isExecuting() bool { return c.ctx.Argv != nil }
 
 const invalidationChannel = "__redis__:invalidate"
 
 // sendInvalidation sends a list of keys to the client, or to the client that it redirects to. keys is encoded; nil stands for all keys.
 func (n *Node) sendInvalidation(c *client, opts *trackingOptions, keys []byte) {
 	to := c
-	if opts.redirect != 0 {
-		to = n.clients[opts.redirect]
+	if opts.redirectClientID != 0 {
+		to = n.clients[opts.redirectClientID]
 	}
 	if to == nil {
 		opts.redirectBroken = true
-		sendRedirectBroken(c, opts.redirect)
+		sendRedirectBroken(c, opts.redirectClientID)
 		return
 	}
-	if to.w.Proto < 3 && (opts.redirect == 0 || n.hub.Count(to) == 0) {
+	if to.w.Proto < 3 && (opts.redirectClientID == 0 || n.pubsub.Count(to) == 0) {
 		return // a RESP2 connection can only get replies and channel messages
 	}
 	if keys == nil {
@@ -182,12 +182,12 @@ func (n *Node) trackAfterCommand(c *client, argv [][]byte) {
 	s := &n.tracking
 	c.flushHeldPushes()
 	n.sendDeferredInvalidations(c)
-	s.active = s.clients > 0 || s.readers.Len() > 0 || s.clientsWithHeld > 0
-	if c.tracking == nil || !c.tracking.overrideNext || c.multi != nil || c.is(flagPaused) {
+	s.active = s.clientCount > 0 || s.readers.Len() > 0 || s.clientsWithHeld > 0
+	if c.tracking == nil || !c.tracking.cachingOverride || c.multi != nil || c.hasFlag(flagPaused) {
 		return
 	}
-	if spec, _ := n.table.Lookup(argv); spec == nil || spec.Parent != "client" {
-		c.tracking.overrideNext = false
+	if spec, _ := n.commandTable.Lookup(argv); spec == nil || spec.Parent != "client" {
+		c.tracking.cachingOverride = false
 	}
 }
 
@@ -202,7 +202,7 @@ func (n *Node) sendDeferredInvalidations(c *client) {
 
 // broadcastInvalidations tells the clients that track prefixes which keys a batch of commands has changed.
 func (n *Node) broadcastInvalidations() {
-	for _, news := range n.tracking.prefixes.Take() {
+	for _, news := range n.tracking.prefixes.TakeInvalidations() {
 		all := encodeKeyList(news.Keys, 0)
 		for _, id := range news.Clients {
 			c, keys := n.clients[id], all
@@ -240,7 +240,7 @@ func encodeKeyList(changes []tracking.Change, except uint64) []byte {
 // if that was not enough, the next call removes more.
 func (n *Node) trimTrackingTable() {
 	s, limit := &n.tracking, n.settings.maxTrackedKeys
-	if s.clients == 0 || limit == 0 {
+	if s.clientCount == 0 || limit == 0 {
 		return
 	}
 	for range 100 * (s.overLimitStreak + 1) {
@@ -248,7 +248,7 @@ func (n *Node) trimTrackingTable() {
 			s.overLimitStreak = 0
 			return
 		}
-		n.invalidateReaders([]byte(s.readers.Any(n.rand)))
+		n.invalidateReaders([]byte(s.readers.RandomKey(n.rand)))
 	}
 	s.overLimitStreak++
 }

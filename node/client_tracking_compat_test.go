@@ -33,20 +33,20 @@ type clientGroup struct {
 }
 
 const (
-	partyNames = "abcd"
-	firstID    = 50 // ID of a; the others follow
-	fence      = "that is all"
+	groupConnNames = "abcd"
+	firstID        = 50 // ID of a; the others follow
+	endMarker      = "that is all"
 )
 
 func newClientGroup(t *testing.T, addr string) *clientGroup {
 	p := &clientGroup{t: t, addr: addr, conns: map[byte]*compatConn{}, waiting: map[byte]bool{}}
-	for i := range len(partyNames) {
+	for i := range len(groupConnNames) {
 		c := dialCompat(t, addr)
 		for c.step(t, "client id", nil) < fmt.Sprintf(": %d\n", firstID+i) {
 			c.Close()
 			c = dialCompat(t, addr)
 		}
-		p.conns[partyNames[i]] = c
+		p.conns[groupConnNames[i]] = c
 	}
 	p.control = dialCompat(t, addr)
 	return p
@@ -93,8 +93,8 @@ func (p *clientGroup) step(line string) string {
 	if !p.waiting[who] {
 		p.collect(&b, who) // its command must be done before the others are asked
 	}
-	for i := range len(partyNames) {
-		if name := partyNames[i]; p.conns[name] != nil && !p.waiting[name] {
+	for i := range len(groupConnNames) {
+		if name := groupConnNames[i]; p.conns[name] != nil && !p.waiting[name] {
 			p.collect(&b, name)
 		}
 	}
@@ -108,13 +108,13 @@ func texts(argv [][]byte) (all []string) {
 	return all
 }
 
-// figures matches what INFO and CLIENT INFO say about tracking.
-var figures = regexp.MustCompile(`tracking_\w+:\d+|\bflags=\w+|\bredir=\S+`)
+// trackingFieldsPattern matches what INFO and CLIENT INFO say about tracking.
+var trackingFieldsPattern = regexp.MustCompile(`tracking_\w+:\d+|\bflags=\w+|\bredir=\S+`)
 
 // collect writes to b what a connection gets before the reply to a PING.
 func (p *clientGroup) collect(b *strings.Builder, name byte) {
 	c := p.conns[name]
-	if _, err := c.Write(resp.AppendCommand(nil, "ping", fence)); err != nil {
+	if _, err := c.Write(resp.AppendCommand(nil, "ping", endMarker)); err != nil {
 		p.t.Fatal(err)
 	}
 	var got []string
@@ -123,11 +123,11 @@ func (p *clientGroup) collect(b *strings.Builder, name byte) {
 		if err != nil {
 			p.t.Fatalf("%c: after %q: %v", name, got, err)
 		}
-		if v.Text == fence || len(v.Items) == 2 && v.Items[1].Text == fence {
+		if v.Text == endMarker || len(v.Items) == 2 && v.Items[1].Text == endMarker {
 			break
 		}
 		line := oneLine(v)
-		if found := figures.FindAllString(line, -1); found != nil {
+		if found := trackingFieldsPattern.FindAllString(line, -1); found != nil {
 			line = strings.Join(found, " ")
 		}
 		got = append(got, line)
@@ -172,7 +172,7 @@ func TestCachingLikeRedis(t *testing.T) {
 
 // TestRandomCachingLikeRedis lets four clients track, read and write at random.
 func TestRandomCachingLikeRedis(t *testing.T) {
-	recording.Need(t)
+	recording.RequireServer(t)
 	for seed := range uint64(6) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
@@ -181,7 +181,7 @@ func TestRandomCachingLikeRedis(t *testing.T) {
 			ours.anyOrder, real.anyOrder = true, true
 			var steps []string
 			for range 1500 {
-				step := randomCaching(r)
+				step := randomCachingStep(r)
 				steps = append(steps, step)
 				if want, got := real.step(step), ours.step(step); want != got {
 					t.Fatalf("after\n%s\n(- redis-server, + node)\n%s", strings.Join(steps[max(0, len(steps)-25):], "\n"), cmp.Diff(want, got))
@@ -202,8 +202,8 @@ func sortPushes(got []string) {
 	}
 }
 
-// randomCaching returns one step: a pipeline of up to four commands.
-func randomCaching(r *rand.Rand) string {
+// randomCachingStep returns one step: a pipeline of up to four commands.
+func randomCachingStep(r *rand.Rand) string {
 	pick := func(words string) string { all := strings.Split(words, "|"); return all[r.IntN(len(all))] }
 	key := func() string { return pick("a1|a2|ab1|b1|b2|c") }
 	one := func() string {

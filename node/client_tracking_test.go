@@ -32,7 +32,7 @@ func TestCacheIsNeverStale(t *testing.T) {
 					key := fmt.Sprintf("k%d", i%7)
 					writer.step(t, fmt.Sprintf("set %s %d", key, i), nil)
 					// The server sends the invalidation of a write before the reply to anything that is asked later.
-					reader.atLeast.Store(key, i)
+					reader.lastWritten.Store(key, i)
 				}
 			})
 			for i := 0; ; i++ {
@@ -56,9 +56,9 @@ func TestCacheIsNeverStale(t *testing.T) {
 // cachingReader is a client with a cache.
 type cachingReader struct {
 	*compatConn
-	cache   map[string]int
-	atLeast sync.Map // key → the value that the writer knows to be written last
-	hits    int
+	cache       map[string]int
+	lastWritten sync.Map // key → the value that the writer knows to be written last
+	hits        int
 }
 
 func newCachingReader(t *testing.T, addr, mode string) *cachingReader {
@@ -72,7 +72,7 @@ func newCachingReader(t *testing.T, addr, mode string) *cachingReader {
 
 // check reads a key and fails if the value is older than the last known write.
 func (c *cachingReader) check(t *testing.T, key string) {
-	oldest, _ := c.atLeast.LoadOrStore(key, 0)
+	oldest, _ := c.lastWritten.LoadOrStore(key, 0)
 	c.ask(t, "ping") // also reads the invalidations that the server has sent before
 	value, cached := c.cache[key]
 	if cached {
@@ -107,7 +107,7 @@ func (c *cachingReader) ask(t *testing.T, argv ...string) string {
 
 // TestPrefixesCountLikeRedis checks that a client with too many prefixes is evicted, and that another client stays.
 func TestPrefixesCountLikeRedis(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m", "--maxmemory-clients", "400000")
 		track := func(from, to int) []byte {
 			words := []string{"CLIENT", "TRACKING", "ON", "BCAST"}
@@ -120,20 +120,20 @@ func TestPrefixesCountLikeRedis(t *testing.T) {
 		if _, err := stays.Write(track(0, 50)); err != nil {
 			p.t.Fatal(err)
 		}
-		p.note("%s", stays.step(p.t, "ping", nil))
-		m.fields("stats", "evicted_clients")
+		p.recordf("%s", stays.step(p.t, "ping", nil))
+		m.recordInfoFields("stats", "evicted_clients")
 		for from := 0; from < 8000; from += 1000 { // no command is large enough by itself
 			_, _ = goes.Write(track(from, from+1000)) // the client may have been evicted already
 		}
-		m.until("stats", "evicted_clients", "1")
-		m.until("clients", "tracking_clients", "1")
-		p.note("%s", stays.step(p.t, "ping", nil))
+		m.awaitField("stats", "evicted_clients", "1")
+		m.awaitField("clients", "tracking_clients", "1")
+		p.recordf("%s", stays.step(p.t, "ping", nil))
 	})
 }
 
 // TestPrefixOverlapsLikeRedis asks for random prefixes, some of which overlap with each other or with earlier ones.
 func TestPrefixOverlapsLikeRedis(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		r := rand.New(rand.NewPCG(12, 13))
 		conn := dialCompat(p.t, p.start("m").addr)
 		for range 400 {
@@ -148,14 +148,14 @@ func TestPrefixOverlapsLikeRedis(t *testing.T) {
 			if r.IntN(12) == 0 {
 				line = "client tracking off"
 			}
-			p.note("%s: %s", line, conn.step(p.t, line, nil))
+			p.recordf("%s: %s", line, conn.step(p.t, line, nil))
 		}
-		p.note("%s", conn.step(p.t, "client trackinginfo", nil))
+		p.recordf("%s", conn.step(p.t, "client trackinginfo", nil))
 	})
 }
 
-// TestLateOverlap sends prefixes of which the last two overlap. Redis 7.0 replies first with the error and then with OK.
-func TestLateOverlap(t *testing.T) {
+// TestLastTrackingPrefixesOverlap sends prefixes of which the last two overlap. Redis 7.0 replies first with the error and then with OK.
+func TestLastTrackingPrefixesOverlap(t *testing.T) {
 	conn := dialCompat(t, testNode(t).Addr().String())
 	if got := conn.step(t, "client tracking on bcast prefix a prefix b prefix bb", nil); !strings.Contains(got, "'b' overlaps with another provided prefix 'bb'") {
 		t.Errorf("got %q, want it to contain %q", got, "'b' overlaps with another provided prefix 'bb'")

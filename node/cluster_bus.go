@@ -23,7 +23,7 @@ func (n *Node) openBus() (int, error) {
 	port := int(n.directives.Int("cluster-port"))
 	anyPort := port == 0 && n.cfg.AnyPort
 	if port == 0 {
-		port = n.plainPort() + busPortOffset
+		port = n.plaintextPort() + busPortOffset
 		if n.directives.Bool("tls-cluster") {
 			port = int(n.directives.Int("tls-port")) + busPortOffset
 		}
@@ -50,20 +50,20 @@ func (n *Node) openBus() (int, error) {
 func (n *Node) clusterAccept(conn net.Conn) {
 	c := n.cluster
 	id := c.machine.NewConn()
-	if n.tls.cluster.Load() {
+	if n.tls.forCluster.Load() {
 		conn = n.tls.config.Load().Accept(conn, "yes") // the other side needs a certificate, whatever tls-auth-clients says
 	}
 	c.links.Serve(id, conn)
 	n.verbosef("Accepting cluster node connection from %s", conn.RemoteAddr())
-	n.clusterStep(cluster.Accepted{Conn: id, Remote: hostOf(addrText(conn.RemoteAddr())), Local: hostOf(addrText(conn.LocalAddr()))})
+	n.clusterStep(cluster.Accepted{Conn: id, Remote: hostOfAddr(addrString(conn.RemoteAddr())), Local: hostOfAddr(addrString(conn.LocalAddr()))})
 }
 
 func (n *Node) clusterSend(out cluster.Send) {
 	c := n.cluster
-	if c.encodedPacket != out.Packet {
-		c.encoded, c.encodedPacket = bus.Append(c.encoded[:0], out.Packet), out.Packet
+	if c.lastPacket != out.Packet {
+		c.lastPacketBytes, c.lastPacket = bus.Append(c.lastPacketBytes[:0], out.Packet), out.Packet
 	}
-	c.links.Send(out.Conn, c.encoded)
+	c.links.Send(out.Conn, c.lastPacketBytes)
 }
 
 // closeListeners closes the bus port.
@@ -76,7 +76,7 @@ func (c *clusterShell) closeListeners() {
 // clusterInputs tells the machine what happens on the connections of the bus.
 type clusterInputs struct{ n *Node }
 
-func (n *Node) clusterLinks() *link.Links[cluster.ConnID, *bus.Packet] {
+func (n *Node) newClusterLinks() *link.Links[cluster.ConnID, *bus.Packet] {
 	parse := bus.ParseFull
 	if n.version.Offers(version.Valkey80) { // light headers
 		parse = bus.Parse
@@ -88,7 +88,7 @@ func (n *Node) clusterLinks() *link.Links[cluster.ConnID, *bus.Packet] {
 
 // LinkUp implements link.Machine.
 func (c clusterInputs) LinkUp(id cluster.ConnID, local net.Addr) {
-	c.n.clusterStep(cluster.LinkUp{Conn: id, Local: hostOf(addrText(local))})
+	c.n.clusterStep(cluster.LinkUp{Conn: id, Local: hostOfAddr(addrString(local))})
 }
 
 // Receive implements link.Machine.

@@ -75,8 +75,8 @@ func (s *unknownPeer) next() *bus.Packet {
 	}
 }
 
-// packetOf returns a packet from a sender that no node knows.
-func packetOf(kind bus.Type, change func(wire []byte)) []byte {
+// packetFromUnknownSender returns a packet from a sender that no node knows.
+func packetFromUnknownSender(kind bus.Type, change func(wire []byte)) []byte {
 	var own slot.Set
 	own.Add(0, 16383)
 	wire := bus.Append(nil, &bus.Packet{Type: kind, Sender: strings.Repeat("a", 40), Flags: bus.Master | bus.Myself, Port: unusedBusPort(), BusPort: unusedBusPort(), Slots: &own,
@@ -96,17 +96,17 @@ func TestUnknownNodesOnTheBus(t *testing.T) {
 		packet []byte
 		want   string // what comes back when a PING follows
 	}{
-		{"ping", packetOf(bus.Ping, nil), "pong"},
-		{"pong", packetOf(bus.Pong, nil), "pong"},
-		{"fail", packetOf(bus.Fail, nil), "pong"},
-		{"update", packetOf(bus.Update, nil), "pong"},
-		{"publish", packetOf(bus.Publish, nil), "pong"},
-		{"a vote", packetOf(bus.AuthAck, nil), "pong"},
-		{"an election", packetOf(bus.AuthRequest, nil), "pong"},
-		{"a manual failover", packetOf(bus.MFStart, nil), "pong"},
-		{"another version", packetOf(bus.Ping, func(b []byte) { b[9] = 2 }), "pong"},
-		{"another length", packetOf(bus.Ping, func(b []byte) { b[15] = 1 }), "pong"},
-		{"an unknown type", packetOf(bus.Ping, func(b []byte) { b[13] = 200 }), "pong"},
+		{"ping", packetFromUnknownSender(bus.Ping, nil), "pong"},
+		{"pong", packetFromUnknownSender(bus.Pong, nil), "pong"},
+		{"fail", packetFromUnknownSender(bus.Fail, nil), "pong"},
+		{"update", packetFromUnknownSender(bus.Update, nil), "pong"},
+		{"publish", packetFromUnknownSender(bus.Publish, nil), "pong"},
+		{"a vote", packetFromUnknownSender(bus.AuthAck, nil), "pong"},
+		{"an election", packetFromUnknownSender(bus.AuthRequest, nil), "pong"},
+		{"a manual failover", packetFromUnknownSender(bus.MFStart, nil), "pong"},
+		{"another version", packetFromUnknownSender(bus.Ping, func(b []byte) { b[9] = 2 }), "pong"},
+		{"another length", packetFromUnknownSender(bus.Ping, func(b []byte) { b[15] = 1 }), "pong"},
+		{"an unknown type", packetFromUnknownSender(bus.Ping, func(b []byte) { b[13] = 200 }), "pong"},
 		{"a browser", []byte("GET / HTTP/1.1\r\n\r\n"), "closed"},
 		{"a client", []byte("*1\r\n$4\r\nPING\r\n"), "closed"},
 		{"a length that cannot be", []byte("RCmb\x00\x00\x00\x10"), "closed"},
@@ -116,7 +116,7 @@ func TestUnknownNodesOnTheBus(t *testing.T) {
 		m.do("cluster", "addslots", 1, 2, 3)
 		for _, c := range cases {
 			s := dialBus(t, m.busPort)
-			_, _ = s.conn.Write(append(c.packet, packetOf(bus.Ping, nil)...))
+			_, _ = s.conn.Write(append(c.packet, packetFromUnknownSender(bus.Ping, nil)...))
 			if got := s.nextPacketType(); got != c.want {
 				t.Errorf("%v: %s: hears %s, want %s", m, c.name, got, c.want)
 			}
@@ -145,10 +145,10 @@ func TestUpdateLeavesOutUnclaimedSlots(t *testing.T) {
 		}
 		t.Cleanup(func() { l.Close() })
 		busPort := l.Addr().(*net.TCPAddr).Port
-		m.end()
+		m.kill()
 		conf := fmt.Sprintf("%s :0@0 myself,master - 0 0 5 connected 0\n%s 127.0.0.1:<nobody>@<nobody> master - 0 0 3 connected 1-3\n%s 127.0.0.1:<nobody>@%d master - 0 0 2 connected\n"+
 			"vars currentEpoch 5 lastVoteEpoch 0\n", m.id, owner, late, busPort)
-		if err := os.WriteFile(filepath.Join(m.dir, "nodes.conf"), []byte(withNobody(conf)), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(m.dir, "nodes.conf"), []byte(expandUnusedPort(conf)), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		m.start("--cluster-node-timeout", "60000")
@@ -187,9 +187,9 @@ func TestSecondConnectionOfANode(t *testing.T) {
 	t.Parallel()
 	known := strings.Repeat("b", 40)
 	for _, m := range startMembers(t, "or") {
-		m.end()
+		m.kill()
 		conf := fmt.Sprintf("%s :0@0 myself,master - 0 0 5 connected 0\n%s 127.0.0.1:<nobody>@<nobody> master - 0 0 3 connected 1-3\nvars currentEpoch 5 lastVoteEpoch 0\n", m.id, known)
-		if err := os.WriteFile(filepath.Join(m.dir, "nodes.conf"), []byte(withNobody(conf)), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(m.dir, "nodes.conf"), []byte(expandUnusedPort(conf)), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		m.start("--cluster-node-timeout", "60000")
@@ -235,7 +235,7 @@ func TestGarbageOnTheBus(t *testing.T) {
 		if kind == bus.Meet {
 			continue // a MEET is trusted: the node would connect to the address in it
 		}
-		wire := packetOf(kind, func(b []byte) {
+		wire := packetFromUnknownSender(kind, func(b []byte) {
 			for range r.IntN(20) {
 				b[8+r.IntN(len(b)-8)] = byte(r.Uint32())
 			}
@@ -258,7 +258,7 @@ func TestGarbageOnTheBus(t *testing.T) {
 func TestBusBufferLimit(t *testing.T) {
 	t.Parallel()
 	a, b := testNode(t, clusterArgs...), testNode(t, clusterArgs...)
-	meet(t, a, b)
+	meetAndAwaitLinks(t, a, b)
 	c := testClient(t, a.Addr().String())
 	if err := c.ConfigSet(t.Context(), "cluster-link-sendbuf-limit", "1mb").Err(); err != nil {
 		t.Fatal(err)
@@ -281,7 +281,7 @@ func TestBusBufferLimit(t *testing.T) {
 func TestClusterConfigSet(t *testing.T) {
 	t.Parallel()
 	a, b := testNode(t, clusterArgs...), testNode(t, clusterArgs...)
-	meet(t, a, b)
+	meetAndAwaitLinks(t, a, b)
 	ca, cb := testClient(t, a.Addr().String()), testClient(t, b.Addr().String())
 	for name, value := range map[string]string{"cluster-announce-hostname": "one.example.org", "cluster-announce-port": "7777", "cluster-replica-no-failover": "yes"} {
 		if err := ca.ConfigSet(t.Context(), name, value).Err(); err != nil {

@@ -24,26 +24,26 @@ func (n *Node) cmdCluster(ctx *command.Ctx) {
 		return
 	}
 	c := ctx.Client.(*client)
-	in := cluster.Command{Proto: ctx.Proto, Plain: c.isPlaintext(), IPv6: c.isIPv6(), FromMaster: c.is(flagMaster), Args: argStrings(ctx, 1)}
+	in := cluster.Command{Proto: ctx.Proto, Plain: c.isPlaintext(), IPv6: c.isIPv6(), FromMaster: c.hasFlag(flagMaster), Args: argStrings(ctx, 1)}
 	switch ctx.Spec.Name {
 	case "failover":
-		in.Client = c.infoLine()
+		in.Client = c.clientListLine()
 	case "setslot":
 		if n.holdSetSlot(ctx, in) {
 			return
 		}
 	}
-	ctx.Raw(n.askCluster(in))
+	ctx.Raw(n.runClusterCommand(in))
 }
 
-// askCluster returns the machine's reply, or nil if the node has ended.
-func (n *Node) askCluster(in cluster.Command) []byte {
+// runClusterCommand returns the machine's reply, or nil if the node has ended.
+func (n *Node) runClusterCommand(in cluster.Command) []byte {
 	c := n.cluster
 	c.lastCommandID++
 	in.ID = c.lastCommandID
 	n.clusterStep(in)
-	answer := c.answers[in.ID]
-	delete(c.answers, in.ID)
+	answer := c.repliesByCommandID[in.ID]
+	delete(c.repliesByCommandID, in.ID)
 	return answer
 }
 
@@ -74,15 +74,15 @@ func (n *Node) debugDropPackets(ctx *command.Ctx) {
 // debugClusterLink closes connections of the bus: DEBUG CLUSTERLINK KILL to|from|all node.
 func (n *Node) debugClusterLink(ctx *command.Ctx) {
 	direction := ctx.Argv[3]
-	all := isWord(direction, "all")
+	all := argEqualsFold(direction, "all")
 	switch {
-	case !isWord(ctx.Argv[2], "kill"):
+	case !argEqualsFold(ctx.Argv[2], "kill"):
 		ctx.Error(command.UnknownSubcommandOrArgs(ctx.Argv))
 	case n.cluster == nil:
 		ctx.Error(command.ErrDebugNoCluster)
-	case !n.cluster.machine.KillLinks(ctx.Arg(4), all || isWord(direction, "to"), all || isWord(direction, "from")):
+	case !n.cluster.machine.KillLinks(ctx.Arg(4), all || argEqualsFold(direction, "to"), all || argEqualsFold(direction, "from")):
 		ctx.Error(fmt.Sprintf(command.ErrUnknownNodeF, ctx.Arg(4)))
-	case !all && !isWord(direction, "to") && !isWord(direction, "from"):
+	case !all && !argEqualsFold(direction, "to") && !argEqualsFold(direction, "from"):
 		ctx.Error(fmt.Sprintf(command.ErrUnknownDirectionF, direction))
 	default:
 		n.runClusterOutputs()
@@ -90,18 +90,18 @@ func (n *Node) debugClusterLink(ctx *command.Ctx) {
 	}
 }
 
-// connections returns the number of bus connections for INFO: one to each other node, and one back from it.
-func (c *clusterShell) connections() int {
+// busConnectionCount returns the number of bus connections for INFO: one to each other node, and one back from it.
+func (c *clusterShell) busConnectionCount() int {
 	if c == nil {
 		return 0
 	}
 	return 2 * (c.machine.Known() - 1)
 }
 
-// memory returns how many bytes wait to be sent on the bus.
-func (c *clusterShell) memory() int64 {
+// queuedBusBytes returns how many bytes wait to be sent on the bus.
+func (c *clusterShell) queuedBusBytes() int64 {
 	if c == nil {
 		return 0
 	}
-	return int64(c.links.AllQueued())
+	return int64(c.links.TotalQueuedBytes())
 }

@@ -27,19 +27,19 @@ type pairCase struct {
 
 // clusterPair is two nodes of one kind.
 type clusterPair struct {
-	addrs [2]string
-	names [2]string // IDs
-	conns map[string]*compatConn
+	addrs   [2]string
+	nodeIDs [2]string // IDs
+	conns   map[string]*compatConn
 }
 
 func (c *pairCase) compare(t *testing.T) { c.compareWith(t, version.Redis70, recording.Open(t)) }
 
 func (c *pairCase) compareWith(t *testing.T, v version.Version, said *recording.Recording) {
 	args := append([]string{"--cluster-enabled", "yes", "--cluster-node-timeout", "15000"}, c.args...)
-	ours := c.hold(t, newPair(t, func() string { return nodeOf(t, v, t.TempDir(), args...).Addr().String() }))
-	sameAs(t, said, ours, func() []exchange {
-		return c.hold(t, newPair(t, func() string {
-			return peerOf(t, v, t.TempDir(), append(args, "--cluster-port", strconv.Itoa(freeport.For(t)))...)
+	ours := c.runScript(t, newPair(t, func() string { return startNodeOfVersion(t, v, t.TempDir(), args...).Addr().String() }))
+	sameAnswersAs(t, said, ours, func() []exchange {
+		return c.runScript(t, newPair(t, func() string {
+			return startPeerOfVersion(t, v, t.TempDir(), append(args, "--cluster-port", strconv.Itoa(freeport.For(t)))...)
 		}))
 	})
 }
@@ -51,16 +51,16 @@ func newPair(t *testing.T, start func() string) *clusterPair {
 		p.addrs[i] = start()
 	}
 	a, b := p.conn(t, "a"), p.conn(t, "A")
-	p.names = [2]string{strings.Fields(a.step(t, "cluster myid", nil))[1], strings.Fields(b.step(t, "cluster myid", nil))[1]}
+	p.nodeIDs = [2]string{strings.Fields(a.step(t, "cluster myid", nil))[1], strings.Fields(b.step(t, "cluster myid", nil))[1]}
 	a.step(t, "cluster addslotsrange 0 8191", nil)
 	b.step(t, "cluster addslotsrange 8192 16383", nil)
 	a.step(t, "cluster set-config-epoch 1", nil)
 	b.step(t, "cluster set-config-epoch 2", nil)
 	_, rest, _ := strings.Cut(b.step(t, "cluster nodes", nil), "@")
 	busPort := rest[:strings.IndexAny(rest, ", ")]
-	a.step(t, p.fill("cluster meet 127.0.0.1 $port2 ")+busPort, nil)
+	a.step(t, p.expandIDs("cluster meet 127.0.0.1 $port2 ")+busPort, nil)
 	for _, c := range []*compatConn{a, b} {
-		c.until(t, "cluster info", "cluster_state:ok")
+		c.repeatUntil(t, "cluster info", "cluster_state:ok")
 	}
 	return p
 }
@@ -82,17 +82,17 @@ func (p *clusterPair) conn(t *testing.T, name string) *compatConn {
 	return p.conns[name]
 }
 
-// fill replaces placeholders by IDs and ports; hide does the reverse.
-func (p *clusterPair) fill(text string) string {
-	return strings.NewReplacer("$1", p.names[0], "$2", p.names[1], "$port1", p.port(0), "$port2", p.port(1)).Replace(text)
+// expandIDs replaces placeholders by IDs and ports; hide does the reverse.
+func (p *clusterPair) expandIDs(text string) string {
+	return strings.NewReplacer("$1", p.nodeIDs[0], "$2", p.nodeIDs[1], "$port1", p.port(0), "$port2", p.port(1)).Replace(text)
 }
 
-func (p *clusterPair) hide(text string) string {
-	return strings.NewReplacer(p.names[0], "$1", p.names[1], "$2", p.port(0), "$port1", p.port(1), "$port2").Replace(text)
+func (p *clusterPair) hideIDs(text string) string {
+	return strings.NewReplacer(p.nodeIDs[0], "$1", p.nodeIDs[1], "$2", p.port(0), "$port1", p.port(1), "$port2").Replace(text)
 }
 
-// until repeats a command until the reply contains text.
-func (c *compatConn) until(t *testing.T, command, text string) {
+// repeatUntil repeats a command until the reply contains text.
+func (c *compatConn) repeatUntil(t *testing.T, command, text string) {
 	t.Helper()
 	eventually(t, command+" says "+text, func() error {
 		if reply := c.step(t, command, nil); !strings.Contains(reply, text) {
@@ -102,11 +102,11 @@ func (c *compatConn) until(t *testing.T, command, text string) {
 	})
 }
 
-// hidden lists what differs from run to run.
-var hidden = []hideRule{
-	on("client info", hideMatch(`(?s).*( flags=\S+ db=\S+ .*multi=\S+).*`, "$1")),
-	on("hello", hideInts), on("keys", sortItems(1)), on("pubsub shardchannels", sortItems(1)),
-	on("cluster slot-stats", hideTimes), on("blpop user1000", slotOrCluster), on("blpop {b}q", slotOrCluster),
+// clusterHideRules lists what differs from run to run.
+var clusterHideRules = []hideRule{
+	forCommand("client info", hideMatch(`(?s).*( flags=\S+ db=\S+ .*multi=\S+).*`, "$1")),
+	forCommand("hello", hideInts), forCommand("keys", sortItems(1)), forCommand("pubsub shardchannels", sortItems(1)),
+	forCommand("cluster slot-stats", hideTimes), forCommand("blpop user1000", slotOrCluster), forCommand("blpop {b}q", slotOrCluster),
 }
 
 // slotOrCluster hides why a waiting client gets an error: Redis may check the client before or after it notices that a slot is missing.
@@ -116,8 +116,8 @@ func slotOrCluster(_ []string, r *reply) {
 	}
 }
 
-// hold runs the script.
-func (c *pairCase) hold(t *testing.T, p *clusterPair) (log []exchange) {
+// runScript runs the script.
+func (c *pairCase) runScript(t *testing.T, p *clusterPair) (log []exchange) {
 	for line := range strings.Lines(c.script) {
 		line = strings.TrimSpace(line)
 		if line == "" || strings.HasPrefix(line, "#") {
@@ -133,10 +133,10 @@ func (c *pairCase) hold(t *testing.T, p *clusterPair) (log []exchange) {
 		}
 		if wait {
 			command, text, _ := strings.Cut(rest, " ~ ")
-			p.conn(t, name).until(t, p.fill(command), p.fill(text))
+			p.conn(t, name).repeatUntil(t, p.expandIDs(command), p.expandIDs(text))
 			continue
 		}
-		log = append(log, exchange{line, p.hide(p.conn(t, name).step(t, p.fill(rest), hidden))})
+		log = append(log, exchange{line, p.hideIDs(p.conn(t, name).step(t, p.expandIDs(rest), clusterHideRules))})
 	}
 	return log
 }
@@ -158,7 +158,7 @@ func TestClusterCompat(t *testing.T) {
 		for _, v := range recording.Later() {
 			t.Run(c.name+"@"+v.String(), func(t *testing.T) {
 				t.Parallel()
-				recording.NeedOf(t, v)
+				recording.RequireServerOf(t, v)
 				c.compareWith(t, v, nil)
 			})
 		}

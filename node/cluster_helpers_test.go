@@ -21,27 +21,27 @@ import (
 	"redislab/node/version"
 )
 
-// member is a cluster node under test: one of ours in this process, or a real redis-server. The test can kill it and start it again with
+// clusterMember is a cluster node under test: one of ours in this process, or a real redis-server. The test can kill it and start it again with
 // the same address and folder.
-type member struct {
+type clusterMember struct {
 	t             testing.TB
-	real          bool
+	isReal        bool
 	speaks        version.Version
 	dir           string
 	port, busPort int
 	id            string
 	c             *redis.Client
 	node          *Node  // nil for a real one
-	end           func() // ends the node as kill -9 does
+	kill          func() // ends the node as kill -9 does
 }
 
 // startMembers starts one node per letter: o is ours, r the real one.
-func startMembers(t testing.TB, kinds string, args ...string) []*member {
+func startMembers(t testing.TB, kinds string, args ...string) []*clusterMember {
 	t.Helper()
 	if strings.Contains(kinds, "r") {
-		recording.Need(t)
+		recording.RequireServer(t)
 	}
-	var list []*member
+	var list []*clusterMember
 	for _, kind := range kinds {
 		list = append(list, startMember(t, kind == 'r', version.Redis70, args...))
 	}
@@ -49,26 +49,26 @@ func startMembers(t testing.TB, kinds string, args ...string) []*member {
 }
 
 // startMember starts a real server of a version, or our node that speaks it.
-func startMember(t testing.TB, real bool, v version.Version, args ...string) *member {
+func startMember(t testing.TB, real bool, v version.Version, args ...string) *clusterMember {
 	t.Helper()
-	m := &member{t: t, real: real, speaks: v, dir: t.TempDir(), port: freeport.For(t), busPort: freeport.For(t)}
+	m := &clusterMember{t: t, isReal: real, speaks: v, dir: t.TempDir(), port: freeport.For(t), busPort: freeport.For(t)}
 	m.c = testClient(t, m.addr())
 	m.start(args...)
 	m.id = m.c.Do(t.Context(), "cluster", "myid").Val().(string)
 	return m
 }
 
-func (m *member) addr() string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(m.port)) }
+func (m *clusterMember) addr() string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(m.port)) }
 
-func (m *member) String() string {
-	if m.real {
+func (m *clusterMember) String() string {
+	if m.isReal {
 		return m.speaks.Title() + " at " + m.addr()
 	}
 	return "our node at " + m.addr()
 }
 
 // start starts the node, also after it has ended.
-func (m *member) start(args ...string) {
+func (m *clusterMember) start(args ...string) {
 	m.t.Helper()
 	file := filepath.Join(m.dir, "redis.conf")
 	conf := fmt.Sprintf("bind 127.0.0.1\nport %d\ncluster-port %d\ndir %s\nsave \"\"\ncluster-enabled yes\ncluster-node-timeout 500\n"+
@@ -77,26 +77,26 @@ func (m *member) start(args ...string) {
 		m.t.Fatal(err)
 	}
 	all := append([]string{file}, args...)
-	if m.real {
+	if m.isReal {
 		m.startReal(all)
 	} else {
-		m.node = startOn(m.t, Config{Args: append(all, "--speaks", m.speaks.String()), Logger: slog.New(slog.DiscardHandler)})
-		m.end = m.node.Kill
+		m.node = startNodeOnPort(m.t, Config{Args: append(all, "--speaks", m.speaks.String()), Logger: slog.New(slog.DiscardHandler)})
+		m.kill = m.node.Kill
 	}
-	m.t.Cleanup(m.end)
+	m.t.Cleanup(m.kill)
 	eventually(m.t, "the node answers", func() error { return m.c.Ping(m.t.Context()).Err() })
 }
 
-func (m *member) startReal(args []string) {
+func (m *clusterMember) startReal(args []string) {
 	m.t.Helper()
-	cmd := exec.Command(recording.NeedOf(m.t, m.speaks), args...)
+	cmd := exec.Command(recording.RequireServerOf(m.t, m.speaks), args...)
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
 	if err := cmd.Start(); err != nil {
 		m.t.Fatal(err)
 	}
 	ended := false
-	m.end = func() {
+	m.kill = func() {
 		if !ended {
 			ended = true
 			_ = cmd.Process.Kill()
@@ -109,7 +109,7 @@ func (m *member) startReal(args []string) {
 }
 
 // do runs a command that must succeed.
-func (m *member) do(words ...any) any {
+func (m *clusterMember) do(words ...any) any {
 	m.t.Helper()
 	v, err := m.c.Do(m.t.Context(), words...).Result()
 	if err != nil {
@@ -118,9 +118,9 @@ func (m *member) do(words ...any) any {
 	return v
 }
 
-// healthy returns an error while the cluster does not work as this node sees it. In a healthy cluster all nodes are known and up, all
+// checkHealthy returns an error while the cluster does not work as this node sees it. In a healthy cluster all nodes are known and up, all
 // slots are served, and a replica has its master's data.
-func (m *member) healthy(nodes int) error {
+func (m *clusterMember) checkHealthy(nodes int) error {
 	state, err := m.c.ClusterInfo(m.t.Context()).Result()
 	if err != nil {
 		return fmt.Errorf("%v: %w", m, err)
@@ -138,11 +138,11 @@ func (m *member) healthy(nodes int) error {
 }
 
 // awaitHealth waits until all members are healthy and see the same masters, replicas and slots.
-func awaitHealth(t testing.TB, members []*member) {
+func awaitHealth(t testing.TB, members []*clusterMember) {
 	t.Helper()
 	await(t, "the cluster is healthy", func() error {
 		for _, m := range members {
-			if err := m.healthy(len(members)); err != nil {
+			if err := m.checkHealthy(len(members)); err != nil {
 				return err
 			}
 			if mine, other := m.view(), members[0].view(); mine != other {
@@ -154,7 +154,7 @@ func awaitHealth(t testing.TB, members []*member) {
 }
 
 // view returns the role and the slots of each node, as this member sees them.
-func (m *member) view() string {
+func (m *clusterMember) view() string {
 	var lines []string
 	for line := range strings.Lines(m.c.ClusterNodes(m.t.Context()).Val()) {
 		f := strings.Fields(line)
@@ -165,7 +165,7 @@ func (m *member) view() string {
 }
 
 // awaitRole waits until the node is a replica of master, or a master itself if master is nil.
-func (m *member) awaitRole(master *member) {
+func (m *clusterMember) awaitRole(master *clusterMember) {
 	m.t.Helper()
 	await(m.t, "roles change", func() error {
 		role, err := replicationInfo(m.c)
@@ -181,15 +181,15 @@ func (m *member) awaitRole(master *member) {
 	})
 }
 
-// form joins the members to one cluster by commands. The first half are masters. Each master has one replica, at the
+// formCluster joins the members to one cluster by commands. The first half are masters. Each master has one replica, at the
 // same place in the second half.
-func form(t testing.TB, members []*member) {
+func formCluster(t testing.TB, members []*clusterMember) {
 	t.Helper()
 	formShards(t, members, len(members)/2, members...)
 }
 
 // formShards joins members to one cluster. The first ones are masters; the others replicate those in follows.
-func formShards(t testing.TB, members []*member, masters int, follows ...*member) {
+func formShards(t testing.TB, members []*clusterMember, masters int, follows ...*clusterMember) {
 	t.Helper()
 	for i, m := range members[:masters] {
 		m.do("cluster", "addslotsrange", i*slot.Count/masters, (i+1)*slot.Count/masters-1)

@@ -24,18 +24,18 @@ import (
 
 // clusterShell connects the machine to the node. Use it only between enter and leave.
 type clusterShell struct {
-	machine        *cluster.Machine
-	links          *link.Links[cluster.ConnID, *bus.Packet]
-	listeners      []net.Listener // listeners on the bus port
-	file           clusterFile
-	lastCommandID  uint64            // ID of the last Command
-	answers        map[uint64][]byte // replies to Commands, until cmdCluster takes them
-	refs           []command.KeyRef  // reused for the keys of each command that is routed
-	dropPacketType int               // type of packets that are dropped (DEBUG DROP-CLUSTER-PACKET-FILTER), -1 for none
-	pauseTimer     *host.Timer       // ends the pause of a manual failover
-	encoded        []byte            // the last packet as bytes, since many packets go to several nodes
-	encodedPacket  *bus.Packet
-	heldSetSlots   []*heldSetSlot
+	machine            *cluster.Machine
+	links              *link.Links[cluster.ConnID, *bus.Packet]
+	listeners          []net.Listener // listeners on the bus port
+	file               clusterFile
+	lastCommandID      uint64            // ID of the last Command
+	repliesByCommandID map[uint64][]byte // replies to Commands, until cmdCluster takes them
+	keyRefsScratch     []command.KeyRef  // reused for the keys of each command that is routed
+	dropPacketType     int               // type of packets that are dropped (DEBUG DROP-CLUSTER-PACKET-FILTER), -1 for none
+	pauseTimer         *host.Timer       // ends the pause of a manual failover
+	lastPacketBytes    []byte            // the last packet as bytes, since many packets go to several nodes
+	lastPacket         *bus.Packet
+	pendingSetSlots    []*pendingSetSlot
 
 	slotStatsEnabled bool // cluster-slot-stats-enabled
 	execSlot         int  // of the transaction that runs, while counting
@@ -45,8 +45,8 @@ func (n *Node) inCluster() bool {
 	return n.directives.Bool("cluster-enabled") && !n.directives.Sentinel()
 }
 
-// databases returns the number of databases. Since Redis 7.2, a cluster node has only one.
-func (n *Node) databases() int {
+// databaseCount returns the number of databases. Since Redis 7.2, a cluster node has only one.
+func (n *Node) databaseCount() int {
 	if n.inCluster() && n.version.Behaves(version.Redis72) {
 		return 1
 	}
@@ -56,23 +56,23 @@ func (n *Node) databases() int {
 // openCluster reads nodes.conf, creates the machine and opens the bus port. The node accepts connections there only from startCluster
 // on. The ports for clients are open already.
 func (n *Node) openCluster() error {
-	if count := n.directives.Int("databases"); count != int64(n.databases()) {
+	if count := n.directives.Int("databases"); count != int64(n.databaseCount()) {
 		n.warnf("WARNING: Changing databases number from %d to 1 since we are in cluster mode", count)
 		if err := n.directives.SetInternal("databases", "1"); err != nil {
 			return err
 		}
 	}
 	name := n.directives.String("cluster-config-file")
-	c := &clusterShell{answers: map[uint64][]byte{}, dropPacketType: -1, execSlot: noSlot, file: clusterFile{path: n.path(name), name: name, noSync: n.cfg.NoSync}}
+	c := &clusterShell{repliesByCommandID: map[uint64][]byte{}, dropPacketType: -1, execSlot: noSlot, file: clusterFile{path: n.filePath(name), name: name, noSync: n.cfg.NoSync}}
 	state, err := c.file.open(n.version)
 	if err != nil {
 		return err
 	}
 	n.cluster = c
-	c.links = n.clusterLinks()
+	c.links = n.newClusterLinks()
 	c.slotStatsEnabled = n.directives.Bool("cluster-slot-stats-enabled")
 	busPort, portErr := n.openBus()
-	c.machine = cluster.New(cluster.Config{Port: n.plainPort(), TLSPort: int(n.directives.Int("tls-port")), BusPort: busPort, Options: n.clusterOptions(), Data: clusterData{n}, AtOnce: n.cfg.ClusterAtOnce}, state, n.rand)
+	c.machine = cluster.New(cluster.Config{Port: n.plaintextPort(), TLSPort: int(n.directives.Int("tls-port")), BusPort: busPort, Options: n.clusterOptions(), Data: clusterData{n}, AtOnce: n.cfg.ClusterAtOnce}, state, n.rand)
 	n.runClusterOutputs()
 	if n.loading.Load != nil {
 		n.loading.KeepExpired = c.machine.IsReplica()
@@ -80,8 +80,8 @@ func (n *Node) openCluster() error {
 	return portErr
 }
 
-// errOtherDatabases stops the start of a cluster node whose data has keys outside database 0.
-var errOtherDatabases = errors.New("You can't have keys in a DB different than DB 0 when in Cluster mode. Exiting.")
+// errKeysOutsideDB0 stops the start of a cluster node whose data has keys outside database 0.
+var errKeysOutsideDB0 = errors.New("You can't have keys in a DB different than DB 0 when in Cluster mode. Exiting.")
 
 // startCluster joins the node to its cluster, with the data that has been loaded.
 func (n *Node) startCluster() error {
@@ -90,7 +90,7 @@ func (n *Node) startCluster() error {
 		return nil
 	}
 	if n.ks.Size() != n.ks.DB(0).Len() {
-		return errOtherDatabases
+		return errKeysOutsideDB0
 	}
 	c.machine.DataLoaded(n.now)
 	n.clusterTick()
@@ -142,7 +142,7 @@ func (n *Node) runClusterOutput(out cluster.Output) {
 	case cluster.Promote:
 		n.replicationStep(repl.Unfollow{})
 	case cluster.SlotsMoved:
-		n.slotsMoved(out)
+		n.onSlotsMoved(out)
 	case cluster.Flush:
 		n.flushForCluster()
 	case cluster.Pause:
@@ -154,9 +154,9 @@ func (n *Node) runClusterOutput(out cluster.Output) {
 	case cluster.Log:
 		n.logf(clusterLogLevels[out.Level], "%s", out.Text)
 	case cluster.Event:
-		n.emit(out.Kind, out.Fields...)
+		n.emitEvent(out.Kind, out.Fields...)
 	case cluster.Answer:
-		c.answers[out.ID] = out.Reply
+		c.repliesByCommandID[out.ID] = out.Reply
 	}
 }
 
@@ -207,7 +207,7 @@ func (n *Node) applyClusterOptions() {
 
 // ClusterView returns what the node knows of its cluster; ok is false if it is in none.
 func (n *Node) ClusterView() (view cluster.View, ok bool) {
-	n.host.Look(func() {
+	n.host.Inspect(func() {
 		if n.cluster != nil && n.cluster.machine != nil {
 			view, ok = n.cluster.machine.View(), true
 		}

@@ -103,8 +103,8 @@ func TestNodesConfIsLocked(t *testing.T) {
 	}
 }
 
-// meet introduces nodes to each other and waits until they are connected.
-func meet(t *testing.T, nodes ...*Node) {
+// meetAndAwaitLinks introduces nodes to each other and waits until they are connected.
+func meetAndAwaitLinks(t *testing.T, nodes ...*Node) {
 	t.Helper()
 	first := testClient(t, nodes[0].Addr().String())
 	for _, n := range nodes[1:] {
@@ -128,7 +128,7 @@ func meet(t *testing.T, nodes ...*Node) {
 
 func TestPublishInACluster(t *testing.T) {
 	a, b := testNode(t, clusterArgs...), testNode(t, clusterArgs...)
-	meet(t, a, b)
+	meetAndAwaitLinks(t, a, b)
 	conn := dialRaw(t, b)
 	conn.send("SUBSCRIBE news\r\n")
 	conn.expect("*3\r\n$9\r\nsubscribe\r\n$4\r\nnews\r\n:1\r\n")
@@ -141,7 +141,7 @@ func TestPublishInACluster(t *testing.T) {
 // What the command line and the tools show in cluster mode, and which commands it forbids.
 func TestClusterMode(t *testing.T) {
 	t.Parallel()
-	script := compatCase{hide: []hideRule{on("hello", hideInts)}, script: `
+	script := compatCase{hideRules: []hideRule{forCommand("hello", hideInts)}, script: `
 		hello 3
 		config get cluster-enabled
 		replicaof 127.0.0.1 5
@@ -162,9 +162,9 @@ func TestClusterMode(t *testing.T) {
 	if title := n.Settings().ProcTitle("redis-server"); !strings.HasSuffix(title, " [cluster]") {
 		t.Errorf("ps shows %q, want the suffix %q", title, " [cluster]")
 	}
-	got := script.hold(t, counted(t, n.Addr().String()))
+	got := script.runScript(t, awaitMastersCounted(t, n.Addr().String()))
 	sameAnswers(t, got, func() []exchange {
-		return script.hold(t, counted(t, redisPeer(t, t.TempDir(), "--cluster-enabled", "yes", "--cluster-port", strconv.Itoa(freeport.For(t)))))
+		return script.runScript(t, awaitMastersCounted(t, redisPeer(t, t.TempDir(), "--cluster-enabled", "yes", "--cluster-port", strconv.Itoa(freeport.For(t)))))
 	})
 }
 
@@ -178,8 +178,8 @@ func TestClusterCommandsWithoutACluster(t *testing.T) {
 		debug drop-cluster-packet-filter 1
 		debug clusterlink kill all aaa
 	`}
-	got := script.hold(t, testNode(t).Addr().String())
-	sameAnswers(t, got, func() []exchange { return script.hold(t, redisPeer(t, t.TempDir())) })
+	got := script.runScript(t, testNode(t).Addr().String())
+	sameAnswers(t, got, func() []exchange { return script.runScript(t, redisPeer(t, t.TempDir())) })
 }
 
 // A node starts with data that does not match its nodes.conf. It takes slots that nobody owns, and slots with other owners can be moved
@@ -193,7 +193,7 @@ func TestClusterNodeStartsWithData(t *testing.T) {
 	conn.send("MSET foo 1 bar 2\r\nSAVE\r\n") // slots 12182 and 5061
 	conn.expect("+OK\r\n+OK\r\n")
 	alone.Kill()
-	conf := other + withNobody(" 127.0.0.1:<nobody>@<nobody> master - 0 0 1 connected 5061\n") + strings.Repeat("a", 40) + " :0@0 myself,master - 0 0 0 connected 1\nvars currentEpoch 1 lastVoteEpoch 0\n"
+	conf := other + expandUnusedPort(" 127.0.0.1:<nobody>@<nobody> master - 0 0 1 connected 5061\n") + strings.Repeat("a", 40) + " :0@0 myself,master - 0 0 0 connected 1\nvars currentEpoch 1 lastVoteEpoch 0\n"
 	if err := os.WriteFile(filepath.Join(dir, "nodes.conf"), []byte(conf), 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -214,8 +214,8 @@ func TestClusterNodeStartsWithData(t *testing.T) {
 	if err == nil {
 		n.Kill()
 	}
-	if !errors.Is(err, errOtherDatabases) {
-		t.Errorf("with keys in another database: %v; want %v", err, errOtherDatabases)
+	if !errors.Is(err, errKeysOutsideDB0) {
+		t.Errorf("with keys in another database: %v; want %v", err, errKeysOutsideDB0)
 	}
 }
 
@@ -225,7 +225,7 @@ func TestClusterReplicaResumes(t *testing.T) {
 	t.Parallel()
 	for _, kinds := range []string{"oo", "ro"} {
 		members := startMembers(t, kinds)
-		form(t, members)
+		formCluster(t, members)
 		master, replica := members[0], members[1]
 		master.do("set", "a", 1)
 		await(t, "the replica has the key", func() error {
@@ -235,10 +235,10 @@ func TestClusterReplicaResumes(t *testing.T) {
 			return nil
 		})
 		replica.do("save")
-		replica.end()
+		replica.kill()
 		master.do("set", "b", 2)
 		replica.start()
-		sameKeys(t, master, replica)
+		awaitSameKeys(t, master, replica)
 		if stats := info(t, master.c, "stats"); stats["sync_full"] != "1" || stats["sync_partial_ok"] != "1" {
 			t.Errorf("%v has sent everything %s times, the rest %s times; want 1 full and 1 partial sync", master, stats["sync_full"], stats["sync_partial_ok"])
 		}

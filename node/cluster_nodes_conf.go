@@ -19,7 +19,7 @@ import (
 type clusterFile struct {
 	name, path string // the value of the directive, and the path of the file
 	noSync     bool   // the file need not survive a power failure
-	locked     *os.File
+	lockedFile *os.File
 	size       int
 }
 
@@ -38,7 +38,7 @@ func (f *clusterFile) lock() error {
 		file.Close()
 		return errClusterLocked
 	}
-	f.locked = file
+	f.lockedFile = file
 	return nil
 }
 
@@ -56,7 +56,7 @@ func (f *clusterFile) open(v version.Version) (state cluster.State, err error) {
 	if err != nil {
 		return state, err
 	}
-	text, err := io.ReadAll(f.locked)
+	text, err := io.ReadAll(f.lockedFile)
 	f.size = len(text)
 	if err == nil {
 		state, err = cluster.LoadAs(v, text)
@@ -87,7 +87,7 @@ func (f *clusterFile) save(out cluster.Save) error {
 		return f.lock()
 	}
 	f.close()
-	f.locked = file
+	f.lockedFile = file
 	return nil
 }
 
@@ -96,14 +96,14 @@ func (f *clusterFile) save(out cluster.Save) error {
 func (f *clusterFile) overwrite(text []byte) error {
 	emptyLines := func(count int) []byte { return bytes.Repeat([]byte{'\n'}, max(count, 0)) }
 	if more := emptyLines(len(text) - f.size); len(more) > 0 {
-		if _, err := f.locked.WriteAt(more, int64(f.size)); err != nil {
-			_ = f.locked.Truncate(int64(f.size))
+		if _, err := f.lockedFile.WriteAt(more, int64(f.size)); err != nil {
+			_ = f.lockedFile.Truncate(int64(f.size))
 			return fmt.Errorf("Failed making room in the cluster config file: %w", rootCause(err))
 		}
 	}
-	_, err := f.locked.WriteAt(append(text[:len(text):len(text)], emptyLines(f.size-len(text))...), 0)
+	_, err := f.lockedFile.WriteAt(append(text[:len(text):len(text)], emptyLines(f.size-len(text))...), 0)
 	if err == nil && len(text) < f.size {
-		err = f.locked.Truncate(int64(len(text)))
+		err = f.lockedFile.Truncate(int64(len(text)))
 	}
 	if err != nil {
 		return fmt.Errorf("Failed after writing to the cluster config file: %w", rootCause(err))
@@ -142,9 +142,9 @@ func (f *clusterFile) replace(file *os.File, text []byte) error {
 
 // close releases the lock.
 func (f *clusterFile) close() {
-	if f.locked != nil {
-		process.Unlock(f.locked)
-		f.locked.Close()
-		f.locked = nil
+	if f.lockedFile != nil {
+		process.Unlock(f.lockedFile)
+		f.lockedFile.Close()
+		f.lockedFile = nil
 	}
 }

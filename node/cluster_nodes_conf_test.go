@@ -18,7 +18,7 @@ func TestStateReplacesTheOldOne(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f.locked = locked
+	f.lockedFile = locked
 	defer f.close()
 	for i, c := range []struct {
 		length int

@@ -10,41 +10,41 @@ import (
 	"redislab/node/version"
 )
 
-// route returns the error reply if another node of the cluster must serve a command, or none can. It returns "" if this node may run the
-// command. flags must come from flagsOf, because a script that may write belongs on a master. EXEC is routed by its whole queue.
+// clusterRouteError returns the error reply if another node of the cluster must serve a command, or none can. It returns "" if this node may run the
+// command. flags must come from commandFlags, because a script that may write belongs on a master. EXEC is routed by its whole queue.
 // Commands from the master always run here.
-func (n *Node) route(c *client, spec *command.Spec, argv [][]byte, flags command.Flags) string {
+func (n *Node) clusterRouteError(c *client, spec *command.Spec, argv [][]byte, flags command.Flags) string {
 	if n.cluster.slotStatsEnabled {
 		n.countSlotInput(c, spec, argv, flags)
 	}
-	if !spec.Routed() && spec.Name != "exec" || c.is(flagMaster) {
+	if !spec.Routed() && spec.Name != "exec" || c.hasFlag(flagMaster) {
 		return ""
 	}
-	keys := routedKeys{n: n, refs: n.cluster.refs, channels: n.routedByChannel(spec)}
+	keys := routedKeys{n: n, refs: n.cluster.keyRefsScratch, areChannels: n.routedByChannel(spec)}
 	write := flags&command.Write != 0 // EXEC never counts as a write while the cluster is down
 	if spec.Name == "exec" && c.multi != nil {
-		if c.is(flagDirtyExec|flagDirtyCAS) && n.version.Behaves(version.Valkey80) {
+		if c.hasFlag(flagDirtyExec|flagDirtyCAS) && n.version.Behaves(version.Valkey80) {
 			return "" // Valkey has dropped the queue
 		}
 		for i := range c.multi.queue {
-			keys.channels = keys.channels || n.version.Behaves(routeChannelsInMultiSince) && n.routedByChannel(c.multi.queue[i].spec)
+			keys.areChannels = keys.areChannels || n.version.Behaves(routeChannelsInMultiSince) && n.routedByChannel(c.multi.queue[i].spec)
 			keys.add(c.multi.queue[i].spec, c.multi.queue[i].argv)
 		}
-		flags |= c.multi.flags
+		flags |= c.multi.combinedFlags
 	} else {
 		keys.add(spec, argv)
 	}
-	n.cluster.refs = keys.refs[:0]
+	n.cluster.keyRefsScratch = keys.refs[:0]
 	if keys.count == 0 {
 		return ""
 	}
 	return n.cluster.machine.Route(cluster.Query{
-		Slot: keys.slot, CrossSlot: keys.crossSlot, Keys: keys.count, Missing: keys.missing,
+		Slot: keys.slot, CrossSlot: keys.crossSlot, Keys: keys.count, Missing: keys.missingCount,
 		Write:    write,
-		Asking:   c.is(flagAsking) || spec.Flags&command.Asking != 0,
-		ReadOnly: c.is(flagReadOnly) && flags&command.Write == 0,
+		Asking:   c.hasFlag(flagAsking) || spec.Flags&command.Asking != 0,
+		ReadOnly: c.hasFlag(flagReadOnly) && flags&command.Write == 0,
 		Migrate:  spec.Name == "migrate",
-		PubSub:   keys.channels,
+		PubSub:   keys.areChannels,
 		Plain:    c.isPlaintext(),
 		IPv6:     c.isIPv6(),
 	})
@@ -61,15 +61,15 @@ func (n *Node) routedByChannel(spec *command.Spec) bool {
 
 // routedKeys collects what decides where one or several commands go.
 type routedKeys struct {
-	n          *Node
-	refs       []command.KeyRef // of the current command
-	channels   bool             // the names are shard channels, not keys
-	first      []byte
-	slot       int // of the first key
-	crossSlot  bool
-	count      int // without repetitions of the first key
-	missing    int
-	slotMoving bool // the slot is being moved, so it matters which keys are here
+	n            *Node
+	refs         []command.KeyRef // of the current command
+	areChannels  bool             // the names are shard channels, not keys
+	firstKey     []byte
+	slot         int // of the first key
+	crossSlot    bool
+	count        int // without repetitions of the first key
+	missingCount int
+	slotMoving   bool // the slot is being moved, so it matters which keys are here
 }
 
 func (k *routedKeys) add(spec *command.Spec, argv [][]byte) {
@@ -79,15 +79,15 @@ func (k *routedKeys) add(spec *command.Spec, argv [][]byte) {
 		at := slot.Of(key)
 		switch {
 		case k.count == 0:
-			k.first, k.slot, k.slotMoving = key, at, k.n.cluster.machine.SlotMoving(at)
+			k.firstKey, k.slot, k.slotMoving = key, at, k.n.cluster.machine.SlotMoving(at)
 		case at != k.slot:
 			k.crossSlot = true
-		case bytes.Equal(key, k.first):
+		case bytes.Equal(key, k.firstKey):
 			continue
 		}
 		k.count++
-		if k.slotMoving && !k.channels && !k.n.keyExists(key) {
-			k.missing++
+		if k.slotMoving && !k.areChannels && !k.n.keyExists(key) {
+			k.missingCount++
 		}
 	}
 }
@@ -100,9 +100,9 @@ func (n *Node) keyExists(key []byte) bool {
 	return n.ks.DB(0).Exists(key)
 }
 
-// redirect replies with the error from route. EXEC ends its transaction at once; another command in a transaction
+// replyRedirect replies with the error from route. EXEC ends its transaction at once; another command in a transaction
 // makes the later EXEC fail.
-func (c *client) redirect(spec *command.Spec, text string) {
+func (c *client) replyRedirect(spec *command.Spec, text string) {
 	switch {
 	case spec.Name == "exec":
 		c.n.discard(c)
@@ -114,10 +114,10 @@ func (c *client) redirect(spec *command.Spec, text string) {
 
 // endAsking must run after each command: ASKING applies to the next command, or to a whole transaction.
 func (c *client) endAsking(argv [][]byte) {
-	if c.multi != nil || c.is(flagPaused) {
+	if c.multi != nil || c.hasFlag(flagPaused) {
 		return
 	}
-	if spec, _ := c.n.table.Lookup(argv); spec == nil || spec.Name != "asking" {
+	if spec, _ := c.n.commandTable.Lookup(argv); spec == nil || spec.Name != "asking" {
 		c.flags &^= flagAsking
 	}
 }

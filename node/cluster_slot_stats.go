@@ -21,24 +21,24 @@ func (s *clusterShell) firstSlot(spec *command.Spec, argv [][]byte) int {
 	if !spec.Routed() {
 		return noSlot
 	}
-	if s.refs = spec.AppendRouted(s.refs[:0], argv); len(s.refs) == 0 {
+	if s.keyRefsScratch = spec.AppendRouted(s.keyRefsScratch[:0], argv); len(s.keyRefsScratch) == 0 {
 		return noSlot
 	}
-	return slot.Of(argv[s.refs[0].Pos])
+	return slot.Of(argv[s.keyRefsScratch[0].Pos])
 }
 
 // countSlotInput counts the bytes of a command that has arrived, even if it will be queued or refused. MULTI counts with its EXEC.
 func (n *Node) countSlotInput(c *client, spec *command.Spec, argv [][]byte, flags command.Flags) {
-	if c.is(flagScript) || n.pause.blocks(c, spec, flags) { // a postponed command comes here again
+	if c.hasFlag(flagScriptClient) || n.pause.blocks(c, spec, flags) { // a postponed command comes here again
 		return
 	}
 	s := n.cluster
-	at, size := s.firstSlot(spec, argv), commandLen(argv)
+	at, size := s.firstSlot(spec, argv), respCommandLen(argv)
 	if spec.Name == "exec" && c.multi != nil {
 		for i := 0; i < len(c.multi.queue) && at == noSlot; i++ {
 			at = s.firstSlot(c.multi.queue[i].spec, c.multi.queue[i].argv)
 		}
-		size += commandLen(multiArgv)
+		size += respCommandLen(multiArgv)
 	}
 	if spec.Name == "exec" {
 		s.execSlot = at
@@ -57,7 +57,7 @@ func (n *Node) countSlotCall(c *client, spec *command.Spec, argv [][]byte, took 
 	if spec.Name == "spublish" {
 		n.countSlotDelivery(string(argv[1]), len(argv[2]))
 	}
-	if n.unitDepth > 1 {
+	if n.executionUnitDepth > 1 {
 		return
 	}
 	at := n.cluster.firstSlot(spec, argv)
@@ -69,21 +69,21 @@ func (n *Node) countSlotCall(c *client, spec *command.Spec, argv [][]byte, took 
 	}
 	usage := n.cluster.machine.Usage(at)
 	usage.Microseconds += took.Microseconds()
-	if !c.replyMuted && !c.is(flagMaster) {
+	if !c.replyMuted && !c.hasFlag(flagMaster) {
 		usage.BytesOut += int64(c.w.Mark() - mark)
 	}
-	usage.BytesOut += n.propagatedLen() * int64(len(n.master.links))
+	usage.BytesOut += n.propagatedLen() * int64(len(n.master.replicaLinks))
 }
 
 // propagatedLen returns how many bytes the current unit adds to the replication stream, without a SELECT.
 func (n *Node) propagatedLen() (size int64) {
-	for i := range n.toPropagate {
-		if n.toPropagate[i].replicas {
-			size += commandLen(n.toPropagate[i].argv)
+	for i := range n.pendingPropagation {
+		if n.pendingPropagation[i].toReplicas {
+			size += respCommandLen(n.pendingPropagation[i].argv)
 		}
 	}
-	if len(n.toPropagate) > 1 {
-		size += commandLen(multiArgv) + commandLen(execArgv)
+	if len(n.pendingPropagation) > 1 {
+		size += respCommandLen(multiArgv) + respCommandLen(execArgv)
 	}
 	return size
 }
@@ -91,8 +91,8 @@ func (n *Node) propagatedLen() (size int64) {
 // countSlotDelivery counts a message of some size for each subscriber of a shard channel.
 func (n *Node) countSlotDelivery(channel string, size int) {
 	usage := n.cluster.machine.Usage(slot.Of([]byte(channel)))
-	for range n.hub.Shard.Subscribers(channel) {
-		usage.BytesOut += prefixLen(3) + bulkLen(len("smessage")) + bulkLen(len(channel)) + bulkLen(size)
+	for range n.pubsub.Shard.Subscribers(channel) {
+		usage.BytesOut += respHeaderLen(3) + respBulkLen(len("smessage")) + respBulkLen(len(channel)) + respBulkLen(size)
 	}
 }
 
@@ -103,19 +103,19 @@ func (n *Node) resetSlotUsage() {
 	}
 }
 
-// commandLen returns the length of a command in RESP.
-func commandLen(argv [][]byte) int64 {
-	size := prefixLen(len(argv))
+// respCommandLen returns the length of a command in RESP.
+func respCommandLen(argv [][]byte) int64 {
+	size := respHeaderLen(len(argv))
 	for _, arg := range argv {
-		size += bulkLen(len(arg))
+		size += respBulkLen(len(arg))
 	}
 	return size
 }
 
-func bulkLen(size int) int64 { return prefixLen(size) + int64(size+len("\r\n")) }
+func respBulkLen(size int) int64 { return respHeaderLen(size) + int64(size+len("\r\n")) }
 
-// prefixLen returns the length of the line that begins an array or a string of some size.
-func prefixLen(size int) int64 {
+// respHeaderLen returns the length of the line that begins an array or a string of some size.
+func respHeaderLen(size int) int64 {
 	length := int64(len("*0\r\n"))
 	for ; size >= 10; size /= 10 {
 		length++

@@ -12,8 +12,8 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// traffic is a client that keeps writing and reading through go-redis's cluster client while the cluster changes.
-type traffic struct {
+// trafficGenerator is a client that keeps writing and reading through go-redis's cluster client while the cluster changes.
+type trafficGenerator struct {
 	t      testing.TB
 	c      *redis.ClusterClient
 	stop   context.CancelFunc
@@ -25,11 +25,11 @@ type traffic struct {
 
 const trafficWorkers, trafficKeys = 2, 40
 
-func startTraffic(t testing.TB, members []*member) *traffic {
+func startTraffic(t testing.TB, members []*clusterMember) *trafficGenerator {
 	t.Helper()
 	c := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{members[0].addr(), members[1].addr()}, MaxRedirects: 10, ReadTimeout: testTimeout})
 	ctx, stop := context.WithCancel(t.Context())
-	tr := &traffic{t: t, c: c, stop: stop, acked: map[string]int{}}
+	tr := &trafficGenerator{t: t, c: c, stop: stop, acked: map[string]int{}}
 	for worker := range trafficWorkers {
 		tr.done.Go(func() {
 			for i := 0; ctx.Err() == nil; i++ {
@@ -41,7 +41,7 @@ func startTraffic(t testing.TB, members []*member) *traffic {
 	return tr
 }
 
-func (tr *traffic) write(ctx context.Context, key string, value int) {
+func (tr *trafficGenerator) write(ctx context.Context, key string, value int) {
 	err := tr.c.Set(ctx, key, value, 0).Err()
 	if ctx.Err() != nil {
 		return
@@ -55,9 +55,9 @@ func (tr *traffic) write(ctx context.Context, key string, value int) {
 	tr.acked[key] = value
 }
 
-// settle waits until every key was written again after a node was lost, so that no write from before is still being retried. It forgets all
+// awaitAllRewritten waits until every key was written again after a node was lost, so that no write from before is still being retried. It forgets all
 // errors up to then.
-func (tr *traffic) settle() {
+func (tr *trafficGenerator) awaitAllRewritten() {
 	tr.t.Helper()
 	began := false
 	await(tr.t, "the client goes on", func() error {
@@ -75,8 +75,8 @@ func (tr *traffic) settle() {
 	})
 }
 
-// unharmed fails the test if a write has failed or was lost since the start or the last settle.
-func (tr *traffic) unharmed(what string) {
+// checkNoWriteLost fails the test if a write has failed or was lost since the start or the last settle.
+func (tr *trafficGenerator) checkNoWriteLost(what string) {
 	tr.t.Helper()
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
@@ -94,8 +94,8 @@ func (tr *traffic) unharmed(what string) {
 	tr.failed = nil
 }
 
-// clusterTool runs redis-cli --cluster, which must succeed and print want.
-func clusterTool(t testing.TB, want string, args ...string) string {
+// runClusterCLI runs redis-cli --cluster, which must succeed and print want.
+func runClusterCLI(t testing.TB, want string, args ...string) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
@@ -108,7 +108,7 @@ func clusterTool(t testing.TB, want string, args ...string) string {
 }
 
 // reshard moves slots from one member to another.
-func reshard(t testing.TB, from, to *member, slots int) {
+func reshard(t testing.TB, from, to *clusterMember, slots int) {
 	t.Helper()
-	clusterTool(t, "Moving slot", "reshard", from.addr(), "--cluster-from", from.id, "--cluster-to", to.id, "--cluster-slots", strconv.Itoa(slots), "--cluster-yes")
+	runClusterCLI(t, "Moving slot", "reshard", from.addr(), "--cluster-from", from.id, "--cluster-to", to.id, "--cluster-slots", strconv.Itoa(slots), "--cluster-yes")
 }

@@ -17,7 +17,7 @@ import (
 func TestClusterCompatLater(t *testing.T) {
 	t.Parallel()
 	for _, v := range recording.Later() {
-		for _, c := range []pairCase{{name: "later", script: laterScript}, {name: "usage", script: usageScript}} {
+		for _, c := range []pairCase{{name: "later", script: laterVersionsScript}, {name: "usage", script: slotUsageScript}} {
 			if c.name == "usage" && !v.IsValkey() {
 				continue
 			}
@@ -29,7 +29,7 @@ func TestClusterCompatLater(t *testing.T) {
 	}
 }
 
-const laterScript = `
+const laterVersionsScript = `
 	mset b 1 {b}2 2
 	d| watch b
 	A| cluster setslot 3300 importing $1
@@ -54,7 +54,7 @@ const laterScript = `
 	cluster forget $2
 `
 
-const usageScript = `
+const slotUsageScript = `
 	set b 1
 	cluster slot-stats slotsrange 3300 3300
 	config set cluster-slot-stats-enabled yes
@@ -91,7 +91,7 @@ func hideTimes(_ []string, r *reply) {
 }
 
 // usageOf returns cpu-usec, network-bytes-in and network-bytes-out of the slot of a key.
-func (m *member) usageOf(key string) (usec, in, out int64) {
+func (m *clusterMember) usageOf(key string) (usec, in, out int64) {
 	at := slot.Of([]byte(key))
 	figures := m.do("cluster", "slot-stats", "slotsrange", at, at).([]any)[0].([]any)[1]
 	if list, ok := figures.([]any); ok {
@@ -102,7 +102,7 @@ func (m *member) usageOf(key string) (usec, in, out int64) {
 }
 
 // awaitText waits until the reply to a command contains a text.
-func (m *member) awaitText(text string, words ...any) {
+func (m *clusterMember) awaitText(text string, words ...any) {
 	m.t.Helper()
 	await(m.t, fmt.Sprint(words, " says ", text), func() error {
 		if reply := fmt.Sprint(m.c.Do(m.t.Context(), words...).Result()); !strings.Contains(reply, text) {
@@ -141,10 +141,10 @@ func TestSetSlotIsReplicated(t *testing.T) {
 	for name, real := range map[string]bool{"ours": false, "real": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			args := []string{"--cluster-node-timeout", calmTimeout, "--cluster-slot-stats-enabled", "yes", "--cluster-allow-replica-migration", "no"}
+			args := []string{"--cluster-node-timeout", generousNodeTimeout, "--cluster-slot-stats-enabled", "yes", "--cluster-allow-replica-migration", "no"}
 			master, target := startMember(t, real, version.Valkey80, args...), startMember(t, false, version.Valkey80, args...)
 			replica, ours := startMember(t, real, version.Valkey80, args...), startMember(t, false, version.All, args...)
-			members := []*member{master, target, replica, ours}
+			members := []*clusterMember{master, target, replica, ours}
 			formShards(t, members, 2, master, master)
 			master.do("set", "b", 1)
 			master.awaitText("2", "wait", 2, 100)
@@ -153,7 +153,7 @@ func TestSetSlotIsReplicated(t *testing.T) {
 				t.Errorf("%d bytes in, %d out; want %d and %d", in, out, set, ok+2*set)
 			}
 			master.do("cluster", "setslot", 3300, "migrating", target.id, "timeout", 0)
-			for _, m := range []*member{master, replica, ours} {
+			for _, m := range []*clusterMember{master, replica, ours} {
 				m.awaitText("[3300->-"+target.id+"]", "cluster", "nodes")
 			}
 			for _, m := range members[2:] {
@@ -175,7 +175,7 @@ func TestSetSlotIsReplicated(t *testing.T) {
 }
 
 // checkSetSlotTimeout keeps a replica from acknowledging.
-func checkSetSlotTimeout(t *testing.T, master, replica, target *member) {
+func checkSetSlotTimeout(t *testing.T, master, replica, target *clusterMember) {
 	replica.node.Pause()
 	defer replica.node.Resume()
 	err := master.c.Do(t.Context(), "cluster", "setslot", 1, "migrating", target.id, "timeout", 20).Err()
@@ -185,7 +185,7 @@ func checkSetSlotTimeout(t *testing.T, master, replica, target *member) {
 }
 
 // moveSlot moves the slot of a key with all its keys.
-func moveSlot(t testing.TB, key string, from, to *member, members []*member) {
+func moveSlot(t testing.TB, key string, from, to *clusterMember, members []*clusterMember) {
 	t.Helper()
 	at := slot.Of([]byte(key))
 	to.do("cluster", "setslot", at, "importing", from.id)
@@ -208,17 +208,17 @@ func TestClusterOfAllVersions(t *testing.T) {
 	t.Parallel()
 	kinds := []version.Version{version.Redis70, version.Redis74, version.Valkey80}
 	for _, v := range kinds {
-		recording.NeedOf(t, v)
+		recording.RequireServerOf(t, v)
 	}
-	calm := []string{"--cluster-node-timeout", calmTimeout, "--logfile", "log"}
-	var members []*member
+	calm := []string{"--cluster-node-timeout", generousNodeTimeout, "--logfile", "log"}
+	var members []*clusterMember
 	for _, v := range kinds {
 		members = append(members, startMember(t, true, v, calm...))
 	}
 	for range kinds {
 		members = append(members, startMember(t, false, version.All, calm...))
 	}
-	form(t, members)
+	formCluster(t, members)
 	client := startTraffic(t, members)
 	tags := [][2]string{{"{b}", "{user1000}"}, {"{c}", "{g}"}, {"{a}", "{d}"}} // two slots of each master
 	for place := range kinds {
@@ -228,8 +228,8 @@ func TestClusterOfAllVersions(t *testing.T) {
 		master.start(calm...)
 		master.awaitRole(replica)
 		awaitHealth(t, members)
-		client.settle()
-		for tag, way := range map[string][2]*member{tags[place][0]: {replica, members[next]}, tags[next][1]: {members[next], replica}} {
+		client.awaitAllRewritten()
+		for tag, way := range map[string][2]*clusterMember{tags[place][0]: {replica, members[next]}, tags[next][1]: {members[next], replica}} {
 			way[0].do("set", tag+"string", "v")
 			way[0].do("sadd", tag+"set", "x", "y")
 			way[0].do("xadd", tag+"stream", "1-1", "f", "v")
@@ -242,20 +242,20 @@ func TestClusterOfAllVersions(t *testing.T) {
 		master.awaitRole(nil)
 		replica.awaitRole(master)
 		awaitHealth(t, members)
-		client.unharmed("moved slots and a manual failover")
+		client.checkNoWriteLost("moved slots and a manual failover")
 		if now := awaitShard(t, master, replica); now != shard {
 			t.Errorf("the shard of %v was %v and is %v", master, shard, now)
 		}
 	}
 	client.stop()
 	for i, m := range members[:3] {
-		sameKeys(t, m, members[3+i])
+		awaitSameKeys(t, m, members[3+i])
 	}
-	checkWarnings(t, members)
+	checkNoPacketWarnings(t, members)
 }
 
 // awaitShard waits until a replica is in its master's shard, and returns the ID.
-func awaitShard(t testing.TB, master, replica *member) any {
+func awaitShard(t testing.TB, master, replica *clusterMember) any {
 	t.Helper()
 	if master.speaks != version.Redis70 {
 		replica.awaitText(master.do("cluster", "myshardid").(string), "cluster", "myshardid")
@@ -263,8 +263,8 @@ func awaitShard(t testing.TB, master, replica *member) any {
 	return replica.do("cluster", "myshardid")
 }
 
-// checkWarnings fails the test if a real server has logged anything about the packets that it got.
-func checkWarnings(t testing.TB, members []*member) {
+// checkNoPacketWarnings fails the test if a real server has logged anything about the packets that it got.
+func checkNoPacketWarnings(t testing.TB, members []*clusterMember) {
 	t.Helper()
 	for _, m := range members {
 		log, _ := os.ReadFile(filepath.Join(m.dir, "log"))
@@ -280,13 +280,13 @@ func checkWarnings(t testing.TB, members []*member) {
 // Our nodes tell each other names, shards and forgotten nodes, but not Redis 7.0, which would warn of each.
 func TestRedis70GetsNoExtensions(t *testing.T) {
 	t.Parallel()
-	args := []string{"--cluster-node-timeout", calmTimeout, "--cluster-announce-hostname", "host", "--logfile", "log"}
+	args := []string{"--cluster-node-timeout", generousNodeTimeout, "--cluster-announce-hostname", "host", "--logfile", "log"}
 	old := startMember(t, true, version.Redis70, args...)
 	args = append(args, "--cluster-announce-human-nodename", "name", "--cluster-ping-interval", "100")
 	master, replica, gone := startMember(t, false, version.All, args...), startMember(t, false, version.All, args...), startMember(t, false, version.All, args...)
-	formShards(t, []*member{old, master, replica, gone}, 2, master, old)
+	formShards(t, []*clusterMember{old, master, replica, gone}, 2, master, old)
 	awaitShard(t, master, replica)
-	gone.end()
+	gone.kill()
 	master.do("cluster", "forget", gone.id)
 	replica.awaitText("cluster_known_nodes:3", "cluster", "info")
 	old.awaitText("cluster_known_nodes:4", "cluster", "info")

@@ -42,7 +42,7 @@ func (n *Node) aclCat(ctx *command.Ctx) {
 		}
 		var served []string
 		for _, name := range names {
-			if n.table.Find(name) != nil {
+			if n.commandTable.Find(name) != nil {
 				served = append(served, name)
 			}
 		}
@@ -63,24 +63,24 @@ func (n *Node) aclSetUser(ctx *command.Ctx) {
 		n.updateAuthRequired()
 	}
 	if before != nil && before.HasChannels() {
-		n.closeSubscribers(u, ctx.Client.(*client))
+		n.closeForbiddenSubscribers(u, ctx.Client.(*client))
 	}
 }
 
-// closeSubscribers closes the connections of a user that are subscribed to a channel that the user has lost.
-func (n *Node) closeSubscribers(u *acl.User, caller *client) {
-	for _, c := range n.clients.byID() {
-		if c.user == u && !n.keepsSubscriptions(c) {
+// closeForbiddenSubscribers closes the connections of a user that are subscribed to a channel that the user has lost.
+func (n *Node) closeForbiddenSubscribers(u *acl.User, caller *client) {
+	for _, c := range n.clients.sortedByID() {
+		if c.user == u && !n.mayKeepSubscriptions(c) {
 			n.killClient(c, caller)
 		}
 	}
 }
 
-// keepsSubscriptions reports whether the client's user may still use all channels that the client is subscribed to.
-func (n *Node) keepsSubscriptions(c *client) bool {
-	for _, t := range []*topics{&n.hub.Channels, &n.hub.Patterns, &n.hub.Shard} {
-		for _, name := range t.Of(c) {
-			if !c.user.MaySubscribe(name, t == &n.hub.Patterns) {
+// mayKeepSubscriptions reports whether the client's user may still use all channels that the client is subscribed to.
+func (n *Node) mayKeepSubscriptions(c *client) bool {
+	for _, t := range []*clientTopics{&n.pubsub.Channels, &n.pubsub.Patterns, &n.pubsub.Shard} {
+		for _, name := range t.NamesOf(c) {
+			if !c.user.MaySubscribe(name, t == &n.pubsub.Patterns) {
 				return false
 			}
 		}
@@ -107,13 +107,13 @@ func (n *Node) aclDelUser(ctx *command.Ctx) {
 
 // disconnectUser closes the connections of a user that no longer exists. The caller's own connection closes after the reply.
 func (n *Node) disconnectUser(u *acl.User, caller *client) {
-	for _, c := range n.clients.byID() {
+	for _, c := range n.clients.sortedByID() {
 		if c.user != u {
 			continue
 		}
-		c.user, c.authed = n.acl.users.Default(), false
+		c.user, c.authenticated = n.acl.users.Default(), false
 		if c == caller {
-			c.flags |= flagCloseAfter
+			c.flags |= flagCloseAfterReply
 		} else {
 			c.closeAsync()
 		}
@@ -154,7 +154,7 @@ func replyRules(ctx *command.Ctx, r acl.Rules) {
 }
 
 func (n *Node) noACLFileError() string {
-	return n.valkeyText(command.ErrNoACLFile, command.ErrNoACLFileValkey)
+	return n.redisOrValkeyText(command.ErrNoACLFile, command.ErrNoACLFileValkey)
 }
 
 func (n *Node) aclLoad(ctx *command.Ctx) {
@@ -162,7 +162,7 @@ func (n *Node) aclLoad(ctx *command.Ctx) {
 		ctx.Error(n.noACLFileError())
 		return
 	}
-	done, err := n.readUsers()
+	done, err := n.readACLFile()
 	if err != nil {
 		ctx.Error(command.ErrPrefix + err.Error())
 		return
@@ -171,7 +171,7 @@ func (n *Node) aclLoad(ctx *command.Ctx) {
 		n.disconnectUser(u, ctx.Client.(*client))
 	}
 	for _, u := range done.Narrowed {
-		n.closeSubscribers(u, ctx.Client.(*client))
+		n.closeForbiddenSubscribers(u, ctx.Client.(*client))
 	}
 	ctx.OK()
 }
@@ -183,7 +183,7 @@ func (n *Node) aclSave(ctx *command.Ctx) {
 		return
 	}
 	text := strings.Join(n.acl.users.Lines(), "\n") + "\n"
-	if err := config.ReplaceFile(n.path(name), n.directives.NoSync, func([]byte) []byte { return []byte(text) }); err != nil {
+	if err := config.ReplaceFile(n.filePath(name), n.directives.NoSync, func([]byte) []byte { return []byte(text) }); err != nil {
 		n.warnf("Writing ACL file for ACL SAVE: %s", config.Reason(err))
 		ctx.Error(command.ErrACLSave)
 		return
@@ -197,7 +197,7 @@ func (n *Node) aclLog(ctx *command.Ctx) {
 	case len(ctx.Argv) > 3:
 		ctx.Error(command.UnknownSubcommandOrArgs(ctx.Argv))
 		return
-	case len(ctx.Argv) == 3 && isWord(ctx.Argv[2], "reset"):
+	case len(ctx.Argv) == 3 && argEqualsFold(ctx.Argv[2], "reset"):
 		n.acl.log.Reset()
 		ctx.OK()
 		return
@@ -248,7 +248,7 @@ func (n *Node) aclDryRun(ctx *command.Ctx) {
 		ctx.Error(fmt.Sprintf(command.ErrDryRunUserF, command.Shown(ctx.Argv[2])))
 		return
 	}
-	spec, outcome := n.table.Lookup(argv)
+	spec, outcome := n.commandTable.Lookup(argv)
 	switch outcome {
 	case command.NoCommand, command.NoSubcommand:
 		ctx.Error(fmt.Sprintf(command.ErrDryRunCommandF, command.Shown(argv[0])))
@@ -257,7 +257,7 @@ func (n *Node) aclDryRun(ctx *command.Ctx) {
 		ctx.Error(outcome.Error(spec, argv))
 		return
 	}
-	switch denial, named := u.Check(n.aclCall(u, spec, argv)), n.version.Behaves(denialNamesUserSince); {
+	switch denial, named := u.Check(n.newACLCall(u, spec, argv)), n.version.Behaves(denialNamesUserSince); {
 	case denial.Reason == acl.Allowed:
 		ctx.OK()
 	case denial.Reason == acl.DeniedCommand && named:

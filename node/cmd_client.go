@@ -16,18 +16,18 @@ func (n *Node) clientHandlers() map[string]command.Handler {
 		"client|id":       func(ctx *command.Ctx) { ctx.Int(int64(ctx.Client.(*client).id)) },
 		"client|getname":  clientGetName,
 		"client|setname":  clientSetName,
-		"client|info":     clientInfo,
+		"client|info":     cmdClientInfo,
 		"client|list":     n.clientList,
 		"client|kill":     n.clientKill,
 		"client|pause":    n.clientPause,
 		"client|unpause":  func(ctx *command.Ctx) { n.unpause(); ctx.OK() },
-		"client|reply":    clientReply,
+		"client|reply":    cmdClientReply,
 		"client|no-evict": clientNoEvict,
 		"client|unblock":  n.clientUnblock,
 		"client|help":     command.ReplyHelp,
 		"client|setinfo":  clientSetInfo,
 		"client|no-touch": clientNoTouch,
-		"client|capa":     clientCapa,
+		"client|capa":     cmdClientCapa,
 	}
 }
 
@@ -57,22 +57,22 @@ func clientSetName(ctx *command.Ctx) {
 	ctx.OK()
 }
 
-func clientInfo(ctx *command.Ctx) {
-	ctx.Verbatim("txt", ctx.Client.(*client).infoLine()+"\n")
+func cmdClientInfo(ctx *command.Ctx) {
+	ctx.Verbatim("txt", ctx.Client.(*client).clientListLine()+"\n")
 }
 
 func (n *Node) clientList(ctx *command.Ctx) {
 	var list []*client
 	switch {
 	case len(ctx.Argv) == 2:
-		list = n.clients.byID()
+		list = n.clients.sortedByID()
 	case len(ctx.Argv) == 4 && strings.EqualFold(ctx.Arg(2), "type"):
-		kind, ok := clientType(ctx.Speaks, ctx.Arg(3))
+		kind, ok := parseClientType(ctx.Speaks, ctx.Arg(3))
 		if !ok {
 			ctx.Error(fmt.Sprintf(command.ErrClientTypeF, ctx.Arg(3)))
 			return
 		}
-		list = slices.DeleteFunc(n.clients.byID(), func(c *client) bool { return c.clientTypeName() != kind })
+		list = slices.DeleteFunc(n.clients.sortedByID(), func(c *client) bool { return c.clientTypeName() != kind })
 	case len(ctx.Argv) > 3 && strings.EqualFold(ctx.Arg(2), "id"):
 		for i := 3; i < len(ctx.Argv); i++ {
 			id, ok := intArg(ctx, i)
@@ -90,13 +90,13 @@ func (n *Node) clientList(ctx *command.Ctx) {
 	}
 	var b strings.Builder
 	for _, c := range list {
-		b.WriteString(c.infoLine())
+		b.WriteString(c.clientListLine())
 		b.WriteByte('\n')
 	}
 	ctx.Verbatim("txt", b.String())
 }
 
-func clientType(v version.Version, word string) (string, bool) {
+func parseClientType(v version.Version, word string) (string, bool) {
 	switch w := strings.ToLower(word); w {
 	case "normal", "pubsub", "master", "replica":
 		return w, true
@@ -122,13 +122,13 @@ func (n *Node) clientKill(ctx *command.Ctx) {
 		n.killByAddr(ctx)
 		return
 	}
-	f, problem := n.parseKill(ctx)
+	f, problem := n.parseKillFilter(ctx)
 	if problem != "" {
 		ctx.Error(problem)
 		return
 	}
 	killed := 0
-	for _, c := range n.clients.byID() {
+	for _, c := range n.clients.sortedByID() {
 		if f.matches(c, ctx.Client.(*client)) {
 			n.killClient(c, ctx.Client.(*client))
 			killed++
@@ -139,7 +139,7 @@ func (n *Node) clientKill(ctx *command.Ctx) {
 
 func (n *Node) killByAddr(ctx *command.Ctx) {
 	addr, found := ctx.Arg(2), false
-	for _, c := range n.clients.byID() {
+	for _, c := range n.clients.sortedByID() {
 		if c.addr == addr { // all clients of a Unix socket have the same address
 			n.killClient(c, ctx.Client.(*client))
 			found = true
@@ -155,7 +155,7 @@ func (n *Node) killByAddr(ctx *command.Ctx) {
 // killClient closes a connection. The caller's own connection closes after the reply.
 func (n *Node) killClient(c, caller *client) {
 	if c == caller {
-		c.flags |= flagCloseAfter
+		c.flags |= flagCloseAfterReply
 		return
 	}
 	c.closeAsync()
@@ -164,7 +164,7 @@ func (n *Node) killClient(c, caller *client) {
 	}
 }
 
-func (n *Node) parseKill(ctx *command.Ctx) (f killFilter, problem string) {
+func (n *Node) parseKillFilter(ctx *command.Ctx) (f killFilter, problem string) {
 	f.skipMe = true
 	for i := 2; i < len(ctx.Argv); i += 2 {
 		if i+1 >= len(ctx.Argv) {
@@ -191,7 +191,7 @@ func (n *Node) parseKill(ctx *command.Ctx) (f killFilter, problem string) {
 				return f, fmt.Sprintf(command.ErrNoUserF, value)
 			}
 		case "type":
-			kind, ok := clientType(ctx.Speaks, value)
+			kind, ok := parseClientType(ctx.Speaks, value)
 			if !ok {
 				return f, fmt.Sprintf(command.ErrClientTypeF, value)
 			}
@@ -233,7 +233,7 @@ func (f *killFilter) matches(c, me *client) bool {
 		return false
 	case f.user != nil && c.user != f.user, f.skipMe && c == me:
 		return false
-	case f.maxAge != 0 && (c.n.nowMs-c.created)/1000 < f.maxAge:
+	case f.maxAge != 0 && (c.n.nowMs-c.createdAt)/1000 < f.maxAge:
 		return false
 	}
 	return true
@@ -271,18 +271,18 @@ func (n *Node) clientPause(ctx *command.Ctx) {
 	ctx.OK()
 }
 
-func clientReply(ctx *command.Ctx) {
+func cmdClientReply(ctx *command.Ctx) {
 	c := ctx.Client.(*client)
 	switch strings.ToLower(ctx.Arg(2)) {
 	case "on":
-		c.unmute()
+		c.unmuteReplies()
 		c.flags &^= flagReplyOff | flagReplySkip | flagReplySkipNext
 		ctx.OK()
 	case "off":
 		c.flags |= flagReplyOff
-		c.mute()
+		c.muteReplies()
 	case "skip":
-		if !c.is(flagReplyOff) {
+		if !c.hasFlag(flagReplyOff) {
 			c.flags |= flagReplySkipNext
 		}
 	default:
@@ -327,16 +327,16 @@ func (n *Node) clientUnblock(ctx *command.Ctx) {
 		return
 	}
 	c := n.clients[uint64(id)]
-	if c == nil || c.block == nil || c.block.paused || c.block.shutdown || c.block.external {
+	if c == nil || c.block == nil || c.block.waitsForUnpause || c.block.waitsForShutdown || c.block.awaitsExternalReply {
 		ctx.Int(0)
 		return
 	}
-	n.endBlock(c, fail)
+	n.unblockEarly(c, fail)
 	ctx.Int(1)
 }
 
-// endBlock ends a wait early: with an error if fail is set, otherwise as if it had timed out.
-func (n *Node) endBlock(c *client, fail bool) {
+// unblockEarly ends a wait early: with an error if fail is set, otherwise as if it had timed out.
+func (n *Node) unblockEarly(c *client, fail bool) {
 	switch {
 	case fail:
 		if spec := c.block.spec; spec != nil {
@@ -347,8 +347,8 @@ func (n *Node) endBlock(c *client, fail bool) {
 		mark := c.beginReply()
 		c.w.Error(command.ErrUnblocked)
 		c.afterReply(mark)
-		n.resuming = append(n.resuming, c)
-	case c.block.forAcks:
+		n.unblockedClients = append(n.unblockedClients, c)
+	case c.block.waitsForAcks:
 		n.finishWait(c)
 	default:
 		n.timeOutBlock(c)
@@ -392,5 +392,5 @@ func clientNoTouch(ctx *command.Ctx) {
 
 // isNoTouch reports whether a command doesn't count as a use of its keys. TOUCH always counts, except in a script.
 func (n *Node) isNoTouch(c *client, spec *command.Spec) bool {
-	return n.current != nil && n.current.is(flagNoTouch) && (spec.Name != "touch" || c.is(flagScript))
+	return n.currentClient != nil && n.currentClient.hasFlag(flagNoTouch) && (spec.Name != "touch" || c.hasFlag(flagScriptClient))
 }

@@ -24,7 +24,7 @@ func (n *Node) cmdPing(ctx *command.Ctx) {
 	}
 	c := ctx.Client.(*client)
 	switch {
-	case ctx.Proto == 2 && n.hub.Count(c) > 0:
+	case ctx.Proto == 2 && n.pubsub.Count(c) > 0:
 		ctx.Array(2)
 		ctx.BulkString("pong")
 		if len(ctx.Argv) == 2 {
@@ -65,7 +65,7 @@ func (n *Node) cmdSelect(ctx *command.Ctx) {
 func cmdQuit(ctx *command.Ctx) {
 	c := ctx.Client.(*client)
 	ctx.OK()
-	c.flags |= flagCloseAfter
+	c.flags |= flagCloseAfterReply
 }
 
 func (n *Node) cmdAuth(ctx *command.Ctx) {
@@ -110,9 +110,9 @@ func (n *Node) cmdHello(ctx *command.Ctx) {
 	switch {
 	case !asked.logIn(c):
 		ctx.Error(command.ErrWrongPass)
-	case !c.authed && later:
+	case !c.authenticated && later:
 		ctx.Error(command.ErrHelloNoAuth72)
-	case !c.authed:
+	case !c.authenticated:
 		ctx.Error(command.ErrHelloNoAuth)
 	default:
 		asked.setName(c)
@@ -136,7 +136,7 @@ func (h *helloRequest) setName(c *client) {
 	}
 }
 
-// parse reads the options. With runLocked it applies each before it reads the next, as Redis 7.0 does; an error doesn't undo them.
+// parse reads the options. With runWithLockHeld it applies each before it reads the next, as Redis 7.0 does; an error doesn't undo them.
 func (h *helloRequest) parse(c *client, argv [][]byte, atOnce bool) (problem string) {
 	for len(argv) > 0 {
 		switch word := strings.ToUpper(string(argv[0])); {
@@ -179,7 +179,7 @@ func (n *Node) replyHello(ctx *command.Ctx, c *client) {
 	ctx.BulkString("id")
 	ctx.Int(int64(c.id))
 	ctx.BulkString("mode")
-	ctx.BulkString(n.mode())
+	ctx.BulkString(n.modeName())
 	if n.sentinel == nil {
 		ctx.BulkString("role")
 		if n.isReplica() {
@@ -198,7 +198,7 @@ func (n *Node) identifiesAsValkey() bool { return n.directives.Product() == "Val
 // cmdReset brings the connection back to the state of a new one.
 func (n *Node) cmdReset(ctx *command.Ctx) {
 	c := ctx.Client.(*client)
-	if c.is(flagReplica|flagMaster) && !c.is(flagMonitor) {
+	if c.hasFlag(flagReplica|flagMaster) && !c.hasFlag(flagMonitor) {
 		ctx.Error(command.ErrReset)
 		return
 	}
@@ -207,14 +207,14 @@ func (n *Node) cmdReset(ctx *command.Ctx) {
 	if ctx.Speaks.Behaves(version.Redis72) {
 		c.flags &^= flagNoEvict | flagNoTouch
 	}
-	if !c.is(flagReplySkip) {
-		c.unmute()
+	if !c.hasFlag(flagReplySkip) {
+		c.unmuteReplies()
 	}
 	n.discard(c)
-	n.hub.Leave(c)
+	n.pubsub.UnsubscribeAll(c)
 	n.tracking.untrack(c)
 	c.db, c.name, c.w.Proto = n.ks.DB(0), "", 2
 	c.logOut()
-	c.outputBeforeReset = c.unread()
+	c.outputBeforeReset = c.unsentBytes()
 	ctx.Simple("RESET")
 }

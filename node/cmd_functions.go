@@ -45,28 +45,28 @@ func (n *Node) cmdFcall(readOnly bool) command.Handler {
 			ctx.Error(refusal)
 			return
 		}
-		n.runScriptCommand(ctx, scriptRun{engine: n.functions.engine, function: true, script: &f.Script, readOnly: readOnly}, keys)
+		n.runScriptCommand(ctx, scriptRun{engine: n.functions.engine, isFunction: true, script: &f.Script, readOnly: readOnly}, keys)
 	}
 }
 
 func (n *Node) functionLoad(ctx *command.Ctx) {
 	code := len(ctx.Argv) - 1
 	for _, word := range ctx.Argv[2:code] {
-		if !isWord(word, "replace") {
+		if !argEqualsFold(word, "replace") {
 			ctx.Error(command.ErrPrefix + "Unknown option given: " + string(word))
 			return
 		}
 	}
 	name, err := n.functionEngine().LoadLibrary(&n.functions.set, ctx.Argv[code], code > 2)
 	if err != nil {
-		ctx.Error(loadError(err))
+		ctx.Error(scriptLoadErrorReply(err))
 		return
 	}
 	ctx.Dirty++
 	ctx.BulkString(name)
 }
 
-func (f *functions) cmdDelete(ctx *command.Ctx) {
+func (f *functionsState) cmdDelete(ctx *command.Ctx) {
 	if !f.set.Delete(ctx.Arg(2)) {
 		ctx.Error(command.ErrNoLibrary)
 		return
@@ -75,11 +75,11 @@ func (f *functions) cmdDelete(ctx *command.Ctx) {
 	ctx.OK()
 }
 
-func (f *functions) cmdFlush(ctx *command.Ctx) {
+func (f *functionsState) cmdFlush(ctx *command.Ctx) {
 	switch {
 	case len(ctx.Argv) > 3:
 		ctx.Error(command.UnknownSubcommandOrArgs(ctx.Argv))
-	case len(ctx.Argv) == 3 && !isWord(ctx.Argv[2], "sync") && !isWord(ctx.Argv[2], "async"):
+	case len(ctx.Argv) == 3 && !argEqualsFold(ctx.Argv[2], "sync") && !argEqualsFold(ctx.Argv[2], "async"):
 		ctx.Error(command.ErrFunctionFlush)
 	default:
 		f.set = script.Functions{}
@@ -90,7 +90,7 @@ func (f *functions) cmdFlush(ctx *command.Ctx) {
 
 func (n *Node) functionDump(ctx *command.Ctx) {
 	payload := rdb.AppendFunctions(nil, rdb.NewSerializer(n.directives.Bool("rdbcompression")), n.functions.set.Texts())
-	ctx.Bulk(rdb.AppendDumpFooterOf(payload, 0, data.FormatWritten(n.version)))
+	ctx.Bulk(rdb.AppendDumpFooterOf(payload, 0, data.DefaultRDBVersion(n.version)))
 }
 
 func (n *Node) functionRestore(ctx *command.Ctx) {
@@ -107,7 +107,7 @@ func (n *Node) functionRestore(ctx *command.Ctx) {
 		ctx.Error(command.ErrRestorePolicy)
 		return
 	}
-	codes, err := rdb.DecodeFunctions(ctx.Argv[2], data.FormatRead(n.version))
+	codes, err := rdb.DecodeFunctions(ctx.Argv[2], data.NewestReadableRDB(n.version))
 	if errors.Is(err, rdb.ErrDump) {
 		ctx.Error(command.ErrDumpFooter)
 		return
@@ -116,7 +116,7 @@ func (n *Node) functionRestore(ctx *command.Ctx) {
 		err = n.restoreLibraries(codes, policy)
 	}
 	if err != nil {
-		ctx.Error(loadError(err))
+		ctx.Error(scriptLoadErrorReply(err))
 		return
 	}
 	ctx.Dirty++
@@ -138,13 +138,13 @@ func (n *Node) restoreLibraries(codes []string, policy string) error {
 	return n.functions.set.Join(&restored, policy == "replace")
 }
 
-func (f *functions) cmdList(ctx *command.Ctx) {
+func (f *functionsState) cmdList(ctx *command.Ctx) {
 	withCode, pattern, limited := false, "", false
 	for i := 2; i < len(ctx.Argv); i++ {
 		switch word := ctx.Argv[i]; {
-		case !withCode && isWord(word, "withcode"):
+		case !withCode && argEqualsFold(word, "withcode"):
 			withCode = true
-		case !limited && isWord(word, "libraryname"):
+		case !limited && argEqualsFold(word, "libraryname"):
 			if i++; i == len(ctx.Argv) {
 				ctx.Error(command.ErrNoLibraryName)
 				return
@@ -205,8 +205,8 @@ func replyFunction(ctx *command.Ctx, f *script.Function) {
 }
 
 func (n *Node) functionStats(ctx *command.Ctx) {
-	run := n.scripts.run
-	if run != nil && !run.function {
+	run := n.scripts.currentRun
+	if run != nil && !run.isFunction {
 		ctx.Error(n.directives.Named(command.ErrBusy))
 		return
 	}
@@ -225,7 +225,7 @@ func (n *Node) functionStats(ctx *command.Ctx) {
 			ctx.Bulk(word)
 		}
 		ctx.BulkString("duration_ms")
-		ctx.Int((n.host.Since(n.startedAt) - run.began).Milliseconds())
+		ctx.Int((n.host.Since(n.startedAt) - run.startedAt).Milliseconds())
 	}
 	libraries, functions := n.functions.set.Count()
 	ctx.BulkString("engines")

@@ -41,9 +41,9 @@ type memoryStat struct {
 }
 
 func (n *Node) memoryStats(ctx *command.Ctx) {
-	m := n.memory()
+	m := n.measureMemory()
 	dbs := n.databaseStats()
-	stats := n.memoryFields(&m)
+	stats := n.memoryStatFields(&m)
 	ctx.Map(len(stats) + len(dbs))
 	for _, s := range stats {
 		ctx.BulkString(s.name)
@@ -98,7 +98,7 @@ func (n *Node) databaseStats() (list []databaseStat) {
 	return list
 }
 
-func (n *Node) memoryFields(m *memoryUsage) []memoryStat {
+func (n *Node) memoryStatFields(m *memoryUsage) []memoryStat {
 	keys := int64(n.ks.Size())
 	perKey := int64(0)
 	if keys > 0 {
@@ -107,15 +107,15 @@ func (n *Node) memoryFields(m *memoryUsage) []memoryStat {
 	list := []memoryStat{
 		{"peak.allocated", n.stats.peakMemory}, {"total.allocated", m.used}, {"startup.allocated", m.startup},
 		{"replication.backlog", m.backlog}, {"clients.slaves", m.replicas}, {"clients.normal", m.normal},
-		{"cluster.links", n.cluster.memory()}, {"aof.buffer", int64(n.aof.Info().Buffered)}, {"lua.caches", n.scripts.cachedBytes()}, {"functions.caches", n.functions.set.Bytes()},
+		{"cluster.links", n.cluster.queuedBusBytes()}, {"aof.buffer", int64(n.aof.Info().Buffered)}, {"lua.caches", n.scripts.cachedBytes()}, {"functions.caches", n.functions.set.Bytes()},
 		{"overhead.total", m.overhead}, {"keys.count", keys}, {"keys.bytes-per-key", perKey},
 		{"dataset.bytes", m.dataset}, {"dataset.percentage", percentOf(m.dataset, m.used-m.startup)},
 		{"peak.percentage", percentOf(m.used, n.stats.peakMemory)},
 		{"allocator.allocated", m.heap}, {"allocator.active", m.active}, {"allocator.resident", m.resident},
-		{"allocator-fragmentation.ratio", quotient(m.active, m.heap)}, {"allocator-fragmentation.bytes", m.active - m.heap},
-		{"allocator-rss.ratio", quotient(m.resident, m.active)}, {"allocator-rss.bytes", m.resident - m.active},
-		{"rss-overhead.ratio", quotient(m.rss, m.resident)}, {"rss-overhead.bytes", m.rss - m.resident},
-		{"fragmentation", quotient(m.rss, m.used)}, {"fragmentation.bytes", m.rss - m.used},
+		{"allocator-fragmentation.ratio", divideOrZero(m.active, m.heap)}, {"allocator-fragmentation.bytes", m.active - m.heap},
+		{"allocator-rss.ratio", divideOrZero(m.resident, m.active)}, {"allocator-rss.bytes", m.resident - m.active},
+		{"rss-overhead.ratio", divideOrZero(m.rss, m.resident)}, {"rss-overhead.bytes", m.rss - m.resident},
+		{"fragmentation", divideOrZero(m.rss, m.used)}, {"fragmentation.bytes", m.rss - m.used},
 	}
 	if !n.version.Behaves(tableStatsSince) {
 		return list
@@ -130,19 +130,19 @@ func (n *Node) memoryFields(m *memoryUsage) []memoryStat {
 	return list
 }
 
-func quotient(a, b int64) float64 {
+func divideOrZero(a, b int64) float64 {
 	if b == 0 {
 		return 0
 	}
 	return float64(a) / float64(b)
 }
 
-func percentOf(part, whole int64) float64 { return quotient(part, whole) * 100 }
+func percentOf(part, whole int64) float64 { return divideOrZero(part, whole) * 100 }
 
 // Answers of MEMORY DOCTOR when there is nothing to report.
 const (
-	doctorEmpty   = "There is next to no data here yet, so nothing can be said about memory. Ask again once there are some megabytes.\n"
-	doctorHealthy = "Nothing stands out: peak, resident memory, clients and replicas are all within the usual bounds.\n"
+	memoryDoctorEmptyReport   = "There is next to no data here yet, so nothing can be said about memory. Ask again once there are some megabytes.\n"
+	memoryDoctorHealthyReport = "Nothing stands out: peak, resident memory, clients and replicas are all within the usual bounds.\n"
 )
 
 // memoryIssue is a problem that MEMORY DOCTOR looks for.
@@ -163,25 +163,25 @@ func (n *Node) memoryDoctor(ctx *command.Ctx) {
 }
 
 func (n *Node) memoryReport() string {
-	m := n.memory()
+	m := n.measureMemory()
 	if m.used < doctorMinMemory {
-		return doctorEmpty
+		return memoryDoctorEmptyReport
 	}
-	replicas := int64(len(n.master.links))
+	replicas := int64(len(n.master.replicaLinks))
 	normal := int64(len(n.clients)) - replicas
 	var b strings.Builder
 	for _, issue := range []memoryIssue{
-		{quotient(n.stats.peakMemory, m.used) > 1.5, "Peak: the data set was more than half as large again in the past. Memory that was freed since may still count as resident; MEMORY PURGE gives it back."},
-		{quotient(m.rss, m.used) > 1.4 && m.rss-m.used > doctorMinExcess, "Resident memory: the process holds over 1.4 times what the data set takes. Go's garbage collector needs room beside live data, and several nodes in one process share this figure."},
-		{normal > 0 && quotient(m.normal, normal) > doctorClientMemory, "Clients: their buffers take over 200 kB each on average. Look for clients that ask for much and read slowly with CLIENT LIST (fields omem and qbuf)."},
-		{replicas > 0 && quotient(m.replicas, replicas) > doctorMinExcess, "Replicas: their output buffers take over 10 MB each. A replica or its link is too slow; see client-output-buffer-limit."},
+		{divideOrZero(n.stats.peakMemory, m.used) > 1.5, "Peak: the data set was more than half as large again in the past. Memory that was freed since may still count as resident; MEMORY PURGE gives it back."},
+		{divideOrZero(m.rss, m.used) > 1.4 && m.rss-m.used > doctorMinExcess, "Resident memory: the process holds over 1.4 times what the data set takes. Go's garbage collector needs room beside live data, and several nodes in one process share this figure."},
+		{normal > 0 && divideOrZero(m.normal, normal) > doctorClientMemory, "Clients: their buffers take over 200 kB each on average. Look for clients that ask for much and read slowly with CLIENT LIST (fields omem and qbuf)."},
+		{replicas > 0 && divideOrZero(m.replicas, replicas) > doctorMinExcess, "Replicas: their output buffers take over 10 MB each. A replica or its link is too slow; see client-output-buffer-limit."},
 	} {
 		if issue.found {
 			b.WriteString(" * " + issue.advice + "\n\n")
 		}
 	}
 	if b.Len() == 0 {
-		return doctorHealthy
+		return memoryDoctorHealthyReport
 	}
 	return "What takes more memory than usual:\n\n" + b.String()
 }

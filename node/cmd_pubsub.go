@@ -12,60 +12,60 @@ import (
 
 func (n *Node) pubsubHandlers() map[string]command.Handler {
 	return map[string]command.Handler{
-		"subscribe":    n.subscribeHandler("subscribe", &n.hub.Channels),
-		"psubscribe":   n.subscribeHandler("psubscribe", &n.hub.Patterns),
-		"ssubscribe":   n.subscribeHandler("ssubscribe", &n.hub.Shard),
-		"unsubscribe":  n.unsubscribeHandler("unsubscribe", &n.hub.Channels),
-		"punsubscribe": n.unsubscribeHandler("punsubscribe", &n.hub.Patterns),
-		"sunsubscribe": n.unsubscribeHandler("sunsubscribe", &n.hub.Shard),
+		"subscribe":    n.subscribeHandler("subscribe", &n.pubsub.Channels),
+		"psubscribe":   n.subscribeHandler("psubscribe", &n.pubsub.Patterns),
+		"ssubscribe":   n.subscribeHandler("ssubscribe", &n.pubsub.Shard),
+		"unsubscribe":  n.unsubscribeHandler("unsubscribe", &n.pubsub.Channels),
+		"punsubscribe": n.unsubscribeHandler("punsubscribe", &n.pubsub.Patterns),
+		"sunsubscribe": n.unsubscribeHandler("sunsubscribe", &n.pubsub.Shard),
 		"publish":      n.cmdPublish, "spublish": n.cmdSPublish,
-		"pubsub|channels":      func(ctx *command.Ctx) { listTopics(ctx, &n.hub.Channels) },
-		"pubsub|numsub":        func(ctx *command.Ctx) { countTopics(ctx, &n.hub.Channels) },
-		"pubsub|numpat":        func(ctx *command.Ctx) { ctx.Int(int64(n.hub.Patterns.Len())) },
-		"pubsub|shardchannels": func(ctx *command.Ctx) { listTopics(ctx, &n.hub.Shard) },
-		"pubsub|shardnumsub":   func(ctx *command.Ctx) { countTopics(ctx, &n.hub.Shard) },
+		"pubsub|channels":      func(ctx *command.Ctx) { listTopics(ctx, &n.pubsub.Channels) },
+		"pubsub|numsub":        func(ctx *command.Ctx) { countTopics(ctx, &n.pubsub.Channels) },
+		"pubsub|numpat":        func(ctx *command.Ctx) { ctx.Int(int64(n.pubsub.Patterns.Len())) },
+		"pubsub|shardchannels": func(ctx *command.Ctx) { listTopics(ctx, &n.pubsub.Shard) },
+		"pubsub|shardnumsub":   func(ctx *command.Ctx) { countTopics(ctx, &n.pubsub.Shard) },
 		"pubsub|help":          command.ReplyHelp,
 	}
 }
 
-type topics = pubsub.Topics[*client]
+type clientTopics = pubsub.Topics[*client]
 
-func (n *Node) subscribeHandler(word string, t *topics) command.Handler {
+func (n *Node) subscribeHandler(word string, t *clientTopics) command.Handler {
 	return func(ctx *command.Ctx) {
 		c := ctx.Client.(*client)
 		// In a transaction, Redis still allows SUBSCRIBE and PSUBSCRIBE: they worked there before this rule existed.
-		if !ctx.CanBlock && (c.multi == nil || t == &n.hub.Shard) {
+		if !ctx.CanBlock && (c.multi == nil || t == &n.pubsub.Shard) {
 			ctx.Error("ERR " + strings.ToUpper(word) + " isn't allowed for a DENY BLOCKING client")
 			return
 		}
 		for _, name := range ctx.Argv[1:] {
 			t.Add(string(name), c)
-			confirmSubscription(c, word, string(name), n.hub.CountWith(t, c))
+			confirmSubscription(c, word, string(name), n.pubsub.ConfirmationCount(t, c))
 		}
 	}
 }
 
-func (n *Node) unsubscribeHandler(word string, t *topics) command.Handler {
+func (n *Node) unsubscribeHandler(word string, t *clientTopics) command.Handler {
 	return func(ctx *command.Ctx) {
 		c := ctx.Client.(*client)
 		if len(ctx.Argv) > 1 {
 			for _, name := range ctx.Argv[1:] {
 				t.Remove(string(name), c)
-				confirmSubscription(c, word, string(name), n.hub.CountWith(t, c))
+				confirmSubscription(c, word, string(name), n.pubsub.ConfirmationCount(t, c))
 			}
 			return
 		}
-		names := t.Of(c)
+		names := t.NamesOf(c)
 		for _, name := range names {
 			t.Remove(name, c)
-			confirmSubscription(c, word, name, n.hub.CountWith(t, c))
+			confirmSubscription(c, word, name, n.pubsub.ConfirmationCount(t, c))
 		}
 		if len(names) == 0 {
 			mark := c.beginPush()
 			c.w.Push(3)
 			c.w.BulkString(word)
 			c.w.Null()
-			c.w.Int(int64(n.hub.CountWith(t, c)))
+			c.w.Int(int64(n.pubsub.ConfirmationCount(t, c)))
 			c.endPush(mark)
 		}
 	}
@@ -83,15 +83,15 @@ func confirmSubscription(c *client, word, name string, count int) {
 // publish sends a message to the subscribers of a channel and of the patterns it matches,
 // and returns their number.
 func (n *Node) publish(channel, message string) int {
-	got := deliver(&n.hub.Channels, "message", channel, message)
-	if n.hub.Patterns.Len() == 0 {
+	got := deliverToSubscribers(&n.pubsub.Channels, "message", channel, message)
+	if n.pubsub.Patterns.Len() == 0 {
 		return got
 	}
-	for _, pattern := range n.hub.Patterns.Names() {
+	for _, pattern := range n.pubsub.Patterns.Names() {
 		if !glob.Match(pattern, channel, false) {
 			continue
 		}
-		for c := range n.hub.Patterns.Subscribers(pattern) {
+		for c := range n.pubsub.Patterns.Subscribers(pattern) {
 			c.push(func(w *resp.Writer) {
 				w.Push(4)
 				w.BulkString("pmessage")
@@ -105,7 +105,7 @@ func (n *Node) publish(channel, message string) int {
 	return got
 }
 
-func deliver(t *topics, word, channel, message string) (got int) {
+func deliverToSubscribers(t *clientTopics, word, channel, message string) (got int) {
 	for c := range t.Subscribers(channel) {
 		c.push(func(w *resp.Writer) {
 			w.Push(3)
@@ -125,7 +125,7 @@ func (n *Node) cmdPublish(ctx *command.Ctx) {
 }
 
 func (n *Node) cmdSPublish(ctx *command.Ctx) {
-	got := deliver(&n.hub.Shard, "smessage", ctx.Arg(1), ctx.Arg(2))
+	got := deliverToSubscribers(&n.pubsub.Shard, "smessage", ctx.Arg(1), ctx.Arg(2))
 	n.propagatePublish(ctx, true)
 	ctx.Int(int64(got))
 }
@@ -144,14 +144,14 @@ func (n *Node) propagatePublish(ctx *command.Ctx, sharded bool) {
 func (n *Node) forcePropagate(ctx *command.Ctx, log bool) {
 	logs, replicas := n.propagationTargets(ctx)
 	if log = log && logs; log || replicas {
-		if ctx.Client.(*client).is(flagScript) {
+		if ctx.Client.(*client).hasFlag(flagScriptClient) {
 			ctx.Argv = slices.Clone(ctx.Argv) // as in alsoPropagate
 		}
-		n.toPropagate = append(n.toPropagate, propagatedCommand{ctx.DB.ID, ctx.Argv, log, replicas})
+		n.pendingPropagation = append(n.pendingPropagation, propagatedCommand{ctx.DB.ID, ctx.Argv, log, replicas})
 	}
 }
 
-func listTopics(ctx *command.Ctx, t *topics) {
+func listTopics(ctx *command.Ctx, t *clientTopics) {
 	if len(ctx.Argv) > 3 {
 		ctx.Error(command.UnknownSubcommandOrArgs(ctx.Argv))
 		return
@@ -166,7 +166,7 @@ func listTopics(ctx *command.Ctx, t *topics) {
 	ctx.PutArray(m, count)
 }
 
-func countTopics(ctx *command.Ctx, t *topics) {
+func countTopics(ctx *command.Ctx, t *clientTopics) {
 	ctx.Array(2 * (len(ctx.Argv) - 2))
 	for _, name := range ctx.Argv[2:] {
 		ctx.Bulk(name)

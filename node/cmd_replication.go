@@ -24,7 +24,7 @@ func (n *Node) cmdReplicaof(ctx *command.Ctx) {
 		ctx.Error(command.ErrReplicaofCluster)
 		return
 	}
-	if n.replica.Handover() != repl.FailoverNone {
+	if n.replica.FailoverState() != repl.FailoverNone {
 		ctx.Error(command.ErrReplicaofFailover)
 		return
 	}
@@ -37,7 +37,7 @@ func (n *Node) cmdReplicaof(ctx *command.Ctx) {
 		ctx.OK()
 		return
 	}
-	if ctx.Client.(*client).is(flagReplica) {
+	if ctx.Client.(*client).hasFlag(flagReplica) {
 		ctx.Error("ERR Command is not valid when client is a replica.")
 		return
 	}
@@ -66,17 +66,17 @@ func (n *Node) cmdRole(ctx *command.Ctx) {
 		ctx.BulkString(v.State.String())
 		offset := int64(-1)
 		if n.replica.Connected() {
-			offset = n.history.Offset
+			offset = n.replHistory.Offset
 		}
 		ctx.Int(offset)
 		return
 	}
 	ctx.Array(3)
 	ctx.BulkString("master")
-	ctx.Int(n.history.Offset)
+	ctx.Int(n.replHistory.Offset)
 	m, count := ctx.Defer(), 0
-	for _, l := range n.master.links {
-		if l.state != online {
+	for _, l := range n.master.replicaLinks {
+		if l.state != replicaOnline {
 			continue
 		}
 		ctx.Array(3)
@@ -100,106 +100,106 @@ func (l *replicaLink) address() string {
 // dual-channel-replication-enabled no, so the figures about that are 0.
 const dualChannelSince = version.Valkey80
 
-func (n *Node) replicationInfo(t *infoText) {
+func (n *Node) writeReplicationInfo(t *infoText) {
 	if n.isReplica() {
-		n.replicaInfo(t)
+		n.writeReplicaInfo(t)
 	} else {
-		t.line("role", "master")
+		t.addLine("role", "master")
 	}
-	t.line("connected_slaves", len(n.master.links))
+	t.addLine("connected_slaves", len(n.master.replicaLinks))
 	if n.settings.minReplicas > 0 && n.settings.minReplicasLag > 0 {
-		t.line("min_slaves_good_slaves", n.goodReplicas())
+		t.addLine("min_slaves_good_slaves", n.countGoodReplicas())
 	}
-	for i, l := range n.master.links {
+	for i, l := range n.master.replicaLinks {
 		lag := int64(0)
-		if l.state == online {
-			lag = n.lag(l)
+		if l.state == replicaOnline {
+			lag = n.replicaLagSeconds(l)
 		}
 		text := fmt.Sprintf("ip=%s,port=%d,state=%s,offset=%d,lag=%d", l.address(), l.port, l.state, l.ackOffset, lag)
 		if n.version.Behaves(dualChannelSince) {
 			text += ",type=replica"
 		}
-		t.line(fmt.Sprintf("slave%d", i), text)
+		t.addLine(fmt.Sprintf("slave%d", i), text)
 	}
 	if n.version.Behaves(dualChannelSince) {
-		t.line("replicas_waiting_psync", 0)
+		t.addLine("replicas_waiting_psync", 0)
 	}
-	t.line("master_failover_state", n.replica.Handover().String())
-	t.line("master_replid", n.history.ID)
-	t.line("master_replid2", n.history.ID2)
-	t.line("master_repl_offset", n.history.Offset)
-	t.line("second_repl_offset", n.history.Second)
+	t.addLine("master_failover_state", n.replica.FailoverState().String())
+	t.addLine("master_replid", n.replHistory.ID)
+	t.addLine("master_replid2", n.replHistory.ID2)
+	t.addLine("master_repl_offset", n.replHistory.Offset)
+	t.addLine("second_repl_offset", n.replHistory.Second)
 	b := n.master.backlog
-	t.line("repl_backlog_active", b != nil)
-	t.line("repl_backlog_size", n.directives.Int("repl-backlog-size"))
+	t.addLine("repl_backlog_active", b != nil)
+	t.addLine("repl_backlog_size", n.directives.Int("repl-backlog-size"))
 	if b == nil {
-		t.line("repl_backlog_first_byte_offset", 0)
-		t.line("repl_backlog_histlen", 0)
+		t.addLine("repl_backlog_first_byte_offset", 0)
+		t.addLine("repl_backlog_histlen", 0)
 		return
 	}
-	t.line("repl_backlog_first_byte_offset", b.First())
-	t.line("repl_backlog_histlen", b.Len())
+	t.addLine("repl_backlog_first_byte_offset", b.FirstOffset())
+	t.addLine("repl_backlog_histlen", b.Len())
 }
 
-func (n *Node) replicaInfo(t *infoText) {
+func (n *Node) writeReplicaInfo(t *infoText) {
 	f, v := &n.replica, n.replica.View()
 	status, lastIO := "down", int64(-1)
 	if f.Connected() {
 		status, lastIO = "up", (n.nowMs-v.Heard)/1000
 	}
-	offset := n.history.Offset
-	if !f.InHistory() {
+	offset := n.replHistory.Offset
+	if !f.HasMasterHistory() {
 		offset = 1 // Redis prints this until the replica has a place in a history
 	}
-	t.line("role", "slave")
-	t.line("master_host", v.Master.Host)
-	t.line("master_port", v.Master.Port)
-	t.line("master_link_status", status)
-	t.line("master_last_io_seconds_ago", lastIO)
-	t.line("master_sync_in_progress", v.State == repl.LinkTransferring)
+	t.addLine("role", "slave")
+	t.addLine("master_host", v.Master.Host)
+	t.addLine("master_port", v.Master.Port)
+	t.addLine("master_link_status", status)
+	t.addLine("master_last_io_seconds_ago", lastIO)
+	t.addLine("master_sync_in_progress", v.State == repl.LinkTransferring)
 	unread := 0
-	if f.client != nil {
-		unread = len(f.client.in) // part of a command, or input that a pause holds back
+	if f.masterClient != nil {
+		unread = len(f.masterClient.queryBuf) // part of a command, or input that a pause holds back
 	}
-	t.line("slave_read_repl_offset", offset+int64(len(f.unapplied)+unread))
-	t.line("slave_repl_offset", offset)
+	t.addLine("slave_read_repl_offset", offset+int64(len(f.unapplied)+unread))
+	t.addLine("slave_repl_offset", offset)
 	if n.version.Behaves(dualChannelSince) {
-		t.line("replicas_repl_buffer_size", 0)
-		t.line("replicas_repl_buffer_peak", 0)
+		t.addLine("replicas_repl_buffer_size", 0)
+		t.addLine("replicas_repl_buffer_peak", 0)
 	}
 	if s := v.Snapshot; v.State == repl.LinkTransferring {
 		perc := 0.0 // as in Redis: odd while the total is -1 (not known yet), and 0 if there is no size
 		if s.Total != 0 {
 			perc = float64(s.Read) / float64(s.Total) * 100
 		}
-		t.line("master_sync_total_bytes", s.Total)
-		t.line("master_sync_read_bytes", s.Read)
-		t.line("master_sync_left_bytes", s.Total-s.Read)
-		t.line("master_sync_perc", perc)
-		t.line("master_sync_last_io_seconds_ago", (n.nowMs-v.Heard)/1000)
+		t.addLine("master_sync_total_bytes", s.Total)
+		t.addLine("master_sync_read_bytes", s.Read)
+		t.addLine("master_sync_left_bytes", s.Total-s.Read)
+		t.addLine("master_sync_perc", perc)
+		t.addLine("master_sync_last_io_seconds_ago", (n.nowMs-v.Heard)/1000)
 	}
 	if !f.Connected() {
 		down := int64(-1)
 		if v.DownSince != 0 {
 			down = (n.nowMs - v.DownSince) / 1000
 		}
-		t.line("master_link_down_since_seconds", down)
+		t.addLine("master_link_down_since_seconds", down)
 	}
-	t.line("slave_priority", n.directives.Int("replica-priority"))
-	t.line("slave_read_only", n.settings.readOnly)
-	t.line("replica_announced", n.directives.Bool("replica-announced"))
+	t.addLine("slave_priority", n.directives.Int("replica-priority"))
+	t.addLine("slave_read_only", n.settings.replicaReadOnly)
+	t.addLine("replica_announced", n.directives.Bool("replica-announced"))
 }
 
 // replStateToSave reports whether an RDB file should contain our place in the replication history, and which
 // database the stream has selected.
 func (n *Node) replStateToSave() (db int, ok bool) {
 	if n.isReplica() {
-		return n.replica.streamDB, n.replica.InHistory()
+		return n.replica.streamDB, n.replica.HasMasterHistory()
 	}
 	if n.master.backlog == nil {
 		return 0, false
 	}
-	return max(n.feedDB, 0), true
+	return max(n.lastPropagatedDB, 0), true
 }
 
 // restoreReplState continues from the place in the replication history that our own RDB file contains. A replica offers that place to its
@@ -212,13 +212,13 @@ func (n *Node) restoreReplState(l *persist.Load) {
 		return
 	}
 	if n.startsAsReplica() {
-		n.history.ID, n.history.Offset = id, offset
+		n.replHistory.ID, n.replHistory.Offset = id, offset
 		n.replicationStep(repl.Recovered{})
 		n.replica.streamDB, _ = strconv.Atoi(aux["repl-stream-db"])
 		return
 	}
-	n.history.ID2, n.history.Second = id, offset+1
-	n.history.Offset += offset
+	n.replHistory.ID2, n.replHistory.Second = id, offset+1
+	n.replHistory.Offset += offset
 	n.createBacklog()
 	// The replicas still have the keys that were expired when we loaded the file.
 	word := "DEL"
@@ -230,28 +230,28 @@ func (n *Node) restoreReplState(l *persist.Load) {
 	}
 }
 
-// port returns the port that clients connect to: the one without TLS if there is one.
-func (n *Node) port() int { return cmp.Or(n.plainPort(), int(n.directives.Int("tls-port"))) }
+// clientPort returns the port that clients connect to: the one without TLS if there is one.
+func (n *Node) clientPort() int { return cmp.Or(n.plaintextPort(), int(n.directives.Int("tls-port"))) }
 
-// plainPort returns the port without TLS, 0 if there is none.
-func (n *Node) plainPort() int {
+// plaintextPort returns the port without TLS, 0 if there is none.
+func (n *Node) plaintextPort() int {
 	addr, port := n.server.Addr(), int(n.directives.Int("port"))
-	if port == 0 && n.anyPort && addr != nil {
+	if port == 0 && n.picksFreePort && addr != nil {
 		_, port = splitAddr(addr.String())
 	}
 	return port
 }
 
-// peerPort returns the port that replicas and sentinels announce: the TLS port if replication uses TLS, otherwise the port for clients.
-func (n *Node) peerPort() int {
+// replicationPort returns the port that replicas and sentinels announce: the TLS port if replication uses TLS, otherwise the port for clients.
+func (n *Node) replicationPort() int {
 	if port := n.directives.Int("tls-port"); port != 0 && n.directives.Bool("tls-replication") {
 		return int(port)
 	}
-	return n.port()
+	return n.clientPort()
 }
 
 func splitAddr(addr string) (host string, port int) {
-	host = hostOf(addr)
+	host = hostOfAddr(addr)
 	if i := strings.LastIndexByte(addr, ':'); i >= 0 {
 		port, _ = strconv.Atoi(addr[i+1:])
 	}

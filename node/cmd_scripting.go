@@ -29,10 +29,10 @@ func (n *Node) cmdEval(bySHA, readOnly bool) command.Handler {
 			n.feedMonitors(c, ctx.Spec, ctx.Argv) // before the commands of the script
 		}
 		keys, refusal := parseNumKeys(ctx.Argv)
-		if bySHA && len(ctx.Argv[1]) != digestLength {
+		if bySHA && len(ctx.Argv[1]) != sha1HexLen {
 			refusal = n.noScriptError() // this error wins, whatever else is wrong
 		}
-		if refusal == "" && bySHA && c.is(flagDebug) {
+		if refusal == "" && bySHA && c.hasFlag(flagDebugNextScript) {
 			refusal = command.ErrDebugSHA
 		}
 		if refusal != "" {
@@ -52,8 +52,8 @@ func (n *Node) cmdEval(bySHA, readOnly bool) command.Handler {
 	}
 }
 
-// digestLength is the length of a SHA-1 sum in hexadecimal.
-const digestLength = 40
+// sha1HexLen is the length of a SHA-1 sum in hexadecimal.
+const sha1HexLen = 40
 
 func parseNumKeys(argv [][]byte) (keys int, refusal string) {
 	number, ok := store.ParseInt(argv[2])
@@ -69,7 +69,7 @@ func parseNumKeys(argv [][]byte) (keys int, refusal string) {
 }
 
 func (n *Node) noScriptError() string {
-	return n.valkeyText(command.ErrNoScript, command.ErrNoScriptValkey)
+	return n.redisOrValkeyText(command.ErrNoScript, command.ErrNoScriptValkey)
 }
 
 func (n *Node) findScript(engine *script.Engine, word []byte, bySHA bool) (s *script.Script, refusal string) {
@@ -80,13 +80,13 @@ func (n *Node) findScript(engine *script.Engine, word []byte, bySHA bool) (s *sc
 		return s, ""
 	}
 	var err error
-	if session := n.scripts.session; session != nil {
-		s, err = engine.LoadFor(session.debugger, word)
+	if session := n.scripts.debugSession; session != nil {
+		s, err = engine.LoadForDebugger(session.debugger, word)
 	} else {
 		s, err = engine.Load(word)
 	}
 	if err != nil {
-		return nil, loadError(err)
+		return nil, scriptLoadErrorReply(err)
 	}
 	return s, ""
 }
@@ -110,11 +110,11 @@ func (n *Node) scriptRefusal(s *script.Script, readOnly bool) string {
 
 // runScriptCommand runs the script of an EVAL or FCALL. keys is the number of keys among the arguments.
 func (n *Node) runScriptCommand(ctx *command.Ctx, what scriptRun, keys int) {
-	run := n.scripts.spare
+	run := n.scripts.spareRun
 	if run == nil {
 		run = new(scriptRun)
 	}
-	n.scripts.spare, *run = nil, what
+	n.scripts.spareRun, *run = nil, what
 	run.caller = ctx.Client.(*client)
 	run.readOnly = run.readOnly || run.script.Flags&script.NoWrites != 0
 	run.replTargets, run.slot = script.ReplAOF|script.ReplReplicas, -1
@@ -122,40 +122,40 @@ func (n *Node) runScriptCommand(ctx *command.Ctx, what scriptRun, keys int) {
 		run.slot = firstSlot(ctx.Spec, ctx.Argv)
 	}
 	call := script.Call{Script: run.script, Keys: ctx.Argv[3 : 3+keys], Args: ctx.Argv[3+keys:], Reply: ctx.Writer}
-	if n.scripts.session != nil {
-		call.Debugger = n.scripts.session.debugger
+	if n.scripts.debugSession != nil {
+		call.Debugger = n.scripts.debugSession.debugger
 	}
 	n.runScript(run, call)
-	n.scripts.spare, *run = run, scriptRun{}
+	n.scripts.spareRun, *run = run, scriptRun{}
 	ctx.Dirty, ctx.Blocked = 0, nil // the script's own commands have already been counted and propagated
 }
 
 func (n *Node) runScript(run *scriptRun, call script.Call) {
 	s, c := &n.scripts, run.caller
-	s.run, s.client.db, s.client.user = run, c.db, c.user
-	s.client.flags = flagScript | c.flags&(flagMaster|flagAsking|flagReadOnly)
+	s.currentRun, s.client.db, s.client.user = run, c.db, c.user
+	s.client.flags = flagScriptClient | c.flags&(flagMaster|flagAsking|flagReadOnly)
 	switch {
 	case n.version.Behaves(logScriptCallerSince):
 		s.client.addr, s.client.name = c.addr, c.name
 	case !n.version.Behaves(noScriptAddressSince):
 		s.client.addr = "?:0"
 	}
-	run.began = n.lastCommandEnd
-	n.advanceTime()
-	defer n.advanceTime()
-	defer n.endTurn(run)
+	run.startedAt = n.lastCommandEnd
+	n.advancePastLastCommand()
+	defer n.advancePastLastCommand()
+	defer n.releaseScriptTurn(run)
 	counted := run.engine.Run(call)
-	s.run, s.errorCounted = nil, counted
+	s.currentRun, s.errorCounted = nil, counted
 	if cap(s.client.w.Buf) > maxRetainedReply {
 		s.client.w.Buf = nil
 	}
-	n.endBusy(run)
+	n.endBusyScript(run)
 }
 
 func (n *Node) scriptLoad(ctx *command.Ctx) {
-	s, err := n.scriptEngine().Keep(ctx.Argv[2])
+	s, err := n.scriptEngine().LoadPinned(ctx.Argv[2])
 	if err != nil {
-		ctx.Error(loadError(err))
+		ctx.Error(scriptLoadErrorReply(err))
 		return
 	}
 	ctx.BulkString(s.SHA)
@@ -170,7 +170,7 @@ func (n *Node) scriptShow(ctx *command.Ctx) {
 	ctx.BulkString(s.Text())
 }
 
-func (s *scripting) cmdExists(ctx *command.Ctx) {
+func (s *scriptingState) cmdExists(ctx *command.Ctx) {
 	ctx.Array(len(ctx.Argv) - 2)
 	for _, sha := range ctx.Argv[2:] {
 		found := int64(0)
@@ -181,8 +181,8 @@ func (s *scripting) cmdExists(ctx *command.Ctx) {
 	}
 }
 
-func (s *scripting) cmdFlush(ctx *command.Ctx) {
-	if len(ctx.Argv) > 3 || len(ctx.Argv) == 3 && !isWord(ctx.Argv[2], "sync") && !isWord(ctx.Argv[2], "async") {
+func (s *scriptingState) cmdFlush(ctx *command.Ctx) {
+	if len(ctx.Argv) > 3 || len(ctx.Argv) == 3 && !argEqualsFold(ctx.Argv[2], "sync") && !argEqualsFold(ctx.Argv[2], "async") {
 		ctx.Error(command.ErrScriptFlush)
 		return
 	}

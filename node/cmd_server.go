@@ -15,7 +15,7 @@ func (n *Node) serverCommandHandlers() map[string]command.Handler {
 	return map[string]command.Handler{
 		"migrate": n.cmdMigrate, "info": n.cmdInfo,
 		"flushdb": n.cmdFlushDB, "flushall": n.cmdFlushAll, "swapdb": n.cmdSwapDB,
-		"time": n.cmdTime, "lastsave": func(ctx *command.Ctx) { ctx.Int(n.persist.lastSave) },
+		"time": n.cmdTime, "lastsave": func(ctx *command.Ctx) { ctx.Int(n.saveState.lastSaveAt) },
 		"save": n.cmdSave, "bgsave": n.cmdBgsave, "bgrewriteaof": n.cmdBgrewriteaof, "shutdown": n.cmdShutdown, "lolwut": cmdLolwut,
 	}
 }
@@ -23,8 +23,8 @@ func (n *Node) serverCommandHandlers() map[string]command.Handler {
 // intArg reads argument i as Redis reads integers: no blanks, plus sign or leading zeros.
 func intArg(ctx *command.Ctx, i int) (int64, bool) { return store.ParseInt(ctx.Argv[i]) }
 
-// isWord reports whether an argument is the given word, in upper or lower case.
-func isWord(arg []byte, word string) bool { return strings.EqualFold(string(arg), word) }
+// argEqualsFold reports whether an argument is the given word, in upper or lower case.
+func argEqualsFold(arg []byte, word string) bool { return strings.EqualFold(string(arg), word) }
 
 func (n *Node) cmdTime(ctx *command.Ctx) {
 	now := n.commandTime(ctx)
@@ -37,18 +37,18 @@ func (n *Node) cmdTime(ctx *command.Ctx) {
 // garbage collector frees the memory, so SYNC and ASYNC are the same here.
 func (n *Node) emptyDB(db *store.DB) int {
 	n.watchers.touchAll(db, nil)
-	n.markAllReady(db.ID)
+	n.markAllKeysReady(db.ID)
 	return db.Flush()
 }
 
-// flushAll is flushKeys, and deletes the functions too.
+// flushAll is flushAllDatabases, and deletes the functions too.
 func (n *Node) flushAll() (removed int) {
 	n.functions.set = script.Functions{}
-	return n.flushKeys()
+	return n.flushAllDatabases()
 }
 
-// flushKeys empties all databases and returns the number of keys that they had. It propagates nothing.
-func (n *Node) flushKeys() (removed int) {
+// flushAllDatabases empties all databases and returns the number of keys that they had. It propagates nothing.
+func (n *Node) flushAllDatabases() (removed int) {
 	for i := range n.ks.Databases() {
 		removed += n.emptyDB(n.ks.DB(i))
 	}
@@ -58,7 +58,7 @@ func (n *Node) flushKeys() (removed int) {
 
 // checkFlushArgs checks the argument of FLUSHDB and FLUSHALL.
 func checkFlushArgs(ctx *command.Ctx) bool {
-	if len(ctx.Argv) == 1 || len(ctx.Argv) == 2 && (isWord(ctx.Argv[1], "sync") || isWord(ctx.Argv[1], "async")) {
+	if len(ctx.Argv) == 1 || len(ctx.Argv) == 2 && (argEqualsFold(ctx.Argv[1], "sync") || argEqualsFold(ctx.Argv[1], "async")) {
 		return true
 	}
 	ctx.Error(command.ErrSyntax)
@@ -70,7 +70,7 @@ func (n *Node) cmdFlushDB(ctx *command.Ctx) {
 	if !checkFlushArgs(ctx) {
 		return
 	}
-	n.persist.dirty += int64(n.emptyDB(ctx.DB))
+	n.saveState.dirty += int64(n.emptyDB(ctx.DB))
 	n.invalidateAll()
 	n.endFlush(ctx)
 }
@@ -81,9 +81,9 @@ func (n *Node) cmdFlushAll(ctx *command.Ctx) {
 	if !checkFlushArgs(ctx) {
 		return
 	}
-	n.persist.dirty += int64(n.flushKeys())
-	n.abortSave()
-	if n.persist.savePoints && !n.loading.active {
+	n.saveState.dirty += int64(n.flushAllDatabases())
+	n.abortBackgroundSave()
+	if n.saveState.hasSavePoints && !n.loading.active {
 		_ = n.saveWithoutStats() // a failure is in the log; the flush is done all the same
 	}
 	n.endFlush(ctx)
@@ -95,7 +95,7 @@ func (n *Node) endFlush(ctx *command.Ctx) {
 	n.forcePropagate(ctx, true)
 	async := n.directives.Bool("lazyfree-lazy-user-flush")
 	if len(ctx.Argv) > 1 {
-		async = isWord(ctx.Argv[1], "async")
+		async = argEqualsFold(ctx.Argv[1], "async")
 	}
 	if c := ctx.Client.(*client); !async && ctx.CanBlock && ctx.Speaks.Behaves(version.Redis74) {
 		n.sendDeferredInvalidations(c)
@@ -105,15 +105,15 @@ func (n *Node) endFlush(ctx *command.Ctx) {
 	ctx.OK()
 }
 
-// abortSave stops a background save to disk, even if replicas wait for its file: they ask again. Snapshots that go directly to replicas
+// abortBackgroundSave stops a background save to disk, even if replicas wait for its file: they ask again. Snapshots that go directly to replicas
 // continue, because they stand for the moment when they were requested.
-func (n *Node) abortSave() {
-	r := n.persist.running
-	if !n.persist.savesRDB() || r.Purpose == persist.ForReplicas && n.master.syncing != nil && n.master.syncing.diskless {
+func (n *Node) abortBackgroundSave() {
+	r := n.saveState.runningSnapshot
+	if !n.saveState.savesRDB() || r.Purpose == persist.ForReplicas && n.master.runningSync != nil && n.master.runningSync.diskless {
 		return
 	}
 	r.Abort()
-	n.persist.endSnapshot(r)
+	n.saveState.endSnapshot(r)
 }
 
 func (n *Node) cmdSwapDB(ctx *command.Ctx) {
@@ -140,8 +140,8 @@ func (n *Node) cmdSwapDB(ctx *command.Ctx) {
 		n.watchers.touchAll(a, b)
 		n.watchers.touchAll(b, a)
 		n.ks.Swap(a.ID, b.ID)
-		n.markAllReady(a.ID)
-		n.markAllReady(b.ID)
+		n.markAllKeysReady(a.ID)
+		n.markAllKeysReady(b.ID)
 	}
 	ctx.Dirty++
 	ctx.OK()
@@ -161,21 +161,21 @@ const errSaveFailed = "ERR"
 // saveWithoutStats is save for FLUSHALL and DEBUG RELOAD, which do not count in rdb_saves. It stops a snapshot for replicas instead of
 // waiting for it: only one snapshot can run at a time, and the replicas ask again.
 func (n *Node) saveWithoutStats() error {
-	if r := n.persist.running; n.persist.savesRDB() {
+	if r := n.saveState.runningSnapshot; n.saveState.savesRDB() {
 		r.Abort()
-		n.persist.endSnapshot(r)
+		n.saveState.endSnapshot(r)
 	}
 	counted := n.stats.saves
 	defer func() { n.stats.saves = counted }()
-	return n.save()
+	return n.saveRDB()
 }
 
 func (n *Node) cmdSave(ctx *command.Ctx) {
-	if n.persist.savesRDB() {
+	if n.saveState.savesRDB() {
 		ctx.Error(command.ErrSaveRunning)
 		return
 	}
-	if n.save() != nil {
+	if n.saveRDB() != nil {
 		ctx.Error(errSaveFailed)
 		return
 	}
@@ -184,18 +184,18 @@ func (n *Node) cmdSave(ctx *command.Ctx) {
 
 // cmdBgsave starts a save in the background. In a transaction it leaves that to the cron, because nothing is forked there.
 func (n *Node) cmdBgsave(ctx *command.Ctx) {
-	schedule := len(ctx.Argv) == 2 && isWord(ctx.Argv[1], "schedule")
+	schedule := len(ctx.Argv) == 2 && argEqualsFold(ctx.Argv[1], "schedule")
 	if len(ctx.Argv) > 1 && !schedule {
 		ctx.Error(command.ErrSyntax)
 		return
 	}
 	switch {
-	case n.persist.savesRDB():
+	case n.saveState.savesRDB():
 		ctx.Error(command.ErrSaveRunning)
-	case n.persist.running != nil && !schedule && !n.inExec:
+	case n.saveState.runningSnapshot != nil && !schedule && !n.inExec:
 		ctx.Error(command.ErrRewriteBlocksSave)
-	case n.persist.running != nil || n.inExec:
-		n.persist.scheduled = true
+	case n.saveState.runningSnapshot != nil || n.inExec:
+		n.saveState.bgsaveScheduled = true
 		ctx.Simple("Background saving scheduled")
 	case n.bgsave(nil) != nil:
 		ctx.Error(errSaveFailed)
@@ -208,7 +208,7 @@ func (n *Node) cmdBgsave(ctx *command.Ctx) {
 func parseShutdown(ctx *command.Ctx) (o shutdownOptions, abort, ok bool) {
 	for _, a := range ctx.Argv[1:] {
 		switch {
-		case isWord(a, "abort"):
+		case argEqualsFold(a, "abort"):
 			abort = true
 		case !o.parseOption(string(a)):
 			return o, abort, false
@@ -227,8 +227,8 @@ func (n *Node) cmdShutdown(ctx *command.Ctx) {
 		ctx.OK()
 	case abort:
 		ctx.Error(command.ErrNoShutdown)
-	case n.scripts.run != nil && !o.nosave:
-		ctx.Error(n.directives.Named(n.scripts.run.busyError()))
+	case n.scripts.currentRun != nil && !o.nosave:
+		ctx.Error(n.directives.Named(n.scripts.currentRun.busyError()))
 	default:
 		if text := n.beginShutdown(ctx.Client.(*client), o); text != "" {
 			ctx.Error(text)
@@ -250,7 +250,7 @@ const lolwutArt = `
 
 func cmdLolwut(ctx *command.Ctx) {
 	drawing := ""
-	if len(ctx.Argv) >= 3 && isWord(ctx.Argv[1], "version") {
+	if len(ctx.Argv) >= 3 && argEqualsFold(ctx.Argv[1], "version") {
 		version, ok := intArg(ctx, 2)
 		if ok && (version == 5 || version == 6) {
 			drawing = lolwutArt[1:]

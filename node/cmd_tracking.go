@@ -11,7 +11,7 @@ import (
 func (n *Node) cachingHandlers() map[string]command.Handler {
 	return map[string]command.Handler{
 		"client|tracking":     n.clientTracking,
-		"client|caching":      clientCaching,
+		"client|caching":      cmdClientCaching,
 		"client|trackinginfo": clientTrackingInfo,
 		"client|getredir":     func(ctx *command.Ctx) { ctx.Int(ctx.Client.(*client).trackingRedirectID()) },
 	}
@@ -22,12 +22,12 @@ func (c *client) trackingRedirectID() int64 {
 	if c.tracking == nil {
 		return -1
 	}
-	return int64(c.tracking.redirect)
+	return int64(c.tracking.redirectClientID)
 }
 
 func (n *Node) clientTracking(ctx *command.Ctx) {
 	c := ctx.Client.(*client)
-	opts, problem := n.parseTracking(ctx)
+	opts, problem := n.parseTrackingOptions(ctx)
 	if problem != "" {
 		ctx.Error(problem)
 		return
@@ -48,14 +48,14 @@ func (n *Node) clientTracking(ctx *command.Ctx) {
 	ctx.OK()
 }
 
-// parseTracking reads the options of CLIENT TRACKING, which must be valid for OFF too.
-func (n *Node) parseTracking(ctx *command.Ctx) (opts trackingOptions, problem string) {
+// parseTrackingOptions reads the options of CLIENT TRACKING, which must be valid for OFF too.
+func (n *Node) parseTrackingOptions(ctx *command.Ctx) (opts trackingOptions, problem string) {
 	for i := 3; i < len(ctx.Argv); i++ {
 		more := i+1 < len(ctx.Argv)
 		switch word := strings.ToLower(ctx.Arg(i)); {
 		case word == "redirect" && more:
 			i++
-			if opts.redirect != 0 {
+			if opts.redirectClientID != 0 {
 				return opts, command.ErrTrackingRedirects
 			}
 			id, ok := intArg(ctx, i)
@@ -65,7 +65,7 @@ func (n *Node) parseTracking(ctx *command.Ctx) (opts trackingOptions, problem st
 			if n.clients[uint64(id)] == nil {
 				return opts, command.ErrTrackingNoClient
 			}
-			opts.redirect = uint64(id)
+			opts.redirectClientID = uint64(id)
 		case word == "prefix" && more:
 			i++
 			opts.newPrefixes = append(opts.newPrefixes, ctx.Arg(i))
@@ -113,7 +113,7 @@ func (c *client) checkTrackingOptions(opts *trackingOptions) string {
 	return ""
 }
 
-func clientCaching(ctx *command.Ctx) {
+func cmdClientCaching(ctx *command.Ctx) {
 	k := ctx.Client.(*client).tracking
 	if k == nil {
 		ctx.Error(command.ErrCachingMode)
@@ -125,7 +125,7 @@ func clientCaching(ctx *command.Ctx) {
 	case word == "no" && !k.optout:
 		ctx.Error(command.ErrCachingNo)
 	case word == "yes", word == "no":
-		k.overrideNext = true
+		k.cachingOverride = true
 		ctx.OK()
 	default:
 		ctx.Error(command.ErrSyntax)
@@ -134,7 +134,7 @@ func clientCaching(ctx *command.Ctx) {
 
 func clientTrackingInfo(ctx *command.Ctx) {
 	c := ctx.Client.(*client)
-	flags, prefixes := []string{"off"}, &tracking.Names{}
+	flags, prefixes := []string{"off"}, &tracking.PrefixSet{}
 	if k := c.tracking; k != nil {
 		flags, prefixes = k.flagNames(), &k.prefixes
 	}
@@ -161,8 +161,8 @@ func (k *trackingOptions) flagNames() []string {
 		word string
 	}{
 		{k.bcast, "bcast"},
-		{k.optin, "optin"}, {k.optin && k.overrideNext, "caching-yes"},
-		{k.optout, "optout"}, {k.optout && k.overrideNext, "caching-no"},
+		{k.optin, "optin"}, {k.optin && k.cachingOverride, "caching-yes"},
+		{k.optout, "optout"}, {k.optout && k.cachingOverride, "caching-no"},
 		{k.noloop, "noloop"},
 		{k.redirectBroken, "broken_redirect"},
 	} {

@@ -14,14 +14,14 @@ type Served struct {
 	Offset int64
 }
 
-func (n *Node) reportServed(c *client, ctx *command.Ctx) {
-	if c.is(flagScript) && n.scripts.run != nil {
-		c = n.scripts.run.caller
+func (n *Node) notifyCommandObserver(c *client, ctx *command.Ctx) {
+	if c.hasFlag(flagScriptClient) && n.scripts.currentRun != nil {
+		c = n.scripts.currentRun.caller
 	}
-	if c == nil || c.t == nil || c.is(flagMaster|flagReplica) {
+	if c == nil || c.t == nil || c.hasFlag(flagMaster|flagReplica) {
 		return
 	}
-	s := Served{Addr: c.addr, Argv: ctx.Argv, Wrote: ctx.Dirty > 0, ReplID: n.history.ID, Offset: n.history.Offset}
+	s := Served{Addr: c.addr, Argv: ctx.Argv, Wrote: ctx.Dirty > 0, ReplID: n.replHistory.ID, Offset: n.replHistory.Offset}
 	if ctx.Spec.HasKeys() {
 		if refs, _ := ctx.Spec.Keys(ctx.Argv); len(refs) > 0 { // with wrong arguments it has none
 			s.Key = ctx.Argv[refs[0].Pos]

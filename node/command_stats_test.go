@@ -7,13 +7,13 @@ import (
 // TestCommandStatsLikeRedis compares the statistics about calls that fail, are refused or wait.
 func TestCommandStatsLikeRedis(t *testing.T) {
 	stats := []hideRule{
-		on("slowlog get", hideNobody),
-		on("info", hideMatch(`usec=[0-9]+,usec_per_call=[0-9.]+`, "usec")), on("info commandstats", sortLines),
-		on("info latencystats", hideMatch(`(p[0-9.]+)=[0-9.]+`, "$1=N")), on("info latencystats", sortLines),
-		on("info stats", func(_ []string, r *reply) {
+		forCommand("slowlog get", hideUnusedPort),
+		forCommand("info", hideMatch(`usec=[0-9]+,usec_per_call=[0-9.]+`, "usec")), forCommand("info commandstats", sortLines),
+		forCommand("info latencystats", hideMatch(`(p[0-9.]+)=[0-9.]+`, "$1=N")), forCommand("info latencystats", sortLines),
+		forCommand("info stats", func(_ []string, r *reply) {
 			r.text = keepLines(r.text, "total_commands_processed", "total_error_replies", "unexpected_error_replies")
 		}),
-		on("slowlog get", func(_ []string, r *reply) {
+		forCommand("slowlog get", func(_ []string, r *reply) {
 			for _, entry := range r.items {
 				entry.items = entry.items[3:4] // only the command and its arguments
 			}
@@ -25,7 +25,7 @@ func TestCommandStatsLikeRedis(t *testing.T) {
 			info stats
 	`
 	compare(t, []compatCase{
-		{name: "failed and refused", hide: stats, script: `
+		{name: "failed and refused", hideRules: stats, script: `
 			set s v
 			config resetstat
 			lpush s a
@@ -57,7 +57,7 @@ func TestCommandStatsLikeRedis(t *testing.T) {
 			b| > lpush s a
 			b| ping
 			b| ` + look},
-		{name: "refused by gates", hide: stats, script: `
+		{name: "refused by gates", hideRules: stats, script: `
 			set s v
 			config resetstat
 			config set maxmemory 1
@@ -87,7 +87,7 @@ func TestCommandStatsLikeRedis(t *testing.T) {
 			config set replica-serve-stale-data no
 			get a
 			` + look},
-		{name: "waiting", args: []string{"--slowlog-log-slower-than", "0"}, hide: stats, script: `
+		{name: "waiting", args: []string{"--slowlog-log-slower-than", "0"}, hideRules: stats, script: `
 			set s v
 			config resetstat
 			slowlog reset
@@ -116,14 +116,14 @@ func TestCommandStatsLikeRedis(t *testing.T) {
 			b| < 1
 			slowlog get 100
 			info latencystats` + look},
-		{name: "a wait that is ended", hide: stats, script: `
+		{name: "a wait that is ended", hideRules: stats, script: `
 			config resetstat
 			b| > blpop q 0
 			blocked 1
 			client kill type normal skipme yes
 			b| < 1
 			` + look},
-		{name: "percentiles", hide: stats, script: `
+		{name: "percentiles", hideRules: stats, script: `
 			config resetstat
 			get a
 			config set latency-tracking-info-percentiles "50 99 100"

@@ -15,20 +15,20 @@ import (
 )
 
 var (
-	commandRules = regexp.MustCompile(`[+-][^@ ()][^ ()]*( [+-][^@ ()][^ ()]*)+`)
-	clientLine   = regexp.MustCompile(`(?m)^id=.* (flags=\S+ db=\d+) .* (cmd=\S+ user=\S+) .*$`)
+	commandRulesPattern = regexp.MustCompile(`[+-][^@ ()][^ ()]*( [+-][^@ ()][^ ()]*)+`)
+	clientLinePattern   = regexp.MustCompile(`(?m)^id=.* (flags=\S+ db=\d+) .* (cmd=\S+ user=\S+) .*$`)
 )
 
-// aclRules hides the order of commands in rules, which is that of a hash table in Redis, and the client and the time in ACL LOG.
-func aclRules() []hideRule {
+// hideACLRuleOrder hides the order of commands in rules, which is that of a hash table in Redis, and the client and the time in ACL LOG.
+func hideACLRuleOrder() []hideRule {
 	return []hideRule{
-		on("hello", hideInts),
-		on("exec", hideClients), on("client list", hideClients),
-		on("acl genpass", hideMatch(`[0-9a-f]`, "x")),
-		on("acl log", hideLogTimes),
-		on("acl", func(_ []string, r *reply) {
+		forCommand("hello", hideInts),
+		forCommand("exec", hideClients), forCommand("client list", hideClients),
+		forCommand("acl genpass", hideMatch(`[0-9a-f]`, "x")),
+		forCommand("acl log", hideLogTimes),
+		forCommand("acl", func(_ []string, r *reply) {
 			r.each(func(r *reply) {
-				r.text = commandRules.ReplaceAllStringFunc(r.text, func(rules string) string {
+				r.text = commandRulesPattern.ReplaceAllStringFunc(r.text, func(rules string) string {
 					words := strings.Fields(rules)
 					slices.Sort(words)
 					return strings.Join(words, " ")
@@ -54,8 +54,8 @@ func hideLogTimes(argv []string, r *reply) {
 // Redis's CLIENT LIST begins with a different one every 100 ms.
 func hideClients(_ []string, r *reply) {
 	r.each(func(r *reply) {
-		if clientLine.MatchString(r.text) {
-			lines := strings.SplitAfter(clientLine.ReplaceAllString(r.text, "$1 $2"), "\n")
+		if clientLinePattern.MatchString(r.text) {
+			lines := strings.SplitAfter(clientLinePattern.ReplaceAllString(r.text, "$1 $2"), "\n")
 			slices.Sort(lines)
 			r.text = strings.Join(lines, "")
 		}
@@ -64,7 +64,7 @@ func hideClients(_ []string, r *reply) {
 
 func TestUsersLikeRedis(t *testing.T) {
 	compare(t, []compatCase{
-		{name: "commands", hide: aclRules(), script: `
+		{name: "commands", hideRules: hideACLRuleOrder(), script: `
 			acl
 			acl foo
 			acl help
@@ -110,10 +110,10 @@ func TestUsersLikeRedis(t *testing.T) {
 			acl cat
 			acl log
 		`},
-		{name: "single rules", hide: aclRules(), script: ruleScript},
-		{name: "described rules", hide: aclRules(), script: randomRules(1, 400)},
-		{name: "what is allowed", hide: aclRules(), script: allowedScript},
-		{name: "selectors", hide: aclRules(), script: `
+		{name: "single rules", hideRules: hideACLRuleOrder(), script: ruleScript},
+		{name: "described rules", hideRules: hideACLRuleOrder(), script: randomRules(1, 400)},
+		{name: "what is allowed", hideRules: hideACLRuleOrder(), script: allowedScript},
+		{name: "selectors", hideRules: hideACLRuleOrder(), script: `
 			acl setuser u on nopass ~a* +get (~b* +set +get) (%R~* +sort +mget) (&c* +publish)
 			b| auth u x
 			b| get a
@@ -132,7 +132,7 @@ func TestUsersLikeRedis(t *testing.T) {
 			acl setuser u clearselectors
 			b| set b 1
 		`},
-		{name: "patterns of sort", hide: aclRules(), script: `
+		{name: "patterns of sort", hideRules: hideACLRuleOrder(), script: `
 			acl setuser u on nopass ~a* +@all
 			b| auth u x
 			b| sort a1
@@ -153,7 +153,7 @@ func TestUsersLikeRedis(t *testing.T) {
 			acl setuser u resetkeys ~*
 			b| sort a1 by w*
 		`},
-		{name: "transactions", hide: aclRules(), script: `
+		{name: "transactions", hideRules: hideACLRuleOrder(), script: `
 			acl setuser u on nopass ~* &* +@all
 			b| auth u x
 			b| multi
@@ -192,13 +192,13 @@ func TestUsersLikeRedis(t *testing.T) {
 	// Later versions accept the rule and then crash. They also forget to reply to a wrong AUTH while other replies are waiting.
 	compareWithOldest(t, []compatCase{
 		{name: "rule without letters", script: "acl setuser z %rw~b %"},
-		{name: "wrong password in a transaction", hide: aclRules(), script: "multi\nping\nauth nobody x\nexec\nacl log"},
+		{name: "wrong password in a transaction", hideRules: hideACLRuleOrder(), script: "multi\nping\nauth nobody x\nexec\nacl log"},
 	})
 }
 
 func TestClientsOfUsersLikeRedis(t *testing.T) {
 	compare(t, []compatCase{
-		{name: "who loses a channel is closed", hide: aclRules(), script: `
+		{name: "who loses a channel is closed", hideRules: hideACLRuleOrder(), script: `
 			acl setuser u on nopass allchannels +@all
 			b| auth u x
 			b| subscribe x
@@ -241,7 +241,7 @@ func TestClientsOfUsersLikeRedis(t *testing.T) {
 			h| ping
 			client list
 		`},
-		{name: "users that are deleted", hide: aclRules(), script: `
+		{name: "users that are deleted", hideRules: hideACLRuleOrder(), script: `
 			acl setuser u on nopass +@all ~*
 			acl setuser v on nopass +@all
 			b| auth u x
@@ -258,7 +258,7 @@ func TestClientsOfUsersLikeRedis(t *testing.T) {
 			client list
 			acl users
 		`},
-		{name: "client kill", hide: aclRules(), script: `
+		{name: "client kill", hideRules: hideACLRuleOrder(), script: `
 			acl setuser u on nopass +@all
 			b| auth u x
 			c| auth u x
@@ -274,8 +274,8 @@ func TestClientsOfUsersLikeRedis(t *testing.T) {
 			client kill user default skipme no
 			ping
 		`},
-		{name: "the default user", hide: aclRules(), script: defaultUserScript},
-		{name: "reset", hide: aclRules(), script: `
+		{name: "the default user", hideRules: hideACLRuleOrder(), script: defaultUserScript},
+		{name: "reset", hideRules: hideACLRuleOrder(), script: `
 			acl setuser u on nopass +@all -reset -quit -auth -hello
 			b| auth u x
 			b| hello 3 auth u x
@@ -284,7 +284,7 @@ func TestClientsOfUsersLikeRedis(t *testing.T) {
 			b| auth u x
 			b| quit
 		`},
-		{name: "log", args: []string{"--acllog-max-len", "3"}, hide: aclRules(), script: `
+		{name: "log", args: []string{"--acllog-max-len", "3"}, hideRules: hideACLRuleOrder(), script: `
 			acl setuser u on nopass ~a +@all -set
 			b| auth u x
 			b| get x
@@ -391,7 +391,7 @@ func TestUserFilesLikeRedis(t *testing.T) {
 		config set aclfile x
 	`
 	compare(t, []compatCase{{name: "", files: files, args: []string{"--aclfile", "users.acl", "--enable-protected-configs", "yes"},
-		hide: aclRules(), script: script}})
+		hideRules: hideACLRuleOrder(), script: script}})
 }
 
 // TestMutatedACLFilesLikeRedis loads a file that is cut after each of its bytes, and one in which each byte in turn is changed. The line
@@ -414,8 +414,8 @@ func TestMutatedACLFilesLikeRedis(t *testing.T) {
 		add(fmt.Sprint("bent", i), text[:i]+string([]byte{byte(r.IntN(256))})+text[i+1:])
 		add(fmt.Sprint("odd", i), text[:i]+string(" \t\n\r\x00'\"|@~&%+-#<>!"[r.IntN(18)])+text[i+1:])
 	}
-	hide := append(aclRules(), on("acl load", hideMatch("\r", " "))) // in Redis's errors, it can end the line too early
-	compare(t, []compatCase{{files: files, args: []string{"--aclfile", "users.acl", "--enable-protected-configs", "yes"}, hide: hide, script: script}})
+	hide := append(hideACLRuleOrder(), forCommand("acl load", hideMatch("\r", " "))) // in Redis's errors, it can end the line too early
+	compare(t, []compatCase{{files: files, args: []string{"--aclfile", "users.acl", "--enable-protected-configs", "yes"}, hideRules: hide, script: script}})
 }
 
 const ruleScript = `

@@ -16,7 +16,7 @@ func TestOddClientsLikeRedis(t *testing.T) {
 			slowlog reset
 			latency reset
 		`},
-		{name: "exec from a stranger, with a monitor", hide: []hideRule{volatileTimes, volatilePorts}, script: `
+		{name: "exec from a stranger, with a monitor", hideRules: []hideRule{volatileTimes, volatilePorts}, script: `
 			m| monitor
 			config set requirepass secret
 			b| exec
@@ -30,7 +30,7 @@ func TestOddClientsLikeRedis(t *testing.T) {
 			! "\r\n"
 			ping
 		`},
-		{name: "monitors that want no reply", hide: []hideRule{volatileTimes, volatilePorts}, script: `
+		{name: "monitors that want no reply", hideRules: []hideRule{volatileTimes, volatilePorts}, script: `
 			m| monitor
 			m| > client reply skip
 			m| < 1
@@ -40,7 +40,7 @@ func TestOddClientsLikeRedis(t *testing.T) {
 			m| quit
 			m| < 1
 		`},
-		{name: "hello does one option after the other", hide: []hideRule{on("hello", hideInts)}, script: `
+		{name: "hello does one option after the other", hideRules: []hideRule{forCommand("hello", hideInts)}, script: `
 			config set requirepass secret
 			b| hello 3 auth default wrong foo
 			b| hello 3 setname early

@@ -44,7 +44,7 @@ func TestProtocolLikeRedis(t *testing.T) {
 			! "echo \"a\"b\r\n"
 			< 2
 		`},
-		{name: "hello", hide: []hideRule{on("hello", hideInts)}, script: `
+		{name: "hello", hideRules: []hideRule{forCommand("hello", hideInts)}, script: `
 			hello 03
 			hello +3
 			hello 3
@@ -109,7 +109,7 @@ func TestConnectionCommandsLikeRedis(t *testing.T) {
 			> client reply off
 			reset
 		`},
-		{name: "pushes are not silenced", hide: []hideRule{on("hello", hideInts)}, script: `
+		{name: "pushes are not silenced", hideRules: []hideRule{forCommand("hello", hideInts)}, script: `
 			> client reply off
 			subscribe a
 			> ping
@@ -147,10 +147,10 @@ func TestConnectionCommandsLikeRedis(t *testing.T) {
 			> multi
 			< 1
 			client info
-		`, hide: []hideRule{on("client info", func(_ []string, r *reply) {
+		`, hideRules: []hideRule{forCommand("client info", func(_ []string, r *reply) {
 			r.text = regexp.MustCompile(`flags=\S+`).FindString(r.text)
 		})}},
-		{name: "a monitor is a replica", hide: []hideRule{volatileTimes, volatilePorts}, script: `
+		{name: "a monitor is a replica", hideRules: []hideRule{volatileTimes, volatilePorts}, script: `
 			monitor
 			publish a m
 			get a
@@ -188,7 +188,7 @@ func TestTransactionsLikeRedis(t *testing.T) {
 			subscribe a
 			exec
 		`},
-		{name: "refused, with a monitor", hide: []hideRule{volatileTimes, volatilePorts}, script: `
+		{name: "refused, with a monitor", hideRules: []hideRule{volatileTimes, volatilePorts}, script: `
 			m| monitor
 			multi
 			m| < 1
@@ -209,7 +209,7 @@ func TestTransactionsLikeRedis(t *testing.T) {
 			< 1
 			exec
 		`},
-		{name: "subscribing inside", hide: []hideRule{on("hello", hideInts)}, script: `
+		{name: "subscribing inside", hideRules: []hideRule{forCommand("hello", hideInts)}, script: `
 			multi
 			ssubscribe a
 			subscribe b
@@ -220,7 +220,7 @@ func TestTransactionsLikeRedis(t *testing.T) {
 			b| psubscribe b*
 			b| exec
 		`},
-		{name: "counted", hide: []hideRule{on("exec", func(_ []string, r *reply) {
+		{name: "counted", hideRules: []hideRule{forCommand("exec", func(_ []string, r *reply) {
 			for _, item := range r.items {
 				item.text = keepLines(item.text, "total_commands_processed")
 			}
@@ -297,7 +297,7 @@ func TestBlockedClientsLikeRedis(t *testing.T) {
 			b| xadd s 9-1 a b
 			d| < 1
 		`},
-		{name: "killed in the transaction that pushes", hide: []hideRule{on("client id", hideInts)}, script: `
+		{name: "killed in the transaction that pushes", hideRules: []hideRule{forCommand("client id", hideInts)}, script: `
 			> blpop l 0
 			blocked 1
 			b| client setname pusher
@@ -308,7 +308,7 @@ func TestBlockedClientsLikeRedis(t *testing.T) {
 			b| exec
 			b| lrange l 0 -1
 		`},
-		{name: "killed while paused, with the one that let go on", hide: []hideRule{on("exec", hideInts)}, script: `
+		{name: "killed while paused, with the one that let go on", hideRules: []hideRule{forCommand("exec", hideInts)}, script: `
 			multi
 			set x 1
 			client kill type normal

@@ -10,8 +10,8 @@ import (
 	"redislab/node/recording"
 )
 
-// notCompared lists the commands of the real server that no comparison sends, or that none of them runs without an error.
-var notCompared = map[string]string{
+// uncomparedCommands lists the commands of the real server that no comparison sends, or that none of them runs without an error.
+var uncomparedCommands = map[string]string{
 	"module|load": "there are no modules", "module|loadex": "likewise", "module|unload": "likewise",
 	"config|rewrite":      "needs a file: package config compares what it writes",
 	"sync":                "begins each comparison of streams, see compareStreams",
@@ -34,7 +34,7 @@ func TestEveryCommandIsCompared(t *testing.T) {
 	sent := recordedCommands(t)
 	for _, name := range names {
 		container := slices.ContainsFunc(names, func(other string) bool { return strings.HasPrefix(other, name+"|") })
-		why := notCompared[name]
+		why := uncomparedCommands[name]
 		switch {
 		case !sent[name] && !container && why == "":
 			t.Errorf("no test compares what %s does with the real server: add a case, to TestOtherCommandsLikeRedis for instance", name)
@@ -60,7 +60,7 @@ func recordedCommands(t *testing.T) map[string]bool {
 				t.Fatal(err)
 			}
 			for _, e := range all {
-				for _, line := range executed(e) {
+				for _, line := range successfulCommands(e) {
 					if folder == "cluster/" {
 						line = "cluster " + line
 					}
@@ -74,20 +74,20 @@ func recordedCommands(t *testing.T) map[string]bool {
 }
 
 var (
-	inPlay  = regexp.MustCompile(`^(?:\w+ \[(.*?)\]|([A-Z].*?)) → (.*)`) // the form in which a play records a command and its reply
-	refused = regexp.MustCompile(`^(- ?)?[A-Z]{3,} `)                    // an error code
-	before  = regexp.MustCompile(`^(\w\| |> |[a-z]+> |RESP\d )+`)        // prefixes that say how a command is sent
+	recordedPlayPattern = regexp.MustCompile(`^(?:\w+ \[(.*?)\]|([A-Z].*?)) → (.*)`) // the form in which a play records a command and its reply
+	errorCodePattern    = regexp.MustCompile(`^(- ?)?[A-Z]{3,} `)                    // an error code
+	stepPrefixPattern   = regexp.MustCompile(`^(\w\| |> |[a-z]+> |RESP\d )+`)        // prefixes that say how a command is sent
 )
 
-// executed returns the command lines of an exchange, nil if the reply is an error.
-func executed(e recording.Exchange) []string {
+// successfulCommands returns the command lines of an exchange, nil if the reply is an error.
+func successfulCommands(e recording.Exchange) []string {
 	question, answer := e.Question, e.Answer
-	if said := inPlay.FindStringSubmatch(answer); said != nil {
+	if said := recordedPlayPattern.FindStringSubmatch(answer); said != nil {
 		question, answer = said[1]+said[2], said[3]
 	}
-	if refused.MatchString(answer) {
+	if errorCodePattern.MatchString(answer) {
 		return nil
 	}
-	question = strings.NewReplacer(`"`, "", "[", "", "]", "").Replace(before.ReplaceAllString(question, ""))
+	question = strings.NewReplacer(`"`, "", "[", "", "]", "").Replace(stepPrefixPattern.ReplaceAllString(question, ""))
 	return strings.Split(question, " ; ")
 }

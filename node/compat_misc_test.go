@@ -25,7 +25,7 @@ func TestOtherCommandsLikeRedis(t *testing.T) {
 			pubsub numpat
 			c| punsubscribe
 			pubsub numpat
-		`, hide: []hideRule{on("pubsub channels", sortItems(1))}},
+		`, hideRules: []hideRule{forCommand("pubsub channels", sortItems(1))}},
 		{name: "read-only search", script: `
 			geoadd g 13.361389 38.115556 Palermo 15.087269 37.502669 Catania
 			georadius_ro g 15 37 200 km asc withdist withcoord withhash
@@ -42,21 +42,21 @@ func TestOtherCommandsLikeRedis(t *testing.T) {
 			lolwut 5 x
 			lolwut version 5 x
 			lolwut version 6
-		`, hide: []hideRule{on("client id", hideInts), on("lolwut version 6", hideMatch(`(?s).*(Redis ver)`, "$1"))}}, // our picture is different
+		`, hideRules: []hideRule{forCommand("client id", hideInts), forCommand("lolwut version 6", hideMatch(`(?s).*(Redis ver)`, "$1"))}}, // our picture is different
 	})
 }
 
 func TestUnblockLikeRedis(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m")
 		for _, how := range []string{"TIMEOUT", "ERROR"} {
 			conn := dialCompat(t, m.addr)
 			id := conn.step(t, "client id", nil)[2:]
 			conn.step(t, "> blpop q 0", nil)
-			m.until("clients", "blocked_clients", "1")
-			p.note("client unblock %s → %v", how, m.quietly("CLIENT", "UNBLOCK", id[:len(id)-1], how))
-			p.note("%s", conn.step(t, "< 1", nil))
-			m.until("clients", "blocked_clients", "0")
+			m.awaitField("clients", "blocked_clients", "1")
+			p.recordf("client unblock %s → %v", how, m.mustDo("CLIENT", "UNBLOCK", id[:len(id)-1], how))
+			p.recordf("%s", conn.step(t, "< 1", nil))
+			m.awaitField("clients", "blocked_clients", "0")
 		}
 	})
 }
@@ -83,16 +83,16 @@ func TestSingleClusterNodeLikeRedis(t *testing.T) {
 		cluster info
 		cluster meet 127.0.0.1 0
 		cluster meet 127.0.0.1 <nobody> <nobody>
-	`, hide: []hideRule{on("cluster info", hideMatch(`(?s)cluster_stats.*`, ""))}}
-	got := script.hold(t, counted(t, testNode(t, "--cluster-enabled", "yes").Addr().String()))
+	`, hideRules: []hideRule{forCommand("cluster info", hideMatch(`(?s)cluster_stats.*`, ""))}}
+	got := script.runScript(t, awaitMastersCounted(t, testNode(t, "--cluster-enabled", "yes").Addr().String()))
 	sameAnswers(t, got, func() []exchange {
-		return script.hold(t, counted(t, redisPeer(t, t.TempDir(), "--cluster-enabled", "yes", "--cluster-port", strconv.Itoa(freeport.For(t)))))
+		return script.runScript(t, awaitMastersCounted(t, redisPeer(t, t.TempDir(), "--cluster-enabled", "yes", "--cluster-port", strconv.Itoa(freeport.For(t)))))
 	})
 }
 
-// counted returns addr when the new cluster node there has counted the masters with slots. For its first two seconds it says that there
+// awaitMastersCounted returns addr when the new cluster node there has counted the masters with slots. For its first two seconds it says that there
 // is one, so what a test sees until then depends on the speed of the machine.
-func counted(t *testing.T, addr string) string {
+func awaitMastersCounted(t *testing.T, addr string) string {
 	t.Helper()
 	c := testClient(t, addr)
 	eventually(t, "the node has counted the masters", func() error {

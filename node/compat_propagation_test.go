@@ -22,8 +22,8 @@ func compareStreams(t *testing.T, cases []compatCase) {
 	t.Helper()
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			want := recording.Open(t).List("stream", func() []string { return c.streamOf(t, redisPeer(t, t.TempDir(), c.args...)) })
-			got := c.streamOf(t, testNode(t, c.args...).Addr().String())
+			want := recording.Open(t).List("stream", func() []string { return c.replicationStreamOf(t, redisPeer(t, t.TempDir(), c.args...)) })
+			got := c.replicationStreamOf(t, testNode(t, c.args...).Addr().String())
 			if !slices.EqualFunc(want, got, recording.Equal) {
 				t.Errorf("the replication stream differs (- redis-server, + node)\n%s", cmp.Diff(want, got))
 			}
@@ -31,17 +31,17 @@ func compareStreams(t *testing.T, cases []compatCase) {
 	}
 }
 
-// streamEnd is the last key written, which marks the end of a script's stream.
-const streamEnd = "stream-end"
+// streamEndKey is the last key written, which marks the end of a script's stream.
+const streamEndKey = "stream-end"
 
-// streamOf returns the commands that a replica gets for the script, one a line.
-func (c *compatCase) streamOf(t *testing.T, addr string) (commands []string) {
+// replicationStreamOf returns the commands that a replica gets for the script, one a line.
+func (c *compatCase) replicationStreamOf(t *testing.T, addr string) (commands []string) {
 	t.Helper()
 	conn, r := syncFrom(t, addr)
 	defer conn.Close()
-	c.hold(t, addr)
-	last := compatCase{script: "select 0\nset " + streamEnd + " 1"}
-	last.hold(t, addr)
+	c.runScript(t, addr)
+	last := compatCase{script: "select 0\nset " + streamEndKey + " 1"}
+	last.runScript(t, addr)
 	for {
 		reply, err := readReply(r)
 		if err != nil {
@@ -49,11 +49,11 @@ func (c *compatCase) streamOf(t *testing.T, addr string) (commands []string) {
 		}
 		var words []string
 		for _, item := range reply.items {
-			words = append(words, strconv.Quote(fromNow(item.text)))
+			words = append(words, strconv.Quote(relativeToNow(item.text)))
 		}
 		line := strings.Join(words, " ")
 		switch {
-		case strings.Contains(line, streamEnd):
+		case strings.Contains(line, streamEndKey):
 			return commands
 		case strings.EqualFold(line, `"ping"`) || strings.HasPrefix(strings.ToLower(line), `"replconf"`):
 		default:
@@ -62,9 +62,9 @@ func (c *compatCase) streamOf(t *testing.T, addr string) (commands []string) {
 	}
 }
 
-// fromNow replaces a time in milliseconds that is near the present by its distance, rounded to 10 000 s. It
+// relativeToNow replaces a time in milliseconds that is near the present by its distance, rounded to 10 000 s. It
 // returns other words unchanged.
-func fromNow(word string) string {
+func relativeToNow(word string) string {
 	const step = 10_000_000
 	at, err := strconv.ParseInt(word, 10, 64)
 	if away := at - time.Now().UnixMilli(); err == nil && away > -step && away < 10*step {

@@ -78,12 +78,12 @@ func TestOddOptionsLikeRedis(t *testing.T) {
 
 // TestScatteredDeletions has commands come across two expired keys. SCAN and RANDOMKEY propagate the deletions without a transaction.
 func TestScatteredDeletions(t *testing.T) {
-	for _, s := range []server{ours, real7} {
+	for _, s := range []serverKind{ourServer, realRedis70} {
 		t.Run(s.name, func(t *testing.T) {
 			addr := s.start(t, t.TempDir())
 			for command, whole := range map[string]bool{"scan 0 count 1000": false, "randomkey": false, "mget a b": true, `eval "return redis.call('scan', '0')" 0`: true} {
 				c := compatCase{script: "flushall\ndebug set-active-expire 0\nset a 1 pxat 5\nset b 1 pxat 5\n" + command}
-				if got := c.streamOf(t, addr); slices.Contains(got, `"MULTI"`) != whole || !slices.Contains(got, `"DEL" "a"`) || !slices.Contains(got, `"DEL" "b"`) {
+				if got := c.replicationStreamOf(t, addr); slices.Contains(got, `"MULTI"`) != whole || !slices.Contains(got, `"DEL" "a"`) || !slices.Contains(got, `"DEL" "b"`) {
 					t.Errorf("%s propagates %q, want DEL a and DEL b, in a transaction: %v", command, got, whole)
 				}
 			}

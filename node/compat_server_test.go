@@ -42,13 +42,13 @@ func TestConfigLikeRedis(t *testing.T) {
 			config rewrite x
 			hello 3
 			config get maxmemory-samples
-		`, hide: []hideRule{on("hello", hideInts), on("config get", sortItems(2))}},
-		{name: "resetstat", hide: []hideRule{
-			on("info stats", func(_ []string, r *reply) {
+		`, hideRules: []hideRule{forCommand("hello", hideInts), forCommand("config get", sortItems(2))}},
+		{name: "resetstat", hideRules: []hideRule{
+			forCommand("info stats", func(_ []string, r *reply) {
 				r.text = keepLines(r.text, "total_commands_processed", "keyspace_hits", "keyspace_misses", "expired_keys", "evicted_keys",
 					"total_error_replies", "unexpected_error_replies", "rejected_connections", "total_connections_received", "sync_full")
 			}),
-			on("info commandstats", hideMatch(`usec=[0-9]+,usec_per_call=[0-9.]+`, "usec")), on("info commandstats", sortLines),
+			forCommand("info commandstats", hideMatch(`usec=[0-9]+,usec_per_call=[0-9.]+`, "usec")), forCommand("info commandstats", sortLines),
 		}, script: `
 			get a
 			set a 1
@@ -79,9 +79,9 @@ func TestConfigLikeRedis(t *testing.T) {
 			info errorstats
 			info commandstats
 		`},
-		{name: "hits", hide: []hideRule{on("info stats", func(_ []string, r *reply) {
+		{name: "hits", hideRules: []hideRule{forCommand("info stats", func(_ []string, r *reply) {
 			r.text = keepLines(r.text, "keyspace_hits", "keyspace_misses")
-		}), on("spop", sortItems(1))}, script: `
+		}), forCommand("spop", sortItems(1))}, script: `
 			set a 1
 			lpush l x
 			config resetstat
@@ -112,7 +112,7 @@ func TestInfoSectionsLikeRedis(t *testing.T) {
 	names := func(_ []string, r *reply) {
 		r.text = regexp.MustCompile(`(?m)^(cmdstat|latency_percentiles|errorstat)_.*\n|:.*$`).ReplaceAllString(r.text, "")
 	}
-	compare(t, []compatCase{{name: "names", hide: []hideRule{on("info", names), on("hello", hideInts)}, script: `
+	compare(t, []compatCase{{name: "names", hideRules: []hideRule{forCommand("info", names), forCommand("hello", hideInts)}, script: `
 		info
 		info all
 		info everything
@@ -124,7 +124,7 @@ func TestInfoSectionsLikeRedis(t *testing.T) {
 }
 
 func TestSlowlogLikeRedis(t *testing.T) {
-	hide := []hideRule{on("slowlog get", func(_ []string, r *reply) {
+	hide := []hideRule{forCommand("slowlog get", func(_ []string, r *reply) {
 		first := 0
 		for i, entry := range r.items {
 			id, _ := strconv.Atoi(entry.items[0].text)
@@ -134,9 +134,9 @@ func TestSlowlogLikeRedis(t *testing.T) {
 			entry.items[0].text = strconv.Itoa(id - first) // the number of earlier entries does not matter
 			entry.items[1].text, entry.items[2].text = "TIME", "USEC"
 		}
-	}), volatilePorts, on("hello", hideInts)}
+	}), volatilePorts, forCommand("hello", hideInts)}
 	compare(t, []compatCase{
-		{name: "edges", args: []string{"--slowlog-log-slower-than", "-1"}, hide: hide, script: `
+		{name: "edges", args: []string{"--slowlog-log-slower-than", "-1"}, hideRules: hide, script: `
 			slowlog
 			slowlog foo
 			slowlog get a
@@ -149,7 +149,7 @@ func TestSlowlogLikeRedis(t *testing.T) {
 			slowlog reset x
 			slowlog help
 		`},
-		{name: "what is kept", args: []string{"--slowlog-log-slower-than", "0", "--slowlog-max-len", "6"}, hide: hide, script: `
+		{name: "what is kept", args: []string{"--slowlog-log-slower-than", "0", "--slowlog-max-len", "6"}, hideRules: hide, script: `
 			slowlog reset
 			slowlog get
 			client setname tester
@@ -175,7 +175,7 @@ func TestSlowlogLikeRedis(t *testing.T) {
 			config set slowlog-max-len 6
 			slowlog get
 		`},
-		{name: "secrets", args: []string{"--slowlog-log-slower-than", "0"}, hide: hide, script: `
+		{name: "secrets", args: []string{"--slowlog-log-slower-than", "0"}, hideRules: hide, script: `
 			slowlog reset
 			auth secret
 			auth default secret
@@ -193,7 +193,7 @@ func TestSlowlogLikeRedis(t *testing.T) {
 			migrate 127.0.0.1 1 k 0 100 none auth secret
 			slowlog get
 		`},
-		{name: "secrets of users", args: []string{"--slowlog-log-slower-than", "0"}, hide: hide, script: `
+		{name: "secrets of users", args: []string{"--slowlog-log-slower-than", "0"}, hideRules: hide, script: `
 			slowlog reset
 			acl setuser u on >secret
 			acl deluser u
@@ -202,7 +202,7 @@ func TestSlowlogLikeRedis(t *testing.T) {
 			acl setuser
 			slowlog get
 		`},
-		{name: "sleep is slow", args: []string{"--slowlog-log-slower-than", "200000"}, hide: hide, script: `
+		{name: "sleep is slow", args: []string{"--slowlog-log-slower-than", "200000"}, hideRules: hide, script: `
 			debug sleep 0.25
 			get a
 			slowlog get
@@ -211,7 +211,7 @@ func TestSlowlogLikeRedis(t *testing.T) {
 }
 
 func TestMonitorLikeRedis(t *testing.T) {
-	compare(t, []compatCase{{name: "lines", hide: []hideRule{volatileTimes, volatilePorts, on("hello", hideInts)}, script: `
+	compare(t, []compatCase{{name: "lines", hideRules: []hideRule{volatileTimes, volatilePorts, forCommand("hello", hideInts)}, script: `
 		m| monitor
 		ping
 		m| < 1
@@ -264,9 +264,9 @@ func TestMonitorLikeRedis(t *testing.T) {
 
 func TestLatencyLikeRedis(t *testing.T) {
 	times := []hideRule{
-		on("latency latest", hideInts), on("latency history", hideInts),
-		on("latency graph", hideMatch(`[0-9]+`, "N")),
-		on("latency histogram", hideHistogram), on("hello", hideInts),
+		forCommand("latency latest", hideInts), forCommand("latency history", hideInts),
+		forCommand("latency graph", hideMatch(`[0-9]+`, "N")),
+		forCommand("latency histogram", hideHistogram), forCommand("hello", hideInts),
 	}
 	compare(t, []compatCase{
 		{name: "nothing seen", script: `
@@ -287,8 +287,8 @@ func TestLatencyLikeRedis(t *testing.T) {
 			latency help
 			hello 3
 			latency doctor
-		`, hide: []hideRule{on("hello", hideInts), on("latency doctor", hideReport)}},
-		{name: "sleep", args: []string{"--latency-monitor-threshold", "200"}, hide: times, script: `
+		`, hideRules: []hideRule{forCommand("hello", hideInts), forCommand("latency doctor", hideDoctorReport)}},
+		{name: "sleep", args: []string{"--latency-monitor-threshold", "200"}, hideRules: times, script: `
 			debug sleep 0.25
 			latency latest
 			latency history command
@@ -298,7 +298,7 @@ func TestLatencyLikeRedis(t *testing.T) {
 			latency reset
 			latency latest
 		`},
-		{name: "histogram", hide: times, script: `
+		{name: "histogram", hideRules: times, script: `
 			config resetstat
 			set a 1
 			set b 2
@@ -319,8 +319,8 @@ func TestLatencyLikeRedis(t *testing.T) {
 	})
 }
 
-// hideReport hides the text of a doctor, which is our own.
-func hideReport(_ []string, r *reply) {
+// hideDoctorReport hides the text of a doctor, which is our own.
+func hideDoctorReport(_ []string, r *reply) {
 	if r.kind != '-' {
 		r.text = "REPORT"
 	}
@@ -362,7 +362,7 @@ func TestAttributeLikeRedis(t *testing.T) {
 }
 
 func TestMemoryLikeRedis(t *testing.T) {
-	hide := []hideRule{on("memory stats", func(_ []string, r *reply) {
+	hide := []hideRule{forCommand("memory stats", func(_ []string, r *reply) {
 		for i := 1; i < len(r.items); i += 2 {
 			switch v := r.items[i]; {
 			case v.kind == ':' || v.kind == ',':
@@ -371,8 +371,8 @@ func TestMemoryLikeRedis(t *testing.T) {
 				v.text = "F"
 			}
 		}
-	}), on("memory stats", hideInts)}
-	compare(t, []compatCase{{name: "replies", hide: append(hide, on("hello", hideInts), on("memory doctor", hideReport)), script: `
+	}), forCommand("memory stats", hideInts)}
+	compare(t, []compatCase{{name: "replies", hideRules: append(hide, forCommand("hello", hideInts), forCommand("memory doctor", hideDoctorReport)), script: `
 		memory
 		memory foo
 		memory doctor
@@ -393,11 +393,11 @@ func TestMemoryLikeRedis(t *testing.T) {
 }
 
 func TestServerCommandsLikeRedis(t *testing.T) {
-	dirty := []hideRule{on("info persistence", func(_ []string, r *reply) {
+	dirty := []hideRule{forCommand("info persistence", func(_ []string, r *reply) {
 		r.text = keepLines(r.text, "rdb_changes_since_last_save", "rdb_saves", "rdb_last_bgsave_status")
-	}), on("time", hideItems), on("lastsave", hideInts)}
+	}), forCommand("time", hideItems), forCommand("lastsave", hideInts)}
 	compare(t, []compatCase{
-		{name: "flush", hide: dirty, script: `
+		{name: "flush", hideRules: dirty, script: `
 			mset a 1 b 2 c 3
 			info persistence
 			flushall foo
@@ -418,7 +418,7 @@ func TestServerCommandsLikeRedis(t *testing.T) {
 			select 0
 			dbsize
 		`},
-		{name: "flush with save points", args: []string{"--save", "1000 1000"}, hide: dirty, script: `
+		{name: "flush with save points", args: []string{"--save", "1000 1000"}, hideRules: dirty, script: `
 			mset a 1 b 2
 			save
 			info persistence
@@ -458,7 +458,7 @@ func TestServerCommandsLikeRedis(t *testing.T) {
 			b| multi
 			b| exec
 		`},
-		{name: "swapdb", hide: dirty, script: `
+		{name: "swapdb", hideRules: dirty, script: `
 			swapdb 0 a
 			swapdb a 0
 			swapdb 0 99
@@ -482,7 +482,7 @@ func TestServerCommandsLikeRedis(t *testing.T) {
 			b| swapdb 2 1
 			< 1
 		`},
-		{name: "save", hide: dirty, script: `
+		{name: "save", hideRules: dirty, script: `
 			set a 1
 			save x
 			save
@@ -512,21 +512,21 @@ func TestServerCommandsLikeRedis(t *testing.T) {
 			ping
 			shutdown nosave
 		`},
-		{name: "failed save", hide: dirty, script: `
+		{name: "failed save", hideRules: dirty, script: `
 			config set dbfilename x/y
 			save
 		`},
 	})
 }
 
-// withoutMallctl hides the lines of DEBUG HELP that only servers built with jemalloc have.
-var withoutMallctl = on("debug help", func(_ []string, r *reply) {
+// hideMallctlHelp hides the lines of DEBUG HELP that only servers built with jemalloc have.
+var hideMallctlHelp = forCommand("debug help", func(_ []string, r *reply) {
 	r.items = slices.DeleteFunc(r.items, func(line *reply) bool { return strings.HasPrefix(line.text, "MALLCTL") })
 })
 
 func TestDebugLikeRedis(t *testing.T) {
 	compare(t, []compatCase{
-		{name: "edges", hide: []hideRule{withoutMallctl}, script: `
+		{name: "edges", hideRules: []hideRule{hideMallctlHelp}, script: `
 			debug
 			debug foo
 			debug help
@@ -598,7 +598,7 @@ func TestDebugLikeRedis(t *testing.T) {
 			debug populate 2 p -1
 			debug populate 2 p 1 1
 		`},
-		{name: "protocol", hide: []hideRule{on("hello", hideInts)}, script: `
+		{name: "protocol", hideRules: []hideRule{forCommand("hello", hideInts)}, script: `
 			debug protocol
 			debug protocol foo
 			debug protocol string
@@ -655,7 +655,7 @@ func TestDebugLikeRedis(t *testing.T) {
 			debug quicklist h
 			debug quicklist s
 		`},
-		{name: "clients", hide: []hideRule{on("debug client-eviction", hideMatch(`tot-mem: +[0-9]+, clients: [0-9]+`, "X"))}, script: `
+		{name: "clients", hideRules: []hideRule{forCommand("debug client-eviction", hideMatch(`tot-mem: +[0-9]+, clients: [0-9]+`, "X"))}, script: `
 			debug client-eviction
 			debug client-eviction x
 			config set maxmemory-clients 10mb
@@ -683,7 +683,7 @@ func TestDebugLikeRedis(t *testing.T) {
 			debug mallctl
 			debug mallctl-str
 		`},
-		{name: "object", hide: []hideRule{on("debug object", hideMatch(`at:0x[0-9a-f]+|lru:[0-9]+|idle:[0-9]+|lfu_\w+:[0-9]+`, "X"))}, script: `
+		{name: "object", hideRules: []hideRule{forCommand("debug object", hideMatch(`at:0x[0-9a-f]+|lru:[0-9]+|idle:[0-9]+|lfu_\w+:[0-9]+`, "X"))}, script: `
 			set s hello
 			debug object s
 			set n 12345

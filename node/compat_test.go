@@ -37,12 +37,12 @@ import (
 // <nobody> stands for a reserved port where nobody listens. Replies are compared with their types. The rules in hide remove what
 // differs from run to run. They get each command with its reply, from both servers.
 type compatCase struct {
-	name   string
-	args   []string          // directives of both servers
-	files  map[string]string // files in the folders of both servers
-	script string
-	hide   []hideRule
-	only70 bool // the real servers after 7.0 differ on purpose
+	name      string
+	args      []string          // directives of both servers
+	files     map[string]string // files in the folders of both servers
+	script    string
+	hideRules []hideRule
+	only70    bool // the real servers after 7.0 differ on purpose
 }
 
 // hideRule changes r, the reply to argv, so that the replies of both servers can be compared.
@@ -82,8 +82,8 @@ func compare(t *testing.T, cases []compatCase) {
 	t.Helper()
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			got := c.hold(t, testNodeIn(t, c.dir(t), c.args...).Addr().String())
-			sameAnswers(t, got, func() []exchange { return c.hold(t, redisPeer(t, c.dir(t), c.args...)) })
+			got := c.runScript(t, testNodeIn(t, c.makeDir(t), c.args...).Addr().String())
+			sameAnswers(t, got, func() []exchange { return c.runScript(t, redisPeer(t, c.makeDir(t), c.args...)) })
 		})
 		for _, v := range recording.Later() {
 			if recording.ServerOf(v) != "" && !c.only70 {
@@ -105,12 +105,12 @@ func compareLater(t *testing.T, cases []compatCase) {
 
 func (c *compatCase) compareWith(t *testing.T, v version.Version, said *recording.Recording) {
 	t.Helper()
-	got := c.hold(t, nodeOf(t, v, c.dir(t), c.args...).Addr().String())
-	sameAs(t, said, got, func() []exchange { return c.hold(t, peerOf(t, v, c.dir(t), c.args...)) })
+	got := c.runScript(t, startNodeOfVersion(t, v, c.makeDir(t), c.args...).Addr().String())
+	sameAnswersAs(t, said, got, func() []exchange { return c.runScript(t, startPeerOfVersion(t, v, c.makeDir(t), c.args...)) })
 }
 
-// dir makes a folder with the files of the case.
-func (c *compatCase) dir(t *testing.T) string {
+// makeDir makes a folder with the files of the case.
+func (c *compatCase) makeDir(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	for name, text := range c.files {
@@ -128,11 +128,11 @@ type exchange struct{ command, text string }
 // sameAnswers compares the replies of our node with those of a real server, live or recorded.
 func sameAnswers(t *testing.T, got []exchange, ask func() []exchange) {
 	t.Helper()
-	sameAs(t, recording.Open(t), got, ask)
+	sameAnswersAs(t, recording.Open(t), got, ask)
 }
 
-// sameAs is sameAnswers with the recording of any version, or with nil for none.
-func sameAs(t *testing.T, said *recording.Recording, got []exchange, ask func() []exchange) {
+// sameAnswersAs is sameAnswers with the recording of any version, or with nil for none.
+func sameAnswersAs(t *testing.T, said *recording.Recording, got []exchange, ask func() []exchange) {
 	t.Helper()
 	var real []exchange
 	if said.Live() {
@@ -146,8 +146,8 @@ func sameAs(t *testing.T, said *recording.Recording, got []exchange, ask func() 
 	}
 }
 
-// hold runs the script on one server.
-func (c *compatCase) hold(t *testing.T, addr string) (log []exchange) {
+// runScript runs the script on one server.
+func (c *compatCase) runScript(t *testing.T, addr string) (log []exchange) {
 	conns := map[string]*compatConn{}
 	for line := range strings.Lines(c.script) {
 		line = strings.TrimSpace(line)
@@ -172,7 +172,7 @@ func (c *compatCase) hold(t *testing.T, addr string) (log []exchange) {
 			conn = dialCompat(t, addr)
 			conns[name] = conn
 		}
-		log = append(log, exchange{line, conn.step(t, withNobody(rest), c.hide)})
+		log = append(log, exchange{line, conn.step(t, expandUnusedPort(rest), c.hideRules)})
 	}
 	return log
 }
@@ -180,11 +180,11 @@ func (c *compatCase) hold(t *testing.T, addr string) (log []exchange) {
 // unusedPort returns a reserved port where nobody listens.
 func unusedPort() string { return freeport.Unused(1) }
 
-// withNobody replaces <nobody> with that port.
-func withNobody(text string) string { return strings.ReplaceAll(text, "<nobody>", unusedPort()) }
+// expandUnusedPort replaces <nobody> with that port.
+func expandUnusedPort(text string) string { return strings.ReplaceAll(text, "<nobody>", unusedPort()) }
 
-// hideNobody puts <nobody> back into a reply.
-func hideNobody(argv []string, r *reply) { hideMatch(`^`+unusedPort()+`$`, "<nobody>")(argv, r) }
+// hideUnusedPort puts <nobody> back into a reply.
+func hideUnusedPort(argv []string, r *reply) { hideMatch(`^`+unusedPort()+`$`, "<nobody>")(argv, r) }
 
 // waitBlocked waits until the server reports this number of blocked clients.
 func waitBlocked(t *testing.T, addr, count string) {
@@ -204,8 +204,8 @@ func waitBlocked(t *testing.T, addr, count string) {
 
 type compatConn struct {
 	net.Conn
-	r    *bufio.Reader
-	last []string // the command whose replies are read
+	r           *bufio.Reader
+	lastCommand []string // the command whose replies are read
 }
 
 func dialCompat(t testing.TB, addr string) *compatConn {
@@ -263,11 +263,11 @@ func (c *compatConn) step(t testing.TB, line string, hide []hideRule) string {
 		if !ok {
 			t.Fatalf("bad line in the script: %q", line)
 		}
-		c.last = nil
+		c.lastCommand = nil
 		for _, a := range argv {
-			c.last = append(c.last, string(a))
+			c.lastCommand = append(c.lastCommand, string(a))
 		}
-		if _, err := c.Write(resp.AppendCommand(nil, c.last...)); err != nil {
+		if _, err := c.Write(resp.AppendCommand(nil, c.lastCommand...)); err != nil {
 			return "closed\n"
 		}
 	}
@@ -282,9 +282,9 @@ func (c *compatConn) step(t testing.TB, line string, hide []hideRule) string {
 			break
 		}
 		for _, rule := range hide {
-			rule(c.last, r)
+			rule(c.lastCommand, r)
 		}
-		if r.kind == '*' && len(c.last) > 1 && strings.EqualFold(c.last[1], "help") { // the explanations of the subcommands are our own
+		if r.kind == '*' && len(c.lastCommand) > 1 && strings.EqualFold(c.lastCommand[1], "help") { // the explanations of the subcommands are our own
 			r.items = slices.DeleteFunc(r.items, func(line *reply) bool { return strings.HasPrefix(line.text, " ") })
 			r.text = "lines"
 		}
@@ -320,8 +320,8 @@ func replyOf(v resp.Value) *reply {
 
 // Rules for cases to use.
 
-// on limits a rule to commands that begin with these words.
-func on(words string, rule hideRule) hideRule {
+// forCommand limits a rule to commands that begin with these words.
+func forCommand(words string, rule hideRule) hideRule {
 	want := strings.Fields(words)
 	return func(argv []string, r *reply) {
 		if len(argv) < len(want) {

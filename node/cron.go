@@ -9,32 +9,32 @@ import (
 
 // Two timers do the periodic work, as in Redis: the server cron runs `hz` times a second, the replication cron once a second.
 
-const replicationPeriod = time.Second
+const replicationCronInterval = time.Second
 
 // startCrons starts both crons. The lock is held.
 func (n *Node) startCrons() {
 	n.cronsStarted = true
-	n.host.Every(func() time.Duration { return time.Second / time.Duration(max(n.settings.hz, 1)) }, func() { n.timed(&n.stats.loop.cron, n.serverCron) })
-	n.host.Every(func() time.Duration { return replicationPeriod }, n.replicationCron)
+	n.host.Every(func() time.Duration { return time.Second / time.Duration(max(n.settings.hz, 1)) }, func() { n.addElapsedTime(&n.stats.loop.cronTime, n.serverCron) })
+	n.host.Every(func() time.Duration { return replicationCronInterval }, n.replicationCron)
 }
 
-// activeExpireBudget is the share of each tick, in percent, that active expiry may take.
-const activeExpireBudget = 25
+// activeExpireBudgetPercent is the share of each tick, in percent, that active expiry may take.
+const activeExpireBudgetPercent = 25
 
 func (n *Node) serverCron() {
 	if n.debug.cronPaused {
 		return
 	}
-	n.ticks++
-	n.stats.ops.Sample(n.nowMs, n.stats.commands)
-	n.stats.input.Sample(n.nowMs, n.stats.inputBytes)
-	n.stats.output.Sample(n.nowMs, n.stats.outputBytes)
-	n.stats.inputRepl.Sample(n.nowMs, n.stats.inputReplBytes)
-	n.stats.outputRepl.Sample(n.nowMs, n.stats.outputReplBytes)
+	n.cronTicks++
+	n.stats.opsRate.Sample(n.nowMs, n.stats.commands)
+	n.stats.inputRate.Sample(n.nowMs, n.stats.inputBytes)
+	n.stats.outputRate.Sample(n.nowMs, n.stats.outputBytes)
+	n.stats.replInputRate.Sample(n.nowMs, n.stats.inputReplBytes)
+	n.stats.replOutputRate.Sample(n.nowMs, n.stats.outputReplBytes)
 	n.stats.loop.sample(n.nowMs)
 	n.expireCron()
 	n.clientsCron()
-	n.recountNoEvict()
+	n.recountNoEvictClients()
 	n.evictClients(nil)
 	n.trimTrackingTable()
 	n.aofCron()
@@ -42,7 +42,7 @@ func (n *Node) serverCron() {
 	n.migratePool.CloseIdle(n.nowMs)
 	n.tuneGC()
 	if n.cfg.Bounds != nil {
-		n.measureLua()
+		n.updateLuaMemory()
 	}
 }
 
@@ -50,13 +50,13 @@ func (n *Node) serverCron() {
 // processor.
 func (n *Node) expireCron() {
 	if n.isReplica() && n.settings.activeExpire {
-		n.expireLocal()
+		n.expireReplicaLocalKeys()
 	}
 	if !n.settings.activeExpire || n.isReplica() || n.pause.blocksExpiry() || n.loading.active {
 		return
 	}
 	began := time.Now()
-	limit := time.Second * activeExpireBudget / 100 / time.Duration(max(n.settings.hz, 1))
+	limit := time.Second * activeExpireBudgetPercent / 100 / time.Duration(max(n.settings.hz, 1))
 	stale := 10 - min(9, int(n.directives.Int("active-expire-effort"))-1)
 	n.ks.Expiry = store.ExpiryDelete
 	rounds := 0
@@ -81,22 +81,22 @@ const clientsPerTickFactor = 5
 
 // clientsCron closes idle clients and those whose output stays above the soft limit.
 func (n *Node) clientsCron() {
-	forget, shrink := n.peaks.rotate(n.nowMs)
-	share, turn := uint64(1), uint64(n.ticks)
+	forget, shrink := n.bufferPeaks.rotate(n.nowMs)
+	share, turn := uint64(1), uint64(n.cronTicks)
 	if hz := uint64(max(n.settings.hz, 1)); !forget && !shrink && uint64(len(n.clients)) > clientsPerTickFactor*hz {
 		share = hz
 	}
 	for id, c := range n.clients {
-		if id%share != turn%share || c.is(flagCloseNow) {
+		if id%share != turn%share || c.hasFlag(flagCloseNow) {
 			continue
 		}
-		n.peaks.record(c)
+		n.bufferPeaks.record(c)
 		if forget {
 			c.fitReplyBuffer()
-			c.out.peak = 0
+			c.out.peakBytes = 0
 		}
-		idle := n.nowMs - c.lastActive
-		if t := n.settings.timeout; t > 0 && idle > t*1000 && !c.is(flagReplica|flagMaster|flagDebugged) && c.block == nil && n.hub.Count(c) == 0 {
+		idle := n.nowMs - c.lastActiveAt
+		if t := n.settings.clientIdleTimeout; t > 0 && idle > t*1000 && !c.hasFlag(flagReplica|flagMaster|flagInDebugSession) && c.block == nil && n.pubsub.Count(c) == 0 {
 			n.verbosef("Closing idle client")
 			c.closeAsync()
 			continue
@@ -107,7 +107,7 @@ func (n *Node) clientsCron() {
 		c.checkOutputLimit()
 	}
 	if n.cluster != nil {
-		n.redirectBlocked()
+		n.redirectBlockedClients()
 	}
 }
 
@@ -116,18 +116,18 @@ const bgsaveRetrySeconds = 5
 
 // saveCron starts a background save when a save point is reached.
 func (n *Node) saveCron() {
-	p := &n.persist
-	if p.running != nil || n.loading.Load != nil {
+	p := &n.saveState
+	if p.runningSnapshot != nil || n.loading.Load != nil {
 		return
 	}
 	now := n.now.Unix()
-	if p.scheduled && (now-p.lastTry > bgsaveRetrySeconds || p.lastOK) {
-		p.scheduled = false
+	if p.bgsaveScheduled && (now-p.lastAttemptAt > bgsaveRetrySeconds || p.lastSaveOK) {
+		p.bgsaveScheduled = false
 		_ = n.bgsave(nil)
 		return
 	}
 	for _, sp := range n.directives.SavePoints() {
-		if p.dirty >= sp.Changes && now-p.lastSave > sp.Seconds && (now-p.lastTry > bgsaveRetrySeconds || p.lastOK) {
+		if p.dirty >= sp.Changes && now-p.lastSaveAt > sp.Seconds && (now-p.lastAttemptAt > bgsaveRetrySeconds || p.lastSaveOK) {
 			n.noticef("%d changes in %d seconds. Saving...", sp.Changes, sp.Seconds)
 			_ = n.bgsave(nil)
 			return
@@ -144,16 +144,16 @@ func (n *Node) replicationCron() {
 	}
 	n.sendAck()
 	m.cronSeconds++
-	if len(m.links) > 0 {
-		if m.cronSeconds%max(n.settings.replPingPeriod, 1) == 0 && n.propagates() && !n.pause.failover {
+	if len(m.replicaLinks) > 0 {
+		if m.cronSeconds%max(n.settings.replPingPeriod, 1) == 0 && n.hasReplicationStream() && !n.pause.forFailover {
 			n.feedStream(resp.AppendCommand(nil, "ping"))
 		}
 		n.sendKeepalives()
-		n.timeoutReplicas()
+		n.dropTimedOutReplicas()
 		n.maybeStartSync()
 	}
 	n.expireBacklog()
-	n.replicasChanged()
+	n.onReplicasChanged()
 }
 
 // expireBacklog frees the backlog of a master that has had no replicas for repl-backlog-ttl seconds. The node gets a new replication ID
@@ -161,10 +161,10 @@ func (n *Node) replicationCron() {
 func (n *Node) expireBacklog() {
 	m := &n.master
 	ttl := n.directives.Int("repl-backlog-ttl")
-	if len(m.links) > 0 || m.backlog == nil || n.isReplica() || ttl == 0 || n.nowMs-m.noReplicasSince <= ttl*1000 {
+	if len(m.replicaLinks) > 0 || m.backlog == nil || n.isReplica() || ttl == 0 || n.nowMs-m.noReplicasSince <= ttl*1000 {
 		return
 	}
-	n.history.Fresh(n.newID())
+	n.replHistory.Restart(n.newID())
 	m.backlog = nil
 	n.noticef("Replication backlog freed after %d seconds without connected replicas.", ttl)
 }

@@ -10,7 +10,7 @@ const errCustomInMulti = "ERR this command cannot be used in a transaction"
 
 // runCustomCommand carries out a command that only Config.Own knows, and reports whether there is one. The client waits; others are served meanwhile.
 func (n *Node) runCustomCommand(c *client, argv [][]byte) bool {
-	if n.cfg.Own == nil || c.is(flagMaster|flagReplica) {
+	if n.cfg.Own == nil || c.hasFlag(flagMaster|flagReplica) {
 		return false
 	}
 	run := n.cfg.Own(strings.ToLower(string(argv[0])))
@@ -28,7 +28,7 @@ func (n *Node) runCustomCommand(c *client, argv [][]byte) bool {
 	for i, word := range argv {
 		words[i] = string(word)
 	}
-	block := &blockState{external: true}
+	block := &blockState{awaitsExternalReply: true}
 	c.block = block
 	n.host.Go(func() {
 		reply := run(words)
@@ -40,7 +40,7 @@ func (n *Node) runCustomCommand(c *client, argv [][]byte) bool {
 			mark := c.beginReply()
 			c.w.Any(reply)
 			c.afterReply(mark)
-			n.resuming = append(n.resuming, c)
+			n.unblockedClients = append(n.unblockedClients, c)
 		}
 		n.leave()
 	})

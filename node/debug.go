@@ -13,33 +13,33 @@ import (
 
 // debugState holds what DEBUG has changed in the node.
 type debugState struct {
-	slept      time.Duration // by DEBUG SLEEP, since the start
+	totalSleep time.Duration // by DEBUG SLEEP, since the start
 	cronPaused bool
 	leaked     [][]byte
 
 	skipChecksums     bool
 	keepReplyBuffers  bool // reply buffers are not resized
 	allowAllInScripts bool
-	flushSleep        time.Duration // delay before the append-only file is written
+	aofFlushDelay     time.Duration // delay before the append-only file is written
 	crashRequested    bool          // the next crash comes from a DEBUG command, not from a fault
 }
 
-// debugCommand is a sub-command of DEBUG. It has its own limits for the number of words, because COMMAND does
+// debugSubcommand is a sub-command of DEBUG. It has its own limits for the number of words, because COMMAND does
 // not know these sub-commands.
-type debugCommand struct {
-	name     string
-	min, max int // number of words, DEBUG included; max 0: any
-	run      func(n *Node, ctx *command.Ctx)
+type debugSubcommand struct {
+	name             string
+	minArgs, maxArgs int // number of words, DEBUG included; max 0: any
+	run              func(n *Node, ctx *command.Ctx)
 }
 
-// debugCommands holds everything that DEBUG HELP lists. Sub-commands about the memory of a C program only reply
+// debugSubcommands holds everything that DEBUG HELP lists. Sub-commands about the memory of a C program only reply
 // why they do not work here.
-var debugCommands = []debugCommand{
+var debugSubcommands = []debugSubcommand{
 	{"help", 2, 2, func(_ *Node, ctx *command.Ctx) { command.ReplyHelp(ctx) }},
 	{"segfault", 2, 0, debugSegfault},
-	{"panic", 2, 0, crashCommand("DEBUG PANIC called")},
-	{"assert", 2, 0, crashCommand("'1 == 2' is not true")},
-	{"oom", 2, 0, crashCommand("Redis aborting for OUT OF MEMORY. Allocating 18446744073709551615 bytes!")},
+	{"panic", 2, 0, panickingSubcommand("DEBUG PANIC called")},
+	{"assert", 2, 0, panickingSubcommand("'1 == 2' is not true")},
+	{"oom", 2, 0, panickingSubcommand("Redis aborting for OUT OF MEMORY. Allocating 18446744073709551615 bytes!")},
 	{"restart", 2, 0, (*Node).debugRestart},
 	{"crash-and-recover", 2, 0, (*Node).debugRestart},
 	{"log", 3, 3, (*Node).debugLog},
@@ -72,9 +72,9 @@ var debugCommands = []debugCommand{
 	{"quicklist", 3, 4, (*Node).debugQuicklist},
 	{"client-eviction", 2, 2, (*Node).debugClientEviction},
 	{"replybuffer", 4, 4, (*Node).debugReplyBuffer},
-	{"structsize", 2, 2, unsupportedDebug("This server is written in Go and has none of Redis's C structures. Try MEMORY USAGE or DEBUG OBJECT.")},
-	{"mallctl", 3, 0, unsupportedDebug("This server does not use jemalloc, which MALLCTL reads and sets. Try MEMORY STATS.")},
-	{"mallctl-str", 3, 0, unsupportedDebug("This server does not use jemalloc, which MALLCTL-STR reads and sets. Try MEMORY STATS.")},
+	{"structsize", 2, 2, unsupportedDebugSubcommand("This server is written in Go and has none of Redis's C structures. Try MEMORY USAGE or DEBUG OBJECT.")},
+	{"mallctl", 3, 0, unsupportedDebugSubcommand("This server does not use jemalloc, which MALLCTL reads and sets. Try MEMORY STATS.")},
+	{"mallctl-str", 3, 0, unsupportedDebugSubcommand("This server does not use jemalloc, which MALLCTL-STR reads and sets. Try MEMORY STATS.")},
 }
 
 func (n *Node) debugHandlers() map[string]command.Handler {
@@ -92,26 +92,26 @@ func (n *Node) cmdDebug(ctx *command.Ctx) {
 }
 
 // findDebugCommand returns the sub-command that argv calls, nil if the version has none.
-func findDebugCommand(v version.Version, argv [][]byte) *debugCommand {
-	for i := range debugCommands {
-		if d := &debugCommands[i]; d.matches(argv) {
+func findDebugCommand(v version.Version, argv [][]byte) *debugSubcommand {
+	for i := range debugSubcommands {
+		if d := &debugSubcommands[i]; d.matches(argv) {
 			return d
 		}
 	}
-	for i := range laterDebugCommands {
-		if d := &laterDebugCommands[i]; v.Offers(d.since) && d.matches(argv) {
-			return &d.debugCommand
+	for i := range post70DebugSubcommands {
+		if d := &post70DebugSubcommands[i]; v.Offers(d.since) && d.matches(argv) {
+			return &d.debugSubcommand
 		}
 	}
 	return nil
 }
 
-func (d *debugCommand) matches(argv [][]byte) bool {
-	return isWord(argv[1], d.name) && len(argv) >= d.min && (d.max == 0 || len(argv) <= d.max)
+func (d *debugSubcommand) matches(argv [][]byte) bool {
+	return argEqualsFold(argv[1], d.name) && len(argv) >= d.minArgs && (d.maxArgs == 0 || len(argv) <= d.maxArgs)
 }
 
-// crashCommand returns a sub-command that panics, as a command with a fault would.
-func crashCommand(reason string) func(*Node, *command.Ctx) {
+// panickingSubcommand returns a sub-command that panics, as a command with a fault would.
+func panickingSubcommand(reason string) func(*Node, *command.Ctx) {
 	return func(n *Node, _ *command.Ctx) {
 		n.debug.crashRequested = true
 		panic(reason)
@@ -120,10 +120,10 @@ func crashCommand(reason string) func(*Node, *command.Ctx) {
 
 func debugSegfault(n *Node, ctx *command.Ctx) {
 	n.debug.crashRequested = true
-	ctx.Argv = *nilPointer()
+	ctx.Argv = *dereferenceNil()
 }
 
-func nilPointer() *[][]byte { return nil }
+func dereferenceNil() *[][]byte { return nil }
 
 // debugRestart always fails: only whoever started the node can start it again.
 func (n *Node) debugRestart(ctx *command.Ctx) {
@@ -145,17 +145,17 @@ func (n *Node) debugLeak(ctx *command.Ctx) {
 func (n *Node) debugError(ctx *command.Ctx) { ctx.Error(ctx.Arg(2)) }
 
 func (n *Node) debugActiveExpire(ctx *command.Ctx) {
-	n.settings.activeExpire = leadingInt(ctx.Argv[2]) != 0
+	n.settings.activeExpire = parseLeadingInt(ctx.Argv[2]) != 0
 	ctx.OK()
 }
 
 func (n *Node) debugPauseCron(ctx *command.Ctx) {
-	n.debug.cronPaused = leadingInt(ctx.Argv[2]) != 0
+	n.debug.cronPaused = parseLeadingInt(ctx.Argv[2]) != 0
 	ctx.OK()
 }
 
-// leadingInt parses the number at the beginning of b, as C's atoi does.
-func leadingInt(b []byte) int64 {
+// parseLeadingInt parses the number at the beginning of b, as C's atoi does.
+func parseLeadingInt(b []byte) int64 {
 	s := strings.TrimLeft(string(b), " \t")
 	end := 0
 	for end < len(s) && (s[end] >= '0' && s[end] <= '9' || end == 0 && (s[end] == '-' || s[end] == '+')) {
@@ -174,7 +174,7 @@ func (n *Node) debugReplicate(ctx *command.Ctx) {
 // debugChangeReplID gives the node a new replication ID, so that no replica can continue from the history so far.
 func (n *Node) debugChangeReplID(ctx *command.Ctx) {
 	n.noticef("Changing replication IDs after receiving change-repl-id")
-	n.history.Fresh(n.newID())
+	n.replHistory.Restart(n.newID())
 	ctx.OK()
 }
 
@@ -186,7 +186,7 @@ func (n *Node) debugSleep(ctx *command.Ctx) {
 	if length <= 0 {
 		return
 	}
-	n.debug.slept += length
+	n.debug.totalSleep += length
 	n.host.Sleep(length)
 }
 

@@ -13,20 +13,20 @@ func (n *Node) debugClientEviction(ctx *command.Ctx) {
 		ctx.Error("ERR maxmemory-clients is disabled.")
 		return
 	}
-	var buckets [largestBucket]struct {
+	var buckets [lastBucketIndex]struct {
 		bytes   int64
 		clients int
 	}
 	for _, c := range n.clients {
-		if size := c.countedMemory(); size > 0 && !c.is(flagNoEvict) {
-			b := &buckets[bucketOf(size)-1]
+		if size := c.countedMemory(); size > 0 && !c.hasFlag(flagNoEvict) {
+			b := &buckets[memoryBucketOf(size)-1]
 			b.bytes += size
 			b.clients++
 		}
 	}
 	var out strings.Builder
 	for i, b := range buckets {
-		from, to := int64(0), int64(smallestBucket)<<i
+		from, to := int64(0), int64(firstBucketMaxBytes)<<i
 		if i > 0 {
 			from = to / 2
 		}
@@ -43,27 +43,27 @@ func (n *Node) debugClientEviction(ctx *command.Ctx) {
 // debugReplyBuffer sets how the reply buffers adapt to what each client needs.
 func (n *Node) debugReplyBuffer(ctx *command.Ctx) {
 	switch {
-	case isWord(ctx.Argv[2], "resizing"):
-		n.debug.keepReplyBuffers = leadingInt(ctx.Argv[3]) == 0
-	case !isWord(ctx.Argv[2], "peak-reset-time"):
+	case argEqualsFold(ctx.Argv[2], "resizing"):
+		n.debug.keepReplyBuffers = parseLeadingInt(ctx.Argv[3]) == 0
+	case !argEqualsFold(ctx.Argv[2], "peak-reset-time"):
 		ctx.Error(command.UnknownSubcommandOrArgs(ctx.Argv))
 		return
-	case isWord(ctx.Argv[3], "never"):
-		n.peaks.resetInterval = -1
-	case isWord(ctx.Argv[3], "reset"):
-		n.peaks.resetInterval = peakResetInterval
+	case argEqualsFold(ctx.Argv[3], "never"):
+		n.bufferPeaks.resetInterval = -1
+	case argEqualsFold(ctx.Argv[3], "reset"):
+		n.bufferPeaks.resetInterval = peakResetInterval
 	default:
 		every, ok := intArg(ctx, 3)
 		if !ok {
 			ctx.Error(command.ErrNotInteger)
 			return
 		}
-		n.peaks.resetInterval = every
+		n.bufferPeaks.resetInterval = every
 	}
 	ctx.OK()
 }
 
-// unsupportedDebug returns a sub-command that only replies why it does nothing in this server.
-func unsupportedDebug(reason string) func(*Node, *command.Ctx) {
+// unsupportedDebugSubcommand returns a sub-command that only replies why it does nothing in this server.
+func unsupportedDebugSubcommand(reason string) func(*Node, *command.Ctx) {
 	return func(_ *Node, ctx *command.Ctx) { ctx.Error("ERR " + reason) }
 }

@@ -13,13 +13,13 @@ import (
 	"redislab/node/version"
 )
 
-// digest is the fingerprint of DEBUG DIGEST: 160 bits made of SHA-1 sums, which are the same on every server that holds the same
+// datasetDigest is the fingerprint of DEBUG DIGEST: 160 bits made of SHA-1 sums, which are the same on every server that holds the same
 // data. Elements with an order are mixed in one after the other. Elements without an order are combined by exclusive or, so that
 // their order does not matter.
-type digest [sha1.Size]byte
+type datasetDigest [sha1.Size]byte
 
 // xor combines d with the SHA-1 sum of b. The order of calls does not matter.
-func (d *digest) xor(b []byte) {
+func (d *datasetDigest) xor(b []byte) {
 	sum := sha1.Sum(b)
 	for i := range d {
 		d[i] ^= sum[i]
@@ -27,22 +27,22 @@ func (d *digest) xor(b []byte) {
 }
 
 // mix combines d with b. The order of calls matters.
-func (d *digest) mix(b []byte) {
+func (d *datasetDigest) mix(b []byte) {
 	d.xor(b)
 	*d = sha1.Sum(d[:])
 }
 
 // mixInt mixes in a number as four bytes in network order.
-func (d *digest) mixInt(n int) {
+func (d *datasetDigest) mixInt(n int) {
 	var b [4]byte
 	binary.BigEndian.PutUint32(b[:], uint32(n))
 	d.mix(b[:])
 }
 
-func (d *digest) String() string { return hex.EncodeToString(d[:]) }
+func (d *datasetDigest) String() string { return hex.EncodeToString(d[:]) }
 
 // add combines d with a value: its type, its elements, and whether it expires.
-func (d *digest) add(o *store.Object, expires bool, speaks version.Version) {
+func (d *datasetDigest) add(o *store.Object, expires bool, speaks version.Version) {
 	d.mixInt(int(o.Kind()))
 	switch v := o.Value().(type) {
 	case *store.List:
@@ -76,7 +76,7 @@ func (d *digest) add(o *store.Object, expires bool, speaks version.Version) {
 }
 
 // addStream combines d with the entries of a stream. Consumer groups do not count.
-func (d *digest) addStream(s store.Stream) {
+func (d *datasetDigest) addStream(s store.Stream) {
 	for r := s.Range(stream.ID{}, stream.MaxID); r.Next(); {
 		d.mix(fmt.Appendf(nil, "%d.%d", r.ID.Ms, r.ID.Seq))
 		for range r.Len() {
@@ -88,8 +88,8 @@ func (d *digest) addStream(s store.Stream) {
 }
 
 // addPair combines d with two values that belong together, such as a field and its value, and with whether they expire.
-func (d *digest) addPair(a, b []byte, expires bool) {
-	var both digest
+func (d *datasetDigest) addPair(a, b []byte, expires bool) {
+	var both datasetDigest
 	both.mix(a)
 	both.mix(b)
 	if expires {
@@ -99,7 +99,7 @@ func (d *digest) addPair(a, b []byte, expires bool) {
 }
 
 // keyspaceDigest returns the fingerprint of all databases: 40 zeros if they are empty.
-func keyspaceDigest(ks *store.Keyspace) (d digest) {
+func keyspaceDigest(ks *store.Keyspace) (d datasetDigest) {
 	for i := range ks.Databases() {
 		db := ks.DB(i)
 		if db.Len() == 0 {
@@ -107,7 +107,7 @@ func keyspaceDigest(ks *store.Keyspace) (d digest) {
 		}
 		d.mixInt(i)
 		db.Each(func(key string, o *store.Object) bool {
-			var one digest
+			var one datasetDigest
 			one.mix([]byte(key))
 			_, expires := db.ExpireAt([]byte(key))
 			one.add(o, expires, ks.Limits.Speaks)
@@ -127,7 +127,7 @@ func (n *Node) debugDigest(ctx *command.Ctx) {
 func (n *Node) debugDigestValue(ctx *command.Ctx) {
 	ctx.Array(len(ctx.Argv) - 2)
 	for _, key := range ctx.Argv[2:] {
-		var d digest
+		var d datasetDigest
 		if o := ctx.DB.Peek(key); o != nil {
 			_, expires := ctx.DB.ExpireAt(key)
 			d.add(o, expires, ctx.Speaks)

@@ -18,19 +18,19 @@ const (
 
 // encodingDump collects the lines that describe a value.
 type encodingDump struct {
-	lines   []string
-	omitted int // number of lines beyond maxPrintedLines
+	lines        []string
+	omittedLines int // number of lines beyond maxPrintedLines
 }
 
 func (s *encodingDump) add(format string, args ...any) {
 	if len(s.lines) == maxPrintedLines {
-		s.omitted++
+		s.omittedLines++
 		return
 	}
 	s.lines = append(s.lines, fmt.Sprintf(format, args...))
 }
 
-func (s *encodingDump) element(i int, b []byte) {
+func (s *encodingDump) addElement(i int, b []byte) {
 	if len(b) > maxPrintedBytes {
 		s.add("    %d: %q and %d bytes more", i, b[:maxPrintedBytes], len(b)-maxPrintedBytes)
 		return
@@ -38,12 +38,12 @@ func (s *encodingDump) element(i int, b []byte) {
 	s.add("    %d: %q", i, b)
 }
 
-// elements describes the listpack of a list or a set.
-func (s *encodingDump) elements(key []byte, v store.Value, all iter.Seq[[]byte]) {
+// addElements describes the listpack of a list or a set.
+func (s *encodingDump) addElements(key []byte, v store.Value, all iter.Seq[[]byte]) {
 	s.add("listpack of %q: %d elements, %d bytes of memory", key, v.Len(), v.Size())
 	i := 0
 	for element := range all {
-		s.element(i, element)
+		s.addElement(i, element)
 		i++
 	}
 }
@@ -52,8 +52,8 @@ func (n *Node) logEncoding(s *encodingDump) {
 	for _, line := range s.lines {
 		n.warnf("%s", line)
 	}
-	if s.omitted > 0 {
-		n.warnf("and %d lines more", s.omitted)
+	if s.omittedLines > 0 {
+		n.warnf("and %d lines more", s.omittedLines)
 	}
 }
 
@@ -78,19 +78,19 @@ func describeListpack(key []byte, o *store.Object) *encodingDump {
 		s.add("listpack of %q: %d fields with their values, %d bytes of memory", key, v.Len(), v.Size())
 		i := 0
 		for field, value := range v.All() {
-			s.element(i, field)
-			s.element(i+1, value)
+			s.addElement(i, field)
+			s.addElement(i+1, value)
 			i += 2
 		}
 	case *store.List:
-		s.elements(key, v, v.All())
+		s.addElements(key, v, v.All())
 	case *store.Set:
-		s.elements(key, v, v.All())
+		s.addElements(key, v, v.All())
 	case *store.ZSet:
 		s.add("listpack of %q: %d members with their scores, %d bytes of memory", key, v.Len(), v.Size())
 		i := 0
 		for member, score := range v.All() {
-			s.element(i, member)
+			s.addElement(i, member)
 			s.add("    %d: %v", i+1, score)
 			i += 2
 		}
@@ -109,7 +109,7 @@ func (n *Node) debugQuicklist(ctx *command.Ctx) {
 		ctx.Error("ERR Not a quicklist encoded object.")
 		return
 	}
-	n.logEncoding(describeQuicklist(ctx.Argv[2], list, len(ctx.Argv) == 4 && leadingInt(ctx.Argv[3]) != 0))
+	n.logEncoding(describeQuicklist(ctx.Argv[2], list, len(ctx.Argv) == 4 && parseLeadingInt(ctx.Argv[3]) != 0))
 	ctx.Simple("Quicklist structure printed on stdout")
 }
 
@@ -130,7 +130,7 @@ func describeQuicklist(key []byte, list *store.List, full bool) *encodingDump {
 		}
 		i := 0
 		for element := range chunk.All() {
-			s.element(i, element)
+			s.addElement(i, element)
 			i++
 		}
 	}

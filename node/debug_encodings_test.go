@@ -14,7 +14,7 @@ func TestDebugOfLaterEncodings(t *testing.T) {
 		}
 	}
 	compareLater(t, []compatCase{{
-		name: "small", args: []string{"--enable-debug-command", "yes", "--list-max-listpack-size", "2"}, hide: []hideRule{onlyFacts}, script: `
+		name: "small", args: []string{"--enable-debug-command", "yes", "--list-max-listpack-size", "2"}, hideRules: []hideRule{onlyFacts}, script: `
 			rpush l a b
 			sadd s b a
 			debug listpack l

@@ -19,7 +19,7 @@ func (n *Node) debugObject(ctx *command.Ctx) {
 		ctx.Error(command.ErrNoKey)
 		return
 	}
-	serialized := data.AppendValue(nil, rdb.NewSerializer(n.directives.Bool("rdbcompression")), data.PayloadFormat(o, n.version), o)
+	serialized := data.AppendValue(nil, rdb.NewSerializer(n.directives.Bool("rdbcompression")), data.PayloadRDBVersion(o, n.version), o)
 	idle := n.ks.Idle(o)
 	clock := (n.ks.Now/1000 - idle) & (1<<24 - 1)
 	ctx.Simple(n.debugObjectForVersion(ctx, o, fmt.Sprintf("Value at:%p refcount:1 encoding:%s serializedlength:%d lru:%d lru_seconds_idle:%d%s",
@@ -41,7 +41,7 @@ func quicklistStats(n *Node, o *store.Object) string {
 		bytes += c.ListpackSize()
 	}
 	return fmt.Sprintf(" ql_nodes:%d ql_avg_node:%.2f ql_listpack_max:%d ql_compressed:%d ql_uncompressed_size:%d",
-		nodes, quotient(int64(l.Len()), int64(nodes)), n.ks.Limits.ListSize, compressed, bytes)
+		nodes, divideOrZero(int64(l.Len()), int64(nodes)), n.ks.Limits.ListSize, compressed, bytes)
 }
 
 // debugSdslen reports how long a key and its string are, and how much room they have left.
@@ -84,7 +84,7 @@ func (n *Node) debugPopulate(ctx *command.Ctx) {
 		if ctx.DB.Exists(key) {
 			continue
 		}
-		if n.exceedsBounds(size) || size > 1<<30 && size > process.TotalMemory() {
+		if n.wouldExceedMemory(size) || size > 1<<30 && size > process.TotalMemory() {
 			ctx.Error(command.ErrOOM)
 			return
 		}
@@ -142,7 +142,7 @@ func formatHTStats(tables []store.Table) string {
 		fmt.Fprintf(&b, " table size: %d\n number of elements: %d\n different slots: %d\n max chain length: %d\n"+
 			" avg chain length (counted): %.2f\n avg chain length (computed): %.2f\n Chain length distribution:\n",
 			t.Size, t.Used, t.Filled(), len(t.Chains)-1,
-			quotient(int64(t.Used), int64(t.Filled())), quotient(int64(t.Used), int64(t.Filled())))
+			divideOrZero(int64(t.Used), int64(t.Filled())), divideOrZero(int64(t.Used), int64(t.Filled())))
 		for length, slots := range t.Chains {
 			if slots > 0 {
 				fmt.Fprintf(&b, "   %d: %d (%.2f%%)\n", length, slots, percentOf(int64(slots), int64(t.Size)))

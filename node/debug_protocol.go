@@ -81,7 +81,7 @@ func sendPush(ctx *command.Ctx) {
 func (n *Node) debugProtocol(ctx *command.Ctx) {
 	var names []string
 	for _, s := range protocolSamples {
-		if isWord(ctx.Argv[2], s.name) {
+		if argEqualsFold(ctx.Argv[2], s.name) {
 			s.send(ctx)
 			return
 		}

@@ -15,11 +15,11 @@ type reloadOptions struct{ noSave, noFlush, merge bool }
 func parseReload(ctx *command.Ctx) (o reloadOptions, ok bool) {
 	for _, a := range ctx.Argv[2:] {
 		switch {
-		case isWord(a, "merge"):
+		case argEqualsFold(a, "merge"):
 			o.merge = true
-		case isWord(a, "noflush"):
+		case argEqualsFold(a, "noflush"):
 			o.noFlush = true
-		case isWord(a, "nosave"):
+		case argEqualsFold(a, "nosave"):
 			o.noSave = true
 		default:
 			return o, false
@@ -37,7 +37,7 @@ func (n *Node) debugReload(ctx *command.Ctx) {
 		return
 	}
 	if !o.noSave {
-		n.abortSave() // the next line saves the same data
+		n.abortBackgroundSave() // the next line saves the same data
 		if err := n.saveWithoutStats(); err != nil {
 			ctx.Error(errSaveFailed)
 			return
@@ -63,7 +63,7 @@ func (n *Node) debugReload(ctx *command.Ctx) {
 
 // loadRDBLocked loads the file that dbfilename names. It holds the lock throughout.
 func (n *Node) loadRDBLocked(strict bool) error {
-	path := n.path(n.directives.String("dbfilename"))
+	path := n.filePath(n.directives.String("dbfilename"))
 	f, err := os.Open(path)
 	if err != nil {
 		return fmt.Errorf("opening the RDB file: %w", err)

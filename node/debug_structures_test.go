@@ -77,16 +77,16 @@ func TestDebugEncodingsInTheLog(t *testing.T) {
 func TestDebugClientEviction(t *testing.T) {
 	for _, limit := range []string{"100mb", "5%"} { // a percentage without maxmemory sets no limit, but clients still have their sizes
 		n := testNode(t, "--maxmemory-clients", limit)
-		c := gather(t, n.Addr().String())
-		c.join("small")
-		c.fill("large", 3_000_000)
+		c := newEvictionFixture(t, n.Addr().String())
+		c.connectClient("small")
+		c.sendIncompleteCommand("large", 3_000_000)
 		filled := regexp.MustCompile(`bucket +(\d+) .* clients: ([1-9])`).FindAllStringSubmatch(c.do("debug client-eviction"), -1)
 		if len(filled) != 2 || filled[0][1] != "0" || filled[0][2] != "1" || filled[1][1] != "2097152" || filled[1][2] != "1" {
 			t.Errorf("with a limit of %s: %q; want the buckets 0 and 2097152 with one client each", limit, filled)
 		}
 	}
-	for size, want := range map[int64]int{0: 1, smallestBucket - 1: 1, smallestBucket: 2, 4<<30 - 1: 18, 4 << 30: 19, 1 << 40: 19} {
-		if got := bucketOf(size); got != want {
+	for size, want := range map[int64]int{0: 1, firstBucketMaxBytes - 1: 1, firstBucketMaxBytes: 2, 4<<30 - 1: 18, 4 << 30: 19, 1 << 40: 19} {
+		if got := memoryBucketOf(size); got != want {
 			t.Errorf("%d bytes are in bucket %d, want %d", size, got, want)
 		}
 	}
@@ -116,7 +116,7 @@ func TestReplyBufferFollowsNeed(t *testing.T) {
 		var c *client
 		eventually(t, "the client has its buffer back", func() (err error) {
 			other.step(t, "ping", nil) // this makes the node process what was sent
-			n.host.Look(func() {
+			n.host.Inspect(func() {
 				for _, c = range n.clients {
 					if c.addr == conn.LocalAddr().String() {
 						break
@@ -128,16 +128,16 @@ func TestReplyBufferFollowsNeed(t *testing.T) {
 			})
 			return err
 		})
-		n.host.Look(func() {
-			n.peaks.rotatedAt = start - start%5000
+		n.host.Inspect(func() {
+			n.bufferPeaks.rotatedAt = start - start%5000
 			for run := range int64(2) {
-				n.nowMs = n.peaks.rotatedAt + x.everyMs
-				c.lastActive = n.nowMs // otherwise the client would be idle and lose its buffer
+				n.nowMs = n.bufferPeaks.rotatedAt + x.everyMs
+				c.lastActiveAt = n.nowMs // otherwise the client would be idle and lose its buffer
 				n.clientsCron()
 				if size := cap(c.w.Buf); run == 1 && (size < value) != x.shrinks {
 					t.Errorf("%s: a buffer of %d bytes after %d ms; want it to shrink: %v", x.debug, size, 2*x.everyMs, x.shrinks)
 				}
-				if got := c.out.peak; got < x.peak || x.peak == 0 && got > 0 {
+				if got := c.out.peakBytes; got < x.peak || x.peak == 0 && got > 0 {
 					t.Errorf("%s: a peak of %d bytes after %d ms, want %d", x.debug, got, x.everyMs, x.peak)
 				}
 			}

@@ -22,10 +22,10 @@ import (
 	"redislab/node/store"
 )
 
-// frozenNow reports whether the node is frozen at the moment.
-func frozenNow(n *Node) error {
+// isFrozen reports whether the node is frozen at the moment.
+func isFrozen(n *Node) error {
 	frozen := false
-	n.host.Look(func() { frozen = n.host.Frozen() })
+	n.host.Inspect(func() { frozen = n.host.Frozen() })
 	if !frozen {
 		return errors.New("the node is not frozen")
 	}
@@ -54,12 +54,12 @@ func TestDebugSleepFreezesTheWholeNode(t *testing.T) { onBothTransports(t, debug
 
 func debugSleepFreezes(t *testing.T, n *Node) {
 	sleeper := dialCompat(t, n.Addr().String())
-	before := sleeper.micros(t, "time")
+	before := sleeper.timeMicros(t, "time")
 	if _, err := io.WriteString(sleeper, "SET asleep 1\r\nDEBUG SLEEP 0.2\r\nTIME\r\n"); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "the node sleeps, or did", func() (err error) {
-		n.host.Look(func() { // Look never runs between two commands of a batch
+		n.host.Inspect(func() { // Look never runs between two commands of a batch
 			if n.ks.DB(0).Peek([]byte("asleep")) == nil {
 				err = errors.New("not yet")
 			}
@@ -67,7 +67,7 @@ func debugSleepFreezes(t *testing.T, n *Node) {
 		return err
 	})
 	other := dialCompat(t, n.Addr().String()) // the kernel accepts the connection, but nobody answers before the end of the sleep
-	if got := other.micros(t, "time") - before; got < 200_000 {
+	if got := other.timeMicros(t, "time") - before; got < 200_000 {
 		t.Errorf("another client was answered after %d µs, want at least 200000", got)
 	}
 	if got := sleeper.step(t, "< 2", nil); got != "+ OK\n+ OK\n" {
@@ -78,8 +78,8 @@ func debugSleepFreezes(t *testing.T, n *Node) {
 	}
 }
 
-// micros sends a TIME and returns the reply in microseconds.
-func (c *compatConn) micros(t *testing.T, command string) int64 {
+// timeMicros sends a TIME and returns the reply in microseconds.
+func (c *compatConn) timeMicros(t *testing.T, command string) int64 {
 	t.Helper()
 	c.step(t, "> "+command, nil)
 	return c.readMicros(t)
@@ -104,7 +104,7 @@ func TestDebugSleepInATransaction(t *testing.T) {
 		set a 1
 		exec
 	`}
-	log := script.hold(t, n.Addr().String())
+	log := script.runScript(t, n.Addr().String())
 	if got := log[len(log)-1].text; got != "* 2\n  + OK\n  + OK\n" {
 		t.Errorf("EXEC with DEBUG SLEEP answered\n%s\nwant %q", got, "* 2\n  + OK\n  + OK\n")
 	}
@@ -114,7 +114,7 @@ func TestDebugSleepInATransaction(t *testing.T) {
 func TestPauseLeavesDebugSleepAlone(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
-		network := newPipes()
+		network := newPipeNetwork()
 		n, err := Start(t.Context(), Config{
 			Args: []string{"--dir", dir, "--save", "", "--enable-debug-command", "yes"}, Net: network, Logger: slog.New(slog.DiscardHandler),
 		})
@@ -127,7 +127,7 @@ func TestPauseLeavesDebugSleepAlone(t *testing.T) {
 			t.Fatal(err)
 		}
 		synctest.Wait()
-		if err := frozenNow(n); err != nil {
+		if err := isFrozen(n); err != nil {
 			t.Fatal(err)
 		}
 		n.Pause()
@@ -145,7 +145,7 @@ func TestKillEndsDebugSleep(t *testing.T) {
 	n := testNode(t)
 	c := dialCompat(t, n.Addr().String())
 	c.step(t, "> debug sleep 3600", nil)
-	eventually(t, "the node sleeps", func() error { return frozenNow(n) })
+	eventually(t, "the node sleeps", func() error { return isFrozen(n) })
 	n.Kill()
 	if got := c.step(t, "< 1", nil); got != "closed\n" {
 		t.Errorf("got %q from a killed node, want %q", got, "closed\n")
@@ -156,11 +156,11 @@ func TestDebugReloadKeepsTheNodeItself(t *testing.T) {
 	master := testNode(t)
 	replica := testNode(t)
 	mc, rc := testClient(t, master.Addr().String()), testClient(t, replica.Addr().String())
-	allTypes(t, mc)
+	fillAllTypes(t, mc)
 	replicaOf(t, rc, master.Addr().String())
-	inSync(t, mc, rc)
+	awaitInSync(t, mc, rc)
 	was := info(t, mc, "replication")
-	before := dump(t, master.Addr().String())
+	before := dumpKeyspace(t, master.Addr().String())
 	if err := mc.Do(context.Background(), "debug", "reload").Err(); err != nil {
 		t.Fatal(err)
 	}
@@ -170,13 +170,13 @@ func TestDebugReloadKeepsTheNodeItself(t *testing.T) {
 			t.Errorf("%s was %s, is %s after DEBUG RELOAD", field, was[field], after[field])
 		}
 	}
-	if diff := cmp.Diff(before, dump(t, master.Addr().String())); diff != "" {
+	if diff := cmp.Diff(before, dumpKeyspace(t, master.Addr().String())); diff != "" {
 		t.Errorf("the data changed (- before, + after):\n%s", diff)
 	}
 	if err := mc.Set(context.Background(), "after", "reload", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
-	inSync(t, mc, rc)
+	awaitInSync(t, mc, rc)
 	if full := info(t, mc, "stats")["sync_full"]; full != "1" {
 		t.Errorf("sync_full is %s: the replica had to start anew; want %q", full, "1")
 	}
@@ -218,7 +218,7 @@ func TestDebugReloadOptions(t *testing.T) {
 	check := func(script, want string) {
 		t.Helper()
 		c := compatCase{script: script}
-		log := c.hold(t, addr)
+		log := c.runScript(t, addr)
 		if got := strings.TrimSpace(log[len(log)-1].text); got != want {
 			t.Errorf("%s answered %q, want %q", log[len(log)-1].command, got, want)
 		}
@@ -243,7 +243,7 @@ func TestDebugCrashesEndTheNode(t *testing.T) {
 			dir := t.TempDir()
 			n := testNodeIn(t, dir, "--save", "3600 1")
 			c := compatCase{script: "set a 1\ndebug " + word}
-			log := c.hold(t, n.Addr().String())
+			log := c.runScript(t, n.Addr().String())
 			if got := log[1].text; got != "closed\n" {
 				t.Errorf("answered %q, want %q", got, "closed\n")
 			}

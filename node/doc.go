@@ -8,8 +8,8 @@
 //
 // # Life of a command
 //
-// Every command takes the same path. Package transport reads the input and takes the execution lock of package host. input.go splits
-// the input into commands. For each one, exec.go looks up the Spec, checks that the command may run (command_checks.go), calls the handler
+// Every command takes the same path. Package transport reads the input and takes the execution lock of package host. client_input.go splits
+// the input into commands. For each one, command_dispatch.go looks up the Spec, checks that the command may run (command_refusals.go), calls the handler
 // (usually in package data) and propagates the changes to the append-only file and to replicas. A batch's replies are sent in one write,
 // after the append-only file has been written.
 //

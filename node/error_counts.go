@@ -17,8 +17,8 @@ const maxErrorCodes = 128
 
 // The codes with which later versions show that there were too many.
 const (
-	codesDisabled = "ERRORSTATS_DISABLED"
-	codesOverflow = "ERRORSTATS_OVERFLOW"
+	errorStatsDisabledCode = "ERRORSTATS_DISABLED"
+	errorStatsOverflowCode = "ERRORSTATS_OVERFLOW"
 )
 
 // countError counts an error by its code. Beyond maxErrorCodes, Redis 7.4 stops counting until CONFIG RESETSTAT, and Valkey counts the
@@ -26,12 +26,12 @@ const (
 func (n *Node) countError(code string) {
 	e := n.errorStats
 	switch {
-	case e[codesDisabled] > 0 && n.version.Behaves(version.Redis74):
+	case e[errorStatsDisabledCode] > 0 && n.version.Behaves(version.Redis74):
 	case e[code] > 0 || len(e) < maxErrorCodes:
 		e[code]++
 	case n.version.Behaves(version.Valkey80):
-		if c := n.current; len(e) >= 2*maxErrorCodes || c != nil && c.lastCommand != nil && (c.lastCommand.Group == "scripting" || c.lastCommand.Name == "exec") {
-			code = codesOverflow
+		if c := n.currentClient; len(e) >= 2*maxErrorCodes || c != nil && c.lastCommand != nil && (c.lastCommand.Group == "scripting" || c.lastCommand.Name == "exec") {
+			code = errorStatsOverflowCode
 		}
 		e[code]++
 	case n.version.Behaves(version.Redis74):
@@ -39,13 +39,13 @@ func (n *Node) countError(code string) {
 			"please check INFO ERRORSTATS, this can be re-enabled via CONFIG RESETSTAT.")
 		n.warnf("Current errors code list: %s", strings.Join(slices.Sorted(maps.Keys(e)), ", "))
 		clear(e)
-		e[codesDisabled] = 1
+		e[errorStatsDisabledCode] = 1
 	}
 }
 
-// info adds the lines of INFO errorstats.
-func (e errorCounts) info(t *infoText) {
+// writeInfo adds the lines of INFO errorstats.
+func (e errorCounts) writeInfo(t *infoText) {
 	for _, code := range slices.Sorted(maps.Keys(e)) {
-		t.line("errorstat_"+code, fmt.Sprintf("count=%d", e[code]))
+		t.addLine("errorstat_"+code, fmt.Sprintf("count=%d", e[code]))
 	}
 }

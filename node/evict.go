@@ -17,22 +17,22 @@ const (
 	evictFailed              // no key is left that may be evicted
 )
 
-// freeMemory evicts keys until maxmemory has room for the data set and for arriving, the bytes of a command that is about to run.
+// makeRoomByEviction evicts keys until maxmemory has room for the data set and for arriving, the bytes of a command that is about to run.
 //
 // An eviction that runs out of time continues later, and commands are served meanwhile. A command that adds data (grows) must not undo that
 // progress, so it evicts at least as much as it brings, however long that takes. Otherwise a pipeline of large values that replace small
 // ones would outrun eviction.
-func (n *Node) freeMemory(arriving int64, grows bool) evictResult {
+func (n *Node) makeRoomByEviction(arriving int64, grows bool) evictResult {
 	s := &n.settings
 	reached := cmp.Or(n.evictionLowMark, math.MaxInt64)
 	n.evictionLowMark = 0
 	switch {
 	case s.maxmemory == 0, n.isReplica() && n.directives.Bool("replica-ignore-maxmemory"), n.loading.active, n.pause.blocksExpiry():
 		return evictOK
-	case n.countedMemory()+arriving <= s.maxmemory:
-		return n.recordOverLimit(evictOK)
+	case n.memoryForMaxmemory()+arriving <= s.maxmemory:
+		return n.recordTimeOverMaxmemory(evictOK)
 	case s.maxmemoryPolicy == "noeviction":
-		return n.recordOverLimit(evictFailed)
+		return n.recordTimeOverMaxmemory(evictFailed)
 	}
 	began := time.Now()
 	atMost := int64(math.MaxInt64)
@@ -42,23 +42,23 @@ func (n *Node) freeMemory(arriving int64, grows bool) evictResult {
 	outcome := n.evictUntilFits(began, arriving, atMost)
 	n.recordLatency("eviction-cycle", time.Since(began))
 	if outcome == evictRunning {
-		n.evictionLowMark = min(reached, n.countedMemory()+arriving)
+		n.evictionLowMark = min(reached, n.memoryForMaxmemory()+arriving)
 		n.scheduleEviction()
 	}
-	return n.recordOverLimit(outcome)
+	return n.recordTimeOverMaxmemory(outcome)
 }
 
 // evictUntilFits evicts keys until everything fits, or until the time that maxmemory-eviction-tenacity allows is over and no more than
 // atMost bytes are left. It measures real time, because the node's clock does not show how long we hold the processor.
 func (n *Node) evictUntilFits(began time.Time, arriving, atMost int64) evictResult {
 	const unwatched = 16 // keys between two checks of the time, as in Redis
-	for keys := 1; n.countedMemory()+arriving > n.settings.maxmemory; keys++ {
+	for keys := 1; n.memoryForMaxmemory()+arriving > n.settings.maxmemory; keys++ {
 		db, key, ok := n.ks.Evict(n.settings.maxmemoryPolicy, n.settings.maxmemorySamples)
 		if !ok {
 			return evictFailed
 		}
-		n.evict(db, key)
-		if keys%unwatched == 0 && time.Since(began) > n.settings.evictionTime && n.countedMemory()+arriving <= atMost {
+		n.evictKey(db, key)
+		if keys%unwatched == 0 && time.Since(began) > n.settings.evictionTimeLimit && n.memoryForMaxmemory()+arriving <= atMost {
 			return evictRunning
 		}
 	}
@@ -68,35 +68,35 @@ func (n *Node) evictUntilFits(began time.Time, arriving, atMost int64) evictResu
 // incomingBytes returns how many more bytes a command's arguments may take. It returns 0 if they are in a large buffer that the client is
 // about to lose, because that buffer counts already.
 func (c *client) incomingBytes(argv [][]byte) int64 {
-	if cap(c.in) > maxRetainedInput {
+	if cap(c.queryBuf) > maxRetainedInput {
 		return 0
 	}
 	return int64(argvBytes(argv))
 }
 
-func (n *Node) evict(dbID int, key string) {
-	n.beginUnit()
+func (n *Node) evictKey(dbID int, key string) {
+	n.beginExecutionUnit()
 	db, name := n.ks.DB(dbID), []byte(key)
 	db.Delete(name)
 	n.ks.Stats.Evicted++
 	db.Modified(name)
 	n.propagateDelete(dbID, key, n.directives.Bool("lazyfree-lazy-eviction"))
 	n.Notify('e', "evicted", dbID, key)
-	n.endUnit(nil)
+	n.endExecutionUnit(nil)
 }
 
 // scheduleEviction sets the timer for continueEviction, unless it is set.
 func (n *Node) scheduleEviction() {
-	if !n.evicting {
-		n.evicting = true
+	if !n.evictionScheduled {
+		n.evictionScheduled = true
 		n.host.AfterFunc(0, n.continueEviction)
 	}
 }
 
 // continueEviction continues an eviction that ran out of time before a command.
 func (n *Node) continueEviction() {
-	n.evicting = false
-	n.freeMemory(0, false)
+	n.evictionScheduled = false
+	n.makeRoomByEviction(0, false)
 }
 
 // evictionTimeLimit returns how long eviction may delay one command. A maxmemory-eviction-tenacity of 10, the default, allows half a
@@ -111,22 +111,22 @@ func evictionTimeLimit(tenacity int) time.Duration {
 	return math.MaxInt64
 }
 
-// maxmemoryChanged starts to evict after CONFIG SET.
-func (n *Node) maxmemoryChanged() {
+// onMaxmemoryChanged starts to evict after CONFIG SET.
+func (n *Node) onMaxmemoryChanged() {
 	limit := n.settings.maxmemory
 	if limit == 0 {
 		return
 	}
-	if used := n.countedMemory(); used > limit {
+	if used := n.memoryForMaxmemory(); used > limit {
 		n.warnf("WARNING: the new maxmemory value set via CONFIG SET (%d) is smaller than the current memory usage (%d). "+
 			"This will result in key eviction and/or the inability to accept new write commands depending on the maxmemory-policy.", limit, used)
 	}
 	n.scheduleEviction()
 }
 
-// countedMemory returns what maxmemory limits: the data set, clients with their buffers, and the backlog, but not what
+// memoryForMaxmemory returns what maxmemory limits: the data set, clients with their buffers, and the backlog, but not what
 // replicas still have to get.
-func (n *Node) countedMemory() int64 {
+func (n *Node) memoryForMaxmemory() int64 {
 	used := startupMemory + n.ks.Used() + n.clientMemory + n.tracking.readers.Size() + n.scriptSourceBytes()
 	if b := n.master.backlog; b != nil {
 		used += int64(b.Len())
@@ -134,21 +134,21 @@ func (n *Node) countedMemory() int64 {
 	return used
 }
 
-// recordOverLimit records for INFO how long memory has been above the limit, and returns outcome.
-func (n *Node) recordOverLimit(outcome evictResult) evictResult {
+// recordTimeOverMaxmemory records for INFO how long memory has been above the limit, and returns outcome.
+func (n *Node) recordTimeOverMaxmemory(outcome evictResult) evictResult {
 	switch is := outcome != evictOK; {
-	case is && n.stats.evictStart == 0:
-		n.stats.evictStart = n.nowMs
-	case !is && n.stats.evictStart != 0:
-		n.stats.evictExceededMs += n.nowMs - n.stats.evictStart
-		n.stats.evictStart = 0
+	case is && n.stats.evictionStartedAt == 0:
+		n.stats.evictionStartedAt = n.nowMs
+	case !is && n.stats.evictionStartedAt != 0:
+		n.stats.evictExceededMs += n.nowMs - n.stats.evictionStartedAt
+		n.stats.evictionStartedAt = 0
 	}
 	return outcome
 }
 
-func (n *Node) overLimitMs() int64 {
-	if n.stats.evictStart == 0 {
+func (n *Node) timeOverMaxmemoryMs() int64 {
+	if n.stats.evictionStartedAt == 0 {
 		return 0
 	}
-	return n.nowMs - n.stats.evictStart
+	return n.nowMs - n.stats.evictionStartedAt
 }

@@ -7,49 +7,51 @@ import (
 // maxmemory-clients: when the buffers of normal clients and subscribers together reach this limit, the clients that use most are
 // disconnected until the rest fits. maxmemory counts the buffers too. Without either limit, the node does not track their sizes.
 
-// minClientLimit is the lowest limit that the node applies. A limit that was set too low could lock everybody out.
-const minClientLimit = 128 << 10
+// minMaxmemoryClients is the lowest limit that the node applies. A limit that was set too low could lock everybody out.
+const minMaxmemoryClients = 128 << 10
 
-// clientLimit returns maxmemory-clients in bytes, 0 for no limit. A negative setting is a percentage of maxmemory.
-func clientLimit(setting, maxmemory int64) int64 {
+// maxClientMemory returns maxmemory-clients in bytes, 0 for no limit. A negative setting is a percentage of maxmemory.
+func maxmemoryClientsBytes(setting, maxmemory int64) int64 {
 	switch {
 	case setting > 0:
-		return max(setting, minClientLimit)
+		return max(setting, minMaxmemoryClients)
 	case setting < 0 && maxmemory > 0:
-		return max(int64(float64(maxmemory)*-float64(setting)/100), minClientLimit)
+		return max(int64(float64(maxmemory)*-float64(setting)/100), minMaxmemoryClients)
 	}
 	return 0
 }
 
-// memoryAccount is one client's part of the sum.
-type memoryAccount struct {
-	bytes  int64
-	bucket int    // holds clients of about the same size, 0 for none
-	since  uint64 // when the client came into the bucket, as a count of such moves
+// clientMemoryAccount is one client's part of the sum.
+type clientMemoryAccount struct {
+	bytes      int64
+	bucket     int    // holds clients of about the same size, 0 for none
+	moveNumber uint64 // when the client came into the bucket, as a count of such moves
 }
 
-// smallestBucket is the upper limit of the first bucket, in bytes. Each further bucket holds clients up to twice as large.
-const smallestBucket = 32 << 10
+// firstBucketMaxBytes is the upper limit of the first bucket, in bytes. Each further bucket holds clients up to twice as large.
+const firstBucketMaxBytes = 32 << 10
 
-// largestBucket is the bucket for clients of 4 GB and more.
-const largestBucket = 19
+// lastBucketIndex is the bucket for clients of 4 GB and more.
+const lastBucketIndex = 19
 
-func bucketOf(size int64) int { return min(1+bits.Len64(uint64(size/smallestBucket)), largestBucket) }
+func memoryBucketOf(size int64) int {
+	return min(1+bits.Len64(uint64(size/firstBucketMaxBytes)), lastBucketIndex)
+}
 
 // Bytes that a client takes besides its buffers, and that each entry in its tables takes.
 const (
-	clientBytes       = 1500
-	queuedBytes       = 128
-	watchedBytes      = 96
-	subscriptionBytes = 96
+	clientOverheadBytes        = 1500
+	queuedCommandOverheadBytes = 128
+	watchedKeyOverheadBytes    = 96
+	subscriptionOverheadBytes  = 96
 )
 
-// memory returns how many bytes the client takes.
-func (c *client) memory() int64 {
-	size := clientBytes + cap(c.in) + c.reader.Held() + c.outputMemory() + c.argvMemory() +
-		len(c.watched)*watchedBytes + c.n.hub.Count(c)*subscriptionBytes
+// memoryBytes returns how many bytes the client takes.
+func (c *client) memoryBytes() int64 {
+	size := clientOverheadBytes + cap(c.queryBuf) + c.reader.Held() + c.outputMemory() + c.argvMemory() +
+		len(c.watchedKeys)*watchedKeyOverheadBytes + c.n.pubsub.Count(c)*subscriptionOverheadBytes
 	if c.multi != nil {
-		size += c.multi.size + len(c.multi.queue)*queuedBytes
+		size += c.multi.argBytes + len(c.multi.queue)*queuedCommandOverheadBytes
 	}
 	if c.tracking != nil {
 		size += int(c.tracking.prefixes.Size())
@@ -73,66 +75,66 @@ func argvBytes(argv [][]byte) (size int) {
 	return size
 }
 
-// updateMemory updates the client's part of the sum. Call it wherever the client's buffers may have changed.
-func (c *client) updateMemory() {
-	if c.n.limitsClientMemory() && !c.is(flagNoEvict) {
-		c.recount()
+// updateMemoryAccount updates the client's part of the sum. Call it wherever the client's buffers may have changed.
+func (c *client) updateMemoryAccount() {
+	if c.n.limitsClientMemory() && !c.hasFlag(flagNoEvict) {
+		c.recountMemory()
 	}
 }
 
 // limitsClientMemory reports whether there is a limit on the memory of clients.
-func (n *Node) limitsClientMemory() bool { return n.clientLimit > 0 || n.hasMemoryLimit() }
+func (n *Node) limitsClientMemory() bool { return n.maxClientMemory > 0 || n.hasMemoryLimit() }
 
 // countedMemory returns how many bytes the client takes, or 0 if maxmemory-clients does not count the client.
 func (c *client) countedMemory() int64 {
-	if kind := c.clientTypeName(); (kind == "normal" || kind == "pubsub") && !c.is(flagCloseNow) && c.n.clients[c.id] == c {
-		return c.memory()
+	if kind := c.clientTypeName(); (kind == "normal" || kind == "pubsub") && !c.hasFlag(flagCloseNow) && c.n.clients[c.id] == c {
+		return c.memoryBytes()
 	}
 	return 0
 }
 
-func (c *client) recount() {
+func (c *client) recountMemory() {
 	n, share := c.n, &c.memoryAccount
 	was := share.bytes
 	share.bytes = c.countedMemory()
 	n.clientMemory += share.bytes - was
-	if c.is(flagNoEvict) || share.bytes == 0 {
+	if c.hasFlag(flagNoEvict) || share.bytes == 0 {
 		share.bucket = 0
-	} else if bucket := bucketOf(share.bytes); bucket != share.bucket {
-		n.bucketMoves++
-		share.bucket, share.since = bucket, n.bucketMoves
+	} else if bucket := memoryBucketOf(share.bytes); bucket != share.bucket {
+		n.memoryBucketMoves++
+		share.bucket, share.moveNumber = bucket, n.memoryBucketMoves
 	}
 }
 
-// recountNoEvict updates the sizes of clients with CLIENT NO-EVICT. As in Redis, their sizes are not updated with each change: if such a
+// recountNoEvictClients updates the sizes of clients with CLIENT NO-EVICT. As in Redis, their sizes are not updated with each change: if such a
 // client gets a large reply and reads it at once, nobody is evicted.
-func (n *Node) recountNoEvict() {
+func (n *Node) recountNoEvictClients() {
 	if !n.limitsClientMemory() {
 		return
 	}
 	for _, c := range n.clients {
-		if c.is(flagNoEvict) {
-			c.recount()
+		if c.hasFlag(flagNoEvict) {
+			c.recountMemory()
 		}
 	}
 }
 
-// setClientLimit sets a new limit. With counted, the sizes of the clients are known already.
-func (n *Node) setClientLimit(limit int64, counted bool) {
-	n.clientLimit = limit
-	n.server.Settled = nil
+// setMaxClientMemory sets a new limit. With counted, the sizes of the clients are known already.
+func (n *Node) setMaxClientMemory(limit int64, counted bool) {
+	n.maxClientMemory = limit
+	n.server.OnWritesReported = nil
 	if limit > 0 {
-		n.server.Settled = func() { n.evictClients(nil) } // by now the sockets have taken as much output as they can
+		n.server.OnWritesReported = func() { n.evictClients(nil) } // by now the sockets have taken as much output as they can
 	}
 	switch {
 	case !n.limitsClientMemory():
 		n.clientMemory = 0
 		for _, c := range n.clients {
-			c.memoryAccount = memoryAccount{}
+			c.memoryAccount = clientMemoryAccount{}
 		}
 	case !counted:
-		for _, c := range n.clients.byID() {
-			c.recount()
+		for _, c := range n.clients.sortedByID() {
+			c.recountMemory()
 		}
 	}
 }
@@ -141,32 +143,32 @@ func (n *Node) setClientLimit(limit int64, counted bool) {
 // it first. current is the client whose input is being processed, or nil.
 func (n *Node) evictClients(current *client) {
 	switch {
-	case n.clientLimit == 0 || n.clientMemory < n.clientLimit:
+	case n.maxClientMemory == 0 || n.clientMemory < n.maxClientMemory:
 		return
-	case !n.server.Settle():
+	case !n.server.WritesReported():
 		return // the sum still includes output that the event loop may have written by now
 	}
 	for _, c := range n.clients.inEvictionOrder() {
 		n.noticef("Evicting client: %s", c.logLine())
 		n.stats.evictedClients++
 		c.closeAsync()
-		c.recount()
+		c.recountMemory()
 		if c != current {
 			n.removeClient(c) // at once, as in killClient
 		}
-		if n.clientMemory < n.clientLimit {
+		if n.clientMemory < n.maxClientMemory {
 			return
 		}
 	}
 	n.warnf("Over client maxmemory after evicting all evictable clients")
 }
 
-// evictClientsBefore makes room before a client's command, and reports whether that client was disconnected. During another client's command
+// evictClientsBeforeCommand makes room before a client's command, and reports whether that client was disconnected. During another client's command
 // it disconnects nobody, because that could hit the other client.
-func (n *Node) evictClientsBefore(c *client) bool {
-	if n.unitDepth > 0 {
+func (n *Node) evictClientsBeforeCommand(c *client) bool {
+	if n.executionUnitDepth > 0 {
 		return false
 	}
 	n.evictClients(c)
-	return c.is(flagCloseNow)
+	return c.hasFlag(flagCloseNow)
 }

@@ -35,8 +35,8 @@ func TestClientLimit(t *testing.T) {
 	} {
 		t.Run(c.setting, func(t *testing.T) {
 			n := testNode(t, "--maxmemory", c.maxmemory, "--maxmemory-clients", c.maxmemoryClients)
-			n.host.Look(func() {
-				if got := strconv.FormatInt(n.clientLimit, 10); got != c.want {
+			n.host.Inspect(func() {
+				if got := strconv.FormatInt(n.maxClientMemory, 10); got != c.want {
 					t.Errorf("%s of %s: %s bytes, want %s", c.maxmemoryClients, c.maxmemory, got, c.want)
 				}
 			})
@@ -44,30 +44,30 @@ func TestClientLimit(t *testing.T) {
 	}
 }
 
-// crowd is a server with clients that need much memory. The admin connection is never evicted.
-type crowd struct {
+// evictionFixture is a server with clients that need much memory. The admin connection is never evicted.
+type evictionFixture struct {
 	t     *testing.T
 	addr  string
 	admin *compatConn
 }
 
-func gather(t *testing.T, addr string) *crowd {
-	c := &crowd{t: t, addr: addr, admin: dialCompat(t, addr)}
+func newEvictionFixture(t *testing.T, addr string) *evictionFixture {
+	c := &evictionFixture{t: t, addr: addr, admin: dialCompat(t, addr)}
 	c.do("client no-evict on")
 	return c
 }
 
-func (c *crowd) do(line string) string { return c.admin.step(c.t, line, nil) }
+func (c *evictionFixture) do(line string) string { return c.admin.step(c.t, line, nil) }
 
-func (c *crowd) join(name string) *compatConn {
+func (c *evictionFixture) connectClient(name string) *compatConn {
 	conn := dialCompat(c.t, c.addr)
 	conn.step(c.t, "client setname "+name, nil)
 	return conn
 }
 
-// fill makes a client send a command of this size without its last bytes.
-func (c *crowd) fill(name string, size int) *compatConn {
-	conn := c.join(name)
+// sendIncompleteCommand makes a client send a command of this size without its last bytes.
+func (c *evictionFixture) sendIncompleteCommand(name string, size int) *compatConn {
+	conn := c.connectClient(name)
 	fillFrom(conn, size)
 	eventually(c.t, name+"'s command is in the buffer", func() error {
 		m := regexp.MustCompile(` name=` + name + ` .* qbuf=(\d+)`).FindStringSubmatch(c.do("client list"))
@@ -86,8 +86,8 @@ func fillFrom(conn io.Writer, size int) {
 	_, _ = io.WriteString(conn, fmt.Sprintf("*2\r\n$4\r\nECHO\r\n$%d\r\n", size)+strings.Repeat("x", size-1))
 }
 
-// outcome waits until this number of clients has been evicted, and returns who is left.
-func (c *crowd) outcome(evicted int) string {
+// awaitSurvivors waits until this number of clients has been evicted, and returns who is left.
+func (c *evictionFixture) awaitSurvivors(evicted int) string {
 	want := fmt.Sprintf("evicted_clients:%d\r", evicted)
 	eventually(c.t, "clients are evicted", func() error {
 		if stats := c.do("info stats"); !strings.Contains(stats, want) {
@@ -105,47 +105,47 @@ func (c *crowd) outcome(evicted int) string {
 	return fmt.Sprintf("%d evicted, left: %s", evicted, names)
 }
 
-// evictions are scenes that must end alike on a real server and on ours.
-var evictions = []struct {
+// evictionScenarios are scenes that must end alike on a real server and on ours.
+var evictionScenarios = []struct {
 	name     string
 	buffered bool // only with the event loop: output that the socket takes at once must not count
-	run      func(c *crowd) string
+	run      func(c *evictionFixture) string
 }{
-	{name: "the largest go until the rest fits", run: func(c *crowd) string {
+	{name: "the largest go until the rest fits", run: func(c *evictionFixture) string {
 		for i, size := range []int{100_000, 3_000_000, 800_000, 6_000_000, 1_500_000} {
-			c.fill(fmt.Sprintf("c%d", i), size)
+			c.sendIncompleteCommand(fmt.Sprintf("c%d", i), size)
 		}
-		return c.do("config set maxmemory-clients 2000000") + c.outcome(3)
+		return c.do("config set maxmemory-clients 2000000") + c.awaitSurvivors(3)
 	}},
-	{name: "of about the same size the first goes", run: func(c *crowd) string {
-		c.fill("smaller", 600_000)
-		c.fill("larger", 700_000)
-		return c.do("config set maxmemory-clients 1000000") + c.outcome(1)
+	{name: "of about the same size the first goes", run: func(c *evictionFixture) string {
+		c.sendIncompleteCommand("smaller", 600_000)
+		c.sendIncompleteCommand("larger", 700_000)
+		return c.do("config set maxmemory-clients 1000000") + c.awaitSurvivors(1)
 	}},
-	{name: "as input comes", run: func(c *crowd) string {
+	{name: "as input comes", run: func(c *evictionFixture) string {
 		c.do("config set maxmemory-clients 1mb")
 		for i := range 5 {
-			c.fill(fmt.Sprintf("c%d", i), 600_000)
+			c.sendIncompleteCommand(fmt.Sprintf("c%d", i), 600_000)
 		}
-		return c.outcome(4)
+		return c.awaitSurvivors(4)
 	}},
-	{name: "a share of maxmemory, when there is one", run: func(c *crowd) string {
+	{name: "a share of maxmemory, when there is one", run: func(c *evictionFixture) string {
 		c.do("config set maxmemory-clients 5%")
-		c.fill("big", 3_000_000)
-		before := c.outcome(0)
+		c.sendIncompleteCommand("big", 3_000_000)
+		before := c.awaitSurvivors(0)
 		c.do("config set maxmemory 20mb")
-		return before + c.outcome(1)
+		return before + c.awaitSurvivors(1)
 	}},
-	{name: "whoever may not go counts, and others go for it", run: func(c *crowd) string {
+	{name: "whoever may not go counts, and others go for it", run: func(c *evictionFixture) string {
 		c.do("config set maxmemory-clients 1mb")
-		c.join("small")
-		kept := c.join("kept")
+		c.connectClient("small")
+		kept := c.connectClient("kept")
 		kept.step(c.t, "client no-evict on", nil)
 		fillFrom(kept, 3_000_000)
-		return c.outcome(1)
+		return c.awaitSurvivors(1)
 	}},
-	{name: "no more than others once it may go", run: func(c *crowd) string {
-		kept := c.join("kept")
+	{name: "no more than others once it may go", run: func(c *evictionFixture) string {
+		kept := c.connectClient("kept")
 		kept.step(c.t, "client no-evict on", nil)
 		kept.step(c.t, "multi", nil)
 		for range 20 {
@@ -153,73 +153,73 @@ var evictions = []struct {
 		}
 		kept.step(c.t, "client no-evict off", nil)
 		kept.step(c.t, "exec", nil)
-		c.fill("big", 3_000_000)
-		return c.do("config set maxmemory-clients 1mb") + c.outcome(1)
+		c.sendIncompleteCommand("big", 3_000_000)
+		return c.do("config set maxmemory-clients 1mb") + c.awaitSurvivors(1)
 	}},
-	{name: "its own setting", run: func(c *crowd) string {
-		own := c.join("own")
+	{name: "its own setting", run: func(c *evictionFixture) string {
+		own := c.connectClient("own")
 		_, _ = io.WriteString(own, "CONFIG SET maxmemory-clients 500000\r\n")
 		fillFrom(own, 1_000_000)
-		return own.step(c.t, "< 2", nil) + c.outcome(1)
+		return own.step(c.t, "< 2", nil) + c.awaitSurvivors(1)
 	}},
-	{name: "unread replies of a pipeline", run: func(c *crowd) string {
+	{name: "unread replies of a pipeline", run: func(c *evictionFixture) string {
 		c.do("setrange k 200000 x")
 		c.do("config set maxmemory-clients 1mb")
-		greedy := c.join("greedy")
+		greedy := c.connectClient("greedy")
 		_, _ = io.WriteString(greedy, strings.Repeat("GET k\r\n", 400))
-		return c.outcome(1)
+		return c.awaitSurvivors(1)
 	}},
-	{name: "one reply too large", run: func(c *crowd) string {
+	{name: "one reply too large", run: func(c *evictionFixture) string {
 		c.do("setrange k 30000000 x")
 		c.do("config set maxmemory-clients 1mb")
-		_, _ = io.WriteString(c.join("greedy"), "GET k\r\n")
-		return c.outcome(1)
+		_, _ = io.WriteString(c.connectClient("greedy"), "GET k\r\n")
+		return c.awaitSurvivors(1)
 	}},
-	{name: "large replies that are read at once", buffered: true, run: func(c *crowd) string {
+	{name: "large replies that are read at once", buffered: true, run: func(c *evictionFixture) string {
 		c.do("setrange k 600000 x")
 		c.do("config set maxmemory-clients 300kb")
-		reader := c.join("reader")
+		reader := c.connectClient("reader")
 		for range 20 {
 			if got := reader.step(c.t, "strlen k", nil) + reader.step(c.t, "get k", nil); len(got) < 600_000 {
 				return got
 			}
 		}
-		return c.outcome(0)
+		return c.awaitSurvivors(0)
 	}},
-	{name: "a subscriber that does not read", run: func(c *crowd) string {
+	{name: "a subscriber that does not read", run: func(c *evictionFixture) string {
 		c.do("config set maxmemory-clients 1mb")
-		c.join("deaf").step(c.t, "subscribe ch", nil)
+		c.connectClient("deaf").step(c.t, "subscribe ch", nil)
 		eventually(c.t, "the subscriber is gone", func() error {
 			if got := c.do("publish ch " + strings.Repeat("x", 100_000)); got != ": 0\n" {
 				return errors.New(got)
 			}
 			return nil
 		})
-		return c.outcome(1)
+		return c.awaitSurvivors(1)
 	}},
-	{name: "a queue", run: func(c *crowd) string {
-		queue := c.join("queue")
+	{name: "a queue", run: func(c *evictionFixture) string {
+		queue := c.connectClient("queue")
 		queue.step(c.t, "multi", nil)
 		for range 10 {
 			queue.step(c.t, "set k "+strings.Repeat("x", 100_000), nil)
 		}
-		return c.do("config set maxmemory-clients 600000") + c.outcome(1)
+		return c.do("config set maxmemory-clients 600000") + c.awaitSurvivors(1)
 	}},
-	{name: "watched keys and channels", run: func(c *crowd) string {
+	{name: "watched keys and channels", run: func(c *evictionFixture) string {
 		var names strings.Builder
 		for i := range 5000 {
 			fmt.Fprintf(&names, " %d", i)
 		}
-		c.join("watching").step(c.t, "watch"+names.String(), nil)
-		deaf := c.join("listening")
+		c.connectClient("watching").step(c.t, "watch"+names.String(), nil)
+		deaf := c.connectClient("listening")
 		deaf.step(c.t, "subscribe"+names.String(), nil)
 		for range 4999 {
 			deaf.step(c.t, "< 1", nil)
 		}
 		c.do("config set maxmemory-clients 150000")
-		return c.outcome(2)
+		return c.awaitSurvivors(2)
 	}},
-	{name: "a replica does not count", run: func(c *crowd) string {
+	{name: "a replica does not count", run: func(c *evictionFixture) string {
 		c.do("config set maxmemory-clients 200kb")
 		replica := dialCompat(c.t, c.addr)
 		_, _ = io.WriteString(replica, "SYNC\r\n")
@@ -232,36 +232,36 @@ var evictions = []struct {
 		for range 10 {
 			c.do("set k " + strings.Repeat("x", 100_000))
 		}
-		return c.outcome(0)
+		return c.awaitSurvivors(0)
 	}},
-	{name: "until the limit is gone", run: func(c *crowd) string {
+	{name: "until the limit is gone", run: func(c *evictionFixture) string {
 		c.do("config set maxmemory-clients 1mb")
 		c.do("config set maxmemory-clients 0")
-		c.fill("big", 3_000_000)
-		return c.outcome(0)
+		c.sendIncompleteCommand("big", 3_000_000)
+		return c.awaitSurvivors(0)
 	}},
 }
 
 func TestClientEvictionLikeRedis(t *testing.T) {
-	for _, e := range evictions {
+	for _, e := range evictionScenarios {
 		t.Run(e.name, func(t *testing.T) {
 			args := []string{"--repl-diskless-sync-delay", "0", "--save", ""}
-			want := recording.Open(t).Answer("outcome", func() string { return e.run(gather(t, redisPeer(t, t.TempDir(), args...))) })
-			if got := e.run(gather(t, testNode(t).Addr().String())); !recording.Equal(want, got) {
+			want := recording.Open(t).Answer("outcome", func() string { return e.run(newEvictionFixture(t, redisPeer(t, t.TempDir(), args...))) })
+			if got := e.run(newEvictionFixture(t, testNode(t).Addr().String())); !recording.Equal(want, got) {
 				t.Errorf("(- redis-server, + node)\n%s", cmp.Diff(want, got))
 			}
 			if e.buffered {
 				return
 			}
-			if got := e.run(gather(t, streamNode(t).Addr().String())); !recording.Equal(want, got) {
+			if got := e.run(newEvictionFixture(t, nodeWithoutEventLoop(t).Addr().String())); !recording.Equal(want, got) {
 				t.Errorf("without the event loop (- redis-server, + node)\n%s", cmp.Diff(want, got))
 			}
 		})
 	}
 }
 
-// streamNode returns a node that serves its clients without the event loop.
-func streamNode(t *testing.T) *Node {
+// nodeWithoutEventLoop returns a node that serves its clients without the event loop.
+func nodeWithoutEventLoop(t *testing.T) *Node {
 	t.Helper()
 	n, err := Start(context.Background(), Config{
 		Args: []string{"--bind", "127.0.0.1", "--port", "0", "--dir", t.TempDir(), "--save", "", "--repl-diskless-sync-delay", "0"},
@@ -276,9 +276,9 @@ func streamNode(t *testing.T) *Node {
 
 // TestClientMemoryAddsUp lets clients of all kinds connect and leave while the limit changes.
 func TestClientMemoryAddsUp(t *testing.T) {
-	for name, n := range map[string]*Node{"loop": testNode(t), "streams": streamNode(t)} {
+	for name, n := range map[string]*Node{"loop": testNode(t), "streams": nodeWithoutEventLoop(t)} {
 		t.Run(name, func(t *testing.T) {
-			c := gather(t, n.Addr().String())
+			c := newEvictionFixture(t, n.Addr().String())
 			c.do("setrange k 100000 x")
 			var all sync.WaitGroup
 			for i := range 8 {

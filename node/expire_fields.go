@@ -8,25 +8,25 @@ import (
 	"redislab/node/version"
 )
 
-// fieldExpired is the keyspace's hook for a field of a hash that was deleted because it had expired.
-func (n *Node) fieldExpired(db *store.DB, key, field []byte) {
-	n.beginUnit()
-	if n.aof.Appends() || n.propagates() {
+// onFieldExpired is the keyspace's hook for a field of a hash that was deleted because it had expired.
+func (n *Node) onFieldExpired(db *store.DB, key, field []byte) {
+	n.beginExecutionUnit()
+	if n.aof.Appends() || n.hasReplicationStream() {
 		n.propagateInternal(db.ID, copyArgs([][]byte{[]byte("HDEL"), key, field}))
 	}
-	n.keyModified(db, key)
+	n.onKeyModified(db, key)
 	if n.tracking.active {
-		n.tracking.prefixes.Changed(key, 0) // changed by nobody, see keyExpired
+		n.tracking.prefixes.RecordChange(key, 0) // changed by nobody, see onKeyExpired
 	}
-	n.endUnit(nil)
+	n.endExecutionUnit(nil)
 }
 
 func (n *Node) notifyExpiredFields(db *store.DB, key string, gone bool) {
 	data.NotifyExpiredFields(n, db, key, gone)
 }
 
-// subexpiry returns the end of a database's line in INFO keyspace.
-func (n *Node) subexpiry(db *store.DB) string {
+// subexpiryInfoSuffix returns the end of a database's line in INFO keyspace.
+func (n *Node) subexpiryInfoSuffix(db *store.DB) string {
 	if !n.version.Behaves(version.Redis74) {
 		return ""
 	}

@@ -39,29 +39,29 @@ func TestFieldsExpireLikeRedis(t *testing.T) {
 		s| < 2
 		exists h
 		function dump
-	`, hide: []hideRule{on("hello", func(_ []string, r *reply) { r.items = nil })}}
+	`, hideRules: []hideRule{forCommand("hello", func(_ []string, r *reply) { r.items = nil })}}
 	c.compareWith(t, version.Redis74, recording.OpenOf(t, version.Redis74))
 }
 
 func TestExpiringFieldsAreReplicated(t *testing.T) {
 	const v = version.Redis74
-	inPairs(t, v, func(t *testing.T, from, to starter) {
+	forEachServerPair(t, v, func(t *testing.T, from, to serverStarter) {
 		master, replica := from(t, v, t.TempDir(), "--appendonly", "yes"), to(t, v, t.TempDir(), "--hz", "500")
 		m, r := testClient(t, master), testClient(t, replica)
-		fillLater(t, v, master)
-		converse(t, master, "debug set-active-expire 0\nhset early a 1 b 2\nhpexpire early 1 fields 1 a")
+		fillVersionValues(t, v, master)
+		runScriptOnOneLine(t, master, "debug set-active-expire 0\nhset early a 1 b 2\nhpexpire early 1 fields 1 a")
 		replicaOf(t, r, master)
-		inSync(t, m, r)
-		converse(t, master, "hset late a 1\nhpexpire late 1 fields 1 a\nhexpire {k}large 9000 nx fields 2 a c\ndebug sleep 0.003")
-		inSync(t, m, r)
-		if got := converse(t, replica, "hexists early a\nhexists late a\nhlen early\nhlen late"); got != ": 0 : 0 : 2 : 1" {
+		awaitInSync(t, m, r)
+		runScriptOnOneLine(t, master, "hset late a 1\nhpexpire late 1 fields 1 a\nhexpire {k}large 9000 nx fields 2 a c\ndebug sleep 0.003")
+		awaitInSync(t, m, r)
+		if got := runScriptOnOneLine(t, replica, "hexists early a\nhexists late a\nhlen early\nhlen late"); got != ": 0 : 0 : 2 : 1" {
 			t.Errorf("before the master deletes the fields, the replica replies %s; want %q", got, ": 0 : 0 : 2 : 1")
 		}
-		converse(t, master, "debug set-active-expire 1")
+		runScriptOnOneLine(t, master, "debug set-active-expire 1")
 		awaitInfo(t, master, "keyspace", "db0", "keys=7,expires=0,avg_ttl=0,subexpiry=2")
-		inSync(t, m, r)
+		awaitInSync(t, m, r)
 		want := laterData(t, v, replica)
-		converse(t, master, "debug set-active-expire 0\ndebug loadaof")
+		runScriptOnOneLine(t, master, "debug set-active-expire 0\ndebug loadaof")
 		if got := laterData(t, v, master); got != want {
 			t.Errorf("the master's append-only file has\n%s, and the replica\n%s", got, want)
 		}

@@ -45,8 +45,8 @@ func (n *Node) maxClients(asked int64) (int64, error) {
 	return most, nil
 }
 
-// maxClientsChanged returns an error if CONFIG SET asks for more clients than are possible.
-func (n *Node) maxClientsChanged() error {
+// validateMaxClients returns an error if CONFIG SET asks for more clients than are possible.
+func (n *Node) validateMaxClients() error {
 	asked := n.directives.Int("maxclients")
 	limit, err := n.maxClients(asked)
 	if err == nil && limit < asked {

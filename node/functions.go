@@ -2,8 +2,8 @@ package node
 
 import "redislab/node/script"
 
-// functions holds the libraries of FUNCTION LOAD. They have their own script engine, apart from that of EVAL.
-type functions struct {
+// functionsState holds the libraries of FUNCTION LOAD. They have their own script engine, apart from that of EVAL.
+type functionsState struct {
 	engine *script.Engine // nil before the first library
 	set    script.Functions
 }
@@ -11,7 +11,7 @@ type functions struct {
 // functionEngine returns the engine, which it creates for the first library.
 func (n *Node) functionEngine() *script.Engine {
 	if n.functions.engine == nil {
-		n.functions.engine = n.newEngine(true)
+		n.functions.engine = n.newScriptEngine(true)
 	}
 	return n.functions.engine
 }
@@ -24,14 +24,14 @@ func (n *Node) libraryLoader(set *script.Functions) func(code string) error {
 	}
 }
 
-// libraryCheck returns a function that checks, without the lock, whether the libraries of an RDB file can be loaded.
-func (n *Node) libraryCheck() func(code []byte) error {
+// libraryChecker returns a function that checks, without the lock, whether the libraries of an RDB file can be loaded.
+func (n *Node) libraryChecker() func(code []byte) error {
 	var engine *script.Engine
 	var set script.Functions
 	return func(code []byte) error {
 		if engine == nil {
 			engine = script.New(script.Config{
-				Host: noopScriptHost{}, Speaks: n.version, Memory: n.boundedLimit(maxScriptMemory, scriptMemoryFactor), Functions: true, Careful: n.cfg.Bounds != nil,
+				Host: noopScriptHost{}, Speaks: n.version, MaxMemoryGrowth: n.limitCappedByBounds(maxScriptMemory, scriptMemoryFactor), Functions: true, StrictGuard: n.cfg.Bounds != nil,
 			})
 		}
 		_, err := engine.LoadLibrary(&set, code, true)

@@ -34,8 +34,8 @@ func sortReplies(r *reply) {
 	slices.SortFunc(r.items, func(a, b *reply) int { return strings.Compare(a.String(), b.String()) })
 }
 
-// library returns a FUNCTION LOAD command for functions with these bodies.
-func library(name string, functions ...string) string {
+// functionLoadCommand returns a FUNCTION LOAD command for functions with these bodies.
+func functionLoadCommand(name string, functions ...string) string {
 	text := `function load "#!lua name=` + name + `\nlocal count = 0`
 	for i := 0; i < len(functions); i += 2 {
 		text += `\nredis.register_function('` + functions[i] + `', function(keys, args) ` + functions[i+1] + ` end)`
@@ -73,7 +73,7 @@ func TestFunctionsLikeRedis(t *testing.T) {
 		calls += "fcall " + each[i] + " 1 k 5\nfcall_ro " + each[i] + " 1 k 5\n"
 	}
 	compare(t, []compatCase{
-		{name: "calls", script: "config resetstat\n" + library("lib", each...) + calls + `
+		{name: "calls", script: "config resetstat\n" + functionLoadCommand("lib", each...) + calls + `
 			fcall COUNTS 0
 			eval "return tostring(math.random())" 0
 			fcall random 0
@@ -94,9 +94,9 @@ func TestFunctionsLikeRedis(t *testing.T) {
 			hello 3
 			function list
 			function stats
-			`, hide: []hideRule{inAnyOrder, on("hello", hideInts)}},
-		{name: "administration", script: library("a", "f", "return 1") + library("b", "g", "return 2") + library("b", "h", "return 2") +
-			library("c", "F", "return 1") + library("A", "h", "return 1") + `
+			`, hideRules: []hideRule{inAnyOrder, forCommand("hello", hideInts)}},
+		{name: "administration", script: functionLoadCommand("a", "f", "return 1") + functionLoadCommand("b", "g", "return 2") + functionLoadCommand("b", "h", "return 2") +
+			functionLoadCommand("c", "F", "return 1") + functionLoadCommand("A", "h", "return 1") + `
 			function list
 			function list libraryname a
 			function list libraryname a withcode
@@ -125,12 +125,12 @@ func TestFunctionsLikeRedis(t *testing.T) {
 			function help x
 			function kill
 			multi
-			` + library("a", "f", "return 1") + `
+			` + functionLoadCommand("a", "f", "return 1") + `
 			fcall f 0
 			function list
 			exec
 			command getkeys fcall f 2 a b c
-			`, hide: []hideRule{inAnyOrder}},
+			`, hideRules: []hideRule{inAnyOrder}},
 		{name: "registering late", script: `
 			function load replace "#!lua name=a\nlocal r = redis.register_function r('f', function() return r('g', function() end) end)"
 			fcall f 0
@@ -161,7 +161,7 @@ func TestFunctionsLikeRedis(t *testing.T) {
 			function delete ro
 			config set replica-serve-stale-data no
 			` + callAll},
-		{name: "users", script: library("a", "f", "return redis.call('set', 'a', 'b')") + `
+		{name: "users", script: functionLoadCommand("a", "f", "return redis.call('set', 'a', 'b')") + `
 			acl setuser u on >x ~b +fcall +function|list
 			u| auth u x
 			u| fcall f 0
@@ -187,7 +187,7 @@ const callAll = `
 
 // TestFunctionsPropagateLikeRedis compares what replicas get: libraries unchanged, and only the effects of functions.
 func TestFunctionsPropagateLikeRedis(t *testing.T) {
-	compareStreams(t, []compatCase{{name: "stream", script: library("a", "f", "return redis.call('set', 'a', 'b')") + `
+	compareStreams(t, []compatCase{{name: "stream", script: functionLoadCommand("a", "f", "return redis.call('set', 'a', 'b')") + `
 		fcall f 0
 		function load x
 		function load replace "#!lua name=a\nredis.register_function('g', function() return redis.call('incr', 'c') end)"

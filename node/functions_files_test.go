@@ -8,8 +8,8 @@ import (
 	"redislab/node/rdb"
 )
 
-// dumped returns the payload that FUNCTION DUMP gives for these libraries.
-func dumped(libraries ...string) string {
+// functionDumpPayload returns the payload that FUNCTION DUMP gives for these libraries.
+func functionDumpPayload(libraries ...string) string {
 	return string(rdb.AppendDumpFooter(rdb.AppendFunctions(nil, rdb.NewSerializer(true), libraries), 0))
 }
 
@@ -23,10 +23,10 @@ func TestFunctionPayloadsLikeRedis(t *testing.T) {
 	a, b, other := libraryText("a", "f", "return 1"), libraryText("b", "g", "return 2"), libraryText("a", "f", "return 3")
 	script := quotedCommand([]string{"function", "load", a}) + "\nfunction dump\nset k v\n"
 	for _, payload := range []string{
-		"x", dumped(), dumped(a), dumped(b), dumped(other, b), dumped(libraryText("c", "F", "return 1")), dumped(libraryText("c", "h", "return 1"), a),
-		dumped(a, a), dumped("#!lua name=x\nfoo"), dumped("foo"), dumped(libraryText("x", "y", "return 1"), libraryText("z", "y", "return 1")),
+		"x", functionDumpPayload(), functionDumpPayload(a), functionDumpPayload(b), functionDumpPayload(other, b), functionDumpPayload(libraryText("c", "F", "return 1")), functionDumpPayload(libraryText("c", "h", "return 1"), a),
+		functionDumpPayload(a, a), functionDumpPayload("#!lua name=x\nfoo"), functionDumpPayload("foo"), functionDumpPayload(libraryText("x", "y", "return 1"), libraryText("z", "y", "return 1")),
 		string(rdb.AppendDumpFooter([]byte("\x00\x01v"), 0)),
-		string(rdb.AppendDumpFooter([]byte("\xf5"), 0)), dumped(a) + "x",
+		string(rdb.AppendDumpFooter([]byte("\xf5"), 0)), functionDumpPayload(a) + "x",
 	} {
 		for _, policy := range []string{"", "append", "REPLACE", "flush"} {
 			words := []string{"function", "restore", payload, policy}
@@ -36,7 +36,7 @@ func TestFunctionPayloadsLikeRedis(t *testing.T) {
 			script += quotedCommand(words) + "\nfunction list withcode\nfcall f 0\nfcall g 0\n"
 		}
 	}
-	compare(t, []compatCase{{name: "payloads", hide: []hideRule{inAnyOrder}, script: script + `
+	compare(t, []compatCase{{name: "payloads", hideRules: []hideRule{inAnyOrder}, script: script + `
 		function restore
 		function restore x y
 		function restore x flush y
@@ -55,7 +55,7 @@ func TestFunctionsReloaded(t *testing.T) {
 		function list withcode
 		fcall f 0
 		`
-	libraries := library("a", "f", "return 'f'")
+	libraries := functionLoadCommand("a", "f", "return 'f'")
 	compare(t, []compatCase{
 		{name: "rdb", args: []string{"--enable-debug-command", "yes"}, script: libraries + load + "debug reload" + look +
 			"debug reload noflush merge" + look + "flushall" + look + "function flush\ndebug reload nosave" + look},
@@ -77,7 +77,7 @@ func TestFunctionsInteroperateWithRedis(t *testing.T) {
 			t.Run(way.name+" on disk "+strings.Join(form, " "), func(t *testing.T) {
 				dir := t.TempDir()
 				c := dialCompat(t, way.from(t, dir, form...))
-				c.step(t, library("a", "f", "return 'old'"), nil)
+				c.step(t, functionLoadCommand("a", "f", "return 'old'"), nil)
 				if c.step(t, "save", nil); form != nil {
 					c.step(t, "bgrewriteaof", nil)
 					eventually(t, "the log is rewritten", func() error {
@@ -93,18 +93,18 @@ func TestFunctionsInteroperateWithRedis(t *testing.T) {
 			t.Run(way.name+" by a full sync, "+how, func(t *testing.T) {
 				master, replica := way.from(t, t.TempDir()), dialCompat(t, way.to(t, t.TempDir(), "--repl-diskless-load", how))
 				m := dialCompat(t, master)
-				m.step(t, library("a", "f", "return 'first'"), nil)
-				replica.step(t, library("b", "F", "return 'own'"), nil)
+				m.step(t, functionLoadCommand("a", "f", "return 'first'"), nil)
+				replica.step(t, functionLoadCommand("b", "F", "return 'own'"), nil)
 				host, port, _ := strings.Cut(master, ":")
 				replica.step(t, "replicaof "+host+" "+port, nil)
-				replica.until(t, "function list withcode", "first")
+				replica.repeatUntil(t, "function list withcode", "first")
 				if got := replica.step(t, "function list withcode", nil); strings.Contains(got, "own") {
 					t.Errorf("the replica still has a function of its own: %s", got)
 				}
-				m.step(t, strings.Replace(library("a", "f", "return 'second'"), "load", "load replace", 1), nil)
-				replica.until(t, "function list withcode", "second")
+				m.step(t, strings.Replace(functionLoadCommand("a", "f", "return 'second'"), "load", "load replace", 1), nil)
+				replica.repeatUntil(t, "function list withcode", "second")
 				m.step(t, "function flush", nil)
-				replica.until(t, "function list withcode", "* 0")
+				replica.repeatUntil(t, "function list withcode", "* 0")
 			})
 		}
 	}
@@ -121,7 +121,7 @@ func expect(got, want string) error {
 func TestFilteredRDB(t *testing.T) {
 	n := testNode(t)
 	c := dialCompat(t, n.Addr().String())
-	c.step(t, library("a", "f", "return 1"), nil)
+	c.step(t, functionLoadCommand("a", "f", "return 1"), nil)
 	c.step(t, "set k v", nil)
 	c.step(t, "config set repl-diskless-sync no", nil)
 	for _, part := range []struct {

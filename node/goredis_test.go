@@ -27,16 +27,18 @@ func inBothProtocols(t *testing.T, real version.Version, args func() []string, c
 			})
 		}
 	}
-	run("ours", func(t *testing.T) string { return nodeOf(t, version.All, t.TempDir(), args()...).Addr().String() })
+	run("ours", func(t *testing.T) string {
+		return startNodeOfVersion(t, version.All, t.TempDir(), args()...).Addr().String()
+	})
 	if real != version.All {
-		run("real", func(t *testing.T) string { return peerOf(t, real, t.TempDir(), args()...) })
+		run("real", func(t *testing.T) string { return startPeerOfVersion(t, real, t.TempDir(), args()...) })
 	}
 }
 
 func noArgs() []string { return nil }
 
-// yields checks the result of a command as fmt prints it.
-func yields[T any](t *testing.T, cmd interface {
+// wantPrinted checks the result of a command as fmt prints it.
+func wantPrinted[T any](t *testing.T, cmd interface {
 	Result() (T, error)
 	Args() []any
 }, want string) {
@@ -49,24 +51,24 @@ func yields[T any](t *testing.T, cmd interface {
 func TestGoRedisExpiresFields(t *testing.T) {
 	at := time.UnixMilli(4_000_000_000_000)
 	inBothProtocols(t, version.Redis74, noArgs, func(ctx context.Context, t *testing.T, c *redis.Client) {
-		yields(t, c.HExpire(ctx, "h", time.Hour, "a", "b"), "[-2 -2]")
-		yields(t, c.HSet(ctx, "h", "a", 1, "b", 2, "c", 3, "d", 4), "4")
-		yields(t, c.HExpire(ctx, "h", time.Hour, "a", "none"), "[1 -2]")
-		yields(t, c.HExpireWithArgs(ctx, "h", time.Hour, redis.HExpireArgs{NX: true}, "a", "b"), "[0 1]")
-		yields(t, c.HPExpire(ctx, "h", time.Hour, "b"), "[1]")
-		yields(t, c.HPExpireWithArgs(ctx, "h", time.Hour, redis.HExpireArgs{XX: true}, "b", "c"), "[1 0]")
+		wantPrinted(t, c.HExpire(ctx, "h", time.Hour, "a", "b"), "[-2 -2]")
+		wantPrinted(t, c.HSet(ctx, "h", "a", 1, "b", 2, "c", 3, "d", 4), "4")
+		wantPrinted(t, c.HExpire(ctx, "h", time.Hour, "a", "none"), "[1 -2]")
+		wantPrinted(t, c.HExpireWithArgs(ctx, "h", time.Hour, redis.HExpireArgs{NX: true}, "a", "b"), "[0 1]")
+		wantPrinted(t, c.HPExpire(ctx, "h", time.Hour, "b"), "[1]")
+		wantPrinted(t, c.HPExpireWithArgs(ctx, "h", time.Hour, redis.HExpireArgs{XX: true}, "b", "c"), "[1 0]")
 		for _, left := range [][2]int64{{c.HTTL(ctx, "h", "a").Val()[0], 3600}, {c.HPTTL(ctx, "h", "a").Val()[0], 3_600_000}} {
 			if left[0] > left[1] || left[0] < left[1]/2 {
 				t.Errorf("%d is left of %d, want between half and all of it", left[0], left[1])
 			}
 		}
-		yields(t, c.HExpireAt(ctx, "h", at, "a"), "[1]")
-		yields(t, c.HExpireAtWithArgs(ctx, "h", at, redis.HExpireArgs{GT: true}, "a", "b", "c"), "[0 1 0]")
-		yields(t, c.HPExpireAtWithArgs(ctx, "h", at.Add(-time.Second), redis.HExpireArgs{LT: true}, "b"), "[1]")
-		yields(t, c.HExpireTime(ctx, "h", "a", "b", "c", "none"), "[4000000000 3999999999 -1 -2]")
-		yields(t, c.HPExpireTime(ctx, "h", "a"), "[4000000000000]")
-		yields(t, c.HPersist(ctx, "h", "a", "c", "none"), "[1 -1 -2]")
-		yields(t, c.HPExpireAt(ctx, "h", time.UnixMilli(1), "a", "b", "c"), "[2 2 2]")
+		wantPrinted(t, c.HExpireAt(ctx, "h", at, "a"), "[1]")
+		wantPrinted(t, c.HExpireAtWithArgs(ctx, "h", at, redis.HExpireArgs{GT: true}, "a", "b", "c"), "[0 1 0]")
+		wantPrinted(t, c.HPExpireAtWithArgs(ctx, "h", at.Add(-time.Second), redis.HExpireArgs{LT: true}, "b"), "[1]")
+		wantPrinted(t, c.HExpireTime(ctx, "h", "a", "b", "c", "none"), "[4000000000 3999999999 -1 -2]")
+		wantPrinted(t, c.HPExpireTime(ctx, "h", "a"), "[4000000000000]")
+		wantPrinted(t, c.HPersist(ctx, "h", "a", "c", "none"), "[1 -1 -2]")
+		wantPrinted(t, c.HPExpireAt(ctx, "h", time.UnixMilli(1), "a", "b", "c"), "[2 2 2]")
 		if fields, cursor, err := c.HScanNoValues(ctx, "h", 0, "", 0).Result(); fmt.Sprint(fields, cursor, err) != "[d] 0 <nil>" {
 			t.Errorf("HSCAN NOVALUES: %v, %d, %v; want [d], cursor 0 and no error", fields, cursor, err)
 		}
@@ -76,17 +78,17 @@ func TestGoRedisExpiresFields(t *testing.T) {
 func TestGoRedisGetsAndSetsFields(t *testing.T) {
 	inBothProtocols(t, version.All, noArgs, func(ctx context.Context, t *testing.T, c *redis.Client) {
 		timed := &redis.HSetEXOptions{Condition: redis.HSetEXFNX, ExpirationType: redis.HSetEXExpirationEXAT, ExpirationVal: 4e9}
-		yields(t, c.HSetEXWithArgs(ctx, "h", timed, "a", "1", "b", "2"), "1")
-		yields(t, c.HSetEXWithArgs(ctx, "h", timed, "a", "3", "c", "4"), "0")
-		yields(t, c.HSetEXWithArgs(ctx, "h", &redis.HSetEXOptions{Condition: redis.HSetEXFXX, ExpirationType: redis.HSetEXExpirationKEEPTTL}, "a", "5"), "1")
-		yields(t, c.HSetEX(ctx, "h", "b", "6"), "1")
-		yields(t, c.HExpireTime(ctx, "h", "a", "b", "c"), "[4000000000 -1 -2]")
-		yields(t, c.HGetEX(ctx, "h", "a", "none"), "[5 ]")
-		yields(t, c.HGetEXWithArgs(ctx, "h", &redis.HGetEXOptions{ExpirationType: redis.HGetEXExpirationPXAT, ExpirationVal: 5e12}, "b"), "[6]")
-		yields(t, c.HGetEXWithArgs(ctx, "h", &redis.HGetEXOptions{ExpirationType: redis.HGetEXExpirationPERSIST}, "a"), "[5]")
-		yields(t, c.HExpireTime(ctx, "h", "a", "b"), "[-1 5000000000]")
-		yields(t, c.HGetDel(ctx, "h", "a", "none", "b"), "[5  6]")
-		yields(t, c.Exists(ctx, "h"), "0")
+		wantPrinted(t, c.HSetEXWithArgs(ctx, "h", timed, "a", "1", "b", "2"), "1")
+		wantPrinted(t, c.HSetEXWithArgs(ctx, "h", timed, "a", "3", "c", "4"), "0")
+		wantPrinted(t, c.HSetEXWithArgs(ctx, "h", &redis.HSetEXOptions{Condition: redis.HSetEXFXX, ExpirationType: redis.HSetEXExpirationKEEPTTL}, "a", "5"), "1")
+		wantPrinted(t, c.HSetEX(ctx, "h", "b", "6"), "1")
+		wantPrinted(t, c.HExpireTime(ctx, "h", "a", "b", "c"), "[4000000000 -1 -2]")
+		wantPrinted(t, c.HGetEX(ctx, "h", "a", "none"), "[5 ]")
+		wantPrinted(t, c.HGetEXWithArgs(ctx, "h", &redis.HGetEXOptions{ExpirationType: redis.HGetEXExpirationPXAT, ExpirationVal: 5e12}, "b"), "[6]")
+		wantPrinted(t, c.HGetEXWithArgs(ctx, "h", &redis.HGetEXOptions{ExpirationType: redis.HGetEXExpirationPERSIST}, "a"), "[5]")
+		wantPrinted(t, c.HExpireTime(ctx, "h", "a", "b"), "[-1 5000000000]")
+		wantPrinted(t, c.HGetDel(ctx, "h", "a", "none", "b"), "[5  6]")
+		wantPrinted(t, c.Exists(ctx, "h"), "0")
 	})
 }
 
@@ -94,19 +96,19 @@ func TestGoRedisAsksTheServer(t *testing.T) {
 	args := func() []string { return []string{"--appendonly", "yes", "--appendfsync", "always"} }
 	inBothProtocols(t, version.Redis74, args, func(ctx context.Context, t *testing.T, c *redis.Client) {
 		c.ZAdd(ctx, "z", redis.Z{Score: 0.1, Member: "a"}, redis.Z{Score: 2, Member: "b"})
-		yields(t, c.WaitAOF(ctx, 1, 0, 0), "[1 0]")
-		yields(t, c.ZRankWithScore(ctx, "z", "a"), "{0 0.1}")
-		yields(t, c.ZRevRankWithScore(ctx, "z", "a"), "{1 0.1}")
+		wantPrinted(t, c.WaitAOF(ctx, 1, 0, 0), "[1 0]")
+		wantPrinted(t, c.ZRankWithScore(ctx, "z", "a"), "{0 0.1}")
+		wantPrinted(t, c.ZRevRankWithScore(ctx, "z", "a"), "{1 0.1}")
 		if err := c.ZRankWithScore(ctx, "z", "none").Err(); err != redis.Nil {
 			t.Errorf("the rank of no member: %v; want %v", err, redis.Nil)
 		}
-		yields(t, c.ClientKillByFilter(ctx, "MAXAGE", "100000", "SKIPME", "no"), "0")
-		yields(t, c.Do(ctx, "CLIENT", "NO-TOUCH", "on"), "OK")
+		wantPrinted(t, c.ClientKillByFilter(ctx, "MAXAGE", "100000", "SKIPME", "no"), "0")
+		wantPrinted(t, c.Do(ctx, "CLIENT", "NO-TOUCH", "on"), "OK")
 		if info, err := c.ClientInfo(ctx).Result(); err != nil || info.LibVer != redis.Version() || info.Flags&redis.ClientNoTouch == 0 {
 			t.Errorf("CLIENT INFO: got %+v, %v; want go-redis's version and the no-touch flag", info, err)
 		}
 		named := c.Conn()
-		yields(t, named.ClientSetInfo(ctx, redis.WithLibraryVersion("1.2")), "OK")
+		wantPrinted(t, named.ClientSetInfo(ctx, redis.WithLibraryVersion("1.2")), "OK")
 		if info, err := named.ClientInfo(ctx).Result(); err != nil || info.LibVer != "1.2" {
 			t.Errorf("CLIENT INFO after SETINFO: %+v, %v; want library version 1.2", info, err)
 		}
@@ -133,11 +135,11 @@ func TestGoRedisReadsTheLastEntry(t *testing.T) {
 			t.Errorf("the last entry of no stream: %v; want %v", err, redis.Nil)
 		}
 		for _, id := range []string{"1-1", "2-1"} {
-			yields(t, c.XAdd(ctx, &redis.XAddArgs{Stream: "s", ID: id, Values: []string{"f", id}}), id)
+			wantPrinted(t, c.XAdd(ctx, &redis.XAddArgs{Stream: "s", ID: id, Values: []string{"f", id}}), id)
 		}
-		yields(t, c.XRead(ctx, last), "[{s [{2-1 map[f:2-1] 0 0}]}]")
-		yields(t, c.XGroupCreate(ctx, "s", "g", "0"), "OK")
-		yields(t, c.XInfoGroups(ctx, "s"), "[{g 0 0 0-0 0 2}]")
+		wantPrinted(t, c.XRead(ctx, last), "[{s [{2-1 map[f:2-1] 0 0}]}]")
+		wantPrinted(t, c.XGroupCreate(ctx, "s", "g", "0"), "OK")
+		wantPrinted(t, c.XInfoGroups(ctx, "s"), "[{g 0 0 0-0 0 2}]")
 		if info, err := c.XInfoStream(ctx, "s").Result(); err != nil || info.EntriesAdded != 2 || info.LastEntry.ID != "2-1" {
 			t.Errorf("XINFO STREAM: got %+v, %v; want 2 entries added, the last being 2-1", info, err)
 		}

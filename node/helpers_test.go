@@ -43,8 +43,8 @@ func TestMain(m *testing.M) {
 // testTimeout bounds every wait of the tests in this package; it is reached only by failures.
 const testTimeout = 40 * time.Second
 
-// pollEvery is how often a condition is looked at again.
-const pollEvery = 2 * time.Millisecond
+// pollInterval is how often a condition is looked at again.
+const pollInterval = 2 * time.Millisecond
 
 // testNode starts a node on a free loopback port with a folder of its own.
 func testNode(t testing.TB, args ...string) *Node {
@@ -52,9 +52,9 @@ func testNode(t testing.TB, args ...string) *Node {
 	return testNodeIn(t, t.TempDir(), args...)
 }
 
-// startOn starts a node, perhaps on the port of one that has just ended. A program that is being started at the same moment may still hold a copy
-// of the old listener, so startOn waits until the port is free.
-func startOn(t testing.TB, cfg Config) (n *Node) {
+// startNodeOnPort starts a node, perhaps on the port of one that has just ended. A program that is being started at the same moment may still hold a copy
+// of the old listener, so startNodeOnPort waits until the port is free.
+func startNodeOnPort(t testing.TB, cfg Config) (n *Node) {
 	t.Helper()
 	eventually(t, "the node starts", func() (err error) {
 		if n, err = Start(context.Background(), cfg); err != nil && !errors.Is(err, syscall.EADDRINUSE) {
@@ -81,7 +81,7 @@ func testNodeIn(t testing.TB, dir string, args ...string) *Node {
 		"--repl-diskless-sync-delay",
 		"0",
 	}, args...)
-	n := startOn(t, Config{Args: all, WorkDir: dir, AnyPort: true, Logger: slog.New(slog.DiscardHandler)})
+	n := startNodeOnPort(t, Config{Args: all, WorkDir: dir, AnyPort: true, Logger: slog.New(slog.DiscardHandler)})
 	t.Cleanup(n.Kill)
 	return n
 }
@@ -97,19 +97,19 @@ func testClient(t testing.TB, addr string) *redis.Client {
 // redisPeer starts a real redis-server on a free loopback port, or skips the test.
 func redisPeer(t testing.TB, dir string, args ...string) (addr string) {
 	t.Helper()
-	return peerOf(t, version.Redis70, dir, args...)
+	return startPeerOfVersion(t, version.Redis70, dir, args...)
 }
 
-// nodeOf starts a node that speaks a version.
-func nodeOf(t testing.TB, v version.Version, dir string, args ...string) *Node {
+// startNodeOfVersion starts a node that speaks a version.
+func startNodeOfVersion(t testing.TB, v version.Version, dir string, args ...string) *Node {
 	t.Helper()
 	return testNodeIn(t, dir, append([]string{"--speaks", v.String()}, args...)...)
 }
 
-// peerOf is redisPeer for any version.
-func peerOf(t testing.TB, v version.Version, dir string, args ...string) (addr string) {
+// startPeerOfVersion is redisPeer for any version.
+func startPeerOfVersion(t testing.TB, v version.Version, dir string, args ...string) (addr string) {
 	t.Helper()
-	path := recording.NeedOf(t, v)
+	path := recording.RequireServerOf(t, v)
 	for range 5 {
 		port := freeport.For(t)
 		if addr := tryPeer(t, path, dir, port, args); addr != "" {
@@ -157,8 +157,8 @@ func tryPeer(t testing.TB, path, dir string, port int, args []string) string {
 	defer cancel()
 	go func() {
 		defer close(up)
-		for ctx.Err() == nil && !answers(ctx, c, cmd.Process.Pid) {
-			<-time.After(pollEvery)
+		for ctx.Err() == nil && !isExpectedServerReady(ctx, c, cmd.Process.Pid) {
+			<-time.After(pollInterval)
 		}
 	}()
 	select {
@@ -175,8 +175,8 @@ func tryPeer(t testing.TB, path, dir string, port int, args []string) string {
 	}
 }
 
-// answers reports whether a server has loaded its data, and is the one meant: another may have been quicker to take the port.
-func answers(ctx context.Context, c *redis.Client, pid int) bool {
+// isExpectedServerReady reports whether a server has loaded its data, and is the one meant: another may have been quicker to take the port.
+func isExpectedServerReady(ctx context.Context, c *redis.Client, pid int) bool {
 	if c.Ping(ctx).Err() != nil {
 		return false
 	}
@@ -196,7 +196,7 @@ func eventually(t testing.TB, what string, check func() error) {
 		if time.Now().After(deadline) {
 			t.Fatalf("%s: %v", what, err)
 		}
-		<-time.After(pollEvery) // leave the processor to those we wait for
+		<-time.After(pollInterval) // leave the processor to those we wait for
 	}
 }
 
@@ -216,8 +216,8 @@ func info(t testing.TB, c *redis.Client, section string) map[string]string {
 	return fields
 }
 
-// inSync waits until the replica has everything the master has.
-func inSync(t testing.TB, master, replica *redis.Client) {
+// awaitInSync waits until the replica has everything the master has.
+func awaitInSync(t testing.TB, master, replica *redis.Client) {
 	t.Helper()
 	eventually(t, "the replica catches up", func() error {
 		m, r := info(t, master, "replication"), info(t, replica, "replication")
@@ -231,8 +231,8 @@ func inSync(t testing.TB, master, replica *redis.Client) {
 	})
 }
 
-// allTypes fills a server with every type, encoding and size class, with and without expiry.
-func allTypes(t testing.TB, c *redis.Client) {
+// fillAllTypes fills a server with every type, encoding and size class, with and without expiry.
+func fillAllTypes(t testing.TB, c *redis.Client) {
 	t.Helper()
 	ctx := context.Background()
 	p := c.Pipeline()
@@ -262,7 +262,7 @@ func allTypes(t testing.TB, c *redis.Client) {
 	}
 	p.ZAdd(ctx, "zset:inf", redis.Z{Score: 1, Member: "a"})
 	p.Do(ctx, "ZADD", "zset:inf", "-inf", "b", "+inf", "c")
-	streams(ctx, p, long)
+	fillStreams(ctx, p, long)
 	p.Expire(ctx, "hash:small", 2*time.Hour)
 	p.Do(ctx, "SELECT", "9")
 	p.Set(ctx, "other:db", "v", time.Minute*30)
@@ -272,8 +272,8 @@ func allTypes(t testing.TB, c *redis.Client) {
 	}
 }
 
-// streams adds some, with what groups and deleted entries there can be.
-func streams(ctx context.Context, p redis.Pipeliner, long string) {
+// fillStreams adds some, with what groups and deleted entries there can be.
+func fillStreams(ctx context.Context, p redis.Pipeliner, long string) {
 	for i := range 250 {
 		p.Do(ctx, "XADD", "stream:large", fmt.Sprintf("%d-1", i+1), "number", i, "text", long[:i])
 	}
@@ -290,9 +290,9 @@ func streams(ctx context.Context, p redis.Pipeliner, long string) {
 	}
 }
 
-// dump returns every key of every database with its type, value and time of expiry, read by
+// dumpKeyspace returns every key of every database with its type, value and time of expiry, read by
 // commands: it works for any server.
-func dump(t testing.TB, addr string) map[string]string {
+func dumpKeyspace(t testing.TB, addr string) map[string]string {
 	t.Helper()
 	ctx := context.Background()
 	all := map[string]string{}
@@ -338,10 +338,10 @@ func valueText(t testing.TB, c *redis.Client, key string) string {
 	return fmt.Sprintf("%s %v %d %s", kind, value, c.ExpireTime(ctx, key).Val(), encoding)
 }
 
-// sameData compares two servers key by key, and by Redis's own digest.
-func sameData(t testing.TB, a, b string) {
+// checkSameData compares two servers key by key, and by Redis's own digest.
+func checkSameData(t testing.TB, a, b string) {
 	t.Helper()
-	x, y := dump(t, a), dump(t, b)
+	x, y := dumpKeyspace(t, a), dumpKeyspace(t, b)
 	if len(x) < 15 {
 		t.Fatalf("only %d keys: the comparison would prove nothing; want at least 15", len(x))
 	}

@@ -17,7 +17,7 @@ import (
 // infoText collects the lines of INFO.
 type infoText struct{ strings.Builder }
 
-func (t *infoText) line(name string, value any) {
+func (t *infoText) addLine(name string, value any) {
 	var room [20]byte
 	t.WriteString(name)
 	t.WriteByte(':')
@@ -48,28 +48,28 @@ type infoSection struct {
 	inDefault  bool   // part of INFO without arguments
 	onlyByName bool   // not even part of INFO all
 	fields     []infoField
-	lines      func(n *Node, t *infoText)
+	writeLines func(n *Node, t *infoText)
 }
 
 // infoSections returns the sections in the order in which Redis prints them.
 func (n *Node) infoSections() []infoSection {
 	all := []infoSection{
-		{name: "Server", inDefault: true, fields: serverFields, lines: (*Node).serverLines},
-		{name: "Clients", inDefault: true, fields: clientFields},
-		{name: "Memory", inDefault: true, lines: (*Node).memoryInfo},
-		{name: "Persistence", inDefault: true, lines: (*Node).persistenceInfo},
-		{name: "Stats", inDefault: true, fields: statsFields, lines: (*Node).deniedInfo},
-		{name: "Replication", inDefault: true, lines: (*Node).replicationInfo},
-		{name: "CPU", inDefault: true, lines: (*Node).cpuInfo},
-		{name: "Modules", inDefault: true, lines: func(*Node, *infoText) {}},
-		{name: "Commandstats", lines: (*Node).commandStatsInfo},
-		{name: "Errorstats", inDefault: true, lines: func(n *Node, t *infoText) { n.errorStats.info(t) }},
-		{name: "Latencystats", lines: (*Node).latencyStatsInfo},
+		{name: "Server", inDefault: true, fields: serverInfoFields, writeLines: (*Node).writeOptionalServerInfo},
+		{name: "Clients", inDefault: true, fields: clientInfoFields},
+		{name: "Memory", inDefault: true, writeLines: (*Node).writeMemoryInfo},
+		{name: "Persistence", inDefault: true, writeLines: (*Node).writePersistenceInfo},
+		{name: "Stats", inDefault: true, fields: statsInfoFields, writeLines: (*Node).writeACLDenialInfo},
+		{name: "Replication", inDefault: true, writeLines: (*Node).writeReplicationInfo},
+		{name: "CPU", inDefault: true, writeLines: (*Node).writeCPUInfo},
+		{name: "Modules", inDefault: true, writeLines: func(*Node, *infoText) {}},
+		{name: "Commandstats", writeLines: (*Node).commandStatsInfo},
+		{name: "Errorstats", inDefault: true, writeLines: func(n *Node, t *infoText) { n.errorStats.writeInfo(t) }},
+		{name: "Latencystats", writeLines: (*Node).latencyStatsInfo},
 		{name: "Cluster", inDefault: true, fields: []infoField{{"cluster_enabled", allVersions, func(n *Node) any { return n.inCluster() }}}},
-		{name: "Keyspace", inDefault: true, lines: (*Node).keyspaceInfo},
+		{name: "Keyspace", inDefault: true, writeLines: (*Node).writeKeyspaceInfo},
 	}
 	if n.version.Behaves(loopStatsSince) {
-		all = append(all, infoSection{name: "Debug", onlyByName: true, fields: debugFields})
+		all = append(all, infoSection{name: "Debug", onlyByName: true, fields: debugInfoFields})
 	}
 	if n.sentinel != nil {
 		return n.sentinelInfoSections(all)
@@ -78,7 +78,7 @@ func (n *Node) infoSections() []infoSection {
 }
 
 func (n *Node) cmdInfo(ctx *command.Ctx) {
-	text := n.infoFor(ctx.Argv[1:])
+	text := n.infoTextForSections(ctx.Argv[1:])
 	if n.sentinel != nil {
 		ctx.BulkString(text) // Redis's sentinel has its own INFO, which never replies with a verbatim string
 		return
@@ -86,8 +86,8 @@ func (n *Node) cmdInfo(ctx *command.Ctx) {
 	ctx.Verbatim("txt", text)
 }
 
-// infoFor returns the sections asked for by name; "default", "all" and "everything" are groups.
-func (n *Node) infoFor(words [][]byte) string {
+// infoTextForSections returns the sections asked for by name; "default", "all" and "everything" are groups.
+func (n *Node) infoTextForSections(words [][]byte) string {
 	want := map[string]bool{}
 	all, usual := false, len(words) == 0
 	for _, w := range words {
@@ -122,18 +122,18 @@ func (n *Node) infoFor(words [][]byte) string {
 				continue
 			}
 			if value := f.value(n); value != nil {
-				t.line(f.name, value)
+				t.addLine(f.name, value)
 			}
 		}
-		if s.lines != nil {
-			s.lines(n, &t)
+		if s.writeLines != nil {
+			s.writeLines(n, &t)
 		}
 	}
 	return t.String()
 }
 
-// humanBytes formats bytes as INFO's *_human fields do.
-func humanBytes(bytes int64) string {
+// formatHumanBytes formats bytes as INFO's *_human fields do.
+func formatHumanBytes(bytes int64) string {
 	if bytes < 1024 {
 		return fmt.Sprintf("%dB", bytes)
 	}
@@ -157,7 +157,7 @@ type memoryUsage struct {
 // startupMemory stands for what an empty node uses apart from keys and buffers.
 const startupMemory = 850 << 10
 
-func (n *Node) memory() memoryUsage {
+func (n *Node) measureMemory() memoryUsage {
 	samples := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/unused:bytes"}, {Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
 	metrics.Read(samples)
 	m := memoryUsage{startup: startupMemory}
@@ -169,7 +169,7 @@ func (n *Node) memory() memoryUsage {
 		m.rss = residentBytes(m.resident)
 	}
 	for _, c := range n.clients {
-		size := c.memory()
+		size := c.memoryBytes()
 		if c.clientTypeName() == "replica" {
 			m.replicas += size
 		} else {
@@ -178,7 +178,7 @@ func (n *Node) memory() memoryUsage {
 	}
 	if b := n.master.backlog; b != nil {
 		m.backlog = int64(b.Len())
-		m.replicas += max(0, b.Held()-int64(b.Size())) // what only replicas still need
+		m.replicas += max(0, b.HeldBytes()-int64(b.Size())) // what only replicas still need
 	}
 	for i := range n.ks.Databases() {
 		m.keymap += int64(n.ks.DB(i).Len()) * 56
@@ -204,97 +204,97 @@ func residentBytes(fallback int64) int64 {
 	return fallback
 }
 
-func percent(part, whole int64) string {
+func formatPercent(part, whole int64) string {
 	if whole == 0 {
 		return "0.00%"
 	}
 	return fmt.Sprintf("%.2f%%", float64(part)*100/float64(whole))
 }
 
-func ratio(a, b int64) float64 {
+func roundedRatio(a, b int64) float64 {
 	if b == 0 {
 		return 0
 	}
 	return math.Round(float64(a)*100/float64(b)) / 100
 }
 
-func (n *Node) memoryInfo(t *infoText) {
-	m := n.memory()
+func (n *Node) writeMemoryInfo(t *infoText) {
+	m := n.measureMemory()
 	sized := func(name string, v int64) {
-		t.line(name, v)
-		t.line(name+"_human", humanBytes(v))
+		t.addLine(name, v)
+		t.addLine(name+"_human", formatHumanBytes(v))
 	}
 	sized("used_memory", m.used)
 	sized("used_memory_rss", m.rss)
 	sized("used_memory_peak", n.stats.peakMemory)
-	t.line("used_memory_peak_perc", percent(m.used, n.stats.peakMemory))
-	t.line("used_memory_overhead", m.overhead)
-	t.line("used_memory_startup", m.startup)
-	t.line("used_memory_dataset", m.dataset)
-	t.line("used_memory_dataset_perc", percent(m.dataset, m.used-m.startup))
-	t.line("allocator_allocated", m.heap)
-	t.line("allocator_active", m.active)
-	t.line("allocator_resident", m.resident)
+	t.addLine("used_memory_peak_perc", formatPercent(m.used, n.stats.peakMemory))
+	t.addLine("used_memory_overhead", m.overhead)
+	t.addLine("used_memory_startup", m.startup)
+	t.addLine("used_memory_dataset", m.dataset)
+	t.addLine("used_memory_dataset_perc", formatPercent(m.dataset, m.used-m.startup))
+	t.addLine("allocator_allocated", m.heap)
+	t.addLine("allocator_active", m.active)
+	t.addLine("allocator_resident", m.resident)
 	if n.version.Behaves(tableStatsSince) {
-		t.line("allocator_muzzy", muzzyBytes)
+		t.addLine("allocator_muzzy", muzzyBytes)
 	}
 	sized("total_system_memory", process.TotalMemory())
-	n.scriptsInfo(t)
+	n.writeScriptsInfo(t)
 	sized("maxmemory", n.settings.maxmemory)
-	t.line("maxmemory_policy", n.settings.maxmemoryPolicy)
-	t.line("allocator_frag_ratio", ratio(m.active, m.heap))
-	t.line("allocator_frag_bytes", m.active-m.heap)
-	t.line("allocator_rss_ratio", ratio(m.resident, m.active))
-	t.line("allocator_rss_bytes", m.resident-m.active)
-	t.line("rss_overhead_ratio", ratio(m.rss, m.resident))
-	t.line("rss_overhead_bytes", m.rss-m.resident)
-	t.line("mem_fragmentation_ratio", ratio(m.rss, m.used))
-	t.line("mem_fragmentation_bytes", m.rss-m.used)
-	t.line("mem_not_counted_for_evict", m.replicas)
-	t.line("mem_replication_backlog", m.backlog)
-	t.line("mem_total_replication_buffers", m.backlog+m.replicas)
-	t.line("mem_clients_slaves", m.replicas)
-	t.line("mem_clients_normal", m.normal)
-	t.line("mem_cluster_links", n.cluster.memory())
-	t.line("mem_aof_buffer", n.aof.Info().Buffered)
-	t.line("mem_allocator", "go-"+strings.TrimPrefix(runtime.Version(), "go"))
+	t.addLine("maxmemory_policy", n.settings.maxmemoryPolicy)
+	t.addLine("allocator_frag_ratio", roundedRatio(m.active, m.heap))
+	t.addLine("allocator_frag_bytes", m.active-m.heap)
+	t.addLine("allocator_rss_ratio", roundedRatio(m.resident, m.active))
+	t.addLine("allocator_rss_bytes", m.resident-m.active)
+	t.addLine("rss_overhead_ratio", roundedRatio(m.rss, m.resident))
+	t.addLine("rss_overhead_bytes", m.rss-m.resident)
+	t.addLine("mem_fragmentation_ratio", roundedRatio(m.rss, m.used))
+	t.addLine("mem_fragmentation_bytes", m.rss-m.used)
+	t.addLine("mem_not_counted_for_evict", m.replicas)
+	t.addLine("mem_replication_backlog", m.backlog)
+	t.addLine("mem_total_replication_buffers", m.backlog+m.replicas)
+	t.addLine("mem_clients_slaves", m.replicas)
+	t.addLine("mem_clients_normal", m.normal)
+	t.addLine("mem_cluster_links", n.cluster.queuedBusBytes())
+	t.addLine("mem_aof_buffer", n.aof.Info().Buffered)
+	t.addLine("mem_allocator", "go-"+strings.TrimPrefix(runtime.Version(), "go"))
 	if n.version.Behaves(tableStatsSince) {
-		t.line("mem_overhead_db_hashtable_rehashing", n.ks.TableSizes().Old)
+		t.addLine("mem_overhead_db_hashtable_rehashing", n.ks.TableSizes().Old)
 	}
 	for _, f := range []string{"active_defrag_running", "lazyfree_pending_objects", "lazyfreed_objects"} {
-		t.line(f, 0)
+		t.addLine(f, 0)
 	}
 }
 
-func (n *Node) persistenceInfo(t *infoText) {
-	p := &n.persist
+func (n *Node) writePersistenceInfo(t *infoText) {
+	p := &n.saveState
 	now := n.now.Unix()
-	t.line("loading", n.loading.active)
-	t.line("async_loading", n.loading.async())
+	t.addLine("loading", n.loading.active)
+	t.addLine("async_loading", n.loading.isAsync())
 	for _, f := range []string{"current_cow_peak", "current_cow_size", "current_cow_size_age"} {
-		t.line(f, 0)
+		t.addLine(f, 0)
 	}
 	done, total := p.progress()
-	t.line("current_fork_perc", ratio(done*100, total))
-	t.line("current_save_keys_processed", done)
-	t.line("current_save_keys_total", total)
-	t.line("rdb_changes_since_last_save", p.dirty)
-	t.line("rdb_bgsave_in_progress", p.savesRDB())
-	t.line("rdb_last_save_time", p.lastSave)
-	t.line("rdb_last_bgsave_status", okOrErr(p.lastOK))
-	t.line("rdb_last_bgsave_time_sec", wholeSeconds(p.lastDuration))
-	t.line("rdb_current_bgsave_time_sec", p.currentSeconds(now))
-	t.line("rdb_saves", n.stats.saves)
-	t.line("rdb_last_cow_size", 0)
-	t.line("rdb_last_load_keys_expired", p.loadedExpired)
-	t.line("rdb_last_load_keys_loaded", p.loadedKeys)
-	n.aofInfo(t)
+	t.addLine("current_fork_perc", roundedRatio(done*100, total))
+	t.addLine("current_save_keys_processed", done)
+	t.addLine("current_save_keys_total", total)
+	t.addLine("rdb_changes_since_last_save", p.dirty)
+	t.addLine("rdb_bgsave_in_progress", p.savesRDB())
+	t.addLine("rdb_last_save_time", p.lastSaveAt)
+	t.addLine("rdb_last_bgsave_status", infoOKOrErr(p.lastSaveOK))
+	t.addLine("rdb_last_bgsave_time_sec", infoSeconds(p.lastDuration))
+	t.addLine("rdb_current_bgsave_time_sec", p.currentSaveSeconds(now))
+	t.addLine("rdb_saves", n.stats.saves)
+	t.addLine("rdb_last_cow_size", 0)
+	t.addLine("rdb_last_load_keys_expired", p.loadedExpired)
+	t.addLine("rdb_last_load_keys_loaded", p.loadedKeys)
+	n.writeAOFInfo(t)
 	if n.loading.Load != nil {
-		n.loadingInfo(t)
+		n.writeLoadingInfo(t)
 	}
 }
 
-func (n *Node) cpuInfo(t *infoText) {
+func (n *Node) writeCPUInfo(t *infoText) {
 	sys, user := process.Times()
 	for _, f := range []struct {
 		name string
@@ -303,7 +303,7 @@ func (n *Node) cpuInfo(t *infoText) {
 		{"used_cpu_sys", sys}, {"used_cpu_user", user}, {"used_cpu_sys_children", 0}, {"used_cpu_user_children", 0},
 		{"used_cpu_sys_main_thread", sys}, {"used_cpu_user_main_thread", user},
 	} {
-		t.line(f.name, fmt.Sprintf("%.6f", f.v.Seconds()))
+		t.addLine(f.name, fmt.Sprintf("%.6f", f.v.Seconds()))
 	}
 }
 
@@ -317,7 +317,7 @@ func (n *Node) commandStatsInfo(t *infoText) {
 		if st.calls > 0 {
 			per = float64(st.usec) / float64(st.calls)
 		}
-		t.line("cmdstat_"+n.table.ByID(id).FullName(), fmt.Sprintf("calls=%d,usec=%d,usec_per_call=%.2f,rejected_calls=%d,failed_calls=%d",
+		t.addLine("cmdstat_"+n.commandTable.ByID(id).FullName(), fmt.Sprintf("calls=%d,usec=%d,usec_per_call=%.2f,rejected_calls=%d,failed_calls=%d",
 			st.calls, st.usec, per, st.rejected, st.failed))
 	}
 }
@@ -336,16 +336,16 @@ func (n *Node) latencyStatsInfo(t *infoText) {
 			text := strings.TrimRight(strings.TrimRight(fmt.Sprintf("%.6f", p), "0"), ".")
 			parts = append(parts, fmt.Sprintf("p%s=%.3f", text, float64(hist.Quantile(p))/1000))
 		}
-		t.line("latency_percentiles_usec_"+n.table.ByID(id).FullName(), strings.Join(parts, ","))
+		t.addLine("latency_percentiles_usec_"+n.commandTable.ByID(id).FullName(), strings.Join(parts, ","))
 	}
 }
 
-func (n *Node) keyspaceInfo(t *infoText) {
+func (n *Node) writeKeyspaceInfo(t *infoText) {
 	for i := range n.ks.Databases() {
 		db := n.ks.DB(i)
 		if db.Len() == 0 && db.Expires() == 0 {
 			continue
 		}
-		t.line(fmt.Sprintf("db%d", i), fmt.Sprintf("keys=%d,expires=%d,avg_ttl=%d", db.Len(), db.Expires(), db.AvgTTL)+n.subexpiry(db))
+		t.addLine(fmt.Sprintf("db%d", i), fmt.Sprintf("keys=%d,expires=%d,avg_ttl=%d", db.Len(), db.Expires(), db.AvgTTL)+n.subexpiryInfoSuffix(db))
 	}
 }

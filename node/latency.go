@@ -86,11 +86,11 @@ func (n *Node) latencyHistogram(ctx *command.Ctx) {
 	}
 	if len(ctx.Argv) == 2 {
 		for id := range n.cmdStats {
-			show(n.table.ByID(id))
+			show(n.commandTable.ByID(id))
 		}
 	}
 	for _, name := range ctx.Argv[2:] {
-		s := n.table.Find(string(name))
+		s := n.commandTable.Find(string(name))
 		if s == nil {
 			continue
 		}
@@ -107,7 +107,7 @@ func replyHistogram(ctx *command.Ctx, hist *metrics.Histogram) {
 	ctx.BulkString("calls")
 	ctx.Int(hist.Total())
 	ctx.BulkString("histogram_usec")
-	steps := hist.Steps()
+	steps := hist.CumulativeBuckets()
 	ctx.Map(len(steps))
 	for _, s := range steps {
 		ctx.Int(s.Microseconds)
@@ -115,19 +115,19 @@ func replyHistogram(ctx *command.Ctx, hist *metrics.Histogram) {
 	}
 }
 
-// The report of LATENCY DOCTOR begins with one of these. doctorOff and doctorNoSpikes are the whole report: there is
+// The report of LATENCY DOCTOR begins with one of these. latencyDoctorDisabledReport and doctorNoSpikes are the whole report: there is
 // nothing to examine.
 const (
-	doctorOff           = "Latency is not being watched. CONFIG SET latency-monitor-threshold 100 records whatever takes 100 milliseconds or longer.\n"
-	doctorNoSpikes      = "Nothing has taken longer than latency-monitor-threshold since the server started, or since LATENCY RESET.\n"
-	doctorSpikesHeading = "These took longer than latency-monitor-threshold:\n\n"
+	latencyDoctorDisabledReport = "Latency is not being watched. CONFIG SET latency-monitor-threshold 100 records whatever takes 100 milliseconds or longer.\n"
+	doctorNoSpikes              = "Nothing has taken longer than latency-monitor-threshold since the server started, or since LATENCY RESET.\n"
+	doctorSpikesHeading         = "These took longer than latency-monitor-threshold:\n\n"
 )
 
 // latencyReport returns the report of LATENCY DOCTOR: figures for each event, then advice.
 func (n *Node) latencyReport() string {
 	if len(n.latency.Events()) == 0 {
 		if n.settings.latencyThreshold == 0 {
-			return doctorOff
+			return latencyDoctorDisabledReport
 		}
 		return doctorNoSpikes
 	}
@@ -135,7 +135,7 @@ func (n *Node) latencyReport() string {
 	b.WriteString(doctorSpikesHeading)
 	slow := false
 	for i, name := range n.latency.Events() {
-		fmt.Fprintf(&b, "%d. %s: %s\n", i+1, name, n.latency.Series(name).Figures(n.nowMs/1000))
+		fmt.Fprintf(&b, "%d. %s: %s\n", i+1, name, n.latency.Series(name).Summary(n.nowMs/1000))
 		slow = slow || name == "command" || name == "fast-command"
 	}
 	b.WriteString("\nAdvice:\n\n")

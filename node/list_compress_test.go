@@ -38,13 +38,13 @@ func TestCompressedListsLikeRedis(t *testing.T) {
 	script.WriteString("debug reload\ndebug digest\ndebug object l\nlrange l 0 -1\n")
 	compare(t, []compatCase{{
 		name: "all places", args: []string{"--list-compress-depth", "1", "--list-max-listpack-size", "8"}, script: script.String(),
-		hide: []hideRule{on("debug object", hideMatch(`(?s).*(ql_compressed:\d).*`, "$1"))},
+		hideRules: []hideRule{forCommand("debug object", hideMatch(`(?s).*(ql_compressed:\d).*`, "$1"))},
 	}})
 }
 
 // TestCompressedListsAreSmall compares what is saved, roughly: MEMORY USAGE does not tell in Redis.
 func TestCompressedListsAreSmall(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		for _, depth := range []string{"0", "2"} {
 			m := p.start("m"+depth, "--list-compress-depth", depth)
 			used := func() int {
@@ -56,9 +56,9 @@ func TestCompressedListsAreSmall(t *testing.T) {
 			}
 			before := used()
 			for range 200 {
-				m.quietly("RPUSH", "l", strings.Repeat("hello, world; ", 1000))
+				m.mustDo("RPUSH", "l", strings.Repeat("hello, world; ", 1000))
 			}
-			p.note("depth %s: less than a quarter: %v", depth, used()-before < 200*14_000/4)
+			p.recordf("depth %s: less than a quarter: %v", depth, used()-before < 200*14_000/4)
 		}
 	})
 }

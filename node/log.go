@@ -24,7 +24,7 @@ func (n *Node) logBanner() {
 }
 
 // logReady writes the lines that programs wait for before they connect.
-func (n *Node) logReady(listeners []listener) {
+func (n *Node) logReady(listeners []listenerInfo) {
 	if !n.version.Behaves(listenerNamesSince) {
 		n.noticef("Ready to accept connections")
 		return
@@ -56,8 +56,8 @@ func (n *Node) verbosef(format string, args ...any) { n.host.Verbosef(format, ar
 func (n *Node) noticef(format string, args ...any)  { n.host.Noticef(format, args...) }
 func (n *Node) warnf(format string, args ...any)    { n.host.Warnf(format, args...) }
 
-// emit sends an event to the observer; pairs alternates names and values.
-func (n *Node) emit(kind string, pairs ...string) { n.host.Emit(kind, pairs...) }
+// emitEvent sends an event to the observer; pairs alternates names and values.
+func (n *Node) emitEvent(kind string, pairs ...string) { n.host.Emit(kind, pairs...) }
 
 // replNoticef logs a line about replication in the words of the node's version.
 func (n *Node) replNoticef(format string, args ...any) {
@@ -92,10 +92,10 @@ const logo = `
 
 `
 
-// logStart writes the logo if the log goes to a terminal or always-show-logo is set, and a single line otherwise.
-func (n *Node) logStart() {
-	mode, port := n.mode(), cmp.Or(n.directives.Int("port"), n.directives.Int("tls-port"))
-	if n.directives.Bool("always-show-logo") || n.onTerminal() {
+// logLogoOrStartLine writes the logo if the log goes to a terminal or always-show-logo is set, and a single line otherwise.
+func (n *Node) logLogoOrStartLine() {
+	mode, port := n.modeName(), cmp.Or(n.directives.Int("port"), n.directives.Int("tls-port"))
+	if n.directives.Bool("always-show-logo") || n.logsToTerminal() {
 		n.host.LogText(host.LevelNotice, fmt.Sprintf(logo, n.version.Product(), n.version.Release(), mode, port, os.Getpid()))
 	} else {
 		n.noticef("Running mode=%s, port=%d.", mode, port)
@@ -105,8 +105,8 @@ func (n *Node) logStart() {
 	}
 }
 
-// onTerminal reports whether the log goes to a terminal.
-func (n *Node) onTerminal() bool {
+// logsToTerminal reports whether the log goes to a terminal.
+func (n *Node) logsToTerminal() bool {
 	if n.cfg.Logger != nil || n.directives.String("logfile") != "" || n.directives.Bool("syslog-enabled") {
 		return false
 	}

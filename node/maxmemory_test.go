@@ -16,7 +16,7 @@ func TestMaxmemoryHolds(t *testing.T) {
 		"allkeys-random", "allkeys-lru", "allkeys-lfu", "volatile-lru", "volatile-lfu", "volatile-random", "volatile-ttl", "noeviction",
 	} {
 		t.Run(policy, func(t *testing.T) {
-			comparePlays(t, func(p *play) {
+			compareScenario(t, func(p *scenarioRun) {
 				m := p.start("m", "--maxmemory-policy", policy)
 				used := func() int {
 					size, err := strconv.Atoi(m.info("memory")["used_memory"])
@@ -33,7 +33,7 @@ func TestMaxmemoryHolds(t *testing.T) {
 				}
 				write(1)
 				limit := used() + 200_000
-				m.quietly("CONFIG", "SET", "maxmemory", strconv.Itoa(limit))
+				m.mustDo("CONFIG", "SET", "maxmemory", strconv.Itoa(limit))
 				for used()+4096 < limit {
 					write(100)
 				}
@@ -42,8 +42,8 @@ func TestMaxmemoryHolds(t *testing.T) {
 					refused[write([]int{10, 100, 1000, 10_000}[i%4])] = true
 					worst = max(worst, used()-limit)
 				}
-				p.note("more than 4 kB over: %v, replies: %v", worst > 4096, refused)
-				p.note("some were evicted: %v, some are left: %v", m.info("stats")["evicted_keys"] != "0", fmt.Sprint(m.quietly("DBSIZE")) != "0")
+				p.recordf("more than 4 kB over: %v, replies: %v", worst > 4096, refused)
+				p.recordf("some were evicted: %v, some are left: %v", m.info("stats")["evicted_keys"] != "0", fmt.Sprint(m.mustDo("DBSIZE")) != "0")
 			})
 		})
 	}
@@ -94,7 +94,7 @@ func TestWritesDoNotOutrunEviction(t *testing.T) {
 		c.send(fmt.Sprintf("EVAL \"for i = 1, 1000 do redis.call('SET', '%d:' .. i, 'v') end\" 0\r\n", i))
 		c.expect("$-1\r\n")
 	}
-	n.host.Look(func() { limit = n.countedMemory() })
+	n.host.Inspect(func() { limit = n.memoryForMaxmemory() })
 	c.send(fmt.Sprintf("CONFIG SET maxmemory %d\r\n", limit))
 	c.expect("+OK\r\n")
 	var pipeline strings.Builder
@@ -103,7 +103,7 @@ func TestWritesDoNotOutrunEviction(t *testing.T) {
 	}
 	c.send(pipeline.String() + "INFO memory\r\n") // INFO records the peak
 	c.expect(strings.Repeat(fmt.Sprintf(":%d\r\n", size), writes) + "$")
-	n.host.Look(func() { peak = n.stats.peakMemory })
+	n.host.Inspect(func() { peak = n.stats.peakMemory })
 	if over := peak - limit; over > 4*size {
 		t.Errorf("%d bytes more than maxmemory were in use, want at most %v", over, 4*size)
 	}
@@ -112,41 +112,41 @@ func TestWritesDoNotOutrunEviction(t *testing.T) {
 // TestReplicaWithItsOwnLimit has a replica that does not leave maxmemory to its master. What it has no room for it refuses, and
 // says so in its log.
 func TestReplicaWithItsOwnLimit(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m, r := p.start("m"), p.start("r", "--replica-ignore-maxmemory", "no")
-		r.follows(m)
-		m.synced(r)
+		r.replicateFrom(m)
+		m.awaitReplicasSynced(r)
 		m.do("SET", "old", "v")
-		m.synced(r)
-		r.quietly("CONFIG", "SET", "maxmemory", "1")
+		m.awaitReplicasSynced(r)
+		r.mustDo("CONFIG", "SET", "maxmemory", "1")
 		m.do("SET", "new", "v")
 		m.do("DEL", "old")
 		m.do("LPUSH", "list", "v")
-		m.synced(r)
+		m.awaitReplicasSynced(r)
 		r.do("KEYS", "*")
-		r.fields("stats", "unexpected_error_replies", "evicted_keys")
-		r.fields("errorstats", "errorstat_OOM")
-		r.quietly("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "replica-ignore-maxmemory", "yes")
+		r.recordInfoFields("stats", "unexpected_error_replies", "evicted_keys")
+		r.recordInfoFields("errorstats", "errorstat_OOM")
+		r.mustDo("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "replica-ignore-maxmemory", "yes")
 		m.do("SET", "newer", "v")
-		m.synced(r)
+		m.awaitReplicasSynced(r)
 		r.do("KEYS", "*")
-		r.quietly("CONFIG", "SET", "replica-ignore-maxmemory", "no")
+		r.mustDo("CONFIG", "SET", "replica-ignore-maxmemory", "no")
 		m.do("SET", "newest", "v")
-		m.synced(r)
+		m.awaitReplicasSynced(r)
 		r.do("KEYS", "*")
-		r.fields("stats", "unexpected_error_replies", "evicted_keys")
+		r.recordInfoFields("stats", "unexpected_error_replies", "evicted_keys")
 	})
 }
 
 // TestReplicaPanicsOnPropagationError has one that cannot carry out what its master did.
 func TestReplicaPanicsOnPropagationError(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m, r := p.start("m"), p.start("r", "--replica-ignore-maxmemory", "no", "--propagation-error-behavior", "panic-on-replicas")
-		r.follows(m)
-		m.synced(r)
-		r.quietly("CONFIG", "SET", "maxmemory", "1")
+		r.replicateFrom(m)
+		m.awaitReplicasSynced(r)
+		r.mustDo("CONFIG", "SET", "maxmemory", "1")
 		m.do("SET", "new", "v")
-		r.ended()
+		r.awaitExit()
 		m.do("GET", "new")
 	})
 }

@@ -29,7 +29,7 @@ func (n *Node) cmdMigrate(ctx *command.Ctx) {
 		ctx.Error(problem)
 		return
 	}
-	n.packMigration(ctx, m)
+	n.buildRestoreCommands(ctx, m)
 	if len(m.Keys) == 0 {
 		ctx.Simple("NOKEY")
 		return
@@ -49,7 +49,7 @@ func (n *Node) cmdMigrate(ctx *command.Ctx) {
 		n.finishMigration(c, m)
 		return
 	}
-	c.block = &blockState{external: true}
+	c.block = &blockState{awaitsExternalReply: true}
 	n.host.Freeze()
 	n.host.Go(func() {
 		n.sendMigration(m)
@@ -61,7 +61,7 @@ func (n *Node) cmdMigrate(ctx *command.Ctx) {
 		mark := c.beginReply()
 		n.finishMigration(c, m)
 		c.afterReply(mark)
-		n.resuming = append(n.resuming, c)
+		n.unblockedClients = append(n.unblockedClients, c)
 		n.leave()
 	})
 }
@@ -70,7 +70,7 @@ func (n *Node) cmdMigrate(ctx *command.Ctx) {
 func (n *Node) sendMigration(m *migration) {
 	ctx, cancel := n.host.WithTimeout(m.timeout)
 	defer cancel()
-	m.Transfer(ctx, n.dialCluster, n.tls.cluster.Load())
+	m.Transfer(ctx, n.dialCluster, n.tls.forCluster.Load())
 }
 
 func parseMigrate(ctx *command.Ctx) (m *migration, problem string) {
@@ -113,8 +113,8 @@ func parseMigrate(ctx *command.Ctx) (m *migration, problem string) {
 	return m, ""
 }
 
-// packMigration drops the keys that do not exist and builds a RESTORE command for each of the others.
-func (n *Node) packMigration(ctx *command.Ctx, m *migration) {
+// buildRestoreCommands drops the keys that do not exist and builds a RESTORE command for each of the others.
+func (n *Node) buildRestoreCommands(ctx *command.Ctx, m *migration) {
 	ser := n.serializers.For(n.directives.Bool("rdbcompression"))
 	restore := []byte("RESTORE")
 	if n.cluster != nil {
@@ -169,22 +169,22 @@ func (n *Node) finishMigration(c *client, m *migration) {
 	if n.host.Ended() {
 		m.Close()
 	} else {
-		n.migratePool.Keep(&m.Job, n.nowMs)
+		n.migratePool.Put(&m.Job, n.nowMs)
 	}
 	if !m.copy && len(m.Moved) > 0 {
-		n.beginUnit()
+		n.beginExecutionUnit()
 		db := n.ks.DB(m.sourceDB)
 		for _, key := range m.Moved {
 			db.Delete(key)
 			db.Modified(key)
 			n.Notify('g', "del", m.sourceDB, string(key))
 		}
-		n.persist.dirty += int64(len(m.Moved))
+		n.saveState.dirty += int64(len(m.Moved))
 		n.propagateInternal(m.sourceDB, append([][]byte{[]byte("DEL")}, m.Moved...))
-		n.endUnit(c)
+		n.endExecutionUnit(c)
 	}
-	if m.Problem != "" {
-		c.w.Error(m.Problem)
+	if m.ErrorReply != "" {
+		c.w.Error(m.ErrorReply)
 		return
 	}
 	c.w.OK()

@@ -15,7 +15,7 @@ import (
 // real server that does the same.
 func TestMigrate(t *testing.T) {
 	t.Parallel()
-	for _, p := range pairings {
+	for _, p := range masterReplicaPairs {
 		t.Run(p.master.name+"-to-"+p.replica.name, func(t *testing.T) {
 			ctx := context.Background()
 			fa, ta := p.master.start(t, t.TempDir()), p.replica.start(t, t.TempDir())
@@ -124,7 +124,7 @@ func TestWriteAfterAPostponedMigrate(t *testing.T) {
 	waiting := func(want int) {
 		eventually(t, "the command waits", func() error {
 			got := 0
-			from.host.Look(func() { got = len(from.pause.waiting) })
+			from.host.Inspect(func() { got = len(from.pause.waiting) })
 			if got != want {
 				return fmt.Errorf("%d wait, want %d", got, want)
 			}

@@ -26,10 +26,10 @@ func TestModulesLikeRedis(t *testing.T) {
 		module list
 		exec
 		info modules`
-	hide := []hideRule{on("command info", func(_ []string, r *reply) { r.each(func(r *reply) { sortItems(1)(nil, r) }) })}
+	hide := []hideRule{forCommand("command info", func(_ []string, r *reply) { r.each(func(r *reply) { sortItems(1)(nil, r) }) })}
 	compare(t, []compatCase{
-		{name: "forbidden", script: script, hide: hide},
-		{name: "allowed", args: []string{"--enable-module-command", "yes"}, script: script, hide: hide},
+		{name: "forbidden", script: script, hideRules: hide},
+		{name: "allowed", args: []string{"--enable-module-command", "yes"}, script: script, hideRules: hide},
 		{name: "allowed from here", args: []string{"--enable-module-command", "local"}, script: "module load /nofile.so"},
 		{name: "disabled", args: []string{"--rename-command", "MODULE", ""}, script: "module list\ncommand info module\nping"},
 		{name: "renamed", args: []string{"--rename-command", "MODULE", "mods"}, script: "module list\nmods list\nmods load /nofile.so\ncommand info mods|list"},

@@ -18,7 +18,7 @@ func (n *Node) cmdMonitor(ctx *command.Ctx) {
 	switch {
 	case n.inExec:
 		ctx.Error("ERR MONITOR isn't allowed for DENY BLOCKING client")
-	case c.is(flagReplica | flagMonitor):
+	case c.hasFlag(flagReplica | flagMonitor):
 	default:
 		c.flags |= flagReplica | flagMonitor
 		n.monitors[c] = true
@@ -29,19 +29,19 @@ func (n *Node) cmdMonitor(ctx *command.Ctx) {
 // feedMonitors sends a command to all monitors: its time, database, client address and arguments.
 func (n *Node) feedMonitors(c *client, spec *command.Spec, argv [][]byte) {
 	now := n.host.Now()
-	from := c.peerName()
+	from := c.peerAddr()
 	switch {
-	case c.is(flagScript):
+	case c.hasFlag(flagScriptClient):
 		from = "lua"
 	case isUnixAddr(from):
 		from = "unix:" + c.ip()
 	}
 	line := fmt.Appendf(nil, "%d.%06d [%d %s]", now.Unix(), now.Nanosecond()/1000, c.db.ID, from)
-	for _, a := range redacted(n.directives, spec, argv) {
+	for _, a := range redactPasswords(n.directives, spec, argv) {
 		line = resp.AppendQuoted(append(line, ' '), a)
 	}
 	for m := range n.monitors {
-		if m.is(flagReplyOff | flagReplySkip | flagCloseAfter) {
+		if m.hasFlag(flagReplyOff | flagReplySkip | flagCloseAfterReply) {
 			continue
 		}
 		m.w.Simple(string(line))
@@ -49,10 +49,10 @@ func (n *Node) feedMonitors(c *client, spec *command.Spec, argv [][]byte) {
 	}
 }
 
-// peerName returns the address that a client is connected from, as SLOWLOG shows it.
-func (c *client) peerName() string { return c.addr }
+// peerAddr returns the address that a client is connected from, as SLOWLOG shows it.
+func (c *client) peerAddr() string { return c.addr }
 
-// isUnixAddr reports whether addrText made addr from the address of a Unix socket.
+// isUnixAddr reports whether addrString made addr from the address of a Unix socket.
 func isUnixAddr(addr string) bool {
 	return len(addr) > 1 && addr[len(addr)-2:] == ":0"
 }

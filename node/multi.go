@@ -16,12 +16,12 @@ const (
 	dropQueueEarlySince     = version.Valkey80                   // as soon as it is certain that EXEC will fail
 )
 
-// multi is an open transaction.
-type multi struct {
-	queue        []queuedCommand
-	flags        command.Flags // of all queued commands together
-	missingFlags command.Flags // flags that at least one of them lacks
-	size         int           // bytes of arguments
+// transaction is an open transaction.
+type transaction struct {
+	queue         []queuedCommand
+	combinedFlags command.Flags // of all queued commands together
+	missingFlags  command.Flags // flags that at least one of them lacks
+	argBytes      int           // bytes of arguments
 }
 
 type queuedCommand struct {
@@ -41,16 +41,16 @@ type watchKey struct {
 	key string
 }
 
-func (c *client) queue(spec *command.Spec, argv [][]byte, flags command.Flags) {
-	if c.is(flagDirtyExec | flagDirtyCAS) {
+func (c *client) queueInTransaction(spec *command.Spec, argv [][]byte, flags command.Flags) {
+	if c.hasFlag(flagDirtyExec | flagDirtyCAS) {
 		return // it will be aborted anyway
 	}
 	own := copyArgs(argv)
 	c.multi.queue = append(c.multi.queue, queuedCommand{spec, own})
-	c.multi.flags |= flags
+	c.multi.combinedFlags |= flags
 	c.multi.missingFlags |= ^flags
 	for _, a := range own {
-		c.multi.size += len(a)
+		c.multi.argBytes += len(a)
 	}
 }
 
@@ -63,7 +63,7 @@ func (c *client) refusesQueueOnOOM(spec *command.Spec) bool {
 func (c *client) failTransaction(why clientFlags) {
 	c.flags |= why
 	if c.multi != nil && c.n.version.Behaves(dropQueueEarlySince) {
-		*c.multi = multi{}
+		*c.multi = transaction{}
 	}
 }
 
@@ -96,7 +96,7 @@ func cmdMulti(ctx *command.Ctx) {
 		ctx.Error(command.ErrNestedMulti) // the open transaction stays valid
 		return
 	}
-	c.multi = &multi{}
+	c.multi = &transaction{}
 	ctx.OK()
 }
 
@@ -124,14 +124,14 @@ func (n *Node) cmdExec(ctx *command.Ctx) {
 		ctx.Error(command.ErrExecWithoutMulti)
 		return
 	}
-	n.advanceTime()
-	n.expireWatched(c)
+	n.advancePastLastCommand()
+	n.failIfWatchedKeyExpired(c)
 	switch {
-	case c.is(flagDirtyExec):
+	case c.hasFlag(flagDirtyExec):
 		n.discard(c)
 		ctx.Error(command.ErrExecAbort)
 		return
-	case c.is(flagDirtyCAS):
+	case c.hasFlag(flagDirtyCAS):
 		n.discard(c)
 		ctx.NullArray()
 		return
@@ -143,20 +143,20 @@ func (n *Node) cmdExec(ctx *command.Ctx) {
 	for _, q := range queue {
 		mark := c.w.Mark()
 		switch {
-		case q.spec.Flags&command.DenyOOM != 0 && !c.is(flagMaster) && n.argsExceedBounds(q.spec, q.argv, int64(argvBytes(q.argv))):
+		case q.spec.Flags&command.DenyOOM != 0 && !c.hasFlag(flagMaster) && n.argsWouldExceedMemory(q.spec, q.argv, int64(argvBytes(q.argv))):
 			c.w.Error(command.ErrOOM) // EXEC was checked before the earlier commands of the queue took memory
 		case c.user.Unlimited():
 			n.call(c, q.spec, q.argv)
 		default:
 			n.callIfStillAllowed(c, q)
 		}
-		if text, failed := c.errorAt(mark); failed {
+		if text, failed := c.errorReplyAt(mark); failed {
 			n.recordError(text)
 			n.stats.errorsAttributed = n.stats.errorReplies
 		}
 	}
 	n.inExec = false
-	n.advanceTime()
+	n.advancePastLastCommand()
 	c.multi = nil
 	c.flags &^= flagDirtyCAS | flagDirtyExec
 	ctx.Dirty, ctx.Blocked = 0, nil // each command has counted and propagated its own changes
@@ -185,7 +185,7 @@ func (n *Node) cmdWatch(ctx *command.Ctx) {
 		ctx.Error(command.ErrWatchInMulti)
 		return
 	}
-	if !c.is(flagDirtyCAS) {
+	if !c.hasFlag(flagDirtyCAS) {
 		for _, key := range ctx.Argv[1:] {
 			n.watch(c, watchKey{c.db.ID, string(key)})
 		}
@@ -204,18 +204,18 @@ func (n *Node) cmdUnwatch(ctx *command.Ctx) {
 type watcherTable map[watchKey][]*client
 
 func (n *Node) watch(c *client, k watchKey) {
-	for _, have := range c.watched {
+	for _, have := range c.watchedKeys {
 		if have.watchKey == k {
 			return
 		}
 	}
-	c.watched = append(c.watched, watchedKey{k, n.ks.DB(k.db).Expired(k.key)})
+	c.watchedKeys = append(c.watchedKeys, watchedKey{k, n.ks.DB(k.db).Expired(k.key)})
 	n.watchers[k] = append(n.watchers[k], c)
 }
 
 // remove ends all watches of a client.
 func (t watcherTable) remove(c *client) {
-	for _, w := range c.watched {
+	for _, w := range c.watchedKeys {
 		k := w.watchKey
 		list := t[k]
 		for i, w := range list {
@@ -230,14 +230,14 @@ func (t watcherTable) remove(c *client) {
 			t[k] = list
 		}
 	}
-	c.watched = nil
+	c.watchedKeys = nil
 }
 
-func (n *Node) touchWatched(db int, key string) {
+func (n *Node) touchWatchedKey(db int, key string) {
 	k := watchKey{db, key}
 	for _, c := range slices.Clone(n.watchers[k]) {
-		i := slices.IndexFunc(c.watched, func(w watchedKey) bool { return w.watchKey == k })
-		if w := &c.watched[i]; w.expired && n.ks.DB(db).Peek([]byte(key)) == nil {
+		i := slices.IndexFunc(c.watchedKeys, func(w watchedKey) bool { return w.watchKey == k })
+		if w := &c.watchedKeys[i]; w.expired && n.ks.DB(db).Peek([]byte(key)) == nil {
 			w.expired = false
 			continue
 		}
@@ -246,9 +246,9 @@ func (n *Node) touchWatched(db int, key string) {
 	}
 }
 
-// expireWatched makes the transaction fail if a watched key has expired since WATCH.
-func (n *Node) expireWatched(c *client) {
-	for _, k := range c.watched {
+// failIfWatchedKeyExpired makes the transaction fail if a watched key has expired since WATCH.
+func (n *Node) failIfWatchedKeyExpired(c *client) {
+	for _, k := range c.watchedKeys {
 		db := n.ks.DB(k.db)
 		if !k.expired && n.ks.Expiry != store.ExpiryIgnore && db.Expired(k.key) {
 			c.flags |= flagDirtyCAS

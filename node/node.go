@@ -35,15 +35,15 @@ import (
 
 // Node is one running server. The fields below host may be used only between enter and leave.
 type Node struct {
-	cfg        Config
-	directives *config.Set
-	version    version.Version
-	table      *command.Table
-	host       *host.Host
+	cfg          Config
+	directives   *config.Set
+	version      version.Version
+	commandTable *command.Table
+	host         *host.Host
 
 	infoSectionCache []infoSection // of INFO; nil until somebody asks
 	server           *transport.Server
-	anyPort          bool // `port 0` means any free one
+	picksFreePort    bool // `port 0` means any free one
 	tls              tlsState
 	lastCommandEnd   time.Duration // time since startedAt when the last command ended
 	now              time.Time     // time of the current batch
@@ -53,32 +53,32 @@ type Node struct {
 	rand             *mathrand.Rand
 	runID            string
 
-	ks           *store.Keyspace
-	clients      clientTable
-	clientMemory int64 // bytes used by the clients that maxmemory-clients limits
-	bucketMoves  uint64
-	pending      []*client // clients with output for their transports
-	outputBlocks blockPool
-	unreadOutput int64     // bytes of output that clients other than replicas have not read yet
-	resuming     []*client // clients that were unblocked in this batch
-	current      *client   // client whose command is running, nil for none
-	tracking     trackingState
-	monitors     map[*client]bool
-	httpWarnedAt int64 // ms
-	peaks        bufferPeaks
-	hub          *pubsub.Hub[*client]
+	ks                *store.Keyspace
+	clients           clientTable
+	clientMemory      int64 // bytes used by the clients that maxmemory-clients limits
+	memoryBucketMoves uint64
+	clientsWithOutput []*client // clients with output for their transports
+	outputBlocks      outputBlockPool
+	unreadOutput      int64     // bytes of output that clients other than replicas have not read yet
+	unblockedClients  []*client // clients that were unblocked in this batch
+	currentClient     *client   // client whose command is running, nil for none
+	tracking          trackingState
+	monitors          map[*client]bool
+	httpWarnedAt      int64 // ms
+	bufferPeaks       bufferPeaks
+	pubsub            *pubsub.Hub[*client]
 
-	nextClientID   uint64
-	toPropagate    []propagatedCommand // what the current unit of execution propagates
-	inExec         bool
-	unitDepth      int // depth of nested units
-	feedDB         int // database of the last propagated command, -1 unknown
-	ready          readyKeys
-	watchers       watcherTable
-	blockedClients blockedClients
-	pause          pauseState
+	nextClientID       uint64
+	pendingPropagation []propagatedCommand // what the current unit of execution propagates
+	inExec             bool
+	executionUnitDepth int // depth of nested units
+	lastPropagatedDB   int // database of the last propagated command, -1 unknown
+	readyKeys          readyKeys
+	watchers           watcherTable
+	blockedClients     blockedClients
+	pause              pauseState
 
-	stats      stats
+	stats      serverStats
 	cmdStats   []cmdStat // by Spec.ID
 	errorStats errorCounts
 	slowlog    metrics.SlowLog
@@ -86,37 +86,37 @@ type Node struct {
 	debug      debugState
 
 	// settings read on every command, refreshed by applySettings
-	settings        settings
-	outputLimits    [3]config.OutputLimit
-	queryLimit      int64
-	clientLimit     int64 // maxmemory-clients in bytes, 0 for none
-	evicting        bool  // a timer is set to continue evicting
-	evictionLowMark int64 // the least memory that an unfinished eviction has reached, 0 if there is none
+	settings          cachedSettings
+	outputLimits      [3]config.OutputLimit
+	queryBufferLimit  int64
+	maxClientMemory   int64 // maxmemory-clients in bytes, 0 for none
+	evictionScheduled bool  // a timer is set to continue evicting
+	evictionLowMark   int64 // the least memory that an unfinished eviction has reached, 0 if there is none
 
-	newFork        func(Config, *config.Set) (*Node, error) // newNode; a direct call from fork would be an initialization cycle
-	forkWalk       *store.Walk                              // being copied into a fork; nil while there is none
-	acl            aclState
-	scripts        scripting
-	functions      functions
-	persist        persistence
-	aof            *persist.AOF
-	loading        loadState
-	history        repl.History
-	master         masterSide
-	replica        replicaSide
-	shutdown       shutdownState
-	migratePool    migrate.Pool     // connections of MIGRATE
-	migrateBuffers migrateBuffers   // MIGRATE's buffers
-	serializers    data.Serializers // for MIGRATE
-	sentinel       *sentinelShell   // nil unless in sentinel mode
-	cluster        *clusterShell    // nil unless in cluster mode
-	gc             process.GC
-	memoryLimit    int64 // bytes that the process could use when it started, 0 for no limit
-	findLimit      func() process.Limit
-	ticks          int64
-	cronsStarted   bool // the crons have been started
-	oom            process.OOMScore
-	crash          *Crash // nil unless a panic has ended the node
+	newFork         func(Config, *config.Set) (*Node, error) // newNode; a direct call from fork would be an initialization cycle
+	forkWalk        *store.Walk                              // being copied into a fork; nil while there is none
+	acl             aclState
+	scripts         scriptingState
+	functions       functionsState
+	saveState       rdbSaveState
+	aof             *persist.AOF
+	loading         loadState
+	replHistory     repl.History
+	master          masterState
+	replica         replicaRoleState
+	shutdown        shutdownState
+	migratePool     migrate.Pool     // connections of MIGRATE
+	migrateBuffers  migrateBuffers   // MIGRATE's buffers
+	serializers     data.Serializers // for MIGRATE
+	sentinel        *sentinelShell   // nil unless in sentinel mode
+	cluster         *clusterShell    // nil unless in cluster mode
+	gc              process.GC
+	memoryLimit     int64 // bytes that the process could use when it started, 0 for no limit
+	findMemoryLimit func() process.Limit
+	cronTicks       int64
+	cronsStarted    bool // the crons have been started
+	oomScore        process.OOMScore
+	crash           *Crash // nil unless a panic has ended the node
 
 	supervisor process.Supervisor
 	wrotePID   bool
@@ -157,8 +157,8 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	if err != nil {
 		return nil, syserr.Reworded(err)
 	}
-	n.newFork, n.findLimit = newNode, findLimit
-	if err := n.startRecovering(ctx); err != nil {
+	n.newFork, n.findMemoryLimit = newNode, findLimit
+	if err := n.startCatchingPanic(ctx); err != nil {
 		n.Kill()
 		return nil, syserr.Reworded(err)
 	}
@@ -168,32 +168,32 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 func newNode(cfg Config, set *config.Set) (*Node, error) {
 	n := &Node{
 		cfg: cfg, directives: set, version: set.Speaks(),
-		clients: clientTable{}, monitors: map[*client]bool{}, hub: pubsub.New[*client](),
+		clients: clientTable{}, monitors: map[*client]bool{}, pubsub: pubsub.New[*client](),
 		watchers: watcherTable{}, errorStats: errorCounts{},
-		feedDB: -1, peaks: bufferPeaks{resetInterval: peakResetInterval},
+		lastPropagatedDB: -1, bufferPeaks: bufferPeaks{resetInterval: peakResetInterval},
 	}
 	n.seedRandom()
 	n.runID = n.newID()
-	n.history = repl.NewHistory(n.newID())
+	n.replHistory = repl.NewHistory(n.newID())
 	n.replica.Follower = repl.NewFollower(replicaMachineHost{n})
-	n.ks = store.NewKeyspace(n.databases(), n.rand)
+	n.ks = store.NewKeyspace(n.databaseCount(), n.rand)
 	if n.inCluster() {
 		n.ks.SplitBySlot()
 	}
-	n.ks.Hooks = store.Hooks{Modified: n.keyModified, Expired: n.keyExpired, FieldExpired: n.fieldExpired, Added: n.keyAdded, Gone: n.keyDeleted, New: n.keyNew, Missed: n.keyMissed}
+	n.ks.Hooks = store.Hooks{Modified: n.onKeyModified, Expired: n.onKeyExpired, FieldExpired: n.onFieldExpired, Added: n.onKeyAdded, Gone: n.onKeyDeleted, New: n.onNewKey, Missed: n.onKeyMiss}
 	n.blockedClients.init()
-	n.ready.init()
-	logs := host.LogConfig{File: n.logFile(), Logger: cfg.Logger, Syslog: n.syslog()}
+	n.readyKeys.init()
+	logs := host.LogConfig{File: n.logFilePath(), Logger: cfg.Logger, Syslog: n.syslogConfig()}
 	if cfg.Bounds != nil {
 		logs.Most = cfg.Bounds.Disk / logSizeDivisor
 	}
-	h, err := host.New(host.Config{Net: cfg.Net, Clock: cfg.Clock, Observe: cfg.Observe, Hooks: n.hooks(), Log: logs})
+	h, err := host.New(host.Config{Net: cfg.Net, Clock: cfg.Clock, Observe: cfg.Observe, Hooks: n.hostHooks(), Log: logs})
 	if err != nil {
-		return nil, fmt.Errorf("Can't open the log file: %w. Check `logfile`: %s", rootCause(err), n.logFile())
+		return nil, fmt.Errorf("Can't open the log file: %w. Check `logfile`: %s", rootCause(err), n.logFilePath())
 	}
-	n.host, n.server = h, transport.New(h, acceptor{n})
-	n.server.Secure = n.beginTLS
-	n.anyPort = cfg.AnyPort && set.Int("port") == 0
+	n.host, n.server = h, transport.New(h, connAcceptor{n})
+	n.server.StartTLS = n.beginTLS
+	n.picksFreePort = cfg.AnyPort && set.Int("port") == 0
 	if cfg.Files == nil {
 		cfg.Files = persist.OS{NoSync: cfg.NoSync}
 	}
@@ -204,19 +204,19 @@ func newNode(cfg Config, set *config.Set) (*Node, error) {
 		cfg.Files = &persist.Quota{FS: cfg.Files, Root: cfg.resolve("."), Most: b.Disk}
 	}
 	n.aof = persist.NewAOF(cfg.Files, aofHost{h, n})
-	if err := n.prepare(); err != nil {
+	if err := n.initFromDirectives(); err != nil {
 		h.Kill()
 		return nil, err
 	}
 	return n, nil
 }
 
-// prepare sets up everything that depends on the directives.
-func (n *Node) prepare() error {
-	if err := n.loadSentinel(); err != nil {
+// initFromDirectives sets up everything that depends on the directives.
+func (n *Node) initFromDirectives() error {
+	if err := n.loadSentinelConfig(); err != nil {
 		return err
 	}
-	table, err := n.newTable()
+	table, err := n.newCommandTable()
 	if err != nil {
 		return fmt.Errorf("building the command table: %w", err)
 	}
@@ -224,23 +224,23 @@ func (n *Node) prepare() error {
 	if err := renameCommands(table, n.directives); err != nil {
 		return err
 	}
-	n.table = table
+	n.commandTable = table
 	n.cmdStats = make([]cmdStat, table.Len())
 	n.startedAt = n.host.Now()
 	n.now, n.nowMs = n.startedAt, n.startedAt.UnixMilli()
-	n.persist.lastSave = n.startedAt.Unix()
-	n.persist.lastOK, n.persist.lastDuration = true, -1
+	n.saveState.lastSaveAt = n.startedAt.Unix()
+	n.saveState.lastSaveOK, n.saveState.lastDuration = true, -1
 	if n.checkLocale() != nil {
 		return errors.New("Failed to configure LOCALE for invalid locale name. This server sorts by bytes: set `locale-collate` to C")
 	}
-	if err := n.makeUsers(); err != nil {
+	if err := n.createConfiguredUsers(); err != nil {
 		return err
 	}
 	return n.applySettings(nil)
 }
 
-// newTable returns the table of the commands that the node's mode serves.
-func (n *Node) newTable() (*command.Table, error) {
+// newCommandTable returns the table of the commands that the node's mode serves.
+func (n *Node) newCommandTable() (*command.Table, error) {
 	if n.directives.Sentinel() {
 		own := n.serverHandlers()
 		maps.Copy(own, n.sentinelHandlers())
@@ -278,13 +278,13 @@ func (n *Node) newID() string {
 	return hex.EncodeToString(raw[:])
 }
 
-// startRecovering calls start and returns a panic as an error.
-func (n *Node) startRecovering(ctx context.Context) (err error) {
+// startCatchingPanic calls start and returns a panic as an error.
+func (n *Node) startCatchingPanic(ctx context.Context) (err error) {
 	func() {
-		defer n.host.Guard()
+		defer n.host.RecoverPanic()
 		err = n.start(ctx)
 	}()
-	n.host.Look(func() {
+	n.host.Inspect(func() {
 		if n.crash != nil {
 			err = n.crash
 		}
@@ -307,8 +307,8 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.startTLS(); err != nil {
 		return err
 	}
-	n.logStart()
-	n.limitMemory()
+	n.logLogoOrStartLine()
+	n.applyProcessMemoryLimit()
 	if err := n.loadUsers(); err != nil {
 		return err
 	}
@@ -319,7 +319,7 @@ func (n *Node) start(ctx context.Context) error {
 		return n.startSentinel()
 	}
 	if n.cfg.OwnProcess {
-		n.removeTemps()
+		n.removeStaleTempFiles()
 	}
 	err := n.listenAndLoad(ctx)
 	if errors.Is(err, context.Canceled) && n.enter() {
@@ -341,21 +341,21 @@ func (n *Node) start(ctx context.Context) error {
 		return err
 	}
 	n.startCrons()
-	if err := n.adjustOOM(); err != nil {
+	if err := n.adjustOOMScore(); err != nil {
 		n.warnf("Unable to write oom_score_adj: %s", config.Reason(rootCause(err)))
 	}
-	n.superviseReady()
+	n.notifySupervisorReady()
 	listeners := n.listeners()
 	n.leave()
 	n.logReady(listeners)
-	n.emit(event.Ready, "addr", n.Addr().String(), "runid", n.runID)
+	n.emitEvent(event.Ready, "addr", n.Addr().String(), "runid", n.runID)
 	return nil
 }
 
 // listenAndLoad opens the data file before it listens, so that no client is served without the data.
 func (n *Node) listenAndLoad(ctx context.Context) error {
 	if n.directives.Bool("appendonly") {
-		return n.listenAndReplay(ctx)
+		return n.listenAndReplayAOF(ctx)
 	}
 	if err := n.aof.Open(false); err != nil {
 		return err
@@ -389,23 +389,23 @@ func (c *Config) resolve(path string) string {
 	return filepath.Join(c.WorkDir, path)
 }
 
-// logFile returns the path of the log file, "" if `logfile` is not set.
-func (n *Node) logFile() string {
+// logFilePath returns the path of the log file, "" if `logfile` is not set.
+func (n *Node) logFilePath() string {
 	if name := n.directives.String("logfile"); name != "" {
-		return n.path(name)
+		return n.filePath(name)
 	}
 	return ""
 }
 
-func (n *Node) syslog() host.Syslog {
+func (n *Node) syslogConfig() host.Syslog {
 	if !n.directives.Bool("syslog-enabled") {
 		return host.Syslog{}
 	}
 	return host.Syslog{Facility: n.directives.String("syslog-facility"), Ident: n.directives.String("syslog-ident")}
 }
 
-// path returns the path of one of the node's own files (RDB, pid, log). A relative name is relative to `dir`.
-func (n *Node) path(name string) string {
+// filePath returns the path of one of the node's own files (RDB, pid, log). A relative name is relative to `dir`.
+func (n *Node) filePath(name string) string {
 	if filepath.IsAbs(name) {
 		return name
 	}
@@ -432,7 +432,7 @@ func rootCause(err error) error { return syserr.Plain(err) }
 // Addr returns the address of the first listener.
 func (n *Node) Addr() (addr net.Addr) {
 	addr = &net.TCPAddr{}
-	n.host.Look(func() {
+	n.host.Inspect(func() {
 		if own := n.server.Addr(); own != nil {
 			addr = own
 		}

@@ -59,7 +59,7 @@ func (c *rawConn) expectClosed() {
 	}
 }
 
-func TestConversations(t *testing.T) {
+func TestRawProtocolExchanges(t *testing.T) {
 	n := testNode(t)
 	for _, c := range []struct{ name, send, want string }{
 		{"inline", "PING\r\nping hello\r\n", "+PONG\r\n$5\r\nhello\r\n"},
@@ -232,7 +232,7 @@ func TestLimits(t *testing.T) {
 	t.Run("maxclients in a cluster", func(t *testing.T) {
 		n := testNode(t, "--cluster-enabled", "yes", "--maxclients", "2")
 		a := dialRaw(t, n)
-		a.send(withNobody("CLUSTER MEET 127.0.0.1 <nobody> <nobody>\r\nPING\r\n")) // two connections are for the other node
+		a.send(expandUnusedPort("CLUSTER MEET 127.0.0.1 <nobody> <nobody>\r\nPING\r\n")) // two connections are for the other node
 		a.expect("+OK\r\n+PONG\r\n")
 		b := dialRaw(t, n)
 		b.expect("-ERR max number of clients + cluster connections reached\r\n")

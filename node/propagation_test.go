@@ -9,8 +9,8 @@ import (
 	"redislab/node/recording"
 )
 
-// everyWrite runs every command that writes, with data that it can change.
-const everyWrite = `
+// everyWriteScript runs every command that writes, with data that it can change.
+const everyWriteScript = `
 	set s 1
 	append s 0
 	incr s
@@ -131,12 +131,12 @@ const everyWrite = `
 	flushall
 	`
 
-// notInStreams lists the commands that write but are missing in everyWrite.
+// notInStreams lists the commands that write but are missing in everyWriteScript.
 var notInStreams = map[string]string{"migrate": "needs another server: see TestMigratePropagatesLikeRedis"}
 
 // TestEveryWriteLikeRedis compares the reply of each command that writes, the data afterwards, and what replicas get.
 func TestEveryWriteLikeRedis(t *testing.T) {
-	script := restores() + everyWrite
+	script := restoreCommands() + everyWriteScript
 	t.Run("names", func(t *testing.T) {
 		names := recording.Open(t).List("COMMAND LIST FILTERBY ACLCAT write", func() []string {
 			reply := testClient(t, redisPeer(t, t.TempDir())).Do(t.Context(), "COMMAND", "LIST", "FILTERBY", "ACLCAT", "write")
@@ -166,10 +166,10 @@ func TestMigratePropagatesLikeRedis(t *testing.T) {
 		migrate + " a 0 10000 copy replace" + migrate + " b 0 10000 replace" + migrate + ` "" 0 10000 replace keys none c d`}})
 }
 
-// restores returns the commands that need a payload from DUMP.
-func restores() string {
+// restoreCommands returns the commands that need a payload from DUMP.
+func restoreCommands() string {
 	value := quotedCommand([]string{string(rdb.AppendDumpFooter([]byte("\x00\x01v"), 0))})
-	functions := quotedCommand([]string{dumped(libraryText("restored", "r", "return 1"))})
+	functions := quotedCommand([]string{functionDumpPayload(libraryText("restored", "r", "return 1"))})
 	return "\n\trestore k 0 " + value + "\n\trestore k 10000000 " + value + " replace\n\trestore-asking k2 0 " + value +
 		"\n\tfunction restore " + functions
 }

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// callFrom sends PING and QUIT from a loopback address of this machine, and returns all that comes back.
-func callFrom(t *testing.T, host, addr string) string {
+// pingFromAddr sends PING and QUIT from a loopback address of this machine, and returns all that comes back.
+func pingFromAddr(t *testing.T, host, addr string) string {
 	t.Helper()
 	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(host)}}
 	c, err := d.Dial("tcp", addr)
@@ -34,10 +34,10 @@ func TestProtectedModeLikeRedis(t *testing.T) {
 		} {
 			log = append(log, exchange{line, admin.step(t, line, nil)})
 			for _, host := range []string{"127.0.0.1", "127.0.0.2"} {
-				log = append(log, exchange{"ping and quit from " + host, callFrom(t, host, addr)})
+				log = append(log, exchange{"ping and quit from " + host, pingFromAddr(t, host, addr)})
 			}
 		}
-		counted := on("info", func(_ []string, r *reply) {
+		counted := forCommand("info", func(_ []string, r *reply) {
 			r.text = keepLines(r.text, "total_connections_received", "rejected_connections")
 		})
 		return append(log, exchange{"info stats", admin.step(t, "info stats", []hideRule{counted})})

@@ -18,10 +18,10 @@ type loadState struct {
 	*persist.Load
 }
 
-// async reports whether clients are served while something is loaded.
-func (l *loadState) async() bool { return l.Load != nil && !l.active }
+// isAsync reports whether clients are served while something is loaded.
+func (l *loadState) isAsync() bool { return l.Load != nil && !l.active }
 
-func (n *Node) loadingInfo(t *infoText) {
+func (n *Node) writeLoadingInfo(t *infoText) {
 	l := &n.loading
 	perc, eta := 0.0, int64(1)
 	if l.Total > 0 {
@@ -30,12 +30,12 @@ func (n *Node) loadingInfo(t *infoText) {
 	if elapsed := n.now.Sub(l.Since).Seconds(); elapsed >= 1 && l.Done > 0 {
 		eta = int64(elapsed * float64(l.Total-l.Done) / float64(l.Done))
 	}
-	t.line("loading_start_time", l.Since.Unix())
-	t.line("loading_total_bytes", l.Total)
-	t.line("loading_rdb_used_mem", l.UsedMemory)
-	t.line("loading_loaded_bytes", l.Done)
-	t.line("loading_loaded_perc", perc)
-	t.line("loading_eta_seconds", eta)
+	t.addLine("loading_start_time", l.Since.Unix())
+	t.addLine("loading_total_bytes", l.Total)
+	t.addLine("loading_rdb_used_mem", l.UsedMemory)
+	t.addLine("loading_loaded_bytes", l.Done)
+	t.addLine("loading_loaded_perc", perc)
+	t.addLine("loading_eta_seconds", eta)
 }
 
 // beginLoad marks the node as loading files of total bytes: from now on clients get the error LOADING. The caller holds the lock.
@@ -45,7 +45,7 @@ func (n *Node) loadingInfo(t *infoText) {
 func (n *Node) beginLoad(ctx context.Context, total int64) *persist.Load {
 	l := &persist.Load{
 		Gate: n.host, Keyspace: n.ks, Context: ctx, KeepExpired: n.startsAsReplica(), NoChecksum: n.skipsChecksums(),
-		Since: n.now, Total: total, Library: n.libraryLoader(&n.functions.set), BadVersion: n.warnBadVersion,
+		Since: n.now, Total: total, Library: n.libraryLoader(&n.functions.set), BadVersion: n.warnRDBTooNew,
 		Pace: func() persist.Pace {
 			return persist.Pace{KeyDelay: n.directives.Int("key-load-delay"), Interval: n.directives.Int("loading-process-events-interval-bytes")}
 		},
@@ -56,11 +56,11 @@ func (n *Node) beginLoad(ctx context.Context, total int64) *persist.Load {
 
 // rdbCheck returns how a received RDB file is checked before it is loaded. The caller holds the lock.
 func (n *Node) rdbCheck() rdb.Handler {
-	return rdb.Handler{Databases: n.ks.Databases(), NoChecksum: n.skipsChecksums(), Newest: data.FormatRead(n.version), BadVersion: n.warnBadVersion}
+	return rdb.Handler{Databases: n.ks.Databases(), NoChecksum: n.skipsChecksums(), Newest: data.NewestReadableRDB(n.version), BadVersion: n.warnRDBTooNew}
 }
 
-// warnBadVersion logs Redis's line about an RDB file that is too new. It needs no lock.
-func (n *Node) warnBadVersion(version int) { n.warnf("%v %d", rdb.ErrVersion, version) }
+// warnRDBTooNew logs Redis's line about an RDB file that is too new. It needs no lock.
+func (n *Node) warnRDBTooNew(version int) { n.warnf("%v %d", rdb.ErrVersion, version) }
 
 // startsAsReplica reports whether the directives, or in a cluster nodes.conf, make the node a replica at its start.
 func (n *Node) startsAsReplica() bool {
@@ -70,18 +70,18 @@ func (n *Node) startsAsReplica() bool {
 
 // endLoad ends a load and keeps its figures for INFO. The caller holds the lock.
 func (n *Node) endLoad() {
-	n.persist.loadedKeys, n.persist.loadedExpired = n.loading.Keys, int64(len(n.loading.Expired))
+	n.saveState.loadedKeys, n.saveState.loadedExpired = n.loading.Keys, int64(len(n.loading.Expired))
 	n.loading = loadState{}
 }
 
 // openRDB opens the file that dbfilename names. It returns nil and no error if there is none.
 func (n *Node) openRDB() (*os.File, error) {
-	f, err := os.Open(n.path(n.directives.String("dbfilename")))
+	f, err := os.Open(n.filePath(n.directives.String("dbfilename")))
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, n.unreadableRDBError(n.path(n.directives.String("dbfilename")), err)
+		return nil, n.unreadableRDBError(n.filePath(n.directives.String("dbfilename")), err)
 	}
 	return f, nil
 }

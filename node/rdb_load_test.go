@@ -46,10 +46,10 @@ func addString(e *rdb.Encoder, key, value string) {
 }
 
 // How package persist reads ahead.
-const batchesOut, batchKeys, batchBytes = 4, 512, 256 << 10
+const readAheadBatches, batchKeys, batchBytes = 4, 512, 256 << 10
 
 // manyKeys is more than what is decoded ahead.
-const manyKeys = 3*batchesOut*batchKeys + 1
+const manyKeys = 3*readAheadBatches*batchKeys + 1
 
 // TestLoadOrder loads databases of several batches each, announced with any sizes, and values as long as a batch.
 func TestLoadOrder(t *testing.T) {
@@ -185,8 +185,8 @@ func TestClientsBetweenBatches(t *testing.T) {
 			t.Errorf("after batch %d INFO tells db0:%s, want %s", pulses, got, want)
 		}
 	})
-	if got := c.DBSize(t.Context()).Val(); err != nil || got != manyKeys+1 || pulses < batchesOut {
-		t.Errorf("%d keys after %d batches, %v; want %d keys after at least %d batches", got, pulses, err, manyKeys+1, batchesOut)
+	if got := c.DBSize(t.Context()).Val(); err != nil || got != manyKeys+1 || pulses < readAheadBatches {
+		t.Errorf("%d keys after %d batches, %v; want %d keys after at least %d batches", got, pulses, err, manyKeys+1, readAheadBatches)
 	}
 	if bytes, _ := strconv.Atoi(read); bytes < batchBytes {
 		t.Errorf("near the end %s bytes were loaded, want at least %d", read, batchBytes)
@@ -238,7 +238,7 @@ func TestShutdownWhileLoading(t *testing.T) {
 	if err := loadInto(t, n, func() { c.ShutdownSave(t.Context()) }); !errors.Is(err, persist.ErrAborted) {
 		t.Errorf("the load ended with %v, want %v", err, persist.ErrAborted)
 	}
-	if _, err := os.Stat(n.path("dump.rdb")); !errors.Is(err, os.ErrNotExist) {
+	if _, err := os.Stat(n.filePath("dump.rdb")); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("half of the data set was saved: %v; want %v", err, os.ErrNotExist)
 	}
 }

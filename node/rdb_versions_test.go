@@ -35,22 +35,22 @@ const (
 	`
 )
 
-// converse runs a script as compatCase has it, and returns the replies on one line.
-func converse(t *testing.T, addr, script string) string {
+// runScriptOnOneLine runs a script as compatCase has it, and returns the replies on one line.
+func runScriptOnOneLine(t *testing.T, addr, script string) string {
 	t.Helper()
 	var words []string
-	for _, e := range (&compatCase{script: script}).hold(t, addr) {
+	for _, e := range (&compatCase{script: script}).runScript(t, addr) {
 		words = append(words, strings.Fields(e.text)...)
 	}
 	return strings.Join(words, " ")
 }
 
-// fillLater gives a server the values that its version can hold, and returns laterData.
-func fillLater(t *testing.T, v version.Version, addr string) string {
+// fillVersionValues gives a server the values that its version can hold, and returns laterData.
+func fillVersionValues(t *testing.T, v version.Version, addr string) string {
 	t.Helper()
-	converse(t, addr, laterValues)
+	runScriptOnOneLine(t, addr, laterValues)
 	if v.Offers(version.Redis74) {
-		converse(t, addr, expiringFields)
+		runScriptOnOneLine(t, addr, expiringFields)
 	}
 	return laterData(t, v, addr)
 }
@@ -61,7 +61,7 @@ func laterData(t *testing.T, v version.Version, addr string) string {
 	if v.Offers(version.Redis74) {
 		script += "hpexpiretime {k}small fields 3 a b c\nhpexpiretime {k}large fields 3 a b c\nobject encoding {k}small"
 	}
-	return converse(t, addr, script)
+	return runScriptOnOneLine(t, addr, script)
 }
 
 // dirWithDump returns a folder with the file that a real server saved.
@@ -71,14 +71,14 @@ func dirWithDump(t *testing.T, v version.Version) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return (&compatCase{files: map[string]string{"dump.rdb": string(file)}}).dir(t)
+	return (&compatCase{files: map[string]string{"dump.rdb": string(file)}}).makeDir(t)
 }
 
 func TestFilesOfLaterServersAreRead(t *testing.T) {
 	for _, v := range recording.Later() {
-		want := fillLater(t, v, nodeOf(t, v, t.TempDir()).Addr().String())
+		want := fillVersionValues(t, v, startNodeOfVersion(t, v, t.TempDir()).Addr().String())
 		for _, reader := range []version.Version{v, version.All} {
-			if got := laterData(t, v, nodeOf(t, reader, dirWithDump(t, v)).Addr().String()); got != want {
+			if got := laterData(t, v, startNodeOfVersion(t, reader, dirWithDump(t, v)).Addr().String()); got != want {
 				t.Errorf("%v read the file of %v as\n%s, want\n%s", reader, v, got, want)
 			}
 		}
@@ -107,8 +107,8 @@ func TestNewerFilesAreRefused(t *testing.T) {
 
 func TestFormatsWritten(t *testing.T) {
 	saved := func(n *Node) string {
-		converse(t, n.Addr().String(), "save")
-		file, err := os.ReadFile(n.path("dump.rdb"))
+		runScriptOnOneLine(t, n.Addr().String(), "save")
+		file, err := os.ReadFile(n.filePath("dump.rdb"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -118,69 +118,69 @@ func TestFormatsWritten(t *testing.T) {
 		version.All: "REDIS0010\xfa\x09redis-ver", version.Redis70: "REDIS0010\xfa\x09redis-ver", version.Redis72: "REDIS0011\xfa\x09redis-ver",
 		version.Redis74: "REDIS0012\xfa\x09redis-ver", version.Redis80: "REDIS0012\xfa\x09redis-ver", version.Valkey80: "REDIS0011\xfa\x0avalkey-ver",
 	} {
-		if file := saved(nodeOf(t, v, t.TempDir())); !strings.HasPrefix(file, head) {
+		if file := saved(startNodeOfVersion(t, v, t.TempDir())); !strings.HasPrefix(file, head) {
 			t.Errorf("%v writes %.30q, want %q", v, file, head)
 		}
 	}
 	dir := t.TempDir()
-	n := nodeOf(t, version.All, dir)
+	n := startNodeOfVersion(t, version.All, dir)
 	addr := n.Addr().String()
-	fillLater(t, version.All, addr)
-	old := nodeOf(t, version.Redis70, t.TempDir()).Addr().String()
+	fillVersionValues(t, version.All, addr)
+	old := startNodeOfVersion(t, version.Redis70, t.TempDir()).Addr().String()
 	_, port := hostPort(t, old)
 	migrate := "migrate 127.0.0.1 " + port + " {k}small 0 40000 copy"
-	if file, reply := saved(n), converse(t, addr, migrate); file[:9] != "REDIS0012" || !strings.Contains(reply, "version or checksum") {
+	if file, reply := saved(n), runScriptOnOneLine(t, addr, migrate); file[:9] != "REDIS0012" || !strings.Contains(reply, "version or checksum") {
 		t.Errorf("with fields that expire: %q, and MIGRATE to 7.0 replies %s; want REDIS0012 and an error about the version", file[:9], reply)
 	}
-	converse(t, addr, "hpersist {k}small fields 2 a c\nhdel {k}large a b")
-	if file, reply := saved(n), converse(t, addr, migrate); file[:9] != "REDIS0010" || reply != "+ OK" {
+	runScriptOnOneLine(t, addr, "hpersist {k}small fields 2 a c\nhdel {k}large a b")
+	if file, reply := saved(n), runScriptOnOneLine(t, addr, migrate); file[:9] != "REDIS0010" || reply != "+ OK" {
 		t.Errorf("when no field expires any more: %q, and MIGRATE to 7.0 replies %s; want REDIS0010 and OK", file[:9], reply)
 	}
-	if got, want := laterData(t, version.Redis70, nodeOf(t, version.Redis70, dir).Addr().String()), laterData(t, version.Redis70, addr); got != want {
+	if got, want := laterData(t, version.Redis70, startNodeOfVersion(t, version.Redis70, dir).Addr().String()), laterData(t, version.Redis70, addr); got != want {
 		t.Errorf("7.0 reads\n%s, want\n%s", got, want)
 	}
 }
 
-// starter starts a server in a folder and returns its address.
-type starter func(t *testing.T, v version.Version, dir string, args ...string) string
+// serverStarter starts a server in a folder and returns its address.
+type serverStarter func(t *testing.T, v version.Version, dir string, args ...string) string
 
-func oursIn(t *testing.T, v version.Version, dir string, args ...string) string {
-	return nodeOf(t, v, dir, args...).Addr().String()
+func ourStarter(t *testing.T, v version.Version, dir string, args ...string) string {
+	return startNodeOfVersion(t, v, dir, args...).Addr().String()
 }
 
-func realIn(t *testing.T, v version.Version, dir string, args ...string) string {
-	return peerOf(t, v, dir, args...)
+func realStarter(t *testing.T, v version.Version, dir string, args ...string) string {
+	return startPeerOfVersion(t, v, dir, args...)
 }
 
-// inPairs runs a test for our node with itself, and with the real server in both directions.
-func inPairs(t *testing.T, v version.Version, test func(t *testing.T, from, to starter)) {
-	t.Run(v.String()+"/ours", func(t *testing.T) { test(t, oursIn, oursIn) })
-	t.Run(v.String()+"/to real", func(t *testing.T) { recording.NeedOf(t, v); test(t, oursIn, realIn) })
-	t.Run(v.String()+"/from real", func(t *testing.T) { test(t, realIn, oursIn) })
+// forEachServerPair runs a test for our node with itself, and with the real server in both directions.
+func forEachServerPair(t *testing.T, v version.Version, test func(t *testing.T, from, to serverStarter)) {
+	t.Run(v.String()+"/ours", func(t *testing.T) { test(t, ourStarter, ourStarter) })
+	t.Run(v.String()+"/to real", func(t *testing.T) { recording.RequireServerOf(t, v); test(t, ourStarter, realStarter) })
+	t.Run(v.String()+"/from real", func(t *testing.T) { test(t, realStarter, ourStarter) })
 }
 
 func TestLaterFormatsBothWays(t *testing.T) {
 	for _, v := range recording.Later() {
-		inPairs(t, v, func(t *testing.T, from, to starter) {
+		forEachServerPair(t, v, func(t *testing.T, from, to serverStarter) {
 			dir := t.TempDir()
 			source := from(t, v, dir)
-			want := fillLater(t, v, source)
+			want := fillVersionValues(t, v, source)
 			check := func(way, addr string) {
 				if got := laterData(t, v, addr); got != want {
 					t.Errorf("%s:\n%s, want\n%s", way, got, want)
 				}
 			}
-			converse(t, source, "save")
+			runScriptOnOneLine(t, source, "save")
 			checkWithTool(t, v, "rdb", filepath.Join(dir, "dump.rdb"))
 			check("RDB file", to(t, v, copyOfDir(t, dir)))
 			target := to(t, v, t.TempDir())
 			_, port := hostPort(t, target)
-			converse(t, source, "migrate 127.0.0.1 "+port+` "" 0 40000 copy keys {k}set {k}list {k}zset {k}stream {k}small {k}large`)
+			runScriptOnOneLine(t, source, "migrate 127.0.0.1 "+port+` "" 0 40000 copy keys {k}set {k}list {k}zset {k}stream {k}small {k}large`)
 			check("MIGRATE", target)
 			for _, preamble := range []string{"yes", "no"} {
-				converse(t, source, "config set aof-use-rdb-preamble "+preamble+" appendonly yes")
+				runScriptOnOneLine(t, source, "config set aof-use-rdb-preamble "+preamble+" appendonly yes")
 				awaitInfo(t, source, "persistence", "aof_rewrite_in_progress", "0")
-				converse(t, source, "config set appendonly no")
+				runScriptOnOneLine(t, source, "config set appendonly no")
 				checkWithTool(t, v, "aof", filepath.Join(dir, "appendonlydir", "appendonly.aof.manifest"))
 				check("AOF with preamble "+preamble, to(t, v, copyOfDir(t, dir), "--appendonly", "yes"))
 			}

@@ -29,29 +29,29 @@ type outgoingSync struct {
 // that has to wait.
 func (n *Node) beginFullSync(l *replicaLink) {
 	l.c.holdOutput = true
-	l.state, l.since, l.ackTime = waitBgsaveStart, n.nowMs, n.nowMs
-	if err := n.addLink(l); err != nil {
+	l.state, l.waitingSince, l.lastAckAt = waitBgsaveStart, n.nowMs, n.nowMs
+	if err := n.addReplicaLink(l); err != nil {
 		n.warnf("%v", err)
 		l.c.closeAsync()
 		return
 	}
 	switch {
-	case n.master.syncing != nil && !n.master.syncing.diskless && n.joinSync(l):
-	case n.persist.running != nil:
+	case n.master.runningSync != nil && !n.master.runningSync.diskless && n.joinRunningSync(l):
+	case n.saveState.runningSnapshot != nil:
 		n.noticef("Can't attach the replica to the current BGSAVE. Waiting for next BGSAVE for SYNC")
 	case n.directives.Bool("repl-diskless-sync") && l.supportsEOF && n.directives.Int("repl-diskless-sync-delay") > 0:
 		n.noticef("Delay next BGSAVE for diskless SYNC")
 	default:
-		n.startSync()
+		n.startFullSync()
 	}
 }
 
-// joinSync lets a replica share a snapshot that is being written to disk, and reports whether there is one to share. The replica
+// joinRunningSync lets a replica share a snapshot that is being written to disk, and reports whether there is one to share. The replica
 // gets the same file, and the stream since then, which is kept for the others anyway.
-func (n *Node) joinSync(l *replicaLink) bool {
-	s := n.master.syncing
+func (n *Node) joinRunningSync(l *replicaLink) bool {
+	s := n.master.runningSync
 	i := slices.IndexFunc(s.links, func(o *replicaLink) bool {
-		return o.state == waitBgsaveEnd && (!o.rdbOnly || l.rdbOnly) && o.omits == l.omits && !o.c.is(flagCloseNow) // no stream is kept for a replica that only wants the RDB
+		return o.state == waitBgsaveEnd && (!o.rdbOnly || l.rdbOnly) && o.snapshotFilter == l.snapshotFilter && !o.c.hasFlag(flagCloseNow) // no stream is kept for a replica that only wants the RDB
 	})
 	if i < 0 {
 		return false
@@ -64,15 +64,15 @@ func (n *Node) joinSync(l *replicaLink) bool {
 // add adds a replica to the sync. greet announces the sync to it later.
 func (s *outgoingSync) add(l *replicaLink) {
 	n := s.n
-	l.state, l.start = waitBgsaveEnd, s.offset
+	l.state, l.snapshotOffset = waitBgsaveEnd, s.offset
 	if !l.rdbOnly {
-		l.next = s.offset + 1
+		l.nextOffset = s.offset + 1
 	}
-	n.feedDB = -1 // the stream after the snapshot begins with SELECT
+	n.lastPropagatedDB = -1 // the stream after the snapshot begins with SELECT
 	s.links = append(s.links, l)
-	n.emit(event.FullSync, "replica", l.name(), "offset", strconv.FormatInt(s.offset, 10), "diskless", strconv.FormatBool(s.diskless))
-	if !l.c.is(flagRawSync) {
-		l.fullResyncReply = fmt.Sprintf("+FULLRESYNC %s %d\r\n", n.history.ID, s.offset)
+	n.emitEvent(event.FullSync, "replica", l.name(), "offset", strconv.FormatInt(s.offset, 10), "diskless", strconv.FormatBool(s.diskless))
+	if !l.c.hasFlag(flagLegacySync) {
+		l.fullResyncReply = fmt.Sprintf("+FULLRESYNC %s %d\r\n", n.replHistory.ID, s.offset)
 	}
 }
 
@@ -107,14 +107,14 @@ func (n *Node) sendKeepalive(l *replicaLink) {
 // maybeStartSync starts a diskless sync whose delay is over, or a sync that had to wait for another snapshot. The replication
 // cron calls it.
 func (n *Node) maybeStartSync() {
-	if n.persist.running != nil {
+	if n.saveState.runningSnapshot != nil {
 		return
 	}
 	waiting, longest := 0, int64(0)
-	for _, l := range n.master.links {
+	for _, l := range n.master.replicaLinks {
 		if l.state == waitBgsaveStart {
 			waiting++
-			longest = max(longest, n.nowMs/1000-l.since/1000)
+			longest = max(longest, n.nowMs/1000-l.waitingSince/1000)
 		}
 	}
 	if waiting == 0 {
@@ -122,16 +122,16 @@ func (n *Node) maybeStartSync() {
 	}
 	limit := n.directives.Int("repl-diskless-sync-max-replicas")
 	if !n.directives.Bool("repl-diskless-sync") || longest >= n.directives.Int("repl-diskless-sync-delay") || limit > 0 && int64(waiting) >= limit {
-		n.startSync()
+		n.startFullSync()
 	}
 }
 
-// startSync starts a snapshot for all waiting replicas that want the same data.
-func (n *Node) startSync() {
+// startFullSync starts a snapshot for all waiting replicas that want the same data.
+func (n *Node) startFullSync() {
 	var links []*replicaLink
 	diskless := n.directives.Bool("repl-diskless-sync")
-	for _, l := range n.master.links {
-		if l.state == waitBgsaveStart && (links == nil || l.omits == links[0].omits) {
+	for _, l := range n.master.replicaLinks {
+		if l.state == waitBgsaveStart && (links == nil || l.snapshotFilter == links[0].snapshotFilter) {
 			links = append(links, l)
 			diskless = diskless && l.supportsEOF
 		}
@@ -139,7 +139,7 @@ func (n *Node) startSync() {
 	if len(links) == 0 {
 		return
 	}
-	if links[0].omits != (rdbFilter{}) {
+	if links[0].snapshotFilter != (rdbFilter{}) {
 		diskless = true // a part of the data must not replace the node's own file
 	}
 	target := "disk"
@@ -150,17 +150,17 @@ func (n *Node) startSync() {
 		target += " using: normal sync"
 	}
 	n.noticef("Starting BGSAVE for SYNC with target: %s", target)
-	run := n.beginSnapshotOf(persist.ForReplicas, false, links[0].omits)
+	run := n.beginSnapshotOf(persist.ForReplicas, false, links[0].snapshotFilter)
 	if run == nil {
 		return
 	}
 	n.stats.totalForks++
 	if !diskless { // it counts as a save like any other
-		n.persist.dirtyAtSaveStart, n.persist.lastTry = n.persist.dirty, n.now.Unix()
+		n.saveState.dirtyAtSaveStart, n.saveState.lastAttemptAt = n.saveState.dirty, n.now.Unix()
 		n.stats.saves++
 	}
-	s := &outgoingSync{n: n, snapshot: run, diskless: diskless, offset: n.history.Offset}
-	n.master.syncing = s
+	s := &outgoingSync{n: n, snapshot: run, diskless: diskless, offset: n.replHistory.Offset}
+	n.master.runningSync = s
 	for _, l := range links {
 		s.add(l)
 	}
@@ -183,18 +183,18 @@ func (s *outgoingSync) transfer() {
 		return
 	}
 	defer s.n.leave()
-	if s.n.persist.running == s.snapshot {
-		s.n.persist.endSnapshot(s.snapshot)
+	if s.n.saveState.runningSnapshot == s.snapshot {
+		s.n.saveState.endSnapshot(s.snapshot)
 	}
 	if s.diskless {
 		s.n.recordSaveTime(s.snapshot)
 	}
-	if s.n.master.syncing == s {
-		s.n.master.syncing = nil
+	if s.n.master.runningSync == s {
+		s.n.master.runningSync = nil
 	}
 	if err != nil {
 		for _, l := range s.links {
-			if l.state != online {
+			if l.state != replicaOnline {
 				l.c.closeAsync()
 				l.conn.Close()
 			}
@@ -229,7 +229,7 @@ func (s *outgoingSync) stream() error {
 	}
 	mark := s.n.newID()
 	s.n.leave()
-	out := &fanOut{s: s}
+	out := &replicaFanOutWriter{s: s}
 	if _, err := io.WriteString(out, "$EOF:"+mark+"\r\n"); err != nil {
 		return err
 	}
@@ -245,16 +245,16 @@ func (s *outgoingSync) stream() error {
 	defer s.n.leave()
 	for _, l := range s.links {
 		// The stream starts with the replica's first acknowledgement: only then is it certain that the replica has seen the mark.
-		l.state, l.streamOn, l.ackTime = online, true, s.n.nowMs
+		l.state, l.streamOn, l.lastAckAt = replicaOnline, true, s.n.nowMs
 	}
 	s.links = nil
 	return nil
 }
 
-// fanOut writes to all replicas of a sync. The slowest one sets the pace; one whose connection fails is dropped.
-type fanOut struct{ s *outgoingSync }
+// replicaFanOutWriter writes to all replicas of a sync. The slowest one sets the pace; one whose connection fails is dropped.
+type replicaFanOutWriter struct{ s *outgoingSync }
 
-func (f *fanOut) Write(p []byte) (int, error) {
+func (f *replicaFanOutWriter) Write(p []byte) (int, error) {
 	links := f.s.activeReplicas()
 	if len(links) == 0 {
 		return 0, persist.ErrAborted
@@ -284,7 +284,7 @@ func (s *outgoingSync) countSent(bytes int64) {
 	defer s.n.leave()
 	s.n.stats.outputReplBytes += bytes
 	for _, l := range s.links {
-		l.ackTime = s.n.nowMs
+		l.lastAckAt = s.n.nowMs
 	}
 }
 
@@ -297,26 +297,26 @@ func (s *outgoingSync) sendViaDisk() error {
 	s.n.leave()
 	err := s.n.checkDiskSpace()
 	if err == nil {
-		err = saveFile(dir, name, func(w io.Writer) error { return s.snapshot.Encode(&keepaliveWriter{s: s, w: w}) }, s.snapshot.Place)
+		err = saveFileAtomically(dir, name, func(w io.Writer) error { return s.snapshot.Encode(&keepaliveWriter{s: s, w: w}) }, s.snapshot.Place)
 	}
 	if !s.n.enter() {
 		return persist.ErrAborted
 	}
 	if err != nil {
-		s.n.saveEnded(s.snapshot, err)
+		s.n.onSaveEnded(s.snapshot, err)
 		s.n.leave()
 		return err
 	}
 	// Open the file while the lock is held: after that, another save may replace it.
-	f, err := openShared(s.n.path(name), len(s.links))
-	s.n.persist.endSnapshot(s.snapshot)
-	s.n.saveEnded(s.snapshot, nil)
+	f, err := openRefCountedFile(s.n.filePath(name), len(s.links))
+	s.n.saveState.endSnapshot(s.snapshot)
+	s.n.onSaveEnded(s.snapshot, nil)
 	if err != nil {
 		s.n.leave()
 		return err
 	}
 	for _, l := range s.links {
-		l.state = sendBulk
+		l.state = replicaSendingSnapshot
 	}
 	links := slices.Clone(s.links)
 	s.n.leave()
@@ -341,20 +341,20 @@ func (s *outgoingSync) sendViaDisk() error {
 	return nil
 }
 
-// sharedFile is a file that several goroutines read. The last one to release it closes it.
-type sharedFile struct {
+// refCountedFile is a file that several goroutines read. The last one to release it closes it.
+type refCountedFile struct {
 	*os.File // the file at path, or a temporary copy
 	path     string
-	users    atomic.Int32
+	refCount atomic.Int32
 }
 
-func openShared(path string, users int) (*sharedFile, error) {
+func openRefCountedFile(path string, users int) (*refCountedFile, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
-	f := &sharedFile{File: file, path: path}
-	f.users.Store(int32(users))
+	f := &refCountedFile{File: file, path: path}
+	f.refCount.Store(int32(users))
 	if users == 0 {
 		file.Close()
 	}
@@ -362,11 +362,11 @@ func openShared(path string, users int) (*sharedFile, error) {
 }
 
 // useCopy switches to a temporary copy, so that a save can replace the file while it is being sent. After an error the file is closed.
-func (f *sharedFile) useCopy() error {
+func (f *refCountedFile) useCopy() error {
 	original := f.File
 	defer original.Close()
 	var err error
-	if f.File, err = createTemp(filepath.Dir(f.path), filepath.Base(f.path)); err != nil {
+	if f.File, err = createTempFile(filepath.Dir(f.path), filepath.Base(f.path)); err != nil {
 		return err
 	}
 	if _, err = io.Copy(f.File, original); err != nil {
@@ -375,7 +375,7 @@ func (f *sharedFile) useCopy() error {
 	return err
 }
 
-func (f *sharedFile) close() {
+func (f *refCountedFile) close() {
 	f.Close()
 	if f.Name() != f.path {
 		files.Remove(f.Name())
@@ -383,8 +383,8 @@ func (f *sharedFile) close() {
 }
 
 // release ends one use of the file. It reports whether that was the last one.
-func (f *sharedFile) release() bool {
-	if f.users.Add(-1) > 0 {
+func (f *refCountedFile) release() bool {
+	if f.refCount.Add(-1) > 0 {
 		return false
 	}
 	f.close()
@@ -394,15 +394,15 @@ func (f *sharedFile) release() bool {
 // keepaliveWriter writes to a file and meanwhile keeps in touch with the replicas that wait for it: it greets those that have
 // joined and sends a newline to all of them every second.
 type keepaliveWriter struct {
-	s    *outgoingSync
-	w    io.Writer
-	last time.Time
+	s               *outgoingSync
+	w               io.Writer
+	lastKeepaliveAt time.Time
 }
 
 func (c *keepaliveWriter) Write(p []byte) (int, error) {
 	c.s.announce(false)
-	if now := c.s.n.host.Now(); now.Sub(c.last) >= time.Second {
-		c.last = now
+	if now := c.s.n.host.Now(); now.Sub(c.lastKeepaliveAt) >= time.Second {
+		c.lastKeepaliveAt = now
 		for _, l := range c.s.activeReplicas() {
 			_, _ = io.WriteString(l.conn, "\n")
 		}
@@ -410,7 +410,7 @@ func (c *keepaliveWriter) Write(p []byte) (int, error) {
 	return c.w.Write(p)
 }
 
-func (s *outgoingSync) sendFile(l *replicaLink, f *sharedFile) error {
+func (s *outgoingSync) sendFile(l *replicaLink, f *refCountedFile) error {
 	st, err := f.Stat()
 	if err != nil {
 		return err
@@ -429,7 +429,7 @@ func (s *outgoingSync) sendFile(l *replicaLink, f *sharedFile) error {
 			if !s.n.enter() {
 				return persist.ErrAborted
 			}
-			l.ackTime = s.n.nowMs
+			l.lastAckAt = s.n.nowMs
 			s.n.stats.outputReplBytes += int64(size)
 			s.n.leave()
 		}
@@ -445,9 +445,9 @@ func (s *outgoingSync) sendFile(l *replicaLink, f *sharedFile) error {
 	}
 	defer s.n.leave()
 	if l.rdbOnly {
-		l.c.flags |= flagCloseAfter
+		l.c.flags |= flagCloseAfterReply
 	}
-	l.state, l.ackTime = online, s.n.nowMs
+	l.state, l.lastAckAt = replicaOnline, s.n.nowMs
 	s.n.startStream(l)
 	return nil
 }
@@ -455,24 +455,24 @@ func (s *outgoingSync) sendFile(l *replicaLink, f *sharedFile) error {
 // sendKeepalives keeps replicas from giving up while they wait for a snapshot to begin or to reach the disk. It may reach the disk
 // long after its last byte was written.
 func (n *Node) sendKeepalives() {
-	for _, l := range n.master.links {
+	for _, l := range n.master.replicaLinks {
 		if l.state == waitBgsaveStart || l.state == waitBgsaveEnd {
 			n.sendKeepalive(l)
 		}
 	}
 }
 
-// timeoutReplicas disconnects replicas that have not read or not acknowledged anything for repl-timeout.
-func (n *Node) timeoutReplicas() {
+// dropTimedOutReplicas disconnects replicas that have not read or not acknowledged anything for repl-timeout.
+func (n *Node) dropTimedOutReplicas() {
 	limit := time.Duration(n.settings.replTimeout) * time.Second
-	for _, l := range slices.Clone(n.master.links) {
+	for _, l := range slices.Clone(n.master.replicaLinks) {
 		if w := l.writeStartedAt.Load(); w != 0 && time.Duration(n.nowMs-w)*time.Millisecond > limit {
 			// The replica does not read, which holds up the snapshot for all.
 			n.warnf("Disconnecting timedout replica (full sync): %s", l.name())
 			l.conn.Close()
 			continue
 		}
-		if l.state == online && !l.c.is(flagRawSync) && time.Duration(n.nowMs-l.ackTime)*time.Millisecond > limit {
+		if l.state == replicaOnline && !l.c.hasFlag(flagLegacySync) && time.Duration(n.nowMs-l.lastAckAt)*time.Millisecond > limit {
 			n.warnf("Disconnecting timedout replica (streaming sync): %s", l.name())
 			l.c.closeAsync()
 			l.conn.Close()

@@ -15,13 +15,13 @@ import (
 	"redislab/node/version"
 )
 
-// masterSide is what a node keeps to feed replicas: the backlog and the links.
-type masterSide struct {
+// masterState is what a node keeps to feed replicas: the backlog and the links.
+type masterState struct {
 	backlog         *repl.Backlog
-	command         []byte // the last command of the stream, kept to reuse its memory
-	links           []*replicaLink
+	commandScratch  []byte // the last command of the stream, kept to reuse its memory
+	replicaLinks    []*replicaLink
 	noReplicasSince int64 // since when there are no replicas (ms), for repl-backlog-ttl
-	syncing         *outgoingSync
+	runningSync     *outgoingSync
 	cronSeconds     int64
 }
 
@@ -29,10 +29,10 @@ type masterSide struct {
 type replicaState int
 
 const (
-	waitBgsaveStart replicaState = iota // until a snapshot begins
-	waitBgsaveEnd                       // the snapshot is being written to disk
-	sendBulk                            // the snapshot is being sent
-	online                              // gets the stream
+	waitBgsaveStart        replicaState = iota // until a snapshot begins
+	waitBgsaveEnd                              // the snapshot is being written to disk
+	replicaSendingSnapshot                     // the snapshot is being sent
+	replicaOnline                              // gets the stream
 )
 
 func (s replicaState) String() string {
@@ -44,24 +44,24 @@ type rdbFilter struct{ keys, functions bool }
 
 // replicaLink is what a master keeps for one replica.
 type replicaLink struct {
-	c           *client
-	state       replicaState
-	port        int
-	ip          string
-	supportsEOF bool // accepts a diskless sync
-	psync2      bool
-	rdbOnly     bool
-	omits       rdbFilter
+	c              *client
+	state          replicaState
+	port           int
+	ip             string
+	supportsEOF    bool // accepts a diskless sync
+	psync2         bool
+	rdbOnly        bool
+	snapshotFilter rdbFilter
 
 	fsyncedOffset int64 // what it has reported as synced to its append-only file
 
-	ackOffset int64
-	ackTime   int64 // ms
-	start     int64 // replication offset of its snapshot
-	streamOn  bool  // the stream begins with the first ACK
-	next      int64 // stream offset to send next, 0 while it gets no stream
-	conn      net.Conn
-	since     int64 // when it began to wait for its snapshot (ms)
+	ackOffset      int64
+	lastAckAt      int64 // ms
+	snapshotOffset int64 // replication offset of its snapshot
+	streamOn       bool  // the stream begins with the first ACK
+	nextOffset     int64 // stream offset to send next, 0 while it gets no stream
+	conn           net.Conn
+	waitingSince   int64 // when it began to wait for its snapshot (ms)
 
 	writeMu         sync.Mutex   // guards writes to conn before the stream begins
 	fullResyncReply string       // +FULLRESYNC, not sent yet
@@ -69,50 +69,50 @@ type replicaLink struct {
 	writeStartedAt  atomic.Int64 // when the write of a piece of a diskless sync began (ms), 0 if none is running
 }
 
-// link returns the client's replicaLink, which it creates at the first REPLCONF or PSYNC.
-func (c *client) link() *replicaLink {
+// ensureReplicaLink returns the client's replicaLink, which it creates at the first REPLCONF or PSYNC.
+func (c *client) ensureReplicaLink() *replicaLink {
 	if c.replica == nil {
 		c.replica = &replicaLink{c: c}
 	}
 	return c.replica
 }
 
-// propagates reports whether changes go into a replication stream of our own.
-func (n *Node) propagates() bool { return n.master.backlog != nil && !n.isReplica() }
+// hasReplicationStream reports whether changes go into a replication stream of our own.
+func (n *Node) hasReplicationStream() bool { return n.master.backlog != nil && !n.isReplica() }
 
 // propagateNow appends one command to the stream. db is -1 for commands that do not depend
 // on the database.
 func (n *Node) propagateNow(db int, argv [][]byte) {
-	if !n.propagates() {
+	if !n.hasReplicationStream() {
 		return
 	}
-	buf := n.master.command[:0]
-	if db >= 0 && db != n.feedDB {
-		n.feedDB = db
+	buf := n.master.commandScratch[:0]
+	if db >= 0 && db != n.lastPropagatedDB {
+		n.lastPropagatedDB = db
 		buf = resp.AppendCommand(buf, "SELECT", strconv.Itoa(db))
 	}
 	buf = resp.AppendCommand(buf, argv...)
 	n.feedStream(buf)
 	if cap(buf) <= 64<<10 { // one huge value must not pin its memory
-		n.master.command = buf
+		n.master.commandScratch = buf
 	}
 }
 
-// multiDB returns the database for the MULTI that encloses the queued changes. Since Redis 7.2, SELECT comes after MULTI.
-func (n *Node) multiDB() int {
+// dbForPropagatedMulti returns the database for the MULTI that encloses the queued changes. Since Redis 7.2, SELECT comes after MULTI.
+func (n *Node) dbForPropagatedMulti() int {
 	if n.version.Writes(version.Redis72) {
 		return -1
 	}
-	return n.toPropagate[0].db
+	return n.pendingPropagation[0].db
 }
 
 // feedStream appends bytes to the stream, which is the backlog, and notifies every replica that has its snapshot or waits for it
 // to end.
 func (n *Node) feedStream(p []byte) {
-	n.history.Offset += int64(len(p))
+	n.replHistory.Offset += int64(len(p))
 	n.master.backlog.Append(p)
-	for _, l := range n.master.links {
-		if l.next > 0 && !l.c.is(flagCloseNow) {
+	for _, l := range n.master.replicaLinks {
+		if l.nextOffset > 0 && !l.c.hasFlag(flagCloseNow) {
 			l.c.afterPush()
 		}
 	}
@@ -120,15 +120,15 @@ func (n *Node) feedStream(p []byte) {
 }
 
 // trimBacklog frees what every replica has been sent and the backlog need not keep.
-func (m *masterSide) trimBacklog() {
+func (m *masterState) trimBacklog() {
 	b := m.backlog
 	if b == nil {
 		return
 	}
-	wanted := b.Next()
-	for _, l := range m.links {
-		if l.next > 0 && !l.c.is(flagCloseNow) {
-			wanted = min(wanted, l.next)
+	wanted := b.NextOffset()
+	for _, l := range m.replicaLinks {
+		if l.nextOffset > 0 && !l.c.hasFlag(flagCloseNow) {
+			wanted = min(wanted, l.nextOffset)
 		}
 	}
 	b.Trim(wanted)
@@ -139,22 +139,22 @@ func (l *replicaLink) nextChunk() []byte {
 	if l.unsentBytes() == 0 {
 		return nil
 	}
-	piece := l.c.n.master.backlog.At(l.next)
-	l.next += int64(len(piece))
+	piece := l.c.n.master.backlog.At(l.nextOffset)
+	l.nextOffset += int64(len(piece))
 	return piece
 }
 
 // unsentBytes returns how many bytes of the stream are still to be sent to the replica.
 func (l *replicaLink) unsentBytes() int64 {
-	if b := l.c.n.master.backlog; b != nil && l.next > 0 {
-		return b.Next() - l.next
+	if b := l.c.n.master.backlog; b != nil && l.nextOffset > 0 {
+		return b.NextOffset() - l.nextOffset
 	}
 	return 0
 }
 
 // createBacklog creates the backlog. Its first byte will be the next one of the stream.
 func (n *Node) createBacklog() {
-	n.master.backlog = repl.NewBacklog(int(n.directives.Int("repl-backlog-size")), n.history.Offset+1)
+	n.master.backlog = repl.NewBacklog(int(n.directives.Int("repl-backlog-size")), n.replHistory.Offset+1)
 	n.master.noReplicasSince = n.nowMs
 }
 
@@ -169,13 +169,13 @@ func (n *Node) resizeBacklog() {
 func (n *Node) cmdSync(ctx *command.Ctx) {
 	c := ctx.Client.(*client)
 	psync := ctx.Spec.Name == "psync"
-	if c.is(flagReplica) {
+	if c.hasFlag(flagReplica) {
 		return
 	}
 	if psync && len(ctx.Argv) > 3 && !n.acceptFailover(ctx) {
 		return
 	}
-	if n.replica.Handover() != repl.FailoverNone {
+	if n.replica.FailoverState() != repl.FailoverNone {
 		ctx.Error(command.ErrSyncFailover)
 		return
 	}
@@ -187,13 +187,13 @@ func (n *Node) cmdSync(ctx *command.Ctx) {
 		ctx.Error(command.ErrSyncPending)
 		return
 	}
-	l := c.link()
-	if l.omits != (rdbFilter{}) && !l.supportsEOF {
+	l := c.ensureReplicaLink()
+	if l.snapshotFilter != (rdbFilter{}) && !l.supportsEOF {
 		ctx.Error(command.ErrSyncFiltered)
 		return
 	}
 	n.noticef("Replica %s asks for synchronization", l.name())
-	n.emit(event.PSync, "replica", l.name(), "request", parsePsync(ctx))
+	n.emitEvent(event.PSync, "replica", l.name(), "request", parsePsync(ctx))
 	if psync {
 		id := ctx.Arg(1)
 		offset, ok := intArg(ctx, 2)
@@ -201,9 +201,9 @@ func (n *Node) cmdSync(ctx *command.Ctx) {
 			ctx.Error(command.ErrNotInteger)
 			return
 		}
-		why := n.history.Refusal(id, offset, n.master.backlog)
+		why := n.replHistory.PsyncRefusal(id, offset, n.master.backlog)
 		if why == "" {
-			n.continueReplica(l, offset)
+			n.acceptPartialSync(l, offset)
 			return
 		}
 		if id == "?" {
@@ -213,7 +213,7 @@ func (n *Node) cmdSync(ctx *command.Ctx) {
 			n.stats.syncPartialError++
 		}
 	} else {
-		c.flags |= flagRawSync
+		c.flags |= flagLegacySync
 	}
 	n.stats.syncFull++
 	n.beginFullSync(l)
@@ -235,83 +235,83 @@ func (l *replicaLink) name() string {
 	return l.address() + ":<unknown-replica-port>"
 }
 
-// addLink adds a client to the replicas. Its connection leaves the event loop.
-func (n *Node) addLink(l *replicaLink) error {
+// addReplicaLink adds a client to the replicas. Its connection leaves the event loop.
+func (n *Node) addReplicaLink(l *replicaLink) error {
 	c := l.c
 	c.flags |= flagReplica
 	if n.master.backlog == nil {
 		// This is the first replica ever, or since the backlog was dropped. Earlier changes are in no stream, so the history
 		// needs an ID that no replica knows.
 		if !n.isReplica() {
-			n.history.Fresh(n.newID())
+			n.replHistory.Restart(n.newID())
 		}
 		n.createBacklog()
-		n.noticef("Replication backlog created, my new replication IDs are '%s' and '%s'", n.history.ID, n.history.ID2)
+		n.noticef("Replication backlog created, my new replication IDs are '%s' and '%s'", n.replHistory.ID, n.replHistory.ID2)
 	}
 	s, err := c.t.Detach()
 	if err != nil {
 		return err
 	}
-	n.master.links = append(n.master.links, l)
+	n.master.replicaLinks = append(n.master.replicaLinks, l)
 	c.t, l.conn = s, s.Conn()
 	return nil
 }
 
-// continueReplica replies +CONTINUE and sends what the replica has missed.
-func (n *Node) continueReplica(l *replicaLink, offset int64) {
+// acceptPartialSync replies +CONTINUE and sends what the replica has missed.
+func (n *Node) acceptPartialSync(l *replicaLink, offset int64) {
 	if l.psync2 {
-		l.c.w.Simple("CONTINUE " + n.history.ID)
+		l.c.w.Simple("CONTINUE " + n.replHistory.ID)
 	} else {
 		l.c.w.Simple("CONTINUE")
 	}
-	l.next = offset
+	l.nextOffset = offset
 	missed := l.unsentBytes()
-	l.state, l.ackTime = online, n.nowMs
-	if err := n.addLink(l); err != nil {
+	l.state, l.lastAckAt = replicaOnline, n.nowMs
+	if err := n.addReplicaLink(l); err != nil {
 		n.warnf("%v", err)
 		l.c.closeAsync()
 		return
 	}
 	n.stats.syncPartialOK++
 	n.noticef("Partial resynchronization request from %s accepted. Sending %d bytes of backlog starting from offset %d.", l.name(), missed, offset)
-	n.emit(event.Continue, "replica", l.name(), "bytes", strconv.FormatInt(missed, 10), "offset", strconv.FormatInt(offset, 10))
-	n.emit(event.ReplicaOnline, "replica", l.name())
-	l.c.markPending()
+	n.emitEvent(event.Continue, "replica", l.name(), "bytes", strconv.FormatInt(missed, 10), "offset", strconv.FormatInt(offset, 10))
+	n.emitEvent(event.ReplicaOnline, "replica", l.name())
+	l.c.markHasOutput()
 }
 
 // startStream starts to send the stream to a replica that has its snapshot.
 func (n *Node) startStream(l *replicaLink) {
 	l.streamOn = false
 	l.c.holdOutput = false
-	l.c.markPending()
+	l.c.markHasOutput()
 	n.noticef("Synchronization with replica %s succeeded", l.name())
-	n.emit(event.ReplicaOnline, "replica", l.name())
+	n.emitEvent(event.ReplicaOnline, "replica", l.name())
 }
 
 // removeReplica forgets a replica whose connection closed.
 func (n *Node) removeReplica(c *client) {
 	l := c.replica
-	i := slices.Index(n.master.links, l)
+	i := slices.Index(n.master.replicaLinks, l)
 	if i < 0 {
 		return
 	}
-	n.master.links = slices.Delete(n.master.links, i, i+1)
+	n.master.replicaLinks = slices.Delete(n.master.replicaLinks, i, i+1)
 	n.master.trimBacklog()
-	if len(n.master.links) == 0 {
+	if len(n.master.replicaLinks) == 0 {
 		n.master.noReplicasSince = n.nowMs
 	}
 	n.logReplEvent("Connection with replica %s lost.", l.name())
-	n.emit(event.ReplicaGone, "replica", l.name())
-	if n.master.syncing != nil {
-		n.master.syncing.removeReplica(l)
+	n.emitEvent(event.ReplicaGone, "replica", l.name())
+	if n.master.runningSync != nil {
+		n.master.runningSync.removeReplica(l)
 	}
-	n.replicasChanged()
+	n.onReplicasChanged()
 }
 
-// replicasChanged continues what waits for replicas to catch up: a shutdown or else a failover. It must be called after a replica has
+// onReplicasChanged continues what waits for replicas to catch up: a shutdown or else a failover. It must be called after a replica has
 // acknowledged more of the stream or has gone.
-func (n *Node) replicasChanged() {
-	if n.shutdown.active && !n.replicasBehind() {
+func (n *Node) onReplicasChanged() {
+	if n.shutdown.active && !n.hasLaggingReplicas() {
 		n.finishShutdown()
 		return
 	}
@@ -319,8 +319,8 @@ func (n *Node) replicasChanged() {
 }
 
 // disconnectReplicas closes the connections of all replicas, so that they reconnect and sync again.
-func (m *masterSide) disconnectReplicas() {
-	for _, l := range slices.Clone(m.links) {
+func (m *masterState) disconnectReplicas() {
+	for _, l := range slices.Clone(m.replicaLinks) {
 		l.c.closeAsync()
 		if l.conn != nil {
 			l.conn.Close()
@@ -328,15 +328,15 @@ func (m *masterSide) disconnectReplicas() {
 	}
 }
 
-// goodReplicas counts the replicas whose last acknowledgement is recent enough for min-replicas-to-write.
-func (n *Node) goodReplicas() (good int) {
-	for _, l := range n.master.links {
-		if l.state == online && n.lag(l) <= n.settings.minReplicasLag {
+// countGoodReplicas counts the replicas whose last acknowledgement is recent enough for min-replicas-to-write.
+func (n *Node) countGoodReplicas() (good int) {
+	for _, l := range n.master.replicaLinks {
+		if l.state == replicaOnline && n.replicaLagSeconds(l) <= n.settings.minReplicasLag {
 			good++
 		}
 	}
 	return good
 }
 
-// lag returns the number of seconds since the replica's last acknowledgement.
-func (n *Node) lag(l *replicaLink) int64 { return n.nowMs/1000 - l.ackTime/1000 }
+// replicaLagSeconds returns the number of seconds since the replica's last acknowledgement.
+func (n *Node) replicaLagSeconds(l *replicaLink) int64 { return n.nowMs/1000 - l.lastAckAt/1000 }

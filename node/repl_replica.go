@@ -21,23 +21,23 @@ import (
 	"redislab/node/version"
 )
 
-// replicaSide is what a node keeps as a replica. The machine decides when to connect, what to say and when to give up; the link carries
+// replicaRoleState is what a node keeps as a replica. The machine decides when to connect, what to say and when to give up; the link carries
 // that out.
-type replicaSide struct {
+type replicaRoleState struct {
 	*repl.Follower
-	link        *masterLink // the current link, nil if there is none
-	client      *client     // the master as a client, while connected
-	unapplied   []byte      // bytes of the stream not applied yet (an open MULTI)
-	streamDB    int         // database selected in the stream
-	localExpiry localExpiry
-	touched     []persist.Key // keys written by the current command of a client
+	link         *masterLink // the current link, nil if there is none
+	masterClient *client     // the master as a client, while connected
+	unapplied    []byte      // bytes of the stream not applied yet (an open MULTI)
+	streamDB     int         // database selected in the stream
+	localExpiry  replicaLocalExpiries
+	writtenKeys  []persist.Key // keys written by the current command of a client
 }
 
 // replicaMachineHost answers what the machine asks.
 type replicaMachineHost struct{ n *Node }
 
 // History implements repl.Node.
-func (d replicaMachineHost) History() *repl.History { return &d.n.history }
+func (d replicaMachineHost) History() *repl.History { return &d.n.replHistory }
 
 // NewID implements repl.Node.
 func (d replicaMachineHost) NewID() string { return d.n.newID() }
@@ -55,7 +55,7 @@ func (d replicaMachineHost) Introduction() repl.Handshake {
 	s := d.n.directives
 	port := int(s.Int("replica-announce-port"))
 	if port == 0 {
-		port = d.n.peerPort()
+		port = d.n.replicationPort()
 	}
 	return repl.Handshake{Port: port, IP: s.String("replica-announce-ip"), User: s.String("masteruser"), Password: s.String("masterauth")}
 }
@@ -63,14 +63,14 @@ func (d replicaMachineHost) Introduction() repl.Handshake {
 // Replicas implements repl.Node.
 func (d replicaMachineHost) Replicas() []repl.Replica {
 	var list []repl.Replica
-	for _, l := range d.n.master.links {
-		list = append(list, repl.Replica{Address: repl.Address{Host: l.address(), Port: l.port}, Online: l.state == online, Offset: l.ackOffset})
+	for _, l := range d.n.master.replicaLinks {
+		list = append(list, repl.Replica{Address: repl.Address{Host: l.address(), Port: l.port}, Online: l.state == replicaOnline, Offset: l.ackOffset})
 	}
 	return list
 }
 
 // isReplica reports whether the node has a master.
-func (n *Node) isReplica() bool { return n.replica.Following() }
+func (n *Node) isReplica() bool { return n.replica.HasMaster() }
 
 // isStaleReplica reports whether this is a replica that has lost its master and may not serve its old data.
 func (n *Node) isStaleReplica() bool {
@@ -96,9 +96,9 @@ func (n *Node) runReplicationOutput(out repl.Output) {
 	l := n.replica.link
 	switch out := out.(type) {
 	case repl.Dial:
-		n.startLink(repl.Address(out))
+		n.startMasterLink(repl.Address(out))
 	case repl.Close:
-		n.closeLink()
+		n.closeMasterLink()
 	case repl.Send:
 		for _, words := range out.Commands {
 			l.unsent = resp.AppendCommand(l.unsent, words...)
@@ -106,16 +106,16 @@ func (n *Node) runReplicationOutput(out repl.Output) {
 	case repl.SendSync:
 		l.unsent = []byte("SYNC\r\n")
 	case repl.Receive:
-		l.next = func() error { return l.receiveSnapshot(out.SameHistory) }
+		l.afterSend = func() error { return l.receiveSnapshot(out.SameHistory) }
 	case repl.Stream:
-		l.next = l.stream
+		l.afterSend = l.readStream
 		l.becomeConnected(out.Partial)
 	case repl.RoleChanged:
-		n.roleChanged()
+		n.onRoleChanged()
 	case repl.DisconnectReplicas:
 		n.master.disconnectReplicas()
 	case repl.PauseWrites:
-		n.pause.failover = true
+		n.pause.forFailover = true
 	case repl.ResumeWrites:
 		n.endFailoverPause()
 	case repl.Log:
@@ -125,20 +125,20 @@ func (n *Node) runReplicationOutput(out repl.Output) {
 			n.noticef("%s", out.Text)
 		}
 	case repl.Event:
-		n.emit(out.Kind, out.Fields...)
+		n.emitEvent(out.Kind, out.Fields...)
 	}
 }
 
-// roleChanged adapts the node to its new master, or to having none any more.
-func (n *Node) roleChanged() {
+// onRoleChanged adapts the node to its new master, or to having none any more.
+func (n *Node) onRoleChanged() {
 	f := &n.replica
 	if n.isReplica() {
 		n.host.SetLogRole('S')
 		if n.cronsStarted {
 			n.unblockAll(command.ErrUnblockedRole)
 		}
-		if n.feedDB >= 0 {
-			f.streamDB = n.feedDB // the new master may continue our own stream
+		if n.lastPropagatedDB >= 0 {
+			f.streamDB = n.lastPropagatedDB // the new master may continue our own stream
 		}
 	} else {
 		n.host.SetLogRole('M')
@@ -146,8 +146,8 @@ func (n *Node) roleChanged() {
 		n.master.noReplicasSince = n.nowMs
 		n.resumeAOF() // a failed full sync has left it off
 	}
-	n.feedDB = -1
-	_ = n.adjustOOM()
+	n.lastPropagatedDB = -1
+	_ = n.adjustOOMScore()
 	n.updateReplicaOf()
 }
 
@@ -164,25 +164,25 @@ func (n *Node) updateReplicaOf() {
 
 // masterLink is one attempt at the connection to the master. It runs on a goroutine of its own, which passes on what the master says.
 type masterLink struct {
-	n      *Node
-	ctx    context.Context
-	cancel context.CancelFunc
-	addr   string
-	conn   net.Conn // nil until it is connected
-	r      *bufio.Reader
-	unsent []byte            // commands for the master
-	next   func() error      // what the link does after it has sent these, nil to read a reply
-	out    *transport.Stream // writes acknowledgements once connected
-	dir    string
-	dbfile string
-	check  rdb.Handler // how a received RDB is checked
-	temp   string      // the file that receives the RDB, "" before there was one
+	n         *Node
+	ctx       context.Context
+	cancel    context.CancelFunc
+	addr      string
+	conn      net.Conn // nil until it is connected
+	r         *bufio.Reader
+	unsent    []byte            // commands for the master
+	afterSend func() error      // what the link does after it has sent these, nil to read a reply
+	out       *transport.Stream // writes acknowledgements once connected
+	dir       string
+	dbfile    string
+	rdbCheck  rdb.Handler // how a received RDB is checked
+	tempPath  string      // the file that receives the RDB, "" before there was one
 }
 
-// startLink starts one attempt to connect, sync and stream.
-func (n *Node) startLink(master repl.Address) {
+// startMasterLink starts one attempt to connect, sync and stream.
+func (n *Node) startMasterLink(master repl.Address) {
 	l := &masterLink{n: n, addr: master.String(), dir: n.dir(), dbfile: n.directives.String("dbfilename")}
-	l.check = n.rdbCheck()
+	l.rdbCheck = n.rdbCheck()
 	l.ctx, l.cancel = context.WithCancel(n.host.Context())
 	n.replica.link = l
 	n.host.Go(func() {
@@ -191,8 +191,8 @@ func (n *Node) startLink(master repl.Address) {
 	})
 }
 
-// closeLink closes the current link. Its goroutine ends by itself.
-func (n *Node) closeLink() {
+// closeMasterLink closes the current link. Its goroutine ends by itself.
+func (n *Node) closeMasterLink() {
 	f := &n.replica
 	l := f.link
 	if l == nil {
@@ -203,11 +203,11 @@ func (n *Node) closeLink() {
 	if l.conn != nil {
 		l.conn.Close()
 	}
-	if l.temp != "" {
-		files.Unlink(l.temp) // does nothing if the file has been renamed to the node's own RDB by now
+	if l.tempPath != "" {
+		files.Unlink(l.tempPath) // does nothing if the file has been renamed to the node's own RDB by now
 	}
-	if c := f.client; c != nil {
-		f.client = nil
+	if c := f.masterClient; c != nil {
+		f.masterClient = nil
 		c.flags &^= flagMaster
 		n.removeClient(c)
 	}
@@ -248,7 +248,7 @@ func (l *masterLink) finish(err error) {
 func (l *masterLink) run() error {
 	conn, err := l.n.dialReplication(l.ctx, l.addr)
 	if err != nil {
-		return errors.New("Error condition on socket for SYNC: " + secure.Reason(err))
+		return errors.New("Error condition on socket for SYNC: " + secure.OpenSSLReason(err))
 	}
 	defer func() {
 		conn.Close()
@@ -268,19 +268,19 @@ func (l *masterLink) run() error {
 				return err
 			}
 		}
-		next := l.next
+		next := l.afterSend
 		if next == nil {
-			next = l.reply
+			next = l.forwardReply
 		}
-		l.unsent, l.next = nil, nil
+		l.unsent, l.afterSend = nil, nil
 		if err := next(); err != nil {
 			return err
 		}
 	}
 }
 
-// reply passes on a reply of the master.
-func (l *masterLink) reply() error {
+// forwardReply passes on a reply of the master.
+func (l *masterLink) forwardReply() error {
 	text, err := l.r.ReadString('\n')
 	if err != nil {
 		return err
@@ -297,9 +297,9 @@ func (l *masterLink) becomeConnected(partial bool) {
 	n := l.n
 	f := &n.replica
 	s := transport.NewStream(n.host, l.conn)
-	c := n.newClient(s, addrText(l.conn.RemoteAddr()), addrText(l.conn.LocalAddr()))
+	c := n.newClient(s, addrString(l.conn.RemoteAddr()), addrString(l.conn.LocalAddr()))
 	c.flags |= flagMaster
-	c.user, c.authed = nil, true
+	c.user, c.authenticated = nil, true
 	c.reader.Limits.MaxBulk, c.reader.Limits.Authenticated = maxMasterBulkLen, true
 	if d := n.ks.DB(f.streamDB); d != nil {
 		c.db = d
@@ -307,11 +307,11 @@ func (l *masterLink) becomeConnected(partial bool) {
 	if n.master.backlog == nil {
 		n.createBacklog()
 	}
-	f.client, f.unapplied = c, nil
+	f.masterClient, f.unapplied = c, nil
 	f.streamDB = c.db.ID // replicas that sync from us now need it
 	l.out = s
 	s.ServeOutput(c)
-	n.emit(event.LinkUp, "master", l.addr, "offset", strconv.FormatInt(n.history.Offset, 10))
+	n.emitEvent(event.LinkUp, "master", l.addr, "offset", strconv.FormatInt(n.replHistory.Offset, 10))
 	how := "Finished with success"
 	if partial {
 		how = "Partial Resynchronization accepted"
@@ -319,8 +319,8 @@ func (l *masterLink) becomeConnected(partial bool) {
 	n.notifySupervisor("STATUS=MASTER <-> REPLICA sync: " + how + ". Ready to accept connections in read-write mode.")
 }
 
-// stream applies what the master sends until the connection ends.
-func (l *masterLink) stream() error {
+// readStream applies what the master sends until the connection ends.
+func (l *masterLink) readStream() error {
 	buf := make([]byte, 16<<10)
 	for {
 		size, err := l.r.Read(buf)
@@ -345,11 +345,11 @@ func (l *masterLink) apply(p []byte) error {
 	n := l.n
 	defer n.leave()
 	n.replicationStep(repl.Heard{})
-	if n.replica.client != nil {
-		n.replica.client.Feed(p)
+	if n.replica.masterClient != nil {
+		n.replica.masterClient.Feed(p)
 	}
-	n.clusterProgress()
-	if c := n.replica.client; c == nil || c.is(flagCloseNow) {
+	n.reportProgressToCluster()
+	if c := n.replica.masterClient; c == nil || c.hasFlag(flagCloseNow) {
 		return errors.New("the master's stream could not be applied")
 	}
 	return nil

@@ -11,15 +11,15 @@ import (
 	"redislab/node/resp"
 )
 
-// masterInput applies bytes of the master's stream and passes them on to our own replicas. The offset counts the bytes of a
+// applyMasterStream applies bytes of the master's stream and passes them on to our own replicas. The offset counts the bytes of a
 // command once it has been applied; those of a transaction count at EXEC, when its commands are applied.
-func (n *Node) masterInput(c *client, data []byte) {
+func (n *Node) applyMasterStream(c *client, data []byte) {
 	f := &n.replica
 	n.stats.inputReplBytes += int64(len(data))
-	c.in = append(c.in, data...)
+	c.queryBuf = append(c.queryBuf, data...)
 	at := 0
-	for at < len(c.in) && !c.is(flagCloseNow) && f.client == c {
-		argv, size, err := c.reader.Next(c.in[at:])
+	for at < len(c.queryBuf) && !c.hasFlag(flagCloseNow) && f.masterClient == c {
+		argv, size, err := c.reader.Next(c.queryBuf[at:])
 		if err != nil {
 			n.warnf("Protocol error from the master: %v", err)
 			n.replicationStep(repl.Unreadable{})
@@ -29,73 +29,73 @@ func (n *Node) masterInput(c *client, data []byte) {
 		if size == 0 {
 			break
 		}
-		if n.streamPaused(c, argv) {
+		if n.isMasterStreamPaused(c, argv) {
 			break
 		}
-		raw := c.in[at : at+size]
+		raw := c.queryBuf[at : at+size]
 		at += size
 		f.unapplied = append(f.unapplied, raw...)
 		if len(argv) > 0 {
-			c.apply(argv)
+			c.applyStreamCommand(argv)
 		}
-		if c.multi == nil && f.client == c {
+		if c.multi == nil && f.masterClient == c {
 			n.forwardToReplicas(f.unapplied)
 			if f.unapplied = f.unapplied[:0]; cap(f.unapplied) > 1<<20 {
 				f.unapplied = nil // one huge command must not pin its memory
 			}
 		}
 	}
-	if f.client != c {
+	if f.masterClient != c {
 		return
 	}
 	f.streamDB = c.db.ID
-	rest := copy(c.in, c.in[at:])
-	c.in = c.in[:rest]
-	if rest == 0 && cap(c.in) > 1<<20 {
-		c.in = nil
+	rest := copy(c.queryBuf, c.queryBuf[at:])
+	c.queryBuf = c.queryBuf[:rest]
+	if rest == 0 && cap(c.queryBuf) > 1<<20 {
+		c.queryBuf = nil
 		c.reader.Release()
 	}
 }
 
-// streamPaused reports whether CLIENT PAUSE holds back the master's next command too. What was received then waits in the buffer.
-func (n *Node) streamPaused(c *client, argv [][]byte) bool {
-	if !n.pause.byClient() {
+// isMasterStreamPaused reports whether CLIENT PAUSE holds back the master's next command too. What was received then waits in the buffer.
+func (n *Node) isMasterStreamPaused(c *client, argv [][]byte) bool {
+	if !n.pause.hasClientPause() {
 		return false
 	}
-	spec, outcome := n.table.Lookup(argv)
+	spec, outcome := n.commandTable.Lookup(argv)
 	return outcome == command.Found && n.pause.blocks(c, spec, spec.Flags)
 }
 
-// errDiverged ends a replica on which a command of its master failed, if propagation-error-behavior asks for that.
-var errDiverged = errors.New("a command of the master's stream failed: the data are not the master's any more")
+// errReplicaDiverged ends a replica on which a command of its master failed, if propagation-error-behavior asks for that.
+var errReplicaDiverged = errors.New("a command of the master's stream failed: the data are not the master's any more")
 
-// apply runs one command of the stream. Only REPLCONF GETACK gets a reply.
-func (c *client) apply(argv [][]byte) {
-	spec, outcome := c.n.table.Lookup(argv)
+// applyStreamCommand runs one command of the stream. Only REPLCONF GETACK gets a reply.
+func (c *client) applyStreamCommand(argv [][]byte) {
+	spec, outcome := c.n.commandTable.Lookup(argv)
 	if outcome == command.Found && spec.Name == "replconf" {
 		c.lastCommand = spec
 		c.n.call(c, spec, argv)
 		return
 	}
-	c.mute()
+	c.muteReplies()
 	c.dispatch(argv)
-	if text, failed := c.errorAt(c.muteMark); failed {
+	if text, failed := c.errorReplyAt(c.muteMark); failed {
 		c.n.stats.unexpectedErrors++
 		c.n.recordError(text)
 		c.n.warnf("== CRITICAL == This replica is sending an error to its master: '%s' after processing the command '%s'",
 			strings.TrimRight(string(text), "\r\n"), argv[0])
-		if c.n.settings.readOnly && c.n.directives.String("propagation-error-behavior") != "ignore" {
+		if c.n.settings.replicaReadOnly && c.n.directives.String("propagation-error-behavior") != "ignore" {
 			c.n.warnf("This replica panicked sending an error to its master after processing the command '%s'", argv[0])
-			c.n.host.End(errDiverged)
+			c.n.host.End(errReplicaDiverged)
 		}
 	}
-	c.unmute()
+	c.unmuteReplies()
 }
 
 // forwardToReplicas advances the offset and passes applied bytes on to our replicas.
 func (n *Node) forwardToReplicas(p []byte) {
 	if n.master.backlog == nil {
-		n.history.Offset += int64(len(p))
+		n.replHistory.Offset += int64(len(p))
 		return
 	}
 	n.feedStream(p)
@@ -103,21 +103,21 @@ func (n *Node) forwardToReplicas(p []byte) {
 
 // sendAck sends our offset to the master, and how much of that is in the append-only file on disk. Older masters ignore the latter.
 func (n *Node) sendAck() {
-	c := n.replica.client
+	c := n.replica.masterClient
 	if c == nil {
 		return
 	}
-	words := []string{"REPLCONF", "ACK", strconv.FormatInt(n.history.Offset, 10)}
+	words := []string{"REPLCONF", "ACK", strconv.FormatInt(n.replHistory.Offset, 10)}
 	if fsynced := n.aof.Durable(); fsynced != persist.NotDurable && n.version.Offers(waitAOFSince) {
 		words = append(words, "FACK", strconv.FormatInt(fsynced, 10))
 	}
 	c.w.Buf = resp.AppendCommand(c.w.Buf, words...)
-	c.markPending()
+	c.markHasOutput()
 }
 
-// masterLinkLost forgets the master's client when that goes away by itself, without dropLink.
-func (n *Node) masterLinkLost(c *client) {
-	if n.replica.client == c {
-		n.replica.client = nil
+// onMasterLinkLost forgets the master's client when that goes away by itself, without dropLink.
+func (n *Node) onMasterLinkLost(c *client) {
+	if n.replica.masterClient == c {
+		n.replica.masterClient = nil
 	}
 }

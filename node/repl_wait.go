@@ -32,8 +32,8 @@ func (n *Node) cmdWait(ctx *command.Ctx) {
 		ctx.Error(command.ErrNotInteger)
 		return
 	}
-	if timeout, ok := n.waitTimeout(ctx, 2); ok {
-		n.beginWait(ctx, blockState{replicas: int(replicas)}, timeout)
+	if timeout, ok := n.parseWaitTimeout(ctx, 2); ok {
+		n.beginWait(ctx, blockState{wantedAcks: int(replicas)}, timeout)
 	}
 }
 
@@ -53,8 +53,8 @@ func (n *Node) cmdWaitAOF(ctx *command.Ctx) {
 		ctx.Error(command.ErrNotPositive)
 		return
 	}
-	timeout, ok := n.waitTimeout(ctx, 3)
-	want := blockState{needsFsync: true, needsLocalFsync: local == 1, replicas: int(replicas)}
+	timeout, ok := n.parseWaitTimeout(ctx, 3)
+	want := blockState{needsFsync: true, needsLocalFsync: local == 1, wantedAcks: int(replicas)}
 	switch {
 	case !ok:
 	case n.isReplica():
@@ -66,8 +66,8 @@ func (n *Node) cmdWaitAOF(ctx *command.Ctx) {
 	}
 }
 
-// waitTimeout parses a timeout in milliseconds. It returns false after an error reply.
-func (n *Node) waitTimeout(ctx *command.Ctx, i int) (time.Duration, bool) {
+// parseWaitTimeout parses a timeout in milliseconds. It returns false after an error reply.
+func (n *Node) parseWaitTimeout(ctx *command.Ctx, i int) (time.Duration, bool) {
 	ms, ok := intArg(ctx, i)
 	switch {
 	case !ok:
@@ -87,11 +87,11 @@ func (n *Node) waitTimeout(ctx *command.Ctx, i int) (time.Duration, bool) {
 // beginWait replies at once if the client has what it wants or may not wait. Otherwise it blocks the client.
 func (n *Node) beginWait(ctx *command.Ctx, want blockState, timeout time.Duration) {
 	c := ctx.Client.(*client)
-	want.forAcks, want.offset = true, c.writeOffset
-	if c.is(flagScript) && n.version.Offers(version.Valkey80) { // in Redis, a script has the offset 0
-		want.offset = n.scripts.run.caller.writeOffset
+	want.waitsForAcks, want.offset = true, c.writeOffset
+	if c.hasFlag(flagScriptClient) && n.version.Offers(version.Valkey80) { // in Redis, a script has the offset 0
+		want.offset = n.scripts.currentRun.caller.writeOffset
 	}
-	if !ctx.CanBlock || n.waitSatisfied(&want) {
+	if !ctx.CanBlock || n.isWaitSatisfied(&want) {
 		n.replyWait(ctx.Writer, &want)
 		return
 	}
@@ -103,9 +103,9 @@ func (n *Node) beginWait(ctx *command.Ctx, want blockState, timeout time.Duratio
 	n.requestAcks()
 }
 
-// waitSatisfied reports whether the write that b waits for has got everywhere it should.
-func (n *Node) waitSatisfied(b *blockState) bool {
-	return n.master.countAcks(b) >= int64(b.replicas) && (!b.needsLocalFsync || n.aof.Durable() >= b.offset)
+// isWaitSatisfied reports whether the write that b waits for has got everywhere it should.
+func (n *Node) isWaitSatisfied(b *blockState) bool {
+	return n.master.countAcks(b) >= int64(b.wantedAcks) && (!b.needsLocalFsync || n.aof.Durable() >= b.offset)
 }
 
 // waitsForMissingAOF reports whether b waits for an append-only file that the node doesn't have.
@@ -114,13 +114,13 @@ func (n *Node) waitsForMissingAOF(b *blockState) bool {
 }
 
 // countAcks returns how many replicas have the write that b waits for.
-func (m *masterSide) countAcks(b *blockState) (have int64) {
-	for _, l := range m.links {
+func (m *masterState) countAcks(b *blockState) (have int64) {
+	for _, l := range m.replicaLinks {
 		offset := l.ackOffset
 		if b.needsFsync {
 			offset = l.fsyncedOffset
 		}
-		if l.state == online && offset >= b.offset {
+		if l.state == replicaOnline && offset >= b.offset {
 			have++
 		}
 	}
@@ -143,8 +143,8 @@ func (n *Node) replyWait(w *resp.Writer, b *blockState) {
 // requestAcks asks for acknowledgements through the stream, even if no replica reads it now.
 func (n *Node) requestAcks() {
 	switch {
-	case n.pause.failover:
-	case n.propagates():
+	case n.pause.forFailover:
+	case n.hasReplicationStream():
 		n.feedStream(resp.AppendCommand(nil, "REPLCONF", "GETACK", "*"))
 	default:
 		n.advanceOffsetWithoutBacklog()
@@ -154,17 +154,17 @@ func (n *Node) requestAcks() {
 // advanceOffsetWithoutBacklog advances the offset of a master without a backlog by one for a command, so that WAITAOF can tell its writes apart.
 func (n *Node) advanceOffsetWithoutBacklog() {
 	if n.master.backlog == nil && n.version.Behaves(waitAOFSince) && !n.isReplica() {
-		n.history.Offset++
+		n.replHistory.Offset++
 	}
 }
 
 // waitIsOver reports whether a client in WAIT or WAITAOF can get its reply.
 func (n *Node) waitIsOver(c *client) bool {
-	return n.waitsForMissingAOF(c.block) || n.waitSatisfied(c.block)
+	return n.waitsForMissingAOF(c.block) || n.isWaitSatisfied(c.block)
 }
 
-// checkWaits replies to the clients whose wait is over.
-func (n *Node) checkWaits() {
+// finishSatisfiedWaits replies to the clients whose wait is over.
+func (n *Node) finishSatisfiedWaits() {
 	for _, c := range slices.Clone(n.blockedClients.waitingForAcks) {
 		if n.waitIsOver(c) {
 			n.finishWait(c)
@@ -172,7 +172,7 @@ func (n *Node) checkWaits() {
 	}
 }
 
-// checkWaitsSoon is checkWaits for the end of a batch, which has served its blocked clients already, and for the middle of a command.
+// checkWaitsSoon is finishSatisfiedWaits for the end of a batch, which has served its blocked clients already, and for the middle of a command.
 func (n *Node) checkWaitsSoon() {
 	if slices.ContainsFunc(n.blockedClients.waitingForAcks, n.waitIsOver) {
 		n.host.Go(n.enterAndCheckWaits)
@@ -182,7 +182,7 @@ func (n *Node) checkWaitsSoon() {
 func (n *Node) enterAndCheckWaits() {
 	if n.enter() {
 		defer n.leave()
-		n.checkWaits()
+		n.finishSatisfiedWaits()
 	}
 }
 
@@ -197,5 +197,5 @@ func (n *Node) finishWait(c *client) {
 		n.replyWait(&c.w, b)
 	}
 	c.afterReply(mark)
-	n.resuming = append(n.resuming, c)
+	n.unblockedClients = append(n.unblockedClients, c)
 }

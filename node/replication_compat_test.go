@@ -9,9 +9,9 @@ import (
 )
 
 func TestReplicationLifeLikeRedis(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m, r, other := p.start("m"), p.start("r"), p.start("other")
-		m.show()
+		m.recordReplication()
 		for _, words := range [][]any{
 			{"REPLICAOF", "127.0.0.1", "notaport"}, {"REPLICAOF", "127.0.0.1", "65536"}, {"REPLICAOF", "127.0.0.1", "-1"},
 			{"REPLICAOF", "127.0.0.1", "+7"}, {"REPLICAOF", "NO", "ONE"}, {"SLAVEOF", "no", "one"}, {"REPLICAOF", "x"},
@@ -22,48 +22,48 @@ func TestReplicationLifeLikeRedis(t *testing.T) {
 		r.do("SET", "old", "data")
 		other.do("SET", "others", "data")
 		m.do("SET", "k", "v")
-		m.show()
+		m.recordReplication()
 		other.do("REPLICAOF", "127.0.0.1", unusedPort()) // nobody is there
 		other.do("REPLICAOF", "NO", "ONE")
-		other.show()
-		r.follows(m)
-		m.synced(r)
-		m.show()
-		r.show()
+		other.recordReplication()
+		r.replicateFrom(m)
+		m.awaitReplicasSynced(r)
+		m.recordReplication()
+		r.recordReplication()
 		r.do("KEYS", "*")
 		r.do("CONFIG", "GET", "replicaof")
-		r.follows(m)
+		r.replicateFrom(m)
 		r.do("WAIT", "0", "0")
 		m.do("SET", "k", "v2", "EX", "100000")
 		m.do("SELECT", "3")
-		m.synced(r)
-		m.show()
-		r.show()
-		m.fields("stats", "sync_full", "sync_partial_ok", "sync_partial_err", "total_forks")
-		r.fields("stats", "sync_full", "sync_partial_ok", "sync_partial_err", "total_forks")
+		m.awaitReplicasSynced(r)
+		m.recordReplication()
+		r.recordReplication()
+		m.recordInfoFields("stats", "sync_full", "sync_partial_ok", "sync_partial_err", "total_forks")
+		r.recordInfoFields("stats", "sync_full", "sync_partial_ok", "sync_partial_err", "total_forks")
 
 		// Another master: other data, other history.
-		r.follows(other)
-		other.synced(r)
-		m.until("replication", "connected_slaves", "0")
-		m.show()
-		r.show()
+		r.replicateFrom(other)
+		other.awaitReplicasSynced(r)
+		m.awaitField("replication", "connected_slaves", "0")
+		m.recordReplication()
+		r.recordReplication()
 		r.do("KEYS", "*")
 
 		r.do("REPLICAOF", "NO", "ONE")
-		r.show()
+		r.recordReplication()
 		r.do("KEYS", "*")
 		r.do("SET", "own", "1")
-		r.show()
-		other.until("replication", "connected_slaves", "0")
-		other.show()
+		r.recordReplication()
+		other.awaitField("replication", "connected_slaves", "0")
+		other.recordReplication()
 		// Back to a master whose history it left: its own goes on under a new ID.
-		r.follows(other)
-		other.synced(r)
+		r.replicateFrom(other)
+		other.awaitReplicasSynced(r)
 		r.do("KEYS", "*")
-		r.show()
-		other.show()
-		other.fields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
+		r.recordReplication()
+		other.recordReplication()
+		other.recordInfoFields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
 	})
 }
 
@@ -71,13 +71,13 @@ func TestReplicaofByArgumentAndFile(t *testing.T) {
 	t.Parallel()
 	for _, word := range []string{"replicaof", "slaveof"} {
 		t.Run(word, func(t *testing.T) {
-			comparePlays(t, func(p *play) {
+			compareScenario(t, func(p *scenarioRun) {
 				m := p.start("m")
 				m.do("SET", "k", "v")
 				host, port := hostPort(t, m.addr)
 				r := p.start("r", "--"+word, host, port)
-				m.synced(r)
-				r.show()
+				m.awaitReplicasSynced(r)
+				r.recordReplication()
 				r.do("CONFIG", "GET", "slaveof", "replicaof")
 				r.do("REPLICAOF", "NO", "ONE")
 				r.do("CONFIG", "GET", "replicaof")
@@ -87,11 +87,11 @@ func TestReplicaofByArgumentAndFile(t *testing.T) {
 }
 
 func TestReplicaRefusesLikeRedis(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m, r := p.start("m"), p.start("r")
 		m.do("SET", "k", "v")
-		r.follows(m)
-		m.synced(r)
+		r.replicateFrom(m)
+		m.awaitReplicasSynced(r)
 		r.do("SET", "k", "mine")
 		r.do("FLUSHALL")
 		r.do("PUBLISH", "c", "m")
@@ -100,38 +100,38 @@ func TestReplicaRefusesLikeRedis(t *testing.T) {
 		r.do("CONFIG", "SET", "replica-read-only", "no")
 		r.do("SET", "local", "1")
 		r.do("SELECT", "0")
-		r.show()
+		r.recordReplication()
 		m.do("SET", "k2", "v")
-		m.synced(r)
+		m.awaitReplicasSynced(r)
 		m.do("EXISTS", "local")
 		r.do("EXISTS", "local")
-		r.show()
+		r.recordReplication()
 		// A full resync takes the local write away.
 		m.do("DEBUG", "CHANGE-REPL-ID")
 		r.do("CLIENT", "KILL", "TYPE", "master")
-		m.until("stats", "sync_full", "2")
-		m.synced(r)
+		m.awaitField("stats", "sync_full", "2")
+		m.awaitReplicasSynced(r)
 		r.do("EXISTS", "local")
-		m.fields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
+		m.recordInfoFields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
 	})
 }
 
 // roleBetweenAttempts writes down the role of a replica whose master is not there: once a second it is "connecting" for
 // a moment, else "connect".
-func (a *actor) roleBetweenAttempts() {
+func (a *scenarioServer) roleBetweenAttempts() {
 	a.p.t.Helper()
 	eventually(a.p.t, a.name+": the attempt ends", func() error {
 		role, err := a.c.Do(context.Background(), "ROLE").Slice()
 		if err != nil || len(role) < 4 || role[3] != "connect" {
 			return fmt.Errorf("%v, %v", role, err)
 		}
-		a.p.note("%s [ROLE] → %v", a.name, role)
+		a.p.recordf("%s [ROLE] → %v", a.name, role)
 		return nil
 	})
 }
 
 func TestStaleReplicaLikeRedis(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		r := p.start("r", "--replica-serve-stale-data", "no", "--slowlog-log-slower-than", "-1")
 		r.do("SET", "k", "v")
 		r.do("REPLICAOF", "127.0.0.1", unusedPort())
@@ -151,36 +151,36 @@ func TestStaleReplicaLikeRedis(t *testing.T) {
 }
 
 func TestMinReplicasLikeRedis(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m, r := p.start("m", "--min-replicas-to-write", "1", "--min-replicas-max-lag", "2"), p.start("r")
 		m.do("SET", "k", "v")
 		m.do("GET", "k")
-		m.show()
-		r.follows(m)
-		m.synced(r)
-		m.until("replication", "min_slaves_good_slaves", "1")
+		m.recordReplication()
+		r.replicateFrom(m)
+		m.awaitReplicasSynced(r)
+		m.awaitField("replication", "min_slaves_good_slaves", "1")
 		m.do("SET", "k", "v")
-		m.synced(r)
-		m.show()
+		m.awaitReplicasSynced(r)
+		m.recordReplication()
 		m.do("CONFIG", "SET", "min-replicas-max-lag", "0")
 		m.do("CONFIG", "SET", "min-replicas-to-write", "5")
 		m.do("SET", "k", "v")
-		m.synced(r)
-		m.show()
+		m.awaitReplicasSynced(r)
+		m.recordReplication()
 	})
 }
 
 func TestBlockedClientsWhenTheRoleChanges(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m, r := p.start("m"), p.start("r")
 		replies := make(chan error, 1)
 		c := redis.NewClient(&redis.Options{Addr: r.addr, MaxRetries: -1, ReadTimeout: -1})
 		defer c.Close()
 		go func() { replies <- c.BLPop(context.Background(), 0, "q").Err() }()
-		r.until("clients", "blocked_clients", "1")
-		r.follows(m)
-		p.note("%v", <-replies)
-		m.synced(r)
-		r.until("clients", "blocked_clients", "0")
+		r.awaitField("clients", "blocked_clients", "1")
+		r.replicateFrom(m)
+		p.recordf("%v", <-replies)
+		m.awaitReplicasSynced(r)
+		r.awaitField("clients", "blocked_clients", "0")
 	})
 }

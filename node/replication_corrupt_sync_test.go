@@ -34,9 +34,9 @@ func textKey(key, value string) func([]byte, *rdb.Serializer) []byte {
 	}
 }
 
-// sized is an RDB with a length before it, marked one with a mark behind it.
-func sized(size int, file []byte) string { return fmt.Sprintf("$%d\r\n%s", size, file) }
-func marked(file []byte) string          { return "$EOF:" + someID + "\r\n" + string(file) + someID }
+// withLengthPrefix is an RDB with a length before it, marked one with a mark behind it.
+func withLengthPrefix(size int, file []byte) string { return fmt.Sprintf("$%d\r\n%s", size, file) }
+func withEOFMark(file []byte) string                { return "$EOF:" + someID + "\r\n" + string(file) + someID }
 
 // TestReplicaKeepsDataOnCorruptSync gives a replica RDBs that cannot be loaded, or whose checksum is wrong. Redis has dropped its
 // data by the time that it finds out, and ends.
@@ -48,20 +48,20 @@ func TestReplicaKeepsDataOnCorruptSync(t *testing.T) {
 	function := snapshotFile(t, func(dst []byte, _ *rdb.Serializer) []byte { return append(dst, 0xf5, 3, 'a', 'b', 'c') })
 	junk := bytes.Repeat([]byte("junk"), 1<<18)
 	for _, lie := range []struct{ name, answer string }{
-		{"a flipped bit", sized(len(file), flipped)},
-		{"a flipped bit, with a mark", marked(flipped)},
-		{"a cut stream", sized(len(file), file[:len(file)/2])},
-		{"too short a length", sized(len(file)-5, file)},
-		{"too great a length", sized(len(file)+4, append(slices.Clone(file), "junk"...))},
-		{"no end", marked(append(slices.Clone(file), junk...))[:1<<20]},
-		{"a broken library of functions", sized(len(function), function)},
-		{"no RDB", sized(20, []byte("this is not an RDB  "))},
+		{"a flipped bit", withLengthPrefix(len(file), flipped)},
+		{"a flipped bit, with a mark", withEOFMark(flipped)},
+		{"a cut stream", withLengthPrefix(len(file), file[:len(file)/2])},
+		{"too short a length", withLengthPrefix(len(file)-5, file)},
+		{"too great a length", withLengthPrefix(len(file)+4, append(slices.Clone(file), "junk"...))},
+		{"no end", withEOFMark(append(slices.Clone(file), junk...))[:1<<20]},
+		{"a broken library of functions", withLengthPrefix(len(function), function)},
+		{"no RDB", withLengthPrefix(20, []byte("this is not an RDB  "))},
 	} {
 		t.Run(lie.name, func(t *testing.T) {
 			t.Parallel()
 			r := newCorruptSyncReplica(t)
-			r.quietly("SET", "old", "v")
-			r.quietly("SAVE")
+			r.mustDo("SET", "old", "v")
+			r.mustDo("SAVE")
 			saved := r.saveFile(t)
 			again := r.serveSyncOnce(lie.answer)
 			if request := <-again; !strings.HasPrefix(request, "PSYNC "+r.info("replication")["master_replid"]) {
@@ -71,7 +71,7 @@ func TestReplicaKeepsDataOnCorruptSync(t *testing.T) {
 				if keys := r.c.Keys(t.Context(), "*").Val(); !slices.Equal(keys, []string{"old"}) {
 					t.Errorf("%s the replica has the keys %q, want only old", when, keys)
 				}
-				r.quietly("REPLICAOF", "NO", "ONE")
+				r.mustDo("REPLICAOF", "NO", "ONE")
 			}
 			if !bytes.Equal(r.saveFile(t), saved) {
 				t.Error("the file on disk is another one")
@@ -81,10 +81,10 @@ func TestReplicaKeepsDataOnCorruptSync(t *testing.T) {
 }
 
 // corruptSyncReplica is a replica whose master lies.
-type corruptSyncReplica struct{ *actor }
+type corruptSyncReplica struct{ *scenarioServer }
 
 func newCorruptSyncReplica(t *testing.T) corruptSyncReplica {
-	p := &play{t: t, kind: ours, ids: map[string]string{}}
+	p := &scenarioRun{t: t, kind: ourServer, ids: map[string]string{}}
 	return corruptSyncReplica{p.start("r")}
 }
 
@@ -106,7 +106,7 @@ func (r corruptSyncReplica) saveFile(t *testing.T) []byte {
 // the channel; it gets no answer.
 func (r corruptSyncReplica) serveSyncOnce(answer string) (again <-chan string) {
 	requests, lied := make(chan string, 1), false
-	r.follows(r.p.pretendMaster(func(conn net.Conn, rd *bufio.Reader, request string) {
+	r.replicateFrom(r.p.startFakeMaster(func(conn net.Conn, rd *bufio.Reader, request string) {
 		if !lied {
 			lied = true
 			_, _ = io.WriteString(conn, "+FULLRESYNC "+someID+" 1\r\n"+answer)

@@ -15,7 +15,7 @@ import (
 )
 
 func TestFailoverArgumentsLikeRedis(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m, r := p.start("m"), p.start("r")
 		lines := []string{
 			"FAILOVER ABORT", "FAILOVER TIMEOUT 0", "FAILOVER TIMEOUT -1", "FAILOVER TIMEOUT x", "FAILOVER TIMEOUT", "FAILOVER TO 127.0.0.1", "FAILOVER TO 127.0.0.1 x",
@@ -32,11 +32,11 @@ func TestFailoverArgumentsLikeRedis(t *testing.T) {
 			}
 		}
 		try(lines)
-		r.follows(m)
-		m.synced(r)
+		r.replicateFrom(m)
+		m.awaitReplicasSynced(r)
 		try(lines)
 		m.do("INFO", "nothing")
-		m.fields("replication", "master_failover_state", "connected_slaves")
+		m.recordInfoFields("replication", "master_failover_state", "connected_slaves")
 		r.do("FAILOVER")
 		r.do("FAILOVER", "ABORT")
 	})
@@ -46,16 +46,16 @@ func TestFailoverLikeRedis(t *testing.T) {
 	t.Parallel()
 	for _, how := range []string{"to any", "to one", "with a timeout"} {
 		t.Run(how, func(t *testing.T) {
-			comparePlays(t, func(p *play) {
+			compareScenario(t, func(p *scenarioRun) {
 				m, r, r2 := p.start("m"), p.start("r"), p.start("r2")
 				m.do("SET", "k", "v")
-				r.follows(m)
-				m.synced(r)
+				r.replicateFrom(m)
+				m.awaitReplicasSynced(r)
 				m.do("SET", "k", "v2")
-				m.synced(r)
+				m.awaitReplicasSynced(r)
 				if how == "to one" {
-					r2.follows(m)
-					m.synced(r, r2)
+					r2.replicateFrom(m)
+					m.awaitReplicasSynced(r, r2)
 				}
 				host, port := hostPort(p.t, r.addr)
 				switch how {
@@ -66,28 +66,28 @@ func TestFailoverLikeRedis(t *testing.T) {
 				default:
 					m.do("FAILOVER", "TIMEOUT", "60000")
 				}
-				m.until("replication", "role", "slave")
-				r.synced(m)
+				m.awaitField("replication", "role", "slave")
+				r.awaitReplicasSynced(m)
 				m.do("SET", "k", "x")
 				r.do("SET", "k", "v3")
-				r.synced(m)
+				r.awaitReplicasSynced(m)
 				if how == "to one" {
-					m.synced(r2) // now by way of m; it acknowledges once a second
+					m.awaitReplicasSynced(r2) // now by way of m; it acknowledges once a second
 				}
 				m.do("GET", "k")
-				m.show()
-				m.fields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
-				r.fields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
-				r.fields("replication", "role", "master_replid", "master_replid2", "master_repl_offset", "second_repl_offset", "master_failover_state")
+				m.recordReplication()
+				m.recordInfoFields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
+				r.recordInfoFields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
+				r.recordInfoFields("replication", "role", "master_replid", "master_replid2", "master_repl_offset", "second_repl_offset", "master_failover_state")
 			})
 		})
 	}
 }
 
-// stuck is a master with a replica that never catches up: it is played by hand and acknowledges nothing.
-func stuck(p *play) (*actor, *fakeReplica) {
+// masterWithStuckReplica is a master with a replica that never catches up: it is played by hand and acknowledges nothing.
+func masterWithStuckReplica(p *scenarioRun) (*scenarioServer, *fakeReplica) {
 	m := p.start("m", "--repl-diskless-sync", "no")
-	c := m.pretend()
+	c := m.connectFakeReplica()
 	c.ask("REPLCONF listening-port " + unusedPort() + " ip-address 127.0.0.1 capa psync2")
 	c.ask("PSYNC ? -1")
 	c.takeRDB()
@@ -105,14 +105,14 @@ func TestAbortedFailover(t *testing.T) {
 	t.Parallel()
 	for _, how := range []string{"aborted", "timed out"} {
 		t.Run(how, func(t *testing.T) {
-			comparePlays(t, func(p *play) {
-				m, _ := stuck(p)
+			compareScenario(t, func(p *scenarioRun) {
+				m, _ := masterWithStuckReplica(p)
 				if how == "aborted" {
 					m.do("FAILOVER")
 				} else {
 					m.do("FAILOVER", "TIMEOUT", "2000")
 				}
-				m.fields("replication", "master_failover_state", "role")
+				m.recordInfoFields("replication", "master_failover_state", "role")
 				m.do("FAILOVER")
 				m.do("PSYNC", "?", "-1")
 				m.do("SYNC")
@@ -124,30 +124,30 @@ func TestAbortedFailover(t *testing.T) {
 				done := make(chan error, 1)
 				go func() { done <- m.c.Set(context.Background(), "k", "waited", 0).Err() }()
 				if how == "aborted" {
-					m.until("clients", "blocked_clients", "1")
+					m.awaitField("clients", "blocked_clients", "1")
 					m.do("FAILOVER", "ABORT")
 				}
-				p.note("%v", <-done)
+				p.recordf("%v", <-done)
 				m.do("GET", "k")
-				m.fields("replication", "master_failover_state", "role")
-				m.fields("clients", "blocked_clients")
+				m.recordInfoFields("replication", "master_failover_state", "role")
+				m.recordInfoFields("clients", "blocked_clients")
 			})
 		})
 	}
 }
 
 func TestForcedFailover(t *testing.T) {
-	comparePlays(t, func(p *play) {
-		m, _ := stuck(p)
+	compareScenario(t, func(p *scenarioRun) {
+		m, _ := masterWithStuckReplica(p)
 		m.do("FAILOVER", "TO", "127.0.0.1", unusedPort(), "FORCE", "TIMEOUT", "100")
-		m.until("replication", "role", "slave")
+		m.awaitField("replication", "role", "slave")
 		// Nobody is there: it goes on trying until somebody ends it.
-		m.fields("replication", "master_failover_state", "master_link_status", "master_port")
+		m.recordInfoFields("replication", "master_failover_state", "master_link_status", "master_port")
 		m.do("PSYNC", "?", "-1")
 		m.do("REPLICAOF", "NO", "ONE")
 		m.do("FAILOVER")
 		m.do("FAILOVER", "ABORT")
-		m.fields("replication", "master_failover_state", "role")
+		m.recordInfoFields("replication", "master_failover_state", "role")
 		m.do("SET", "k", "v2")
 	})
 }
@@ -157,14 +157,14 @@ func TestForcedFailover(t *testing.T) {
 func TestFailoverLosesNothing(t *testing.T) {
 	testset.All.Only(t)
 	t.Parallel()
-	for _, s := range []struct{ a, b server }{{ours, ours}, {ours, real7}, {real7, ours}} {
+	for _, s := range []struct{ a, b serverKind }{{ourServer, ourServer}, {ourServer, realRedis70}, {realRedis70, ourServer}} {
 		t.Run(s.a.name+"-"+s.b.name, func(t *testing.T) {
 			t.Parallel()
 			ctx := context.Background()
 			addrs := []string{s.a.start(t, t.TempDir()), s.b.start(t, t.TempDir())}
 			clients := []*redis.Client{testClient(t, addrs[0]), testClient(t, addrs[1])}
 			replicaOf(t, clients[1], addrs[0])
-			inSync(t, clients[0], clients[1])
+			awaitInSync(t, clients[0], clients[1])
 
 			stop := make(chan struct{})
 			var acknowledged [2]int64
@@ -201,7 +201,7 @@ func TestFailoverLosesNothing(t *testing.T) {
 			}
 			close(stop)
 			writers.Wait()
-			inSync(t, clients[times%2], clients[1-times%2])
+			awaitInSync(t, clients[times%2], clients[1-times%2])
 			for w, want := range acknowledged {
 				for i, c := range clients {
 					if got, _ := c.Get(ctx, "count"+strconv.Itoa(w)).Int64(); got != want || want == 0 {

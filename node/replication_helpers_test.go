@@ -19,21 +19,21 @@ import (
 	"redislab/node/version"
 )
 
-// A play is a scenario that is run twice, on real servers and on ours. All that the servers say is
+// A scenarioRun is a scenario that is run twice, on real servers and on ours. All that the servers say is
 // written down with ports, IDs and figures that depend on the moment replaced by names, so
 // that the two transcripts can be compared word by word.
-type play struct {
-	t      testing.TB
-	kind   server
-	speaks version.Version
-	actors []*actor
-	ids    map[string]string
-	out    []string
+type scenarioRun struct {
+	t          testing.TB
+	kind       serverKind
+	speaks     version.Version
+	actors     []*scenarioServer
+	ids        map[string]string
+	transcript []string
 }
 
-// actor is one server of a play.
-type actor struct {
-	p    *play
+// scenarioServer is one server of a play.
+type scenarioServer struct {
+	p    *scenarioRun
 	name string
 	addr string
 	dir  string
@@ -44,13 +44,13 @@ type actor struct {
 }
 
 // compare runs the scenario on both kinds.
-func comparePlays(t *testing.T, scenario func(p *play)) {
+func compareScenario(t *testing.T, scenario func(p *scenarioRun)) {
 	t.Helper()
 	comparePlaysOf(t, version.Redis70, scenario)
 }
 
 // comparePlaysLater runs the scenario on each version after 7.0, real or recorded, and on nodes that speak it.
-func comparePlaysLater(t *testing.T, scenario func(p *play)) {
+func comparePlaysLater(t *testing.T, scenario func(p *scenarioRun)) {
 	t.Helper()
 	t.Parallel()
 	for _, v := range recording.Later() {
@@ -58,22 +58,22 @@ func comparePlaysLater(t *testing.T, scenario func(p *play)) {
 	}
 }
 
-func comparePlaysOf(t *testing.T, v version.Version, scenario func(p *play)) {
+func comparePlaysOf(t *testing.T, v version.Version, scenario func(p *scenarioRun)) {
 	t.Helper()
 	t.Parallel()
 	said := recording.OpenOf(t, v)
 	var want, got []string
 	t.Run("on", func(t *testing.T) {
 		if said.Live() {
-			t.Run("real", func(t *testing.T) { t.Parallel(); want = transcript(t, real7, v, scenario) })
+			t.Run("real", func(t *testing.T) { t.Parallel(); want = transcript(t, realRedis70, v, scenario) })
 		}
-		t.Run("ours", func(t *testing.T) { t.Parallel(); got = transcript(t, ours, v, scenario) })
+		t.Run("ours", func(t *testing.T) { t.Parallel(); got = transcript(t, ourServer, v, scenario) })
 	})
 	if t.Failed() {
 		return
 	}
 	if want == nil && said.Live() { // a run of ours alone
-		want = transcript(t, real7, v, scenario)
+		want = transcript(t, realRedis70, v, scenario)
 	}
 	want = said.List("transcript", func() []string { return want })
 	shown := 0
@@ -98,33 +98,33 @@ func comparePlaysOf(t *testing.T, v version.Version, scenario func(p *play)) {
 	}
 }
 
-func transcript(t *testing.T, kind server, v version.Version, scenario func(p *play)) []string {
+func transcript(t *testing.T, kind serverKind, v version.Version, scenario func(p *scenarioRun)) []string {
 	t.Helper()
-	p := &play{t: t, kind: kind, speaks: v, ids: map[string]string{}}
+	p := &scenarioRun{t: t, kind: kind, speaks: v, ids: map[string]string{}}
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("the play so far:\n%s", strings.Join(p.out, "\n"))
+			t.Logf("the play so far:\n%s", strings.Join(p.transcript, "\n"))
 		}
 	})
 	scenario(p)
-	return p.out
+	return p.transcript
 }
 
 // start brings a server up. Pings stay away: offsets are counted to the byte.
-func (p *play) start(name string, args ...string) *actor {
+func (p *scenarioRun) start(name string, args ...string) *scenarioServer {
 	p.t.Helper()
 	return p.startIn(name, p.t.TempDir(), args...)
 }
 
-func (p *play) startIn(name, dir string, args ...string) *actor {
+func (p *scenarioRun) startIn(name, dir string, args ...string) *scenarioServer {
 	p.t.Helper()
-	a := &actor{p: p, name: name, dir: dir, args: append([]string{"--repl-ping-replica-period", "3600"}, args...)}
-	if p.kind.name == ours.name {
+	a := &scenarioServer{p: p, name: name, dir: dir, args: append([]string{"--repl-ping-replica-period", "3600"}, args...)}
+	if p.kind.name == ourServer.name {
 		port := strconv.Itoa(freeport.For(p.t)) // one that it finds again when it restarts
-		a.node = nodeOf(p.t, p.speaks, dir, append(slices.Clone(a.args), "--port", port)...)
+		a.node = startNodeOfVersion(p.t, p.speaks, dir, append(slices.Clone(a.args), "--port", port)...)
 		a.addr = a.node.Addr().String()
 	} else {
-		a.addr = peerOf(p.t, p.speaks, dir, a.args...)
+		a.addr = startPeerOfVersion(p.t, p.speaks, dir, a.args...)
 	}
 	a.c = testClient(p.t, a.addr)
 	p.actors = append(p.actors, a)
@@ -132,14 +132,14 @@ func (p *play) startIn(name, dir string, args ...string) *actor {
 }
 
 // restart brings a server that ended up again, on the same port and folder.
-func (a *actor) restart() {
+func (a *scenarioServer) restart() {
 	a.p.t.Helper()
 	_, port := hostPort(a.p.t, a.addr)
-	if a.p.kind.name == ours.name {
-		a.node = nodeOf(a.p.t, a.p.speaks, a.dir, append(slices.Clone(a.args), "--port", port)...)
+	if a.p.kind.name == ourServer.name {
+		a.node = startNodeOfVersion(a.p.t, a.p.speaks, a.dir, append(slices.Clone(a.args), "--port", port)...)
 		return
 	}
-	path := recording.NeedOf(a.p.t, a.p.speaks)
+	path := recording.RequireServerOf(a.p.t, a.p.speaks)
 	number, err := strconv.Atoi(port)
 	if err != nil {
 		a.p.t.Fatal(err)
@@ -150,7 +150,7 @@ func (a *actor) restart() {
 }
 
 // kill ends a server as kill -9 does.
-func (a *actor) kill() {
+func (a *scenarioServer) kill() {
 	a.p.t.Helper()
 	if a.node != nil {
 		a.node.Kill()
@@ -167,18 +167,18 @@ func (a *actor) kill() {
 	if err != nil {
 		a.p.t.Fatal(err)
 	}
-	a.ended()
+	a.awaitExit()
 }
 
 // shutdown ends a server by SHUTDOWN.
-func (a *actor) shutdown(words ...any) {
+func (a *scenarioServer) shutdown(words ...any) {
 	a.p.t.Helper()
 	_ = a.c.Do(context.Background(), append([]any{"SHUTDOWN"}, words...)...)
-	a.ended()
+	a.awaitExit()
 }
 
-// ended waits until nobody listens any more.
-func (a *actor) ended() {
+// awaitExit waits until nobody listens any more.
+func (a *scenarioServer) awaitExit() {
 	a.p.t.Helper()
 	eventually(a.p.t, a.name+" ends", func() error {
 		conn, err := net.Dial("tcp", a.addr)
@@ -197,11 +197,11 @@ var (
 	hexID = regexp.MustCompile(`(?i)\b[0-9a-f]{40}\b`)
 	noID  = strings.Repeat("0", 40)
 	// Real Redis takes the lag between two clocks, of which one is a tick behind: it can be -1. Elsewhere -1 is not a moment.
-	moments = regexp.MustCompile(`\b(?:(lag=)-?|(master_last_io_seconds_ago:|master_sync_last_io_seconds_ago:|master_link_down_since_seconds:|rdb_last_bgsave_time_sec:))\d+`)
+	timingFieldsPattern = regexp.MustCompile(`\b(?:(lag=)-?|(master_last_io_seconds_ago:|master_sync_last_io_seconds_ago:|master_link_down_since_seconds:|rdb_last_bgsave_time_sec:))\d+`)
 )
 
-// plain replaces what differs from run to run.
-func (p *play) plain(text string) string {
+// normalize replaces what differs from run to run.
+func (p *scenarioRun) normalize(text string) string {
 	text = hexID.ReplaceAllStringFunc(text, func(id string) string {
 		if id == noID {
 			return "none"
@@ -217,25 +217,25 @@ func (p *play) plain(text string) string {
 		text = strings.ReplaceAll(text, port, "<"+a.name+">")
 	}
 	text = strings.ReplaceAll(text, unusedPort(), "<nobody>")
-	return moments.ReplaceAllString(text, "${1}${2}n")
+	return timingFieldsPattern.ReplaceAllString(text, "${1}${2}n")
 }
 
-func (p *play) note(format string, args ...any) {
-	p.out = append(p.out, p.plain(fmt.Sprintf(format, args...)))
+func (p *scenarioRun) recordf(format string, args ...any) {
+	p.transcript = append(p.transcript, p.normalize(fmt.Sprintf(format, args...)))
 }
 
 // do carries a command out and writes its reply down.
-func (a *actor) do(words ...any) any {
+func (a *scenarioServer) do(words ...any) any {
 	reply, err := a.c.Do(context.Background(), words...).Result()
 	if err != nil && !errors.Is(err, redis.Nil) {
 		reply = err
 	}
-	a.p.note("%s %v → %v", a.name, words, reply)
+	a.p.recordf("%s %v → %v", a.name, words, reply)
 	return reply
 }
 
-// quietly carries a command out that has to work.
-func (a *actor) quietly(words ...any) any {
+// mustDo carries a command out that has to work.
+func (a *scenarioServer) mustDo(words ...any) any {
 	a.p.t.Helper()
 	reply, err := a.c.Do(context.Background(), words...).Result()
 	if err != nil && !errors.Is(err, redis.Nil) {
@@ -244,11 +244,11 @@ func (a *actor) quietly(words ...any) any {
 	return reply
 }
 
-func (a *actor) info(section string) map[string]string { return info(a.p.t, a.c, section) }
+func (a *scenarioServer) info(section string) map[string]string { return info(a.p.t, a.c, section) }
 
-// show writes INFO replication and ROLE down. A difference of a block of memory in how long
+// recordReplication writes INFO replication and ROLE down. A difference of a block of memory in how long
 // a backlog is makes none: it starts where its size says.
-func (a *actor) show() {
+func (a *scenarioServer) recordReplication() {
 	fields := a.info("replication")
 	names := make([]string, 0, len(fields))
 	for name := range fields {
@@ -256,13 +256,13 @@ func (a *actor) show() {
 	}
 	slices.Sort(names)
 	for _, name := range names {
-		a.p.note("%s %s:%s", a.name, name, fields[name])
+		a.p.recordf("%s %s:%s", a.name, name, fields[name])
 	}
 	a.do("ROLE")
 }
 
-// fields writes fields of a section down, but how long something took.
-func (a *actor) fields(section string, names ...string) {
+// recordInfoFields writes fields of a section down, but how long something took.
+func (a *scenarioServer) recordInfoFields(section string, names ...string) {
 	have := a.info(section)
 	for _, name := range names {
 		value, ok := have[name]
@@ -272,27 +272,27 @@ func (a *actor) fields(section string, names ...string) {
 		if strings.HasSuffix(name, "_time_sec") && value != "-1" || ok && name == "aof_pending_bio_fsync" { // another fsync may begin at any moment
 			value = "n"
 		}
-		a.p.note("%s %s:%s", a.name, name, value)
+		a.p.recordf("%s %s:%s", a.name, name, value)
 	}
 }
 
-func (a *actor) follows(master *actor) {
+func (a *scenarioServer) replicateFrom(master *scenarioServer) {
 	a.p.t.Helper()
 	host, port := hostPort(a.p.t, master.addr)
 	a.do("REPLICAOF", host, port)
 }
 
-// synced waits until the replicas have all their master has, and the master knows.
-func (a *actor) synced(replicas ...*actor) {
+// awaitReplicasSynced waits until the replicas have all their master has, and the master knows.
+func (a *scenarioServer) awaitReplicasSynced(replicas ...*scenarioServer) {
 	a.p.t.Helper()
 	for _, r := range replicas {
-		inSync(a.p.t, a.c, r.c)
+		awaitInSync(a.p.t, a.c, r.c)
 	}
-	a.acked(len(replicas))
+	a.awaitAcks(len(replicas))
 }
 
-// acked waits until a master has heard from replicas that they have everything.
-func (a *actor) acked(replicas int) {
+// awaitAcks waits until a master has heard from replicas that they have everything.
+func (a *scenarioServer) awaitAcks(replicas int) {
 	a.p.t.Helper()
 	eventually(a.p.t, a.name+": the replicas' acknowledgements", func() error {
 		m := a.info("replication")
@@ -306,8 +306,8 @@ func (a *actor) acked(replicas int) {
 	})
 }
 
-// until waits for a field to have a value.
-func (a *actor) until(section, name, want string) {
+// awaitField waits for a field to have a value.
+func (a *scenarioServer) awaitField(section, name, want string) {
 	a.p.t.Helper()
 	eventually(a.p.t, a.name+": "+name, func() error {
 		if got := a.info(section)[name]; got != want {

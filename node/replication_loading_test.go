@@ -60,10 +60,10 @@ func TestCommandsWhileLoading(t *testing.T) {
 func TestFlushedReplicaHasNoHistory(t *testing.T) {
 	t.Parallel()
 	r := newCorruptSyncReplica(t)
-	sub := r.pretend()
+	sub := r.connectFakeReplica()
 	id := strings.Fields(sub.ask("PSYNC ? -1"))[1]
 	sub.takeRDB()
-	r.quietly("SET", "old", "v")
+	r.mustDo("SET", "old", "v")
 	var gone int
 	if _, err := fmt.Sscan(r.info("replication")["master_repl_offset"], &gone); err != nil {
 		t.Fatal(err)
@@ -72,14 +72,14 @@ func TestFlushedReplicaHasNoHistory(t *testing.T) {
 		dst = textKey("new", "v")(dst, s)
 		return rdb.AppendSet(rdb.AppendKey(dst, s, rdb.Meta{}, rdb.TypeSet, "s"), s, 2, slices.Values([]string{"twice", "twice"}))
 	})
-	if request := <-r.serveSyncOnce(sized(len(file), file)); request != "PSYNC ? -1" {
+	if request := <-r.serveSyncOnce(withLengthPrefix(len(file), file)); request != "PSYNC ? -1" {
 		t.Errorf("the replica offers what it has dropped: %s; want %q", request, "PSYNC ? -1")
 	}
-	r.quietly("REPLICAOF", "NO", "ONE")
+	r.mustDo("REPLICAOF", "NO", "ONE")
 	if keys := r.c.Keys(t.Context(), "*").Val(); len(keys) != 0 {
 		t.Errorf("the replica has the keys %q, want none", keys)
 	}
-	if got := r.pretend().ask(fmt.Sprintf("PSYNC %s %d", id, gone+1)); !strings.HasPrefix(got, "+FULLRESYNC") {
+	if got := r.connectFakeReplica().ask(fmt.Sprintf("PSYNC %s %d", id, gone+1)); !strings.HasPrefix(got, "+FULLRESYNC") {
 		t.Errorf("a replica with the old data is told %q, want the prefix %q", got, "+FULLRESYNC")
 	}
 }

@@ -10,32 +10,32 @@ func TestRestartedReplicaResumes(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name string
-		end  func(r *actor)
+		end  func(r *scenarioServer)
 	}{
-		{"saved", func(r *actor) { r.shutdown("SAVE") }},
-		{"not saved", func(r *actor) { r.shutdown("NOSAVE") }},
-		{"killed", func(r *actor) { r.kill() }},
+		{"saved", func(r *scenarioServer) { r.shutdown("SAVE") }},
+		{"not saved", func(r *scenarioServer) { r.shutdown("NOSAVE") }},
+		{"killed", func(r *scenarioServer) { r.kill() }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			comparePlays(t, func(p *play) {
+			compareScenario(t, func(p *scenarioRun) {
 				m := p.start("m")
 				host, port := hostPort(t, m.addr)
 				m.do("SET", "k", "1")
 				r := p.start("r", "--replicaof", host, port)
-				m.synced(r)
+				m.awaitReplicasSynced(r)
 				m.do("SET", "k", "2")
 				m.do("LPUSH", "l", "a", "b")
-				m.synced(r)
+				m.awaitReplicasSynced(r)
 				c.end(r)
-				m.until("replication", "connected_slaves", "0")
+				m.awaitField("replication", "connected_slaves", "0")
 				m.do("RPUSH", "l", "while away")
 				r.restart()
-				m.synced(r)
+				m.awaitReplicasSynced(r)
 				r.do("GET", "k")
 				r.do("LRANGE", "l", "0", "-1")
-				m.show()
-				r.show()
-				m.fields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
+				m.recordReplication()
+				r.recordReplication()
+				m.recordInfoFields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
 			})
 		})
 	}
@@ -47,42 +47,42 @@ func TestRestartedMasterTakesItsReplicasBack(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name string
-		end  func(m *actor)
+		end  func(m *scenarioServer)
 	}{
-		{"saved", func(m *actor) { m.shutdown("SAVE") }},
-		{"not saved", func(m *actor) { m.shutdown("NOSAVE") }},
-		{"killed", func(m *actor) { m.kill() }},
-		{"saved, then written to, then killed", func(m *actor) {
+		{"saved", func(m *scenarioServer) { m.shutdown("SAVE") }},
+		{"not saved", func(m *scenarioServer) { m.shutdown("NOSAVE") }},
+		{"killed", func(m *scenarioServer) { m.kill() }},
+		{"saved, then written to, then killed", func(m *scenarioServer) {
 			m.do("SAVE")
 			m.do("SET", "late", "1")
-			m.acked(1)
+			m.awaitAcks(1)
 			m.kill()
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			comparePlays(t, func(p *play) {
+			compareScenario(t, func(p *scenarioRun) {
 				// The replication's own file would be loaded otherwise.
 				m := p.start("m", "--repl-diskless-sync", "yes")
 				r := p.start("r")
 				m.do("SET", "k", "1")
-				r.follows(m)
-				m.synced(r)
+				r.replicateFrom(m)
+				m.awaitReplicasSynced(r)
 				m.do("SET", "k", "2")
-				m.synced(r)
+				m.awaitReplicasSynced(r)
 				c.end(m)
-				r.until("replication", "master_link_status", "down")
+				r.awaitField("replication", "master_link_status", "down")
 				m.restart()
-				m.synced(r)
+				m.awaitReplicasSynced(r)
 				m.do("SET", "k", "3")
-				m.synced(r)
+				m.awaitReplicasSynced(r)
 				r.do("GET", "k")
 				m.do("DBSIZE")
 				r.do("DBSIZE")
 				m.do("EXISTS", "late")
 				r.do("EXISTS", "late")
-				m.fields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
-				r.fields("replication", "second_repl_offset", "master_replid2")
-				m.fields("replication", "second_repl_offset")
+				m.recordInfoFields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
+				r.recordInfoFields("replication", "second_repl_offset", "master_replid2")
+				m.recordInfoFields("replication", "second_repl_offset")
 			})
 		})
 	}
@@ -91,27 +91,27 @@ func TestRestartedMasterTakesItsReplicasBack(t *testing.T) {
 // TestKeysExpiredWhileTheMasterWasDown are unknown to the restarted master, but replicas that go on from where they
 // were still have them: they hear of it.
 func TestKeysExpiredWhileTheMasterWasDown(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m, r := p.start("m"), p.start("r")
 		m.do("DEBUG", "SET-ACTIVE-EXPIRE", "0")
 		m.do("SET", "stays", "1")
 		m.do("SET", "gone", "x", "PX", "1")
-		m.quietly("SELECT", "5")
+		m.mustDo("SELECT", "5")
 		m.do("SET", "gone too", "x", "PX", "1")
-		r.follows(m)
-		m.synced(r)
+		r.replicateFrom(m)
+		m.awaitReplicasSynced(r)
 		m.shutdown("SAVE")
-		r.until("replication", "master_link_status", "down")
-		r.until("keyspace", "db5", "keys=1,expires=1,avg_ttl=0")
+		r.awaitField("replication", "master_link_status", "down")
+		r.awaitField("keyspace", "db5", "keys=1,expires=1,avg_ttl=0")
 		m.restart()
-		m.synced(r)
+		m.awaitReplicasSynced(r)
 		m.do("DBSIZE")
 		r.do("DBSIZE")
-		r.fields("keyspace", "db0", "db5")
-		m.fields("keyspace", "db0", "db5")
-		m.fields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
-		m.fields("persistence", "rdb_last_load_keys_expired", "rdb_last_load_keys_loaded")
-		m.fields("replication", "master_repl_offset", "second_repl_offset", "repl_backlog_first_byte_offset", "repl_backlog_histlen")
-		r.fields("replication", "master_repl_offset", "second_repl_offset")
+		r.recordInfoFields("keyspace", "db0", "db5")
+		m.recordInfoFields("keyspace", "db0", "db5")
+		m.recordInfoFields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
+		m.recordInfoFields("persistence", "rdb_last_load_keys_expired", "rdb_last_load_keys_loaded")
+		m.recordInfoFields("replication", "master_repl_offset", "second_repl_offset", "repl_backlog_first_byte_offset", "repl_backlog_histlen")
+		r.recordInfoFields("replication", "master_repl_offset", "second_repl_offset")
 	})
 }

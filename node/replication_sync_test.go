@@ -19,7 +19,7 @@ import (
 )
 
 // freeze stops a server as SIGSTOP does; thaw lets it go on. What arrives meanwhile is found in one go.
-func (a *actor) freeze() {
+func (a *scenarioServer) freeze() {
 	if a.node != nil {
 		a.node.Pause()
 		return
@@ -34,7 +34,7 @@ func (a *actor) freeze() {
 	}
 }
 
-func (a *actor) thaw() {
+func (a *scenarioServer) thaw() {
 	if a.node != nil {
 		a.node.Resume()
 		return
@@ -44,8 +44,8 @@ func (a *actor) thaw() {
 	}
 }
 
-// inState waits until replica number i is in a state.
-func (a *actor) inState(i int, state string) {
+// awaitReplicaState waits until replica number i is in a state.
+func (a *scenarioServer) awaitReplicaState(i int, state string) {
 	a.p.t.Helper()
 	eventually(a.p.t, fmt.Sprintf("%s: replica %d", a.name, i), func() error {
 		if line := a.info("replication")["slave"+strconv.Itoa(i)]; !strings.Contains(line, "state="+state+",") {
@@ -55,10 +55,10 @@ func (a *actor) inState(i int, state string) {
 	})
 }
 
-// bulky fills a server with more than sockets can hold, which is some 10 MB.
-func (a *actor) bulky() {
-	a.quietly("CONFIG", "SET", "rdbcompression", "no")
-	a.quietly("DEBUG", "POPULATE", "200", "key", "100000")
+// fillBeyondSocketBuffers fills a server with more than sockets can hold, which is some 10 MB.
+func (a *scenarioServer) fillBeyondSocketBuffers() {
+	a.mustDo("CONFIG", "SET", "rdbcompression", "no")
+	a.mustDo("DEBUG", "POPULATE", "200", "key", "100000")
 }
 
 func TestTwoReplicasShareOneSnapshot(t *testing.T) {
@@ -79,57 +79,57 @@ func TestTwoReplicasShareOneSnapshot(t *testing.T) {
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			comparePlays(t, func(p *play) {
+			compareScenario(t, func(p *scenarioRun) {
 				m := p.start("m", c.args...)
 				m.do("SET", "k", "v")
-				one, two := m.pretend(), m.pretend()
+				one, two := m.connectFakeReplica(), m.connectFakeReplica()
 				one.ask("REPLCONF capa eof capa psync2")
 				two.ask("REPLCONF capa eof capa psync2")
 				m.freeze()
 				one.send("PSYNC ? -1\r\n")
 				two.send("PSYNC ? -1\r\n")
 				m.thaw()
-				p.note("%s", one.line())
-				p.note("%s", two.line())
+				p.recordf("%s", one.readLine())
+				p.recordf("%s", two.readLine())
 				// Only together do they get it all: the slowest sets the pace.
 				size := len(one.takeRDB())
-				p.note("both get the same file: %v", size == len(two.takeRDB()))
-				m.quietly("SET", "k", "v2")
-				p.note("%q", one.streamUntil("v2"))
-				p.note("%q", two.streamUntil("v2"))
-				m.fields("stats", "sync_full", "total_forks")
+				p.recordf("both get the same file: %v", size == len(two.takeRDB()))
+				m.mustDo("SET", "k", "v2")
+				p.recordf("%q", one.streamUntil("v2"))
+				p.recordf("%q", two.streamUntil("v2"))
+				m.recordInfoFields("stats", "sync_full", "total_forks")
 			})
 		})
 	}
 }
 
 func TestLateReplicaWaitsForTheNextSnapshot(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m", "--repl-diskless-sync", "yes")
-		m.bulky()
-		one, two := m.pretend(), m.pretend()
+		m.fillBeyondSocketBuffers()
+		one, two := m.connectFakeReplica(), m.connectFakeReplica()
 		one.ask("REPLCONF capa eof capa psync2")
 		two.ask("REPLCONF capa eof capa psync2")
 		one.ask("PSYNC ? -1")
 		two.send("PSYNC ? -1\r\n")
-		m.until("replication", "connected_slaves", "2")
-		m.inState(0, "wait_bgsave")
-		m.inState(1, "wait_bgsave")
+		m.awaitField("replication", "connected_slaves", "2")
+		m.awaitReplicaState(0, "wait_bgsave")
+		m.awaitReplicaState(1, "wait_bgsave")
 		m.do("BGSAVE")
 		m.do("SAVE")
-		m.fields("persistence", "rdb_bgsave_in_progress")
+		m.recordInfoFields("persistence", "rdb_bgsave_in_progress")
 		// A word now and then keeps it from giving up.
 		if b, err := two.r.ReadByte(); b != '\n' || err != nil {
 			p.t.Errorf("got %q, %v, want a newline", b, err)
 		}
-		m.quietly("SET", "meanwhile", "1")
+		m.mustDo("SET", "meanwhile", "1")
 		first := len(one.takeRDB())
-		p.note("%s", two.line())
-		p.note("the second one is larger: %v", len(two.takeRDB()) > first)
-		m.quietly("SET", "k", "v2")
-		p.note("%q", one.streamUntil("v2"))
-		p.note("%q", two.streamUntil("v2"))
-		m.fields("stats", "sync_full", "total_forks")
+		p.recordf("%s", two.readLine())
+		p.recordf("the second one is larger: %v", len(two.takeRDB()) > first)
+		m.mustDo("SET", "k", "v2")
+		p.recordf("%q", one.streamUntil("v2"))
+		p.recordf("%q", two.streamUntil("v2"))
+		m.recordInfoFields("stats", "sync_full", "total_forks")
 	})
 }
 
@@ -137,23 +137,23 @@ func TestReplicaDisconnectsDuringSync(t *testing.T) {
 	t.Parallel()
 	for _, diskless := range []string{"yes", "no"} {
 		t.Run("diskless "+diskless, func(t *testing.T) {
-			comparePlays(t, func(p *play) {
+			compareScenario(t, func(p *scenarioRun) {
 				m, r := p.start("m", "--repl-diskless-sync", diskless), p.start("r")
-				m.bulky()
-				c := m.pretend()
+				m.fillBeyondSocketBuffers()
+				c := m.connectFakeReplica()
 				c.ask("REPLCONF capa eof capa psync2")
 				c.ask("PSYNC ? -1")
-				c.line() // the snapshot has begun to flow
+				c.readLine() // the snapshot has begun to flow
 				c.Close()
-				m.until("replication", "connected_slaves", "0")
-				m.saved()
-				m.fields("persistence", "rdb_last_bgsave_status")
-				r.follows(m)
-				m.synced(r)
-				p.note("same data: %v", fmt.Sprint(m.quietly("DEBUG", "DIGEST")) == fmt.Sprint(r.quietly("DEBUG", "DIGEST")))
-				m.fields("stats", "sync_full")
-				m.fields("persistence", "rdb_saves", "rdb_changes_since_last_save")
-				p.note("time known: %v", m.info("persistence")["rdb_last_bgsave_time_sec"] != "-1")
+				m.awaitField("replication", "connected_slaves", "0")
+				m.awaitBgsave()
+				m.recordInfoFields("persistence", "rdb_last_bgsave_status")
+				r.replicateFrom(m)
+				m.awaitReplicasSynced(r)
+				p.recordf("same data: %v", fmt.Sprint(m.mustDo("DEBUG", "DIGEST")) == fmt.Sprint(r.mustDo("DEBUG", "DIGEST")))
+				m.recordInfoFields("stats", "sync_full")
+				m.recordInfoFields("persistence", "rdb_saves", "rdb_changes_since_last_save")
+				p.recordf("time known: %v", m.info("persistence")["rdb_last_bgsave_time_sec"] != "-1")
 			})
 		})
 	}
@@ -164,20 +164,20 @@ func TestSlowReplicaOverItsLimit(t *testing.T) {
 	t.Parallel()
 	for _, when := range []string{"during the sync", "online"} {
 		t.Run(when, func(t *testing.T) {
-			comparePlays(t, func(p *play) {
+			compareScenario(t, func(p *scenarioRun) {
 				m := p.start("m", "--repl-diskless-sync", "no", "--client-output-buffer-limit", "replica 2mb 0 0")
-				c := m.pretend()
+				c := m.connectFakeReplica()
 				if when == "during the sync" {
-					m.bulky()
+					m.fillBeyondSocketBuffers()
 					c.ask("PSYNC ? -1")
-					m.inState(0, "send_bulk")
+					m.awaitReplicaState(0, "send_bulk")
 				} else {
 					c.ask("PSYNC ? -1")
 					c.takeRDB()
-					m.inState(0, "online")
+					m.awaitReplicaState(0, "online")
 				}
 				eventually(p.t, "the replica is dropped", func() error {
-					m.quietly("SET", "k", strings.Repeat("x", 500_000))
+					m.mustDo("SET", "k", strings.Repeat("x", 500_000))
 					if m.info("replication")["connected_slaves"] != "0" {
 						return errors.New("it is still there")
 					}
@@ -192,42 +192,42 @@ func TestSlowReplicaOverItsLimit(t *testing.T) {
 func TestSilentLinksTimeOut(t *testing.T) {
 	t.Parallel()
 	t.Run("by the replica", func(t *testing.T) {
-		comparePlays(t, func(p *play) {
+		compareScenario(t, func(p *scenarioRun) {
 			m, r := p.start("m"), p.start("r", "--repl-timeout", "2")
-			r.follows(m)
-			m.synced(r)
-			m.until("stats", "sync_partial_ok", "1") // the master never pings: it came back
-			m.synced(r)
-			m.fields("stats", "sync_full")
+			r.replicateFrom(m)
+			m.awaitReplicasSynced(r)
+			m.awaitField("stats", "sync_partial_ok", "1") // the master never pings: it came back
+			m.awaitReplicasSynced(r)
+			m.recordInfoFields("stats", "sync_full")
 		})
 	})
 	t.Run("by the master", func(t *testing.T) {
-		comparePlays(t, func(p *play) {
+		compareScenario(t, func(p *scenarioRun) {
 			m := p.start("m", "--repl-timeout", "2")
-			c := m.pretend()
+			c := m.connectFakeReplica()
 			c.ask("PSYNC ? -1")
 			c.takeRDB()
 			_, err := io.ReadAll(c.r)
-			p.note("%v", err)
-			m.until("replication", "connected_slaves", "0")
+			p.recordf("%v", err)
+			m.awaitField("replication", "connected_slaves", "0")
 		})
 	})
 	t.Run("during a diskless sync", func(t *testing.T) {
-		comparePlays(t, func(p *play) {
+		compareScenario(t, func(p *scenarioRun) {
 			m := p.start("m", "--repl-timeout", "2", "--repl-diskless-sync", "yes")
-			m.bulky()
-			c := m.pretend()
+			m.fillBeyondSocketBuffers()
+			c := m.connectFakeReplica()
 			c.ask("REPLCONF capa eof")
 			c.ask("PSYNC ? -1")
-			m.inState(0, "wait_bgsave")
-			m.until("replication", "connected_slaves", "0")
-			m.saved()
+			m.awaitReplicaState(0, "wait_bgsave")
+			m.awaitField("replication", "connected_slaves", "0")
+			m.awaitBgsave()
 		})
 	})
 }
 
-// pretendMaster answers the handshake of replicas; then serve has the connection.
-func (p *play) pretendMaster(serve func(conn net.Conn, r *bufio.Reader, request string)) *actor {
+// startFakeMaster answers the handshake of replicas; then serve has the connection.
+func (p *scenarioRun) startFakeMaster(serve func(conn net.Conn, r *bufio.Reader, request string)) *scenarioServer {
 	p.t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -242,16 +242,16 @@ func (p *play) pretendMaster(serve func(conn net.Conn, r *bufio.Reader, request 
 			if err != nil {
 				return
 			}
-			p.handshake(conn, serve)
+			p.answerHandshake(conn, serve)
 			conn.Close()
 		}
 	}()
-	a := &actor{p: p, name: "pretended", addr: ln.Addr().String()}
+	a := &scenarioServer{p: p, name: "pretended", addr: ln.Addr().String()}
 	p.actors = append(p.actors, a)
 	return a
 }
 
-func (p *play) handshake(conn net.Conn, serve func(conn net.Conn, r *bufio.Reader, request string)) {
+func (p *scenarioRun) answerHandshake(conn net.Conn, serve func(conn net.Conn, r *bufio.Reader, request string)) {
 	_ = conn.SetDeadline(time.Now().Add(testTimeout))
 	r := bufio.NewReader(conn)
 	for {
@@ -290,32 +290,32 @@ func TestReplicaInTheMiddleOfItsSync(t *testing.T) {
 	t.Parallel()
 	for _, head := range []string{"", "\n\n$1000\r\nREDIS0010", "$EOF:" + someID + "\r\nREDIS0010"} {
 		t.Run(head, func(t *testing.T) {
-			comparePlays(t, func(p *play) {
+			compareScenario(t, func(p *scenarioRun) {
 				r := p.start("r")
 				r.do("SET", "old", "v")
 				gate := make(chan struct{})
-				m := p.pretendMaster(func(conn net.Conn, _ *bufio.Reader, request string) {
+				m := p.startFakeMaster(func(conn net.Conn, _ *bufio.Reader, request string) {
 					fmt.Fprintf(conn, "+FULLRESYNC %s 77\r\n%s", someID, head)
 					<-gate
 				})
 				defer close(gate)
-				r.follows(m)
-				r.until("replication", "master_sync_in_progress", "1")
+				r.replicateFrom(m)
+				r.awaitField("replication", "master_sync_in_progress", "1")
 				if head != "" {
-					r.until("replication", "master_sync_read_bytes", "9")
+					r.awaitField("replication", "master_sync_read_bytes", "9")
 				}
-				r.show()
+				r.recordReplication()
 				r.do("GET", "old")
 				r.do("CONFIG", "SET", "replica-serve-stale-data", "no")
 				r.do("GET", "old")
-				c := r.pretend()
+				c := r.connectFakeReplica()
 				c.ask("PSYNC ? -1")
 				r.do("FAILOVER")
 				// Called off, it is the master it was, with its data and a new ID.
 				r.do("REPLICAOF", "NO", "ONE")
 				r.do("GET", "old")
-				r.fields("replication", "role", "master_repl_offset", "second_repl_offset")
-				r.files()
+				r.recordInfoFields("replication", "role", "master_repl_offset", "second_repl_offset")
+				r.recordFileNames()
 			})
 		})
 	}
@@ -323,39 +323,39 @@ func TestReplicaInTheMiddleOfItsSync(t *testing.T) {
 
 // TestSubReplicasDuringASync reports how long those below stay connected while their master gets another data set.
 func TestSubReplicasDuringASync(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		r, sub := p.start("r"), p.start("sub")
 		r.do("SET", "old", "v")
-		sub.follows(r)
-		r.synced(sub)
+		sub.replicateFrom(r)
+		r.awaitReplicasSynced(sub)
 		gate := make(chan struct{})
-		m := p.pretendMaster(func(conn net.Conn, _ *bufio.Reader, request string) {
+		m := p.startFakeMaster(func(conn net.Conn, _ *bufio.Reader, request string) {
 			fmt.Fprintf(conn, "+FULLRESYNC %s 77\r\n$1000\r\nREDIS0010", someID)
 			<-gate
 		})
 		defer close(gate)
-		r.follows(m)
-		r.until("replication", "master_sync_read_bytes", "9")
-		r.fields("replication", "connected_slaves", "repl_backlog_active", "master_replid", "master_repl_offset")
+		r.replicateFrom(m)
+		r.awaitField("replication", "master_sync_read_bytes", "9")
+		r.recordInfoFields("replication", "connected_slaves", "repl_backlog_active", "master_replid", "master_repl_offset")
 		sub.do("GET", "old")
-		sub.fields("replication", "master_link_status") // nothing has changed for it so far
+		sub.recordInfoFields("replication", "master_link_status") // nothing has changed for it so far
 		r.do("REPLICAOF", "NO", "ONE")
-		r.synced(sub)
-		r.fields("stats", "sync_full", "sync_partial_ok")
+		r.awaitReplicasSynced(sub)
+		r.recordInfoFields("stats", "sync_full", "sync_partial_ok")
 	})
 }
 
 // TestRawAcknowledgements asks a replica how far it is.
 func TestRawAcknowledgements(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		source, r := p.start("source"), p.start("r")
 		source.do("SET", "k", "v")
-		conn := source.pretend()
+		conn := source.connectFakeReplica()
 		conn.ask("PSYNC ? -1")
 		rdb := conn.takeRDB()
 		conn.Close()
 		acks := make(chan string)
-		m := p.pretendMaster(func(conn net.Conn, rd *bufio.Reader, request string) {
+		m := p.startFakeMaster(func(conn net.Conn, rd *bufio.Reader, request string) {
 			fmt.Fprintf(conn, "+FULLRESYNC %s 1000\r\n$%d\r\n%s", someID, len(rdb), rdb)
 			next := func(want string) {
 				for {
@@ -380,13 +380,13 @@ func TestRawAcknowledgements(t *testing.T) {
 			next(fmt.Sprintf("REPLCONF ACK %d", 1014+37+15+27+27+14))
 			_, _ = rd.ReadByte()
 		})
-		r.follows(m)
-		p.note("%s", <-acks)
-		p.note("%s", <-acks)
-		p.note("%s", <-acks)
-		p.note("%s", <-acks)
+		r.replicateFrom(m)
+		p.recordf("%s", <-acks)
+		p.recordf("%s", <-acks)
+		p.recordf("%s", <-acks)
+		p.recordf("%s", <-acks)
 		r.do("GET", "b")
-		r.fields(
+		r.recordInfoFields(
 			"replication",
 			"master_replid",
 			"master_repl_offset",
@@ -411,7 +411,7 @@ func TestUnusualAnswersToPsync(t *testing.T) {
 		{"no RDB", "+FULLRESYNC " + someID + " 1\r\nhello\r\n"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			comparePlays(t, func(p *play) {
+			compareScenario(t, func(p *scenarioRun) {
 				r := p.start("r")
 				r.do("SET", "old", "v")
 				requests := make(chan string, 100)
@@ -420,7 +420,7 @@ func TestUnusualAnswersToPsync(t *testing.T) {
 					requests <- request
 					return asked.Add(1) >= 3
 				}
-				m := p.pretendMaster(func(conn net.Conn, rd *bufio.Reader, request string) {
+				m := p.startFakeMaster(func(conn net.Conn, rd *bufio.Reader, request string) {
 					if last := note(request); last { // no answer: what is looked at below is in rest
 						_, _ = rd.ReadByte()
 						return
@@ -433,11 +433,11 @@ func TestUnusualAnswersToPsync(t *testing.T) {
 						note(strings.Join(words, " "))
 					}
 				})
-				r.follows(m)
+				r.replicateFrom(m)
 				for range 3 { // as long as nothing was loaded, the next PSYNC offers what the first one did
-					p.note("%s", <-requests)
+					p.recordf("%s", <-requests)
 				}
-				r.fields("replication", "role", "master_link_status")
+				r.recordInfoFields("replication", "role", "master_link_status")
 				r.do("REPLICAOF", "NO", "ONE")
 				r.do("PING")
 			})
@@ -454,9 +454,9 @@ func TestLogOfFailedSyncsLikeRedis(t *testing.T) {
 		{"+FULLRESYNC " + someID + " 1\r\n-ERR no memory\r\n", "MASTER aborted replication with an error: ERR no memory"},
 	} {
 		t.Run(c.want, func(t *testing.T) {
-			comparePlays(t, func(p *play) {
+			compareScenario(t, func(p *scenarioRun) {
 				r := p.start("r", "--logfile", "log")
-				r.follows(p.pretendMaster(func(conn net.Conn, _ *bufio.Reader, _ string) {
+				r.replicateFrom(p.startFakeMaster(func(conn net.Conn, _ *bufio.Reader, _ string) {
 					_, _ = io.WriteString(conn, c.answer)
 				}))
 				eventually(p.t, "the log says why", func() error {
@@ -477,20 +477,20 @@ func TestLogOfFailedSyncsLikeRedis(t *testing.T) {
 func TestChainedReplicaKeepsTheDatabase(t *testing.T) {
 	testset.All.Only(t)
 	t.Parallel()
-	p := &play{t: t, kind: ours, ids: map[string]string{}}
+	p := &scenarioRun{t: t, kind: ourServer, ids: map[string]string{}}
 	m, r, s := p.start("m"), p.start("r"), p.start("s")
-	r.follows(m)
-	m.synced(r)
-	m.quietly("SELECT", "3")
-	m.quietly("SET", "k", "1")
-	m.synced(r)
-	s.follows(r)
-	r.synced(s)
-	m.quietly("SET", "k", "2")
-	m.synced(r)
-	r.synced(s)
-	s.quietly("SELECT", "3")
-	if got := s.quietly("GET", "k"); got != "2" {
+	r.replicateFrom(m)
+	m.awaitReplicasSynced(r)
+	m.mustDo("SELECT", "3")
+	m.mustDo("SET", "k", "1")
+	m.awaitReplicasSynced(r)
+	s.replicateFrom(r)
+	r.awaitReplicasSynced(s)
+	m.mustDo("SET", "k", "2")
+	m.awaitReplicasSynced(r)
+	r.awaitReplicasSynced(s)
+	s.mustDo("SELECT", "3")
+	if got := s.mustDo("GET", "k"); got != "2" {
 		t.Errorf("the replica's replica has %v in database 3, want 2", got)
 	}
 }

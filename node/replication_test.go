@@ -15,21 +15,21 @@ import (
 	"redislab/node/testset"
 )
 
-// server is one end of a replication test: ours or the real one.
-type server struct {
+// serverKind is one end of a replication test: ours or the real one.
+type serverKind struct {
 	name  string
 	start func(t testing.TB, dir string, args ...string) (addr string)
 }
 
 var (
-	ours = server{"ours", func(t testing.TB, dir string, args ...string) string {
+	ourServer = serverKind{"ours", func(t testing.TB, dir string, args ...string) string {
 		return testNodeIn(t, dir, args...).Addr().String()
 	}}
-	real7 = server{"real", func(t testing.TB, dir string, args ...string) string { return redisPeer(t, dir, args...) }}
+	realRedis70 = serverKind{"real", func(t testing.TB, dir string, args ...string) string { return redisPeer(t, dir, args...) }}
 )
 
-// pairings are all combinations of masters and replicas.
-var pairings = []struct{ master, replica server }{{ours, ours}, {ours, real7}, {real7, ours}}
+// masterReplicaPairs are all combinations of masters and replicas.
+var masterReplicaPairs = []struct{ master, replica serverKind }{{ourServer, ourServer}, {ourServer, realRedis70}, {realRedis70, ourServer}}
 
 func hostPort(t testing.TB, addr string) (string, string) {
 	t.Helper()
@@ -53,18 +53,18 @@ func replicaOf(t testing.TB, c *redis.Client, master string) {
 func TestFullAndPartialResync(t *testing.T) {
 	testset.All.Only(t)
 	t.Parallel()
-	for _, p := range pairings {
+	for _, p := range masterReplicaPairs {
 		for _, diskless := range []string{"yes", "no"} {
 			t.Run(p.master.name+"-to-"+p.replica.name+"/diskless-"+diskless, func(t *testing.T) {
 				ctx := context.Background()
 				ma := p.master.start(t, t.TempDir(), "--repl-diskless-sync", diskless)
 				ra := p.replica.start(t, t.TempDir())
 				master, replica := testClient(t, ma), testClient(t, ra)
-				allTypes(t, master)
+				fillAllTypes(t, master)
 				replica.Set(ctx, "stale", "x", 0)
 				replicaOf(t, replica, ma)
-				inSync(t, master, replica)
-				sameData(t, ma, ra)
+				awaitInSync(t, master, replica)
+				checkSameData(t, ma, ra)
 
 				// The stream: writes after the snapshot, in several databases, as a
 				// transaction, with relative expiry.
@@ -77,8 +77,8 @@ func TestFullAndPartialResync(t *testing.T) {
 				master.Do(ctx, "SPOP", "set:large", "5")
 				master.Do(ctx, "SET", "ttl", "v", "EX", "1000")
 				master.Do(ctx, "INCRBYFLOAT", "float", "1.5")
-				inSync(t, master, replica)
-				sameData(t, ma, ra)
+				awaitInSync(t, master, replica)
+				checkSameData(t, ma, ra)
 
 				// A link that breaks goes on where it stopped.
 				before := info(t, master, "stats")
@@ -94,8 +94,8 @@ func TestFullAndPartialResync(t *testing.T) {
 					}
 					return nil
 				})
-				inSync(t, master, replica)
-				sameData(t, ma, ra)
+				awaitInSync(t, master, replica)
+				checkSameData(t, ma, ra)
 			})
 		}
 	}
@@ -105,28 +105,28 @@ func TestFullAndPartialResync(t *testing.T) {
 // ID makes it partial.
 func TestPromotedReplicaServesPartialResync(t *testing.T) {
 	t.Parallel()
-	for _, s := range []struct{ master, first, second server }{
-		{ours, ours, ours}, {ours, real7, ours}, {real7, ours, real7}, {real7, ours, ours},
+	for _, s := range []struct{ master, first, second serverKind }{
+		{ourServer, ourServer, ourServer}, {ourServer, realRedis70, ourServer}, {realRedis70, ourServer, realRedis70}, {realRedis70, ourServer, ourServer},
 	} {
 		t.Run(s.master.name+"-"+s.first.name+"-"+s.second.name, func(t *testing.T) {
 			ctx := context.Background()
 			ma := s.master.start(t, t.TempDir())
 			fa, sa := s.first.start(t, t.TempDir()), s.second.start(t, t.TempDir())
 			master, first, second := testClient(t, ma), testClient(t, fa), testClient(t, sa)
-			allTypes(t, master)
+			fillAllTypes(t, master)
 			replicaOf(t, first, ma)
 			replicaOf(t, second, ma)
-			inSync(t, master, first)
-			inSync(t, master, second)
+			awaitInSync(t, master, first)
+			awaitInSync(t, master, second)
 			master.Set(ctx, "last", "1", 0)
-			inSync(t, master, first)
-			inSync(t, master, second)
+			awaitInSync(t, master, first)
+			awaitInSync(t, master, second)
 			old := info(t, master, "replication")["master_replid"]
 			first.Do(ctx, "REPLICAOF", "NO", "ONE")
 			replicaOf(t, second, fa)
 			first.Set(ctx, "by-the-new-master", "1", 0)
-			inSync(t, first, second)
-			sameData(t, fa, sa)
+			awaitInSync(t, first, second)
+			checkSameData(t, fa, sa)
 			got := info(t, first, "replication")
 			if got["master_replid2"] != old || got["master_replid"] == old {
 				t.Errorf("IDs after the promotion: %s and %s, the old one was %s; want a new ID and then the old one", got["master_replid"], got["master_replid2"], old)
@@ -141,24 +141,24 @@ func TestPromotedReplicaServesPartialResync(t *testing.T) {
 // TestChainedReplica hangs a replica on a replica.
 func TestChainedReplica(t *testing.T) {
 	t.Parallel()
-	for _, s := range []struct{ a, b, c server }{{ours, ours, ours}, {real7, ours, real7}, {ours, real7, ours}} {
+	for _, s := range []struct{ a, b, c serverKind }{{ourServer, ourServer, ourServer}, {realRedis70, ourServer, realRedis70}, {ourServer, realRedis70, ourServer}} {
 		t.Run(s.a.name+"-"+s.b.name+"-"+s.c.name, func(t *testing.T) {
 			ctx := context.Background()
 			aa, ba, ca := s.a.start(t, t.TempDir()), s.b.start(t, t.TempDir()), s.c.start(t, t.TempDir())
 			a, b, c := testClient(t, aa), testClient(t, ba), testClient(t, ca)
-			allTypes(t, a)
+			fillAllTypes(t, a)
 			replicaOf(t, b, aa)
-			inSync(t, a, b)
+			awaitInSync(t, a, b)
 			replicaOf(t, c, ba)
-			inSync(t, a, c)
+			awaitInSync(t, a, c)
 			a.Set(ctx, "k", "v", 0)
 			a.TxPipelined(ctx, func(p redis.Pipeliner) error {
 				p.Incr(ctx, "n")
 				p.Incr(ctx, "n")
 				return nil
 			})
-			inSync(t, a, c)
-			sameData(t, aa, ca)
+			awaitInSync(t, a, c)
+			checkSameData(t, aa, ca)
 		})
 	}
 }
@@ -166,12 +166,12 @@ func TestChainedReplica(t *testing.T) {
 // TestRDBFilesAreInterchangeable saves on one server and starts the other from the file.
 func TestRDBFilesAreInterchangeable(t *testing.T) {
 	t.Parallel()
-	for _, s := range []struct{ from, to server }{{ours, ours}, {ours, real7}, {real7, ours}} {
+	for _, s := range []struct{ from, to serverKind }{{ourServer, ourServer}, {ourServer, realRedis70}, {realRedis70, ourServer}} {
 		t.Run(s.from.name+"-to-"+s.to.name, func(t *testing.T) {
 			dir := t.TempDir()
 			a := s.from.start(t, dir)
 			c := testClient(t, a)
-			allTypes(t, c)
+			fillAllTypes(t, c)
 			if err := c.Save(context.Background()).Err(); err != nil {
 				t.Fatal(err)
 			}
@@ -189,7 +189,7 @@ func TestRDBFilesAreInterchangeable(t *testing.T) {
 			if err := os.WriteFile(filepath.Join(other, "dump.rdb"), file, 0o644); err != nil {
 				t.Fatal(err)
 			}
-			sameData(t, a, s.to.start(t, other))
+			checkSameData(t, a, s.to.start(t, other))
 		})
 	}
 }

@@ -18,15 +18,15 @@ import (
 	"redislab/node/version"
 )
 
-// oursOf and realOf return the servers of a version.
-func oursOf(v version.Version) server {
-	return server{ours.name, func(t testing.TB, dir string, args ...string) string {
-		return nodeOf(t, v, dir, args...).Addr().String()
+// ourServerOf and realServerOf return the servers of a version.
+func ourServerOf(v version.Version) serverKind {
+	return serverKind{ourServer.name, func(t testing.TB, dir string, args ...string) string {
+		return startNodeOfVersion(t, v, dir, args...).Addr().String()
 	}}
 }
 
-func realOf(v version.Version) server {
-	return server{real7.name, func(t testing.TB, dir string, args ...string) string { return peerOf(t, v, dir, args...) }}
+func realServerOf(v version.Version) serverKind {
+	return serverKind{realRedis70.name, func(t testing.TB, dir string, args ...string) string { return startPeerOfVersion(t, v, dir, args...) }}
 }
 
 // logLinesIn returns the lines of the file "log" in dir, from the one that says that the server is ready. Each begins with its level.
@@ -59,8 +59,8 @@ func (e *replEnd) String() string {
 	return "ours-" + e.speaks.String()
 }
 
-// formats returns the version of the RDB that the server writes, and the newest that it reads.
-func (e *replEnd) formats() (writes, reads int) {
+// rdbVersions returns the version of the RDB that the server writes, and the newest that it reads.
+func (e *replEnd) rdbVersions() (writes, reads int) {
 	if e.speaks == version.All {
 		return 10, 12
 	}
@@ -70,9 +70,9 @@ func (e *replEnd) formats() (writes, reads int) {
 
 func (e *replEnd) start(t *testing.T) {
 	t.Helper()
-	kind := oursOf(e.speaks)
+	kind := ourServerOf(e.speaks)
 	if e.real {
-		kind = realOf(e.speaks)
+		kind = realServerOf(e.speaks)
 	}
 	e.dir = t.TempDir()
 	e.addr = kind.start(t, e.dir, "--logfile", "log")
@@ -89,7 +89,7 @@ func TestReplicationBetweenVersions(t *testing.T) {
 			for _, pair := range [][2]replEnd{{a, b}, {b, a}} {
 				m, r := &pair[0], &pair[1]
 				t.Run(m.String()+"-to-"+r.String(), func(t *testing.T) {
-					recording.NeedOf(t, theirs)
+					recording.RequireServerOf(t, theirs)
 					t.Parallel()
 					replicateBetween(t, m, r)
 				})
@@ -101,14 +101,14 @@ func TestReplicationBetweenVersions(t *testing.T) {
 func replicateBetween(t *testing.T, m, r *replEnd) {
 	m.start(t)
 	r.start(t)
-	allTypes(t, m.c)
+	fillAllTypes(t, m.c)
 	if m.speaks.Behaves(version.Redis72) != r.speaks.Behaves(version.Redis72) {
-		plainScores(t, m.c)
+		setIntegerScores(t, m.c)
 	}
 	expireFields(t, m, r, "f1")
 	replicaOf(t, r.c, m.addr)
-	writes, _ := m.formats()
-	if _, reads := r.formats(); reads < writes {
+	writes, _ := m.rdbVersions()
+	if _, reads := r.rdbVersions(); reads < writes {
 		refusal := fmt.Sprint("# Can't handle RDB format version ", writes)
 		eventually(t, "the replica refuses, and tries again", func() error {
 			if log := logLinesIn(t, r.dir); strings.Count(strings.Join(log, "\n")+"\n", refusal+"\n") < 2 {
@@ -145,8 +145,8 @@ func mustDo(t testing.TB, c *redis.Client, words ...any) {
 	}
 }
 
-// plainScores gives the sorted sets small whole scores. DEBUG DIGEST hashes a score's text, which Redis 7.2 has changed for other numbers.
-func plainScores(t *testing.T, c *redis.Client) {
+// setIntegerScores gives the sorted sets small whole scores. DEBUG DIGEST hashes a score's text, which Redis 7.2 has changed for other numbers.
+func setIntegerScores(t *testing.T, c *redis.Client) {
 	t.Helper()
 	const script = "for _, key in ipairs(KEYS) do for i, m in ipairs(redis.call('zrange', key, 0, -1)) do redis.call('zadd', key, i, m) end end return 1"
 	mustDo(t, c, "EVAL", script, 2, "zset:small", "zset:large")
@@ -163,7 +163,7 @@ func expireFields(t *testing.T, m, r *replEnd, field string) {
 
 func sameDigest(t *testing.T, m, r *replEnd) {
 	t.Helper()
-	inSync(t, m.c, r.c)
+	awaitInSync(t, m.c, r.c)
 	want, got := m.c.Do(t.Context(), "DEBUG", "DIGEST"), r.c.Do(t.Context(), "DEBUG", "DIGEST")
 	if want.Err() != nil || want.Val() != got.Val() {
 		t.Errorf("the master says %v, the replica %v", want, got)
@@ -174,13 +174,13 @@ func sameDigest(t *testing.T, m, r *replEnd) {
 func TestWaitAOFBetweenVersions(t *testing.T) {
 	t.Parallel()
 	type pair struct {
-		master, replica server
+		master, replica serverKind
 		synced          int64
 	}
-	own := oursOf(version.All)
-	pairs := map[string]pair{"ours": {own, own, 1}, "ours-to-7.0": {own, oursOf(version.Redis70), 0}}
+	own := ourServerOf(version.All)
+	pairs := map[string]pair{"ours": {own, own, 1}, "ours-to-7.0": {own, ourServerOf(version.Redis70), 0}}
 	for _, v := range recording.Later() {
-		pairs["to-real-"+v.String()], pairs["from-real-"+v.String()] = pair{own, realOf(v), 1}, pair{realOf(v), own, 1}
+		pairs["to-real-"+v.String()], pairs["from-real-"+v.String()] = pair{own, realServerOf(v), 1}, pair{realServerOf(v), own, 1}
 	}
 	for name, p := range pairs {
 		t.Run(name, func(t *testing.T) {
@@ -202,7 +202,7 @@ func TestWaitAOFBetweenVersions(t *testing.T) {
 			}
 			writer.step(t, "set k 1", nil)
 			replicaOf(t, replica, addr)
-			inSync(t, master, replica)
+			awaitInSync(t, master, replica)
 			confirmed(p.synced)
 			writer.step(t, "set k 2", nil)
 			confirmed(p.synced)
@@ -214,70 +214,70 @@ func TestWaitAOFBetweenVersions(t *testing.T) {
 }
 
 var (
-	aboutReplication = regexp.MustCompile(`(?i)master|primary|replica|sync|failover|AOF was|DEBUG LOADAOF|RDB format`)
-	notLogged        = regexp.MustCompile(`Discarding previously cached|Streamed RDB|Diskless rdb|Loading RDB`)
-	ofTheClient      = regexp.MustCompile(`'id=.*`)
+	replicationLogPattern = regexp.MustCompile(`(?i)master|primary|replica|sync|failover|AOF was|DEBUG LOADAOF|RDB format`)
+	ignoredLogPattern     = regexp.MustCompile(`Discarding previously cached|Streamed RDB|Diskless rdb|Loading RDB`)
+	ofTheClient           = regexp.MustCompile(`'id=.*`)
 )
 
-// logged writes down which lines about replication are in the server's log, with their levels.
-func (a *actor) logged() {
+// recordReplicationLog writes down which lines about replication are in the server's log, with their levels.
+func (a *scenarioServer) recordReplicationLog() {
 	var lines []string
 	for _, line := range logLinesIn(a.p.t, a.dir) {
-		if aboutReplication.MatchString(line) && !notLogged.MatchString(line) {
-			lines = append(lines, a.p.plain(hexID.ReplaceAllString(ofTheClient.ReplaceAllString(line, ""), "ID")))
+		if replicationLogPattern.MatchString(line) && !ignoredLogPattern.MatchString(line) {
+			lines = append(lines, a.p.normalize(hexID.ReplaceAllString(ofTheClient.ReplaceAllString(line, ""), "ID")))
 		}
 	}
 	slices.Sort(lines)
 	for _, line := range slices.Compact(lines) {
-		a.p.note("%s %s", a.name, line)
+		a.p.recordf("%s %s", a.name, line)
 	}
 }
 
 func TestReplicationOfLaterVersions(t *testing.T) {
-	comparePlaysLater(t, func(p *play) {
+	comparePlaysLater(t, func(p *scenarioRun) {
 		m, r := p.start("m", "--logfile", "log", "--appendonly", "yes"), p.start("r", "--logfile", "log")
 		m.do("SET", "k", "v")
 		m.do("DEBUG", "LOADAOF")
-		m.show()
-		r.follows(m)
-		m.synced(r)
-		r.follows(m)
+		m.recordReplication()
+		r.replicateFrom(m)
+		m.awaitReplicasSynced(r)
+		r.replicateFrom(m)
 		m.do("CLIENT", "KILL", "TYPE", "replica")
-		m.until("stats", "sync_partial_ok", "1")
-		m.synced(r)
-		m.show()
-		r.show()
+		m.awaitField("stats", "sync_partial_ok", "1")
+		m.awaitReplicasSynced(r)
+		m.recordReplication()
+		r.recordReplication()
 		m.do("FAILOVER")
-		m.until("replication", "master_link_status", "up")
-		r.until("replication", "connected_slaves", "1")
-		m.until("replication", "connected_slaves", "0")
-		m.logged()
-		r.logged()
+		m.awaitField("replication", "master_link_status", "up")
+		r.awaitField("replication", "connected_slaves", "1")
+		m.awaitField("replication", "connected_slaves", "0")
+		m.recordReplicationLog()
+		r.recordReplicationLog()
 	})
 }
 
 // TestLazyExpiryAtTheStart has a master find an expired key in its file. The length of its stream shows that it sends UNLINK.
 func TestLazyExpiryAtTheStart(t *testing.T) {
-	scenario := func(p *play) {
+	scenario := func(p *scenarioRun) {
 		m, r := p.start("m", "--lazyfree-lazy-expire", "yes"), p.start("r")
 		m.do("DEBUG", "SET-ACTIVE-EXPIRE", "0")
 		m.do("SET", "gone", "x", "PX", "1")
-		r.follows(m)
-		m.synced(r)
+		r.replicateFrom(m)
+		m.awaitReplicasSynced(r)
 		r.do("REPLICAOF", "NO", "ONE")
 		m.shutdown("SAVE")
 		m.restart()
-		m.fields("replication", "repl_backlog_histlen")
+		m.recordInfoFields("replication", "repl_backlog_histlen")
 	}
-	t.Run("7.0", func(t *testing.T) { comparePlays(t, scenario) })
+	t.Run("7.0", func(t *testing.T) { compareScenario(t, scenario) })
 	comparePlaysLater(t, scenario)
 }
 
 // TestWireOfLaterVersions looks at what a replica says to its master, and at a master's stream.
 func TestWireOfLaterVersions(t *testing.T) {
-	comparePlaysLater(t, func(p *play) {
+	comparePlaysLater(t, func(p *scenarioRun) {
 		m := p.start("m", "--repl-diskless-sync", "no")
-		conn := m.handshake()
+		conn := m.recordHandshake()
 		defer conn.Close()
 		m.do("REPLICAOF", "NO", "ONE")
 		c := dialCompat(p.t, m.addr)
@@ -294,12 +294,12 @@ func TestWireOfLaterVersions(t *testing.T) {
 			}
 		}
 		m.do("EVAL", "redis.call('select', 5) redis.call('incr', 'n') redis.call('select', 6) redis.call('incr', 'n')", 0)
-		p.note("%s", c.step(p.t, "< 6", nil))
+		p.recordf("%s", c.step(p.t, "< 6", nil))
 	})
 }
 
-// handshake makes the server follow the test, and writes down what it says before PSYNC.
-func (a *actor) handshake() net.Conn {
+// recordHandshake makes the server follow the test, and writes down what it says before PSYNC.
+func (a *scenarioServer) recordHandshake() net.Conn {
 	t := a.p.t
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -311,19 +311,19 @@ func (a *actor) handshake() net.Conn {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a.p.note("%q", answerPsync(t, conn, ""))
+	a.p.recordf("%q", answerPsync(t, conn, ""))
 	return conn
 }
 
 // TestTooNewMaster has a replica follow a master whose RDB has a version that no server knows.
 func TestTooNewMaster(t *testing.T) {
-	scenario := func(p *play) {
+	scenario := func(p *scenarioRun) {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			p.t.Fatal(err)
 		}
 		defer l.Close()
-		p.actors = append(p.actors, &actor{name: "m", addr: l.Addr().String()})
+		p.actors = append(p.actors, &scenarioServer{name: "m", addr: l.Addr().String()})
 		r := p.start("r", "--logfile", "log")
 		r.do("SET", "k", "v")
 		replicaOf(p.t, r.c, l.Addr().String())
@@ -336,9 +336,9 @@ func TestTooNewMaster(t *testing.T) {
 			answerPsync(p.t, conn, answer)
 		}
 		r.do("DBSIZE")
-		r.logged()
+		r.recordReplicationLog()
 	}
-	t.Run("7.0", func(t *testing.T) { comparePlays(t, scenario) })
+	t.Run("7.0", func(t *testing.T) { compareScenario(t, scenario) })
 	comparePlaysLater(t, scenario)
 }
 

@@ -18,12 +18,12 @@ import (
 // fakeReplica is a replica whose side of the protocol the test plays itself.
 type fakeReplica struct {
 	*rawConn
-	p       *play
-	a       *actor
+	p       *scenarioRun
+	a       *scenarioServer
 	waiting bool // for the stream, which an acknowledgement begins
 }
 
-func (a *actor) pretend() *fakeReplica {
+func (a *scenarioServer) connectFakeReplica() *fakeReplica {
 	a.p.t.Helper()
 	conn, err := net.Dial("tcp", a.addr)
 	if err != nil {
@@ -34,8 +34,8 @@ func (a *actor) pretend() *fakeReplica {
 	return &fakeReplica{rawConn: &rawConn{a.p.t, conn, bufio.NewReader(conn)}, p: a.p, a: a}
 }
 
-// line reads a line that says something.
-func (c *fakeReplica) line() string {
+// readLine reads a line that says something.
+func (c *fakeReplica) readLine() string {
 	c.t.Helper()
 	for {
 		text, err := c.r.ReadString('\n')
@@ -52,15 +52,15 @@ func (c *fakeReplica) line() string {
 func (c *fakeReplica) ask(text string) string {
 	c.t.Helper()
 	c.send(text + "\r\n")
-	reply := c.line()
-	c.p.note("%s → %s", text, reply)
+	reply := c.readLine()
+	c.p.recordf("%s → %s", text, reply)
 	return reply
 }
 
 // takeRDB reads the payload of a full sync.
 func (c *fakeReplica) takeRDB() []byte {
 	c.t.Helper()
-	head := c.line()
+	head := c.readLine()
 	if mark, ok := strings.CutPrefix(head, "$EOF:"); ok {
 		var all []byte
 		buf := make([]byte, 64<<10)
@@ -71,7 +71,7 @@ func (c *fakeReplica) takeRDB() []byte {
 			}
 			all = append(all, buf[:n]...)
 		}
-		c.p.note("an RDB with a mark")
+		c.p.recordf("an RDB with a mark")
 		c.waiting = true
 		return all[:len(all)-len(mark)]
 	}
@@ -83,7 +83,7 @@ func (c *fakeReplica) takeRDB() []byte {
 	if _, err := io.ReadFull(c.r, all); err != nil {
 		c.t.Fatal(err)
 	}
-	c.p.note("an RDB with a length")
+	c.p.recordf("an RDB with a length")
 	return all
 }
 
@@ -120,7 +120,7 @@ func (c *fakeReplica) streamUntil(word string) string {
 }
 
 func TestRawSyncLikeRedis(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m", "--repl-diskless-sync", "yes")
 		m.do("SET", "k", "v")
 		for _, c := range []struct{ before, ask string }{
@@ -129,7 +129,7 @@ func TestRawSyncLikeRedis(t *testing.T) {
 			{"REPLCONF capa psync2", "PSYNC ? -1"},
 			{"REPLCONF listening-port 7 capa eof capa psync2", "PSYNC ? -1"},
 		} {
-			c1 := m.pretend()
+			c1 := m.connectFakeReplica()
 			if c.before != "" {
 				c1.ask(c.before)
 			}
@@ -139,23 +139,23 @@ func TestRawSyncLikeRedis(t *testing.T) {
 				c1.ask(c.ask)
 			}
 			rdb := c1.takeRDB()
-			p.note("starts with %s", rdb[:9])
-			m.quietly("SET", "k", "v2")
-			p.note("%q", c1.streamUntil("v2"))
+			p.recordf("starts with %s", rdb[:9])
+			m.mustDo("SET", "k", "v2")
+			p.recordf("%q", c1.streamUntil("v2"))
 			c1.Close()
-			m.until("replication", "connected_slaves", "0")
+			m.awaitField("replication", "connected_slaves", "0")
 		}
-		m.fields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
+		m.recordInfoFields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
 	})
 }
 
 func TestRawPartialSyncLikeRedis(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m", "--repl-backlog-size", "16384")
-		first := m.pretend()
+		first := m.connectFakeReplica()
 		id := strings.Fields(first.ask("PSYNC ? -1"))[1]
 		first.takeRDB()
-		m.quietly("SET", "k", "v")
+		m.mustDo("SET", "k", "v")
 		for _, c := range []struct{ capa, ask string }{
 			{"", "PSYNC " + id + " 1"}, {"REPLCONF capa psync2", "PSYNC " + id + " 1"}, {"", "PSYNC " + strings.ToUpper(id) + " 24"},
 			{"", "PSYNC " + id + " 51"}, {"", "PSYNC " + id + " 52"}, {"", "PSYNC " + id + " 999"}, {"", "PSYNC " + id + " 0"},
@@ -164,7 +164,7 @@ func TestRawPartialSyncLikeRedis(t *testing.T) {
 			{"", "REPLCONF listening-port"}, {"", "REPLCONF listening-port x"}, {"", "REPLCONF ip-address " + strings.Repeat("x", 46)},
 			{"", "REPLCONF nothing 1"}, {"", "REPLCONF capa any"}, {"", "REPLCONF version 1"}, {"", "REPLCONF rdb-only 1"}, {"", "REPLCONF rdb-only x"},
 		} {
-			c1 := m.pretend()
+			c1 := m.connectFakeReplica()
 			if c.capa != "" {
 				c1.ask(c.capa)
 			}
@@ -173,37 +173,37 @@ func TestRawPartialSyncLikeRedis(t *testing.T) {
 				c1.takeRDB()
 			}
 			if strings.HasPrefix(reply, "+CONTINUE") {
-				value := fmt.Sprintf("v%d", len(p.out))
-				m.quietly("SET", "k", value)
-				p.note("%q", c1.streamUntil(value))
-				m.quietly("SET", "k", "v") // an even number of bytes more for all
+				value := fmt.Sprintf("v%d", len(p.transcript))
+				m.mustDo("SET", "k", value)
+				p.recordf("%q", c1.streamUntil(value))
+				m.mustDo("SET", "k", "v") // an even number of bytes more for all
 			}
 			c1.Close()
-			m.until("replication", "connected_slaves", "1")
+			m.awaitField("replication", "connected_slaves", "1")
 		}
-		m.fields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
+		m.recordInfoFields("stats", "sync_full", "sync_partial_ok", "sync_partial_err")
 	})
 }
 
 func TestPingsOfTheMaster(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m", "--repl-ping-replica-period", "1")
-		c := m.pretend()
+		c := m.connectFakeReplica()
 		c.ask("PSYNC ? -1")
 		c.takeRDB()
 		before, _ := strconv.Atoi(m.info("replication")["master_repl_offset"])
-		p.note("%q", c.streamUntil("ping\r\n"))
-		p.note("%q", c.streamUntil("ping\r\n"))
+		p.recordf("%q", c.streamUntil("ping\r\n"))
+		p.recordf("%q", c.streamUntil("ping\r\n"))
 		after, _ := strconv.Atoi(m.info("replication")["master_repl_offset"])
-		p.note("they count: %v", after >= before+2*14-14 && (after-before)%14 == 0)
+		p.recordf("they count: %v", after >= before+2*14-14 && (after-before)%14 == 0)
 	})
 }
 
 func TestSyncOnAReplicaWithoutLink(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m")
 		m.do("REPLICAOF", "127.0.0.1", unusedPort())
-		c := m.pretend()
+		c := m.connectFakeReplica()
 		c.ask("SYNC")
 		c.ask("PSYNC ? -1")
 		c.ask("PSYNC ? -1 FAILOVER")
@@ -221,28 +221,28 @@ func TestReplicaSendsCommands(t *testing.T) {
 		{"PING", true}, {"GET k", true}, {"SELECT 1", true}, {"INFO", true}, {"nonsense", true}, {"REPLCONF ACK 5", false}, {"REPLCONF GETACK *", false}, {"PSYNC ? -1", false}, {"", false},
 	} {
 		t.Run(c.word, func(t *testing.T) {
-			comparePlays(t, func(p *play) {
+			compareScenario(t, func(p *scenarioRun) {
 				m := p.start("m")
-				conn := m.pretend()
+				conn := m.connectFakeReplica()
 				conn.ask("PSYNC ? -1")
 				conn.takeRDB()
-				m.quietly("SET", "k", "1")
+				m.mustDo("SET", "k", "1")
 				conn.streamUntil("k\r\n$1\r\n1\r\n")
 				conn.send(c.word + "\r\n")
 				if c.dropped {
 					rest, err := io.ReadAll(conn.r)
-					p.note("%q %v", rest, err)
+					p.recordf("%q %v", rest, err)
 					return
 				}
-				m.quietly("SET", "k", "2")
-				p.note("%q", conn.streamUntil("2\r\n"))
+				m.mustDo("SET", "k", "2")
+				p.recordf("%q", conn.streamUntil("2\r\n"))
 			})
 		})
 	}
 }
 
-// propagated are commands with what they mean for replicas left to the server.
-var propagated = []string{
+// rewrittenCommands are commands with what they mean for replicas left to the server.
+var rewrittenCommands = []string{
 	"SET s 1",
 	"SET s 2 EX 100",
 	"SET s 2 PX 100000",
@@ -418,24 +418,24 @@ var propagated = []string{
 
 // TestReplicationStreamLikeRedis compares what replicas get for every kind of write.
 func TestReplicationStreamLikeRedis(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		m := p.start("m")
-		c := m.pretend()
+		c := m.connectFakeReplica()
 		c.ask("PSYNC ? -1")
 		c.takeRDB()
 		client := redis.NewClient(&redis.Options{Addr: m.addr, PoolSize: 1, MaxRetries: -1, ReadTimeout: testTimeout})
 		defer client.Close()
-		for i, text := range propagated {
+		for i, text := range rewrittenCommands {
 			words := []any{}
 			for _, w := range strings.Split(text, " ") {
 				words = append(words, w)
 			}
 			reply, err := client.Do(context.Background(), words...).Result()
 			mark := fmt.Sprintf("mark%d\r\n", i)
-			m.quietly("PUBLISH", "marks", strings.TrimSpace(mark))
+			m.mustDo("PUBLISH", "marks", strings.TrimSpace(mark))
 			got := c.streamUntil(mark)
 			said := fmt.Sprint(reply, err)
-			p.note("%s → %s: %q", text, said[:min(10, len(said))], withoutTimes(got))
+			p.recordf("%s → %s: %q", text, said[:min(10, len(said))], withoutTimes(got))
 		}
 	})
 }

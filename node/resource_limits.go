@@ -37,14 +37,14 @@ type Memory interface {
 }
 
 const (
-	outputLimitFactor  = 2                // times Memory, for output that clients have not read yet
-	logSizeDivisor     = 8                // Disk divided by this, for the log file: scripts write to it too
-	scriptMemoryFactor = 16               // times Memory, for the growth of the process during a script: other work adds to that growth
-	maxScriptTime      = 30 * time.Second // how long a script may run
-	maxCountDirective  = 20000            // the highest value of the directives that costlyDirectives returns
+	outputLimitFactor       = 2                // times Memory, for output that clients have not read yet
+	logSizeDivisor          = 8                // Disk divided by this, for the log file: scripts write to it too
+	scriptMemoryFactor      = 16               // times Memory, for the growth of the process during a script: other work adds to that growth
+	maxScriptTime           = 30 * time.Second // how long a script may run
+	maxCostlyDirectiveValue = 20000            // the highest value of the directives that costlyDirectives returns
 
-	shortScriptTime  = 50 * time.Millisecond // a script that ends sooner needs no turn
-	turnPollInterval = 10 * time.Millisecond // how often a script that waits for a turn checks whether it must end
+	maxScriptTimeWithoutTurn = 50 * time.Millisecond // a script that ends sooner needs no turn
+	turnPollInterval         = 10 * time.Millisecond // how often a script that waits for a turn checks whether it must end
 )
 
 // errReplyTooLong ends a script when a command replies with more than the bounds allow.
@@ -53,8 +53,8 @@ const errReplyTooLong = "the reply is longer than this node allows"
 // errNoDebugger is the reply to SCRIPT DEBUG. Each debug session would copy the node, and its script could run for any time.
 const errNoDebugger = "ERR scripts are not debugged on this node"
 
-// errProtected is the reason that CONFIG SET gives for directives that only the owner of the server may change.
-const errProtected = "can't set protected config"
+// errProtectedDirective is the reason that CONFIG SET gives for directives that only the owner of the server may change.
+const errProtectedDirective = "can't set protected config"
 
 // fileDirectives returns the directives that name files and folders.
 func fileDirectives() []string {
@@ -75,21 +75,21 @@ func (c *Config) checkBounds(s *config.Set) error {
 	}
 	for _, name := range fileDirectives() {
 		if at := s.String(name); at != "" && !c.inWorkDir(at) {
-			return &config.ArgError{Name: name, Reason: errProtected}
+			return &config.ArgError{Name: name, Reason: errProtectedDirective}
 		}
 	}
 	for _, name := range costlyDirectives() {
-		if s.Int(name) > maxCountDirective {
-			return &config.ArgError{Name: name, Reason: errProtected}
+		if s.Int(name) > maxCostlyDirectiveValue {
+			return &config.ArgError{Name: name, Reason: errProtectedDirective}
 		}
 	}
 	switch {
 	case s.String("oom-score-adj") != "no":
-		return &config.ArgError{Name: "oom-score-adj", Reason: errProtected}
+		return &config.ArgError{Name: "oom-score-adj", Reason: errProtectedDirective}
 	case s.Int("stream-node-max-entries") == 0: // 0 means no limit
-		return &config.ArgError{Name: "stream-node-max-entries", Reason: errProtected}
+		return &config.ArgError{Name: "stream-node-max-entries", Reason: errProtectedDirective}
 	case s.Int("repl-backlog-size") > c.Bounds.Memory/2:
-		return &config.ArgError{Name: "repl-backlog-size", Reason: errProtected}
+		return &config.ArgError{Name: "repl-backlog-size", Reason: errProtectedDirective}
 	}
 	return nil
 }
@@ -111,15 +111,15 @@ func (c *Config) readFile(name string) ([]byte, error) {
 	return os.ReadFile(c.resolve(name))
 }
 
-// needsTurn reports whether a script needs a turn before it may continue.
-func (n *Node) needsTurn(run *scriptRun) bool {
+// scriptNeedsTurn reports whether a script needs a turn before it may continue.
+func (n *Node) scriptNeedsTurn(run *scriptRun) bool {
 	b := n.cfg.Bounds
-	return b != nil && b.Turns != nil && !run.hasTurn && time.Since(run.blockingSince) > shortScriptTime
+	return b != nil && b.Turns != nil && !run.hasTurn && time.Since(run.blockingSince) > maxScriptTimeWithoutTurn
 }
 
-// awaitTurn waits for a turn if the script needs one, but no longer than turnPollInterval. The caller must not hold the lock.
-func (n *Node) awaitTurn(run *scriptRun) {
-	if !n.needsTurn(run) {
+// awaitScriptTurn waits for a turn if the script needs one, but no longer than turnPollInterval. The caller must not hold the lock.
+func (n *Node) awaitScriptTurn(run *scriptRun) {
+	if !n.scriptNeedsTurn(run) {
 		return
 	}
 	select {
@@ -129,8 +129,8 @@ func (n *Node) awaitTurn(run *scriptRun) {
 	}
 }
 
-// endTurn gives the script's turn back, if it has one.
-func (n *Node) endTurn(run *scriptRun) {
+// releaseScriptTurn gives the script's turn back, if it has one.
+func (n *Node) releaseScriptTurn(run *scriptRun) {
 	if run.hasTurn {
 		run.hasTurn = false
 		<-n.cfg.Bounds.Turns
@@ -150,37 +150,37 @@ func (n *Node) checkDiskSpace() error {
 // hasMemoryLimit reports whether memory is limited by maxmemory or by Bounds.
 func (n *Node) hasMemoryLimit() bool { return n.settings.maxmemory > 0 || n.cfg.Bounds != nil }
 
-// exceedsBounds reports whether the node would exceed its bounds with this many more bytes.
-func (n *Node) exceedsBounds(more int64) bool {
+// wouldExceedMemory reports whether the node would exceed its bounds with this many more bytes.
+func (n *Node) wouldExceedMemory(more int64) bool {
 	b := n.cfg.Bounds
 	if b == nil {
 		return false
 	}
-	used := n.boundedMemory()
+	used := n.memoryForBounds()
 	return b.Shared != nil && !b.Shared.Room(used, more) || more > b.Memory-used // a client may ask for any number, so a sum could overflow
 }
 
-// argsExceedBounds is exceedsBounds for a command whose arguments take this many bytes. SETRANGE and SETBIT also need shared memory for their offset,
+// argsWouldExceedMemory is wouldExceedMemory for a command whose arguments take this many bytes. SETRANGE and SETBIT also need shared memory for their offset,
 // since every small node could otherwise jump to its own limit with a few bytes.
-func (n *Node) argsExceedBounds(spec *command.Spec, argv [][]byte, bytes int64) bool {
+func (n *Node) argsWouldExceedMemory(spec *command.Spec, argv [][]byte, bytes int64) bool {
 	if b := n.cfg.Bounds; b != nil && b.Shared != nil && (spec.Name == "setrange" || spec.Name == "setbit") && len(argv) > 2 {
 		offset, _ := strconv.ParseInt(string(argv[2]), 10, 64) // the command itself rejects an offset that is not a number or is too large
 		if spec.Name == "setbit" {
 			offset /= 8
 		}
-		if offset <= b.Memory && !b.Shared.Room(n.boundedMemory(), offset) {
+		if offset <= b.Memory && !b.Shared.Room(n.memoryForBounds(), offset) {
 			return true
 		}
 	}
-	if !n.exceedsBounds(bytes) {
+	if !n.wouldExceedMemory(bytes) {
 		return false
 	}
-	n.measureLua() // it may have shrunk
-	return n.exceedsBounds(bytes)
+	n.updateLuaMemory() // it may have shrunk
+	return n.wouldExceedMemory(bytes)
 }
 
-// boundedLimit returns a directive's limit, where 0 means none, or share times Bounds.Memory if that is less.
-func (n *Node) boundedLimit(limit, share int64) int64 {
+// limitCappedByBounds returns a directive's limit, where 0 means none, or share times Bounds.Memory if that is less.
+func (n *Node) limitCappedByBounds(limit, share int64) int64 {
 	b := n.cfg.Bounds
 	if b == nil || limit > 0 && limit < b.Memory*share {
 		return limit
@@ -189,12 +189,14 @@ func (n *Node) boundedLimit(limit, share int64) int64 {
 }
 
 // maxBulkLen returns the length of the longest value that a client may send or create.
-func (n *Node) maxBulkLen() int64 { return n.boundedLimit(n.directives.Int("proto-max-bulk-len"), 1) }
+func (n *Node) maxBulkLen() int64 {
+	return n.limitCappedByBounds(n.directives.Int("proto-max-bulk-len"), 1)
+}
 
 var errNoDNS = errors.New("a node with bounds takes addresses only")
 
-// resolveLiteral returns an IP address unchanged, and the address of localhost. It refuses all other names.
-func resolveLiteral(host string) (string, error) {
+// resolveWithoutDNS returns an IP address unchanged, and the address of localhost. It refuses all other names.
+func resolveWithoutDNS(host string) (string, error) {
 	if strings.EqualFold(host, "localhost") {
 		return "127.0.0.1", nil
 	}

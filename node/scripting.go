@@ -21,33 +21,33 @@ const (
 	exactClusterErrorsSince = version.Redis74 | version.Valkey80
 )
 
-// scripting is the node's state for EVAL and its variants. Package script runs the scripts; this file decides what their commands
+// scriptingState is the node's state for EVAL and its variants. Package script runs the scripts; this file decides what their commands
 // may do.
-type scripting struct {
-	engine       *script.Engine // nil before the first script
-	random       *script.Random // shared with functions
-	client       *client        // runs the commands of scripts
-	run          *scriptRun     // nil while there is none
-	spare        *scriptRun     // memory for the next one
-	replyTooLong bool           // the reply to a command was longer than the node's bounds allow
-	oom          bool           // memory was over the limit when the client's current command began
-	session      *debugSession  // runs a script line by line, nil for none
-	errorCounted bool           // the error that the last script replied is counted already
-	frozenTime   time.Time      // when the current script or transaction began, see frozenTimeSince
+type scriptingState struct {
+	engine           *script.Engine // nil before the first script
+	random           *script.Random // shared with functions
+	client           *client        // runs the commands of scripts
+	currentRun       *scriptRun     // nil while there is none
+	spareRun         *scriptRun     // memory for the next one
+	replyTooLong     bool           // the reply to a command was longer than the node's bounds allow
+	wasOverMaxmemory bool           // memory was over the limit when the client's current command began
+	debugSession     *debugSession  // runs a script line by line, nil for none
+	errorCounted     bool           // the error that the last script replied is counted already
+	frozenTime       time.Time      // when the current script or transaction began, see frozenTimeSince
 }
 
 // scriptRun is the script that is running.
 type scriptRun struct {
 	engine      *script.Engine
 	script      *script.Script
-	function    bool // it is a function of a library
+	isFunction  bool // it is a function of a library
 	caller      *client
 	readOnly    bool
-	wrote       bool // it has changed data: from then on it cannot be stopped half-way
+	hasWritten  bool // it has changed data: from then on it cannot be stopped half-way
 	replTargets int  // where its commands are propagated: a sum of script.ReplAOF and script.ReplReplicas
 	slot        int  // slot of its keys in a cluster, -1 before it has used any
 
-	began         time.Duration // when it began, on the node's clock
+	startedAt     time.Duration // when it began, on the node's clock
 	blockingSince time.Time     // since when others are held, on the machine's clock: the node's clock may stand still
 	blocksOthers  bool          // others get in only when Busy lets them
 	busy          bool          // it has taken so long that clients are let in and told
@@ -58,30 +58,30 @@ type scriptRun struct {
 // scriptEngine returns the engine of EVAL. It creates the engine for the first script, because most nodes never see any.
 func (n *Node) scriptEngine() *script.Engine {
 	if n.scripts.engine == nil {
-		n.scripts.engine = n.newEngine(false)
+		n.scripts.engine = n.newScriptEngine(false)
 	}
 	return n.scripts.engine
 }
 
-func (n *Node) newEngine(functions bool) *script.Engine {
+func (n *Node) newScriptEngine(functions bool) *script.Engine {
 	s := &n.scripts
 	if s.client == nil {
 		s.random = script.NewRandom()
-		s.client = &client{n: n, authed: true, flags: flagScript, db: n.ks.DB(0)}
+		s.client = &client{n: n, authenticated: true, flags: flagScriptClient, db: n.ks.DB(0)}
 		if n.cfg.Bounds != nil {
-			s.client.w.Full = s.dropLongReplies(n.boundedLimit(0, outputLimitFactor))
+			s.client.w.Full = s.dropLongReplies(n.limitCappedByBounds(0, outputLimitFactor))
 		}
 		s.client.ctx = command.Ctx{Writer: &s.client.w, Speaks: n.version, Keys: n.ks, Server: n, Client: s.client}
 	}
 	cfg := script.Config{
-		Host: scriptHost{n}, Speaks: n.version, Memory: n.boundedLimit(min(process.TotalMemory()/4, maxScriptMemory), scriptMemoryFactor), Random: s.random, Functions: functions,
-		Careful: n.cfg.Bounds != nil, Within: n.countNestedError, CPU: usedCPU,
+		Host: scriptHost{n}, Speaks: n.version, MaxMemoryGrowth: n.limitCappedByBounds(min(process.TotalMemory()/4, maxScriptMemory), scriptMemoryFactor), Random: s.random, Functions: functions,
+		StrictGuard: n.cfg.Bounds != nil, OnNestedError: n.countNestedError, CPU: usedCPU,
 	}
 	if functions {
 		cfg.Libraries = &n.functions.set
 	}
 	if n.cfg.Bounds != nil {
-		cfg.Room = n.hasRoomForLua
+		cfg.HasRoom = n.hasRoomForLua
 	}
 	return script.New(cfg)
 }
@@ -91,8 +91,8 @@ func usedCPU() time.Duration {
 	return system + user
 }
 
-// valkeyText returns the second text if the node speaks Valkey, and otherwise the first.
-func (n *Node) valkeyText(redis, valkey string) string {
+// redisOrValkeyText returns the second text if the node speaks Valkey, and otherwise the first.
+func (n *Node) redisOrValkeyText(redis, valkey string) string {
 	if n.version.IsValkey() {
 		return valkey
 	}
@@ -113,11 +113,11 @@ func (n *Node) countNestedError(text string, counted bool) {
 		n.recordError([]byte(text))
 		return
 	}
-	n.cmdStats[n.scripts.run.caller.ctx.Spec.ID].failed++
+	n.cmdStats[n.scripts.currentRun.caller.ctx.Spec.ID].failed++
 }
 
 // dropLongReplies returns a function for resp.Writer.Full that drops replies of more than limit bytes.
-func (s *scripting) dropLongReplies(limit int64) func(int) {
+func (s *scriptingState) dropLongReplies(limit int64) func(int) {
 	return func(size int) {
 		if int64(s.client.w.Len()+size) > limit {
 			s.client.w.Drop()
@@ -147,7 +147,7 @@ func (h scriptHost) Call(argv [][]byte, resp3 bool) (reply []byte, refused strin
 	}()
 	spec, refused := n.scriptCommandRefusal(argv)
 	if refused != "" {
-		n.countScriptError([]byte(codedError(refused)))
+		n.countScriptError([]byte(withErrorCode(refused)))
 		if spec != nil {
 			n.cmdStats[spec.ID].rejected++
 		}
@@ -166,14 +166,14 @@ func (h scriptHost) Call(argv [][]byte, resp3 bool) (reply []byte, refused strin
 	if n.scripts.replyTooLong {
 		return nil, errReplyTooLong
 	}
-	if text, failed := c.errorAt(0); failed {
+	if text, failed := c.errorReplyAt(0); failed {
 		n.countScriptError(text)
 	}
 	return c.w.Buf, ""
 }
 
-// codedError returns a refusal in the form of an error reply, with its code.
-func codedError(refused string) string {
+// withErrorCode returns a refusal in the form of an error reply, with its code.
+func withErrorCode(refused string) string {
 	if coded, ok := strings.CutPrefix(refused, "-"); ok {
 		return coded
 	}
@@ -183,13 +183,13 @@ func codedError(refused string) string {
 // scriptCommandRefusal makes the checks that Redis makes before a command of a script, in the same order. refused is "" if the command
 // may run.
 func (n *Node) scriptCommandRefusal(argv [][]byte) (spec *command.Spec, refused string) {
-	run, c := n.scripts.run, n.scripts.client
-	spec, outcome := n.table.Lookup(argv)
+	run, c := n.scripts.currentRun, n.scripts.client
+	spec, outcome := n.commandTable.Lookup(argv)
 	switch {
 	case outcome == command.BadArity:
-		return spec, n.valkeyText(command.RefusedArity, command.RefusedArityValkey)
+		return spec, n.redisOrValkeyText(command.RefusedArity, command.RefusedArityValkey)
 	case outcome != command.Found:
-		return nil, n.valkeyText(command.RefusedUnknown, command.RefusedUnknownValkey)
+		return nil, n.redisOrValkeyText(command.RefusedUnknown, command.RefusedUnknownValkey)
 	case spec.Flags&command.NoScript != 0 && !n.debug.allowsInScript(spec):
 		return spec, command.RefusedNoScript
 	case n.isStaleReplica() && spec.Flags&command.Stale == 0:
@@ -203,17 +203,17 @@ func (n *Node) scriptCommandRefusal(argv [][]byte) (spec *command.Spec, refused 
 	if run.readOnly && spec.Flags&(command.Write|command.MayReplicate) != 0 {
 		return spec, command.RefusedWrite
 	}
-	if spec.Flags&command.DenyOOM != 0 && !run.caller.is(flagMaster) && n.argsExceedBounds(spec, argv, int64(argvBytes(argv))) {
+	if spec.Flags&command.DenyOOM != 0 && !run.caller.hasFlag(flagMaster) && n.argsWouldExceedMemory(spec, argv, int64(argvBytes(argv))) {
 		return spec, "-" + command.ErrOOM
 	}
-	if spec.Flags&command.Write != 0 && !run.wrote { // a script that has begun to write is not stopped half-way
+	if spec.Flags&command.Write != 0 && !run.hasWritten { // a script that has begun to write is not stopped half-way
 		if text := n.writeRefusal(c, true); text != "" {
 			return spec, "-" + text
 		}
-		if spec.Flags&command.DenyOOM != 0 && n.outOfMemory(run) {
+		if spec.Flags&command.DenyOOM != 0 && n.scriptIsOutOfMemory(run) {
 			return spec, "-" + command.ErrOOM
 		}
-		run.wrote = true
+		run.hasWritten = true
 	}
 	if n.cluster != nil {
 		return spec, n.scriptClusterRefusal(run, spec, argv)
@@ -221,9 +221,9 @@ func (n *Node) scriptCommandRefusal(argv [][]byte) (spec *command.Spec, refused 
 	return spec, ""
 }
 
-// outOfMemory reports whether memory was over the limit when the script began, unless the script or its caller may ignore that.
-func (n *Node) outOfMemory(run *scriptRun) bool {
-	return n.hasMemoryLimit() && n.scripts.oom && !run.caller.is(flagMaster) && run.script.Flags&script.AllowOOM == 0
+// scriptIsOutOfMemory reports whether memory was over the limit when the script began, unless the script or its caller may ignore that.
+func (n *Node) scriptIsOutOfMemory(run *scriptRun) bool {
+	return n.hasMemoryLimit() && n.scripts.wasOverMaxmemory && !run.caller.hasFlag(flagMaster) && run.script.Flags&script.AllowOOM == 0
 }
 
 // scriptDenial returns why the user of a script may not run a command.
@@ -231,17 +231,17 @@ func (c *client) scriptDenial(reason acl.Reason, spec *command.Spec) string {
 	if c.n.version.Behaves(denialNamesUserSince) {
 		return command.RefusedByRules + c.denialReason(reason, spec)
 	}
-	return fmt.Sprintf(command.RefusedUserF, scriptDenials[reason])
+	return fmt.Sprintf(command.RefusedUserF, scriptDenialMessages[reason])
 }
 
-var scriptDenials = map[acl.Reason]string{
+var scriptDenialMessages = map[acl.Reason]string{
 	acl.DeniedCommand: command.RefusedRight, acl.DeniedKey: command.RefusedKey, acl.DeniedChannel: command.RefusedChannel,
 }
 
 // scriptClusterRefusal returns why a script may not use the keys of a command, "" if it may: they are on another node, or in another
 // slot than the keys that the script used before.
 func (n *Node) scriptClusterRefusal(run *scriptRun, spec *command.Spec, argv [][]byte) string {
-	switch away := n.route(n.scripts.client, spec, argv, spec.Flags); {
+	switch away := n.clusterRouteError(n.scripts.client, spec, argv, spec.Flags); {
 	case away == "":
 	case strings.HasSuffix(away, "The cluster is down"):
 		return command.RefusedDown
@@ -284,8 +284,8 @@ func firstSlot(spec *command.Spec, argv [][]byte) int {
 // trackRead remembers the keys that a client with client-side caching has read. In Redis 7.0, if a script reads anything, all
 // keys that it was given count as read.
 func (n *Node) trackRead(c *client, spec *command.Spec, argv [][]byte) {
-	if c.is(flagScript) {
-		c = n.scripts.run.caller
+	if c.hasFlag(flagScriptClient) {
+		c = n.scripts.currentRun.caller
 		if !n.version.Behaves(trackScriptReadsSince) {
 			spec, argv = c.ctx.Spec, c.ctx.Argv
 		}
@@ -300,8 +300,8 @@ func (n *Node) trackRead(c *client, spec *command.Spec, argv [][]byte) {
 // scriptCommandFlags are the flags that identify EVAL and its variants: no other command has both.
 const scriptCommandFlags = command.NoMandatoryKeys | command.SkipMonitor
 
-// flagsOf returns the flags of a command. A script that declares flags determines them itself.
-func (n *Node) flagsOf(spec *command.Spec, argv [][]byte) command.Flags {
+// commandFlags returns the flags of a command. A script that declares flags determines them itself.
+func (n *Node) commandFlags(spec *command.Spec, argv [][]byte) command.Flags {
 	if spec.Flags&scriptCommandFlags != scriptCommandFlags {
 		return spec.Flags
 	}
@@ -343,12 +343,12 @@ func (n *Node) scriptFlags(spec *command.Spec, word []byte) (flags script.Flags,
 
 // Allows implements script.Host.
 func (h scriptHost) Allows(argv [][]byte) (allowed, known bool) {
-	spec, outcome := h.n.table.Lookup(argv)
+	spec, outcome := h.n.commandTable.Lookup(argv)
 	if outcome != command.Found && outcome != command.BadArity {
 		return false, false
 	}
-	u := h.n.scripts.run.caller.user
-	return u.Unlimited() || u.Check(h.n.aclCall(u, spec, argv)).Reason == acl.Allowed, true
+	u := h.n.scripts.currentRun.caller.user
+	return u.Unlimited() || u.Check(h.n.newACLCall(u, spec, argv)).Reason == acl.Allowed, true
 }
 
 // Log implements script.Host.
@@ -357,10 +357,10 @@ func (h scriptHost) Log(level int, text string) {
 }
 
 // Replicate implements script.Host.
-func (h scriptHost) Replicate(to int) { h.n.scripts.run.replTargets = to }
+func (h scriptHost) Replicate(to int) { h.n.scripts.currentRun.replTargets = to }
 
 // cachedBytes returns how many bytes the loaded scripts take.
-func (s *scripting) cachedBytes() int64 {
+func (s *scriptingState) cachedBytes() int64 {
 	if s.engine == nil {
 		return 0
 	}
@@ -368,7 +368,7 @@ func (s *scripting) cachedBytes() int64 {
 }
 
 // evictedCount returns how many scripts of EVAL were evicted since CONFIG RESETSTAT.
-func (s *scripting) evictedCount() int64 {
+func (s *scriptingState) evictedCount() int64 {
 	if s.engine == nil {
 		return 0
 	}
@@ -376,32 +376,32 @@ func (s *scripting) evictedCount() int64 {
 }
 
 // resetStats is the part of CONFIG RESETSTAT about scripts.
-func (s *scripting) resetStats() {
+func (s *scriptingState) resetStats() {
 	if s.engine != nil {
 		s.engine.Evicted = 0
 	}
 }
 
-// scriptsInfo writes the lines of INFO memory that are about scripts.
-func (n *Node) scriptsInfo(t *infoText) {
-	n.measureLua()
+// writeScriptsInfo writes the lines of INFO memory that are about scripts.
+func (n *Node) writeScriptsInfo(t *infoText) {
+	n.updateLuaMemory()
 	machine, own := n.luaMemory()
 	count, cached, loaded := 0, n.scripts.cachedBytes(), n.functions.set.Bytes()
 	if n.scripts.engine != nil {
 		count = n.scripts.engine.Len()
 	}
 	libraries, functions := n.functions.set.Count()
-	t.line("used_memory_lua", machine)
-	t.line("used_memory_vm_eval", machine)
-	t.line("used_memory_lua_human", humanBytes(machine))
-	t.line("used_memory_scripts_eval", cached)
-	t.line("number_of_cached_scripts", count)
-	t.line("number_of_functions", functions)
-	t.line("number_of_libraries", libraries)
-	t.line("used_memory_vm_functions", own)
-	t.line("used_memory_vm_total", machine+own)
-	t.line("used_memory_vm_total_human", humanBytes(machine+own))
-	t.line("used_memory_functions", loaded)
-	t.line("used_memory_scripts", cached+loaded)
-	t.line("used_memory_scripts_human", humanBytes(cached+loaded))
+	t.addLine("used_memory_lua", machine)
+	t.addLine("used_memory_vm_eval", machine)
+	t.addLine("used_memory_lua_human", formatHumanBytes(machine))
+	t.addLine("used_memory_scripts_eval", cached)
+	t.addLine("number_of_cached_scripts", count)
+	t.addLine("number_of_functions", functions)
+	t.addLine("number_of_libraries", libraries)
+	t.addLine("used_memory_vm_functions", own)
+	t.addLine("used_memory_vm_total", machine+own)
+	t.addLine("used_memory_vm_total_human", formatHumanBytes(machine+own))
+	t.addLine("used_memory_functions", loaded)
+	t.addLine("used_memory_scripts", cached+loaded)
+	t.addLine("used_memory_scripts_human", formatHumanBytes(cached+loaded))
 }

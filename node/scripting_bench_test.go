@@ -16,7 +16,7 @@ func BenchmarkScript(b *testing.B) {
 			argv := [][]byte{[]byte("eval"), []byte(s.text), []byte("1"), []byte("key")}
 			b.ReportAllocs()
 			for b.Loop() {
-				c.process(argv)
+				c.processCommand(argv)
 				c.w.Reset()
 			}
 		})
@@ -26,7 +26,7 @@ func BenchmarkScript(b *testing.B) {
 // BenchmarkFunction is the same for FCALL.
 func BenchmarkFunction(b *testing.B) {
 	n := testNode(b)
-	dialCompat(b, n.Addr().String()).step(b, library(
+	dialCompat(b, n.Addr().String()).step(b, functionLoadCommand(
 		"a",
 		"one",
 		"return redis.call('get', keys[1])",
@@ -41,7 +41,7 @@ func BenchmarkFunction(b *testing.B) {
 			argv := [][]byte{[]byte("fcall"), []byte(name), []byte("1"), []byte("key")}
 			b.ReportAllocs()
 			for b.Loop() {
-				c.process(argv)
+				c.processCommand(argv)
 				c.w.Reset()
 			}
 		})

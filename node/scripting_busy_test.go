@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// endless are scripts that never end by themselves, each in another way.
-var endless = []string{
+// endlessScripts are scripts that never end by themselves, each in another way.
+var endlessScripts = []string{
 	`eval "while true do end" 0`,
 	`eval "while true do pcall(function() while true do end end) end" 0`,
 	`eval "for i = 1, 1e12 do redis.call('get', 'x') end" 0`,
@@ -16,8 +16,8 @@ var endless = []string{
 	`eval "local function f() return f() end f()" 0`,
 }
 
-// whileBusy is what others may do meanwhile.
-const whileBusy = `get x
+// whileBusyScript is what others may do meanwhile.
+const whileBusyScript = `get x
 	multi
 	set x 5
 	discard
@@ -34,16 +34,16 @@ const whileBusy = `get x
 func TestBusyScriptsLikeRedis(t *testing.T) {
 	hold := func(addr string) (log []exchange) {
 		a, b := dialCompat(t, addr), dialCompat(t, addr)
-		for _, script := range endless {
+		for _, script := range endlessScripts {
 			a.step(t, "> "+script, nil)
-			b.until(t, "ping", "BUSY")
-			for line := range strings.Lines(whileBusy) {
+			b.repeatUntil(t, "ping", "BUSY")
+			for line := range strings.Lines(whileBusyScript) {
 				log = append(log, exchange{strings.TrimSpace(line), b.step(t, strings.TrimSpace(line), nil)})
 			}
 			log = append(log, exchange{script, a.step(t, "< 1", nil)})
 		}
 		a.step(t, `> eval "redis.call('set','x','1') while true do end" 0`, nil)
-		b.until(t, "ping", "BUSY")
+		b.repeatUntil(t, "ping", "BUSY")
 		log = append(log, exchange{"script kill", b.step(t, "script kill", nil)})
 		b.step(t, "> shutdown nosave", nil)
 		return append(log, exchange{"the end", a.step(t, "< 1", nil)})
@@ -54,7 +54,7 @@ func TestBusyScriptsLikeRedis(t *testing.T) {
 
 // TestBusyFunctionsLikeRedis has functions that take long: they are killed by another command than scripts.
 func TestBusyFunctionsLikeRedis(t *testing.T) {
-	hide := []hideRule{on("function stats", hideInts)}
+	hide := []hideRule{forCommand("function stats", hideInts)}
 	hold := func(addr string) (log []exchange) {
 		a, b := dialCompat(t, addr), dialCompat(t, addr)
 		ask := func(lines ...string) {
@@ -62,18 +62,18 @@ func TestBusyFunctionsLikeRedis(t *testing.T) {
 				log = append(log, exchange{line, b.step(t, line, hide)})
 			}
 		}
-		a.step(t, library("a", "endless", "while true do end", "writes", "redis.call('set', 'x', '1') while true do end"), nil)
+		a.step(t, functionLoadCommand("a", "endless", "while true do end", "writes", "redis.call('set', 'x', '1') while true do end"), nil)
 		a.step(t, "> fcall endless 1 k v", nil)
-		b.until(t, "ping", "BUSY")
+		b.repeatUntil(t, "ping", "BUSY")
 		ask("get x", "function stats", "function list", "function flush", "fcall endless 0", "shutdown", "script kill", "function kill")
 		log = append(log, exchange{"endless", a.step(t, "< 1", nil)})
 		a.step(t, `> eval "while true do end" 0`, nil)
-		b.until(t, "ping", "BUSY")
+		b.repeatUntil(t, "ping", "BUSY")
 		ask("function stats", "function kill", "script kill")
 		log = append(log, exchange{"eval", a.step(t, "< 1", nil)})
 		ask("function stats", "function kill")
 		a.step(t, "> fcall writes 0", nil)
-		b.until(t, "ping", "BUSY")
+		b.repeatUntil(t, "ping", "BUSY")
 		ask("script kill", "function kill")
 		b.step(t, "> shutdown nosave", nil)
 		return append(log, exchange{"the end", a.step(t, "< 1", nil)})
@@ -88,7 +88,7 @@ func TestABusyNodeCanBePausedAndEnded(t *testing.T) {
 	c := dialCompat(t, n.Addr().String())
 	c.step(t, `> eval "redis.call('set','x','1') while true do end" 0`, nil)
 	eventually(t, "the script has begun", func() (err error) {
-		n.host.Look(func() {
+		n.host.Inspect(func() {
 			if n.ks.Size() == 0 {
 				err = context.DeadlineExceeded
 			}

@@ -24,12 +24,12 @@ type debugSession struct {
 	argv   [][]byte
 	forked bool
 
-	n        *Node    // where the script runs
-	runner   *client  // owner, or its copy in n
-	conn     net.Conn // belongs to the session alone
-	in       []byte
-	reader   resp.Reader
-	debugger *script.Debugger
+	n               *Node    // where the script runs
+	executingClient *client  // owner, or its copy in n
+	conn            net.Conn // belongs to the session alone
+	in              []byte
+	reader          resp.Reader
+	debugger        *script.Debugger
 }
 
 // scriptDebug implements SCRIPT DEBUG.
@@ -37,11 +37,11 @@ func (n *Node) scriptDebug(ctx *command.Ctx) {
 	c := ctx.Client.(*client)
 	mode := clientFlags(0)
 	switch {
-	case isWord(ctx.Argv[2], "no"):
-	case isWord(ctx.Argv[2], "yes"):
-		mode = flagDebug
-	case isWord(ctx.Argv[2], "sync"):
-		mode = flagDebug | flagDebugSync
+	case argEqualsFold(ctx.Argv[2], "no"):
+	case argEqualsFold(ctx.Argv[2], "yes"):
+		mode = flagDebugNextScript
+	case argEqualsFold(ctx.Argv[2], "sync"):
+		mode = flagDebugNextScript | flagDebugSync
 	default:
 		ctx.Error(command.ErrScriptDebugMode)
 		return
@@ -54,7 +54,7 @@ func (n *Node) scriptDebug(ctx *command.Ctx) {
 		ctx.Error(command.ErrScriptDebug)
 		return
 	}
-	c.flags = c.flags&^(flagDebug|flagDebugSync) | mode
+	c.flags = c.flags&^(flagDebugNextScript|flagDebugSync) | mode
 	ctx.OK()
 }
 
@@ -64,7 +64,7 @@ func (n *Node) startDebugSession(c *client, spec *command.Spec, argv [][]byte) b
 	if c.t == nil || !c.runsEval(spec) {
 		return false
 	}
-	s := &debugSession{owner: c, spec: spec, argv: copyArgs(argv), forked: !c.is(flagDebugSync)}
+	s := &debugSession{owner: c, spec: spec, argv: copyArgs(argv), forked: !c.hasFlag(flagDebugSync)}
 	stream, err := c.t.Detach()
 	if err != nil {
 		n.warnf("No session to debug a script: %v", err)
@@ -72,7 +72,7 @@ func (n *Node) startDebugSession(c *client, spec *command.Spec, argv [][]byte) b
 		return true
 	}
 	c.t, c.holdOutput = stream, true
-	c.flags |= flagDebugged
+	c.flags |= flagInDebugSession
 	stream.HandOver(s.run)
 	return true
 }
@@ -96,9 +96,9 @@ func (s *debugSession) run(conn net.Conn) {
 	if !home.enter() {
 		return
 	}
-	s.in, c.in = c.in, nil
+	s.in, c.queryBuf = c.queryBuf, nil
 	s.reader.Limits = c.reader.Limits
-	s.n, s.runner = home, c
+	s.n, s.executingClient = home, c
 	earlier := s.takeReplies()
 	s.withoutLock(func() { s.send(earlier) })
 	if !s.forked {
@@ -128,7 +128,7 @@ func (s *debugSession) executeInFork() {
 	defer own.Kill()
 	defer context.AfterFunc(home.host.Context(), own.Kill)()
 	if own.enter() {
-		s.n, s.runner, s.spec = own, player, own.localSpec(s.argv)
+		s.n, s.executingClient, s.spec = own, player, own.localCommandSpec(s.argv)
 		s.execute()
 		own.leave()
 	}
@@ -136,29 +136,29 @@ func (s *debugSession) executeInFork() {
 
 // execute runs the command and sends its reply. The lock of the session's node is held.
 func (s *debugSession) execute() {
-	n, c := s.n, s.runner
-	n.host.Hold()
+	n, c := s.n, s.executingClient
+	n.host.BeginLongCommand()
 	timeout := time.Duration(n.directives.Int("busy-reply-threshold")) * time.Millisecond
 	if timeout == 0 {
 		timeout = 5 * time.Second
 	}
 	s.debugger = script.NewDebugger(s, timeout)
-	n.scripts.session, n.current = s, c
+	n.scripts.debugSession, n.currentClient = s, c
 	mark := c.w.Mark()
 	n.call(c, s.spec, s.argv)
-	if text, failed := c.errorAt(mark); failed {
+	if text, failed := c.errorReplyAt(mark); failed {
 		n.recordError(text)
 	}
 	s.debugger.End()
 	result := s.takeReplies()
 	s.withoutLock(func() { s.send(result) })
-	n.scripts.session, n.current = nil, nil
-	n.host.Release()
+	n.scripts.debugSession, n.currentClient = nil, nil
+	n.host.EndLongCommand()
 }
 
 // takeReplies takes all output that was written for the client.
 func (s *debugSession) takeReplies() (all []byte) {
-	for out := s.runner.w.Next(); out != nil; out = s.runner.w.Next() {
+	for out := s.executingClient.w.Next(); out != nil; out = s.executingClient.w.Next() {
 		all = append(all, out...)
 	}
 	return all
@@ -179,7 +179,7 @@ func (s *debugSession) send(out []byte) {
 func (s *debugSession) withoutLock(f func()) bool {
 	n, now := s.n, s.n.ks.Now
 	runs := n.host.RunUnlocked(f)
-	n.ks.Now, n.current = now, s.runner // a script sees no time pass
+	n.ks.Now, n.currentClient = now, s.executingClient // a script sees no time pass
 	return runs
 }
 
@@ -239,8 +239,8 @@ func (s *debugSession) receive() bool {
 
 // endDebugging disconnects the debugger of a session that keeps everybody waiting, because somebody may want to end the node. The
 // script then runs to its end.
-func (st *scripting) endDebugging() {
-	if s := st.session; s != nil {
+func (st *scriptingState) endDebugging() {
+	if s := st.debugSession; s != nil {
 		_ = s.conn.SetReadDeadline(time.Unix(1, 0))
 	}
 }

@@ -178,18 +178,18 @@ func TestDebuggerLikeRedis(t *testing.T) {
 	}
 	cases = append(cases, othersWhileDebugging...)
 	for i := range cases {
-		cases[i].hide = []hideRule{ownDebuggerWords}
+		cases[i].hideRules = []hideRule{ownDebuggerWords}
 	}
 	compare(t, cases)
 }
 
-const writesTwice = `"redis.call('set', 'k', 'first')\nredis.call('set', 'k', 'second')\nreturn redis.call('get', 'k')" 0`
+const writesTwiceScript = `"redis.call('set', 'k', 'first')\nredis.call('set', 'k', 'second')\nreturn redis.call('get', 'k')" 0`
 
 var othersWhileDebugging = []compatCase{
 	{name: "others go on", script: `
 		set k before
 		script debug yes
-		eval ` + writesTwice + `
+		eval ` + writesTwiceScript + `
 		b| set k meanwhile
 		r get k
 		s
@@ -201,7 +201,7 @@ var othersWhileDebugging = []compatCase{
 	{name: "others wait", script: `
 		set k before
 		script debug sync
-		eval ` + writesTwice + `
+		eval ` + writesTwiceScript + `
 		b| > get k
 		r get k
 		s
@@ -238,21 +238,21 @@ var othersWhileDebugging = []compatCase{
 
 // TestDebuggerLeaves ends connections in the middle of a session.
 func TestDebuggerLeaves(t *testing.T) {
-	comparePlays(t, func(p *play) {
+	compareScenario(t, func(p *scenarioRun) {
 		a := p.start("a", "--busy-reply-threshold", "20")
 		for _, mode := range []string{"yes", "sync"} {
 			for _, script := range []string{
 				"redis.call('set', KEYS[1], 'first')\nredis.call('set', KEYS[1], 'last')",
 				"redis.call('set', KEYS[1], 'endless')\nwhile true do end",
 			} {
-				a.quietly("SET", "k", "before")
+				a.mustDo("SET", "k", "before")
 				c := dialCompat(p.t, a.addr)
 				c.step(p.t, "script debug "+mode, nil)
 				c.step(p.t, quotedCommand([]string{"eval", script, "1", "k"}), nil)
 				c.step(p.t, "> c", nil)
 				c.Close()
-				a.until("clients", "connected_clients", "1")
-				p.note("%s, %s: %v", mode, script, a.quietly("GET", "k"))
+				a.awaitField("clients", "connected_clients", "1")
+				p.recordf("%s, %s: %v", mode, script, a.mustDo("GET", "k"))
 			}
 		}
 	})
@@ -274,8 +274,8 @@ func TestDebuggerNodeEnds(t *testing.T) {
 	}
 }
 
-// TestDebuggerStops stops a node by a signal, which the one who keeps it busy must not hold up.
-func TestDebuggerStops(t *testing.T) {
+// TestSignalStopsNodeDuringDebugging stops a node by a signal, which the one who keeps it busy must not hold up.
+func TestSignalStopsNodeDuringDebugging(t *testing.T) {
 	n := testNode(t)
 	c := dialCompat(t, n.Addr().String())
 	c.step(t, "script debug sync", nil)
@@ -289,9 +289,9 @@ func TestDebuggerStops(t *testing.T) {
 }
 
 var (
-	memoryPlace  = regexp.MustCompile(`@0x[0-9a-f]+`)
-	notSentences = regexp.MustCompile(`^(<(debug|redis|reply|value|retval|error|endsession)>|\* Stopped|[- ][> ][ #][1-9]|(In|From) .*:$)`)
-	helpCommand  = regexp.MustCompile(`^[a-z]+(\.[a-z]+)?\b`)
+	memoryAddressPattern = regexp.MustCompile(`@0x[0-9a-f]+`)
+	nonProsePattern      = regexp.MustCompile(`^(<(debug|redis|reply|value|retval|error|endsession)>|\* Stopped|[- ][> ][ #][1-9]|(In|From) .*:$)`)
+	helpCommandPattern   = regexp.MustCompile(`^[a-z]+(\.[a-z]+)?\b`)
 )
 
 // ownDebuggerWords leaves out what is said in our own words.
@@ -301,7 +301,7 @@ func ownDebuggerWords(argv []string, r *reply) {
 	}
 	if word := argv[0]; word == "help" {
 		r.items = slices.DeleteFunc(r.items, func(line *reply) bool {
-			line.text = helpCommand.FindString(strings.NewReplacer("[", "", "]", "").Replace(line.text))
+			line.text = helpCommandPattern.FindString(strings.NewReplacer("[", "", "]", "").Replace(line.text))
 			return line.text == "" || strings.HasPrefix(line.text, "next line")
 		})
 		slices.SortFunc(r.items, func(a, b *reply) int { return strings.Compare(a.text, b.text) })
@@ -310,9 +310,9 @@ func ownDebuggerWords(argv []string, r *reply) {
 		return
 	}
 	for _, line := range r.items {
-		line.text = memoryPlace.ReplaceAllString(line.text, "@…")
+		line.text = memoryAddressPattern.ReplaceAllString(line.text, "@…")
 		line.text = strings.ReplaceAll(line.text, "<max recursion level reached! Nested table?>", "<more tables>")
-		if strings.HasPrefix(line.text, "<error>") && strings.Contains(line.text, "command") && !strings.Contains(line.text, "Redis command") || !notSentences.MatchString(line.text) {
+		if strings.HasPrefix(line.text, "<error>") && strings.Contains(line.text, "command") && !strings.Contains(line.text, "Redis command") || !nonProsePattern.MatchString(line.text) {
 			line.text = "(a sentence)"
 		}
 	}

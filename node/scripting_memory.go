@@ -15,36 +15,36 @@ func (n *Node) scriptSourceBytes() int64 { return n.scripts.cachedBytes() + n.fu
 // luaMemory returns how many bytes Lua keeps between calls, for EVAL and for functions.
 func (n *Node) luaMemory() (eval, functions int64) {
 	if e := n.scripts.engine; e != nil {
-		eval = e.Kept()
+		eval = e.RetainedBytes()
 	}
 	if e := n.functions.engine; e != nil {
-		functions = e.Kept()
+		functions = e.RetainedBytes()
 	}
 	return eval, functions
 }
 
-// measureLua brings luaMemory up to date, unless a script is running.
-func (n *Node) measureLua() {
+// updateLuaMemory brings luaMemory up to date, unless a script is running.
+func (n *Node) updateLuaMemory() {
 	for _, e := range [...]*script.Engine{n.scripts.engine, n.functions.engine} {
-		if e != nil && n.scripts.run == nil {
-			e.Measure()
+		if e != nil && n.scripts.currentRun == nil {
+			e.MeasureIfDue()
 		}
 	}
 }
 
-// boundedMemory returns what Bounds limit.
-func (n *Node) boundedMemory() int64 {
+// memoryForBounds returns what Bounds limit.
+func (n *Node) memoryForBounds() int64 {
 	eval, functions := n.luaMemory()
-	return n.countedMemory() + eval + functions
+	return n.memoryForMaxmemory() + eval + functions
 }
 
 // hasRoomForLua implements script.Config.Room. A node accepts whatever its master or its files have.
 func (n *Node) hasRoomForLua() bool {
-	return !n.exceedsBounds(0) || n.scripts.run == nil && (n.loading.Load != nil || n.current != nil && n.current.is(flagMaster))
+	return !n.wouldExceedMemory(0) || n.scripts.currentRun == nil && (n.loading.Load != nil || n.currentClient != nil && n.currentClient.hasFlag(flagMaster))
 }
 
-// loadError returns the reply for a script or library that could not be loaded.
-func loadError(err error) string {
+// scriptLoadErrorReply returns the reply for a script or library that could not be loaded.
+func scriptLoadErrorReply(err error) string {
 	if errors.Is(err, script.ErrNoRoom) {
 		return err.Error()
 	}

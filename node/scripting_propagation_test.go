@@ -24,7 +24,7 @@ func TestScriptsPropagateLikeRedis(t *testing.T) {
 			set in4 2
 			script load "return 1"
 			script flush
-			`, hide: []hideRule{}},
+			`, hideRules: []hideRule{}},
 		{name: "in a transaction", script: `
 			multi
 			set a 1
@@ -67,7 +67,7 @@ func TestScriptsAreSeenLikeRedis(t *testing.T) {
 	hideTime := hideMatch(`^\d+\.\d+ `, "")
 	hideAddr := hideMatch(`127\.0\.0\.1:\d+`, "ADDR")
 	compare(t, []compatCase{
-		{name: "monitor", hide: []hideRule{hideTime, hideAddr}, script: `
+		{name: "monitor", hideRules: []hideRule{hideTime, hideAddr}, script: `
 			m| monitor
 			eval "redis.call('set','a','b') return redis.call('get','a')" 0
 			m| < 3
@@ -80,7 +80,7 @@ func TestScriptsAreSeenLikeRedis(t *testing.T) {
 			evalsha e0e1f9fabfc9d4800c877a703b823ac0578ff8db 0
 			m| < 3
 			`},
-		{name: "slow log", args: []string{"--slowlog-log-slower-than", "0"}, hide: []hideRule{hideAddr, on("slowlog get", hideInts)}, script: `
+		{name: "slow log", args: []string{"--slowlog-log-slower-than", "0"}, hideRules: []hideRule{hideAddr, forCommand("slowlog get", hideInts)}, script: `
 			client setname me
 			eval "redis.call('set','a','b') return redis.call('get','a')" 0
 			slowlog get 4
@@ -101,7 +101,7 @@ func TestScriptsAreSeenLikeRedis(t *testing.T) {
 			exec
 			info errorstats
 			`},
-		{name: "memory", hide: []hideRule{hideMatch(`(?s).*(number_of_cached_scripts:\d+).*(used_memory_scripts_eval:\d+)?.*`, "$1 $2")}, script: `
+		{name: "memory", hideRules: []hideRule{hideMatch(`(?s).*(number_of_cached_scripts:\d+).*(used_memory_scripts_eval:\d+)?.*`, "$1 $2")}, script: `
 			script load "return 1"
 			eval "return 2" 0
 			eval "return 2" 0
@@ -112,7 +112,7 @@ func TestScriptsAreSeenLikeRedis(t *testing.T) {
 			`},
 	})
 	compareWithOldest(t, []compatCase{
-		{name: "caching", hide: []hideRule{on("hello", hideInts)}, script: `
+		{name: "caching", hideRules: []hideRule{forCommand("hello", hideInts)}, script: `
 			hello 3
 			client tracking on
 			eval "return redis.call('get','a')" 0

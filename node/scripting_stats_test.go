@@ -37,8 +37,8 @@ func TestFailedScriptsLikeRedis(t *testing.T) {
 			script.WriteString("config resetstat\n" + line + "\nmulti\n" + line + "\n" + line + "\nexec\ninfo commandstats\ninfo errorstats\ninfo stats\n")
 		}
 	}
-	compare(t, []compatCase{{name: "counted", script: script.String(), hide: []hideRule{
-		on("info commandstats", hideMatch(`usec=[0-9]+,usec_per_call=[0-9.]+`, "usec")), on("info commandstats", sortLines),
-		on("info stats", func(_ []string, r *reply) { r.text = keepLines(r.text, "total_error_replies") }),
+	compare(t, []compatCase{{name: "counted", script: script.String(), hideRules: []hideRule{
+		forCommand("info commandstats", hideMatch(`usec=[0-9]+,usec_per_call=[0-9.]+`, "usec")), forCommand("info commandstats", sortLines),
+		forCommand("info stats", func(_ []string, r *reply) { r.text = keepLines(r.text, "total_error_replies") }),
 	}}})
 }

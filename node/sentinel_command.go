@@ -25,8 +25,8 @@ func (n *Node) cmdSentinel(ctx *command.Ctx) {
 	s := n.sentinel
 	s.lastCommandID++
 	n.sentinelStep(sentinel.Command{ID: s.lastCommandID, Proto: ctx.Proto, Args: argStrings(ctx, 1)})
-	answer, ok := s.answers[s.lastCommandID]
-	delete(s.answers, s.lastCommandID)
+	answer, ok := s.repliesByCommandID[s.lastCommandID]
+	delete(s.repliesByCommandID, s.lastCommandID)
 	switch {
 	case !ok: // the node has ended
 	case answer.Saved && s.saveFailed:
@@ -58,19 +58,19 @@ func (n *Node) sentinelRole(ctx *command.Ctx) {
 	}
 }
 
-// sentinelSections are the ordinary sections of INFO that sentinel mode has too. All are shown by default.
-var sentinelSections = []string{"Server", "Clients", "Stats", "CPU"}
+// sentinelInfoSections are the ordinary sections of INFO that sentinel mode has too. All are shown by default.
+var sentinelInfoSections = []string{"Server", "Clients", "Stats", "CPU"}
 
 func (n *Node) sentinelInfoSections(all []infoSection) []infoSection {
-	all = slices.DeleteFunc(all, func(s infoSection) bool { return !slices.Contains(sentinelSections, s.name) })
-	return append(all, infoSection{name: "Sentinel", inDefault: true, lines: func(n *Node, t *infoText) {
+	all = slices.DeleteFunc(all, func(s infoSection) bool { return !slices.Contains(sentinelInfoSections, s.name) })
+	return append(all, infoSection{name: "Sentinel", inDefault: true, writeLines: func(n *Node, t *infoText) {
 		view := n.sentinel.machine.View()
 		t.WriteString(view.InfoSection(n.now)[len("# Sentinel\r\n"):])
 	}})
 }
 
-// mode returns the node's mode as HELLO and INFO show it.
-func (n *Node) mode() string {
+// modeName returns the node's mode as HELLO and INFO show it.
+func (n *Node) modeName() string {
 	switch {
 	case n.directives.Sentinel():
 		return "sentinel"

@@ -22,9 +22,9 @@ import (
 // sentinelPair are one of our sentinels and a real one that watch the same master and each other: what they say of the
 // world must be the same.
 type sentinelPair struct {
-	ws      []watcher
-	clients []*redis.Client
-	swap    *strings.Replacer // turns what is of either into words
+	sentinels  []testSentinel
+	clients    []*redis.Client
+	normalizer *strings.Replacer // turns what is of either into words
 }
 
 func newSentinelPair(t *testing.T, proto int) *sentinelPair {
@@ -32,12 +32,12 @@ func newSentinelPair(t *testing.T, proto int) *sentinelPair {
 	master := redisPeer(t, t.TempDir())
 	replica := redisPeer(t, t.TempDir())
 	replicaOf(t, testClient(t, replica), master)
-	inSync(t, testClient(t, master), testClient(t, replica))
+	awaitInSync(t, testClient(t, master), testClient(t, replica))
 	p := &sentinelPair{}
 	var words []string
 	for _, kind := range "or" {
 		port := freeport.For(t)
-		w := watcher{file: sentinelFile(t, port, master, 2), addr: net.JoinHostPort("127.0.0.1", strconv.Itoa(port))}
+		w := testSentinel{file: sentinelFile(t, port, master, 2), addr: net.JoinHostPort("127.0.0.1", strconv.Itoa(port))}
 		if kind == 'o' {
 			ourSentinel(t, w.file)
 		} else {
@@ -52,28 +52,28 @@ func newSentinelPair(t *testing.T, proto int) *sentinelPair {
 			t.Fatalf("MYID %q, %v; want an ID of 40 characters", id, err)
 		}
 		words = append(words, id, "<id>", strconv.Itoa(port), "<port>")
-		p.ws, p.clients = append(p.ws, w), append(p.clients, c)
+		p.sentinels, p.clients = append(p.sentinels, w), append(p.clients, c)
 	}
-	p.swap = strings.NewReplacer(words...)
-	for _, w := range p.ws {
-		await(t, "the sentinels find each other", func() error { return w.ready(2, 1) })
+	p.normalizer = strings.NewReplacer(words...)
+	for _, w := range p.sentinels {
+		await(t, "the sentinels find each other", func() error { return w.checkReady(2, 1) })
 	}
 	return p
 }
 
-// volatile are fields of instances that depend on the moment, and the hello's time.
-var volatile = []string{"last-ping-sent", "last-ok-ping-reply", "last-ping-reply", "info-refresh", "role-reported-time",
+// volatileFields are fields of instances that depend on the moment, and the hello's time.
+var volatileFields = []string{"last-ping-sent", "last-ok-ping-reply", "last-ping-reply", "info-refresh", "role-reported-time",
 	"last-hello-message", "slave-repl-offset", "link-pending-commands", "s-down-time", "o-down-time", "run-delay", "run-time", "pid"}
 
-// shown is a reply as text, without what changes all the time.
-func (p *sentinelPair) shown(v any, err error) string {
+// normalizedReply is a reply as text, without what changes all the time.
+func (p *sentinelPair) normalizedReply(v any, err error) string {
 	if err != nil {
 		return "error: " + err.Error()
 	}
-	return p.swap.Replace(fmt.Sprintf("%#v", steady(v)))
+	return p.normalizer.Replace(fmt.Sprintf("%#v", withoutVolatileFields(v)))
 }
 
-func steady(v any) any {
+func withoutVolatileFields(v any) any {
 	switch v := v.(type) {
 	case []any:
 		out := slices.Clone(v)
@@ -82,7 +82,7 @@ func steady(v any) any {
 				out[i] = "age" // in INFO-CACHE
 				continue
 			}
-			if i > 0 && slices.Contains(volatile, fmt.Sprint(out[i-1])) {
+			if i > 0 && slices.Contains(volatileFields, fmt.Sprint(out[i-1])) {
 				name := "volatile"
 				if _, err := strconv.Atoi(fmt.Sprint(out[i])); err != nil {
 					name = fmt.Sprintf("not a number: %v", out[i])
@@ -90,26 +90,26 @@ func steady(v any) any {
 				out[i] = name
 				continue
 			}
-			out[i] = steady(out[i])
+			out[i] = withoutVolatileFields(out[i])
 		}
 		return out
 	case map[any]any:
 		out := map[any]any{}
 		for k, e := range v {
-			if slices.Contains(volatile, fmt.Sprint(k)) {
+			if slices.Contains(volatileFields, fmt.Sprint(k)) {
 				e = "volatile"
 			}
-			out[k] = steady(e)
+			out[k] = withoutVolatileFields(e)
 		}
 		return out
 	case string:
-		return cachedInfo.ReplaceAllString(v, "INFO $1")
+		return cachedInfoPattern.ReplaceAllString(v, "INFO $1")
 	}
 	return v
 }
 
-// cachedInfo is the text of an INFO in INFO-CACHE.
-var cachedInfo = regexp.MustCompile(`(?s)^# Server\r\n.*\r\nrole:(\w+)\r\n.*`)
+// cachedInfoPattern is the text of an INFO in INFO-CACHE.
+var cachedInfoPattern = regexp.MustCompile(`(?s)^# Server\r\n.*\r\nrole:(\w+)\r\n.*`)
 
 func (p *sentinelPair) compare(t *testing.T, line string) {
 	t.Helper()
@@ -122,9 +122,9 @@ func (p *sentinelPair) compare(t *testing.T, line string) {
 		v, err := c.Do(context.Background(), args...).Result()
 		v = withoutSentences(v)
 		if word := args[0].(string); word == "COMMAND" || word == "ROLE" || word == "ACL" {
-			v = sorted(v) // the order is that of a hash table
+			v = sortNestedLists(v) // the order is that of a hash table
 		}
-		got[i] = strings.ReplaceAll(p.shown(v, err), ",disconnected", "") // where nobody is, each try to connect takes the flag away for a moment
+		got[i] = strings.ReplaceAll(p.normalizedReply(v, err), ",disconnected", "") // where nobody is, each try to connect takes the flag away for a moment
 	}
 	if got[0] != got[1] {
 		from := 0
@@ -162,28 +162,28 @@ func withoutSentences(v any) any {
 	return v
 }
 
-// sorted brings the members of all lists into one order.
-func sorted(v any) any {
+// sortNestedLists brings the members of all lists into one order.
+func sortNestedLists(v any) any {
 	switch v := v.(type) {
 	case []any:
 		out := make([]any, len(v))
 		for i := range v {
-			out[i] = sorted(v[i])
+			out[i] = sortNestedLists(v[i])
 		}
 		slices.SortFunc(out, func(a, b any) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
 		return out
 	case map[any]any:
 		out := map[any]any{}
 		for k, e := range v {
-			out[k] = sorted(e)
+			out[k] = sortNestedLists(e)
 		}
 		return out
 	}
 	return v
 }
 
-// sentinelReads only ask.
-const sentinelReads = `PING
+// sentinelReadCommands only ask.
+const sentinelReadCommands = `PING
 PING x
 ROLE
 GET a
@@ -269,8 +269,8 @@ COMMAND GETKEYS GET a
 CLIENT GETNAME
 CLIENT FOO`
 
-// sentinelWrites change something, the same on both.
-const sentinelWrites = `SENTINEL MONITOR other 127.0.0.1 1 2
+// sentinelWriteCommands change something, the same on both.
+const sentinelWriteCommands = `SENTINEL MONITOR other 127.0.0.1 1 2
 SENTINEL MONITOR other 127.0.0.1 1 2
 SENTINEL MONITOR more 127.0.0.1 2 0
 SENTINEL MONITOR more 127.0.0.1 x 1
@@ -335,10 +335,10 @@ func TestSentinelAnswersLikeRedis(t *testing.T) {
 		t.Run(fmt.Sprintf("RESP%d", proto), func(t *testing.T) {
 			t.Parallel()
 			p := newSentinelPair(t, proto)
-			for line := range strings.SplitSeq(sentinelReads, "\n") {
+			for line := range strings.SplitSeq(sentinelReadCommands, "\n") {
 				p.compare(t, line)
 			}
-			for line := range strings.SplitSeq(sentinelWrites, "\n") {
+			for line := range strings.SplitSeq(sentinelWriteCommands, "\n") {
 				p.compare(t, line)
 			}
 			p.compareInfo(t)
@@ -352,7 +352,7 @@ func TestSentinelAnswersLikeRedis(t *testing.T) {
 // compareWithoutFiles takes the files away: what cannot be saved is done and told.
 func (p *sentinelPair) compareWithoutFiles(t *testing.T) {
 	t.Helper()
-	for _, w := range p.ws {
+	for _, w := range p.sentinels {
 		if err := os.RemoveAll(filepath.Dir(w.file)); err != nil {
 			t.Fatal(err)
 		}
@@ -383,7 +383,7 @@ func (p *sentinelPair) compareInfo(t *testing.T) {
 				name, value, _ := strings.Cut(line, ":")
 				switch {
 				case strings.HasPrefix(name, "master"):
-					masters = append(masters, p.swap.Replace(value)) // in any order
+					masters = append(masters, p.normalizer.Replace(value)) // in any order
 					name = "master"
 				case strings.HasPrefix(name, "sentinel_"), name == "redis_mode":
 					name += ":" + value
@@ -403,7 +403,7 @@ func (p *sentinelPair) compareInfo(t *testing.T) {
 func (p *sentinelPair) compareInfoType(t *testing.T) {
 	t.Helper()
 	var got [2]byte
-	for i, w := range p.ws {
+	for i, w := range p.sentinels {
 		c := dialCompat(t, w.addr)
 		c.step(t, "HELLO 3", nil)
 		if _, err := c.Write(resp.AppendCommand(nil, "INFO", "sentinel")); err != nil {
@@ -425,14 +425,14 @@ func (p *sentinelPair) compareFiles(t *testing.T) {
 	t.Helper()
 	await(t, "the files are the same", func() error {
 		var got [2][]string
-		for i, w := range p.ws {
+		for i, w := range p.sentinels {
 			text, err := os.ReadFile(w.file)
 			if err != nil {
 				return err
 			}
 			for line := range strings.SplitSeq(string(text), "\n") {
 				if !strings.HasPrefix(line, "dir ") {
-					got[i] = append(got[i], p.swap.Replace(line))
+					got[i] = append(got[i], p.normalizer.Replace(line))
 				}
 			}
 			slices.Sort(got[i])

@@ -24,14 +24,14 @@ import (
 
 // sentinelShell connects the sentinel's state machine to the node. It may be used only between enter and leave.
 type sentinelShell struct {
-	cfg           sentinel.Config
-	state         sentinel.State // as loaded, for the machine to begin with
-	machine       *sentinel.Machine
-	links         *link.Links[sentinel.ConnID, resp.Value]
-	scripts       map[int]context.CancelFunc
-	lastCommandID uint64                     // ID of the last Command
-	answers       map[uint64]sentinel.Answer // by ID of the Command, until cmdSentinel takes them
-	saveFailed    bool
+	cfg                sentinel.Config
+	initialState       sentinel.State // as loaded, for the machine to begin with
+	machine            *sentinel.Machine
+	links              *link.Links[sentinel.ConnID, resp.Value]
+	cancelByScriptID   map[int]context.CancelFunc
+	lastCommandID      uint64                     // ID of the last Command
+	repliesByCommandID map[uint64]sentinel.Answer // by ID of the Command, until cmdSentinel takes them
+	saveFailed         bool
 }
 
 // ErrSimulatedCrash is the error that Err returns after SENTINEL SIMULATE-FAILURE has ended the node. Its exit status is 99.
@@ -46,13 +46,13 @@ func SentinelArgs(args []string) []string {
 	return append(append([]string{args[1]}, args[2:]...), args[0])
 }
 
-// loadSentinel reads the "sentinel …" lines of the configuration. It does nothing in other modes.
-func (n *Node) loadSentinel() error {
+// loadSentinelConfig reads the "sentinel …" lines of the configuration. It does nothing in other modes.
+func (n *Node) loadSentinelConfig() error {
 	if !n.directives.Sentinel() {
 		return nil
 	}
-	s := &sentinelShell{links: n.sentinelLinks(), scripts: map[int]context.CancelFunc{},
-		answers: map[uint64]sentinel.Answer{},
+	s := &sentinelShell{links: n.newSentinelLinks(), cancelByScriptID: map[int]context.CancelFunc{},
+		repliesByCommandID: map[uint64]sentinel.Answer{},
 		cfg: sentinel.Config{Speaks: n.version, LogLevel: n.directives.String("loglevel"), RequirePass: n.directives.String("requirepass"),
 			Age: n.cfg.SentinelAge, Tried: n.cfg.SentinelTried, Resolve: n.resolveHost, Executable: n.isExecutable}}
 	var directives []sentinel.Directive
@@ -68,7 +68,7 @@ func (n *Node) loadSentinel() error {
 	if err != nil {
 		return fmt.Errorf("reading the sentinel directives: %w", err)
 	}
-	s.state, n.sentinel = state, s
+	s.initialState, n.sentinel = state, s
 	n.host.SetLogRole('X')
 	return n.checkSentinelFile()
 }
@@ -91,7 +91,7 @@ func (n *Node) checkSentinelFile() error {
 
 // isExecutable reports whether path is an executable file.
 func (n *Node) isExecutable(path string) bool {
-	info, err := os.Stat(n.path(path))
+	info, err := os.Stat(n.filePath(path))
 	return err == nil && info.Mode().Perm()&0o111 != 0
 }
 
@@ -100,7 +100,7 @@ const resolveTimeout = 5 * time.Second
 
 func (n *Node) resolveHost(host string) (string, error) {
 	if n.cfg.Bounds != nil {
-		return resolveLiteral(host)
+		return resolveWithoutDNS(host)
 	}
 	ctx, cancel := context.WithTimeout(n.host.Context(), resolveTimeout)
 	defer cancel()
@@ -121,12 +121,12 @@ func (n *Node) startSentinel() error {
 		return err
 	}
 	s := n.sentinel
-	s.cfg.Port = n.peerPort()
-	s.machine = sentinel.New(s.cfg, s.state, n.rand)
+	s.cfg.Port = n.replicationPort()
+	s.machine = sentinel.New(s.cfg, s.initialState, n.rand)
 	n.startCrons()
 	n.sentinelTick()
 	n.host.Every(s.machine.TickEvery, n.sentinelTick)
-	n.emit(event.Ready, "addr", n.server.Addr().String(), "runid", n.runID)
+	n.emitEvent(event.Ready, "addr", n.server.Addr().String(), "runid", n.runID)
 	return nil
 }
 
@@ -154,7 +154,7 @@ func (n *Node) runSentinelOutput(out sentinel.Output) {
 	s := n.sentinel
 	switch out := out.(type) {
 	case sentinel.Save:
-		n.sentinelSave(out)
+		n.saveSentinelConfig(out)
 	case sentinel.Dial:
 		s.links.Dial(out.Conn, net.JoinHostPort(out.IP, strconv.Itoa(out.Port)))
 	case sentinel.Send:
@@ -162,9 +162,9 @@ func (n *Node) runSentinelOutput(out sentinel.Output) {
 	case sentinel.Close:
 		s.links.Close(out.Conn)
 	case sentinel.Event:
-		n.sentinelEvent(out)
+		n.emitSentinelEvent(out)
 	case sentinel.Log:
-		n.logf(sentinelLevel(out.Level), "%s", out.Text)
+		n.logf(sentinelLogLevel(out.Level), "%s", out.Text)
 	case sentinel.SetLogLevel:
 		if err := n.directives.SetInternal("loglevel", out.Name); err != nil {
 			n.warnf("loglevel: %v", err)
@@ -173,11 +173,11 @@ func (n *Node) runSentinelOutput(out sentinel.Output) {
 	case sentinel.Script:
 		n.runSentinelScript(out)
 	case sentinel.KillScript:
-		if kill := s.scripts[out.ID]; kill != nil {
+		if kill := s.cancelByScriptID[out.ID]; kill != nil {
 			kill()
 		}
 	case sentinel.Answer:
-		s.answers[out.ID] = out
+		s.repliesByCommandID[out.ID] = out
 	case sentinel.Crash:
 		n.host.End(ErrSimulatedCrash)
 	}
@@ -185,7 +185,7 @@ func (n *Node) runSentinelOutput(out sentinel.Output) {
 
 // SentinelView returns what the sentinel knows. ok is false if the node is not a sentinel.
 func (n *Node) SentinelView() (view sentinel.View, ok bool) {
-	n.host.Look(func() {
+	n.host.Inspect(func() {
 		if n.sentinel != nil && n.sentinel.machine != nil {
 			view, ok = n.sentinel.machine.View(), true
 		}
@@ -196,7 +196,7 @@ func (n *Node) SentinelView() (view sentinel.View, ok bool) {
 // sentinelInputs tells the sentinel's state machine what happens on its connections.
 type sentinelInputs struct{ n *Node }
 
-func (n *Node) sentinelLinks() *link.Links[sentinel.ConnID, resp.Value] {
+func (n *Node) newSentinelLinks() *link.Links[sentinel.ConnID, resp.Value] {
 	links := link.New(n.host, sentinelInputs{n}, func() link.Parser[resp.Value] {
 		p := resp.Parser{Max: 64 << 20} // INFO is by far the largest reply
 		return p.Next
@@ -207,7 +207,7 @@ func (n *Node) sentinelLinks() *link.Links[sentinel.ConnID, resp.Value] {
 
 // LinkUp implements link.Machine.
 func (s sentinelInputs) LinkUp(id sentinel.ConnID, local net.Addr) {
-	s.n.sentinelStep(sentinel.LinkUp{Conn: id, Local: hostOf(addrText(local))})
+	s.n.sentinelStep(sentinel.LinkUp{Conn: id, Local: hostOfAddr(addrString(local))})
 }
 
 // Receive implements link.Machine.

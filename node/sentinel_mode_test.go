@@ -86,8 +86,8 @@ func TestSentinelArgs(t *testing.T) {
 	}
 }
 
-// observed starts a sentinel and collects its events.
-func observed(t *testing.T, file string) (n *Node, seen func(name string) bool) {
+// startObservedSentinel starts a sentinel and collects its events.
+func startObservedSentinel(t *testing.T, file string) (n *Node, seen func(name string) bool) {
 	t.Helper()
 	var mu sync.Mutex
 	names := map[string]bool{}
@@ -118,7 +118,7 @@ func TestSentinelRunsScripts(t *testing.T) {
 	}
 	nobody := fmt.Sprintf("127.0.0.1:%d", freeport.For(t))
 	file := sentinelFile(t, 0, nobody, 1, "logfile "+filepath.Join(dir, "log"), "sentinel notification-script mymaster "+script)
-	_, seen := observed(t, file)
+	_, seen := startObservedSentinel(t, file)
 	await(t, "the scripts run", func() error {
 		text, err := os.ReadFile(told)
 		if err == nil && (!strings.Contains(string(text), "+sdown master mymaster") || !strings.Contains(string(text), "+odown master mymaster")) {
@@ -164,9 +164,9 @@ func TestSentinelSimulatesACrash(t *testing.T) {
 	replicaOf(t, replica, master.Addr().String())
 	file := sentinelFile(t, 0, master.Addr().String(), 1)
 	n := ourSentinel(t, file)
-	w := watcher{addr: n.Addr().String(), file: file, c: redis.NewSentinelClient(&redis.Options{Addr: n.Addr().String(), MaxRetries: -1, ReadTimeout: testTimeout})}
+	w := testSentinel{addr: n.Addr().String(), file: file, c: redis.NewSentinelClient(&redis.Options{Addr: n.Addr().String(), MaxRetries: -1, ReadTimeout: testTimeout})}
 	defer w.c.Close()
-	await(t, "the sentinel knows the replica", func() error { return w.ready(1, 1) })
+	await(t, "the sentinel knows the replica", func() error { return w.checkReady(1, 1) })
 	if err := testClient(t, w.addr).Do(context.Background(), "SENTINEL", "SIMULATE-FAILURE", "crash-after-election").Err(); err != nil {
 		t.Fatal(err)
 	}

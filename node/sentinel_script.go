@@ -22,11 +22,11 @@ func (n *Node) runSentinelScript(out sentinel.Script) {
 		return
 	}
 	ctx, cancel := context.WithCancel(n.host.Context())
-	cmd := exec.CommandContext(ctx, n.path(out.Argv[0]))
+	cmd := exec.CommandContext(ctx, n.filePath(out.Argv[0]))
 	cmd.Args, cmd.Dir = out.Argv, n.dir()
 	if n.cfg.OwnProcess {
 		cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
-	} else if log, err := os.OpenFile(n.logFile(), os.O_APPEND|os.O_WRONLY, 0); err == nil { // the script's output belongs to the node here as well
+	} else if log, err := os.OpenFile(n.logFilePath(), os.O_APPEND|os.O_WRONLY, 0); err == nil { // the script's output belongs to the node here as well
 		cmd.Stdout, cmd.Stderr = log, log
 		defer log.Close()
 	}
@@ -39,7 +39,7 @@ func (n *Node) runSentinelScript(out sentinel.Script) {
 		n.sentinelStep(done)
 		return
 	}
-	n.sentinel.scripts[out.ID] = cancel
+	n.sentinel.cancelByScriptID[out.ID] = cancel
 	n.sentinelStep(sentinel.ScriptStarted{ID: out.ID, PID: cmd.Process.Pid})
 	n.host.Go(func() {
 		_ = cmd.Wait() // ProcessState has the result
@@ -48,7 +48,7 @@ func (n *Node) runSentinelScript(out sentinel.Script) {
 			return
 		}
 		defer n.leave()
-		delete(n.sentinel.scripts, out.ID)
+		delete(n.sentinel.cancelByScriptID, out.ID)
 		done := sentinel.ScriptDone{ID: out.ID, Exit: cmd.ProcessState.ExitCode()}
 		if status, ok := cmd.ProcessState.Sys().(syscall.WaitStatus); ok && status.Signaled() {
 			done.Exit, done.Signal = 0, int(status.Signal())

@@ -90,7 +90,7 @@ func realSentinel(t testing.TB, file, addr string) {
 
 func realSentinelOf(t testing.TB, v version.Version, file, addr string) {
 	t.Helper()
-	path := recording.NeedOf(t, v)
+	path := recording.RequireServerOf(t, v)
 	cmd := exec.Command(path, file, "--sentinel")
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
@@ -108,17 +108,17 @@ func realSentinelOf(t testing.TB, v version.Version, file, addr string) {
 	await(t, "redis-sentinel starts", func() error { return c.Ping(context.Background()).Err() })
 }
 
-// watcher is a sentinel under test.
-type watcher struct {
+// testSentinel is a sentinel under test.
+type testSentinel struct {
 	addr, file string
 	c          *redis.SentinelClient
 }
 
 // startSentinels starts one sentinel per letter: o is ours and r the real one, both 7.0. a is ours without a limit, and 2, 4 and v are
 // the real 7.2, 7.4 and Valkey 8.0. more are lines of their files.
-func startSentinels(t testing.TB, kinds, master string, quorum int, more ...string) []watcher {
+func startSentinels(t testing.TB, kinds, master string, quorum int, more ...string) []testSentinel {
 	t.Helper()
-	var list []watcher
+	var list []testSentinel
 	for _, kind := range kinds {
 		list = append(list, startSentinel(t, kind, master, quorum, more...))
 	}
@@ -126,7 +126,7 @@ func startSentinels(t testing.TB, kinds, master string, quorum int, more ...stri
 	return list
 }
 
-func startSentinel(t testing.TB, kind rune, master string, quorum int, more ...string) (w watcher) {
+func startSentinel(t testing.TB, kind rune, master string, quorum int, more ...string) (w testSentinel) {
 	t.Helper()
 	v := map[rune]version.Version{'o': version.Redis70, 'r': version.Redis70, 'a': version.All, '2': version.Redis72, '4': version.Redis74, 'v': version.Valkey80}[kind]
 	if kind == 'o' || kind == 'a' {
@@ -142,15 +142,15 @@ func startSentinel(t testing.TB, kind rune, master string, quorum int, more ...s
 	return w
 }
 
-func awaitSentinels(t testing.TB, list []watcher) {
+func awaitSentinels(t testing.TB, list []testSentinel) {
 	t.Helper()
 	for _, w := range list {
-		await(t, "the sentinels find each other and the replicas", func() error { return w.ready(len(list), 2) })
+		await(t, "the sentinels find each other and the replicas", func() error { return w.checkReady(len(list), 2) })
 	}
 }
 
-// ready wants the sentinel to know all others and to be able to promote any replica.
-func (w watcher) ready(sentinels, replicas int) error {
+// checkReady wants the sentinel to know all others and to be able to promote any replica.
+func (w testSentinel) checkReady(sentinels, replicas int) error {
 	ctx := context.Background()
 	m, err := w.c.Master(ctx, "mymaster").Result()
 	if err != nil {
@@ -180,8 +180,8 @@ func (w watcher) ready(sentinels, replicas int) error {
 	return w.c.CkQuorum(ctx, "mymaster").Err()
 }
 
-// replicated starts a master with two replicas.
-func replicated(t testing.TB, kind server) (addrs []string) {
+// startMasterWithReplicas starts a master with two replicas.
+func startMasterWithReplicas(t testing.TB, kind serverKind) (addrs []string) {
 	t.Helper()
 	for i := range 3 {
 		addrs = append(addrs, kind.start(t, t.TempDir()))
@@ -214,8 +214,8 @@ func stopServer(t testing.TB, addr string) {
 	})
 }
 
-// switches subscribes to +switch-master.
-func (w watcher) switches(t testing.TB) *redis.PubSub {
+// subscribeSwitchMaster subscribes to +switch-master.
+func (w testSentinel) subscribeSwitchMaster(t testing.TB) *redis.PubSub {
 	t.Helper()
 	ps := w.c.Subscribe(context.Background(), "+switch-master")
 	t.Cleanup(func() { ps.Close() })
@@ -231,17 +231,17 @@ func TestSentinelsFailOver(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, sentinels string
-		servers         server
+		servers         serverKind
 	}{
-		{"ours over ours", "ooo", ours},
-		{"ours over real", "ooo", real7},
-		{"real over ours", "rrr", ours},
-		{"two ours and a real one", "oor", ours},
-		{"one ours and two real ones", "orr", ours},
+		{"ours over ours", "ooo", ourServer},
+		{"ours over real", "ooo", realRedis70},
+		{"real over ours", "rrr", ourServer},
+		{"two ours and a real one", "oor", ourServer},
+		{"one ours and two real ones", "orr", ourServer},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			failOver(t, c.sentinels, replicated(t, c.servers))
+			failOver(t, c.sentinels, startMasterWithReplicas(t, c.servers))
 		})
 	}
 }
@@ -250,11 +250,11 @@ func TestSentinelsFailOver(t *testing.T) {
 func TestSentinelsOfLaterVersionsFailOver(t *testing.T) {
 	t.Parallel()
 	for kinds, v := range map[string]version.Version{"a2": version.Redis72, "a4": version.Redis74, "av": version.Valkey80} {
-		for _, servers := range []server{oursOf(v), realOf(v)} {
+		for _, servers := range []serverKind{ourServerOf(v), realServerOf(v)} {
 			t.Run(v.String()+" over "+servers.name, func(t *testing.T) {
-				recording.NeedOf(t, v)
+				recording.RequireServerOf(t, v)
 				t.Parallel()
-				failOver(t, kinds, replicated(t, servers))
+				failOver(t, kinds, startMasterWithReplicas(t, servers))
 			})
 		}
 	}
@@ -266,16 +266,16 @@ func TestSentinelOfLaterVersions(t *testing.T) {
 		sentinel help
 		sentinel config get
 		sentinel config get announce-port log*
-		sentinel get-primary-addr-by-name mymaster`, hide: []hideRule{hideNobody}}
+		sentinel get-primary-addr-by-name mymaster`, hideRules: []hideRule{hideUnusedPort}}
 	for _, v := range recording.Later() {
 		t.Run(v.String(), func(t *testing.T) {
 			master := "127.0.0.1:" + unusedPort()
-			got := c.hold(t, ourSentinel(t, sentinelFile(t, 0, master, 1), "--speaks", v.String()).Addr().String())
-			sameAs(t, recording.OpenOf(t, v), got, func() []exchange {
+			got := c.runScript(t, ourSentinel(t, sentinelFile(t, 0, master, 1), "--speaks", v.String()).Addr().String())
+			sameAnswersAs(t, recording.OpenOf(t, v), got, func() []exchange {
 				port := freeport.For(t)
 				addr := net.JoinHostPort("127.0.0.1", strconv.Itoa(port))
 				realSentinelOf(t, v, sentinelFile(t, port, master, 1), addr)
-				return c.hold(t, addr)
+				return c.runScript(t, addr)
 			})
 		})
 	}
@@ -305,7 +305,7 @@ func TestSentinelLogLevel(t *testing.T) {
 // nobody else may do what it takes to fail over.
 func TestSentinelsAreUsers(t *testing.T) {
 	t.Parallel()
-	servers := replicated(t, ours)
+	servers := startMasterWithReplicas(t, ourServer)
 	for _, addr := range servers {
 		c := testClient(t, addr)
 		for _, user := range []string{
@@ -333,7 +333,7 @@ func failOver(t *testing.T, kinds string, servers []string, more ...string) {
 	var subs []*redis.PubSub
 	var sentinels []string
 	for _, w := range ws {
-		subs = append(subs, w.switches(t))
+		subs = append(subs, w.subscribeSwitchMaster(t))
 		sentinels = append(sentinels, w.addr)
 	}
 	app := redis.NewFailoverClient(&redis.FailoverOptions{MasterName: "mymaster", SentinelAddrs: sentinels, MaxRetries: -1})
@@ -341,8 +341,8 @@ func failOver(t *testing.T, kinds string, servers []string, more ...string) {
 	if err := app.Set(ctx, "k", "before", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
-	inSync(t, testClient(t, servers[0]), testClient(t, servers[1]))
-	inSync(t, testClient(t, servers[0]), testClient(t, servers[2]))
+	awaitInSync(t, testClient(t, servers[0]), testClient(t, servers[1]))
+	awaitInSync(t, testClient(t, servers[0]), testClient(t, servers[2]))
 	for _, w := range ws {
 		askedByCLI(t, w.addr, servers[0])
 	}
@@ -358,7 +358,7 @@ func failOver(t *testing.T, kinds string, servers []string, more ...string) {
 			t.Fatalf("+switch-master says %q, want mymaster and the address of a former replica", m.Payload)
 		}
 	}
-	promoted := agree(t, ws)
+	promoted := awaitSentinelAgreement(t, ws)
 	for _, w := range ws {
 		askedByCLI(t, w.addr, promoted)
 	}
@@ -400,10 +400,10 @@ func askedByCLI(t *testing.T, sentinel, master string) {
 	}
 }
 
-// agree waits until all sentinels have the same master and epoch, and have written it down. With a down-after as short as
+// awaitSentinelAgreement waits until all sentinels have the same master and epoch, and have written it down. With a down-after as short as
 // the period of PING, a new master may be held for down before it is reached at all, and be replaced at once: so it is
 // in Redis too. Hence the master that counts is the last one.
-func agree(t *testing.T, ws []watcher) (promoted string) {
+func awaitSentinelAgreement(t *testing.T, ws []testSentinel) (promoted string) {
 	ctx := context.Background()
 	await(t, "the sentinels agree", func() error {
 		epochs, masters := map[string]bool{}, map[string]bool{}
@@ -450,7 +450,7 @@ func TestOldMasterComesBackAsReplica(t *testing.T) {
 		replicaOf(t, testClient(t, servers[len(servers)-1]), servers[0])
 	}
 	ws := startSentinels(t, "ooo", servers[0], 2)
-	ps := ws[0].switches(t)
+	ps := ws[0].subscribeSwitchMaster(t)
 	master.Kill()
 	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()

@@ -14,30 +14,30 @@ import (
 	"redislab/node/version"
 )
 
-// settings holds the directives that are needed for every command, key or tick, in the form that the code uses. applySettings
+// cachedSettings holds the directives that are needed for every command, key or tick, in the form that the code uses. applySettings
 // rebuilds it when a directive changes.
-type settings struct {
-	maxmemory        int64
-	maxmemoryPolicy  string
-	maxmemorySamples int
-	evictionTime     time.Duration
-	serveStale       bool
-	readOnly         bool
-	stopWrites       bool
-	minReplicas      int
-	minReplicasLag   int64
-	slowlogThreshold int64
-	slowlogOff       bool // it takes no entries, and keeps those that it has
-	latencyThreshold int64
-	latencyTracking  bool
-	lazyExpire       bool
-	notify           [256]byte
-	hz               int64
-	timeout          int64
-	replTimeout      int64
-	replPingPeriod   int64
-	activeExpire     bool
-	maxTrackedKeys   int // tracking-table-max-keys
+type cachedSettings struct {
+	maxmemory             int64
+	maxmemoryPolicy       string
+	maxmemorySamples      int
+	evictionTimeLimit     time.Duration
+	serveStale            bool
+	replicaReadOnly       bool
+	stopWritesOnSaveError bool
+	minReplicas           int
+	minReplicasLag        int64
+	slowlogThreshold      int64
+	slowlogOff            bool // it takes no entries, and keeps those that it has
+	latencyThreshold      int64
+	latencyTracking       bool
+	lazyExpire            bool
+	notifyClasses         [256]byte
+	hz                    int64
+	clientIdleTimeout     int64
+	replTimeout           int64
+	replPingPeriod        int64
+	activeExpire          bool
+	maxTrackedKeys        int // tracking-table-max-keys
 }
 
 var zeroStoreStats store.Stats
@@ -50,16 +50,16 @@ func (n *Node) applySettings(changed []string) error {
 		return err
 	}
 	was, counted := n.settings, n.limitsClientMemory()
-	n.settings = settings{
+	n.settings = cachedSettings{
 		maxmemory: s.Int("maxmemory"), maxmemoryPolicy: s.String("maxmemory-policy"),
-		maxmemorySamples: int(s.Int("maxmemory-samples")),
-		evictionTime:     evictionTimeLimit(int(s.Int("maxmemory-eviction-tenacity"))),
-		serveStale:       s.Bool("replica-serve-stale-data"), readOnly: s.Bool("replica-read-only"),
-		stopWrites: s.Bool("stop-writes-on-bgsave-error"), minReplicas: int(s.Int("min-replicas-to-write")),
+		maxmemorySamples:  int(s.Int("maxmemory-samples")),
+		evictionTimeLimit: evictionTimeLimit(int(s.Int("maxmemory-eviction-tenacity"))),
+		serveStale:        s.Bool("replica-serve-stale-data"), replicaReadOnly: s.Bool("replica-read-only"),
+		stopWritesOnSaveError: s.Bool("stop-writes-on-bgsave-error"), minReplicas: int(s.Int("min-replicas-to-write")),
 		minReplicasLag: s.Int("min-replicas-max-lag"), slowlogThreshold: s.Int("slowlog-log-slower-than"),
 		latencyThreshold: s.Int("latency-monitor-threshold"), latencyTracking: s.Bool("latency-tracking"),
-		lazyExpire: s.Bool("lazyfree-lazy-expire"), notify: notifyClasses(s.NotifyFlags()),
-		hz: s.Int("hz"), timeout: s.Int("timeout"), replTimeout: s.Int("repl-timeout"),
+		lazyExpire: s.Bool("lazyfree-lazy-expire"), notifyClasses: parseNotifyClasses(s.NotifyFlags()),
+		hz: s.Int("hz"), clientIdleTimeout: s.Int("timeout"), replTimeout: s.Int("repl-timeout"),
 		replPingPeriod: s.Int("repl-ping-replica-period"), activeExpire: was.activeExpire,
 		maxTrackedKeys: int(s.Int("tracking-table-max-keys")),
 	}
@@ -67,18 +67,18 @@ func (n *Node) applySettings(changed []string) error {
 		n.settings.activeExpire = true
 	}
 	n.host.SetLogLevel(s.String("loglevel"))
-	n.host.SetLogFile(n.logFile()) // a relative name depends on dir, which may have changed
+	n.host.SetLogFile(n.logFilePath()) // a relative name depends on dir, which may have changed
 	n.server.SetKeepAlive(s.Int("tcp-keepalive"))
 	n.host.SetDialSource(s.String("bind-source-addr"))
 	n.outputLimits = s.OutputLimits()
-	n.queryLimit = n.boundedLimit(s.Int("client-query-buffer-limit"), outputLimitFactor)
-	n.setClientLimit(clientLimit(s.Int("maxmemory-clients"), n.settings.maxmemory), counted)
+	n.queryBufferLimit = n.limitCappedByBounds(s.Int("client-query-buffer-limit"), outputLimitFactor)
+	n.setMaxClientMemory(maxmemoryClientsBytes(s.Int("maxmemory-clients"), n.settings.maxmemory), counted)
 	n.aof.Configure(n.aofConfig())
-	n.persist.savePoints = len(s.SavePoints()) > 0
+	n.saveState.hasSavePoints = len(s.SavePoints()) > 0
 	n.applyClusterOptions()
 	n.acl.log.Max = s.Int("acllog-max-len")
 	n.acl.users.AllChannels = s.String("acl-pubsub-default") == "allchannels"
-	n.limitSlowlog()
+	n.applySlowlogMaxLen()
 	n.ks.Limits = store.Limits{
 		Speaks:     n.version,
 		SetEntries: int(s.Int("set-max-listpack-entries")), SetValue: int(s.Int("set-max-listpack-value")),
@@ -95,10 +95,10 @@ func (n *Node) applySettings(changed []string) error {
 		LFU:          strings.HasSuffix(n.settings.maxmemoryPolicy, "lfu"),
 		LFULogFactor: int(s.Int("lfu-log-factor")), LFUDecayTime: int(s.Int("lfu-decay-time")),
 	}
-	if err := n.tlsChanged(changed); err != nil {
+	if err := n.reloadTLS(changed); err != nil {
 		return err
 	}
-	for _, effect := range settingEffects {
+	for _, effect := range configSetHooks {
 		if changed != nil && slices.Contains(changed, effect.name) {
 			if err := effect.do(n, was); err != nil {
 				return err
@@ -111,36 +111,38 @@ func (n *Node) applySettings(changed []string) error {
 	return nil
 }
 
-// settingEffects lists what CONFIG SET does beyond changing a value.
-var settingEffects = []struct {
+// configSetHooks lists what CONFIG SET does beyond changing a value.
+var configSetHooks = []struct {
 	name string
-	do   func(n *Node, was settings) error
+	do   func(n *Node, was cachedSettings) error
 }{
-	{"dir", func(n *Node, _ settings) error { return n.changeDir() }},
-	{"requirepass", func(n *Node, _ settings) error {
+	{"dir", func(n *Node, _ cachedSettings) error { return n.changeDir() }},
+	{"requirepass", func(n *Node, _ cachedSettings) error {
 		n.acl.users.SetPassword(n.directives.String("requirepass"))
 		n.updateAuthRequired()
 		return nil
 	}},
-	{"repl-backlog-size", func(n *Node, _ settings) error { n.resizeBacklog(); return nil }},
-	{"proto-max-bulk-len", func(n *Node, _ settings) error { n.limitsChanged(); return nil }},
-	{"appendonly", func(n *Node, _ settings) error { return n.applyAppendOnly() }},
-	{"maxmemory", func(n *Node, _ settings) error { n.maxmemoryChanged(); return nil }},
-	{"maxclients", func(n *Node, _ settings) error { return n.maxClientsChanged() }},
-	{"oom-score-adj", func(n *Node, _ settings) error { return n.applyOOM("oom-score-adj") }},
-	{"oom-score-adj-values", func(n *Node, _ settings) error { return n.applyOOM("oom-score-adj-values") }},
-	{"locale-collate", func(n *Node, _ settings) error { return n.checkLocale() }},
-	{"bind", func(n *Node, _ settings) error { return n.rebind("bind", "Failed to bind to specified addresses.") }},
-	{"port", func(n *Node, _ settings) error { return n.rebind("port", errListen) }},
-	{"tls-port", func(n *Node, _ settings) error { return n.rebind("tls-port", errListen) }},
+	{"repl-backlog-size", func(n *Node, _ cachedSettings) error { n.resizeBacklog(); return nil }},
+	{"proto-max-bulk-len", func(n *Node, _ cachedSettings) error { n.onLimitsChanged(); return nil }},
+	{"appendonly", func(n *Node, _ cachedSettings) error { return n.applyAppendOnly() }},
+	{"maxmemory", func(n *Node, _ cachedSettings) error { n.onMaxmemoryChanged(); return nil }},
+	{"maxclients", func(n *Node, _ cachedSettings) error { return n.validateMaxClients() }},
+	{"oom-score-adj", func(n *Node, _ cachedSettings) error { return n.applyOOMScoreConfig("oom-score-adj") }},
+	{"oom-score-adj-values", func(n *Node, _ cachedSettings) error { return n.applyOOMScoreConfig("oom-score-adj-values") }},
+	{"locale-collate", func(n *Node, _ cachedSettings) error { return n.checkLocale() }},
+	{"bind", func(n *Node, _ cachedSettings) error {
+		return n.rebindListeners("bind", "Failed to bind to specified addresses.")
+	}},
+	{"port", func(n *Node, _ cachedSettings) error { return n.rebindListeners("port", errCannotListen) }},
+	{"tls-port", func(n *Node, _ cachedSettings) error { return n.rebindListeners("tls-port", errCannotListen) }},
 }
 
-const errListen = "Unable to listen on this port. Check server logs."
+const errCannotListen = "Unable to listen on this port. Check server logs."
 
-func (n *Node) limitSlowlog() {
+func (n *Node) applySlowlogMaxLen() {
 	limit := int(n.directives.Int("slowlog-max-len"))
 	if n.settings.slowlogOff = limit == 0 && n.version.Behaves(version.Redis74|version.Valkey80); !n.settings.slowlogOff {
-		n.slowlog.Limit(limit)
+		n.slowlog.SetMaxLen(limit)
 	}
 }
 
@@ -163,11 +165,11 @@ func (n *Node) changeDir() error {
 	return nil
 }
 
-func (n *Node) limitsChanged() {
+func (n *Node) onLimitsChanged() {
 	for _, c := range n.clients {
 		limits := resp.DefaultLimits()
 		limits.MaxBulk, limits.Authenticated = n.maxBulkLen(), !c.needsAuth()
-		if c.is(flagMaster) {
+		if c.hasFlag(flagMaster) {
 			limits.MaxBulk = maxMasterBulkLen
 		}
 		c.reader.Limits = limits

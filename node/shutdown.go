@@ -38,13 +38,13 @@ func (o *shutdownOptions) parseOption(word string) bool {
 
 // shutdownState is a shutdown that waits for replicas to catch up.
 type shutdownState struct {
-	active    bool
-	signal    bool  // a signal asked for it, not a client
-	deadline  int64 // when it stops waiting (ms)
-	options   shutdownOptions
-	callers   []*client // clients whose SHUTDOWN has no reply yet
-	completed bool      // the node has ended in good order
-	timer     *host.Timer
+	active         bool
+	bySignal       bool  // a signal asked for it, not a client
+	deadline       int64 // when it stops waiting (ms)
+	options        shutdownOptions
+	waitingClients []*client // clients whose SHUTDOWN has no reply yet
+	completed      bool      // the node has ended in good order
+	timer          *host.Timer
 }
 
 // Stop ends the node as SIGTERM does: replicas get a chance to catch up, the data set is saved if there are save points, and the
@@ -59,12 +59,12 @@ func (n *Node) Interrupt(ctx context.Context) error { return n.stopOnSignal(ctx,
 var ErrInsisted = errors.New("interrupted twice")
 
 func (n *Node) stopOnSignal(ctx context.Context, signal string) error {
-	defer n.host.Guard()
-	n.host.Look(n.scripts.endDebugging)
+	defer n.host.RecoverPanic()
+	n.host.Inspect(n.scripts.endDebugging)
 	if !n.enter() {
 		return nil
 	}
-	if signal == "SIGINT" && n.shutdown.active && n.shutdown.signal {
+	if signal == "SIGINT" && n.shutdown.active && n.shutdown.bySignal {
 		n.warnf("You insist... exiting now.")
 		n.host.End(ErrInsisted)
 	}
@@ -76,7 +76,7 @@ func (n *Node) stopOnSignal(ctx context.Context, signal string) error {
 			o.parseOption(word) // "default" is not an option
 		}
 		text = n.beginShutdown(nil, o)
-		n.shutdown.signal = true
+		n.shutdown.bySignal = true
 	}
 	n.leave()
 	if text != "" {
@@ -98,14 +98,14 @@ func (n *Node) beginShutdown(c *client, o shutdownOptions) string {
 		return ""
 	}
 	wait := time.Duration(n.directives.Int("shutdown-timeout")) * time.Second
-	n.emit(event.Stopping)
+	n.emitEvent(event.Stopping)
 	if c != nil && n.version.Behaves(version.Valkey80) {
 		n.logLifecycle("User requested shutdown... (user request from '%s')", c.logLine())
 	} else {
 		n.logLifecycle("User requested shutdown...")
 	}
 	n.notifySupervisor("STOPPING=1")
-	if !o.now && wait > 0 && n.replicasBehind() {
+	if !o.now && wait > 0 && n.hasLaggingReplicas() {
 		n.noticef("Waiting for replicas before shutting down.")
 		n.shutdown = shutdownState{active: true, deadline: n.nowMs + wait.Milliseconds(), options: o}
 		n.awaitShutdown(c)
@@ -119,52 +119,52 @@ func (n *Node) beginShutdown(c *client, o shutdownOptions) string {
 // awaitShutdown blocks the client until the shutdown is over. It does nothing if c is nil.
 func (n *Node) awaitShutdown(c *client) {
 	if c != nil {
-		c.block = &blockState{shutdown: true}
+		c.block = &blockState{waitsForShutdown: true}
 		n.blockedClients.count++
-		n.shutdown.callers = append(n.shutdown.callers, c)
+		n.shutdown.waitingClients = append(n.shutdown.waitingClients, c)
 	}
 }
 
-// shutdownFailed replies to the clients that wait for a shutdown that will not happen.
-func (n *Node) shutdownFailed() {
-	for _, c := range slices.Clone(n.shutdown.callers) {
+// replyShutdownFailed replies to the clients that wait for a shutdown that will not happen.
+func (n *Node) replyShutdownFailed() {
+	for _, c := range slices.Clone(n.shutdown.waitingClients) {
 		n.unblock(c)
 		mark := c.beginReply()
 		c.w.Error(command.ErrShutdown)
 		c.afterReply(mark)
-		n.resuming = append(n.resuming, c)
+		n.unblockedClients = append(n.unblockedClients, c)
 	}
 	n.shutdown = shutdownState{}
 	n.unpause()
 }
 
-// replicasBehind reports whether a replica lacks bytes of the stream, or its snapshot.
-func (n *Node) replicasBehind() bool {
-	return slices.ContainsFunc(n.master.links, func(l *replicaLink) bool { return l.ackOffset != n.history.Offset })
+// hasLaggingReplicas reports whether a replica lacks bytes of the stream, or its snapshot.
+func (n *Node) hasLaggingReplicas() bool {
+	return slices.ContainsFunc(n.master.replicaLinks, func(l *replicaLink) bool { return l.ackOffset != n.replHistory.Offset })
 }
 
-// logReplicas logs which replicas are behind, and how many are in sync.
-func (n *Node) logReplicas() {
-	all, behind := len(n.master.links), 0
-	for _, l := range n.master.links {
-		if l.ackOffset == n.history.Offset {
+// logReplicaLag logs which replicas are behind, and how many are in sync.
+func (n *Node) logReplicaLag() {
+	all, behind := len(n.master.replicaLinks), 0
+	for _, l := range n.master.replicaLinks {
+		if l.ackOffset == n.replHistory.Offset {
 			continue
 		}
 		behind++
 		lag := int64(0)
-		if l.state == online {
-			lag = n.lag(l)
+		if l.state == replicaOnline {
+			lag = n.replicaLagSeconds(l)
 		}
-		n.logLifecycle("Lagging replica %s reported offset %d behind master, lag=%d, state=%s.", l.name(), n.history.Offset-l.ackOffset, lag, l.state)
+		n.logLifecycle("Lagging replica %s reported offset %d behind master, lag=%d, state=%s.", l.name(), n.replHistory.Offset-l.ackOffset, lag, l.state)
 	}
 	if all > 0 {
 		n.noticef("%d of %d replicas are in sync when shutting down.", all-behind, all)
 	}
 }
 
-func (n *Node) shutdownInfo(t *infoText) {
+func (n *Node) writeShutdownInfo(t *infoText) {
 	if n.shutdown.active {
-		t.line("shutdown_in_milliseconds", n.shutdown.deadline-n.nowMs)
+		t.addLine("shutdown_in_milliseconds", n.shutdown.deadline-n.nowMs)
 	}
 }
 
@@ -176,7 +176,7 @@ func (n *Node) finishShutdown() {
 	}
 	s.timer.Stop()
 	if n.shutdownNow(s.options) != "" {
-		n.shutdownFailed()
+		n.replyShutdownFailed()
 	}
 }
 
@@ -186,27 +186,27 @@ func (n *Node) abortShutdown() bool {
 		return false
 	}
 	n.shutdown.timer.Stop()
-	n.shutdownFailed()
+	n.replyShutdownFailed()
 	n.noticef("Shutdown manually aborted.")
 	return true
 }
 
 // FinalSender implements transport.FinalSender: replicas are still sent what they lack, but nobody waits for those that do not read.
 func (c *client) FinalSender() bool {
-	return c.n.shutdown.completed && c.replica != nil && c.replica.state == online
+	return c.n.shutdown.completed && c.replica != nil && c.replica.state == replicaOnline
 }
 
 // shutdownNow saves the data if necessary and ends the node. If the result is not "", it is the error for the client, and the
 // node continues.
 func (n *Node) shutdownNow(o shutdownOptions) string {
-	n.logReplicas()
-	if !n.finishAOF(o.force) || !n.finalSave(o) {
+	n.logReplicaLag()
+	if !n.finishAOF(o.force) || !n.saveBeforeShutdown(o) {
 		n.warnf("Errors trying to shut down the server. Check the logs for more information.")
 		return command.ErrShutdown
 	}
 	if name := n.directives.String("pidfile"); name != "" && n.wrotePID {
 		n.noticef("Removing the pid file.")
-		files.Remove(n.path(name))
+		files.Remove(n.filePath(name))
 	}
 	name := n.version.Product()
 	if n.sentinel != nil {
@@ -218,22 +218,22 @@ func (n *Node) shutdownNow(o shutdownOptions) string {
 	return ""
 }
 
-// finalSave saves the data set if necessary, and reports whether the node may end.
-func (n *Node) finalSave(o shutdownOptions) bool {
-	if n.persist.savesRDB() {
+// saveBeforeShutdown saves the data set if necessary, and reports whether the node may end.
+func (n *Node) saveBeforeShutdown(o shutdownOptions) bool {
+	if n.saveState.savesRDB() {
 		n.warnf("There is a child saving an .rdb. Killing it!")
 	}
-	n.persist.closeSnapshot()
+	n.saveState.closeSnapshot()
 	// Half a data set must not replace the file that it is loaded from, whatever the command asks for.
-	if n.sentinel != nil || n.loading.Load != nil || !o.save && (!n.persist.savePoints || o.nosave) {
+	if n.sentinel != nil || n.loading.Load != nil || !o.save && (!n.saveState.hasSavePoints || o.nosave) {
 		return true
 	}
 	n.noticef("Saving the final RDB snapshot before exiting.")
 	n.notifySupervisor("STATUS=Saving the final RDB snapshot")
-	if r := n.persist.running; r != nil {
-		n.persist.endSnapshot(r)
+	if r := n.saveState.runningSnapshot; r != nil {
+		n.saveState.endSnapshot(r)
 	}
-	switch err := n.save(); {
+	switch err := n.saveRDB(); {
 	case err == nil:
 	case o.force:
 		n.warnf("Error trying to save the DB. Exit anyway.")
@@ -251,7 +251,7 @@ func (n *Node) writePID() error {
 	if name == "" || !n.cfg.OwnProcess {
 		return nil
 	}
-	if err := os.WriteFile(n.path(name), fmt.Appendf(nil, "%d\n", os.Getpid()), 0o644); err != nil {
+	if err := os.WriteFile(n.filePath(name), fmt.Appendf(nil, "%d\n", os.Getpid()), 0o644); err != nil {
 		return fmt.Errorf("Failed to write PID file: %w", rootCause(err))
 	}
 	n.wrotePID = true

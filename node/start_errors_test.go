@@ -17,13 +17,13 @@ import (
 	"redislab/node/syserr"
 )
 
-// refusedNet is the network of a machine that lets nobody listen.
-type refusedNet struct {
+// listenRefusingNet is the network of a machine that lets nobody listen.
+type listenRefusingNet struct {
 	host.SystemNet
 	why syscall.Errno
 }
 
-func (r *refusedNet) Listen(network, addr string) (net.Listener, error) {
+func (r *listenRefusingNet) Listen(network, addr string) (net.Listener, error) {
 	return nil, &net.OpError{Op: "listen", Net: network, Err: os.NewSyscallError("bind", r.why)}
 }
 
@@ -48,9 +48,9 @@ func TestStartErrors(t *testing.T) {
 	}{
 		{name: "port taken", args: "--port " + port, errno: syscall.EADDRINUSE,
 			want: "Failed listening on port PORT (TCP), aborting: Address already in use"},
-		{name: "address not available", args: "--port 6379", net: &refusedNet{why: syscall.EADDRNOTAVAIL}, errno: syscall.EADDRNOTAVAIL,
+		{name: "address not available", args: "--port 6379", net: &listenRefusingNet{why: syscall.EADDRNOTAVAIL}, errno: syscall.EADDRNOTAVAIL,
 			want: "Failed listening on port 6379 (TCP), aborting: Cannot assign requested address. This machine does not have the address 127.0.0.1: change `bind`"},
-		{name: "port not permitted", args: "--port 80", net: &refusedNet{why: syscall.EACCES}, errno: syscall.EACCES,
+		{name: "port not permitted", args: "--port 80", net: &listenRefusingNet{why: syscall.EACCES}, errno: syscall.EACCES,
 			want: "Failed listening on port 80 (TCP), aborting: Permission denied. Ports below 1024 are for root: choose another one"},
 		{name: "no configuration file", early: true, args: "DIR/no.conf", errno: syscall.ENOENT,
 			want: "Fatal error, can't open config file 'DIR/no.conf': No such file or directory"},

@@ -8,8 +8,8 @@ import (
 	"redislab/node/metrics"
 )
 
-// stats are the counters of INFO that CONFIG RESETSTAT clears.
-type stats struct {
+// serverStats are the counters of INFO that CONFIG RESETSTAT clears.
+type serverStats struct {
 	commands, connections, rejectedConns      int64
 	inputBytes, outputBytes                   int64
 	inputReplBytes, outputReplBytes           int64
@@ -24,12 +24,12 @@ type stats struct {
 	expireCPU                                 time.Duration
 	unexpectedErrors                          int64
 	saves                                     int64
-	evictExceededMs, evictStart               int64
+	evictExceededMs, evictionStartedAt        int64
 	peakMemory                                int64
-	loop                                      loopStats
-	ops                                       metrics.Rate
-	input, output                             metrics.Rate
-	inputRepl, outputRepl                     metrics.Rate
+	loop                                      eventLoopStats
+	opsRate                                   metrics.Rate
+	inputRate, outputRate                     metrics.Rate
+	replInputRate, replOutputRate             metrics.Rate
 }
 
 // cmdStat holds what INFO commandstats and latencystats print for one command.
@@ -39,15 +39,15 @@ type cmdStat struct {
 }
 
 const (
-	histMin = 1
-	histMax = int64(time.Second)
+	latencyHistogramMin = 1
+	latencyHistogramMax = int64(time.Second)
 )
 
-// recordCall counts a command that was run, and its time. A command that blocks counts as a call at once; its time counts when it is
+// recordCommandStats counts a command that was run, and its time. A command that blocks counts as a call at once; its time counts when it is
 // served.
-func (n *Node) recordCall(c *client, spec *command.Spec, argv [][]byte, took time.Duration, failed bool) {
-	if n.unitDepth == 1 { // EXEC and scripts include the time of their commands
-		n.stats.loop.commands += took
+func (n *Node) recordCommandStats(c *client, spec *command.Spec, argv [][]byte, took time.Duration, failed bool) {
+	if n.executionUnitDepth == 1 { // EXEC and scripts include the time of their commands
+		n.stats.loop.commandTime += took
 	}
 	if !n.loading.active {
 		st := &n.cmdStats[spec.ID]
@@ -62,29 +62,29 @@ func (n *Node) recordCall(c *client, spec *command.Spec, argv [][]byte, took tim
 	switch b := c.block; {
 	case c.ctx.Blocked != nil:
 		return
-	case b != nil && b.forAcks:
+	case b != nil && b.waitsForAcks:
 		b.spec = spec
 		return
 	case b != nil:
-		took += b.took
+		took += b.runTime
 	}
 	n.recordCallTime(c, spec, argv, took)
 }
 
 func (n *Node) recordCallTime(c *client, spec *command.Spec, argv [][]byte, took time.Duration) {
-	if c.is(flagScript) && n.current != nil {
-		n.current.commands++
+	if c.hasFlag(flagScriptClient) && n.currentClient != nil {
+		n.currentClient.commandCount++
 	}
-	c.commands++
+	c.commandCount++
 	usec := took.Microseconds()
 	if st := &n.cmdStats[spec.ID]; n.settings.latencyTracking && !n.loading.active {
 		if st.hist == nil {
 			st.hist = &metrics.Histogram{}
 		}
-		st.hist.Add(min(max(int64(took), histMin), histMax))
+		st.hist.Add(min(max(int64(took), latencyHistogramMin), latencyHistogramMax))
 	}
 	if limit := n.settings.slowlogThreshold; limit >= 0 && usec >= limit && !n.settings.slowlogOff && spec.Flags&command.SkipSlowlog == 0 {
-		n.slowlog.Add(metrics.SlowCommand{At: n.nowMs / 1000, Microseconds: usec, Client: c.peerName(), Name: c.name}, redacted(n.directives, spec, argv))
+		n.slowlog.Add(metrics.SlowCommand{At: n.nowMs / 1000, Microseconds: usec, Client: c.peerAddr(), Name: c.name}, redactPasswords(n.directives, spec, argv))
 	}
 	event := "command"
 	if spec.Flags&command.Fast != 0 {
@@ -112,8 +112,8 @@ func (n *Node) recordError(line []byte) {
 
 func (n *Node) resetStats() {
 	rates := n.stats
-	n.stats = stats{ops: rates.ops, peakMemory: rates.peakMemory, saves: rates.saves}
-	n.stats.ops.Restart()
+	n.stats = serverStats{opsRate: rates.opsRate, peakMemory: rates.peakMemory, saves: rates.saves}
+	n.stats.opsRate.Restart()
 	n.ks.Stats = zeroStoreStats
 	clear(n.cmdStats)
 	clear(n.errorStats)

@@ -166,8 +166,8 @@ func TestReadGroupClaimWaits(t *testing.T) {
 	}
 }
 
-// randomAddition returns a command that Redis 7.0 lacks, or one that gives such commands something to do. top is the time in the last ID.
-func randomAddition(r *rand.Rand, top *int) string {
+// randomRedis8Command returns a command that Redis 7.0 lacks, or one that gives such commands something to do. top is the time in the last ID.
+func randomRedis8Command(r *rand.Rand, top *int) string {
 	pick := func(from ...string) string { return from[r.IntN(len(from))] }
 	id := func() string { return fmt.Sprint(max(*top-r.IntN(12), 1), "-0") }
 	key := func() string { return pick("a", "b", "c") }
@@ -213,7 +213,7 @@ func TestNewStringsAndStreamsReachOldReplicas(t *testing.T) {
 	for name, start := range map[string]func(t *testing.T, args ...string) string{
 		"real": func(t *testing.T, args ...string) string { return redisPeer(t, t.TempDir(), args...) },
 		"ours": func(t *testing.T, args ...string) string {
-			return nodeOf(t, version.Redis70, t.TempDir(), args...).Addr().String()
+			return startNodeOfVersion(t, version.Redis70, t.TempDir(), args...).Addr().String()
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -223,12 +223,12 @@ func TestNewStringsAndStreamsReachOldReplicas(t *testing.T) {
 			replica := testClient(t, start(t, "--stream-node-max-entries", "3", "--replicaof", host, port))
 			r, top := rand.New(rand.NewPCG(1, 2)), 1
 			for round := range 60 {
-				inSync(t, master, replica)
+				awaitInSync(t, master, replica)
 				if got, want := replicatedState(t, replica), replicatedState(t, master); got != want {
 					t.Fatalf("before round %d, the replica has\n%sand the master\n%s", round, got, want)
 				}
 				for range 15 {
-					line := randomAddition(r, &top)
+					line := randomRedis8Command(r, &top)
 					if err := doLine(t, master, line).Err(); err != nil && !errors.Is(err, redis.Nil) {
 						t.Fatalf("%s: %v", line, err)
 					}

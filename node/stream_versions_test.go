@@ -38,7 +38,7 @@ func TestStreamWaitsLater(t *testing.T) {
 			blocked 1
 			eval "for i = 1, 1001 do redis.call('xadd', 'many', i, 'a', 'b') end" 0
 			b| < 1`,
-			hide: []hideRule{func(_ []string, r *reply) {
+			hideRules: []hideRule{func(_ []string, r *reply) {
 				r.each(func(in *reply) { in.items = in.items[max(len(in.items)-3, 0):] })
 			}},
 		},

@@ -19,7 +19,7 @@ import (
 // defaultClient returns a client of a new node that offers everything.
 func defaultClient(t *testing.T, args ...string) *redis.Client {
 	t.Helper()
-	return testClient(t, nodeOf(t, version.All, t.TempDir(), args...).Addr().String())
+	return testClient(t, startNodeOfVersion(t, version.All, t.TempDir(), args...).Addr().String())
 }
 
 // wantResult checks a command's value as fmt prints it, or how its error begins.
@@ -188,7 +188,7 @@ func TestNewStringsAndStreamsHaveKeysAndEvents(t *testing.T) {
 
 func TestNewStringsAndStreamsAreRefusedByOlderVersions(t *testing.T) {
 	for _, v := range version.Spoken()[1:] {
-		c := testClient(t, nodeOf(t, v, t.TempDir()).Addr().String())
+		c := testClient(t, startNodeOfVersion(t, v, t.TempDir()).Addr().String())
 		for _, test := range newStringsAndStreams {
 			text := fmt.Sprint(doLine(t, c, test.line).Err())
 			if !strings.HasPrefix(text, "ERR unknown command") && text != "ERR syntax error" && !strings.HasPrefix(text, "ERR Invalid stream ID") {

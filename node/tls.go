@@ -17,14 +17,14 @@ import (
 
 // tlsState is what new connections are secured with. The goroutines that accept and dial read it without the lock.
 type tlsState struct {
-	config atomic.Pointer[secure.Config] // nil until a directive asks for one
-	auth   atomic.Pointer[string]        // tls-auth-clients
+	config      atomic.Pointer[secure.Config] // nil until a directive asks for one
+	authClients atomic.Pointer[string]        // tls-auth-clients
 
-	replication atomic.Bool // tls-replication: links to masters, and a sentinel's
-	cluster     atomic.Bool // tls-cluster: the bus, and MIGRATE
+	forReplication atomic.Bool // tls-replication: links to masters, and a sentinel's
+	forCluster     atomic.Bool // tls-cluster: the bus, and MIGRATE
 }
 
-const errTLS = "Unable to update TLS configuration. Check server logs."
+const errTLSUpdateFailed = "Unable to update TLS configuration. Check server logs."
 
 // tlsSettings reads the tls-* directives.
 func tlsSettings(s *config.Set) secure.Settings {
@@ -32,9 +32,9 @@ func tlsSettings(s *config.Set) secure.Settings {
 		Cert: s.String("tls-cert-file"), Key: s.String("tls-key-file"), KeyPass: s.String("tls-key-file-pass"),
 		ClientCert: s.String("tls-client-cert-file"), ClientKey: s.String("tls-client-key-file"), ClientKeyPass: s.String("tls-client-key-file-pass"),
 		CAFile: s.String("tls-ca-cert-file"), CADir: s.String("tls-ca-cert-dir"), DHParams: s.String("tls-dh-params-file"),
-		Protocols: s.String("tls-protocols"), Ciphers: s.String("tls-ciphers"), Suites: s.String("tls-ciphersuites"),
+		Protocols: s.String("tls-protocols"), Ciphers: s.String("tls-ciphers"), TLS13Suites: s.String("tls-ciphersuites"),
 		NeedCA:       s.String("tls-auth-clients") != "no" || s.Bool("tls-cluster") || s.Bool("tls-replication"),
-		PreferServer: s.Bool("tls-prefer-server-ciphers"), Caching: s.Bool("tls-session-caching"),
+		PreferServer: s.Bool("tls-prefer-server-ciphers"), SessionCaching: s.Bool("tls-session-caching"),
 		CacheLifetime: time.Duration(s.Int("tls-session-cache-timeout")) * time.Second,
 	}
 }
@@ -43,7 +43,7 @@ func tlsSettings(s *config.Set) secure.Settings {
 func (n *Node) loadTLS() error {
 	s := tlsSettings(n.directives)
 	s.Now = n.host.Now
-	c, err := secure.Load(s, tlsFiles(n.path))
+	c, err := secure.Load(s, tlsFileResolver(n.filePath))
 	if err != nil {
 		n.warnf("%v", err)
 		return err
@@ -69,41 +69,41 @@ func (n *Node) startTLS() error {
 	return nil
 }
 
-// tlsChanged reloads the certificates after CONFIG SET. Either all that was set takes effect, or nothing.
-func (n *Node) tlsChanged(changed []string) error {
+// reloadTLS reloads the certificates after CONFIG SET. Either all that was set takes effect, or nothing.
+func (n *Node) reloadTLS(changed []string) error {
 	at := slices.IndexFunc(changed, func(name string) bool {
 		return strings.HasPrefix(name, "tls-") && name != "tls-port" && name != "tls-auth-clients"
 	})
 	if at >= 0 && n.wantsTLS() && n.loadTLS() != nil {
-		return &config.ArgError{Name: changed[at], Reason: errTLS}
+		return &config.ArgError{Name: changed[at], Reason: errTLSUpdateFailed}
 	}
 	if slices.Contains(changed, "tls-port") && n.tls.config.Load() == nil && n.loadTLS() != nil {
-		return &config.ArgError{Name: "tls-port", Reason: errTLS}
+		return &config.ArgError{Name: "tls-port", Reason: errTLSUpdateFailed}
 	}
 	return nil
 }
 
 // beginTLS secures a connection that a client has made.
 func (n *Node) beginTLS(conn net.Conn) *tls.Conn {
-	return n.tls.config.Load().Accept(conn, *n.tls.auth.Load())
+	return n.tls.config.Load().Accept(conn, *n.tls.authClients.Load())
 }
 
 // applyTLS applies the directives that concern new connections.
 func (n *Node) applyTLS() {
 	auth := n.directives.String("tls-auth-clients")
-	n.tls.auth.Store(&auth)
-	n.tls.replication.Store(n.directives.Bool("tls-replication"))
-	n.tls.cluster.Store(n.directives.Bool("tls-cluster"))
+	n.tls.authClients.Store(&auth)
+	n.tls.forReplication.Store(n.directives.Bool("tls-replication"))
+	n.tls.forCluster.Store(n.directives.Bool("tls-cluster"))
 }
 
 // dialReplication connects to a master or, in sentinel mode, to another instance.
 func (n *Node) dialReplication(ctx context.Context, addr string) (net.Conn, error) {
-	return n.dial(ctx, addr, n.tls.replication.Load())
+	return n.dial(ctx, addr, n.tls.forReplication.Load())
 }
 
 // dialCluster connects to another node of the cluster or, for MIGRATE, to any node.
 func (n *Node) dialCluster(ctx context.Context, addr string) (net.Conn, error) {
-	return n.dial(ctx, addr, n.tls.cluster.Load())
+	return n.dial(ctx, addr, n.tls.forCluster.Load())
 }
 
 func (n *Node) dial(ctx context.Context, addr string, secured bool) (net.Conn, error) {
@@ -125,19 +125,19 @@ func ClientTLS(set *config.Set) (*tls.Config, error) {
 	if set.Int("port") != 0 || set.Int("tls-port") == 0 {
 		return nil, nil
 	}
-	c, err := secure.Load(tlsSettings(set), tlsFiles(set.InDir))
+	c, err := secure.Load(tlsSettings(set), tlsFileResolver(set.InDir))
 	if err != nil {
 		return nil, err
 	}
 	return c.Client(), nil
 }
 
-// tlsFiles maps the file names in directives to paths.
-type tlsFiles func(name string) (path string)
+// tlsFileResolver maps the file names in directives to paths.
+type tlsFileResolver func(name string) (path string)
 
-func (f tlsFiles) ReadFile(name string) ([]byte, error) { return os.ReadFile(f(name)) }
+func (f tlsFileResolver) ReadFile(name string) ([]byte, error) { return os.ReadFile(f(name)) }
 
-func (f tlsFiles) ReadDir(name string) (names []string, err error) {
+func (f tlsFileResolver) ReadDir(name string) (names []string, err error) {
 	entries, err := os.ReadDir(f(name))
 	for _, e := range entries {
 		names = append(names, e.Name())

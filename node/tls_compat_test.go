@@ -41,12 +41,12 @@ func certFiles(t *testing.T) map[string]string {
 	return files
 }
 
-// warning finds the text of those about TLS in a log.
-var warning = regexp.MustCompile(`(?m)^\d+:\w .* # (.*TLS.*|.*tls-.*|Failed to .*|.* DH params.*)$`)
+// tlsWarningPattern finds the text of those about TLS in a log.
+var tlsWarningPattern = regexp.MustCompile(`(?m)^\d+:\w .* # (.*TLS.*|.*tls-.*|Failed to .*|.* DH params.*)$`)
 
-func warnings(log []byte) string {
+func tlsWarnings(log []byte) string {
 	var b strings.Builder
-	for _, line := range warning.FindAllSubmatch(log, -1) {
+	for _, line := range tlsWarningPattern.FindAllSubmatch(log, -1) {
 		b.Write(append(line[1], '\n'))
 	}
 	return b.String()
@@ -67,7 +67,7 @@ func TestInvalidTLSFailsStartup(t *testing.T) {
 		good + "--tls-dh-params-file none", good + "--tls-dh-params-file bad.pem", good + "--tls-dh-params-file small.dh",
 	} {
 		words := append(strings.Fields(args), "--tls-port", "1", "--port", "0", "--logfile", "log", "--save", "")
-		dir := c.dir(t)
+		dir := c.makeDir(t)
 		n, err := Start(context.Background(), Config{Args: append(words, "--dir", dir), WorkDir: dir, Logger: slog.New(slog.DiscardHandler)})
 		if err == nil {
 			n.Kill()
@@ -81,16 +81,16 @@ func TestInvalidTLSFailsStartup(t *testing.T) {
 		want := said.Answer(args, func() string {
 			ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 			defer cancel()
-			cmd := exec.CommandContext(ctx, recording.Need(t), words...)
-			cmd.Dir = c.dir(t)
+			cmd := exec.CommandContext(ctx, recording.RequireServer(t), words...)
+			cmd.Dir = c.makeDir(t)
 			_ = cmd.Run() // it fails, and says why
 			log, err := os.ReadFile(filepath.Join(cmd.Dir, "log"))
 			if err != nil {
 				t.Fatal(err)
 			}
-			return warnings(log)
+			return tlsWarnings(log)
 		})
-		if got := warnings(log); !recording.Equal(want, got) {
+		if got := tlsWarnings(log); !recording.Equal(want, got) {
 			t.Errorf("%s\n(- redis-server, + node)\n%s", args, cmp.Diff(want, got))
 		}
 	}
@@ -109,7 +109,7 @@ func TestTLSDirectivesLikeRedis(t *testing.T) {
 		config get tls-*
 		config set tls-cert-file a.crt tls-key-file a.key tls-ca-cert-file ca.crt tls-replication yes
 		config get tls-*
-		info server`, hide: []hideRule{on("config get", sortItems(2)), on("info", func(_ []string, r *reply) { r.text = keepLines(r.text, "redis_mode") })}},
+		info server`, hideRules: []hideRule{forCommand("config get", sortItems(2)), forCommand("info", func(_ []string, r *reply) { r.text = keepLines(r.text, "redis_mode") })}},
 		{name: "on", files: certFiles(t), args: strings.Fields("--tls-replication yes --tls-cert-file a.crt --tls-key-file a.key --tls-ca-cert-file ca.crt"), script: `
 		config set tls-cert-file b.crt
 		config set tls-key-file b.key
@@ -126,7 +126,7 @@ func TestTLSDirectivesLikeRedis(t *testing.T) {
 		config set tls-cert-file a.crt timeout nonsense
 		config set hz 20 tls-cert-file bad.pem
 		config get hz
-		config get tls-*`, hide: []hideRule{on("config get", sortItems(2))}},
+		config get tls-*`, hideRules: []hideRule{forCommand("config get", sortItems(2))}},
 		{name: "migrate", files: certFiles(t), args: strings.Fields("--tls-cluster yes --tls-cert-file a.crt --tls-key-file a.key --tls-ca-cert-file ca.crt"), script: `
 		set k v
 		migrate 127.0.0.1 <nobody> k 0 5000
@@ -134,27 +134,27 @@ func TestTLSDirectivesLikeRedis(t *testing.T) {
 	})
 }
 
-// acceptErrors finds why a client with TLS was not let in. Redis adds the connection when it finds that out at once.
-var acceptErrors = regexp.MustCompile(`Error accepting a client connection: (.*?)(?: \(conn: .*\))?\n`)
+// acceptErrorPattern finds why a client with TLS was not let in. Redis adds the connection when it finds that out at once.
+var acceptErrorPattern = regexp.MustCompile(`Error accepting a client connection: (.*?)(?: \(conn: .*\))?\n`)
 
 // TestTLSErrorsLikeRedis compares what both write to the log for clients that do not get through the handshake.
 func TestTLSErrorsLikeRedis(t *testing.T) {
 	t.Parallel()
 	said, ca := recording.Open(t), testcert.New(t)
 	server := ca.IssueRSA("server", 2048)
-	start := func(run func(dir string, args ...string)) logged {
+	start := func(run func(dir string, args ...string)) loggingServer {
 		port, dir := freeport.For(t), t.TempDir()
 		run(dir, append(tlsArgs(ca, server, port), "--logfile", filepath.Join(dir, "log"))...)
-		return logged{local(port), filepath.Join(dir, "log")}
+		return loggingServer{loopbackAddr(port), filepath.Join(dir, "log")}
 	}
-	ours := start(func(dir string, args ...string) { logNode(t, dir, args) })
-	var real logged
+	ours := start(func(dir string, args ...string) { startNodeWithLogFile(t, dir, args) })
+	var real loggingServer
 	if said.Live() {
 		real = start(func(dir string, args ...string) { redisPeer(t, dir, args...) })
 	}
 	for _, s := range rejectedClients(t, ca) {
-		want := said.Answer(s.name, func() string { return real.complaint(t, s) })
-		if got := ours.complaint(t, s); !recording.Equal(want, got) {
+		want := said.Answer(s.name, func() string { return real.loggedErrorFor(t, s) })
+		if got := ours.loggedErrorFor(t, s); !recording.Equal(want, got) {
 			t.Errorf("%s:\nredis %s\nours  %s", s.name, want, got)
 		}
 	}
@@ -200,13 +200,13 @@ func rejectedClients(t *testing.T, ca *testcert.Authority) []rejectedClient {
 	}
 }
 
-// logged is a server and its log file.
-type logged struct{ addr, log string }
+// loggingServer is a server and its log file.
+type loggingServer struct{ addr, log string }
 
-// complaint is what the server writes down when one comes.
-func (l logged) complaint(t *testing.T, s rejectedClient) string {
+// loggedErrorFor is what the server writes down when one comes.
+func (l loggingServer) loggedErrorFor(t *testing.T, s rejectedClient) string {
 	t.Helper()
-	before := len(acceptErrors.FindAll(read(t, l.log), -1))
+	before := len(acceptErrorPattern.FindAll(mustReadFile(t, l.log), -1))
 	conn, err := net.Dial("tcp", l.addr)
 	if err != nil {
 		t.Fatal(err)
@@ -217,7 +217,7 @@ func (l logged) complaint(t *testing.T, s rejectedClient) string {
 	conn.Close()
 	var found [][][]byte
 	eventually(t, s.name+" is in the log", func() error {
-		if found = acceptErrors.FindAllSubmatch(read(t, l.log), -1); len(found) == before {
+		if found = acceptErrorPattern.FindAllSubmatch(mustReadFile(t, l.log), -1); len(found) == before {
 			return errors.New("it is not")
 		}
 		return nil
@@ -225,7 +225,7 @@ func (l logged) complaint(t *testing.T, s rejectedClient) string {
 	return string(found[len(found)-1][1])
 }
 
-func read(t *testing.T, path string) []byte {
+func mustReadFile(t *testing.T, path string) []byte {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -234,8 +234,8 @@ func read(t *testing.T, path string) []byte {
 	return text
 }
 
-// logNode starts a node whose log goes to its `logfile`.
-func logNode(t *testing.T, dir string, args []string) *Node {
+// startNodeWithLogFile starts a node whose log goes to its `logfile`.
+func startNodeWithLogFile(t *testing.T, dir string, args []string) *Node {
 	t.Helper()
 	n, err := Start(context.Background(), Config{Args: append([]string{
 		"--bind",

@@ -17,14 +17,14 @@ import (
 	"redislab/node/testset"
 )
 
-// linked are servers that replicate by TLS, each with a port of its own for it. Clients come in without.
-type linked struct {
+// tlsReplicationFixture are servers that replicate by TLS, each with a port of its own for it. Clients come in without.
+type tlsReplicationFixture struct {
 	ca *testcert.Authority
 	t  *testing.T
 }
 
 // args returns the directives of a server whose port for TLS is the second result.
-func (l linked) args(name string, more ...string) ([]string, int) {
+func (l tlsReplicationFixture) args(name string, more ...string) ([]string, int) {
 	port := freeport.For(l.t)
 	return append(append(tlsArgs(l.ca, l.ca.Issue(name), port), "--tls-replication", "yes"), more...), port
 }
@@ -42,25 +42,25 @@ func TestReplicationWithTLS(t *testing.T) {
 		{"ours of a real one by disk", real, ours, "no"}, {"a real one of ours by disk", ours, real, "no"}} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			ctx, l := context.Background(), linked{testcert.New(t), t}
+			ctx, l := context.Background(), tlsReplicationFixture{testcert.New(t), t}
 			args, port := l.args("master", "--repl-diskless-sync", c.diskless)
 			first := c.master(t, args)
 			args, _ = l.args("replica")
 			second := c.replica(t, args)
 			master, replica := testClient(t, first), testClient(t, second)
-			allTypes(t, master)
+			fillAllTypes(t, master)
 			if err := replica.Do(ctx, "replicaof", "127.0.0.1", port).Err(); err != nil {
 				t.Fatal(err)
 			}
-			inSync(t, master, replica)
-			sameData(t, first, second)
+			awaitInSync(t, master, replica)
+			checkSameData(t, first, second)
 			syncs := info(t, master, "stats")["sync_full"]
 			dropLinks(t, master)
 			if err := master.Set(ctx, "after", strings.Repeat("x", 1<<17), 0).Err(); err != nil {
 				t.Fatal(err)
 			}
-			inSync(t, master, replica)
-			sameData(t, first, second)
+			awaitInSync(t, master, replica)
+			checkSameData(t, first, second)
 			if got := info(t, master, "stats")["sync_full"]; got != syncs {
 				t.Errorf("%s full syncs, had %s: the replica has not gone on from where it was", got, syncs)
 			}
@@ -79,7 +79,7 @@ func dropLinks(t *testing.T, master *redis.Client) {
 // TestRedisCLIWithTLS speaks to a node as people do.
 func TestRedisCLIWithTLS(t *testing.T) {
 	t.Parallel()
-	recording.Need(t)
+	recording.RequireServer(t)
 	cli := testset.Peer(t, "redis-cli")
 	ca, port := testcert.New(t), freeport.For(t)
 	testNode(t, tlsArgs(ca, ca.IssueRSA("server", 2048), port)...)
@@ -105,7 +105,7 @@ func TestRedisCLIWithTLS(t *testing.T) {
 func TestClusterWithTLS(t *testing.T) {
 	t.Parallel()
 	ca := testcert.New(t)
-	var members []*member
+	var members []*clusterMember
 	tlsPorts := map[string]int{}
 	for _, kind := range []string{"o", "r", "r", "o"} {
 		port := freeport.For(t)
@@ -124,10 +124,10 @@ func TestClusterWithTLS(t *testing.T) {
 	}
 	awaitHealth(t, members)
 	conf := ca.Issue("client").Config()
-	secured := func(m *member) *redis.Client { return testTLSClient(t, local(tlsPorts[m.id]), conf) }
+	secured := func(m *clusterMember) *redis.Client { return testTLSClient(t, loopbackAddr(tlsPorts[m.id]), conf) }
 	for _, m := range members {
 		for id, port := range tlsPorts {
-			plain := members[slices.IndexFunc(members, func(m *member) bool { return m.id == id })].port
+			plain := members[slices.IndexFunc(members, func(m *clusterMember) bool { return m.id == id })].port
 			for c, want := range map[*redis.Client]int{m.c: plain, secured(m): port} {
 				if nodes := c.ClusterNodes(t.Context()).Val(); !strings.Contains(nodes, fmt.Sprintf("%s 127.0.0.1:%d@", id, want)) {
 					t.Errorf("%v: CLUSTER NODES has not %s at port %d:\n%s", m, id, want, nodes)
@@ -135,7 +135,7 @@ func TestClusterWithTLS(t *testing.T) {
 			}
 		}
 	}
-	for _, way := range []func(*member) *redis.Client{func(m *member) *redis.Client { return m.c }, secured} {
+	for _, way := range []func(*clusterMember) *redis.Client{func(m *clusterMember) *redis.Client { return m.c }, secured} {
 		for _, words := range [][]any{{"cluster", "slots"}, {"get", "a"}, {"get", "b"}} {
 			mine, other := way(members[0]), way(members[1])
 			if words[1] != "slots" { // each asks the one that has not got the key
@@ -148,7 +148,7 @@ func TestClusterWithTLS(t *testing.T) {
 			}
 		}
 	}
-	client := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{local(tlsPorts[members[0].id])}, TLSConfig: conf, ReadTimeout: testTimeout})
+	client := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{loopbackAddr(tlsPorts[members[0].id])}, TLSConfig: conf, ReadTimeout: testTimeout})
 	defer client.Close()
 	for i := range 100 {
 		if err := client.Set(t.Context(), strconv.Itoa(i), i, 0).Err(); err != nil {
@@ -160,7 +160,7 @@ func TestClusterWithTLS(t *testing.T) {
 }
 
 // migrateWithTLS moves the first key that a master has to another one.
-func migrateWithTLS(t *testing.T, from, to *member, tlsPorts map[string]int) {
+func migrateWithTLS(t *testing.T, from, to *clusterMember, tlsPorts map[string]int) {
 	t.Helper()
 	key := from.do("randomkey").(string)
 	at := from.do("cluster", "keyslot", key)
@@ -169,7 +169,7 @@ func migrateWithTLS(t *testing.T, from, to *member, tlsPorts map[string]int) {
 	if got := from.do("migrate", "127.0.0.1", tlsPorts[to.id], key, 0, 5000); got != "OK" {
 		t.Errorf("MIGRATE from %v: got %v, want %q", from, got, "OK")
 	}
-	for _, m := range []*member{to, from} {
+	for _, m := range []*clusterMember{to, from} {
 		m.do("cluster", "setslot", at, "node", to.id)
 	}
 	if got := to.do("exists", key); got != int64(1) {
@@ -180,7 +180,7 @@ func migrateWithTLS(t *testing.T, from, to *member, tlsPorts map[string]int) {
 // TestSentinelsWithTLS kills a master that sentinels of both kinds know by its port for TLS.
 func TestSentinelsWithTLS(t *testing.T) {
 	t.Parallel()
-	l := linked{testcert.New(t), t}
+	l := tlsReplicationFixture{testcert.New(t), t}
 	var plain, secured []string
 	for _, start := range []func([]string) string{
 		func(args []string) string { return testNode(t, args...).Addr().String() },
@@ -192,12 +192,12 @@ func TestSentinelsWithTLS(t *testing.T) {
 			_, master := hostPort(t, secured[0])
 			args = append(args, "--replicaof", "127.0.0.1", master)
 		}
-		plain, secured = append(plain, start(args)), append(secured, local(port))
+		plain, secured = append(plain, start(args)), append(secured, loopbackAddr(port))
 	}
 	for _, addr := range plain[1:] {
-		inSync(t, testClient(t, plain[0]), testClient(t, addr))
+		awaitInSync(t, testClient(t, plain[0]), testClient(t, addr))
 	}
-	var ws []watcher
+	var ws []testSentinel
 	for _, kind := range "oro" {
 		args, _ := l.args("sentinel")
 		var lines []string
@@ -208,7 +208,7 @@ func TestSentinelsWithTLS(t *testing.T) {
 	}
 	awaitSentinels(t, ws)
 	stopServer(t, plain[0])
-	promoted := agree(t, ws)
+	promoted := awaitSentinelAgreement(t, ws)
 	at := slices.Index(secured, promoted)
 	if at < 1 {
 		t.Fatalf("the sentinels' master is %s, servers are %s; want one of the replicas", promoted, secured)

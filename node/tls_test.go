@@ -21,7 +21,7 @@ func tlsArgs(ca *testcert.Authority, pair testcert.Pair, port int) []string {
 	return []string{"--tls-port", strconv.Itoa(port), "--tls-cert-file", pair.Cert, "--tls-key-file", pair.Key, "--tls-ca-cert-file", ca.File}
 }
 
-func local(port int) string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(port)) }
+func loopbackAddr(port int) string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(port)) }
 
 // testTLSClient is testClient with TLS.
 func testTLSClient(t testing.TB, addr string, conf *tls.Config) *redis.Client {
@@ -35,7 +35,7 @@ func TestClientsWithTLS(t *testing.T) {
 	t.Parallel()
 	ctx, ca, port := context.Background(), testcert.New(t), freeport.For(t)
 	n := testNode(t, tlsArgs(ca, ca.Issue("server"), port)...)
-	plain, secured := testClient(t, n.Addr().String()), testTLSClient(t, local(port), ca.Issue("client").Config())
+	plain, secured := testClient(t, n.Addr().String()), testTLSClient(t, loopbackAddr(port), ca.Issue("client").Config())
 	long := strings.Repeat("0123456789", 1<<20)
 	if err := secured.Set(ctx, "k", long, 0).Err(); err != nil {
 		t.Fatal(err)
@@ -82,7 +82,7 @@ func TestTLSAuthClients(t *testing.T) {
 			conf *tls.Config
 			want bool
 		}{{"a client with a certificate", known, c.known}, {"one without", nobody, c.nobody}, {"one with a certificate of others", stranger, c.stranger}} {
-			client := testTLSClient(t, local(port), who.conf)
+			client := testTLSClient(t, loopbackAddr(port), who.conf)
 			if err := client.Ping(ctx).Err(); (err == nil) != who.want {
 				t.Errorf("tls-auth-clients %s, %s: %v; want success: %v", c.auth, who.name, err, who.want)
 			}
@@ -106,14 +106,14 @@ func TestNewCertificates(t *testing.T) {
 	plain, conf := testClient(t, n.Addr().String()), ca.Issue("client").Config()
 	shown := func() string {
 		t.Helper()
-		c, err := tls.Dial("tcp", local(port), conf)
+		c, err := tls.Dial("tcp", loopbackAddr(port), conf)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer c.Close()
 		return c.ConnectionState().PeerCertificates[0].Subject.CommonName
 	}
-	before := testTLSClient(t, local(port), conf)
+	before := testTLSClient(t, loopbackAddr(port), conf)
 	if err := before.Ping(ctx).Err(); err != nil {
 		t.Fatal(err)
 	}
@@ -167,7 +167,7 @@ func TestPortsWithTLS(t *testing.T) {
 	}
 	t.Cleanup(n.Kill)
 	conf := ca.Issue("client").Config()
-	c := testTLSClient(t, local(port), conf)
+	c := testTLSClient(t, loopbackAddr(port), conf)
 	if got := info(t, c, "server")["tcp_port"]; got != strconv.Itoa(port) {
 		t.Errorf("tcp_port is %s, want %d", got, port)
 	}
@@ -177,19 +177,19 @@ func TestPortsWithTLS(t *testing.T) {
 	if err := c.Ping(ctx).Err(); err != nil {
 		t.Errorf("a connection by the old port: %v", err)
 	}
-	if conn, err := net.Dial("tcp", local(port)); err == nil {
+	if conn, err := net.Dial("tcp", loopbackAddr(port)); err == nil {
 		conn.Close()
 		t.Error("the old port is still open")
 	}
-	c = testTLSClient(t, local(other), conf)
+	c = testTLSClient(t, loopbackAddr(other), conf)
 	if err := c.ConfigSet(ctx, "port", strconv.Itoa(port)).Err(); err != nil {
 		t.Fatal(err)
 	}
-	plain := testClient(t, local(port))
+	plain := testClient(t, loopbackAddr(port))
 	if err := plain.ConfigSet(ctx, "tls-port", "0").Err(); err != nil {
 		t.Fatal(err)
 	}
-	if conn, err := net.Dial("tcp", local(other)); err == nil {
+	if conn, err := net.Dial("tcp", loopbackAddr(other)); err == nil {
 		conn.Close()
 		t.Error("the port is open after tls-port 0")
 	}

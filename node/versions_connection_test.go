@@ -13,15 +13,15 @@ import (
 	"redislab/node/version"
 )
 
-// steadyFields keeps the names of all fields of CLIENT INFO, and the values that are the same on every server.
-var steadyFields = hideMatch(`\b(id|addr|laddr|fd|age|idle|qbuf|qbuf-free|argv-mem|multi-mem|rbs|rbp|obl|tot-mem|events|tot-net-out)=\S+`, "$1")
+// keepStableClientFields keeps the names of all fields of CLIENT INFO, and the values that are the same on every server.
+var keepStableClientFields = hideMatch(`\b(id|addr|laddr|fd|age|idle|qbuf|qbuf-free|argv-mem|multi-mem|rbs|rbp|obl|tot-mem|events|tot-net-out)=\S+`, "$1")
 
-// onlyFlags keeps the flags of CLIENT INFO.
-var onlyFlags = on("client info", func(_ []string, r *reply) { r.text = regexp.MustCompile(`flags=\S+`).FindString(r.text) })
+// keepClientFlags keeps the flags of CLIENT INFO.
+var keepClientFlags = forCommand("client info", func(_ []string, r *reply) { r.text = regexp.MustCompile(`flags=\S+`).FindString(r.text) })
 
 func TestClientsOfLaterVersions(t *testing.T) {
 	compareLater(t, []compatCase{
-		{name: "fields", hide: []hideRule{steadyFields}, script: `
+		{name: "fields", hideRules: []hideRule{keepStableClientFields}, script: `
 			client info
 			client setinfo lib-name go-redis(,go1)
 			client setinfo LIB-VER 9.1
@@ -40,12 +40,12 @@ func TestClientsOfLaterVersions(t *testing.T) {
 			client setinfo lib-ver ""
 			client info
 		`},
-		{name: "traffic", hide: []hideRule{hideMatch(`^id=.* resp=2`, "")}, script: `
+		{name: "traffic", hideRules: []hideRule{hideMatch(`^id=.* resp=2`, "")}, script: `
 			set a 12345
 			get a
 			client info
 		`},
-		{name: "no touch", hide: []hideRule{onlyFlags}, args: []string{"--maxmemory-policy", "allkeys-lfu", "--lfu-log-factor", "0", "--lfu-decay-time", "0"}, script: `
+		{name: "no touch", hideRules: []hideRule{keepClientFlags}, args: []string{"--maxmemory-policy", "allkeys-lfu", "--lfu-log-factor", "0", "--lfu-decay-time", "0"}, script: `
 			client no-touch maybe
 			set a v
 			client no-touch ON
@@ -77,7 +77,7 @@ func TestClientsOfLaterVersions(t *testing.T) {
 			client pause 9223372036854775807
 			b| ping
 		`},
-		{name: "hello", hide: []hideRule{on("hello", hideInts)}, script: `
+		{name: "hello", hideRules: []hideRule{forCommand("hello", hideInts)}, script: `
 			config set requirepass secret
 			b| hello 3 auth default wrong foo
 			b| hello 3 setname early
@@ -91,7 +91,7 @@ func TestClientsOfLaterVersions(t *testing.T) {
 			config set extended-redis-compatibility yes
 			hello
 		`},
-		{name: "own messages follow the reply", hide: []hideRule{on("hello", hideInts)}, script: `
+		{name: "own messages follow the reply", hideRules: []hideRule{forCommand("hello", hideInts)}, script: `
 			hello 3
 			subscribe a
 			psubscribe a*
@@ -137,14 +137,14 @@ func TestClientsOfLaterVersions(t *testing.T) {
 }
 
 func TestKillByAge(t *testing.T) {
-	n := nodeOf(t, version.All, t.TempDir())
+	n := startNodeOfVersion(t, version.All, t.TempDir())
 	old, young, killer := dialCompat(t, n.Addr().String()), dialCompat(t, n.Addr().String()), dialCompat(t, n.Addr().String())
 	old.step(t, "client setname old", nil)
 	young.step(t, "ping", nil)
 	n.enter()
 	for _, c := range n.clients {
 		if c.name == "old" {
-			c.created -= 1000_000
+			c.createdAt -= 1000_000
 		}
 	}
 	n.leave()
@@ -154,8 +154,8 @@ func TestKillByAge(t *testing.T) {
 	}
 }
 
-// silentMaster returns the directive for a master that never answers.
-func silentMaster(t *testing.T) []string {
+// silentMasterDirective returns the directive for a master that never answers.
+func silentMasterDirective(t *testing.T) []string {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -166,7 +166,7 @@ func silentMaster(t *testing.T) []string {
 }
 
 func TestRedirectLikeValkey(t *testing.T) {
-	compareLater(t, []compatCase{{name: "replica", args: silentMaster(t), hide: []hideRule{volatilePorts, onlyFlags}, script: `
+	compareLater(t, []compatCase{{name: "replica", args: silentMasterDirective(t), hideRules: []hideRule{volatilePorts, keepClientFlags}, script: `
 		config resetstat
 		client capa other
 		set a 1
@@ -194,8 +194,8 @@ func TestRedirectLikeValkey(t *testing.T) {
 }
 
 func TestRedirectByDefault(t *testing.T) {
-	master := silentMaster(t)
-	c := dialCompat(t, nodeOf(t, version.All, t.TempDir(), master...).Addr().String())
+	master := silentMasterDirective(t)
+	c := dialCompat(t, startNodeOfVersion(t, version.All, t.TempDir(), master...).Addr().String())
 	for _, step := range [][2]string{
 		{"readonly", "- ERR This instance has cluster support disabled"}, {"client capa redirect", "+ OK"},
 		{"get a", "- REDIRECT 127.0.0.1:" + master[2]}, {"readonly", "+ OK"}, {"get a", "$ -1"},
@@ -208,10 +208,10 @@ func TestRedirectByDefault(t *testing.T) {
 
 // While a master hands over, it has nobody to send a client to.
 func TestRedirectWaitsForTheFailover(t *testing.T) {
-	addr := nodeOf(t, version.Valkey80, t.TempDir()).Addr().String()
+	addr := startNodeOfVersion(t, version.Valkey80, t.TempDir()).Addr().String()
 	_, port := splitAddr(addr)
-	replica := nodeOf(t, version.Valkey80, t.TempDir(), "--replicaof", "127.0.0.1", fmt.Sprint(port))
-	inSync(t, testClient(t, addr), testClient(t, replica.Addr().String()))
+	replica := startNodeOfVersion(t, version.Valkey80, t.TempDir(), "--replicaof", "127.0.0.1", fmt.Sprint(port))
+	awaitInSync(t, testClient(t, addr), testClient(t, replica.Addr().String()))
 	admin, c := dialCompat(t, addr), dialCompat(t, addr)
 	c.step(t, "client capa redirect", nil)
 	admin.step(t, "set a 1", nil)
@@ -231,7 +231,7 @@ func TestRedirectWaitsForTheFailover(t *testing.T) {
 
 // Messages that wait for a reply count as output, or a script could fill the memory with them.
 func TestHeldMessagesAreLimited(t *testing.T) {
-	c := dialCompat(t, nodeOf(t, version.All, t.TempDir(), "--client-output-buffer-limit", "pubsub 100kb 0 0").Addr().String())
+	c := dialCompat(t, startNodeOfVersion(t, version.All, t.TempDir(), "--client-output-buffer-limit", "pubsub 100kb 0 0").Addr().String())
 	c.step(t, "hello 3", nil)
 	c.step(t, "subscribe a", nil)
 	if got := c.step(t, `eval "for i = 1, 200 do redis.call('publish', 'a', string.rep('x', 1000)) end" 0`, nil); got != "closed\n" {
@@ -244,19 +244,19 @@ func inLaterVersions(t *testing.T, name string, talk func(t *testing.T, addr str
 	for _, v := range recording.Later() {
 		t.Run(name+"@"+v.String(), func(t *testing.T) {
 			t.Parallel()
-			sameAs(t, recording.OpenOf(t, v), talk(t, nodeOf(t, v, t.TempDir()).Addr().String()), func() []exchange { return talk(t, peerOf(t, v, t.TempDir())) })
+			sameAnswersAs(t, recording.OpenOf(t, v), talk(t, startNodeOfVersion(t, v, t.TempDir()).Addr().String()), func() []exchange { return talk(t, startPeerOfVersion(t, v, t.TempDir())) })
 		})
 	}
 }
 
 func TestProtectedModeOfLaterVersions(t *testing.T) {
 	inLaterVersions(t, "loopback", func(t *testing.T, addr string) []exchange {
-		return []exchange{{"ping and quit from 127.0.0.2", callFrom(t, "127.0.0.2", addr)}}
+		return []exchange{{"ping and quit from 127.0.0.2", pingFromAddr(t, "127.0.0.2", addr)}}
 	})
 	for _, v := range recording.Later() { // no test is on another machine, so the text comes from the program
 		t.Run("text@"+v.String(), func(t *testing.T) {
-			sameAs(t, recording.OpenOf(t, v), []exchange{{"the refusal", protectedModeError(v)}}, func() []exchange {
-				program, err := os.ReadFile(recording.NeedOf(t, v))
+			sameAnswersAs(t, recording.OpenOf(t, v), []exchange{{"the refusal", protectedModeError(v)}}, func() []exchange {
+				program, err := os.ReadFile(recording.RequireServerOf(t, v))
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -266,7 +266,7 @@ func TestProtectedModeOfLaterVersions(t *testing.T) {
 			})
 		})
 	}
-	if got := callFrom(t, "127.0.0.2", nodeOf(t, version.All, t.TempDir()).Addr().String()); got != "-"+protectedModeError(version.All)+"\r\n" {
+	if got := pingFromAddr(t, "127.0.0.2", startNodeOfVersion(t, version.All, t.TempDir()).Addr().String()); got != "-"+protectedModeError(version.All)+"\r\n" {
 		t.Errorf("by default, a client from 127.0.0.2 gets %q; want the error of protected mode", got)
 	}
 }
@@ -291,12 +291,12 @@ func TestRandomPushesOfLaterVersions(t *testing.T) {
 		"hello 3|hello 3|client no-touch on|client no-evict on|readonly|watch a1|pubsub numsub x|subscribe __redis__:invalidate|unsubscribe x", "|")
 	for _, v := range recording.Later() {
 		t.Run(v.String(), func(t *testing.T) {
-			real := newClientGroup(t, peerOf(t, v, t.TempDir()))
-			ours, r := newClientGroup(t, nodeOf(t, v, t.TempDir()).Addr().String()), rand.New(rand.NewPCG(1, 11))
+			real := newClientGroup(t, startPeerOfVersion(t, v, t.TempDir()))
+			ours, r := newClientGroup(t, startNodeOfVersion(t, v, t.TempDir()).Addr().String()), rand.New(rand.NewPCG(1, 11))
 			ours.anyOrder, real.anyOrder = true, true
 			var steps []string
 			for range 1500 {
-				step := randomCaching(r)
+				step := randomCachingStep(r)
 				if r.IntN(2) == 0 {
 					step = strings.Replace(step, " ; ", " ; "+more[r.IntN(len(more))]+" ; ", 1)
 				}

@@ -17,17 +17,17 @@ import (
 
 // onlyInfoLines keeps the lines of INFO with these names.
 func onlyInfoLines(names ...string) hideRule {
-	return on("info", func(_ []string, r *reply) { r.text = keepLines(r.text, names...) })
+	return forCommand("info", func(_ []string, r *reply) { r.text = keepLines(r.text, names...) })
 }
 
 func TestInfoOfLaterVersions(t *testing.T) {
-	names := on("info", hideMatch(`(?m)^(cmdstat_|latency_percentiles_|errorstat_).*\n|:.*$`, ""))
+	names := forCommand("info", hideMatch(`(?m)^(cmdstat_|latency_percentiles_|errorstat_).*\n|:.*$`, ""))
 	madeUp := "config resetstat\n"
 	for i := range maxErrorCodes + 2 {
 		madeUp += fmt.Sprintf("> eval \"return {err = 'E%d x'}\" 0\n", i)
 	}
 	compareLater(t, []compatCase{
-		{name: "names", hide: []hideRule{names}, script: `
+		{name: "names", hideRules: []hideRule{names}, script: `
 			info server
 			info clients
 			info memory
@@ -37,7 +37,7 @@ func TestInfoOfLaterVersions(t *testing.T) {
 			info debug
 			info all debug
 		`},
-		{name: "identity", args: []string{"--unixsocket", "s"}, hide: []hideRule{
+		{name: "identity", args: []string{"--unixsocket", "s"}, hideRules: []hideRule{
 			onlyInfoLines("redis_version", "server_name", "valkey_version", "redis_mode", "server_mode", "availability_zone", "listener0", "listener1"),
 			hideMatch(`port=\d+`, "port"),
 		}, script: `
@@ -45,7 +45,7 @@ func TestInfoOfLaterVersions(t *testing.T) {
 			config set availability-zone east extended-redis-compatibility yes
 			info server
 		`},
-		{name: "clients", hide: []hideRule{
+		{name: "clients", hideRules: []hideRule{
 			onlyInfoLines("pubsub_clients", "watching_clients", "total_watched_keys", "total_blocking_keys", "total_blocking_keys_on_nokey"),
 		}, script: `
 			b| ssubscribe a
@@ -61,7 +61,7 @@ func TestInfoOfLaterVersions(t *testing.T) {
 			b| reset
 			info clients
 		`},
-		{name: "disconnections", args: []string{"--client-output-buffer-limit", "normal 100kb 0 0"}, hide: []hideRule{
+		{name: "disconnections", args: []string{"--client-output-buffer-limit", "normal 100kb 0 0"}, hideRules: []hideRule{
 			onlyInfoLines("client_query_buffer_limit_disconnections", "client_output_buffer_limit_disconnections"),
 		}, script: `
 			setrange k 1000000 x
@@ -78,7 +78,7 @@ func TestInfoOfLaterVersions(t *testing.T) {
 }
 
 func TestInfoByDefault(t *testing.T) {
-	c := testClient(t, nodeOf(t, version.All, t.TempDir()).Addr().String())
+	c := testClient(t, startNodeOfVersion(t, version.All, t.TempDir()).Addr().String())
 	if got := info(t, c, "server"); got["redis_version"] != "7.4.1" || got["redis_mode"] != "standalone" || len(got) != 25 {
 		t.Errorf("%d fields: got %v, want 25 fields, version 7.4.1 and mode standalone", len(got), got)
 	}
@@ -89,7 +89,7 @@ func TestInfoByDefault(t *testing.T) {
 }
 
 func TestEventLoopStats(t *testing.T) {
-	addr := nodeOf(t, version.All, t.TempDir()).Addr().String()
+	addr := startNodeOfVersion(t, version.All, t.TempDir()).Addr().String()
 	c, batch := testClient(t, addr), dialCompat(t, addr)
 	figure := func(section, name string) int {
 		value, _ := strconv.Atoi(info(t, c, section)[name])
@@ -108,13 +108,13 @@ func TestEventLoopStats(t *testing.T) {
 }
 
 func TestServerOfLaterVersions(t *testing.T) {
-	commands := on("slowlog get", func(_ []string, r *reply) {
+	commands := forCommand("slowlog get", func(_ []string, r *reply) {
 		for i, entry := range r.items {
 			r.items[i] = entry.items[3]
 		}
 	})
 	compareLater(t, []compatCase{
-		{name: "slowlog", args: []string{"--slowlog-log-slower-than", "0"}, hide: []hideRule{commands}, script: `
+		{name: "slowlog", args: []string{"--slowlog-log-slower-than", "0"}, hideRules: []hideRule{commands}, script: `
 			slowlog reset
 			acl getuser u
 			acl deluser u v
@@ -126,7 +126,7 @@ func TestServerOfLaterVersions(t *testing.T) {
 			config set slowlog-max-len 2
 			slowlog get
 		`},
-		{name: "memory", hide: []hideRule{on("memory stats", hideInts), hideMatch(`^[\d.e+-]+$`, "N")}, script: `
+		{name: "memory", hideRules: []hideRule{forCommand("memory stats", hideInts), hideMatch(`^[\d.e+-]+$`, "N")}, script: `
 			set a 1 ex 1000
 			memory stats
 		`},
@@ -135,7 +135,7 @@ func TestServerOfLaterVersions(t *testing.T) {
 			config set locale-collate nowhere
 			config get locale-collate
 		`},
-		{name: "debug", hide: []hideRule{withoutMallctl, hideMatch(`(?m)^   \d.*\n|(at:0x|lru:|idle:|lfu_\w+:|size: )\w+`, "$1")}, script: `
+		{name: "debug", hideRules: []hideRule{hideMallctlHelp, hideMatch(`(?m)^   \d.*\n|(at:0x|lru:|idle:|lfu_\w+:|size: )\w+`, "$1")}, script: `
 			debug help
 			debug htstats 0
 			set a v
@@ -163,10 +163,10 @@ func TestServerOfLaterVersions(t *testing.T) {
 // A failed save and a load are errors that name the product.
 func TestErrorsNameTheProduct(t *testing.T) {
 	for compatible, name := range map[string]string{"no": "Valkey", "yes": "Redis"} {
-		n := nodeOf(t, version.Valkey80, t.TempDir(), "--extended-redis-compatibility", compatible, "--save", "1000 1000")
+		n := startNodeOfVersion(t, version.Valkey80, t.TempDir(), "--extended-redis-compatibility", compatible, "--save", "1000 1000")
 		c := dialCompat(t, n.Addr().String())
 		n.enter()
-		n.persist.lastOK, n.loading.active = false, true
+		n.saveState.lastSaveOK, n.loading.active = false, true
 		n.leave()
 		got := c.step(t, "set a 1", nil) + c.step(t, "get a", nil)
 		if !strings.HasPrefix(got, "- MISCONF "+name+" is") || !strings.Contains(got, "- LOADING "+name+" is") || strings.Count(got, name) != 3 {
@@ -175,8 +175,8 @@ func TestErrorsNameTheProduct(t *testing.T) {
 	}
 }
 
-// steps matches the lines of the log that mark the start and the end.
-var steps = regexp.MustCompile(`(?m)[*#] (oO0.*|\w+ version=[\d.]+|Configuration loaded|Server initialized|Ready to.*|User requested[^=\n]*|.*bye bye.*)`)
+// lifecycleLogPattern matches the lines of the log that mark the start and the end.
+var lifecycleLogPattern = regexp.MustCompile(`(?m)[*#] (oO0.*|\w+ version=[\d.]+|Configuration loaded|Server initialized|Ready to.*|User requested[^=\n]*|.*bye bye.*)`)
 
 func TestLogOfLaterVersions(t *testing.T) {
 	life := func(t *testing.T, level string, start func(dir string, args ...string) string) exchange {
@@ -187,16 +187,16 @@ func TestLogOfLaterVersions(t *testing.T) {
 		if err != nil && level != "nothing" {
 			t.Fatal(err)
 		}
-		return exchange{"loglevel " + level, strings.Join(steps.FindAllString(string(text), -1), "\n")}
+		return exchange{"loglevel " + level, strings.Join(lifecycleLogPattern.FindAllString(string(text), -1), "\n")}
 	}
 	for _, v := range recording.Later() {
 		t.Run(v.String(), func(t *testing.T) {
 			all := func(start func(dir string, args ...string) string) []exchange {
 				return []exchange{life(t, "notice", start), life(t, "warning", start), life(t, "nothing", start)}
 			}
-			got := all(func(dir string, args ...string) string { return nodeOf(t, v, dir, args...).Addr().String() })
-			sameAs(t, recording.OpenOf(t, v), got, func() []exchange {
-				return all(func(dir string, args ...string) string { return peerOf(t, v, dir, args...) })
+			got := all(func(dir string, args ...string) string { return startNodeOfVersion(t, v, dir, args...).Addr().String() })
+			sameAnswersAs(t, recording.OpenOf(t, v), got, func() []exchange {
+				return all(func(dir string, args ...string) string { return startPeerOfVersion(t, v, dir, args...) })
 			})
 		})
 	}
@@ -213,7 +213,7 @@ func TestUserDataInTheLog(t *testing.T) {
 		{version.Valkey80, "no", []string{"name=alice", `argv[2]: '"secret"'`}, []string{"*redacted*"}},
 	} {
 		dir := t.TempDir()
-		n := nodeOf(t, c.speaks, dir, "--logfile", "log", "--hide-user-data-from-log", c.hide)
+		n := startNodeOfVersion(t, c.speaks, dir, "--logfile", "log", "--hide-user-data-from-log", c.hide)
 		conn := dialCompat(t, n.Addr().String())
 		conn.step(t, "client setname alice", nil)
 		conn.step(t, "debug segfault secret", nil)

@@ -19,7 +19,7 @@ import (
 )
 
 func TestWaitAOFLikeLaterServers(t *testing.T) {
-	offset := on("role", func(_ []string, r *reply) { r.items = r.items[:2] })
+	offset := forCommand("role", func(_ []string, r *reply) { r.items = r.items[:2] })
 	compareLater(t, []compatCase{
 		{name: "errors", script: `
 			waitaof 0 0
@@ -42,7 +42,7 @@ func TestWaitAOFLikeLaterServers(t *testing.T) {
 			waitaof 1 0 0
 			waitaof x 0 0
 			wait 0 0`},
-		{name: "always", args: []string{"--appendonly", "yes", "--appendfsync", "always"}, hide: []hideRule{offset}, script: `
+		{name: "always", args: []string{"--appendonly", "yes", "--appendfsync", "always"}, hideRules: []hideRule{offset}, script: `
 			waitaof 1 0 0
 			set k v
 			waitaof 1 0 0
@@ -111,16 +111,16 @@ func TestReplconfLikeLaterServers(t *testing.T) {
 }
 
 func TestUnblockWaitAOF(t *testing.T) {
-	comparePlaysLater(t, func(p *play) {
+	comparePlaysLater(t, func(p *scenarioRun) {
 		m := p.start("m", "--appendonly", "yes", "--appendfsync", "no")
 		c := dialCompat(p.t, m.addr)
 		id := strings.Trim(c.step(p.t, "client id", nil), ": \n")
 		c.step(p.t, "set k v", nil)
 		for _, how := range []string{"timeout", "error"} {
 			c.step(p.t, "> waitaof 1 0 0", nil)
-			m.until("clients", "blocked_clients", "1")
-			m.quietly("CLIENT", "UNBLOCK", id, how)
-			p.note("%s", c.step(p.t, "< 1", nil))
+			m.awaitField("clients", "blocked_clients", "1")
+			m.mustDo("CLIENT", "UNBLOCK", id, how)
+			p.recordf("%s", c.step(p.t, "< 1", nil))
 		}
 	})
 }
@@ -129,22 +129,22 @@ func TestUnblockWaitAOF(t *testing.T) {
 type slowDisk struct {
 	*persist.Memory
 
-	mu   sync.Mutex
-	part string // of the names of these files, "" for none
-	err  error
-	gate chan struct{}
+	mu       sync.Mutex
+	namePart string // of the names of these files, "" for none
+	err      error
+	gate     chan struct{}
 }
 
-// hold makes the fsync of the files with part in their name fail with err, or wait if err is nil, until release is called.
-func (d *slowDisk) hold(part string, err error) (release func()) {
+// blockFsync makes the fsync of the files with part in their name fail with err, or wait if err is nil, until release is called.
+func (d *slowDisk) blockFsync(part string, err error) (release func()) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	gate := make(chan struct{})
-	d.part, d.err, d.gate = part, err, gate
+	d.namePart, d.err, d.gate = part, err, gate
 	return func() {
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		d.part = ""
+		d.namePart = ""
 		close(gate)
 	}
 }
@@ -163,7 +163,7 @@ type slowDiskFile struct {
 func (f slowDiskFile) Sync() error {
 	d := f.disk
 	d.mu.Lock()
-	held, err, gate := d.part != "" && strings.Contains(f.name, d.part), d.err, d.gate
+	held, err, gate := d.namePart != "" && strings.Contains(f.name, d.namePart), d.err, d.gate
 	d.mu.Unlock()
 	if held && err != nil {
 		return err
@@ -186,7 +186,7 @@ type durableNode struct {
 
 func startDurable(t *testing.T, dir string, files *persist.Memory, args string) *durableNode {
 	t.Helper()
-	d, network := &durableNode{t: t, dir: dir, disk: &slowDisk{Memory: files}}, newPipes()
+	d, network := &durableNode{t: t, dir: dir, disk: &slowDisk{Memory: files}}, newPipeNetwork()
 	all := append([]string{"--speaks", "all", "--dir", dir, "--save", "", "--appendonly", "yes"}, strings.Fields(args)...)
 	n, err := Start(t.Context(), Config{Args: all, Net: network, Files: d.disk, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
@@ -198,8 +198,8 @@ func startDurable(t *testing.T, dir string, files *persist.Memory, args string) 
 	return d
 }
 
-// say sends a command. Unless want is "", the reply must be that, with its words in one line.
-func (d *durableNode) say(line, want string) {
+// send sends a command. Unless want is "", the reply must be that, with its words in one line.
+func (d *durableNode) send(line, want string) {
 	d.t.Helper()
 	if _, err := io.WriteString(d.conn, line+"\r\n"); err != nil {
 		d.t.Fatal(err)
@@ -212,16 +212,16 @@ func (d *durableNode) say(line, want string) {
 
 func (d *durableNode) notOnDisk() {
 	d.t.Helper()
-	d.say("WAITAOF 1 0 5000", "* 2 : 0 : 0")
+	d.send("WAITAOF 1 0 5000", "* 2 : 0 : 0")
 }
 
-// onDisk checks that WAITAOF confirms the last write, and that k then has its value after a power failure.
-func (d *durableNode) onDisk(value string) {
+// checkDurable checks that WAITAOF confirms the last write, and that k then has its value after a power failure.
+func (d *durableNode) checkDurable(value string) {
 	d.t.Helper()
-	d.say("WAITAOF 1 0 5000", "* 2 : 1 : 0")
+	d.send("WAITAOF 1 0 5000", "* 2 : 1 : 0")
 	for seed := range uint64(4) {
 		again := startDurable(d.t, d.dir, d.disk.Restart(rand.New(rand.NewPCG(seed, 1))), "")
-		again.say("GET k", "$ "+value)
+		again.send("GET k", "$ "+value)
 		again.n.Kill()
 	}
 }
@@ -232,41 +232,41 @@ func TestWaitAOFConfirmsOnlyWhatIsOnDisk(t *testing.T) {
 		run        func(d *durableNode)
 	}{
 		{"everysec", "", func(d *durableNode) {
-			d.say("SET k 0", "")
-			d.say("WAITAOF 1 0 500", "* 2 : 0 : 0")
+			d.send("SET k 0", "")
+			d.send("WAITAOF 1 0 500", "* 2 : 0 : 0")
 			for i := range 3 {
-				d.say(fmt.Sprint("SET k ", i), "")
-				d.onDisk(fmt.Sprint(i))
+				d.send(fmt.Sprint("SET k ", i), "")
+				d.checkDurable(fmt.Sprint(i))
 			}
 		}},
 		{"always takes no time", "--appendfsync always", func(d *durableNode) {
 			began := time.Now()
-			d.say("SET k 1\r\nWAITAOF 1 0 0", "+ OK")
+			d.send("SET k 1\r\nWAITAOF 1 0 0", "+ OK")
 			if r, err := readReply(d.r); err != nil || r.items[0].text != "1" || time.Since(began) > 0 {
 				d.t.Errorf("%v, %v after %v; want an immediate reply that starts with 1", r, err, time.Since(began))
 			}
 		}},
-		{"slow disk", "", func(d *durableNode) { d.heldUp(".incr", nil, "SET k 1") }},
-		{"failing fsync", "", func(d *durableNode) { d.heldUp(".incr", syscall.EIO, "SET k 1") }},
+		{"slow disk", "", func(d *durableNode) { d.sendWhileFsyncBlocked(".incr", nil, "SET k 1") }},
+		{"failing fsync", "", func(d *durableNode) { d.sendWhileFsyncBlocked(".incr", syscall.EIO, "SET k 1") }},
 		{"previous increment", "--appendfsync no", func(d *durableNode) {
-			d.say("SET k 0", "")
-			d.heldUp(".1.incr", nil, "BGREWRITEAOF", "CONFIG SET appendfsync always", "SET k 1")
+			d.send("SET k 0", "")
+			d.sendWhileFsyncBlocked(".1.incr", nil, "BGREWRITEAOF", "CONFIG SET appendfsync always", "SET k 1")
 		}},
 		{"no fsync during a rewrite", "--appendfsync always --no-appendfsync-on-rewrite yes", func(d *durableNode) {
-			d.heldUp("temp-rewrite", nil, "BGREWRITEAOF", "SET k 1")
+			d.sendWhileFsyncBlocked("temp-rewrite", nil, "BGREWRITEAOF", "SET k 1")
 		}},
 		{"first rewrite", "--appendonly no --appendfsync always", func(d *durableNode) {
-			d.heldUp("temp-rewrite", nil, "CONFIG SET appendonly yes", "SET k 1")
+			d.sendWhileFsyncBlocked("temp-rewrite", nil, "CONFIG SET appendonly yes", "SET k 1")
 		}},
 		{"scheduled first rewrite", "--appendonly no", func(d *durableNode) {
-			d.heldUp("temp-rewrite", nil, "MULTI", "CONFIG SET appendonly yes", "EXEC", "SET k 1")
+			d.sendWhileFsyncBlocked("temp-rewrite", nil, "MULTI", "CONFIG SET appendonly yes", "EXEC", "SET k 1")
 		}},
 		{"full disk", "", func(d *durableNode) {
 			d.disk.Fail(syscall.ENOSPC)
-			d.say("SET k 1", "+ OK")
+			d.send("SET k 1", "+ OK")
 			d.notOnDisk()
 			d.disk.Fail(nil)
-			d.onDisk("1")
+			d.checkDurable("1")
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -276,15 +276,15 @@ func TestWaitAOFConfirmsOnlyWhatIsOnDisk(t *testing.T) {
 	}
 }
 
-// heldUp sends commands that end with SET k 1 while some files can't be synced. WAITAOF may confirm the write only afterwards.
-func (d *durableNode) heldUp(part string, err error, lines ...string) {
+// sendWhileFsyncBlocked sends commands that end with SET k 1 while some files can't be synced. WAITAOF may confirm the write only afterwards.
+func (d *durableNode) sendWhileFsyncBlocked(part string, err error, lines ...string) {
 	d.t.Helper()
-	release := sync.OnceFunc(d.disk.hold(part, err))
+	release := sync.OnceFunc(d.disk.blockFsync(part, err))
 	defer release()
 	for _, line := range lines {
-		d.say(line, "")
+		d.send(line, "")
 	}
 	d.notOnDisk()
 	release()
-	d.onDisk("1")
+	d.checkDurable("1")
 }

@@ -6,8 +6,8 @@ import "math/bits"
 type commandSet [16]uint64
 
 const (
-	setSize           = len(commandSet{}) * 64
-	futureCommandsBit = setSize - 1
+	maxCommands       = len(commandSet{}) * 64
+	futureCommandsBit = maxCommands - 1
 )
 
 func allCommands() (s commandSet) {
@@ -32,8 +32,8 @@ func (s *commandSet) addOrRemove(other *commandSet, add bool) {
 	}
 }
 
-// count returns how many members of other are in s, and how many are not.
-func (s *commandSet) count(other *commandSet) (in, out int) {
+// countOverlap returns how many members of other are in s, and how many are not.
+func (s *commandSet) countOverlap(other *commandSet) (in, out int) {
 	for i := range s {
 		in += bits.OnesCount64(s[i] & other[i])
 		out += bits.OnesCount64(other[i] &^ s[i])

@@ -10,14 +10,14 @@ import (
 //
 //lint:ignore ST1005 Redis's texts
 var (
-	ErrUnknown    = errors.New("Unknown command or category name in ACL")
-	errSyntax     = errors.New("Syntax error")
-	errAllKeys    = errors.New("Adding a pattern after the * pattern (or the 'allkeys' flag) is not valid and does not have any effect. Try 'resetkeys' to start with an empty list of patterns")
-	errAllChans   = errors.New("Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and does not have any effect. Try 'resetchannels' to start with an empty list of channels")
-	errNoPassword = errors.New("The password you are trying to remove from the user does not exist")
-	errHash       = errors.New("The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters")
-	errFirstArg   = errors.New("Allowing first-arg of a subcommand is not supported")
-	errName       = errors.New("Usernames can't contain spaces or null characters")
+	ErrUnknown                 = errors.New("Unknown command or category name in ACL")
+	errSyntax                  = errors.New("Syntax error")
+	errPatternAfterAllKeys     = errors.New("Adding a pattern after the * pattern (or the 'allkeys' flag) is not valid and does not have any effect. Try 'resetkeys' to start with an empty list of patterns")
+	errPatternAfterAllChannels = errors.New("Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and does not have any effect. Try 'resetchannels' to start with an empty list of channels")
+	errNoSuchPassword          = errors.New("The password you are trying to remove from the user does not exist")
+	errBadPasswordHash         = errors.New("The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters")
+	errFirstArgOfSubcommand    = errors.New("Allowing first-arg of a subcommand is not supported")
+	errBadUserName             = errors.New("Usernames can't contain spaces or null characters")
 
 	// ErrDuplicate means that a configuration defines a user twice.
 	ErrDuplicate = errors.New("Duplicate user found. A user can only be defined once in config files")

@@ -10,9 +10,9 @@ import (
 
 // selector is one set of rights: commands on keys and channels.
 type selector struct {
-	commands     commandSet
-	firstArgs    map[int][]string // for commands that are allowed only with one of these first arguments
-	commandRules []string         // the command rules since the last +@all or -@all, without those that a later one repeats
+	commands         commandSet
+	allowedFirstArgs map[int][]string // for commands that are allowed only with one of these first arguments
+	commandRules     []string         // the command rules since the last +@all or -@all, without those that a later one repeats
 
 	allKeys     bool
 	keys        []keyPattern
@@ -36,17 +36,17 @@ const (
 
 func (s *selector) clone() selector {
 	own := *s
-	own.keys, own.channels, own.firstArgs = slices.Clone(s.keys), slices.Clone(s.channels), maps.Clone(s.firstArgs)
+	own.keys, own.channels, own.allowedFirstArgs = slices.Clone(s.keys), slices.Clone(s.channels), maps.Clone(s.allowedFirstArgs)
 	own.commandRules = slices.Clone(s.commandRules)
-	for id, args := range own.firstArgs {
-		own.firstArgs[id] = slices.Clone(args)
+	for id, args := range own.allowedFirstArgs {
+		own.allowedFirstArgs[id] = slices.Clone(args)
 	}
 	return own
 }
 
 // apply applies one rule to the rights.
 func (s *selector) apply(c *Catalog, rule string) error {
-	switch lower(rule) {
+	switch toLowerASCII(rule) {
 	case "":
 		return errSyntax
 	case "allkeys", "~*":
@@ -58,22 +58,22 @@ func (s *selector) apply(c *Catalog, rule string) error {
 	case "resetchannels":
 		s.allChannels, s.channels = false, nil
 	case "allcommands", "+@all":
-		s.commands, s.firstArgs, s.commandRules = allCommands(), nil, nil
+		s.commands, s.allowedFirstArgs, s.commandRules = allCommands(), nil, nil
 	case "nocommands", "-@all":
-		s.commands, s.firstArgs, s.commandRules = commandSet{}, nil, nil
+		s.commands, s.allowedFirstArgs, s.commandRules = commandSet{}, nil, nil
 	default:
-		return s.applySigned(c, rule[0], rule[1:])
+		return s.applyPlusMinusRule(c, rule[0], rule[1:])
 	}
 	return nil
 }
 
-// applySigned applies a rule that begins with a sign.
-func (s *selector) applySigned(c *Catalog, sign byte, rest string) error {
+// applyPlusMinusRule applies a rule that begins with a sign.
+func (s *selector) applyPlusMinusRule(c *Catalog, sign byte, rest string) error {
 	switch sign {
 	case '~':
 		return s.addKeys(Read|Write, rest)
 	case '%':
-		access, pattern, ok := cutAccess(rest)
+		access, pattern, ok := cutAccessPrefix(rest)
 		if !ok && !s.allKeys {
 			return errSyntax
 		}
@@ -81,24 +81,24 @@ func (s *selector) applySigned(c *Catalog, sign byte, rest string) error {
 	case '&':
 		return s.addChannels(rest)
 	case '+', '-':
-		if err := s.changeCommands(c, rest, sign == '+'); err != nil {
+		if err := s.applyCommandRule(c, rest, sign == '+'); err != nil {
 			return err
 		}
-		s.recordRule(sign, lower(rest))
+		s.recordRule(sign, toLowerASCII(rest))
 		return nil
 	}
 	return errSyntax
 }
 
-// changeCommands allows or forbids a category, a command or a part of a command.
-func (s *selector) changeCommands(c *Catalog, name string, allow bool) error {
+// applyCommandRule allows or forbids a category, a command or a part of a command.
+func (s *selector) applyCommandRule(c *Catalog, name string, allow bool) error {
 	if category, ok := strings.CutPrefix(name, "@"); ok {
 		return s.changeCategory(c, category, allow)
 	}
 	if allow && strings.Contains(name, "|") {
 		return s.allowSubcommand(c, name)
 	}
-	return s.changeCommand(c, lower(name), allow)
+	return s.changeCommand(c, toLowerASCII(name), allow)
 }
 
 // recordRule keeps a command rule. It replaces the earlier rules about the same name and about parts of it.
@@ -110,10 +110,10 @@ func (s *selector) recordRule(sign byte, name string) {
 	s.commandRules = append(s.commandRules, string(sign)+name)
 }
 
-// cutAccess parses the "RW~" of "%RW~pattern". Like Redis, it does not insist on the ~.
-func cutAccess(rule string) (access Access, pattern string, ok bool) {
+// cutAccessPrefix parses the "RW~" of "%RW~pattern". Like Redis, it does not insist on the ~.
+func cutAccessPrefix(rule string) (access Access, pattern string, ok bool) {
 	letters, pattern, _ := strings.Cut(rule, "~")
-	for _, letter := range lower(letters) {
+	for _, letter := range toLowerASCII(letters) {
 		one := map[rune]Access{'r': Read, 'w': Write}[letter]
 		if one == 0 || access&one != 0 {
 			return 0, "", false
@@ -126,7 +126,7 @@ func cutAccess(rule string) (access Access, pattern string, ok bool) {
 func (s *selector) addKeys(access Access, pattern string) error {
 	switch {
 	case s.allKeys:
-		return errAllKeys
+		return errPatternAfterAllKeys
 	case hasSpace(pattern):
 		return errSyntax
 	}
@@ -142,7 +142,7 @@ func (s *selector) addKeys(access Access, pattern string) error {
 func (s *selector) addChannels(pattern string) error {
 	switch {
 	case s.allChannels:
-		return errAllChans
+		return errPatternAfterAllChannels
 	case hasSpace(pattern):
 		return errSyntax
 	case !slices.Contains(s.channels, pattern):
@@ -158,7 +158,7 @@ func (s *selector) changeCategory(c *Catalog, name string, allow bool) error {
 	}
 	group := &c.categories[at]
 	s.commands.addOrRemove(&group.withSubcommands, allow)
-	maps.DeleteFunc(s.firstArgs, func(id int, _ []string) bool { return group.members.has(id) })
+	maps.DeleteFunc(s.allowedFirstArgs, func(id int, _ []string) bool { return group.members.has(id) })
 	return nil
 }
 
@@ -169,30 +169,30 @@ func (s *selector) changeCommand(c *Catalog, name string, allow bool) error {
 	}
 	all := c.withSubcommands(id)
 	s.commands.addOrRemove(&all, allow)
-	delete(s.firstArgs, id)
+	delete(s.allowedFirstArgs, id)
 	return nil
 }
 
 // allowSubcommand allows a sub-command or, for a command that has none, a certain first argument.
 func (s *selector) allowSubcommand(c *Catalog, name string) error {
 	at := strings.LastIndexByte(name, '|')
-	id, arg := c.ID(lower(name[:at])), name[at+1:]
+	id, arg := c.ID(toLowerASCII(name[:at])), name[at+1:]
 	switch {
 	case id < 0:
 		return ErrUnknown
 	case strings.Contains(name[:at], "|"):
-		return errFirstArg
+		return errFirstArgOfSubcommand
 	case arg == "" || hasSpace(arg): // Redis accepts blanks, and then cannot read its own file
 		return errSyntax
 	case c.subcommandCounts[id] > 0:
-		return s.changeCommand(c, lower(name), true)
+		return s.changeCommand(c, toLowerASCII(name), true)
 	case s.allowsFirstArg(id, arg):
 		return nil
 	}
-	if s.firstArgs == nil {
-		s.firstArgs = map[int][]string{}
+	if s.allowedFirstArgs == nil {
+		s.allowedFirstArgs = map[int][]string{}
 	}
-	s.firstArgs[id] = append(s.firstArgs[id], arg)
+	s.allowedFirstArgs[id] = append(s.allowedFirstArgs[id], arg)
 	return nil
 }
 
@@ -215,5 +215,5 @@ func (s *selector) allowsChannel(name string, isPattern bool) bool {
 }
 
 func (s *selector) allowsFirstArg(id int, arg string) bool {
-	return slices.ContainsFunc(s.firstArgs[id], func(allowed string) bool { return lower(allowed) == lower(arg) })
+	return slices.ContainsFunc(s.allowedFirstArgs[id], func(allowed string) bool { return toLowerASCII(allowed) == toLowerASCII(arg) })
 }

@@ -15,17 +15,17 @@ import (
 type User struct {
 	Name string
 
-	enabled      bool
-	noPass       bool
-	sanitize     string   // the rule about RESTORE's payloads, "" if there was none
-	passwords    []string // their SHA-256 in hexadecimal
-	selectors    []selector
-	unrestricted bool // one selector allows everything
+	enabled        bool
+	noPass         bool
+	sanitizeRule   string   // the rule about RESTORE's payloads, "" if there was none
+	passwordHashes []string // their SHA-256 in hexadecimal
+	selectors      []selector
+	unrestricted   bool // one selector allows everything
 }
 
 const (
-	sanitizeRule     = "sanitize-payload"
-	skipSanitizeRule = "skip-sanitize-payload"
+	sanitizePayloadRule = "sanitize-payload"
+	skipSanitizeRule    = "skip-sanitize-payload"
 )
 
 // Unlimited reports whether the user may do everything, so that nothing need be checked.
@@ -42,14 +42,14 @@ func (u *User) Accepts(password []byte) bool {
 	if u == nil || !u.enabled || u.noPass {
 		return u != nil && u.enabled
 	}
-	given, right := []byte(hash(password)), 0
-	for _, p := range u.passwords {
+	given, right := []byte(hashPassword(password)), 0
+	for _, p := range u.passwordHashes {
 		right |= subtle.ConstantTimeCompare(given, []byte(p))
 	}
 	return right == 1
 }
 
-func hash[T string | []byte](password T) string {
+func hashPassword[T string | []byte](password T) string {
 	sum := sha256.Sum256([]byte(password))
 	return hex.EncodeToString(sum[:])
 }
@@ -57,7 +57,7 @@ func hash[T string | []byte](password T) string {
 // clone returns a user that can be changed without changing u.
 func (u *User) clone() *User {
 	own := *u
-	own.passwords = slices.Clone(u.passwords)
+	own.passwordHashes = slices.Clone(u.passwordHashes)
 	own.selectors = make([]selector, len(u.selectors))
 	for i := range u.selectors {
 		own.selectors[i] = u.selectors[i].clone()
@@ -74,27 +74,27 @@ type ruleApplier struct {
 func (r ruleApplier) newUser(name string) *User {
 	u := &User{Name: name, selectors: []selector{{allChannels: r.allChannels}}}
 	if r.catalog.version.Behaves(sanitizeByDefaultSince) {
-		u.sanitize = sanitizeRule
+		u.sanitizeRule = sanitizePayloadRule
 	}
 	return u
 }
 
 // apply applies one rule to a user.
 func (r ruleApplier) apply(u *User, rule string) error {
-	defer u.refresh()
-	switch word := lower(rule); word {
+	defer u.updateUnrestricted()
+	switch word := toLowerASCII(rule); word {
 	case "":
 	case "on", "off":
 		u.enabled = word == "on"
-	case sanitizeRule, skipSanitizeRule:
-		u.sanitize = word
+	case sanitizePayloadRule, skipSanitizeRule:
+		u.sanitizeRule = word
 	case "nopass", "resetpass":
-		u.noPass, u.passwords = word == "nopass", nil
+		u.noPass, u.passwordHashes = word == "nopass", nil
 	case "clearselectors":
 		u.selectors = u.selectors[:1]
 	case "reset":
 		*u = *r.newUser(u.Name)
-		u.sanitize = sanitizeRule
+		u.sanitizeRule = sanitizePayloadRule
 	default:
 		switch {
 		case strings.IndexByte(">#<!", rule[0]) >= 0:
@@ -111,21 +111,21 @@ func (r ruleApplier) apply(u *User, rule string) error {
 func (u *User) changePassword(sign byte, given string) error {
 	hashed := given
 	if sign == '>' || sign == '<' {
-		hashed = hash(given)
+		hashed = hashPassword(given)
 	}
 	if len(hashed) != sha256.Size*2 || strings.Trim(hashed, "0123456789abcdef") != "" {
-		return errHash
+		return errBadPasswordHash
 	}
-	at := slices.Index(u.passwords, hashed)
+	at := slices.Index(u.passwordHashes, hashed)
 	if sign == '<' || sign == '!' {
 		if at < 0 {
-			return errNoPassword
+			return errNoSuchPassword
 		}
-		u.passwords = slices.Delete(u.passwords, at, at+1)
+		u.passwordHashes = slices.Delete(u.passwordHashes, at, at+1)
 		return nil
 	}
 	if at < 0 {
-		u.passwords = append(u.passwords, hashed)
+		u.passwordHashes = append(u.passwordHashes, hashed)
 	}
 	u.noPass = false
 	return nil
@@ -143,8 +143,8 @@ func (r ruleApplier) addSelector(u *User, rules string) error {
 	return nil
 }
 
-// refresh must be called after each change.
-func (u *User) refresh() {
+// updateUnrestricted must be called after each change.
+func (u *User) updateUnrestricted() {
 	all := allCommands()
 	u.unrestricted = slices.ContainsFunc(u.selectors, func(s selector) bool { return s.allKeys && s.allChannels && s.commands == all })
 }

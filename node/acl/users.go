@@ -28,7 +28,7 @@ func (r ruleApplier) defaultUser() *User {
 	u := r.newUser(Default)
 	u.enabled, u.noPass = true, true
 	u.selectors[0] = selector{commands: allCommands(), allKeys: true, allChannels: true}
-	u.refresh()
+	u.updateUnrestricted()
 	return u
 }
 
@@ -59,7 +59,7 @@ func (us *Users) Lines() []string {
 // new one. The error is a *RuleError, an *OpenError or one about the name.
 func (us *Users) Set(name string, words []string) (u, before *User, err error) {
 	if hasSpace(name) {
-		return nil, nil, errName
+		return nil, nil, errBadUserName
 	}
 	r := us.ruleApplier()
 	rules, err := r.joinSelectors(words)
@@ -103,9 +103,9 @@ func (us *Users) Validate(words []string) error {
 // SetPassword gives the default user one password, or none at all if it is empty, as `requirepass` does.
 func (us *Users) SetPassword(password string) {
 	u := us.Default()
-	u.noPass, u.passwords = password == "", nil
+	u.noPass, u.passwordHashes = password == "", nil
 	if password != "" {
-		u.passwords = []string{hash(password)}
+		u.passwordHashes = []string{hashPassword(password)}
 	}
 }
 

@@ -51,9 +51,9 @@ func (e *ManifestError) Error() string {
 	return fmt.Sprintf("%s at line %d: '%s'", e.Reason, e.Line, e.Text)
 }
 
-const maxLine = 1024 // bytes of a line, including its end
+const maxManifestLineLen = 1024 // bytes of a line, including its end
 
-var errFormat = errors.New("Invalid AOF manifest file format")
+var errManifestFormat = errors.New("Invalid AOF manifest file format")
 
 // ParseManifest parses a manifest. The error is a *ManifestError.
 func ParseManifest(text []byte) (*Manifest, error) {
@@ -62,10 +62,10 @@ func ParseManifest(text []byte) (*Manifest, error) {
 	}
 	m := &Manifest{}
 	for number := 1; len(text) > 0; number++ {
-		end := bytes.IndexByte(text[:min(len(text), maxLine)], '\n') + 1
+		end := bytes.IndexByte(text[:min(len(text), maxManifestLineLen)], '\n') + 1
 		size := end
 		if end == 0 {
-			size = min(len(text), maxLine)
+			size = min(len(text), maxManifestLineLen)
 		}
 		line := text[:size]
 		text = text[size:]
@@ -76,7 +76,7 @@ func ParseManifest(text []byte) (*Manifest, error) {
 			return nil, &ManifestError{Reason: "The AOF manifest file contains too long line"}
 		}
 		line = bytes.Trim(line, " \t\r\n")
-		f, err := parseFile(line)
+		f, err := parseManifestRow(line)
 		if err == nil {
 			err = m.add(f)
 		}
@@ -87,11 +87,11 @@ func ParseManifest(text []byte) (*Manifest, error) {
 	return m, nil
 }
 
-// parseFile parses a row. It has names and values in any order; unknown names are skipped.
-func parseFile(line []byte) (f File, err error) {
+// parseManifestRow parses a row. It has names and values in any order; unknown names are skipped.
+func parseManifestRow(line []byte) (f File, err error) {
 	words, ok := resp.SplitArgs(line)
 	if !ok || len(words) < 6 || len(words)%2 != 0 {
-		return f, errFormat
+		return f, errManifestFormat
 	}
 	for i := 0; i < len(words); i += 2 {
 		value := words[i+1]
@@ -101,7 +101,7 @@ func parseFile(line []byte) (f File, err error) {
 				return f, errors.New("File can't be a path, just a filename")
 			}
 		case "seq":
-			f.Seq = leadingInt(value)
+			f.Seq = parseLeadingInt(value)
 		case "type":
 			if len(value) > 0 {
 				f.Type = FileType(value[0])
@@ -109,13 +109,13 @@ func parseFile(line []byte) (f File, err error) {
 		}
 	}
 	if f.Name == "" || f.Seq == 0 || f.Type == 0 {
-		return f, errFormat
+		return f, errManifestFormat
 	}
 	return f, nil
 }
 
-// leadingInt returns the number that b begins with, 0 if there is none.
-func leadingInt(b []byte) int64 {
+// parseLeadingInt returns the number that b begins with, 0 if there is none.
+func parseLeadingInt(b []byte) int64 {
 	end := 0
 	for end < len(b) && (b[end] >= '0' && b[end] <= '9' || end == 0 && b[end] == '-') {
 		end++

@@ -22,7 +22,7 @@ var (
 const Magic = "REDIS"
 
 const (
-	readSize         = 128 << 10
+	readChunkSize    = 128 << 10
 	maxRetainedBytes = 4 << 20 // of a Batch's memory, after a large command
 	maxLineRead      = 1023    // bytes of a line that Redis reads at once; it takes the rest for another line
 
@@ -31,14 +31,14 @@ const (
 
 // Reader reads the commands of a file. Annotations (lines that begin with #) are skipped.
 type Reader struct {
-	r       io.Reader
-	rest    []byte // read but not in a batch yet
-	readErr error  // of r
+	r         io.Reader
+	unbatched []byte // read but not in a batch yet
+	readErr   error  // of r
 
-	offset      int64 // in the file, of the next byte to parse
-	validOffset int64
-	multi       bool
-	limit       int64 // see StopAfter
+	offset        int64 // in the file, of the next byte to parse
+	validOffset   int64
+	inMulti       bool
+	stopAfterUnix int64 // see StopAfter
 }
 
 // NewReader returns a Reader for a file, from its start.
@@ -48,35 +48,35 @@ func NewReader(r io.Reader) *Reader { return &Reader{r: r} }
 func (r *Reader) Sound() int64 { return r.validOffset }
 
 // StopAfter makes Read return ErrAfterLimit at the first annotation with a later Unix time. 0 means no limit.
-func (r *Reader) StopAfter(seconds int64) { r.limit = seconds }
+func (r *Reader) StopAfter(seconds int64) { r.stopAfterUnix = seconds }
 
 // InMulti reports whether a transaction is open at the current position.
-func (r *Reader) InMulti() bool { return r.multi }
+func (r *Reader) InMulti() bool { return r.inMulti }
 
 // Batch is a run of commands. It owns their memory and can be reused.
 type Batch struct {
-	buf  []byte
-	args [][]byte
-	ends []int // in args, for each command
-	End  int64 // offset in the file after the last command
+	buf         []byte
+	args        [][]byte
+	commandEnds []int // in args, for each command
+	End         int64 // offset in the file after the last command
 }
 
 // Len returns the number of commands.
-func (b *Batch) Len() int { return len(b.ends) }
+func (b *Batch) Len() int { return len(b.commandEnds) }
 
 // Command returns command i. It is valid until the next Read into b.
 func (b *Batch) Command(i int) [][]byte {
 	start := 0
 	if i > 0 {
-		start = b.ends[i-1]
+		start = b.commandEnds[i-1]
 	}
-	return b.args[start:b.ends[i]:b.ends[i]]
+	return b.args[start:b.commandEnds[i]:b.commandEnds[i]]
 }
 
 // Commands returns an iterator over the commands. They are valid until the next Read into b.
 func (b *Batch) Commands() iter.Seq[[][]byte] {
 	return func(yield func([][]byte) bool) {
-		for i := range b.ends {
+		for i := range b.commandEnds {
 			if !yield(b.Command(i)) {
 				return
 			}
@@ -88,18 +88,18 @@ func (b *Batch) Commands() iter.Seq[[][]byte] {
 // command, it returns ErrFormat, but first the commands before it. An incomplete annotation at the end is not an error. Still, what follows
 // Sound must be removed before anything is appended.
 func (r *Reader) Read(b *Batch) error {
-	b.args, b.ends = b.args[:0], b.ends[:0]
+	b.args, b.commandEnds = b.args[:0], b.commandEnds[:0]
 	if cap(b.buf) > maxRetainedBytes {
 		b.buf = nil
 	}
-	b.buf = append(b.buf[:0], r.rest...)
-	r.rest = nil
+	b.buf = append(b.buf[:0], r.unbatched...)
+	r.unbatched = nil
 	for {
 		used, err := r.parse(b)
 		r.offset += int64(used)
-		r.rest = b.buf[used:]
+		r.unbatched = b.buf[used:]
 		b.End = r.offset
-		if len(b.ends) > 0 {
+		if len(b.commandEnds) > 0 {
 			return nil // the next call returns the error again
 		}
 		if err != nil {
@@ -108,9 +108,9 @@ func (r *Reader) Read(b *Batch) error {
 		if r.readErr != nil {
 			return r.endError()
 		}
-		rest := len(r.rest)
-		b.buf = append(b.buf[:0], r.rest...)
-		if want := max(readSize, 2*rest); cap(b.buf) < want {
+		rest := len(r.unbatched)
+		b.buf = append(b.buf[:0], r.unbatched...)
+		if want := max(readChunkSize, 2*rest); cap(b.buf) < want {
 			b.buf = append(make([]byte, 0, want), b.buf...)
 		}
 		n, err := io.ReadFull(r.r, b.buf[rest:cap(b.buf)])
@@ -124,7 +124,7 @@ func (r *Reader) endError() error {
 	switch {
 	case !r.atEOF():
 		return r.readErr
-	case r.multi || len(r.rest) > 0 && r.rest[0] != '#':
+	case r.inMulti || len(r.unbatched) > 0 && r.unbatched[0] != '#':
 		return ErrTruncated
 	}
 	return io.EOF
@@ -138,8 +138,8 @@ func (r *Reader) parse(b *Batch) (used int, err error) {
 			if end < 0 || b.buf[end-1] != '\n' && end == len(b.buf) {
 				return used, nil
 			}
-			if digits, ok := bytes.CutPrefix(b.buf[used:end], []byte("#TS:")); ok && r.limit != 0 {
-				if seconds, _ := strconv.ParseInt(string(bytes.TrimSpace(digits)), 10, 64); seconds > r.limit {
+			if digits, ok := bytes.CutPrefix(b.buf[used:end], []byte("#TS:")); ok && r.stopAfterUnix != 0 {
+				if seconds, _ := strconv.ParseInt(string(bytes.TrimSpace(digits)), 10, 64); seconds > r.stopAfterUnix {
 					return used, ErrAfterLimit
 				}
 			}
@@ -156,7 +156,7 @@ func (r *Reader) parse(b *Batch) (used int, err error) {
 		used = end
 		r.trackMulti(b.args[args:])
 		r.advance(used)
-		b.ends = append(b.ends, len(b.args))
+		b.commandEnds = append(b.commandEnds, len(b.args))
 	}
 	return used, nil
 }
@@ -215,7 +215,7 @@ func (r *Reader) parseNumber(buf []byte, pos int, mark byte) (n int64, next int,
 	if mark == '*' && buf[pos+1] == 0 && end-pos < maxLineRead && buf[end-1] != '\n' {
 		return 0, -1, nil // zeros up to the end: for Redis, this is a line that ends early
 	}
-	return leadingInt(buf[pos+1 : end]), end, nil
+	return parseLeadingInt(buf[pos+1 : end]), end, nil
 }
 
 // lineEnd returns the end of the line at pos, or -1 if it is incomplete.
@@ -234,7 +234,7 @@ func (r *Reader) lineEnd(buf []byte, pos int) (end int) {
 func (r *Reader) atEOF() bool { return r.readErr == io.EOF || r.readErr == io.ErrUnexpectedEOF }
 
 func (r *Reader) advance(used int) {
-	if !r.multi {
+	if !r.inMulti {
 		r.validOffset = r.offset + int64(used)
 	}
 }
@@ -246,8 +246,8 @@ func (r *Reader) trackMulti(argv [][]byte) {
 	}
 	switch {
 	case bytes.EqualFold(argv[0], []byte("MULTI")):
-		r.multi = true
+		r.inMulti = true
 	case bytes.EqualFold(argv[0], []byte("EXEC")):
-		r.multi = false
+		r.inMulti = false
 	}
 }

@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	set   = "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n"
-	begin = "*1\r\n$5\r\nMULTI\r\n"
-	end   = "*1\r\n$4\r\nEXEC\r\n"
+	setCommand   = "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n"
+	multiCommand = "*1\r\n$5\r\nMULTI\r\n"
+	execCommand  = "*1\r\n$4\r\nEXEC\r\n"
 )
 
 // readAll returns the number of commands, where the last complete one ends, and the error with which reading ended.
@@ -38,31 +38,31 @@ func TestReader(t *testing.T) {
 		err      error
 	}{
 		{"", 0, 0, io.EOF},
-		{set, 1, 27, io.EOF},
-		{set + "*", 1, 27, ErrTruncated},
-		{set + "*2\r\n$3\r\nGE", 1, 27, ErrTruncated},
-		{set + "*1\r\n$300\r\nGET\r\n", 1, 27, ErrTruncated},
-		{set + begin + set, 3, 27, ErrTruncated},
-		{set + begin + set + "*3\r\n", 3, 27, ErrTruncated}, // Redis keeps the open MULTI, to which all later commands would belong
-		{set + begin + set + end, 4, 83, io.EOF},
-		{set + "#TS:1700000000\r\n" + set, 2, 70, io.EOF},
-		{set + "#TS:17", 1, 27, io.EOF},
-		{set + "#" + strings.Repeat("x", 2000) + "\n", 1, 27 + maxLineRead, ErrFormat},
-		{set + "GET a\r\n", 1, 27, ErrFormat},
-		{set + "*x\r\n" + set, 1, 27, ErrFormat},
-		{set + "*0\r\n" + set, 1, 27, ErrFormat},
-		{set + "*-1\r\n" + set, 1, 27, ErrFormat},
-		{set + "*1\r\n#3\r\nGET\r\n", 1, 27, ErrFormat},
-		{set + "*1\r\n$-1\r\nGET\r\n", 1, 27, ErrFormat},
-		{set + "*300000000000\r\n", 1, 27, ErrFormat},
-		{set + "\r\n", 1, 27, ErrFormat},
-		{set + "\x00\x00\x00", 1, 27, ErrFormat},
-		{set + "*3\r\n\x00\x00\x00", 1, 27, ErrFormat},
-		{set + "*3\r\n$3\r\nSET\r\n$\x00\x00\x00\x00" + set, 1, 27, ErrFormat},
-		{set + "*3\r\n$3\r\nSET\r\n$\x00\x00\x00\x00", 1, 27, ErrTruncated},
-		{set + strings.ReplaceAll(set, "\r\n", "\n"), 1, 27, ErrFormat},
-		{set + "*1x\r\n$4\nPINGxx" + set, 3, 68, io.EOF}, // accepted by Redis, too
-		{set + "*1\r\n$99999999999999\r\nPING\r\n", 1, 27, ErrFormat},
+		{setCommand, 1, 27, io.EOF},
+		{setCommand + "*", 1, 27, ErrTruncated},
+		{setCommand + "*2\r\n$3\r\nGE", 1, 27, ErrTruncated},
+		{setCommand + "*1\r\n$300\r\nGET\r\n", 1, 27, ErrTruncated},
+		{setCommand + multiCommand + setCommand, 3, 27, ErrTruncated},
+		{setCommand + multiCommand + setCommand + "*3\r\n", 3, 27, ErrTruncated}, // Redis keeps the open MULTI, to which all later commands would belong
+		{setCommand + multiCommand + setCommand + execCommand, 4, 83, io.EOF},
+		{setCommand + "#TS:1700000000\r\n" + setCommand, 2, 70, io.EOF},
+		{setCommand + "#TS:17", 1, 27, io.EOF},
+		{setCommand + "#" + strings.Repeat("x", 2000) + "\n", 1, 27 + maxLineRead, ErrFormat},
+		{setCommand + "GET a\r\n", 1, 27, ErrFormat},
+		{setCommand + "*x\r\n" + setCommand, 1, 27, ErrFormat},
+		{setCommand + "*0\r\n" + setCommand, 1, 27, ErrFormat},
+		{setCommand + "*-1\r\n" + setCommand, 1, 27, ErrFormat},
+		{setCommand + "*1\r\n#3\r\nGET\r\n", 1, 27, ErrFormat},
+		{setCommand + "*1\r\n$-1\r\nGET\r\n", 1, 27, ErrFormat},
+		{setCommand + "*300000000000\r\n", 1, 27, ErrFormat},
+		{setCommand + "\r\n", 1, 27, ErrFormat},
+		{setCommand + "\x00\x00\x00", 1, 27, ErrFormat},
+		{setCommand + "*3\r\n\x00\x00\x00", 1, 27, ErrFormat},
+		{setCommand + "*3\r\n$3\r\nSET\r\n$\x00\x00\x00\x00" + setCommand, 1, 27, ErrFormat},
+		{setCommand + "*3\r\n$3\r\nSET\r\n$\x00\x00\x00\x00", 1, 27, ErrTruncated},
+		{setCommand + strings.ReplaceAll(setCommand, "\r\n", "\n"), 1, 27, ErrFormat},
+		{setCommand + "*1x\r\n$4\nPINGxx" + setCommand, 3, 68, io.EOF}, // accepted by Redis, too
+		{setCommand + "*1\r\n$99999999999999\r\nPING\r\n", 1, 27, ErrFormat},
 	} {
 		for name, r := range map[string]io.Reader{"whole": strings.NewReader(c.text), "byte by byte": iotest.OneByteReader(strings.NewReader(c.text))} {
 			commands, sound, err := readAll(r)
@@ -73,10 +73,10 @@ func TestReader(t *testing.T) {
 	}
 }
 
-// TestReaderCut cuts a file at each of its bytes. The commands before the cut must be read.
-func TestReaderCut(t *testing.T) {
+// TestReaderTruncatedAtEveryByte cuts a file at each of its bytes. The commands before the cut must be read.
+func TestReaderTruncatedAtEveryByte(t *testing.T) {
 	big := "*2\r\n$3\r\nGET\r\n$3000\r\n" + strings.Repeat("x", 3000) + "\r\n"
-	text := set + "#TS:1\r\n" + begin + set + end + big + set
+	text := setCommand + "#TS:1\r\n" + multiCommand + setCommand + execCommand + big + setCommand
 	last := int64(-1)
 	for size := range len(text) + 1 {
 		_, sound, err := readAll(strings.NewReader(text[:size]))
@@ -95,13 +95,13 @@ func TestReaderCut(t *testing.T) {
 
 func TestReaderError(t *testing.T) {
 	gone := errors.New("disk gone")
-	if commands, _, err := readAll(io.MultiReader(strings.NewReader(set+"*1"), iotest.ErrReader(gone))); commands != 1 || err != gone {
+	if commands, _, err := readAll(io.MultiReader(strings.NewReader(setCommand+"*1"), iotest.ErrReader(gone))); commands != 1 || err != gone {
 		t.Errorf("%d commands, %v; want 1 command and %v", commands, err, gone)
 	}
 }
 
 func FuzzReader(f *testing.F) {
-	f.Add([]byte(set+"#TS:1\r\n"+begin+set+end), 7)
+	f.Add([]byte(setCommand+"#TS:1\r\n"+multiCommand+setCommand+execCommand), 7)
 	batch := new(Batch)
 	mutate.Fuzz(f, func(t *testing.T, text []byte, cut int) {
 		commands, sound, err := readInto(batch, bytes.NewReader(text))

@@ -7,25 +7,25 @@ import (
 	"time"
 )
 
-// appendLoads returns loads of SETs with an append-only file. With "always", a client waits for the disk, so there are fewer commands.
-func appendLoads() []load {
+// aofLoads returns loads of SETs with an append-only file. With "always", a client waits for the disk, so there are fewer commands.
+func aofLoads() []benchmarkLoad {
 	rate := limit{ratioAtLeast, 1}
-	return []load{
-		{test: "SET", pipeline: 1, commands: 100_000, fsync: "everysec", limit: rate}, {test: "SET", pipeline: 16, commands: 800_000, fsync: "everysec", limit: rate},
-		{test: "SET", pipeline: 1, commands: 40_000, fsync: "always", limit: rate}, {test: "SET", pipeline: 16, commands: 400_000, fsync: "always", limit: rate},
+	return []benchmarkLoad{
+		{test: "SET", pipeline: 1, commandCount: 100_000, fsync: "everysec", rateLimit: rate}, {test: "SET", pipeline: 16, commandCount: 800_000, fsync: "everysec", rateLimit: rate},
+		{test: "SET", pipeline: 1, commandCount: 40_000, fsync: "always", rateLimit: rate}, {test: "SET", pipeline: 16, commandCount: 400_000, fsync: "always", rateLimit: rate},
 	}
 }
 
-// measureAppend measures what appendonly costs clients that write.
-func measureAppend(ctx context.Context, b *bench) ([]row, error) {
-	var rows []row
-	for _, l := range appendLoads() {
+// measureAOFWrites measures what appendonly costs clients that write.
+func measureAOFWrites(ctx context.Context, b *bench) ([]resultRow, error) {
+	var rows []resultRow
+	for _, l := range aofLoads() {
 		servers, err := b.startWithControls(ctx, "--appendonly", "yes", "--appendfsync", l.fsync, "--auto-aof-rewrite-percentage", "0")
 		if err != nil {
 			return nil, err
 		}
-		l.commands = b.size(l.commands)
-		got, err := b.interleave(ctx, servers, l)
+		l.commandCount = b.scaledSize(l.commandCount)
+		got, err := b.runInterleaved(ctx, servers, l)
 		killAll(servers)
 		if err != nil {
 			return nil, err
@@ -37,32 +37,32 @@ func measureAppend(ctx context.Context, b *bench) ([]row, error) {
 
 // aofResults are the figures of one server with a log of a million commands.
 type aofResults struct {
-	load, rewrite []float64 // seconds
-	gets          []float64 // milliseconds, the 99.9th percentile of each rewrite
+	loadSeconds, rewriteSeconds []float64 // seconds
+	getMillis                   []float64 // milliseconds, the 99.9th percentile of each rewrite
 }
 
 // measureAOF times the start from a log of a million commands and its rewrite, and GETs meanwhile.
-func measureAOF(ctx context.Context, b *bench) ([]row, error) {
+func measureAOF(ctx context.Context, b *bench) ([]resultRow, error) {
 	directives := []string{"--appendonly", "yes", "--auto-aof-rewrite-percentage", "0"}
 	servers, err := b.startWithControls(ctx, directives...)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { killAll(servers) }()
-	got := map[kind]*aofResults{ours: {}, redis: {}, controlRedis: {}}
+	got := map[serverKind]*aofResults{ours: {}, redis: {}, controlRedis: {}}
 	for _, s := range servers {
 		l, err := dial(ctx, s)
 		if err != nil {
 			return nil, err
 		}
-		err = fill(l, b.size(dataKeys))
+		err = fillDataset(l, b.scaledSize(datasetKeyCount))
 		l.close()
 		if err != nil {
 			return nil, fmt.Errorf("filling %s: %w", s.kind, err)
 		}
 	}
 	order := []int{0, 1, 2}
-	for range b.rounds(5) {
+	for range b.scaledRounds(5) {
 		for _, i := range order {
 			s := servers[i]
 			s.kill()
@@ -70,12 +70,12 @@ func measureAOF(ctx context.Context, b *bench) ([]row, error) {
 			if servers[i], err = b.startIn(ctx, s.kind, s.dir, directives...); err != nil {
 				return nil, err
 			}
-			got[s.kind].load = append(got[s.kind].load, time.Since(began).Seconds())
+			got[s.kind].loadSeconds = append(got[s.kind].loadSeconds, time.Since(began).Seconds())
 		}
 		slices.Reverse(order)
 		fmt.Fprint(b.progress, ".")
 	}
-	for range b.rounds(5) {
+	for range b.scaledRounds(5) {
 		for _, i := range order {
 			if err := b.rewriteOnce(ctx, servers[i], got[servers[i].kind]); err != nil {
 				return nil, fmt.Errorf("rewriting the log of %s: %w", servers[i].kind, err)
@@ -101,7 +101,7 @@ func (b *bench) rewriteOnce(ctx context.Context, s *server, f *aofResults) error
 	probeCtx, stop := context.WithCancel(ctx)
 	defer stop()
 	gets := make(chan probeResult, 1)
-	go func() { gets <- probe(probeCtx, s, b.size(dataKeys)) }()
+	go func() { gets <- probeGetLatency(probeCtx, s, b.scaledSize(datasetKeyCount)) }()
 	began := time.Now()
 	if _, err := l.do("BGREWRITEAOF"); err != nil {
 		return err
@@ -109,23 +109,23 @@ func (b *bench) rewriteOnce(ctx context.Context, s *server, f *aofResults) error
 	if err := l.awaitInfo(ctx, "persistence", "aof_rewrite_in_progress", "0"); err != nil {
 		return err
 	}
-	f.rewrite = append(f.rewrite, time.Since(began).Seconds())
+	f.rewriteSeconds = append(f.rewriteSeconds, time.Since(began).Seconds())
 	time.Sleep(time.Until(began.Add(rewriteWindow)))
 	stop()
 	result := <-gets
-	f.gets = append(f.gets, quantile(result.sinceDue, 0.999))
+	f.getMillis = append(f.getMillis, quantile(result.sinceDue, 0.999))
 	return result.err
 }
 
-func aofRows(got map[kind]*aofResults) []row {
-	timed := func(what, unit string, of func(*aofResults) []float64) row {
+func aofRows(got map[serverKind]*aofResults) []resultRow {
+	timed := func(what, unit string, of func(*aofResults) []float64) resultRow {
 		a, first, second := of(got[ours]), of(got[redis]), of(got[controlRedis])
-		return row{label: what, unit: unit, ours: median(a), real: median(first), ratio: medianRatio(a, first),
+		return resultRow{label: what, unit: unit, ours: median(a), real: median(first), ratio: medianRatio(a, first),
 			controlRatio: medianRatio(second, first), limit: limit{ratioAtMost, 1}}
 	}
-	return []row{
-		timed("load of a log of SETs", "s", func(f *aofResults) []float64 { return f.load }),
-		timed("rewrite of that log", "s", func(f *aofResults) []float64 { return f.rewrite }),
-		timed("GET during the rewrite, p99.9", "ms", func(f *aofResults) []float64 { return f.gets }),
+	return []resultRow{
+		timed("load of a log of SETs", "s", func(f *aofResults) []float64 { return f.loadSeconds }),
+		timed("rewrite of that log", "s", func(f *aofResults) []float64 { return f.rewriteSeconds }),
+		timed("GET during the rewrite, p99.9", "ms", func(f *aofResults) []float64 { return f.getMillis }),
 	}
 }

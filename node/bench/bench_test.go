@@ -37,27 +37,27 @@ func TestMedianRatioIsOfPairs(t *testing.T) {
 	}
 }
 
-func TestLimits(t *testing.T) {
+func TestRowMeetsLimit(t *testing.T) {
 	for _, c := range []struct {
-		row  row
+		row  resultRow
 		kept bool
 		text string
 	}{
-		{row{ours: 70, real: 100, limit: limit{ratioAtLeast, 0.7}}, true, "pass"},
-		{row{ours: 69, real: 100, limit: limit{ratioAtLeast, 0.7}}, false, "MISS"},
-		{row{ours: 69, real: 100, ratio: 0.71, limit: limit{ratioAtLeast, 0.7}}, true, "pass"},
-		{row{ours: 126, real: 100, limit: limit{ratioAtMost, 1.25}}, false, "MISS"},
-		{row{ours: 125, real: 100, limit: limit{ratioAtMost, 1.25}}, true, "pass"},
-		{row{ours: 16, unit: "ms", real: 100, limit: limit{oursAtMost, 15}}, false, "<= 15 ms"},
-		{row{ours: 1.7, unit: "s", real: 2, limit: limit{oursAtLeast, 1.8}}, false, ">= 1.8 s"},
-		{row{ours: 14, limit: limit{mustFinish, 0}}, true, "finishes"},
-		{row{ours: 1e9, real: 1}, true, ""},
-		{row{ours: 0, real: 3, unit: "keys", zeroIsValid: true, limit: limit{oursAtMost, 0}}, true, "0     3      keys  -"},
+		{resultRow{ours: 70, real: 100, limit: limit{ratioAtLeast, 0.7}}, true, "pass"},
+		{resultRow{ours: 69, real: 100, limit: limit{ratioAtLeast, 0.7}}, false, "MISS"},
+		{resultRow{ours: 69, real: 100, ratio: 0.71, limit: limit{ratioAtLeast, 0.7}}, true, "pass"},
+		{resultRow{ours: 126, real: 100, limit: limit{ratioAtMost, 1.25}}, false, "MISS"},
+		{resultRow{ours: 125, real: 100, limit: limit{ratioAtMost, 1.25}}, true, "pass"},
+		{resultRow{ours: 16, unit: "ms", real: 100, limit: limit{oursAtMost, 15}}, false, "<= 15 ms"},
+		{resultRow{ours: 1.7, unit: "s", real: 2, limit: limit{oursAtLeast, 1.8}}, false, ">= 1.8 s"},
+		{resultRow{ours: 14, limit: limit{limitMustFinish, 0}}, true, "finishes"},
+		{resultRow{ours: 1e9, real: 1}, true, ""},
+		{resultRow{ours: 0, real: 3, unit: "keys", zeroIsValid: true, limit: limit{oursAtMost, 0}}, true, "0     3      keys  -"},
 	} {
 		if c.row.meetsLimit() != c.kept {
 			t.Errorf("%+v: kept %v, want %v", c.row, c.row.meetsLimit(), c.kept)
 		}
-		if text := table([]row{c.row}); !strings.Contains(text, c.text) {
+		if text := formatTable([]resultRow{c.row}); !strings.Contains(text, c.text) {
 			t.Errorf("%+v: no %q in\n%s", c.row, c.text, text)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // await asks a server again and again until something is true.
-func (s *server) await(ctx context.Context, what string, is func(*link) (bool, error)) error {
+func (s *server) await(ctx context.Context, what string, is func(*serverConn) (bool, error)) error {
 	l, err := dial(ctx, s)
 	if err != nil {
 		return err
@@ -28,9 +28,9 @@ func (s *server) await(ctx context.Context, what string, is func(*link) (bool, e
 }
 
 // measureCluster does what measureThroughput and measureMemory do, for nodes that own all slots of a cluster.
-func measureCluster(ctx context.Context, b *bench) ([]row, error) {
+func measureCluster(ctx context.Context, b *bench) ([]resultRow, error) {
 	var servers []*server
-	for _, k := range []kind{redis, ours, controlRedis} {
+	for _, k := range []serverKind{redis, ours, controlRedis} {
 		c, err := b.startCluster(ctx, k, []int{slot.Count}, false)
 		if err != nil {
 			return nil, err
@@ -41,10 +41,10 @@ func measureCluster(ctx context.Context, b *bench) ([]row, error) {
 		}
 		servers = append(servers, c.nodes[0])
 	}
-	var rows []row
+	var rows []resultRow
 	for _, l := range loads() {
-		l.commands, l.limit = b.size(l.commands), limit{ratioAtLeast, 0.95}
-		got, err := b.interleave(ctx, servers, l)
+		l.commandCount, l.rateLimit = b.scaledSize(l.commandCount), limit{ratioAtLeast, 0.95}
+		got, err := b.runInterleaved(ctx, servers, l)
 		if err != nil {
 			return nil, err
 		}
@@ -53,11 +53,11 @@ func measureCluster(ctx context.Context, b *bench) ([]row, error) {
 	var cost [2]memoryPerKey
 	for i, s := range []*server{servers[1], servers[0]} {
 		var err error
-		if cost[i], err = b.fillNew(ctx, s); err != nil {
+		if cost[i], err = b.fillAndMeasure(ctx, s); err != nil {
 			return nil, err
 		}
 	}
-	rows = append(rows, row{label: "memory per key (RSS)", unit: "B", ours: cost[0].rss, real: cost[1].rss, limit: limit{ratioAtMost, 1}})
+	rows = append(rows, resultRow{label: "memory per key (RSS)", unit: "B", ours: cost[0].rss, real: cost[1].rss, limit: limit{ratioAtMost, 1}})
 	for i := range rows {
 		rows[i].label = "cluster mode: " + rows[i].label
 	}

@@ -12,30 +12,32 @@ import (
 	"redislab/node/resp"
 )
 
-// link is a connection to a server. The client has only a few lines, so that nothing but the server is measured.
-type link struct {
+// serverConn is a connection to a server. The client has only a few lines, so that nothing but the server is measured.
+type serverConn struct {
 	conn net.Conn
 	r    *bufio.Reader
 	out  []byte
 }
 
-func newLink(c net.Conn) *link { return &link{conn: c, r: bufio.NewReaderSize(c, 64<<10)} }
+func newServerConn(c net.Conn) *serverConn {
+	return &serverConn{conn: c, r: bufio.NewReaderSize(c, 64<<10)}
+}
 
-func dial(ctx context.Context, s *server) (*link, error) {
+func dial(ctx context.Context, s *server) (*serverConn, error) {
 	var d net.Dialer
 	c, err := d.DialContext(ctx, "tcp", s.addr())
 	if err != nil {
 		return nil, fmt.Errorf("connecting to %s: %w", s.kind, err)
 	}
-	return newLink(c), nil
+	return newServerConn(c), nil
 }
 
-func (l *link) close() { _ = l.conn.Close() }
+func (l *serverConn) close() { _ = l.conn.Close() }
 
 // replyTimeout is the longest wait for a single reply.
 const replyTimeout = 2 * time.Minute
 
-func (l *link) send(words ...string) error {
+func (l *serverConn) send(words ...string) error {
 	l.out = resp.AppendCommand(l.out[:0], words...)
 	if err := l.conn.SetDeadline(time.Now().Add(replyTimeout)); err != nil {
 		return err
@@ -45,7 +47,7 @@ func (l *link) send(words ...string) error {
 }
 
 // do sends a command and returns its reply, which must not be an array.
-func (l *link) do(words ...string) (string, error) {
+func (l *serverConn) do(words ...string) (string, error) {
 	v, err := l.roundTrip(words...)
 	return v.Raw(), err
 }
@@ -61,7 +63,7 @@ func (s *server) doOnce(ctx context.Context, words ...string) (string, error) {
 }
 
 // doArray sends a command whose reply is an array.
-func (l *link) doArray(words ...string) ([]string, error) {
+func (l *serverConn) doArray(words ...string) ([]string, error) {
 	v, err := l.roundTrip(words...)
 	if err == nil && v.Kind != resp.Array {
 		err = fmt.Errorf("%s: unexpected reply %v", words[0], v)
@@ -70,7 +72,7 @@ func (l *link) doArray(words ...string) ([]string, error) {
 }
 
 // roundTrip sends a command. It returns an error reply as an error.
-func (l *link) roundTrip(words ...string) (resp.Value, error) {
+func (l *serverConn) roundTrip(words ...string) (resp.Value, error) {
 	err := l.send(words...)
 	v := resp.Value{}
 	if err == nil {
@@ -82,7 +84,7 @@ func (l *link) roundTrip(words ...string) (resp.Value, error) {
 	return v, err
 }
 
-func (l *link) reply() (resp.Value, error) {
+func (l *serverConn) reply() (resp.Value, error) {
 	v, err := resp.ReadValue(l.r)
 	if err == nil {
 		err = v.Err()
@@ -91,7 +93,7 @@ func (l *link) reply() (resp.Value, error) {
 }
 
 // pipeline sends count commands without waiting for the replies. It returns an error if one of the replies is an error.
-func (l *link) pipeline(count int, command func(i int) []string) error {
+func (l *serverConn) pipeline(count int, command func(i int) []string) error {
 	if err := l.conn.SetDeadline(time.Now().Add(replyTimeout)); err != nil {
 		return err
 	}
@@ -116,7 +118,7 @@ func (l *link) pipeline(count int, command func(i int) []string) error {
 }
 
 // info returns a field of INFO.
-func (l *link) info(section, field string) (string, error) {
+func (l *serverConn) info(section, field string) (string, error) {
 	text, err := l.do("INFO", section)
 	if err != nil {
 		return "", err
@@ -130,7 +132,7 @@ func (l *link) info(section, field string) (string, error) {
 }
 
 // awaitInfo asks for a field of INFO until it has a value.
-func (l *link) awaitInfo(ctx context.Context, section, field, want string) error {
+func (l *serverConn) awaitInfo(ctx context.Context, section, field, want string) error {
 	for {
 		got, err := l.info(section, field)
 		if err != nil || got == want {

@@ -11,33 +11,33 @@ import (
 
 // The data set: a million keys of 16 bytes with values of 100, which do not compress.
 const (
-	dataKeys  = 1_000_000
-	valueSize = 100
+	datasetKeyCount = 1_000_000
+	valueSize       = 100
 )
 
-func dataKey(i int) string { return fmt.Sprintf("key:%012d", i) }
+func datasetKey(i int) string { return fmt.Sprintf("key:%012d", i) }
 
 // memoryPerKey say what the data set costs, in bytes per key.
 type memoryPerKey struct{ rss, used float64 }
 
 // filledServer returns a server of kind k that holds the data set.
-func (b *bench) filledServer(ctx context.Context, k kind) (*server, error) {
-	if s := b.filled[k]; s != nil {
+func (b *bench) filledServer(ctx context.Context, k serverKind) (*server, error) {
+	if s := b.filledServers[k]; s != nil {
 		return s, nil
 	}
 	s, err := b.start(ctx, k)
 	if err != nil {
 		return nil, err
 	}
-	if b.memory[k], err = b.fillNew(ctx, s); err != nil {
+	if b.memory[k], err = b.fillAndMeasure(ctx, s); err != nil {
 		return nil, err
 	}
-	b.filled[k] = s
+	b.filledServers[k] = s
 	return s, nil
 }
 
-// fillNew stores the data set in an empty server and returns what it costs there.
-func (b *bench) fillNew(ctx context.Context, s *server) (cost memoryPerKey, err error) {
+// fillAndMeasure stores the data set in an empty server and returns what it costs there.
+func (b *bench) fillAndMeasure(ctx context.Context, s *server) (cost memoryPerKey, err error) {
 	l, err := dial(ctx, s)
 	if err != nil {
 		return cost, err
@@ -48,8 +48,8 @@ func (b *bench) fillNew(ctx context.Context, s *server) (cost memoryPerKey, err 
 		return cost, err
 	}
 	before := s.usage()
-	keys := b.size(dataKeys)
-	if err := fill(l, keys); err != nil {
+	keys := b.scaledSize(datasetKeyCount)
+	if err := fillDataset(l, keys); err != nil {
 		return cost, fmt.Errorf("filling %s: %w", s.kind, err)
 	}
 	usedAfter, err := usedMemory(l)
@@ -61,7 +61,7 @@ func (b *bench) fillNew(ctx context.Context, s *server) (cost memoryPerKey, err 
 	return memoryPerKey{(after.rss - before.rss) / float64(keys), (usedAfter - usedBefore) / float64(keys)}, nil
 }
 
-func usedMemory(l *link) (float64, error) {
+func usedMemory(l *serverConn) (float64, error) {
 	text, err := l.info("memory", "used_memory")
 	if err != nil {
 		return 0, err
@@ -69,35 +69,35 @@ func usedMemory(l *link) (float64, error) {
 	return strconv.ParseFloat(text, 64)
 }
 
-// fill sets the keys of the data set.
-func fill(l *link, keys int) error {
+// fillDataset sets the keys of the data set.
+func fillDataset(l *serverConn, keys int) error {
 	random := rand.New(rand.NewPCG(1, 2))
 	value := make([]byte, valueSize)
 	return l.pipeline(keys, func(i int) []string {
 		for j := range value {
 			value[j] = byte('!' + random.IntN(90))
 		}
-		return []string{"SET", dataKey(i), string(value)}
+		return []string{"SET", datasetKey(i), string(value)}
 	})
 }
 
-func measureMemory(ctx context.Context, b *bench) ([]row, error) {
-	for _, k := range []kind{redis, ours} {
+func measureMemory(ctx context.Context, b *bench) ([]resultRow, error) {
+	for _, k := range []serverKind{redis, ours} {
 		if _, err := b.filledServer(ctx, k); err != nil {
 			return nil, err
 		}
 	}
 	a, r := b.memory[ours], b.memory[redis]
-	return []row{
+	return []resultRow{
 		{label: "memory per key (RSS)", unit: "B", ours: a.rss, real: r.rss, limit: limit{ratioAtMost, 1.5}},
 		{label: "memory per key (used_memory)", unit: "B", ours: a.used, real: r.used, limit: limit{}},
 	}, nil
 }
 
 // measureSave times BGSAVE, from the command to the end of the save.
-func measureSave(ctx context.Context, b *bench) ([]row, error) {
-	took := map[kind]float64{}
-	for _, k := range []kind{redis, ours} {
+func measureSave(ctx context.Context, b *bench) ([]resultRow, error) {
+	took := map[serverKind]float64{}
+	for _, k := range []serverKind{redis, ours} {
 		s, err := b.filledServer(ctx, k)
 		if err != nil {
 			return nil, err
@@ -106,7 +106,7 @@ func measureSave(ctx context.Context, b *bench) ([]row, error) {
 			return nil, fmt.Errorf("saving on %s: %w", k, err)
 		}
 	}
-	return []row{{label: "RDB save (BGSAVE)", unit: "s", ours: took[ours], real: took[redis]}}, nil
+	return []resultRow{{label: "RDB save (BGSAVE)", unit: "s", ours: took[ours], real: took[redis]}}, nil
 }
 
 func timeSave(ctx context.Context, s *server) (float64, error) {
@@ -130,10 +130,10 @@ func timeSave(ctx context.Context, s *server) (float64, error) {
 	return took, err
 }
 
-// measureLoad times the start with the data set's file, until PING is answered.
-func measureLoad(ctx context.Context, b *bench) ([]row, error) {
-	took := map[kind]float64{}
-	for _, k := range []kind{redis, ours} {
+// measureRDBLoad times the start with the data set's file, until PING is answered.
+func measureRDBLoad(ctx context.Context, b *bench) ([]resultRow, error) {
+	took := map[serverKind]float64{}
+	for _, k := range []serverKind{redis, ours} {
 		s, err := b.filledServer(ctx, k)
 		if err != nil {
 			return nil, err
@@ -145,7 +145,7 @@ func measureLoad(ctx context.Context, b *bench) ([]row, error) {
 			return nil, err
 		}
 	}
-	return []row{{label: "RDB load (start to PONG)", unit: "s", ours: took[ours], real: took[redis]}}, nil
+	return []resultRow{{label: "RDB load (start to PONG)", unit: "s", ours: took[ours], real: took[redis]}}, nil
 }
 
 func (b *bench) timeLoad(ctx context.Context, saved *server) (float64, error) {
@@ -157,7 +157,7 @@ func (b *bench) timeLoad(ctx context.Context, saved *server) (float64, error) {
 	}
 	defer s.kill()
 	took := time.Since(began).Seconds()
-	return took, s.expectKeys(ctx, b.size(dataKeys))
+	return took, s.expectKeys(ctx, b.scaledSize(datasetKeyCount))
 }
 
 func (s *server) expectKeys(ctx context.Context, keys int) error {

@@ -17,17 +17,17 @@ import (
 
 // What every topology here has: a master with its replicas, monitored by sentinels of the same kind.
 const (
-	masterName      = "mymaster"
-	replicaCount    = 2
-	sentinelCount   = 3
-	sentinelQuorum  = 2
-	failoverTimeout = 10 * time.Second
-	failoverLimit   = 1.1 // ours/Redis
+	masterName       = "mymaster"
+	replicaCount     = 2
+	sentinelCount    = 3
+	sentinelQuorum   = 2
+	failoverTimeout  = 10 * time.Second
+	maxFailoverRatio = 1.1 // ours/Redis
 )
 
-// topology is one master, its replicas and its sentinels.
-type topology struct {
-	kind      kind
+// sentinelTopology is one master, its replicas and its sentinels.
+type sentinelTopology struct {
+	kind      serverKind
 	nodes     []*server // the master comes first
 	sentinels []*server
 }
@@ -35,12 +35,12 @@ type topology struct {
 // measureFailover times a failover as a client sees it: from the kill -9 of a master until the sentinels name another one and that one
 // accepts a write. Three topologies run side by side, one of ours between two of Redis's, because all of them do nothing but wait for their
 // timers. Their masters are killed in turn, in the reverse order every other round.
-func measureFailover(ctx context.Context, b *bench) (rows []row, err error) {
+func measureFailover(ctx context.Context, b *bench) (rows []resultRow, err error) {
 	for _, downAfter := range []time.Duration{time.Second, 5 * time.Second} {
-		got := map[kind][]float64{}
-		order := []kind{redis, ours, controlRedis}
+		got := map[serverKind][]float64{}
+		order := []serverKind{redis, ours, controlRedis}
 		phase := rand.New(rand.NewPCG(5, uint64(downAfter)))
-		for range b.rounds(6) {
+		for range b.scaledRounds(6) {
 			if err := b.failoverRound(ctx, downAfter, order, phase.Float64(), got); err != nil {
 				return nil, err
 			}
@@ -54,12 +54,12 @@ func measureFailover(ctx context.Context, b *bench) (rows []row, err error) {
 
 // failoverRows compares medians, not pairs. How much longer than configured a failover takes depends on when its sentinels' timers fire, so
 // two failovers of the same round have nothing in common.
-func failoverRows(downAfter time.Duration, got map[kind][]float64) []row {
+func failoverRows(downAfter time.Duration, got map[serverKind][]float64) []resultRow {
 	what := fmt.Sprintf("sentinel failover, down-after %d ms", downAfter.Milliseconds())
 	real := slices.Concat(got[redis], got[controlRedis])
-	return []row{
+	return []resultRow{
 		{label: what, unit: "s", ours: median(got[ours]), real: median(real),
-			controlRatio: median(got[controlRedis]) / median(got[redis]), limit: limit{ratioAtMost, failoverLimit}},
+			controlRatio: median(got[controlRedis]) / median(got[redis]), limit: limit{ratioAtMost, maxFailoverRatio}},
 		{label: what + ", shortest", unit: "s", ours: quantile(got[ours], 0), real: quantile(real, 0)},
 		{label: what + ", longest", unit: "s", ours: quantile(got[ours], 1), real: quantile(real, 1)},
 	}
@@ -67,8 +67,8 @@ func failoverRows(downAfter time.Duration, got map[kind][]float64) []row {
 
 // failoverRound makes one topology of each kind fail over. phase, from 0 to 1, says when within the sentinels' ping period the masters die.
 // It is the same for all.
-func (b *bench) failoverRound(ctx context.Context, downAfter time.Duration, order []kind, phase float64, got map[kind][]float64) error {
-	var all []*topology
+func (b *bench) failoverRound(ctx context.Context, downAfter time.Duration, order []serverKind, phase float64, got map[serverKind][]float64) error {
+	var all []*sentinelTopology
 	defer func() {
 		for _, t := range all {
 			killAll(t.nodes)
@@ -76,7 +76,7 @@ func (b *bench) failoverRound(ctx context.Context, downAfter time.Duration, orde
 		}
 	}()
 	for _, k := range order {
-		t := &topology{kind: k}
+		t := &sentinelTopology{kind: k}
 		all = append(all, t) // before it is complete, so that what exists by then is killed too
 		if err := b.startTopology(ctx, t, downAfter); err != nil {
 			return err
@@ -87,15 +87,15 @@ func (b *bench) failoverRound(ctx context.Context, downAfter time.Duration, orde
 			return err
 		}
 	}
-	if err := pause(ctx, time.Second+time.Duration(phase*float64(time.Second))); err != nil {
+	if err := sleepUnlessCanceled(ctx, time.Second+time.Duration(phase*float64(time.Second))); err != nil {
 		return err
 	}
 	return killMasters(ctx, all, got)
 }
 
 // killMasters kills all masters and times each topology separately.
-func killMasters(ctx context.Context, all []*topology, got map[kind][]float64) error {
-	kinds := make([]kind, len(all))
+func killMasters(ctx context.Context, all []*sentinelTopology, got map[serverKind][]float64) error {
+	kinds := make([]serverKind, len(all))
 	for i, t := range all {
 		kinds[i] = t.kind
 	}
@@ -107,15 +107,15 @@ func killMasters(ctx context.Context, all []*topology, got map[kind][]float64) e
 		defer w.close()
 		began := time.Now()
 		all[i].nodes[0].kill()
-		err = w.untilWritable(ctx)
+		err = w.awaitWritableMaster(ctx)
 		return time.Since(began), err
 	})
 }
 
 // measureConcurrently runs all measurements at the same time, and adds to got what each took, in seconds. If one fails, the others are stopped.
-func measureConcurrently(ctx context.Context, kinds []kind, got map[kind][]float64, measure func(ctx context.Context, i int) (time.Duration, error)) error {
+func measureConcurrently(ctx context.Context, kinds []serverKind, got map[serverKind][]float64, measure func(ctx context.Context, i int) (time.Duration, error)) error {
 	type result struct {
-		kind kind
+		kind serverKind
 		took time.Duration
 		err  error
 	}
@@ -141,7 +141,7 @@ func measureConcurrently(ctx context.Context, kinds []kind, got map[kind][]float
 }
 
 // startTopology starts the processes of a topology.
-func (b *bench) startTopology(ctx context.Context, t *topology, downAfter time.Duration) error {
+func (b *bench) startTopology(ctx context.Context, t *sentinelTopology, downAfter time.Duration) error {
 	for i := range 1 + replicaCount {
 		var directives []string
 		if i > 0 {
@@ -175,7 +175,7 @@ func sentinelConfig(master int, downAfter time.Duration) string {
 		masterName, master, sentinelQuorum, downAfter.Milliseconds(), failoverTimeout.Milliseconds())
 }
 
-func (b *bench) startSentinel(ctx context.Context, k kind, config string) (*server, error) {
+func (b *bench) startSentinel(ctx context.Context, k serverKind, config string) (*server, error) {
 	dir, err := os.MkdirTemp(b.dir, "sentinel-")
 	if err != nil {
 		return nil, fmt.Errorf("making a sentinel's folder: %w", err)
@@ -193,7 +193,7 @@ func (b *bench) startSentinel(ctx context.Context, k kind, config string) (*serv
 }
 
 // awaitReady returns when every sentinel knows its whole topology and considers the master up.
-func (t *topology) awaitReady(ctx context.Context) error {
+func (t *sentinelTopology) awaitReady(ctx context.Context) error {
 	want := map[string]string{"flags": "master", "num-slaves": strconv.Itoa(replicaCount),
 		"num-other-sentinels": strconv.Itoa(sentinelCount - 1)}
 	for _, s := range t.sentinels {
@@ -211,7 +211,7 @@ func (t *topology) awaitReady(ctx context.Context) error {
 }
 
 // awaitFields sends a command until its reply, a flat list of names and values, has the wanted values.
-func (l *link) awaitFields(ctx context.Context, want map[string]string, words ...string) error {
+func (l *serverConn) awaitFields(ctx context.Context, want map[string]string, words ...string) error {
 	for {
 		list, err := l.doArray(words...)
 		if err != nil {
@@ -226,7 +226,7 @@ func (l *link) awaitFields(ctx context.Context, want map[string]string, words ..
 		if missing == 0 {
 			return nil
 		}
-		if err := pause(ctx, 10*time.Millisecond); err != nil {
+		if err := sleepUnlessCanceled(ctx, 10*time.Millisecond); err != nil {
 			return fmt.Errorf("waiting for %v, have %q: %w", want, list, err)
 		}
 	}
@@ -234,12 +234,12 @@ func (l *link) awaitFields(ctx context.Context, want map[string]string, words ..
 
 // failoverClient is a client that wants to write. It asks the sentinels in turn who the master is.
 type failoverClient struct {
-	links []*link
-	old   string // address of the master that dies
+	links            []*serverConn
+	killedMasterAddr string // address of the master that dies
 }
 
-func (t *topology) newClient(ctx context.Context) (*failoverClient, error) {
-	w := &failoverClient{old: t.nodes[0].addr()}
+func (t *sentinelTopology) newClient(ctx context.Context) (*failoverClient, error) {
+	w := &failoverClient{killedMasterAddr: t.nodes[0].addr()}
 	for _, s := range t.sentinels {
 		l, err := dial(ctx, s)
 		if err != nil {
@@ -263,8 +263,8 @@ const pollInterval = 2 * time.Millisecond
 // failoverDeadline is much longer than any successful failover, even one with a second election.
 const failoverDeadline = time.Minute
 
-// untilWritable returns when a sentinel has named a new master, and that master has accepted a write.
-func (w *failoverClient) untilWritable(ctx context.Context) error {
+// awaitWritableMaster returns when a sentinel has named a new master, and that master has accepted a write.
+func (w *failoverClient) awaitWritableMaster(ctx context.Context) error {
 	ctx, stop := context.WithTimeout(ctx, failoverDeadline)
 	defer stop()
 	for i := 0; ; i++ {
@@ -276,32 +276,32 @@ func (w *failoverClient) untilWritable(ctx context.Context) error {
 			return fmt.Errorf("an address of %d words: %q", len(addr), addr)
 		}
 		var refused error
-		if to := net.JoinHostPort(addr[0], addr[1]); to != w.old {
-			if refused = writeTo(ctx, to, "after"); refused == nil {
+		if to := net.JoinHostPort(addr[0], addr[1]); to != w.killedMasterAddr {
+			if refused = tryWrite(ctx, to, "after"); refused == nil {
 				return nil
 			}
 		}
-		if err := pause(ctx, pollInterval); err != nil {
+		if err := sleepUnlessCanceled(ctx, pollInterval); err != nil {
 			return errors.Join(fmt.Errorf("there is no new master: %w", err), refused)
 		}
 	}
 }
 
-// writeTo tries one write.
-func writeTo(ctx context.Context, addr, key string) error {
+// tryWrite tries one write.
+func tryWrite(ctx context.Context, addr, key string) error {
 	var d net.Dialer
 	c, err := d.DialContext(ctx, "tcp", addr)
 	if err != nil {
 		return fmt.Errorf("connecting to the new master: %w", err)
 	}
-	l := newLink(c)
+	l := newServerConn(c)
 	defer l.close()
 	_, err = l.do("SET", key, "failover")
 	return err
 }
 
-// pause waits for d, unless the run ends.
-func pause(ctx context.Context, d time.Duration) error {
+// sleepUnlessCanceled waits for d, unless the run ends.
+func sleepUnlessCanceled(ctx context.Context, d time.Duration) error {
 	select {
 	case <-ctx.Done():
 		return ctx.Err()

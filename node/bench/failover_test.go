@@ -45,14 +45,14 @@ func fakeServer(t *testing.T, replies ...string) (addr string, asked *atomic.Int
 	return l.Addr().String(), asked
 }
 
-func fakeLink(t *testing.T, addr string) *link {
+func fakeLink(t *testing.T, addr string) *serverConn {
 	t.Helper()
 	c, err := net.Dial("tcp", addr)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.Close() })
-	return newLink(c)
+	return newServerConn(c)
 }
 
 func addrReply(addr string) string {
@@ -66,8 +66,8 @@ func TestUntilWritable(t *testing.T) {
 	const old = "127.0.0.1:1"
 	sentinel, _ := fakeServer(t, addrReply(old), addrReply(old), addrReply(master))
 	late, _ := fakeServer(t, addrReply(old))
-	w := &failoverClient{links: []*link{fakeLink(t, late), fakeLink(t, sentinel)}, old: old}
-	if err := w.untilWritable(t.Context()); err != nil {
+	w := &failoverClient{links: []*serverConn{fakeLink(t, late), fakeLink(t, sentinel)}, killedMasterAddr: old}
+	if err := w.awaitWritableMaster(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if got := writes.Load(); got != 2 {
@@ -80,8 +80,8 @@ func TestUntilWritableEndsWithTheRun(t *testing.T) {
 	sentinel, _ := fakeServer(t, addrReply(old))
 	ctx, stop := context.WithTimeout(t.Context(), 20*time.Millisecond)
 	defer stop()
-	w := &failoverClient{links: []*link{fakeLink(t, sentinel)}, old: old}
-	if err := w.untilWritable(ctx); err == nil || !strings.Contains(err.Error(), "there is no new master") {
+	w := &failoverClient{links: []*serverConn{fakeLink(t, sentinel)}, killedMasterAddr: old}
+	if err := w.awaitWritableMaster(ctx); err == nil || !strings.Contains(err.Error(), "there is no new master") {
 		t.Errorf("got %v, want it to contain %q", err, "there is no new master")
 	}
 }
@@ -98,18 +98,18 @@ func TestAwaitFields(t *testing.T) {
 }
 
 func TestFailoverRows(t *testing.T) {
-	rows := failoverRows(5*time.Second, map[kind][]float64{
+	rows := failoverRows(5*time.Second, map[serverKind][]float64{
 		ours: {6.1, 7, 6.2}, redis: {6, 6.2, 6.1}, controlRedis: {6.1, 6.3, 5.9},
 	})
-	text := table(rows)
+	text := formatTable(rows)
 	for _, want := range []string{"down-after 5000 ms", "shortest", "longest", "7.00", "5.90", "ratio <= 1.1", "pass"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("want %q in\n%s", want, text)
 		}
 	}
-	slow := failoverRows(time.Second, map[kind][]float64{ours: {3}, redis: {2}, controlRedis: {2}})
+	slow := failoverRows(time.Second, map[serverKind][]float64{ours: {3}, redis: {2}, controlRedis: {2}})
 	if missedLimits(slow) != 1 {
-		t.Errorf("half as long again is within the limit:\n%s", table(slow))
+		t.Errorf("half as long again is within the limit:\n%s", formatTable(slow))
 	}
 }
 

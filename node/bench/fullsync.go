@@ -9,20 +9,20 @@ import (
 	"time"
 )
 
-// getLimit is the limit for a GET's p99.9 during a full sync, in milliseconds.
-const getLimit = 50
+// maxGetLatencyMs is the limit for a GET's p99.9 during a full sync, in milliseconds.
+const maxGetLatencyMs = 50
 
 // syncResults are the figures of one kind of server.
 type syncResults struct {
-	took []float64 // seconds
-	gets []float64 // milliseconds, of all rounds
+	syncSeconds []float64 // seconds
+	getMillis   []float64 // milliseconds, of all rounds
 }
 
-// measureSync times full syncs: a new replica of the same kind, from REPLICAOF until its link to the master is up.
-func measureSync(ctx context.Context, b *bench) ([]row, error) {
-	got := map[kind]*syncResults{ours: {}, redis: {}}
-	order := []kind{redis, ours}
-	for range b.rounds(3) {
+// measureFullSync times full syncs: a new replica of the same kind, from REPLICAOF until its link to the master is up.
+func measureFullSync(ctx context.Context, b *bench) ([]resultRow, error) {
+	got := map[serverKind]*syncResults{ours: {}, redis: {}}
+	order := []serverKind{redis, ours}
+	for range b.scaledRounds(3) {
 		for _, k := range order {
 			master, err := b.filledServer(ctx, k)
 			if err != nil {
@@ -36,11 +36,11 @@ func measureSync(ctx context.Context, b *bench) ([]row, error) {
 		order[0], order[1] = order[1], order[0]
 	}
 	a, r := got[ours], got[redis]
-	return []row{
-		{label: "full sync", unit: "s", ours: median(a.took), real: median(r.took), ratio: medianRatio(a.took, r.took), limit: limit{ratioAtMost, 1.5}},
-		{label: "GET meanwhile, p50", unit: "ms", ours: median(a.gets), real: median(r.gets)},
-		{label: "GET meanwhile, p99.9", unit: "ms", ours: quantile(a.gets, 0.999), real: quantile(r.gets, 0.999), limit: limit{oursAtMost, getLimit}},
-		{label: "GET meanwhile, longest", unit: "ms", ours: quantile(a.gets, 1), real: quantile(r.gets, 1)},
+	return []resultRow{
+		{label: "full sync", unit: "s", ours: median(a.syncSeconds), real: median(r.syncSeconds), ratio: medianRatio(a.syncSeconds, r.syncSeconds), limit: limit{ratioAtMost, 1.5}},
+		{label: "GET meanwhile, p50", unit: "ms", ours: median(a.getMillis), real: median(r.getMillis)},
+		{label: "GET meanwhile, p99.9", unit: "ms", ours: quantile(a.getMillis, 0.999), real: quantile(r.getMillis, 0.999), limit: limit{oursAtMost, maxGetLatencyMs}},
+		{label: "GET meanwhile, longest", unit: "ms", ours: quantile(a.getMillis, 1), real: quantile(r.getMillis, 1)},
 	}, nil
 }
 
@@ -59,7 +59,7 @@ func (b *bench) syncOnce(ctx context.Context, master *server, f *syncResults) er
 	probeCtx, stop := context.WithCancel(ctx)
 	defer stop()
 	gets := make(chan probeResult, 1)
-	go func() { gets <- probe(probeCtx, master, b.size(dataKeys)) }()
+	go func() { gets <- probeGetLatency(probeCtx, master, b.scaledSize(datasetKeyCount)) }()
 
 	began := time.Now()
 	if _, err := l.do("REPLICAOF", "127.0.0.1", strconv.Itoa(master.port)); err != nil {
@@ -68,14 +68,14 @@ func (b *bench) syncOnce(ctx context.Context, master *server, f *syncResults) er
 	if err := l.awaitInfo(ctx, "replication", "master_link_status", "up"); err != nil {
 		return err
 	}
-	f.took = append(f.took, time.Since(began).Seconds())
+	f.syncSeconds = append(f.syncSeconds, time.Since(began).Seconds())
 	stop()
 	result := <-gets
-	f.gets = append(f.gets, result.sinceDue...)
+	f.getMillis = append(f.getMillis, result.sinceDue...)
 	if result.err != nil {
 		return fmt.Errorf("probing the master: %w", result.err)
 	}
-	return replica.expectKeys(ctx, b.size(dataKeys))
+	return replica.expectKeys(ctx, b.scaledSize(datasetKeyCount))
 }
 
 type probeResult struct {
@@ -87,9 +87,9 @@ type probeResult struct {
 // probeInterval is the time from one GET to the next.
 const probeInterval = time.Millisecond
 
-// probe sends GETs at a steady pace until ctx ends. If a GET had to wait because the one before it was late, its time counts from when it
+// probeGetLatency sends GETs at a steady pace until ctx ends. If a GET had to wait because the one before it was late, its time counts from when it
 // was due. Otherwise one long stall would look like a single slow reply.
-func probe(ctx context.Context, s *server, keys int) (p probeResult) {
+func probeGetLatency(ctx context.Context, s *server, keys int) (p probeResult) {
 	l, err := dial(ctx, s)
 	if err != nil {
 		p.err = err
@@ -104,7 +104,7 @@ func probe(ctx context.Context, s *server, keys int) (p probeResult) {
 			from = time.Now()
 		}
 		sent := time.Now()
-		if _, err := l.do("GET", dataKey(random.IntN(keys))); err != nil {
+		if _, err := l.do("GET", datasetKey(random.IntN(keys))); err != nil {
 			p.err = err
 			return p
 		}
@@ -113,11 +113,11 @@ func probe(ctx context.Context, s *server, keys int) (p probeResult) {
 	return p
 }
 
-// measurePartial times what a returning replica does: it sends PSYNC with the offset it has, and waits for +CONTINUE.
-func measurePartial(ctx context.Context, b *bench) ([]row, error) {
-	took := map[kind][]float64{}
-	masters := map[kind]*server{}
-	for _, k := range []kind{redis, ours} {
+// measurePartialSync times what a returning replica does: it sends PSYNC with the offset it has, and waits for +CONTINUE.
+func measurePartialSync(ctx context.Context, b *bench) ([]resultRow, error) {
+	took := map[serverKind][]float64{}
+	masters := map[serverKind]*server{}
+	for _, k := range []serverKind{redis, ours} {
 		s, err := b.filledServer(ctx, k)
 		if err != nil {
 			return nil, err
@@ -132,16 +132,16 @@ func measurePartial(ctx context.Context, b *bench) ([]row, error) {
 		}
 		masters[k] = s
 	}
-	for range b.rounds(20) {
+	for range b.scaledRounds(20) {
 		for k, s := range masters {
-			d, err := resumeOnce(ctx, s)
+			d, err := partialSyncOnce(ctx, s)
 			if err != nil {
 				return nil, fmt.Errorf("partial resync with %s: %w", k, err)
 			}
 			took[k] = append(took[k], millis(d))
 		}
 	}
-	return []row{{label: "partial resync", unit: "ms", ours: median(took[ours]), real: median(took[redis])}}, nil
+	return []resultRow{{label: "partial resync", unit: "ms", ours: median(took[ours]), real: median(took[redis])}}, nil
 }
 
 func (s *server) awaitLinkUp(ctx context.Context) error {
@@ -153,7 +153,7 @@ func (s *server) awaitLinkUp(ctx context.Context) error {
 	return l.awaitInfo(ctx, "replication", "master_link_status", "up")
 }
 
-func resumeOnce(ctx context.Context, master *server) (time.Duration, error) {
+func partialSyncOnce(ctx context.Context, master *server) (time.Duration, error) {
 	ask, err := dial(ctx, master)
 	if err != nil {
 		return 0, err

@@ -26,7 +26,7 @@ func main() {
 // measurement is one thing to measure.
 type measurement struct {
 	name, description string
-	measure           func(context.Context, *bench) ([]row, error)
+	measure           func(context.Context, *bench) ([]resultRow, error)
 }
 
 func measurements() []measurement {
@@ -40,11 +40,11 @@ func measurements() []measurement {
 		{"cluster", "GET, SET and bytes per key of a node in cluster mode", measureCluster},
 		{"reshard", "1000 slots of the data set moved by redis-cli --cluster reshard, while a client writes and reads", measureReshard},
 		{"save", "writing the data set to an RDB file", measureSave},
-		{"load", "starting from that file", measureLoad},
-		{"append", "SET with an append-only file, appendfsync everysec and always", measureAppend},
+		{"load", "starting from that file", measureRDBLoad},
+		{"append", "SET with an append-only file, appendfsync everysec and always", measureAOFWrites},
 		{"log", "starting from a log of a million commands, rewriting it, and GETs meanwhile", measureAOF},
-		{"partial", "partial resynchronization", measurePartial},
-		{"sync", "full synchronization of a replica, and GETs meanwhile", measureSync},
+		{"partial", "partial resynchronization", measurePartialSync},
+		{"sync", "full synchronization of a replica, and GETs meanwhile", measureFullSync},
 		{"failover", "sentinels replace a killed master: until a client can write again", measureFailover},
 		{"election", "a cluster replaces a killed master: until a client can write again", measureElection},
 		{"handover", "CLUSTER FAILOVER while a client writes: its longest wait", measureHandover},
@@ -112,7 +112,7 @@ func run(ctx context.Context, args []string, out, errOut io.Writer) int {
 	}
 	rows, err := measure(ctx, o, errOut)
 	if len(rows) > 0 {
-		fmt.Fprint(out, table(rows))
+		fmt.Fprint(out, formatTable(rows))
 	}
 	if err != nil {
 		fmt.Fprintln(errOut, "bench:", err)
@@ -128,16 +128,16 @@ func run(ctx context.Context, args []string, out, errOut io.Writer) int {
 // bench is one run with its servers.
 type bench struct {
 	options
-	dir      string // has a directory for every server
-	nodeBin  string
-	redisBin string
-	progress io.Writer
-	servers  []*server
-	filled   map[kind]*server // with the data set, started when first asked for
-	memory   map[kind]memoryPerKey
+	dir           string // has a directory for every server
+	nodeBin       string
+	redisBin      string
+	progress      io.Writer
+	servers       []*server
+	filledServers map[serverKind]*server // with the data set, started when first asked for
+	memory        map[serverKind]memoryPerKey
 }
 
-func measure(ctx context.Context, o options, progress io.Writer) (rows []row, err error) {
+func measure(ctx context.Context, o options, progress io.Writer) (rows []resultRow, err error) {
 	b, err := newBench(ctx, o, progress)
 	if err != nil {
 		return nil, err
@@ -172,17 +172,17 @@ func newBench(ctx context.Context, o options, progress io.Writer) (*bench, error
 	}
 	b := &bench{
 		options: o, dir: dir, redisBin: o.server, nodeBin: o.node, progress: progress,
-		filled: map[kind]*server{}, memory: map[kind]memoryPerKey{},
+		filledServers: map[serverKind]*server{}, memory: map[serverKind]memoryPerKey{},
 	}
 	if o.node == "" {
-		if err := b.build(ctx); err != nil {
+		if err := b.buildNode(ctx); err != nil {
 			return nil, errors.Join(err, b.close())
 		}
 	}
 	return b, nil
 }
 
-func (b *bench) build(ctx context.Context) error {
+func (b *bench) buildNode(ctx context.Context) error {
 	b.nodeBin = filepath.Join(b.dir, "redislab-node")
 	cmd := exec.CommandContext(ctx, "go", "build", "-o", b.nodeBin, "redislab/node/cmd/redislab-node")
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
@@ -199,16 +199,16 @@ func (b *bench) close() error {
 	return os.RemoveAll(b.dir)
 }
 
-// size returns the size of a load, which is a tenth when quick.
-func (b *bench) size(full int) int {
+// scaledSize returns the size of a load, which is a tenth when quick.
+func (b *bench) scaledSize(full int) int {
 	if b.quick {
 		return full / 10
 	}
 	return full
 }
 
-// rounds returns the number of repetitions, which is at most two when quick.
-func (b *bench) rounds(full int) int {
+// scaledRounds returns the number of repetitions, which is at most two when quick.
+func (b *bench) scaledRounds(full int) int {
 	if b.quick {
 		return min(full, 2)
 	}

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// row is one line of the result.
-type row struct {
+// resultRow is one line of the result.
+type resultRow struct {
 	label        string
 	unit         string
 	ours, real   float64
@@ -34,22 +34,22 @@ const (
 	ratioAtMost
 	oursAtLeast // in the row's unit, whatever Redis does
 	oursAtMost
-	mustFinish // no figure: it is enough to finish
+	limitMustFinish // no figure: it is enough to finish
 )
 
-func (r row) oursToReal() float64 {
+func (r resultRow) oursToRealRatio() float64 {
 	if r.ratio == 0 && r.real != 0 {
 		return r.ours / r.real
 	}
 	return r.ratio
 }
 
-func (r row) meetsLimit() bool {
+func (r resultRow) meetsLimit() bool {
 	switch r.limit.kind {
 	case ratioAtLeast:
-		return r.oursToReal() >= r.limit.value
+		return r.oursToRealRatio() >= r.limit.value
 	case ratioAtMost:
-		return r.oursToReal() <= r.limit.value
+		return r.oursToRealRatio() <= r.limit.value
 	case oursAtLeast:
 		return r.ours >= r.limit.value
 	case oursAtMost:
@@ -58,11 +58,11 @@ func (r row) meetsLimit() bool {
 	return true
 }
 
-func (r row) limitText() (limit, verdict string) {
+func (r resultRow) limitText() (limit, verdict string) {
 	switch r.limit.kind {
 	case noLimit:
 		return "-", ""
-	case mustFinish:
+	case limitMustFinish:
 		return "finishes", "pass"
 	case ratioAtLeast:
 		limit = fmt.Sprintf("ratio >= %g", r.limit.value)
@@ -79,7 +79,7 @@ func (r row) limitText() (limit, verdict string) {
 	return limit, "MISS"
 }
 
-func missedLimits(rows []row) int {
+func missedLimits(rows []resultRow) int {
 	missed := 0
 	for _, r := range rows {
 		if !r.meetsLimit() {
@@ -89,15 +89,15 @@ func missedLimits(rows []row) int {
 	return missed
 }
 
-// table returns the result as text.
-func table(rows []row) string {
+// formatTable returns the result as text.
+func formatTable(rows []resultRow) string {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "what\tours\tRedis\tunit\tours/Redis\tRedis/Redis\tlimit\t")
 	for _, r := range rows {
 		limit, verdict := r.limitText()
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", r.label, r.figure(r.ours), r.figure(r.real), r.unit,
-			ratioText(r.oursToReal()), ratioText(r.controlRatio), limit, verdict)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", r.label, r.formatFigure(r.ours), r.formatFigure(r.real), r.unit,
+			ratioText(r.oursToRealRatio()), ratioText(r.controlRatio), limit, verdict)
 	}
 	_ = w.Flush() // a strings.Builder takes everything
 	return b.String()
@@ -110,8 +110,8 @@ func ratioText(r float64) string {
 	return fmt.Sprintf("%.2f", r)
 }
 
-// figure formats a number with three or four significant digits.
-func (r row) figure(v float64) string {
+// formatFigure formats a number with three or four significant digits.
+func (r resultRow) formatFigure(v float64) string {
 	switch a := math.Abs(v); {
 	case r.zeroIsValid:
 		return fmt.Sprint(v)

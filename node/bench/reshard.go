@@ -16,9 +16,9 @@ import (
 
 // measureReshard moves slots from one master to another with redis-cli, as users do, with its default pipeline and with a longer one.
 // Meanwhile, a client writes and reads other keys. Afterwards, all keys must be there with their values.
-func measureReshard(ctx context.Context, b *bench) ([]row, error) {
-	order := []kind{redis, ours}
-	clusters, before := map[kind]*testCluster{}, map[kind]clusterDigest{}
+func measureReshard(ctx context.Context, b *bench) ([]resultRow, error) {
+	order := []serverKind{redis, ours}
+	clusters, before := map[serverKind]*testCluster{}, map[serverKind]clusterDigest{}
 	for _, k := range order {
 		c, err := b.startCluster(ctx, k, []int{slot.Count, 0}, false, "--enable-debug-command", "yes")
 		if err != nil {
@@ -28,7 +28,7 @@ func measureReshard(ctx context.Context, b *bench) ([]row, error) {
 		if err := c.awaitReady(ctx); err != nil {
 			return nil, err
 		}
-		if _, err := b.fillNew(ctx, c.nodes[0]); err != nil {
+		if _, err := b.fillAndMeasure(ctx, c.nodes[0]); err != nil {
 			return nil, err
 		}
 		if before[k], err = c.digest(ctx); err != nil {
@@ -36,8 +36,8 @@ func measureReshard(ctx context.Context, b *bench) ([]row, error) {
 		}
 		clusters[k] = c
 	}
-	rates, account := map[int]map[kind][]float64{10: {}, 100: {}}, map[kind]clientImpact{}
-	for range b.rounds(3) {
+	rates, account := map[int]map[serverKind][]float64{10: {}, 100: {}}, map[serverKind]clientImpact{}
+	for range b.scaledRounds(3) {
 		for _, pipeline := range reshardPipelines() {
 			for _, k := range order {
 				t := startTraffic(ctx, clusters[k], "other:")
@@ -62,10 +62,10 @@ func measureReshard(ctx context.Context, b *bench) ([]row, error) {
 	return append(reshardRows(rates), impactRows("reshard", account)...), nil
 }
 
-func reshardRows(rates map[int]map[kind][]float64) []row {
-	var rows []row
+func reshardRows(rates map[int]map[serverKind][]float64) []resultRow {
+	var rows []resultRow
 	for _, p := range reshardPipelines() {
-		rows = append(rows, row{
+		rows = append(rows, resultRow{
 			label: fmt.Sprintf("reshard, pipeline %d", p), unit: "keys/s", ours: median(rates[p][ours]), real: median(rates[p][redis]),
 			ratio: medianRatio(rates[p][ours], rates[p][redis]), limit: limit{ratioAtLeast, 1.5},
 		})

@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// startLimit is the longest time that a node may take from its start to its first PONG, in milliseconds.
-const startLimit = 15
+// maxStartupMs is the longest time that a node may take from its start to its first PONG, in milliseconds.
+const maxStartupMs = 15
 
-func measureStart(ctx context.Context, b *bench) ([]row, error) {
-	took := map[kind][]float64{}
-	for range b.rounds(20) {
-		for _, k := range []kind{redis, ours, controlRedis} {
+func measureStart(ctx context.Context, b *bench) ([]resultRow, error) {
+	took := map[serverKind][]float64{}
+	for range b.scaledRounds(20) {
+		for _, k := range []serverKind{redis, ours, controlRedis} {
 			began := time.Now()
 			s, err := b.start(ctx, k)
 			if err != nil {
@@ -23,8 +23,8 @@ func measureStart(ctx context.Context, b *bench) ([]row, error) {
 		}
 	}
 	fmt.Fprint(b.progress, ".")
-	return []row{{
+	return []resultRow{{
 		label: "start to first PONG", unit: "ms", ours: median(took[ours]), real: median(took[redis]),
-		controlRatio: median(took[controlRedis]) / median(took[redis]), limit: limit{oursAtMost, startLimit},
+		controlRatio: median(took[controlRedis]) / median(took[redis]), limit: limit{oursAtMost, maxStartupMs},
 	}}, nil
 }

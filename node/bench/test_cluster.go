@@ -14,14 +14,14 @@ import (
 
 // testCluster are the nodes of a cluster: its masters, then a replica of each in the same order.
 type testCluster struct {
-	kind    kind
+	kind    serverKind
 	masters int
 	nodes   []*server
 }
 
 // startCluster starts a cluster. shares says how many slots each master has. The nodes know each other from the start, through their
 // nodes.conf.
-func (b *bench) startCluster(ctx context.Context, k kind, shares []int, replicas bool, directives ...string) (*testCluster, error) {
+func (b *bench) startCluster(ctx context.Context, k serverKind, shares []int, replicas bool, directives ...string) (*testCluster, error) {
 	places := make([]nodePorts, len(shares))
 	if replicas {
 		places = make([]nodePorts, 2*len(shares))
@@ -88,7 +88,7 @@ func nodesConf(places []nodePorts, shares []int, me int) string {
 // awaitReady returns when all nodes consider the cluster up, and the replicas are in sync.
 func (c *testCluster) awaitReady(ctx context.Context) error {
 	for i, s := range c.nodes {
-		err := s.await(ctx, "the cluster is up", func(l *link) (bool, error) {
+		err := s.await(ctx, "the cluster is up", func(l *serverConn) (bool, error) {
 			text, err := l.do("CLUSTER", "INFO")
 			return strings.Contains(text, "cluster_state:ok"), err
 		})

@@ -11,45 +11,45 @@ import (
 	"strings"
 )
 
-// load is one redis-benchmark test.
-type load struct {
-	test     string
-	pipeline int
-	commands int    // enough for about a second and a half
-	fsync    string // appendfsync, "" without an append-only file
-	limit    limit  // of the rate
+// benchmarkLoad is one redis-benchmark test.
+type benchmarkLoad struct {
+	test         string
+	pipeline     int
+	commandCount int    // enough for about a second and a half
+	fsync        string // appendfsync, "" without an append-only file
+	rateLimit    limit  // of the rate
 
-	command string                            // sent instead of the test's own commands
-	words   []string                          // the same, for words that contain spaces
-	prepare func(l *link, commands int) error // called before each run; may be nil
+	command string                                  // sent instead of the test's own commands
+	words   []string                                // the same, for words that contain spaces
+	prepare func(l *serverConn, commands int) error // called before each run; may be nil
 }
 
-func loads() []load {
+func loads() []benchmarkLoad {
 	rate := limit{ratioAtLeast, 0.7}
-	return []load{
-		{test: "GET", pipeline: 1, commands: 100_000, limit: rate}, {test: "SET", pipeline: 1, commands: 100_000, limit: rate},
-		{test: "GET", pipeline: 16, commands: 1_000_000, limit: rate}, {test: "SET", pipeline: 16, commands: 800_000, limit: rate},
+	return []benchmarkLoad{
+		{test: "GET", pipeline: 1, commandCount: 100_000, rateLimit: rate}, {test: "SET", pipeline: 1, commandCount: 100_000, rateLimit: rate},
+		{test: "GET", pipeline: 16, commandCount: 1_000_000, rateLimit: rate}, {test: "SET", pipeline: 16, commandCount: 800_000, rateLimit: rate},
 	}
 }
 
-// samples are the figures of one server under one load, round by round.
-type samples struct{ rate, cpu, writes []float64 }
+// loadSamples are the figures of one server under one load, round by round.
+type loadSamples struct{ rate, cpu, writes []float64 }
 
-func measureThroughput(ctx context.Context, b *bench) ([]row, error) {
+func measureThroughput(ctx context.Context, b *bench) ([]resultRow, error) {
 	return b.measureLoads(ctx, loads())
 }
 
 // measureLoads runs the loads one after the other on the same servers.
-func (b *bench) measureLoads(ctx context.Context, all []load) ([]row, error) {
+func (b *bench) measureLoads(ctx context.Context, all []benchmarkLoad) ([]resultRow, error) {
 	servers, err := b.startWithControls(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer killAll(servers)
-	var rows []row
+	var rows []resultRow
 	for _, l := range all {
-		l.commands = b.size(l.commands)
-		got, err := b.interleave(ctx, servers, l)
+		l.commandCount = b.scaledSize(l.commandCount)
+		got, err := b.runInterleaved(ctx, servers, l)
 		if err != nil {
 			return nil, err
 		}
@@ -58,15 +58,15 @@ func (b *bench) measureLoads(ctx context.Context, all []load) ([]row, error) {
 	return rows, nil
 }
 
-// interleave runs the load on each server in turn, again and again, in the reverse order every other time. An extra round at the beginning
+// runInterleaved runs the load on each server in turn, again and again, in the reverse order every other time. An extra round at the beginning
 // warms up.
-func (b *bench) interleave(ctx context.Context, servers []*server, l load) (map[kind]*samples, error) {
-	got := map[kind]*samples{ours: {}, redis: {}, controlRedis: {}}
+func (b *bench) runInterleaved(ctx context.Context, servers []*server, l benchmarkLoad) (map[serverKind]*loadSamples, error) {
+	got := map[serverKind]*loadSamples{ours: {}, redis: {}, controlRedis: {}}
 	order := slices.Clone(servers)
-	for round := range b.rounds(6) + 1 {
+	for round := range b.scaledRounds(6) + 1 {
 		one := l
 		if round == 0 {
-			one.commands /= 5
+			one.commandCount /= 5
 		}
 		for _, s := range order {
 			if err := one.setUp(ctx, s); err != nil {
@@ -81,11 +81,11 @@ func (b *bench) interleave(ctx context.Context, servers []*server, l load) (map[
 			if round == 0 {
 				continue
 			}
-			perMillion := 1e6 / float64(l.commands)
+			perMillion := 1e6 / float64(l.commandCount)
 			g := got[s.kind]
 			g.rate = append(g.rate, rate)
-			g.cpu = append(g.cpu, (after.cpu-before.cpu)*perMillion)
-			g.writes = append(g.writes, (after.writes-before.writes)/float64(l.commands)*16_000)
+			g.cpu = append(g.cpu, (after.cpuSeconds-before.cpuSeconds)*perMillion)
+			g.writes = append(g.writes, (after.writeSyscalls-before.writeSyscalls)/float64(l.commandCount)*16_000)
 		}
 		slices.Reverse(order)
 		fmt.Fprint(b.progress, ".")
@@ -94,7 +94,7 @@ func (b *bench) interleave(ctx context.Context, servers []*server, l load) (map[
 }
 
 // setUp prepares a server for the load.
-func (l load) setUp(ctx context.Context, s *server) error {
+func (l benchmarkLoad) setUp(ctx context.Context, s *server) error {
 	if l.prepare == nil {
 		return nil
 	}
@@ -103,7 +103,7 @@ func (l load) setUp(ctx context.Context, s *server) error {
 		return err
 	}
 	defer c.close()
-	if err := l.prepare(c, l.commands); err != nil {
+	if err := l.prepare(c, l.commandCount); err != nil {
 		return fmt.Errorf("preparing %s for %s: %w", s.kind, l.test, err)
 	}
 	return nil
@@ -113,9 +113,9 @@ func (l load) setUp(ctx context.Context, s *server) error {
 const clientCount = 50
 
 // run runs the load on a server and returns commands per second.
-func (l load) run(ctx context.Context, s *server) (float64, error) {
+func (l benchmarkLoad) run(ctx context.Context, s *server) (float64, error) {
 	args := []string{
-		"-h", "127.0.0.1", "-p", strconv.Itoa(s.port), "-n", strconv.Itoa(l.commands), "-c", strconv.Itoa(clientCount),
+		"-h", "127.0.0.1", "-p", strconv.Itoa(s.port), "-n", strconv.Itoa(l.commandCount), "-c", strconv.Itoa(clientCount),
 		"-P", strconv.Itoa(l.pipeline), "-d", "3", "--csv",
 	}
 	title := l.test
@@ -127,7 +127,7 @@ func (l load) run(ctx context.Context, s *server) (float64, error) {
 		args = append(args, "-t", strings.ToLower(l.test))
 	default:
 		title = l.command
-		args = append(append(args, "-r", strconv.Itoa(l.commands)), strings.Fields(l.command)...)
+		args = append(append(args, "-r", strconv.Itoa(l.commandCount)), strings.Fields(l.command)...)
 	}
 	cmd := exec.CommandContext(ctx, "redis-benchmark", args...)
 	var stderr bytes.Buffer
@@ -145,8 +145,8 @@ func (l load) run(ctx context.Context, s *server) (float64, error) {
 	return 0, errors.New("redis-benchmark printed no figure:\n" + string(text))
 }
 
-func (l load) rows(got map[kind]*samples) []row {
-	pair := func(what, unit string, of func(*samples) []float64, lim limit) row {
+func (l benchmarkLoad) rows(got map[serverKind]*loadSamples) []resultRow {
+	pair := func(what, unit string, of func(*loadSamples) []float64, lim limit) resultRow {
 		a, first, second := of(got[ours]), of(got[redis]), of(got[controlRedis])
 		both := make([]float64, len(first)) // the node runs between the two, so their mean is free of the machine's drift
 		for i := range both {
@@ -156,17 +156,17 @@ func (l load) rows(got map[kind]*samples) []row {
 		if l.fsync != "" {
 			name += ", appendfsync " + l.fsync
 		}
-		return row{
+		return resultRow{
 			label: name, unit: unit, ours: median(a), real: median(both),
 			ratio: medianRatio(a, both), controlRatio: medianRatio(second, first), limit: lim,
 		}
 	}
-	rows := []row{
-		pair("rate", "1/s", func(s *samples) []float64 { return s.rate }, l.limit),
-		pair("CPU time", "s/million", func(s *samples) []float64 { return s.cpu }, limit{}),
+	rows := []resultRow{
+		pair("rate", "1/s", func(s *loadSamples) []float64 { return s.rate }, l.rateLimit),
+		pair("CPU time", "s/million", func(s *loadSamples) []float64 { return s.cpu }, limit{}),
 	}
 	if l.pipeline > 1 {
-		rows = append(rows, pair("writes", "calls/16000", func(s *samples) []float64 { return s.writes }, limit{ratioAtMost, 1.25}))
+		rows = append(rows, pair("writes", "calls/16000", func(s *loadSamples) []float64 { return s.writes }, limit{ratioAtMost, 1.25}))
 	}
 	return rows
 }
@@ -174,14 +174,14 @@ func (l load) rows(got map[kind]*samples) []row {
 // suiteTests are the tests of redis-benchmark that must finish.
 const suiteTests = "set,get,incr,lpush,rpush,lpop,rpop,sadd,hset,spop,zadd,zpopmin,lrange,mset"
 
-func measureSuite(ctx context.Context, b *bench) ([]row, error) {
+func measureSuite(ctx context.Context, b *bench) ([]resultRow, error) {
 	s, err := b.start(ctx, ours)
 	if err != nil {
 		return nil, err
 	}
 	defer s.kill()
 	cmd := exec.CommandContext(ctx, "redis-benchmark", "-h", "127.0.0.1", "-p", strconv.Itoa(s.port), "-t", suiteTests,
-		"-n", strconv.Itoa(b.size(100_000)), "-q", "--csv")
+		"-n", strconv.Itoa(b.scaledSize(100_000)), "-q", "--csv")
 	text, err := cmd.CombinedOutput()
 	if err != nil {
 		return nil, fmt.Errorf("redis-benchmark -t %s: %w\n%s", suiteTests, err, text)
@@ -190,5 +190,5 @@ func measureSuite(ctx context.Context, b *bench) ([]row, error) {
 	if done < strings.Count(suiteTests, ",")+1 || strings.Contains(string(text), "Error") {
 		return nil, fmt.Errorf("redis-benchmark -t %s did not finish:\n%s", suiteTests, text)
 	}
-	return []row{{label: "redis-benchmark's tests", unit: "tests", ours: float64(done), limit: limit{mustFinish, 0}}}, nil
+	return []resultRow{{label: "redis-benchmark's tests", unit: "tests", ours: float64(done), limit: limit{limitMustFinish, 0}}}, nil
 }

@@ -8,33 +8,33 @@ import (
 
 // streamLoads returns what a producer and a consumer group do for each entry. Entries have the IDs 0-1, 0-2 and so on, so that
 // redis-benchmark can hit one at random: two out of three XACKs meet a pending entry.
-func streamLoads() []load {
-	var all []load
-	for _, l := range []load{
+func streamLoads() []benchmarkLoad {
+	var all []benchmarkLoad
+	for _, l := range []benchmarkLoad{
 		{test: "XADD", command: "XADD stream * field value", prepare: dropStream},
 		{test: "XREADGROUP", command: "XREADGROUP GROUP group consumer COUNT 1 STREAMS stream >", prepare: fillStream},
-		{test: "XACK", command: "XACK stream group 0-__rand_int__", prepare: deliverStream},
+		{test: "XACK", command: "XACK stream group 0-__rand_int__", prepare: fillPendingStream},
 	} {
-		l.limit = limit{ratioAtLeast, 0.9}
-		l.pipeline, l.commands = 1, 60_000
+		l.rateLimit = limit{ratioAtLeast, 0.9}
+		l.pipeline, l.commandCount = 1, 60_000
 		all = append(all, l)
-		l.pipeline, l.commands = 16, 300_000
+		l.pipeline, l.commandCount = 16, 300_000
 		all = append(all, l)
 	}
 	return all
 }
 
-func measureStreams(ctx context.Context, b *bench) ([]row, error) {
+func measureStreams(ctx context.Context, b *bench) ([]resultRow, error) {
 	return b.measureLoads(ctx, streamLoads())
 }
 
-func dropStream(l *link, _ int) error {
+func dropStream(l *serverConn, _ int) error {
 	_, err := l.do("DEL", "stream")
 	return err
 }
 
 // fillStream creates a stream with the given number of entries, none of which the group has received.
-func fillStream(l *link, entries int) error {
+func fillStream(l *serverConn, entries int) error {
 	if err := dropStream(l, 0); err != nil {
 		return err
 	}
@@ -46,8 +46,8 @@ func fillStream(l *link, entries int) error {
 	return err
 }
 
-// deliverStream creates a stream whose entries a consumer has received and not acknowledged.
-func deliverStream(l *link, entries int) error {
+// fillPendingStream creates a stream whose entries a consumer has received and not acknowledged.
+func fillPendingStream(l *serverConn, entries int) error {
 	if err := fillStream(l, entries); err != nil {
 		return err
 	}
@@ -58,48 +58,48 @@ func deliverStream(l *link, entries int) error {
 }
 
 // scriptLoads returns loads with a script that calls one command, and with one that calls a thousand.
-func scriptLoads() []load {
-	one := load{test: "EVAL, one call", words: []string{"EVAL", "return redis.call('get',KEYS[1])", "1", "key"}}
-	loop := load{test: "EVAL, 1000 calls", words: []string{"EVAL", "for i=1,1000 do redis.call('get',KEYS[1]) end", "1", "key"}}
-	with := func(l load, pipeline, commands int, atLeast float64) load {
-		l.pipeline, l.commands, l.limit = pipeline, commands, limit{ratioAtLeast, atLeast}
+func scriptLoads() []benchmarkLoad {
+	one := benchmarkLoad{test: "EVAL, one call", words: []string{"EVAL", "return redis.call('get',KEYS[1])", "1", "key"}}
+	loop := benchmarkLoad{test: "EVAL, 1000 calls", words: []string{"EVAL", "for i=1,1000 do redis.call('get',KEYS[1]) end", "1", "key"}}
+	with := func(l benchmarkLoad, pipeline, commands int, atLeast float64) benchmarkLoad {
+		l.pipeline, l.commandCount, l.rateLimit = pipeline, commands, limit{ratioAtLeast, atLeast}
 		return l
 	}
-	return []load{with(one, 1, 60_000, 0.9), with(one, 16, 400_000, 0.7), with(loop, 1, 3_000, 0.9), with(loop, 16, 3_000, 0.9)}
+	return []benchmarkLoad{with(one, 1, 60_000, 0.9), with(one, 16, 400_000, 0.7), with(loop, 1, 3_000, 0.9), with(loop, 16, 3_000, 0.9)}
 }
 
-func measureScripts(ctx context.Context, b *bench) ([]row, error) {
+func measureScripts(ctx context.Context, b *bench) ([]resultRow, error) {
 	return b.measureLoads(ctx, scriptLoads())
 }
 
-// geoPoints is the number of points that GEOSEARCH searches, in and around a large town.
-const geoPoints = 10_000
+// geoPointCount is the number of points that GEOSEARCH searches, in and around a large town.
+const geoPointCount = 10_000
 
-// typeLoads returns loads for types that are not measured elsewhere.
-func typeLoads() []load {
-	var all []load
-	for _, l := range []load{
+// otherTypeLoads returns loads for types that are not measured elsewhere.
+func otherTypeLoads() []benchmarkLoad {
+	var all []benchmarkLoad
+	for _, l := range []benchmarkLoad{
 		{test: "GEOSEARCH", command: "GEOSEARCH places FROMLONLAT 13.4 52.5 BYRADIUS 2 km COUNT 10", prepare: fillGeoPoints},
 		{test: "PFADD", command: "PFADD visitors __rand_int__"},
 	} {
-		l.limit = limit{ratioAtLeast, 0.9}
-		l.pipeline, l.commands = 1, 60_000
+		l.rateLimit = limit{ratioAtLeast, 0.9}
+		l.pipeline, l.commandCount = 1, 60_000
 		all = append(all, l)
-		l.pipeline, l.commands = 16, 200_000
+		l.pipeline, l.commandCount = 16, 200_000
 		all = append(all, l)
 	}
 	return all
 }
 
-func measureTypes(ctx context.Context, b *bench) ([]row, error) {
-	return b.measureLoads(ctx, typeLoads())
+func measureTypes(ctx context.Context, b *bench) ([]resultRow, error) {
+	return b.measureLoads(ctx, otherTypeLoads())
 }
 
 // fillGeoPoints scatters places over half a degree around the point that is searched.
-func fillGeoPoints(l *link, _ int) error {
+func fillGeoPoints(l *serverConn, _ int) error {
 	random := rand.New(rand.NewPCG(5, 6))
 	around := func(middle float64) string { return strconv.FormatFloat(middle+random.Float64()/2-0.25, 'f', 6, 64) }
-	return l.pipeline(geoPoints, func(i int) []string {
+	return l.pipeline(geoPointCount, func(i int) []string {
 		return []string{"GEOADD", "places", around(13.4), around(52.5), "place:" + strconv.Itoa(i)}
 	})
 }

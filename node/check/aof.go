@@ -17,10 +17,10 @@ import (
 
 // aofChecker is one run of redis-check-aof.
 type aofChecker struct {
-	fix   bool
-	until int64 // the Unix time of --truncate-to-timestamp, or 0
-	stdin io.Reader
-	out   io.Writer
+	fix            bool
+	truncateToUnix int64 // the Unix time of --truncate-to-timestamp, or 0
+	stdin          io.Reader
+	out            io.Writer
 }
 
 // AOF runs redis-check-aof and returns its exit status. args are without the program's name. --fix asks on stdin before it cuts a file.
@@ -37,7 +37,7 @@ func (c *aofChecker) run(args []string) (err error) {
 	case len(args) == 2 && args[0] == "--fix":
 		c.fix = true
 	case len(args) == 3 && args[0] == "--truncate-to-timestamp":
-		if c.until, err = strconv.ParseInt(args[1], 10, 64); err != nil {
+		if c.truncateToUnix, err = strconv.ParseInt(args[1], 10, 64); err != nil {
 			return errors.New("Invalid timestamp, aborting...")
 		}
 	case len(args) != 1:
@@ -63,10 +63,10 @@ func (c *aofChecker) run(args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	return c.checkParts(filepath.Dir(path), manifest)
+	return c.checkManifestFiles(filepath.Dir(path), manifest)
 }
 
-func (c *aofChecker) checkParts(dir string, m *aof.Manifest) error {
+func (c *aofChecker) checkManifestFiles(dir string, m *aof.Manifest) error {
 	if name := m.Base.Name; name != "" {
 		if err := c.checkFile("BASE AOF", name, filepath.Join(dir, name), len(m.Incr) == 0); err != nil {
 			return err
@@ -100,19 +100,19 @@ func (c *aofChecker) checkFile(kind, name, path string, last bool) error {
 	start, valid, err := c.scan(name, bufio.NewReader(file))
 	switch {
 	case errors.Is(err, aof.ErrAfterLimit) && valid == 0:
-		return fmt.Errorf("AOF %s has nothing before timestamp %d, aborting...", name, c.until)
+		return fmt.Errorf("AOF %s has nothing before timestamp %d, aborting...", name, c.truncateToUnix)
 	case errors.Is(err, aof.ErrAfterLimit) && !last:
 		return fmt.Errorf("Failed to truncate AOF %s to timestamp %d to offset %d because it is not the last file.\n"+
-			"To go back that far, remove the later files and their lines in the manifest, and run this command again.", name, c.until, valid)
+			"To go back that far, remove the later files and their lines in the manifest, and run this command again.", name, c.truncateToUnix, valid)
 	case errors.Is(err, aof.ErrAfterLimit):
-		return c.truncate(path, valid, fmt.Sprintf("%s to timestamp %d", name, c.until))
+		return c.truncate(path, valid, fmt.Sprintf("%s to timestamp %d", name, c.truncateToUnix))
 	case errors.Is(err, aof.ErrFormat), errors.Is(err, aof.ErrTruncated):
 		fmt.Fprintf(c.out, "AOF %s format error: %v\n", name, err)
 	case err != io.EOF:
 		return err
 	}
-	if valid == size && c.until != 0 {
-		fmt.Fprintf(c.out, "Truncate nothing in AOF %s to timestamp %d\n", name, c.until)
+	if valid == size && c.truncateToUnix != 0 {
+		fmt.Fprintf(c.out, "Truncate nothing in AOF %s to timestamp %d\n", name, c.truncateToUnix)
 	} else {
 		line := lineCounter(1)
 		_, _ = io.Copy(&line, io.NewSectionReader(file, start, valid-start)) // these bytes were just read
@@ -135,7 +135,7 @@ func (c *aofChecker) scan(name string, r *bufio.Reader) (start, valid int64, err
 		fmt.Fprintln(c.out, "RDB preamble is OK, proceeding with AOF tail...")
 	}
 	commands := aof.NewReader(r)
-	commands.StopAfter(c.until)
+	commands.StopAfter(c.truncateToUnix)
 	for batch := new(aof.Batch); err == nil; {
 		err = commands.Read(batch)
 	}

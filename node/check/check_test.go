@@ -12,8 +12,8 @@ import (
 	"redislab/node/testset"
 )
 
-// TestVerdicts runs each case with our tools and, if they are installed, with Redis's. The file "f" is the one that may be cut.
-func TestVerdicts(t *testing.T) {
+// TestCheckToolsLikeRedis runs each case with our tools and, if they are installed, with Redis's. The file "f" is the one that may be cut.
+func TestCheckToolsLikeRedis(t *testing.T) {
 	var b bytes.Buffer
 	e := rdb.NewEncoder(&b, rdb.Options{Checksum: true})
 	e.Header()

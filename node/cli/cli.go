@@ -18,8 +18,8 @@ import (
 	"redislab/node/syserr"
 )
 
-// program is one run of redis-cli.
-type program struct {
+// cliSession is one run of redis-cli.
+type cliSession struct {
 	options
 	version          string // the line of --version
 	stdin            *bufio.Reader
@@ -32,12 +32,12 @@ type program struct {
 	interactive bool // the commands come from stdin
 }
 
-// errReported ends the program with status 1 when the reason has been printed already.
-var errReported = errors.New("reported")
+// errAlreadyReported ends the program with status 1 when the reason has been printed already.
+var errAlreadyReported = errors.New("reported")
 
 // Main runs redis-cli and returns its exit status. args are without the program's name.
 func Main(args []string, stdin io.Reader, stdout, stderr io.Writer, getenv func(string) string) int {
-	p := &program{stdin: bufio.NewReader(stdin), stdout: stdout, stderr: stderr, stdinIsTerminal: isTerminal(stdin), stdoutIsTerminal: isTerminal(stdout)}
+	p := &cliSession{stdin: bufio.NewReader(stdin), stdout: stdout, stderr: stderr, stdinIsTerminal: isTerminal(stdin), stdoutIsTerminal: isTerminal(stdout)}
 	p.version = versionLine(getenv)
 	defer p.disconnect()
 	var err error
@@ -45,35 +45,35 @@ func Main(args []string, stdin io.Reader, stdout, stderr io.Writer, getenv func(
 		err = p.run()
 	}
 	if err != nil {
-		p.report(err)
+		p.printError(err)
 		return 1
 	}
 	return 0
 }
 
-func (p *program) run() error {
-	if p.warn {
+func (p *cliSession) run() error {
+	if p.warnAboutPassword {
 		fmt.Fprintln(p.stderr, "Warning: Using a password with '-a' or '-u' option on the command line interface may not be safe.")
 	}
 	switch {
-	case p.answer != "":
-		return p.print(p.answer)
+	case p.helpOrVersionText != "":
+		return p.print(p.helpOrVersionText)
 	case p.cluster.command != "":
 		return p.manageCluster()
 	case p.pipe:
 		return p.withConnection(p.runPipe)
 	case p.scan:
 		return p.withConnection(p.runScan)
-	case p.script != "":
+	case p.evalFile != "":
 		return p.withConnection(p.runScript)
-	case len(p.words) == 0:
-		return p.runLines()
+	case len(p.positionalArgs) == 0:
+		return p.runStdinLines()
 	}
 	return p.runCommand()
 }
 
 // withConnection calls mode if the server accepts the connection and the login.
-func (p *program) withConnection(mode func() error) error {
+func (p *cliSession) withConnection(mode func() error) error {
 	if err := p.connect(); err != nil {
 		return err
 	}
@@ -81,8 +81,8 @@ func (p *program) withConnection(mode func() error) error {
 }
 
 // runCommand sends the command on the command line.
-func (p *program) runCommand() error {
-	args := p.words
+func (p *cliSession) runCommand() error {
+	args := p.positionalArgs
 	if p.lastFromStdin {
 		last, err := io.ReadAll(p.stdin)
 		if err != nil {
@@ -94,12 +94,12 @@ func (p *program) runCommand() error {
 }
 
 // runScript sends the file of --eval. A comma separates its keys from its arguments.
-func (p *program) runScript() error {
-	text, err := os.ReadFile(p.script)
+func (p *cliSession) runScript() error {
+	text, err := os.ReadFile(p.evalFile)
 	if err != nil {
-		return fmt.Errorf("Can't open file '%s': %w", p.script, syserr.Plain(err))
+		return fmt.Errorf("Can't open file '%s': %w", p.evalFile, syserr.Plain(err))
 	}
-	keys, rest := p.words, []string(nil)
+	keys, rest := p.positionalArgs, []string(nil)
 	if comma := slices.Index(keys, ","); comma >= 0 {
 		keys, rest = keys[:comma], keys[comma+1:]
 	}
@@ -107,22 +107,22 @@ func (p *program) runScript() error {
 }
 
 // print writes to stdout. A failure is fatal, so that streams and repetitions end when nobody reads them.
-func (p *program) print(text string) error {
+func (p *cliSession) print(text string) error {
 	if _, err := io.WriteString(p.stdout, text); err != nil {
-		return fatal{fmt.Errorf("Error writing to standard output: %w", syserr.Plain(err))}
+		return fatalError{fmt.Errorf("Error writing to standard output: %w", syserr.Plain(err))}
 	}
 	return nil
 }
 
-// report writes an error to stderr. It does nothing for nil.
-func (p *program) report(err error) {
-	if err != nil && !errors.Is(err, errReported) {
+// printError writes an error to stderr. It does nothing for nil.
+func (p *cliSession) printError(err error) {
+	if err != nil && !errors.Is(err, errAlreadyReported) {
 		fmt.Fprintln(p.stderr, err)
 	}
 }
 
-// fatal is an error after which the program reads no more commands from stdin.
-type fatal struct{ error }
+// fatalError is an error after which the program reads no more commands from stdin.
+type fatalError struct{ error }
 
 // isTerminal reports whether a stream is a terminal. The null device is a character device too, and docker exec uses it as stdin.
 func isTerminal(stream any) bool {

@@ -14,24 +14,24 @@ import (
 	"redislab/node/testset"
 )
 
-// terminal is a stream that says it is one.
-type terminal struct {
+// fakeTerminal is a stream that says it is one.
+type fakeTerminal struct {
 	io.Reader
 	strings.Builder
 }
 
-func (*terminal) Stat() (fs.FileInfo, error) {
+func (*fakeTerminal) Stat() (fs.FileInfo, error) {
 	return fstest.MapFS{"tty": {Mode: fs.ModeDevice | fs.ModeCharDevice}}.Stat("tty")
 }
 
 func TestPromptOnTerminal(t *testing.T) {
-	w := newWorld(t)
-	w.node("a", "")
-	tty := &terminal{Reader: strings.NewReader(w.expand(
+	w := newTestEnv(t)
+	w.startNode("a", "")
+	tty := &fakeTerminal{Reader: strings.NewReader(w.expand(
 		"ping\nconnect 127.0.0.1 {a}\nselect 2\nmulti\nincr n\nexec\nhelp get\nhello 3 auth no no\nexit\n"))}
 	status, stderr := w.runWith("", tty, tty)
-	got := w.abstract(result{status, regexp.MustCompile(`summary: .+|\(\d+\.\d\ds\)\n`).ReplaceAllString(tty.String(), ""), stderr})
-	want := result{0, "not connected> not connected> 127.0.0.1:{a}> OK\n127.0.0.1:{a}[2]> OK\n127.0.0.1:{a}[2](TX)> QUEUED\n" +
+	got := w.restorePlaceholders(cliResult{status, regexp.MustCompile(`summary: .+|\(\d+\.\d\ds\)\n`).ReplaceAllString(tty.String(), ""), stderr})
+	want := cliResult{0, "not connected> not connected> 127.0.0.1:{a}> OK\n127.0.0.1:{a}[2]> OK\n127.0.0.1:{a}[2](TX)> QUEUED\n" +
 		"127.0.0.1:{a}[2](TX)> 1) (integer) 1\n127.0.0.1:{a}[2]> \n  GET key\n  \n  since: 1.0.0\n  group: string\n\n" +
 		"127.0.0.1:{a}[2]> (error) WRONGPASS invalid username-password pair or user is disabled.\n127.0.0.1:{a}[2]> ",
 		strings.Repeat("Could not connect to Redis at 127.0.0.1:{dead}: Connection refused\n", 2)}
@@ -52,9 +52,9 @@ func TestNullDeviceIsNotATerminal(t *testing.T) {
 }
 
 func TestPushOnTerminal(t *testing.T) {
-	w := newWorld(t)
-	w.mocks(map[string]map[string]string{"a": {"ping": ">2\r\n$10\r\ninvalidate\r\n*2\r\n$1\r\nk\r\n$1\r\nl\r\n+PONG\r\n"}})
-	var tty terminal
+	w := newTestEnv(t)
+	w.startMocks(map[string]map[string]string{"a": {"ping": ">2\r\n$10\r\ninvalidate\r\n*2\r\n$1\r\nk\r\n$1\r\nl\r\n+PONG\r\n"}})
+	var tty fakeTerminal
 	if w.runWith("-p {a} ping", nil, &tty); tty.String() != "-> invalidate: 'k', 'l'\nPONG\n" {
 		t.Errorf("output = %q, want the invalidation of k and l, then PONG", tty.String())
 	}
@@ -62,34 +62,34 @@ func TestPushOnTerminal(t *testing.T) {
 
 // redis-cli 7.0 goes on in database 0 after a lost connection, and follows a circle of redirections for ever.
 func TestSaferThanRealCLI(t *testing.T) {
-	w := newWorld(t)
-	w.mocks(map[string]map[string]string{"a": {
-		"select 3": "+OK\r\n", "end": hangUp, "select 3; get k": "+three\r\n", "get circle": "-MOVED 1 127.0.0.1:{a}\r\n",
+	w := newTestEnv(t)
+	w.startMocks(map[string]map[string]string{"a": {
+		"select 3": "+OK\r\n", "end": hangUpMarker, "select 3; get k": "+three\r\n", "get circle": "-MOVED 1 127.0.0.1:{a}\r\n",
 	}})
-	w.expect(call{"-p {a}", "select 3\nend\nget k\n"}, result{0, "OK\nthree\n", "Error: Server closed the connection\n"})
-	w.expect(call{line: "-p {a} -c -e get circle"}, result{1, "", "MOVED 1 127.0.0.1:{a}\n"})
-	w.expect(call{line: "-p {a} -n x ping"}, result{1, "", "The option -n takes a number, not 'x'.\n"})
+	w.expect(cliCall{"-p {a}", "select 3\nend\nget k\n"}, cliResult{0, "OK\nthree\n", "Error: Server closed the connection\n"})
+	w.expect(cliCall{line: "-p {a} -c -e get circle"}, cliResult{1, "", "MOVED 1 127.0.0.1:{a}\n"})
+	w.expect(cliCall{line: "-p {a} -n x ping"}, cliResult{1, "", "The option -n takes a number, not 'x'.\n"})
 }
 
 func TestUnixSocket(t *testing.T) {
-	w := newWorld(t)
-	w.node("a", "--unixsocket {dir}/s")
-	w.expect(call{line: "-s {dir}/s ping"}, result{0, "PONG\n", ""})
+	w := newTestEnv(t)
+	w.startNode("a", "--unixsocket {dir}/s")
+	w.expect(cliCall{line: "-s {dir}/s ping"}, cliResult{0, "PONG\n", ""})
 }
 
 func TestLargeInputAndReply(t *testing.T) {
-	w := newWorld(t)
-	w.node("a", "")
-	w.expect(call{"-p {a} --pipe", strings.Repeat("rpush l item\r\n", 20000)},
-		result{0, "All data transferred. Waiting for the last reply...\nLast reply received from server.\nerrors: 0, replies: 20000\n", ""})
-	if got := w.run(call{line: "-p {a} lrange l 0 -1"}); got.stdout != strings.Repeat("item\n", 20000) {
+	w := newTestEnv(t)
+	w.startNode("a", "")
+	w.expect(cliCall{"-p {a} --pipe", strings.Repeat("rpush l item\r\n", 20000)},
+		cliResult{0, "All data transferred. Waiting for the last reply...\nLast reply received from server.\nerrors: 0, replies: 20000\n", ""})
+	if got := w.run(cliCall{line: "-p {a} lrange l 0 -1"}); got.stdout != strings.Repeat("item\n", 20000) {
 		t.Errorf("%d bytes, %s", len(got.stdout), got.stderr)
 	}
 }
 
 func TestBrokenStreams(t *testing.T) {
-	w := newWorld(t)
-	w.node("a", "")
+	w := newTestEnv(t)
+	w.startNode("a", "")
 	status, stderr := w.runWith("-p {a} --pipe", iotest.ErrReader(errors.New("gone")), io.Discard)
 	if status != 1 || stderr != "Error reading from stdin: Gone\n" {
 		t.Errorf("stdin fails: %d, %q", status, stderr)
@@ -108,27 +108,27 @@ func TestBrokenStreams(t *testing.T) {
 }
 
 func TestUnsupportedIsRefused(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	for line, what := range map[string]string{
 		"--bigkeys": "the option --bigkeys", "--rdb x": "the option --rdb", "--cluster fix x": "--cluster fix",
 		"--cluster check x --cluster-timeout 1": "the option --cluster-timeout", "sync": "the replication stream that follows SYNC",
 	} {
-		w.expect(call{line: line}, result{1, "", unsupported(what).Error() + "\n"})
+		w.expect(cliCall{line: line}, cliResult{1, "", unsupportedError(what).Error() + "\n"})
 	}
 	for _, line := range []string{"--help", "-h"} {
-		w.expect(call{line: line}, result{0, "redis-cli 7.4.1\n" + usage, ""})
+		w.expect(cliCall{line: line}, cliResult{0, "redis-cli 7.4.1\n" + usage, ""})
 	}
-	w.expect(call{line: "--cluster help"}, result{1, clusterUsage, ""})
+	w.expect(cliCall{line: "--cluster help"}, cliResult{1, clusterUsage, ""})
 }
 
 // Each option in the help of the real redis-cli is either in ours or refused.
 func TestEveryOptionIsKnown(t *testing.T) {
 	testset.Peer(t, "redis-cli")
-	w := newWorld(t)
-	if got := w.runReal(call{line: "--version"}).stdout; !strings.HasPrefix(got, "redis-cli 7.") {
+	w := newTestEnv(t)
+	if got := w.runReal(cliCall{line: "--version"}).stdout; !strings.HasPrefix(got, "redis-cli 7.") {
 		t.Skipf("the options are those of Redis 7, not of %s", got)
 	}
-	help := w.runReal(call{line: "--help"}).stdout + w.runReal(call{line: "--cluster help"}).stdout
+	help := w.runReal(cliCall{line: "--help"}).stdout + w.runReal(cliCall{line: "--cluster help"}).stdout
 	found := regexp.MustCompile(`(?m)^ +(--?\w[\w-]*)`).FindAllStringSubmatch(help, -1)
 	if len(found) < 70 {
 		t.Fatalf("only %d options in\n%s", len(found), help)
@@ -145,9 +145,9 @@ func TestEveryOptionIsKnown(t *testing.T) {
 
 // The results are those of redis-cli 7.4.1.
 func TestOptionsAfterRedis70(t *testing.T) {
-	w := newWorld(t)
-	w.node("a", "")
-	for line, want := range map[string]result{
+	w := newTestEnv(t)
+	w.startNode("a", "")
+	for line, want := range map[string]cliResult{
 		"-p {a} -t 60.5 -4 ping":        {0, "PONG\n", ""},
 		"-p {a} -6 ping":                {0, "PONG\n", ""},
 		"-p {a} --scan --count 5":       {0, "", ""},
@@ -157,6 +157,6 @@ func TestOptionsAfterRedis70(t *testing.T) {
 		"-p {a} -t 0.000000001 ping":    {1, "", "Could not connect to Redis at 127.0.0.1:{a}: Connection timed out\n"},
 		"REDISLAB_SPEAKS=7.2 --version": {0, "redis-cli 7.2.6\n", ""},
 	} {
-		w.expect(call{line: line}, want)
+		w.expect(cliCall{line: line}, want)
 	}
 }

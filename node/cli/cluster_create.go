@@ -11,18 +11,18 @@ import (
 )
 
 const (
-	minMasters  = 3
-	joinTimeout = 2 * time.Minute // for each thing that new nodes must learn from each other
-	joinPoll    = 50 * time.Millisecond
+	minMasters       = 3
+	joinTimeout      = 2 * time.Minute // for each thing that new nodes must learn from each other
+	joinPollInterval = 50 * time.Millisecond
 )
 
 // create makes a cluster of empty nodes. It returns when all of them serve it, so the next line of a script can use the cluster.
-func (m *manager) create() error {
+func (m *clusterManager) create() error {
 	replicas := m.cluster.replicas
 	if replicas < 0 || replicas > 1<<16 {
 		return fmt.Errorf("A master cannot have %d replicas.", replicas)
 	}
-	nodes, err := m.openEmpty()
+	nodes, err := m.connectEmptyNodes()
 	if err != nil {
 		return err
 	}
@@ -31,25 +31,25 @@ func (m *manager) create() error {
 			"*** This is not possible with %d nodes and %d replicas per node.\n*** At least %d nodes are required.",
 			minMasters, len(nodes), replicas, minMasters*(replicas+1))
 	}
-	p := m.propose(nodes)
-	if !m.confirmed() {
+	p := m.proposePlan(nodes)
+	if !m.askConfirmation() {
 		return nil
 	}
 	if err := m.assignAndMeet(nodes, p); err != nil {
 		return err
 	}
-	if err := m.join(nodes, p); err != nil {
+	if err := m.joinNodes(nodes, p); err != nil {
 		return err
 	}
-	if nodes, err = m.discover(nodes[0].at); err != nil {
+	if nodes, err = m.discoverNodes(nodes[0].addr); err != nil {
 		return err
 	}
 	return m.check(nodes)
 }
 
-// openEmpty connects to the nodes on the command line, and checks that they are new.
-func (m *manager) openEmpty() (nodes []*member, err error) {
-	for _, word := range m.words {
+// connectEmptyNodes connects to the nodes on the command line, and checks that they are new.
+func (m *clusterManager) connectEmptyNodes() (nodes []*clusterMember, err error) {
+	for _, word := range m.positionalArgs {
 		at, _, ok := parseNodeAddress(word)
 		if !ok {
 			return nil, errors.New("Invalid address format: " + word)
@@ -62,53 +62,53 @@ func (m *manager) openEmpty() (nodes []*member, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if size.Int > 0 || len(n.known) != 1 {
+		if size.Int > 0 || len(n.knownNodes) != 1 {
 			return nil, m.fail("[ERR] Node %s is not empty. Either the node already knows other nodes (check with CLUSTER NODES) or contains some key in database 0.", at)
 		}
-		if i := slices.IndexFunc(nodes, func(o *member) bool { return o.id == n.id }); i >= 0 {
-			return nil, m.fail("[ERR] %s and %s are the same node.", nodes[i].at, at)
+		if i := slices.IndexFunc(nodes, func(o *clusterMember) bool { return o.id == n.id }); i >= 0 {
+			return nil, m.fail("[ERR] %s and %s are the same node.", nodes[i].addr, at)
 		}
 		nodes = append(nodes, n)
 	}
 	return nodes, nil
 }
 
-// propose makes a plan and prints it.
-func (m *manager) propose(nodes []*member) plan {
+// proposePlan makes a plan and prints it.
+func (m *clusterManager) proposePlan(nodes []*clusterMember) clusterPlan {
 	p := newPlan(nodes, m.cluster.replicas)
-	m.printColored(heading, ">>> Performing hash slots allocation on %d nodes...", len(nodes))
+	m.printColored(colorHeading, ">>> Performing hash slots allocation on %d nodes...", len(nodes))
 	for i, r := range p.slots {
-		m.printColored(plain, "Master[%d] -> Slots %d - %d", i, r.First, r.Last)
+		m.printColored(colorPlain, "Master[%d] -> Slots %d - %d", i, r.First, r.Last)
 		p.masters[i].slots.Add(r.First, r.Last)
 	}
 	for i, r := range p.replicas {
-		if i == p.regular {
-			m.printColored(plain, "Adding extra replicas...")
+		if i == p.requestedReplicas {
+			m.printColored(colorPlain, "Adding extra replicas...")
 		}
-		m.printColored(plain, "Adding replica %s to %s", r.replica.at, r.master.at)
+		m.printColored(colorPlain, "Adding replica %s to %s", r.replica.addr, r.master.addr)
 	}
-	if p.cost() > 0 {
-		m.printColored(heading, ">>> Trying to optimize slaves allocation for anti-affinity")
-		switch cost := p.spread(); {
+	if p.antiAffinityCost() > 0 {
+		m.printColored(colorHeading, ">>> Trying to optimize slaves allocation for anti-affinity")
+		switch cost := p.optimizeAntiAffinity(); {
 		case cost == 0:
-			m.printColored(good, "[OK] Perfect anti-affinity obtained!")
-		case cost >= withMaster:
-			m.printColored(warning, "[WARNING] Some slaves are in the same host as their master")
+			m.printColored(colorOK, "[OK] Perfect anti-affinity obtained!")
+		case cost >= sameHostPenalty:
+			m.printColored(colorWarning, "[WARNING] Some slaves are in the same host as their master")
 		default:
-			m.printColored(warning, "[WARNING] Some slaves of the same master are in the same host")
+			m.printColored(colorWarning, "[WARNING] Some slaves of the same master are in the same host")
 		}
 	}
 	for _, n := range nodes {
-		if i := slices.IndexFunc(p.replicas, func(r pairing) bool { return r.replica == n }); i >= 0 {
-			m.printColored(plain, "S: %s %s\n   replicates %s", n.id, n.at, p.replicas[i].master.id)
+		if i := slices.IndexFunc(p.replicas, func(r replicaAssignment) bool { return r.replica == n }); i >= 0 {
+			m.printColored(colorPlain, "S: %s %s\n   replicates %s", n.id, n.addr, p.replicas[i].master.id)
 		} else {
-			m.showMember(n)
+			m.printMember(n)
 		}
 	}
 	return p
 }
 
-func (m *manager) confirmed() bool {
+func (m *clusterManager) askConfirmation() bool {
 	if m.cluster.yes {
 		return true
 	}
@@ -118,7 +118,7 @@ func (m *manager) confirmed() bool {
 }
 
 // assignAndMeet gives the nodes their slots and epochs, and makes each of them meet the first one.
-func (m *manager) assignAndMeet(nodes []*member, p plan) error {
+func (m *clusterManager) assignAndMeet(nodes []*clusterMember, p clusterPlan) error {
 	for i, r := range p.slots {
 		args := []string{"CLUSTER", "ADDSLOTS"} // servers before 7.0 have no ADDSLOTSRANGE
 		for s := r.First; s <= r.Last; s++ {
@@ -128,15 +128,15 @@ func (m *manager) assignAndMeet(nodes []*member, p plan) error {
 			return err
 		}
 	}
-	m.printColored(heading, ">>> Nodes configuration updated")
-	m.printColored(heading, ">>> Assign a different config epoch to each node")
+	m.printColored(colorHeading, ">>> Nodes configuration updated")
+	m.printColored(colorHeading, ">>> Assign a different config epoch to each node")
 	for i, n := range nodes {
 		// A node that was reset refuses this, because it has kept its epoch. The cluster resolves equal epochs by itself.
 		if _, err := n.conn.do("CLUSTER", "SET-CONFIG-EPOCH", strconv.Itoa(i+1)); err != nil {
-			return fmt.Errorf("Node %s: %w", n.at, err)
+			return fmt.Errorf("Node %s: %w", n.addr, err)
 		}
 	}
-	m.printColored(heading, ">>> Sending CLUSTER MEET messages to join the cluster")
+	m.printColored(colorHeading, ">>> Sending CLUSTER MEET messages to join the cluster")
 	ip, port, err := net.SplitHostPort(nodes[0].conn.RemoteAddr().String()) // MEET takes no host names
 	if err != nil {
 		return err
@@ -149,12 +149,12 @@ func (m *manager) assignAndMeet(nodes []*member, p plan) error {
 	return nil
 }
 
-// join waits until the nodes know each other, attaches the replicas, and waits until all nodes serve.
-func (m *manager) join(nodes []*member, p plan) error {
-	m.printColored(plain, "Waiting for the cluster to join")
-	err := m.await(nodes, "has not met all other nodes; check that they can reach each other's bus ports", func(n *member) (bool, error) {
-		err := m.refresh(n)
-		return len(n.known) == len(nodes) && !slices.ContainsFunc(n.known, func(e entry) bool { return e.has("handshake") }), err
+// joinNodes waits until the nodes know each other, attaches the replicas, and waits until all nodes serve.
+func (m *clusterManager) joinNodes(nodes []*clusterMember, p clusterPlan) error {
+	m.printColored(colorPlain, "Waiting for the cluster to join")
+	err := m.await(nodes, "has not met all other nodes; check that they can reach each other's bus ports", func(n *clusterMember) (bool, error) {
+		err := m.refreshView(n)
+		return len(n.knownNodes) == len(nodes) && !slices.ContainsFunc(n.knownNodes, func(e nodesLine) bool { return e.hasFlag("handshake") }), err
 	})
 	if err != nil {
 		return err
@@ -164,21 +164,21 @@ func (m *manager) join(nodes []*member, p plan) error {
 			return err
 		}
 	}
-	err = m.await(nodes, "does not report cluster_state:ok", func(n *member) (bool, error) {
+	err = m.await(nodes, "does not report cluster_state:ok", func(n *clusterMember) (bool, error) {
 		info, err := m.call(n, "CLUSTER", "INFO")
 		if err == nil {
-			err = m.refresh(n)
+			err = m.refreshView(n)
 		}
-		return strings.Contains(info.Text, "cluster_state:ok") && n.owners() == p.owners(), err
+		return strings.Contains(info.Text, "cluster_state:ok") && n.slotOwners() == p.slotOwners(), err
 	})
 	if err == nil {
-		m.printColored(plain, "")
+		m.printColored(colorPlain, "")
 	}
 	return err
 }
 
 // await waits until each node is ready, and prints a dot a second. problem describes a node that never is.
-func (m *manager) await(nodes []*member, problem string, ready func(*member) (bool, error)) error {
+func (m *clusterManager) await(nodes []*clusterMember, problem string, ready func(*clusterMember) (bool, error)) error {
 	start, dots := time.Now(), 0
 	for len(nodes) > 0 {
 		ok, err := ready(nodes[0])
@@ -190,12 +190,12 @@ func (m *manager) await(nodes []*member, problem string, ready func(*member) (bo
 			nodes = nodes[1:]
 			continue
 		case waited > joinTimeout:
-			return m.fail("\n[ERR] Node %s %s.", nodes[0].at, problem)
+			return m.fail("\n[ERR] Node %s %s.", nodes[0].addr, problem)
 		case dots < int(waited.Seconds()):
 			dots++
 			fmt.Fprint(m.stdout, ".")
 		}
-		time.Sleep(joinPoll)
+		time.Sleep(joinPollInterval)
 	}
 	return nil
 }

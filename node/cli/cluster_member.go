@@ -11,37 +11,37 @@ import (
 	"redislab/node/slot"
 )
 
-// member is a node of a cluster, with a connection to it.
-type member struct {
-	entry         // what it says of itself
-	at    address // where it was reached
-	conn  *conn
-	known []entry // all nodes that it knows, itself included
+// clusterMember is a node of a cluster, with a connection to it.
+type clusterMember struct {
+	nodesLine          // what it says of itself
+	addr       address // where it was reached
+	conn       *conn
+	knownNodes []nodesLine // all nodes that it knows, itself included
 }
 
-// entry is a line of CLUSTER NODES.
-type entry struct {
+// nodesLine is a line of CLUSTER NODES.
+type nodesLine struct {
 	id                   string
 	addr                 address
 	busPort              string
 	flags                []string
-	master               string // the master's ID; "" for a master
+	masterID             string // the master's ID; "" for a master
 	slots                slot.Set
 	migrating, importing []int
 }
 
-func (e *entry) has(flags ...string) bool {
+func (e *nodesLine) hasFlag(flags ...string) bool {
 	return slices.ContainsFunc(flags, func(f string) bool { return slices.Contains(e.flags, f) })
 }
 
 // open connects to a node, logs in and reads its view of the cluster.
-func (m *manager) open(at address) (*member, error) {
+func (m *clusterManager) open(at address) (*clusterMember, error) {
 	c, err := m.dial(at)
 	if err != nil {
 		return nil, err
 	}
-	m.opened = append(m.opened, c)
-	n := &member{at: at, conn: c}
+	m.openConns = append(m.openConns, c)
+	n := &clusterMember{addr: at, conn: c}
 	if m.password != nil {
 		if _, err := m.call(n, m.authCommand()...); err != nil {
 			return nil, err
@@ -56,46 +56,46 @@ func (m *manager) open(at address) (*member, error) {
 	case !strings.Contains(info.Text, "cluster_enabled:1"):
 		return nil, m.fail("[ERR] Node %s is not configured as a cluster node.", at)
 	}
-	return n, m.refresh(n)
+	return n, m.refreshView(n)
 }
 
 // call sends a command to a node. An error reply is an error.
-func (m *manager) call(n *member, args ...string) (resp.Value, error) {
+func (m *clusterManager) call(n *clusterMember, args ...string) (resp.Value, error) {
 	v, err := n.conn.do(args...)
 	if err != nil {
-		return v, fmt.Errorf("Node %s: %w", n.at, err)
+		return v, fmt.Errorf("Node %s: %w", n.addr, err)
 	}
 	if v.Err() != nil {
-		return v, m.fail("Node %s replied with error:\n%s", n.at, v.Text)
+		return v, m.fail("Node %s replied with error:\n%s", n.addr, v.Text)
 	}
 	return v, nil
 }
 
-// refresh reads a node's view of the cluster again.
-func (m *manager) refresh(n *member) error {
+// refreshView reads a node's view of the cluster again.
+func (m *clusterManager) refreshView(n *clusterMember) error {
 	v, err := m.call(n, "CLUSTER", "NODES")
 	if err != nil {
 		return err
 	}
-	n.known = nil
+	n.knownNodes = nil
 	for line := range strings.Lines(v.Raw()) {
-		e, err := parseEntry(line)
+		e, err := parseNodesLine(line)
 		if err != nil {
-			return m.fail("[ERR] Node %s has %s in CLUSTER NODES: %s", n.at, err, strings.TrimSpace(line))
+			return m.fail("[ERR] Node %s has %s in CLUSTER NODES: %s", n.addr, err, strings.TrimSpace(line))
 		}
-		if n.known = append(n.known, e); e.has("myself") {
-			n.entry = e
+		if n.knownNodes = append(n.knownNodes, e); e.hasFlag("myself") {
+			n.nodesLine = e
 		}
 	}
 	return nil
 }
 
-func parseEntry(line string) (entry, error) {
+func parseNodesLine(line string) (nodesLine, error) {
 	f := strings.Fields(line)
 	if len(f) < 8 {
-		return entry{}, errors.New("too few fields")
+		return nodesLine{}, errors.New("too few fields")
 	}
-	e := entry{id: f[0], flags: strings.Split(f[2], ","), master: strings.TrimPrefix(f[3], "-")}
+	e := nodesLine{id: f[0], flags: strings.Split(f[2], ","), masterID: strings.TrimPrefix(f[3], "-")}
 	e.addr, e.busPort, _ = parseNodeAddress(f[1])
 	for _, word := range f[8:] {
 		from, to, isRange := strings.Cut(strings.TrimPrefix(word, "["), "-") // 5, 0-5460, [5->-ID] or [5-<-ID]
@@ -120,10 +120,10 @@ func parseEntry(line string) (entry, error) {
 	return e, nil
 }
 
-// owners returns who has which slots in the node's view. Nodes that agree return the same text.
-func (n *member) owners() string {
+// slotOwners returns who has which slots in the node's view. Nodes that agree return the same text.
+func (n *clusterMember) slotOwners() string {
 	var lines []string
-	for _, e := range n.known {
+	for _, e := range n.knownNodes {
 		if e.slots.Len() > 0 {
 			lines = append(lines, e.id+" "+e.slots.String())
 		}
@@ -132,30 +132,30 @@ func (n *member) owners() string {
 	return strings.Join(lines, "\n")
 }
 
-// agree reports whether all nodes name the same owner for each slot.
-func agree(nodes []*member) bool {
-	first := nodes[0].owners()
-	return !slices.ContainsFunc(nodes[1:], func(n *member) bool { return n.owners() != first })
+// agreeOnSlotOwners reports whether all nodes name the same owner for each slot.
+func agreeOnSlotOwners(nodes []*clusterMember) bool {
+	first := nodes[0].slotOwners()
+	return !slices.ContainsFunc(nodes[1:], func(n *clusterMember) bool { return n.slotOwners() != first })
 }
 
-func countReplicas(nodes []*member, master *member) (count int) {
+func countReplicas(nodes []*clusterMember, master *clusterMember) (count int) {
 	for _, n := range nodes {
-		if n.master == master.id {
+		if n.masterID == master.id {
 			count++
 		}
 	}
 	return count
 }
 
-// showMember prints a node's role, address and slots.
-func (m *manager) showMember(n *member) {
-	if n.master != "" {
-		m.printColored(plain, "S: %s %s\n   slots: (0 slots) slave\n   replicates %s", n.id, n.at, n.master)
+// printMember prints a node's role, address and slots.
+func (m *clusterManager) printMember(n *clusterMember) {
+	if n.masterID != "" {
+		m.printColored(colorPlain, "S: %s %s\n   slots: (0 slots) slave\n   replicates %s", n.id, n.addr, n.masterID)
 		return
 	}
 	var ranges []string
 	for _, r := range n.slots.Ranges() {
 		ranges = append(ranges, "["+r.String()+"]")
 	}
-	m.printColored(plain, "M: %s %s\n   slots:%s (%d slots) master", n.id, n.at, strings.Join(ranges, ","), n.slots.Len())
+	m.printColored(colorPlain, "M: %s %s\n   slots:%s (%d slots) master", n.id, n.addr, strings.Join(ranges, ","), n.slots.Len())
 }

@@ -11,34 +11,34 @@ import (
 )
 
 // clusterNodes starts empty nodes {n0}, {n1} …, with the IDs {id0}, {id1} …, and returns their addresses at a host.
-func (w *world) clusterNodes(count int, host, directives string) (addrs []string) {
+func (w *testEnv) clusterNodes(count int, host, directives string) (addrs []string) {
 	for i := range count {
 		n := strconv.Itoa(i)
-		w.node("n"+n, fmt.Sprintf("--cluster-enabled yes --cluster-port %d %s", freeport.For(w.t), directives))
-		w.name("id"+n, strings.TrimSpace(w.run(call{line: "REDISCLI_AUTH=pw -p {n" + n + "} cluster myid"}).stdout))
+		w.startNode("n"+n, fmt.Sprintf("--cluster-enabled yes --cluster-port %d %s", freeport.For(w.t), directives))
+		w.definePlaceholder("id"+n, strings.TrimSpace(w.run(cliCall{line: "REDISCLI_AUTH=pw -p {n" + n + "} cluster myid"}).stdout))
 		addrs = append(addrs, host+":{n"+n+"}")
 	}
 	return addrs
 }
 
 func TestClusterProposalAsRealCLI(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	n := w.clusterNodes(7, "127.0.0.1", "")
-	w.node("plain", "")
-	w.node("locked", "--requirepass pw")
+	w.startNode("plain", "")
+	w.startNode("locked", "--requirepass pw")
 	w.compare(slices.Concat(
-		lines("--cluster", "foo", "create", "check", "check foo", "create "+n[0], "create foo "+n[0], "check 127.0.0.1:{dead}",
+		callsFromLines("--cluster", "foo", "create", "check", "check foo", "create "+n[0], "create foo "+n[0], "check 127.0.0.1:{dead}",
 			"check 127.0.0.1:{plain}", "info 127.0.0.1:{locked}", "info 127.0.0.1:{locked} -a no"),
-		lines("--cluster create "+strings.Join(n[:2], " "), "", "127.0.0.1:{dead}", "127.0.0.1:{plain}", n[2], n[2]+" --cluster-replicas 1",
+		callsFromLines("--cluster create "+strings.Join(n[:2], " "), "", "127.0.0.1:{dead}", "127.0.0.1:{plain}", n[2], n[2]+" --cluster-replicas 1",
 			strings.Join(n[2:5], " "), strings.Join(n[2:], " ")),
-		[]call{{"TERM=xterm --cluster create --cluster-replicas 0 localhost:{n3} localhost:{n4} " + strings.Join(n[:3], " "), "no\n"}},
+		[]cliCall{{"TERM=xterm --cluster create --cluster-replicas 0 localhost:{n3} localhost:{n4} " + strings.Join(n[:3], " "), "no\n"}},
 	))
-	w.expect(call{line: "--cluster create " + n[0] + " localhost:{n0}"}, result{1, "[ERR] 127.0.0.1:{n0} and localhost:{n0} are the same node.\n", ""})
-	w.expect(call{line: "--cluster create --cluster-replicas -1 " + n[0] + " " + n[1]}, result{1, "", "A master cannot have -1 replicas.\n"})
+	w.expect(cliCall{line: "--cluster create " + n[0] + " localhost:{n0}"}, cliResult{1, "[ERR] 127.0.0.1:{n0} and localhost:{n0} are the same node.\n", ""})
+	w.expect(cliCall{line: "--cluster create --cluster-replicas -1 " + n[0] + " " + n[1]}, cliResult{1, "", "A master cannot have -1 replicas.\n"})
 }
 
 func TestClusterCheckAsRealCLI(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	view := func(self string, rows ...string) map[string]string {
 		var text string
 		for _, row := range rows { // the letter that makes the ID, the port's name, the master's letter, and the slots
@@ -58,31 +58,31 @@ func TestClusterCheckAsRealCLI(t *testing.T) {
 	}
 	whole := []string{"a a - 0-99 101", "c c a", "b b - 100 102-16383"}
 	open := "[5->-" + strings.Repeat("e", 40) + "]"
-	w.mocks(map[string]map[string]string{
+	w.startMocks(map[string]map[string]string{
 		"a": view("a", whole...), "b": view("b", whole...), "c": view("c", whole...),
 		"d": view("d", "d d - 0-9 "+open, "e e - 10", "1 dead - 11-16383", "f f 1"),
 		"e": view("e", "e e - 10 [5-<-"+strings.Repeat("d", 40)+"]"), "f": view("f", "f f 1"),
 		"odd": view("a", "a odd - 16384"),
 	})
 	w.compare(slices.Concat(
-		lines("--cluster", "check 127.0.0.1:{a}", "check localhost {c}", "info 127.0.0.1:{b}", "check 127.0.0.1:{d}", "info 127.0.0.1:{d}"),
-		lines("TERM=xterm-256color --cluster check", "127.0.0.1:{a}", "127.0.0.1:{d}"),
+		callsFromLines("--cluster", "check 127.0.0.1:{a}", "check localhost {c}", "info 127.0.0.1:{b}", "check 127.0.0.1:{d}", "info 127.0.0.1:{d}"),
+		callsFromLines("TERM=xterm-256color --cluster check", "127.0.0.1:{a}", "127.0.0.1:{d}"),
 	))
-	if got := w.run(call{line: "--cluster check 127.0.0.1:{odd}"}); got.status != 1 || !strings.Contains(got.stdout, "an invalid slot") {
+	if got := w.run(cliCall{line: "--cluster check 127.0.0.1:{odd}"}); got.status != 1 || !strings.Contains(got.stdout, "an invalid slot") {
 		t.Errorf("got %v, want status 1 and a report of an invalid slot", got)
 	}
 }
 
 func TestClusterCreate(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	n := w.clusterNodes(6, "localhost", "--requirepass pw --masterauth pw")
-	create := call{line: "REDISCLI_AUTH=pw --cluster create " + strings.Join(n, " ") + " --cluster-replicas 1 --cluster-yes"}
+	create := cliCall{line: "REDISCLI_AUTH=pw --cluster create " + strings.Join(n, " ") + " --cluster-replicas 1 --cluster-yes"}
 	got := w.run(create)
 	if got.status != 0 || strings.Count(got.stdout, "1 additional replica(s)") != 3 || !strings.HasSuffix(got.stdout, "[OK] All 16384 slots covered.\n") {
 		t.Fatalf("got %v, want status 0, three replicas and all slots covered", got)
 	}
 	for i := range n { // at once, and through every node
-		w.expect(call{line: fmt.Sprintf("REDISCLI_AUTH=pw -p {n%d} -c incr foo", i)}, result{0, fmt.Sprintln(i + 1), ""})
+		w.expect(cliCall{line: fmt.Sprintf("REDISCLI_AUTH=pw -p {n%d} -c incr foo", i)}, cliResult{0, fmt.Sprintln(i + 1), ""})
 	}
 	if got := w.run(create); got.status != 1 || !strings.HasPrefix(got.stdout, "[ERR] Node localhost:{n0} is not empty.") {
 		t.Errorf("a second time: %s", got)
@@ -95,24 +95,24 @@ func TestPlanKeepsShardsApart(t *testing.T) {
 		replicas int
 		cost     int
 	}{
-		{"abcdef", 1, 0}, {"aabbcc", 1, 0}, {"aaabbb", 1, 0}, {"aaabbbccc", 2, 0}, {"abcabcabcabc", 3, 3}, {"aabbccd", 1, 0}, {"aaaabb", 1, withMaster},
+		{"abcdef", 1, 0}, {"aabbcc", 1, 0}, {"aaabbb", 1, 0}, {"aaabbbccc", 2, 0}, {"abcabcabcabc", 3, 3}, {"aabbccd", 1, 0}, {"aaaabb", 1, sameHostPenalty},
 	} {
-		var nodes []*member
+		var nodes []*clusterMember
 		for i, host := range c.hosts {
-			nodes = append(nodes, &member{at: address{host: string(host), port: i}})
+			nodes = append(nodes, &clusterMember{addr: address{host: string(host), port: i}})
 		}
 		p := newPlan(nodes, c.replicas)
-		if cost := p.spread(); cost != c.cost {
+		if cost := p.optimizeAntiAffinity(); cost != c.cost {
 			t.Errorf("%s: cost %d, want %d", c.hosts, cost, c.cost)
 		}
-		placed, count := map[*member]bool{}, map[*member]int{}
+		placed, count := map[*clusterMember]bool{}, map[*clusterMember]int{}
 		for _, r := range p.replicas {
 			placed[r.replica] = true
 			count[r.master]++
 		}
 		for _, m := range p.masters {
 			if placed[m] || count[m] < c.replicas {
-				t.Errorf("%s: the master %s has %d replicas", c.hosts, m.at, count[m])
+				t.Errorf("%s: the master %s has %d replicas", c.hosts, m.addr, count[m])
 			}
 			placed[m] = true
 		}

@@ -54,10 +54,10 @@ func (a address) endpoint() (network, addr string) {
 // conn is a connection to a server. Unlike resp.ReadValue, it takes replies with any number of items.
 type conn struct {
 	net.Conn
-	parser      resp.Parser
-	buf         []byte
-	used        int          // bytes of buf that were returned as replies
-	readTimeout atomic.Int64 // how long the server may be silent, as a time.Duration; 0 means for ever
+	parser        resp.Parser
+	buf           []byte
+	consumedBytes int          // bytes of buf that were returned as replies
+	readTimeout   atomic.Int64 // how long the server may be silent, as a time.Duration; 0 means for ever
 }
 
 // dial connects to a server, without logging in.
@@ -66,7 +66,7 @@ func (o *options) dial(a address) (*conn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("Could not connect to Redis at %s: %w", a, syserr.Plain(err))
 	}
-	if !o.tls.on {
+	if !o.tls.enabled {
 		return &conn{Conn: c}, nil
 	}
 	config, err := o.tls.config()
@@ -77,7 +77,7 @@ func (o *options) dial(a address) (*conn, error) {
 	inner := tls.Client(c, config)
 	if err := inner.Handshake(); err != nil {
 		_ = c.Close() // the handshake's error says more
-		return nil, fmt.Errorf("Could not connect to Redis at %s: SSL_connect failed: %w", a, syserr.Say(err, reason(err)))
+		return nil, fmt.Errorf("Could not connect to Redis at %s: SSL_connect failed: %w", a, syserr.Say(err, errorReason(err)))
 	}
 	return &conn{Conn: inner}, nil
 }
@@ -119,11 +119,11 @@ func (c *conn) send(args []string) error {
 // receive waits for the next reply.
 func (c *conn) receive() (resp.Value, error) {
 	for {
-		v, used, err := c.parser.Next(c.buf[c.used:])
+		v, used, err := c.parser.Next(c.buf[c.consumedBytes:])
 		if err != nil {
 			return v, fmt.Errorf("Error: %w", err)
 		}
-		if c.used += used; used > 0 {
+		if c.consumedBytes += used; used > 0 {
 			return v, nil
 		}
 		if err := c.fill(); err != nil {
@@ -134,8 +134,8 @@ func (c *conn) receive() (resp.Value, error) {
 
 // fill reads more bytes into buf.
 func (c *conn) fill() error {
-	if c.used > 0 {
-		c.buf, c.used = c.buf[:copy(c.buf, c.buf[c.used:])], 0
+	if c.consumedBytes > 0 {
+		c.buf, c.consumedBytes = c.buf[:copy(c.buf, c.buf[c.consumedBytes:])], 0
 	}
 	c.buf = slices.Grow(c.buf, 16<<10)
 	if d := c.readTimeout.Load(); d > 0 {
@@ -159,7 +159,7 @@ func connError(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return syserr.Say(err, "Error: Server closed the connection")
 	}
-	return syserr.Say(err, "Error: "+reason(err))
+	return syserr.Say(err, "Error: "+errorReason(err))
 }
 
 // closedByServer reports whether err means that the other side has ended the connection.
@@ -167,9 +167,9 @@ func closedByServer(err error) bool {
 	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || syserr.Is(err, syscall.ECONNRESET)
 }
 
-// reason returns the words of OpenSSL, without its codes, or those of the operating system.
-func reason(err error) string {
-	text := secure.Reason(err)
+// errorReason returns the words of OpenSSL, without its codes, or those of the operating system.
+func errorReason(err error) string {
+	text := secure.OpenSSLReason(err)
 	if _, words, ok := strings.Cut(text, "SSL routines::"); ok {
 		return words
 	}

@@ -11,23 +11,23 @@ import (
 
 // connect opens a new connection and prepares it as the options say. If the server refuses a step, connect returns that error, but the
 // connection stays open: redis-cli sends the command all the same.
-func (p *program) connect() (err error) {
+func (p *cliSession) connect() (err error) {
 	p.disconnect()
 	if p.conn, err = p.dial(p.server); err != nil {
 		return err
 	}
 	if p.password != nil {
-		if err := p.prepare("AUTH", p.authCommand()...); err != nil {
+		if err := p.sendSetupCommand("AUTH", p.authCommand()...); err != nil {
 			return err
 		}
 	}
 	if err := p.selectDB(); err != nil || !p.resp3 {
 		return err
 	}
-	return p.prepare("HELLO 3", "HELLO", "3")
+	return p.sendSetupCommand("HELLO 3", "HELLO", "3")
 }
 
-func (p *program) disconnect() {
+func (p *cliSession) disconnect() {
 	if p.conn != nil {
 		_ = p.conn.Close() // the connection is given up, so an error doesn't matter
 		p.conn = nil
@@ -43,16 +43,16 @@ func (o *options) authCommand() []string {
 }
 
 // selectDB selects the database that is wanted, unless the connection has it already.
-func (p *program) selectDB() error {
+func (p *cliSession) selectDB() error {
 	if p.db == p.state.DB {
 		return nil
 	}
 	db := strconv.Itoa(p.db)
-	return p.prepare("SELECT "+db, "SELECT", db)
+	return p.sendSetupCommand("SELECT "+db, "SELECT", db)
 }
 
-// prepare sends a command whose reply is not printed. step names it in the error.
-func (p *program) prepare(step string, args ...string) error {
+// sendSetupCommand sends a command whose reply is not printed. step names it in the error.
+func (p *cliSession) sendSetupCommand(step string, args ...string) error {
 	v, err := p.conn.do(args...)
 	if err != nil {
 		p.disconnect()
@@ -66,7 +66,7 @@ func (p *program) prepare(step string, args ...string) error {
 }
 
 // trackState records what a command has changed. The database that it leaves selected is also the one for the next connection.
-func (p *program) trackState(args []string, reply resp.Value) {
+func (p *cliSession) trackState(args []string, reply resp.Value) {
 	before := p.state.Committed()
 	p.state.Note(args, reply)
 	name, ok := strings.ToLower(args[0]), reply.Err() == nil
@@ -74,6 +74,6 @@ func (p *program) trackState(args []string, reply resp.Value) {
 		p.db = now
 	}
 	if ok && name == "auth" { // the server may have refused -n before
-		p.report(p.selectDB())
+		p.printError(p.selectDB())
 	}
 }

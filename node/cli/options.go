@@ -20,24 +20,24 @@ type options struct {
 	connectTimeout time.Duration // 0 leaves it to the system
 	ipv4, ipv6     bool          // preferred among the addresses of a name
 
-	repeat        int // for ever if negative
-	interval      time.Duration
-	follow        bool // -c
-	failOnError   bool // -e
-	lastFromStdin bool // -x
-	format        format
-	delimiter     string
-	noWarning     bool
-	warn          bool // about a password on the command line
+	repeat            int // for ever if negative
+	interval          time.Duration
+	clusterMode       bool // -c
+	failOnError       bool // -e
+	lastFromStdin     bool // -x
+	format            outputFormat
+	delimiter         string
+	noWarning         bool
+	warnAboutPassword bool // about a password on the command line
 
 	pipe, scan bool
 	pattern    *string
-	count      string // for SCAN
-	script     string
+	scanCount  string // for SCAN
+	evalFile   string
 	cluster    clusterOptions
 
-	answer string   // to --help or --version; nothing else is done
-	words  []string // what is not an option
+	helpOrVersionText string   // to --help or --version; nothing else is done
+	positionalArgs    []string // what is not an option
 }
 
 type clusterOptions struct {
@@ -48,29 +48,29 @@ type clusterOptions struct {
 
 // parseOptions reads the arguments. Options end at the first other word, except after --cluster.
 func parseOptions(args []string, getenv func(string) string, terminal bool) (options, error) {
-	o := options{server: address{host: "127.0.0.1", port: 6379}, repeat: 1, delimiter: "\n", format: raw}
+	o := options{server: address{host: "127.0.0.1", port: 6379}, repeat: 1, delimiter: "\n", format: formatRaw}
 	if terminal {
-		o.format = formatted
+		o.format = formatStandard
 	}
 	for len(args) > 0 {
 		name, last := args[0], len(args) == 1
 		switch {
 		case !strings.HasPrefix(name, "-") && o.cluster.command == "":
-			o.words = args
-			return o, o.finish(getenv)
+			o.positionalArgs = args
+			return o, o.validateAndApplyEnv(getenv)
 		case !strings.HasPrefix(name, "-"):
-			o.words = append(o.words, name)
+			o.positionalArgs = append(o.positionalArgs, name)
 		case name == "--help", name == "-h" && last:
-			return options{answer: versionLine(getenv) + usage}, nil
+			return options{helpOrVersionText: versionLine(getenv) + usage}, nil
 		case name == "--version", name == "-v":
-			return options{answer: versionLine(getenv)}, nil
+			return options{helpOrVersionText: versionLine(getenv)}, nil
 		case name == "--cluster" && last:
 			return o, errors.New(versionLine(getenv) + strings.TrimSuffix(usage, "\n"))
 		case isUnsupported(name):
-			return o, unsupported("the option " + name)
+			return o, unsupportedError("the option " + name)
 		case o.setFlag(name):
 		case last:
-			return o, unrecognized(name)
+			return o, unrecognizedOptionError(name)
 		default:
 			if err := o.setValue(name, args[1]); err != nil {
 				return o, err
@@ -79,18 +79,18 @@ func parseOptions(args []string, getenv func(string) string, terminal bool) (opt
 		}
 		args = args[1:]
 	}
-	return o, o.finish(getenv)
+	return o, o.validateAndApplyEnv(getenv)
 }
 
 // setFlag sets an option that takes no value, and reports whether name is one.
 func (o *options) setFlag(name string) bool {
-	if f, ok := map[string]format{"--raw": raw, "--no-raw": formatted, "--csv": csv}[name]; ok {
+	if f, ok := map[string]outputFormat{"--raw": formatRaw, "--no-raw": formatStandard, "--csv": formatCSV}[name]; ok {
 		o.format = f
 		return true
 	}
 	flag := map[string]*bool{
-		"-2": &o.resp2, "-3": &o.resp3, "-4": &o.ipv4, "-6": &o.ipv6, "-c": &o.follow, "-e": &o.failOnError, "-x": &o.lastFromStdin,
-		"--no-auth-warning": &o.noWarning, "--tls": &o.tls.on, "--insecure": &o.tls.insecure,
+		"-2": &o.resp2, "-3": &o.resp3, "-4": &o.ipv4, "-6": &o.ipv6, "-c": &o.clusterMode, "-e": &o.failOnError, "-x": &o.lastFromStdin,
+		"--no-auth-warning": &o.noWarning, "--tls": &o.tls.enabled, "--insecure": &o.tls.insecure,
 		"--pipe": &o.pipe, "--scan": &o.scan, "--cluster-yes": &o.cluster.yes,
 	}[name]
 	if flag != nil {
@@ -102,13 +102,13 @@ func (o *options) setFlag(name string) bool {
 // setValue sets an option that takes a value.
 func (o *options) setValue(name, value string) (err error) {
 	text := map[string]*string{
-		"-h": &o.server.host, "-s": &o.server.socket, "-d": &o.delimiter, "--eval": &o.script, "--cluster": &o.cluster.command,
-		"--cacert": &o.tls.authority, "--cert": &o.tls.cert, "--key": &o.tls.key, "--sni": &o.tls.serverName, "--count": &o.count,
+		"-h": &o.server.host, "-s": &o.server.socket, "-d": &o.delimiter, "--eval": &o.evalFile, "--cluster": &o.cluster.command,
+		"--cacert": &o.tls.caFile, "--cert": &o.tls.cert, "--key": &o.tls.key, "--sni": &o.tls.serverName, "--count": &o.scanCount,
 	}[name]
 	number := map[string]*int{"-p": &o.server.port, "-n": &o.db, "-r": &o.repeat, "--cluster-replicas": &o.cluster.replicas}[name]
 	switch {
 	case value == "" && (name == "--eval" || name == "--cluster" || name == "-s"):
-		return unrecognized(name)
+		return unrecognizedOptionError(name)
 	case text != nil:
 		*text = value
 	case number != nil:
@@ -132,7 +132,7 @@ func (o *options) setValue(name, value string) (err error) {
 	case name == "-u":
 		return o.setURI(value)
 	default:
-		return unrecognized(name)
+		return unrecognizedOptionError(name)
 	}
 	if err != nil {
 		return fmt.Errorf("The option %s takes a number, not '%s'.", name, value)
@@ -147,7 +147,7 @@ func (o *options) setURI(uri string) (err error) {
 	if !found || !secure && !strings.EqualFold(scheme, "redis") {
 		return errors.New("Invalid URI scheme")
 	}
-	o.tls.on = o.tls.on || secure
+	o.tls.enabled = o.tls.enabled || secure
 	if login, after, found := strings.Cut(rest, "@"); found {
 		rest = after
 		if user, password, found := strings.Cut(login, ":"); found {
@@ -182,17 +182,17 @@ func unescape(text string) (*string, error) {
 	return &text, nil
 }
 
-// finish checks that the options fit together, and adds the environment.
-func (o *options) finish(getenv func(string) string) error {
+// validateAndApplyEnv checks that the options fit together, and adds the environment.
+func (o *options) validateAndApplyEnv(getenv func(string) string) error {
 	switch {
-	case o.follow && o.server.socket != "":
+	case o.clusterMode && o.server.socket != "":
 		return errors.New("Options -c and -s are mutually exclusive.")
 	case o.resp2 && o.resp3:
 		return errors.New("Options -2 and -3 are mutually exclusive.")
 	case o.ipv4 && o.ipv6:
 		return errors.New("Options -4 and -6 are mutually exclusive.")
 	}
-	o.warn = o.password != nil && !o.noWarning
+	o.warnAboutPassword = o.password != nil && !o.noWarning
 	if password := getenv("REDISCLI_AUTH"); password != "" && o.password == nil {
 		o.password = &password
 	}
@@ -201,12 +201,12 @@ func (o *options) finish(getenv func(string) string) error {
 	return nil
 }
 
-func unrecognized(name string) error {
+func unrecognizedOptionError(name string) error {
 	return fmt.Errorf("Unrecognized option or bad number of args for: '%s'", name)
 }
 
-// unsupported is the error for something that only the real redis-cli can do.
-func unsupported(what string) error {
+// unsupportedError is the error for something that only the real redis-cli can do.
+func unsupportedError(what string) error {
 	return fmt.Errorf("Redis Lab's redis-cli does not support %s. See --help, or use the redis-cli that comes with Redis.", what)
 }
 

@@ -22,51 +22,55 @@ import (
 	"redislab/node/testset"
 )
 
-// result is what a user sees of a run.
-type result struct {
+// cliResult is what a user sees of a run.
+type cliResult struct {
 	status         int
 	stdout, stderr string
 }
 
-func (r result) String() string {
+func (r cliResult) String() string {
 	return fmt.Sprintf("status %d stdout %q stderr %q", r.status, r.stdout, r.stderr)
 }
 
-// call is a run of redis-cli. Words at the front of line that look like NAME=VALUE are its environment.
-type call struct{ line, stdin string }
+// cliCall is a run of redis-cli. Words at the front of line that look like NAME=VALUE are its environment.
+type cliCall struct{ line, stdin string }
 
-// world is the servers and files of a test. Calls and results name them as {name}, because they differ between runs.
-type world struct {
-	t     *testing.T
-	names []string // each name followed by its value
+// testEnv is the servers and files of a test. Calls and results name them as {name}, because they differ between runs.
+type testEnv struct {
+	t            *testing.T
+	placeholders []string // each name followed by its value
 }
 
-// newWorld returns a world with the port {dead}, on which nobody listens, and the folder {dir}.
-func newWorld(t *testing.T) *world {
+// newTestEnv returns a world with the port {dead}, on which nobody listens, and the folder {dir}.
+func newTestEnv(t *testing.T) *testEnv {
 	t.Parallel()
-	w := &world{t: t}
-	w.name("dead", strconv.Itoa(freeport.For(t)))
-	w.name("dir", t.TempDir())
+	w := &testEnv{t: t}
+	w.definePlaceholder("dead", strconv.Itoa(freeport.For(t)))
+	w.definePlaceholder("dir", t.TempDir())
 	return w
 }
 
-func (w *world) name(name, value string) { w.names = append(w.names, "{"+name+"}", value) }
+func (w *testEnv) definePlaceholder(name, value string) {
+	w.placeholders = append(w.placeholders, "{"+name+"}", value)
+}
 
-func (w *world) expand(text string) string { return strings.NewReplacer(w.names...).Replace(text) }
+func (w *testEnv) expand(text string) string {
+	return strings.NewReplacer(w.placeholders...).Replace(text)
+}
 
-// abstract is the inverse of expand. It also drops the durations that a slow machine would add.
-func (w *world) abstract(r result) result {
-	back := slices.Clone(w.names)
+// restorePlaceholders is the inverse of expand. It also drops the durations that a slow machine would add.
+func (w *testEnv) restorePlaceholders(r cliResult) cliResult {
+	back := slices.Clone(w.placeholders)
 	slices.Reverse(back)
 	names := strings.NewReplacer(back...)
 	r.stdout = regexp.MustCompile(`(?m)^\(\d+\.\d\ds\)\n`).ReplaceAllString(r.stdout, "")
-	return result{r.status, names.Replace(r.stdout), names.Replace(r.stderr)}
+	return cliResult{r.status, names.Replace(r.stdout), names.Replace(r.stderr)}
 }
 
-// node starts a server, whose port gets the name.
-func (w *world) node(name, directives string) {
+// startNode starts a server, whose port gets the name.
+func (w *testEnv) startNode(name, directives string) {
 	w.t.Helper()
-	w.name(name, strconv.Itoa(freeport.For(w.t)))
+	w.definePlaceholder(name, strconv.Itoa(freeport.For(w.t)))
 	dir := w.t.TempDir()
 	args := append([]string{"--bind", "127.0.0.1", "--save", ""}, strings.Fields(w.expand("--port {"+name+"} "+directives))...)
 	n, err := node.Start(w.t.Context(), node.Config{Args: append(args, "--dir", dir, "--logfile", filepath.Join(dir, "log")), NoSync: true, ClusterAtOnce: true})
@@ -76,11 +80,11 @@ func (w *world) node(name, directives string) {
 	w.t.Cleanup(n.Kill)
 }
 
-// hangUp at the end of a mock's reply closes the connection.
-const hangUp = "<hang up>"
+// hangUpMarker at the end of a mock's reply closes the connection.
+const hangUpMarker = "<hang up>"
 
-// mocks starts servers that answer commands with fixed replies, in which they may name each other. "A; B" is the command B right after A.
-func (w *world) mocks(all map[string]map[string]string) {
+// startMocks starts servers that answer commands with fixed replies, in which they may name each other. "A; B" is the command B right after A.
+func (w *testEnv) startMocks(all map[string]map[string]string) {
 	w.t.Helper()
 	var running sync.WaitGroup
 	w.t.Cleanup(running.Wait)
@@ -92,19 +96,19 @@ func (w *world) mocks(all map[string]map[string]string) {
 		}
 		w.t.Cleanup(func() { _ = l.Close() })
 		listeners[name] = l
-		w.name(name, strconv.Itoa(l.Addr().(*net.TCPAddr).Port))
+		w.definePlaceholder(name, strconv.Itoa(l.Addr().(*net.TCPAddr).Port))
 	}
-	names := strings.NewReplacer(w.names...)
+	names := strings.NewReplacer(w.placeholders...)
 	for name, l := range listeners {
 		running.Go(func() {
 			for c, err := l.Accept(); err == nil; c, err = l.Accept() {
-				running.Go(func() { answer(c, all[name], names) })
+				running.Go(func() { serveMockReplies(c, all[name], names) })
 			}
 		})
 	}
 }
 
-func answer(c net.Conn, replies map[string]string, names *strings.Replacer) {
+func serveMockReplies(c net.Conn, replies map[string]string, names *strings.Replacer) {
 	defer c.Close()
 	for r, before := bufio.NewReader(c), ""; ; {
 		v, err := resp.ReadValue(r)
@@ -118,7 +122,7 @@ func answer(c net.Conn, replies map[string]string, names *strings.Replacer) {
 				reply = "-ERR not in the mock\r\n"
 			}
 		}
-		reply, last := strings.CutSuffix(names.Replace(reply), hangUp)
+		reply, last := strings.CutSuffix(names.Replace(reply), hangUpMarker)
 		if text, ok := strings.CutPrefix(reply, "text:"); ok {
 			reply = fmt.Sprintf("$%d\r\n%s\r\n", len(text), text)
 		}
@@ -129,8 +133,8 @@ func answer(c net.Conn, replies map[string]string, names *strings.Replacer) {
 	}
 }
 
-// split returns the environment and the arguments of a line. They begin with the dead port, so that no call reaches the default one.
-func (w *world) split(line string) (env, args []string) {
+// splitEnvAndArgs returns the environment and the arguments of a line. They begin with the dead port, so that no call reaches the default one.
+func (w *testEnv) splitEnvAndArgs(line string) (env, args []string) {
 	args, ok := resp.SplitArgs(line)
 	if !ok {
 		w.t.Fatalf("the quotes in %s are unbalanced", line)
@@ -145,8 +149,8 @@ func (w *world) split(line string) (env, args []string) {
 }
 
 // runWith calls Main with the given streams, and returns the status and stderr.
-func (w *world) runWith(line string, stdin io.Reader, stdout io.Writer) (int, string) {
-	env, args := w.split(line)
+func (w *testEnv) runWith(line string, stdin io.Reader, stdout io.Writer) (int, string) {
+	env, args := w.splitEnvAndArgs(line)
 	var stderr strings.Builder
 	status := Main(args, stdin, stdout, &stderr, func(name string) string {
 		for _, e := range env {
@@ -159,14 +163,14 @@ func (w *world) runWith(line string, stdin io.Reader, stdout io.Writer) (int, st
 	return status, stderr.String()
 }
 
-func (w *world) run(c call) result {
+func (w *testEnv) run(c cliCall) cliResult {
 	var stdout strings.Builder
 	status, stderr := w.runWith(c.line, strings.NewReader(w.expand(c.stdin)), &stdout)
-	return w.abstract(result{status, stdout.String(), stderr})
+	return w.restorePlaceholders(cliResult{status, stdout.String(), stderr})
 }
 
-func (w *world) runReal(c call) result {
-	env, args := w.split(c.line)
+func (w *testEnv) runReal(c cliCall) cliResult {
+	env, args := w.splitEnvAndArgs(c.line)
 	var stdout, stderr strings.Builder
 	cmd := exec.CommandContext(w.t.Context(), "redis-cli", args...)
 	cmd.Env = append(env, "PATH="+os.Getenv("PATH"))
@@ -174,12 +178,12 @@ func (w *world) runReal(c call) result {
 	if err := cmd.Run(); cmd.ProcessState == nil {
 		w.t.Fatal(err)
 	}
-	return w.abstract(result{cmd.ProcessState.ExitCode(), stdout.String(), stderr.String()})
+	return w.restorePlaceholders(cliResult{cmd.ProcessState.ExitCode(), stdout.String(), stderr.String()})
 }
 
 // compare checks that each call has the same result as with the real redis-cli or, where there is none, as in its recording. A call
 // must leave the servers fit for its repetition.
-func (w *world) compare(calls []call) {
+func (w *testEnv) compare(calls []cliCall) {
 	w.t.Helper()
 	rec := recording.Open(w.t)
 	if rec.Live() {
@@ -194,16 +198,16 @@ func (w *world) compare(calls []call) {
 	}
 }
 
-// lines returns a call without input for each of the lines, with prefix before it.
-func lines(prefix string, all ...string) (calls []call) {
+// callsFromLines returns a call without input for each of the lines, with prefix before it.
+func callsFromLines(prefix string, all ...string) (calls []cliCall) {
 	for _, line := range all {
-		calls = append(calls, call{line: prefix + " " + line})
+		calls = append(calls, cliCall{line: prefix + " " + line})
 	}
 	return calls
 }
 
 // expect checks the result of a call.
-func (w *world) expect(c call, want result) {
+func (w *testEnv) expect(c cliCall, want cliResult) {
 	w.t.Helper()
 	if got := w.run(c); got != want {
 		w.t.Errorf("%s < %q\n got %s\nwant %s", c.line, c.stdin, got, want)

@@ -11,17 +11,17 @@ import (
 )
 
 type tlsOptions struct {
-	on, insecure         bool
-	authority, cert, key string // files
-	serverName           string
+	enabled, insecure bool
+	caFile, cert, key string // files
+	serverName        string
 }
 
 // config reads the files. Like redis-cli, it checks who signed the server's certificate, but not the name in it.
 func (o tlsOptions) config() (*tls.Config, error) {
 	var roots *x509.CertPool // nil means the system's
-	if o.authority != "" {
+	if o.caFile != "" {
 		roots = x509.NewCertPool()
-		if text, err := os.ReadFile(o.authority); err != nil || !roots.AppendCertsFromPEM(text) {
+		if text, err := os.ReadFile(o.caFile); err != nil || !roots.AppendCertsFromPEM(text) {
 			return nil, errors.New("Invalid CA Certificate File/Directory")
 		}
 	}
@@ -35,7 +35,7 @@ func (o tlsOptions) config() (*tls.Config, error) {
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &own, nil },
 	}
 	if !o.insecure {
-		config.VerifyConnection = func(s tls.ConnectionState) error { return verify(s.PeerCertificates, roots) }
+		config.VerifyConnection = func(s tls.ConnectionState) error { return verifyCertificate(s.PeerCertificates, roots) }
 	}
 	return config, nil
 }
@@ -56,7 +56,7 @@ func (o tlsOptions) certificate() (tls.Certificate, error) {
 	return own, nil
 }
 
-func verify(chain []*x509.Certificate, roots *x509.CertPool) error {
+func verifyCertificate(chain []*x509.Certificate, roots *x509.CertPool) error {
 	opts := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool()}
 	for _, c := range chain[1:] {
 		opts.Intermediates.AddCert(c)

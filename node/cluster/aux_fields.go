@@ -22,9 +22,9 @@ const (
 	auxTLSPort = "tls-port"
 	auxTCPPort = "tcp-port"
 
-	// shardsVariable keeps shard IDs in the format of Redis 7.0, which would take Aux for a host name but skips an unknown variable. Its
+	// shardIDsVarName keeps shard IDs in the format of Redis 7.0, which would take Aux for a host name but skips an unknown variable. Its
 	// value is node=shard,node=shard … for the masters that are not in their first shard.
-	shardsVariable = "shardIds"
+	shardIDsVarName = "shardIds"
 )
 
 // appendAux appends the fields that have a value, each after a comma. They follow the host name, which may be empty.
@@ -35,7 +35,7 @@ func (n *NodeState) appendAux(b []byte, v version.Version) []byte {
 	x := &n.Aux
 	for _, f := range [...][2]string{{"client-ipv6", x.ClientIPv6}, {"client-ipv4", x.ClientIPv4}, {x.OtherName, strconv.Itoa(x.OtherPort)},
 		{"nodename", x.Name}, {"shard-id", x.Shard}} {
-		if f[0] != "" && safeWord(f[1]) != "" && validAux(f[1], v) {
+		if f[0] != "" && sanitizeForNodesConf(f[1]) != "" && validAux(f[1], v) {
 			b = append(b, ","+f[0]+"="+f[1]...)
 		}
 	}
@@ -56,14 +56,14 @@ func (x *Aux) load(fields string, v version.Version) bool {
 		case name == "shard-id":
 			x.Shard, ok = value, validID(value)
 		case name == "nodename":
-			x.Name = printable(value)
+			x.Name = printableOrEmpty(value)
 		case name == auxTLSPort || name == auxTCPPort:
 			x.OtherName, x.OtherPort = name, atoi(value)
 			ok = value != "" && len(value) <= 5 && x.OtherPort >= 0 && x.OtherPort <= 65535
 		case name == "client-ipv4" && v.Offers(valkeyBusSince):
-			x.ClientIPv4, ok = value, validIP(value) == value
+			x.ClientIPv4, ok = value, ipOrEmpty(value) == value
 		case name == "client-ipv6" && v.Offers(valkeyBusSince):
-			x.ClientIPv6, ok = value, validIP(value) == value
+			x.ClientIPv6, ok = value, ipOrEmpty(value) == value
 		default:
 			ok = v == version.All
 		}
@@ -74,11 +74,11 @@ func (x *Aux) load(fields string, v version.Version) bool {
 	return true
 }
 
-// appendShards appends shardsVariable, if it is needed.
+// appendShards appends shardIDsVarName, if it is needed.
 func (s State) appendShards(b []byte) []byte {
-	before := " " + shardsVariable + " "
+	before := " " + shardIDsVarName + " "
 	for i := range s.Nodes {
-		if n := &s.Nodes[i]; n.Master == "" && n.Shard != "" && n.Shard != firstShard(n.ID) {
+		if n := &s.Nodes[i]; n.Master == "" && n.Shard != "" && n.Shard != initialShardID(n.ID) {
 			b = append(b, before+n.ID+"="+n.Shard...)
 			before = ","
 		}
@@ -86,7 +86,7 @@ func (s State) appendShards(b []byte) []byte {
 	return b
 }
 
-// loadShards gives the nodes the shards from the value of shardsVariable.
+// loadShards gives the nodes the shards from the value of shardIDsVarName.
 func (s *State) loadShards(list string) {
 	shards := map[string]string{}
 	for pair := range strings.SplitSeq(list, ",") {
@@ -99,16 +99,16 @@ func (s *State) loadShards(list string) {
 	}
 }
 
-// auxOf returns what nodes.conf says about a node after its address.
-func (m *Machine) auxOf(n *node) Aux {
-	x := Aux{Shard: n.shard, Name: n.name, OtherName: auxTLSPort, OtherPort: n.otherPort, ClientIPv4: n.clientIPv4, ClientIPv6: n.clientIPv6}
+// auxFieldsOf returns what nodes.conf says about a node after its address.
+func (m *Machine) auxFieldsOf(n *node) Aux {
+	x := Aux{Shard: n.shardID, Name: n.name, OtherName: auxTLSPort, OtherPort: n.otherPort, ClientIPv4: n.clientIPv4, ClientIPv6: n.clientIPv6}
 	if m.options.TLS {
 		x.OtherName = auxTCPPort
 	}
 	return x
 }
 
-// restoreAux adopts what auxOf has returned, perhaps before tls-cluster was changed.
+// restoreAux adopts what auxFieldsOf has returned, perhaps before tls-cluster was changed.
 func (m *Machine) restoreAux(n *node, x *Aux) {
 	n.name, n.clientIPv4, n.clientIPv6, n.otherPort = x.Name, x.ClientIPv4, x.ClientIPv6, x.OtherPort
 	if x.OtherName != "" && (x.OtherName == auxTLSPort) == m.cfg.Options.TLS {

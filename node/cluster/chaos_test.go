@@ -34,19 +34,19 @@ func playChaos(t *testing.T, seeds int, speaks ...version.Version) {
 	if !testset.Full() {
 		seeds = seeds * 3 / 10
 	}
-	if *allSeeds > 0 {
-		seeds = *allSeeds
+	if *seedCount > 0 {
+		seeds = *seedCount
 	}
 	for seed := *firstSeed; seed < *firstSeed+seeds; seed++ {
 		c := newChaos(uint64(seed), speaks...)
 		if err := c.run(); err != nil {
-			t.Fatalf("seed %d: %v\n%s", seed, err, c.tail(60))
+			t.Fatalf("seed %d: %v\n%s", seed, err, c.logTail(60))
 		}
 	}
 }
 
-// TestChaosRepeats runs some seeds twice. The logs must be equal, so that a failure can be repeated.
-func TestChaosRepeats(t *testing.T) {
+// TestChaosIsDeterministic runs some seeds twice. The logs must be equal, so that a failure can be repeated.
+func TestChaosIsDeterministic(t *testing.T) {
 	for seed, v := range []version.Version{version.Redis70, version.All, version.Valkey80} {
 		logs := [2]string{}
 		for i := range logs {
@@ -54,7 +54,7 @@ func TestChaosRepeats(t *testing.T) {
 			if err := c.run(); err != nil {
 				t.Fatal(err)
 			}
-			logs[i] = c.Log()
+			logs[i] = c.LogText()
 		}
 		if logs[0] != logs[1] || len(logs[0]) < 1000 {
 			t.Errorf("seed %d: %s", seed, recording.FirstDifference(logs[0], logs[1]))
@@ -62,29 +62,29 @@ func TestChaosRepeats(t *testing.T) {
 	}
 }
 
-// chaos is a cluster under attack.
-type chaos struct {
+// chaosRun is a cluster under attack.
+type chaosRun struct {
 	*world
-	rand   *rand.Rand
-	votes  map[string]string // who voted when → for whom
-	won    map[string]string // epoch → who was elected
-	epochs map[string]uint64 // each node's current epoch, as it was saved
-	deadly float64           // how often a node dies at an event
-	wrong  []string
-	shards map[string]bool // the IDs of the shards at the start; nil if some node doesn't know them
+	rand             *rand.Rand
+	votes            map[string]string // who voted when → for whom
+	winnerByEpoch    map[string]string // epoch → who was elected
+	epochs           map[string]uint64 // each node's current epoch, as it was saved
+	crashProbability float64           // how often a node dies at an event
+	violations       []string
+	shards           map[string]bool // the IDs of the shards at the start; nil if some node doesn't know them
 
 	takenOver bool // a replica took slots without a vote: from then on, a minority may have a majority of the masters
 }
 
-func newChaos(seed uint64, speaks ...version.Version) *chaos {
+func newChaos(seed uint64, speaks ...version.Version) *chaosRun {
 	r := rand.New(rand.NewPCG(seed, 99))
 	o := options(time.Duration(800+r.IntN(3000)) * time.Millisecond)
 	masters := 3 + r.IntN(3)
-	c := &chaos{rand: r, votes: map[string]string{}, won: map[string]string{}, epochs: map[string]uint64{}}
+	c := &chaosRun{rand: r, votes: map[string]string{}, winnerByEpoch: map[string]string{}, epochs: map[string]uint64{}}
 	c.world = newWorld(seed, masters, masters*(2+r.IntN(2)), o, speaks...)
-	c.onEvent = c.event
+	c.onEvent = c.checkEvent
 	for _, d := range c.disks {
-		d.OnSave = c.saved
+		d.OnSave = c.checkSavedEpochs
 	}
 	c.Run(4 * time.Second)
 	if !slices.Contains(speaks, version.Redis70) {
@@ -93,56 +93,56 @@ func newChaos(seed uint64, speaks ...version.Version) *chaos {
 			c.shards[n.Shard] = true
 		}
 	}
-	c.deadly = 0.02
+	c.crashProbability = 0.02
 	return c
 }
 
-// event checks an event of a node, which may die after it.
-func (c *chaos) event(h *sim.Host, e cluster.Event) {
-	switch text := describe(e); {
+// checkEvent checks an event of a node, which may die after it.
+func (c *chaosRun) checkEvent(h *sim.Host, e cluster.Event) {
+	switch text := formatEvent(e); {
 	case strings.HasPrefix(text, "vote "):
 		epoch := h.Name + " in epoch " + e.Fields[3]
 		if before, twice := c.votes[epoch]; twice {
-			c.wrong = append(c.wrong, fmt.Sprintf("%s voted twice: for %s and %s", epoch, before, e.Fields[1]))
+			c.violations = append(c.violations, fmt.Sprintf("%s voted twice: for %s and %s", epoch, before, e.Fields[1]))
 		}
 		c.votes[epoch] = e.Fields[1]
 	case strings.HasPrefix(text, "manual state=takeover"):
 		c.takenOver = true
 	case strings.HasPrefix(text, "epoch ") && e.Fields[3] == "elected" && !c.takenOver:
-		if before := c.won[e.Fields[1]]; before != "" {
-			c.wrong = append(c.wrong, fmt.Sprintf("epoch %s elected %s and %s", e.Fields[1], before, h.Name))
+		if before := c.winnerByEpoch[e.Fields[1]]; before != "" {
+			c.violations = append(c.violations, fmt.Sprintf("epoch %s elected %s and %s", e.Fields[1], before, h.Name))
 		}
-		c.won[e.Fields[1]] = h.Name
+		c.winnerByEpoch[e.Fields[1]] = h.Name
 	}
-	if c.rand.Float64() < c.deadly {
+	if c.rand.Float64() < c.crashProbability {
 		h.Logf("dies")
 		h.Crash()
 		c.After(time.Duration(c.rand.IntN(5000))*time.Millisecond, h.Start)
 	}
 }
 
-// saved checks that no epoch goes back, not even over a restart.
-func (c *chaos) saved(h *sim.Host, text []byte) {
+// checkSavedEpochs checks that no epoch goes back, not even over a restart.
+func (c *chaosRun) checkSavedEpochs(h *sim.Host, text []byte) {
 	s, err := cluster.Load(text)
 	if err != nil {
-		c.wrong = append(c.wrong, fmt.Sprintf("%s saved what it cannot load: %v", h.Name, err))
+		c.violations = append(c.violations, fmt.Sprintf("%s saved what it cannot load: %v", h.Name, err))
 	}
 	for what, n := range map[string]uint64{"current epoch": s.CurrentEpoch, "vote": s.LastVoteEpoch} {
 		if what = h.Name + "'s " + what; n < c.epochs[what] {
-			c.wrong = append(c.wrong, fmt.Sprintf("%s went back from %d to %d", what, c.epochs[what], n))
+			c.violations = append(c.violations, fmt.Sprintf("%s went back from %d to %d", what, c.epochs[what], n))
 		}
 		c.epochs[h.Name+"'s "+what] = n
 	}
 }
 
 // run does harm, repairs everything, and waits until the nodes agree.
-func (c *chaos) run() error {
+func (c *chaosRun) run() error {
 	for range 6 + c.rand.IntN(8) {
-		c.attack()
+		c.injectFault()
 		c.Run(time.Duration(300+c.rand.IntN(7000)) * time.Millisecond)
 	}
 	c.Logf("", "healed")
-	c.deadly = 0
+	c.crashProbability = 0
 	c.Heal()
 	for _, h := range c.hosts {
 		h.Resume()
@@ -150,21 +150,21 @@ func (c *chaos) run() error {
 	}
 	const limit = 3 * time.Minute
 	deadline := c.Elapsed() + limit
-	for c.Run(time.Second); c.agreed() != ""; c.Run(2 * time.Second) {
+	for c.Run(time.Second); c.remainingDisagreement() != ""; c.Run(2 * time.Second) {
 		if c.Elapsed() > deadline {
-			return fmt.Errorf("after %v: %s\n%s", limit, c.names.Replace(c.agreed()), c.names.Replace((&script{c.world}).state()))
+			return fmt.Errorf("after %v: %s\n%s", limit, c.names.Replace(c.remainingDisagreement()), c.names.Replace((&scriptRun{c.world}).describeState()))
 		}
 	}
-	if len(c.wrong) > 0 {
-		return fmt.Errorf("%s", c.names.Replace(strings.Join(c.wrong, "; ")))
+	if len(c.violations) > 0 {
+		return fmt.Errorf("%s", c.names.Replace(strings.Join(c.violations, "; ")))
 	}
 	return nil
 }
 
-// attack does one harmful thing, or undoes some.
-func (c *chaos) attack() {
+// injectFault does one harmful thing, or undoes some.
+func (c *chaosRun) injectFault() {
 	a, b := c.hosts[c.rand.IntN(len(c.hosts))], c.hosts[c.rand.IntN(len(c.hosts))]
-	master := c.aMaster()
+	master := c.pickMaster()
 	kinds := []struct {
 		name string
 		do   func()
@@ -177,22 +177,22 @@ func (c *chaos) attack() {
 		{"pause " + a.Name, a.Pause},
 		{"cut " + a.Name + " " + b.Name, func() { c.Cut(a.Addr, b.Addr) }},
 		{"cut one way " + a.Name + " " + b.Name, func() { c.CutOneWay(a.Addr, b.Addr) }},
-		{"split", c.split},
+		{"split", c.partition},
 		{"delay " + a.Name + " " + b.Name, func() { c.Delay(a.Addr, b.Addr, time.Duration(c.rand.IntN(2000))*time.Millisecond) }},
-		{"the clock of " + a.Name + " jumps", func() { c.disks[c.index(a)].Skew += time.Duration(c.rand.IntN(20000)-10000) * time.Millisecond }},
+		{"the clock of " + a.Name + " jumps", func() { c.disks[c.index(a)].ClockSkew += time.Duration(c.rand.IntN(20000)-10000) * time.Millisecond }},
 		{"failover by " + a.Name, func() { c.failover(a) }},
 		{"failover by " + b.Name, func() { c.failover(b) }},
-		{"takeovers on both sides of a split", func() { c.split(); c.takeovers() }},
+		{"takeovers on both sides of a split", func() { c.partition(); c.forceTakeovers() }},
 		{"heal", c.Heal},
-		{"resume all", c.each((*sim.Host).Resume)},
-		{"restart all", c.each((*sim.Host).Start)},
+		{"resume all", c.forAllHosts((*sim.Host).Resume)},
+		{"restart all", c.forAllHosts((*sim.Host).Start)},
 	}
 	k := kinds[c.rand.IntN(len(kinds))]
 	c.Logf("", "%s", k.name)
 	k.do()
 }
 
-func (c *chaos) each(f func(*sim.Host)) func() {
+func (c *chaosRun) forAllHosts(f func(*sim.Host)) func() {
 	return func() {
 		for _, h := range c.hosts {
 			f(h)
@@ -200,7 +200,7 @@ func (c *chaos) each(f func(*sim.Host)) func() {
 	}
 }
 
-func (c *chaos) index(h *sim.Host) int {
+func (c *chaosRun) index(h *sim.Host) int {
 	for i := range c.hosts {
 		if c.hosts[i] == h {
 			return i
@@ -209,18 +209,18 @@ func (c *chaos) index(h *sim.Host) int {
 	return -1
 }
 
-// aMaster returns a node that considers itself a master with slots or, if there is none, any node.
-func (c *chaos) aMaster() *sim.Host {
+// pickMaster returns a node that considers itself a master with slots or, if there is none, any node.
+func (c *chaosRun) pickMaster() *sim.Host {
 	for _, i := range c.rand.Perm(len(c.hosts)) {
-		if n := c.node(i); n != nil && !c.hosts[i].Paused() && strings.Contains(string(c.disks[i].Conf), "myself,master") {
+		if n := c.node(i); n != nil && !c.hosts[i].Paused() && strings.Contains(string(c.disks[i].NodesConf), "myself,master") {
 			return c.hosts[i]
 		}
 	}
 	return c.hosts[0]
 }
 
-// split cuts the network in two.
-func (c *chaos) split() {
+// partition cuts the network in two.
+func (c *chaosRun) partition() {
 	var sides [2][]string
 	for _, h := range c.hosts {
 		i := c.rand.IntN(2)
@@ -233,8 +233,8 @@ func (c *chaos) split() {
 	}
 }
 
-// takeovers makes several replicas take over without a vote, each with a new epoch.
-func (c *chaos) takeovers() {
+// forceTakeovers makes several replicas take over without a vote, each with a new epoch.
+func (c *chaosRun) forceTakeovers() {
 	for i, h := range c.hosts {
 		if n := c.node(i); n != nil && !h.Paused() && c.rand.IntN(3) == 0 {
 			n.Command("FAILOVER", "TAKEOVER")
@@ -242,14 +242,14 @@ func (c *chaos) takeovers() {
 	}
 }
 
-func (c *chaos) failover(h *sim.Host) {
+func (c *chaosRun) failover(h *sim.Host) {
 	if n, up := h.Process().(*sim.Cluster); up && !h.Paused() {
 		n.Command([][]string{{"FAILOVER"}, {"FAILOVER"}, {"FAILOVER", "FORCE"}, {"FAILOVER", "TAKEOVER"}}[c.rand.IntN(4)]...)
 	}
 }
 
-// agreed returns what is still wrong, or "" when all nodes have the same valid view.
-func (c *chaos) agreed() string {
+// remainingDisagreement returns what is still wrong, or "" when all nodes have the same valid view.
+func (c *chaosRun) remainingDisagreement() string {
 	first := ""
 	for i, h := range c.hosts {
 		n := c.node(i)
@@ -269,7 +269,7 @@ func (c *chaos) agreed() string {
 		} else if config != first {
 			return fmt.Sprintf("%s believes\n%s\n7001 believes\n%s", h.Name, config, first)
 		}
-		if addr, up := n.Follows(); addr != "" && !up {
+		if addr, up := n.MasterStatus(); addr != "" && !up {
 			return h.Name + " is not in sync"
 		}
 	}
@@ -311,8 +311,8 @@ func configOf(v cluster.View, shards map[string]bool) (text, problem string) {
 	return strings.Join(lines, "\n"), ""
 }
 
-// tail returns the last lines of the log.
-func (c *chaos) tail(n int) string {
-	lines := strings.Split(strings.TrimSpace(c.names.Replace(c.Log())), "\n")
+// logTail returns the last lines of the log.
+func (c *chaosRun) logTail(n int) string {
+	lines := strings.Split(strings.TrimSpace(c.names.Replace(c.LogText())), "\n")
 	return strings.Join(lines[max(0, len(lines)-n):], "\n")
 }

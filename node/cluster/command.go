@@ -13,10 +13,10 @@ import (
 
 // subcommand is a row in the table of CLUSTER's sub-commands.
 type subcommand struct {
-	name string
-	min  int // number of arguments after its name
-	max  int // -1 for any number
-	run  func(m *Machine, a *replyBuilder, args []string)
+	name    string
+	minArgs int // number of arguments after its name
+	maxArgs int // -1 for any number
+	run     func(m *Machine, a *replyBuilder, args []string)
 }
 
 // subcommands lists all sub-commands of a version except HELP, which the node answers itself.
@@ -72,13 +72,13 @@ func (a *replyBuilder) err(format string, args ...any) {
 }
 
 const (
-	notInteger  = "value is not an integer or out of range"
-	syntaxError = "syntax error"
-	unknownNode = "Unknown node %s"
+	errNotInteger     = "value is not an integer or out of range"
+	errSyntax         = "syntax error"
+	unknownNodeFormat = "Unknown node %s"
 )
 
-// command answers a CLUSTER command.
-func (m *Machine) command(in Command) {
+// handleCommand answers a CLUSTER command.
+func (m *Machine) handleCommand(in Command) {
 	a := &replyBuilder{Writer: resp.Writer{Proto: in.Proto}, clientConnInfo: clientConnInfo{in.Plain, in.IPv6}, fromMaster: in.FromMaster, client: in.Client}
 	m.dispatch(a, in.Args)
 	m.emit(Answer{ID: in.ID, Reply: a.Buf})
@@ -90,15 +90,15 @@ func (m *Machine) dispatch(a *replyBuilder, args []string) {
 		return
 	}
 	name, rest := strings.ToLower(args[0]), args[1:]
-	rows := m.commands
+	rows := m.subcommands
 	a.name = args[0]
 	i := slices.IndexFunc(rows, func(r subcommand) bool { return r.name == name })
 	switch {
 	case i < 0:
 		a.err("unknown subcommand '%.128s'. Try CLUSTER HELP.", args[0])
-	case len(rest) < rows[i].min, len(rest) > rows[i].max && rows[i].min == rows[i].max:
+	case len(rest) < rows[i].minArgs, len(rest) > rows[i].maxArgs && rows[i].minArgs == rows[i].maxArgs:
 		a.wrongArity(name)
-	case len(rest) > rows[i].max && rows[i].max >= 0:
+	case len(rest) > rows[i].maxArgs && rows[i].maxArgs >= 0:
 		a.wrongSyntax()
 	default:
 		rows[i].run(m, a, rest)
@@ -117,7 +117,7 @@ func (a *replyBuilder) wrongArity(name string) {
 func (a *replyBuilder) parseInt(s string) (int64, bool) {
 	n, ok := parseStrictInt(s)
 	if !ok {
-		a.err(notInteger)
+		a.err(errNotInteger)
 	}
 	return n, ok
 }
@@ -141,7 +141,7 @@ func (a *replyBuilder) parseSlot(s string) (int, bool) {
 func (m *Machine) lookupNode(a *replyBuilder, id string) *node {
 	n := m.byID[id]
 	if n == nil {
-		a.err(unknownNode, id)
+		a.err(unknownNodeFormat, id)
 	}
 	return n
 }
@@ -151,7 +151,7 @@ func (m *Machine) cmdMyID(a *replyBuilder, _ []string) { a.BulkString(m.me.id) }
 func (m *Machine) cmdKeySlot(a *replyBuilder, args []string) { a.Int(int64(slot.Of([]byte(args[0])))) }
 
 func (m *Machine) cmdSaveConfig(a *replyBuilder, _ []string) {
-	m.save(true)
+	m.scheduleSave(true)
 	a.OK()
 }
 
@@ -177,14 +177,14 @@ func (m *Machine) cmdSetConfigEpoch(a *replyBuilder, args []string) {
 		m.setEpoch(uint64(epoch), "set")
 		m.logRoutine("configEpoch set to %d via CLUSTER SET-CONFIG-EPOCH", epoch)
 		m.currentEpoch = max(m.currentEpoch, uint64(epoch))
-		m.pending.health = true
+		m.pending.updateHealth = true
 		a.OK()
 	}
 }
 
 func (m *Machine) cmdCountFailureReports(a *replyBuilder, args []string) {
 	if n := m.lookupNode(a, args[0]); n != nil {
-		a.Int(int64(m.countReports(n)))
+		a.Int(int64(m.countFailureReports(n)))
 	}
 }
 

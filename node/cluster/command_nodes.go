@@ -35,17 +35,17 @@ func (m *Machine) cmdMeet(a *replyBuilder, args []string) {
 // this address is already under way.
 func (m *Machine) startHandshake(ip string, port, busPort int) {
 	for _, n := range m.nodes {
-		if n.is(bus.InHandshake) && strings.EqualFold(n.ip, ip) && n.port == port && n.busPort == busPort {
+		if n.hasFlag(bus.InHandshake) && strings.EqualFold(n.ip, ip) && n.port == port && n.busPort == busPort {
 			return
 		}
 	}
 	n := newNode(m.newID(), bus.InHandshake|bus.SendMeet)
-	n.created, n.ip, n.port, n.busPort = m.now, ip, port, busPort
+	n.createdAt, n.ip, n.port, n.busPort = m.now, ip, port, busPort
 	m.add(n)
 }
 
 func (m *Machine) cmdForget(a *replyBuilder, args []string) {
-	if m.version.Behaves(gossipForgetSince) && m.byID[args[0]] == nil && m.banned(args[0]) {
+	if m.version.Behaves(gossipForgetSince) && m.byID[args[0]] == nil && m.isBanned(args[0]) {
 		a.OK() // another node may have told us already
 		return
 	}
@@ -57,7 +57,7 @@ func (m *Machine) cmdForget(a *replyBuilder, args []string) {
 	case m.me.isReplica() && m.me.master == n:
 		a.err("Can't forget my master!")
 	default:
-		m.forget(n, m.options.ForgetSeconds)
+		m.forgetNode(n, m.options.ForgetSeconds)
 		a.OK()
 	}
 }
@@ -90,7 +90,7 @@ func (m *Machine) cmdFailover(a *replyBuilder, args []string) {
 	how := ""
 	if len(args) == 1 {
 		if how = strings.ToLower(args[0]); how != "force" && how != "takeover" {
-			a.err(syntaxError)
+			a.err(errSyntax)
 			return
 		}
 	}
@@ -102,28 +102,28 @@ func (m *Machine) cmdFailover(a *replyBuilder, args []string) {
 	case master == nil:
 		a.err("I'm a replica but my master is unknown to me")
 		return
-	case how == "" && (master.is(bus.Failed) || master.link == nil):
+	case how == "" && (master.hasFlag(bus.Failed) || master.link == nil):
 		a.err("Master is down or failed, please use CLUSTER FAILOVER FORCE")
 		return
 	}
-	m.endManual()
-	m.manual.deadline = m.now + manualFailoverTimeout
+	m.endManualFailover()
+	m.manualFailover.deadline = m.now + manualFailoverTimeout
 	request := "user request" + byVersion(m, valkeyLogsSince, " from '"+a.client+"'", "")
 	from := byVersion(m, valkeyLogsSince, " ("+request+")", "")
 	switch how {
 	case "takeover":
 		m.logRoutine("Taking over the %s (%s).", m.masterWord(), request)
-		m.emitManualEvent("takeover", master)
+		m.emitManualFailoverEvent("takeover", master)
 		m.bumpEpoch()
 		m.replaceMaster()
 	case "force":
 		m.logRoutine("Forced failover user request accepted%s.", from)
-		m.emitManualEvent("forced", master)
-		m.manual.ready = true
+		m.emitManualFailoverEvent("forced", master)
+		m.manualFailover.canStartElection = true
 	default:
 		m.logRoutine("Manual failover user request accepted%s.", from)
-		m.emitManualEvent("accepted", master)
-		m.send(master.link, m.packet(bus.MFStart))
+		m.emitManualFailoverEvent("accepted", master)
+		m.send(master.link, m.newPacket(bus.MFStart))
 	}
 	a.OK()
 }
@@ -133,7 +133,7 @@ func (m *Machine) cmdReset(a *replyBuilder, args []string) {
 	hard := false
 	if len(args) == 1 {
 		if hard = strings.EqualFold(args[0], "hard"); !hard && !strings.EqualFold(args[0], "soft") {
-			a.err(syntaxError)
+			a.err(errSyntax)
 			return
 		}
 	}
@@ -150,20 +150,20 @@ func (m *Machine) reset(hard bool) {
 		m.leaveShard() // Redis keeps the ID, so the node would be listed in its old shard if it joined again
 	}
 	if m.version.Behaves(gossipForgetSince) {
-		clear(m.forgotten)
+		clear(m.bannedUntil)
 	}
 	if m.me.isReplica() {
-		m.setMaster(m.me)
+		m.markAsMaster(m.me)
 		m.emit(Flush{})
 	}
 	m.cancelMigrations()
-	m.endManual()
+	m.endManualFailover()
 	for s := range m.slots {
-		m.unassign(s)
+		m.unassignSlot(s)
 	}
 	for _, n := range append([]*node(nil), m.nodes...) {
 		if n != m.me {
-			m.remove(n)
+			m.removeNode(n)
 		}
 	}
 	if hard {
@@ -173,6 +173,6 @@ func (m *Machine) reset(hard bool) {
 		m.rename(m.me, m.newID())
 		m.log(Notice, "Node hard reset, now I'm %s", m.me.id)
 	}
-	m.save(true)
-	m.pending.health = true
+	m.scheduleSave(true)
+	m.pending.updateHealth = true
 }

@@ -4,11 +4,11 @@ import (
 	"redislab/node/slot"
 )
 
-func (m *Machine) cmdAddSlots(a *replyBuilder, args []string) { m.changeSlots(a, args, false) }
-func (m *Machine) cmdDelSlots(a *replyBuilder, args []string) { m.changeSlots(a, args, true) }
+func (m *Machine) cmdAddSlots(a *replyBuilder, args []string) { m.addOrDeleteSlots(a, args, false) }
+func (m *Machine) cmdDelSlots(a *replyBuilder, args []string) { m.addOrDeleteSlots(a, args, true) }
 
-// changeSlots gives single slots to this node, or takes them from their owners. It changes either all of them or none.
-func (m *Machine) changeSlots(a *replyBuilder, args []string, remove bool) {
+// addOrDeleteSlots gives single slots to this node, or takes them from their owners. It changes either all of them or none.
+func (m *Machine) addOrDeleteSlots(a *replyBuilder, args []string, remove bool) {
 	slots := make([]int, len(args))
 	for i, arg := range args {
 		var ok bool
@@ -26,15 +26,15 @@ func (m *Machine) changeSlots(a *replyBuilder, args []string, remove bool) {
 }
 
 func (m *Machine) cmdAddSlotsRange(a *replyBuilder, args []string) {
-	m.changeRanges(a, "addslotsrange", args, false)
+	m.addOrDeleteSlotRanges(a, "addslotsrange", args, false)
 }
 
 func (m *Machine) cmdDelSlotsRange(a *replyBuilder, args []string) {
-	m.changeRanges(a, "delslotsrange", args, true)
+	m.addOrDeleteSlotRanges(a, "delslotsrange", args, true)
 }
 
-// changeRanges is changeSlots for pairs of a first and a last slot.
-func (m *Machine) changeRanges(a *replyBuilder, name string, args []string, remove bool) {
+// addOrDeleteSlotRanges is addOrDeleteSlots for pairs of a first and a last slot.
+func (m *Machine) addOrDeleteSlotRanges(a *replyBuilder, name string, args []string, remove bool) {
 	if len(args)%2 != 0 {
 		a.wrongArity(name)
 		return
@@ -86,21 +86,21 @@ func (m *Machine) applySlots(a *replyBuilder, chosen *slot.Set, remove bool) {
 		}
 		delete(m.importing, s)
 		if remove {
-			m.unassign(s)
+			m.unassignSlot(s)
 		} else {
-			m.assign(s, m.me)
+			m.assignSlot(s, m.me)
 		}
 	}
 	if !remove {
 		m.emitSlotsEvent(m.me, chosen)
 	}
-	m.slotsChanged(a)
+	m.finishSlotCommand(a)
 }
 
-// slotsChanged ends a command that may have changed who owns which slot.
-func (m *Machine) slotsChanged(a *replyBuilder) {
-	m.pending.health = true
-	m.save(false)
+// finishSlotCommand ends a command that may have changed who owns which slot.
+func (m *Machine) finishSlotCommand(a *replyBuilder) {
+	m.pending.updateHealth = true
+	m.scheduleSave(false)
 	a.OK()
 }
 
@@ -110,7 +110,7 @@ func (m *Machine) cmdFlushSlots(a *replyBuilder, _ []string) {
 		return
 	}
 	m.unassignAll(m.me)
-	m.slotsChanged(a)
+	m.finishSlotCommand(a)
 }
 
 func singleSlot(s int) *slot.Set {

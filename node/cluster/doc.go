@@ -24,5 +24,5 @@
 //	}
 //
 // Route decides whether this node serves a command's keys. View returns what the node believes about every other node, and why no replica of a failed
-// master has been elected. versions.go lists the differences between the versions that a node can speak.
+// master has been elected. version_differences.go lists the differences between the versions that a node can speak.
 package cluster

@@ -16,7 +16,7 @@ func (m *Machine) maxEpoch() uint64 {
 }
 
 // bumpEpoch gives our configuration the highest epoch without asking the others, and reports whether that was necessary. It is for slots
-// that were moved by hand, and for a takeover. If two nodes choose the same epoch at the same time, resolveCollision resolves that later.
+// that were moved by hand, and for a takeover. If two nodes choose the same epoch at the same time, resolveEpochCollision resolves that later.
 func (m *Machine) bumpEpoch() bool {
 	if m.me.configEpoch != 0 && m.me.configEpoch == m.maxEpoch() {
 		return false
@@ -29,17 +29,17 @@ func (m *Machine) bumpEpoch() bool {
 
 func (m *Machine) setEpoch(epoch uint64, reason string) {
 	m.me.configEpoch = epoch
-	m.save(true)
+	m.scheduleSave(true)
 	m.emitEvent(event.ClusterEpoch, "epoch", strconv.FormatUint(epoch, 10), "reason", reason)
 }
 
-// resolveCollision chooses a new epoch if another master has the same one. Only the master with the lower ID does so.
-func (m *Machine) resolveCollision(other *node) {
+// resolveEpochCollision chooses a new epoch if another master has the same one. Only the master with the lower ID does so.
+func (m *Machine) resolveEpochCollision(other *node) {
 	if other.configEpoch != m.me.configEpoch || other.id <= m.me.id {
 		return
 	}
 	m.currentEpoch++
 	m.setEpoch(m.currentEpoch, "collision")
 	m.log(byVersion(m, valkeyLogsSince, Notice, Verbose), "%sconfigEpoch collision with node %s. configEpoch set to %d", byVersion(m, valkeyLogsSince, "", "WARNING: "),
-		m.label(other), m.me.configEpoch)
+		m.nodeLogName(other), m.me.configEpoch)
 }

@@ -13,56 +13,56 @@ import (
 // Each server logs a warning for each extension that it doesn't know. Redis 7.2 sends all of its own anyway. Valkey sends all of its own to
 // nodes that have set ExtData. By default, a node sends to each node what that node has shown to understand.
 
-// capabilities is what another node has shown to understand.
-type capabilities struct {
-	extData bool // it has set ExtData, as Redis 7.0 does with a host name
-	shard   bool // its last packet with gossip named its shard
-	valkey  bool // its last packet with gossip had Valkey's flag
+// peerCapabilities is what another node has shown to understand.
+type peerCapabilities struct {
+	setsExtData bool // it has set ExtData, as Redis 7.0 does with a host name
+	sendsShard  bool // its last packet with gossip named its shard
+	isValkey    bool // its last packet with gossip had Valkey's flag
 }
 
 // recordCapabilities records what a packet with gossip shows about its sender. The sender may have been restarted as an older version.
 func (n *node) recordCapabilities(p *bus.Packet) {
-	n.supports = capabilities{extData: n.supports.extData || p.MFlags&bus.ExtData != 0, shard: p.Shard != "", valkey: p.Flags&bus.ReadsLight != 0}
+	n.capabilities = peerCapabilities{setsExtData: n.capabilities.setsExtData || p.MFlags&bus.ExtData != 0, sendsShard: p.Shard != "", isValkey: p.Flags&bus.ReadsLight != 0}
 }
 
 // addExtensions adds the extensions for a node to a packet. to is nil for a stranger.
 func (m *Machine) addExtensions(p *bus.Packet, to *node) {
-	var reads capabilities
+	var reads peerCapabilities
 	if to != nil {
-		reads = to.supports
+		reads = to.capabilities
 	}
 	me, perPeer := m.me, m.version == version.All
 	if m.version.Offers(extensionsSince) || me.hostname != "" {
 		p.MFlags |= bus.ExtData
 	}
-	if m.version.Behaves(valkeyBusSince) && !reads.extData {
+	if m.version.Behaves(valkeyBusSince) && !reads.setsExtData {
 		return
 	}
 	if name := me.hostname; name != "" {
 		p.Hostname = &name
 	}
-	if !m.version.Offers(extensionsSince) || perPeer && !reads.shard && !reads.valkey {
+	if !m.version.Offers(extensionsSince) || perPeer && !reads.sendsShard && !reads.isValkey {
 		return
 	}
 	p.Name, p.Forgotten = me.name, m.listForgotten()
-	if !perPeer || reads.valkey {
+	if !perPeer || reads.isValkey {
 		p.ClientIPv4, p.ClientIPv6 = me.clientIPv4, me.clientIPv6
 	}
 	// Each node guesses the shard of a master that has not named it, as 7.0 never does. If we told our guess, Redis 7.2 would put us in
 	// another shard than our master: it would not send us sharded messages, and would refuse its own nodes.conf at its next start.
 	if !perPeer || me.master == nil || me.master.shardKnown {
-		p.Shard = me.shard
+		p.Shard = me.shardID
 	}
 }
 
 // listForgotten returns the nodes that gossip must not add again, in an order that does not depend on the map's.
 func (m *Machine) listForgotten() (list []bus.Forgotten) {
-	if len(m.forgotten) == 0 {
+	if len(m.bannedUntil) == 0 {
 		return nil
 	}
 	m.expireBans()
-	for _, id := range slices.Sorted(maps.Keys(m.forgotten)) {
-		list = append(list, bus.Forgotten{ID: id, Seconds: uint64(m.forgotten[id] - m.now/1000)})
+	for _, id := range slices.Sorted(maps.Keys(m.bannedUntil)) {
+		list = append(list, bus.Forgotten{ID: id, Seconds: uint64(m.bannedUntil[id] - m.now/1000)})
 	}
 	return list
 }
@@ -72,23 +72,23 @@ func (m *Machine) applyExtensions(sender *node, p *bus.Packet) {
 	was := sender.announcedNames
 	sender.announcedNames = announcedNames{}
 	if p.Hostname != nil {
-		sender.hostname = safeWord(*p.Hostname)
+		sender.hostname = sanitizeForNodesConf(*p.Hostname)
 	}
 	if !m.version.Offers(extensionsSince) {
 		return
 	}
-	sender.name = printable(p.Name)
+	sender.name = printableOrEmpty(p.Name)
 	if m.version.Offers(valkeyBusSince) {
-		sender.clientIPv4, sender.clientIPv6 = validIP(p.ClientIPv4), validIP(p.ClientIPv6)
+		sender.clientIPv4, sender.clientIPv6 = ipOrEmpty(p.ClientIPv4), ipOrEmpty(p.ClientIPv6)
 	}
 	if sender.announcedNames != was {
-		m.save(false)
+		m.scheduleSave(false)
 	}
 	m.updateShard(sender, p.Shard)
 	m.warnUnknownExtensions(p)
 	for _, f := range p.Forgotten {
 		if n := m.byID[f.ID]; n != nil && n != m.me && n != m.me.master {
-			m.forget(n, f.Seconds)
+			m.forgetNode(n, f.Seconds)
 		}
 	}
 }
@@ -110,16 +110,16 @@ func (m *Machine) warnUnknownExtensions(p *bus.Packet) {
 	}
 }
 
-// printable returns a name that came over the bus, or "" if it could forge a line of the log.
-func printable(s string) string {
+// printableOrEmpty returns a name that came over the bus, or "" if it could forge a line of the log.
+func printableOrEmpty(s string) string {
 	if strings.ContainsFunc(s, func(r rune) bool { return r < ' ' }) {
 		return ""
 	}
 	return s
 }
 
-// validIP returns s if it is an IP address, and otherwise "".
-func validIP(s string) string {
+// ipOrEmpty returns s if it is an IP address, and otherwise "".
+func ipOrEmpty(s string) string {
 	if s == "" {
 		return ""
 	}
@@ -129,13 +129,13 @@ func validIP(s string) string {
 	return s
 }
 
-// receiveLight processes a published message with a light header. Only the connection tells who sent it.
-func (m *Machine) receiveLight(l *link, p *bus.Packet) {
-	if l.node == nil || l.node.is(bus.InHandshake) {
+// receiveLightPublish processes a published message with a light header. Only the connection tells who sent it.
+func (m *Machine) receiveLightPublish(l *link, p *bus.Packet) {
+	if l.node == nil || l.node.hasFlag(bus.InHandshake) {
 		m.closeLink(l)
 		m.log(Notice, "Closing link for node that sent a lightweight message of type %d as its first message on the link", uint16(p.Type))
 		return
 	}
-	l.node.dataReceived = m.now
+	l.node.dataReceivedAt = m.now
 	m.emit(Publish{Channel: p.Channel, Message: p.Message, Sharded: p.Type == bus.PublishShard})
 }

@@ -6,53 +6,53 @@ import (
 	"redislab/node/cluster/bus"
 )
 
-// minGossip is the least number of nodes that a packet tells about, if there are as many. In a large cluster, a packet tells about a tenth
+// minGossipEntries is the least number of nodes that a packet tells about, if there are as many. In a large cluster, a packet tells about a tenth
 // of the nodes.
-const minGossip = 3
+const minGossipEntries = 3
 
 // sendPing sends a PING, PONG or MEET with what we know about some other nodes.
 func (m *Machine) sendPing(l *link, kind bus.Type) {
 	if !l.inbound && kind == bus.Ping {
-		l.node.pingSent = m.now
+		l.node.pingSentAt = m.now
 	}
-	p := m.packet(kind)
-	p.Gossip = m.gossip()
+	p := m.newPacket(kind)
+	p.Gossip = m.chooseGossip()
 	m.addExtensions(p, l.node)
 	m.send(l, p)
 }
 
-// gossip chooses nodes at random, and adds all nodes that may be failing, because reports about them must spread fast.
-func (m *Machine) gossip() []bus.Gossip {
+// chooseGossip chooses nodes at random, and adds all nodes that may be failing, because reports about them must spread fast.
+func (m *Machine) chooseGossip() []bus.Gossip {
 	fresh := len(m.nodes) - 2 // without us and the receiver
-	wanted := min(max(len(m.nodes)/10, minGossip), fresh)
-	if wanted <= 0 && m.stats.pfail == 0 {
+	wanted := min(max(len(m.nodes)/10, minGossipEntries), fresh)
+	if wanted <= 0 && m.stats.pfailNodes == 0 {
 		return nil
 	}
-	list := make([]bus.Gossip, 0, max(wanted, 0)+m.stats.pfail)
-	m.gossipCount++
+	list := make([]bus.Gossip, 0, max(wanted, 0)+m.stats.pfailNodes)
+	m.gossipPacketCount++
 	for tries := 3 * wanted; tries > 0 && fresh > 0 && len(list) < wanted; tries-- {
 		n := m.nodes[m.rand.IntN(len(m.nodes))]
 		switch {
-		case n == m.me || n.is(bus.PFail) || n.lastGossip == m.gossipCount:
-		case n.is(bus.InHandshake|bus.NoAddr) || n.link == nil && n.slotCount == 0:
+		case n == m.me || n.hasFlag(bus.PFail) || n.lastGossip == m.gossipPacketCount:
+		case n.hasFlag(bus.InHandshake|bus.NoAddr) || n.link == nil && n.slotCount == 0:
 			fresh--
 		default:
-			n.lastGossip = m.gossipCount
-			list = append(list, n.gossip())
+			n.lastGossip = m.gossipPacketCount
+			list = append(list, n.gossipEntry())
 			fresh--
 		}
 	}
-	for i, failing := 0, m.stats.pfail; i < len(m.nodes) && failing > 0; i++ {
-		if n := m.nodes[i]; n.is(bus.PFail) && !n.is(bus.InHandshake|bus.NoAddr) {
-			list = append(list, n.gossip())
+	for i, failing := 0, m.stats.pfailNodes; i < len(m.nodes) && failing > 0; i++ {
+		if n := m.nodes[i]; n.hasFlag(bus.PFail) && !n.hasFlag(bus.InHandshake|bus.NoAddr) {
+			list = append(list, n.gossipEntry())
 			failing--
 		}
 	}
 	return list
 }
 
-func (n *node) gossip() bus.Gossip {
-	return bus.Gossip{ID: n.id, PingSent: uint32(n.pingSent / 1000), PongTime: uint32(n.pongReceived / 1000), IP: n.ip, Port: uint16(n.port),
+func (n *node) gossipEntry() bus.Gossip {
+	return bus.Gossip{ID: n.id, PingSent: uint32(n.pingSentAt / 1000), PongTime: uint32(n.pongReceivedAt / 1000), IP: n.ip, Port: uint16(n.port),
 		BusPort: uint16(n.busPort), Flags: n.flags, PlainPort: uint16(n.otherPort)}
 }
 
@@ -65,11 +65,11 @@ func (m *Machine) processGossip(sender *node, list []bus.Gossip) {
 			continue
 		}
 		// Only a node of our own cluster may introduce others: those that a stranger knows may belong to another cluster.
-		if sender == nil || g.Flags&bus.NoAddr != 0 || !validID(g.ID) || m.banned(g.ID) {
+		if sender == nil || g.Flags&bus.NoAddr != 0 || !validID(g.ID) || m.isBanned(g.ID) {
 			continue
 		}
 		n := newNode(g.ID, g.Flags&^bus.Myself)
-		n.created = m.now
+		n.createdAt = m.now
 		n.setAddress(g)
 		m.add(n)
 		m.emitNodeEvent(n, sender)
@@ -85,17 +85,17 @@ func (m *Machine) processGossipEntry(sender, n *node, g *bus.Gossip) {
 	if down {
 		return
 	}
-	if n.pingSent == 0 && m.countReports(n) == 0 {
+	if n.pingSentAt == 0 && m.countFailureReports(n) == 0 {
 		// It answered somebody else, so we need not ping it so soon. We don't believe a time in the future.
-		if pong := int64(g.PongTime) * 1000; pong <= m.now+500 && pong > n.pongReceived {
-			n.pongReceived = pong
+		if pong := int64(g.PongTime) * 1000; pong <= m.now+500 && pong > n.pongReceivedAt {
+			n.pongReceivedAt = pong
 		}
 	}
-	if n.is(bus.Failed|bus.PFail) && g.Flags&bus.NoAddr == 0 && !n.hasAddress(g) {
+	if n.hasFlag(bus.Failed|bus.PFail) && g.Flags&bus.NoAddr == 0 && !n.hasAddress(g) {
 		m.closeLink(n.link)
 		n.setAddress(g)
 		n.flags &^= bus.NoAddr
-		m.logValkeyOnly("Address updated for node %s, now %s:%d", m.label(n), n.ip, n.port)
+		m.logValkeyOnly("Address updated for node %s, now %s:%d", m.nodeLogName(n), n.ip, n.port)
 	}
 }
 
@@ -104,5 +104,5 @@ func (n *node) hasAddress(g *bus.Gossip) bool {
 }
 
 func (n *node) setAddress(g *bus.Gossip) {
-	n.ip, n.port, n.otherPort, n.busPort = safeWord(g.IP), int(g.Port), int(g.PlainPort), int(g.BusPort)
+	n.ip, n.port, n.otherPort, n.busPort = sanitizeForNodesConf(g.IP), int(g.Port), int(g.PlainPort), int(g.BusPort)
 }

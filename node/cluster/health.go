@@ -8,43 +8,43 @@ import (
 
 // Delays before a master serves again, in milliseconds. They are needed because the others may have given its slots away.
 const (
-	startDelay     = 2000 // after the start
-	minRejoinDelay = 500  // after it was in a minority: the node timeout, but at least this long
-	maxRejoinDelay = 5000 // and at most this long
+	startupWritableDelay = 2000 // after the start
+	minRejoinDelay       = 500  // after it was in a minority: the node timeout, but at least this long
+	maxRejoinDelay       = 5000 // and at most this long
 )
 
-// health says whether the cluster is up, as we see it.
-type health struct {
-	down         bool
-	size         int   // masters with slots
-	firstCheckAt int64 // time of the first check
-	minorityAt   int64 // time when we last could not reach a majority of those masters
+// clusterHealth says whether the cluster is up, as we see it.
+type clusterHealth struct {
+	down             bool
+	mastersWithSlots int   // masters with slots
+	firstCheckAt     int64 // time of the first check
+	lastInMinorityAt int64 // time when we last could not reach a majority of those masters
 }
 
 // updateHealth decides whether the cluster is up.
 func (m *Machine) updateHealth() {
-	m.pending.health = false
+	m.pending.updateHealth = false
 	h := &m.health
 	if h.firstCheckAt == 0 {
 		h.firstCheckAt = m.now
 	}
-	if m.me.isMaster() && h.down && m.now-h.firstCheckAt < startDelay && !m.cfg.AtOnce {
+	if m.me.isMaster() && h.down && m.now-h.firstCheckAt < startupWritableDelay && !m.cfg.AtOnce {
 		return
 	}
 	down := m.options.RequireFullCoverage && !m.allSlotsCovered()
 	var reachable int
-	h.size, reachable = m.reachable()
+	h.mastersWithSlots, reachable = m.countReachableMasters()
 	if reachable < m.majority() {
 		down = true
-		if h.size > 0 || !m.cfg.AtOnce { // without any master, nobody can have changed anything
-			h.minorityAt = m.now
+		if h.mastersWithSlots > 0 || !m.cfg.AtOnce { // without any master, nobody can have changed anything
+			h.lastInMinorityAt = m.now
 		}
 	}
 	if down == h.down {
 		return
 	}
-	delay := min(max(m.timeout(), minRejoinDelay), maxRejoinDelay)
-	if !down && m.me.isMaster() && m.now-h.minorityAt < delay {
+	delay := min(max(m.nodeTimeoutMs(), minRejoinDelay), maxRejoinDelay)
+	if !down && m.me.isMaster() && m.now-h.lastInMinorityAt < delay {
 		return
 	}
 	h.down = down
@@ -56,12 +56,12 @@ func (m *Machine) updateHealth() {
 	m.emitEvent(event.ClusterState, "state", h.String())
 }
 
-// reachable returns the number of masters with slots, and how many of them we can reach.
-func (m *Machine) reachable() (size, reachable int) {
+// countReachableMasters returns the number of masters with slots, and how many of them we can reach.
+func (m *Machine) countReachableMasters() (size, reachable int) {
 	for _, n := range m.nodes {
 		if n.isMaster() && n.slotCount > 0 {
 			size++
-			if !n.is(bus.Failed | bus.PFail) {
+			if !n.hasFlag(bus.Failed | bus.PFail) {
 				reachable++
 			}
 		}
@@ -70,7 +70,7 @@ func (m *Machine) reachable() (size, reachable int) {
 }
 
 // String returns "ok" or "fail".
-func (h *health) String() string {
+func (h *clusterHealth) String() string {
 	if h.down {
 		return "fail"
 	}
@@ -81,7 +81,7 @@ func (h *health) String() string {
 func (m *Machine) allSlotsCovered() bool {
 	served := 0
 	for _, n := range m.nodes {
-		if !n.is(bus.Failed) {
+		if !n.hasFlag(bus.Failed) {
 			served += n.slotCount
 		}
 	}

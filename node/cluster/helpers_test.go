@@ -11,15 +11,15 @@ import (
 	"redislab/node/version"
 )
 
-// keys is a node's data: some keys, and an offset.
-type keys struct {
+// fakeKeyspace is a node's data: some keys, and an offset.
+type fakeKeyspace struct {
 	names  []string
 	offset uint64
 	silent time.Duration
 	queued map[ConnID]int64
 }
 
-func (k *keys) in(s int) (found []string) {
+func (k *fakeKeyspace) in(s int) (found []string) {
 	for _, name := range k.names {
 		if slot.Of([]byte(name)) == s {
 			found = append(found, name)
@@ -28,12 +28,12 @@ func (k *keys) in(s int) (found []string) {
 	return found
 }
 
-func (k *keys) KeysInSlot(slot int) int                     { return len(k.in(slot)) }
-func (k *keys) Keys(slot, max int) []string                 { l := k.in(slot); return l[:min(max, len(l))] }
-func (k *keys) Empty() bool                                 { return len(k.names) == 0 }
-func (k *keys) Offset() uint64                              { return k.offset }
-func (k *keys) MasterLink() (up bool, silent time.Duration) { return k.silent == 0, k.silent }
-func (k *keys) Queued(c ConnID) int64                       { return k.queued[c] }
+func (k *fakeKeyspace) KeysInSlot(slot int) int                     { return len(k.in(slot)) }
+func (k *fakeKeyspace) Keys(slot, max int) []string                 { l := k.in(slot); return l[:min(max, len(l))] }
+func (k *fakeKeyspace) Empty() bool                                 { return len(k.names) == 0 }
+func (k *fakeKeyspace) Offset() uint64                              { return k.offset }
+func (k *fakeKeyspace) MasterLink() (up bool, silent time.Duration) { return k.silent == 0, k.silent }
+func (k *fakeKeyspace) Queued(c ConnID) int64                       { return k.queued[c] }
 
 // fixture is a machine whose surroundings are the test.
 type fixture struct {
@@ -41,10 +41,10 @@ type fixture struct {
 	m   *Machine
 	now time.Time
 	out []Output
-	*keys
+	*fakeKeyspace
 }
 
-func defaults() Options {
+func defaultOptions() Options {
 	return Options{Speaks: version.Redis70, ForgetSeconds: 60, NodeTimeout: 15 * time.Second, ReplicaValidityFactor: 10, MigrationBarrier: 1, AllowReplicaMigration: true,
 		RequireFullCoverage: true, AllowPubSubWhenDown: true, PreferredEndpoint: "ip", ReplPingPeriod: 10 * time.Second}
 }
@@ -56,8 +56,8 @@ func newFixture(t testing.TB, o Options, conf string, names ...string) *fixture 
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &fixture{t: t, now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), keys: &keys{names: names}}
-	r.m = New(Config{Port: 7000, BusPort: 17000, Options: o, Data: r.keys}, state, rand.New(rand.NewPCG(1, 1)))
+	r := &fixture{t: t, now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), fakeKeyspace: &fakeKeyspace{names: names}}
+	r.m = New(Config{Port: 7000, BusPort: 17000, Options: o, Data: r.fakeKeyspace}, state, rand.New(rand.NewPCG(1, 1)))
 	r.tick(0)
 	return r
 }
@@ -87,15 +87,15 @@ func (r *fixture) drain() {
 	}
 }
 
-// take returns the outputs since the last call.
-func (r *fixture) take() []Output {
+// takeOutputs returns the outputs since the last call.
+func (r *fixture) takeOutputs() []Output {
 	out := r.out
 	r.out = nil
 	return out
 }
 
-// ask sends a CLUSTER command and returns the reply in RESP.
-func (r *fixture) ask(proto int, args ...string) string {
+// clusterCommand sends a CLUSTER command and returns the reply in RESP.
+func (r *fixture) clusterCommand(proto int, args ...string) string {
 	r.t.Helper()
 	r.step(Command{ID: 77, Proto: proto, Plain: true, Args: args})
 	i := slices.IndexFunc(r.out, func(o Output) bool { _, is := o.(Answer); return is })
@@ -107,5 +107,5 @@ func (r *fixture) ask(proto int, args ...string) string {
 	return string(reply)
 }
 
-// id returns a node's ID, which is the same letter forty times.
-func id(letter string) string { return strings.Repeat(letter, idLen) }
+// nodeID returns a node's ID, which is the same letter forty times.
+func nodeID(letter string) string { return strings.Repeat(letter, idLen) }

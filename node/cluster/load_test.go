@@ -20,29 +20,29 @@ import (
 
 // confCases returns files that a node may find: valid ones and damaged ones.
 func confCases() map[string]string {
-	me := id("c") + " 127.0.0.1:7000@17000 myself,master - 0 0 5 connected"
-	b := id("b") + " 127.0.0.1:1@2 master - 0 0 3 connected"
+	me := nodeID("c") + " 127.0.0.1:7000@17000 myself,master - 0 0 5 connected"
+	b := nodeID("b") + " 127.0.0.1:1@2 master - 0 0 3 connected"
 	return map[string]string{
 		"sound":                    me + " 0-5460 16383\n" + b + " 5461\nvars currentEpoch 5 lastVoteEpoch 2\n",
 		"without vars":             me + "\n",
 		"blank lines":              "\n" + me + "\n\n\n",
-		"old, without bus port":    id("c") + " 127.0.0.1:7000 myself,master - 0 0 5 connected\n",
+		"old, without bus port":    nodeID("c") + " 127.0.0.1:7000 myself,master - 0 0 5 connected\n",
 		"unknown variable":         me + "\nvars currentEpoch 5 colour 7\n",
-		"moving slots":             me + " 1 [1->-" + id("b") + "] [2-<-" + id("b") + "]\n" + b + " 2\n",
+		"moving slots":             me + " 1 [1->-" + nodeID("b") + "] [2-<-" + nodeID("b") + "]\n" + b + " 2\n",
 		"without myself":           b + "\n",
-		"cut off in a line":        me + "\n" + id("b") + " 127.0.0.1:1@2 master -",
+		"cut off in a line":        me + "\n" + nodeID("b") + " 127.0.0.1:1@2 master -",
 		"garbage":                  "\x01\x02garbage\n",
 		"open quote":               me + " \"0\n",
 		"wrong ID":                 "abc 127.0.0.1:7000@17000 myself,master - 0 0 5 connected\n",
-		"upper case ID":            strings.ToUpper(id("c")) + " 127.0.0.1:7000@17000 myself,master - 0 0 5 connected\n",
-		"no port":                  id("c") + " 127.0.0.1 myself,master - 0 0 5 connected\n",
-		"unknown flag":             id("c") + " 127.0.0.1:7000@17000 myself,master,odd - 0 0 5 connected\n",
-		"wrong master":             id("c") + " 127.0.0.1:7000@17000 myself,slave x 0 0 5 connected\n",
+		"upper case ID":            strings.ToUpper(nodeID("c")) + " 127.0.0.1:7000@17000 myself,master - 0 0 5 connected\n",
+		"no port":                  nodeID("c") + " 127.0.0.1 myself,master - 0 0 5 connected\n",
+		"unknown flag":             nodeID("c") + " 127.0.0.1:7000@17000 myself,master,odd - 0 0 5 connected\n",
+		"wrong master":             nodeID("c") + " 127.0.0.1:7000@17000 myself,slave x 0 0 5 connected\n",
 		"slot too high":            me + " 16384\n",
 		"range too high":           me + " 0-16384\n",
-		"moving slot too high":     me + " [16384->-" + id("b") + "]\n",
+		"moving slot too high":     me + " [16384->-" + nodeID("b") + "]\n",
 		"moving to a wrong ID":     me + " [1->-x]\n",
-		"moving without end":       me + " [1->-" + id("b") + "\n",
+		"moving without end":       me + " [1->-" + nodeID("b") + "\n",
 		"vars without their value": me + "\nvars currentEpoch\n",
 	}
 }
@@ -51,7 +51,7 @@ func confCases() map[string]string {
 func TestLoadDuplicateMyself(t *testing.T) {
 	me := " 127.0.0.1:7000@17000 myself,master - 0 0 5 connected\n"
 	for _, second := range []string{"b", "c"} {
-		if _, err := Load([]byte(id("c") + me + id(second) + me)); !errors.Is(err, errCorrupted) {
+		if _, err := Load([]byte(nodeID("c") + me + nodeID(second) + me)); !errors.Is(err, errCorrupted) {
 			t.Errorf("c and %s: got %v, want %v", second, err, errCorrupted)
 		}
 	}
@@ -62,9 +62,9 @@ func TestLoadAgainstReal(t *testing.T) { compareLoading(t, version.Redis70, conf
 
 func TestLoadAgainstLater(t *testing.T) {
 	cases := confCases()
-	for _, aux := range []string{"", "h", ",shard-id=" + id("1"), "h,tcp-port=1,tls-port=2,nodename=n", ",shard-id=1", ",shard-id", ",", ",colour=red",
+	for _, aux := range []string{"", "h", ",shard-id=" + nodeID("1"), "h,tcp-port=1,tls-port=2,nodename=n", ",shard-id=1", ",shard-id", ",", ",colour=red",
 		",tls-port=65536", ",tls-port=", ",nodename=a=b", ",nodename=a+b", ",nodename=a:b", ",client-ipv4=1.2.3.4", ",client-ipv6=::1", ",client-ipv4=x"} {
-		cases["aux "+aux] = id("c") + " 127.0.0.1:7000@17000," + aux + " myself,master - 0 0 5 connected\n"
+		cases["aux "+aux] = nodeID("c") + " 127.0.0.1:7000@17000," + aux + " myself,master - 0 0 5 connected\n"
 	}
 	for _, v := range recording.Later() {
 		t.Run(v.String(), func(t *testing.T) { compareLoading(t, v, cases) })
@@ -73,8 +73,8 @@ func TestLoadAgainstLater(t *testing.T) {
 
 func compareLoading(t *testing.T, v version.Version, cases map[string]string) {
 	rec := recording.OpenOf(t, v)
-	for _, name := range sorted(cases) {
-		want := rec.Answer(name, func() string { return startOn(t, v, cases[name]) })
+	for _, name := range sortedNames(cases) {
+		want := rec.Answer(name, func() string { return startRealWithConf(t, v, cases[name]) })
 		state, err := LoadAs(v, []byte(cases[name]))
 		got := "taken"
 		if err != nil {
@@ -93,8 +93,8 @@ func compareLoading(t *testing.T, v version.Version, cases map[string]string) {
 	}
 }
 
-// startOn starts a real server with a nodes.conf, and returns why it refuses that file, or "taken".
-func startOn(t *testing.T, v version.Version, conf string) string {
+// startRealWithConf starts a real server with a nodes.conf, and returns why it refuses that file, or "taken".
+func startRealWithConf(t *testing.T, v version.Version, conf string) string {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "nodes.conf"), []byte(conf), 0o600); err != nil {
 		t.Fatal(err)
@@ -113,7 +113,7 @@ func startOn(t *testing.T, v version.Version, conf string) string {
 	return "taken"
 }
 
-func sorted(cases map[string]string) []string {
+func sortedNames(cases map[string]string) []string {
 	var names []string
 	for name := range cases {
 		names = append(names, name)
@@ -123,7 +123,7 @@ func sorted(cases map[string]string) []string {
 }
 
 func TestEmptyConfIsANewNode(t *testing.T) {
-	r := newFixture(t, defaults(), "")
+	r := newFixture(t, defaultOptions(), "")
 	saved, err := Load(r.out[0].(Save).Text)
 	if err != nil || len(saved.Nodes) != 1 || saved.Nodes[0].ID != r.m.MyID() || saved.Nodes[0].Flags != bus.Myself|bus.Master {
 		t.Errorf("got %+v, %v; want a single master that is myself", saved, err)
@@ -131,12 +131,12 @@ func TestEmptyConfIsANewNode(t *testing.T) {
 }
 
 // A restarted node must begin with what was saved.
-func TestStateSurvives(t *testing.T) {
-	r := newFixture(t, defaults(), oracleConf(7000, 17000))
-	r.ask(2, "SETSLOT", "5", "MIGRATING", id("b"))
-	r.ask(2, "BUMPEPOCH")
+func TestStateSurvivesRestart(t *testing.T) {
+	r := newFixture(t, defaultOptions(), oracleConf(7000, 17000))
+	r.clusterCommand(2, "SETSLOT", "5", "MIGRATING", nodeID("b"))
+	r.clusterCommand(2, "BUMPEPOCH")
 	before := r.m.State()
-	again := newFixture(t, defaults(), string(before.Text())).m.State()
+	again := newFixture(t, defaultOptions(), string(before.Text())).m.State()
 	for i := range before.Nodes {
 		before.Nodes[i].PingSent, again.Nodes[i].PingSent = 0, 0
 	}
@@ -155,7 +155,7 @@ func FuzzLoad(f *testing.F) {
 		if err != nil || len(conf) == 0 {
 			return
 		}
-		o := defaults()
+		o := defaultOptions()
 		o.Speaks = version.All
 		newFixture(t, o, conf)
 		if _, err := Load(state.Text()); err != nil {

@@ -20,65 +20,65 @@ const TickEvery = 100 * time.Millisecond
 //
 // Times are in milliseconds of Unix time, as in nodes.conf and on the bus; 0 means never.
 type Machine struct {
-	cfg      Config
-	options  Options
-	version  version.Version
-	data     Data
-	rand     *rand.Rand
-	commands []subcommand
-	now      int64
-	started  bool
-	ticks    int
+	cfg         Config
+	options     Options
+	version     version.Version
+	data        Data
+	rand        *rand.Rand
+	subcommands []subcommand
+	now         int64
+	started     bool
+	ticks       int
 
 	nodeTable
-	ownership
-	links       map[ConnID]*link
-	lastConn    ConnID
-	gossipCount uint64 // number of packets with gossip so far
+	slotOwnership
+	links             map[ConnID]*link
+	lastConnID        ConnID
+	gossipPacketCount uint64 // number of packets with gossip so far
 
-	currentEpoch  uint64
-	lastVoteEpoch uint64
-	health        health
-	election      election
-	manual        manualFailover
-	masterAddr    address // the master that the node was told to replicate
-	chainedSince  int64   // since when our master has been a replica itself
+	currentEpoch   uint64
+	lastVoteEpoch  uint64
+	health         clusterHealth
+	election       election
+	manualFailover manualFailover
+	masterAddr     address // the master that the node was told to replicate
+	chainedSince   int64   // since when our master has been a replica itself
 
-	pending pendingWork
-	out     []Output
-	stats   stats
-	usage   []Usage // by slot; nil until Options.SlotStats is set
+	pending   pendingWork
+	outputs   []Output
+	stats     busStats
+	slotUsage []Usage // by slot; nil until Options.SlotStats is set
 }
 
 // pendingWork is the work for the end of a step. It is done once for everything that happened in the step.
 type pendingWork struct {
-	save     bool // nodes.conf
-	sync     bool // and sync it to disk
-	health   bool // check whether the cluster is up
-	failover bool // a vote has arrived, or a manual failover may begin
-	manual   bool // the master's offset has arrived
+	saveConfig          bool // nodes.conf
+	syncConfig          bool // and sync it to disk
+	updateHealth        bool // check whether the cluster is up
+	stepFailover        bool // a vote has arrived, or a manual failover may begin
+	checkManualFailover bool // the master's offset has arrived
 }
 
-// stats are the figures of CLUSTER INFO.
-type stats struct {
+// busStats are the figures of CLUSTER INFO.
+type busStats struct {
 	sent, received [bus.PublishShard + 1]int64
-	overLimit      int64 // connections closed because too much data was waiting on them
-	pfail          int   // nodes that we consider failing
+	linksOverLimit int64 // connections closed because too much data was waiting on them
+	pfailNodes     int   // nodes that we consider failing
 }
 
 // New returns a machine with the state from nodes.conf. With an empty state, the node begins alone with a new ID. r chooses that ID, so it
 // must be well seeded.
 func New(cfg Config, state State, r *rand.Rand) *Machine {
-	m := &Machine{cfg: cfg, data: cfg.Data, rand: r, nodeTable: newNodeTable(), ownership: newOwnership(), links: map[ConnID]*link{}}
-	m.version, m.commands = cfg.Options.Speaks, subcommands(cfg.Options.Speaks)
-	m.health.down, m.health.size = true, 1
-	m.manual.offset = unknownOffset
+	m := &Machine{cfg: cfg, data: cfg.Data, rand: r, nodeTable: newNodeTable(), slotOwnership: newSlotOwnership(), links: map[ConnID]*link{}}
+	m.version, m.subcommands = cfg.Options.Speaks, subcommands(cfg.Options.Speaks)
+	m.health.down, m.health.mastersWithSlots = true, 1
+	m.manualFailover.masterOffset = unknownOffset
 	m.restore(state)
 	if m.me == nil {
 		m.me = newNode(m.newID(), bus.Myself|bus.Master)
 		m.add(m.me)
 		m.log(Notice, "No cluster configuration found, I'm %s", m.me.id)
-		m.save(true)
+		m.scheduleSave(true)
 	} else {
 		m.log(Notice, "Node configuration loaded, I'm %s", m.me.id)
 	}
@@ -96,8 +96,8 @@ func (m *Machine) newID() string {
 
 // NewConn returns an ID for a connection that another node has made.
 func (m *Machine) NewConn() ConnID {
-	m.lastConn++
-	return m.lastConn
+	m.lastConnID++
+	return m.lastConnID
 }
 
 // MyID returns the node's ID.
@@ -117,19 +117,19 @@ func (m *Machine) SetOptions(o Options) {
 		m.me.ip = o.AnnounceIP // if it is empty, the next packet will tell us
 	}
 	named := m.me.announcedNames
-	m.me.announcedNames = announcedNames{o.AnnounceHostname, printable(o.AnnounceName), validIP(o.AnnounceClientIPv4), validIP(o.AnnounceClientIPv6)}
+	m.me.announcedNames = announcedNames{o.AnnounceHostname, printableOrEmpty(o.AnnounceName), ipOrEmpty(o.AnnounceClientIPv4), ipOrEmpty(o.AnnounceClientIPv6)}
 	if m.me.announcedNames != named && m.version.Behaves(auxFieldsSince) {
-		m.save(false)
+		m.scheduleSave(false)
 	}
 	m.me.port, m.me.otherPort = m.announcedPorts()
 	m.me.busPort = cmp.Or(o.AnnounceBusPort, m.cfg.BusPort)
-	if o.SlotStats && m.usage == nil {
-		m.usage = make([]Usage, slot.Count)
+	if o.SlotStats && m.slotUsage == nil {
+		m.slotUsage = make([]Usage, slot.Count)
 	}
-	if m.me.is(bus.NoFailover) != o.ReplicaNoFailover {
+	if m.me.hasFlag(bus.NoFailover) != o.ReplicaNoFailover {
 		m.me.flags ^= bus.NoFailover
-		m.save(false)
-		m.pending.health = true
+		m.scheduleSave(false)
+		m.pending.updateHealth = true
 	}
 }
 
@@ -160,8 +160,8 @@ func (m *Machine) beginStep(now time.Time) {
 // resetLoadedTimes replaces the times from nodes.conf by the current time, so that the time for which the node was stopped does not count.
 func (m *Machine) resetLoadedTimes() {
 	for _, n := range m.nodes {
-		n.created = m.now
-		for _, t := range []*int64{&n.pingSent, &n.pongReceived, &n.failTime} {
+		n.createdAt = m.now
+		for _, t := range []*int64{&n.pingSentAt, &n.pongReceivedAt, &n.failedAt} {
 			if *t != 0 {
 				*t = m.now
 			}
@@ -174,17 +174,17 @@ func (m *Machine) Step(now time.Time, in Input) {
 	m.beginStep(now)
 	switch in := in.(type) {
 	case Accepted:
-		m.links[in.Conn] = &link{conn: in.Conn, inbound: true, up: true, created: m.now, remote: in.Remote, local: in.Local}
+		m.links[in.Conn] = &link{conn: in.Conn, inbound: true, up: true, createdAt: m.now, remoteIP: in.Remote, localIP: in.Local}
 	case LinkUp:
-		m.linkUp(in)
+		m.onLinkUp(in)
 	case LinkDown:
-		m.linkDown(in)
+		m.onLinkDown(in)
 	case Received:
 		m.receive(in)
 	case Command:
-		m.command(in)
+		m.handleCommand(in)
 	case Progress:
-		m.pending.manual = m.pending.manual || m.AwaitsOffset()
+		m.pending.checkManualFailover = m.pending.checkManualFailover || m.AwaitsOffset()
 	}
 	m.endStep()
 }
@@ -198,18 +198,18 @@ func (m *Machine) Tick(now time.Time) {
 
 // endStep does the work that a step has left for its end.
 func (m *Machine) endStep() {
-	if m.pending.manual {
-		m.pending.manual = false
+	if m.pending.checkManualFailover {
+		m.pending.checkManualFailover = false
 		if m.me.isReplica() {
-			m.awaitOffset()
-			m.pending.failover = true
+			m.checkManualFailoverOffset()
+			m.pending.stepFailover = true
 		}
 	}
-	for m.pending.failover {
-		m.pending.failover = false
-		m.failover()
+	for m.pending.stepFailover {
+		m.pending.stepFailover = false
+		m.stepFailover()
 	}
-	if m.pending.health {
+	if m.pending.updateHealth {
 		m.updateHealth()
 	}
 	m.emitLostSlots()
@@ -217,21 +217,21 @@ func (m *Machine) endStep() {
 
 // Drain returns the outputs, to be carried out in order. A Save comes first: nothing else may happen before the state is on disk.
 func (m *Machine) Drain() []Output {
-	out := m.out
-	m.out = nil
-	if m.pending.save {
+	out := m.outputs
+	m.outputs = nil
+	if m.pending.saveConfig {
 		state := m.State()
-		out = slices.Insert(out, 0, Output(Save{Text: state.Text(), Sync: m.pending.sync}))
-		m.pending.save, m.pending.sync = false, false
+		out = slices.Insert(out, 0, Output(Save{Text: state.Text(), Sync: m.pending.syncConfig}))
+		m.pending.saveConfig, m.pending.syncConfig = false, false
 	}
 	return out
 }
 
-func (m *Machine) emit(out Output) { m.out = append(m.out, out) }
+func (m *Machine) emit(out Output) { m.outputs = append(m.outputs, out) }
 
-func (m *Machine) save(sync bool) {
-	m.pending.save = true
-	m.pending.sync = m.pending.sync || sync
+func (m *Machine) scheduleSave(sync bool) {
+	m.pending.saveConfig = true
+	m.pending.syncConfig = m.pending.syncConfig || sync
 }
 
 func (m *Machine) log(level Level, format string, args ...any) {
@@ -241,7 +241,7 @@ func (m *Machine) log(level Level, format string, args ...any) {
 // emitEvent emits an event. fields alternates names and values.
 func (m *Machine) emitEvent(kind string, fields ...string) { m.emit(Event{Kind: kind, Fields: fields}) }
 
-func (m *Machine) timeout() int64 { return m.options.NodeTimeout.Milliseconds() }
+func (m *Machine) nodeTimeoutMs() int64 { return m.options.NodeTimeout.Milliseconds() }
 
 // DataLoaded checks the slots that have keys, after the node has loaded its data. The node takes over slots that belong to nobody. It marks
 // the slots of other nodes as importing, so that their keys can still be moved; Valkey deletes these keys.
@@ -254,10 +254,10 @@ func (m *Machine) DataLoaded(now time.Time) {
 		if m.slots[s] == m.me || m.importing[s] != nil || m.data.KeysInSlot(s) == 0 {
 			continue
 		}
-		m.save(true)
+		m.scheduleSave(true)
 		if m.slots[s] == nil {
 			m.logRoutine("I have keys for unassigned slot %d. Taking responsibility for it.", s)
-			m.assign(s, m.me)
+			m.assignSlot(s, m.me)
 			continue
 		}
 		if m.version.Behaves(replicatedMovesSince) {

@@ -12,10 +12,10 @@ const unknownOffset = -1
 
 // manualFailover is a failover that the user has requested with CLUSTER FAILOVER. Both the replica and the master use it.
 type manualFailover struct {
-	deadline int64 // 0 when there is none
-	ready    bool  // on the replica: the election can begin
-	replica  *node // on the master: the replica that takes over
-	offset   int64 // on the replica: the master's offset after it paused its clients
+	deadline         int64 // 0 when there is none
+	canStartElection bool  // on the replica: the election can begin
+	replica          *node // on the master: the replica that takes over
+	masterOffset     int64 // on the replica: the master's offset after it paused its clients
 }
 
 // pauseForFailover pauses writes on this master until a replica has all data and takes over.
@@ -23,49 +23,49 @@ func (m *Machine) pauseForFailover(l *link, replica *node) {
 	if replica.master != m.me {
 		return
 	}
-	m.endManual()
-	m.manual.deadline = m.now + manualFailoverTimeout
-	m.manual.replica = replica
+	m.endManualFailover()
+	m.manualFailover.deadline = m.now + manualFailoverTimeout
+	m.manualFailover.replica = replica
 	m.emit(Pause{Ms: 2 * manualFailoverTimeout})
-	m.logRoutine("Manual failover requested by replica %s.", m.label(replica))
-	m.emitManualEvent("requested", replica)
+	m.logRoutine("Manual failover requested by replica %s.", m.nodeLogName(replica))
+	m.emitManualFailoverEvent("requested", replica)
 	m.sendPing(l, bus.Ping) // with our offset
 }
 
-// endManual ends a manual failover, successful or not.
-func (m *Machine) endManual() {
-	if m.manual.replica != nil {
+// endManualFailover ends a manual failover, successful or not.
+func (m *Machine) endManualFailover() {
+	if m.manualFailover.replica != nil {
 		m.emit(Resume{})
 	}
-	m.manual = manualFailover{offset: unknownOffset}
+	m.manualFailover = manualFailover{masterOffset: unknownOffset}
 }
 
-// checkManual gives up a manual failover that takes too long.
-func (m *Machine) checkManual() {
-	if m.manual.deadline != 0 && m.manual.deadline < m.now {
+// checkManualFailoverTimeout gives up a manual failover that takes too long.
+func (m *Machine) checkManualFailoverTimeout() {
+	if m.manualFailover.deadline != 0 && m.manualFailover.deadline < m.now {
 		m.log(Warning, "Manual failover timed out.")
 		m.emitEvent(event.ClusterManual, "state", "timeout")
-		m.endManual()
+		m.endManualFailover()
 	}
 }
 
 // AwaitsOffset reports whether a manual failover is waiting for this replica to get all of its master's data. Meanwhile the machine must be
 // told with Progress whenever data has arrived.
 func (m *Machine) AwaitsOffset() bool {
-	return m.manual.deadline != 0 && !m.manual.ready && m.me.isReplica()
+	return m.manualFailover.deadline != 0 && !m.manualFailover.canStartElection && m.me.isReplica()
 }
 
-// awaitOffset lets the election begin once we have all data.
-func (m *Machine) awaitOffset() {
-	if m.AwaitsOffset() && m.manual.offset != unknownOffset && uint64(m.manual.offset) == m.data.Offset() {
-		m.manual.ready = true
+// checkManualFailoverOffset lets the election begin once we have all data.
+func (m *Machine) checkManualFailoverOffset() {
+	if m.AwaitsOffset() && m.manualFailover.masterOffset != unknownOffset && uint64(m.manualFailover.masterOffset) == m.data.Offset() {
+		m.manualFailover.canStartElection = true
 		m.logRoutine("All %s replication stream processed, manual failover can start.", m.masterWord())
-		m.emitManualEvent("caught-up", m.me.master)
-		m.pending.failover = true
+		m.emitManualFailoverEvent("caught-up", m.me.master)
+		m.pending.stepFailover = true
 	}
 }
 
-// emitManualEvent emits an event with the state of a manual failover and the other node.
-func (m *Machine) emitManualEvent(state string, other *node) {
+// emitManualFailoverEvent emits an event with the state of a manual failover and the other node.
+func (m *Machine) emitManualFailoverEvent(state string, other *node) {
 	m.emitEvent(event.ClusterManual, "state", state, "node", other.id)
 }

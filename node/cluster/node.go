@@ -15,40 +15,40 @@ const idLen = 40
 // node is what we know about a node, which may be ourselves.
 type node struct {
 	// The fields that each tick reads are next to each other, because there may be hundreds of nodes.
-	flags        bus.Flags
-	slotCount    int
-	link         *link // the connection that we made
-	pingSent     int64 // 0 if there is no unanswered PING
-	pongReceived int64
-	dataReceived int64
-	created      int64
+	flags          bus.Flags
+	slotCount      int
+	link           *link // the connection that we made
+	pingSentAt     int64 // 0 if there is no unanswered PING
+	pongReceivedAt int64
+	dataReceivedAt int64
+	createdAt      int64
 
-	id         string // a random one until the handshake is done
-	ip         string
-	port       int
-	otherPort  int // without TLS if port is with TLS, and the reverse; 0 if unknown
-	busPort    int
-	inbound    *link  // the connection that it made
-	shard      string // ID
-	shardKnown bool   // the node itself has named its shard
-	supports   capabilities
+	id           string // a random one until the handshake is done
+	ip           string
+	port         int
+	otherPort    int // without TLS if port is with TLS, and the reverse; 0 if unknown
+	busPort      int
+	inboundLink  *link  // the connection that it made
+	shardID      string // ID
+	shardKnown   bool   // the node itself has named its shard
+	capabilities peerCapabilities
 	announcedNames
 
 	configEpoch uint64
-	offset      uint64 // of replication, as it last said
+	replOffset  uint64 // of replication, as it last said
 	slots       *slot.Set
 	slotsShared bool  // a packet refers to slots too: copy them before a change
 	master      *node // nil for a master, and while a replica's master is unknown
 	replicas    []*node
 
-	failTime     int64
-	votedTime    int64  // when we last voted for one of its replicas
-	orphanedTime int64  // since when it has had no working replica, if it ever had one
-	replacedID   string // ID of the master that it took over from
-	promotedTime int64  // when we heard of that
+	failedAt         int64
+	votedAt          int64  // when we last voted for one of its replicas
+	orphanedAt       int64  // since when it has had no working replica, if it ever had one
+	replacedMasterID string // ID of the master that it took over from
+	promotedAt       int64  // when we heard of that
 
-	reports    []failureReport
-	lastGossip uint64 // the last packet that told about it
+	failureReports []failureReport
+	lastGossip     uint64 // the last packet that told about it
 }
 
 // announcedNames are what a node announces about itself in extensions.
@@ -61,18 +61,18 @@ type announcedNames struct {
 
 // failureReport says that a master considers a node failing.
 type failureReport struct {
-	by *node
-	at int64
+	reporter *node
+	at       int64
 }
 
 // newNode shares the ID with other nodes in this process, which makes comparing IDs faster.
 func newNode(id string, flags bus.Flags) *node {
-	return &node{id: unique.Make(id).Value(), shard: firstShard(id), flags: flags, slots: new(slot.Set)}
+	return &node{id: unique.Make(id).Value(), shardID: initialShardID(id), flags: flags, slots: new(slot.Set)}
 }
 
-func (n *node) is(f bus.Flags) bool { return n.flags&f != 0 }
-func (n *node) isMaster() bool      { return n.is(bus.Master) }
-func (n *node) isReplica() bool     { return n.is(bus.Replica) }
+func (n *node) hasFlag(f bus.Flags) bool { return n.flags&f != 0 }
+func (n *node) isMaster() bool           { return n.hasFlag(bus.Master) }
+func (n *node) isReplica() bool          { return n.hasFlag(bus.Replica) }
 
 // masterOrSelf returns n itself if it is a master, or else the master that it replicates. It returns nil if that master is unknown.
 func (n *node) masterOrSelf() *node {
@@ -90,7 +90,7 @@ func (n *node) follow(master *node) {
 		master.replicas = append(master.replicas, n)
 	}
 	master.flags |= bus.MigrateTo
-	n.joinShard(master.shard)
+	n.joinShard(master.shardID)
 }
 
 // detachFromMaster removes a node from its master's replicas.
@@ -105,11 +105,11 @@ func (n *node) detachFromMaster() {
 	}
 }
 
-// workingReplicas returns the number of replicas that have not failed.
-func (n *node) workingReplicas() int {
+// countWorkingReplicas returns the number of replicas that have not failed.
+func (n *node) countWorkingReplicas() int {
 	working := 0
 	for _, r := range n.replicas {
-		if !r.is(bus.Failed) {
+		if !r.hasFlag(bus.Failed) {
 			working++
 		}
 	}
@@ -118,14 +118,14 @@ func (n *node) workingReplicas() int {
 
 // nodeTable holds the nodes that we know.
 type nodeTable struct {
-	me        *node
-	nodes     []*node // in the order they became known
-	byID      map[string]*node
-	forgotten map[string]int64 // nodes that gossip must not add again, and until when
+	me          *node
+	nodes       []*node // in the order they became known
+	byID        map[string]*node
+	bannedUntil map[string]int64 // nodes that gossip must not add again, and until when
 }
 
 func newNodeTable() nodeTable {
-	return nodeTable{byID: map[string]*node{}, forgotten: map[string]int64{}}
+	return nodeTable{byID: map[string]*node{}, bannedUntil: map[string]int64{}}
 }
 
 func (t *nodeTable) add(n *node) {
@@ -145,12 +145,12 @@ func (t *nodeTable) find(id string) *node {
 
 func (t *nodeTable) rename(n *node, id string) {
 	delete(t.byID, n.id)
-	n.id, n.shard = id, firstShard(id)
+	n.id, n.shardID = id, initialShardID(id)
 	t.byID[id] = n
 }
 
-// remove forgets a node and everything that refers to it.
-func (m *Machine) remove(n *node) {
+// removeNode forgets a node and everything that refers to it.
+func (m *Machine) removeNode(n *node) {
 	for s := range m.importing {
 		if m.importing[s] == n {
 			delete(m.importing, s)
@@ -163,38 +163,38 @@ func (m *Machine) remove(n *node) {
 	}
 	m.unassignAll(n)
 	for _, o := range m.nodes {
-		m.withdrawReport(o, n)
+		m.withdrawFailureReport(o, n)
 	}
 	for _, r := range slices.Clone(n.replicas) {
 		r.master = nil
 	}
 	n.detachFromMaster()
 	m.closeLink(n.link)
-	m.closeLink(n.inbound)
+	m.closeLink(n.inboundLink)
 	delete(m.byID, n.id)
 	m.nodes = slices.DeleteFunc(m.nodes, func(o *node) bool { return o == n })
 }
 
-// forget removes a node, and keeps gossip from adding it again for some seconds. In this time, all other nodes must forget it too.
-func (m *Machine) forget(n *node, seconds uint64) {
-	m.forgotten[n.id] = m.now/1000 + int64(min(seconds, math.MaxInt64/2))
-	m.remove(n)
+// forgetNode removes a node, and keeps gossip from adding it again for some seconds. In this time, all other nodes must forget it too.
+func (m *Machine) forgetNode(n *node, seconds uint64) {
+	m.bannedUntil[n.id] = m.now/1000 + int64(min(seconds, math.MaxInt64/2))
+	m.removeNode(n)
 	m.emitEvent(event.ClusterForget, "node", n.id)
-	m.pending.health = true
-	m.save(false)
+	m.pending.updateHealth = true
+	m.scheduleSave(false)
 }
 
 func (m *Machine) expireBans() {
-	for id, until := range m.forgotten {
+	for id, until := range m.bannedUntil {
 		if until < m.now/1000 {
-			delete(m.forgotten, id)
+			delete(m.bannedUntil, id)
 		}
 	}
 }
 
-func (m *Machine) banned(id string) bool {
+func (m *Machine) isBanned(id string) bool {
 	m.expireBans()
-	_, banned := m.forgotten[id]
+	_, banned := m.bannedUntil[id]
 	return banned
 }
 

@@ -22,11 +22,11 @@ import (
 // where nobody answers, and a replica.
 func oracleConf(port, busPort int) string {
 	return strings.NewReplacer("PORT", fmt.Sprintf("%d@%d", port, busPort)).Replace(
-		id("c") + " 127.0.0.1:PORT myself,master - 0 0 5 connected 0-16000 16002\n" +
-			id("b") + " 127.0.0.1:1@2,host.b master - 0 0 3 disconnected 16001 16003-16005\n" +
-			id("d") + " 127.0.0.1:3@4 master - 0 0 0 disconnected\n" +
-			id("a") + " 127.0.0.1:5@6 slave " + id("b") + " 0 0 3 disconnected\n" +
-			id("e") + " 127.0.0.1:7@8 slave,fail " + id("c") + " 0 0 5 disconnected\n" +
+		nodeID("c") + " 127.0.0.1:PORT myself,master - 0 0 5 connected 0-16000 16002\n" +
+			nodeID("b") + " 127.0.0.1:1@2,host.b master - 0 0 3 disconnected 16001 16003-16005\n" +
+			nodeID("d") + " 127.0.0.1:3@4 master - 0 0 0 disconnected\n" +
+			nodeID("a") + " 127.0.0.1:5@6 slave " + nodeID("b") + " 0 0 3 disconnected\n" +
+			nodeID("e") + " 127.0.0.1:7@8 slave,fail " + nodeID("c") + " 0 0 5 disconnected\n" +
 			"vars currentEpoch 5 lastVoteEpoch 0\n")
 }
 
@@ -172,8 +172,8 @@ func laterConf(v version.Version, port, busPort int) string {
 	if v.IsValkey() {
 		first = ",client-ipv6=::9,client-ipv4=127.0.0.9"
 	}
-	return strings.NewReplacer(" myself", ",,tls-port=0,shard-id="+id("1")+" myself", ",host.b", ",host.b"+first+",tls-port=11,nodename=bee,shard-id="+id("2"),
-		":3@4", ":3@4,,tls-port=0,shard-id="+id("3"), ":5@6", ":5@6,,tls-port=0,shard-id="+id("2"), ":7@8", ":7@8,,tls-port=0,shard-id="+id("1")).Replace(conf)
+	return strings.NewReplacer(" myself", ",,tls-port=0,shard-id="+nodeID("1")+" myself", ",host.b", ",host.b"+first+",tls-port=11,nodename=bee,shard-id="+nodeID("2"),
+		":3@4", ":3@4,,tls-port=0,shard-id="+nodeID("3"), ":5@6", ":5@6,,tls-port=0,shard-id="+nodeID("2"), ":7@8", ":7@8,,tls-port=0,shard-id="+nodeID("1")).Replace(conf)
 }
 
 // TestAgainstRealCluster compares the replies to all commands with those of a real server.
@@ -204,7 +204,7 @@ func compareReplies(t *testing.T, v version.Version, conf func(port, busPort int
 				port, busPort = freeport.For(t), freeport.For(t)
 				conn = startRedis(t, v, conf(port, busPort), port, busPort, endpoint)
 			}
-			o := defaults()
+			o := defaultOptions()
 			o.Speaks = v
 			o.NodeTimeout, o.PreferredEndpoint, o.RequireFullCoverage = time.Hour, endpoint, false
 			r := newFixture(t, o, conf(port, busPort), "foo")
@@ -216,12 +216,12 @@ func compareReplies(t *testing.T, v version.Version, conf func(port, busPort int
 					args := strings.Fields(line)
 					for i, a := range args {
 						if len(a) == 1 && a >= "A" && a <= "E" {
-							args[i] = id(strings.ToLower(a))
+							args[i] = nodeID(strings.ToLower(a))
 						}
 					}
 					question := fmt.Sprintf("RESP%d %s", proto, line)
-					want := rec.Answer(question, func() string { return steady(askRedis(t, conn, proto, args), port, busPort) })
-					if got := steady(r.ask(proto, args...), port, busPort); !recording.Equal(want, got) {
+					want := rec.Answer(question, func() string { return normalizeReply(askRedis(t, conn, proto, args), port, busPort) })
+					if got := normalizeReply(r.clusterCommand(proto, args...), port, busPort); !recording.Equal(want, got) {
 						t.Errorf("CLUSTER %s:\n got %q\nwant %q", question, got, want)
 					}
 				}
@@ -230,8 +230,8 @@ func compareReplies(t *testing.T, v version.Version, conf func(port, busPort int
 	}
 }
 
-// steady replaces what depends on the time and the port.
-func steady(reply string, port, busPort int) string {
+// normalizeReply replaces what depends on the time and the port.
+func normalizeReply(reply string, port, busPort int) string {
 	reply = strings.NewReplacer(fmt.Sprintf(":%d@%d", port, busPort), ":PORT", fmt.Sprintf(":%d\r", port), ":PORT\r").Replace(reply)
 	for _, r := range []struct{ from, to string }{
 		{` \d{13} \d{13} `, " T T "}, {` 0 \d{13} `, " 0 T "}, {` \d{13} 0 `, " T 0 "}, {`:\d{13}\r`, ":T\r"}, {`^[$=]\d+\r\n(txt:)?`, "TEXT "},
@@ -289,7 +289,7 @@ func startRedis(t *testing.T, v version.Version, conf string, port, busPort int,
 		if err != nil {
 			continue
 		}
-		if strings.Contains(recording.Talk(t, c, 2, []string{"SET", "foo", "1"}), "OK") {
+		if strings.Contains(recording.SendCommands(t, c, 2, []string{"SET", "foo", "1"}), "OK") {
 			t.Cleanup(func() { c.Close() })
 			return c
 		}
@@ -303,7 +303,7 @@ func startRedis(t *testing.T, v version.Version, conf string, port, busPort int,
 // connect, the server calls the link "connected". Then it is asked again.
 func askRedis(t *testing.T, c net.Conn, proto int, args []string) string {
 	for deadline := time.Now().Add(20 * time.Second); ; {
-		reply := recording.RestorePorts(recording.Talk(t, c, proto, append([]string{"CLUSTER"}, recording.ReservePortsIn(args)...)))
+		reply := recording.RestorePorts(recording.SendCommands(t, c, proto, append([]string{"CLUSTER"}, recording.ReservePortsIn(args)...)))
 		trying := slices.ContainsFunc(strings.Split(reply, "\n"), func(line string) bool {
 			return strings.Contains(line, " connected") && !strings.Contains(line, "myself")
 		})

@@ -8,21 +8,21 @@ import (
 	"redislab/node/slot"
 )
 
-// ownership says who owns which slot, as far as we know.
-type ownership struct {
+// slotOwnership says who owns which slot, as far as we know.
+type slotOwnership struct {
 	slots     [slot.Count]*node
 	unclaimed slot.Set // the owner no longer claims these, but keeps them until another node does
 	migrating map[int]*node
 	importing map[int]*node
-	lost      []int // served here until this step
+	lostSlots []int // served here until this step
 }
 
-func newOwnership() ownership {
-	return ownership{migrating: map[int]*node{}, importing: map[int]*node{}}
+func newSlotOwnership() slotOwnership {
+	return slotOwnership{migrating: map[int]*node{}, importing: map[int]*node{}}
 }
 
-// assign gives a slot to a node. It returns false if the slot already has an owner.
-func (m *Machine) assign(s int, n *node) bool {
+// assignSlot gives a slot to a node. It returns false if the slot already has an owner.
+func (m *Machine) assignSlot(s int, n *node) bool {
 	if m.slots[s] != nil {
 		return false
 	}
@@ -37,14 +37,14 @@ func (m *Machine) assign(s int, n *node) bool {
 	return true
 }
 
-// unassign takes a slot from its owner. It returns false if the slot has none.
-func (m *Machine) unassign(s int) bool {
+// unassignSlot takes a slot from its owner. It returns false if the slot has none.
+func (m *Machine) unassignSlot(s int) bool {
 	n := m.slots[s]
 	if n == nil {
 		return false
 	}
 	if n == m.me.masterOrSelf() {
-		m.lost = append(m.lost, s)
+		m.lostSlots = append(m.lostSlots, s)
 	}
 	m.unclaimed.Remove(s)
 	m.resetUsageOf(s)
@@ -75,7 +75,7 @@ func (m *Machine) unassignAll(n *node) {
 	}
 	for s := range slot.Count {
 		if m.slots[s] == n {
-			m.unassign(s)
+			m.unassignSlot(s)
 		}
 	}
 }
@@ -97,28 +97,28 @@ func (m *Machine) replicasExist() bool {
 
 // emitLostSlots reports the slots that this node or its master has lost, even if the node also serves the new owner's slots.
 func (m *Machine) emitLostSlots() {
-	if len(m.lost) > 0 {
-		m.emit(SlotsMoved{Slots: m.lost})
-		m.lost = nil
+	if len(m.lostSlots) > 0 {
+		m.emit(SlotsMoved{Slots: m.lostSlots})
+		m.lostSlots = nil
 	}
 }
 
-// processClaim processes a master's claim to own slots, which has the epoch of the master's configuration. The newest epoch wins. A master that
+// processSlotClaim processes a master's claim to own slots, which has the epoch of the master's configuration. The newest epoch wins. A master that
 // loses its last slot becomes a replica of the new owner.
-func (m *Machine) processClaim(by *node, epoch uint64, slots *slot.Set) {
+func (m *Machine) processSlotClaim(by *node, epoch uint64, slots *slot.Set) {
 	if by == m.me {
 		m.logRoutine("Discarding UPDATE message about myself.")
 		return
 	}
 	was := m.me.masterOrSelf()
-	c := m.assignClaimed(by, epoch, slots)
+	c := m.assignClaimedSlots(by, epoch, slots)
 	if c.moved != (slot.Set{}) {
-		m.save(false) // without an fsync: after a power failure, the owner tells us again
-		m.pending.health = true
+		m.scheduleSave(false) // without an fsync: after a power failure, the owner tells us again
+		m.pending.updateHealth = true
 		m.emitSlotsEvent(by, &c.moved)
 	}
-	emptied := c.taken > 0 && was.slotCount == 0
-	failover := byVersion(m, replicatedMovesSince, by.shard == m.me.shard, c.claimed == c.taken)
+	emptied := c.takenFromOurShard > 0 && was.slotCount == 0
+	failover := byVersion(m, replicatedMovesSince, by.shardID == m.me.shardID, c.claimedCount == c.takenFromOurShard)
 	switch {
 	case emptied && (m.options.AllowReplicaMigration || failover):
 		m.logRoutine("Configuration change detected. Reconfiguring myself as a replica of %s%s", byVersion(m, valkeyLogsSince, "node ", ""), m.labelWithShard(by))
@@ -128,26 +128,26 @@ func (m *Machine) processClaim(by *node, epoch uint64, slots *slot.Set) {
 	case emptied:
 		m.logLastSlotLost(by)
 	}
-	if !m.leaveChain() && len(c.dirty) > 0 {
-		for _, s := range c.dirty {
+	if !m.leaveReplicaChain() && len(c.lostSlotsWithKeys) > 0 {
+		for _, s := range c.lostSlotsWithKeys {
 			m.logValkeyOnly("Deleting keys in dirty slot %d on node %s", s, m.labelWithShard(m.me))
 		}
 		m.emitLostSlots()
-		m.emit(SlotsMoved{Slots: c.dirty, Delete: true})
+		m.emit(SlotsMoved{Slots: c.lostSlotsWithKeys, Delete: true})
 	}
 }
 
 // claimResult is what a master's claim has changed.
 type claimResult struct {
-	claimed int // slots that it claims
-	taken   int // how many of them were ours or our master's
-	moved   slot.Set
-	dirty   []int // lost slots that still have keys here
+	claimedCount      int // slots that it claims
+	takenFromOurShard int // how many of them were ours or our master's
+	moved             slot.Set
+	lostSlotsWithKeys []int // lost slots that still have keys here
 }
 
-// assignClaimed gives a master those of its slots for which we know no newer owner.
-func (m *Machine) assignClaimed(by *node, epoch uint64, slots *slot.Set) (c claimResult) {
-	was, tracked := m.me.masterOrSelf(), m.tracksMoves() && len(m.migrating)+len(m.importing) > 0
+// assignClaimedSlots gives a master those of its slots for which we know no newer owner.
+func (m *Machine) assignClaimedSlots(by *node, epoch uint64, slots *slot.Set) (c claimResult) {
+	was, tracked := m.me.masterOrSelf(), m.tracksOpenSlots() && len(m.migrating)+len(m.importing) > 0
 	for s := range slot.Count {
 		owner := m.slots[s]
 		if !slots.Has(s) {
@@ -155,11 +155,11 @@ func (m *Machine) assignClaimed(by *node, epoch uint64, slots *slot.Set) (c clai
 				m.unclaimed.Add(s, s)
 			}
 			if tracked {
-				m.updateMovesOnUnclaim(s, by, epoch)
+				m.updateOpenSlotOnUnclaim(s, by, epoch)
 			}
 			continue
 		}
-		c.claimed++
+		c.claimedCount++
 		if owner == by {
 			m.unclaimed.Remove(s)
 			continue
@@ -168,20 +168,20 @@ func (m *Machine) assignClaimed(by *node, epoch uint64, slots *slot.Set) (c clai
 		if m.importing[s] != nil && !tracked || held && owner.configEpoch >= epoch {
 			continue
 		}
-		if held && owner.shard != by.shard && m.version.Behaves(valkeyLogsSince) {
+		if held && owner.shardID != by.shardID && m.version.Behaves(valkeyLogsSince) {
 			m.log(Notice, "Slot %d is migrated from node %s to node %s.", s, m.labelWithShard(owner), m.labelWithShard(by))
 		}
 		if tracked {
-			m.updateMovesOnClaim(s, by)
+			m.updateOpenSlotOnClaim(s, by)
 		}
 		if owner == m.me && m.data.KeysInSlot(s) > 0 {
-			c.dirty = append(c.dirty, s)
+			c.lostSlotsWithKeys = append(c.lostSlotsWithKeys, s)
 		}
 		if owner != nil && owner == was {
-			c.taken++
+			c.takenFromOurShard++
 		}
-		m.unassign(s)
-		m.assign(s, by)
+		m.unassignSlot(s)
+		m.assignSlot(s, by)
 		c.moved.Add(s, s)
 	}
 	return c

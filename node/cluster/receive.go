@@ -22,13 +22,13 @@ func (m *Machine) receive(in Received) {
 		return
 	}
 	if p.Light {
-		m.receiveLight(l, p)
+		m.receiveLightPublish(l, p)
 		return
 	}
 	sender := m.byID[p.Sender]
 	if sender != nil && l.node == nil {
-		m.closeLink(sender.inbound) // it has connected again: the other connection is most likely the older one
-		l.node, sender.inbound = sender, l
+		m.closeLink(sender.inboundLink) // it has connected again: the other connection is most likely the older one
+		l.node, sender.inboundLink = sender, l
 	}
 	if sender != nil {
 		m.updateSender(sender, p)
@@ -46,7 +46,7 @@ func (m *Machine) receive(in Received) {
 	case bus.Publish, bus.PublishShard:
 		m.emit(Publish{Channel: p.Channel, Message: p.Message, Sharded: p.Type == bus.PublishShard})
 	case bus.AuthRequest:
-		m.vote(sender, p)
+		m.maybeGrantVote(sender, p)
 	case bus.AuthAck:
 		m.receiveVote(sender, p)
 	case bus.MFStart:
@@ -58,21 +58,21 @@ func (m *Machine) receive(in Received) {
 
 // updateSender processes what every packet says about its sender.
 func (m *Machine) updateSender(sender *node, p *bus.Packet) {
-	sender.dataReceived = m.now
-	if sender.is(bus.InHandshake) {
+	sender.dataReceivedAt = m.now
+	if sender.hasFlag(bus.InHandshake) {
 		return
 	}
 	m.currentEpoch = max(m.currentEpoch, p.CurrentEpoch)
 	if p.ConfigEpoch > sender.configEpoch {
 		sender.configEpoch = p.ConfigEpoch
 		if !sender.isReplica() { // its line in nodes.conf has its master's epoch
-			m.save(true)
+			m.scheduleSave(true)
 		}
 	}
-	sender.offset = p.Offset
-	if p.MFlags&bus.Paused != 0 && m.AwaitsOffset() && m.me.master == sender && m.manual.offset == unknownOffset {
-		m.manual.offset = int64(p.Offset)
-		m.pending.manual = true
+	sender.replOffset = p.Offset
+	if p.MFlags&bus.Paused != 0 && m.AwaitsOffset() && m.me.master == sender && m.manualFailover.masterOffset == unknownOffset {
+		m.manualFailover.masterOffset = int64(p.Offset)
+		m.pending.checkManualFailover = true
 		m.logRoutine("Received replication offset for paused %s manual failover: %d", m.masterWord(), p.Offset)
 	}
 }
@@ -82,29 +82,29 @@ func (m *Machine) receivePing(l *link, sender *node, p *bus.Packet) {
 	if l.node != nil {
 		l.node.recordCapabilities(p)
 	}
-	if sender != nil && sender.is(bus.SendMeet) && m.version.Behaves(valkeyBusSince) {
+	if sender != nil && sender.hasFlag(bus.SendMeet) && m.version.Behaves(valkeyBusSince) {
 		sender.flags &^= bus.SendMeet
-		m.logValkeyOnly("Successfully completed handshake with %s", m.label(sender))
+		m.logValkeyOnly("Successfully completed handshake with %s", m.nodeLogName(sender))
 	}
 	if p.Type != bus.Pong {
-		m.learnAddress(l, p)
+		m.learnOwnAddress(l, p)
 		if sender == nil && p.Type == bus.Meet {
-			m.meet(l, p)
+			m.acceptMeet(l, p)
 		}
 		m.sendPing(l, bus.Pong)
 	}
-	if !l.inbound && !m.identify(l, sender, p) {
+	if !l.inbound && !m.identifyPeer(l, sender, p) {
 		return
 	}
 	if sender != nil {
 		sender.flags = sender.flags&^bus.NoFailover | p.Flags&bus.NoFailover
-		if p.Type == bus.Ping && !sender.is(bus.InHandshake) && m.updateAddress(sender, l, p) {
-			m.save(false)
-			m.pending.health = true
+		if p.Type == bus.Ping && !sender.hasFlag(bus.InHandshake) && m.updateAddress(sender, l, p) {
+			m.scheduleSave(false)
+			m.pending.updateHealth = true
 		}
 	}
 	if !l.inbound && p.Type == bus.Pong {
-		l.node.pongReceived, l.node.pingSent = m.now, 0
+		l.node.pongReceivedAt, l.node.pingSentAt = m.now, 0
 		m.clearFailure(l.node)
 	}
 	if sender == nil || m.isStalePacket(sender, p) {
@@ -113,7 +113,7 @@ func (m *Machine) receivePing(l *link, sender *node, p *bus.Packet) {
 	m.updateRole(sender, p)
 	m.updateSlots(sender, p)
 	if m.me.isMaster() && sender.isMaster() && p.ConfigEpoch == m.me.configEpoch {
-		m.resolveCollision(sender)
+		m.resolveEpochCollision(sender)
 	}
 	m.processGossip(sender, p.Gossip)
 	m.applyExtensions(sender, p)
@@ -123,60 +123,60 @@ func (m *Machine) receivePing(l *link, sender *node, p *bus.Packet) {
 // still calls it a replica of that master. Two nodes have two connections, on which packets can overtake each other. Redis reads all of its
 // connections in the order in which data arrives, so it hardly ever sees this. Here, the node would lose its slots until its next packet.
 func (m *Machine) isStalePacket(sender *node, p *bus.Packet) bool {
-	return p.Master != "" && sender.isMaster() && p.Master == sender.replacedID && p.ConfigEpoch < sender.configEpoch && m.now-sender.promotedTime < m.timeout()
+	return p.Master != "" && sender.isMaster() && p.Master == sender.replacedMasterID && p.ConfigEpoch < sender.configEpoch && m.now-sender.promotedAt < m.nodeTimeoutMs()
 }
 
-// learnAddress finds out our own IP address: the one that others use to reach us.
-func (m *Machine) learnAddress(l *link, p *bus.Packet) {
-	if m.options.AnnounceIP != "" || l.local == "" || l.local == m.me.ip || p.Type != bus.Meet && m.me.ip != "" {
+// learnOwnAddress finds out our own IP address: the one that others use to reach us.
+func (m *Machine) learnOwnAddress(l *link, p *bus.Packet) {
+	if m.options.AnnounceIP != "" || l.localIP == "" || l.localIP == m.me.ip || p.Type != bus.Meet && m.me.ip != "" {
 		return
 	}
-	m.me.ip = l.local
+	m.me.ip = l.localIP
 	m.logRoutine("IP address for this node updated to %s", m.me.ip)
-	m.save(false)
+	m.scheduleSave(false)
 }
 
-// meet begins a handshake with a node that wants us in its cluster. We learn its ID from its PONG.
-func (m *Machine) meet(l *link, p *bus.Packet) {
+// acceptMeet begins a handshake with a node that wants us in its cluster. We learn its ID from its PONG.
+func (m *Machine) acceptMeet(l *link, p *bus.Packet) {
 	n := newNode(m.newID(), bus.InHandshake)
-	n.created = m.now
-	n.ip, n.port, n.otherPort, n.busPort = safeWord(p.IP), int(p.Port), int(p.PlainPort), int(p.BusPort)
+	n.createdAt = m.now
+	n.ip, n.port, n.otherPort, n.busPort = sanitizeForNodesConf(p.IP), int(p.Port), int(p.PlainPort), int(p.BusPort)
 	if n.ip == "" {
-		n.ip = l.remote
+		n.ip = l.remoteIP
 	}
 	m.add(n)
-	m.save(false)
+	m.scheduleSave(false)
 	m.processGossip(nil, p.Gossip)
 }
 
-// identify checks who answers on a connection that we made, and completes a handshake. It reports whether the connection still exists.
-func (m *Machine) identify(l *link, sender *node, p *bus.Packet) bool {
+// identifyPeer checks who answers on a connection that we made, and completes a handshake. It reports whether the connection still exists.
+func (m *Machine) identifyPeer(l *link, sender *node, p *bus.Packet) bool {
 	n := l.node
 	switch {
-	case !n.is(bus.InHandshake):
+	case !n.hasFlag(bus.InHandshake):
 		if n.id == p.Sender {
 			return true
 		}
-		m.log(Debug, "PONG contains mismatching sender ID. About node %s added %d ms ago, having flags %d", n.id, m.now-n.created, n.flags)
+		m.log(Debug, "PONG contains mismatching sender ID. About node %s added %d ms ago, having flags %d", n.id, m.now-n.createdAt, n.flags)
 		n.flags |= bus.NoAddr
 		n.ip, n.port, n.otherPort, n.busPort = "", 0, 0, 0
 		m.closeLink(l)
-		m.save(false)
+		m.scheduleSave(false)
 		return false
 	case sender != nil:
-		m.log(Verbose, "Handshake: we already know node %s, updating the address if needed.", m.label(sender))
+		m.log(Verbose, "Handshake: we already know node %s, updating the address if needed.", m.nodeLogName(sender))
 		if m.updateAddress(sender, l, p) {
-			m.save(false)
-			m.pending.health = true
+			m.scheduleSave(false)
+			m.pending.updateHealth = true
 		}
-		m.remove(n)
+		m.removeNode(n)
 		return false
 	}
 	m.log(Debug, "Renaming node %s into %s", n.id, p.Sender)
 	m.rename(n, p.Sender)
 	m.log(Debug, "Handshake with node %s completed.", n.id)
 	n.flags = n.flags&^bus.InHandshake | p.Flags&(bus.Master|bus.Replica)
-	m.save(false)
+	m.scheduleSave(false)
 	m.emitNodeEvent(n, m.me)
 	return true
 }
@@ -190,9 +190,9 @@ func (m *Machine) updateAddress(n *node, l *link, p *bus.Packet) bool {
 	if l == n.link {
 		return false
 	}
-	ip := safeWord(p.IP)
+	ip := sanitizeForNodesConf(p.IP)
 	if ip == "" {
-		ip = l.remote
+		ip = l.remoteIP
 	}
 	if ip == "" { // we made this connection ourselves
 		ip = l.node.ip
@@ -203,9 +203,9 @@ func (m *Machine) updateAddress(n *node, l *link, p *bus.Packet) bool {
 	n.ip, n.port, n.otherPort, n.busPort = ip, int(p.Port), int(p.PlainPort), int(p.BusPort)
 	m.closeLink(n.link)
 	n.flags &^= bus.NoAddr
-	m.logRoutine("Address updated for node %s, now %s:%d", m.label(n), n.ip, n.port)
+	m.logRoutine("Address updated for node %s, now %s:%d", m.nodeLogName(n), n.ip, n.port)
 	if m.me.isReplica() && m.me.master == n {
-		m.follow(m.me.master)
+		m.emitFollow(m.me.master)
 	}
 	return true
 }
@@ -214,41 +214,41 @@ func (m *Machine) updateAddress(n *node, l *link, p *bus.Packet) bool {
 func (m *Machine) updateRole(n *node, p *bus.Packet) {
 	masterID := p.Master
 	if masterID == "" {
-		m.setMaster(n)
+		m.markAsMaster(n)
 		return
 	}
 	if n.isMaster() {
 		m.logDemotion(n, m.byID[masterID], p.ConfigEpoch)
 		m.unassignAll(n)
 		n.flags = n.flags&^(bus.Master|bus.MigrateTo) | bus.Replica
-		m.save(false)
-		m.pending.health = true
+		m.scheduleSave(false)
+		m.pending.updateHealth = true
 		m.emitEvent(event.ClusterRole, "node", n.id, "role", "replica", "master", masterID)
 	}
 	if master := m.byID[masterID]; master != nil && n.master != master {
-		m.logValkeyOnly("Node %s is now a replica of node %s", m.label(n), m.labelWithShard(master))
+		m.logValkeyOnly("Node %s is now a replica of node %s", m.nodeLogName(n), m.labelWithShard(master))
 		n.follow(master)
-		m.save(false)
+		m.scheduleSave(false)
 		if m.version.Behaves(replicatedMovesSince) {
-			m.leaveChain()
+			m.leaveReplicaChain()
 		}
 	}
 }
 
 // logDemotion logs that a master has become a replica. master is nil if we don't know its new master.
 func (m *Machine) logDemotion(n, master *node, epoch uint64) {
-	if master != nil && master.shard == n.shard {
-		m.logValkeyOnly("A failover occurred in shard %s; node %s failed over to node %s with a config epoch of %d", n.shard, m.label(n), m.label(master), epoch)
+	if master != nil && master.shardID == n.shardID {
+		m.logValkeyOnly("A failover occurred in shard %s; node %s failed over to node %s with a config epoch of %d", n.shardID, m.nodeLogName(n), m.nodeLogName(master), epoch)
 		return
 	}
-	m.logValkeyOnly("Node %s is no longer primary of shard %s; removed all %d slot(s) it used to own", m.label(n), n.shard, n.slotCount)
+	m.logValkeyOnly("Node %s is no longer primary of shard %s; removed all %d slot(s) it used to own", m.nodeLogName(n), n.shardID, n.slotCount)
 	if master != nil {
-		m.logValkeyOnly("Node %s is now part of shard %s", m.label(n), master.shard)
+		m.logValkeyOnly("Node %s is now part of shard %s", m.nodeLogName(n), master.shardID)
 	}
 }
 
-// setMaster makes a replica a master.
-func (m *Machine) setMaster(n *node) {
+// markAsMaster makes a replica a master.
+func (m *Machine) markAsMaster(n *node) {
 	if n.isMaster() {
 		return
 	}
@@ -258,15 +258,15 @@ func (m *Machine) setMaster(n *node) {
 		if n != m.me {
 			n.flags |= bus.MigrateTo
 		}
-		n.replacedID, n.promotedTime = old, m.now
+		n.replacedMasterID, n.promotedAt = old, m.now
 	}
 	n.flags = n.flags&^bus.Replica | bus.Master
 	if n == m.me {
 		m.masterAddr = address{}
 		m.emit(Promote{})
 	}
-	m.save(false)
-	m.pending.health = true
+	m.scheduleSave(false)
+	m.pending.updateHealth = true
 	m.emitEvent(event.ClusterRole, "node", n.id, "role", "master")
 }
 
@@ -277,7 +277,7 @@ func (m *Machine) updateSlots(sender *node, p *bus.Packet) {
 		return
 	}
 	if sender.isMaster() {
-		m.processClaim(sender, p.ConfigEpoch, p.Slots)
+		m.processSlotClaim(sender, p.ConfigEpoch, p.Slots)
 	}
 	for s := range slot.Count {
 		o := m.slots[s]
@@ -295,8 +295,8 @@ func (m *Machine) receiveFail(sender *node, p *bus.Packet) {
 		m.log(Notice, "Ignoring FAIL message from unknown node %s about %s", p.Sender, p.Subject)
 		return
 	}
-	if n := m.byID[p.Subject]; n != nil && !n.is(bus.Failed|bus.Myself) {
-		m.log(Notice, "FAIL message received from %s about %s", m.label(sender), m.label(n))
+	if n := m.byID[p.Subject]; n != nil && !n.hasFlag(bus.Failed|bus.Myself) {
+		m.log(Notice, "FAIL message received from %s about %s", m.nodeLogName(sender), m.nodeLogName(n))
 		m.emitEvent(event.ClusterFail, "node", n.id, "by", sender.id)
 		m.markFailed(n)
 	}
@@ -308,8 +308,8 @@ func (m *Machine) receiveUpdate(u *bus.Ownership) {
 	if n == nil || n.configEpoch >= u.ConfigEpoch {
 		return
 	}
-	m.setMaster(n)
+	m.markAsMaster(n)
 	n.configEpoch = u.ConfigEpoch
-	m.save(true)
-	m.processClaim(n, u.ConfigEpoch, u.Slots)
+	m.scheduleSave(true)
+	m.processSlotClaim(n, u.ConfigEpoch, u.Slots)
 }

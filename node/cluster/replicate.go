@@ -13,14 +13,14 @@ type address struct {
 
 // replicate makes us a replica of a master.
 func (m *Machine) replicate(master *node) {
-	m.follow(master)
+	m.emitFollow(master)
 	m.becomeReplica(master)
 }
 
 // becomeReplica is replicate without telling the node.
 func (m *Machine) becomeReplica(master *node) {
 	// After a failover, the shard continues its slot migrations.
-	if !m.tracksMoves() || master.shard != m.me.shard {
+	if !m.tracksOpenSlots() || master.shardID != m.me.shardID {
 		m.cancelMigrations()
 	}
 	m.me.flags = m.me.flags&^(bus.Master|bus.MigrateTo) | bus.Replica
@@ -28,55 +28,55 @@ func (m *Machine) becomeReplica(master *node) {
 	if m.version.Behaves(replicatedMovesSince) {
 		m.election.startAt = 0 // an election for another master must not delay the next one
 	}
-	m.endManual()
-	m.save(true)
-	m.pending.health = true
+	m.endManualFailover()
+	m.scheduleSave(true)
+	m.pending.updateHealth = true
 	m.emitEvent(event.ClusterRole, "node", m.me.id, "role", "replica", "master", master.id)
 }
 
-// chained reports whether our master is a replica itself. It ignores two nodes that replicate each other: the user must resolve that.
-func (m *Machine) chained() bool {
+// isSubReplica reports whether our master is a replica itself. It ignores two nodes that replicate each other: the user must resolve that.
+func (m *Machine) isSubReplica() bool {
 	return m.me.master != nil && m.me.master.master != nil && m.me.master.master != m.me
 }
 
-// checkChain leaves a chain of replicas that persists. Redis 7.0 checks this only when slots move, so a chain can last forever.
-func (m *Machine) checkChain() {
+// checkReplicaChain leaves a chain of replicas that persists. Redis 7.0 checks this only when slots move, so a chain can last forever.
+func (m *Machine) checkReplicaChain() {
 	switch {
-	case !m.chained():
+	case !m.isSubReplica():
 		m.chainedSince = 0
 	case m.chainedSince == 0:
 		m.chainedSince = m.now
-	case m.now-m.chainedSince > m.timeout(): // until then, what we know may be outdated
-		m.leaveChain()
+	case m.now-m.chainedSince > m.nodeTimeoutMs(): // until then, what we know may be outdated
+		m.leaveReplicaChain()
 	}
 }
 
-// leaveChain makes us a replica of our master's master, if it has one, and reports whether it did.
-func (m *Machine) leaveChain() bool {
-	if !m.chained() {
+// leaveReplicaChain makes us a replica of our master's master, if it has one, and reports whether it did.
+func (m *Machine) leaveReplicaChain() bool {
+	if !m.isSubReplica() {
 		return false
 	}
 	grandmaster := m.me.master.master
 	m.logRoutine("I'm a sub-replica! Reconfiguring myself as a replica of %s",
-		byVersion(m, valkeyLogsSince, grandmaster.id+" from "+m.me.master.id, "grandmaster "+m.label(grandmaster)))
+		byVersion(m, valkeyLogsSince, grandmaster.id+" from "+m.me.master.id, "grandmaster "+m.nodeLogName(grandmaster)))
 	m.emitEvent(event.ClusterFollow, "node", grandmaster.id)
 	m.replicate(grandmaster)
 	return true
 }
 
-// follow tells the node which master to replicate.
-func (m *Machine) follow(master *node) {
+// emitFollow tells the node which master to replicate.
+func (m *Machine) emitFollow(master *node) {
 	m.masterAddr = address{master.ip, master.port}
 	m.emit(Follow{IP: master.ip, Port: master.port})
 }
 
-// orphanDelay is how long a master must be without a replica before another one migrates to it, in milliseconds. After a failover, its own
+// replicaMigrationDelay is how long a master must be without a replica before another one migrates to it, in milliseconds. After a failover, its own
 // replicas need time to connect.
-const orphanDelay = 5000
+const replicaMigrationDelay = 5000
 
-// migrateToOrphan makes us a replica of a master that has lost all of its own, if our master can spare us and no other replica is chosen. limit is
+// migrateToOrphanedMaster makes us a replica of a master that has lost all of its own, if our master can spare us and no other replica is chosen. limit is
 // the highest number of working replicas that a master has. Our master must have that many.
-func (m *Machine) migrateToOrphan(limit int) {
+func (m *Machine) migrateToOrphanedMaster(limit int) {
 	if m.health.down || !m.masterCanSpareUs() {
 		return
 	}
@@ -85,16 +85,16 @@ func (m *Machine) migrateToOrphan(limit int) {
 	for _, n := range m.nodes {
 		working := 0
 		if n.isMaster() {
-			working = n.workingReplicas()
+			working = n.countWorkingReplicas()
 		}
-		if n.isReplica() || n.is(bus.Failed) || !n.is(bus.MigrateTo) || working > 0 {
-			n.orphanedTime = 0
+		if n.isReplica() || n.hasFlag(bus.Failed) || !n.hasFlag(bus.MigrateTo) || working > 0 {
+			n.orphanedAt = 0
 		} else {
 			if target == nil && n.slotCount > 0 {
 				target = n
 			}
-			if n.orphanedTime == 0 {
-				n.orphanedTime = m.now
+			if n.orphanedAt == 0 {
+				n.orphanedAt = m.now
 			}
 		}
 		if working != limit {
@@ -106,7 +106,7 @@ func (m *Machine) migrateToOrphan(limit int) {
 			}
 		}
 	}
-	if target != nil && candidate == m.me && m.now-target.orphanedTime > orphanDelay {
+	if target != nil && candidate == m.me && m.now-target.orphanedAt > replicaMigrationDelay {
 		m.logRoutine("Migrating to orphaned %s %s", m.masterWord(), byVersion(m, valkeyLogsSince, m.labelWithShard(target), target.id))
 		m.emitEvent(event.ClusterFollow, "node", target.id)
 		m.replicate(target)
@@ -120,7 +120,7 @@ func (m *Machine) masterCanSpareUs() bool {
 	}
 	working := 0
 	for _, r := range m.me.master.replicas {
-		if !r.is(bus.Failed | bus.PFail) {
+		if !r.hasFlag(bus.Failed | bus.PFail) {
 			working++
 		}
 	}

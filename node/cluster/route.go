@@ -23,11 +23,11 @@ type Query struct {
 
 // The errors that send a client to another node, or refuse its command.
 const (
-	errCrossSlot = "CROSSSLOT Keys in request don't hash to the same slot"
-	errTryAgain  = "TRYAGAIN Multiple keys request during rehashing of slot"
-	errDown      = "CLUSTERDOWN The cluster is down"
-	errReadsOnly = "CLUSTERDOWN The cluster is down and only accepts read commands"
-	errNotServed = "CLUSTERDOWN Hash slot not served"
+	errCrossSlot            = "CROSSSLOT Keys in request don't hash to the same slot"
+	errTryAgain             = "TRYAGAIN Multiple keys request during rehashing of slot"
+	errClusterDown          = "CLUSTERDOWN The cluster is down"
+	errClusterDownReadsOnly = "CLUSTERDOWN The cluster is down and only accepts read commands"
+	errSlotNotServed        = "CLUSTERDOWN Hash slot not served"
 )
 
 // Route returns why a command is not served here: the text of an error reply, such as "MOVED 866 127.0.0.1:7001". It returns "" if the
@@ -36,15 +36,15 @@ func (m *Machine) Route(q Query) string {
 	owner := m.slots[q.Slot]
 	switch {
 	case q.Blocked && m.health.down:
-		return errDown
+		return errClusterDown
 	case q.Blocked && m.importing[q.Slot] != nil && !m.me.isReplica():
 		return ""
 	case owner == nil:
-		return errNotServed
+		return errSlotNotServed
 	case q.CrossSlot:
 		return errCrossSlot
 	case m.health.down:
-		if refusal := m.refusal(q); refusal != "" {
+		if refusal := m.clusterDownError(q); refusal != "" {
 			return refusal
 		}
 	}
@@ -59,15 +59,15 @@ func (m *Machine) Route(q Query) string {
 	return m.redirect("MOVED", q, owner)
 }
 
-// refusal returns why a command is not served while the cluster is down, or "" if it is served.
-func (m *Machine) refusal(q Query) string {
+// clusterDownError returns why a command is not served while the cluster is down, or "" if it is served.
+func (m *Machine) clusterDownError(q Query) string {
 	switch {
 	case q.PubSub && m.options.AllowPubSubWhenDown:
 		return ""
 	case q.PubSub || !m.options.AllowReadsWhenDown:
-		return errDown
+		return errClusterDown
 	case q.Write:
-		return errReadsOnly
+		return errClusterDownReadsOnly
 	}
 	return ""
 }

@@ -16,11 +16,11 @@ import (
 
 // Slots of oracleConf, and what TestRouteAgainstReal does with them.
 const (
-	mine      = 12182 // has the key foo
-	migrating = 5     // to b; has the key "here"
-	importing = 16001 // from b
-	others    = 16003 // b's
-	nobodys   = 16300
+	ownSlot        = 12182 // has the key foo
+	migratingSlot  = 5     // to b; has the key "here"
+	importingSlot  = 16001 // from b
+	foreignSlot    = 16003 // b's
+	unassignedSlot = 16300
 )
 
 // keyIn returns the nth key of a slot.
@@ -42,26 +42,26 @@ type routeCase struct {
 
 func routeCases() []routeCase {
 	return []routeCase{
-		{"GET 12182/0", Query{Slot: mine, Keys: 1}},
-		{"GET 16003/0", Query{Slot: others, Keys: 1}},
-		{"SET 16003/0 v", Query{Slot: others, Keys: 1, Write: true}},
-		{"GET 16300/0", Query{Slot: nobodys, Keys: 1}},
-		{"MGET 12182/0 16003/0", Query{Slot: mine, Keys: 2, CrossSlot: true}},
-		{"MGET 16003/0 12182/0", Query{Slot: others, Keys: 2, CrossSlot: true}},
-		{"MGET 16300/0 12182/0", Query{Slot: nobodys, Keys: 2, CrossSlot: true}},
-		{"GET 5/0", Query{Slot: migrating, Keys: 1}},
-		{"GET 5/1", Query{Slot: migrating, Keys: 1, Missing: 1}},
-		{"SET 5/1 v", Query{Slot: migrating, Keys: 1, Missing: 1, Write: true}},
-		{"MGET 5/1 5/2", Query{Slot: migrating, Keys: 2, Missing: 2}},
-		{"MGET 5/0 5/1", Query{Slot: migrating, Keys: 2, Missing: 1}},
-		{"asking GET 5/1", Query{Slot: migrating, Keys: 1, Missing: 1, Asking: true}},
-		{"SPUBLISH 5/1 m", Query{Slot: migrating, Keys: 1, PubSub: true}},
-		{"GET 16001/0", Query{Slot: importing, Keys: 1, Missing: 1}},
-		{"asking GET 16001/0", Query{Slot: importing, Keys: 1, Missing: 1, Asking: true}},
-		{"asking MGET 16001/0 16001/1", Query{Slot: importing, Keys: 2, Missing: 2, Asking: true}},
-		{"asking MGET 16001/0 16001/0", Query{Slot: importing, Keys: 1, Missing: 1, Asking: true}},
-		{"SPUBLISH 16003/0 m", Query{Slot: others, Keys: 1, PubSub: true}},
-		{"SPUBLISH 12182/0 m", Query{Slot: mine, Keys: 1, PubSub: true}},
+		{"GET 12182/0", Query{Slot: ownSlot, Keys: 1}},
+		{"GET 16003/0", Query{Slot: foreignSlot, Keys: 1}},
+		{"SET 16003/0 v", Query{Slot: foreignSlot, Keys: 1, Write: true}},
+		{"GET 16300/0", Query{Slot: unassignedSlot, Keys: 1}},
+		{"MGET 12182/0 16003/0", Query{Slot: ownSlot, Keys: 2, CrossSlot: true}},
+		{"MGET 16003/0 12182/0", Query{Slot: foreignSlot, Keys: 2, CrossSlot: true}},
+		{"MGET 16300/0 12182/0", Query{Slot: unassignedSlot, Keys: 2, CrossSlot: true}},
+		{"GET 5/0", Query{Slot: migratingSlot, Keys: 1}},
+		{"GET 5/1", Query{Slot: migratingSlot, Keys: 1, Missing: 1}},
+		{"SET 5/1 v", Query{Slot: migratingSlot, Keys: 1, Missing: 1, Write: true}},
+		{"MGET 5/1 5/2", Query{Slot: migratingSlot, Keys: 2, Missing: 2}},
+		{"MGET 5/0 5/1", Query{Slot: migratingSlot, Keys: 2, Missing: 1}},
+		{"asking GET 5/1", Query{Slot: migratingSlot, Keys: 1, Missing: 1, Asking: true}},
+		{"SPUBLISH 5/1 m", Query{Slot: migratingSlot, Keys: 1, PubSub: true}},
+		{"GET 16001/0", Query{Slot: importingSlot, Keys: 1, Missing: 1}},
+		{"asking GET 16001/0", Query{Slot: importingSlot, Keys: 1, Missing: 1, Asking: true}},
+		{"asking MGET 16001/0 16001/1", Query{Slot: importingSlot, Keys: 2, Missing: 2, Asking: true}},
+		{"asking MGET 16001/0 16001/0", Query{Slot: importingSlot, Keys: 1, Missing: 1, Asking: true}},
+		{"SPUBLISH 16003/0 m", Query{Slot: foreignSlot, Keys: 1, PubSub: true}},
+		{"SPUBLISH 12182/0 m", Query{Slot: ownSlot, Keys: 1, PubSub: true}},
 	}
 }
 
@@ -76,18 +76,18 @@ func TestRouteAgainstReal(t *testing.T) {
 			if rec.Live() {
 				port, busPort = freeport.For(t), freeport.For(t)
 				conn = startRedis(t, version.Redis70, oracleConf(port, busPort), port, busPort, endpoint)
-				for _, line := range []string{"SET " + keyIn(migrating, 0) + " v", "CLUSTER SETSLOT 5 MIGRATING " + id("b"), "CLUSTER SETSLOT 16001 IMPORTING " + id("b")} {
-					if reply := recording.Talk(t, conn, 2, strings.Fields(line)); reply != "+OK\r\n" {
+				for _, line := range []string{"SET " + keyIn(migratingSlot, 0) + " v", "CLUSTER SETSLOT 5 MIGRATING " + nodeID("b"), "CLUSTER SETSLOT 16001 IMPORTING " + nodeID("b")} {
+					if reply := recording.SendCommands(t, conn, 2, strings.Fields(line)); reply != "+OK\r\n" {
 						t.Fatalf("got %v, %v; want %q", line, reply, "+OK\r\n")
 					}
 				}
 			}
-			o := defaults()
+			o := defaultOptions()
 			o.NodeTimeout, o.PreferredEndpoint, o.RequireFullCoverage = time.Hour, endpoint, false
 			r := newFixture(t, o, oracleConf(port, busPort))
 			r.tick(3 * time.Second)
-			r.ask(2, "SETSLOT", "5", "MIGRATING", id("b"))
-			r.ask(2, "SETSLOT", "16001", "IMPORTING", id("b"))
+			r.clusterCommand(2, "SETSLOT", "5", "MIGRATING", nodeID("b"))
+			r.clusterCommand(2, "SETSLOT", "16001", "IMPORTING", nodeID("b"))
 			compare := func(state string) {
 				for _, c := range routeCases() {
 					want := rec.Answer(state+": "+c.line, func() string { return refusalOf(t, conn, c.line) })
@@ -102,10 +102,10 @@ func TestRouteAgainstReal(t *testing.T) {
 			}{{"down", "no", "no"}, {"down, reads allowed", "yes", "yes"}} {
 				o.RequireFullCoverage, o.AllowReadsWhenDown, o.AllowPubSubWhenDown = true, down.reads == "yes", down.pubsub == "yes"
 				r.m.SetOptions(o)
-				r.m.pending.health = true
+				r.m.pending.updateHealth = true
 				r.tick(0)
 				if rec.Live() {
-					configure(t, conn, down.reads, down.pubsub)
+					makeClusterDown(t, conn, down.reads, down.pubsub)
 				}
 				compare(down.state)
 			}
@@ -113,11 +113,11 @@ func TestRouteAgainstReal(t *testing.T) {
 	}
 }
 
-// configure makes a real server consider the cluster down, because slots are missing.
-func configure(t *testing.T, conn net.Conn, reads, pubsub string) {
-	recording.Talk(t, conn, 2, strings.Fields("CONFIG SET cluster-require-full-coverage yes cluster-allow-reads-when-down "+reads+" cluster-allow-pubsubshard-when-down "+pubsub))
-	recording.Talk(t, conn, 2, strings.Fields("CLUSTER SETSLOT 1 STABLE")) // makes it check at once
-	for deadline := time.Now().Add(20 * time.Second); !strings.Contains(recording.Talk(t, conn, 2, []string{"CLUSTER", "INFO"}), "cluster_state:fail"); {
+// makeClusterDown makes a real server consider the cluster down, because slots are missing.
+func makeClusterDown(t *testing.T, conn net.Conn, reads, pubsub string) {
+	recording.SendCommands(t, conn, 2, strings.Fields("CONFIG SET cluster-require-full-coverage yes cluster-allow-reads-when-down "+reads+" cluster-allow-pubsubshard-when-down "+pubsub))
+	recording.SendCommands(t, conn, 2, strings.Fields("CLUSTER SETSLOT 1 STABLE")) // makes it check at once
+	for deadline := time.Now().Add(20 * time.Second); !strings.Contains(recording.SendCommands(t, conn, 2, []string{"CLUSTER", "INFO"}), "cluster_state:fail"); {
 		if time.Now().After(deadline) {
 			t.Fatal("the real cluster does not go down")
 		}
@@ -135,9 +135,9 @@ func refusalOf(t *testing.T, conn net.Conn, line string) string {
 	}
 	var reply string
 	if words[0] == "asking" {
-		reply = strings.TrimPrefix(recording.Talk(t, conn, 2, []string{"ASKING"}, words[1:]), "+OK\r\n")
+		reply = strings.TrimPrefix(recording.SendCommands(t, conn, 2, []string{"ASKING"}, words[1:]), "+OK\r\n")
 	} else {
-		reply = recording.Talk(t, conn, 2, words)
+		reply = recording.SendCommands(t, conn, 2, words)
 	}
 	text, refused := strings.CutPrefix(reply, "-")
 	if !refused {
@@ -148,7 +148,7 @@ func refusalOf(t *testing.T, conn net.Conn, line string) string {
 
 // A replica must serve reads of clients that sent READONLY. Clients that wait for a key must be redirected when its slot moves.
 func TestRouteOnReplica(t *testing.T) {
-	r := newFixture(t, defaults(), strings.Replace(strings.Replace(oracleConf(7000, 17000), "myself,master - 0 0 5 connected 0-16000 16002", "myself,slave "+id("b")+" 0 0 3 connected", 1),
+	r := newFixture(t, defaultOptions(), strings.Replace(strings.Replace(oracleConf(7000, 17000), "myself,master - 0 0 5 connected 0-16000 16002", "myself,slave "+nodeID("b")+" 0 0 3 connected", 1),
 		"16001 16003-16005", "0-16383", 1))
 	r.tick(3 * time.Second)
 	const moved = "MOVED 5 127.0.0.1:1"

@@ -7,8 +7,8 @@ import (
 	"redislab/node/testset"
 )
 
-// idleBytes returns how many bytes each of 200 idle real nodes sends on the bus per second, for two node timeouts.
-func idleBytes() map[time.Duration]int {
+// idleBusBytesPerSecond returns how many bytes each of 200 idle real nodes sends on the bus per second, for two node timeouts.
+func idleBusBytesPerSecond() map[time.Duration]int {
 	return map[time.Duration]int{15 * time.Second: 63_000, 20 * time.Second: 40_000}
 }
 
@@ -16,7 +16,7 @@ func idleBytes() map[time.Duration]int {
 func (w *world) bytesPerSecond(d time.Duration) int {
 	count := func() (bytes int) {
 		for _, d := range w.disks {
-			bytes += d.Bytes
+			bytes += d.BusBytesSent
 		}
 		return bytes
 	}
@@ -33,17 +33,17 @@ func TestLargeCluster(t *testing.T) {
 	const timeout = 15 * time.Second
 	w := newWorld(1, 100, 200, options(timeout))
 	w.Run(time.Minute) // nodes that start together send their PINGs together at first
-	if got, limit := w.bytesPerSecond(30*time.Second), idleBytes()[timeout]; got > limit {
+	if got, limit := w.bytesPerSecond(30*time.Second), idleBusBytesPerSecond()[timeout]; got > limit {
 		t.Errorf("a node sends %d bytes a second, Redis's %d", got, limit)
 	}
-	if !w.allSay("cluster_state:ok") || !w.allSay("cluster_known_nodes:200") {
+	if !w.allInfoContains("cluster_state:ok") || !w.allInfoContains("cluster_known_nodes:200") {
 		t.Error("the cluster is not whole")
 	}
 }
 
 // BenchmarkLargeCluster measures a minute of 200 nodes.
 func BenchmarkLargeCluster(b *testing.B) {
-	for timeout, limit := range idleBytes() {
+	for timeout, limit := range idleBusBytesPerSecond() {
 		b.Run(timeout.String(), func(b *testing.B) {
 			w := newWorld(1, 100, 200, options(timeout))
 			w.Run(3 * time.Minute)

@@ -13,9 +13,9 @@ import (
 )
 
 var (
-	rewrite   = flag.Bool("rewrite", false, "write what the scripts in testdata say now into them")
-	allSeeds  = flag.Int("seeds", 0, "how many seeds TestChaos plays")
-	firstSeed = flag.Int("first", 0, "the seed that TestChaos begins with")
+	rewriteFlag = flag.Bool("rewrite", false, "write what the scripts in testdata say now into them")
+	seedCount   = flag.Int("seeds", 0, "how many seeds TestChaos plays")
+	firstSeed   = flag.Int("first", 0, "the seed that TestChaos begins with")
 )
 
 // TestScripts plays testdata/*.txt: commands, and below ---- their results. In addition to those of sim.Script, there are:
@@ -28,17 +28,17 @@ var (
 //	why X                  what it knows of masters that do not answer and are not replaced
 //	state                  what the nodes believe of themselves
 func TestScripts(t *testing.T) {
-	recording.Scripts(t, *rewrite, func(text string) string {
-		s := &script{}
-		play := sim.Script{Do: s.do, World: s.current, Names: func(text string) string { return s.names.Replace(text) }}
+	recording.PlayScripts(t, *rewriteFlag, func(text string) string {
+		s := &scriptRun{}
+		play := sim.ScriptRunner{RunCommand: s.do, World: s.currentWorld, Normalize: func(text string) string { return s.names.Replace(text) }}
 		return play.Play(text)
 	})
 }
 
-// script is a script that is being played.
-type script struct{ *world }
+// scriptRun is a script that is being played.
+type scriptRun struct{ *world }
 
-func (s *script) current() *sim.World {
+func (s *scriptRun) currentWorld() *sim.World {
 	if s.world == nil {
 		return nil
 	}
@@ -46,7 +46,7 @@ func (s *script) current() *sim.World {
 }
 
 // do runs one command.
-func (s *script) do(name string, args []string) string {
+func (s *scriptRun) do(name string, args []string) string {
 	switch name {
 	case "new":
 		s.begin(args)
@@ -55,31 +55,31 @@ func (s *script) do(name string, args []string) string {
 	case "tell":
 		for i, a := range args {
 			if name, ok := strings.CutPrefix(a, "<"); ok {
-				args[i] = s.named(strings.TrimSuffix(name, ">")).Machine().MyID()
+				args[i] = s.nodeNamed(strings.TrimSuffix(name, ">")).Machine().MyID()
 			}
 		}
-		reply := strings.ReplaceAll(s.named(args[0]).Command(args[1:]...), "\r\n", " ")
+		reply := strings.ReplaceAll(s.nodeNamed(args[0]).Command(args[1:]...), "\r\n", " ")
 		return "  " + strings.TrimSpace(s.names.Replace(reply))
 	case "jump":
 		d, err := time.ParseDuration(args[1])
 		if err != nil {
 			panic(err)
 		}
-		s.named(args[0]).Skew += d
+		s.nodeNamed(args[0]).ClockSkew += d
 	case "offset":
 		n, _ := strconv.Atoi(args[1])
-		s.named(args[0]).Redis.Offset = uint64(n)
+		s.nodeNamed(args[0]).Redis.Offset = uint64(n)
 	case "why":
-		return s.names.Replace(s.why(args[0]))
+		return s.names.Replace(s.explainNodes(args[0]))
 	case "state":
-		return s.names.Replace(s.state())
+		return s.names.Replace(s.describeState())
 	default:
 		panic("no such command: " + name)
 	}
 	return ""
 }
 
-func (s *script) begin(args []string) {
+func (s *scriptRun) begin(args []string) {
 	values := map[string]int{"masters": 3, "replicas": 1, "timeout": 5000, "seed": 1}
 	for _, a := range args {
 		key, value, _ := strings.Cut(a, "=")
@@ -97,8 +97,8 @@ func (s *script) begin(args []string) {
 	s.Run(4 * time.Second)
 }
 
-func (s *script) set(name string, args []string) {
-	c := s.named(name)
+func (s *scriptRun) set(name string, args []string) {
+	c := s.nodeNamed(name)
 	o := &c.Options
 	for _, a := range args {
 		key, value, _ := strings.Cut(a, "=")
@@ -123,9 +123,9 @@ func (s *script) set(name string, args []string) {
 	c.Machine().SetOptions(*o)
 }
 
-func (s *script) why(name string) string {
+func (s *scriptRun) explainNodes(name string) string {
 	var b strings.Builder
-	for _, n := range s.named(name).Machine().View().Nodes {
+	for _, n := range s.nodeNamed(name).Machine().View().Nodes {
 		for _, r := range n.Why {
 			fmt.Fprintf(&b, "  %s %s: %s\n", n.ID, r.Rule, r)
 		}
@@ -133,8 +133,8 @@ func (s *script) why(name string) string {
 	return strings.TrimRight(b.String(), "\n")
 }
 
-// state reports what the nodes say about themselves, and which nodes they cannot reach.
-func (s *script) state() string {
+// describeState reports what the nodes say about themselves, and which nodes they cannot reach.
+func (s *scriptRun) describeState() string {
 	var b strings.Builder
 	for i, h := range s.hosts {
 		n := s.node(i)

@@ -13,8 +13,8 @@ import (
 // setSlotTimeout is how long Valkey waits for its replicas to acknowledge CLUSTER SETSLOT, in milliseconds, unless TIMEOUT is given.
 const setSlotTimeout = 2000
 
-// slotChange is a CLUSTER SETSLOT that can be carried out.
-type slotChange struct {
+// setSlotRequest is a CLUSTER SETSLOT that can be carried out.
+type setSlotRequest struct {
 	slot    int
 	action  string // migrating, importing, stable or node
 	node    *node  // nil for stable
@@ -31,7 +31,7 @@ func (m *Machine) CheckSetSlot(args []string) (timeout time.Duration, ok bool) {
 // ReplicasForSetSlot returns how many of our working replicas obey a CLUSTER SETSLOT in the replication stream.
 func (m *Machine) ReplicasForSetSlot() (count int) {
 	for _, r := range m.me.replicas {
-		if r.supports.valkey && !r.is(bus.Failed) {
+		if r.capabilities.isValkey && !r.hasFlag(bus.Failed) {
 			count++
 		}
 	}
@@ -39,7 +39,7 @@ func (m *Machine) ReplicasForSetSlot() (count int) {
 }
 
 // parseSetSlot replies with an error if the command can't be carried out.
-func (m *Machine) parseSetSlot(a *replyBuilder, args []string) (c slotChange, ok bool) {
+func (m *Machine) parseSetSlot(a *replyBuilder, args []string) (c setSlotRequest, ok bool) {
 	if m.me.isReplica() && !(a.fromMaster && m.version.Offers(replicatedMovesSince)) {
 		a.err("Please use SETSLOT only with masters.")
 		return c, false
@@ -93,7 +93,7 @@ func (m *Machine) parseTimeout(a *replyBuilder, words []string) (ms int64, ok bo
 }
 
 // migrationPeer returns the master that a slot moves to or from. If it can't move, migrationPeer replies with an error and returns nil.
-func (m *Machine) migrationPeer(a *replyBuilder, c slotChange, id string) *node {
+func (m *Machine) migrationPeer(a *replyBuilder, c setSlotRequest, id string) *node {
 	n, mine := m.byID[id], m.slots[c.slot] == m.me
 	switch {
 	case c.action == "migrating" && !mine && !m.me.isReplica():
@@ -101,7 +101,7 @@ func (m *Machine) migrationPeer(a *replyBuilder, c slotChange, id string) *node 
 	case c.action == "importing" && mine:
 		a.err("I'm already the owner of hash slot %d", c.slot)
 	case n == nil && c.action == "node":
-		a.err(unknownNode, id)
+		a.err(unknownNodeFormat, id)
 	case n == nil:
 		a.err("I don't know about node %s", id)
 	case n.isReplica():
@@ -122,11 +122,11 @@ func (m *Machine) cmdSetSlot(a *replyBuilder, args []string) {
 	}
 	switch c.action {
 	case "migrating":
-		m.logValkeyOnly("Migrating slot %d to node %s", c.slot, m.label(c.node))
+		m.logValkeyOnly("Migrating slot %d to node %s", c.slot, m.nodeLogName(c.node))
 		m.migrating[c.slot] = c.node
 		m.emitOpenSlotEvent(c.slot, c.action, c.node)
 	case "importing":
-		m.logValkeyOnly("Importing slot %d from node %s", c.slot, m.label(c.node))
+		m.logValkeyOnly("Importing slot %d from node %s", c.slot, m.nodeLogName(c.node))
 		m.importing[c.slot] = c.node
 		m.emitOpenSlotEvent(c.slot, c.action, c.node)
 	case "stable":
@@ -136,24 +136,24 @@ func (m *Machine) cmdSetSlot(a *replyBuilder, args []string) {
 		m.emitOpenSlotEvent(c.slot, c.action, m.me)
 	default:
 		m.logValkeyOnly("Assigning slot %d to node %s", c.slot, m.labelWithShard(c.node))
-		m.giveSlot(c.slot, c.node)
+		m.setSlotOwner(c.slot, c.node)
 	}
-	m.slotsChanged(a)
+	m.finishSlotCommand(a)
 }
 
 func (m *Machine) emitOpenSlotEvent(s int, state string, n *node) {
 	m.emitEvent(event.ClusterOpen, "slot", slot.Range{First: s, Last: s}.String(), "state", state, "node", n.id)
 }
 
-// giveSlot gives a slot to a node. This is the last step of a migration, on both sides.
-func (m *Machine) giveSlot(s int, n *node) {
+// setSlotOwner gives a slot to a node. This is the last step of a migration, on both sides.
+func (m *Machine) setSlotOwner(s int, n *node) {
 	owner := m.me.masterOrSelf()
 	ours := owner != nil && m.slots[s] == owner
 	if m.data.KeysInSlot(s) == 0 {
 		delete(m.migrating, s)
 	}
-	m.unassign(s)
-	m.assign(s, n)
+	m.unassignSlot(s)
+	m.assignSlot(s, n)
 	if ours && owner.slotCount == 0 {
 		m.followAfterLastSlot(n)
 	}
@@ -195,20 +195,20 @@ func (m *Machine) logLastSlotLost(to *node) {
 	}
 }
 
-// tracksMoves reports whether the marks of open slots follow what happens in the cluster. Only a replica of Valkey has any marks.
-func (m *Machine) tracksMoves() bool {
+// tracksOpenSlots reports whether the marks of open slots follow what happens in the cluster. Only a replica of Valkey has any marks.
+func (m *Machine) tracksOpenSlots() bool {
 	return m.version.Behaves(replicatedMovesSince) || m.me.isReplica()
 }
 
-// updateMovesOnClaim updates the marks of a slot that a master has just taken, by a failover or by the end of a move.
-func (m *Machine) updateMovesOnClaim(s int, by *node) {
-	if to := m.migrating[s]; to != nil && by.shard != m.me.shard {
+// updateOpenSlotOnClaim updates the marks of a slot that a master has just taken, by a failover or by the end of a move.
+func (m *Machine) updateOpenSlotOnClaim(s int, by *node) {
+	if to := m.migrating[s]; to != nil && by.shardID != m.me.shardID {
 		m.logValkeyOnly("Slot %d is no longer being migrated to node %s.", s, m.labelWithShard(to))
 		delete(m.migrating, s)
 	}
 	switch from := m.importing[s]; {
 	case from == nil || from == by:
-	case from.shard == by.shard:
+	case from.shardID == by.shardID:
 		m.logValkeyOnly("Failover occurred in migration source. Update importing source for slot %d to node %s.", s, m.labelWithShard(by))
 		m.importing[s] = by
 	default:
@@ -217,25 +217,25 @@ func (m *Machine) updateMovesOnClaim(s int, by *node) {
 	}
 }
 
-// updateMovesOnUnclaim updates the marks of a slot that a master does not claim. That master may have replaced the target of a move, or be the
+// updateOpenSlotOnUnclaim updates the marks of a slot that a master does not claim. That master may have replaced the target of a move, or be the
 // source of a move that it considers finished.
-func (m *Machine) updateMovesOnUnclaim(s int, by *node, epoch uint64) {
-	if to := m.migrating[s]; to != nil && to != by && to.shard == by.shard && (to.configEpoch < epoch || to.isReplica()) {
+func (m *Machine) updateOpenSlotOnUnclaim(s int, by *node, epoch uint64) {
+	if to := m.migrating[s]; to != nil && to != by && to.shardID == by.shardID && (to.configEpoch < epoch || to.isReplica()) {
 		m.logValkeyOnly("Failover occurred in migration target. Slot %d is now being migrated to node %s.", s, m.labelWithShard(by))
 		m.migrating[s] = by
-		m.save(true)
+		m.scheduleSave(true)
 	}
 	if !m.me.isMaster() || m.importing[s] != by {
 		return
 	}
 	m.logValkeyOnly("Slot %d is no longer being imported from node %s; Clear my importing source for the slot.", s, m.labelWithShard(by))
 	delete(m.importing, s)
-	m.save(true)
+	m.scheduleSave(true)
 	if m.slots[s] != m.me {
-		m.unassign(s)
-		m.assign(s, m.me)
+		m.unassignSlot(s)
+		m.assignSlot(s, m.me)
 		m.bumpEpoch()
-		m.pending.health = true
+		m.pending.updateHealth = true
 		m.emitSlotsEvent(m.me, singleSlot(s))
 	}
 }

@@ -12,18 +12,18 @@ import (
 // Redis chooses the ID at random. Here it is a hash of the first master's ID, which is random too. So nodes that have not told each other
 // their shards guess the same, and a nodes.conf in the format of Redis 7.0 needs to name only the shards that have had a failover.
 
-// firstShard returns the ID of the shard in which a node begins.
-func firstShard(id string) string {
+// initialShardID returns the ID of the shard in which a node begins.
+func initialShardID(id string) string {
 	sum := sha256.Sum256([]byte(id))
 	return hex.EncodeToString(sum[:idLen/2])
 }
 
 // joinShard moves a node and its replicas to a shard.
 func (n *node) joinShard(shard string) {
-	if n.shard == shard {
+	if n.shardID == shard {
 		return
 	}
-	n.shard = shard
+	n.shardID = shard
 	for _, r := range n.replicas {
 		r.joinShard(shard)
 	}
@@ -35,20 +35,20 @@ func (m *Machine) updateShard(n *node, shard string) {
 		return
 	}
 	n.shardKnown = true
-	if shard != n.shard {
+	if shard != n.shardID {
 		n.joinShard(shard)
-		m.save(n == m.me.master)
+		m.scheduleSave(n == m.me.master)
 	}
 }
 
 // leaveShard gives us a shard of our own if we share ours.
 func (m *Machine) leaveShard() {
-	if slices.ContainsFunc(m.nodes, func(n *node) bool { return n != m.me && n.shard == m.me.shard }) {
-		m.me.shard = firstShard(m.me.shard + m.me.id + strconv.FormatInt(m.now, 10))
+	if slices.ContainsFunc(m.nodes, func(n *node) bool { return n != m.me && n.shardID == m.me.shardID }) {
+		m.me.shardID = initialShardID(m.me.shardID + m.me.id + strconv.FormatInt(m.now, 10))
 	}
 }
 
-func (m *Machine) cmdMyShardID(a *replyBuilder, _ []string) { a.BulkString(m.me.shard) }
+func (m *Machine) cmdMyShardID(a *replyBuilder, _ []string) { a.BulkString(m.me.shardID) }
 
 // shardEntry is an element of CLUSTER SHARDS.
 type shardEntry struct {
@@ -63,11 +63,11 @@ func (m *Machine) listShards() (list []*shardEntry) {
 		if !n.isMaster() { // a replica, or one that we have not met yet
 			continue
 		}
-		e := byID[n.shard]
+		e := byID[n.shardID]
 		// Two masters with slots have the same shard after CLUSTER RESET SOFT of a replica. Clients need the slots of both.
 		if e == nil || !m.version.Behaves(shardIDsSince) || e.owner.slotCount > 0 && n.slotCount > 0 {
 			e = &shardEntry{owner: n}
-			byID[n.shard], list = e, append(list, e)
+			byID[n.shardID], list = e, append(list, e)
 		}
 		if n.slotCount > 0 {
 			e.owner = n

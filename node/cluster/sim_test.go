@@ -42,10 +42,10 @@ func newWorld(seed uint64, masters, nodes int, o cluster.Options, speaks ...vers
 			d.Options.Speaks = speaks[i%len(speaks)]
 		}
 		if masters > 0 {
-			d.Conf = conf(i, masters, nodes)
+			d.NodesConf = nodesConfFor(i, masters, nodes)
 		}
 		d.OnEvent = func(h *sim.Host, e cluster.Event) {
-			h.Logf("%s", describe(e))
+			h.Logf("%s", formatEvent(e))
 			if w.onEvent != nil {
 				w.onEvent(h, e)
 			}
@@ -56,12 +56,12 @@ func newWorld(seed uint64, masters, nodes int, o cluster.Options, speaks ...vers
 		names = append(names, w.node(i).Machine().MyID(), "<"+h.Name+">")
 	}
 	w.names = strings.NewReplacer(names...)
-	w.load()
+	w.startWriteLoad()
 	return w
 }
 
-// describe returns an event as it is in the world's log.
-func describe(e cluster.Event) string {
+// formatEvent returns an event as it is in the world's log.
+func formatEvent(e cluster.Event) string {
 	text := strings.TrimPrefix(e.Kind, "cluster.")
 	for i := 0; i < len(e.Fields); i += 2 {
 		text += " " + e.Fields[i] + "=" + e.Fields[i+1]
@@ -69,14 +69,14 @@ func describe(e cluster.Event) string {
 	return text
 }
 
-// conf returns the nodes.conf of a node in a complete cluster.
-func conf(me, masters, nodes int) []byte {
+// nodesConfFor returns the nodes.conf of a node in a complete cluster.
+func nodesConfFor(me, masters, nodes int) []byte {
 	s := cluster.State{CurrentEpoch: uint64(masters)}
 	for i := range nodes {
 		n := cluster.NodeState{ID: nodeID(i), IP: "127.0.0.1", Port: 7001 + i, BusPort: 17001 + i, Flags: bus.Master, ConfigEpoch: uint64(i + 1)}
 		if i < masters {
 			n.Slots = new(slot.Set)
-			n.Slots.Add(share(i, masters))
+			n.Slots.Add(slotRangeOf(i, masters))
 		} else {
 			n.Flags, n.Master, n.ConfigEpoch = bus.Replica, nodeID(i%masters), uint64(i%masters+1)
 		}
@@ -88,19 +88,19 @@ func conf(me, masters, nodes int) []byte {
 	return s.Text()
 }
 
-// share returns the first and the last slot of a master.
-func share(i, masters int) (first, last int) {
+// slotRangeOf returns the first and the last slot of a master.
+func slotRangeOf(i, masters int) (first, last int) {
 	return i * slot.Count / masters, (i+1)*slot.Count/masters - 1
 }
 
-// load makes every master write something, ten times a second.
-func (w *world) load() {
+// startWriteLoad makes every master write something, ten times a second.
+func (w *world) startWriteLoad() {
 	for i, h := range w.hosts {
 		if n := w.node(i); n != nil && !h.Paused() {
 			n.Write(10)
 		}
 	}
-	w.After(100*time.Millisecond, w.load)
+	w.After(100*time.Millisecond, w.startWriteLoad)
 }
 
 // node returns the node that runs on a host, or nil.
@@ -109,11 +109,11 @@ func (w *world) node(i int) *sim.Cluster {
 	return c
 }
 
-// named returns the node with a name.
-func (w *world) named(name string) *sim.Cluster { return w.Find(name).Process().(*sim.Cluster) }
+// nodeNamed returns the node with a name.
+func (w *world) nodeNamed(name string) *sim.Cluster { return w.FindHost(name).Process().(*sim.Cluster) }
 
-// allSay reports whether a line is in the CLUSTER INFO of all nodes.
-func (w *world) allSay(line string) bool {
+// allInfoContains reports whether a line is in the CLUSTER INFO of all nodes.
+func (w *world) allInfoContains(line string) bool {
 	for i := range w.hosts {
 		if n := w.node(i); n != nil && !strings.Contains(n.Machine().Info(), line+"\r\n") {
 			return false
@@ -127,7 +127,7 @@ func TestCreate(t *testing.T) {
 	const masters = 3
 	w := newWorld(1, 0, 6, options(5*time.Second))
 	for i := range w.hosts {
-		if first, last := share(i, masters); i < masters {
+		if first, last := slotRangeOf(i, masters); i < masters {
 			w.node(i).Command("ADDSLOTSRANGE", strconv.Itoa(first), strconv.Itoa(last))
 		}
 		w.node(i).Command("SET-CONFIG-EPOCH", strconv.Itoa(i+1))
@@ -137,16 +137,16 @@ func TestCreate(t *testing.T) {
 	}
 	await := func(what string, done func() bool) {
 		t.Helper()
-		if !w.Until(done, 10*time.Second) {
+		if !w.RunUntil(done, 10*time.Second) {
 			t.Fatalf("%s:\n%s", what, w.node(0).Machine().Info())
 		}
 	}
-	await("they do not get to know each other", func() bool { return w.allSay("cluster_known_nodes:6") })
+	await("they do not get to know each other", func() bool { return w.allInfoContains("cluster_known_nodes:6") })
 	for i := masters; i < len(w.hosts); i++ {
 		master := w.node(i - masters).Machine().MyID()
 		await("not replicated", func() bool { return w.node(i).Command("REPLICATE", master) == "+OK\r\n" })
 	}
-	await("it does not come up", func() bool { return w.allSay("cluster_state:ok") })
+	await("it does not come up", func() bool { return w.allInfoContains("cluster_state:ok") })
 	if took := w.Elapsed(); took > 5*time.Second {
 		t.Errorf("it took %v, want at most %v", took, 5*time.Second)
 	}

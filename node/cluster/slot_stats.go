@@ -15,29 +15,29 @@ type Usage struct {
 }
 
 // Usage returns the counters of a slot, for the node to add to. It may be called only while Options.SlotStats is set.
-func (m *Machine) Usage(slot int) *Usage { return &m.usage[slot] }
+func (m *Machine) Usage(slot int) *Usage { return &m.slotUsage[slot] }
 
 // ResetUsage sets the counters of all slots to 0.
-func (m *Machine) ResetUsage() { clear(m.usage) }
+func (m *Machine) ResetUsage() { clear(m.slotUsage) }
 
 func (m *Machine) resetUsageOf(slot int) {
-	if m.usage != nil {
-		m.usage[slot] = Usage{}
+	if m.slotUsage != nil {
+		m.slotUsage[slot] = Usage{}
 	}
 }
 
-// metric is a figure of CLUSTER SLOT-STATS.
-type metric struct {
-	name string
-	of   func(slot int) int64
+// slotMetric is a figure of CLUSTER SLOT-STATS.
+type slotMetric struct {
+	name    string
+	valueOf func(slot int) int64
 }
 
-func (m *Machine) metrics() []metric {
-	all := []metric{
+func (m *Machine) slotMetrics() []slotMetric {
+	all := []slotMetric{
 		{"key-count", func(s int) int64 { return int64(m.data.KeysInSlot(s)) }},
-		{"cpu-usec", func(s int) int64 { return m.usage[s].Microseconds }},
-		{"network-bytes-in", func(s int) int64 { return m.usage[s].BytesIn }},
-		{"network-bytes-out", func(s int) int64 { return m.usage[s].BytesOut }},
+		{"cpu-usec", func(s int) int64 { return m.slotUsage[s].Microseconds }},
+		{"network-bytes-in", func(s int) int64 { return m.slotUsage[s].BytesIn }},
+		{"network-bytes-out", func(s int) int64 { return m.slotUsage[s].BytesOut }},
 	}
 	if !m.options.SlotStats {
 		return all[:1]
@@ -53,14 +53,14 @@ func (m *Machine) cmdSlotStats(a *replyBuilder, args []string) {
 	case how == "slotsrange" && len(args) == 3:
 		slots, ok = m.slotsInRange(a, args[1], args[2])
 	case how == "orderby":
-		slots, ok = m.slotsInOrder(a, args[1], args[2:])
+		slots, ok = m.slotsSortedByMetric(a, args[1], args[2:])
 	default:
 		a.wrongSyntax()
 	}
 	if !ok {
 		return
 	}
-	metrics := m.metrics()
+	metrics := m.slotMetrics()
 	a.Array(len(slots))
 	for _, s := range slots {
 		a.Array(2)
@@ -68,7 +68,7 @@ func (m *Machine) cmdSlotStats(a *replyBuilder, args []string) {
 		a.Map(len(metrics))
 		for _, figure := range metrics {
 			a.BulkString(figure.name)
-			a.Int(figure.of(s))
+			a.Int(figure.valueOf(s))
 		}
 	}
 }
@@ -98,10 +98,10 @@ func (m *Machine) slotsInRange(a *replyBuilder, from, to string) (slots []int, o
 	return m.ownedSlots(first, last), true
 }
 
-// slotsInOrder sorts by a metric. Of slots with the same figure, the lowest comes first in both directions.
-func (m *Machine) slotsInOrder(a *replyBuilder, name string, options []string) (slots []int, ok bool) {
-	metrics := m.metrics()
-	at := slices.IndexFunc(metrics, func(figure metric) bool { return strings.EqualFold(figure.name, name) })
+// slotsSortedByMetric sorts by a metric. Of slots with the same figure, the lowest comes first in both directions.
+func (m *Machine) slotsSortedByMetric(a *replyBuilder, name string, options []string) (slots []int, ok bool) {
+	metrics := m.slotMetrics()
+	at := slices.IndexFunc(metrics, func(figure slotMetric) bool { return strings.EqualFold(figure.name, name) })
 	if at < 0 {
 		a.err("Unrecognized sort metric for ORDERBY.")
 		return nil, false
@@ -110,7 +110,7 @@ func (m *Machine) slotsInOrder(a *replyBuilder, name string, options []string) (
 	if !ok {
 		return nil, false
 	}
-	slots, of := m.ownedSlots(0, slot.Count-1), metrics[at].of
+	slots, of := m.ownedSlots(0, slot.Count-1), metrics[at].valueOf
 	slices.SortStableFunc(slots, func(s, t int) int { return sign * cmp.Compare(of(s), of(t)) })
 	return slots[:min(limit, len(slots))], true
 }
@@ -134,7 +134,7 @@ func (a *replyBuilder) parseOrder(options []string) (limit, sign int, ok bool) {
 		case option == "desc":
 			sign, directions = -1, directions+1
 		default:
-			a.err(syntaxError)
+			a.err(errSyntax)
 			return 0, 0, false
 		}
 		if limits > 1 || directions > 1 {

@@ -7,54 +7,54 @@ import (
 	"redislab/node/cluster/bus"
 )
 
-// ticksPerPing is the number of ticks between two calls of pingOldest.
+// ticksPerPing is the number of ticks between two calls of pingStalestNode.
 const ticksPerPing = int(time.Second / TickEvery)
 
-// pingSampleSize is how many random nodes pingOldest compares.
+// pingSampleSize is how many random nodes pingStalestNode compares.
 const pingSampleSize = 5
 
 // tick does what is due ten times a second.
 func (m *Machine) tick() {
 	m.ticks++
-	m.connect()
+	m.connectMissingLinks()
 	if m.ticks%ticksPerPing == 0 {
-		m.pingOldest()
+		m.pingStalestNode()
 	}
 	shards := m.checkNodes()
-	if m.me.isReplica() && m.me.master != nil && m.masterAddr == (address{}) && !m.me.master.is(bus.NoAddr) {
-		m.follow(m.me.master)
+	if m.me.isReplica() && m.me.master != nil && m.masterAddr == (address{}) && !m.me.master.hasFlag(bus.NoAddr) {
+		m.emitFollow(m.me.master)
 	}
-	m.checkManual()
+	m.checkManualFailoverTimeout()
 	if m.me.isReplica() {
-		m.checkChain()
-		m.awaitOffset()
-		m.failover()
-		if shards.orphaned > 0 && shards.maxReplicas >= 2 && shards.ourReplicas == shards.maxReplicas && m.options.AllowReplicaMigration {
-			m.migrateToOrphan(shards.maxReplicas)
+		m.checkReplicaChain()
+		m.checkManualFailoverOffset()
+		m.stepFailover()
+		if shards.orphanedMasters > 0 && shards.maxReplicas >= 2 && shards.ourReplicas == shards.maxReplicas && m.options.AllowReplicaMigration {
+			m.migrateToOrphanedMaster(shards.maxReplicas)
 		}
 	}
 	if m.health.down {
-		m.pending.health = true
+		m.pending.updateHealth = true
 	}
 }
 
-// connect makes missing connections, and gives up handshakes that take too long.
-func (m *Machine) connect() {
-	handshake := max(m.timeout(), 1000)
-	m.stats.pfail = 0
+// connectMissingLinks makes missing connections, and gives up handshakes that take too long.
+func (m *Machine) connectMissingLinks() {
+	handshake := max(m.nodeTimeoutMs(), 1000)
+	m.stats.pfailNodes = 0
 	var late []*node
 	for _, n := range m.nodes {
 		if m.options.LinkSendBufferLimit > 0 {
 			m.enforceSendLimit(n.link)
-			m.enforceSendLimit(n.inbound)
+			m.enforceSendLimit(n.inboundLink)
 		}
-		if n.is(bus.Myself | bus.NoAddr) {
+		if n.hasFlag(bus.Myself | bus.NoAddr) {
 			continue
 		}
-		if n.is(bus.PFail) {
-			m.stats.pfail++
+		if n.hasFlag(bus.PFail) {
+			m.stats.pfailNodes++
 		}
-		if n.is(bus.InHandshake) && m.now-n.created > handshake {
+		if n.hasFlag(bus.InHandshake) && m.now-n.createdAt > handshake {
 			late = append(late, n)
 			continue
 		}
@@ -63,19 +63,19 @@ func (m *Machine) connect() {
 		}
 	}
 	for _, n := range late {
-		m.remove(n)
+		m.removeNode(n)
 	}
 }
 
-// pingOldest takes a few random nodes and pings the one that answered longest ago.
-func (m *Machine) pingOldest() {
+// pingStalestNode takes a few random nodes and pings the one that answered longest ago.
+func (m *Machine) pingStalestNode() {
 	var oldest *node
 	for range pingSampleSize {
 		n := m.nodes[m.rand.IntN(len(m.nodes))]
-		if n.link == nil || n.pingSent != 0 || n.is(bus.Myself|bus.InHandshake) {
+		if n.link == nil || n.pingSentAt != 0 || n.hasFlag(bus.Myself|bus.InHandshake) {
 			continue
 		}
-		if oldest == nil || n.pongReceived < oldest.pongReceived {
+		if oldest == nil || n.pongReceivedAt < oldest.pongReceivedAt {
 			oldest = n
 		}
 	}
@@ -87,19 +87,19 @@ func (m *Machine) pingOldest() {
 
 // replicaDistribution says how the working replicas are distributed, as far as replica migration depends on it.
 type replicaDistribution struct {
-	orphaned    int // masters that have lost all of their replicas
-	maxReplicas int // highest number that any master has
-	ourReplicas int // number that our master has
+	orphanedMasters int // masters that have lost all of their replicas
+	maxReplicas     int // highest number that any master has
+	ourReplicas     int // number that our master has
 }
 
 // checkNodes pings nodes that have been silent for half the node timeout, and suspects those that don't answer.
 func (m *Machine) checkNodes() replicaDistribution {
 	var s replicaDistribution
 	for _, n := range m.nodes {
-		if n.is(bus.Myself | bus.NoAddr | bus.InHandshake) {
+		if n.hasFlag(bus.Myself | bus.NoAddr | bus.InHandshake) {
 			continue
 		}
-		if m.me.isReplica() && n.isMaster() && !n.is(bus.Failed) {
+		if m.me.isReplica() && n.isMaster() && !n.hasFlag(bus.Failed) {
 			s.count(n, m.me.master)
 		}
 		m.checkNode(n)
@@ -108,9 +108,9 @@ func (m *Machine) checkNodes() replicaDistribution {
 }
 
 func (s *replicaDistribution) count(n, ours *node) {
-	working := n.workingReplicas()
-	if working == 0 && n.slotCount > 0 && n.is(bus.MigrateTo) {
-		s.orphaned++
+	working := n.countWorkingReplicas()
+	if working == 0 && n.slotCount > 0 && n.hasFlag(bus.MigrateTo) {
+		s.orphanedMasters++
 	}
 	s.maxReplicas = max(s.maxReplicas, working)
 	if n == ours {
@@ -119,16 +119,16 @@ func (s *replicaDistribution) count(n, ours *node) {
 }
 
 func (m *Machine) checkNode(n *node) {
-	timeout := m.timeout()
-	waited, silent := m.now-n.pingSent, m.now-n.dataReceived
-	if l := n.link; l != nil && m.now-l.created > timeout && n.pingSent != 0 && waited > timeout/2 && silent > timeout/2 {
+	timeout := m.nodeTimeoutMs()
+	waited, silent := m.now-n.pingSentAt, m.now-n.dataReceivedAt
+	if l := n.link; l != nil && m.now-l.createdAt > timeout && n.pingSentAt != 0 && waited > timeout/2 && silent > timeout/2 {
 		m.closeLink(l) // perhaps only the connection is broken: the next tick makes a new one
 	}
 	switch {
-	case n.link != nil && n.pingSent == 0 && m.now-n.pongReceived > cmp.Or(m.options.PingInterval.Milliseconds(), timeout/2),
-		n.link != nil && m.manual.deadline != 0 && m.me.isMaster() && m.manual.replica == n:
+	case n.link != nil && n.pingSentAt == 0 && m.now-n.pongReceivedAt > cmp.Or(m.options.PingInterval.Milliseconds(), timeout/2),
+		n.link != nil && m.manualFailover.deadline != 0 && m.me.isMaster() && m.manualFailover.replica == n:
 		m.sendPing(n.link, bus.Ping)
-	case n.pingSent != 0 && min(waited, silent) > timeout && !n.is(bus.PFail|bus.Failed):
+	case n.pingSentAt != 0 && min(waited, silent) > timeout && !n.hasFlag(bus.PFail|bus.Failed):
 		m.markPFail(n)
 	}
 }

@@ -14,13 +14,13 @@ import (
 )
 
 func fixtureOf(t *testing.T, v version.Version, conf string) *fixture {
-	o := defaults()
+	o := defaultOptions()
 	o.Speaks, o.RequireFullCoverage, o.AnnounceHostname, o.AnnounceName, o.AnnounceClientIPv4 = v, false, "host", "me", "10.0.0.1"
 	if !v.Offers(valkeyBusSince) {
 		o.AnnounceClientIPv4 = ""
 	}
 	r := newFixture(t, o, conf)
-	r.take()
+	r.takeOutputs()
 	return r
 }
 
@@ -29,10 +29,10 @@ func replicaConf() string {
 	return strings.NewReplacer("myself,", "", ":5@6 slave", ":5@6 myself,slave").Replace(oracleConf(7000, 17000))
 }
 
-// answerTo returns the names of the extensions in the answer to a packet.
-func (r *fixture) answerTo(p *bus.Packet) string {
+// replyExtensionsFor returns the names of the extensions in the answer to a packet.
+func (r *fixture) replyExtensionsFor(p *bus.Packet) string {
 	var names []string
-	for _, out := range r.hear(p) {
+	for _, out := range r.deliverPacket(p) {
 		if send, ok := out.(Send); ok {
 			for _, s := range send.Packet.Sections(strings.Clone) {
 				names = append(names, s.Name)
@@ -49,7 +49,7 @@ func logOf(list []Output) (text string) {
 		}
 	}
 	for _, letter := range strings.Split("abcde", "") {
-		text = strings.ReplaceAll(text, id(letter), strings.ToUpper(letter))
+		text = strings.ReplaceAll(text, nodeID(letter), strings.ToUpper(letter))
 	}
 	return text
 }
@@ -68,13 +68,13 @@ func TestExtensionsPerPeer(t *testing.T) {
 		for i, change := range []func(p *bus.Packet){
 			func(*bus.Packet) {},
 			func(p *bus.Packet) { p.MFlags, p.Hostname = bus.ExtData, &host },
-			func(p *bus.Packet) { p.MFlags, p.Shard = bus.ExtData, id("2") },
+			func(p *bus.Packet) { p.MFlags, p.Shard = bus.ExtData, nodeID("2") },
 			func(p *bus.Packet) { p.MFlags, p.Flags = bus.ExtData, p.Flags|bus.ReadsLight },
 			func(*bus.Packet) {},
 		} {
-			p := r.from("b", bus.Ping)
+			p := r.packetFrom("b", bus.Ping)
 			change(p)
-			if got := r.answerTo(p); got != want[i] {
+			if got := r.replyExtensionsFor(p); got != want[i] {
 				t.Errorf("%v, ping %d: %q, want %q", v, i, got, want[i])
 			}
 		}
@@ -84,32 +84,32 @@ func TestExtensionsPerPeer(t *testing.T) {
 // A replica has its master's shard, and tells it only when the master has one of its own.
 func TestShardOfAReplica(t *testing.T) {
 	r := fixtureOf(t, version.All, replicaConf())
-	other, master := r.from("c", bus.Ping), r.from("b", bus.Ping)
-	other.Shard, master.Shard = id("1"), id("2")
-	if got := r.answerTo(other); strings.Contains(got, "shard") {
+	other, master := r.packetFrom("c", bus.Ping), r.packetFrom("b", bus.Ping)
+	other.Shard, master.Shard = nodeID("1"), nodeID("2")
+	if got := r.replyExtensionsFor(other); strings.Contains(got, "shard") {
 		t.Errorf("with a master of 7.0: %s; want no shard extension", got)
 	}
-	if got := r.answerTo(master); strings.Contains(got, "shard") {
+	if got := r.replyExtensionsFor(master); strings.Contains(got, "shard") {
 		t.Errorf("the answer is sent before the master's shard is adopted: %s", got)
 	}
-	if got := r.answerTo(other); !strings.Contains(got, "shard") {
+	if got := r.replyExtensionsFor(other); !strings.Contains(got, "shard") {
 		t.Errorf("with a later master: %s; want it to contain %q", got, "shard")
 	}
-	r.ask(2, "FAILOVER", "TAKEOVER")
+	r.clusterCommand(2, "FAILOVER", "TAKEOVER")
 	saved := string(r.m.State().Text())
 	r = fixtureOf(t, version.All, saved)
-	if got := r.ask(2, "MYSHARDID"); !strings.Contains(got, id("2")) {
-		t.Errorf("after a failover and a restart: %q; want shard %s", got, id("2"))
+	if got := r.clusterCommand(2, "MYSHARDID"); !strings.Contains(got, nodeID("2")) {
+		t.Errorf("after a failover and a restart: %q; want shard %s", got, nodeID("2"))
 	}
 	if shards := r.m.listShards(); len(shards) != 3 || !slices.ContainsFunc(shards, func(e *shardEntry) bool { return e.owner == r.m.me && len(e.nodes) == 2 }) {
-		t.Errorf("the old master is not in our shard: %s", r.ask(2, "SHARDS"))
+		t.Errorf("the old master is not in our shard: %s", r.clusterCommand(2, "SHARDS"))
 	}
 	rec := recording.Open(t)
-	if got := rec.Answer("after a failover", func() string { return startOn(t, version.Redis70, saved) }); got != "taken" || strings.Contains(saved, "shard-id") {
+	if got := rec.Answer("after a failover", func() string { return startRealWithConf(t, version.Redis70, saved) }); got != "taken" || strings.Contains(saved, "shard-id") {
 		t.Errorf("Redis 7.0 says %q to\n%s", got, saved)
 	}
-	r.ask(2, "RESET")
-	if got := r.ask(2, "MYSHARDID"); strings.Contains(got, id("2")) {
+	r.clusterCommand(2, "RESET")
+	if got := r.clusterCommand(2, "MYSHARDID"); strings.Contains(got, nodeID("2")) {
 		t.Error("the node stays in the shard that it has left")
 	}
 }
@@ -118,10 +118,10 @@ func TestDefaultReadsEveryConf(t *testing.T) {
 	for _, v := range recording.Later() {
 		conf := laterConf(v, 7000, 17000)
 		r := fixtureOf(t, version.All, strings.Replace(conf, ",nodename", ",colour=red,nodename", 1))
-		if b := r.m.byID[id("b")]; b.hostname != "host.b" || b.name != "bee" || b.otherPort != 11 || b.shard != id("2") || r.m.me.shard != id("1") {
+		if b := r.m.byID[nodeID("b")]; b.hostname != "host.b" || b.name != "bee" || b.otherPort != 11 || b.shardID != nodeID("2") || r.m.me.shardID != nodeID("1") {
 			t.Errorf("%v: got %+v, want host.b, bee, port 11 and shard 2", v, b)
 		}
-		if want, got := id("b")+strings.Split(conf, id("b"))[1][:90], string(fixtureOf(t, v, conf).m.State().Text()); !strings.Contains(got, want) {
+		if want, got := nodeID("b")+strings.Split(conf, nodeID("b"))[1][:90], string(fixtureOf(t, v, conf).m.State().Text()); !strings.Contains(got, want) {
 			t.Errorf("%v: want %q in\n%s", v, want, got)
 		}
 	}
@@ -130,19 +130,19 @@ func TestDefaultReadsEveryConf(t *testing.T) {
 func TestForgetSpreads(t *testing.T) {
 	for v, spreads := range map[version.Version]bool{version.All: true, version.Redis70: false, version.Redis72: true, version.Valkey80: true} {
 		r := fixtureOf(t, v, replicaConf())
-		p := r.from("c", bus.Ping)
-		p.MFlags, p.Shard = bus.ExtData, id("1")
-		p.Forgotten = []bus.Forgotten{{ID: id("a"), Seconds: 9}, {ID: id("b"), Seconds: 9}, {ID: id("d"), Seconds: 9}}
-		r.hear(p)
-		if gone := r.m.byID[id("d")] == nil; gone != spreads || r.m.byID[id("a")] == nil || r.m.byID[id("b")] == nil {
-			t.Errorf("%v knows %s, want a and b, and d forgotten: %v", v, r.ask(2, "NODES"), spreads)
+		p := r.packetFrom("c", bus.Ping)
+		p.MFlags, p.Shard = bus.ExtData, nodeID("1")
+		p.Forgotten = []bus.Forgotten{{ID: nodeID("a"), Seconds: 9}, {ID: nodeID("b"), Seconds: 9}, {ID: nodeID("d"), Seconds: 9}}
+		r.deliverPacket(p)
+		if gone := r.m.byID[nodeID("d")] == nil; gone != spreads || r.m.byID[nodeID("a")] == nil || r.m.byID[nodeID("b")] == nil {
+			t.Errorf("%v knows %s, want a and b, and d forgotten: %v", v, r.clusterCommand(2, "NODES"), spreads)
 		}
 		p.Forgotten = nil
-		if got := r.answerTo(p); strings.Contains(got, "forgotten") != spreads {
+		if got := r.replyExtensionsFor(p); strings.Contains(got, "forgotten") != spreads {
 			t.Errorf("%v tells others: %s; want the forgotten node gossiped: %v", v, got, spreads)
 		}
 		r.tick(10 * time.Second)
-		if got := r.answerTo(p); strings.Contains(got, "forgotten") {
+		if got := r.replyExtensionsFor(p); strings.Contains(got, "forgotten") {
 			t.Errorf("%v tells others for too long: %s", v, got)
 		}
 	}
@@ -152,21 +152,21 @@ func TestPingInterval(t *testing.T) {
 	for interval, want := range map[time.Duration]string{0: "", 50 * time.Millisecond: "ping"} {
 		r := fixtureOf(t, version.All, oracleConf(7000, 17000))
 		r.m.options.PingInterval = interval
-		r.step(Received{Conn: r.reach("b"), Packet: r.from("b", bus.Pong)})
-		r.take()
+		r.step(Received{Conn: r.connectTo("b"), Packet: r.packetFrom("b", bus.Pong)})
+		r.takeOutputs()
 		r.tick(TickEvery)
-		if got := kinds(r.take()); strings.Contains(got, "ping") != (want != "") {
+		if got := outputKinds(r.takeOutputs()); strings.Contains(got, "ping") != (want != "") {
 			t.Errorf("every %v: %s; want a ping: %v", interval, got, want != "")
 		}
 	}
 }
 
-func TestOnlyMasterDecidesAlone(t *testing.T) {
+func TestSoleMasterMarksFailAlone(t *testing.T) {
 	for v, want := range map[version.Version]bus.Flags{version.Redis70: bus.PFail, version.Redis72: bus.Failed} {
 		r := fixtureOf(t, v, strings.Replace(oracleConf(7000, 17000), " 16001 16003-16005", "", 1))
-		r.reach("b")
+		r.connectTo("b")
 		r.tick(20 * time.Second)
-		if b := r.m.byID[id("b")]; !b.is(want) {
+		if b := r.m.byID[nodeID("b")]; !b.hasFlag(want) {
 			t.Errorf("%v: got %v, want %v", v, b.flags, want)
 		}
 	}
@@ -179,10 +179,10 @@ func TestLogByVersion(t *testing.T) {
 		version.Valkey80: "* FAIL message received from B (bee) about D ()\n# Failover auth denied to A () for epoch 5: its primary is up\n",
 	} {
 		r := fixtureOf(t, v, oracleConf(7000, 17000))
-		ping, fail := r.from("b", bus.Ping), r.from("b", bus.Fail)
-		ping.Name, fail.Subject = "bee", id("d")
-		r.hear(ping)
-		if got := logOf(append(r.hear(fail), r.hear(r.from("a", bus.AuthRequest))...)); got != want {
+		ping, fail := r.packetFrom("b", bus.Ping), r.packetFrom("b", bus.Fail)
+		ping.Name, fail.Subject = "bee", nodeID("d")
+		r.deliverPacket(ping)
+		if got := logOf(append(r.deliverPacket(fail), r.deliverPacket(r.packetFrom("a", bus.AuthRequest))...)); got != want {
 			t.Errorf("%v:\n%s\nwant %v", v, got, want)
 		}
 	}
@@ -192,9 +192,9 @@ func TestLogByVersion(t *testing.T) {
 func TestMoveOutlastsFailovers(t *testing.T) {
 	for _, v := range []version.Version{version.All, version.Valkey80} {
 		r := fixtureOf(t, v, replicaConf())
-		r.step(Command{Proto: 2, FromMaster: true, Args: []string{"SETSLOT", "16001", "MIGRATING", id("c"), "TIMEOUT", "5"}})
-		r.step(Command{Proto: 2, FromMaster: true, Args: []string{"SETSLOT", "7", "IMPORTING", id("c")}})
-		r.take()
+		r.step(Command{Proto: 2, FromMaster: true, Args: []string{"SETSLOT", "16001", "MIGRATING", nodeID("c"), "TIMEOUT", "5"}})
+		r.step(Command{Proto: 2, FromMaster: true, Args: []string{"SETSLOT", "7", "IMPORTING", nodeID("c")}})
+		r.takeOutputs()
 		for q, want := range map[Query]string{
 			{Slot: 16001, Keys: 1, Missing: 1, ReadOnly: true}:        "ASK 16001",
 			{Slot: 16001, Keys: 1, Missing: 1, Write: true}:           "MOVED 16001",
@@ -204,21 +204,21 @@ func TestMoveOutlastsFailovers(t *testing.T) {
 				t.Errorf("%v: %+v: %q; want the prefix %q", v, q, got, want)
 			}
 		}
-		won := r.from("e", bus.Pong)
+		won := r.packetFrom("e", bus.Pong)
 		slots := slot.Set(*won.Slots)
 		won.Master, won.Flags, won.ConfigEpoch, won.Slots = "", bus.Master, 9, &slots
-		r.hear(won)
-		r.ask(2, "FAILOVER", "TAKEOVER")
-		if got, want := r.m.openSlots(), []OpenSlot{{7, true, id("e")}, {16001, false, id("e")}}; !slices.Equal(got, want) {
+		r.deliverPacket(won)
+		r.clusterCommand(2, "FAILOVER", "TAKEOVER")
+		if got, want := r.m.openSlots(), []OpenSlot{{7, true, nodeID("e")}, {16001, false, nodeID("e")}}; !slices.Equal(got, want) {
 			t.Errorf("%v: got %+v, want %+v", v, got, want)
 		}
 	}
 }
 
 // With both kinds of ports, a client gets that of its own kind.
-func TestBothPorts(t *testing.T) {
+func TestClientGetsPortOfItsKind(t *testing.T) {
 	for _, tls := range []bool{false, true} {
-		o := defaults()
+		o := defaultOptions()
 		o.Speaks, o.TLS, o.RequireFullCoverage = version.Redis72, tls, false
 		r := newFixture(t, o, laterConf(version.Redis72, 7000, 17000))
 		r.tick(3 * time.Second)

@@ -10,7 +10,7 @@ import (
 // Catalog returns the commands that access rules can name: all of a version, served or not, or those of its sentinel mode.
 func Catalog(v version.Version, sentinel bool) *acl.Catalog {
 	if sentinel {
-		return makeCatalog(v, inSentinel)
+		return makeCatalog(v, servedBySentinel)
 	}
 	return serverCatalogs()[v]()
 }
@@ -19,7 +19,7 @@ func Catalog(v version.Version, sentinel bool) *acl.Catalog {
 var serverCatalogs = sync.OnceValue(func() map[version.Version]func() *acl.Catalog {
 	all := map[version.Version]func() *acl.Catalog{}
 	for _, v := range version.Spoken() {
-		all[v] = sync.OnceValue(func() *acl.Catalog { return makeCatalog(v, inServer) })
+		all[v] = sync.OnceValue(func() *acl.Catalog { return makeCatalog(v, servedByServer) })
 	}
 	return all
 })
@@ -29,7 +29,7 @@ func Prepare(v version.Version) { Catalog(v, false) }
 
 func makeCatalog(v version.Version, wanted func(name string) bool) *acl.Catalog {
 	list := make([]acl.Command, 0, 512)
-	for _, s := range rowsOf(v) {
+	for _, s := range specsOfVersion(v) {
 		if !wanted(s.Name) {
 			continue
 		}

@@ -10,16 +10,16 @@ import (
 	"redislab/node/version"
 )
 
-// same compares our reply with that of the real server, which ask gets, but for the sentences in them.
-func (p *peer) same(what string, ours any, ask func() any) {
+// compareReply compares our reply with that of the real server, which ask gets, but for the sentences in them.
+func (p *realServer) compareReply(what string, ours any, ask func() any) {
 	p.t.Helper()
 	var redis any
-	ours = facts(ours)
-	want := p.said.Answer(what, func() string {
-		redis = facts(ask())
-		return typed(redis)
+	ours = withoutProse(ours)
+	want := p.recording.Answer(what, func() string {
+		redis = withoutProse(ask())
+		return typedText(redis)
 	})
-	switch got := typed(ours); {
+	switch got := typedText(ours); {
 	case recording.Equal(want, got):
 	case redis != nil:
 		at := 0
@@ -34,23 +34,23 @@ func (p *peer) same(what string, ours any, ask func() any) {
 }
 
 // sameReply sends the command to both.
-func (p *peer) sameReply(table *Table, argv ...string) {
+func (p *realServer) sameReply(table *Table, argv ...string) {
 	p.t.Helper()
-	p.same(fmt.Sprintf("%q", argv), run(p.t, table, 2, argv...), func() any { return p.one(argv...) })
+	p.compareReply(fmt.Sprintf("%q", argv), run(p.t, table, 2, argv...), func() any { return p.doOne(argv...) })
 }
 
-// typed is a reply as text that tells a status from a string.
-func typed(reply any) string {
+// typedText is a reply as text that tells a status from a string.
+func typedText(reply any) string {
 	switch v := reply.(type) {
-	case list:
+	case arrayReply:
 		return "[" + joined(v) + "]"
-	case set:
+	case setReply:
 		return "{" + joined(v) + "}"
-	case dict:
+	case mapReply:
 		return "(" + joined(v) + ")"
-	case simple:
+	case statusReply:
 		return "+" + string(v)
-	case failure:
+	case errorReply:
 		return "-" + string(v)
 	}
 	return fmt.Sprintf("%#v", reply)
@@ -59,106 +59,106 @@ func typed(reply any) string {
 func joined(items []any) string {
 	var texts []string
 	for _, item := range items {
-		texts = append(texts, typed(item))
+		texts = append(texts, typedText(item))
 	}
 	return strings.Join(texts, " ")
 }
 
-// facts returns a reply without its sentences, which are our own: those of COMMAND and COMMAND DOCS are made equal, the
+// withoutProse returns a reply without its sentences, which are our own: those of COMMAND and COMMAND DOCS are made equal, the
 // lines of HELP that explain are left out.
-func facts(reply any) any {
+func withoutProse(reply any) any {
 	switch v := reply.(type) {
-	case list:
-		own := list{}
+	case arrayReply:
+		own := arrayReply{}
 		for i, item := range v {
-			if line, ok := item.(simple); ok && strings.HasPrefix(string(line), " ") {
+			if line, ok := item.(statusReply); ok && strings.HasPrefix(string(line), " ") {
 				continue
 			}
 			if i > 0 {
-				item = blanked(v[i-1], item)
+				item = blankProse(v[i-1], item)
 			}
-			own = append(own, facts(item))
+			own = append(own, withoutProse(item))
 		}
 		return own
-	case set:
-		return set(sorted(facts(list(v)).(list)))
-	case dict:
-		return dict(sorted(facts(list(v)).(list)))
+	case setReply:
+		return setReply(sorted(withoutProse(arrayReply(v)).(arrayReply)))
+	case mapReply:
+		return mapReply(sorted(withoutProse(arrayReply(v)).(arrayReply)))
 	}
 	return reply
 }
 
-// blanked returns the value of a field with its sentences replaced.
-func blanked(field, value any) any {
+// blankProse returns the value of a field with its sentences replaced.
+func blankProse(field, value any) any {
 	switch field {
-	case bulk("summary"), bulk("complexity"), bulk("replaced_by"), bulk("notes"):
-		return bulk("a sentence")
-	case bulk("history"):
-		changes, ok := value.(list)
+	case bulkReply("summary"), bulkReply("complexity"), bulkReply("replaced_by"), bulkReply("notes"):
+		return bulkReply("a sentence")
+	case bulkReply("history"):
+		changes, ok := value.(arrayReply)
 		if !ok {
-			changes = list(value.(set))
+			changes = arrayReply(value.(setReply))
 		}
-		versions := list{}
+		versions := arrayReply{}
 		for _, change := range changes {
-			versions = append(versions, change.(list)[0])
+			versions = append(versions, change.(arrayReply)[0])
 		}
 		return versions
 	}
 	return value
 }
 
-// byName sorts the rows of COMMAND and their sub-commands, because Redis sends them in the order of its hash tables.
-func byName(rows list) dict {
+// sortByName sorts the rows of COMMAND and their sub-commands, because Redis sends them in the order of its hash tables.
+func sortByName(rows arrayReply) mapReply {
 	var all []any
 	for _, r := range rows {
-		row, ok := r.(list)
+		row, ok := r.(arrayReply)
 		if !ok || len(row) != 10 {
 			all = append(all, r)
 			continue
 		}
-		if subs, ok := row[9].(list); ok {
-			row[9] = byName(subs)
+		if subs, ok := row[9].(arrayReply); ok {
+			row[9] = sortByName(subs)
 		}
 		all = append(all, row)
 	}
-	return dict(sorted(all))
+	return mapReply(sorted(all))
 }
 
 // pairsByName does the same for replies that are maps in RESP3 and flat lists in RESP2.
 func pairsByName(v any) any {
-	flat, ok := v.(list)
+	flat, ok := v.(arrayReply)
 	if !ok {
 		return v // a map of RESP3 is sorted by the parser
 	}
 	var all []any
 	for i := 0; i+1 < len(flat); i += 2 {
 		value := flat[i+1]
-		if fields, ok := value.(list); ok {
+		if fields, ok := value.(arrayReply); ok {
 			for j := 0; j+1 < len(fields); j += 2 {
-				if fields[j] == bulk("subcommands") {
+				if fields[j] == bulkReply("subcommands") {
 					fields[j+1] = pairsByName(fields[j+1])
 				}
 			}
 		}
-		all = append(all, list{flat[i], value})
+		all = append(all, arrayReply{flat[i], value})
 	}
-	return dict(sorted(all))
+	return mapReply(sorted(all))
 }
 
 func TestCommandEqualsRedis(t *testing.T) { inEachVersion(t, compareAllCommands) }
 
-func compareAllCommands(t *testing.T, p *peer, table *Table) {
+func compareAllCommands(t *testing.T, p *realServer, table *Table) {
 	for _, proto := range []int{2, 3} {
 		for _, c := range []struct {
 			argv  []string
 			order func(any) any
 		}{
-			{[]string{"COMMAND"}, func(v any) any { return byName(v.(list)) }},
-			{[]string{"COMMAND", "INFO"}, func(v any) any { return byName(v.(list)) }},
+			{[]string{"COMMAND"}, func(v any) any { return sortByName(v.(arrayReply)) }},
+			{[]string{"COMMAND", "INFO"}, func(v any) any { return sortByName(v.(arrayReply)) }},
 			{[]string{"COMMAND", "DOCS"}, pairsByName},
-			{[]string{"COMMAND", "LIST"}, func(v any) any { return list(sorted(v.(list))) }},
+			{[]string{"COMMAND", "LIST"}, func(v any) any { return arrayReply(sorted(v.(arrayReply))) }},
 		} {
-			p.same(fmt.Sprintf("RESP%d %q", proto, c.argv), c.order(run(t, table, proto, c.argv...)), func() any {
+			p.compareReply(fmt.Sprintf("RESP%d %q", proto, c.argv), c.order(run(t, table, proto, c.argv...)), func() any {
 				return c.order(p.do([]string{"HELLO", strconv.Itoa(proto)}, c.argv)[1])
 			})
 		}
@@ -168,7 +168,7 @@ func compareAllCommands(t *testing.T, p *peer, table *Table) {
 // Each command by its own name, so that order inside the rows (DOCS fields) counts too.
 func TestEachCommandEqualsRedis(t *testing.T) { inEachVersion(t, compareEachCommand) }
 
-func compareEachCommand(t *testing.T, p *peer, table *Table) {
+func compareEachCommand(t *testing.T, p *realServer, table *Table) {
 	for _, full := range fullNames(table, false) {
 		for _, kind := range []string{"INFO", "DOCS"} {
 			p.sameReply(table, "COMMAND", kind, strings.ToUpper(full))
@@ -192,7 +192,7 @@ func fullNames(table *Table, containers bool) []string {
 
 func TestCommandRepliesEqualRedis(t *testing.T) { inEachVersion(t, compareCommandReplies) }
 
-func compareCommandReplies(t *testing.T, p *peer, table *Table) {
+func compareCommandReplies(t *testing.T, p *realServer, table *Table) {
 	for _, line := range []string{
 		"COMMAND COUNT", "COMMAND HELP", "COMMAND COUNT x", "COMMAND HELP x", "COMMAND nosuch", "COMMAND NoSuch a b",
 		"COMMAND INFO nosuch CONFIG|GET config|nosuch get|x get|get|x config| |get GET GET",
@@ -212,8 +212,8 @@ func compareCommandReplies(t *testing.T, p *peer, table *Table) {
 	}
 	for _, filter := range filters {
 		argv := append([]string{"COMMAND", "LIST", "FILTERBY"}, strings.Fields(filter)...)
-		got := list(sorted(run(t, table, 2, argv...).(list)))
-		p.same(fmt.Sprintf("%q", argv), got, func() any { return list(sorted(p.one(argv...).(list))) })
+		got := arrayReply(sorted(run(t, table, 2, argv...).(arrayReply)))
+		p.compareReply(fmt.Sprintf("%q", argv), got, func() any { return arrayReply(sorted(p.doOne(argv...).(arrayReply))) })
 	}
 }
 
@@ -233,7 +233,7 @@ func categories(table *Table) []string {
 
 func TestHelpEqualsRedis(t *testing.T) {
 	p := startPeer(t, version.Redis70)
-	table := newTable(t, everything(), nil)
+	table := newTable(t, allHandlers(), nil)
 	for _, s := range table.Specs() {
 		name := s.Name
 		if helpLines(s, version.Redis70) == nil {
@@ -245,18 +245,18 @@ func TestHelpEqualsRedis(t *testing.T) {
 		if name == "cluster" {
 			continue // has no HELP without cluster mode
 		}
-		lines := list{}
+		lines := arrayReply{}
 		for _, l := range helpLines(s, version.Redis70) {
-			lines = append(lines, simple(l))
+			lines = append(lines, statusReply(l))
 		}
-		p.same(name+" HELP", lines, func() any { return p.one(name, "help") })
+		p.compareReply(name+" HELP", lines, func() any { return p.doOne(name, "help") })
 	}
 }
 
 func TestLookupErrorsEqualRedis(t *testing.T) {
 	p := startPeer(t, version.Redis70)
 	// Handlers that answer nothing are never called: each of these is refused.
-	table := newTable(t, everything())
+	table := newTable(t, allHandlers())
 	long := strings.Repeat("x", 100)
 	cases := [][]string{
 		{"nosuch"}, {"nosuch", "a", "b"}, {"NoSuch", ""}, {"", "a"}, {"a\r\nb", "c\nd"}, {"a\x00b", "c\x00d"},

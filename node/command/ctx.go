@@ -95,17 +95,17 @@ type Block struct {
 // Changed records a change of the value at key: it wakes watchers, publishes a keyspace event and adds one to Dirty.
 func (c *Ctx) Changed(class byte, event string, key []byte) {
 	c.DB.Modified(key)
-	c.Server.Notify(class, event, c.DB.ID, text(key))
+	c.Server.Notify(class, event, c.DB.ID, unsafeString(key))
 	c.Dirty++
 }
 
 // Notify publishes a keyspace event for key in the command's database.
 func (c *Ctx) Notify(class byte, event string, key []byte) {
-	c.Server.Notify(class, event, c.DB.ID, text(key))
+	c.Server.Notify(class, event, c.DB.ID, unsafeString(key))
 }
 
-// text returns b as a string without a copy. The string is valid until b changes.
-func text(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+// unsafeString returns b as a string without a copy. The string is valid until b changes.
+func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 // Propagate sends a copy of argv to the replicas and the append-only file instead of this command. After several calls
 // all of the commands are sent in order, as one transaction.

@@ -16,8 +16,8 @@ type commandDoc struct {
 	laterHistory   map[string]string // what changed in the versions that later servers add to Spec.History
 	replacedBy     string            // what to use instead of a deprecated command
 	keyNotes       []string          // notes on the key specs, in their order
-	help           []string          // further lines in HELP
-	syntax         string            // how HELP shows a sub-command that Redis 7.0 does not have
+	extraHelpLines []string          // further lines in HELP
+	helpSyntax     string            // how HELP shows a sub-command that Redis 7.0 does not have
 }
 
 // complexity returns the sentence that begins with order, an O(…). Without one, only a cost that is a whole sentence is returned.
@@ -28,8 +28,8 @@ func (s commandDoc) complexity(order string) string {
 	return strings.TrimSpace(order + " " + s.complexityNote)
 }
 
-// changes returns what changed in each of the versions, as far as there are sentences for them.
-func (s commandDoc) changes(versions []string) (list []string) {
+// changeNotes returns what changed in each of the versions, as far as there are sentences for them.
+func (s commandDoc) changeNotes(versions []string) (list []string) {
 	older := s.history
 	for _, v := range versions {
 		if change, found := s.laterHistory[v]; found {
@@ -44,14 +44,14 @@ func (s commandDoc) changes(versions []string) (list []string) {
 // dependsOnSubcommand is the cost of container commands.
 const dependsOnSubcommand = "That of the sub-command."
 
-// newerGroup is where allDocs has newerDocs, whatever group their commands are in.
-const newerGroup = "later"
+// newerDocsGroup is where allDocs has newerDocs, whatever group their commands are in.
+const newerDocsGroup = "later"
 
 // allDocs returns the sentences by group and full name. It makes them at the first call, so that a node can start without
 // them.
 var allDocs = sync.OnceValue(func() map[string]map[string]commandDoc {
 	return map[string]map[string]commandDoc{
-		newerGroup:     newerDocs(),
+		newerDocsGroup: newerDocs(),
 		"bitmap":       bitmapDocs(),
 		"cluster":      clusterDocs(),
 		"connection":   connectionDocs(),
@@ -81,9 +81,9 @@ func (s *Spec) doc() commandDoc {
 
 // docOf returns the sentences of a command, with what later releases add to them.
 func docOf(group, full string) commandDoc {
-	own, later := allDocs()[group][full], allDocs()[newerGroup][full]
+	own, later := allDocs()[group][full], allDocs()[newerDocsGroup][full]
 	own.summary, own.complexityNote, own.replacedBy = cmp.Or(own.summary, later.summary), cmp.Or(own.complexityNote, later.complexityNote), cmp.Or(own.replacedBy, later.replacedBy)
-	own.syntax = cmp.Or(own.syntax, later.syntax)
+	own.helpSyntax = cmp.Or(own.helpSyntax, later.helpSyntax)
 	if own.laterHistory == nil {
 		own.laterHistory = later.laterHistory
 	}

@@ -16,7 +16,7 @@ func clusterDocs() map[string]commandDoc {
 		"cluster|delslotsrange":         {summary: "Makes this node forget which node serves ranges of slots.", complexityNote: "for N slots in the ranges."},
 		"cluster|failover": {
 			summary: "Makes this replica the master, after it has received the master's last writes.",
-			help: []string{
+			extraHelpLines: []string{
 				"* FORCE: do not ask the master, which may be down",
 				"* TAKEOVER: do not ask the other masters for their votes either",
 			},
@@ -35,14 +35,14 @@ func clusterDocs() map[string]commandDoc {
 		"cluster|nodes": {
 			summary:        "Returns what this node knows of the cluster, a line for each node.",
 			complexityNote: "for N nodes.",
-			help:           []string{"<id> <ip:port@bus-port> <flags> <master-id> <ping-sent> <pong-received> <epoch> <link> <slot> ..."},
+			extraHelpLines: []string{"<id> <ip:port@bus-port> <flags> <master-id> <ping-sent> <pong-received> <epoch> <link> <slot> ..."},
 		},
 		"cluster|replicas":  {summary: "Lists the replicas of a master, with lines like those of CLUSTER NODES."},
 		"cluster|replicate": {summary: "Makes this node the replica of a master of the cluster."},
 		"cluster|reset": {
 			summary:        "Takes this node out of its cluster; a replica loses its keys, a master must not have any.",
 			complexityNote: "for N nodes; a replica deletes its keys as well.",
-			help:           []string{"HARD also gives the node a new ID and sets its epochs to 0. SOFT is the default."},
+			extraHelpLines: []string{"HARD also gives the node a new ID and sets its epochs to 0. SOFT is the default."},
 		},
 		"cluster|saveconfig":       {summary: "Writes what this node knows of the cluster to its file (cluster-config-file)."},
 		"cluster|set-config-epoch": {summary: "Sets the configuration epoch of a new node that does not know any other."},

@@ -30,7 +30,7 @@ func connectionDocs() map[string]commandDoc {
 				"Options with values, instead of an address alone.", "`ID` selects by client ID.", "`TYPE master` selects the connection to the master.",
 				"`TYPE replica` is the new name of `TYPE slave`, which still works.", "`LADDR` selects by the server's address.",
 			},
-			help: []string{
+			extraHelpLines: []string{
 				"* ID <client-id>",
 				"* ADDR <ip:port>: the client's address",
 				"* LADDR <ip:port>: the server's address that it connected to",
@@ -47,7 +47,7 @@ func connectionDocs() map[string]commandDoc {
 				"`ID` selects by client ID. New fields: `argv-mem`, `tot-mem`, `laddr`, `redir`.",
 				"New fields: `resp`, `multi-mem`, `rbs`, `rbp`.", "New field: `ssub`.",
 			},
-			help: []string{"* TYPE (NORMAL|MASTER|REPLICA|PUBSUB)", "* ID <client-id> [<client-id> ...]"},
+			extraHelpLines: []string{"* TYPE (NORMAL|MASTER|REPLICA|PUBSUB)", "* ID <client-id> [<client-id> ...]"},
 		},
 		"client|no-evict": {summary: "Keeps the connection open (ON) when maxmemory-clients makes the server close some."},
 		"client|pause": {

@@ -20,14 +20,14 @@ func scriptingDocs() map[string]commandDoc {
 
 		"function|delete": {summary: "Deletes a library and its functions."},
 		"function|dump":   {summary: "Returns all libraries in one serialized string, for FUNCTION RESTORE.", complexityNote: "for N functions."},
-		"function|flush":  {summary: "Deletes every library.", complexityNote: "for N functions.", help: flushModeHelp},
+		"function|flush":  {summary: "Deletes every library.", complexityNote: "for N functions.", extraHelpLines: flushModeHelp},
 		"function|kill":   {summary: "Stops the function that is running, unless it has written something."},
 		"function|list":   {summary: "Lists the libraries with their engine and functions; WITHCODE adds the code.", complexityNote: "for N functions."},
 		"function|load":   {summary: "Adds a library: its code names the engine and the library in the first line.", complexityNote: "plus the time to compile the code."},
 		"function|restore": {
 			summary:        "Loads the libraries of a FUNCTION DUMP.",
 			complexityNote: "for N functions.",
-			help: []string{
+			extraHelpLines: []string{
 				"* APPEND: fail if one of them exists (default)",
 				"* REPLACE: overwrite those that exist",
 				"* FLUSH: delete every library before",
@@ -41,7 +41,7 @@ func scriptingDocs() map[string]commandDoc {
 			summary:        "Deletes every script from the cache.",
 			complexityNote: "for N scripts.",
 			history:        []string{"`ASYNC` and `SYNC` say when the memory is freed."},
-			help:           flushModeHelp,
+			extraHelpLines: flushModeHelp,
 		},
 		"script|kill": {summary: "Stops the script that is running, unless it has written something."},
 		"script|load": {summary: "Stores a script for EVALSHA and returns its SHA-1 digest.", complexityNote: "for a script of N bytes."},

@@ -116,7 +116,7 @@ func serverDocs() map[string]commandDoc {
 		"memory|usage": {
 			summary:        "Estimates how many bytes a key and its value take.",
 			complexityNote: "for N elements looked at.",
-			help:           []string{"SAMPLES is how many elements of a collection to look at (default: 5; 0: all)."},
+			extraHelpLines: []string{"SAMPLES is how many elements of a collection to look at (default: 5; 0: all)."},
 		},
 
 		"module|list":   {summary: "Lists the modules with their versions.", complexityNote: "for N modules."},
@@ -128,7 +128,7 @@ func serverDocs() map[string]commandDoc {
 			summary:        "Returns the latest slow commands, 10 unless a count is given; -1 for all.",
 			complexityNote: "for N entries returned.",
 			history:        []string{"An entry also has the address and the name of the client."},
-			help:           []string{"An entry has an ID, the Unix time, microseconds, the arguments, and the client's address and name."},
+			extraHelpLines: []string{"An entry has an ID, the Unix time, microseconds, the arguments, and the client's address and name."},
 		},
 		"slowlog|len":   {summary: "Counts the entries of the slow log."},
 		"slowlog|reset": {summary: "Deletes the entries of the slow log.", complexityNote: "for N entries."},
@@ -155,16 +155,16 @@ func serverDocs() map[string]commandDoc {
 		"debug|oom":                        {summary: "Crashes the server as if the system had no memory left."},
 		"debug|panic":                      {summary: "Crashes the server as a fatal error would."},
 		"debug|populate": {
-			summary: "Creates keys named <prefix>:0, <prefix>:1 and so on; the prefix is key unless given.",
-			help:    []string{"Replicas do not get them, and in a cluster they may be in any slot."},
+			summary:        "Creates keys named <prefix>:0, <prefix>:1 and so on; the prefix is key unless given.",
+			extraHelpLines: []string{"Replicas do not get them, and in a cluster they may be in any slot."},
 		},
 		"debug|protocol": {
-			summary: "Replies with an example of a RESP type:",
-			help:    []string{"string, integer, double, bignum, null, array, set, map, attrib, push, verbatim, true, false"},
+			summary:        "Replies with an example of a RESP type:",
+			extraHelpLines: []string{"string, integer, double, bignum, null, array, set, map, attrib, push, verbatim, true, false"},
 		},
 		"debug|reload": {
 			summary: "Saves the data set, empties the server and loads it again. Options:",
-			help: []string{
+			extraHelpLines: []string{
 				"* NOSAVE: load the RDB file that is there",
 				"* NOFLUSH: keep the keys in memory; the server exits if the file has one of them",
 				"* MERGE: with NOFLUSH, take such a key from the file instead",
@@ -185,7 +185,7 @@ func serverDocs() map[string]commandDoc {
 		"debug|pause-cron":                   {summary: "With 1, the server stops its periodic work; with 0, it continues."},
 		"debug|replybuffer": {
 			summary: "Controls how reply buffers follow what clients need:",
-			help: []string{
+			extraHelpLines: []string{
 				"* PEAK-RESET-TIME: milliseconds after which the largest need is forgotten; RESET means 5000",
 				"* RESIZING: with 0, buffers keep their size",
 			},

@@ -61,7 +61,7 @@ func streamDocs() map[string]commandDoc {
 		"xgroup|create": {
 			summary: "Creates a group that reads the entries after an ID; $ stands for the last one.",
 			history: []string{"`ENTRIESREAD` makes the group's lag known from the start."},
-			help: []string{
+			extraHelpLines: []string{
 				"* MKSTREAM: create the stream, empty, when it is missing",
 				"* ENTRIESREAD <n>: how many entries count as read, for the group's lag",
 			},

@@ -11,7 +11,7 @@ import (
 // allSpecs are the rows of every command in every version, with their sub-commands behind them.
 func allSpecs() (list []*Spec) {
 	for _, v := range version.Spoken() {
-		for _, row := range rowsOf(v) {
+		for _, row := range specsOfVersion(v) {
 			list = append(append(list, row), row.Subs...)
 		}
 	}
@@ -29,15 +29,15 @@ func TestDocsMatchSpecs(t *testing.T) {
 	for _, s := range allSpecs() {
 		own, name := s.doc(), s.FullName()
 		delete(unused, s.Group+" "+name)
-		delete(unused, newerGroup+" "+name)
+		delete(unused, newerDocsGroup+" "+name)
 		if own.summary == "" {
 			t.Errorf("%s has no summary", name)
 		}
-		if changes := own.changes(s.History); len(changes) != len(s.History) || len(own.history) > len(changes) {
+		if changes := own.changeNotes(s.History); len(changes) != len(s.History) || len(own.history) > len(changes) {
 			t.Errorf("%s: %d sentences for the versions %v", name, len(changes), s.History)
 		}
-		if (own.syntax != "") != (s.Parent != "" && s.Added() != version.All) {
-			t.Errorf("%s, added in %q: HELP shows it as %q; want a syntax exactly for sub-commands that came after 7.0", name, s.Added().Title(), own.syntax)
+		if (own.helpSyntax != "") != (s.Parent != "" && s.Added() != version.All) {
+			t.Errorf("%s, added in %q: HELP shows it as %q; want a syntax exactly for sub-commands that came after 7.0", name, s.Added().Title(), own.helpSyntax)
 		}
 		if own.replacedBy == "" && s.Deprecated != "" {
 			t.Errorf("%s: deprecated since %q, replaced by %q; want a replacement", name, s.Deprecated, own.replacedBy)
@@ -50,8 +50,8 @@ func TestDocsMatchSpecs(t *testing.T) {
 		}
 	}
 	for _, help := range helpSyntax {
-		for _, form := range help.forms {
-			name := helpName(help.container, form)
+		for _, form := range help.usageLines {
+			name := subcommandNameOfForm(help.container, form)
 			if help.container == "debug" && allDocs()["server"][name].summary == "" {
 				t.Errorf("%s has no summary", name)
 			}
@@ -78,13 +78,13 @@ func TestDocsAreFullSentences(t *testing.T) {
 }
 
 func TestHelpOfSentinel(t *testing.T) {
-	table, err := NewSentinelTable(version.Redis70, map[string]Handler{"sentinel|help": ReplyHelp, "sentinel|config": nothing})
+	table, err := NewSentinelTable(version.Redis70, map[string]Handler{"sentinel|help": ReplyHelp, "sentinel|config": noopHandler})
 	if err != nil {
 		t.Fatal(err)
 	}
-	lines := run(t, table, 2, "sentinel", "help").(list)
-	at := slices.Index(lines, any(simple("CONFIG SET <param> <value>")))
-	want := list{simple("CONFIG GET <param>"), simple("    " + sentinelDocs()["sentinel|config"].summary)}
+	lines := run(t, table, 2, "sentinel", "help").(arrayReply)
+	at := slices.Index(lines, any(statusReply("CONFIG SET <param> <value>")))
+	want := arrayReply{statusReply("CONFIG GET <param>"), statusReply("    " + sentinelDocs()["sentinel|config"].summary)}
 	if at < 0 || !slices.Equal(lines[at+1:at+3], want) {
 		t.Errorf("both forms of CONFIG are explained together: %q; want %q", lines, want)
 	}

@@ -44,7 +44,7 @@ func TestErrorTextsAreRedis(t *testing.T) {
 	if len(texts) < 100 {
 		t.Fatalf("found only %d texts, want at least 100", len(texts))
 	}
-	inPrograms(t, texts, version.Redis70)
+	expectInBinaries(t, texts, version.Redis70)
 }
 
 // laterErrors returns the whole replies in errors_versions.go, without the parts of replies.
@@ -58,14 +58,14 @@ func TestLaterErrorTextsAreReal(t *testing.T) {
 	texts := laterErrors(t)
 	delete(texts, "ErrXReadUnbalanced") // the servers make both from one format
 	delete(texts, "ErrReadGroupUnbalanced")
-	inPrograms(t, texts, recording.Later()...)
+	expectInBinaries(t, texts, recording.Later()...)
 }
 
-// inPrograms expects each text in the program of one of the versions.
-func inPrograms(t *testing.T, texts map[string]string, versions ...version.Version) {
+// expectInBinaries expects each text in the program of one of the versions.
+func expectInBinaries(t *testing.T, texts map[string]string, versions ...version.Version) {
 	var program []byte
 	for _, v := range versions {
-		one, err := os.ReadFile(recording.NeedOf(t, v))
+		one, err := os.ReadFile(recording.RequireServerOf(t, v))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -103,9 +103,9 @@ func TestErrorTextsAreUsedAndNotRetyped(t *testing.T) {
 			if own && (declares(file, "ErrPrefix") || declares(file, "ErrDeniedPrefix")) {
 				continue
 			}
-			for _, lit := range literals(file) {
+			for _, lit := range stringLiterals(file) {
 				for name, text := range texts {
-					if retypes(lit, text) {
+					if duplicatesErrorText(lit, text) {
 						t.Errorf("%s: %q is the text of %s", dir, lit, name)
 					}
 				}
@@ -117,8 +117,8 @@ func TestErrorTextsAreUsedAndNotRetyped(t *testing.T) {
 	}
 }
 
-// retypes reports whether lit is an error's text, or begins like one that has arguments.
-func retypes(lit, text string) bool {
+// duplicatesErrorText reports whether lit is an error's text, or begins like one that has arguments.
+func duplicatesErrorText(lit, text string) bool {
 	head, _, format := strings.Cut(text, "%")
 	return lit == text || format && head != ErrPrefix && strings.HasPrefix(lit, head)
 }
@@ -182,7 +182,7 @@ func namesUsed(file *ast.File, own bool) (names []string) {
 	return names
 }
 
-func literals(file *ast.File) (texts []string) {
+func stringLiterals(file *ast.File) (texts []string) {
 	ast.Inspect(file, func(n ast.Node) bool {
 		if lit, ok := n.(*ast.BasicLit); ok && lit.Kind == token.STRING {
 			texts = append(texts, constant.StringVal(constant.MakeFromLiteral(lit.Value, lit.Kind, 0)))
@@ -192,12 +192,12 @@ func literals(file *ast.File) (texts []string) {
 	return texts
 }
 
-func TestRefusals(t *testing.T) {
+func TestNotAllowedErrorTexts(t *testing.T) {
 	for _, test := range [][2]string{
 		{DebugNotAllowed("debug"), "ERR DEBUG command not allowed. If the enable-debug-command option"},
 		{DebugNotAllowed("module|load"), "ERR MODULE command not allowed. If the enable-module-command option"},
 		{ExecAbortBecause(ErrOOM), "EXECABORT Transaction discarded because of: OOM command not allowed"},
-		{UnknownSubcommandOrArgs(words("debug", "a\x00b")), "ERR unknown subcommand or wrong number of arguments for 'a'. Try DEBUG HELP."},
+		{UnknownSubcommandOrArgs(toArgv("debug", "a\x00b")), "ERR unknown subcommand or wrong number of arguments for 'a'. Try DEBUG HELP."},
 		{WrongArity("config|get"), "ERR wrong number of arguments for 'config|get' command"},
 		{fmt.Sprintf(ErrPubSubContextF, "get"), "ERR Can't execute 'get': only (P|S)SUBSCRIBE"},
 	} {

@@ -7,10 +7,10 @@ import (
 	"redislab/node/version"
 )
 
-// syntax lists how the sub-commands of a container command are called, as HELP shows it.
-type syntax struct {
-	container string
-	forms     []string
+// subcommandHelp lists how the sub-commands of a container command are called, as HELP shows it.
+type subcommandHelp struct {
+	container  string
+	usageLines []string
 }
 
 // ReplyHelp is the handler of HELP for every container: bind it to "config|help" and the like. The handler of DEBUG, which has no
@@ -32,7 +32,7 @@ func helpLines(s *Spec, v version.Version) []string {
 	for i := range helpSyntax {
 		if helpSyntax[i].container == name {
 			lines := []string{strings.ToUpper(name) + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:"}
-			lines = append(lines, explainForms(s.Group, name, helpSyntax[i].formsIn(v))...)
+			lines = append(lines, explainForms(s.Group, name, helpSyntax[i].usageLinesIn(v))...)
 			if v.Behaves(version.Redis72) {
 				return append(lines, "HELP", "    Print this help.")
 			}
@@ -42,22 +42,22 @@ func helpLines(s *Spec, v version.Version) []string {
 	return nil
 }
 
-// formsIn returns the forms as a version has them.
-func (s syntax) formsIn(v version.Version) []string {
+// usageLinesIn returns the forms as a version has them.
+func (s subcommandHelp) usageLinesIn(v version.Version) []string {
 	switch s.container {
 	case "debug":
-		return withDebugForms(slices.Clone(s.forms), v)
+		return withDebugForms(slices.Clone(s.usageLines), v)
 	case "sentinel":
-		return sentinelForms(s.forms, v)
+		return sentinelHelpForms(s.usageLines, v)
 	}
-	return slices.Concat(s.forms, addedForms(s.container, v))
+	return slices.Concat(s.usageLines, addedHelpForms(s.container, v))
 }
 
-// addedForms returns how the sub-commands that a version has added to a container are called.
-func addedForms(container string, v version.Version) (forms []string) {
-	for _, sub := range findRow(rowsOf(v), container).Subs {
+// addedHelpForms returns how the sub-commands that a version has added to a container are called.
+func addedHelpForms(container string, v version.Version) (forms []string) {
+	for _, sub := range findSpec(specsOfVersion(v), container).Subs {
 		if sub.Added() != version.All {
-			forms = append(forms, sub.doc().syntax)
+			forms = append(forms, sub.doc().helpSyntax)
 		}
 	}
 	return forms
@@ -68,20 +68,20 @@ func addedForms(container string, v version.Version) (forms []string) {
 func explainForms(group, container string, syntax []string) (lines []string) {
 	for i, form := range syntax {
 		lines = append(lines, strings.Split(form, "\n")...)
-		name := helpName(container, form)
-		if i+1 < len(syntax) && helpName(container, syntax[i+1]) == name {
+		name := subcommandNameOfForm(container, form)
+		if i+1 < len(syntax) && subcommandNameOfForm(container, syntax[i+1]) == name {
 			continue
 		}
 		own := docOf(group, name)
-		for _, l := range append([]string{own.summary + debugSummary(name)}, own.help...) {
+		for _, l := range append([]string{own.summary + debugSummary(name)}, own.extraHelpLines...) {
 			lines = append(lines, "    "+l)
 		}
 	}
 	return lines
 }
 
-// helpName returns the full name of the sub-command in one form of HELP's syntax.
-func helpName(container, form string) string {
+// subcommandNameOfForm returns the full name of the sub-command in one form of HELP's syntax.
+func subcommandNameOfForm(container, form string) string {
 	if form == "(no subcommand)" {
 		return container
 	}
@@ -89,8 +89,8 @@ func helpName(container, form string) string {
 	return container + "|" + strings.ToLower(sub)
 }
 
-// sentinelForms returns the syntax in SENTINEL HELP of a version, made from that of Redis 7.0. Valkey lists only its own names.
-func sentinelForms(forms []string, v version.Version) (own []string) {
+// sentinelHelpForms returns the syntax in SENTINEL HELP of a version, made from that of Redis 7.0. Valkey lists only its own names.
+func sentinelHelpForms(forms []string, v version.Version) (own []string) {
 	var changes []string
 	if v.Behaves(version.Redis72) {
 		changes = append(changes, "CONFIG SET <param> <value>", "CONFIG SET param value [param value ...]",
@@ -106,12 +106,12 @@ func sentinelForms(forms []string, v version.Version) (own []string) {
 	if v.IsValkey() {
 		return own
 	}
-	return append(own, addedForms("sentinel", v)...)
+	return append(own, addedHelpForms("sentinel", v)...)
 }
 
-// debugForms has what later releases changed in DEBUG HELP, which has no rows in the table. A form takes the place of the older one of
+// debugHelpChanges has what later releases changed in DEBUG HELP, which has no rows in the table. A form takes the place of the older one of
 // its sub-command, or else comes before the one that begins with the given word.
-var debugForms = []struct {
+var debugHelpChanges = []struct {
 	since        version.Version
 	form, before string
 }{
@@ -125,13 +125,13 @@ var debugForms = []struct {
 	{version.Redis74, "SCRIPT <LIST|<sha>>", "CLUSTERLINK"},
 }
 
-// withDebugForms returns the forms of DEBUG, changed by debugForms. It may change forms in place.
+// withDebugForms returns the forms of DEBUG, changed by debugHelpChanges. It may change forms in place.
 func withDebugForms(forms []string, v version.Version) []string {
 	at := func(form string) int {
 		word, _, _ := strings.Cut(form, " ")
 		return slices.IndexFunc(forms, func(f string) bool { return strings.HasPrefix(f+" ", word+" ") })
 	}
-	for _, d := range debugForms {
+	for _, d := range debugHelpChanges {
 		switch {
 		case !v.Offers(d.since):
 		case d.before == "":
@@ -143,7 +143,7 @@ func withDebugForms(forms []string, v version.Version) []string {
 	return forms
 }
 
-// debugSummary explains a sub-command that only debugForms has. It returns "" for others.
+// debugSummary explains a sub-command that only debugHelpChanges has. It returns "" for others.
 func debugSummary(full string) string {
 	return map[string]string{
 		"debug|close-cluster-link-on-packet-drop": "Closes a link of the bus whose packet is dropped; refused by this server.",

@@ -9,7 +9,7 @@ import (
 	"redislab/node/version"
 )
 
-func words(argv ...string) [][]byte {
+func toArgv(argv ...string) [][]byte {
 	list := make([][]byte, len(argv))
 	for i, a := range argv {
 		list[i] = []byte(a)
@@ -17,20 +17,20 @@ func words(argv ...string) [][]byte {
 	return list
 }
 
-func nothing(*Ctx) {}
+func noopHandler(*Ctx) {}
 
-// everything returns handlers for all commands of all versions except COMMAND.
-func everything() map[string]Handler {
+// allHandlers returns handlers for all commands of all versions except COMMAND.
+func allHandlers() map[string]Handler {
 	all := map[string]Handler{}
 	for _, s := range Documented(version.All) {
 		if s.Name == "command" {
 			continue
 		}
 		if len(s.Subs) == 0 {
-			all[s.Name] = nothing
+			all[s.Name] = noopHandler
 		}
 		for _, sub := range s.Subs {
-			all[sub.FullName()] = nothing
+			all[sub.FullName()] = noopHandler
 		}
 	}
 	return all
@@ -53,7 +53,7 @@ func newTableOf(t testing.TB, v version.Version, handlers ...map[string]Handler)
 // run runs a command and returns its reply.
 func run(t testing.TB, table *Table, proto int, argv ...string) any {
 	t.Helper()
-	c := &Ctx{Writer: &resp.Writer{Proto: proto}, Speaks: table.version, Argv: words(argv...)}
+	c := &Ctx{Writer: &resp.Writer{Proto: proto}, Speaks: table.version, Argv: toArgv(argv...)}
 	spec, outcome := table.Lookup(c.Argv)
 	if outcome == Found {
 		c.Spec = spec

@@ -8,9 +8,9 @@ import (
 // These functions find keys that key specs cannot describe. The tables bind them to commands, see gen.
 
 const (
-	readKey      = KeyRO | KeyAccess
-	writeKey     = KeyOW | KeyUpdate
-	readWriteKey = KeyRW | KeyAccess | KeyUpdate
+	readKeyFlags  = KeyRO | KeyAccess
+	writeKeyFlags = KeyOW | KeyUpdate
+	readWriteKey  = KeyRW | KeyAccess | KeyUpdate
 )
 
 // sortKeys: SORT key [BY x] [LIMIT a b] [GET x …] [STORE key]; the last STORE counts.
@@ -28,7 +28,7 @@ func sortKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 		}
 	}
 	if store != 0 {
-		dst = append(dst, KeyRef{store, writeKey})
+		dst = append(dst, KeyRef{store, writeKeyFlags})
 	}
 	return dst
 }
@@ -38,7 +38,7 @@ func sortReadOnlyKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 	if len(argv) < 2 {
 		return dst
 	}
-	return append(dst, KeyRef{1, readKey})
+	return append(dst, KeyRef{1, readKeyFlags})
 }
 
 // migrateKeys: MIGRATE host port key|"" db timeout [COPY] [REPLACE] [AUTH p | AUTH2 u p] [KEYS key …].
@@ -66,8 +66,8 @@ func migrateKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 	return append(dst, KeyRef{3, flags})
 }
 
-// setKeys: SET reads its key only with the GET option.
-func setKeys(dst []KeyRef, argv [][]byte) []KeyRef {
+// setCommandKeys: SET reads its key only with the GET option.
+func setCommandKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 	if len(argv) < 2 {
 		return dst
 	}
@@ -76,7 +76,7 @@ func setKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 			return append(dst, KeyRef{1, readWriteKey})
 		}
 	}
-	return append(dst, KeyRef{1, writeKey})
+	return append(dst, KeyRef{1, writeKeyFlags})
 }
 
 // conditionalSetKeys: a condition on the value reads the key too, because the reply tells whether it holds.
@@ -86,7 +86,7 @@ func conditionalSetKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 			return append(dst, KeyRef{1, readWriteKey})
 		}
 	}
-	return setKeys(dst, argv)
+	return setCommandKeys(dst, argv)
 }
 
 // msetexKeys: MSETEX numkeys key value [key value …].
@@ -94,12 +94,12 @@ func msetexKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 	if len(argv) < 2 {
 		return dst
 	}
-	n := leadingInt(argv[1])
+	n := parseLeadingInt(argv[1])
 	if n > (len(argv)-2)/2 {
 		return dst
 	}
 	for i := range n {
-		dst = append(dst, KeyRef{2 + 2*i, writeKey})
+		dst = append(dst, KeyRef{2 + 2*i, writeKeyFlags})
 	}
 	return dst
 }
@@ -120,7 +120,7 @@ func bitfieldKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 			return append(dst, KeyRef{1, readWriteKey})
 		}
 	}
-	return append(dst, KeyRef{1, readKey})
+	return append(dst, KeyRef{1, readKeyFlags})
 }
 
 // georadiusKeys: the last STORE or STOREDIST names the destination.
@@ -172,19 +172,21 @@ func streamKeys(dst []KeyRef, argv [][]byte, claim bool) []KeyRef {
 	return dst
 }
 
-func numkeysAt1(dst []KeyRef, argv [][]byte) []KeyRef { return numkeys(dst, argv, 0, 1) }
+func numkeysAt1(dst []KeyRef, argv [][]byte) []KeyRef { return keysAfterNumkeys(dst, argv, 0, 1) }
 
-func numkeysAt2(dst []KeyRef, argv [][]byte) []KeyRef { return numkeys(dst, argv, 0, 2) }
+func numkeysAt2(dst []KeyRef, argv [][]byte) []KeyRef { return keysAfterNumkeys(dst, argv, 0, 2) }
 
-func numkeysAfterStore(dst []KeyRef, argv [][]byte) []KeyRef { return numkeys(dst, argv, 1, 2) }
+func numkeysAfterStore(dst []KeyRef, argv [][]byte) []KeyRef {
+	return keysAfterNumkeys(dst, argv, 1, 2)
+}
 
-// numkeys parses "numkeys key …" leniently, as Redis does when the key specs reject the number: "2x" counts as 2. The
+// keysAfterNumkeys parses "numkeys key …" leniently, as Redis does when the key specs reject the number: "2x" counts as 2. The
 // flags are not known.
-func numkeys(dst []KeyRef, argv [][]byte, store, count int) []KeyRef {
+func keysAfterNumkeys(dst []KeyRef, argv [][]byte, store, count int) []KeyRef {
 	if count >= len(argv) {
 		return dst
 	}
-	n := leadingInt(argv[count])
+	n := parseLeadingInt(argv[count])
 	if n < 1 || n > len(argv)-count-1 {
 		return dst
 	}
@@ -197,8 +199,8 @@ func numkeys(dst []KeyRef, argv [][]byte, store, count int) []KeyRef {
 	return dst
 }
 
-// leadingInt is C's atoi: it returns the number at the start of b, truncated to 32 bits.
-func leadingInt(b []byte) int {
+// parseLeadingInt is C's atoi: it returns the number at the start of b, truncated to 32 bits.
+func parseLeadingInt(b []byte) int {
 	b = bytes.TrimLeft(b, " \t\n\v\f\r")
 	sign := int64(1)
 	if len(b) > 0 && (b[0] == '+' || b[0] == '-') {

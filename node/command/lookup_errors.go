@@ -13,7 +13,7 @@ const maxShownBytes = 128
 func (o Outcome) Error(spec *Spec, argv [][]byte) string {
 	switch o {
 	case NoCommand:
-		return unknownCommand(argv)
+		return unknownCommandError(argv)
 	case NoSubcommand:
 		return UnknownSubcommand(argv)
 	case BadArity:
@@ -22,7 +22,7 @@ func (o Outcome) Error(spec *Spec, argv [][]byte) string {
 	return ""
 }
 
-func unknownCommand(argv [][]byte) string {
+func unknownCommandError(argv [][]byte) string {
 	var name string
 	var args strings.Builder
 	if len(argv) != 0 {

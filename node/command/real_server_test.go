@@ -14,19 +14,19 @@ import (
 	"redislab/node/version"
 )
 
-// peer is a connection to a real redis-server started for one test, or only what such a one said before.
-type peer struct {
-	t    *testing.T
-	said *recording.Recording
-	conn net.Conn
-	r    *bufio.Reader
+// realServer is a connection to a real redis-server started for one test, or only what such a one said before.
+type realServer struct {
+	t         *testing.T
+	recording *recording.Recording
+	conn      net.Conn
+	r         *bufio.Reader
 }
 
-func startPeer(t *testing.T, v version.Version) *peer {
+func startPeer(t *testing.T, v version.Version) *realServer {
 	t.Helper()
 	path := recording.ServerOf(v)
 	if path == "" {
-		return &peer{t: t, said: recording.OpenOf(t, v)}
+		return &realServer{t: t, recording: recording.OpenOf(t, v)}
 	}
 	dir := t.TempDir()
 	cmd := exec.Command(path, "--port", "0", "--unixsocket", dir+"/s", "--save", "", "--dir", dir,
@@ -46,7 +46,7 @@ func startPeer(t *testing.T, v version.Version) *peer {
 		if err == nil {
 			t.Cleanup(func() { _ = conn.Close() })
 			_ = conn.SetDeadline(time.Now().Add(time.Minute))
-			return &peer{t, recording.OpenOf(t, v), conn, bufio.NewReader(conn)}
+			return &realServer{t, recording.OpenOf(t, v), conn, bufio.NewReader(conn)}
 		}
 		if time.Now().After(deadline) {
 			t.Fatalf("redis-server does not listen: %v", err)
@@ -56,7 +56,7 @@ func startPeer(t *testing.T, v version.Version) *peer {
 }
 
 // do sends commands in one pipeline and returns the replies.
-func (p *peer) do(commands ...[]string) []any {
+func (p *realServer) do(commands ...[]string) []any {
 	p.t.Helper()
 	var request []byte
 	for _, argv := range commands {
@@ -81,20 +81,20 @@ func (p *peer) do(commands ...[]string) []any {
 	return replies
 }
 
-func (p *peer) one(argv ...string) any {
+func (p *realServer) doOne(argv ...string) any {
 	p.t.Helper()
 	return p.do(argv)[0]
 }
 
 // A reply as read from the wire keeps its type, so that "+a" and "$1 a" differ.
 type (
-	simple  string
-	failure string
-	bulk    string
-	null    string
-	list    []any
-	set     []any // sorted
-	dict    []any // pairs as lists, sorted
+	statusReply string
+	errorReply  string
+	bulkReply   string
+	nullReply   string
+	arrayReply  []any
+	setReply    []any // sorted
+	mapReply    []any // pairs as lists, sorted
 )
 
 func parseReply(r *bufio.Reader) (any, error) {
@@ -103,33 +103,33 @@ func parseReply(r *bufio.Reader) (any, error) {
 }
 
 func typedReply(v resp.Value) any {
-	items := list{}
+	items := arrayReply{}
 	for _, item := range v.Items {
 		items = append(items, typedReply(item))
 	}
 	switch {
 	case v.Kind == resp.Null:
-		return null("_")
+		return nullReply("_")
 	case v.Null:
-		return null(string(v.Kind) + "-1\r\n")
+		return nullReply(string(v.Kind) + "-1\r\n")
 	case v.Kind == resp.SimpleString:
-		return simple(v.Text)
+		return statusReply(v.Text)
 	case v.Kind == resp.SimpleError:
-		return failure(v.Text)
+		return errorReply(v.Text)
 	case v.Kind == resp.Integer:
 		return int(v.Int)
 	case v.Kind == resp.Array:
 		return items
 	case v.Kind == resp.Set:
-		return set(sorted(items))
+		return setReply(sorted(items))
 	case v.Kind == resp.Map:
-		pairs := list{}
+		pairs := arrayReply{}
 		for i := 0; i+1 < len(items); i += 2 {
-			pairs = append(pairs, list{items[i], items[i+1]})
+			pairs = append(pairs, arrayReply{items[i], items[i+1]})
 		}
-		return dict(sorted(pairs))
+		return mapReply(sorted(pairs))
 	}
-	return bulk(v.Text)
+	return bulkReply(v.Text)
 }
 
 func sorted(items []any) []any {
@@ -147,9 +147,9 @@ func sorted(items []any) []any {
 }
 
 // inEachVersion runs a comparison for each version whose real server the tests know.
-func inEachVersion(t *testing.T, compare func(*testing.T, *peer, *Table)) {
-	compare(t, startPeer(t, version.Redis70), newTable(t, everything()))
+func inEachVersion(t *testing.T, compare func(*testing.T, *realServer, *Table)) {
+	compare(t, startPeer(t, version.Redis70), newTable(t, allHandlers()))
 	for _, v := range recording.Later() {
-		t.Run(v.String(), func(t *testing.T) { compare(t, startPeer(t, v), newTableOf(t, v, everything())) })
+		t.Run(v.String(), func(t *testing.T) { compare(t, startPeer(t, v), newTableOf(t, v, allHandlers())) })
 	}
 }

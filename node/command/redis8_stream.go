@@ -12,7 +12,7 @@ const (
 	ReadGroupClaim = version.Redis84 // XREADGROUP … CLAIM
 )
 
-func documentedStreams() []Spec {
+func redis8StreamSpecs() []Spec {
 	key := Arg{Name: "key", Type: KeyArg, Key: 1}
 	ids := Arg{Name: "ids", Type: BlockArg, Token: "IDS", Args: []Arg{{Name: "numids", Type: IntegerArg}, {Name: "id", Type: StringArg, Flags: Multiple}}}
 	return []Spec{
@@ -33,14 +33,14 @@ func referencesArg(since string) Arg {
 	return Arg{Name: "condition", Type: OneOf, Since: since, Flags: Optional, Args: tokenArgs("", "KEEPREF", "DELREF", "ACKED")}
 }
 
-func documentedStreamOptions() []documentedOption {
+func documentedStreamOptions() []addedOption {
 	referencesAfter := func(arg string) func(*Spec) {
 		return func(s *Spec) {
 			s.History = append(slices.Clip(s.History), "8.2.0")
 			s.insertArg(arg, referencesArg("8.2.0"))
 		}
 	}
-	return []documentedOption{
+	return []addedOption{
 		{"xadd", TrimReferences, referencesAfter("nomkstream")},
 		{"xtrim", TrimReferences, referencesAfter("trim")},
 		{"xreadgroup", ReadGroupClaim, func(s *Spec) {

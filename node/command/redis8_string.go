@@ -13,7 +13,7 @@ const (
 	BitopSetLogic = version.Redis82                    // BITOP DIFF, DIFF1, ANDOR and ONE
 )
 
-func documentedStrings() []Spec {
+func redis8StringSpecs() []Spec {
 	key := Arg{Name: "key", Type: KeyArg, Key: 1}
 	return []Spec{
 		withOneKey(KeyRW|KeyDelete, Spec{
@@ -26,7 +26,7 @@ func documentedStrings() []Spec {
 			Group: "string", Since: "9.0.0", Complexity: "O(1)",
 			Args: []Arg{key, {Name: "value", Type: StringArg}},
 		}),
-		withOneKey(readKey, Spec{
+		withOneKey(readKeyFlags, Spec{
 			Name: "digest", Arity: 2, Flags: Fast | ReadOnly, ACL: []string{"read", "string", "fast"},
 			Group: "string", Since: "8.4.0", Complexity: "O(N)",
 			Args: []Arg{key},
@@ -35,7 +35,7 @@ func documentedStrings() []Spec {
 			Name: "msetex", Arity: -4, Flags: DenyOOM | MovableKeys | Write,
 			ACL: []string{"write", "string", "slow"}, Tips: []string{"request_policy:multi_shard", "response_policy:all_succeeded"},
 			GetKeys:  msetexKeys,
-			KeySpecs: []KeySpec{{Flags: writeKey, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: KeyNum, FirstKey: 1, KeyStep: 2}}},
+			KeySpecs: []KeySpec{{Flags: writeKeyFlags, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: KeyNum, FirstKey: 1, KeyStep: 2}}},
 			Group:    "string", Since: "8.4.0", Complexity: "O(N)",
 			Args: []Arg{
 				{Name: "numkeys", Type: IntegerArg},
@@ -63,8 +63,8 @@ func comparisonArgs(since string) []Arg {
 	}
 }
 
-func documentedStringOptions() []documentedOption {
-	return []documentedOption{
+func documentedStringOptions() []addedOption {
+	return []addedOption{
 		{"set", SetIfEqual, func(s *Spec) {
 			s.GetKeys = conditionalSetKeys
 			s.History = append(slices.Clip(s.History), "8.4.0")

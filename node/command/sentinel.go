@@ -9,12 +9,12 @@ import (
 // NewSentinelTable returns the table of a node in sentinel mode: SENTINEL and the other commands that Redis Sentinel
 // serves. Handlers of further commands are ignored.
 func NewSentinelTable(v version.Version, handlers ...map[string]Handler) (*Table, error) {
-	return tableOf(v, inSentinel, handlers)
+	return buildTable(v, servedBySentinel, handlers)
 }
 
-// inSentinel reports whether sentinel mode serves a command, and inServer whether the other modes do.
-func inSentinel(name string) bool { return slices.Contains(sentinelServed[:], name) }
-func inServer(name string) bool   { return name != "sentinel" }
+// servedBySentinel reports whether sentinel mode serves a command, and servedByServer whether the other modes do.
+func servedBySentinel(name string) bool { return slices.Contains(sentinelServed[:], name) }
+func servedByServer(name string) bool   { return name != "sentinel" }
 
 // SentinelSubcommands returns the full names of the sub-commands of SENTINEL in any version.
 func SentinelSubcommands() []string { return subcommands("sentinel") }
@@ -23,7 +23,7 @@ func SentinelSubcommands() []string { return subcommands("sentinel") }
 func ClusterSubcommands() []string { return subcommands("cluster") }
 
 func subcommands(container string) (list []string) {
-	for _, sub := range findRow(rowsOf(version.All), container).Subs {
+	for _, sub := range findSpec(specsOfVersion(version.All), container).Subs {
 		list = append(list, sub.FullName())
 	}
 	return list

@@ -69,8 +69,8 @@ type Spec struct {
 	// ID numbers the commands and sub-commands of a Table from 0. It is an index for slices of length Table.Len.
 	ID int
 
-	fullName string // of a sub-command
-	subs     *index
+	fullName        string // of a sub-command
+	subcommandIndex *specIndex
 }
 
 // FullName returns the name that errors, INFO commandstats and COMMAND print: "get", "config|get".

@@ -14,21 +14,21 @@ import (
 // Table holds the commands that a node serves. Several goroutines may use it at once, except for Rename.
 type Table struct {
 	version version.Version
-	specs   []*Spec // served commands by name, sub-commands within them
-	byID    []*Spec // commands and sub-commands
-	byName  *index  // by the names that clients call, see Rename
+	specs   []*Spec    // served commands by name, sub-commands within them
+	byID    []*Spec    // commands and sub-commands
+	byName  *specIndex // by the names that clients call, see Rename
 }
 
 // NewTable returns the table of the commands of a version that have a handler, under names such as "get" and "config|get". It ignores
 // the handlers of commands that only other versions have. The table has its own handlers for COMMAND and its sub-commands.
 func NewTable(v version.Version, handlers ...map[string]Handler) (*Table, error) {
-	return tableOf(v, inServer, handlers)
+	return buildTable(v, servedByServer, handlers)
 }
 
-// tableOf binds handlers to the rows of the commands that are wanted.
-func tableOf(v version.Version, wanted func(name string) bool, handlers []map[string]Handler) (*Table, error) {
+// buildTable binds handlers to the rows of the commands that are wanted.
+func buildTable(v version.Version, wanted func(name string) bool, handlers []map[string]Handler) (*Table, error) {
 	t := &Table{version: v}
-	bound, err := merge(append(handlers, t.handlers())...)
+	bound, err := mergeHandlers(append(handlers, t.handlers())...)
 	if err != nil {
 		return nil, err
 	}
@@ -36,21 +36,21 @@ func tableOf(v version.Version, wanted func(name string) bool, handlers []map[st
 		name, _, _ := strings.Cut(full, "|")
 		return !wanted(name) || !v.Offers(addedIn[full])
 	})
-	b := binder{bound: bound, used: make([]string, 0, len(bound)), rows: make([]Spec, 0, len(bound)+maxContainers)}
-	for _, row := range rowsOf(v) {
+	b := handlerBinder{handlersByName: bound, boundNames: make([]string, 0, len(bound)), rows: make([]Spec, 0, len(bound)+maxContainers)}
+	for _, row := range specsOfVersion(v) {
 		if s := b.bindWithSubcommands(row); s != nil {
 			t.specs = append(t.specs, s)
 		}
 	}
-	if len(b.used) != len(bound) {
-		return nil, fmt.Errorf("handlers for commands that have no row: %s", strings.Join(b.unused(), ", "))
+	if len(b.boundNames) != len(bound) {
+		return nil, fmt.Errorf("handlers for commands that have no row: %s", strings.Join(b.unboundNames(), ", "))
 	}
-	slices.SortFunc(t.specs, nameOrder)
+	slices.SortFunc(t.specs, compareByName)
 	t.assignIDs()
 	return t, nil
 }
 
-func merge(handlers ...map[string]Handler) (map[string]Handler, error) {
+func mergeHandlers(handlers ...map[string]Handler) (map[string]Handler, error) {
 	size := 0
 	for _, m := range handlers {
 		size += len(m)
@@ -73,26 +73,26 @@ func merge(handlers ...map[string]Handler) (map[string]Handler, error) {
 // maxContainers is an upper limit for the number of container commands.
 const maxContainers = 32
 
-// binder copies the generated rows for one table and sets their handlers.
-type binder struct {
-	bound map[string]Handler
-	used  []string
-	rows  []Spec // the copies
+// handlerBinder copies the generated rows for one table and sets their handlers.
+type handlerBinder struct {
+	handlersByName map[string]Handler
+	boundNames     []string
+	rows           []Spec // the copies
 }
 
 // bind copies a row if there is a handler for it.
-func (b *binder) bind(row *Spec) *Spec {
-	h := b.bound[row.FullName()]
+func (b *handlerBinder) bind(row *Spec) *Spec {
+	h := b.handlersByName[row.FullName()]
 	if h == nil {
 		return nil
 	}
-	b.used = append(b.used, row.FullName())
+	b.boundNames = append(b.boundNames, row.FullName())
 	own := b.copy(row)
 	own.Handler = h
 	return own
 }
 
-func (b *binder) copy(row *Spec) *Spec {
+func (b *handlerBinder) copy(row *Spec) *Spec {
 	b.rows = append(b.rows, *row) // within the capacity, so that pointers to the copies stay valid
 	own := &b.rows[len(b.rows)-1]
 	own.Subs = nil
@@ -100,7 +100,7 @@ func (b *binder) copy(row *Spec) *Spec {
 }
 
 // bindWithSubcommands returns a command with those of its sub-commands that have handlers, or nil when none has one.
-func (b *binder) bindWithSubcommands(row *Spec) *Spec {
+func (b *handlerBinder) bindWithSubcommands(row *Spec) *Spec {
 	own := b.bind(row)
 	if len(row.Subs) == 0 {
 		return own
@@ -118,18 +118,18 @@ func (b *binder) bindWithSubcommands(row *Spec) *Spec {
 		own = b.copy(row) // a container without a command of its own
 	}
 	own.Subs = subs
-	own.subs = newIndex(len(subs))
+	own.subcommandIndex = newSpecIndex(len(subs))
 	for _, s := range subs {
-		own.subs.add(s.Name, s)
+		own.subcommandIndex.add(s.Name, s)
 	}
 	return own
 }
 
-// unused returns the names of the handlers that belong to no row.
-func (b *binder) unused() []string {
+// unboundNames returns the names of the handlers that belong to no row.
+func (b *handlerBinder) unboundNames() []string {
 	var list []string
-	for name := range b.bound {
-		if !slices.Contains(b.used, name) {
+	for name := range b.handlersByName {
+		if !slices.Contains(b.boundNames, name) {
 			list = append(list, name)
 		}
 	}
@@ -138,7 +138,7 @@ func (b *binder) unused() []string {
 }
 
 func (t *Table) assignIDs() {
-	t.byName = newIndex(len(t.specs))
+	t.byName = newSpecIndex(len(t.specs))
 	add := func(s *Spec) {
 		s.ID = len(t.byID)
 		t.byID = append(t.byID, s)
@@ -161,7 +161,7 @@ func (t *Table) Rename(from, to string) error {
 		//lint:ignore ST1005 Redis's text
 		return errors.New("No such command in rename-command")
 	}
-	next := newIndex(len(t.specs))
+	next := newSpecIndex(len(t.specs))
 	for _, slot := range t.byName.slots {
 		if slot.spec != nil && slot.name != from {
 			next.add(slot.name, slot.spec)
@@ -199,8 +199,8 @@ func (t *Table) Lookup(argv [][]byte) (*Spec, Outcome) {
 	if s == nil {
 		return nil, NoCommand
 	}
-	if s.subs != nil && len(argv) > 1 {
-		sub := s.subs.find(argv[1])
+	if s.subcommandIndex != nil && len(argv) > 1 {
+		sub := s.subcommandIndex.find(argv[1])
 		if sub == nil {
 			return s, NoSubcommand
 		}
@@ -221,10 +221,10 @@ func (t *Table) byFullName(full []byte) *Spec {
 	if s == nil || !isSub {
 		return s
 	}
-	if s.subs == nil {
+	if s.subcommandIndex == nil {
 		return nil
 	}
-	return s.subs.find(sub)
+	return s.subcommandIndex.find(sub)
 }
 
 // Specs returns the served commands, sorted by name; sub-commands are in their Subs. Do not change them.

@@ -3,7 +3,7 @@
 package command
 
 // helpSyntax is how HELP shows the sub-commands of each container command.
-var helpSyntax = [...]syntax{
+var helpSyntax = [...]subcommandHelp{
 	{"acl", []string{
 		"CAT [<category>]",
 		"DELUSER <username> [<username> ...]",

@@ -168,7 +168,7 @@ var stringTable = []Spec{
 	{
 		Name: "set", Arity: -3, Flags: DenyOOM | Write,
 		ACL:      []string{"write", "string", "slow"},
-		FirstKey: 1, LastKey: 1, Step: 1, GetKeys: setKeys,
+		FirstKey: 1, LastKey: 1, Step: 1, GetKeys: setCommandKeys,
 		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRW | KeyUpdate | KeyVariable, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
 		Group:    "string", Since: "1.0.0", History: []string{"2.6.12", "6.0.0", "6.2.0", "7.0.0"}, Complexity: "O(1)",
 		Args: []Arg{

@@ -9,17 +9,17 @@ import (
 )
 
 func TestNewTableRefuses(t *testing.T) {
-	one := map[string]Handler{"get": nothing}
+	one := map[string]Handler{"get": noopHandler}
 	for _, test := range []struct {
 		name     string
 		handlers []map[string]Handler
 		want     string
 	}{
-		{"unknown", []map[string]Handler{{"get": nothing, "nosuch": nothing, "config|nosuch": nothing}}, "config|nosuch, nosuch"},
-		{"upper case", []map[string]Handler{{"GET": nothing}}, "GET"},
-		{"sub-command of a plain command", []map[string]Handler{{"get|x": nothing}}, "get|x"},
+		{"unknown", []map[string]Handler{{"get": noopHandler, "nosuch": noopHandler, "config|nosuch": noopHandler}}, "config|nosuch, nosuch"},
+		{"upper case", []map[string]Handler{{"GET": noopHandler}}, "GET"},
+		{"sub-command of a plain command", []map[string]Handler{{"get|x": noopHandler}}, "get|x"},
 		{"twice", []map[string]Handler{one, one}, `two handlers for "get"`},
-		{"the table's own", []map[string]Handler{{"command|count": nothing}}, `two handlers for "command|count"`},
+		{"the table's own", []map[string]Handler{{"command|count": noopHandler}}, `two handlers for "command|count"`},
 		{"nil", []map[string]Handler{{"get": nil}}, `"get" is nil`},
 	} {
 		_, err := NewTable(version.All, test.handlers...)
@@ -30,7 +30,7 @@ func TestNewTableRefuses(t *testing.T) {
 }
 
 func TestOnlyServedCommandsAreKnown(t *testing.T) {
-	table := newTableOf(t, version.Redis72, map[string]Handler{"httl": nothing, "get": nothing, "config|get": nothing, "client|setinfo": nothing, "client|id": nothing})
+	table := newTableOf(t, version.Redis72, map[string]Handler{"httl": noopHandler, "get": noopHandler, "config|get": noopHandler, "client|setinfo": noopHandler, "client|id": noopHandler})
 	for _, test := range []struct {
 		line string
 		want Outcome
@@ -52,7 +52,7 @@ func TestOnlyServedCommandsAreKnown(t *testing.T) {
 		{"httl h fields 1 f", NoCommand, ""},
 		{"xadd s * a b", NoCommand, ""},
 	} {
-		spec, outcome := table.Lookup(words(strings.Fields(test.line)...))
+		spec, outcome := table.Lookup(toArgv(strings.Fields(test.line)...))
 		name := ""
 		if spec != nil {
 			name = spec.FullName()
@@ -64,9 +64,9 @@ func TestOnlyServedCommandsAreKnown(t *testing.T) {
 	if got := run(t, table, 2, "command", "count"); got != 4 { // client, command, config, get
 		t.Errorf("COMMAND COUNT is %v, want 4", got)
 	}
-	for line, want := range map[string]list{
-		"command info httl":                     {null("$-1\r\n")},
-		"command list filterby pattern client*": {bulk("client"), bulk("client|id"), bulk("client|setinfo")},
+	for line, want := range map[string]arrayReply{
+		"command info httl":                     {nullReply("$-1\r\n")},
+		"command list filterby pattern client*": {bulkReply("client"), bulkReply("client|id"), bulkReply("client|setinfo")},
 	} {
 		if got := run(t, table, 2, strings.Fields(line)...); !reflect.DeepEqual(got, any(want)) {
 			t.Errorf("%s: %v, want %v", line, got, want)
@@ -75,8 +75,8 @@ func TestOnlyServedCommandsAreKnown(t *testing.T) {
 }
 
 func TestTablesAreIndependent(t *testing.T) {
-	a := newTable(t, map[string]Handler{"get": nothing, "config|get": nothing})
-	b := newTable(t, map[string]Handler{"set": nothing, "config|set": nothing})
+	a := newTable(t, map[string]Handler{"get": noopHandler, "config|get": noopHandler})
+	b := newTable(t, map[string]Handler{"set": noopHandler, "config|set": noopHandler})
 	if a.Find("set") != nil || a.Find("config|set") != nil || b.Find("get") != nil || b.Find("config|get") != nil {
 		t.Error("a table knows the other's commands")
 	}
@@ -88,7 +88,7 @@ func TestTablesAreIndependent(t *testing.T) {
 }
 
 func TestIDs(t *testing.T) {
-	table := newTableOf(t, version.All, everything())
+	table := newTableOf(t, version.All, allHandlers())
 	seen := map[string]bool{}
 	for id := range table.Len() {
 		s := table.ByID(id)
@@ -103,7 +103,7 @@ func TestIDs(t *testing.T) {
 }
 
 func TestRename(t *testing.T) {
-	table := newTable(t, map[string]Handler{"get": nothing, "set": nothing, "config|get": nothing})
+	table := newTable(t, map[string]Handler{"get": noopHandler, "set": noopHandler, "config|get": noopHandler})
 	for _, step := range []struct{ from, to, wrong string }{
 		{"CONFIG", "Secret", ""},
 		{"config", "other", "No such command"},
@@ -116,7 +116,7 @@ func TestRename(t *testing.T) {
 		}
 	}
 	for line, want := range map[string]Outcome{"config get x": NoCommand, "SECRET get x": Found, "set k v": NoCommand, "get k": Found} {
-		if _, got := table.Lookup(words(strings.Fields(line)...)); got != want {
+		if _, got := table.Lookup(toArgv(strings.Fields(line)...)); got != want {
 			t.Errorf("%s: outcome %d, want %d", line, got, want)
 		}
 	}
@@ -130,7 +130,7 @@ func TestRename(t *testing.T) {
 
 // Every name is found in upper and lower case, and no name that differs in a byte.
 func TestLookupOfEveryName(t *testing.T) {
-	table := newTable(t, everything())
+	table := newTable(t, allHandlers())
 	for _, s := range table.Specs() {
 		for _, name := range []string{s.Name, strings.ToUpper(s.Name), strings.ToUpper(s.Name[:1]) + s.Name[1:]} {
 			if got := table.Find(name); got != s {
@@ -150,8 +150,8 @@ func TestLookupOfEveryName(t *testing.T) {
 }
 
 func TestLookupMakesNoGarbage(t *testing.T) {
-	table := newTable(t, everything())
-	argv, sub := words("GET", "k"), words("CONFIG", "GET", "x")
+	table := newTable(t, allHandlers())
+	argv, sub := toArgv("GET", "k"), toArgv("CONFIG", "GET", "x")
 	keys := make([]KeyRef, 0, 8)
 	if n := testing.AllocsPerRun(100, func() {
 		spec, _ := table.Lookup(argv)
@@ -163,9 +163,9 @@ func TestLookupMakesNoGarbage(t *testing.T) {
 }
 
 func BenchmarkLookup(b *testing.B) {
-	table := newTable(b, everything())
+	table := newTable(b, allHandlers())
 	for _, line := range []string{"GET k", "set k v", "zrangebyscore k 1 2", "georadiusbymember_ro k m 1 m", "CONFIG GET x"} {
-		argv := words(strings.Fields(line)...)
+		argv := toArgv(strings.Fields(line)...)
 		b.Run(strings.Fields(line)[0], func(b *testing.B) {
 			for b.Loop() {
 				if _, outcome := table.Lookup(argv); outcome != Found {
@@ -177,7 +177,7 @@ func BenchmarkLookup(b *testing.B) {
 }
 
 func BenchmarkNewTable(b *testing.B) {
-	handlers := everything()
+	handlers := allHandlers()
 	b.ReportAllocs()
 	for b.Loop() {
 		newTable(b, handlers)

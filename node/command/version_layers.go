@@ -12,32 +12,32 @@ import (
 // A layer has the rows that a release added or changed. Its sub-commands stand alone, and its containers have no Subs.
 type versionLayer struct {
 	since version.Version
-	rows  []Spec
+	specs []Spec
 }
 
 // rowsByVersion makes the rows of a version when they are first needed.
 var rowsByVersion = sync.OnceValue(func() map[version.Version]func() []*Spec {
 	all := map[version.Version]func() []*Spec{}
 	for _, v := range version.Spoken() {
-		all[v] = sync.OnceValue(func() []*Spec { return makeRows(v) })
+		all[v] = sync.OnceValue(func() []*Spec { return applyVersionLayers(v) })
 	}
 	return all
 })
 
-// rowsOf returns the commands of a version and SENTINEL, group by group. They must not be changed.
-func rowsOf(v version.Version) []*Spec { return rowsByVersion()[v]() }
+// specsOfVersion returns the commands of a version and SENTINEL, group by group. They must not be changed.
+func specsOfVersion(v version.Version) []*Spec { return rowsByVersion()[v]() }
 
-// makeRows puts the layers of a version over the tables of Redis 7.0.
-func makeRows(v version.Version) []*Spec {
-	list := rowList{at: make(map[string]int, 320)}
+// applyVersionLayers puts the layers of a version over the tables of Redis 7.0.
+func applyVersionLayers(v version.Version) []*Spec {
+	list := specList{indexByName: make(map[string]int, 320)}
 	for _, group := range append(allGroups[:len(allGroups):len(allGroups)], sentinelTable) {
 		for i := range group {
 			list.put(&group[i])
 		}
 	}
-	for _, l := range append(versionLayers[:len(versionLayers):len(versionLayers)], versionLayer{version.Redis80, documentedRows()}) {
-		for i := range l.rows {
-			row := &l.rows[i]
+	for _, l := range append(versionLayers[:len(versionLayers):len(versionLayers)], versionLayer{version.Redis80, redis8Specs()}) {
+		for i := range l.specs {
+			row := &l.specs[i]
 			switch old := list.find(row); {
 			case !v.Offers(row.Added()):
 			case old == nil || v.Behaves(l.since):
@@ -49,7 +49,7 @@ func makeRows(v version.Version) []*Spec {
 			}
 		}
 	}
-	for _, o := range documentedOptions() {
+	for _, o := range redis8Options() {
 		if v.Offers(o.since) {
 			row := *list.find(&Spec{Name: o.command})
 			o.add(&row)
@@ -59,63 +59,63 @@ func makeRows(v version.Version) []*Spec {
 	return list.rows
 }
 
-// rowList is the commands of a version while they are being collected. It never changes a row that it was given.
-type rowList struct {
-	rows []*Spec
-	at   map[string]int // by name
+// specList is the commands of a version while they are being collected. It never changes a row that it was given.
+type specList struct {
+	rows        []*Spec
+	indexByName map[string]int // by name
 }
 
 // find returns the row with the same full name as like, or nil.
-func (l *rowList) find(like *Spec) *Spec {
+func (l *specList) find(like *Spec) *Spec {
 	if like.Parent != "" {
-		return findRow(l.rows[l.at[like.Parent]].Subs, like.Name)
+		return findSpec(l.rows[l.indexByName[like.Parent]].Subs, like.Name)
 	}
-	if i, found := l.at[like.Name]; found {
+	if i, found := l.indexByName[like.Name]; found {
 		return l.rows[i]
 	}
 	return nil
 }
 
 // put adds a row, or replaces the one of its name. A container keeps its sub-commands.
-func (l *rowList) put(row *Spec) {
-	switch i, found := l.at[cmp.Or(row.Parent, row.Name)]; {
+func (l *specList) put(row *Spec) {
+	switch i, found := l.indexByName[cmp.Or(row.Parent, row.Name)]; {
 	case !found:
-		l.at[row.Name], l.rows = len(l.rows), append(l.rows, row)
+		l.indexByName[row.Name], l.rows = len(l.rows), append(l.rows, row)
 	case row.Parent != "":
 		subs := slices.Clone(l.rows[i].Subs)
-		if j, found := slices.BinarySearchFunc(subs, row, nameOrder); found {
+		if j, found := slices.BinarySearchFunc(subs, row, compareByName); found {
 			subs[j] = row
 		} else {
 			subs = slices.Insert(subs, j, row)
 		}
-		l.rows[i] = withSubs(l.rows[i], subs)
+		l.rows[i] = withSubcommands(l.rows[i], subs)
 	case l.rows[i].IsContainer():
-		l.rows[i] = withSubs(row, l.rows[i].Subs)
+		l.rows[i] = withSubcommands(row, l.rows[i].Subs)
 	default:
 		l.rows[i] = row
 	}
 }
 
-func withSubs(row *Spec, subs []*Spec) *Spec {
+func withSubcommands(row *Spec, subs []*Spec) *Spec {
 	own := *row
 	own.Subs = subs
 	return &own
 }
 
-// findRow returns the row with a name, or nil.
-func findRow(rows []*Spec, name string) *Spec {
+// findSpec returns the row with a name, or nil.
+func findSpec(rows []*Spec, name string) *Spec {
 	if i := slices.IndexFunc(rows, func(s *Spec) bool { return s.Name == name }); i >= 0 {
 		return rows[i]
 	}
 	return nil
 }
 
-func nameOrder(a, b *Spec) int { return strings.Compare(a.Name, b.Name) }
+func compareByName(a, b *Spec) int { return strings.Compare(a.Name, b.Name) }
 
 // Documented returns the commands of a version, served or not, sorted by name and without handlers. Do not change what they point to.
 func Documented(v version.Version) (list []Spec) {
-	for _, row := range slices.SortedFunc(slices.Values(rowsOf(v)), nameOrder) {
-		if inServer(row.Name) {
+	for _, row := range slices.SortedFunc(slices.Values(specsOfVersion(v)), compareByName) {
+		if servedByServer(row.Name) {
 			list = append(list, *row)
 		}
 	}

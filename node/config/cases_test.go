@@ -2,8 +2,8 @@ package config
 
 import "strings"
 
-// setAttempts are CONFIG SETs, good and bad; each starts from what the ones before left.
-func setAttempts() [][]string {
+// configSetCases are CONFIG SETs, good and bad; each starts from what the ones before left.
+func configSetCases() [][]string {
 	long := strings.Repeat("a", 255)
 	many := strings.TrimSpace(strings.Repeat("127.0.0.1 ", 16))
 	var all [][]string
@@ -156,7 +156,7 @@ type rewriteCase struct {
 	replicaOf string
 }
 
-func rewrites() []rewriteCase {
+func rewriteCases() []rewriteCase {
 	return []rewriteCase{
 		{conf: ""},
 		{conf: "\n"},

@@ -54,8 +54,8 @@ func sameAsRedis(t *testing.T, said *recording.Recording, what, got string, ask 
 	}
 }
 
-// sameValues compares what CONFIG GET says.
-func sameValues(t *testing.T, said *recording.Recording, o *oracle, s *Set, what string, patterns ...string) {
+// checkSameValues compares what CONFIG GET says.
+func checkSameValues(t *testing.T, said *recording.Recording, o *oracle, s *Set, what string, patterns ...string) {
 	t.Helper()
 	sameAsRedis(t, said, what, o.values(asMap(s.Get(patterns...))), func() string { return o.values(o.get(t, patterns...)) })
 }
@@ -65,8 +65,8 @@ func TestDefaultsLikeRedis(t *testing.T) { inEachVersion(t, compareDefaults) }
 func compareDefaults(t *testing.T, v version.Version, said *recording.Recording) {
 	o := startOracle(t, v, nil, "")
 	s := defaultOf(v)
-	adoptOracle(t, s, o)
-	sameValues(t, said, o, s, "CONFIG GET * without configuration", "*")
+	applyOracleArgs(t, s, o)
+	checkSameValues(t, said, o, s, "CONFIG GET * without configuration", "*")
 	if shown := len(s.Get("*")); shown < 190 {
 		t.Errorf("%d directives only, want at least 190", shown)
 	}
@@ -76,11 +76,11 @@ func compareDefaults(t *testing.T, v version.Version, said *recording.Recording)
 			hiddenNames = append(hiddenNames, i.Name)
 		}
 	}
-	sameValues(t, said, o, s, "hidden directives, and those of other versions", hiddenNames...)
+	checkSameValues(t, said, o, s, "hidden directives, and those of other versions", hiddenNames...)
 }
 
-// adoptOracle returns a Set what startOracle gives every real server.
-func adoptOracle(t *testing.T, s *Set, o *oracle) {
+// applyOracleArgs returns a Set what startOracle gives every real server.
+func applyOracleArgs(t *testing.T, s *Set, o *oracle) {
 	t.Helper()
 	given := map[string]string{"port": "0", "unixsocket": filepath.Join(o.dir, "s")}
 	if s.Bool("cluster-enabled") && s.Speaks().Behaves(version.Redis72) {
@@ -105,17 +105,17 @@ func TestSetLikeRedis(t *testing.T) { inEachVersion(t, compareSet) }
 func compareSet(t *testing.T, v version.Version, said *recording.Recording) {
 	o := startOracle(t, v, nil, "", "--enable-protected-configs", "yes")
 	s := defaultOf(v)
-	adoptOracle(t, s, o)
+	applyOracleArgs(t, s, o)
 	if err := s.SetInternal("enable-protected-configs", "yes"); err != nil {
 		t.Fatal(err)
 	}
-	for _, pairs := range append(setAttempts(), laterAttempts(v)...) {
+	for _, pairs := range append(configSetCases(), laterConfigSetCases(v)...) {
 		got := "OK"
 		if err := s.Apply(pairs, dirHook(s)); err != nil {
 			got = "-" + err.Error()
 		}
 		sameAsRedis(t, said, fmt.Sprintf("CONFIG SET %q", pairs), got, func() string { return o.do(t, append([]string{"CONFIG", "SET"}, pairs...)...) })
-		sameValues(t, said, o, s, "", "*")
+		checkSameValues(t, said, o, s, "", "*")
 		if t.Failed() {
 			t.FailNow() // every value that follows would differ
 		}
@@ -139,7 +139,7 @@ func compareProtected(t *testing.T, v version.Version, said *recording.Recording
 	sameAsRedis(t, said, "a local client", set(s, Caller{Local: true}, "dbfilename", "x.rdb"), func() string {
 		return o.do(t, "CONFIG", "SET", "dbfilename", "x.rdb")
 	})
-	if got, want := set(s, Caller{}, "dbfilename", "x.rdb"), "-"+setFailed("dbfilename", "can't set protected config").Error(); got != want {
+	if got, want := set(s, Caller{}, "dbfilename", "x.rdb"), "-"+configSetError("dbfilename", "can't set protected config").Error(); got != want {
 		t.Errorf("a client from elsewhere: got %s, want %s", got, want)
 	}
 	plain := startOracle(t, v, nil, "")
@@ -151,7 +151,7 @@ func TestGetLikeRedis(t *testing.T) { inEachVersion(t, compareGet) }
 func compareGet(t *testing.T, v version.Version, said *recording.Recording) {
 	o := startOracle(t, v, nil, "")
 	s := defaultOf(v)
-	adoptOracle(t, s, o)
+	applyOracleArgs(t, s, o)
 	for _, patterns := range [][]string{
 		{"port", "PO*"}, {"Port", "port"}, {"PORT"}, {"hash-max-z*", "hash-max-l*"}, {"use-exit*"}, {"slave-pri*"},
 		{"use-exit*", "use-exit-on-panic"}, {"SLAVE-priority", "slave-priority"}, {"h[zZ]", "?z"}, {"nothing"},
@@ -159,37 +159,37 @@ func compareGet(t *testing.T, v version.Version, said *recording.Recording) {
 		{"*\\-max-[l]*"}, {"h["}, {"[h"}, {"[hz"}, {"[]"}, {"*["}, {"**z"}, {"*s*s*s*"}, {"?*?"}, {"[\\h]z"}, {"port?"},
 		{"aof*cpu*", "AOF*CPU*"}, {"h\\*", "*"}, {""},
 	} {
-		sameValues(t, said, o, s, fmt.Sprintf("CONFIG GET %q", patterns), patterns...)
+		checkSameValues(t, said, o, s, fmt.Sprintf("CONFIG GET %q", patterns), patterns...)
 	}
 }
 
-// parseLike parses what startOracle gave to a real server.
-func parseLike(t *testing.T, o *oracle, conf *string, stdin string, args ...string) (*Set, error) {
+// parseOracleArgs parses what startOracle gave to a real server.
+func parseOracleArgs(t *testing.T, o *oracle, conf *string, stdin string, args ...string) (*Set, error) {
 	args = append([]string(nil), args...)
 	if conf != nil {
-		args = append([]string{o.write(t, *conf)}, args...)
+		args = append([]string{o.writeConf(t, *conf)}, args...)
 	}
 	args = append(args, "--port", "0", "--unixsocket", filepath.Join(o.dir, "s"))
-	return ParseFor(o.of, args, strings.NewReader(stdin), nil)
+	return ParseFor(o.version, args, strings.NewReader(stdin), nil)
 }
 
 // compareStart starts both and compares what they say if they refuse, and all values if they do not.
 func compareStart(t *testing.T, v version.Version, said *recording.Recording, conf *string, stdin string, args ...string) {
 	t.Helper()
 	o := startOracle(t, v, conf, stdin, args...)
-	s, err := parseLike(t, o, conf, stdin, args...)
+	s, err := parseOracleArgs(t, o, conf, stdin, args...)
 	var fatal *FatalError
 	var file *FileError
 	got := ""
 	switch {
 	case errors.As(err, &fatal):
-		got = "prints " + o.text(fatal.Error())
+		got = "prints " + o.hideDir(fatal.Error())
 	case errors.As(err, &file):
-		got = "logs " + o.text(file.Error())
+		got = "logs " + o.hideDir(file.Error())
 	case err != nil:
 		t.Fatalf("%q %q: %v", deref(conf), args, err)
 	default:
-		adoptOracle(t, s, o)
+		applyOracleArgs(t, s, o)
 		got = o.values(asMap(s.Get("*")))
 	}
 	sameAsRedis(t, said, fmt.Sprintf("%q %q", deref(conf), args), got, func() string {
@@ -197,11 +197,11 @@ func compareStart(t *testing.T, v version.Version, said *recording.Recording, co
 		case o.conn != nil:
 			return recording.RestorePorts(o.values(o.get(t, "*")))
 		case o.stderr.Len() > 0:
-			return "prints " + o.text(recording.RestorePorts(o.stderr.String()))
+			return "prints " + o.hideDir(recording.RestorePorts(o.stderr.String()))
 		}
 		log := strings.Split(strings.TrimSpace(o.stdout.String()), "\n")
 		_, last, _ := strings.Cut(log[len(log)-1], " # ")
-		return "logs " + o.text(last)
+		return "logs " + o.hideDir(last)
 	})
 }
 
@@ -239,13 +239,13 @@ func compareArguments(t *testing.T, v version.Version, said *recording.Recording
 func TestRewriteLikeRedis(t *testing.T) { inEachVersion(t, compareRewrite) }
 
 func compareRewrite(t *testing.T, v version.Version, said *recording.Recording) {
-	for _, c := range append(rewrites(), laterRewrites(v)...) {
+	for _, c := range append(rewriteCases(), laterRewrites(v)...) {
 		o := startOracle(t, v, &c.conf, "", c.args...)
-		s, err := parseLike(t, o, &c.conf, "", c.args...)
+		s, err := parseOracleArgs(t, o, &c.conf, "", c.args...)
 		if err != nil {
 			t.Fatalf("%q: %v", c.conf, err)
 		}
-		adoptOracle(t, s, o)
+		applyOracleArgs(t, s, o)
 		pass := s.String("requirepass")
 		if s.Users, err = s.NewUsers(); err != nil {
 			t.Fatal(err)
@@ -261,8 +261,8 @@ func compareRewrite(t *testing.T, v version.Version, said *recording.Recording) 
 			}
 		}
 		got := s.Rewrite([]byte(c.conf))
-		sameAsRedis(t, said, fmt.Sprintf("%q rewritten", c.conf), o.rewritten(string(got), c.conf), func() string {
-			return o.rewritten(o.rewrite(t, c, pass), c.conf)
+		sameAsRedis(t, said, fmt.Sprintf("%q rewritten", c.conf), o.rewrittenFile(string(got), c.conf), func() string {
+			return o.rewrittenFile(o.rewrite(t, c, pass), c.conf)
 		})
 		again, err := ParseFor(v, []string{"x"}, nil, func(string) ([]byte, error) { return got, nil })
 		if err != nil {
@@ -301,9 +301,9 @@ func (o *oracle) rewrite(t *testing.T, c rewriteCase, pass string) string {
 	return recording.RestorePorts(string(file))
 }
 
-// rewritten returns a rewritten file in the form that is compared.
-func (o *oracle) rewritten(content, old string) string {
-	return o.text(sortAppended(content, old))
+// rewrittenFile returns a rewritten file in the form that is compared.
+func (o *oracle) rewrittenFile(content, old string) string {
+	return o.hideDir(sortAppended(content, old))
 }
 
 // sortAppended sorts the lines after the last one that stems from the old file.

@@ -13,11 +13,11 @@ type fileDirective struct {
 func fileOnlyDirectives() []fileDirective {
 	ignore := func(*loader, string, Line) error { return nil }
 	return []fileDirective{
-		{"include", 1, 1, Start, include},
+		{"include", 1, 1, Start, loadInclude},
 		{"rename-command", 2, 2, Start, storeLine},
-		{"user", 1, -1, Start, userLine},
+		{"user", 1, -1, Start, loadUserLine},
 		{"loadmodule", 1, -1, Start, refuseModule},
-		{"sentinel", 0, -1, Start, sentinelLine},
+		{"sentinel", 0, -1, Start, loadSentinelLine},
 		// Redis 7.0 still takes these but does nothing with them.
 		{"list-max-ziplist-entries", 1, 1, Kept, ignore},
 		{"list-max-ziplist-value", 1, 1, Kept, ignore},
@@ -31,14 +31,14 @@ func storeLine(l *loader, name string, line Line) error {
 	return nil
 }
 
-// include loads another file at once. The files that match a wildcard count as one text, as in Redis. It is no error if none
+// loadInclude loads another file at once. The files that match a wildcard count as one text, as in Redis. It is no error if none
 // matches.
-func include(l *loader, _ string, line Line) error {
-	if l.depth++; l.depth > maxIncludes {
+func loadInclude(l *loader, _ string, line Line) error {
+	if l.includeDepth++; l.includeDepth > maxIncludeDepth {
 		return line.Fatal("includes are nested too deeply: does a file include itself?")
 	}
-	defer func() { l.depth-- }()
-	path := cString(line.Args[0])
+	defer func() { l.includeDepth-- }()
+	path := cutAtNUL(line.Args[0])
 	paths := []string{path}
 	if strings.ContainsAny(path, "*?[") {
 		var err error
@@ -51,7 +51,7 @@ func include(l *loader, _ string, line Line) error {
 		if matchedDotFile(path, p) {
 			continue
 		}
-		content, err := l.read(p)
+		content, err := l.loadFile(p)
 		if err != nil {
 			return err
 		}
@@ -71,19 +71,19 @@ func refuseModule(_ *loader, _ string, line Line) error {
 	return line.Fatal("Can't load module from " + line.Args[0] + ": server aborting")
 }
 
-// moduleConfig handles "module.name value", which needs a module.
-func moduleConfig(line Line) error {
+// loadModuleDirective handles "module.name value", which needs a module.
+func loadModuleDirective(line Line) error {
 	if len(line.Args) == 0 {
 		return line.Fatal("Module config specified without value")
 	}
 	return line.Fatal("Module Configuration detected without loadmodule directive or no ApplyConfig call: aborting")
 }
 
-func sentinelLine(l *loader, name string, line Line) error {
+func loadSentinelLine(l *loader, name string, line Line) error {
 	switch {
 	case len(line.Args) == 0:
 		return nil // "--sentinel" on the command line ends up here
-	case !l.set.sentinel:
+	case !l.set.isSentinel:
 		return line.Fatal("sentinel directive while not in sentinel mode")
 	}
 	return storeLine(l, name, line)

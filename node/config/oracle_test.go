@@ -21,14 +21,14 @@ import (
 
 // oracle is a real redis-server that listens on a unix socket only, so that any bind and port can be tried on it.
 type oracle struct {
-	of     version.Version
-	dir    string
-	stderr bytes.Buffer
-	stdout bytes.Buffer
-	cmd    *exec.Cmd
-	exited chan struct{}
-	conn   net.Conn
-	rd     *bufio.Reader
+	version version.Version
+	dir     string
+	stderr  bytes.Buffer
+	stdout  bytes.Buffer
+	cmd     *exec.Cmd
+	exited  chan struct{}
+	conn    net.Conn
+	rd      *bufio.Reader
 }
 
 // startOracle runs the real server of a version with args, which should not contain port and unixsocket: those are added at the end.
@@ -40,7 +40,7 @@ func startOracle(t *testing.T, v version.Version, conf *string, stdin string, ar
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { os.RemoveAll(dir) })
-	o := &oracle{of: v, dir: dir, exited: make(chan struct{})}
+	o := &oracle{version: v, dir: dir, exited: make(chan struct{})}
 	socket := filepath.Join(dir, "s")
 	path := recording.ServerOf(v)
 	if path == "" {
@@ -48,7 +48,7 @@ func startOracle(t *testing.T, v version.Version, conf *string, stdin string, ar
 	}
 	args = recording.ReservePortsIn(args)
 	if conf != nil {
-		args = append([]string{o.write(t, recording.ReservePorts(*conf))}, args...)
+		args = append([]string{o.writeConf(t, recording.ReservePorts(*conf))}, args...)
 	}
 	args = append(args, "--port", "0", "--unixsocket", socket)
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
@@ -73,8 +73,8 @@ func startOracle(t *testing.T, v version.Version, conf *string, stdin string, ar
 	return o
 }
 
-// write writes redis.conf, and returns its path.
-func (o *oracle) write(t *testing.T, conf string) string {
+// writeConf writes redis.conf, and returns its path.
+func (o *oracle) writeConf(t *testing.T, conf string) string {
 	t.Helper()
 	file := filepath.Join(o.dir, "redis.conf")
 	if err := os.WriteFile(file, []byte(conf), 0o600); err != nil {
@@ -122,8 +122,8 @@ func (o *oracle) ask(t *testing.T, args ...string) resp.Value {
 	return v
 }
 
-// text returns what was said with the server's folder, which is another one in each run, replaced.
-func (o *oracle) text(said string) string { return strings.ReplaceAll(said, o.dir, "<dir>") }
+// hideDir returns what was said with the server's folder, which is another one in each run, replaced.
+func (o *oracle) hideDir(said string) string { return strings.ReplaceAll(said, o.dir, "<dir>") }
 
 // values are directives and their values, one a line.
 func (o *oracle) values(all map[string]string) string {
@@ -132,7 +132,7 @@ func (o *oracle) values(all map[string]string) string {
 		lines = append(lines, fmt.Sprintf("%s %q\n", name, value))
 	}
 	slices.Sort(lines)
-	return o.text(strings.Join(lines, ""))
+	return o.hideDir(strings.Join(lines, ""))
 }
 
 // get is CONFIG GET as a map.

@@ -68,7 +68,7 @@ func (l *loader) readSources(args []string, stdin io.Reader) (content string, er
 		if l.set.file, err = filepath.Abs(args[0]); err != nil {
 			return "", &FileError{Path: args[0], Err: err}
 		}
-		if content, err = l.read(l.set.file); err != nil {
+		if content, err = l.loadFile(l.set.file); err != nil {
 			return "", err
 		}
 	}
@@ -85,7 +85,7 @@ func (l *loader) readSources(args []string, stdin io.Reader) (content string, er
 
 // applySentinelDefaults sets the values that a sentinel starts with instead of the defaults.
 func (s *Set) applySentinelDefaults() {
-	s.sentinel = true
+	s.isSentinel = true
 	s.values[s.row("port")].n = 26379
 	s.values[s.row("protected-mode")].n = 0
 }
@@ -118,10 +118,10 @@ func joinOptions(args []string, first bool) (lines string, stdin bool) {
 			continue
 		}
 		bare := last || strings.HasPrefix(args[i+1], "--")
-		if bare && lowerString(arg) == "--save" {
+		if bare && lowerASCII(arg) == "--save" {
 			b.WriteString(`""`)
 		}
-		if bare && (lowerString(arg) == "--save" || lowerString(arg) == "--sentinel") {
+		if bare && (lowerASCII(arg) == "--save" || lowerASCII(arg) == "--sentinel") {
 			named = true
 		}
 	}
@@ -142,19 +142,19 @@ func DropNULs(s string) string {
 
 // loader adds lines to a Set.
 type loader struct {
-	set      *Set
-	readFile func(string) ([]byte, error)
-	glob     func(string) ([]string, error)
-	depth    int  // of includes
-	sawSave  bool // a save line has replaced the default save points
+	set          *Set
+	readFile     func(string) ([]byte, error)
+	glob         func(string) ([]string, error)
+	includeDepth int  // of includes
+	sawSaveLine  bool // a save line has replaced the default save points
 
 	continueOnError bool  // a wrong line of the main text doesn't end the reading: a later one may name the version
 	firstErr        error // what was wrong with the first such line
 }
 
-const maxIncludes = 64
+const maxIncludeDepth = 64
 
-func (l *loader) read(path string) (string, error) {
+func (l *loader) loadFile(path string) (string, error) {
 	content, err := l.readFile(l.set.InDir(path))
 	if err != nil {
 		return "", &FileError{Path: path, Err: err}
@@ -169,8 +169,8 @@ func (l *loader) load(content string) error {
 		if text == "" || text[0] == '#' {
 			continue
 		}
-		if err := l.line(Line{Num: i + 1, Text: text}); err != nil {
-			if !l.continueOnError || l.depth > 0 {
+		if err := l.loadLine(Line{Num: i + 1, Text: text}); err != nil {
+			if !l.continueOnError || l.includeDepth > 0 {
 				return err
 			}
 			l.firstErr = cmp.Or(l.firstErr, err)
@@ -185,7 +185,7 @@ func (l *loader) load(content string) error {
 	return nil
 }
 
-func (l *loader) line(line Line) error {
+func (l *loader) loadLine(line Line) error {
 	words, ok := resp.SplitArgs(line.Text)
 	if !ok {
 		return line.Fatal("Unbalanced quotes in configuration line")
@@ -194,11 +194,11 @@ func (l *loader) line(line Line) error {
 		return nil
 	}
 	line.Args = words[1:]
-	return l.directive(lowerString(words[0]), line)
+	return l.loadDirective(lowerASCII(words[0]), line)
 }
 
-func (l *loader) directive(name string, line Line) error {
-	if row, known := l.set.index[name]; known {
+func (l *loader) loadDirective(name string, line Line) error {
+	if row, known := l.set.rowByName[name]; known {
 		return l.setTableDirective(row, line)
 	}
 	for _, d := range fileOnlyDirectives() {
@@ -207,7 +207,7 @@ func (l *loader) directive(name string, line Line) error {
 		}
 	}
 	if strings.Contains(name, ".") {
-		return moduleConfig(line)
+		return loadModuleDirective(line)
 	}
 	return line.Fatal("Bad directive or wrong number of arguments")
 }
@@ -215,7 +215,7 @@ func (l *loader) directive(name string, line Line) error {
 // setTableDirective sets a directive of the table.
 func (l *loader) setTableDirective(row int, line Line) error {
 	s := l.set
-	d, args, old := s.rows[row], line.Args, s.values[row]
+	d, args, old := s.directives[row], line.Args, s.values[row]
 	switch {
 	case d.flags&multiArg == 0 && len(args) != 1:
 		return line.Fatal("wrong number of arguments")
@@ -223,16 +223,16 @@ func (l *loader) setTableDirective(row int, line Line) error {
 		args, _ = resp.SplitArgs(args[0]) // all arguments may stand in one pair of quotes
 	}
 	if d.name == "save" {
-		if !l.sawSave {
+		if !l.sawSaveLine {
 			old = value{}
 		}
-		l.sawSave = true
+		l.sawSaveLine = true
 	}
 	v, reason := d.kind.parse(old, args)
 	if reason != "" {
 		return line.Fatal(reason)
 	}
 	s.values[row] = v
-	s.origins[row] = line
+	s.originByRow[row] = line
 	return nil
 }

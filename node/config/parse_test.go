@@ -34,7 +34,7 @@ func mustParse(t *testing.T, content string, args ...string) *Set {
 	return s
 }
 
-func TestFatalTexts(t *testing.T) {
+func TestFatalConfigErrorTexts(t *testing.T) {
 	_, err := parseText("port 1\n\n# c\nfoo bar\n")
 	want := "\n*** FATAL CONFIG FILE ERROR (Redis 7.4.1) ***\nReading the configuration file, at line 4\n>>> 'foo bar'\n" +
 		"Bad directive or wrong number of arguments\n"
@@ -48,8 +48,8 @@ func TestFatalTexts(t *testing.T) {
 	}
 }
 
-// TestRefused lists what Redis would accept and this server must not.
-func TestRefused(t *testing.T) {
+// TestUnsupportedDirectivesAreRefused lists what Redis would accept and this server must not.
+func TestUnsupportedDirectivesAreRefused(t *testing.T) {
 	for _, c := range []struct{ line, reason string }{
 		{"loadmodule /x.so", "Can't load module from /x.so: server aborting"},
 		{"mod.x 1", "Module Configuration detected"},
@@ -62,8 +62,8 @@ func TestRefused(t *testing.T) {
 	}
 }
 
-// TestSeeds keeps the configuration files working that the lessons' source documents show.
-func TestSeeds(t *testing.T) {
+// TestTutorialConfigsParse keeps the configuration files working that the lessons' source documents show.
+func TestTutorialConfigsParse(t *testing.T) {
 	for name, conf := range map[string]string{
 		"master":  "bind 0.0.0.0\nport 8001\n\nlogfile \"8001.log\"\n\ndbfilename \"dump-8001.rdb\"\n\ndaemonize yes\n\nrdbcompression yes\n",
 		"replica": "bind 0.0.0.0\nport 8002\n\nlogfile \"8002.log\"\n\ndbfilename \"dump-8002.rdb\"\n\ndaemonize yes\n\nrdbcompression yes\n\nslaveof 192.168.199.131 8001\n",
@@ -197,7 +197,7 @@ type failingReader struct{}
 
 func (failingReader) Read([]byte) (int, error) { return 0, errors.New("torn") }
 
-func TestKeptLines(t *testing.T) {
+func TestRenameCommandLinesAreKept(t *testing.T) {
 	s := mustParse(t, "rename-command config \"\"\nrename-command get \"a b\"\ndir /nowhere\n")
 	var got []string
 	for _, l := range s.RenamedCommands() {
@@ -230,7 +230,7 @@ func FuzzParse(f *testing.F) {
 		conf = DropNULs(conf)
 		l := loader{set: s, readFile: func(string) ([]byte, error) { return nil, fs.ErrNotExist },
 			glob: func(string) ([]string, error) { return nil, nil }}
-		if strings.Contains(lowerString(conf), "include") {
+		if strings.Contains(lowerASCII(conf), "include") {
 			return // wildcards would search this machine's folders when the result is read again
 		}
 		if l.load(conf) != nil {

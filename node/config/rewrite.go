@@ -24,28 +24,28 @@ func (s *Set) Rewrite(old []byte) []byte { return s.rewrite(old, func(*rewriter)
 
 // rewrite is Rewrite; more adds lines that are not the Set's own.
 func (s *Set) rewrite(old []byte, more func(*rewriter)) []byte {
-	return s.rewritten(s.readOld(string(old)), more)
+	return s.rewrittenText(s.readOldFile(string(old)), more)
 }
 
-func (s *Set) rewritten(r *rewriter, more func(*rewriter)) []byte {
-	for i, d := range s.rows {
+func (s *Set) rewrittenText(r *rewriter, more func(*rewriter)) []byte {
+	for i, d := range s.directives {
 		r.replace(d.name, s.rewriteLines(i))
 	}
 	r.replace("user", s.rewriteUsers())
 	r.replace("loadmodule", nil)
 	more(r)
-	r.blankUnused()
+	r.blankUnusedLines()
 	return r.content()
 }
 
 // rewriteLines returns the lines of a directive. Its kind makes them, except that two directives must not be in the file in some
 // modes.
-func (s *Set) rewriteLines(row int) []outLine {
-	d := s.rows[row]
-	if _, offered := s.index[d.name]; !offered || d.name == "speaks" && s.values[row].equal(s.defaults[row]) && s.origins[row].Num == 0 {
+func (s *Set) rewriteLines(row int) []rewriteLine {
+	d := s.directives[row]
+	if _, offered := s.rowByName[d.name]; !offered || d.name == "speaks" && s.values[row].equal(s.defaults[row]) && s.originByRow[row].Num == 0 {
 		return nil // a real server of the version must be able to read the file
 	}
-	if d.name == "replicaof" && s.Bool("cluster-enabled") || d.name == "save" && s.sentinel {
+	if d.name == "replicaof" && s.Bool("cluster-enabled") || d.name == "save" && s.isSentinel {
 		return nil
 	}
 	name := d.name
@@ -53,7 +53,7 @@ func (s *Set) rewriteLines(row int) []outLine {
 		name = later
 	}
 	if points := s.values[row].list; name == "save" && len(points) > 0 && s.version.Behaves(version.Valkey80) {
-		return []outLine{{"save " + strings.Join(points, " "), true}}
+		return []rewriteLine{{"save " + strings.Join(points, " "), true}}
 	}
 	return d.kind.rewrite(name, s.values[row], s.defaults[row])
 }
@@ -62,13 +62,13 @@ func (s *Set) rewriteLines(row int) []outLine {
 type rewriter struct {
 	lines        []string
 	unusedLines  map[string][]int // directive → numbers of its lines not used yet
-	done         map[string]bool  // directives written or known to be absent
+	handled      map[string]bool  // directives written or known to be absent
 	hasSignature bool
-	all          bool // append lines that are not forced too
+	appendAll    bool // append lines that are not forced too
 }
 
-func (s *Set) readOld(content string) *rewriter {
-	r := &rewriter{unusedLines: map[string][]int{}, done: map[string]bool{}}
+func (s *Set) readOldFile(content string) *rewriter {
+	r := &rewriter{unusedLines: map[string][]int{}, handled: map[string]bool{}}
 	if content == "" {
 		return r
 	}
@@ -86,16 +86,16 @@ func (s *Set) readOld(content string) *rewriter {
 		words, ok := resp.SplitArgs(line)
 		name := ""
 		if ok && len(words) > 0 {
-			name = lowerString(words[0])
+			name = lowerASCII(words[0])
 		}
-		if s.sentinel && name == "sentinel" && len(words) > 1 {
-			name = sentinelKind(words)
+		if s.isSentinel && name == "sentinel" && len(words) > 1 {
+			name = sentinelDirectiveName(words)
 		}
-		row, standard := s.index[name]
+		row, standard := s.rowByName[name]
 		switch {
 		case standard:
-			name = s.rows[row].name
-		case !known[name] && !s.sentinel || !ok:
+			name = s.directives[row].name
+		case !known[name] && !s.isSentinel || !ok:
 			line = "# ??? " + line
 			r.lines = append(r.lines, line)
 			continue
@@ -107,15 +107,15 @@ func (s *Set) readOld(content string) *rewriter {
 }
 
 // replace puts lines where the directive stands already, then appends those that must be written.
-func (r *rewriter) replace(name string, lines []outLine) {
-	r.done[name] = true
+func (r *rewriter) replace(name string, lines []rewriteLine) {
+	r.handled[name] = true
 	for _, l := range lines {
 		if at := r.unusedLines[name]; len(at) > 0 {
 			r.lines[at[0]] = l.text
 			r.unusedLines[name] = at[1:]
 			continue
 		}
-		if !l.force && !r.all {
+		if !l.force && !r.appendAll {
 			continue
 		}
 		if !r.hasSignature {
@@ -126,10 +126,10 @@ func (r *rewriter) replace(name string, lines []outLine) {
 	}
 }
 
-// blankUnused empties the lines that directives no longer need. Lines that are not the Set's stay.
-func (r *rewriter) blankUnused() {
+// blankUnusedLines empties the lines that directives no longer need. Lines that are not the Set's stay.
+func (r *rewriter) blankUnusedLines() {
 	for name, at := range r.unusedLines {
-		if !r.done[name] {
+		if !r.handled[name] {
 			continue
 		}
 		for _, i := range at {
@@ -159,9 +159,9 @@ func (s *Set) RewriteFile() error { return s.rewriteFile(s.Rewrite) }
 // RewriteWhole is like RewriteFile, but also adds lines for directives at their defaults.
 func (s *Set) RewriteWhole() error {
 	return s.rewriteFile(func(old []byte) []byte {
-		r := s.readOld(string(old))
-		r.all = true
-		return s.rewritten(r, func(*rewriter) {})
+		r := s.readOldFile(string(old))
+		r.appendAll = true
+		return s.rewrittenText(r, func(*rewriter) {})
 	})
 }
 
@@ -238,13 +238,13 @@ func (s *Set) RewriteSentinel(lines []SentinelLine, owned []string) error {
 // replaceSentinel puts each line in the place of an old one of its kind, in the order given.
 func (r *rewriter) replaceSentinel(lines []SentinelLine, owned []string) {
 	for _, l := range lines {
-		kind := sentinelKind(strings.Fields(l.Text))
-		r.replace(kind, []outLine{{l.Text, !l.Default}})
+		kind := sentinelDirectiveName(strings.Fields(l.Text))
+		r.replace(kind, []rewriteLine{{l.Text, !l.Default}})
 	}
 	for _, kind := range owned {
-		r.done[kind] = true
+		r.handled[kind] = true
 	}
 }
 
-// sentinelKind returns the kind of a "sentinel …" line: the name of its directive. Names of masters do not count, as in Redis.
-func sentinelKind(words []string) string { return "sentinel " + lowerString(words[1]) }
+// sentinelDirectiveName returns the kind of a "sentinel …" line: the name of its directive. Names of masters do not count, as in Redis.
+func sentinelDirectiveName(words []string) string { return "sentinel " + lowerASCII(words[1]) }

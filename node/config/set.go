@@ -20,18 +20,18 @@ type Set struct {
 	// Users are the server's users, for CONFIG REWRITE. If it is nil, CONFIG REWRITE writes the users that the directives make.
 	Users *acl.Users
 
-	rows       []directive
-	defaults   []value
-	values     []value
-	version    version.Version
-	index      map[string]int // every name and alias that the version has → row
-	rowOf      map[string]int // likewise for the program, which knows the directives of all versions
-	newerNames map[int]string // row → the name that a later version gave it
+	directives          []directive
+	defaults            []value
+	values              []value
+	version             version.Version
+	rowByName           map[string]int // every name and alias that the version has → row
+	rowByAnyVersionName map[string]int // likewise for the program, which knows the directives of all versions
+	newerNames          map[int]string // row → the name that a later version gave it
 
-	file     string
-	sentinel bool
-	origins  map[int]Line // row → where the file or command line set it last
-	lines    map[string][]Line
+	file        string
+	isSentinel  bool
+	originByRow map[int]Line // row → where the file or command line set it last
+	lines       map[string][]Line
 }
 
 // Line is a directive as a configuration file or command line gave it.
@@ -62,14 +62,14 @@ func Default() *Set { return defaultOf(version.All) }
 
 func defaultOf(v version.Version) *Set {
 	s := baseSet()[v]()
-	s.origins, s.lines = map[int]Line{}, map[string][]Line{}
+	s.originByRow, s.lines = map[int]Line{}, map[string][]Line{}
 	cwd, err := filepath.Abs(".")
 	if err != nil {
 		cwd = "" // as Redis shows a working directory that it cannot determine
 	}
 	dir := s.row("dir")
 	s.defaults = slices.Clone(s.defaults)
-	s.defaults[dir] = s.rows[dir].defaultValue(cwd)
+	s.defaults[dir] = s.directives[dir].defaultValue(cwd)
 	s.values = slices.Clone(s.defaults)
 	return &s
 }
@@ -84,8 +84,8 @@ var baseSet = sync.OnceValue(func() map[version.Version]func() Set {
 })
 
 func newBaseSet(v version.Version) Set {
-	s := Set{version: v, index: make(map[string]int, 256), rowOf: make(map[string]int, 256), newerNames: map[int]string{}}
-	s.rows, s.defaults = make([]directive, 0, 256), make([]value, 0, 256)
+	s := Set{version: v, rowByName: make(map[string]int, 256), rowByAnyVersionName: make(map[string]int, 256), newerNames: map[int]string{}}
+	s.directives, s.defaults = make([]directive, 0, 256), make([]value, 0, 256)
 	add := func(d directive, offered bool) {
 		d = d.inVersion(v)
 		if !offered {
@@ -93,24 +93,24 @@ func newBaseSet(v version.Version) Set {
 		}
 		for _, name := range []string{d.name, d.alias} {
 			if name != "" {
-				s.rowOf[name] = len(s.rows)
+				s.rowByAnyVersionName[name] = len(s.directives)
 			}
 			if name != "" && offered {
-				s.index[name] = len(s.rows)
+				s.rowByName[name] = len(s.directives)
 			}
 		}
-		s.rows, s.defaults = append(s.rows, d), append(s.defaults, d.defaultValue(""))
+		s.directives, s.defaults = append(s.directives, d), append(s.defaults, d.defaultValue(""))
 	}
-	for _, d := range append(slices.Concat(table()...), speaksDirective()) {
+	for _, d := range append(slices.Concat(allDirectives()...), versionDirective()) {
 		add(d, d.existsIn(v))
 	}
-	for _, a := range additions() {
+	for _, a := range addedDirectives() {
 		for _, d := range a.directives {
 			add(d, v.Offers(a.since))
 		}
-		for name, older := range a.names {
+		for name, older := range a.aliases {
 			if v.Offers(a.since) {
-				s.index[name], s.newerNames[s.rowOf[older]] = s.rowOf[older], name
+				s.rowByName[name], s.newerNames[s.rowByAnyVersionName[older]] = s.rowByAnyVersionName[older], name
 			}
 		}
 	}
@@ -133,12 +133,12 @@ func (s *Set) Named(text string) string { return strings.ReplaceAll(text, "Redis
 
 // defaultValue parses the table's own default.
 func (d directive) defaultValue(cwd string) value {
-	if _, isUpstream := d.kind.(masterAddress); isUpstream {
+	if _, isUpstream := d.kind.(masterAddressKind); isUpstream {
 		return value{}
 	}
-	args := []string{d.def}
+	args := []string{d.defaultText}
 	if d.flags&multiArg != 0 {
-		args = strings.Split(d.def, " ")
+		args = strings.Split(d.defaultText, " ")
 	}
 	v, reason := d.kind.parse(value{s: cwd}, args)
 	if reason != "" {
@@ -150,13 +150,13 @@ func (d directive) defaultValue(cwd string) value {
 // Clone returns a Set that can be changed without changing s.
 func (s *Set) Clone() *Set {
 	own := *s
-	own.values, own.origins, own.lines = slices.Clone(s.values), maps.Clone(s.origins), maps.Clone(s.lines)
+	own.values, own.originByRow, own.lines = slices.Clone(s.values), maps.Clone(s.originByRow), maps.Clone(s.lines)
 	return &own
 }
 
 // row returns the row of a directive that the program asks for by name. It panics if there is none.
 func (s *Set) row(name string) int {
-	i, known := s.rowOf[name]
+	i, known := s.rowByAnyVersionName[name]
 	if !known {
 		panic("config: no directive " + strconv.Quote(name))
 	}
@@ -172,7 +172,7 @@ func (s *Set) Bool(name string) bool { return s.values[s.row(name)].n != 0 }
 // String returns the value as CONFIG GET shows it. This is also the way to read an enum.
 func (s *Set) String(name string) string {
 	i := s.row(name)
-	return s.rows[i].kind.show(s.values[i])
+	return s.directives[i].kind.show(s.values[i])
 }
 
 // Strings returns the value word by word.
@@ -181,12 +181,12 @@ func (s *Set) Strings(name string) []string {
 	if s.values[i].list != nil {
 		return append([]string(nil), s.values[i].list...)
 	}
-	return strings.Fields(s.rows[i].kind.show(s.values[i]))
+	return strings.Fields(s.directives[i].kind.show(s.values[i]))
 }
 
 // SavePoints returns the value of "save".
 func (s *Set) SavePoints() []SavePoint {
-	n := s.integers("save")
+	n := s.parseIntList("save")
 	points := make([]SavePoint, len(n)/2)
 	for i := range points {
 		points[i] = SavePoint{Seconds: n[2*i], Changes: n[2*i+1]}
@@ -206,8 +206,8 @@ func (s *Set) OutputLimits() [3]OutputLimit {
 	return limits
 }
 
-// integers parses a list that a kind has formatted itself.
-func (s *Set) integers(name string) []int64 {
+// parseIntList parses a list that a kind has formatted itself.
+func (s *Set) parseIntList(name string) []int64 {
 	var out []int64
 	for _, word := range s.values[s.row(name)].list {
 		n, err := strconv.ParseInt(word, 10, 64)
@@ -235,7 +235,7 @@ func (s *Set) Bind() []string { return append([]string(nil), s.values[s.row("bin
 // NotifyFlags returns the letters of all enabled classes of keyspace events. CONFIG GET, and so String, abbreviates them to A,
 // which hides n.
 func (s *Set) NotifyFlags() string {
-	return eventClasses{}.letters(s.Int("notify-keyspace-events"))
+	return eventClassesKind{}.letters(s.Int("notify-keyspace-events"))
 }
 
 // Percentiles returns the value of "latency-tracking-info-percentiles".
@@ -260,7 +260,7 @@ func (s *Set) InDir(name string) string {
 func (s *Set) File() string { return s.file }
 
 // Sentinel reports whether the arguments asked for a sentinel.
-func (s *Set) Sentinel() bool { return s.sentinel }
+func (s *Set) Sentinel() bool { return s.isSentinel }
 
 // SentinelLines returns the "sentinel …" lines in the order given.
 func (s *Set) SentinelLines() []Line { return s.lines["sentinel"] }
@@ -278,7 +278,7 @@ const (
 // Fatal returns the error that stops the start because of a directive's value. It blames the line that set the value, if one did.
 // The server uses it for what only the server can find out, such as a dir that does not exist.
 func (s *Set) Fatal(name, reason string) *FatalError {
-	fatal := s.origins[s.row(name)].Fatal(reason)
+	fatal := s.originByRow[s.row(name)].Fatal(reason)
 	fatal.Speaks = s.version
 	return fatal
 }
@@ -286,13 +286,13 @@ func (s *Set) Fatal(name, reason string) *FatalError {
 // SetInternal changes a directive on the server's own account, such as replicaof after REPLICAOF, so that CONFIG GET shows it and
 // CONFIG REWRITE keeps it. It may change immutable directives too.
 func (s *Set) SetInternal(name, val string) error {
-	i, known := s.index[lowerString(name)]
+	i, known := s.rowByName[lowerASCII(name)]
 	if !known {
 		return fmt.Errorf("config: no directive %q", name)
 	}
 	v, reason := s.parseValue(i, val)
 	if reason != "" {
-		return &ArgError{Name: s.rows[i].name, Reason: reason}
+		return &ArgError{Name: s.directives[i].name, Reason: reason}
 	}
 	s.values[i] = v
 	return nil
@@ -309,19 +309,19 @@ func (s *Set) Get(patterns ...string) []Pair {
 	var out []Pair
 	seen := map[string]bool{}
 	add := func(i int, shown string) {
-		if key := lowerString(shown); !seen[key] {
+		if key := lowerASCII(shown); !seen[key] {
 			seen[key] = true
-			out = append(out, Pair{shown, s.rows[i].kind.show(s.values[i])})
+			out = append(out, Pair{shown, s.directives[i].kind.show(s.values[i])})
 		}
 	}
 	for _, p := range patterns {
 		if !strings.ContainsAny(p, "[*?") {
-			if i, known := s.index[lowerString(p)]; known {
+			if i, known := s.rowByName[lowerASCII(p)]; known {
 				add(i, p)
 			}
 			continue
 		}
-		for i, d := range s.rows {
+		for i, d := range s.directives {
 			if d.flags&hidden != 0 {
 				continue
 			}

@@ -10,47 +10,47 @@ import (
 type versionAdditions struct {
 	since      version.Version
 	directives []directive
-	names      map[string]string // further names of older directives
+	aliases    map[string]string // further names of older directives
 }
 
 // forbiddenNameChars are the characters that no version allows in the name of a cluster's node.
 const forbiddenNameChars = "!#$%&()*+;<>?@[]^{|}~"
 
-// additions returns the directives that came after Redis 7.0. The program can read them in every version; users can't.
-func additions() []versionAdditions {
-	absent := text{emptyIsUnset: true}
+// addedDirectives returns the directives that came after Redis 7.0. The program can read them in every version; users can't.
+func addedDirectives() []versionAdditions {
+	absent := stringKind{emptyIsUnset: true}
 	return []versionAdditions{
 		{since: version.Redis72, directives: []directive{
 			{"set-max-listpack-entries", "", numberUpTo(maxInt64), "128", Live, 0},
 			{"set-max-listpack-value", "", numberUpTo(maxInt64), "64", Live, 0},
-			{"cluster-announce-human-nodename", "", text{emptyIsUnset: true, check: checkNodeName(forbiddenNameChars + ":")}, "", Live, 0},
+			{"cluster-announce-human-nodename", "", stringKind{emptyIsUnset: true, check: checkNodeName(forbiddenNameChars + ":")}, "", Live, 0},
 			{"cluster-ping-interval", "", numberUpTo(maxInt64), "0", Live, hidden},
-			{"locale-collate", "", text{}, "", Live, 0},
+			{"locale-collate", "", stringKind{}, "", Live, 0},
 		}},
 		{since: version.Redis74 | version.Valkey80, directives: []directive{
-			{"hide-user-data-from-log", "", yesNo{}, "no", Live, 0},
-			{"max-new-connections-per-cycle", "", number{min: 1, max: 1000, unsigned: true}, "10", Kept, 0},
-			{"max-new-tls-connections-per-cycle", "", number{min: 1, max: 1000, unsigned: true}, "1", Kept, 0},
-		}, names: map[string]string{
+			{"hide-user-data-from-log", "", yesNoKind{}, "no", Live, 0},
+			{"max-new-connections-per-cycle", "", numberKind{min: 1, max: 1000, unsigned: true}, "10", Kept, 0},
+			{"max-new-tls-connections-per-cycle", "", numberKind{min: 1, max: 1000, unsigned: true}, "1", Kept, 0},
+		}, aliases: map[string]string{
 			"server-cpulist": "server_cpulist", "bio-cpulist": "bio_cpulist",
 			"aof-rewrite-cpulist": "aof_rewrite_cpulist", "bgsave-cpulist": "bgsave_cpulist",
 		}},
 		{since: version.Valkey80 | version.Redis82, directives: []directive{
-			{"cluster-slot-stats-enabled", "", yesNo{}, "no", Live, 0},
+			{"cluster-slot-stats-enabled", "", yesNoKind{}, "no", Live, 0},
 		}},
 		{since: version.Valkey80, directives: []directive{
-			{"availability-zone", "", text{binary: true}, "", Live, 0},
-			{"cluster-announce-client-ipv4", "", text{emptyIsUnset: true, check: checkIPAddress(4)}, "", Live, 0},
-			{"cluster-announce-client-ipv6", "", text{emptyIsUnset: true, check: checkIPAddress(6)}, "", Live, 0},
-			{"cluster-blacklist-ttl", "", number{max: maxUint64, unsigned: true}, "60", Live, 0},
-			{"debug-context", "", text{}, "", Kept, hidden},
-			{"enable-debug-assert", "", yesNo{}, "no", Kept, hidden | immutable},
-			{"dual-channel-replication-enabled", "", yesNo{}, "no", Kept, 0},
+			{"availability-zone", "", stringKind{binary: true}, "", Live, 0},
+			{"cluster-announce-client-ipv4", "", stringKind{emptyIsUnset: true, check: checkIPAddress(4)}, "", Live, 0},
+			{"cluster-announce-client-ipv6", "", stringKind{emptyIsUnset: true, check: checkIPAddress(6)}, "", Live, 0},
+			{"cluster-blacklist-ttl", "", numberKind{max: maxUint64, unsigned: true}, "60", Live, 0},
+			{"debug-context", "", stringKind{}, "", Kept, hidden},
+			{"enable-debug-assert", "", yesNoKind{}, "no", Kept, hidden | immutable},
+			{"dual-channel-replication-enabled", "", yesNoKind{}, "no", Kept, 0},
 			{"events-per-io-thread", "", numberUpTo(maxInt32), "2", Kept, 0},
-			{"extended-redis-compatibility", "", yesNo{}, "no", Live, 0},
+			{"extended-redis-compatibility", "", yesNoKind{}, "no", Live, 0},
 			{"prefetch-batch-max-size", "", numberUpTo(128), "16", Kept, 0},
 			{"unixsocketgroup", "", absent, "", Kept, immutable},
-		}, names: map[string]string{"primaryauth": "masterauth", "primaryuser": "masteruser"}},
+		}, aliases: map[string]string{"primaryauth": "masterauth", "primaryuser": "masteruser"}},
 	}
 }
 
@@ -67,11 +67,11 @@ func (d directive) inVersion(v version.Version) directive {
 	case d.name == "loglevel" && v.Offers(version.Redis72):
 		d.kind = enumOf("debug", "verbose", "notice", "warning", "nothing")
 	case d.name == "maxmemory-samples" && v != version.All && v.Behaves(version.Redis74|version.Valkey80):
-		d.kind = number{min: 1, max: 64}
+		d.kind = numberKind{min: 1, max: 64}
 	case strings.HasSuffix(d.name, "key-file-pass") && v.Behaves(version.Redis74|version.Valkey80):
 		d.flags |= sensitive
 	case d.name == "cluster-announce-human-nodename" && v == version.All: // real servers accept these too, and can't read their nodes.conf then
-		d.kind = text{emptyIsUnset: true, check: checkNodeName(forbiddenNameChars + ": ,\t\r\n\"'")}
+		d.kind = stringKind{emptyIsUnset: true, check: checkNodeName(forbiddenNameChars + ": ,\t\r\n\"'")}
 	case v.Behaves(version.Valkey80):
 		return d.inValkey()
 	}
@@ -83,29 +83,29 @@ func (d directive) inValkey() directive {
 	switch d.name {
 	case "lazyfree-lazy-eviction", "lazyfree-lazy-expire", "lazyfree-lazy-server-del", "lazyfree-lazy-user-del",
 		"lazyfree-lazy-user-flush", "replica-lazy-flush", "io-threads-do-reads", "hide-user-data-from-log":
-		d.def = "yes"
+		d.defaultText = "yes"
 	case "repl-backlog-size":
-		d.def = "10485760"
+		d.defaultText = "10485760"
 	case "syslog-ident":
-		d.def = "valkey"
+		d.defaultText = "valkey"
 	case "replicaof":
-		d.kind = masterAddress{primary: true}
+		d.kind = masterAddressKind{saysPrimary: true}
 	case "activedefrag":
-		d.kind = yesNo{check: func(on bool) string { return strings.ReplaceAll(rejectDefrag(on), "Redis ", "") }}
+		d.kind = yesNoKind{check: func(on bool) string { return strings.ReplaceAll(rejectDefrag(on), "Redis ", "") }}
 	case "cluster-announce-human-nodename":
-		d.kind = text{emptyIsUnset: true, check: checkNodeName(forbiddenNameChars)}
+		d.kind = stringKind{emptyIsUnset: true, check: checkNodeName(forbiddenNameChars)}
 	case "dir":
-		d.kind = directory{emptyError: "dir can't be empty"}
+		d.kind = directoryKind{emptyError: "dir can't be empty"}
 	case "dbfilename":
-		d.kind = text{check: checkFileName(d.name, false, "filename")}
+		d.kind = stringKind{check: checkFileName(d.name, false, "filename")}
 	case "cluster-config-file":
-		d.kind = text{check: checkNotEmpty(d.name)}
+		d.kind = stringKind{check: checkNotEmpty(d.name)}
 	}
 	return d
 }
 
-// speaksDirective is this server's own directive. It is hidden, so that CONFIG GET * lists what the version does.
-func speaksDirective() directive {
+// versionDirective is this server's own directive. It is hidden, so that CONFIG GET * lists what the version does.
+func versionDirective() directive {
 	var names []string
 	for _, v := range version.Spoken() {
 		names = append(names, v.String())

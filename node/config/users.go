@@ -11,8 +11,8 @@ import (
 	"redislab/node/resp"
 )
 
-// userLine keeps a "user" line if its rules can be valid. NewUsers finds out whether the commands in them exist.
-func userLine(l *loader, name string, line Line) error {
+// loadUserLine keeps a "user" line if its rules can be valid. NewUsers finds out whether the commands in them exist.
+func loadUserLine(l *loader, name string, line Line) error {
 	s := l.set
 	refuse := func(at int, why error) error {
 		return line.Fatal(fmt.Sprintf("Error in user declaration '%s': %v", append([]string{name}, line.Args...)[at], why))
@@ -33,7 +33,7 @@ func userLine(l *loader, name string, line Line) error {
 
 // defaultUser returns the users as they are before the "user" lines.
 func (s *Set) defaultUser() *acl.Users {
-	users := acl.NewUsers(command.Catalog(s.version, s.sentinel))
+	users := acl.NewUsers(command.Catalog(s.version, s.isSentinel))
 	users.AllChannels = s.String("acl-pubsub-default") == "allchannels"
 	if pass := s.String("requirepass"); pass != "" {
 		users.SetPassword(pass)
@@ -55,7 +55,7 @@ func (s *Set) NewUsers() (*acl.Users, error) {
 			return nil, fmt.Errorf("Error loading ACL rule '%s' for the user named '%s': %w", rule.Rule, name, rule.Err)
 		}
 		if err != nil {
-			return nil, errors.New("Spaces not allowed in ACL usernames") // userLine has checked everything else
+			return nil, errors.New("Spaces not allowed in ACL usernames") // loadUserLine has checked everything else
 		}
 	}
 	return users, nil
@@ -65,7 +65,7 @@ func (s *Set) NewUsers() (*acl.Users, error) {
 func (s *Set) UserLines() []Line { return s.lines["user"] }
 
 // rewriteUsers returns the lines for the users, none if there is an aclfile.
-func (s *Set) rewriteUsers() (lines []outLine) {
+func (s *Set) rewriteUsers() (lines []rewriteLine) {
 	if s.String("aclfile") != "" {
 		return nil
 	}
@@ -75,7 +75,7 @@ func (s *Set) rewriteUsers() (lines []outLine) {
 	}
 	if err != nil { // no server has started with these users, so nobody can have changed them
 		for _, line := range s.lines["user"] {
-			lines = append(lines, outLine{line.Text, true})
+			lines = append(lines, rewriteLine{line.Text, true})
 		}
 		return lines
 	}
@@ -84,7 +84,7 @@ func (s *Set) rewriteUsers() (lines []outLine) {
 		for i := range words {
 			words[i] = resp.Word(words[i]) // Redis omits the quotes, and may then fail to start again
 		}
-		lines = append(lines, outLine{strings.Join(words, " "), true})
+		lines = append(lines, rewriteLine{strings.Join(words, " "), true})
 	}
 	return lines
 }

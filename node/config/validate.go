@@ -54,7 +54,7 @@ func checkHostName(s string) string {
 		return "Hostnames must be less than 256 characters"
 	}
 	for _, c := range []byte(s) {
-		c = lower(c)
+		c = lowerASCIIByte(c)
 		if !('a' <= c && c <= 'z' || '0' <= c && c <= '9' || c == '-' || c == '.') {
 			return "Hostnames may only contain alphanumeric characters, hyphens or dots"
 		}
@@ -72,10 +72,10 @@ func checkNodeName(forbidden string) func(string) string {
 	}
 }
 
-func shutdownModes() enum {
+func shutdownModes() enumKind {
 	const save, noSave = 1, 2
-	return enum{
-		choices:   []choice{{"default", 0}, {"save", save}, {"nosave", noSave}, {"now", 4}, {"force", 8}},
+	return enumKind{
+		choices:   []enumChoice{{"default", 0}, {"save", save}, {"nosave", noSave}, {"now", 4}, {"force", 8}},
 		isFlagSet: true,
 		check: func(n int64) string {
 			if n&(save|noSave) == save|noSave {
@@ -87,6 +87,6 @@ func shutdownModes() enum {
 }
 
 // oomModes has two words for one mode: yes and relative.
-func oomModes() enum {
-	return enum{choices: []choice{{"no", 0}, {"yes", 1}, {"relative", 1}, {"absolute", 2}}}
+func oomModes() enumKind {
+	return enumKind{choices: []enumChoice{{"no", 0}, {"yes", 1}, {"relative", 1}, {"absolute", 2}}}
 }

@@ -6,8 +6,8 @@ import (
 	"redislab/node/version"
 )
 
-// laterAttempts are CONFIG SETs for a version after 7.0: the directives that came later, and a value beyond the bounds of each number.
-func laterAttempts(v version.Version) (all [][]string) {
+// laterConfigSetCases are CONFIG SETs for a version after 7.0: the directives that came later, and a value beyond the bounds of each number.
+func laterConfigSetCases(v version.Version) (all [][]string) {
 	if v == version.Redis70 {
 		return nil
 	}

@@ -8,15 +8,15 @@ import (
 	"redislab/node/resp"
 )
 
-// quiet is a Server that does nothing.
-type quiet struct{}
+// noopServer is a Server that does nothing.
+type noopServer struct{}
 
-func (quiet) Notify(byte, string, int, string)  {}
-func (quiet) FromMaster(*command.Ctx) bool      { return false }
-func (quiet) ReadsEverything(*command.Ctx) bool { return true }
-func (quiet) ConfigBool(string) bool            { return false }
-func (quiet) ConfigInt(string) int64            { return 512 << 20 }
-func (quiet) ConfigString(string) string        { return "" }
+func (noopServer) Notify(byte, string, int, string)  {}
+func (noopServer) FromMaster(*command.Ctx) bool      { return false }
+func (noopServer) ReadsEverything(*command.Ctx) bool { return true }
+func (noopServer) ConfigBool(string) bool            { return false }
+func (noopServer) ConfigInt(string) int64            { return 512 << 20 }
+func (noopServer) ConfigString(string) string        { return "" }
 
 // bench runs commands in turn, with the cost of the node left out.
 func bench(b *testing.B, prepare []string, lines ...string) {
@@ -40,7 +40,7 @@ func bench(b *testing.B, prepare []string, lines ...string) {
 	for i := 0; b.Loop(); i++ {
 		w.Reset()
 		o := &all[i%len(all)]
-		c = command.Ctx{Writer: w, Spec: o.spec, Argv: o.argv, DB: p.db, Keys: p.ks, Server: quiet{}, Now: 1}
+		c = command.Ctx{Writer: w, Spec: o.spec, Argv: o.argv, DB: p.db, Keys: p.ks, Server: noopServer{}, Now: 1}
 		o.spec.Handler(&c)
 		p.ks.Settle()
 	}

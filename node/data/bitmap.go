@@ -31,10 +31,10 @@ func bitOffsetArg(c *command.Ctx, i int, width int64) (offset int64, ok bool) {
 	return offset, true
 }
 
-// editBits returns the string at a key for editing, long enough to hold bit `last`. grown means that the string was created or
+// bitmapForWrite returns the string at a key for editing, long enough to hold bit `last`. grown means that the string was created or
 // extended.
-func editBits(c *command.Ctx, key []byte, last int64) (b []byte, grown, ok bool) {
-	o, ok := lookupEdit(c, key, store.KindString)
+func bitmapForWrite(c *command.Ctx, key []byte, last int64) (b []byte, grown, ok bool) {
+	o, ok := lookupWrite(c, key, store.KindString)
 	if !ok {
 		return nil, false, false
 	}
@@ -45,7 +45,7 @@ func editBits(c *command.Ctx, key []byte, last int64) (b []byte, grown, ok bool)
 	}
 	buf := o.Buf()
 	grown = size > len(buf.B)
-	buf.B = grow(buf.B, size)
+	buf.B = padWithZeros(buf.B, size)
 	return buf.B, grown, true
 }
 
@@ -66,7 +66,7 @@ func setbit(c *command.Ctx) {
 		c.Error(command.ErrBitValue)
 		return
 	}
-	b, grown, ok := editBits(c, c.Argv[1], at)
+	b, grown, ok := bitmapForWrite(c, c.Argv[1], at)
 	if !ok {
 		return
 	}
@@ -84,7 +84,7 @@ func getbit(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindString)
+	o, ok := lookupRead(c, c.Argv[1], store.KindString)
 	switch {
 	case !ok:
 	case o == nil:
@@ -97,8 +97,8 @@ func getbit(c *command.Ctx) {
 // bitRange is a half-open range of bits.
 type bitRange struct{ from, to int64 }
 
-// bitUnit reads argument i, BIT or BYTE, and returns the number of bits in the unit. Without that argument the unit is a byte.
-func bitUnit(c *command.Ctx, i int) (unit int64, ok bool) {
+// parseBitUnit reads argument i, BIT or BYTE, and returns the number of bits in the unit. Without that argument the unit is a byte.
+func parseBitUnit(c *command.Ctx, i int) (unit int64, ok bool) {
 	switch {
 	case i >= len(c.Argv), isWord(c.Argv[i], "byte"):
 		return 8, true
@@ -114,30 +114,30 @@ const (
 	optionalBitcountEndSince = version.Valkey80                   // BITCOUNT needs no end; it also checks the unit before the end
 )
 
-// bitSpan is the range that BITCOUNT or BITPOS names, with both ends included.
-type bitSpan struct{ start, end, unit int64 }
+// bitRangeArgs is the range that BITCOUNT or BITPOS names, with both ends included.
+type bitRangeArgs struct{ start, end, unit int64 }
 
 // lookupWithSpan looks up the command's key and reads its range with parse, in the order in which the version finds errors. o is
 // nil if the key does not exist. ok is false if an error has been replied.
-func lookupWithSpan(c *command.Ctx, parse func(*command.Ctx) (bitSpan, bool)) (span bitSpan, o *store.Object, ok bool) {
-	if strictSince(c, rangeCheckedFirstSince) {
+func lookupWithSpan(c *command.Ctx, parse func(*command.Ctx) (bitRangeArgs, bool)) (span bitRangeArgs, o *store.Object, ok bool) {
+	if isStrictSince(c, rangeCheckedFirstSince) {
 		if span, ok = parse(c); ok {
-			o, ok = lookup(c, c.Argv[1], store.KindString)
+			o, ok = lookupRead(c, c.Argv[1], store.KindString)
 		}
-	} else if o, ok = lookup(c, c.Argv[1], store.KindString); o != nil {
+	} else if o, ok = lookupRead(c, c.Argv[1], store.KindString); o != nil {
 		span, ok = parse(c)
 	}
 	return span, o, ok
 }
 
 // parse reads start [end [BIT|BYTE]] from argument i on, if they are there. unitFirst checks the unit before the end.
-func (s *bitSpan) parse(c *command.Ctx, i int, unitFirst bool) (ok bool) {
-	*s = bitSpan{0, -1, 8}
+func (s *bitRangeArgs) parse(c *command.Ctx, i int, unitFirst bool) (ok bool) {
+	*s = bitRangeArgs{0, -1, 8}
 	if i == len(c.Argv) {
 		return true
 	}
 	if s.start, ok = intArg(c, i); ok && unitFirst {
-		s.unit, ok = bitUnit(c, i+2)
+		s.unit, ok = parseBitUnit(c, i+2)
 	}
 	if ok && i+1 < len(c.Argv) {
 		s.end, ok = intArg(c, i+1)
@@ -145,14 +145,14 @@ func (s *bitSpan) parse(c *command.Ctx, i int, unitFirst bool) (ok bool) {
 	return ok
 }
 
-// bits converts the range to bits of a string of n bytes. Negative ends count from the end of the string.
-func (s bitSpan) bits(n int) bitRange {
+// toBitRange converts the range to bits of a string of n bytes. Negative ends count from the end of the string.
+func (s bitRangeArgs) toBitRange(n int) bitRange {
 	from, to := clampRange(s.start, s.end, int64(n)*8/s.unit)
 	return bitRange{from * s.unit, to * s.unit}
 }
 
 // isReversed reports whether BITCOUNT takes the range for empty, however long the string is.
-func (s bitSpan) isReversed() bool { return s.start < 0 && s.end < 0 && s.start > s.end }
+func (s bitRangeArgs) isReversed() bool { return s.start < 0 && s.end < 0 && s.start > s.end }
 
 func bitcount(c *command.Ctx) {
 	span, o, ok := lookupWithSpan(c, bitcountSpan)
@@ -162,11 +162,11 @@ func bitcount(c *command.Ctx) {
 		c.Int(0)
 	default:
 		b := o.Bytes()
-		c.Int(countBits(b, span.bits(len(b))))
+		c.Int(countBits(b, span.toBitRange(len(b))))
 	}
 }
 
-func bitcountSpan(c *command.Ctx) (span bitSpan, ok bool) {
+func bitcountSpan(c *command.Ctx) (span bitRangeArgs, ok bool) {
 	if len(c.Argv) > 5 || len(c.Argv) == 3 && !c.Speaks.Offers(optionalBitcountEndSince) {
 		c.Error(command.ErrSyntax)
 		return span, false
@@ -174,10 +174,10 @@ func bitcountSpan(c *command.Ctx) (span bitSpan, ok bool) {
 	if !span.parse(c, 2, c.Speaks.Behaves(optionalBitcountEndSince)) {
 		return span, false
 	}
-	if span.isReversed() && !strictSince(c, rangeCheckedFirstSince) {
+	if span.isReversed() && !isStrictSince(c, rangeCheckedFirstSince) {
 		return span, true // even if the unit is invalid
 	}
-	span.unit, ok = bitUnit(c, 4)
+	span.unit, ok = parseBitUnit(c, 4)
 	return span, ok
 }
 
@@ -220,7 +220,7 @@ func bitpos(c *command.Ctx) {
 		return
 	}
 	b := o.Bytes()
-	r := span.bits(len(b))
+	r := span.toBitRange(len(b))
 	at := findBit(b, r, int(bit))
 	// Without an end argument the string counts as followed by zeros.
 	if at < 0 && bit == 0 && len(c.Argv) < 5 && r.from < r.to {
@@ -229,7 +229,7 @@ func bitpos(c *command.Ctx) {
 	c.Int(at)
 }
 
-func bitposSpan(c *command.Ctx) (span bitSpan, ok bool) {
+func bitposSpan(c *command.Ctx) (span bitRangeArgs, ok bool) {
 	if len(c.Argv) > 6 {
 		c.Error(command.ErrSyntax)
 		return span, false

@@ -42,7 +42,7 @@ func timeoutArg(c *command.Ctx, i int) (d time.Duration, ok bool) {
 		c.Error(command.ErrTimeoutTooLong)
 		return 0, false
 	}
-	if ms > math.MaxInt64-c.Now && strictSince(c, boundedTimeoutSince) {
+	if ms > math.MaxInt64-c.Now && isStrictSince(c, boundedTimeoutSince) {
 		c.Error(command.ErrTimeoutTooLong)
 		return 0, false
 	}
@@ -137,7 +137,7 @@ func blmpop(c *command.Ctx) {
 }
 
 func blmove(c *command.Ctx) {
-	from, to, ok := endsArg(c, 3)
+	from, to, ok := listEndsArg(c, 3)
 	if !ok {
 		return
 	}
@@ -146,7 +146,7 @@ func blmove(c *command.Ctx) {
 		return
 	}
 	switch {
-	case !moveOrWait(c, from, to, timeout):
+	case !moveOrBlock(c, from, to, timeout):
 	case isRedis70Retry(c):
 		ends := [...]string{"left", "right"}
 		c.PropagateStrings("LMOVE", c.Arg(1), c.Arg(2), ends[from], ends[to])
@@ -157,13 +157,13 @@ func blmove(c *command.Ctx) {
 
 func brpoplpush(c *command.Ctx) {
 	timeout, ok := timeoutArg(c, 3)
-	if !ok || !moveOrWait(c, tail, head, timeout) {
+	if !ok || !moveOrBlock(c, listTail, listHead, timeout) {
 		return
 	}
 	c.PropagateStrings("RPOPLPUSH", c.Arg(1), c.Arg(2))
 }
 
-func moveOrWait(c *command.Ctx, from, to listEnd, timeout time.Duration) (moved bool) {
+func moveOrBlock(c *command.Ctx, from, to listEnd, timeout time.Duration) (moved bool) {
 	_, o, ok := firstExistingKey(c, c.Argv[1:2], store.KindList)
 	switch {
 	case !ok:
@@ -172,5 +172,5 @@ func moveOrWait(c *command.Ctx, from, to listEnd, timeout time.Duration) (moved 
 		blockOnKeys(c, c.Argv[1:2], store.KindList, timeout, replyNull)
 		return false
 	}
-	return move(c, listOf(o), from, to)
+	return moveListElement(c, listOf(o), from, to)
 }

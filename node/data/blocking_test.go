@@ -14,9 +14,9 @@ import (
 	"redislab/node/version"
 )
 
-// attempt runs a command that may block, for the first time or, with ready, because that key
+// runBlocking runs a command that may block, for the first time or, with ready, because that key
 // became ready.
-func (p *peer) attempt(line, ready string) (reply string, block *command.Block) {
+func (p *peer) runBlocking(line, ready string) (reply string, block *command.Block) {
 	p.t.Helper()
 	argv, _ := resp.SplitArgs([]byte(line))
 	spec, _ := p.table.Lookup(argv)
@@ -25,7 +25,7 @@ func (p *peer) attempt(line, ready string) (reply string, block *command.Block) 
 		Writer: &resp.Writer{Proto: p.proto}, Spec: spec, Argv: argv, DB: p.db, Keys: p.ks, Server: p,
 		Now: p.now(), CanBlock: true, Retry: ready != "", Ready: ready,
 	}
-	p.ks.Now, p.dels = c.Now, nil
+	p.ks.Now, p.expiredDeletes = c.Now, nil
 	run := spec.Handler
 	if b := p.waiting; b != nil && b.Serve != nil && ready != "" {
 		run = b.Serve(ready, p.db.Peek([]byte(ready)))
@@ -35,23 +35,23 @@ func (p *peer) attempt(line, ready string) (reply string, block *command.Block) 
 		p.waiting = c.Blocked
 	}
 	p.ks.Settle()
-	p.keep(c, argv)
+	p.recordPropagation(c, argv)
 	if c.Blocked != nil && len(c.Buf) > 0 {
 		p.t.Errorf("%s: waits and replies %q; want no reply yet", line, c.Buf)
 	}
 	return string(c.Buf), c.Blocked
 }
 
-// served is a blocked command and what serves it.
-type served struct {
-	prepare []string
-	block   string
-	push    []string // the last one makes ready
-	ready   string
+// blockingCase is a blocked command and what serves it.
+type blockingCase struct {
+	setupCommands   []string
+	blockingCommand string
+	wakeCommands    []string // the last one makes ready
+	readyKey        string
 }
 
-func servedCases() []served {
-	return []served{
+func blockingCases() []blockingCase {
+	return []blockingCase{
 		{nil, "BLPOP l 0", []string{"RPUSH l a b c"}, "l"},
 		{nil, "BRPOP none l 0", []string{"RPUSH l a b c"}, "l"},
 		{nil, "BLPOP l 0", []string{"RPUSH l a"}, "l"},
@@ -83,24 +83,24 @@ func servedCases() []served {
 // propagation and events.
 func TestServedLikeRedis(t *testing.T) {
 	real := startOracle(t, version.Redis70)
-	for _, c := range servedCases() {
-		t.Run(c.block+" after "+strings.Join(c.push, ", "), func(t *testing.T) { c.compare(t, version.Redis70, real) })
+	for _, c := range blockingCases() {
+		t.Run(c.blockingCommand+" after "+strings.Join(c.wakeCommands, ", "), func(t *testing.T) { c.compare(t, version.Redis70, real) })
 	}
 }
 
-func (c served) compare(t *testing.T, v version.Version, real *oracle) {
+func (c blockingCase) compare(t *testing.T, v version.Version, real *oracle) {
 	ours, said := newPeerOf(t, v, 2), recording.OpenOf(t, v)
-	want := said.Answer(c.block, func() string { return real.serve(t, c) })
-	for _, line := range c.prepare {
+	want := said.Answer(c.blockingCommand, func() string { return real.serve(t, c) })
+	for _, line := range c.setupCommands {
 		ours.run(line)
 	}
-	if _, block := ours.attempt(c.block, ""); block == nil || block.Timeout != 0 || !slices.Contains(block.Keys, c.ready) {
-		t.Fatalf("does not wait for %s: %+v; want a block without a timeout", c.ready, block)
+	if _, block := ours.runBlocking(c.blockingCommand, ""); block == nil || block.Timeout != 0 || !slices.Contains(block.Keys, c.readyKey) {
+		t.Fatalf("does not wait for %s: %+v; want a block without a timeout", c.readyKey, block)
 	}
-	for _, line := range c.push {
+	for _, line := range c.wakeCommands {
 		ours.run(line)
 	}
-	got, block := ours.attempt(c.block, c.ready)
+	got, block := ours.runBlocking(c.blockingCommand, c.readyKey)
 	if block != nil || got != want {
 		t.Errorf("got %q want %q", got, want)
 	}
@@ -116,30 +116,30 @@ func (c served) compare(t *testing.T, v version.Version, real *oracle) {
 // withoutTimes replaces when an entry was delivered.
 func withoutTimes(commands []string) (out []string) {
 	for _, c := range commands {
-		out = append(out, deliveryTime.ReplaceAllString(c, "|TIME|now"))
+		out = append(out, deliveryTimePattern.ReplaceAllString(c, "|TIME|now"))
 	}
 	return out
 }
 
-var deliveryTime = regexp.MustCompile(`\|TIME\|\d+`)
+var deliveryTimePattern = regexp.MustCompile(`\|TIME\|\d+`)
 
 // serve blocks the RESP2 connection and pushes on the other one.
-func (o *oracle) serve(t *testing.T, c served) string {
+func (o *oracle) serve(t *testing.T, c blockingCase) string {
 	t.Helper()
 	o.reset(t, 3)
-	for _, line := range c.prepare {
-		o.must(t, strings.Fields(line)...)
+	for _, line := range c.setupCommands {
+		o.mustDo(t, strings.Fields(line)...)
 	}
-	o.conns[2].send(t, strings.Fields(c.block)...)
-	for end := time.Now().Add(testTimeout); !strings.Contains(string(o.must(t, "INFO", "clients")), "\nblocked_clients:1\r"); {
+	o.conns[2].send(t, strings.Fields(c.blockingCommand)...)
+	for end := time.Now().Add(testTimeout); !strings.Contains(string(o.mustDo(t, "INFO", "clients")), "\nblocked_clients:1\r"); {
 		if time.Now().After(end) {
-			t.Fatalf("%s does not block", c.block)
+			t.Fatalf("%s does not block", c.blockingCommand)
 		}
 	}
-	for _, line := range c.push {
-		o.must(t, strings.Fields(line)...)
+	for _, line := range c.wakeCommands {
+		o.mustDo(t, strings.Fields(line)...)
 	}
-	return string(o.conns[2].reply(t))
+	return string(o.conns[2].readReply(t))
 }
 
 // TestTimedOutLikeRedis compares the replies of commands whose time has run out.
@@ -154,7 +154,7 @@ func TestTimedOutLikeRedis(t *testing.T) {
 			argv, _ := resp.SplitArgs([]byte(line))
 			want := said.Answer(line, func() string { return string(real.do(t, argv, false)) })
 			p := newPeer(t, proto)
-			_, block := p.attempt(line, "")
+			_, block := p.runBlocking(line, "")
 			if block == nil || block.Timeout != time.Millisecond {
 				t.Fatalf("%s: got %+v, want a block with a timeout of 1ms", line, block)
 			}
@@ -172,7 +172,7 @@ func TestTimeoutArg(t *testing.T) {
 		"0": 0, "0.0": 0, "1": time.Second, "0.5": 500 * time.Millisecond, "0.0001": time.Millisecond, "1.0001": 1001 * time.Millisecond,
 		"1e3": 1000 * time.Second, "-0": 0, "-0.0001": 0, "1e15": 0, "0x10": 16 * time.Second,
 	} {
-		_, block := newPeer(t, 2).attempt("BLPOP l "+text, "")
+		_, block := newPeer(t, 2).runBlocking("BLPOP l "+text, "")
 		if block == nil || block.Timeout != want || block.Kind != store.KindList {
 			t.Errorf("timeout %s: got %+v want %v", text, block, want)
 		}
@@ -185,14 +185,14 @@ func TestRetryThatFindsNothing(t *testing.T) {
 	for _, line := range []string{
 		"BLPOP k 0", "BLMOVE k m LEFT LEFT 0", "BLMPOP 0 1 k LEFT",
 	} {
-		if reply, block := p.attempt(line, "k"); block == nil || reply != "" {
+		if reply, block := p.runBlocking(line, "k"); block == nil || reply != "" {
 			t.Errorf("%s with no key: replies %q; want it to keep waiting", line, reply)
 		}
 		p.run("ZADD k 1 a")
-		if reply, block := p.attempt(line, "k"); block == nil || reply != "" {
+		if reply, block := p.runBlocking(line, "k"); block == nil || reply != "" {
 			t.Errorf("%s with a key of another kind: replies %q; want it to keep waiting", line, reply)
 		}
-		if reply, _ := p.attempt(line, ""); reply != "-"+command.ErrWrongType+"\r\n" {
+		if reply, _ := p.runBlocking(line, ""); reply != "-"+command.ErrWrongType+"\r\n" {
 			t.Errorf("%s at first: replies %q; want WRONGTYPE", line, reply)
 		}
 		p.run("DEL k")
@@ -204,7 +204,7 @@ func TestRetryServesFromReadyKey(t *testing.T) {
 	p := newPeer(t, 2)
 	p.run("RPUSH a 1")
 	p.run("RPUSH b 2")
-	if reply, _ := p.attempt("BLPOP a b 0", "b"); reply != "*2\r\n$1\r\nb\r\n$1\r\n2\r\n" {
+	if reply, _ := p.runBlocking("BLPOP a b 0", "b"); reply != "*2\r\n$1\r\nb\r\n$1\r\n2\r\n" {
 		t.Errorf("replies %q, want %q", reply, "*2\r\n$1\r\nb\r\n$1\r\n2\r\n")
 	}
 }

@@ -44,8 +44,8 @@ func storeResult(c *command.Ctx, key []byte, v store.Value, class byte, event st
 	c.Int(int64(n))
 }
 
-// arityError replies that the number of arguments is wrong, for cases that the command table cannot express.
-func arityError(c *command.Ctx) {
+// replyArityError replies that the number of arguments is wrong, for cases that the command table cannot express.
+func replyArityError(c *command.Ctx) {
 	c.Error(fmt.Sprintf(command.ErrArityF, strings.ToLower(c.Arg(0))))
 }
 
@@ -74,19 +74,19 @@ func nonNegativeArg(c *command.Ctx, i int, text string) (n int64, ok bool) {
 // positive counterpart.
 func signedCountArg(c *command.Ctx, i int) (n int64, ok bool) {
 	n, ok = intArgInRange(c, i, -math.MaxInt64, math.MaxInt64, "")
-	if ok && n < -maxRepeats {
+	if ok && n < -maxRandomCount {
 		c.Error(command.ErrOutOfRange)
 		return 0, false
 	}
 	return n, ok
 }
 
-// maxRepeats is the largest number of elements for a negative count. Redis has no limit: it fills the memory with the reply.
-const maxRepeats = 1 << 27
+// maxRandomCount is the largest number of elements for a negative count. Redis has no limit: it fills the memory with the reply.
+const maxRandomCount = 1 << 27
 
-// rankRange converts start and stop of LRANGE (negative ones count from the end, stop is included) to a half-open range of indexes.
+// normalizeRankRange converts start and stop of LRANGE (negative ones count from the end, stop is included) to a half-open range of indexes.
 // ok is false if the range is empty.
-func rankRange(start, stop int64, length int) (from, to int, ok bool) {
+func normalizeRankRange(start, stop int64, length int) (from, to int, ok bool) {
 	n := int64(length)
 	if start < 0 {
 		start = max(start+n, 0)

@@ -26,45 +26,45 @@ func pickDistinct(count int, pick func() []byte, keep func()) {
 // sampler decides for each element of a collection in turn whether it belongs to a random sample. All samples of the same size
 // are equally likely (Knuth's selection sampling).
 type sampler struct {
-	r     *rand.Rand
-	left  int // elements still to come
-	want  int // still to be picked
-	count int // size of the sample
+	r           *rand.Rand
+	remaining   int // elements still to come
+	stillToPick int // still to be picked
+	sampleSize  int // size of the sample
 }
 
 // newSampler returns the selection of up to count out of n elements.
 func newSampler(r *rand.Rand, n int, count int64) *sampler {
 	size := int(min(count, int64(n)))
-	return &sampler{r: r, left: n, want: size, count: size}
+	return &sampler{r: r, remaining: n, stillToPick: size, sampleSize: size}
 }
 
-func (s *sampler) next() bool {
-	pick := s.want == s.left || s.r.IntN(s.left) < s.want
-	s.left--
+func (s *sampler) pickNext() bool {
+	pick := s.stillToPick == s.remaining || s.r.IntN(s.remaining) < s.stillToPick
+	s.remaining--
 	if pick {
-		s.want--
+		s.stillToPick--
 	}
 	return pick
 }
 
-// repeat calls one n times.
-func repeat(n int64, one func()) {
+// callNTimes calls one n times.
+func callNTimes(n int64, one func()) {
 	for range n {
 		one()
 	}
 }
 
-// pairsHeader begins an array of n pairs, nested in RESP3 and flat in RESP2. Without extra (the values or scores) the array has
+// writePairsHeader begins an array of n pairs, nested in RESP3 and flat in RESP2. Without extra (the values or scores) the array has
 // single elements.
-func pairsHeader(c *command.Ctx, n int, extra bool) {
+func writePairsHeader(c *command.Ctx, n int, extra bool) {
 	if extra && c.Proto < 3 {
 		n *= 2
 	}
 	c.Array(n)
 }
 
-// pairHeader begins one pair of such an array.
-func pairHeader(c *command.Ctx, extra bool) {
+// writePairHeader begins one pair of such an array.
+func writePairHeader(c *command.Ctx, extra bool) {
 	if extra && c.Proto >= 3 {
 		c.Array(2)
 	}
@@ -81,12 +81,12 @@ func randomCountArg(c *command.Ctx, word string) (count int64, extra, ok bool) {
 	case len(c.Argv) > 4 || !isWord(c.Argv[3], word):
 		c.Error(command.ErrSyntax)
 		return 0, false, false
-	case count < -maxPairs || count > maxPairs:
+	case count < -maxPairCount || count > maxPairCount:
 		c.Error(command.ErrOutOfRange)
 		return 0, false, false
 	}
 	return count, true, true
 }
 
-// maxPairs is half of the largest integer: a RESP2 reply has two elements for each pair.
-const maxPairs = 1<<62 - 1
+// maxPairCount is half of the largest integer: a RESP2 reply has two elements for each pair.
+const maxPairCount = 1<<62 - 1

@@ -63,7 +63,7 @@ func collectionChoices() map[string][]string {
 	}
 }
 
-func fill(r *rand.Rand, template string, choices map[string][]string) string {
+func expandTemplate(r *rand.Rand, template string, choices map[string][]string) string {
 	step := strings.ReplaceAll(template, "_", " ")
 	for {
 		before, rest, ok := strings.Cut(step, "<")
@@ -89,7 +89,7 @@ func TestRandomCollections(t *testing.T) {
 			fmt.Sprintf(`config> set-max-intset-entries %d`, []int{512, 2}[seed%2]), fmt.Sprintf(`config> zset-max-listpack-value %d`, []int{64, 30}[seed%2]),
 		}}
 		for range 600 {
-			s.steps = append(s.steps, fill(r, templates[r.IntN(len(templates))], choices))
+			s.steps = append(s.steps, expandTemplate(r, templates[r.IntN(len(templates))], choices))
 		}
 		if seed >= 3 {
 			s.steps = slices.Insert(s.steps, 0, "live>")

@@ -11,14 +11,14 @@ import (
 func TestRandomElements(t *testing.T) {
 	const size = 60
 	for _, c := range []struct{ fill, ask string }{
-		{numbered("SADD k", "%d", size), "SRANDMEMBER k"}, {numbered("SADD k", "m%d", size), "SRANDMEMBER k"},
-		{numbered("HSET k", "m%d v", size), "HRANDFIELD k"}, {"config> hash-max-listpack-entries 4", "HRANDFIELD k"},
-		{numbered("ZADD k", "1 m%d", size), "ZRANDMEMBER k"}, {"config> zset-max-listpack-entries 4", "ZRANDMEMBER k"},
+		{numberedWords("SADD k", "%d", size), "SRANDMEMBER k"}, {numberedWords("SADD k", "m%d", size), "SRANDMEMBER k"},
+		{numberedWords("HSET k", "m%d v", size), "HRANDFIELD k"}, {"config> hash-max-listpack-entries 4", "HRANDFIELD k"},
+		{numberedWords("ZADD k", "1 m%d", size), "ZRANDMEMBER k"}, {"config> zset-max-listpack-entries 4", "ZRANDMEMBER k"},
 	} {
 		p := newPeer(t, 2)
 		if name, ok := strings.CutPrefix(c.fill, "config> "); ok {
-			p.set(strings.Fields(name)[0], "4")
-			c.fill = map[byte]string{'H': numbered("HSET k", "m%d v", size), 'Z': numbered("ZADD k", "1 m%d", size)}[c.ask[0]]
+			p.setDirective(strings.Fields(name)[0], "4")
+			c.fill = map[byte]string{'H': numberedWords("HSET k", "m%d v", size), 'Z': numberedWords("ZADD k", "1 m%d", size)}[c.ask[0]]
 		}
 		p.run(c.fill)
 		for _, count := range []int{1, 7, 25, size, size + 5, -1, -9, -200} {
@@ -36,7 +36,7 @@ func checkSample(t *testing.T, p *peer, ask string, count, size int) {
 	}
 	rounds := 6000/want + 1
 	for range rounds {
-		got := texts([]byte(p.run(fmt.Sprintf("%s %d", ask, count))))
+		got := arrayStrings([]byte(p.run(fmt.Sprintf("%s %d", ask, count))))
 		one := map[string]bool{}
 		for _, m := range got {
 			one[m] = true
@@ -60,19 +60,19 @@ func checkSample(t *testing.T, p *peer, ask string, count, size int) {
 // TestScanSeesAll walks big collections cursor by cursor.
 func TestScanSeesAll(t *testing.T) {
 	for _, c := range []struct{ fill, scan string }{
-		{numbered("SADD k", "m%d", 700), "SSCAN k"}, {numbered("HSET k", "m%d v", 700), "HSCAN k"}, {numbered("ZADD k", "1 m%d", 700), "ZSCAN k"},
+		{numberedWords("SADD k", "m%d", 700), "SSCAN k"}, {numberedWords("HSET k", "m%d v", 700), "HSCAN k"}, {numberedWords("ZADD k", "1 m%d", 700), "ZSCAN k"},
 	} {
 		p := newPeer(t, 2)
 		p.run(c.fill)
 		seen, steps := map[string]bool{}, 0
 		for cursor := "0"; ; steps++ {
-			_, parts := elements([]byte(p.run(c.scan + " " + cursor + " COUNT 20")))
-			for _, m := range texts([]byte(parts[1])) {
+			_, parts := splitAggregate([]byte(p.run(c.scan + " " + cursor + " COUNT 20")))
+			for _, m := range arrayStrings([]byte(parts[1])) {
 				if strings.HasPrefix(m, "m") {
 					seen[m] = true
 				}
 			}
-			if cursor = texts([]byte("*1\r\n" + parts[0]))[0]; cursor == "0" {
+			if cursor = arrayStrings([]byte("*1\r\n" + parts[0]))[0]; cursor == "0" {
 				break
 			}
 		}
@@ -87,7 +87,7 @@ func TestScanSeesAll(t *testing.T) {
 func TestSetWithItself(t *testing.T) {
 	for n := 1000; n < 1100; n += 3 {
 		p := newPeer(t, 2)
-		p.run(numbered("SADD s", "m%d", n))
+		p.run(numberedWords("SADD s", "m%d", n))
 		p.run("SADD one m1")
 		want := fmt.Sprintf(":%d\r\n", n)
 		for _, line := range []string{"SINTERCARD 2 s s", "ZINTERCARD 2 s s", "SINTERSTORE d s s", "ZINTERSTORE d 2 s s", "SUNIONSTORE d s s"} {

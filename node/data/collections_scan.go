@@ -36,7 +36,7 @@ func scanCollection(c *command.Ctx, kind store.Kind, width int, walk scanFunc) {
 	if !ok {
 		return
 	}
-	o, ok := lookup(c, c.Argv[1], kind)
+	o, ok := lookupRead(c, c.Argv[1], kind)
 	if !ok {
 		return
 	}
@@ -57,7 +57,7 @@ func scanCollection(c *command.Ctx, kind store.Kind, width int, walk scanFunc) {
 	met, taken := 0, 0
 	take := func(e []byte) bool {
 		met++
-		if opt.match && !glob.Match(opt.pattern, string(e), false) {
+		if opt.hasPattern && !glob.Match(opt.pattern, string(e), false) {
 			return false
 		}
 		taken++

@@ -44,22 +44,22 @@ func dump(c *command.Ctx, s *rdb.Serializer) {
 
 // AppendPayload appends the payload that DUMP replies and RESTORE takes.
 func AppendPayload(dst []byte, o *store.Object, s *rdb.Serializer, speaks version.Version) []byte {
-	begin, format := len(dst), PayloadFormat(o, speaks)
+	begin, format := len(dst), PayloadRDBVersion(o, speaks)
 	return rdb.AppendDumpFooterOf(AppendValue(append(dst, byte(rdbType(o, format))), s, format, o), begin, format)
 }
 
-// PayloadFormat returns the RDB version in which a node writes a single value.
-func PayloadFormat(o *store.Object, speaks version.Version) int {
+// PayloadRDBVersion returns the RDB version in which a node writes a single value.
+func PayloadRDBVersion(o *store.Object, speaks version.Version) int {
 	if h, ok := o.Value().(*store.Hash); ok && h.FirstExpiry() != 0 {
 		return rdb.Version12
 	}
-	return FormatWritten(speaks)
+	return DefaultRDBVersion(speaks)
 }
 
 // restoreOptions are the options of RESTORE. idle and freq are -1 if they were not given.
 type restoreOptions struct {
-	replace, absolute bool
-	idle, freq        int64
+	replace, absTTL bool
+	idle, freq      int64
 }
 
 func restore(c *command.Ctx) {
@@ -87,17 +87,17 @@ func restore(c *command.Ctx) {
 	deleted := opt.replace && c.DB.Delete(key)
 	switch shift := c.ClientTime(); {
 	case at == 0:
-	case !opt.absolute:
+	case !opt.absTTL:
 		at += c.Now
 	case shift != 0:
 		at += shift
-		opt.absolute = false // what replicas get is not what the client has sent
+		opt.absTTL = false // what replicas get is not what the client has sent
 	}
 	c.OK()
 	if at != 0 && alreadyExpired(c, at) {
 		if deleted {
 			c.Changed('g', "del", key)
-			c.PropagateStrings(deleteForReplace(c), string(key))
+			c.PropagateStrings(restoreReplaceDelCommand(c), string(key))
 		}
 		return
 	}
@@ -105,7 +105,7 @@ func restore(c *command.Ctx) {
 	if at != 0 {
 		c.DB.SetExpire(key, at)
 	}
-	propagateRestore(c, put, at, opt.absolute)
+	propagateRestore(c, put, at, opt.absTTL)
 	if opt.idle >= 0 {
 		c.Keys.SetIdle(put, opt.idle)
 	}
@@ -120,7 +120,7 @@ func restore(c *command.Ctx) {
 func propagateRestore(c *command.Ctx, o *store.Object, at int64, absolute bool) {
 	relative := at != 0 && !absolute
 	footer := c.Argv[3][len(c.Argv[3])-10:] // two bytes of version, eight of checksum
-	newer := !c.Unheard && int(binary.LittleEndian.Uint16(footer)) > PayloadFormat(o, c.Speaks)
+	newer := !c.Unheard && int(binary.LittleEndian.Uint16(footer)) > PayloadRDBVersion(o, c.Speaks)
 	if !relative && !newer {
 		return
 	}
@@ -135,8 +135,8 @@ func propagateRestore(c *command.Ctx, o *store.Object, at int64, absolute bool) 
 	c.Propagate(argv...)
 }
 
-// deleteForReplace returns the command that tells replicas of a key that RESTORE has deleted to replace it.
-func deleteForReplace(c *command.Ctx) string {
+// restoreReplaceDelCommand returns the command that tells replicas of a key that RESTORE has deleted to replace it.
+func restoreReplaceDelCommand(c *command.Ctx) string {
 	if c.Speaks.Behaves(version.Redis72) && c.Server.ConfigBool("lazyfree-lazy-server-del") {
 		return "UNLINK"
 	}
@@ -151,7 +151,7 @@ func parseRestore(c *command.Ctx) (opt restoreOptions, ok bool) {
 		case isWord(a, "replace"):
 			opt.replace = true
 		case isWord(a, "absttl"):
-			opt.absolute = true
+			opt.absTTL = true
 		case isWord(a, "idletime") && more && opt.freq == -1:
 			i++
 			if opt.idle, ok = intArg(c, i); !ok {
@@ -179,13 +179,13 @@ func parseRestore(c *command.Ctx) (opt restoreOptions, ok bool) {
 }
 
 func decodePayload(c *command.Ctx, p []byte) (o store.Object, ok bool) {
-	v, err := rdb.DecodeDumpUpTo(p, FormatRead(c.Speaks))
+	v, err := rdb.DecodeDumpUpTo(p, NewestReadableRDB(c.Speaks))
 	if errors.Is(err, rdb.ErrDump) {
 		c.Error(command.ErrDumpPayload)
 		return o, false
 	}
 	if err == nil {
-		o, err = ObjectOf(v, &c.Keys.Limits)
+		o, err = ObjectFromRDB(v, &c.Keys.Limits)
 	}
 	if err != nil {
 		c.Error("ERR Bad data format")

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// quoted writes bytes so that SplitArgs reads them back.
-func quoted(b string) string {
+// quoteBytes writes bytes so that SplitArgs reads them back.
+func quoteBytes(b string) string {
 	var s strings.Builder
 	s.WriteByte('"')
 	for i := range len(b) {
@@ -19,11 +19,11 @@ func quoted(b string) string {
 	return s.String()
 }
 
-// dumped returns the payload of the key that a few commands make.
-func dumped(t *testing.T, key string, lines ...string) string {
+// dumpPayload returns the payload of the key that a few commands make.
+func dumpPayload(t *testing.T, key string, lines ...string) string {
 	t.Helper()
 	p := newPeer(t, 2)
-	p.set("rdbcompression", "yes")
+	p.setDirective("rdbcompression", "yes")
 	for _, l := range lines {
 		p.run(l)
 	}
@@ -32,11 +32,11 @@ func dumped(t *testing.T, key string, lines ...string) string {
 }
 
 func TestDumpRestore(t *testing.T) {
-	text := quoted(dumped(t, "k", "SET k hello"))
-	number := quoted(dumped(t, "k", "SET k 12345"))
-	long := quoted(dumped(t, "k", "SET k "+strings.Repeat("ab", 300)))
-	raw := dumped(t, "k", "SET k hello")
-	damaged := quoted(raw[:2] + "X" + raw[3:])
+	text := quoteBytes(dumpPayload(t, "k", "SET k hello"))
+	number := quoteBytes(dumpPayload(t, "k", "SET k 12345"))
+	long := quoteBytes(dumpPayload(t, "k", "SET k "+strings.Repeat("ab", 300)))
+	raw := dumpPayload(t, "k", "SET k hello")
+	damaged := quoteBytes(raw[:2] + "X" + raw[3:])
 	compare(t, []script{
 		{"dump", []string{
 			`config> rdbcompression yes`,
@@ -91,7 +91,7 @@ func TestDumpCollections(t *testing.T) {
 	var scripts []script
 	for _, key := range slices.Sorted(maps.Keys(build)) {
 		lines := build[key]
-		p := quoted(dumped(t, key, lines...))
+		p := quoteBytes(dumpPayload(t, key, lines...))
 		steps := append([]string{`config> rdbcompression yes`}, lines...)
 		if key == "s" { // the order of a hash table's elements differs from server to server and from run to run
 			steps = append([]string{"live>"}, steps...)

@@ -32,7 +32,7 @@ func setExpiry(c *command.Ctx, base, unit int64) {
 		return
 	}
 	if at > math.MaxInt64/unit || at < math.MinInt64/unit || at*unit > math.MaxInt64-base {
-		badExpireTime(c)
+		replyBadExpireTime(c)
 		return
 	}
 	at = at*unit + base

@@ -15,14 +15,18 @@ import (
 func geoHandlers() map[string]command.Handler {
 	return map[string]command.Handler{
 		"geoadd": geoadd, "geodist": geodist, "geohash": geohash, "geopos": geopos,
-		"geosearch":      func(c *command.Ctx) { geosearch(c, geoVariant{key: 1, options: 2}) },
-		"geosearchstore": func(c *command.Ctx) { geosearch(c, geoVariant{key: 2, options: 3, storeKey: c.Argv[1]}) },
-		"georadius":      func(c *command.Ctx) { geosearch(c, geoVariant{key: 1, options: 6, isRadius: true, mayStore: true}) },
-		"georadius_ro":   func(c *command.Ctx) { geosearch(c, geoVariant{key: 1, options: 6, isRadius: true}) },
-		"georadiusbymember": func(c *command.Ctx) {
-			geosearch(c, geoVariant{key: 1, options: 5, isRadius: true, byMember: true, mayStore: true})
+		"geosearch":      func(c *command.Ctx) { geosearch(c, geoVariant{keyIndex: 1, firstOptionIndex: 2}) },
+		"geosearchstore": func(c *command.Ctx) { geosearch(c, geoVariant{keyIndex: 2, firstOptionIndex: 3, storeKey: c.Argv[1]}) },
+		"georadius": func(c *command.Ctx) {
+			geosearch(c, geoVariant{keyIndex: 1, firstOptionIndex: 6, isRadius: true, mayStore: true})
 		},
-		"georadiusbymember_ro": func(c *command.Ctx) { geosearch(c, geoVariant{key: 1, options: 5, isRadius: true, byMember: true}) },
+		"georadius_ro": func(c *command.Ctx) { geosearch(c, geoVariant{keyIndex: 1, firstOptionIndex: 6, isRadius: true}) },
+		"georadiusbymember": func(c *command.Ctx) {
+			geosearch(c, geoVariant{keyIndex: 1, firstOptionIndex: 5, isRadius: true, byMember: true, mayStore: true})
+		},
+		"georadiusbymember_ro": func(c *command.Ctx) {
+			geosearch(c, geoVariant{keyIndex: 1, firstOptionIndex: 5, isRadius: true, byMember: true})
+		},
 	}
 }
 
@@ -52,8 +56,8 @@ func formatSixDecimals(x float64) string {
 	return strings.ToLower(strings.TrimPrefix(strconv.FormatFloat(x, 'f', 6, 64), "+"))
 }
 
-// geoUnit returns the length in metres of the unit that argument i names.
-func geoUnit(c *command.Ctx, i int) (metres float64, ok bool) {
+// parseGeoUnit returns the length in metres of the unit that argument i names.
+func parseGeoUnit(c *command.Ctx, i int) (metres float64, ok bool) {
 	switch a := c.Argv[i]; {
 	case isWord(a, "m"):
 		return 1, true
@@ -109,12 +113,12 @@ func positionOf(o *store.Object, member []byte) (p geo.Point, ok bool) {
 		return p, false
 	}
 	score, ok := zsetOf(o).Score(member)
-	return geo.At(cellNumber(score)), ok
+	return geo.PointOfScore(scoreToCell(score)), ok
 }
 
-// cellNumber converts a score to the number of a cell. A score that GEOADD has not made may not fit; the result is then that of
+// scoreToCell converts a score to the number of a cell. A score that GEOADD has not made may not fit; the result is then that of
 // Redis's compiler.
-func cellNumber(score float64) uint64 {
+func scoreToCell(score float64) uint64 {
 	switch {
 	case score >= 1<<64:
 		return 0
@@ -130,7 +134,7 @@ func geodist(c *command.Ctx) {
 	unit, ok := 1.0, true
 	switch {
 	case len(c.Argv) == 5:
-		unit, ok = geoUnit(c, 4)
+		unit, ok = parseGeoUnit(c, 4)
 	case len(c.Argv) > 5:
 		c.Error(command.ErrSyntax)
 		ok = false
@@ -138,7 +142,7 @@ func geodist(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindZSet)
+	o, ok := lookupRead(c, c.Argv[1], store.KindZSet)
 	if !ok {
 		return
 	}
@@ -148,11 +152,11 @@ func geodist(c *command.Ctx) {
 		c.Null()
 		return
 	}
-	c.BulkString(distanceText(c, geo.Distance(a, b)/unit))
+	c.BulkString(formatDistance(c, geo.Distance(a, b)/unit))
 }
 
-// distanceText returns a distance with four decimals. Since 7.2, Redis rounds a product that is rounded itself.
-func distanceText(c *command.Ctx, d float64) string {
+// formatDistance returns a distance with four decimals. Since 7.2, Redis rounds a product that is rounded itself.
+func formatDistance(c *command.Ctx, d float64) string {
 	if c.Speaks.Behaves(version.Redis72) {
 		d = math.RoundToEven(d*1e4) / 1e4
 	}
@@ -160,7 +164,7 @@ func distanceText(c *command.Ctx, d float64) string {
 }
 
 func geohash(c *command.Ctx) {
-	eachPosition(c, c.Null, func(p geo.Point) { c.BulkString(geo.Hash(p)) })
+	eachPosition(c, c.Null, func(p geo.Point) { c.BulkString(geo.Geohash(p)) })
 }
 
 func geopos(c *command.Ctx) {
@@ -169,7 +173,7 @@ func geopos(c *command.Ctx) {
 
 // eachPosition calls reply with the position of each member that the command names, and none for members without one.
 func eachPosition(c *command.Ctx, none func(), reply func(p geo.Point)) {
-	o, ok := lookup(c, c.Argv[1], store.KindZSet)
+	o, ok := lookupRead(c, c.Argv[1], store.KindZSet)
 	if !ok {
 		return
 	}

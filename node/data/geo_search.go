@@ -11,51 +11,51 @@ import (
 
 // geoVariant is what the name of a GEOSEARCH or GEORADIUS command determines.
 type geoVariant struct {
-	key, options int    // indexes of arguments: the set to search, and the first option
-	isRadius     bool   // GEORADIUS and its variants: centre and radius have fixed places
-	byMember     bool   // … and the centre is a member
-	mayStore     bool   // … and STORE is an option
-	storeKey     []byte // where the result is stored, nil if it is replied
+	keyIndex, firstOptionIndex int    // indexes of arguments: the set to search, and the first option
+	isRadius                   bool   // GEORADIUS and its variants: centre and radius have fixed places
+	byMember                   bool   // … and the centre is a member
+	mayStore                   bool   // … and STORE is an option
+	storeKey                   []byte // where the result is stored, nil if it is replied
 }
 
 // geoQuery is a search with its options.
 type geoQuery struct {
 	geoVariant
-	centerOption string // the option that gave the centre, "" for none yet
-	center       geo.Point
-	shapeOption  string // the option that gave the shape
-	shape        func(center geo.Point) geo.Area
-	unit         float64 // of distances, in metres
-	withDist     bool    // replied with each member
-	withHash     bool
-	withCoord    bool
-	order        direction
-	count        int64
-	any          bool // stop at the first count members found, which need not be the nearest
-	storeDist    bool
-	names        []byte // the names of the members found, one after the other
+	centerOption   string // the option that gave the centre, "" for none yet
+	center         geo.Point
+	shapeOption    string // the option that gave the shape
+	shape          func(center geo.Point) geo.Area
+	metersPerUnit  float64 // of distances, in metres
+	withDist       bool    // replied with each member
+	withHash       bool
+	withCoord      bool
+	order          direction
+	count          int64
+	stopAtCount    bool // stop at the first count members found, which need not be the nearest
+	storeDist      bool
+	memberNamesBuf []byte // the names of the members found, one after the other
 }
 
 const (
-	errRadius         = "ERR need numeric radius"
-	errNegativeRadius = "ERR radius cannot be negative"
-	errWidth          = "ERR need numeric width"
-	errHeight         = "ERR need numeric height"
-	errNegativeBox    = "ERR height or width cannot be negative"
-	errNoPosition     = "ERR could not decode requested zset member"
-	errAnyCount       = "ERR the ANY argument requires COUNT argument"
-	errStoreWithF     = "ERR %s is not compatible with WITHDIST, WITHHASH and WITHCOORD options"
-	errOneCenterF     = "ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for %s"
-	errOneGeoShapeF   = "ERR exactly one of BYRADIUS and BYBOX can be specified for %s"
+	errNeedRadius         = "ERR need numeric radius"
+	errNegativeRadius     = "ERR radius cannot be negative"
+	errNeedWidth          = "ERR need numeric width"
+	errNeedHeight         = "ERR need numeric height"
+	errNegativeBox        = "ERR height or width cannot be negative"
+	errCannotDecodeMember = "ERR could not decode requested zset member"
+	errAnyNeedsCount      = "ERR the ANY argument requires COUNT argument"
+	errStoreWithF         = "ERR %s is not compatible with WITHDIST, WITHHASH and WITHCOORD options"
+	errOneCenterF         = "ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for %s"
+	errOneGeoShapeF       = "ERR exactly one of BYRADIUS and BYBOX can be specified for %s"
 )
 
 func geosearch(c *command.Ctx, f geoVariant) {
-	o, ok := lookup(c, c.Argv[f.key], store.KindZSet)
+	o, ok := lookupRead(c, c.Argv[f.keyIndex], store.KindZSet)
 	if !ok {
 		return
 	}
-	q := geoQuery{geoVariant: f, unit: 1}
-	if f.isRadius && !q.fixedArgs(c, o) || !q.optionArgs(c, o) || !q.validate(c) {
+	q := geoQuery{geoVariant: f, metersPerUnit: 1}
+	if f.isRadius && !q.parseFixedArgs(c, o) || !q.parseOptions(c, o) || !q.validate(c) {
 		return
 	}
 	var all []geoMatch
@@ -69,15 +69,15 @@ func geosearch(c *command.Ctx, f geoVariant) {
 	}
 }
 
-// fixedArgs reads the centre and the radius of the older commands.
-func (q *geoQuery) fixedArgs(c *command.Ctx, o *store.Object) bool {
+// parseFixedArgs reads the centre and the radius of the older commands.
+func (q *geoQuery) parseFixedArgs(c *command.Ctx, o *store.Object) bool {
 	switch {
 	case !q.byMember:
-		return q.lonLatArg(c, 2) && q.radiusArg(c, 4)
+		return q.lonLatArg(c, 2) && q.parseRadiusArg(c, 4)
 	case o == nil:
 		return true // only the options matter: they determine the reply
 	}
-	return q.memberArg(c, o, 2) && q.radiusArg(c, 3)
+	return q.parseMemberArg(c, o, 2) && q.parseRadiusArg(c, 3)
 }
 
 func (q *geoQuery) lonLatArg(c *command.Ctx, i int) (ok bool) {
@@ -86,54 +86,54 @@ func (q *geoQuery) lonLatArg(c *command.Ctx, i int) (ok bool) {
 	return ok
 }
 
-func (q *geoQuery) memberArg(c *command.Ctx, o *store.Object, i int) (ok bool) {
+func (q *geoQuery) parseMemberArg(c *command.Ctx, o *store.Object, i int) (ok bool) {
 	q.centerOption = "frommember"
 	if q.center, ok = positionOf(o, c.Argv[i]); !ok && o != nil {
-		c.Error(errNoPosition)
+		c.Error(errCannotDecodeMember)
 		return false
 	}
 	return true
 }
 
-func (q *geoQuery) radiusArg(c *command.Ctx, i int) (ok bool) {
+func (q *geoQuery) parseRadiusArg(c *command.Ctx, i int) (ok bool) {
 	radius, ok := parseDouble(c.Argv[i])
 	switch {
 	case !ok:
-		c.Error(errRadius)
+		c.Error(errNeedRadius)
 		return false
 	case radius < 0:
 		c.Error(errNegativeRadius)
 		return false
 	}
 	q.shapeOption = "byradius"
-	q.unit, ok = geoUnit(c, i+1)
-	q.shape = func(center geo.Point) geo.Area { return geo.Circle(center, radius*q.unit) }
+	q.metersPerUnit, ok = parseGeoUnit(c, i+1)
+	q.shape = func(center geo.Point) geo.Area { return geo.Circle(center, radius*q.metersPerUnit) }
 	return ok
 }
 
-func (q *geoQuery) boxArg(c *command.Ctx, i int) (ok bool) {
+func (q *geoQuery) parseBoxArg(c *command.Ctx, i int) (ok bool) {
 	width, ok1 := parseDouble(c.Argv[i])
 	height, ok2 := parseDouble(c.Argv[i+1])
 	switch {
 	case !ok1:
-		c.Error(errWidth)
+		c.Error(errNeedWidth)
 		return false
 	case !ok2:
-		c.Error(errHeight)
+		c.Error(errNeedHeight)
 		return false
 	case width < 0 || height < 0:
 		c.Error(errNegativeBox)
 		return false
 	}
 	q.shapeOption = "bybox"
-	q.unit, ok = geoUnit(c, i+2)
-	q.shape = func(center geo.Point) geo.Area { return geo.Box(center, width*q.unit, height*q.unit) }
+	q.metersPerUnit, ok = parseGeoUnit(c, i+2)
+	q.shape = func(center geo.Point) geo.Area { return geo.Box(center, width*q.metersPerUnit, height*q.metersPerUnit) }
 	return ok
 }
 
-func (q *geoQuery) optionArgs(c *command.Ctx, o *store.Object) bool {
-	for i := q.options; i < len(c.Argv); {
-		used, ok := q.option(c, o, i)
+func (q *geoQuery) parseOptions(c *command.Ctx, o *store.Object) bool {
+	for i := q.firstOptionIndex; i < len(c.Argv); {
+		used, ok := q.parseOption(c, o, i)
 		if !ok {
 			return false
 		}
@@ -146,9 +146,9 @@ func (q *geoQuery) optionArgs(c *command.Ctx, o *store.Object) bool {
 	return true
 }
 
-// option reads the option at argument i. It returns how many arguments the option has, including its name, or 0 if there is no
+// parseOption reads the option at argument i. It returns how many arguments the option has, including its name, or 0 if there is no
 // such option.
-func (q *geoQuery) option(c *command.Ctx, o *store.Object, i int) (used int, ok bool) {
+func (q *geoQuery) parseOption(c *command.Ctx, o *store.Object, i int) (used int, ok bool) {
 	a, left := c.Argv[i], len(c.Argv)-i-1
 	unless := func(chosen, other string) bool { return !q.isRadius && chosen != other }
 	switch {
@@ -159,24 +159,24 @@ func (q *geoQuery) option(c *command.Ctx, o *store.Object, i int) (used int, ok 
 	case isWord(a, "withcoord"):
 		q.withCoord = true
 	case isWord(a, "any"):
-		q.any = true
+		q.stopAtCount = true
 	case isWord(a, "asc"):
 		q.order = forward
 	case isWord(a, "desc"):
 		q.order = reverse
 	case isWord(a, "count") && left >= 1:
-		return 2, q.countArg(c, i+1)
+		return 2, q.parseCountArg(c, i+1)
 	case q.mayStore && (isWord(a, "store") || isWord(a, "storedist")) && left >= 1:
 		q.storeKey, q.storeDist = c.Argv[i+1], isWord(a, "storedist")
 		return 2, true
 	case isWord(a, "frommember") && left >= 1 && unless(q.centerOption, "fromlonlat"):
-		return 2, q.memberArg(c, o, i+1)
+		return 2, q.parseMemberArg(c, o, i+1)
 	case isWord(a, "fromlonlat") && left >= 2 && unless(q.centerOption, "frommember"):
 		return 3, q.lonLatArg(c, i+1)
 	case isWord(a, "byradius") && left >= 2 && unless(q.shapeOption, "bybox"):
-		return 3, q.radiusArg(c, i+1)
+		return 3, q.parseRadiusArg(c, i+1)
 	case isWord(a, "bybox") && left >= 3 && unless(q.shapeOption, "byradius"):
-		return 4, q.boxArg(c, i+1)
+		return 4, q.parseBoxArg(c, i+1)
 	case isWord(a, "storedist") && !q.isRadius && q.storeKey != nil:
 		q.storeDist = true
 	default:
@@ -185,7 +185,7 @@ func (q *geoQuery) option(c *command.Ctx, o *store.Object, i int) (used int, ok 
 	return 1, true
 }
 
-func (q *geoQuery) countArg(c *command.Ctx, i int) (ok bool) {
+func (q *geoQuery) parseCountArg(c *command.Ctx, i int) (ok bool) {
 	if q.count, ok = intArg(c, i); ok && q.count <= 0 {
 		c.Error(command.ErrCountPositive)
 		return false
@@ -206,8 +206,8 @@ func (q *geoQuery) validate(c *command.Ctx) bool {
 		c.Error(fmt.Sprintf(errOneCenterF, c.Argv[0]))
 	case !q.isRadius && q.shapeOption == "":
 		c.Error(fmt.Sprintf(errOneGeoShapeF, c.Argv[0]))
-	case q.any && q.count == 0:
-		c.Error(errAnyCount)
+	case q.stopAtCount && q.count == 0:
+		c.Error(errAnyNeedsCount)
 	default:
 		return true
 	}
@@ -227,12 +227,12 @@ func (q *geoQuery) search(z *store.ZSet) []geoMatch {
 	area := q.shape(q.center)
 	all := make([]geoMatch, 0, 64)
 	for _, r := range area.Ranges() {
-		if q.any && int64(len(all)) >= q.count {
+		if q.stopAtCount && int64(len(all)) >= q.count {
 			break
 		}
 		all = q.searchRange(z, &area, r, all)
 	}
-	if q.order == anyOrder && q.count > 0 && !q.any {
+	if q.order == anyOrder && q.count > 0 && !q.stopAtCount {
 		q.order = forward // the nearest ones
 	}
 	if q.order != anyOrder {
@@ -286,10 +286,10 @@ func (q *geoQuery) searchRange(z *store.ZSet, area *geo.Area, r geo.Range, all [
 	}
 	for cur, n := z.At(span.First), span.Len(); n > 0; n-- {
 		if place, distance, within := area.Find(uint64(cur.Score())); within {
-			from := len(q.names)
-			q.names = append(q.names, cur.Member()...)
-			all = append(all, geoMatch{q.names[from:len(q.names):len(q.names)], cur.Score(), place, distance / q.unit})
-			if q.any && int64(len(all)) >= q.count {
+			from := len(q.memberNamesBuf)
+			q.memberNamesBuf = append(q.memberNamesBuf, cur.Member()...)
+			all = append(all, geoMatch{q.memberNamesBuf[from:len(q.memberNamesBuf):len(q.memberNamesBuf)], cur.Score(), place, distance / q.metersPerUnit})
+			if q.stopAtCount && int64(len(all)) >= q.count {
 				break
 			}
 		}
@@ -335,7 +335,7 @@ func (q *geoQuery) reply(c *command.Ctx, all []geoMatch) {
 		}
 		c.Bulk(f.member)
 		if q.withDist {
-			c.BulkString(distanceText(c, f.distance))
+			c.BulkString(formatDistance(c, f.distance))
 		}
 		if q.withHash {
 			c.Int(int64(f.score))

@@ -16,9 +16,9 @@ func hashHandlers() map[string]command.Handler {
 		"hsetnx":       hsetnx,
 		"hget":         hget,
 		"hmget":        hmget,
-		"hgetall":      func(c *command.Ctx) { hashAll(c, true, true) },
-		"hkeys":        func(c *command.Ctx) { hashAll(c, true, false) },
-		"hvals":        func(c *command.Ctx) { hashAll(c, false, true) },
+		"hgetall":      func(c *command.Ctx) { hgetallHandler(c, true, true) },
+		"hkeys":        func(c *command.Ctx) { hgetallHandler(c, true, false) },
+		"hvals":        func(c *command.Ctx) { hgetallHandler(c, false, true) },
 		"hdel":         hdel,
 		"hlen":         hlen,
 		"hstrlen":      hstrlen,
@@ -35,10 +35,10 @@ func hashHandlers() map[string]command.Handler {
 // hashOf returns the hash in an object that lookup has found.
 func hashOf(o *store.Object) *store.Hash { return o.Value().(*store.Hash) }
 
-// editHash finds the hash at a key for editing. If there is none, made is true and h is a new hash, which commitHash must store
+// hashForWrite finds the hash at a key for editing. If there is none, made is true and h is a new hash, which commitHash must store
 // after it has been filled.
-func editHash(c *command.Ctx, key []byte) (h *store.Hash, made, ok bool) {
-	o, ok := lookupEdit(c, key, store.KindHash)
+func hashForWrite(c *command.Ctx, key []byte) (h *store.Hash, made, ok bool) {
+	o, ok := lookupWrite(c, key, store.KindHash)
 	if !ok {
 		return nil, false, false
 	}
@@ -48,22 +48,22 @@ func editHash(c *command.Ctx, key []byte) (h *store.Hash, made, ok bool) {
 	return hashOf(o), false, true
 }
 
-// editedField is the field that a command is about to set, in a hash as editHash returns it.
+// editedField is the field that a command is about to set, in a hash as hashForWrite returns it.
 type editedField struct {
 	h                   *store.Hash
 	value               []byte
 	hashCreated, exists bool
 }
 
-// editField is editHash for a command that sets one field, depending on its value.
-func editField(c *command.Ctx) (f editedField, ok bool) {
-	o, ok := lookupEdit(c, c.Argv[1], store.KindHash)
+// fieldForWrite is hashForWrite for a command that sets one field, depending on its value.
+func fieldForWrite(c *command.Ctx) (f editedField, ok bool) {
+	o, ok := lookupWrite(c, c.Argv[1], store.KindHash)
 	if !ok {
 		return f, false
 	}
-	r := readFields(c, c.Argv[1], o)
+	r := newFieldReader(c, c.Argv[1], o)
 	f.value, f.exists = r.get(c.Argv[2])
-	r.notify()
+	r.notifyExpired()
 	if f.h = r.h; f.h == nil {
 		f.h, f.hashCreated = store.NewHash(), true
 	}
@@ -80,10 +80,10 @@ func commitHash(c *command.Ctx, event string, h *store.Hash, made bool) {
 
 func hset(c *command.Ctx, simple bool) {
 	if len(c.Argv)%2 != 0 {
-		arityError(c)
+		replyArityError(c)
 		return
 	}
-	h, made, ok := editHash(c, c.Argv[1])
+	h, made, ok := hashForWrite(c, c.Argv[1])
 	if !ok {
 		return
 	}
@@ -106,7 +106,7 @@ func hset(c *command.Ctx, simple bool) {
 }
 
 func hsetnx(c *command.Ctx) {
-	f, ok := editField(c)
+	f, ok := fieldForWrite(c)
 	if !ok {
 		return
 	}
@@ -120,26 +120,26 @@ func hsetnx(c *command.Ctx) {
 }
 
 func hget(c *command.Ctx) {
-	if o, ok := lookup(c, c.Argv[1], store.KindHash); ok {
-		r := readFields(c, c.Argv[1], o)
+	if o, ok := lookupRead(c, c.Argv[1], store.KindHash); ok {
+		r := newFieldReader(c, c.Argv[1], o)
 		if value, exists := r.get(c.Argv[2]); exists {
 			c.Bulk(value)
 			return
 		}
-		r.notify()
+		r.notifyExpired()
 		c.Null()
 	}
 }
 
 func hmget(c *command.Ctx) {
-	o, ok := lookup(c, c.Argv[1], store.KindHash)
+	o, ok := lookupRead(c, c.Argv[1], store.KindHash)
 	if !ok {
 		return
 	}
-	r := readFields(c, c.Argv[1], o)
-	r.expire(c.Argv[2:])
+	r := newFieldReader(c, c.Argv[1], o)
+	r.deleteExpired(c.Argv[2:])
 	if r.h != nil { // Redis 7.4 publishes nothing if the last field expires here
-		r.notify()
+		r.notifyExpired()
 	}
 	c.Array(len(c.Argv) - 2)
 	for _, name := range c.Argv[2:] {
@@ -147,9 +147,9 @@ func hmget(c *command.Ctx) {
 	}
 }
 
-// hashAll implements HGETALL, HKEYS and HVALS. They leave expired fields out, but don't delete them.
-func hashAll(c *command.Ctx, fields, values bool) {
-	o, ok := lookup(c, c.Argv[1], store.KindHash)
+// hgetallHandler implements HGETALL, HKEYS and HVALS. They leave expired fields out, but don't delete them.
+func hgetallHandler(c *command.Ctx, fields, values bool) {
+	o, ok := lookupRead(c, c.Argv[1], store.KindHash)
 	if !ok {
 		return
 	}
@@ -185,7 +185,7 @@ func hashAll(c *command.Ctx, fields, values bool) {
 }
 
 func hdel(c *command.Ctx) {
-	o, ok := lookupEdit(c, c.Argv[1], store.KindHash)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindHash)
 	if !ok {
 		return
 	}
@@ -207,19 +207,19 @@ func hdel(c *command.Ctx) {
 }
 
 func hlen(c *command.Ctx) {
-	if o, ok := lookup(c, c.Argv[1], store.KindHash); ok {
+	if o, ok := lookupRead(c, c.Argv[1], store.KindHash); ok {
 		c.Int(int64(collectionLen(o)))
 	}
 }
 
 // replyFieldNumber replies with a number about a field's value, or 0 if the hash or the field does not exist.
 func replyFieldNumber(c *command.Ctx, number func(value []byte) int64) {
-	o, ok := lookup(c, c.Argv[1], store.KindHash)
+	o, ok := lookupRead(c, c.Argv[1], store.KindHash)
 	if !ok {
 		return
 	}
 	n := int64(0)
-	if v, ok := liveField(c, c.Argv[1], o, c.Argv[2]); ok {
+	if v, ok := getUnexpiredField(c, c.Argv[1], o, c.Argv[2]); ok {
 		n = number(v)
 	}
 	c.Int(n)
@@ -238,7 +238,7 @@ func hincrby(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	f, ok := editField(c)
+	f, ok := fieldForWrite(c)
 	if !ok {
 		return
 	}
@@ -272,7 +272,7 @@ func hincrbyfloat(c *command.Ctx) {
 		c.Error(errIncrementNotFinite)
 		return
 	}
-	f, ok := editField(c)
+	f, ok := fieldForWrite(c)
 	if !ok {
 		return
 	}
@@ -331,7 +331,7 @@ func hrandfieldCount(c *command.Ctx) {
 	h := hashOf(o)
 	var f, v []byte
 	write := func() {
-		pairHeader(c, values)
+		writePairHeader(c, values)
 		if c.Bulk(f); values {
 			c.Bulk(v)
 		}
@@ -342,16 +342,16 @@ func hrandfieldCount(c *command.Ctx) {
 	}
 	switch {
 	case count < 0:
-		pairsHeader(c, int(-count), values)
-		repeat(-count, func() { pick(); write() })
+		writePairsHeader(c, int(-count), values)
+		callNTimes(-count, func() { pick(); write() })
 	case count < int64(h.Len()/sparseSampleRatio):
-		pairsHeader(c, int(count), values)
+		writePairsHeader(c, int(count), values)
 		pickDistinct(int(count), pick, write)
 	default:
 		picked := newSampler(c.Keys.Rand, h.Len(), count)
-		pairsHeader(c, picked.count, values)
+		writePairsHeader(c, picked.sampleSize, values)
 		for f, v = range h.All() {
-			if picked.next() {
+			if picked.pickNext() {
 				write()
 			}
 		}

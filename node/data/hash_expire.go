@@ -28,11 +28,11 @@ func fieldExpiryHandlers() map[string]command.Handler {
 
 // The replies about one field.
 const (
-	fieldMissing    = -2
-	fieldPersistent = -1
-	fieldRefused    = 0 // by NX, XX, GT or LT
-	fieldChanged    = 1
-	fieldDeleted    = 2
+	fieldMissing         = -2
+	fieldPersistent      = -1
+	fieldConditionNotMet = 0 // by NX, XX, GT or LT
+	fieldChanged         = 1
+	fieldDeleted         = 2
 )
 
 // maxFieldExpiry is the latest time at which a field can be told to expire.
@@ -40,14 +40,14 @@ const maxFieldExpiry = 1<<46 - 1
 
 // fieldReader looks up fields of the hash at a key. On a master, it deletes those that have expired, and the key with the last one.
 type fieldReader struct {
-	c       *command.Ctx
-	key     []byte
-	h       *store.Hash // nil if the key does not exist, or not any more
-	expired bool        // a field was deleted
+	c              *command.Ctx
+	key            []byte
+	h              *store.Hash // nil if the key does not exist, or not any more
+	deletedExpired bool        // a field was deleted
 }
 
-// readFields returns the reader for what lookup has found.
-func readFields(c *command.Ctx, key []byte, o *store.Object) fieldReader {
+// newFieldReader returns the reader for what lookup has found.
+func newFieldReader(c *command.Ctx, key []byte, o *store.Object) fieldReader {
 	if o == nil {
 		return fieldReader{c: c, key: key}
 	}
@@ -63,7 +63,7 @@ func (r *fieldReader) get(name []byte) (value []byte, ok bool) {
 		return r.h.Get(name)
 	}
 	if r.c.Keys.Expiry == store.ExpiryDelete {
-		r.expired = true
+		r.deletedExpired = true
 		if r.c.DB.DeleteExpired(r.key, name) {
 			r.h = nil
 		}
@@ -71,9 +71,9 @@ func (r *fieldReader) get(name []byte) (value []byte, ok bool) {
 	return nil, false
 }
 
-// expire deletes those of the fields that have expired. It must come before a reply of several values is begun: a client may be sent
+// deleteExpired deletes those of the fields that have expired. It must come before a reply of several values is begun: a client may be sent
 // messages about the deletion, and they can't go into the middle of a reply.
-func (r *fieldReader) expire(names [][]byte) {
+func (r *fieldReader) deleteExpired(names [][]byte) {
 	if r.h == nil || !r.c.Keys.Passed(r.h.Due()) {
 		return
 	}
@@ -93,9 +93,9 @@ func (r *fieldReader) reply(name []byte) bool {
 	return ok
 }
 
-// notify publishes the events for what get has deleted.
-func (r *fieldReader) notify() {
-	if r.expired {
+// notifyExpired publishes the events for what get has deleted.
+func (r *fieldReader) notifyExpired() {
+	if r.deletedExpired {
 		NotifyExpiredFields(r.c.Server, r.c.DB, string(r.key), r.h == nil)
 	}
 }
@@ -108,17 +108,17 @@ func NotifyExpiredFields(s command.Server, db *store.DB, key string, gone bool) 
 	}
 }
 
-// liveField is get and notify for a single field.
-func liveField(c *command.Ctx, key []byte, o *store.Object, name []byte) (value []byte, ok bool) {
-	r := readFields(c, key, o)
+// getUnexpiredField is get and notify for a single field.
+func getUnexpiredField(c *command.Ctx, key []byte, o *store.Object, name []byte) (value []byte, ok bool) {
+	r := newFieldReader(c, key, o)
 	value, ok = r.get(name)
-	r.notify()
+	r.notifyExpired()
 	return value, ok
 }
 
 // lookupLiveHash is lookup for the command's hash. On a master, it first deletes all fields that have expired.
 func lookupLiveHash(c *command.Ctx) (o *store.Object, ok bool) {
-	o, ok = lookup(c, c.Argv[1], store.KindHash)
+	o, ok = lookupRead(c, c.Argv[1], store.KindHash)
 	if o == nil || hashOf(o).Due() == 0 {
 		return o, ok
 	}
@@ -160,7 +160,7 @@ func fieldTimeArg(c *command.Ctx, i int, base, unit int64) (at int64, ok bool) {
 		c.Error(command.ErrFieldExpiry)
 		return 0, false
 	case n > (maxFieldExpiry-base)/unit:
-		return 0, badExpireTime(c)
+		return 0, replyBadExpireTime(c)
 	}
 	return max(base+n*unit, 1), true // 0 would mean never
 }
@@ -168,7 +168,7 @@ func fieldTimeArg(c *command.Ctx, i int, base, unit int64) (at int64, ok bool) {
 // hexpire implements HEXPIRE and its variants. Like Redis 7.4, it gives a new expiry even to a field that has expired but is still there.
 func hexpire(c *command.Ctx, base, unit int64) {
 	key := c.Argv[1]
-	o, ok := lookupEdit(c, key, store.KindHash)
+	o, ok := lookupWrite(c, key, store.KindHash)
 	if !ok {
 		return
 	}
@@ -224,7 +224,7 @@ func expireField(c *command.Ctx, o *store.Object, name []byte, at int64, cond fi
 	}
 	switch old := h.ExpireAt(name); {
 	case cond.nx && old != 0, cond.xx && old == 0, cond.gt && (old == 0 || at <= old), cond.lt && old != 0 && at >= old:
-		return fieldRefused
+		return fieldConditionNotMet
 	case alreadyExpired(c, at):
 		h.Delete(name)
 		return fieldDeleted
@@ -263,8 +263,8 @@ func propagateFieldExpiry(c *command.Ctx, at int64, names ...[]byte) {
 
 func formatInt(n int64) []byte { return strconv.AppendInt(nil, n, 10) }
 
-// expiryOf returns the expiry of a field, fieldPersistent, or fieldMissing. It deletes nothing. o may be nil.
-func expiryOf(c *command.Ctx, o *store.Object, name []byte) int64 {
+// fieldExpiryOf returns the expiry of a field, fieldPersistent, or fieldMissing. It deletes nothing. o may be nil.
+func fieldExpiryOf(c *command.Ctx, o *store.Object, name []byte) int64 {
 	if o == nil {
 		return fieldMissing
 	}
@@ -280,7 +280,7 @@ func expiryOf(c *command.Ctx, o *store.Object, name []byte) int64 {
 
 // httl implements HTTL and its variants. Unlike TTL, they round up.
 func httl(c *command.Ctx, base, unit int64) {
-	o, ok := lookup(c, c.Argv[1], store.KindHash)
+	o, ok := lookupRead(c, c.Argv[1], store.KindHash)
 	if !ok {
 		return
 	}
@@ -290,7 +290,7 @@ func httl(c *command.Ctx, base, unit int64) {
 	}
 	c.Array(len(names))
 	for _, name := range names {
-		switch at := expiryOf(c, o, name); {
+		switch at := fieldExpiryOf(c, o, name); {
 		case at < 0:
 			c.Int(at)
 		case at <= c.Now && hashOf(o).Encoding() != "hashtable": // in its last millisecond, although it can still be read
@@ -302,7 +302,7 @@ func httl(c *command.Ctx, base, unit int64) {
 }
 
 func hpersist(c *command.Ctx) {
-	o, ok := lookupEdit(c, c.Argv[1], store.KindHash)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindHash)
 	if !ok {
 		return
 	}
@@ -314,7 +314,7 @@ func hpersist(c *command.Ctx) {
 	skipped := false // a field that has expired
 	c.Array(len(names))
 	for _, name := range names {
-		if at := expiryOf(c, o, name); at < 0 {
+		if at := fieldExpiryOf(c, o, name); at < 0 {
 			skipped = skipped || o != nil && hashOf(o).ExpireAt(name) != 0
 			c.Int(at)
 			continue

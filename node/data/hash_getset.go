@@ -10,7 +10,7 @@ import (
 
 // fieldOptions are the arguments of HGETEX and HSETEX.
 type fieldOptions struct {
-	at               int64 // 0 without EX, PX, EXAT and PXAT
+	expireAt         int64 // 0 without EX, PX, EXAT and PXAT
 	persistOrKeepTTL bool  // PERSIST or KEEPTTL
 	fnx, fxx         bool
 	fields           [][]byte // for HSETEX, with their values
@@ -27,7 +27,7 @@ func parseFieldOptions(c *command.Ctx, sets bool) (opt fieldOptions, ok bool) {
 		if i+1 < len(c.Argv) {
 			word = c.Argv[i]
 		}
-		base, unit := timeOption(c, word)
+		base, unit := timeOptionBaseAndUnit(c, word)
 		condition := sets && (isWord(word, "fnx") || isWord(word, "fxx"))
 		switch {
 		case condition && (opt.fnx || opt.fxx):
@@ -38,22 +38,22 @@ func parseFieldOptions(c *command.Ctx, sets bool) (opt fieldOptions, ok bool) {
 		case unit == 0 && !isWord(word, untimed):
 			opt.fields, ok = fieldsArg(c, i, width, command.ErrFieldsCount)
 			return opt, ok
-		case opt.at != 0 || opt.persistOrKeepTTL:
+		case opt.expireAt != 0 || opt.persistOrKeepTTL:
 			c.Error(twice)
 			return opt, false
 		case unit == 0:
 			opt.persistOrKeepTTL = true
 		default:
 			i++
-			if opt.at, ok = fieldTimeArg(c, i, base, unit); !ok {
+			if opt.expireAt, ok = fieldTimeArg(c, i, base, unit); !ok {
 				return opt, false
 			}
 		}
 	}
 }
 
-// timeOption returns from when and in which unit the time after EX, PX, EXAT or PXAT counts. unit is 0 for other words.
-func timeOption(c *command.Ctx, word []byte) (base, unit int64) {
+// timeOptionBaseAndUnit returns from when and in which unit the time after EX, PX, EXAT or PXAT counts. unit is 0 for other words.
+func timeOptionBaseAndUnit(c *command.Ctx, word []byte) (base, unit int64) {
 	switch {
 	case isWord(word, "ex"):
 		return c.Now, 1000
@@ -67,12 +67,12 @@ func timeOption(c *command.Ctx, word []byte) (base, unit int64) {
 	return 0, 0
 }
 
-// replyAndChange replies with the values of fields, and calls change for each one that exists. It returns those for which change reports
+// replyAndUpdateFields replies with the values of fields, and calls change for each one that exists. It returns those for which change reports
 // true. The caller must delete the key if change has emptied the hash.
-func replyAndChange(c *command.Ctx, o *store.Object, names [][]byte, change func(name []byte) bool) (changed [][]byte) {
-	r := readFields(c, c.Argv[1], o)
-	r.expire(names)
-	r.notify()
+func replyAndUpdateFields(c *command.Ctx, o *store.Object, names [][]byte, change func(name []byte) bool) (changed [][]byte) {
+	r := newFieldReader(c, c.Argv[1], o)
+	r.deleteExpired(names)
+	r.notifyExpired()
 	c.Array(len(names))
 	for _, name := range names {
 		if r.reply(name) && change(name) {
@@ -83,7 +83,7 @@ func replyAndChange(c *command.Ctx, o *store.Object, names [][]byte, change func
 }
 
 func hgetdel(c *command.Ctx) {
-	o, ok := lookupEdit(c, c.Argv[1], store.KindHash)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindHash)
 	if !ok {
 		return
 	}
@@ -91,7 +91,7 @@ func hgetdel(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	deleted := replyAndChange(c, o, names, func(name []byte) bool { return hashOf(o).Delete(name) })
+	deleted := replyAndUpdateFields(c, o, names, func(name []byte) bool { return hashOf(o).Delete(name) })
 	if len(deleted) > 0 {
 		c.Propagate(append([][]byte{[]byte("HDEL"), c.Argv[1]}, deleted...)...)
 		afterRemoval(c, 'h', "hdel", c.Argv[1], hashOf(o), len(deleted))
@@ -99,7 +99,7 @@ func hgetdel(c *command.Ctx) {
 }
 
 func hgetex(c *command.Ctx) {
-	o, ok := lookupEdit(c, c.Argv[1], store.KindHash)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindHash)
 	if !ok {
 		return
 	}
@@ -107,9 +107,9 @@ func hgetex(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	changed := replyAndChange(c, o, opt.fields, func(name []byte) bool {
-		if opt.at != 0 {
-			return expireField(c, o, name, opt.at, fieldCondition{}) >= fieldChanged
+	changed := replyAndUpdateFields(c, o, opt.fields, func(name []byte) bool {
+		if opt.expireAt != 0 {
+			return expireField(c, o, name, opt.expireAt, fieldCondition{}) >= fieldChanged
 		}
 		return opt.persistOrKeepTTL && hashOf(o).Persist(name)
 	})
@@ -118,11 +118,11 @@ func hgetex(c *command.Ctx) {
 	case opt.persistOrKeepTTL:
 		c.Changed('h', "hpersist", c.Argv[1])
 		propagateFields(c, [][]byte{[]byte("HPERSIST"), c.Argv[1], []byte("FIELDS")}, changed)
-	case alreadyExpired(c, opt.at):
+	case alreadyExpired(c, opt.expireAt):
 		recordFieldsExpired(c, hashOf(o), changed)
 	default:
 		recordFieldExpiry(c, len(changed))
-		propagateFieldExpiry(c, opt.at, changed...)
+		propagateFieldExpiry(c, opt.expireAt, changed...)
 	}
 }
 
@@ -131,11 +131,11 @@ func hsetex(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	o, ok := lookupEdit(c, c.Argv[1], store.KindHash)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindHash)
 	if !ok {
 		return
 	}
-	r := readFields(c, c.Argv[1], o)
+	r := newFieldReader(c, c.Argv[1], o)
 	var names [][]byte
 	existing := 0
 	for pair := range slices.Chunk(opt.fields, 2) {
@@ -144,7 +144,7 @@ func hsetex(c *command.Ctx) {
 			existing++
 		}
 	}
-	r.notify()
+	r.notifyExpired()
 	if opt.fnx && existing > 0 || opt.fxx && existing < len(names) {
 		c.Int(0)
 		return
@@ -161,7 +161,7 @@ func hsetex(c *command.Ctx) {
 		}
 	}
 	commitHash(c, "hset", h, made)
-	if made && opt.at != 0 {
+	if made && opt.expireAt != 0 {
 		c.DB.Edit(c.Argv[1]) // the expiry changes its size
 	}
 	c.Dirty += len(names) - 1
@@ -172,13 +172,13 @@ func hsetex(c *command.Ctx) {
 // expireSetFields gives the fields that HSETEX has set their expiry, and propagates the command.
 func expireSetFields(c *command.Ctx, h *store.Hash, opt *fieldOptions, names [][]byte) {
 	switch {
-	case opt.at == 0:
-	case alreadyExpired(c, opt.at):
+	case opt.expireAt == 0:
+	case alreadyExpired(c, opt.expireAt):
 		recordFieldsExpired(c, h, slices.DeleteFunc(names, func(name []byte) bool { return !h.Delete(name) }))
 		return
 	default:
 		for _, name := range names {
-			h.SetExpire(name, opt.at)
+			h.SetExpire(name, opt.expireAt)
 		}
 		recordFieldExpiry(c, 1)
 	}
@@ -186,13 +186,13 @@ func expireSetFields(c *command.Ctx, h *store.Hash, opt *fieldOptions, names [][
 	case c.Unheard:
 	case !c.Speaks.Writes(version.Redis80):
 		c.Propagate(append([][]byte{[]byte("HSET"), c.Argv[1]}, opt.fields...)...)
-		if opt.at != 0 {
-			propagateFieldExpiry(c, opt.at, names...)
+		if opt.expireAt != 0 {
+			propagateFieldExpiry(c, opt.expireAt, names...)
 		} else if opt.persistOrKeepTTL {
 			propagateKeptExpiry(c, h, names...)
 		}
-	case opt.at != 0:
-		head := [][]byte{[]byte("HSETEX"), c.Argv[1], []byte("PXAT"), formatInt(opt.at), []byte("FIELDS"), formatInt(int64(len(names)))}
+	case opt.expireAt != 0:
+		head := [][]byte{[]byte("HSETEX"), c.Argv[1], []byte("PXAT"), formatInt(opt.expireAt), []byte("FIELDS"), formatInt(int64(len(names)))}
 		c.Propagate(append(head, opt.fields...)...)
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"redislab/node/store"
 )
 
-// hashType returns the type as which a hash is written. Before version 12, none of its fields may expire.
-func hashType(h *store.Hash, format int) rdb.Type {
+// hashRDBType returns the type as which a hash is written. Before version 12, none of its fields may expire.
+func hashRDBType(h *store.Hash, format int) rdb.Type {
 	switch encoding := h.Encoding(); {
 	case encoding == "listpackex" && format >= rdb.Version12:
 		return rdb.TypeHashListpackExpiry
@@ -22,7 +22,7 @@ func hashType(h *store.Hash, format int) rdb.Type {
 }
 
 func appendHash(dst []byte, s *rdb.Serializer, format int, h *store.Hash) []byte {
-	switch hashType(h, format) {
+	switch hashRDBType(h, format) {
 	case rdb.TypeHashListpackExpiry:
 		return rdb.AppendHashListpackExpiry(dst, s, h.Due(), rdbFields(h))
 	case rdb.TypeHashExpiry:
@@ -43,8 +43,8 @@ func rdbFields(h *store.Hash) iter.Seq[rdb.Field] {
 	}
 }
 
-// hashFrom builds a hash. It keeps fields that have expired, as Redis does: a master deletes them soon, and tells its replicas.
-func hashFrom(v *rdb.Value, lim *store.Limits) (*store.Hash, error) {
+// hashFromRDB builds a hash. It keeps fields that have expired, as Redis does: a master deletes them soon, and tells its replicas.
+func hashFromRDB(v *rdb.Value, lim *store.Limits) (*store.Hash, error) {
 	h := store.NewHash()
 	h.Expect(lim, v.Elems)
 	for i := 0; i+1 < len(v.Elems); i += 2 {

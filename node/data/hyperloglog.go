@@ -30,9 +30,9 @@ func isHLL(c *command.Ctx, o *store.Object) bool {
 	return true
 }
 
-// editHLL returns the sketch at a key for editing. It creates one if there is none.
-func editHLL(c *command.Ctx, key []byte) (buf *store.Buf, made, ok bool) {
-	o, ok := lookupEdit(c, key, store.KindString)
+// hllForWrite returns the sketch at a key for editing. It creates one if there is none.
+func hllForWrite(c *command.Ctx, key []byte) (buf *store.Buf, made, ok bool) {
+	o, ok := lookupWrite(c, key, store.KindString)
 	if !ok || !isHLL(c, o) {
 		return nil, false, false
 	}
@@ -42,15 +42,15 @@ func editHLL(c *command.Ctx, key []byte) (buf *store.Buf, made, ok bool) {
 	return o.Buf(), false, true
 }
 
-func sparseLimit(c *command.Ctx) int { return int(c.Server.ConfigInt("hll-sparse-max-bytes")) }
+func hllSparseMaxBytes(c *command.Ctx) int { return int(c.Server.ConfigInt("hll-sparse-max-bytes")) }
 
 func pfadd(c *command.Ctx) {
 	key := c.Argv[1]
-	buf, made, ok := editHLL(c, key)
+	buf, made, ok := hllForWrite(c, key)
 	if !ok {
 		return
 	}
-	updated, limit := 0, sparseLimit(c)
+	updated, limit := 0, hllSparseMaxBytes(c)
 	if made {
 		updated++
 	}
@@ -68,7 +68,7 @@ func pfadd(c *command.Ctx) {
 		c.Int(0)
 		return
 	}
-	hll.Touch(buf.B)
+	hll.InvalidateCount(buf.B)
 	c.Changed('$', "pfadd", key)
 	c.Dirty += updated - 1
 	c.Int(1)
@@ -82,7 +82,7 @@ func pfcount(c *command.Ctx) {
 		}
 		return
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindString)
+	o, ok := lookupRead(c, c.Argv[1], store.KindString)
 	if !ok || !isHLL(c, o) {
 		return
 	}
@@ -94,14 +94,14 @@ func pfcount(c *command.Ctx) {
 		o = c.DB.Edit(c.Argv[1])
 		o.Buf() // Redis copies a short string that came from a file, even if it does not change it
 	}
-	n, good := hll.Cached(o.Bytes())
+	n, good := hll.CachedCount(o.Bytes())
 	if !good {
 		var err error
 		if n, err = hll.Count(o.Bytes()); err != nil {
 			c.Error(errCorruptHLL)
 			return
 		}
-		hll.Keep(c.DB.Edit(c.Argv[1]).Buf().B, n)
+		hll.SetCachedCount(c.DB.Edit(c.Argv[1]).Buf().B, n)
 		c.DB.Modified(c.Argv[1])
 		c.Dirty++
 	}
@@ -112,14 +112,14 @@ func pfcount(c *command.Ctx) {
 func mergeHLLs(c *command.Ctx, keys [][]byte) (u *hll.Union, sparse, ok bool) {
 	u, sparse = new(hll.Union), true
 	for _, key := range keys {
-		o, ok := lookup(c, key, store.KindString)
+		o, ok := lookupRead(c, key, store.KindString)
 		if !ok || !isHLL(c, o) {
 			return nil, false, false
 		}
 		if o == nil {
 			continue
 		}
-		sparse = sparse && hll.Sparse(o.Bytes())
+		sparse = sparse && hll.IsSparse(o.Bytes())
 		if u.Merge(o.Bytes()) != nil {
 			c.Error(errCorruptHLL)
 			return nil, false, false
@@ -133,12 +133,12 @@ func pfmerge(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	buf, _, _ := editHLL(c, c.Argv[1])
+	buf, _, _ := hllForWrite(c, c.Argv[1])
 	out, err := buf.B, error(nil)
 	if !sparse {
-		out, err = hll.Dense(out)
+		out, err = hll.ToDense(out)
 	}
-	limit := sparseLimit(c)
+	limit := hllSparseMaxBytes(c)
 	for i := 0; i < len(u) && err == nil; i++ {
 		if u[i] > 0 {
 			out, _, err = hll.UpdateRegister(out, i, u[i], limit)
@@ -148,14 +148,14 @@ func pfmerge(c *command.Ctx) {
 		c.Error(errCorruptHLL)
 		return
 	}
-	hll.Touch(out)
+	hll.InvalidateCount(out)
 	buf.B = out
 	c.Changed('$', "pfadd", c.Argv[1])
 	c.OK()
 }
 
 func pfdebug(c *command.Ctx) {
-	o, ok := lookupEdit(c, c.Argv[2], store.KindString)
+	o, ok := lookupWrite(c, c.Argv[2], store.KindString)
 	switch {
 	case !ok:
 		return
@@ -169,15 +169,15 @@ func pfdebug(c *command.Ctx) {
 	switch {
 	case isWord(sub, "getreg"):
 		pfdebugRegisters(c, o)
-	case isWord(sub, "encoding") && hll.Sparse(sketch):
+	case isWord(sub, "encoding") && hll.IsSparse(sketch):
 		c.Simple("sparse")
 	case isWord(sub, "encoding"):
 		c.Simple("dense")
-	case isWord(sub, "decode") && hll.Sparse(sketch):
-		c.BulkString(hll.Runs(sketch))
+	case isWord(sub, "decode") && hll.IsSparse(sketch):
+		c.BulkString(hll.DescribeRuns(sketch))
 	case isWord(sub, "decode"):
 		c.Error(errNotSparse)
-	case isWord(sub, "todense") && !hll.Sparse(sketch):
+	case isWord(sub, "todense") && !hll.IsSparse(sketch):
 		c.Int(0)
 	case isWord(sub, "todense"):
 		if makeDense(c, o) {
@@ -189,7 +189,7 @@ func pfdebug(c *command.Ctx) {
 }
 
 func pfdebugRegisters(c *command.Ctx, o *store.Object) {
-	if hll.Sparse(o.Bytes()) && !makeDense(c, o) {
+	if hll.IsSparse(o.Bytes()) && !makeDense(c, o) {
 		return
 	}
 	var u hll.Union
@@ -201,7 +201,7 @@ func pfdebugRegisters(c *command.Ctx, o *store.Object) {
 }
 
 func makeDense(c *command.Ctx, o *store.Object) bool {
-	out, err := hll.Dense(o.Bytes())
+	out, err := hll.ToDense(o.Bytes())
 	if err != nil {
 		c.Error(errCorruptHLL)
 		return false

@@ -11,7 +11,7 @@ import (
 
 func keyHandlers() map[string]command.Handler {
 	return map[string]command.Handler{
-		"del": del, "unlink": del, "exists": exists, "type": typeOf, "touch": touch,
+		"del": del, "unlink": del, "exists": exists, "type": typeCommand, "touch": touch,
 		"keys": keys, "randomkey": randomkey, "scan": scan,
 		"rename": rename, "renamenx": renamenx, "move": moveKey, "copy": copyKey,
 		"dbsize": dbsize,
@@ -45,7 +45,7 @@ func countExisting(c *command.Ctx, find func([]byte) *store.Object) {
 	c.Int(int64(n))
 }
 
-func typeOf(c *command.Ctx) {
+func typeCommand(c *command.Ctx) {
 	if o := c.DB.Look(c.Argv[1]); o != nil {
 		c.Simple(o.Kind().String())
 		return

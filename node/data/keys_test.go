@@ -484,8 +484,8 @@ func TestScanComplete(t *testing.T) {
 	seen := map[string]bool{}
 	cursor := "0"
 	for {
-		_, parts := elements([]byte(p.run("SCAN " + cursor + " MATCH key:* COUNT 7 TYPE string")))
-		_, keys := elements([]byte(parts[1]))
+		_, parts := splitAggregate([]byte(p.run("SCAN " + cursor + " MATCH key:* COUNT 7 TYPE string")))
+		_, keys := splitAggregate([]byte(parts[1]))
 		for _, k := range keys {
 			seen[strings.Split(k, "\r\n")[1]] = true
 		}
@@ -504,7 +504,7 @@ func TestScanComplete(t *testing.T) {
 func TestKeysPatternOrder(t *testing.T) {
 	p := newPeer(t, 2)
 	p.run("MSET b 1 a 2 c 3")
-	_, keys := elements([]byte(p.run("KEYS *")))
+	_, keys := splitAggregate([]byte(p.run("KEYS *")))
 	slices.Sort(keys)
 	if got := strings.Join(keys, ""); got != "$1\r\na\r\n$1\r\nb\r\n$1\r\nc\r\n" {
 		t.Fatalf("got %q, want %q", got, "$1\r\na\r\n$1\r\nb\r\n$1\r\nc\r\n")

@@ -10,18 +10,18 @@ import (
 type listEnd int
 
 const (
-	head listEnd = iota
-	tail
+	listHead listEnd = iota
+	listTail
 )
 
 func listHandlers() map[string]command.Handler {
 	return map[string]command.Handler{
-		"lpush":      func(c *command.Ctx) { push(c, head, false) },
-		"rpush":      func(c *command.Ctx) { push(c, tail, false) },
-		"lpushx":     func(c *command.Ctx) { push(c, head, true) },
-		"rpushx":     func(c *command.Ctx) { push(c, tail, true) },
-		"lpop":       func(c *command.Ctx) { listPop(c, head) },
-		"rpop":       func(c *command.Ctx) { listPop(c, tail) },
+		"lpush":      func(c *command.Ctx) { push(c, listHead, false) },
+		"rpush":      func(c *command.Ctx) { push(c, listTail, false) },
+		"lpushx":     func(c *command.Ctx) { push(c, listHead, true) },
+		"rpushx":     func(c *command.Ctx) { push(c, listTail, true) },
+		"lpop":       func(c *command.Ctx) { listPop(c, listHead) },
+		"rpop":       func(c *command.Ctx) { listPop(c, listTail) },
 		"llen":       llen,
 		"lindex":     lindex,
 		"lset":       lset,
@@ -33,8 +33,8 @@ func listHandlers() map[string]command.Handler {
 		"lmove":      lmove,
 		"rpoplpush":  rpoplpush,
 		"lmpop":      lmpop,
-		"blpop":      func(c *command.Ctx) { blockingPop(c, head) },
-		"brpop":      func(c *command.Ctx) { blockingPop(c, tail) },
+		"blpop":      func(c *command.Ctx) { blockingPop(c, listHead) },
+		"brpop":      func(c *command.Ctx) { blockingPop(c, listTail) },
 		"blmove":     blmove,
 		"brpoplpush": brpoplpush,
 		"blmpop":     blmpop,
@@ -61,7 +61,7 @@ func (e listEnd) pushEvent() string { return [...]string{"lpush", "rpush"}[e] }
 func (e listEnd) popEvent() string  { return [...]string{"lpop", "rpop"}[e] }
 
 func pushTo(l *store.List, e listEnd, b []byte) {
-	if e == head {
+	if e == listHead {
 		l.PushFront(b)
 		return
 	}
@@ -69,7 +69,7 @@ func pushTo(l *store.List, e listEnd, b []byte) {
 }
 
 func popFrom(l *store.List, e listEnd, fn func(b []byte)) {
-	if e == head {
+	if e == listHead {
 		l.PopFront(fn)
 		return
 	}
@@ -78,7 +78,7 @@ func popFrom(l *store.List, e listEnd, fn func(b []byte)) {
 
 func push(c *command.Ctx, e listEnd, mustExist bool) {
 	key := c.Argv[1]
-	o, ok := lookupEdit(c, key, store.KindList)
+	o, ok := lookupWrite(c, key, store.KindList)
 	if !ok {
 		return
 	}
@@ -108,7 +108,7 @@ func push(c *command.Ctx, e listEnd, mustExist bool) {
 func listPop(c *command.Ctx, e listEnd) {
 	count, counted := int64(1), len(c.Argv) == 3
 	if len(c.Argv) > 3 {
-		arityError(c)
+		replyArityError(c)
 		return
 	}
 	if counted {
@@ -117,7 +117,7 @@ func listPop(c *command.Ctx, e listEnd) {
 			return
 		}
 	}
-	o, ok := lookupEdit(c, c.Argv[1], store.KindList)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindList)
 	switch {
 	case !ok:
 	case o == nil && counted:
@@ -125,7 +125,7 @@ func listPop(c *command.Ctx, e listEnd) {
 	case o == nil:
 		c.Null()
 	case counted:
-		popCount(c, c.Argv[1], listOf(o), e, count)
+		popAndReply(c, c.Argv[1], listOf(o), e, count)
 	default:
 		l := listOf(o)
 		popFrom(l, e, c.Bulk)
@@ -133,8 +133,8 @@ func listPop(c *command.Ctx, e listEnd) {
 	}
 }
 
-// popCount pops up to count elements, replies with them as an array and returns how many there were.
-func popCount(c *command.Ctx, key []byte, l *store.List, e listEnd, count int64) int {
+// popAndReply pops up to count elements, replies with them as an array and returns how many there were.
+func popAndReply(c *command.Ctx, key []byte, l *store.List, e listEnd, count int64) int {
 	n := int(min(count, int64(l.Len())))
 	c.Array(n)
 	if n == 0 {
@@ -148,7 +148,7 @@ func popCount(c *command.Ctx, key []byte, l *store.List, e listEnd, count int64)
 }
 
 func llen(c *command.Ctx) {
-	o, ok := lookup(c, c.Argv[1], store.KindList)
+	o, ok := lookupRead(c, c.Argv[1], store.KindList)
 	if ok {
 		c.Int(int64(collectionLen(o)))
 	}
@@ -163,7 +163,7 @@ func collectionLen(o *store.Object) int {
 }
 
 func lindex(c *command.Ctx) {
-	o, ok := lookup(c, c.Argv[1], store.KindList)
+	o, ok := lookupRead(c, c.Argv[1], store.KindList)
 	if !ok {
 		return
 	}
@@ -192,7 +192,7 @@ func listIndex(i int64, l *store.List) (int64, bool) {
 }
 
 func lset(c *command.Ctx) {
-	o, ok := lookupEdit(c, c.Argv[1], store.KindList)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindList)
 	if !ok {
 		return
 	}
@@ -225,11 +225,11 @@ func lrange(c *command.Ctx) {
 	if !ok2 {
 		return
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindList)
+	o, ok := lookupRead(c, c.Argv[1], store.KindList)
 	if !ok {
 		return
 	}
-	from, to, ok := rankRange(start, stop, collectionLen(o))
+	from, to, ok := normalizeRankRange(start, stop, collectionLen(o))
 	if !ok {
 		replyEmptyArray(c)
 		return
@@ -249,7 +249,7 @@ func ltrim(c *command.Ctx) {
 	if !ok2 {
 		return
 	}
-	o, ok := lookupEdit(c, c.Argv[1], store.KindList)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindList)
 	if !ok {
 		return
 	}
@@ -259,7 +259,7 @@ func ltrim(c *command.Ctx) {
 	}
 	l := listOf(o)
 	before := l.Len()
-	from, to, _ := rankRange(start, stop, before)
+	from, to, _ := normalizeRankRange(start, stop, before)
 	l.Trim(from, to)
 	// The event is sent even if nothing was removed, but then the command is not propagated.
 	afterListRemoval(c, "ltrim", c.Argv[1], l, before-l.Len())
@@ -271,7 +271,7 @@ func lrem(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	o, ok := lookupEdit(c, c.Argv[1], store.KindList)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindList)
 	if !ok {
 		return
 	}

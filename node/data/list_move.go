@@ -9,37 +9,37 @@ import (
 	"redislab/node/store"
 )
 
-// endArg reads LEFT or RIGHT.
-func endArg(c *command.Ctx, i int) (e listEnd, ok bool) {
+// listEndArg reads LEFT or RIGHT.
+func listEndArg(c *command.Ctx, i int) (e listEnd, ok bool) {
 	switch {
 	case isWord(c.Argv[i], "left"):
-		return head, true
+		return listHead, true
 	case isWord(c.Argv[i], "right"):
-		return tail, true
+		return listTail, true
 	}
 	c.Error(command.ErrSyntax)
-	return head, false
+	return listHead, false
 }
 
-// endsArg reads the end to take from and the end to put to.
-func endsArg(c *command.Ctx, i int) (from, to listEnd, ok bool) {
-	if from, ok = endArg(c, i); !ok {
+// listEndsArg reads the end to take from and the end to put to.
+func listEndsArg(c *command.Ctx, i int) (from, to listEnd, ok bool) {
+	if from, ok = listEndArg(c, i); !ok {
 		return from, to, false
 	}
-	to, ok = endArg(c, i+1)
+	to, ok = listEndArg(c, i+1)
 	return from, to, ok
 }
 
 func lmove(c *command.Ctx) {
-	if from, to, ok := endsArg(c, 3); ok {
+	if from, to, ok := listEndsArg(c, 3); ok {
 		moveOrNull(c, from, to)
 	}
 }
 
-func rpoplpush(c *command.Ctx) { moveOrNull(c, tail, head) }
+func rpoplpush(c *command.Ctx) { moveOrNull(c, listTail, listHead) }
 
 func moveOrNull(c *command.Ctx, from, to listEnd) {
-	o, ok := lookupEdit(c, c.Argv[1], store.KindList)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindList)
 	if !ok {
 		return
 	}
@@ -47,14 +47,14 @@ func moveOrNull(c *command.Ctx, from, to listEnd) {
 		c.Null()
 		return
 	}
-	move(c, listOf(o), from, to)
+	moveListElement(c, listOf(o), from, to)
 }
 
-// move moves an element from the list at argument 1 to the list at argument 2 and replies with it. It reports whether it did.
-func move(c *command.Ctx, src *store.List, from, to listEnd) bool {
+// moveListElement moves an element from the list at argument 1 to the list at argument 2 and replies with it. It reports whether it did.
+func moveListElement(c *command.Ctx, src *store.List, from, to listEnd) bool {
 	dst := src
 	if !bytes.Equal(c.Argv[1], c.Argv[2]) {
-		o, ok := lookupEdit(c, c.Argv[2], store.KindList)
+		o, ok := lookupWrite(c, c.Argv[2], store.KindList)
 		if !ok {
 			return false
 		}
@@ -88,9 +88,9 @@ func move(c *command.Ctx, src *store.List, from, to listEnd) bool {
 
 // mpopArgs holds the arguments that LMPOP, ZMPOP and their blocking forms have in common: numkeys key … WHERE [COUNT n].
 type mpopArgs struct {
-	keys  [][]byte
-	last  bool // RIGHT or MAX
-	count int64
+	keys    [][]byte
+	fromEnd bool // RIGHT or MAX
+	count   int64
 }
 
 // parseMpop reads the arguments from numkeys on; first and last are the words for the two ends.
@@ -108,7 +108,7 @@ func parseMpop(c *command.Ctx, i int, first, last string) (m mpopArgs, ok bool) 
 	switch {
 	case isWord(rest[0], first):
 	case isWord(rest[0], last):
-		m.last = true
+		m.fromEnd = true
 	default:
 		c.Error(command.ErrSyntax)
 		return m, false
@@ -145,12 +145,12 @@ func lmpop(c *command.Ctx) {
 
 // replyPopWithKey replies with the key and the popped elements. It propagates a plain pop with the number of elements that were popped.
 func replyPopWithKey(c *command.Ctx, key []byte, l *store.List, m mpopArgs) {
-	e, name := head, "LPOP"
-	if m.last {
-		e, name = tail, "RPOP"
+	e, name := listHead, "LPOP"
+	if m.fromEnd {
+		e, name = listTail, "RPOP"
 	}
 	c.Array(2)
 	c.Bulk(key)
-	n := popCount(c, key, l, e, m.count)
+	n := popAndReply(c, key, l, e, m.count)
 	c.PropagateStrings(name, string(key), strconv.Itoa(n))
 }

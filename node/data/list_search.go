@@ -14,7 +14,7 @@ func linsert(c *command.Ctx) {
 		c.Error(command.ErrSyntax)
 		return
 	}
-	o, ok := lookupEdit(c, c.Argv[1], store.KindList)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindList)
 	if !ok {
 		return
 	}
@@ -86,7 +86,7 @@ func lpos(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindList)
+	o, ok := lookupRead(c, c.Argv[1], store.KindList)
 	if !ok {
 		return
 	}

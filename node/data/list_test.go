@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// numbered is prefix followed by n numbered words.
-func numbered(prefix, format string, n int) string {
+// numberedWords is prefix followed by n numbered words.
+func numberedWords(prefix, format string, n int) string {
 	var b strings.Builder
 	b.WriteString(prefix)
 	for i := range n {
@@ -287,7 +287,7 @@ func TestListChunks(t *testing.T) {
 	long := strings.Repeat("x", 5000)
 	compare(t, []script{
 		{"chunks", []string{
-			numbered("RPUSH l", "element:%d", 2000),
+			numberedWords("RPUSH l", "element:%d", 2000),
 			`LLEN l`,
 			`LINDEX l 1000`,
 			`LRANGE l 500 520`,
@@ -309,8 +309,8 @@ func TestListChunks(t *testing.T) {
 		}},
 		{"chunks of three", []string{
 			`config> list-max-listpack-size 3`,
-			numbered("RPUSH l", "%d", 20),
-			numbered("LPUSH l", "%d", 20),
+			numberedWords("RPUSH l", "%d", 20),
+			numberedWords("LPUSH l", "%d", 20),
 			`LRANGE l 0 -1`,
 			`LINSERT l before 7 x`,
 			`LINSERT l after 7 y`,
@@ -353,9 +353,9 @@ func TestListNodes(t *testing.T) {
 	compare(t, []script{
 		{"by size", []string{
 			`config> rdbcompression no`,
-			numbered("RPUSH l", "element:%d", 3000),
+			numberedWords("RPUSH l", "element:%d", 3000),
 			`DUMP l`,
-			numbered("LPUSH l", "%d", 3000),
+			numberedWords("LPUSH l", "%d", 3000),
 			`DUMP l`,
 			`RPUSH l ` + big,
 			`RPUSH l a`,
@@ -369,8 +369,8 @@ func TestListNodes(t *testing.T) {
 			`DUMP l`,
 		}},
 		{"by count", []string{`config> rdbcompression no`,
-			`config> list-max-listpack-size 5`, numbered("RPUSH l", "element:%d", 33), numbered("LPUSH l", "-%d", 33), `DUMP l`,
+			`config> list-max-listpack-size 5`, numberedWords("RPUSH l", "element:%d", 33), numberedWords("LPUSH l", "-%d", 33), `DUMP l`,
 		}},
-		{"small", []string{`config> rdbcompression no`, `config> list-max-listpack-size -1`, numbered("RPUSH l", "element:%d", 3000), `DUMP l`}},
+		{"small", []string{`config> rdbcompression no`, `config> list-max-listpack-size -1`, numberedWords("RPUSH l", "element:%d", 3000), `DUMP l`}},
 	})
 }

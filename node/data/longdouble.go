@@ -22,7 +22,7 @@ func newLongDouble() *big.Float { return new(big.Float).SetPrec(longDoubleBits) 
 // parseLongDouble reads a number as strtold does for Redis: all of the text, no blanks,
 // no NaN, nothing that is too big or too small.
 func parseLongDouble(s string) (f *big.Float, ok bool) {
-	decimal, hex := longDoubleSyntax(s)
+	decimal, hex := isLongDoubleSyntax(s)
 	switch {
 	case decimal:
 		f, ok = parseDecimal(s)
@@ -42,8 +42,8 @@ func parseLongDouble(s string) (f *big.Float, ok bool) {
 	return f, true
 }
 
-// longDoubleSyntax reports whether s is written as a decimal or as a hexadecimal number.
-func longDoubleSyntax(s string) (decimal, hex bool) {
+// isLongDoubleSyntax reports whether s is written as a decimal or as a hexadecimal number.
+func isLongDoubleSyntax(s string) (decimal, hex bool) {
 	const limit = 5 * 1024 // MAX_LONG_DOUBLE_CHARS
 	if len(s) == 0 || len(s) >= limit {
 		return false, false

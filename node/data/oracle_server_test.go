@@ -21,18 +21,18 @@ import (
 // RESP3, one that receives its replication stream, one that receives its keyspace events.
 // It is nil where there is no redis-server: then what prepares it does nothing.
 type oracle struct {
-	conns  map[int]*link
-	proto  int
-	feed   *link
-	events *link
-	marks  int
-	feedDB int
-	base   int               // changes before the script
-	was    map[string]string // directives before the script
+	conns           map[int]*respConn
+	proto           int
+	replicaConn     *respConn
+	eventConn       *respConn
+	markCount       int
+	feedDB          int
+	initialDirty    int               // changes before the script
+	savedDirectives map[string]string // directives before the script
 }
 
-// link is one connection; it is read reply by reply.
-type link struct {
+// respConn is one connection; it is read reply by reply.
+type respConn struct {
 	conn net.Conn
 	buf  []byte
 }
@@ -44,20 +44,20 @@ func startOracle(t *testing.T, v version.Version) *oracle {
 		return nil
 	}
 	addr := launch(t, path)
-	o := &oracle{was: map[string]string{}, conns: map[int]*link{2: dial(t, addr), 3: dial(t, addr)}, proto: 2}
+	o := &oracle{savedDirectives: map[string]string{}, conns: map[int]*respConn{2: dial(t, addr), 3: dial(t, addr)}, proto: 2}
 	o.conns[3].send(t, "HELLO", "3")
-	o.conns[3].reply(t)
+	o.conns[3].readReply(t)
 	for _, argv := range [][]string{
 		{"DEBUG", "SET-ACTIVE-EXPIRE", "0"},
 		{"CONFIG", "SET", "notify-keyspace-events", "KEA"},
 	} {
-		o.must(t, argv...)
+		o.mustDo(t, argv...)
 	}
-	o.feed = dial(t, addr)
-	o.feed.sync(t)
-	o.events = dial(t, addr)
-	o.events.send(t, "PSUBSCRIBE", "__keyevent@*__:*")
-	o.events.reply(t)
+	o.replicaConn = dial(t, addr)
+	o.replicaConn.syncAsReplica(t)
+	o.eventConn = dial(t, addr)
+	o.eventConn.send(t, "PSUBSCRIBE", "__keyevent@*__:*")
+	o.eventConn.readReply(t)
 	return o
 }
 
@@ -96,25 +96,25 @@ func launch(t *testing.T, path string) string {
 	return ""
 }
 
-func dial(t *testing.T, addr string) *link {
+func dial(t *testing.T, addr string) *respConn {
 	t.Helper()
 	c, err := net.DialTimeout("tcp", addr, testTimeout)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.Close() })
-	return &link{conn: c}
+	return &respConn{conn: c}
 }
 
-func (l *link) send(t *testing.T, argv ...string) {
+func (l *respConn) send(t *testing.T, argv ...string) {
 	t.Helper()
 	if _, err := l.conn.Write(resp.AppendCommand(nil, argv...)); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// reply reads exactly one reply.
-func (l *link) reply(t *testing.T) []byte {
+// readReply reads exactly one reply.
+func (l *respConn) readReply(t *testing.T) []byte {
 	t.Helper()
 	for {
 		if n := replyLen(l.buf); n > 0 {
@@ -122,11 +122,11 @@ func (l *link) reply(t *testing.T) []byte {
 			l.buf = l.buf[n:]
 			return r
 		}
-		l.more(t)
+		l.readMore(t)
 	}
 }
 
-func (l *link) more(t *testing.T) {
+func (l *respConn) readMore(t *testing.T) {
 	t.Helper()
 	_ = l.conn.SetReadDeadline(time.Now().Add(testTimeout))
 	chunk := make([]byte, 64<<10)
@@ -137,8 +137,8 @@ func (l *link) more(t *testing.T) {
 	l.buf = append(l.buf, chunk[:n]...)
 }
 
-// sync becomes a replica of the old kind and passes over the RDB file.
-func (l *link) sync(t *testing.T) {
+// syncAsReplica becomes a replica of the old kind and passes over the RDB file.
+func (l *respConn) syncAsReplica(t *testing.T) {
 	t.Helper()
 	l.send(t, "SYNC")
 	for {
@@ -150,7 +150,7 @@ func (l *link) sync(t *testing.T) {
 				return
 			}
 		}
-		l.more(t)
+		l.readMore(t)
 	}
 }
 
@@ -161,70 +161,70 @@ func (o *oracle) reset(t *testing.T, proto int) {
 		return
 	}
 	o.proto = proto
-	o.must(t, "SELECT", "0")
-	o.must(t, "FLUSHALL")
+	o.mustDo(t, "SELECT", "0")
+	o.mustDo(t, "FLUSHALL")
 	o.drain(t)
-	o.base = 0
-	o.base = o.dirty(t)
+	o.initialDirty = 0
+	o.initialDirty = o.dirtyCount(t)
 }
 
-// dirty is the number of changes since reset.
-func (o *oracle) dirty(t *testing.T) int {
+// dirtyCount is the number of changes since reset.
+func (o *oracle) dirtyCount(t *testing.T) int {
 	t.Helper()
 	const field = "rdb_changes_since_last_save:"
-	_, info, _ := strings.Cut(string(o.must(t, "INFO", "persistence")), field)
+	_, info, _ := strings.Cut(string(o.mustDo(t, "INFO", "persistence")), field)
 	info, _, _ = strings.Cut(info, "\r\n")
 	n, err := strconv.Atoi(info)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return n - o.base
+	return n - o.initialDirty
 }
 
-func (o *oracle) must(t *testing.T, argv ...string) []byte {
+func (o *oracle) mustDo(t *testing.T, argv ...string) []byte {
 	t.Helper()
 	l := o.conns[o.proto]
 	l.send(t, argv...)
-	r := l.reply(t)
+	r := l.readReply(t)
 	if r[0] == '-' {
 		t.Fatalf("redis-server: %q: %s", argv, r)
 	}
 	return r
 }
 
-// set changes a directive until undo.
-func (o *oracle) set(t *testing.T, name, value string) {
+// setDirective changes a directive until undo.
+func (o *oracle) setDirective(t *testing.T, name, value string) {
 	t.Helper()
 	if o == nil {
 		return
 	}
-	if _, seen := o.was[name]; !seen {
-		o.was[name] = o.config(t, name)
+	if _, seen := o.savedDirectives[name]; !seen {
+		o.savedDirectives[name] = o.config(t, name)
 	}
-	o.must(t, "CONFIG", "SET", name, value)
+	o.mustDo(t, "CONFIG", "SET", name, value)
 }
 
-func (o *oracle) undo(t *testing.T) {
+func (o *oracle) restoreDirectives(t *testing.T) {
 	t.Helper()
 	if o == nil {
 		return
 	}
-	for name, value := range o.was {
-		o.must(t, "CONFIG", "SET", name, value)
+	for name, value := range o.savedDirectives {
+		o.mustDo(t, "CONFIG", "SET", name, value)
 	}
-	clear(o.was)
+	clear(o.savedDirectives)
 }
 
 func (o *oracle) sleep(t *testing.T, ms int) {
 	t.Helper()
 	if o != nil {
-		o.must(t, "DEBUG", "SLEEP", fmt.Sprintf("%g", float64(ms)/1000))
+		o.mustDo(t, "DEBUG", "SLEEP", fmt.Sprintf("%g", float64(ms)/1000))
 	}
 }
 
 func (o *oracle) config(t *testing.T, name string) string {
 	t.Helper()
-	_, elems := elements(o.must(t, "CONFIG", "GET", name))
+	_, elems := splitAggregate(o.mustDo(t, "CONFIG", "GET", name))
 	if len(elems) != 2 {
 		t.Fatalf("no directive %q", name)
 	}
@@ -236,21 +236,21 @@ func (o *oracle) config(t *testing.T, name string) string {
 func (o *oracle) do(t *testing.T, argv [][]byte, transaction bool) []byte {
 	t.Helper()
 	if transaction {
-		return []byte(o.together(t, [][][]byte{argv})[0])
+		return []byte(o.doInTransaction(t, [][][]byte{argv})[0])
 	}
 	l := o.conns[o.proto]
 	l.send(t, words(argv)...)
-	return l.reply(t)
+	return l.readReply(t)
 }
 
-// together sends commands as one transaction and returns their replies.
-func (o *oracle) together(t *testing.T, commands [][][]byte) []string {
+// doInTransaction sends commands as one transaction and returns their replies.
+func (o *oracle) doInTransaction(t *testing.T, commands [][][]byte) []string {
 	t.Helper()
-	o.must(t, "MULTI")
+	o.mustDo(t, "MULTI")
 	for _, argv := range commands {
-		o.must(t, words(argv)...)
+		o.mustDo(t, words(argv)...)
 	}
-	_, replies := elements(o.must(t, "EXEC"))
+	_, replies := splitAggregate(o.mustDo(t, "EXEC"))
 	return replies
 }
 
@@ -268,12 +268,12 @@ func (o *oracle) drain(t *testing.T) (commands, events []string) {
 	if o == nil {
 		return nil, nil
 	}
-	o.marks++
-	mark := fmt.Sprintf("oracle:mark:%d", o.marks)
-	o.must(t, "SET", mark, "x")
-	o.must(t, "DEL", mark)
+	o.markCount++
+	mark := fmt.Sprintf("oracle:mark:%d", o.markCount)
+	o.mustDo(t, "SET", mark, "x")
+	o.mustDo(t, "DEL", mark)
 	for {
-		words := texts(o.feed.reply(t))
+		words := arrayStrings(o.replicaConn.readReply(t))
 		switch name := strings.ToUpper(words[0]); {
 		case name == "SELECT":
 			o.feedDB, _ = strconv.Atoi(words[1])
@@ -289,7 +289,7 @@ func (o *oracle) drain(t *testing.T) (commands, events []string) {
 func (o *oracle) drainEvents(t *testing.T, mark string) (events []string) {
 	t.Helper()
 	for {
-		words := texts(o.events.reply(t)) // pmessage, pattern, channel, key
+		words := arrayStrings(o.eventConn.readReply(t)) // pmessage, pattern, channel, key
 		db, event, _ := strings.Cut(strings.TrimPrefix(words[2], "__keyevent@"), "__:")
 		switch {
 		case words[3] == mark && event == "del":
@@ -300,9 +300,9 @@ func (o *oracle) drainEvents(t *testing.T, mark string) (events []string) {
 	}
 }
 
-// texts are the bulk strings of an array.
-func texts(reply []byte) (words []string) {
-	_, elems := elements(reply)
+// arrayStrings are the bulk strings of an array.
+func arrayStrings(reply []byte) (words []string) {
+	_, elems := splitAggregate(reply)
 	for _, e := range elems {
 		e = e[strings.Index(e, "\r\n")+2:]
 		words = append(words, strings.TrimSuffix(e, "\r\n"))

@@ -76,9 +76,9 @@ func compareWith(t *testing.T, v version.Version, recorded bool, scripts []scrip
 		}
 		for proto := 2; proto <= 3; proto++ {
 			t.Run(fmt.Sprintf("%s%s/resp%d", s.name, suffix, proto), func(t *testing.T) {
-				c := comparison{t: t, real: real, ours: newPeerOf(t, v, proto), words: strings.Join(s.steps, "\n"), began: time.Now().UnixMilli()}
+				c := comparison{t: t, real: real, ours: newPeerOf(t, v, proto), words: strings.Join(s.steps, "\n"), startedAtMs: time.Now().UnixMilli()}
 				if !live {
-					c.said = openRecording(t, v)
+					c.recording = openRecording(t, v)
 				}
 				c.run(s)
 			})
@@ -90,18 +90,18 @@ func compareWith(t *testing.T, v version.Version, recorded bool, scripts []scrip
 func openRecording(t *testing.T, v version.Version) *recording.Recording {
 	r, began := recording.OpenOf(t, v), time.Now().UnixMilli()
 	r.Same = func(question, a, b string) bool {
-		return strings.HasPrefix(question, "near> ") && (near(a, b, began) || far(a) && far(b)) || sameButTimes(a, b, began)
+		return strings.HasPrefix(question, "near> ") && (timesAreClose(a, b, began) || isDistantTime(a) && isDistantTime(b)) || sameButTimes(a, b, began)
 	}
 	return r
 }
 
 type comparison struct {
-	t     *testing.T
-	real  *oracle
-	ours  *peer
-	said  *recording.Recording // by the real server
-	words string               // of the script
-	began int64                // in milliseconds
+	t           *testing.T
+	real        *oracle
+	ours        *peer
+	recording   *recording.Recording // by the real server
+	words       string               // of the script
+	startedAtMs int64                // in milliseconds
 }
 
 func (c comparison) run(s script) {
@@ -126,28 +126,28 @@ func (c comparison) run(s script) {
 		switch mode {
 		case "config":
 			name, value := string(argv[0]), string(bytes.Join(argv[1:], nil))
-			c.real.set(c.t, name, value)
-			c.ours.set(name, value)
+			c.real.setDirective(c.t, name, value)
+			c.ours.setDirective(name, value)
 		case "sleep":
 			ms, _ := strconv.Atoi(line)
 			c.real.sleep(c.t, ms)
-			c.ours.ahead += int64(ms)
+			c.ours.clockOffsetMs += int64(ms)
 		default:
 			c.step(i, mode, step, argv)
 		}
 	}
-	c.real.undo(c.t)
+	c.real.restoreDirectives(c.t)
 	if streams {
-		c.streams()
+		c.compareSideEffects()
 	}
 }
 
 func (c comparison) step(i int, mode, step string, argv [][]byte) {
 	if mode == "moment" {
-		c.moment(i, step, argv)
+		c.compareAtomically(i, step, argv)
 		return
 	}
-	want := c.said.Answer(step, func() string { return normal(mode, c.real.do(c.t, argv, mode == "nb")) })
+	want := c.recording.Answer(step, func() string { return normalizeReply(mode, c.real.do(c.t, argv, mode == "nb")) })
 	reply := c.ours.do(argv)
 	if c.ours.blocked != nil {
 		c.t.Fatalf("step %d: %s: blocked", i, step)
@@ -155,14 +155,14 @@ func (c comparison) step(i int, mode, step string, argv [][]byte) {
 	if rest := len(reply) - replyLen(reply); rest != 0 {
 		c.t.Fatalf("step %d: %s: not exactly one reply: %q", i, step, reply)
 	}
-	if got := normal(mode, reply); !recording.Equal(want, got) && !(mode == "near" && (near(got, want, c.began) || c.real == nil && far(got) && far(want))) {
+	if got := normalizeReply(mode, reply); !recording.Equal(want, got) && !(mode == "near" && (timesAreClose(got, want, c.startedAtMs) || c.real == nil && isDistantTime(got) && isDistantTime(want))) {
 		c.t.Errorf("step %d: %s\n got %q\nwant %q", i, step, got, want)
 	}
 }
 
-// moment compares the replies to commands between which no time passes. What a command says about time depends on how long ago
+// compareAtomically compares the replies to commands between which no time passes. What a command says about time depends on how long ago
 // the one before it was, and a busy machine can make that seconds.
-func (c comparison) moment(i int, step string, words [][]byte) {
+func (c comparison) compareAtomically(i int, step string, words [][]byte) {
 	var commands [][][]byte
 	for len(words) > 0 {
 		end := slices.IndexFunc(words, func(w []byte) bool { return string(w) == "/" })
@@ -172,7 +172,7 @@ func (c comparison) moment(i int, step string, words [][]byte) {
 		commands = append(commands, words[:end])
 		words = words[min(end+1, len(words)):]
 	}
-	want := c.said.Answer(step, func() string { return strings.Join(c.real.together(c.t, commands), "") })
+	want := c.recording.Answer(step, func() string { return strings.Join(c.real.doInTransaction(c.t, commands), "") })
 	now, clock := c.ours.now(), c.ours.now
 	c.ours.now = func() int64 { return now }
 	defer func() { c.ours.now = clock }()
@@ -185,29 +185,29 @@ func (c comparison) moment(i int, step string, words [][]byte) {
 	}
 }
 
-// streams compares what the script changed, propagated and published.
-func (c comparison) streams() {
-	dirty := c.said.Answer("changes", func() string { return strconv.Itoa(c.real.dirty(c.t)) })
+// compareSideEffects compares what the script changed, propagated and published.
+func (c comparison) compareSideEffects() {
+	dirty := c.recording.Answer("changes", func() string { return strconv.Itoa(c.real.dirtyCount(c.t)) })
 	if got := strconv.Itoa(c.ours.dirty); got != dirty {
 		c.t.Errorf("changes: got %s want %s", got, dirty)
 	}
 	commands, events := c.real.drain(c.t)
-	c.equal("propagated", c.sinceBegan(c.ours.propagated), c.said.List("propagated", func() []string { return c.sinceBegan(commands) }))
-	c.equal("events", c.ours.events, c.said.List("events", func() []string { return events }))
+	c.checkEqual("propagated", c.relativeTimes(c.ours.propagated), c.recording.List("propagated", func() []string { return c.relativeTimes(commands) }))
+	c.checkEqual("events", c.ours.events, c.recording.List("events", func() []string { return events }))
 	c.checkClasses()
 }
 
-// times are in seconds or milliseconds, not before this year.
-var times = regexp.MustCompile(`\b[1-9]\d{9,10}(\d{3})?\b`)
+// unixTimePattern are in seconds or milliseconds, not before this year.
+var unixTimePattern = regexp.MustCompile(`\b[1-9]\d{9,10}(\d{3})?\b`)
 
-// sinceBegan replaces times by what they are after the beginning, so that they are alike in every run. Those that the
+// relativeTimes replaces times by what they are after the beginning, so that they are alike in every run. Those that the
 // script names are left alone. XCLAIM says some that are a little before it.
-func (c comparison) sinceBegan(texts []string) []string {
+func (c comparison) relativeTimes(texts []string) []string {
 	var out []string
 	for _, text := range texts {
-		out = append(out, times.ReplaceAllStringFunc(text, func(word string) string {
+		out = append(out, unixTimePattern.ReplaceAllStringFunc(text, func(word string) string {
 			at, _ := strconv.ParseInt(word, 10, 64)
-			began, recent := c.began, int64(10_000)
+			began, recent := c.startedAtMs, int64(10_000)
 			if len(word) < 13 {
 				began, recent = began/1000, recent/1000
 			}
@@ -220,10 +220,10 @@ func (c comparison) sinceBegan(texts []string) []string {
 	return out
 }
 
-func (c comparison) equal(what string, got, want []string) {
+func (c comparison) checkEqual(what string, got, want []string) {
 	c.t.Helper()
 	at := 0
-	for at < min(len(got), len(want)) && (recording.Equal(want[at], got[at]) || sameButTimes(got[at], want[at], c.began)) {
+	for at < min(len(got), len(want)) && (recording.Equal(want[at], got[at]) || sameButTimes(got[at], want[at], c.startedAtMs)) {
 		at++
 	}
 	if at < len(got) || at < len(want) {
@@ -235,27 +235,27 @@ func (c comparison) equal(what string, got, want []string) {
 // sameButTimes compares two propagated commands word for word; times may differ a little.
 func sameButTimes(a, b string, began int64) bool {
 	return slices.EqualFunc(strings.Split(a, "|"), strings.Split(b, "|"), func(p, q string) bool {
-		return p == q || strings.HasPrefix(p, "now") && near(p, q, began)
+		return p == q || strings.HasPrefix(p, "now") && timesAreClose(p, q, began)
 	})
 }
 
-// near reports whether two times differ by less than two seconds more than the script has taken since it began.
-func near(a, b string, began int64) bool {
+// timesAreClose reports whether two times differ by less than two seconds more than the script has taken since it began.
+func timesAreClose(a, b string, began int64) bool {
 	x, err1 := strconv.ParseInt(strings.Trim(strings.TrimSuffix(a, "-0"), "now:\r\n"), 10, 64) // -0 ends the ID of an entry
 	y, err2 := strconv.ParseInt(strings.Trim(strings.TrimSuffix(b, "-0"), "now:\r\n"), 10, 64)
 	most := 2000 + time.Now().UnixMilli() - began
 	return err1 == nil && err2 == nil && x-y < most && y-x < most
 }
 
-// far reports whether an integer is a time, or how long it is until one that a script names: those change from day to day.
-func far(reply string) bool { return len(reply) >= len(":1000000000\r\n") }
+// isDistantTime reports whether an integer is a time, or how long it is until one that a script names: those change from day to day.
+func isDistantTime(reply string) bool { return len(reply) >= len(":1000000000\r\n") }
 
 // checkClasses looks at what the real server's messages do not tell: the class letter.
 func (c comparison) checkClasses() {
 	for i, e := range c.ours.events {
 		name := strings.Fields(e)[1]
-		if want, ok := eventClasses()[name]; ok && !strings.Contains(want, c.ours.classes[i]) {
-			c.t.Errorf("event %s has class %q, want one of %q", name, c.ours.classes[i], want)
+		if want, ok := eventClasses()[name]; ok && !strings.Contains(want, c.ours.eventClasses[i]) {
+			c.t.Errorf("event %s has class %q, want one of %q", name, c.ours.eventClasses[i], want)
 		}
 	}
 }
@@ -282,17 +282,17 @@ func eventClasses() map[string]string {
 	return out
 }
 
-// ages are milliseconds since 2001 at least, what XPENDING tells behind an entry's consumer, and what XINFO calls idle or inactive.
-var ages = regexp.MustCompile(`(\*4\r\n\$\d+\r\n\d+-\d+\r\n\$\d+\r\n[^\r]*\r\n|(?:idle|inactive)\r\n):\d+|():\d{13}`)
+// agePattern are milliseconds since 2001 at least, what XPENDING tells behind an entry's consumer, and what XINFO calls idle or inactive.
+var agePattern = regexp.MustCompile(`(\*4\r\n\$\d+\r\n\d+-\d+\r\n\$\d+\r\n[^\r]*\r\n|(?:idle|inactive)\r\n):\d+|():\d{13}`)
 
-// normal makes replies comparable under a step's mode.
-func normal(mode string, reply []byte) string {
+// normalizeReply makes replies comparable under a step's mode.
+func normalizeReply(mode string, reply []byte) string {
 	size := 1
 	switch mode {
 	case "any":
 		return string(reply[:1])
 	case "ages":
-		return ages.ReplaceAllString(string(reply), "$1:age")
+		return agePattern.ReplaceAllString(string(reply), "$1:age")
 	case "pairs":
 		size = 2
 	case "sort":
@@ -302,7 +302,7 @@ func normal(mode string, reply []byte) string {
 	if strings.IndexByte("*~%>", reply[0]) < 0 {
 		return string(reply)
 	}
-	head, elems := elements(reply)
+	head, elems := splitAggregate(reply)
 	if reply[0] == '%' {
 		size = 2
 	}
@@ -314,8 +314,8 @@ func normal(mode string, reply []byte) string {
 	return head + strings.Join(groups, "")
 }
 
-// elements splits an aggregate reply into its header line and its elements.
-func elements(reply []byte) (head string, elems []string) {
+// splitAggregate splits an aggregate reply into its header line and its elements.
+func splitAggregate(reply []byte) (head string, elems []string) {
 	end := strings.Index(string(reply), "\r\n") + 2
 	for rest := reply[end:]; len(rest) > 0; {
 		n := replyLen(rest)

@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-// templates are commands whose words in angle brackets are replaced by one of many: good ones
+// commandTemplates are commands whose words in angle brackets are replaced by one of many: good ones
 // mostly, bad ones now and then.
-func templates() []string {
+func commandTemplates() []string {
 	return strings.Split(`GET <k>|SET <k> <v>|SET <k> <v> <so>|SET <k> <v> <so> <so>|SET <k> <v> <so> <so> <so>|SETNX <k> <v>|SETEX <k> <t> <v>
 PSETEX <k> <t> <v>|GETSET <k> <v>|GETDEL <k>|GETEX <k> <so>|GETEX <k> <so> <so>|GETEX <k>|MGET <k> <k>|MSET <k> <v> <k> <v>|MSETNX <k> <v> <k> <v>
 APPEND <k> <v>|STRLEN <k>|SETRANGE <k> <i> <v>|GETRANGE <k> <i> <i>|INCR <k>|DECR <k>|INCRBY <k> <n>|DECRBY <k> <n>|INCRBYFLOAT <k> <f>
@@ -21,7 +21,7 @@ EXPIRE <k> <t>|EXPIRE <k> <t> <eo>|PEXPIRE <k> <t> <eo> <eo>|EXPIREAT <k> <t>|PE
 SORT <k>|SORT <k> <ro> STORE <k>|SORT <k> <ro>|SORT <k> <ro> <ro>|DUMP <k>|sort> KEYS <p>|DBSIZE|SELECT <sd>|RPUSH <k> <f> <n>|LRANGE <k> 0 -1|SADD i<k> <n>|ZADD z<k> <b> <f>|SORT z<k> <ro>|HSET h<k> f <f>`, "|")
 }
 
-func choices(of string) []string {
+func placeholderChoices(of string) []string {
 	return map[string][]string{
 		"k": {"a", "b", "c"}, "sd": {"0", "0", "1"}, "db": {"0", "0", "1", "1", "16", "x"}, "b": {"0", "1", "2"}, "p": {"*", "[ab]", "?*", "a"},
 		"v":  {"12", "-7", "abc", `""`, "3.5", `"\x00\xff"`, "9223372036854775807", "hello", "012", "xyzzyxabcabcxyzzy"},
@@ -45,7 +45,7 @@ func randomStep(r *rand.Rand, from []string) string {
 			return step
 		}
 		name, after, _ := strings.Cut(rest, ">")
-		w := choices(name)
+		w := placeholderChoices(name)
 		step = before + w[r.IntN(len(w))] + after
 	}
 }
@@ -53,7 +53,7 @@ func randomStep(r *rand.Rand, from []string) string {
 // TestRandomScripts throws random commands at both sides.
 func TestRandomScripts(t *testing.T) {
 	var from []string
-	for _, s := range templates() {
+	for _, s := range commandTemplates() {
 		from = append(from, strings.Split(s, "\n")...)
 	}
 	var scripts []script

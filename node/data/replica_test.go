@@ -7,8 +7,8 @@ import (
 	"redislab/node/store"
 )
 
-// fixed returns a peer whose clock stands at a known time.
-func fixed(t *testing.T) *peer {
+// fixedClockPeer returns a peer whose clock stands at a known time.
+func fixedClockPeer(t *testing.T) *peer {
 	p := newPeer(t, 2)
 	p.now = func() int64 { return 1_000_000 }
 	return p
@@ -24,7 +24,7 @@ func (p *peer) expect(line, reply string) {
 // TestExpiryOnReplica: a replica never deletes by itself. Its clients do not see what has
 // expired; commands from the master do, and set expiries in the past without deleting.
 func TestExpiryOnReplica(t *testing.T) {
-	p := fixed(t)
+	p := fixedClockPeer(t)
 	p.run("SET gone v PXAT 999999")
 	p.ks.Expiry = store.ExpiryHide
 	p.expect("GET gone", "$-1\r\n")
@@ -47,8 +47,8 @@ func TestExpiryOnReplica(t *testing.T) {
 
 // TestMasterCommandsBypassChecks: the limits for clients do not hold for what the master sends.
 func TestMasterCommandsBypassChecks(t *testing.T) {
-	p := fixed(t)
-	p.set("proto-max-bulk-len", "100")
+	p := fixedClockPeer(t)
+	p.setDirective("proto-max-bulk-len", "100")
 	p.expect("SETRANGE k 100 x", "-ERR string exceeds maximum allowed size (proto-max-bulk-len)\r\n")
 	p.expect("SETBIT k 800 1", "-ERR bit offset is not an integer or out of range\r\n")
 	p.fromMaster = true
@@ -57,8 +57,8 @@ func TestMasterCommandsBypassChecks(t *testing.T) {
 }
 
 func TestRefusedInCluster(t *testing.T) {
-	p := fixed(t)
-	p.set("cluster-enabled", "yes")
+	p := fixedClockPeer(t)
+	p.setDirective("cluster-enabled", "yes")
 	p.run("SET k v")
 	p.expect("MOVE k 1", "-ERR MOVE is not allowed in cluster mode\r\n")
 	p.expect("COPY k j DB 1", "-ERR Copying to another database is not allowed in cluster mode\r\n")
@@ -80,7 +80,7 @@ func TestExactTimes(t *testing.T) {
 		{"EXPIREAT k 1001", "PEXPIREAT|k|1001000"},
 		{"PEXPIREAT k 1000001", "PEXPIREAT|k|1000001"},
 	}
-	p := fixed(t)
+	p := fixedClockPeer(t)
 	for _, r := range rows {
 		p.propagated = nil
 		p.run(r.line)

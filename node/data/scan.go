@@ -22,12 +22,12 @@ const (
 
 // scanOptions are the options of SCAN, SSCAN, HSCAN and ZSCAN.
 type scanOptions struct {
-	count    int
-	pattern  string // "" takes everything
-	typeName string // of SCAN's TYPE
-	hasType  bool   // TYPE was given
-	match    bool
-	noValues bool // NOVALUES or NOSCORES
+	count      int
+	pattern    string // "" takes everything
+	typeName   string // of SCAN's TYPE
+	hasType    bool   // TYPE was given
+	hasPattern bool
+	noValues   bool // NOVALUES or NOSCORES
 }
 
 // parseScan reads the options from argument i on. Only SCAN itself (keys) has TYPE. ok is false if parseScan has replied with an
@@ -49,7 +49,7 @@ func parseScan(c *command.Ctx, i int, keys bool) (opt scanOptions, ok bool) {
 			opt.count = int(min(n, math.MaxInt32))
 		case more && isWord(a, "match"):
 			opt.pattern = string(c.Argv[i+1])
-			opt.match = opt.pattern != "*"
+			opt.hasPattern = opt.pattern != "*"
 		case more && keys && isWord(a, "type"):
 			opt.hasType = true
 			if opt.typeName, ok = typeArg(c, i+1); !ok {
@@ -78,13 +78,13 @@ func typeArg(c *command.Ctx, i int) (kind string, ok bool) {
 
 // matches reports whether an element passes MATCH.
 func (o *scanOptions) matches(element string) bool {
-	return !o.match || glob.Match(o.pattern, element, false)
+	return !o.hasPattern || glob.Match(o.pattern, element, false)
 }
 
 // cursorArg reads a cursor like strtoul: a sign is allowed, and "" is 0.
 func cursorArg(c *command.Ctx, i int) (cursor uint64, ok bool) {
 	s, _, _ := strings.Cut(string(c.Argv[i]), "\x00")
-	if n, ok := store.ParseInt([]byte(s)); (s == "" || ok && n < 0) && strictSince(c, unsignedCursorsSince) {
+	if n, ok := store.ParseInt([]byte(s)); (s == "" || ok && n < 0) && isStrictSince(c, unsignedCursorsSince) {
 		c.Error(command.ErrCursor)
 		return 0, false
 	}

@@ -20,11 +20,11 @@ func setHandlers() map[string]command.Handler {
 		"srandmember": srandmember,
 		"sinter":      sinter,
 		"sintercard":  sintercard,
-		"sinterstore": func(c *command.Ctx) { setStore(c, "sinterstore", intersection) },
-		"sunion":      func(c *command.Ctx) { setReply(c, union) },
-		"sunionstore": func(c *command.Ctx) { setStore(c, "sunionstore", union) },
-		"sdiff":       func(c *command.Ctx) { setReply(c, difference) },
-		"sdiffstore":  func(c *command.Ctx) { setStore(c, "sdiffstore", difference) },
+		"sinterstore": func(c *command.Ctx) { setOperationStoreHandler(c, "sinterstore", intersection) },
+		"sunion":      func(c *command.Ctx) { setOperationHandler(c, union) },
+		"sunionstore": func(c *command.Ctx) { setOperationStoreHandler(c, "sunionstore", union) },
+		"sdiff":       func(c *command.Ctx) { setOperationHandler(c, difference) },
+		"sdiffstore":  func(c *command.Ctx) { setOperationStoreHandler(c, "sdiffstore", difference) },
 		"sscan":       sscan,
 	}
 }
@@ -33,7 +33,7 @@ func setHandlers() map[string]command.Handler {
 func setOf(o *store.Object) *store.Set { return o.Value().(*store.Set) }
 
 func sadd(c *command.Ctx) {
-	o, ok := lookupEdit(c, c.Argv[1], store.KindSet)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindSet)
 	if !ok {
 		return
 	}
@@ -61,7 +61,7 @@ func sadd(c *command.Ctx) {
 }
 
 func srem(c *command.Ctx) {
-	o, ok := lookupEdit(c, c.Argv[1], store.KindSet)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindSet)
 	if !ok {
 		return
 	}
@@ -132,19 +132,19 @@ func replyZeroOrOne(c *command.Ctx, is bool) {
 }
 
 func scard(c *command.Ctx) {
-	if o, ok := lookup(c, c.Argv[1], store.KindSet); ok {
+	if o, ok := lookupRead(c, c.Argv[1], store.KindSet); ok {
 		c.Int(int64(collectionLen(o)))
 	}
 }
 
 func sismember(c *command.Ctx) {
-	if o, ok := lookup(c, c.Argv[1], store.KindSet); ok {
+	if o, ok := lookupRead(c, c.Argv[1], store.KindSet); ok {
 		replyZeroOrOne(c, o != nil && setOf(o).Has(c.Argv[2]))
 	}
 }
 
 func smismember(c *command.Ctx) {
-	o, ok := lookup(c, c.Argv[1], store.KindSet)
+	o, ok := lookupRead(c, c.Argv[1], store.KindSet)
 	if !ok {
 		return
 	}
@@ -155,7 +155,7 @@ func smismember(c *command.Ctx) {
 }
 
 func smembers(c *command.Ctx) {
-	o, ok := lookup(c, c.Argv[1], store.KindSet)
+	o, ok := lookupRead(c, c.Argv[1], store.KindSet)
 	if !ok {
 		return
 	}

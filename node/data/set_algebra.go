@@ -7,11 +7,11 @@ import (
 	"redislab/node/store"
 )
 
-// readSets returns the sets at some keys, nil for keys that do not exist.
-func readSets(c *command.Ctx, keys [][]byte) (sets []*store.Set, ok bool) {
+// lookupSets returns the sets at some keys, nil for keys that do not exist.
+func lookupSets(c *command.Ctx, keys [][]byte) (sets []*store.Set, ok bool) {
 	sets = make([]*store.Set, len(keys))
 	for i, key := range keys {
-		o, ok := lookup(c, key, store.KindSet)
+		o, ok := lookupRead(c, key, store.KindSet)
 		if !ok {
 			return nil, false
 		}
@@ -25,8 +25,8 @@ func readSets(c *command.Ctx, keys [][]byte) (sets []*store.Set, ok bool) {
 // setOperation computes a set from sets; lim decides on the encoding of the result.
 type setOperation func(lim *store.Limits, sets []*store.Set) *store.Set
 
-func setReply(c *command.Ctx, compute setOperation) {
-	sets, ok := readSets(c, c.Argv[1:])
+func setOperationHandler(c *command.Ctx, compute setOperation) {
+	sets, ok := lookupSets(c, c.Argv[1:])
 	if !ok {
 		return
 	}
@@ -37,16 +37,16 @@ func setReply(c *command.Ctx, compute setOperation) {
 	}
 }
 
-func setStore(c *command.Ctx, event string, compute setOperation) {
-	if sets, ok := readSets(c, c.Argv[2:]); ok {
+func setOperationStoreHandler(c *command.Ctx, event string, compute setOperation) {
+	if sets, ok := lookupSets(c, c.Argv[2:]); ok {
 		storeResult(c, c.Argv[1], compute(&c.Keys.Limits, sets), 's', event)
 	}
 }
 
 func smallerSet(a, b *store.Set) int { return a.Len() - b.Len() }
 
-// eachCommon visits the members that all sets have until fn returns false.
-func eachCommon(sets []*store.Set, fn func(m []byte) bool) {
+// eachCommonMember visits the members that all sets have until fn returns false.
+func eachCommonMember(sets []*store.Set, fn func(m []byte) bool) {
 	if slices.Contains(sets, nil) {
 		return
 	}
@@ -67,7 +67,7 @@ func intersection(lim *store.Limits, sets []*store.Set) *store.Set {
 		return store.NewSet()
 	}
 	result := store.NewSetFrom(lim, slices.MinFunc(sets, smallerSet))
-	eachCommon(sets, func(m []byte) bool {
+	eachCommonMember(sets, func(m []byte) bool {
 		result.Add(lim, m)
 		return true
 	})
@@ -76,12 +76,12 @@ func intersection(lim *store.Limits, sets []*store.Set) *store.Set {
 }
 
 func sinter(c *command.Ctx) {
-	sets, ok := readSets(c, c.Argv[1:])
+	sets, ok := lookupSets(c, c.Argv[1:])
 	if !ok {
 		return
 	}
 	mark, n := c.Defer(), 0
-	eachCommon(sets, func(m []byte) bool {
+	eachCommonMember(sets, func(m []byte) bool {
 		c.Bulk(m)
 		n++
 		return true
@@ -94,12 +94,12 @@ func sintercard(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	sets, ok := readSets(c, keys)
+	sets, ok := lookupSets(c, keys)
 	if !ok {
 		return
 	}
 	n := int64(0)
-	eachCommon(sets, func([]byte) bool {
+	eachCommonMember(sets, func([]byte) bool {
 		n++
 		return n != limit
 	})
@@ -149,7 +149,7 @@ func difference(lim *store.Limits, sets []*store.Set) *store.Set {
 		return result
 	}
 	others := slices.DeleteFunc(slices.Clone(sets[1:]), func(s *store.Set) bool { return s == nil })
-	if lim.Speaks.Behaves(store.PackedSets) && diffByRemoval(first, others) {
+	if lim.Speaks.Behaves(store.PackedSets) && shouldDiffByRemoval(first, others) {
 		result = union(lim, sets[:1])
 		for _, s := range others {
 			for m := range s.All() {
@@ -167,9 +167,9 @@ func difference(lim *store.Limits, sets []*store.Set) *store.Set {
 	return result
 }
 
-// diffByRemoval reports whether Redis copies the first set of a difference and removes the others' members from the copy. The
+// shouldDiffByRemoval reports whether Redis copies the first set of a difference and removes the others' members from the copy. The
 // result then has the encoding and the order of that copy.
-func diffByRemoval(first *store.Set, others []*store.Set) bool {
+func shouldDiffByRemoval(first *store.Set, others []*store.Set) bool {
 	members := first.Len()
 	for _, s := range others {
 		members += s.Len()

@@ -14,8 +14,8 @@ const (
 	popBatchSize     = 1024
 	// unlinkedPopsSince is the release since which the SPOP of a whole set follows lazyfree-lazy-server-del.
 	unlinkedPopsSince = version.Redis72
-	// If SPOP takes rebuildRatio times as many members as it leaves, Redis moves the rest to a new set.
-	rebuildRatio = 5
+	// If SPOP takes spopRebuildRatio times as many members as it leaves, Redis moves the rest to a new set.
+	spopRebuildRatio = 5
 )
 
 func spop(c *command.Ctx) {
@@ -27,7 +27,7 @@ func spop(c *command.Ctx) {
 		spopCount(c)
 		return
 	}
-	o, ok := lookupEdit(c, c.Argv[1], store.KindSet)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindSet)
 	if !ok {
 		return
 	}
@@ -48,7 +48,7 @@ func spopCount(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	o, ok := lookupEdit(c, c.Argv[1], store.KindSet)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindSet)
 	if !ok {
 		return
 	}
@@ -79,7 +79,7 @@ func spopCount(c *command.Ctx) {
 			srem = srem[:2]
 		}
 	})
-	if s.Len()*rebuildRatio <= n && c.Speaks.Behaves(store.PackedSets) {
+	if s.Len()*spopRebuildRatio <= n && c.Speaks.Behaves(store.PackedSets) {
 		s.Rebuild(&c.Keys.Limits)
 	}
 	c.Changed('s', "spop", c.Argv[1])
@@ -97,7 +97,7 @@ func popMembers(c *command.Ctx, s *store.Set, n int, fn func(m []byte)) {
 	}
 	picked := newSampler(c.Keys.Rand, s.Len(), int64(n))
 	for m := range s.Clone().(*store.Set).All() {
-		if picked.next() {
+		if picked.pickNext() {
 			s.Remove(m)
 			fn(m)
 		}
@@ -135,7 +135,7 @@ func srandmember(c *command.Ctx) {
 		srandmemberCount(c)
 		return
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindSet)
+	o, ok := lookupRead(c, c.Argv[1], store.KindSet)
 	if !ok {
 		return
 	}
@@ -152,7 +152,7 @@ func srandmemberCount(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindSet)
+	o, ok := lookupRead(c, c.Argv[1], store.KindSet)
 	if !ok {
 		return
 	}
@@ -164,7 +164,7 @@ func srandmemberCount(c *command.Ctx) {
 	var tmp [20]byte
 	if count < 0 {
 		c.Array(int(-count))
-		repeat(-count, func() { c.Bulk(s.Random(c.Keys.Rand, tmp[:])) })
+		callNTimes(-count, func() { c.Bulk(s.Random(c.Keys.Rand, tmp[:])) })
 		return
 	}
 	if count < int64(s.Len()/sparseSampleRatio) && s.Encoding() != "listpack" {
@@ -177,9 +177,9 @@ func srandmemberCount(c *command.Ctx) {
 		return
 	}
 	picked := newSampler(c.Keys.Rand, s.Len(), count)
-	c.Array(picked.count)
+	c.Array(picked.sampleSize)
 	for m := range s.All() {
-		if picked.next() {
+		if picked.pickNext() {
 			c.Bulk(m)
 		}
 	}

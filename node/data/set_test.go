@@ -54,7 +54,7 @@ func TestSets(t *testing.T) {
 			`OBJECT ENCODING u`,
 			`SADD v ""`,
 			`OBJECT ENCODING v`,
-			numbered("SADD w", "%d", 512),
+			numberedWords("SADD w", "%d", 512),
 			`OBJECT ENCODING w`,
 			`SADD w 511`,
 			`OBJECT ENCODING w`,
@@ -268,7 +268,7 @@ func TestSets(t *testing.T) {
 			`SSCAN s x`,
 			`SSCAN s 0 COUNT 0`,
 			`SSCAN s 0 x`,
-			numbered("SADD u", "m%d", 300),
+			numberedWords("SADD u", "m%d", 300),
 			`any> SSCAN u 0`,
 			`SSCAN u 0 COUNT 1000000 MATCH m299`,
 		}},
@@ -300,7 +300,7 @@ func TestSets(t *testing.T) {
 func TestSetPopReplicates(t *testing.T) {
 	for _, size := range []int{10, 600} {
 		p := newPeer(t, 2)
-		p.run(numbered("SADD s", "%d", size))
+		p.run(numberedWords("SADD s", "%d", size))
 		p.propagated = nil
 		p.run("SPOP s 4")
 		p.run("SPOP s")

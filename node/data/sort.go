@@ -15,8 +15,8 @@ import (
 
 func sortHandlers() map[string]command.Handler {
 	return map[string]command.Handler{
-		"sort":    func(c *command.Ctx) { sortKey(c, false) },
-		"sort_ro": func(c *command.Ctx) { sortKey(c, true) },
+		"sort":    func(c *command.Ctx) { sortCommand(c, false) },
+		"sort_ro": func(c *command.Ctx) { sortCommand(c, true) },
 	}
 }
 
@@ -24,10 +24,10 @@ func sortHandlers() map[string]command.Handler {
 type sortOptions struct {
 	desc, alpha  bool
 	keepOrder    bool // BY a constant: the order is the value's own
-	by           string
+	byPattern    string
 	start, count int64
-	get          []string
-	store        []byte // nil if the elements are the reply
+	getPatterns  []string
+	storeKey     []byte // nil if the elements are the reply
 }
 
 // sortItem is an element together with what it is compared by.
@@ -37,7 +37,7 @@ type sortItem struct {
 	weight *store.Object // with ALPHA and BY, nil if there is none
 }
 
-func sortKey(c *command.Ctx, readOnly bool) {
+func sortCommand(c *command.Ctx, readOnly bool) {
 	opt, ok := parseSort(c, readOnly)
 	if !ok {
 		return
@@ -56,10 +56,10 @@ func sortKey(c *command.Ctx, readOnly bool) {
 		z.Grow() // even if nothing is stored: Redis sorts from the large encoding, and the value keeps that
 	}
 	// A set's order may differ on a replica, so a result that is stored, or that a script gets, must be sorted.
-	if opt.keepOrder && (opt.store != nil || c.Scripted) && o != nil && o.Kind() == store.KindSet {
-		opt.keepOrder, opt.alpha, opt.by = false, true, ""
+	if opt.keepOrder && (opt.storeKey != nil || c.Scripted) && o != nil && o.Kind() == store.KindSet {
+		opt.keepOrder, opt.alpha, opt.byPattern = false, true, ""
 	}
-	items := sortItems(v, opt)
+	items := collectSortItems(v, opt)
 	if !opt.keepOrder {
 		if !loadWeights(c, items, opt) {
 			c.Error("ERR One or more scores can't be converted into double")
@@ -67,8 +67,8 @@ func sortKey(c *command.Ctx, readOnly bool) {
 		}
 		items = opt.sort(items)
 	}
-	items = opt.limit(items)
-	if opt.store == nil {
+	items = opt.applyLimit(items)
+	if opt.storeKey == nil {
 		replySorted(c, items, opt)
 		return
 	}
@@ -96,18 +96,18 @@ func parseSort(c *command.Ctx, readOnly bool) (opt *sortOptions, ok bool) {
 			i += 2
 		case isWord(a, "store") && left >= 1 && !readOnly:
 			i++
-			opt.store = c.Argv[i]
+			opt.storeKey = c.Argv[i]
 		case isWord(a, "by") && left >= 1:
 			i++
 			if !opt.setBy(c, c.Arg(i)) {
 				return nil, false
 			}
 		case isWord(a, "get") && left >= 1:
-			if rejectPattern(c, c.Argv[i+1], command.ErrClusterSortGet, command.ErrClusterSortGetSlots, command.ErrSortGet) {
+			if rejectPatternIfForbidden(c, c.Argv[i+1], command.ErrClusterSortGet, command.ErrClusterSortGetSlots, command.ErrSortGet) {
 				return nil, false
 			}
 			i++
-			opt.get = append(opt.get, c.Arg(i))
+			opt.getPatterns = append(opt.getPatterns, c.Arg(i))
 		default:
 			c.Error(command.ErrSyntax)
 			return nil, false
@@ -117,24 +117,24 @@ func parseSort(c *command.Ctx, readOnly bool) (opt *sortOptions, ok bool) {
 }
 
 func (opt *sortOptions) setBy(c *command.Ctx, pattern string) bool {
-	opt.by = pattern
+	opt.byPattern = pattern
 	if !strings.Contains(pattern, "*") {
 		opt.keepOrder = true
 		return true
 	}
-	return !rejectPattern(c, []byte(pattern), command.ErrClusterSortBy, command.ErrClusterSortBySlots, command.ErrSortBy)
+	return !rejectPatternIfForbidden(c, []byte(pattern), command.ErrClusterSortBy, command.ErrClusterSortBySlots, command.ErrSortBy)
 }
 
 // clusterPatternsSince is the release since which a cluster allows patterns whose keys are in the slot of the sorted key.
 const clusterPatternsSince = version.Redis74 | version.Valkey80
 
-// rejectPattern replies with an error if the client may not read keys that the command does not name, and reports whether it
+// rejectPatternIfForbidden replies with an error if the client may not read keys that the command does not name, and reports whether it
 // did.
-func rejectPattern(c *command.Ctx, pattern []byte, inCluster, otherSlots, denied string) bool {
+func rejectPatternIfForbidden(c *command.Ctx, pattern []byte, inCluster, otherSlots, denied string) bool {
 	switch cluster := c.Server.ConfigBool("cluster-enabled"); {
 	case cluster && !c.Speaks.Offers(clusterPatternsSince):
 		c.Error(inCluster)
-	case cluster && !staysInSlot(pattern, slot.Of(c.Argv[1])):
+	case cluster && !patternStaysInSlot(pattern, slot.Of(c.Argv[1])):
 		c.Error(otherSlots)
 	case !c.Server.ReadsEverything(c):
 		c.Error(denied)
@@ -144,8 +144,8 @@ func rejectPattern(c *command.Ctx, pattern []byte, inCluster, otherSlots, denied
 	return true
 }
 
-// staysInSlot reports whether all keys that match a pattern are in one slot: its hash tag must end before the first wildcard.
-func staysInSlot(pattern []byte, of int) bool {
+// patternStaysInSlot reports whether all keys that match a pattern are in one slot: its hash tag must end before the first wildcard.
+func patternStaysInSlot(pattern []byte, of int) bool {
 	if at := bytes.IndexAny(pattern, `*?[\`); at >= 0 {
 		if pattern = pattern[:at]; len(slot.Tag(pattern)) == at {
 			return false
@@ -154,8 +154,8 @@ func staysInSlot(pattern []byte, of int) bool {
 	return slot.Of(pattern) == of
 }
 
-// sortItems copies the elements in the value's own order. If that order is to be kept, DESC reverses it, except for a set.
-func sortItems(v store.Value, opt *sortOptions) []sortItem {
+// collectSortItems copies the elements in the value's own order. If that order is to be kept, DESC reverses it, except for a set.
+func collectSortItems(v store.Value, opt *sortOptions) []sortItem {
 	if v == nil {
 		return nil
 	}
@@ -196,8 +196,8 @@ func loadWeights(c *command.Ctx, items []sortItem, opt *sortOptions) (ok bool) {
 	for i := range items {
 		it := &items[i]
 		by := it.elem
-		if opt.by != "" {
-			o := lookupPattern(c, opt.by, it.elem)
+		if opt.byPattern != "" {
+			o := lookupPattern(c, opt.byPattern, it.elem)
 			if o == nil {
 				continue
 			}
@@ -209,7 +209,7 @@ func loadWeights(c *command.Ctx, items []sortItem, opt *sortOptions) (ok bool) {
 		}
 		if !opt.alpha {
 			var good bool
-			it.score, good = sortScore(by)
+			it.score, good = parseSortScore(by)
 			ok = ok && good
 		}
 	}
@@ -219,7 +219,7 @@ func loadWeights(c *command.Ctx, items []sortItem, opt *sortOptions) (ok bool) {
 // sort orders the items. Items that compare equal are identical, except with weights: then they keep their order.
 func (opt *sortOptions) sort(items []sortItem) []sortItem {
 	switch {
-	case opt.alpha && opt.by != "":
+	case opt.alpha && opt.byPattern != "":
 		slices.SortStableFunc(items, func(a, b sortItem) int {
 			if opt.desc {
 				return compareWeights(b.weight, a.weight)
@@ -253,7 +253,7 @@ func compareWeights(a, b *store.Object) int {
 	return bytes.Compare(a.Bytes(), b.Bytes())
 }
 
-func (opt *sortOptions) limit(items []sortItem) []sortItem {
+func (opt *sortOptions) applyLimit(items []sortItem) []sortItem {
 	n := int64(len(items))
 	start := min(max(opt.start, 0), n)
 	end := n
@@ -264,12 +264,12 @@ func (opt *sortOptions) limit(items []sortItem) []sortItem {
 }
 
 func replySorted(c *command.Ctx, items []sortItem, opt *sortOptions) {
-	c.Array(len(items) * max(len(opt.get), 1))
+	c.Array(len(items) * max(len(opt.getPatterns), 1))
 	for _, it := range items {
-		if len(opt.get) == 0 {
+		if len(opt.getPatterns) == 0 {
 			c.Bulk(it.elem)
 		}
-		for _, pattern := range opt.get {
+		for _, pattern := range opt.getPatterns {
 			if o := lookupPattern(c, pattern, it.elem); o != nil {
 				c.Bulk(o.Bytes())
 			} else {
@@ -286,10 +286,10 @@ func storeSorted(c *command.Ctx, items []sortItem, opt *sortOptions) {
 	}
 	list := store.NewList(&lim)
 	for _, it := range items {
-		if len(opt.get) == 0 {
+		if len(opt.getPatterns) == 0 {
 			list.PushBack(it.elem)
 		}
-		for _, pattern := range opt.get {
+		for _, pattern := range opt.getPatterns {
 			if o := lookupPattern(c, pattern, it.elem); o != nil {
 				list.PushBack(o.Bytes())
 			} else {
@@ -300,11 +300,11 @@ func storeSorted(c *command.Ctx, items []sortItem, opt *sortOptions) {
 	list.Compact(&c.Keys.Limits)
 	n := list.Len()
 	if n > 0 {
-		c.DB.Put(opt.store, store.NewValue(list))
-		c.Changed('l', "sortstore", opt.store)
+		c.DB.Put(opt.storeKey, store.NewValue(list))
+		c.Changed('l', "sortstore", opt.storeKey)
 		c.Dirty += n - 1
-	} else if c.DB.Delete(opt.store) {
-		c.Changed('g', "del", opt.store)
+	} else if c.DB.Delete(opt.storeKey) {
+		c.Changed('g', "del", opt.storeKey)
 	}
 	c.Int(int64(n))
 }
@@ -335,7 +335,7 @@ func lookupPattern(c *command.Ctx, pattern string, elem []byte) *store.Object {
 	if o.Kind() != store.KindHash {
 		return nil
 	}
-	value, ok := liveField(c, key, o, []byte(field))
+	value, ok := getUnexpiredField(c, key, o, []byte(field))
 	if !ok {
 		return nil
 	}
@@ -343,12 +343,12 @@ func lookupPattern(c *command.Ctx, pattern string, elem []byte) *store.Object {
 	return &text
 }
 
-// smallestNormal is DBL_MIN; strtod reports a range error for smaller numbers.
-const smallestNormal = 0x1p-1022
+// minNormalFloat is DBL_MIN; strtod reports a range error for smaller numbers.
+const minNormalFloat = 0x1p-1022
 
-// sortScore reads a number like C's strtod: leading blanks are allowed, "" is 0, the text ends at a zero byte, and hexadecimal
+// parseSortScore reads a number like C's strtod: leading blanks are allowed, "" is 0, the text ends at a zero byte, and hexadecimal
 // and infinite numbers are allowed.
-func sortScore(b []byte) (f float64, ok bool) {
+func parseSortScore(b []byte) (f float64, ok bool) {
 	if n, ok := store.ParseInt(b); ok && len(b) < 16 {
 		return float64(n), true // exact
 	}
@@ -367,7 +367,7 @@ func sortScore(b []byte) (f float64, ok bool) {
 	if err != nil || math.IsNaN(f) {
 		return 0, false
 	}
-	if math.Abs(f) < smallestNormal && (f != 0 || strings.Trim(mantissaOf(s), "+-0.") != "") {
+	if math.Abs(f) < minNormalFloat && (f != 0 || strings.Trim(mantissaOf(s), "+-0.") != "") {
 		return 0, false
 	}
 	return f, true

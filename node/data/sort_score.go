@@ -17,7 +17,7 @@ type sortRank struct {
 func sortByScore(items []sortItem) []sortItem {
 	ranks := make([]sortRank, len(items))
 	for i := range items {
-		ranks[i] = sortRank{orderedBits(items[i].score), uint32(i)}
+		ranks[i] = sortRank{sortableFloatBits(items[i].score), uint32(i)}
 	}
 	ranks = radixSort(ranks)
 	sorted := make([]sortItem, len(items))
@@ -37,8 +37,8 @@ func sortByScore(items []sortItem) []sortItem {
 	return sorted
 }
 
-// orderedBits returns numbers that have the same order as the floats. f must not be NaN.
-func orderedBits(f float64) uint64 {
+// sortableFloatBits returns numbers that have the same order as the floats. f must not be NaN.
+func sortableFloatBits(f float64) uint64 {
 	bits := math.Float64bits(f)
 	switch {
 	case f == 0: // -0 as well

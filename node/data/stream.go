@@ -40,10 +40,10 @@ func streamHandlers() map[string]command.Handler {
 // streamOf returns the stream in an object that lookup has found.
 func streamOf(o *store.Object) store.Stream { return o.Value().(store.Stream) }
 
-// lookupEditAsRead is lookupEdit for commands that Redis counts as reads although they change a group. found is false if there is no
+// lookupWriteCountedAsRead is lookupWrite for commands that Redis counts as reads although they change a group. found is false if there is no
 // key.
-func lookupEditAsRead(c *command.Ctx, key []byte) (s store.Stream, found, ok bool) {
-	o, ok := lookup(c, key, store.KindStream)
+func lookupWriteCountedAsRead(c *command.Ctx, key []byte) (s store.Stream, found, ok bool) {
+	o, ok := lookupRead(c, key, store.KindStream)
 	if !ok || o == nil {
 		return s, false, ok
 	}
@@ -60,13 +60,13 @@ func replyID(c *command.Ctx, id stream.ID) {
 }
 
 func xlen(c *command.Ctx) {
-	if o, ok := lookup(c, c.Argv[1], store.KindStream); ok {
+	if o, ok := lookupRead(c, c.Argv[1], store.KindStream); ok {
 		c.Int(int64(collectionLen(o)))
 	}
 }
 
 func xdel(c *command.Ctx) {
-	o, ok := lookupEdit(c, c.Argv[1], store.KindStream)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindStream)
 	switch {
 	case !ok:
 		return
@@ -74,7 +74,7 @@ func xdel(c *command.Ctx) {
 		c.Int(0)
 		return
 	}
-	ids, ok := idArgs(c, c.Argv[2:])
+	ids, ok := streamIDArgs(c, c.Argv[2:])
 	if !ok {
 		return
 	}
@@ -92,7 +92,7 @@ func xdel(c *command.Ctx) {
 }
 
 func xsetid(c *command.Ctx) {
-	id, ok := idArg(c, c.Argv[2])
+	id, ok := streamIDArg(c, c.Argv[2])
 	if !ok {
 		return
 	}
@@ -109,7 +109,7 @@ func xsetid(c *command.Ctx) {
 				return
 			}
 		case more && isWord(c.Argv[i], "maxdeletedid"):
-			if deleted, ok = idArg(c, c.Argv[i+1]); !ok {
+			if deleted, ok = streamIDArg(c, c.Argv[i+1]); !ok {
 				return
 			}
 			if id.Before(deleted) {
@@ -121,19 +121,19 @@ func xsetid(c *command.Ctx) {
 			return
 		}
 	}
-	o, ok := lookupEdit(c, c.Argv[1], store.KindStream)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindStream)
 	switch {
 	case !ok:
 	case o == nil:
 		c.Error(command.ErrNoKey)
 	default:
-		setID(c, streamOf(o), id, added, deleted)
+		xsetidCommand(c, streamOf(o), id, added, deleted)
 	}
 }
 
-// setID implements XSETID. added is -1 and deleted is 0-0 if they were not given.
-func setID(c *command.Ctx, s store.Stream, id stream.ID, added int64, deleted stream.ID) {
-	if id.Before(s.MaxDeleted) && strictSince(c, version.Redis72) {
+// xsetidCommand implements XSETID. added is -1 and deleted is 0-0 if they were not given.
+func xsetidCommand(c *command.Ctx, s store.Stream, id stream.ID, added int64, deleted stream.ID) {
+	if id.Before(s.MaxDeleted) && isStrictSince(c, version.Redis72) {
 		c.Error(command.ErrSetIDBelowDeleted)
 		return
 	}

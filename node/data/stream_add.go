@@ -11,12 +11,12 @@ import (
 	"redislab/node/version"
 )
 
-// addOptions are the options of XADD and XTRIM.
-type addOptions struct {
-	trim      stream.Trim
-	threshold int // index of the argument of MAXLEN or MINID, 0 if there is none
-	noCreate  bool
-	policy    refPolicy
+// xaddOptions are the options of XADD and XTRIM.
+type xaddOptions struct {
+	trim           stream.Trim
+	thresholdIndex int // index of the argument of MAXLEN or MINID, 0 if there is none
+	noCreate       bool
+	policy         groupRefPolicy
 
 	idIndex int       // index of the ID
 	id      stream.ID // as far as it was given
@@ -24,7 +24,7 @@ type addOptions struct {
 	autoSeq bool      // "ms-*"
 }
 
-func parseAdd(c *command.Ctx, add bool) (opt addOptions, ok bool) {
+func parseXaddOptions(c *command.Ctx, add bool) (opt xaddOptions, ok bool) {
 	limited := false
 	opt.autoID = true
 	i := 2
@@ -65,7 +65,7 @@ parse:
 		}
 	}
 	opt.idIndex = i
-	text := opt.limit(c, add, limited)
+	text := opt.resolveTrimLimit(c, add, limited)
 	if text != "" {
 		c.Error(text)
 	}
@@ -73,8 +73,8 @@ parse:
 }
 
 // parseThreshold reads MAXLEN or MINID, which is argument i, and returns the index of its last argument.
-func (o *addOptions) parseThreshold(c *command.Ctx, i int) (last int, ok bool) {
-	if o.threshold > 0 {
+func (o *xaddOptions) parseThreshold(c *command.Ctx, i int) (last int, ok bool) {
+	if o.thresholdIndex > 0 {
 		c.Error(command.ErrTrimTwice)
 		return i, false
 	}
@@ -84,9 +84,9 @@ func (o *addOptions) parseThreshold(c *command.Ctx, i int) (last int, ok bool) {
 			i++
 		}
 	}
-	o.threshold = i
+	o.thresholdIndex = i
 	if o.trim.ByID {
-		o.trim.MinID, ok = idArg(c, c.Argv[i])
+		o.trim.MinID, ok = streamIDArg(c, c.Argv[i])
 		return i, ok
 	}
 	n, ok := intArg(c, i)
@@ -98,25 +98,25 @@ func (o *addOptions) parseThreshold(c *command.Ctx, i int) (last int, ok bool) {
 	return i, ok
 }
 
-// limit decides how much may be trimmed at once. It returns the error to reply, "" if there is none.
-func (o *addOptions) limit(c *command.Ctx, add, given bool) string {
+// resolveTrimLimit decides how much may be trimmed at once. It returns the error to reply, "" if there is none.
+func (o *xaddOptions) resolveTrimLimit(c *command.Ctx, add, given bool) string {
 	switch {
-	case o.trim.Limit != 0 && o.threshold == 0:
+	case o.trim.Limit != 0 && o.thresholdIndex == 0:
 		return command.ErrTrimLimitAlone
-	case !add && o.threshold == 0:
+	case !add && o.thresholdIndex == 0:
 		return command.ErrTrimNone
 	case c.Server.FromMaster(c):
 		o.trim.Limit = 0 // the master has applied the limit already
 	case given && !o.trim.Approx:
 		return command.ErrTrimLimitExact
 	case !given && o.trim.Approx:
-		o.trim.Limit = defaultLimit(c.Keys.Limits.Stream.NodeEntries)
+		o.trim.Limit = defaultTrimLimit(c.Keys.Limits.Stream.NodeEntries)
 	}
 	return ""
 }
 
-// defaultLimit returns the number of entries in a hundred blocks, within bounds.
-func defaultLimit(entries int64) int64 {
+// defaultTrimLimit returns the number of entries in a hundred blocks, within bounds.
+func defaultTrimLimit(entries int64) int64 {
 	const most, without = 1_000_000, 10_000
 	switch limit := 100 * entries; {
 	case limit <= 0:
@@ -127,7 +127,7 @@ func defaultLimit(entries int64) int64 {
 }
 
 func xadd(c *command.Ctx) {
-	opt, ok := parseAdd(c, true)
+	opt, ok := parseXaddOptions(c, true)
 	if !ok {
 		return
 	}
@@ -140,7 +140,7 @@ func xadd(c *command.Ctx) {
 		return
 	}
 	key := c.Argv[1]
-	o, ok := lookupEdit(c, key, store.KindStream)
+	o, ok := lookupWrite(c, key, store.KindStream)
 	switch {
 	case !ok:
 		return
@@ -167,23 +167,23 @@ func xadd(c *command.Ctx) {
 }
 
 // trimAfterAdd trims the stream if XADD asks for it, and propagates the command. id is that of the new entry.
-func (o *addOptions) trimAfterAdd(c *command.Ctx, s store.Stream, id stream.ID) (removed int64) {
+func (o *xaddOptions) trimAfterAdd(c *command.Ctx, s store.Stream, id stream.ID) (removed int64) {
 	if o.policy == noPolicy {
-		if o.threshold > 0 {
+		if o.thresholdIndex > 0 {
 			removed = s.Trim(o.trim)
 		}
 		o.propagate(c, s, id)
 		return removed
 	}
 	c.Propagate(append([][]byte{[]byte("XADD"), c.Argv[1], id.Append(nil)}, c.Argv[o.idIndex+1:]...)...)
-	if o.threshold > 0 {
+	if o.thresholdIndex > 0 {
 		removed = trimWithPolicy(c, s, o.policy, o.trim)
 	}
 	return removed
 }
 
 // add appends the entry. text is the error to reply, "" if there is none.
-func (o *addOptions) add(c *command.Ctx, s store.Stream) (id stream.ID, text string) {
+func (o *xaddOptions) add(c *command.Ctx, s store.Stream) (id stream.ID, text string) {
 	if s.Last == stream.MaxID {
 		return id, command.ErrStreamExhausted
 	}
@@ -211,7 +211,7 @@ func (o *addOptions) add(c *command.Ctx, s store.Stream) (id stream.ID, text str
 }
 
 // propagate propagates the command with what was decided here: the ID, and how much was trimmed.
-func (o *addOptions) propagate(c *command.Ctx, s store.Stream, id stream.ID) {
+func (o *xaddOptions) propagate(c *command.Ctx, s store.Stream, id stream.ID) {
 	if c.Unheard || !o.autoID && !o.autoSeq && !o.trim.Approx {
 		return
 	}
@@ -226,22 +226,22 @@ func (o *addOptions) propagate(c *command.Ctx, s store.Stream, id stream.ID) {
 }
 
 // makeThresholdExact replaces an approximate threshold by the exact one that has the same result.
-func (o *addOptions) makeThresholdExact(argv [][]byte, s store.Stream) {
-	argv[o.threshold-1] = []byte("=")
+func (o *xaddOptions) makeThresholdExact(argv [][]byte, s store.Stream) {
+	argv[o.thresholdIndex-1] = []byte("=")
 	if o.trim.ByID {
-		argv[o.threshold] = s.Edge().Append(nil)
+		argv[o.thresholdIndex] = s.Edge().Append(nil)
 	} else {
-		argv[o.threshold] = strconv.AppendInt(nil, int64(s.Len()), 10)
+		argv[o.thresholdIndex] = strconv.AppendInt(nil, int64(s.Len()), 10)
 	}
 }
 
 func xtrim(c *command.Ctx) {
-	opt, ok := parseAdd(c, false)
+	opt, ok := parseXaddOptions(c, false)
 	if !ok {
 		return
 	}
 	key := c.Argv[1]
-	o, ok := lookupEdit(c, key, store.KindStream)
+	o, ok := lookupWrite(c, key, store.KindStream)
 	switch {
 	case !ok:
 		return

@@ -15,8 +15,8 @@ import (
 // stream that became ready.
 const rerunReadSince = version.Redis72
 
-// wait blocks the client until one of the streams has more.
-func (r *readOptions) wait(c *command.Ctx) {
+// blockClient blocks the client until one of the streams has more.
+func (r *xreadOptions) blockClient(c *command.Ctx) {
 	b := command.Block{Keys: make([]string, len(r.keys)), Kind: store.KindStream, Timeout: r.timeout, OnExpiry: replyNullArray}
 	for i, key := range r.keys {
 		b.Keys[i] = string(key)
@@ -25,7 +25,7 @@ func (r *readOptions) wait(c *command.Ctx) {
 		b.Recheck = r.timeUntilClaimable(c)
 	}
 	if c.Speaks.Behaves(rerunReadSince) {
-		b.Serve = rerunHandler(r.grouped, r.after)
+		b.Serve = rerunHandler(r.isReadGroup, r.afterIDs)
 	} else {
 		b.Serve = r.redis70Handler(b.Keys)
 	}
@@ -46,7 +46,7 @@ func rerunHandler(grouped bool, before []stream.ID) func(string, *store.Object) 
 
 // timeUntilClaimable returns how long it takes until CLAIM can take the next pending entry, or 0 if there is none to wait for. It also asks
 // the groups for a signal when that time may change.
-func (r *readOptions) timeUntilClaimable(c *command.Ctx) time.Duration {
+func (r *xreadOptions) timeUntilClaimable(c *command.Ctx) time.Duration {
 	var soonest int64
 	for _, key := range r.keys {
 		g := streamOf(c.DB.Edit(key)).Group(r.group)
@@ -65,32 +65,32 @@ func signalPending(c *command.Ctx, key []byte, g *stream.Group) {
 	}
 }
 
-// defaultBlockedCount is Redis 7.0's largest number of entries for a client that has waited and gave no COUNT.
-const defaultBlockedCount = 1000
+// defaultCountAfterBlock is Redis 7.0's largest number of entries for a client that has waited and gave no COUNT.
+const defaultCountAfterBlock = 1000
 
 // redis70Handler returns the Serve function of Redis 7.0.
-func (r *readOptions) redis70Handler(names []string) func(string, *store.Object) command.Handler {
+func (r *xreadOptions) redis70Handler(names []string) func(string, *store.Object) command.Handler {
 	own := *r
 	own.keys, own.group, own.consumer = nil, slices.Clone(r.group), slices.Clone(r.consumer)
 	if own.count == 0 {
-		own.count = defaultBlockedCount
+		own.count = defaultCountAfterBlock
 	}
 	return func(key string, o *store.Object) command.Handler {
-		return own.readyReply(key, o, own.after[slices.Index(names, key)])
+		return own.readyReply(key, o, own.afterIDs[slices.Index(names, key)])
 	}
 }
 
 // readyReply returns the function that replies to a client that has waited, nil if the client must keep waiting. As in Redis the
 // newest ID counts, even if its entry has been deleted: the client then gets no entries.
-func (r *readOptions) readyReply(key string, o *store.Object, after stream.ID) command.Handler {
+func (r *xreadOptions) readyReply(key string, o *store.Object, after stream.ID) command.Handler {
 	if o == nil || o.Kind() != store.KindStream {
-		if r.grouped {
+		if r.isReadGroup {
 			return func(c *command.Ctx) { c.Error(command.ErrStreamGone) }
 		}
 		return nil
 	}
 	s, last := streamOf(o), after
-	if r.grouped {
+	if r.isReadGroup {
 		g := s.Group(r.group)
 		if g == nil {
 			return func(c *command.Ctx) { c.Error(command.ErrGroupGone) }
@@ -106,7 +106,7 @@ func (r *readOptions) readyReply(key string, o *store.Object, after stream.ID) c
 		} else {
 			c.Array(1)
 		}
-		r.serve(c, []byte(key), s, after, nil)
+		r.replyStream(c, []byte(key), s, after, nil)
 		c.NoPropagate = len(c.Replaced) == 0
 	}
 }

@@ -9,26 +9,26 @@ import (
 	"redislab/node/stream"
 )
 
-// claim is an XCLAIM or XAUTOCLAIM, which gives entries to another consumer.
-type claim struct {
-	c        *command.Ctx
-	key      []byte
-	s        store.Stream
-	g        *stream.Group
-	name     []byte
-	consumer *stream.Consumer // before Redis 7.2, nil until it gets an entry
+// streamClaim is an XCLAIM or XAUTOCLAIM, which gives entries to another consumer.
+type streamClaim struct {
+	c            *command.Ctx
+	key          []byte
+	s            store.Stream
+	g            *stream.Group
+	consumerName []byte
+	consumer     *stream.Consumer // before Redis 7.2, nil until it gets an entry
 
-	minIdle int64 // entries that were delivered less than this many milliseconds ago stay where they are
-	time    int64 // the new time of delivery
-	count   int64 // the new number of deliveries, -1 for one more
-	justID  bool
-	force   bool // also claim entries that no consumer has received
+	minIdle       int64 // entries that were delivered less than this many milliseconds ago stay where they are
+	deliveredAt   int64 // the new time of delivery
+	deliveryCount int64 // the new number of deliveries, -1 for one more
+	justID        bool
+	force         bool // also claim entries that no consumer has received
 }
 
 // findGroup finds the group. If there is none, it replies with an error and returns false.
-func (cl *claim) findGroup(c *command.Ctx) (ok bool) {
-	cl.c, cl.key, cl.name = c, c.Argv[1], c.Argv[3]
-	s, found, ok := lookupEditAsRead(c, cl.key)
+func (cl *streamClaim) findGroup(c *command.Ctx) (ok bool) {
+	cl.c, cl.key, cl.consumerName = c, c.Argv[1], c.Argv[3]
+	s, found, ok := lookupWriteCountedAsRead(c, cl.key)
 	if !ok {
 		return false
 	}
@@ -42,15 +42,15 @@ func (cl *claim) findGroup(c *command.Ctx) (ok bool) {
 }
 
 // begin must be called when the arguments are known to be valid.
-func (cl *claim) begin() {
+func (cl *streamClaim) begin() {
 	if cl.c.Speaks.Behaves(activeTimeSince) {
-		cl.consumer, _ = touchConsumer(cl.c, cl.key, cl.g, cl.name)
+		cl.consumer, _ = touchConsumer(cl.c, cl.key, cl.g, cl.consumerName)
 	}
 }
 
 // claimEntry gives an entry to the consumer and replies with it. forgotten means that the entry has been deleted and is no longer
 // pending. text is the ID as it is propagated.
-func (cl *claim) claimEntry(id stream.ID, text []byte) (taken, forgotten bool) {
+func (cl *streamClaim) claimEntry(id stream.ID, text []byte) (taken, forgotten bool) {
 	c, g, p := cl.c, cl.g, cl.g.Find(id)
 	switch {
 	case !cl.s.Has(id):
@@ -64,7 +64,7 @@ func (cl *claim) claimEntry(id stream.ID, text []byte) (taken, forgotten bool) {
 		return false, false
 	}
 	if cl.consumer == nil {
-		cl.consumer, _ = touchConsumer(c, cl.key, g, cl.name)
+		cl.consumer, _ = touchConsumer(c, cl.key, g, cl.consumerName)
 	}
 	if p == nil {
 		p = g.Assign(id, cl.consumer)
@@ -72,9 +72,9 @@ func (cl *claim) claimEntry(id stream.ID, text []byte) (taken, forgotten bool) {
 	} else {
 		p = g.Assign(id, cl.consumer)
 	}
-	p.Time, cl.consumer.Active = cl.time, c.Now
-	if cl.count >= 0 {
-		p.Count = uint64(cl.count)
+	p.Time, cl.consumer.Active = cl.deliveredAt, c.Now
+	if cl.deliveryCount >= 0 {
+		p.Count = uint64(cl.deliveryCount)
 	} else if !cl.justID {
 		p.Count++
 	}
@@ -90,12 +90,12 @@ func (cl *claim) claimEntry(id stream.ID, text []byte) (taken, forgotten bool) {
 }
 
 func xclaim(c *command.Ctx) {
-	var cl claim
+	var cl streamClaim
 	if !cl.findGroup(c) {
 		return
 	}
 	var ok bool
-	if cl.minIdle, ok = intArgOr(c, 4, command.ErrClaimMinIdle); !ok {
+	if cl.minIdle, ok = intArgWithError(c, 4, command.ErrClaimMinIdle); !ok {
 		return
 	}
 	var ids []stream.ID
@@ -125,7 +125,7 @@ func xclaim(c *command.Ctx) {
 		moved = moved && !taken && !forgotten // propagateClaim has propagated the last ID too
 	}
 	if moved {
-		propagateGroup(c, cl.key, cl.g)
+		propagateGroupPosition(c, cl.key, cl.g)
 		c.Dirty++
 	}
 	c.PutArray(mark, n)
@@ -133,13 +133,13 @@ func xclaim(c *command.Ctx) {
 }
 
 // parseOptions reads the options of XCLAIM from argument i on. last is the ID of LASTID.
-func (cl *claim) parseOptions(i int) (last stream.ID, ok bool) {
+func (cl *streamClaim) parseOptions(i int) (last stream.ID, ok bool) {
 	c := cl.c
 	number := func(text string) (n int64, ok bool) {
 		i++
-		return intArgOr(c, i, text)
+		return intArgWithError(c, i, text)
 	}
-	cl.time, cl.count = -1, -1
+	cl.deliveredAt, cl.deliveryCount = -1, -1
 	for ok = true; i < len(c.Argv) && ok; i++ {
 		switch a, more := c.Argv[i], i+1 < len(c.Argv); {
 		case isWord(a, "force"):
@@ -147,39 +147,39 @@ func (cl *claim) parseOptions(i int) (last stream.ID, ok bool) {
 		case isWord(a, "justid"):
 			cl.justID = true
 		case more && isWord(a, "idle"):
-			cl.time, ok = number(command.ErrClaimIdle)
-			cl.time = c.Now - cl.time
+			cl.deliveredAt, ok = number(command.ErrClaimIdle)
+			cl.deliveredAt = c.Now - cl.deliveredAt
 		case more && isWord(a, "time"):
-			cl.time, ok = number(command.ErrClaimTime)
+			cl.deliveredAt, ok = number(command.ErrClaimTime)
 		case more && isWord(a, "retrycount"):
-			cl.count, ok = number(command.ErrClaimRetryCount)
+			cl.deliveryCount, ok = number(command.ErrClaimRetryCount)
 		case more && isWord(a, "lastid"):
 			i++
-			last, ok = idArg(c, c.Argv[i])
+			last, ok = streamIDArg(c, c.Argv[i])
 		default:
 			c.Error(command.NoClaimOption(a))
 			return last, false
 		}
 	}
-	if cl.time < 0 || cl.time > c.Now {
-		cl.time = c.Now
+	if cl.deliveredAt < 0 || cl.deliveredAt > c.Now {
+		cl.deliveredAt = c.Now
 	}
 	return last, ok
 }
 
-// maxClaimCount is the largest COUNT of XAUTOCLAIM. claimAttempts is how many entries are examined for each one requested.
+// maxClaimCount is the largest COUNT of XAUTOCLAIM. autoclaimAttemptsFactor is how many entries are examined for each one requested.
 const (
-	maxClaimCount = math.MaxInt64 / 16
-	claimAttempts = 10
+	maxClaimCount           = math.MaxInt64 / 16
+	autoclaimAttemptsFactor = 10
 )
 
 func xautoclaim(c *command.Ctx) {
-	cl := claim{time: c.Now, count: -1}
+	cl := streamClaim{deliveredAt: c.Now, deliveryCount: -1}
 	var ok bool
-	if cl.minIdle, ok = intArgOr(c, 4, command.ErrAutoClaimIdle); !ok {
+	if cl.minIdle, ok = intArgWithError(c, 4, command.ErrAutoClaimIdle); !ok {
 		return
 	}
-	from, ok := firstID(c, c.Argv[5])
+	from, ok := parseRangeStartID(c, c.Argv[5])
 	if !ok {
 		return
 	}
@@ -206,9 +206,9 @@ func xautoclaim(c *command.Ctx) {
 
 // claimFrom takes up to count entries from an ID on. It replies with the ID to continue from, the entries taken and the IDs
 // forgotten.
-func (cl *claim) claimFrom(from stream.ID, count int64) {
+func (cl *streamClaim) claimFrom(from stream.ID, count int64) {
 	c := cl.c
-	attempts := count * claimAttempts
+	attempts := count * autoclaimAttemptsFactor
 	var next stream.ID // 0-0 means that there is nothing more
 	var forgotten []stream.ID
 	reply, entries, n := c.Writer, &resp.Writer{Proto: c.Proto}, 0

@@ -8,17 +8,17 @@ import (
 	"redislab/node/stream"
 )
 
-// refPolicy says what the deletion of an entry means for the groups that still need it.
-type refPolicy uint8
+// groupRefPolicy says what the deletion of an entry means for the groups that still need it.
+type groupRefPolicy uint8
 
 const (
-	noPolicy  refPolicy = iota // the command names none, which works like keepRefs
-	keepRefs                   // KEEPREF: the entry stays pending
-	dropRefs                   // DELREF: the entry is no longer pending in any group
-	onlyAcked                  // ACKED: the entry is deleted only if all groups have read and acknowledged it
+	noPolicy  groupRefPolicy = iota // the command names none, which works like keepRefs
+	keepRefs                        // KEEPREF: the entry stays pending
+	dropRefs                        // DELREF: the entry is no longer pending in any group
+	onlyAcked                       // ACKED: the entry is deleted only if all groups have read and acknowledged it
 )
 
-func refPolicyOf(arg []byte) refPolicy {
+func refPolicyOf(arg []byte) groupRefPolicy {
 	switch {
 	case isWord(arg, "keepref"):
 		return keepRefs
@@ -35,7 +35,7 @@ func refPolicyOf(arg []byte) refPolicy {
 type entryDeleter struct {
 	c      *command.Ctx
 	s      store.Stream
-	policy refPolicy
+	policy groupRefPolicy
 
 	acked   map[*stream.Group][]stream.ID
 	deleted []stream.ID
@@ -83,7 +83,7 @@ func (r *entryDeleter) delete(id stream.ID) int64 {
 }
 
 // trimWithPolicy trims a stream under a policy, propagates that, and returns the number of entries removed.
-func trimWithPolicy(c *command.Ctx, s store.Stream, policy refPolicy, t stream.Trim) int64 {
+func trimWithPolicy(c *command.Ctx, s store.Stream, policy groupRefPolicy, t stream.Trim) int64 {
 	r := &entryDeleter{c: c, s: s, policy: policy}
 	var scattered []stream.ID
 	switch r.policy {
@@ -142,7 +142,7 @@ func deleteEntries(c *command.Ctx, i int, remove func(*entryDeleter, stream.ID) 
 	if !ok {
 		return
 	}
-	o, ok := lookupEdit(c, c.Argv[1], store.KindStream)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindStream)
 	if !ok {
 		return
 	}
@@ -165,13 +165,13 @@ func deleteEntries(c *command.Ctx, i int, remove func(*entryDeleter, stream.ID) 
 }
 
 // parseDeleteArgs reads a policy and "IDS numids id …", in either order, from argument i on.
-func parseDeleteArgs(c *command.Ctx, i int) (policy refPolicy, ids []stream.ID, ok bool) {
+func parseDeleteArgs(c *command.Ctx, i int) (policy groupRefPolicy, ids []stream.ID, ok bool) {
 	for ; i < len(c.Argv); i++ {
 		switch named := refPolicyOf(c.Argv[i]); {
 		case named != noPolicy && policy == noPolicy:
 			policy = named
 		case isWord(c.Argv[i], "ids") && ids == nil && i+1 < len(c.Argv):
-			if ids, ok = countedIDs(c, i+1); !ok {
+			if ids, ok = parseCountedIDs(c, i+1); !ok {
 				return policy, nil, false
 			}
 			i += 1 + len(ids)
@@ -186,8 +186,8 @@ func parseDeleteArgs(c *command.Ctx, i int) (policy refPolicy, ids []stream.ID, 
 	return policy, ids, ids != nil
 }
 
-// countedIDs reads as many IDs as argument i says.
-func countedIDs(c *command.Ctx, i int) (ids []stream.ID, ok bool) {
+// parseCountedIDs reads as many IDs as argument i says.
+func parseCountedIDs(c *command.Ctx, i int) (ids []stream.ID, ok bool) {
 	rest := c.Argv[i+1:]
 	switch n, isInt := store.ParseInt(c.Argv[i]); {
 	case !isInt || n < 1:
@@ -195,7 +195,7 @@ func countedIDs(c *command.Ctx, i int) (ids []stream.ID, ok bool) {
 	case n > int64(len(rest)):
 		c.Error(command.ErrIDsMissing)
 	default:
-		return idArgs(c, rest[:n])
+		return streamIDArgs(c, rest[:n])
 	}
 	return nil, false
 }

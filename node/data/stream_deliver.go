@@ -11,9 +11,9 @@ import (
 // that only with NOACK.
 const propagateEntriesReadSince = version.Redis74 | version.Valkey80
 
-// delivery is what XREADGROUP does with one stream.
-type delivery struct {
-	opt      readOptions
+// groupDelivery is what XREADGROUP does with one stream.
+type groupDelivery struct {
+	opt      xreadOptions
 	c        *command.Ctx
 	key      []byte
 	s        store.Stream
@@ -22,18 +22,18 @@ type delivery struct {
 }
 
 // newDelivery finds or creates the consumer. The stream and the group must exist.
-func (r *readOptions) newDelivery(c *command.Ctx, key []byte) delivery {
+func (r *xreadOptions) newDelivery(c *command.Ctx, key []byte) groupDelivery {
 	s := streamOf(c.DB.Edit(key))
 	g := s.Group(r.group)
 	member, made := touchConsumer(c, key, g, r.consumer)
 	if made && r.noAck {
 		c.PropagateStrings("XGROUP", "CREATECONSUMER", string(key), g.Name, member.Name)
 	}
-	return delivery{*r, c, key, s, g, member}
+	return groupDelivery{*r, c, key, s, g, member}
 }
 
 // deliverNew replies with entries that the group has not received yet. The reply has n entries already; fresh returns the new number.
-func (d *delivery) deliverNew(n int) int {
+func (d *groupDelivery) deliverNew(n int) int {
 	before := d.g.Last
 	from, more := before.Next()
 	for r := d.s.Range(from, stream.MaxID); more && (d.opt.count == 0 || int64(n) < d.opt.count) && r.Next(); n++ {
@@ -48,13 +48,13 @@ func (d *delivery) deliverNew(n int) int {
 		}
 	}
 	if d.g.Last != before && (d.opt.noAck || d.c.Speaks.Behaves(propagateEntriesReadSince)) {
-		propagateGroup(d.c, d.key, d.g)
+		propagateGroupPosition(d.c, d.key, d.g)
 	}
 	return n
 }
 
 // reclaim gives a pending entry to the consumer and replies with it. The entry must exist.
-func (d *delivery) reclaim(id stream.ID) {
+func (d *groupDelivery) reclaim(id stream.ID) {
 	p, r := d.g.Find(id), d.s.Range(id, id)
 	r.Next()
 	replyEntryWithStats(d.c, &r, p.Idle(d.c.Now), p.Count)
@@ -62,7 +62,7 @@ func (d *delivery) reclaim(id stream.ID) {
 }
 
 // assign makes an entry pending for the consumer, with the number of its deliveries.
-func (d *delivery) assign(id stream.ID, count uint64) {
+func (d *groupDelivery) assign(id stream.ID, count uint64) {
 	p := d.g.Assign(id, d.consumer)
 	p.Time, p.Count, d.consumer.Active = d.c.Now, count, d.c.Now
 	propagateClaim(d.c, d.key, d.g, id.Append(nil), p)
@@ -77,7 +77,7 @@ func replyEntryWithStats(c *command.Ctx, r *stream.Range, idle int64, deliveries
 }
 
 // replyHistory replies with the entries that were delivered to the consumer and not acknowledged.
-func (d *delivery) replyHistory(from stream.ID) {
+func (d *groupDelivery) replyHistory(from stream.ID) {
 	c := d.c
 	mark, n := c.Defer(), 0
 	d.g.Of(d.consumer)(from, stream.MaxID, func(id stream.ID, _ *stream.Pending) bool {

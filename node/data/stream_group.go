@@ -9,18 +9,18 @@ import (
 	"redislab/node/version"
 )
 
-// groupOptions are the options of XGROUP CREATE and SETID.
-type groupOptions struct {
-	create      bool // MKSTREAM
+// xgroupOptions are the options of XGROUP CREATE and SETID.
+type xgroupOptions struct {
+	mkStream    bool // MKSTREAM
 	entriesRead int64
 }
 
-func parseGroup(c *command.Ctx, create bool) (opt groupOptions, ok bool) {
+func parseXgroupOptions(c *command.Ctx, create bool) (opt xgroupOptions, ok bool) {
 	opt.entriesRead = stream.Unknown
 	for i := 5; i < len(c.Argv); i++ {
 		switch {
 		case create && isWord(c.Argv[i], "mkstream"):
-			opt.create = true
+			opt.mkStream = true
 		case i+1 < len(c.Argv) && isWord(c.Argv[i], "entriesread"):
 			i++
 			if opt.entriesRead, ok = intArg(c, i); !ok {
@@ -40,7 +40,7 @@ func parseGroup(c *command.Ctx, create bool) (opt groupOptions, ok bool) {
 
 // lookupGroupStream finds the stream of an XGROUP sub-command. found is false if lookupGroupStream has replied with an error.
 func lookupGroupStream(c *command.Ctx) (s store.Stream, found bool) {
-	o, ok := lookupEdit(c, c.Argv[2], store.KindStream)
+	o, ok := lookupWrite(c, c.Argv[2], store.KindStream)
 	if !ok {
 		return s, false
 	}
@@ -65,16 +65,16 @@ func groupArg(c *command.Ctx) *stream.Group {
 }
 
 func xgroupCreate(c *command.Ctx) {
-	opt, ok := parseGroup(c, true)
+	opt, ok := parseXgroupOptions(c, true)
 	if !ok {
 		return
 	}
 	key := c.Argv[2]
-	o, ok := lookupEdit(c, key, store.KindStream)
+	o, ok := lookupWrite(c, key, store.KindStream)
 	switch {
 	case !ok:
 		return
-	case o == nil && !opt.create:
+	case o == nil && !opt.mkStream:
 		c.Error(command.ErrGroupNoKey)
 		return
 	case len(c.Argv) > 8:
@@ -84,7 +84,7 @@ func xgroupCreate(c *command.Ctx) {
 	var id stream.ID
 	switch last := isWord(c.Argv[4], "$"); {
 	case !last:
-		if id, ok = idArg(c, c.Argv[4]); !ok {
+		if id, ok = streamIDArg(c, c.Argv[4]); !ok {
 			return
 		}
 	case o != nil:
@@ -105,7 +105,7 @@ func xgroupCreate(c *command.Ctx) {
 }
 
 func xgroupSetID(c *command.Ctx) {
-	opt, ok := parseGroup(c, false)
+	opt, ok := parseXgroupOptions(c, false)
 	if !ok {
 		return
 	}
@@ -200,7 +200,7 @@ func newConsumer(c *command.Ctx, key []byte, g *stream.Group, name []byte) *stre
 }
 
 func xack(c *command.Ctx) {
-	s, found, ok := lookupEditAsRead(c, c.Argv[1])
+	s, found, ok := lookupWriteCountedAsRead(c, c.Argv[1])
 	if !ok {
 		return
 	}
@@ -212,7 +212,7 @@ func xack(c *command.Ctx) {
 		c.Int(0)
 		return
 	}
-	ids, ok := idArgs(c, c.Argv[3:])
+	ids, ok := streamIDArgs(c, c.Argv[3:])
 	if !ok {
 		return
 	}
@@ -238,8 +238,8 @@ func propagateClaim(c *command.Ctx, key []byte, g *stream.Group, id []byte, p *s
 		[]byte("FORCE"), []byte("JUSTID"), []byte("LASTID"), g.Last.Append(room[2][:0]))
 }
 
-// propagateGroup propagates how far a group has read.
-func propagateGroup(c *command.Ctx, key []byte, g *stream.Group) {
+// propagateGroupPosition propagates how far a group has read.
+func propagateGroupPosition(c *command.Ctx, key []byte, g *stream.Group) {
 	c.Propagate([]byte("XGROUP"), []byte("SETID"), key, []byte(g.Name), g.Last.Append(nil),
 		[]byte("ENTRIESREAD"), strconv.AppendInt(nil, g.Read, 10))
 }

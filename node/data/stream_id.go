@@ -7,8 +7,8 @@ import (
 	"redislab/node/stream"
 )
 
-// idArg reads an ID; "-" and "+" are not IDs here. ok is false if idArg has replied with an error.
-func idArg(c *command.Ctx, arg []byte) (id stream.ID, ok bool) {
+// streamIDArg reads an ID; "-" and "+" are not IDs here. ok is false if streamIDArg has replied with an error.
+func streamIDArg(c *command.Ctx, arg []byte) (id stream.ID, ok bool) {
 	if id, ok = parseID(arg); !ok {
 		c.Error(command.ErrStreamID)
 	}
@@ -22,20 +22,20 @@ func parseID(arg []byte) (id stream.ID, ok bool) {
 	return stream.ParseID(arg, 0)
 }
 
-// idArgs reads several IDs.
-func idArgs(c *command.Ctx, args [][]byte) (ids []stream.ID, ok bool) {
+// streamIDArgs reads several IDs.
+func streamIDArgs(c *command.Ctx, args [][]byte) (ids []stream.ID, ok bool) {
 	ids = make([]stream.ID, len(args))
 	for i, arg := range args {
-		if ids[i], ok = idArg(c, arg); !ok {
+		if ids[i], ok = streamIDArg(c, arg); !ok {
 			return nil, false
 		}
 	}
 	return ids, true
 }
 
-// firstID and lastID read the ends of a range: "-", "+" or an ID, which a "(" before it excludes. If the ID lacks its second
+// parseRangeStartID and parseRangeEndID read the ends of a range: "-", "+" or an ID, which a "(" before it excludes. If the ID lacks its second
 // part, they choose the one that makes the range larger.
-func firstID(c *command.Ctx, arg []byte) (id stream.ID, ok bool) {
+func parseRangeStartID(c *command.Ctx, arg []byte) (id stream.ID, ok bool) {
 	id, open, ok := rangeArg(c, arg, 0)
 	if !ok || !open {
 		return id, ok
@@ -46,7 +46,7 @@ func firstID(c *command.Ctx, arg []byte) (id stream.ID, ok bool) {
 	return id, ok
 }
 
-func lastID(c *command.Ctx, arg []byte) (id stream.ID, ok bool) {
+func parseRangeEndID(c *command.Ctx, arg []byte) (id stream.ID, ok bool) {
 	id, open, ok := rangeArg(c, arg, math.MaxUint64)
 	if !ok || !open {
 		return id, ok

@@ -8,7 +8,7 @@ import (
 
 // lookupInfoStream finds the stream of an XINFO sub-command. found is false if lookupInfoStream has replied with an error.
 func lookupInfoStream(c *command.Ctx) (s store.Stream, found bool) {
-	o, ok := lookup(c, c.Argv[2], store.KindStream)
+	o, ok := lookupRead(c, c.Argv[2], store.KindStream)
 	if !ok {
 		return s, false
 	}

@@ -6,24 +6,24 @@ import (
 	"redislab/node/stream"
 )
 
-// pendingOptions are the arguments of XPENDING after key and group.
-type pendingOptions struct {
-	idle     int64
+// xpendingOptions are the arguments of XPENDING after key and group.
+type xpendingOptions struct {
+	minIdle  int64
 	from, to stream.ID
 	count    int64
 	consumer []byte // nil for all consumers
 }
 
 func xpending(c *command.Ctx) {
-	var opt pendingOptions
+	var opt xpendingOptions
 	summary := len(c.Argv) == 3
 	if !summary {
 		var ok bool
-		if opt, ok = parsePending(c); !ok {
+		if opt, ok = parseXpendingOptions(c); !ok {
 			return
 		}
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindStream)
+	o, ok := lookupRead(c, c.Argv[1], store.KindStream)
 	if !ok {
 		return
 	}
@@ -35,20 +35,20 @@ func xpending(c *command.Ctx) {
 	case g == nil:
 		c.Error(command.NoKeyOrGroup(c.Argv[1], c.Argv[2]))
 	case summary:
-		pendingSummary(c, g)
+		replyPendingSummary(c, g)
 	default:
-		opt.list(c, g)
+		opt.replyList(c, g)
 	}
 }
 
-func parsePending(c *command.Ctx) (opt pendingOptions, ok bool) {
+func parseXpendingOptions(c *command.Ctx) (opt xpendingOptions, ok bool) {
 	if len(c.Argv) < 6 || len(c.Argv) > 9 {
 		c.Error(command.ErrSyntax)
 		return opt, false
 	}
 	i := 3
 	if isWord(c.Argv[3], "idle") {
-		if opt.idle, ok = intArg(c, 4); !ok {
+		if opt.minIdle, ok = intArg(c, 4); !ok {
 			return opt, false
 		}
 		if i = 5; len(c.Argv) < 8 {
@@ -59,10 +59,10 @@ func parsePending(c *command.Ctx) (opt pendingOptions, ok bool) {
 	if opt.count, ok = intArg(c, i+2); !ok {
 		return opt, false
 	}
-	if opt.from, ok = firstID(c, c.Argv[i]); !ok {
+	if opt.from, ok = parseRangeStartID(c, c.Argv[i]); !ok {
 		return opt, false
 	}
-	if opt.to, ok = lastID(c, c.Argv[i+1]); !ok {
+	if opt.to, ok = parseRangeEndID(c, c.Argv[i+1]); !ok {
 		return opt, false
 	}
 	if i+3 < len(c.Argv) {
@@ -71,8 +71,8 @@ func parsePending(c *command.Ctx) (opt pendingOptions, ok bool) {
 	return opt, true
 }
 
-// pendingSummary replies with the number of pending entries, the first and the last one, and the number that each consumer has.
-func pendingSummary(c *command.Ctx, g *stream.Group) {
+// replyPendingSummary replies with the number of pending entries, the first and the last one, and the number that each consumer has.
+func replyPendingSummary(c *command.Ctx, g *stream.Group) {
 	c.Array(4)
 	c.Int(int64(g.Pending()))
 	if g.Pending() == 0 {
@@ -96,7 +96,7 @@ func pendingSummary(c *command.Ctx, g *stream.Group) {
 	c.PutArray(mark, n)
 }
 
-func (o *pendingOptions) list(c *command.Ctx, g *stream.Group) {
+func (o *xpendingOptions) replyList(c *command.Ctx, g *stream.Group) {
 	walk := stream.Walk(g.Between)
 	if o.consumer != nil {
 		m := g.Consumer(o.consumer)
@@ -112,7 +112,7 @@ func (o *pendingOptions) list(c *command.Ctx, g *stream.Group) {
 		switch {
 		case n >= o.count:
 			return false
-		case o.idle != 0 && idle < o.idle:
+		case o.minIdle != 0 && idle < o.minIdle:
 			return true
 		}
 		n++

@@ -12,11 +12,11 @@ func xrange(c *command.Ctx, back bool) {
 	if back {
 		first, last = last, first
 	}
-	from, ok := firstID(c, first)
+	from, ok := parseRangeStartID(c, first)
 	if !ok {
 		return
 	}
-	to, ok := lastID(c, last)
+	to, ok := parseRangeEndID(c, last)
 	if !ok {
 		return
 	}
@@ -31,7 +31,7 @@ func xrange(c *command.Ctx, back bool) {
 		}
 		count = max(count, 0)
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindStream)
+	o, ok := lookupRead(c, c.Argv[1], store.KindStream)
 	switch {
 	case !ok:
 	case o == nil:

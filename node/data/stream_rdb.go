@@ -6,8 +6,8 @@ import (
 	"redislab/node/stream"
 )
 
-// streamParts takes a stream apart for an RDB file. The blocks are shared with the stream, not copied.
-func streamParts(s store.Stream) *rdb.Stream {
+// streamToRDB takes a stream apart for an RDB file. The blocks are shared with the stream, not copied.
+func streamToRDB(s store.Stream) *rdb.Stream {
 	out := &rdb.Stream{
 		Blocks: make([]rdb.StreamBlock, 0, s.Blocks()), Length: uint64(s.Len()), Added: s.Added,
 		Last: rdb.StreamID(s.Last), First: rdb.StreamID(s.First()), MaxDeleted: rdb.StreamID(s.MaxDeleted),
@@ -36,8 +36,8 @@ func streamParts(s store.Stream) *rdb.Stream {
 	return out
 }
 
-// streamFrom builds a stream from its parts. It checks them to the last byte, because they may come from anywhere.
-func streamFrom(v *rdb.Value) (store.Stream, error) {
+// streamFromRDB builds a stream from its parts. It checks them to the last byte, because they may come from anywhere.
+func streamFromRDB(v *rdb.Value) (store.Stream, error) {
 	s, parts := store.NewStream(), v.Stream
 	for _, b := range parts.Blocks {
 		if err := s.AddPack(stream.ID(b.First), b.Pack); err != nil {
@@ -52,14 +52,14 @@ func streamFrom(v *rdb.Value) (store.Stream, error) {
 		s.Added = parts.Length // Redis did not count before 7.0
 	}
 	for i := range parts.Groups {
-		if err := groupFrom(s, &parts.Groups[i], v.Type == rdb.TypeStream); err != nil {
+		if err := groupFromRDB(s, &parts.Groups[i], v.Type == rdb.TypeStream); err != nil {
 			return s, err
 		}
 	}
 	return s, nil
 }
 
-func groupFrom(s store.Stream, part *rdb.StreamGroup, old bool) error {
+func groupFromRDB(s store.Stream, part *rdb.StreamGroup, old bool) error {
 	read := part.Read
 	if old {
 		read = s.Distance(stream.ID(part.Last))

@@ -17,19 +17,19 @@ const (
 	historyNotDirtySince = version.Redis74 // reading pending entries again does not count as a change of the data set
 )
 
-// readOptions are the arguments of XREAD and XREADGROUP.
-type readOptions struct {
-	grouped  bool // XREADGROUP
-	group    []byte
-	consumer []byte
-	noAck    bool
-	claim    bool
-	minIdle  int64 // of CLAIM, in milliseconds
-	count    int64
-	block    bool
-	timeout  time.Duration
-	keys     [][]byte
-	after    []stream.ID // undeliveredID for ">"
+// xreadOptions are the arguments of XREAD and XREADGROUP.
+type xreadOptions struct {
+	isReadGroup bool // XREADGROUP
+	group       []byte
+	consumer    []byte
+	noAck       bool
+	claim       bool
+	minIdle     int64 // of CLAIM, in milliseconds
+	count       int64
+	block       bool
+	timeout     time.Duration
+	keys        [][]byte
+	afterIDs    []stream.ID // undeliveredID for ">"
 }
 
 // undeliveredID stands for ">": entries that no consumer of the group has received.
@@ -38,13 +38,13 @@ var undeliveredID = stream.MaxID
 // xread implements XREAD and XREADGROUP. before is nil unless the command has waited. It then has the IDs of the first run, so that
 // "$" keeps its meaning.
 func xread(c *command.Ctx, grouped bool, before []stream.ID) {
-	opt, ids, ok := parseRead(c, grouped)
-	if !ok || !opt.resolve(c, ids, before) {
+	opt, ids, ok := parseXreadOptions(c, grouped)
+	if !ok || !opt.resolveStartIDs(c, ids, before) {
 		return
 	}
 	mark, served := c.Defer(), 0
 	for i, key := range opt.keys {
-		if o := c.DB.Get(key); o != nil && opt.replyIfAvailable(c, key, streamOf(o), opt.after[i]) {
+		if o := c.DB.Get(key); o != nil && opt.replyIfAvailable(c, key, streamOf(o), opt.afterIDs[i]) {
 			served++
 		}
 	}
@@ -55,14 +55,14 @@ func xread(c *command.Ctx, grouped bool, before []stream.ID) {
 	case served > 0:
 		c.PutArray(mark, served)
 	case opt.block && c.CanBlock:
-		opt.wait(c)
+		opt.blockClient(c)
 	default:
 		c.NullArray()
 	}
 }
 
-func parseRead(c *command.Ctx, grouped bool) (opt readOptions, ids [][]byte, ok bool) {
-	opt.grouped, ok = grouped, true
+func parseXreadOptions(c *command.Ctx, grouped bool) (opt xreadOptions, ids [][]byte, ok bool) {
+	opt.isReadGroup, ok = grouped, true
 	for i := 1; i < len(c.Argv) && ok; i++ {
 		if i+1 < len(c.Argv) && isWord(c.Argv[i], "streams") {
 			ids, ok = opt.parseStreams(c, c.Argv[i+1:])
@@ -77,7 +77,7 @@ func parseRead(c *command.Ctx, grouped bool) (opt readOptions, ids [][]byte, ok 
 }
 
 // parseOption reads the option at argument i, and returns the index of its last argument.
-func (r *readOptions) parseOption(c *command.Ctx, i int) (last int, ok bool) {
+func (r *xreadOptions) parseOption(c *command.Ctx, i int) (last int, ok bool) {
 	switch a, more := c.Argv[i], len(c.Argv)-i-1; {
 	case more >= 1 && isWord(a, "block") && c.Scripted && !c.Speaks.Offers(blockInScriptsSince):
 		c.Error(command.NoBlockScripted(c.Argv[0]))
@@ -87,12 +87,12 @@ func (r *readOptions) parseOption(c *command.Ctx, i int) (last int, ok bool) {
 	case more >= 1 && isWord(a, "count"):
 		r.count, ok = intArg(c, i+1)
 		r.count = max(r.count, 0)
-	case more >= 1 && isWord(a, "claim") && r.grouped && c.Speaks.Offers(command.ReadGroupClaim):
+	case more >= 1 && isWord(a, "claim") && r.isReadGroup && c.Speaks.Offers(command.ReadGroupClaim):
 		r.claim = true
 		r.minIdle, ok = intArgInRange(c, i+1, 0, math.MaxInt64, command.ErrReadMinIdle)
-	case !r.grouped && more >= 2 && isWord(a, "group"):
+	case !r.isReadGroup && more >= 2 && isWord(a, "group"):
 		c.Error(command.ErrReadGroup)
-	case !r.grouped && isWord(a, "noack"):
+	case !r.isReadGroup && isWord(a, "noack"):
 		c.Error(command.ErrReadNoAck)
 	case more >= 2 && isWord(a, "group"):
 		r.group, r.consumer = c.Argv[i+1], c.Argv[i+2]
@@ -107,15 +107,15 @@ func (r *readOptions) parseOption(c *command.Ctx, i int) (last int, ok bool) {
 }
 
 // parseStreams splits what follows STREAMS into keys and IDs.
-func (r *readOptions) parseStreams(c *command.Ctx, rest [][]byte) (ids [][]byte, ok bool) {
+func (r *xreadOptions) parseStreams(c *command.Ctx, rest [][]byte) (ids [][]byte, ok bool) {
 	switch odd := len(rest)%2 != 0; {
 	case odd && !c.Speaks.Behaves(version.Redis72):
 		c.Error(command.ErrReadUnbalanced)
-	case odd && r.grouped:
+	case odd && r.isReadGroup:
 		c.Error(command.ErrReadGroupUnbalanced)
 	case odd:
 		c.Error(command.ErrXReadUnbalanced)
-	case r.grouped && r.group == nil:
+	case r.isReadGroup && r.group == nil:
 		c.Error(command.ErrReadNoGroup)
 	default:
 		r.keys = rest[:len(rest)/2]
@@ -126,14 +126,14 @@ func (r *readOptions) parseStreams(c *command.Ctx, rest [][]byte) (ids [][]byte,
 
 // millisArg reads a timeout in milliseconds.
 func millisArg(c *command.Ctx, i int) (d time.Duration, ok bool) {
-	ms, ok := intArgOr(c, i, command.ErrTimeoutInt)
+	ms, ok := intArgWithError(c, i, command.ErrTimeoutInt)
 	switch {
 	case !ok:
 		return 0, false
 	case ms < 0:
 		c.Error(command.ErrTimeoutNegative)
 		return 0, false
-	case ms > math.MaxInt64-c.Now && strictSince(c, version.Redis72):
+	case ms > math.MaxInt64-c.Now && isStrictSince(c, version.Redis72):
 		c.Error(command.ErrTimeoutTooLong)
 		return 0, false
 	case ms > math.MaxInt64/int64(time.Millisecond):
@@ -142,21 +142,21 @@ func millisArg(c *command.Ctx, i int) (d time.Duration, ok bool) {
 	return time.Duration(ms) * time.Millisecond, true
 }
 
-// resolve checks all streams and finds the IDs after which to read. It returns false if it has replied with an error.
-func (r *readOptions) resolve(c *command.Ctx, ids [][]byte, before []stream.ID) bool {
-	r.after = make([]stream.ID, len(ids))
+// resolveStartIDs checks all streams and finds the IDs after which to read. It returns false if it has replied with an error.
+func (r *xreadOptions) resolveStartIDs(c *command.Ctx, ids [][]byte, before []stream.ID) bool {
+	r.afterIDs = make([]stream.ID, len(ids))
 	for i, arg := range ids {
-		o, ok := lookup(c, r.keys[i], store.KindStream)
+		o, ok := lookupRead(c, r.keys[i], store.KindStream)
 		if !ok {
 			return false
 		}
-		if r.grouped && (o == nil || streamOf(o).Group(r.group) == nil) {
+		if r.isReadGroup && (o == nil || streamOf(o).Group(r.group) == nil) {
 			c.Error(command.NoGroupReading(r.keys[i], r.group))
 			return false
 		}
 		if before != nil && isWord(arg, "$") {
-			r.after[i] = before[i]
-		} else if r.after[i], ok = r.idAfter(c, arg, o); !ok {
+			r.afterIDs[i] = before[i]
+		} else if r.afterIDs[i], ok = r.idAfter(c, arg, o); !ok {
 			return false
 		}
 	}
@@ -164,19 +164,19 @@ func (r *readOptions) resolve(c *command.Ctx, ids [][]byte, before []stream.ID) 
 }
 
 // idAfter reads the ID for a stream, which is nil if it does not exist. ok is false if idAfter has replied with an error.
-func (r *readOptions) idAfter(c *command.Ctx, arg []byte, o *store.Object) (id stream.ID, ok bool) {
+func (r *xreadOptions) idAfter(c *command.Ctx, arg []byte, o *store.Object) (id stream.ID, ok bool) {
 	last, fresh, newest := isWord(arg, "$"), isWord(arg, ">"), isWord(arg, "+") && c.Speaks.Offers(xreadLastEntrySince)
 	switch {
-	case last && r.grouped:
+	case last && r.isReadGroup:
 		c.Error(command.ErrReadDollar)
-	case newest && r.grouped:
+	case newest && r.isReadGroup:
 		c.Error(command.ErrReadPlus)
-	case fresh && !r.grouped:
+	case fresh && !r.isReadGroup:
 		c.Error(command.ErrReadGreater)
 	case fresh:
 		return undeliveredID, true
 	case !last && !newest:
-		return idArg(c, arg)
+		return streamIDArg(c, arg)
 	case o == nil:
 		return id, true
 	case last:
@@ -190,10 +190,10 @@ func (r *readOptions) idAfter(c *command.Ctx, arg []byte, o *store.Object) (id s
 }
 
 // replyIfAvailable replies with the entries of one stream, and reports whether there was anything to reply.
-func (r *readOptions) replyIfAvailable(c *command.Ctx, key []byte, s store.Stream, after stream.ID) bool {
-	from, history := after, r.grouped && after != undeliveredID
+func (r *xreadOptions) replyIfAvailable(c *command.Ctx, key []byte, s store.Stream, after stream.ID) bool {
+	from, history := after, r.isReadGroup && after != undeliveredID
 	var idle []stream.ID
-	if r.grouped && !history {
+	if r.isReadGroup && !history {
 		g := s.Group(r.group)
 		from = g.Last
 		if r.claim {
@@ -201,23 +201,23 @@ func (r *readOptions) replyIfAvailable(c *command.Ctx, key []byte, s store.Strea
 		}
 	}
 	if history || len(idle) > 0 || s.Len() > 0 && from.Before(s.Newest()) {
-		r.serve(c, key, s, after, idle)
+		r.replyStream(c, key, s, after, idle)
 		return true
 	}
-	if r.grouped && c.Speaks.Behaves(activeTimeSince) {
+	if r.isReadGroup && c.Speaks.Behaves(activeTimeSince) {
 		r.newDelivery(c, key)
 	}
 	return false
 }
 
-// serve replies with the entries of one stream. idle are the pending entries that CLAIM takes over.
-func (r *readOptions) serve(c *command.Ctx, key []byte, s store.Stream, after stream.ID, idle []stream.ID) {
+// replyStream replies with the entries of one stream. idle are the pending entries that CLAIM takes over.
+func (r *xreadOptions) replyStream(c *command.Ctx, key []byte, s store.Stream, after stream.ID, idle []stream.ID) {
 	if c.Proto < 3 {
 		c.Array(2)
 	}
 	c.Bulk(key)
 	from, _ := after.Next()
-	if !r.grouped {
+	if !r.isReadGroup {
 		replyEntries(c, s.Range(from, stream.MaxID), r.count)
 		return
 	}

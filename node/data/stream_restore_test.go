@@ -25,14 +25,14 @@ func streamPayload(t *testing.T, lines ...string) string {
 	return strings.TrimSuffix(reply[strings.Index(reply, "\r\n")+2:], "\r\n")
 }
 
-// dumpEnd is the length of what stands behind the value in a payload.
-const dumpEnd = 10
+// dumpFooterLen is the length of what stands behind the value in a payload.
+const dumpFooterLen = 10
 
-// beforeRedis7 takes out of the payload of a stream with a group what Redis 5 and 6 did not write. All numbers behind the entries,
+// toPreRedis7Payload takes out of the payload of a stream with a group what Redis 5 and 6 did not write. All numbers behind the entries,
 // and the group's name, must be of one byte; nothing may be pending.
-func beforeRedis7(payload string) string {
+func toPreRedis7Payload(payload string) string {
 	const group = len("\x01g") + 2 + 1 + 2 // name, last ID, entries read, numbers of pending entries and of consumers
-	value := payload[:len(payload)-dumpEnd]
+	value := payload[:len(payload)-dumpFooterLen]
 	at := len(value) - 1 - group
 	old := []byte(value[:at-2-2-1] + value[at:at+1+4] + value[len(value)-2:]) // without first and greatest deleted ID, entries added and read
 	old[0] = byte(rdb.TypeStream)
@@ -40,8 +40,8 @@ func beforeRedis7(payload string) string {
 }
 
 func TestRestoredStreams(t *testing.T) {
-	plain := streamPayload(t, append(many("s", 9)[1:], `XDEL s 1-1 4-1`, `XTRIM s MAXLEN 5`)...)
-	grouped := streamPayload(t, append(many("s", 150)[1:],
+	plain := streamPayload(t, append(xaddCommands("s", 9)[1:], `XDEL s 1-1 4-1`, `XTRIM s MAXLEN 5`)...)
+	grouped := streamPayload(t, append(xaddCommands("s", 150)[1:],
 		`XDEL s 2-1`,
 		`XGROUP CREATE s g 0`,
 		`XREADGROUP GROUP g c COUNT 3 STREAMS s >`,
@@ -50,11 +50,11 @@ func TestRestoredStreams(t *testing.T) {
 		`XGROUP CREATE s h $`,
 	)...)
 	empty := streamPayload(t, `XGROUP CREATE s g 5 MKSTREAM`)
-	old := beforeRedis7(streamPayload(t, `XADD s 5-1 a b`, `XADD s 6-1 a c`, `XGROUP CREATE s g 5-1 ENTRIESREAD 1`))
+	old := toPreRedis7Payload(streamPayload(t, `XADD s 5-1 a b`, `XADD s 6-1 a c`, `XGROUP CREATE s g 5-1 ENTRIESREAD 1`))
 	compare(t, []script{
 		{"entries", []string{
 			`config> rdbcompression no`,
-			`RESTORE s 0 ` + quoted(plain),
+			`RESTORE s 0 ` + quoteBytes(plain),
 			`XINFO STREAM s`,
 			`XRANGE s - +`,
 			`DUMP s`,
@@ -63,7 +63,7 @@ func TestRestoredStreams(t *testing.T) {
 		}},
 		{"groups", []string{
 			`config> rdbcompression no`,
-			`RESTORE s 0 ` + quoted(grouped),
+			`RESTORE s 0 ` + quoteBytes(grouped),
 			`XINFO STREAM s FULL`,
 			`XINFO GROUPS s`,
 			`DUMP s`,
@@ -71,8 +71,8 @@ func TestRestoredStreams(t *testing.T) {
 			`XACK s g 4-1`,
 			`XINFO GROUPS s`,
 		}},
-		{"no entries", []string{`RESTORE s 0 ` + quoted(empty), `XINFO STREAM s FULL`, `DUMP s`, `XADD s 1-1 a b`, `XINFO GROUPS s`}},
-		{"of Redis 6", []string{`RESTORE s 0 ` + quoted(old), `XINFO STREAM s FULL`, `XINFO GROUPS s`, `DUMP s`}},
+		{"no entries", []string{`RESTORE s 0 ` + quoteBytes(empty), `XINFO STREAM s FULL`, `DUMP s`, `XADD s 1-1 a b`, `XINFO GROUPS s`}},
+		{"of Redis 6", []string{`RESTORE s 0 ` + quoteBytes(old), `XINFO STREAM s FULL`, `XINFO GROUPS s`, `DUMP s`}},
 	})
 }
 
@@ -82,13 +82,13 @@ var recorded = regexp.MustCompile(`(recorded-first-entry-id|lag)\r\n(\$-1|:-?\d+
 // TestMutatedStreamPayloads changes each byte of a payload. What a real server that looks closely refuses is refused here with the
 // same words, and what both take is the same stream.
 func TestMutatedStreamPayloads(t *testing.T) {
-	recording.Need(t)
+	recording.RequireServer(t)
 	real := startOracle(t, version.Redis70)
 	real.reset(t, 2)
-	real.must(t, "CONFIG", "SET", "sanitize-dump-payload", "yes")
+	real.mustDo(t, "CONFIG", "SET", "sanitize-dump-payload", "yes")
 	payload := streamPayload(t, "XADD s 5-1 field 12", "XADD s 5-2 field b", "XADD s 7-1 b c d 999", "XADD s 8-1 field x", "XDEL s 5-2",
 		"XGROUP CREATE s g 0", "XREADGROUP GROUP g c COUNT 1 STREAMS s >", "XREADGROUP GROUP g d COUNT 1 STREAMS s >", "XGROUP CREATE s h 7")
-	value := []byte(payload[:len(payload)-dumpEnd])
+	value := []byte(payload[:len(payload)-dumpFooterLen])
 	taken, refused := 0, 0
 	for at := range value {
 		for _, flip := range []byte{1, 2, 3, 4, 8, 0x10, 0x20, 0x40, 0x80, 0xff} {

@@ -50,7 +50,7 @@ func TestStreams(t *testing.T) {
 			`XADD now 5-1 a b`,
 			`TYPE now`,
 		}},
-		{"trim", append(many("s", 30),
+		{"trim", append(xaddCommands("s", 30),
 			`XADD s MAXLEN 20 31-1 a b`,
 			`XADD s MAXLEN = 19 32-1 a b`,
 			`XADD s MAXLEN ~ 3 33-1 a b`,
@@ -92,7 +92,7 @@ func TestStreams(t *testing.T) {
 			`DUMP s`,
 			`XADD s 99 a b`,
 		)},
-		{"trim nodes", append(append([]string{`config> stream-node-max-entries 4`}, many("s", 40)...),
+		{"trim nodes", append(append([]string{`config> stream-node-max-entries 4`}, xaddCommands("s", 40)...),
 			`XTRIM s MAXLEN ~ 30`,
 			`XTRIM s MAXLEN ~ 20 LIMIT 4`,
 			`XTRIM s MAXLEN ~ 20 LIMIT 3`,
@@ -111,7 +111,7 @@ func TestStreams(t *testing.T) {
 			`XTRIM s MINID ~ 200`,
 			`XINFO STREAM s`,
 		)},
-		{"range", append(many("s", 9),
+		{"range", append(xaddCommands("s", 9),
 			`XRANGE s - +`,
 			`XREVRANGE s + -`,
 			`XRANGE s 3 5`,
@@ -144,7 +144,7 @@ func TestStreams(t *testing.T) {
 			`XREVRANGE s - +`,
 			`XREVRANGE none + -`,
 		)},
-		{"delete", append(many("s", 9),
+		{"delete", append(xaddCommands("s", 9),
 			`XDEL s 3-1`,
 			`XDEL s 3-1`,
 			`XDEL s 1-1 2-1 99`,
@@ -169,7 +169,7 @@ func TestStreams(t *testing.T) {
 			`XADD s 9-2 a b`,
 			`XINFO STREAM s`,
 		)},
-		{"set id", append(many("s", 5),
+		{"set id", append(xaddCommands("s", 5),
 			`XSETID s 4-1`,
 			`XSETID s 5-1`,
 			`XSETID s 9`,
@@ -193,7 +193,7 @@ func TestStreams(t *testing.T) {
 			`XSETID s 1-1 ENTRIESADDED 0`,
 			`XINFO STREAM s`,
 		)},
-		{"read", append(many("s", 9),
+		{"read", append(xaddCommands("s", 9),
 			`XREAD STREAMS s 7`,
 			`XREAD COUNT 1 STREAMS s 0`,
 			`XREAD COUNT 0 STREAMS s 8`,
@@ -223,7 +223,7 @@ func TestStreams(t *testing.T) {
 			`XREAD FOO STREAMS s 0`,
 			`XREAD COUNT 1 BLOCK 1 STREAMS`,
 		)},
-		{"an ID that goes back", append(many("s", 9),
+		{"an ID that goes back", append(xaddCommands("s", 9),
 			`XDEL s 6-1 7-1 8-1 9-1`,
 			`XSETID s 5-1`,
 			`XADD s 7-1 a b`,
@@ -271,7 +271,7 @@ func TestStreams(t *testing.T) {
 			`XINFO STREAM s`,
 			`DUMP s`,
 		}},
-		{"copies", append(many("s", 5),
+		{"copies", append(xaddCommands("s", 5),
 			`XGROUP CREATE s g 2`,
 			`XREADGROUP GROUP g c COUNT 2 STREAMS s >`,
 			`COPY s t`,
@@ -288,8 +288,8 @@ func TestStreams(t *testing.T) {
 	})
 }
 
-// many are commands that add n entries to a stream, not all with the same fields. DUMP then shows them as they are.
-func many(key string, n int) []string {
+// xaddCommands are commands that add n entries to a stream, not all with the same fields. DUMP then shows them as they are.
+func xaddCommands(key string, n int) []string {
 	steps := []string{`config> rdbcompression no`}
 	for i := range n {
 		pairs := [...]string{"a b", "a 12", "a b c -7", "7 x"}[i%11%4]
@@ -300,7 +300,7 @@ func many(key string, n int) []string {
 
 func TestStreamGroups(t *testing.T) {
 	compare(t, []script{
-		{"groups", append(many("s", 9),
+		{"groups", append(xaddCommands("s", 9),
 			`XGROUP CREATE s g 0`,
 			`XGROUP CREATE s g 0`,
 			`XGROUP CREATE s h $`,
@@ -365,7 +365,7 @@ func TestStreamGroups(t *testing.T) {
 			`XINFO STREAM none`,
 			`XINFO STREAM str`,
 		)},
-		{"read", append(many("s", 12),
+		{"read", append(xaddCommands("s", 12),
 			`XGROUP CREATE s g 0`,
 			`XREADGROUP GROUP g c COUNT 2 STREAMS s >`,
 			`XREADGROUP GROUP g d COUNT 1 NOACK STREAMS s >`,
@@ -405,7 +405,7 @@ func TestStreamGroups(t *testing.T) {
 			`XGROUP CREATE t g 0`,
 			`XREADGROUP GROUP g c STREAMS s t > >`,
 		)},
-		{"pending", append(many("s", 9),
+		{"pending", append(xaddCommands("s", 9),
 			`XGROUP CREATE s g 0`,
 			`XPENDING s g`,
 			`XREADGROUP GROUP g c COUNT 3 STREAMS s >`,
@@ -436,7 +436,7 @@ func TestStreamGroups(t *testing.T) {
 			`XPENDING str g`,
 			`XPENDING s g -`,
 		)},
-		{"claim", append(many("s", 9),
+		{"claim", append(xaddCommands("s", 9),
 			`XGROUP CREATE s g 0`,
 			`XREADGROUP GROUP g c COUNT 5 STREAMS s >`,
 			`XCLAIM s g d 0 1-1`,
@@ -470,7 +470,7 @@ func TestStreamGroups(t *testing.T) {
 			`XCLAIM s g d 0 3-1 TIME`,
 			`XCLAIM s g d 0 3-1 TIME 9999999999999`,
 		)},
-		{"autoclaim", append(many("s", 12),
+		{"autoclaim", append(xaddCommands("s", 12),
 			`XGROUP CREATE s g 0`,
 			`XREADGROUP GROUP g c COUNT 10 STREAMS s >`,
 			`XAUTOCLAIM s g d 0 0 COUNT 2`,

@@ -58,9 +58,9 @@ func TestStreamConsumerTimes(t *testing.T) {
 	p.run("XGROUP CREATE s g 0 MKSTREAM")
 	p.run("XADD s 1-1 a b")
 	p.run("XREADGROUP GROUP g c STREAMS s >")
-	p.ahead = 30
+	p.clockOffsetMs = 30
 	p.run("XREADGROUP GROUP g c STREAMS s >")
-	p.ahead = 35
+	p.clockOffsetMs = 35
 	for line, want := range map[string]string{
 		"XINFO CONSUMERS s g": "idle :5 $8 inactive :35 ",
 		"XINFO STREAM s FULL": "seen-time :1030 $11 active-time :1000 ",

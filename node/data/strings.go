@@ -11,7 +11,7 @@ func stringHandlers() map[string]command.Handler {
 		"getset": getset, "getdel": getdel, "getex": getex,
 		"mget": mget, "mset": mset, "msetnx": msetnx, "msetex": msetex,
 		"delex": delex, "delifeq": delifeq, "digest": digest,
-		"append": appendTo, "strlen": strlen, "setrange": setrange, "getrange": getrange, "substr": getrange,
+		"append": appendCommand, "strlen": strlen, "setrange": setrange, "getrange": getrange, "substr": getrange,
 		"incr": incr, "decr": decr, "incrby": incrby, "decrby": decrby, "incrbyfloat": incrbyfloat,
 		"lcs": lcs,
 	}
@@ -21,7 +21,7 @@ func get(c *command.Ctx) { replyString(c, c.Argv[1]) }
 
 // replyString replies with the string at key. It returns false if it has replied with an error.
 func replyString(c *command.Ctx, key []byte) bool {
-	o, ok := lookup(c, key, store.KindString)
+	o, ok := lookupRead(c, key, store.KindString)
 	switch {
 	case !ok:
 		return false
@@ -106,7 +106,7 @@ func putStrings(c *command.Ctx) {
 }
 
 func strlen(c *command.Ctx) {
-	o, ok := lookup(c, c.Argv[1], store.KindString)
+	o, ok := lookupRead(c, c.Argv[1], store.KindString)
 	switch {
 	case !ok:
 	case o == nil:

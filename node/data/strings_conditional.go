@@ -13,9 +13,9 @@ import (
 
 // valueCondition is a condition on the string at a key: IFEQ, IFNE, IFDEQ or IFDNE.
 type valueCondition struct {
-	operand  int // index of the argument to compare with, 0 if there is no condition
-	byDigest bool
-	negated  bool
+	operandIndex int // index of the argument to compare with, 0 if there is no condition
+	byDigest     bool
+	negated      bool
 }
 
 // parseValueCondition reads argument i. found is false if it is not a condition of this version, or if nothing follows it.
@@ -33,8 +33,8 @@ func parseValueCondition(c *command.Ctx, i int) (t valueCondition, found bool) {
 	default:
 		return t, false
 	}
-	t.operand = i + 1
-	return t, t.operand < len(c.Argv) && c.Speaks.Offers(since)
+	t.operandIndex = i + 1
+	return t, t.operandIndex < len(c.Argv) && c.Speaks.Offers(since)
 }
 
 // digestLength is the number of hexadecimal digits in a digest.
@@ -43,7 +43,7 @@ const digestLength = 16
 // holds reports whether a value meets the condition. o is nil for a missing key, which equals nothing. ok is false if holds has
 // replied with an error.
 func (t valueCondition) holds(c *command.Ctx, o *store.Object) (met, ok bool) {
-	operand := c.Argv[t.operand]
+	operand := c.Argv[t.operandIndex]
 	switch {
 	case o == nil:
 		return t.negated, true
@@ -62,7 +62,7 @@ func (t valueCondition) holds(c *command.Ctx, o *store.Object) (met, ok bool) {
 }
 
 func digest(c *command.Ctx) {
-	o, ok := lookup(c, c.Argv[1], store.KindString)
+	o, ok := lookupRead(c, c.Argv[1], store.KindString)
 	switch {
 	case !ok:
 	case o == nil:
@@ -87,13 +87,13 @@ func delex(c *command.Ctx) {
 	}
 }
 
-func delifeq(c *command.Ctx) { deleteIf(c, valueCondition{operand: 2}) }
+func delifeq(c *command.Ctx) { deleteIf(c, valueCondition{operandIndex: 2}) }
 
 // deleteIf deletes the command's key if its value meets the condition. Without a condition, the value may have any type.
 func deleteIf(c *command.Ctx, t valueCondition) {
 	key := c.Argv[1]
 	o, met, ok := c.DB.Peek(key), true, true
-	if t.operand > 0 {
+	if t.operandIndex > 0 {
 		met, ok = t.holds(c, o)
 	}
 	switch {

@@ -42,7 +42,7 @@ func lcs(c *command.Ctx) {
 		c.Map(2)
 		c.BulkString("matches")
 		mark, n := c.Defer(), 0
-		t.walk(func(m lcsMatch) {
+		t.backtrack(func(m lcsMatch) {
 			if m.length() >= opt.minMatchLen {
 				m.reply(c, opt.withMatchLen)
 				n++
@@ -54,7 +54,7 @@ func lcs(c *command.Ctx) {
 	case opt.len:
 		c.Int(int64(t.at(len(a), len(b))))
 	default:
-		c.Bulk(t.walk(func(lcsMatch) {}))
+		c.Bulk(t.backtrack(func(lcsMatch) {}))
 	}
 }
 
@@ -128,9 +128,9 @@ func (m lcsMatch) reply(c *command.Ctx, withLength bool) {
 	}
 }
 
-// walk goes back through the table. It returns the subsequence and emits the runs that it consists of, last first. Runs end
+// backtrack goes back through the table. It returns the subsequence and emits the runs that it consists of, last first. Runs end
 // exactly where they end in Redis.
-func (t *lcsTable) walk(emit func(lcsMatch)) []byte {
+func (t *lcsTable) backtrack(emit func(lcsMatch)) []byte {
 	i, j := len(t.a), len(t.b)
 	at := t.at(i, j)
 	result := make([]byte, at)

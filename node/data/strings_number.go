@@ -30,7 +30,7 @@ func decrby(c *command.Ctx) {
 
 func incrBy(c *command.Ctx, by int64) {
 	key := c.Argv[1]
-	o, ok := lookupEdit(c, key, store.KindString)
+	o, ok := lookupWrite(c, key, store.KindString)
 	if !ok {
 		return
 	}
@@ -57,7 +57,7 @@ func incrBy(c *command.Ctx, by int64) {
 
 func incrbyfloat(c *command.Ctx) {
 	key := c.Argv[1]
-	o, ok := lookupEdit(c, key, store.KindString)
+	o, ok := lookupWrite(c, key, store.KindString)
 	if !ok {
 		return
 	}

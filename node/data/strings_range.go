@@ -19,9 +19,9 @@ func checkStringLength(c *command.Ctx, size, more int64) bool {
 	return true
 }
 
-func appendTo(c *command.Ctx) {
+func appendCommand(c *command.Ctx) {
 	key, more := c.Argv[1], c.Argv[2]
-	o, ok := lookupEdit(c, key, store.KindString)
+	o, ok := lookupWrite(c, key, store.KindString)
 	if !ok {
 		return
 	}
@@ -49,7 +49,7 @@ func setrange(c *command.Ctx) {
 		c.Error(command.ErrOffsetRange)
 		return
 	}
-	o, ok := lookupEdit(c, key, store.KindString)
+	o, ok := lookupWrite(c, key, store.KindString)
 	if !ok {
 		return
 	}
@@ -68,14 +68,14 @@ func setrange(c *command.Ctx) {
 		o = c.DB.Put(key, store.NewBuf(make([]byte, int(offset)+len(piece))))
 	}
 	b := o.Buf()
-	b.B = grow(b.B, int(offset)+len(piece))
+	b.B = padWithZeros(b.B, int(offset)+len(piece))
 	copy(b.B[offset:], piece)
 	c.Changed('$', "setrange", key)
 	c.Int(int64(len(b.B)))
 }
 
-// grow extends b with zeros to at least n bytes.
-func grow(b []byte, n int) []byte {
+// padWithZeros extends b with zeros to at least n bytes.
+func padWithZeros(b []byte, n int) []byte {
 	if n <= len(b) {
 		return b
 	}
@@ -97,7 +97,7 @@ func getrange(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindString)
+	o, ok := lookupRead(c, c.Argv[1], store.KindString)
 	if !ok {
 		return
 	}

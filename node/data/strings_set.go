@@ -18,7 +18,7 @@ const (
 // setOptions are the options of SET, MSETEX and GETEX.
 type setOptions struct {
 	nx, xx, get, keepTTL, persist bool
-	expire                        int  // index of the argument with the time, 0 if there is none
+	expireArgIndex                int  // index of the argument with the time, 0 if there is none
 	unit                          byte // 'e' EX, 'p' PX, 'E' EXAT, 'P' PXAT
 	condition                     valueCondition
 }
@@ -27,9 +27,9 @@ type setOptions struct {
 type setVariant uint8
 
 const (
-	formSet setVariant = iota
-	formMsetex
-	formGetex
+	variantSet setVariant = iota
+	variantMsetex
+	variantGetex
 )
 
 func set(c *command.Ctx) {
@@ -38,26 +38,26 @@ func set(c *command.Ctx) {
 		c.OK()
 		return
 	}
-	opt, ok := parseSetOptions(c, 3, formSet)
+	opt, ok := parseSetOptions(c, 3, variantSet)
 	if ok {
 		setWithOptions(c, opt, 2)
 	}
 }
 
-func setex(c *command.Ctx)  { setWithOptions(c, setOptions{expire: 2, unit: 'e'}, 3) }
-func psetex(c *command.Ctx) { setWithOptions(c, setOptions{expire: 2, unit: 'p'}, 3) }
+func setex(c *command.Ctx)  { setWithOptions(c, setOptions{expireArgIndex: 2, unit: 'e'}, 3) }
+func psetex(c *command.Ctx) { setWithOptions(c, setOptions{expireArgIndex: 2, unit: 'p'}, 3) }
 
 // setWithOptions implements SET with options. value is the index of the value among the arguments.
 func setWithOptions(c *command.Ctx, opt setOptions, value int) {
 	var at int64
-	if opt.expire > 0 {
+	if opt.expireArgIndex > 0 {
 		var ok bool
-		if at, ok = expireTime(c, opt); !ok {
+		if at, ok = parseExpireTime(c, opt); !ok {
 			return
 		}
 	}
 	key, met := c.Argv[1], true
-	if opt.condition.operand > 0 { // before GET replies, because the test may reply with an error
+	if opt.condition.operandIndex > 0 { // before GET replies, because the test may reply with an error
 		var ok bool
 		if met, ok = opt.condition.holds(c, c.DB.Peek(key)); !ok {
 			return
@@ -72,7 +72,7 @@ func setWithOptions(c *command.Ctx, opt setOptions, value int) {
 		}
 		return
 	}
-	if opt.expire > 0 && c.Speaks.Behaves(pastExpiryDeletesSince) && alreadyExpired(c, at) {
+	if opt.expireArgIndex > 0 && c.Speaks.Behaves(pastExpiryDeletesSince) && alreadyExpired(c, at) {
 		deleteAsExpired(c, key)
 	} else {
 		opt.store(c, key, c.Argv[value], at)
@@ -96,7 +96,7 @@ func (o *setOptions) store(c *command.Ctx, key, value []byte, at int64) {
 		c.DB.Put(key, c.Keys.NewString(value))
 	}
 	c.Changed('$', "set", key)
-	if o.expire > 0 {
+	if o.expireArgIndex > 0 {
 		c.DB.SetExpire(key, at)
 		c.Notify('g', "expire", key)
 	}
@@ -105,10 +105,10 @@ func (o *setOptions) store(c *command.Ctx, key, value []byte, at int64) {
 // propagate replaces a SET that must not be propagated as it came.
 func (o *setOptions) propagate(c *command.Ctx, key, value []byte, at int64) {
 	switch {
-	case o.condition.operand > 0:
+	case o.condition.operandIndex > 0:
 		o.propagatePlain(c, key, value, at)
 	case o.unit == 'P' && c.Speaks.Writes(verbatimPXATSince) && c.ClientTime() == 0:
-	case o.expire > 0:
+	case o.expireArgIndex > 0:
 		o.propagatePlain(c, key, value, at)
 	case o.get:
 		propagateWithoutGet(c)
@@ -118,7 +118,7 @@ func (o *setOptions) propagate(c *command.Ctx, key, value []byte, at int64) {
 // propagatePlain propagates a SET that has no condition, and whose expiry is the same whenever it runs.
 func (o *setOptions) propagatePlain(c *command.Ctx, key, value []byte, at int64) {
 	switch {
-	case o.expire > 0:
+	case o.expireArgIndex > 0:
 		c.Propagate([]byte("SET"), key, value, []byte("PXAT"), strconv.AppendInt(nil, at, 10))
 	case o.keepTTL:
 		c.Propagate([]byte("SET"), key, value, []byte("KEEPTTL"))
@@ -150,10 +150,10 @@ func msetex(c *command.Ctx) {
 		return
 	}
 	end := 2 + 2*int(n)
-	opt, ok := parseSetOptions(c, end, formMsetex)
+	opt, ok := parseSetOptions(c, end, variantMsetex)
 	var at int64
-	if ok && opt.expire > 0 {
-		at, ok = expireTime(c, opt)
+	if ok && opt.expireArgIndex > 0 {
+		at, ok = parseExpireTime(c, opt)
 	}
 	if !ok {
 		return
@@ -172,12 +172,12 @@ func msetex(c *command.Ctx) {
 }
 
 func getex(c *command.Ctx) {
-	opt, ok := parseSetOptions(c, 2, formGetex)
+	opt, ok := parseSetOptions(c, 2, variantGetex)
 	if !ok {
 		return
 	}
 	key := c.Argv[1]
-	o, ok := lookup(c, key, store.KindString)
+	o, ok := lookupRead(c, key, store.KindString)
 	if !ok {
 		return
 	}
@@ -186,8 +186,8 @@ func getex(c *command.Ctx) {
 		return
 	}
 	var at int64
-	if opt.expire > 0 {
-		if at, ok = expireTime(c, opt); !ok {
+	if opt.expireArgIndex > 0 {
+		if at, ok = parseExpireTime(c, opt); !ok {
 			return
 		}
 	}
@@ -195,7 +195,7 @@ func getex(c *command.Ctx) {
 	switch {
 	case (opt.unit == 'E' || opt.unit == 'P') && alreadyExpired(c, at):
 		deleteAsExpired(c, key)
-	case opt.expire > 0:
+	case opt.expireArgIndex > 0:
 		c.DB.SetExpire(key, at)
 		c.Changed('g', "expire", key)
 		c.Propagate([]byte("PEXPIREAT"), key, strconv.AppendInt(nil, at, 10))
@@ -231,16 +231,16 @@ func propagateDeletion(c *command.Ctx, key []byte) {
 
 // parseSetOptions reads the options from argument i on.
 func parseSetOptions(c *command.Ctx, i int, form setVariant) (opt setOptions, ok bool) {
-	getex := form == formGetex
+	getex := form == variantGetex
 	for ; i < len(c.Argv); i++ {
 		a := c.Argv[i]
-		timed, compares := opt.expire > 0, opt.condition.operand > 0
+		timed, compares := opt.expireArgIndex > 0, opt.condition.operandIndex > 0
 		switch {
 		case !getex && isWord(a, "nx") && !opt.xx && !compares:
 			opt.nx = true
 		case !getex && isWord(a, "xx") && !opt.nx && !compares:
 			opt.xx = true
-		case form == formSet && isWord(a, "get"):
+		case form == variantSet && isWord(a, "get"):
 			opt.get = true
 		case !getex && isWord(a, "keepttl") && !timed:
 			opt.keepTTL = true
@@ -248,7 +248,7 @@ func parseSetOptions(c *command.Ctx, i int, form setVariant) (opt setOptions, ok
 			opt.persist = true
 		default:
 			unit := expireUnit(a)
-			if unit == 0 && form == formSet && !opt.nx && !opt.xx && !compares {
+			if unit == 0 && form == variantSet && !opt.nx && !opt.xx && !compares {
 				if opt.condition, ok = parseValueCondition(c, i); ok {
 					i++
 					continue
@@ -259,7 +259,7 @@ func parseSetOptions(c *command.Ctx, i int, form setVariant) (opt setOptions, ok
 				return opt, false
 			}
 			i++
-			opt.expire, opt.unit = i, unit
+			opt.expireArgIndex, opt.unit = i, unit
 		}
 	}
 	return opt, true
@@ -279,16 +279,16 @@ func expireUnit(a []byte) byte {
 	return 0
 }
 
-// expireTime reads the time of an EX, PX, EXAT or PXAT option and returns it in milliseconds of Unix time. ok is false if
-// expireTime has replied with an error.
-func expireTime(c *command.Ctx, opt setOptions) (at int64, ok bool) {
-	at, ok = intArg(c, opt.expire)
+// parseExpireTime reads the time of an EX, PX, EXAT or PXAT option and returns it in milliseconds of Unix time. ok is false if
+// parseExpireTime has replied with an error.
+func parseExpireTime(c *command.Ctx, opt setOptions) (at int64, ok bool) {
+	at, ok = intArg(c, opt.expireArgIndex)
 	if !ok {
 		return 0, false
 	}
 	seconds := opt.unit == 'e' || opt.unit == 'E'
 	if at <= 0 || seconds && at > math.MaxInt64/1000 {
-		return 0, badExpireTime(c)
+		return 0, replyBadExpireTime(c)
 	}
 	if seconds {
 		at *= 1000
@@ -299,12 +299,12 @@ func expireTime(c *command.Ctx, opt setOptions) (at int64, ok bool) {
 		at += c.ClientTime()
 	}
 	if at <= 0 { // the sum has overflowed
-		return 0, badExpireTime(c)
+		return 0, replyBadExpireTime(c)
 	}
 	return at, true
 }
 
-func badExpireTime(c *command.Ctx) bool {
+func replyBadExpireTime(c *command.Ctx) bool {
 	c.Error(fmt.Sprintf(command.ErrExpireF, c.Spec.FullName()))
 	return false
 }

@@ -34,7 +34,7 @@ func TestRandomVersions(t *testing.T) {
 			for number, failed := 0, 0; number < blocks && failed < 10; number++ {
 				b := randomBlock(number, families)
 				got := b.runOurs(t, v)
-				var want outcome
+				var want blockOutcome
 				sum := said.Answer(fmt.Sprint("block ", number), func() string {
 					want = b.runReal(t, real)
 					return want.checksum()
@@ -53,8 +53,8 @@ func TestRandomVersions(t *testing.T) {
 	}
 }
 
-// block is a sequence of commands for an empty server.
-type block struct {
+// commandBlock is a sequence of commands for an empty server.
+type commandBlock struct {
 	proto int
 	steps []blockStep
 }
@@ -66,7 +66,7 @@ type blockStep struct {
 	argv       [][]byte
 }
 
-func (b *block) add(step string) {
+func (b *commandBlock) add(step string) {
 	s := blockStep{line: step}
 	if before, after, ok := strings.Cut(step, "> "); ok && !strings.Contains(before, " ") {
 		s.mode, s.line = before, after
@@ -75,13 +75,13 @@ func (b *block) add(step string) {
 	b.steps = append(b.steps, s)
 }
 
-// outcome is all that a block has done, in a form that doesn't depend on the clock or on the order of a hash table.
-type outcome struct {
+// blockOutcome is all that a block has done, in a form that doesn't depend on the clock or on the order of a hash table.
+type blockOutcome struct {
 	replies, propagated, events []string
 	changes                     int
 }
 
-func (o outcome) checksum() string {
+func (o blockOutcome) checksum() string {
 	h := sha256.New()
 	for _, texts := range [][]string{o.replies, o.propagated, o.events, {strconv.Itoa(o.changes)}} {
 		h.Write([]byte(strings.Join(texts, "\n") + "\x00"))
@@ -89,11 +89,11 @@ func (o outcome) checksum() string {
 	return fmt.Sprintf("%.8x", h.Sum(nil))
 }
 
-func (b *block) runOurs(t *testing.T, v version.Version) (o outcome) {
+func (b *commandBlock) runOurs(t *testing.T, v version.Version) (o blockOutcome) {
 	p := newPeerOf(t, v, b.proto)
 	for _, s := range b.steps {
 		if s.mode == "config" {
-			p.set(string(s.argv[0]), string(s.argv[1]))
+			p.setDirective(string(s.argv[0]), string(s.argv[1]))
 			o.replies = append(o.replies, "+OK\r\n")
 			continue
 		}
@@ -103,7 +103,7 @@ func (b *block) runOurs(t *testing.T, v version.Version) (o outcome) {
 	return o
 }
 
-func (b *block) runReal(t *testing.T, real *oracle) (o outcome) {
+func (b *commandBlock) runReal(t *testing.T, real *oracle) (o blockOutcome) {
 	real.reset(t, b.proto)
 	var pipeline []byte
 	for _, s := range b.steps {
@@ -121,14 +121,14 @@ func (b *block) runReal(t *testing.T, real *oracle) (o outcome) {
 		t.Fatal(err)
 	}
 	for _, s := range b.steps {
-		reply := l.reply(t)
+		reply := l.readReply(t)
 		if s.mode == "nb" {
-			l.reply(t) // QUEUED
-			reply = l.reply(t)[len("*1\r\n"):]
+			l.readReply(t) // QUEUED
+			reply = l.readReply(t)[len("*1\r\n"):]
 		}
 		o.replies = append(o.replies, s.comparable(reply))
 	}
-	o.changes = real.dirty(t)
+	o.changes = real.dirtyCount(t)
 	o.propagated, o.events = real.drain(t)
 	o.propagated = withoutClock(o.propagated)
 	return o
@@ -145,14 +145,14 @@ func (s blockStep) comparable(reply []byte) string {
 		}
 		return strings.Join(lines, "\r\n")
 	case s.mode == "scan" && reply[0] == '*':
-		_, parts := elements(reply)
+		_, parts := splitAggregate(reply)
 		mode := "pairs"
 		if name := string(s.argv[0]); name == "SCAN" || name == "SSCAN" || strings.HasSuffix(s.line, "NOVALUES") {
 			mode = "sort"
 		}
-		return parts[0] + normal(mode, []byte(parts[1]))
+		return parts[0] + normalizeReply(mode, []byte(parts[1]))
 	}
-	return normal(s.mode, reply)
+	return normalizeReply(s.mode, reply)
 }
 
 // farFuture begins each absolute time of the templates that is not in the past. It is in the year 3021.
@@ -183,7 +183,7 @@ func withoutClock(commands []string) []string {
 }
 
 // difference describes the first thing in which two outcomes of the block differ.
-func (b *block) difference(got, want outcome) string {
+func (b *commandBlock) difference(got, want blockOutcome) string {
 	if at := firstUnequal(got.replies, want.replies); at >= 0 {
 		var before []string // the limits of that moment, and the last commands with one of the same keys
 		limits, commands := map[string]bool{}, 0

@@ -11,21 +11,21 @@ import (
 	"redislab/node/version"
 )
 
-// family is the templates for some types, with the words for their angle brackets. Other words come from generator.word.
-type family struct {
-	templates []string
-	choices   func(of string) []string
-	known     map[string][]string // results of choices
+// templateFamily is the templates for some types, with the words for their angle brackets. Other words come from generator.word.
+type templateFamily struct {
+	templates     []string
+	choices       func(of string) []string
+	cachedChoices map[string][]string // results of choices
 }
 
 const (
-	moreKeys = `EXPIREAT <k> 33177117420 <eo>|PEXPIREAT <k> 3317711742<digit>000 <eo>|near> PEXPIRETIME <k>|OBJECT REFCOUNT i<k>|SORT_RO <k> <ro>|BITFIELD_RO <k> GET <ty> <i>
+	laterKeyTemplates = `EXPIREAT <k> 33177117420 <eo>|PEXPIREAT <k> 3317711742<digit>000 <eo>|near> PEXPIRETIME <k>|OBJECT REFCOUNT i<k>|SORT_RO <k> <ro>|BITFIELD_RO <k> GET <ty> <i>
 scan> SCAN 0 COUNT 1000 MATCH <k>|scan> SCAN 0 COUNT 1000 MATCH <k> TYPE <type>`
 
-	moreLists = `OBJECT ENCODING <l>|OBJECT ENCODING <l>|OBJECT ENCODING <l>|DUMP <ll>|RPUSH <l> <m> <big>|LPUSH <l> <big>|LSET <l> <i> <big>|LINSERT <l> <w> <m> <big>|LINSERT <l> <w> <m> <m>
+	laterListTemplates = `OBJECT ENCODING <l>|OBJECT ENCODING <l>|OBJECT ENCODING <l>|DUMP <ll>|RPUSH <l> <m> <big>|LPUSH <l> <big>|LSET <l> <i> <big>|LINSERT <l> <w> <m> <big>|LINSERT <l> <w> <m> <m>
 RPUSH <l> <m> <m> <m> <m> <m> <m> <m>|SORT <ll> BY nosort STORE <l>`
 
-	moreCollections = `ZRANK <z> <m> WITHSCORE|ZREVRANK <z> <m> WITHSCORE|ZADD <z> <double> <m>|ZINCRBY <z> <double> <m>|ZRANGE <z> <b> <b> BYSCORE REV LIMIT <i> <i>
+	laterCollectionTemplates = `ZRANK <z> <m> WITHSCORE|ZREVRANK <z> <m> WITHSCORE|ZADD <z> <double> <m>|ZINCRBY <z> <double> <m>|ZRANGE <z> <b> <b> BYSCORE REV LIMIT <i> <i>
 scan> ZSCAN <z> 0 COUNT 1000|scan> SSCAN <s> 0 COUNT 1000|scan> HSCAN <h> 0 COUNT 1000|scan> HSCAN <h> 0 COUNT 1000 NOVALUES|SADD <s> <n> <m> <n> <m> <m>|OBJECT ENCODING <s>|SORT <s> ALPHA STORE <l>`
 
 	// The order of fields depends on their times, so only the hash ht gets times that count from now.
@@ -34,17 +34,17 @@ HEXPIREAT <h> <at> <fields>|HEXPIREAT <h> <at> <if> <fields>|HPEXPIREAT <h> <at>
 near> HTTL <h> <fields>|near> HPTTL <h> <fields>|HEXPIRETIME <h> <fields>|HPEXPIRETIME <h> <fields>|HPERSIST <h> <fields>|COPY <h> <h> REPLACE|RENAME <h> <h>
 HSET ht <m> <m> <m> <m>|HEXPIRE ht <t> <if> <fields>|HPEXPIRE ht <t> <fields>|near> HPEXPIRETIME ht <fields>`
 
-	moreStreams = `XREAD STREAMS <sk> +|XREAD COUNT 2 STREAMS <sk> <gk> + <ri>`
+	laterStreamTemplates = `XREAD STREAMS <sk> +|XREAD COUNT 2 STREAMS <sk> <gk> + <ri>`
 
 	geoTemplates = `GEOADD <geo> <place> <m>|GEOADD <geo> <place> <m> <place> <m>|GEOADD <geo> <o> <place> <m>|GEODIST <geo> <m> <m> <unit>|GEOPOS <geo> <m> <m>|GEOHASH <geo> <m> <m>|ZREM <geo> <m>
 GEOSEARCH <geo> FROMLONLAT <place> <shape> <with>|GEOSEARCH <geo> FROMMEMBER <m> <shape> <with> <with>|GEOSEARCHSTORE <geo> <geo> FROMLONLAT <place> <shape>|OBJECT ENCODING <geo>
 GEORADIUS <geo> <place> <size> <unit> <with>|GEORADIUSBYMEMBER_RO <geo> <m> <size> <unit> <with>|GEORADIUS <geo> <place> <size> km STORE g3|ZRANGE <geo> 0 -1 WITHSCORES`
 
-	sketchTemplates = `PFADD <hll> <number>|PFADD <hll> <number> <number> <number> <number>|PFADD <hll> <number> <number> <m>|PFADD <hll> <m>|PFADD <hll>|PFCOUNT <hll>|PFCOUNT <hll> <hll>|PFMERGE <hll> <hll>
+	hllTemplates = `PFADD <hll> <number>|PFADD <hll> <number> <number> <number> <number>|PFADD <hll> <number> <number> <m>|PFADD <hll> <m>|PFADD <hll>|PFCOUNT <hll>|PFCOUNT <hll> <hll>|PFMERGE <hll> <hll>
 STRLEN <hll>|GETRANGE <hll> 0 200|PFDEBUG ENCODING <hll>|DEL <hll>`
 )
 
-func moreChoices() map[string][]string {
+func laterChoices() map[string][]string {
 	choices := collectionChoices()
 	for name, words := range map[string]string{
 		"ll": "l3|p1|p2", "geo": "g1|g1|g1|g2|g2|g3|l1", "hll": "u1|u1|u2|u3|l1", "unit": "m|km|km|KM|mi|ft|x", "size": "0|50|300|2000|30000|-1",
@@ -58,52 +58,52 @@ func moreChoices() map[string][]string {
 }
 
 // familiesOf returns the templates that a version has commands for.
-func familiesOf(v version.Version) (families []*family) {
+func familiesOf(v version.Version) (families []*templateFamily) {
 	add := func(choices func(string) []string, templates ...string) {
-		f := &family{choices: choices, known: map[string][]string{}}
+		f := &templateFamily{choices: choices, cachedChoices: map[string][]string{}}
 		for template := range strings.FieldsFuncSeq(strings.Join(templates, "|"), func(r rune) bool { return r == '|' || r == '\n' }) {
 			f.templates = append(f.templates, template)
 		}
 		families = append(families, f)
 	}
-	more := moreChoices()
+	more := laterChoices()
 	ofCollections := func(of string) []string { return more[of] }
 	collections := strings.ReplaceAll(strings.Join(collectionTemplates(), "|"), "_", " ")
 	lists, others, _ := strings.Cut(collections, "|HSET")
-	add(choices, append(templates(), moreKeys)...)
-	add(ofCollections, lists, moreLists)
-	add(ofCollections, "HSET"+others, moreCollections)
-	add(ofCollections, collections, moreLists, moreCollections)
-	add(streamChoices, streamTemplates, moreStreams)
-	add(ofCollections, geoTemplates, geoTemplates, sketchTemplates)
+	add(placeholderChoices, append(commandTemplates(), laterKeyTemplates)...)
+	add(ofCollections, lists, laterListTemplates)
+	add(ofCollections, "HSET"+others, laterCollectionTemplates)
+	add(ofCollections, collections, laterListTemplates, laterCollectionTemplates)
+	add(streamChoices, streamTemplates, laterStreamTemplates)
+	add(ofCollections, geoTemplates, geoTemplates, hllTemplates)
 	if v.Offers(version.Redis74) {
 		add(ofCollections, fieldExpiryTemplates)
 	}
 	return families
 }
 
-// generator makes the steps of one block.
-type generator struct {
-	r     *rand.Rand
-	top   int // of the IDs of streams
-	times int // handed out so far
+// stepGenerator makes the steps of one block.
+type stepGenerator struct {
+	r           *rand.Rand
+	maxStreamID int // of the IDs of streams
+	timeCount   int // handed out so far
 }
 
 // randomBlock returns a block that has most of its commands from one family, so that its values grow. In two of three blocks the limits
 // of the encodings are low and change now and then. In the others, all collections stay small, and so their order is compared too.
-func randomBlock(number int, families []*family) *block {
-	g := generator{r: rand.New(rand.NewPCG(uint64(number), 11)), top: 1}
-	b := &block{proto: 2 + g.r.IntN(2)}
+func randomBlock(number int, families []*templateFamily) *commandBlock {
+	g := stepGenerator{r: rand.New(rand.NewPCG(uint64(number), 11)), maxStreamID: 1}
+	b := &commandBlock{proto: 2 + g.r.IntN(2)}
 	main, low := families[number%len(families)], g.r.IntN(3) > 0
 	for i := range blockLength {
 		if i == 0 || low && i%250 == 0 {
-			g.limits(b, low)
+			g.setEncodingLimits(b, low)
 		}
 		f := main
 		if g.r.IntN(4) == 0 {
 			f = families[g.r.IntN(len(families))]
 		}
-		b.add(g.fill(f))
+		b.add(g.expandTemplate(f))
 		if s := &b.steps[len(b.steps)-1]; !low && keepsOrder(string(s.argv[0])) {
 			s.mode = ""
 		}
@@ -116,9 +116,9 @@ func keepsOrder(name string) bool {
 	return slices.Contains([]string{"SMEMBERS", "SINTER", "SRANDMEMBER", "SSCAN", "HGETALL", "HKEYS", "HVALS", "HSCAN"}, name)
 }
 
-// limits sets each directive to its first value or, if low is set, to one of the others. An intset never has a lower limit than a
+// setEncodingLimits sets each directive to its first value or, if low is set, to one of the others. An intset never has a lower limit than a
 // listpack: otherwise the encoding of a union would depend on the order of a hash table.
-func (g *generator) limits(b *block, low bool) {
+func (g *stepGenerator) setEncodingLimits(b *commandBlock, low bool) {
 	for _, line := range []string{
 		"rdbcompression no no", "list-max-listpack-size -2 -2 -1 1 2 3 4 8 16", "hash-max-listpack-entries 512 512 0 3 8",
 		"hash-max-listpack-value 64 64 30", "set-max-intset-entries 512 512 5 6", "set-max-listpack-entries 128 0 2 4 5", "set-max-listpack-value 64 64 30 5",
@@ -133,7 +133,7 @@ func (g *generator) limits(b *block, low bool) {
 	}
 }
 
-func (g *generator) fill(f *family) string {
+func (g *stepGenerator) expandTemplate(f *templateFamily) string {
 	var step strings.Builder
 	for rest := f.templates[g.r.IntN(len(f.templates))]; ; {
 		before, after, found := strings.Cut(rest, "<")
@@ -150,19 +150,19 @@ func (g *generator) fill(f *family) string {
 	}
 }
 
-func (g *generator) word(f *family, name string) string {
+func (g *stepGenerator) word(f *templateFamily, name string) string {
 	r := g.r
 	pick := func(words ...string) string { return words[r.IntN(len(words))] }
 	switch name {
 	case "t": // any two are so far apart that GT and LT don't depend on the time between the commands
-		g.times++
-		far := strconv.Itoa(100_000_000 + g.times*389%1009*1_000_000)
+		g.timeCount++
+		far := strconv.Itoa(100_000_000 + g.timeCount*389%1009*1_000_000)
 		return pick(far, far, far, "-1", "0", "x", "9223372036854775807")
 	case "id":
-		g.top += r.IntN(2)
-		return fmt.Sprintf("%d-%s", g.top, pick("*", "*", "1", "7"))
+		g.maxStreamID += r.IntN(2)
+		return fmt.Sprintf("%d-%s", g.maxStreamID, pick("*", "*", "1", "7"))
 	case "ri":
-		return fmt.Sprintf("%d-%d", max(g.top-r.IntN(25), 0), r.IntN(3))
+		return fmt.Sprintf("%d-%d", max(g.maxStreamID-r.IntN(25), 0), r.IntN(3))
 	case "digit":
 		return strconv.Itoa(r.IntN(10))
 	case "number":
@@ -176,8 +176,8 @@ func (g *generator) word(f *family, name string) string {
 	case "type":
 		return pick("string", "string", "LIST", "x")
 	}
-	if f.known[name] == nil {
-		f.known[name] = f.choices(name)
+	if f.cachedChoices[name] == nil {
+		f.cachedChoices[name] = f.choices(name)
 	}
-	return pick(f.known[name]...)
+	return pick(f.cachedChoices[name]...)
 }

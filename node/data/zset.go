@@ -33,13 +33,13 @@ func zsetHandlers() map[string]command.Handler {
 		"bzpopmax":         func(c *command.Ctx) { blockingZpop(c, true) },
 		"zmpop":            zmpop,
 		"bzmpop":           bzmpop,
-		"zunion":           func(c *command.Ctx) { zcombine(c, zsetOp{kind: zUnion}) },
-		"zinter":           func(c *command.Ctx) { zcombine(c, zsetOp{kind: zInter}) },
-		"zdiff":            func(c *command.Ctx) { zcombine(c, zsetOp{kind: zDiff}) },
-		"zunionstore":      func(c *command.Ctx) { zcombine(c, zsetOp{kind: zUnion, storeEvent: "zunionstore"}) },
-		"zinterstore":      func(c *command.Ctx) { zcombine(c, zsetOp{kind: zInter, storeEvent: "zinterstore"}) },
-		"zdiffstore":       func(c *command.Ctx) { zcombine(c, zsetOp{kind: zDiff, storeEvent: "zdiffstore"}) },
-		"zintercard":       func(c *command.Ctx) { zcombine(c, zsetOp{kind: zInter, countOnly: true}) },
+		"zunion":           func(c *command.Ctx) { zsetOpHandler(c, zsetOp{kind: zUnion}) },
+		"zinter":           func(c *command.Ctx) { zsetOpHandler(c, zsetOp{kind: zInter}) },
+		"zdiff":            func(c *command.Ctx) { zsetOpHandler(c, zsetOp{kind: zDiff}) },
+		"zunionstore":      func(c *command.Ctx) { zsetOpHandler(c, zsetOp{kind: zUnion, storeEvent: "zunionstore"}) },
+		"zinterstore":      func(c *command.Ctx) { zsetOpHandler(c, zsetOp{kind: zInter, storeEvent: "zinterstore"}) },
+		"zdiffstore":       func(c *command.Ctx) { zsetOpHandler(c, zsetOp{kind: zDiff, storeEvent: "zdiffstore"}) },
+		"zintercard":       func(c *command.Ctx) { zsetOpHandler(c, zsetOp{kind: zInter, countOnly: true}) },
 		"zrandmember":      zrandmember,
 		"zscan":            zscan,
 	}
@@ -49,7 +49,7 @@ func zsetHandlers() map[string]command.Handler {
 func zsetOf(o *store.Object) *store.ZSet { return o.Value().(*store.ZSet) }
 
 func zrem(c *command.Ctx) {
-	o, ok := lookupEdit(c, c.Argv[1], store.KindZSet)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindZSet)
 	if !ok {
 		return
 	}
@@ -71,7 +71,7 @@ func zrem(c *command.Ctx) {
 }
 
 func zcard(c *command.Ctx) {
-	if o, ok := lookup(c, c.Argv[1], store.KindZSet); ok {
+	if o, ok := lookupRead(c, c.Argv[1], store.KindZSet); ok {
 		c.Int(int64(collectionLen(o)))
 	}
 }
@@ -88,13 +88,13 @@ func replyScore(c *command.Ctx, o *store.Object, member []byte) {
 }
 
 func zscore(c *command.Ctx) {
-	if o, ok := lookup(c, c.Argv[1], store.KindZSet); ok {
+	if o, ok := lookupRead(c, c.Argv[1], store.KindZSet); ok {
 		replyScore(c, o, c.Argv[2])
 	}
 }
 
 func zmscore(c *command.Ctx) {
-	o, ok := lookup(c, c.Argv[1], store.KindZSet)
+	o, ok := lookupRead(c, c.Argv[1], store.KindZSet)
 	if !ok {
 		return
 	}
@@ -109,13 +109,13 @@ func zrank(c *command.Ctx, backward bool) {
 	withScore := len(c.Argv) == 4
 	switch {
 	case len(c.Argv) > 4:
-		arityError(c)
+		replyArityError(c)
 		return
 	case withScore && !isWord(c.Argv[3], "withscore"):
 		c.Error(command.ErrSyntax)
 		return
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindZSet)
+	o, ok := lookupRead(c, c.Argv[1], store.KindZSet)
 	if !ok {
 		return
 	}
@@ -144,7 +144,7 @@ func zrandmember(c *command.Ctx) {
 		zrandmemberCount(c)
 		return
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindZSet)
+	o, ok := lookupRead(c, c.Argv[1], store.KindZSet)
 	if !ok {
 		return
 	}
@@ -161,7 +161,7 @@ func zrandmemberCount(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindZSet)
+	o, ok := lookupRead(c, c.Argv[1], store.KindZSet)
 	if !ok {
 		return
 	}
@@ -173,7 +173,7 @@ func zrandmemberCount(c *command.Ctx) {
 	var m []byte
 	var s float64
 	write := func() {
-		pairHeader(c, scores)
+		writePairHeader(c, scores)
 		if c.Bulk(m); scores {
 			c.Double(s)
 		}
@@ -184,16 +184,16 @@ func zrandmemberCount(c *command.Ctx) {
 	}
 	switch {
 	case count < 0:
-		pairsHeader(c, int(-count), scores)
-		repeat(-count, func() { pick(); write() })
+		writePairsHeader(c, int(-count), scores)
+		callNTimes(-count, func() { pick(); write() })
 	case count < int64(z.Len()/sparseSampleRatio):
-		pairsHeader(c, int(count), scores)
+		writePairsHeader(c, int(count), scores)
 		pickDistinct(int(count), pick, write)
 	default:
 		picked := newSampler(c.Keys.Rand, z.Len(), count)
-		pairsHeader(c, picked.count, scores)
+		writePairsHeader(c, picked.sampleSize, scores)
 		for m, s = range z.All() {
-			if picked.next() {
+			if picked.pickNext() {
 				write()
 			}
 		}

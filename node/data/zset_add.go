@@ -38,8 +38,8 @@ func (o *zaddOptions) parse(c *command.Ctx, i int) int {
 	return i
 }
 
-// conflict returns the error for options that do not go together, "" if there is none.
-func (o *zaddOptions) conflict(pairs int) string {
+// conflictError returns the error for options that do not go together, "" if there is none.
+func (o *zaddOptions) conflictError(pairs int) string {
 	switch {
 	case o.nx && o.xx:
 		return "ERR XX and NX options at the same time are not compatible"
@@ -58,7 +58,7 @@ func zadd(c *command.Ctx, opt zaddOptions) {
 		c.Error(command.ErrSyntax)
 		return
 	}
-	if text := opt.conflict(words / 2); text != "" {
+	if text := opt.conflictError(words / 2); text != "" {
 		c.Error(text)
 		return
 	}
@@ -72,7 +72,7 @@ func zadd(c *command.Ctx, opt zaddOptions) {
 		}
 		scores = append(scores, s)
 	}
-	o, ok := lookupEdit(c, c.Argv[1], store.KindZSet)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindZSet)
 	switch {
 	case !ok:
 	case o == nil && opt.xx:
@@ -81,12 +81,12 @@ func zadd(c *command.Ctx, opt zaddOptions) {
 		z := store.NewZSet(&c.Keys.Limits, len(c.Argv[first+1]))
 		if r, ok := zaddPairs(c, z, opt, first, scores); ok {
 			c.DB.Put(c.Argv[1], store.NewValue(z))
-			zaddDone(c, opt, r)
+			finishZadd(c, opt, r)
 			zaddReply(c, opt, r)
 		}
 	default:
 		r, ok := zaddPairs(c, zsetOf(o), opt, first, scores)
-		zaddDone(c, opt, r)
+		finishZadd(c, opt, r)
 		if ok {
 			zaddReply(c, opt, r)
 		}
@@ -97,7 +97,7 @@ func zadd(c *command.Ctx, opt zaddOptions) {
 type zaddResult struct {
 	added, updated int
 	score          float64
-	done           bool
+	hasScore       bool
 }
 
 // outgrowsListpack reports whether ZADD converts a sorted set before it looks at the pairs from argument first on.
@@ -124,7 +124,7 @@ func zaddPairs(c *command.Ctx, z *store.ZSet, opt zaddOptions, first int, scores
 		z.Change(&c.Keys.Limits, c.Argv[first+2*i+1], func(old float64, exists bool) (float64, bool) {
 			if !exists {
 				if !opt.xx {
-					r.score, r.done = s, true
+					r.score, r.hasScore = s, true
 					r.added++
 				}
 				return s, !opt.xx
@@ -139,7 +139,7 @@ func zaddPairs(c *command.Ctx, z *store.ZSet, opt zaddOptions, first int, scores
 			if !sum || opt.lt && s >= old || opt.gt && s <= old {
 				return 0, false
 			}
-			if r.score, r.done = s, true; s != old {
+			if r.score, r.hasScore = s, true; s != old {
 				r.updated++
 			}
 			return s, s != old
@@ -152,7 +152,7 @@ func zaddPairs(c *command.Ctx, z *store.ZSet, opt zaddOptions, first int, scores
 	return r, true
 }
 
-func zaddDone(c *command.Ctx, opt zaddOptions, r zaddResult) {
+func finishZadd(c *command.Ctx, opt zaddOptions, r zaddResult) {
 	if r.added+r.updated == 0 {
 		return
 	}
@@ -166,7 +166,7 @@ func zaddDone(c *command.Ctx, opt zaddOptions, r zaddResult) {
 
 func zaddReply(c *command.Ctx, opt zaddOptions, r zaddResult) {
 	switch {
-	case opt.incr && r.done:
+	case opt.incr && r.hasScore:
 		c.Double(r.score)
 	case opt.incr:
 		c.Null()

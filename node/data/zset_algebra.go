@@ -23,21 +23,21 @@ type zsetOp struct {
 	kind       zsetOpKind
 	storeEvent string // event of a …STORE command, "" for the others
 	countOnly  bool   // ZINTERCARD
-	sources    []zsource
+	sources    []zsetSource
 	aggregate  func(a, b float64) float64
-	scores     bool
+	withScores bool
 	limit      int64
 }
 
-// zsource is one input with its weight; an absent key has neither zset nor set.
-type zsource struct {
+// zsetSource is one input with its weight; an absent key has neither zset nor set.
+type zsetSource struct {
 	value  store.Value // nil when the key is absent
 	zset   *store.ZSet
 	set    *store.Set
 	weight float64
 }
 
-func (s *zsource) len() int {
+func (s *zsetSource) len() int {
 	if s.value == nil {
 		return 0
 	}
@@ -45,7 +45,7 @@ func (s *zsource) len() int {
 }
 
 // score returns a member's own score, without the weight.
-func (s *zsource) score(member []byte) (float64, bool) {
+func (s *zsetSource) score(member []byte) (float64, bool) {
 	switch {
 	case s.zset != nil:
 		return s.zset.Score(member)
@@ -56,7 +56,7 @@ func (s *zsource) score(member []byte) (float64, bool) {
 }
 
 // each visits all members until fn returns false.
-func (s *zsource) each(fn func(member []byte, score float64) bool) {
+func (s *zsetSource) each(fn func(member []byte, score float64) bool) {
 	switch {
 	case s.zset != nil:
 		s.zset.All()(fn)
@@ -109,7 +109,7 @@ func (op *zsetOp) parse(c *command.Ctx, i int) (ok bool) {
 	}
 	options := i + 1 + int(n)
 	for _, key := range c.Argv[i+1 : options] {
-		s := zsource{weight: 1}
+		s := zsetSource{weight: 1}
 		if o := c.DB.Get(key); o != nil {
 			switch v := o.Value().(type) {
 			case *store.ZSet:
@@ -147,7 +147,7 @@ func (op *zsetOp) parseOptions(c *command.Ctx, i int) (ok bool) {
 			}
 			i += 2
 		case op.storeEvent == "" && !op.countOnly && isWord(a, "withscores"):
-			op.scores = true
+			op.withScores = true
 			i++
 		case op.countOnly && left >= 2 && isWord(a, "limit"):
 			if op.limit, ok = nonNegativeArg(c, i+1, command.ErrNegLimit); !ok {
@@ -174,7 +174,7 @@ func aggregateOf(word []byte) func(a, b float64) float64 {
 	return nil
 }
 
-func zcombine(c *command.Ctx, op zsetOp) {
+func zsetOpHandler(c *command.Ctx, op zsetOp) {
 	numkeys := 1
 	if op.storeEvent != "" {
 		numkeys = 2
@@ -197,10 +197,10 @@ func zcombine(c *command.Ctx, op zsetOp) {
 		storeResult(c, c.Argv[1], result, 'z', op.storeEvent)
 		return
 	}
-	pairsHeader(c, result.Len(), op.scores)
+	writePairsHeader(c, result.Len(), op.withScores)
 	for m, score := range result.All() {
-		pairHeader(c, op.scores)
-		if c.Bulk(m); op.scores {
+		writePairHeader(c, op.withScores)
+		if c.Bulk(m); op.withScores {
 			c.Double(score)
 		}
 	}
@@ -237,7 +237,7 @@ func (op *zsetOp) result(lim *store.Limits) *store.ZSet {
 
 // sortBySize sorts the sources into the order in which Redis adds up scores, because the order matters for floats.
 func (op *zsetOp) sortBySize() {
-	slices.SortStableFunc(op.sources, func(a, b zsource) int { return a.len() - b.len() })
+	slices.SortStableFunc(op.sources, func(a, b zsetSource) int { return a.len() - b.len() })
 }
 
 // intersect visits the members that all sources have until fn returns false.
@@ -263,11 +263,11 @@ func (op *zsetOp) intersect(fn func(member []byte, score float64) bool) {
 // subtract visits the members of the first source that no other has.
 func (op *zsetOp) subtract(fn func(member []byte, score float64)) {
 	first, others := op.sources[0], op.sources[1:]
-	if first.value == nil || slices.ContainsFunc(others, func(s zsource) bool { return s.value == first.value }) {
+	if first.value == nil || slices.ContainsFunc(others, func(s zsetSource) bool { return s.value == first.value }) {
 		return
 	}
 	first.each(func(m []byte, score float64) bool {
-		if !slices.ContainsFunc(others, func(s zsource) bool { _, exists := s.score(m); return exists }) {
+		if !slices.ContainsFunc(others, func(s zsetSource) bool { _, exists := s.score(m); return exists }) {
 			fn(m, score)
 		}
 		return true

@@ -20,9 +20,9 @@ func parseDouble(b []byte) (f float64, ok bool) {
 	return f, ok && exact && !math.IsNaN(f)
 }
 
-// parseBound reads a number as the ends of score intervals are read, like C's strtod: leading blanks are allowed, "" is 0, and
+// parseScoreBound reads a number as the ends of score intervals are read, like C's strtod: leading blanks are allowed, "" is 0, and
 // the text ends at a zero byte.
-func parseBound(b []byte) (f float64, ok bool) {
+func parseScoreBound(b []byte) (f float64, ok bool) {
 	if at := bytes.IndexByte(b, 0); at >= 0 {
 		b = b[:at]
 	}
@@ -70,10 +70,10 @@ func isZero(s string, decimal bool) bool {
 func parseScoreRange(low, high []byte) (r store.ScoreRange, ok bool) {
 	low, r.MinEx = bytes.CutPrefix(low, []byte("("))
 	high, r.MaxEx = bytes.CutPrefix(high, []byte("("))
-	if r.Min, ok = parseBound(low); !ok {
+	if r.Min, ok = parseScoreBound(low); !ok {
 		return r, false
 	}
-	r.Max, ok = parseBound(high)
+	r.Max, ok = parseScoreBound(high)
 	return r, ok
 }
 

@@ -20,7 +20,7 @@ func zpop(c *command.Ctx, last bool) {
 			return
 		}
 	}
-	o, ok := lookupEdit(c, c.Argv[1], store.KindZSet)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindZSet)
 	if !ok {
 		return
 	}
@@ -133,6 +133,6 @@ func replyZpopWithKey(c *command.Ctx, key []byte, z *store.ZSet, m mpopArgs) {
 	c.Array(2)
 	c.Bulk(key)
 	c.Array(n)
-	popFromEnd(c, key, z, m.last, n, true)
-	c.PropagateStrings(zpopName(m.last), string(key), strconv.Itoa(n))
+	popFromEnd(c, key, z, m.fromEnd, n, true)
+	c.PropagateStrings(zpopName(m.fromEnd), string(key), strconv.Itoa(n))
 }

@@ -6,11 +6,11 @@ import (
 	"redislab/node/version"
 )
 
-// rangeBy is what the ends of a range mean.
-type rangeBy int
+// rangeType is what the ends of a range mean.
+type rangeType int
 
 const (
-	byAny rangeBy = iota // the command has the options BYSCORE and BYLEX; without them, by rank
+	byAny rangeType = iota // the command has the options BYSCORE and BYLEX; without them, by rank
 	byRank
 	byScore
 	byLex
@@ -29,7 +29,7 @@ const (
 type rangeFinder func(z *store.ZSet) store.Span
 
 // rangeArgs reads the ends of a range from arguments i and j. ok is false if rangeArgs has replied with an error.
-func rangeArgs(c *command.Ctx, by rangeBy, i, j int) (find rangeFinder, ok bool) {
+func rangeArgs(c *command.Ctx, by rangeType, i, j int) (find rangeFinder, ok bool) {
 	switch by {
 	case byScore:
 		r, ok := parseScoreRange(c.Argv[i], c.Argv[j])
@@ -50,17 +50,17 @@ func rangeArgs(c *command.Ctx, by rangeBy, i, j int) (find rangeFinder, ok bool)
 	}
 	stop, ok := intArg(c, j)
 	return func(z *store.ZSet) store.Span {
-		from, to, _ := rankRange(start, stop, z.Len())
+		from, to, _ := normalizeRankRange(start, stop, z.Len())
 		return store.Span{First: from, End: to}
 	}, ok
 }
 
-func zcount(c *command.Ctx, by rangeBy) {
+func zcount(c *command.Ctx, by rangeType) {
 	find, ok := rangeArgs(c, by, 2, 3)
 	if !ok {
 		return
 	}
-	o, ok := lookup(c, c.Argv[1], store.KindZSet)
+	o, ok := lookupRead(c, c.Argv[1], store.KindZSet)
 	if !ok {
 		return
 	}
@@ -71,12 +71,12 @@ func zcount(c *command.Ctx, by rangeBy) {
 	c.Int(int64(n))
 }
 
-func zremrange(c *command.Ctx, by rangeBy, event string) {
+func zremrange(c *command.Ctx, by rangeType, event string) {
 	find, ok := rangeArgs(c, by, 2, 3)
 	if !ok {
 		return
 	}
-	o, ok := lookupEdit(c, c.Argv[1], store.KindZSet)
+	o, ok := lookupWrite(c, c.Argv[1], store.KindZSet)
 	if !ok {
 		return
 	}
@@ -95,9 +95,9 @@ func zremrange(c *command.Ctx, by rangeBy, event string) {
 // zrangeOptions is what the name of a ZRANGE command determines, and what its options say.
 type zrangeOptions struct {
 	store         bool // ZRANGESTORE destination source …
-	by            rangeBy
+	by            rangeType
 	order         direction
-	scores        bool
+	withScores    bool
 	offset, limit int64
 }
 
@@ -114,7 +114,7 @@ func (f *zrangeOptions) parse(c *command.Ctx, i int) (ok bool) {
 	for ; i < len(c.Argv); i++ {
 		switch a := c.Argv[i]; {
 		case !f.store && isWord(a, "withscores"):
-			f.scores = true
+			f.withScores = true
 		case isWord(a, "limit") && i+2 < len(c.Argv):
 			if f.offset, ok = intArg(c, i+1); !ok {
 				return false
@@ -143,7 +143,7 @@ func (f *zrangeOptions) parse(c *command.Ctx, i int) (ok bool) {
 	switch {
 	case f.limit != -1 && f.by == byRank:
 		c.Error(errLimitNeedsBy)
-	case f.scores && f.by == byLex:
+	case f.withScores && f.by == byLex:
 		c.Error(errScoresByLex)
 	default:
 		return true
@@ -167,7 +167,7 @@ func zrange(c *command.Ctx, f zrangeOptions) {
 	if !ok {
 		return
 	}
-	o, ok := lookup(c, c.Argv[src], store.KindZSet)
+	o, ok := lookupRead(c, c.Argv[src], store.KindZSet)
 	if !ok {
 		return
 	}
@@ -181,11 +181,11 @@ func zrange(c *command.Ctx, f zrangeOptions) {
 		storeRange(c, f, z, start, n)
 		return
 	}
-	pairsHeader(c, n, f.scores)
+	writePairsHeader(c, n, f.withScores)
 	f.walk(z, start, n, func(cur *store.Cursor) {
-		pairHeader(c, f.scores)
+		writePairHeader(c, f.withScores)
 		c.Bulk(cur.Member())
-		if f.scores {
+		if f.withScores {
 			c.Double(cur.Score())
 		}
 	})

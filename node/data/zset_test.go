@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// both runs the steps on small and on big encodings.
-func both(name string, steps ...string) []script {
+// onBothEncodings runs the steps on small and on big encodings.
+func onBothEncodings(name string, steps ...string) []script {
 	return []script{
 		{name + " listpack", steps},
 		{name + " skiplist", append([]string{`config> zset-max-listpack-entries 0`}, steps...)},
@@ -20,7 +20,7 @@ func both(name string, steps ...string) []script {
 func TestSortedSets(t *testing.T) {
 	long := strings.Repeat("m", 65)
 	var all []script
-	all = append(all, both(
+	all = append(all, onBothEncodings(
 		"add",
 		`ZADD z 1 a 2 b 3 c`,
 		`ZADD z 1 a 5 b 4 d`,
@@ -79,7 +79,7 @@ func TestSortedSets(t *testing.T) {
 		`ZADD z 1 "" 2 ""`,
 		`ZSCORE z ""`,
 	)...)
-	all = append(all, both(
+	all = append(all, onBothEncodings(
 		"scores",
 		`ZADD z 1e20 b 1e15 c 123456789012345678 d 0.1 e 1e-5 f 1e17 g 4503599627370496 h 1e16 i 0x10 j inf k -inf l 1e-320 m 3.14159265358979 n 1.7976931348623157e308 o 100000000000000000000 p 0.30000000000000004 q 1e21 r 12345678901234567 s -1e15 t -123.456 u 1e22 v 9007199254740993 w .5 x 5. y +7 Z`,
 		`ZRANGE z 0 -1 WITHSCORES`,
@@ -121,7 +121,7 @@ func TestSortedSets(t *testing.T) {
 		`ZADD z 00012 a`,
 		`ZSCORE z a`,
 	)...)
-	all = append(all, both(
+	all = append(all, onBothEncodings(
 		"rem rank",
 		`ZADD z 1 a 2 b 3 c 3 d 3 e`,
 		`ZRANK z a`,
@@ -142,7 +142,7 @@ func TestSortedSets(t *testing.T) {
 		`ZADD z 1 a`,
 		`ZREM z a a`,
 	)...)
-	all = append(all, both(
+	all = append(all, onBothEncodings(
 		"count and remove",
 		`ZADD z 1 a 2 b 3 c 4 d 5 e`,
 		`ZCOUNT z 2 4`,
@@ -200,7 +200,7 @@ func TestSortedSets(t *testing.T) {
 		`ZREMRANGEBYRANK z 0 -1`,
 		`EXISTS z`,
 	)...)
-	all = append(all, both(
+	all = append(all, onBothEncodings(
 		"range",
 		`ZADD z 1 a 2 b 3 c 4 d 5 e`,
 		`ZRANGE z 0 -1`,
@@ -270,7 +270,7 @@ func TestSortedSets(t *testing.T) {
 		`ZRANGEBYLEX z - + LIMIT -1 2`,
 		`ZREVRANGEBYLEX z [bb -`,
 	)...)
-	all = append(all, both(
+	all = append(all, onBothEncodings(
 		"range store",
 		`ZADD z 1 a 2 b 3 c 4 d`,
 		`ZRANGESTORE d z 0 -1`,
@@ -301,7 +301,7 @@ func TestSortedSets(t *testing.T) {
 		`ZRANGESTORE s none 0 1`,
 		`EXISTS s`,
 	)...)
-	all = append(all, both(
+	all = append(all, onBothEncodings(
 		"pop",
 		`ZADD z 1 a 2 b 3 c 4 d 5 e 6 f 7 g 8 h`,
 		`ZPOPMIN z`,
@@ -365,7 +365,7 @@ func TestSortedSets(t *testing.T) {
 		`OBJECT ENCODING z`,
 		`ZADD y 1 ` + long,
 		`OBJECT ENCODING y`,
-		numbered("ZADD x", "1 %d", 128),
+		numberedWords("ZADD x", "1 %d", 128),
 		`OBJECT ENCODING x`,
 		`ZADD x 2 5`,
 		`OBJECT ENCODING x`,
@@ -421,12 +421,12 @@ func TestDoubles(t *testing.T) {
 		}
 		steps = append(steps, add.String(), `ZRANGE z 0 -1 WITHSCORES`, `ZSCAN z 0 COUNT 1000 MATCH 7`, `ZINCRBY z 0.1 3`)
 	}
-	compare(t, both("doubles", steps...))
+	compare(t, onBothEncodings("doubles", steps...))
 }
 
 func TestSortedSetAlgebra(t *testing.T) {
 	var all []script
-	all = append(all, both(
+	all = append(all, onBothEncodings(
 		"combine",
 		`ZADD a 1 x 2 y 3 z`,
 		`ZADD b 10 y 20 z 30 w`,
@@ -537,7 +537,7 @@ func TestSortedSetAlgebra(t *testing.T) {
 		`ZSCAN none 0`,
 		`ZSCAN z x`,
 		`ZSCAN z 0 COUNT 0`,
-		numbered("ZADD y", "1.5 m%d", 200),
+		numberedWords("ZADD y", "1.5 m%d", 200),
 		`any> ZSCAN y 0`,
 		`ZSCAN y 0 MATCH m77 COUNT 100000`,
 	}}, script{"wrong type", []string{

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-var errOpen = errors.New("the file is open, so Windows would refuse")
+var errFileIsOpen = errors.New("the file is open, so Windows would refuse")
 
 // tryChange runs change unless this process has one of the files open.
 func tryChange(change func() error, paths []string) (open bool, err error) {
@@ -24,7 +24,7 @@ func tryChange(change func() error, paths []string) (open bool, err error) {
 		}
 		for _, e := range entries {
 			if other, err := os.Stat(descriptors + e.Name()); err == nil && os.SameFile(file, other) {
-				return true, &fs.PathError{Op: "change", Path: path, Err: errOpen}
+				return true, &fs.PathError{Op: "change", Path: path, Err: errFileIsOpen}
 			}
 		}
 	}

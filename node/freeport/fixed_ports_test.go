@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// fixedTarget matches what connects to a loopback port whose number is written out, or tells others to.
-var fixedTarget = regexp.MustCompile(`(?i)\b(replicaof|slaveof|meet|migrate|failover\W+to|(monitor|known-\w+)\W+\w+|dial\w*\(.*)\W+` +
+// fixedPortPattern matches what connects to a loopback port whose number is written out, or tells others to.
+var fixedPortPattern = regexp.MustCompile(`(?i)\b(replicaof|slaveof|meet|migrate|failover\W+to|(monitor|known-\w+)\W+\w+|dial\w*\(.*)\W+` +
 	`(127\.0\.0\.1|localhost|\{host:[\w-]+\})[ :",]+[1-9]\d{0,4}\b|announce-(bus-)?port [1-9]|BusPort: [1-9],`)
 
 // neverDialled has the files and folders whose fixed ports nobody connects to, with the reason.
@@ -50,8 +50,8 @@ func TestNoFixedPortIsDialled(t *testing.T) {
 		text, err := fs.ReadFile(root, name)
 		for i, line := range strings.Split(string(text), "\n") {
 			has := func(word string) bool { return strings.Contains(line, word) } // much faster than the regular expression
-			if slices.ContainsFunc([]string{"127.0.0.1", "localhost", "{host:", "announce-", "BusPort"}, has) && fixedTarget.MatchString(line) {
-				t.Errorf("%s:%d: %q names a fixed port: use freeport.Unused, or {port:nobody} in a lesson", name, i+1, fixedTarget.FindString(line))
+			if slices.ContainsFunc([]string{"127.0.0.1", "localhost", "{host:", "announce-", "BusPort"}, has) && fixedPortPattern.MatchString(line) {
+				t.Errorf("%s:%d: %q names a fixed port: use freeport.Unused, or {port:nobody} in a lesson", name, i+1, fixedPortPattern.FindString(line))
 			}
 		}
 		return err

@@ -31,11 +31,11 @@ const (
 var processRange portRange
 
 type portRange struct {
-	mu        sync.Mutex
-	lock      net.Listener
-	exhausted []net.Listener // the locks of the ranges that are used up
-	first     int
-	taken     int
+	mu             sync.Mutex
+	lock           net.Listener
+	exhaustedLocks []net.Listener // the locks of the ranges that are used up
+	first          int
+	takenCount     int
 
 	unused []int // see Unused
 }
@@ -79,17 +79,17 @@ func (s *portRange) take() (int, error) {
 
 // next returns the next free port. The caller holds s.mu.
 func (s *portRange) next() (int, error) {
-	if s.lock == nil && !s.claim() {
+	if s.lock == nil && !s.claimRange() {
 		return 0, errors.New("no free port: all ranges of them are in use by other processes")
 	}
-	if s.taken > 0 && s.taken%(portsPerRange-1) == 0 {
-		if used := s.lock; s.claim() {
-			s.exhausted = append(s.exhausted, used)
+	if s.takenCount > 0 && s.takenCount%(portsPerRange-1) == 0 {
+		if used := s.lock; s.claimRange() {
+			s.exhaustedLocks = append(s.exhaustedLocks, used)
 		}
 	}
 	for range portsPerRange - 1 {
-		port := s.first + 1 + s.taken%(portsPerRange-1)
-		s.taken++
+		port := s.first + 1 + s.takenCount%(portsPerRange-1)
+		s.takenCount++
 		if !slices.Contains(s.unused, port) && isFree(port) {
 			return port, nil
 		}
@@ -97,7 +97,7 @@ func (s *portRange) next() (int, error) {
 	return 0, errors.New("no free port: this process uses all of its own")
 }
 
-func (s *portRange) claim() bool {
+func (s *portRange) claimRange() bool {
 	for i := range rangeCount {
 		first := firstPort + (os.Getpid()+i)%rangeCount*portsPerRange
 		if lock, err := net.Listen("tcp", address(first)); err == nil {

@@ -95,7 +95,7 @@ func TestPortsAreNotUsedAgain(t *testing.T) {
 		}
 		seen[port] = true
 	}
-	for _, lock := range append(s.exhausted, s.lock) {
+	for _, lock := range append(s.exhaustedLocks, s.lock) {
 		lock.Close()
 	}
 }

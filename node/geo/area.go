@@ -5,25 +5,25 @@ import "math"
 // Area is a circle or a box around a place.
 type Area struct {
 	center        Point
-	cos           float64 // of the centre's latitude
+	centerLatCos  float64 // of the centre's latitude
 	from, to      cell    // corners of the part of the grid that contains the area
 	maxHaversine  float64 // the haversine of the radius, plus a little
 	radius        float64 // in metres; for a box, from its centre to a corner
 	width, height float64 // in metres; for a circle, its diameter
-	box           bool
+	isBox         bool
 }
 
 // Circle returns the area within radius metres of center.
 func Circle(center Point, radius float64) Area {
 	half := math.Sin(min(radius/earthRadius/2, math.Pi/2))
-	a := Area{center: center, cos: cosine(center.Lat * radian), maxHaversine: half*half + 1e-12, radius: radius, width: 2 * radius, height: 2 * radius}
+	a := Area{center: center, centerLatCos: cosine(center.Lat * radiansPerDegree), maxHaversine: half*half + 1e-12, radius: radius, width: 2 * radius, height: 2 * radius}
 	a.setCorners()
 	return a
 }
 
 // Box returns an area of the given width and height in metres, with its sides along the compass directions.
 func Box(center Point, width, height float64) Area {
-	a := Area{center: center, radius: math.Sqrt(float64(width/2*(width/2)) + float64(height/2*(height/2))), width: width, height: height, box: true}
+	a := Area{center: center, radius: math.Sqrt(float64(width/2*(width/2)) + float64(height/2*(height/2))), width: width, height: height, isBox: true}
 	a.setCorners()
 	return a
 }
@@ -51,18 +51,18 @@ func (a *Area) Find(score uint64) (p Point, distance float64, within bool) {
 	if column := evenBits(score >> 1); column < a.from.lon || column > a.to.lon {
 		return p, 0, false
 	}
-	p = At(score)
+	p = PointOfScore(score)
 	distance, within = a.Contains(p)
 	return p, distance, within
 }
 
 // Contains reports whether a place is within the area and, if so, how far it is from the centre.
 func (a *Area) Contains(p Point) (distance float64, within bool) {
-	if !a.box {
+	if !a.isBox {
 		if latDistance(a.center.Lat, p.Lat) > a.radius*1.000001 {
 			return 0, false
 		}
-		h := haversine(a.center, p, a.cos)
+		h := haversine(a.center, p, a.centerLatCos)
 		if h > a.maxHaversine {
 			return 0, false
 		}
@@ -76,15 +76,15 @@ func (a *Area) Contains(p Point) (distance float64, within bool) {
 }
 
 // bounds returns the degrees that the area extends to.
-func (a Area) bounds() (lon, lat span) {
-	up := a.height / 2 / earthRadius / radian
+func (a Area) bounds() (lon, lat degreeRange) {
+	up := a.height / 2 / earthRadius / radiansPerDegree
 	// Circles of latitude are shortest on the side of the pole.
 	wide := a.center.Lat + up
 	if a.center.Lat < 0 {
 		wide = a.center.Lat - up
 	}
-	halfWidth := a.width / 2 / earthRadius / math.Cos(wide*radian) / radian
-	return span{a.center.Lon - halfWidth, a.center.Lon + halfWidth}, span{a.center.Lat - up, a.center.Lat + up}
+	halfWidth := a.width / 2 / earthRadius / math.Cos(wide*radiansPerDegree) / radiansPerDegree
+	return degreeRange{a.center.Lon - halfWidth, a.center.Lon + halfWidth}, degreeRange{a.center.Lat - up, a.center.Lat + up}
 }
 
 // Ranges returns the scores that all places of the area are among: those of the cell with its centre, and of the cells around it that the
@@ -93,11 +93,11 @@ func (a Area) Ranges() []Range {
 	lon, lat := a.bounds()
 	step := a.searchStep()
 	c := cellOf(a.center, step, latSpan)
-	if step > 1 && !covered(c, lon, lat) {
+	if step > 1 && !neighboursCoverArea(c, lon, lat) {
 		step--
 		c = cellOf(a.center, step, latSpan)
 	}
-	own := struct{ lon, lat span }{c.lonSpan(), c.latSpan()}
+	own := struct{ lon, lat degreeRange }{c.lonSpan(), c.latSpan()}
 	var out []Range
 	for _, offset := range [...]struct{ rows, columns int }{{0, 0}, {1, 0}, {-1, 0}, {0, 1}, {0, -1}, {1, 1}, {1, -1}, {-1, 1}, {-1, -1}} {
 		beyond := offset.rows < 0 && own.lat.min < lat.min || offset.rows > 0 && own.lat.max > lat.max ||
@@ -105,7 +105,7 @@ func (a Area) Ranges() []Range {
 		if step >= 2 && beyond {
 			continue
 		}
-		r := c.neighbour(offset.rows, offset.columns).scores()
+		r := c.neighbour(offset.rows, offset.columns).scoreRange()
 		if len(out) > 1 && r == out[len(out)-1] { // a coarse grid has the same cell on both sides
 			continue
 		}
@@ -133,8 +133,8 @@ func (a Area) searchStep() uint {
 	return uint(min(max(step, 1), maxStep))
 }
 
-// covered reports whether the cells around c extend as far as the area.
-func covered(c cell, lon, lat span) bool {
+// neighboursCoverArea reports whether the cells around c extend as far as the area.
+func neighboursCoverArea(c cell, lon, lat degreeRange) bool {
 	return c.neighbour(1, 0).latSpan().max >= lat.max && c.neighbour(-1, 0).latSpan().min <= lat.min &&
 		c.neighbour(0, 1).lonSpan().max >= lon.max && c.neighbour(0, -1).lonSpan().min <= lon.min
 }

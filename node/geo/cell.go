@@ -9,24 +9,24 @@ type cell struct {
 	lat, lon uint32 // row from the south, column from the west
 }
 
-func cellOf(p Point, step uint, lats span) cell {
+func cellOf(p Point, step uint, lats degreeRange) cell {
 	cells := float64(uint64(1) << step)
 	return cell{step, uint32(lats.fraction(p.Lat) * cells), uint32(lonSpan.fraction(p.Lon) * cells)}
 }
 
 // fraction returns the position of x between the ends, from 0 to 1.
-func (s span) fraction(x float64) float64 { return (x - s.min) / (s.max - s.min) }
+func (s degreeRange) fraction(x float64) float64 { return (x - s.min) / (s.max - s.min) }
 
-// bits returns the row in the even bits and the column in the odd ones.
-func (c cell) bits() uint64 { return interleaveZeros(c.lat) | interleaveZeros(c.lon)<<1 }
+// interleavedBits returns the row in the even bits and the column in the odd ones.
+func (c cell) interleavedBits() uint64 { return interleaveZeros(c.lat) | interleaveZeros(c.lon)<<1 }
 
-func (c cell) latSpan() span { return latSpan.subSpan(c.lat, c.step) }
-func (c cell) lonSpan() span { return lonSpan.subSpan(c.lon, c.step) }
+func (c cell) latSpan() degreeRange { return latSpan.subSpan(c.lat, c.step) }
+func (c cell) lonSpan() degreeRange { return lonSpan.subSpan(c.lon, c.step) }
 
 // subSpan returns the n-th of 2^step equal parts.
-func (s span) subSpan(n uint32, step uint) span {
+func (s degreeRange) subSpan(n uint32, step uint) degreeRange {
 	cells, size := float64(uint64(1)<<step), s.max-s.min
-	return span{s.min + float64(float64(n)/cells*size), s.min + float64((float64(n)+1)/cells*size)}
+	return degreeRange{s.min + float64(float64(n)/cells*size), s.min + float64((float64(n)+1)/cells*size)}
 }
 
 // neighbour returns the cell at an offset of rows and columns. The grid wraps around: after the last row comes the first. A place on the very edge
@@ -45,10 +45,10 @@ func (c cell) neighbour(rows, columns int) cell {
 // Range is the scores from From up to, but not including, To.
 type Range struct{ From, To uint64 }
 
-// scores returns the scores of all places in the cell.
-func (c cell) scores() Range {
+// scoreRange returns the scores of all places in the cell.
+func (c cell) scoreRange() Range {
 	shift := 2 * (maxStep - c.step)
-	return Range{c.bits() << shift, (c.bits() + 1) << shift}
+	return Range{c.interleavedBits() << shift, (c.interleavedBits() + 1) << shift}
 }
 
 // interleaveZeros inserts a zero before each bit.

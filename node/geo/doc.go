@@ -15,13 +15,13 @@ package geo
 // Point is a place, in degrees.
 type Point struct{ Lon, Lat float64 }
 
-// span is an interval of degrees.
-type span struct{ min, max float64 }
+// degreeRange is an interval of degrees.
+type degreeRange struct{ min, max float64 }
 
 // All longitudes, and the latitudes that a square map has room for.
 var (
-	lonSpan = span{-180, 180}
-	latSpan = span{-85.05112878, 85.05112878}
+	lonSpan = degreeRange{-180, 180}
+	latSpan = degreeRange{-85.05112878, 85.05112878}
 )
 
 // Valid reports whether a place can be stored.
@@ -30,22 +30,22 @@ func (p Point) Valid() bool {
 }
 
 // Score returns the number for a place.
-func Score(p Point) uint64 { return cellOf(p, maxStep, latSpan).bits() }
+func Score(p Point) uint64 { return cellOf(p, maxStep, latSpan).interleavedBits() }
 
-// At returns the middle of the cell that a score stands for.
-func At(score uint64) Point {
+// PointOfScore returns the middle of the cell that a score stands for.
+func PointOfScore(score uint64) Point {
 	c := cell{step: maxStep, lat: evenBits(score), lon: evenBits(score >> 1)}
 	lon, lat := c.lonSpan(), c.latSpan()
 	return Point{Lon: lonSpan.clamp((lon.min + lon.max) / 2), Lat: latSpan.clamp((lat.min + lat.max) / 2)}
 }
 
-func (s span) clamp(x float64) float64 { return min(max(x, s.min), s.max) }
+func (s degreeRange) clamp(x float64) float64 { return min(max(x, s.min), s.max) }
 
 const geohashAlphabet = "0123456789bcdefghjkmnpqrstuvwxyz"
 
-// Hash returns the place as the eleven letters that geohash.org uses.
-func Hash(p Point) string {
-	bits := cellOf(p, maxStep, span{-90, 90}).bits()
+// Geohash returns the place as the eleven letters that geohash.org uses.
+func Geohash(p Point) string {
+	bits := cellOf(p, maxStep, degreeRange{-90, 90}).interleavedBits()
 	var out [11]byte
 	for i := range 10 {
 		out[i] = geohashAlphabet[bits>>(2*maxStep-5*(i+1))&31]

@@ -10,7 +10,7 @@ import (
 
 func Example() {
 	palermo, catania := Point{13.361389, 38.115556}, Point{15.087269, 37.502669}
-	fmt.Println(Score(palermo), Hash(palermo))
+	fmt.Println(Score(palermo), Geohash(palermo))
 	fmt.Printf("%.0f km\n", Distance(palermo, catania)/1000)
 	near := Circle(palermo, 200_000)
 	_, within := near.Contains(catania)
@@ -35,7 +35,7 @@ func TestRangesHoldTheArea(t *testing.T) {
 		for range 50 {
 			near := Point{center.Lon + r.NormFloat64()*size/100_000, center.Lat + r.NormFloat64()*size/100_000}
 			score := Score(near)
-			if _, within := area.Contains(At(score)); !near.Valid() || !within {
+			if _, within := area.Contains(PointOfScore(score)); !near.Valid() || !within {
 				continue
 			}
 			in := func(r Range) bool { return r.From <= score && score < r.To }
@@ -55,7 +55,7 @@ func TestAreasMissNoPoints(t *testing.T) {
 		near := func(middle, most float64) float64 {
 			return max(-most, min(most, middle+(random.Float64()*2-1)*size/1e5))
 		}
-		place := At(Score(Point{near(center.Lon, 180), near(center.Lat, 85)}))
+		place := PointOfScore(Score(Point{near(center.Lon, 180), near(center.Lat, 85)}))
 		for _, a := range []Area{Circle(center, size), Box(center, size, size/2)} {
 			distance, within := a.Contains(place)
 			if p, d, found := a.Find(Score(place)); found != within || found && (d != distance || p != place) {

@@ -61,7 +61,7 @@ func sine(x float64) doubleDouble {
 	}
 	i := int(y*stepsPerRadian + 0.5)
 	at := &makeTrigTable()[i]
-	s := rotate(at.sin, at.cos, doubleDouble{y - float64(i)/stepsPerRadian, rest})
+	s := angleSum(at.sin, at.cos, doubleDouble{y - float64(i)/stepsPerRadian, rest})
 	if x < 0 {
 		return s.negate()
 	}
@@ -73,11 +73,11 @@ func cosine(x float64) float64 {
 	x = math.Abs(x)
 	i := int(x*stepsPerRadian + 0.5)
 	at := &makeTrigTable()[i]
-	return rotate(at.cos, at.sin.negate(), doubleDouble{x - float64(i)/stepsPerRadian, 0}).value()
+	return angleSum(at.cos, at.sin.negate(), doubleDouble{x - float64(i)/stepsPerRadian, 0}).value()
 }
 
-// rotate returns a·cos r + b·sin r for an r of at most half a step.
-func rotate(a, b doubleDouble, r doubleDouble) doubleDouble {
+// angleSum returns a·cos r + b·sin r for an r of at most half a step.
+func angleSum(a, b doubleDouble, r doubleDouble) doubleDouble {
 	r2 := r.hi * r.hi
 	sin := r.hi * r2 * (-1.0/6 + r2*(1.0/120-r2*(1.0/5040)))        // less r
 	cos := r2 * (-1.0/2 + r2*(1.0/24+r2*(-1.0/720+r2*(1.0/40320)))) // less 1

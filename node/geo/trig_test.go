@@ -7,11 +7,11 @@ import (
 	"testing"
 )
 
-func exact(x float64) *big.Float { return new(big.Float).SetPrec(200).SetFloat64(x) }
+func bigFloat(x float64) *big.Float { return new(big.Float).SetPrec(200).SetFloat64(x) }
 
-// series adds the terms of the sine (first is 1) or the cosine (first is 0) of an angle.
-func series(x *big.Float, first int) *big.Float {
-	sum, term := exact(0), exact(1)
+// taylorSeries adds the terms of the sine (first is 1) or the cosine (first is 0) of an angle.
+func taylorSeries(x *big.Float, first int) *big.Float {
+	sum, term := bigFloat(0), bigFloat(1)
 	for i := range 50 {
 		switch i % 4 {
 		case first:
@@ -19,7 +19,7 @@ func series(x *big.Float, first int) *big.Float {
 		case first + 2:
 			sum.Sub(sum, term)
 		}
-		term.Mul(term, x).Quo(term, exact(float64(i+1)))
+		term.Mul(term, x).Quo(term, bigFloat(float64(i+1)))
 	}
 	return sum
 }
@@ -43,10 +43,10 @@ func TestRounding(t *testing.T) {
 		if i%5 == 0 {
 			x = math.Pi - math.Abs(x)
 		}
-		sin, _ := series(exact(x), 1).Float64()
+		sin, _ := taylorSeries(bigFloat(x), 1).Float64()
 		expect("sine", x, sine(x).value(), sin)
-		lat := (r.Float64()*2 - 1) * latSpan.max * radian
-		cos, _ := series(exact(lat), 0).Float64()
+		lat := (r.Float64()*2 - 1) * latSpan.max * radiansPerDegree
+		cos, _ := taylorSeries(bigFloat(lat), 0).Float64()
 		expect("cosine", lat, cosine(lat), cos)
 
 		y := r.Float64() * small
@@ -61,12 +61,12 @@ func TestRounding(t *testing.T) {
 func exactArcsine(x float64) float64 {
 	y := math.Asin(x)
 	between := func(a, b float64) *big.Float {
-		return series(new(big.Float).Quo(exact(0).Add(exact(a), exact(b)), exact(2)), 1)
+		return taylorSeries(new(big.Float).Quo(bigFloat(0).Add(bigFloat(a), bigFloat(b)), bigFloat(2)), 1)
 	}
-	for up := math.Nextafter(y, 2); between(y, up).Cmp(exact(x)) < 0; up = math.Nextafter(y, 2) {
+	for up := math.Nextafter(y, 2); between(y, up).Cmp(bigFloat(x)) < 0; up = math.Nextafter(y, 2) {
 		y = up
 	}
-	for down := math.Nextafter(y, -1); between(down, y).Cmp(exact(x)) > 0; down = math.Nextafter(y, -1) {
+	for down := math.Nextafter(y, -1); between(down, y).Cmp(bigFloat(x)) > 0; down = math.Nextafter(y, -1) {
 		y = down
 	}
 	return y

@@ -37,7 +37,7 @@ func Match(pattern, text string, fold bool) bool {
 			p, s = p[i:], s[i:]
 			continue
 		default:
-			if rest, ok := matchOne(p, s[0], fold); ok {
+			if rest, ok := matchOneChar(p, s[0], fold); ok {
 				p, s = rest, s[1:]
 				continue
 			}
@@ -62,8 +62,8 @@ func literalPrefix(p string, fold bool) string {
 	return p[:end]
 }
 
-// matchOne matches c against the first part of p, which must not be a *, and returns the rest of the pattern.
-func matchOne(p string, c byte, fold bool) (rest string, ok bool) {
+// matchOneChar matches c against the first part of p, which must not be a *, and returns the rest of the pattern.
+func matchOneChar(p string, c byte, fold bool) (rest string, ok bool) {
 	switch {
 	case p == "":
 		return "", false
@@ -74,7 +74,7 @@ func matchOne(p string, c byte, fold bool) (rest string, ok bool) {
 	case p[0] == '\\' && len(p) >= 2:
 		p = p[1:]
 	}
-	return p[1:], lower(p[0], fold) == lower(c, fold)
+	return p[1:], lowerIfFold(p[0], fold) == lowerIfFold(c, fold)
 }
 
 // matchClass matches c against a class whose "[" has been read, and returns the pattern after its "]".
@@ -90,17 +90,17 @@ func matchClass(p string, c byte, fold bool) (rest string, ok bool) {
 			p = p[1:]
 			in = in || p[0] == c // here the case matters, as in Redis
 		case len(p) >= 3 && p[1] == '-':
-			from, to := lower(min(p[0], p[2]), fold), lower(max(p[0], p[2]), fold)
-			in = in || lower(c, fold) >= from && lower(c, fold) <= to
+			from, to := lowerIfFold(min(p[0], p[2]), fold), lowerIfFold(max(p[0], p[2]), fold)
+			in = in || lowerIfFold(c, fold) >= from && lowerIfFold(c, fold) <= to
 			p = p[2:]
 		default:
-			in = in || lower(p[0], fold) == lower(c, fold)
+			in = in || lowerIfFold(p[0], fold) == lowerIfFold(c, fold)
 		}
 	}
 	return strings.TrimPrefix(p, "]"), in != not
 }
 
-func lower(c byte, fold bool) byte {
+func lowerIfFold(c byte, fold bool) byte {
 	if fold && c >= 'A' && c <= 'Z' {
 		return c | 0x20
 	}

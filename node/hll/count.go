@@ -3,11 +3,11 @@ package hll
 import "math"
 
 // Union holds the combined registers of several sketches: the largest value of each.
-type Union [Registers]uint8
+type Union [RegisterCount]uint8
 
 // Merge adds the registers of a sketch.
 func (u *Union) Merge(b []byte) error {
-	if Sparse(b) {
+	if IsSparse(b) {
 		return eachRun(b, func(first, size int, value uint8) {
 			for i := first; i < first+size; i++ {
 				u[i] = max(u[i], value)
@@ -15,14 +15,14 @@ func (u *Union) Merge(b []byte) error {
 		})
 	}
 	for i := range u {
-		u[i] = max(u[i], register(b[headerLen:], i))
+		u[i] = max(u[i], denseRegister(b[headerLen:], i))
 	}
 	return nil
 }
 
 // Count estimates how many different elements the sketches have seen.
 func (u *Union) Count() uint64 {
-	var h histogram
+	var h registerHistogram
 	for _, value := range u {
 		h[value]++
 	}
@@ -31,24 +31,24 @@ func (u *Union) Count() uint64 {
 
 // Count estimates how many different elements the sketch has seen.
 func Count(b []byte) (uint64, error) {
-	var h histogram
-	if Sparse(b) {
+	var h registerHistogram
+	if IsSparse(b) {
 		err := eachRun(b, func(_, size int, value uint8) { h[value] += size })
 		return h.estimate(), err
 	}
-	for i := range Registers {
-		h[register(b[headerLen:], i)]++
+	for i := range RegisterCount {
+		h[denseRegister(b[headerLen:], i)]++
 	}
 	return h.estimate(), nil
 }
 
-// histogram counts the registers with each value.
-type histogram [registerMax + 1]int
+// registerHistogram counts the registers with each value.
+type registerHistogram [registerMax + 1]int
 
 // estimate returns the number of elements by the estimator of Otmar Ertl, "New cardinality estimation algorithms for HyperLogLog sketches"
 // (2017), which needs no correction for small or large numbers.
-func (h *histogram) estimate() uint64 {
-	const alpha, m = 0.721347520444481703680, float64(Registers) // 1/(2 ln 2)
+func (h *registerHistogram) estimate() uint64 {
+	const alpha, m = 0.721347520444481703680, float64(RegisterCount) // 1/(2 ln 2)
 	z := m * tau((m-float64(h[hashBits+1]))/m)
 	for value := hashBits; value >= 1; value-- {
 		z += float64(h[value])

@@ -7,8 +7,8 @@ const (
 	registerMax  = 1<<registerBits - 1
 )
 
-// register returns a register of a dense sketch. r must begin after the header.
-func register(r []byte, index int) uint8 {
+// denseRegister returns a register of a dense sketch. r must begin after the header.
+func denseRegister(r []byte, index int) uint8 {
 	at, shift := index*registerBits/8, index*registerBits%8
 	two := uint16(r[at])
 	if at+1 < len(r) {
@@ -18,7 +18,7 @@ func register(r []byte, index int) uint8 {
 }
 
 func updateDense(r []byte, index int, value uint8) (changed bool) {
-	if register(r, index) >= value {
+	if denseRegister(r, index) >= value {
 		return false
 	}
 	at, shift := index*registerBits/8, index*registerBits%8
@@ -31,14 +31,14 @@ func updateDense(r []byte, index int, value uint8) (changed bool) {
 	return true
 }
 
-// Dense returns the sketch in its dense form.
-func Dense(b []byte) ([]byte, error) {
-	if !Sparse(b) {
+// ToDense returns the sketch in its dense form.
+func ToDense(b []byte) ([]byte, error) {
+	if !IsSparse(b) {
 		return b, nil
 	}
 	out := make([]byte, denseLen)
 	copy(out, b[:headerLen])
-	out[encodingOffset] = dense
+	out[encodingOffset] = encodingDense
 	err := eachRun(b, func(first, size int, value uint8) {
 		for i := first; value > 0 && i < first+size; i++ {
 			updateDense(out[headerLen:], i, value)

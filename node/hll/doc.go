@@ -14,20 +14,20 @@ import (
 	"errors"
 )
 
-// Registers is the number of registers in a sketch.
-const Registers = 1 << indexBits
+// RegisterCount is the number of registers in a sketch.
+const RegisterCount = 1 << indexBits
 
 const (
 	indexBits = 14
 	hashBits  = 64 - indexBits
 
-	headerLen      = 16
-	encodingOffset = 4
-	countOffset    = 8
-	denseLen       = headerLen + Registers*registerBits/8
+	headerLen         = 16
+	encodingOffset    = 4
+	cachedCountOffset = 8
+	denseLen          = headerLen + RegisterCount*registerBits/8
 
-	dense  = 0
-	sparse = 1
+	encodingDense  = 0
+	encodingSparse = 1
 )
 
 const magic = "HYLL"
@@ -38,9 +38,9 @@ var ErrCorrupt = errors.New("corrupted HLL object detected")
 // New returns an empty sketch.
 func New() []byte {
 	b := append(make([]byte, 0, 2*headerLen), magic...)
-	b = append(b, sparse)
+	b = append(b, encodingSparse)
 	b = append(b, make([]byte, headerLen-len(b))...)
-	return appendZeros(b, Registers)
+	return appendZeros(b, RegisterCount)
 }
 
 // Valid reports whether b looks like a sketch. The runs of a sparse sketch are checked only when they are read.
@@ -48,26 +48,26 @@ func Valid(b []byte) bool {
 	if len(b) < headerLen || string(b[:encodingOffset]) != magic {
 		return false
 	}
-	return b[encodingOffset] == sparse || b[encodingOffset] == dense && len(b) == denseLen
+	return b[encodingOffset] == encodingSparse || b[encodingOffset] == encodingDense && len(b) == denseLen
 }
 
-// Sparse reports whether a sketch is in its sparse form.
-func Sparse(b []byte) bool { return b[encodingOffset] == sparse }
+// IsSparse reports whether a sketch is in its sparse form.
+func IsSparse(b []byte) bool { return b[encodingOffset] == encodingSparse }
 
 // staleCountBit is the bit of the count in the header that says that the count must be computed again.
 const staleCountBit = 1 << 63
 
-// Cached returns the count that is stored in the sketch. ok is false if the sketch has changed since.
-func Cached(b []byte) (n uint64, ok bool) {
-	n = binary.LittleEndian.Uint64(b[countOffset:])
+// CachedCount returns the count that is stored in the sketch. ok is false if the sketch has changed since.
+func CachedCount(b []byte) (n uint64, ok bool) {
+	n = binary.LittleEndian.Uint64(b[cachedCountOffset:])
 	return n, n&staleCountBit == 0
 }
 
-// Keep stores a count in the sketch.
-func Keep(b []byte, n uint64) { binary.LittleEndian.PutUint64(b[countOffset:], n) }
+// SetCachedCount stores a count in the sketch.
+func SetCachedCount(b []byte, n uint64) { binary.LittleEndian.PutUint64(b[cachedCountOffset:], n) }
 
-// Touch marks the count in the sketch as out of date.
-func Touch(b []byte) { b[headerLen-1] |= staleCountBit >> 56 }
+// InvalidateCount marks the count in the sketch as out of date.
+func InvalidateCount(b []byte) { b[headerLen-1] |= staleCountBit >> 56 }
 
 // Add adds an element and returns the sketch, which may be another slice. It stays sparse up to limit bytes.
 func Add(b, element []byte, limit int) (out []byte, changed bool, err error) {
@@ -77,7 +77,7 @@ func Add(b, element []byte, limit int) (out []byte, changed bool, err error) {
 
 // UpdateRegister sets a register if value is greater than the value that it has.
 func UpdateRegister(b []byte, index int, value uint8, limit int) (out []byte, changed bool, err error) {
-	if Sparse(b) {
+	if IsSparse(b) {
 		return updateSparse(b, index, value, limit)
 	}
 	return b, updateDense(b[headerLen:], index, value), nil

@@ -8,13 +8,13 @@ import (
 // registerFor returns the register for an element, and the element's value for it: the number of zeros at the end of the hash without the index,
 // plus one.
 func registerFor(element []byte) (index int, run uint8) {
-	h := hash(element)
+	h := murmurHash64A(element)
 	rest := h>>indexBits | 1<<hashBits // so that the run of zeros ends somewhere
-	return int(h & (Registers - 1)), uint8(bits.TrailingZeros64(rest)) + 1
+	return int(h & (RegisterCount - 1)), uint8(bits.TrailingZeros64(rest)) + 1
 }
 
-// hash is MurmurHash64A with the seed that makes the sketches of all Redis servers comparable.
-func hash(data []byte) uint64 {
+// murmurHash64A is MurmurHash64A with the seed that makes the sketches of all Redis servers comparable.
+func murmurHash64A(data []byte) uint64 {
 	const (
 		seed  = 0xadc83b19
 		mul   = 0xc6a4a7935bd1e995

@@ -31,8 +31,8 @@ func TestEncodingsAgree(t *testing.T) {
 		}
 	}
 	var u, v Union
-	if err := u.Merge(short); err != nil || !Sparse(short) || Sparse(long) {
-		t.Fatalf("Merge = %v, sparse: %v and %v; want nil, true and false", err, Sparse(short), Sparse(long))
+	if err := u.Merge(short); err != nil || !IsSparse(short) || IsSparse(long) {
+		t.Fatalf("Merge = %v, sparse: %v and %v; want nil, true and false", err, IsSparse(short), IsSparse(long))
 	}
 	_ = v.Merge(long)
 	n, _ := Count(short)
@@ -52,12 +52,12 @@ func FuzzForeignSketch(f *testing.F) {
 	mutate.Fuzz(f, func(t *testing.T, registers, element []byte, short bool) {
 		b := append(New()[:headerLen], registers...)
 		if !short {
-			b[encodingOffset] = dense
+			b[encodingOffset] = encodingDense
 		}
 		if !Valid(b) {
 			return
 		}
-		_ = Runs(b)
+		_ = DescribeRuns(b)
 		_, err := Count(b)
 		if merged := new(Union).Merge(b); (merged == nil) != (err == nil) {
 			t.Fatalf("counting gives %v, merging %v; want both to fail or neither", err, merged)

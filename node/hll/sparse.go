@@ -20,24 +20,24 @@ const (
 	opValue     = 0x80
 )
 
-// run is one entry of the list.
-type run struct {
-	size  int
-	value uint8 // 0 for zeros
-	bytes int
+// sparseRun is one entry of the list.
+type sparseRun struct {
+	registerCount int
+	value         uint8 // 0 for zeros
+	encodedLen    int
 }
 
 // runAt returns the run at the start of b. Its size is 0 if the run is cut off.
-func runAt(b []byte) run {
+func runAt(b []byte) sparseRun {
 	switch first := b[0]; {
 	case first&opValue != 0:
-		return run{int(first&3) + 1, first>>2&(maxSparseValue-1) + 1, 1}
+		return sparseRun{int(first&3) + 1, first>>2&(maxSparseValue-1) + 1, 1}
 	case first&opLongZeros == 0:
-		return run{int(first) + 1, 0, 1}
+		return sparseRun{int(first) + 1, 0, 1}
 	case len(b) > 1:
-		return run{int(first&^opLongZeros)<<8 + int(b[1]) + 1, 0, 2}
+		return sparseRun{int(first&^opLongZeros)<<8 + int(b[1]) + 1, 0, 2}
 	}
-	return run{}
+	return sparseRun{}
 }
 
 func appendZeros(b []byte, size int) []byte {
@@ -64,14 +64,14 @@ func eachRun(b []byte, fn func(first, size int, value uint8)) error {
 	first := 0
 	for b = b[headerLen:]; len(b) > 0; {
 		r := runAt(b)
-		if r.size == 0 || first+r.size > Registers {
+		if r.registerCount == 0 || first+r.registerCount > RegisterCount {
 			return ErrCorrupt
 		}
-		fn(first, r.size, r.value)
-		first += r.size
-		b = b[r.bytes:]
+		fn(first, r.registerCount, r.value)
+		first += r.registerCount
+		b = b[r.encodedLen:]
 	}
-	if first != Registers {
+	if first != RegisterCount {
 		return ErrCorrupt
 	}
 	return nil
@@ -84,39 +84,39 @@ func updateSparse(b []byte, index int, value uint8, limit int) (out []byte, chan
 		return convertAndUpdate(b, index, value)
 	}
 	at, before, first := headerLen, headerLen, 0
-	var r run
+	var r sparseRun
 	for at < len(b) {
-		if r = runAt(b[at:]); r.size == 0 || index < first+r.size {
+		if r = runAt(b[at:]); r.registerCount == 0 || index < first+r.registerCount {
 			break
 		}
 		before = at
-		at += r.bytes
-		first += r.size
+		at += r.encodedLen
+		first += r.registerCount
 	}
 	switch {
-	case at >= len(b) || r.size == 0:
+	case at >= len(b) || r.registerCount == 0:
 		return b, false, ErrCorrupt
 	case r.value >= value:
 		return b, false, nil
 	}
 	var few [5]byte
 	parts := few[:0]
-	if left, right := index-first, first+r.size-1-index; r.value > 0 {
+	if left, right := index-first, first+r.registerCount-1-index; r.value > 0 {
 		parts = appendValueRun(appendValueRun(appendValueRun(parts, r.value, left), value, 1), r.value, right)
 	} else {
 		parts = appendZeros(appendValueRun(appendZeros(parts, left), value, 1), right)
 	}
-	if more := len(parts) - r.bytes; more > 0 && len(b)+more > limit {
+	if more := len(parts) - r.encodedLen; more > 0 && len(b)+more > limit {
 		return convertAndUpdate(b, index, value)
 	}
-	b = slices.Replace(b, at, at+r.bytes, parts...)
+	b = slices.Replace(b, at, at+r.encodedLen, parts...)
 	b = mergeRuns(b, before)
-	Touch(b)
+	InvalidateCount(b)
 	return b, true, nil
 }
 
 func convertAndUpdate(b []byte, index int, value uint8) (out []byte, changed bool, err error) {
-	if out, err = Dense(b); err != nil {
+	if out, err = ToDense(b); err != nil {
 		return b, false, err
 	}
 	return out, updateDense(out[headerLen:], index, value), nil
@@ -131,33 +131,33 @@ func mergeRuns(b []byte, at int) []byte {
 		r := runAt(b[at:])
 		if r.value > 0 && at+1 < len(b) {
 			next := runAt(b[at+1:])
-			if next.value == r.value && r.size+next.size <= maxValueRun {
-				b[at+1] = valueRun(r.value, r.size+next.size)
+			if next.value == r.value && r.registerCount+next.registerCount <= maxValueRun {
+				b[at+1] = valueRun(r.value, r.registerCount+next.registerCount)
 				b = slices.Delete(b, at, at+1)
 				continue
 			}
 		}
-		at += r.bytes
+		at += r.encodedLen
 	}
 	return b
 }
 
-// Runs describes a sparse sketch as PFDEBUG DECODE does: z and Z are zeros in one or two bytes, v are values.
-func Runs(b []byte) string {
+// DescribeRuns describes a sparse sketch as PFDEBUG DECODE does: z and Z are zeros in one or two bytes, v are values.
+func DescribeRuns(b []byte) string {
 	var words []string
 	for b = b[headerLen:]; len(b) > 0; {
 		r := runAt(b)
 		switch {
-		case r.size == 0:
+		case r.registerCount == 0:
 			return strings.Join(words, " ")
 		case r.value > 0:
-			words = append(words, fmt.Sprintf("v:%d,%d", r.value, r.size))
-		case r.bytes == 1:
-			words = append(words, fmt.Sprintf("z:%d", r.size))
+			words = append(words, fmt.Sprintf("v:%d,%d", r.value, r.registerCount))
+		case r.encodedLen == 1:
+			words = append(words, fmt.Sprintf("z:%d", r.registerCount))
 		default:
-			words = append(words, fmt.Sprintf("Z:%d", r.size))
+			words = append(words, fmt.Sprintf("Z:%d", r.registerCount))
 		}
-		b = b[r.bytes:]
+		b = b[r.encodedLen:]
 	}
 	return strings.Join(words, " ")
 }

@@ -28,7 +28,7 @@ func (h *Host) Now() time.Time { return h.clock.Now() }
 
 // Since returns the time since t, which must come from Now. With the system's clock it is cheaper than another Now.
 func (h *Host) Since(t time.Time) time.Duration {
-	if h.systemClock {
+	if h.usesSystemClock {
 		return time.Since(t)
 	}
 	return h.clock.Now().Sub(t)
@@ -41,16 +41,16 @@ type Timer struct {
 }
 
 // AfterFunc runs fn inside after d, unless the timer is stopped before or the node ends. It is called inside.
-func (h *Host) AfterFunc(d time.Duration, fn func()) *Timer { return h.arm(d, h.Enter, fn) }
+func (h *Host) AfterFunc(d time.Duration, fn func()) *Timer { return h.armTimer(d, h.Enter, fn) }
 
-func (h *Host) arm(d time.Duration, enter func() bool, fn func()) *Timer {
+func (h *Host) armTimer(d time.Duration, enter func() bool, fn func()) *Timer {
 	t := &Timer{h: h}
 	if h.ended {
 		return t
 	}
 	h.timers[t] = true
 	t.clock = h.clock.AfterFunc(d, func() {
-		defer h.Guard()
+		defer h.RecoverPanic()
 		if !enter() {
 			return
 		}

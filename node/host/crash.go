@@ -14,8 +14,8 @@ import (
 // handledPanic is the panic value of a goroutine whose panic has already ended the node.
 type handledPanic struct{ cause any }
 
-// Guard must be deferred by every goroutine that enters the node. It ends the node if that goroutine panics.
-func (h *Host) Guard() {
+// RecoverPanic must be deferred by every goroutine that enters the node. It ends the node if that goroutine panics.
+func (h *Host) RecoverPanic() {
 	panicValue := recover()
 	if _, ended := panicValue.(handledPanic); ended || panicValue == nil {
 		return
@@ -60,21 +60,21 @@ func (h *Host) callIgnoringPanic(f func()) {
 // lock, tryLock and unlock are the only functions that may use mu: they also record its owner, for holdsLock.
 func (h *Host) lock() {
 	h.mu.Lock()
-	h.owner.Store(goroutineID())
+	h.lockOwner.Store(goroutineID())
 }
 
 func (h *Host) tryLock() bool {
 	if !h.mu.TryLock() {
 		return false
 	}
-	h.owner.Store(goroutineID())
+	h.lockOwner.Store(goroutineID())
 	return true
 }
 
 func (h *Host) unlock() {
-	h.owner.Store(0)
+	h.lockOwner.Store(0)
 	h.mu.Unlock()
 }
 
 // holdsLock reports whether the calling goroutine has the lock.
-func (h *Host) holdsLock() bool { return h.owner.Load() == goroutineID() }
+func (h *Host) holdsLock() bool { return h.lockOwner.Load() == goroutineID() }

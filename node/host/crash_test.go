@@ -35,7 +35,7 @@ func TestPanicEndsTheNode(t *testing.T) {
 			h.AfterFunc(time.Second, func() { panic("planted") })
 			h.Leave()
 		},
-		"in a look": func(h *host.Host) { h.Look(func() { panic("planted") }) },
+		"in a look": func(h *host.Host) { h.Inspect(func() { panic("planted") }) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -30,11 +30,11 @@ func (l *recentEvents) add(e Event) {
 	l.events = append(l.events, e)
 }
 
-// Latest returns the last events, the oldest first.
-func (h *Host) Latest() []Event {
-	h.recent.mu.Lock()
-	defer h.recent.mu.Unlock()
-	return slices.Clone(h.recent.events)
+// RecentEvents returns the last events, the oldest first.
+func (h *Host) RecentEvents() []Event {
+	h.recentEvents.mu.Lock()
+	defer h.recentEvents.mu.Unlock()
+	return slices.Clone(h.recentEvents.events)
 }
 
 // Emit reports an event to the observer. pairs alternates field names and values.
@@ -44,7 +44,7 @@ func (h *Host) Emit(kind string, pairs ...string) {
 		fields[pairs[i]] = pairs[i+1]
 	}
 	e := Event{At: h.clock.Now(), Kind: kind, Fields: fields}
-	h.recent.add(e)
+	h.recentEvents.add(e)
 	if h.observe != nil {
 		h.observe(e)
 	}

@@ -17,7 +17,7 @@ func (h *Host) Pause() {
 
 // Resume undoes Pause, as SIGCONT does.
 func (h *Host) Resume() {
-	defer h.Guard()
+	defer h.RecoverPanic()
 	h.lock()
 	if !h.paused {
 		h.unlock()
@@ -54,14 +54,14 @@ func (h *Host) Reenter() bool {
 			h.onThaw()
 			return true
 		}
-		h.wait()
+		h.waitAtGate()
 	}
 }
 
 // Sleep freezes the node for a while. It is called inside and returns at once.
 func (h *Host) Sleep(d time.Duration) {
 	h.Freeze()
-	h.arm(d, h.Reenter, func() {})
+	h.armTimer(d, h.Reenter, func() {})
 }
 
 // Frozen reports whether the node is frozen, by the caller itself or by a Pause meanwhile. It must be called inside.

@@ -45,22 +45,22 @@ type Hooks struct {
 
 // Host holds what the parts of one node share.
 type Host struct {
-	*log
-	net         Net
-	clock       Clock
-	systemClock bool // the clock is the system's
-	observe     func(Event)
-	hooks       Hooks
-	recent      recentEvents
+	*serverLog
+	net             Net
+	clock           Clock
+	usesSystemClock bool // the clock is the system's
+	observe         func(Event)
+	hooks           Hooks
+	recentEvents    recentEvents
 
-	ctx    context.Context
-	cancel context.CancelFunc
-	group  sync.WaitGroup
-	done   chan struct{}
-	err    error // valid once done is closed
+	ctx        context.Context
+	cancel     context.CancelFunc
+	goroutines sync.WaitGroup
+	done       chan struct{}
+	err        error // valid once done is closed
 
 	mu             sync.Mutex
-	owner          atomic.Uintptr // goroutine that has mu, as goroutineID returns it; 0 for none
+	lockOwner      atomic.Uintptr // goroutine that has mu, as goroutineID returns it; 0 for none
 	hasEagerWaiter atomic.Bool    // somebody waits in EnterEagerly
 	delegation     delegation
 	gate           chan struct{} // nil while callers may enter; otherwise closed when they should check again
@@ -78,13 +78,13 @@ func New(cfg Config) (*Host, error) {
 		done: make(chan struct{}), timers: map[*Timer]bool{},
 	}
 	if h.clock == nil {
-		h.clock, h.systemClock = SystemClock{}, true
+		h.clock, h.usesSystemClock = SystemClock{}, true
 	}
 	if h.net == nil {
 		h.net = &SystemNet{}
 	}
 	var err error
-	if h.log, err = openLog(cfg.Log, h.clock); err != nil {
+	if h.serverLog, err = openLog(cfg.Log, h.clock); err != nil {
 		return nil, err
 	}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
@@ -103,7 +103,7 @@ func (h *Host) EnterForClient() bool { return h.enter(true) }
 // up, so EnterEagerly spins for a while first.
 func (h *Host) EnterEagerly() bool {
 	if h.tryLock() {
-		return h.admit(true)
+		return h.waitWhileFrozen(true)
 	}
 	h.hasEagerWaiter.Store(true)
 	for began := time.Now(); !h.tryLock(); {
@@ -113,11 +113,11 @@ func (h *Host) EnterEagerly() bool {
 		}
 	}
 	h.hasEagerWaiter.Store(false)
-	return h.admit(true)
+	return h.waitWhileFrozen(true)
 }
 
-// Wanted reports whether a thread that clients wait for is waiting for the lock. Background work should yield when this is true.
-func (h *Host) Wanted() bool { return h.hasEagerWaiter.Load() }
+// HasEagerWaiter reports whether a thread that clients wait for is waiting for the lock. Background work should yield when this is true.
+func (h *Host) HasEagerWaiter() bool { return h.hasEagerWaiter.Load() }
 
 const maxSpinTime = 100 * time.Microsecond
 
@@ -128,11 +128,11 @@ func (h *Host) enter(client bool) bool {
 		}
 		h.lock()
 	}
-	return h.admit(client)
+	return h.waitWhileFrozen(client)
 }
 
-// admit blocks while the node is frozen. The caller must hold the lock. It returns false, without the lock, when the node has ended.
-func (h *Host) admit(client bool) bool {
+// waitWhileFrozen blocks while the node is frozen. The caller must hold the lock. It returns false, without the lock, when the node has ended.
+func (h *Host) waitWhileFrozen(client bool) bool {
 	for {
 		switch {
 		case h.ended:
@@ -142,14 +142,14 @@ func (h *Host) admit(client bool) bool {
 			h.onEnter()
 			return true
 		}
-		h.wait()
+		h.waitAtGate()
 		h.lock()
 	}
 }
 
-// wait releases the lock and waits until it is worth checking again whether the caller may enter. It waits on a channel rather than on the
+// waitAtGate releases the lock and waits until it is worth checking again whether the caller may enter. It waits on a channel rather than on the
 // mutex, so that simulated time can advance meanwhile.
-func (h *Host) wait() {
+func (h *Host) waitAtGate() {
 	gate := h.gate
 	h.unlock()
 	<-gate
@@ -172,8 +172,8 @@ func (h *Host) Leave() {
 	h.unlock()
 }
 
-// Look runs fn inside even if the node is frozen or has ended. fn may only read.
-func (h *Host) Look(fn func()) {
+// Inspect runs fn inside even if the node is frozen or has ended. fn may only read.
+func (h *Host) Inspect(fn func()) {
 	h.lock()
 	defer h.unlock()
 	defer func() {
@@ -186,8 +186,8 @@ func (h *Host) Look(fn func()) {
 
 // Go runs fn on a goroutine of the node. fn must return when Context ends or Enter returns false, because Done waits for it.
 func (h *Host) Go(fn func()) {
-	h.group.Go(func() {
-		defer h.Guard()
+	h.goroutines.Go(func() {
+		defer h.RecoverPanic()
 		fn()
 	})
 }
@@ -211,11 +211,11 @@ func (h *Host) End(err error) {
 		h.callIgnoringPanic(h.hooks.Ended)
 	}
 	go func() {
-		h.group.Wait()
+		h.goroutines.Wait()
 		if h.hooks.Gone != nil {
 			h.callIgnoringPanic(h.hooks.Gone)
 		}
-		h.log.close()
+		h.serverLog.close()
 		close(h.done)
 	}()
 }

@@ -23,8 +23,8 @@ func start(t *testing.T, hooks host.Hooks) *host.Host {
 	return h
 }
 
-// visit enters on a goroutine of its own, and returns a function that reports whether it has got in.
-func visit(h *host.Host) (done func() bool) {
+// enterInBackground enters on a goroutine of its own, and returns a function that reports whether it has got in.
+func enterInBackground(h *host.Host) (done func() bool) {
 	in := make(chan struct{})
 	h.Go(func() {
 		if h.Enter() {
@@ -48,13 +48,13 @@ func TestPausedNodeBlocksEnter(t *testing.T) {
 		h := start(t, host.Hooks{})
 		h.Pause()
 		h.Pause() // a second SIGSTOP makes no difference either
-		got := visit(h)
+		got := enterInBackground(h)
 		time.Sleep(time.Hour)
 		if got() {
 			t.Error("somebody got in")
 		}
 		looked := false
-		if h.Look(func() { looked = h.Frozen() }); !looked {
+		if h.Inspect(func() { looked = h.Frozen() }); !looked {
 			t.Error("the paused node does not look frozen")
 		}
 		h.Resume()
@@ -62,7 +62,7 @@ func TestPausedNodeBlocksEnter(t *testing.T) {
 			t.Error("nobody gets in any more")
 		}
 		h.Pause()
-		late := visit(h)
+		late := enterInBackground(h)
 		h.Kill()
 		if late() || h.Enter() {
 			t.Error("somebody got into a node that has ended")
@@ -81,7 +81,7 @@ func TestFreezerReentersFirst(t *testing.T) {
 		h.Freeze()
 		h.Sleep(time.Second)
 		h.Leave()
-		got := visit(h)
+		got := enterInBackground(h)
 		h.Go(func() {
 			time.Sleep(2 * time.Second)
 			if h.Reenter() {
@@ -121,14 +121,14 @@ func TestTimersRunInside(t *testing.T) {
 		h.Leave()
 		time.Sleep(3 * time.Second)
 		synctest.Wait()
-		h.Look(func() {
+		h.Inspect(func() {
 			if rounds != 4 || stopped {
 				t.Errorf("%d rounds of 4, stopped timer ran: %v; want 4 rounds and false", rounds, stopped)
 			}
 		})
 		h.Pause()
 		time.Sleep(time.Minute)
-		h.Look(func() {
+		h.Inspect(func() {
 			if rounds != 4 {
 				t.Errorf("a paused node's timer ran %d times, want 0", rounds-4)
 			}
@@ -138,7 +138,7 @@ func TestTimersRunInside(t *testing.T) {
 		if rounds != 4 {
 			t.Errorf("after the end a timer ran %d times, want 0", rounds-4)
 		}
-		h.Look(func() { h.AfterFunc(time.Second, func() { t.Error("a node that has ended starts a timer") }).Stop() })
+		h.Inspect(func() { h.AfterFunc(time.Second, func() { t.Error("a node that has ended starts a timer") }).Stop() })
 	})
 }
 
@@ -153,11 +153,11 @@ func TestEnterEagerlyWaitsAsLongAsItTakes(t *testing.T) {
 		t.Fatal("two are inside")
 	case <-time.After(10 * time.Millisecond): // longer than it looks without sleeping
 	}
-	if !h.Wanted() {
+	if !h.HasEagerWaiter() {
 		t.Error("who is inside is not told that a client waits")
 	}
 	h.Leave()
-	if !<-inside || h.Wanted() {
+	if !<-inside || h.HasEagerWaiter() {
 		t.Error("a running node keeps a client outside")
 	}
 	go enter()
@@ -212,7 +212,7 @@ func TestLogLines(t *testing.T) {
 func TestALongCommandLetsOthersIn(t *testing.T) {
 	h := start(t, host.Hooks{})
 	h.Enter()
-	h.Hold()
+	h.BeginLongCommand()
 	other, client := make(chan struct{}), make(chan struct{})
 	h.Go(func() {
 		if h.Enter() {
@@ -226,7 +226,7 @@ func TestALongCommandLetsOthersIn(t *testing.T) {
 			h.Leave()
 		}
 	})
-	h.Open()
+	h.AdmitClients()
 	for served := false; !served; {
 		if !h.AdmitWaiters() {
 			t.Fatal("the node has ended")
@@ -239,7 +239,7 @@ func TestALongCommandLetsOthersIn(t *testing.T) {
 		default:
 		}
 	}
-	h.Release()
+	h.EndLongCommand()
 	h.Leave()
 	<-other
 }

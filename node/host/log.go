@@ -41,21 +41,21 @@ var logMarks = map[slog.Level]struct {
 
 var logLevels = map[string]int{"debug": 0, "verbose": 1, "notice": 2, "warning": 3, "nothing": 4}
 
-// log writes lines as Redis's serverLog does. It may be used inside and outside.
-type log struct {
-	slog  *slog.Logger
-	clock Clock
-	level atomic.Int32
-	role  atomic.Int32
+// serverLog writes lines as Redis's serverLog does. It may be used inside and outside.
+type serverLog struct {
+	slog     *slog.Logger
+	clock    Clock
+	minLevel atomic.Int32
+	role     atomic.Int32
 
 	mu     sync.Mutex
 	out    io.Writer // standard output, nil for none
 	file   logFile
-	syslog syslog
+	syslog syslogWriter
 }
 
-func openLog(cfg LogConfig, clock Clock) (*log, error) {
-	l := &log{slog: cfg.Logger, clock: clock, file: logFile{name: cfg.File, maxSize: cfg.Most}, syslog: syslog{Syslog: cfg.Syslog}}
+func openLog(cfg LogConfig, clock Clock) (*serverLog, error) {
+	l := &serverLog{slog: cfg.Logger, clock: clock, file: logFile{name: cfg.File, maxSize: cfg.Most}, syslog: syslogWriter{Syslog: cfg.Syslog}}
 	l.SetLogRole('M')
 	if cfg.File == "" {
 		if l.slog == nil {
@@ -69,7 +69,7 @@ func openLog(cfg LogConfig, clock Clock) (*log, error) {
 	return l, nil
 }
 
-func (l *log) close() {
+func (l *serverLog) close() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.out = nil
@@ -80,7 +80,7 @@ func (l *log) close() {
 }
 
 // SetLogFile changes the name of the log file. It does nothing if the log has no file.
-func (l *log) SetLogFile(name string) {
+func (l *serverLog) SetLogFile(name string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.file.name != "" {
@@ -89,13 +89,13 @@ func (l *log) SetLogFile(name string) {
 }
 
 // SetLogLevel sets the lowest level that is logged, as the directive loglevel names it.
-func (l *log) SetLogLevel(name string) { l.level.Store(int32(logLevels[name])) }
+func (l *serverLog) SetLogLevel(name string) { l.minLevel.Store(int32(logLevels[name])) }
 
 // SetLogRole sets the letter that stands for the node's role in each line: M for a master, S for a replica, X for a sentinel.
-func (l *log) SetLogRole(letter rune) { l.role.Store(letter) }
+func (l *serverLog) SetLogRole(letter rune) { l.role.Store(letter) }
 
 // Logf writes a line of the form "pid:role date mark text".
-func (l *log) Logf(level slog.Level, format string, args ...any) {
+func (l *serverLog) Logf(level slog.Level, format string, args ...any) {
 	if !l.enabled(level) {
 		return
 	}
@@ -116,16 +116,18 @@ func useSystemErrorTexts(args []any) []any {
 }
 
 // LogText writes text without a prefix.
-func (l *log) LogText(level slog.Level, text string) {
+func (l *serverLog) LogText(level slog.Level, text string) {
 	if l.enabled(level) {
 		l.write(level, text, text)
 	}
 }
 
-func (l *log) enabled(level slog.Level) bool { return logMarks[level].level >= int(l.level.Load()) }
+func (l *serverLog) enabled(level slog.Level) bool {
+	return logMarks[level].level >= int(l.minLevel.Load())
+}
 
 // write sends message to Logger and syslog, and line to the file or standard output.
-func (l *log) write(level slog.Level, message, line string) {
+func (l *serverLog) write(level slog.Level, message, line string) {
 	if l.slog != nil {
 		l.slog.Log(context.Background(), level, message)
 	}
@@ -141,13 +143,13 @@ func (l *log) write(level slog.Level, message, line string) {
 }
 
 // Debugf writes a line of level debug.
-func (l *log) Debugf(format string, args ...any) { l.Logf(LevelDebug, format, args...) }
+func (l *serverLog) Debugf(format string, args ...any) { l.Logf(LevelDebug, format, args...) }
 
 // Verbosef writes a line of level verbose.
-func (l *log) Verbosef(format string, args ...any) { l.Logf(LevelVerbose, format, args...) }
+func (l *serverLog) Verbosef(format string, args ...any) { l.Logf(LevelVerbose, format, args...) }
 
 // Noticef writes a line of level notice.
-func (l *log) Noticef(format string, args ...any) { l.Logf(LevelNotice, format, args...) }
+func (l *serverLog) Noticef(format string, args ...any) { l.Logf(LevelNotice, format, args...) }
 
 // Warnf writes a line of level warning.
-func (l *log) Warnf(format string, args ...any) { l.Logf(LevelWarning, format, args...) }
+func (l *serverLog) Warnf(format string, args ...any) { l.Logf(LevelWarning, format, args...) }

@@ -8,10 +8,10 @@ import (
 )
 
 // A log that has reached its maximal length takes no more lines, whoever opens it.
-func TestShortLog(t *testing.T) {
+func TestLogStopsAtMaxSize(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "log")
 	for range 2 {
-		l, err := openLog(LogConfig{File: file, Most: 10}, noon{})
+		l, err := openLog(LogConfig{File: file, Most: 10}, fixedClock{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -56,7 +56,7 @@ func TestLogIsFoundByName(t *testing.T) {
 
 // A log that begins without a file never gets one.
 func TestLogWithoutFile(t *testing.T) {
-	l, err := openLog(LogConfig{Logger: slog.New(slog.DiscardHandler)}, noon{})
+	l, err := openLog(LogConfig{Logger: slog.New(slog.DiscardHandler)}, fixedClock{})
 	must(t, err)
 	name := filepath.Join(t.TempDir(), "log")
 	l.SetLogFile(name)
@@ -73,10 +73,10 @@ func BenchmarkLogFile(b *testing.B) {
 	}
 }
 
-func newLog(t testing.TB, file string) *log {
+func newLog(t testing.TB, file string) *serverLog {
 	t.Helper()
 	must(t, os.MkdirAll(filepath.Dir(file), 0o755))
-	l, err := openLog(LogConfig{File: file}, noon{})
+	l, err := openLog(LogConfig{File: file}, fixedClock{})
 	must(t, err)
 	return l
 }

@@ -14,11 +14,11 @@ package host
 //	}
 //	h.Release()
 
-// Hold begins a long command. Like the methods below, it must be called inside.
-func (h *Host) Hold() { h.Freeze() }
+// BeginLongCommand begins a long command. Like the methods below, it must be called inside.
+func (h *Host) BeginLongCommand() { h.Freeze() }
 
-// Open also lets clients in, from the next AdmitWaiters until Release.
-func (h *Host) Open() {
+// AdmitClients also lets clients in, from the next AdmitWaiters until Release.
+func (h *Host) AdmitClients() {
 	h.admitsClients = true
 	h.wakeWaiters() // waiting callers must check again
 }
@@ -37,15 +37,15 @@ func (h *Host) RunUnlockedOrPause(f, paused func()) bool {
 	h.lock()
 	for h.paused && !h.ended {
 		paused()
-		h.wait()
+		h.waitAtGate()
 		h.lock()
 	}
 	h.onEnter()
 	return !h.ended
 }
 
-// Release ends a long command.
-func (h *Host) Release() {
+// EndLongCommand ends a long command.
+func (h *Host) EndLongCommand() {
 	h.admitsClients = false
 	if h.ended {
 		return

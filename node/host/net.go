@@ -33,10 +33,10 @@ func (h *Host) SetDialSource(ip string) {
 }
 
 // SystemNet is the operating system's network.
-type SystemNet struct{ source atomic.Pointer[string] }
+type SystemNet struct{ sourceAddr atomic.Pointer[string] }
 
 // SetDialSource sets the local address that Dial connects from, "" for any.
-func (s *SystemNet) SetDialSource(ip string) { s.source.Store(&ip) }
+func (s *SystemNet) SetDialSource(ip string) { s.sourceAddr.Store(&ip) }
 
 // Listen implements Net. As in Redis, an IPv4 address accepts only IPv4 connections and an IPv6 address only IPv6 ones, so "0.0.0.0" and
 // "::" can use the same port.
@@ -55,7 +55,7 @@ func (s *SystemNet) Listen(network, address string) (net.Listener, error) {
 // Dial implements Net.
 func (s *SystemNet) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	var d net.Dialer
-	if source := s.source.Load(); source != nil && *source != "" {
+	if source := s.sourceAddr.Load(); source != nil && *source != "" {
 		d.LocalAddr = &net.TCPAddr{IP: net.ParseIP(*source)}
 		c, err := d.DialContext(ctx, network, address)
 		if call := (*os.SyscallError)(nil); !errors.As(err, &call) || call.Syscall != "bind" {

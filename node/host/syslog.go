@@ -15,25 +15,25 @@ type Syslog struct {
 	Path     string // of the socket, "" for /dev/log
 }
 
-// facilities by name, as RFC 3164 numbers them.
-var facilities = map[string]int{
+// syslogFacilities by name, as RFC 3164 numbers them.
+var syslogFacilities = map[string]int{
 	"user": 1, "local0": 16, "local1": 17, "local2": 18, "local3": 19, "local4": 20, "local5": 21, "local6": 22, "local7": 23,
 }
 
-var severities = map[slog.Level]int{LevelDebug: 7, LevelVerbose: 6, LevelNotice: 5, LevelWarning: 4}
+var syslogSeverities = map[slog.Level]int{LevelDebug: 7, LevelVerbose: 6, LevelNotice: 5, LevelWarning: 4}
 
-// syslog sends lines to the system's log. The caller must hold the mutex of log.
-type syslog struct {
+// syslogWriter sends lines to the system's log. The caller must hold the mutex of log.
+type syslogWriter struct {
 	Syslog
 	conn net.Conn
 }
 
 // send drops the line if there is no system log, as syslog(3) does.
-func (s *syslog) send(at time.Time, level slog.Level, text string) {
+func (s *syslogWriter) send(at time.Time, level slog.Level, text string) {
 	if s.Facility == "" {
 		return
 	}
-	line := fmt.Sprintf("<%d>%s %s[%d]: %s", facilities[s.Facility]*8+severities[level], at.Format(time.Stamp), s.Ident, os.Getpid(), text)
+	line := fmt.Sprintf("<%d>%s %s[%d]: %s", syslogFacilities[s.Facility]*8+syslogSeverities[level], at.Format(time.Stamp), s.Ident, os.Getpid(), text)
 	for range 2 { // the system's log may have restarted since the last line
 		if s.conn == nil {
 			path := s.Path
@@ -53,7 +53,7 @@ func (s *syslog) send(at time.Time, level slog.Level, text string) {
 	}
 }
 
-func (s *syslog) close() {
+func (s *syslogWriter) close() {
 	if s.conn != nil {
 		s.conn.Close()
 		s.conn = nil

@@ -31,7 +31,7 @@ func TestSyslog(t *testing.T) {
 		}
 		return string(buf[:size])
 	}
-	l, err := openLog(LogConfig{File: filepath.Join(t.TempDir(), "own"), Syslog: Syslog{Facility: "local3", Ident: "me", Path: path}}, noon{})
+	l, err := openLog(LogConfig{File: filepath.Join(t.TempDir(), "own"), Syslog: Syslog{Facility: "local3", Ident: "me", Path: path}}, fixedClock{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -55,7 +55,7 @@ func TestSyslog(t *testing.T) {
 	}
 }
 
-// noon is a clock that always shows the same time.
-type noon struct{ SystemClock }
+// fixedClock is a clock that always shows the same time.
+type fixedClock struct{ SystemClock }
 
-func (noon) Now() time.Time { return time.Date(2026, 12, 3, 12, 0, 0, 0, time.UTC) }
+func (fixedClock) Now() time.Time { return time.Date(2026, 12, 3, 12, 0, 0, 0, time.UTC) }

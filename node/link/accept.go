@@ -21,14 +21,14 @@ func (s *Links[ID, M]) Accept(ln net.Listener, admit func(conn net.Conn)) {
 				return // it does not listen any more
 			default:
 				s.host.Verbosef("Error accepting cluster node: %v", err)
-				s.host.Wait(acceptPause, nil)
+				s.host.Wait(acceptRetryDelay, nil)
 			}
 		}
 	})
 }
 
-// acceptPause is how long Accept waits when the system is out of descriptors.
-const acceptPause = 50 * time.Millisecond
+// acceptRetryDelay is how long Accept waits when the system is out of descriptors.
+const acceptRetryDelay = 50 * time.Millisecond
 
 // admit calls the function admit inside. It returns false when the node has ended.
 func (s *Links[ID, M]) admit(conn net.Conn, admit func(net.Conn)) bool {

@@ -34,10 +34,10 @@ type Parser[M any] func(in []byte) (message M, used int, err error)
 
 // Links are the connections of one machine. All methods are called inside.
 type Links[ID comparable, M any] struct {
-	host    *host.Host
-	machine Machine[ID, M]
-	parser  func() Parser[M]
-	open    map[ID]*link[ID, M]
+	host      *host.Host
+	machine   Machine[ID, M]
+	newParser func() Parser[M]
+	byID      map[ID]*link[ID, M]
 
 	// Connect opens a connection. New sets it to the host's Dial. It is called outside.
 	Connect func(ctx context.Context, addr string) (net.Conn, error)
@@ -45,7 +45,7 @@ type Links[ID comparable, M any] struct {
 
 // New returns an empty set of connections.
 func New[ID comparable, M any](h *host.Host, m Machine[ID, M], parser func() Parser[M]) *Links[ID, M] {
-	return &Links[ID, M]{host: h, machine: m, parser: parser, open: map[ID]*link[ID, M]{}, Connect: h.Dial}
+	return &Links[ID, M]{host: h, machine: m, newParser: parser, byID: map[ID]*link[ID, M]{}, Connect: h.Dial}
 }
 
 // Dial starts connecting to addr.
@@ -73,56 +73,56 @@ func (s *Links[ID, M]) Serve(id ID, conn net.Conn) {
 func (s *Links[ID, M]) add(id ID) *link[ID, M] {
 	l := &link[ID, M]{links: s, id: id, wake: make(chan struct{}, 1)}
 	l.ctx, l.cancel = context.WithCancel(s.host.Context())
-	s.open[id] = l
+	s.byID[id] = l
 	return l
 }
 
 // Send queues a message. It does nothing if the connection is closed.
 func (s *Links[ID, M]) Send(id ID, message []byte) {
-	l := s.open[id]
+	l := s.byID[id]
 	if l == nil {
 		return
 	}
-	l.out = append(l.out, message...)
+	l.unsent = append(l.unsent, message...)
 	select {
 	case l.wake <- struct{}{}:
 	default: // the writer is told already
 	}
 }
 
-// Queued returns the number of bytes that are queued or being written.
-func (s *Links[ID, M]) Queued(id ID) int {
-	if l := s.open[id]; l != nil {
-		return len(l.out) + l.writing
+// QueuedBytes returns the number of bytes that are queued or being written.
+func (s *Links[ID, M]) QueuedBytes(id ID) int {
+	if l := s.byID[id]; l != nil {
+		return len(l.unsent) + l.bytesInFlight
 	}
 	return 0
 }
 
-// AllQueued is Queued for all connections together.
-func (s *Links[ID, M]) AllQueued() (size int) {
-	for _, l := range s.open {
-		size += len(l.out) + l.writing
+// TotalQueuedBytes is Queued for all connections together.
+func (s *Links[ID, M]) TotalQueuedBytes() (size int) {
+	for _, l := range s.byID {
+		size += len(l.unsent) + l.bytesInFlight
 	}
 	return size
 }
 
 // Close closes a connection.
 func (s *Links[ID, M]) Close(id ID) {
-	if l := s.open[id]; l != nil {
-		delete(s.open, id)
+	if l := s.byID[id]; l != nil {
+		delete(s.byID, id)
 		l.cancel()
 	}
 }
 
 // link is one connection. One goroutine connects and reads, another one writes.
 type link[ID comparable, M any] struct {
-	links   *Links[ID, M]
-	id      ID
-	ctx     context.Context // of the connection
-	cancel  context.CancelFunc
-	wake    chan struct{} // there is something to write
-	out     []byte        // not written yet
-	writing int           // bytes that are being written
+	links         *Links[ID, M]
+	id            ID
+	ctx           context.Context // of the connection
+	cancel        context.CancelFunc
+	wake          chan struct{} // there is something to write
+	unsent        []byte        // not written yet
+	bytesInFlight int           // bytes that are being written
 }
 
 // serveDialed tells the machine that a connection it asked for is up, and serves the connection.
@@ -157,7 +157,7 @@ func (l *link[ID, M]) enter() bool {
 	return false
 }
 
-func (l *link[ID, M]) isCurrent() bool { return !l.links.host.Ended() && l.links.open[l.id] == l }
+func (l *link[ID, M]) isCurrent() bool { return !l.links.host.Ended() && l.links.byID[l.id] == l }
 
 // write sends what is queued. If that fails it closes the connection, which also ends read.
 func (l *link[ID, M]) write(conn net.Conn) {
@@ -172,8 +172,8 @@ func (l *link[ID, M]) write(conn net.Conn) {
 			if !l.enter() {
 				return
 			}
-			out, l.out = l.out, out[:0]
-			l.writing = len(out)
+			out, l.unsent = l.unsent, out[:0]
+			l.bytesInFlight = len(out)
 			l.links.host.Leave()
 			if len(out) == 0 {
 				break
@@ -193,7 +193,7 @@ func (l *link[ID, M]) write(conn net.Conn) {
 const maxRetainedBuffer = 64 << 10
 
 func (l *link[ID, M]) read(conn net.Conn) error {
-	parse := l.links.parser()
+	parse := l.links.newParser()
 	var in []byte
 	var messages []M
 	buf := make([]byte, 16<<10)
@@ -241,7 +241,7 @@ func (l *link[ID, M]) receive(messages []M) bool {
 // reportClosed tells the machine that the connection has ended, unless the machine has closed it itself.
 func (l *link[ID, M]) reportClosed(err error) {
 	if l.enter() {
-		delete(l.links.open, l.id)
+		delete(l.links.byID, l.id)
 		l.links.machine.LinkDown(l.id, err)
 		l.links.host.Leave()
 	}

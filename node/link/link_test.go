@@ -18,12 +18,12 @@ import (
 	"redislab/node/link"
 )
 
-// peers is a network in which only the address "there" answers.
-type peers struct{ calls chan net.Conn }
+// fakeNetwork is a network in which only the address "there" answers.
+type fakeNetwork struct{ calls chan net.Conn }
 
-func (p peers) Listen(string, string) (net.Listener, error) { return nil, errors.ErrUnsupported }
+func (p fakeNetwork) Listen(string, string) (net.Listener, error) { return nil, errors.ErrUnsupported }
 
-func (p peers) Dial(_ context.Context, _, address string) (net.Conn, error) {
+func (p fakeNetwork) Dial(_ context.Context, _, address string) (net.Conn, error) {
 	if address != "there" {
 		return nil, errors.New("nobody is there")
 	}
@@ -32,15 +32,17 @@ func (p peers) Dial(_ context.Context, _, address string) (net.Conn, error) {
 	return mine, nil
 }
 
-// recorder is a machine that records its inputs.
-type recorder []string
+// recordingMachine is a machine that records its inputs.
+type recordingMachine []string
 
-func (d *recorder) LinkUp(id int, _ net.Addr)   { *d = append(*d, fmt.Sprint(id, " up")) }
-func (d *recorder) Receive(id int, line string) { *d = append(*d, fmt.Sprint(id, " ", line)) }
-func (d *recorder) LinkDown(id int, err error)  { *d = append(*d, fmt.Sprint(id, " down: ", err)) }
+func (d *recordingMachine) LinkUp(id int, _ net.Addr)   { *d = append(*d, fmt.Sprint(id, " up")) }
+func (d *recordingMachine) Receive(id int, line string) { *d = append(*d, fmt.Sprint(id, " ", line)) }
+func (d *recordingMachine) LinkDown(id int, err error) {
+	*d = append(*d, fmt.Sprint(id, " down: ", err))
+}
 
-// lines parses text line by line. An empty line is an error.
-func lines() link.Parser[string] {
+// lineParser parses text line by line. An empty line is an error.
+func lineParser() link.Parser[string] {
 	return func(in []byte) (string, int, error) {
 		end := bytes.IndexByte(in, '\n')
 		if end == 0 {
@@ -50,10 +52,10 @@ func lines() link.Parser[string] {
 	}
 }
 
-// callers is a listener. A nil connection stands for an error of the system.
-type callers chan net.Conn
+// fakeListener is a listener. A nil connection stands for an error of the system.
+type fakeListener chan net.Conn
 
-func (c callers) Accept() (net.Conn, error) {
+func (c fakeListener) Accept() (net.Conn, error) {
 	switch conn, open := <-c; {
 	case !open:
 		return nil, net.ErrClosed
@@ -63,17 +65,17 @@ func (c callers) Accept() (net.Conn, error) {
 		return conn, nil
 	}
 }
-func (c callers) Close() error { close(c); return nil }
-func (callers) Addr() net.Addr { return &net.TCPAddr{} }
+func (c fakeListener) Close() error { close(c); return nil }
+func (fakeListener) Addr() net.Addr { return &net.TCPAddr{} }
 
 func TestInboundConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		told, door := &recorder{}, make(callers)
+		told, door := &recordingMachine{}, make(fakeListener)
 		h, err := host.New(host.Config{Log: host.LogConfig{Logger: slog.New(slog.DiscardHandler)}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		links, next := link.New(h, told, lines), 0
+		links, next := link.New(h, told, lineParser), 0
 		links.Accept(door, func(conn net.Conn) {
 			if next++; next == 2 {
 				conn.Close()
@@ -108,8 +110,8 @@ func TestInboundConnections(t *testing.T) {
 		queued := func(want int) {
 			t.Helper()
 			synctest.Wait()
-			h.Look(func() {
-				if got, all := links.Queued(1), links.AllQueued(); got != want || all != want {
+			h.Inspect(func() {
+				if got, all := links.QueuedBytes(1), links.TotalQueuedBytes(); got != want || all != want {
 					t.Errorf("%d bytes are queued, %d on all connections; want %d", got, all, want)
 				}
 			})
@@ -129,13 +131,13 @@ func TestInboundConnections(t *testing.T) {
 
 func TestOutboundConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network, told := peers{make(chan net.Conn, 1)}, &recorder{}
+		network, told := fakeNetwork{make(chan net.Conn, 1)}, &recordingMachine{}
 		h, err := host.New(host.Config{Net: network, Log: host.LogConfig{Logger: slog.New(slog.DiscardHandler)}})
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer h.Kill()
-		links := link.New(h, told, lines)
+		links := link.New(h, told, lineParser)
 		inside := func(fn func()) {
 			h.Enter()
 			fn()
@@ -145,7 +147,7 @@ func TestOutboundConnections(t *testing.T) {
 		hears := func(want ...string) {
 			t.Helper()
 			synctest.Wait()
-			h.Look(func() {
+			h.Inspect(func() {
 				if !slices.Equal(*told, want) {
 					t.Errorf("it was told %q, want %q", *told, want)
 				}

@@ -22,7 +22,7 @@ import (
 // The layout of a listpack: total bytes (4), number of elements (2; unknownCount if there are too many), the elements, and endMark. An element
 // is its encoding with its data, followed by the length of that, written so that it can be read from the end.
 const (
-	First = 6 // position of the first element
+	FirstPos = 6 // position of the first element
 
 	unknownCount = math.MaxUint16
 	endMark      = 0xff
@@ -39,7 +39,7 @@ const (
 )
 
 // Begin starts a listpack at the end of dst. Finish must be called after the last element.
-func Begin(dst []byte) []byte { return append(dst, make([]byte, First)...) }
+func Begin(dst []byte) []byte { return append(dst, make([]byte, FirstPos)...) }
 
 // Finish completes the listpack that begins at start and has count elements.
 func Finish(dst []byte, start, count int) []byte {

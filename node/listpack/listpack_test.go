@@ -10,8 +10,8 @@ import (
 	"redislab/node/mutate"
 )
 
-// texts returns elements in every encoding, and with every length of the number after them.
-func texts() []string {
+// sampleElements returns elements in every encoding, and with every length of the number after them.
+func sampleElements() []string {
 	all := []string{"", "a", "-", "01", "+1", "1.5", "-0", "9223372036854775808", "-9223372036854775809"}
 	for _, n := range []int{63, 64, 126, 127, 4095, 4096, 16378, 16379, 16380, 2097145, 2097146, 2097150} {
 		all = append(all, strings.Repeat("x", n))
@@ -33,8 +33,8 @@ func pack(elems []string) []byte {
 	return Finish(p, 0, len(elems))
 }
 
-// checked reads all elements with Read. ok is false if the listpack is damaged.
-func checked(p []byte) (elems []string, ok bool) {
+// readChecked reads all elements with Read. ok is false if the listpack is damaged.
+func readChecked(p []byte) (elems []string, ok bool) {
 	rest, want, err := Elements(p)
 	for err == nil && len(rest) > 0 {
 		var e Elem
@@ -46,43 +46,43 @@ func checked(p []byte) (elems []string, ok bool) {
 	return elems, err == nil && CheckCount(want, len(elems)) == nil
 }
 
-// walked reads all elements forwards and then backwards, and fails if they differ.
-func walked(t *testing.T, p []byte) (elems []string) {
+// walkBothWays reads all elements forwards and then backwards, and fails if they differ.
+func walkBothWays(t *testing.T, p []byte) (elems []string) {
 	t.Helper()
 	var places []int
-	for at := First; at < End(p); {
+	for at := FirstPos; at < EndPos(p); {
 		e, next := At(p, at)
 		if Skip(p, at, 1) != next {
 			t.Fatalf("element %d of % x: At and Skip differ", len(elems), p)
 		}
 		elems, places, at = append(elems, string(e.Append(nil))), append(places, at), next
 	}
-	at := End(p)
+	at := EndPos(p)
 	for _, want := range slices.Backward(places) {
-		if at = Before(p, at); at != want {
+		if at = PrevPos(p, at); at != want {
 			t.Fatalf("the way back leads to %d instead of %d", at, want)
 		}
 	}
 	return elems
 }
 
-func TestElements(t *testing.T) {
-	want := texts()
+func TestElementsRoundTrip(t *testing.T) {
+	want := sampleElements()
 	p := pack(want)
-	if got, ok := checked(p); !ok || !slices.Equal(got, want) {
+	if got, ok := readChecked(p); !ok || !slices.Equal(got, want) {
 		t.Error("Read returns other elements, or refuses them")
 	}
-	if !slices.Equal(walked(t, p), want) {
+	if !slices.Equal(walkBothWays(t, p), want) {
 		t.Error("At returns other elements")
 	}
 }
 
-func TestChanges(t *testing.T) {
+func TestEditInPlace(t *testing.T) {
 	p := pack([]string{"1", "a"})
 	for _, n := range []int64{5, 70000, -3, 1 << 40, 0} {
-		p = SetInt(p, First, n)
-		p = Close(Append(Open(p), []byte("b")), 1)
-		if got, ok := checked(p); !ok || got[0] != strconv.FormatInt(n, 10) || got[1] != "a" {
+		p = SetInt(p, FirstPos, n)
+		p = Close(Append(RemoveEndMark(p), []byte("b")), 1)
+		if got, ok := readChecked(p); !ok || got[0] != strconv.FormatInt(n, 10) || got[1] != "a" {
 			t.Fatalf("after %d: got %q, %v; want that number and a", n, got, ok)
 		}
 	}
@@ -90,9 +90,9 @@ func TestChanges(t *testing.T) {
 	for range unknownCount - 1 {
 		many = AppendInt(many, 1)
 	}
-	many = Close(AppendInt(Open(Finish(many, 0, unknownCount-1)), 1), 1)
-	many = Close(AppendInt(Open(many), 1), 1)
-	if got, ok := checked(many); !ok || len(got) != unknownCount+1 {
+	many = Close(AppendInt(RemoveEndMark(Finish(many, 0, unknownCount-1)), 1), 1)
+	many = Close(AppendInt(RemoveEndMark(many), 1), 1)
+	if got, ok := readChecked(many); !ok || len(got) != unknownCount+1 {
 		t.Errorf("%d elements, %v; want %d", len(got), ok, unknownCount+1)
 	}
 }
@@ -102,18 +102,18 @@ func FuzzListpack(f *testing.F) {
 	f.Add(pack([]string{"field", "-7", "70000", strings.Repeat("x", 200)}))
 	f.Add([]byte{7, 0, 0, 0, 0, 0, endMark})
 	mutate.Fuzz(f, func(t *testing.T, p []byte) {
-		elems, ok := checked(p)
+		elems, ok := readChecked(p)
 		if !ok {
 			return
 		}
-		if got := walked(t, p); !slices.Equal(got, elems) {
+		if got := walkBothWays(t, p); !slices.Equal(got, elems) {
 			t.Fatalf("%q, walked %q; want the same elements", elems, got)
 		}
-		if again, ok := checked(pack(elems)); !ok || !slices.Equal(again, elems) {
+		if again, ok := readChecked(pack(elems)); !ok || !slices.Equal(again, elems) {
 			t.Fatalf("%q, written again %q; want the same elements", elems, again)
 		}
 		if len(elems) > 0 {
-			if changed, ok := checked(SetInt(bytes.Clone(p), First, 300)); !ok || changed[0] != "300" || !slices.Equal(changed[1:], elems[1:]) {
+			if changed, ok := readChecked(SetInt(bytes.Clone(p), FirstPos, 300)); !ok || changed[0] != "300" || !slices.Equal(changed[1:], elems[1:]) {
 				t.Fatalf("%q, with 300 in front %q; want only the first element changed", elems, changed)
 			}
 		}

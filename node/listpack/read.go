@@ -16,7 +16,7 @@ func malformed(format string, args ...any) error {
 // Elements checks the header and the end of a listpack, and returns its elements for Read. count is how many there should be, -1 if the
 // header does not say.
 func Elements(p []byte) (elems []byte, count int, err error) {
-	if len(p) < First+1 {
+	if len(p) < FirstPos+1 {
 		return nil, 0, malformed("%d bytes are too few", len(p))
 	}
 	if n := binary.LittleEndian.Uint32(p); uint64(n) != uint64(len(p)) {
@@ -29,7 +29,7 @@ func Elements(p []byte) (elems []byte, count int, err error) {
 	if count == unknownCount {
 		count = -1
 	}
-	return p[First : len(p)-1], count, nil
+	return p[FirstPos : len(p)-1], count, nil
 }
 
 // CheckCount compares the number of elements that were read with what Elements returned.
@@ -67,7 +67,7 @@ func decode(p []byte) (e Elem, size int, err error) {
 	if c&0x80 == encUint7 {
 		return Elem{Int: int64(c)}, 1, nil
 	}
-	if size = headSize(c); len(p) < size {
+	if size = encodingSize(c); len(p) < size {
 		return e, 0, errOverrun
 	}
 	switch {
@@ -89,8 +89,8 @@ func decode(p []byte) (e Elem, size int, err error) {
 	return Elem{Text: p[size : size+n : size+n]}, size + n, nil
 }
 
-// headSize returns the length of an element's encoding without its text.
-func headSize(c byte) int {
+// encodingSize returns the length of an element's encoding without its text.
+func encodingSize(c byte) int {
 	switch {
 	case c&0x80 == encUint7, c&0xc0 == encString6:
 		return 1
@@ -113,4 +113,4 @@ func textSize(p []byte) int {
 	return 0
 }
 
-func encodedSize(p []byte) int { return headSize(p[0]) + textSize(p) }
+func encodedSize(p []byte) int { return encodingSize(p[0]) + textSize(p) }

@@ -7,8 +7,8 @@ import (
 
 // The functions in this file trust the listpack: it was made here, or Read has checked all of it.
 
-// End returns the position after the last element.
-func End(p []byte) int { return len(p) - 1 }
+// EndPos returns the position after the last element.
+func EndPos(p []byte) int { return len(p) - 1 }
 
 // At returns the element at a position, which points into p, and the position of the next one.
 func At(p []byte, at int) (e Elem, next int) {
@@ -39,8 +39,8 @@ func Skip(p []byte, at, n int) int {
 	return at
 }
 
-// Before returns the position of the element that ends at a position.
-func Before(p []byte, at int) int {
+// PrevPos returns the position of the element that ends at a position.
+func PrevPos(p []byte, at int) int {
 	n, shift := 0, 0
 	for {
 		at--
@@ -67,8 +67,8 @@ func SetInt(p []byte, at int, n int64) []byte {
 	return p
 }
 
-// Open removes the end mark, so that elements can be appended. Close must be called afterwards.
-func Open(p []byte) []byte { return p[:len(p)-1] }
+// RemoveEndMark removes the end mark, so that elements can be appended. Close must be called afterwards.
+func RemoveEndMark(p []byte) []byte { return p[:len(p)-1] }
 
 // Close completes a listpack that was reopened; more is the number of elements added since.
 func Close(p []byte, more int) []byte {

@@ -27,32 +27,32 @@ const maxRetainedOutput = 1 << 20
 // three bits hold the length (7: one more byte follows, to be added). Its lower five bits hold the upper bits of the distance, and the next
 // byte holds the rest.
 const (
-	tableBits = 16
-	maxRun    = 1 << 5       // literals in one run
-	MaxDist   = 1 << 13      // distance of a reference
-	maxMatch  = 1<<8 + 1<<3  // bytes of a reference
-	maxInput  = 1 << 30      // longer input is not compressed
-	MaxRatio  = maxMatch / 3 // three bytes make at most that many times more
+	tableBits     = 16
+	maxLiteralRun = 1 << 5       // literals in one run
+	MaxDist       = 1 << 13      // distance of a reference
+	maxMatch      = 1<<8 + 1<<3  // bytes of a reference
+	maxInput      = 1 << 30      // longer input is not compressed
+	MaxRatio      = maxMatch / 3 // three bytes make at most that many times more
 )
 
 // Packer compresses strings. Its choices (table size, hash, which positions are remembered) are those of the library in Redis, so that the
 // same string gives the same bytes.
 type Packer struct {
-	// table holds base + position of the last place with each hash. Values below base are from earlier strings, so nothing need be cleared
+	// hashTable holds base + position of the last place with each hash. Values below base are from earlier strings, so nothing need be cleared
 	// between strings.
-	table *[1 << tableBits]uint32
-	base  uint32
-	out   []byte
+	hashTable *[1 << tableBits]uint32
+	base      uint32
+	out       []byte
 }
 
-// prepare makes the table ready for an input of n bytes.
-func (z *Packer) prepare(n int) {
-	if z.table == nil {
-		z.table = new([1 << tableBits]uint32)
+// prepareTable makes the table ready for an input of n bytes.
+func (z *Packer) prepareTable(n int) {
+	if z.hashTable == nil {
+		z.hashTable = new([1 << tableBits]uint32)
 		z.base = 1
 	}
 	if uint64(z.base)+uint64(n) >= 1<<32 {
-		clear(z.table[:])
+		clear(z.hashTable[:])
 		z.base = 1
 	}
 }
@@ -71,7 +71,7 @@ func (z *Packer) Pack(in []byte) []byte {
 			z.out = out
 		}
 	}
-	z.prepare(len(in))
+	z.prepareTable(len(in))
 	n := z.compress(out[:limit], in)
 	z.base += uint32(len(in))
 	if n == 0 {
@@ -90,12 +90,12 @@ func (z *Packer) compress(out, in []byte) int {
 		if ip, ref = z.findMatch(in, ip); ip == last {
 			break
 		}
-		if op+runsLen(ip-start)+4 >= len(out) {
+		if op+literalRunsLen(ip-start)+4 >= len(out) {
 			return 0
 		}
-		op = putRuns(out, op, in[start:ip])
+		op = putLiteralRuns(out, op, in[start:ip])
 		length := matchLen(in, ref, ip)
-		op = putRef(out, op, ip-ref-1, length)
+		op = putBackReference(out, op, ip-ref-1, length)
 		ip += length
 		start = ip
 		if ip >= last {
@@ -106,16 +106,16 @@ func (z *Packer) compress(out, in []byte) int {
 	}
 	// Up to two bytes at the end were never looked at. The library makes sure that there is room for them.
 	seen := max(last-start, 0)
-	if op+seen+seen/maxRun+4 > len(out) {
+	if op+seen+seen/maxLiteralRun+4 > len(out) {
 		return 0
 	}
-	return putRuns(out, op, in[start:])
+	return putLiteralRuns(out, op, in[start:])
 }
 
 // findMatch returns the first position from ip on whose three bytes also occur earlier, at ref. If there is none, it returns the last position
 // that has three bytes.
 func (z *Packer) findMatch(in []byte, ip int) (at, ref int) {
-	table, base := z.table, z.base
+	table, base := z.hashTable, z.base
 	pos := base + uint32(ip)
 	h := uint32(in[ip])<<8 | uint32(in[ip+1])
 	for _, c := range in[ip+2:] {
@@ -136,17 +136,17 @@ func (z *Packer) findMatch(in []byte, ip int) (at, ref int) {
 
 func (z *Packer) recordPosition(in []byte, ip int) {
 	h := uint32(in[ip])<<16 | uint32(in[ip+1])<<8 | uint32(in[ip+2])
-	z.table[hash(h)] = z.base + uint32(ip)
+	z.hashTable[hash(h)] = z.base + uint32(ip)
 }
 
 // hash returns the index in the table for the three bytes in h's lower 24 bits.
 func hash(h uint32) uint16 { return uint16(h>>8 - h*5) }
 
-// runsLen returns the space that n literals take.
-func runsLen(n int) int { return n + (n+maxRun-1)/maxRun }
+// literalRunsLen returns the space that n literals take.
+func literalRunsLen(n int) int { return n + (n+maxLiteralRun-1)/maxLiteralRun }
 
-// putRuns writes literals, for which there must be room, and returns the new end of the output.
-func putRuns(out []byte, op int, lit []byte) int {
+// putLiteralRuns writes literals, for which there must be room, and returns the new end of the output.
+func putLiteralRuns(out []byte, op int, lit []byte) int {
 	if n := len(lit); n <= Step-1 && cap(lit) >= Step && len(out)-op > Step {
 		if n == 0 {
 			return op
@@ -156,7 +156,7 @@ func putRuns(out []byte, op int, lit []byte) int {
 		return op + 1 + n
 	}
 	for len(lit) > 0 {
-		n := min(len(lit), maxRun)
+		n := min(len(lit), maxLiteralRun)
 		out[op] = byte(n - 1)
 		op += 1 + copy(out[op+1:], lit[:n])
 		lit = lit[n:]
@@ -164,7 +164,7 @@ func putRuns(out []byte, op int, lit []byte) int {
 	return op
 }
 
-func putRef(out []byte, op, dist, length int) int {
+func putBackReference(out []byte, op, dist, length int) int {
 	length -= 2
 	if length < 7 {
 		out[op] = byte(dist>>8 + length<<5)
@@ -188,7 +188,7 @@ func matchLen(in []byte, ref, ip int) int {
 			return min(3+bits.TrailingZeros64(x)/8, max(limit, 3))
 		}
 	}
-	n = commonPrefix(in[ref:], in[ip:])
+	n = commonPrefixLen(in[ref:], in[ip:])
 	switch {
 	case limit <= 16:
 		return max(3, min(n, limit))
@@ -198,8 +198,8 @@ func matchLen(in []byte, ref, ip int) int {
 	return max(19, min(n, limit))
 }
 
-// commonPrefix returns the number of equal bytes, up to a few more than a reference can span.
-func commonPrefix(a, b []byte) int {
+// commonPrefixLen returns the number of equal bytes, up to a few more than a reference can span.
+func commonPrefixLen(a, b []byte) int {
 	end := min(len(b), maxMatch+8)
 	a, b = a[:end], b[:end]
 	n := 0
@@ -223,7 +223,7 @@ func Unpack(out, in []byte) error {
 	for ip < len(in) {
 		ctrl := int(in[ip])
 		ip++
-		if ctrl < maxRun {
+		if ctrl < maxLiteralRun {
 			n := ctrl + 1
 			if n > len(in)-ip || n > len(out)-op {
 				return malformed("a run of %d literals has no room", n)

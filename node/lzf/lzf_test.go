@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestTableWraps checks what happens when the base exceeds 32 bits.
-func TestTableWraps(t *testing.T) {
+// TestHashTableBaseOverflow checks what happens when the base exceeds 32 bits.
+func TestHashTableBaseOverflow(t *testing.T) {
 	var z Packer
 	in := []byte(strings.Repeat("abcdefgh", 20))
 	want := bytes.Clone(z.Pack(in))

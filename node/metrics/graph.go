@@ -7,9 +7,9 @@ import (
 
 // LATENCY GRAPH draws one column for each sample and writes its age vertically below it.
 const (
-	graphRows    = 4
-	graphColumns = 80
-	graphLevels  = "_o#" // the steps within one row
+	graphRows         = 4
+	graphColumns      = 80
+	levelsPerGraphRow = "_o#" // the steps within one row
 )
 
 // bounds returns the lowest and the highest latency.
@@ -60,13 +60,13 @@ func drawColumns(b *strings.Builder, Samples []Sample, low, high, now int64) {
 
 // graphChar returns the character that a column shows at a height, counted in rows from the bottom.
 func graphChar(value, span int64, height int) byte {
-	levels := int64(graphRows * len(graphLevels))
-	step := min(value*levels/max(span, 1), levels-1) - int64(height*len(graphLevels))
+	levels := int64(graphRows * len(levelsPerGraphRow))
+	step := min(value*levels/max(span, 1), levels-1) - int64(height*len(levelsPerGraphRow))
 	switch {
 	case step < 0:
 		return ' '
-	case step < int64(len(graphLevels)):
-		return graphLevels[step]
+	case step < int64(len(levelsPerGraphRow)):
+		return levelsPerGraphRow[step]
 	}
 	return '|'
 }
@@ -84,8 +84,8 @@ func ageLabel(seconds int64) string {
 	return fmt.Sprintf("%dd", seconds/(24*3600))
 }
 
-// Figures summarizes the series for LATENCY DOCTOR.
-func (s *Series) Figures(now int64) string {
+// Summary summarizes the series for LATENCY DOCTOR.
+func (s *Series) Summary(now int64) string {
 	count, sum, away := int64(len(s.Samples)), int64(0), int64(0)
 	for _, one := range s.Samples {
 		sum += one.Ms

@@ -67,16 +67,16 @@ func (h *Histogram) countUpTo(v int64) int64 {
 	return sum
 }
 
-// Step holds the number of calls that took at most a given number of microseconds.
-type Step struct{ Microseconds, Calls int64 }
+// CumulativeBucket holds the number of calls that took at most a given number of microseconds.
+type CumulativeBucket struct{ Microseconds, Calls int64 }
 
-// Steps reads the histogram at 1024, 2048, 4096 … ns and returns the steps at which the number of calls grows.
-func (h *Histogram) Steps() (steps []Step) {
+// CumulativeBuckets reads the histogram at 1024, 2048, 4096 … ns and returns the steps at which the number of calls grows.
+func (h *Histogram) CumulativeBuckets() (steps []CumulativeBucket) {
 	before := int64(0)
 	for level := int64(1024); before < h.total; level *= 2 {
 		// Durations in the same cell as level count as level.
 		if calls := h.countUpTo(level); calls > before {
-			steps = append(steps, Step{bucketMax(bucketIndex(level)) / 1000, calls})
+			steps = append(steps, CumulativeBucket{bucketMax(bucketIndex(level)) / 1000, calls})
 			before = calls
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// seriesLength is the number of spikes kept for each event.
-const seriesLength = 160
+// maxSamplesPerEvent is the number of spikes kept for each event.
+const maxSamplesPerEvent = 160
 
 // Sample is the worst latency of one second.
 type Sample struct{ At, Ms int64 }
@@ -35,7 +35,7 @@ func (l *Latency) Add(unixSeconds int64, event string, ms int64) {
 		s.Samples[last].Ms = max(s.Samples[last].Ms, ms)
 		return
 	}
-	if len(s.Samples) == seriesLength {
+	if len(s.Samples) == maxSamplesPerEvent {
 		s.Samples = slices.Delete(s.Samples, 0, 1)
 	}
 	s.Samples = append(s.Samples, Sample{unixSeconds, ms})

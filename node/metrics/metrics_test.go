@@ -53,10 +53,10 @@ func TestLatencyGraph(t *testing.T) {
 
 func TestLatencyGraphFoldsLongSeries(t *testing.T) {
 	s := Series{Worst: 1}
-	for i := range int64(seriesLength) {
+	for i := range int64(maxSamplesPerEvent) {
 		s.Samples = append(s.Samples, Sample{i, 1})
 	}
-	lines := strings.Split(s.Graph("command", seriesLength), "\n")
+	lines := strings.Split(s.Graph("command", maxSamplesPerEvent), "\n")
 	longest := 0
 	for _, l := range lines {
 		longest = max(longest, len(l))
@@ -71,8 +71,8 @@ func TestCumulativeHistogram(t *testing.T) {
 	for _, took := range []time.Duration{500, 1020, 1024, 1500, 2 * time.Microsecond, 30 * time.Microsecond, 33 * time.Microsecond, 70 * time.Microsecond, time.Millisecond, 3 * time.Millisecond, time.Second} {
 		hist.Add(int64(took))
 	}
-	want := []Step{{1, 3}, {2, 5}, {33, 7}, {132, 8}, {1056, 9}, {4227, 10}, {1082130, 11}}
-	if diff := cmp.Diff(want, hist.Steps(), cmp.AllowUnexported(Step{})); diff != "" {
+	want := []CumulativeBucket{{1, 3}, {2, 5}, {33, 7}, {132, 8}, {1056, 9}, {4227, 10}, {1082130, 11}}
+	if diff := cmp.Diff(want, hist.CumulativeBuckets(), cmp.AllowUnexported(CumulativeBucket{})); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -93,10 +93,10 @@ func TestQuantiles(t *testing.T) {
 	}
 }
 
-func TestLatencyFigures(t *testing.T) {
+func TestLatencySummary(t *testing.T) {
 	s := Series{Samples: []Sample{{999, 30}, {1000, 50}}, Worst: 50}
 	const want = "2 latency spikes (average 40ms, mean deviation 10ms, period 0.50 sec). Worst all time event 50ms."
-	if got := s.Figures(1000); got != want {
+	if got := s.Summary(1000); got != want {
 		t.Errorf("got %s\nwant %s", got, want)
 	}
 }

@@ -2,19 +2,19 @@ package metrics
 
 // Rate is the mean of sixteen samples taken every 100 ms, like the instantaneous figures of INFO.
 type Rate struct {
-	samples  [16]float64
-	next     int
-	lastN    int64
-	lastTime int64
+	samples      [16]float64
+	next         int
+	lastCount    int64
+	lastSampleAt int64
 }
 
 // Sample records that the counter stands at n.
 func (r *Rate) Sample(nowMs, n int64) {
-	if passed := nowMs - r.lastTime; r.lastTime != 0 && passed > 0 {
-		r.samples[r.next] = float64(n-r.lastN) * 1000 / float64(passed)
+	if passed := nowMs - r.lastSampleAt; r.lastSampleAt != 0 && passed > 0 {
+		r.samples[r.next] = float64(n-r.lastCount) * 1000 / float64(passed)
 		r.next = (r.next + 1) % len(r.samples)
 	}
-	r.lastTime, r.lastN = nowMs, n
+	r.lastSampleAt, r.lastCount = nowMs, n
 }
 
 // Value returns the mean rate a second.
@@ -27,4 +27,4 @@ func (r *Rate) Value() float64 {
 }
 
 // Restart must be called when the counter starts again at 0. The samples stay.
-func (r *Rate) Restart() { r.lastN = 0 }
+func (r *Rate) Restart() { r.lastCount = 0 }

@@ -24,18 +24,18 @@ type SlowCommand struct {
 // SlowLog keeps the last slow commands. The zero value keeps none until Limit is called.
 type SlowLog struct {
 	entries []SlowCommand // newest last
-	max     int
+	maxLen  int
 	nextID  int64
 }
 
-// Limit sets the largest number of entries and drops the oldest beyond it.
-func (s *SlowLog) Limit(max int) {
-	s.max = max
+// SetMaxLen sets the largest number of entries and drops the oldest beyond it.
+func (s *SlowLog) SetMaxLen(max int) {
+	s.maxLen = max
 	s.trim()
 }
 
 func (s *SlowLog) trim() {
-	if over := len(s.entries) - s.max; over > 0 {
+	if over := len(s.entries) - s.maxLen; over > 0 {
 		clear(s.entries[:over])
 		s.entries = s.entries[over:]
 	}

@@ -11,7 +11,7 @@ import (
 
 // detachFromPoller takes a kept connection out of the runtime's poller. While keys move in one batch after another, the thread that sends a
 // batch can then wait for the reply itself; the poller would wake a second thread for each reply.
-func (t *target) detachFromPoller() {
+func (t *targetConn) detachFromPoller() {
 	c, ok := t.conn.(*net.TCPConn) // a connection of the system, not of a lab's network, whose links can be cut
 	if !ok {
 		return
@@ -32,7 +32,7 @@ func (t *target) detachFromPoller() {
 }
 
 // attachToPoller returns the connection to the runtime's poller. It must be called before anything that may take long.
-func (t *target) attachToPoller() error {
+func (t *targetConn) attachToPoller() error {
 	if t.conn != nil {
 		return nil
 	}
@@ -45,7 +45,7 @@ func (t *target) attachToPoller() error {
 }
 
 // trySend sends what the system accepts at once and returns the rest.
-func (t *target) trySend(b []byte) (rest []byte) {
+func (t *targetConn) trySend(b []byte) (rest []byte) {
 	if t.conn != nil {
 		return b
 	}
@@ -58,7 +58,7 @@ func (t *target) trySend(b []byte) (rest []byte) {
 
 // tryRead reads until the given number of lines has arrived, with a timeout for each read, and reports whether it has. Read
 // returns the same bytes again.
-func (t *target) tryRead(lines int, most time.Duration) bool {
+func (t *targetConn) tryRead(lines int, most time.Duration) bool {
 	if t.conn != nil {
 		return false
 	}
@@ -77,7 +77,7 @@ func (t *target) tryRead(lines int, most time.Duration) bool {
 }
 
 // close closes the connection.
-func (t *target) close() {
+func (t *targetConn) close() {
 	if t.conn != nil {
 		t.conn.Close()
 		return

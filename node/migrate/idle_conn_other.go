@@ -4,12 +4,12 @@ package migrate
 
 import "time"
 
-func (*target) detachFromPoller() {}
+func (*targetConn) detachFromPoller() {}
 
-func (*target) attachToPoller() error { return nil }
+func (*targetConn) attachToPoller() error { return nil }
 
-func (*target) trySend(b []byte) (rest []byte) { return b }
+func (*targetConn) trySend(b []byte) (rest []byte) { return b }
 
-func (*target) tryRead(int, time.Duration) bool { return false }
+func (*targetConn) tryRead(int, time.Duration) bool { return false }
 
-func (t *target) close() { t.conn.Close() }
+func (t *targetConn) close() { t.conn.Close() }

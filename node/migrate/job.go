@@ -19,23 +19,23 @@ type Job struct {
 	Request []byte // a RESTORE command for each key
 
 	// The outcome:
-	Done    bool
-	Moved   [][]byte // the keys that the target has now
-	Problem string   // the first error, as the client gets it
+	Done       bool
+	Moved      [][]byte // the keys that the target has now
+	ErrorReply string   // the first error, as the client gets it
 
-	target      *target // the connection, nil if there is none or it was lost
-	preambleLen int     // how many commands are sent before the request
-	unsent      []byte  // what TryPooled could not send
-	partlySent  bool    // TryPooled has sent at least a part
+	target           *targetConn // the connection, nil if there is none or it was lost
+	preambleCommands int         // how many commands are sent before the request
+	unsent           []byte      // what TryPooled could not send
+	partlySent       bool        // TryPooled has sent at least a part
 }
 
 // Replies of MIGRATE that no other command has.
 const (
-	ErrConnect = "IOERR error or timeout connecting to the client"
-	ErrWrite   = "IOERR error or timeout writing to target instance"
-	ErrRead    = "IOERR error or timeout reading to target instance"
-	ErrKeys    = "ERR When using MIGRATE KEYS option, the key argument must be set to the empty string"
-	errReply   = "ERR Target instance replied with error: "
+	ErrConnect       = "IOERR error or timeout connecting to the client"
+	ErrWrite         = "IOERR error or timeout writing to target instance"
+	ErrRead          = "IOERR error or timeout reading to target instance"
+	ErrKeys          = "ERR When using MIGRATE KEYS option, the key argument must be set to the empty string"
+	errTargetReplied = "ERR Target instance replied with error: "
 )
 
 // quickReplyTimeout is how long TryPooled waits for the target's replies. To freeze and thaw a node takes longer than most replies.
@@ -49,29 +49,29 @@ func (j *Job) TryPooled(p *Pool) bool {
 	if t == nil {
 		return false
 	}
-	all := j.pack(t)
+	all := j.buildRequest(t)
 	j.unsent = t.trySend(all)
 	j.partlySent = len(j.unsent) < len(all)
-	if len(j.unsent) > 0 || !t.tryRead(j.preambleLen+len(j.Keys), quickReplyTimeout) {
+	if len(j.unsent) > 0 || !t.tryRead(j.preambleCommands+len(j.Keys), quickReplyTimeout) {
 		return false
 	}
-	if t.answeredOK(j.preambleLen + len(j.Keys)) {
+	if t.answeredOK(j.preambleCommands + len(j.Keys)) {
 		t.db, j.Moved, j.Done = j.DB, j.Keys, true
 	}
 	return true
 }
 
-// pack returns the commands to send: AUTH and SELECT if the target needs them, then the request.
-func (j *Job) pack(t *target) []byte {
+// buildRequest returns the commands to send: AUTH and SELECT if the target needs them, then the request.
+func (j *Job) buildRequest(t *targetConn) []byte {
 	var head []byte
-	j.preambleLen = 0
+	j.preambleCommands = 0
 	if j.Auth != nil {
 		head = resp.AppendCommand(head, j.Auth...)
-		j.preambleLen++
+		j.preambleCommands++
 	}
 	if t.db != j.DB {
 		head = resp.AppendCommand(head, "SELECT", strconv.Itoa(j.DB))
-		j.preambleLen++
+		j.preambleCommands++
 	}
 	if head == nil {
 		return j.Request
@@ -88,17 +88,17 @@ func (j *Job) Transfer(ctx context.Context, dial func(ctx context.Context, addr 
 		if j.target == nil {
 			conn, err := dial(ctx, j.Addr)
 			if err != nil {
-				j.Problem = ErrWrite // Redis notices only when it writes that nobody listens
+				j.ErrorReply = ErrWrite // Redis notices only when it writes that nobody listens
 				if ctx.Err() != nil || tls {
-					j.Problem = ErrConnect
+					j.ErrorReply = ErrConnect
 				}
 				return
 			}
-			j.target = newTarget(conn)
+			j.target = newTargetConn(conn)
 		}
 		t := j.target
 		if t.attachToPoller() != nil {
-			j.Problem = ErrWrite
+			j.ErrorReply = ErrWrite
 			j.target = nil
 			return
 		}
@@ -111,7 +111,7 @@ func (j *Job) Transfer(ctx context.Context, dial func(ctx context.Context, addr 
 		t.conn.Close()
 		j.target = nil
 		if !kept || answered || ctx.Err() != nil {
-			j.Problem = cmp.Or(failure, j.Problem)
+			j.ErrorReply = cmp.Or(failure, j.ErrorReply)
 			return
 		}
 		kept = false
@@ -120,9 +120,9 @@ func (j *Job) Transfer(ctx context.Context, dial func(ctx context.Context, addr 
 
 // exchange sends all commands and reads a reply to each. failure is the error for the client if the connection is of no further
 // use; answered reports whether the target had begun to answer.
-func (j *Job) exchange(t *target) (failure string, answered bool) {
+func (j *Job) exchange(t *targetConn) (failure string, answered bool) {
 	if !j.partlySent {
-		j.unsent = j.pack(t)
+		j.unsent = j.buildRequest(t)
 	}
 	j.partlySent = false
 	if _, err := t.conn.Write(j.unsent); err != nil {
@@ -130,19 +130,19 @@ func (j *Job) exchange(t *target) (failure string, answered bool) {
 	}
 	t.db = j.DB
 	refused := false
-	for i := range j.preambleLen + len(j.Keys) {
-		reply, err := t.read()
+	for i := range j.preambleCommands + len(j.Keys) {
+		reply, err := t.readReply()
 		if err != nil {
 			return ErrRead, answered
 		}
 		answered = true
 		switch {
 		case reply.Err() != nil:
-			j.Problem = cmp.Or(j.Problem, errReply+reply.Text)
-			refused = refused || i < j.preambleLen
+			j.ErrorReply = cmp.Or(j.ErrorReply, errTargetReplied+reply.Text)
+			refused = refused || i < j.preambleCommands
 			t.db = -1
-		case i >= j.preambleLen && !refused:
-			j.Moved = append(j.Moved, j.Keys[i-j.preambleLen])
+		case i >= j.preambleCommands && !refused:
+			j.Moved = append(j.Moved, j.Keys[i-j.preambleCommands])
 		}
 	}
 	return "", true

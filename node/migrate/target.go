@@ -7,27 +7,27 @@ import (
 	"redislab/node/resp"
 )
 
-// target is a connection to a node that keys were moved to. It is kept for a while, because a client that moves one key usually
+// targetConn is a connection to a node that keys were moved to. It is kept for a while, because a client that moves one key usually
 // moves more.
-type target struct {
-	conn     net.Conn // nil while fd is used instead: see detachFromPoller
-	fd       int
-	r        *bufio.Reader
-	db       int   // database selected there, -1 if unknown
-	lastUsed int64 // ms
+type targetConn struct {
+	conn       net.Conn // nil while fd is used instead: see detachFromPoller
+	fd         int
+	r          *bufio.Reader
+	db         int   // database selected there, -1 if unknown
+	lastUsedAt int64 // ms
 
 	readBuf   [1024]byte // for tryRead
 	readAhead []byte     // what tryRead has read and Read has not returned yet
 }
 
-func newTarget(conn net.Conn) *target {
-	t := &target{conn: conn, db: -1}
+func newTargetConn(conn net.Conn) *targetConn {
+	t := &targetConn{conn: conn, db: -1}
 	t.r = bufio.NewReader(t)
 	return t
 }
 
 // Read returns what has arrived, beginning with the bytes that tryRead has read ahead.
-func (t *target) Read(b []byte) (int, error) {
+func (t *targetConn) Read(b []byte) (int, error) {
 	if len(t.readAhead) == 0 {
 		return t.conn.Read(b)
 	}
@@ -37,7 +37,7 @@ func (t *target) Read(b []byte) (int, error) {
 }
 
 // Pool keeps connections, by address. The zero value is empty and ready. Nothing in it locks.
-type Pool struct{ targets map[string]*target }
+type Pool struct{ targets map[string]*targetConn }
 
 const (
 	maxIdleConns  = 64
@@ -45,14 +45,14 @@ const (
 )
 
 // take removes the kept connection to an address and returns it, or nil if there is none.
-func (p *Pool) take(addr string) *target {
+func (p *Pool) take(addr string) *targetConn {
 	t := p.targets[addr]
 	delete(p.targets, addr)
 	return t
 }
 
-// Keep keeps the job's connection, if it still has one, for the next migration.
-func (p *Pool) Keep(j *Job, nowMs int64) {
+// Put keeps the job's connection, if it still has one, for the next migration.
+func (p *Pool) Put(j *Job, nowMs int64) {
 	t := j.target
 	if t == nil {
 		return
@@ -64,9 +64,9 @@ func (p *Pool) Keep(j *Job, nowMs int64) {
 		}
 	}
 	t.detachFromPoller()
-	t.lastUsed = nowMs
+	t.lastUsedAt = nowMs
 	if p.targets == nil {
-		p.targets = map[string]*target{}
+		p.targets = map[string]*targetConn{}
 	}
 	p.targets[j.Addr], j.target = t, nil
 }
@@ -76,13 +76,13 @@ func (p *Pool) Len() int { return len(p.targets) }
 
 // CloseIdle closes the connections that no migration has used for ten seconds.
 func (p *Pool) CloseIdle(nowMs int64) {
-	p.close(func(t *target) bool { return nowMs-t.lastUsed >= idleTimeoutMs })
+	p.close(func(t *targetConn) bool { return nowMs-t.lastUsedAt >= idleTimeoutMs })
 }
 
 // Close closes all connections.
-func (p *Pool) Close() { p.close(func(*target) bool { return true }) }
+func (p *Pool) Close() { p.close(func(*targetConn) bool { return true }) }
 
-func (p *Pool) close(which func(*target) bool) {
+func (p *Pool) close(which func(*targetConn) bool) {
 	for addr, t := range p.targets {
 		if which(t) {
 			t.close()
@@ -92,7 +92,7 @@ func (p *Pool) close(which func(*target) bool) {
 }
 
 // answeredOK reports whether the replies read ahead are exactly that many OKs, as they usually are. If so, it consumes them.
-func (t *target) answeredOK(times int) bool {
+func (t *targetConn) answeredOK(times int) bool {
 	const ok = "+OK\r\n"
 	if len(t.readAhead) != times*len(ok) || t.r.Buffered() > 0 {
 		return false
@@ -106,5 +106,5 @@ func (t *target) answeredOK(times int) bool {
 	return true
 }
 
-// read returns the next reply.
-func (t *target) read() (resp.Value, error) { return resp.ReadValue(t.r) }
+// readReply returns the next reply.
+func (t *targetConn) readReply() (resp.Value, error) { return resp.ReadValue(t.r) }

@@ -27,14 +27,14 @@ import (
 )
 
 var (
-	mutants    = flag.Int("mutants", 0, "how often fuzz targets bend each input that they begin with")
-	mutantSeed = flag.Uint64("mutants-seed", 1, "of the random numbers that say how")
+	mutantCount = flag.Int("mutants", 0, "how often fuzz targets bend each input that they begin with")
+	mutantSeed  = flag.Uint64("mutants-seed", 1, "of the random numbers that say how")
 )
 
 // Fuzz is f.Fuzz for a target that may also be run on mutants.
 func Fuzz(f *testing.F, target any) {
 	f.Helper()
-	if *mutants == 0 {
+	if *mutantCount == 0 {
 		f.Fuzz(target)
 		return
 	}
@@ -47,7 +47,7 @@ func Fuzz(f *testing.F, target any) {
 		seeds.Add(1)
 		in := args
 		defer func() { logInput(t, in[1:], recover()) }()
-		for i := 0; i < *mutants && !t.Failed(); i++ {
+		for i := 0; i < *mutantCount && !t.Failed(); i++ {
 			if i%8 == 0 { // the others are mutated further
 				in = args
 			}
@@ -66,7 +66,7 @@ func Reuse[T any](uses int, create func(*testing.T) T) func(*testing.T) T {
 	var of *testing.T
 	left := 0
 	return func(t *testing.T) T {
-		if *mutants == 0 || left == 0 || t != of {
+		if *mutantCount == 0 || left == 0 || t != of {
 			last, of, left = create(t), t, uses
 		}
 		left--

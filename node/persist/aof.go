@@ -61,8 +61,8 @@ type AOFConfig struct {
 type aofState int
 
 const (
-	aofOff  aofState = iota
-	aofWait          // switched on, but the files lack the data set until a rewrite has written it
+	aofOff         aofState = iota
+	aofWaitRewrite          // switched on, but the files lack the data set until a rewrite has written it
 	aofOn
 )
 
@@ -75,15 +75,15 @@ type AOF struct {
 	state    aofState
 	manifest *aof.Manifest
 
-	file          File   // the current increment, nil when off
-	written       int64  // bytes of it
+	incrFile      File   // the current increment, nil when off
+	incrBytes     int64  // bytes of it
 	buf           []byte // appended but not written yet
 	db            int    // database of the last command, -1 if the next one needs a SELECT
 	lastTimestamp int64  // time of the last annotation, in seconds
-	multi         bool   // a transaction has begun and not ended
+	inMulti       bool   // a transaction has begun and not ended
 
-	size     int64 // of all files
-	baseSize int64 // of all files after the last rewrite
+	totalSize int64 // of all files
+	baseSize  int64 // of all files after the last rewrite
 
 	durable durability
 	flushState
@@ -93,7 +93,7 @@ type AOF struct {
 // NewAOF returns the append-only file of a node. Call Open before anything else.
 func NewAOF(fsys FS, host Host) *AOF {
 	a := &AOF{fs: fsys, host: host, manifest: &aof.Manifest{}, db: -1}
-	a.rewriteState.took = -1
+	a.rewriteState.lastDuration = -1
 	return a
 }
 
@@ -104,7 +104,7 @@ func (a *AOF) On() bool { return a.state != aofOff }
 func (a *AOF) Complete() bool { return a.state == aofOn }
 
 // Appends reports whether changes must be passed to Append.
-func (a *AOF) Appends() bool { return a.file != nil || a.state == aofWait }
+func (a *AOF) Appends() bool { return a.incrFile != nil || a.state == aofWaitRewrite }
 
 // Pending reports whether there is something to write.
 func (a *AOF) Pending() bool { return len(a.buf) > 0 }
@@ -113,10 +113,10 @@ func (a *AOF) Pending() bool { return len(a.buf) > 0 }
 // transaction. No annotation may come within it: redis-check-aof can cut the file before any annotation, which would leave half of the
 // transaction.
 func (a *AOF) Append(db int, argv [][]byte) {
-	if a.file == nil {
+	if a.incrFile == nil {
 		return // the rewrite that is still to begin will have this change
 	}
-	if a.Config.Times && !a.multi {
+	if a.Config.Times && !a.inMulti {
 		if now := a.host.Now().Unix(); now > a.lastTimestamp {
 			a.lastTimestamp = now
 			a.buf = aof.AppendTime(a.buf, now)
@@ -128,7 +128,7 @@ func (a *AOF) Append(db int, argv [][]byte) {
 	}
 	a.buf = resp.AppendCommand(a.buf, argv...)
 	if len(argv) == 1 {
-		a.multi = string(argv[0]) == "MULTI" || a.multi && string(argv[0]) != "EXEC"
+		a.inMulti = string(argv[0]) == "MULTI" || a.inMulti && string(argv[0]) != "EXEC"
 	}
 }
 
@@ -168,13 +168,13 @@ type AOFInfo struct {
 }
 
 // ResetStats resets the counters for CONFIG RESETSTAT.
-func (a *AOF) ResetStats() { a.delayed = 0 }
+func (a *AOF) ResetStats() { a.delayedFsyncs = 0 }
 
 // Info returns the figures of the log.
 func (a *AOF) Info() AOFInfo {
 	return AOFInfo{
-		On: a.On(), Size: a.size, BaseSize: a.baseSize, Buffered: len(a.buf), Scheduled: a.scheduled,
-		Rewrites: a.count, Failures: a.failures, LastOK: !a.failed, WriteOK: a.writeError == nil,
-		LastTook: a.took, PendingSyncs: int64(a.syncs.Load()), PostponedSyncs: a.delayed,
+		On: a.On(), Size: a.totalSize, BaseSize: a.baseSize, Buffered: len(a.buf), Scheduled: a.scheduled,
+		Rewrites: a.count, Failures: a.consecutiveFailures, LastOK: !a.lastFailed, WriteOK: a.writeError == nil,
+		LastTook: a.lastDuration, PendingSyncs: int64(a.runningSyncs.Load()), PostponedSyncs: a.delayedFsyncs,
 	}
 }

@@ -57,8 +57,8 @@ func (a *AOF) upgradeSingleFile() error {
 	name := a.Config.FileName
 	old := filepath.Join(a.Config.Dir, name)
 	m := a.manifest
-	moving := m.Base.Name == name && len(m.Incr) == 0 && !exists(a.fs, a.path(name)) // the last attempt stopped halfway
-	if !m.Empty() && !moving || !exists(a.fs, old) {
+	moving := m.Base.Name == name && len(m.Incr) == 0 && !fileExists(a.fs, a.path(name)) // the last attempt stopped halfway
+	if !m.Empty() && !moving || !fileExists(a.fs, old) {
 		return nil
 	}
 	if err := a.makeDir(); err != nil {
@@ -116,7 +116,7 @@ func (a *AOF) saveManifest(m *aof.Manifest) error {
 func (a *AOF) saveManifestNoDirSync(m *aof.Manifest) error {
 	name := a.manifestName()
 	temp := "temp-" + name
-	err := create(a.fs, a.path(temp), func(w io.Writer) error {
+	err := createSyncedFile(a.fs, a.path(temp), func(w io.Writer) error {
 		_, err := w.Write(m.Append(nil))
 		return err
 	})
@@ -146,7 +146,7 @@ func (a *AOF) Start(write func(io.Writer) error) error {
 			a.lastTimestamp = a.host.Now().Unix()
 			write = withTimestamp(a.lastTimestamp, write)
 		}
-		if err := create(a.fs, a.path(base.Name), write); err != nil {
+		if err := createSyncedFile(a.fs, a.path(base.Name), write); err != nil {
 			return fmt.Errorf("creating the AOF base file %s: %w", base.Name, err)
 		}
 	}
@@ -160,7 +160,7 @@ func (a *AOF) Start(write func(io.Writer) error) error {
 	if err != nil {
 		return err
 	}
-	a.file = file
+	a.incrFile = file
 	if word == "Creating" {
 		if err := a.saveManifest(m); err != nil {
 			return err
@@ -170,9 +170,9 @@ func (a *AOF) Start(write func(io.Writer) error) error {
 	if err := a.updateSize(); err != nil { // loading may have cut a file
 		return err
 	}
-	a.written, _ = size(a.fs, a.path(name))
-	a.synced, a.lastSync = a.written, a.host.Now().Unix()
-	a.dropHistory()
+	a.incrBytes, _ = fileSize(a.fs, a.path(name))
+	a.syncRequestedBytes, a.lastSyncAt = a.incrBytes, a.host.Now().Unix()
+	a.deleteHistoryFiles()
 	return nil
 }
 
@@ -184,8 +184,8 @@ func (a *AOF) openIncr(name string, flag int) (File, error) {
 	return withRawWrites(f), nil
 }
 
-// dropHistory deletes the files that a rewrite has replaced, unless aof-disable-auto-gc keeps them.
-func (a *AOF) dropHistory() {
+// deleteHistoryFiles deletes the files that a rewrite has replaced, unless aof-disable-auto-gc keeps them.
+func (a *AOF) deleteHistoryFiles() {
 	if a.Config.KeepOld || len(a.manifest.History) == 0 {
 		return
 	}
@@ -213,7 +213,7 @@ func (a *AOF) dropHistory() {
 // Configure applies changed directives.
 func (a *AOF) Configure(c AOFConfig) {
 	a.Config = c
-	if a.file != nil {
-		a.dropHistory()
+	if a.incrFile != nil {
+		a.deleteHistoryFiles()
 	}
 }

@@ -17,15 +17,15 @@ const (
 
 // flushState holds how much of the log has reached the disk.
 type flushState struct {
-	synced    int64 // bytes of the increment that an fsync was requested for
-	lastSync  int64 // time of the last fsync, in seconds
-	syncs     atomic.Int32
-	syncing   sync.WaitGroup        // the same fsyncs, to wait for
-	syncError atomic.Pointer[error] // of the last fsync in the background
+	syncRequestedBytes int64 // bytes of the increment that an fsync was requested for
+	lastSyncAt         int64 // time of the last fsync, in seconds
+	runningSyncs       atomic.Int32
+	syncGroup          sync.WaitGroup        // the same fsyncs, to wait for
+	syncError          atomic.Pointer[error] // of the last fsync in the background
 
 	maxPendingBytes int   // bytes that may wait for an fsync, 0 for any number
-	waitsSince      int64 // time since when a write has been waiting for an fsync, in seconds; 0 if none waits
-	delayed         int64 // writes that gave up waiting for an fsync
+	postponedSince  int64 // time since when a write has been waiting for an fsync, in seconds; 0 if none waits
+	delayedFsyncs   int64 // writes that gave up waiting for an fsync
 	writeError      error
 	errorLoggedAt   int64 // time when writeError was last logged, in seconds
 }
@@ -38,45 +38,45 @@ func (a *AOF) LimitBuffer(bytes int) { a.maxPendingBytes = bytes }
 func (a *AOF) Flush() error { return a.flush(false) }
 
 func (a *AOF) flush(force bool) error {
-	if a.file == nil {
+	if a.incrFile == nil {
 		return nil
 	}
 	began := a.host.Now()
 	now := began.Unix()
 	if len(a.buf) > 0 {
 		if a.maxPendingBytes > 0 && len(a.buf) > a.maxPendingBytes && a.Config.Fsync == EverySecond {
-			a.syncing.Wait()
+			a.syncGroup.Wait()
 		}
-		if !force && a.mustWait(now) {
+		if !force && a.mustWaitForFsync(now) {
 			return nil
 		}
 		if err := a.write(began); err != nil {
 			return err
 		}
 	}
-	if a.writeError != nil || !a.unsynced() {
+	if a.writeError != nil || !a.hasUnsyncedBytes() {
 		a.advanceDurableOffset()
 		return nil
 	}
 	return a.sync(now)
 }
 
-// mustWait reports whether the buffer must wait because an fsync is under way. A write would block until the fsync is over, and all clients
+// mustWaitForFsync reports whether the buffer must wait because an fsync is under way. A write would block until the fsync is over, and all clients
 // with it. The fsync may also be that of the previous increment, whose end must not be lost if this increment survives. Only everysec
 // waits: acknowledged commands may then be lost when the process is killed. With no, the operating system decides when to sync, so it must
 // get the data at once.
-func (a *AOF) mustWait(now int64) bool {
-	if a.Config.Fsync != EverySecond || a.syncs.Load() == 0 {
+func (a *AOF) mustWaitForFsync(now int64) bool {
+	if a.Config.Fsync != EverySecond || a.runningSyncs.Load() == 0 {
 		return false
 	}
-	if a.waitsSince == 0 {
-		a.waitsSince = now
+	if a.postponedSince == 0 {
+		a.postponedSince = now
 		return true
 	}
-	if now-a.waitsSince < maxFsyncWaitSeconds {
+	if now-a.postponedSince < maxFsyncWaitSeconds {
 		return true
 	}
-	a.delayed++
+	a.delayedFsyncs++
 	a.host.Noticef("Asynchronous AOF fsync is taking too long (disk is busy?). Writing the AOF buffer without waiting for fsync to complete, this may slow down %s.",
 		a.Config.wordingForVersion("Redis", "the server"))
 	return false
@@ -86,16 +86,16 @@ func (a *AOF) mustWait(now int64) bool {
 func (a *AOF) write(began time.Time) error {
 	event := "aof-write-alone"
 	switch {
-	case a.syncs.Load() > 0:
+	case a.runningSyncs.Load() > 0:
 		event = "aof-write-pending-fsync"
 	case a.host.Saving():
 		event = "aof-write-active-child"
 	}
-	n, err := a.file.Write(a.buf)
+	n, err := a.incrFile.Write(a.buf)
 	took := a.host.Now().Sub(began)
 	a.host.NoteLatency("aof-write", took)
 	a.host.NoteLatency(event, took)
-	a.waitsSince = 0
+	a.postponedSince = 0
 	if err != nil {
 		return a.handleWriteError(n, err, began.Unix())
 	}
@@ -113,8 +113,8 @@ func (a *AOF) write(began time.Time) error {
 
 // discardWritten removes the first n bytes from the buffer, after they were written.
 func (a *AOF) discardWritten(n int) {
-	a.written += int64(n)
-	a.size += int64(n)
+	a.incrBytes += int64(n)
+	a.totalSize += int64(n)
 	a.buf = a.buf[:copy(a.buf, a.buf[n:])]
 	if len(a.buf) == 0 && cap(a.buf) > maxRetainedBuffer {
 		a.buf = nil
@@ -134,7 +134,7 @@ func (a *AOF) handleWriteError(n int, err error, now int64) error {
 	}
 	a.writeError = Cause(err)
 	if n > 0 {
-		if cut := a.file.Truncate(a.written); cut != nil {
+		if cut := a.incrFile.Truncate(a.incrBytes); cut != nil {
 			a.host.Warnf("Could not remove short write from the append-only file. %s may refuse to load the AOF the next time it starts.  ftruncate: %v",
 				a.Config.wordingForVersion(" Redis", "The server"), Cause(cut))
 			a.discardWritten(n)
@@ -155,22 +155,22 @@ func (a *AOF) sync(now int64) error {
 	switch a.Config.Fsync {
 	case Always:
 		began := a.host.Now()
-		if err := a.file.Sync(); err != nil {
+		if err := a.incrFile.Sync(); err != nil {
 			a.host.Warnf("Can't persist AOF for fsync error when the AOF fsync policy is 'always': %v. Exiting...", Cause(err))
 			return fmt.Errorf("writing the append only file to disk: %w", err)
 		}
 		a.host.NoteLatency("aof-fsync-always", a.host.Now().Sub(began))
-		a.synced, a.lastSync = a.written, now
+		a.syncRequestedBytes, a.lastSyncAt = a.incrBytes, now
 		a.syncError.Store(nil)
 		a.markSynced()
 	case Never, EverySecond:
 		if a.Config.Fsync == Never && a.syncError.Load() == nil {
 			return nil // only a failed fsync is repeated: writes are refused until it works
 		}
-		if now > a.lastSync && a.syncs.Load() == 0 {
+		if now > a.lastSyncAt && a.runningSyncs.Load() == 0 {
 			a.advanceDurableOffset()
-			a.synced, a.lastSync = a.written, now
-			a.syncInBackground(a.file, a.beginSync(), false)
+			a.syncRequestedBytes, a.lastSyncAt = a.incrBytes, now
+			a.syncInBackground(a.incrFile, a.beginSync(), false)
 		}
 	}
 	return nil
@@ -178,11 +178,11 @@ func (a *AOF) sync(now int64) error {
 
 // syncInBackground syncs a file in the background, and then closes it if done is set. It notes the outcome in job.
 func (a *AOF) syncInBackground(f File, job *fsyncJob, done bool) {
-	a.syncs.Add(1)
-	a.syncing.Add(1)
+	a.runningSyncs.Add(1)
+	a.syncGroup.Add(1)
 	a.host.Go(func() {
 		defer a.host.Synced() // last: it takes the lock, whose holder may be waiting for syncing
-		defer a.syncing.Done()
+		defer a.syncGroup.Done()
 		err := f.Sync()
 		if err != nil {
 			a.host.Warnf("Fail to fsync the AOF file: %v", Cause(err))
@@ -195,7 +195,7 @@ func (a *AOF) syncInBackground(f File, job *fsyncJob, done bool) {
 		}
 		job.failed = err != nil
 		job.ended.Store(true)
-		a.syncs.Add(-1)
+		a.runningSyncs.Add(-1)
 	})
 }
 

@@ -42,20 +42,20 @@ func (a *AOF) Stored() (*Stored, error) {
 	}
 	a.baseSize = 0
 	if base := a.manifest.Base.Name; base != "" {
-		a.baseSize, _ = size(a.fs, a.path(base))
+		a.baseSize, _ = fileSize(a.fs, a.path(base))
 	}
-	return &Stored{Total: a.size, config: a.Config, fs: a.fs, host: a.host, files: a.files()}, nil
+	return &Stored{Total: a.totalSize, config: a.Config, fs: a.fs, host: a.host, files: a.files()}, nil
 }
 
 // updateSize sets size to the size of all files.
 func (a *AOF) updateSize() error {
-	a.size = 0
+	a.totalSize = 0
 	for _, f := range a.files() {
-		n, err := size(a.fs, a.path(f.Name))
+		n, err := fileSize(a.fs, a.path(f.Name))
 		if err != nil {
 			return fmt.Errorf("Unable to obtain the AOF file %s length. stat: %w", f.Name, Cause(err))
 		}
-		a.size += n
+		a.totalSize += n
 	}
 	return nil
 }
@@ -73,7 +73,7 @@ func (a *AOF) files() []aof.File {
 func (s *Stored) Load(l Loader) (found bool, err error) {
 	after := s.Total // bytes in the files to come
 	for _, f := range s.files {
-		n, err := size(s.fs, s.config.path(f.Name))
+		n, err := fileSize(s.fs, s.config.path(f.Name))
 		if err != nil {
 			return false, err
 		}

@@ -14,8 +14,8 @@ type commandPrefetcher struct {
 	quit        chan struct{}
 }
 
-// readCommands starts reading. Batches come out of full, and the caller puts them back into empty. The caller must call stop in the end.
-func readCommands(r *aof.Reader) *commandPrefetcher {
+// startCommandPrefetch starts reading. Batches come out of full, and the caller puts them back into empty. The caller must call stop in the end.
+func startCommandPrefetch(r *aof.Reader) *commandPrefetcher {
 	a := &commandPrefetcher{full: make(chan *commandBatch, maxBatchesInFlight), empty: make(chan *commandBatch, maxBatchesInFlight), quit: make(chan struct{})}
 	for range maxBatchesInFlight {
 		a.empty <- new(commandBatch)

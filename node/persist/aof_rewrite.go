@@ -19,13 +19,13 @@ const (
 
 // rewriteState is the state of the log's rewrites.
 type rewriteState struct {
-	current   *Rewrite // nil for none
-	began     time.Time
-	scheduled bool
-	count     int64
-	failed    bool
-	failures  int64 // in a row
-	took      time.Duration
+	current             *Rewrite // nil for none
+	startedAt           time.Time
+	scheduled           bool
+	count               int64
+	lastFailed          bool
+	consecutiveFailures int64 // in a row
+	lastDuration        time.Duration
 
 	retryAt        int64 // when to retry a rewrite that could not even begin, in seconds
 	backoffMinutes int64 // length of the last pause, in minutes
@@ -38,8 +38,8 @@ func (a *AOF) Switch(on bool) {
 		return
 	}
 	if on {
-		a.state, a.scheduled = aofWait, true
-		a.lastSync = a.host.Now().Unix()
+		a.state, a.scheduled = aofWaitRewrite, true
+		a.lastSyncAt = a.host.Now().Unix()
 		if a.syncError.Swap(nil) != nil {
 			a.host.Warnf("AOF reopen, just ignore the AOF fsync error in bio job")
 		}
@@ -52,48 +52,48 @@ func (a *AOF) Switch(on bool) {
 
 // Finish writes everything to disk. Nothing may be appended after it.
 func (a *AOF) Finish() {
-	if a.file == nil {
+	if a.incrFile == nil {
 		return
 	}
 	_ = a.flush(true)
-	if err := a.file.Sync(); err != nil {
+	if err := a.incrFile.Sync(); err != nil {
 		a.host.Warnf("Fail to fsync the AOF file: %v.", Cause(err))
 	}
 }
 
 // Close closes the current increment without writing anything, as the end of a process does.
 func (a *AOF) Close() {
-	if a.file != nil {
-		_ = a.file.Close()
-		a.file = nil
+	if a.incrFile != nil {
+		_ = a.incrFile.Close()
+		a.incrFile = nil
 	}
 }
 
 // switchIncr makes next the current increment, nil for none. The former one is synced and closed in the background.
 func (a *AOF) switchIncr(next File) {
-	if a.file != nil {
+	if a.incrFile != nil {
 		job := &fsyncJob{} // it adds nothing to the fsyncs before it
-		if next != nil && a.unsynced() {
+		if next != nil && a.hasUnsyncedBytes() {
 			job = a.beginSync()
 		}
-		a.syncInBackground(a.file, job, true)
+		a.syncInBackground(a.incrFile, job, true)
 	}
-	a.file, a.written, a.synced, a.db = next, 0, 0, -1
+	a.incrFile, a.incrBytes, a.syncRequestedBytes, a.db = next, 0, 0, -1
 	if next == nil {
 		a.buf, a.writeError = nil, nil // without a log, a failed write no longer matters
 	}
 }
 
-func (a *AOF) tempIncr() string { return "temp-" + a.Config.FileName + ".incr" }
+func (a *AOF) tempIncrName() string { return "temp-" + a.Config.FileName + ".incr" }
 
 // Rewrite is a new base that is being written.
 type Rewrite struct {
 	RDB bool // the base is an RDB file, not commands
 
-	fs         FS
-	temp       string
-	fsyncEvery int   // bytes between two fsyncs, 0 for a single one at the end
-	time       int64 // of the annotation, in seconds; 0 for none
+	fs              FS
+	tempPath        string
+	fsyncEveryBytes int   // bytes between two fsyncs, 0 for a single one at the end
+	timestamp       int64 // of the annotation, in seconds; 0 for none
 }
 
 // fsyncEveryBytes is the number of bytes after which aof-rewrite-incremental-fsync syncs the new base.
@@ -103,18 +103,18 @@ const fsyncEveryBytes = 4 << 20
 // hold of the lock, write it with Create, and then call EndRewrite.
 func (a *AOF) BeginRewrite() (*Rewrite, error) {
 	if err := a.beginIncr(); err != nil {
-		a.failed, a.retryAt = true, a.host.Now().Unix()+1
+		a.lastFailed, a.retryAt = true, a.host.Now().Unix()+1
 		a.host.Warnf("%v", err)
 		return nil, err
 	}
 	a.count++
-	r := &Rewrite{RDB: a.Config.RDB, fs: a.fs, temp: filepath.Join(a.Config.Dir, fmt.Sprintf("temp-rewriteaof-bg-%d.%d.aof", os.Getpid(), a.count))}
+	r := &Rewrite{RDB: a.Config.RDB, fs: a.fs, tempPath: filepath.Join(a.Config.Dir, fmt.Sprintf("temp-rewriteaof-bg-%d.%d.aof", os.Getpid(), a.count))}
 	if a.Config.Steady {
-		r.fsyncEvery = fsyncEveryBytes
+		r.fsyncEveryBytes = fsyncEveryBytes
 	}
-	a.current, a.scheduled, a.began = r, false, a.host.Now()
+	a.current, a.scheduled, a.startedAt = r, false, a.host.Now()
 	if a.Config.Times && !r.RDB {
-		r.time = a.began.Unix()
+		r.timestamp = a.startedAt.Unix()
 	}
 	a.host.Noticef("Background append only file rewriting started by pid %d", os.Getpid())
 	return r, nil
@@ -122,10 +122,10 @@ func (a *AOF) BeginRewrite() (*Rewrite, error) {
 
 // Create writes the base. It must be called without the lock.
 func (r *Rewrite) Create(write func(io.Writer) error) error {
-	if r.time > 0 {
-		write = withTimestamp(r.time, write)
+	if r.timestamp > 0 {
+		write = withTimestamp(r.timestamp, write)
 	}
-	return createWithPeriodicSync(r.fs, r.temp, write, r.fsyncEvery)
+	return createWithPeriodicSync(r.fs, r.tempPath, write, r.fsyncEveryBytes)
 }
 
 func (a *AOF) beginIncr() error {
@@ -133,14 +133,14 @@ func (a *AOF) beginIncr() error {
 		return err
 	}
 	switch a.state {
-	case aofWait: // the increment joins the log only when the base is complete
-		f, err := a.openIncr(a.tempIncr(), os.O_TRUNC)
+	case aofWaitRewrite: // the increment joins the log only when the base is complete
+		f, err := a.openIncr(a.tempIncrName(), os.O_TRUNC)
 		if err != nil {
 			return err
 		}
-		a.host.Noticef("Creating AOF incr file %s on background rewrite", a.tempIncr())
+		a.host.Noticef("Creating AOF incr file %s on background rewrite", a.tempIncrName())
 		a.switchIncr(f)
-		a.durable = durability{offset: a.host.Offset()} // that of the base; an earlier log may belong to another history
+		a.durable = durability{syncedOffset: a.host.Offset()} // that of the base; an earlier log may belong to another history
 	case aofOn:
 		if err := a.flush(true); err != nil {
 			return err
@@ -167,7 +167,7 @@ func (a *AOF) beginIncr() error {
 // EndRewrite puts the new base in place. cause is the error that Create returned. An aborted rewrite is only cleaned up.
 func (a *AOF) EndRewrite(r *Rewrite, cause error) {
 	if a.current != r {
-		_ = a.fs.Remove(r.temp)
+		_ = a.fs.Remove(r.tempPath)
 		return
 	}
 	if errors.Is(cause, ErrAborted) {
@@ -175,7 +175,7 @@ func (a *AOF) EndRewrite(r *Rewrite, cause error) {
 		return
 	}
 	now := a.host.Now()
-	a.current, a.took = nil, now.Sub(a.began)
+	a.current, a.lastDuration = nil, now.Sub(a.startedAt)
 	if cause != nil {
 		a.host.Warnf("Background AOF rewrite terminated with error")
 	} else {
@@ -184,13 +184,13 @@ func (a *AOF) EndRewrite(r *Rewrite, cause error) {
 	}
 	if cause != nil {
 		a.host.Warnf("%v", cause)
-		a.failed = true
-		a.failures++
-		_ = a.fs.Remove(r.temp)
+		a.lastFailed = true
+		a.consecutiveFailures++
+		_ = a.fs.Remove(r.tempPath)
 		a.dropTempIncr()
 		return
 	}
-	a.failed, a.failures = false, 0
+	a.lastFailed, a.consecutiveFailures = false, 0
 	a.host.NoteLatency("aof-rename", a.host.Now().Sub(now))
 	a.host.Noticef("Background AOF rewrite finished successfully")
 }
@@ -200,25 +200,25 @@ func (a *AOF) AbortRewrite() {
 	if a.current == nil {
 		return
 	}
-	a.current, a.took = nil, a.host.Now().Sub(a.began)
+	a.current, a.lastDuration = nil, a.host.Now().Sub(a.startedAt)
 	a.dropTempIncr()
 }
 
 // dropTempIncr deletes the increment of a first rewrite that failed, and schedules another rewrite.
 func (a *AOF) dropTempIncr() {
-	if a.state != aofWait {
+	if a.state != aofWaitRewrite {
 		return
 	}
 	a.closeBeforeRename()
 	a.switchIncr(nil)
-	_ = a.fs.Remove(a.path(a.tempIncr()))
+	_ = a.fs.Remove(a.path(a.tempIncrName()))
 	a.scheduled = true
 }
 
 // closeBeforeRename closes the increment on systems that can't rename or remove an open file.
 func (a *AOF) closeBeforeRename() {
 	if files.Strict() {
-		a.syncing.Wait()
+		a.syncGroup.Wait()
 		a.Close()
 	}
 }
@@ -226,10 +226,10 @@ func (a *AOF) closeBeforeRename() {
 // renameIncr gives the increment of a first rewrite its final name. Appending continues in the same file.
 func (a *AOF) renameIncr(name string) (err error) {
 	a.closeBeforeRename()
-	if err := a.renameFile(a.path(a.tempIncr()), name, "incr"); err != nil || a.file != nil {
+	if err := a.renameFile(a.path(a.tempIncrName()), name, "incr"); err != nil || a.incrFile != nil {
 		return err
 	}
-	a.file, err = a.openIncr(name, 0)
+	a.incrFile, err = a.openIncr(name, 0)
 	return err
 }
 
@@ -237,15 +237,15 @@ func (a *AOF) renameIncr(name string) (err error) {
 func (a *AOF) installBase(r *Rewrite) error {
 	m := a.manifest.Clone()
 	base := m.AddBase(a.Config.FileName, r.RDB)
-	if err := a.renameFile(r.temp, base.Name, "base"); err != nil {
+	if err := a.renameFile(r.tempPath, base.Name, "base"); err != nil {
 		return err
 	}
 	added := []string{base.Name}
-	if a.state == aofWait {
+	if a.state == aofWaitRewrite {
 		incr := m.AddIncr(a.Config.FileName)
 		added = append(added, incr.Name)
 		if err := a.renameIncr(incr.Name); err != nil {
-			a.remove(added)
+			a.removeFiles(added)
 			return err
 		}
 	}
@@ -255,26 +255,26 @@ func (a *AOF) installBase(r *Rewrite) error {
 		m.RetireIncr(0)
 	}
 	save := a.saveManifestNoDirSync
-	if a.state == aofWait {
+	if a.state == aofWaitRewrite {
 		save = a.saveManifest // there was no log yet that has the writes acknowledged from now on
 	}
 	if err := save(m); err != nil && a.manifest != m {
-		a.remove(added)
+		a.removeFiles(added)
 		return err
 	}
 	if a.On() {
 		a.state = aofOn
-		length, _ := size(a.fs, a.path(base.Name))
-		a.size = length + a.written
-		a.baseSize = a.size
+		length, _ := fileSize(a.fs, a.path(base.Name))
+		a.totalSize = length + a.incrBytes
+		a.baseSize = a.totalSize
 	}
-	a.dropHistory()
+	a.deleteHistoryFiles()
 	return nil
 }
 
-// remove removes the files of a rewrite that could not be completed.
-func (a *AOF) remove(names []string) {
-	if a.state == aofWait {
+// removeFiles removes the files of a rewrite that could not be completed.
+func (a *AOF) removeFiles(names []string) {
+	if a.state == aofWaitRewrite {
 		a.closeBeforeRename() // the increment is one of them
 	}
 	for _, name := range names {
@@ -300,10 +300,10 @@ func (a *AOF) RewriteDue() bool {
 		return !a.inBackoff()
 	}
 	c := &a.Config
-	if a.state != aofOn || c.Growth == 0 || a.size <= c.MinSize {
+	if a.state != aofOn || c.Growth == 0 || a.totalSize <= c.MinSize {
 		return false
 	}
-	growth := a.size*100/max(a.baseSize, 1) - 100
+	growth := a.totalSize*100/max(a.baseSize, 1) - 100
 	if growth < c.Growth || a.inBackoff() {
 		return false
 	}
@@ -313,7 +313,7 @@ func (a *AOF) RewriteDue() bool {
 
 // inBackoff reports whether rewrites have failed so often that the next one has to wait.
 func (a *AOF) inBackoff() bool {
-	if a.failures < failuresBeforeBackoff {
+	if a.consecutiveFailures < failuresBeforeBackoff {
 		a.backoffMinutes, a.nextAllowedAt = 0, 0
 		return false
 	}
@@ -332,7 +332,7 @@ func (a *AOF) inBackoff() bool {
 }
 
 // Schedule requests a rewrite as soon as possible.
-func (a *AOF) Schedule() { a.scheduled, a.failures = true, 0 }
+func (a *AOF) Schedule() { a.scheduled, a.consecutiveFailures = true, 0 }
 
 // Rewriting reports whether a rewrite is under way, and when it began.
-func (a *AOF) Rewriting() (began time.Time, ok bool) { return a.began, a.current != nil }
+func (a *AOF) Rewriting() (began time.Time, ok bool) { return a.startedAt, a.current != nil }

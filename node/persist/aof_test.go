@@ -19,35 +19,37 @@ import (
 
 // slowHost runs background work when the test says so.
 type slowHost struct {
-	now    time.Time
-	behind []func()
-	lines  []string
-	saving bool
-	offset int64
+	now            time.Time
+	backgroundJobs []func()
+	logLines       []string
+	saving         bool
+	offset         int64
 }
 
-func (h *slowHost) Go(f func())    { h.behind = append(h.behind, f) }
+func (h *slowHost) Go(f func())    { h.backgroundJobs = append(h.backgroundJobs, f) }
 func (h *slowHost) Now() time.Time { return h.now }
 func (h *slowHost) Noticef(format string, args ...any) {
-	h.lines = append(h.lines, fmt.Sprintf(format, args...))
+	h.logLines = append(h.logLines, fmt.Sprintf(format, args...))
 }
 func (h *slowHost) Warnf(format string, args ...any)  { h.Noticef(format, args...) }
 func (h *slowHost) NoteLatency(string, time.Duration) {}
 func (h *slowHost) Saving() bool                      { return h.saving }
 func (h *slowHost) Offset() int64                     { return h.offset }
 func (h *slowHost) Synced()                           {}
-func (h *slowHost) pass(seconds int)                  { h.now = h.now.Add(time.Duration(seconds) * time.Second) }
+func (h *slowHost) advanceSeconds(seconds int) {
+	h.now = h.now.Add(time.Duration(seconds) * time.Second)
+}
 
-func (h *slowHost) catchUp() {
-	for len(h.behind) > 0 {
-		f := h.behind[0]
-		h.behind = h.behind[1:]
+func (h *slowHost) runBackgroundJobs() {
+	for len(h.backgroundJobs) > 0 {
+		f := h.backgroundJobs[0]
+		h.backgroundJobs = h.backgroundJobs[1:]
 		f()
 	}
 }
 
-func (h *slowHost) logged(part string) bool {
-	return strings.Contains(strings.Join(h.lines, "\n"), part)
+func (h *slowHost) hasLogged(part string) bool {
+	return strings.Contains(strings.Join(h.logLines, "\n"), part)
 }
 
 func openLog(t *testing.T, c AOFConfig) (*AOF, *slowHost, *Memory) {
@@ -69,7 +71,7 @@ func openLogOn(t *testing.T, disk *Memory, c AOFConfig) (*AOF, *slowHost) {
 	return a, h
 }
 
-func set(t *testing.T, a *AOF) {
+func appendSet(t *testing.T, a *AOF) {
 	t.Helper()
 	a.Append(0, [][]byte{[]byte("SET"), []byte("k"), []byte("v")})
 	if err := a.Flush(); err != nil {
@@ -80,20 +82,20 @@ func set(t *testing.T, a *AOF) {
 // TestWritesWaitForTheDisk checks that a write waits for a slow fsync for two seconds, and no longer.
 func TestWritesWaitForTheDisk(t *testing.T) {
 	a, h, _ := openLog(t, AOFConfig{Fsync: EverySecond})
-	h.pass(1)
-	set(t, a) // begins an fsync
+	h.advanceSeconds(1)
+	appendSet(t, a) // begins an fsync
 	for seconds, want := range []bool{true, true, false} {
-		set(t, a)
+		appendSet(t, a)
 		if i := a.Info(); i.Buffered > 0 != want || i.PendingSyncs != 1 {
 			t.Errorf("after %d s %d bytes wait for %d fsyncs, want bytes waiting: %v, for 1 fsync", seconds, i.Buffered, i.PendingSyncs, want)
 		}
-		h.pass(1)
+		h.advanceSeconds(1)
 	}
-	if a.Info().PostponedSyncs != 1 || !h.logged("Asynchronous AOF fsync is taking too long") {
-		t.Errorf("%d delayed, log %q; want 1 and a line about the slow fsync", a.Info().PostponedSyncs, h.lines)
+	if a.Info().PostponedSyncs != 1 || !h.hasLogged("Asynchronous AOF fsync is taking too long") {
+		t.Errorf("%d delayed, log %q; want 1 and a line about the slow fsync", a.Info().PostponedSyncs, h.logLines)
 	}
-	h.catchUp()
-	if set(t, a); a.Info().Buffered != 0 {
+	h.runBackgroundJobs()
+	if appendSet(t, a); a.Info().Buffered != 0 {
 		t.Error("a write waits for nothing")
 	}
 }
@@ -103,9 +105,9 @@ func TestFullBufferWaitsForTheDisk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, h, _ := openLog(t, AOFConfig{Fsync: EverySecond})
 		a.LimitBuffer(40)
-		h.pass(1)
-		set(t, a) // begins an fsync
-		if set(t, a); a.Info().Buffered == 0 {
+		h.advanceSeconds(1)
+		appendSet(t, a) // begins an fsync
+		if appendSet(t, a); a.Info().Buffered == 0 {
 			t.Fatal("a small write did not stay in the buffer")
 		}
 		a.Append(0, [][]byte{[]byte("SET"), []byte("k"), []byte("v")})
@@ -114,7 +116,7 @@ func TestFullBufferWaitsForTheDisk(t *testing.T) {
 		if synctest.Wait(); len(flushed) > 0 {
 			t.Fatal("Flush returned during the fsync")
 		}
-		h.catchUp()
+		h.runBackgroundJobs()
 		if err := <-flushed; err != nil || a.Info().Buffered != 0 {
 			t.Errorf("after the fsync %d bytes wait: %v; want 0", a.Info().Buffered, err)
 		}
@@ -124,9 +126,9 @@ func TestFullBufferWaitsForTheDisk(t *testing.T) {
 // TestNoFsyncOnRewrite checks no-appendfsync-on-rewrite.
 func TestNoFsyncOnRewrite(t *testing.T) {
 	a, h, _ := openLog(t, AOFConfig{Fsync: EverySecond, LazySync: true})
-	h.pass(1)
+	h.advanceSeconds(1)
 	h.saving = true
-	if set(t, a); a.Info().PendingSyncs != 0 {
+	if appendSet(t, a); a.Info().PendingSyncs != 0 {
 		t.Error("an fsync while a snapshot is written")
 	}
 	h.saving = false
@@ -139,22 +141,22 @@ func TestNoFsyncOnRewrite(t *testing.T) {
 func TestFailedFsync(t *testing.T) {
 	for _, fsync := range []Fsync{EverySecond, Never} {
 		a, h, disk := openLog(t, AOFConfig{Fsync: fsync})
-		h.pass(1)
-		set(t, a)
+		h.advanceSeconds(1)
+		appendSet(t, a)
 		if _, err := a.BeginRewrite(); err != nil { // the end of an increment is always synced
 			t.Fatal(err)
 		}
 		disk.StopAfter(0)
-		h.catchUp()
+		h.runBackgroundJobs()
 		if a.Refusal() == nil {
 			t.Errorf("appendfsync %s: nothing was said about an fsync that failed", fsync)
 		}
 		disk.StopAfter(-1)
-		h.pass(1)
+		h.advanceSeconds(1)
 		if err := a.Flush(); err != nil {
 			t.Fatal(err)
 		}
-		h.catchUp()
+		h.runBackgroundJobs()
 		if err := a.Refusal(); err != nil {
 			t.Errorf("appendfsync %s: after one that worked: %v", fsync, err)
 		}
@@ -166,16 +168,16 @@ type fullFile struct{ File }
 
 func (fullFile) Write([]byte) (int, error) { return 0, syscall.ENOSPC }
 
-// TestRewriteOfUnwritten checks that no new increment begins while commands wait that belong to the old one.
-func TestRewriteOfUnwritten(t *testing.T) {
+// TestRewriteWaitsForUnwrittenCommands checks that no new increment begins while commands wait that belong to the old one.
+func TestRewriteWaitsForUnwrittenCommands(t *testing.T) {
 	a, _, _ := openLog(t, AOFConfig{Fsync: Never})
-	file := a.file
-	a.file = fullFile{file}
-	set(t, a)
+	file := a.incrFile
+	a.incrFile = fullFile{file}
+	appendSet(t, a)
 	if _, err := a.BeginRewrite(); !errors.Is(err, syscall.ENOSPC) {
 		t.Errorf("a rewrite began with %d bytes that the snapshot has too: %v; want %v", a.Info().Buffered, err, syscall.ENOSPC)
 	}
-	a.file = file
+	a.incrFile = file
 	if _, err := a.BeginRewrite(); err != nil || a.Info().Buffered != 0 {
 		t.Errorf("once there is room: %v, %d bytes wait; want 0", err, a.Info().Buffered)
 	}
@@ -185,7 +187,7 @@ func TestRewriteOfUnwritten(t *testing.T) {
 func TestSwitchedOffOnFullDisk(t *testing.T) {
 	a, _, disk := openLog(t, AOFConfig{Fsync: Never})
 	disk.Fail(syscall.ENOSPC)
-	if set(t, a); a.Refusal() == nil {
+	if appendSet(t, a); a.Refusal() == nil {
 		t.Error("nothing was said about the full disk")
 	}
 	if a.Switch(false); a.Refusal() != nil {
@@ -196,21 +198,21 @@ func TestSwitchedOffOnFullDisk(t *testing.T) {
 // TestLeftoverIncrement starts a new log where a file already has the name of its first increment.
 func TestLeftoverIncrement(t *testing.T) {
 	a, _, disk := openLog(t, AOFConfig{Fsync: Never})
-	set(t, a)
+	appendSet(t, a)
 	if err := disk.Remove(a.path(a.manifestName())); err != nil {
 		t.Fatal(err)
 	}
-	if a, _ = openLogOn(t, disk, AOFConfig{Fsync: Never}); a.written != 0 {
-		t.Errorf("the new log begins with %d bytes of another, want 0", a.written)
+	if a, _ = openLogOn(t, disk, AOFConfig{Fsync: Never}); a.incrBytes != 0 {
+		t.Errorf("the new log begins with %d bytes of another, want 0", a.incrBytes)
 	}
 }
 
-// reader is a Loader that only reads, and calls begins before that.
-type reader struct{ begins func() }
+// readOnlyLoader is a Loader that only reads, and calls begins before that.
+type readOnlyLoader struct{ begins func() }
 
-func (reader) LoadRDB(*bufio.Reader) error { return nil }
+func (readOnlyLoader) LoadRDB(*bufio.Reader) error { return nil }
 
-func (r reader) LoadCommands(commands *aof.Reader) error {
+func (r readOnlyLoader) LoadCommands(commands *aof.Reader) error {
 	r.begins()
 	var b aof.Batch
 	for {
@@ -223,7 +225,7 @@ func (r reader) LoadCommands(commands *aof.Reader) error {
 // TestLoadWithoutTheLock runs CONFIG SET and INFO while files are read. It is meant for the race detector.
 func TestLoadWithoutTheLock(t *testing.T) {
 	a, _, disk := openLog(t, AOFConfig{Fsync: Never})
-	set(t, a)
+	appendSet(t, a)
 	f, err := disk.OpenFile(a.path("a.1.incr.aof"), os.O_WRONLY, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -241,7 +243,7 @@ func TestLoadWithoutTheLock(t *testing.T) {
 		t.Fatal(err)
 	}
 	done := make(chan struct{})
-	found, err := stored.Load(reader{func() {
+	found, err := stored.Load(readOnlyLoader{func() {
 		go func() {
 			defer close(done)
 			c := a.Config
@@ -254,7 +256,7 @@ func TestLoadWithoutTheLock(t *testing.T) {
 	if !found || err != nil {
 		t.Errorf("loaded %v, %v; want true, nil", found, err)
 	}
-	if err := a.Start(nil); err != nil || a.Info().Size != a.written || a.written != stored.Total-2 {
+	if err := a.Start(nil); err != nil || a.Info().Size != a.incrBytes || a.incrBytes != stored.Total-2 {
 		t.Errorf("%d bytes after a cut, of %d: %v; want 2 bytes less", a.Info().Size, stored.Total, err)
 	}
 }
@@ -263,13 +265,13 @@ func TestLoadWithoutTheLock(t *testing.T) {
 func TestAutomaticRewrite(t *testing.T) {
 	a, h, _ := openLog(t, AOFConfig{Fsync: Never, Growth: 100, MinSize: 100})
 	for due := false; !due; due = a.RewriteDue() {
-		if set(t, a); a.Info().Size > 200 {
+		if appendSet(t, a); a.Info().Size > 200 {
 			t.Fatalf("not due at %d bytes, want at most 200", a.Info().Size)
 		}
 	}
 	rewrite(t, a, h, strings.Repeat("x", 300), nil)
 	for due := false; !due; due = a.RewriteDue() {
-		if set(t, a); a.Info().Size > 700 {
+		if appendSet(t, a); a.Info().Size > 700 {
 			t.Fatalf("not due at %d bytes after a rewrite to 300, want at most 700", a.Info().Size)
 		}
 	}
@@ -289,7 +291,7 @@ func rewrite(t *testing.T, a *AOF, h *slowHost, base string, failure error) {
 		return errors.Join(err, failure)
 	})
 	a.EndRewrite(r, err)
-	h.catchUp()
+	h.runBackgroundJobs()
 }
 
 // TestAbortedRewrite checks that a rewrite that was aborted after its last byte is not used, because it lacks what changed before the next
@@ -316,8 +318,8 @@ func TestAbortedRewrite(t *testing.T) {
 		t.Error("the old base was taken")
 	}
 	a.EndRewrite(next, next.Create(write))
-	h.catchUp()
-	if _, err := disk.Stat(old.temp); !a.Complete() || err == nil {
+	h.runBackgroundJobs()
+	if _, err := disk.Stat(old.tempPath); !a.Complete() || err == nil {
 		t.Errorf("complete %v; the old file: %v; want true and the file removed", a.Complete(), err)
 	}
 }
@@ -325,7 +327,7 @@ func TestAbortedRewrite(t *testing.T) {
 // TestRewritesThatFail checks that a rewrite is tried less and less often if it fails.
 func TestRewritesThatFail(t *testing.T) {
 	a, h, _ := openLog(t, AOFConfig{Fsync: Never, Growth: 1, MinSize: 1})
-	set(t, a)
+	appendSet(t, a)
 	for range failuresBeforeBackoff {
 		if !a.RewriteDue() {
 			t.Fatal("not due")
@@ -333,14 +335,14 @@ func TestRewritesThatFail(t *testing.T) {
 		rewrite(t, a, h, "", io.ErrShortWrite)
 	}
 	for _, minutes := range []int{1, 2, 4, 8, 16, 32, 60, 60} {
-		if a.RewriteDue() || !h.logged(fmt.Sprintf("will retry in %d minutes", minutes)) {
-			t.Fatalf("no pause of %d minutes: %q", minutes, h.lines[len(h.lines)-1])
+		if a.RewriteDue() || !h.hasLogged(fmt.Sprintf("will retry in %d minutes", minutes)) {
+			t.Fatalf("no pause of %d minutes: %q", minutes, h.logLines[len(h.logLines)-1])
 		}
-		h.pass(minutes*60 - 1)
+		h.advanceSeconds(minutes*60 - 1)
 		if a.RewriteDue() {
 			t.Fatalf("due before %d minutes are over", minutes)
 		}
-		h.pass(1)
+		h.advanceSeconds(1)
 		if !a.RewriteDue() {
 			t.Fatalf("not due after %d minutes", minutes)
 		}
@@ -352,8 +354,8 @@ func TestRewritesThatFail(t *testing.T) {
 	}
 }
 
-// timeline returns the words of a file without their lengths.
-func timeline(t *testing.T, a *AOF, name string) string {
+// fileWords returns the words of a file without their lengths.
+func fileWords(t *testing.T, a *AOF, name string) string {
 	t.Helper()
 	text, err := readFile(a.fs, a.path(name))
 	if err != nil {
@@ -363,25 +365,25 @@ func timeline(t *testing.T, a *AOF, name string) string {
 	return strings.Join(words, " ")
 }
 
-// TestTimes checks the timestamps in a log. All commands of a transaction have the same one, however long it takes.
-func TestTimes(t *testing.T) {
+// TestAOFTimestampAnnotations checks the timestamps in a log. All commands of a transaction have the same one, however long it takes.
+func TestAOFTimestampAnnotations(t *testing.T) {
 	a, h, _ := openLog(t, AOFConfig{Fsync: Never, Times: true})
-	if got := timeline(t, a, "a.1.base.aof"); got != "#TS:1000000" {
+	if got := fileWords(t, a, "a.1.base.aof"); got != "#TS:1000000" {
 		t.Errorf("the first base has %s, want %q", got, "#TS:1000000")
 	}
 	for _, line := range []string{"SET a 1", "SET b 1", "MULTI", "SET c 1", "FLUSHALL", "EXEC", "SET d 1"} {
 		a.Append(0, bytes.Fields([]byte(line)))
-		h.pass(1)
+		h.advanceSeconds(1)
 	}
 	if err := a.Flush(); err != nil {
 		t.Fatal(err)
 	}
 	const want = "SELECT 0 SET a 1 #TS:1000001 SET b 1 #TS:1000002 MULTI SET c 1 FLUSHALL EXEC #TS:1000006 SET d 1"
-	if got := timeline(t, a, "a.1.incr.aof"); got != want {
+	if got := fileWords(t, a, "a.1.incr.aof"); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	rewrite(t, a, h, "SET d 1", nil)
-	if got := timeline(t, a, "a.2.base.aof"); got != "#TS:1000007 SET d 1" {
+	if got := fileWords(t, a, "a.2.base.aof"); got != "#TS:1000007 SET d 1" {
 		t.Errorf("the next base has %s, want %q", got, "#TS:1000007 SET d 1")
 	}
 }

@@ -68,14 +68,14 @@ func (f osFile) Sync() error {
 
 // syncingWriter writes to a file and syncs it periodically. every is the number of bytes between syncs, or 0 for none.
 type syncingWriter struct {
-	f           File
-	every, left int
+	f                              File
+	syncEveryBytes, bytesUntilSync int
 }
 
 func (w *syncingWriter) Write(p []byte) (int, error) {
 	n, err := w.f.Write(p)
-	if w.left += n; err == nil && w.every > 0 && w.left >= w.every {
-		w.left = 0
+	if w.bytesUntilSync += n; err == nil && w.syncEveryBytes > 0 && w.bytesUntilSync >= w.syncEveryBytes {
+		w.bytesUntilSync = 0
 		err = w.f.Sync()
 	}
 	return n, err
@@ -84,8 +84,8 @@ func (w *syncingWriter) Write(p []byte) (int, error) {
 // Cause returns what the operating system says about an error: the words of strerror(3), without the names of calls and files around them.
 func Cause(err error) error { return syserr.Plain(err) }
 
-// size returns the length of a file.
-func size(fsys FS, name string) (int64, error) {
+// fileSize returns the length of a file.
+func fileSize(fsys FS, name string) (int64, error) {
 	info, err := fsys.Stat(name)
 	if err != nil {
 		return 0, err
@@ -93,8 +93,8 @@ func size(fsys FS, name string) (int64, error) {
 	return info.Size(), nil
 }
 
-// exists reports whether there is a file of that name that is not a directory.
-func exists(fsys FS, name string) bool {
+// fileExists reports whether there is a file of that name that is not a directory.
+func fileExists(fsys FS, name string) bool {
 	info, err := fsys.Stat(name)
 	return err == nil && !info.IsDir()
 }
@@ -109,8 +109,8 @@ func readFile(fsys FS, name string) ([]byte, error) {
 	return io.ReadAll(f)
 }
 
-// create creates a file, calls write to fill it, and syncs it to disk. If any of this fails, create removes the file.
-func create(fsys FS, name string, write func(io.Writer) error) error {
+// createSyncedFile creates a file, calls write to fill it, and syncs it to disk. If any of this fails, create removes the file.
+func createSyncedFile(fsys FS, name string, write func(io.Writer) error) error {
 	return createWithPeriodicSync(fsys, name, write, 0)
 }
 
@@ -120,7 +120,7 @@ func createWithPeriodicSync(fsys FS, name string, write func(io.Writer) error, e
 	if err != nil {
 		return fmt.Errorf("opening the temporary file: %w", err)
 	}
-	err = write(&syncingWriter{f: f, every: every})
+	err = write(&syncingWriter{f: f, syncEveryBytes: every})
 	if err == nil {
 		err = f.Sync()
 	}

@@ -40,12 +40,12 @@ func (g *lockGate) Leave() {
 }
 
 // Wanted always says that somebody waits. The snapshot must make progress all the same.
-func (g *lockGate) Wanted() bool { return true }
+func (g *lockGate) HasEagerWaiter() bool { return true }
 
 func (g *lockGate) Wait(time.Duration, <-chan struct{}) {}
 
-// change has a function for each type that changes a value: it adds, changes or removes element n.
-var change = map[string]func(lim *store.Limits, o *store.Object, n int, add bool){
+// mutatorByType has a function for each type that changes a value: it adds, changes or removes element n.
+var mutatorByType = map[string]func(lim *store.Limits, o *store.Object, n int, add bool){
 	"hash": func(lim *store.Limits, o *store.Object, n int, add bool) {
 		if h := o.Value().(*store.Hash); add {
 			h.Set(lim, fmt.Appendf(nil, "field %d", n), fmt.Appendf(nil, "value %d", n*7))
@@ -103,9 +103,9 @@ func emptyValue(name string, lim *store.Limits) store.Value {
 		"expiring": store.NewHash(), "stream": store.NewStream()}[name]
 }
 
-// fill stores a value of each type in each size.
-func fill(ks *store.Keyspace, sizes ...int) {
-	for name, change := range change {
+// fillAllTypes stores a value of each type in each size.
+func fillAllTypes(ks *store.Keyspace, sizes ...int) {
+	for name, change := range mutatorByType {
 		for _, size := range sizes {
 			o := ks.DB(0).Put(fmt.Append(nil, name, size), store.NewValue(emptyValue(name, &ks.Limits)))
 			for n := range size {
@@ -119,8 +119,8 @@ func fill(ks *store.Keyspace, sizes ...int) {
 	ks.Settle()
 }
 
-// contents decodes a file to a text for each key.
-func contents(t *testing.T, file []byte) map[string]string {
+// decodeByKey decodes a file to a text for each key.
+func decodeByKey(t *testing.T, file []byte) map[string]string {
 	t.Helper()
 	all := map[string]string{}
 	_, err := rdb.Decode(bytes.NewReader(file), rdb.Handler{Databases: 1, Entry: func(e *rdb.Entry) error {
@@ -163,7 +163,7 @@ func TestSnapshotOfLargeValues(t *testing.T) {
 	for seed := range uint64(2) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		ks := store.NewKeyspace(1, r)
-		fill(ks, 20, 3000)
+		fillAllTypes(ks, 20, 3000)
 		gate := &lockGate{}
 		var want, got bytes.Buffer
 		saved := BeginSnapshot(gate, ks, time.Time{}, SnapshotConfig{RDB: rdb.Options{Compress: true}})
@@ -172,13 +172,13 @@ func TestSnapshotOfLargeValues(t *testing.T) {
 		}
 		saved.End()
 
-		names := slices.Sorted(maps.Keys(change))
+		names := slices.Sorted(maps.Keys(mutatorByType))
 		write := func(times int) {
 			for range times {
 				name := names[r.IntN(len(names))]
 				o := ks.DB(0).Edit(fmt.Append(nil, name, []int{20, 3000}[r.IntN(2)]))
 				if o != nil && o.Value().Len() > 0 {
-					change[name](&ks.Limits, o, r.IntN(4000), r.IntN(2) == 0)
+					mutatorByType[name](&ks.Limits, o, r.IntN(4000), r.IntN(2) == 0)
 				}
 				if r.IntN(500) == 0 {
 					ks.DB(0).Delete(fmt.Append(nil, name, 3000))
@@ -204,7 +204,7 @@ func TestSnapshotOfLargeValues(t *testing.T) {
 			}
 		}
 		snap.End()
-		before, file := contents(t, want.Bytes()), contents(t, got.Bytes())
+		before, file := decodeByKey(t, want.Bytes()), decodeByKey(t, got.Bytes())
 		for key, value := range before {
 			if file[key] != value {
 				t.Fatalf("seed %d: %s was\n%.1000s\nand is saved as\n%.1000s", seed, key, value, file[key])
@@ -216,13 +216,13 @@ func TestSnapshotOfLargeValues(t *testing.T) {
 	}
 }
 
-// heldForm counts the bytes that are serialised under the lock.
-type heldForm struct {
+// lockedBytesFormat counts the bytes that are serialised under the lock.
+type lockedBytesFormat struct {
 	snapshotFormat
 	bytes int
 }
 
-func (f *heldForm) entry(dst []byte, meta rdb.Meta, key string, o *store.Object) []byte {
+func (f *lockedBytesFormat) entry(dst []byte, meta rdb.Meta, key string, o *store.Object) []byte {
 	before := len(dst)
 	dst = f.snapshotFormat.entry(dst, meta, key, o)
 	f.bytes += len(dst) - before
@@ -240,9 +240,9 @@ func TestLittleIsSerialisedUnderTheLock(t *testing.T) {
 		for i := range 200 {
 			sizes = append(sizes, 10+i)
 		}
-		fill(ks, sizes...)
+		fillAllTypes(ks, sizes...)
 		worst := 0
-		held := &heldForm{}
+		held := &lockedBytesFormat{}
 		gate := &lockGate{
 			entered: func() { held.bytes = 0 },
 			leaves:  func() { worst = max(worst, held.bytes) },

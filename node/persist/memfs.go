@@ -16,19 +16,19 @@ import (
 // Memory is an FS that keeps files in memory and can crash. It stops at a chosen byte: everything before it is written, nothing after it.
 // Restart returns what the machine finds when it starts again.
 type Memory struct {
-	mu           sync.Mutex
-	names        map[string]*inode
-	durableNames map[string]*inode // names that are on the disk for certain
-	changes      []nameChange      // since kept was set
-	stepsLeft    int64             // steps until the stop, -1 for never
-	fault        error             // returned by every write, nil when all is well
+	mu              sync.Mutex
+	names           map[string]*inode
+	durableNames    map[string]*inode // names that are on the disk for certain
+	unsyncedChanges []nameChange      // since kept was set
+	stepsLeft       int64             // steps until the stop, -1 for never
+	writeErr        error             // returned by every write, nil when all is well
 }
 
 // inode is a file or a directory. A directory never has data.
 type inode struct {
-	dir    bool
-	data   []byte
-	synced []byte
+	isDir      bool
+	data       []byte
+	syncedData []byte
 }
 
 // nameChange adds or removes the name of a content, or does both to rename it.
@@ -42,7 +42,7 @@ var ErrStopped = errors.New("the machine has stopped")
 
 // NewMemory returns a file system in which the folder dir exists.
 func NewMemory(dir string) *Memory {
-	root := &inode{dir: true}
+	root := &inode{isDir: true}
 	return &Memory{names: map[string]*inode{dir: root}, durableNames: map[string]*inode{dir: root}, stepsLeft: -1}
 }
 
@@ -57,7 +57,7 @@ func (m *Memory) StopAfter(steps int64) {
 func (m *Memory) Fail(err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.fault = err
+	m.writeErr = err
 }
 
 // Stopped reports whether the machine has stopped.
@@ -76,7 +76,7 @@ func (m *Memory) Restart(r *rand.Rand) *Memory {
 	names := m.names
 	if r != nil {
 		names = maps.Clone(m.durableNames)
-		for _, c := range m.changes[:r.IntN(len(m.changes)+1)] {
+		for _, c := range m.unsyncedChanges[:r.IntN(len(m.unsyncedChanges)+1)] {
 			c.apply(names)
 		}
 	}
@@ -85,7 +85,7 @@ func (m *Memory) Restart(r *rand.Rand) *Memory {
 		if r != nil {
 			data = c.afterPowerFailure(r)
 		}
-		next.names[name] = &inode{dir: c.dir, data: append([]byte(nil), data...), synced: append([]byte(nil), data...)}
+		next.names[name] = &inode{isDir: c.isDir, data: append([]byte(nil), data...), syncedData: append([]byte(nil), data...)}
 	}
 	next.durableNames = maps.Clone(next.names)
 	return next
@@ -93,13 +93,13 @@ func (m *Memory) Restart(r *rand.Rand) *Memory {
 
 // afterPowerFailure returns what a power failure leaves of a file: at least what was synced, unless the file was truncated since.
 func (c *inode) afterPowerFailure(r *rand.Rand) []byte {
-	if len(c.data) < len(c.synced) {
+	if len(c.data) < len(c.syncedData) {
 		if r.IntN(2) == 0 {
-			return c.synced
+			return c.syncedData
 		}
 		return c.data
 	}
-	return c.data[:len(c.synced)+r.IntN(len(c.data)-len(c.synced)+1)]
+	return c.data[:len(c.syncedData)+r.IntN(len(c.data)-len(c.syncedData)+1)]
 }
 
 func (c nameChange) apply(names map[string]*inode) {
@@ -109,8 +109,8 @@ func (c nameChange) apply(names map[string]*inode) {
 	}
 }
 
-// step takes up to n steps and returns how many it took.
-func (m *Memory) step(n int64) (done int64, err error) {
+// takeSteps takes up to n steps and returns how many it took.
+func (m *Memory) takeSteps(n int64) (done int64, err error) {
 	if m.stepsLeft >= 0 && n > m.stepsLeft {
 		n, err = m.stepsLeft, ErrStopped
 	}
@@ -121,11 +121,11 @@ func (m *Memory) step(n int64) (done int64, err error) {
 }
 
 func (m *Memory) change(c nameChange) error {
-	if _, err := m.step(1); err != nil {
+	if _, err := m.takeSteps(1); err != nil {
 		return err
 	}
 	c.apply(m.names)
-	m.changes = append(m.changes, c)
+	m.unsyncedChanges = append(m.unsyncedChanges, c)
 	return nil
 }
 
@@ -145,7 +145,7 @@ func (m *Memory) OpenFile(name string, flag int, _ fs.FileMode) (File, error) {
 		}
 	}
 	if flag&os.O_TRUNC != 0 && len(c.data) > 0 {
-		if _, err := m.step(1); err != nil {
+		if _, err := m.takeSteps(1); err != nil {
 			return nil, err
 		}
 		c.data = nil
@@ -162,7 +162,7 @@ func (m *Memory) Stat(name string) (fs.FileInfo, error) {
 	if c == nil {
 		return nil, &fs.PathError{Op: "stat", Path: name, Err: syscall.ENOENT}
 	}
-	return memoryInfo{filepath.Base(name), int64(len(c.data)), c.dir}, nil
+	return memoryFileInfo{filepath.Base(name), int64(len(c.data)), c.isDir}, nil
 }
 
 // Rename renames a file.
@@ -196,17 +196,17 @@ func (m *Memory) Mkdir(name string, _ fs.FileMode) error {
 	if m.names[name] != nil {
 		return &fs.PathError{Op: "mkdir", Path: name, Err: syscall.EEXIST}
 	}
-	return m.change(nameChange{add: name, c: &inode{dir: true}})
+	return m.change(nameChange{add: name, c: &inode{isDir: true}})
 }
 
 // SyncDir makes all changes of names so far survive a power failure, in every directory, as a journal does.
 func (m *Memory) SyncDir(string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if _, err := m.step(1); err != nil {
+	if _, err := m.takeSteps(1); err != nil {
 		return err
 	}
-	m.durableNames, m.changes = maps.Clone(m.names), nil
+	m.durableNames, m.unsyncedChanges = maps.Clone(m.names), nil
 	return nil
 }
 
@@ -231,10 +231,10 @@ func (f *memoryFile) Read(p []byte) (int, error) {
 func (f *memoryFile) Write(p []byte) (int, error) {
 	f.m.mu.Lock()
 	defer f.m.mu.Unlock()
-	if f.m.fault != nil {
-		return 0, f.m.fault
+	if f.m.writeErr != nil {
+		return 0, f.m.writeErr
 	}
-	n, err := f.m.step(int64(len(p)))
+	n, err := f.m.takeSteps(int64(len(p)))
 	f.c.data = append(f.c.data, p[:n]...)
 	return int(n), err
 }
@@ -242,7 +242,7 @@ func (f *memoryFile) Write(p []byte) (int, error) {
 func (f *memoryFile) Truncate(size int64) error {
 	f.m.mu.Lock()
 	defer f.m.mu.Unlock()
-	if _, err := f.m.step(1); err != nil {
+	if _, err := f.m.takeSteps(1); err != nil {
 		return err
 	}
 	f.c.data = f.c.data[:size:size]
@@ -252,27 +252,27 @@ func (f *memoryFile) Truncate(size int64) error {
 func (f *memoryFile) Sync() error {
 	f.m.mu.Lock()
 	defer f.m.mu.Unlock()
-	if _, err := f.m.step(1); err != nil {
+	if _, err := f.m.takeSteps(1); err != nil {
 		return err
 	}
-	f.c.synced = f.c.data[:len(f.c.data):len(f.c.data)]
+	f.c.syncedData = f.c.data[:len(f.c.data):len(f.c.data)]
 	return nil
 }
 
 func (f *memoryFile) Close() error { return nil }
 
-type memoryInfo struct {
+type memoryFileInfo struct {
 	name string
 	size int64
 	dir  bool
 }
 
-func (i memoryInfo) Name() string       { return i.name }
-func (i memoryInfo) Size() int64        { return i.size }
-func (i memoryInfo) IsDir() bool        { return i.dir }
-func (i memoryInfo) ModTime() time.Time { return time.Time{} }
-func (i memoryInfo) Sys() any           { return nil }
-func (i memoryInfo) Mode() fs.FileMode {
+func (i memoryFileInfo) Name() string       { return i.name }
+func (i memoryFileInfo) Size() int64        { return i.size }
+func (i memoryFileInfo) IsDir() bool        { return i.dir }
+func (i memoryFileInfo) ModTime() time.Time { return time.Time{} }
+func (i memoryFileInfo) Sys() any           { return nil }
+func (i memoryFileInfo) Mode() fs.FileMode {
 	if i.dir {
 		return fs.ModeDir | 0o755
 	}

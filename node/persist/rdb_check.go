@@ -53,7 +53,7 @@ func NewCheck(h rdb.Handler) *Check {
 // is wrong with the RDB file.
 func (c *Check) End(err error) error {
 	c.CloseWithError(err) // nil means the end of the file
-	if verdict := rethrow(<-c.verdict); err == nil {
+	if verdict := rethrowIfPanic(<-c.verdict); err == nil {
 		return verdict
 	}
 	return err

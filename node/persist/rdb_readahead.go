@@ -12,23 +12,23 @@ import (
 // and take about half of the time.
 
 const (
-	batchKeys          = 512       // keys in a batch at most
-	batchBytes         = 256 << 10 // of the file, about
+	maxBatchKeys       = 512       // keys in a batch at most
+	maxBatchBytes      = 256 << 10 // of the file, about
 	maxBatchesInFlight = 4         // decoded and not stored yet, the one being filled included
 )
 
 // loadBatch is a decoded part of a file, in the order of the file.
 type loadBatch struct {
-	auxFields     [][2]string // from the head of the file
-	libraries     []string    // of functions
-	db            int         // database of everything below
-	hasSizeHint   bool        // the file says how many keys the database has
-	keys, expires uint64      // that many; this comes before the keys
-	names         []string
-	values        []loadedValue // of each name
-	read          int64         // bytes of the file so far
-	last          bool
-	err           error // how decoding ended; only in the last batch
+	auxFields                     [][2]string // from the head of the file
+	libraries                     []string    // of functions
+	db                            int         // database of everything below
+	hasSizeHint                   bool        // the file says how many keys the database has
+	keyCountHint, expiryCountHint uint64      // that many; this comes before the keys
+	names                         []string
+	values                        []loadedValue // of each name
+	bytesRead                     int64         // bytes of the file so far
+	isLast                        bool
+	err                           error // how decoding ended; only in the last batch
 }
 
 type loadedValue struct {
@@ -42,71 +42,71 @@ func (b *loadBatch) reset() {
 	*b = loadBatch{auxFields: b.auxFields[:0], libraries: b.libraries[:0], names: b.names[:0], values: b.values[:0]}
 }
 
-// readAhead is a file being decoded.
-type readAhead struct {
+// rdbPrefetcher is a file being decoded.
+type rdbPrefetcher struct {
 	limits      store.Limits
 	full, empty chan *loadBatch
 	quit        chan struct{}
 	b           *loadBatch // being filled
 }
 
-// decodeAhead starts decoding. Batches come out of full, the last one marked, and the caller puts them back into empty. The caller must
+// startRDBPrefetch starts decoding. Batches come out of full, the last one marked, and the caller puts them back into empty. The caller must
 // call stop in the end.
-func decodeAhead(r io.Reader, h rdb.Handler, limits store.Limits) *readAhead {
-	a := &readAhead{
+func startRDBPrefetch(r io.Reader, h rdb.Handler, limits store.Limits) *rdbPrefetcher {
+	a := &rdbPrefetcher{
 		limits: limits, full: make(chan *loadBatch, maxBatchesInFlight), empty: make(chan *loadBatch, maxBatchesInFlight),
 		quit: make(chan struct{}), b: new(loadBatch),
 	}
 	for range maxBatchesInFlight - 1 {
 		a.empty <- new(loadBatch)
 	}
-	h.Aux, h.Function, h.Resize, h.Entry, h.Progress = a.auxField, a.library, a.size, a.entry, a.progress
+	h.Aux, h.Function, h.Resize, h.Entry, h.Progress = a.onAuxField, a.onLibrary, a.onResize, a.onEntry, a.onProgress
 	go func() {
 		defer close(a.full)
 		err := catchPanic(func() error {
 			_, err := rdb.Decode(r, h)
 			return err
 		})
-		a.b.last, a.b.err = true, err
+		a.b.isLast, a.b.err = true, err
 		a.full <- a.b // there is room for all of them
 	}()
 	return a
 }
 
 // stop ends decoding. It returns when nothing reads the file any more.
-func (a *readAhead) stop() {
+func (a *rdbPrefetcher) stop() {
 	close(a.quit)
 	for range a.full {
 	}
 }
 
-func (a *readAhead) auxField(name, value []byte) error {
+func (a *rdbPrefetcher) onAuxField(name, value []byte) error {
 	a.b.auxFields = append(a.b.auxFields, [2]string{string(name), string(value)})
 	return nil
 }
 
-func (a *readAhead) library(code []byte) error {
+func (a *rdbPrefetcher) onLibrary(code []byte) error {
 	a.b.libraries = append(a.b.libraries, string(code))
 	return nil
 }
 
-func (a *readAhead) size(db int, keys, expires uint64) error {
+func (a *rdbPrefetcher) onResize(db int, keys, expires uint64) error {
 	if len(a.b.names) > 0 {
-		if err := a.handOver(); err != nil {
+		if err := a.sendBatch(); err != nil {
 			return err
 		}
 	}
-	a.b.db, a.b.hasSizeHint, a.b.keys, a.b.expires = db, true, keys, expires
+	a.b.db, a.b.hasSizeHint, a.b.keyCountHint, a.b.expiryCountHint = db, true, keys, expires
 	return nil
 }
 
-func (a *readAhead) entry(e *rdb.Entry) error {
-	o, err := data.ObjectOf(&e.Value, &a.limits)
+func (a *rdbPrefetcher) onEntry(e *rdb.Entry) error {
+	o, err := data.ObjectFromRDB(&e.Value, &a.limits)
 	if err != nil {
 		return err
 	}
-	if b := a.b; len(b.names) == batchKeys || e.DB != b.db && (len(b.names) > 0 || b.hasSizeHint) {
-		if err := a.handOver(); err != nil {
+	if b := a.b; len(b.names) == maxBatchKeys || e.DB != b.db && (len(b.names) > 0 || b.hasSizeHint) {
+		if err := a.sendBatch(); err != nil {
 			return err
 		}
 	}
@@ -116,14 +116,14 @@ func (a *readAhead) entry(e *rdb.Entry) error {
 	return nil
 }
 
-// progress hands over the current batch, so that large values do not pile up.
-func (a *readAhead) progress(read int64) error {
-	a.b.read = read
-	return a.handOver()
+// onProgress hands over the current batch, so that large values do not pile up.
+func (a *rdbPrefetcher) onProgress(read int64) error {
+	a.b.bytesRead = read
+	return a.sendBatch()
 }
 
-// handOver sends off the current batch and takes an empty one.
-func (a *readAhead) handOver() error {
+// sendBatch sends off the current batch and takes an empty one.
+func (a *rdbPrefetcher) sendBatch() error {
 	a.full <- a.b
 	select {
 	case a.b = <-a.empty:

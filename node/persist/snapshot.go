@@ -16,13 +16,13 @@ import (
 // Deprecated: use thread.Yield.
 func Yield() { thread.Yield() }
 
-// Gate is the execution lock of a node. Enter returns false, without the lock, when the node has ended. Wanted reports whether a thread
+// Gate is the execution lock of a node. Enter returns false, without the lock, when the node has ended. HasEagerWaiter reports whether a thread
 // that clients wait for is waiting for the lock; background work should then leave. Wait waits without the lock, on the node's clock, until
 // d is over, stop is closed or the node has ended.
 type Gate interface {
 	Enter() bool
 	Leave()
-	Wanted() bool
+	HasEagerWaiter() bool
 	Wait(d time.Duration, stop <-chan struct{})
 }
 
@@ -60,11 +60,11 @@ type Snapshot struct {
 	ks      *store.Keyspace
 	walk    *store.Walk
 	format  snapshotFormat
-	batch   batch // taken out, but not handed to the writer yet
+	batch   snapshotBatch // taken out, but not handed to the writer yet
 	db      int
 	dbSizes map[int][2]int // database → keys, keys with expiry
 	loans   *store.Loans   // nil while the caller of EncodeLocked keeps the lock
-	abort   bool
+	aborted bool
 	quit    chan struct{} // closed by Abort
 }
 
@@ -82,7 +82,7 @@ func BeginSnapshot(gate Gate, ks *store.Keyspace, now time.Time, c SnapshotConfi
 	} else {
 		s.format = &rdbFormat{options: c.RDB, aux: c.Aux, libraries: c.Libraries, lockedSerializer: rdb.NewSerializer(c.RDB.Compress)}
 	}
-	if s.walk = ks.BeginWalk(s.emit); s.walk == nil {
+	if s.walk = ks.BeginWalk(s.addKey); s.walk == nil {
 		return nil
 	}
 	for _, p := range s.walk.Parts() {
@@ -92,15 +92,15 @@ func BeginSnapshot(gate Gate, ks *store.Keyspace, now time.Time, c SnapshotConfi
 	return s
 }
 
-// emit adds one key to the batch. The keyspace calls it under the lock.
-func (s *Snapshot) emit(k store.Saved) {
+// addKey adds one key to the batch. The keyspace calls it under the lock.
+func (s *Snapshot) addKey(k store.Saved) {
 	if k.DB != s.db {
 		s.db = k.DB
 		if sizes, first := s.dbSizes[k.DB]; first {
-			s.batch.database(s.format, k.DB, &sizes)
+			s.batch.selectDatabase(s.format, k.DB, &sizes)
 			delete(s.dbSizes, k.DB)
 		} else {
-			s.batch.database(s.format, k.DB, nil)
+			s.batch.selectDatabase(s.format, k.DB, nil)
 		}
 	}
 	meta := rdb.Meta{}
@@ -119,8 +119,8 @@ func (s *Snapshot) emit(k store.Saved) {
 
 // Abort makes the writer give up. The caller must hold the lock.
 func (s *Snapshot) Abort() {
-	if !s.abort {
-		s.abort = true
+	if !s.aborted {
+		s.aborted = true
 		close(s.quit)
 	}
 }
@@ -132,7 +132,7 @@ func (s *Snapshot) End() { s.walk.Close() }
 func (s *Snapshot) Encode(w io.Writer) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	turns := thread.TakeTurns()
+	turns := thread.NewYielder()
 	defer turns.End()
 	if err := s.format.begin(yieldingWriter{w, turns}); err != nil {
 		return err
@@ -143,15 +143,15 @@ func (s *Snapshot) Encode(w io.Writer) error {
 	s.ks.Borrow()
 	s.gate.Leave()
 	defer s.returnLoans()
-	var taken batch
+	var taken snapshotBatch
 	for done := false; !done; {
 		taken.reset()
 		aborted := false
 		running := s.withLock(func() {
-			if aborted = s.abort; aborted {
+			if aborted = s.aborted; aborted {
 				return
 			}
-			for more := true; more; more = !done && !s.batch.full() && !s.gate.Wanted() {
+			for more := true; more; more = !done && !s.batch.full() && !s.gate.HasEagerWaiter() {
 				done = s.walk.Step(16)
 			}
 			taken, s.batch = s.batch, taken
@@ -159,10 +159,10 @@ func (s *Snapshot) Encode(w io.Writer) error {
 		if !running || aborted {
 			return ErrAborted
 		}
-		if err := taken.write(s.format, turns.Next); err != nil {
+		if err := taken.write(s.format, turns.MaybeYield); err != nil {
 			return err
 		}
-		if delay := keyDelay(len(taken.items), s.KeyDelay); delay > 0 {
+		if delay := delayForKeys(len(taken.items), s.KeyDelay); delay > 0 {
 			s.gate.Wait(delay, s.quit)
 		}
 	}
@@ -190,12 +190,12 @@ func (s *Snapshot) withLock(fn func()) bool {
 // yieldingWriter lets other threads run after each write. A large value takes many writes, without the lock and without any other break.
 type yieldingWriter struct {
 	io.Writer
-	turns *thread.Turns
+	turns *thread.Yielder
 }
 
 func (w yieldingWriter) Write(p []byte) (int, error) {
 	n, err := w.Writer.Write(p)
-	w.turns.Next()
+	w.turns.MaybeYield()
 	return n, err
 }
 
@@ -229,14 +229,14 @@ func (s *Snapshot) Place(rename func() error) error {
 		return ErrAborted
 	}
 	defer s.gate.Leave()
-	if s.abort {
+	if s.aborted {
 		return ErrAborted
 	}
 	return rename()
 }
 
-// keyDelay returns how long a directive delays the given number of keys. The directive is in microseconds per key; -n stands for 1/n.
-func keyDelay(keys int, directive int64) time.Duration {
+// delayForKeys returns how long a directive delays the given number of keys. The directive is in microseconds per key; -n stands for 1/n.
+func delayForKeys(keys int, directive int64) time.Duration {
 	if directive < 0 {
 		return time.Duration(keys) * time.Microsecond / time.Duration(-directive)
 	}

@@ -7,16 +7,16 @@ import (
 	"redislab/node/store"
 )
 
-// batch holds what was taken out of the keyspace in one hold of the lock. It only points to strings and large collections: to compress and
+// snapshotBatch holds what was taken out of the keyspace in one hold of the lock. It only points to strings and large collections: to compress and
 // copy them takes several times as long as to find them, and can wait until the lock is free. Everything else, and what the store does not
 // lend, is serialised at once. The order of the keys is kept.
-type batch struct {
-	items []item
-	raw   []byte // what was serialised at once
+type snapshotBatch struct {
+	items      []snapshotItem
+	serialized []byte // what was serialised at once
 }
 
-// item is a key with its string or collection. Without a key, it stands for the part of raw that ends at rawEnd.
-type item struct {
+// snapshotItem is a key with its string or collection. Without a key, it stands for the part of raw that ends at rawEnd.
+type snapshotItem struct {
 	meta      rdb.Meta
 	key, text string
 	value     *store.Object
@@ -30,37 +30,37 @@ const (
 	snapshotBatchBytes = 32 << 10
 )
 
-func (b *batch) full() bool {
-	return len(b.items) >= snapshotBatchKeys || len(b.raw) >= snapshotBatchBytes
+func (b *snapshotBatch) full() bool {
+	return len(b.items) >= snapshotBatchKeys || len(b.serialized) >= snapshotBatchBytes
 }
 
-// database writes which database the following keys belong to. sizes says how many keys a new database has, nil for one that was written
+// selectDatabase writes which database the following keys belong to. sizes says how many keys a new database has, nil for one that was written
 // before.
-func (b *batch) database(f snapshotFormat, db int, sizes *[2]int) {
-	b.raw = f.selectDB(b.raw, db, sizes)
-	b.items = append(b.items, item{rawEnd: len(b.raw)})
+func (b *snapshotBatch) selectDatabase(f snapshotFormat, db int, sizes *[2]int) {
+	b.serialized = f.selectDB(b.serialized, db, sizes)
+	b.items = append(b.items, snapshotItem{rawEnd: len(b.serialized)})
 }
 
 // add adds a key. loans is nil if the batch will be written before anything changes.
-func (b *batch) add(f snapshotFormat, loans *store.Loans, meta rdb.Meta, key string, o *store.Object) {
+func (b *snapshotBatch) add(f snapshotFormat, loans *store.Loans, meta rdb.Meta, key string, o *store.Object) {
 	if text, ok := o.Lend(); ok {
-		b.items = append(b.items, item{meta: meta, key: key, text: text})
+		b.items = append(b.items, snapshotItem{meta: meta, key: key, text: text})
 		return
 	}
 	if loans == nil {
-		b.items = append(b.items, item{meta: meta, key: key, value: o})
+		b.items = append(b.items, snapshotItem{meta: meta, key: key, value: o})
 		return
 	}
 	if lent, ok := o.LendValue(loans); ok {
-		b.items = append(b.items, item{meta: meta, key: key, value: &lent})
+		b.items = append(b.items, snapshotItem{meta: meta, key: key, value: &lent})
 		return
 	}
-	b.raw = f.entry(b.raw, meta, key, o)
-	b.items = append(b.items, item{rawEnd: len(b.raw)})
+	b.serialized = f.entry(b.serialized, meta, key, o)
+	b.items = append(b.items, snapshotItem{rawEnd: len(b.serialized)})
 }
 
 // prefetch reads a few bytes of each string: see store.Dict.Prefetch.
-func (b *batch) prefetch() {
+func (b *snapshotBatch) prefetch() {
 	read := 0
 	for i := range b.items {
 		if it := &b.items[i]; it.key != "" && it.text != "" {
@@ -74,7 +74,7 @@ func (b *batch) prefetch() {
 const keysPerYield = 32
 
 // write writes the batch, and calls next often. It needs no lock.
-func (b *batch) write(f snapshotFormat, next func()) error {
+func (b *snapshotBatch) write(f snapshotFormat, next func()) error {
 	b.prefetch()
 	at := 0
 	for i := range b.items {
@@ -85,7 +85,7 @@ func (b *batch) write(f snapshotFormat, next func()) error {
 		var err error
 		switch {
 		case it.rawEnd > 0:
-			err = f.raw(b.raw[at:it.rawEnd])
+			err = f.raw(b.serialized[at:it.rawEnd])
 			at = it.rawEnd
 		case it.value != nil:
 			err = f.value(it.meta, it.key, it.value)
@@ -103,13 +103,13 @@ func (b *batch) write(f snapshotFormat, next func()) error {
 const maxRetainedBatch = 1 << 20
 
 // reset empties the batch for reuse, and drops its references to values.
-func (b *batch) reset() {
+func (b *snapshotBatch) reset() {
 	clear(b.items)
-	b.items, b.raw = b.items[:0], b.raw[:0]
+	b.items, b.serialized = b.items[:0], b.serialized[:0]
 	if cap(b.items) > 4*snapshotBatchKeys {
 		b.items = nil
 	}
-	if cap(b.raw) > maxRetainedBatch {
-		b.raw = nil
+	if cap(b.serialized) > maxRetainedBatch {
+		b.serialized = nil
 	}
 }

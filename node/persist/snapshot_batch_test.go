@@ -12,7 +12,7 @@ import (
 )
 
 // readBatch decodes an encoded batch to "db/key=value", in its order.
-func readBatch(t *testing.T, b *batch, f snapshotFormat) (got []string) {
+func readBatch(t *testing.T, b *snapshotBatch, f snapshotFormat) (got []string) {
 	t.Helper()
 	var file bytes.Buffer
 	if err := f.begin(&file); err != nil {
@@ -41,7 +41,7 @@ func readBatch(t *testing.T, b *batch, f snapshotFormat) (got []string) {
 	return got
 }
 
-func testForm() snapshotFormat {
+func testFormat() snapshotFormat {
 	return &rdbFormat{options: rdb.Options{Compress: true, Checksum: true}, lockedSerializer: rdb.NewSerializer(true)}
 }
 
@@ -54,13 +54,13 @@ func TestSnapshotBatch(t *testing.T) {
 	list.PushBack([]byte("a"))
 	listObject := store.NewValue(list)
 	long := store.NewText(string(bytes.Repeat([]byte("long "), 50)))
-	b, f := &batch{}, testForm()
-	b.database(f, 0, &[2]int{4, 1})
+	b, f := &snapshotBatch{}, testFormat()
+	b.selectDatabase(f, 0, &[2]int{4, 1})
 	b.add(f, new(store.Loans), rdb.Meta{}, "text", &text)
 	b.add(f, new(store.Loans), rdb.Meta{}, "list", &listObject)
 	b.add(f, new(store.Loans), rdb.Expires(5), "number", &number)
 	b.add(f, new(store.Loans), rdb.Meta{}, "buf", &buf)
-	b.database(f, 3, nil)
+	b.selectDatabase(f, 3, nil)
 	b.add(f, new(store.Loans), rdb.Meta{}, "long", &long)
 
 	text.SetText("second")
@@ -92,11 +92,11 @@ func TestLargeStringsAreLent(t *testing.T) {
 		"new":     func(o *store.Object) { o.SetText("second") },
 	} {
 		o := store.NewBuf(bytes.Clone(first))
-		b, f := &batch{}, testForm()
-		b.database(f, 0, nil)
-		before := len(b.raw)
+		b, f := &snapshotBatch{}, testFormat()
+		b.selectDatabase(f, 0, nil)
+		before := len(b.serialized)
 		b.add(f, new(store.Loans), rdb.Meta{}, "k", &o)
-		if took := len(b.raw) - before; took > 0 {
+		if took := len(b.serialized) - before; took > 0 {
 			t.Errorf("%s: %d bytes were serialised on the spot; want at most 0", name, took)
 		}
 		change(&o)
@@ -117,11 +117,11 @@ func BenchmarkSnapshotBatch(b *testing.B) {
 		objects[i] = store.NewText(fmt.Sprintf("%0100d", i*7919))
 		keys[i] = fmt.Sprintf("key:%012d", i)
 	}
-	f := testForm()
+	f := testFormat()
 	if err := f.begin(io.Discard); err != nil {
 		b.Fatal(err)
 	}
-	take := func(batch *batch, at int) {
+	take := func(batch *snapshotBatch, at int) {
 		batch.reset()
 		for i := range snapshotBatchKeys {
 			at := (at + i) % len(objects)
@@ -129,13 +129,13 @@ func BenchmarkSnapshotBatch(b *testing.B) {
 		}
 	}
 	b.Run("take", func(b *testing.B) {
-		var batch batch
+		var batch snapshotBatch
 		for at := 0; b.Loop(); at += snapshotBatchKeys {
 			take(&batch, at)
 		}
 	})
 	b.Run("encode", func(b *testing.B) {
-		var batch batch
+		var batch snapshotBatch
 		take(&batch, 0)
 		for b.Loop() {
 			if err := batch.write(f, func() {}); err != nil {

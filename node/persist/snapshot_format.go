@@ -88,10 +88,10 @@ func (f *commandFormat) selectDB(dst []byte, db int, _ *[2]int) []byte {
 }
 
 func (f *commandFormat) entry(dst []byte, meta rdb.Meta, key string, o *store.Object) []byte {
-	return data.AppendCommands(dst, key, o, expiry(meta))
+	return data.AppendCommands(dst, key, o, expiryMillis(meta))
 }
 
-func expiry(meta rdb.Meta) int64 {
+func expiryMillis(meta rdb.Meta) int64 {
 	if !meta.HasExpire {
 		return 0
 	}

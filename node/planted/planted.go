@@ -42,7 +42,7 @@ func Build(t *testing.T, bugs []Bug) Tests {
 	}
 	dir := t.TempDir()
 	program := filepath.Join(dir, "planted.test")
-	if out, err := exec.Command("go", "test", "-c", "-vet=off", "-o", program, "-overlay", overlay(t, dir, bugs), ".").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "test", "-c", "-vet=off", "-o", program, "-overlay", writeOverlay(t, dir, bugs), ".").CombinedOutput(); err != nil {
 		t.Fatalf("%v:\n%s", err, out)
 	}
 	return Tests{program}
@@ -76,8 +76,8 @@ func planted[T any](bug string, right, wrong T) T {
 }
 `
 
-// overlay writes the changed files to dir. It returns the file that makes go build use them in place of the module's files.
-func overlay(t *testing.T, dir string, bugs []Bug) string {
+// writeOverlay writes the changed files to dir. It returns the file that makes go build use them in place of the module's files.
+func writeOverlay(t *testing.T, dir string, bugs []Bug) string {
 	t.Helper()
 	root := moduleRoot(t)
 	changed := map[string]string{}
@@ -101,14 +101,14 @@ func overlay(t *testing.T, dir string, bugs []Bug) string {
 	replace := map[string]string{}
 	for name, text := range changed {
 		replace[name] = filepath.Join(dir, fmt.Sprint(len(replace), ".go"))
-		write(t, replace[name], []byte(text))
+		writeFile(t, replace[name], []byte(text))
 	}
 	list, err := json.Marshal(map[string]any{"Replace": replace})
 	if err != nil {
 		t.Fatal(err)
 	}
 	name := filepath.Join(dir, "overlay.json")
-	write(t, name, list)
+	writeFile(t, name, list)
 	return name
 }
 
@@ -129,7 +129,7 @@ func moduleRoot(t *testing.T) string {
 	return filepath.Dir(strings.TrimSpace(string(out)))
 }
 
-func write(t *testing.T, name string, text []byte) {
+func writeFile(t *testing.T, name string, text []byte) {
 	t.Helper()
 	if err := os.WriteFile(name, text, 0o600); err != nil {
 		t.Fatal(err)

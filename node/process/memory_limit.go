@@ -25,14 +25,14 @@ func ContainerMemory() int64 {
 // A container's limit also covers what Go does not count: the program's code, the kernel's buffers and a health check's process. An
 // eighth of the limit is left for these, within the bounds below, but never more than half.
 const (
-	reserveDivisor = 8
-	minReserve     = 12 << 20
-	maxReserve     = 256 << 20
+	memoryReserveDivisor = 8
+	minReserve           = 12 << 20
+	maxReserve           = 256 << 20
 )
 
 // withoutReserve returns how much of a container's limit Go may use.
 func withoutReserve(container int64) int64 {
-	return container - min(max(container/reserveDivisor, minReserve), maxReserve, container/2)
+	return container - min(max(container/memoryReserveDivisor, minReserve), maxReserve, container/2)
 }
 
 // However near the limit is, there is room for this much garbage between two collections: a share of the live heap, or minHeadroom bytes
@@ -42,16 +42,16 @@ const (
 	minHeadroom     = 2 << 20
 )
 
-// limitStep is what the limit is rounded to, because each change stops the world for a moment.
-const limitStep = 256 << 10
+// limitRoundingStep is what the limit is rounded to, because each change stops the world for a moment.
+const limitRoundingStep = 256 << 10
 
 // limitPollInterval is how often the container's limit is read, because `docker update` and Kubernetes change it while the process runs.
 const limitPollInterval = 2 * time.Second
 
 // Limit keeps the garbage collector within the memory that the process may use. Like GC, it changes settings of the whole process.
 type Limit struct {
-	container func() int64 // returns the container's limit, 0 for none; nil if GOMEMLIMIT decides
-	bytes     int64        // what Go may use, 0 for no limit
+	containerLimit func() int64 // returns the container's limit, 0 for none; nil if GOMEMLIMIT decides
+	bytes          int64        // what Go may use, 0 for no limit
 }
 
 // FindLimit returns the limit that GOMEMLIMIT sets, or else the one that follows from the container's. GOMEMLIMIT=off means no limit.
@@ -64,7 +64,7 @@ func findLimit(chosen bool, container func() int64) Limit {
 	if chosen {
 		return Limit{}
 	}
-	return Limit{container: container, bytes: withoutReserve(container())}
+	return Limit{containerLimit: container, bytes: withoutReserve(container())}
 }
 
 // Bytes returns how much memory Go was allowed to use when the limit was found, 0 for no limit.
@@ -84,7 +84,7 @@ func (l Limit) enforce(ctx context.Context, ticks <-chan time.Time) {
 	set := debug.SetMemoryLimit(-1)
 	defer debug.SetMemoryLimit(set)
 	for collected := nextCollection(); ; {
-		if want := l.current(); want != set {
+		if want := l.limitForCurrentHeap(); want != set {
 			debug.SetMemoryLimit(want)
 			set = want
 		}
@@ -94,15 +94,15 @@ func (l Limit) enforce(ctx context.Context, ticks <-chan time.Time) {
 		case <-collected:
 			collected = nextCollection()
 		case <-ticks:
-			if l.container != nil {
-				l.bytes = withoutReserve(l.container())
+			if l.containerLimit != nil {
+				l.bytes = withoutReserve(l.containerLimit())
 			}
 		}
 	}
 }
 
-// current returns the value for debug.SetMemoryLimit that suits the heap as it is.
-func (l Limit) current() int64 {
+// limitForCurrentHeap returns the value for debug.SetMemoryLimit that suits the heap as it is.
+func (l Limit) limitForCurrentHeap() int64 {
 	if l.bytes == 0 {
 		return math.MaxInt64
 	}
@@ -121,12 +121,12 @@ func (l Limit) forLiveHeap(live, overhead int64) int64 {
 	goal := live + max(live/headroomDivisor, minHeadroom)
 	lower := overhead + goal + max(goal/32, 1<<20) // the runtime aims 3 % below its limit, and at least 1 MB
 	upper := l.bytes
-	if l.container != nil {
+	if l.containerLimit != nil {
 		// Go's limit is soft and the container's is not. Garbage gets half of what is free, so that the other half absorbs what is
 		// allocated during a collection.
 		upper = (live + overhead + l.bytes) / 2
 	}
-	return (max(lower, upper) + limitStep - 1) / limitStep * limitStep
+	return (max(lower, upper) + limitRoundingStep - 1) / limitRoundingStep * limitRoundingStep
 }
 
 // nextCollection returns a channel that is closed after the next garbage collection.

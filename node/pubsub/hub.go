@@ -19,18 +19,18 @@ func New[S comparable]() *Hub[S] { return &Hub[S]{} }
 // Count returns the number of all subscriptions of s. While it is above 0, a client is in the subscribed state.
 func (h *Hub[S]) Count(s S) int { return h.Channels.Count(s) + h.Patterns.Count(s) + h.Shard.Count(s) }
 
-// CountWith returns the count that confirms a change of a subscription in t: shard channels are counted separately.
-func (h *Hub[S]) CountWith(t *Topics[S], s S) int {
+// ConfirmationCount returns the count that confirms a change of a subscription in t: shard channels are counted separately.
+func (h *Hub[S]) ConfirmationCount(t *Topics[S], s S) int {
 	if t == &h.Shard {
 		return h.Shard.Count(s)
 	}
 	return h.Channels.Count(s) + h.Patterns.Count(s)
 }
 
-// Leave ends all subscriptions of s.
-func (h *Hub[S]) Leave(s S) {
+// UnsubscribeAll ends all subscriptions of s.
+func (h *Hub[S]) UnsubscribeAll(s S) {
 	for _, t := range []*Topics[S]{&h.Channels, &h.Patterns, &h.Shard} {
-		for _, name := range t.Of(s) {
+		for _, name := range t.NamesOf(s) {
 			t.Remove(name, s)
 		}
 	}
@@ -38,42 +38,42 @@ func (h *Hub[S]) Leave(s S) {
 
 // Topics maps names to subscribers and back. The zero value is empty and ready.
 type Topics[S comparable] struct {
-	byName map[string][]S // in the order in which they subscribed
-	bySub  map[S]map[string]struct{}
-	names  []string // the last result of Names, nil when it is out of date
+	byName       map[string][]S // in the order in which they subscribed
+	bySubscriber map[S]map[string]struct{}
+	cachedNames  []string // the last result of Names, nil when it is out of date
 }
 
 // Add subscribes s to name and reports whether that is new.
 func (t *Topics[S]) Add(name string, s S) bool {
-	if _, ok := t.bySub[s][name]; ok {
+	if _, ok := t.bySubscriber[s][name]; ok {
 		return false
 	}
 	if t.byName == nil {
-		t.byName, t.bySub = map[string][]S{}, map[S]map[string]struct{}{}
+		t.byName, t.bySubscriber = map[string][]S{}, map[S]map[string]struct{}{}
 	}
 	if len(t.byName[name]) == 0 {
-		t.names = nil
+		t.cachedNames = nil
 	}
 	t.byName[name] = append(t.byName[name], s)
-	if t.bySub[s] == nil {
-		t.bySub[s] = map[string]struct{}{}
+	if t.bySubscriber[s] == nil {
+		t.bySubscriber[s] = map[string]struct{}{}
 	}
-	t.bySub[s][name] = struct{}{}
+	t.bySubscriber[s][name] = struct{}{}
 	return true
 }
 
 // Remove ends the subscription of s to name and reports whether there was one.
 func (t *Topics[S]) Remove(name string, s S) bool {
-	if _, ok := t.bySub[s][name]; !ok {
+	if _, ok := t.bySubscriber[s][name]; !ok {
 		return false
 	}
-	delete(t.bySub[s], name)
-	if len(t.bySub[s]) == 0 {
-		delete(t.bySub, s)
+	delete(t.bySubscriber[s], name)
+	if len(t.bySubscriber[s]) == 0 {
+		delete(t.bySubscriber, s)
 	}
 	members := t.byName[name]
 	if len(members) == 1 {
-		t.names = nil
+		t.cachedNames = nil
 		delete(t.byName, name)
 		return true
 	}
@@ -82,10 +82,10 @@ func (t *Topics[S]) Remove(name string, s S) bool {
 	return true
 }
 
-// Of returns the names s is subscribed to, sorted.
-func (t *Topics[S]) Of(s S) []string {
-	names := make([]string, 0, len(t.bySub[s]))
-	for name := range t.bySub[s] {
+// NamesOf returns the names s is subscribed to, sorted.
+func (t *Topics[S]) NamesOf(s S) []string {
+	names := make([]string, 0, len(t.bySubscriber[s]))
+	for name := range t.bySubscriber[s] {
 		names = append(names, name)
 	}
 	sort.Strings(names)
@@ -94,24 +94,24 @@ func (t *Topics[S]) Of(s S) []string {
 
 // Count returns the number of subscriptions of s.
 func (t *Topics[S]) Count(s S) int {
-	if len(t.bySub) == 0 {
+	if len(t.bySubscriber) == 0 {
 		return 0
 	}
-	return len(t.bySub[s])
+	return len(t.bySubscriber[s])
 }
 
 // Names returns all names with at least one subscriber, sorted. The caller must not change the slice: it is kept, because each published
 // message needs the names of the patterns.
 func (t *Topics[S]) Names() []string {
-	if t.names == nil {
+	if t.cachedNames == nil {
 		names := make([]string, 0, len(t.byName))
 		for name := range t.byName {
 			names = append(names, name)
 		}
 		sort.Strings(names)
-		t.names = names
+		t.cachedNames = names
 	}
-	return t.names
+	return t.cachedNames
 }
 
 // Len returns the number of names with subscribers.

@@ -54,7 +54,7 @@ func TestTopics(t *testing.T) {
 	if got := slices.Collect(topics.Subscribers("a")); !slices.Equal(got, []int{1, 3}) {
 		t.Errorf("subscribers of a: %v, want them in order of arrival: [1 3]", got)
 	}
-	if got := topics.Of(1); !slices.Equal(got, []string{"a", "b"}) {
+	if got := topics.NamesOf(1); !slices.Equal(got, []string{"a", "b"}) {
 		t.Errorf("names of 1: got %v, want [a b]", got)
 	}
 	topics.Remove("b", 1)

@@ -26,8 +26,8 @@ func (a *arena) alloc(n int) []byte {
 	return a.free[at : at+n : at+n]
 }
 
-// decimal returns the digits of n.
-func (a *arena) decimal(n int64) []byte {
+// allocDecimal returns the digits of n.
+func (a *arena) allocDecimal(n int64) []byte {
 	const most = 20 // len("-9223372036854775808")
 	if cap(a.free)-len(a.free) < most {
 		a.alloc(most)

@@ -11,7 +11,7 @@ import (
 
 const (
 	readBufferSize       = 128 << 10
-	progressEvery        = 2 << 20 // loading-process-events-interval-bytes
+	defaultProgressBytes = 2 << 20 // loading-process-events-interval-bytes
 	firstChecksumVersion = 5       // version since which a file ends with a checksum
 )
 
@@ -70,14 +70,14 @@ func Decode(r io.Reader, h Handler) (Stats, error) {
 	}
 	h.Newest = cmp.Or(h.Newest, Newest)
 	d := &decoder{h: h}
-	d.src, d.checksum, d.progress, d.progressInterval = src, !h.NoChecksum, h.Progress, h.Every
+	d.src, d.computesChecksum, d.progress, d.progressInterval = src, !h.NoChecksum, h.Progress, h.Every
 	if d.progressInterval <= 0 {
-		d.progressInterval = progressEvery
+		d.progressInterval = defaultProgressBytes
 	}
 	d.nextProgressAt = d.progressInterval
 	err := d.readFile()
 	at := d.offset()
-	d.checksum = false
+	d.computesChecksum = false
 	d.discardRead()
 	d.stats.Bytes = at
 	return d.stats, d.withPosition(err, at)
@@ -101,7 +101,7 @@ func (d *decoder) readFile() error {
 		return err
 	}
 	for {
-		op, err := d.byte()
+		op, err := d.readByte()
 		if err != nil {
 			return err
 		}
@@ -115,7 +115,7 @@ func (d *decoder) readFile() error {
 }
 
 func (d *decoder) readHeader() error {
-	p, err := d.fixed(9)
+	p, err := d.readFixed(9)
 	if err != nil {
 		return err
 	}
@@ -143,8 +143,8 @@ func (d *decoder) readFooter() error {
 	}
 	d.discardRead()
 	got := d.crc
-	d.checksum = false
-	want, err := d.uint64()
+	d.computesChecksum = false
+	want, err := d.readUint64()
 	if err != nil {
 		return err
 	}
@@ -175,19 +175,19 @@ func (d *decoder) readOpcode(op byte) error {
 		return d.skipOpcode(op)
 	case opSlotInfo:
 		if d.h.Newest >= Version12 {
-			return d.skipLens(3) // a hint: the slot, its number of keys, and how many of them expire
+			return d.skipLengths(3) // a hint: the slot, its number of keys, and how many of them expire
 		}
 	}
 	return d.readKey(Type(op))
 }
 
 func (d *decoder) selectDB() error {
-	n, err := d.length()
+	n, err := d.readLength()
 	if err != nil {
 		return err
 	}
 	if limit := uint64(d.h.Databases); limit > 0 && n >= limit || n > 1<<31-1 {
-		return corrupt("Data file was created with a Redis server configured to handle more than %d databases (number %d is used)",
+		return corruptError("Data file was created with a Redis server configured to handle more than %d databases (number %d is used)",
 			d.h.Databases, n)
 	}
 	d.entry.DB = int(n)
@@ -195,11 +195,11 @@ func (d *decoder) selectDB() error {
 }
 
 func (d *decoder) resizeDB() error {
-	keys, err := d.length()
+	keys, err := d.readLength()
 	if err != nil {
 		return err
 	}
-	expires, err := d.length()
+	expires, err := d.readLength()
 	if err != nil || d.h.Resize == nil {
 		return err
 	}
@@ -207,12 +207,12 @@ func (d *decoder) resizeDB() error {
 }
 
 func (d *decoder) readAux() error {
-	d.mem.reset()
-	key, err := d.string(true)
+	d.valueArena.reset()
+	key, err := d.readString(true)
 	if err != nil {
 		return err
 	}
-	val, err := d.string(true)
+	val, err := d.readString(true)
 	if err != nil || d.h.Aux == nil {
 		return err
 	}
@@ -225,18 +225,18 @@ func (d *decoder) readKeyMeta(op byte) (err error) {
 	switch op {
 	case opExpireMS:
 		var ms uint64
-		ms, err = d.uint64()
+		ms, err = d.readUint64()
 		m.ExpireMS, m.HasExpire = int64(ms), true
 	case opExpire:
 		var p []byte
-		if p, err = d.fixed(4); err == nil {
+		if p, err = d.readFixed(4); err == nil {
 			m.ExpireMS, m.HasExpire = int64(int32(binary.LittleEndian.Uint32(p)))*1000, true
 		}
 	case opIdle:
-		m.Idle, err = d.length()
+		m.Idle, err = d.readLength()
 		m.HasIdle = true
 	case opFreq:
-		m.Freq, err = d.byte()
+		m.Freq, err = d.readByte()
 		m.HasFreq = true
 	}
 	return err
@@ -248,15 +248,15 @@ func (d *decoder) readKey(t Type) error {
 	if err := checkType(t, d.h.Newest); err != nil {
 		return err
 	}
-	key, err := d.string(false)
+	key, err := d.readString(false)
 	if err != nil {
 		return err
 	}
 	e.Key, d.inKey = append(e.Key[:0], key...), true
-	if t.Kind() == otherKind {
+	if t.Kind() == moduleKind {
 		err = d.skipValue(t)
 	} else {
-		err = d.deliver(t)
+		err = d.deliverEntry(t)
 	}
 	if err != nil {
 		return err
@@ -265,13 +265,13 @@ func (d *decoder) readKey(t Type) error {
 	return nil
 }
 
-func (d *decoder) deliver(t Type) error {
+func (d *decoder) deliverEntry(t Type) error {
 	e := &d.entry
 	var elements uint64
 	var err error
 	if d.h.Entry == nil {
-		elements, err = d.check(t)
-	} else if err = d.value(&e.Value, t); err == nil {
+		elements, err = d.checkValue(t)
+	} else if err = d.readValue(&e.Value, t); err == nil {
 		elements = uint64(e.Value.Len())
 	}
 	switch {

@@ -29,31 +29,35 @@ var realValues = []struct {
 	{"20 bytes", TypeString, func(o *oracle, k string) { o.send("SET", k, strings.Repeat("a", 20)) }},
 	{"21 bytes", TypeString, func(o *oracle, k string) { o.send("SET", k, strings.Repeat("a", 21)) }},
 	{"appended", TypeString, func(o *oracle, k string) { o.send("SET", k, "12"); o.send("APPEND", k, "3") }},
-	{"raw 64", TypeString, func(o *oracle, k string) { o.send("SET", k, noise(64)) }},
-	{"raw 20000", TypeString, func(o *oracle, k string) { o.send("SET", k, noise(20000)) }},
+	{"raw 64", TypeString, func(o *oracle, k string) { o.send("SET", k, incompressibleBytes(64)) }},
+	{"raw 20000", TypeString, func(o *oracle, k string) { o.send("SET", k, incompressibleBytes(20000)) }},
 	{"lzf 100000", TypeString, func(o *oracle, k string) { o.send("SET", k, strings.Repeat("hello, world; ", 8000)) }},
-	{"list", TypeListQuick2, func(o *oracle, k string) { o.send("RPUSH", k, "a", "1", "-1", "", noise(100)) }},
+	{"list", TypeListQuick2, func(o *oracle, k string) { o.send("RPUSH", k, "a", "1", "-1", "", incompressibleBytes(100)) }},
 	{"list of nodes", TypeListQuick2, func(o *oracle, k string) { o.sendMany("RPUSH", k, 3000, 1, sample) }},
-	{"list of big", TypeListQuick2, func(o *oracle, k string) { o.send("RPUSH", k, "x", noise(9000), noise(70000), "y") }},
+	{"list of big", TypeListQuick2, func(o *oracle, k string) {
+		o.send("RPUSH", k, "x", incompressibleBytes(9000), incompressibleBytes(70000), "y")
+	}},
 	{"list with plain", TypeListQuick2, func(o *oracle, k string) {
 		o.do("DEBUG QUICKLIST-PACKED-THRESHOLD 100b")
-		o.send("RPUSH", k, "x", noise(100), "12345678901", strings.Repeat("z", 200), "y")
+		o.send("RPUSH", k, "x", incompressibleBytes(100), "12345678901", strings.Repeat("z", 200), "y")
 		o.do("DEBUG QUICKLIST-PACKED-THRESHOLD 1gb")
 	}},
 	{"intset 16", TypeSetIntset, func(o *oracle, k string) { o.send("SADD", k, 3, -1, 32767, -32768) }},
 	{"intset 32", TypeSetIntset, func(o *oracle, k string) { o.send("SADD", k, 3, -1, 32768) }},
 	{"intset 64", TypeSetIntset, func(o *oracle, k string) { o.send("SADD", k, 3, -1, "-9223372036854775808") }},
 	{"intset 500", TypeSetIntset, func(o *oracle, k string) { o.sendMany("SADD", k, 500, 1, number) }},
-	{"set", TypeSet, func(o *oracle, k string) { o.send("SADD", k, "a", "b", 77, noise(300)) }},
+	{"set", TypeSet, func(o *oracle, k string) { o.send("SADD", k, "a", "b", 77, incompressibleBytes(300)) }},
 	{"set 5000", TypeSet, func(o *oracle, k string) { o.sendMany("SADD", k, 5000, 1, sample) }},
 	{"small hash", TypeHashListpack, func(o *oracle, k string) { o.send("HSET", k, "f", "v", "n", 1<<40, 5, "") }},
 	{"small hash lzf", TypeHashListpack, func(o *oracle, k string) { o.sendMany("HSET", k, 100, 2, sample) }},
-	{"hash", TypeHash, func(o *oracle, k string) { o.send("HSET", k, "f", noise(65), "n", 12) }},
+	{"hash", TypeHash, func(o *oracle, k string) { o.send("HSET", k, "f", incompressibleBytes(65), "n", 12) }},
 	{"hash 5000", TypeHash, func(o *oracle, k string) { o.sendMany("HSET", k, 5000, 2, sample) }},
 	{"small zset", TypeZSetListpack, func(o *oracle, k string) {
 		o.do("ZADD " + k + " 1 a 2.5 b -3 c inf d -inf e 1e100 f 4503599627370496 g 4503599627370497 h -4503599627370496 i -0.0 j 0.1 k 1e-9 l 3 7")
 	}},
-	{"zset", TypeZSet2, func(o *oracle, k string) { o.send("ZADD", k, "1.5", noise(65), "inf", "b", "-inf", "c", "0", "9") }},
+	{"zset", TypeZSet2, func(o *oracle, k string) {
+		o.send("ZADD", k, "1.5", incompressibleBytes(65), "inf", "b", "-inf", "c", "0", "9")
+	}},
 	{"zset 3000", TypeZSet2, func(o *oracle, k string) { o.sendMany("ZADD", k, 3000, 2, scoreOrSample) }},
 }
 
@@ -85,8 +89,8 @@ func scoreOrSample(place, i int) any {
 	return sample(0, i)
 }
 
-// noise returns n bytes that do not compress. They are the same in every run.
-func noise(n int) string {
+// incompressibleBytes returns n bytes that do not compress. They are the same in every run.
+func incompressibleBytes(n int) string {
 	rng := rand.New(rand.NewPCG(uint64(n), 1))
 	b := make([]byte, n)
 	for i := range b {
@@ -100,7 +104,7 @@ func TestDumpEqualsReal(t *testing.T) {
 	s := NewSerializer(true)
 	for i, c := range realValues {
 		t.Run(c.name, func(t *testing.T) {
-			o := o.in(t)
+			o := o.forSubtest(t)
 			key := fmt.Sprintf("key:%d", i)
 			c.fill(o, key)
 			want := o.dump(key)
@@ -142,9 +146,9 @@ func TestListNodesEqualReal(t *testing.T) {
 			key := fmt.Sprintf("l:%d:%d", fill, most)
 			var elems []string
 			for range 60_000 / (most + 20) {
-				elems = append(elems, noise(rng.IntN(most)))
+				elems = append(elems, incompressibleBytes(rng.IntN(most)))
 			}
-			o.send(append([]any{"RPUSH", key}, anys(elems)...)...)
+			o.send(append([]any{"RPUSH", key}, toAnySlice(elems)...)...)
 			got := AppendDumpFooter(AppendList([]byte{byte(TypeListQuick2)}, s, fill, slices.Values(elems)), 0)
 			if !bytes.Equal(got, o.dump(key)) {
 				t.Errorf("fill %d, elements up to %d bytes: payloads differ", fill, most)
@@ -187,7 +191,7 @@ func TestLZFDistanceEqualsReal(t *testing.T) {
 	o := startOracle(t, "")
 	s := NewSerializer(true)
 	for dist := lzf.MaxDist - 2; dist <= lzf.MaxDist+2; dist++ {
-		text := strings.Repeat(noise(dist), 2)
+		text := strings.Repeat(incompressibleBytes(dist), 2)
 		o.send("SET", "k", text)
 		if got := AppendDumpFooter(AppendString([]byte{byte(TypeString)}, s, text), 0); !bytes.Equal(got, o.dump("k")) {
 			t.Errorf("distance %d: payloads differ", dist)

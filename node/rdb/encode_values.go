@@ -43,12 +43,12 @@ func AppendSet[T Text](dst []byte, s *Serializer, n int, members iter.Seq[T]) []
 		dst = s.appendString(dst, unsafeBytes(m))
 		got++
 	}
-	return fixLen(dst, at, n, got)
+	return patchLength(dst, at, n, got)
 }
 
 // AppendSetListpack appends the value of TypeSetListpack.
 func AppendSetListpack[T Text](dst []byte, s *Serializer, members iter.Seq[T]) []byte {
-	lp, n := listpack.Begin(s.pack[:0]), 0
+	lp, n := listpack.Begin(s.packScratch[:0]), 0
 	for m := range members {
 		lp = listpack.Append(lp, unsafeBytes(m))
 		n++
@@ -58,8 +58,8 @@ func AppendSetListpack[T Text](dst []byte, s *Serializer, members iter.Seq[T]) [
 
 // AppendIntset appends the value of TypeSetIntset.
 func AppendIntset(dst []byte, s *Serializer, members iter.Seq[int64]) []byte {
-	s.ints = slices.AppendSeq(s.ints[:0], members)
-	return s.appendPack(dst, appendIntset(s.pack[:0], s.ints))
+	s.intScratch = slices.AppendSeq(s.intScratch[:0], members)
+	return s.appendPack(dst, appendIntset(s.packScratch[:0], s.intScratch))
 }
 
 // AppendHash appends the value of TypeHash with n pairs of field and value.
@@ -70,12 +70,12 @@ func AppendHash[K, V Text](dst []byte, s *Serializer, n int, pairs iter.Seq2[K, 
 		dst = s.appendString(s.appendString(dst, unsafeBytes(k)), unsafeBytes(v))
 		got++
 	}
-	return fixLen(dst, at, n, got)
+	return patchLength(dst, at, n, got)
 }
 
 // AppendHashListpack appends the value of TypeHashListpack.
 func AppendHashListpack[K, V Text](dst []byte, s *Serializer, pairs iter.Seq2[K, V]) []byte {
-	lp, n := listpack.Begin(s.pack[:0]), 0
+	lp, n := listpack.Begin(s.packScratch[:0]), 0
 	for k, v := range pairs {
 		lp = listpack.Append(listpack.Append(lp, unsafeBytes(k)), unsafeBytes(v))
 		n += 2
@@ -93,16 +93,16 @@ func AppendZSet[T Text](dst []byte, s *Serializer, n int, members iter.Seq2[T, f
 		dst = binary.LittleEndian.AppendUint64(dst, math.Float64bits(score))
 		got++
 	}
-	return fixLen(dst, at, n, got)
+	return patchLength(dst, at, n, got)
 }
 
 // AppendZSetListpack appends the value of TypeZSetListpack. members must go from the lowest score to the highest, as readers expect.
 func AppendZSetListpack[T Text](dst []byte, s *Serializer, members iter.Seq2[T, float64]) []byte {
-	lp, n := listpack.Begin(s.pack[:0]), 0
+	lp, n := listpack.Begin(s.packScratch[:0]), 0
 	var digits [32]byte
 	for m, score := range members {
 		lp = listpack.Append(lp, unsafeBytes(m))
-		if i, ok := safeInt(score); ok {
+		if i, ok := scoreAsInt(score); ok {
 			lp = listpack.AppendInt(lp, i)
 		} else {
 			lp = listpack.Append(lp, appendScore(digits[:0], score))
@@ -117,13 +117,13 @@ func AppendZSetListpack[T Text](dst []byte, s *Serializer, members iter.Seq2[T, 
 func AppendList[T Text](dst []byte, s *Serializer, fill int, elems iter.Seq[T]) []byte {
 	at, nodes, n := len(dst), 0, 0
 	dst = AppendLen(dst, 1)
-	lp := listpack.Begin(s.pack[:0])
+	lp := listpack.Begin(s.packScratch[:0])
 	flush := func() {
 		if n == 0 {
 			return
 		}
 		dst = s.appendPack(AppendLen(dst, nodePacked), listpack.Finish(lp, 0, n))
-		lp, n, nodes = listpack.Begin(s.pack), 0, nodes+1
+		lp, n, nodes = listpack.Begin(s.packScratch), 0, nodes+1
 	}
 	for e := range elems {
 		b := unsafeBytes(e)
@@ -139,7 +139,7 @@ func AppendList[T Text](dst []byte, s *Serializer, fill int, elems iter.Seq[T]) 
 		n++
 	}
 	flush()
-	return fixLen(dst, at, 1, nodes)
+	return patchLength(dst, at, 1, nodes)
 }
 
 // minPlainNodeSize is the length from which an element has a node of its own.
@@ -173,8 +173,8 @@ func AppendListPlainNode[T Text](dst []byte, s *Serializer, elem T) []byte {
 	return s.appendString(AppendLen(dst, nodePlain), unsafeBytes(elem))
 }
 
-// fixLen replaces the length want, which was written at at, by got.
-func fixLen(dst []byte, at, want, got int) []byte {
+// patchLength replaces the length want, which was written at at, by got.
+func patchLength(dst []byte, at, want, got int) []byte {
 	if want == got {
 		return dst
 	}

@@ -61,8 +61,8 @@ func (e *UnsupportedError) Error() string {
 		what, e.Offset)
 }
 
-// corrupt returns an ErrCorrupt with its reason.
-func corrupt(format string, args ...any) error {
+// corruptError returns an ErrCorrupt with its reason.
+func corruptError(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrCorrupt, fmt.Sprintf(format, args...))
 }
 

@@ -15,8 +15,8 @@ import (
 	"redislab/node/testset"
 )
 
-// saved runs SAVE and opens the server's dump.rdb.
-func (o *oracle) saved() *os.File {
+// saveAndOpen runs SAVE and opens the server's dump.rdb.
+func (o *oracle) saveAndOpen() *os.File {
 	o.t.Helper()
 	o.do("SAVE")
 	f, err := os.Open(filepath.Join(o.dir, "dump.rdb"))
@@ -43,8 +43,8 @@ func (o *oracle) fill() (keys int) {
 	return keys
 }
 
-// oneConn returns the same server with a single connection, so that SELECT applies to all later commands.
-func (o *oracle) oneConn() *oracle {
+// withSingleConn returns the same server with a single connection, so that SELECT applies to all later commands.
+func (o *oracle) withSingleConn() *oracle {
 	c := *o
 	opts := *o.client.Options()
 	opts.PoolSize = 1
@@ -57,9 +57,9 @@ func (o *oracle) oneConn() *oracle {
 func TestLoadsRealFile(t *testing.T) {
 	for _, policy := range []string{"noeviction", "allkeys-lru", "allkeys-lfu"} {
 		t.Run(policy, func(t *testing.T) {
-			o := startOracle(t, "", "--maxmemory-policy", policy).oneConn()
+			o := startOracle(t, "", "--maxmemory-policy", policy).withSingleConn()
 			want := o.fill()
-			f := o.saved()
+			f := o.saveAndOpen()
 			s := NewSerializer(true)
 			aux := map[string]string{}
 			sizes := map[int]uint64{}
@@ -97,7 +97,7 @@ func TestRealLoadsOurFile(t *testing.T) {
 	for i := range want { // expired keys would be removed
 		want[i].Meta = Meta{}
 	}
-	file = rewrite(t, file)
+	file = reencodeFile(t, file)
 	path := filepath.Join(dir, "dump.rdb")
 	if err := os.WriteFile(path, file, 0o600); err != nil {
 		t.Fatal(err)
@@ -108,15 +108,15 @@ func TestRealLoadsOurFile(t *testing.T) {
 			t.Errorf("redis-check-rdb: %v\n%s", err, out)
 		}
 	}
-	o := startOracle(t, dir, "--databases", "32", "--sanitize-dump-payload", "yes").oneConn()
+	o := startOracle(t, dir, "--databases", "32", "--sanitize-dump-payload", "yes").withSingleConn()
 	for i, c := range want {
 		o.send("SELECT", c.DB)
-		o.check(i, c)
+		o.checkKey(i, c)
 	}
 }
 
-// check compares a key of the server with what was written.
-func (o *oracle) check(i int, c copied) {
+// checkKey compares a key of the server with what was written.
+func (o *oracle) checkKey(i int, c entryCopy) {
 	o.t.Helper()
 	command := map[Kind][]any{
 		String: {"GET", c.Key}, List: {"LRANGE", c.Key, 0, -1}, Set: {"SMEMBERS", c.Key},
@@ -154,8 +154,8 @@ func (o *oracle) check(i int, c copied) {
 	}
 }
 
-// rewrite reads a file and writes it again, without expiry and with each element once.
-func rewrite(t *testing.T, file []byte) []byte {
+// reencodeFile reads a file and writes it again, without expiry and with each element once.
+func reencodeFile(t *testing.T, file []byte) []byte {
 	var out bytes.Buffer
 	e := NewEncoder(&out, Options{Compress: true, Checksum: true})
 	e.Header()
@@ -186,7 +186,7 @@ func TestStreamsAndFunctionsOfReal(t *testing.T) {
 	o := startOracle(t, "")
 	o.do("SET before 1")
 	for i := range 300 {
-		o.send("XADD", "stream", "*", "field", i, "other", noise(50))
+		o.send("XADD", "stream", "*", "field", i, "other", incompressibleBytes(50))
 	}
 	o.do("XGROUP CREATE stream g1 0")
 	o.do("XGROUP CREATE stream g2 $")
@@ -195,7 +195,7 @@ func TestStreamsAndFunctionsOfReal(t *testing.T) {
 	o.do("XGROUP CREATE empty g 0 MKSTREAM")
 	o.send("FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('f', function() return 1 end)")
 	o.do("SET after 1")
-	f := o.saved()
+	f := o.saveAndOpen()
 	var got []string
 	for _, entry := range []func(*Entry) error{nil, func(e *Entry) error { got = append(got, string(e.Key)); return nil }} {
 		f.Seek(0, 0)

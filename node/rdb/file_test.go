@@ -20,8 +20,8 @@ import (
 	"redislab/node/listpack"
 )
 
-// copied is a copy of an Entry, which stays valid.
-type copied struct {
+// entryCopy is a copy of an Entry, which stays valid.
+type entryCopy struct {
 	DB     int
 	Key    string
 	Meta   Meta
@@ -32,13 +32,13 @@ type copied struct {
 	Nodes  []Node
 }
 
-func copyOf(e *Entry) copied {
+func copyOf(e *Entry) entryCopy {
 	v := &e.Value
-	return copied{e.DB, string(e.Key), e.Meta, v.Type, string(v.Str), texts(v.Elems), append([]float64{}, v.Scores...), append([]Node{}, v.Nodes...)}
+	return entryCopy{e.DB, string(e.Key), e.Meta, v.Type, string(v.Str), elemStrings(v.Elems), append([]float64{}, v.Scores...), append([]Node{}, v.Nodes...)}
 }
 
 // decodeAll reads a file and returns copies of its entries.
-func decodeAll(r io.Reader) (entries []copied, st Stats, err error) {
+func decodeAll(r io.Reader) (entries []entryCopy, st Stats, err error) {
 	st, err = Decode(r, Handler{Entry: func(e *Entry) error {
 		entries = append(entries, copyOf(e))
 		return nil
@@ -100,7 +100,7 @@ func randomEntry(rng *rand.Rand, i, most int) *Entry {
 }
 
 // randomFile returns a file of n random keys.
-func randomFile(t testing.TB, seed uint64, n, most int, o Options) (file []byte, want []copied) {
+func randomFile(t testing.TB, seed uint64, n, most int, o Options) (file []byte, want []entryCopy) {
 	rng := rand.New(rand.NewPCG(seed, 9))
 	var out bytes.Buffer
 	e := NewEncoder(&out, o)
@@ -188,7 +188,7 @@ func TestTruncatedAnywhere(t *testing.T) {
 	}
 }
 
-func TestChangedAnywhere(t *testing.T) {
+func TestBitFlipAtEveryOffset(t *testing.T) {
 	file, _ := randomFile(t, 4, 16, 50, Options{Compress: true, Checksum: true})
 	for at := range file {
 		for _, flip := range []byte{1, 0x80, 0xff} {
@@ -201,8 +201,8 @@ func TestChangedAnywhere(t *testing.T) {
 	}
 }
 
-// body returns a file: a header, the bytes for unhex, and an end mark without a checksum.
-func body(t *testing.T, s string) []byte {
+// fileWithBody returns a file: a header, the bytes for unhex, and an end mark without a checksum.
+func fileWithBody(t *testing.T, s string) []byte {
 	return append(append([]byte("REDIS0010"), unhex(t, s)...), opEOF, 0, 0, 0, 0, 0, 0, 0, 0)
 }
 
@@ -220,18 +220,18 @@ func TestFileErrors(t *testing.T) {
 		{"version 0", []byte("REDIS0000\xff"), ErrVersion, "Can't handle RDB format version 0"},
 		{"no version", []byte("REDIS00x0\xff"), ErrVersion, "Can't handle RDB format version"},
 		{"wrong checksum", crc, ErrChecksum, "Wrong RDB checksum expected: (807060504030201) but got ("},
-		{"unknown opcode", body(t, "f3"), ErrCorrupt, "at byte 10: corrupt data: unknown type or opcode 243"},
-		{"unknown type", body(t, "1a 01 'k'"), ErrCorrupt, "unknown type or opcode 26"},
-		{"in a key", body(t, "fe02 10 01 'k' 07 09000000 0000 ff"), ErrCorrupt, `at byte 22, in key "k" of database 2: corrupt data: malformed listpack`},
-		{"too many databases", body(t, "fe10"), ErrCorrupt, "configured to handle more than 16 databases"},
-		{"absurd length", body(t, "00 01 'k' 81 0fffffffffffffff"), ErrTruncated, `in key "k"`},
-		{"impossible length", body(t, "00 01 'k' 81 ffffffffffffffff"), ErrCorrupt, `in key "k"`},
-		{"absurd count", body(t, "02 01 'k' 81 0fffffffffffffff"), ErrCorrupt, `in key "k"`},
-		{"absurd hash", body(t, "04 01 'k' 81 ffffffffffffffff"), ErrCorrupt, `in key "k"`},
-		{"score not a number", body(t, "05 01 'k' 01 01 'm' 000000000000f87f"), ErrCorrupt, "not a number"},
-		{"old score not a number", body(t, "03 01 'k' 01 01 'm' fd"), ErrCorrupt, "not a number"},
-		{"unknown container", body(t, "12 01 'k' 01 03 01 'm'"), ErrCorrupt, "unknown container 3"},
-		{"odd hash", body(t, "10 01 'k' 09 09000000 0100 0101 ff"), ErrCorrupt, "a hash of 1 fields and values"},
+		{"unknown opcode", fileWithBody(t, "f3"), ErrCorrupt, "at byte 10: corrupt data: unknown type or opcode 243"},
+		{"unknown type", fileWithBody(t, "1a 01 'k'"), ErrCorrupt, "unknown type or opcode 26"},
+		{"in a key", fileWithBody(t, "fe02 10 01 'k' 07 09000000 0000 ff"), ErrCorrupt, `at byte 22, in key "k" of database 2: corrupt data: malformed listpack`},
+		{"too many databases", fileWithBody(t, "fe10"), ErrCorrupt, "configured to handle more than 16 databases"},
+		{"absurd length", fileWithBody(t, "00 01 'k' 81 0fffffffffffffff"), ErrTruncated, `in key "k"`},
+		{"impossible length", fileWithBody(t, "00 01 'k' 81 ffffffffffffffff"), ErrCorrupt, `in key "k"`},
+		{"absurd count", fileWithBody(t, "02 01 'k' 81 0fffffffffffffff"), ErrCorrupt, `in key "k"`},
+		{"absurd hash", fileWithBody(t, "04 01 'k' 81 ffffffffffffffff"), ErrCorrupt, `in key "k"`},
+		{"score not a number", fileWithBody(t, "05 01 'k' 01 01 'm' 000000000000f87f"), ErrCorrupt, "not a number"},
+		{"old score not a number", fileWithBody(t, "03 01 'k' 01 01 'm' fd"), ErrCorrupt, "not a number"},
+		{"unknown container", fileWithBody(t, "12 01 'k' 01 03 01 'm'"), ErrCorrupt, "unknown container 3"},
+		{"odd hash", fileWithBody(t, "10 01 'k' 09 09000000 0100 0101 ff"), ErrCorrupt, "a hash of 1 fields and values"},
 	} {
 		_, err := Decode(bytes.NewReader(c.file), Handler{Databases: 16})
 		var where *Error
@@ -241,7 +241,7 @@ func TestFileErrors(t *testing.T) {
 	}
 }
 
-func TestChecksumNotWanted(t *testing.T) {
+func TestNoChecksumOption(t *testing.T) {
 	file, _ := randomFile(t, 5, 8, 2048, Options{Checksum: true})
 	file[len(file)-1] ^= 1
 	if _, err := Decode(bytes.NewReader(file), Handler{}); !errors.Is(err, ErrChecksum) {
@@ -252,7 +252,7 @@ func TestChecksumNotWanted(t *testing.T) {
 	}
 }
 
-func TestFactsAndSizes(t *testing.T) {
+func TestAuxFieldsAndResizeHints(t *testing.T) {
 	var out bytes.Buffer
 	e := NewEncoder(&out, Options{Checksum: true})
 	e.Header()
@@ -283,7 +283,7 @@ func TestFactsAndSizes(t *testing.T) {
 }
 
 func TestEmptyCollectionsAreLeftOut(t *testing.T) {
-	file := body(t, "02 01 's' 00 fc 0100000000000000 04 01 'h' 00 12 01 'l' 01 02 07 07000000 0000 ff 00 01 'k' 01 'v'")
+	file := fileWithBody(t, "02 01 's' 00 fc 0100000000000000 04 01 'h' 00 12 01 'l' 01 02 07 07000000 0000 ff 00 01 'k' 01 'v'")
 	got, st, err := decodeAll(bytes.NewReader(file))
 	if err != nil || st.Keys != 1 || st.EmptyKeys != 3 || len(got) != 1 || got[0].Key != "k" || got[0].Meta.HasExpire {
 		t.Errorf("%v, %+v, %v; want only k, without an expiry, and 3 empty keys", got, st, err)
@@ -317,7 +317,7 @@ func TestCallbackAndIOErrors(t *testing.T) {
 	if !errors.Is(err, broken) || !strings.Contains(err.Error(), `in key "key:0" of database 0`) {
 		t.Errorf("a handler's error: got %v, want the handler's error with its key and database", err)
 	}
-	e := NewEncoder(failing{broken}, Options{})
+	e := NewEncoder(failingIO{broken}, Options{})
 	e.Header()
 	if err := e.Flush(); !errors.Is(err, broken) {
 		t.Errorf("a writer's error: got %v, want %v", err, broken)
@@ -330,9 +330,9 @@ func TestCallbackAndIOErrors(t *testing.T) {
 	}
 }
 
-type failing struct{ err error }
+type failingIO struct{ err error }
 
-func (f failing) Write([]byte) (int, error) { return 0, f.err }
+func (f failingIO) Write([]byte) (int, error) { return 0, f.err }
 
 // TestWrongLengthsAreFixed gives numbers of elements that differ from the actual ones.
 func TestWrongLengthsAreFixed(t *testing.T) {
@@ -374,7 +374,7 @@ func TestDumpFooter(t *testing.T) {
 	}
 }
 
-func TestDuplicate(t *testing.T) {
+func TestDuplicateDetection(t *testing.T) {
 	for _, c := range []struct {
 		typ   Type
 		elems string
@@ -413,8 +413,8 @@ func TestDecodeAllocatesLittle(t *testing.T) {
 	}
 }
 
-// TestFalseLengths reads lengths and counts that are far greater than the file.
-func TestFalseLengths(t *testing.T) {
+// TestOversizedLengthsAreRejected reads lengths and counts that are far greater than the file.
+func TestOversizedLengthsAreRejected(t *testing.T) {
 	for name, value := range map[string]string{
 		"string":    "00 01 'k' 81 000000ffffffffff",
 		"set":       "02 01 'k' 80 ffffffff 81 000000ffffffffff",
@@ -424,7 +424,7 @@ func TestFalseLengths(t *testing.T) {
 		"aux":       "fa 81 000000ffffffffff",
 		"module":    "07 01 'k' 81 65ea6fb96b990c01 05 81 000000ffffffffff",
 	} {
-		file := body(t, value)
+		file := fileWithBody(t, value)
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		_, err := Decode(bytes.NewReader(file), Handler{})
@@ -446,9 +446,9 @@ func TestNewestVersion(t *testing.T) {
 		want  error
 	}{
 		"version":       {append([]byte("REDIS0011"), opEOF, 0, 0, 0, 0, 0, 0, 0, 0), Version11, ErrVersion},
-		"set":           {body(t, "14016b0a0a0000000100816102ff"), Version11, ErrCorrupt},
-		"slot":          {body(t, "f4010100"), Version12, ErrCorrupt},
-		"expiring hash": {body(t, "18016b"+"0900000000000000"+"010101610162"), Version12, ErrCorrupt},
+		"set":           {fileWithBody(t, "14016b0a0a0000000100816102ff"), Version11, ErrCorrupt},
+		"slot":          {fileWithBody(t, "f4010100"), Version12, ErrCorrupt},
+		"expiring hash": {fileWithBody(t, "18016b"+"0900000000000000"+"010101610162"), Version12, ErrCorrupt},
 	} {
 		if _, err := Decode(bytes.NewReader(c.file), Handler{Newest: c.since}); err != nil {
 			t.Errorf("%s: %v", name, err)

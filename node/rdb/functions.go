@@ -13,9 +13,9 @@ func AppendFunctions(dst []byte, s *Serializer, libraries []string) []byte {
 
 // The errors of a payload for FUNCTION RESTORE, in Redis's words.
 var (
-	errPreGA       = errors.New("Pre-GA function format not supported")
-	errNoFunction  = errors.New("given type is not a function")
-	errBadFunction = errors.New("Failed loading library payload")
+	errPreGAFunctionFormat = errors.New("Pre-GA function format not supported")
+	errNotAFunction        = errors.New("given type is not a function")
+	errBadFunction         = errors.New("Failed loading library payload")
 )
 
 // DecodeFunctions returns the libraries in a payload of FUNCTION DUMP. The error is ErrDump if the footer is wrong, or of a version
@@ -27,17 +27,17 @@ func DecodeFunctions(p []byte, newest int) (libraries []string, err error) {
 	d := &decoder{}
 	d.window = p[:len(p)-dumpFooterLen]
 	for d.pos < len(d.window) {
-		op, err := d.byte()
+		op, err := d.readByte()
 		switch {
 		case err != nil:
 			return nil, err
 		case op == opFunctionPreGA:
-			return nil, errPreGA
+			return nil, errPreGAFunctionFormat
 		case op != opFunction2:
-			return nil, errNoFunction
+			return nil, errNotAFunction
 		}
-		d.mem.reset()
-		code, err := d.string(true)
+		d.valueArena.reset()
+		code, err := d.readString(true)
 		if err != nil {
 			return nil, errBadFunction
 		}
@@ -51,8 +51,8 @@ func (d *decoder) readFunction() error {
 	if d.h.Function == nil {
 		return d.skipStrings(1)
 	}
-	d.mem.reset()
-	code, err := d.string(true)
+	d.valueArena.reset()
+	code, err := d.readString(true)
 	if err != nil {
 		return err
 	}

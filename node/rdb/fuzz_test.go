@@ -40,7 +40,7 @@ func FuzzDecode(f *testing.F) {
 		_, err := Decode(in, Handler{
 			NoChecksum:  true,
 			Unsupported: func(*UnsupportedError) error { return nil },
-			Entry:       func(e *Entry) error { writeAgain(t, s, &e.Value); return nil },
+			Entry:       func(e *Entry) error { reencodeValue(t, s, &e.Value); return nil },
 		})
 		var where *Error
 		var unsupported *UnsupportedError
@@ -65,7 +65,7 @@ func FuzzRestorePayload(f *testing.F) {
 		p := AppendDumpFooter(bytes.Clone(value), 0)
 		v, err := DecodeDump(p)
 		if err == nil {
-			writeAgain(t, s, v)
+			reencodeValue(t, s, v)
 		}
 		if errors.Is(err, ErrDump) {
 			t.Errorf("our own footer is refused: %v", err)
@@ -73,9 +73,9 @@ func FuzzRestorePayload(f *testing.F) {
 	})
 }
 
-// writeAgain writes a value in the layout that is used today, and reads that.
-func writeAgain(t *testing.T, s *Serializer, v *Value) {
-	v.Type = present(v.Type)
+// reencodeValue writes a value in the layout that is used today, and reads that.
+func reencodeValue(t *testing.T, s *Serializer, v *Value) {
+	v.Type = currentLayout(v.Type)
 	if v.Type == TypeListQuick2 && len(v.Nodes) == 0 {
 		v.Nodes = []Node{{Len: len(v.Elems)}}
 	}
@@ -96,8 +96,8 @@ func writeAgain(t *testing.T, s *Serializer, v *Value) {
 	}
 }
 
-// present returns the layout in which a value in an old layout is written today.
-func present(t Type) Type {
+// currentLayout returns the layout in which a value in an old layout is written today.
+func currentLayout(t Type) Type {
 	if t >= TypeHashExpiryPreGA {
 		return TypeHash // package data tests the expiries
 	}

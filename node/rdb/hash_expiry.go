@@ -32,7 +32,7 @@ func AppendHashExpiry(dst []byte, s *Serializer, first int64, n int, fields iter
 // AppendHashListpackExpiry appends the value of TypeHashListpackExpiry. The fields that expire must come first, the earliest in front, and
 // none before the time first.
 func AppendHashListpackExpiry(dst []byte, s *Serializer, first int64, fields iter.Seq[Field]) []byte {
-	lp, n := listpack.Begin(s.pack[:0]), 0
+	lp, n := listpack.Begin(s.packScratch[:0]), 0
 	for f := range fields {
 		lp = listpack.AppendInt(listpack.Append(listpack.Append(lp, f.Name), f.Value), f.ExpireAt)
 		n += 3
@@ -44,32 +44,32 @@ func AppendHashListpackExpiry(dst []byte, s *Serializer, first int64, fields ite
 func (r *reader) eachExpiry(t Type, pair func(at int64) error) (err error) {
 	first := uint64(1) // the forerunner has the times themselves
 	if t == TypeHashExpiry {
-		if first, err = r.uint64(); err != nil {
+		if first, err = r.readUint64(); err != nil {
 			return err
 		}
 	}
-	return r.each(func() error {
-		after, err := r.length()
+	return r.repeatCounted(func() error {
+		after, err := r.readLength()
 		switch {
 		case err != nil:
 			return err
 		case after == 0:
 			return pair(0)
 		case first > maxFieldExpiry || after-1 > maxFieldExpiry-first:
-			return corrupt("a hash's field expires %d ms after %d", after-1, first)
+			return corruptError("a hash's field expires %d ms after %d", after-1, first)
 		}
 		return pair(int64(first + after - 1))
 	})
 }
 
-func (r *reader) expiringPairs(v *Value) error {
+func (r *reader) readExpiringPairs(v *Value) error {
 	return r.eachExpiry(v.Type, func(at int64) error {
 		v.Expiries = append(v.Expiries, at)
-		return r.elems(v, 2)
+		return r.readElems(v, 2)
 	})
 }
 
-// checkExpiringPairs is expiringPairs without keeping anything.
+// checkExpiringPairs is readExpiringPairs without keeping anything.
 func (d *decoder) checkExpiringPairs(t Type) (fields uint64, err error) {
 	err = d.eachExpiry(t, func(int64) error {
 		fields++
@@ -78,24 +78,24 @@ func (d *decoder) checkExpiringPairs(t Type) (fields uint64, err error) {
 	return fields, err
 }
 
-// packedExpiring reads field, value, expiry, field … and separates the expiries.
-func (r *reader) packedExpiring(v *Value) error {
+// readPackedExpiringPairs reads field, value, expiry, field … and separates the expiries.
+func (r *reader) readPackedExpiringPairs(v *Value) error {
 	if v.Type == TypeHashListpackExpiry {
-		if _, err := r.uint64(); err != nil { // the first expiry, which the listpack has too
+		if _, err := r.readUint64(); err != nil { // the first expiry, which the listpack has too
 			return err
 		}
 	}
-	if err := r.packed(v, listpackElems); err != nil {
+	if err := r.readPacked(v, listpackElems); err != nil {
 		return err
 	}
 	if len(v.Elems)%3 != 0 {
-		return corrupt("a hash of %d fields, values and expiries", len(v.Elems))
+		return corruptError("a hash of %d fields, values and expiries", len(v.Elems))
 	}
 	n := len(v.Elems) / 3
 	for i := range n {
 		at, ok := listpack.ParseInt(v.Elems[3*i+2])
 		if !ok || at < 0 || at > maxFieldExpiry {
-			return corrupt("a hash's field expires at %s", quote(v.Elems[3*i+2]))
+			return corruptError("a hash's field expires at %s", quote(v.Elems[3*i+2]))
 		}
 		v.Elems[2*i], v.Elems[2*i+1], v.Expiries = v.Elems[3*i], v.Elems[3*i+1], append(v.Expiries, at)
 	}

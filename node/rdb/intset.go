@@ -46,23 +46,23 @@ func intsetWidth(v int64) int {
 // intsetElems checks an intset and appends its numbers to dst as decimal text, which is stored in mem.
 func intsetElems(dst [][]byte, mem *arena, blob []byte) ([][]byte, error) {
 	if len(blob) < intsetHeaderLen {
-		return dst, corrupt("malformed intset: %d bytes are too few", len(blob))
+		return dst, corruptError("malformed intset: %d bytes are too few", len(blob))
 	}
 	width, count := binary.LittleEndian.Uint32(blob), binary.LittleEndian.Uint32(blob[4:])
 	if width != 2 && width != 4 && width != 8 {
-		return dst, corrupt("malformed intset: numbers of %d bytes", width)
+		return dst, corruptError("malformed intset: numbers of %d bytes", width)
 	}
 	nums := blob[intsetHeaderLen:]
 	if uint64(len(nums)) != uint64(width)*uint64(count) {
-		return dst, corrupt("malformed intset: %d bytes for %d numbers of %d", len(nums), count, width)
+		return dst, corruptError("malformed intset: %d bytes for %d numbers of %d", len(nums), count, width)
 	}
 	var prev int64
 	for i := 0; i < len(nums); i += int(width) {
 		v := readSignedLE(nums[i : i+int(width)])
 		if i > 0 && v <= prev {
-			return dst, corrupt("malformed intset: %d comes after %d", v, prev)
+			return dst, corruptError("malformed intset: %d comes after %d", v, prev)
 		}
-		dst, prev = append(dst, mem.decimal(v)), v
+		dst, prev = append(dst, mem.allocDecimal(v)), v
 	}
 	return dst, nil
 }

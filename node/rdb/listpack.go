@@ -6,21 +6,21 @@ import "redislab/node/listpack"
 func listpackElems(dst [][]byte, mem *arena, blob []byte) ([][]byte, error) {
 	rest, want, err := listpack.Elements(blob)
 	if err != nil {
-		return dst, corrupt("%v", err)
+		return dst, corruptError("%v", err)
 	}
 	before := len(dst)
 	for len(rest) > 0 {
 		e, size, err := listpack.Read(rest)
 		if err != nil {
-			return dst, corrupt("%v", err)
+			return dst, corruptError("%v", err)
 		}
 		if e.Text == nil {
-			e.Text = mem.decimal(e.Int)
+			e.Text = mem.allocDecimal(e.Int)
 		}
 		dst, rest = append(dst, e.Text), rest[size:]
 	}
 	if err := listpack.CheckCount(want, len(dst)-before); err != nil {
-		return dst, corrupt("%v", err)
+		return dst, corruptError("%v", err)
 	}
 	return dst, nil
 }

@@ -45,8 +45,8 @@ func ziplistOf(entries ...any) []byte {
 	return out
 }
 
-// zlNumbers are numbers in every encoding of a ziplist.
-var zlNumbers = []any{
+// ziplistNumbers are numbers in every encoding of a ziplist.
+var ziplistNumbers = []any{
 	[]byte{0xf1}, []byte{0xfd}, []byte{0xfe, 0x80}, []byte{0xc0, 0x00, 0x80}, []byte{0xf0, 0xff, 0xff, 0x7f}, []byte{0xf0, 0, 0, 0x80},
 	[]byte{0xd0, 0, 0, 0, 0x80}, []byte{0xe0, 0, 0, 0, 0, 0, 0, 0, 0x80},
 }
@@ -64,7 +64,7 @@ var oldValues = func() []oldValue {
 		{"hash as zipmap", TypeHashZipmap, blob([]byte("\x02\x01f\x02\x00vv\x02gg\x03\x02www__\xff")), []string{"f", "vv", "gg", "www"}, nil},
 		{"hash as zipmap, long", TypeHashZipmap, blob([]byte("\x01\x01f\xfe\x2c\x01\x00\x00\x00" + long + "\xff")), []string{"f", long}, nil},
 		{"list as ziplist", TypeListZiplist, blob(ziplistOf("a", long, "b", huge, "c")), []string{"a", long, "b", huge, "c"}, nil},
-		{"list as ziplist, numbers", TypeListZiplist, blob(ziplistOf(zlNumbers...)), zlNumberTexts, nil},
+		{"list as ziplist, numbers", TypeListZiplist, blob(ziplistOf(ziplistNumbers...)), zlNumberTexts, nil},
 		{"zset as ziplist", TypeZSetZiplist, blob(ziplistOf("a", []byte{0xf3}, "b", "2.5", "c", "inf")), []string{"a", "b", "c"},
 			[]float64{2, 2.5, math.Inf(1)}},
 		{"hash as ziplist", TypeHashZiplist, blob(ziplistOf("f", "v", long, []byte{0xf1})), []string{"f", "v", long, "0"}, nil},
@@ -91,7 +91,7 @@ func TestOldLayouts(t *testing.T) {
 			t.Errorf("%s: %v", c.name, err)
 			continue
 		}
-		elems, scores := texts(v.Elems), v.Scores
+		elems, scores := elemStrings(v.Elems), v.Scores
 		if c.typ == TypeZSet { // in the order of the file
 			elems, scores = []string{elems[2], elems[3], elems[0], elems[1]}, []float64{scores[2], scores[3], scores[0], scores[1]}
 		}
@@ -105,13 +105,13 @@ func TestOldLayouts(t *testing.T) {
 func TestOldLayoutsInReal(t *testing.T) {
 	o := startOracle(t, "")
 	for _, c := range oldValues {
-		o := o.in(t)
+		o := o.forSubtest(t)
 		o.send("RESTORE", c.name, 0, c.payload())
 		now, err := DecodeDump(o.dump(c.name))
 		if err != nil {
 			t.Fatal(err)
 		}
-		elems := texts(now.Elems)
+		elems := elemStrings(now.Elems)
 		if now.Kind() == Hash { // in any order
 			sortPairs(elems)
 			sortPairs(c.elems)
@@ -133,7 +133,7 @@ func sortPairs(elems []string) {
 	}
 }
 
-func TestOldMalformed(t *testing.T) {
+func TestMalformedOldLayouts(t *testing.T) {
 	good := ziplistOf("a", "b")
 	change := func(at int, b byte) []byte {
 		p := bytes.Clone(good)

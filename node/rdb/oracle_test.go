@@ -74,7 +74,7 @@ func shortTempDir(t *testing.T) string {
 // do sends a command whose arguments are separated by blanks. The reply must not be an error.
 func (o *oracle) do(command string) any {
 	o.t.Helper()
-	return o.send(anys(strings.Fields(command))...)
+	return o.send(toAnySlice(strings.Fields(command))...)
 }
 
 // send sends a command. The reply must not be an error.
@@ -87,7 +87,7 @@ func (o *oracle) send(args ...any) any {
 	return v
 }
 
-func anys[T any](in []T) (out []any) {
+func toAnySlice[T any](in []T) (out []any) {
 	for _, v := range in {
 		out = append(out, v)
 	}
@@ -104,8 +104,8 @@ func (o *oracle) dump(key string) []byte {
 	return []byte(p)
 }
 
-// in returns the same server for a sub-test.
-func (o *oracle) in(t *testing.T) *oracle {
+// forSubtest returns the same server for a sub-test.
+func (o *oracle) forSubtest(t *testing.T) *oracle {
 	c := *o
 	c.t = t
 	return &c

@@ -40,7 +40,7 @@ func TestCRC64(t *testing.T) {
 	if got := CRC64(0, []byte("123456789")); got != 0xe9c6d914c4b8d9ca {
 		t.Errorf("the check value is %x, want e9c6d914c4b8d9ca", got)
 	}
-	p := []byte(noise(1000))
+	p := []byte(incompressibleBytes(1000))
 	for _, cut := range []int{0, 1, 7, 8, 9, 500, 999, 1000} {
 		if got, want := CRC64(CRC64(0, p[:cut]), p[cut:]), bitCRC(p); got != want {
 			t.Errorf("cut at %d: %x, bit by bit %x", cut, got, want)
@@ -71,17 +71,17 @@ func TestLengths(t *testing.T) {
 		if !bytes.Equal(got, unhex(t, c.want)) {
 			t.Errorf("%d is written as %x, want %s", c.n, got, c.want)
 		}
-		if back, err := readerOf(got).length(); err != nil || back != c.n {
+		if back, err := readerOf(got).readLength(); err != nil || back != c.n {
 			t.Errorf("%d is read as %d, %v; want the same number", c.n, back, err)
 		}
 		for cut := range got {
-			if _, err := readerOf(got[:cut]).length(); !errors.Is(err, ErrTruncated) {
+			if _, err := readerOf(got[:cut]).readLength(); !errors.Is(err, ErrTruncated) {
 				t.Errorf("%x cut after %d: %v; want %v", got, cut, err, ErrTruncated)
 			}
 		}
 	}
 	for _, bad := range []string{"82", "bf", "c0 00", "ff"} {
-		if _, err := readerOf(unhex(t, bad)).length(); !errors.Is(err, ErrCorrupt) {
+		if _, err := readerOf(unhex(t, bad)).readLength(); !errors.Is(err, ErrCorrupt) {
 			t.Errorf("length %s: got %v, want %v", bad, err, ErrCorrupt)
 		}
 	}
@@ -105,13 +105,13 @@ func TestStrings(t *testing.T) {
 			t.Errorf("%q is written as %x, want %x", c.text, got, want)
 		}
 		for _, keep := range []bool{true, false} {
-			if back, err := readerOf(got).string(keep); err != nil || string(back) != c.text {
+			if back, err := readerOf(got).readString(keep); err != nil || string(back) != c.text {
 				t.Errorf("%q is read as %q, %v; want the same string", c.text, back, err)
 			}
 		}
 	}
 	for _, bad := range []string{"c4", "c3 01 7f ff", "c3 05 10 00 00 00 00 00", "81 ffffffffffffffff 00"} {
-		if _, err := readerOf(unhex(t, bad)).string(true); err == nil {
+		if _, err := readerOf(unhex(t, bad)).readString(true); err == nil {
 			t.Errorf("string %s is taken, want an error", bad)
 		}
 	}

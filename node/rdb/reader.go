@@ -19,10 +19,10 @@ type reader struct {
 	src              *bufio.Reader // nil when the window holds everything
 	window           []byte
 	pos              int
-	base             int64 // offset of win[0]
+	windowOffset     int64 // offset of win[0]
 	crc              uint64
-	checksum         bool
-	mem              arena  // the parts of the current value
+	computesChecksum bool
+	valueArena       arena  // the parts of the current value
 	raw, unpacked    []byte // for a string that is valid until the next one
 	digits           [20]byte
 	progress         func(int64) error
@@ -30,17 +30,17 @@ type reader struct {
 	nextProgressAt   int64 // offset at which progress is due
 }
 
-func (r *reader) offset() int64 { return r.base + int64(r.pos) }
+func (r *reader) offset() int64 { return r.windowOffset + int64(r.pos) }
 
 // discardRead removes what was read from the window, and adds it to the checksum.
 func (r *reader) discardRead() {
-	if r.checksum {
+	if r.computesChecksum {
 		r.crc = CRC64(r.crc, r.window[:r.pos])
 	}
 	if r.src != nil {
 		r.src.Discard(r.pos) // cannot fail: that much is buffered
 	}
-	r.base += int64(r.pos)
+	r.windowOffset += int64(r.pos)
 	r.window, r.pos = r.window[r.pos:], 0
 }
 
@@ -53,9 +53,9 @@ func (r *reader) fill(n int) error {
 		return ErrTruncated
 	}
 	r.discardRead()
-	if r.progress != nil && r.base >= r.nextProgressAt {
-		r.nextProgressAt = r.base + r.progressInterval
-		if err := r.progress(r.base); err != nil {
+	if r.progress != nil && r.windowOffset >= r.nextProgressAt {
+		r.nextProgressAt = r.windowOffset + r.progressInterval
+		if err := r.progress(r.windowOffset); err != nil {
 			return err
 		}
 	}
@@ -70,7 +70,7 @@ func (r *reader) fill(n int) error {
 	return err
 }
 
-func (r *reader) byte() (byte, error) {
+func (r *reader) readByte() (byte, error) {
 	if r.pos == len(r.window) {
 		if err := r.fill(1); err != nil {
 			return 0, err
@@ -80,8 +80,8 @@ func (r *reader) byte() (byte, error) {
 	return r.window[r.pos-1], nil
 }
 
-// fixed returns n bytes, which are valid until the next read. n must be small.
-func (r *reader) fixed(n int) ([]byte, error) {
+// readFixed returns n bytes, which are valid until the next read. n must be small.
+func (r *reader) readFixed(n int) ([]byte, error) {
 	if err := r.fill(n); err != nil {
 		return nil, err
 	}
@@ -89,107 +89,107 @@ func (r *reader) fixed(n int) ([]byte, error) {
 	return r.window[r.pos-n : r.pos], nil
 }
 
-func (r *reader) uint64() (uint64, error) {
-	p, err := r.fixed(8)
+func (r *reader) readUint64() (uint64, error) {
+	p, err := r.readFixed(8)
 	if err != nil {
 		return 0, err
 	}
 	return binary.LittleEndian.Uint64(p), nil
 }
 
-// lenOrEnc reads a length, or the number of a special encoding.
-func (r *reader) lenOrEnc() (n uint64, special bool, err error) {
-	c, err := r.byte()
+// readLengthOrEncoding reads a length, or the number of a special encoding.
+func (r *reader) readLengthOrEncoding() (n uint64, special bool, err error) {
+	c, err := r.readByte()
 	if err != nil {
 		return 0, false, err
 	}
 	switch c >> 6 {
 	case len6:
 		return uint64(c), false, nil
-	case lenEnc:
+	case lenSpecialEncoding:
 		return uint64(c & 0x3f), true, nil
 	case len14:
-		low, err := r.byte()
+		low, err := r.readByte()
 		return uint64(c&0x3f)<<8 | uint64(low), false, err
 	}
 	switch c {
 	case len32:
-		p, err := r.fixed(4)
+		p, err := r.readFixed(4)
 		if err != nil {
 			return 0, false, err
 		}
 		return uint64(binary.BigEndian.Uint32(p)), false, nil
 	case len64:
-		p, err := r.fixed(8)
+		p, err := r.readFixed(8)
 		if err != nil {
 			return 0, false, err
 		}
 		return binary.BigEndian.Uint64(p), false, nil
 	}
-	return 0, false, corrupt("no length begins with %#02x", c)
+	return 0, false, corruptError("no length begins with %#02x", c)
 }
 
-// length reads a length.
-func (r *reader) length() (uint64, error) {
-	n, special, err := r.lenOrEnc()
+// readLength reads a length.
+func (r *reader) readLength() (uint64, error) {
+	n, special, err := r.readLengthOrEncoding()
 	if err == nil && special {
-		return 0, corrupt("a string's encoding stands in the place of a length")
+		return 0, corruptError("a string's encoding stands in the place of a length")
 	}
 	return n, err
 }
 
-// string reads a string. With keep it is valid as long as the current value, otherwise until the next read.
-func (r *reader) string(keep bool) ([]byte, error) {
-	n, special, err := r.lenOrEnc()
+// readString reads a string. With keep it is valid as long as the current value, otherwise until the next read.
+func (r *reader) readString(keep bool) ([]byte, error) {
+	n, special, err := r.readLengthOrEncoding()
 	if err != nil {
 		return nil, err
 	}
 	if !special {
-		return r.bytes(n, keep)
+		return r.readBytes(n, keep)
 	}
-	return r.encoded(n, keep)
+	return r.readEncodedString(n, keep)
 }
 
-// encoded reads a string whose special encoding is known.
-func (r *reader) encoded(encoding uint64, keep bool) ([]byte, error) {
+// readEncodedString reads a string whose special encoding is known.
+func (r *reader) readEncodedString(encoding uint64, keep bool) ([]byte, error) {
 	switch encoding {
 	case encInt8, encInt16, encInt32:
-		p, err := r.fixed(1 << encoding)
+		p, err := r.readFixed(1 << encoding)
 		if err != nil {
 			return nil, err
 		}
 		return r.decimal(readSignedLE(p), keep), nil
 	case encLZF:
-		return r.lzfString(keep)
+		return r.readLZFString(keep)
 	}
-	return nil, corrupt("unknown string encoding %d", encoding)
+	return nil, corruptError("unknown string encoding %d", encoding)
 }
 
 func (r *reader) decimal(n int64, keep bool) []byte {
 	if keep {
-		return r.mem.decimal(n)
+		return r.valueArena.allocDecimal(n)
 	}
 	return appendDecimal(r.digits[:0], n)
 }
 
-// bytes reads n bytes.
-func (r *reader) bytes(n uint64, keep bool) ([]byte, error) {
+// readBytes reads n bytes.
+func (r *reader) readBytes(n uint64, keep bool) ([]byte, error) {
 	if n <= uint64(len(r.window)-r.pos) {
 		p := r.window[r.pos : r.pos+int(n) : r.pos+int(n)]
 		r.pos += int(n)
 		if keep {
-			p = append(r.mem.alloc(int(n))[:0], p...)
+			p = append(r.valueArena.alloc(int(n))[:0], p...)
 		}
 		return p, nil
 	}
 	if n > math.MaxInt {
-		return nil, corrupt("a string of %d bytes", n)
+		return nil, corruptError("a string of %d bytes", n)
 	}
 	if r.src == nil {
 		return nil, ErrTruncated // nothing will follow, so no memory is needed for it
 	}
 	if keep {
-		return r.readLarge(r.mem.alloc(int(min(n, maxPrealloc)))[:0], int(n))
+		return r.readLarge(r.valueArena.alloc(int(min(n, maxPrealloc)))[:0], int(n))
 	}
 	if r.raw == nil || cap(r.raw) > maxRetainedScratch {
 		r.raw = make([]byte, 0, min(n, maxPrealloc))
@@ -218,26 +218,26 @@ func (r *reader) readLarge(dst []byte, n int) ([]byte, error) {
 	return dst, nil
 }
 
-func (r *reader) lzfString(keep bool) ([]byte, error) {
-	packed, err := r.length()
+func (r *reader) readLZFString(keep bool) ([]byte, error) {
+	packed, err := r.readLength()
 	if err != nil {
 		return nil, err
 	}
-	n, err := r.length()
+	n, err := r.readLength()
 	if err != nil {
 		return nil, err
 	}
 	if n > math.MaxInt-maxPrealloc || packed > math.MaxInt || n/lzf.MaxRatio > packed {
-		return nil, corrupt("malformed LZF: %d bytes cannot come out of %d", n, packed)
+		return nil, corruptError("malformed LZF: %d bytes cannot come out of %d", n, packed)
 	}
-	in, err := r.bytes(packed, false)
+	in, err := r.readBytes(packed, false)
 	if err != nil {
 		return nil, err
 	}
 	var out []byte
 	switch {
 	case keep:
-		out = r.mem.alloc(int(n) + lzf.Step)[:n]
+		out = r.valueArena.alloc(int(n) + lzf.Step)[:n]
 	case cap(r.unpacked) >= int(n)+lzf.Step && cap(r.unpacked) <= maxRetainedScratch:
 		out = r.unpacked[:n]
 	default:
@@ -245,7 +245,7 @@ func (r *reader) lzfString(keep bool) ([]byte, error) {
 		r.unpacked = out
 	}
 	if err := lzf.Unpack(out, in); err != nil {
-		return nil, corrupt("%v", err)
+		return nil, corruptError("%v", err)
 	}
 	return out, nil
 }

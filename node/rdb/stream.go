@@ -97,15 +97,15 @@ func appendRawID(dst []byte, id StreamID) []byte {
 // streamReader reads a stream. Without keep, it checks the parts one by one and drops them.
 type streamReader struct {
 	*reader
-	out   *Stream
-	keep  bool
-	typ   Type
-	elems [][]byte
+	out       *Stream
+	keepsData bool
+	typ       Type
+	elems     [][]byte
 }
 
-func (r *reader) stream(v *Value) error {
+func (r *reader) readStream(v *Value) error {
 	v.Stream = new(Stream)
-	return (&streamReader{reader: r, out: v.Stream, keep: true, typ: v.Type}).read()
+	return (&streamReader{reader: r, out: v.Stream, keepsData: true, typ: v.Type}).read()
 }
 
 // checkStream reads a stream without keeping it.
@@ -115,48 +115,48 @@ func (d *decoder) checkStream(t Type) error {
 
 func (r *streamReader) read() error {
 	s := r.out
-	return runSteps(
-		func() error { return r.each(r.block) },
-		func() error { return r.lens(&s.Length, &s.Last.Ms, &s.Last.Seq) },
+	return runUntilError(
+		func() error { return r.repeatCounted(r.readBlock) },
+		func() error { return r.readLengths(&s.Length, &s.Last.Ms, &s.Last.Seq) },
 		func() error {
 			if r.typ == TypeStream {
 				return nil
 			}
-			return r.lens(&s.First.Ms, &s.First.Seq, &s.MaxDeleted.Ms, &s.MaxDeleted.Seq, &s.Added)
+			return r.readLengths(&s.First.Ms, &s.First.Seq, &s.MaxDeleted.Ms, &s.MaxDeleted.Seq, &s.Added)
 		},
-		func() error { return r.each(r.group) },
+		func() error { return r.repeatCounted(r.readGroup) },
 	)
 }
 
-func (r *streamReader) lens(to ...*uint64) (err error) {
+func (r *streamReader) readLengths(to ...*uint64) (err error) {
 	for _, n := range to {
-		if *n, err = r.length(); err != nil {
+		if *n, err = r.readLength(); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (r *streamReader) block() error {
-	if !r.keep {
-		r.mem.reset()
+func (r *streamReader) readBlock() error {
+	if !r.keepsData {
+		r.valueArena.reset()
 	}
-	key, err := r.string(false)
+	key, err := r.readString(false)
 	if err != nil {
 		return err
 	}
 	if len(key) != 16 {
-		return corrupt("a stream's block has an ID of %d bytes", len(key))
+		return corruptError("a stream's block has an ID of %d bytes", len(key))
 	}
 	b := StreamBlock{First: rawID(key)}
-	if b.Pack, err = r.string(true); err != nil {
+	if b.Pack, err = r.readString(true); err != nil {
 		return err
 	}
-	if r.keep {
+	if r.keepsData {
 		r.out.Blocks = append(r.out.Blocks, b)
 		return nil // checked when a stream is made of it
 	}
-	r.elems, err = listpackElems(r.elems[:0], &r.mem, b.Pack)
+	r.elems, err = listpackElems(r.elems[:0], &r.valueArena, b.Pack)
 	return err
 }
 
@@ -164,70 +164,70 @@ func rawID(b []byte) StreamID {
 	return StreamID{binary.BigEndian.Uint64(b), binary.BigEndian.Uint64(b[8:])}
 }
 
-func (r *streamReader) group() (err error) {
-	if !r.keep {
-		r.mem.reset()
+func (r *streamReader) readGroup() (err error) {
+	if !r.keepsData {
+		r.valueArena.reset()
 	}
 	var g StreamGroup
-	if g.Name, err = r.string(true); err != nil {
+	if g.Name, err = r.readString(true); err != nil {
 		return err
 	}
-	if err = r.lens(&g.Last.Ms, &g.Last.Seq); err != nil {
+	if err = r.readLengths(&g.Last.Ms, &g.Last.Seq); err != nil {
 		return err
 	}
 	if r.typ != TypeStream {
 		var read uint64
-		if err = r.lens(&read); err != nil {
+		if err = r.readLengths(&read); err != nil {
 			return err
 		}
 		g.Read = int64(read)
 	}
-	err = runSteps(
-		func() error { return r.each(func() error { return r.pending(&g) }) },
-		func() error { return r.each(func() error { return r.consumer(&g) }) },
+	err = runUntilError(
+		func() error { return r.repeatCounted(func() error { return r.readPendingEntry(&g) }) },
+		func() error { return r.repeatCounted(func() error { return r.readConsumer(&g) }) },
 	)
-	if r.keep {
+	if r.keepsData {
 		r.out.Groups = append(r.out.Groups, g)
 	}
 	return err
 }
 
-func (r *streamReader) pending(g *StreamGroup) error {
-	raw, err := r.fixed(16 + 8)
+func (r *streamReader) readPendingEntry(g *StreamGroup) error {
+	raw, err := r.readFixed(16 + 8)
 	if err != nil {
 		return err
 	}
 	p := StreamPending{ID: rawID(raw), Time: int64(binary.LittleEndian.Uint64(raw[16:]))}
-	if p.Count, err = r.length(); err == nil && r.keep {
+	if p.Count, err = r.readLength(); err == nil && r.keepsData {
 		g.Pending = append(g.Pending, p)
 	}
 	return err
 }
 
-func (r *streamReader) consumer(g *StreamGroup) (err error) {
+func (r *streamReader) readConsumer(g *StreamGroup) (err error) {
 	var c StreamConsumer
-	if c.Name, err = r.string(true); err != nil {
+	if c.Name, err = r.readString(true); err != nil {
 		return err
 	}
-	seen, err := r.uint64()
+	seen, err := r.readUint64()
 	if err != nil {
 		return err
 	}
 	active := seen
 	if r.typ == TypeStream3 {
-		if active, err = r.uint64(); err != nil {
+		if active, err = r.readUint64(); err != nil {
 			return err
 		}
 	}
 	c.Seen, c.Active = int64(seen), int64(active)
-	err = r.each(func() error {
-		raw, err := r.fixed(16)
-		if err == nil && r.keep {
+	err = r.repeatCounted(func() error {
+		raw, err := r.readFixed(16)
+		if err == nil && r.keepsData {
 			c.Pending = append(c.Pending, rawID(raw))
 		}
 		return err
 	})
-	if r.keep {
+	if r.keepsData {
 		g.Consumers = append(g.Consumers, c)
 	}
 	return err

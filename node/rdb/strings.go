@@ -11,10 +11,10 @@ import (
 
 // The two upper bits of a length's first byte.
 const (
-	len6   = 0 // the other six bits are the length
-	len14  = 1 // the length is in these and the next byte
-	lenBig = 2 // the whole byte says whether four or eight bytes follow
-	lenEnc = 3 // not a length, but a string in a special encoding, which the six bits say
+	len6               = 0 // the other six bits are the length
+	len14              = 1 // the length is in these and the next byte
+	lenWide            = 2 // the whole byte says whether four or eight bytes follow
+	lenSpecialEncoding = 3 // not a length, but a string in a special encoding, which the six bits say
 
 	len32 = 0x80
 	len64 = 0x81
@@ -45,11 +45,11 @@ type Text interface{ ~string | ~[]byte }
 // Serializer holds what the Append functions need between calls: the compressor and a scratch buffer. Only one goroutine may use it at a
 // time. What the functions append does not refer to it.
 type Serializer struct {
-	compress bool
-	lzf      lzf.Packer
-	pack     []byte // a listpack or intset under construction
-	ints     []int64
-	spill    func(dst []byte) []byte // writes what has been appended so far; nil to keep everything, see Encoder.AppendLarge
+	compress    bool
+	lzf         lzf.Packer
+	packScratch []byte // a listpack or intset under construction
+	intScratch  []int64
+	spill       func(dst []byte) []byte // writes what has been appended so far; nil to keep everything, see Encoder.AppendLarge
 }
 
 // maybeSpill is called between the elements of a value. It may write out what has been appended so far.
@@ -114,9 +114,9 @@ func (s *Serializer) appendString(dst, b []byte) []byte {
 
 // appendPack appends what was built in the memory of s.pack, and keeps that memory for the next time.
 func (s *Serializer) appendPack(dst, pack []byte) []byte {
-	s.pack = pack[:0]
+	s.packScratch = pack[:0]
 	if cap(pack) > maxRetainedScratch {
-		s.pack = nil
+		s.packScratch = nil
 	}
 	return s.appendString(dst, pack)
 }

@@ -82,7 +82,7 @@ const (
 	Set
 	ZSet
 	Hash
-	otherKind // module: not decoded
+	moduleKind // module: not decoded
 	StreamKind
 )
 
@@ -112,7 +112,7 @@ func (t Type) Kind() Kind {
 	case TypeStream, TypeStream2, TypeStream3:
 		return StreamKind
 	}
-	return otherKind
+	return moduleKind
 }
 
 // Meta is what a file says about a key. A real server writes the idle time only under an LRU maxmemory-policy, and the frequency only under

@@ -78,8 +78,8 @@ func scoredOf(v *Value) iter.Seq2[[]byte, float64] {
 	}
 }
 
-// texts returns copies of the elements.
-func texts(elems [][]byte) []string {
+// elemStrings returns copies of the elements.
+func elemStrings(elems [][]byte) []string {
 	out := make([]string, len(elems))
 	for i, e := range elems {
 		out[i] = string(e)

@@ -26,13 +26,13 @@ const (
 // ziplistElems checks a ziplist and appends its elements to dst. Strings point into blob, and numbers into mem.
 func ziplistElems(dst [][]byte, mem *arena, blob []byte) ([][]byte, error) {
 	if len(blob) < ziplistHeaderLen+1 {
-		return dst, corrupt("malformed ziplist: %d bytes are too few", len(blob))
+		return dst, corruptError("malformed ziplist: %d bytes are too few", len(blob))
 	}
 	if n := binary.LittleEndian.Uint32(blob); uint64(n) != uint64(len(blob)) {
-		return dst, corrupt("malformed ziplist: it says %d bytes and has %d", n, len(blob))
+		return dst, corruptError("malformed ziplist: it says %d bytes and has %d", n, len(blob))
 	}
 	if blob[len(blob)-1] != ziplistEnd {
-		return dst, corrupt("malformed ziplist: no end mark")
+		return dst, corruptError("malformed ziplist: no end mark")
 	}
 	tail, want := binary.LittleEndian.Uint32(blob[4:]), int(binary.LittleEndian.Uint16(blob[8:]))
 	before, last, prev := len(dst), ziplistHeaderLen, 0
@@ -45,10 +45,10 @@ func ziplistElems(dst [][]byte, mem *arena, blob []byte) ([][]byte, error) {
 		last, prev, at = at, size, at+size
 	}
 	if int64(tail) != int64(last) {
-		return dst, corrupt("malformed ziplist: it says its last entry is at %d, which is at %d", tail, last)
+		return dst, corruptError("malformed ziplist: it says its last entry is at %d, which is at %d", tail, last)
 	}
 	if got := len(dst) - before; want != ziplistUnknownCount && want != got {
-		return dst, corrupt("malformed ziplist: it says %d entries and has %d", want, got)
+		return dst, corruptError("malformed ziplist: it says %d entries and has %d", want, got)
 	}
 	return dst, nil
 }
@@ -60,7 +60,7 @@ func ziplistElem(mem *arena, p []byte, prev int) (elem []byte, size int, err err
 		declared, head = int(binary.LittleEndian.Uint32(p[1:])), 5
 	}
 	if declared != prev {
-		return nil, 0, corrupt("malformed ziplist: an entry says %d bytes are before it, it is %d", declared, prev)
+		return nil, 0, corruptError("malformed ziplist: an entry says %d bytes are before it, it is %d", declared, prev)
 	}
 	elem, size, err = ziplistData(mem, p[head:])
 	return elem, size + head, err
@@ -79,16 +79,16 @@ func ziplistData(mem *arena, p []byte) (elem []byte, size int, err error) {
 	case c == ziplistStr32 && len(p) >= 5:
 		return ziplistString(p, 5, int(binary.BigEndian.Uint32(p[1:])))
 	case c >= ziplistImmMin && c <= ziplistImmMax:
-		return mem.decimal(int64(c&0x0f) - 1), 1, nil
+		return mem.allocDecimal(int64(c&0x0f) - 1), 1, nil
 	}
 	width := map[byte]int{ziplistInt8: 1, ziplistInt16: 2, ziplistInt24: 3, ziplistInt32: 4, ziplistInt64: 8}[c]
 	if width == 0 && c > ziplistStr32 {
-		return nil, 0, corrupt("malformed ziplist: no encoding begins with %#02x", c)
+		return nil, 0, corruptError("malformed ziplist: no encoding begins with %#02x", c)
 	}
 	if width == 0 || len(p) < 1+width {
 		return nil, 0, errZiplistEnd()
 	}
-	return mem.decimal(readSignedLE(p[1 : 1+width])), 1 + width, nil
+	return mem.allocDecimal(readSignedLE(p[1 : 1+width])), 1 + width, nil
 }
 
 func ziplistString(p []byte, head, n int) ([]byte, int, error) {
@@ -98,4 +98,4 @@ func ziplistString(p []byte, head, n int) ([]byte, int, error) {
 	return p[head : head+n : head+n], head + n, nil
 }
 
-func errZiplistEnd() error { return corrupt("malformed ziplist: an entry runs over the end") }
+func errZiplistEnd() error { return corruptError("malformed ziplist: an entry runs over the end") }

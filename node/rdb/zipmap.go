@@ -14,7 +14,7 @@ const (
 // zipmapElems checks a zipmap and appends its fields and values to dst. They point into blob.
 func zipmapElems(dst [][]byte, blob []byte) ([][]byte, error) {
 	if len(blob) < 2 || blob[len(blob)-1] != zipmapEnd {
-		return dst, corrupt("malformed zipmap: no end mark")
+		return dst, corruptError("malformed zipmap: no end mark")
 	}
 	want, before := int(blob[0]), len(dst)
 	for p := blob[1 : len(blob)-1]; len(p) > 0; {
@@ -29,7 +29,7 @@ func zipmapElems(dst [][]byte, blob []byte) ([][]byte, error) {
 		dst, p = append(dst, field, value), rest
 	}
 	if got := (len(dst) - before) / 2; want < zipmapUnknownCount && want != got {
-		return dst, corrupt("malformed zipmap: it says %d pairs and has %d", want, got)
+		return dst, corruptError("malformed zipmap: it says %d pairs and has %d", want, got)
 	}
 	return dst, nil
 }
@@ -45,14 +45,14 @@ func zipmapString(p []byte, free int) (s, rest []byte, err error) {
 	}
 	head += free
 	if len(p) < head || n > len(p)-head {
-		return nil, nil, corrupt("malformed zipmap: a string runs over the end")
+		return nil, nil, corruptError("malformed zipmap: a string runs over the end")
 	}
 	unused := 0
 	if free > 0 {
 		unused = int(p[head-1])
 	}
 	if unused > len(p)-head-n {
-		return nil, nil, corrupt("malformed zipmap: a string runs over the end")
+		return nil, nil, corruptError("malformed zipmap: a string runs over the end")
 	}
 	return p[head : head+n : head+n], p[head+n+unused:], nil
 }

@@ -23,7 +23,7 @@ import (
 	"redislab/node/version"
 )
 
-var record = flag.Bool("record", false, "write down anew what the real redis-server answers")
+var recordFlag = flag.Bool("record", false, "write down anew what the real redis-server answers")
 
 // Exchange is a question and what the real server answered.
 type Exchange struct{ Question, Answer string }
@@ -34,13 +34,13 @@ type Recording struct {
 	// Same reports whether a recorded answer is as good as a new one. If it is nil, they must be equal.
 	Same func(question, recorded, answer string) bool
 
-	t         testing.TB
-	path      string
-	section   string
-	version   version.Version
-	live      bool
-	recorded  []Exchange
-	exchanges []Exchange // in this run so far
+	t             testing.TB
+	path          string
+	section       string
+	version       version.Version
+	hasRealServer bool
+	recorded      []Exchange
+	exchanges     []Exchange // in this run so far
 }
 
 // Open returns the recording of a test or sub-test. It skips the test if there is neither a recording nor a server.
@@ -53,16 +53,16 @@ func Open(t testing.TB) *Recording {
 func OpenOf(t testing.TB, v version.Version) *Recording {
 	t.Helper()
 	name, section, _ := strings.Cut(t.Name(), "/")
-	r := &Recording{t: t, path: filepath.Join("testdata", folder(v), name+".txt"), section: section, version: v, live: ServerOf(v) != ""}
-	file, err := read(r.path)
+	r := &Recording{t: t, path: filepath.Join("testdata", versionFolder(v), name+".txt"), section: section, version: v, hasRealServer: ServerOf(v) != ""}
+	file, err := readFile(r.path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var found bool
 	r.recorded, found = file.find(section)
-	if r.live || !found {
-		NeedOf(t, v)
-		t.Cleanup(func() { r.close(found) })
+	if r.hasRealServer || !found {
+		RequireServerOf(t, v)
+		t.Cleanup(func() { r.verifyOrSave(found) })
 	}
 	return r
 }
@@ -73,7 +73,7 @@ func Equal(answer, got string) bool {
 }
 
 // Live reports whether there is a real server to ask.
-func (r *Recording) Live() bool { return r == nil || r.live }
+func (r *Recording) Live() bool { return r == nil || r.hasRealServer }
 
 // Answer returns the real server's answer, which it gets from ask, or the recorded one if there is no server.
 func (r *Recording) Answer(question string, ask func() string) string {
@@ -81,7 +81,7 @@ func (r *Recording) Answer(question string, ask func() string) string {
 		return ask()
 	}
 	r.t.Helper()
-	if r.live {
+	if r.hasRealServer {
 		answer := ask()
 		r.exchanges = append(r.exchanges, Exchange{abbreviate(question), abbreviate(answer)})
 		return answer
@@ -108,8 +108,8 @@ func (r *Recording) List(question string, ask func() []string) (texts []string) 
 	return texts
 }
 
-// close compares the recording with what the server said, or replaces it.
-func (r *Recording) close(found bool) {
+// verifyOrSave compares the recording with what the server said, or replaces it.
+func (r *Recording) verifyOrSave(found bool) {
 	if r.t.Failed() || r.t.Skipped() {
 		return // not everything was asked
 	}
@@ -117,11 +117,11 @@ func (r *Recording) close(found bool) {
 	if found && at < 0 {
 		return
 	}
-	if found && !*record {
+	if found && !*recordFlag {
 		r.t.Errorf("%s does not have what redis-server says%s: run with -record", r.path, r.describe(at))
 		return
 	}
-	if err := write(r.path, r.version, r.section, r.exchanges); err != nil {
+	if err := writeSection(r.path, r.version, r.section, r.exchanges); err != nil {
 		r.t.Error(err)
 	}
 }
@@ -157,10 +157,10 @@ func (r *Recording) describe(at int) string {
 // writeMu is locked while a file is changed, because sub-tests run side by side.
 var writeMu sync.Mutex
 
-func write(path string, of version.Version, section string, said []Exchange) error {
+func writeSection(path string, of version.Version, section string, said []Exchange) error {
 	writeMu.Lock()
 	defer writeMu.Unlock()
-	f, err := read(path)
+	f, err := readFile(path)
 	if err != nil {
 		return err
 	}

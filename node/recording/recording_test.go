@@ -18,10 +18,10 @@ func FuzzFile(f *testing.F) {
 	f.Add("== a\tb", `\"\\" \n`+"\n\x00\xff\"")
 	f.Add("# no remark", strings.Repeat("é", 100))
 	mutate.Fuzz(f, func(t *testing.T, question, answer string) {
-		file := &file{}
+		file := &recordingFile{}
 		file.replace("a", []Exchange{{question, answer}, {answer, question}})
 		file.replace("b", nil)
-		again, err := parse(file.String())
+		again, err := parseFile(file.String())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -32,16 +32,16 @@ func FuzzFile(f *testing.F) {
 	})
 }
 
-func TestWrongFiles(t *testing.T) {
+func TestMalformedFilesAreRejected(t *testing.T) {
 	for _, text := range []string{"get k\tv", "== a\nget k", "== a\nget \\k\tv"} {
-		if f, err := parse(text); err == nil {
+		if f, err := parseFile(text); err == nil {
 			t.Errorf("%q is read as %+v, want an error", text, f)
 		}
 	}
 }
 
-// run is a test that records its errors.
-type run struct {
+// fakeTest is a test that records its errors.
+type fakeTest struct {
 	testing.TB
 	name    string
 	errors  []string
@@ -49,19 +49,19 @@ type run struct {
 }
 
 // Methods that end a test panic.
-func (r *run) Name() string              { return r.name }
-func (r *run) Helper()                   {}
-func (r *run) Failed() bool              { return len(r.errors) > 0 }
-func (r *run) Skipped() bool             { return false }
-func (r *run) Cleanup(f func())          { r.cleanup = append(r.cleanup, f) }
-func (r *run) Error(args ...any)         { r.errors = append(r.errors, fmt.Sprint(args...)) }
-func (r *run) Errorf(s string, a ...any) { r.errors = append(r.errors, fmt.Sprintf(s, a...)) }
-func (r *run) Fatalf(s string, a ...any) { r.Errorf(s, a...); panic(r) }
-func (r *run) Skip(args ...any)          { r.Fatalf("skipped: %v", args) }
-func (r *run) Log(...any)                {}
+func (r *fakeTest) Name() string              { return r.name }
+func (r *fakeTest) Helper()                   {}
+func (r *fakeTest) Failed() bool              { return len(r.errors) > 0 }
+func (r *fakeTest) Skipped() bool             { return false }
+func (r *fakeTest) Cleanup(f func())          { r.cleanup = append(r.cleanup, f) }
+func (r *fakeTest) Error(args ...any)         { r.errors = append(r.errors, fmt.Sprint(args...)) }
+func (r *fakeTest) Errorf(s string, a ...any) { r.errors = append(r.errors, fmt.Sprintf(s, a...)) }
+func (r *fakeTest) Fatalf(s string, a ...any) { r.Errorf(s, a...); panic(r) }
+func (r *fakeTest) Skip(args ...any)          { r.Fatalf("skipped: %v", args) }
+func (r *fakeTest) Log(...any)                {}
 
-// try runs a test that asks questions, and returns the answers and what the test reported.
-func try(t *testing.T, name string, server map[string]string, questions ...string) (answers []string, complaints string) {
+// runFakeTest runs a test that asks questions, and returns the answers and what the test reported.
+func runFakeTest(t *testing.T, name string, server map[string]string, questions ...string) (answers []string, complaints string) {
 	t.Helper()
 	dir := t.TempDir()
 	t.Setenv("PATH", dir)
@@ -70,7 +70,7 @@ func try(t *testing.T, name string, server map[string]string, questions ...strin
 			t.Fatal(err)
 		}
 	}
-	r := &run{TB: t, name: name}
+	r := &fakeTest{TB: t, name: name}
 	func() {
 		defer func() {
 			if e := recover(); e != nil && e != any(r) {
@@ -110,7 +110,7 @@ func TestRecording(t *testing.T) {
 		{"T/one", nil, "a b a", `no answer to "a", question 6`},
 		{"T/two", nil, "b", abbreviate(long)},
 	} {
-		answers, complaints := try(t, c.name, c.server, strings.Fields(c.ask)...)
+		answers, complaints := runFakeTest(t, c.name, c.server, strings.Fields(c.ask)...)
 		if complaints == "" && strings.Join(answers, " ") != c.want || complaints != "" && !strings.Contains(complaints, c.want) {
 			t.Errorf("run %d: answers %q, complaints %q; want %q", i, answers, complaints, c.want)
 		}
@@ -118,12 +118,12 @@ func TestRecording(t *testing.T) {
 	if !Equal(abbreviate(long), long) || Equal(abbreviate(long), long+"x") {
 		t.Error("a long answer is not compared by its checksum")
 	}
-	*record = true
-	defer func() { *record = false }()
-	if _, complaints := try(t, "T/one", second, "a", "b"); complaints != "" {
+	*recordFlag = true
+	defer func() { *recordFlag = false }()
+	if _, complaints := runFakeTest(t, "T/one", second, "a", "b"); complaints != "" {
 		t.Errorf("got the complaints %q, want none", complaints)
 	}
-	if answers, _ := try(t, "T/one", nil, "a"); strings.Join(answers, " ") != "1 3" {
+	if answers, _ := runFakeTest(t, "T/one", nil, "a"); strings.Join(answers, " ") != "1 3" {
 		t.Errorf("-record did not write: %q; want 1 and 3", answers)
 	}
 }

@@ -8,16 +8,16 @@ type Backlog struct {
 	size       int
 	nextOffset int64 // offset the next byte will get
 	histLen    int   // bytes before next that a replica may continue from, size at most
-	blocks     []block
+	blocks     []backlogBlock
 }
 
-// block is a piece of the stream. Its bytes never change, but more may be appended.
-type block struct {
+// backlogBlock is a piece of the stream. Its bytes never change, but more may be appended.
+type backlogBlock struct {
 	first int64 // offset of its first byte
 	data  []byte
 }
 
-func (b *block) end() int64 { return b.first + int64(len(b.data)) }
+func (b *backlogBlock) end() int64 { return b.first + int64(len(b.data)) }
 
 // blockSize is the size of a block. A small backlog has smaller ones, so that it still consists of several.
 const blockSize = 64 << 10
@@ -33,7 +33,7 @@ func (b *Backlog) Append(p []byte) {
 		last := len(b.blocks) - 1
 		if last < 0 || len(b.blocks[last].data) == cap(b.blocks[last].data) {
 			size := min(max(b.size/16, 1<<10), blockSize)
-			b.blocks = append(b.blocks, block{b.nextOffset - int64(len(p)), make([]byte, 0, size)})
+			b.blocks = append(b.blocks, backlogBlock{b.nextOffset - int64(len(p)), make([]byte, 0, size)})
 			last++
 		}
 		data := &b.blocks[last].data
@@ -46,26 +46,26 @@ func (b *Backlog) Append(p []byte) {
 // Trim frees the blocks that nobody needs: those before the last size bytes and before wanted, the offset that the slowest replica reads
 // next.
 func (b *Backlog) Trim(wanted int64) {
-	wanted = min(wanted, b.First())
+	wanted = min(wanted, b.FirstOffset())
 	gone := 0
 	for gone < len(b.blocks) && b.blocks[gone].end() <= wanted {
-		b.blocks[gone] = block{}
+		b.blocks[gone] = backlogBlock{}
 		gone++
 	}
 	b.blocks = b.blocks[gone:]
 }
 
-// First returns the offset of the oldest byte held for reconnecting replicas (repl_backlog_first_byte_offset).
-func (b *Backlog) First() int64 { return b.nextOffset - int64(b.histLen) }
+// FirstOffset returns the offset of the oldest byte held for reconnecting replicas (repl_backlog_first_byte_offset).
+func (b *Backlog) FirstOffset() int64 { return b.nextOffset - int64(b.histLen) }
 
-// Next returns the offset that the next byte will get.
-func (b *Backlog) Next() int64 { return b.nextOffset }
+// NextOffset returns the offset that the next byte will get.
+func (b *Backlog) NextOffset() int64 { return b.nextOffset }
 
 // Len returns the number of bytes held for reconnecting replicas (repl_backlog_histlen).
 func (b *Backlog) Len() int { return b.histLen }
 
-// Held returns the number of bytes held for any replica.
-func (b *Backlog) Held() int64 {
+// HeldBytes returns the number of bytes held for any replica.
+func (b *Backlog) HeldBytes() int64 {
 	if len(b.blocks) == 0 {
 		return 0
 	}
@@ -76,7 +76,7 @@ func (b *Backlog) Held() int64 {
 func (b *Backlog) Size() int { return b.size }
 
 // Has reports whether a replica can continue at offset: the byte there is held, or it is the next one.
-func (b *Backlog) Has(offset int64) bool { return offset >= b.First() && offset <= b.nextOffset }
+func (b *Backlog) Has(offset int64) bool { return offset >= b.FirstOffset() && offset <= b.nextOffset }
 
 // At returns bytes of the stream from offset on, as many as are contiguous in memory, or nil if there are none. They belong to the backlog
 // and never change.

@@ -6,5 +6,5 @@
 //	f.Step(now, repl.Follow{Host: "10.0.0.1", Port: 6379})
 //	for _, out := range f.Drain() { … } // Dial: connect, then Step with LinkUp or LinkDown
 //
-//	if node.History().Refusal(id, offset, backlog) == "" { … } // +CONTINUE
+//	if node.History().PsyncRefusal(id, offset, backlog) == "" { … } // +CONTINUE
 package repl

@@ -30,7 +30,7 @@ type failover struct {
 	deadline int64 // 0 without a timeout
 }
 
-func (v *failover) name() string {
+func (v *failover) targetName() string {
 	if v.target.Host == "" {
 		return "any replica"
 	}
@@ -40,7 +40,7 @@ func (v *failover) name() string {
 func (f *Follower) beginFailover(in Failover) {
 	v := &f.failover
 	*v = failover{state: FailoverWaiting, target: Address{in.Host, in.Port}, force: in.Force}
-	f.log("FAILOVER requested to %s.", v.name())
+	f.log("FAILOVER requested to %s.", v.targetName())
 	f.failoverEvent()
 	f.emit(PauseWrites{})
 	if in.Timeout > 0 {
@@ -66,7 +66,7 @@ func (f *Follower) checkFailover() {
 	switch {
 	case v.deadline == 0 || f.now < v.deadline:
 	case v.force:
-		f.log("FAILOVER to %s time out exceeded, failing over.", v.name())
+		f.log("FAILOVER to %s time out exceeded, failing over.", v.targetName())
 		f.handOver(v.target)
 	default:
 		f.abortFailover("Replica never caught up before timeout")
@@ -82,7 +82,7 @@ func (f *Follower) handOver(target Address) {
 
 // abortFailover ends the failover; the node is a normal master again.
 func (f *Follower) abortFailover(reason string) {
-	f.log("FAILOVER to %s aborted: %s", f.failover.name(), reason)
+	f.log("FAILOVER to %s aborted: %s", f.failover.targetName(), reason)
 	if f.failover.state == FailoverRunning {
 		f.unfollow()
 	}

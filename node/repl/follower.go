@@ -15,20 +15,20 @@ import (
 //
 // There is at most one link to a master. Inputs that belong to a link which the machine has closed must be dropped.
 type Follower struct {
-	node Node
-	now  int64 // Unix time in milliseconds, as all times here
-	out  []Output
+	node    Node
+	now     int64 // Unix time in milliseconds, as all times here
+	outputs []Output
 
-	master          Address // without a Host if the node is a master
-	state           LinkState
-	handshake       Handshake
-	canPsync        bool // the node's history is one that a master may know, so that PSYNC can offer it
-	lastHeard       int64
-	downSince       int64
-	snapshot        Answer // where the snapshot belongs in the master's history
-	received        Received
-	failover        failover
-	retriedThisTick bool // an attempt has followed a failed one at once since the last tick
+	master           Address // without a Host if the node is a master
+	state            LinkState
+	handshake        Handshake
+	canPsync         bool // the node's history is one that a master may know, so that PSYNC can offer it
+	lastHeardAt      int64
+	downSince        int64
+	psyncAnswer      Answer // where the snapshot belongs in the master's history
+	transferProgress Received
+	failover         failover
+	retriedThisTick  bool // an attempt has followed a failed one at once since the last tick
 }
 
 // Address is where a node listens.
@@ -94,21 +94,21 @@ func NewFollower(n Node) *Follower { return &Follower{node: n} }
 // CopyFor returns a copy of the machine for a copy of its node.
 func (f *Follower) CopyFor(n Node) *Follower {
 	own := *f
-	own.node, own.out = n, nil
+	own.node, own.outputs = n, nil
 	return &own
 }
 
-// Following reports whether the node has a master.
-func (f *Follower) Following() bool { return f.state != LinkNone }
+// HasMaster reports whether the node has a master.
+func (f *Follower) HasMaster() bool { return f.state != LinkNone }
 
 // Connected reports whether the node gets its master's stream.
 func (f *Follower) Connected() bool { return f.state == LinkConnected }
 
-// InHistory reports whether the data set has a place in a master's history.
-func (f *Follower) InHistory() bool { return f.canPsync || f.state == LinkConnected }
+// HasMasterHistory reports whether the data set has a place in a master's history.
+func (f *Follower) HasMasterHistory() bool { return f.canPsync || f.state == LinkConnected }
 
-// Handover returns how far the node has come with handing over to a replica.
-func (f *Follower) Handover() FailoverState { return f.failover.state }
+// FailoverState returns how far the node has come with handing over to a replica.
+func (f *Follower) FailoverState() FailoverState { return f.failover.state }
 
 // View is what a Follower knows. Times are Unix times in milliseconds.
 type View struct {
@@ -121,7 +121,7 @@ type View struct {
 
 // View returns what the machine knows.
 func (f *Follower) View() View {
-	return View{f.master, f.state, f.lastHeard, f.downSince, f.received}
+	return View{f.master, f.state, f.lastHeardAt, f.downSince, f.transferProgress}
 }
 
 // Step processes an input.
@@ -139,9 +139,9 @@ func (f *Follower) Step(now time.Time, in Input) {
 	case Line:
 		f.handleReply(in.Text)
 	case Heard:
-		f.lastHeard = f.now
+		f.lastHeardAt = f.now
 	case Received:
-		f.lastHeard, f.received = f.now, in
+		f.lastHeardAt, f.transferProgress = f.now, in
 	case Flushed:
 		f.handleFlushed()
 	case Loaded:
@@ -149,7 +149,7 @@ func (f *Follower) Step(now time.Time, in Input) {
 	case Unreadable:
 		f.canPsync = false // the same bytes would come again: only a snapshot helps
 	case LinkDown:
-		f.linkDown(in.Reason)
+		f.onLinkDown(in.Reason)
 		if in.Again {
 			f.retryNow()
 		}
@@ -177,12 +177,12 @@ func (f *Follower) Tick(now time.Time) {
 
 // Drain returns the outputs, to be carried out in order.
 func (f *Follower) Drain() []Output {
-	out := f.out
-	f.out = nil
+	out := f.outputs
+	f.outputs = nil
 	return out
 }
 
-func (f *Follower) emit(out Output) { f.out = append(f.out, out) }
+func (f *Follower) emit(out Output) { f.outputs = append(f.outputs, out) }
 
 func (f *Follower) wordingForVersion(format string, args ...any) string {
 	return fmt.Sprintf(WordingFor(f.node.Speaks(), format), args...)
@@ -206,7 +206,7 @@ func (f *Follower) emitEvent(kind string, fields ...string) { f.emit(Event{kind,
 
 // follow makes the node a replica of master.
 func (f *Follower) follow(master Address, starting bool) {
-	wasMaster := !f.Following()
+	wasMaster := !f.HasMaster()
 	f.closeLink()
 	f.master, f.state = master, LinkDue
 	f.emit(RoleChanged{})
@@ -221,7 +221,7 @@ func (f *Follower) follow(master Address, starting bool) {
 
 // unfollow makes a replica a master that continues its history.
 func (f *Follower) unfollow() {
-	if !f.Following() {
+	if !f.HasMaster() {
 		return
 	}
 	f.closeLink()

@@ -17,8 +17,8 @@ type Handshake struct {
 	User     string // masteruser
 	Password string // masterauth, "" for none
 
-	version version.Version
-	expect  []string // the commands whose replies are still to come
+	version        version.Version
+	awaitedReplies []string // the commands whose replies are still to come
 }
 
 // SendsVersionSince is the release whose replicas tell the master their version.
@@ -29,17 +29,17 @@ var ErrRefused = errors.New("the master refused")
 
 // Begin returns the first command.
 func (h *Handshake) Begin() [][]string {
-	h.expect = []string{"PING"}
+	h.awaitedReplies = []string{"PING"}
 	return [][]string{{"PING"}}
 }
 
 // Step takes the next reply, a line without CR LF. done is true when it is time for PSYNC. note is a remark for the log.
 func (h *Handshake) Step(line string) (send [][]string, done bool, note string, err error) {
-	if len(h.expect) == 0 {
+	if len(h.awaitedReplies) == 0 {
 		return nil, true, "", errors.New("repl: a reply nobody waits for: " + strconv.Quote(line))
 	}
-	what := h.expect[0]
-	h.expect = h.expect[1:]
+	what := h.awaitedReplies[0]
+	h.awaitedReplies = h.awaitedReplies[1:]
 	failed := strings.HasPrefix(line, "-")
 	switch what {
 	case "PING":
@@ -57,13 +57,13 @@ func (h *Handshake) Step(line string) (send [][]string, done bool, note string, 
 			note = fmt.Sprintf(WordingFor(h.version, "(Non critical) Master does not understand %s: %s"), what, line)
 		}
 	}
-	return nil, len(h.expect) == 0, note, nil
+	return nil, len(h.awaitedReplies) == 0, note, nil
 }
 
 func (h *Handshake) remainingCommands() (send [][]string) {
 	add := func(what string, words ...string) {
 		send = append(send, words)
-		h.expect = append(h.expect, what)
+		h.awaitedReplies = append(h.awaitedReplies, what)
 	}
 	switch {
 	case h.User != "" && h.Password != "":

@@ -23,8 +23,8 @@ func (h *History) Shift(id string) {
 	h.ID = id
 }
 
-// Fresh begins stream id and forgets the second one.
-func (h *History) Fresh(id string) {
+// Restart begins stream id and forgets the second one.
+func (h *History) Restart(id string) {
 	h.ID, h.ID2, h.Second = id, NoID, -1
 }
 
@@ -33,14 +33,14 @@ func (h *History) Follow(id string, offset int64) {
 	*h = History{ID: id, Offset: offset, ID2: NoID, Second: -1}
 }
 
-// Renamed records that the master continues under a new ID (+CONTINUE id).
-func (h *History) Renamed(id string) {
+// ContinueAs records that the master continues under a new ID (+CONTINUE id).
+func (h *History) ContinueAs(id string) {
 	h.ID2, h.Second = h.ID, h.Offset+1
 	h.ID = id
 }
 
-// Refusal returns why a partial resync is not possible, in the words of Redis's log, or "" if it is. b may be nil.
-func (h *History) Refusal(id string, offset int64, b *Backlog) string {
+// PsyncRefusal returns why a partial resync is not possible, in the words of Redis's log, or "" if it is. b may be nil.
+func (h *History) PsyncRefusal(id string, offset int64, b *Backlog) string {
 	if !equalFold(id, h.ID) && (!equalFold(id, h.ID2) || offset > h.Second) {
 		switch {
 		case id == "?":

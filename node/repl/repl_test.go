@@ -25,20 +25,20 @@ func TestBacklogAgainstWholeStream(t *testing.T) {
 			b.Append(p)
 			whole = append(whole, p...)
 			next := start + int64(len(whole))
-			if first := max(start, next-int64(size)); b.First() != first || b.Len() != int(next-first) {
-				t.Fatalf("size %d after %d bytes: first %d len %d, want %d %d", size, len(whole), b.First(), b.Len(), first, next-first)
+			if first := max(start, next-int64(size)); b.FirstOffset() != first || b.Len() != int(next-first) {
+				t.Fatalf("size %d after %d bytes: first %d len %d, want %d %d", size, len(whole), b.FirstOffset(), b.Len(), first, next-first)
 			}
 			if wanted == 0 || r.IntN(20) == 0 {
-				wanted = b.First() + r.Int64N(int64(b.Len())+1) // a slow replica asks for the rest
+				wanted = b.FirstOffset() + r.Int64N(int64(b.Len())+1) // a slow replica asks for the rest
 			}
 			b.Trim(wanted)
-			if got, want := from(b, wanted), whole[wanted-start:]; !slices.Equal(got, want) {
+			if got, want := backlogFrom(b, wanted), whole[wanted-start:]; !slices.Equal(got, want) {
 				t.Fatalf("size %d: bytes from %d differ", size, wanted)
 			}
-			if most := next - min(wanted, b.First()) + 1<<10; b.Held() > most {
-				t.Fatalf("size %d: %d bytes are held, want %d at most", size, b.Held(), most)
+			if most := next - min(wanted, b.FirstOffset()) + 1<<10; b.HeldBytes() > most {
+				t.Fatalf("size %d: %d bytes are held, want %d at most", size, b.HeldBytes(), most)
 			}
-			if b.Has(b.First()-1) || b.Has(next+1) || !b.Has(next) {
+			if b.Has(b.FirstOffset()-1) || b.Has(next+1) || !b.Has(next) {
 				t.Fatalf("size %d: wrong bounds at %d", size, next)
 			}
 		}
@@ -49,17 +49,17 @@ func TestBacklogResizeKeepsTheLastBytes(t *testing.T) {
 	b := NewBacklog(16, 1)
 	b.Append([]byte("0123456789abcdefXYZ"))
 	b.Resize(64)
-	if got := string(from(b, b.First())); got != "3456789abcdefXYZ" {
+	if got := string(backlogFrom(b, b.FirstOffset())); got != "3456789abcdefXYZ" {
 		t.Errorf("made larger it holds %q, want %q", got, "3456789abcdefXYZ")
 	}
 	b.Resize(4)
-	if got := string(from(b, b.First())); got != "fXYZ" {
+	if got := string(backlogFrom(b, b.FirstOffset())); got != "fXYZ" {
 		t.Errorf("made smaller it holds %q, want %q", got, "fXYZ")
 	}
 }
 
-// from returns everything that the backlog has from an offset on.
-func from(b *Backlog, offset int64) (all []byte) {
+// backlogFrom returns everything that the backlog has from an offset on.
+func backlogFrom(b *Backlog, offset int64) (all []byte) {
 	for p := b.At(offset); p != nil; p = b.At(offset) {
 		all = append(all, p...)
 		offset += int64(len(p))
@@ -91,7 +91,7 @@ func TestHistoryRefusal(t *testing.T) {
 		{"?", -1, ring, "Full resync requested"},
 		{b, 151, nil, "lack of backlog"},
 	} {
-		got := h.Refusal(x.id, x.offset, x.ring)
+		got := h.PsyncRefusal(x.id, x.offset, x.ring)
 		if (got == "") != (x.want == "") || !strings.Contains(got, x.want) {
 			t.Errorf("%.3s… %d: %q, want %q", x.id, x.offset, got, x.want)
 		}
@@ -113,14 +113,14 @@ func TestHandshake(t *testing.T) {
 		{"loading", Handshake{}, "> PING < -LOADING error"},
 		{"old master", Handshake{}, "> PING < +PONG > REPLCONF listening-port 0 > REPLCONF capa eof capa psync2 < -ERR note < -ERR note done"},
 	} {
-		if got := play(&c.h, c.talk); got != c.talk {
+		if got := playHandshake(&c.h, c.talk); got != c.talk {
 			t.Errorf("%s:\n got %s\nwant %s", c.name, got, c.talk)
 		}
 	}
 }
 
-// play answers as the script says, and records what happens.
-func play(h *Handshake, script string) string {
+// playHandshake answers as the script says, and records what happens.
+func playHandshake(h *Handshake, script string) string {
 	var out []string
 	say := func(commands [][]string) {
 		for _, words := range commands {

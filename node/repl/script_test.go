@@ -14,7 +14,7 @@ import (
 	"redislab/node/sim"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write what the scripts in testdata say now into them")
+var rewriteFlag = flag.Bool("rewrite", false, "write what the scripts in testdata say now into them")
 
 // TestScripts plays testdata/*.txt: commands, and below ---- their results. In addition to those of sim.Script, there are:
 //
@@ -28,31 +28,31 @@ var rewrite = flag.Bool("rewrite", false, "write what the scripts in testdata sa
 //	abort X                  FAILOVER ABORT
 //	state                    role, place in the history and data of each server
 func TestScripts(t *testing.T) {
-	recording.Scripts(t, *rewrite, func(text string) string {
-		s := &script{}
-		play := sim.Script{Do: s.do, World: s.current, Names: s.names}
+	recording.PlayScripts(t, *rewriteFlag, func(text string) string {
+		s := &scriptRun{}
+		play := sim.ScriptRunner{RunCommand: s.do, World: s.currentWorld, Normalize: s.replaceIDs}
 		return play.Play(text)
 	})
 }
 
-// script is a script that is being played.
-type script struct {
+// scriptRun is a script that is being played.
+type scriptRun struct {
 	*world
 	ids map[string]string // names of replication IDs, in the order in which they are seen
 }
 
-func (s *script) current() *sim.World {
+func (s *scriptRun) currentWorld() *sim.World {
 	if s.world == nil {
 		return nil
 	}
 	return s.World
 }
 
-var idText = regexp.MustCompile(`[0-9a-f]{40}`)
+var replIDPattern = regexp.MustCompile(`[0-9a-f]{40}`)
 
-func (s *script) names(text string) string {
+func (s *scriptRun) replaceIDs(text string) string {
 	text, _, _ = strings.Cut(text, ", using my own master parameters")
-	return idText.ReplaceAllStringFunc(text, func(id string) string {
+	return replIDPattern.ReplaceAllStringFunc(text, func(id string) string {
 		if s.ids[id] == "" && id != repl.NoID {
 			s.ids[id] = fmt.Sprintf("<id %d>", len(s.ids)+1)
 		}
@@ -60,7 +60,7 @@ func (s *script) names(text string) string {
 	})
 }
 
-func (s *script) disk(name string) *disk {
+func (s *scriptRun) disk(name string) *serverDisk {
 	for _, d := range s.disks {
 		if d.host.Name == name {
 			return d
@@ -70,7 +70,7 @@ func (s *script) disk(name string) *disk {
 }
 
 // do runs one command.
-func (s *script) do(name string, args []string) string {
+func (s *scriptRun) do(name string, args []string) string {
 	if name == "new" {
 		servers, _ := strconv.Atoi(args[0])
 		s.world, s.ids = newWorld(1, servers), map[string]string{}
@@ -78,14 +78,14 @@ func (s *script) do(name string, args []string) string {
 		return ""
 	}
 	if name == "state" {
-		return s.state()
+		return s.describeState()
 	}
 	d := s.disk(args[0])
 	switch name {
 	case "slow":
-		d.slow, _ = time.ParseDuration(args[1])
+		d.snapshotDuration, _ = time.ParseDuration(args[1])
 	case "swap":
-		d.swap = true
+		d.usesSwapDB = true
 	case "write":
 		s.server(d).write(args[1])
 	case "save":
@@ -113,12 +113,12 @@ func (s *script) do(name string, args []string) string {
 }
 
 func (w *world) address(name string) (host string, port int) {
-	host, _, _ = strings.Cut(w.Find(name).Addr, ":")
+	host, _, _ = strings.Cut(w.FindHost(name).Addr, ":")
 	return host, 6379
 }
 
 // follow makes a server follow another one, or nobody.
-func (w *world) follow(d *disk, master string) {
+func (w *world) follow(d *serverDisk, master string) {
 	s := w.server(d)
 	if master == "nobody" {
 		s.step(repl.Unfollow{})
@@ -130,14 +130,14 @@ func (w *world) follow(d *disk, master string) {
 	}
 }
 
-func (w *world) failover(d *disk, in repl.Failover) {
+func (w *world) failover(d *serverDisk, in repl.Failover) {
 	s := w.server(d)
-	s.forced = in.Force
+	s.forcedFailover = in.Force
 	s.step(in)
 }
 
-// state reports what the servers have.
-func (s *script) state() string {
+// describeState reports what the servers have.
+func (s *scriptRun) describeState() string {
 	var b strings.Builder
 	for _, d := range s.disks {
 		x := s.server(d)
@@ -147,10 +147,10 @@ func (s *script) state() string {
 		}
 		v := x.f.View()
 		role := "master"
-		if x.f.Following() {
-			role = fmt.Sprintf("%s to %s", v.State, s.Find(v.Master.String()).Name)
+		if x.f.HasMaster() {
+			role = fmt.Sprintf("%s to %s", v.State, s.FindHost(v.Master.String()).Name)
 		}
-		fmt.Fprintf(&b, "%s: %s, %s:%d %s\n", d.host.Name, role, s.names(x.history.ID), x.history.Offset, strings.ReplaceAll(x.text, ".", ""))
+		fmt.Fprintf(&b, "%s: %s, %s:%d %s\n", d.host.Name, role, s.replaceIDs(x.history.ID), x.history.Offset, strings.ReplaceAll(x.dataSet, ".", ""))
 	}
 	return strings.TrimRight(b.String(), "\n")
 }

@@ -12,44 +12,44 @@ import (
 	"redislab/node/version"
 )
 
-// timeout is repl-timeout in the simulated world, and the time between two pings of a master is pingEvery ticks.
+// replTimeout is repl-timeout in the simulated world, and the time between two pings of a master is pingPeriodTicks ticks.
 const (
-	timeout   = 10 * time.Second
-	pingEvery = 3
+	replTimeout     = 10 * time.Second
+	pingPeriodTicks = 3
 )
 
 // world has servers that replicate each other. The data set of a server is a text, and a write appends to it.
 type world struct {
 	*sim.World
-	disks   []*disk
-	data    map[place]string // the data set that belongs to each place in a history
-	wrong   []string
-	backlog int // repl-backlog-size
+	disks          []*serverDisk
+	dataByPosition map[historyPosition]string // the data set that belongs to each place in a history
+	violations     []string
+	backlogSize    int // repl-backlog-size
 }
 
-// place is a place in a replication history. Two servers that are in the same place must have the same data.
-type place struct {
+// historyPosition is a place in a replication history. Two servers that are in the same place must have the same data.
+type historyPosition struct {
 	id     string
 	offset int64
 }
 
-// disk is what a server keeps when it restarts, and its settings.
-type disk struct {
-	host    *sim.Host
-	master  repl.Address // replicaof
-	saved   place        // of the data in its file
-	data    string
-	swap    bool          // it keeps its old data until the new data is loaded (repl-diskless-load swapdb)
-	slow    time.Duration // how long it takes to make a snapshot and to load one
-	started time.Time
+// serverDisk is what a server keeps when it restarts, and its settings.
+type serverDisk struct {
+	host             *sim.Host
+	master           repl.Address    // replicaof
+	savedPosition    historyPosition // of the data in its file
+	data             string
+	usesSwapDB       bool          // it keeps its old data until the new data is loaded (repl-diskless-load swapdb)
+	snapshotDuration time.Duration // how long it takes to make a snapshot and to load one
+	started          time.Time
 }
 
 func newWorld(seed uint64, servers int) *world {
-	w := &world{World: sim.New(seed), data: map[place]string{}, backlog: 60}
+	w := &world{World: sim.New(seed), dataByPosition: map[historyPosition]string{}, backlogSize: 60}
 	for i := range servers {
-		d := &disk{slow: 100 * time.Millisecond}
+		d := &serverDisk{snapshotDuration: 100 * time.Millisecond}
 		name := string(rune('a' + i))
-		d.host = w.Host(name, "10.0.0."+strconv.Itoa(i+1)+":6379", func(h *sim.Host) sim.Process { return newServer(w, h, d) })
+		d.host = w.AddHost(name, "10.0.0."+strconv.Itoa(i+1)+":6379", func(h *sim.Host) sim.Process { return newServer(w, h, d) })
 		w.disks = append(w.disks, d)
 		d.host.Start()
 	}
@@ -57,56 +57,56 @@ func newWorld(seed uint64, servers int) *world {
 }
 
 // server returns a running server, or nil if it is down.
-func (w *world) server(d *disk) *server {
+func (w *world) server(d *serverDisk) *server {
 	s, _ := d.host.Process().(*server)
 	return s
 }
 
 // server does what a node does for its Follower, and serves replicas.
 type server struct {
-	*disk
-	w       *world
-	f       *repl.Follower
-	history repl.History
-	backlog *repl.Backlog
-	text    string // the data set
-	paused  bool
-	forced  bool // the present failover may lose writes
-	ticks   int
+	*serverDisk
+	w              *world
+	f              *repl.Follower
+	history        repl.History
+	backlog        *repl.Backlog
+	dataSet        string // the data set
+	paused         bool
+	forcedFailover bool // the present failover may lose writes
+	ticks          int
 
-	link    *sim.Conn // to the master
-	loading bool
-	waiting []any // what the master has sent meanwhile
-	links   []*replicaLink
+	link             *sim.Conn // to the master
+	loading          bool
+	deferredMessages []any // what the master has sent meanwhile
+	links            []*replicaLink
 }
 
 // replicaLink is a connection that another server has made.
 type replicaLink struct {
-	conn  *sim.Conn
-	addr  repl.Address
-	syncs bool  // PSYNC has succeeded
-	next  int64 // what it gets next of the stream, 0 before it gets any
-	acked int64
-	heard time.Time
+	conn          *sim.Conn
+	addr          repl.Address
+	psyncAccepted bool  // PSYNC has succeeded
+	nextOffset    int64 // what it gets next of the stream, 0 before it gets any
+	ackOffset     int64
+	lastHeardAt   time.Time
 }
 
 // snapshot is a data set on its way to a replica.
 type snapshot string
 
-// stream is a piece of the replication stream.
-type stream string
+// streamChunk is a piece of the replication stream.
+type streamChunk string
 
-func newServer(w *world, h *sim.Host, d *disk) *server {
-	s := &server{disk: d, w: w, text: d.data}
+func newServer(w *world, h *sim.Host, d *serverDisk) *server {
+	s := &server{serverDisk: d, w: w, dataSet: d.data}
 	s.started = w.Now()
 	s.history = repl.NewHistory(s.NewID())
 	s.f = repl.NewFollower(s)
-	if d.saved.id != "" {
+	if d.savedPosition.id != "" {
 		if d.master.Host != "" {
-			s.history.ID, s.history.Offset = d.saved.id, d.saved.offset
+			s.history.ID, s.history.Offset = d.savedPosition.id, d.savedPosition.offset
 			s.step(repl.Recovered{})
 		} else {
-			s.history.ID2, s.history.Second, s.history.Offset = d.saved.id, d.saved.offset+1, d.saved.offset
+			s.history.ID2, s.history.Second, s.history.Offset = d.savedPosition.id, d.savedPosition.offset+1, d.savedPosition.offset
 		}
 	}
 	s.newBacklog()
@@ -119,31 +119,31 @@ func newServer(w *world, h *sim.Host, d *disk) *server {
 	return s
 }
 
-func (s *server) newBacklog() { s.backlog = repl.NewBacklog(s.w.backlog, s.history.Offset+1) }
+func (s *server) newBacklog() { s.backlog = repl.NewBacklog(s.w.backlogSize, s.history.Offset+1) }
 
-// check compares the data set with that of others that were in the same place.
-func (s *server) check() {
-	at := place{s.history.ID, s.history.Offset}
-	if before, known := s.w.data[at]; known && before != s.text {
-		s.w.wrong = append(s.w.wrong, fmt.Sprintf("%s has %q at %d of %s, which used to be %q", s.host.Name, s.text, at.offset, at.id, before))
+// checkData compares the data set with that of others that were in the same place.
+func (s *server) checkData() {
+	at := historyPosition{s.history.ID, s.history.Offset}
+	if before, known := s.w.dataByPosition[at]; known && before != s.dataSet {
+		s.w.violations = append(s.w.violations, fmt.Sprintf("%s has %q at %d of %s, which used to be %q", s.host.Name, s.dataSet, at.offset, at.id, before))
 	}
-	s.w.data[at] = s.text
+	s.w.dataByPosition[at] = s.dataSet
 }
 
 func (s *server) tick() {
 	s.ticks++
 	if !s.loading {
 		s.f.Tick(s.w.Now())
-		s.carryOut()
+		s.runOutputs()
 	}
 	if s.f.Connected() {
 		s.link.Send([]string{"REPLCONF", "ACK", strconv.FormatInt(s.history.Offset, 10)})
 	}
-	if s.ticks%pingEvery == 0 {
+	if s.ticks%pingPeriodTicks == 0 {
 		s.write(".")
 	}
 	for _, l := range slices.Clone(s.links) {
-		if s.w.Now().Sub(l.heard) > timeout {
+		if s.w.Now().Sub(l.lastHeardAt) > replTimeout {
 			l.conn.Close()
 			s.forget(l.conn)
 		}
@@ -153,16 +153,16 @@ func (s *server) tick() {
 
 // write extends the data set, unless the server is a replica or has paused writes.
 func (s *server) write(text string) {
-	if !s.f.Following() && !s.paused {
-		s.extend(text)
+	if !s.f.HasMaster() && !s.paused {
+		s.appendData(text)
 	}
 }
 
-func (s *server) extend(text string) {
-	s.text += text
+func (s *server) appendData(text string) {
+	s.dataSet += text
 	s.history.Offset += int64(len(text))
 	s.backlog.Append([]byte(text))
-	s.check()
+	s.checkData()
 	for _, l := range s.links {
 		s.feed(l)
 	}
@@ -170,25 +170,25 @@ func (s *server) extend(text string) {
 
 // save writes the data set and its place in the history to disk.
 func (s *server) save() {
-	s.data, s.saved = s.text, place{}
-	if !s.f.Following() || s.f.InHistory() {
-		s.saved = place{s.history.ID, s.history.Offset}
+	s.data, s.savedPosition = s.dataSet, historyPosition{}
+	if !s.f.HasMaster() || s.f.HasMasterHistory() {
+		s.savedPosition = historyPosition{s.history.ID, s.history.Offset}
 	}
 }
 
 func (s *server) step(in repl.Input) {
 	s.f.Step(s.w.Now(), in)
-	s.carryOut()
+	s.runOutputs()
 }
 
-func (s *server) carryOut() {
+func (s *server) runOutputs() {
 	for _, out := range s.f.Drain() {
 		switch out := out.(type) {
 		case repl.Dial:
 			s.link = s.host.Dial(repl.Address(out).String())
 		case repl.Close:
 			s.link.Close()
-			s.link, s.loading, s.waiting = nil, false, nil
+			s.link, s.loading, s.deferredMessages = nil, false, nil
 		case repl.Send:
 			for _, words := range out.Commands {
 				s.link.Send(words)
@@ -205,12 +205,12 @@ func (s *server) carryOut() {
 			s.host.Logf("%s", out.Text)
 		}
 	}
-	s.check()
+	s.checkData()
 }
 
 func (s *server) disconnectReplicas() {
 	for _, l := range slices.Clone(s.links) {
-		if l.syncs {
+		if l.psyncAccepted {
 			l.conn.Close()
 			s.forget(l.conn)
 		}
@@ -220,7 +220,7 @@ func (s *server) disconnectReplicas() {
 // Accept accepts a replica.
 func (s *server) Accept(c *sim.Conn) {
 	host, _, _ := strings.Cut(c.Remote(), ":")
-	s.links = append(s.links, &replicaLink{conn: c, addr: repl.Address{Host: host}, heard: s.w.Now()})
+	s.links = append(s.links, &replicaLink{conn: c, addr: repl.Address{Host: host}, lastHeardAt: s.w.Now()})
 }
 
 // Connected tells the machine that its master has accepted the connection.
@@ -233,7 +233,7 @@ func (s *server) Closed(c *sim.Conn, why string) {
 		s.forget(c)
 		s.step(repl.ReplicasChanged{})
 	case s.loading:
-		s.waiting = append(s.waiting, repl.LinkDown{Reason: why})
+		s.deferredMessages = append(s.deferredMessages, repl.LinkDown{Reason: why})
 	default:
 		s.step(repl.LinkDown{Reason: why})
 	}
@@ -251,7 +251,7 @@ func (s *server) Receive(c *sim.Conn, msg any) {
 	}
 	for _, l := range s.links {
 		if l.conn == c {
-			l.heard = s.w.Now()
+			l.lastHeardAt = s.w.Now()
 			s.serve(l, msg.([]string))
 			return
 		}
@@ -260,7 +260,7 @@ func (s *server) Receive(c *sim.Conn, msg any) {
 
 func (s *server) fromMaster(msg any) {
 	if s.loading {
-		s.waiting = append(s.waiting, msg)
+		s.deferredMessages = append(s.deferredMessages, msg)
 		return
 	}
 	switch msg := msg.(type) {
@@ -268,9 +268,9 @@ func (s *server) fromMaster(msg any) {
 		s.step(repl.Line{Text: msg})
 	case snapshot:
 		s.load(string(msg))
-	case stream:
+	case streamChunk:
 		s.step(repl.Heard{})
-		s.extend(string(msg))
+		s.appendData(string(msg))
 	case repl.LinkDown:
 		s.step(msg)
 	}
@@ -280,24 +280,24 @@ func (s *server) fromMaster(msg any) {
 func (s *server) load(text string) {
 	s.step(repl.Received{Read: int64(len(text)), Total: int64(len(text))})
 	s.loading = true
-	if !s.swap {
+	if !s.usesSwapDB {
 		s.disconnectReplicas()
-		s.text = text[:len(text)/2]
+		s.dataSet = text[:len(text)/2]
 		s.step(repl.Flushed{})
 	}
 	link := s.link
-	s.host.After(s.slow, func() {
+	s.host.After(s.snapshotDuration, func() {
 		if s.link != link {
 			return
 		}
 		s.disconnectReplicas()
-		s.loading, s.text = false, text
+		s.loading, s.dataSet = false, text
 		s.step(repl.Loaded{})
 		s.newBacklog()
-		for waiting := s.waiting; len(waiting) > 0 && s.link == link; waiting = waiting[1:] {
+		for waiting := s.deferredMessages; len(waiting) > 0 && s.link == link; waiting = waiting[1:] {
 			s.fromMaster(waiting[0])
 		}
-		s.waiting = nil
+		s.deferredMessages = nil
 	})
 }
 
@@ -307,10 +307,10 @@ func (s *server) serve(l *replicaLink, words []string) {
 	case words[0] == "PING":
 		l.conn.Send("+PONG")
 	case words[0] == "PSYNC":
-		l.conn.Send(s.sync(l, words))
+		l.conn.Send(s.answerPsync(l, words))
 		s.feed(l)
 	case words[1] == "ACK":
-		l.acked, _ = strconv.ParseInt(words[2], 10, 64)
+		l.ackOffset, _ = strconv.ParseInt(words[2], 10, 64)
 		s.step(repl.ReplicasChanged{})
 	case words[1] == "listening-port":
 		l.addr.Port, _ = strconv.Atoi(words[2])
@@ -320,55 +320,55 @@ func (s *server) serve(l *replicaLink, words []string) {
 	}
 }
 
-// sync answers PSYNC.
-func (s *server) sync(l *replicaLink, words []string) string {
+// answerPsync answers PSYNC.
+func (s *server) answerPsync(l *replicaLink, words []string) string {
 	id, offset := words[1], int64(0)
 	offset, _ = strconv.ParseInt(words[2], 10, 64)
 	if len(words) > 3 {
-		if !s.f.Following() || id != s.history.ID {
+		if !s.f.HasMaster() || id != s.history.ID {
 			return "-ERR PSYNC FAILOVER can't be sent to a master, or needs its replid"
 		}
-		s.promoted(l, offset)
+		s.checkNoWriteLost(l, offset)
 		s.step(repl.Unfollow{})
 	}
-	if s.f.Handover() != repl.FailoverNone || s.f.Following() && !s.f.Connected() {
+	if s.f.FailoverState() != repl.FailoverNone || s.f.HasMaster() && !s.f.Connected() {
 		return "-NOMASTERLINK Can't SYNC while not connected with my master"
 	}
-	l.syncs = true
-	if s.history.Refusal(id, offset, s.backlog) == "" {
-		l.next = offset
+	l.psyncAccepted = true
+	if s.history.PsyncRefusal(id, offset, s.backlog) == "" {
+		l.nextOffset = offset
 		return "+CONTINUE " + s.history.ID
 	}
-	at, text := s.history, s.text
-	s.host.After(s.slow, func() {
+	at, text := s.history, s.dataSet
+	s.host.After(s.snapshotDuration, func() {
 		if slices.Contains(s.links, l) {
 			l.conn.Send(snapshot(text))
-			l.next = at.Offset + 1
+			l.nextOffset = at.Offset + 1
 			s.feed(l)
 		}
 	})
 	return fmt.Sprintf("+FULLRESYNC %s %d", at.ID, at.Offset)
 }
 
-// promoted checks that a server which takes over from its master has all writes, if the failover was to wait for them.
-func (s *server) promoted(l *replicaLink, next int64) {
+// checkNoWriteLost checks that a server which takes over from its master has all writes, if the failover was to wait for them.
+func (s *server) checkNoWriteLost(l *replicaLink, next int64) {
 	for _, d := range s.w.disks {
 		old := s.w.server(d)
-		if old == nil || d.host.Addr != l.conn.Remote() || old.forced || s.w.Now().Sub(s.started) < time.Minute {
+		if old == nil || d.host.Addr != l.conn.Remote() || old.forcedFailover || s.w.Now().Sub(s.started) < time.Minute {
 			continue
 		}
 		if s.history.Offset+1 != next {
-			s.w.wrong = append(s.w.wrong, fmt.Sprintf("%s takes over at %d, but %s is at %d", s.host.Name, s.history.Offset, d.host.Name, next-1))
+			s.w.violations = append(s.w.violations, fmt.Sprintf("%s takes over at %d, but %s is at %d", s.host.Name, s.history.Offset, d.host.Name, next-1))
 		}
 	}
 }
 
 // feed sends a replica what it has not got of the stream.
 func (s *server) feed(l *replicaLink) {
-	for l.next > 0 && l.next < s.backlog.Next() {
-		piece := s.backlog.At(l.next)
-		l.next += int64(len(piece))
-		l.conn.Send(stream(piece))
+	for l.nextOffset > 0 && l.nextOffset < s.backlog.NextOffset() {
+		piece := s.backlog.At(l.nextOffset)
+		l.nextOffset += int64(len(piece))
+		l.conn.Send(streamChunk(piece))
 	}
 }
 
@@ -388,13 +388,13 @@ func (s *server) Introduction() repl.Handshake { return repl.Handshake{Port: 637
 func (s *server) Speaks() version.Version { return version.Redis70 }
 
 // Timeout implements repl.Node.
-func (s *server) Timeout() time.Duration { return timeout }
+func (s *server) Timeout() time.Duration { return replTimeout }
 
 // Replicas implements repl.Node.
 func (s *server) Replicas() []repl.Replica {
 	var list []repl.Replica
 	for _, l := range s.links {
-		list = append(list, repl.Replica{Address: l.addr, Online: l.next > 0, Offset: l.acked})
+		list = append(list, repl.Replica{Address: l.addr, Online: l.nextOffset > 0, Offset: l.ackOffset})
 	}
 	return list
 }

@@ -8,7 +8,7 @@ import (
 // ShortDouble is Double in the form of [AppendShortDouble].
 func (w *Writer) ShortDouble(f float64) {
 	var tmp [40]byte
-	w.double(AppendShortDouble(tmp[:0], f))
+	w.writeDouble(AppendShortDouble(tmp[:0], f))
 }
 
 // AppendShortDouble appends f as Redis prints doubles in replies and listpacks since 7.2: whole numbers up to 2^62 with all their digits,

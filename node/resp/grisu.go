@@ -31,22 +31,22 @@ func grisu(f float64) decimal {
 	if mant == hidden {
 		low += half / 2 // the neighbour below a power of two is nearer
 	}
-	power, tens, point := scaleFor(exp - shift)
-	low, mid, high = upperHalf(low, power)+1, upperHalf(mid, power), upperHalf(high, power)-1 // narrowed by the error of rounding
-	d := cutDigits(high, high-low, high-mid, point)
+	power, tens, point := cachedPowerOfTen(exp - shift)
+	low, mid, high = mulHigh64(low, power)+1, mulHigh64(mid, power), mulHigh64(high, power)-1 // narrowed by the error of rounding
+	d := shortestDigits(high, high-low, high-mid, point)
 	d.exp -= tens
 	return d
 }
 
-// upperHalf returns a × b / 2^64, rounded.
-func upperHalf(a, b uint64) uint64 {
+// mulHigh64 returns a × b / 2^64, rounded.
+func mulHigh64(a, b uint64) uint64 {
 	hi, lo := bits.Mul64(a, b)
 	return hi + lo>>63
 }
 
-// scaleFor returns the mantissa of the power 10^tens that gives a 64-bit number × 2^exp between 32 and 60 bits after its point. Where two
+// cachedPowerOfTen returns the mantissa of the power 10^tens that gives a 64-bit number × 2^exp between 32 and 60 bits after its point. Where two
 // powers would do, the first guess decides, and so it must be that of Redis.
-func scaleFor(exp int) (power uint64, tens, point int) {
+func cachedPowerOfTen(exp int) (power uint64, tens, point int) {
 	i := (int(float64(-exp-87)*(math.Ln2/math.Ln10)) - minPowerOfTen) / powerOfTenStep
 	for {
 		tens = minPowerOfTen + i*powerOfTenStep
@@ -62,9 +62,9 @@ func scaleFor(exp int) (power uint64, tens, point int) {
 	}
 }
 
-// cutDigits returns the fewest leading digits of high / 2^point that are at most slack less than it. Within that slack, it lowers the last
+// shortestDigits returns the fewest leading digits of high / 2^point that are at most slack less than it. Within that slack, it lowers the last
 // digit towards the true value, which is target less than high.
-func cutDigits(high, slack, target uint64, point int) decimal {
+func shortestDigits(high, slack, target uint64, point int) decimal {
 	one := uint64(1) << point
 	whole, rest, step := high>>point, high%one, one
 	d := decimal{digits: whole}

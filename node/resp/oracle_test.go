@@ -73,7 +73,7 @@ func TestPrintsAsRedisCLI(t *testing.T) {
 				replies = append(replies, string(w.Buf))
 				want.WriteString(c.print(v) + "\n")
 			}
-			port := answer(t, replies)
+			port := serveReplies(t, replies)
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
 			cmd := exec.CommandContext(ctx, cli, "-p", port, c.flag)
@@ -89,8 +89,8 @@ func TestPrintsAsRedisCLI(t *testing.T) {
 	}
 }
 
-// answer listens and sends the replies to one client, one for each command.
-func answer(t *testing.T, replies []string) (port string) {
+// serveReplies listens and sends the replies to one client, one for each command.
+func serveReplies(t *testing.T, replies []string) (port string) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -15,10 +15,10 @@ type Parser struct {
 	Max   int // largest size of a value in bytes; 0 means 1 GB
 	Items int // largest number of values within a value; 0 means no limit
 
-	pos       int   // what is before it has been checked
-	scannedTo int   // there is no line end between pos and here
-	seen      int   // elements before pos
-	remaining []int // for each aggregate around pos, the number of items to come
+	pos          int   // what is before it has been checked
+	scannedTo    int   // there is no line end between pos and here
+	elementCount int   // elements before pos
+	remaining    []int // for each aggregate around pos, the number of items to come
 }
 
 // Next returns the first value in buf and the number of bytes it takes. If the value is incomplete, used is 0 and err is nil: call Next
@@ -28,8 +28,8 @@ func (p *Parser) Next(buf []byte) (v Value, used int, err error) {
 	if err != nil || !whole {
 		return Value{}, 0, err
 	}
-	v, used = build(buf, 0)
-	p.pos, p.scannedTo, p.seen = 0, 0, 0
+	v, used = buildValue(buf, 0)
+	p.pos, p.scannedTo, p.elementCount = 0, 0, 0
 	return v, used, nil
 }
 
@@ -46,7 +46,7 @@ func (p *Parser) check(buf []byte) (whole bool, err error) {
 		p.remaining = append(p.remaining, 1)
 	}
 	for len(p.remaining) > 0 {
-		e, err := scan(buf, p.pos, p.scannedTo, limit)
+		e, err := scanElement(buf, p.pos, p.scannedTo, limit)
 		switch {
 		case err != nil:
 			return false, err
@@ -56,14 +56,14 @@ func (p *Parser) check(buf []byte) (whole bool, err error) {
 			p.scannedTo = len(buf) - 1 // it may be a CR
 			return false, nil
 		}
-		if p.seen++; p.Items > 0 && max(p.seen, e.items) > p.Items {
+		if p.elementCount++; p.Items > 0 && max(p.elementCount, e.itemCount) > p.Items {
 			return false, protocolError("too many items in a reply")
 		}
 		p.pos = e.end
 		if e.kind != Attribute { // it comes before an item and is not counted
 			p.remaining[len(p.remaining)-1]--
 		}
-		p.remaining = append(p.remaining, e.items)
+		p.remaining = append(p.remaining, e.itemCount)
 		for len(p.remaining) > 0 && p.remaining[len(p.remaining)-1] == 0 {
 			p.remaining = p.remaining[:len(p.remaining)-1]
 		}
@@ -71,15 +71,15 @@ func (p *Parser) check(buf []byte) (whole bool, err error) {
 	return true, nil
 }
 
-// build returns the value that starts at pos. check must have found it to be complete.
-func build(buf []byte, pos int) (v Value, next int) {
-	e, _ := scan(buf, pos, 0, len(buf))
+// buildValue returns the value that starts at pos. check must have found it to be complete.
+func buildValue(buf []byte, pos int) (v Value, next int) {
+	e, _ := scanElement(buf, pos, 0, len(buf))
 	for e.kind == Attribute {
 		next = e.end
-		for range e.items {
-			_, next = build(buf, next)
+		for range e.itemCount {
+			_, next = buildValue(buf, next)
 		}
-		e, _ = scan(buf, next, 0, len(buf))
+		e, _ = scanElement(buf, next, 0, len(buf))
 	}
 	next = e.end
 	v = Value{Kind: e.kind, Null: e.null}
@@ -94,26 +94,26 @@ func build(buf []byte, pos int) (v Value, next int) {
 	default:
 		v.Text = string(e.text)
 	}
-	if e.items > 0 {
-		v.Items = make([]Value, e.items)
+	if e.itemCount > 0 {
+		v.Items = make([]Value, e.itemCount)
 	}
 	for i := range v.Items {
-		v.Items[i], next = build(buf, next)
+		v.Items[i], next = buildValue(buf, next)
 	}
 	return v, next
 }
 
 // element is a value without items, or the line that announces items.
 type element struct {
-	kind  Kind
-	null  bool
-	text  []byte
-	items int
-	end   int // where the next element begins; 0 if this one is incomplete
+	kind      Kind
+	null      bool
+	text      []byte
+	itemCount int
+	end       int // where the next element begins; 0 if this one is incomplete
 }
 
-// scan reads the element at pos. There is no line end before scannedTo.
-func scan(buf []byte, pos, lineTo, limit int) (e element, err error) {
+// scanElement reads the element at pos. There is no line end before scannedTo.
+func scanElement(buf []byte, pos, lineTo, limit int) (e element, err error) {
 	if pos >= len(buf) {
 		return element{}, nil
 	}
@@ -138,9 +138,9 @@ func scan(buf []byte, pos, lineTo, limit int) (e element, err error) {
 func (e element) readLength(buf []byte, pos, limit int) (element, error) {
 	n, next, state := parseLength(buf, pos)
 	switch {
-	case state == incomplete && len(buf)-pos < 32:
+	case state == lengthIncomplete && len(buf)-pos < 32:
 		return element{}, nil
-	case state != parsed || n < -1 || n == -1 && e.kind != BulkString && e.kind != Array || n > int64(limit):
+	case state != lengthParsed || n < -1 || n == -1 && e.kind != BulkString && e.kind != Array || n > int64(limit):
 		return e, protocolError("invalid length in a reply")
 	case n == -1:
 		e.null, e.end = true, next
@@ -153,9 +153,9 @@ func (e element) readLength(buf []byte, pos, limit int) (element, error) {
 		}
 		e.text, e.end = buf[next:next+int(n)], next+int(n)+2
 	case Map, Attribute:
-		e.items, e.end = 2*int(n), next
+		e.itemCount, e.end = 2*int(n), next
 	default:
-		e.items, e.end = int(n), next
+		e.itemCount, e.end = int(n), next
 	}
 	return e, nil
 }

@@ -13,10 +13,10 @@ import (
 	"redislab/node/mutate"
 )
 
-func text(s string) Value { return Value{Kind: BulkString, Text: s} }
+func bulkValue(s string) Value { return Value{Kind: BulkString, Text: s} }
 
-// wires are values as they are received, and the parsed results.
-var wires = []struct {
+// parseCases are values as they are received, and the parsed results.
+var parseCases = []struct {
 	in   string
 	want Value
 }{
@@ -24,13 +24,13 @@ var wires = []struct {
 	{"-ERR no\r\n", Value{Kind: SimpleError, Text: "ERR no"}},
 	{":-12\r\n", Value{Kind: Integer, Int: -12}},
 	{":9223372036854775807\r\n", Value{Kind: Integer, Int: 1<<63 - 1}},
-	{"$3\r\na\nb\r\n", text("a\nb")},
-	{"$2\r\n\r\n\r\n", text("\r\n")},
-	{"$0\r\n\r\n", text("")},
+	{"$3\r\na\nb\r\n", bulkValue("a\nb")},
+	{"$2\r\n\r\n\r\n", bulkValue("\r\n")},
+	{"$0\r\n\r\n", bulkValue("")},
 	{"$-1\r\n", Value{Kind: BulkString, Null: true}},
 	{"*-1\r\n", Value{Kind: Array, Null: true}},
 	{"*0\r\n", Value{Kind: Array}},
-	{"*2\r\n:1\r\n*1\r\n$1\r\nx\r\n", Value{Kind: Array, Items: []Value{{Kind: Integer, Int: 1}, {Kind: Array, Items: []Value{text("x")}}}}},
+	{"*2\r\n:1\r\n*1\r\n$1\r\nx\r\n", Value{Kind: Array, Items: []Value{{Kind: Integer, Int: 1}, {Kind: Array, Items: []Value{bulkValue("x")}}}}},
 	{"_\r\n", Value{Kind: Null, Null: true}},
 	{"#t\r\n", Value{Kind: Boolean, Int: 1}},
 	{"#f\r\n", Value{Kind: Boolean}},
@@ -39,13 +39,13 @@ var wires = []struct {
 	{"!5\r\nERR x\r\n", Value{Kind: BulkError, Text: "ERR x"}},
 	{"=6\r\ntxt:ab\r\n", Value{Kind: VerbatimString, Text: "txt:ab"}},
 	{"%1\r\n+a\r\n:1\r\n", Value{Kind: Map, Items: []Value{{Kind: SimpleString, Text: "a"}, {Kind: Integer, Int: 1}}}},
-	{"~1\r\n$1\r\nx\r\n", Value{Kind: Set, Items: []Value{text("x")}}},
-	{">1\r\n$1\r\nx\r\n", Value{Kind: Push, Items: []Value{text("x")}}},
+	{"~1\r\n$1\r\nx\r\n", Value{Kind: Set, Items: []Value{bulkValue("x")}}},
+	{">1\r\n$1\r\nx\r\n", Value{Kind: Push, Items: []Value{bulkValue("x")}}},
 	{"|1\r\n+a\r\n*1\r\n:1\r\n|0\r\n*2\r\n|1\r\n:1\r\n:2\r\n:3\r\n:4\r\n", Value{Kind: Array, Items: []Value{{Kind: Integer, Int: 3}, {Kind: Integer, Int: 4}}}},
 }
 
 func TestParse(t *testing.T) {
-	for _, c := range wires {
+	for _, c := range parseCases {
 		v, used, err := Parse([]byte(c.in + "rest"))
 		if diff := cmp.Diff(c.want, v); diff != "" || used != len(c.in) || err != nil {
 			t.Errorf("%q: %d bytes, %v\n%s\nwant %d bytes and no difference", c.in, used, err, diff, len(c.in))
@@ -100,7 +100,7 @@ func TestParserScansInputOnce(t *testing.T) {
 
 func TestReadValue(t *testing.T) {
 	var all strings.Builder
-	for _, c := range wires {
+	for _, c := range parseCases {
 		all.WriteString(c.in)
 	}
 	long := strings.Repeat("long ", 2000)
@@ -109,7 +109,7 @@ func TestReadValue(t *testing.T) {
 		"whole": func(r io.Reader) io.Reader { return r }, "byte by byte": iotest.OneByteReader, "in halves": iotest.HalfReader,
 	} {
 		r := bufio.NewReader(from(strings.NewReader(all.String())))
-		for _, c := range wires {
+		for _, c := range parseCases {
 			if v, err := ReadValue(r); !cmp.Equal(v, c.want) || err != nil {
 				t.Errorf("%s: %q is read as %+v, %v; want %+v", name, c.in, v, err, c.want)
 			}
@@ -130,7 +130,7 @@ func TestReadValue(t *testing.T) {
 }
 
 func FuzzParser(f *testing.F) {
-	for _, c := range wires {
+	for _, c := range parseCases {
 		f.Add([]byte(c.in), 2)
 	}
 	mutate.Fuzz(f, func(t *testing.T, data []byte, size int) {

@@ -68,8 +68,8 @@ func (v Value) Strings() []string {
 	return words
 }
 
-// scalar returns the text of a value without items.
-func (v Value) scalar() string {
+// scalarText returns the text of a value without items.
+func (v Value) scalarText() string {
 	switch v.Kind {
 	case Integer:
 		return strconv.FormatInt(v.Int, 10)

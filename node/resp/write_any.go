@@ -26,7 +26,7 @@ func (w *Writer) Any(v any) {
 	case []byte:
 		w.Bulk(v)
 	case error:
-		w.Error(withCode(v.Error()))
+		w.Error(withErrorCode(v.Error()))
 	case []string:
 		writeAll(w, v)
 	case []any:
@@ -55,8 +55,8 @@ func writeMap[T any](w *Writer, m map[string]T) {
 	}
 }
 
-// withCode puts ERR before a text that begins with no code, such as WRONGTYPE.
-func withCode(text string) string {
+// withErrorCode puts ERR before a text that begins with no code, such as WRONGTYPE.
+func withErrorCode(text string) string {
 	if code, _, _ := strings.Cut(text, " "); code != "" && code == strings.ToUpper(code) {
 		return text
 	}

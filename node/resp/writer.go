@@ -69,7 +69,7 @@ func (w *Writer) Error(s string) {
 }
 
 // Int writes an integer.
-func (w *Writer) Int(n int64) { w.header(':', n) }
+func (w *Writer) Int(n int64) { w.writeHeader(':', n) }
 
 // Bool writes a boolean in RESP3 and 1 or 0 in RESP2.
 func (w *Writer) Bool(b bool) {
@@ -126,13 +126,13 @@ func (w *Writer) NullArray() {
 }
 
 // Array starts an array of n elements.
-func (w *Writer) Array(n int) { w.header('*', int64(n)) }
+func (w *Writer) Array(n int) { w.writeHeader('*', int64(n)) }
 
 // Map starts a map of n pairs (2n elements in RESP2).
-func (w *Writer) Map(n int) { w.header(w.mapHeader(n)) }
+func (w *Writer) Map(n int) { w.writeHeader(w.mapHeader(n)) }
 
 // Set starts a set of n elements (an array in RESP2).
-func (w *Writer) Set(n int) { w.header(w.setHeader(n)) }
+func (w *Writer) Set(n int) { w.writeHeader(w.setHeader(n)) }
 
 func (w *Writer) mapHeader(n int) (kind byte, size int64) {
 	if w.Proto >= 3 {
@@ -151,22 +151,22 @@ func (w *Writer) setHeader(n int) (kind byte, size int64) {
 // Push starts an out-of-band message of n elements (an array in RESP2).
 func (w *Writer) Push(n int) {
 	if w.Proto >= 3 {
-		w.header('>', int64(n))
+		w.writeHeader('>', int64(n))
 		return
 	}
-	w.header('*', int64(n))
+	w.writeHeader('*', int64(n))
 }
 
 // Attribute starts n attribute pairs. Only RESP3 connections may get them.
-func (w *Writer) Attribute(n int) { w.header('|', int64(n)) }
+func (w *Writer) Attribute(n int) { w.writeHeader('|', int64(n)) }
 
 // Double writes a double: "," in RESP3, a bulk string in RESP2.
 func (w *Writer) Double(f float64) {
 	var tmp [40]byte
-	w.double(AppendDouble(tmp[:0], f))
+	w.writeDouble(AppendDouble(tmp[:0], f))
 }
 
-func (w *Writer) double(s []byte) {
+func (w *Writer) writeDouble(s []byte) {
 	if w.Proto >= 3 {
 		w.reserve(len(s) + 3)
 		w.Buf = append(w.Buf, ',')
@@ -196,7 +196,7 @@ func (w *Writer) Verbatim(format, s string) {
 		w.BulkString(s)
 		return
 	}
-	w.header('=', int64(len(s)+4))
+	w.writeHeader('=', int64(len(s)+4))
 	w.Buf = append(w.Buf, format...)
 	w.Buf = append(w.Buf, ':')
 	w.Buf = append(w.Buf, s...)
@@ -206,7 +206,7 @@ func (w *Writer) Verbatim(format, s string) {
 // maxHeaderLen is enough room for the longest header and the end of an element.
 const maxHeaderLen = 24
 
-func (w *Writer) header(kind byte, n int64) {
+func (w *Writer) writeHeader(kind byte, n int64) {
 	w.reserve(maxHeaderLen)
 	w.Buf = appendHeader(w.Buf, kind, n)
 }
@@ -284,7 +284,7 @@ func AppendCommand[S string | []byte](dst []byte, args ...S) []byte {
 	w := Writer{Buf: dst}
 	w.Array(len(args))
 	for _, a := range args {
-		w.header('$', int64(len(a)))
+		w.writeHeader('$', int64(len(a)))
 		w.Buf = append(w.Buf, a...)
 		w.Buf = append(w.Buf, '\r', '\n')
 	}

@@ -11,22 +11,22 @@ const maxNestedHandlers = maxNestedCalls + 25
 
 const stackOverflowText = "C stack overflow"
 
-// call is LState.Call for functions of the libraries, with a limit on nested calls.
-func (e *Engine) call(L *lua.LState, arguments, results int) {
-	if e.depth >= maxNestedCalls {
+// callWithDepthLimit is LState.Call for functions of the libraries, with a limit on nested calls.
+func (e *Engine) callWithDepthLimit(L *lua.LState, arguments, results int) {
+	if e.libraryCallDepth >= maxNestedCalls {
 		L.Error(lua.LString(stackOverflowText), 0)
 	}
-	e.depth++
+	e.libraryCallDepth++
 	L.Call(arguments, results)
-	e.depth--
+	e.libraryCallDepth--
 }
 
 // callOperator is call for the functions that stand for operators. Its errors have the position of the operator.
 func (e *Engine) callOperator(L *lua.LState, arguments int) {
-	if e.depth >= maxNestedCalls {
-		fail(L, stackOverflowText)
+	if e.libraryCallDepth >= maxNestedCalls {
+		raiseError(L, stackOverflowText)
 	}
-	e.call(L, arguments, 1)
+	e.callWithDepthLimit(L, arguments, 1)
 }
 
 // pcall is LState.PCall for functions of the libraries.
@@ -35,14 +35,14 @@ func (e *Engine) pcall(L *lua.LState, arguments, results int) *lua.ApiError {
 }
 
 func (e *Engine) pcallWithLimit(limit int, L *lua.LState, arguments, results int) *lua.ApiError {
-	if e.depth >= limit {
+	if e.libraryCallDepth >= limit {
 		L.Pop(arguments + 1)
 		return &lua.ApiError{Type: lua.ApiErrorRun, Object: lua.LString(stackOverflowText)}
 	}
-	depth := e.depth
-	e.depth++
+	depth := e.libraryCallDepth
+	e.libraryCallDepth++
 	err := L.PCall(arguments, results, nil)
-	e.depth = depth // also of the calls that an error has ended
+	e.libraryCallDepth = depth // also of the calls that an error has ended
 	if err != nil {
 		return err.(*lua.ApiError)
 	}

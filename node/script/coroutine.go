@@ -24,15 +24,15 @@ func (e *Engine) openCoroutines() {
 	}
 	theirResume := functions["resume"]
 	resume := func(L *lua.LState) int {
-		depth := e.depth
+		depth := e.libraryCallDepth
 		if depth > maxNestedCalls {
 			L.Push(lua.LFalse)
 			L.Push(lua.LString(stackOverflowText))
 			return 2
 		}
-		e.depth++
+		e.libraryCallDepth++
 		count := theirResume(L)
-		e.depth = depth // this also leaves the calls that an error has ended
+		e.libraryCallDepth = depth // this also leaves the calls that an error has ended
 		return count
 	}
 	functions["resume"] = func(L *lua.LState) int {
@@ -53,7 +53,7 @@ func (e *Engine) openCoroutines() {
 			count := resume(L)
 			if failure := fixResumeError(L, count); failure != nil {
 				if text, ok := toString(failure); ok {
-					fail(L, text)
+					raiseError(L, text)
 				}
 				L.Error(failure, 0)
 			}
@@ -63,12 +63,12 @@ func (e *Engine) openCoroutines() {
 	}
 	yield := functions["yield"]
 	functions["yield"] = func(L *lua.LState) int {
-		if L.Parent == nil || insideLibrary(L) {
+		if L.Parent == nil || yieldsAcrossLibraryCall(L) {
 			L.Error(lua.LString("attempt to yield across metamethod/C-call boundary"), 0)
 		}
 		return yield(L)
 	}
-	e.library("coroutine", functions, nil)
+	e.newReadOnlyLibrary("coroutine", functions, nil)
 }
 
 // fixResumeError gives an error that resume has returned its text in Lua 5.1, and returns the error. It returns nil if there was none.
@@ -81,8 +81,8 @@ func fixResumeError(L *lua.LState, count int) lua.LValue {
 	return failure
 }
 
-// insideLibrary reports whether the coroutine would have to yield through a function of a library, such as pcall.
-func insideLibrary(L *lua.LState) bool {
+// yieldsAcrossLibraryCall reports whether the coroutine would have to yield through a function of a library, such as pcall.
+func yieldsAcrossLibraryCall(L *lua.LState) bool {
 	for level := 1; ; level++ {
 		frame, ok := L.GetStack(level)
 		if !ok {

@@ -25,29 +25,29 @@ type Console interface {
 // it costs other scripts nothing:
 //
 //	d := script.NewDebugger(console, 5*time.Second)
-//	s, err := engine.LoadFor(d, text)
+//	s, err := engine.LoadForDebugger(d, text)
 //	if err != nil { … }
 //	engine.Run(script.Call{Script: s, Debugger: d, …})
 type Debugger struct {
 	console Console
 	timeout time.Duration
 
-	engine *Engine
-	source []string
-	unsent []string // not sent yet
+	engine      *Engine
+	sourceLines []string
+	unsentLines []string // not sent yet
 
 	line             int
-	last             map[frameID]instructionPos // the last instruction in each running function
-	variables        map[*lua.FunctionProto][]variable
+	lastInstruction  map[frameID]instructionPos // the last instruction in each running function
+	variables        map[*lua.FunctionProto][]localVariable
 	stepping         bool
 	breakpointCalled bool // redis.breakpoint was called
 	timedOut         bool // the script has run for longer than timeout
-	busy             bool // with a command of the console, while the script is stopped
+	inCommand        bool // with a command of the console, while the script is stopped
 	resumedAt        time.Duration
 	breakpoints      []int
 
-	maxLen int  // bytes of a value that is shown, 0 for any number
-	hinted bool // the user was told that more can be shown
+	maxValueLen         int  // bytes of a value that is shown, 0 for any number
+	truncationHintShown bool // the user was told that more can be shown
 }
 
 // frameID identifies a running function.
@@ -59,17 +59,17 @@ type frameID struct {
 // instructionPos is an instruction of a function.
 type instructionPos struct{ number, line int }
 
-const defaultMaxLen = 256
+const defaultMaxShownLen = 256
 
 // NewDebugger returns a Debugger that stops at the first line. It also stops a script that has run for longer than timeout, and ends it if
 // nobody is at the console any more.
 func NewDebugger(c Console, timeout time.Duration) *Debugger {
-	return &Debugger{console: c, timeout: timeout, stepping: true, maxLen: defaultMaxLen, variables: map[*lua.FunctionProto][]variable{}}
+	return &Debugger{console: c, timeout: timeout, stepping: true, maxValueLen: defaultMaxShownLen, variables: map[*lua.FunctionProto][]localVariable{}}
 }
 
-// LoadFor returns a script for a debugger. The text is kept like that of other scripts, but the returned script is compiled so that
+// LoadForDebugger returns a script for a debugger. The text is kept like that of other scripts, but the returned script is compiled so that
 // everything in it can be inspected.
-func (e *Engine) LoadFor(d *Debugger, body []byte) (*Script, error) {
+func (e *Engine) LoadForDebugger(d *Debugger, body []byte) (*Script, error) {
 	kept, err := e.Load(body)
 	if err != nil {
 		return nil, err
@@ -82,14 +82,14 @@ func (e *Engine) LoadFor(d *Debugger, body []byte) (*Script, error) {
 		return nil, err
 	}
 	s.hasLoops, s.usesGlobals = true, true
-	d.engine, d.source = e, strings.Split(strings.TrimRight(s.body, "\r\n"), "\n")
+	d.engine, d.sourceLines = e, strings.Split(strings.TrimRight(s.body, "\r\n"), "\n")
 	return s, nil
 }
 
 // begin must be called before the script runs. It returns the function to call afterwards.
 func (d *Debugger) begin() (end func()) {
 	e := d.engine
-	d.last = map[frameID]instructionPos{}
+	d.lastInstruction = map[frameID]instructionPos{}
 	d.resumedAt = e.guard.clock()
 	e.debugger = d
 	e.guard.begin(d.checkTimeout)
@@ -103,7 +103,7 @@ func (d *Debugger) begin() (end func()) {
 // Done implements context.Context. The machine calls it before each instruction.
 func (d *Debugger) Done() <-chan struct{} {
 	g := &d.engine.guard
-	if !d.busy && g.stopped == nil && d.entersLine() {
+	if !d.inCommand && g.stopped == nil && d.entersLine() {
 		if err := d.maybeStop(); err != nil {
 			g.abort(err)
 		}
@@ -125,18 +125,18 @@ var _ context.Context = (*Debugger)(nil)
 // entersLine reports whether the next instruction is the first of a line, by the rules of Lua's line hook: the line differs from that of the
 // instruction before, a function begins, or a loop goes round.
 func (d *Debugger) entersLine() bool {
-	L := d.thread()
+	L := d.currentThread()
 	f, own, _ := d.frame(L, 0)
 	if !own || f.next == 0 && opcodeAt(f.proto, 0) == lua.OP_LOADNIL { // Lua 5.1 has no instruction for "local a" there
 		return false
 	}
 	here, now := frameID{L, f.depth}, instructionPos{f.next, f.CurrentLine}
-	last, visited := d.last[here]
-	d.last[here], d.line = now, now.line
+	last, visited := d.lastInstruction[here]
+	d.lastInstruction[here], d.line = now, now.line
 	return !visited || now.number <= last.number || now.line != last.line
 }
 
-func (d *Debugger) thread() *lua.LState { return d.engine.state.G.CurrentThread }
+func (d *Debugger) currentThread() *lua.LState { return d.engine.state.G.CurrentThread }
 
 var errDebugTimeout = errors.New("timeout during Lua debugging with client closing connection")
 
@@ -167,8 +167,8 @@ func (d *Debugger) maybeStop() error {
 
 // commandLoop runs commands until one of them lets the script continue. If nobody is there any more, the script runs to its end.
 func (d *Debugger) commandLoop() (gone bool, err error) {
-	d.busy = true
-	defer func() { d.busy = false }()
+	d.inCommand = true
+	defer func() { d.inCommand = false }()
 	for resume := false; !resume; {
 		d.Flush()
 		words, gone, err := d.console.Ask()
@@ -187,7 +187,7 @@ func (d *Debugger) commandLoop() (gone bool, err error) {
 
 // checkTimeout is called every millisecond or so while the script runs.
 func (d *Debugger) checkTimeout() error {
-	if !d.busy && !d.stepping && d.engine.guard.clock()-d.resumedAt >= d.timeout {
+	if !d.inCommand && !d.stepping && d.engine.guard.clock()-d.resumedAt >= d.timeout {
 		d.timedOut = true
 	}
 	return d.engine.host.Busy()
@@ -195,14 +195,14 @@ func (d *Debugger) checkTimeout() error {
 
 // Flush sends the lines that are still to be said. It must be called once more after the script.
 func (d *Debugger) Flush() {
-	if len(d.unsent) > 0 {
-		d.console.Say(d.unsent)
-		d.unsent = nil
+	if len(d.unsentLines) > 0 {
+		d.console.Say(d.unsentLines)
+		d.unsentLines = nil
 	}
 }
 
 func (d *Debugger) printf(format string, args ...any) {
-	d.unsent = append(d.unsent, fmt.Sprintf(format, args...))
+	d.unsentLines = append(d.unsentLines, fmt.Sprintf(format, args...))
 }
 
 // End tells the console that the session is over.
@@ -221,8 +221,8 @@ func (d *Debugger) printLine(line int) {
 		mark[2] = '#'
 	}
 	text := "(the script has no such line)"
-	if line >= 1 && line <= len(d.source) {
-		text = d.source[line-1]
+	if line >= 1 && line <= len(d.sourceLines) {
+		text = d.sourceLines[line-1]
 	}
 	d.printf("%s%-3d %s", mark, line, text)
 }
@@ -233,7 +233,7 @@ func (d *Debugger) showCommand(argv [][]byte) {
 	if !d.stepping {
 		return
 	}
-	line := d.engine.byVersion("<redis>", valkeyWordingSince, "<command>")
+	line := d.engine.textByVersion("<redis>", valkeyWordingSince, "<command>")
 	for i, word := range argv {
 		if i == most {
 			line += fmt.Sprintf(" ... (%d more)", len(argv)-most-1)
@@ -255,11 +255,11 @@ func (d *Debugger) showReply(reply []byte, refused string) {
 		d.printf("<error> %s", strings.TrimRight(string(reply), "\r\n"))
 	}
 	text, _ := appendReply(nil, reply)
-	d.show("<reply> ", text)
+	d.printValue("<reply> ", text)
 }
 
-// breakpoint implements redis.breakpoint.
-func (e *Engine) breakpoint(L *lua.LState) int {
+// redisBreakpoint implements redis.breakpoint.
+func (e *Engine) redisBreakpoint(L *lua.LState) int {
 	if e.debugger != nil {
 		e.debugger.breakpointCalled = true
 	}
@@ -267,8 +267,8 @@ func (e *Engine) breakpoint(L *lua.LState) int {
 	return 1
 }
 
-// debug implements redis.debug.
-func (e *Engine) debug(L *lua.LState) int {
+// redisDebug implements redis.debug.
+func (e *Engine) redisDebug(L *lua.LState) int {
 	if d := e.debugger; d != nil {
 		var values []string
 		for i := 1; i <= L.GetTop(); i++ {
@@ -281,8 +281,8 @@ func (e *Engine) debug(L *lua.LState) int {
 
 // debugParseOptions returns the options for parsing a text that will be debugged.
 func (e *Engine) debugParseOptions(o syntax.Options) syntax.Options {
-	o.Whole, o.Scopes = o.Params != nil, true
-	fixed := o.Fixed
-	o.Fixed = func(name string, _ syntax.Use) string { return fixed(name, syntax.Value) }
+	o.WholeParamTables, o.WantScopes = o.Params != nil, true
+	fixed := o.BuiltinName
+	o.BuiltinName = func(name string, _ syntax.ResultUse) string { return fixed(name, syntax.Value) }
 	return o
 }

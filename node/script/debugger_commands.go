@@ -22,24 +22,24 @@ type debuggerCommand struct {
 
 // debuggerCommands are the commands that Redis has. redis-cli has two more of its own, restart and quit.
 var debuggerCommands = []debuggerCommand{
-	{"step", "s", 0, "", "carry out this line, and stop at the next", (*Debugger).step},
-	{"next", "n", 0, "", "the same as step", (*Debugger).step},
+	{"step", "s", 0, "", "carry out this line, and stop at the next", (*Debugger).cmdStep},
+	{"next", "n", 0, "", "the same as step", (*Debugger).cmdStep},
 	{"continue", "c", 0, "", "go on to the next breakpoint", func(*Debugger, []string) (bool, error) { return true, nil }},
-	{"list", "l", 0, "[line] [around]", "the script near here or near a line, with so many lines around it", stayStopped((*Debugger).list)},
-	{"whole", "w", 0, "", "the whole script", stayStopped(func(d *Debugger, _ []string) { d.lines(1, len(d.source)) })},
-	{"print", "p", 0, "[variable]", "the local variables, or one of them, KEYS or ARGV", stayStopped((*Debugger).print)},
-	{"break", "b", 0, "[line|-line|0]", "the breakpoints; set one, remove it, remove all", stayStopped((*Debugger).breakCommand)},
-	{"trace", "t", 0, "", "which function was called from where", stayStopped((*Debugger).trace)},
-	{"eval", "e", 0, "<code>", "run some Lua, which does not see the local variables", stayStopped((*Debugger).eval)},
-	{"redis", "r", 1, "<command>", "run a command of the server", stayStopped((*Debugger).redis)},
-	{"maxlen", "m", 0, "[bytes]", "how much of a value or reply is shown, 0 for all of it", stayStopped((*Debugger).maxlen)},
+	{"list", "l", 0, "[line] [around]", "the script near here or near a line, with so many lines around it", nonResumingCommand((*Debugger).cmdList)},
+	{"whole", "w", 0, "", "the whole script", nonResumingCommand(func(d *Debugger, _ []string) { d.printLines(1, len(d.sourceLines)) })},
+	{"print", "p", 0, "[variable]", "the local variables, or one of them, KEYS or ARGV", nonResumingCommand((*Debugger).cmdPrint)},
+	{"break", "b", 0, "[line|-line|0]", "the breakpoints; set one, remove it, remove all", nonResumingCommand((*Debugger).cmdBreak)},
+	{"trace", "t", 0, "", "which function was called from where", nonResumingCommand((*Debugger).cmdTrace)},
+	{"eval", "e", 0, "<code>", "run some Lua, which does not see the local variables", nonResumingCommand((*Debugger).cmdEval)},
+	{"redis", "r", 1, "<command>", "run a command of the server", nonResumingCommand((*Debugger).cmdRedis)},
+	{"maxlen", "m", 0, "[bytes]", "how much of a value or reply is shown, 0 for all of it", nonResumingCommand((*Debugger).cmdMaxlen)},
 	{"abort", "a", 0, "", "end the script; in sync mode its changes stay", func(*Debugger, []string) (bool, error) { return true, errAborted }},
 }
 
 var errAborted = errors.New("script aborted for user request")
 
-// stayStopped makes a command from a function after which the script is still stopped.
-func stayStopped(f func(d *Debugger, args []string)) func(*Debugger, []string) (bool, error) {
+// nonResumingCommand makes a command from a function after which the script is still stopped.
+func nonResumingCommand(f func(d *Debugger, args []string)) func(*Debugger, []string) (bool, error) {
 	return func(d *Debugger, args []string) (bool, error) {
 		f(d, args)
 		return false, nil
@@ -54,7 +54,7 @@ func (d *Debugger) runCommand(words [][]byte) (resume bool, err error) {
 	}
 	name := strings.ToLower(string(words[0]))
 	if name == "h" || name == "help" {
-		d.help()
+		d.cmdHelp()
 		return false, nil
 	}
 	if (name == "v" || name == "valkey" || name == "server") && d.engine.version.Offers(serverAliasSince) {
@@ -69,11 +69,11 @@ func (d *Debugger) runCommand(words [][]byte) (resume bool, err error) {
 	return false, nil
 }
 
-func (d *Debugger) help() {
+func (d *Debugger) cmdHelp() {
 	d.printf("Commands of the debugger. The first letter is enough.")
 	for _, c := range debuggerCommands {
 		if c.name == "redis" {
-			c.name = d.engine.byVersion(c.name, valkeyWordingSince, "valkey")
+			c.name = d.engine.textByVersion(c.name, valkeyWordingSince, "valkey")
 		}
 		d.printf("%-24s %s", strings.TrimSpace(c.name+" "+c.usage), c.help)
 	}
@@ -82,13 +82,13 @@ func (d *Debugger) help() {
 	d.printf("%-24s %s", d.engine.wordingForVersion("redis.debug(value, ...)"), "called by the script: show values here")
 }
 
-func (d *Debugger) step([]string) (resume bool, err error) {
+func (d *Debugger) cmdStep([]string) (resume bool, err error) {
 	d.stepping = true
 	return true, nil
 }
 
-// number parses an argument as C's atoi does.
-func number(args []string, i int) int {
+// intArg parses an argument as C's atoi does.
+func intArg(args []string, i int) int {
 	if i >= len(args) {
 		return 0
 	}
@@ -101,26 +101,26 @@ func number(args []string, i int) int {
 	return n
 }
 
-func (d *Debugger) list(args []string) {
+func (d *Debugger) cmdList(args []string) {
 	line, around := d.line, 5
-	if n := number(args, 0); n > 0 {
+	if n := intArg(args, 0); n > 0 {
 		line = n
 	}
 	if len(args) > 1 {
-		around = number(args, 1)
+		around = intArg(args, 1)
 	}
-	d.lines(line-around, line+around)
+	d.printLines(line-around, line+around)
 }
 
-func (d *Debugger) lines(first, last int) {
-	for line := max(first, 1); line <= min(last, len(d.source)); line++ {
+func (d *Debugger) printLines(first, last int) {
+	for line := max(first, 1); line <= min(last, len(d.sourceLines)); line++ {
 		d.printLine(line)
 	}
 }
 
 const maxBreakpoints = 64
 
-func (d *Debugger) breakCommand(args []string) {
+func (d *Debugger) cmdBreak(args []string) {
 	if len(args) == 0 {
 		if len(d.breakpoints) == 0 {
 			d.printf("There are no breakpoints. 'break <line>' sets one.")
@@ -153,32 +153,32 @@ func (d *Debugger) setBreakpoint(arg string) {
 		d.printf("The breakpoint is removed.")
 	case len(d.breakpoints) == maxBreakpoints:
 		d.printf("There are too many breakpoints. Remove one first.")
-	case at >= 0 || line > len(d.source):
+	case at >= 0 || line > len(d.sourceLines):
 		d.printf("That line has a breakpoint already, or is not in the script.")
 	default:
 		d.breakpoints = append(d.breakpoints, line)
-		d.lines(line-1, line+1)
+		d.printLines(line-1, line+1)
 	}
 }
 
-func (d *Debugger) maxlen(args []string) {
+func (d *Debugger) cmdMaxlen(args []string) {
 	const least = 60
 	if len(args) == 1 {
-		d.hinted = true
-		if d.maxLen = number(args, 0); d.maxLen != 0 {
-			d.maxLen = max(d.maxLen, least)
+		d.truncationHintShown = true
+		if d.maxValueLen = intArg(args, 0); d.maxValueLen != 0 {
+			d.maxValueLen = max(d.maxValueLen, least)
 		}
 	}
-	if d.maxLen == 0 {
+	if d.maxValueLen == 0 {
 		d.printf("<value> replies are unlimited.")
 		return
 	}
-	d.printf("<value> replies are truncated at %d bytes.", d.maxLen)
+	d.printf("<value> replies are truncated at %d bytes.", d.maxValueLen)
 }
 
-// trace shows the functions that are running, the innermost first.
-func (d *Debugger) trace([]string) {
-	L := d.thread()
+// cmdTrace shows the functions that are running, the innermost first.
+func (d *Debugger) cmdTrace([]string) {
+	L := d.currentThread()
 	word := "In"
 	for level := 0; ; level++ {
 		f, own, ok := d.frame(L, level)
@@ -197,15 +197,15 @@ func (d *Debugger) trace([]string) {
 
 // functionName extracts the function's name from the machine's description of a call, such as "local 'f'".
 func functionName(call string) string {
-	_, name, named := strings.Cut(syntax.Operand(call, 0), "'")
+	_, name, named := strings.Cut(syntax.OperandName(call, 0), "'")
 	if !named {
 		return "top level"
 	}
 	return strings.TrimSuffix(name, "'")
 }
 
-// redis runs a command as redis.call does.
-func (d *Debugger) redis(args []string) {
+// cmdRedis runs a command as redis.call does.
+func (d *Debugger) cmdRedis(args []string) {
 	d.stepping = true
 	argv := make([][]byte, len(args))
 	for i, arg := range args {
@@ -216,8 +216,8 @@ func (d *Debugger) redis(args []string) {
 	d.stepping = false
 }
 
-// eval runs Lua code on a stack of its own: an expression or, if it isn't one, statements.
-func (d *Debugger) eval(args []string) {
+// cmdEval runs Lua code on a stack of its own: an expression or, if it isn't one, statements.
+func (d *Debugger) cmdEval(args []string) {
 	e, code := d.engine, strings.Join(args, " ")
 	options := syntax.Options{Name: "ldb_eval"}
 	_, proto, err := e.prepare("return "+code, options)
@@ -228,8 +228,8 @@ func (d *Debugger) eval(args []string) {
 		d.printf("<error> %s", err)
 		return
 	}
-	was, depth, reply := d.thread(), e.depth, bytes.Clone(e.reply)
-	defer func() { e.state.G.CurrentThread, e.depth, e.reply = was, depth, reply }()
+	was, depth, reply := d.currentThread(), e.libraryCallDepth, bytes.Clone(e.lastReply)
+	defer func() { e.state.G.CurrentThread, e.libraryCallDepth, e.lastReply = was, depth, reply }()
 	L, _ := e.state.NewThread()
 	L.SetContext(d)
 	e.state.G.CurrentThread = L
@@ -239,5 +239,5 @@ func (d *Debugger) eval(args []string) {
 		d.printf("<error> %s", strings.TrimPrefix(text, "ERR "))
 		return
 	}
-	d.show("<retval> ", e.appendValue(nil, L.Get(-1), 0))
+	d.printValue("<retval> ", e.appendValue(nil, L.Get(-1), 0))
 }

@@ -26,15 +26,15 @@ func (d *Debugger) frame(L *lua.LState, level int) (f frame, own, ok bool) {
 		return f, false, false
 	}
 	function, err := L.GetInfo("fSl", at, nil)
-	if err != nil || at.Source != scriptName {
+	if err != nil || at.Source != scriptChunkName {
 		return f, false, true
 	}
 	inside := reflect.ValueOf(at).Elem().FieldByName("frame").Elem() // gopher-lua offers no other way to get this
 	return frame{at, function.(*lua.LFunction).Proto, inside.FieldByName("Idx").Int(), int(inside.FieldByName("Pc").Int()) - 1}, true, true
 }
 
-// variable is a local variable with the range of instructions that can see it.
-type variable struct {
+// localVariable is a local variable with the range of instructions that can see it.
+type localVariable struct {
 	name       string
 	start, end int
 }
@@ -49,20 +49,20 @@ func (d *Debugger) indexFunctions(chunk *syntax.Chunk, proto *lua.FunctionProto)
 }
 
 // findVariables works out where variables end, because gopher-lua does not remember it: with the lines of their block.
-func findVariables(chunk *syntax.Chunk, proto *lua.FunctionProto) (list []variable) {
+func findVariables(chunk *syntax.Chunk, proto *lua.FunctionProto) (list []localVariable) {
 	for i, l := range proto.DbgLocals {
-		name, _, _ := strings.Cut(l.Name, syntax.Unique)
-		if l.Name == (syntax.Param{Table: name}).Local() {
+		name, _, _ := strings.Cut(l.Name, syntax.UniqueNameSeparator)
+		if l.Name == (syntax.Param{Table: name}).LocalName() {
 			name = "" // KEYS or ARGV, which are not variables of the script
 		}
-		v := variable{name, l.StartPc, len(proto.Code)}
+		v := localVariable{name, l.StartPc, len(proto.Code)}
 		scope := chunk.Scopes[l.Name]
 		if strings.HasPrefix(name, "(for ") { // it exists as long as the loop's own variables
 			own := slices.IndexFunc(proto.DbgLocals[i:], func(l *lua.DbgLocalInfo) bool { return chunk.Scopes[l.Name].Last != 0 })
 			l = proto.DbgLocals[i+own]
 			v.start, scope = l.StartPc, syntax.Scope{Last: chunk.Scopes[l.Name].Last}
 		}
-		if v.start < len(proto.Code) && opcodeAt(proto, v.start) == lua.OP_CLOSURE && proto.Code[v.start]>>18&0xff == uint32(visibleVariables(list, v.start)) {
+		if v.start < len(proto.Code) && opcodeAt(proto, v.start) == lua.OP_CLOSURE && proto.Code[v.start]>>18&0xff == uint32(countVisibleVariables(list, v.start)) {
 			v.start++ // a function that is just being created
 		}
 		for pc := v.start; scope.Last != 0 && pc < v.end; pc++ {
@@ -75,8 +75,8 @@ func findVariables(chunk *syntax.Chunk, proto *lua.FunctionProto) (list []variab
 	return list
 }
 
-// visibleVariables returns the number of variables that an instruction can see.
-func visibleVariables(list []variable, pc int) (count int) {
+// countVisibleVariables returns the number of variables that an instruction can see.
+func countVisibleVariables(list []localVariable, pc int) (count int) {
 	for _, v := range list {
 		if v.start <= pc && pc < v.end {
 			count++
@@ -103,8 +103,8 @@ func fixLineNumbers(proto *lua.FunctionProto) {
 	}
 }
 
-// locals calls f for the variables of a function until f returns false. It reports whether there is such a level.
-func (d *Debugger) locals(L *lua.LState, level int, f func(name string, v lua.LValue) bool) bool {
+// eachLocal calls f for the variables of a function until f returns false. It reports whether there is such a level.
+func (d *Debugger) eachLocal(L *lua.LState, level int, f func(name string, v lua.LValue) bool) bool {
 	at, own, ok := d.frame(L, level)
 	if !own {
 		return ok

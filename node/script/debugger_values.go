@@ -11,29 +11,29 @@ import (
 	"redislab/node/resp"
 )
 
-// show shows a value, or as much of it as the user wants to see.
-func (d *Debugger) show(what string, value []byte) {
+// printValue shows a value, or as much of it as the user wants to see.
+func (d *Debugger) printValue(what string, value []byte) {
 	text := what + string(value)
-	if d.maxLen == 0 || len(text) <= d.maxLen {
+	if d.maxValueLen == 0 || len(text) <= d.maxValueLen {
 		d.printf("%s", text)
 		return
 	}
-	d.printf("%s ...", text[:d.maxLen])
-	if !d.hinted {
-		d.hinted = true
+	d.printf("%s ...", text[:d.maxValueLen])
+	if !d.truncationHintShown {
+		d.truncationHintShown = true
 		d.printf("<hint> There is more of it than is shown. 'maxlen 0' shows all.")
 	}
 }
 
-// print shows the local variables of the function in which the script is stopped. With a name, it looks for that variable in this function
+// cmdPrint shows the local variables of the function in which the script is stopped. With a name, it looks for that variable in this function
 // and in those that have called it.
-func (d *Debugger) print(args []string) {
-	L, e := d.thread(), d.engine
+func (d *Debugger) cmdPrint(args []string) {
+	L, e := d.currentThread(), d.engine
 	if len(args) != 1 {
 		found := false
-		d.locals(L, 0, func(name string, v lua.LValue) bool {
+		d.eachLocal(L, 0, func(name string, v lua.LValue) bool {
 			found = true
-			d.show("<value> "+name+" = ", e.appendValue(nil, v, 0))
+			d.printValue("<value> "+name+" = ", e.appendValue(nil, v, 0))
 			return true
 		})
 		if !found {
@@ -42,7 +42,7 @@ func (d *Debugger) print(args []string) {
 		return
 	}
 	var value lua.LValue
-	for level := 0; value == nil && d.locals(L, level, func(name string, v lua.LValue) bool {
+	for level := 0; value == nil && d.eachLocal(L, level, func(name string, v lua.LValue) bool {
 		if name == args[0] {
 			value = v
 		}
@@ -56,7 +56,7 @@ func (d *Debugger) print(args []string) {
 		d.printf("There is no such variable here.")
 		return
 	}
-	d.show("<value> ", e.appendValue(nil, value, 0))
+	d.printValue("<value> ", e.appendValue(nil, value, 0))
 }
 
 // maxShownDepth is how many levels of nested tables are shown.
@@ -125,7 +125,7 @@ func appendReply(to, reply []byte) (text, rest []byte) {
 	case '(':
 		return append(to, head...), rest
 	}
-	return appendReplies(to, kind, int(integer(head)), rest)
+	return appendReplies(to, kind, int(parseInt(head)), rest)
 }
 
 // appendReplies appends the elements of an array, a set or a map.

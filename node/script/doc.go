@@ -13,7 +13,7 @@
 //	if err != nil { … }
 //	e.Run(script.Call{Script: &all.Function([]byte("f")).Script, Keys: keys, Args: args, Reply: &writer})
 //
-// Engine.Kept is the memory that Lua retains between calls, and Config.Room limits it.
+// Engine.RetainedBytes is the memory that Lua retains between calls, and Config.HasRoom limits it.
 //
 // A Debugger runs a script line by line, for redis-cli --ldb.
 //
@@ -28,7 +28,7 @@
 //   - The error for calling a table, or for arithmetic on two tables, does not name the variable.
 //   - string.dump always fails.
 //   - The debugger removes the requested breakpoint, whereas Redis may remove a different one. pcall cannot catch its "abort".
-//   - collectgarbage and gcinfo count the memory of the whole process. A script that makes the process grow by more than Config.Memory ends
+//   - collectgarbage and gcinfo count the memory of the whole process. A script that makes the process grow by more than Config.MaxMemoryGrowth ends
 //     with the error "not enough memory". So does a script that makes a string of more than 512 MB.
 //   - error({}) gets an error reply, and so does redis.register_function with only a function or with three arguments. Both crash Redis 7.0.15.
 package script

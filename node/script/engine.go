@@ -43,81 +43,81 @@ type Config struct {
 	Clock func() time.Duration
 	// CPU returns the processor time that the server has used, for os.clock; nil means that of Clock.
 	CPU func() time.Duration
-	// Memory is by how many bytes a script may make the process grow; 0 means no limit.
-	Memory int64
-	// Careful makes the guard watch each script from its first instruction on, and allows only shorter strings. Without it, quick scripts
+	// MaxMemoryGrowth is by how many bytes a script may make the process grow; 0 means no limit.
+	MaxMemoryGrowth int64
+	// StrictGuard makes the guard watch each script from its first instruction on, and allows only shorter strings. Without it, quick scripts
 	// are faster, but a few instructions may use more than Memory.
-	Careful bool
-	// Room reports whether the server has room for Engine.Kept bytes; nil means no limit. If not, the script or library that made Lua grow
+	StrictGuard bool
+	// HasRoom reports whether the server has room for Engine.RetainedBytes bytes; nil means no limit. If not, the script or library that made Lua grow
 	// gets ErrNoRoom, and the memory is freed.
-	Room func() bool
+	HasRoom func() bool
 	// Random is the source of random numbers, which engines may share; nil means one of its own.
 	Random *Random
 	// Functions makes an Engine for libraries of functions instead of scripts.
 	Functions bool
-	// Libraries is the server's set of libraries, whose memory counts for Engine.Kept. It may be nil.
+	// Libraries is the server's set of libraries, whose memory counts for Engine.RetainedBytes. It may be nil.
 	Libraries *Functions
-	// Within is called for each error inside a script's reply. counted reports whether it came from a command, which has already counted
+	// OnNestedError is called for each error inside a script's reply. counted reports whether it came from a command, which has already counted
 	// it. Within may be nil.
-	Within func(text string, counted bool)
+	OnNestedError func(text string, counted bool)
 }
 
 // Engine runs scripts, one at a time. It keeps the scripts that were loaded.
 type Engine struct {
 	Cache
 	host          Host
-	busy          func() error // calls host.Busy; taking that method for each script would allocate
+	onBusy        func() error // calls host.Busy; taking that method for each script would allocate
 	version       version.Version
-	cpu           func() time.Duration
-	guard         guard
+	cpuTime       func() time.Duration
+	guard         resourceGuard
 	memory        memoryState
 	maxStringLen  int // largest string, in bytes
 	onNestedError func(text string, counted bool)
 
-	state      *lua.LState
-	stringMeta *lua.LTable                 // what scripts see as the metatable of strings
-	globals    *lua.LTable                 // what scripts see as _G, and cannot change
-	readOnly   map[*lua.LTable]*lua.LTable // tables that cannot be changed → the tables with their content
-	builtins   map[string]*lua.LFunction   // by the name of their global variable or field
-	sources    map[string]string           // of the texts that the running script has loaded, by their names in error messages
-	random     *Random
-	debugger   *Debugger // of the running script, nil for none
+	state           *lua.LState
+	stringMetatable *lua.LTable                 // what scripts see as the metatable of strings
+	globals         *lua.LTable                 // what scripts see as _G, and cannot change
+	backingTables   map[*lua.LTable]*lua.LTable // tables that cannot be changed → the tables with their content
+	builtins        map[string]*lua.LFunction   // by the name of their global variable or field
+	sourceByName    map[string]string           // of the texts that the running script has loaded, by their names in error messages
+	random          *Random
+	debugger        *Debugger // of the running script, nil for none
 
-	functions   bool
-	loading     *Library    // the library whose text is running
-	loadGlobals *lua.LTable // the global variables that it sees
+	forLibraries       bool
+	loadingLibrary     *Library    // the library whose text is running
+	libraryLoadGlobals *lua.LTable // the global variables that it sees
 
-	argv          [][]byte // of the last command
-	reply         []byte   // to it
-	replyIsResult bool     // … is also the result of the script
-	depth         int      // how many functions of the libraries are calling others
-	resp3         bool     // the running script has asked for the types of RESP3
+	lastArgv         [][]byte // of the last command
+	lastReply        []byte   // to it
+	replyIsResult    bool     // … is also the result of the script
+	libraryCallDepth int      // how many functions of the libraries are calling others
+	resp3            bool     // the running script has asked for the types of RESP3
 }
 
 // New returns an engine without scripts.
 func New(c Config) *Engine {
 	limitArraySize()
-	e := &Engine{host: c.Host, version: c.Speaks, cpu: c.CPU, random: c.Random, functions: c.Functions, onNestedError: c.Within}
-	e.guard = guard{clock: c.Clock, memory: c.Memory, checkEveryInstruction: c.Careful}
-	e.memory = memoryState{hasRoom: c.Room, libraries: cmp.Or(c.Libraries, new(Functions))}
-	if e.maxStringLen = maxStringBytes; c.Memory > 0 {
-		e.maxStringLen = int(min(maxStringBytes, c.Memory/2))
+	e := &Engine{host: c.Host, version: c.Speaks, cpuTime: c.CPU, random: c.Random, forLibraries: c.Functions, onNestedError: c.OnNestedError}
+	e.guard = resourceGuard{clock: c.Clock, maxMemoryGrowth: c.MaxMemoryGrowth, checkEveryInstruction: c.StrictGuard}
+	e.memory = memoryState{hasRoom: c.HasRoom, libraries: cmp.Or(c.Libraries, new(Functions))}
+	if e.maxStringLen = maxStringBytes; c.MaxMemoryGrowth > 0 {
+		e.maxStringLen = int(min(maxStringBytes, c.MaxMemoryGrowth/2))
 	}
-	if c.Careful {
+	if c.StrictGuard {
 		e.maxStringLen /= 8 // one instruction can make such a string before the guard looks
 	}
 	if e.random == nil {
 		e.random = NewRandom()
 	}
-	e.busy = func() error { return e.host.Busy() }
+	e.onBusy = func() error { return e.host.Busy() }
 	if e.guard.clock == nil {
 		start := time.Now()
 		e.guard.clock = func() time.Duration { return time.Since(start) }
 	}
-	if e.cpu == nil {
-		e.cpu = e.guard.clock
+	if e.cpuTime == nil {
+		e.cpuTime = e.guard.clock
 	}
-	e.open()
+	e.initLuaState()
 	return e
 }
 
@@ -132,23 +132,23 @@ const (
 // set far behind the others. Its own limit is 67 million, which takes more than 1 GB for each such item.
 var limitArraySize = sync.OnceFunc(func() { lua.MaxArrayIndex = 1 << 24 })
 
-// MachineBytes is the approximate memory of an Engine without scripts.
-const MachineBytes = 115 << 10
+// EmptyEngineBytes is the approximate memory of an Engine without scripts.
+const EmptyEngineBytes = 115 << 10
 
 // Reset forgets all scripts, and undoes their changes to the libraries.
 func (e *Engine) Reset() {
 	e.Cache = Cache{Evicted: e.Evicted}
-	e.open()
+	e.initLuaState()
 }
 
-func (e *Engine) open() {
-	e.readOnly, e.builtins, e.sources = map[*lua.LTable]*lua.LTable{}, map[string]*lua.LFunction{}, nil
+func (e *Engine) initLuaState() {
+	e.backingTables, e.builtins, e.sourceByName = map[*lua.LTable]*lua.LTable{}, map[string]*lua.LFunction{}, nil
 	e.state = lua.NewState(lua.Options{
 		SkipOpenLibs: true, MinimizeStackMemory: true, CallStackSize: maxCallDepth,
 		RegistrySize: initialRegisters, RegistryMaxSize: maxRegisters, RegistryGrowStep: initialRegisters,
 	})
 	e.openLibraries()
-	e.memory.retained, e.memory.approved, e.memory.steps, e.memory.stale = MachineBytes, 0, 0, true
+	e.memory.retainedBytes, e.memory.lastApprovedBytes, e.memory.valuesVisited, e.memory.stale = EmptyEngineBytes, 0, 0, true
 }
 
 // Call is one run of a script.
@@ -162,13 +162,13 @@ type Call struct {
 // Run runs a script and writes its reply. It reports whether the reply is an error from one of the script's commands, which has already
 // been counted.
 func (e *Engine) Run(c Call) (counted bool) {
-	L, s, began := e.state, c.Script, e.beginWork()
+	L, s, began := e.state, c.Script, e.beginLuaWork()
 	defer e.resetAfterRun()
 	e.touch(s)
-	e.resp3, e.replyIsResult, e.depth = false, false, 0
+	e.resp3, e.replyIsResult, e.libraryCallDepth = false, false, 0
 	L.Push(s.function)
 	e.pushArguments(c)
-	e.guard.begin(e.busy)
+	e.guard.begin(e.onBusy)
 	if c.Debugger != nil {
 		defer c.Debugger.begin()()
 	} else if s.hasLoops || e.guard.checkEveryInstruction {
@@ -180,13 +180,13 @@ func (e *Engine) Run(c Call) (counted bool) {
 	L.SetTop(0)
 	L.G.CurrentThread = L // a coroutine may have failed
 	switch {
-	case e.exceedsRoom(began, e.memory.libraries):
+	case e.exceedsMemoryLimit(began, e.memory.libraries):
 		c.Reply.Error(e.resetState().Error())
 		return false
 	case err != nil:
 		return e.replyFailure(c, err.(*lua.ApiError))
 	case e.replyIsResult && result == lua.LTrue:
-		return e.forward(c.Reply)
+		return e.forwardReply(c.Reply)
 	}
 	return e.replyResult(c, result)
 }
@@ -194,22 +194,22 @@ func (e *Engine) Run(c Call) (counted bool) {
 // resetAfterRun drops everything that belonged to the script. That may be much, and there may never be another script.
 func (e *Engine) resetAfterRun() {
 	const usual = 64 // words of a command
-	clear(e.argv[:cap(e.argv)])
-	if cap(e.argv) > usual {
-		e.argv = nil
+	clear(e.lastArgv[:cap(e.lastArgv)])
+	if cap(e.lastArgv) > usual {
+		e.lastArgv = nil
 	}
-	e.reply, e.sources = nil, nil
+	e.lastReply, e.sourceByName = nil, nil
 }
 
 func (e *Engine) pushArguments(c Call) {
 	if !c.Script.usesGlobals {
 		for _, p := range c.Script.params {
-			e.state.Push(argument(e.state, c, p))
+			e.state.Push(paramValue(e.state, c, p))
 		}
 		return
 	}
 	for _, name := range paramTables {
-		e.globals.RawSetString(name, argument(e.state, c, syntax.Param{Table: name}))
+		e.globals.RawSetString(name, paramValue(e.state, c, syntax.Param{Table: name}))
 	}
 	for _, p := range c.Script.params {
 		e.state.Push(e.globals.RawGetString(p.Table))
@@ -219,8 +219,8 @@ func (e *Engine) pushArguments(c Call) {
 // paramTables are the global variables that hold a script's arguments.
 var paramTables = []string{"KEYS", "ARGV"}
 
-// argument returns a table of all keys or arguments or, if p has an index, one of them.
-func argument(L *lua.LState, c Call, p syntax.Param) lua.LValue {
+// paramValue returns a table of all keys or arguments or, if p has an index, one of them.
+func paramValue(L *lua.LState, c Call, p syntax.Param) lua.LValue {
 	list := c.Args
 	if p.Table == "KEYS" {
 		list = c.Keys

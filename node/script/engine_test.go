@@ -11,14 +11,14 @@ import (
 	"redislab/node/version"
 )
 
-// host knows one command: ECHO.
-type host struct {
+// echoHost knows one command: ECHO.
+type echoHost struct {
 	reply resp.Writer
 	log   []string
 	busy  func() error
 }
 
-func (h *host) Call(argv [][]byte, resp3 bool) (reply []byte, refused string) {
+func (h *echoHost) Call(argv [][]byte, resp3 bool) (reply []byte, refused string) {
 	if string(argv[0]) != "echo" {
 		return nil, "Unknown Redis command called from script"
 	}
@@ -26,10 +26,12 @@ func (h *host) Call(argv [][]byte, resp3 bool) (reply []byte, refused string) {
 	h.reply.Bulk(argv[1])
 	return h.reply.Buf, ""
 }
-func (h *host) Allows(argv [][]byte) (allowed, known bool) { return true, string(argv[0]) == "echo" }
-func (h *host) Log(level int, text string)                 { h.log = append(h.log, fmt.Sprint(level, " ", text)) }
-func (h *host) Replicate(int)                              {}
-func (h *host) Busy() error {
+func (h *echoHost) Allows(argv [][]byte) (allowed, known bool) {
+	return true, string(argv[0]) == "echo"
+}
+func (h *echoHost) Log(level int, text string) { h.log = append(h.log, fmt.Sprint(level, " ", text)) }
+func (h *echoHost) Replicate(int)              {}
+func (h *echoHost) Busy() error {
 	if h.busy != nil {
 		return h.busy()
 	}
@@ -53,7 +55,7 @@ func run(t *testing.T, e *script.Engine, text string, keys ...string) string {
 
 // TestSharedEnvironmentStays tries to change the global variables of other scripts, in a version that has setfenv.
 func TestSharedEnvironmentStays(t *testing.T) {
-	e := script.New(script.Config{Host: &host{}, Speaks: version.Redis74})
+	e := script.New(script.Config{Host: &echoHost{}, Speaks: version.Redis74})
 	for _, text := range []string{
 		"setfenv(0, {})", "setfenv(redis.call, {})", "setfenv(loadstring, {})", "getfenv(0).type = nil", "rawset(getfenv(type), 'type', 1)",
 		"setmetatable(getfenv(), nil)", "getmetatable(cjson.null).x = 1", "newproxy(cjson.null)",
@@ -71,7 +73,7 @@ func TestSharedEnvironmentStays(t *testing.T) {
 // TestScriptResourceLimits checks that each of these scripts ends with an error, and that the process goes on.
 func TestScriptResourceLimits(t *testing.T) {
 	testset.All.Only(t)
-	e := script.New(script.Config{Host: &host{}, Memory: 16 << 20})
+	e := script.New(script.Config{Host: &echoHost{}, MaxMemoryGrowth: 16 << 20})
 	for _, c := range []struct{ text, want string }{
 		{"local function f() return 1 + f() end return f()", "stack overflow"},
 		{"local function f() return pcall(f) end return f()", ""},
@@ -115,7 +117,7 @@ func TestScriptResourceLimits(t *testing.T) {
 
 // TestSandboxHasNoEscape checks that a script can reach nothing outside its sandbox, and no other script.
 func TestSandboxHasNoEscape(t *testing.T) {
-	e := script.New(script.Config{Host: &host{}})
+	e := script.New(script.Config{Host: &echoHost{}})
 	for _, name := range []string{
 		"io",
 		"debug",
@@ -156,7 +158,7 @@ func TestSandboxHasNoEscape(t *testing.T) {
 // TestScriptsWithMuchData runs programs that have a lot of data in their text.
 func TestScriptsWithMuchData(t *testing.T) {
 	testset.All.Only(t)
-	e := script.New(script.Config{Host: &host{}})
+	e := script.New(script.Config{Host: &echoHost{}})
 	var texts, numbers, names, calls []string
 	for i := range 60_000 {
 		texts = append(texts, fmt.Sprintf("'s%d'", i))

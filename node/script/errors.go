@@ -52,13 +52,13 @@ func errorValue(err *lua.ApiError) lua.LValue {
 func (e *Engine) replyFailure(c Call, err *lua.ApiError) (counted bool) {
 	text, counted := failureText(err)
 	switch stopped := e.guard.finish(); {
-	case stopped == errMemory, err.Object == lua.LString(errMemory.Error()):
+	case stopped == errOutOfMemory, err.Object == lua.LString(errOutOfMemory.Error()):
 		e.replyOutOfMemory(c)
 		return false
 	case stopped != nil:
 		text, counted = "ERR "+e.guard.err.Error(), false
 	}
-	if at := e.position(err.StackTrace); at != "" {
+	if at := e.errorPosition(err.StackTrace); at != "" {
 		text += " script: " + c.Script.SHA + ", on " + at + "."
 	}
 	c.Reply.Error(text)
@@ -70,21 +70,21 @@ func failureText(err *lua.ApiError) (text string, counted bool) {
 	if object, ok := errorValue(err).(*lua.LTable); ok {
 		return lua.LVAsString(object.RawGetString("err")), object.RawGetString("ignore_error_stats_update") == lua.LTrue
 	}
-	return "ERR " + textOf(errorValue(err)), false
+	return "ERR " + defaultToString(errorValue(err)), false
 }
 
 func (e *Engine) replyOutOfMemory(c Call) {
-	c.Reply.Error("ERR Error running script " + c.Script.SHA + ", " + errMemory.Error())
+	c.Reply.Error("ERR Error running script " + c.Script.SHA + ", " + errOutOfMemory.Error())
 }
 
-// position returns where an error came from, as replies show it.
-func (e *Engine) position(trace string) string {
+// errorPosition returns where an error came from, as replies show it.
+func (e *Engine) errorPosition(trace string) string {
 	at := innermostPosition(trace)
 	colon := strings.LastIndexByte(at, ':')
 	if colon < 0 {
 		return ""
 	}
-	if source, loaded := e.sources[at[:colon]]; loaded {
+	if source, loaded := e.sourceByName[at[:colon]]; loaded {
 		return source + at[colon:]
 	}
 	return "@" + at

@@ -27,11 +27,11 @@ type Function struct {
 	HasDescription bool
 }
 
-// functionSource is the name of a library's text in error messages.
-const functionSource = "user_function"
+// libraryChunkName is the name of a library's text in error messages.
+const libraryChunkName = "user_function"
 
-// loadTimeout is how long a library may take to register its functions.
-const loadTimeout = 500 * time.Millisecond
+// libraryLoadTimeout is how long a library may take to register its functions.
+const libraryLoadTimeout = 500 * time.Millisecond
 
 var errLoadTimeout = errors.New("FUNCTION LOAD timeout")
 
@@ -73,18 +73,18 @@ func (l *Library) parseShebang() (length int, err error) {
 	return len(line), nil
 }
 
-// register runs the text of a library, which registers its functions.
-func (e *Engine) register(l *Library, text string, timeout time.Duration) error {
-	e.loading = l
-	defer func() { e.loading = nil }()
-	chunk, proto, err := e.prepare(text, syntax.Options{Name: functionSource})
+// runLibraryBody runs the text of a library, which registers its functions.
+func (e *Engine) runLibraryBody(l *Library, text string, timeout time.Duration) error {
+	e.loadingLibrary = l
+	defer func() { e.loadingLibrary = nil }()
+	chunk, proto, err := e.prepare(text, syntax.Options{Name: libraryChunkName})
 	if err != nil {
 		return fmt.Errorf("Error compiling function: %w", err)
 	}
-	e.resp3, e.replyIsResult, e.depth = false, false, 0
+	e.resp3, e.replyIsResult, e.libraryCallDepth = false, false, 0
 	L := e.state
 	environment := L.Env.Metatable.(*lua.LTable)
-	environment.RawSetString("__index", e.loadGlobals)
+	environment.RawSetString("__index", e.libraryLoadGlobals)
 	defer environment.RawSetString("__index", e.globals)
 	began := e.guard.clock()
 	e.guard.begin(func() error {
@@ -106,7 +106,7 @@ func (e *Engine) register(l *Library, text string, timeout time.Duration) error 
 		return fmt.Errorf("Error registering functions: %s", text)
 	}
 	for _, f := range l.Functions {
-		f.hasLoops = chunk.Loops
+		f.hasLoops = chunk.HasLoops
 	}
 	return nil
 }
@@ -123,16 +123,16 @@ func (e *Engine) openLoadGlobals() {
 	}
 	redis.RawSetString("register_function", e.state.NewFunction(e.registerFunction))
 	redis.Metatable = e.globals.Metatable
-	e.loadGlobals = e.state.CreateTable(0, 1)
-	e.loadGlobals.RawSetString("redis", e.makeReadOnly(redis))
-	e.openServer(e.loadGlobals)
-	e.loadGlobals.Metatable = e.globals.Metatable
+	e.libraryLoadGlobals = e.state.CreateTable(0, 1)
+	e.libraryLoadGlobals.RawSetString("redis", e.makeReadOnly(redis))
+	e.addServerAlias(e.libraryLoadGlobals)
+	e.libraryLoadGlobals.Metatable = e.globals.Metatable
 }
 
 // registerFunction implements redis.register_function.
 func (e *Engine) registerFunction(L *lua.LState) int {
-	if e.loading == nil { // a function is running whose library has kept redis.register_function in a variable
-		return throw(L, e.wordingForVersion("redis.register_function can only be called on FUNCTION LOAD command"))
+	if e.loadingLibrary == nil { // a function is running whose library has kept redis.register_function in a variable
+		return raiseErrorTable(L, e.wordingForVersion("redis.register_function can only be called on FUNCTION LOAD command"))
 	}
 	f := new(Function)
 	read := f.readPositional
@@ -141,19 +141,19 @@ func (e *Engine) registerFunction(L *lua.LState) int {
 		read = f.readNamed
 	case 2:
 	default:
-		return throw(L, e.wordingForVersion("wrong number of arguments to redis.register_function"))
+		return raiseErrorTable(L, e.wordingForVersion("wrong number of arguments to redis.register_function"))
 	}
 	if problem := read(L); problem != "" {
-		return throw(L, e.wordingForVersion(problem))
+		return raiseErrorTable(L, e.wordingForVersion(problem))
 	}
 	if !isValidName(f.SHA) {
-		return throw(L, badNameText)
+		return raiseErrorTable(L, badNameText)
 	}
-	if slices.ContainsFunc(e.loading.Functions, func(other *Function) bool { return other.SHA == f.SHA }) {
-		return throw(L, "Function already exists in the library")
+	if slices.ContainsFunc(e.loadingLibrary.Functions, func(other *Function) bool { return other.SHA == f.SHA }) {
+		return raiseErrorTable(L, "Function already exists in the library")
 	}
 	f.params = []syntax.Param{{Table: "KEYS"}, {Table: "ARGV"}}
-	e.loading.Functions = append(e.loading.Functions, f)
+	e.loadingLibrary.Functions = append(e.loadingLibrary.Functions, f)
 	return 0
 }
 

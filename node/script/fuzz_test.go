@@ -11,31 +11,31 @@ import (
 	"redislab/node/script"
 )
 
-const keptLibrary = "#!lua name=kept\nredis.register_function('kept', function(keys, args) return string.upper(keys[1]) .. #args .. cjson.encode({1}) end)"
+const protectedLibrary = "#!lua name=kept\nredis.register_function('kept', function(keys, args) return string.upper(keys[1]) .. #args .. cjson.encode({1}) end)"
 
-// libraries is an engine with a library that no other library may change.
-type libraries struct {
+// libraryFixture is an engine with a library that no other library may change.
+type libraryFixture struct {
 	*script.Engine
 	kept script.Functions
-	host *host
+	host *echoHost
 }
 
 // newLibraries returns an engine whose clock advances whenever it is read, so that a library that never ends is soon stopped.
-func newLibraries(t *testing.T) *libraries {
-	l := &libraries{host: &host{}}
+func newLibraries(t *testing.T) *libraryFixture {
+	l := &libraryFixture{host: &echoHost{}}
 	now := time.Duration(0)
-	l.Engine = script.New(script.Config{Host: l.host, Functions: true, Memory: 64 << 20, Clock: func() time.Duration {
+	l.Engine = script.New(script.Config{Host: l.host, Functions: true, MaxMemoryGrowth: 64 << 20, Clock: func() time.Duration {
 		now += time.Millisecond
 		return now
 	}})
-	if _, err := l.LoadLibrary(&l.kept, []byte(keptLibrary), false); err != nil {
+	if _, err := l.LoadLibrary(&l.kept, []byte(protectedLibrary), false); err != nil {
 		t.Fatal(err)
 	}
 	return l
 }
 
 // call runs a function. It stops the function after a hundred calls of busy.
-func (l *libraries) call(f *script.Function) string {
+func (l *libraryFixture) call(f *script.Function) string {
 	asked := 0
 	l.host.busy = func() error {
 		if asked++; asked > 100 {
@@ -68,7 +68,7 @@ func FuzzLibrary(f *testing.F) {
 		_ = all.Join(&l.kept, false)
 		name, err := l.LoadLibrary(&all, []byte(code), false)
 		if err != nil {
-			if texts := all.Texts(); !slices.Equal(texts, []string{keptLibrary}) {
+			if texts := all.Texts(); !slices.Equal(texts, []string{protectedLibrary}) {
 				t.Fatalf("%v, but there are %q; want only the earlier library", err, texts)
 			}
 			return

@@ -14,7 +14,7 @@ type Functions struct {
 	functions map[string]*Function // by their names in lower case
 	count     int
 	bytes     int64
-	measured  bool // Engine.Kept counts exactly these libraries
+	measured  bool // Engine.RetainedBytes counts exactly these libraries
 }
 
 // Function returns the function with a name, which may be in upper or lower case, or nil if there is none.
@@ -47,7 +47,7 @@ func (f *Functions) Bytes() int64 { return f.bytes }
 // LoadLibrary adds the library in a text. With replace, it replaces an existing one with the same name. The error is meant for the client;
 // after an error, nothing has changed.
 func (e *Engine) LoadLibrary(f *Functions, code []byte, replace bool) (name string, err error) {
-	began := e.beginWork()
+	began := e.beginLuaWork()
 	l := &Library{Code: string(code)}
 	first, err := l.parseShebang()
 	if err != nil {
@@ -57,10 +57,10 @@ func (e *Engine) LoadLibrary(f *Functions, code []byte, replace bool) (name stri
 	if old != nil && !replace {
 		return "", fmt.Errorf("Library '%s' already exists", l.Name)
 	}
-	if err := e.addLibrary(f, l, first, loadTimeout); err != nil {
+	if err := e.addLibrary(f, l, first, libraryLoadTimeout); err != nil {
 		return "", err
 	}
-	if !e.exceedsRoom(began, f) {
+	if !e.exceedsMemoryLimit(began, f) {
 		return l.Name, nil
 	}
 	defer e.remeasure()
@@ -72,7 +72,7 @@ func (e *Engine) LoadLibrary(f *Functions, code []byte, replace bool) (name stri
 
 // addLibrary runs a library's text, which begins at first, and adds the library.
 func (e *Engine) addLibrary(f *Functions, l *Library, first int, timeout time.Duration) error {
-	if err := e.register(l, l.Code[first:], timeout); err != nil {
+	if err := e.runLibraryBody(l, l.Code[first:], timeout); err != nil {
 		return err
 	}
 	if len(l.Functions) == 0 {

@@ -12,9 +12,9 @@ import (
 // memoryMeter adds up the memory that can be reached from Lua values. Go cannot tell the memory of one machine among many, and gopher-lua keeps
 // much in private fields, such as deleted keys and the registers of coroutines. So meter follows all fields by reflection.
 type memoryMeter struct {
-	bytes, steps int64
-	seen         map[uintptr]struct{}
-	todo         []reflect.Value // instead of recursion, because a script can make a very long chain of tables
+	bytes, valuesVisited int64
+	seen                 map[uintptr]struct{}
+	worklist             []reflect.Value // instead of recursion, because a script can make a very long chain of tables
 }
 
 const (
@@ -26,9 +26,9 @@ const (
 // add counts everything that root leads to and that was not counted before.
 func (m *memoryMeter) add(root any) {
 	m.visit(reflect.ValueOf(root))
-	for len(m.todo) > 0 {
-		next := m.todo[len(m.todo)-1]
-		m.todo = m.todo[:len(m.todo)-1]
+	for len(m.worklist) > 0 {
+		next := m.worklist[len(m.worklist)-1]
+		m.worklist = m.worklist[:len(m.worklist)-1]
 		m.visit(next)
 	}
 }
@@ -42,7 +42,7 @@ func (m *memoryMeter) markSeen(address uintptr) bool {
 
 // visit counts what v refers to. The caller has counted v itself.
 func (m *memoryMeter) visit(v reflect.Value) {
-	m.steps++
+	m.valuesVisited++
 	switch v.Kind() {
 	case reflect.String:
 		if s := v.String(); len(s) < minSharedStringLen || m.markSeen(uintptr(unsafe.Pointer(unsafe.StringData(s)))) {
@@ -84,7 +84,7 @@ func (m *memoryMeter) visitPointer(v reflect.Value) {
 		fallthrough
 	default:
 		m.bytes += int64(t.Size())
-		m.todo = append(m.todo, v.Elem())
+		m.worklist = append(m.worklist, v.Elem())
 	}
 }
 
@@ -134,8 +134,8 @@ func dropOldRegisters(L *lua.LState) {
 	L.SetTop(0)
 }
 
-// substring returns a part of a text as a string of its own. A slice would keep the whole text alive, and meter could not see that.
-func substring(part string) lua.LString { return lua.LString(strings.Clone(part)) }
+// copySubstring returns a part of a text as a string of its own. A slice would keep the whole text alive, and meter could not see that.
+func copySubstring(part string) lua.LString { return lua.LString(strings.Clone(part)) }
 
 // withUpvalues returns a function that shows meter the values that its Go closure keeps.
 func withUpvalues(L *lua.LState, f lua.LGFunction, values ...lua.LValue) *lua.LFunction {

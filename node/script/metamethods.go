@@ -11,7 +11,7 @@ import (
 // Operators with operands that do not fit them. gopher-lua asks the metatable of an operand's type before it complains. So these metatables
 // have the error texts of Lua 5.1, with the name of the operand, and convert strings to the numbers that they stand for.
 
-var operators = map[string]func(a, b float64) float64{
+var arithmeticOperators = map[string]func(a, b float64) float64{
 	"__add": func(a, b float64) float64 { return a + b },
 	"__sub": func(a, b float64) float64 { return a - b },
 	"__mul": func(a, b float64) float64 { return a * b },
@@ -22,20 +22,20 @@ var operators = map[string]func(a, b float64) float64{
 
 func modulo(a, b float64) float64 { return a - math.Floor(a/b)*b }
 
-// openTypes creates metatables for all types for which scripts cannot set one.
-func (e *Engine) openTypes(stringFunctions *lua.LTable) {
+// openTypeMetatables creates metatables for all types for which scripts cannot set one.
+func (e *Engine) openTypeMetatables(stringFunctions *lua.LTable) {
 	L := e.state
 	function := lua.LValue(L.NewFunction(undefinedGlobal))
 	for _, v := range []lua.LValue{lua.LNil, lua.LTrue, lua.LNumber(0), function, lua.LString("")} {
 		meta := L.CreateTable(0, 16)
-		for name, compute := range operators {
+		for name, compute := range arithmeticOperators {
 			meta.RawSetString(name, L.NewFunction(e.arithmetic(name, compute)))
 		}
 		for name, action := range map[string]string{"__index": "index", "__newindex": "index", "__call": "call", "__len": "get length of"} {
-			meta.RawSetString(name, L.NewFunction(func(L *lua.LState) int { return wrongType(L, L.Get(1), action, 0) }))
+			meta.RawSetString(name, L.NewFunction(func(L *lua.LState) int { return raiseOperandTypeError(L, L.Get(1), action, 0) }))
 		}
 		compare := L.NewFunction(func(L *lua.LState) int {
-			fail(L, "attempt to compare two "+L.Get(1).Type().String()+" values")
+			raiseError(L, "attempt to compare two "+L.Get(1).Type().String()+" values")
 			return 0
 		})
 		meta.RawSetString("__lt", compare)
@@ -47,16 +47,16 @@ func (e *Engine) openTypes(stringFunctions *lua.LTable) {
 	}
 }
 
-// wrongType raises the error for an operand of a type that does not allow an action.
-func wrongType(L *lua.LState, v lua.LValue, action string, operand int) int {
+// raiseOperandTypeError raises the error for an operand of a type that does not allow an action.
+func raiseOperandTypeError(L *lua.LState, v lua.LValue, action string, operand int) int {
 	name := operandName(L, operand)
 	if action == "index" && strings.HasPrefix(name, "method ") {
 		name = operandName(L, 1) // the receiver: the method is looked up for a call
 	}
 	if name != "" {
-		fail(L, "attempt to "+action+" "+name+" (a "+v.Type().String()+" value)")
+		raiseError(L, "attempt to "+action+" "+name+" (a "+v.Type().String()+" value)")
 	}
-	fail(L, "attempt to "+action+" a "+v.Type().String()+" value")
+	raiseError(L, "attempt to "+action+" a "+v.Type().String()+" value")
 	return 0
 }
 
@@ -77,13 +77,13 @@ func (e *Engine) arithmetic(name string, compute func(a, b float64) float64) lua
 			e.callOperator(L, 2)
 			return 1
 		case numberA:
-			return wrongType(L, b, "perform arithmetic on", 1)
+			return raiseOperandTypeError(L, b, "perform arithmetic on", 1)
 		}
-		return wrongType(L, a, "perform arithmetic on", 0)
+		return raiseOperandTypeError(L, a, "perform arithmetic on", 0)
 	}
 }
 
-// metamethod returns what the metatable of a table or of user data has for an event. It ignores the metatables of openTypes.
+// metamethod returns what the metatable of a table or of user data has for an event. It ignores the metatables of openTypeMetatables.
 func metamethod(v lua.LValue, event string) lua.LValue {
 	var meta lua.LValue = lua.LNil
 	switch v := v.(type) {
@@ -107,7 +107,7 @@ func (e *Engine) negate(L *lua.LState) int {
 			e.callOperator(L, 1)
 			return 1
 		}
-		return wrongType(L, L.Get(1), "perform arithmetic on", 1)
+		return raiseOperandTypeError(L, L.Get(1), "perform arithmetic on", 1)
 	}
 	L.Push(lua.LNumber(-v))
 	return 1
@@ -119,7 +119,7 @@ const maxStringBytes = 512 << 20
 // checkStringLen raises Lua's error for a failed allocation if a string would be too long.
 func (e *Engine) checkStringLen(L *lua.LState, length int) {
 	if length > e.maxStringLen {
-		L.Error(lua.LString(errMemory.Error()), 0)
+		L.Error(lua.LString(errOutOfMemory.Error()), 0)
 	}
 }
 
@@ -145,9 +145,9 @@ func (e *Engine) concat(L *lua.LState) int {
 		}
 		if handler == lua.LNil {
 			if okA {
-				return wrongType(L, right, "concatenate", i+1)
+				return raiseOperandTypeError(L, right, "concatenate", i+1)
 			}
-			return wrongType(L, left, "concatenate", i)
+			return raiseOperandTypeError(L, left, "concatenate", i)
 		}
 		L.Push(handler)
 		L.Push(left)
@@ -190,7 +190,7 @@ func (e *Engine) tryConcat(L *lua.LState, count int) (string, bool) {
 func loopBound(L *lua.LState, which string) int {
 	n, ok := toNumber(L.Get(1))
 	if !ok {
-		fail(L, which+" must be a number")
+		raiseError(L, which+" must be a number")
 	}
 	L.Push(lua.LNumber(n))
 	return 1

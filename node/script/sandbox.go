@@ -12,11 +12,11 @@ func (e *Engine) makeReadOnly(inside *lua.LTable) *lua.LTable {
 	meta := e.state.CreateTable(0, 2)
 	meta.RawSetString("__index", inside)
 	meta.RawSetString("__newindex", e.state.NewFunction(func(L *lua.LState) int {
-		fail(L, readOnlyText)
+		raiseError(L, readOnlyText)
 		return 0
 	}))
 	outside := &lua.LTable{Metatable: meta}
-	e.readOnly[outside] = inside
+	e.backingTables[outside] = inside
 	return outside
 }
 
@@ -25,16 +25,16 @@ func (e *Engine) backingTable(t *lua.LTable) *lua.LTable {
 	if t.Metatable == lua.LNil {
 		return t
 	}
-	if inside := e.readOnly[t]; inside != nil {
+	if inside := e.backingTables[t]; inside != nil {
 		return inside
 	}
 	return t
 }
 
-// writable returns t if it may be changed, and raises an error if not. The error has no position, because a function of a library would
+// requireWritable returns t if it may be changed, and raises an error if not. The error has no position, because a function of a library would
 // make the change.
-func (e *Engine) writable(L *lua.LState, t *lua.LTable) *lua.LTable {
-	if t.Metatable != lua.LNil && e.readOnly[t] != nil {
+func (e *Engine) requireWritable(L *lua.LState, t *lua.LTable) *lua.LTable {
+	if t.Metatable != lua.LNil && e.backingTables[t] != nil {
 		L.Error(lua.LString(readOnlyText), 0)
 	}
 	return t
@@ -42,6 +42,6 @@ func (e *Engine) writable(L *lua.LState, t *lua.LTable) *lua.LTable {
 
 // undefinedGlobal is called for global variables that do not exist. It raises an error.
 func undefinedGlobal(L *lua.LState) int {
-	fail(L, "Script attempted to access nonexistent global variable '"+cString(lua.LVAsString(L.Get(2)))+"'")
+	raiseError(L, "Script attempted to access nonexistent global variable '"+cutAtNUL(lua.LVAsString(L.Get(2)))+"'")
 	return 0
 }

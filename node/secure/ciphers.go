@@ -7,15 +7,15 @@ import (
 	"strings"
 )
 
-// suite is a cipher suite of TLS 1.2 and before. It has OpenSSL's name, and the words that stand there for this suite and for others.
-type suite struct {
+// cipherSuite is a cipher suite of TLS 1.2 and before. It has OpenSSL's name, and the words that stand there for this suite and for others.
+type cipherSuite struct {
 	id       uint16
 	name     string
 	keywords string
 }
 
-// suites are the suites of crypto/tls, in OpenSSL's order.
-var suites = []suite{
+// tls12Suites are the suites of crypto/tls, in OpenSSL's order.
+var tls12Suites = []cipherSuite{
 	{tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384, "ECDHE-ECDSA-AES256-GCM-SHA384", "kECDHE ECDSA AES256 AESGCM TLSv1.2"},
 	{tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384, "ECDHE-RSA-AES256-GCM-SHA384", "kECDHE aRSA AES256 AESGCM TLSv1.2"},
 	{tls.TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256, "ECDHE-ECDSA-CHACHA20-POLY1305", "kECDHE ECDSA CHACHA20 TLSv1.2"},
@@ -35,8 +35,8 @@ var suites = []suite{
 	{tls.TLS_RSA_WITH_AES_128_CBC_SHA, "AES128-SHA", "kRSA aRSA AES128 SHA1 SSLv3"},
 }
 
-// synonyms returns the words of suites that another word stands for. "" stands for all suites.
-func synonyms(word string) []string {
+// keywordSynonyms returns the words of suites that another word stands for. "" stands for all suites.
+func keywordSynonyms(word string) []string {
 	switch word {
 	case "ALL", "DEFAULT", "HIGH":
 		return []string{""}
@@ -62,17 +62,17 @@ func isOpenSSLOnly(word string) bool {
 		`|^((ECDHE|DHE|RSA|ECDSA|DSS|PSK|SRP|ADH|AECDH)-)*(AES-?(128|256)|CAMELLIA(128|256)|ARIA(128|256)|CHACHA20|NULL)(-(GCM|CCM8?|CBC|POLY1305|SHA|SHA256|SHA384|MD5))*$`).MatchString(word)
 }
 
-func (s suite) has(word string) bool {
+func (s cipherSuite) hasKeyword(word string) bool {
 	if word == s.name || slices.Contains(strings.Fields(s.keywords), word) {
 		return true
 	}
-	return slices.ContainsFunc(synonyms(word), func(w string) bool { return w == "" || s.has(w) })
+	return slices.ContainsFunc(keywordSynonyms(word), func(w string) bool { return w == "" || s.hasKeyword(w) })
 }
 
 // matches reports whether a suite has all words, which are joined by '+'.
-func (s suite) matches(words string) bool {
+func (s cipherSuite) matches(words string) bool {
 	for word := range strings.SplitSeq(words, "+") {
-		if !s.has(word) {
+		if !s.hasKeyword(word) {
 			return false
 		}
 	}
@@ -81,9 +81,9 @@ func (s suite) matches(words string) bool {
 
 // parseCiphers parses a list in OpenSSL's language. Its words add suites, remove them (-), ban them (!), or move them to the end (+). ok is
 // false if OpenSSL would find no suite in the list.
-func parseCiphers(text string) (chosen []suite, ok bool) {
-	left := slices.Clone(suites) // suites that are not banned
-	others := false              // the list also has suites that only OpenSSL knows
+func parseCiphers(text string) (chosen []cipherSuite, ok bool) {
+	left := slices.Clone(tls12Suites) // suites that are not banned
+	others := false                   // the list also has suites that only OpenSSL knows
 	for _, item := range strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(":,; ", r) }) {
 		op, words := item[0], item
 		if strings.ContainsRune("!-+", rune(op)) {
@@ -91,7 +91,7 @@ func parseCiphers(text string) (chosen []suite, ok bool) {
 		} else {
 			op = 0
 		}
-		fit := func(s suite) bool { return s.matches(words) }
+		fit := func(s cipherSuite) bool { return s.matches(words) }
 		switch op {
 		case '!':
 			left = slices.DeleteFunc(left, fit)
@@ -103,14 +103,14 @@ func parseCiphers(text string) (chosen []suite, ok bool) {
 		case '+':
 			moveToEnd(chosen, fit)
 		default:
-			others = others || !slices.ContainsFunc(suites, fit) && isOpenSSLOnly(words)
+			others = others || !slices.ContainsFunc(tls12Suites, fit) && isOpenSSLOnly(words)
 			for _, s := range left {
 				if fit(s) && !slices.Contains(chosen, s) {
 					chosen = append(chosen, s)
 				}
 			}
 			if words == "@STRENGTH" {
-				moveToEnd(chosen, func(s suite) bool { return s.has("AES128") })
+				moveToEnd(chosen, func(s cipherSuite) bool { return s.hasKeyword("AES128") })
 			}
 		}
 	}
@@ -118,8 +118,8 @@ func parseCiphers(text string) (chosen []suite, ok bool) {
 }
 
 // moveToEnd moves the suites that fit behind the others.
-func moveToEnd(list []suite, fit func(suite) bool) {
-	slices.SortStableFunc(list, func(a, b suite) int {
+func moveToEnd(list []cipherSuite, fit func(cipherSuite) bool) {
+	slices.SortStableFunc(list, func(a, b cipherSuite) int {
 		switch {
 		case fit(a) == fit(b):
 			return 0
@@ -130,13 +130,13 @@ func moveToEnd(list []suite, fit func(suite) bool) {
 	})
 }
 
-// suites13 are the suites of TLS 1.3, in the order of their numbers. crypto/tls has the first three.
-var suites13 = []string{"TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_CCM_SHA256", "TLS_AES_128_CCM_8_SHA256"}
+// tls13Suites are the suites of TLS 1.3, in the order of their numbers. crypto/tls has the first three.
+var tls13Suites = []string{"TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_CCM_SHA256", "TLS_AES_128_CCM_8_SHA256"}
 
-// parseSuites parses tls-ciphersuites. ok is false if OpenSSL knows none of them.
-func parseSuites(text string) (ids []uint16, ok bool) {
+// parseTLS13Suites parses tls-ciphersuites. ok is false if OpenSSL knows none of them.
+func parseTLS13Suites(text string) (ids []uint16, ok bool) {
 	for name := range strings.SplitSeq(text, ":") {
-		if i := slices.Index(suites13, strings.TrimSpace(name)); i >= 0 {
+		if i := slices.Index(tls13Suites, strings.TrimSpace(name)); i >= 0 {
 			ids = append(ids, tls.TLS_AES_128_GCM_SHA256+uint16(i))
 		}
 	}

@@ -24,12 +24,12 @@ type Settings struct {
 	Cert, Key, KeyPass                   string
 	ClientCert, ClientKey, ClientKeyPass string
 	CAFile, CADir, DHParams              string
-	Protocols, Ciphers, Suites           string // Suites are those of TLS 1.3
+	Protocols, Ciphers, TLS13Suites      string // Suites are those of TLS 1.3
 
-	NeedCA        bool // some connections must be verified
-	PreferServer  bool
-	Caching       bool
-	CacheLifetime time.Duration
+	NeedCA         bool // some connections must be verified
+	PreferServer   bool
+	SessionCaching bool
+	CacheLifetime  time.Duration
 
 	Now func() time.Time // time for checking certificates; nil means the system's clock
 }
@@ -43,8 +43,8 @@ type Files interface {
 
 // Config holds the configurations for all connections.
 type Config struct {
-	servers map[string]*tls.Config // by tls-auth-clients
-	client  *tls.Config
+	serverByAuthMode map[string]*tls.Config // by tls-auth-clients
+	client           *tls.Config
 }
 
 // Client returns the configuration for connections to other servers.
@@ -78,28 +78,28 @@ func Load(s Settings, files Files) (*Config, error) {
 			return nil, err
 		}
 	}
-	return &Config{servers: l.servers(base), client: l.client(client)}, nil
+	return &Config{serverByAuthMode: l.serverConfigs(base), client: l.clientConfig(client)}, nil
 }
 
 // loader creates one Config.
 type loader struct {
 	Settings
-	files     Files
-	protocols versions
-	authority *x509.CertPool
-	policy    policy
+	files      Files
+	protocols  protocolVersions
+	trustedCAs *x509.CertPool
+	policy     cipherPolicy
 }
 
 // load reads what both a server and a client need.
 func (l *loader) load(certFile, keyFile, pass string) (*tls.Config, error) {
-	cert, err := l.certificate(certFile)
+	cert, err := l.loadCertificate(certFile)
 	if err != nil {
 		return nil, fmt.Errorf("Failed to load certificate: %s: %w", certFile, err)
 	}
-	if cert.PrivateKey, err = l.key(keyFile, pass, cert.Leaf.PublicKey); err != nil {
+	if cert.PrivateKey, err = l.loadPrivateKey(keyFile, pass, cert.Leaf.PublicKey); err != nil {
 		return nil, fmt.Errorf("Failed to load private key: %s: %w", keyFile, err)
 	}
-	if l.authority, err = l.authorities(); err != nil {
+	if l.trustedCAs, err = l.loadAuthorities(); err != nil {
 		return nil, fmt.Errorf("Failed to configure CA certificate(s) file/directory: %w", err)
 	}
 	l.completeChain(&cert)
@@ -108,27 +108,27 @@ func (l *loader) load(certFile, keyFile, pass string) (*tls.Config, error) {
 	}
 	return &tls.Config{
 		Certificates: []tls.Certificate{cert}, Time: l.Now,
-		MinVersion: l.protocols.oldest(), MaxVersion: l.protocols.newest(), CipherSuites: l.policy.ids(),
+		MinVersion: l.protocols.oldest(), MaxVersion: l.protocols.newest(), CipherSuites: l.policy.suiteIDs(),
 	}, nil
 }
 
-// servers returns a configuration for each value of tls-auth-clients.
-func (l *loader) servers(base *tls.Config) map[string]*tls.Config {
+// serverConfigs returns a configuration for each value of tls-auth-clients.
+func (l *loader) serverConfigs(base *tls.Config) map[string]*tls.Config {
 	all := map[string]*tls.Config{}
 	for word, auth := range map[string]tls.ClientAuthType{
 		"no": tls.NoClientCert, "optional": tls.VerifyClientCertIfGiven, "yes": tls.RequireAndVerifyClientCert,
 	} {
 		c := base.Clone()
-		c.ClientAuth, c.ClientCAs = auth, l.authority
+		c.ClientAuth, c.ClientCAs = auth, l.trustedCAs
 		l.enableResumption(c)
-		c.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) { return l.policy.choose(c, hello) }
+		c.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) { return l.policy.configForClient(c, hello) }
 		all[word] = c
 	}
 	return all
 }
 
-// client returns a configuration that checks the other side's certificate, but not its name, because Redis connects to addresses.
-func (l *loader) client(base *tls.Config) *tls.Config {
+// clientConfig returns a configuration that checks the other side's certificate, but not its name, because Redis connects to addresses.
+func (l *loader) clientConfig(base *tls.Config) *tls.Config {
 	c := base.Clone()
 	c.InsecureSkipVerify = true // the standard check includes the name
 	if !l.policy.allowsAll13() && l.protocols.has(tls.VersionTLS12) {
@@ -138,14 +138,14 @@ func (l *loader) client(base *tls.Config) *tls.Config {
 		if !l.policy.allows(state) {
 			return errNoSharedCipher
 		}
-		return l.verify(state.PeerCertificates)
+		return l.verifyServer(state.PeerCertificates)
 	}
 	return c
 }
 
-// verify checks a server's certificate.
-func (l *loader) verify(chain []*x509.Certificate) error {
-	opts := x509.VerifyOptions{Roots: l.authority, Intermediates: x509.NewCertPool()}
+// verifyServer checks a server's certificate.
+func (l *loader) verifyServer(chain []*x509.Certificate) error {
+	opts := x509.VerifyOptions{Roots: l.trustedCAs, Intermediates: x509.NewCertPool()}
 	if l.Now != nil {
 		opts.CurrentTime = l.Now()
 	}

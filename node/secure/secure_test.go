@@ -62,7 +62,7 @@ func TestEncryptedKeys(t *testing.T) {
 			t.Fatal(err)
 		}
 		keys = append(keys, key.(*ecdsa.PrivateKey))
-		for pass, want := range map[string]error{"": errNoPass, "Secret": errWrongPass} {
+		for pass, want := range map[string]error{"": errKeyNeedsPassword, "Secret": errWrongKeyPassword} {
 			if _, err := privateKey(block, pass); !errors.Is(err, want) {
 				t.Errorf("password %q: got %v, want %v", pass, err, want)
 			}
@@ -73,11 +73,11 @@ func TestEncryptedKeys(t *testing.T) {
 	}
 }
 
-// disk reads files by their paths.
-type disk struct{}
+// osFiles reads files by their paths.
+type osFiles struct{}
 
-func (disk) ReadFile(name string) ([]byte, error) { return os.ReadFile(name) }
-func (disk) ReadDir(name string) (names []string, err error) {
+func (osFiles) ReadFile(name string) ([]byte, error) { return os.ReadFile(name) }
+func (osFiles) ReadDir(name string) (names []string, err error) {
 	entries, err := os.ReadDir(name)
 	for _, e := range entries {
 		names = append(names, e.Name())
@@ -138,9 +138,9 @@ func TestNegotiation(t *testing.T) {
 		suite   uint16 // 0 for any
 	}{
 		{"by default", nil, nil, tls.VersionTLS13, 0},
-		{"some suites of TLS 1.3 are not enough", func(s *Settings) { s.Suites = "TLS_AES_256_GCM_SHA384"; s.Ciphers = "AES256+AESGCM" }, nil, tls.VersionTLS12, aes256},
+		{"some suites of TLS 1.3 are not enough", func(s *Settings) { s.TLS13Suites = "TLS_AES_256_GCM_SHA384"; s.Ciphers = "AES256+AESGCM" }, nil, tls.VersionTLS12, aes256},
 		{"all of them are", func(s *Settings) {
-			s.Suites = "TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:TLS_AES_128_GCM_SHA256"
+			s.TLS13Suites = "TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:TLS_AES_128_GCM_SHA256"
 		}, nil, tls.VersionTLS13, 0},
 		{"a protocol", func(s *Settings) { s.Protocols = "TLSv1.2" }, nil, tls.VersionTLS12, 0},
 		{"protocols with a gap", func(s *Settings) { s.Protocols = "TLSv1.3 tlsv1.1" }, func(c *tls.Config) { c.MaxVersion, c.MinVersion = tls.VersionTLS12, tls.VersionTLS10 }, tls.VersionTLS11, 0},
@@ -153,11 +153,11 @@ func TestNegotiation(t *testing.T) {
 		{"nothing in common", func(s *Settings) { s.Protocols, s.Ciphers = "TLSv1.2", "ECDSA" }, nil, 0, 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := Settings{Cert: pair.Cert, Key: pair.Key, CAFile: ca.File, Caching: true, CacheLifetime: time.Hour}
+			s := Settings{Cert: pair.Cert, Key: pair.Key, CAFile: ca.File, SessionCaching: true, CacheLifetime: time.Hour}
 			if c.set != nil {
 				c.set(&s)
 			}
-			conf, err := Load(s, disk{})
+			conf, err := Load(s, osFiles{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -177,11 +177,11 @@ func TestNegotiation(t *testing.T) {
 func TestSessionResumption(t *testing.T) {
 	ca, now := testcert.New(t), time.Now()
 	pair := ca.Issue("server")
-	s := Settings{Cert: pair.Cert, Key: pair.Key, CAFile: ca.File, Caching: true, CacheLifetime: time.Minute, Now: func() time.Time { return now }}
+	s := Settings{Cert: pair.Cert, Key: pair.Key, CAFile: ca.File, SessionCaching: true, CacheLifetime: time.Minute, Now: func() time.Time { return now }}
 	client := ca.Issue("client").Config()
 	for _, caching := range []bool{true, false} {
-		s.Caching = caching
-		conf, err := Load(s, disk{})
+		s.SessionCaching = caching
+		conf, err := Load(s, osFiles{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -22,7 +22,7 @@ func TestUnusualFiles(t *testing.T) {
 	for name, s := range map[string]Settings{"file": {CAFile: file("authority.crt")}, "folder": {CADir: byFolder}} {
 		t.Run(name, func(t *testing.T) {
 			s.Cert, s.Key = file("server.crt"), file("server.key")
-			conf, err := Load(s, disk{})
+			conf, err := Load(s, osFiles{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -36,12 +36,12 @@ func TestUnusualFiles(t *testing.T) {
 // An error for something that only Go cannot do must not look like one of OpenSSL.
 func TestGoIsStricter(t *testing.T) {
 	pss := Settings{Cert: "testdata/unusual/pss.crt", Key: "testdata/unusual/pss.key"}
-	if _, err := Load(pss, disk{}); err == nil || !strings.Contains(err.Error(), "RSA-PSS") || strings.Contains(err.Error(), "routines") {
+	if _, err := Load(pss, osFiles{}); err == nil || !strings.Contains(err.Error(), "RSA-PSS") || strings.Contains(err.Error(), "routines") {
 		t.Errorf("a server with a key for RSA-PSS only: %v; want our own error about RSA-PSS", err)
 	}
 	t.Setenv("GODEBUG", "x509negativeserial=0")
 	negative := Settings{Cert: "testdata/unusual/server.crt", Key: "testdata/unusual/server.key"}
-	if _, err := Load(negative, disk{}); err == nil || !strings.Contains(err.Error(), "negative serial number") {
+	if _, err := Load(negative, osFiles{}); err == nil || !strings.Contains(err.Error(), "negative serial number") {
 		t.Errorf("a negative serial number where the program does not allow it: %v; want it to contain %q", err, "negative serial number")
 	}
 }

@@ -26,13 +26,13 @@ func TestChaos(t *testing.T) {
 	for seed := range seeds {
 		c := newChaos(uint64(seed))
 		if err := c.run(); err != nil {
-			t.Errorf("seed %d: %v\n%s", seed, err, c.tail(60))
+			t.Errorf("seed %d: %v\n%s", seed, err, c.logTail(60))
 		}
 	}
 }
 
-// TestChaosRepeats runs some seeds twice. The logs must be equal, so that a failure can be repeated.
-func TestChaosRepeats(t *testing.T) {
+// TestChaosIsDeterministic runs some seeds twice. The logs must be equal, so that a failure can be repeated.
+func TestChaosIsDeterministic(t *testing.T) {
 	for seed := range uint64(5) {
 		logs := [2]string{}
 		for i := range logs {
@@ -40,7 +40,7 @@ func TestChaosRepeats(t *testing.T) {
 			if err := c.run(); err != nil {
 				t.Fatal(err)
 			}
-			logs[i] = c.w.Log()
+			logs[i] = c.w.LogText()
 		}
 		if logs[0] != logs[1] || len(logs[0]) < 1000 {
 			t.Errorf("seed %d: %s", seed, recording.FirstDifference(logs[0], logs[1]))
@@ -48,56 +48,56 @@ func TestChaosRepeats(t *testing.T) {
 	}
 }
 
-// TestChaosFinds tests the checks themselves: they must find forbidden votes and epochs.
-func TestChaosFinds(t *testing.T) {
+// TestChaosChecksDetectViolations tests the checks themselves: they must find forbidden votes and epochs.
+func TestChaosChecksDetectViolations(t *testing.T) {
 	c := newChaos(1)
-	h := c.sents[0]
-	c.voted(h, sentinel.Event{Name: "+vote-for-leader", Master: "m1", Payload: "a 7"})
-	c.voted(h, sentinel.Event{Name: "+vote-for-leader", Master: "m1", Payload: "b 7"})
-	c.saved(h, sentinel.State{CurrentEpoch: 9, Masters: []sentinel.MasterState{{Name: "m1", ConfigEpoch: 5}}})
-	c.saved(h, sentinel.State{CurrentEpoch: 8, Masters: []sentinel.MasterState{{Name: "m1", ConfigEpoch: 4}}})
-	if len(c.wrong) != 3 {
-		t.Errorf("found %q, want 3 violations", c.wrong)
+	h := c.sentinels[0]
+	c.checkSingleVote(h, sentinel.Event{Name: "+vote-for-leader", Master: "m1", Payload: "a 7"})
+	c.checkSingleVote(h, sentinel.Event{Name: "+vote-for-leader", Master: "m1", Payload: "b 7"})
+	c.checkSavedEpochs(h, sentinel.State{CurrentEpoch: 9, Masters: []sentinel.MasterState{{Name: "m1", ConfigEpoch: 5}}})
+	c.checkSavedEpochs(h, sentinel.State{CurrentEpoch: 8, Masters: []sentinel.MasterState{{Name: "m1", ConfigEpoch: 4}}})
+	if len(c.violations) != 3 {
+		t.Errorf("found %q, want 3 violations", c.violations)
 	}
 	clear(c.epochs)
-	if c.agreed() != "" {
-		t.Errorf("a sound cluster: %s; want no disagreement", c.agreed())
+	if c.remainingDisagreement() != "" {
+		t.Errorf("a sound cluster: %s; want no disagreement", c.remainingDisagreement())
 	}
-	c.redises[1].Crash()
-	if c.agreed() == "" {
+	c.servers[1].Crash()
+	if c.remainingDisagreement() == "" {
 		t.Error("a dead server is not noticed")
 	}
 }
 
-// chaos is a world in which things go wrong.
-type chaos struct {
-	*cluster
-	rand   *rand.Rand
-	votes  map[string]string // who voted where and when → for whom
-	leader map[uint64]string
-	deadly float64 // how often a sentinel dies at an event of a failover
-	epochs map[string]uint64
-	wrong  []string
+// chaosRun is a world in which things go wrong.
+type chaosRun struct {
+	*deployment
+	rand             *rand.Rand
+	votes            map[string]string // who voted where and when → for whom
+	leaderByEpoch    map[uint64]string
+	crashProbability float64 // how often a sentinel dies at an event of a failover
+	epochs           map[string]uint64
+	violations       []string
 }
 
-func newChaos(seed uint64) *chaos {
+func newChaos(seed uint64) *chaosRun {
 	r := rand.New(rand.NewPCG(seed, 99))
 	t := topology{seed: seed, sentinels: 3 + 2*r.IntN(2), replicas: 1 + r.IntN(3), masters: 1, quorum: 2, downAfter: 1000 + r.IntN(4000),
-		failover: 10000 + r.IntN(10000), parallel: 1 + r.IntN(2), syncTime: r.IntN(1500)}
-	c := &chaos{cluster: newCluster(t), rand: r, votes: map[string]string{}, leader: map[uint64]string{}, epochs: map[string]uint64{}}
-	c.onEvent, c.onSave = c.event, c.saved
+		failoverTimeout: 10000 + r.IntN(10000), parallelSyncs: 1 + r.IntN(2), syncTime: r.IntN(1500)}
+	c := &chaosRun{deployment: newDeployment(t), rand: r, votes: map[string]string{}, leaderByEpoch: map[uint64]string{}, epochs: map[string]uint64{}}
+	c.onEvent, c.onSave = c.checkEvent, c.checkSavedEpochs
 	c.w.Run(8 * time.Second)
-	c.deadly = 0.05
+	c.crashProbability = 0.05
 	return c
 }
 
-// event checks an event of a sentinel, which may die after it.
-func (c *chaos) event(h *sim.Host, e sentinel.Event) {
-	c.voted(h, e)
+// checkEvent checks an event of a sentinel, which may die after it.
+func (c *chaosRun) checkEvent(h *sim.Host, e sentinel.Event) {
+	c.checkSingleVote(h, e)
 	if e.Name == "+elected-leader" {
-		c.elected(h)
+		c.checkOneLeader(h)
 	}
-	if e.Level != sentinel.Warning || e.Master == "" || c.rand.Float64() >= c.deadly {
+	if e.Level != sentinel.Warning || e.Master == "" || c.rand.Float64() >= c.crashProbability {
 		return
 	}
 	h.Logf("dies")
@@ -105,53 +105,53 @@ func (c *chaos) event(h *sim.Host, e sentinel.Event) {
 	c.w.After(time.Duration(c.rand.IntN(3000))*time.Millisecond, h.Start)
 }
 
-// elected checks that an epoch has one leader. Sentinels that got the command FAILOVER need no votes.
-func (c *chaos) elected(h *sim.Host) {
+// checkOneLeader checks that an epoch has one leader. Sentinels that got the command FAILOVER need no votes.
+func (c *chaosRun) checkOneLeader(h *sim.Host) {
 	f := h.Process().(*sim.Sentinel).Machine().View().Masters[0].Failover
-	if before := c.leader[f.Epoch]; before != "" && !f.Forced {
-		c.wrong = append(c.wrong, fmt.Sprintf("epoch %d has two leaders, %s and %s", f.Epoch, before, h.Name))
+	if before := c.leaderByEpoch[f.Epoch]; before != "" && !f.Forced {
+		c.violations = append(c.violations, fmt.Sprintf("epoch %d has two leaders, %s and %s", f.Epoch, before, h.Name))
 	}
 	if !f.Forced {
-		c.leader[f.Epoch] = h.Name
+		c.leaderByEpoch[f.Epoch] = h.Name
 	}
 }
 
-// voted checks that nobody votes twice in an epoch.
-func (c *chaos) voted(h *sim.Host, e sentinel.Event) {
+// checkSingleVote checks that nobody votes twice in an epoch.
+func (c *chaosRun) checkSingleVote(h *sim.Host, e sentinel.Event) {
 	if e.Name != "+vote-for-leader" {
 		return
 	}
 	leader, epoch, _ := strings.Cut(e.Payload, " ")
 	key := h.Name + " " + e.Master + " " + epoch
 	if before, twice := c.votes[key]; twice {
-		c.wrong = append(c.wrong, fmt.Sprintf("%s votes again in epoch %s: %s, before %s", h.Name, epoch, leader, before))
+		c.violations = append(c.violations, fmt.Sprintf("%s votes again in epoch %s: %s, before %s", h.Name, epoch, leader, before))
 	}
 	c.votes[key] = leader
 }
 
-// saved checks that no epoch goes back, not even over a restart.
-func (c *chaos) saved(h *sim.Host, s sentinel.State) {
-	c.epoch(h.Name+" current epoch", s.CurrentEpoch)
+// checkSavedEpochs checks that no epoch goes back, not even over a restart.
+func (c *chaosRun) checkSavedEpochs(h *sim.Host, s sentinel.State) {
+	c.checkEpochGrows(h.Name+" current epoch", s.CurrentEpoch)
 	for _, m := range s.Masters {
-		c.epoch(h.Name+" config epoch of "+m.Name, m.ConfigEpoch)
+		c.checkEpochGrows(h.Name+" config epoch of "+m.Name, m.ConfigEpoch)
 	}
 }
 
-func (c *chaos) epoch(what string, n uint64) {
+func (c *chaosRun) checkEpochGrows(what string, n uint64) {
 	if n < c.epochs[what] {
-		c.wrong = append(c.wrong, fmt.Sprintf("%s went back from %d to %d", what, c.epochs[what], n))
+		c.violations = append(c.violations, fmt.Sprintf("%s went back from %d to %d", what, c.epochs[what], n))
 	}
 	c.epochs[what] = n
 }
 
 // run does harm, repairs everything, and waits until all agree.
-func (c *chaos) run() error {
+func (c *chaosRun) run() error {
 	for range 8 + c.rand.IntN(8) {
-		c.attack()
+		c.injectFault()
 		c.w.Run(time.Duration(500+c.rand.IntN(9000)) * time.Millisecond)
 	}
 	c.w.Logf("", "healed")
-	c.deadly = 0
+	c.crashProbability = 0
 	c.w.Heal()
 	for _, h := range c.w.Hosts() {
 		h.Resume()
@@ -159,19 +159,19 @@ func (c *chaos) run() error {
 	}
 	const limit = 5 * time.Minute
 	deadline := c.w.Elapsed() + limit
-	for c.w.Run(time.Second); c.agreed() != ""; c.w.Run(5 * time.Second) {
+	for c.w.Run(time.Second); c.remainingDisagreement() != ""; c.w.Run(5 * time.Second) {
 		if c.w.Elapsed() > deadline {
-			return fmt.Errorf("after %v: %s\n%s", limit, c.agreed(), c.state())
+			return fmt.Errorf("after %v: %s\n%s", limit, c.remainingDisagreement(), c.describeState())
 		}
 	}
-	if len(c.wrong) > 0 {
-		return fmt.Errorf("%s", strings.Join(c.wrong, "; "))
+	if len(c.violations) > 0 {
+		return fmt.Errorf("%s", strings.Join(c.violations, "; "))
 	}
 	return nil
 }
 
-// attack does one harmful thing, or undoes some.
-func (c *chaos) attack() {
+// injectFault does one harmful thing, or undoes some.
+func (c *chaosRun) injectFault() {
 	hosts := c.w.Hosts()
 	a, b := hosts[c.rand.IntN(len(hosts))], hosts[c.rand.IntN(len(hosts))]
 	kinds := []struct {
@@ -180,38 +180,38 @@ func (c *chaos) attack() {
 	}{
 		{"crash " + a.Name, a.Crash},
 		{"crash " + a.Name, a.Crash},
-		{"crash the master", func() { c.masterNow().Crash() }},
-		{"crash the master", func() { c.masterNow().Crash() }},
-		{"pause the master", func() { c.masterNow().Pause() }},
-		{"isolate the master", func() { c.w.Isolate(c.masterNow().Addr) }},
+		{"crash the master", func() { c.currentMaster().Crash() }},
+		{"crash the master", func() { c.currentMaster().Crash() }},
+		{"pause the master", func() { c.currentMaster().Pause() }},
+		{"isolate the master", func() { c.w.Isolate(c.currentMaster().Addr) }},
 		{"pause " + a.Name, a.Pause},
 		{"cut " + a.Name + " " + b.Name, func() { c.w.Cut(a.Addr, b.Addr) }},
 		{"cut one way " + a.Name + " " + b.Name, func() { c.w.CutOneWay(a.Addr, b.Addr) }},
 		{"isolate " + a.Name, func() { c.w.Isolate(a.Addr) }},
-		{"split", c.split},
+		{"split", c.partition},
 		{"delay " + a.Name + " " + b.Name, func() { c.w.Delay(a.Addr, b.Addr, time.Duration(c.rand.IntN(3000))*time.Millisecond) }},
 		{"failover by hand", c.failover},
 		{"heal", c.w.Heal},
-		{"resume all", c.resume},
-		{"restart all", c.restart},
+		{"resume all", c.resumeAll},
+		{"restart all", c.restartAll},
 	}
 	k := kinds[c.rand.IntN(len(kinds))]
 	c.w.Logf("", "%s", k.name)
 	k.do()
 }
 
-// masterNow returns a server that considers itself a master or, if there is none, any server.
-func (c *chaos) masterNow() *sim.Host {
-	for _, h := range c.redises {
+// currentMaster returns a server that considers itself a master or, if there is none, any server.
+func (c *chaosRun) currentMaster() *sim.Host {
+	for _, h := range c.servers {
 		if r, up := h.Process().(*sim.Redis); up && r.IsMaster() {
 			return h
 		}
 	}
-	return c.redises[0]
+	return c.servers[0]
 }
 
-// split cuts the network in two.
-func (c *chaos) split() {
+// partition cuts the network in two.
+func (c *chaosRun) partition() {
 	var sides [2][]string
 	for _, h := range c.w.Hosts() {
 		i := c.rand.IntN(2)
@@ -224,29 +224,29 @@ func (c *chaos) split() {
 	}
 }
 
-func (c *chaos) failover() {
-	h := c.sents[c.rand.IntN(len(c.sents))]
+func (c *chaosRun) failover() {
+	h := c.sentinels[c.rand.IntN(len(c.sentinels))]
 	if s, up := h.Process().(*sim.Sentinel); up && !h.Paused() {
 		s.Command("FAILOVER", "m1")
 	}
 }
 
-func (c *chaos) resume() {
+func (c *chaosRun) resumeAll() {
 	for _, h := range c.w.Hosts() {
 		h.Resume()
 	}
 }
 
-func (c *chaos) restart() {
+func (c *chaosRun) restartAll() {
 	for _, h := range c.w.Hosts() {
 		h.Start()
 	}
 }
 
-// agreed returns what is still wrong, or "" when there is one master, all replicas follow it, and all sentinels know it.
-func (c *chaos) agreed() string {
+// remainingDisagreement returns what is still wrong, or "" when there is one master, all replicas follow it, and all sentinels know it.
+func (c *chaosRun) remainingDisagreement() string {
 	master := ""
-	for _, h := range c.redises {
+	for _, h := range c.servers {
 		r, up := h.Process().(*sim.Redis)
 		if !up || h.Paused() {
 			return h.Name + " is not there"
@@ -258,12 +258,12 @@ func (c *chaos) agreed() string {
 			master = h.Addr
 		}
 	}
-	for _, h := range c.redises {
-		if to, ok := h.Process().(*sim.Redis).Follows(); h.Addr != master && (to != master || !ok) {
+	for _, h := range c.servers {
+		if to, ok := h.Process().(*sim.Redis).MasterStatus(); h.Addr != master && (to != master || !ok) {
 			return fmt.Sprintf("%s follows %s, the master is %s", h.Name, to, master)
 		}
 	}
-	for _, h := range c.sents {
+	for _, h := range c.sentinels {
 		if why := c.knows(h, master); why != "" {
 			return h.Name + ": " + why
 		}
@@ -271,7 +271,7 @@ func (c *chaos) agreed() string {
 	return ""
 }
 
-func (c *chaos) knows(h *sim.Host, master string) string {
+func (c *chaosRun) knows(h *sim.Host, master string) string {
 	s, up := h.Process().(*sim.Sentinel)
 	if !up || h.Paused() {
 		return "not there"
@@ -289,8 +289,8 @@ func (c *chaos) knows(h *sim.Host, master string) string {
 	return ""
 }
 
-// tail returns the last lines of the log.
-func (c *chaos) tail(n int) string {
-	lines := strings.Split(strings.TrimSpace(c.names(c.w.Log())), "\n")
+// logTail returns the last lines of the log.
+func (c *chaosRun) logTail(n int) string {
+	lines := strings.Split(strings.TrimSpace(c.replaceIDs(c.w.LogText())), "\n")
 	return strings.Join(lines[max(0, len(lines)-n):], "\n")
 }

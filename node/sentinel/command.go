@@ -67,15 +67,15 @@ type replyBuilder struct {
 
 func (a *replyBuilder) err(format string, args ...any) { a.Error(fmt.Sprintf(format, args...)) }
 
-// saveAndOK saves the configuration and replies OK, for commands that have changed it.
-func (m *Machine) saveAndOK(a *replyBuilder) {
-	m.save()
+// saveAndReplyOK saves the configuration and replies OK, for commands that have changed it.
+func (m *Machine) saveAndReplyOK(a *replyBuilder) {
+	m.requestSave()
 	a.saved = true
 	a.OK()
 }
 
-// command answers a SENTINEL command.
-func (m *Machine) command(in Command) {
+// handleCommand answers a SENTINEL command.
+func (m *Machine) handleCommand(in Command) {
 	a := &replyBuilder{Writer: resp.Writer{Proto: in.Proto}}
 	m.dispatch(a, in.Args)
 	m.emit(Answer{ID: in.ID, Reply: a.Buf, Saved: a.saved})
@@ -87,7 +87,7 @@ func (m *Machine) dispatch(a *replyBuilder, args []string) {
 		return
 	}
 	name := strings.ToLower(args[0])
-	rows := m.commands
+	rows := m.subcommands
 	i := slices.IndexFunc(rows, func(r subcommand) bool { return r.name == name })
 	if i < 0 {
 		a.err("ERR unknown subcommand '%.128s'. Try SENTINEL HELP.", args[0])
@@ -102,7 +102,7 @@ func (m *Machine) dispatch(a *replyBuilder, args []string) {
 
 // lookupGroup returns the master with a name. If there is none, it replies with an error and returns nil.
 func (m *Machine) lookupGroup(a *replyBuilder, name string) *masterGroup {
-	g := m.group(name)
+	g := m.groupByName(name)
 	if g == nil {
 		a.Error("ERR No such master with that name")
 	}
@@ -115,7 +115,7 @@ func parseIntArg(s string) (int64, bool) {
 	return n, err == nil && s == strconv.FormatInt(n, 10)
 }
 
-const notInteger = "ERR value is not an integer or out of range"
+const errNotInteger = "ERR value is not an integer or out of range"
 
 // cmdIsMasterDown tells a sentinel whether we consider a master down, and votes if asked to. In tilt mode we don't trust what we see, so we
 // report nothing as down.
@@ -123,20 +123,20 @@ func (m *Machine) cmdIsMasterDown(a *replyBuilder, args []string) {
 	port, ok := parseIntArg(args[1])
 	epoch, ok2 := parseIntArg(args[2])
 	if !ok || !ok2 {
-		a.Error(notInteger)
+		a.Error(errNotInteger)
 		return
 	}
 	g := m.groupAt(args[0], int(port))
 	var leader string
 	var leaderEpoch uint64
-	if g != nil && args[3] != "*" && isName(args[3]) {
-		leader, leaderEpoch = m.vote(g, uint64(epoch), args[3])
+	if g != nil && args[3] != "*" && isValidName(args[3]) {
+		leader, leaderEpoch = m.castVote(g, uint64(epoch), args[3])
 	}
 	if leader == "" {
 		leader = "*"
 	}
 	a.Array(3)
-	if g != nil && g.sdown && !m.tilt {
+	if g != nil && g.sdown && !m.tiltActive {
 		a.Int(1)
 	} else {
 		a.Int(0)
@@ -146,7 +146,7 @@ func (m *Machine) cmdIsMasterDown(a *replyBuilder, args []string) {
 }
 
 func (m *Machine) groupAt(host string, port int) *masterGroup {
-	addr, err := m.addr(host, port, true)
+	addr, err := m.resolveAddr(host, port, true)
 	if err != nil {
 		return nil
 	}
@@ -167,7 +167,7 @@ func (m *Machine) cmdFailover(a *replyBuilder, args []string) {
 	case m.bestReplica(g) == nil:
 		a.Error("NOGOODSLAVE No suitable replica to promote")
 	default:
-		m.log(m.routineLevel(), "Executing user requested FAILOVER of '%s'", g.name)
+		m.log(m.routineLogLevel(), "Executing user requested FAILOVER of '%s'", g.name)
 		m.startFailover(g)
 		g.force = true
 		a.OK()
@@ -185,11 +185,11 @@ func (m *Machine) cmdMonitor(a *replyBuilder, args []string) {
 		a.Error("ERR Invalid port")
 		return
 	}
-	if !isName(args[0]) {
+	if !isValidName(args[0]) {
 		a.Error("ERR Invalid master name")
 		return
 	}
-	if quorum <= 0 || int32(quorum) <= 0 { // see setCount
+	if quorum <= 0 || int32(quorum) <= 0 { // see countSetter
 		a.Error("ERR Quorum must be 1 or greater.")
 		return
 	}
@@ -198,7 +198,7 @@ func (m *Machine) cmdMonitor(a *replyBuilder, args []string) {
 		return
 	}
 	if int32(port) < 0 || int32(port) > 65535 {
-		a.Error("ERR " + errPort.Error())
+		a.Error("ERR " + errInvalidPort.Error())
 		return
 	}
 	g, why := m.addGroup(args[0], args[1], int(int32(port)), defaultSettings(&m.timing, int(int32(quorum))))
@@ -206,7 +206,7 @@ func (m *Machine) cmdMonitor(a *replyBuilder, args []string) {
 		a.Error("ERR " + why)
 		return
 	}
-	m.saveAndOK(a)
+	m.saveAndReplyOK(a)
 	m.emitEvent(Warning, "+monitor", g.instance, " quorum %d", g.Quorum)
 }
 
@@ -218,14 +218,14 @@ func (m *Machine) cmdRemove(a *replyBuilder, args []string) {
 	m.emitEvent(Warning, "-monitor", g.instance, "")
 	g.eachInstance(m.releaseInstance)
 	m.groups = slices.DeleteFunc(m.groups, func(o *masterGroup) bool { return o == g })
-	m.saveAndOK(a)
+	m.saveAndReplyOK(a)
 }
 
 func (m *Machine) cmdReset(a *replyBuilder, args []string) {
 	n := 0
 	for _, g := range m.groups {
 		if glob.Match(args[0], g.name, false) {
-			m.reset(g, true)
+			m.resetMaster(g, true)
 			m.emitEvent(Warning, "+reset-master", g.instance, "")
 			n++
 		}
@@ -233,17 +233,17 @@ func (m *Machine) cmdReset(a *replyBuilder, args []string) {
 	a.Int(int64(n))
 }
 
-func (m *Machine) cmdFlushConfig(a *replyBuilder, _ []string) { m.saveAndOK(a) }
+func (m *Machine) cmdFlushConfig(a *replyBuilder, _ []string) { m.saveAndReplyOK(a) }
 
 func (m *Machine) cmdSimulateFailure(a *replyBuilder, args []string) {
-	m.simulate = simulatedFailures{}
+	m.simulatedFailures = simulatedFailures{}
 	for _, arg := range args {
 		switch strings.ToLower(arg) {
 		case "crash-after-election":
-			m.simulate.afterElection = true
+			m.simulatedFailures.afterElection = true
 			m.log(Warning, "Failure simulation: this Sentinel will crash after being successfully elected as failover leader")
 		case "crash-after-promotion":
-			m.simulate.afterPromotion = true
+			m.simulatedFailures.afterPromotion = true
 			m.log(Warning, "Failure simulation: this Sentinel will crash after promoting the selected replica to master")
 		case "help":
 			a.Array(2)

@@ -58,19 +58,19 @@ func (m *Machine) writeInstance(a *replyBuilder, inst *instance) {
 }
 
 func (m *Machine) cmdGetMasterAddr(a *replyBuilder, args []string) {
-	g := m.group(args[0])
+	g := m.groupByName(args[0])
 	if g == nil {
 		a.NullArray()
 		return
 	}
-	addr := g.currentAddr()
+	addr := g.currentMasterAddr()
 	a.Array(2)
 	a.BulkString(m.announcedHost(addr))
 	a.BulkInt(int64(addr.Port))
 }
 
-// usableSentinels returns the number of sentinels that are not down, including us.
-func (g *masterGroup) usableSentinels() int {
+// countUsableSentinels returns the number of sentinels that are not down, including us.
+func (g *masterGroup) countUsableSentinels() int {
 	n := 1
 	for _, p := range g.peers {
 		if !p.sdown {
@@ -86,7 +86,7 @@ func (m *Machine) cmdCkQuorum(a *replyBuilder, args []string) {
 		return
 	}
 	var lacks []string
-	usable := g.usableSentinels()
+	usable := g.countUsableSentinels()
 	if usable < g.Quorum {
 		lacks = append(lacks, "Not enough available Sentinels to reach the specified quorum for this master")
 	}
@@ -111,11 +111,11 @@ func (m *Machine) cmdInfoCache(a *replyBuilder, args []string) {
 		a.Array(1 + len(g.replicas))
 		for _, inst := range slices.Concat([]*instance{g.instance}, g.replicas) {
 			a.Array(2)
-			a.Int(ageMillis(m.now, inst.infoTime))
-			if inst.infoTime.IsZero() {
+			a.Int(ageMillis(m.now, inst.lastInfoAt))
+			if inst.lastInfoAt.IsZero() {
 				a.Null()
 			} else {
-				a.BulkString(inst.info)
+				a.BulkString(inst.lastInfoText)
 			}
 		}
 	}
@@ -149,6 +149,6 @@ func (m *Machine) cmdPendingScripts(a *replyBuilder, _ []string) {
 		a.BulkString(clock)
 		a.BulkInt(value)
 		a.BulkString("retry-num")
-		a.BulkInt(int64(s.tries))
+		a.BulkInt(int64(s.attempts))
 	}
 }

@@ -6,46 +6,46 @@ import (
 	"time"
 )
 
-// setOption is an option of SENTINEL SET. set returns "" if all is well, otherwise badArgument or an error text of its own.
-type setOption struct {
-	values int // number of words that follow
-	secret bool
-	set    func(m *Machine, g *masterGroup, args []string) string
+// masterOption is an option of SENTINEL SET. set returns "" if all is well, otherwise badArgumentMarker or an error text of its own.
+type masterOption struct {
+	valueCount int // number of words that follow
+	secret     bool
+	set        func(m *Machine, g *masterGroup, args []string) string
 }
 
 const (
-	badArgument       = "?"
+	badArgumentMarker = "?"
 	scriptsDeniedText = "ERR Reconfiguration of scripts path is denied for security reasons. Check the deny-scripts-reconfig " +
 		"configuration directive in your Sentinel configuration"
 )
 
-// setOptions returns the options by name.
-func setOptions() map[string]setOption {
-	return map[string]setOption{
-		"down-after-milliseconds": {values: 1, set: func(_ *Machine, g *masterGroup, args []string) string {
+// masterOptions returns the options by name.
+func masterOptions() map[string]masterOption {
+	return map[string]masterOption{
+		"down-after-milliseconds": {valueCount: 1, set: func(_ *Machine, g *masterGroup, args []string) string {
 			d, ok := parseMillis(args[0], 1)
 			if ok {
 				g.setDownAfter(d)
 			}
 			return badArgumentIf(!ok)
 		}},
-		"failover-timeout": {values: 1, set: setMillis(1, func(g *masterGroup) *time.Duration { return &g.FailoverTimeout })},
-		masterReboot:       {values: 1, set: setMillis(0, func(g *masterGroup) *time.Duration { return &g.RebootDownAfter })},
-		"parallel-syncs":   {values: 1, set: setCount(func(g *masterGroup) *int { return &g.ParallelSyncs })},
-		"quorum":           {values: 1, set: setCount(func(g *masterGroup) *int { return &g.Quorum })},
-		"notification-script": {values: 1, set: setScript("ERR Notification script seems non existing or non executable",
+		"failover-timeout": {valueCount: 1, set: millisSetter(1, func(g *masterGroup) *time.Duration { return &g.FailoverTimeout })},
+		masterRebootOption: {valueCount: 1, set: millisSetter(0, func(g *masterGroup) *time.Duration { return &g.RebootDownAfter })},
+		"parallel-syncs":   {valueCount: 1, set: countSetter(func(g *masterGroup) *int { return &g.ParallelSyncs })},
+		"quorum":           {valueCount: 1, set: countSetter(func(g *masterGroup) *int { return &g.Quorum })},
+		"notification-script": {valueCount: 1, set: scriptSetter("ERR Notification script seems non existing or non executable",
 			func(g *masterGroup) *string { return &g.Notification })},
-		"client-reconfig-script": {values: 1, set: setScript("ERR Client reconfiguration script seems non existing or non executable",
+		"client-reconfig-script": {valueCount: 1, set: scriptSetter("ERR Client reconfiguration script seems non existing or non executable",
 			func(g *masterGroup) *string { return &g.ClientReconfig })},
-		"auth-pass":      {values: 1, secret: true, set: setAuth(func(g *masterGroup) *string { return &g.AuthPass })},
-		"auth-user":      {values: 1, set: setAuth(func(g *masterGroup) *string { return &g.AuthUser })},
-		"rename-command": {values: 2, set: setRename},
+		"auth-pass":      {valueCount: 1, secret: true, set: authSetter(func(g *masterGroup) *string { return &g.AuthPass })},
+		"auth-user":      {valueCount: 1, set: authSetter(func(g *masterGroup) *string { return &g.AuthUser })},
+		"rename-command": {valueCount: 2, set: setRename},
 	}
 }
 
 func badArgumentIf(yes bool) string {
 	if yes {
-		return badArgument
+		return badArgumentMarker
 	}
 	return ""
 }
@@ -53,10 +53,10 @@ func badArgumentIf(yes bool) string {
 // parseMillis parses a duration that must be at least minimum milliseconds.
 func parseMillis(s string, minimum int64) (time.Duration, bool) {
 	n, ok := parseIntArg(s)
-	return fromMillis(n), ok && n >= minimum
+	return durationFromMillis(n), ok && n >= minimum
 }
 
-func setMillis(minimum int64, field func(*masterGroup) *time.Duration) func(*Machine, *masterGroup, []string) string {
+func millisSetter(minimum int64, field func(*masterGroup) *time.Duration) func(*Machine, *masterGroup, []string) string {
 	return func(_ *Machine, g *masterGroup, args []string) string {
 		d, ok := parseMillis(args[0], minimum)
 		if ok {
@@ -66,25 +66,25 @@ func setMillis(minimum int64, field func(*masterGroup) *time.Duration) func(*Mac
 	}
 }
 
-// setCount keeps the lower 32 bits of a number, as Redis does. It rejects a number if 0 or less would be left. Redis accepts it, and then
+// countSetter keeps the lower 32 bits of a number, as Redis does. It rejects a number if 0 or less would be left. Redis accepts it, and then
 // cannot start with the file that has such a quorum.
-func setCount(field func(*masterGroup) *int) func(*Machine, *masterGroup, []string) string {
+func countSetter(field func(*masterGroup) *int) func(*Machine, *masterGroup, []string) string {
 	return func(_ *Machine, g *masterGroup, args []string) string {
 		n, ok := parseIntArg(args[0])
 		if !ok || n <= 0 || int32(n) <= 0 {
-			return badArgument
+			return badArgumentMarker
 		}
 		*field(g) = int(int32(n))
 		return ""
 	}
 }
 
-func setScript(errorText string, field func(*masterGroup) *string) func(*Machine, *masterGroup, []string) string {
+func scriptSetter(errorText string, field func(*masterGroup) *string) func(*Machine, *masterGroup, []string) string {
 	return func(m *Machine, g *masterGroup, args []string) string {
 		switch {
 		case !m.options.AllowScripts:
 			return scriptsDeniedText
-		case args[0] != "" && !m.cfg.executable(args[0]):
+		case args[0] != "" && !m.cfg.isExecutable(args[0]):
 			return errorText
 		}
 		*field(g) = args[0]
@@ -92,8 +92,8 @@ func setScript(errorText string, field func(*masterGroup) *string) func(*Machine
 	}
 }
 
-// setAuth closes the connections, so that they are made again with the new credentials.
-func setAuth(field func(*masterGroup) *string) func(*Machine, *masterGroup, []string) string {
+// authSetter closes the connections, so that they are made again with the new credentials.
+func authSetter(field func(*masterGroup) *string) func(*Machine, *masterGroup, []string) string {
 	return func(m *Machine, g *masterGroup, args []string) string {
 		*field(g) = args[0]
 		m.dropConnections(g)
@@ -103,7 +103,7 @@ func setAuth(field func(*masterGroup) *string) func(*Machine, *masterGroup, []st
 
 func setRename(_ *Machine, g *masterGroup, args []string) string {
 	if args[0] == "" || args[1] == "" {
-		return badArgument
+		return badArgumentMarker
 	}
 	g.Renames = slices.DeleteFunc(g.Renames, func(r Rename) bool { return strings.EqualFold(r.Old, args[0]) })
 	if !strings.EqualFold(args[0], args[1]) {
@@ -118,24 +118,24 @@ func (m *Machine) cmdSet(a *replyBuilder, args []string) {
 	if g == nil {
 		return
 	}
-	options, changes := setOptions(), 0
+	options, changes := masterOptions(), 0
 	for i := 1; i < len(args); {
 		name := args[i]
 		o, known := options[m.cfg.optionName(name)]
-		if !known || len(args)-i-1 < o.values {
+		if !known || len(args)-i-1 < o.valueCount {
 			a.err("ERR Unknown option or number of arguments for SENTINEL SET '%s'", name)
 			break
 		}
-		values := args[i+1 : i+1+o.values]
+		values := args[i+1 : i+1+o.valueCount]
 		if why := o.set(m, g, values); why != "" {
-			if why == badArgument {
-				why = "ERR Invalid argument '" + badValue(values) + "' for SENTINEL SET '" + name + "'"
+			if why == badArgumentMarker {
+				why = "ERR Invalid argument '" + offendingWord(values) + "' for SENTINEL SET '" + name + "'"
 			}
 			a.Error(why)
 			break
 		}
 		changes++
-		i += 1 + o.values
+		i += 1 + o.valueCount
 		shown := strings.Join(values, " ")
 		if o.secret {
 			shown = "******"
@@ -143,14 +143,14 @@ func (m *Machine) cmdSet(a *replyBuilder, args []string) {
 		m.emitEvent(Warning, "+set", g.instance, " %s %s", name, shown)
 	}
 	if len(a.Buf) == 0 {
-		m.saveAndOK(a)
+		m.saveAndReplyOK(a)
 	} else if changes > 0 {
-		m.save()
+		m.requestSave()
 	}
 }
 
-// badValue returns the word that an error message quotes: the empty one, if there are two.
-func badValue(values []string) string {
+// offendingWord returns the word that an error message quotes: the empty one, if there are two.
+func offendingWord(values []string) string {
 	if len(values) == 2 && values[1] != "" {
 		return values[0]
 	}

@@ -40,7 +40,7 @@ func (c *Config) timing() Timing {
 	return c.Timing
 }
 
-func (c *Config) executable(path string) bool { return c.Executable == nil || c.Executable(path) }
+func (c *Config) isExecutable(path string) bool { return c.Executable == nil || c.Executable(path) }
 
 // Addr is the address of an instance: the host as it was given, and its IP address.
 type Addr struct {
@@ -57,17 +57,17 @@ func (a Addr) same(b Addr) bool {
 }
 
 var (
-	errPort    = errors.New("Invalid port number.")
-	errResolve = errors.New("Can't resolve instance hostname.")
+	errInvalidPort = errors.New("Invalid port number.")
+	errResolve     = errors.New("Can't resolve instance hostname.")
 )
 
-// addr returns an address. With lenient, it accepts a host that cannot be resolved now, if names allows host names at all.
-func (c *Config) addr(names bool, host string, port int, lenient bool) (Addr, error) {
+// resolveAddr returns an address. With lenient, it accepts a host that cannot be resolved now, if names allows host names at all.
+func (c *Config) resolveAddr(names bool, host string, port int, lenient bool) (Addr, error) {
 	if port < 0 || port > 65535 {
-		return Addr{}, errPort
+		return Addr{}, errInvalidPort
 	}
 	ip, err := c.resolve(names, host)
-	if !isHost(host) || err != nil && (!names || !lenient) {
+	if !isValidHost(host) || err != nil && (!names || !lenient) {
 		return Addr{}, errResolve
 	}
 	return Addr{Host: host, IP: ip, Port: port}, nil
@@ -77,7 +77,7 @@ func (c *Config) resolve(names bool, host string) (string, error) {
 	if ip, err := netip.ParseAddr(host); err == nil {
 		return ip.String(), nil // the usual one of the many ways to write an IPv6 address
 	}
-	if ip, ok := shortIPv4(host); ok {
+	if ip, ok := parseShortIPv4(host); ok {
 		return ip, nil
 	}
 	if !names || c.Resolve == nil {
@@ -86,9 +86,9 @@ func (c *Config) resolve(names bool, host string) (string, error) {
 	return c.Resolve(host)
 }
 
-// shortIPv4 parses the unusual forms of an IPv4 address that C's inet_aton accepts: fewer than four numbers, where the last one fills the
+// parseShortIPv4 parses the unusual forms of an IPv4 address that C's inet_aton accepts: fewer than four numbers, where the last one fills the
 // remaining bytes ("127.1"), and octal and hexadecimal numbers.
-func shortIPv4(host string) (string, bool) {
+func parseShortIPv4(host string) (string, bool) {
 	parts := strings.Split(host, ".")
 	if len(parts) > 4 {
 		return "", false
@@ -124,14 +124,14 @@ func joinHostPort(host string, port int) string {
 func atoi(s string) int { return int(int32(atol(s))) }
 
 func atol(s string) int64 {
-	n, _ := strconv.ParseInt(leadingInt(s), 10, 64)
+	n, _ := strconv.ParseInt(leadingIntText(s), 10, 64)
 	return n
 }
 
 // maxDuration stands for all times longer than 18 years. Ten times as much still fits into a Duration.
 const maxDuration = time.Duration(math.MaxInt64 / 16)
 
-func fromMillis(n int64) time.Duration {
+func durationFromMillis(n int64) time.Duration {
 	return time.Duration(min(n, maxDuration.Milliseconds()+1)) * time.Millisecond
 }
 
@@ -143,11 +143,11 @@ func toMillis(d time.Duration) int64 {
 }
 
 func parseEpoch(s string) uint64 {
-	n, _ := strconv.ParseUint(strings.TrimPrefix(leadingInt(s), "+"), 10, 64)
+	n, _ := strconv.ParseUint(strings.TrimPrefix(leadingIntText(s), "+"), 10, 64)
 	return n
 }
 
-func leadingInt(s string) string {
+func leadingIntText(s string) string {
 	s = strings.TrimLeft(s, " \t")
 	end := 0
 	for end < len(s) && (s[end] >= '0' && s[end] <= '9' || end == 0 && (s[end] == '-' || s[end] == '+')) {

@@ -9,21 +9,21 @@ import (
 
 // checkSubjectivelyDown decides whether an instance is down in our own view.
 func (m *Machine) checkSubjectivelyDown(inst *instance) {
-	down := m.looksDown(inst) // before checkLink closes a connection for another reason
-	m.checkLink(inst)
+	down := m.isSubjectivelyDown(inst) // before closeStaleLinks closes a connection for another reason
+	m.closeStaleLinks(inst)
 	switch {
 	case down && !inst.sdown:
 		m.emitEvent(Warning, "+sdown", inst, "")
 		inst.sdown, inst.sdownSince = true, m.now
 	case !down && inst.sdown:
 		m.emitEvent(Warning, "-sdown", inst, "")
-		inst.sdown, inst.scriptKill = false, false
+		inst.sdown, inst.scriptKillSent = false, false
 	}
 }
 
-// looksDown applies three rules. An instance is down if it has not answered for too long. A master is also down if it has said for too long
+// isSubjectivelyDown applies three rules. An instance is down if it has not answered for too long. A master is also down if it has said for too long
 // that it is a replica, or if it is still loading its data too long after a restart.
-func (m *Machine) looksDown(inst *instance) bool {
+func (m *Machine) isSubjectivelyDown(inst *instance) bool {
 	if m.silentFor(inst) > inst.downAfter {
 		return true
 	}
@@ -42,34 +42,34 @@ func (m *Machine) silentFor(inst *instance) time.Duration {
 	case !l.pingPendingSince.IsZero():
 		return m.now.Sub(l.pingPendingSince)
 	case l.disconnected:
-		return m.now.Sub(l.lastValidReply)
+		return m.now.Sub(l.lastValidReplyAt)
 	}
 	return 0
 }
 
-// checkLink closes connections that are up but seem to lead nowhere, so that new ones are tried. The signs are a PING without an answer for
+// closeStaleLinks closes connections that are up but seem to lead nowhere, so that new ones are tried. The signs are a PING without an answer for
 // half of the time after which the instance is down, or no message for three hello periods, although at least our own should come back.
-func (m *Machine) checkLink(inst *instance) {
+func (m *Machine) closeStaleLinks(inst *instance) {
 	l := inst.link
 	half := inst.downAfter / 2
-	if l.cmd != nil && m.now.Sub(l.cmd.opened) > m.timing.MinLinkReconnect &&
-		!l.pingPendingSince.IsZero() && m.now.Sub(l.pingPendingSince) > half && m.now.Sub(l.lastPong) > half {
-		m.closeConn(l.cmd)
+	if l.commandConn != nil && m.now.Sub(l.commandConn.openedAt) > m.timing.MinLinkReconnect &&
+		!l.pingPendingSince.IsZero() && m.now.Sub(l.pingPendingSince) > half && m.now.Sub(l.lastPongAt) > half {
+		m.closeConn(l.commandConn)
 	}
-	if l.sub != nil && m.now.Sub(l.sub.opened) > m.timing.MinLinkReconnect &&
-		m.now.Sub(l.subActivity) > 3*m.timing.PublishPeriod {
-		m.closeConn(l.sub)
+	if l.pubsubConn != nil && m.now.Sub(l.pubsubConn.openedAt) > m.timing.MinLinkReconnect &&
+		m.now.Sub(l.lastPubsubActivityAt) > 3*m.timing.PublishPeriod {
+		m.closeConn(l.pubsubConn)
 	}
 }
 
-// downVotes returns the number of sentinels that consider the master down, including us.
-func (g *masterGroup) downVotes() int {
+// countDownVotes returns the number of sentinels that consider the master down, including us.
+func (g *masterGroup) countDownVotes() int {
 	if !g.sdown {
 		return 0
 	}
 	n := 1
 	for _, p := range g.peers {
-		if p.saysDown {
+		if p.reportsMasterDown {
 			n++
 		}
 	}
@@ -79,7 +79,7 @@ func (g *masterGroup) downVotes() int {
 // checkObjectivelyDown decides whether enough sentinels agree that the master is down. The agreement is weak: they have said so within the
 // last seconds, not at the same moment.
 func (m *Machine) checkObjectivelyDown(g *masterGroup) {
-	agree := g.downVotes()
+	agree := g.countDownVotes()
 	switch down := g.sdown && agree >= g.Quorum; {
 	case down && !g.odown:
 		m.emitEvent(Warning, "+odown", g.instance, " #quorum %d/%d", agree, g.Quorum)
@@ -93,13 +93,13 @@ func (m *Machine) checkObjectivelyDown(g *masterGroup) {
 // answerValidityPeriods is the number of ask periods for which an answer about the master is valid.
 const answerValidityPeriods = 5
 
-// askPeers asks the other sentinels about a master that we consider down. During a failover attempt, it also asks for their vote. With
+// askPeersIfMasterDown asks the other sentinels about a master that we consider down. During a failover attempt, it also asks for their vote. With
 // force it asks at once, however recent the last answer is.
-func (m *Machine) askPeers(g *masterGroup, force bool) {
+func (m *Machine) askPeersIfMasterDown(g *masterGroup, force bool) {
 	for _, p := range g.peers {
-		age := m.now.Sub(p.lastDownReply)
+		age := m.now.Sub(p.lastDownReplyAt)
 		if age > answerValidityPeriods*m.timing.AskPeriod {
-			p.saysDown, p.leader = false, ""
+			p.reportsMasterDown, p.votedFor = false, ""
 		}
 		if !g.sdown || p.link.disconnected || !force && age < m.timing.AskPeriod {
 			continue
@@ -118,13 +118,13 @@ func (m *Machine) handleDownReply(p *instance, v resp.Value) {
 	if len(v.Items) != 3 || !v.Items[0].Is(resp.Integer) || !v.Items[1].Is(resp.BulkString) || !v.Items[2].Is(resp.Integer) {
 		return // an error: the last answer expires
 	}
-	p.lastDownReply = m.now
-	p.saysDown = v.Items[0].Int == 1
+	p.lastDownReplyAt = m.now
+	p.reportsMasterDown = v.Items[0].Int == 1
 	if leader := v.Items[1].Text; leader != "*" {
 		epoch := uint64(v.Items[2].Int)
-		if p.leaderEpoch != epoch {
-			m.log(m.routineLevel(), "%s voted for %s %d", p.name, leader, epoch)
+		if p.voteEpoch != epoch {
+			m.log(m.routineLogLevel(), "%s voted for %s %d", p.name, leader, epoch)
 		}
-		p.leader, p.leaderEpoch = leader, epoch
+		p.votedFor, p.voteEpoch = leader, epoch
 	}
 }

@@ -11,17 +11,17 @@ import (
 func (m *Machine) emitEvent(level Level, name string, inst *instance, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	if inst != nil {
-		text = m.describe(inst) + text
+		text = m.describeInstance(inst) + text
 	}
-	m.publish(level, name, inst, text)
+	m.publishEvent(level, name, inst, text)
 }
 
 // emitEventText emits an event about an instance whose payload does not begin with the instance's description.
 func (m *Machine) emitEventText(level Level, name string, inst *instance, format string, args ...any) {
-	m.publish(level, name, inst, fmt.Sprintf(format, args...))
+	m.publishEvent(level, name, inst, fmt.Sprintf(format, args...))
 }
 
-func (m *Machine) publish(level Level, name string, inst *instance, payload string) {
+func (m *Machine) publishEvent(level Level, name string, inst *instance, payload string) {
 	e := Event{Level: level, Name: name, Payload: payload}
 	if inst != nil {
 		e.Master, e.Role, e.Instance = inst.group.name, inst.role, inst.name
@@ -33,8 +33,8 @@ func (m *Machine) publish(level Level, name string, inst *instance, payload stri
 	}
 }
 
-// describe returns the description of an instance, as in Sentinel's events.
-func (m *Machine) describe(inst *instance) string {
+// describeInstance returns the description of an instance, as in Sentinel's events.
+func (m *Machine) describeInstance(inst *instance) string {
 	text := fmt.Sprintf("%s %s %s %d", inst.role, inst.name, m.announcedHost(inst.addr), inst.addr.Port)
 	if inst.role != Master {
 		g := inst.group
@@ -43,8 +43,8 @@ func (m *Machine) describe(inst *instance) string {
 	return text
 }
 
-// routineLevel returns the level of the lines that only Redis 7.0 logs as warnings.
-func (m *Machine) routineLevel() Level {
+// routineLogLevel returns the level of the lines that only Redis 7.0 logs as warnings.
+func (m *Machine) routineLogLevel() Level {
 	if m.cfg.Speaks.Behaves(version.Redis72) {
 		return Notice
 	}

@@ -27,16 +27,16 @@ func (s FailoverState) String() string { return failoverStateNames[s] }
 
 // failover is the failover of a master that we lead, or try to lead.
 type failover struct {
-	inProgress  bool
-	force       bool // SENTINEL FAILOVER: no votes needed
-	state       FailoverState
-	epoch       uint64 // epoch of this attempt
-	start       time.Time
-	stateSince  time.Time
-	promotedTo  *instance
-	delayLogged time.Time
-	lastAbort   Event // why the last attempt ended
-	abortedAt   time.Time
+	inProgress      bool
+	force           bool // SENTINEL FAILOVER: no votes needed
+	state           FailoverState
+	epoch           uint64 // epoch of this attempt
+	startedAt       time.Time
+	stateSince      time.Time
+	promotedReplica *instance
+	lastLoggedDelay time.Time
+	lastAbort       Event // why the last attempt ended
+	abortedAt       time.Time
 }
 
 // startFailoverIfNeeded begins a failover if enough sentinels consider the master down, no failover is in progress, and the last attempt is
@@ -46,9 +46,9 @@ func (m *Machine) startFailoverIfNeeded(g *masterGroup) bool {
 		return false
 	}
 	if until := g.nextAttemptAt(); m.now.Before(until) {
-		if !g.delayLogged.Equal(g.start) {
-			g.delayLogged = g.start
-			m.log(m.routineLevel(), "Next failover delay: I will not start a failover before %s", until.Format(time.ANSIC))
+		if !g.lastLoggedDelay.Equal(g.startedAt) {
+			g.lastLoggedDelay = g.startedAt
+			m.log(m.routineLogLevel(), "Next failover delay: I will not start a failover before %s", until.Format(time.ANSIC))
 		}
 		return false
 	}
@@ -58,57 +58,57 @@ func (m *Machine) startFailoverIfNeeded(g *masterGroup) bool {
 
 // nextAttemptAt returns the time before which no failover is started.
 func (g *masterGroup) nextAttemptAt() time.Time {
-	if g.start.IsZero() {
+	if g.startedAt.IsZero() {
 		return time.Time{}
 	}
-	return g.start.Add(2 * g.FailoverTimeout)
+	return g.startedAt.Add(2 * g.FailoverTimeout)
 }
 
 func (m *Machine) startFailover(g *masterGroup) {
-	m.setState(g, WaitStart)
+	m.setFailoverState(g, WaitStart)
 	g.inProgress = true
 	m.epoch++
 	g.failover.epoch = m.epoch
 	m.emitEventText(Warning, "+new-epoch", g.instance, "%d", m.epoch)
 	m.emitEvent(Warning, "+try-failover", g.instance, "")
-	g.start = m.now.Add(m.randomDelay())
+	g.startedAt = m.now.Add(m.randomDelay())
 }
 
-func (m *Machine) setState(g *masterGroup, s FailoverState) { g.state, g.stateSince = s, m.now }
+func (m *Machine) setFailoverState(g *masterGroup, s FailoverState) { g.state, g.stateSince = s, m.now }
 
-// runFailover takes the next step of a failover. It leaves UpdateConfig to the end of the tick.
-func (m *Machine) runFailover(g *masterGroup) {
+// stepFailover takes the next step of a failover. It leaves UpdateConfig to the end of the tick.
+func (m *Machine) stepFailover(g *masterGroup) {
 	if !g.inProgress {
 		return
 	}
 	switch g.state {
 	case WaitStart:
-		m.waitStart(g)
+		m.awaitElection(g)
 	case SelectReplica:
 		m.selectReplica(g)
 	case SendReplicaOfNoOne:
 		m.sendReplicaOfNoOne(g)
 	case WaitPromotion:
-		m.waitPromotion(g)
+		m.checkPromotionTimeout(g)
 	case ReconfSlaves:
-		m.reconfSlaves(g)
+		m.reconfigureReplicas(g)
 	}
 }
 
-// waitStart waits until we are elected, or until it is clear that we won't be.
-func (m *Machine) waitStart(g *masterGroup) {
+// awaitElection waits until we are elected, or until it is clear that we won't be.
+func (m *Machine) awaitElection(g *masterGroup) {
 	leader := m.electedLeader(g, g.failover.epoch)
 	if !strings.EqualFold(leader, m.myID) && !g.force {
-		if m.now.Sub(g.start) > m.electionTimeout(g) {
+		if m.now.Sub(g.startedAt) > m.electionTimeout(g) {
 			m.abortFailover(g, "-failover-abort-not-elected")
 		}
 		return
 	}
 	m.emitEvent(Warning, "+elected-leader", g.instance, "")
-	if m.simulate.afterElection {
-		m.crash()
+	if m.simulatedFailures.afterElection {
+		m.simulateCrash()
 	}
-	m.setState(g, SelectReplica)
+	m.setFailoverState(g, SelectReplica)
 	m.emitEvent(Warning, "+failover-state-select-slave", g.instance, "")
 }
 
@@ -124,28 +124,28 @@ func (m *Machine) selectReplica(g *masterGroup) {
 	}
 	m.emitEvent(Warning, "+selected-slave", best, "")
 	best.promoted = true
-	g.promotedTo = best
-	m.setState(g, SendReplicaOfNoOne)
+	g.promotedReplica = best
+	m.setFailoverState(g, SendReplicaOfNoOne)
 	m.emitEvent(Notice, "+failover-state-send-slaveof-noone", best, "")
 }
 
 // sendReplicaOfNoOne waits for a connection to the chosen replica, and then tells it to become a master.
 func (m *Machine) sendReplicaOfNoOne(g *masterGroup) {
-	if g.promotedTo.link.disconnected {
+	if g.promotedReplica.link.disconnected {
 		if m.now.Sub(g.stateSince) > g.FailoverTimeout {
 			m.abortFailover(g, "-failover-abort-slave-timeout")
 		}
 		return
 	}
-	if !m.sendSlaveOf(g.promotedTo, nil) {
+	if !m.sendSlaveOf(g.promotedReplica, nil) {
 		return
 	}
-	m.emitEvent(Notice, "+failover-state-wait-promotion", g.promotedTo, "")
-	m.setState(g, WaitPromotion)
+	m.emitEvent(Notice, "+failover-state-wait-promotion", g.promotedReplica, "")
+	m.setFailoverState(g, WaitPromotion)
 }
 
-// waitPromotion only checks the timeout. The replica's next INFO will show that it is a master.
-func (m *Machine) waitPromotion(g *masterGroup) {
+// checkPromotionTimeout only checks the timeout. The replica's next INFO will show that it is a master.
+func (m *Machine) checkPromotionTimeout(g *masterGroup) {
 	if m.now.Sub(g.stateSince) > g.FailoverTimeout {
 		m.abortFailover(g, "-failover-abort-slave-timeout")
 	}
@@ -155,19 +155,19 @@ func (m *Machine) waitPromotion(g *masterGroup) {
 // configuration has its own epoch, and everybody is told.
 func (m *Machine) handlePromotion(g *masterGroup, inst *instance) {
 	g.configEpoch = g.failover.epoch
-	m.setState(g, ReconfSlaves)
-	m.save()
+	m.setFailoverState(g, ReconfSlaves)
+	m.requestSave()
 	m.emitEvent(Warning, "+promoted-slave", inst, "")
-	if m.simulate.afterPromotion {
-		m.crash()
+	if m.simulatedFailures.afterPromotion {
+		m.simulateCrash()
 	}
 	m.emitEvent(Warning, "+failover-state-reconf-slaves", g.instance, "")
 	m.scheduleReconfigScript(g, "leader", g.addr, inst.addr)
 	m.forceHello(g)
 }
 
-// reconfSlaves tells the other replicas to follow the new master, parallel-syncs of them at a time.
-func (m *Machine) reconfSlaves(g *masterGroup) {
+// reconfigureReplicas tells the other replicas to follow the new master, parallel-syncs of them at a time.
+func (m *Machine) reconfigureReplicas(g *masterGroup) {
 	busy := 0
 	for _, r := range g.replicas {
 		if r.reconfSent || r.reconfInProg {
@@ -181,15 +181,15 @@ func (m *Machine) reconfSlaves(g *masterGroup) {
 		if r.promoted || r.reconfDone {
 			continue
 		}
-		if r.reconfSent && m.now.Sub(r.reconfTime) > m.timing.ReconfTimeout {
+		if r.reconfSent && m.now.Sub(r.reconfSentAt) > m.timing.ReconfTimeout {
 			m.emitEvent(Notice, "-slave-reconf-sent-timeout", r, "")
 			r.reconfSent, r.reconfDone = false, true // if it follows the wrong master, fixReplicaConfig corrects that later
 		}
 		if r.reconfSent || r.reconfInProg || r.link.disconnected {
 			continue
 		}
-		if g.promotedTo != nil && m.sendSlaveOf(r, &g.promotedTo.addr) {
-			r.reconfSent, r.reconfTime = true, m.now
+		if g.promotedReplica != nil && m.sendSlaveOf(r, &g.promotedReplica.addr) {
+			r.reconfSent, r.reconfSentAt = true, m.now
 			m.emitEvent(Notice, "+slave-reconf-sent", r, "")
 			busy++
 		}
@@ -199,7 +199,7 @@ func (m *Machine) reconfSlaves(g *masterGroup) {
 
 // checkFailoverEnd ends the failover when all replicas that we can reach follow the new master, or after failover-timeout.
 func (m *Machine) checkFailoverEnd(g *masterGroup) {
-	if g.promotedTo == nil || g.promotedTo.sdown {
+	if g.promotedReplica == nil || g.promotedReplica.sdown {
 		return
 	}
 	left := 0
@@ -216,7 +216,7 @@ func (m *Machine) checkFailoverEnd(g *masterGroup) {
 		return
 	}
 	m.emitEvent(Warning, "+failover-end", g.instance, "")
-	m.setState(g, UpdateConfig)
+	m.setFailoverState(g, UpdateConfig)
 	if !timeout {
 		return
 	}
@@ -224,18 +224,18 @@ func (m *Machine) checkFailoverEnd(g *masterGroup) {
 		if r.promoted || r.reconfDone || r.reconfSent || r.link.disconnected {
 			continue
 		}
-		if m.sendSlaveOf(r, &g.promotedTo.addr) {
+		if m.sendSlaveOf(r, &g.promotedReplica.addr) {
 			m.emitEvent(Notice, "+slave-reconf-sent-be", r, "")
 			r.reconfSent = true
 		}
 	}
 }
 
-// updateConfig makes the promoted replica the master that we monitor.
-func (m *Machine) updateConfig(g *masterGroup) {
+// switchToPromotedReplica makes the promoted replica the master that we monitor.
+func (m *Machine) switchToPromotedReplica(g *masterGroup) {
 	to := g.addr
-	if g.promotedTo != nil {
-		to = g.promotedTo.addr
+	if g.promotedReplica != nil {
+		to = g.promotedReplica.addr
 	}
 	m.emitSwitchMaster(g, m.announcedHost(to), to.Port)
 	m.switchMaster(g, to.Host, to.Port)
@@ -244,12 +244,12 @@ func (m *Machine) updateConfig(g *masterGroup) {
 // abortFailover gives up a failover. That is possible until the chosen replica has become a master.
 func (m *Machine) abortFailover(g *masterGroup, event string) {
 	m.emitEvent(Warning, event, g.instance, "")
-	g.lastAbort, g.abortedAt = Event{Level: Warning, Name: event, Payload: m.describe(g.instance), Master: g.name}, m.now
+	g.lastAbort, g.abortedAt = Event{Level: Warning, Name: event, Payload: m.describeInstance(g.instance), Master: g.name}, m.now
 	g.inProgress, g.force = false, false
-	m.setState(g, NoFailover)
-	if g.promotedTo != nil {
-		g.promotedTo.promoted = false
-		g.promotedTo = nil
+	m.setFailoverState(g, NoFailover)
+	if g.promotedReplica != nil {
+		g.promotedReplica.promoted = false
+		g.promotedReplica = nil
 	}
 }
 
@@ -267,7 +267,7 @@ func (s simulatedFailures) bits() int {
 	return n
 }
 
-func (m *Machine) crash() {
+func (m *Machine) simulateCrash() {
 	m.log(Warning, "Sentinel CRASH because of SENTINEL simulate-failure")
 	m.emit(Crash{})
 	m.crashed = true

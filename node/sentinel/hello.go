@@ -8,7 +8,7 @@ type helloMessage struct {
 	port        int
 	runID       string
 	epoch       uint64
-	name        string // of the master
+	masterName  string // of the master
 	masterIP    string
 	masterPort  int
 	configEpoch uint64
@@ -16,11 +16,11 @@ type helloMessage struct {
 
 func parseHello(payload string) (h helloMessage, ok bool) {
 	w := strings.Split(payload, ",")
-	if len(w) != 8 || !isID(w[2]) || !isHost(w[0]) || !isHost(w[5]) {
+	if len(w) != 8 || !isValidRunID(w[2]) || !isValidHost(w[0]) || !isValidHost(w[5]) {
 		return h, false
 	}
 	return helloMessage{ip: w[0], port: atoi(w[1]), runID: w[2], epoch: parseEpoch(w[3]),
-		name: w[4], masterIP: w[5], masterPort: atoi(w[6]), configEpoch: parseEpoch(w[7])}, true
+		masterName: w[4], masterIP: w[5], masterPort: atoi(w[6]), configEpoch: parseEpoch(w[7])}, true
 }
 
 // handleHelloMessage processes a message from the hello channel. It ignores our own messages, which come back too.
@@ -37,13 +37,13 @@ func (m *Machine) applyHello(payload string) {
 	if !ok {
 		return
 	}
-	g := m.group(h.name)
+	g := m.groupByName(h.masterName)
 	if g == nil {
 		return
 	}
 	p := m.findOrAddPeer(g, h)
 	if h.epoch > m.epoch {
-		m.newEpoch(g, h.epoch)
+		m.adoptEpoch(g, h.epoch)
 	}
 	if p == nil {
 		return
@@ -51,23 +51,23 @@ func (m *Machine) applyHello(payload string) {
 	if g.configEpoch < h.configEpoch {
 		m.adoptConfig(g, p, h)
 	}
-	p.lastHello = m.now
+	p.lastHelloAt = m.now
 }
 
-func (m *Machine) newEpoch(g *masterGroup, epoch uint64) {
+func (m *Machine) adoptEpoch(g *masterGroup, epoch uint64) {
 	m.epoch = epoch
-	m.save()
+	m.requestSave()
 	m.emitEventText(Warning, "+new-epoch", g.instance, "%d", m.epoch)
 }
 
 // findOrAddPeer returns the sentinel that said hello. If we don't know it at this address, it is new, it has moved, or it has replaced another
 // sentinel at this address, which must be gone.
 func (m *Machine) findOrAddPeer(g *masterGroup, h helloMessage) *instance {
-	addr, err := m.addr(h.ip, h.port, true)
+	addr, err := m.resolveAddr(h.ip, h.port, true)
 	if err != nil {
 		return nil
 	}
-	if p := g.peer(h.runID); p != nil && p.addr.same(addr) {
+	if p := g.peerByRunID(h.runID); p != nil && p.addr.same(addr) {
 		return p
 	}
 	moved := m.removePeer(g, h.runID)
@@ -85,7 +85,7 @@ func (m *Machine) findOrAddPeer(g *masterGroup, h helloMessage) *instance {
 	} else {
 		m.emitEvent(Notice, "+sentinel", p, "")
 	}
-	m.save()
+	m.requestSave()
 	return p
 }
 
@@ -107,7 +107,7 @@ func (m *Machine) removePeerAt(g *masterGroup, addr Addr) {
 func (m *Machine) updatePeerAddress(p *instance) {
 	changed := 0
 	for _, g := range m.groups {
-		other := g.peer(p.runID)
+		other := g.peerByRunID(p.runID)
 		if other == nil {
 			continue
 		}
@@ -126,7 +126,7 @@ func (m *Machine) updatePeerAddress(p *instance) {
 func (m *Machine) adoptConfig(g *masterGroup, p *instance, h helloMessage) {
 	g.configEpoch = h.configEpoch
 	if h.masterPort == g.addr.Port && m.sameHost(g.addr, h.masterIP) {
-		m.save() // Redis keeps it only in memory, and returns to the old epoch after a restart
+		m.requestSave() // Redis keeps it only in memory, and returns to the old epoch after a restart
 		return
 	}
 	m.emitEvent(Warning, "+config-update-from", p, "")

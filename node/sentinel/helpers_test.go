@@ -13,12 +13,12 @@ import (
 
 // fixture is a machine whose surroundings are the test.
 type fixture struct {
-	t     *testing.T
-	m     *Machine
-	now   time.Time
-	out   []Output
-	dials map[ConnID]Dial
-	info  map[string]string // by address: the INFO of the servers that answer; others are silent
+	t          *testing.T
+	m          *Machine
+	now        time.Time
+	out        []Output
+	dials      map[ConnID]Dial
+	infoByAddr map[string]string // by address: the INFO of the servers that answer; others are silent
 }
 
 const testID = "1234567890123456789012345678901234567890"
@@ -31,7 +31,7 @@ func newFixture(t *testing.T, cfg Config, lines ...string) *fixture {
 		t.Fatal(err)
 	}
 	r := &fixture{t: t, m: New(cfg, state, rand.New(rand.NewPCG(1, 1))), now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
-		dials: map[ConnID]Dial{}, info: map[string]string{}}
+		dials: map[ConnID]Dial{}, infoByAddr: map[string]string{}}
 	r.tick(0)
 	return r
 }
@@ -71,7 +71,7 @@ func (r *fixture) drain() {
 		switch out := out.(type) {
 		case Dial:
 			r.dials[out.Conn] = out
-			if _, alive := r.info[r.addr(out.Conn)]; alive {
+			if _, alive := r.infoByAddr[r.addr(out.Conn)]; alive {
 				r.m.Step(r.now, LinkUp{out.Conn, "10.0.0.9"})
 			}
 		case Close:
@@ -80,7 +80,7 @@ func (r *fixture) drain() {
 			r.serve(out)
 		}
 	}
-	if len(r.m.out) > 0 {
+	if len(r.m.outputs) > 0 {
 		r.drain()
 	}
 }
@@ -92,7 +92,7 @@ func (r *fixture) addr(c ConnID) string {
 
 // serve answers a command for a server that is alive.
 func (r *fixture) serve(s Send) {
-	info, alive := r.info[r.addr(s.Conn)]
+	info, alive := r.infoByAddr[r.addr(s.Conn)]
 	if !alive {
 		return
 	}
@@ -110,15 +110,15 @@ func (r *fixture) serve(s Send) {
 	r.m.Step(r.now, Reply{s.Conn, v})
 }
 
-// take returns the outputs since the last call.
-func (r *fixture) take() []Output {
+// takeOutputs returns the outputs since the last call.
+func (r *fixture) takeOutputs() []Output {
 	out := r.out
 	r.out = nil
 	return out
 }
 
-// events lists the names and payloads of the events among the outputs.
-func events(list []Output) []string {
+// eventLines lists the names and payloads of the events among the outputs.
+func eventLines(list []Output) []string {
 	var names []string
 	for _, o := range list {
 		if e, ok := o.(Event); ok {
@@ -128,8 +128,8 @@ func events(list []Output) []string {
 	return names
 }
 
-// sent lists the commands sent to an address on one kind of connection.
-func (r *fixture) sent(list []Output, addr string, subscribe bool) []string {
+// commandsSentTo lists the commands sent to an address on one kind of connection.
+func (r *fixture) commandsSentTo(list []Output, addr string, subscribe bool) []string {
 	var lines []string
 	for _, o := range list {
 		s, ok := o.(Send)
@@ -181,14 +181,14 @@ func replicaInfo(runID, host string, port int) string {
 }
 
 var (
-	runA = strings.Repeat("a", 40)
-	runB = strings.Repeat("b", 40)
-	runC = strings.Repeat("c", 40)
+	runIDA = strings.Repeat("a", 40)
+	runIDB = strings.Repeat("b", 40)
+	runIDC = strings.Repeat("c", 40)
 )
 
 func wantEvents(t *testing.T, got []Output, want ...string) {
 	t.Helper()
-	if names := events(got); !slices.Equal(names, want) {
+	if names := eventLines(got); !slices.Equal(names, want) {
 		t.Errorf("events\n %s\nwant\n %s", strings.Join(names, "\n "), strings.Join(want, "\n "))
 	}
 }

@@ -8,13 +8,13 @@ import (
 
 // handleInfo processes an instance's INFO: its role, the master that it follows and, for a master, its replicas.
 func (m *Machine) handleInfo(inst *instance, info string) {
-	inst.info = info
-	role := m.readInfo(inst, info)
-	inst.infoTime = m.now
+	inst.lastInfoText = info
+	role := m.parseInfo(inst, info)
+	inst.lastInfoAt = m.now
 	if role != inst.reportedRole {
-		m.roleChanged(inst, role)
+		m.recordRoleChange(inst, role)
 	}
-	if m.tilt || inst.role != Replica {
+	if m.tiltActive || inst.role != Replica {
 		return
 	}
 	switch role {
@@ -26,16 +26,16 @@ func (m *Machine) handleInfo(inst *instance, info string) {
 	}
 }
 
-// readInfo reads the lines of INFO that matter. It returns the reported role, or 0 if there is none.
-func (m *Machine) readInfo(inst *instance, info string) (role Role) {
-	inst.masterLinkDown = 0
+// parseInfo reads the lines of INFO that matter. It returns the reported role, or 0 if there is none.
+func (m *Machine) parseInfo(inst *instance, info string) (role Role) {
+	inst.masterLinkDownFor = 0
 	for line := range strings.SplitSeq(info, "\r\n") {
 		key, value, ok := strings.Cut(line, ":")
 		if !ok {
 			continue
 		}
 		switch {
-		case key == "run_id" && isID(value):
+		case key == "run_id" && isValidRunID(value):
 			m.recordRunID(inst, value)
 		case key == "role" && value == "master":
 			role = Master
@@ -43,7 +43,7 @@ func (m *Machine) readInfo(inst *instance, info string) (role Role) {
 			role = Replica
 		case key == "master_link_down_since_seconds":
 			n, _ := strconv.ParseInt(value, 10, 64)
-			inst.masterLinkDown = time.Duration(n) * time.Second
+			inst.masterLinkDownFor = time.Duration(n) * time.Second
 		case inst.role == Master && len(key) > 5 && key[:5] == "slave" && key[5] >= '0' && key[5] <= '9':
 			m.discoverReplica(inst.group, value)
 		case role == Replica:
@@ -106,12 +106,12 @@ func (m *Machine) discoverReplica(g *masterGroup, value string) {
 	}
 	if r := m.addReplica(g, host, atoi(port)); r != nil {
 		m.emitEvent(Notice, "+slave", r, "")
-		m.save()
+		m.requestSave()
 	}
 }
 
-// roleChanged records the role that an instance reports now. The event begins with "+" if we want the instance to have this role.
-func (m *Machine) roleChanged(inst *instance, role Role) {
+// recordRoleChange records the role that an instance reports now. The event begins with "+" if we want the instance to have this role.
+func (m *Machine) recordRoleChange(inst *instance, role Role) {
 	inst.reportedRole, inst.roleSince = role, m.now
 	name, word := "-role-change", "slave"
 	if role == inst.role {
@@ -158,7 +158,7 @@ func (m *Machine) fixReplicaConfig(inst *instance) {
 
 // trackReconfProgress tracks the progress of a replica that was told to follow the new master.
 func (m *Machine) trackReconfProgress(inst *instance) {
-	target := inst.group.promotedTo
+	target := inst.group.promotedReplica
 	if inst.reconfSent && target != nil && inst.masterPort == target.addr.Port && m.sameHost(target.addr, inst.masterHost) {
 		inst.reconfSent, inst.reconfInProg = false, true
 		m.emitEvent(Notice, "+slave-reconf-inprog", inst, "")
@@ -171,5 +171,5 @@ func (m *Machine) trackReconfProgress(inst *instance) {
 
 // masterLooksHealthy reports whether the master really is one, as far as we know. Only then may we tell others to follow it.
 func (m *Machine) masterLooksHealthy(g *masterGroup) bool {
-	return g.reportedRole == Master && !g.sdown && !g.odown && m.now.Sub(g.infoTime) < 2*m.timing.InfoPeriod
+	return g.reportedRole == Master && !g.sdown && !g.odown && m.now.Sub(g.lastInfoAt) < 2*m.timing.InfoPeriod
 }

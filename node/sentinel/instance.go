@@ -29,17 +29,17 @@ func (r Role) String() string {
 	return "unknown"
 }
 
-// flags are the flags of an instance.
-type flags struct {
-	sdown        bool
-	odown        bool // masters
-	saysDown     bool // peers: reported the master as down
-	promoted     bool // replicas
-	reconfSent   bool
-	reconfInProg bool
-	reconfDone   bool
-	scriptKill   bool // SCRIPT KILL sent
-	rebooted     bool // masters with master-reboot-down-after-period: no PONG since a restart
+// instanceFlags are the flags of an instance.
+type instanceFlags struct {
+	sdown             bool
+	odown             bool // masters
+	reportsMasterDown bool // peers: reported the master as down
+	promoted          bool // replicas
+	reconfSent        bool
+	reconfInProg      bool
+	reconfDone        bool
+	scriptKillSent    bool // SCRIPT KILL sent
+	rebooted          bool // masters with master-reboot-down-after-period: no PONG since a restart
 }
 
 // instance is a monitored master, one of its replicas, or another sentinel that monitors it.
@@ -52,34 +52,34 @@ type instance struct {
 	link    *link
 	removed bool // removed: late replies to it are ignored
 
-	flags
+	instanceFlags
 	sdownSince, odownSince time.Time
 	rebootSince            time.Time
 	downAfter              time.Duration
-	lastHelloSent          time.Time // last hello sent to it
-	lastHello              time.Time // peers: last hello from it
-	lastDownReply          time.Time // peers: last answer about the master
-	leader                 string    // peers: the sentinel that it voted for
-	leaderEpoch            uint64
+	lastHelloSentAt        time.Time // last hello sent to it
+	lastHelloAt            time.Time // peers: last hello from it
+	lastDownReplyAt        time.Time // peers: last answer about the master
+	votedFor               string    // peers: the sentinel that it voted for
+	voteEpoch              uint64
 
 	reportedInfo
-	infoTime        time.Time // zero: no INFO yet
-	info            string
+	lastInfoAt      time.Time // zero: no INFO yet
+	lastInfoText    string
 	roleSince       time.Time // since when it reports its role
 	masterChangedAt time.Time // when a replica's master last changed
-	reconfTime      time.Time // when it was told to follow its new master
+	reconfSentAt    time.Time // when it was told to follow its new master
 }
 
 // reportedInfo is what an instance says about itself in INFO.
 type reportedInfo struct {
-	reportedRole   Role
-	masterHost     string
-	masterPort     int
-	masterLinkUp   bool
-	masterLinkDown time.Duration
-	priority       int
-	offset         uint64
-	announced      bool
+	reportedRole      Role
+	masterHost        string
+	masterPort        int
+	masterLinkUp      bool
+	masterLinkDownFor time.Duration
+	priority          int
+	offset            uint64
+	announced         bool
 }
 
 const defaultPriority = 100
@@ -92,15 +92,15 @@ type masterGroup struct {
 	peers    []*instance
 
 	configEpoch uint64
-	leader      string // the sentinel that we voted for
-	leaderEpoch uint64 // epoch of that vote
+	votedFor    string // the sentinel that we voted for
+	voteEpoch   uint64 // epoch of that vote
 	failover
 }
 
 // newInstance returns an instance that is not connected yet.
 func (m *Machine) newInstance(role Role, name string, addr Addr, g *masterGroup) *instance {
 	inst := &instance{role: role, name: name, addr: addr, group: g, link: m.newLink(),
-		lastHelloSent: m.now, lastHello: m.now, lastDownReply: m.now, roleSince: m.now, masterChangedAt: m.now,
+		lastHelloSentAt: m.now, lastHelloAt: m.now, lastDownReplyAt: m.now, roleSince: m.now, masterChangedAt: m.now,
 		reportedInfo: reportedInfo{priority: defaultPriority, announced: true}}
 	if role != Peer {
 		inst.reportedRole = role
@@ -111,16 +111,16 @@ func (m *Machine) newInstance(role Role, name string, addr Addr, g *masterGroup)
 	return inst
 }
 
-const duplicateMaster = "Duplicate master name."
+const errDuplicateMaster = "Duplicate master name."
 
 // addGroup starts monitoring a master. It returns the reason if that isn't possible, otherwise "".
 func (m *Machine) addGroup(name, host string, port int, s Settings) (*masterGroup, string) {
-	addr, err := m.addr(host, port, true)
+	addr, err := m.resolveAddr(host, port, true)
 	if err != nil {
 		return nil, err.Error()
 	}
-	if m.group(name) != nil {
-		return nil, duplicateMaster
+	if m.groupByName(name) != nil {
+		return nil, errDuplicateMaster
 	}
 	g := &masterGroup{Settings: s}
 	g.instance = m.newInstance(Master, name, addr, nil)
@@ -131,12 +131,12 @@ func (m *Machine) addGroup(name, host string, port int, s Settings) (*masterGrou
 
 // addReplica adds a replica. It returns nil if the replica is already known or has no valid address.
 func (m *Machine) addReplica(g *masterGroup, host string, port int) *instance {
-	addr, err := m.addr(host, port, true)
+	addr, err := m.resolveAddr(host, port, true)
 	if err != nil {
 		return nil
 	}
 	name := joinHostPort(m.announcedHost(addr), port)
-	if g.replica(name) != nil {
+	if g.replicaByName(name) != nil {
 		return nil
 	}
 	r := m.newInstance(Replica, name, addr, g)
@@ -146,8 +146,8 @@ func (m *Machine) addReplica(g *masterGroup, host string, port int) *instance {
 
 // addPeer adds a sentinel. If the sentinel is already known for another master, they share its connection.
 func (m *Machine) addPeer(g *masterGroup, host string, port int, runID string) *instance {
-	addr, err := m.addr(host, port, true)
-	if err != nil || g.peer(runID) != nil {
+	addr, err := m.resolveAddr(host, port, true)
+	if err != nil || g.peerByRunID(runID) != nil {
 		return nil
 	}
 	p := m.newInstance(Peer, runID, addr, g)
@@ -157,7 +157,7 @@ func (m *Machine) addPeer(g *masterGroup, host string, port int, runID string) *
 	return p
 }
 
-func (g *masterGroup) replica(name string) *instance {
+func (g *masterGroup) replicaByName(name string) *instance {
 	for _, r := range g.replicas {
 		if r.name == name {
 			return r
@@ -166,7 +166,7 @@ func (g *masterGroup) replica(name string) *instance {
 	return nil
 }
 
-func (g *masterGroup) peer(runID string) *instance {
+func (g *masterGroup) peerByRunID(runID string) *instance {
 	for _, p := range g.peers {
 		if p.runID == runID {
 			return p
@@ -213,10 +213,10 @@ func (g *masterGroup) renamedCommand(name string) string {
 	return name
 }
 
-// currentAddr returns the address to tell clients: the promoted replica's as soon as it is a master, otherwise the master's.
-func (g *masterGroup) currentAddr() Addr {
-	if g.inProgress && g.promotedTo != nil && g.state >= ReconfSlaves {
-		return g.promotedTo.addr
+// currentMasterAddr returns the address to tell clients: the promoted replica's as soon as it is a master, otherwise the master's.
+func (g *masterGroup) currentMasterAddr() Addr {
+	if g.inProgress && g.promotedReplica != nil && g.state >= ReconfSlaves {
+		return g.promotedReplica.addr
 	}
 	return g.addr
 }
@@ -230,8 +230,8 @@ func (inst *instance) noDownFor(now time.Time, d time.Duration) bool {
 	return last.IsZero() || now.Sub(last) > d
 }
 
-// reset forgets what we know about a master: its replicas, a failover in progress and, with peersToo, the other sentinels.
-func (m *Machine) reset(g *masterGroup, peersToo bool) {
+// resetMaster forgets what we know about a master: its replicas, a failover in progress and, with peersToo, the other sentinels.
+func (m *Machine) resetMaster(g *masterGroup, peersToo bool) {
 	for _, r := range g.replicas {
 		m.releaseInstance(r)
 	}
@@ -243,8 +243,8 @@ func (m *Machine) reset(g *masterGroup, peersToo bool) {
 		g.peers = nil
 	}
 	m.closeLink(g.link)
-	g.flags = flags{}
-	g.leader = ""
+	g.instanceFlags = instanceFlags{}
+	g.votedFor = ""
 	g.failover = failover{epoch: g.failover.epoch}
 	g.runID, g.masterHost = "", ""
 	g.link.resetTimes(m.now)
@@ -254,7 +254,7 @@ func (m *Machine) reset(g *masterGroup, peersToo bool) {
 // switchMaster makes another address the master's. It keeps the replicas, and adds the old master to them. It returns false if the address is
 // not valid.
 func (m *Machine) switchMaster(g *masterGroup, host string, port int) bool {
-	addr, err := m.addr(host, port, false)
+	addr, err := m.resolveAddr(host, port, false)
 	if err != nil {
 		return false
 	}
@@ -267,7 +267,7 @@ func (m *Machine) switchMaster(g *masterGroup, host string, port int) bool {
 	if !addr.same(g.addr) {
 		keep = append(keep, g.addr)
 	}
-	m.reset(g, false)
+	m.resetMaster(g, false)
 	g.addr = addr
 	g.sdownSince, g.odownSince = time.Time{}, time.Time{}
 	for _, a := range keep {
@@ -275,6 +275,6 @@ func (m *Machine) switchMaster(g *masterGroup, host string, port int) bool {
 			m.emitEvent(Notice, "+slave", r, "")
 		}
 	}
-	m.save()
+	m.requestSave()
 	return true
 }

@@ -42,25 +42,25 @@ func TestWithRealPeers(t *testing.T) {
 		startProgram(t, dir, "redis-sentinel", file)
 	}
 	s := newShell(t, ports[5], config)
-	s.wait("two replicas and two sentinels, all there", func(m sentinel.MasterView) bool {
+	s.runUntil("two replicas and two sentinels, all there", func(m sentinel.MasterView) bool {
 		return len(m.Replicas) == 2 && m.Usable == 3 && m.Voters == 3 && m.Replicas[0].WhyNot.Code == "" && m.Replicas[1].WhyNot.Code == "" &&
-			m.Replicas[0].MasterLinkUp && m.Replicas[1].MasterLinkUp && s.agree(ports[3:5], ports[0]) && canPromote(ports[3:5])
+			m.Replicas[0].MasterLinkUp && m.Replicas[1].MasterLinkUp && s.realSentinelsAgree(ports[3:5], ports[0]) && canPromote(ports[3:5])
 	})
 	_ = master.Kill()
-	second := s.settled("another master, followed by the other replica", true, ports[0], ports[3:5])
+	second := s.awaitFailover("another master, followed by the other replica", true, ports[0], ports[3:5])
 	s.m.Step(time.Now(), sentinel.Command{ID: 1 << 40, Args: []string{"FAILOVER", "m"}}) // the machine leads this one
-	s.settled("the other one, by hand", false, second, ports[3:5])
+	s.awaitFailover("the other one, by hand", false, second, ports[3:5])
 }
 
-// settled waits until all agree on another master than the last one, and a replica follows it if there is one left.
-func (s *shell) settled(what string, follow bool, last string, sentinels []string) (port string) {
-	s.wait(what, func(m sentinel.MasterView) bool {
+// awaitFailover waits until all agree on another master than the last one, and a replica follows it if there is one left.
+func (s *socketShell) awaitFailover(what string, follow bool, last string, sentinels []string) (port string) {
+	s.runUntil(what, func(m sentinel.MasterView) bool {
 		port = strconv.Itoa(m.Addr.Port)
 		followed := !follow
 		for _, r := range m.Replicas {
 			followed = followed || r.MasterPort == m.Addr.Port && r.MasterLinkUp
 		}
-		return port != last && m.ConfigEpoch > 0 && m.Failover.State == sentinel.NoFailover && followed && s.agree(sentinels, port)
+		return port != last && m.ConfigEpoch > 0 && m.Failover.State == sentinel.NoFailover && followed && s.realSentinelsAgree(sentinels, port)
 	})
 	return port
 }
@@ -90,14 +90,14 @@ func startProgram(t *testing.T, dir, name string, args ...string) *os.Process {
 	return cmd.Process
 }
 
-// shell is the least that a machine needs to use real connections.
-type shell struct {
-	t       *testing.T
-	m       *sentinel.Machine
-	in      chan any // inputs, and requests of clients
-	conns   map[sentinel.ConnID]chan<- []string
-	clients map[uint64]net.Conn
-	asked   uint64
+// socketShell is the least that a machine needs to use real connections.
+type socketShell struct {
+	t             *testing.T
+	m             *sentinel.Machine
+	in            chan any // inputs, and requests of clients
+	conns         map[sentinel.ConnID]chan<- []string
+	clients       map[uint64]net.Conn
+	lastRequestID uint64
 }
 
 type request struct {
@@ -106,7 +106,7 @@ type request struct {
 	done chan bool
 }
 
-func newShell(t *testing.T, port, config string) *shell {
+func newShell(t *testing.T, port, config string) *socketShell {
 	var lines []sentinel.Directive
 	for l := range strings.Lines(config) {
 		lines = append(lines, sentinel.Directive{Args: strings.Fields(l)[1:], Text: l})
@@ -117,7 +117,7 @@ func newShell(t *testing.T, port, config string) *shell {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &shell{t: t, m: sentinel.New(cfg, state, rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), 1))), in: make(chan any, 1000),
+	s := &socketShell{t: t, m: sentinel.New(cfg, state, rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), 1))), in: make(chan any, 1000),
 		conns: map[sentinel.ConnID]chan<- []string{}, clients: map[uint64]net.Conn{}}
 	l, err := net.Listen("tcp", "127.0.0.1:"+port)
 	if err != nil {
@@ -126,14 +126,14 @@ func newShell(t *testing.T, port, config string) *shell {
 	t.Cleanup(func() { l.Close() })
 	go func() {
 		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
-			go s.serve(c)
+			go s.serveInbound(c)
 		}
 	}()
 	return s
 }
 
-// wait runs the machine until done returns true.
-func (s *shell) wait(what string, done func(sentinel.MasterView) bool) {
+// runUntil runs the machine until done returns true.
+func (s *socketShell) runUntil(what string, done func(sentinel.MasterView) bool) {
 	s.t.Helper()
 	deadline := time.Now().Add(60 * time.Second)
 	for {
@@ -150,20 +150,20 @@ func (s *shell) wait(what string, done func(sentinel.MasterView) bool) {
 				return
 			}
 		}
-		s.carryOut()
+		s.runOutputs()
 		if time.Now().After(deadline) {
 			s.t.Fatalf("not within a minute: %s\n%+v", what, s.m.View().Masters[0].Why)
 		}
 	}
 }
 
-func (s *shell) carryOut() {
+func (s *socketShell) runOutputs() {
 	for _, out := range s.m.Drain() {
 		switch out := out.(type) {
 		case sentinel.Dial:
 			send := make(chan []string, 1000)
 			s.conns[out.Conn] = send
-			go s.talk(out, send)
+			go s.serveOutbound(out, send)
 		case sentinel.Send:
 			if c := s.conns[out.Conn]; c != nil {
 				c <- out.Args
@@ -184,8 +184,8 @@ func (s *shell) carryOut() {
 	}
 }
 
-// talk serves a connection that the machine has made.
-func (s *shell) talk(d sentinel.Dial, send <-chan []string) {
+// serveOutbound serves a connection that the machine has made.
+func (s *socketShell) serveOutbound(d sentinel.Dial, send <-chan []string) {
 	c, err := net.Dial("tcp", net.JoinHostPort(d.IP, strconv.Itoa(d.Port)))
 	if err != nil {
 		s.in <- sentinel.LinkDown{Conn: d.Conn, Err: err.Error()}
@@ -215,15 +215,15 @@ func readValues(c io.Reader, take func(resp.Value)) error {
 	}
 }
 
-// serve serves a connection that another sentinel has made.
-func (s *shell) serve(c net.Conn) {
+// serveInbound serves a connection that another sentinel has made.
+func (s *socketShell) serveInbound(c net.Conn) {
 	defer c.Close()
 	_ = readValues(c, func(v resp.Value) {
 		s.in <- request{conn: c, args: v.Strings(), done: make(chan bool)}
 	})
 }
 
-func (s *shell) request(r request) {
+func (s *socketShell) request(r request) {
 	switch strings.ToUpper(r.args[0]) {
 	case "PING":
 		_, _ = r.conn.Write([]byte("+PONG\r\n"))
@@ -231,16 +231,16 @@ func (s *shell) request(r request) {
 		s.m.Step(time.Now(), sentinel.Hello{Payload: r.args[2]})
 		_, _ = r.conn.Write([]byte(":1\r\n"))
 	case "SENTINEL":
-		s.asked++
-		s.clients[s.asked] = r.conn
-		s.m.Step(time.Now(), sentinel.Command{ID: s.asked, Proto: 2, Args: r.args[1:]})
+		s.lastRequestID++
+		s.clients[s.lastRequestID] = r.conn
+		s.m.Step(time.Now(), sentinel.Command{ID: s.lastRequestID, Proto: 2, Args: r.args[1:]})
 	default:
 		_, _ = r.conn.Write([]byte("+OK\r\n"))
 	}
 }
 
-// agree reports whether the real sentinels have the master at a port and know all other sentinels.
-func (s *shell) agree(sentinels []string, port string) bool {
+// realSentinelsAgree reports whether the real sentinels have the master at a port and know all other sentinels.
+func (s *socketShell) realSentinelsAgree(sentinels []string, port string) bool {
 	return !slices.ContainsFunc(sentinels, func(p string) bool {
 		addr := askReal(p, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "m")
 		return len(addr.Items) != 2 || addr.Items[1].Text != port || !strings.HasPrefix(askReal(p, "SENTINEL", "CKQUORUM", "m").Text, "OK 3 usable")

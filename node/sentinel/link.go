@@ -10,27 +10,27 @@ import (
 // link is how we reach an instance: a connection for commands and, for masters and replicas, another one for messages. If a sentinel
 // monitors several of our masters, its instances share one link.
 type link struct {
-	cmd, sub         *conn
-	refs             int
-	disconnected     bool
-	lastReconnect    time.Time
-	subActivity      time.Time
-	pingPendingSince time.Time // time of the oldest unanswered PING, zero if there is none
-	lastPing         time.Time
-	lastValidReply   time.Time     // last acceptable reply to PING
-	lastPong         time.Time     // last reply to PING of any kind
-	age              time.Duration // Config.Age until the first reply to PING, then 0
+	commandConn, pubsubConn *conn
+	refCount                int
+	disconnected            bool
+	lastReconnectAt         time.Time
+	lastPubsubActivityAt    time.Time
+	pingPendingSince        time.Time // time of the oldest unanswered PING, zero if there is none
+	lastPingAt              time.Time
+	lastValidReplyAt        time.Time     // last acceptable reply to PING
+	lastPongAt              time.Time     // last reply to PING of any kind
+	initialAge              time.Duration // Config.Age until the first reply to PING, then 0
 }
 
 // conn is a connection that the shell was asked to make.
 type conn struct {
-	id      ConnID
-	link    *link
-	owner   *instance // of a subscribing connection: the instance whose messages arrive
-	up      bool
-	local   string
-	opened  time.Time
-	pending []pendingCommand
+	id        ConnID
+	link      *link
+	owner     *instance // of a subscribing connection: the instance whose messages arrive
+	up        bool
+	localAddr string
+	openedAt  time.Time
+	pending   []pendingCommand
 }
 
 // pendingCommand is a command that has no reply yet.
@@ -40,21 +40,21 @@ type pendingCommand struct {
 }
 
 func (m *Machine) newLink() *link {
-	l := &link{refs: 1, disconnected: true}
+	l := &link{refCount: 1, disconnected: true}
 	l.resetTimes(m.now)
 	return l
 }
 
 // resetTimes resets the clocks. It counts a PING as sent, so that an instance that never answers is found to be down.
 func (l *link) resetTimes(now time.Time) {
-	l.pingPendingSince, l.lastValidReply, l.lastPong = now, now, now
-	l.lastPing = time.Time{}
+	l.pingPendingSince, l.lastValidReplyAt, l.lastPongAt = now, now, now
+	l.lastPingAt = time.Time{}
 }
 
-// pending returns the number of commands without a reply.
-func (l *link) pending() int {
+// pendingCount returns the number of commands without a reply.
+func (l *link) pendingCount() int {
 	n := 0
-	for _, c := range []*conn{l.cmd, l.sub} {
+	for _, c := range []*conn{l.commandConn, l.pubsubConn} {
 		if c == nil {
 			continue
 		}
@@ -78,43 +78,43 @@ func (m *Machine) closeConn(c *conn) {
 // detachConn removes a connection from its link.
 func (m *Machine) detachConn(c *conn) {
 	delete(m.conns, c.id)
-	if c.link.cmd == c {
-		c.link.cmd = nil
+	if c.link.commandConn == c {
+		c.link.commandConn = nil
 	} else {
-		c.link.sub = nil
+		c.link.pubsubConn = nil
 	}
 	c.link.disconnected = true
 }
 
 func (m *Machine) closeLink(l *link) {
-	m.closeConn(l.cmd)
-	m.closeConn(l.sub)
+	m.closeConn(l.commandConn)
+	m.closeConn(l.pubsubConn)
 }
 
 // releaseInstance gives up an instance. It closes the link if no other instance shares it.
 func (m *Machine) releaseInstance(inst *instance) {
 	inst.removed = true
-	if inst.link.refs--; inst.link.refs == 0 {
+	if inst.link.refCount--; inst.link.refCount == 0 {
 		m.closeLink(inst.link)
 	}
-	if g := inst.group; g.promotedTo == inst {
-		g.promotedTo = nil
+	if g := inst.group; g.promotedReplica == inst {
+		g.promotedReplica = nil
 	}
 }
 
 // shareLink makes a sentinel use the link that exists for another master.
 func (m *Machine) shareLink(p *instance) {
-	if p.link.refs > 1 {
+	if p.link.refCount > 1 {
 		return
 	}
 	for _, g := range m.groups {
 		if g == p.group {
 			continue
 		}
-		if other := g.peer(p.runID); other != nil {
+		if other := g.peerByRunID(p.runID); other != nil {
 			m.closeLink(p.link)
 			p.link = other.link
-			p.link.refs++
+			p.link.refCount++
 			return
 		}
 	}
@@ -123,12 +123,12 @@ func (m *Machine) shareLink(p *instance) {
 // reconnect requests the connections that are missing, at most once per ping period.
 func (m *Machine) reconnect(inst *instance) {
 	l := inst.link
-	if !l.disconnected || inst.addr.Port == 0 || m.now.Sub(l.lastReconnect) < m.timing.PingPeriod {
+	if !l.disconnected || inst.addr.Port == 0 || m.now.Sub(l.lastReconnectAt) < m.timing.PingPeriod {
 		return
 	}
-	l.lastReconnect = m.now.Add(-l.age)
-	if l.cmd == nil {
-		if a, err := m.addr(inst.addr.Host, inst.addr.Port, false); err == nil && m.options.ResolveHostnames {
+	l.lastReconnectAt = m.now.Add(-l.initialAge)
+	if l.commandConn == nil {
+		if a, err := m.resolveAddr(inst.addr.Host, inst.addr.Port, false); err == nil && m.options.ResolveHostnames {
 			inst.addr = a // the name may have another address by now
 		}
 	}
@@ -136,21 +136,21 @@ func (m *Machine) reconnect(inst *instance) {
 		m.emitEvent(Debug, "-cmd-link-reconnection", inst, " #Can't resolve %s", inst.addr.Host)
 		return
 	}
-	if l.cmd == nil {
-		l.cmd = m.dial(inst, false)
+	if l.commandConn == nil {
+		l.commandConn = m.dial(inst, false)
 		m.sendPing(inst)
 	}
-	if l.sub == nil && inst.role != Peer {
-		l.sub, l.subActivity = m.dial(inst, true), m.now
-		m.sendOn(l.sub, inst, Subscribe, "SUBSCRIBE", helloChannel)
+	if l.pubsubConn == nil && inst.role != Peer {
+		l.pubsubConn, l.lastPubsubActivityAt = m.dial(inst, true), m.now
+		m.sendOn(l.pubsubConn, inst, Subscribe, "SUBSCRIBE", helloChannel)
 	}
 	l.disconnected = false
 }
 
 // dial requests a connection, and sends the commands that every connection begins with.
 func (m *Machine) dial(inst *instance, subscribe bool) *conn {
-	m.lastConn++
-	c := &conn{id: m.lastConn, link: inst.link, opened: m.now}
+	m.lastConnID++
+	c := &conn{id: m.lastConnID, link: inst.link, openedAt: m.now}
 	kind := "cmd"
 	if subscribe {
 		c.owner, kind = inst, "pubsub"
@@ -181,10 +181,10 @@ func (m *Machine) credentials(inst *instance) (user, pass string) {
 
 // send sends a command on an instance's command connection. It returns false if there is none.
 func (m *Machine) send(inst *instance, purpose Purpose, command string, args ...string) bool {
-	if inst.link.cmd == nil {
+	if inst.link.commandConn == nil {
 		return false
 	}
-	m.sendOn(inst.link.cmd, inst, purpose, command, args...)
+	m.sendOn(inst.link.commandConn, inst, purpose, command, args...)
 	return true
 }
 
@@ -197,7 +197,7 @@ func (m *Machine) sendOn(c *conn, inst *instance, purpose Purpose, command strin
 // happens: the instance also saves its configuration, and closes its clients' connections so that they ask for the master again. INFO shows
 // whether it has worked.
 func (m *Machine) sendSlaveOf(inst *instance, master *Addr) bool {
-	if inst.link.cmd == nil {
+	if inst.link.commandConn == nil {
 		return false
 	}
 	host, port := "NO", "ONE"
@@ -213,13 +213,13 @@ func (m *Machine) sendSlaveOf(inst *instance, master *Addr) bool {
 	return true
 }
 
-func (m *Machine) linkUp(in LinkUp) {
+func (m *Machine) onLinkUp(in LinkUp) {
 	if c := m.conns[in.Conn]; c != nil {
-		c.up, c.local = true, in.Local
+		c.up, c.localAddr = true, in.Local
 	}
 }
 
-func (m *Machine) linkDown(in LinkDown) {
+func (m *Machine) onLinkDown(in LinkDown) {
 	if c := m.conns[in.Conn]; c != nil {
 		m.detachConn(c)
 	}
@@ -247,7 +247,7 @@ func (m *Machine) handleReply(in Reply) {
 	case e.purpose == Info && in.Value.Is(resp.BulkString):
 		m.handleInfo(e.target, in.Value.Text)
 	case e.purpose == Publish && in.Value.Kind != resp.SimpleError:
-		e.target.lastHelloSent = m.now // after an error, the next tick tries again
+		e.target.lastHelloSentAt = m.now // after an error, the next tick tries again
 	case e.purpose == AskDown:
 		m.handleDownReply(e.target, in.Value)
 	}
@@ -263,7 +263,7 @@ func (m *Machine) handleMessage(c *conn, v resp.Value) {
 	if c.owner.removed {
 		return
 	}
-	c.link.subActivity = m.now
+	c.link.lastPubsubActivityAt = m.now
 	if len(v.Items) == 3 && v.Items[0].Text == "message" && v.Items[2].Is(resp.BulkString) {
 		m.handleHelloMessage(v.Items[2].Text)
 	}

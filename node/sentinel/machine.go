@@ -12,53 +12,53 @@ import (
 
 // Machine is one sentinel. It is not safe for concurrent use.
 type Machine struct {
-	cfg      Config
-	commands []subcommand
-	timing   Timing
-	rand     *rand.Rand
-	initial  *State // nil once the machine has started
-	now      time.Time
-	lastTick time.Time // the last tick
+	cfg          Config
+	subcommands  []subcommand
+	timing       Timing
+	rand         *rand.Rand
+	initialState *State // nil once the machine has started
+	now          time.Time
+	lastTickAt   time.Time // the last tick
 
-	myID      string
-	epoch     uint64
-	options   Options
-	logLevel  string
-	groups    []*masterGroup
-	tilt      bool
-	tiltSince time.Time
-	simulate  simulatedFailures
-	scripts   scriptQueue
+	myID              string
+	epoch             uint64
+	options           Options
+	logLevel          string
+	groups            []*masterGroup
+	tiltActive        bool
+	tiltSince         time.Time
+	simulatedFailures simulatedFailures
+	scripts           scriptQueue
 
-	conns    map[ConnID]*conn
-	lastConn ConnID
-	out      []Output
-	crashed  bool
+	conns      map[ConnID]*conn
+	lastConnID ConnID
+	outputs    []Output
+	crashed    bool
 }
 
 // New returns a sentinel. r chooses the sentinel's ID if it has none, so it must be well seeded.
 func New(cfg Config, state State, r *rand.Rand) *Machine {
-	return &Machine{cfg: cfg, commands: subcommands(cfg.Speaks), logLevel: cmp.Or(cfg.LogLevel, "notice"),
-		timing: cfg.timing(), rand: r, initial: &state, conns: map[ConnID]*conn{}}
+	return &Machine{cfg: cfg, subcommands: subcommands(cfg.Speaks), logLevel: cmp.Or(cfg.LogLevel, "notice"),
+		timing: cfg.timing(), rand: r, initialState: &state, conns: map[ConnID]*conn{}}
 }
 
 // start adopts the initial state when the machine first learns the time.
 func (m *Machine) start() {
-	s := m.initial
-	m.initial, m.lastTick = nil, m.now
+	s := m.initialState
+	m.initialState, m.lastTickAt = nil, m.now
 	m.myID, m.epoch, m.options = s.MyID, s.CurrentEpoch, s.Options
 	for _, ms := range s.Masters {
 		m.restore(ms)
 	}
 	for _, g := range m.groups {
-		g.eachInstance(func(inst *instance) { inst.link.age = m.cfg.Age })
-		g.start = m.cfg.Tried[g.name]
+		g.eachInstance(func(inst *instance) { inst.link.initialAge = m.cfg.Age })
+		g.startedAt = m.cfg.Tried[g.name]
 	}
 	if m.myID == "" {
 		m.myID = m.newID()
-		m.save()
+		m.requestSave()
 	}
-	m.log(m.routineLevel(), "Sentinel ID is %s", m.myID)
+	m.log(m.routineLogLevel(), "Sentinel ID is %s", m.myID)
 	for _, g := range m.groups {
 		m.emitEvent(Warning, "+monitor", g.instance, " quorum %d", g.Quorum)
 	}
@@ -78,7 +78,7 @@ func (m *Machine) restore(ms MasterState) {
 		m.log(Warning, "Master %s is not monitored: %s", ms.Name, why)
 		return
 	}
-	g.configEpoch, g.leaderEpoch = ms.ConfigEpoch, ms.LeaderEpoch
+	g.configEpoch, g.voteEpoch = ms.ConfigEpoch, ms.LeaderEpoch
 	m.epoch = max(m.epoch, ms.ConfigEpoch)
 	for _, r := range ms.Replicas {
 		m.addReplica(g, r.Host, r.Port)
@@ -98,7 +98,7 @@ func (m *Machine) newID() string {
 
 func (m *Machine) beginStep(now time.Time) {
 	m.now = now
-	if m.initial != nil {
+	if m.initialState != nil {
 		m.start()
 	}
 }
@@ -108,19 +108,19 @@ func (m *Machine) Step(now time.Time, in Input) {
 	m.beginStep(now)
 	switch in := in.(type) {
 	case LinkUp:
-		m.linkUp(in)
+		m.onLinkUp(in)
 	case LinkDown:
-		m.linkDown(in)
+		m.onLinkDown(in)
 	case Reply:
 		m.handleReply(in)
 	case Hello:
 		m.applyHello(in.Payload)
 	case Command:
-		m.command(in)
+		m.handleCommand(in)
 	case ScriptStarted:
-		m.scriptStarted(in)
+		m.onScriptStarted(in)
 	case ScriptDone:
-		m.scriptDone(in)
+		m.onScriptDone(in)
 	}
 }
 
@@ -141,7 +141,7 @@ func (m *Machine) Tick(now time.Time) {
 	}
 	for _, g := range m.groups {
 		if g.state == UpdateConfig {
-			m.updateConfig(g)
+			m.switchToPromotedReplica(g)
 		}
 	}
 	m.runScripts()
@@ -156,25 +156,25 @@ func (m *Machine) TickEvery() time.Duration {
 
 // Drain returns the outputs, to be carried out in order.
 func (m *Machine) Drain() []Output {
-	out := m.out
-	m.out = nil
+	out := m.outputs
+	m.outputs = nil
 	return out
 }
 
 // emit adds an output. A machine that was told to crash emits nothing more.
 func (m *Machine) emit(out Output) {
 	if !m.crashed {
-		m.out = append(m.out, out)
+		m.outputs = append(m.outputs, out)
 	}
 }
 
-// save asks the shell to write the state. It replaces a Save directly before it.
-func (m *Machine) save() {
+// requestSave asks the shell to write the state. It replaces a Save directly before it.
+func (m *Machine) requestSave() {
 	s := m.State()
 	out := Save{State: s, Lines: s.lines(&m.timing, m.cfg.Speaks)}
-	if n := len(m.out); n > 0 && !m.crashed {
-		if _, ok := m.out[n-1].(Save); ok {
-			m.out[n-1] = out
+	if n := len(m.outputs); n > 0 && !m.crashed {
+		if _, ok := m.outputs[n-1].(Save); ok {
+			m.outputs[n-1] = out
 			return
 		}
 	}
@@ -183,11 +183,11 @@ func (m *Machine) save() {
 
 // checkTilt begins tilt mode if the clock has jumped.
 func (m *Machine) checkTilt() {
-	if d := m.now.Sub(m.lastTick); d < 0 || d > m.timing.TiltTrigger {
-		m.tilt, m.tiltSince = true, m.now
+	if d := m.now.Sub(m.lastTickAt); d < 0 || d > m.timing.TiltTrigger {
+		m.tiltActive, m.tiltSince = true, m.now
 		m.emitEvent(Warning, "+tilt", nil, "#tilt mode entered")
 	}
-	m.lastTick = m.now
+	m.lastTickAt = m.now
 }
 
 // tickInstance does what every kind of instance needs. In tilt mode it only watches.
@@ -201,33 +201,33 @@ func (m *Machine) tickInstance(inst *instance) {
 }
 
 func (m *Machine) tickMaster(g *masterGroup) {
-	if m.tilt {
+	if m.tiltActive {
 		return
 	}
 	m.checkObjectivelyDown(g)
 	if m.startFailoverIfNeeded(g) {
-		m.askPeers(g, true)
+		m.askPeersIfMasterDown(g, true)
 	}
-	m.runFailover(g)
-	m.askPeers(g, false)
+	m.stepFailover(g)
+	m.askPeersIfMasterDown(g, false)
 }
 
 // inTilt reports whether tilt mode is on, and ends it when it has lasted long enough.
 func (m *Machine) inTilt() bool {
-	if !m.tilt {
+	if !m.tiltActive {
 		return false
 	}
 	if m.now.Sub(m.tiltSince) < m.timing.TiltPeriod {
 		return true
 	}
-	m.tilt = false
+	m.tiltActive = false
 	m.emitEvent(Warning, "-tilt", nil, "#tilt mode exited")
 	return false
 }
 
-func (m *Machine) addr(host string, port int, lenient bool) (Addr, error) {
-	a, err := m.cfg.addr(m.options.ResolveHostnames, host, port, lenient)
-	if a.IP == "" && !errors.Is(err, errPort) && isHost(host) {
+func (m *Machine) resolveAddr(host string, port int, lenient bool) (Addr, error) {
+	a, err := m.cfg.resolveAddr(m.options.ResolveHostnames, host, port, lenient)
+	if a.IP == "" && !errors.Is(err, errInvalidPort) && isValidHost(host) {
 		m.log(Warning, "Failed to resolve hostname '%s'", host)
 	}
 	return a, err
@@ -254,7 +254,7 @@ func (m *Machine) announcedHost(a Addr) string {
 	return a.IP
 }
 
-func (m *Machine) group(name string) *masterGroup {
+func (m *Machine) groupByName(name string) *masterGroup {
 	for _, g := range m.groups {
 		if g.name == name {
 			return g
@@ -265,8 +265,8 @@ func (m *Machine) group(name string) *masterGroup {
 
 // State returns what the machine would save now.
 func (m *Machine) State() State {
-	if m.initial != nil {
-		return *m.initial
+	if m.initialState != nil {
+		return *m.initialState
 	}
 	s := State{MyID: m.myID, CurrentEpoch: m.epoch, Options: m.options}
 	for _, g := range m.groups {
@@ -276,9 +276,9 @@ func (m *Machine) State() State {
 }
 
 func (m *Machine) masterState(g *masterGroup) MasterState {
-	current := g.currentAddr()
+	current := g.currentMasterAddr()
 	ms := MasterState{Name: g.name, Host: m.announcedHost(current), Port: current.Port, Settings: g.Settings,
-		ConfigEpoch: g.configEpoch, LeaderEpoch: g.leaderEpoch}
+		ConfigEpoch: g.configEpoch, LeaderEpoch: g.voteEpoch}
 	ms.Settings.Renames = slices.Clone(g.Renames)
 	for _, r := range g.replicas {
 		a := r.addr

@@ -11,22 +11,22 @@ import (
 	"redislab/node/why"
 )
 
-const mon = "monitor m 127.0.0.1 9001 2"
+const monitorLine = "monitor m 127.0.0.1 9001 2"
 
 func TestStartupOutputs(t *testing.T) {
-	r := newFixture(t, Config{Port: 26379}, mon, "auth-pass m secret")
-	r.info["127.0.0.1:9001"] = masterInfo(runA)
-	r.take()
+	r := newFixture(t, Config{Port: 26379}, monitorLine, "auth-pass m secret")
+	r.infoByAddr["127.0.0.1:9001"] = masterInfo(runIDA)
+	r.takeOutputs()
 	r.step(LinkDown{Conn: r.conn("127.0.0.1:9001", false)})
 	r.step(LinkDown{Conn: r.conn("127.0.0.1:9001", true)})
 	r.tick(1100 * time.Millisecond)
-	out := r.take()
-	wantLines(t, r.sent(out, "127.0.0.1:9001", false)[:4], "AUTH secret", "CLIENT SETNAME sentinel-12345678-cmd", "PING", "INFO")
-	wantLines(t, r.sent(out, "127.0.0.1:9001", true), "AUTH secret", "CLIENT SETNAME sentinel-12345678-pubsub", "SUBSCRIBE __sentinel__:hello")
+	out := r.takeOutputs()
+	wantLines(t, r.commandsSentTo(out, "127.0.0.1:9001", false)[:4], "AUTH secret", "CLIENT SETNAME sentinel-12345678-cmd", "PING", "INFO")
+	wantLines(t, r.commandsSentTo(out, "127.0.0.1:9001", true), "AUTH secret", "CLIENT SETNAME sentinel-12345678-pubsub", "SUBSCRIBE __sentinel__:hello")
 
 	r.cmd("SET", "m", "auth-user", "bob")
 	r.tick(1100 * time.Millisecond)
-	wantLines(t, r.sent(r.take(), "127.0.0.1:9001", true)[:1], "AUTH bob secret")
+	wantLines(t, r.commandsSentTo(r.takeOutputs(), "127.0.0.1:9001", true)[:1], "AUTH bob secret")
 }
 
 func TestStartsOnce(t *testing.T) {
@@ -46,44 +46,44 @@ func TestStartsOnce(t *testing.T) {
 }
 
 func TestRenamedCommands(t *testing.T) {
-	r := newFixture(t, Config{}, mon, "rename-command m ping pong1", "rename-command m SLAVEOF follow", "known-replica m 127.0.0.1 9002")
-	r.info["127.0.0.1:9001"] = masterInfo(runA)
-	r.info["127.0.0.1:9002"] = replicaInfo(runB, "127.0.0.1", 9001)
+	r := newFixture(t, Config{}, monitorLine, "rename-command m ping pong1", "rename-command m SLAVEOF follow", "known-replica m 127.0.0.1 9002")
+	r.infoByAddr["127.0.0.1:9001"] = masterInfo(runIDA)
+	r.infoByAddr["127.0.0.1:9002"] = replicaInfo(runIDB, "127.0.0.1", 9001)
 	r.tick(2 * time.Second)
-	if !slices.Contains(r.sent(r.take(), "127.0.0.1:9001", false), "pong1") {
+	if !slices.Contains(r.commandsSentTo(r.takeOutputs(), "127.0.0.1:9001", false), "pong1") {
 		t.Error("PING has another name there")
 	}
 	if got := r.cmd("FAILOVER", "m"); got != "+OK" {
 		t.Fatalf("got %q, want %q", got, "+OK")
 	}
 	r.tick(500 * time.Millisecond)
-	sent := slices.DeleteFunc(r.sent(r.take(), "127.0.0.1:9002", false), func(s string) bool { return s == "pong1" || s == "INFO" })
+	sent := slices.DeleteFunc(r.commandsSentTo(r.takeOutputs(), "127.0.0.1:9002", false), func(s string) bool { return s == "pong1" || s == "INFO" })
 	wantLines(t, sent, "MULTI", "follow NO ONE", "CONFIG REWRITE", "CLIENT KILL TYPE normal", "CLIENT KILL TYPE pubsub", "EXEC")
 }
 
-func TestHelloIntroduces(t *testing.T) {
-	r := newFixture(t, Config{Port: 5000}, mon, "monitor n 127.0.0.1 9101 2")
-	r.info["127.0.0.1:9001"] = masterInfo(runA)
+func TestHelloDiscoversPeers(t *testing.T) {
+	r := newFixture(t, Config{Port: 5000}, monitorLine, "monitor n 127.0.0.1 9101 2")
+	r.infoByAddr["127.0.0.1:9001"] = masterInfo(runIDA)
 	r.tick(time.Second)
-	r.take()
+	r.takeOutputs()
 	hello := func(payload string) []Output {
 		r.step(Hello{payload})
-		return r.take()
+		return r.takeOutputs()
 	}
 	wantEvents(t, hello("nonsense"))
-	wantEvents(t, hello("127.0.0.1,7001,"+runB+",0,nobody,127.0.0.1,9001,0"))
-	out := hello("127.0.0.1,7001," + runB + ",0,m,127.0.0.1,9001,0")
-	wantEvents(t, out, "+sentinel sentinel "+runB+" 127.0.0.1 7001 @ m 127.0.0.1 9001")
+	wantEvents(t, hello("127.0.0.1,7001,"+runIDB+",0,nobody,127.0.0.1,9001,0"))
+	out := hello("127.0.0.1,7001," + runIDB + ",0,m,127.0.0.1,9001,0")
+	wantEvents(t, out, "+sentinel sentinel "+runIDB+" 127.0.0.1 7001 @ m 127.0.0.1 9001")
 	if !slices.ContainsFunc(out, func(o Output) bool { _, is := o.(Save); return is }) {
 		t.Error("a new sentinel is saved")
 	}
-	wantEvents(t, hello("127.0.0.1,7001,"+runB+",3,m,127.0.0.1,9001,0"), "+new-epoch 3")
-	wantEvents(t, hello("127.0.0.1,7001,"+runB+",3,n,127.0.0.1,9101,0"), "+sentinel sentinel "+runB+" 127.0.0.1 7001 @ n 127.0.0.1 9101")
+	wantEvents(t, hello("127.0.0.1,7001,"+runIDB+",3,m,127.0.0.1,9001,0"), "+new-epoch 3")
+	wantEvents(t, hello("127.0.0.1,7001,"+runIDB+",3,n,127.0.0.1,9101,0"), "+sentinel sentinel "+runIDB+" 127.0.0.1 7001 @ n 127.0.0.1 9101")
 
 	// A sentinel that watches two masters with us has one connection.
 	r.tick(1200 * time.Millisecond)
 	dials := 0
-	for _, o := range r.take() {
+	for _, o := range r.takeOutputs() {
 		if d, ok := o.(Dial); ok && d.Port == 7001 {
 			dials++
 		}
@@ -92,34 +92,34 @@ func TestHelloIntroduces(t *testing.T) {
 		t.Errorf("%d connections to the sentinel; %s; want 1 shared connection", dials, r.cmd("SENTINELS", "n"))
 	}
 	// The sentinel has moved.
-	wantEvents(t, hello("127.0.0.1,7002,"+runB+",3,m,127.0.0.1,9001,0"),
-		"+sentinel-address-switch master m 127.0.0.1 9001 ip 127.0.0.1 port 7002 for "+runB,
-		"+sentinel-address-update sentinel "+runB+" 127.0.0.1 7002 @ m 127.0.0.1 9001 1 additional matching instances")
+	wantEvents(t, hello("127.0.0.1,7002,"+runIDB+",3,m,127.0.0.1,9001,0"),
+		"+sentinel-address-switch master m 127.0.0.1 9001 ip 127.0.0.1 port 7002 for "+runIDB,
+		"+sentinel-address-update sentinel "+runIDB+" 127.0.0.1 7002 @ m 127.0.0.1 9001 1 additional matching instances")
 	// Another sentinel now has its address, so it must be removed for all masters.
-	wantEvents(t, hello("127.0.0.1,7002,"+runC+",3,m,127.0.0.1,9001,0"),
-		"+sentinel-invalid-addr sentinel "+runB+" 127.0.0.1 7002 @ m 127.0.0.1 9001",
-		"+sentinel sentinel "+runC+" 127.0.0.1 7002 @ m 127.0.0.1 9001")
+	wantEvents(t, hello("127.0.0.1,7002,"+runIDC+",3,m,127.0.0.1,9001,0"),
+		"+sentinel-invalid-addr sentinel "+runIDB+" 127.0.0.1 7002 @ m 127.0.0.1 9001",
+		"+sentinel sentinel "+runIDC+" 127.0.0.1 7002 @ m 127.0.0.1 9001")
 	if got := r.cmd("SENTINELS", "n"); got != "*0" {
 		t.Errorf("the one that is gone is still there for n: %s; want %q", got, "*0")
 	}
 }
 
 func TestHelloBringsConfiguration(t *testing.T) {
-	r := newFixture(t, Config{}, mon, "known-replica m 127.0.0.1 9002", "client-reconfig-script m /s", "config-epoch m 4")
-	r.take()
-	r.step(Hello{"127.0.0.1,7001," + runB + ",4,m,127.0.0.1,9002,4"}) // not newer
-	wantEvents(t, r.take(), "+sentinel sentinel "+runB+" 127.0.0.1 7001 @ m 127.0.0.1 9001")
-	r.step(Hello{"127.0.0.1,7001," + runB + ",5,m,127.0.0.1,9001,5"}) // newer, the same master
-	wantEvents(t, r.take(), "+new-epoch 5")
-	r.step(Hello{"127.0.0.1,7001," + runB + ",6,m,127.0.0.1,9002,6"})
-	out := r.take()
-	wantEvents(t, out, "+new-epoch 6", "+config-update-from sentinel "+runB+" 127.0.0.1 7001 @ m 127.0.0.1 9001",
+	r := newFixture(t, Config{}, monitorLine, "known-replica m 127.0.0.1 9002", "client-reconfig-script m /s", "config-epoch m 4")
+	r.takeOutputs()
+	r.step(Hello{"127.0.0.1,7001," + runIDB + ",4,m,127.0.0.1,9002,4"}) // not newer
+	wantEvents(t, r.takeOutputs(), "+sentinel sentinel "+runIDB+" 127.0.0.1 7001 @ m 127.0.0.1 9001")
+	r.step(Hello{"127.0.0.1,7001," + runIDB + ",5,m,127.0.0.1,9001,5"}) // newer, the same master
+	wantEvents(t, r.takeOutputs(), "+new-epoch 5")
+	r.step(Hello{"127.0.0.1,7001," + runIDB + ",6,m,127.0.0.1,9002,6"})
+	out := r.takeOutputs()
+	wantEvents(t, out, "+new-epoch 6", "+config-update-from sentinel "+runIDB+" 127.0.0.1 7001 @ m 127.0.0.1 9001",
 		"+switch-master m 127.0.0.1 9001 127.0.0.1 9002", "+slave slave 127.0.0.1:9001 127.0.0.1 9001 @ m 127.0.0.1 9002")
 	if s := r.m.State().Masters[0]; s.ConfigEpoch != 6 || s.Port != 9002 || !slices.Equal(s.Replicas, []HostPort{{"127.0.0.1", 9001}}) {
 		t.Errorf("state %+v, want epoch 6, port 9002 and the replica 9001", s)
 	}
 	r.tick(0)
-	if out := r.take(); !slices.ContainsFunc(out, func(o Output) bool {
+	if out := r.takeOutputs(); !slices.ContainsFunc(out, func(o Output) bool {
 		s, is := o.(Script)
 		return is && strings.Join(s.Argv, " ") == "/s m observer start 127.0.0.1 9001 127.0.0.1 9002"
 	}) {
@@ -133,16 +133,16 @@ func TestHelloAnnouncesOurName(t *testing.T) {
 		{"announce-ip 1.2.3.4", "1.2.3.4,5000,"},
 		{"announce-port 77", "10.0.0.9,77,"},
 	} {
-		r := newFixture(t, Config{Port: 5000}, mon, "current-epoch 3")
+		r := newFixture(t, Config{Port: 5000}, monitorLine, "current-epoch 3")
 		name, value, _ := strings.Cut(c.line, " ")
 		if value != "" {
 			r.cmd("CONFIG", "SET", name, value)
 		}
-		r.info["127.0.0.1:9001"] = masterInfo(runA)
+		r.infoByAddr["127.0.0.1:9001"] = masterInfo(runIDA)
 		r.step(LinkUp{r.conn("127.0.0.1:9001", false), "10.0.0.9"})
 		r.tick(2500 * time.Millisecond)
 		want := "PUBLISH __sentinel__:hello " + c.want + testID + ",3,m,127.0.0.1,9001,0"
-		if sent := r.sent(r.take(), "127.0.0.1:9001", false); !slices.Contains(sent, want) {
+		if sent := r.commandsSentTo(r.takeOutputs(), "127.0.0.1:9001", false); !slices.Contains(sent, want) {
 			t.Errorf("%s: want %q in %q", c.line, want, sent)
 		}
 	}
@@ -161,9 +161,9 @@ func TestHostNames(t *testing.T) {
 		t.Errorf("names are not resolved by default: %v; want the suffix %q", err, "Can't resolve instance hostname.")
 	}
 	r := newFixture(t, cfg, lines...)
-	r.info["10.1.1.1:9001"] = masterInfo(runA, "replica.lab:9002")
+	r.infoByAddr["10.1.1.1:9001"] = masterInfo(runIDA, "replica.lab:9002")
 	r.tick(3 * time.Second)
-	wantEvents(t, r.take(), "+monitor master m master.lab 9001 quorum 1",
+	wantEvents(t, r.takeOutputs(), "+monitor master m master.lab 9001 quorum 1",
 		"+slave slave replica.lab:9002 replica.lab 9002 @ m master.lab 9001")
 	if got := r.cmd("GET-MASTER-ADDR-BY-NAME", "m"); got != "*2 $10 master.lab $4 9001" {
 		t.Errorf("got %q, want %q", got, "*2 $10 master.lab $4 9001")
@@ -175,9 +175,9 @@ func TestHostNames(t *testing.T) {
 	r.conn("10.1.1.7:9001", false)
 	// The name has no address any more. It must still stand for the same master.
 	delete(ips, "master.lab")
-	r.take()
-	r.step(Hello{"10.0.0.8,7001," + runB + ",3,m,master.lab,9001,2"})
-	for _, e := range events(r.take()) {
+	r.takeOutputs()
+	r.step(Hello{"10.0.0.8,7001," + runIDB + ",3,m,master.lab,9001,2"})
+	for _, e := range eventLines(r.takeOutputs()) {
 		if strings.HasPrefix(e, "+switch-master") {
 			t.Errorf("got the event %q, want no +switch-master", e)
 		}
@@ -197,14 +197,14 @@ func TestPingReplies(t *testing.T) {
 		{resp.Value{Kind: resp.SimpleError, Text: "NOAUTH Authentication required."}, true, false},
 		{resp.Value{Kind: resp.BulkString, Text: "PONG"}, true, false},
 	} {
-		r := newFixture(t, Config{}, mon, "down-after-milliseconds m 3000")
-		r.take()
+		r := newFixture(t, Config{}, monitorLine, "down-after-milliseconds m 3000")
+		r.takeOutputs()
 		r.step(Reply{r.conn("127.0.0.1:9001", false), resp.Value{Kind: resp.SimpleString, Text: "OK"}}) // CLIENT SETNAME
 		killed := false
 		for range 60 {
 			r.tick(100 * time.Millisecond)
 			id := r.conn("127.0.0.1:9001", false)
-			for _, o := range r.take() {
+			for _, o := range r.takeOutputs() {
 				if s, ok := o.(Send); ok && s.For == KillScripts {
 					killed = true
 				}
@@ -225,7 +225,7 @@ func TestPingReplies(t *testing.T) {
 
 // TestRefusedSubscription checks that SUBSCRIBE is refused without the password, and that the connection is made again each second.
 func TestRefusedSubscription(t *testing.T) {
-	r := newFixture(t, Config{}, mon, "auth-pass m wrong")
+	r := newFixture(t, Config{}, monitorLine, "auth-pass m wrong")
 	sub := r.conn("127.0.0.1:9001", true)
 	for range 3 { // AUTH, CLIENT SETNAME, SUBSCRIBE
 		r.step(Reply{sub, resp.Value{Kind: resp.SimpleError, Text: "NOAUTH Authentication required."}})
@@ -241,13 +241,13 @@ func TestRefusedSubscription(t *testing.T) {
 
 // TestStaleLinks checks that connections on which nothing arrives are made again.
 func TestStaleLinks(t *testing.T) {
-	r := newFixture(t, Config{}, mon, "down-after-milliseconds m 8000")
-	r.info["127.0.0.1:9001"] = masterInfo(runA)
+	r := newFixture(t, Config{}, monitorLine, "down-after-milliseconds m 8000")
+	r.infoByAddr["127.0.0.1:9001"] = masterInfo(runIDA)
 	r.step(LinkDown{Conn: r.conn("127.0.0.1:9001", false)})
 	r.step(LinkDown{Conn: r.conn("127.0.0.1:9001", true)})
 	r.tick(14 * time.Second)
 	cmd, sub := r.conn("127.0.0.1:9001", false), r.conn("127.0.0.1:9001", true)
-	delete(r.info, "127.0.0.1:9001") // it does not answer any more
+	delete(r.infoByAddr, "127.0.0.1:9001") // it does not answer any more
 	r.tick(3 * time.Second)
 	if id := r.conn("127.0.0.1:9001", true); id == sub {
 		t.Error("no message for three hello periods: the subscription is not renewed")
@@ -270,11 +270,11 @@ func TestStaleLinks(t *testing.T) {
 
 // TestVoteIsSavedFirst checks that a vote is on disk before anybody gets it.
 func TestVoteIsSavedFirst(t *testing.T) {
-	r := newFixture(t, Config{}, mon)
-	r.take()
-	r.step(Command{ID: 5, Proto: 2, Args: []string{"IS-MASTER-DOWN-BY-ADDR", "127.0.0.1", "9001", "8", runB}})
+	r := newFixture(t, Config{}, monitorLine)
+	r.takeOutputs()
+	r.step(Command{ID: 5, Proto: 2, Args: []string{"IS-MASTER-DOWN-BY-ADDR", "127.0.0.1", "9001", "8", runIDB}})
 	var kinds []string
-	for _, o := range r.take() {
+	for _, o := range r.takeOutputs() {
 		kinds = append(kinds, strings.TrimPrefix(reflect.TypeOf(o).String(), "sentinel."))
 		if s, ok := o.(Save); ok && len(kinds) > 1 && (s.State.CurrentEpoch != 8 || s.State.Masters[0].LeaderEpoch != 8) {
 			t.Errorf("saved %+v, want epoch 8 as the current and the leader's epoch", s.State)
@@ -285,9 +285,9 @@ func TestVoteIsSavedFirst(t *testing.T) {
 	}
 	ask := func(epoch, id string) string { return r.cmd("IS-MASTER-DOWN-BY-ADDR", "127.0.0.1", "9001", epoch, id) }
 	for _, c := range []struct{ epoch, id, want string }{
-		{"8", runC, "*3 :0 $40 " + runB + " :8"}, // the vote is given
-		{"7", runC, "*3 :0 $40 " + runB + " :8"},
-		{"9", runC, "*3 :0 $40 " + runC + " :9"},
+		{"8", runIDC, "*3 :0 $40 " + runIDB + " :8"}, // the vote is given
+		{"7", runIDC, "*3 :0 $40 " + runIDB + " :8"},
+		{"9", runIDC, "*3 :0 $40 " + runIDC + " :9"},
 		{"9", "*", "*3 :0 $1 * :0"},
 	} {
 		if got := ask(c.epoch, c.id); got != c.want {
@@ -295,8 +295,8 @@ func TestVoteIsSavedFirst(t *testing.T) {
 		}
 	}
 	// After a restart, it is unknown who got the vote, but there must be no second one.
-	again := newFixture(t, Config{}, mon, "leader-epoch m 9", "current-epoch 9")
-	if got := again.cmd("IS-MASTER-DOWN-BY-ADDR", "127.0.0.1", "9001", "9", runB); got != "*3 :0 $1 * :9" {
+	again := newFixture(t, Config{}, monitorLine, "leader-epoch m 9", "current-epoch 9")
+	if got := again.cmd("IS-MASTER-DOWN-BY-ADDR", "127.0.0.1", "9001", "9", runIDB); got != "*3 :0 $1 * :9" {
 		t.Errorf("got %q, want %q", got, "*3 :0 $1 * :9")
 	}
 }
@@ -305,17 +305,17 @@ func TestSimulatedCrash(t *testing.T) {
 	for _, c := range []struct{ flag, last string }{
 		{"crash-after-election", "+elected-leader"}, {"crash-after-promotion", "+promoted-slave"},
 	} {
-		r := newFixture(t, Config{}, mon, "known-replica m 127.0.0.1 9002")
-		r.info["127.0.0.1:9001"] = masterInfo(runA)
-		r.info["127.0.0.1:9002"] = replicaInfo(runB, "127.0.0.1", 9001)
+		r := newFixture(t, Config{}, monitorLine, "known-replica m 127.0.0.1 9002")
+		r.infoByAddr["127.0.0.1:9001"] = masterInfo(runIDA)
+		r.infoByAddr["127.0.0.1:9002"] = replicaInfo(runIDB, "127.0.0.1", 9001)
 		r.tick(3 * time.Second)
 		r.cmd("SIMULATE-FAILURE", c.flag)
 		r.cmd("FAILOVER", "m")
 		r.tick(time.Second)
-		r.info["127.0.0.1:9002"] = masterInfo(runB)
+		r.infoByAddr["127.0.0.1:9002"] = masterInfo(runIDB)
 		r.tick(10 * time.Second)
-		out := r.take()
-		names := events(out)
+		out := r.takeOutputs()
+		names := eventLines(out)
 		if last, _, _ := strings.Cut(names[len(names)-1], " "); last != c.last || out[len(out)-1] != (Crash{}) {
 			t.Errorf("%s: ends with %s, %T; want %s, Crash", c.flag, last, out[len(out)-1], c.last)
 		}
@@ -328,45 +328,45 @@ func TestReplicaThatIsAMaster(t *testing.T) {
 		name  string
 		alive bool
 	}{{"the master is well", true}, {"the master does not answer", false}} {
-		r := newFixture(t, Config{}, mon, "known-replica m 127.0.0.1 9002")
+		r := newFixture(t, Config{}, monitorLine, "known-replica m 127.0.0.1 9002")
 		r.cmd("DEBUG", "info-period", "1000")
-		r.info["127.0.0.1:9001"] = masterInfo(runA)
-		r.info["127.0.0.1:9002"] = replicaInfo(runB, "127.0.0.1", 9001)
+		r.infoByAddr["127.0.0.1:9001"] = masterInfo(runIDA)
+		r.infoByAddr["127.0.0.1:9002"] = replicaInfo(runIDB, "127.0.0.1", 9001)
 		r.tick(5 * time.Second)
 		if !c.alive {
-			delete(r.info, "127.0.0.1:9001")
+			delete(r.infoByAddr, "127.0.0.1:9001")
 		}
-		r.info["127.0.0.1:9002"] = masterInfo(runB)
-		r.take()
+		r.infoByAddr["127.0.0.1:9002"] = masterInfo(runIDB)
+		r.takeOutputs()
 		r.tick(8 * time.Second)
-		wantEvents(t, r.take(), "-role-change slave 127.0.0.1:9002 127.0.0.1 9002 @ m 127.0.0.1 9001 new reported role is master")
+		wantEvents(t, r.takeOutputs(), "-role-change slave 127.0.0.1:9002 127.0.0.1 9002 @ m 127.0.0.1 9001 new reported role is master")
 		r.tick(3 * time.Second)
-		got := r.take()
-		if sent := r.sent(got, "127.0.0.1:9002", false); slices.Contains(sent, "SLAVEOF 127.0.0.1 9001") != c.alive {
+		got := r.takeOutputs()
+		if sent := r.commandsSentTo(got, "127.0.0.1:9002", false); slices.Contains(sent, "SLAVEOF 127.0.0.1 9001") != c.alive {
 			t.Errorf("%s: got %q, want SLAVEOF: %v", c.name, sent, c.alive)
 		}
-		if names := events(got); c.alive != slices.Contains(names, "+convert-to-slave slave 127.0.0.1:9002 127.0.0.1 9002 @ m 127.0.0.1 9001") {
+		if names := eventLines(got); c.alive != slices.Contains(names, "+convert-to-slave slave 127.0.0.1:9002 127.0.0.1 9002 @ m 127.0.0.1 9001") {
 			t.Errorf("%s: got %q, want +convert-to-slave: %v", c.name, names, c.alive)
 		}
 	}
 }
 
-// TestReplicaOfAnother checks that a replica is told to follow our master when it has followed another one for failover-timeout.
-func TestReplicaOfAnother(t *testing.T) {
-	r := newFixture(t, Config{}, mon, "known-replica m 127.0.0.1 9002", "failover-timeout m 15000")
-	r.info["127.0.0.1:9001"] = masterInfo(runA)
-	r.info["127.0.0.1:9002"] = replicaInfo(runB, "127.0.0.1", 9009)
+// TestReplicaOfWrongMasterIsFixed checks that a replica is told to follow our master when it has followed another one for failover-timeout.
+func TestReplicaOfWrongMasterIsFixed(t *testing.T) {
+	r := newFixture(t, Config{}, monitorLine, "known-replica m 127.0.0.1 9002", "failover-timeout m 15000")
+	r.infoByAddr["127.0.0.1:9001"] = masterInfo(runIDA)
+	r.infoByAddr["127.0.0.1:9002"] = replicaInfo(runIDB, "127.0.0.1", 9009)
 	r.tick(15 * time.Second)
-	wantEvents(t, r.take(), "+monitor master m 127.0.0.1 9001 quorum 2")
+	wantEvents(t, r.takeOutputs(), "+monitor master m 127.0.0.1 9001 quorum 2")
 	r.tick(10 * time.Second)
-	wantEvents(t, r.take(), "+fix-slave-config slave 127.0.0.1:9002 127.0.0.1 9002 @ m 127.0.0.1 9001")
+	wantEvents(t, r.takeOutputs(), "+fix-slave-config slave 127.0.0.1:9002 127.0.0.1 9002 @ m 127.0.0.1 9001")
 }
 
 func TestHiddenReplicaAndOldFormat(t *testing.T) {
-	r := newFixture(t, Config{}, mon)
-	r.info["127.0.0.1:9001"] = "run_id:" + runA + "\r\nrole:master\r\nslave0:127.0.0.1,9002,online\r\nslave1:ip=127.0.0.1,port=9003,state=online\r\n"
-	r.info["127.0.0.1:9002"] = strings.Replace(replicaInfo(runB, "127.0.0.1", 9001), "replica_announced:1", "replica_announced:0", 1)
-	r.info["127.0.0.1:9003"] = replicaInfo(runC, "127.0.0.1", 9001)
+	r := newFixture(t, Config{}, monitorLine)
+	r.infoByAddr["127.0.0.1:9001"] = "run_id:" + runIDA + "\r\nrole:master\r\nslave0:127.0.0.1,9002,online\r\nslave1:ip=127.0.0.1,port=9003,state=online\r\n"
+	r.infoByAddr["127.0.0.1:9002"] = strings.Replace(replicaInfo(runIDB, "127.0.0.1", 9001), "replica_announced:1", "replica_announced:0", 1)
+	r.infoByAddr["127.0.0.1:9003"] = replicaInfo(runIDC, "127.0.0.1", 9001)
 	r.tick(3 * time.Second)
 	if got := r.cmd("REPLICAS", "m"); !strings.HasPrefix(got, "*1 ") || !strings.Contains(got, "127.0.0.1:9003") {
 		t.Errorf("REPLICAS = %s, want only the announced replica on port 9003", got)
@@ -377,12 +377,12 @@ func TestHiddenReplicaAndOldFormat(t *testing.T) {
 }
 
 func TestSentinelPassword(t *testing.T) {
-	r := newFixture(t, Config{RequirePass: "own"}, mon, "known-sentinel m 127.0.0.1 7001 "+runB)
-	wantLines(t, r.sent(r.take(), "127.0.0.1:7001", false)[:1], "AUTH own")
+	r := newFixture(t, Config{RequirePass: "own"}, monitorLine, "known-sentinel m 127.0.0.1 7001 "+runIDB)
+	wantLines(t, r.commandsSentTo(r.takeOutputs(), "127.0.0.1:7001", false)[:1], "AUTH own")
 	r.cmd("CONFIG", "SET", "sentinel-pass", "theirs")
 	r.cmd("CONFIG", "SET", "sentinel-user", "u")
 	r.tick(1200 * time.Millisecond)
-	wantLines(t, r.sent(r.take(), "127.0.0.1:7001", false)[:1], "AUTH u theirs")
+	wantLines(t, r.commandsSentTo(r.takeOutputs(), "127.0.0.1:7001", false)[:1], "AUTH u theirs")
 }
 
 func TestTickEvery(t *testing.T) {
@@ -401,7 +401,7 @@ func TestTickEvery(t *testing.T) {
 }
 
 func TestInfoSection(t *testing.T) {
-	r := newFixture(t, Config{}, mon)
+	r := newFixture(t, Config{}, monitorLine)
 	r.tick(31 * time.Second)
 	r.now = r.now.Add(3 * time.Second)
 	r.tick(0)
@@ -422,9 +422,9 @@ func TestInfoSectionOfIPv6(t *testing.T) {
 }
 
 func TestForcedFailoverThatFails(t *testing.T) {
-	r := newFixture(t, Config{}, mon, "known-replica m 127.0.0.1 9002", "failover-timeout m 5000")
-	r.info["127.0.0.1:9001"] = masterInfo(runA)
-	r.info["127.0.0.1:9002"] = replicaInfo(runB, "127.0.0.1", 9001)
+	r := newFixture(t, Config{}, monitorLine, "known-replica m 127.0.0.1 9002", "failover-timeout m 5000")
+	r.infoByAddr["127.0.0.1:9001"] = masterInfo(runIDA)
+	r.infoByAddr["127.0.0.1:9002"] = replicaInfo(runIDB, "127.0.0.1", 9001)
 	r.tick(3 * time.Second)
 	r.cmd("FAILOVER", "m")
 	r.tick(time.Second)
@@ -432,9 +432,9 @@ func TestForcedFailoverThatFails(t *testing.T) {
 	if !slices.Equal(v.Flags, []string{"master", "failover_in_progress", "force_failover"}) || v.Why[0].Rule != why.RuleInProgress {
 		t.Errorf("%q %v, want a forced failover in progress", v.Flags, v.Why)
 	}
-	r.take()
+	r.takeOutputs()
 	r.tick(5 * time.Second) // according to its INFO, it is still a replica
-	wantEvents(t, r.take(), "-failover-abort-slave-timeout master m 127.0.0.1 9001")
+	wantEvents(t, r.takeOutputs(), "-failover-abort-slave-timeout master m 127.0.0.1 9001")
 	v = r.m.View().Masters[0]
 	if !slices.Equal(v.Flags, []string{"master"}) || v.Failover.LastAbort != "-failover-abort-slave-timeout" || slices.Contains(v.Replicas[0].Flags, "promoted") {
 		t.Errorf("%q %+v, want a plain master after a replica timeout, and no promoted replica", v.Flags, v.Failover)
@@ -442,14 +442,14 @@ func TestForcedFailoverThatFails(t *testing.T) {
 }
 
 func TestReset(t *testing.T) {
-	r := newFixture(t, Config{}, mon, "known-replica m 127.0.0.1 9002", "known-sentinel m 127.0.0.1 7001 "+runB)
-	r.cmd("IS-MASTER-DOWN-BY-ADDR", "127.0.0.1", "9001", "4", runB)
+	r := newFixture(t, Config{}, monitorLine, "known-replica m 127.0.0.1 9002", "known-sentinel m 127.0.0.1 7001 "+runIDB)
+	r.cmd("IS-MASTER-DOWN-BY-ADDR", "127.0.0.1", "9001", "4", runIDB)
 	r.tick(31 * time.Second)
-	r.take()
+	r.takeOutputs()
 	if got := r.cmd("RESET", "*"); got != ":1" {
 		t.Errorf("got %q, want %q", got, ":1")
 	}
-	out := r.take()
+	out := r.takeOutputs()
 	wantEvents(t, out, "+reset-master master m 127.0.0.1 9001")
 	closed := 0
 	for _, o := range out {
@@ -465,23 +465,23 @@ func TestReset(t *testing.T) {
 
 // TestClockGoesBack checks that a clock that goes back has the same effect as one that jumps.
 func TestClockGoesBack(t *testing.T) {
-	r := newFixture(t, Config{}, mon)
-	r.take()
+	r := newFixture(t, Config{}, monitorLine)
+	r.takeOutputs()
 	r.now = r.now.Add(-time.Second)
 	r.tick(0)
-	wantEvents(t, r.take(), "+tilt #tilt mode entered")
+	wantEvents(t, r.takeOutputs(), "+tilt #tilt mode entered")
 	r.tick(30 * time.Second)
-	if got := events(r.take()); len(got) == 0 || got[0] != "-tilt #tilt mode exited" {
+	if got := eventLines(r.takeOutputs()); len(got) == 0 || got[0] != "-tilt #tilt mode exited" {
 		t.Errorf("got %q, want -tilt first", got)
 	}
 }
 
 func TestRemovedMasterIsForgotten(t *testing.T) {
-	r := newFixture(t, Config{}, mon, "known-replica m 127.0.0.1 9002", "known-sentinel m 127.0.0.1 7001 "+runB)
+	r := newFixture(t, Config{}, monitorLine, "known-replica m 127.0.0.1 9002", "known-sentinel m 127.0.0.1 7001 "+runIDB)
 	r.cmd("REMOVE", "m")
-	r.take()
+	r.takeOutputs()
 	r.tick(10 * time.Second)
-	if out := r.take(); len(out) != 0 {
+	if out := r.takeOutputs(); len(out) != 0 {
 		t.Errorf("still busy: got %v, want no outputs", out)
 	}
 	if len(r.m.conns) != 0 || len(r.dials) != 0 {

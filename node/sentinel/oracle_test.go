@@ -20,7 +20,7 @@ import (
 // oracleLines returns the configuration with which both sentinels begin. Nobody listens on the masters' ports.
 func oracleLines() []string {
 	return []string{"monitor m 127.0.0.1 1 2", "down-after-milliseconds m 60000", "known-replica m 127.0.0.1 2",
-		"known-sentinel m 127.0.0.1 3 " + runB, "monitor m2 127.0.0.1 4 1", "announce-ip 127.0.0.1", "leader-epoch m 3", "current-epoch 3"}
+		"known-sentinel m 127.0.0.1 3 " + runIDB, "monitor m2 127.0.0.1 4 1", "announce-ip 127.0.0.1", "leader-epoch m 3", "current-epoch 3"}
 }
 
 // oracleCommands are sent to a real redis-sentinel and to the machine, in this order.
@@ -81,7 +81,7 @@ func againstRealSentinel(t *testing.T, v version.Version) {
 		want := said.Answer(fmt.Sprintf("RESP%d %q", proto, args), func() string { return keep(ask(t, conn, proto, args)) })
 		r.step(Command{ID: 1, Proto: proto, Args: args})
 		var got string
-		for _, o := range r.take() {
+		for _, o := range r.takeOutputs() {
 			if a, ok := o.(Answer); ok {
 				got = keep(string(a.Reply))
 			}
@@ -95,7 +95,7 @@ func againstRealSentinel(t *testing.T, v version.Version) {
 		compare(3, args, strings.Clone)
 	}
 	for _, args := range [][]string{{"MASTER", "m"}, {"MASTER", "m2"}, {"PRIMARY", "m2"}, {"REPLICAS", "m"}, {"SENTINELS", "m"}} {
-		compare(2, args, steady)
+		compare(2, args, normalizeReply)
 	}
 	compareFile(t, r, said.List("file", func() []string { return sentinelLines(t, file) }))
 }
@@ -130,8 +130,8 @@ func compareFile(t *testing.T, r *fixture, want []string) {
 	}
 }
 
-// steady keeps the names of fields, and the values that do not depend on the time.
-func steady(reply string) string {
+// normalizeReply keeps the names of fields, and the values that do not depend on the time.
+func normalizeReply(reply string) string {
 	words := strings.Split(reply, "\r\n")
 	for i := 0; i+2 < len(words); i++ {
 		switch words[i] {
@@ -144,7 +144,7 @@ func steady(reply string) string {
 
 // startSentinel starts a real sentinel on a free port.
 func startSentinel(t *testing.T, v version.Version) (net.Conn, string) {
-	path := recording.NeedOf(t, v)
+	path := recording.RequireServerOf(t, v)
 	port := freeport.For(t)
 	file := filepath.Join(t.TempDir(), "sentinel.conf")
 	text := fmt.Sprintf("port %d\nbind 127.0.0.1\nsentinel myid %s\n", port, testID)
@@ -177,5 +177,5 @@ func startSentinel(t *testing.T, v version.Version) (net.Conn, string) {
 // ask sends a SENTINEL command and returns its reply.
 func ask(t *testing.T, c net.Conn, proto int, args []string) string {
 	t.Helper()
-	return recording.RestorePorts(recording.Talk(t, c, proto, append([]string{"SENTINEL"}, recording.ReservePortsIn(args)...)))
+	return recording.RestorePorts(recording.SendCommands(t, c, proto, append([]string{"SENTINEL"}, recording.ReservePortsIn(args)...)))
 }

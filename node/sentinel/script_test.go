@@ -14,7 +14,7 @@ import (
 	"redislab/node/sim"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write what the scripts in testdata say now into them")
+var rewriteFlag = flag.Bool("rewrite", false, "write what the scripts in testdata say now into them")
 
 // TestScripts plays testdata/*.txt: commands, and below ---- their results. In addition to those of sim.Script, there are:
 //
@@ -28,59 +28,59 @@ var rewrite = flag.Bool("rewrite", false, "write what the scripts in testdata sa
 //
 // Servers are named 9001, 9002 …, those of a second master 9101 …, and sentinels s1, s2 …
 func TestScripts(t *testing.T) {
-	recording.Scripts(t, *rewrite, func(text string) string {
-		s := &script{}
-		play := sim.Script{Do: s.do, World: s.world, Names: func(text string) string { return s.names(text) }}
+	recording.PlayScripts(t, *rewriteFlag, func(text string) string {
+		s := &scriptRun{}
+		play := sim.ScriptRunner{RunCommand: s.do, World: s.world, Normalize: func(text string) string { return s.replaceIDs(text) }}
 		return play.Play(text)
 	})
 }
 
-// script is a script that is being played.
-type script struct {
-	*cluster
-	traps []string
+// scriptRun is a script that is being played.
+type scriptRun struct {
+	*deployment
+	crashOnEvents []string
 }
 
-func (s *script) world() *sim.World {
-	if s.cluster == nil {
+func (s *scriptRun) world() *sim.World {
+	if s.deployment == nil {
 		return nil
 	}
 	return s.w
 }
 
 // do runs one command.
-func (s *script) do(name string, args []string) string {
+func (s *scriptRun) do(name string, args []string) string {
 	switch name {
 	case "new":
-		s.cluster = newCluster(parseTopology(args))
-		s.onEvent = s.event
+		s.deployment = newDeployment(parseTopology(args))
+		s.onEvent = s.crashIfTrapped
 		s.w.Run(6 * time.Second)
 	case "trap":
-		s.traps = append(s.traps, args[0])
+		s.crashOnEvents = append(s.crashOnEvents, args[0])
 	case "redis":
-		s.settings(s.disk(args[0]), args[1:])
+		s.applySettings(s.disk(args[0]), args[1:])
 	case "tell":
-		return indent(s.names(s.sentinel(args[0]).Command(args[1:]...)))
+		return indent(s.replaceIDs(s.sentinel(args[0]).Command(args[1:]...)))
 	case "why":
-		return s.names(s.why(args[0]))
+		return s.replaceIDs(s.explainMasters(args[0]))
 	case "state":
-		return s.state()
+		return s.describeState()
 	default:
 		panic("no such command: " + name)
 	}
 	return ""
 }
 
-// event kills the sentinel if there is a trap for the event.
-func (s *script) event(h *sim.Host, e sentinel.Event) {
-	if i := slices.Index(s.traps, e.Name); i >= 0 {
-		s.traps = slices.Delete(s.traps, i, i+1)
+// crashIfTrapped kills the sentinel if there is a trap for the event.
+func (s *scriptRun) crashIfTrapped(h *sim.Host, e sentinel.Event) {
+	if i := slices.Index(s.crashOnEvents, e.Name); i >= 0 {
+		s.crashOnEvents = slices.Delete(s.crashOnEvents, i, i+1)
 		h.Logf("is killed")
 		h.Crash()
 	}
 }
 
-func (s *script) settings(d *sim.RedisDisk, args []string) {
+func (s *scriptRun) applySettings(d *sim.RedisDisk, args []string) {
 	for _, a := range args {
 		key, value, _ := strings.Cut(a, "=")
 		n, _ := strconv.Atoi(value)
@@ -90,7 +90,7 @@ func (s *script) settings(d *sim.RedisDisk, args []string) {
 		case "offset":
 			d.Offset = uint64(n)
 		case "loading":
-			d.LoadTime = time.Duration(n) * time.Millisecond
+			d.LoadDuration = time.Duration(n) * time.Millisecond
 		case "password":
 			d.Password = value
 		default:
@@ -99,7 +99,7 @@ func (s *script) settings(d *sim.RedisDisk, args []string) {
 	}
 }
 
-func (s *script) why(name string) string {
+func (s *scriptRun) explainMasters(name string) string {
 	var b strings.Builder
 	for _, mv := range s.sentinel(name).Machine().View().Masters {
 		fmt.Fprintf(&b, "%s:", mv.Name)

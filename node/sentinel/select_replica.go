@@ -10,8 +10,8 @@ import (
 	"redislab/node/why"
 )
 
-// pingTolerance is how many ping periods may have passed since a replica's last answer if it is to be promoted.
-const pingTolerance = 5
+// maxMissedPingPeriods is how many ping periods may have passed since a replica's last answer if it is to be promoted.
+const maxMissedPingPeriods = 5
 
 // bestReplica returns the replica to promote, or nil if none is good enough.
 func (m *Machine) bestReplica(g *masterGroup) *instance {
@@ -45,25 +45,25 @@ func (m *Machine) whyIneligible(r *instance) why.Phrase {
 	infoLimit := 3 * m.timing.InfoPeriod
 	linkLimit := 10 * g.downAfter
 	if g.sdown { // INFO is then sent every second
-		infoLimit = pingTolerance * m.timing.PingPeriod
+		infoLimit = maxMissedPingPeriods * m.timing.PingPeriod
 		linkLimit += m.now.Sub(g.sdownSince)
 	}
-	avail, info := m.now.Sub(r.link.lastValidReply), m.now.Sub(r.infoTime)
+	avail, info := m.now.Sub(r.link.lastValidReplyAt), m.now.Sub(r.lastInfoAt)
 	switch {
 	case r.sdown:
-		return why.Say(why.ReplicaSDownSince, seconds(m.now.Sub(r.sdownSince)))
+		return why.Say(why.ReplicaSDownSince, formatSeconds(m.now.Sub(r.sdownSince)))
 	case r.link.disconnected:
 		return why.Say(why.Disconnected)
-	case avail > pingTolerance*m.timing.PingPeriod:
-		return why.Say(why.PingOld, seconds(avail), seconds(pingTolerance*m.timing.PingPeriod))
+	case avail > maxMissedPingPeriods*m.timing.PingPeriod:
+		return why.Say(why.PingOld, formatSeconds(avail), formatSeconds(maxMissedPingPeriods*m.timing.PingPeriod))
 	case r.priority == 0:
 		return why.Say(why.PriorityZero)
-	case r.infoTime.IsZero():
+	case r.lastInfoAt.IsZero():
 		return why.Say(why.NoInfo)
 	case info > infoLimit:
-		return why.Say(why.InfoOld, seconds(info), seconds(infoLimit))
-	case r.masterLinkDown > linkLimit:
-		return why.Say(why.LinkDown, seconds(r.masterLinkDown), seconds(linkLimit))
+		return why.Say(why.InfoOld, formatSeconds(info), formatSeconds(infoLimit))
+	case r.masterLinkDownFor > linkLimit:
+		return why.Say(why.LinkDown, formatSeconds(r.masterLinkDownFor), formatSeconds(linkLimit))
 	}
 	return why.Phrase{}
 }
@@ -84,5 +84,5 @@ func (m *Machine) rankedReplicas(g *masterGroup) []*instance {
 	return list
 }
 
-// seconds formats a duration for people.
-func seconds(d time.Duration) string { return fmt.Sprintf("%.1fs", d.Seconds()) }
+// formatSeconds formats a duration for people.
+func formatSeconds(d time.Duration) string { return fmt.Sprintf("%.1fs", d.Seconds()) }

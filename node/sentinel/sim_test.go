@@ -12,15 +12,15 @@ import (
 
 // topology describes the servers and sentinels of a world.
 type topology struct {
-	seed                                  uint64
-	sentinels, replicas, masters          int
-	quorum, downAfter, failover, parallel int
-	rebootDownAfter, syncTime             int
-	notify                                bool
+	seed                                              uint64
+	sentinels, replicas, masters                      int
+	quorum, downAfter, failoverTimeout, parallelSyncs int
+	rebootDownAfter, syncTime                         int
+	notify                                            bool
 }
 
 func parseTopology(args []string) topology {
-	t := topology{seed: 1, sentinels: 3, replicas: 2, masters: 1, quorum: 2, downAfter: 5000, failover: 60000, parallel: 1, syncTime: 100}
+	t := topology{seed: 1, sentinels: 3, replicas: 2, masters: 1, quorum: 2, downAfter: 5000, failoverTimeout: 60000, parallelSyncs: 1, syncTime: 100}
 	for _, a := range args {
 		key, value, _ := strings.Cut(a, "=")
 		n, err := strconv.Atoi(value)
@@ -34,7 +34,7 @@ func parseTopology(args []string) topology {
 			t.notify = n != 0
 		default:
 			fields := map[string]*int{"sentinels": &t.sentinels, "replicas": &t.replicas, "masters": &t.masters, "quorum": &t.quorum,
-				"down-after": &t.downAfter, "failover-timeout": &t.failover, "parallel-syncs": &t.parallel,
+				"down-after": &t.downAfter, "failover-timeout": &t.failoverTimeout, "parallel-syncs": &t.parallelSyncs,
 				"reboot-down-after": &t.rebootDownAfter, "sync": &t.syncTime}
 			if fields[key] == nil {
 				panic(a)
@@ -45,38 +45,38 @@ func parseTopology(args []string) topology {
 	return t
 }
 
-// cluster is a world of servers and sentinels.
-type cluster struct {
+// deployment is a world of servers and sentinels.
+type deployment struct {
 	topology
-	w        *sim.World
-	disks    map[string]*sim.RedisDisk
-	redises  []*sim.Host
-	sents    []*sim.Host
-	replacer *strings.Replacer
-	onEvent  func(*sim.Host, sentinel.Event)
-	onSave   func(*sim.Host, sentinel.State)
+	w         *sim.World
+	disks     map[string]*sim.RedisDisk
+	servers   []*sim.Host
+	sentinels []*sim.Host
+	replacer  *strings.Replacer
+	onEvent   func(*sim.Host, sentinel.Event)
+	onSave    func(*sim.Host, sentinel.State)
 }
 
-const host = "127.0.0.1"
+const loopbackIP = "127.0.0.1"
 
-// newCluster starts the servers, then the sentinels.
-func newCluster(t topology) *cluster {
-	c := &cluster{topology: t, w: sim.New(t.seed), disks: map[string]*sim.RedisDisk{}}
+// newDeployment starts the servers, then the sentinels.
+func newDeployment(t topology) *deployment {
+	c := &deployment{topology: t, w: sim.New(t.seed), disks: map[string]*sim.RedisDisk{}}
 	for m := range t.masters {
 		master := ""
 		for r := range t.replicas + 1 {
 			name := strconv.Itoa(9001 + 100*m + r)
-			d := &sim.RedisDisk{Priority: 100, Master: master, SyncTime: ms(t.syncTime), RunID: strings.Repeat(strconv.Itoa(r+1), 40)}
+			d := &sim.RedisDisk{Priority: 100, Master: master, FullSyncDuration: ms(t.syncTime), RunID: strings.Repeat(strconv.Itoa(r+1), 40)}
 			c.disks[name] = d
-			h := sim.NewRedis(c.w, name, host+":"+name, d)
+			h := sim.NewRedis(c.w, name, loopbackIP+":"+name, d)
 			h.Start()
-			c.redises = append(c.redises, h)
+			c.servers = append(c.servers, h)
 			if r == 0 {
 				master = h.Addr
 			}
 		}
 	}
-	c.load()
+	c.startWriteLoad()
 	c.w.Run(2*time.Second + ms(t.syncTime))
 	var names []string
 	for i := range t.sentinels {
@@ -94,9 +94,9 @@ func newCluster(t topology) *cluster {
 				c.onSave(h, s)
 			}
 		}
-		h := sim.NewSentinel(c.w, name, host+":"+strconv.Itoa(19001+i), d)
+		h := sim.NewSentinel(c.w, name, loopbackIP+":"+strconv.Itoa(19001+i), d)
 		h.Start()
-		c.sents = append(c.sents, h)
+		c.sentinels = append(c.sentinels, h)
 	}
 	c.replacer = strings.NewReplacer(names...)
 	return c
@@ -106,9 +106,9 @@ func (t *topology) lines() []string {
 	var lines []string
 	for m := range t.masters {
 		name := "m" + strconv.Itoa(m+1)
-		lines = append(lines, fmt.Sprintf("monitor %s %s %d %d", name, host, 9001+100*m, t.quorum),
-			fmt.Sprintf("down-after-milliseconds %s %d", name, t.downAfter), fmt.Sprintf("failover-timeout %s %d", name, t.failover),
-			fmt.Sprintf("parallel-syncs %s %d", name, t.parallel), fmt.Sprintf("master-reboot-down-after-period %s %d", name, t.rebootDownAfter))
+		lines = append(lines, fmt.Sprintf("monitor %s %s %d %d", name, loopbackIP, 9001+100*m, t.quorum),
+			fmt.Sprintf("down-after-milliseconds %s %d", name, t.downAfter), fmt.Sprintf("failover-timeout %s %d", name, t.failoverTimeout),
+			fmt.Sprintf("parallel-syncs %s %d", name, t.parallelSyncs), fmt.Sprintf("master-reboot-down-after-period %s %d", name, t.rebootDownAfter))
 		if t.notify {
 			lines = append(lines, "notification-script "+name+" notify.sh", "client-reconfig-script "+name+" reconfig.sh")
 		}
@@ -116,29 +116,29 @@ func (t *topology) lines() []string {
 	return lines
 }
 
-// load makes every master write something, ten times a second.
-func (c *cluster) load() {
-	for _, h := range c.redises {
+// startWriteLoad makes every master write something, ten times a second.
+func (c *deployment) startWriteLoad() {
+	for _, h := range c.servers {
 		if r, up := h.Process().(*sim.Redis); up && !h.Paused() {
 			r.Write(10)
 		}
 	}
-	c.w.After(100*time.Millisecond, c.load)
+	c.w.After(100*time.Millisecond, c.startWriteLoad)
 }
 
-// names replaces the IDs of sentinels by their names.
-func (c *cluster) names(s string) string { return c.replacer.Replace(s) }
+// replaceIDs replaces the IDs of sentinels by their names.
+func (c *deployment) replaceIDs(s string) string { return c.replacer.Replace(s) }
 
-func (c *cluster) disk(name string) *sim.RedisDisk { return c.disks[name] }
+func (c *deployment) disk(name string) *sim.RedisDisk { return c.disks[name] }
 
-func (c *cluster) sentinel(name string) *sim.Sentinel {
-	return c.w.Find(name).Process().(*sim.Sentinel)
+func (c *deployment) sentinel(name string) *sim.Sentinel {
+	return c.w.FindHost(name).Process().(*sim.Sentinel)
 }
 
-// state reports who follows whom, and which master the sentinels have.
-func (c *cluster) state() string {
+// describeState reports who follows whom, and which master the sentinels have.
+func (c *deployment) describeState() string {
 	var b strings.Builder
-	for _, h := range c.redises {
+	for _, h := range c.servers {
 		r, up := h.Process().(*sim.Redis)
 		switch {
 		case !up:
@@ -146,11 +146,11 @@ func (c *cluster) state() string {
 		case r.IsMaster():
 			fmt.Fprintf(&b, "%s: master\n", h.Name)
 		default:
-			master, ok := r.Follows()
-			fmt.Fprintf(&b, "%s: follows %s%s\n", h.Name, strings.TrimPrefix(master, host+":"), map[bool]string{false: " (link down)"}[ok])
+			master, ok := r.MasterStatus()
+			fmt.Fprintf(&b, "%s: follows %s%s\n", h.Name, strings.TrimPrefix(master, loopbackIP+":"), map[bool]string{false: " (link down)"}[ok])
 		}
 	}
-	for _, h := range c.sents {
+	for _, h := range c.sentinels {
 		s, up := h.Process().(*sim.Sentinel)
 		if !up {
 			fmt.Fprintf(&b, "%s: down\n", h.Name)

@@ -21,25 +21,25 @@ type Timing struct {
 
 // Intervals that cannot be changed.
 const (
-	fastInfoPeriod = time.Second // between two INFO commands to a replica while its master is down
-	maxDesync      = 1000        // milliseconds: the largest random delay at the start of a failover
-	baseHz         = 10          // the least number of ticks per second; there are less than twice as many
+	fastInfoPeriod      = time.Second // between two INFO commands to a replica while its master is down
+	maxFailoverJitterMs = 1000        // milliseconds: the largest random delay at the start of a failover
+	baseHz              = 10          // the least number of ticks per second; there are less than twice as many
 )
 
 // DefaultTiming returns Redis's own intervals.
 func DefaultTiming() Timing {
 	var t Timing
 	for _, row := range timingRows() {
-		*row.field(&t) = row.def
+		*row.field(&t) = row.defaultValue
 	}
 	return t
 }
 
 // timingRow is an interval in the list of SENTINEL DEBUG.
 type timingRow struct {
-	name  string
-	def   time.Duration
-	field func(*Timing) *time.Duration
+	name         string
+	defaultValue time.Duration
+	field        func(*Timing) *time.Duration
 }
 
 // timingRows lists the intervals in the order of SENTINEL DEBUG's reply.

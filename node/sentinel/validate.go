@@ -12,14 +12,14 @@ const (
 
 func consistsOf(s, allowed string) bool { return s != "" && strings.Trim(s, allowed) == "" }
 
-// isID reports whether s can be the ID of a server: 40 hexadecimal digits.
-func isID(s string) bool { return len(s) == runIDLen && consistsOf(s, digits+"abcdefABCDEF") }
+// isValidRunID reports whether s can be the ID of a server: 40 hexadecimal digits.
+func isValidRunID(s string) bool { return len(s) == runIDLen && consistsOf(s, digits+"abcdefABCDEF") }
 
-// isHost reports whether s can be a host name or an IP address, possibly with a zone.
-func isHost(s string) bool { return consistsOf(s, digits+letters+".-_:%") }
+// isValidHost reports whether s can be a host name or an IP address, possibly with a zone.
+func isValidHost(s string) bool { return consistsOf(s, digits+letters+".-_:%") }
 
-// isName reports whether s can be the name of a master, or of a candidate that asks for a vote. Such names are separated by blanks in
+// isValidName reports whether s can be the name of a master, or of a candidate that asks for a vote. Such names are separated by blanks in
 // events and by commas in hellos.
-func isName(s string) bool {
+func isValidName(s string) bool {
 	return s != "" && !strings.ContainsFunc(s, func(r rune) bool { return r <= ' ' || r == 0x7f || strings.ContainsRune(`,"'\`, r) })
 }

@@ -5,39 +5,39 @@ import (
 	"time"
 )
 
-// vote gives our vote in an epoch to the first sentinel that asks for it. It returns the sentinel that we last voted for, and the epoch of
+// castVote gives our vote in an epoch to the first sentinel that asks for it. It returns the sentinel that we last voted for, and the epoch of
 // that vote. The vote is saved before anybody is told.
-func (m *Machine) vote(g *masterGroup, epoch uint64, candidate string) (leader string, leaderEpoch uint64) {
+func (m *Machine) castVote(g *masterGroup, epoch uint64, candidate string) (leader string, leaderEpoch uint64) {
 	if epoch > m.epoch {
-		m.newEpoch(g, epoch)
+		m.adoptEpoch(g, epoch)
 	}
-	if g.leaderEpoch < epoch && m.epoch <= epoch {
-		g.leader, g.leaderEpoch = candidate, m.epoch
-		m.save()
-		m.emitEventText(Warning, "+vote-for-leader", g.instance, "%s %d", g.leader, g.leaderEpoch)
-		if !strings.EqualFold(g.leader, m.myID) {
-			g.start = m.now.Add(m.randomDelay()) // another sentinel is trying: don't try ourselves for a while
+	if g.voteEpoch < epoch && m.epoch <= epoch {
+		g.votedFor, g.voteEpoch = candidate, m.epoch
+		m.requestSave()
+		m.emitEventText(Warning, "+vote-for-leader", g.instance, "%s %d", g.votedFor, g.voteEpoch)
+		if !strings.EqualFold(g.votedFor, m.myID) {
+			g.startedAt = m.now.Add(m.randomDelay()) // another sentinel is trying: don't try ourselves for a while
 		}
 	}
-	return g.leader, g.leaderEpoch
+	return g.votedFor, g.voteEpoch
 }
 
 // randomDelay returns a random delay. It makes it unlikely that two sentinels keep trying at the same moment.
 func (m *Machine) randomDelay() time.Duration {
-	return time.Duration(m.rand.IntN(maxDesync)) * time.Millisecond
+	return time.Duration(m.rand.IntN(maxFailoverJitterMs)) * time.Millisecond
 }
 
-// tally is an election as one sentinel sees it.
-type tally struct {
-	votes    map[string]int
-	order    []string // candidates in the order of their first vote
-	winner   string
-	maxVotes int
+// voteTally is an election as one sentinel sees it.
+type voteTally struct {
+	votes      map[string]int
+	candidates []string // candidates in the order of their first vote
+	winner     string
+	maxVotes   int
 }
 
-func (t *tally) add(candidate string) {
+func (t *voteTally) add(candidate string) {
 	if t.votes[candidate] == 0 {
-		t.order = append(t.order, candidate)
+		t.candidates = append(t.candidates, candidate)
 	}
 	t.votes[candidate]++
 	if t.votes[candidate] > t.maxVotes {
@@ -46,11 +46,11 @@ func (t *tally) add(candidate string) {
 }
 
 // countVotes counts the other sentinels' votes in the current epoch.
-func (m *Machine) countVotes(g *masterGroup) *tally {
-	t := &tally{votes: map[string]int{}}
+func (m *Machine) countVotes(g *masterGroup) *voteTally {
+	t := &voteTally{votes: map[string]int{}}
 	for _, p := range g.peers {
-		if p.leader != "" && p.leaderEpoch == m.epoch {
-			t.add(p.leader)
+		if p.votedFor != "" && p.voteEpoch == m.epoch {
+			t.add(p.votedFor)
 		}
 	}
 	return t
@@ -65,7 +65,7 @@ func (m *Machine) electedLeader(g *masterGroup, epoch uint64) string {
 	if candidate == "" {
 		candidate = m.myID
 	}
-	if ourVote, at := m.vote(g, epoch, candidate); ourVote != "" && at == epoch {
+	if ourVote, at := m.castVote(g, epoch, candidate); ourVote != "" && at == epoch {
 		t.add(ourVote)
 	}
 	if t.maxVotes < g.votesNeeded() {
@@ -74,10 +74,10 @@ func (m *Machine) electedLeader(g *masterGroup, epoch uint64) string {
 	return t.winner
 }
 
-// voters returns the number of sentinels that we know for a master, including us.
-func (g *masterGroup) voters() int { return len(g.peers) + 1 }
+// voterCount returns the number of sentinels that we know for a master, including us.
+func (g *masterGroup) voterCount() int { return len(g.peers) + 1 }
 
-func (g *masterGroup) majority() int { return g.voters()/2 + 1 }
+func (g *masterGroup) majority() int { return g.voterCount()/2 + 1 }
 
 // votesNeeded returns how many votes a leader needs.
 func (g *masterGroup) votesNeeded() int { return max(g.majority(), g.Quorum) }

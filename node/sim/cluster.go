@@ -24,31 +24,31 @@ type Cluster struct {
 
 // ClusterDisk is what a cluster node keeps when it restarts, with its settings and the functions that observe it.
 type ClusterDisk struct {
-	Conf    []byte // nodes.conf
-	Options cluster.Options
-	Redis   RedisDisk
-	Skew    time.Duration // how far its clock is ahead
-	Bytes   int           // sent on the bus, as they would be on the wire
-	OnEvent func(h *Host, e cluster.Event)
-	OnSave  func(h *Host, text []byte)
-	OnLog   func(h *Host, l cluster.Log)
+	NodesConf    []byte // nodes.conf
+	Options      cluster.Options
+	Redis        RedisDisk
+	ClockSkew    time.Duration // how far its clock is ahead
+	BusBytesSent int           // sent on the bus, as they would be on the wire
+	OnEvent      func(h *Host, e cluster.Event)
+	OnSave       func(h *Host, text []byte)
+	OnLog        func(h *Host, l cluster.Log)
 }
 
-// busOffset is the distance from a node's port for clients to its bus port. The hosts of a cluster have the addresses of their bus ports.
-const busOffset = 10000
+// busPortOffset is the distance from a node's port for clients to its bus port. The hosts of a cluster have the addresses of their bus ports.
+const busPortOffset = 10000
 
 // NewCluster adds a node that is not started yet. addr is the address of its bus port.
 func NewCluster(w *World, name, addr string, d *ClusterDisk) *Host {
-	return w.Host(name, addr, func(h *Host) Process {
+	return w.AddHost(name, addr, func(h *Host) Process {
 		c := &Cluster{ClusterDisk: d, host: h, conns: map[cluster.ConnID]*Conn{}, replies: map[uint64]string{}}
-		state, err := cluster.LoadAs(d.Options.Speaks, d.Conf)
+		state, err := cluster.LoadAs(d.Options.Speaks, d.NodesConf)
 		if err != nil {
 			panic(err) // the file was written by the machine itself, or by the test
 		}
 		d.Redis.Master = "" // the machine says which master to follow
 		c.redis = newRedis(h, &d.Redis)
 		port := int(netip.MustParseAddrPort(addr).Port())
-		cfg := cluster.Config{Port: port - busOffset, BusPort: port, Options: d.Options, Data: clusterData{c}}
+		cfg := cluster.Config{Port: port - busPortOffset, BusPort: port, Options: d.Options, Data: clusterData{c}}
 		c.machine = cluster.New(cfg, state, rand.New(rand.NewPCG(w.rand.Uint64(), w.rand.Uint64())))
 		h.After(time.Duration(w.rand.Int64N(int64(cluster.TickEvery))), c.tick)
 		return c
@@ -66,7 +66,7 @@ func (d clusterData) Queued(cluster.ConnID) int64 { return 0 }
 func (d clusterData) MasterLink() (up bool, silent time.Duration) {
 	r := d.c.redis
 	if r.linkUp {
-		return true, r.host.world.now.Sub(r.lastHeard)
+		return true, r.host.world.now.Sub(r.lastHeardAt)
 	}
 	return false, r.host.world.now.Sub(r.downSince)
 }
@@ -74,8 +74,8 @@ func (d clusterData) MasterLink() (up bool, silent time.Duration) {
 // Machine returns the node's machine.
 func (c *Cluster) Machine() *cluster.Machine { return c.machine }
 
-// Follows returns the address of the bus port of the node's master, and whether the link to it is up.
-func (c *Cluster) Follows() (master string, up bool) { return c.redis.Follows() }
+// MasterStatus returns the address of the bus port of the node's master, and whether the link to it is up.
+func (c *Cluster) MasterStatus() (master string, up bool) { return c.redis.MasterStatus() }
 
 // Write extends a master's replication stream by n bytes, unless its clients are paused.
 func (c *Cluster) Write(n uint64) {
@@ -94,7 +94,7 @@ func (c *Cluster) Command(args ...string) string {
 	return reply
 }
 
-func (c *Cluster) now() time.Time { return c.host.world.now.Add(c.Skew) }
+func (c *Cluster) now() time.Time { return c.host.world.now.Add(c.ClockSkew) }
 
 func (c *Cluster) tick() {
 	c.machine.Tick(c.now())
@@ -113,15 +113,15 @@ func (c *Cluster) runOutputs() {
 		if c.host.proc != Process(c) {
 			return
 		}
-		c.output(out)
+		c.handleOutput(out)
 	}
 }
 
-func (c *Cluster) output(out cluster.Output) {
+func (c *Cluster) handleOutput(out cluster.Output) {
 	switch out := out.(type) {
 	case cluster.Send:
 		if conn := c.conns[out.Conn]; conn != nil {
-			c.Bytes += packetSize(out.Packet)
+			c.BusBytesSent += packetSize(out.Packet)
 			conn.Send(out.Packet)
 		}
 	case cluster.Dial:
@@ -134,12 +134,12 @@ func (c *Cluster) output(out cluster.Output) {
 			delete(c.conns, out.Conn)
 		}
 	case cluster.Save:
-		c.Conf = out.Text
+		c.NodesConf = out.Text
 		if c.OnSave != nil {
 			c.OnSave(c.host, out.Text)
 		}
 	case cluster.Follow:
-		c.redis.follow(addrOf(out.IP, out.Port+busOffset))
+		c.redis.follow(addrOf(out.IP, out.Port+busPortOffset))
 	case cluster.Promote:
 		c.redis.follow("")
 	case cluster.Pause:
@@ -149,12 +149,12 @@ func (c *Cluster) output(out cluster.Output) {
 	case cluster.Answer:
 		c.replies[out.ID] = string(out.Reply)
 	default:
-		c.report(out)
+		c.notifyObservers(out)
 	}
 }
 
-// report passes on the outputs that only matter to observers.
-func (c *Cluster) report(out cluster.Output) {
+// notifyObservers passes on the outputs that only matter to observers.
+func (c *Cluster) notifyObservers(out cluster.Output) {
 	switch out := out.(type) {
 	case cluster.Event:
 		if c.OnEvent != nil {
@@ -205,7 +205,7 @@ func (c *Cluster) Closed(conn *Conn, why string) {
 func (c *Cluster) Receive(conn *Conn, msg any) {
 	p, ok := msg.(*bus.Packet)
 	if !ok {
-		if conn.Tag == nil && conn != c.redis.link {
+		if conn.Tag == nil && conn != c.redis.masterConn {
 			c.redis.Accept(conn)
 		}
 		c.redis.Receive(conn, msg)

@@ -16,31 +16,31 @@ type Process interface {
 
 // Host is an address on which a process may run.
 type Host struct {
-	Name       string // in the log
-	Addr       string
-	world      *World
-	newProcess func(*Host) Process
-	proc       Process
-	starts     int // number of starts
-	stop       bool
-	inbox      []func() // what waits for a paused process
-	conns      []*Conn
+	Name          string // in the log
+	Addr          string
+	world         *World
+	newProcess    func(*Host) Process
+	proc          Process
+	startCount    int // number of starts
+	paused        bool
+	deferredCalls []func() // what waits for a paused process
+	conns         []*Conn
 }
 
-// Host adds a host. Each Start calls start to make a new process.
-func (w *World) Host(name, addr string, start func(*Host) Process) *Host {
+// AddHost adds a host. Each Start calls start to make a new process.
+func (w *World) AddHost(name, addr string, start func(*Host) Process) *Host {
 	h := &Host{Name: name, Addr: addr, world: w, newProcess: start}
 	w.hosts[addr] = h
-	w.order = append(w.order, h)
+	w.hostsInOrder = append(w.hostsInOrder, h)
 	return h
 }
 
-// Find returns the host with a name or an address, or nil if there is none.
-func (w *World) Find(name string) *Host {
+// FindHost returns the host with a name or an address, or nil if there is none.
+func (w *World) FindHost(name string) *Host {
 	if h := w.hosts[name]; h != nil {
 		return h
 	}
-	for _, h := range w.order {
+	for _, h := range w.hostsInOrder {
 		if h.Name == name {
 			return h
 		}
@@ -49,7 +49,7 @@ func (w *World) Find(name string) *Host {
 }
 
 // Hosts lists the hosts in the order they were added.
-func (w *World) Hosts() []*Host { return w.order }
+func (w *World) Hosts() []*Host { return w.hostsInOrder }
 
 // World returns the host's world.
 func (h *Host) World() *World { return h.world }
@@ -63,7 +63,7 @@ func (h *Host) Process() Process { return h.proc }
 // Start starts the process.
 func (h *Host) Start() {
 	if h.proc == nil {
-		h.starts++
+		h.startCount++
 		h.proc = h.newProcess(h)
 	}
 }
@@ -73,7 +73,7 @@ func (h *Host) Crash() {
 	if h.proc == nil {
 		return
 	}
-	h.proc, h.inbox, h.stop = nil, nil, false
+	h.proc, h.deferredCalls, h.paused = nil, nil, false
 	conns := h.conns
 	h.conns = nil
 	for _, c := range conns {
@@ -82,30 +82,30 @@ func (h *Host) Crash() {
 }
 
 // Pause pauses the process as SIGSTOP does: it keeps its connections, and others can still connect.
-func (h *Host) Pause() { h.stop = h.proc != nil }
+func (h *Host) Pause() { h.paused = h.proc != nil }
 
 // Resume lets the process continue, beginning with what has arrived meanwhile.
 func (h *Host) Resume() {
-	if !h.stop {
+	if !h.paused {
 		return
 	}
-	h.stop = false
-	life := h.starts
-	for len(h.inbox) > 0 && !h.stop && h.proc != nil && h.starts == life {
-		f := h.inbox[0]
-		h.inbox = h.inbox[1:]
+	h.paused = false
+	life := h.startCount
+	for len(h.deferredCalls) > 0 && !h.paused && h.proc != nil && h.startCount == life {
+		f := h.deferredCalls[0]
+		h.deferredCalls = h.deferredCalls[1:]
 		f()
 	}
 }
 
 // Paused reports whether the process is paused.
-func (h *Host) Paused() bool { return h.stop }
+func (h *Host) Paused() bool { return h.paused }
 
 // After runs f after d, unless the process that runs now has ended by then.
 func (h *Host) After(d time.Duration, f func()) {
-	life := h.starts
+	life := h.startCount
 	h.world.After(d, func() {
-		if h.starts == life {
+		if h.startCount == life {
 			h.run(f)
 		}
 	})
@@ -115,8 +115,8 @@ func (h *Host) After(d time.Duration, f func()) {
 func (h *Host) run(f func()) {
 	switch {
 	case h.proc == nil:
-	case h.stop:
-		h.inbox = append(h.inbox, f)
+	case h.paused:
+		h.deferredCalls = append(h.deferredCalls, f)
 	default:
 		f()
 	}

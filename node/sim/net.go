@@ -4,9 +4,9 @@ import "time"
 
 // network holds the faults between hosts.
 type network struct {
-	cut     map[direction]bool
-	delay   map[direction]time.Duration
-	stalled []*flow
+	cut          map[direction]bool
+	delay        map[direction]time.Duration
+	stalledFlows []*flow
 }
 
 // direction is a direction between two addresses.
@@ -34,7 +34,7 @@ func (w *World) CutOneWay(from, to string) { w.net.cut[direction{from, to}] = tr
 
 // Isolate cuts a host off from all others.
 func (w *World) Isolate(addr string) {
-	for _, h := range w.order {
+	for _, h := range w.hostsInOrder {
 		if h.Addr != addr {
 			w.Cut(addr, h.Addr)
 		}
@@ -48,8 +48,8 @@ func (w *World) Delay(from, to string, d time.Duration) { w.net.delay[direction{
 func (w *World) Heal() {
 	clear(w.net.cut)
 	clear(w.net.delay)
-	stalled := w.net.stalled
-	w.net.stalled = nil
+	stalled := w.net.stalledFlows
+	w.net.stalledFlows = nil
 	for _, f := range stalled {
 		w.After(time.Duration(w.rand.Int64N(int64(retransmitDelay))), func() { f.deliverDue(w) })
 	}
@@ -90,7 +90,7 @@ func (f *flow) deliverDue(w *World) {
 			return
 		}
 		if w.net.cut[direction{f.from, f.to}] {
-			w.net.stalled = append(w.net.stalled, f)
+			w.net.stalledFlows = append(w.net.stalledFlows, f)
 			return
 		}
 		f.queue[0] = packet{}
@@ -101,13 +101,13 @@ func (f *flow) deliverDue(w *World) {
 
 // Conn is one end of a connection.
 type Conn struct {
-	host   *Host // the host at this end
-	remote string
-	peer   *Conn
-	out    *flow
-	open   bool
-	up     bool // the other side has accepted it
-	Tag    any  // for the process
+	host     *Host // the host at this end
+	remote   string
+	peer     *Conn
+	out      *flow
+	open     bool
+	accepted bool // the other side has accepted it
+	Tag      any  // for the process
 }
 
 // Dial requests a connection. What is sent before it is up arrives after it.
@@ -123,11 +123,11 @@ func (h *Host) Dial(addr string) *Conn {
 			w.transmit(p.out, func() { c.notifyClosed("Connection refused") })
 			return
 		}
-		p.open, p.up = true, true
+		p.open, p.accepted = true, true
 		t.trackConn(p)
 		t.run(func() { t.proc.Accept(p) })
 		w.transmit(p.out, func() {
-			c.up = true
+			c.accepted = true
 			c.runIfOpen(func() { h.proc.Connected(c) })
 		})
 	})

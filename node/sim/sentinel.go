@@ -33,9 +33,9 @@ type SentinelDisk struct {
 // NewSentinel adds a sentinel that is not started yet.
 func NewSentinel(w *World, name, addr string, d *SentinelDisk) *Host {
 	d.Config.Port = int(netip.MustParseAddrPort(addr).Port())
-	return w.Host(name, addr, func(h *Host) Process {
+	return w.AddHost(name, addr, func(h *Host) Process {
 		s := &Sentinel{SentinelDisk: d, host: h, conns: map[sentinel.ConnID]*Conn{}, requesters: map[uint64]*Conn{}, replies: map[uint64]string{}}
-		state, err := sentinel.Load(directives(d.Lines), d.Config)
+		state, err := sentinel.Load(parseDirectives(d.Lines), d.Config)
 		if err != nil {
 			panic(err) // the file was written by the machine itself, or by the test
 		}
@@ -45,7 +45,7 @@ func NewSentinel(w *World, name, addr string, d *SentinelDisk) *Host {
 	})
 }
 
-func directives(lines []string) []sentinel.Directive {
+func parseDirectives(lines []string) []sentinel.Directive {
 	list := make([]sentinel.Directive, 0, len(lines))
 	for i, l := range lines {
 		args := strings.Fields(l)
@@ -87,11 +87,11 @@ func (s *Sentinel) runOutputs() {
 		if s.host.proc != Process(s) {
 			return
 		}
-		s.output(out)
+		s.handleOutput(out)
 	}
 }
 
-func (s *Sentinel) output(out sentinel.Output) {
+func (s *Sentinel) handleOutput(out sentinel.Output) {
 	switch out := out.(type) {
 	case sentinel.Save:
 		s.save(out)
@@ -119,7 +119,7 @@ func (s *Sentinel) output(out sentinel.Output) {
 		s.host.Logf("runs %s", strings.Join(out.Argv, " "))
 		s.host.After(50*time.Millisecond, func() { s.step(sentinel.ScriptDone{ID: out.ID}) })
 	case sentinel.Answer:
-		s.answer(out)
+		s.sendAnswer(out)
 	case sentinel.Crash:
 		s.host.Logf("crashes as it was told to")
 		s.host.Crash()
@@ -136,7 +136,7 @@ func (s *Sentinel) save(out sentinel.Save) {
 	}
 }
 
-func (s *Sentinel) answer(out sentinel.Answer) {
+func (s *Sentinel) sendAnswer(out sentinel.Answer) {
 	c := s.requesters[out.ID]
 	delete(s.requesters, out.ID)
 	if c == nil {
@@ -176,15 +176,15 @@ func (s *Sentinel) Receive(c *Conn, msg any) {
 	args := slices.Clone(msg.([]string))
 	switch strings.ToUpper(args[0]) {
 	case "PING":
-		c.Send(status("PONG"))
+		c.Send(statusReply("PONG"))
 	case "PUBLISH":
 		s.step(sentinel.Hello{Payload: args[2]})
-		c.Send(integer(1))
+		c.Send(integerReply(1))
 	case "SENTINEL":
 		s.lastCommandID++
 		s.requesters[s.lastCommandID] = c
 		s.step(sentinel.Command{ID: s.lastCommandID, Proto: 2, Args: args[1:]})
 	default:
-		c.Send(status("OK"))
+		c.Send(statusReply("OK"))
 	}
 }

@@ -6,18 +6,18 @@ import (
 	"time"
 )
 
-// echo is a process that logs what happens to it.
-type echo struct{ h *Host }
+// loggingProcess is a process that logs what happens to it.
+type loggingProcess struct{ h *Host }
 
-func (e *echo) Accept(c *Conn)             { e.h.Logf("accepts %s", c.Remote()) }
-func (e *echo) Connected(c *Conn)          { e.h.Logf("is connected to %s", c.Remote()) }
-func (e *echo) Receive(c *Conn, msg any)   { e.h.Logf("gets %v from %s", msg, c.Remote()) }
-func (e *echo) Closed(c *Conn, why string) { e.h.Logf("loses %s: %s", c.Remote(), why) }
+func (e *loggingProcess) Accept(c *Conn)             { e.h.Logf("accepts %s", c.Remote()) }
+func (e *loggingProcess) Connected(c *Conn)          { e.h.Logf("is connected to %s", c.Remote()) }
+func (e *loggingProcess) Receive(c *Conn, msg any)   { e.h.Logf("gets %v from %s", msg, c.Remote()) }
+func (e *loggingProcess) Closed(c *Conn, why string) { e.h.Logf("loses %s: %s", c.Remote(), why) }
 
-func echoes(seed uint64) (w *World, a, b *Host) {
+func newLoggingWorld(seed uint64) (w *World, a, b *Host) {
 	w = New(seed)
-	start := func(h *Host) Process { return &echo{h} }
-	a, b = w.Host("a", "a:1", start), w.Host("b", "b:1", start)
+	start := func(h *Host) Process { return &loggingProcess{h} }
+	a, b = w.AddHost("a", "a:1", start), w.AddHost("b", "b:1", start)
 	a.Start()
 	b.Start()
 	return w, a, b
@@ -27,8 +27,8 @@ func echoes(seed uint64) (w *World, a, b *Host) {
 func wantLog(t *testing.T, w *World, want ...string) {
 	t.Helper()
 	var got []string
-	for _, e := range w.Entries() {
-		got = append(got, e.Who+" "+e.Text)
+	for _, e := range w.LogEntries() {
+		got = append(got, e.HostName+" "+e.Text)
 	}
 	w.log = nil
 	if strings.Join(got, "\n") != strings.Join(want, "\n") {
@@ -37,7 +37,7 @@ func wantLog(t *testing.T, w *World, want ...string) {
 }
 
 func TestConnection(t *testing.T) {
-	w, a, b := echoes(1)
+	w, a, b := newLoggingWorld(1)
 	c := a.Dial("b:1")
 	for i := range 3 {
 		c.Send(i) // before the connection is made
@@ -59,7 +59,7 @@ func TestConnection(t *testing.T) {
 }
 
 func TestCutHoldsBackAndHealDelivers(t *testing.T) {
-	w, a, b := echoes(2)
+	w, a, b := newLoggingWorld(2)
 	c := a.Dial("b:1")
 	w.Run(time.Second)
 	w.log = nil
@@ -80,7 +80,7 @@ func TestCutHoldsBackAndHealDelivers(t *testing.T) {
 }
 
 func TestPauseAndDelay(t *testing.T) {
-	w, a, b := echoes(3)
+	w, a, b := newLoggingWorld(3)
 	b.Pause()
 	c := a.Dial("b:1") // the system accepts the connection
 	c.Send("hello")
@@ -102,16 +102,16 @@ func TestPauseAndDelay(t *testing.T) {
 	wantLog(t, w, "a loses b:1: Server closed the connection")
 }
 
-func TestRepeats(t *testing.T) {
+func TestSameSeedSameRun(t *testing.T) {
 	run := func(seed uint64) string {
-		w, a, b := echoes(seed)
+		w, a, b := newLoggingWorld(seed)
 		for i := range 50 {
 			a.Dial("b:1").Send(i)
 			b.Dial("a:1").Send(i)
 			w.Run(time.Duration(w.Rand().IntN(500)) * time.Microsecond)
 		}
 		w.Run(time.Second)
-		return w.Log()
+		return w.LogText()
 	}
 	first, again := run(7), run(7)
 	if first != again {
@@ -134,18 +134,18 @@ func TestReplication(t *testing.T) {
 	m.Process().(*Redis).Write(1000)
 	w.Run(time.Second)
 	replica := r.Process().(*Redis)
-	if _, up := replica.Follows(); !up || replica.Offset != 1000 {
+	if _, up := replica.MasterStatus(); !up || replica.Offset != 1000 {
 		t.Errorf("link %v, offset %d; want true and 1000", up, replica.Offset)
 	}
-	if info := m.Process().(*Redis).info(); !strings.Contains(info, "slave0:ip=127.0.0.1,port=2,state=online") {
+	if info := m.Process().(*Redis).infoText(); !strings.Contains(info, "slave0:ip=127.0.0.1,port=2,state=online") {
 		t.Errorf("got %q, want it to contain %q", info, "slave0:ip=127.0.0.1,port=2,state=online")
 	}
 	m.Crash()
 	w.Run(3100 * time.Millisecond)
-	if info := replica.info(); !strings.Contains(info, "master_link_status:down\r\n") || !strings.Contains(info, "master_link_down_since_seconds:3\r\n") {
+	if info := replica.infoText(); !strings.Contains(info, "master_link_status:down\r\n") || !strings.Contains(info, "master_link_down_since_seconds:3\r\n") {
 		t.Errorf("INFO = %q, want the link down for 3 seconds", info)
 	}
-	c := &Conn{host: r, Tag: &session{authed: true}}
+	c := &Conn{host: r, Tag: &clientSession{authed: true}}
 	for _, line := range []string{"MULTI", "SLAVEOF NO ONE", "CONFIG REWRITE", "EXEC"} {
 		replica.command(c, strings.Fields(line))
 	}

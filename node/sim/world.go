@@ -10,27 +10,29 @@ import (
 
 // World is a clock, a network and the processes on it. Only one goroutine may use it.
 type World struct {
-	rand     *rand.Rand
-	start    time.Time
-	now      time.Time
-	queue    eventQueue
-	seq      uint64
-	hosts    map[string]*Host
-	order    []*Host
-	net      network
-	log      []Entry
-	watchers []func(Entry)
+	rand         *rand.Rand
+	start        time.Time
+	now          time.Time
+	queue        eventQueue
+	seq          uint64
+	hosts        map[string]*Host
+	hostsInOrder []*Host
+	net          network
+	log          []LogEntry
+	watchers     []func(LogEntry)
 }
 
-// Entry is a line of the log.
-type Entry struct {
-	At   time.Duration // since the world began
-	Who  string        // name of a host, "" for the world itself
-	Text string
+// LogEntry is a line of the log.
+type LogEntry struct {
+	At       time.Duration // since the world began
+	HostName string        // name of a host, "" for the world itself
+	Text     string
 }
 
 // String returns the line.
-func (e Entry) String() string { return fmt.Sprintf("%9.3f %-5s %s", e.At.Seconds(), e.Who, e.Text) }
+func (e LogEntry) String() string {
+	return fmt.Sprintf("%9.3f %-5s %s", e.At.Seconds(), e.HostName, e.Text)
+}
 
 // New returns an empty world. Its time begins on 1 January 2026.
 func New(seed uint64) *World {
@@ -49,21 +51,21 @@ func (w *World) Rand() *rand.Rand { return w.rand }
 
 // Logf adds a line to the log.
 func (w *World) Logf(who, format string, args ...any) {
-	e := Entry{At: w.Elapsed(), Who: who, Text: fmt.Sprintf(format, args...)}
+	e := LogEntry{At: w.Elapsed(), HostName: who, Text: fmt.Sprintf(format, args...)}
 	w.log = append(w.log, e)
 	for _, f := range w.watchers {
 		f(e)
 	}
 }
 
-// Watch calls f for every line that is logged from now on.
-func (w *World) Watch(f func(Entry)) { w.watchers = append(w.watchers, f) }
+// WatchLog calls f for every line that is logged from now on.
+func (w *World) WatchLog(f func(LogEntry)) { w.watchers = append(w.watchers, f) }
 
-// Entries returns the log so far.
-func (w *World) Entries() []Entry { return w.log }
+// LogEntries returns the log so far.
+func (w *World) LogEntries() []LogEntry { return w.log }
 
-// Log returns the log as text.
-func (w *World) Log() string {
+// LogText returns the log as text.
+func (w *World) LogText() string {
 	var b strings.Builder
 	for _, e := range w.log {
 		b.WriteString(e.String() + "\n")
@@ -103,10 +105,10 @@ func (w *World) schedule(t time.Time, f func()) {
 }
 
 // Run lets time pass.
-func (w *World) Run(d time.Duration) { w.Until(func() bool { return false }, d) }
+func (w *World) Run(d time.Duration) { w.RunUntil(func() bool { return false }, d) }
 
-// Until lets time pass until done returns true, or until limit has passed. It calls done after every event, and returns the last result.
-func (w *World) Until(done func() bool, limit time.Duration) bool {
+// RunUntil lets time pass until done returns true, or until limit has passed. It calls done after every event, and returns the last result.
+func (w *World) RunUntil(done func() bool, limit time.Duration) bool {
 	end := w.now.Add(limit)
 	for !done() {
 		if len(w.queue) == 0 || w.queue[0].at.After(end) {

@@ -49,9 +49,9 @@ func crc16(data []byte) uint16 {
 }
 
 // crcTables[n][b] is the checksum of the byte b followed by n zero bytes.
-var crcTables = makeTables()
+var crcTables = makeCRCTables()
 
-func makeTables() (t [8][256]uint16) {
+func makeCRCTables() (t [8][256]uint16) {
 	for b := range t[0] {
 		crc := uint16(b) << 8
 		for range 8 {

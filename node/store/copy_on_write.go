@@ -2,15 +2,15 @@ package store
 
 // Loans counts the readers that may read lent values without the keyspace's lock.
 type Loans struct {
-	open  int
-	round uint32 // changes when the last reader ends: values lent before may then be changed in place again
+	openCount  int
+	generation uint32 // changes when the last reader ends: values lent before may then be changed in place again
 }
 
-func (l *Loans) begin() { l.open++ }
+func (l *Loans) begin() { l.openCount++ }
 
 func (l *Loans) end() {
-	if l.open--; l.open == 0 {
-		l.round++
+	if l.openCount--; l.openCount == 0 {
+		l.generation++
 	}
 }
 
@@ -28,11 +28,11 @@ func (o *Object) LendValue(l *Loans) (lent Object, ok bool) {
 	return Object{obj: v.Lend(l), kind: o.kind}, true
 }
 
-// loan is what a Dict knows about readers without the lock. They use the buckets and entries as they were when Lend was called. The Dict
+// loanState is what a Dict knows about readers without the lock. They use the buckets and entries as they were when Lend was called. The Dict
 // writes to none of these until the readers have ended: see page.
-type loan struct {
-	loans *Loans // nil if the Dict is not lent
-	round uint32
+type loanState struct {
+	loans      *Loans // nil if the Dict is not lent
+	generation uint32
 }
 
 // Lend returns a read-only view of the Dict as it is now: see Object.LendValue.
@@ -45,10 +45,10 @@ func (d *Dict[V]) Lend(l *Loans) *Dict[V] {
 			ht.mergePages()
 		}
 		if len(ht.buckets) > 0 { // a later resize makes a table that is not lent
-			ht.pages = make([]*page[V], (len(ht.buckets)+pageSize-1)/pageSize)
+			ht.pages = make([]*copyOnWritePage[V], (len(ht.buckets)+bucketsPerPage-1)/bucketsPerPage)
 		}
 	}
-	d.lent = loan{l, l.round}
+	d.lent = loanState{l, l.generation}
 	lent := &Dict[V]{tables: d.tables, rehashPauses: 1} // a look-up must not advance a resize
 	lent.tables[0].pages, lent.tables[1].pages = nil, nil
 	return lent
@@ -59,39 +59,39 @@ func (d *Dict[V]) isLent() bool {
 	if d.lent.loans == nil {
 		return false
 	}
-	if d.lent.round == d.lent.loans.round {
+	if d.lent.generation == d.lent.loans.generation {
 		return true
 	}
-	d.lent = loan{}
+	d.lent = loanState{}
 	d.tables[0].mergePages()
 	d.tables[1].mergePages()
 	return false
 }
 
-// page holds the current state of some neighbouring buckets of a lent table. It is created when the first of these buckets changes. The
+// copyOnWritePage holds the current state of some neighbouring buckets of a lent table. It is created when the first of these buckets changes. The
 // entries of a bucket are copied when the first of them changes.
-type page[V any] struct {
-	heads  [pageSize]*Entry[V]
-	copied [pageSize]bool // the entries are copies, or new ones
+type copyOnWritePage[V any] struct {
+	heads  [bucketsPerPage]*Entry[V]
+	copied [bucketsPerPage]bool // the entries are copies, or new ones
 }
 
-const pageSize = 128
+const bucketsPerPage = 128
 
 func (t *table[V]) pagedHead(at int) *Entry[V] {
-	if p := t.pages[at/pageSize]; p != nil {
-		return p.heads[at%pageSize]
+	if p := t.pages[at/bucketsPerPage]; p != nil {
+		return p.heads[at%bucketsPerPage]
 	}
 	return t.buckets[at]
 }
 
 func (t *table[V]) mutablePagedHead(at int) **Entry[V] {
-	p := t.pages[at/pageSize]
+	p := t.pages[at/bucketsPerPage]
 	if p == nil {
-		p = new(page[V])
-		copy(p.heads[:], t.buckets[at&^(pageSize-1):])
-		t.pages[at/pageSize] = p
+		p = new(copyOnWritePage[V])
+		copy(p.heads[:], t.buckets[at&^(bucketsPerPage-1):])
+		t.pages[at/bucketsPerPage] = p
 	}
-	at %= pageSize
+	at %= bucketsPerPage
 	if !p.copied[at] {
 		p.copied[at] = true
 		for n := &p.heads[at]; *n != nil; n = &(*n).next {
@@ -106,7 +106,7 @@ func (t *table[V]) mutablePagedHead(at int) **Entry[V] {
 func (t *table[V]) mergePages() {
 	for i, p := range t.pages {
 		if p != nil {
-			copy(t.buckets[i*pageSize:], p.heads[:])
+			copy(t.buckets[i*bucketsPerPage:], p.heads[:])
 		}
 	}
 	t.pages = nil

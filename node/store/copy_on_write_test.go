@@ -19,20 +19,20 @@ type lendCase struct {
 	show  func(v Value, line func(parts ...any))
 }
 
-func element(r *rand.Rand) []byte { return fmt.Appendf(nil, "element %d", r.IntN(3000)) }
+func randomElement(r *rand.Rand) []byte { return fmt.Appendf(nil, "element %d", r.IntN(3000)) }
 
 var lendCases = map[string]lendCase{
 	"hash": {
 		empty: func(*Limits) Value { return NewHash() },
 		write: func(r *rand.Rand, lim *Limits, v Value) {
 			if h := v.(*Hash); r.IntN(5) < 3 {
-				h.Set(lim, element(r), element(r))
+				h.Set(lim, randomElement(r), randomElement(r))
 			} else {
-				h.Delete(element(r))
+				h.Delete(randomElement(r))
 			}
 		},
 		read: func(r *rand.Rand, v Value) {
-			v.(*Hash).Get(element(r))
+			v.(*Hash).Get(randomElement(r))
 			v.(*Hash).Random(r)
 			v.(*Hash).Scan(r.Uint64(), func(_, _ []byte) {})
 		},
@@ -46,13 +46,13 @@ var lendCases = map[string]lendCase{
 		empty: func(*Limits) Value { return NewSet() },
 		write: func(r *rand.Rand, lim *Limits, v Value) {
 			if s := v.(*Set); r.IntN(5) < 3 {
-				s.Add(lim, element(r))
+				s.Add(lim, randomElement(r))
 			} else {
-				s.Remove(element(r))
+				s.Remove(randomElement(r))
 			}
 		},
 		read: func(r *rand.Rand, v Value) {
-			v.(*Set).Has(element(r))
+			v.(*Set).Has(randomElement(r))
 			v.(*Set).Random(r, make([]byte, 20))
 		},
 		show: func(v Value, line func(...any)) {
@@ -66,16 +66,16 @@ var lendCases = map[string]lendCase{
 		write: func(r *rand.Rand, lim *Limits, v Value) {
 			switch z := v.(*ZSet); r.IntN(10) {
 			case 0, 1:
-				z.Remove(element(r))
+				z.Remove(randomElement(r))
 			case 2:
 				first := r.IntN(z.Len() + 1)
 				z.DeleteSpan(Span{first, min(first+r.IntN(5), z.Len())})
 			default:
-				z.Set(lim, element(r), float64(r.IntN(100)))
+				z.Set(lim, randomElement(r), float64(r.IntN(100)))
 			}
 		},
 		read: func(r *rand.Rand, v Value) {
-			v.(*ZSet).Rank(element(r))
+			v.(*ZSet).Rank(randomElement(r))
 			v.(*ZSet).Random(r)
 		},
 		show: func(v Value, line func(...any)) {
@@ -94,7 +94,7 @@ var lendCases = map[string]lendCase{
 		empty: func(lim *Limits) Value { return NewList(lim) },
 		write: func(r *rand.Rand, _ *Limits, v Value) {
 			l := v.(*List)
-			switch b := element(r); r.IntN(12) {
+			switch b := randomElement(r); r.IntN(12) {
 			case 0, 1, 2:
 				l.PushBack(b)
 			case 3, 4, 5:
@@ -132,7 +132,7 @@ func writeStream(r *rand.Rand, lim *Limits, v Value) {
 	some := func() stream.ID { return stream.ID{Seq: s.Last.Seq - r.Uint64N(min(s.Last.Seq, 2000)+1)} }
 	g := s.Group([]byte{'g', byte('0' + r.IntN(2))})
 	if n := r.IntN(20); n < 8 || g == nil {
-		_ = s.Add(lim.Stream, stream.ID{Seq: s.Last.Seq + 1}, [][]byte{[]byte("field"), element(r)})
+		_ = s.Add(lim.Stream, stream.ID{Seq: s.Last.Seq + 1}, [][]byte{[]byte("field"), randomElement(r)})
 		if g == nil && n == 0 {
 			s.AddGroup(fmt.Sprint("g", r.IntN(2)), stream.ID{}, 0)
 		}
@@ -188,8 +188,8 @@ func showStream(v Value, line func(...any)) {
 	}
 }
 
-// picture returns a value as text. Elements that have no order are sorted.
-func (c *lendCase) picture(v Value) string {
+// valueText returns a value as text. Elements that have no order are sorted.
+func (c *lendCase) valueText(v Value) string {
 	var lines []string
 	c.show(v, func(parts ...any) { lines = append(lines, fmt.Sprintln(parts...)) })
 	switch v.(type) {
@@ -234,10 +234,10 @@ func testLending(t *testing.T, c *lendCase, seed uint64) {
 	}
 	var readers []reader
 	for round := range 12 {
-		want := c.picture(v)
+		want := c.valueText(v)
 		loans.begin()
 		lent, got := v.Lend(loans), make(chan string, 1)
-		go func() { got <- c.picture(lent) }()
+		go func() { got <- c.valueText(lent) }()
 		readers = append(readers, reader{want, got})
 		write(reads.IntN(400))
 		for len(readers) > reads.IntN(4)*(11-round)/11 { // some go on reading while the value is lent again
@@ -248,8 +248,8 @@ func testLending(t *testing.T, c *lendCase, seed uint64) {
 			loans.end()
 		}
 	}
-	if c.picture(v) != c.picture(alone) || v.Size() != alone.Size() {
-		t.Fatalf("seed %d: %d bytes\n%.2000s\ninstead of %d bytes\n%.2000s", seed, v.Size(), c.picture(v), alone.Size(), c.picture(alone))
+	if c.valueText(v) != c.valueText(alone) || v.Size() != alone.Size() {
+		t.Fatalf("seed %d: %d bytes\n%.2000s\ninstead of %d bytes\n%.2000s", seed, v.Size(), c.valueText(v), alone.Size(), c.valueText(alone))
 	}
 }
 
@@ -277,7 +277,7 @@ func testResizing(t *testing.T, c *lendCase, size int) {
 				remove(v, fmt.Appendf(nil, "element %d", v.Len()-1))
 			}
 			if n := v.Len(); n == to || n == size+size/3 { // also halfway through a resize
-				want, lent = append(want, c.picture(v)), append(lent, v.Lend(loans))
+				want, lent = append(want, c.valueText(v)), append(lent, v.Lend(loans))
 			}
 		}
 	}
@@ -285,7 +285,7 @@ func testResizing(t *testing.T, c *lendCase, size int) {
 		resize(to)
 	}
 	for i := range lent {
-		if got := c.picture(lent[i]); got != want[i] {
+		if got := c.valueText(lent[i]); got != want[i] {
 			t.Fatalf("lent as\n%.1000s\nread as\n%.1000s", want[i], got)
 		}
 	}
@@ -313,14 +313,14 @@ func remove(v Value, member []byte) {
 	}
 }
 
-// TestLentOrder checks the order of a lent sorted set, which is sorted run by run.
-func TestLentOrder(t *testing.T) {
+// TestLentZSetOrder checks the order of a lent sorted set, which is sorted run by run.
+func TestLentZSetOrder(t *testing.T) {
 	lim, r, z := DefaultLimits(), testRand(1), NewZSet(new(Limits), 0)
 	for i := range 3*maxSortRun + 100 {
 		z.Set(&lim, fmt.Append(nil, i), float64(r.IntN(1000)))
 	}
 	c := lendCases["zset"]
-	if want, got := c.picture(z), c.picture(z.Lend(new(Loans))); got != want {
+	if want, got := c.valueText(z), c.valueText(z.Lend(new(Loans))); got != want {
 		t.Errorf("%.300s\ninstead of\n%.300s", got, want)
 	}
 }

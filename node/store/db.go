@@ -13,16 +13,16 @@ type DB struct {
 	AvgTTL       int64 // milliseconds, estimated by the active expiry
 	ks           *Keyspace
 	keys         *keyTable
-	bySlot       bool // keys has a table for each slot
+	splitBySlot  bool // keys has a table for each slot
 	expires      *Dict[int64]
 	hashExpiries *expirySchedule // those whose fields expire; may be nil
-	used         int64           // bytes
-	cursor       uint64          // where the active expiry continues
+	usedBytes    int64           // bytes
+	expireCursor uint64          // where the active expiry continues
 }
 
 func (db *DB) table() *keyTable {
 	if db.keys == nil {
-		db.keys = newKeyTable(db.bySlot)
+		db.keys = newKeyTable(db.splitBySlot)
 	}
 	return db.keys
 }
@@ -67,7 +67,7 @@ func (db *DB) Fit() {
 
 // Get looks up a key for reading and returns nil if it is absent or expired. It counts a hit or a miss, and marks the object as used.
 func (db *DB) Get(key []byte) *Object {
-	n := db.liveEntry(key)
+	n := db.unexpiredEntry(key)
 	if n == nil {
 		db.recordMiss(key)
 		return nil
@@ -79,7 +79,7 @@ func (db *DB) Get(key []byte) *Object {
 
 // Look is Get without marking the object as used, for EXISTS, TYPE, TTL and the like.
 func (db *DB) Look(key []byte) *Object {
-	n := db.liveEntry(key)
+	n := db.unexpiredEntry(key)
 	if n == nil {
 		db.recordMiss(key)
 		return nil
@@ -97,7 +97,7 @@ func (db *DB) recordMiss(key []byte) {
 
 // Peek is Get without counting and marking, for OBJECT, SCAN, look-ups before a write and the like.
 func (db *DB) Peek(key []byte) *Object {
-	n := db.liveEntry(key)
+	n := db.unexpiredEntry(key)
 	if n == nil {
 		return nil
 	}
@@ -105,12 +105,12 @@ func (db *DB) Peek(key []byte) *Object {
 }
 
 // Exists reports whether the key exists, without counting and marking.
-func (db *DB) Exists(key []byte) bool { return db.liveEntry(key) != nil }
+func (db *DB) Exists(key []byte) bool { return db.unexpiredEntry(key) != nil }
 
 // Edit looks up a key in order to change its value in place. A running snapshot first gets the value as it is. Edit returns nil if the key
 // is absent or expired.
 func (db *DB) Edit(key []byte) *Object {
-	n := db.liveEntry(key)
+	n := db.unexpiredEntry(key)
 	if n == nil {
 		return nil
 	}
@@ -120,15 +120,15 @@ func (db *DB) Edit(key []byte) *Object {
 	return &n.Val
 }
 
-// liveEntry returns the entry of a key. What it does with an expired key depends on the expiry mode.
-func (db *DB) liveEntry(key []byte) *Entry[Object] {
+// unexpiredEntry returns the entry of a key. What it does with an expired key depends on the expiry mode.
+func (db *DB) unexpiredEntry(key []byte) *Entry[Object] {
 	n := db.table().Find(key)
 	if n == nil {
 		return nil
 	}
 	if db.expiryTable().Len() != 0 && db.ks.Expiry != ExpiryIgnore && db.isExpired(key) {
 		if db.ks.Expiry == ExpiryDelete {
-			db.expire(n.key)
+			db.deleteExpired(n.key)
 		}
 		return nil
 	}
@@ -140,8 +140,8 @@ func (db *DB) isExpired(key []byte) bool {
 	return e != nil && db.ks.Now > e.Val
 }
 
-// expire deletes a key because it has expired.
-func (db *DB) expire(key string) {
+// deleteExpired deletes a key because it has expired.
+func (db *DB) deleteExpired(key string) {
 	db.Delete([]byte(key))
 	db.ks.Stats.Expired++
 	if db.ks.Hooks.Expired != nil {
@@ -181,7 +181,7 @@ func (db *DB) entryToReplace(key string, hash uint64, keepTTL bool) *Entry[Objec
 	}
 	if db.ks.Expiry != ExpiryIgnore && db.isExpired(unsafeBytes(key)) {
 		if db.ks.Expiry == ExpiryDelete {
-			db.expire(n.key)
+			db.deleteExpired(n.key)
 			return nil
 		}
 		keepTTL = false
@@ -196,7 +196,7 @@ func (db *DB) entryToReplace(key string, hash uint64, keepTTL bool) *Entry[Objec
 // create stores o at a key that does not exist.
 func (db *DB) create(key string, hash uint64, o Object) *Object {
 	n := db.table().add(key, hash)
-	db.used += int64(keySize(key))
+	db.usedBytes += int64(keySize(key))
 	if o.lru == 0 { // otherwise it was moved from another key
 		o.lru = db.ks.initialLRU()
 	}
@@ -220,7 +220,7 @@ func (db *DB) Grown(key string, kind Kind) {
 func (db *DB) releaseValue(n *Entry[Object]) {
 	switch h := db.ks.Hooks.Gone; {
 	case n.Val.kind == KindHash:
-		db.unschedule(n.key)
+		db.unscheduleFieldExpiry(n.key)
 	case n.Val.kind == KindStream && h != nil:
 		h(db, n.key)
 	}
@@ -231,7 +231,7 @@ func (db *DB) replace(n *Entry[Object], o Object) *Object {
 	db.ks.beforeWrite(db, n)
 	db.releaseValue(n)
 	db.ks.finishEdits(&n.Val)
-	db.used -= int64(n.Val.Size())
+	db.usedBytes -= int64(n.Val.Size())
 	db.ks.recycleString(&n.Val)
 	o.lru = n.Val.lru
 	if db.ks.Policy.LFU || db.ks.NoTouch {
@@ -244,15 +244,15 @@ func (db *DB) replace(n *Entry[Object], o Object) *Object {
 }
 
 func (db *DB) assign(n *Entry[Object], o Object) *Object {
-	o.epoch = db.ks.epoch
+	o.snapshotEpoch = db.ks.snapshotEpoch
 	if o.kind == KindList {
 		db.ks.compressList(&o)
 	}
 	n.Val = o
 	if o.kind == KindHash && o.obj.(*Hash).expiries != nil {
-		db.schedule(n)
+		db.scheduleFieldExpiry(n)
 	}
-	db.used += int64(o.Size())
+	db.usedBytes += int64(o.Size())
 	return &n.Val
 }
 
@@ -267,20 +267,20 @@ func (db *DB) Delete(key []byte) bool {
 	db.ks.finishEdits(&n.Val)
 	db.dropExpiry(key)
 	db.table().Delete(key)
-	db.used -= int64(keySize(n.key) + n.Val.Size())
+	db.usedBytes -= int64(keySize(n.key) + n.Val.Size())
 	db.ks.recycleString(&n.Val)
 	return true
 }
 
 // Take removes a key and returns its object unchanged, for RENAME and MOVE. expireAt is 0 if the key has no expiry.
 func (db *DB) Take(key []byte) (o Object, expireAt int64, ok bool) {
-	n := db.liveEntry(key)
+	n := db.unexpiredEntry(key)
 	if n == nil {
 		return Object{}, 0, false
 	}
 	expireAt, _ = db.ExpireAt(key)
 	o = n.Val
-	n.Val.flags &^= exclusive
+	n.Val.flags &^= flagUnshared
 	db.Delete(key)
 	return o, expireAt, true
 }
@@ -297,7 +297,7 @@ func (db *DB) SetExpire(key []byte, at int64) {
 	db.ks.beforeWrite(db, n)
 	e, added := db.expiryTable().Insert(n.key)
 	if added {
-		db.used += expiryOverhead
+		db.usedBytes += expiryOverhead
 	}
 	e.Val = at
 }
@@ -316,7 +316,7 @@ func (db *DB) dropExpiry(key []byte) bool {
 	if db.expiryTable().Len() == 0 || db.expiryTable().Delete(key) == nil {
 		return false
 	}
-	db.used -= expiryOverhead
+	db.usedBytes -= expiryOverhead
 	return true
 }
 
@@ -387,7 +387,7 @@ func (db *DB) Random(r *rand.Rand) (string, bool) {
 		if db.ks.Expiry != ExpiryDelete && tries <= 0 && db.Expires() == db.Len() {
 			return n.key, true
 		}
-		if db.liveEntry([]byte(n.key)) != nil {
+		if db.unexpiredEntry([]byte(n.key)) != nil {
 			return n.key, true
 		}
 	}
@@ -398,7 +398,7 @@ func (db *DB) Random(r *rand.Rand) (string, bool) {
 func (db *DB) Flush() int {
 	n := db.Len()
 	db.ks.Settle()
-	db.keys, db.expires, db.hashExpiries, db.used, db.cursor, db.AvgTTL = nil, nil, nil, 0, 0, 0
-	db.ks.spares = sparePool{}
+	db.keys, db.expires, db.hashExpiries, db.usedBytes, db.expireCursor, db.AvgTTL = nil, nil, nil, 0, 0, 0
+	db.ks.stringPool = stringBlockPool{}
 	return n
 }

@@ -43,7 +43,7 @@ func sizeOf(ks *Keyspace) (total int64) {
 	return total
 }
 
-func TestFootprint(t *testing.T) {
+func TestKeyMemoryFootprint(t *testing.T) {
 	ks := NewKeyspace(1, testRand(1))
 	db := ks.DB(0)
 	if _, ok := db.Footprint([]byte("k")); ok {

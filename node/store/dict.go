@@ -7,8 +7,8 @@ import (
 	"runtime"
 )
 
-// seed is fixed for the life of the process, like Redis's hash seed.
-var seed = maphash.MakeSeed()
+// hashSeed is fixed for the life of the process, like Redis's hash seed.
+var hashSeed = maphash.MakeSeed()
 
 // Entry is one entry of a Dict. Its address stays the same while the entry lives.
 type Entry[V any] struct {
@@ -25,7 +25,7 @@ const minTableSize = 4
 type table[V any] struct {
 	buckets []*Entry[V]
 	used    int
-	pages   []*page[V] // nil unless the buckets are lent
+	pages   []*copyOnWritePage[V] // nil unless the buckets are lent
 }
 
 // head returns the first entry of a bucket.
@@ -56,10 +56,10 @@ type Dict[V any] struct {
 	tables       [2]table[V]
 	rehashIndex  int // next bucket of ht[0] to move to ht[1], while ht[1] exists
 	rehashPauses int
-	lent         loan
+	lent         loanState
 }
 
-func hashString(s string) uint64 { return maphash.String(seed, s) }
+func hashString(s string) uint64 { return maphash.String(hashSeed, s) }
 
 // Len returns the number of entries.
 func (d *Dict[V]) Len() int { return d.tables[0].used + d.tables[1].used }
@@ -131,7 +131,7 @@ func (d *Dict[V]) add(key string, h uint64) *Entry[V] {
 	d.isLent() // takes back what was lent, if nobody reads it any more
 	d.growIfNeeded()
 	ht := &d.tables[0]
-	if d.rehashing() {
+	if d.isRehashing() {
 		ht = &d.tables[1]
 	}
 	n := &Entry[V]{key: key}
@@ -164,22 +164,22 @@ func (d *Dict[V]) Prefetch(keys []string) {
 	var heads [PrefetchKeys]*Entry[V]
 	keys = keys[:min(len(keys), PrefetchKeys)]
 	for i, key := range keys {
-		heads[i] = d.head(key)
+		heads[i] = d.bucketHeadFor(key)
 	}
-	readAhead(heads[:len(keys)])
+	prefetchEntries(heads[:len(keys)])
 }
 
-// head returns the first entry of the bucket that a key belongs to.
-func (d *Dict[V]) head(key string) *Entry[V] {
+// bucketHeadFor returns the first entry of the bucket that a key belongs to.
+func (d *Dict[V]) bucketHeadFor(key string) *Entry[V] {
 	ht := &d.tables[0]
-	if d.rehashing() || len(ht.buckets) == 0 {
+	if d.isRehashing() || len(ht.buckets) == 0 {
 		return nil
 	}
 	return ht.head(ht.bucketOf(hashString(key)))
 }
 
-// readAhead reads all entries, then all their keys. The processor can then fetch them at the same time, not one after the other.
-func readAhead[V any](heads []*Entry[V]) {
+// prefetchEntries reads all entries, then all their keys. The processor can then fetch them at the same time, not one after the other.
+func prefetchEntries[V any](heads []*Entry[V]) {
 	read := 0
 	for _, n := range heads {
 		if n != nil {
@@ -298,7 +298,7 @@ func (d *Dict[V]) Scan(cursor uint64, fn func(*Entry[V])) uint64 {
 // scanBuckets visits the bucket(s) of cursor and returns the next cursor. The Dict must not be empty.
 func (d *Dict[V]) scanBuckets(cursor uint64, visit func(ht *table[V], at int)) (next uint64) {
 	small, large := &d.tables[0], &d.tables[1]
-	if !d.rehashing() {
+	if !d.isRehashing() {
 		mask := uint64(len(small.buckets) - 1)
 		visit(small, int(cursor&mask))
 		return nextCursor(cursor, mask)
@@ -364,7 +364,7 @@ func (d *Dict[V]) Sample(r *rand.Rand, count int, out []*Entry[V]) []*Entry[V] {
 		n := d.bucket(i)
 		if n != nil {
 			empty = 0
-		} else if empty++; empty > maxEmptyBuckets && d.rehashing() && count < d.Len() {
+		} else if empty++; empty > maxEmptyBuckets && d.isRehashing() && count < d.Len() {
 			at, empty = r.IntN(total), 0
 		}
 		for ; n != nil; n = n.next {
@@ -386,11 +386,11 @@ func (d *Dict[V]) bucket(at int) *Entry[V] {
 	return d.tables[0].head(at)
 }
 
-func (d *Dict[V]) rehashing() bool { return d.tables[1].buckets != nil }
+func (d *Dict[V]) isRehashing() bool { return d.tables[1].buckets != nil }
 
 func (d *Dict[V]) growIfNeeded() {
 	switch {
-	case d.rehashing():
+	case d.isRehashing():
 	case len(d.tables[0].buckets) == 0:
 		d.tables[0].buckets = make([]*Entry[V], minTableSize)
 	case d.tables[0].used >= len(d.tables[0].buckets):
@@ -401,7 +401,7 @@ func (d *Dict[V]) growIfNeeded() {
 // shrinkIfNeeded follows Redis's "less than 10 % full" rule.
 func (d *Dict[V]) shrinkIfNeeded() {
 	size := len(d.tables[0].buckets)
-	if d.rehashing() || d.rehashPauses > 0 || size <= minTableSize || d.tables[0].used*10 >= size {
+	if d.isRehashing() || d.rehashPauses > 0 || size <= minTableSize || d.tables[0].used*10 >= size {
 		return
 	}
 	want := minTableSize
@@ -418,15 +418,15 @@ func (d *Dict[V]) resize(size int) {
 
 // rehashStep moves one non-empty bucket during a resize. It checks at most ten empty ones.
 func (d *Dict[V]) rehashStep() {
-	if d.rehashing() && d.rehashPauses == 0 {
+	if d.isRehashing() && d.rehashPauses == 0 {
 		d.Rehash(1)
 	}
 }
 
 // Rehash moves up to n buckets during a resize, and reports whether more are left.
 func (d *Dict[V]) Rehash(n int) bool {
-	if !d.rehashing() || d.rehashPauses > 0 {
-		return d.rehashing()
+	if !d.isRehashing() || d.rehashPauses > 0 {
+		return d.isRehashing()
 	}
 	empty := n * 10
 	from, to := &d.tables[0], &d.tables[1]
@@ -453,7 +453,7 @@ func (d *Dict[V]) Rehash(n int) bool {
 	if from.used == 0 {
 		d.tables[0], d.tables[1] = d.tables[1], table[V]{}
 		d.shrinkIfNeeded() // entries may have been deleted during the resize
-		return d.rehashing()
+		return d.isRehashing()
 	}
 	return true
 }

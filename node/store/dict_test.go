@@ -109,8 +109,8 @@ func TestDictShrinks(t *testing.T) {
 	}
 }
 
-// TestDictNodesStay checks that the address of an entry never changes.
-func TestDictNodesStay(t *testing.T) {
+// TestDictEntryAddressesAreStable checks that the address of an entry never changes.
+func TestDictEntryAddressesAreStable(t *testing.T) {
 	var d Dict[int]
 	first, _ := d.Insert("first")
 	for i := range 5000 {

@@ -1,7 +1,7 @@
 package store
 
-// expireSample is ACTIVE_EXPIRE_CYCLE_KEYS_PER_LOOP.
-const expireSample = 20
+// expireSampleSize is ACTIVE_EXPIRE_CYCLE_KEYS_PER_LOOP.
+const expireSampleSize = 20
 
 // ActiveExpire deletes expired keys without waiting for somebody to ask for them. Like Redis's expire.c, it samples each database. It stays
 // with a database while more than `stale` per cent of a sample had expired, and stops when within returns false.
@@ -12,7 +12,7 @@ func (ks *Keyspace) ActiveExpire(stale int, within func() bool) {
 	var sampled, expired int
 	for _, db := range ks.dbs {
 		for db.Expires() > 0 {
-			n, dead := db.expireSome()
+			n, dead := db.expireOneSample()
 			sampled, expired = sampled+n, expired+dead
 			if !within() {
 				ks.Stats.ExpiredTimeCapReached++
@@ -35,12 +35,12 @@ func (ks *Keyspace) recordStaleRatio(sampled, expired int) {
 	ks.Stats.ExpiredStale = perc*0.05 + ks.Stats.ExpiredStale*0.95
 }
 
-// expireSome checks about one sample of keys with an expiry, and deletes the expired ones.
-func (db *DB) expireSome() (sampled, dead int) {
+// expireOneSample checks about one sample of keys with an expiry, and deletes the expired ones.
+func (db *DB) expireOneSample() (sampled, dead int) {
 	var due []string
 	var ttl, live int64
-	for buckets := 0; sampled < expireSample && buckets < 20*expireSample; buckets++ {
-		db.cursor = db.expiryTable().Scan(db.cursor, func(n *Entry[int64]) {
+	for buckets := 0; sampled < expireSampleSize && buckets < 20*expireSampleSize; buckets++ {
+		db.expireCursor = db.expiryTable().Scan(db.expireCursor, func(n *Entry[int64]) {
 			sampled++
 			if db.ks.Now > n.Val {
 				due = append(due, n.key)
@@ -49,21 +49,21 @@ func (db *DB) expireSome() (sampled, dead int) {
 			ttl += n.Val - db.ks.Now
 			live++
 		})
-		if db.cursor == 0 {
+		if db.expireCursor == 0 {
 			break
 		}
 	}
 	for _, key := range due {
-		db.expire(key)
+		db.deleteExpired(key)
 	}
 	if live > 0 {
-		db.averageTTL(ttl / live)
+		db.updateAverageTTL(ttl / live)
 	}
 	return sampled, len(due)
 }
 
-// averageTTL updates a running average in which the new sample counts for 2 %.
-func (db *DB) averageTTL(ttl int64) {
+// updateAverageTTL updates a running average in which the new sample counts for 2 %.
+func (db *DB) updateAverageTTL(ttl int64) {
 	if db.AvgTTL == 0 {
 		db.AvgTTL = ttl
 		return

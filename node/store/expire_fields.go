@@ -11,15 +11,15 @@ func (db *DB) ExpiringHashes() int { return db.hashExpiries.len() }
 // ScheduleFields tells the active expiry that fields of the hash at key got an expiry.
 func (db *DB) ScheduleFields(key []byte) {
 	if n := db.table().Find(key); n != nil {
-		db.schedule(n)
+		db.scheduleFieldExpiry(n)
 	}
 }
 
-// schedule makes the database's schedule agree with the hash in n.
-func (db *DB) schedule(n *Entry[Object]) {
+// scheduleFieldExpiry makes the database's schedule agree with the hash in n.
+func (db *DB) scheduleFieldExpiry(n *Entry[Object]) {
 	switch due := n.Val.obj.(*Hash).Due(); {
 	case due == 0:
-		db.unschedule(n.key)
+		db.unscheduleFieldExpiry(n.key)
 	case db.hashExpiries == nil:
 		db.hashExpiries = new(expirySchedule)
 		fallthrough
@@ -28,17 +28,17 @@ func (db *DB) schedule(n *Entry[Object]) {
 	}
 }
 
-func (db *DB) unschedule(key string) {
+func (db *DB) unscheduleFieldExpiry(key string) {
 	if db.hashExpiries != nil {
 		db.hashExpiries.remove(key)
 	}
 }
 
-// reschedule moves a hash to the time at which its first field expires.
-func (db *DB) reschedule(n *Entry[Object]) {
+// rescheduleFieldExpiry moves a hash to the time at which its first field expires.
+func (db *DB) rescheduleFieldExpiry(n *Entry[Object]) {
 	h := n.Val.obj.(*Hash)
-	h.expiries.due = h.FirstExpiry()
-	db.schedule(n)
+	h.expiries.nextCheckAt = h.FirstExpiry()
+	db.scheduleFieldExpiry(n)
 }
 
 // DeleteExpired deletes a field of the hash at key because it has expired. If that was the last field, it deletes the key too, and gone is
@@ -75,7 +75,7 @@ func (db *DB) ExpireFields(key []byte, limit int) (deleted int, gone bool) {
 			return deleted + 1, true
 		}
 	}
-	db.reschedule(n)
+	db.rescheduleFieldExpiry(n)
 	return deleted, false
 }
 
@@ -89,8 +89,8 @@ func (ks *Keyspace) ActiveExpireFields(expired func(db *DB, key string, gone boo
 		return
 	}
 	for _, db := range ks.dbs {
-		for db.hashExpiries.len() > 0 && ks.Passed(db.hashExpiries.first().at) {
-			if key := db.hashExpiries.first().name; db.Exists(unsafeBytes(key)) { // the key itself may have expired
+		for db.hashExpiries.len() > 0 && ks.Passed(db.hashExpiries.earliest().at) {
+			if key := db.hashExpiries.earliest().name; db.Exists(unsafeBytes(key)) { // the key itself may have expired
 				if deleted, gone := db.ExpireFields(unsafeBytes(key), fieldsPerExpiryStep); deleted > 0 {
 					expired(db, key, gone)
 				}
@@ -106,11 +106,11 @@ func (ks *Keyspace) ActiveExpireFields(expired func(db *DB, key string, gone boo
 func (ks *Keyspace) HasExpiringFields() bool {
 	for _, db := range ks.dbs {
 		for db.hashExpiries.len() > 0 {
-			n := db.table().FindString(db.hashExpiries.first().name)
+			n := db.table().FindString(db.hashExpiries.earliest().name)
 			if n.Val.obj.(*Hash).FirstExpiry() != 0 {
 				return true
 			}
-			db.reschedule(n) // which takes it out
+			db.rescheduleFieldExpiry(n) // which takes it out
 		}
 	}
 	return false

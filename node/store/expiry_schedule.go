@@ -8,7 +8,7 @@ import (
 // expirySchedule holds a time for each of some names, and knows which one is first. The zero value is empty and ready.
 type expirySchedule struct {
 	byName Dict[*deadline]
-	order  deadlineHeap
+	heap   deadlineHeap
 }
 
 // deadline is an entry of a schedule. Only index ever changes, so the rest may be read while the schedule is lent.
@@ -29,8 +29,8 @@ func (s *expirySchedule) len() int {
 	return s.byName.Len()
 }
 
-// first returns the earliest entry of a schedule that is not empty.
-func (s *expirySchedule) first() *deadline { return s.order[0] }
+// earliest returns the earliest entry of a schedule that is not empty.
+func (s *expirySchedule) earliest() *deadline { return s.heap[0] }
 
 // get returns the time of a name, or 0.
 func (s *expirySchedule) get(name string) int64 {
@@ -45,11 +45,11 @@ func (s *expirySchedule) set(name string, at int64) {
 	e, added := s.byName.Insert(name)
 	d := &deadline{name: e.key, at: at}
 	if added {
-		heap.Push(&s.order, d)
+		heap.Push(&s.heap, d)
 	} else {
 		d.index = e.Val.index
-		s.order[d.index] = d
-		heap.Fix(&s.order, d.index)
+		s.heap[d.index] = d
+		heap.Fix(&s.heap, d.index)
 	}
 	e.Val = d
 }
@@ -58,27 +58,27 @@ func (s *expirySchedule) set(name string, at int64) {
 func (s *expirySchedule) remove(name string) bool {
 	e := s.byName.DeleteString(name)
 	if e != nil {
-		heap.Remove(&s.order, e.Val.index)
+		heap.Remove(&s.heap, e.Val.index)
 	}
 	return e != nil
 }
 
 func (s *expirySchedule) clone() *expirySchedule {
-	c := &expirySchedule{order: make(deadlineHeap, len(s.order))}
-	c.byName.Expect(len(s.order))
-	for i, d := range s.order {
+	c := &expirySchedule{heap: make(deadlineHeap, len(s.heap))}
+	c.byName.Expect(len(s.heap))
+	for i, d := range s.heap {
 		clone := *d
 		e, _ := c.byName.Insert(d.name)
-		e.Val, c.order[i] = &clone, &clone
+		e.Val, c.heap[i] = &clone, &clone
 	}
 	return c
 }
 
-// lend returns a view for len, first and get: see Object.LendValue.
-func (s *expirySchedule) lend(l *Loans) *expirySchedule {
+// readOnlyView returns a view for len, first and get: see Object.LendValue.
+func (s *expirySchedule) readOnlyView(l *Loans) *expirySchedule {
 	lent := &expirySchedule{byName: *s.byName.Lend(l)}
-	if len(s.order) > 0 {
-		lent.order = deadlineHeap{s.first()}
+	if len(s.heap) > 0 {
+		lent.heap = deadlineHeap{s.earliest()}
 	}
 	return lent
 }

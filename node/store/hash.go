@@ -9,10 +9,10 @@ import (
 // Hash is a hash value. While its pairs are few and short, they lie in one block in the order in which they were set ("listpack").
 // Afterwards they are in a Dict ("hashtable").
 type Hash struct {
-	small    pack // field, value, field, value …
-	dict     *Dict[string]
-	bytes    int            // keys, values and nodes of dict
-	expiries *fieldExpiries // nil unless fields expire, or did
+	packed    packedList // field, value, field, value …
+	dict      *Dict[string]
+	dictBytes int            // keys, values and nodes of dict
+	expiries  *fieldExpiries // nil unless fields expire, or did
 }
 
 // hashEntryBytes is the memory of a Dict entry and its bucket.
@@ -29,11 +29,11 @@ func (h *Hash) Len() int {
 	if h.dict != nil {
 		return h.dict.Len()
 	}
-	return h.small.n / 2
+	return h.packed.n / 2
 }
 
 // Size returns the approximate memory in bytes.
-func (h *Hash) Size() int { return h.bytes + h.small.size() + h.expiries.size() + 64 }
+func (h *Hash) Size() int { return h.dictBytes + h.packed.size() + h.expiries.size() + 64 }
 
 // Encoding returns "listpack", "listpackex" or "hashtable".
 func (h *Hash) Encoding() string {
@@ -49,9 +49,9 @@ func (h *Hash) Encoding() string {
 // Clone returns a deep copy.
 func (h *Hash) Clone() Value {
 	if h.dict == nil {
-		return &Hash{small: h.small.clone(), expiries: h.expiries.clone()}
+		return &Hash{packed: h.packed.clone(), expiries: h.expiries.clone()}
 	}
-	c := &Hash{dict: new(Dict[string]), bytes: h.bytes, expiries: h.expiries.clone()}
+	c := &Hash{dict: new(Dict[string]), dictBytes: h.dictBytes, expiries: h.expiries.clone()}
 	h.dict.Each(func(n *Entry[string]) bool {
 		e, _ := c.dict.Insert(n.key)
 		e.Val = n.Val
@@ -65,7 +65,7 @@ func (h *Hash) Lend(l *Loans) Value {
 	if h.dict == nil {
 		return h.Clone()
 	}
-	return &Hash{dict: h.dict.Lend(l), bytes: h.bytes, expiries: h.expiries.lend(l)}
+	return &Hash{dict: h.dict.Lend(l), dictBytes: h.dictBytes, expiries: h.expiries.readOnlyView(l)}
 }
 
 // unsafeBytes returns the bytes of s without a copy. They must not be changed.
@@ -85,21 +85,21 @@ func (h *Hash) Set(lim *Limits, field, value []byte) (added bool) {
 // SetKeepTTL is Set that keeps the field's expiry.
 func (h *Hash) SetKeepTTL(lim *Limits, field, value []byte) (added bool) {
 	if h.dict == nil && (len(field) > lim.HashValue || len(value) > lim.HashValue) {
-		h.convert()
+		h.convertToDict()
 	}
 	if h.dict != nil {
 		return h.put(field, value)
 	}
-	pos, found := h.small.find(field, 2)
+	pos, found := h.packed.find(field, 2)
 	if found {
-		_, next := h.small.at(pos)
-		h.small.replace(next, value)
+		_, next := h.packed.at(pos)
+		h.packed.replace(next, value)
 	} else {
-		h.small.pushBack(field)
-		h.small.pushBack(value)
+		h.packed.pushBack(field)
+		h.packed.pushBack(value)
 	}
-	if h.small.n/2 > lim.HashEntries { // also without a new field: the limit may have been lowered
-		h.convert()
+	if h.packed.n/2 > lim.HashEntries { // also without a new field: the limit may have been lowered
+		h.convertToDict()
 	}
 	return !found
 }
@@ -107,34 +107,34 @@ func (h *Hash) SetKeepTTL(lim *Limits, field, value []byte) (added bool) {
 // Expect makes room in an empty hash for pairs that are about to be set. pairs alternates fields and values.
 func (h *Hash) Expect(lim *Limits, pairs [][]byte) {
 	if len(pairs)/2 > lim.HashEntries {
-		h.convert()
+		h.convertToDict()
 		h.dict.Expect(len(pairs) / 2)
 		return
 	}
-	h.small.reserve(packedSize(pairs, 0))
+	h.packed.reserve(packedSize(pairs, 0))
 }
 
 // Outgrow makes a small hash a large one, if more fields are about to be set than a small one may have.
 func (h *Hash) Outgrow(lim *Limits, fields int) {
 	if h.dict == nil && fields > lim.HashEntries {
-		h.convert()
+		h.convertToDict()
 	}
 }
 
 func (h *Hash) put(field, value []byte) (added bool) {
 	n, added := h.dict.InsertBytes(field)
 	if added {
-		h.bytes += hashEntryBytes + len(field)
+		h.dictBytes += hashEntryBytes + len(field)
 	}
-	h.bytes += len(value) - len(n.Val)
+	h.dictBytes += len(value) - len(n.Val)
 	n.Val = string(value)
 	return added
 }
 
-func (h *Hash) convert() {
-	old := h.small
-	h.small, h.dict = pack{}, new(Dict[string])
-	for pos := old.head; pos < len(old.buf); {
+func (h *Hash) convertToDict() {
+	old := h.packed
+	h.packed, h.dict = packedList{}, new(Dict[string])
+	for pos := old.headroom; pos < len(old.buf); {
 		field, next := old.at(pos)
 		value, after := old.at(next)
 		h.put(field, value)
@@ -154,12 +154,12 @@ func (h *Hash) Get(field []byte) (value []byte, ok bool) {
 		}
 		return unsafeBytes(n.Val), true
 	}
-	pos, ok := h.small.find(field, 2)
+	pos, ok := h.packed.find(field, 2)
 	if !ok {
 		return nil, false
 	}
-	_, next := h.small.at(pos)
-	value, _ = h.small.at(next)
+	_, next := h.packed.at(pos)
+	value, _ = h.packed.at(next)
 	return value, true
 }
 
@@ -173,16 +173,16 @@ func (h *Hash) Delete(field []byte) bool {
 		if n == nil {
 			return false
 		}
-		h.bytes -= hashEntryBytes + len(n.key) + len(n.Val)
+		h.dictBytes -= hashEntryBytes + len(n.key) + len(n.Val)
 		return true
 	}
-	pos, ok := h.small.find(field, 2)
+	pos, ok := h.packed.find(field, 2)
 	if !ok {
 		return false
 	}
-	_, next := h.small.at(pos)
-	_, next = h.small.at(next)
-	h.small.remove(pos, next, 2)
+	_, next := h.packed.at(pos)
+	_, next = h.packed.at(next)
+	h.packed.remove(pos, next, 2)
 	return true
 }
 
@@ -193,9 +193,9 @@ func (h *Hash) All() iter.Seq2[[]byte, []byte] {
 			h.dict.Each(func(n *Entry[string]) bool { return yield(unsafeBytes(n.key), unsafeBytes(n.Val)) })
 			return
 		}
-		for pos := h.small.head; pos < len(h.small.buf); {
-			field, next := h.small.at(pos)
-			value, after := h.small.at(next)
+		for pos := h.packed.headroom; pos < len(h.packed.buf); {
+			field, next := h.packed.at(pos)
+			value, after := h.packed.at(next)
 			if !yield(field, value) {
 				return
 			}
@@ -219,15 +219,15 @@ func (h *Hash) Scan(cursor uint64, fn func(field, value []byte)) uint64 {
 // until the hash changes.
 func (h *Hash) Random(r *rand.Rand) (field, value []byte) {
 	if h.dict != nil {
-		n := fairRandom(h.dict, r)
+		n := fairRandomEntry(h.dict, r)
 		return unsafeBytes(n.key), unsafeBytes(n.Val)
 	}
-	return h.pair(r.IntN(h.small.n / 2))
+	return h.pairAt(r.IntN(h.packed.n / 2))
 }
 
-func (h *Hash) pair(i int) (field, value []byte) {
-	field, next := h.small.at(h.small.seek(2 * i))
-	value, _ = h.small.at(next)
+func (h *Hash) pairAt(i int) (field, value []byte) {
+	field, next := h.packed.at(h.packed.seek(2 * i))
+	value, _ = h.packed.at(next)
 	return field, value
 }
 
@@ -244,18 +244,18 @@ func nthEntry[V any](d *Dict[V], i int) (nth *Entry[V]) {
 	return nth
 }
 
-// maxFairChain is the longest chain whose entries get exactly their fair chance in fairRandom.
+// maxFairChain is the longest chain whose entries get exactly their fair chance in fairRandomEntry.
 const maxFairChain = 5
 
-// fairRandom returns a random entry of a Dict that is not empty. It picks a random bucket, and keeps it with a probability that grows with
+// fairRandomEntry returns a random entry of a Dict that is not empty. It picks a random bucket, and keeps it with a probability that grows with
 // the length of its chain. Dict.Random alone would favour the entries of short chains.
-func fairRandom[V any](d *Dict[V], r *rand.Rand) *Entry[V] {
+func fairRandomEntry[V any](d *Dict[V], r *rand.Rand) *Entry[V] {
 	d.rehashStep()
 	if d.Slots() <= smallTableSize {
 		return nthEntry(d, r.IntN(d.Len()))
 	}
 	from := 0
-	if d.rehashing() {
+	if d.isRehashing() {
 		from = d.rehashIndex // buckets before it are empty
 	}
 	for {

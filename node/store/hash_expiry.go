@@ -8,12 +8,12 @@ import (
 // fieldExpiries holds the times at which the fields of a hash expire, in milliseconds of Unix time. A Hash does not compare them with the
 // clock: an expired field stays until DB.DeleteExpired removes it.
 type fieldExpiries struct {
-	// small has the times of a small hash's first pairs. As in Redis ("listpackex"), the pairs that expire come first, the earliest in front.
-	small []int64
-	large *expirySchedule // nil while the hash is small
-	// due is when the active expiry has to look at the hash, 0 for never. No field expires earlier. The field that was to expire then may be
+	// packedTimes has the times of a small hash's first pairs. As in Redis ("listpackex"), the pairs that expire come first, the earliest in front.
+	packedTimes []int64
+	schedule    *expirySchedule // nil while the hash is small
+	// nextCheckAt is when the active expiry has to look at the hash, 0 for never. No field expires earlier. The field that was to expire then may be
 	// gone by now.
-	due int64
+	nextCheckAt int64
 }
 
 func (t *fieldExpiries) size() int {
@@ -21,26 +21,26 @@ func (t *fieldExpiries) size() int {
 		return 0
 	}
 	const own = 48 + deadlineSize // with its place in the database's schedule
-	return own + 8*cap(t.small) + deadlineSize*t.large.len()
+	return own + 8*cap(t.packedTimes) + deadlineSize*t.schedule.len()
 }
 
 func (t *fieldExpiries) clone() *fieldExpiries {
 	if t == nil {
 		return nil
 	}
-	c := &fieldExpiries{small: slices.Clone(t.small), due: t.due}
-	if t.large != nil {
-		c.large = t.large.clone()
+	c := &fieldExpiries{packedTimes: slices.Clone(t.packedTimes), nextCheckAt: t.nextCheckAt}
+	if t.schedule != nil {
+		c.schedule = t.schedule.clone()
 	}
 	return c
 }
 
-// lend is for the times of a large hash.
-func (t *fieldExpiries) lend(l *Loans) *fieldExpiries {
+// readOnlyView is for the times of a large hash.
+func (t *fieldExpiries) readOnlyView(l *Loans) *fieldExpiries {
 	if t == nil {
 		return nil
 	}
-	return &fieldExpiries{large: t.large.lend(l), due: t.due}
+	return &fieldExpiries{schedule: t.schedule.readOnlyView(l), nextCheckAt: t.nextCheckAt}
 }
 
 // PrepareExpiry gives a small hash the encoding "listpackex", which it keeps even if no field expires.
@@ -54,10 +54,10 @@ func (h *Hash) PrepareExpiry() {
 func (h *Hash) FirstExpiry() int64 {
 	switch t := h.expiries; {
 	case t == nil:
-	case len(t.small) > 0:
-		return t.small[0]
-	case t.large.len() > 0:
-		return t.large.first().at
+	case len(t.packedTimes) > 0:
+		return t.packedTimes[0]
+	case t.schedule.len() > 0:
+		return t.schedule.earliest().at
 	}
 	return 0
 }
@@ -67,7 +67,7 @@ func (h *Hash) Due() int64 {
 	if h.expiries == nil {
 		return 0
 	}
-	return h.expiries.due
+	return h.expiries.nextCheckAt
 }
 
 // ExpireAt returns the time at which a field expires, 0 if it doesn't or does not exist.
@@ -76,23 +76,23 @@ func (h *Hash) ExpireAt(field []byte) int64 {
 		return 0
 	}
 	if h.dict != nil {
-		return h.expiries.large.get(unsafeString(field))
+		return h.expiries.schedule.get(unsafeString(field))
 	}
 	if i, ok := h.expiryIndex(field); ok {
-		return h.expiries.small[i]
+		return h.expiries.packedTimes[i]
 	}
 	return 0
 }
 
 // expiryIndex returns the index of a small hash's pair, if it has an expiry.
 func (h *Hash) expiryIndex(field []byte) (i int, ok bool) {
-	pos := h.small.head
-	for i := range h.expiries.small {
-		name, next := h.small.at(pos)
+	pos := h.packed.headroom
+	for i := range h.expiries.packedTimes {
+		name, next := h.packed.at(pos)
 		if string(name) == string(field) {
 			return i, true
 		}
-		_, pos = h.small.at(next)
+		_, pos = h.packed.at(next)
 	}
 	return 0, false
 }
@@ -103,22 +103,22 @@ func (h *Hash) SetExpire(field []byte, at int64) {
 	if h.expiries == nil {
 		h.expiries = new(fieldExpiries)
 		if h.dict != nil {
-			h.expiries.large = new(expirySchedule)
+			h.expiries.schedule = new(expirySchedule)
 		}
 	}
 	t := h.expiries
-	if t.due == 0 || at < t.due {
-		t.due = at
+	if t.nextCheckAt == 0 || at < t.nextCheckAt {
+		t.nextCheckAt = at
 	}
 	if h.dict != nil {
-		t.large.set(h.dict.Find(field).key, at)
+		t.schedule.set(h.dict.Find(field).key, at)
 		return
 	}
 	value := h.removeSmall(field)
-	i, _ := slices.BinarySearch(t.small, at)
-	t.small = slices.Insert(t.small, i, at)
-	h.small.insert(h.small.seek(2*i), field)
-	h.small.insert(h.small.seek(2*i+1), value)
+	i, _ := slices.BinarySearch(t.packedTimes, at)
+	t.packedTimes = slices.Insert(t.packedTimes, i, at)
+	h.packed.insert(h.packed.seek(2*i), field)
+	h.packed.insert(h.packed.seek(2*i+1), value)
 }
 
 // Persist removes a field's expiry and reports whether it had one.
@@ -127,13 +127,13 @@ func (h *Hash) Persist(field []byte) bool {
 	case h.expiries == nil:
 		return false
 	case h.dict != nil:
-		return h.expiries.large.remove(unsafeString(field))
+		return h.expiries.schedule.remove(unsafeString(field))
 	}
 	_, had := h.expiryIndex(field)
 	if had {
 		value := h.removeSmall(field)
-		h.small.pushBack(field)
-		h.small.pushBack(value)
+		h.packed.pushBack(field)
+		h.packed.pushBack(value)
 	}
 	return had
 }
@@ -149,22 +149,22 @@ func (h *Hash) removeSmall(field []byte) []byte {
 // dropExpiry forgets the expiry of a field that is about to be deleted.
 func (h *Hash) dropExpiry(field []byte) {
 	if h.dict != nil {
-		h.expiries.large.remove(unsafeString(field))
+		h.expiries.schedule.remove(unsafeString(field))
 	} else if i, ok := h.expiryIndex(field); ok {
-		h.expiries.small = slices.Delete(h.expiries.small, i, i+1)
+		h.expiries.packedTimes = slices.Delete(h.expiries.packedTimes, i, i+1)
 	}
 }
 
 // convertExpiries moves the times of a hash that has just become large. old has its former pairs.
-func (h *Hash) convertExpiries(old *pack) {
-	t, pos := h.expiries, old.head
-	t.large = new(expirySchedule)
-	for _, at := range t.small {
+func (h *Hash) convertExpiries(old *packedList) {
+	t, pos := h.expiries, old.headroom
+	t.schedule = new(expirySchedule)
+	for _, at := range t.packedTimes {
 		field, next := old.at(pos)
-		t.large.set(h.dict.Find(field).key, at)
+		t.schedule.set(h.dict.Find(field).key, at)
 		_, pos = old.at(next)
 	}
-	t.small = nil
+	t.packedTimes = nil
 }
 
 // Field is a field of a hash. ExpireAt is 0 if it does not expire.
@@ -181,10 +181,10 @@ func (h *Hash) Fields() iter.Seq[Field] {
 			f := Field{Name: name, Value: value}
 			switch t := h.expiries; {
 			case t == nil:
-			case t.large != nil:
-				f.ExpireAt = t.large.get(unsafeString(name))
-			case i < len(t.small):
-				f.ExpireAt = t.small[i]
+			case t.schedule != nil:
+				f.ExpireAt = t.schedule.get(unsafeString(name))
+			case i < len(t.packedTimes):
+				f.ExpireAt = t.packedTimes[i]
 			}
 			if i++; !yield(f) {
 				return
@@ -196,8 +196,8 @@ func (h *Hash) Fields() iter.Seq[Field] {
 // firstToExpire returns the name of the field whose time FirstExpiry returns. It stays valid.
 func (h *Hash) firstToExpire() []byte {
 	if h.dict != nil {
-		return unsafeBytes(h.expiries.large.first().name)
+		return unsafeBytes(h.expiries.schedule.earliest().name)
 	}
-	name, _ := h.small.at(h.small.head)
+	name, _ := h.packed.at(h.packed.headroom)
 	return slices.Clone(name)
 }

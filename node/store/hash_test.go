@@ -79,8 +79,8 @@ func checkHash(t *testing.T, h *Hash, model map[string]string, order []string) {
 	for f, v := range model {
 		bytes += hashEntryBytes + len(f) + len(v)
 	}
-	if bytes != h.bytes {
-		t.Fatalf("memory figure %d, want %d", h.bytes, bytes)
+	if bytes != h.dictBytes {
+		t.Fatalf("memory figure %d, want %d", h.dictBytes, bytes)
 	}
 }
 

@@ -8,12 +8,12 @@ import (
 // intset is a sorted list of integers, the small encoding of sets.
 type intset []int64
 
-// parseMember returns b as an integer. The bool is false unless b is written as Redis writes integers, because an intset could not return any
+// parseIntsetMember returns b as an integer. The bool is false unless b is written as Redis writes integers, because an intset could not return any
 // other form unchanged.
-func parseMember(b []byte) (int64, bool) { return ParseInt(b) }
+func parseIntsetMember(b []byte) (int64, bool) { return ParseInt(b) }
 
 func isInteger(b []byte) bool {
-	_, ok := parseMember(b)
+	_, ok := parseIntsetMember(b)
 	return ok
 }
 

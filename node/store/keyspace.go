@@ -53,15 +53,15 @@ type Keyspace struct {
 	NoTouch bool // look-ups and overwrites don't count as a use
 
 	dbs                 []*DB
-	edits               []edit // values that Edit returned during this command
-	spares              sparePool
+	pendingEdits        []pendingEdit // values that Edit returned during this command
+	stringPool          stringBlockPool
 	spareLimitReduction int   // by how much LimitSpares has lowered maxSpareBytes
 	loans               Loans // a running snapshot counts as one
-	walk                *Walk
-	pool                []candidate // for eviction, see evict.go
-	lastVictimDB        int         // database that the last random victim came from
-	packer              *lzf.Packer // nil before the first list is compressed
-	epoch               uint16      // objects with this epoch were created or saved since the snapshot began
+	runningWalk         *Walk
+	evictionPool        []evictionCandidate // for eviction, see evict.go
+	lastVictimDB        int                 // database that the last random victim came from
+	packer              *lzf.Packer         // nil before the first list is compressed
+	snapshotEpoch       uint16              // objects with this epoch were created or saved since the snapshot began
 }
 
 // Stats are counters that INFO prints.
@@ -98,15 +98,15 @@ func DefaultLimits() Limits {
 		Stream: stream.DefaultLimits()}
 }
 
-type edit struct {
-	db     *DB
-	o      *Object
-	before int
+type pendingEdit struct {
+	db         *DB
+	o          *Object
+	sizeBefore int
 }
 
 // NewKeyspace returns a keyspace with n empty databases.
 func NewKeyspace(n int, r *rand.Rand) *Keyspace {
-	ks := &Keyspace{Rand: r, Limits: DefaultLimits(), epoch: 1}
+	ks := &Keyspace{Rand: r, Limits: DefaultLimits(), snapshotEpoch: 1}
 	for i := range n {
 		ks.dbs = append(ks.dbs, &DB{ID: i, ks: ks})
 	}
@@ -128,34 +128,34 @@ func (ks *Keyspace) Databases() int { return len(ks.dbs) }
 func (ks *Keyspace) Used() int64 {
 	var total int64
 	for _, db := range ks.dbs {
-		total += db.used
+		total += db.usedBytes
 	}
 	return total
 }
 
 // Settle updates the memory figures for what a command changed in place. It must be called after each command.
 func (ks *Keyspace) Settle() {
-	for i := range ks.edits {
-		ks.edits[i].accountSize()
-		ks.edits[i] = edit{}
+	for i := range ks.pendingEdits {
+		ks.pendingEdits[i].accountSize()
+		ks.pendingEdits[i] = pendingEdit{}
 	}
-	ks.edits = ks.edits[:0]
-	ks.spares.reclaim()
+	ks.pendingEdits = ks.pendingEdits[:0]
+	ks.stringPool.reclaim()
 }
 
 // recordEdit records the size that an object had before this command. Only the first call for an object counts.
 func (ks *Keyspace) recordEdit(db *DB, o *Object) {
-	for i := range ks.edits {
-		if ks.edits[i].o == o {
+	for i := range ks.pendingEdits {
+		if ks.pendingEdits[i].o == o {
 			return
 		}
 	}
-	ks.edits = append(ks.edits, edit{db, o, o.Size()})
+	ks.pendingEdits = append(ks.pendingEdits, pendingEdit{db, o, o.Size()})
 }
 
 // compressList compresses a list's inner nodes if the list has list-compress-depth.
 func (ks *Keyspace) compressList(o *Object) {
-	if l, ok := o.obj.(*List); ok && l.depth > 0 {
+	if l, ok := o.obj.(*List); ok && l.compressDepth > 0 {
 		if ks.packer == nil {
 			ks.packer = new(lzf.Packer)
 		}
@@ -163,21 +163,21 @@ func (ks *Keyspace) compressList(o *Object) {
 	}
 }
 
-func (e *edit) accountSize() {
+func (e *pendingEdit) accountSize() {
 	if e.o != nil {
 		if e.o.kind == KindList {
 			e.db.ks.compressList(e.o)
 		}
-		e.db.used += int64(e.o.Size() - e.before)
+		e.db.usedBytes += int64(e.o.Size() - e.sizeBefore)
 	}
 	e.o = nil
 }
 
 // finishEdits settles the edits of an object that is about to leave the keyspace.
 func (ks *Keyspace) finishEdits(o *Object) {
-	for i := range ks.edits {
-		if ks.edits[i].o == o {
-			ks.edits[i].accountSize()
+	for i := range ks.pendingEdits {
+		if ks.pendingEdits[i].o == o {
+			ks.pendingEdits[i].accountSize()
 		}
 	}
 }
@@ -189,9 +189,9 @@ func (ks *Keyspace) Swap(a, b int) {
 	x.keys, y.keys = y.keys, x.keys
 	x.expires, y.expires = y.expires, x.expires
 	x.hashExpiries, y.hashExpiries = y.hashExpiries, x.hashExpiries
-	x.used, y.used = y.used, x.used
+	x.usedBytes, y.usedBytes = y.usedBytes, x.usedBytes
 	x.AvgTTL, y.AvgTTL = y.AvgTTL, x.AvgTTL
-	x.cursor, y.cursor = y.cursor, x.cursor
+	x.expireCursor, y.expireCursor = y.expireCursor, x.expireCursor
 }
 
 // Sibling returns an empty keyspace with the same settings, for data that may replace the data of this one.
@@ -199,7 +199,7 @@ func (ks *Keyspace) Sibling() *Keyspace {
 	other := NewKeyspace(len(ks.dbs), ks.Rand)
 	other.Now, other.Limits, other.Policy = ks.Now, ks.Limits, ks.Policy
 	for i, db := range ks.dbs {
-		other.dbs[i].bySlot = db.bySlot
+		other.dbs[i].splitBySlot = db.splitBySlot
 	}
 	return other
 }
@@ -210,10 +210,10 @@ func (ks *Keyspace) Adopt(other *Keyspace) {
 	other.Settle()
 	for i, db := range ks.dbs {
 		from := other.dbs[i]
-		db.keys, db.expires, db.used, db.AvgTTL, db.cursor = from.keys, from.expires, from.used, from.AvgTTL, 0
+		db.keys, db.expires, db.usedBytes, db.AvgTTL, db.expireCursor = from.keys, from.expires, from.usedBytes, from.AvgTTL, 0
 		db.hashExpiries = from.hashExpiries
 	}
-	ks.pool = nil
+	ks.evictionPool = nil
 }
 
 // Size returns the number of keys in all databases.

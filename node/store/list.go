@@ -9,28 +9,28 @@ import (
 // time, and an index is found by skipping whole chunks. The chunks are filled by Redis's rule (list-max-listpack-size), so they can be
 // written to an RDB file as they are.
 type List struct {
-	slots          []*chunk // chunks in slots[first:]
-	first          int
-	n              int
-	bytes          int   // memory of all chunks
-	fill           int   // list-max-listpack-size
-	depth          int   // list-compress-depth
-	newChunks      int32 // chunks created since the last squeeze; more than one if an inner chunk has changed
-	stamp          uint32
-	plainThreshold uint32 // size from which an element has a node of its own, 0 for the version's rule
+	chunkSlots      []*listNode // chunks in slots[first:]
+	firstSlot       int
+	n               int
+	bytes           int   // memory of all chunks
+	maxListpackSize int   // list-max-listpack-size
+	compressDepth   int   // list-compress-depth
+	newChunks       int32 // chunks created since the last squeeze; more than one if an inner chunk has changed
+	loanStamp       uint32
+	plainThreshold  uint32 // size from which an element has a node of its own, 0 for the version's rule
 
-	packed                      bool // the encoding is "listpack"
+	isListpack                  bool // the encoding is "listpack"
 	usesListpack, plainOversize bool // the version has listpackListsSince, plainOversizeSince
 }
 
-// chunk is one node of the list. listpackBytes is the size of its listpack in Redis, which has the same limit of 4 GB.
+// listNode is one node of the list. listpackBytes is the size of its listpack in Redis, which has the same limit of 4 GB.
 // A chunk whose stamp differs from the list's was lent and must not be changed: see own.
-type chunk struct {
-	pack
-	listpackBytes uint32
-	stamp         uint32
-	rawLen        uint32 // uncompressed length of buf if it is compressed, otherwise 0
-	plain         bool   // Redis keeps the only element without a listpack
+type listNode struct {
+	packedList
+	listpackBytes   uint32
+	loanStamp       uint32
+	uncompressedLen uint32 // uncompressed length of buf if it is compressed, otherwise 0
+	isPlain         bool   // Redis keeps the only element without a listpack
 }
 
 // chunkOverhead is the memory of a chunk struct and its place in the deque.
@@ -42,7 +42,7 @@ const listpackOverhead = 7
 // NewList returns an empty quicklist whose chunks follow lim.ListSize. Compact makes it a listpack.
 func NewList(lim *Limits) *List {
 	return &List{
-		fill: lim.ListSize, depth: lim.ListDepth, plainThreshold: lim.ListPlain,
+		maxListpackSize: lim.ListSize, compressDepth: lim.ListDepth, plainThreshold: lim.ListPlain,
 		usesListpack: lim.Speaks.Behaves(listpackListsSince), plainOversize: lim.Speaks.Behaves(plainOversizeSince),
 	}
 }
@@ -54,15 +54,15 @@ func (l *List) Kind() Kind { return KindList }
 func (l *List) Len() int { return l.n }
 
 // Size returns the approximate memory in bytes.
-func (l *List) Size() int { return l.bytes + 64 + cap(l.slots)*8 }
+func (l *List) Size() int { return l.bytes + 64 + cap(l.chunkSlots)*8 }
 
 // Clone returns a deep copy.
 func (l *List) Clone() Value {
 	c := *l
-	c.slots, c.first, c.bytes, c.stamp = make([]*chunk, 0, len(l.chunks())), 0, 0, 0
+	c.chunkSlots, c.firstSlot, c.bytes, c.loanStamp = make([]*listNode, 0, len(l.chunks())), 0, 0, 0
 	for _, old := range l.chunks() {
-		own := &chunk{pack: old.clone(), listpackBytes: old.listpackBytes, rawLen: old.rawLen, plain: old.plain}
-		c.slots = append(c.slots, own)
+		own := &listNode{packedList: old.clone(), listpackBytes: old.listpackBytes, uncompressedLen: old.uncompressedLen, isPlain: old.isPlain}
+		c.chunkSlots = append(c.chunkSlots, own)
 		c.bytes += own.size() + chunkOverhead
 	}
 	return &c
@@ -70,41 +70,41 @@ func (l *List) Clone() Value {
 
 // Lend returns a read-only view of the list as it is now: see Object.LendValue.
 func (l *List) Lend(*Loans) Value {
-	l.stamp++
+	l.loanStamp++
 	lent := *l
-	lent.slots, lent.first = slices.Clone(l.chunks()), 0
+	lent.chunkSlots, lent.firstSlot = slices.Clone(l.chunks()), 0
 	return &lent
 }
 
 // mutableChunk returns chunk i, ready to be changed. If the chunk was lent, that is a copy in which everything has the same position.
-func (l *List) mutableChunk(i int) *chunk {
+func (l *List) mutableChunk(i int) *listNode {
 	c := l.chunks()[i]
-	if l.depth > 0 && l.shouldCompress(i) {
+	if l.compressDepth > 0 && l.shouldCompress(i) {
 		l.newChunks += 2
 	}
-	if c.rawLen > 0 {
+	if c.uncompressedLen > 0 {
 		return l.decompress(i)
 	}
-	if c.stamp == l.stamp {
+	if c.loanStamp == l.loanStamp {
 		return c
 	}
 	clone := *c
 	clone.buf = append(make([]byte, 0, cap(c.buf)), c.buf...)
-	clone.stamp = l.stamp
+	clone.loanStamp = l.loanStamp
 	l.chunks()[i] = &clone
 	return &clone
 }
 
-func (l *List) chunks() []*chunk { return l.slots[l.first:] }
+func (l *List) chunks() []*listNode { return l.chunkSlots[l.firstSlot:] }
 
 // PushBack adds a copy of b at the tail.
-func (l *List) PushBack(b []byte) { l.pushBack(l.tailFor(b), b) }
+func (l *List) PushBack(b []byte) { l.pushBack(l.tailWithRoomFor(b), b) }
 
 // PushAll adds copies of elements at the tail, in blocks of just the right size. An empty list becomes a listpack if they fit into one.
 func (l *List) PushAll(elems [][]byte) {
-	l.packed = l.usesListpack && l.n == 0 && l.fitsListpack(elems)
+	l.isListpack = l.usesListpack && l.n == 0 && l.fitsListpack(elems)
 	for i, b := range elems {
-		c := l.tailFor(b)
+		c := l.tailWithRoomFor(b)
 		if c.n == 0 {
 			c.reserve(l.chunkSize(elems[i:]))
 			l.bytes += c.size()
@@ -113,19 +113,19 @@ func (l *List) PushAll(elems [][]byte) {
 	}
 }
 
-// tailFor returns the last chunk, or a new one if b does not fit into it.
-func (l *List) tailFor(b []byte) *chunk {
-	if len(l.slots) > l.first {
+// tailWithRoomFor returns the last chunk, or a new one if b does not fit into it.
+func (l *List) tailWithRoomFor(b []byte) *listNode {
+	if len(l.chunkSlots) > l.firstSlot {
 		if last := len(l.chunks()) - 1; l.fits(l.chunks()[last], len(b)) {
 			return l.mutableChunk(last)
 		}
 	}
-	c := l.newChunk(l.isPlain(len(b)))
+	c := l.newChunk(l.needsPlainNode(len(b)))
 	l.appendSlot(c)
 	return c
 }
 
-func (l *List) pushBack(c *chunk, b []byte) {
+func (l *List) pushBack(c *listNode, b []byte) {
 	before := cap(c.buf)
 	c.pushBack(b)
 	l.bytes += cap(c.buf) - before
@@ -135,7 +135,7 @@ func (l *List) pushBack(c *chunk, b []byte) {
 
 // chunkSize returns the size of the chunk that the first of the elements will share with as many others as fit.
 func (l *List) chunkSize(elems [][]byte) int {
-	c := chunk{listpackBytes: listpackOverhead, plain: l.isPlain(len(elems[0]))}
+	c := listNode{listpackBytes: listpackOverhead, isPlain: l.needsPlainNode(len(elems[0]))}
 	for _, b := range elems {
 		if c.n > 0 && !l.fits(&c, len(b)) {
 			break
@@ -148,8 +148,8 @@ func (l *List) chunkSize(elems [][]byte) int {
 
 // PushFront adds a copy of b at the head.
 func (l *List) PushFront(b []byte) {
-	if len(l.slots) == l.first || !l.fits(l.slots[l.first], len(b)) {
-		l.addSlot(0, l.newChunk(l.isPlain(len(b))))
+	if len(l.chunkSlots) == l.firstSlot || !l.fits(l.chunkSlots[l.firstSlot], len(b)) {
+		l.addSlot(0, l.newChunk(l.needsPlainNode(len(b))))
 	}
 	c := l.mutableChunk(0)
 	before := cap(c.buf)
@@ -159,41 +159,41 @@ func (l *List) PushFront(b []byte) {
 	l.n++
 }
 
-func (l *List) newChunk(plain bool) *chunk {
+func (l *List) newChunk(plain bool) *listNode {
 	l.bytes += chunkOverhead
 	l.newChunks++
-	return &chunk{listpackBytes: listpackOverhead, stamp: l.stamp, plain: plain}
+	return &listNode{listpackBytes: listpackOverhead, loanStamp: l.loanStamp, isPlain: plain}
 }
 
 // appendSlot adds a chunk at the end. A list that is used as a queue moves along its slots, so appendSlot reuses the free ones in front
 // before the slice grows.
-func (l *List) appendSlot(c *chunk) {
-	if used := len(l.slots) - l.first; len(l.slots) == cap(l.slots) && l.first > used {
-		copy(l.slots, l.slots[l.first:])
-		clear(l.slots[used:])
-		l.slots, l.first = l.slots[:used], 0
+func (l *List) appendSlot(c *listNode) {
+	if used := len(l.chunkSlots) - l.firstSlot; len(l.chunkSlots) == cap(l.chunkSlots) && l.firstSlot > used {
+		copy(l.chunkSlots, l.chunkSlots[l.firstSlot:])
+		clear(l.chunkSlots[used:])
+		l.chunkSlots, l.firstSlot = l.chunkSlots[:used], 0
 	}
-	l.slots = append(l.slots, c)
+	l.chunkSlots = append(l.chunkSlots, c)
 }
 
 // addSlot inserts a chunk before chunk i.
-func (l *List) addSlot(i int, c *chunk) {
+func (l *List) addSlot(i int, c *listNode) {
 	if i > 0 {
-		at := l.first + i
-		l.slots = append(l.slots, nil)
-		copy(l.slots[at+1:], l.slots[at:])
-		l.slots[at] = c
+		at := l.firstSlot + i
+		l.chunkSlots = append(l.chunkSlots, nil)
+		copy(l.chunkSlots[at+1:], l.chunkSlots[at:])
+		l.chunkSlots[at] = c
 		return
 	}
-	if l.first == 0 {
-		used := len(l.slots)
+	if l.firstSlot == 0 {
+		used := len(l.chunkSlots)
 		room := used/2 + 1
-		slots := make([]*chunk, room+used, room+used+used/2)
-		copy(slots[room:], l.slots)
-		l.slots, l.first = slots, room
+		slots := make([]*listNode, room+used, room+used+used/2)
+		copy(slots[room:], l.chunkSlots)
+		l.chunkSlots, l.firstSlot = slots, room
 	}
-	l.first--
-	l.slots[l.first] = c
+	l.firstSlot--
+	l.chunkSlots[l.firstSlot] = c
 }
 
 // dropSlots removes the chunks from index from up to, but not including, to.
@@ -204,13 +204,13 @@ func (l *List) dropSlots(from, to int) {
 	}
 	if from == 0 {
 		clear(l.chunks()[:to])
-		l.first += to
+		l.firstSlot += to
 		return
 	}
-	at := l.first + from
-	rest := append(l.slots[:at], l.slots[l.first+to:]...)
-	clear(l.slots[len(rest):])
-	l.slots = rest
+	at := l.firstSlot + from
+	rest := append(l.chunkSlots[:at], l.chunkSlots[l.firstSlot+to:]...)
+	clear(l.chunkSlots[len(rest):])
+	l.chunkSlots = rest
 }
 
 // PopFront removes the head element and reports whether there was one. fn gets the element, which is valid only during the call.
@@ -218,10 +218,10 @@ func (l *List) PopFront(fn func(b []byte)) bool {
 	if l.n == 0 {
 		return false
 	}
-	c := l.slots[l.first].decompressed()
-	b, next := c.at(c.head)
+	c := l.chunkSlots[l.firstSlot].decompressed()
+	b, next := c.at(c.headroom)
 	fn(b)
-	l.cut(0, c.head, next, 1, listpackSize(b))
+	l.removeFromChunk(0, c.headroom, next, 1, listpackSize(b))
 	return true
 }
 
@@ -230,16 +230,16 @@ func (l *List) PopBack(fn func(b []byte)) bool {
 	if l.n == 0 {
 		return false
 	}
-	c := l.slots[len(l.slots)-1].decompressed()
-	pos := c.before(len(c.buf))
+	c := l.chunkSlots[len(l.chunkSlots)-1].decompressed()
+	pos := c.prevPos(len(c.buf))
 	b, next := c.at(pos)
 	fn(b)
-	l.cut(len(l.slots)-1-l.first, pos, next, 1, listpackSize(b))
+	l.removeFromChunk(len(l.chunkSlots)-1-l.firstSlot, pos, next, 1, listpackSize(b))
 	return true
 }
 
-// cut removes count elements between two positions of chunk i. lp is their size in a listpack.
-func (l *List) cut(i, from, to, count, lp int) {
+// removeFromChunk removes count elements between two positions of chunk i. lp is their size in a listpack.
+func (l *List) removeFromChunk(i, from, to, count, lp int) {
 	c := l.chunks()[i]
 	if count == c.n {
 		l.dropSlots(i, i+1)
@@ -289,7 +289,7 @@ func (l *List) Range(i, count int) iter.Seq[[]byte] {
 		for chunks, first := l.chunks(), true; ; first = false {
 			c := chunks[at].decompressed()
 			if !first {
-				pos = c.head
+				pos = c.headroom
 			}
 			for pos < len(c.buf) {
 				b, next := c.at(pos)
@@ -317,8 +317,8 @@ func (l *List) Backward() iter.Seq[[]byte] {
 		chunks := l.chunks()
 		for at := len(chunks) - 1; at >= 0; at-- {
 			c := chunks[at].decompressed()
-			for pos := len(c.buf); pos > c.head; {
-				pos = c.before(pos)
+			for pos := len(c.buf); pos > c.headroom; {
+				pos = c.prevPos(pos)
 				if b, _ := c.at(pos); !yield(b) {
 					return
 				}
@@ -328,7 +328,7 @@ func (l *List) Backward() iter.Seq[[]byte] {
 }
 
 // Chunk is one node of a list, for the RDB writer.
-type Chunk struct{ c *chunk }
+type Chunk struct{ c *listNode }
 
 // Len returns the number of elements.
 func (c Chunk) Len() int { return c.c.n }
@@ -337,16 +337,16 @@ func (c Chunk) Len() int { return c.c.n }
 func (c Chunk) ListpackSize() int { return int(c.c.listpackBytes) }
 
 // Plain reports whether Redis keeps the node's only element as it is, without a listpack.
-func (c Chunk) Plain() bool { return c.c.plain }
+func (c Chunk) Plain() bool { return c.c.isPlain }
 
 // Compressed reports whether the node is compressed.
-func (c Chunk) Compressed() bool { return c.c.rawLen > 0 }
+func (c Chunk) Compressed() bool { return c.c.uncompressedLen > 0 }
 
 // All returns the elements in order.
 func (c Chunk) All() iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		open := c.c.decompressed()
-		for pos := open.head; pos < len(open.buf); {
+		for pos := open.headroom; pos < len(open.buf); {
 			b, next := open.at(pos)
 			if !yield(b) {
 				return

@@ -53,7 +53,7 @@ func (l *List) Delete(i, count int) {
 	for count > 0 {
 		at, from := l.locate(i)
 		c := l.chunks()[at].decompressed()
-		if from == c.head && count >= c.n {
+		if from == c.headroom && count >= c.n {
 			count -= c.n
 			l.dropSlots(at, at+1)
 			continue
@@ -65,7 +65,7 @@ func (l *List) Delete(i, count int) {
 			to = next
 			gone++
 		}
-		l.cut(at, from, to, gone, lp)
+		l.removeFromChunk(at, from, to, gone, lp)
 		count -= gone
 	}
 }
@@ -85,7 +85,7 @@ func (l *List) DeleteEqual(b []byte, limit int, backward bool) int {
 	gone := 0
 	if backward {
 		for at := len(l.chunks()) - 1; at >= 0 && gone < limit; at-- {
-			gone += l.deleteInChunkBack(at, b, limit-gone)
+			gone += l.deleteInChunkBackward(at, b, limit-gone)
 		}
 		return gone
 	}
@@ -102,7 +102,7 @@ func (l *List) DeleteEqual(b []byte, limit int, backward bool) int {
 func (l *List) deleteInChunk(at int, b []byte, limit int) int {
 	c, gone := l.chunks()[at].decompressed(), 0
 	lp := listpackSize(b)
-	for pos := c.head; pos < len(c.buf) && gone < limit; {
+	for pos := c.headroom; pos < len(c.buf) && gone < limit; {
 		e, next := c.at(pos)
 		if !bytes.Equal(e, b) {
 			pos = next
@@ -110,7 +110,7 @@ func (l *List) deleteInChunk(at int, b []byte, limit int) int {
 		}
 		gone++
 		last, behind := c.n == 1, len(c.buf)-next
-		l.cut(at, pos, next, 1, lp)
+		l.removeFromChunk(at, pos, next, 1, lp)
 		if last {
 			break
 		}
@@ -120,24 +120,24 @@ func (l *List) deleteInChunk(at int, b []byte, limit int) int {
 	return gone
 }
 
-func (l *List) deleteInChunkBack(at int, b []byte, limit int) int {
+func (l *List) deleteInChunkBackward(at int, b []byte, limit int) int {
 	c, gone := l.chunks()[at].decompressed(), 0
 	lp := listpackSize(b)
-	for pos := len(c.buf); pos > c.head && gone < limit; {
-		from := c.before(pos)
+	for pos := len(c.buf); pos > c.headroom && gone < limit; {
+		from := c.prevPos(pos)
 		e, next := c.at(from)
 		if !bytes.Equal(e, b) {
 			pos = from
 			continue
 		}
 		gone++
-		last, ahead := c.n == 1, from-c.head
-		l.cut(at, from, next, 1, lp)
+		last, ahead := c.n == 1, from-c.headroom
+		l.removeFromChunk(at, from, next, 1, lp)
 		if last {
 			break
 		}
 		c = l.chunks()[at]
-		pos = c.head + ahead
+		pos = c.headroom + ahead
 	}
 	return gone
 }

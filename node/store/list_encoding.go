@@ -22,8 +22,8 @@ const (
 	defaultPlainThreshold = 1 << 30
 )
 
-// chunkBytes returns the size that a chunk may have under a value of list-max-listpack-size.
-func chunkBytes(fill int) int {
+// maxChunkBytes returns the size that a chunk may have under a value of list-max-listpack-size.
+func maxChunkBytes(fill int) int {
 	if fill < 0 {
 		return chunkSizeLimits[min(-fill, len(chunkSizeLimits))-1]
 	}
@@ -32,30 +32,30 @@ func chunkBytes(fill int) int {
 
 // chunkFits reports whether a chunk may have count elements in a listpack of size bytes.
 func chunkFits(fill, size, count int) bool {
-	return size <= chunkBytes(fill) && (fill < 0 || count <= max(fill, 1))
+	return size <= maxChunkBytes(fill) && (fill < 0 || count <= max(fill, 1))
 }
 
-// isPlain reports whether an element of n bytes needs a plain node.
-func (l *List) isPlain(n int) bool {
+// needsPlainNode reports whether an element of n bytes needs a plain node.
+func (l *List) needsPlainNode(n int) bool {
 	switch {
-	case l.packed:
+	case l.isListpack:
 		return false
 	case l.plainThreshold > 0:
 		return n >= int(l.plainThreshold)
 	case l.plainOversize:
-		return n > chunkBytes(l.fill)
+		return n > maxChunkBytes(l.maxListpackSize)
 	}
 	return n >= defaultPlainThreshold
 }
 
 // fits reports whether an element of n bytes may join the chunk.
-func (l *List) fits(c *chunk, n int) bool {
-	return l.packed || chunkFits(l.fill, int(c.listpackBytes)+n+elementHeaderEstimate, c.n+1) && !c.plain && !l.isPlain(n)
+func (l *List) fits(c *listNode, n int) bool {
+	return l.isListpack || chunkFits(l.maxListpackSize, int(c.listpackBytes)+n+elementHeaderEstimate, c.n+1) && !c.isPlain && !l.needsPlainNode(n)
 }
 
 // Encoding returns "listpack" or "quicklist".
 func (l *List) Encoding() string {
-	if l.packed {
+	if l.isListpack {
 		return "listpack"
 	}
 	return "quicklist"
@@ -63,15 +63,15 @@ func (l *List) Encoding() string {
 
 // Grow converts a listpack to a quicklist if it has no room for more elements.
 func (l *List) Grow(lim *Limits, elems ...[]byte) {
-	if !l.packed {
+	if !l.isListpack {
 		return
 	}
-	size := l.firstSize()
+	size := l.firstChunkSize()
 	for _, b := range elems {
 		size += len(b)
 	}
 	if !chunkFits(lim.ListSize, size, l.n+len(elems)) {
-		l.packed, l.fill, l.depth, l.plainThreshold = false, lim.ListSize, lim.ListDepth, lim.ListPlain
+		l.isListpack, l.maxListpackSize, l.compressDepth, l.plainThreshold = false, lim.ListSize, lim.ListDepth, lim.ListPlain
 	}
 }
 
@@ -84,16 +84,16 @@ func (l *List) Compact(lim *Limits) { l.packIfSmall(lim.ListSize, 1) }
 
 func (l *List) packIfSmall(fill, divisor int) {
 	switch chunks := l.chunks(); {
-	case l.packed || !l.usesListpack || len(chunks) > 1 || len(chunks) == 1 && chunks[0].plain:
+	case l.isListpack || !l.usesListpack || len(chunks) > 1 || len(chunks) == 1 && chunks[0].isPlain:
 	case fill < 0:
-		l.packed = l.firstSize() <= chunkBytes(fill)/divisor
+		l.isListpack = l.firstChunkSize() <= maxChunkBytes(fill)/divisor
 	default:
-		l.packed = l.n <= max(fill, 1)/divisor
+		l.isListpack = l.n <= max(fill, 1)/divisor
 	}
 }
 
-// firstSize returns the size of the first chunk as a listpack.
-func (l *List) firstSize() int {
+// firstChunkSize returns the size of the first chunk as a listpack.
+func (l *List) firstChunkSize() int {
 	if l.n == 0 {
 		return listpackOverhead
 	}
@@ -104,7 +104,7 @@ func (l *List) firstSize() int {
 func (l *List) fitsListpack(elems [][]byte) bool {
 	size := listpackOverhead
 	for _, b := range elems {
-		if size += listpackSize(b); !chunkFits(l.fill, size, len(elems)) || l.isPlain(len(b)) {
+		if size += listpackSize(b); !chunkFits(l.maxListpackSize, size, len(elems)) || l.needsPlainNode(len(b)) {
 			return false
 		}
 	}

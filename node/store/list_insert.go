@@ -6,8 +6,8 @@ package store
 // Set replaces element i, which must exist. Like Redis, it keeps the element in its chunk, unless it needs or had a plain node.
 func (l *List) Set(i int, b []byte) {
 	at, pos := l.locate(i)
-	if c := l.chunks()[at]; c.plain || l.isPlain(len(b)) {
-		first := pos == c.head
+	if c := l.chunks()[at]; c.isPlain || l.needsPlainNode(len(b)) {
+		first := pos == c.headroom
 		l.InsertAfter(i, b)
 		l.Delete(i, 1)
 		if !first {
@@ -33,7 +33,7 @@ func (l *List) Insert(i int, b []byte) {
 	switch c := l.chunks()[at]; {
 	case l.fits(c, len(b)):
 		l.insertAt(at, pos, b)
-	case pos > c.head:
+	case pos > c.headroom:
 		l.splitFor(at, pos, b, at, at+1)
 	case at > 0 && l.fits(l.chunks()[at-1], len(b)):
 		l.pushBack(l.mutableChunk(at-1), b)
@@ -50,10 +50,10 @@ func (l *List) InsertAfter(i int, b []byte) {
 	switch {
 	case l.fits(c, len(b)):
 		l.insertAt(at, pos, b)
-	case pos < c.end():
+	case pos < c.endPos():
 		l.splitFor(at, pos, b, at+1, at)
 	case at+1 < len(l.chunks()) && l.fits(l.chunks()[at+1], len(b)):
-		l.insertAt(at+1, l.mutableChunk(at+1).first(), b)
+		l.insertAt(at+1, l.mutableChunk(at+1).firstPos(), b)
 	default:
 		l.insertOwnChunk(at+1, b)
 	}
@@ -70,7 +70,7 @@ func (l *List) insertAt(i, pos int, b []byte) {
 
 // insertOwnChunk inserts a chunk with b before chunk i.
 func (l *List) insertOwnChunk(i int, b []byte) {
-	c := l.newChunk(l.isPlain(len(b)))
+	c := l.newChunk(l.needsPlainNode(len(b)))
 	l.addSlot(i, c)
 	l.pushBack(c, b)
 	l.newChunks++ // the chunk may be an inner one
@@ -80,13 +80,13 @@ func (l *List) insertOwnChunk(i int, b []byte) {
 func (l *List) splitFor(i, pos int, b []byte, taker, other int) {
 	l.split(i, pos)
 	switch {
-	case l.isPlain(len(b)):
+	case l.needsPlainNode(len(b)):
 		l.insertOwnChunk(i+1, b)
 		return
 	case taker == i:
 		l.pushBack(l.mutableChunk(i), b)
 	default:
-		l.insertAt(taker, l.mutableChunk(taker).first(), b)
+		l.insertAt(taker, l.mutableChunk(taker).firstPos(), b)
 	}
 	l.mergeAround(other)
 }
@@ -126,7 +126,7 @@ func (l *List) merge(i int) bool {
 		return false
 	}
 	a, b := l.chunks()[i], l.chunks()[i+1]
-	if a.plain || b.plain || !chunkFits(l.fill, int(a.listpackBytes)+int(b.listpackBytes)-listpackOverhead, a.n+b.n) {
+	if a.isPlain || b.isPlain || !chunkFits(l.maxListpackSize, int(a.listpackBytes)+int(b.listpackBytes)-listpackOverhead, a.n+b.n) {
 		return false
 	}
 	a = l.mutableChunk(i)

@@ -40,7 +40,7 @@ func checkList(t *testing.T, l *List, model []string) {
 		for b := range (Chunk{c}).All() {
 			lp += listpackSize(b)
 		}
-		if lp != int(c.listpackBytes) || c.n == 0 || c.n != len(packTexts(&c.decompressed().pack)) {
+		if lp != int(c.listpackBytes) || c.n == 0 || c.n != len(packTexts(&c.decompressed().packedList)) {
 			t.Fatalf("chunk of %d elements says its listpack has %d bytes, want %d", c.n, c.listpackBytes, lp)
 		}
 	}
@@ -49,13 +49,13 @@ func checkList(t *testing.T, l *List, model []string) {
 	}
 }
 
-// checkSqueezed checks that the ends are not compressed, and that nothing in between could still be compressed.
-func checkSqueezed(t *testing.T, l *List) {
+// checkCompression checks that the ends are not compressed, and that nothing in between could still be compressed.
+func checkCompression(t *testing.T, l *List) {
 	t.Helper()
 	chunks := l.chunks()
 	for i, c := range chunks {
-		inside := l.depth > 0 && l.shouldCompress(i)
-		if plain := c.rawLen == 0; !plain && !inside || plain && inside && len(c.buf)-c.head >= minCompressedSize && new(lzf.Packer).Pack(c.buf[c.head:]) != nil {
+		inside := l.compressDepth > 0 && l.shouldCompress(i)
+		if plain := c.uncompressedLen == 0; !plain && !inside || plain && inside && len(c.buf)-c.headroom >= minCompressedSize && new(lzf.Packer).Pack(c.buf[c.headroom:]) != nil {
 			t.Fatalf("chunk %d of %d: compressed %v; want %v", i, len(chunks), !plain, plain)
 		}
 	}
@@ -74,7 +74,7 @@ func TestListAgainstSlice(t *testing.T) {
 				model = randomListStep(r, l, model)
 				if r.IntN(3) > 0 {
 					l.compressInner(&packer)
-					checkSqueezed(t, l)
+					checkCompression(t, l)
 				}
 				if r.IntN(10) == 0 {
 					checkList(t, l, model)

@@ -6,16 +6,16 @@ import "math/rand/v2"
 // eight bit logarithmic counter (LFU).
 
 const (
-	lruMask    = 1<<24 - 1
-	lfuInitial = 5
+	lruMask           = 1<<24 - 1
+	initialLFUCounter = 5
 )
 
-func (ks *Keyspace) lruClock() uint32 { return uint32(ks.Now/1000) & lruMask }
-func (ks *Keyspace) minutes() uint32  { return uint32(ks.Now/60000) & 0xffff }
+func (ks *Keyspace) lruClock() uint32   { return uint32(ks.Now/1000) & lruMask }
+func (ks *Keyspace) lfuMinutes() uint32 { return uint32(ks.Now/60000) & 0xffff }
 
 func (ks *Keyspace) initialLRU() uint32 {
 	if ks.Policy.LFU {
-		return ks.minutes()<<8 | lfuInitial
+		return ks.lfuMinutes()<<8 | initialLFUCounter
 	}
 	return ks.lruClock()
 }
@@ -29,16 +29,16 @@ func (ks *Keyspace) touch(o *Object) {
 		o.lru = ks.lruClock()
 		return
 	}
-	o.lru = ks.minutes()<<8 | uint32(ks.logIncrement(ks.decayedCounter(o)))
+	o.lru = ks.lfuMinutes()<<8 | uint32(ks.incrementLFU(ks.decayedLFUCounter(o)))
 }
 
-// decayedCounter returns the LFU counter, less one for each decay period since the last access.
-func (ks *Keyspace) decayedCounter(o *Object) uint8 {
+// decayedLFUCounter returns the LFU counter, less one for each decay period since the last access.
+func (ks *Keyspace) decayedLFUCounter(o *Object) uint8 {
 	counter := uint8(o.lru)
 	if ks.Policy.LFUDecayTime <= 0 {
 		return counter
 	}
-	elapsed := (ks.minutes() - o.lru>>8) & 0xffff
+	elapsed := (ks.lfuMinutes() - o.lru>>8) & 0xffff
 	periods := elapsed / uint32(ks.Policy.LFUDecayTime)
 	if periods > uint32(counter) {
 		return 0
@@ -46,11 +46,11 @@ func (ks *Keyspace) decayedCounter(o *Object) uint8 {
 	return counter - uint8(periods)
 }
 
-func (ks *Keyspace) logIncrement(counter uint8) uint8 {
+func (ks *Keyspace) incrementLFU(counter uint8) uint8 {
 	if counter == 255 {
 		return counter
 	}
-	base := max(float64(counter)-lfuInitial, 0)
+	base := max(float64(counter)-initialLFUCounter, 0)
 	if randFloat(ks.Rand) < 1/(base*float64(ks.Policy.LFULogFactor)+1) {
 		counter++
 	}
@@ -70,7 +70,7 @@ func (ks *Keyspace) Idle(o *Object) int64 {
 }
 
 // Freq returns the logarithmic access counter after decay (LFU policies).
-func (ks *Keyspace) Freq(o *Object) int { return int(ks.decayedCounter(o)) }
+func (ks *Keyspace) Freq(o *Object) int { return int(ks.decayedLFUCounter(o)) }
 
 // SetIdle makes the object look idle for the given number of seconds, for RESTORE IDLETIME and RDB files.
 func (ks *Keyspace) SetIdle(o *Object, seconds int64) {
@@ -88,6 +88,6 @@ func (ks *Keyspace) SetIdle(o *Object, seconds int64) {
 // SetFreq sets the access counter, for RESTORE FREQ and RDB files.
 func (ks *Keyspace) SetFreq(o *Object, freq uint8) {
 	if ks.Policy.LFU {
-		o.lru = ks.minutes()<<8 | uint32(freq)
+		o.lru = ks.lfuMinutes()<<8 | uint32(freq)
 	}
 }

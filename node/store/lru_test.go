@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestIdle(t *testing.T) {
+func TestIdleTime(t *testing.T) {
 	ks := NewKeyspace(1, testRand(1))
 	ks.Now = 1_700_000_000_000
 	db := ks.DB(0)
@@ -34,15 +34,15 @@ func TestIdle(t *testing.T) {
 	}
 }
 
-func TestFrequency(t *testing.T) {
+func TestLFUFrequency(t *testing.T) {
 	ks := NewKeyspace(1, testRand(1))
 	ks.Policy = Policy{LFU: true, LFULogFactor: 10, LFUDecayTime: 1}
 	ks.Now = 1_700_000_000_000
 	db := ks.DB(0)
 	k := []byte("k")
 	o := db.Put(k, NewText("v"))
-	if ks.Freq(o) != lfuInitial {
-		t.Fatalf("a new key has %d, want %v", ks.Freq(o), lfuInitial)
+	if ks.Freq(o) != initialLFUCounter {
+		t.Fatalf("a new key has %d, want %v", ks.Freq(o), initialLFUCounter)
 	}
 	for range 1000 {
 		db.Get(k)

@@ -44,24 +44,24 @@ type Buf struct {
 
 // Object is one value in the keyspace. A string that is not changed in place is in str. Everything else is a Value or a *Buf in obj.
 type Object struct {
-	str   string
-	obj   any
-	lru   uint32 // LRU clock in seconds, or LFU: minutes<<8 | counter
-	epoch uint16 // of the snapshot that has seen this object
-	kind  Kind
-	flags stringFlag
+	str           string
+	obj           any
+	lru           uint32 // LRU clock in seconds, or LFU: minutes<<8 | counter
+	snapshotEpoch uint16 // of the snapshot that has seen this object
+	kind          Kind
+	flags         stringFlag
 }
 
 // stringFlag holds facts about an object's str.
 type stringFlag uint8
 
 const (
-	keepAsText stringFlag = 1 << iota // a number that stays text, see NewPlain
-	exclusive                         // nobody else refers to it, see sparePool
+	keepAsText   stringFlag = 1 << iota // a number that stays text, see NewPlain
+	flagUnshared                        // nobody else refers to it, see stringBlockPool
 )
 
 // NewString returns a string object with a copy of b.
-func NewString(b []byte) Object { return Object{str: string(b), flags: exclusive} }
+func NewString(b []byte) Object { return Object{str: string(b), flags: flagUnshared} }
 
 // NewText returns a string object.
 func NewText(s string) Object { return Object{str: s} }
@@ -207,7 +207,7 @@ func (o *Object) Clone() Object {
 	case *Buf:
 		return NewBuf(append([]byte(nil), v.B...))
 	}
-	o.flags &^= exclusive
+	o.flags &^= flagUnshared
 	return Object{str: o.str, flags: o.flags}
 }
 

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// expectCases returns elements on both sides of every limit, in pairs where that matters.
-func expectCases() (cases [][][]byte) {
+// presizeCases returns elements on both sides of every limit, in pairs where that matters.
+func presizeCases() (cases [][][]byte) {
 	for _, n := range []int{2, 20, 128, 130, 512, 514, 1024, 1026, 3000} {
 		for _, form := range []string{"%d", "element %d", strings.Repeat("long", 10) + "%d", strings.Repeat("longer", 20) + "%d"} {
 			var elems [][]byte
@@ -35,7 +35,7 @@ func TestReserveChangesNothing(t *testing.T) {
 			t.Errorf("%s of %d %.20q takes %d bytes instead of %d", what, len(elems), elems[0], a.Size(), b.Size())
 		}
 	}
-	for _, elems := range expectCases() {
+	for _, elems := range presizeCases() {
 		var hashes [2]*Hash
 		var sets [2]*Set
 		var zsets [2]*ZSet
@@ -80,7 +80,7 @@ func TestReserveChangesNothing(t *testing.T) {
 // TestPushAllIsPushBack compares lists chunk by chunk, under all rules for the size of a chunk.
 func TestPushAllIsPushBack(t *testing.T) {
 	for _, fill := range []int{-5, -2, -1, 1, 3, 128} {
-		for _, elems := range expectCases() {
+		for _, elems := range presizeCases() {
 			all, single := NewList(&Limits{ListSize: fill}), NewList(&Limits{ListSize: fill})
 			all.PushAll(elems)
 			for _, e := range elems {
@@ -93,7 +93,7 @@ func TestPushAllIsPushBack(t *testing.T) {
 			bytes := 0
 			for i, c := range all.chunks() {
 				want := single.chunks()[i]
-				if c.n != want.n || c.listpackBytes != want.listpackBytes || string(c.buf[c.head:]) != string(want.buf[want.head:]) {
+				if c.n != want.n || c.listpackBytes != want.listpackBytes || string(c.buf[c.headroom:]) != string(want.buf[want.headroom:]) {
 					t.Fatalf("fill %d, %d %.20q: chunk %d differs", fill, len(elems), elems[0], i)
 				}
 				bytes += c.size() + chunkOverhead

@@ -11,10 +11,10 @@ import (
 // other members that are few and short lie in one block, in the order in which they were added ("listpack"). Afterwards they are in a Dict
 // ("hashtable").
 type Set struct {
-	ints  intset
-	small *pack // a pointer, so that the other encodings don't pay for it
-	dict  *Dict[struct{}]
-	bytes int // keys and nodes of dict
+	ints      intset
+	packed    *packedList // a pointer, so that the other encodings don't pay for it
+	dict      *Dict[struct{}]
+	dictBytes int // keys and nodes of dict
 }
 
 // setEntryBytes is the memory of a Dict entry and its bucket.
@@ -31,18 +31,18 @@ func (s *Set) Len() int {
 	switch {
 	case s.dict != nil:
 		return s.dict.Len()
-	case s.small != nil:
-		return s.small.n
+	case s.packed != nil:
+		return s.packed.n
 	}
 	return len(s.ints)
 }
 
 // Size returns the approximate memory in bytes.
 func (s *Set) Size() int {
-	if s.small != nil {
-		return s.small.size() + 96
+	if s.packed != nil {
+		return s.packed.size() + 96
 	}
-	return s.bytes + cap(s.ints)*8 + 48
+	return s.dictBytes + cap(s.ints)*8 + 48
 }
 
 // Encoding returns "intset", "listpack" or "hashtable".
@@ -50,24 +50,24 @@ func (s *Set) Encoding() string {
 	switch {
 	case s.dict != nil:
 		return "hashtable"
-	case s.small != nil:
+	case s.packed != nil:
 		return "listpack"
 	}
 	return "intset"
 }
 
-func (s *Set) isIntset() bool { return s.dict == nil && s.small == nil }
+func (s *Set) isIntset() bool { return s.dict == nil && s.packed == nil }
 
 // Clone returns a deep copy.
 func (s *Set) Clone() Value {
 	switch {
-	case s.small != nil:
-		small := s.small.clone()
-		return &Set{small: &small}
+	case s.packed != nil:
+		small := s.packed.clone()
+		return &Set{packed: &small}
 	case s.dict == nil:
 		return &Set{ints: slices.Clone(s.ints)}
 	}
-	c := &Set{dict: new(Dict[struct{}]), bytes: s.bytes}
+	c := &Set{dict: new(Dict[struct{}]), dictBytes: s.dictBytes}
 	s.dict.Each(func(n *Entry[struct{}]) bool {
 		c.dict.Insert(n.key)
 		return true
@@ -80,13 +80,13 @@ func (s *Set) Lend(l *Loans) Value {
 	if s.dict == nil {
 		return s.Clone()
 	}
-	return &Set{dict: s.dict.Lend(l), bytes: s.bytes}
+	return &Set{dict: s.dict.Lend(l), dictBytes: s.dictBytes}
 }
 
 // Add adds a copy of member and reports whether it is new.
 func (s *Set) Add(lim *Limits, member []byte) bool {
 	if s.isIntset() {
-		if v, ok := parseMember(member); ok {
+		if v, ok := parseIntsetMember(member); ok {
 			added := s.ints.add(v)
 			if added && len(s.ints) > lim.intsetEntries() {
 				s.toDict()
@@ -99,12 +99,12 @@ func (s *Set) Add(lim *Limits, member []byte) bool {
 			s.toDict()
 		}
 	}
-	if s.small != nil {
-		if _, found := s.small.find(member, 1); found {
+	if s.packed != nil {
+		if _, found := s.packed.find(member, 1); found {
 			return false
 		}
-		if lim.setFitsListpack(s.small.n+1, len(member)) {
-			s.small.pushBack(member)
+		if lim.setFitsListpack(s.packed.n+1, len(member)) {
+			s.packed.pushBack(member)
 			return true
 		}
 		s.toDict()
@@ -115,7 +115,7 @@ func (s *Set) Add(lim *Limits, member []byte) bool {
 func (s *Set) put(member []byte) bool {
 	_, added := s.dict.InsertBytes(member)
 	if added {
-		s.bytes += setEntryBytes + len(member)
+		s.dictBytes += setEntryBytes + len(member)
 	}
 	return added
 }
@@ -123,33 +123,33 @@ func (s *Set) put(member []byte) bool {
 // Remove removes a member and reports whether it existed.
 func (s *Set) Remove(member []byte) bool {
 	switch {
-	case s.small != nil:
-		pos, found := s.small.find(member, 1)
+	case s.packed != nil:
+		pos, found := s.packed.find(member, 1)
 		if found {
-			_, next := s.small.at(pos)
-			s.small.remove(pos, next, 1)
+			_, next := s.packed.at(pos)
+			s.packed.remove(pos, next, 1)
 		}
 		return found
 	case s.dict == nil:
-		v, ok := parseMember(member)
+		v, ok := parseIntsetMember(member)
 		return ok && s.ints.remove(v)
 	}
 	n := s.dict.Delete(member)
 	if n == nil {
 		return false
 	}
-	s.bytes -= setEntryBytes + len(n.key)
+	s.dictBytes -= setEntryBytes + len(n.key)
 	return true
 }
 
 // Has reports whether member is in the set.
 func (s *Set) Has(member []byte) bool {
 	switch {
-	case s.small != nil:
-		_, found := s.small.find(member, 1)
+	case s.packed != nil:
+		_, found := s.packed.find(member, 1)
 		return found
 	case s.dict == nil:
-		v, ok := parseMember(member)
+		v, ok := parseIntsetMember(member)
 		return ok && s.ints.has(v)
 	}
 	return s.dict.Find(member) != nil
@@ -162,9 +162,9 @@ func (s *Set) All() iter.Seq[[]byte] {
 		switch {
 		case s.dict != nil:
 			s.dict.Each(func(n *Entry[struct{}]) bool { return yield(unsafeBytes(n.key)) })
-		case s.small != nil:
-			for pos := s.small.first(); pos < s.small.end(); {
-				member, next := s.small.at(pos)
+		case s.packed != nil:
+			for pos := s.packed.firstPos(); pos < s.packed.endPos(); {
+				member, next := s.packed.at(pos)
 				if !yield(member) {
 					return
 				}
@@ -201,23 +201,23 @@ func (s *Set) Scan(cursor uint64, fn func(member []byte)) uint64 {
 // again.
 func (s *Set) Random(r *rand.Rand, tmp []byte) []byte {
 	switch {
-	case s.small != nil:
-		member, _ := s.small.at(s.small.seek(r.IntN(s.small.n)))
+	case s.packed != nil:
+		member, _ := s.packed.at(s.packed.seek(r.IntN(s.packed.n)))
 		return member
 	case s.dict == nil:
 		return formatMember(tmp, s.ints[r.IntN(len(s.ints))])
 	}
-	return unsafeBytes(fairRandom(s.dict, r).key)
+	return unsafeBytes(fairRandomEntry(s.dict, r).key)
 }
 
 // Pop removes a random member of a set that is not empty, and returns it. The member is valid until tmp is used again.
 func (s *Set) Pop(r *rand.Rand, tmp []byte) []byte {
 	switch {
-	case s.small != nil:
-		pos := s.small.seek(r.IntN(s.small.n))
-		member, next := s.small.at(pos)
+	case s.packed != nil:
+		pos := s.packed.seek(r.IntN(s.packed.n))
+		member, next := s.packed.at(pos)
 		tmp = append(tmp[:0], member...)
-		s.small.remove(pos, next, 1)
+		s.packed.remove(pos, next, 1)
 		return tmp
 	case s.dict == nil:
 		at := r.IntN(len(s.ints))
@@ -225,7 +225,7 @@ func (s *Set) Pop(r *rand.Rand, tmp []byte) []byte {
 		s.ints = slices.Delete(s.ints, at, at+1)
 		return formatMember(tmp, v)
 	}
-	n := s.dict.DeleteString(fairRandom(s.dict, r).key)
-	s.bytes -= setEntryBytes + len(n.key)
+	n := s.dict.DeleteString(fairRandomEntry(s.dict, r).key)
+	s.dictBytes -= setEntryBytes + len(n.key)
 	return unsafeBytes(n.key)
 }

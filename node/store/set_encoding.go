@@ -25,7 +25,7 @@ func NewSetFrom(lim *Limits, from *Set) *Set {
 	if from.isIntset() || !lim.Speaks.Behaves(PackedSets) {
 		return NewSet()
 	}
-	return &Set{small: new(pack)}
+	return &Set{packed: new(packedList)}
 }
 
 // Prepare chooses the encoding for the members that one command is about to add. As in Redis, their number counts even if some are
@@ -37,10 +37,10 @@ func (s *Set) Prepare(lim *Limits, members [][]byte) {
 	n, empty := len(members), s.Len() == 0
 	switch {
 	case s.isIntset() && n <= lim.SetIntEntries && (!empty || isInteger(members[0])):
-	case s.small != nil && n <= lim.SetEntries:
+	case s.packed != nil && n <= lim.SetEntries:
 	case empty && n <= lim.SetEntries:
 		s.toPack()
-		s.small.reserve(packedSize(members, 0))
+		s.packed.reserve(packedSize(members, 0))
 	default:
 		s.toDict()
 	}
@@ -57,7 +57,7 @@ func (s *Set) Expect(lim *Limits, members [][]byte) {
 		s.ints = make(intset, 0, len(members))
 	case !isInteger(members[0]):
 		s.toPack()
-		s.small.reserve(packedSize(members, 0))
+		s.packed.reserve(packedSize(members, 0))
 	}
 }
 
@@ -69,7 +69,7 @@ func (s *Set) ExpectPacked(lim *Limits, members [][]byte) {
 		return
 	}
 	s.toPack()
-	s.small.reserve(packedSize(members, 0))
+	s.packed.reserve(packedSize(members, 0))
 }
 
 // Compact converts a result that has just been built to an intset, if it can be one.
@@ -79,7 +79,7 @@ func (s *Set) Compact(lim *Limits) {
 	}
 	var ints intset
 	for m := range s.All() {
-		v, ok := parseMember(m)
+		v, ok := parseIntsetMember(m)
 		if !ok {
 			return
 		}
@@ -102,11 +102,11 @@ func (s *Set) Rebuild(lim *Limits) {
 }
 
 func (s *Set) toPack() {
-	small := new(pack)
+	small := new(packedList)
 	for m := range s.All() {
 		small.pushBack(m)
 	}
-	*s = Set{small: small}
+	*s = Set{packed: small}
 }
 
 func (s *Set) toDict() {

@@ -74,8 +74,8 @@ func checkSet(t *testing.T, s *Set, model map[string]bool) {
 	if s.Has([]byte("absent")) || s.Has([]byte("1234567")) {
 		t.Fatal("an absent member was found")
 	}
-	if s.dict != nil && bytes != s.bytes {
-		t.Fatalf("memory figure %d, want %d", s.bytes, bytes)
+	if s.dict != nil && bytes != s.dictBytes {
+		t.Fatalf("memory figure %d, want %d", s.dictBytes, bytes)
 	}
 	if ints, _, ok := s.Ints(); ok && !slices.IsSorted(ints) {
 		t.Fatalf("intset not sorted: %v", ints)

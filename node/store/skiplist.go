@@ -5,7 +5,7 @@ import "unsafe"
 // skiplist keeps members in order of score, then of bytes. Each link stores how many elements it passes over (the "spans" of Redis's
 // t_zset.c), so that ranks can be counted on the way.
 type skiplist struct {
-	head  *skipNode // has maxLevel links and no member
+	head  *skipNode // has maxSkiplistLevel links and no member
 	tail  *skipNode
 	n     int
 	level int // links in use
@@ -25,10 +25,10 @@ type skipLink struct {
 	span int // elements up to next, or to the end of the list when next is nil
 }
 
-const maxLevel = 32
+const maxSkiplistLevel = 32
 
 func newSkiplist() *skiplist {
-	return &skiplist{head: newSkipNode(maxLevel), level: 1, rng: 0x9e3779b97f4a7c15}
+	return &skiplist{head: newSkipNode(maxSkiplistLevel), level: 1, rng: 0x9e3779b97f4a7c15}
 }
 
 // newSkipNode allocates a node and its links as one block: three quarters of all nodes
@@ -70,7 +70,7 @@ func (s *skiplist) randomLevel() int {
 	s.rng ^= s.rng >> 7
 	s.rng ^= s.rng << 17
 	level := 1
-	for r := s.rng >> 1; r&3 == 0 && level < maxLevel; r >>= 2 {
+	for r := s.rng >> 1; r&3 == 0 && level < maxSkiplistLevel; r >>= 2 {
 		level++
 	}
 	return level
@@ -86,8 +86,8 @@ func (s *skiplist) insert(member string, score float64) *skipNode {
 
 // link inserts a node in its place in the order.
 func (s *skiplist) link(n *skipNode) {
-	var path [maxLevel]*skipNode
-	var rank [maxLevel]int
+	var path [maxSkiplistLevel]*skipNode
+	var rank [maxSkiplistLevel]int
 	x, at := s.head, 0
 	for i := s.level - 1; i >= 0; i-- {
 		for next := x.links[i].next; next != nil && next.before(n.score, n.member); next = x.links[i].next {
@@ -122,7 +122,7 @@ func (s *skiplist) link(n *skipNode) {
 }
 
 // findPath stores the last node before (score, member) on each level in path, and returns the node that follows.
-func (s *skiplist) findPath(score float64, member string, path *[maxLevel]*skipNode) *skipNode {
+func (s *skiplist) findPath(score float64, member string, path *[maxSkiplistLevel]*skipNode) *skipNode {
 	x := s.head
 	for i := s.level - 1; i >= 0; i-- {
 		for next := x.links[i].next; next != nil && next.before(score, member); next = x.links[i].next {
@@ -135,12 +135,12 @@ func (s *skiplist) findPath(score float64, member string, path *[maxLevel]*skipN
 
 // remove removes a node.
 func (s *skiplist) remove(n *skipNode) {
-	var path [maxLevel]*skipNode
+	var path [maxSkiplistLevel]*skipNode
 	s.findPath(n.score, n.member, &path)
 	s.unlink(n, &path)
 }
 
-func (s *skiplist) unlink(n *skipNode, path *[maxLevel]*skipNode) {
+func (s *skiplist) unlink(n *skipNode, path *[maxSkiplistLevel]*skipNode) {
 	for i := range s.level {
 		link := &path[i].links[i]
 		if link.next != n {

@@ -33,7 +33,7 @@ type walkedDB struct {
 
 // BeginWalk starts a walk, for a snapshot for example. It returns nil if another one is under way.
 func (ks *Keyspace) BeginWalk(emit func(Saved)) *Walk {
-	if ks.walk != nil {
+	if ks.runningWalk != nil {
 		return nil
 	}
 	ks.nextEpoch()
@@ -43,21 +43,21 @@ func (ks *Keyspace) BeginWalk(emit func(Saved)) *Walk {
 			w.dbs = append(w.dbs, walkedDB{db.ID, db.table(), db.expiryTable()})
 		}
 	}
-	ks.walk = w
+	ks.runningWalk = w
 	ks.Borrow()
 	return w
 }
 
 // nextEpoch marks every object as not emitted yet.
 func (ks *Keyspace) nextEpoch() {
-	ks.epoch++
-	if ks.epoch != 0 {
+	ks.snapshotEpoch++
+	if ks.snapshotEpoch != 0 {
 		return
 	}
 	for _, db := range ks.dbs {
-		db.table().Each(func(n *Entry[Object]) bool { n.Val.epoch = 0; return true })
+		db.table().Each(func(n *Entry[Object]) bool { n.Val.snapshotEpoch = 0; return true })
 	}
-	ks.epoch = 1
+	ks.snapshotEpoch = 1
 }
 
 // Parts returns three numbers for each database: its ID, its number of keys and its number of keys with an expiry.
@@ -75,7 +75,7 @@ func (w *Walk) Step(n int) bool {
 		if i%PrefetchKeys == 0 {
 			p.keys.PrefetchScan(w.cursor, min(n-i, PrefetchKeys))
 		}
-		w.cursor = p.keys.Scan(w.cursor, func(e *Entry[Object]) { w.save(p, e) })
+		w.cursor = p.keys.Scan(w.cursor, func(e *Entry[Object]) { w.emitOnce(p, e) })
 		if w.cursor == 0 {
 			w.dbIndex++
 		}
@@ -86,17 +86,17 @@ func (w *Walk) Step(n int) bool {
 
 // Close ends the walk, finished or not.
 func (w *Walk) Close() {
-	if w.ks.walk == w {
-		w.ks.walk = nil
+	if w.ks.runningWalk == w {
+		w.ks.runningWalk = nil
 		w.ks.GiveBack()
 	}
 }
 
-func (w *Walk) save(p walkedDB, n *Entry[Object]) {
-	if n.Val.epoch == w.ks.epoch {
+func (w *Walk) emitOnce(p walkedDB, n *Entry[Object]) {
+	if n.Val.snapshotEpoch == w.ks.snapshotEpoch {
 		return
 	}
-	n.Val.epoch = w.ks.epoch
+	n.Val.snapshotEpoch = w.ks.snapshotEpoch
 	var at int64
 	if p.expires.Len() != 0 {
 		if e := p.expires.FindString(n.key); e != nil {
@@ -108,12 +108,12 @@ func (w *Walk) save(p walkedDB, n *Entry[Object]) {
 
 // beforeWrite passes the object to a running walk, if necessary, before it is changed.
 func (ks *Keyspace) beforeWrite(db *DB, n *Entry[Object]) {
-	if ks.walk == nil || n.Val.epoch == ks.epoch {
+	if ks.runningWalk == nil || n.Val.snapshotEpoch == ks.snapshotEpoch {
 		return
 	}
-	for _, p := range ks.walk.dbs {
+	for _, p := range ks.runningWalk.dbs {
 		if p.keys == db.keys {
-			ks.walk.save(p, n)
+			ks.runningWalk.emitOnce(p, n)
 			return
 		}
 	}

@@ -9,11 +9,11 @@ import (
 	"testing"
 )
 
-// image is a keyspace as text: "db key" → value and expiry.
-type image map[string]string
+// keyspaceText is a keyspace as text: "db key" → value and expiry.
+type keyspaceText map[string]string
 
-func imageOf(ks *Keyspace) image {
-	m := image{}
+func keyspaceTextOf(ks *Keyspace) keyspaceText {
+	m := keyspaceText{}
 	for i := range ks.Databases() {
 		db := ks.DB(i)
 		db.Each(func(key string, o *Object) bool {
@@ -123,8 +123,8 @@ func TestSnapshotIsOnePointInTime(t *testing.T) {
 		for range r.IntN(300) {
 			randomWrite(r, ks)
 		}
-		want := allOf(ks)
-		got, lent := image{}, image{}
+		want := keyspaceTextWithExpired(ks)
+		got, lent := keyspaceText{}, keyspaceText{}
 		snap := ks.BeginWalk(func(s Saved) {
 			at := fmt.Sprint(s.DB, " ", s.Key)
 			if _, twice := got[at]; twice {
@@ -162,11 +162,11 @@ func TestSnapshotIsOnePointInTime(t *testing.T) {
 	}
 }
 
-// allOf is imageOf with expired keys that were not deleted yet, because a snapshot has those too.
-func allOf(ks *Keyspace) image {
+// keyspaceTextWithExpired is keyspaceTextOf with expired keys that were not deleted yet, because a snapshot has those too.
+func keyspaceTextWithExpired(ks *Keyspace) keyspaceText {
 	mode := ks.Expiry
 	ks.Expiry = ExpiryIgnore
-	m := imageOf(ks)
+	m := keyspaceTextOf(ks)
 	ks.Expiry = mode
 	return m
 }

@@ -2,13 +2,13 @@ package store
 
 import "unsafe"
 
-// sparePool are the memory blocks of strings that have left the keyspace, kept for new strings. They matter where keys are evicted to make
+// stringBlockPool are the memory blocks of strings that have left the keyspace, kept for new strings. They matter where keys are evicted to make
 // room for others, or are overwritten all the time. The garbage collector then has much less to do, and needs less memory beside the data:
 // 100 MB and more with maxmemory 1gb. The price is a rule: whoever needs an Object's string after the command must copy it.
-type sparePool struct {
-	released []string // since the last Settle: the command may still read them
-	blocks   [maxSpareSize/spareSizeStep + 1][]string
-	bytes    int
+type stringBlockPool struct {
+	released   []string // since the last Settle: the command may still read them
+	freeBlocks [maxSpareSize/spareSizeStep + 1][]string
+	bytes      int
 }
 
 const (
@@ -24,7 +24,7 @@ func (ks *Keyspace) NewString(b []byte) Object {
 		return NewString(b)
 	}
 	size := allocationSize(len(b))
-	list := &ks.spares.blocks[size/spareSizeStep]
+	list := &ks.stringPool.freeBlocks[size/spareSizeStep]
 	last := len(*list) - 1
 	if last < 0 {
 		return NewString(b)
@@ -32,9 +32,9 @@ func (ks *Keyspace) NewString(b []byte) Object {
 	start := unsafe.StringData((*list)[last])
 	(*list)[last] = ""
 	*list = (*list)[:last]
-	ks.spares.bytes -= size
+	ks.stringPool.bytes -= size
 	copy(unsafe.Slice(start, size), b)
-	return Object{str: unsafe.String(start, len(b)), flags: exclusive}
+	return Object{str: unsafe.String(start, len(b)), flags: flagUnshared}
 }
 
 // LimitSpares lowers how many bytes of deleted strings are kept for reuse, for a process that has little memory.
@@ -42,7 +42,7 @@ func (ks *Keyspace) LimitSpares(bytes int) { ks.spareLimitReduction = max(maxSpa
 
 // Borrow must be called before values that were lent to a snapshot are read without the caller's lock, and GiveBack afterwards. They are
 // needed because an aborted snapshot may still be read for a moment.
-func (ks *Keyspace) Borrow()    { ks.loans.begin() }
+func (ks *Keyspace) Borrow()   { ks.loans.begin() }
 func (ks *Keyspace) GiveBack() { ks.loans.end() }
 
 // Loans returns the argument that LendValue needs.
@@ -51,21 +51,21 @@ func (ks *Keyspace) Loans() *Loans { return &ks.loans }
 // recycleString keeps the string of an object that has left the keyspace for reuse, unless it may have been lent.
 func (ks *Keyspace) recycleString(o *Object) {
 	size := len(o.str)
-	if o.flags&exclusive == 0 || size < minSpareSize || size > maxSpareSize || ks.spares.bytes > maxSpareBytes-ks.spareLimitReduction || ks.loans.open > 0 {
+	if o.flags&flagUnshared == 0 || size < minSpareSize || size > maxSpareSize || ks.stringPool.bytes > maxSpareBytes-ks.spareLimitReduction || ks.loans.openCount > 0 {
 		return
 	}
-	ks.spares.released = append(ks.spares.released, o.str)
-	ks.spares.bytes += allocationSize(size)
+	ks.stringPool.released = append(ks.stringPool.released, o.str)
+	ks.stringPool.bytes += allocationSize(size)
 }
 
 // reclaim frees the blocks for reuse when the command that removed the strings is over. Under the race detector it also clears them, so that
 // tests notice if somebody still reads them.
-func (s *sparePool) reclaim() {
+func (s *stringBlockPool) reclaim() {
 	for i, str := range s.released {
-		if poisonSpares {
+		if poisonRecycledStrings {
 			clear(unsafe.Slice(unsafe.StringData(str), len(str)))
 		}
-		list := &s.blocks[allocationSize(len(str))/spareSizeStep]
+		list := &s.freeBlocks[allocationSize(len(str))/spareSizeStep]
 		*list = append(*list, str)
 		s.released[i] = ""
 	}

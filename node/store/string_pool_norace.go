@@ -2,4 +2,4 @@
 
 package store
 
-const poisonSpares = false
+const poisonRecycledStrings = false

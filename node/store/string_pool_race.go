@@ -2,4 +2,4 @@
 
 package store
 
-const poisonSpares = true
+const poisonRecycledStrings = true

@@ -15,7 +15,7 @@ func TestLimitSpares(t *testing.T) {
 		ks.DB(0).Delete(key)
 		ks.Settle()
 	}
-	if got := ks.spares.bytes; got < 9000 || got > 11_000 {
+	if got := ks.stringPool.bytes; got < 9000 || got > 11_000 {
 		t.Errorf("%d bytes are kept, want about 10000", got)
 	}
 }

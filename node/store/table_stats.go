@@ -28,7 +28,7 @@ func (t *Table) add(o Table) {
 func (d *Dict[V]) Tables() (list []Table) {
 	for i := range d.tables {
 		ht := &d.tables[i]
-		if i > 0 && !d.rehashing() {
+		if i > 0 && !d.isRehashing() {
 			break
 		}
 		t := Table{Size: len(ht.buckets), Used: ht.used, Chains: []int{0}}
@@ -82,7 +82,7 @@ func (ks *Keyspace) TableSizes() (s TableSizes) {
 		if db == nil || db.keys == nil {
 			continue
 		}
-		db.keys.all.addSizes(&s)
+		db.keys.singleDict.addSizes(&s)
 		db.expires.addSizes(&s)
 		if db.keys.slots != nil {
 			for _, d := range &db.keys.slots.tables {
@@ -100,7 +100,7 @@ func (d *Dict[V]) addSizes(s *TableSizes) {
 	}
 	const bucket = int64(unsafe.Sizeof(uintptr(0)))
 	s.Bytes += int64(len(d.tables[0].buckets)+len(d.tables[1].buckets)) * bucket
-	if d.rehashing() {
+	if d.isRehashing() {
 		s.Old += int64(len(d.tables[0].buckets)) * bucket
 		s.Resizing++
 	}

@@ -12,10 +12,10 @@ import (
 // ZSet is a sorted set value. While its members are few and short, they are in one sorted block ("listpack"). Afterwards they are in a
 // skiplist and a Dict ("skiplist").
 type ZSet struct {
-	small pack // sorted entries, each a score of 8 bytes followed by the member
-	list  *skiplist
-	dict  *Dict[*skipNode]
-	bytes int // members and nodes of dict
+	packed   packedList // sorted entries, each a score of 8 bytes followed by the member
+	skiplist *skiplist
+	dict     *Dict[*skipNode]
+	bytes    int // members and nodes of dict
 }
 
 // zsetEntryBytes is the memory of a Dict entry and its bucket.
@@ -26,7 +26,7 @@ const zsetEntryBytes = int(unsafe.Sizeof(Entry[*skipNode]{})) + 8
 func NewZSet(lim *Limits, longest int) *ZSet {
 	z := new(ZSet)
 	if lim.ZSetEntries == 0 || longest > lim.ZSetValue {
-		z.convert()
+		z.convertToSkiplist()
 	}
 	return z
 }
@@ -39,14 +39,14 @@ func (z *ZSet) Len() int {
 	if z.dict != nil {
 		return z.dict.Len()
 	}
-	return z.small.n
+	return z.packed.n
 }
 
 // Size returns the approximate memory in bytes.
 func (z *ZSet) Size() int {
-	size := z.bytes + z.small.size() + 64
-	if z.list != nil {
-		size += z.list.bytes
+	size := z.bytes + z.packed.size() + 64
+	if z.skiplist != nil {
+		size += z.skiplist.bytes
 	}
 	return size
 }
@@ -61,11 +61,11 @@ func (z *ZSet) Encoding() string {
 
 // Clone returns a deep copy.
 func (z *ZSet) Clone() Value {
-	if z.list == nil {
-		return &ZSet{small: z.small.clone()}
+	if z.skiplist == nil {
+		return &ZSet{packed: z.packed.clone()}
 	}
 	c := &ZSet{dict: new(Dict[*skipNode]), bytes: z.bytes}
-	c.list = z.list.clone(func(n *skipNode) {
+	c.skiplist = z.skiplist.clone(func(n *skipNode) {
 		e, _ := c.dict.Insert(n.member)
 		e.Val = n
 	})
@@ -74,27 +74,27 @@ func (z *ZSet) Clone() Value {
 
 // Expect makes room in an empty sorted set for members that are about to be set.
 func (z *ZSet) Expect(lim *Limits, members [][]byte) {
-	if z.list == nil && len(members) <= lim.ZSetEntries {
-		z.small.reserve(packedSize(members, scoreSize))
+	if z.skiplist == nil && len(members) <= lim.ZSetEntries {
+		z.packed.reserve(packedSize(members, scoreSize))
 		return
 	}
-	if z.list == nil {
-		z.convert()
+	if z.skiplist == nil {
+		z.convertToSkiplist()
 	}
 	z.dict.Expect(len(members))
 }
 
 // Grow converts the set to its large encoding, whatever the limits are.
 func (z *ZSet) Grow() {
-	if z.list == nil {
-		z.convert()
+	if z.skiplist == nil {
+		z.convertToSkiplist()
 	}
 }
 
-func (z *ZSet) convert() {
-	old := z.small
-	z.small, z.list, z.dict = pack{}, newSkiplist(), new(Dict[*skipNode])
-	for pos := old.head; pos < len(old.buf); {
+func (z *ZSet) convertToSkiplist() {
+	old := z.packed
+	z.packed, z.skiplist, z.dict = packedList{}, newSkiplist(), new(Dict[*skipNode])
+	for pos := old.headroom; pos < len(old.buf); {
 		e, next := old.at(pos)
 		z.put(e[8:], entryScore(e))
 		pos = next
@@ -103,20 +103,20 @@ func (z *ZSet) convert() {
 
 // Compact converts a result that has just been built to the small encoding, if it is small enough.
 func (z *ZSet) Compact(lim *Limits) {
-	if z.list == nil || z.list.n > lim.ZSetEntries {
+	if z.skiplist == nil || z.skiplist.n > lim.ZSetEntries {
 		return
 	}
-	for n := z.list.head.next(); n != nil; n = n.next() {
+	for n := z.skiplist.head.next(); n != nil; n = n.next() {
 		if len(n.member) > lim.ZSetValue {
 			return
 		}
 	}
-	var p pack
-	for n := z.list.head.next(); n != nil; n = n.next() {
+	var p packedList
+	for n := z.skiplist.head.next(); n != nil; n = n.next() {
 		score := scoreBytes(n.score)
 		p.pushBack(score[:], unsafeBytes(n.member))
 	}
-	*z = ZSet{small: p}
+	*z = ZSet{packed: p}
 }
 
 // scoreSize is the size of a score in the block.
@@ -137,7 +137,7 @@ func entryScore(e []byte) float64 {
 
 // Score returns a member's score.
 func (z *ZSet) Score(member []byte) (score float64, ok bool) {
-	if z.list != nil {
+	if z.skiplist != nil {
 		n := z.dict.Find(member)
 		if n == nil {
 			return 0, false
@@ -148,14 +148,14 @@ func (z *ZSet) Score(member []byte) (score float64, ok bool) {
 	if !ok {
 		return 0, false
 	}
-	e, _ := z.small.at(pos)
+	e, _ := z.packed.at(pos)
 	return entryScore(e), true
 }
 
 // findSmall returns the position and rank of a member in the block.
 func (z *ZSet) findSmall(member []byte) (pos, rank int, ok bool) {
-	for pos = z.small.head; pos < len(z.small.buf); rank++ {
-		e, next := z.small.at(pos)
+	for pos = z.packed.headroom; pos < len(z.packed.buf); rank++ {
+		e, next := z.packed.at(pos)
 		if len(e)-8 == len(member) && bytes.Equal(e[8:], member) {
 			return pos, rank, true
 		}
@@ -176,14 +176,14 @@ func (z *ZSet) Set(lim *Limits, member []byte, score float64) (added bool) {
 // Change looks up a member and calls decide with its present score. there is false if the member does not exist. decide returns the new
 // score, or false to change nothing.
 func (z *ZSet) Change(lim *Limits, member []byte, decide func(old float64, exists bool) (score float64, set bool)) {
-	if z.list != nil {
+	if z.skiplist != nil {
 		z.updateLarge(member, decide)
 		return
 	}
 	if pos, _, ok := z.findSmall(member); ok {
-		e, next := z.small.at(pos)
+		e, next := z.packed.at(pos)
 		if score, set := decide(entryScore(e), true); set {
-			z.small.remove(pos, next, 1)
+			z.packed.remove(pos, next, 1)
 			z.insertSmall(member, score)
 		}
 		return
@@ -191,8 +191,8 @@ func (z *ZSet) Change(lim *Limits, member []byte, decide func(old float64, exist
 	score, set := decide(0, false)
 	switch {
 	case !set:
-	case z.small.n+1 > lim.ZSetEntries || len(member) > lim.ZSetValue:
-		z.convert()
+	case z.packed.n+1 > lim.ZSetEntries || len(member) > lim.ZSetValue:
+		z.convertToSkiplist()
 		z.put(member, score)
 	default:
 		z.insertSmall(member, score)
@@ -203,7 +203,7 @@ func (z *ZSet) updateLarge(member []byte, decide func(old float64, exists bool) 
 	n := z.dict.Find(member)
 	if n != nil {
 		if score, set := decide(n.Val.score, true); set {
-			z.rescore(n, score)
+			z.updateScore(n, score)
 		}
 		return
 	}
@@ -212,50 +212,50 @@ func (z *ZSet) updateLarge(member []byte, decide func(old float64, exists bool) 
 	}
 }
 
-// rescore changes a member's score. If the set is lent, somebody may be reading the old node without the lock, so the member gets a new
+// updateScore changes a member's score. If the set is lent, somebody may be reading the old node without the lock, so the member gets a new
 // node.
-func (z *ZSet) rescore(n *Entry[*skipNode], score float64) {
+func (z *ZSet) updateScore(n *Entry[*skipNode], score float64) {
 	if !z.dict.isLent() {
-		z.list.update(n.Val, score)
+		z.skiplist.update(n.Val, score)
 		return
 	}
 	old := n.Val
-	z.list.remove(old)
+	z.skiplist.remove(old)
 	n, _ = z.dict.Insert(n.key)
 	n.Val = newSkipNode(len(old.links))
 	n.Val.member, n.Val.score = old.member, score
-	z.list.link(n.Val)
+	z.skiplist.link(n.Val)
 }
 
 func (z *ZSet) insertSmall(member []byte, score float64) {
 	b := scoreBytes(score)
-	pos := z.small.head
-	for pos < len(z.small.buf) {
-		e, next := z.small.at(pos)
+	pos := z.packed.headroom
+	for pos < len(z.packed.buf) {
+		e, next := z.packed.at(pos)
 		if s := entryScore(e); s > score || s == score && bytes.Compare(e[8:], member) > 0 {
-			z.small.insert(pos, b[:], member)
+			z.packed.insert(pos, b[:], member)
 			return
 		}
 		pos = next
 	}
-	z.small.pushBack(b[:], member)
+	z.packed.pushBack(b[:], member)
 }
 
 // put adds a new member to the large encoding. The Dict and the skiplist share its bytes.
 func (z *ZSet) put(member []byte, score float64) {
 	e := z.dict.add(string(member), hashString(unsafeString(member)))
-	e.Val = z.list.insert(e.key, score)
+	e.Val = z.skiplist.insert(e.key, score)
 	z.bytes += zsetEntryBytes + len(member)
 }
 
 // Remove removes a member and reports whether it existed.
 func (z *ZSet) Remove(member []byte) bool {
-	if z.list != nil {
+	if z.skiplist != nil {
 		n := z.dict.Delete(member)
 		if n == nil {
 			return false
 		}
-		z.list.remove(n.Val)
+		z.skiplist.remove(n.Val)
 		z.bytes -= zsetEntryBytes + len(n.key)
 		return true
 	}
@@ -263,14 +263,14 @@ func (z *ZSet) Remove(member []byte) bool {
 	if !ok {
 		return false
 	}
-	_, next := z.small.at(pos)
-	z.small.remove(pos, next, 1)
+	_, next := z.packed.at(pos)
+	z.packed.remove(pos, next, 1)
 	return true
 }
 
 // Rank returns the position of a member in ascending order, counted from 0.
 func (z *ZSet) Rank(member []byte) (rank int, ok bool) {
-	if z.list == nil {
+	if z.skiplist == nil {
 		_, rank, ok = z.findSmall(member)
 		return rank, ok
 	}
@@ -278,14 +278,14 @@ func (z *ZSet) Rank(member []byte) (rank int, ok bool) {
 	if n == nil {
 		return 0, false
 	}
-	return z.list.rank(n.Val), true
+	return z.skiplist.rank(n.Val), true
 }
 
 // All returns members and scores in ascending order. The set must not change during the iteration, and the members are valid until it does.
 func (z *ZSet) All() iter.Seq2[[]byte, float64] {
 	return func(yield func([]byte, float64) bool) {
 		if z.isLent() {
-			inOrder(z.dict, false, yield)
+			membersInOrder(z.dict, false, yield)
 			return
 		}
 		for c := z.At(0); c.Valid(); c.Next() {
@@ -300,7 +300,7 @@ func (z *ZSet) All() iter.Seq2[[]byte, float64] {
 func (z *ZSet) Backward() iter.Seq2[[]byte, float64] {
 	return func(yield func([]byte, float64) bool) {
 		if z.isLent() {
-			inOrder(z.dict, true, yield)
+			membersInOrder(z.dict, true, yield)
 			return
 		}
 		for c := z.At(z.Len() - 1); c.Valid(); c.Prev() {
@@ -313,7 +313,7 @@ func (z *ZSet) Backward() iter.Seq2[[]byte, float64] {
 
 // Scan visits the members of a cursor and returns the next cursor: see Dict.Scan. A small set is visited as a whole.
 func (z *ZSet) Scan(cursor uint64, fn func(member []byte, score float64)) uint64 {
-	if z.list != nil {
+	if z.skiplist != nil {
 		return z.dict.Scan(cursor, func(n *Entry[*skipNode]) { fn(unsafeBytes(n.key), n.Val.score) })
 	}
 	for m, score := range z.All() {
@@ -324,10 +324,10 @@ func (z *ZSet) Scan(cursor uint64, fn func(member []byte, score float64)) uint64
 
 // Random returns a random member of a set that is not empty. It is valid until the set changes.
 func (z *ZSet) Random(r *rand.Rand) (member []byte, score float64) {
-	if z.list != nil {
-		n := fairRandom(z.dict, r).Val
+	if z.skiplist != nil {
+		n := fairRandomEntry(z.dict, r).Val
 		return unsafeBytes(n.member), n.score
 	}
-	e, _ := z.small.at(z.small.seek(r.IntN(z.small.n)))
+	e, _ := z.packed.at(z.packed.seek(r.IntN(z.packed.n)))
 	return e[8:], entryScore(e)
 }

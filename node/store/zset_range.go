@@ -6,15 +6,15 @@ type ScoreRange struct {
 	MinEx, MaxEx bool
 }
 
-func (r *ScoreRange) below(score float64) bool {
+func (r *ScoreRange) isBelowMin(score float64) bool {
 	return score < r.Min || r.MinEx && score == r.Min
 }
 
-func (r *ScoreRange) upTo(score float64) bool {
+func (r *ScoreRange) isWithinMax(score float64) bool {
 	return score < r.Max || !r.MaxEx && score == r.Max
 }
 
-func (r *ScoreRange) empty() bool {
+func (r *ScoreRange) isEmpty() bool {
 	return r.Min > r.Max || r.Min == r.Max && (r.MinEx || r.MaxEx)
 }
 
@@ -42,17 +42,17 @@ func (b *LexBound) compare(member string) int {
 // LexRange is an interval of members.
 type LexRange struct{ Min, Max LexBound }
 
-func (r *LexRange) below(member string) bool {
+func (r *LexRange) isBelowMin(member string) bool {
 	c := r.Min.compare(member)
 	return c < 0 || c == 0 && r.Min.Ex
 }
 
-func (r *LexRange) upTo(member string) bool {
+func (r *LexRange) isWithinMax(member string) bool {
 	c := r.Max.compare(member)
 	return c < 0 || c == 0 && !r.Max.Ex
 }
 
-func (r *LexRange) empty() bool {
+func (r *LexRange) isEmpty() bool {
 	switch {
 	case r.Min.Inf > 0 || r.Max.Inf < 0:
 		return true
@@ -70,36 +70,36 @@ func (s Span) Len() int { return s.End - s.First }
 
 // ByScore returns the members whose scores are in the interval.
 func (z *ZSet) ByScore(r *ScoreRange) Span {
-	if r.empty() {
+	if r.isEmpty() {
 		return Span{}
 	}
-	return z.span(func(_ string, score float64) bool { return r.below(score) },
-		func(_ string, score float64) bool { return r.upTo(score) })
+	return z.rankSpan(func(_ string, score float64) bool { return r.isBelowMin(score) },
+		func(_ string, score float64) bool { return r.isWithinMax(score) })
 }
 
 // ByLex returns the members in the interval. The result is meaningful only if all scores are equal.
 func (z *ZSet) ByLex(r *LexRange) Span {
-	if r.empty() {
+	if r.isEmpty() {
 		return Span{}
 	}
-	return z.span(func(m string, _ float64) bool { return r.below(m) },
-		func(m string, _ float64) bool { return r.upTo(m) })
+	return z.rankSpan(func(m string, _ float64) bool { return r.isBelowMin(m) },
+		func(m string, _ float64) bool { return r.isWithinMax(m) })
 }
 
-func (z *ZSet) span(below, upTo func(string, float64) bool) Span {
+func (z *ZSet) rankSpan(below, upTo func(string, float64) bool) Span {
 	first, end := z.countWhile(below), z.countWhile(upTo)
 	return Span{first, max(first, end)}
 }
 
 // countWhile returns the number of members at the start of the set for which is returns true.
 func (z *ZSet) countWhile(is func(member string, score float64) bool) int {
-	if z.list != nil {
-		_, rank := z.list.lowerBound(is)
+	if z.skiplist != nil {
+		_, rank := z.skiplist.lowerBound(is)
 		return rank
 	}
 	rank := 0
-	for pos := z.small.head; pos < len(z.small.buf); rank++ {
-		e, next := z.small.at(pos)
+	for pos := z.packed.headroom; pos < len(z.packed.buf); rank++ {
+		e, next := z.packed.at(pos)
 		if !is(unsafeString(e[8:]), entryScore(e)) {
 			break
 		}
@@ -119,10 +119,10 @@ type Cursor struct {
 func (z *ZSet) At(rank int) Cursor {
 	c := Cursor{z: z, pos: -1}
 	switch {
-	case z.list != nil:
-		c.node = z.list.at(rank)
-	case rank >= 0 && rank < z.small.n:
-		c.pos = z.small.seek(rank)
+	case z.skiplist != nil:
+		c.node = z.skiplist.at(rank)
+	case rank >= 0 && rank < z.packed.n:
+		c.pos = z.packed.seek(rank)
 	}
 	return c
 }
@@ -135,7 +135,7 @@ func (c *Cursor) Member() []byte {
 	if c.node != nil {
 		return unsafeBytes(c.node.member)
 	}
-	e, _ := c.z.small.at(c.pos)
+	e, _ := c.z.packed.at(c.pos)
 	return e[8:]
 }
 
@@ -144,7 +144,7 @@ func (c *Cursor) Score() float64 {
 	if c.node != nil {
 		return c.node.score
 	}
-	e, _ := c.z.small.at(c.pos)
+	e, _ := c.z.packed.at(c.pos)
 	return entryScore(e)
 }
 
@@ -154,7 +154,7 @@ func (c *Cursor) Next() {
 		c.node = c.node.next()
 		return
 	}
-	if _, c.pos = c.z.small.at(c.pos); c.pos == c.z.small.end() {
+	if _, c.pos = c.z.packed.at(c.pos); c.pos == c.z.packed.endPos() {
 		c.pos = -1
 	}
 }
@@ -164,10 +164,10 @@ func (c *Cursor) Prev() {
 	switch {
 	case c.node != nil:
 		c.node = c.node.prev
-	case c.pos == c.z.small.first():
+	case c.pos == c.z.packed.firstPos():
 		c.pos = -1
 	default:
-		c.pos = c.z.small.before(c.pos)
+		c.pos = c.z.packed.prevPos(c.pos)
 	}
 }
 
@@ -176,21 +176,21 @@ func (z *ZSet) DeleteSpan(s Span) {
 	if s.Len() <= 0 {
 		return
 	}
-	if z.list == nil {
-		from := z.small.seek(s.First)
+	if z.skiplist == nil {
+		from := z.packed.seek(s.First)
 		to := from
 		for range s.Len() {
-			_, to = z.small.at(to)
+			_, to = z.packed.at(to)
 		}
-		z.small.remove(from, to, s.Len())
+		z.packed.remove(from, to, s.Len())
 		return
 	}
-	n := z.list.at(s.First)
-	var path [maxLevel]*skipNode
-	z.list.findPath(n.score, n.member, &path)
+	n := z.skiplist.at(s.First)
+	var path [maxSkiplistLevel]*skipNode
+	z.skiplist.findPath(n.score, n.member, &path)
 	for range s.Len() {
 		next := n.next()
-		z.list.unlink(n, &path)
+		z.skiplist.unlink(n, &path)
 		z.dict.DeleteString(n.member)
 		z.bytes -= zsetEntryBytes + len(n.member)
 		n = next

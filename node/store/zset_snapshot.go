@@ -8,14 +8,14 @@ import (
 // Lend returns a read-only view of the sorted set as it is now: see Object.LendValue. The links of the skiplist change all the time and are
 // not lent. The view has only the Dict, and sorts the members when somebody asks for them.
 func (z *ZSet) Lend(l *Loans) Value {
-	if z.list == nil {
+	if z.skiplist == nil {
 		return z.Clone()
 	}
 	return &ZSet{dict: z.dict.Lend(l), bytes: z.bytes}
 }
 
 // isLent reports whether the set was returned by Lend.
-func (z *ZSet) isLent() bool { return z.dict != nil && z.list == nil }
+func (z *ZSet) isLent() bool { return z.dict != nil && z.skiplist == nil }
 
 // memberScore is a member with its score.
 type memberScore struct {
@@ -34,8 +34,8 @@ func (a memberScore) compare(b memberScore) int {
 // and everybody who needs memory at that moment would wait.
 const maxSortRun = 1 << 13
 
-// inOrder yields the members in order of score, then of bytes. It sorts them in runs and merges the runs.
-func inOrder(d *Dict[*skipNode], descending bool, yield func([]byte, float64) bool) {
+// membersInOrder yields the members in order of score, then of bytes. It sorts them in runs and merges the runs.
+func membersInOrder(d *Dict[*skipNode], descending bool, yield func([]byte, float64) bool) {
 	order := memberScore.compare
 	if descending {
 		order = func(a, b memberScore) int { return b.compare(a) }

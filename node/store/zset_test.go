@@ -9,34 +9,34 @@ import (
 	"testing"
 )
 
-type scored struct {
+type scoredMember struct {
 	member string
 	score  float64
 }
 
-func compareScored(a, b scored) int {
+func compareScored(a, b scoredMember) int {
 	return cmp.Or(cmp.Compare(a.score, b.score), strings.Compare(a.member, b.member))
 }
 
 // checkZSet compares the order both ways, ranks, scores and the sums that the set keeps.
-func checkZSet(t *testing.T, z *ZSet, model map[string]float64) []scored {
+func checkZSet(t *testing.T, z *ZSet, model map[string]float64) []scoredMember {
 	t.Helper()
-	var want, got []scored
+	var want, got []scoredMember
 	bytes := 0
 	for m, s := range model {
-		want = append(want, scored{m, s})
+		want = append(want, scoredMember{m, s})
 		bytes += zsetEntryBytes + len(m)
 	}
 	slices.SortFunc(want, compareScored)
 	for m, s := range z.All() {
-		got = append(got, scored{string(m), s})
+		got = append(got, scoredMember{string(m), s})
 	}
 	if !slices.Equal(got, want) || z.Len() != len(want) {
 		t.Fatalf("zset holds %v (len %d), want %v", got, z.Len(), want)
 	}
-	var back []scored
+	var back []scoredMember
 	for c := z.At(z.Len() - 1); c.Valid(); c.Prev() {
-		back = append(back, scored{string(c.Member()), c.Score()})
+		back = append(back, scoredMember{string(c.Member()), c.Score()})
 	}
 	slices.Reverse(back)
 	if !slices.Equal(back, want) {
@@ -53,7 +53,7 @@ func checkZSet(t *testing.T, z *ZSet, model map[string]float64) []scored {
 			t.Fatalf("At(%d) = %q, want %q", i, c.Member(), e.member)
 		}
 	}
-	if z.list != nil && bytes != z.bytes {
+	if z.skiplist != nil && bytes != z.bytes {
 		t.Fatalf("memory figure %d, want %d", z.bytes, bytes)
 	}
 	return want
@@ -103,7 +103,7 @@ func deleteSpan(t *testing.T, r *rand.Rand, z *ZSet, model map[string]float64) {
 	z.DeleteSpan(s)
 }
 
-func checkRanges(t *testing.T, r *rand.Rand, z *ZSet, sorted []scored) {
+func checkRanges(t *testing.T, r *rand.Rand, z *ZSet, sorted []scoredMember) {
 	t.Helper()
 	sr := ScoreRange{Min: float64(r.IntN(10)) / 2, Max: float64(r.IntN(10)) / 2, MinEx: r.IntN(2) == 0, MaxEx: r.IntN(2) == 0}
 	var want []string

@@ -28,28 +28,28 @@ const (
 // headerElements is the number of elements in the head before the fields.
 const headerElements = 3
 
-func (b block) int(at int) (n int64, next int) {
+func (b block) intAt(at int) (n int64, next int) {
 	e, next := listpack.At(b, at)
 	return e.Int, next
 }
 
-// counts returns the number of entries, and the number of deleted ones that still take space.
-func (b block) counts() (live, deleted int64) {
-	live, at := b.int(listpack.First)
-	deleted, _ = b.int(at)
+// entryCounts returns the number of entries, and the number of deleted ones that still take space.
+func (b block) entryCounts() (live, deleted int64) {
+	live, at := b.intAt(listpack.FirstPos)
+	deleted, _ = b.intAt(at)
 	return live, deleted
 }
 
-// setCounts changes both numbers and returns the block.
-func (b block) setCounts(live, deleted int64) block {
-	b = listpack.SetInt(b, listpack.First, live)
-	_, at := b.int(listpack.First)
+// setEntryCounts changes both numbers and returns the block.
+func (b block) setEntryCounts(live, deleted int64) block {
+	b = listpack.SetInt(b, listpack.FirstPos, live)
+	_, at := b.intAt(listpack.FirstPos)
 	return listpack.SetInt(b, at, deleted)
 }
 
 // head returns the number of fields in the head, the position of the first one, and the position of the first entry.
 func (b block) head() (fields, names, entries int) {
-	n, at := b.int(listpack.Skip(b, listpack.First, headerElements-1))
+	n, at := b.intAt(listpack.Skip(b, listpack.FirstPos, headerElements-1))
 	return int(n), at, listpack.Skip(b, at, int(n)+1)
 }
 
@@ -72,14 +72,14 @@ func newBlock(pairs [][]byte) block {
 
 // add appends an entry and returns the block. diff is the entry's ID minus the block's ID.
 func (b block) add(diff ID, pairs [][]byte) block {
-	live, deleted := b.counts()
-	b = b.setCounts(live+1, deleted)
-	same := b.sameFields(pairs)
+	live, deleted := b.entryCounts()
+	b = b.setEntryCounts(live+1, deleted)
+	same := b.hasSameFields(pairs)
 	flags, elems := int64(0), 3+len(pairs)+1
 	if same {
 		flags, elems = flagSameFields, 3+len(pairs)/2
 	}
-	p := listpack.Open(b)
+	p := listpack.RemoveEndMark(b)
 	p = listpack.AppendInt(p, flags)
 	p = listpack.AppendInt(p, int64(diff.Ms))
 	p = listpack.AppendInt(p, int64(diff.Seq))
@@ -96,8 +96,8 @@ func (b block) add(diff ID, pairs [][]byte) block {
 	return listpack.Close(p, elems+1)
 }
 
-// sameFields reports whether an entry has the same fields as the head.
-func (b block) sameFields(pairs [][]byte) bool {
+// hasSameFields reports whether an entry has the same fields as the head.
+func (b block) hasSameFields(pairs [][]byte) bool {
 	n, at, _ := b.head()
 	if n != len(pairs)/2 {
 		return false
@@ -115,48 +115,48 @@ func (b block) sameFields(pairs [][]byte) bool {
 	return true
 }
 
-// lastDiff returns the difference of the last entry's ID, deleted or not.
-func (b block) lastDiff() ID {
-	at := b.before(listpack.End(b))
+// lastIDDelta returns the difference of the last entry's ID, deleted or not.
+func (b block) lastIDDelta() ID {
+	at := b.prevEntryPos(listpack.EndPos(b))
 	if at < 0 {
 		return ID{}
 	}
-	e := b.entry(at)
-	return e.diff
+	e := b.entryHeadAt(at)
+	return e.idDelta
 }
 
-// before returns the position of the entry that ends at a position, or -1 if the head ends there.
-func (b block) before(at int) int {
-	at = listpack.Before(b, at)
-	n, _ := b.int(at)
+// prevEntryPos returns the position of the entry that ends at a position, or -1 if the head ends there.
+func (b block) prevEntryPos(at int) int {
+	at = listpack.PrevPos(b, at)
+	n, _ := b.intAt(at)
 	if n == 0 {
 		return -1
 	}
 	for ; n > 0; n-- {
-		at = listpack.Before(b, at)
+		at = listpack.PrevPos(b, at)
 	}
 	return at
 }
 
 // entryHead is the beginning of an entry.
 type entryHead struct {
-	flags  int64
-	diff   ID
-	fields int // -1 if the entry has the fields of the block's head
-	body   int // position of the fields, or of the values
+	flags      int64
+	idDelta    ID
+	fieldCount int // -1 if the entry has the fields of the block's head
+	bodyPos    int // position of the fields, or of the values
 }
 
-func (b block) entry(at int) (e entryHead) {
-	e.flags, at = b.int(at)
-	ms, at := b.int(at)
-	seq, at := b.int(at)
-	e.diff, e.fields = ID{uint64(ms), uint64(seq)}, -1
+func (b block) entryHeadAt(at int) (e entryHead) {
+	e.flags, at = b.intAt(at)
+	ms, at := b.intAt(at)
+	seq, at := b.intAt(at)
+	e.idDelta, e.fieldCount = ID{uint64(ms), uint64(seq)}, -1
 	if e.flags&flagSameFields == 0 {
 		var n int64
-		n, at = b.int(at)
-		e.fields = int(n)
+		n, at = b.intAt(at)
+		e.fieldCount = int(n)
 	}
-	e.body = at
+	e.bodyPos = at
 	return e
 }
 

@@ -49,9 +49,9 @@ type Pending struct {
 func (p Pending) clone() Pending { return p }
 
 const (
-	groupSize    = 160
-	consumerSize = 112
-	pendingSize  = 40 + 16 // in the group and at the consumer
+	groupOverhead    = 160
+	consumerOverhead = 112
+	pendingOverhead  = 40 + 16 // in the group and at the consumer
 )
 
 // Groups returns all groups, sorted by name.
@@ -77,7 +77,7 @@ func (s *Stream) AddGroup(name string, last ID, read int64) *Group {
 	}
 	g := &Group{Name: name, Last: last, Read: read, s: s}
 	s.groups = slices.Insert(s.groups, i, g)
-	s.groupBytes += groupSize + len(name)
+	s.groupBytes += groupOverhead + len(name)
 	return g
 }
 
@@ -88,9 +88,9 @@ func (s *Stream) RemoveGroup(g *Group) {
 		return
 	}
 	s.groups = slices.Delete(s.groups, i, i+1)
-	s.groupBytes -= groupSize + len(g.Name) + g.pending.n*pendingSize
+	s.groupBytes -= groupOverhead + len(g.Name) + g.pending.n*pendingOverhead
 	for _, c := range g.consumers {
-		s.groupBytes -= consumerSize + len(c.Name)
+		s.groupBytes -= consumerOverhead + len(c.Name)
 	}
 }
 
@@ -117,18 +117,18 @@ func (g *Group) AddConsumer(name string, now int64) *Consumer {
 	}
 	c := &Consumer{Name: name, Seen: now, Active: Never}
 	g.consumers = slices.Insert(g.consumers, i, c)
-	g.s.groupBytes += consumerSize + len(name)
+	g.s.groupBytes += consumerOverhead + len(name)
 	return c
 }
 
 // RemoveConsumer removes a consumer and its pending entries.
 func (g *Group) RemoveConsumer(c *Consumer) {
-	for _, part := range c.pending.parts {
+	for _, part := range c.pending.segments {
 		for _, it := range part.items {
 			g.pending.delete(it.id)
 		}
 	}
-	g.s.groupBytes -= consumerSize + len(c.Name) + c.pending.n*pendingSize
+	g.s.groupBytes -= consumerOverhead + len(c.Name) + c.pending.n*pendingOverhead
 	if i, found := g.findConsumer(c.Name); found {
 		g.consumers = slices.Delete(g.consumers, i, i+1)
 	}
@@ -151,15 +151,15 @@ func (g *Group) clone(s *Stream) *Group {
 	return &c
 }
 
-// lend returns a read-only view of the group as it is now, as a group of s. Its pending entries don't refer to the consumers of s, because
+// readOnlyView returns a read-only view of the group as it is now, as a group of s. Its pending entries don't refer to the consumers of s, because
 // that would cost a copy of each entry.
-func (g *Group) lend(s *Stream) *Group {
+func (g *Group) readOnlyView(s *Stream) *Group {
 	c := *g
-	c.s, c.pending = s, g.pending.lend()
+	c.s, c.pending = s, g.pending.readOnlyView()
 	c.consumers = make([]*Consumer, len(g.consumers))
 	clones := make([]Consumer, len(g.consumers))
 	for i, old := range g.consumers {
-		clones[i] = Consumer{Name: old.Name, Seen: old.Seen, Active: old.Active, pending: old.pending.lend()}
+		clones[i] = Consumer{Name: old.Name, Seen: old.Seen, Active: old.Active, pending: old.pending.readOnlyView()}
 		c.consumers[i] = &clones[i]
 	}
 	return &c

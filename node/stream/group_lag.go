@@ -32,7 +32,7 @@ func (g *Group) Lag() (lag int64, ok bool) {
 
 // hasDeletionsFrom reports whether an entry at or after id may have been deleted.
 func (s *Stream) hasDeletionsFrom(id ID) bool {
-	if s.length == 0 || s.MaxDeleted.IsZero() || s.MaxDeleted.Before(s.first) {
+	if s.length == 0 || s.MaxDeleted.IsZero() || s.MaxDeleted.Before(s.firstID) {
 		return false
 	}
 	return !s.MaxDeleted.Before(id)
@@ -49,8 +49,8 @@ func (s *Stream) Distance(id ID) int64 {
 	case s.Last.Before(id):
 		return Unknown
 	}
-	if s.MaxDeleted.IsZero() || s.MaxDeleted.Before(s.first) {
-		switch id.Compare(s.first) {
+	if s.MaxDeleted.IsZero() || s.MaxDeleted.Before(s.firstID) {
+		switch id.Compare(s.firstID) {
 		case -1:
 			return added - length
 		case 0:

@@ -76,8 +76,8 @@ func checkPending(t *testing.T, g *Group, count map[*Consumer]int, total int) {
 	}
 }
 
-// TestBetweenForgets acknowledges entries while it iterates over them.
-func TestBetweenForgets(t *testing.T) {
+// TestAckWhileIteratingPending acknowledges entries while it iterates over them.
+func TestAckWhileIteratingPending(t *testing.T) {
 	s := New()
 	g := s.AddGroup("g", ID{}, 0)
 	c := g.AddConsumer("c", 0)

@@ -25,7 +25,7 @@ func TestParseID(t *testing.T) {
 	}
 }
 
-func TestNeighbours(t *testing.T) {
+func TestNextAndPreviousID(t *testing.T) {
 	const most = math.MaxUint64
 	for _, c := range []struct {
 		id, next ID

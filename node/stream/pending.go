@@ -21,7 +21,7 @@ func (g *Group) Assign(id ID, c *Consumer) *Pending {
 	p, added := g.pending.insert(id, Pending{Consumer: c})
 	switch {
 	case added:
-		g.s.groupBytes += pendingSize
+		g.s.groupBytes += pendingOverhead
 	case p.Consumer == c:
 		return p
 	default:
@@ -41,7 +41,7 @@ func (g *Group) Ack(id ID) bool {
 	}
 	it.val.Consumer.pending.delete(id)
 	g.pending.remove(at)
-	g.s.groupBytes -= pendingSize
+	g.s.groupBytes -= pendingOverhead
 	return true
 }
 

@@ -14,7 +14,7 @@ type Range struct {
 
 	block          position
 	b              block // nil before the first block, and after each one
-	start          int   // position of the entry
+	entryPos       int   // position of the entry
 	pos            int   // position of the next value, or field
 	pairsLeft      int   // pairs from there on
 	total          int
@@ -53,9 +53,9 @@ func (r *Range) Next() bool {
 			continue
 		}
 		it := r.s.blocks.at(r.block)
-		e := r.b.entry(r.start)
-		id := it.id.plus(e.diff)
-		r.open(e)
+		e := r.b.entryHeadAt(r.entryPos)
+		id := it.id.plus(e.idDelta)
+		r.openEntry(e)
 		switch {
 		case e.flags&flagDeleted != 0 && !r.includeDeleted: // its ID may be greater than later ones: XSETID can go back to the last entry that exists
 		case r.reverse && id.Before(r.from), !r.reverse && r.to.Before(id):
@@ -76,10 +76,10 @@ func (r *Range) enterBlock() bool {
 	}
 	r.b, r.pairsLeft = it.val, 0
 	if r.reverse {
-		r.start = listpack.End(r.b)
+		r.entryPos = listpack.EndPos(r.b)
 	} else {
 		_, _, r.pos = r.b.head()
-		r.start = -1
+		r.entryPos = -1
 	}
 	return true
 }
@@ -87,24 +87,24 @@ func (r *Range) enterBlock() bool {
 // step finds the beginning of the next entry in the block.
 func (r *Range) step() bool {
 	if r.reverse {
-		r.start = r.b.before(r.start)
-		return r.start >= 0
+		r.entryPos = r.b.prevEntryPos(r.entryPos)
+		return r.entryPos >= 0
 	}
-	if r.start >= 0 { // skip what was not read, and the number at the end
+	if r.entryPos >= 0 { // skip what was not read, and the number at the end
 		elems := r.pairsLeft
 		if r.headerFieldPos < 0 {
 			elems *= 2
 		}
 		r.pos = listpack.Skip(r.b, r.pos, elems+1)
 	}
-	r.start = r.pos
-	return r.start < listpack.End(r.b)
+	r.entryPos = r.pos
+	return r.entryPos < listpack.EndPos(r.b)
 }
 
-// open prepares the pairs of an entry for Pair.
-func (r *Range) open(e entryHead) {
-	r.pos, r.pairsLeft, r.headerFieldPos = e.body, e.fields, -1
-	if e.fields < 0 {
+// openEntry prepares the pairs of an entry for Pair.
+func (r *Range) openEntry(e entryHead) {
+	r.pos, r.pairsLeft, r.headerFieldPos = e.bodyPos, e.fieldCount, -1
+	if e.fieldCount < 0 {
 		r.pairsLeft, r.headerFieldPos, _ = r.b.head()
 	}
 	r.total = r.pairsLeft
@@ -116,16 +116,16 @@ func (r *Range) Len() int { return r.total }
 // Pair returns the entry's next field and its value. They are valid until the next call.
 func (r *Range) Pair() (field, value []byte) {
 	if r.headerFieldPos >= 0 {
-		field, r.headerFieldPos = r.text(0, r.headerFieldPos)
+		field, r.headerFieldPos = r.textAt(0, r.headerFieldPos)
 	} else {
-		field, r.pos = r.text(0, r.pos)
+		field, r.pos = r.textAt(0, r.pos)
 	}
-	value, r.pos = r.text(1, r.pos)
+	value, r.pos = r.textAt(1, r.pos)
 	r.pairsLeft--
 	return field, value
 }
 
-func (r *Range) text(which, at int) (text []byte, next int) {
+func (r *Range) textAt(which, at int) (text []byte, next int) {
 	e, next := listpack.At(r.b, at)
 	if e.Text == nil {
 		return e.Append(r.digits[which][:0]), next

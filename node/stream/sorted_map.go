@@ -8,20 +8,20 @@ import (
 // sortedMap keeps values by their IDs, in parts of up to maxPartSize items. Most values are added at the end and removed from the front; some are
 // changed in between. A place is valid until the next change.
 type sortedMap[V cloner[V]] struct {
-	parts []part[V] // none is empty
-	n     int
-	stamp uint32
+	segments  []mapSegment[V] // none is empty
+	n         int
+	loanStamp uint32
 }
 
-// part is a run of items. If its stamp differs from that of the sortedMap, it was lent and must not be changed: see makeMutable.
-type part[V any] struct {
-	items []item[V]
-	end   ID // of the last item: a search among parts reads no items, which are seldom in the processor's cache
-	stamp uint32
+// mapSegment is a run of items. If its stamp differs from that of the sortedMap, it was lent and must not be changed: see makeMutable.
+type mapSegment[V any] struct {
+	items     []item[V]
+	lastID    ID // of the last item: a search among parts reads no items, which are seldom in the processor's cache
+	loanStamp uint32
 }
 
 // setItems makes items the content of a part. There must be at least one.
-func (p *part[V]) setItems(items []item[V]) { p.items, p.end = items, items[len(items)-1].id }
+func (p *mapSegment[V]) setItems(items []item[V]) { p.items, p.lastID = items, items[len(items)-1].id }
 
 type item[V any] struct {
 	val V
@@ -39,10 +39,10 @@ type position struct{ part, i int }
 
 // at returns the item at a place. It returns nil beyond either end of all items, and beyond the end of a part that has become shorter.
 func (m *sortedMap[V]) at(p position) *item[V] {
-	if p.part < 0 || p.part >= len(m.parts) || p.i >= len(m.parts[p.part].items) {
+	if p.part < 0 || p.part >= len(m.segments) || p.i >= len(m.segments[p.part].items) {
 		return nil
 	}
-	return &m.parts[p.part].items[p.i]
+	return &m.segments[p.part].items[p.i]
 }
 
 func (m *sortedMap[V]) first() position { return position{} }
@@ -51,11 +51,11 @@ func (m *sortedMap[V]) last() position {
 	if m.n == 0 {
 		return position{-1, 0}
 	}
-	return position{len(m.parts) - 1, len(m.parts[len(m.parts)-1].items) - 1}
+	return position{len(m.segments) - 1, len(m.segments[len(m.segments)-1].items) - 1}
 }
 
 func (m *sortedMap[V]) next(p position) position {
-	if p.i++; p.i == len(m.parts[p.part].items) {
+	if p.i++; p.i == len(m.segments[p.part].items) {
 		return position{p.part + 1, 0}
 	}
 	return p
@@ -66,18 +66,18 @@ func (m *sortedMap[V]) prev(p position) position {
 		return p
 	}
 	if p.part--; p.part >= 0 {
-		p.i = len(m.parts[p.part].items) - 1
+		p.i = len(m.segments[p.part].items) - 1
 	}
 	return p
 }
 
 // seek returns the place of the first item whose ID is not less than id.
 func (m *sortedMap[V]) seek(id ID) position {
-	part := sort.Search(len(m.parts), func(i int) bool { return !m.parts[i].end.Before(id) })
-	if part == len(m.parts) {
+	part := sort.Search(len(m.segments), func(i int) bool { return !m.segments[i].lastID.Before(id) })
+	if part == len(m.segments) {
 		return position{part, 0}
 	}
-	in := m.parts[part].items
+	in := m.segments[part].items
 	return position{part, sort.Search(len(in), func(i int) bool { return !in[i].id.Before(id) })}
 }
 
@@ -114,16 +114,16 @@ func (m *sortedMap[V]) insert(id ID, val V) (v *V, added bool) {
 	if it := m.mutableAt(p); it.id == id {
 		return &it.val, false
 	}
-	if in := m.parts[p.part].items; len(in) >= maxPartSize {
+	if in := m.segments[p.part].items; len(in) >= maxPartSize {
 		half := len(in) / 2
-		m.parts = slices.Insert(m.parts, p.part+1, part[V]{slices.Clone(in[half:]), m.parts[p.part].end, m.stamp})
+		m.segments = slices.Insert(m.segments, p.part+1, mapSegment[V]{slices.Clone(in[half:]), m.segments[p.part].lastID, m.loanStamp})
 		clear(in[half:])
-		m.parts[p.part].setItems(in[:half])
+		m.segments[p.part].setItems(in[:half])
 		if p.i > half {
 			p = position{p.part + 1, p.i - half}
 		}
 	}
-	in := &m.parts[p.part]
+	in := &m.segments[p.part]
 	in.setItems(slices.Insert(in.items, p.i, item[V]{val, id}))
 	m.n++
 	return &in.items[p.i].val, true
@@ -131,13 +131,13 @@ func (m *sortedMap[V]) insert(id ID, val V) (v *V, added bool) {
 
 // push adds a value after all others.
 func (m *sortedMap[V]) push(id ID, val V) *V {
-	last := len(m.parts) - 1
-	if last < 0 || len(m.parts[last].items) >= maxPartSize {
-		m.parts = append(m.parts, part[V]{stamp: m.stamp})
+	last := len(m.segments) - 1
+	if last < 0 || len(m.segments[last].items) >= maxPartSize {
+		m.segments = append(m.segments, mapSegment[V]{loanStamp: m.loanStamp})
 		last++
 	}
 	m.makeMutable(last)
-	in := &m.parts[last]
+	in := &m.segments[last]
 	in.setItems(append(in.items, item[V]{val, id}))
 	m.n++
 	return &in.items[len(in.items)-1].val
@@ -146,17 +146,17 @@ func (m *sortedMap[V]) push(id ID, val V) *V {
 // remove removes the item at a place.
 func (m *sortedMap[V]) remove(p position) {
 	m.makeMutable(p.part)
-	in := slices.Delete(m.parts[p.part].items, p.i, p.i+1)
+	in := slices.Delete(m.segments[p.part].items, p.i, p.i+1)
 	m.n--
 	switch {
 	case len(in) == 0:
-		m.parts = slices.Delete(m.parts, p.part, p.part+1)
-	case len(in) < maxPartSize/4 && p.part+1 < len(m.parts) && len(m.parts[p.part+1].items) < maxPartSize/4:
+		m.segments = slices.Delete(m.segments, p.part, p.part+1)
+	case len(in) < maxPartSize/4 && p.part+1 < len(m.segments) && len(m.segments[p.part+1].items) < maxPartSize/4:
 		m.makeMutable(p.part + 1)
-		m.parts[p.part].setItems(append(in, m.parts[p.part+1].items...))
-		m.parts = slices.Delete(m.parts, p.part+1, p.part+2)
+		m.segments[p.part].setItems(append(in, m.segments[p.part+1].items...))
+		m.segments = slices.Delete(m.segments, p.part+1, p.part+2)
 	default:
-		m.parts[p.part].setItems(in)
+		m.segments[p.part].setItems(in)
 	}
 }
 
@@ -173,31 +173,31 @@ func (m *sortedMap[V]) delete(id ID) bool {
 // clone returns a copy of all items. copied must return a copy of a value.
 func (m *sortedMap[V]) clone(copied func(V) V) (c sortedMap[V]) {
 	c.n = m.n
-	for _, old := range m.parts {
+	for _, old := range m.segments {
 		own := slices.Clone(old.items)
 		for i := range own {
 			own[i].val = copied(own[i].val)
 		}
-		c.parts = append(c.parts, part[V]{items: own, end: old.end})
+		c.segments = append(c.segments, mapSegment[V]{items: own, lastID: old.lastID})
 	}
 	return c
 }
 
-// lend returns a read-only view of all items as they are now. Later changes do not affect it.
-func (m *sortedMap[V]) lend() sortedMap[V] {
-	m.stamp++
-	return sortedMap[V]{parts: slices.Clone(m.parts), n: m.n}
+// readOnlyView returns a read-only view of all items as they are now. Later changes do not affect it.
+func (m *sortedMap[V]) readOnlyView() sortedMap[V] {
+	m.loanStamp++
+	return sortedMap[V]{segments: slices.Clone(m.segments), n: m.n}
 }
 
 // makeMutable must be called before something in a part is changed. If the part was lent, own replaces it by a copy.
 func (m *sortedMap[V]) makeMutable(at int) {
-	p := &m.parts[at]
-	if p.stamp == m.stamp {
+	p := &m.segments[at]
+	if p.loanStamp == m.loanStamp {
 		return
 	}
 	clones := make([]item[V], len(p.items), cap(p.items))
 	for i, it := range p.items {
 		clones[i] = item[V]{it.val.clone(), it.id}
 	}
-	*p = part[V]{clones, p.end, m.stamp}
+	*p = mapSegment[V]{clones, p.lastID, m.loanStamp}
 }

@@ -21,13 +21,13 @@ func TestSortedFindsWhatItHas(t *testing.T) {
 		has[n] = growing
 		switch r.IntN(100) {
 		case 0:
-			m.lend()
+			m.readOnlyView()
 		case 1:
 			m = m.clone(consumerEntry.clone)
 		}
 		for i := max(0, n-maxPartSize); i < min(ids, n+maxPartSize); i++ {
 			at := m.seek(ID{Seq: uint64(i)})
-			if it := m.at(at); it == nil && at.part < len(m.parts) || (it != nil && it.id.Seq == uint64(i)) != has[i] {
+			if it := m.at(at); it == nil && at.part < len(m.segments) || (it != nil && it.id.Seq == uint64(i)) != has[i] {
 				t.Fatalf("step %d: looking for %d leads to %v, with %v; it is there: %v", step, i, at, it, has[i])
 			}
 		}

@@ -14,7 +14,7 @@ type Stream struct {
 
 	blocks     sortedMap[block]
 	length     uint64
-	first      ID // ID of the first entry that exists, 0-0 if there is none
+	firstID    ID // ID of the first entry that exists, 0-0 if there is none
 	groups     []*Group
 	blockBytes int // bytes of all blocks
 	groupBytes int // bytes of groups, consumers and pending entries
@@ -45,15 +45,17 @@ func New() *Stream { return new(Stream) }
 func (s *Stream) Len() int { return int(s.length) }
 
 // First returns the ID of the first entry, or 0-0 if there is none.
-func (s *Stream) First() ID { return s.first }
+func (s *Stream) First() ID { return s.firstID }
 
 const (
-	streamSize = 160
-	blockSize  = 48 // memory of a block besides its bytes
+	streamOverhead = 160
+	blockOverhead  = 48 // memory of a block besides its bytes
 )
 
 // Size returns the approximate memory in bytes.
-func (s *Stream) Size() int { return streamSize + s.blockBytes + s.blocks.n*blockSize + s.groupBytes }
+func (s *Stream) Size() int {
+	return streamOverhead + s.blockBytes + s.blocks.n*blockOverhead + s.groupBytes
+}
 
 // NextID returns the ID for an entry that is added now, or 0-0 if no ID is left.
 func (s *Stream) NextID(now int64) ID {
@@ -84,22 +86,22 @@ func (s *Stream) Add(lim Limits, id ID, pairs [][]byte) error {
 	if size > maxBlockBytes {
 		return ErrTooLarge
 	}
-	b, first := s.tail(lim, id, size, pairs)
+	b, first := s.tailBlock(lim, id, size, pairs)
 	s.blockBytes -= cap(*b)
 	*b = b.add(id.minus(first), pairs)
 	s.blockBytes += cap(*b)
 	s.Last = id
 	s.Added++
 	if s.length++; s.length == 1 {
-		s.first = id
+		s.firstID = id
 	}
 	return nil
 }
 
-// tail returns the block for a new entry, and the block's ID. It is the last block, or a new one if that is full.
-func (s *Stream) tail(lim Limits, id ID, size int, pairs [][]byte) (b *block, first ID) {
+// tailBlock returns the block for a new entry, and the block's ID. It is the last block, or a new one if that is full.
+func (s *Stream) tailBlock(lim Limits, id ID, size int, pairs [][]byte) (b *block, first ID) {
 	if it := s.blocks.at(s.blocks.last()); it != nil {
-		full := lim.full(it.val, size)
+		full := lim.needsNewBlock(it.val, size)
 		it = s.blocks.mutableAt(s.blocks.last())
 		if !full {
 			return &it.val, it.id
@@ -116,8 +118,8 @@ func (s *Stream) tail(lim Limits, id ID, size int, pairs [][]byte) (b *block, fi
 	return b, id
 }
 
-// full reports whether an entry of size bytes needs a new block.
-func (l Limits) full(b block, size int) bool {
+// needsNewBlock reports whether an entry of size bytes needs a new block.
+func (l Limits) needsNewBlock(b block, size int) bool {
 	limit := l.NodeBytes
 	if limit <= 0 || limit > maxBlockBytes {
 		limit = maxBlockBytes
@@ -125,7 +127,7 @@ func (l Limits) full(b block, size int) bool {
 	if int64(len(b)+size) >= limit {
 		return true
 	}
-	live, deleted := b.counts()
+	live, deleted := b.entryCounts()
 	return l.NodeEntries > 0 && live+deleted >= l.NodeEntries
 }
 
@@ -142,33 +144,33 @@ func (s *Stream) Delete(id ID) bool {
 		return false
 	}
 	it := s.blocks.at(r.block)
-	if live, deleted := it.val.counts(); live == 1 {
+	if live, deleted := it.val.entryCounts(); live == 1 {
 		s.blockBytes -= cap(it.val)
 		s.blocks.remove(r.block)
 	} else {
 		it = s.blocks.mutableAt(r.block)
-		it.val[r.start] |= flagDeleted // the flags are a number below 128, which is the byte itself
+		it.val[r.entryPos] |= flagDeleted // the flags are a number below 128, which is the byte itself
 		s.blockBytes -= cap(it.val)
-		it.val = it.val.setCounts(live-1, deleted+1)
+		it.val = it.val.setEntryCounts(live-1, deleted+1)
 		s.blockBytes += cap(it.val)
 	}
 	s.length--
 	if s.MaxDeleted.Before(id) {
 		s.MaxDeleted = id
 	}
-	if id == s.first || s.length == 0 {
+	if id == s.firstID || s.length == 0 {
 		s.findFirst()
 	}
 	return true
 }
 
 func (s *Stream) findFirst() {
-	s.first = ID{}
+	s.firstID = ID{}
 	if s.length == 0 {
 		return
 	}
 	if r := s.Range(ID{}, MaxID); r.Next() {
-		s.first = r.ID
+		s.firstID = r.ID
 	}
 }
 
@@ -184,7 +186,7 @@ func (s *Stream) Clone() *Stream {
 	c := *s
 	c.blocks = s.blocks.clone(func(b block) block { return slices.Clone(b) })
 	c.blockBytes = 0
-	for _, part := range c.blocks.parts {
+	for _, part := range c.blocks.segments {
 		for _, it := range part.items {
 			c.blockBytes += cap(it.val)
 		}
@@ -200,10 +202,10 @@ func (s *Stream) Clone() *Stream {
 // is copied first, some dozens of blocks or pending entries at a time.
 func (s *Stream) Lend() *Stream {
 	c := *s
-	c.blocks = s.blocks.lend()
+	c.blocks = s.blocks.readOnlyView()
 	c.groups = make([]*Group, len(s.groups))
 	for i, g := range s.groups {
-		c.groups[i] = g.lend(&c)
+		c.groups[i] = g.readOnlyView(&c)
 	}
 	return &c
 }

@@ -8,13 +8,13 @@ import (
 	"testing"
 )
 
-// plain is a simple stream, with which the real one is compared.
-type plain struct {
+// modelStream is a simple stream, with which the real one is compared.
+type modelStream struct {
 	ids   []ID
 	texts map[ID]string
 }
 
-func (p *plain) remove(id ID) bool {
+func (p *modelStream) remove(id ID) bool {
 	i, found := slices.BinarySearchFunc(p.ids, id, ID.Compare)
 	if found {
 		p.ids = slices.Delete(p.ids, i, i+1)
@@ -22,7 +22,7 @@ func (p *plain) remove(id ID) bool {
 	return found
 }
 
-func (p *plain) between(from, to ID) (out []string) {
+func (p *modelStream) between(from, to ID) (out []string) {
 	for _, id := range p.ids {
 		if !id.Before(from) && !to.Before(id) {
 			out = append(out, p.texts[id])
@@ -53,7 +53,7 @@ func TestStreamAgainstModel(t *testing.T) {
 	for seed := range uint64(6) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		lim := []Limits{DefaultLimits(), {NodeEntries: 3}, {NodeBytes: 60}, {}}[seed%4]
-		s, p := New(), &plain{texts: map[ID]string{}}
+		s, p := New(), &modelStream{texts: map[ID]string{}}
 		for range 3000 {
 			switch r.IntN(10) {
 			default:
@@ -82,7 +82,7 @@ func TestStreamAgainstModel(t *testing.T) {
 	}
 }
 
-func randomID(r *rand.Rand, p *plain) ID {
+func randomID(r *rand.Rand, p *modelStream) ID {
 	if len(p.ids) == 0 {
 		return ID{1, 1}
 	}
@@ -101,7 +101,7 @@ func randomPairs(r *rand.Rand) (pairs [][]byte) {
 	return pairs
 }
 
-func trimBoth(t *testing.T, r *rand.Rand, s *Stream, p *plain) {
+func trimBoth(t *testing.T, r *rand.Rand, s *Stream, p *modelStream) {
 	keep := r.IntN(len(p.ids) + 1)
 	trim := Trim{MaxLen: uint64(keep)}
 	if r.IntN(2) == 0 && keep > 0 {
@@ -117,7 +117,7 @@ func trimBoth(t *testing.T, r *rand.Rand, s *Stream, p *plain) {
 	p.ids = slices.Clone(p.ids[removed:])
 }
 
-func compareBoth(t *testing.T, r *rand.Rand, s *Stream, p *plain) {
+func compareBoth(t *testing.T, r *rand.Rand, s *Stream, p *modelStream) {
 	t.Helper()
 	if s.Len() != len(p.ids) {
 		t.Fatalf("%d entries, want %d", s.Len(), len(p.ids))
@@ -137,11 +137,11 @@ func compareBoth(t *testing.T, r *rand.Rand, s *Stream, p *plain) {
 	if got := read(s.Reverse(from, to)); !slices.Equal(got, want) {
 		t.Fatalf("from %v back to %v: %q, want %q", to, from, got, want)
 	}
-	checkBuilt(t, s)
+	checkRebuilt(t, s)
 }
 
-// checkBuilt copies the stream block by block, and compares.
-func checkBuilt(t *testing.T, s *Stream) {
+// checkRebuilt copies the stream block by block, and compares.
+func checkRebuilt(t *testing.T, s *Stream) {
 	t.Helper()
 	again, packed := New(), 0
 	for id, pack := range s.Packs() {
@@ -154,7 +154,7 @@ func checkBuilt(t *testing.T, s *Stream) {
 		t.Fatal(err)
 	}
 	all := read(s.Range(ID{}, MaxID))
-	if packed != s.blockBytes || again.first != s.first || !slices.Equal(read(again.Range(ID{}, MaxID)), all) ||
+	if packed != s.blockBytes || again.firstID != s.firstID || !slices.Equal(read(again.Range(ID{}, MaxID)), all) ||
 		!slices.Equal(read(s.Clone().Range(ID{}, MaxID)), all) {
 		t.Fatalf("another stream, or %d bytes instead of %d", s.blockBytes, packed)
 	}

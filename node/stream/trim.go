@@ -22,7 +22,7 @@ func (s *Stream) Trim(t Trim) (removed int64) {
 		if it == nil || !t.ByID && s.length <= t.MaxLen {
 			break
 		}
-		live, _ := it.val.counts()
+		live, _ := it.val.entryCounts()
 		if t.Limit > 0 && removed+live > t.Limit {
 			break
 		}
@@ -64,7 +64,7 @@ func (t *Trim) stopsAt(length uint64, id ID) bool {
 // dropsBlock reports whether a whole block must go, when the stream has length entries left.
 func (t *Trim) dropsBlock(length uint64, id ID, b block, live uint64) bool {
 	if t.ByID {
-		return id.plus(b.lastDiff()).Before(t.MinID)
+		return id.plus(b.lastIDDelta()).Before(t.MinID)
 	}
 	return length-live >= t.MaxLen
 }
@@ -73,9 +73,9 @@ func (t *Trim) dropsBlock(length uint64, id ID, b block, live uint64) bool {
 func (s *Stream) trimBlock(it *item[block], t Trim) (removed int64) {
 	b := it.val
 	fields, _, at := b.head()
-	for at < listpack.End(b) {
-		e := b.entry(at)
-		id := it.id.plus(e.diff)
+	for at < listpack.EndPos(b) {
+		e := b.entryHeadAt(at)
+		id := it.id.plus(e.idDelta)
 		if t.stopsAt(s.length, id) {
 			break
 		}
@@ -88,14 +88,14 @@ func (s *Stream) trimBlock(it *item[block], t Trim) (removed int64) {
 			}
 		}
 		elems := fields
-		if e.fields >= 0 {
-			elems = 2 * e.fields
+		if e.fieldCount >= 0 {
+			elems = 2 * e.fieldCount
 		}
-		at = listpack.Skip(b, e.body, elems+1)
+		at = listpack.Skip(b, e.bodyPos, elems+1)
 	}
-	live, deleted := b.counts()
+	live, deleted := b.entryCounts()
 	s.blockBytes -= cap(b)
-	it.val = b.setCounts(live-removed, deleted+removed)
+	it.val = b.setEntryCounts(live-removed, deleted+removed)
 	s.blockBytes += cap(it.val)
 	return removed
 }

@@ -54,8 +54,8 @@ func (s Set) Only(t testing.TB) {
 
 // .ci/gotestsum looks for these words in the output of tests.
 const (
-	usesPeer    = "uses a peer:"
-	missingPeer = "missing peer:"
+	usesPeerLogPrefix    = "uses a peer:"
+	missingPeerLogPrefix = "missing peer:"
 )
 
 // Full reports whether tests use all their seeds, and external programs such as redis-server. It is false for the set Quick, which must
@@ -88,7 +88,7 @@ func Optional(t testing.TB, program string) (path string, ok bool) {
 	}
 	path, err := exec.LookPath(program)
 	if err != nil {
-		t.Log(missingPeer, err)
+		t.Log(missingPeerLogPrefix, err)
 		return "", false
 	}
 	Uses(t, program, nil)
@@ -100,7 +100,7 @@ func Optional(t testing.TB, program string) (path string, ok bool) {
 func Uses(t testing.TB, peer string, missing error) {
 	t.Helper()
 	if missing != nil {
-		t.Skip(missingPeer, missing)
+		t.Skip(missingPeerLogPrefix, missing)
 	}
-	t.Log(usesPeer, peer)
+	t.Log(usesPeerLogPrefix, peer)
 }

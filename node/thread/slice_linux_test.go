@@ -6,7 +6,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-func slice(t *testing.T) uint64 {
+func currentTimeSlice(t *testing.T) uint64 {
 	t.Helper()
 	attr, err := unix.SchedGetAttr(0, 0)
 	if err != nil {

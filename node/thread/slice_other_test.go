@@ -4,7 +4,7 @@ package thread_test
 
 import "testing"
 
-func slice(t *testing.T) uint64 {
+func currentTimeSlice(t *testing.T) uint64 {
 	t.Helper()
 	return 0
 }

@@ -4,7 +4,7 @@
 //
 //	runtime.LockOSThread()
 //	defer runtime.UnlockOSThread()
-//	turns := thread.TakeTurns()
+//	turns := thread.NewYielder()
 //	defer turns.End()
 //	for more() {
 //		work() // a few microseconds
@@ -16,30 +16,32 @@ package thread
 
 import "time"
 
-// Turns keeps a thread that works for long from holding up others.
-type Turns struct {
-	shortSlices bool // the thread has short time slices, so it need not yield
-	lastYield   time.Time
+// Yielder keeps a thread that works for long from holding up others.
+type Yielder struct {
+	hasShortSlices bool // the thread has short time slices, so it need not yield
+	lastYieldAt    time.Time
 }
 
-// yieldEvery is how long a thread works before it yields, on systems without short time slices. On a busy machine, each yield may take
+// yieldInterval is how long a thread works before it yields, on systems without short time slices. On a busy machine, each yield may take
 // milliseconds.
-const yieldEvery = 500 * time.Microsecond
+const yieldInterval = 500 * time.Microsecond
 
-// TakeTurns begins long work. The goroutine must stay locked to its thread until End.
-func TakeTurns() *Turns { return &Turns{shortSlices: ShortSlices(), lastYield: time.Now()} }
+// NewYielder begins long work. The goroutine must stay locked to its thread until End.
+func NewYielder() *Yielder {
+	return &Yielder{hasShortSlices: RequestShortSlices(), lastYieldAt: time.Now()}
+}
 
-// Next lets other threads run if it is their turn.
-func (t *Turns) Next() {
-	if !t.shortSlices && time.Since(t.lastYield) > yieldEvery {
+// MaybeYield lets other threads run if it is their turn.
+func (t *Yielder) MaybeYield() {
+	if !t.hasShortSlices && time.Since(t.lastYieldAt) > yieldInterval {
 		Yield()
-		t.lastYield = time.Now()
+		t.lastYieldAt = time.Now()
 	}
 }
 
 // End restores the thread's usual time slices.
-func (t *Turns) End() {
-	if t.shortSlices {
-		resetSlice()
+func (t *Yielder) End() {
+	if t.hasShortSlices {
+		resetTimeSlice()
 	}
 }

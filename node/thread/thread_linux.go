@@ -7,18 +7,18 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// shortSlice is the shortest time slice that Linux grants. The usual one is about 3 ms.
-const shortSlice = 100 * time.Microsecond
+// minTimeSlice is the shortest time slice that Linux grants. The usual one is about 3 ms.
+const minTimeSlice = 100 * time.Microsecond
 
-// ShortSlices requests short time slices for the calling thread, and reports whether it got them. Linux has them since 6.12.
+// RequestShortSlices requests short time slices for the calling thread, and reports whether it got them. Linux has them since 6.12.
 //
 // A thread with short slices runs sooner after it becomes ready, and others run sooner while it is busy. Its share of the processor stays
 // the same.
-func ShortSlices() bool { return setSlice(shortSlice) }
+func RequestShortSlices() bool { return setTimeSlice(minTimeSlice) }
 
-func resetSlice() { setSlice(0) }
+func resetTimeSlice() { setTimeSlice(0) }
 
-func setSlice(d time.Duration) bool {
+func setTimeSlice(d time.Duration) bool {
 	attr, err := unix.SchedGetAttr(0, 0)
 	if err != nil || attr.Policy != unix.SCHED_NORMAL {
 		return false

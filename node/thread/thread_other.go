@@ -2,10 +2,10 @@
 
 package thread
 
-// ShortSlices reports false: this system has none.
-func ShortSlices() bool { return false }
+// RequestShortSlices reports false: this system has none.
+func RequestShortSlices() bool { return false }
 
-func resetSlice() {}
+func resetTimeSlice() {}
 
 // Yield does nothing.
 func Yield() {}

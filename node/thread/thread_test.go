@@ -10,14 +10,14 @@ import (
 func TestTurnsLeaveTheThreadAsItWas(t *testing.T) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	before := slice(t)
-	turns := thread.TakeTurns()
-	if thread.ShortSlices() && slice(t) >= before {
-		t.Errorf("the time slice is %d ns, and was %d; want it shorter", slice(t), before)
+	before := currentTimeSlice(t)
+	turns := thread.NewYielder()
+	if thread.RequestShortSlices() && currentTimeSlice(t) >= before {
+		t.Errorf("the time slice is %d ns, and was %d; want it shorter", currentTimeSlice(t), before)
 	}
-	turns.Next()
+	turns.MaybeYield()
 	turns.End()
-	if after := slice(t); after != before {
+	if after := currentTimeSlice(t); after != before {
 		t.Errorf("the time slice is %d ns afterwards, and was %d", after, before)
 	}
 }

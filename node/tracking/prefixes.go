@@ -7,29 +7,29 @@ import (
 
 // Prefixes holds the prefixes that clients track (CLIENT TRACKING … BCAST). The zero value is empty and ready to use.
 type Prefixes struct {
-	byName  map[string]prefix
-	shared  map[string][]uint64 // the clients of the prefixes that have several, sorted
-	lengths []lengthCount       // lengths of the names, the shortest first
-	changed []*changes          // since the last Take
+	byName          map[string]prefix
+	clientsByPrefix map[string][]uint64 // the clients of the prefixes that have several, sorted
+	countsByLength  []lengthCount       // lengths of the names, the shortest first
+	changed         []*changedKeys      // since the last Take
 }
 
 // prefix is small, because one client may have very many.
 type prefix struct {
-	client  uint64   // the only client, or several if the clients are in shared
-	changes *changes // nil for none
+	client  uint64       // the only client, or several if the clients are in shared
+	changes *changedKeys // nil for none
 }
 
 // multipleClients stands for more than one client. No client has this ID.
 const multipleClients = 0
 
-// changes holds the keys that have changed under a prefix, each with the client that changed it last.
-type changes struct {
+// changedKeys holds the keys that have changed under a prefix, each with the client that changed it last.
+type changedKeys struct {
 	name string
 	keys map[string]uint64
 }
 
 // lengthCount says how many names have a length.
-type lengthCount struct{ bytes, names int }
+type lengthCount struct{ length, count int }
 
 // Invalidation is what has changed under one prefix.
 type Invalidation struct {
@@ -43,14 +43,14 @@ type Change struct {
 	By  uint64
 }
 
-// count adds more, which may be negative, to the number of names of a length.
-func (p *Prefixes) count(bytes, more int) {
-	at, found := slices.BinarySearchFunc(p.lengths, bytes, func(l lengthCount, bytes int) int { return cmp.Compare(l.bytes, bytes) })
+// adjustLengthCount adds more, which may be negative, to the number of names of a length.
+func (p *Prefixes) adjustLengthCount(bytes, more int) {
+	at, found := slices.BinarySearchFunc(p.countsByLength, bytes, func(l lengthCount, bytes int) int { return cmp.Compare(l.length, bytes) })
 	if !found {
-		p.lengths = slices.Insert(p.lengths, at, lengthCount{bytes: bytes})
+		p.countsByLength = slices.Insert(p.countsByLength, at, lengthCount{length: bytes})
 	}
-	if p.lengths[at].names += more; p.lengths[at].names == 0 {
-		p.lengths = slices.Delete(p.lengths, at, at+1)
+	if p.countsByLength[at].count += more; p.countsByLength[at].count == 0 {
+		p.countsByLength = slices.Delete(p.countsByLength, at, at+1)
 	}
 }
 
@@ -63,16 +63,16 @@ func (p *Prefixes) Add(name string, client uint64) {
 			p.byName = map[string]prefix{}
 		}
 		p.byName[name] = prefix{client: client}
-		p.count(len(name), 1)
+		p.adjustLengthCount(len(name), 1)
 	case p1.client == multipleClients:
-		if place, found := slices.BinarySearch(p.shared[name], client); !found {
-			p.shared[name] = slices.Insert(p.shared[name], place, client)
+		if place, found := slices.BinarySearch(p.clientsByPrefix[name], client); !found {
+			p.clientsByPrefix[name] = slices.Insert(p.clientsByPrefix[name], place, client)
 		}
 	case p1.client != client:
-		if p.shared == nil {
-			p.shared = map[string][]uint64{}
+		if p.clientsByPrefix == nil {
+			p.clientsByPrefix = map[string][]uint64{}
 		}
-		p.shared[name] = []uint64{min(p1.client, client), max(p1.client, client)}
+		p.clientsByPrefix[name] = []uint64{min(p1.client, client), max(p1.client, client)}
 		p1.client = multipleClients
 		p.byName[name] = p1
 	}
@@ -84,36 +84,36 @@ func (p *Prefixes) Remove(name string, client uint64) {
 	switch {
 	case !known:
 	case p1.client == multipleClients:
-		list := p.shared[name]
+		list := p.clientsByPrefix[name]
 		if place, found := slices.BinarySearch(list, client); found {
 			list = slices.Delete(list, place, place+1)
 		}
-		if p.shared[name] = list; len(list) == 1 {
-			delete(p.shared, name)
+		if p.clientsByPrefix[name] = list; len(list) == 1 {
+			delete(p.clientsByPrefix, name)
 			p1.client = list[0]
 			p.byName[name] = p1
 		}
 	case p1.client == client:
-		p.count(len(name), -1)
+		p.adjustLengthCount(len(name), -1)
 		if delete(p.byName, name); len(p.byName) == 0 {
-			p.byName, p.shared = nil, nil // a map keeps the memory of all that it ever held
+			p.byName, p.clientsByPrefix = nil, nil // a map keeps the memory of all that it ever held
 		}
 	}
 }
 
-// Changed records that a client, 0 for none, has changed key.
-func (p *Prefixes) Changed(key []byte, by uint64) {
-	for _, l := range p.lengths {
-		if l.bytes > len(key) {
+// RecordChange records that a client, 0 for none, has changed key.
+func (p *Prefixes) RecordChange(key []byte, by uint64) {
+	for _, l := range p.countsByLength {
+		if l.length > len(key) {
 			return
 		}
-		p1, known := p.byName[string(key[:l.bytes])]
+		p1, known := p.byName[string(key[:l.length])]
 		if !known {
 			continue
 		}
 		if p1.changes == nil {
-			name := string(key[:l.bytes])
-			p1.changes = &changes{name, map[string]uint64{}}
+			name := string(key[:l.length])
+			p1.changes = &changedKeys{name, map[string]uint64{}}
 			p.byName[name] = p1
 			p.changed = append(p.changed, p1.changes)
 		}
@@ -121,12 +121,12 @@ func (p *Prefixes) Changed(key []byte, by uint64) {
 	}
 }
 
-// Take returns what has changed since the last call, in the order of the prefixes.
-func (p *Prefixes) Take() (all []Invalidation) {
+// TakeInvalidations returns what has changed since the last call, in the order of the prefixes.
+func (p *Prefixes) TakeInvalidations() (all []Invalidation) {
 	if len(p.changed) == 0 {
 		return nil
 	}
-	slices.SortFunc(p.changed, func(a, b *changes) int { return cmp.Compare(a.name, b.name) })
+	slices.SortFunc(p.changed, func(a, b *changedKeys) int { return cmp.Compare(a.name, b.name) })
 	for _, c := range p.changed {
 		p1 := p.byName[c.name]
 		if p1.changes != c {
@@ -136,7 +136,7 @@ func (p *Prefixes) Take() (all []Invalidation) {
 		p.byName[c.name] = p1
 		news := Invalidation{Clients: []uint64{p1.client}, Keys: make([]Change, 0, len(c.keys))}
 		if p1.client == multipleClients {
-			news.Clients = slices.Clone(p.shared[c.name])
+			news.Clients = slices.Clone(p.clientsByPrefix[c.name])
 		}
 		for key, by := range c.keys {
 			news.Keys = append(news.Keys, Change{key, by})

@@ -42,7 +42,7 @@ func TestReaders(t *testing.T) {
 		if readers.Len() != len(plain) || readers.Items() != items {
 			t.Fatalf("%d keys and %d items, want %d and %d", readers.Len(), readers.Items(), len(plain), items)
 		}
-		if len(plain) > 0 && plain[readers.Any(r)] == nil {
+		if len(plain) > 0 && plain[readers.RandomKey(r)] == nil {
 			t.Fatal("Any returned a key that nobody has read")
 		}
 	}
@@ -60,22 +60,22 @@ func TestPrefixes(t *testing.T) {
 	p.Add("user:", 1)
 	p.Add("", 3)
 	p.Add("x", 4)
-	p.Changed([]byte("user:2"), 1)
-	p.Changed([]byte("user:1"), 1)
-	p.Changed([]byte("user:1"), 2)
-	p.Changed([]byte("user"), 0)
+	p.RecordChange([]byte("user:2"), 1)
+	p.RecordChange([]byte("user:1"), 1)
+	p.RecordChange([]byte("user:1"), 2)
+	p.RecordChange([]byte("user"), 0)
 	want := []Invalidation{
 		{[]uint64{3}, []Change{{"user", 0}, {"user:1", 2}, {"user:2", 1}}},
 		{[]uint64{1, 2}, []Change{{"user:1", 2}, {"user:2", 1}}},
 	}
-	if diff := cmp.Diff(want, p.Take()); diff != "" {
+	if diff := cmp.Diff(want, p.TakeInvalidations()); diff != "" {
 		t.Error(diff)
 	}
-	p.Changed([]byte("x"), 0)
+	p.RecordChange([]byte("x"), 0)
 	p.Remove("x", 4)
 	p.Remove("user:", 1)
 	p.Remove("user:", 1)
-	if diff := cmp.Diff([]Invalidation{{[]uint64{3}, []Change{{"x", 0}}}}, p.Take()); diff != "" || p.Take() != nil || p.Len() != 2 {
+	if diff := cmp.Diff([]Invalidation{{[]uint64{3}, []Change{{"x", 0}}}}, p.TakeInvalidations()); diff != "" || p.TakeInvalidations() != nil || p.Len() != 2 {
 		t.Errorf("Take differs, or left changes behind (-want +got):\n%s", diff)
 	}
 }
@@ -111,7 +111,7 @@ func TestRandomPrefixes(t *testing.T) {
 			}
 		case 4, 5:
 			key := []string{"", "a", "a1", "ab", "ab1", "b", "c"}[r.IntN(7)]
-			p.Changed([]byte(key), w.client)
+			p.RecordChange([]byte(key), w.client)
 			for _, name := range []string{"", "a", "ab", "b"} {
 				if strings.HasPrefix(key, name) && len(wanted(name)) > 0 {
 					if changed[name] == nil {
@@ -130,7 +130,7 @@ func TestRandomPrefixes(t *testing.T) {
 				want = append(want, news)
 			}
 			clear(changed)
-			if diff := cmp.Diff(want, p.Take()); diff != "" {
+			if diff := cmp.Diff(want, p.TakeInvalidations()); diff != "" {
 				t.Fatal(diff)
 			}
 		}
@@ -138,7 +138,7 @@ func TestRandomPrefixes(t *testing.T) {
 	for w := range wishes {
 		p.Remove(w.name, w.client)
 	}
-	if p.Len() != 0 || len(p.lengths) != 0 || len(p.shared) != 0 {
-		t.Errorf("%d prefixes of %d lengths are left, want none", p.Len(), len(p.lengths))
+	if p.Len() != 0 || len(p.countsByLength) != 0 || len(p.clientsByPrefix) != 0 {
+		t.Errorf("%d prefixes of %d lengths are left, want none", p.Len(), len(p.countsByLength))
 	}
 }

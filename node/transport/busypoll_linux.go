@@ -9,18 +9,18 @@ type busyPoller struct {
 	lastSleepShort bool // the last sleep was short
 	lastClient     int32
 	singleClient   bool // the same single client sent the last two requests: it may need the processor in between
-	backoff        int  // rounds to skip after a fruitless poll; doubles each time
+	backoffRounds  int  // rounds to skip after a fruitless poll; doubles each time
 	roundsToSkip   int  // rounds still to skip
 }
 
 // maxPollTime is the longest time that look polls. Polling longer answers only a little sooner and costs much more processor time.
 const maxPollTime = 12 * time.Microsecond
 
-// shortSleep is the length below which a sleep was hardly worth it.
-const shortSleep = 50 * time.Microsecond
+// shortSleepThreshold is the length below which a sleep was hardly worth it.
+const shortSleepThreshold = 50 * time.Microsecond
 
-// maxBackoff limits the cost of fruitless polling: it is the most rounds that are skipped between two polls.
-const maxBackoff = 63
+// maxSkippedRounds limits the cost of fruitless polling: it is the most rounds that are skipped between two polls.
+const maxSkippedRounds = 63
 
 // poll calls ready until it returns true, as long as that promises to be faster than a sleep. It reports whether ready returned true.
 func (e *busyPoller) poll(ready func() bool) bool {
@@ -33,15 +33,15 @@ func (e *busyPoller) poll(ready func() bool) bool {
 	}
 	for began := time.Now(); ; {
 		if ready() { // checks at least once: the thread may have lost the processor for longer than maxPollTime
-			e.backoff = 0
+			e.backoffRounds = 0
 			return true
 		}
 		if time.Since(began) >= maxPollTime {
 			break
 		}
 	}
-	e.backoff = min(2*e.backoff+1, maxBackoff)
-	e.roundsToSkip = e.backoff
+	e.backoffRounds = min(2*e.backoffRounds+1, maxSkippedRounds)
+	e.roundsToSkip = e.backoffRounds
 	return false
 }
 
@@ -51,4 +51,4 @@ func (e *busyPoller) recordRequests(clients int, one int32) {
 }
 
 // recordSleep records how long the loop slept after look found nothing.
-func (e *busyPoller) recordSleep(d time.Duration) { e.lastSleepShort = d < shortSleep }
+func (e *busyPoller) recordSleep(d time.Duration) { e.lastSleepShort = d < shortSleepThreshold }

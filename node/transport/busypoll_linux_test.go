@@ -25,10 +25,10 @@ func TestBusyPoller(t *testing.T) {
 	if got := looks(100, true); got != 100 {
 		t.Errorf("looks %d times in 100 rounds that are worth it, want 100", got)
 	}
-	if got := looks(1000, false); got > 1000/maxBackoff+10 {
-		t.Errorf("looks %d times in 1000 rounds in vain, want at most %v", got, 1000/maxBackoff+10)
+	if got := looks(1000, false); got > 1000/maxSkippedRounds+10 {
+		t.Errorf("looks %d times in 1000 rounds in vain, want at most %v", got, 1000/maxSkippedRounds+10)
 	}
-	if got := looks(maxBackoff+100, true); got < 100 {
+	if got := looks(maxSkippedRounds+100, true); got < 100 {
 		t.Errorf("looks %d times once it is worth it again, want at least 100", got)
 	}
 	e.recordRequests(1, 7)

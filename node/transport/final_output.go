@@ -12,7 +12,7 @@ type FinalSender interface {
 func hasFinalOutput(h *host.Host, c Client) (yes bool) {
 	p, ok := c.(FinalSender)
 	if ok {
-		h.Look(func() { yes = p.FinalSender() })
+		h.Inspect(func() { yes = p.FinalSender() })
 	}
 	return yes
 }
@@ -23,7 +23,7 @@ func sendFinalOutput(h *host.Host, c Client, rest []byte, write func([]byte) boo
 		return
 	}
 	for len(rest) == 0 || write(rest) {
-		h.Look(func() { rest, _ = c.Take() })
+		h.Inspect(func() { rest, _ = c.Take() })
 		if len(rest) == 0 {
 			return
 		}
@@ -33,7 +33,7 @@ func sendFinalOutput(h *host.Host, c Client, rest []byte, write func([]byte) boo
 // onNodeEnd closes the connection when the node ends. If the client is FinalSender, the writer closes it after the last output.
 func (s *Stream) onNodeEnd() {
 	if !hasFinalOutput(s.host, s.client) {
-		s.drop()
+		s.closeNow()
 		return
 	}
 	s.shortenWriteDeadline()

@@ -15,8 +15,8 @@ import (
 	"redislab/node/syserr"
 )
 
-// Door is a port on which clients connect.
-type Door struct {
+// ListenPort is a port on which clients connect.
+type ListenPort struct {
 	Port int64
 	TLS  bool
 }
@@ -24,26 +24,28 @@ type Door struct {
 // listener is an open port with the address that was asked for.
 type listener struct {
 	net.Listener
-	requested string
-	tls       bool
+	requestedAddr string
+	tls           bool
 }
 
 // endpoint is an address to listen on.
 type endpoint struct {
-	host, requested string
-	optional        bool
-	door            Door
+	host, requestedAddr string
+	optional            bool
+	port                ListenPort
 }
 
-func (p endpoint) matches(l listener) bool { return l.requested == p.requested && l.tls == p.door.TLS }
+func (p endpoint) matches(l listener) bool {
+	return l.requestedAddr == p.requestedAddr && l.tls == p.port.TLS
+}
 
 // endpoints returns the addresses to listen on: every host with every door.
-func endpoints(hosts []string, doors []Door) (all []endpoint) {
+func endpoints(hosts []string, doors []ListenPort) (all []endpoint) {
 	for _, door := range doors {
 		for _, host := range hosts {
 			host, optional := strings.CutPrefix(host, "-")
 			p := endpoint{host, listenAddr(host, door.Port), optional, door}
-			if !slices.ContainsFunc(all, func(q endpoint) bool { return q.requested == p.requested && q.door.TLS == door.TLS }) {
+			if !slices.ContainsFunc(all, func(q endpoint) bool { return q.requestedAddr == p.requestedAddr && q.port.TLS == door.TLS }) {
 				all = append(all, p)
 			}
 		}
@@ -53,11 +55,11 @@ func endpoints(hosts []string, doors []Door) (all []endpoint) {
 
 // Bind makes the server listen on exactly these hosts, written as in `bind`, with all doors on each. It first closes the listeners that are
 // no longer wanted: one that listens on all interfaces would block the port. Existing connections stay open. A host with a leading '-' may
-// be unavailable. If any other host fails, Bind reopens the former listeners and returns a *DoorError with the door that failed. It must be
+// be unavailable. If any other host fails, Bind reopens the former listeners and returns a *ListenError with the door that failed. It must be
 // called inside.
-func (s *Server) Bind(hosts []string, doors ...Door) error {
+func (s *Server) Bind(hosts []string, doors ...ListenPort) error {
 	wanted := endpoints(hosts, doors)
-	closed := s.closeOthers(wanted)
+	closed := s.closeUnwantedListeners(wanted)
 	var now, opened []listener
 	for _, p := range wanted {
 		if i := slices.IndexFunc(s.listeners, p.matches); i >= 0 {
@@ -69,11 +71,11 @@ func (s *Server) Bind(hosts []string, doors ...Door) error {
 			for _, l := range opened {
 				hangUp(l.Listener) // it has not accepted anybody yet
 			}
-			s.reopen(closed)
-			return &DoorError{p.door, err, p.host}
+			s.reopenListeners(closed)
+			return &ListenError{p.port, err, p.host}
 		}
 		if ln != nil {
-			opened = append(opened, listener{ln, p.requested, p.door.TLS})
+			opened = append(opened, listener{ln, p.requestedAddr, p.port.TLS})
 			now = append(now, opened[len(opened)-1])
 		}
 	}
@@ -91,8 +93,8 @@ func (s *Server) Bind(hosts []string, doors ...Door) error {
 
 func isUnix(l listener) bool { return l.Addr().Network() == "unix" }
 
-// closeOthers closes the TCP listeners that are not wanted and returns them.
-func (s *Server) closeOthers(wanted []endpoint) (closed []listener) {
+// closeUnwantedListeners closes the TCP listeners that are not wanted and returns them.
+func (s *Server) closeUnwantedListeners(wanted []endpoint) (closed []listener) {
 	var left []listener
 	for _, l := range s.listeners {
 		if isUnix(l) || slices.ContainsFunc(wanted, func(p endpoint) bool { return p.matches(l) }) {
@@ -106,8 +108,8 @@ func (s *Server) closeOthers(wanted []endpoint) (closed []listener) {
 	return closed
 }
 
-// reopen opens closed listeners again on the same addresses. A listener whose port has been taken meanwhile is lost.
-func (s *Server) reopen(closed []listener) {
+// reopenListeners opens closed listeners again on the same addresses. A listener whose port has been taken meanwhile is lost.
+func (s *Server) reopenListeners(closed []listener) {
 	for _, l := range closed {
 		ln, err := s.host.Listen("tcp", l.Addr().String())
 		if err != nil {
@@ -122,30 +124,30 @@ func (s *Server) reopen(closed []listener) {
 
 // listen listens on the place. It returns nil without an error if the address is optional and unavailable.
 func (p endpoint) listen(h *host.Host) (net.Listener, error) {
-	ln, err := h.Listen("tcp", p.requested)
+	ln, err := h.Listen("tcp", p.requestedAddr)
 	if err == nil {
 		return ln, nil
 	}
-	h.Warnf("Warning: Could not create server TCP listening socket %s:%d: %s", p.host, p.door.Port, syserr.Call(err))
+	h.Warnf("Warning: Could not create server TCP listening socket %s:%d: %s", p.host, p.port.Port, syserr.Call(err))
 	if p.optional && syserr.Is(err, syscall.EADDRNOTAVAIL) || syserr.Is(err, syscall.EAFNOSUPPORT) || syserr.Is(err, syscall.EPROTONOSUPPORT) {
 		return nil, nil // there is no such address, or no IPv6 at all
 	}
 	return nil, err
 }
 
-// DoorError says which port could not be opened.
-type DoorError struct {
-	Door
+// ListenError says which port could not be opened.
+type ListenError struct {
+	ListenPort
 	Err  error // says where
 	Host string
 }
 
-func (e *DoorError) Error() string { return e.Err.Error() }
-func (e *DoorError) Unwrap() error { return e.Err }
+func (e *ListenError) Error() string { return e.Err.Error() }
+func (e *ListenError) Unwrap() error { return e.Err }
 
 // Listen opens a port on hosts, written as in `bind`, for connections other than those of clients. It must be called inside.
 func Listen(h *host.Host, hosts []string, port int) (opened []net.Listener, err error) {
-	for _, p := range endpoints(hosts, []Door{{Port: int64(port)}}) {
+	for _, p := range endpoints(hosts, []ListenPort{{Port: int64(port)}}) {
 		ln, err := p.listen(h)
 		if err != nil {
 			for _, l := range opened {
@@ -193,7 +195,7 @@ func (s *Server) BindUnix(path string, perm os.FileMode) error {
 			return fmt.Errorf("setting the mode of the Unix socket: %w", syserr.Plain(err))
 		}
 	}
-	l := listener{Listener: ln, requested: path}
+	l := listener{Listener: ln, requestedAddr: path}
 	s.listeners = append(s.listeners, l)
 	s.host.Go(func() { s.accept(l) })
 	return nil

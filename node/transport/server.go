@@ -70,15 +70,15 @@ type Handler interface {
 type Server struct {
 	host      *host.Host
 	handler   Handler
-	loop      *loop // nil when there is none
+	loop      *eventLoop // nil when there is none
 	listeners []listener
 	keepAlive atomic.Int64 // seconds
 
-	// Secure begins TLS on a connection to a TLS port.
-	Secure func(net.Conn) *tls.Conn
+	// StartTLS begins TLS on a connection to a TLS port.
+	StartTLS func(net.Conn) *tls.Conn
 
-	// Settled is called inside after each round of the loop, when the clients know of everything that was written. It may be nil.
-	Settled func()
+	// OnWritesReported is called inside after each round of the loop, when the clients know of everything that was written. It may be nil.
+	OnWritesReported func()
 }
 
 // New makes a server that does not listen yet.
@@ -87,14 +87,14 @@ func New(h *host.Host, handler Handler) *Server { return &Server{host: h, handle
 // StartLoop serves TCP connections with an event loop. prompt gives it a thread that the kernel prefers, for a process that runs only this
 // node. Without epoll, StartLoop returns an error and connections get goroutines.
 func (s *Server) StartLoop(prompt bool) error {
-	l, err := newLoop(s)
+	l, err := newEventLoop(s)
 	if err != nil {
 		return err
 	}
 	s.loop = l
 	s.host.Go(func() {
 		defer l.shutdown()
-		defer s.host.Guard() // runs before shutdown, because ending the node still wakes the loop
+		defer s.host.RecoverPanic() // runs before shutdown, because ending the node still wakes the loop
 		if prompt {
 			lockLowLatencyThread()
 		}
@@ -109,15 +109,15 @@ func (s *Server) HasLoop() bool { return s.loop != nil }
 // SetKeepAlive sets tcp-keepalive, in seconds, for future connections.
 func (s *Server) SetKeepAlive(seconds int64) { s.keepAlive.Store(seconds) }
 
-// Collect ends a batch. If the batch is the event loop's, Collect takes the clients' output. It must be called inside.
-func (s *Server) Collect() {
+// EndBatch ends a batch. If the batch is the event loop's, Collect takes the clients' output. It must be called inside.
+func (s *Server) EndBatch() {
 	if s.loop != nil {
 		s.loop.endBatch()
 	}
 }
 
-// Settle reports whether the clients know of everything that was written. If not, Settled will be called soon. It must be called inside.
-func (s *Server) Settle() bool { return s.loop == nil || s.loop.writesReported() }
+// WritesReported reports whether the clients know of everything that was written. If not, Settled will be called soon. It must be called inside.
+func (s *Server) WritesReported() bool { return s.loop == nil || s.loop.writesReported() }
 
 // Poll serves the connections that are ready, in the middle of a long command. It skips own, the client of that command, and calls settle
 // before it sends replies. It does nothing if the command doesn't keep the event loop waiting.
@@ -159,7 +159,7 @@ func (s *Server) accept(ln listener) {
 		}
 		s.enableKeepAlive(conn)
 		if ln.tls {
-			s.host.Go(func() { s.serveSecure(s.Secure(conn)) })
+			s.host.Go(func() { s.serveTLS(s.StartTLS(conn)) })
 			continue
 		}
 		if s.loop != nil && s.loop.serve(conn) {

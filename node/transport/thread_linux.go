@@ -12,6 +12,6 @@ import (
 // The kernel favours threads that sleep most of the time, and threads that ask for short time slices. Without a thread of its own, the
 // goroutine would also pay for what ran on its threads before.
 func lockLowLatencyThread() {
-	runtime.LockOSThread() // for good: the thread ends with its goroutine
-	thread.ShortSlices()   // optional: without it the loop also works, only with more delay
+	runtime.LockOSThread()      // for good: the thread ends with its goroutine
+	thread.RequestShortSlices() // optional: without it the loop also works, only with more delay
 }

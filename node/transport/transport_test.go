@@ -16,19 +16,19 @@ import (
 	"redislab/node/transport"
 )
 
-// echo is a client that answers with what it receives. All of its fields are used under the node's lock.
-type echo struct {
-	conn   transport.Conn
-	out    []byte
-	taken  int // and not sent yet
-	last   bool
-	parts  bool // still has output after the node has ended
-	most   int  // bytes that it has received at a time
-	closed chan struct{}
+// echoClient is a client that answers with what it receives. All of its fields are used under the node's lock.
+type echoClient struct {
+	conn           transport.Conn
+	out            []byte
+	taken          int // and not sent yet
+	last           bool
+	hasFinalOutput bool // still has output after the node has ended
+	maxChunkLen    int  // bytes that it has received at a time
+	closed         chan struct{}
 }
 
-func (e *echo) Feed(data []byte) (lack int) {
-	e.most = max(e.most, len(data))
+func (e *echoClient) Feed(data []byte) (lack int) {
+	e.maxChunkLen = max(e.maxChunkLen, len(data))
 	e.out = append(e.out, data...)
 	e.last = bytes.HasSuffix(data, []byte("bye"))
 	if string(data) == "move" {
@@ -40,7 +40,7 @@ func (e *echo) Feed(data []byte) (lack int) {
 	return 0
 }
 
-func (e *echo) Take() (out []byte, more bool) {
+func (e *echoClient) Take() (out []byte, more bool) {
 	if len(e.out) == 0 {
 		return nil, e.last
 	}
@@ -49,56 +49,56 @@ func (e *echo) Take() (out []byte, more bool) {
 	return out, e.last
 }
 
-func (e *echo) Sent(size int)     { e.taken -= size }
-func (e *echo) Gone()             { close(e.closed) }
-func (e *echo) FinalSender() bool { return e.parts }
+func (e *echoClient) Sent(size int)     { e.taken -= size }
+func (e *echoClient) Gone()             { close(e.closed) }
+func (e *echoClient) FinalSender() bool { return e.hasFinalOutput }
 
-// room accepts clients and passes them to the test.
-type room struct {
+// acceptingHandler accepts clients and passes them to the test.
+type acceptingHandler struct {
 	full    bool
-	clients chan *echo
+	clients chan *echoClient
 }
 
-func (r *room) Admit(c transport.Conn, _, _ net.Addr) (transport.Client, string) {
+func (r *acceptingHandler) Admit(c transport.Conn, _, _ net.Addr) (transport.Client, string) {
 	if r.full && !c.TLS() {
 		return nil, "full"
 	}
-	e := &echo{conn: c, closed: make(chan struct{})}
+	e := &echoClient{conn: c, closed: make(chan struct{})}
 	r.clients <- e
 	return e, ""
 }
 
-func (r *room) Shaken(_ transport.Client, failure error) string {
+func (r *acceptingHandler) Shaken(_ transport.Client, failure error) string {
 	if r.full && failure == nil {
 		return "full"
 	}
 	return ""
 }
 
-// onAll runs a test with an event loop, with goroutines, and with TLS.
-func onAll(t *testing.T, test func(t *testing.T, h *host.Host, r *room, dial func() net.Conn)) {
+// forEachTransport runs a test with an event loop, with goroutines, and with TLS.
+func forEachTransport(t *testing.T, test func(t *testing.T, h *host.Host, r *acceptingHandler, dial func() net.Conn)) {
 	for _, way := range []string{"event loop", "goroutines", "TLS"} {
 		t.Run(way, func(t *testing.T) {
 			var s *transport.Server
 			h, err := host.New(host.Config{
 				Log:   host.LogConfig{Logger: slog.New(slog.DiscardHandler)},
-				Hooks: host.Hooks{Leaving: func() { s.Collect() }, Thawed: func() { s.Wake() }, Ended: func() { s.Close() }},
+				Hooks: host.Hooks{Leaving: func() { s.EndBatch() }, Thawed: func() { s.Wake() }, Ended: func() { s.Close() }},
 			})
 			if err != nil {
 				t.Fatal(err)
 			}
-			r := &room{clients: make(chan *echo, 10)}
+			r := &acceptingHandler{clients: make(chan *echoClient, 10)}
 			s = transport.New(h, r)
 			t.Cleanup(h.Kill)
 			pair := testcert.New(t).Issue("both").Config()
-			s.Secure = func(c net.Conn) *tls.Conn { return tls.Server(c, pair) }
+			s.StartTLS = func(c net.Conn) *tls.Conn { return tls.Server(c, pair) }
 			if way == "event loop" {
 				if err := s.StartLoop(false); err != nil {
 					t.Skip(err)
 				}
 			}
 			h.Enter()
-			err = s.Bind([]string{"127.0.0.1", "-192.0.2.1"}, transport.Door{TLS: way == "TLS"}) // 192.0.2.1 is reserved for documentation
+			err = s.Bind([]string{"127.0.0.1", "-192.0.2.1"}, transport.ListenPort{TLS: way == "TLS"}) // 192.0.2.1 is reserved for documentation
 			addr := s.Addr()
 			h.Leave()
 			if err != nil {
@@ -137,8 +137,8 @@ func (l *lastRecord) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// goodbye reports whether that is an alert: two encrypted bytes, in a record of 19.
-func (l *lastRecord) goodbye() bool { return bytes.HasPrefix(l.end, []byte{23, 3, 3, 0, 19}) }
+// isCloseAlert reports whether that is an alert: two encrypted bytes, in a record of 19.
+func (l *lastRecord) isCloseAlert() bool { return bytes.HasPrefix(l.end, []byte{23, 3, 3, 0, 19}) }
 
 func expect(t *testing.T, c net.Conn, want []byte) {
 	t.Helper()
@@ -149,7 +149,7 @@ func expect(t *testing.T, c net.Conn, want []byte) {
 }
 
 func TestClientInputAndOutput(t *testing.T) {
-	onAll(t, func(t *testing.T, h *host.Host, r *room, dial func() net.Conn) {
+	forEachTransport(t, func(t *testing.T, h *host.Host, r *acceptingHandler, dial func() net.Conn) {
 		c := dial()
 		text := bytes.Repeat([]byte("0123456789abcdef"), 1<<18) // more than sockets hold, so both sides must take turns
 		go c.Write(text)
@@ -159,17 +159,17 @@ func TestClientInputAndOutput(t *testing.T) {
 		if rest, err := io.ReadAll(c); len(rest) > 0 || err != nil {
 			t.Errorf("after the last word: %q, %v; want the end of the connection", rest, err)
 		}
-		if secured, ok := c.(*tls.Conn); ok && !secured.NetConn().(*lastRecord).goodbye() {
+		if secured, ok := c.(*tls.Conn); ok && !secured.NetConn().(*lastRecord).isCloseAlert() {
 			t.Error("the end of the connection looks like a cut")
 		}
 		client := <-r.clients
 		<-client.closed
-		h.Look(func() {
+		h.Inspect(func() {
 			if client.taken != 0 && client.taken != len("bye") { // the last write may be counted or not
 				t.Errorf("%d bytes are said to be on their way, want 0 or 3", client.taken)
 			}
-			if client.most > 16<<10 {
-				t.Errorf("the others had to wait for %d bytes at once, want at most %v", client.most, 16<<10)
+			if client.maxChunkLen > 16<<10 {
+				t.Errorf("the others had to wait for %d bytes at once, want at most %v", client.maxChunkLen, 16<<10)
 			}
 			r.full = true
 		})
@@ -178,7 +178,7 @@ func TestClientInputAndOutput(t *testing.T) {
 }
 
 func TestStalledClientCanBeClosed(t *testing.T) {
-	onAll(t, func(t *testing.T, h *host.Host, r *room, dial func() net.Conn) {
+	forEachTransport(t, func(t *testing.T, h *host.Host, r *acceptingHandler, dial func() net.Conn) {
 		dial()
 		client := <-r.clients
 		h.Enter()
@@ -195,9 +195,9 @@ func TestStalledClientCanBeClosed(t *testing.T) {
 
 // TestFinalOutput ends the node while there is output that no client has read yet.
 func TestFinalOutput(t *testing.T) {
-	onAll(t, func(t *testing.T, h *host.Host, r *room, dial func() net.Conn) {
+	forEachTransport(t, func(t *testing.T, h *host.Host, r *acceptingHandler, dial func() net.Conn) {
 		text := bytes.Repeat([]byte("last"), 1000)
-		greeted := func() (net.Conn, *echo) {
+		greeted := func() (net.Conn, *echoClient) {
 			c := dial()
 			_, _ = io.WriteString(c, "first")
 			expect(t, c, []byte("first"))
@@ -206,7 +206,7 @@ func TestFinalOutput(t *testing.T) {
 		parting, one := greeted()
 		other, two := greeted()
 		h.Enter()
-		one.out, one.parts, two.out = text, true, text
+		one.out, one.hasFinalOutput, two.out = text, true, text
 		one.conn.Notify()
 		two.conn.Notify()
 		h.End(nil)
@@ -222,7 +222,7 @@ func TestFinalOutput(t *testing.T) {
 
 // TestDetach moves a connection to goroutines of its own in the middle of a conversation.
 func TestDetach(t *testing.T) {
-	onAll(t, func(t *testing.T, h *host.Host, r *room, dial func() net.Conn) {
+	forEachTransport(t, func(t *testing.T, h *host.Host, r *acceptingHandler, dial func() net.Conn) {
 		c := dial()
 		for _, text := range []string{"before", "move"} {
 			_, _ = io.WriteString(c, text)
@@ -242,13 +242,13 @@ func TestDetach(t *testing.T) {
 	})
 }
 
-// keeper is the system's network. It keeps copies of the descriptors, as a child process does that is just being started.
-type keeper struct {
+// fdKeepingNet is the system's network. It keeps copies of the descriptors, as a child process does that is just being started.
+type fdKeepingNet struct {
 	host.SystemNet
 	copies []*os.File
 }
 
-func (k *keeper) Listen(network, address string) (net.Listener, error) {
+func (k *fdKeepingNet) Listen(network, address string) (net.Listener, error) {
 	ln, err := k.SystemNet.Listen(network, address)
 	if err == nil {
 		f, _ := ln.(*net.TCPListener).File()
@@ -258,7 +258,7 @@ func (k *keeper) Listen(network, address string) (net.Listener, error) {
 }
 
 func TestEndFreesThePortAtOnce(t *testing.T) {
-	k := &keeper{}
+	k := &fdKeepingNet{}
 	address := "127.0.0.1:0"
 	for range 2 {
 		var s *transport.Server
@@ -266,14 +266,14 @@ func TestEndFreesThePortAtOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s = transport.New(h, &room{clients: make(chan *echo, 10)})
+		s = transport.New(h, &acceptingHandler{clients: make(chan *echoClient, 10)})
 		name, port, _ := net.SplitHostPort(address)
 		number, _ := strconv.ParseInt(port, 10, 64)
-		h.Look(func() { err = s.Bind([]string{name}, transport.Door{Port: number}) })
+		h.Inspect(func() { err = s.Bind([]string{name}, transport.ListenPort{Port: number}) })
 		if err != nil {
 			t.Fatal(err)
 		}
-		h.Look(func() { address = s.Addr().String() })
+		h.Inspect(func() { address = s.Addr().String() })
 		c, err := net.Dial("tcp", address)
 		if err != nil {
 			t.Fatal(err)

@@ -38,25 +38,25 @@ const (
 	Redis82 Version = 802
 	Redis84 Version = 804
 
-	Valkey72 Version = 702 << familyBits
-	Valkey80 Version = 800 << familyBits
-	Valkey81 Version = 801 << familyBits
-	Valkey90 Version = 900 << familyBits
+	Valkey72 Version = 702 << bitsPerFamily
+	Valkey80 Version = 800 << bitsPerFamily
+	Valkey81 Version = 801 << bitsPerFamily
+	Valkey90 Version = 900 << bitsPerFamily
 )
 
 const (
-	familyBits = 16
+	bitsPerFamily = 16
 
-	lastShared     = Redis72 // the last release that both families share
-	newestCompared = Redis74 // the newest Redis whose replies the tests have
-	oldest         = Redis70
+	lastSharedRelease   = Redis72 // the last release that both families share
+	newestComparedRedis = Redis74 // the newest Redis whose replies the tests have
+	oldestVersion       = Redis70
 )
 
-func (v Version) redis() Version  { return v & (1<<familyBits - 1) }
-func (v Version) valkey() Version { return v >> familyBits }
+func (v Version) redisRelease() Version  { return v & (1<<bitsPerFamily - 1) }
+func (v Version) valkeyRelease() Version { return v >> bitsPerFamily }
 
 // IsValkey reports whether v is a release of Valkey.
-func (v Version) IsValkey() bool { return v.valkey() != 0 }
+func (v Version) IsValkey() bool { return v.valkeyRelease() != 0 }
 
 // Offers reports whether v has an addition: a command, an option or a directive that older servers refuse.
 func (v Version) Offers(since Version) bool {
@@ -64,9 +64,9 @@ func (v Version) Offers(since Version) bool {
 	case v == All || since == All:
 		return true
 	case v.IsValkey():
-		return since.IsValkey() && since.valkey() <= v.valkey() || since.redis() != 0 && since.redis() <= lastShared
+		return since.IsValkey() && since.valkeyRelease() <= v.valkeyRelease() || since.redisRelease() != 0 && since.redisRelease() <= lastSharedRelease
 	}
-	return since.redis() != 0 && since.redis() <= v
+	return since.redisRelease() != 0 && since.redisRelease() <= v
 }
 
 // Behaves reports whether v has a change: another reply, error text, encoding, default or log message.
@@ -75,7 +75,7 @@ func (v Version) Behaves(since Version) bool { return v.Like().Offers(since) }
 // Writes reports whether v uses a newer format of a file, of the replication stream or of the cluster bus, although the older one would do.
 func (v Version) Writes(since Version) bool {
 	if v == All {
-		v = oldest
+		v = oldestVersion
 	}
 	return v.Offers(since)
 }
@@ -83,7 +83,7 @@ func (v Version) Writes(since Version) bool {
 // Like returns the release whose behavior v has. That is v itself, except for All.
 func (v Version) Like() Version {
 	if v == All {
-		return newestCompared
+		return newestComparedRedis
 	}
 	return v
 }
@@ -97,21 +97,21 @@ func (v Version) String() string {
 	case v == All:
 		return "all"
 	case v.IsValkey():
-		return "valkey-" + v.valkey().number()
+		return "valkey-" + v.valkeyRelease().majorMinor()
 	}
-	return v.number()
+	return v.majorMinor()
 }
 
-func (v Version) number() string { return fmt.Sprintf("%d.%d", v/100, v%100) }
+func (v Version) majorMinor() string { return fmt.Sprintf("%d.%d", v/100, v%100) }
 
 // Title returns the name for readers: "Redis 7.2", "Valkey 8.0", or "Redis 7.4, Valkey 9.0" for two releases.
 func (v Version) Title() string {
 	var names []string
-	if v.redis() != 0 {
-		names = append(names, "Redis "+v.redis().number())
+	if v.redisRelease() != 0 {
+		names = append(names, "Redis "+v.redisRelease().majorMinor())
 	}
 	if v.IsValkey() {
-		names = append(names, "Valkey "+v.valkey().number())
+		names = append(names, "Valkey "+v.valkeyRelease().majorMinor())
 	}
 	return strings.Join(names, ", ")
 }
@@ -136,7 +136,7 @@ func (v Version) Release() string {
 	case Valkey80:
 		return "8.0.1"
 	}
-	return (v.redis() | v.valkey()).number() + ".0"
+	return (v.redisRelease() | v.valkeyRelease()).majorMinor() + ".0"
 }
 
 // RedisRelease returns what a server reports as its version of Redis. For Valkey, that is the release that it began with.
@@ -176,7 +176,7 @@ func Of(text string) (v Version, found bool) {
 	for _, form := range []struct {
 		before string
 		shift  int
-	}{{`(?:valkey_version:|(?:Valkey server|^Server) v=)`, familyBits}, {`(?:redis_version:|Redis server v=)`, 0}} {
+	}{{`(?:valkey_version:|(?:Valkey server|^Server) v=)`, bitsPerFamily}, {`(?:redis_version:|Redis server v=)`, 0}} {
 		if m := regexp.MustCompile(form.before + `(\d{1,2})\.(\d{1,2})\.`).FindStringSubmatch(text); m != nil {
 			major, _ := strconv.Atoi(m[1]) // both are digits
 			minor, _ := strconv.Atoi(m[2])

@@ -53,8 +53,8 @@ const (
 	NoSlots        Code = "no-slots"
 )
 
-// formats holds the wording of each code, with a %s for each argument.
-var formats = map[Code]bilingual.Text{
+// formatByCode holds the wording of each code, with a %s for each argument.
+var formatByCode = map[Code]bilingual.Text{
 	Tilt:              {En: "the clock jumped, so it makes no decisions for another %s", Zh: "时钟发生跳变，%s 内不做任何决定"},
 	TiltAsked:         {En: "the clock jumped, so it makes no decisions", Zh: "时钟发生跳变，暂不做任何决定"},
 	WaitingForVotes:   {En: "votes in epoch %s: %s of %s sentinels (%s needed; majority %s, quorum %s)", Zh: "纪元 %s 已得 %s 票（共 %s 个哨兵，需要 %s 票；多数 %s，quorum %s）"},

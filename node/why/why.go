@@ -70,8 +70,8 @@ func English() Words { return wordsIn(bilingual.En, ": ", "; ") }
 func Chinese() Words { return wordsIn(bilingual.Zh, "：", "；") }
 
 func wordsIn(l bilingual.Lang, colon, and string) Words {
-	w := Words{Formats: make(map[Code]string, len(formats)), Colon: colon, And: and}
-	for code, format := range formats {
+	w := Words{Formats: make(map[Code]string, len(formatByCode)), Colon: colon, And: and}
+	for code, format := range formatByCode {
 		w.Formats[code] = format.In(l)
 	}
 	return w

@@ -14,8 +14,8 @@ import (
 	"redislab/node/slot"
 )
 
-// captured returns the packets in testdata by type, in the order of the file.
-func captured(t testing.TB) map[string][][]byte {
+// capturedPackets returns the packets in testdata by type, in the order of the file.
+func capturedPackets(t testing.TB) map[string][][]byte {
 	t.Helper()
 	text, err := os.ReadFile("testdata/packets.txt")
 	if err != nil {
@@ -44,7 +44,7 @@ func captured(t testing.TB) map[string][][]byte {
 
 // Packets of real nodes must be parsed, and written again with the same bytes.
 func TestRealPackets(t *testing.T) {
-	all := captured(t)
+	all := capturedPackets(t)
 	for kind, packets := range all {
 		for _, wire := range packets {
 			p, used, err := Parse(append(bytes.Clone(wire), "more"...))
@@ -75,7 +75,7 @@ func TestRealPackets(t *testing.T) {
 func TestFieldsOfRealPackets(t *testing.T) {
 	const one, two, three, four = "926e7d6e395eb0675064d8130b7798d3f8c07cf7", "44ebe6303016145dbc38563c4b1793b4ced54a45",
 		"5550872a0226566916a69e06c0236fdf4bae273e", "e9dc565a8c107d84ecf0b106b2a2b6b03176fb51"
-	all := captured(t)
+	all := capturedPackets(t)
 	packet := func(kind string) *Packet {
 		p, _, _ := Parse(all[kind][0])
 		return p
@@ -117,7 +117,7 @@ func TestPacketsThatAreDropped(t *testing.T) {
 		reason string
 		loud   bool
 	}{
-		{wire(Packet{Type: Ping}, func(b []byte) { be.PutUint16(b[versionOffset:], 2) }), ignoredVersion, false},
+		{wire(Packet{Type: Ping}, func(b []byte) { be.PutUint16(b[versionOffset:], 2) }), wrongVersionReason, false},
 		{wire(Packet{Type: Pong}, func(b []byte) { be.PutUint16(b[countOffset:], 3) }),
 			"Received invalid pong packet of length 2256 but expected length 2568", true},
 		{wire(Packet{Type: Publish, Channel: []byte("c")}, func(b []byte) { be.PutUint32(b[headerLen:], 1<<32-1) }),
@@ -160,7 +160,7 @@ func TestJoiningInTheMiddle(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	for _, packets := range captured(f) {
+	for _, packets := range capturedPackets(f) {
 		for _, p := range packets {
 			f.Add(p)
 		}

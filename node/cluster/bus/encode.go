@@ -19,14 +19,14 @@ func Append(dst []byte, p *Packet) []byte {
 			dst = e.appendTo(dst)
 		}
 	case p.Type == Fail:
-		dst = appendText(dst, p.Subject, idLen)
+		dst = appendPadded(dst, p.Subject, idLen)
 	case p.Type == Publish || p.Type == PublishShard:
 		dst = binary.BigEndian.AppendUint32(dst, uint32(len(p.Channel)))
 		dst = binary.BigEndian.AppendUint32(dst, uint32(len(p.Message)))
 		dst = append(append(dst, p.Channel...), p.Message...)
 	case p.Type == Update:
 		dst = binary.BigEndian.AppendUint64(dst, p.Update.ConfigEpoch)
-		dst = appendText(dst, p.Update.ID, idLen)
+		dst = appendPadded(dst, p.Update.ID, idLen)
 		dst = append(dst, p.Update.Slots[:]...)
 	}
 	binary.BigEndian.PutUint32(dst[start+lengthOffset:], uint32(len(dst)-start))
@@ -67,10 +67,10 @@ func appendHeader(dst []byte, p *Packet) []byte {
 
 func appendGossip(dst []byte, g *Gossip) []byte {
 	be := binary.BigEndian
-	dst = appendText(dst, g.ID, idLen)
+	dst = appendPadded(dst, g.ID, idLen)
 	dst = be.AppendUint32(dst, g.PingSent)
 	dst = be.AppendUint32(dst, g.PongTime)
-	dst = appendText(dst, g.IP, ipLen)
+	dst = appendPadded(dst, g.IP, ipLen)
 	dst = be.AppendUint16(dst, g.Port)
 	dst = be.AppendUint16(dst, g.BusPort)
 	dst = be.AppendUint16(dst, uint16(g.Flags))
@@ -78,8 +78,8 @@ func appendGossip(dst []byte, g *Gossip) []byte {
 	return append(dst, 0, 0)
 }
 
-// appendText appends a text, cut off or padded with zeros to size bytes.
-func appendText(dst []byte, text string, size int) []byte {
+// appendPadded appends a text, cut off or padded with zeros to size bytes.
+func appendPadded(dst []byte, text string, size int) []byte {
 	dst = append(dst, text[:min(len(text), size)]...)
 	return append(dst, make([]byte, size-min(len(text), size))...)
 }

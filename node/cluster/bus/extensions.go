@@ -8,8 +8,8 @@ import (
 // The kinds of extensions, with their numbers on the wire.
 const (
 	hostnameExt = iota // the only one in Redis 7.0
-	nameExt
-	forgottenExt
+	nodeNameExt
+	forgottenNodeExt
 	shardExt
 	ClientIPv4Ext // Valkey 8.0
 	ClientIPv6Ext
@@ -33,9 +33,9 @@ type Forgotten struct {
 
 // extension is one extension, ready for the wire.
 type extension struct {
-	kind    uint16
-	text    string
-	seconds uint64 // of a forgotten node
+	kind       uint16
+	text       string
+	banSeconds uint64 // of a forgotten node
 }
 
 // extensions yields the extensions of a packet in the order in which servers send them.
@@ -43,13 +43,13 @@ func (p *Packet) extensions(yield func(extension) bool) {
 	if !p.Type.hasGossip() || p.Hostname != nil && !yield(extension{kind: hostnameExt, text: *p.Hostname}) {
 		return
 	}
-	for _, e := range [...]extension{{kind: nameExt, text: p.Name}, {kind: ClientIPv4Ext, text: p.ClientIPv4}, {kind: ClientIPv6Ext, text: p.ClientIPv6}} {
+	for _, e := range [...]extension{{kind: nodeNameExt, text: p.Name}, {kind: ClientIPv4Ext, text: p.ClientIPv4}, {kind: ClientIPv6Ext, text: p.ClientIPv6}} {
 		if e.text != "" && !yield(e) {
 			return
 		}
 	}
 	for _, f := range p.Forgotten {
-		if !yield(extension{forgottenExt, f.ID, f.Seconds}) {
+		if !yield(extension{forgottenNodeExt, f.ID, f.Seconds}) {
 			return
 		}
 	}
@@ -69,27 +69,27 @@ func (p *Packet) ExtensionsLen() (size int) {
 // size includes the extension's header. A name is followed by one to eight zero bytes, up to a multiple of 8.
 func (e extension) size() int {
 	switch e.kind {
-	case forgottenExt:
-		return extensionLen + idLen + 8
+	case forgottenNodeExt:
+		return extensionHeaderLen + idLen + 8
 	case shardExt:
-		return extensionLen + idLen
+		return extensionHeaderLen + idLen
 	}
-	return extensionLen + (len(e.text)+extensionAlign)/extensionAlign*extensionAlign
+	return extensionHeaderLen + (len(e.text)+extensionAlign)/extensionAlign*extensionAlign
 }
 
 func (e extension) appendTo(dst []byte) []byte {
 	be := binary.BigEndian
 	dst = append(be.AppendUint16(be.AppendUint32(dst, uint32(e.size())), e.kind), 0, 0)
-	if e.kind == forgottenExt {
-		return be.AppendUint64(appendText(dst, e.text, idLen), e.seconds)
+	if e.kind == forgottenNodeExt {
+		return be.AppendUint64(appendPadded(dst, e.text, idLen), e.banSeconds)
 	}
-	return appendText(dst, e.text, e.size()-extensionLen)
+	return appendPadded(dst, e.text, e.size()-extensionHeaderLen)
 }
 
 func (e extension) section(name func(id string) string) Section {
 	s := Section{[...]string{"hostname", "nodename", "forgotten", "shard", "client-ipv4", "client-ipv6"}[e.kind], e.size(), e.text}
-	if e.kind == forgottenExt {
-		s.Text = fmt.Sprintf("%s for %d s", name(e.text), e.seconds)
+	if e.kind == forgottenNodeExt {
+		s.Text = fmt.Sprintf("%s for %d s", name(e.text), e.banSeconds)
 	}
 	return s
 }
@@ -98,15 +98,15 @@ func (e extension) section(name func(id string) string) Section {
 func (p *Packet) readExtensions(in []byte, count int) {
 	be := binary.BigEndian
 	for range count {
-		kind, body := be.Uint16(in[4:]), in[extensionLen:be.Uint32(in)]
-		in = in[extensionLen+len(body):]
+		kind, body := be.Uint16(in[4:]), in[extensionHeaderLen:be.Uint32(in)]
+		in = in[extensionHeaderLen+len(body):]
 		switch kind {
 		case hostnameExt:
 			name := cString(body)
 			p.Hostname = &name
-		case nameExt:
+		case nodeNameExt:
 			p.Name = cString(body)
-		case forgottenExt:
+		case forgottenNodeExt:
 			if len(body) >= idLen+8 {
 				p.Forgotten = append(p.Forgotten, Forgotten{cString(body[:idLen]), be.Uint64(body[idLen:])})
 			}

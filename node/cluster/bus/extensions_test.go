@@ -23,7 +23,7 @@ func TestExtensionsOfARealServer(t *testing.T) {
 	if got := roundTrip(t, p); !reflect.DeepEqual(got.Extensions, p.Extensions) {
 		t.Errorf("read as %+v, want %+v", got.Extensions, p.Extensions)
 	}
-	wire[headerLen+5], wire[headerLen+16+5] = 99, forgottenExt // the second is too short for that
+	wire[headerLen+5], wire[headerLen+16+5] = 99, forgottenNodeExt // the second is too short for that
 	if got, _, _ := Parse(wire); !reflect.DeepEqual(got.Unknown, []uint16{99}) || len(got.Forgotten) != 1 || got.Shard != shard {
 		t.Errorf("read as %+v, want unknown extension 99, one forgotten node and the shard", got.Extensions)
 	}

@@ -27,21 +27,21 @@ func Parse(in []byte) (p *Packet, used int, err error) {
 		return nil, 0, nil
 	}
 	used = int(be.Uint32(in[lengthOffset:]))
-	return parseLight(in[:used]), used, nil
+	return parseLightPacket(in[:used]), used, nil
 }
 
-func parseLight(in []byte) *Packet {
+func parseLightPacket(in []byte) *Packet {
 	be, body := binary.BigEndian, in[lightHeaderLen:]
 	p := &Packet{Type: Type(be.Uint16(in[typeOffset:]) &^ lightTypeBit)}
-	want := uint64(lightHeaderLen + publishLen)
-	if len(body) >= publishLen {
+	want := uint64(lightHeaderLen + publishHeaderLen)
+	if len(body) >= publishHeaderLen {
 		want += uint64(be.Uint32(body)) + uint64(be.Uint32(body[4:]))
 	}
 	switch {
 	case be.Uint16(in[versionOffset:]) != version:
-		p.Ignored = ignoredVersion
+		p.Ignored = wrongVersionReason
 	case want != uint64(len(in)):
-		p.Ignored = fmt.Sprintf(wrongLength, p.Type, len(in), want)
+		p.Ignored = fmt.Sprintf(wrongLengthFormat, p.Type, len(in), want)
 	default:
 		p.Light, p.Slots = true, new(slot.Set)
 		p.readMessage(body)

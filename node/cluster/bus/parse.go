@@ -12,10 +12,10 @@ import (
 // ErrNoBus means that the other side does not speak this protocol. Redis closes the connection.
 var ErrNoBus = errors.New("Bad message length or signature received from Cluster bus")
 
-// ignoredVersion is the reason for dropping a packet of another version. Redis does not log it.
-const ignoredVersion = "another version of the protocol"
+// wrongVersionReason is the reason for dropping a packet of another version. Redis does not log it.
+const wrongVersionReason = "another version of the protocol"
 
-const wrongLength = "Received invalid %s packet of length %d but expected length %d"
+const wrongLengthFormat = "Received invalid %s packet of length %d but expected length %d"
 
 // ParseFull is Parse for a server that does not know Valkey's light header.
 func ParseFull(in []byte) (p *Packet, used int, err error) {
@@ -32,11 +32,11 @@ func ParseFull(in []byte) (p *Packet, used int, err error) {
 	in = in[:total]
 	p = &Packet{Type: Type(binary.BigEndian.Uint16(in[typeOffset:]))}
 	if binary.BigEndian.Uint16(in[versionOffset:]) != version {
-		p.Ignored = ignoredVersion
+		p.Ignored = wrongVersionReason
 	} else if want, reason := expectedLen(p.Type, in); reason != "" {
 		p.Ignored = reason
 	} else if want != uint64(total) {
-		p.Ignored = fmt.Sprintf(wrongLength, p.Type, total, want)
+		p.Ignored = fmt.Sprintf(wrongLengthFormat, p.Type, total, want)
 	} else {
 		p.readHeader(in)
 		p.readBody(in)
@@ -54,7 +54,7 @@ func Next(in []byte) []byte {
 }
 
 // Loud reports whether Redis logs a warning about an ignored packet.
-func (p *Packet) Loud() bool { return p.Ignored != "" && p.Ignored != ignoredVersion }
+func (p *Packet) Loud() bool { return p.Ignored != "" && p.Ignored != wrongVersionReason }
 
 // expectedLen returns the length that a packet must have, given its type and counts, or the reason why that can't be determined.
 func expectedLen(t Type, in []byte) (size uint64, reason string) {
@@ -67,35 +67,35 @@ func expectedLen(t Type, in []byte) (size uint64, reason string) {
 	}
 	switch {
 	case t.hasGossip():
-		size += gossipLen * uint64(binary.BigEndian.Uint16(in[countOffset:]))
+		size += gossipEntryLen * uint64(binary.BigEndian.Uint16(in[countOffset:]))
 		if in[messageFlagsOffset]&ExtData != 0 {
-			return extendedLen(t, in, size)
+			return lenWithExtensions(t, in, size)
 		}
 	case t == Fail:
 		size += idLen
 	case t == Publish || t == PublishShard:
-		size += publishLen + lengthAt(0) + lengthAt(4)
+		size += publishHeaderLen + lengthAt(0) + lengthAt(4)
 	case t == Update:
 		size += updateLen
 	case t == Module:
-		size += moduleLen + lengthAt(8)
+		size += moduleHeaderLen + lengthAt(8)
 	case t >= typeCount:
 		size = uint64(len(in)) // types of later versions may have any length
 	}
 	return size, ""
 }
 
-// extendedLen adds the lengths of the extensions to size.
-func extendedLen(t Type, in []byte, size uint64) (_ uint64, reason string) {
+// lenWithExtensions adds the lengths of the extensions to size.
+func lenWithExtensions(t Type, in []byte, size uint64) (_ uint64, reason string) {
 	for range binary.BigEndian.Uint16(in[extensionCountOffset:]) {
 		var length uint64
-		if size+extensionLen <= uint64(len(in)) {
+		if size+extensionHeaderLen <= uint64(len(in)) {
 			length = uint64(binary.BigEndian.Uint32(in[size:]))
 		}
 		switch {
 		case length%extensionAlign != 0:
 			return 0, fmt.Sprintf("Received a %s packet without proper padding (%d bytes)", t, length)
-		case length < extensionLen || size+length > uint64(len(in)):
+		case length < extensionHeaderLen || size+length > uint64(len(in)):
 			return 0, fmt.Sprintf("Received invalid %s packet with extension data that exceeds total packet length (%d)", t, len(in))
 		}
 		size += length
@@ -127,10 +127,10 @@ func (p *Packet) readBody(in []byte) {
 	case p.Type.hasGossip():
 		p.Gossip = make([]Gossip, be.Uint16(in[countOffset:]))
 		for i := range p.Gossip {
-			p.Gossip[i] = readGossip(body[i*gossipLen:])
+			p.Gossip[i] = readGossip(body[i*gossipEntryLen:])
 		}
 		if p.MFlags&ExtData != 0 {
-			p.readExtensions(body[len(p.Gossip)*gossipLen:], int(be.Uint16(in[extensionCountOffset:])))
+			p.readExtensions(body[len(p.Gossip)*gossipEntryLen:], int(be.Uint16(in[extensionCountOffset:])))
 		}
 	case p.Type == Fail:
 		p.Subject = cString(body)
@@ -152,7 +152,7 @@ func readGossip(in []byte) Gossip {
 }
 
 func (p *Packet) readMessage(body []byte) {
-	data := bytes.Clone(body[publishLen:])
+	data := bytes.Clone(body[publishHeaderLen:])
 	size := binary.BigEndian.Uint32(body)
 	p.Channel, p.Message = data[:size:size], data[size:]
 }

@@ -53,7 +53,7 @@ func TestTextsInTheEnvironment(t *testing.T) {
 		`REPLICAOF=10.0.0.1 6379`:                 {"10.0.0.1", "6379"},
 		`CLIENT_OUTPUT_BUFFER_LIMIT=normal 0 0 0`: {"normal", "0", "0", "0"},
 	} {
-		got, err := withEnvironment(nil, []string{directivePrefix + variable})
+		got, err := withEnvironment(nil, []string{directiveEnvPrefix + variable})
 		if err != nil || !slices.Equal(got[1:], want) {
 			t.Errorf("%s: got %q, %v; want %q", variable, got, err, want)
 		}
@@ -68,19 +68,19 @@ func TestHealthOfAServerForOthers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir, port := t.TempDir(), freePort(t)
 			args := append([]string{"--port", port, "--bind", "127.0.0.1", "--user", "boss", "on", ">boss", "~*", "+@all", "--user"}, strings.Fields(rules)...)
-			server, _ := command(t, dir, args...)
+			server, _ := serverCommand(t, dir, args...)
 			if err := server.Start(); err != nil {
 				t.Fatal(err)
 			}
-			c := redis.NewClient(&redis.Options{Addr: "127.0.0.1:" + port, Username: "boss", Password: "boss", ReadTimeout: patience})
+			c := redis.NewClient(&redis.Options{Addr: "127.0.0.1:" + port, Username: "boss", Password: "boss", ReadTimeout: testTimeout})
 			defer c.Close()
-			for deadline := time.Now().Add(patience); c.Ping(t.Context()).Err() != nil; {
+			for deadline := time.Now().Add(testTimeout); c.Ping(t.Context()).Err() != nil; {
 				if time.Now().After(deadline) {
 					t.Fatal("no PONG")
 				}
 			}
 			for _, more := range [][]string{nil, {"--requirepass", "old"}} {
-				check, out := command(t, dir, append([]string{"--health", "--port", port, "--bind", "127.0.0.1"}, more...)...)
+				check, out := serverCommand(t, dir, append([]string{"--health", "--port", port, "--bind", "127.0.0.1"}, more...)...)
 				if err := check.Run(); err != nil {
 					t.Errorf("%q: %v\n%s", more, err, out)
 				}
@@ -96,11 +96,11 @@ func TestContainerStart(t *testing.T) {
 	dir, port := t.TempDir(), freePort(t)
 	environment := []string{"REDISLAB_CONF=maxclients 77\nport " + port + "\n", "REDISLAB_CONF_BIND=127.0.0.1", `REDISLAB_CONF_REQUIREPASS="a b"`}
 	healthy := func(args ...string) error {
-		cmd, _ := command(t, dir, append([]string{"--health"}, args...)...)
+		cmd, _ := serverCommand(t, dir, append([]string{"--health"}, args...)...)
 		cmd.Env = append(cmd.Env, environment...)
 		return cmd.Run()
 	}
-	server, out := command(t, dir, "redis.conf")
+	server, out := serverCommand(t, dir, "redis.conf")
 	server.Env = append(server.Env, environment...)
 	if err := server.Start(); err != nil {
 		t.Fatal(err)
@@ -128,14 +128,14 @@ func TestHealthWithTLS(t *testing.T) {
 	dir, port, ca := t.TempDir(), freePort(t), testcert.New(t)
 	pair := ca.Issue("server")
 	args := []string{"--port", "0", "--tls-port", port, "--bind", "127.0.0.1", "--tls-cert-file", pair.Cert, "--tls-key-file", pair.Key, "--tls-ca-cert-file", ca.File}
-	server, _ := command(t, dir, args...)
+	server, _ := serverCommand(t, dir, args...)
 	if err := server.Start(); err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = server.Process.Kill(); _ = server.Wait() }()
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(testTimeout)
 	for {
-		check, said := command(t, dir, append([]string{"--health"}, args...)...)
+		check, said := serverCommand(t, dir, append([]string{"--health"}, args...)...)
 		err := check.Run()
 		if err == nil {
 			return

@@ -27,16 +27,16 @@ func catchFaultSignals(running *atomic.Pointer[node.Node]) {
 	}()
 }
 
-// crash ends the process after a panic. It is called by the goroutine that has panicked.
-func crash(c *node.Crash) {
+// exitAfterPanic ends the process after a panic. It is called by the goroutine that has panicked.
+func exitAfterPanic(c *node.Crash) {
 	if c.Signal == 0 {
 		os.Exit(1)
 	}
 	exitBySignal(c.Signal)
 }
 
-// logFatal makes Go's runtime also write to the log file why it ends the process.
-func logFatal(logFile string) {
+// redirectFatalErrorsToLog makes Go's runtime also write to the log file why it ends the process.
+func redirectFatalErrorsToLog(logFile string) {
 	debug.SetTraceback("crash") // which ends it by SIGABRT
 	if logFile == "" {
 		return

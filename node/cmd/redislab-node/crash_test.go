@@ -30,22 +30,22 @@ func TestCrashLikeRedis(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			want := recording.Open(t).Answer(c.how, func() string {
-				cmd := exec.Command(recording.Need(t))
+				cmd := exec.Command(recording.RequireServer(t))
 				cmd.Dir = t.TempDir()
-				return crashOf(t, cmd, c.how, c.args)
+				return startAndCrash(t, cmd, c.how, c.args)
 			})
-			cmd, _ := command(t, t.TempDir())
-			if got := crashOf(t, cmd, c.how, c.args); !recording.Equal(want, got) {
+			cmd, _ := serverCommand(t, t.TempDir())
+			if got := startAndCrash(t, cmd, c.how, c.args); !recording.Equal(want, got) {
 				t.Errorf("it ends with\n%s\nand Redis with\n%s", got, want)
 			}
 		})
 	}
 }
 
-var crashLines = regexp.MustCompile(`(?m)^(===.*|------ (STACK TRACE|INFO OUTPUT|CLIENT LIST OUTPUT|CURRENT CLIENT INFO) ------|argv.*)$|crashed by signal: \d+|Guru Meditation`)
+var crashLinePattern = regexp.MustCompile(`(?m)^(===.*|------ (STACK TRACE|INFO OUTPUT|CLIENT LIST OUTPUT|CURRENT CLIENT INFO) ------|argv.*)$|crashed by signal: \d+|Guru Meditation`)
 
-// crashOf starts a server and crashes it. It returns how the process ended, and the headings of the report in its log.
-func crashOf(t *testing.T, cmd *exec.Cmd, how string, args []string) string {
+// startAndCrash starts a server and crashes it. It returns how the process ended, and the headings of the report in its log.
+func startAndCrash(t *testing.T, cmd *exec.Cmd, how string, args []string) string {
 	t.Helper()
 	port := freePort(t)
 	cmd.Args = append(append(cmd.Args,
@@ -84,5 +84,5 @@ func crashOf(t *testing.T, cmd *exec.Cmd, how string, args []string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return end + "\n" + strings.Join(crashLines.FindAllString(string(log), -1), "\n")
+	return end + "\n" + strings.Join(crashLinePattern.FindAllString(string(log), -1), "\n")
 }

@@ -16,19 +16,19 @@ const (
 	// handOverTimeout allows two attempts if cluster-node-timeout is 5 seconds. A container's grace period must be longer.
 	handOverTimeout = 40 * time.Second
 
-	// manualFailoverTime is how long Redis tries to carry out CLUSTER FAILOVER. The master's writes are paused meanwhile.
-	manualFailoverTime = 5 * time.Second
+	// manualFailoverTimeout is how long Redis tries to carry out CLUSTER FAILOVER. The master's writes are paused meanwhile.
+	manualFailoverTimeout = 5 * time.Second
 
-	// turnChannel has a subscriber on each master that is handing over, or is about to. Nothing is published on it.
-	turnChannel = "redislab:hand-over"
+	// handoverTurnChannel has a subscriber on each master that is handing over, or is about to. Nothing is published on it.
+	handoverTurnChannel = "redislab:hand-over"
 )
 
 // handOver has a replica take over from the cluster master that was started with the same arguments, so that the master can stop without
 // an outage. It returns the exit status, which is 0 also if there is nothing to do.
 func handOver(args []string) int {
-	set, err := localServer(args)
+	set, err := localServerConfig(args)
 	if err != nil {
-		return fail(err)
+		return printStartError(err)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), handOverTimeout)
 	defer cancel()
@@ -43,22 +43,22 @@ func handOver(args []string) int {
 
 // handover is the state of handOver between its steps.
 type handover struct {
-	local string // the master's address
-	dial  func(addr string) (*client, error)
+	masterAddr string // the master's address
+	dial       func(addr string) (*client, error)
 
 	// A replica that has lost an election starts no other one for this long. Asking it earlier would only pause the writes again.
-	electionPause time.Duration
+	electionRetryDelay time.Duration
 
-	asked time.Time // when a replica last accepted CLUSTER FAILOVER
-	claim *client   // subscribed to turnChannel; nil while this master doesn't claim the turn
+	failoverAcceptedAt time.Time // when a replica last accepted CLUSTER FAILOVER
+	turnSubscription   *client   // subscribed to handoverTurnChannel; nil while this master doesn't claim the turn
 }
 
 func newHandover(set *config.Set) *handover {
 	timeout := time.Duration(set.Int("cluster-node-timeout")) * time.Millisecond
 	return &handover{
-		local:         localAddress(set),
-		dial:          func(addr string) (*client, error) { return login(set, addr) },
-		electionPause: 4 * max(timeout, time.Second),
+		masterAddr:         localAddress(set),
+		dial:               func(addr string) (*client, error) { return login(set, addr) },
+		electionRetryDelay: 4 * max(timeout, time.Second),
 	}
 }
 
@@ -92,18 +92,18 @@ func isDialError(err error) bool {
 
 // checkServer returns an outcome unless the server is a running node of a cluster, and an error if it can't tell.
 func (h *handover) checkServer() (outcome string, err error) {
-	c, err := h.dial(h.local)
+	c, err := h.dial(h.masterAddr)
 	if isDialError(err) {
-		return nothingToHandOver("no server listens at " + h.local), nil
+		return nothingToHandOver("no server listens at " + h.masterAddr), nil
 	}
 	if err != nil {
-		return "", fmt.Errorf("%s: %w", h.local, err)
+		return "", fmt.Errorf("%s: %w", h.masterAddr, err)
 	}
 	defer c.Close()
 	info, err := c.do("INFO")
 	switch {
 	case err != nil:
-		return "", fmt.Errorf("%s: %w", h.local, err)
+		return "", fmt.Errorf("%s: %w", h.masterAddr, err)
 	case !strings.Contains(info.Text, "\ncluster_enabled:1"):
 		return nothingToHandOver("this server is not a node of a cluster"), nil
 	case strings.Contains(info.Text, "\nloading:1"):
@@ -114,24 +114,24 @@ func (h *handover) checkServer() (outcome string, err error) {
 
 // step does what can be done now. It returns the outcome, or an error that says what the hand-over is waiting for.
 func (h *handover) step(now time.Time) (outcome string, err error) {
-	me, err := h.view(h.local)
+	me, err := h.fetchClusterView(h.masterAddr)
 	if err != nil {
 		h.yieldTurn()
-		return "", fmt.Errorf("%s: %w", h.local, err)
+		return "", fmt.Errorf("%s: %w", h.masterAddr, err)
 	}
 	defer me.Close()
 	switch {
-	case me.self.master != "" && h.asked.IsZero():
+	case me.self.masterID != "" && h.failoverAcceptedAt.IsZero():
 		return nothingToHandOver("this node is a replica"), nil
-	case me.self.master != "":
+	case me.self.masterID != "":
 		h.yieldTurn()
 		if err := h.checkOthersAgree(me); err != nil {
 			return "", err
 		}
-		return "Handed over to " + clientAddress(me.known[me.self.master]) + ".", nil
-	case !me.self.slots:
+		return "Handed over to " + clientAddress(me.knownNodes[me.self.masterID]) + ".", nil
+	case !me.self.hasSlots:
 		return nothingToHandOver("this master has no slots"), nil
-	case now.Before(h.asked.Add(manualFailoverTime)):
+	case now.Before(h.failoverAcceptedAt.Add(manualFailoverTimeout)):
 		return "", errors.New("the replica has not taken over yet")
 	}
 	replica, outcome, err := h.bestReplica(me)
@@ -140,12 +140,12 @@ func (h *handover) step(now time.Time) (outcome string, err error) {
 		return outcome, err
 	}
 	defer replica.Close()
-	return "", h.attempt(me, replica, now)
+	return "", h.maybeRequestFailover(me, replica, now)
 }
 
-// attempt asks the replica to take over if it is time for that. It returns what the hand-over is waiting for then.
-func (h *handover) attempt(me *member, replica *client, now time.Time) error {
-	if now.Before(h.asked.Add(manualFailoverTime + h.electionPause)) {
+// maybeRequestFailover asks the replica to take over if it is time for that. It returns what the hand-over is waiting for then.
+func (h *handover) maybeRequestFailover(me *clusterMember, replica *client, now time.Time) error {
+	if now.Before(h.failoverAcceptedAt.Add(manualFailoverTimeout + h.electionRetryDelay)) {
 		h.yieldTurn()
 		return errors.New("the replica did not take over; its log says why")
 	}
@@ -156,12 +156,14 @@ func (h *handover) attempt(me *member, replica *client, now time.Time) error {
 		h.yieldTurn()
 		return fmt.Errorf("%s: CLUSTER FAILOVER: %w", replica.RemoteAddr(), err)
 	}
-	h.asked = now
+	h.failoverAcceptedAt = now
 	return errors.New("the replica has not taken over yet")
 }
 
-// view connects to a node and returns what it knows of the cluster.
-func (h *handover) view(addr string) (*member, error) { return plan{dial: h.dial}.ask(addr, 0) }
+// fetchClusterView connects to a node and returns what it knows of the cluster.
+func (h *handover) fetchClusterView(addr string) (*clusterMember, error) {
+	return clusterPlan{dial: h.dial}.queryNode(addr, 0)
+}
 
 // clientAddress returns a node's HOST:PORT. CLUSTER NODES writes IPv6 addresses without brackets.
 func clientAddress(e nodeLine) string {
@@ -172,7 +174,7 @@ func clientAddress(e nodeLine) string {
 
 // bestReplica connects to the replica that is in sync and has the most data. If there is none, it returns an error while one is worth
 // waiting for, and else the outcome.
-func (h *handover) bestReplica(me *member) (best *client, outcome string, err error) {
+func (h *handover) bestReplica(me *clusterMember) (best *client, outcome string, err error) {
 	replicas, err := me.do("CLUSTER", "REPLICAS", me.self.id)
 	if err != nil {
 		return nil, "", err
@@ -225,21 +227,21 @@ func (h *handover) replicaOffset(addr string) (*client, int64, error) {
 }
 
 // takeTurn returns nil if no other master is handing over. Masters vote once in an epoch, so of the replicas that ask at the same moment
-// one wins at most, and the other shards' writes stay paused for manualFailoverTime.
+// one wins at most, and the other shards' writes stay paused for manualFailoverTimeout.
 //
 // Each master claims the turn before it looks for other claims, so two never both find none. The master with the higher ID gives way. A
 // claim is a subscription, so it ends with this process.
-func (h *handover) takeTurn(me *member) (busy error) {
-	if h.claim == nil {
-		c, err := h.dial(h.local)
+func (h *handover) takeTurn(me *clusterMember) (busy error) {
+	if h.turnSubscription == nil {
+		c, err := h.dial(h.masterAddr)
 		if err != nil {
 			return err
 		}
-		h.claim = c
-		_, _ = c.do("SUBSCRIBE", turnChannel) // if an ACL forbids it, elections may collide and are repeated
+		h.turnSubscription = c
+		_, _ = c.do("SUBSCRIBE", handoverTurnChannel) // if an ACL forbids it, elections may collide and are repeated
 	}
-	for _, e := range me.known {
-		if e.id == me.self.id || !e.slots || !e.linked || !h.claimsTurn(clientAddress(e)) {
+	for _, e := range me.knownNodes {
+		if e.id == me.self.id || !e.hasSlots || !e.connected || !h.claimsTurn(clientAddress(e)) {
 			continue
 		}
 		busy = fmt.Errorf("%s is handing over", clientAddress(e))
@@ -258,29 +260,29 @@ func (h *handover) claimsTurn(addr string) bool {
 		return false
 	}
 	defer c.Close()
-	v, err := c.do("PUBSUB", "NUMSUB", turnChannel)
+	v, err := c.do("PUBSUB", "NUMSUB", handoverTurnChannel)
 	return err == nil && len(v.Items) == 2 && v.Items[1].Int > 0
 }
 
 func (h *handover) yieldTurn() {
-	if h.claim != nil {
-		h.claim.Close()
-		h.claim = nil
+	if h.turnSubscription != nil {
+		h.turnSubscription.Close()
+		h.turnSubscription = nil
 	}
 }
 
 // checkOthersAgree returns an error while a node that answers still takes this one for a master, and so might send clients here.
-func (h *handover) checkOthersAgree(me *member) error {
-	for _, e := range me.known {
-		if e.id == me.self.id || !e.linked {
+func (h *handover) checkOthersAgree(me *clusterMember) error {
+	for _, e := range me.knownNodes {
+		if e.id == me.self.id || !e.connected {
 			continue
 		}
-		other, err := h.view(clientAddress(e))
+		other, err := h.fetchClusterView(clientAddress(e))
 		if err != nil {
 			continue
 		}
 		other.Close()
-		if seen, ok := other.known[me.self.id]; ok && seen.master == "" {
+		if seen, ok := other.knownNodes[me.self.id]; ok && seen.masterID == "" {
 			return fmt.Errorf("%s still takes this node for a master", other.addr)
 		}
 	}

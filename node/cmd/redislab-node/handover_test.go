@@ -35,7 +35,7 @@ func shardArgs() []string {
 
 func mustParse(t *testing.T, args []string) *config.Set {
 	t.Helper()
-	set, _, err := parse(args)
+	set, _, err := parseConfig(args)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +56,7 @@ func startInProcess(t *testing.T, args []string) *node.Node {
 func pollUntil(try func() error) error {
 	ticks := time.NewTicker(20 * time.Millisecond)
 	defer ticks.Stop()
-	for deadline := time.Now().Add(3 * patience); ; <-ticks.C {
+	for deadline := time.Now().Add(3 * testTimeout); ; <-ticks.C {
 		if err := try(); err == nil || time.Now().After(deadline) {
 			return err
 		}
@@ -66,7 +66,7 @@ func pollUntil(try func() error) error {
 // securedCluster is a cluster with a password and only TLS.
 type securedCluster struct {
 	t *testing.T
-	plan
+	clusterPlan
 	args  map[string][]string // by address
 	nodes map[string]*node.Node
 }
@@ -85,30 +85,30 @@ func startSecuredCluster(t *testing.T, masters, replicas int) *securedCluster {
 			"--repl-diskless-sync-delay", "0", "--shutdown-timeout", "0")
 		c.nodes[addr] = startInProcess(t, c.args[addr])
 	}
-	c.masters, c.dial = masters, c.handover(c.addrs[0]).dial
+	c.masterCount, c.dial = masters, c.handover(c.addrs[0]).dial
 	if err := c.create(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	for i, replica := range c.addrs[masters:] {
-		c.await(func() error { return inSyncWith(c.plan, replica, c.addrs[i%masters]) })
+		c.await(func() error { return inSyncWith(c.clusterPlan, replica, c.addrs[i%masters]) })
 	}
 	return c
 }
 
 // inSyncWith returns an error unless a replica has its master's data, and the master knows the replica.
-func inSyncWith(p plan, replica, master string) error {
-	r, err := p.ask(replica, 0)
+func inSyncWith(p clusterPlan, replica, master string) error {
+	r, err := p.queryNode(replica, 0)
 	if err != nil {
 		return err
 	}
 	defer r.Close()
-	m, err := p.ask(master, 0)
+	m, err := p.queryNode(master, 0)
 	if err != nil {
 		return err
 	}
 	defer m.Close()
 	info, err := r.do("INFO", "replication")
-	if seen := m.known[r.self.id]; seen.master != m.self.id || seen.failed || !strings.Contains(info.Text, "master_link_status:up") {
+	if seen := m.knownNodes[r.self.id]; seen.masterID != m.self.id || seen.failed || !strings.Contains(info.Text, "master_link_status:up") {
 		return errors.Join(err, fmt.Errorf("%s is not in sync with %s", replica, master))
 	}
 	return nil
@@ -127,10 +127,10 @@ func (c *securedCluster) handover(addr string) *handover {
 	return h
 }
 
-// member connects to a node until the test ends.
-func (c *securedCluster) member(addr string) *member {
+// connectTo connects to a node until the test ends.
+func (c *securedCluster) connectTo(addr string) *clusterMember {
 	c.t.Helper()
-	n, err := c.ask(addr, 0)
+	n, err := c.queryNode(addr, 0)
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -140,27 +140,27 @@ func (c *securedCluster) member(addr string) *member {
 
 func (c *securedCluster) send(addr string, words ...string) {
 	c.t.Helper()
-	if _, err := c.member(addr).do(words...); err != nil {
+	if _, err := c.connectTo(addr).do(words...); err != nil {
 		c.t.Fatal(err)
 	}
 }
 
 // runHandOver runs the program, and returns what it printed and its exit status.
 func runHandOver(t *testing.T, args ...string) (string, int) {
-	cmd, out := command(t, t.TempDir(), append([]string{"--hand-over"}, args...)...)
+	cmd, out := serverCommand(t, t.TempDir(), append([]string{"--hand-over"}, args...)...)
 	if err := cmd.Run(); cmd.ProcessState == nil {
 		return err.Error(), -1
 	}
 	return out.String(), cmd.ProcessState.ExitCode()
 }
 
-// lostFailovers counts the CLUSTER FAILOVER commands of a hand-over. The replica gets a PING instead, so it replies and doesn't take over.
-type lostFailovers struct {
+// failoverDroppingConn counts the CLUSTER FAILOVER commands of a hand-over. The replica gets a PING instead, so it replies and doesn't take over.
+type failoverDroppingConn struct {
 	net.Conn
 	count *int
 }
 
-func (l lostFailovers) Write(b []byte) (int, error) {
+func (l failoverDroppingConn) Write(b []byte) (int, error) {
 	if bytes.Contains(b, []byte("FAILOVER")) {
 		*l.count++
 		b = []byte("PING\r\n")
@@ -168,12 +168,12 @@ func (l lostFailovers) Write(b []byte) (int, error) {
 	return l.Conn.Write(b)
 }
 
-func (c *securedCluster) losing(addr string, count *int) *handover {
+func (c *securedCluster) handoverLosingFailovers(addr string, count *int) *handover {
 	h := c.handover(addr)
 	h.dial = func(addr string) (*client, error) {
 		conn, err := c.dial(addr)
 		if err == nil {
-			conn.Conn = lostFailovers{conn.Conn, count}
+			conn.Conn = failoverDroppingConn{conn.Conn, count}
 		}
 		return conn, err
 	}
@@ -192,19 +192,19 @@ func TestHandOver(t *testing.T) {
 
 	var all sync.WaitGroup
 	for i, master := range c.addrs[:3] {
-		id := c.member(master).self.id
+		id := c.connectTo(master).self.id
 		all.Go(func() {
 			if out, status := runHandOver(t, c.args[master]...); status != 0 || out != "Handed over to "+c.addrs[i+3]+".\n" {
 				t.Errorf("shard %d: status %d, %s", i, status, out)
 			}
 			for _, addr := range c.addrs {
-				n, err := c.ask(addr, 0)
+				n, err := c.queryNode(addr, 0)
 				if err != nil {
 					t.Error(err)
 					continue
 				}
 				n.Close()
-				if e := n.known[id]; e.master == "" || e.slots {
+				if e := n.knownNodes[id]; e.masterID == "" || e.hasSlots {
 					t.Errorf("after the hand-over, %s sees %s as %+v", addr, master, e)
 				}
 			}
@@ -217,18 +217,18 @@ func TestHandOver(t *testing.T) {
 func (c *securedCluster) checkTurns() {
 	for _, order := range [][]int{{0, 1}, {1, 0}} { // either has the lower ID
 		var byFirst, bySecond int
-		first, second := c.losing(c.addrs[order[0]], &byFirst), c.losing(c.addrs[order[1]], &bySecond)
+		first, second := c.handoverLosingFailovers(c.addrs[order[0]], &byFirst), c.handoverLosingFailovers(c.addrs[order[1]], &bySecond)
 		now := time.Now()
 		c.await(func() error { return stepUntilAsked(first, now, &byFirst, 1) })
 		c.await(func() error { // a busy machine can make the first master look disconnected for a moment
-			bySecond, second.asked = 0, time.Time{}
+			bySecond, second.failoverAcceptedAt = 0, time.Time{}
 			if _, err := second.step(now); bySecond != 0 {
 				return fmt.Errorf("two masters hand over at once: %v", err)
 			}
 			return nil
 		})
-		if lower := c.member(second.local).self.id < c.member(first.local).self.id; (second.claim != nil) != lower {
-			c.t.Errorf("the master that waits has the lower ID: %t; it keeps its claim: %t", lower, second.claim != nil)
+		if lower := c.connectTo(second.masterAddr).self.id < c.connectTo(first.masterAddr).self.id; (second.turnSubscription != nil) != lower {
+			c.t.Errorf("the master that waits has the lower ID: %t; it keeps its claim: %t", lower, second.turnSubscription != nil)
 		}
 		first.yieldTurn()
 		c.await(func() error { return stepUntilAsked(second, now, &bySecond, 1) })
@@ -246,14 +246,14 @@ func stepUntilAsked(h *handover, now time.Time, count *int, want int) error {
 // checkRetry checks that a replica is asked again, but not before it can start another election, and that waiting has an end.
 func (c *securedCluster) checkRetry() {
 	var count int
-	h, began := c.losing(c.addrs[0], &count), time.Now()
+	h, began := c.handoverLosingFailovers(c.addrs[0], &count), time.Now()
 	for _, at := range []struct {
 		after time.Duration
 		asked int
 		claim bool
 	}{{0, 1, true}, {4 * time.Second, 1, true}, {6 * time.Second, 1, false}, {24 * time.Second, 1, false}, {26 * time.Second, 2, true}} {
 		c.await(func() error { return stepUntilAsked(h, began.Add(at.after), &count, at.asked) })
-		if (h.claim != nil) != at.claim {
+		if (h.turnSubscription != nil) != at.claim {
 			c.t.Errorf("after %v, that the master claims the turn should be %t", at.after, at.claim)
 		}
 	}
@@ -272,7 +272,7 @@ func TestHandOverChoosesAReplica(t *testing.T) {
 	master, one, other := c.addrs[0], c.addrs[1], c.addrs[2]
 	choice := func(want string) {
 		t.Helper()
-		me, h := c.member(master), c.handover(master)
+		me, h := c.connectTo(master), c.handover(master)
 		c.await(func() error {
 			best, got, err := h.bestReplica(me)
 			if best != nil {
@@ -369,7 +369,7 @@ func (p *pods) start(name string) error {
 	p.starts++
 	p.ips[name] = fmt.Sprintf("127.0.1.%d", p.starts)
 	p.mu.Unlock()
-	cmd, _ := command(p.t, p.dirs[name], p.args(name)...)
+	cmd, _ := serverCommand(p.t, p.dirs[name], p.args(name)...)
 	if err := cmd.Start(); err != nil {
 		return err
 	}
@@ -381,7 +381,7 @@ func (p *pods) start(name string) error {
 }
 
 // replace does to a pod what a StatefulSet does in a rolling update.
-func (p *pods) replace(cluster plan, name, sibling string, hook bool) error {
+func (p *pods) replace(cluster clusterPlan, name, sibling string, hook bool) error {
 	if hook {
 		began := time.Now()
 		out, status := runHandOver(p.t, p.args(name)...)
@@ -393,7 +393,7 @@ func (p *pods) replace(cluster plan, name, sibling string, hook bool) error {
 	p.mu.Lock()
 	cmd := p.running[name]
 	p.mu.Unlock()
-	defer time.AfterFunc(patience, func() { _ = cmd.Process.Kill() }).Stop() // the grace period
+	defer time.AfterFunc(testTimeout, func() { _ = cmd.Process.Kill() }).Stop() // the grace period
 	if err := errors.Join(cmd.Process.Signal(syscall.SIGTERM), cmd.Wait()); err != nil {
 		return fmt.Errorf("%s: %w\n%s", name, err, cmd.Stdout)
 	}
@@ -406,12 +406,12 @@ func (p *pods) replace(cluster plan, name, sibling string, hook bool) error {
 
 // awaitShard waits until the cluster is ok for a node, and its shard is a master and a replica in sync. It also waits for the
 // append-only file that a replica writes after a full sync: until that is done, Redis refuses to shut down.
-func awaitShard(cluster plan, name, sibling string) error {
+func awaitShard(cluster clusterPlan, name, sibling string) error {
 	return pollUntil(func() error {
 		if err := inSyncWith(cluster, name, sibling); err != nil && inSyncWith(cluster, sibling, name) != nil {
 			return err
 		}
-		n, err := cluster.ask(name, 0)
+		n, err := cluster.queryNode(name, 0)
 		if err != nil {
 			return err
 		}
@@ -419,15 +419,15 @@ func awaitShard(cluster plan, name, sibling string) error {
 		if info, err := n.do("INFO", "persistence"); !strings.Contains(info.Text, "aof_rewrite_in_progress:0\r\naof_rewrite_scheduled:0") {
 			return errors.Join(err, fmt.Errorf("%s is writing its append-only file", name))
 		}
-		return checkAgreement([]*member{n})
+		return checkAgreement([]*clusterMember{n})
 	})
 }
 
 // startPods starts the six pods and their keeper.
-func startPods(t *testing.T) (*pods, plan) {
+func startPods(t *testing.T) (*pods, clusterPlan) {
 	p := &pods{t: t, port: freePort(t), busPort: freePort(t), dirs: map[string]string{}, ips: map[string]string{}, running: map[string]*exec.Cmd{}}
 	set := mustParse(t, shardArgs())
-	cluster := plan{masters: 3, dial: func(name string) (*client, error) { return login(set, p.resolve(name)) }}
+	cluster := clusterPlan{masterCount: 3, dial: func(name string) (*client, error) { return login(set, p.resolve(name)) }}
 	for i := range 6 {
 		name := podName(i%3, i/3)
 		cluster.addrs, p.dirs[name] = append(cluster.addrs, name), t.TempDir()
@@ -439,7 +439,7 @@ func startPods(t *testing.T) (*pods, plan) {
 		t.Fatal(err)
 	}
 	var keeper sync.WaitGroup
-	keeper.Go(func() { cluster.keep(t.Context()) })
+	keeper.Go(func() { cluster.maintain(t.Context()) })
 	t.Cleanup(keeper.Wait)
 	for shard := range 3 {
 		if err := awaitShard(cluster, podName(shard, 1), podName(shard, 0)); err != nil {

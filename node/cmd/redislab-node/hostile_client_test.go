@@ -18,9 +18,9 @@ import (
 )
 
 var (
-	hostileFor  = flag.Duration("hostile", 0, "how long TestHostileClient and TestHostilePeer go on, and measure; 0 for a thousand steps")
-	every       = flag.Int("hostile-every", 10, "after how many steps of TestHostileClient the data are compared")
-	hostileSeed = flag.Uint64("hostile-seed", 1, "the seed that they begin with")
+	hostileDuration  = flag.Duration("hostile", 0, "how long TestHostileClient and TestHostilePeer go on, and measure; 0 for a thousand steps")
+	hostileEveryFlag = flag.Int("hostile-every", 10, "after how many steps of TestHostileClient the data are compared")
+	hostileSeed      = flag.Uint64("hostile-seed", 1, "the seed that they begin with")
 )
 
 // nodeStates are lists of commands that bring a connection into each state that it can have.
@@ -64,8 +64,8 @@ var sentinelStates = []string{
 	"AUTH secret|CLIENT REPLY OFF", "AUTH secret|CLIENT SETNAME sentinel-01234567-cmd",
 }
 
-// broken are bytes that are not a valid command.
-var broken = []string{
+// malformedInputs are bytes that are not a valid command.
+var malformedInputs = []string{
 	"*1\r\n$-1\r\n",
 	"*-5\r\nPING\r\n",
 	"*3\r\n$3\r\nSET\r\n$1\r\na\r\n$9999999999999\r\n",
@@ -98,17 +98,17 @@ var broken = []string{
 	strings.Repeat("*1\r\n", 100) + "$4\r\nPING\r\n",
 }
 
-// hostile is a client that tries to do harm. Its actions depend only on the seed.
-type hostile struct {
-	*duel
-	*author
+// hostileClient is a client that tries to do harm. Its actions depend only on the seed.
+type hostileClient struct {
+	*serverComparison
+	*commandGenerator
 	states []string
 }
 
-// several returns commands that are sent at once, and the rule for their replies. They fit into one read of Redis, because it serves other
+// randomPipeline returns commands that are sent at once, and the rule for their replies. They fit into one read of Redis, because it serves other
 // clients between two reads.
-func (h *hostile) several() (data []byte, r rule) {
-	for range 1 + h.r.IntN(h.row()) {
+func (h *hostileClient) randomPipeline() (data []byte, r matchRule) {
+	for range 1 + h.r.IntN(h.maxPipelineLen()) {
 		words := h.command()
 		next := resp.AppendCommand(nil, words...)
 		if len(data)+len(next) > 16<<10 || strings.EqualFold(words[0], "reset") { // the limits for clients without a login would count the replies before a RESET
@@ -119,39 +119,39 @@ func (h *hostile) several() (data []byte, r rule) {
 	return data, r
 }
 
-// row returns the maximal number of commands that are sent at once. A real sentinel disconnects clients without a login after one kilobyte
+// maxPipelineLen returns the maximal number of commands that are sent at once. A real sentinel disconnects clients without a login after one kilobyte
 // of replies or after sixteen, depending on how long it has been running.
-func (h *hostile) row() int {
-	if h.peer {
+func (h *hostileClient) maxPipelineLen() int {
+	if h.posesAsSentinel {
 		return 5
 	}
 	return 60
 }
 
 // step does one of the things that the client can do.
-func (h *hostile) step() {
-	if len(h.conns) < 3 || len(h.conns) < 12 && h.chance(15) {
+func (h *hostileClient) step() {
+	if len(h.conns) < 3 || len(h.conns) < 12 && h.oneIn(15) {
 		c := h.open()
-		for line := range strings.SplitSeq(pick(h.author, h.states), "|") {
+		for line := range strings.SplitSeq(pick(h.commandGenerator, h.states), "|") {
 			if words := strings.Fields(line); len(words) > 0 && !c.ends[0].closed {
 				h.send(c, resp.AppendCommand(nil, words...), ruleOf(words))
 			}
 		}
 		return
 	}
-	c := pick(h.author, h.conns)
+	c := pick(h.commandGenerator, h.conns)
 	switch h.r.IntN(40) {
 	case 0:
-		h.cut(c, h.chance(2))
+		h.closeConn(c, h.oneIn(2))
 	case 1:
-		h.send(c, []byte(pick(h.author, broken)), equal)
+		h.send(c, []byte(pick(h.commandGenerator, malformedInputs)), matchExactly)
 	case 2:
 		h.leaveUnread(c)
 	case 3, 4:
 		h.sendInPieces(c)
 	case 5, 6, 7:
-		data, r := h.several()
-		c.least = max(c.least, r)
+		data, r := h.randomPipeline()
+		c.loosestRule = max(c.loosestRule, r)
 		h.send(c, data, r)
 	default:
 		words := h.command()
@@ -161,57 +161,57 @@ func (h *hostile) step() {
 
 // leaveUnread asks for much output and disconnects without reading it, after the servers have processed everything. What a server finds on
 // a connection that was reset would depend on the moment.
-func (h *hostile) leaveUnread(c *conn) {
+func (h *hostileClient) leaveUnread(c *connPair) {
 	data := bytes.Repeat([]byte("LRANGE list0 0 -1\r\nkeys *\r\nHGETALL hash0\r\nGET string0\r\nPING\r\n"), 1+h.r.IntN(100))
-	h.save("%d < %d bytes of questions", h.number(c), len(data))
+	h.recordStep("%d < %d bytes of questions", h.connIndex(c), len(data))
 	for _, e := range c.ends {
-		_ = e.SetWriteDeadline(time.Now().Add(patience))
+		_ = e.SetWriteDeadline(time.Now().Add(testTimeout))
 		_, _ = e.Write(data) // it may be closed already
 	}
-	h.fence(2 + len(data)/(16<<10))
-	h.cut(c, h.chance(2))
+	h.awaitProcessed(2 + len(data)/(16<<10))
+	h.closeConn(c, h.oneIn(2))
 }
 
 // sendInPieces sends a command in two parts, between which other clients act. Sometimes the second part is never sent.
-func (h *hostile) sendInPieces(c *conn) {
+func (h *hostileClient) sendInPieces(c *connPair) {
 	words := h.command()
 	data := resp.AppendCommand(nil, words...)
 	at := h.r.IntN(len(data))
 	h.send(c, data[:at], ruleOf(words))
-	if h.chance(3) && h.number(c) >= 0 {
-		h.cut(c, h.chance(2))
+	if h.oneIn(3) && h.connIndex(c) >= 0 {
+		h.closeConn(c, h.oneIn(2))
 	}
 	for range h.r.IntN(3) {
 		if len(h.conns) == 0 {
 			break
 		}
-		if other := pick(h.author, h.conns); other != c {
+		if other := pick(h.commandGenerator, h.conns); other != c {
 			words := h.command()
 			h.send(other, resp.AppendCommand(nil, words...), ruleOf(words))
 		}
 	}
-	if h.number(c) >= 0 {
+	if h.connIndex(c) >= 0 {
 		h.send(c, data[at:], ruleOf(words))
 	}
 }
 
 // play does a thousand steps, or goes on for as long as the flag says, and then disconnects. Meanwhile, well-behaved clients send asks.
-func (h *hostile) play(asks []string, check func()) {
+func (h *hostileClient) play(asks []string, check func()) {
 	h.t.Helper()
-	var m *meter
-	if *hostileFor > 0 {
+	var m *impactMeter
+	if *hostileDuration > 0 {
 		m = newMeter(h.t, h.sides, asks)
 	}
-	before := memory(h.t, h.sides)
-	steps, end := 0, time.Now().Add(*hostileFor)
+	before := memoryOfSides(h.t, h.sides)
+	steps, end := 0, time.Now().Add(*hostileDuration)
 	for ; steps < 1000 || time.Now().Before(end); steps++ {
 		h.step()
-		if steps%*every == 0 {
+		if steps%*hostileEveryFlag == 0 {
 			check()
 		}
 	}
 	for len(h.conns) > 0 {
-		h.cut(h.conns[0], false)
+		h.closeConn(h.conns[0], false)
 	}
 	check()
 	if m != nil {
@@ -238,9 +238,9 @@ func sentinelArgs(dir, port string) []string {
 // TestHostileClient sends the same valid and broken commands, in all states of a connection, to our server and to a real one.
 func TestHostileClient(t *testing.T) {
 	sides := startSides(t, nodeArgs)
-	author := newAuthor(t, *hostileSeed, sides[0].ask(t, "COMMAND", "LIST").Strings(), table.NewTable)
-	h := &hostile{&duel{t: t, sides: sides}, author, nodeStates}
-	h.play([]string{"PING", "GET"}, func() { sameData(t, sides, h.trace) })
+	author := newCommandGenerator(t, *hostileSeed, sides[0].ask(t, "COMMAND", "LIST").Strings(), table.NewTable)
+	h := &hostileClient{&serverComparison{t: t, sides: sides}, author, nodeStates}
+	h.play([]string{"PING", "GET"}, func() { checkSameData(t, sides, h.recentSteps) })
 	for _, s := range sides {
 		for s.ask(t, "SAVE").Err() != nil { // the snapshot for a replica that has gone may still be running
 		}
@@ -251,7 +251,7 @@ func TestHostileClient(t *testing.T) {
 }
 
 // exchangeFiles starts each program with the files that the other one has written: first the append-only file, then the snapshot.
-func exchangeFiles(t *testing.T, sides []*side) {
+func exchangeFiles(t *testing.T, sides []*comparedServer) {
 	t.Helper()
 	for i, s := range sides {
 		for _, log := range []string{"yes", "no"} {
@@ -260,7 +260,7 @@ func exchangeFiles(t *testing.T, sides []*side) {
 				t.Fatal(err)
 			}
 			reader := startSide(t, sides[1-i].program, dir, func(dir, port string) []string { return append(nodeArgs(dir, port), "--appendonly", log) })
-			sameData(t, []*side{s, reader}, []string{"starting with the files of " + s.name + ", appendonly " + log})
+			checkSameData(t, []*comparedServer{s, reader}, []string{"starting with the files of " + s.name + ", appendonly " + log})
 		}
 	}
 }
@@ -268,29 +268,29 @@ func exchangeFiles(t *testing.T, sides []*side) {
 // TestHostilePeer does the same to two sentinels, and also sends what sentinels send to each other.
 func TestHostilePeer(t *testing.T) {
 	sides := startSides(t, sentinelArgs)
-	author := newAuthor(t, *hostileSeed, sides[0].ask(t, "COMMAND", "LIST").Strings(), table.NewSentinelTable)
-	author.peer, author.mild = true, true
-	h := &hostile{&duel{t: t, sides: sides}, author, sentinelStates}
+	author := newCommandGenerator(t, *hostileSeed, sides[0].ask(t, "COMMAND", "LIST").Strings(), table.NewSentinelTable)
+	author.posesAsSentinel, author.avoidsOddWords = true, true
+	h := &hostileClient{&serverComparison{t: t, sides: sides}, author, sentinelStates}
 	begun := time.Now()
 	h.play([]string{"PING"}, func() {
 		if time.Since(begun) > 10*time.Second { // before a master that the client has added can count as down
 			begun = time.Now()
-			for _, name := range strings.Fields(values["name"]) {
+			for _, name := range strings.Fields(valuesByArgName["name"]) {
 				h.clusterCommand("SENTINEL", "REMOVE", name)
 			}
 			h.clusterCommand("SENTINEL", "MONITOR", "mymaster", "127.0.0.1", freeport.Unused(1), "1")
 		}
 	})
-	sameConf(t, sides)
-	author.mild = false
+	checkSameConf(t, sides)
+	author.avoidsOddWords = false
 	for range 1000 {
-		sides[0].ask(t, author.poison()...)
+		sides[0].ask(t, author.poisonedHello()...)
 	}
 	checkConf(t, sides)
 }
 
 // checkConf checks that our file has only lines that come from directives, and that a real sentinel starts with it.
-func checkConf(t *testing.T, sides []*side) {
+func checkConf(t *testing.T, sides []*comparedServer) {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(sides[0].dir, "sentinel.conf"))
 	if err != nil {
@@ -312,8 +312,8 @@ func checkConf(t *testing.T, sides []*side) {
 	}
 }
 
-// sameConf checks that both files have the same lines, except for those in which two sentinels always differ.
-func sameConf(t *testing.T, sides []*side) {
+// checkSameConf checks that both files have the same lines, except for those in which two sentinels always differ.
+func checkSameConf(t *testing.T, sides []*comparedServer) {
 	t.Helper()
 	for _, s := range sides {
 		s.ask(t, "SENTINEL", "FLUSHCONFIG") // ours does so whenever something changes

@@ -16,14 +16,14 @@ import (
 	"redislab/node/files"
 )
 
-const protectedModeEnv = directivePrefix + "PROTECTED_MODE"
+const protectedModeEnv = directiveEnvPrefix + "PROTECTED_MODE"
 
-// prepareServer turns protected mode off for a server in an image, since its clients never come from loopback. It also warns if the server
+// applyImageDefaults turns protected mode off for a server in an image, since its clients never come from loopback. It also warns if the server
 // cannot save.
 //
 // As in the official image, a configuration file can turn protected mode on again. Under the name redislab-node, only the environment and
 // arguments can: that image has always overruled the file.
-func prepareServer(program string, args []string) error {
+func applyImageDefaults(program string, args []string) error {
 	if args = node.SentinelArgs(args); isSentinel(program) {
 		args = append(slices.Clone(args), "--sentinel")
 	}
@@ -38,7 +38,7 @@ func prepareServer(program string, args []string) error {
 	if err != nil {
 		return nil // the server reports it, with the right line number
 	}
-	if warning := saveWarning(set); warning != "" {
+	if warning := unwritableDirWarning(set); warning != "" {
 		fmt.Fprintln(os.Stderr, warning)
 	}
 	if _, given := os.LookupEnv(protectedModeEnv); given || set.Bool("protected-mode") && filepath.Base(program) != "redislab-node" {
@@ -88,18 +88,18 @@ func parseUnprotected(args []string, stdin []byte) (*config.Set, error) {
 	})
 }
 
-// saveWarning returns a warning with the cure if the server needs its folder and cannot write to it, and "" otherwise.
-func saveWarning(set *config.Set) string {
+// unwritableDirWarning returns a warning with the cure if the server needs its folder and cannot write to it, and "" otherwise.
+func unwritableDirWarning(set *config.Set) string {
 	_, _, replica := set.ReplicaOf()
 	if set.Sentinel() || len(set.SavePoints()) == 0 && !set.Bool("appendonly") && !set.Bool("cluster-enabled") && !replica {
 		return ""
 	}
 	dir := set.String("dir")
-	err := canWrite(dir)
+	err := checkWritable(dir)
 	if logDir := filepath.Join(dir, set.String("appenddirname")); err == nil && set.Bool("appendonly") {
-		dir, err = logDir, canWrite(logDir)
+		dir, err = logDir, checkWritable(logDir)
 	}
-	if snapshot := filepath.Join(set.String("dir"), set.String("dbfilename")); (err == nil || os.IsNotExist(err)) && !canReplace(snapshot) {
+	if snapshot := filepath.Join(set.String("dir"), set.String("dbfilename")); (err == nil || os.IsNotExist(err)) && !canReplaceFile(snapshot) {
 		dir, err = snapshot, &os.PathError{Err: syscall.EPERM}
 	}
 	var cure string
@@ -114,8 +114,8 @@ func saveWarning(set *config.Set) string {
 	return fmt.Sprintf("# WARNING: user %d cannot write to %s (%v), so nothing is saved and the data is lost when the container stops. %s.", os.Geteuid(), dir, errors.Unwrap(err), cure)
 }
 
-// canWrite returns the error of creating a file in a folder.
-func canWrite(dir string) error {
+// checkWritable returns the error of creating a file in a folder.
+func checkWritable(dir string) error {
 	probe, err := os.CreateTemp(dir, ".writable-")
 	if err == nil {
 		_ = errors.Join(probe.Close(), files.Remove(probe.Name())) // an empty file does no harm

@@ -34,7 +34,7 @@ func TestLogFileLikeRedis(t *testing.T) {
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			likeRedis(t, []string{"--enable-protected-configs", "yes"}, func(t *testing.T, cmd *exec.Cmd) string {
+			compareWithRedis(t, []string{"--enable-protected-configs", "yes"}, func(t *testing.T, cmd *exec.Cmd) string {
 				port := cmd.Args[2]
 				if c.sentinel {
 					asSentinel(t, cmd)
@@ -49,7 +49,7 @@ func TestLogFileLikeRedis(t *testing.T) {
 				if err := errors.Join(cmd.Process.Signal(syscall.SIGTERM), cmd.Wait()); err != nil {
 					t.Fatal(err)
 				}
-				return filesWith(t, cmd.Dir, "bye bye")
+				return logsContaining(t, cmd.Dir, "bye bye")
 			})
 		})
 	}
@@ -65,8 +65,8 @@ func asSentinel(t *testing.T, cmd *exec.Cmd) {
 	cmd.Args = []string{cmd.Args[0], "s.conf", "--sentinel"}
 }
 
-// filesWith returns the names of all logs that contain a text.
-func filesWith(t *testing.T, dir, text string) string {
+// logsContaining returns the names of all logs that contain a text.
+func logsContaining(t *testing.T, dir, text string) string {
 	t.Helper()
 	var found []string
 	for _, name := range []string{"log", "log.1", "sub/log"} {

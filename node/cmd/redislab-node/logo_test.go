@@ -31,7 +31,7 @@ func TestLogo(t *testing.T) {
 
 func checkLogo(t *testing.T, server string, args []string, picture bool) {
 	port, dir := freePort(t), t.TempDir()
-	cmd, out := command(t, dir, append([]string{"--port", port, "--bind", "127.0.0.1"}, args...)...)
+	cmd, out := serverCommand(t, dir, append([]string{"--port", port, "--bind", "127.0.0.1"}, args...)...)
 	if server != "" {
 		cmd.Path = server
 	}

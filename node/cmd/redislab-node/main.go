@@ -49,7 +49,7 @@ import (
 func main() { os.Exit(run()) }
 
 func run() int {
-	setTitle := prepareTitle() // before anything keeps a part of the command line
+	setTitle := newTitleSetter() // before anything keeps a part of the command line
 	setVersionByName(os.Args[0])
 	if status, done := runTool(os.Args[0], os.Args[1:]); done {
 		return status
@@ -71,28 +71,28 @@ func run() int {
 		return createCluster(args[1:], os.Environ(), args[0] == "--keep-cluster")
 	}
 	if len(args) > 0 && (args[0] == "--health" || args[0] == "--ready") {
-		return health(args[1:], args[0] == "--ready")
+		return runHealthCheck(args[1:], args[0] == "--ready")
 	}
 	raiseMaxProcs()
 	if args = node.SentinelArgs(args); isSentinel(os.Args[0]) && !slices.Contains(args, "--sentinel") {
 		args = append(args, "--sentinel")
 	}
 	if err := errors.Join(writeInitialConf(args, os.Getenv(initialConfEnv)), rewriteSubnet(args, os.Getenv(subnetEnv))); err != nil {
-		return fail(err)
+		return printStartError(err)
 	}
 	args, err := withEnvironment(args, os.Environ())
 	if err != nil {
-		return fail(err)
+		return printStartError(err)
 	}
 	debug.SetGCPercent(400) // until the size of the data set is known
-	set, stdin, err := parse(args)
+	set, stdin, err := parseConfig(args)
 	if err != nil {
-		return fail(err)
+		return printStartError(err)
 	}
 	startRecord{Args: args, Stdin: stdin}.save()
 	if set.Bool("daemonize") && os.Getenv(daemonEnv) == "" && node.Supervisor(set) == "no" {
 		if err := daemonize(set, args, stdin); err != nil {
-			return fail(err)
+			return printStartError(err)
 		}
 		return 0
 	}
@@ -108,8 +108,8 @@ func raiseMaxProcs() {
 	}
 }
 
-// exitCrashed is the exit status of a sentinel that simulated a crash.
-const exitCrashed = 99
+// simulatedCrashExitCode is the exit status of a sentinel that simulated a crash.
+const simulatedCrashExitCode = 99
 
 // isSentinel reports whether the program was started under the name redis-sentinel or valkey-sentinel.
 func isSentinel(program string) bool {
@@ -124,15 +124,15 @@ func setVersionByName(program string) {
 	}
 }
 
-// fail prints why the server does not start, as redis-server does.
-func fail(err error) int {
+// printStartError prints why the server does not start, as redis-server does.
+func printStartError(err error) int {
 	var fatal *config.FatalError
 	if errors.As(err, &fatal) {
 		fmt.Fprintln(os.Stderr, strings.TrimRight(fatal.Error(), "\n"))
 		return 1
 	}
 	text := syserr.Reword(err)
-	if door := (*transport.DoorError)(nil); errors.As(err, &door) && syserr.Is(door, syscall.EADDRINUSE) {
+	if door := (*transport.ListenError)(nil); errors.As(err, &door) && syserr.Is(door, syscall.EADDRINUSE) {
 		text += ". Another program has this port: stop it, or choose another port"
 	}
 	fmt.Fprintf(os.Stderr, "# %s\n", text)
@@ -141,9 +141,9 @@ func fail(err error) int {
 
 func serve(args []string, stdin []byte, setTitle func(string)) int {
 	exe, _ := os.Executable()
-	observe, err := observer(os.Getenv(eventsFileEnv))
+	observe, err := newEventFileObserver(os.Getenv(eventsFileEnv))
 	if err != nil {
-		return fail(err)
+		return printStartError(err)
 	}
 	signals := make(chan os.Signal, 4)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
@@ -154,27 +154,27 @@ func serve(args []string, stdin []byte, setTitle func(string)) int {
 	starting, started := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	n, err := node.Start(starting, node.Config{
 		Args: args, Stdin: strings.NewReader(string(stdin)), OwnProcess: true, Executable: exe, SetTitle: setTitle,
-		Daemon: os.Getenv(daemonEnv) != "", Observe: observe, Crashed: crash,
+		Daemon: os.Getenv(daemonEnv) != "", Observe: observe, Crashed: exitAfterPanic,
 	})
 	started()
 	if errors.Is(err, context.Canceled) {
 		return 0
 	}
 	if err != nil {
-		return fail(err)
+		return printStartError(err)
 	}
 	running.Store(n)
-	logFatal(n.Settings().String("logfile"))
+	redirectFatalErrorsToLog(n.Settings().String("logfile"))
 	for {
 		select {
 		case <-n.Done():
 			switch err := n.Err(); {
 			case errors.Is(err, node.ErrSimulatedCrash):
-				return exitCrashed
+				return simulatedCrashExitCode
 			case errors.Is(err, node.ErrInsisted):
 				return 1
 			case err != nil:
-				return fail(err)
+				return printStartError(err)
 			}
 			return 0
 		case s := <-signals:
@@ -187,8 +187,8 @@ func serve(args []string, stdin []byte, setTitle func(string)) int {
 	}
 }
 
-// parse reads the configuration once. It also returns what it has read from standard input.
-func parse(args []string) (*config.Set, []byte, error) {
+// parseConfig reads the configuration once. It also returns what it has read from standard input.
+func parseConfig(args []string) (*config.Set, []byte, error) {
 	var stdin []byte
 	for _, a := range args {
 		if a == "-" {

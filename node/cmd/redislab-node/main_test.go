@@ -32,10 +32,10 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-const patience = time.Minute
+const testTimeout = time.Minute
 
-// command returns a command that runs the server with these arguments in dir.
-func command(t *testing.T, dir string, args ...string) (*exec.Cmd, *bytes.Buffer) {
+// serverCommand returns a command that runs the server with these arguments in dir.
+func serverCommand(t *testing.T, dir string, args ...string) (*exec.Cmd, *bytes.Buffer) {
 	t.Helper()
 	testset.All.Only(t)
 	exe, err := os.Executable()
@@ -59,9 +59,9 @@ func awaitPong(t *testing.T, port string) *redis.Client {
 
 func awaitLogin(t *testing.T, port, password string) *redis.Client {
 	t.Helper()
-	c := redis.NewClient(&redis.Options{Addr: "127.0.0.1:" + port, Password: password, MaxRetries: -1, ReadTimeout: patience})
+	c := redis.NewClient(&redis.Options{Addr: "127.0.0.1:" + port, Password: password, MaxRetries: -1, ReadTimeout: testTimeout})
 	t.Cleanup(func() { c.Close() })
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(testTimeout)
 	for c.Ping(context.Background()).Err() != nil {
 		if time.Now().After(deadline) {
 			t.Fatal("no PONG")
@@ -70,8 +70,8 @@ func awaitLogin(t *testing.T, port, password string) *redis.Client {
 	return c
 }
 
-// TestRefusals checks that a wrong start ends with a clear message and exit status 1.
-func TestRefusals(t *testing.T) {
+// TestBadStartExitsWithMessage checks that a wrong start ends with a clear message and exit status 1.
+func TestBadStartExitsWithMessage(t *testing.T) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -124,7 +124,7 @@ func TestRefusals(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			cmd, out := command(t, dir, args...)
+			cmd, out := serverCommand(t, dir, args...)
 			err := cmd.Run()
 			var exit *exec.ExitError
 			if !errors.As(err, &exit) || exit.ExitCode() != 1 {
@@ -153,7 +153,7 @@ func TestRunsInPlaceOfRedisServer(t *testing.T) {
 		t.Fatal(err)
 	}
 	for reconcile := range 2 {
-		cmd, out := command(t, dir, "redis.conf")
+		cmd, out := serverCommand(t, dir, "redis.conf")
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
@@ -232,13 +232,13 @@ func TestEndWhileLoading(t *testing.T) {
 				os.WriteFile(manifest, []byte("file appendonly.aof seq 1 type i\n"), 0o644)); err != nil {
 				t.Fatal(err)
 			}
-			cmd, out := command(t, dir, "--bind", "127.0.0.1", "--port", port, "--appendonly", c.appendonly, "--key-load-delay", "1000000", "--pidfile", "node.pid")
+			cmd, out := serverCommand(t, dir, "--bind", "127.0.0.1", "--port", port, "--appendonly", c.appendonly, "--key-load-delay", "1000000", "--pidfile", "node.pid")
 			if err := cmd.Start(); err != nil {
 				t.Fatal(err)
 			}
-			client := redis.NewClient(&redis.Options{Addr: "127.0.0.1:" + port, MaxRetries: -1, ReadTimeout: patience})
+			client := redis.NewClient(&redis.Options{Addr: "127.0.0.1:" + port, MaxRetries: -1, ReadTimeout: testTimeout})
 			defer client.Close()
-			for deadline := time.Now().Add(patience); !strings.Contains(client.Info(t.Context(), "persistence").Val(), "loading:1"); {
+			for deadline := time.Now().Add(testTimeout); !strings.Contains(client.Info(t.Context(), "persistence").Val(), "loading:1"); {
 				if time.Now().After(deadline) {
 					_ = cmd.Process.Kill()
 					t.Fatal("it does not load")
@@ -249,7 +249,7 @@ func TestEndWhileLoading(t *testing.T) {
 			} else {
 				client.ShutdownSave(t.Context())
 			}
-			late := time.AfterFunc(patience, func() { _ = cmd.Process.Kill() })
+			late := time.AfterFunc(testTimeout, func() { _ = cmd.Process.Kill() })
 			defer late.Stop()
 			if err := cmd.Wait(); err != nil {
 				t.Errorf("it ended with %v: %s", err, out)
@@ -281,7 +281,7 @@ func TestRelativePaths(t *testing.T) {
 			if err := os.WriteFile(filepath.Join(dir, "conf", "redis.conf"), []byte(conf), 0o644); err != nil {
 				t.Fatal(err)
 			}
-			cmd, out := command(t, dir, append(args, "--bind", "127.0.0.1", "--port", port)...)
+			cmd, out := serverCommand(t, dir, append(args, "--bind", "127.0.0.1", "--port", port)...)
 			if err := cmd.Start(); err != nil {
 				t.Fatal(err)
 			}
@@ -310,7 +310,7 @@ func TestRelativePaths(t *testing.T) {
 // TestDaemonize checks that the parent process ends while the node goes on.
 func TestDaemonize(t *testing.T) {
 	dir, port := t.TempDir(), freePort(t)
-	cmd, out := command(t, dir,
+	cmd, out := serverCommand(t, dir,
 		"--bind",
 		"127.0.0.1",
 		"--port",
@@ -334,7 +334,7 @@ func TestDaemonize(t *testing.T) {
 		t.Errorf("pid file: %q, %v", text, err)
 	}
 	c.ShutdownNoSave(context.Background())
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(testTimeout)
 	for c.Ping(context.Background()).Err() == nil {
 		if time.Now().After(deadline) {
 			t.Fatal("the daemon does not end")
@@ -344,13 +344,13 @@ func TestDaemonize(t *testing.T) {
 
 func TestVersionHelpAndStdin(t *testing.T) {
 	for arg, want := range map[string]string{"--version": "Redis server v=7.0.15", "-v": "v=7.0.15", "--help": "Usage:", "-h": "Examples:"} {
-		cmd, out := command(t, t.TempDir(), arg)
+		cmd, out := serverCommand(t, t.TempDir(), arg)
 		if err := cmd.Run(); err != nil || !strings.Contains(out.String(), want) {
 			t.Errorf("%s: got %s, %v; want %q", arg, out, err, want)
 		}
 	}
 	port := freePort(t)
-	cmd, _ := command(t, t.TempDir(), "-")
+	cmd, _ := serverCommand(t, t.TempDir(), "-")
 	cmd.Stdin = strings.NewReader("bind 127.0.0.1\nport " + port + "\nsave \"\"\n")
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)

@@ -29,7 +29,7 @@ func TestSentinelMode(t *testing.T) {
 			if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 				t.Fatal(err)
 			}
-			cmd, out := command(t, dir, c.args...)
+			cmd, out := serverCommand(t, dir, c.args...)
 			if c.as != "" {
 				cmd.Args[0] = c.as
 			}
@@ -79,7 +79,7 @@ func TestSentinelRefusals(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			cmd, out := command(t, dir, c.args...)
+			cmd, out := serverCommand(t, dir, c.args...)
 			if err := cmd.Run(); err == nil || cmd.ProcessState.ExitCode() != 1 {
 				t.Errorf("ended with %v, want exit status 1", err)
 			}

@@ -22,7 +22,7 @@ import (
 
 // A stop is a way to end a server that has a replica which acknowledges nothing. Its steps are signals, commands, and log lines to wait
 // for.
-var stops = []struct {
+var shutdownCases = []struct {
 	name  string
 	args  []string
 	steps []string
@@ -37,25 +37,25 @@ var stops = []struct {
 }
 
 func TestSignalsLikeRedis(t *testing.T) {
-	for _, s := range stops {
+	for _, s := range shutdownCases {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
 			want := recording.Open(t).Answer("stop", func() string {
 				dir := t.TempDir()
-				cmd := exec.Command(recording.Need(t), append([]string{"--port", freePort(t)}, s.args...)...)
+				cmd := exec.Command(recording.RequireServer(t), append([]string{"--port", freePort(t)}, s.args...)...)
 				cmd.Dir = dir
-				return stopped(t, cmd, s.steps)
+				return runShutdownSteps(t, cmd, s.steps)
 			})
-			cmd, _ := command(t, t.TempDir(), append([]string{"--port", freePort(t)}, s.args...)...)
-			if got := stopped(t, cmd, s.steps); !recording.Equal(want, got) {
+			cmd, _ := serverCommand(t, t.TempDir(), append([]string{"--port", freePort(t)}, s.args...)...)
+			if got := runShutdownSteps(t, cmd, s.steps); !recording.Equal(want, got) {
 				t.Errorf("(- redis-server, + node)\n%s", cmp.Diff(want, got))
 			}
 		})
 	}
 }
 
-// stopped starts a server and runs the steps. It returns the replies, and the log from the first step on.
-func stopped(t *testing.T, cmd *exec.Cmd, steps []string) string {
+// runShutdownSteps starts a server and runs the steps. It returns the replies, and the log from the first step on.
+func runShutdownSteps(t *testing.T, cmd *exec.Cmd, steps []string) string {
 	t.Helper()
 	port, log := cmd.Args[2], filepath.Join(cmd.Dir, "log")
 	cmd.Args = append(cmd.Args, "--bind", "127.0.0.1", "--logfile", "log", "--repl-diskless-sync-delay", "0")
@@ -73,7 +73,7 @@ func stopped(t *testing.T, cmd *exec.Cmd, steps []string) string {
 	defer lagging.Close()
 	fmt.Fprintf(lagging, "SYNC\r\n")
 	awaitLog(t, log, "Synchronization with replica")
-	told(c, "SET k v")
+	sendCommandLine(c, "SET k v")
 	_ = os.Remove(filepath.Join(cmd.Dir, "dump.rdb")) // it was for the replica
 	_ = os.Remove(filepath.Join(cmd.Dir, "folder"))
 	if err := os.Mkdir(filepath.Join(cmd.Dir, "folder"), 0o755); err != nil {
@@ -90,7 +90,7 @@ func stopped(t *testing.T, cmd *exec.Cmd, steps []string) string {
 		case step == "SIGINT":
 			_ = cmd.Process.Signal(syscall.SIGINT)
 		default:
-			fmt.Fprintf(&b, "%s: %s\n", step, told(c, step))
+			fmt.Fprintf(&b, "%s: %s\n", step, sendCommandLine(c, step))
 		}
 	}
 	select {
@@ -100,15 +100,15 @@ func stopped(t *testing.T, cmd *exec.Cmd, steps []string) string {
 			t.Fatal(err)
 		}
 		fmt.Fprintf(&b, "ended: %v\n", err)
-	case <-time.After(patience):
+	case <-time.After(testTimeout):
 		t.Fatalf("it goes on\n%s", b.String())
 	}
 	_, err = os.Stat(filepath.Join(cmd.Dir, "dump.rdb"))
-	fmt.Fprintf(&b, "saved: %v\n%s", err == nil, plainLog(t, log))
+	fmt.Fprintf(&b, "saved: %v\n%s", err == nil, normalizedShutdownLog(t, log))
 	return b.String()
 }
 
-func told(c *redis.Client, line string) string {
+func sendCommandLine(c *redis.Client, line string) string {
 	var words []any
 	for _, w := range strings.Fields(line) {
 		words = append(words, w)
@@ -122,7 +122,7 @@ func told(c *redis.Client, line string) string {
 
 func awaitLog(t *testing.T, name, text string) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(testTimeout); ; time.Sleep(time.Millisecond) {
 		if have, _ := os.ReadFile(name); strings.Contains(string(have), text) {
 			return
 		}
@@ -134,19 +134,19 @@ func awaitLog(t *testing.T, name, text string) {
 }
 
 var (
-	logStamp = regexp.MustCompile(`(?m)^\d+:(?:signal-handler \(\d+\)|\w \d+ \w+ \d+ [\d:.]+ [-.*#]) `)
-	lagOf    = regexp.MustCompile(`offset \d+ behind|lag=\d+`)
-	ownWords = regexp.MustCompile(`(?m)^(?:Error moving|Write error|There is a child|Background RDB|Killing).*\n`) // why a file could not be written
+	logPrefixPattern  = regexp.MustCompile(`(?m)^\d+:(?:signal-handler \(\d+\)|\w \d+ \w+ \d+ [\d:.]+ [-.*#]) `)
+	replicaLagPattern = regexp.MustCompile(`offset \d+ behind|lag=\d+`)
+	writeErrorPattern = regexp.MustCompile(`(?m)^(?:Error moving|Write error|There is a child|Background RDB|Killing).*\n`) // why a file could not be written
 )
 
-// plainLog returns the log from the first line about the end on, without what differs from run to run.
-func plainLog(t *testing.T, name string) string {
+// normalizedShutdownLog returns the log from the first line about the end on, without what differs from run to run.
+func normalizedShutdownLog(t *testing.T, name string) string {
 	t.Helper()
 	text, err := os.ReadFile(name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	plain := logStamp.ReplaceAllString(string(text), "")
+	plain := logPrefixPattern.ReplaceAllString(string(text), "")
 	at := strings.Index(plain, "Received SIG")
-	return ownWords.ReplaceAllString(lagOf.ReplaceAllString(plain[max(at, 0):], "N"), "")
+	return writeErrorPattern.ReplaceAllString(replicaLagPattern.ReplaceAllString(plain[max(at, 0):], "N"), "")
 }

@@ -22,8 +22,8 @@ type startRecord struct {
 	wasReady bool
 }
 
-// readyMark follows the record of a start that has been ready.
-const readyMark = "ready\n"
+// wasReadyMarker follows the record of a start that has been ready.
+const wasReadyMarker = "ready\n"
 
 // startRecordPath returns the file for this container; "" if there is none. The containers of a pod share /dev/shm, but no mount namespace.
 func startRecordPath() string {
@@ -61,6 +61,6 @@ func markReady() error {
 	if err != nil {
 		return err
 	}
-	_, err = file.WriteString(readyMark)
+	_, err = file.WriteString(wasReadyMarker)
 	return errors.Join(err, file.Close())
 }

@@ -19,16 +19,16 @@ import (
 	"redislab/node/recording"
 )
 
-// likeRedis runs a scenario with our server and with the real one, and compares the results.
-func likeRedis(t *testing.T, args []string, scenario func(t *testing.T, cmd *exec.Cmd) string) {
+// compareWithRedis runs a scenario with our server and with the real one, and compares the results.
+func compareWithRedis(t *testing.T, args []string, scenario func(t *testing.T, cmd *exec.Cmd) string) {
 	t.Helper()
 	args = append([]string{"--port", freePort(t), "--bind", "127.0.0.1", "--save", "", "--logfile", "log"}, args...)
 	want := recording.Open(t).Answer("scenario", func() string {
-		cmd := exec.Command(recording.Need(t), args...)
+		cmd := exec.Command(recording.RequireServer(t), args...)
 		cmd.Dir, cmd.Env = t.TempDir(), os.Environ()
 		return scenario(t, cmd)
 	})
-	cmd, _ := command(t, t.TempDir(), args...)
+	cmd, _ := serverCommand(t, t.TempDir(), args...)
 	if got := scenario(t, cmd); !recording.Equal(want, got) {
 		t.Errorf("(- redis-server, + node)\n%s", cmp.Diff(want, got))
 	}
@@ -49,7 +49,7 @@ func TestSupervisedLikeRedis(t *testing.T) {
 		{"not asked for", nil, "NOTIFY_SOCKET="},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			likeRedis(t, c.args, func(t *testing.T, cmd *exec.Cmd) string {
+			compareWithRedis(t, c.args, func(t *testing.T, cmd *exec.Cmd) string {
 				name := filepath.Join(cmd.Dir, "notify")
 				systemd, err := net.ListenPacket("unixgram", name)
 				if err != nil {
@@ -68,14 +68,14 @@ func TestSupervisedLikeRedis(t *testing.T) {
 				if err := cmd.Wait(); err != nil {
 					t.Fatal(err)
 				}
-				return told + received(t, systemd)
+				return told + receivedMessages(t, systemd)
 			})
 		})
 	}
 }
 
-// received returns all messages that have arrived.
-func received(t *testing.T, from net.PacketConn) string {
+// receivedMessages returns all messages that have arrived.
+func receivedMessages(t *testing.T, from net.PacketConn) string {
 	t.Helper()
 	var all strings.Builder
 	buf := make([]byte, 4096)
@@ -99,7 +99,7 @@ func TestVictimLikeRedis(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux has an oom_score_adj")
 	}
-	likeRedis(t, []string{"--oom-score-adj", "relative", "--oom-score-adj-values", "10 20 30"}, func(t *testing.T, cmd *exec.Cmd) string {
+	compareWithRedis(t, []string{"--oom-score-adj", "relative", "--oom-score-adj-values", "10 20 30"}, func(t *testing.T, cmd *exec.Cmd) string {
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
@@ -111,7 +111,7 @@ func TestVictimLikeRedis(t *testing.T) {
 			"PING", "REPLICAOF 127.0.0.1 1", "REPLICAOF NO ONE", "CONFIG SET oom-score-adj no", "CONFIG SET oom-score-adj absolute",
 			"CONFIG SET oom-score-adj-values 5,6,7", "CONFIG SET oom-score-adj-values 1500,1600,1700", "CONFIG SET oom-score-adj no",
 		} {
-			said := told(r, recording.ReservePorts(line))
+			said := sendCommandLine(r, recording.ReservePorts(line))
 			if first, list, found := strings.Cut(line, "-values "); found {
 				said = fmt.Sprint(r.ConfigSet(t.Context(), strings.TrimPrefix(first, "CONFIG SET ")+"-values", strings.ReplaceAll(list, ",", " ")).Err())
 			}

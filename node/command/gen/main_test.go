@@ -11,7 +11,7 @@ import (
 
 // The generated files in the repository are what the generator makes of the redis-server on PATH.
 func TestGeneratedFilesAreUpToDate(t *testing.T) {
-	recording.Need(t)
+	recording.RequireServer(t)
 	var later []string
 	for _, v := range recording.Later() {
 		later = append(later, recording.ServerOf(v))

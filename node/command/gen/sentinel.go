@@ -38,7 +38,7 @@ func runSentinel(ctx context.Context, dir string) ([]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the commands of sentinel mode: %w", err)
 	}
-	i := slices.IndexFunc(commands, func(c *command) bool { return c.full == "sentinel" })
+	i := slices.IndexFunc(commands, func(c *command) bool { return c.fullName == "sentinel" })
 	if i < 0 {
 		return nil, fmt.Errorf("redis-server in sentinel mode has no command SENTINEL")
 	}
@@ -46,9 +46,9 @@ func runSentinel(ctx context.Context, dir string) ([]string, error) {
 		return nil, err
 	}
 	var src bytes.Buffer
-	src.WriteString(header + "// sentinelServed are the commands of sentinel mode.\nvar sentinelServed = [...]string{\n")
+	src.WriteString(generatedHeader + "// sentinelServed are the commands of sentinel mode.\nvar sentinelServed = [...]string{\n")
 	for _, c := range commands {
-		fmt.Fprintf(&src, "%s,\n", quote(c.full))
+		fmt.Fprintf(&src, "%s,\n", quote(c.fullName))
 	}
 	src.WriteString("}\n")
 	if err := writeGo(filepath.Join(dir, "table_sentinelmode.go"), src.Bytes()); err != nil {

@@ -100,10 +100,10 @@ func (s *server) close() {
 
 // command is one command with its row of COMMAND and its entry of COMMAND DOCS.
 type command struct {
-	full string
-	row  []any
-	doc  map[any]any
-	subs []*command
+	fullName string
+	row      []any
+	doc      map[any]any
+	subs     []*command
 }
 
 func (s *server) commands(ctx context.Context) ([]*command, error) {
@@ -126,10 +126,10 @@ func joinRowsAndDocs(rows []any, docs map[any]any) ([]*command, error) {
 	var list []*command
 	for _, r := range rows {
 		row := r.([]any)
-		c := &command{full: row[0].(string), row: row}
-		doc, ok := docs[c.full].(map[any]any)
+		c := &command{fullName: row[0].(string), row: row}
+		doc, ok := docs[c.fullName].(map[any]any)
 		if !ok {
-			return nil, fmt.Errorf("%s has no docs", c.full)
+			return nil, fmt.Errorf("%s has no docs", c.fullName)
 		}
 		c.doc = doc
 		if subs := row[9].([]any); len(subs) != 0 {
@@ -140,7 +140,7 @@ func joinRowsAndDocs(rows []any, docs map[any]any) ([]*command, error) {
 		}
 		list = append(list, c)
 	}
-	sort.Slice(list, func(i, j int) bool { return list[i].full < list[j].full })
+	sort.Slice(list, func(i, j int) bool { return list[i].fullName < list[j].fullName })
 	return list, nil
 }
 
@@ -151,14 +151,14 @@ var helpWithoutSubs = map[string]bool{"debug": true}
 func (s *server) help(ctx context.Context, commands []*command) (map[string][]string, error) {
 	help := map[string][]string{}
 	for _, c := range commands {
-		if len(c.subs) == 0 && !helpWithoutSubs[c.full] {
+		if len(c.subs) == 0 && !helpWithoutSubs[c.fullName] {
 			continue
 		}
-		lines, err := s.rdb.Do(ctx, c.full, "HELP").StringSlice()
+		lines, err := s.rdb.Do(ctx, c.fullName, "HELP").StringSlice()
 		if err != nil {
-			return nil, fmt.Errorf("%s HELP: %w", c.full, err)
+			return nil, fmt.Errorf("%s HELP: %w", c.fullName, err)
 		}
-		help[c.full] = lines
+		help[c.fullName] = lines
 	}
 	return help, nil
 }

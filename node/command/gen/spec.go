@@ -11,15 +11,15 @@ import (
 
 // These are facts that redis-server does not report about its commands.
 var (
-	mayReplicate = map[string]bool{
+	mayReplicateCommands = map[string]bool{
 		"publish": true, "spublish": true, "pfcount": true, "eval": true, "evalsha": true, "fcall": true,
 	}
-	protected = map[string]bool{
+	protectedCommands = map[string]bool{
 		"debug": true, "module|load": true, "module|loadex": true, "module|unload": true,
 	}
-	// getKeys names the function of keys_special.go that finds keys where the key specs fail.
-	getKeys = map[string]string{
-		"sort": "sortKeys", "sort_ro": "sortReadOnlyKeys", "migrate": "migrateKeys", "set": "setKeys",
+	// keyFinderNames names the function of keys_special.go that finds keys where the key specs fail.
+	keyFinderNames = map[string]string{
+		"sort": "sortKeys", "sort_ro": "sortReadOnlyKeys", "migrate": "migrateKeys", "set": "setCommandKeys",
 		"bitfield": "bitfieldKeys", "georadius": "georadiusKeys", "georadiusbymember": "georadiusKeys",
 		"xread": "xreadKeys", "xreadgroup": "xreadKeys",
 		"zunion": "numkeysAt1", "zinter": "numkeysAt1", "zdiff": "numkeysAt1", "zintercard": "numkeysAt1",
@@ -54,14 +54,14 @@ var (
 	}
 )
 
-// emitter collects Go source.
-type emitter struct{ bytes.Buffer }
+// sourceWriter collects Go source.
+type sourceWriter struct{ bytes.Buffer }
 
 // field is a field of a Go struct.
 type field struct{ name, value string }
 
-// fields writes a line with those fields that do not have the zero value, or no line if there are none.
-func (e *emitter) fields(list ...field) {
+// writeFields writes a line with those fields that do not have the zero value, or no line if there are none.
+func (e *sourceWriter) writeFields(list ...field) {
 	empty := true
 	for _, f := range list {
 		if f.value != "" && f.value != "0" && f.value != `""` {
@@ -74,32 +74,32 @@ func (e *emitter) fields(list ...field) {
 	}
 }
 
-func (e *emitter) spec(c *command, parent string) error {
-	name := strings.TrimPrefix(c.full, parent+"|")
-	flags, err := flagSet(c.row[2], commandFlags)
+func (e *sourceWriter) writeSpec(c *command, parent string) error {
+	name := strings.TrimPrefix(c.fullName, parent+"|")
+	flags, err := flagsExpr(c.row[2], commandFlags)
 	if err != nil {
 		return err
 	}
-	flags = addHiddenFlags(flags, c.full)
+	flags = addHiddenFlags(flags, c.fullName)
 	full := ""
 	if parent != "" {
-		full = quote(c.full)
+		full = quote(c.fullName)
 	}
 	e.WriteString("{\n")
-	e.fields(field{"Name", quote(name)}, field{"Parent", quote(parent)}, field{"fullName", full}, field{"Arity", number(c.row[1])}, field{"Flags", flags})
-	e.fields(field{"ACL", stringSlice(c.row[6], "@")}, field{"Tips", stringSlice(c.row[7], "")})
-	e.fields(field{"FirstKey", number(c.row[3])}, field{"LastKey", number(c.row[4])}, field{"Step", number(c.row[5])}, field{"GetKeys", getKeys[c.full]})
-	if err := e.keySpecs(c.row[8].([]any)); err != nil {
+	e.writeFields(field{"Name", quote(name)}, field{"Parent", quote(parent)}, field{"fullName", full}, field{"Arity", intLiteral(c.row[1])}, field{"Flags", flags})
+	e.writeFields(field{"ACL", stringSlice(c.row[6], "@")}, field{"Tips", stringSlice(c.row[7], "")})
+	e.writeFields(field{"FirstKey", intLiteral(c.row[3])}, field{"LastKey", intLiteral(c.row[4])}, field{"Step", intLiteral(c.row[5])}, field{"GetKeys", keyFinderNames[c.fullName]})
+	if err := e.writeKeySpecs(c.row[8].([]any)); err != nil {
 		return err
 	}
-	if err := e.docs(c.doc); err != nil {
+	if err := e.writeDocs(c.doc); err != nil {
 		return err
 	}
 	if len(c.subs) != 0 {
 		e.WriteString("Subs: []*Spec{\n")
 		for _, s := range c.subs {
-			if err := e.spec(s, name); err != nil {
-				return fmt.Errorf("%s: %w", s.full, err)
+			if err := e.writeSpec(s, name); err != nil {
+				return fmt.Errorf("%s: %w", s.fullName, err)
 			}
 			e.WriteString(",\n")
 		}
@@ -114,10 +114,10 @@ func addHiddenFlags(flags, full string) string {
 	if flags != "" {
 		hidden = append(hidden, flags)
 	}
-	if mayReplicate[full] {
+	if mayReplicateCommands[full] {
 		hidden = append(hidden, "MayReplicate")
 	}
-	if protected[full] {
+	if protectedCommands[full] {
 		hidden = append(hidden, "Protected")
 	}
 	return strings.Join(hidden, " | ")
@@ -126,22 +126,22 @@ func addHiddenFlags(flags, full string) string {
 // bigOPattern finds the O(…) in a sentence on complexity, or a sum of such terms.
 var bigOPattern = regexp.MustCompile(`O\((?:[^()]|\([^()]*\))+\)(?: ?\+ ?O\((?:[^()]|\([^()]*\))+\))*`)
 
-// docs writes the facts of COMMAND DOCS. Its sentences are written by hand, see docs.go.
-func (e *emitter) docs(doc map[any]any) error {
+// writeDocs writes the facts of COMMAND DOCS. Its sentences are written by hand, see docs.go.
+func (e *sourceWriter) writeDocs(doc map[any]any) error {
 	var versions []any
 	history, _ := doc["history"].([]any)
 	for _, change := range history {
 		versions = append(versions, change.([]any)[0])
 	}
-	e.fields(field{"Group", text(doc, "group")}, field{"Since", text(doc, "since")}, field{"History", stringSlice(versions, "")},
-		field{"DocFlags", stringSlice(doc["doc_flags"], "")}, field{"Deprecated", text(doc, "deprecated_since")},
-		field{"Complexity", quote(bigOPattern.FindString(text(doc, "complexity")))})
+	e.writeFields(field{"Group", stringField(doc, "group")}, field{"Since", stringField(doc, "since")}, field{"History", stringSlice(versions, "")},
+		field{"DocFlags", stringSlice(doc["doc_flags"], "")}, field{"Deprecated", stringField(doc, "deprecated_since")},
+		field{"Complexity", quote(bigOPattern.FindString(stringField(doc, "complexity")))})
 	args, ok := doc["arguments"].([]any)
 	if !ok {
 		return nil
 	}
 	e.WriteString("Args: ")
-	if err := e.args(args, listSeparator(args)); err != nil {
+	if err := e.writeArgs(args, listSeparator(args)); err != nil {
 		return err
 	}
 	e.WriteString(",\n")
@@ -156,11 +156,11 @@ func listSeparator(list []any) string {
 	return "\n"
 }
 
-// args writes a list of arguments with gap between them.
-func (e *emitter) args(list []any, gap string) error {
+// writeArgs writes a list of arguments with gap between them.
+func (e *sourceWriter) writeArgs(list []any, gap string) error {
 	e.WriteString("[]Arg{" + gap)
 	for _, a := range list {
-		if err := e.arg(a.(map[any]any)); err != nil {
+		if err := e.writeArg(a.(map[any]any)); err != nil {
 			return err
 		}
 		e.WriteString("," + gap)
@@ -169,25 +169,25 @@ func (e *emitter) args(list []any, gap string) error {
 	return nil
 }
 
-func (e *emitter) arg(a map[any]any) error {
+func (e *sourceWriter) writeArg(a map[any]any) error {
 	kind, ok := argTypes[a["type"].(string)]
 	if !ok {
 		return fmt.Errorf("unknown argument type %v", a["type"])
 	}
-	fmt.Fprintf(e, "{Name: %s, Type: %s", text(a, "name"), kind)
-	if shown := text(a, "display_text"); shown != "" && shown != text(a, "name") {
+	fmt.Fprintf(e, "{Name: %s, Type: %s", stringField(a, "name"), kind)
+	if shown := stringField(a, "display_text"); shown != "" && shown != stringField(a, "name") {
 		fmt.Fprintf(e, ", Display: %s", shown)
 	}
 	if k, ok := a["key_spec_index"].(int64); ok {
 		fmt.Fprintf(e, ", Key: %d", k+1)
 	}
 	for _, f := range [...][2]string{{"Token", "token"}, {"Since", "since"}, {"Deprecated", "deprecated_since"}} {
-		if v := text(a, f[1]); v != "" {
+		if v := stringField(a, f[1]); v != "" {
 			fmt.Fprintf(e, ", %s: %s", f[0], v)
 		}
 	}
 	if a["flags"] != nil {
-		flags, err := flagSet(a["flags"], argFlags)
+		flags, err := flagsExpr(a["flags"], argFlags)
 		if err != nil {
 			return err
 		}
@@ -195,7 +195,7 @@ func (e *emitter) arg(a map[any]any) error {
 	}
 	if sub, ok := a["arguments"].([]any); ok {
 		e.WriteString(", Args: ")
-		if err := e.args(sub, " "); err != nil {
+		if err := e.writeArgs(sub, " "); err != nil {
 			return err
 		}
 	}
@@ -203,7 +203,7 @@ func (e *emitter) arg(a map[any]any) error {
 	return nil
 }
 
-func (e *emitter) keySpecs(list []any) error {
+func (e *sourceWriter) writeKeySpecs(list []any) error {
 	if len(list) == 0 {
 		return nil
 	}
@@ -211,7 +211,7 @@ func (e *emitter) keySpecs(list []any) error {
 	e.WriteString("KeySpecs: []KeySpec{" + gap)
 	for _, v := range list {
 		k := v.(map[any]any)
-		flags, err := flagSet(k["flags"], keyFlags)
+		flags, err := flagsExpr(k["flags"], keyFlags)
 		if err != nil {
 			return err
 		}
@@ -234,9 +234,9 @@ func beginSearchExpr(b map[any]any) (string, error) {
 	spec, _ := b["spec"].(map[any]any)
 	switch b["type"] {
 	case "index":
-		return "Kind: AtIndex, Index: " + number(spec["index"]), nil
+		return "Kind: AtIndex, Index: " + intLiteral(spec["index"]), nil
 	case "keyword":
-		return fmt.Sprintf("Kind: AfterKeyword, Keyword: %s, StartFrom: %s", text(spec, "keyword"), number(spec["startfrom"])), nil
+		return fmt.Sprintf("Kind: AfterKeyword, Keyword: %s, StartFrom: %s", stringField(spec, "keyword"), intLiteral(spec["startfrom"])), nil
 	case "unknown":
 		return "", nil
 	}
@@ -248,19 +248,19 @@ func findKeysExpr(f map[any]any) (string, error) {
 	switch f["type"] {
 	case "range":
 		return fmt.Sprintf("Kind: Range, LastKey: %s, KeyStep: %s, Limit: %s",
-			number(spec["lastkey"]), number(spec["keystep"]), number(spec["limit"])), nil
+			intLiteral(spec["lastkey"]), intLiteral(spec["keystep"]), intLiteral(spec["limit"])), nil
 	case "keynum":
 		return fmt.Sprintf("Kind: KeyNum, NumIndex: %s, FirstKey: %s, KeyStep: %s",
-			number(spec["keynumidx"]), number(spec["firstkey"]), number(spec["keystep"])), nil
+			intLiteral(spec["keynumidx"]), intLiteral(spec["firstkey"]), intLiteral(spec["keystep"])), nil
 	case "unknown":
 		return "", nil
 	}
 	return "", fmt.Errorf("unknown find_keys type %v", f["type"])
 }
 
-func number(v any) string { return strconv.FormatInt(v.(int64), 10) }
+func intLiteral(v any) string { return strconv.FormatInt(v.(int64), 10) }
 
-func text(m map[any]any, key string) string {
+func stringField(m map[any]any, key string) string {
 	s, ok := m[key].(string)
 	if !ok || s == "" {
 		return ""
@@ -288,8 +288,8 @@ func stringSlice(v any, trim string) string {
 	return "[]string{" + strings.Join(words, ", ") + "}"
 }
 
-// flagSet returns the Go expression for a set of flags.
-func flagSet(v any, names map[string]string) (string, error) {
+// flagsExpr returns the Go expression for a set of flags.
+func flagsExpr(v any, names map[string]string) (string, error) {
 	var words []string
 	for _, w := range v.([]any) {
 		name, ok := names[w.(string)]

@@ -13,30 +13,30 @@ type Options struct {
 	// Name is the name of the text in error messages.
 	Name string
 
-	// Fixed returns a word for the function that a global name ("tostring", "redis.call") always stands for, or "" if that may change. The
+	// BuiltinName returns a word for the function that a global name ("tostring", "redis.call") always stands for, or "" if that may change. The
 	// words become constants of the compiled functions, where the caller must replace them by the functions.
-	Fixed func(name string, use Use) string
+	BuiltinName func(name string, use ResultUse) string
 
 	// Params are the names of global tables. A script gets what it needs of them as arguments: see Chunk.Params.
 	Params []string
-	// Whole forbids passing the elements of Params one by one.
-	Whole bool
-	// OwnGlobals says that functions may get other global variables. The tables of Params are then looked up like all others.
-	OwnGlobals bool
-	// Scopes asks for Chunk.Scopes.
-	Scopes bool
+	// WholeParamTables forbids passing the elements of Params one by one.
+	WholeParamTables bool
+	// MayReplaceGlobals says that functions may get other global variables. The tables of Params are then looked up like all others.
+	MayReplaceGlobals bool
+	// WantScopes asks for Chunk.Scopes.
+	WantScopes bool
 }
 
-// Use says what happens to the result of a function.
-type Use int
+// ResultUse says what happens to the result of a function.
+type ResultUse int
 
 const (
-	Value  Use = iota // used by the script
-	Unused            // dropped
-	Result            // returned as the result of the whole script
+	Value  ResultUse = iota // used by the script
+	Unused                  // dropped
+	Result                  // returned as the result of the whole script
 )
 
-// Options.Fixed is asked with these names for functions that replace operations of gopher-lua's machine.
+// Options.BuiltinName is asked with these names for functions that replace operations of gopher-lua's machine.
 const (
 	Concat   = ".."                  // the operator
 	Negate   = "-"                   // the operator with one operand
@@ -54,10 +54,10 @@ type Chunk struct {
 	// Params are what the script uses of Options.Params: elements, or whole tables. If Options.Params is set, Stmts is a single function
 	// that takes them as arguments.
 	Params []Param
-	// Loops reports whether the script may run for any length of time.
-	Loops bool
-	// Globals reports whether the script can get at the table of globals.
-	Globals bool
+	// HasLoops reports whether the script may run for any length of time.
+	HasLoops bool
+	// UsesGlobals reports whether the script can get at the table of globals.
+	UsesGlobals bool
 	// Scopes are the scopes of local variables, by the name that the compiler has for them: their own, Unique and a number. Variables that
 	// are visible in a whole function have no last line.
 	Scopes map[string]Scope
@@ -89,41 +89,43 @@ func parse(text string, o Options, many bool) (chunk *Chunk, err error) {
 		}
 	}()
 	p := &parser{lexer: lexer{name: o.Name, text: text, line: 1}, options: o, manyLiterals: many, chunk: &Chunk{operandNames: []string{""}}}
-	p.chunk.Globals = o.OwnGlobals
-	if o.Scopes {
+	p.chunk.UsesGlobals = o.MayReplaceGlobals
+	if o.WantScopes {
 		p.chunk.Scopes = map[string]Scope{}
 	}
 	stmts := p.withFillers(p.main())
-	if p.mixedParamUse || p.chunk.Globals && !o.Whole && o.Params != nil {
-		o.Whole = true // all users of a table must see the same one
+	if p.mixedParamUse || p.chunk.UsesGlobals && !o.WholeParamTables && o.Params != nil {
+		o.WholeParamTables = true // all users of a table must see the same one
 		return parse(text, o, many)
 	}
-	if p.literals > literalThreshold && !many {
+	if p.literalCount > manyLiteralsThreshold && !many {
 		return parse(text, o, true)
 	}
 	p.chunk.Stmts = stmts
 	if o.Params != nil {
-		p.chunk.Stmts = []ast.Stmt{&ast.ReturnStmt{Exprs: []ast.Expr{p.function(stmts)}}}
+		p.chunk.Stmts = []ast.Stmt{&ast.ReturnStmt{Exprs: []ast.Expr{p.wrapInFunction(stmts)}}}
 	}
 	return p.chunk, nil
 }
 
-// function turns the whole script into a function with its parameters.
-func (p *parser) function(stmts []ast.Stmt) ast.Expr {
+// wrapInFunction turns the whole script into a function with its parameters.
+func (p *parser) wrapInFunction(stmts []ast.Stmt) ast.Expr {
 	fn := &ast.FunctionExpr{ParList: &ast.ParList{}, Stmts: stmts}
 	for _, param := range p.chunk.Params {
-		fn.ParList.Names = append(fn.ParList.Names, param.Local())
+		fn.ParList.Names = append(fn.ParList.Names, param.LocalName())
 	}
 	fn.SetLastLine(p.line)
 	return fn
 }
 
-// Local returns the name of the variable that holds the argument.
-func (p Param) Local() string { return fmt.Sprintf("%s%s%d", p.Table, Unique, p.Index) }
+// LocalName returns the name of the variable that holds the argument.
+func (p Param) LocalName() string {
+	return fmt.Sprintf("%s%s%d", p.Table, UniqueNameSeparator, p.Index)
+}
 
-// Unique separates the name of a local variable from the number that distinguishes it from others of the same name. Without the number, the
+// UniqueNameSeparator separates the name of a local variable from the number that distinguishes it from others of the same name. Without the number, the
 // compiler would take `local f = function() return f() end` for a function that calls itself.
-const Unique = "~"
+const UniqueNameSeparator = "~"
 
 // The compiler keeps the line of each instruction. The bits above the line hold the number of a note, which names the operands for error
 // messages.
@@ -131,8 +133,8 @@ const lineBits = 32
 
 func packLine(line, note int) int { return line | note<<lineBits }
 
-// Finish removes the notes from the lines, and stores them in the debug information, from which Operand reads them.
-func (c *Chunk) Finish(proto *lua.FunctionProto) error {
+// FinishDebugInfo removes the notes from the lines, and stores them in the debug information, from which Operand reads them.
+func (c *Chunk) FinishDebugInfo(proto *lua.FunctionProto) error {
 	proto.LineDefined &= 1<<lineBits - 1
 	proto.LastLineDefined &= 1<<lineBits - 1
 	if c.literals != nil {
@@ -143,13 +145,13 @@ func (c *Chunk) Finish(proto *lua.FunctionProto) error {
 	calls := proto.DbgCalls[:0]
 	for pc, position := range proto.DbgSourcePositions {
 		proto.DbgSourcePositions[pc] = position & (1<<lineBits - 1)
-		if note := position >> lineBits; note != 0 && !strings.HasPrefix(c.operandNames[note], literalMark) {
+		if note := position >> lineBits; note != 0 && !strings.HasPrefix(c.operandNames[note], literalPrefix) {
 			calls = append(calls, lua.DbgCall{Name: c.operandNames[note], Pc: pc})
 		}
 	}
 	proto.DbgCalls = calls
 	for _, child := range proto.FunctionPrototypes {
-		if err := c.Finish(child); err != nil {
+		if err := c.FinishDebugInfo(child); err != nil {
 			return err
 		}
 	}
@@ -168,8 +170,8 @@ func (p *parser) recordOperandNames(operands ...string) int {
 	return len(p.chunk.operandNames) - 1
 }
 
-// Operand returns the name of operand i of an instruction. note is the name in the debug information.
-func Operand(note string, i int) string {
+// OperandName returns the name of operand i of an instruction. note is the name in the debug information.
+func OperandName(note string, i int) string {
 	for ; i > 0; i-- {
 		_, note, _ = strings.Cut(note, noteSeparator)
 	}

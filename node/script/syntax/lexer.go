@@ -44,27 +44,27 @@ func (l *lexer) next() token {
 		case c < 0:
 			return token{kind: tokEOF}
 		case c == '\n' || c == '\r':
-			l.newline()
+			l.skipNewline()
 		case isSpace(byte(c)):
 			l.pos++
 		case c == '-' && l.peek(1) == '-':
-			l.comment()
+			l.skipComment()
 		case isDigit(c) || c == '.' && isDigit(l.peek(1)):
-			return l.number()
+			return l.scanNumber()
 		case isLetter(c):
-			return l.word()
+			return l.scanWord()
 		case c == '"' || c == '\'':
-			return l.quoted()
+			return l.scanQuotedString()
 		case c == '[':
-			return l.bracket()
+			return l.scanBracket()
 		default:
-			return l.symbol()
+			return l.scanSymbol()
 		}
 	}
 }
 
-// newline skips the end of a line: one character, or CR and LF in either order.
-func (l *lexer) newline() {
+// skipNewline skips the end of a line: one character, or CR and LF in either order.
+func (l *lexer) skipNewline() {
 	first := l.text[l.pos]
 	l.pos++
 	if c := l.peek(0); (c == '\n' || c == '\r') && byte(c) != first {
@@ -73,7 +73,7 @@ func (l *lexer) newline() {
 	l.line++
 }
 
-func (l *lexer) comment() {
+func (l *lexer) skipComment() {
 	l.pos += 2
 	if l.peek(0) == '[' {
 		if level := l.longBracketLevel(); level >= 0 {
@@ -99,7 +99,7 @@ func (l *lexer) longBracketLevel() int {
 	return -level - 1
 }
 
-func (l *lexer) bracket() token {
+func (l *lexer) scanBracket() token {
 	from, level := l.pos, l.longBracketLevel()
 	if level >= 0 {
 		text := l.longString(level, "unfinished long string")
@@ -119,7 +119,7 @@ func (l *lexer) longString(level int, unfinished string) string {
 	from := l.pos
 	l.pos += level + 2
 	if c := l.peek(0); c == '\n' || c == '\r' {
-		l.newline()
+		l.skipNewline()
 	}
 	var b strings.Builder
 	closing := "]" + strings.Repeat("=", level) + "]"
@@ -129,7 +129,7 @@ func (l *lexer) longString(level int, unfinished string) string {
 		case c < 0:
 			l.fail(unfinished, "<eof>")
 		case c == '\n' || c == '\r':
-			l.newline()
+			l.skipNewline()
 			b.WriteByte('\n')
 		case c == ']' && strings.HasPrefix(l.text[l.pos:], closing):
 			l.pos += len(closing)
@@ -143,19 +143,19 @@ func (l *lexer) longString(level int, unfinished string) string {
 	}
 }
 
-func (l *lexer) word() token {
+func (l *lexer) scanWord() token {
 	from := l.pos
 	for isLetter(l.peek(0)) || isDigit(l.peek(0)) {
 		l.pos++
 	}
 	text := l.text[from:l.pos]
-	if k, ok := reserved[text]; ok {
+	if k, ok := reservedWords[text]; ok {
 		return token{kind: k}
 	}
 	return token{kind: tokName, str: strings.Clone(text), raw: text} // compiled code must not keep the whole text alive
 }
 
-func (l *lexer) number() token {
+func (l *lexer) scanNumber() token {
 	from := l.pos
 	for isDigit(l.peek(0)) || l.peek(0) == '.' {
 		l.pos++
@@ -170,27 +170,27 @@ func (l *lexer) number() token {
 		l.pos++
 	}
 	text := l.text[from:l.pos]
-	value, ok := Number(text)
+	value, ok := ParseNumber(text)
 	if !ok {
 		l.fail("malformed number", text)
 	}
 	return token{kind: tokNumber, num: value, raw: text}
 }
 
-func (l *lexer) symbol() token {
-	for _, k := range [...]kind{tokDots, tokConcat, tokEqual, tokGreaterEqual, tokLessEqual, tokNotEqual} {
+func (l *lexer) scanSymbol() token {
+	for _, k := range [...]tokenKind{tokDots, tokConcat, tokEqual, tokGreaterEqual, tokLessEqual, tokNotEqual} {
 		if strings.HasPrefix(l.text[l.pos:], k.String()) {
 			l.pos += len(k.String())
 			return token{kind: k}
 		}
 	}
 	l.pos++
-	return token{kind: kind(l.text[l.pos-1])}
+	return token{kind: tokenKind(l.text[l.pos-1])}
 }
 
 var escapes = map[byte]byte{'a': '\a', 'b': '\b', 'f': '\f', 'n': '\n', 'r': '\r', 't': '\t', 'v': '\v'}
 
-func (l *lexer) quoted() token {
+func (l *lexer) scanQuotedString() token {
 	quote := l.peek(0)
 	l.pos++
 	b := []byte{byte(quote)} // kept as in Lua, where errors show the characters that escapes stand for
@@ -205,7 +205,7 @@ func (l *lexer) quoted() token {
 		case c == '\n' || c == '\r':
 			l.fail("unfinished string", string(b))
 		case c == '\\':
-			b = l.escape(b)
+			b = l.scanEscape(b)
 		default:
 			start := l.pos
 			for c >= 0 && c != quote && c != '\n' && c != '\r' && c != '\\' {
@@ -217,14 +217,14 @@ func (l *lexer) quoted() token {
 	}
 }
 
-func (l *lexer) escape(b []byte) []byte {
+func (l *lexer) scanEscape(b []byte) []byte {
 	l.pos++
 	c := l.peek(0)
 	switch {
 	case c < 0:
 		return b // what follows finds the end
 	case c == '\n' || c == '\r':
-		l.newline()
+		l.skipNewline()
 		return append(b, '\n')
 	case !isDigit(c):
 		l.pos++

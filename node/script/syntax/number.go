@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// Number parses a number as Lua 5.1 does with C's strtod: decimal or hexadecimal, with blanks around it, and also the words for infinity
+// ParseNumber parses a number as Lua 5.1 does with C's strtod: decimal or hexadecimal, with blanks around it, and also the words for infinity
 // and NaN.
-func Number(s string) (float64, bool) {
+func ParseNumber(s string) (float64, bool) {
 	s = strings.TrimFunc(s, func(r rune) bool { return r < 128 && isSpace(byte(r)) })
 	digits := strings.TrimLeft(s, "+-")
 	if digits == "" || len(s)-len(digits) > 1 {
@@ -16,9 +16,9 @@ func Number(s string) (float64, bool) {
 	}
 	switch c := digits[0] | 0x20; {
 	case c == 'n' || c == 'i':
-		return word(s, digits)
+		return parseSpecialFloat(s, digits)
 	case digits[0] == '0' && len(digits) > 1 && digits[1]|0x20 == 'x':
-		return hexadecimal(s, digits[2:])
+		return parseHex(s, digits[2:])
 	case strings.ContainsAny(digits, "_xXpPbBoO"):
 		return 0, false // forms that only Go accepts
 	}
@@ -29,7 +29,7 @@ func Number(s string) (float64, bool) {
 	return value, true
 }
 
-func word(s, letters string) (float64, bool) {
+func parseSpecialFloat(s, letters string) (float64, bool) {
 	negative := s[0] == '-'
 	switch strings.ToLower(letters) {
 	case "inf", "infinity":
@@ -43,7 +43,7 @@ func word(s, letters string) (float64, bool) {
 	return 0, false
 }
 
-func hexadecimal(s, digits string) (float64, bool) {
+func parseHex(s, digits string) (float64, bool) {
 	if digits == "" || strings.Contains(digits, "_") {
 		return 0, false
 	}

@@ -13,50 +13,50 @@ type parser struct {
 	options Options
 	chunk   *Chunk
 
-	t     token
-	ahead *token
-	last  int // line of the token before t
+	t              token
+	lookaheadToken *token
+	lastLine       int // line of the token before t
 
-	fn               *function
+	fn               *functionState
 	depth            int
 	chainedOperators int // operators in long rows
 	nameCount        int
 	manyLiterals     bool // the text has so many literals that they need special treatment
-	literals         int
+	literalCount     int
 	mixedParamUse    bool // a table of Options.Params is used both as a whole and by its elements
 }
 
 func (p *parser) advance() {
-	p.last = p.line
-	if p.ahead != nil {
-		p.t, p.ahead = *p.ahead, nil
+	p.lastLine = p.line
+	if p.lookaheadToken != nil {
+		p.t, p.lookaheadToken = *p.lookaheadToken, nil
 		return
 	}
 	p.t = p.lexer.next()
 }
 
-func (p *parser) lookahead() kind {
-	if p.ahead == nil {
+func (p *parser) lookahead() tokenKind {
+	if p.lookaheadToken == nil {
 		t := p.lexer.next()
-		p.ahead = &t
+		p.lookaheadToken = &t
 	}
-	return p.ahead.kind
+	return p.lookaheadToken.kind
 }
 
 func (p *parser) syntaxError(message string) { p.fail(message, p.t.String()) }
 
-func (p *parser) expect(k kind) {
+func (p *parser) expect(k tokenKind) {
 	if p.t.kind != k {
 		p.syntaxError("'" + k.String() + "' expected")
 	}
 }
 
-func (p *parser) take(k kind) {
+func (p *parser) expectAndAdvance(k tokenKind) {
 	p.expect(k)
 	p.advance()
 }
 
-func (p *parser) accept(k kind) bool {
+func (p *parser) accept(k tokenKind) bool {
 	if p.t.kind != k {
 		return false
 	}
@@ -72,11 +72,11 @@ func (p *parser) takeName() string {
 }
 
 // expectClosing parses the token that ends what begin has opened at a line.
-func (p *parser) expectClosing(end, begin kind, line int) {
+func (p *parser) expectClosing(end, begin tokenKind, line int) {
 	if p.t.kind != end && line != p.line {
 		p.syntaxError(fmt.Sprintf("'%s' expected (to close '%s' at line %d)", end, begin, line))
 	}
-	p.take(end)
+	p.expectAndAdvance(end)
 }
 
 func (p *parser) enter() {
@@ -87,9 +87,9 @@ func (p *parser) enter() {
 
 func (p *parser) leave() { p.depth-- }
 
-// countChained must be called for each operator of one level, with its number. A text that nests too deeply would exhaust the process's stack, which
+// countChainedOperator must be called for each operator of one level, with its number. A text that nests too deeply would exhaust the process's stack, which
 // would end the process.
-func (p *parser) countChained(number int) {
+func (p *parser) countChainedOperator(number int) {
 	if number > maxDepth {
 		p.chainedOperators++
 	}
@@ -99,7 +99,7 @@ func (p *parser) countChained(number int) {
 }
 
 func (p *parser) main() []ast.Stmt {
-	p.fn = &function{vararg: true}
+	p.fn = &functionState{vararg: true}
 	p.advance()
 	stmts := p.statements()
 	p.expect(tokEOF)
@@ -162,7 +162,7 @@ func (p *parser) statement() (stmt ast.Stmt, last bool) {
 		stmt, last = p.returnStatement(), true
 	case tokBreak:
 		p.advance()
-		if p.fn.loops == 0 {
+		if p.fn.loopDepth == 0 {
 			p.syntaxError("no loop to break")
 		}
 		stmt, last = &ast.BreakStmt{}, true
@@ -173,22 +173,22 @@ func (p *parser) statement() (stmt ast.Stmt, last bool) {
 		stmt.SetLine(line)
 	}
 	if stmt.LastLine() == 0 {
-		stmt.SetLastLine(p.last)
+		stmt.SetLastLine(p.lastLine)
 	}
 	return stmt, last
 }
 
 func (p *parser) ifStatement(line int) ast.Stmt {
 	first := &ast.IfStmt{}
-	first.Condition, first.Then = p.branch()
-	first.SetLine(p.last) // line of the jump over what follows
+	first.Condition, first.Then = p.ifBranch()
+	first.SetLine(p.lastLine) // line of the jump over what follows
 	for last, count := first, 0; ; count++ {
-		p.countChained(count)
+		p.countChainedOperator(count)
 		switch p.t.kind {
 		case tokElseif:
 			next := &ast.IfStmt{}
-			next.Condition, next.Then = p.branch()
-			next.SetLine(p.last)
+			next.Condition, next.Then = p.ifBranch()
+			next.SetLine(p.lastLine)
 			last.Else = []ast.Stmt{next}
 			last = next
 			continue
@@ -201,28 +201,28 @@ func (p *parser) ifStatement(line int) ast.Stmt {
 	}
 }
 
-func (p *parser) branch() (ast.Expr, []ast.Stmt) {
+func (p *parser) ifBranch() (ast.Expr, []ast.Stmt) {
 	p.advance()
 	condition := p.expression()
-	p.take(tokThen)
+	p.expectAndAdvance(tokThen)
 	return condition.node, p.block()
 }
 
-// body parses the statements that a loop repeats.
-func (p *parser) body() []ast.Stmt {
-	p.chunk.Loops = true
-	p.fn.loops++
+// loopBody parses the statements that a loop repeats.
+func (p *parser) loopBody() []ast.Stmt {
+	p.chunk.HasLoops = true
+	p.fn.loopDepth++
 	stmts := p.block()
-	p.fn.loops--
+	p.fn.loopDepth--
 	return stmts
 }
 
 func (p *parser) whileStatement(line int) ast.Stmt {
 	p.advance()
 	condition := p.expression()
-	p.take(tokDo)
-	stmt := &ast.WhileStmt{Condition: condition.node, Stmts: p.body()}
-	stmt.SetLastLine(p.last) // line of the jump back
+	p.expectAndAdvance(tokDo)
+	stmt := &ast.WhileStmt{Condition: condition.node, Stmts: p.loopBody()}
+	stmt.SetLastLine(p.lastLine) // line of the jump back
 	p.expectClosing(tokEnd, tokWhile, line)
 	return stmt
 }
@@ -230,12 +230,12 @@ func (p *parser) whileStatement(line int) ast.Stmt {
 func (p *parser) repeatStatement(line int) ast.Stmt {
 	p.advance()
 	visible := len(p.fn.locals)
-	p.chunk.Loops = true
-	p.fn.loops++
+	p.chunk.HasLoops = true
+	p.fn.loopDepth++
 	stmts := p.statements()
 	p.expectClosing(tokUntil, tokRepeat, line)
 	condition := p.expression() // the variables of the body are visible in it
-	p.fn.loops--
+	p.fn.loopDepth--
 	p.closeScope(visible)
 	return &ast.RepeatStmt{Condition: condition.node, Stmts: stmts}
 }
@@ -260,15 +260,15 @@ func (p *parser) forStatement(line int) (stmt ast.Stmt) {
 func (p *parser) numericFor(name string) ast.Stmt {
 	p.advance()
 	stmt := &ast.NumberForStmt{Init: p.loopBound(ForInit)}
-	p.take(',')
+	p.expectAndAdvance(',')
 	stmt.Limit = p.loopBound(ForLimit)
 	if p.accept(',') {
 		stmt.Step = p.loopBound(ForStep)
 	}
-	p.take(tokDo)
+	p.expectAndAdvance(tokDo)
 	p.declareLoopState()
-	stmt.Name = p.declare(name)
-	stmt.Stmts = p.body()
+	stmt.Name = p.declareLocal(name)
+	stmt.Stmts = p.loopBody()
 	return stmt
 }
 
@@ -279,8 +279,8 @@ func (p *parser) loopBound(which string) ast.Expr {
 	case *ast.NumberExpr, *ast.UnaryLenOpExpr:
 		return e.node
 	}
-	call := &ast.FuncCallExpr{Func: p.constant(p.options.Fixed(which, Value)), Args: []ast.Expr{singleValue(e.node)}, AdjustRet: true}
-	call.SetLine(p.last)
+	call := &ast.FuncCallExpr{Func: p.stringConstant(p.options.BuiltinName(which, Value)), Args: []ast.Expr{singleValue(e.node)}, AdjustRet: true}
+	call.SetLine(p.lastLine)
 	return call
 }
 
@@ -289,26 +289,26 @@ func (p *parser) genericFor(name string) ast.Stmt {
 	for p.accept(',') {
 		names = append(names, p.takeName())
 	}
-	p.take(tokIn)
-	stmt := &ast.GenericForStmt{Exprs: p.expressions()}
-	p.take(tokDo)
+	p.expectAndAdvance(tokIn)
+	stmt := &ast.GenericForStmt{Exprs: p.expressionList()}
+	p.expectAndAdvance(tokDo)
 	p.declareLoopState()
 	for _, name := range names {
-		stmt.Names = append(stmt.Names, p.declare(name))
+		stmt.Names = append(stmt.Names, p.declareLocal(name))
 	}
-	stmt.Stmts = p.body()
+	stmt.Stmts = p.loopBody()
 	return stmt
 }
 
 // declareLoopState declares the three variables in which a loop keeps its state.
 func (p *parser) declareLoopState() {
 	for range 3 {
-		p.declare("(for)")
+		p.declareLocal("(for)")
 	}
 }
 
 func (p *parser) localFunction(line int) ast.Stmt {
-	own := p.declare(p.takeName())
+	own := p.declareLocal(p.takeName())
 	return &ast.LocalAssignStmt{Names: []string{own}, Exprs: []ast.Expr{p.functionBody(false, line)}}
 }
 
@@ -317,11 +317,11 @@ func (p *parser) localStatement() ast.Stmt {
 	for more := true; more; more = p.accept(',') {
 		stmt.Names = append(stmt.Names, p.reserveLocal(p.takeName()))
 		if len(p.fn.locals)+len(stmt.Names) > maxLocals {
-			p.tooMany(maxLocals, "local variables")
+			p.failTooMany(maxLocals, "local variables")
 		}
 	}
 	if p.accept('=') {
-		stmt.Exprs = p.expressions()
+		stmt.Exprs = p.expressionList()
 	}
 	p.activateLocals(stmt.Names...)
 	return stmt
@@ -332,11 +332,11 @@ func (p *parser) functionStatement(line int) ast.Stmt {
 	name := p.takeName()
 	target := p.variable(name)
 	for p.t.kind == '.' {
-		target = p.field(target)
+		target = p.fieldSuffix(target)
 	}
 	method := p.t.kind == ':'
 	if method {
-		target = p.field(target)
+		target = p.fieldSuffix(target)
 	}
 	stmt := &ast.AssignStmt{Lhs: []ast.Expr{p.assignTarget(target)}}
 	stmt.Rhs = []ast.Expr{p.functionBody(method, line)}
@@ -362,15 +362,15 @@ func (p *parser) returnStatement() ast.Stmt {
 
 // recordUse records what happens to the result of an expression. If the expression calls a built-in function, the call then uses the variant of
 // that function for this case.
-func (p *parser) recordUse(e operand, use Use) {
-	if e.builtin != "" {
-		e.node.(*ast.FuncCallExpr).Func = p.constant(p.options.Fixed(e.builtin, use))
+func (p *parser) recordUse(e operand, use ResultUse) {
+	if e.builtinName != "" {
+		e.node.(*ast.FuncCallExpr).Func = p.stringConstant(p.options.BuiltinName(e.builtinName, use))
 	}
 }
 
 func (p *parser) expressionStatement(line int) ast.Stmt {
-	first := p.suffixed()
-	if first.call {
+	first := p.suffixedExpr()
+	if first.isCall {
 		p.recordUse(first, Unused)
 		stmt := &ast.FuncCallStmt{Expr: first.node}
 		stmt.SetLine(line)
@@ -383,16 +383,16 @@ func (p *parser) expressionStatement(line int) ast.Stmt {
 		}
 		stmt.Lhs = append(stmt.Lhs, p.assignTarget(first))
 		if len(stmt.Lhs) > maxDepth {
-			p.tooMany(maxDepth, "variables in assignment")
+			p.failTooMany(maxDepth, "variables in assignment")
 		}
 		if !p.accept(',') {
 			break
 		}
-		first = p.suffixed()
+		first = p.suffixedExpr()
 	}
-	p.take('=')
-	stmt.Rhs = p.expressions()
+	p.expectAndAdvance('=')
+	stmt.Rhs = p.expressionList()
 	stmt.SetLine(line)
-	stmt.SetLastLine(p.last)
+	stmt.SetLastLine(p.lastLine)
 	return stmt
 }

@@ -14,20 +14,20 @@ const (
 	maxChainedTotal = 100_000 // … of all long rows together, because one row may begin with another
 )
 
-// function is what the parser knows about a function while it parses the body.
-type function struct {
-	outer    *function
-	line     int // where it is defined, 0 for the whole text
-	vararg   bool
-	loops    int
-	locals   []local
-	upvalues map[string]bool
+// functionState is what the parser knows about a function while it parses the body.
+type functionState struct {
+	outer     *functionState
+	line      int // where it is defined, 0 for the whole text
+	vararg    bool
+	loopDepth int
+	locals    []localVariable
+	upvalues  map[string]bool
 }
 
-type local struct{ name, unique string }
+type localVariable struct{ name, unique string }
 
-// declare makes a local variable visible from now on. It returns the variable's name for the compiler.
-func (p *parser) declare(name string) string {
+// declareLocal makes a local variable visible from now on. It returns the variable's name for the compiler.
+func (p *parser) declareLocal(name string) string {
 	own := p.reserveLocal(name)
 	p.activateLocals(own)
 	return own
@@ -37,15 +37,15 @@ func (p *parser) declare(name string) string {
 func (p *parser) reserveLocal(name string) string {
 	p.nameCount++
 	if len(p.fn.locals)+1 > maxLocals {
-		p.tooMany(maxLocals, "local variables")
+		p.failTooMany(maxLocals, "local variables")
 	}
-	return fmt.Sprintf("%s%s%d", name, Unique, p.nameCount)
+	return fmt.Sprintf("%s%s%d", name, UniqueNameSeparator, p.nameCount)
 }
 
 func (p *parser) activateLocals(names ...string) {
 	for _, own := range names {
-		p.fn.locals = append(p.fn.locals, local{own[:strings.Index(own, Unique)], own})
-		if p.options.Scopes {
+		p.fn.locals = append(p.fn.locals, localVariable{own[:strings.Index(own, UniqueNameSeparator)], own})
+		if p.options.WantScopes {
 			p.chunk.Scopes[own] = Scope{First: p.line}
 		}
 	}
@@ -53,15 +53,15 @@ func (p *parser) activateLocals(names ...string) {
 
 // closeScope ends the scope of all variables except the first ones.
 func (p *parser) closeScope(first int) {
-	if p.options.Scopes {
+	if p.options.WantScopes {
 		for _, v := range p.fn.locals[first:] {
-			p.chunk.Scopes[v.unique] = Scope{p.chunk.Scopes[v.unique].First, p.last}
+			p.chunk.Scopes[v.unique] = Scope{p.chunk.Scopes[v.unique].First, p.lastLine}
 		}
 	}
 	p.fn.locals = p.fn.locals[:first]
 }
 
-func (p *parser) tooMany(limit int, what string) {
+func (p *parser) failTooMany(limit int, what string) {
 	where := "main function"
 	if p.fn.line != 0 {
 		where = fmt.Sprintf("function at line %d", p.fn.line)
@@ -69,8 +69,8 @@ func (p *parser) tooMany(limit int, what string) {
 	p.fail(fmt.Sprintf("%s has more than %d %s", where, limit, what), "")
 }
 
-// resolve returns a variable's name for the compiler, and its name in error messages.
-func (p *parser) resolve(name string) (own, what string) {
+// resolveVariable returns a variable's name for the compiler, and its name in error messages.
+func (p *parser) resolveVariable(name string) (own, what string) {
 	for fn := p.fn; fn != nil; fn = fn.outer {
 		for i := len(fn.locals) - 1; i >= 0; i-- {
 			if fn.locals[i].name != name {
@@ -79,15 +79,15 @@ func (p *parser) resolve(name string) (own, what string) {
 			if fn == p.fn {
 				return fn.locals[i].unique, "local '" + name + "'"
 			}
-			p.capture(fn, fn.locals[i].unique)
+			p.captureUpvalue(fn, fn.locals[i].unique)
 			return fn.locals[i].unique, "upvalue '" + name + "'"
 		}
 	}
 	return "", "global '" + name + "'"
 }
 
-// capture adds a variable to the upvalues of the current function, and of all functions between it and the variable's owner.
-func (p *parser) capture(owner *function, own string) {
+// captureUpvalue adds a variable to the upvalues of the current function, and of all functions between it and the variable's owner.
+func (p *parser) captureUpvalue(owner *functionState, own string) {
 	for fn := p.fn; fn != owner; fn = fn.outer {
 		if fn.upvalues[own] {
 			return
@@ -97,7 +97,7 @@ func (p *parser) capture(owner *function, own string) {
 		}
 		fn.upvalues[own] = true
 		if len(fn.upvalues) > maxUpvalues {
-			p.tooMany(maxUpvalues, "upvalues")
+			p.failTooMany(maxUpvalues, "upvalues")
 		}
 	}
 }

@@ -2,11 +2,11 @@ package syntax
 
 import "fmt"
 
-// kind is the type of a token: a character that stands for itself, or one of these.
-type kind int
+// tokenKind is the type of a token: a character that stands for itself, or one of these.
+type tokenKind int
 
 const (
-	tokAnd kind = iota + 257
+	tokAnd tokenKind = iota + 257
 	tokBreak
 	tokDo
 	tokElse
@@ -45,8 +45,8 @@ var kindNames = [...]string{
 	"<string>", "<eof>",
 }
 
-var reserved = func() map[string]kind {
-	words := map[string]kind{}
+var reservedWords = func() map[string]tokenKind {
+	words := map[string]tokenKind{}
 	for k := tokAnd; k <= tokWhile; k++ {
 		words[k.String()] = k
 	}
@@ -54,7 +54,7 @@ var reserved = func() map[string]kind {
 }()
 
 // String returns the name of the kind in error messages.
-func (k kind) String() string {
+func (k tokenKind) String() string {
 	switch {
 	case k >= tokAnd:
 		return kindNames[k-tokAnd]
@@ -65,7 +65,7 @@ func (k kind) String() string {
 }
 
 type token struct {
-	kind kind
+	kind tokenKind
 	raw  string  // of a name, string or number: as written in the text
 	str  string  // of a name or string
 	num  float64 // of a number

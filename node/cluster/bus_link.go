@@ -1,0 +1,111 @@
+package cluster
+
+import "redislab/node/cluster/bus"
+
+// link is a connection of the bus. Each node makes one to each other node for its PINGs, and the answers come back on the same one. So
+// there are two connections between two nodes: node.link, which we made, and node.inboundLink, which the other node made.
+type link struct {
+	conn      ConnID
+	node      *node // nil until we know who made it
+	inbound   bool  // the other side made it
+	up        bool
+	createdAt int64
+	remoteIP  string // IP address of the other side, for inbound links only
+	localIP   string // our own IP address
+}
+
+// dial connects to a node.
+func (m *Machine) dial(n *node) {
+	l := &link{conn: m.NewConn(), node: n, createdAt: m.now}
+	m.links[l.conn] = l
+	n.link = l
+	m.emit(Dial{Conn: l.conn, IP: n.ip, Port: n.busPort, Node: n.id})
+}
+
+// onLinkUp begins a new connection with a PING, or with a MEET if the node doesn't know us yet.
+func (m *Machine) onLinkUp(in LinkUp) {
+	l := m.links[in.Conn]
+	if l == nil || l.inbound {
+		return
+	}
+	l.up, l.localIP = true, in.Local
+	n := l.node
+	kind, pending := bus.Ping, n.pingSentAt
+	if n.hasFlag(bus.SendMeet) {
+		kind = bus.Meet
+	}
+	m.sendPing(l, kind)
+	if pending != 0 {
+		n.pingSentAt = pending // we have been waiting for an answer since then
+	}
+	if !m.version.Behaves(valkeyBusSince) { // Valkey repeats MEET on each new connection until it knows the node
+		n.flags &^= bus.SendMeet
+	}
+	m.log(Debug, "Connecting with Node %s at %s:%d", n.id, n.ip, n.busPort)
+}
+
+// onLinkDown forgets a connection that has ended. The next tick makes a new one.
+func (m *Machine) onLinkDown(in LinkDown) {
+	l := m.links[in.Conn]
+	if l == nil {
+		return
+	}
+	if n := l.node; !l.up && n != nil {
+		m.log(Verbose, "Connection with Node %s at %s:%d failed: %s", n.id, n.ip, n.busPort, in.Err)
+	}
+	m.dropLink(l)
+}
+
+// closeLink closes a connection. l may be nil.
+func (m *Machine) closeLink(l *link) {
+	if l != nil {
+		m.emit(Close{l.conn})
+		m.dropLink(l)
+	}
+}
+
+func (m *Machine) dropLink(l *link) {
+	delete(m.links, l.conn)
+	if n := l.node; n != nil {
+		if n.link == l {
+			n.link = nil
+		}
+		if n.inboundLink == l {
+			n.inboundLink = nil
+		}
+	}
+}
+
+// enforceSendLimit closes a connection if too much data is waiting to be sent on it (cluster-link-sendbuf-limit).
+func (m *Machine) enforceSendLimit(l *link) {
+	if l == nil {
+		return
+	}
+	used := m.data.Queued(l.conn)
+	if used <= m.options.LinkSendBufferLimit {
+		return
+	}
+	direction := "to"
+	if l.inbound {
+		direction = "from"
+	}
+	m.log(Warning, "Freeing cluster link(%s node %s, used memory: %d) due to exceeding send buffer memory limit.", direction, l.node.id, used)
+	m.closeLink(l)
+	m.stats.linksOverLimit++
+}
+
+// KillLinks closes the connection that we made to a node, the one that it made to us, or both. It reports whether we know the node. DEBUG
+// CLUSTERLINK KILL uses it.
+func (m *Machine) KillLinks(id string, to, from bool) bool {
+	n := m.byID[id]
+	if n == nil {
+		return false
+	}
+	if to {
+		m.closeLink(n.link)
+	}
+	if from {
+		m.closeLink(n.inboundLink)
+	}
+	return true
+}

@@ -1,0 +1,241 @@
+package cluster
+
+import (
+	"fmt"
+	"strings"
+
+	"redislab/node/cluster/bus"
+	"redislab/node/slot"
+)
+
+func (m *Machine) cmdNodes(a *replyBuilder, _ []string) {
+	var b []byte
+	for _, n := range m.nodes {
+		b = append(m.appendNodeLine(b, n, a.clientConnInfo), '\n')
+	}
+	a.Verbatim("txt", string(b))
+}
+
+// appendNodeLine appends a node's line of CLUSTER NODES, without the newline.
+func (m *Machine) appendNodeLine(b []byte, n *node, r clientConnInfo) []byte {
+	s := m.nodeState(n)
+	s.IP, s.Port = n.ipFor(r), m.portFor(n, r)
+	return s.appendStatus(s.appendAddress(b))
+}
+
+func (m *Machine) cmdReplicas(a *replyBuilder, args []string) {
+	n := m.lookupNode(a, args[0])
+	if n == nil {
+		return
+	}
+	if n.isReplica() {
+		a.err("The specified node is not a master")
+		return
+	}
+	a.Array(len(n.replicas))
+	for _, r := range n.replicas {
+		a.Bulk(m.appendNodeLine(nil, r, a.clientConnInfo))
+	}
+}
+
+func (m *Machine) cmdInfo(a *replyBuilder, _ []string) { a.Verbatim("txt", m.Info()) }
+
+// Info returns the text of CLUSTER INFO.
+func (m *Machine) Info() string {
+	var b strings.Builder
+	line := func(name string, value any) { fmt.Fprintf(&b, "%s:%v\r\n", name, value) }
+	var assigned, ok, pfail, fail int
+	for _, n := range m.slots {
+		switch {
+		case n == nil:
+			continue
+		case n.hasFlag(bus.Failed):
+			fail++
+		case n.hasFlag(bus.PFail):
+			pfail++
+		default:
+			ok++
+		}
+		assigned++
+	}
+	epoch := m.me.configEpoch
+	if m.me.master != nil {
+		epoch = m.me.master.configEpoch
+	}
+	line("cluster_state", &m.health)
+	line("cluster_slots_assigned", assigned)
+	line("cluster_slots_ok", ok)
+	line("cluster_slots_pfail", pfail)
+	line("cluster_slots_fail", fail)
+	line("cluster_known_nodes", len(m.nodes))
+	line("cluster_size", m.health.mastersWithSlots)
+	line("cluster_current_epoch", m.currentEpoch)
+	line("cluster_my_epoch", epoch)
+	writeMessageCounts(line, "sent", m.stats.sent[:])
+	writeMessageCounts(line, "received", m.stats.received[:])
+	line("total_cluster_links_buffer_limit_exceeded", m.stats.linksOverLimit)
+	return b.String()
+}
+
+func writeMessageCounts(line func(string, any), direction string, counts []int64) {
+
+	total := int64(0)
+	for kind, n := range counts {
+		if n > 0 {
+			line("cluster_stats_messages_"+bus.Type(kind).String()+"_"+direction, n)
+			total += n
+		}
+	}
+	line("cluster_stats_messages_"+direction, total)
+}
+
+// cmdSlots lists each range of slots with its master and those replicas that have data.
+func (m *Machine) cmdSlots(a *replyBuilder, _ []string) {
+	count, mark := 0, a.Defer()
+	for first := 0; first < slot.Count; {
+		owner, last := m.slots[first], first
+		for last+1 < slot.Count && m.slots[last+1] == owner {
+			last++
+		}
+		if owner != nil {
+			m.writeSlotRange(a, first, last, owner)
+			count++
+		}
+		first = last + 1
+	}
+	a.PutArray(mark, count)
+}
+
+func (m *Machine) writeSlotRange(a *replyBuilder, first, last int, owner *node) {
+	nodes := []*node{owner}
+	for _, r := range owner.replicas {
+		if !r.hasFlag(bus.Failed) && m.offsetOf(r) != 0 {
+			nodes = append(nodes, r)
+		}
+	}
+	a.Array(2 + len(nodes))
+	a.Int(int64(first))
+	a.Int(int64(last))
+	for _, n := range nodes {
+		m.writeAddress(a, n)
+	}
+}
+
+// offsetOf returns how far a node is in the replication stream, as it last said.
+func (m *Machine) offsetOf(n *node) uint64 {
+	if n == m.me {
+		return m.data.Offset()
+	}
+	return n.replOffset
+}
+
+func (m *Machine) writeAddress(a *replyBuilder, n *node) {
+	a.Array(4)
+	if m.options.PreferredEndpoint == "unknown-endpoint" {
+		a.Null()
+	} else {
+		a.BulkString(m.endpoint(n, a.clientConnInfo))
+	}
+	a.Int(int64(m.portFor(n, a.clientConnInfo)))
+	a.BulkString(n.id)
+	var more []string // other known addresses, besides the preferred endpoint
+	if m.options.PreferredEndpoint == "hostname" || m.options.PreferredEndpoint == "unknown-endpoint" {
+		more = append(more, "ip", n.ipFor(a.clientConnInfo))
+	}
+	if m.options.PreferredEndpoint != "hostname" && n.hostname != "" {
+		more = append(more, "hostname", n.hostname)
+	}
+	a.Map(len(more) / 2)
+	for _, word := range more {
+		a.BulkString(word)
+	}
+}
+
+// cmdShards lists the shards with their slots and nodes.
+func (m *Machine) cmdShards(a *replyBuilder, _ []string) {
+	list := m.listShards()
+	a.Array(len(list))
+	for _, e := range list {
+		ranges := e.owner.slots.Ranges()
+		a.Map(2)
+		a.BulkString("slots")
+		a.Array(2 * len(ranges))
+		for _, r := range ranges {
+			a.Int(int64(r.First))
+			a.Int(int64(r.Last))
+		}
+		a.BulkString("nodes")
+		a.Array(len(e.nodes))
+		for _, n := range e.nodes {
+			m.writeShardNode(a, n)
+		}
+	}
+}
+
+func (m *Machine) writeShardNode(a *replyBuilder, n *node) {
+	role, health, offset := "master", "online", m.offsetOf(n)
+	if n.isReplica() {
+		role = "replica"
+		if offset == 0 {
+			health = "loading"
+		}
+	}
+	if n.hasFlag(bus.Failed) {
+		health = "fail"
+	}
+	fields := []any{"id", n.id}
+	port, secure := n.port, byVersion(m, bothPortsSince, n.otherPort, 0)
+	if m.options.TLS {
+		port, secure = n.otherPort, n.port
+	}
+	if port != 0 {
+		fields = append(fields, "port", port)
+	}
+	if secure != 0 {
+		fields = append(fields, auxTLSPort, secure)
+	}
+	fields = append(fields, "ip", n.ipFor(a.clientConnInfo), "endpoint", m.endpoint(n, a.clientConnInfo))
+	if n.hostname != "" {
+		fields = append(fields, "hostname", n.hostname)
+	}
+	a.writeMap(append(fields, "role", role, "replication-offset", int(offset), "health", health))
+}
+
+// writeMap writes a map. list alternates names and values.
+func (a *replyBuilder) writeMap(list []any) {
+	a.Map(len(list) / 2)
+	for _, f := range list {
+		switch f := f.(type) {
+		case string:
+			a.BulkString(f)
+		case int:
+			a.Int(int64(f))
+		}
+	}
+}
+
+// cmdLinks lists the connections of the bus.
+func (m *Machine) cmdLinks(a *replyBuilder, _ []string) {
+	count, mark := 0, a.Defer()
+	for _, n := range m.nodes {
+		for _, l := range []*link{n.link, n.inboundLink} {
+			if l == nil {
+				continue
+			}
+			count++
+			direction, events, queued := "to", "r", int(m.data.Queued(l.conn))
+			if l.inbound {
+				direction = "from"
+			}
+			if !l.up {
+				events = ""
+			}
+			if queued > 0 || !l.up {
+				events += "w"
+			}
+			a.writeMap([]any{"direction", direction, "node", n.id, "create-time", int(l.createdAt), "events", events,
+				"send-buffer-allocated", queued, "send-buffer-used", queued})
+		}
+	}
+	a.PutArray(mark, count)
+}

@@ -1,0 +1,167 @@
+package cluster
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"redislab/node/cluster/bus"
+	"redislab/node/slot"
+	"redislab/node/why"
+)
+
+// View is what a node believes about its cluster.
+type View struct {
+	ID           string
+	Up           bool // the node serves its slots
+	CurrentEpoch uint64
+	VotedEpoch   uint64 // the last epoch in which it voted
+	Size         int    // masters with slots
+	Reachable    int    // masters with slots that the node can reach
+	Nodes        []NodeView
+	Open         []OpenSlot // slots that are being moved from or to the node
+}
+
+// NodeView is what a node believes about one node, which may be itself.
+type NodeView struct {
+	ID           string
+	IP           string
+	Hostname     string
+	Shard        string // ID; "" in a version without them
+	Port         int
+	BusPort      int
+	Flags        []string // as in CLUSTER NODES: "master", "slave", "fail?", "fail" …
+	Master       string   // ID of the master that it replicates
+	Replicas     []string
+	ConfigEpoch  uint64
+	Offset       uint64 // of replication
+	Slots        slot.Set
+	SlotCount    int
+	Connected    bool
+	PingSent     time.Time // zero if there is no unanswered PING
+	PongReceived time.Time
+	Reports      []string     // masters that report it as failing
+	Why          []why.Reason // if it is a master with slots and does not answer: why no replica has taken its place
+}
+
+// View returns what the node believes now.
+func (m *Machine) View() View {
+	v := View{ID: m.me.id, Up: !m.health.down, CurrentEpoch: m.currentEpoch, VotedEpoch: m.lastVoteEpoch, Open: m.nodeState(m.me).Open}
+	v.Size, v.Reachable = m.countReachableMasters()
+	for _, n := range m.nodes {
+		s := m.nodeState(n)
+		nv := NodeView{ID: n.id, IP: n.ip, Hostname: n.hostname, Port: n.port, BusPort: n.busPort, Flags: strings.Split(n.flags.String(), ","), Master: s.Master,
+			ConfigEpoch: s.ConfigEpoch, Offset: m.offsetOf(n), Slots: *n.slots, SlotCount: n.slotCount, Connected: s.Connected,
+			PingSent: unixMilli(n.pingSentAt), PongReceived: unixMilli(n.pongReceivedAt), Why: m.whyNoFailover(n)}
+		nv.Shard = byVersion(m, shardIDsSince, n.shardID, "")
+		for _, r := range n.replicas {
+			nv.Replicas = append(nv.Replicas, r.id)
+		}
+		m.countFailureReports(n)
+		for _, r := range n.failureReports {
+			nv.Reports = append(nv.Reports, r.reporter.id)
+		}
+		v.Nodes = append(v.Nodes, nv)
+	}
+	return v
+}
+
+func unixMilli(ms int64) time.Time {
+	if ms == 0 {
+		return time.Time{}
+	}
+	return time.UnixMilli(ms)
+}
+
+// whyNoFailover returns why no replica has replaced n, as far as we know, if n is a master with slots that does not answer.
+func (m *Machine) whyNoFailover(n *node) []why.Reason {
+	switch {
+	case !n.isMaster() || n.slotCount == 0:
+		return nil
+	case !n.hasFlag(bus.PFail | bus.Failed):
+		return m.pfailDeadline(n)
+	}
+	var list []why.Reason
+	add := func(rule string, until int64, first why.Phrase, particulars ...why.Phrase) *why.Reason {
+		list = append(list, why.Reason{Rule: rule, Parts: append([]why.Phrase{first}, particulars...), Until: unixMilli(until)})
+		return &list[len(list)-1]
+	}
+	if n.hasFlag(bus.PFail) {
+		agree := m.countFailureReports(n)
+		if m.me.isMaster() {
+			agree++
+		}
+		if agree < m.majority() { // else it is FAIL with the next message
+			add(why.RuleNotAgreed, 0, why.Say(why.TooFewReport, agree, m.majority()))
+		}
+	}
+	if size, reachable := m.countReachableMasters(); reachable < m.majority() {
+		add(why.RuleNoMajority, 0, why.Say(why.TooFewMasters, reachable, size, m.majority()))
+	}
+	if ineligible := ineligibleReplicas(n); len(ineligible) == len(n.replicas) {
+		if len(ineligible) == 0 {
+			ineligible = []why.Phrase{why.Say(why.NoneKnown)}
+		}
+		add(why.RuleNoReplica, 0, why.Say(why.NoReplica), ineligible...)
+	}
+	if until := n.votedAt + 2*m.nodeTimeoutMs(); n.votedAt != 0 && m.now < until {
+		add(why.RuleCooldown, until, m.selfPhrase(why.VotedForMaster, formatSeconds(until-m.now))).Since = unixMilli(n.votedAt)
+	}
+	if m.me.master == n && !m.options.ReplicaNoFailover {
+		m.whyNotPromoted(add)
+	}
+	return list
+}
+
+// pfailDeadline returns until when a node that hasn't answered is not considered failing yet.
+func (m *Machine) pfailDeadline(n *node) []why.Reason {
+	silence := m.now - n.pingSentAt
+	if n.pingSentAt == 0 || silence <= why.Overdue.Milliseconds() {
+		return nil
+	}
+	return []why.Reason{{Rule: why.RuleNotDown, Parts: []why.Phrase{why.Say(why.OwesAnswer, formatSeconds(silence), formatSeconds(m.nodeTimeoutMs()))},
+		Since: unixMilli(n.pingSentAt), Until: unixMilli(n.pingSentAt + m.nodeTimeoutMs())}}
+}
+
+// ineligibleReplicas returns a reason for each replica that can't be elected.
+func ineligibleReplicas(n *node) []why.Phrase {
+	var ineligible []why.Phrase
+	for _, r := range n.replicas {
+		code := why.ReplicaFailed
+		switch {
+		case r.hasFlag(bus.PFail | bus.Failed):
+		case r.hasFlag(bus.NoFailover):
+			code = why.NotWanted
+		default:
+			continue
+		}
+		ineligible = append(ineligible, why.Phrase{Of: r.id, Code: code})
+	}
+	return ineligible
+}
+
+// whyNotPromoted adds the reason why we, a replica, have not replaced our master yet.
+func (m *Machine) whyNotPromoted(add func(rule string, until int64, first why.Phrase, more ...why.Phrase) *why.Reason) {
+	e, age := &m.election, m.replicaDataAge()
+	retry := e.startAt + 2*m.electionTimeout()
+	switch {
+	case age > m.maxDataAge():
+		add(why.RuleOldData, 0, m.selfPhrase(why.DataTooOld, formatSeconds(age), formatSeconds(m.maxDataAge())))
+	case m.now > retry: // an election is about to be planned
+	case m.now < e.startAt:
+		add(why.RuleElection, e.startAt, m.selfPhrase(why.ElectionSoon, formatSeconds(e.startAt-m.now), e.rank))
+	case m.now-e.startAt > m.electionTimeout():
+		add(why.RuleCooldown, retry, m.selfPhrase(why.ElectionLost, e.epoch, formatSeconds(retry-m.now))).Since = unixMilli(e.startAt + m.electionTimeout())
+	default:
+		add(why.RuleElection, e.startAt+m.electionTimeout(), m.selfPhrase(why.VotesMissing, e.votes, m.majority(), e.epoch)).Since = unixMilli(e.startAt)
+	}
+}
+
+// selfPhrase returns a phrase about ourselves.
+func (m *Machine) selfPhrase(code why.Code, args ...any) why.Phrase {
+	p := why.Say(code, args...)
+	p.Of = m.me.id
+	return p
+}
+
+func formatSeconds(ms int64) string { return fmt.Sprintf("%.1fs", float64(ms)/1000) }

@@ -1,0 +1,63 @@
+package cluster
+
+import (
+	"strings"
+
+	"redislab/node/version"
+)
+
+// The releases that changed the cluster.
+const (
+	shardIDsSince        = version.Redis72  // shards have IDs, and CLUSTER SHARDS groups nodes by them
+	auxFieldsSince       = version.Redis72  // nodes.conf has name=value after each address
+	extensionsSince      = version.Redis72  // packets tell the shard, the node's name and forgotten nodes
+	bothPortsSince       = version.Redis72  // nodes know each other's ports with and without TLS
+	gossipForgetSince    = version.Redis72  // CLUSTER FORGET reaches all nodes, and can be repeated
+	nodeNamesInLogSince  = version.Redis72  // the log has a node's name after its ID, and fewer warnings
+	soleMasterFailSince  = version.Redis72  // the only master with slots needs no reports to mark a node as failed
+	valkeyBusSince       = version.Valkey80 // extensions are negotiated; addresses for clients; light headers
+	replicatedMovesSince = version.Valkey80 // replicas know which slots their master moves, so a move outlasts a failover
+	valkeyLogsSince      = version.Valkey80 // the log says primary, and tells more about shards
+	slotStatsSince       = version.Valkey80 | version.Redis82
+)
+
+// logRoutine logs an ordinary step, which is a warning in Redis 7.0.
+func (m *Machine) logRoutine(format string, args ...any) {
+	m.log(byVersion(m, nodeNamesInLogSince, Notice, Warning), format, args...)
+}
+
+// logValkeyOnly logs what only Valkey logs.
+func (m *Machine) logValkeyOnly(format string, args ...any) {
+	if m.version.Behaves(valkeyLogsSince) {
+		m.log(Notice, format, args...)
+	}
+}
+
+// byVersion returns later if the machine has a change, and otherwise before.
+func byVersion[T any](m *Machine, change version.Version, later, before T) T {
+	if m.version.Behaves(change) {
+		return later
+	}
+	return before
+}
+
+// nodeLogName returns what the log calls a node.
+func (m *Machine) nodeLogName(n *node) string {
+	if m.version.Behaves(nodeNamesInLogSince) {
+		return n.id + " (" + n.name + ")"
+	}
+	return n.id
+}
+
+// labelWithShard is label, followed by the node's shard in Valkey's log.
+func (m *Machine) labelWithShard(n *node) string {
+	return m.nodeLogName(n) + byVersion(m, valkeyLogsSince, " in shard "+n.shardID, "")
+}
+
+// masterWord returns what the log calls a master.
+func (m *Machine) masterWord() string { return byVersion(m, valkeyLogsSince, "primary", "master") }
+
+// reasonForLog returns a reason for the log. Events have the same words in all versions.
+func (m *Machine) reasonForLog(reason string) string {
+	return strings.ReplaceAll(reason, "master", m.masterWord())
+}

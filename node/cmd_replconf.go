@@ -1,0 +1,131 @@
+package node
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"redislab/node/command"
+	"redislab/node/repl"
+	"redislab/node/resp"
+)
+
+// cmdReplconf handles what a replica says about itself, and its acknowledgements.
+func (n *Node) cmdReplconf(ctx *command.Ctx) {
+	if len(ctx.Argv)%2 == 0 {
+		ctx.Error(command.ErrSyntax)
+		return
+	}
+	for i := 1; i < len(ctx.Argv); i += 2 {
+		switch word := strings.ToLower(ctx.Arg(i)); word {
+		case "ack":
+			n.recordAck(ctx.Client.(*client), ctx.Argv[i+1:])
+			return // acknowledgements are never answered
+		case "getack":
+			n.sendAck()
+			return
+		default:
+			if problem := n.applyReplconfOption(ctx, word, i+1); problem != "" {
+				ctx.Error(problem)
+				return
+			}
+		}
+	}
+	ctx.OK()
+}
+
+// applyReplconfOption applies an option of REPLCONF whose value is argument i. It returns an error reply, or "".
+func (n *Node) applyReplconfOption(ctx *command.Ctx, word string, i int) string {
+	c, value := ctx.Client.(*client), ctx.Arg(i)
+	switch {
+	case word == "listening-port":
+		port, ok := intArg(ctx, i)
+		if !ok {
+			return command.ErrNotInteger
+		}
+		c.ensureReplicaLink().port = int(port)
+	case word == "ip-address":
+		if len(value) >= 256 {
+			return "ERR REPLCONF ip-address provided by replica instance is too long: " + strconv.Itoa(len(value)) + " bytes"
+		}
+		c.ensureReplicaLink().ip = value
+	case word == "capa": // a replica does without what we ignore, such as dual-channel
+		switch strings.ToLower(value) {
+		case "eof":
+			c.ensureReplicaLink().supportsEOF = true
+		case "psync2":
+			c.ensureReplicaLink().psync2 = true
+		}
+	case word == "rdb-only":
+		only, ok := intArg(ctx, i)
+		if !ok {
+			return command.ErrNotInteger
+		}
+		if only < 0 || only > 1 {
+			return fmt.Sprintf(command.ErrNotBetweenF, 0, 1)
+		}
+		c.ensureReplicaLink().rdbOnly = only == 1
+	case word == "rdb-filter-only":
+		return c.ensureReplicaLink().setSnapshotFilter(value)
+	case word == "version" && n.version.Offers(repl.SendsVersionSince):
+		if !isVersionNumber(value) {
+			return fmt.Sprintf(command.ErrReplicaVersionF, value)
+		}
+	default:
+		return "ERR Unrecognized REPLCONF option: " + ctx.Arg(i-1)
+	}
+	return ""
+}
+
+// setSnapshotFilter limits the replica's snapshot to the listed parts. It returns an error reply, or "".
+func (l *replicaLink) setSnapshotFilter(parts string) string {
+	words, ok := resp.SplitArgs(parts)
+	if !ok {
+		return "ERR Missing rdb-filter-only values"
+	}
+	omits := rdbFilter{keys: true, functions: true}
+	for _, word := range words {
+		if !strings.EqualFold(word, "functions") {
+			return "ERR Unsupported rdb-filter-only option: " + word
+		}
+		omits.functions = false
+	}
+	l.snapshotFilter = omits
+	return ""
+}
+
+// isVersionNumber reports whether text is three numbers up to 255 with dots between them. A missing number counts as 0.
+func isVersionNumber(text string) bool {
+	parts := strings.Split(text, ".")
+	for _, part := range parts {
+		if _, err := strconv.ParseUint("0"+part, 10, 8); err != nil {
+			return false
+		}
+	}
+	return len(parts) == 3
+}
+
+// recordAck records the offsets that a replica acknowledges. args is what follows ACK: offset [FACK offset].
+func (n *Node) recordAck(c *client, args [][]byte) {
+	l := c.replica
+	if l == nil || !c.hasFlag(flagReplica) {
+		return
+	}
+	offset, err := strconv.ParseInt(string(args[0]), 10, 64)
+	if err != nil {
+		return
+	}
+	l.ackOffset = max(l.ackOffset, offset)
+	if len(args) >= 3 && argEqualsFold(args[1], "fack") {
+		if fsynced, err := strconv.ParseInt(string(args[2]), 10, 64); err == nil {
+			l.fsyncedOffset = max(l.fsyncedOffset, fsynced)
+		}
+	}
+	l.lastAckAt = n.nowMs
+	if l.streamOn && l.state == replicaOnline {
+		n.startStream(l)
+	}
+	n.finishSatisfiedWaits()
+	n.checkPendingSetSlots()
+	n.onReplicasChanged()
+}

@@ -1,0 +1,216 @@
+package command
+
+import (
+	"cmp"
+
+	"redislab/node/resp"
+	"redislab/node/version"
+)
+
+// writeInfo writes a command's row of COMMAND and COMMAND INFO.
+func writeInfo(w *resp.Writer, s *Spec) {
+	w.Array(10)
+	w.BulkString(s.FullName())
+	w.Int(int64(s.Arity))
+	writeFlags(w, uint32(s.Flags), flagNames[:])
+	w.Int(int64(s.FirstKey))
+	w.Int(int64(s.LastKey))
+	w.Int(int64(s.Step))
+	w.Set(len(s.ACL))
+	for _, category := range s.ACL {
+		w.Simple("@" + category)
+	}
+	w.Set(len(s.Tips))
+	for _, tip := range s.Tips {
+		w.BulkString(tip)
+	}
+	w.Set(len(s.KeySpecs))
+	notes := s.doc().keyNotes
+	for i := range s.KeySpecs {
+		note := ""
+		if i < len(notes) {
+			note = notes[i]
+		}
+		writeKeySpec(w, &s.KeySpecs[i], note)
+	}
+	if s.IsContainer() {
+		w.Array(len(s.Subs))
+	} else {
+		w.Set(0) // Redis 7.0 sends an empty set here, and an array when there are sub-commands
+	}
+	for _, sub := range s.Subs {
+		writeInfo(w, sub)
+	}
+}
+
+// writeFlags writes the names of the flags that are set. Flags without a name are left out.
+func writeFlags(w *resp.Writer, flags uint32, names []string) {
+	n := 0
+	for i := range names {
+		if flags&(1<<i) != 0 {
+			n++
+		}
+	}
+	w.Set(n)
+	for i, name := range names {
+		if flags&(1<<i) != 0 {
+			w.Simple(name)
+		}
+	}
+}
+
+func writeKeySpec(w *resp.Writer, k *KeySpec, note string) {
+	fields := 3
+	if note != "" {
+		fields++
+	}
+	w.Map(fields)
+	if note != "" {
+		writePair(w, "notes", note)
+	}
+	w.BulkString("flags")
+	writeFlags(w, uint32(k.Flags), keyFlagNames[:])
+	w.BulkString("begin_search")
+	switch b := &k.Begin; b.Kind {
+	case AtIndex:
+		writeKeySearch(w, "index", intField{"index", b.Index})
+	case AfterKeyword:
+		w.Map(2)
+		writePair(w, "type", "keyword")
+		w.BulkString("spec")
+		w.Map(2)
+		writePair(w, "keyword", b.Keyword)
+		intField{"startfrom", b.StartFrom}.write(w)
+	default:
+		writeKeySearch(w, "unknown")
+	}
+	w.BulkString("find_keys")
+	switch f := &k.Find; f.Kind {
+	case Range:
+		writeKeySearch(w, "range", intField{"lastkey", f.LastKey}, intField{"keystep", f.KeyStep}, intField{"limit", f.Limit})
+	case KeyNum:
+		writeKeySearch(w, "keynum", intField{"keynumidx", f.NumIndex}, intField{"firstkey", f.FirstKey}, intField{"keystep", f.KeyStep})
+	default:
+		writeKeySearch(w, "unknown")
+	}
+}
+
+type intField struct {
+	name  string
+	value int
+}
+
+func (f intField) write(w *resp.Writer) {
+	w.BulkString(f.name)
+	w.Int(int64(f.value))
+}
+
+func writeKeySearch(w *resp.Writer, kind string, fields ...intField) {
+	w.Map(2)
+	writePair(w, "type", kind)
+	w.BulkString("spec")
+	w.Map(len(fields))
+	for _, f := range fields {
+		f.write(w)
+	}
+}
+
+func writePair(w *resp.Writer, name, value string) {
+	w.BulkString(name)
+	w.BulkString(value)
+}
+
+// writeDocs writes a command's entry of COMMAND DOCS.
+func writeDocs(w *resp.Writer, s *Spec, v version.Version) {
+	mark, n := w.Defer(), 0
+	own := s.doc()
+	for _, f := range [...][2]string{
+		{"summary", own.summary}, {"since", s.Since}, {"group", s.Group},
+		{"complexity", own.complexity(s.Complexity)},
+	} {
+		n += writeOptionalPair(w, f[0], f[1])
+	}
+	if len(s.DocFlags) != 0 {
+		n++
+		w.BulkString("doc_flags")
+		w.Set(len(s.DocFlags))
+		for _, f := range s.DocFlags {
+			w.Simple(f)
+		}
+	}
+	n += writeOptionalPair(w, "deprecated_since", s.Deprecated)
+	if s.Deprecated != "" {
+		n += writeOptionalPair(w, "replaced_by", own.replacedBy)
+	}
+	if len(s.History) != 0 {
+		n++
+		w.BulkString("history")
+		w.Set(len(s.History))
+		for i, change := range own.changeNotes(s.History) {
+			w.Array(2)
+			w.BulkString(s.History[i])
+			w.BulkString(change)
+		}
+	}
+	if len(s.Args) != 0 {
+		n++
+		w.BulkString("arguments")
+		writeArgs(w, s.Args, v)
+	}
+	if len(s.Subs) != 0 {
+		n++
+		w.BulkString("subcommands")
+		w.Map(len(s.Subs))
+		for _, sub := range s.Subs {
+			w.BulkString(sub.FullName())
+			writeDocs(w, sub, v)
+		}
+	}
+	w.PutMap(mark, n)
+}
+
+func writeOptionalPair(w *resp.Writer, name, value string) int {
+	if value == "" {
+		return 0
+	}
+	writePair(w, name, value)
+	return 1
+}
+
+func writeArgs(w *resp.Writer, args []Arg, v version.Version) {
+	w.Array(len(args))
+	for i := range args {
+		writeArg(w, &args[i], v)
+	}
+}
+
+func writeArg(w *resp.Writer, a *Arg, v version.Version) {
+	mark, n := w.Defer(), 2
+	writePair(w, "name", a.Name)
+	writePair(w, "type", a.Type.String())
+	if v.Behaves(version.Redis72) && len(a.Args) == 0 {
+		n++
+		writePair(w, "display_text", cmp.Or(a.Display, a.Name))
+	}
+	if a.Key != 0 {
+		n++
+		intField{"key_spec_index", a.Key - 1}.write(w)
+	}
+	if a.Token != "" || a.Name == "empty_string" || a.Name == "empty-string" { // MIGRATE's "" is a token
+		n++
+		writePair(w, "token", a.Token)
+	}
+	n += writeOptionalPair(w, "since", a.Since)
+	n += writeOptionalPair(w, "deprecated_since", a.Deprecated)
+	if a.Flags != 0 {
+		n++
+		w.BulkString("flags")
+		writeFlags(w, uint32(a.Flags), argFlagNames[:])
+	}
+	if len(a.Args) != 0 {
+		n++
+		w.BulkString("arguments")
+		writeArgs(w, a.Args, v)
+	}
+	w.PutMap(mark, n)
+}

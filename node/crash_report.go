@@ -1,0 +1,269 @@
+package node
+
+import (
+	"fmt"
+	"maps"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"redislab/node/event"
+	"redislab/node/host"
+	"redislab/node/persist"
+	"redislab/node/version"
+)
+
+// Crash is the error of a node that was ended by a panic in its own code. Nothing was saved. Other nodes in the
+// process were not affected.
+type Crash struct {
+	Reason  string         // the value of the panic
+	Command string         // the command that was running, with its arguments; "" if there was none
+	Report  string         // reason, command, the last events and the stack
+	Signal  syscall.Signal // the signal that would have ended Redis, 0 for an exit with status 1: see use-exit-on-panic
+}
+
+func (c *Crash) Error() string {
+	if c.Command == "" {
+		return "crashed: " + c.Reason
+	}
+	return fmt.Sprintf("crashed by %s: %s", c.Command, c.Reason)
+}
+
+// errCrashed is the error that a script gets when its command has ended the node.
+const errCrashed = "the node has crashed"
+
+// Limits for what the report shows of a command and of the clients.
+const (
+	maxCrashReportArgs     = 32
+	maxCrashReportArgBytes = 128 // bytes
+	maxCrashReportCommands = 10
+	maxCrashReportClients  = 100
+)
+
+// handlePanic ends the node because of a panic. The lock is held. The panic may have left the node's state half changed.
+func (n *Node) handlePanic(panicValue any) {
+	stack := stackOfPanic()
+	if carried, ok := panicValue.(*persist.Panic); ok {
+		panicValue, stack = carried.Value, carried.Stack+"\n"+stack
+	}
+	c := &Crash{Reason: fmt.Sprint(panicValue), Command: stringOrPanicNote(n.currentCommand), Signal: n.signalForPanic(panicValue)}
+	activity := "No command was being carried out."
+	if c.Command != "" {
+		activity = "While carrying out: " + c.Command
+	}
+	events := stringOrPanicNote(n.formatRecentEvents)
+	c.Report = fmt.Sprintf("%s\n%s\n\nLast events:\n%s\nLast commands of clients:\n%s\n%s", c.Reason, activity, events, stringOrPanicNote(n.lastCommandPerClient), stack)
+	n.crash = c
+	headline := fmt.Sprintf("Guru Meditation: %s %s", c.Reason, panicLocation())
+	if c.Signal == syscall.SIGSEGV {
+		headline = n.signalCrashHeadline(c.Signal) + " " + panicLocation()
+	}
+	n.logCrash(n.directives.Product(), headline, stack, func() { n.logCrashState(events) })
+	n.emitEvent(event.Crashed, "reason", c.Reason, "command", c.Command, "report", c.Report, "wanted", fmt.Sprint(n.debug.crashRequested))
+	if n.cfg.Crashed != nil {
+		n.cfg.Crashed(c)
+	}
+	n.host.End(c)
+}
+
+// stackOfPanic returns the stack of the calling goroutine from the panic on, without the frames that recovered from it.
+func stackOfPanic() string {
+	head, frames, _ := strings.Cut(string(debug.Stack()), "\n")
+	if at := strings.Index(frames, "\npanic("); at >= 0 {
+		frames = frames[at+1:]
+	}
+	return head + "\n" + frames
+}
+
+// signalForPanic returns the signal that would have ended Redis after the same fault.
+func (n *Node) signalForPanic(panicValue any) syscall.Signal {
+	err, ok := panicValue.(runtime.Error)
+	switch {
+	case ok && strings.Contains(err.Error(), "invalid memory address"):
+		return syscall.SIGSEGV
+	case n.directives.Bool("use-exit-on-panic"):
+		return 0
+	}
+	return syscall.SIGABRT
+}
+
+// panicLocation returns the line of the node's code that panicked, as "#file.go:12".
+func panicLocation() string {
+	pcs := make([]uintptr, 64)
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(1, pcs)])
+	for panicked := false; ; {
+		f, more := frames.Next()
+		switch {
+		case f.Function == "runtime.gopanic":
+			panicked = true // the first one found is the latest panic
+		case panicked && !strings.HasPrefix(f.Function, "runtime."):
+			return fmt.Sprintf("#%s:%d", f.File[strings.LastIndexByte(f.File, '/')+1:], f.Line)
+		}
+		if !more {
+			return ""
+		}
+	}
+}
+
+// stringOrPanicNote returns what f says, or a note if f panics, because anything in the node may be broken.
+func stringOrPanicNote(f func() string) (text string) {
+	defer func() {
+		if panicValue := recover(); panicValue != nil {
+			text = fmt.Sprintf("(not to be told: %v)", panicValue)
+		}
+	}()
+	return f()
+}
+
+// currentCommand returns the command that is running, without passwords. With hide-user-data-from-log it returns only the name.
+func (n *Node) currentCommand() string {
+	c := n.currentClient
+	if c == nil {
+		return ""
+	}
+	text := ""
+	if c.lastCommand != nil {
+		text = c.lastCommand.FullName()
+	}
+	if n.hidesUserData() {
+		return text
+	}
+	if argv := c.ctx.Argv; argv != nil && c.ctx.Spec != nil {
+		text = formatCommand(redactPasswords(n.directives, c.ctx.Spec, argv))
+	}
+	if s := n.scripts.client; n.scripts.currentRun != nil && s != nil && s.ctx.Argv != nil {
+		text += " (a script calls " + formatCommand(redactPasswords(n.directives, s.ctx.Spec, s.ctx.Argv)) + ")"
+	}
+	return text
+}
+
+func formatCommand(argv [][]byte) string {
+	var words []string
+	for i, a := range argv {
+		switch {
+		case i == maxCrashReportArgs:
+			return strings.Join(append(words, "…"), " ")
+		case len(a) > maxCrashReportArgBytes:
+			words = append(words, fmt.Sprintf("%q…", a[:maxCrashReportArgBytes]))
+		case len(a) > 0 && !strings.ContainsFunc(string(a), func(r rune) bool { return r <= ' ' || r == '"' || r > '~' }):
+			words = append(words, string(a))
+		default:
+			words = append(words, fmt.Sprintf("%q", a))
+		}
+	}
+	return strings.Join(words, " ")
+}
+
+func (n *Node) formatRecentEvents() string {
+	var b strings.Builder
+	for _, e := range n.host.RecentEvents() {
+		fmt.Fprintf(&b, "%s %s", e.At.Format("15:04:05.000"), e.Kind)
+		for _, name := range slices.Sorted(maps.Keys(e.Fields)) {
+			fmt.Fprintf(&b, " %s=%s", name, e.Fields[name])
+		}
+		b.WriteByte('\n')
+	}
+	return b.String()
+}
+
+// lastCommandPerClient lists the last command of each client, the most recent first. One of them started whatever ran in the background.
+func (n *Node) lastCommandPerClient() string {
+	var b strings.Builder
+	for i, c := range n.clients.sortedByActivity() {
+		if c.lastCommand != nil && i < maxCrashReportCommands {
+			fmt.Fprintf(&b, "%s %s (client %d, %s)\n", time.UnixMilli(c.lastActiveAt).Format("15:04:05.000"), c.lastCommand.FullName(), c.id, c.addr)
+		}
+	}
+	return b.String()
+}
+
+// signalCrashHeadline returns the headline of a crash by a signal.
+func (n *Node) signalCrashHeadline(signal syscall.Signal) string {
+	name := "Redis"
+	if n.version.IsValkey() {
+		name = "valkey"
+	}
+	return fmt.Sprintf("%s %s crashed by signal: %d", name, n.version.Release(), signal)
+}
+
+// abortLockTimeout is how long Abort waits for the lock. A command may hold the lock forever; the stack then shows that command.
+const abortLockTimeout = time.Second
+
+// Abort writes the report of a crash by a signal such as SIGABRT, unless crash-log-enabled is off. If it does not get the lock in time,
+// it always writes the report, but without the node's state. The caller must end the process afterwards.
+func (n *Node) Abort(signal syscall.Signal) {
+	buf := make([]byte, 1<<20)
+	stacks := string(buf[:runtime.Stack(buf, true)])
+	headline := n.signalCrashHeadline(signal)
+	entered := make(chan func(), 1)
+	reported := make(chan struct{})
+	go n.host.Inspect(func() {
+		entered <- func() { n.logCrashState(stringOrPanicNote(n.formatRecentEvents)) }
+		<-reported // keeps the lock, so that the state does not change
+	})
+	defer close(reported)
+	select {
+	case state := <-entered:
+		if n.directives.Bool("crash-log-enabled") {
+			n.logCrash(n.directives.Product(), headline, stacks, state)
+		}
+	case <-time.After(abortLockTimeout):
+		n.logCrash(n.version.Product(), headline, stacks, func() {}) // the directives need the lock
+	}
+}
+
+// logCrash writes the report of a crash in Redis's form, because other programs look for its headings. state writes
+// the parts that need the lock.
+func (n *Node) logCrash(product, headline, stack string, state func()) {
+	n.host.LogText(host.LevelWarning, "\n\n=== "+strings.ToUpper(product)+" BUG REPORT START: Cut & paste starting from here ===\n")
+	n.warnf("%s", headline)
+	n.logCrashSection("STACK TRACE", stack)
+	state()
+	n.host.LogText(host.LevelWarning, "\n=== "+strings.ToUpper(product)+" BUG REPORT END. Make sure to include from START to END. ===\n\n")
+}
+
+func (n *Node) logCrashSection(title, text string) {
+	text = strings.ReplaceAll(strings.TrimRight(text, "\r\n"), "\r\n", "\n")
+	n.host.LogText(host.LevelWarning, fmt.Sprintf("\n------ %s ------\n%s\n", title, text))
+}
+
+func (n *Node) logCrashState(events string) {
+	n.logCrashSection("LAST EVENTS", events)
+	n.logCrashSection("INFO OUTPUT", stringOrPanicNote(func() string { return n.infoTextForSections([][]byte{[]byte("all")}) }))
+	n.logCrashSection("CLIENT LIST OUTPUT", stringOrPanicNote(func() string {
+		var b strings.Builder
+		for i, c := range n.clients.sortedByActivity() {
+			if i < maxCrashReportClients {
+				b.WriteString(c.logLine() + "\n")
+			}
+		}
+		return b.String()
+	}))
+	if c := n.currentClient; c != nil {
+		n.logCrashSection("CURRENT CLIENT INFO", stringOrPanicNote(func() string {
+			text := c.logLine()
+			if c.ctx.Spec != nil {
+				for i, a := range redactPasswords(n.directives, c.ctx.Spec, c.ctx.Argv) {
+					if i < maxCrashReportArgs {
+						text += fmt.Sprintf("\nargv[%d]: %s", i, n.crashReportArg(i, a))
+					}
+				}
+			}
+			return text
+		}))
+	}
+}
+
+// crashReportArg returns word i of the command that was running, as the report shows it.
+func (n *Node) crashReportArg(i int, arg []byte) string {
+	switch {
+	case i == 0 || !n.hidesUserData():
+		return fmt.Sprintf("'%q'", arg[:min(len(arg), maxCrashReportArgBytes)])
+	case n.version.Behaves(version.Valkey80):
+		return fmt.Sprintf("%d bytes", len(arg))
+	}
+	return userDataPlaceholder
+}

@@ -1,0 +1,385 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"redislab/node/config"
+	"redislab/node/event"
+	"redislab/node/files"
+	"redislab/node/persist"
+	"redislab/node/rdb"
+	"redislab/node/repl"
+	"redislab/node/script"
+	"redislab/node/store"
+	"redislab/node/version"
+)
+
+// receiveSnapshot receives the RDB into a file and replaces the data set with it.
+func (l *masterLink) receiveSnapshot(sameHistory bool) error {
+	tmp, usedMark, err := l.receiveToTempFile()
+	if tmp != "" {
+		defer files.Remove(tmp) // unless it has become dbfilename
+	}
+	if err != nil {
+		return err
+	}
+	return l.loadReceived(tmp, sameHistory, func(db int) { l.adoptHistory(usedMark, db) })
+}
+
+// adoptHistory takes over the place in the master's history that belongs to the data just loaded. The lock has been held since the
+// last key was stored, so that no client sees the one without the other. db is the database in which the stream continues.
+func (l *masterLink) adoptHistory(usedMark bool, db int) {
+	n := l.n
+	n.replica.streamDB = db
+	n.master.backlog = nil // the one of the new history begins here
+	n.replicationStep(repl.Loaded{})
+	n.resumeAOF()
+	if usedMark {
+		n.sendAck()
+	}
+}
+
+// receiveToTempFile stores the RDB in a temporary file and returns its name. usedMark means that the transfer ended with a mark (diskless)
+// rather than at a given length. The file is valid if there is no error. The caller removes it.
+func (l *masterLink) receiveToTempFile() (tmp string, usedMark bool, err error) {
+	mark, size, err := l.readBulkHeader()
+	if err != nil {
+		return "", false, err
+	}
+	out, err := l.createTemp()
+	if err != nil {
+		return "", false, err
+	}
+	defer out.Close()
+	handler := l.rdbCheck
+	handler.Function = l.n.libraryChecker()
+	if l.n.loadsDespiteError(rdb.ErrVersion) {
+		handler.BadVersion = nil // the load logs it
+	}
+	check := persist.NewCheck(handler)
+	both := io.MultiWriter(out, lenientVersionCheck{check, l.n})
+	if mark != "" {
+		l.n.replNoticef("MASTER <-> REPLICA sync: receiving streamed RDB from master with EOF to disk")
+		err = l.receiveUntilEOFMark(both, mark)
+	} else {
+		l.n.replNoticef("MASTER <-> REPLICA sync: receiving %d bytes from master to disk", size)
+		err = l.receiveWithLength(both, size)
+	}
+	switch err = check.End(err); { // an error of the transfer comes first
+	case l.n.loadsDespiteError(err):
+		err = nil
+	case errors.Is(err, persist.ErrUnfit):
+		err = fmt.Errorf("The old data stays: %w", err)
+	}
+	if err == nil {
+		err = out.Sync()
+	}
+	return out.Name(), mark != "", err
+}
+
+// loadsDespiteError reports whether the node goes on to load an RDB whose check has failed with err. A real server drops its data before it
+// finds out that the format is too new, and so does a node that speaks its version.
+func (n *Node) loadsDespiteError(err error) bool {
+	return errors.Is(err, rdb.ErrVersion) && n.version != version.All
+}
+
+// lenientVersionCheck is a check that doesn't stop the transfer of an RDB that the node loads anyway.
+type lenientVersionCheck struct {
+	*persist.Check
+	n *Node
+}
+
+func (c lenientVersionCheck) Write(p []byte) (int, error) {
+	if size, err := c.Check.Write(p); !c.n.loadsDespiteError(err) {
+		return size, err
+	}
+	return len(p), nil
+}
+
+// tooNewError ends a link whose RDB has a format that the node can't read.
+type tooNewError struct{ error }
+
+// loadError returns the error that ends the link after the load has failed with err.
+func (l *masterLink) loadError(err error, fromMemory bool) error {
+	const failed = "Failed trying to load the MASTER synchronization DB from %s"
+	if !errors.Is(err, rdb.ErrVersion) {
+		return l.n.replErrorf(failed+": %w", "disk", err)
+	}
+	source, hint := "disk", ": Invalid argument"
+	if fromMemory {
+		source = "socket"
+	}
+	if l.n.version.Behaves(version.Redis72) {
+		hint = ", check server logs."
+	}
+	return tooNewError{l.n.replErrorf(failed+"%s", source, hint)}
+}
+
+// createTemp creates the file that receives the RDB. closeMasterLink removes the file when the link is given up.
+func (l *masterLink) createTemp() (*os.File, error) {
+	if err := l.n.checkDiskSpace(); err != nil {
+		return nil, l.n.replErrorf("Opening the temp file needed for MASTER <-> REPLICA synchronization: %w", rootCause(err))
+	}
+	if err := l.enter(); err != nil {
+		return nil, err
+	}
+	defer l.n.leave()
+	out, err := createTempFile(l.dir, l.dbfile)
+	if err != nil {
+		return nil, l.n.replErrorf("Opening the temp file needed for MASTER <-> REPLICA synchronization: %w", rootCause(err))
+	}
+	l.tempPath = out.Name()
+	return out, nil
+}
+
+// readBulkHeader reads the line before the RDB. That has either the mark that will end the RDB, or its size.
+func (l *masterLink) readBulkHeader() (mark string, size int64, err error) {
+	head := ""
+	for head == "" { // a master that is still saving sends empty lines
+		if head, err = l.r.ReadString('\n'); err != nil {
+			return "", 0, l.n.replErrorf("I/O error reading bulk count from MASTER: %s", config.Reason(rootCause(err)))
+		}
+		if err := l.step(repl.Heard{}); err != nil {
+			return "", 0, err
+		}
+		head = strings.TrimRight(head, "\r\n")
+	}
+	switch {
+	case strings.HasPrefix(head, "-"):
+		return "", 0, l.n.replErrorf("MASTER aborted replication with an error: %s", head[1:])
+	case !strings.HasPrefix(head, "$"):
+		return "", 0, l.n.replErrorf("Bad protocol from MASTER, the first byte is not '$' (we received '%s'), are you sure the host and port are right?", head)
+	}
+	if mark, ok := strings.CutPrefix(head, "$EOF:"); ok && len(mark) == 40 {
+		return mark, 0, nil
+	}
+	if size, err = strconv.ParseInt(head[1:], 10, 64); err != nil || size < 0 {
+		return "", 0, fmt.Errorf("bad bulk length from master: %q", head)
+	}
+	return "", size, nil
+}
+
+// reportProgress tells the machine how much has been received. more is how much of that is new.
+func (l *masterLink) reportProgress(more int, read, total int64) error {
+	if err := l.enter(); err != nil {
+		return err
+	}
+	defer l.n.leave()
+	l.n.stats.inputReplBytes += int64(more)
+	l.n.replicationStep(repl.Received{Read: read, Total: total})
+	return nil
+}
+
+func (l *masterLink) receiveWithLength(out io.Writer, size int64) error {
+	buf := make([]byte, 64<<10)
+	if err := l.reportProgress(0, 0, size); err != nil {
+		return err
+	}
+	for left := size; left > 0; {
+		n, err := l.r.Read(buf[:min(int64(len(buf)), left)])
+		if n > 0 {
+			if _, werr := out.Write(buf[:n]); werr != nil {
+				return werr
+			}
+			left -= int64(n)
+			if perr := l.reportProgress(n, size-left, size); perr != nil {
+				return perr
+			}
+		}
+		if err != nil && left > 0 {
+			return l.interruptedSyncError(err)
+		}
+	}
+	return nil
+}
+
+// interruptedSyncError returns the error for a connection that ended in the middle of the RDB.
+func (l *masterLink) interruptedSyncError(err error) error {
+	why := "connection lost"
+	if !errors.Is(err, io.EOF) {
+		why = config.Reason(rootCause(err))
+	}
+	return l.n.replErrorf("I/O error trying to sync with MASTER: %s", why)
+}
+
+// receiveUntilEOFMark reads up to the mark. It holds back the last bytes until it is certain that they are not part of the mark. A
+// master sends nothing after the mark before it gets our ACK.
+func (l *masterLink) receiveUntilEOFMark(out io.Writer, mark string) error {
+	buf := make([]byte, 64<<10)
+	var held []byte
+	read := int64(0)
+	for {
+		n, err := l.r.Read(buf)
+		if n > 0 {
+			held = append(held, buf[:n]...)
+			read += int64(n)
+			if perr := l.reportProgress(n, read, 0); perr != nil {
+				return perr
+			}
+			if strings.HasSuffix(string(held[max(0, len(held)-len(mark)):]), mark) {
+				_, werr := out.Write(held[:len(held)-len(mark)])
+				return werr
+			}
+			if keep := len(mark); len(held) > keep {
+				if _, werr := out.Write(held[:len(held)-keep]); werr != nil {
+					return werr
+				}
+				held = append(held[:0], held[len(held)-keep:]...)
+			}
+		}
+		if err != nil {
+			return l.interruptedSyncError(err)
+		}
+	}
+}
+
+// loadReceived loads the received file. done runs under the lock as soon as the last key is stored.
+func (l *masterLink) loadReceived(tmp string, sameHistory bool, done func(db int)) error {
+	n := l.n
+	path := filepath.Join(l.dir, l.dbfile)
+	release := sync.OnceFunc(files.Hold(path))
+	defer release()
+	if err := l.enter(); err != nil {
+		return err
+	}
+	how := n.directives.String("repl-diskless-load")
+	swap := how == "swapdb"
+	fromMemory := swap || how == "on-empty-db" && n.ks.Size() == 0 // the received file is not kept, and dbfilename stays as it is
+	f, err := l.openReceived(tmp, path, fromMemory)
+	if err != nil {
+		n.leave()
+		return err
+	}
+	n.host.Go(release)
+	load := n.beginLoad(l.ctx, fileSize(f))
+	load.KeepExpired, load.Pulse = true, l.keepaliveFunc()
+	loaded := func() {
+		// A master that is itself a replica passes on a stream whose last SELECT was long ago: only the file tells the database.
+		db, _ := strconv.Atoi(load.Aux["repl-stream-db"])
+		if fromMemory {
+			n.saveState.dirty++ // no file has this data: the next save point must not wait for another change
+		}
+		done(db)
+	}
+	if swap {
+		loaded = n.loadAndSwap(load, sameHistory, loaded)
+	} else {
+		n.flushForFullSync()
+	}
+	err = n.loadRDB(load, f, loaded)
+	f.Close()
+	if err != nil {
+		if swap {
+			n.replNoticef("MASTER <-> REPLICA sync: Discarding temporary DB in background")
+		} else if n.version.Behaves(version.Valkey80) {
+			n.replNoticef("MASTER <-> REPLICA sync: Discarding the half-loaded data")
+		}
+		return l.loadError(err, fromMemory)
+	}
+	if !fromMemory {
+		n.removeSyncFile(path)
+	}
+	return nil
+}
+
+// openReceived renames the received file to path, unless it is not to be kept, and opens it. The caller holds the lock, so that no save
+// replaces the file in between.
+func (l *masterLink) openReceived(tmp, path string, discard bool) (*os.File, error) {
+	l.n.saveState.closeSnapshot() // it would replace the new file with the old data
+	if discard {
+		defer files.Unlink(tmp)
+		return os.Open(tmp)
+	}
+	if err := files.Rename(tmp, path); err != nil {
+		return nil, l.n.replErrorf("Failed trying to rename the temp DB into %s in MASTER <-> REPLICA synchronization: %w", path, rootCause(err))
+	}
+	return os.Open(path)
+}
+
+// loadAndSwap implements repl-diskless-load swapdb: the old data stays until everything is loaded, and for good if loading fails.
+// Meanwhile clients are served from it if it is an earlier state of the same history. loadAndSwap returns the function to run at
+// the end of the load.
+func (n *Node) loadAndSwap(load *persist.Load, sameHistory bool, done func()) func() {
+	n.abortAOFRewrite()
+	n.aof.Switch(false)
+	load.Keyspace = n.ks.Sibling()
+	load.Keyspace.Expiry = store.ExpiryIgnore
+	var libraries script.Functions
+	load.Library = n.libraryLoader(&libraries)
+	n.loading.active = !sameHistory
+	n.replNoticef("MASTER <-> REPLICA sync: Loading DB in memory")
+	n.emitEvent(event.Load)
+	return func() {
+		n.master.disconnectReplicas()
+		n.replNoticef("MASTER <-> REPLICA sync: Swapping active DB with loaded DB")
+		n.replaceKeyspace(load.Keyspace)
+		n.functions.set = libraries
+		n.replNoticef("MASTER <-> REPLICA sync: Discarding old DB in background")
+		n.replica.localExpiry = nil
+		done()
+	}
+}
+
+// replaceKeyspace replaces all data with that of ks.
+func (n *Node) replaceKeyspace(ks *store.Keyspace) {
+	if r := n.saveState.runningSnapshot; r != nil {
+		r.Abort() // it would write the old data, and count as a save of the new data
+		n.saveState.endSnapshot(r)
+	}
+	for i := range ks.Databases() {
+		n.watchers.touchAll(n.ks.DB(i), ks.DB(i))
+	}
+	n.finishForkCopy()
+	n.ks.Adopt(ks)
+	for i := range ks.Databases() {
+		n.markAllKeysReady(i)
+	}
+	n.invalidateAll()
+}
+
+// flushForFullSync drops the node's data. It also disconnects our replicas, because the history that they follow ends here.
+func (n *Node) flushForFullSync() {
+	n.abortAOFRewrite()
+	n.aof.Switch(false)
+	n.master.disconnectReplicas()
+	n.master.backlog = nil
+	n.replNoticef("MASTER <-> REPLICA sync: Flushing old data")
+	n.emitEvent(event.Flush)
+	n.flushAll()
+	n.replica.localExpiry = nil
+	n.replicationStep(repl.Flushed{})
+	n.replNoticef("MASTER <-> REPLICA sync: Loading DB in memory")
+	n.emitEvent(event.Load)
+}
+
+// keepaliveFunc returns a function that tells the master, at most once a second, that we are alive while we load.
+func (l *masterLink) keepaliveFunc() func() {
+	last := l.n.host.Now()
+	return func() {
+		if now := l.n.host.Now(); now.Sub(last) >= time.Second {
+			last = now
+			_, _ = io.WriteString(l.conn, "\n")
+		}
+	}
+}
+
+// removeSyncFile implements rdb-del-sync-files: a node that keeps nothing on disk does not keep the file of a full sync either.
+func (n *Node) removeSyncFile(path string) {
+	if !n.enter() {
+		return
+	}
+	remove := n.directives.Bool("rdb-del-sync-files") && !n.saveState.hasSavePoints && !n.aof.On() && n.saveState.runningSnapshot == nil
+	n.leave()
+	if remove {
+		n.noticef("Removing the RDB file used to feed replicas in a persistence-less instance")
+		files.Remove(path)
+	}
+}
