@@ -72,7 +72,7 @@ type aofReplay struct {
 	inMulti        bool
 	queuedCommands [][][]byte
 
-	presized bool // expect has been called
+	presized bool // presizeDatabase has been called
 }
 
 // LoadRDB loads the base file. It keeps expired keys, because the commands that follow may depend on them.
@@ -126,7 +126,7 @@ func (r *aofReplay) runBatch(b *aof.Batch) error {
 	return nil
 }
 
-// maxPresizedKeys is the largest number of keys for which expect reserves memory.
+// maxPresizedKeys is the largest number of keys for which presizeDatabase reserves memory.
 const maxPresizedKeys = 4 << 20
 
 // presizeDatabase reserves memory for the keys of an empty database if most commands of the first batch have a key of their own.

@@ -117,7 +117,7 @@ func (n *Node) timeOutBlock(c *client) {
 	n.unblockedClients = append(n.unblockedClients, c)
 }
 
-// unblock ends the client's wait and removes the client from all queues. The caller must then add the client to n.resuming, unless the
+// unblock ends the client's wait and removes the client from all queues. The caller must then add the client to n.unblockedClients, unless the
 // client is gone: otherwise the input that has arrived meanwhile is never processed.
 func (n *Node) unblock(c *client) {
 	b := c.block

@@ -210,7 +210,7 @@ func (c *client) outputMemory() int {
 	return c.w.Len() - len(c.w.Buf) + cap(c.w.Buf) + cap(c.out.spareBuf) + c.out.size
 }
 
-// updateUnreadOutput updates the client's share of Node.unread, the output that counts against maxmemory.
+// updateUnreadOutput updates the client's share of Node.unreadOutput, the output that counts against maxmemory.
 func (c *client) updateUnreadOutput() {
 	size := int64(c.w.Len() + c.out.size)
 	if c.isReplica() || c.hasFlag(flagCloseNow) {

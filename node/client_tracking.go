@@ -120,7 +120,7 @@ func (n *Node) invalidateAll() {
 	}
 }
 
-// sendOrDeferInvalidation is tell, except that the client whose command is running gets the reply first.
+// sendOrDeferInvalidation is sendInvalidation, except that the client whose command is running gets the reply first.
 func (n *Node) sendOrDeferInvalidation(c *client, keys []byte) {
 	if c == n.currentClient && c.isExecuting() {
 		n.tracking.deferred = append(n.tracking.deferred, deferredInvalidation{c.tracking, keys})

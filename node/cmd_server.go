@@ -158,7 +158,7 @@ func (n *Node) dbAt(id int64) *store.DB {
 // errSaveFailed is the reply when saving fails. As in Redis, the reason is only in the log.
 const errSaveFailed = "ERR"
 
-// saveWithoutStats is save for FLUSHALL and DEBUG RELOAD, which do not count in rdb_saves. It stops a snapshot for replicas instead of
+// saveWithoutStats is saveRDB for FLUSHALL and DEBUG RELOAD, which do not count in rdb_saves. It stops a snapshot for replicas instead of
 // waiting for it: only one snapshot can run at a time, and the replicas ask again.
 func (n *Node) saveWithoutStats() error {
 	if r := n.saveState.runningSnapshot; n.saveState.savesRDB() {

@@ -10,7 +10,7 @@ import (
 // minMaxmemoryClients is the lowest limit that the node applies. A limit that was set too low could lock everybody out.
 const minMaxmemoryClients = 128 << 10
 
-// maxClientMemory returns maxmemory-clients in bytes, 0 for no limit. A negative setting is a percentage of maxmemory.
+// maxmemoryClientsBytes returns maxmemory-clients in bytes, 0 for no limit. A negative setting is a percentage of maxmemory.
 func maxmemoryClientsBytes(setting, maxmemory int64) int64 {
 	switch {
 	case setting > 0:

@@ -114,7 +114,7 @@ func (p *rdbSaveState) closeSnapshot() {
 	}
 }
 
-// runWithLockHeld is the place function of saveFile for callers that hold the lock throughout.
+// runWithLockHeld is the place function of saveFileAtomically for callers that hold the lock throughout.
 func runWithLockHeld(rename func() error) error { return rename() }
 
 // createTempFile creates a temporary file in dir that is going to replace the file `name`.

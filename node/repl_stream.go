@@ -115,7 +115,7 @@ func (n *Node) sendAck() {
 	c.markHasOutput()
 }
 
-// onMasterLinkLost forgets the master's client when that goes away by itself, without dropLink.
+// onMasterLinkLost forgets the master's client when that goes away by itself, without closeMasterLink.
 func (n *Node) onMasterLinkLost(c *client) {
 	if n.replica.masterClient == c {
 		n.replica.masterClient = nil

@@ -49,7 +49,7 @@ func (m *Machine) nodeLogName(n *node) string {
 	return n.id
 }
 
-// labelWithShard is label, followed by the node's shard in Valkey's log.
+// labelWithShard is nodeLogName, followed by the node's shard in Valkey's log.
 func (m *Machine) labelWithShard(n *node) string {
 	return m.nodeLogName(n) + byVersion(m, valkeyLogsSince, " in shard "+n.shardID, "")
 }

@@ -5,7 +5,7 @@ import "strings"
 // fileDirective is a directive that exists in configuration files only.
 type fileDirective struct {
 	name             string
-	minArgs, maxArgs int // arguments; most < 0: any number
+	minArgs, maxArgs int // arguments; maxArgs < 0: any number
 	effect           Effect
 	load             func(l *loader, name string, line Line) error
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// collectionTemplates are commands on collections, see templates. Keys of one letter each hold
+// collectionTemplates are commands on collections, see commandTemplates. Keys of one letter each hold
 // any type.
 func collectionTemplates() []string {
 	return strings.Fields(strings.NewReplacer(" ", "_", "|", " ", "\n", " ").Replace(

@@ -32,7 +32,7 @@ func hashHandlers() map[string]command.Handler {
 	return all
 }
 
-// hashOf returns the hash in an object that lookup has found.
+// hashOf returns the hash in an object that lookupRead has found.
 func hashOf(o *store.Object) *store.Hash { return o.Value().(*store.Hash) }
 
 // hashForWrite finds the hash at a key for editing. If there is none, made is true and h is a new hash, which commitHash must store

@@ -46,7 +46,7 @@ type fieldReader struct {
 	deletedExpired bool        // a field was deleted
 }
 
-// newFieldReader returns the reader for what lookup has found.
+// newFieldReader returns the reader for what lookupRead has found.
 func newFieldReader(c *command.Ctx, key []byte, o *store.Object) fieldReader {
 	if o == nil {
 		return fieldReader{c: c, key: key}
@@ -108,7 +108,7 @@ func NotifyExpiredFields(s command.Server, db *store.DB, key string, gone bool) 
 	}
 }
 
-// getUnexpiredField is get and notify for a single field.
+// getUnexpiredField is get and notifyExpired for a single field.
 func getUnexpiredField(c *command.Ctx, key []byte, o *store.Object, name []byte) (value []byte, ok bool) {
 	r := newFieldReader(c, key, o)
 	value, ok = r.get(name)
@@ -116,7 +116,7 @@ func getUnexpiredField(c *command.Ctx, key []byte, o *store.Object, name []byte)
 	return value, ok
 }
 
-// lookupLiveHash is lookup for the command's hash. On a master, it first deletes all fields that have expired.
+// lookupLiveHash is lookupRead for the command's hash. On a master, it first deletes all fields that have expired.
 func lookupLiveHash(c *command.Ctx) (o *store.Object, ok bool) {
 	o, ok = lookupRead(c, c.Argv[1], store.KindHash)
 	if o == nil || hashOf(o).Due() == 0 {

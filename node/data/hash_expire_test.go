@@ -123,7 +123,7 @@ func restoreSteps() (all []string) {
 	return append(all, "unpropagated>")
 }
 
-// fixedClockPeerOf is fixed for any version.
+// fixedClockPeerOf is fixedClockPeer for any version.
 func fixedClockPeerOf(t *testing.T, v version.Version) *peer {
 	p := newPeerOf(t, v, 2)
 	p.now = func() int64 { return 1_000_000 }

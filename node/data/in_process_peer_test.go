@@ -30,7 +30,7 @@ type peer struct {
 	fromMaster bool
 	scripted   bool
 
-	propagated     []string // "db|word|word…", see sent
+	propagated     []string // "db|word|word…", see formatPropagated
 	events         []string // "db event key"
 	eventClasses   []string // the class of each event, one letter each
 	dirty          int

@@ -41,7 +41,7 @@ func listHandlers() map[string]command.Handler {
 	}
 }
 
-// listOf returns the list in an object that lookup has found.
+// listOf returns the list in an object that lookupRead has found.
 func listOf(o *store.Object) *store.List { return o.Value().(*store.List) }
 
 // newList returns an empty list in the smallest encoding of the version.
@@ -51,7 +51,7 @@ func newList(c *command.Ctx) *store.List {
 	return l
 }
 
-// afterListRemoval is shrunk for a list, which may become a listpack again.
+// afterListRemoval is afterRemoval for a list, which may become a listpack again.
 func afterListRemoval(c *command.Ctx, event string, key []byte, l *store.List, n int) {
 	l.Shrink(&c.Keys.Limits)
 	afterRemoval(c, 'l', event, key, l, n)

@@ -19,7 +19,7 @@ func lookupRead(c *command.Ctx, key []byte, kind store.Kind) (o *store.Object, o
 	return o, true
 }
 
-// lookupWrite is like lookup, for changing the value in place.
+// lookupWrite is like lookupRead, for changing the value in place.
 func lookupWrite(c *command.Ctx, key []byte, kind store.Kind) (o *store.Object, ok bool) {
 	o = c.DB.Edit(key)
 	if o != nil && o.Kind() != kind {

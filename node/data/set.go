@@ -29,7 +29,7 @@ func setHandlers() map[string]command.Handler {
 	}
 }
 
-// setOf returns the set in an object that lookup has found.
+// setOf returns the set in an object that lookupRead has found.
 func setOf(o *store.Object) *store.Set { return o.Value().(*store.Set) }
 
 func sadd(c *command.Ctx) {

@@ -37,7 +37,7 @@ func streamHandlers() map[string]command.Handler {
 	}
 }
 
-// streamOf returns the stream in an object that lookup has found.
+// streamOf returns the stream in an object that lookupRead has found.
 func streamOf(o *store.Object) store.Stream { return o.Value().(store.Stream) }
 
 // lookupWriteCountedAsRead is lookupWrite for commands that Redis counts as reads although they change a group. found is false if there is no

@@ -497,7 +497,7 @@ func TestStreamGroups(t *testing.T) {
 	})
 }
 
-// streamTemplates are like templates; p keys have no groups, so that DUMP, which holds times, can be compared.
+// streamTemplates are like commandTemplates; p keys have no groups, so that DUMP, which holds times, can be compared.
 const streamTemplates = `XADD <sk> <id> <sp>|XADD <sk> <id> <sp>|XADD <sk> <id> <sp>|XADD <sk> <id> <sp>|XADD <sk> <st> <id> <sp>|XADD <sk> <st> LIMIT <b> <id> <sp>|XADD <sk> NOMKSTREAM <id> <sp>
 XTRIM <sk> <st>|XTRIM <sk> <st> LIMIT <b>|XDEL <sk> <ri>|XDEL <sk> <ri> <ri> <ri>|XLEN <sk>|XRANGE <sk> <ri> <ri>|XREVRANGE <sk> <ri> <ri> COUNT 3|XRANGE <sk> - +|XREVRANGE <sk> + -|XSETID <sk> <ri>|XSETID <sk> <id> ENTRIESADDED <b>
 XREAD COUNT 3 STREAMS <sk> <ri>|XREAD STREAMS <sk> <sk> <ri> <ri>|XINFO STREAM <sk>|XINFO STREAM <sk>|DUMP p|DUMP q|COPY p q REPLACE|COPY s r REPLACE

@@ -45,7 +45,7 @@ func zsetHandlers() map[string]command.Handler {
 	}
 }
 
-// zsetOf returns the sorted set in an object that lookup has found.
+// zsetOf returns the sorted set in an object that lookupRead has found.
 func zsetOf(o *store.Object) *store.ZSet { return o.Value().(*store.ZSet) }
 
 func zrem(c *command.Ctx) {

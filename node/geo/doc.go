@@ -6,7 +6,7 @@
 //	for _, r := range around.Ranges() {
 //		// positions with r.From <= score < r.To may be inside the circle
 //	}
-//	distance, within := around.Contains(geo.At(score))
+//	distance, within := around.Contains(geo.PointOfScore(score))
 //
 // The longitude and latitude ranges are halved alternately, and each halving yields one bit. Positions that share their leading bits are close
 // together.

@@ -40,7 +40,7 @@ func (h *Host) Crash(panicValue any) {
 }
 
 // Unwind ends the node after a panic and releases the lock, for callers that recovered the panic themselves. It then panics again, so that
-// the goroutine unwinds up to its Guard.
+// the goroutine unwinds up to its RecoverPanic.
 func (h *Host) Unwind(panicValue any) {
 	h.Crash(panicValue)
 	h.unlock()

@@ -66,7 +66,7 @@ type Host struct {
 	gate           chan struct{} // nil while callers may enter; otherwise closed when they should check again
 	paused         bool          // by Pause
 	freezeDepth    int           // calls of Freeze that are not undone yet
-	admitsClients  bool          // clients may enter although holds > 0
+	admitsClients  bool          // clients may enter although freezeDepth > 0
 	ended          bool
 	timers         map[*Timer]bool
 }
@@ -96,7 +96,7 @@ func New(cfg Config) (*Host, error) {
 func (h *Host) Enter() bool { return h.enter(false) }
 
 // EnterForClient is Enter for code that brings a client's input or takes its output. It also gets in while a long command admits clients:
-// see Open.
+// see AdmitClients.
 func (h *Host) EnterForClient() bool { return h.enter(true) }
 
 // EnterEagerly is EnterForClient for a thread that clients wait for. The lock is usually free again sooner than a thread can sleep and wake

@@ -3,21 +3,21 @@ package host
 // A long command stays inside but must let others in now and then: callers that want to pause or end the node, and clients that have waited
 // long enough to be told that the node is busy.
 //
-//	h.Hold() // until Release, nobody enters in passing
+//	h.BeginLongCommand() // until EndLongCommand, nobody enters in passing
 //	for work() {
 //		if late() {
-//			h.Open()
+//			h.AdmitClients()
 //		}
 //		if !h.AdmitWaiters() {
 //			break // the node has ended
 //		}
 //	}
-//	h.Release()
+//	h.EndLongCommand()
 
 // BeginLongCommand begins a long command. Like the methods below, it must be called inside.
 func (h *Host) BeginLongCommand() { h.Freeze() }
 
-// AdmitClients also lets clients in, from the next AdmitWaiters until Release.
+// AdmitClients also lets clients in, from the next AdmitWaiters until EndLongCommand.
 func (h *Host) AdmitClients() {
 	h.admitsClients = true
 	h.wakeWaiters() // waiting callers must check again

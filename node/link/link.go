@@ -98,7 +98,7 @@ func (s *Links[ID, M]) QueuedBytes(id ID) int {
 	return 0
 }
 
-// TotalQueuedBytes is Queued for all connections together.
+// TotalQueuedBytes is QueuedBytes for all connections together.
 func (s *Links[ID, M]) TotalQueuedBytes() (size int) {
 	for _, l := range s.byID {
 		size += len(l.unsent) + l.bytesInFlight

@@ -6,7 +6,7 @@
 //	p = listpack.Append(p, []byte("colour"))
 //	p = listpack.AppendInt(p, 7)
 //	p = listpack.Finish(p, 0, 2)
-//	for at := listpack.First; at < listpack.End(p); {
+//	for at := listpack.FirstPos; at < listpack.EndPos(p); {
 //		var e listpack.Elem
 //		e, at = listpack.At(p, at)
 //		fmt.Println(string(e.Append(nil)))

@@ -21,7 +21,7 @@ type SlowCommand struct {
 	Name         string   // of the client
 }
 
-// SlowLog keeps the last slow commands. The zero value keeps none until Limit is called.
+// SlowLog keeps the last slow commands. The zero value keeps none until SetMaxLen is called.
 type SlowLog struct {
 	entries []SlowCommand // newest last
 	maxLen  int

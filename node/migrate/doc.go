@@ -4,5 +4,5 @@
 //	if !job.TryPooled(pool) { // over the connection of the last migration
 //		job.Transfer(ctx, dial, false)
 //	}
-//	pool.Keep(job, now)
+//	pool.Put(job, now)
 package migrate

@@ -181,7 +181,7 @@ func (a *AOF) syncInBackground(f File, job *fsyncJob, done bool) {
 	a.runningSyncs.Add(1)
 	a.syncGroup.Add(1)
 	a.host.Go(func() {
-		defer a.host.Synced() // last: it takes the lock, whose holder may be waiting for syncing
+		defer a.host.Synced() // last: it takes the lock, whose holder may be waiting for syncGroup
 		defer a.syncGroup.Done()
 		err := f.Sync()
 		if err != nil {

@@ -114,7 +114,7 @@ func createSyncedFile(fsys FS, name string, write func(io.Writer) error) error {
 	return createWithPeriodicSync(fsys, name, write, 0)
 }
 
-// createWithPeriodicSync is create with periodic fsyncs: a single one for a large file would delay the fsyncs of other files.
+// createWithPeriodicSync is createSyncedFile with periodic fsyncs: a single one for a large file would delay the fsyncs of other files.
 func createWithPeriodicSync(fsys FS, name string, write func(io.Writer) error, every int) error {
 	f, err := fsys.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o644)
 	if err != nil {

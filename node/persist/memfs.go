@@ -19,7 +19,7 @@ type Memory struct {
 	mu              sync.Mutex
 	names           map[string]*inode
 	durableNames    map[string]*inode // names that are on the disk for certain
-	unsyncedChanges []nameChange      // since kept was set
+	unsyncedChanges []nameChange      // since durableNames was set
 	stepsLeft       int64             // steps until the stop, -1 for never
 	writeErr        error             // returned by every write, nil when all is well
 }

@@ -73,7 +73,7 @@ func (d *decoder) checkListNodes(t Type) (elements uint64, err error) {
 	return elements, err
 }
 
-// countEach is each, and returns the number of calls.
+// countEach is repeatCounted, and returns the number of calls.
 func (d *decoder) countEach(one func() error) (n uint64, err error) {
 	err = d.repeatCounted(func() error { n++; return one() })
 	return n, err

@@ -19,7 +19,7 @@ type reader struct {
 	src              *bufio.Reader // nil when the window holds everything
 	window           []byte
 	pos              int
-	windowOffset     int64 // offset of win[0]
+	windowOffset     int64 // offset of window[0]
 	crc              uint64
 	computesChecksum bool
 	valueArena       arena  // the parts of the current value

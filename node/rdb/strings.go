@@ -112,7 +112,7 @@ func (s *Serializer) appendString(dst, b []byte) []byte {
 	return appendPlain(dst, b)
 }
 
-// appendPack appends what was built in the memory of s.pack, and keeps that memory for the next time.
+// appendPack appends what was built in the memory of s.packScratch, and keeps that memory for the next time.
 func (s *Serializer) appendPack(dst, pack []byte) []byte {
 	s.packScratch = pack[:0]
 	if cap(pack) > maxRetainedScratch {

@@ -127,7 +127,7 @@ func unescape(s string) (string, error) {
 	return text, nil
 }
 
-// Texts longer than most are recorded by their beginning and a checksum.
+// Texts longer than maxTextLen are recorded by their beginning and a checksum.
 const maxTextLen, abbreviatedPrefixLen = 100, 20
 
 func abbreviate(text string) string {

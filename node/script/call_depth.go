@@ -21,7 +21,7 @@ func (e *Engine) callWithDepthLimit(L *lua.LState, arguments, results int) {
 	e.libraryCallDepth--
 }
 
-// callOperator is call for the functions that stand for operators. Its errors have the position of the operator.
+// callOperator is callWithDepthLimit for the functions that stand for operators. Its errors have the position of the operator.
 func (e *Engine) callOperator(L *lua.LState, arguments int) {
 	if e.libraryCallDepth >= maxNestedCalls {
 		raiseError(L, stackOverflowText)

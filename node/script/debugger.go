@@ -227,7 +227,7 @@ func (d *Debugger) printLine(line int) {
 	d.printf("%s%-3d %s", mark, line, text)
 }
 
-// showCommand shows a command of a script that runs step by step, and answered shows its reply.
+// showCommand shows a command of a script that runs step by step, and showReply shows its reply.
 func (d *Debugger) showCommand(argv [][]byte) {
 	const most = 10
 	if !d.stepping {

@@ -46,7 +46,7 @@ type Config struct {
 	// MaxMemoryGrowth is by how many bytes a script may make the process grow; 0 means no limit.
 	MaxMemoryGrowth int64
 	// StrictGuard makes the guard watch each script from its first instruction on, and allows only shorter strings. Without it, quick scripts
-	// are faster, but a few instructions may use more than Memory.
+	// are faster, but a few instructions may use more than MaxMemoryGrowth.
 	StrictGuard bool
 	// HasRoom reports whether the server has room for Engine.RetainedBytes bytes; nil means no limit. If not, the script or library that made Lua grow
 	// gets ErrNoRoom, and the memory is freed.

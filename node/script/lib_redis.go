@@ -115,7 +115,7 @@ func (e *Engine) raiseLastReply(L *lua.LState) int {
 	return 0
 }
 
-// runRedisCommand runs a command whose words are the arguments. Its reply is in e.reply, unless there is a failure.
+// runRedisCommand runs a command whose words are the arguments. Its reply is in e.lastReply, unless there is a failure.
 func (e *Engine) runRedisCommand(L *lua.LState) (failure *lua.LTable) {
 	argv, problem := e.commandArgs(L)
 	if problem != "" {

@@ -19,7 +19,7 @@ type resourceGuard struct {
 	checkEveryInstruction bool // check the clock before each instruction, because a single one can take much
 
 	instructionCount uint
-	librarySteps     uint // like count, for functions of the libraries
+	librarySteps     uint // like instructionCount, for functions of the libraries
 	lastCheckAt      time.Duration
 	baselineBytes    int64             // bytes of the process when the script began
 	gcThreshold      int64             // … at which the garbage is collected, to see how much is left

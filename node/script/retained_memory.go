@@ -40,7 +40,7 @@ const (
 // RetainedBytes returns the bytes that Lua keeps between calls, as last measured: the machine, compiled code, and all values that they lead to.
 func (e *Engine) RetainedBytes() int64 { return e.memory.retainedBytes }
 
-// MeasureIfDue updates Kept, unless there is much to measure and it was measured a moment ago. No script may be running.
+// MeasureIfDue updates RetainedBytes, unless there is much to measure and it was measured a moment ago. No script may be running.
 func (e *Engine) MeasureIfDue() {
 	m := &e.memory
 	due := m.valuesVisited < maxValuesForCheapMeasure || e.guard.clock()-m.measuredAt > time.Duration(m.valuesVisited)*measureDelayPerValue
@@ -49,7 +49,7 @@ func (e *Engine) MeasureIfDue() {
 	}
 }
 
-// measure updates Kept. loading is the set to which libraries are being added.
+// measure updates RetainedBytes. loading is the set to which libraries are being added.
 func (e *Engine) measure(loading *Functions) {
 	dropOldRegisters(e.state)
 	for _, name := range paramTables {
@@ -95,7 +95,7 @@ func (e *Engine) exceedsMemoryLimit(began int64, loading *Functions) bool {
 	return !m.hasRoom() && grown
 }
 
-// remeasure updates Kept after memory was dropped, and tells Config.HasRoom.
+// remeasure updates RetainedBytes after memory was dropped, and tells Config.HasRoom.
 func (e *Engine) remeasure() {
 	e.measure(e.memory.libraries)
 	e.memory.hasRoom()

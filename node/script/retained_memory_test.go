@@ -32,7 +32,7 @@ func fcall(e *script.Engine, set *script.Functions) string {
 	return string(w.Buf)
 }
 
-// wantHeap checks that Kept grows about as much as the heap while work runs.
+// wantHeap checks that RetainedBytes grows about as much as the heap while work runs.
 func wantHeap(t *testing.T, e *script.Engine, work func()) {
 	t.Helper()
 	e.MeasureIfDue()

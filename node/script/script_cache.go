@@ -21,7 +21,7 @@ type Script struct {
 	params      []syntax.Param
 	hasLoops    bool
 	usesGlobals bool
-	lruElement  *list.Element // in Cache.passing, nil if the script is never evicted
+	lruElement  *list.Element // in Cache.lruList, nil if the script is never evicted
 }
 
 // Text returns the script as it was loaded.

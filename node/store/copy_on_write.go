@@ -29,7 +29,7 @@ func (o *Object) LendValue(l *Loans) (lent Object, ok bool) {
 }
 
 // loanState is what a Dict knows about readers without the lock. They use the buckets and entries as they were when Lend was called. The Dict
-// writes to none of these until the readers have ended: see page.
+// writes to none of these until the readers have ended: see copyOnWritePage.
 type loanState struct {
 	loans      *Loans // nil if the Dict is not lent
 	generation uint32

@@ -54,7 +54,7 @@ func (t *table[V]) bucketOf(hash uint64) int { return int(hash & uint64(len(t.bu
 // The two tables, the one-bucket steps and the reverse binary cursor are those of Redis's dict.c ("dictScan").
 type Dict[V any] struct {
 	tables       [2]table[V]
-	rehashIndex  int // next bucket of ht[0] to move to ht[1], while ht[1] exists
+	rehashIndex  int // next bucket of tables[0] to move to tables[1], while tables[1] exists
 	rehashPauses int
 	lent         loanState
 }

@@ -15,7 +15,7 @@ type List struct {
 	bytes           int   // memory of all chunks
 	maxListpackSize int   // list-max-listpack-size
 	compressDepth   int   // list-compress-depth
-	newChunks       int32 // chunks created since the last squeeze; more than one if an inner chunk has changed
+	newChunks       int32 // chunks created since the last compressInner; more than one if an inner chunk has changed
 	loanStamp       uint32
 	plainThreshold  uint32 // size from which an element has a node of its own, 0 for the version's rule
 

@@ -10,8 +10,8 @@ type Walk struct {
 	ks      *Keyspace
 	emit    func(Saved)
 	dbs     []walkedDB
-	dbIndex int    // parts[at] is being walked
-	cursor  uint64 // in parts[at]
+	dbIndex int    // dbs[dbIndex] is being walked
+	cursor  uint64 // in dbs[dbIndex]
 	done    bool
 }
 

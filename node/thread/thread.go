@@ -8,7 +8,7 @@
 //	defer turns.End()
 //	for more() {
 //		work() // a few microseconds
-//		turns.Next()
+//		turns.MaybeYield()
 //	}
 //
 // On systems other than Linux, these scheduling hints have no effect.

@@ -7,6 +7,6 @@
 //
 //	var prefixes tracking.Prefixes
 //	prefixes.Add("user:", 8)                   // client 8 wants to know when such a key changes
-//	prefixes.Changed([]byte("user:1"), 9)      // client 9 has changed one
-//	for _, news := range prefixes.Take() { … } // changes since the last call
+//	prefixes.RecordChange([]byte("user:1"), 9)      // client 9 has changed one
+//	for _, news := range prefixes.TakeInvalidations() { … } // changes since the last call
 package tracking

@@ -8,7 +8,7 @@ import (
 // Readers maps keys to the clients that have read them. The zero value is empty and ready.
 type Readers struct {
 	indexByKey map[string]int // index in keys
-	keys       []trackedKey   // in no order, so that Any can pick one at random
+	keys       []trackedKey   // in no order, so that RandomKey can pick one at random
 	pairCount  int
 	size       int64
 }

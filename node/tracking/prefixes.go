@@ -10,7 +10,7 @@ type Prefixes struct {
 	byName          map[string]prefix
 	clientsByPrefix map[string][]uint64 // the clients of the prefixes that have several, sorted
 	countsByLength  []lengthCount       // lengths of the names, the shortest first
-	changed         []*changedKeys      // since the last Take
+	changed         []*changedKeys      // since the last TakeInvalidations
 }
 
 // prefix is small, because one client may have very many.

@@ -13,7 +13,7 @@ type busyPoller struct {
 	roundsToSkip   int  // rounds still to skip
 }
 
-// maxPollTime is the longest time that look polls. Polling longer answers only a little sooner and costs much more processor time.
+// maxPollTime is the longest time that the loop polls. Polling longer answers only a little sooner and costs much more processor time.
 const maxPollTime = 12 * time.Microsecond
 
 // shortSleepThreshold is the length below which a sleep was hardly worth it.
@@ -50,5 +50,5 @@ func (e *busyPoller) recordRequests(clients int, one int32) {
 	e.singleClient, e.lastClient = clients == 1 && one == e.lastClient, one
 }
 
-// recordSleep records how long the loop slept after look found nothing.
+// recordSleep records how long the loop slept after poll found nothing.
 func (e *busyPoller) recordSleep(d time.Duration) { e.lastSleepShort = d < shortSleepThreshold }

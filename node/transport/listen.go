@@ -39,7 +39,7 @@ func (p endpoint) matches(l listener) bool {
 	return l.requestedAddr == p.requestedAddr && l.tls == p.port.TLS
 }
 
-// endpoints returns the addresses to listen on: every host with every door.
+// endpoints returns the addresses to listen on: every host with every port.
 func endpoints(hosts []string, doors []ListenPort) (all []endpoint) {
 	for _, door := range doors {
 		for _, host := range hosts {

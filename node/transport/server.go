@@ -3,10 +3,10 @@
 //
 //	s := transport.New(h, node)  // node.Admit accepts or refuses clients
 //	s.StartLoop(false)           // TCP on Linux: all connections in one goroutine; others have two each
-//	s.Bind([]string{"127.0.0.1"}, transport.Door{Port: 6379})
+//	s.Bind([]string{"127.0.0.1"}, transport.ListenPort{Port: 6379})
 //
 // All clients with pending input are served under a single acquisition of the execution lock. Work that must happen before their replies are sent,
-// such as writing the append-only file, belongs in the node's Leaving hook, before it calls Notify and Collect.
+// such as writing the append-only file, belongs in the node's Leaving hook, before it calls Notify and EndBatch.
 package transport
 
 import (
@@ -109,14 +109,14 @@ func (s *Server) HasLoop() bool { return s.loop != nil }
 // SetKeepAlive sets tcp-keepalive, in seconds, for future connections.
 func (s *Server) SetKeepAlive(seconds int64) { s.keepAlive.Store(seconds) }
 
-// EndBatch ends a batch. If the batch is the event loop's, Collect takes the clients' output. It must be called inside.
+// EndBatch ends a batch. If the batch is the event loop's, EndBatch takes the clients' output. It must be called inside.
 func (s *Server) EndBatch() {
 	if s.loop != nil {
 		s.loop.endBatch()
 	}
 }
 
-// WritesReported reports whether the clients know of everything that was written. If not, Settled will be called soon. It must be called inside.
+// WritesReported reports whether the clients know of everything that was written. If not, OnWritesReported will be called soon. It must be called inside.
 func (s *Server) WritesReported() bool { return s.loop == nil || s.loop.writesReported() }
 
 // Poll serves the connections that are ready, in the middle of a long command. It skips own, the client of that command, and calls settle

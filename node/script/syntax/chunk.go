@@ -58,7 +58,7 @@ type Chunk struct {
 	HasLoops bool
 	// UsesGlobals reports whether the script can get at the table of globals.
 	UsesGlobals bool
-	// Scopes are the scopes of local variables, by the name that the compiler has for them: their own, Unique and a number. Variables that
+	// Scopes are the scopes of local variables, by the name that the compiler has for them: their own, UniqueNameSeparator and a number. Variables that
 	// are visible in a whole function have no last line.
 	Scopes map[string]Scope
 
@@ -133,7 +133,7 @@ const lineBits = 32
 
 func packLine(line, note int) int { return line | note<<lineBits }
 
-// FinishDebugInfo removes the notes from the lines, and stores them in the debug information, from which Operand reads them.
+// FinishDebugInfo removes the notes from the lines, and stores them in the debug information, from which OperandName reads them.
 func (c *Chunk) FinishDebugInfo(proto *lua.FunctionProto) error {
 	proto.LineDefined &= 1<<lineBits - 1
 	proto.LastLineDefined &= 1<<lineBits - 1

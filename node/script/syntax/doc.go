@@ -3,7 +3,7 @@
 //
 //	chunk, err := syntax.Parse("return redis.call('get', KEYS[1])", syntax.Options{Name: "user_script"})
 //	proto, err := lua.Compile(chunk.Stmts, "user_script")
-//	err = chunk.Finish(proto)
+//	err = chunk.FinishDebugInfo(proto)
 //
 // To avoid repeated lookups at run time, the parser also resolves whatever cannot change while a script runs: the functions behind global names, and
 // the location of the script's arguments.

@@ -9,7 +9,7 @@ import (
 )
 
 // For each constant, the compiler searches all constants of the function. A script with 20 000 of them, which is how some programs pass
-// their data, would keep it busy for seconds. In such a script, all literals are therefore the same constant for the compiler, and Finish
+// their data, would keep it busy for seconds. In such a script, all literals are therefore the same constant for the compiler, and FinishDebugInfo
 // puts the right ones in their places.
 
 const (
