@@ -17,7 +17,7 @@ func TestChecksHaveChineseTexts(t *testing.T) {
 	both := 0
 	for _, text := range learnerTextsIn(t, "*/*.go", "kit/*/*.go", "internal/*/*.go") {
 		switch {
-		case text.chinese:
+		case text.hasChinese:
 			both++
 		case english.MatchString(text.text):
 			t.Errorf("%s: %q has no Chinese: use Say or Errorf of the kit.Run", text.file, text.text)
@@ -31,7 +31,7 @@ func TestChecksHaveChineseTexts(t *testing.T) {
 // learnerText is a text that a learner can read.
 type learnerText struct {
 	file, text string
-	chinese    bool // the Chinese text stands beside it
+	hasChinese bool // the Chinese text stands beside it
 }
 
 // learnerTextsIn lists what the functions in these files return as seen, and the texts of their errors.
@@ -56,14 +56,14 @@ func learnerTextsIn(t *testing.T, patterns ...string) (texts []learnerText) {
 			switch n := n.(type) {
 			case *ast.ReturnStmt:
 				for _, result := range n.Results {
-					texts = append(texts, formatOf(path, result, "Sprintf")...)
+					texts = append(texts, formatTextsInCall(path, result, "Sprintf")...)
 				}
 			case *ast.AssignStmt:
 				if name, ok := n.Lhs[0].(*ast.Ident); ok && name.Name == "seen" {
-					texts = append(texts, formatOf(path, n.Rhs[0], "Sprintf")...)
+					texts = append(texts, formatTextsInCall(path, n.Rhs[0], "Sprintf")...)
 				}
 			case *ast.CallExpr:
-				texts = append(texts, formatOf(path, n, "New", "Errorf")...)
+				texts = append(texts, formatTextsInCall(path, n, "New", "Errorf")...)
 			}
 			return true
 		})
@@ -71,8 +71,8 @@ func learnerTextsIn(t *testing.T, patterns ...string) (texts []learnerText) {
 	return texts
 }
 
-// formatOf returns the text in a call of one of these functions, or of Say and Errorf of a kit.Run.
-func formatOf(file string, e ast.Expr, functions ...string) []learnerText {
+// formatTextsInCall returns the text in a call of one of these functions, or of Say and Errorf of a kit.Run.
+func formatTextsInCall(file string, e ast.Expr, functions ...string) []learnerText {
 	call, ok := e.(*ast.CallExpr)
 	if !ok || len(call.Args) == 0 {
 		return nil
@@ -85,9 +85,9 @@ func formatOf(file string, e ast.Expr, functions ...string) []learnerText {
 	said := learnerText{file: file, text: text.Value}
 	if len(call.Args) > 1 {
 		second, isText := call.Args[1].(*ast.BasicLit)
-		said.chinese = isText && second.Kind == token.STRING
+		said.hasChinese = isText && second.Kind == token.STRING
 	}
-	if !said.chinese && !slices.Contains(functions, f.Sel.Name) {
+	if !said.hasChinese && !slices.Contains(functions, f.Sel.Name) {
 		return nil
 	}
 	return []learnerText{said}

@@ -36,7 +36,7 @@ func TestSlotsWithoutMaster(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			inproc.Bubble(t, func(t *testing.T) {
-				run, err := runWriterStep(t, tt.solve)
+				run, err := runRedirectedWriterStep(t, tt.solve)
 				if errors.Is(err, kit.ErrChecks) == tt.holds || !errors.Is(err, kit.ErrChecks) && err != nil {
 					t.Errorf("error = %v, want the checks to pass: %v", err, tt.holds)
 				}
@@ -45,11 +45,11 @@ func TestSlotsWithoutMaster(t *testing.T) {
 					t.Fatal(err)
 				}
 				all := program.Seen().Outages
-				if len(all) != 1 || all[0].First != clusterkit.SlotNotServed || all[0].To.IsZero() {
-					t.Fatalf("not one outage that is over and began with %q: %+v", clusterkit.SlotNotServed, all)
+				if len(all) != 1 || all[0].First != clusterkit.SlotNotServedReply || all[0].To.IsZero() {
+					t.Fatalf("not one outage that is over and began with %q: %+v", clusterkit.SlotNotServedReply, all)
 				}
 				if tt.holds {
-					wantNotForgiven(t, run.Lab.Events(), all[0], clusterkit.NodeTimeout.Or(run, 0))
+					wantOutageCounted(t, run.Lab.Events(), all[0], clusterkit.NodeTimeoutVal.Or(run, 0))
 				}
 			})
 		})
@@ -59,7 +59,7 @@ func TestSlotsWithoutMaster(t *testing.T) {
 // awaitOutage waits until the program's writes fail, or until that is over.
 func awaitOutage(over bool) expect.Action {
 	return func(ctx context.Context, r *kit.Run) error {
-		return r.Until(ctx, clusterkit.ElectedWithin, "an outage", func(context.Context) error {
+		return r.Until(ctx, clusterkit.ElectionTimeout, "an outage", func(context.Context) error {
 			program, err := expect.Program.Get(r)
 			if err == nil && !slices.ContainsFunc(program.Seen().Outages, func(o lab.Outage) bool { return o.To.IsZero() != over }) {
 				err = errors.New("no such outage yet")
@@ -69,8 +69,8 @@ func awaitOutage(over bool) expect.Action {
 	}
 }
 
-// runWriterStep takes a step in which a program sends writes for the slots of node-1 to node-2, which answers MOVED as long as it knows their master.
-func runWriterStep(t *testing.T, solve expect.Action) (run *kit.Run, err error) {
+// runRedirectedWriterStep takes a step in which a program sends writes for the slots of node-1 to node-2, which answers MOVED as long as it knows their master.
+func runRedirectedWriterStep(t *testing.T, solve expect.Action) (run *kit.Run, err error) {
 	program := func(_ context.Context, r *kit.Run) error {
 		run = r
 		seen := r.Lab.NewObserver()
@@ -84,12 +84,12 @@ func runWriterStep(t *testing.T, solve expect.Action) (run *kit.Run, err error) 
 		return nil
 	}
 	step := kit.Step{Name: "s", Do: program, Solve: solve, Checks: []kit.Check{clusterkit.NoFailedWrites(0)}}
-	_, err = kit.New(clusterkit.Lesson(kit.Exercise{ID: "t/x", Topology: clusterkit.SixNodes, Steps: []kit.Step{step}}), inproc.Sim(), kit.Watch, kit.En).RunAll(t.Context())
+	_, err = kit.New(clusterkit.WithLessonDefaults(kit.Exercise{ID: "t/x", Topology: clusterkit.SixNodes, Steps: []kit.Step{step}}), inproc.Sim(), kit.Watch, kit.En).RunAll(t.Context())
 	return run, err
 }
 
-// wantNotForgiven changes an outage of the moment between two owners, so that something else must have caused it. None of these may be forgiven.
-func wantNotForgiven(t *testing.T, events []lab.Event, moment lab.Outage, timeout time.Duration) {
+// wantOutageCounted changes an outage of the moment between two owners, so that something else must have caused it. None of these may be forgiven.
+func wantOutageCounted(t *testing.T, events []lab.Event, moment lab.Outage, timeout time.Duration) {
 	t.Helper()
 	for name, change := range map[string]func(*lab.Outage){
 		"it began before the failover":         func(o *lab.Outage) { o.From = o.From.Add(-timeout) },

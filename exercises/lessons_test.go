@@ -22,21 +22,21 @@ import (
 	"redislab/node/version"
 )
 
-var update = flag.Bool("update", false, "write the answers of the lessons that run to "+answersFile)
+var updateAnswers = flag.Bool("update", false, "write the answers of the lessons that run to "+answersFile)
 
 // answersFile has the right answer to each question of the lessons. Every backend must arrive at these answers, so the answers of our
 // nodes are compared with those of real Redis even in a run that has no redis-server.
 const answersFile = "testdata/answers.json"
 
-func simulated(testing.TB) lab.Backend { return inproc.Sim() }
-func realTime(testing.TB) lab.Backend  { return inproc.New() }
+func simulatedBackend(testing.TB) lab.Backend { return inproc.Sim() }
+func realTimeBackend(testing.TB) lab.Backend  { return inproc.New() }
 
 // TestLessons lets the learner act in every lesson, in simulated time.
 func TestLessons(t *testing.T) {
 	if !testset.All.Runs() {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a second core adds a third to the processor time and is no faster
 	}
-	checkAnswers(t, kit.TestSimIn(t, simulated, sample(taken()), kit.Do))
+	checkAnswers(t, kit.TestSimIn(t, simulatedBackend, sampledLessons(lessonsUnderTest()), kit.Do))
 }
 
 // TestOneLessonPerTopology is the smoke test in real time, over loopback TCP.
@@ -46,14 +46,14 @@ func TestOneLessonPerTopology(t *testing.T) {
 	if len(lessons) != len(ids) {
 		t.Fatalf("found %d of the lessons %q, want len(ids)", len(lessons), ids)
 	}
-	checkAnswers(t, kit.Test(t, realTime, lessons))
+	checkAnswers(t, kit.Test(t, realTimeBackend, lessons))
 }
 
 // TestLessonsWatched lets the lab act in every lesson, with the limits of redislab serve.
 func TestLessonsWatched(t *testing.T) {
 	testset.All.Only(t)
 	inClass := func(testing.TB) lab.Backend { return inproc.Sim(inproc.Apart(32 << 20)) }
-	checkAnswers(t, kit.TestSimIn(t, inClass, sample(taken()), kit.Watch))
+	checkAnswers(t, kit.TestSimIn(t, inClass, sampledLessons(lessonsUnderTest()), kit.Watch))
 }
 
 // TestLessonsInRealTime takes every lesson on our nodes over loopback TCP.
@@ -63,7 +63,7 @@ func TestLessonsInRealTime(t *testing.T) {
 		t.Skip("a short run is in simulated time only")
 	}
 	t.Parallel() // most of the time is waiting
-	checkAnswers(t, kit.Test(t, realTime, taken()))
+	checkAnswers(t, kit.Test(t, realTimeBackend, lessonsUnderTest()))
 }
 
 // TestLessonsOnRealRedis takes every lesson on redis-server processes, which are the reference.
@@ -82,7 +82,7 @@ func TestLessonsOnRealRedis(t *testing.T) {
 			t.Fatal(err)
 		}
 		return b
-	}, taken())
+	}, lessonsUnderTest())
 	if server.Version.Behaves(version.Redis72) {
 		delete(answers, "cluster/nodes-file/shared") // these servers answer differently, as the lesson says
 	}
@@ -101,7 +101,7 @@ func checkAnswers(t *testing.T, got kit.Answers) {
 	if err := cmp.Or(err, json.Unmarshal(text, &want)); err != nil {
 		t.Fatal(err)
 	}
-	if *update {
+	if *updateAnswers {
 		maps.Copy(want, got)
 		text, err := json.MarshalIndent(want, "", "\t")
 		if err := cmp.Or(err, os.WriteFile(answersFile, append(text, '\n'), 0o644)); err != nil {
@@ -118,17 +118,17 @@ func checkAnswers(t *testing.T, got kit.Answers) {
 // TestPitfalls applies the wrong fixes of the challenges, and makes the mistakes that lessons warn about.
 func TestPitfalls(t *testing.T) {
 	testset.All.Only(t)
-	kit.TestPitfalls(t, simulated, sample(exercises.All()))
+	kit.TestPitfalls(t, simulatedBackend, sampledLessons(exercises.All()))
 }
 
-// taken lists everything to test: all lessons, the demonstration, and the example lessons without Go.
-func taken() []kit.Exercise {
+// lessonsUnderTest lists everything to test: all lessons, the demonstration, and the example lessons without Go.
+func lessonsUnderTest() []kit.Exercise {
 	return slices.Concat(exercises.All(), []kit.Exercise{play.Demo()}, own.Read(own.Examples(), "examples").Chapter.Lessons)
 }
 
-// sample returns all lessons, or every eighth with -short. A short run looks for data races, and lessons share most of their
+// sampledLessons returns all lessons, or every eighth with -short. A short run looks for data races, and lessons share most of their
 // code.
-func sample(all []kit.Exercise) (some []kit.Exercise) {
+func sampledLessons(all []kit.Exercise) (some []kit.Exercise) {
 	if !testing.Short() {
 		return all
 	}

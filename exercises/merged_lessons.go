@@ -25,9 +25,9 @@ type stepMapping struct {
 	choices map[string]string
 }
 
-var mergedSteps = sync.OnceValue(func() map[stepRef]stepMapping { return mergedInto(All()) })
+var mergedSteps = sync.OnceValue(func() map[stepRef]stepMapping { return mapMergedSteps(All()) })
 
-func mergedInto(lessons []kit.Exercise) map[stepRef]stepMapping {
+func mapMergedSteps(lessons []kit.Exercise) map[stepRef]stepMapping {
 	moves := map[stepRef]stepMapping{}
 	for _, ex := range lessons {
 		for _, st := range ex.Steps {

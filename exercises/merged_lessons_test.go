@@ -7,7 +7,7 @@ import (
 )
 
 func TestMergedStepsAreFound(t *testing.T) {
-	moves := mergedInto([]kit.Exercise{{ID: "a/new", Steps: []kit.Step{
+	moves := mapMergedSteps([]kit.Exercise{{ID: "a/new", Steps: []kit.Step{
 		{Name: "own"},
 		{Name: "one", Was: []kit.FormerStep{{Lesson: "a/old", Step: "first", Choices: map[string]string{"yes": "sure"}}}},
 		{Name: "two", Was: []kit.FormerStep{{Lesson: "a/old", Step: "second"}}},

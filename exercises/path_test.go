@@ -10,8 +10,8 @@ import (
 	"redislab/lab"
 )
 
-// topologyOf returns the kind of a lesson's topology.
-func topologyOf(ex kit.Exercise) string {
+// topologyKindOf returns the kind of a lesson's topology.
+func topologyKindOf(ex kit.Exercise) string {
 	nodes := ex.Topology().Nodes
 	switch {
 	case slices.ContainsFunc(nodes, func(n lab.NodeSpec) bool { return n.Cluster }):
@@ -28,7 +28,7 @@ func TestPathTakesTheTopologiesInOrder(t *testing.T) {
 	var got []string
 	for _, ex := range exercises.Path().Lessons {
 		if !ex.Challenge {
-			got = append(got, topologyOf(ex))
+			got = append(got, topologyKindOf(ex))
 		}
 	}
 	if got, want := slices.Compact(got), []string{"single", "replicas", "sentinel", "cluster"}; !slices.Equal(got, want) {

@@ -61,14 +61,14 @@ func TestItemsMatchTheLessons(t *testing.T) {
 func TestMythsAreAskedFirst(t *testing.T) {
 	for _, ex := range exercises.All() {
 		for _, it := range exercises.ItemsOf(ex) {
-			if it.Myth() && !asks(ex, it.Number) {
+			if it.Myth() && !asksAboutItem(ex, it.Number) {
 				t.Errorf("%s: item %d is a myth, and no step that proves it asks for a prediction", ex.ID, it.Number)
 			}
 		}
 	}
 }
 
-func asks(ex kit.Exercise, item int) bool {
+func asksAboutItem(ex kit.Exercise, item int) bool {
 	for _, s := range ex.Steps {
 		for _, c := range s.Checks {
 			if s.Question != nil && slices.Contains(c.Items, item) {

@@ -10,14 +10,14 @@ import (
 )
 
 //go:embed *.md
-var prose embed.FS
+var lessonMarkdown embed.FS
 
-const chapter = "bus"
+const chapterID = "bus"
 
 // The nodes that the lessons use.
 const node1, node2, node3, node4, node5, node6 = "node-1", "node-2", "node-3", "node-4", "node-5", "node-6"
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(prose, greetingLesson(), pingsLesson(), messageTypesLesson(), spreadLesson(), trafficLesson())
+	return kit.Bind(lessonMarkdown, meetHandshakeLesson(), pingsLesson(), messageTypesLesson(), gossipSpreadLesson(), trafficLesson())
 }

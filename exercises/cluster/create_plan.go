@@ -17,10 +17,10 @@ func twoOnEachHostTopology() lab.Topology {
 	if err != nil {
 		return nodes // the lesson's checks would show the problem
 	}
-	return plan.Unassembled().WithPorts(clusterPorts)
+	return plan.Unassembled().WithPorts(firstClusterPort)
 }
 
-func refused(plan map[string]string) bool { return plan["refused"] != "" }
+func isPlanRefused(plan map[string]string) bool { return plan["refused"] != "" }
 
 // expectPlanRequested expects that the learner has asked the lab for a plan of this kind during the step.
 func expectPlanRequested(en, zh string, is func(fields map[string]string) bool) kit.Check {
@@ -46,8 +46,8 @@ func requestedPlans(r *kit.Run) []lab.Event {
 	return slices.DeleteFunc(slices.Clone(r.Lab.Events()), func(e lab.Event) bool { return e.Kind != lab.EventPlan })
 }
 
-// expectRangesAre expects this distribution of the slots.
-func expectRangesAre(want string) kit.Check {
+// expectSlotRanges expects this distribution of the slots.
+func expectSlotRanges(want string) kit.Check {
 	return expect.That("the slots are "+want, "槽的分配是 "+want,
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			var seen []string

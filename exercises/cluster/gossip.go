@@ -18,7 +18,7 @@ import (
 // gossipLesson: what nodes tell each other, packet by packet, from a quiet minute to the election of a new master.
 func gossipLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "cluster/gossip", Chapter: chapter, Items: []int{86, 87, 89, 90, 91, 100, 163, 200, 242, 244},
+		ID: "cluster/gossip", Chapter: chapterID, Items: []int{86, 87, 89, 90, 91, 100, 163, 200, 242, 244},
 		Since: version.Redis70,
 		After: []string{"cluster/bus", "cluster/suspicion"}, Needs: []lab.Capability{lab.CanFault, lab.CanRecord},
 		Topology: func() lab.Topology { return lab.Cluster(3, 1) }, Short: clusterkit.WithGossipTimeout,
@@ -27,20 +27,20 @@ func gossipLesson() kit.Exercise {
 			{
 				Name:   "ping",
 				Answer: answerHowManyAPingMentions,
-				Do:     clusterkit.AwaitPings,
+				Do:     clusterkit.StoreSamplePing,
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node1, "CLUSTER INFO")},
 				Checks: []kit.Check{expectHasSections("sender", "slots", "gossip").For(86, 244), expectPingHasGossip().For(89)},
 			},
 			{
 				Name:     "silence",
 				Answer:   answerWhatComesFirst,
-				Do:       watchSilence,
+				Do:       recordReactionToSilence,
 				Commands: []kit.Cmd{kit.AtLab("cut " + node1 + " " + node3 + " bus")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER LINKS"), kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					expectNotBefore(reconnectDelayVal, 0.5, "half the node timeout after an unanswered ping, node-1 opens a new connection to node-3",
+					expectAfterTimeoutFraction(reconnectDelayVal, 0.5, "half the node timeout after an unanswered ping, node-1 opens a new connection to node-3",
 						"ping 没有响应，过了节点超时的一半，node-1 重新连接 node-3").For(163),
-					expectNotBefore(suspicionDelayVal, 1, "after the whole node timeout, node-1 marks node-3 as fail?", "过完整个超时，node-1 给 node-3 标上 fail?").For(100),
+					expectAfterTimeoutFraction(suspicionDelayVal, 1, "after the whole node timeout, node-1 marks node-3 as fail?", "过完整个超时，node-1 给 node-3 标上 fail?").For(100),
 					expectMentionsSuspicion().For(86),
 				},
 			},
@@ -74,7 +74,7 @@ const (
 
 func expectHasSections(want ...string) kit.Check {
 	list := strings.Join(want, ", ")
-	return expect.Stored(clusterkit.SamplePing, "a ping of node-1 has these parts: "+list, "node-1 的一个 ping 由这些部分组成："+list,
+	return expect.Stored(clusterkit.SamplePingVal, "a ping of node-1 has these parts: "+list, "node-1 的一个 ping 由这些部分组成："+list,
 		func(r *kit.Run, p lab.BusPacket) (string, error) {
 			seen := clusterkit.FormatPacket(p)
 			for _, name := range want {
@@ -88,7 +88,7 @@ func expectHasSections(want ...string) kit.Check {
 
 // expectPingHasGossip expects a ping to contain all of the sender's slots, and to mention only some of the other nodes.
 func expectPingHasGossip() kit.Check {
-	return expect.Stored(clusterkit.SamplePing, "it has all of the sender's slots, and mentions some of the others", "它带有发送者的全部槽，并提到其他节点中的一部分",
+	return expect.Stored(clusterkit.SamplePingVal, "it has all of the sender's slots, and mentions some of the others", "它带有发送者的全部槽，并提到其他节点中的一部分",
 		func(r *kit.Run, p lab.BusPacket) (string, error) {
 			others := len(r.Lab.Nodes()) - 1
 			seen := r.Say("slots %s; %d of %d others", "槽 %s；提到其他 %[3]d 个节点中的 %[2]d 个", p.Slots, len(p.Gossip), others)
@@ -102,8 +102,8 @@ func expectPingHasGossip() kit.Check {
 		})
 }
 
-// watchSilence records in the background what node-1 does while node-3 does not answer.
-func watchSilence(ctx context.Context, r *kit.Run) error {
+// recordReactionToSilence records in the background what node-1 does while node-3 does not answer.
+func recordReactionToSilence(ctx context.Context, r *kit.Run) error {
 	before, err := linkOpenedAt(ctx, r)
 	if err != nil {
 		return err
@@ -111,10 +111,10 @@ func watchSilence(ctx context.Context, r *kit.Run) error {
 	r.Background(func(ctx context.Context) {
 		for r.Sleep(ctx, 50*time.Millisecond) == nil {
 			line, err := clusterNodesLine(ctx, r, node1, node3)
-			if err != nil || line.pingSent == 0 {
+			if err != nil || line.pingSentUnixMs == 0 {
 				continue
 			}
-			pinged := time.UnixMilli(line.pingSent)
+			pinged := time.UnixMilli(line.pingSentUnixMs)
 			if made, err := linkOpenedAt(ctx, r); err == nil && made.After(before) && reconnectDelayVal.Or(r, 0) == 0 {
 				reconnectDelayVal.Set(r, made.Sub(pinged))
 			}
@@ -139,14 +139,14 @@ func linkOpenedAt(ctx context.Context, r *kit.Run) (time.Time, error) {
 	return time.Time{}, err
 }
 
-// expectNotBefore expects that something has happened, and not before this part of the node timeout had passed since the ping.
-func expectNotBefore(what kit.Key[time.Duration], part float64, en, zh string) kit.Check {
+// expectAfterTimeoutFraction expects that something has happened, and not before this part of the node timeout had passed since the ping.
+func expectAfterTimeoutFraction(what kit.Key[time.Duration], part float64, en, zh string) kit.Check {
 	return expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
 		took, err := what.Get(r)
 		if err != nil {
 			return "", r.Errorf("it has not happened", "还没有发生")
 		}
-		whole := clusterkit.NodeTimeout.Or(r, 0)
+		whole := clusterkit.NodeTimeoutVal.Or(r, 0)
 		if minimum := time.Duration(part * float64(whole)); took < minimum {
 			err = r.Errorf("sooner than %s", "早于 %s", kit.Seconds(minimum))
 		}
@@ -159,7 +159,7 @@ func expectMentionsSuspicion() kit.Check {
 	return expect.That("node-1 tells other nodes that node-3 is fail?", "node-1 在消息里告诉其他节点：node-3 是 fail?",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			id := r.Expand("{id:node-3}")
-			told := clusterkit.Packets(r, func(p lab.BusPacket) bool {
+			told := clusterkit.RecordedPackets(r, func(p lab.BusPacket) bool {
 				return p.From == node1 && slices.ContainsFunc(p.Gossip, func(g bus.Gossip) bool { return g.ID == id && g.Flags&bus.PFail != 0 })
 			})
 			if len(told) == 0 {
@@ -172,7 +172,7 @@ func expectMentionsSuspicion() kit.Check {
 // failMessages lists the messages that report node-3 as failed.
 func failMessages(r *kit.Run) []lab.BusPacket {
 	id := r.Expand("{id:node-3}")
-	return clusterkit.Packets(r, func(p lab.BusPacket) bool { return p.Type == bus.Fail && p.Subject == id })
+	return clusterkit.RecordedPackets(r, func(p lab.BusPacket) bool { return p.Type == bus.Fail && p.Subject == id })
 }
 
 // expectSharedFailMessages expects every running node to have received or sent a FAIL message about node-3.
@@ -190,19 +190,19 @@ func expectSharedFailMessages() kit.Check {
 				ways = append(ways, p.From+" → "+p.To)
 			}
 			seen := strings.Join(ways, ", ")
-			for _, id := range clusterkit.OtherNodes(r, node3) {
+			for _, id := range clusterkit.OtherRunningNodes(r, node3) {
 				if !knows[id] {
 					return seen, r.Errorf("%s has neither sent nor received one", "%s 没有收发过", id)
 				}
 			}
 			r.Measure("from the first FAIL message to the last", "从第一条 FAIL 消息到最后一条", fails[len(fails)-1].At.Sub(fails[0].At))
 			return seen, nil
-		}).In(clusterkit.ReelectedWithin)
+		}).In(clusterkit.LongElectionTimeout)
 }
 
 // awaitPromotion waits until node-3's replica has taken over its slots.
 func awaitPromotion(ctx context.Context, r *kit.Run) error {
-	return r.Until(ctx, clusterkit.ReelectedWithin, r.Say("waiting for a replica to replace %s", "等待从节点接替 %s", node3), func(ctx context.Context) error {
+	return r.Until(ctx, clusterkit.LongElectionTimeout, r.Say("waiting for a replica to replace %s", "等待从节点接替 %s", node3), func(ctx context.Context) error {
 		n, err := r.Lab.FindOwner(ctx, lab.SlotCount-1)
 		if err == nil && n.ID() == node3 {
 			err = r.Errorf("%s still has the slots", "%s 仍持有这些槽", node3)
@@ -214,11 +214,11 @@ func awaitPromotion(ctx context.Context, r *kit.Run) error {
 	})
 }
 
-// firstAsMaster returns, for each other node, the first message in which the promoted node calls itself a master.
-func firstAsMaster(r *kit.Run) map[string]lab.BusPacket {
+// firstPacketsAsMaster returns, for each other node, the first message in which the promoted node calls itself a master.
+func firstPacketsAsMaster(r *kit.Run) map[string]lab.BusPacket {
 	from := promotedReplicaVal.Or(r, "")
 	first := map[string]lab.BusPacket{}
-	for _, p := range slices.Backward(clusterkit.Packets(r, func(p lab.BusPacket) bool { return p.From == from && p.Flags&bus.Master != 0 })) {
+	for _, p := range slices.Backward(clusterkit.RecordedPackets(r, func(p lab.BusPacket) bool { return p.From == from && p.Flags&bus.Master != 0 })) {
 		first[p.To] = p
 	}
 	return first
@@ -227,8 +227,8 @@ func firstAsMaster(r *kit.Run) map[string]lab.BusPacket {
 func expectStartsWithPongs() kit.Check {
 	return expect.That("the new master's first message to each other node is a PONG", "新主节点发给其他每个节点的第一条消息都是 PONG",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			first := firstAsMaster(r)
-			for _, id := range clusterkit.OtherNodes(r, promotedReplicaVal.Or(r, "")) {
+			first := firstPacketsAsMaster(r)
+			for _, id := range clusterkit.OtherRunningNodes(r, promotedReplicaVal.Or(r, "")) {
 				if p, told := first[id]; !told || p.Type != bus.Pong {
 					return fmt.Sprint(first), r.Errorf("the first one to %s was no PONG", "发给 %s 的第一条不是 PONG", id)
 				}
@@ -242,8 +242,8 @@ func expectStartsWithPongs() kit.Check {
 func expectPingsAreAnswered() kit.Check {
 	return expect.That("otherwise pongs answer pings", "其他时候，pong 是对 ping 的响应",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			pings := clusterkit.Packets(r, func(p lab.BusPacket) bool { return p.Type == bus.Ping && p.From == node1 && p.To == node2 })
-			pongs := clusterkit.Packets(r, func(p lab.BusPacket) bool { return p.Type == bus.Pong && p.From == node2 && p.To == node1 })
+			pings := clusterkit.RecordedPackets(r, func(p lab.BusPacket) bool { return p.Type == bus.Ping && p.From == node1 && p.To == node2 })
+			pongs := clusterkit.RecordedPackets(r, func(p lab.BusPacket) bool { return p.Type == bus.Pong && p.From == node2 && p.To == node1 })
 			var err error
 			if len(pongs) == 0 || 2*len(pongs) < len(pings) {
 				err = r.Errorf("most pings have no answer", "大多数 ping 没有得到响应")
@@ -253,7 +253,7 @@ func expectPingsAreAnswered() kit.Check {
 }
 
 func answerHowManyAPingMentions(_ context.Context, r *kit.Run) (string, error) {
-	p, err := clusterkit.SamplePing.Get(r)
+	p, err := clusterkit.SamplePingVal.Get(r)
 	switch len(p.Gossip) {
 	case 0:
 		return "none", err
@@ -274,5 +274,5 @@ func answerHowTheOthersHear(_ context.Context, r *kit.Run) (string, error) {
 }
 
 func answerHowANewMasterBegins(_ context.Context, r *kit.Run) (string, error) {
-	return firstAsMaster(r)[node1].Type.String(), nil
+	return firstPacketsAsMaster(r)[node1].Type.String(), nil
 }

@@ -11,9 +11,9 @@ import (
 )
 
 //go:embed *.md
-var prose embed.FS
+var lessonMarkdown embed.FS
 
-const chapter = "cluster"
+const chapterID = "cluster"
 
 // The nodes that most lessons use.
 const (
@@ -27,18 +27,18 @@ const (
 
 // Lessons lists the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(prose,
+	return kit.Bind(lessonMarkdown,
 		tourLesson(),
 		slotsLesson(),
 		redirectsLesson(),
 		clientMapLesson(),
-		replicasLesson(),
-		settingsLesson(),
+		replicaReadsLesson(),
+		nodeSettingsLesson(),
 		manualSetupLesson(),
 		busPortLesson(),
 		protectedModeLesson(),
 		manualSixNodesLesson(),
-		createLesson(),
+		createClusterLesson(),
 		capacityLesson(),
 		nodesFileLesson(),
 		sharedAOFLesson(),

@@ -17,7 +17,7 @@ import (
 // nodesFileLesson: a node stores what it knows about the cluster in a file of its own.
 func nodesFileLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "cluster/nodes-file", Chapter: chapter, Items: []int{55, 119, 131, 132},
+		ID: "cluster/nodes-file", Chapter: chapterID, Items: []int{55, 119, 131, 132},
 		After:    []string{"cluster/by-hand"},
 		Topology: func() lab.Topology { return lab.Cluster(1, 1) }, Short: clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
@@ -28,16 +28,16 @@ func nodesFileLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER MYID"), kit.At(node2, "CLUSTER NODES"), kit.At(node2, "INFO server")},
 				Checks: []kit.Check{
-					expectIdChanged(runIDVal, true, node2+" has started anew: INFO has another run_id", node2+" 重新启动过：INFO 里的 run_id 变了").For(131),
+					expectIDChanged(runIDVal, true, node2+" has started anew: INFO has another run_id", node2+" 重新启动过：INFO 里的 run_id 变了").For(131),
 					expectSameClusterID().For(131),
-					expectFileKnowsAll(node2).For(55),
+					expectNodesConfListsAll(node2).For(55),
 					expect.Follows(node2, node1).In(expect.GossipWithin).For(55),
 				},
 			},
 			{
 				Name:   "shared",
 				Answer: answerByError("starts", "ends"),
-				Do:     startOnTheSameFile,
+				Do:     startWithSharedNodesConf,
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{
 					expectRefusedOrDuplicate().For(55),
@@ -47,7 +47,7 @@ func nodesFileLesson() kit.Exercise {
 			{
 				Name:   "edited",
 				Answer: answerByError("repairs", "ends"),
-				Do:     startOnAnEditedFile,
+				Do:     startWithCorruptNodesConf,
 				Look:   []kit.Cmd{kit.At(node2, "CLUSTER NODES")},
 				Checks: []kit.Check{
 					expectFailedWith("corrupted cluster config file",
@@ -61,7 +61,7 @@ func nodesFileLesson() kit.Exercise {
 				Do:       softReset,
 				Commands: []kit.Cmd{kit.At(node2, "CLUSTER RESET HARD")},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER MYID"), kit.At(node2, "CLUSTER NODES")},
-				Checks:   []kit.Check{expectIdChanged(clusterIDVal, true, node2+" has another ID in the cluster", node2+" 在集群里的 ID 变了").For(132)},
+				Checks:   []kit.Check{expectIDChanged(clusterIDVal, true, node2+" has another ID in the cluster", node2+" 在集群里的 ID 变了").For(132)},
 			},
 		},
 	}
@@ -73,8 +73,8 @@ const (
 	clusterIDVal kit.Key[string] = "cluster-id-before"
 )
 
-// readID returns what one of these IDs is now.
-func readID(ctx context.Context, r *kit.Run, id kit.Key[string]) (string, error) {
+// readRunOrClusterID returns what one of these IDs is now.
+func readRunOrClusterID(ctx context.Context, r *kit.Run, id kit.Key[string]) (string, error) {
 	if id == runIDVal {
 		return expect.Field(ctx, r, node2, "server", "run_id")
 	}
@@ -83,7 +83,7 @@ func readID(ctx context.Context, r *kit.Run, id kit.Key[string]) (string, error)
 
 func storeIDs(ctx context.Context, r *kit.Run) error {
 	for _, id := range []kit.Key[string]{runIDVal, clusterIDVal} {
-		now, err := readID(ctx, r, id)
+		now, err := readRunOrClusterID(ctx, r, id)
 		if err != nil {
 			return err
 		}
@@ -92,10 +92,10 @@ func storeIDs(ctx context.Context, r *kit.Run) error {
 	return nil
 }
 
-// expectIdChanged expects an ID to be different now, or still the same.
-func expectIdChanged(id kit.Key[string], changed bool, en, zh string) kit.Check {
+// expectIDChanged expects an ID to be different now, or still the same.
+func expectIDChanged(id kit.Key[string], changed bool, en, zh string) kit.Check {
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		now, err := readID(ctx, r, id)
+		now, err := readRunOrClusterID(ctx, r, id)
 		same := now == id.Or(r, "")
 		switch {
 		case err == nil && changed && same:
@@ -108,11 +108,11 @@ func expectIdChanged(id kit.Key[string], changed bool, en, zh string) kit.Check 
 }
 
 func expectSameClusterID() kit.Check {
-	return expectIdChanged(clusterIDVal, false, node2+" has the same ID in the cluster", node2+" 在集群里的 ID 没有变")
+	return expectIDChanged(clusterIDVal, false, node2+" has the same ID in the cluster", node2+" 在集群里的 ID 没有变")
 }
 
 func answerWhatStaysTheSame(ctx context.Context, r *kit.Run) (string, error) {
-	now, err := readID(ctx, r, clusterIDVal)
+	now, err := readRunOrClusterID(ctx, r, clusterIDVal)
 	return expect.Either(now == clusterIDVal.Or(r, ""), "same", "new"), err
 }
 
@@ -122,14 +122,14 @@ func readNodesConf(r *kit.Run, node string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	text, err := os.ReadFile(nodesConf(n))
+	text, err := os.ReadFile(nodesConfPath(n))
 	return string(text), err
 }
 
-func nodesConf(n *lab.Node) string { return filepath.Join(n.Dir(), "nodes.conf") }
+func nodesConfPath(n *lab.Node) string { return filepath.Join(n.Dir(), "nodes.conf") }
 
-// expectFileKnowsAll expects a node's nodes.conf to have a line for each node of the lab.
-func expectFileKnowsAll(node string) kit.Check {
+// expectNodesConfListsAll expects a node's nodes.conf to have a line for each node of the lab.
+func expectNodesConfListsAll(node string) kit.Check {
 	return expect.That("nodes.conf of "+node+" has a line for each node", node+" 的 nodes.conf 里每个节点占一行",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			text, err := readNodesConf(r, node)
@@ -160,14 +160,14 @@ func expectRefusedOrDuplicate() kit.Check {
 	})
 }
 
-// startOnTheSameFile tries to start another node with the nodes.conf of the first. If that works, it kills the node before it does harm.
-func startOnTheSameFile(ctx context.Context, r *kit.Run) error {
+// startWithSharedNodesConf tries to start another node with the nodes.conf of the first. If that works, it kills the node before it does harm.
+func startWithSharedNodesConf(ctx context.Context, r *kit.Run) error {
 	first := r.Lab.MustNode(node1)
 	dir := filepath.Join(filepath.Dir(first.Dir()), node3)
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	if err := os.Symlink(nodesConf(first), filepath.Join(dir, "nodes.conf")); err != nil {
+	if err := os.Symlink(nodesConfPath(first), filepath.Join(dir, "nodes.conf")); err != nil {
 		return err
 	}
 	twin, err := r.Lab.AddNode(ctx, lab.NodeSpec{ID: node3, Cluster: true, Alone: true})
@@ -179,8 +179,8 @@ func startOnTheSameFile(ctx context.Context, r *kit.Run) error {
 	return errors.Join(err, twin.Kill())
 }
 
-// startOnAnEditedFile stops a node, damages a line of its nodes.conf, and tries to start the node. Then it restores the file.
-func startOnAnEditedFile(ctx context.Context, r *kit.Run) error {
+// startWithCorruptNodesConf stops a node, damages a line of its nodes.conf, and tries to start the node. Then it restores the file.
+func startWithCorruptNodesConf(ctx context.Context, r *kit.Run) error {
 	n := r.Lab.MustNode(node2)
 	if err := n.Stop(ctx); err != nil {
 		return err
@@ -190,11 +190,11 @@ func startOnAnEditedFile(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	first, rest, _ := strings.Cut(text, "\n")
-	if err := os.WriteFile(nodesConf(n), []byte(first[:len(first)/2]+"\n"+rest), 0o644); err != nil {
+	if err := os.WriteFile(nodesConfPath(n), []byte(first[:len(first)/2]+"\n"+rest), 0o644); err != nil {
 		return err
 	}
 	storeError(r, n.Restart(ctx))
-	if err := os.WriteFile(nodesConf(n), []byte(text), 0o644); err != nil {
+	if err := os.WriteFile(nodesConfPath(n), []byte(text), 0o644); err != nil {
 		return err
 	}
 	return n.Restart(ctx)
@@ -202,7 +202,7 @@ func startOnAnEditedFile(ctx context.Context, r *kit.Run) error {
 
 // softReset makes a node forget the cluster, and checks that it has kept its ID.
 func softReset(ctx context.Context, r *kit.Run) error {
-	if err := clusterkit.Send(ctx, r, node2, "CLUSTER RESET SOFT"); err != nil {
+	if err := clusterkit.SendHidden(ctx, r, node2, "CLUSTER RESET SOFT"); err != nil {
 		return err
 	}
 	_, err := expectSameClusterID().Probe(ctx, r)

@@ -18,7 +18,7 @@ import (
 // redirectsLesson: a node without the key names the right node, and the client goes there.
 func redirectsLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "cluster/redirects", Chapter: chapter, Items: []int{75, 76, 77, 78, 96, 98, 148, 149, 231, 304},
+		ID: "cluster/redirects", Chapter: chapterID, Items: []int{75, 76, 77, 78, 96, 98, 148, 149, 231, 304},
 		After:    []string{"cluster/slots"},
 		Topology: clusterkit.ThreeMasters,
 		Steps: []kit.Step{
@@ -61,7 +61,7 @@ func redirectsLesson() kit.Exercise {
 				Checks: []kit.Check{
 					expectEachKeyOnce().For(78),
 					expectKeysAreEven().For(77),
-					expectMillionOnFive().For(77),
+					expectMillionKeysSpreadEvenly().For(77),
 				},
 			},
 		},
@@ -79,7 +79,7 @@ func followMoved(ctx context.Context, r *kit.Run, node string, args ...string) (
 		}
 		to.From = node
 		r.Lab.Redirected(to)
-		node = nodeAt(r, to.To)
+		node = nodeNameAt(r, to.To)
 	}
 	return v, path, r.Errorf("redirected five times", "被重定向了五次")
 }
@@ -97,19 +97,19 @@ func expectReadAfterRedirect(node, key, want string, redirections int) kit.Check
 		})
 }
 
-const manyKeys = 3000
+const spreadKeyCount = 3000
 
 // writeByClusterClient writes keys with a cluster client that knows only one node at first.
 func writeByClusterClient(ctx context.Context, r *kit.Run) error {
 	for _, n := range r.Lab.Nodes() {
-		if err := clusterkit.Send(ctx, r, n.ID(), "FLUSHALL"); err != nil {
+		if err := clusterkit.SendHidden(ctx, r, n.ID(), "FLUSHALL"); err != nil {
 			return err
 		}
 	}
 	c := r.Lab.ClusterClient(func(o *redis.ClusterOptions) { o.Addrs = o.Addrs[:1] })
 	defer func() { _ = c.Close() }() // the lab closes the client again, which does no harm
 	_, err := c.Pipelined(ctx, func(p redis.Pipeliner) error {
-		for i := range manyKeys {
+		for i := range spreadKeyCount {
 			p.Set(ctx, fmt.Sprint("key:", i), i, 0)
 		}
 		return nil
@@ -130,19 +130,19 @@ func keyCounts(ctx context.Context, r *kit.Run) (each []int, sum int, err error)
 }
 
 func expectEachKeyOnce() kit.Check {
-	return expect.That(fmt.Sprintf("together the masters have %d keys: each is there once", manyKeys),
-		fmt.Sprintf("各主节点合计 %d 个键：每个键只有一份", manyKeys),
+	return expect.That(fmt.Sprintf("together the masters have %d keys: each is there once", spreadKeyCount),
+		fmt.Sprintf("各主节点合计 %d 个键：每个键只有一份", spreadKeyCount),
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			each, sum, err := keyCounts(ctx, r)
-			if err == nil && sum != manyKeys {
+			if err == nil && sum != spreadKeyCount {
 				err = r.Errorf("together they have %d", "合计 %d 个", sum)
 			}
 			return fmt.Sprint(each), err
 		})
 }
 
-// isEven reports whether every part differs from the mean by less than a tenth.
-func isEven(parts []int, sum int) bool {
+// isEvenlySpread reports whether every part differs from the mean by less than a tenth.
+func isEvenlySpread(parts []int, sum int) bool {
 	for _, n := range parts {
 		if 10*max(n*len(parts)-sum, sum-n*len(parts)) >= sum {
 			return false
@@ -155,15 +155,15 @@ func expectKeysAreEven() kit.Check {
 	return expect.That("each master has about a third, give or take a tenth", "每个主节点约占三分之一，相差不到一成",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			each, sum, err := keyCounts(ctx, r)
-			if err == nil && !isEven(each, sum) {
+			if err == nil && !isEvenlySpread(each, sum) {
 				err = r.Errorf("the keys are not spread evenly", "键的分布不均匀")
 			}
 			return fmt.Sprint(each), err
 		})
 }
 
-// expectMillionOnFive expects that a million keys are distributed evenly over five masters.
-func expectMillionOnFive() kit.Check {
+// expectMillionKeysSpreadEvenly expects that a million keys are distributed evenly over five masters.
+func expectMillionKeysSpreadEvenly() kit.Check {
 	const keys, masters = 1_000_000, 5
 	return expect.That("computed: a million keys on five masters make about 200 000 each", "计算：一百万个键分给五个主节点，每个约二十万",
 		func(_ context.Context, r *kit.Run) (string, error) {
@@ -175,7 +175,7 @@ func expectMillionOnFive() kit.Check {
 				}
 				computedSlotVal.Set(r, each)
 			}
-			if !isEven(each, keys) {
+			if !isEvenlySpread(each, keys) {
 				return fmt.Sprint(each), r.Errorf("the keys are not spread evenly", "键的分布不均匀")
 			}
 			return fmt.Sprint(each), nil
@@ -205,9 +205,9 @@ func answerHowManyKeysEach(ctx context.Context, r *kit.Run) (string, error) {
 	switch {
 	case err != nil:
 		return "", err
-	case sum == manyKeys*len(each):
+	case sum == spreadKeyCount*len(each):
 		return "all", nil
-	case isEven(each, sum):
+	case isEvenlySpread(each, sum):
 		return "third", nil
 	}
 	return "first", nil

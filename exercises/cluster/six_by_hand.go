@@ -14,10 +14,10 @@ import (
 // learner makes them too.
 func manualSixNodesLesson() kit.Exercise {
 	ex := kit.Exercise{
-		ID: "cluster/six-by-hand", Chapter: chapter, Items: []int{139, 295, 296, 297, 298, 299},
+		ID: "cluster/six-by-hand", Chapter: chapterID, Items: []int{139, 295, 296, 297, 298, 299},
 		Since:    version.Redis70,
 		After:    []string{"cluster/by-hand", "cluster/replicas"},
-		Topology: func() lab.Topology { return lab.Cluster(3, 1).Unassembled().WithPorts(clusterPorts) }, Short: clusterkit.WithGossipTimeout,
+		Topology: func() lab.Topology { return lab.Cluster(3, 1).Unassembled().WithPorts(firstClusterPort) }, Short: clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
 			{
 				Name:   "typos",
@@ -36,7 +36,7 @@ func manualSixNodesLesson() kit.Exercise {
 				Name: "chain",
 				Look: []kit.Cmd{kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					expectInClusterMode().For(295), expectInfoOfEach("cluster_known_nodes", "6").For(139, 295),
+					expectInClusterMode().For(295), expectClusterInfoOnAll("cluster_known_nodes", "6").For(139, 295),
 				},
 			},
 			{
@@ -49,7 +49,7 @@ func manualSixNodesLesson() kit.Exercise {
 				Look: []kit.Cmd{kit.At(node4, "CLUSTER SLOTS")},
 				Checks: []kit.Check{
 					expect.ClusterInfo(node4, "cluster_state", "ok").For(298),
-					expectRangesAre("0-5461 node-1, 5462-10922 node-2, 10923-16383 node-3").For(296, 298),
+					expectSlotRanges("0-5461 node-1, 5462-10922 node-2, 10923-16383 node-3").For(296, 298),
 				},
 			},
 			{
@@ -64,9 +64,9 @@ func manualSixNodesLesson() kit.Exercise {
 					expect.Follows(node4, node1).In(expect.GossipWithin).For(299),
 					expect.Follows(node5, node2).In(expect.GossipWithin).For(299),
 					expect.Follows(node6, node3).In(expect.GossipWithin).For(299),
-					expectConditionMet("nodes agree", "所有节点的记录一致").For(298),
-					expectConditionMet("open slots", "没有未迁移完的槽").For(298),
-					expectConditionMet("slots served", "16384 个槽都有主节点服务").For(298),
+					expectReadyConditionMet("nodes agree", "所有节点的记录一致").For(298),
+					expectReadyConditionMet("open slots", "没有未迁移完的槽").For(298),
+					expectReadyConditionMet("slots served", "16384 个槽都有主节点服务").For(298),
 				},
 			},
 		},

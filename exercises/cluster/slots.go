@@ -14,7 +14,7 @@ import (
 // slotsLesson: a key's slot is computed, and a slot's node is agreed on.
 func slotsLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "cluster/slots", Chapter: chapter, Items: []int{68, 69, 72, 74, 97, 108},
+		ID: "cluster/slots", Chapter: chapterID, Items: []int{68, 69, 72, 74, 97, 108},
 		After:    []string{"single/first-node"},
 		Topology: clusterkit.ThreeMasters,
 		Steps: []kit.Step{
@@ -35,8 +35,8 @@ func slotsLesson() kit.Exercise {
 				Name: "share",
 				Look: []kit.Cmd{kit.At(node1, "CLUSTER SLOTS"), kit.At(node2, "CLUSTER NODES"), kit.At(node3, "CLUSTER INFO")},
 				Checks: []kit.Check{
-					expectSlotShares(5461, 5462, 5461).For(69),
-					expectSameMap().For(74),
+					expectSlotsPerMaster(5461, 5462, 5461).For(69),
+					expectSameSlotMap().For(74),
 				},
 			},
 			{
@@ -79,7 +79,7 @@ func expectSlotIsCRC16() kit.Check {
 			const keys = 20
 			for i := range keys {
 				key := fmt.Sprint("user:", i)
-				if got, err := clusterkit.CompareSlot(ctx, r, key, key); err != nil {
+				if got, err := clusterkit.VerifyKeySlot(ctx, r, key, key); err != nil {
 					return key + ": " + got, err
 				}
 			}
@@ -90,7 +90,9 @@ func expectSlotIsCRC16() kit.Check {
 // expectSameSlot expects a key to be in the slot of another text. en and zh say why.
 func expectSameSlot(key, as, en, zh string) kit.Check {
 	return expect.That(fmt.Sprintf("%s has the slot of %s: %s", key, as, en), fmt.Sprintf("%s 与 %s 同槽：%s", key, as, zh),
-		func(ctx context.Context, r *kit.Run) (string, error) { return clusterkit.CompareSlot(ctx, r, key, as) })
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			return clusterkit.VerifyKeySlot(ctx, r, key, as)
+		})
 }
 
 // slotCounts returns how many slots each node of the lab has, according to one node.
@@ -104,16 +106,16 @@ func slotCounts(ctx context.Context, r *kit.Run, node string) (map[string]int, s
 	count := map[string]int{}
 	var all []string
 	for _, s := range slots {
-		owner := nodeAt(r, s.Nodes[0].Addr)
+		owner := nodeNameAt(r, s.Nodes[0].Addr)
 		count[owner] += s.End - s.Start + 1
 		all = append(all, fmt.Sprintf("%d–%d %s", s.Start, s.End, owner))
 	}
 	return count, strings.Join(all, ", "), err
 }
 
-// nodeAt returns the name of the node at an address. If the address is not in the lab, it returns
+// nodeNameAt returns the name of the node at an address. If the address is not in the lab, it returns
 // the address.
-func nodeAt(r *kit.Run, addr string) string {
+func nodeNameAt(r *kit.Run, addr string) string {
 	for _, n := range r.Lab.Nodes() {
 		if n.Addr() == addr {
 			return n.ID()
@@ -122,8 +124,8 @@ func nodeAt(r *kit.Run, addr string) string {
 	return addr
 }
 
-// expectSlotShares expects the masters, in order, to have these numbers of slots.
-func expectSlotShares(want ...int) kit.Check {
+// expectSlotsPerMaster expects the masters, in order, to have these numbers of slots.
+func expectSlotsPerMaster(want ...int) kit.Check {
 	return expect.That(fmt.Sprintf("the masters have %v slots", want), fmt.Sprintf("各主节点的槽数是 %v", want),
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			count, seen, err := slotCounts(ctx, r, node1)
@@ -139,8 +141,8 @@ func expectSlotShares(want ...int) kit.Check {
 		}).In(expect.SyncWithin)
 }
 
-// expectSameMap expects all nodes to report the same slot owners.
-func expectSameMap() kit.Check {
+// expectSameSlotMap expects all nodes to report the same slot owners.
+func expectSameSlotMap() kit.Check {
 	return expect.That("CLUSTER SLOTS returns the same owners on every node", "每个节点的 CLUSTER SLOTS 给出的归属都相同",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			var first string

@@ -15,7 +15,7 @@ import (
 
 // failoverLesson: a master dies. The other nodes notice, agree and elect its replica.
 func failoverLesson() kit.Exercise {
-	return clusterkit.Lesson(kit.Exercise{
+	return clusterkit.WithLessonDefaults(kit.Exercise{
 		ID: "clusterwork/failover", Items: []int{64, 106, 120, 164, 165, 167, 168, 241, 307, 313},
 		Topology: clusterkit.SixNodes,
 		Steps: []kit.Step{
@@ -40,7 +40,7 @@ func failoverLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("restart " + node1)},
 				Look:     []kit.Cmd{kit.At(node1, "ROLE"), kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					expect.Follows(node1, node5).For(168).In(clusterkit.ElectedWithin),
+					expect.Follows(node1, node5).For(168).In(clusterkit.ElectionTimeout),
 					expect.HasSlot(node5, clusterkit.FirstSlot1).For(168),
 				},
 			},
@@ -52,7 +52,7 @@ func failoverLesson() kit.Exercise {
 func expectOneVoteEach() kit.Check {
 	return expect.That("each master has one vote in each epoch", "每个主节点在每个纪元只有一票", func(_ context.Context, r *kit.Run) (string, error) {
 		var votes []string
-		for _, e := range clusterkit.Events(r, event.ClusterVote, "") {
+		for _, e := range clusterkit.EventsOfKind(r, event.ClusterVote, "") {
 			vote := e.Node + ": " + e.Fields["epoch"]
 			if slices.Contains(votes, vote) {
 				return vote, r.Errorf("%s voted twice in epoch %s", "%s 在纪元 %s 投了两次票", e.Node, e.Fields["epoch"])
@@ -67,10 +67,10 @@ func expectOneVoteEach() kit.Check {
 }
 
 // timeToElection is the time between the fault and the replica's election.
-func timeToElection() clusterkit.Interval {
-	return clusterkit.Interval{
+func timeToElection() clusterkit.MeasuredInterval {
+	return clusterkit.MeasuredInterval{
 		Name: kit.T("from kill to election", "从杀死主节点到从节点当选"), Key: "elected-after",
-		Min: func(timeout time.Duration) time.Duration { return timeout - clusterkit.Tolerance },
+		Min: func(timeout time.Duration) time.Duration { return timeout - clusterkit.EventTimeTolerance },
 		Read: func(r *kit.Run) (time.Duration, error) {
 			f, err := clusterkit.LatestFailover(r, node1)
 			if err != nil {

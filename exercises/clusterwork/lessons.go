@@ -11,7 +11,7 @@ import (
 )
 
 //go:embed *.md
-var prose embed.FS
+var lessonMarkdown embed.FS
 
 // The nodes. See clusterkit.SixNodes for their roles.
 const (
@@ -21,20 +21,20 @@ const (
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(prose,
+	return kit.Bind(lessonMarkdown,
 		failoverLesson(),
-		whichReplicaLesson(),
+		replicaRankLesson(),
 		versusSentinelLesson(),
 		noMajorityLesson(),
 		manualFailoverLesson(),
 		reshardLesson(),
-		halfMovedLesson(),
-		growLesson(),
-		shrinkLesson(),
+		halfMovedSlotLesson(),
+		addMasterLesson(),
+		removeMasterLesson(),
 		partitionLesson(),
-		coverageLesson(),
-		oldDataLesson(),
+		fullCoverageLesson(),
+		replicaValidityLesson(),
 		migrationBarrierLesson(),
-		limitsLesson(),
+		clusterRestrictionsLesson(),
 	)
 }

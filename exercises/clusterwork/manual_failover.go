@@ -12,7 +12,7 @@ import (
 
 // manualFailoverLesson: the three forms of CLUSTER FAILOVER, and which safety steps each leaves out.
 func manualFailoverLesson() kit.Exercise {
-	return clusterkit.Lesson(kit.Exercise{
+	return clusterkit.WithLessonDefaults(kit.Exercise{
 		ID: "clusterwork/manual-failover", Items: []int{169, 324, 327},
 		After:    []string{"clusterwork/no-majority"},
 		Topology: clusterkit.SixNodes,
@@ -26,8 +26,8 @@ func manualFailoverLesson() kit.Exercise {
 				Checks: []kit.Check{
 					clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5).For(169),
 					expect.Follows(node1, node5).For(169),
-					clusterkit.NothingLost().For(169),
-					clusterkit.NeverMarked(node1, event.ClusterPFail, event.ClusterFail).For(324),
+					clusterkit.NoWritesLost().For(169),
+					clusterkit.NeverMarkedFailing(node1, event.ClusterPFail, event.ClusterFail).For(324),
 				},
 			},
 			{
@@ -36,8 +36,8 @@ func manualFailoverLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill " + node2)},
 				Look:     []kit.Cmd{kit.At(node6, "CLUSTER FAILOVER")},
 				Checks: []kit.Check{
-					expect.Considers(node6, node2, lab.HealthFail).In(clusterkit.ElectedWithin),
-					expectRefusesPlainForm(),
+					expect.Considers(node6, node2, lab.HealthFail).In(clusterkit.ElectionTimeout),
+					expectPlainFailoverRefused(),
 				},
 			},
 			{
@@ -47,7 +47,7 @@ func manualFailoverLesson() kit.Exercise {
 			},
 			{
 				Name:     "takeover",
-				Do:       loseTheMajority,
+				Do:       killTwoMasters,
 				Commands: []kit.Cmd{kit.At(node4, "CLUSTER FAILOVER TAKEOVER")},
 				Look:     []kit.Cmd{kit.At(node4, "CLUSTER NODES")},
 				Checks:   []kit.Check{clusterkit.SlotTakenOver(clusterkit.FirstSlot3, node4).For(327), expectElectedByVotes(node4, false).For(327)},
@@ -56,9 +56,9 @@ func manualFailoverLesson() kit.Exercise {
 	})
 }
 
-// expectRefusesPlainForm tries CLUSTER FAILOVER, but only once the master is down. Before that, the command
+// expectPlainFailoverRefused tries CLUSTER FAILOVER, but only once the master is down. Before that, the command
 // would succeed.
-func expectRefusesPlainForm() kit.Check {
+func expectPlainFailoverRefused() kit.Check {
 	return expect.That(node6+" refuses CLUSTER FAILOVER, because its master can't take part",
 		node6+" 拒绝 CLUSTER FAILOVER，因为主节点无法配合",
 		func(ctx context.Context, r *kit.Run) (string, error) {
@@ -66,7 +66,7 @@ func expectRefusesPlainForm() kit.Check {
 				return "", err
 			}
 			return expect.Fails(node6, "ERR Master is down or failed", "CLUSTER", "FAILOVER").Probe(ctx, r)
-		}).In(clusterkit.ElectedWithin)
+		}).In(clusterkit.ElectionTimeout)
 }
 
 // expectElectedByVotes expects that a replica became master with votes of other masters, or without any.
@@ -76,7 +76,7 @@ func expectElectedByVotes(node string, some bool) kit.Check {
 		en, zh = "a majority of the masters voted for "+node, "过半的主节点给 "+node+" 投了票"
 	}
 	return expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
-		votes := len(clusterkit.Events(r, event.ClusterVote, node))
+		votes := len(clusterkit.EventsOfKind(r, event.ClusterVote, node))
 		seen := r.Say("%d votes", "%d 票", votes)
 		switch {
 		case some && votes < 2:
@@ -88,11 +88,11 @@ func expectElectedByVotes(node string, some bool) kit.Check {
 	})
 }
 
-// loseTheMajority kills two of three masters, one of which is node-4's. Then it waits until node-4 has noticed.
-func loseTheMajority(ctx context.Context, r *kit.Run) error {
+// killTwoMasters kills two of three masters, one of which is node-4's. Then it waits until node-4 has noticed.
+func killTwoMasters(ctx context.Context, r *kit.Run) error {
 	return expect.Sequence(
 		clusterkit.DisableFailover(node4),
 		kit.Lines(kit.AtLab("kill "+node3+" "+node6)),
-		expect.Await(expect.Considers(node4, node3, lab.HealthPFail).In(clusterkit.ElectedWithin)),
+		expect.Await(expect.Considers(node4, node3, lab.HealthPFail).In(clusterkit.ElectionTimeout)),
 	)(ctx, r)
 }

@@ -11,11 +11,11 @@ import (
 
 // migrationBarrierLesson: a master with two replicas gives one to a master that has none left.
 func migrationBarrierLesson() kit.Exercise {
-	return clusterkit.Lesson(kit.Exercise{
+	return clusterkit.WithLessonDefaults(kit.Exercise{
 		ID: "clusterwork/migration-barrier", Items: []int{122},
 		After: []string{"clusterwork/failover"},
 		Topology: func() lab.Topology { // the barrier keeps the extra replica in its place
-			return clusterkit.TwoReplicas().With(lab.Directive{Name: clusterkit.MigrationBarrier, Value: "2"})
+			return clusterkit.SixNodesPlusReplica().With(lab.Directive{Name: clusterkit.MigrationBarrierDirective, Value: "2"})
 		},
 		Steps: []kit.Step{
 			{
@@ -26,7 +26,7 @@ func migrationBarrierLesson() kit.Exercise {
 			},
 			{
 				Name:     "lend",
-				Commands: []kit.Cmd{kit.At(node5, "CONFIG SET "+clusterkit.MigrationBarrier+" 1"), kit.At(node7, "CONFIG SET "+clusterkit.MigrationBarrier+" 1")},
+				Commands: []kit.Cmd{kit.At(node5, "CONFIG SET "+clusterkit.MigrationBarrierDirective+" 1"), kit.At(node7, "CONFIG SET "+clusterkit.MigrationBarrierDirective+" 1")},
 				Look:     []kit.Cmd{kit.At(node4, "ROLE"), kit.At(node1, "ROLE")},
 				Checks:   []kit.Check{expectReplicaMigrated().For(122)},
 			},
@@ -47,5 +47,5 @@ func expectReplicaMigrated() kit.Check {
 				err = r.Errorf("each of them should have one", "应该各有一个")
 			}
 			return r.Say("replicas of node-1: %d, of node-4: %d", "node-1 有 %d 个从节点，node-4 有 %d 个", kept, got), err
-		}).In(clusterkit.ElectedWithin)
+		}).In(clusterkit.ElectionTimeout)
 }

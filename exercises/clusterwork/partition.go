@@ -16,7 +16,7 @@ const minorityClient = "client-east"
 
 // partitionLesson: both sides keep running. One side elects a new master. The other continues for a while and loses the writes it accepted.
 func partitionLesson() kit.Exercise {
-	return clusterkit.Lesson(kit.Exercise{
+	return clusterkit.WithLessonDefaults(kit.Exercise{
 		ID: "clusterwork/partition", Items: []int{116, 306, 308, 311},
 		After:    []string{"clusterwork/failover"},
 		Needs:    []lab.Capability{lab.CanFault},
@@ -24,17 +24,17 @@ func partitionLesson() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "split",
-				Answer: expect.AnswerWhen("timeout", "at-once", timeToRefusal().IsLongEnough),
+				Answer: expect.AnswerWhen("timeout", "at-once", timeUntilWritesRefused().IsLongEnough),
 				Do:     writeOnMinoritySide,
 				Commands: []kit.Cmd{kit.AtLab(fmt.Sprintf("partition %s,%s %s,%s,%s,%s,%s",
 					node1, minorityClient, node2, node3, node4, node5, node6))},
 				Look: []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node2, "CLUSTER NODES")},
 				Checks: []kit.Check{
 					clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5),
-					expect.Considers(node1, node2, lab.HealthPFail).For(306, 308).In(clusterkit.ElectedWithin),
+					expect.Considers(node1, node2, lab.HealthPFail).For(306, 308).In(clusterkit.ElectionTimeout),
 					expect.Considers(node2, node1, lab.HealthFail).For(306, 308),
-					expect.Fails(node1, "CLUSTERDOWN", "GET", lab.KeyIn(clusterkit.FirstSlot1)).In(clusterkit.ElectedWithin),
-					timeToRefusal().Check("the isolated master accepted writes until cluster-node-timeout", "被隔离的主节点一直接受写入，直到 cluster-node-timeout").For(311),
+					expect.Fails(node1, "CLUSTERDOWN", "GET", lab.KeyIn(clusterkit.FirstSlot1)).In(clusterkit.ElectionTimeout),
+					timeUntilWritesRefused().Check("the isolated master accepted writes until cluster-node-timeout", "被隔离的主节点一直接受写入，直到 cluster-node-timeout").For(311),
 				},
 			},
 			{
@@ -43,8 +43,8 @@ func partitionLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("heal")},
 				Look:     []kit.Cmd{kit.At(node1, "ROLE")},
 				Checks: []kit.Check{
-					expect.Follows(node1, node5).For(116).In(clusterkit.ElectedWithin),
-					clusterkit.SomeLost().For(116, 311),
+					expect.Follows(node1, node5).For(116).In(clusterkit.ElectionTimeout),
+					clusterkit.SomeWritesLost().For(116, 311),
 				},
 			},
 		},
@@ -57,18 +57,18 @@ func writeOnMinoritySide(ctx context.Context, r *kit.Run) error {
 	return expect.KeepWriting(ctx, r, seen, seen.Client(r.Lab.MustNode(node1)), time.Second, lab.KeyIn(clusterkit.FirstSlot1))
 }
 
-// timeToRefusal is the time from the partition until the cut-off master refused all writes. It ignores earlier outages, because on a busy
+// timeUntilWritesRefused is the time from the partition until the cut-off master refused all writes. It ignores earlier outages, because on a busy
 // machine some writes may have timed out.
-func timeToRefusal() clusterkit.Interval {
-	return clusterkit.Interval{
+func timeUntilWritesRefused() clusterkit.MeasuredInterval {
+	return clusterkit.MeasuredInterval{
 		Name: kit.T("writes accepted after the cut for", "断网后仍接受写入的时间"), Key: "went-on-for",
 		Min: func(timeout time.Duration) time.Duration { return timeout / 2 },
 		Read: func(r *kit.Run) (time.Duration, error) {
-			seen, found, err := clusterkit.Outages(r)
+			seen, found, err := clusterkit.WriterOutages(r)
 			if err != nil {
 				return 0, err
 			}
-			cuts, n := clusterkit.Events(r, lab.EventFault, ""), len(found)
+			cuts, n := clusterkit.EventsOfKind(r, lab.EventFault, ""), len(found)
 			if len(cuts) == 0 || seen.Errors["CLUSTERDOWN"] == 0 || n == 0 || !found[n-1].To.IsZero() {
 				return 0, r.Errorf("%s has not refused a write yet", "%s 还没有拒绝写入", node1)
 			}

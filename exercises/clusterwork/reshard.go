@@ -30,13 +30,13 @@ func reshardLesson() kit.Exercise {
 					expect.SlotCount(node1, 4461).For(154, 155), expect.SlotCount(node2, 6462).For(154, 155),
 					expect.HasSlot(node2, 999).For(154),
 					expectAllKeysThere().For(303),
-					clusterkit.NoFailedWrites(0).For(154, 232), clusterkit.NothingLost().For(154, 232),
+					clusterkit.NoFailedWrites(0).For(154, 232), clusterkit.NoWritesLost().For(154, 232),
 				},
 			},
 			{
 				Name:   "cost",
-				Answer: expect.AnswerWhen("keys", "alike", doKeysMakeWork),
-				Do:     moveTwice,
+				Answer: expect.AnswerWhen("keys", "alike", fullSlotCostsMore),
+				Do:     moveSlotEmptyAndFull,
 				Look:   []kit.Cmd{kit.At(node1, fmt.Sprint("CLUSTER COUNTKEYSINSLOT ", measuredSlot)), kit.At(node2, "INFO commandstats")},
 				Checks: []kit.Check{expectEachKeyIsSent().For(71)},
 			},
@@ -50,12 +50,12 @@ func fillAndCount(ctx context.Context, r *kit.Run) error {
 	if err != nil {
 		return err
 	}
-	return clusterkit.Pipeline(ctx, r, clusterkit.FillCount-keys.Sum(), func(p redis.Pipeliner, i int) { p.Set(ctx, clusterkit.ItemKey(i), i, 0) })
+	return clusterkit.Pipeline(ctx, r, clusterkit.FillKeyCount-keys.Sum(), func(p redis.Pipeliner, i int) { p.Set(ctx, clusterkit.FillKeyName(i), i, 0) })
 }
 
-// readAll reads the keys that fill wrote.
-func readAll(ctx context.Context, r *kit.Run) error {
-	return clusterkit.Pipeline(ctx, r, clusterkit.FillCount, func(p redis.Pipeliner, i int) { p.Get(ctx, clusterkit.ItemKey(i)) })
+// readFilledKeys reads the keys that fill wrote.
+func readFilledKeys(ctx context.Context, r *kit.Run) error {
+	return clusterkit.Pipeline(ctx, r, clusterkit.FillKeyCount, func(p redis.Pipeliner, i int) { p.Get(ctx, clusterkit.FillKeyName(i)) })
 }
 
 const (
@@ -63,36 +63,36 @@ const (
 	keysInSlot   = 2000 // number of keys to write to it
 )
 
-// moveCost is the cost of moving a slot: the number of keys that arrived, and the time.
-type moveCost struct {
+// slotMoveCost is the cost of moving a slot: the number of keys that arrived, and the time.
+type slotMoveCost struct {
 	keys int64
 	took time.Duration
 }
 
-func (m moveCost) String() string { return m.took.Round(100 * time.Microsecond).String() }
+func (m slotMoveCost) String() string { return m.took.Round(100 * time.Microsecond).String() }
 
 const (
-	emptyMoveVal kit.Key[moveCost] = "empty-slot"
-	fullMoveVal  kit.Key[moveCost] = "full-slot"
+	emptySlotCostVal kit.Key[slotMoveCost] = "empty-slot"
+	fullSlotCostVal  kit.Key[slotMoveCost] = "full-slot"
 )
 
-// moveTwice moves a slot to node-2 and back, first empty and then with keys.
-func moveTwice(ctx context.Context, r *kit.Run) error {
+// moveSlotEmptyAndFull moves a slot to node-2 and back, first empty and then with keys.
+func moveSlotEmptyAndFull(ctx context.Context, r *kit.Run) error {
 	tag := lab.KeyIn(measuredSlot)
 	return expect.Sequence(
-		moveAndReturn(emptyMoveVal, "moving one slot, empty", "迁移一个空槽"),
+		moveSlotAndBack(emptySlotCostVal, "moving one slot, empty", "迁移一个空槽"),
 		func(ctx context.Context, r *kit.Run) error {
 			return clusterkit.Pipeline(ctx, r, keysInSlot, func(p redis.Pipeliner, i int) { p.Set(ctx, fmt.Sprint(tag, i), i, 0) })
 		},
-		moveAndReturn(fullMoveVal, "moving one slot with 2000 keys", "迁移一个有 2000 个键的槽"),
+		moveSlotAndBack(fullSlotCostVal, "moving one slot with 2000 keys", "迁移一个有 2000 个键的槽"),
 	)(ctx, r)
 }
 
-// moveAndReturn returns a part of a Step.Do that moves the slot to node-2 and back. It only measures the first move.
-func moveAndReturn(key kit.Key[moveCost], en, zh string) func(context.Context, *kit.Run) error {
+// moveSlotAndBack returns a part of a Step.Do that moves the slot to node-2 and back. It only measures the first move.
+func moveSlotAndBack(key kit.Key[slotMoveCost], en, zh string) func(context.Context, *kit.Run) error {
 	slots := []lab.Slots{{First: measuredSlot, Last: measuredSlot}}
 	return func(ctx context.Context, r *kit.Run) (err error) {
-		var m moveCost
+		var m slotMoveCost
 		m.keys, err = expect.CallsDuring(ctx, r, node2, clusterkit.RestoreCommand, func() error {
 			from := r.Lab.Clock().Now()
 			_, err := r.Lab.MoveSlots(ctx, lab.Move{To: node2, Slots: slots})
@@ -112,7 +112,7 @@ func moveAndReturn(key kit.Key[moveCost], en, zh string) func(context.Context, *
 func expectEachKeyIsSent() kit.Check {
 	return expect.That("node-2 was sent no key for the empty slot, and 2000 for the full one", "迁移空槽时 node-2 没有收到键，槽里有键时收到 2000 个",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			empty, full := emptyMoveVal.Or(r, moveCost{}), fullMoveVal.Or(r, moveCost{})
+			empty, full := emptySlotCostVal.Or(r, slotMoveCost{}), fullSlotCostVal.Or(r, slotMoveCost{})
 			var err error
 			if empty.keys != 0 || full.keys != keysInSlot {
 				err = r.Errorf("0 and %d keys are expected", "应为 0 个和 %d 个键", keysInSlot)
@@ -121,16 +121,16 @@ func expectEachKeyIsSent() kit.Check {
 		})
 }
 
-func doKeysMakeWork(_ context.Context, r *kit.Run) (bool, error) {
-	return fullMoveVal.Or(r, moveCost{}).keys > emptyMoveVal.Or(r, moveCost{}).keys, nil
+func fullSlotCostsMore(_ context.Context, r *kit.Run) (bool, error) {
+	return fullSlotCostVal.Or(r, slotMoveCost{}).keys > emptySlotCostVal.Or(r, slotMoveCost{}).keys, nil
 }
 
 // expectAllKeysThere expects all masters together to have as many keys as were written.
 func expectAllKeysThere() kit.Check {
-	return expect.That(fmt.Sprintf("the masters still have %d keys in total", clusterkit.FillCount), fmt.Sprintf("三个主节点仍然一共有 %d 个键", clusterkit.FillCount),
+	return expect.That(fmt.Sprintf("the masters still have %d keys in total", clusterkit.FillKeyCount), fmt.Sprintf("三个主节点仍然一共有 %d 个键", clusterkit.FillKeyCount),
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			keys, err := expect.Keys(ctx, r, clusterkit.Masters()...)
-			if err == nil && keys.Sum() != clusterkit.FillCount {
+			if err == nil && keys.Sum() != clusterkit.FillKeyCount {
 				err = r.Errorf("together they have %d", "一共有 %d 个", keys.Sum())
 			}
 			return keys.String(), err
@@ -139,12 +139,12 @@ func expectAllKeysThere() kit.Check {
 
 // answerWhatDidTheClientSee waits for a redirection, because the program may be slower than the cluster.
 func answerWhatDidTheClientSee(ctx context.Context, r *kit.Run) (string, error) {
-	_, failed, err := clusterkit.Outages(r)
+	_, failed, err := clusterkit.WriterOutages(r)
 	if err != nil || len(failed) > 0 {
 		return "errors", err
 	}
 	return "redirected", r.Until(ctx, expect.GossipWithin, r.Say("the program is redirected", "程序被重定向"), func(context.Context) error {
-		if seen, _, err := clusterkit.Outages(r); err != nil || seen.Redirects > 0 {
+		if seen, _, err := clusterkit.WriterOutages(r); err != nil || seen.Redirects > 0 {
 			return err
 		}
 		return r.Errorf("no redirection yet", "还没有重定向")

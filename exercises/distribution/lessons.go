@@ -13,9 +13,9 @@ import (
 )
 
 //go:embed *.md
-var prose embed.FS
+var lessonMarkdown embed.FS
 
-const chapter = "distribution"
+const chapterID = "distribution"
 
 const (
 	node1 = "node-1"
@@ -26,11 +26,11 @@ const (
 
 // Lessons lists the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(prose, moduloLesson(), ringLesson(), clientSideLesson(), framesLesson(), proxyLesson())
+	return kit.Bind(lessonMarkdown, moduloLesson(), hashRingLesson(), clientSideShardingLesson(), respFramesLesson(), proxyLesson())
 }
 
-// independent returns a topology of servers that don't know each other.
-func independent(servers int) lab.Topology {
+// standaloneTopology returns a topology of servers that don't know each other.
+func standaloneTopology(servers int) lab.Topology {
 	t := lab.Topology{Name: "independent"}
 	for i := range servers {
 		t.Nodes = append(t.Nodes, lab.NodeSpec{ID: fmt.Sprint("node-", i+1)})

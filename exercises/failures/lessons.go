@@ -11,7 +11,7 @@ import (
 )
 
 //go:embed *.md
-var prose embed.FS
+var lessonMarkdown embed.FS
 
 // The nodes. See clusterkit.SixNodes for their roles.
 const (
@@ -21,5 +21,5 @@ const (
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(prose, twoMastersLesson(), racksLesson(), cascadeLesson(), pausedMasterLesson(), staleMapLesson(), forcedFailoverLesson(), rollingRestartLesson())
+	return kit.Bind(lessonMarkdown, twoMastersLesson(), rackFailureLesson(), cascadingFailoverLesson(), pausedMasterLesson(), staleMapLesson(), forcedFailoverLesson(), rollingRestartLesson())
 }

@@ -13,7 +13,7 @@ import (
 
 // The lesson's text. A real chapter embeds its Markdown files instead.
 const (
-	english = `# A copy
+	englishMarkdown = `# A copy
 
 What the master has, the replica gets.
 
@@ -28,7 +28,7 @@ Ask {addr:node-1}.
 
 The master sends every write to its replicas.
 `
-	chinese = `# 副本
+	chineseMarkdown = `# 副本
 
 主节点有的，副本也会有。
 
@@ -45,7 +45,7 @@ The master sends every write to its replicas.
 `
 )
 
-func whoHasIt(ctx context.Context, r *kit.Run) (string, error) {
+func answerWhoHasKey(ctx context.Context, r *kit.Run) (string, error) {
 	if v, err := expect.Ask(ctx, r, "node-2", "GET", "city"); err != nil || v == expect.Nil {
 		return "master", err
 	}
@@ -54,14 +54,14 @@ func whoHasIt(ctx context.Context, r *kit.Run) (string, error) {
 
 // A complete lesson, linted and then run without a learner.
 func Example() {
-	files := fstest.MapFS{"first_copy.en.md": {Data: []byte(english)}, "first_copy.zh.md": {Data: []byte(chinese)}}
+	files := fstest.MapFS{"first_copy.en.md": {Data: []byte(englishMarkdown)}, "first_copy.zh.md": {Data: []byte(chineseMarkdown)}}
 	lessons := kit.Bind(files, kit.Exercise{
 		ID:       "mine/first-copy",
 		Chapter:  "mine",
 		Topology: lab.OneToOne,
 		Steps: []kit.Step{{
 			Name:     "write",
-			Answer:   whoHasIt,
+			Answer:   answerWhoHasKey,
 			Commands: []kit.Cmd{kit.At("node-1", "SET city Paris")},
 			Checks:   []kit.Check{expect.Get("node-2", "city", "Paris").In(expect.SyncWithin)},
 		}},

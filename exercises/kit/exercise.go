@@ -159,14 +159,14 @@ func (c Check) Named(en, zh string) Check {
 	return c
 }
 
-func (c Check) within() time.Duration {
+func (c Check) timeout() time.Duration {
 	if c.Within > 0 {
 		return c.Within
 	}
 	return DefaultWithin
 }
 
-func (c Check) awaited(l Lang) string {
+func (c Check) waitingText(l Lang) string {
 	if s := c.Await.In(l); s != "" {
 		return s
 	}

@@ -130,8 +130,8 @@ const (
 	questionZh = "\n### 问？\n\n- [b] 乙\n- [a] 甲\n\n因为。\n" // choices are matched by key, not by position
 )
 
-// sound is a lesson without mistakes.
-func sound() Exercise {
+// validLesson is a lesson without mistakes.
+func validLesson() Exercise {
 	prose := fstest.MapFS{
 		"a_b.en.md": {Data: []byte("# T\n\nSum.\n\n## s: S\n\nText.\n" + questionEn)},
 		"a_b.zh.md": {Data: []byte("# 题\n\n简介。\n\n## s: 步\n\n正文。\n" + questionZh)},
@@ -141,14 +141,14 @@ func sound() Exercise {
 		Steps: []Step{{
 			Name: "s", Commands: []Cmd{{"node-1", "PING"}},
 			Answer: func(context.Context, *Run) (string, error) { return "a", nil },
-			Checks: []Check{{Name: T("c", "查"), Items: []int{1}, Probe: holds}},
+			Checks: []Check{{Name: T("c", "查"), Items: []int{1}, Probe: alwaysHolds}},
 		}},
 	}
 	return Bind(prose, ex)[0]
 }
 
 func TestValidateAcceptsAValidLesson(t *testing.T) {
-	ex := sound()
+	ex := validLesson()
 	for _, err := range Validate([]Exercise{ex}) {
 		t.Error(err)
 	}
@@ -202,7 +202,7 @@ func TestValidateFindsMistakes(t *testing.T) {
 		{"no prose", func(ex *Exercise) { ex.Prose = fstest.MapFS{} }, "prose:"},
 	}
 	for _, tt := range tests {
-		ex := sound()
+		ex := validLesson()
 		tt.change(&ex)
 		var text []string
 		for _, err := range Validate([]Exercise{ex}) {
@@ -215,7 +215,7 @@ func TestValidateFindsMistakes(t *testing.T) {
 }
 
 func TestValidateFindsDuplicates(t *testing.T) {
-	errs := Validate([]Exercise{sound(), sound()})
+	errs := Validate([]Exercise{validLesson(), validLesson()})
 	var text []string
 	for _, err := range errs {
 		text = append(text, err.Error())
@@ -226,7 +226,7 @@ func TestValidateFindsDuplicates(t *testing.T) {
 			t.Errorf("want %q, got %q", want, all)
 		}
 	}
-	if got := Uncovered([]Exercise{sound()}, 1, 3); !cmp.Equal(got, []int{2, 3}) {
+	if got := Uncovered([]Exercise{validLesson()}, 1, 3); !cmp.Equal(got, []int{2, 3}) {
 		t.Errorf("Uncovered = %v, want cmp.Equal(got, []int{2, 3}) = true", got)
 	}
 }

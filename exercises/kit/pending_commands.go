@@ -7,9 +7,9 @@ import (
 	"redislab/lab"
 )
 
-// commandEvents maps a command for the lab to the events that it leaves. Commands that a learner can do without are left out: redis-cli can
+// eventsByLabCommand maps a command for the lab to the events that it leaves. Commands that a learner can do without are left out: redis-cli can
 // reshard too, for example.
-func commandEvents() map[string][]string {
+func eventsByLabCommand() map[string][]string {
 	ended := []string{lab.EventKilled, lab.EventStopped, lab.EventExited}
 	return map[string][]string{
 		"kill": ended, "stop": ended, "restart": {lab.EventStarted},
@@ -18,24 +18,24 @@ func commandEvents() map[string][]string {
 	}
 }
 
-// pendingLabCommands returns the first of the lines for the lab that nobody has carried out since the learner's turn began. There is no point in
+// firstPendingLabCommand returns the first of the lines for the lab that nobody has carried out since the learner's turn began. There is no point in
 // waiting for the effect of such a line. It returns "" if there is none, or if the lab no longer has all events since then.
-func (r *Run) pendingLabCommands(lines []Cmd) string {
+func (r *Run) firstPendingLabCommand(lines []Cmd) string {
 	r.mu.Lock()
 	s := r.baseline
 	r.mu.Unlock()
 	events := r.Lab.Events()
-	if s == nil || len(events) > 0 && events[0].Seq > s.since+1 { // the lab has dropped events of this step
+	if s == nil || len(events) > 0 && events[0].Seq > s.lastEventSeq+1 { // the lab has dropped events of this step
 		return ""
 	}
 	for _, c := range lines {
 		words := strings.Fields(c.Line)
-		if c.Node != LabNode || len(words) == 0 || commandEvents()[words[0]] == nil {
+		if c.Node != LabNode || len(words) == 0 || eventsByLabCommand()[words[0]] == nil {
 			continue
 		}
 		for _, name := range append(words[1:], "") {
 			if !slices.ContainsFunc(events, func(e lab.Event) bool {
-				return e.Seq > s.since && slices.Contains(commandEvents()[words[0]], e.Kind) &&
+				return e.Seq > s.lastEventSeq && slices.Contains(eventsByLabCommand()[words[0]], e.Kind) &&
 					(e.Node == name || e.Node == "" || r.Lab.Node(name) == nil) // events on links have no node, and "master" can be any node
 			}) {
 				return c.Line

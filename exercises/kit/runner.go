@@ -51,19 +51,19 @@ const unsolvedWatchTime = 100 * time.Millisecond
 // Runner takes one exercise through its steps. Call its methods one at a time; only Lab, Measures and Close may be
 // called at any time.
 type Runner struct {
-	ex             Exercise
+	exercise       Exercise
 	backend        lab.Backend
 	mode           Mode
 	lang           Lang
 	adjustTopology func(lab.Topology) lab.Topology
 
-	mu      sync.Mutex
-	run     *Run
-	at      int
-	guesses map[int]int
-	observe []func(Progress)
-	pace    func(context.Context, Cmd) error
-	closed  bool
+	mu                sync.Mutex
+	run               *Run
+	stepIndex         int
+	guessesByStep     map[int]int
+	progressObservers []func(Progress)
+	waitBeforeTyping  func(context.Context, Cmd) error
+	closed            bool
 }
 
 // Option changes how a Runner starts its lab.
@@ -81,7 +81,7 @@ func WithPorts(base int) Option {
 
 // New returns a runner. Its Start method starts the lab on b, and the runner closes that lab in Close.
 func New(ex Exercise, b lab.Backend, mode Mode, l Lang, opts ...Option) *Runner {
-	r := &Runner{ex: ex, backend: b, mode: mode, lang: l, guesses: map[int]int{}}
+	r := &Runner{exercise: ex, backend: b, mode: mode, lang: l, guessesByStep: map[int]int{}}
 	for _, o := range opts {
 		o(r)
 	}
@@ -93,7 +93,7 @@ func New(ex Exercise, b lab.Backend, mode Mode, l Lang, opts ...Option) *Runner 
 func (r *Runner) Observe(f func(Progress)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.observe = append(r.observe, f)
+	r.progressObservers = append(r.progressObservers, f)
 }
 
 // Pace makes the lab call f before each line that it types, so that people can follow: f returns when the line may
@@ -101,12 +101,12 @@ func (r *Runner) Observe(f func(Progress)) {
 func (r *Runner) Pace(f func(ctx context.Context, next Cmd) error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.pace = f
+	r.waitBeforeTyping = f
 }
 
-func (r *Runner) wait(ctx context.Context, next Cmd) error {
+func (r *Runner) waitForPace(ctx context.Context, next Cmd) error {
 	r.mu.Lock()
-	pace := r.pace
+	pace := r.waitBeforeTyping
 	r.mu.Unlock()
 	if pace == nil {
 		return nil
@@ -114,9 +114,9 @@ func (r *Runner) wait(ctx context.Context, next Cmd) error {
 	return pace(ctx, next)
 }
 
-func (r *Runner) notify(p Progress) {
+func (r *Runner) notifyProgress(p Progress) {
 	r.mu.Lock()
-	fs := r.observe
+	fs := r.progressObservers
 	r.mu.Unlock()
 	for _, f := range fs {
 		f(p)
@@ -131,27 +131,27 @@ func Missing(ex Exercise, b lab.Backend) []lab.Capability {
 // Start starts the lab and waits until it is ready. If it fails, nothing is left running. The error is a *SkipError
 // if the backend lacks something that the exercise needs.
 func (r *Runner) Start(ctx context.Context) error {
-	if miss := Missing(r.ex, r.backend); len(miss) > 0 {
-		return &SkipError{Exercise: r.ex.ID, Backend: r.backend.Name(), Missing: miss}
+	if miss := Missing(r.exercise, r.backend); len(miss) > 0 {
+		return &SkipError{Exercise: r.exercise.ID, Backend: r.backend.Name(), Missing: miss}
 	}
 	can := r.backend.Capabilities()
-	if err := WrongVersion(r.ex, can); err != nil {
-		return &SkipError{Exercise: r.ex.ID, Backend: r.backend.Name(), Version: err}
+	if err := WrongVersion(r.exercise, can); err != nil {
+		return &SkipError{Exercise: r.exercise.ID, Backend: r.backend.Name(), Version: err}
 	}
-	topo := r.ex.withVersion(r.ex.Topology(), can)
-	if r.ex.Short != nil && !can.SimulatedTime {
-		topo = r.ex.Short(topo)
+	topo := r.exercise.withVersion(r.exercise.Topology(), can)
+	if r.exercise.Short != nil && !can.SimulatedTime {
+		topo = r.exercise.Short(topo)
 	}
 	if r.adjustTopology != nil {
 		topo = r.adjustTopology(topo)
 	}
 	var opts []lab.Option
-	if r.ex.From != nil {
-		opts = append(opts, lab.From(r.ex.From))
+	if r.exercise.From != nil {
+		opts = append(opts, lab.From(r.exercise.From))
 	}
 	l, err := lab.Start(ctx, topo, r.backend, opts...)
 	if err != nil {
-		return fmt.Errorf("%s: start the lab: %w", r.ex.ID, err)
+		return fmt.Errorf("%s: start the lab: %w", r.exercise.ID, err)
 	}
 	run := newRun(l, r)
 	r.mu.Lock()
@@ -161,20 +161,20 @@ func (r *Runner) Start(ctx context.Context) error {
 	}
 	r.mu.Unlock()
 	if dup {
-		return errors.Join(fmt.Errorf("%s: the runner was started or closed before", r.ex.ID), l.Close())
+		return errors.Join(fmt.Errorf("%s: the runner was started or closed before", r.exercise.ID), l.Close())
 	}
-	if r.ex.From != nil {
+	if r.exercise.From != nil {
 		// Nodes may be down at that moment, or the network split.
 	} else if err := l.WaitReady(ctx); err != nil {
-		return errors.Join(fmt.Errorf("%s: %w", r.ex.ID, err), r.Close())
+		return errors.Join(fmt.Errorf("%s: %w", r.exercise.ID, err), r.Close())
 	}
-	if r.ex.Begin != nil {
-		if err := r.ex.Begin(ctx, run); err != nil {
-			return errors.Join(fmt.Errorf("%s: beginning: %w", r.ex.ID, err), r.Close())
+	if r.exercise.Begin != nil {
+		if err := r.exercise.Begin(ctx, run); err != nil {
+			return errors.Join(fmt.Errorf("%s: beginning: %w", r.exercise.ID, err), r.Close())
 		}
 	}
 	run.setBaseline(false, nil)
-	r.notify(Progress{Kind: Started})
+	r.notifyProgress(Progress{Kind: Started})
 	return nil
 }
 
@@ -190,19 +190,19 @@ func (r *Runner) Close() error {
 	run.endBackground()
 	run.closeConsoles()
 	err := run.Lab.Close()
-	r.notify(Progress{Kind: Closed, Err: err})
+	r.notifyProgress(Progress{Kind: Closed, Err: err})
 	return err
 }
 
 // Exercise returns the exercise that this runner takes.
-func (r *Runner) Exercise() Exercise { return r.ex }
+func (r *Runner) Exercise() Exercise { return r.exercise }
 
 // Mode returns the runner's mode.
 func (r *Runner) Mode() Mode { return r.mode }
 
 // Lab returns the running lab, or nil before Start.
 func (r *Runner) Lab() *lab.Lab {
-	if run := r.current(); run != nil {
+	if run := r.currentRun(); run != nil {
 		return run.Lab
 	}
 	return nil
@@ -210,13 +210,13 @@ func (r *Runner) Lab() *lab.Lab {
 
 // Measures lists what the lesson has measured so far.
 func (r *Runner) Measures() []Measure {
-	if run := r.current(); run != nil {
+	if run := r.currentRun(); run != nil {
 		return run.Values.Measures()
 	}
 	return nil
 }
 
-func (r *Runner) current() *Run {
+func (r *Runner) currentRun() *Run {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.run
@@ -226,29 +226,29 @@ func (r *Runner) current() *Run {
 func (r *Runner) At() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.at
+	return r.stepIndex
 }
 
 // Step returns the current step.
-func (r *Runner) Step() Step { return r.ex.Steps[r.At()] }
+func (r *Runner) Step() Step { return r.exercise.Steps[r.At()] }
 
 // Next goes to the next step. It returns false if there is none.
 func (r *Runner) Next() bool {
 	r.mu.Lock()
-	more := r.at+1 < len(r.ex.Steps)
+	more := r.stepIndex+1 < len(r.exercise.Steps)
 	if more {
-		r.at++
+		r.stepIndex++
 	}
 	r.mu.Unlock()
 	if !more {
-		r.notify(Progress{Kind: Finished})
+		r.notifyProgress(Progress{Kind: Finished})
 	}
 	return more
 }
 
 // Prose returns the current step's Markdown in a language, with placeholders filled in.
 func (r *Runner) Prose(l Lang) string {
-	p, err := r.ex.Page(l)
+	p, err := r.exercise.Page(l)
 	if err != nil {
 		return err.Error()
 	}
@@ -257,19 +257,19 @@ func (r *Runner) Prose(l Lang) string {
 
 // Expand fills in {host:ID} and the like, as Run.Expand does. Before Start it returns s unchanged.
 func (r *Runner) Expand(s string) string {
-	if run := r.current(); run != nil {
+	if run := r.currentRun(); run != nil {
 		return run.Expand(s)
 	}
 	return s
 }
 
 // Commands returns the lines that solve the current step, with placeholders filled in.
-func (r *Runner) Commands() []Cmd { return r.fill(r.Step().Commands) }
+func (r *Runner) Commands() []Cmd { return r.expandCommands(r.Step().Commands) }
 
 // Look returns the lines that only show something, with placeholders filled in.
-func (r *Runner) Look() []Cmd { return r.fill(r.Step().Look) }
+func (r *Runner) Look() []Cmd { return r.expandCommands(r.Step().Look) }
 
-func (r *Runner) fill(cmds []Cmd) []Cmd {
+func (r *Runner) expandCommands(cmds []Cmd) []Cmd {
 	out := append([]Cmd(nil), cmds...)
 	for i := range out {
 		out[i].Line = r.Expand(out[i].Line)
@@ -288,6 +288,6 @@ func (r *Runner) Guess(choice int) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.guesses[r.at] = choice
+	r.guessesByStep[r.stepIndex] = choice
 	return nil
 }

@@ -12,10 +12,10 @@ import (
 	"redislab/lab/inproc"
 )
 
-func holds(context.Context, *Run) (string, error) { return "fine", nil }
+func alwaysHolds(context.Context, *Run) (string, error) { return "fine", nil }
 
-// value expects a key's value.
-func value(key, want string) Check {
+// expectValue expects a key's value.
+func expectValue(key, want string) Check {
 	return Check{
 		Name: T(key+" is "+want, key+" 是 "+want), Within: time.Second,
 		Probe: func(ctx context.Context, r *Run) (string, error) {
@@ -28,7 +28,7 @@ func value(key, want string) Check {
 	}
 }
 
-func lesson(steps ...Step) Exercise {
+func lessonWithSteps(steps ...Step) Exercise {
 	var en strings.Builder
 	en.WriteString("# T\n\nS.\n")
 	for _, s := range steps {
@@ -40,12 +40,12 @@ func lesson(steps ...Step) Exercise {
 	return Bind(prose, Exercise{ID: "t/x", Chapter: "t", Topology: lab.Single, Steps: steps})[0]
 }
 
-func write(key, v string) Step {
-	return Step{Name: key, Commands: []Cmd{{"node-1", "SET " + key + " " + v}}, Checks: []Check{value(key, v)}}
+func writeStep(key, v string) Step {
+	return Step{Name: key, Commands: []Cmd{{"node-1", "SET " + key + " " + v}}, Checks: []Check{expectValue(key, v)}}
 }
 
-// inBubble runs a lesson in simulated time and passes its result to then.
-func inBubble(t *testing.T, ex Exercise, m Mode, then func(r *Runner, rep Report, err error)) {
+// runSimulated runs a lesson in simulated time and passes its result to then.
+func runSimulated(t *testing.T, ex Exercise, m Mode, then func(r *Runner, rep Report, err error)) {
 	t.Helper()
 	inproc.Bubble(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -60,7 +60,7 @@ func TestRunAllSolvesByTyping(t *testing.T) {
 	for _, m := range []Mode{Watch, Do} {
 		var kinds []ProgressKind
 		inproc.Bubble(t, func(t *testing.T) {
-			r := New(lesson(write("a", "1"), write("b", "2")), inproc.Sim(), m, En)
+			r := New(lessonWithSteps(writeStep("a", "1"), writeStep("b", "2")), inproc.Sim(), m, En)
 			r.Observe(func(p Progress) { kinds = append(kinds, p.Kind) })
 			rep, err := r.RunAll(t.Context())
 			if err != nil {
@@ -80,14 +80,14 @@ func TestRunAllSolvesByTyping(t *testing.T) {
 }
 
 func TestACheckThatHoldsUnsolvedIsAnError(t *testing.T) {
-	step := write("a", "1")
-	step.Checks = []Check{{Name: T("always", "总是"), Probe: holds}}
-	inBubble(t, lesson(step), Do, func(_ *Runner, _ Report, err error) {
+	step := writeStep("a", "1")
+	step.Checks = []Check{{Name: T("always", "总是"), Probe: alwaysHolds}}
+	runSimulated(t, lessonWithSteps(step), Do, func(_ *Runner, _ Report, err error) {
 		if !errors.Is(err, ErrUnsolved) {
 			t.Errorf("error %v, want ErrUnsolved", err)
 		}
 	})
-	inBubble(t, lesson(step), Watch, func(_ *Runner, _ Report, err error) {
+	runSimulated(t, lessonWithSteps(step), Watch, func(_ *Runner, _ Report, err error) {
 		if err != nil {
 			t.Errorf("mode watch: %v", err)
 		}
@@ -95,9 +95,9 @@ func TestACheckThatHoldsUnsolvedIsAnError(t *testing.T) {
 }
 
 func TestAFailingCheckSaysWhatItSaw(t *testing.T) {
-	step := write("a", "1")
-	step.Checks = []Check{value("a", "2")}
-	inBubble(t, lesson(step), Watch, func(_ *Runner, rep Report, err error) {
+	step := writeStep("a", "1")
+	step.Checks = []Check{expectValue("a", "2")}
+	runSimulated(t, lessonWithSteps(step), Watch, func(_ *Runner, rep Report, err error) {
 		if !errors.Is(err, ErrChecks) || !strings.Contains(err.Error(), `awaited "a is 2", saw "1 (not 2)"`) {
 			t.Errorf("error %v; want %v, an error containing %q", err, ErrChecks, `awaited "a is 2", saw "1 (not 2)"`)
 		}
@@ -116,7 +116,7 @@ func TestCheckProbesSeveralTimes(t *testing.T) {
 		}
 		return "", nil
 	}}}}
-	inBubble(t, lesson(step), Watch, func(_ *Runner, _ Report, err error) {
+	runSimulated(t, lessonWithSteps(step), Watch, func(_ *Runner, _ Report, err error) {
 		if err != nil {
 			t.Error(err)
 		}
@@ -126,8 +126,8 @@ func TestCheckProbesSeveralTimes(t *testing.T) {
 // While a check waits, it reports what it sees: each thing once, and nothing if it holds at once.
 func TestWaitingCheckReportsProgress(t *testing.T) {
 	seeing := func(_ context.Context, r *Run) (string, error) { return "11", errors.New("not 12") }
-	ex := lesson(Step{Name: "s", Checks: []Check{
-		{Name: T("at once", "马上"), Probe: holds},
+	ex := lessonWithSteps(Step{Name: "s", Checks: []Check{
+		{Name: T("at once", "马上"), Probe: alwaysHolds},
 		{Name: T("never", "从不"), Within: time.Minute, Probe: seeing},
 	}})
 	inproc.Bubble(t, func(t *testing.T) {
@@ -169,7 +169,7 @@ func TestSameMeasureIsRecordedOnce(t *testing.T) {
 		}
 		return "", nil
 	}}}}
-	inBubble(t, lesson(step), Watch, func(_ *Runner, rep Report, err error) {
+	runSimulated(t, lessonWithSteps(step), Watch, func(_ *Runner, rep Report, err error) {
 		if err != nil || len(rep.Measures) != 1 || rep.Measures[0].Value != "2" {
 			t.Errorf("measures %v, error %v; want no error, len(rep.Measures) = 1, rep.Measures[0].Value = %q", rep.Measures, err, "2")
 		}
@@ -177,7 +177,7 @@ func TestSameMeasureIsRecordedOnce(t *testing.T) {
 }
 
 func TestPredictionsAreAnsweredFromTheRun(t *testing.T) {
-	step := write("a", "1")
+	step := writeStep("a", "1")
 	step.Answer = func(ctx context.Context, r *Run) (string, error) {
 		v, err := r.Lab.Node("node-1").Client().Get(ctx, "a").Result()
 		Key[string]("seen").Set(r, v)
@@ -187,7 +187,7 @@ func TestPredictionsAreAnsweredFromTheRun(t *testing.T) {
 		Text: T("q", "问"), Choices: []Choice{{"is-0", T("zero", "零")}, {"is-1", T("one", "一")}}, Explain: T("It is {val:seen}.", "是 {val:seen}。"),
 	}
 	inproc.Bubble(t, func(t *testing.T) {
-		r := New(lesson(step), inproc.Sim(), Watch, En)
+		r := New(lessonWithSteps(step), inproc.Sim(), Watch, En)
 		if err := r.Guess(2); err == nil {
 			t.Error("a choice that is not there was taken")
 		}
@@ -207,10 +207,10 @@ func TestPredictionsAreAnsweredFromTheRun(t *testing.T) {
 
 // An answer that is not one of the choices is an error.
 func TestAnUnknownAnswerIsAnError(t *testing.T) {
-	step := write("a", "1")
+	step := writeStep("a", "1")
 	step.Answer = func(context.Context, *Run) (string, error) { return "tow", nil }
 	step.Question = &Question{Choices: []Choice{{Key: "one"}, {Key: "two"}}}
-	inBubble(t, lesson(step), Watch, func(_ *Runner, _ Report, err error) {
+	runSimulated(t, lessonWithSteps(step), Watch, func(_ *Runner, _ Report, err error) {
 		if err == nil || !strings.Contains(err.Error(), `t/x: step a: the answer is "tow", the choices are ["one" "two"]`) {
 			t.Errorf("error %v; want an error containing %q", err, `t/x: step a: the answer is "tow", the choices are ["one" "two"]`)
 		}
@@ -218,9 +218,9 @@ func TestAnUnknownAnswerIsAnError(t *testing.T) {
 }
 
 func TestMissingCapabilitySkips(t *testing.T) {
-	ex := lesson(write("a", "1"))
+	ex := lessonWithSteps(writeStep("a", "1"))
 	ex.Needs = []lab.Capability{lab.CanRealRedis}
-	inBubble(t, ex, Watch, func(_ *Runner, _ Report, err error) {
+	runSimulated(t, ex, Watch, func(_ *Runner, _ Report, err error) {
 		var skip *SkipError
 		if !errors.As(err, &skip) || skip.Missing[0] != lab.CanRealRedis {
 			t.Errorf("error %v, want a SkipError", err)
@@ -229,10 +229,10 @@ func TestMissingCapabilitySkips(t *testing.T) {
 }
 
 func TestCancelEndsAWaitingCheck(t *testing.T) {
-	step := Step{Name: "a", Checks: []Check{value("never", "x").In(time.Hour)}}
+	step := Step{Name: "a", Checks: []Check{expectValue("never", "x").In(time.Hour)}}
 	inproc.Bubble(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
-		r := New(lesson(step), inproc.Sim(), Watch, En)
+		r := New(lessonWithSteps(step), inproc.Sim(), Watch, En)
 		r.Observe(func(p Progress) {
 			if p.Kind == Did {
 				time.AfterFunc(time.Minute, cancel)
@@ -251,8 +251,8 @@ func TestCancelEndsAWaitingCheck(t *testing.T) {
 
 func TestAFailingDoEndsTheRun(t *testing.T) {
 	boom := errors.New("boom")
-	step := Step{Name: "a", Do: func(context.Context, *Run) error { return boom }, Checks: []Check{value("a", "1")}}
-	inBubble(t, lesson(step), Watch, func(r *Runner, _ Report, err error) {
+	step := Step{Name: "a", Do: func(context.Context, *Run) error { return boom }, Checks: []Check{expectValue("a", "1")}}
+	runSimulated(t, lessonWithSteps(step), Watch, func(r *Runner, _ Report, err error) {
 		if !errors.Is(err, boom) || !strings.Contains(err.Error(), "t/x: step a") {
 			t.Errorf("error %v; want %v, an error containing %q", err, boom, "t/x: step a")
 		}
@@ -264,9 +264,9 @@ func TestAFailingDoEndsTheRun(t *testing.T) {
 
 // A node that refuses is a result; a node that does not exist is a mistake in the lesson.
 func TestTypingAtNoNodeEndsTheRun(t *testing.T) {
-	step := write("a", "1")
+	step := writeStep("a", "1")
 	step.Commands[0].Node = "slave"
-	inBubble(t, lesson(step), Watch, func(_ *Runner, _ Report, err error) {
+	runSimulated(t, lessonWithSteps(step), Watch, func(_ *Runner, _ Report, err error) {
 		if err == nil || !strings.Contains(err.Error(), `no node "slave" in this lab, which has [node-1]`) {
 			t.Errorf("error %v; want an error containing %q", err, `no node "slave" in this lab, which has [node-1]`)
 		}

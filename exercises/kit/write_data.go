@@ -28,7 +28,7 @@ func (r *Run) Fill(ctx context.Context, node, prefix string, n int, value string
 func Lines(cmds ...Cmd) func(ctx context.Context, r *Run) error {
 	return func(ctx context.Context, r *Run) error {
 		for _, c := range cmds {
-			if err := do(ctx, r, c); err != nil {
+			if err := execCommand(ctx, r, c); err != nil {
 				return fmt.Errorf("%s> %s: %w", c.Node, c.Line, err)
 			}
 		}
@@ -36,7 +36,7 @@ func Lines(cmds ...Cmd) func(ctx context.Context, r *Run) error {
 	}
 }
 
-func do(ctx context.Context, r *Run, c Cmd) error {
+func execCommand(ctx context.Context, r *Run, c Cmd) error {
 	line := r.Expand(c.Line)
 	if c.Node == LabNode {
 		_, err := r.Lab.Exec(ctx, line)

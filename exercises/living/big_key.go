@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	cartFields = 20_000
-	cartParts  = 16
+	cartFieldCount = 20_000
+	cartPartCount  = 16
 )
 
 // cartKey returns the name of a hash on node-2 that has grown without a limit.
@@ -30,21 +30,21 @@ func bigKeyLesson() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "find",
-				Answer:   expect.AnswerWhen("double", "even", isUneven),
-				Do:       expect.Sequence(clusterkit.Fill, writeCart(wholeCart)),
+				Answer:   expect.AnswerWhen("double", "even", isBigKeyDominant),
+				Do:       expect.Sequence(clusterkit.FillMasters, writeCart(wholeCartKey)),
 				Look:     []kit.Cmd{kit.At(node2, "DBSIZE"), kit.At(node2, "MEMORY USAGE "+cartKey()), kit.At(node2, "HLEN "+cartKey())},
-				Checks:   []kit.Check{expectEvenKeys(clusterkit.FillCount).For(319), expectOneIsAsBigAsAll().For(319)},
+				Checks:   []kit.Check{expectEvenKeys(clusterkit.FillKeyCount).For(319), expectBigKeyOutweighsOthers().For(319)},
 				Pitfalls: []kit.Pitfall{{Name: "deleted", Commands: []kit.Cmd{kit.At(node2, "DEL "+cartKey())}}},
 			},
 			{
 				Name:   "fields",
 				Answer: answerWhatAllFieldsCost,
-				Do:     readBothWays,
+				Do:     readWholeHashAndFields,
 				Checks: []kit.Check{expectFieldsAreCheaper().For(321)},
 			},
 			{
 				Name:     "split",
-				Do:       expect.Sequence(writeCart(cartPart), deleteCart),
+				Do:       expect.Sequence(writeCart(cartPartKey), deleteCart),
 				Look:     []kit.Cmd{kit.At(node1, "HLEN cart:{3}"), kit.At(node2, "EXISTS "+cartKey())},
 				Checks:   []kit.Check{expectPartsAreSpread().For(319)},
 				Pitfalls: []kit.Pitfall{{Name: "a-part-lost", Commands: []kit.Cmd{kit.At(node1, "FLUSHALL"), kit.At(node2, "FLUSHALL")}}},
@@ -56,9 +56,9 @@ func bigKeyLesson() kit.Exercise {
 // writeCart returns a Step.Do that writes the fields of the cart. to names the hash for each part of them.
 func writeCart(to func(part int) string) func(context.Context, *kit.Run) error {
 	return func(ctx context.Context, r *kit.Run) error {
-		return clusterkit.Pipeline(ctx, r, cartParts, func(p redis.Pipeliner, part int) {
+		return clusterkit.Pipeline(ctx, r, cartPartCount, func(p redis.Pipeliner, part int) {
 			var fields []any
-			for i := part; i < cartFields; i += cartParts {
+			for i := part; i < cartFieldCount; i += cartPartCount {
 				fields = append(fields, fmt.Sprint("item:", i), "one piece")
 			}
 			p.HSet(ctx, to(part), fields...)
@@ -66,42 +66,42 @@ func writeCart(to func(part int) string) func(context.Context, *kit.Run) error {
 	}
 }
 
-func wholeCart(int) string { return cartKey() }
+func wholeCartKey(int) string { return cartKey() }
 
-func cartPart(i int) string { return fmt.Sprintf("cart:{%d}", i) }
+func cartPartKey(i int) string { return fmt.Sprintf("cart:{%d}", i) }
 
-// keySizes returns the memory used by the cart and by a small key of node-2.
-func keySizes(ctx context.Context, r *kit.Run) (big, small int64, err error) {
+// bigAndSmallKeyMemory returns the memory used by the cart and by a small key of node-2.
+func bigAndSmallKeyMemory(ctx context.Context, r *kit.Run) (big, small int64, err error) {
 	c := r.Lab.MustNode(node2).Client()
 	if big, err = c.MemoryUsage(ctx, cartKey(), 0).Result(); err != nil {
 		return 0, 0, err
 	}
-	small, err = c.MemoryUsage(ctx, clusterkit.ItemKey(0)).Result()
+	small, err = c.MemoryUsage(ctx, clusterkit.FillKeyName(0)).Result()
 	return big, small, err
 }
 
-func expectOneIsAsBigAsAll() kit.Check {
+func expectBigKeyOutweighsOthers() kit.Check {
 	return expect.That("one key of node-2 takes more memory than its 1000 others together", "node-2 的一个键比其他 1000 个键加起来还占内存",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			big, small, err := keySizes(ctx, r)
+			big, small, err := bigAndSmallKeyMemory(ctx, r)
 			if err != nil {
 				return "", err
 			}
 			r.Measure("memory of the big key", "大键占用的内存", fmt.Sprintf("%d kB", big/1000))
-			return compareSizes(r, big, small)
+			return compareByteCounts(r, big, small)
 		})
 }
 
-// compareSizes says two numbers of bytes. It returns an error unless the first is at least a thousand times the second.
-func compareSizes(r *kit.Run, big, small int64) (seen string, err error) {
+// compareByteCounts says two numbers of bytes. It returns an error unless the first is at least a thousand times the second.
+func compareByteCounts(r *kit.Run, big, small int64) (seen string, err error) {
 	if big < 1000*small {
 		err = r.Errorf("that is less than 1000 times as much", "不到 1000 倍")
 	}
 	return r.Say("%d bytes and %d bytes", "%d 字节和 %d 字节", big, small), err
 }
 
-func isUneven(ctx context.Context, r *kit.Run) (bool, error) {
-	big, small, err := keySizes(ctx, r)
+func isBigKeyDominant(ctx context.Context, r *kit.Run) (bool, error) {
+	big, small, err := bigAndSmallKeyMemory(ctx, r)
 	return big > 1000*small, err
 }
 
@@ -110,9 +110,9 @@ const (
 	someFieldsBytesVal kit.Key[int64] = "some-bytes"
 )
 
-// readBothWays reads three fields in two ways: by reading the whole hash, and by reading only these
+// readWholeHashAndFields reads three fields in two ways: by reading the whole hash, and by reading only these
 // fields.
-func readBothWays(ctx context.Context, r *kit.Run) error {
+func readWholeHashAndFields(ctx context.Context, r *kit.Run) error {
 	all, err := replySize(ctx, r, "HGETALL", cartKey())
 	if err != nil {
 		return err
@@ -138,7 +138,7 @@ func replySize(ctx context.Context, r *kit.Run, args ...string) (int64, error) {
 func expectFieldsAreCheaper() kit.Check {
 	return expect.That("HGETALL sends more than a thousand times as much", "HGETALL 返回的数据多一千倍以上",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			return compareSizes(r, allFieldsBytesVal.Or(r, 0), someFieldsBytesVal.Or(r, 1))
+			return compareByteCounts(r, allFieldsBytesVal.Or(r, 0), someFieldsBytesVal.Or(r, 1))
 		})
 }
 
@@ -161,20 +161,20 @@ func expectPartsAreSpread() kit.Check {
 		c := r.Lab.ClusterClient()
 		defer func() { _ = c.Close() }()
 		each := expect.Counts{node1: 0, node2: 0, node3: 0}
-		for i := range cartParts {
-			n, err := c.HLen(ctx, cartPart(i)).Result()
+		for i := range cartPartCount {
+			n, err := c.HLen(ctx, cartPartKey(i)).Result()
 			if err != nil {
 				return "", err
 			}
-			owner, err := r.Lab.FindOwner(ctx, lab.SlotOf(cartPart(i)))
+			owner, err := r.Lab.FindOwner(ctx, lab.SlotOf(cartPartKey(i)))
 			if err != nil {
 				return "", err
 			}
 			each[owner.ID()] += int(n)
 		}
 		switch {
-		case each.Sum() != cartFields:
-			return each.String(), r.Errorf("%d fields are needed", "应有 %d 个字段", cartFields)
+		case each.Sum() != cartFieldCount:
+			return each.String(), r.Errorf("%d fields are needed", "应有 %d 个字段", cartFieldCount)
 		case !each.Even(100): // two thirds are twice the average of three masters
 			return each.String(), r.Errorf("one master has more than two thirds", "有一个主节点超过三分之二")
 		}

@@ -15,7 +15,7 @@ import (
 // Many keys with the same hash tag are in one slot.
 const (
 	hotSlotNumber = 2001 // none of the other keys is in this slot
-	hotKeys       = 5000
+	hotKeyCount   = 5000
 )
 
 const hotTagVal kit.Key[string] = "hot-tag"
@@ -34,20 +34,20 @@ func hotSlotLesson() kit.Exercise {
 			{
 				Name:     "move",
 				Answer:   answerWhoHasTheLoad,
-				Do:       expect.Sequence(writeWithOneTag, clusterkit.Fill),
+				Do:       expect.Sequence(writeWithOneTag, clusterkit.FillMasters),
 				Commands: []kit.Cmd{kit.AtLab("reshard 2730 " + node1 + " " + node2)},
 				Look: []kit.Cmd{
 					kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE"), kit.At(node1, "CLUSTER KEYSLOT {val:hot-tag}"),
 					kit.At(node1, fmt.Sprint("CLUSTER COUNTKEYSINSLOT ", hotSlotNumber)),
 				},
-				Checks: []kit.Check{expect.SlotCount(node1, 2731), expectStillTogether().For(318)},
+				Checks: []kit.Check{expect.SlotCount(node1, 2731), expectTaggedKeysInOneSlot().For(318)},
 			},
 			{
 				Name:     "tags",
 				Do:       writeWithManyTags,
 				Commands: []kit.Cmd{kit.AtLab("reshard 2730 " + node2 + " " + node1)},
 				Look:     []kit.Cmd{kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE"), kit.At(node3, "DBSIZE")},
-				Checks:   []kit.Check{expect.SlotCount(node1, 5461), expectEvenKeys(hotKeys+clusterkit.FillCount).For(318, 322)},
+				Checks:   []kit.Check{expect.SlotCount(node1, 5461), expectEvenKeys(hotKeyCount+clusterkit.FillKeyCount).For(318, 322)},
 				Pitfalls: []kit.Pitfall{
 					{Name: "one-tag-again", Commands: []kit.Cmd{
 						kit.At(node2, `EVAL "for i = 1, 5000 do redis.call('SET', KEYS[1] .. i, i) end" 1 {val:hot-tag}`),
@@ -63,28 +63,28 @@ func hotSlotLesson() kit.Exercise {
 // writeWithOneTag writes the keys of one shop, all with its tag.
 func writeWithOneTag(ctx context.Context, r *kit.Run) error {
 	tag := hotTagVal.Or(r, "")
-	return clusterkit.Pipeline(ctx, r, hotKeys, func(p redis.Pipeliner, i int) { p.Set(ctx, fmt.Sprint(tag, ":", i), i, 0) })
+	return clusterkit.Pipeline(ctx, r, hotKeyCount, func(p redis.Pipeliner, i int) { p.Set(ctx, fmt.Sprint(tag, ":", i), i, 0) })
 }
 
 // writeWithManyTags writes the same data with the order's number as the tag, and deletes the old keys.
 func writeWithManyTags(ctx context.Context, r *kit.Run) error {
 	tag := hotTagVal.Or(r, "")
-	return clusterkit.Pipeline(ctx, r, hotKeys, func(p redis.Pipeliner, i int) {
+	return clusterkit.Pipeline(ctx, r, hotKeyCount, func(p redis.Pipeliner, i int) {
 		p.Set(ctx, fmt.Sprintf("shop:{%d}", i), i, 0)
 		p.Del(ctx, fmt.Sprint(tag, ":", i))
 	})
 }
 
-// expectStillTogether expects all keys with the tag to be on node-2, in one slot.
-func expectStillTogether() kit.Check {
+// expectTaggedKeysInOneSlot expects all keys with the tag to be on node-2, in one slot.
+func expectTaggedKeysInOneSlot() kit.Check {
 	return expect.That("node-2 has all 5000 keys of that slot", "这个槽的 5000 个键都在 node-2 上", func(ctx context.Context, r *kit.Run) (string, error) {
 		n, err := r.Lab.MustNode(node2).Client().ClusterCountKeysInSlot(ctx, hotSlotNumber).Result()
 		if err != nil {
 			return "", err
 		}
 		seen := r.Say("%d keys", "%d 个键", n)
-		if n < hotKeys {
-			return seen, r.Errorf("%d keys are missing", "还缺 %d 个键", hotKeys-n)
+		if n < hotKeyCount {
+			return seen, r.Errorf("%d keys are missing", "还缺 %d 个键", hotKeyCount-n)
 		}
 		if each, err := expect.Keys(ctx, r, clusterkit.Masters()...); err == nil {
 			r.Measure("keys on node-1, node-2 and node-3", "node-1、node-2 和 node-3 的键数", fmt.Sprintf("%d, %d, %d", each[node1], each[node2], each[node3]))
@@ -96,9 +96,9 @@ func expectStillTogether() kit.Check {
 func answerWhoHasTheLoad(ctx context.Context, r *kit.Run) (string, error) {
 	each, err := expect.Keys(ctx, r, clusterkit.Masters()...)
 	switch {
-	case each[node2] > each[node1]+hotKeys/2:
+	case each[node2] > each[node1]+hotKeyCount/2:
 		return "moved", err
-	case each[node1] > each[node2]+hotKeys/2:
+	case each[node1] > each[node2]+hotKeyCount/2:
 		return "stays", err
 	}
 	return "halved", err

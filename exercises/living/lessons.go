@@ -10,12 +10,12 @@ import (
 )
 
 //go:embed *.md
-var prose embed.FS
+var lessonMarkdown embed.FS
 
 // The nodes. See clusterkit.SixNodes for their roles.
 const node1, node2, node3, node6, node7 = "node-1", "node-2", "node-3", "node-6", "node-7"
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(prose, skewLesson(), hotSlotLesson(), bigKeyLesson(), configDriftLesson(), localCacheLesson(), replaceNodeLesson())
+	return kit.Bind(lessonMarkdown, slotSkewLesson(), hotSlotLesson(), bigKeyLesson(), configDriftLesson(), localCacheLesson(), replaceNodeLesson())
 }

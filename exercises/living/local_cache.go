@@ -16,10 +16,10 @@ import (
 const (
 	readInterval = 10 * time.Millisecond
 	cacheTTL     = 500 * time.Millisecond
-	hotReads     = 300
+	hotReadCount = 300
 )
 
-func hotPrice() string { return lab.KeyIn(clusterkit.FirstSlot1) + ":price" }
+func hotPriceKey() string { return lab.KeyIn(clusterkit.FirstSlot1) + ":price" }
 
 // localCacheLesson: a program keeps a hot value for half a second, and so asks its master less often.
 func localCacheLesson() kit.Exercise {
@@ -42,8 +42,8 @@ func localCacheLesson() kit.Exercise {
 			{
 				Name:     "stale",
 				Answer:   expect.AnswerWhen("old", "new", isOldPriceSeen),
-				Do:       keepReading,
-				Commands: []kit.Cmd{kit.At(node1, "SET "+hotPrice()+" 12")},
+				Do:       startPriceReaders,
+				Commands: []kit.Cmd{kit.At(node1, "SET "+hotPriceKey()+" 12")},
 				Checks:   []kit.Check{expectSeesNewPrice().For(323)},
 				Pitfalls: []kit.Pitfall{{Name: "other-key", Commands: []kit.Cmd{kit.At(node1, "SET "+lab.KeyIn(clusterkit.FirstSlot1)+":prices 12")}}},
 			},
@@ -80,8 +80,8 @@ const (
 )
 
 func setPrice(ctx context.Context, r *kit.Run) error {
-	priceKeyVal.Set(r, hotPrice())
-	return r.Lab.MustNode(node1).Client().Set(ctx, hotPrice(), "9", 0).Err()
+	priceKeyVal.Set(r, hotPriceKey())
+	return r.Lab.MustNode(node1).Client().Set(ctx, hotPriceKey(), "9", 0).Err()
 }
 
 // countReads returns a Step.Do that reads the price 300 times through a cache and counts the reads that reach the master. The cache keeps
@@ -92,8 +92,8 @@ func countReads(keep time.Duration, count kit.Key[int64], en, zh string) func(co
 		c := &cachedReader{client: r.Lab.MustNode(node1).Client(), clock: clock, ttl: keep}
 		n, err := expect.CallsDuring(ctx, r, node1, "get", func() error {
 			next := clock.Now()
-			for range hotReads {
-				if _, err := c.get(ctx, hotPrice()); err != nil {
+			for range hotReadCount {
+				if _, err := c.get(ctx, hotPriceKey()); err != nil {
 					return err
 				}
 				next = next.Add(readInterval) // after a delay the loop catches up, so that the program reads the same number of times while it keeps a value
@@ -113,39 +113,39 @@ func countReads(keep time.Duration, count kit.Key[int64], en, zh string) func(co
 
 // fewReadsReachMaster reports whether less than a tenth of the reads reach the master when the program has a cache.
 func fewReadsReachMaster(_ context.Context, r *kit.Run) (bool, error) {
-	return readsWithCacheVal.Or(r, 0) < hotReads/10, nil
+	return readsWithCacheVal.Or(r, 0) < hotReadCount/10, nil
 }
 
 func expectMostReadsCached() kit.Check {
 	return expect.That("with the cache less than a tenth of the reads reach the master", "有缓存时，到达主节点的读取不到十分之一", func(_ context.Context, r *kit.Run) (string, error) {
 		a, b := readsWithoutCacheVal.Or(r, 0), readsWithCacheVal.Or(r, 0)
 		seen := r.Say("%d without the cache, %d with it", "没有缓存时 %d 次，有缓存时 %d 次", a, b)
-		if a != hotReads || b == 0 || b*10 > a {
-			return seen, r.Errorf("%d and at most %d are expected", "应为 %d 次和最多 %d 次", hotReads, hotReads/10)
+		if a != hotReadCount || b == 0 || b*10 > a {
+			return seen, r.Errorf("%d and at most %d are expected", "应为 %d 次和最多 %d 次", hotReadCount, hotReadCount/10)
 		}
 		return seen, nil
 	})
 }
 
-// programCount is the number of programs that read the price. Each has its own cache.
-const programCount = 5
+// readerCount is the number of programs that read the price. Each has its own cache.
+const readerCount = 5
 
 const (
-	shownPriceVal kit.Key[string]        = "shown-price" // by the programs; an old one as long as one program shows it
-	staleForVal   kit.Key[time.Duration] = "old-for"     // how long a program showed an old price
+	shownPriceVal    kit.Key[string]        = "shown-price" // by the programs; an old one as long as one program shows it
+	staleDurationVal kit.Key[time.Duration] = "old-for"     // how long a program showed an old price
 )
 
-// keepReading makes five programs read the price all the time. They start at different moments, so that their caches don't expire
+// startPriceReaders makes five programs read the price all the time. They start at different moments, so that their caches don't expire
 // together.
-func keepReading(ctx context.Context, r *kit.Run) error {
-	client, clock, key := r.Lab.MustNode(node1).Client(), r.Lab.Clock(), hotPrice()
+func startPriceReaders(ctx context.Context, r *kit.Run) error {
+	client, clock, key := r.Lab.MustNode(node1).Client(), r.Lab.Clock(), hotPriceKey()
 	first, err := client.Get(ctx, key).Result()
 	if err != nil {
 		return err
 	}
 	var caches []*cachedReader
-	for i := range programCount {
-		since := clock.Now().Add(-cacheTTL * time.Duration(i) / programCount)
+	for i := range readerCount {
+		since := clock.Now().Add(-cacheTTL * time.Duration(i) / readerCount)
 		caches = append(caches, &cachedReader{client: client, clock: clock, ttl: cacheTTL, value: first, fetchedAt: since})
 	}
 	r.Background(func(ctx context.Context) {
@@ -155,7 +155,7 @@ func keepReading(ctx context.Context, r *kit.Run) error {
 			shown := really
 			for i, c := range caches {
 				price := c.value
-				if i == turn%programCount { // one program at a time; otherwise all would ask at once after the machine was busy
+				if i == turn%readerCount { // one program at a time; otherwise all would ask at once after the machine was busy
 					var failed error
 					price, failed = c.get(ctx, key)
 					err = errors.Join(err, failed)
@@ -171,8 +171,8 @@ func keepReading(ctx context.Context, r *kit.Run) error {
 			switch now := clock.Now(); {
 			case shown != really && changed.IsZero():
 				changed = now
-			case shown == really && !changed.IsZero() && staleForVal.Or(r, 0) == 0:
-				staleForVal.Set(r, now.Sub(changed))
+			case shown == really && !changed.IsZero() && staleDurationVal.Or(r, 0) == 0:
+				staleDurationVal.Set(r, now.Sub(changed))
 			}
 		}
 	})
@@ -181,7 +181,7 @@ func keepReading(ctx context.Context, r *kit.Run) error {
 
 func expectSeesNewPrice() kit.Check {
 	return expect.That("all programs show 12, after some time with the old price", "所有程序都显示 12，此前有一段时间仍是旧价格", func(_ context.Context, r *kit.Run) (string, error) {
-		price, wrong := shownPriceVal.Or(r, ""), staleForVal.Or(r, 0)
+		price, wrong := shownPriceVal.Or(r, ""), staleDurationVal.Or(r, 0)
 		if price != "12" || wrong == 0 {
 			return price, r.Errorf("a program still shows the old price", "仍有程序显示旧价格")
 		}
@@ -191,5 +191,5 @@ func expectSeesNewPrice() kit.Check {
 }
 
 func isOldPriceSeen(_ context.Context, r *kit.Run) (bool, error) {
-	return staleForVal.Or(r, 0) > 0, nil
+	return staleDurationVal.Or(r, 0) > 0, nil
 }

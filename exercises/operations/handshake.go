@@ -22,10 +22,10 @@ const (
 // handshakeLesson: what a replica says to its master, from the first word on.
 func handshakeLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "operations/handshake", Chapter: chapter, Items: []int{203, 204, 205, 206, 207, 262},
+		ID: "operations/handshake", Chapter: chapterID, Items: []int{203, 204, 205, 206, 207, 262},
 		After: []string{"replication/first-sync", "replication/passwords"},
 		Topology: func() lab.Topology {
-			t := replkit.With(standaloneMasters(node1, node2, passwordMaster, authReplica), replkit.TraceCommands(), replkit.NoPings())
+			t := replkit.WithDirectives(standaloneMasters(node1, node2, passwordMaster, authReplica), replkit.SlowLogEverything(), replkit.NoReplicationPings())
 			t = t.With(lab.Directive{Name: "repl-diskless-sync", Value: "no"})
 			return t.WithNode(passwordMaster, lab.Directive{Name: "requirepass", Value: "secret"}).
 				WithNode(authReplica, lab.Directive{Name: "masterauth", Value: "secret"})
@@ -37,7 +37,7 @@ func handshakeLesson() kit.Exercise {
 				Look:     []kit.Cmd{kit.At(node1, "SLOWLOG GET 20")},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),
-					expectFirstCommands(node1, "PING", "REPLCONF listening-port", "REPLCONF capa", "PSYNC").For(206),
+					expectHandshakeCommands(node1, "PING", "REPLCONF listening-port", "REPLCONF capa", "PSYNC").For(206),
 					expect.Rises(node1, "stats", "sync_full", 1).For(203),
 					expect.Logged(node1, "Starting BGSAVE for SYNC with target: disk").For(203),
 				},
@@ -47,7 +47,7 @@ func handshakeLesson() kit.Exercise {
 				Commands: []kit.Cmd{replkit.ReplicaOf(authReplica, passwordMaster)},
 				Checks: []kit.Check{
 					expect.Follows(authReplica, passwordMaster).For(262),
-					expectFirstCommands(passwordMaster, "AUTH", "REPLCONF listening-port", "REPLCONF capa", "PSYNC").For(206, 262),
+					expectHandshakeCommands(passwordMaster, "AUTH", "REPLCONF listening-port", "REPLCONF capa", "PSYNC").For(206, 262),
 					expect.Refused(passwordMaster, "NOAUTH").For(206).Named(
 						"its PING came before AUTH, and was refused", "它的 PING 在 AUTH 之前，被拒绝了"),
 				},
@@ -58,12 +58,12 @@ func handshakeLesson() kit.Exercise {
 			},
 			{
 				Name:   "order",
-				Do:     sendThousand,
+				Do:     writeAndReadBackAsReplica,
 				Checks: []kit.Check{expectOrderPreserved().For(205)},
 			},
 			{
 				Name:     "reconnect",
-				Do:       expect.Sequence(expect.StoreSyncs(node1), replkit.MarkPSync),
+				Do:       expect.Sequence(expect.StoreSyncs(node1), replkit.MarkLatestPSync),
 				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica")},
 				Checks: []kit.Check{
 					expect.Resynced(node1, 0, 1).For(204),
@@ -79,8 +79,8 @@ func handshakeLesson() kit.Exercise {
 	}
 }
 
-// expectFirstCommands expects these commands, in this order, on the connection of the first PSYNC.
-func expectFirstCommands(node string, words ...string) kit.Check {
+// expectHandshakeCommands expects these commands, in this order, on the connection of the first PSYNC.
+func expectHandshakeCommands(node string, words ...string) kit.Check {
 	return expect.That("the replica said: "+strings.Join(words, ", "), "从节点依次发送了："+strings.Join(words, "、"),
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			logs, err := replkit.SlowLog(ctx, r, node)
@@ -114,16 +114,16 @@ func expectFirstCommands(node string, words ...string) kit.Check {
 func expectHeartbeat() kit.Check {
 	return expect.That("the master knows the replica's offset, at most one second old", "主节点知道从节点的偏移量，最多是一秒前的",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			line, offset, end, err := replkit.FirstReplica(ctx, r)
-			if lag := replkit.Field(line, "lag"); err == nil && (lag != "0" && lag != "1" || offset != end) {
+			line, offset, end, err := replkit.FirstReplicaInfo(ctx, r)
+			if lag := replkit.InfoLineValue(line, "lag"); err == nil && (lag != "0" && lag != "1" || offset != end) {
 				err = r.Errorf("the master's offset is %d", "主节点的偏移量是 %d", end)
 			}
 			return line, err
 		}).In(expect.SyncWithin)
 }
 
-// sendThousand writes a thousand commands and reads them back as a replica.
-func sendThousand(ctx context.Context, r *kit.Run) error {
+// writeAndReadBackAsReplica writes a thousand commands and reads them back as a replica.
+func writeAndReadBackAsReplica(ctx context.Context, r *kit.Run) error {
 	c, rep, err := replkit.DialAndSync(ctx, r)
 	if err != nil {
 		return err

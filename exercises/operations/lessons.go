@@ -12,30 +12,30 @@ import (
 )
 
 //go:embed *.md
-var prose embed.FS
+var lessonMarkdown embed.FS
 
-const chapter = "operations"
+const chapterID = "operations"
 
 // The nodes that most lessons use. The first one starts as the master.
 const node1, node2, node3, node4 = "node-1", "node-2", "node-3", "node-4"
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(prose,
-		threeWaysLesson(),
+	return kit.Bind(lessonMarkdown,
+		threeWaysToReplicateLesson(),
 		handshakeLesson(),
-		liveLinkLesson(),
+		noResendLesson(),
 		minReplicasLesson(),
 		staleReadsLesson(),
 		manualFailoverLesson(),
-		switchingLesson(),
-		treeLesson(),
+		switchMasterLesson(),
+		replicaTreeLesson(),
 		slowCommandsLesson(),
 		healthLesson(),
-		timeoutsLesson(),
+		replicationTimeoutsLesson(),
 		syncCostLesson(),
-		limitsLesson(),
+		bufferLimitsLesson(),
 		emptyMasterLesson(),
-		own.Builtin(prose, "operations/serve-stale"),
+		own.Builtin(lessonMarkdown, "operations/serve-stale"),
 	)
 }

@@ -14,9 +14,9 @@ import (
 // manualFailoverLesson: the learner promotes a replica by hand. Then an old configuration file undoes it.
 func manualFailoverLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "operations/manual-failover", Chapter: chapter, Items: []int{212},
+		ID: "operations/manual-failover", Chapter: chapterID, Items: []int{212},
 		After:    []string{"replication/master-dies", "replication/promotion"},
-		Topology: func() lab.Topology { return replkit.With(lab.OneToMany(2), replkit.EnableDebug()) },
+		Topology: func() lab.Topology { return replkit.WithDirectives(lab.OneToMany(2), replkit.EnableDebug()) },
 		Steps: []kit.Step{
 			{
 				Name:     "promote",

@@ -18,10 +18,10 @@ const slowCommandTime = 400 * time.Millisecond
 // slowCommandsLesson: a slow read on the master makes all clients wait. On a replica it does not delay writes.
 func slowCommandsLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "operations/slow-commands", Chapter: chapter, Items: []int{251},
+		ID: "operations/slow-commands", Chapter: chapterID, Items: []int{251},
 		Since:    version.Redis70,
 		After:    []string{"replication/reads"},
-		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.EnableDebug()) },
+		Topology: func() lab.Topology { return replkit.WithDirectives(lab.OneToOne(), replkit.EnableDebug()) },
 		Steps: []kit.Step{
 			{
 				Name: "where",
@@ -29,12 +29,12 @@ func slowCommandsLesson() kit.Exercise {
 					expect.If(expectWriteWaited(node1, true), "master").And(expectWriteWaited(node2, false)),
 					expect.If(expectWriteWaited(node1, true), "replica").And(expectWriteWaited(node2, true)),
 					expect.If(expectWriteWaited(node1, false), "never").And(expectWriteWaited(node2, false))),
-				Do:     expect.Sequence(writesWhileBusy(node1, true), writesWhileBusy(node2, false)),
+				Do:     expect.Sequence(measureWriteWhileBusy(node1, true), measureWriteWhileBusy(node2, false)),
 				Checks: []kit.Check{expectWriteWaited(node1, true).For(251), expectWriteWaited(node2, false).For(251)},
 			},
 			{
 				Name: "keys",
-				Do: expect.Sequence(replkit.Fill(node1, "user", 2000, "x"), kit.Lines(kit.At(node1, "RPUSH scores 3 1 2")),
+				Do: expect.Sequence(replkit.FillKeys(node1, "user", 2000, "x"), kit.Lines(kit.At(node1, "RPUSH scores 3 1 2")),
 					expect.CaughtUp(node1, node2)),
 				Commands: []kit.Cmd{kit.At(node2, "KEYS user:100?"), kit.At(node2, "SORT_RO scores")},
 				Look:     []kit.Cmd{kit.At(node2, "SORT scores"), kit.At(node2, "INFO commandstats")},
@@ -47,28 +47,28 @@ func slowCommandsLesson() kit.Exercise {
 	}
 }
 
-// busyTries is how often to repeat a measurement with an unexpected result. Each time the slow command takes twice as long. On a busy
+// maxMeasureAttempts is how often to repeat a measurement with an unexpected result. Each time the slow command takes twice as long. On a busy
 // machine a write may arrive before the slow command, or may itself take that long. Repeating cannot hide a real difference.
-const busyTries = 5
+const maxMeasureAttempts = 5
 
-// repliedFirst says whether a write on the master was answered before the slow command on the busy node.
-func repliedFirst(busy string) kit.Key[bool] { return kit.Key[bool]("overtook:" + busy) }
+// writeRepliedFirstVal says whether a write on the master was answered before the slow command on the busy node.
+func writeRepliedFirstVal(busy string) kit.Key[bool] { return kit.Key[bool]("overtook:" + busy) }
 
-func writesWhileBusy(busy string, waits bool) expect.Action {
+func measureWriteWhileBusy(busy string, waits bool) expect.Action {
 	return func(ctx context.Context, r *kit.Run) error {
 		var took time.Duration
-		for try := range busyTries {
+		for try := range maxMeasureAttempts {
 			t, first, err := writeWhileBusy(ctx, r, busy, slowCommandTime<<try)
 			if err != nil {
 				return err
 			}
 			took = t
-			repliedFirst(busy).Set(r, first)
+			writeRepliedFirstVal(busy).Set(r, first)
 			if first != waits {
 				break
 			}
 		}
-		replkit.Record(r, lagOf("busy-"+busy), "a SET on the master, with a slow command on "+busy, "慢命令在 "+busy+" 上时，主节点的 SET 用时", took)
+		replkit.StoreAndShow(r, lagVal("busy-"+busy), "a SET on the master, with a slow command on "+busy, "慢命令在 "+busy+" 上时，主节点的 SET 用时", took)
 		return nil
 	}
 }
@@ -120,7 +120,7 @@ func expectWriteWaited(busy string, long bool) kit.Check {
 	}
 	return expect.That("with a slow command on "+busy+", a write on the master "+en, "慢命令在 "+busy+" 上时，主节点的写入"+zh,
 		func(_ context.Context, r *kit.Run) (string, error) {
-			first, err := repliedFirst(busy).Get(r)
+			first, err := writeRepliedFirstVal(busy).Get(r)
 			switch {
 			case err != nil:
 			case first && long:
@@ -128,6 +128,6 @@ func expectWriteWaited(busy string, long bool) kit.Check {
 			case !first && !long:
 				err = r.Errorf("the write was answered after the slow command ended", "慢命令结束之后，写入才得到响应")
 			}
-			return lagOf("busy-"+busy).Or(r, 0).Round(10 * time.Microsecond).String(), err
+			return lagVal("busy-"+busy).Or(r, 0).Round(10 * time.Microsecond).String(), err
 		})
 }

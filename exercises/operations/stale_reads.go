@@ -26,12 +26,12 @@ func delayLink(r *kit.Run, d time.Duration) error {
 	return r.Lab.Delay(node1, node2, d, lab.ReplicationLink)
 }
 
-func freshReadsOf(way string) kit.Key[int] { return kit.Key[int]("current:" + way) }
+func freshReadCountVal(way string) kit.Key[int] { return kit.Key[int]("current:" + way) }
 
 // staleReadsLesson: how old the data on a replica can be, and which clients may read it.
 func staleReadsLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "operations/stale-reads", Chapter: chapter, Items: []int{210, 211},
+		ID: "operations/stale-reads", Chapter: chapterID, Items: []int{210, 211},
 		After: []string{"replication/reads"}, Needs: []lab.Capability{lab.CanDelay},
 		Topology: func() lab.Topology { return lab.OneToOne() },
 		Steps: []kit.Step{
@@ -46,7 +46,7 @@ func staleReadsLesson() kit.Exercise {
 			{
 				Name:   "wait",
 				Answer: answerWhichReadsSeeTheWrite,
-				Do:     tryPolicies,
+				Do:     tryReadYourWritesPolicies,
 				Checks: []kit.Check{
 					expectFreshReads("replica", 0).For(211), expectFreshReads("master", readRounds).For(211), expectFreshReads("after-WAIT", readRounds).For(211),
 				},
@@ -90,7 +90,7 @@ func measureStaleness(ctx context.Context, r *kit.Run) error {
 			return err
 		}
 		lag := r.Lab.Clock().Now().Sub(wrote)
-		replkit.Record(r, lagOf(way), "lag with "+way, "延迟（"+way+"）", lag)
+		replkit.StoreAndShow(r, lagVal(way), "lag with "+way, "延迟（"+way+"）", lag)
 	}
 	return nil
 }
@@ -100,13 +100,13 @@ func resetKey(key string) expect.Action {
 	return expect.Sequence(kit.Lines(kit.At(node1, "SET "+key+" -1")), expect.CaughtUp(node1, node2))
 }
 
-func lagOf(way string) kit.Key[time.Duration] { return kit.Key[time.Duration]("lag:" + way) }
+func lagVal(way string) kit.Key[time.Duration] { return kit.Key[time.Duration]("lag:" + way) }
 
 // countFreshReads counts how many reads from a node saw the preceding write.
 func countFreshReads(ctx context.Context, r *kit.Run, way string, write func(context.Context, int) error, from string) error {
 	n := 0
 	for i := range readRounds {
-		seen, err := seesItsWrite(ctx, r, way, i, write, from)
+		seen, err := readsOwnWrite(ctx, r, way, i, write, from)
 		if err != nil {
 			return err
 		}
@@ -114,19 +114,19 @@ func countFreshReads(ctx context.Context, r *kit.Run, way string, write func(con
 			n++
 		}
 	}
-	freshReadsOf(way).Set(r, n)
+	freshReadCountVal(way).Set(r, n)
 	r.Measure("reads that were current: "+way, "读到最新值的次数："+way, fmt.Sprintf("%d / %d", n, readRounds))
 	return nil
 }
 
 const (
-	staleReadsSeen = 10            // how often to repeat a round whose read was too late
-	maxDelay       = 8 * linkDelay // WAIT has 5 seconds for the way there and back
+	maxRoundRetries = 10            // how often to repeat a round whose read was too late
+	maxLinkDelay    = 8 * linkDelay // WAIT has 5 seconds for the way there and back
 )
 
-// seesItsWrite writes a value and reads it immediately. On a busy machine the read may be so late that the write has arrived
+// readsOwnWrite writes a value and reads it immediately. On a busy machine the read may be so late that the write has arrived
 // by then. Such a round says nothing, so it is repeated with a slower link.
-func seesItsWrite(ctx context.Context, r *kit.Run, way string, i int, write func(context.Context, int) error, from string) (bool, error) {
+func readsOwnWrite(ctx context.Context, r *kit.Run, way string, i int, write func(context.Context, int) error, from string) (bool, error) {
 	clock := r.Lab.Clock()
 	for try := 1; ; try++ {
 		if err := write(ctx, i); err != nil {
@@ -135,10 +135,10 @@ func seesItsWrite(ctx context.Context, r *kit.Run, way string, i int, write func
 		at := clock.Now()
 		got, err := expect.Ask(ctx, r, from, "GET", way)
 		seen := got == fmt.Sprint(i)
-		if err != nil || !seen || from == node1 || try == staleReadsSeen || clock.Now().Sub(at) < currentDelayVal.Or(r, 0)/2 {
+		if err != nil || !seen || from == node1 || try == maxRoundRetries || clock.Now().Sub(at) < currentDelayVal.Or(r, 0)/2 {
 			return seen, err
 		}
-		if err := delayLink(r, min(2*currentDelayVal.Or(r, 0), maxDelay)); err != nil {
+		if err := delayLink(r, min(2*currentDelayVal.Or(r, 0), maxLinkDelay)); err != nil {
 			return false, err
 		}
 		if err := resetKey(way)(ctx, r); err != nil {
@@ -147,8 +147,8 @@ func seesItsWrite(ctx context.Context, r *kit.Run, way string, i int, write func
 	}
 }
 
-// tryPolicies reads its own writes in three different ways.
-func tryPolicies(ctx context.Context, r *kit.Run) error {
+// tryReadYourWritesPolicies reads its own writes in three different ways.
+func tryReadYourWritesPolicies(ctx context.Context, r *kit.Run) error {
 	c, err := r.Wire(ctx, node1)
 	if err != nil {
 		return err
@@ -181,7 +181,7 @@ func expectFreshReads(way string, want int) kit.Check {
 	return expect.That(fmt.Sprintf("%s: %d of %d reads were current", way, want, readRounds),
 		fmt.Sprintf("%s：%d 次读到最新值（共 %d 次）", way, want, readRounds),
 		func(_ context.Context, r *kit.Run) (string, error) {
-			n, err := freshReadsOf(way).Get(r)
+			n, err := freshReadCountVal(way).Get(r)
 			if err == nil && n != want {
 				err = r.Errorf("expected %d", "应为 %d", want)
 			}
@@ -190,7 +190,7 @@ func expectFreshReads(way string, want int) kit.Check {
 }
 
 func answerHowManyAreCurrent(_ context.Context, r *kit.Run) (string, error) {
-	n, err := freshReadsOf("tcp-nodelay").Get(r)
+	n, err := freshReadCountVal("tcp-nodelay").Get(r)
 	switch n {
 	case 0:
 		return "none", err
@@ -203,7 +203,7 @@ func answerHowManyAreCurrent(_ context.Context, r *kit.Run) (string, error) {
 func answerWhichReadsSeeTheWrite(_ context.Context, r *kit.Run) (string, error) {
 	all := map[string]bool{}
 	for _, way := range []string{"master", "replica", "after-WAIT"} {
-		n, err := freshReadsOf(way).Get(r)
+		n, err := freshReadCountVal(way).Get(r)
 		if err != nil {
 			return "", err
 		}
@@ -223,7 +223,7 @@ func answerWhichReadsSeeTheWrite(_ context.Context, r *kit.Run) (string, error) 
 func expectLagMeasured() kit.Check {
 	return expect.That("either way the last write took at least as long as the link", "两种设置下，最后一次写入到达的时间都不小于链路延迟",
 		func(_ context.Context, r *kit.Run) (seen string, err error) {
-			a, b := lagOf("tcp-nodelay").Or(r, 0), lagOf("nagle").Or(r, 0)
+			a, b := lagVal("tcp-nodelay").Or(r, 0), lagVal("nagle").Or(r, 0)
 			if min(a, b) < linkDelay/2 {
 				err = r.Errorf("the link alone takes %v", "仅链路延迟就有 %v", linkDelay)
 			}

@@ -16,46 +16,46 @@ import (
 )
 
 const (
-	fullSyncBytesVal    kit.Key[int64]             = "bytes-full"
-	stageSumsVal        kit.Key[[]stageTimes]      = "stage-times"
-	slowLink                                       = 150 * time.Millisecond
-	logTime                                        = "02 Jan 2006 15:04:05.000"
-	bytesSentAtStartVal kit.Key[replkit.BytesSent] = "start-out"
+	fullSyncBytesVal    kit.Key[int64]                = "bytes-full"
+	stageTimesVal       kit.Key[[]fullSyncStageTimes] = "stage-times"
+	slowLinkDelay                                     = 150 * time.Millisecond
+	logTimeLayout                                     = "02 Jan 2006 15:04:05.000"
+	bytesSentAtStartVal kit.Key[replkit.BytesSent]    = "start-out"
 
 	// What the master logs when it sends a full copy directly, and when it writes a file first.
-	disklessSync = "Starting BGSAVE for SYNC with target: replicas sockets"
-	diskSync     = "Starting BGSAVE for SYNC with target: disk"
+	disklessSyncLogLine = "Starting BGSAVE for SYNC with target: replicas sockets"
+	diskSyncLogLine     = "Starting BGSAVE for SYNC with target: disk"
 )
 
-// stageTimes says how long each stage of a full resynchronisation took.
-type stageTimes struct {
-	name  string
-	spent [4]time.Duration // in the order of stageNames
-	total time.Duration
+// fullSyncStageTimes says how long each stage of a full resynchronisation took.
+type fullSyncStageTimes struct {
+	name     string
+	perStage [4]time.Duration // in the order of stageNames
+	total    time.Duration
 }
 
 // syncCostLesson: bytes and time of a resynchronisation, with and without a file.
 func syncCostLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "operations/sync-cost", Chapter: chapter, Items: []int{268, 269, 270, 274},
+		ID: "operations/sync-cost", Chapter: chapterID, Items: []int{268, 269, 270, 274},
 		Since: version.Redis70,
 		After: []string{"replication/full-sync"}, Needs: []lab.Capability{lab.CanDelay},
 		Topology: func() lab.Topology {
-			return replkit.With(standaloneMasters(node1, node2), replkit.NoPings(), replkit.NoAutoSave())
+			return replkit.WithDirectives(standaloneMasters(node1, node2), replkit.NoReplicationPings(), replkit.NoAutoSave())
 		},
 		Steps: []kit.Step{
 			{
 				Name: "full",
-				Answer: expect.Shown(expect.If(expect.Logged(node1, disklessSync), "connection").And(expectDumpFile(false)),
-					expect.If(expect.Logged(node1, diskSync), "file").And(expectDumpFile(true))),
-				Do:       expect.Sequence(replkit.Fill(node1, "page", 5000, strings.Repeat("p", 100)), expect.StoreSyncs(node1), storeBytesSent),
+				Answer: expect.Shown(expect.If(expect.Logged(node1, disklessSyncLogLine), "connection").And(expectDumpFile(false)),
+					expect.If(expect.Logged(node1, diskSyncLogLine), "file").And(expectDumpFile(true))),
+				Do:       expect.Sequence(replkit.FillKeys(node1, "page", 5000, strings.Repeat("p", 100)), expect.StoreSyncs(node1), storeBytesSent),
 				Commands: []kit.Cmd{replkit.ReplicaOf(node2, node1)},
 				Checks: []kit.Check{
 					expect.Resynced(node1, 1, 0).For(268),
 					expect.Follows(node2, node1),
 					expectBytesSent(true).For(268),
 					expect.Config(node1, "repl-diskless-sync", "yes").For(274),
-					expect.Logged(node1, disklessSync).For(274),
+					expect.Logged(node1, disklessSyncLogLine).For(274),
 					expectDumpFile(false).For(274),
 				},
 			},
@@ -74,13 +74,13 @@ func syncCostLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.At(node1, "CONFIG SET repl-diskless-sync no"), kit.At(node2, "REPLICAOF NO ONE"), replkit.ReplicaOf(node2, node1)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),
-					expect.Logged(node1, diskSync).For(274),
+					expect.Logged(node1, diskSyncLogLine).For(274),
 					expectDumpFile(true).For(274),
 				},
 			},
 			{
 				Name:   "stages",
-				Do:     timeStages,
+				Do:     measureFullSyncStages,
 				Checks: []kit.Check{expectStagesAddUp().For(269)},
 			},
 			{
@@ -153,34 +153,34 @@ func expectDumpFile(there bool) kit.Check {
 	}).In(expect.SyncWithin)
 }
 
-// timeStages measures full copies of a small data set, of a large one, and over a slow link.
-func timeStages(ctx context.Context, r *kit.Run) error {
-	var out []stageTimes
+// measureFullSyncStages measures full copies of a small data set, of a large one, and over a slow link.
+func measureFullSyncStages(ctx context.Context, r *kit.Run) error {
+	var out []fullSyncStageTimes
 	for _, round := range []struct {
 		name  string
 		keys  int
 		delay time.Duration
-	}{{"5000 keys", 0, 0}, {"30000 keys", 30_000, 0}, {"30000 keys, 150 ms away", 0, slowLink}} {
+	}{{"5000 keys", 0, 0}, {"30000 keys", 30_000, 0}, {"30000 keys, 150 ms away", 0, slowLinkDelay}} {
 		if round.delay > 0 {
 			if err := r.Lab.Delay(node1, node2, round.delay, lab.ReplicationLink); err != nil {
 				return err
 			}
 		}
-		err := expect.Sequence(replkit.Fill(node1, "more", round.keys, strings.Repeat("m", 100)),
-			replkit.Detach(node2), expect.TypeLines(replkit.ReplicaOf(node2, node1)), expect.CaughtUp(node1, node2))(ctx, r)
+		err := expect.Sequence(replkit.FillKeys(node1, "more", round.keys, strings.Repeat("m", 100)),
+			replkit.DetachReplica(node2), expect.TypeLines(replkit.ReplicaOf(node2, node1)), expect.CaughtUp(node1, node2))(ctx, r)
 		if err != nil {
 			return err
 		}
-		s, err := readStages(r, round.name)
+		s, err := readStageTimesFromLog(r, round.name)
 		if err != nil {
 			return err
 		}
 		out = append(out, s)
 		for i, name := range stageNames() {
-			r.Measure(round.name+": "+name.En, round.name+"："+name.Zh, s.spent[i])
+			r.Measure(round.name+": "+name.En, round.name+"："+name.Zh, s.perStage[i])
 		}
 	}
-	stageSumsVal.Set(r, out)
+	stageTimesVal.Set(r, out)
 	return r.Lab.Heal()
 }
 
@@ -188,28 +188,28 @@ func stageNames() []kit.Text {
 	return []kit.Text{kit.T("save", "保存"), kit.T("transfer", "传输"), kit.T("flush", "清空"), kit.T("load", "加载")}
 }
 
-// readStages reads the stages of the replica's last full copy from its log. Each line begins with process ID, role and time.
-func readStages(r *kit.Run, what string) (stageTimes, error) {
+// readStageTimesFromLog reads the stages of the replica's last full copy from its log. Each line begins with process ID, role and time.
+func readStageTimesFromLog(r *kit.Run, what string) (fullSyncStageTimes, error) {
 	lines, err := lastLogLines(r, node2,
 		"Connecting to MASTER", "receiving", "Flushing old data", "Loading DB in memory", "Finished with success")
 	if err != nil {
-		return stageTimes{}, err
+		return fullSyncStageTimes{}, err
 	}
-	s := stageTimes{name: what}
-	if len(lines) <= len(s.spent) {
+	s := fullSyncStageTimes{name: what}
+	if len(lines) <= len(s.perStage) {
 		return s, r.Errorf("the log of %s has no end of the full copy", "%s 的日志里没有全量同步的结尾", node2)
 	}
 	var first, last time.Time
 	for i, l := range lines {
 		_, stamp, _ := strings.Cut(l, " ")
-		at, err := time.Parse(logTime, stamp[:min(len(logTime), len(stamp))])
+		at, err := time.Parse(logTimeLayout, stamp[:min(len(logTimeLayout), len(stamp))])
 		if err != nil {
 			return s, r.Errorf("the log line %q has no time: %w", "日志行 %q 中没有时间：%w", l, err)
 		}
 		if i == 0 {
 			first = at
 		} else {
-			s.spent[i-1] = at.Sub(last)
+			s.perStage[i-1] = at.Sub(last)
 		}
 		last = at
 	}
@@ -220,22 +220,22 @@ func readStages(r *kit.Run, what string) (stageTimes, error) {
 func expectStagesAddUp() kit.Check {
 	return expect.That("four stages make up the time, and distance adds to it", "四个阶段合计就是总时间，网络距离会让它变长",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			all, err := stageSumsVal.Get(r)
+			all, err := stageTimesVal.Get(r)
 			if err != nil {
 				return "", err
 			}
 			var seen []string
 			for _, s := range all {
-				if slices.Min(s.spent[:]) < 0 {
+				if slices.Min(s.perStage[:]) < 0 {
 					err = r.Errorf("%s: the stages are out of order", "%s：阶段的顺序不对", s.name)
 				}
-				if sum := s.spent[0] + s.spent[1] + s.spent[2] + s.spent[3]; sum != s.total {
+				if sum := s.perStage[0] + s.perStage[1] + s.perStage[2] + s.perStage[3]; sum != s.total {
 					err = r.Errorf("%s: the stages make %v of %v", "%s：各阶段合计 %v，总时间 %v", s.name, sum, s.total)
 				}
 				seen = append(seen, fmt.Sprintf("%s: %v", s.name, s.total))
 			}
-			if far := all[len(all)-1].total; err == nil && far < 2*slowLink {
-				err = r.Errorf("%v is too fast for a link of %v", "链路延迟为 %[2]v 时，%[1]v 太快", far, slowLink)
+			if far := all[len(all)-1].total; err == nil && far < 2*slowLinkDelay {
+				err = r.Errorf("%v is too fast for a link of %v", "链路延迟为 %[2]v 时，%[1]v 太快", far, slowLinkDelay)
 			}
 			return strings.Join(seen, "; "), err
 		})

@@ -15,13 +15,13 @@ import (
 
 // checkSpec is a check for lessons without Go. It calls the function of the same name in package expect.
 type checkSpec struct {
-	name, args string   // args names each argument's kind in capitals: see argument
-	meaning    kit.Text // when the check passes
-	make       func(a []string) kit.Check
+	name, args string   // args names each argument's kind in capitals: see validateArg
+	helpText   kit.Text // when the check passes
+	newCheck   func(a []string) kit.Check
 }
 
-// vocabulary lists the checks in the order in which help shows them.
-func vocabulary() []checkSpec {
+// checkSpecs lists the checks in the order in which help shows them.
+func checkSpecs() []checkSpec {
 	return []checkSpec{
 		{"get", "NODE KEY VALUE", kit.T("the key has this value", "键的值为 VALUE"),
 			func(a []string) kit.Check { return expect.Get(a[0], a[1], a[2]) }},
@@ -77,29 +77,29 @@ func vocabulary() []checkSpec {
 }
 
 func parseNumber(text string) int64 {
-	n, _ := strconv.ParseInt(text, 10, 64) // argument has already checked it
+	n, _ := strconv.ParseInt(text, 10, 64) // validateArg has already checked it
 	return n
 }
 
-// within may follow a check: "check role node-2 master within 30s".
-const within = "within"
+// withinKeyword may follow a check: "check role node-2 master within 30s".
+const withinKeyword = "within"
 
-// makeCheck parses what follows the word "check", which must not be empty. If something is wrong, it says what.
-func makeCheck(words []string, nodes []string) (check kit.Check, wrong kit.Text) {
-	for _, w := range vocabulary() {
+// parseCheckLine parses what follows the word "check", which must not be empty. If something is wrong, it says what.
+func parseCheckLine(words []string, nodes []string) (check kit.Check, wrong kit.Text) {
+	for _, w := range checkSpecs() {
 		if w.name != words[0] {
 			continue
 		}
-		args, timeout, wrong := cutWithin(words[1:])
+		args, timeout, wrong := cutWithinClause(words[1:])
 		if wrong.En == "" {
-			w.plainNames(args)
+			w.normalizeFullWidthArgs(args)
 			wrong = w.validateArgs(args, nodes)
 		}
 		if wrong.En != "" {
 			usage := "check " + w.name + " " + w.args
 			return check, kit.T(wrong.En+"; usage: "+usage, wrong.Zh+"；用法："+usage)
 		}
-		check = w.make(args)
+		check = w.newCheck(args)
 		if kit.Unfilled(strings.Join(args, " ")) != "" {
 			check = w.deferredCheck(args)
 		}
@@ -119,9 +119,9 @@ func (w checkSpec) deferredCheck(args []string) kit.Check {
 		for i := range filled {
 			filled[i] = r.Expand(filled[i])
 		}
-		return w.make(filled)
+		return w.newCheck(filled)
 	}
-	check := w.make(args)
+	check := w.newCheck(args)
 	check.Probe = func(ctx context.Context, r *kit.Run) (string, error) { return now(r).Probe(ctx, r) }
 	if check.Begin != nil {
 		check.Begin = func(ctx context.Context, r *kit.Run) error { return now(r).Begin(ctx, r) }
@@ -129,9 +129,9 @@ func (w checkSpec) deferredCheck(args []string) kit.Check {
 	return check
 }
 
-func cutWithin(args []string) (rest []string, timeout time.Duration, wrong kit.Text) {
+func cutWithinClause(args []string) (rest []string, timeout time.Duration, wrong kit.Text) {
 	at := len(args) - 2
-	if at < 0 || textfile.Plain(args[at]) != within {
+	if at < 0 || textfile.Plain(args[at]) != withinKeyword {
 		return args, 0, wrong
 	}
 	timeout, err := time.ParseDuration(textfile.Plain(args[at+1]))
@@ -141,8 +141,8 @@ func cutWithin(args []string) (rest []string, timeout time.Duration, wrong kit.T
 	return args[:at], timeout, wrong
 }
 
-// plainNames replaces full-width characters in the arguments that are names or numbers. Data stays as written.
-func (w checkSpec) plainNames(args []string) {
+// normalizeFullWidthArgs replaces full-width characters in the arguments that are names or numbers. Data stays as written.
+func (w checkSpec) normalizeFullWidthArgs(args []string) {
 	for i, kind := range strings.Fields(w.args) {
 		if i < len(args) && !slices.Contains([]string{"KEY", "VALUE", "REPLY", "TEXT", "ERROR"}, kind) {
 			args[i] = textfile.Plain(args[i])

@@ -15,42 +15,42 @@ import (
 
 // The first words of lines for the lab. Any other line is one for the learner to type: "node-1> SET city Paris".
 const (
-	topologyWord  = "topology" // above the first step
-	afterWord     = "after"    // likewise: lessons worth taking first
-	sinceWord     = "since"    // likewise, and the next two: which servers the lesson is for
-	beforeWord    = "before"
-	onlyWord      = "only"
-	firstWord     = "first" // before a line that the lab itself types, before the learner's turn
-	lookWord      = "look"  // before a line that only shows something
-	checkWord     = "check"
-	answerWord    = "answer" // the key of the right choice, perhaps with "if" and a check
-	commentPrefix = "#"
+	topologyKeyword = "topology" // above the first step
+	afterKeyword    = "after"    // likewise: lessons worth taking first
+	sinceKeyword    = "since"    // likewise, and the next two: which servers the lesson is for
+	beforeKeyword   = "before"
+	onlyKeyword     = "only"
+	firstKeyword    = "first" // before a line that the lab itself types, before the learner's turn
+	lookKeyword     = "look"  // before a line that only shows something
+	checkKeyword    = "check"
+	answerKeyword   = "answer" // the key of the right choice, perhaps with "if" and a check
+	commentPrefix   = "#"
 )
 
 // defaultTopology is the topology of a lesson that names none.
 const defaultTopology = "single"
 
-// scriptParser turns the instructions for the lab in a lesson's file into an exercise.
-type scriptParser struct {
+// labBlockParser turns the instructions for the lab in a lesson's file into an exercise.
+type labBlockParser struct {
 	*Lessons
-	file  string
-	ex    *kit.Exercise
-	nodes []string // names that lines may use
+	file      string
+	exercise  *kit.Exercise
+	nodeNames []string // names that lines may use
 
-	only          string        // the family of servers that the lesson is for; "" for both
-	cluster       bool          // the nodes form a cluster, so {id:…} has a value
-	checkSource   []checkSource // the checks of the current step
-	promptPattern []Command     // the Redis commands of the current step
-	blocks        string        // all lines in the lab blocks of steps
+	serverFamily string        // the family of servers that the lesson is for; "" for both
+	isCluster    bool          // the nodes form a cluster, so {id:…} has a value
+	stepChecks   []checkSource // the checks of the current step
+	stepCommands []Command     // the Redis commands of the current step
+	allBlockText string        // all lines in the lab blocks of steps
 }
 
 // checkSource is a check as the lesson's author wrote it.
 type checkSource struct {
-	at    int
-	words []string
+	lineNumber int
+	words      []string
 }
 
-func (s *scriptParser) errorf(line int, en, zh string, args ...any) {
+func (s *labBlockParser) errorf(line int, en, zh string, args ...any) {
 	s.Lessons.errorf(s.file, line, en, zh, args...)
 }
 
@@ -63,33 +63,33 @@ func cutWord(line string) (word, rest string) {
 	return word, rest
 }
 
-func (s *scriptParser) read(page kit.Page) {
+func (s *labBlockParser) parsePage(page kit.Page) {
 	t := s.parseTopology(page.Lab)
 	for _, name := range page.Order {
 		section := page.Steps[name]
-		s.steps[s.ex.ID+" "+name] = Mistake{File: s.file, Line: section.Line}
-		s.ex.Steps = append(s.ex.Steps, s.parseStep(name, section))
-		s.keepCommands(t)
+		s.stepPositions[s.exercise.ID+" "+name] = Mistake{File: s.file, Line: section.Line}
+		s.exercise.Steps = append(s.exercise.Steps, s.parseStep(name, section))
+		s.collectStepCommands(t)
 	}
-	s.ex.Topology = func() lab.Topology { return t }
+	s.exercise.Topology = func() lab.Topology { return t }
 }
 
 // parseTopology parses the lines for the lab above the first step.
-func (s *scriptParser) parseTopology(told []kit.Line) lab.Topology {
+func (s *labBlockParser) parseTopology(told []kit.Line) lab.Topology {
 	text, at, serversAt := defaultTopology, 1, 1
 	for _, line := range told {
 		word, rest := cutWord(line.Text)
 		rest = textfile.CutComment(rest)
 		switch word {
-		case topologyWord:
+		case topologyKeyword:
 			if at > 1 {
 				s.errorf(line.At, "the lesson already has a topology: delete one of the two", "这一课已经有 topology：请只保留一个")
 			}
 			text, at = textfile.Command(rest), line.At
-		case afterWord:
-			s.ex.After = append(s.ex.After, strings.Fields(textfile.Plain(rest))...)
-		case sinceWord, beforeWord, onlyWord:
-			s.parseServers(line.At, word, rest)
+		case afterKeyword:
+			s.exercise.After = append(s.exercise.After, strings.Fields(textfile.Plain(rest))...)
+		case sinceKeyword, beforeKeyword, onlyKeyword:
+			s.parseVersionConstraint(line.At, word, rest)
 			serversAt = line.At
 		case "", commentPrefix:
 		default:
@@ -97,7 +97,7 @@ func (s *scriptParser) parseTopology(told []kit.Line) lab.Topology {
 				"第一步之前只能写 \"topology\"、\"after\"、\"since\"、\"before\" 和 \"only\"：请把这一行移到某一步的标题下面")
 		}
 	}
-	s.applyOnly(serversAt)
+	s.applyServerFamily(serversAt)
 	t, err := lab.ParseTopology(text)
 	if err == nil {
 		err = t.Validate()
@@ -109,54 +109,54 @@ func (s *scriptParser) parseTopology(told []kit.Line) lab.Topology {
 	if err := (lab.Capabilities{}).CheckSettings(t.Nodes...); err != nil { // only a warning: a later real server may know the setting
 		s.warn(s.file, at, "%v", "%v", err)
 	}
-	s.nodes = []string{currentMaster}
+	s.nodeNames = []string{currentMasterAlias}
 	for _, n := range t.Nodes {
-		s.nodes = append(s.nodes, n.ID)
-		s.cluster = s.cluster || n.Cluster
+		s.nodeNames = append(s.nodeNames, n.ID)
+		s.isCluster = s.isCluster || n.Cluster
 	}
 	return t.With(lab.Set(expect.DebugOn, "yes")) // for the check same-data
 }
 
-// currentMaster stands for whichever node is master.
-const currentMaster = "master"
+// currentMasterAlias stands for whichever node is master.
+const currentMasterAlias = "master"
 
 // promptPattern matches a line as the console shows it: "node-1> SET city Paris".
 var promptPattern = regexp.MustCompile(`^([^\s>＞]+)\s*[>＞](.*)$`)
 
-func (s *scriptParser) parseStep(name string, section kit.Section) kit.Step {
+func (s *labBlockParser) parseStep(name string, section kit.Section) kit.Step {
 	step := kit.Step{Name: name}
-	s.checkSource, s.promptPattern = nil, nil
+	s.stepChecks, s.stepCommands = nil, nil
 	var first []expect.Action
 	var commandsAt []int
-	answer := answerBuilder{scriptParser: s, question: section.Question, badQuestion: section.BadQuestion}
+	answer := answerBuilder{labBlockParser: s, question: section.Question, isQuestionInvalid: section.BadQuestion}
 	checked := false
 	for _, line := range section.Lab {
-		s.blocks += line.Text + "\n"
+		s.allBlockText += line.Text + "\n"
 		word, rest := cutWord(line.Text)
 		switch word {
 		case "", commentPrefix:
-		case topologyWord:
+		case topologyKeyword:
 			s.errorf(line.At, "the topology must come before the first step: move this line up", "拓扑要写在第一步之前：请把这一行移到那里")
-		case firstWord:
-			first = append(first, s.parseFirst(line.At, rest)...)
-		case lookWord:
+		case firstKeyword:
+			first = append(first, s.parseSetupLine(line.At, rest)...)
+		case lookKeyword:
 			step.Look = s.parseCommand(step.Look, line.At, rest)
-		case checkWord:
+		case checkKeyword:
 			checked = true
 			step.Checks = s.parseCheck(step.Checks, line.At, rest)
-		case answerWord:
+		case answerKeyword:
 			answer.add(line.At, rest)
 		default:
 			step.Commands, commandsAt = s.parseCommand(step.Commands, line.At, line.Text), append(commandsAt, line.At)
 		}
 	}
-	step.Unexpected = s.unexpected(commandsAt)
+	step.Unexpected = s.unexpectedReplyFunc(commandsAt)
 	if len(first) > 0 {
 		step.Do = expect.Sequence(first...)
 	}
 	switch {
-	case answer.otherwise != "":
-		step.Answer = expect.Answer(answer.otherwise, answer.cases...)
+	case answer.defaultKey != "":
+		step.Answer = expect.Answer(answer.defaultKey, answer.cases...)
 	case len(answer.cases) > 0:
 		step.Answer = expect.Shown(answer.cases...)
 	case section.Question != nil:
@@ -171,14 +171,14 @@ func (s *scriptParser) parseStep(name string, section kit.Section) kit.Step {
 		s.errorf(section.Line, "the step has no solution: add a command such as \"node-1> SET city Paris\" to its ```lab block, or \"look node-1> PING\" if the learner only waits",
 			"这一步缺少解法：请在 ```lab 块里写出命令，例如 \"node-1> SET city Paris\"；如果只需要等待，写 \"look node-1> PING\" 就够了")
 	}
-	s.checkSelfCounting()
+	s.reportChecksCountingLabCommands()
 	return step
 }
 
-// unexpected returns Step.Unexpected for the current step, whose commands stand on the given lines. A step expects the errors that its checks
+// unexpectedReplyFunc returns Step.Unexpected for the current step, whose commands stand on the given lines. A step expects the errors that its checks
 // name. One that expects EXECABORT expects any error.
-func (s *scriptParser) unexpected(lines []int) func(int, string) (string, int) {
-	file, checks := s.file, s.checkSource
+func (s *labBlockParser) unexpectedReplyFunc(lines []int) func(int, string) (string, int) {
+	file, checks := s.file, s.stepChecks
 	return func(i int, reply string) (string, int) {
 		code, _, _ := strings.Cut(reply, " ")
 		if slices.ContainsFunc(checks, func(c checkSource) bool {
@@ -190,33 +190,33 @@ func (s *scriptParser) unexpected(lines []int) func(int, string) (string, int) {
 	}
 }
 
-// keepCommands adds the current step's commands to Commands, unless they may be unknown on purpose: the step expects ERR or EXECABORT,
+// collectStepCommands adds the current step's commands to Commands, unless they may be unknown on purpose: the step expects ERR or EXECABORT,
 // or the topology renames commands.
-func (s *scriptParser) keepCommands(t lab.Topology) {
-	expectsError := slices.ContainsFunc(s.checkSource, func(c checkSource) bool {
+func (s *labBlockParser) collectStepCommands(t lab.Topology) {
+	expectsError := slices.ContainsFunc(s.stepChecks, func(c checkSource) bool {
 		return len(c.words) > 2 && (strings.HasPrefix(c.words[2], "ERR") || strings.HasPrefix(c.words[2], "EXECABORT"))
 	})
 	if !expectsError && !strings.Contains(t.Text, "rename-command") {
-		s.Commands = append(s.Commands, s.promptPattern...)
+		s.Commands = append(s.Commands, s.stepCommands...)
 	}
 }
 
-// alwaysSent lists the commands that the lab itself sends: checks read numbers with them, and the terminal program
+// commandsSentByLab lists the commands that the lab itself sends: checks read numbers with them, and the terminal program
 // draws the nodes from them.
-func alwaysSent() []string {
+func commandsSentByLab() []string {
 	return []string{"info", "cluster|info", "cluster|nodes", "sentinel|myid", "sentinel|masters", "sentinel|replicas", "sentinel|sentinels"}
 }
 
-// checkSelfCounting reports checks that would also count commands which the lab sends for its checks: a node cannot tell
+// reportChecksCountingLabCommands reports checks that would also count commands which the lab sends for its checks: a node cannot tell
 // them from the learner's.
-func (s *scriptParser) checkSelfCounting() {
+func (s *labBlockParser) reportChecksCountingLabCommands() {
 	done := map[string]bool{}
-	for _, node := range s.nodes {
-		for _, command := range alwaysSent() {
+	for _, node := range s.nodeNames {
+		for _, command := range commandsSentByLab() {
 			done[node+" "+command] = true
 		}
 	}
-	for _, c := range s.checkSource {
+	for _, c := range s.stepChecks {
 		switch w := c.words; w[0] {
 		case "get", "no-key":
 			done[w[1]+" get"] = true
@@ -232,18 +232,18 @@ func (s *scriptParser) checkSelfCounting() {
 			done[w[1]+" ping"] = true
 		}
 	}
-	for _, c := range s.checkSource {
+	for _, c := range s.stepChecks {
 		w := c.words
 		if w[0] == "called" && done[w[1]+" "+strings.ToLower(w[2])] || strings.HasPrefix(w[0], "refused") && done[w[1]+" "+w[2]] {
-			s.errorf(c.at, "this check would also count the lab's own commands: remove it, or count a different command",
+			s.errorf(c.lineNumber, "this check would also count the lab's own commands: remove it, or count a different command",
 				"这项检查会把实验环境自己发送的命令也算进去：请删除这项检查，或换一个命令")
 		}
 	}
 }
 
-// parseFirst parses what the lab does before the learner's turn: it types a command, or waits until a check holds.
-func (s *scriptParser) parseFirst(at int, text string) []expect.Action {
-	if word, rest := cutWord(text); word == checkWord {
+// parseSetupLine parses what the lab does before the learner's turn: it types a command, or waits until a check holds.
+func (s *labBlockParser) parseSetupLine(at int, text string) []expect.Action {
+	if word, rest := cutWord(text); word == checkKeyword {
 		if checks := s.parseCheck(nil, at, rest); len(checks) > 0 {
 			return []expect.Action{expect.Await(checks[0])}
 		}
@@ -259,7 +259,7 @@ func (s *scriptParser) parseFirst(at int, text string) []expect.Action {
 }
 
 // parseCommand parses a line to type, at a node or at the lab, and appends it to list.
-func (s *scriptParser) parseCommand(list []kit.Cmd, at int, text string) []kit.Cmd {
+func (s *labBlockParser) parseCommand(list []kit.Cmd, at int, text string) []kit.Cmd {
 	m := promptPattern.FindStringSubmatch(strings.TrimSpace(text))
 	if m == nil {
 		s.errorf(at, "unrecognized line %q: write \"node-1> SET city Paris\", \"lab> kill node-1\", \"check ...\" or \"answer ...\"",
@@ -271,28 +271,28 @@ func (s *scriptParser) parseCommand(list []kit.Cmd, at int, text string) []kit.C
 		cmd.Line = textfile.CutComment(textfile.Plain(cmd.Line))
 	} else if words, err := kit.SplitLine(cmd.Line); err == nil {
 		s.warnAboutLookalikes(at, cmd.Line)
-		s.promptPattern = append(s.promptPattern, Command{s.file, at, words})
+		s.stepCommands = append(s.stepCommands, Command{s.file, at, words})
 	}
 	if err := cmd.Readable(); err != nil {
 		s.reportError(s.file, at, err)
-	} else if cmd.Node != kit.LabNode && !slices.Contains(s.nodes, cmd.Node) {
-		s.errorf(at, "there is no node %q; use one of %s", "没有节点 %q；可用：%s", cmd.Node, strings.Join(s.nodes, ", "))
+	} else if cmd.Node != kit.LabNode && !slices.Contains(s.nodeNames, cmd.Node) {
+		s.errorf(at, "there is no node %q; use one of %s", "没有节点 %q；可用：%s", cmd.Node, strings.Join(s.nodeNames, ", "))
 	}
 	return append(list, cmd)
 }
 
 // isCheck reports whether text is a valid check.
-func (s *scriptParser) isCheck(text string) bool {
+func (s *labBlockParser) isCheck(text string) bool {
 	words, err := kit.SplitLine(text)
 	if err != nil {
 		return false
 	}
-	words, _ = cutItems(words)
-	_, wrong := makeCheck(words, s.nodes)
+	words, _ = cutCurriculumItems(words)
+	_, wrong := parseCheckLine(words, s.nodeNames)
 	return wrong.En == ""
 }
 
-func (s *scriptParser) parseCheck(list []kit.Check, at int, text string) []kit.Check {
+func (s *labBlockParser) parseCheck(list []kit.Check, at int, text string) []kit.Check {
 	text = textfile.Command(text)
 	if short := textfile.CutDataComment(text); short != text && (s.isCheck(short) || !s.isCheck(text)) { // else the # is an argument
 		text = short
@@ -303,17 +303,17 @@ func (s *scriptParser) parseCheck(list []kit.Check, at int, text string) []kit.C
 		s.reportError(s.file, at, err)
 		return list
 	}
-	words, items := cutItems(words)
-	check, wrong := makeCheck(words, s.nodes)
+	words, items := cutCurriculumItems(words)
+	check, wrong := parseCheckLine(words, s.nodeNames)
 	if wrong.En != "" {
-		s.report(s.file, at, wrong)
+		s.addMistake(s.file, at, wrong)
 		return list
 	}
 	if words[0] == "reply" {
-		command, _, _ := cutWithin(words[3:])
-		s.promptPattern = append(s.promptPattern, Command{s.file, at, command})
+		command, _, _ := cutWithinClause(words[3:])
+		s.stepCommands = append(s.stepCommands, Command{s.file, at, command})
 	}
-	s.checkSource = append(s.checkSource, checkSource{at, words})
-	s.ex.Items = append(s.ex.Items, items...)
+	s.stepChecks = append(s.stepChecks, checkSource{at, words})
+	s.exercise.Items = append(s.exercise.Items, items...)
 	return append(list, check.For(items...))
 }

@@ -16,15 +16,15 @@ import (
 // The programs that use the topology are the lab's own loads. This file shows the learner what happens to them.
 
 const (
-	warmUpWrites   = 20 // a second, from the beginning
-	reportInterval = 500 * time.Millisecond
-	settleTime     = 4 * time.Second // after a scenario, to see what happened to the writes
+	initialWritesPerSecond = 20 // a second, from the beginning
+	reportInterval         = 500 * time.Millisecond
+	settleTime             = 4 * time.Second // after a scenario, to see what happened to the writes
 )
 
 // startProgram starts the program that writes. It also starts to report on all loads that run.
 func startProgram(_ context.Context, r *kit.Run) error {
 	reportLoads(r)
-	return r.Lab.Load(lab.LoadWrites, warmUpWrites)
+	return r.Lab.Load(lab.LoadWrites, initialWritesPerSecond)
 }
 
 // reportLoads reports on all loads that run, for as long as the lab does.
@@ -63,14 +63,14 @@ func writerStatus(r *kit.Run) lab.LoadStatus {
 	return lab.LoadStatus{}
 }
 
-// labels are the words for the figures of one kind of load. Each figure has one label, wherever it is shown.
-type labels struct {
+// loadFigureLabels are the words for the figures of one kind of load. Each figure has one label, wherever it is shown.
+type loadFigureLabels struct {
 	done, wrong, failed, outage, longest kit.Text
 	slots                                kit.Text // the name of a shard's figure; a format
 	unavailable, counts                  kit.Text // formats: how long an outage has lasted; the figures done and failed in one phrase
 }
 
-var loadLabels = map[lab.LoadKind]labels{
+var labelsByLoadKind = map[lab.LoadKind]loadFigureLabels{
 	lab.LoadWrites: {
 		kit.T("Writes acknowledged", "已确认的写入"), kit.T("Acknowledged, now missing", "已确认却丢失的写入"), kit.T("Writes failed", "失败的写入"),
 		kit.T("No writes for", "写入已中断"), kit.T("Longest write outage", "最长写入中断"), kit.T("Slots %s", "槽 %s"),
@@ -91,36 +91,36 @@ var loadLabels = map[lab.LoadKind]labels{
 // Figures returns how a program is doing, in words. An outage lasts from the first request that failed to the next one that worked. In a
 // cluster each shard has its own outages, and the longest outage is that of any shard.
 func Figures(s lab.LoadStatus, l kit.Lang) []kit.Measure {
-	name := loadLabels[s.Kind]
+	name := labelsByLoadKind[s.Kind]
 	list := []kit.Measure{
 		{Name: name.done, Value: strconv.Itoa(s.Done)},
 		{Name: name.wrong, Value: strconv.Itoa(s.Wrong), Bad: s.Wrong > 0 && s.Kind == lab.LoadWrites}, // wrong reads and lost messages are over, lost writes stay lost
-		{Name: name.failed, Value: failures(s)},
+		{Name: name.failed, Value: formatFailures(s)},
 	}
 	if len(s.Shards) == 0 {
-		list = append(list, kit.Measure{Name: name.outage, Value: seconds(s.Without, l), Bad: s.Without > 0})
+		list = append(list, kit.Measure{Name: name.outage, Value: formatSeconds(s.Without, l), Bad: s.Without > 0})
 	}
 	for _, part := range s.Shards {
 		value := kit.T("ok", "正常").In(l)
 		switch {
 		case part.Without > 0:
-			value = fmt.Sprintf(name.unavailable.In(l), seconds(part.Without, l))
+			value = fmt.Sprintf(name.unavailable.In(l), formatSeconds(part.Without, l))
 		case part.Last > 0:
-			value = fmt.Sprintf(kit.T("back after %s", "中断 %s后恢复").In(l), seconds(part.Last, l))
+			value = fmt.Sprintf(kit.T("back after %s", "中断 %s后恢复").In(l), formatSeconds(part.Last, l))
 		}
 		of := kit.T(fmt.Sprintf(name.slots.En, part.Slots), fmt.Sprintf(name.slots.Zh, part.Slots))
 		list = append(list, kit.Measure{Name: of, Value: value, Bad: part.Without > 0})
 	}
-	return append(list, kit.Measure{Name: name.longest, Value: seconds(s.Longest, l)})
+	return append(list, kit.Measure{Name: name.longest, Value: formatSeconds(s.Longest, l)})
 }
 
 // Summary returns the main figures of a program in one line: its current outage, or else how many requests worked and failed.
 func Summary(s lab.LoadStatus, l kit.Lang) string {
-	name := loadLabels[s.Kind]
+	name := labelsByLoadKind[s.Kind]
 	if s.Without == 0 {
 		return fmt.Sprintf(name.counts.In(l), s.Done, s.Failed())
 	}
-	text := fmt.Sprintf(name.unavailable.In(l), seconds(s.Without, l))
+	text := fmt.Sprintf(name.unavailable.In(l), formatSeconds(s.Without, l))
 	if i := slices.IndexFunc(s.Shards, func(part lab.ShardStatus) bool { return part.Without == s.Without }); i >= 0 {
 		text = fmt.Sprintf(kit.T("slots %s: %s", "槽 %s：%s").In(l), s.Shards[i].Slots, text)
 	}
@@ -136,8 +136,8 @@ func reportLoad(r *kit.Run, s lab.LoadStatus) {
 	}
 }
 
-// failures returns how many requests failed, and with which errors: "45 (CLUSTERDOWN 7, refused 38)".
-func failures(s lab.LoadStatus) string {
+// formatFailures returns how many requests failed, and with which errors: "45 (CLUSTERDOWN 7, refused 38)".
+func formatFailures(s lab.LoadStatus) string {
 	var parts []string
 	for _, kind := range slices.Sorted(maps.Keys(s.Errors)) {
 		parts = append(parts, fmt.Sprintf("%s %d", kind, s.Errors[kind]))
@@ -148,6 +148,6 @@ func failures(s lab.LoadStatus) string {
 	return fmt.Sprintf("%d (%s)", s.Failed(), strings.Join(parts, ", "))
 }
 
-func seconds(d time.Duration, l kit.Lang) string {
+func formatSeconds(d time.Duration, l kit.Lang) string {
 	return fmt.Sprintf(kit.T("%.1f s", "%.1f 秒").In(l), d.Seconds())
 }

@@ -14,8 +14,8 @@ import (
 	"redislab/node/testset"
 )
 
-// state describes what a learner sees of a lab: the nodes with their roles, the faults, and what the program has lost.
-func state(t *testing.T, l *lab.Lab) string {
+// describeLab describes what a learner sees of a lab: the nodes with their roles, the faults, and what the program has lost.
+func describeLab(t *testing.T, l *lab.Lab) string {
 	t.Helper()
 	v := l.View(t.Context())
 	var lines []string
@@ -65,7 +65,7 @@ func TestRewind(t *testing.T) {
 				var done []int
 				for _, line := range lines {
 					time.Sleep(30 * time.Second)
-					was, done = append(was, state(t, r.Lab())), append(done, r.Lab().Loads()[0].Done)
+					was, done = append(was, describeLab(t, r.Lab())), append(done, r.Lab().Loads()[0].Done)
 					if err := r.Lab().Remember(); err != nil {
 						t.Fatal(err)
 					}
@@ -83,10 +83,10 @@ func TestRewind(t *testing.T) {
 						t.Fatal(err)
 					}
 					time.Sleep(3 * time.Second)
-					if got := state(t, r.Lab()); got != was[i] {
+					if got := describeLab(t, r.Lab()); got != was[i] {
 						t.Errorf("before %s, it was\n%s\nback there, it is\n%s", line, was[i], got)
 					}
-					if now := r.Lab().Loads()[0]; now.Done < done[i] || now.Done > done[i]+4*perSecond {
+					if now := r.Lab().Loads()[0]; now.Done < done[i] || now.Done > done[i]+4*writesPerSecond {
 						t.Errorf("before %s, %d writes were acknowledged, and 3 s later %d", line, done[i], now.Done)
 					}
 					if again := r.Lab().Scenario(); len(again.Lines) != i {

@@ -14,33 +14,35 @@ import (
 // Slowly is like [On] for a scenario that a search has found. If the lab's clock can be controlled, it runs in slow motion after each line and during each
 // election, where much happens within a second.
 func Slowly(t lab.Topology, s lab.Scenario) kit.Exercise {
-	return on(t, func(ctx context.Context, r *kit.Run) error {
+	return newPlayground(t, func(ctx context.Context, r *kit.Run) error {
 		over := make(chan error, 1)
 		onScenarioEnd.Set(r, over)
 		events, cancel := r.Lab.Subscribe()
 		r.Background(func(ctx context.Context) {
 			defer cancel()
 			if len(s.Lines) > 0 {
-				_ = at(r, fastForward, func() error { return r.Sleep(ctx, s.Lines[0].At-leadIn) }) // slowDown notices the end of life
+				_ = runAtSpeed(r, fastForwardSpeed, func() error { return r.Sleep(ctx, s.Lines[0].At-timeBeforeFirstLine) }) // slowDownOnEvents notices the end of life
 			}
-			slowDown(ctx, r, events)
+			slowDownOnEvents(ctx, r, events)
 		})
-		r.Background(func(ctx context.Context) { announce(ctx, r, s) })
-		r.Background(func(ctx context.Context) { over <- errors.Join(playScenario(ctx, r, s), r.Sleep(ctx, aftermath)) })
+		r.Background(func(ctx context.Context) { announceNextLine(ctx, r, s) })
+		r.Background(func(ctx context.Context) {
+			over <- errors.Join(playScenario(ctx, r, s), r.Sleep(ctx, timeAfterLastLine))
+		})
 		return startProgram(ctx, r)
 	})
 }
 
 const (
-	aftermath      = 15 * time.Second // after the last line: sentinels take that long to demote an old master
-	leadIn         = 3 * time.Second  // before the first line; until then the clock hurries
-	fastForward    = 5
-	slowMotion     = 0.2
-	slowMotionTime = 600 * time.Millisecond // on the lab's clock
+	timeAfterLastLine   = 15 * time.Second // after the last line: sentinels take that long to demote an old master
+	timeBeforeFirstLine = 3 * time.Second  // before the first line; until then the clock hurries
+	fastForwardSpeed    = 5
+	slowMotionSpeed     = 0.2
+	slowMotionTime      = 600 * time.Millisecond // on the lab's clock
 )
 
-// announce says which line comes next, and when.
-func announce(ctx context.Context, r *kit.Run, s lab.Scenario) {
+// announceNextLine says which line comes next, and when.
+func announceNextLine(ctx context.Context, r *kit.Run, s lab.Scenario) {
 	const en, zh = "Next in the scenario", "场景的下一步"
 	for _, line := range s.Lines {
 		text := line.Line
@@ -57,8 +59,8 @@ func announce(ctx context.Context, r *kit.Run, s lab.Scenario) {
 	r.Show(en, zh, "–", false)
 }
 
-// slowDown slows the clock for a moment after each event that is worth a close look, until ctx ends.
-func slowDown(ctx context.Context, r *kit.Run, events <-chan lab.Event) {
+// slowDownOnEvents slows the clock for a moment after each event that is worth a close look, until ctx ends.
+func slowDownOnEvents(ctx context.Context, r *kit.Run, events <-chan lab.Event) {
 	clock, ok := r.Lab.ControlClock()
 	var until time.Time
 	for ok {
@@ -70,9 +72,9 @@ func slowDown(ctx context.Context, r *kit.Run, events <-chan lab.Event) {
 				continue
 			}
 		}
-		clock.SetSpeed(slowMotion)
+		clock.SetSpeed(slowMotionSpeed)
 		_ = r.Sleep(ctx, slowMotionTime) // the next round notices the end of ctx
-		if until = clock.Now(); clock.Speed() == slowMotion {
+		if until = clock.Now(); clock.Speed() == slowMotionSpeed {
 			clock.SetSpeed(1)
 		}
 	}

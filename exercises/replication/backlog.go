@@ -20,16 +20,16 @@ const (
 // backlogLesson: the master has a single buffer from which all replicas can resume.
 func backlogLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "replication/backlog", Chapter: chapter, Items: []int{181, 182},
+		ID: "replication/backlog", Chapter: chapterID, Items: []int{181, 182},
 		After:    []string{"replication/resume"},
-		Topology: func() lab.Topology { return replkit.With(lab.OneToMany(2), replkit.NoPings()) },
+		Topology: func() lab.Topology { return replkit.WithDirectives(lab.OneToMany(2), replkit.NoReplicationPings()) },
 		Steps: []kit.Step{
 			{
 				Name:   "size",
-				Answer: defaultSize,
+				Answer: answerDefaultBacklogSize,
 				Look:   []kit.Cmd{kit.At(node1, "CONFIG GET repl-backlog-size"), kit.At(node1, "INFO replication")},
 				Checks: []kit.Check{
-					replkit.DefaultBacklog().For(182),
+					replkit.BacklogHasDefaultSize().For(182),
 					expect.Info(node1, "replication", "repl_backlog_active", "1").For(182),
 				},
 			},
@@ -63,7 +63,7 @@ func backlogLesson() kit.Exercise {
 func storeBacklogMemory(into kit.Key[int64], en, zh string) expect.Action {
 	return func(ctx context.Context, r *kit.Run) error {
 		n, err := expect.Number(ctx, r, node1, "memory", "mem_replication_backlog")
-		replkit.Record(r, into, en, zh, n)
+		replkit.StoreAndShow(r, into, en, zh, n)
 		return err
 	}
 }
@@ -71,10 +71,10 @@ func storeBacklogMemory(into kit.Key[int64], en, zh string) expect.Action {
 // compareBacklogs measures the backlog's memory with two replicas and with one.
 func compareBacklogs() expect.Action {
 	return expect.Sequence(
-		replkit.Fill(node1, "page", 300, strings.Repeat("p", 100)),
+		replkit.FillKeys(node1, "page", 300, strings.Repeat("p", 100)),
 		expect.CaughtUp(node1, node2, node3),
 		storeBacklogMemory(backlogWithTwoReplicasVal, "backlog memory, two replicas", "两个从节点时积压缓冲区的内存"),
-		replkit.Detach(node3),
+		replkit.DetachReplica(node3),
 		expect.Await(expect.Replicas(node1, 1)),
 		storeBacklogMemory(backlogWithOneReplicaVal, "backlog memory, one replica", "一个从节点时积压缓冲区的内存"),
 		expect.TypeLines(replkit.ReplicaOf(node3, node1)),
@@ -115,14 +115,14 @@ func expectOldestBytesDropped() kit.Check {
 				"repl_backlog_first_byte_offset", "repl_backlog_histlen", "master_repl_offset")
 			from, held, end := n[0], n[1], n[2]
 			// Redis frees whole blocks, so the backlog holds slightly more than its size.
-			if err == nil && (from+held-1 != end || held < replkit.MinBacklog || held > 4*replkit.MinBacklog || from < 100_000) {
+			if err == nil && (from+held-1 != end || held < replkit.MinBacklogBytes || held > 4*replkit.MinBacklogBytes || from < 100_000) {
 				err = r.Errorf("it should hold the last 16 KiB or a little more", "应该只保留最后 16 KiB 或略多一点")
 			}
 			return r.Say("bytes %d to %d: %d of them", "第 %d 到第 %d 字节，共 %d 字节", from, end, held), err
 		})
 }
 
-func defaultSize(ctx context.Context, r *kit.Run) (string, error) {
+func answerDefaultBacklogSize(ctx context.Context, r *kit.Run) (string, error) {
 	n, err := expect.Number(ctx, r, node1, "replication", "repl_backlog_size")
 	backlogDefaultVal.Set(r, n)
 	switch {

@@ -13,13 +13,13 @@ import (
 )
 
 const (
-	limitHistlenVal kit.Key[int64] = "edge"      // the largest gap for which the reply was CONTINUE
-	largestGapVal   kit.Key[int64] = "edge-size" // the configured size
+	largestGapVal  kit.Key[int64] = "edge"      // the largest gap for which the reply was CONTINUE
+	backlogSizeVal kit.Key[int64] = "edge-size" // the configured size
 )
 
-// absenceCommands returns the commands for a replica's absence. The replica connects to a port where nobody listens, the master
+// replicaAbsenceCommands returns the commands for a replica's absence. The replica connects to a port where nobody listens, the master
 // receives writes, and the replica comes back.
-func absenceCommands(bytes int) []kit.Cmd {
+func replicaAbsenceCommands(bytes int) []kit.Cmd {
 	return []kit.Cmd{
 		kit.At(node2, "REPLICAOF {host:node-1} {port:nobody}"),
 		kit.AtLab(fmt.Sprintf("write %s %d", node1, bytes)),
@@ -30,25 +30,25 @@ func absenceCommands(bytes int) []kit.Cmd {
 // backlogSizeLesson: how long a replica can be away and still resume.
 func backlogSizeLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "replication/backlog-size", Chapter: chapter, Items: []int{183},
+		ID: "replication/backlog-size", Chapter: chapterID, Items: []int{183},
 		After: []string{"replication/backlog"},
 		Topology: func() lab.Topology {
-			return replkit.With(lab.OneToOne(), replkit.NoPings()).With(lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
+			return replkit.WithDirectives(lab.OneToOne(), replkit.NoReplicationPings()).With(lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
 		},
 		Steps: []kit.Step{
 			{
 				Name:     "short",
 				Answer:   answerFullOrPartial(node1),
 				Do:       expect.StoreSyncs(node1),
-				Commands: absenceCommands(8_000),
-				Checks:   []kit.Check{expectGrownSince(8_000), expect.Follows(node2, node1), expect.Resynced(node1, 0, 1).For(183)},
+				Commands: replicaAbsenceCommands(8_000),
+				Checks:   []kit.Check{expectStreamGrew(8_000), expect.Follows(node2, node1), expect.Resynced(node1, 0, 1).For(183)},
 			},
 			{
 				Name:     "long",
 				Answer:   answerFullOrPartial(node1),
 				Do:       expect.StoreSyncs(node1),
-				Commands: absenceCommands(100_000),
-				Checks:   []kit.Check{expectGrownSince(100_000), expect.Follows(node2, node1), expect.Resynced(node1, 1, 0).For(183)},
+				Commands: replicaAbsenceCommands(100_000),
+				Checks:   []kit.Check{expectStreamGrew(100_000), expect.Follows(node2, node1), expect.Resynced(node1, 1, 0).For(183)},
 			},
 			{
 				Name:   "edge",
@@ -60,15 +60,15 @@ func backlogSizeLesson() kit.Exercise {
 				Name: "sized",
 				Do:   expect.StoreSyncs(node1),
 				Commands: append([]kit.Cmd{kit.At(node1, "CONFIG SET repl-backlog-size 256kb")},
-					absenceCommands(100_000)...),
-				Checks: []kit.Check{expectGrownSince(100_000), expect.Follows(node2, node1), expect.Resynced(node1, 0, 1).For(183)},
+					replicaAbsenceCommands(100_000)...),
+				Checks: []kit.Check{expectStreamGrew(100_000), expect.Follows(node2, node1), expect.Resynced(node1, 0, 1).For(183)},
 			},
 		},
 	}
 }
 
-// expectGrownSince expects the master's stream to have grown during the step.
-func expectGrownSince(bytes int64) kit.Check {
+// expectStreamGrew expects the master's stream to have grown during the step.
+func expectStreamGrew(bytes int64) kit.Check {
 	c := expect.Rises(node1, "replication", "master_repl_offset", bytes*9/10)
 	return c.Named(fmt.Sprintf("about %d bytes were written meanwhile", bytes), fmt.Sprintf("期间写入了约 %d 字节", bytes))
 }
@@ -82,17 +82,17 @@ func findLargestGap(ctx context.Context, r *kit.Run) error {
 	if err != nil {
 		return err
 	}
-	id, end, err := replkit.Position(ctx, r, node1)
+	id, end, err := replkit.ReplIDAndOffset(ctx, r, node1)
 	if err != nil {
 		return err
 	}
 	kept := int64(sort.Search(int(4*size), func(gap int) bool {
-		rep, e := replkit.BarePSync(ctx, r, node1, id, end-int64(gap))
+		rep, e := replkit.PSyncWithoutHandshake(ctx, r, node1, id, end-int64(gap))
 		err = cmp.Or(err, e)
 		return rep.Full
 	}))
-	replkit.Record(r, largestGapVal, "backlog size", "积压缓冲区的大小", size)
-	replkit.Record(r, limitHistlenVal, "largest gap that was closed by CONTINUE", "能用 CONTINUE 补上的最大缺口", kept)
+	replkit.StoreAndShow(r, backlogSizeVal, "backlog size", "积压缓冲区的大小", size)
+	replkit.StoreAndShow(r, largestGapVal, "largest gap that was closed by CONTINUE", "能用 CONTINUE 补上的最大缺口", kept)
 	return err
 }
 
@@ -103,7 +103,7 @@ func overflowBacklog() expect.Action {
 		expect.Await(expect.That("the backlog has shrunk to its size", "积压缓冲区已缩回设定的大小",
 			func(ctx context.Context, r *kit.Run) (string, error) {
 				held, err := expect.Number(ctx, r, node1, "replication", "repl_backlog_histlen")
-				if err == nil && held > 3*replkit.MinBacklog { // real Redis keeps one more block of about 20 KB
+				if err == nil && held > 3*replkit.MinBacklogBytes { // real Redis keeps one more block of about 20 KB
 					err = r.Errorf("it still holds %d bytes", "它还有 %d 字节", held)
 				}
 				return "", err
@@ -113,7 +113,7 @@ func overflowBacklog() expect.Action {
 func expectGapMatchesBacklog() kit.Check {
 	return expect.That("the limit is what the backlog really holds", "分界线就在积压缓冲区实际保留的长度处",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			kept, err := limitHistlenVal.Get(r)
+			kept, err := largestGapVal.Get(r)
 			if err != nil {
 				return "", err
 			}
@@ -127,8 +127,8 @@ func expectGapMatchesBacklog() kit.Check {
 }
 
 func answerWhereIsTheEdge(_ context.Context, r *kit.Run) (string, error) {
-	kept, err := limitHistlenVal.Get(r)
-	size := largestGapVal.Or(r, 0)
+	kept, err := largestGapVal.Get(r)
+	size := backlogSizeVal.Or(r, 0)
 	switch {
 	case kept < size:
 		return "less", err

@@ -13,13 +13,13 @@ import (
 // backupLesson: the data survives the loss of the master's machine.
 func backupLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "replication/backup", Chapter: chapter, Items: []int{13},
+		ID: "replication/backup", Chapter: chapterID, Items: []int{13},
 		After:    []string{"replication/first-write"},
-		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.EnableDebug()) },
+		Topology: func() lab.Topology { return replkit.WithDirectives(lab.OneToOne(), replkit.EnableDebug()) },
 		Steps: []kit.Step{
 			{
 				Name:     "copy",
-				Do:       replkit.Fill(node1, "order", 300, "paid"),
+				Do:       replkit.FillKeys(node1, "order", 300, "paid"),
 				Commands: []kit.Cmd{kit.At(node1, "SET order:last 300")},
 				Pitfalls: []kit.Pitfall{{Name: "flush", Fatal: true, Commands: []kit.Cmd{kit.At(node1, "FLUSHALL")}}},
 				Checks: []kit.Check{

@@ -12,19 +12,21 @@ import (
 // firstSyncLesson: what a replica asks for at first, and what it remembers for the next time.
 func firstSyncLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "replication/first-sync", Chapter: chapter, Items: []int{174, 178},
-		After:    []string{"replication/replica-dies"},
-		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.TraceCommands(), replkit.NoPings()) },
+		ID: "replication/first-sync", Chapter: chapterID, Items: []int{174, 178},
+		After: []string{"replication/replica-dies"},
+		Topology: func() lab.Topology {
+			return replkit.WithDirectives(lab.OneToOne(), replkit.SlowLogEverything(), replkit.NoReplicationPings())
+		},
 		Steps: []kit.Step{
 			{
 				Name:   "blank",
-				Answer: expect.Shown(expect.If(expectFullSyncRequested(), "psync-blank"), expect.If(expectAskedWithOwnID(), "psync-own-id")),
+				Answer: expect.Shown(expect.If(expectFullSyncRequested(), "psync-blank"), expect.If(expectPSyncWithOwnID(), "psync-own-id")),
 				Checks: []kit.Check{expectFullSyncRequested().For(174), expect.Follows(node2, node1)},
 			},
 			{
 				Name:     "remembered",
-				Answer:   expect.Shown(expect.If(replkit.PSyncHasMasterID(), "replid"), expect.If(expectFullSyncRequested(), "none"), expect.If(expectAskedWithRunID(), "run-id")),
-				Do:       expect.Sequence(replkit.StoreIDs(node1), replkit.MarkPSync),
+				Answer:   expect.Shown(expect.If(replkit.PSyncHasMasterID(), "replid"), expect.If(expectFullSyncRequested(), "none"), expect.If(expectPSyncWithRunID(), "run-id")),
+				Do:       expect.Sequence(replkit.StoreRunAndReplID(node1), replkit.MarkLatestPSync),
 				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica")},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),
@@ -34,7 +36,7 @@ func firstSyncLesson() kit.Exercise {
 			},
 			{
 				Name:     "forgotten",
-				Do:       expect.Sequence(replkit.MarkPSync, replkit.Kill(node2), wipeData(node2)),
+				Do:       expect.Sequence(replkit.MarkLatestPSync, replkit.Kill(node2), wipeData(node2)),
 				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),
@@ -56,10 +58,10 @@ func expectFullSyncRequested() kit.Check {
 	})
 }
 
-// expectAskedWithRunID expects the latest PSYNC of this step to have had the run_id that StoreIDs stored.
-func expectAskedWithRunID() kit.Check {
+// expectPSyncWithRunID expects the latest PSYNC of this step to have had the run_id that StoreIDs stored.
+func expectPSyncWithRunID() kit.Check {
 	return replkit.PSyncMatches("this time it asked with the run_id", "这次它用 run_id 发起请求", func(r *kit.Run, id, _, _ string) error {
-		if run := replkit.RunIDBefore.Or(r, ""); id != run {
+		if run := replkit.StoredRunIDVal.Or(r, ""); id != run {
 			return r.Errorf("the run_id is %s", "run_id 是 %s", run)
 		}
 		return nil
@@ -69,11 +71,11 @@ func expectAskedWithRunID() kit.Check {
 func expectSameReplID(a, b string) kit.Check {
 	return expect.That(a+" has stored the replication id of "+b, a+" 保存了 "+b+" 的复制 ID",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			own, _, err := replkit.Position(ctx, r, a)
+			own, _, err := replkit.ReplIDAndOffset(ctx, r, a)
 			if err != nil {
 				return "", err
 			}
-			other, _, err := replkit.Position(ctx, r, b)
+			other, _, err := replkit.ReplIDAndOffset(ctx, r, b)
 			if err == nil && own != other {
 				err = r.Errorf("%s has the id %s", "%s 的 ID 是 %s", b, other)
 			}

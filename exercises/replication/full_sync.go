@@ -11,30 +11,30 @@ import (
 	"redislab/node/version"
 )
 
-const inSnapshotVal kit.Key[bool] = "in-snapshot" // whether the snapshot has what was written while it was sent
+const lateWriteInSnapshotVal kit.Key[bool] = "in-snapshot" // whether the snapshot has what was written while it was sent
 
-// phase is one stage of a full resynchronisation, as the fake replica saw it.
-type phase struct {
+// fullSyncStage is one stage of a full resynchronisation, as the fake replica saw it.
+type fullSyncStage struct {
 	ok       bool
 	observed string
 }
 
-func phaseOf(name string) kit.Key[phase] { return kit.Key[phase]("phase:" + name) }
+func stageVal(name string) kit.Key[fullSyncStage] { return kit.Key[fullSyncStage]("phase:" + name) }
 
 // fullSyncLesson: the stages of a full resynchronisation.
 func fullSyncLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "replication/full-sync", Chapter: chapter, Items: []int{186, 187},
+		ID: "replication/full-sync", Chapter: chapterID, Items: []int{186, 187},
 		Since: version.Redis70,
 		After: []string{"replication/psync-replies"},
 		Topology: func() lab.Topology {
-			return replkit.With(replkit.WithMasters(lab.Single(), node2), replkit.NoPings()).WithNode(node1, lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
+			return replkit.WithDirectives(replkit.WithStandaloneMasters(lab.Single(), node2), replkit.NoReplicationPings()).WithNode(node1, lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
 		},
 		Steps: []kit.Step{
 			{
 				Name:   "stages",
 				Answer: answerWhereWasTheLateWrite,
-				Do:     followStages,
+				Do:     observeFullSyncStages,
 				Checks: []kit.Check{
 					expectStage("link").For(186), expectStage("request").For(186), expectStage("snapshot").For(186),
 					expectStage("late write").For(186), expectStage("stream").For(186),
@@ -48,7 +48,7 @@ func fullSyncLesson() kit.Exercise {
 			},
 			{
 				Name:     "real",
-				Do:       expect.Sequence(replkit.Fill(node1, "page", 2000, strings.Repeat("p", 100)), kit.Lines(kit.At(node2, "SET mine old"))),
+				Do:       expect.Sequence(replkit.FillKeys(node1, "page", 2000, strings.Repeat("p", 100)), kit.Lines(kit.At(node2, "SET mine old"))),
 				Commands: []kit.Cmd{replkit.ReplicaOf(node2, node1), kit.At(node1, "SET late arrived")},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1).For(186),
@@ -64,14 +64,14 @@ func fullSyncLesson() kit.Exercise {
 	}
 }
 
-// followStages acts as a replica during a full resynchronisation. The master receives a write while it sends the snapshot.
-func followStages(ctx context.Context, r *kit.Run) error {
+// observeFullSyncStages acts as a replica during a full resynchronisation. The master receives a write while it sends the snapshot.
+func observeFullSyncStages(ctx context.Context, r *kit.Run) error {
 	if err := r.Fill(ctx, node1, "page", 200, "text"); err != nil {
 		return err
 	}
 	note := func(name string, ok bool, saw string) {
-		phaseOf(name).Set(r, phase{ok, saw})
-		r.Measure(name, stageZh(name), saw)
+		stageVal(name).Set(r, fullSyncStage{ok, saw})
+		r.Measure(name, chineseStageName(name), saw)
 	}
 	c, rep, err := replkit.DialAsReplica(ctx, r, node1, "?", -1)
 	if err != nil {
@@ -98,7 +98,7 @@ func followStages(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	early := strings.Contains(data, "write-during-snapshot")
-	inSnapshotVal.Set(r, early)
+	lateWriteInSnapshotVal.Set(r, early)
 	if early {
 		note("late write", false, r.Say("in the snapshot too", "快照里也有"))
 	} else {
@@ -111,30 +111,30 @@ func followStages(ctx context.Context, r *kit.Run) error {
 	if err != nil {
 		return err
 	}
-	_, now, err := replkit.Position(ctx, r, node1)
+	_, now, err := replkit.ReplIDAndOffset(ctx, r, node1)
 	note("stream", err == nil && end == now, r.Say("offset %d, the master's is %d", "偏移量 %d，主节点为 %d", end, now))
 	return err
 }
 
-// answerWhereWasTheLateWrite is a Step.Answer. followStages has found the write in the stream, and perhaps in the snapshot before.
+// answerWhereWasTheLateWrite is a Step.Answer. observeFullSyncStages has found the write in the stream, and perhaps in the snapshot before.
 func answerWhereWasTheLateWrite(_ context.Context, r *kit.Run) (string, error) {
-	early, err := inSnapshotVal.Get(r)
+	early, err := lateWriteInSnapshotVal.Get(r)
 	if early {
 		return "snapshot", err
 	}
 	return "stream", err
 }
 
-func stageZh(name string) string {
+func chineseStageName(name string) string {
 	return map[string]string{
 		"link": "连接", "request": "请求", "snapshot": "快照", "late write": "快照期间的写入", "stream": "命令流",
 	}[name]
 }
 
 func expectStage(name string) kit.Check {
-	return expect.That("stage seen: "+name, "观察到阶段："+stageZh(name),
+	return expect.That("stage seen: "+name, "观察到阶段："+chineseStageName(name),
 		func(_ context.Context, r *kit.Run) (string, error) {
-			p, err := phaseOf(name).Get(r)
+			p, err := stageVal(name).Get(r)
 			if err == nil && !p.ok {
 				err = r.Errorf("this stage went differently than expected", "这个阶段与预期不同")
 			}

@@ -12,29 +12,29 @@ import (
 )
 
 //go:embed *.md
-var prose embed.FS
+var lessonMarkdown embed.FS
 
-const chapter = "replication"
+const chapterID = "replication"
 
 // Lessons lists the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(prose,
+	return kit.Bind(lessonMarkdown,
 		startAllLesson(),
 		firstWriteLesson(),
 		readOnlyLesson(),
 		scriptsLesson(),
-		own.Builtin(prose, "replication/writable-replica"),
-		readsLesson(),
+		own.Builtin(lessonMarkdown, "replication/writable-replica"),
+		replicaReadsLesson(),
 		backupLesson(),
 		replicaDiesLesson(),
 		masterDiesLesson(),
 		passwordsLesson(),
 		replicationUserLesson(),
-		costsLesson(),
+		replicaCostsLesson(),
 		firstSyncLesson(),
 		psyncRepliesLesson(),
 		offsetsLesson(),
-		resumeLesson(),
+		partialResyncLesson(),
 		backlogLesson(),
 		backlogSizeLesson(),
 		restartsLesson(),
@@ -51,7 +51,7 @@ func masterDiesLesson() kit.Exercise {
 		"no-writes": {{Lesson: older, Step: "waiting", Choices: map[string]string{"nobody": "none"}}},
 		"operator":  {{Lesson: older, Step: "operator"}, {Lesson: older, Step: "measured"}},
 	}
-	ex := own.Builtin(prose, "replication/master-dies")
+	ex := own.Builtin(lessonMarkdown, "replication/master-dies")
 	for i, s := range ex.Steps {
 		ex.Steps[i].Was = was[s.Name]
 	}

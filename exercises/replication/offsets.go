@@ -23,10 +23,10 @@ const (
 // offsetsLesson: positions in the replication stream, counted in bytes.
 func offsetsLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "replication/offsets", Chapter: chapter, Items: []int{179, 180},
+		ID: "replication/offsets", Chapter: chapterID, Items: []int{179, 180},
 		Since:    version.Redis70,
 		After:    []string{"replication/first-sync"},
-		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.NoPings()) },
+		Topology: func() lab.Topology { return replkit.WithDirectives(lab.OneToOne(), replkit.NoReplicationPings()) },
 		Steps: []kit.Step{
 			{
 				Name:     "equal",
@@ -40,8 +40,8 @@ func offsetsLesson() kit.Exercise {
 				Do:       storeOffsetBeforeWrite(),
 				Commands: []kit.Cmd{kit.At(node1, "SET name king")},
 				Checks: []kit.Check{
-					expectOffsetGrewBy(node1, sizeOf("SET", "name", "king")).For(180),
-					expectOffsetGrewBy(node2, sizeOf("SET", "name", "king")).For(180),
+					expectOffsetGrewBy(node1, commandWireSize("SET", "name", "king")).For(180),
+					expectOffsetGrewBy(node2, commandWireSize("SET", "name", "king")).For(180),
 				},
 			},
 			{
@@ -49,7 +49,7 @@ func offsetsLesson() kit.Exercise {
 				Do:       storeOffsetBeforeWrite(),
 				Commands: []kit.Cmd{kit.At(node1, "GET name"), kit.At(node1, "STRLEN name"), kit.At(node1, "SET name queen")},
 				Checks: []kit.Check{
-					expectOffsetGrewBy(node1, sizeOf("SET", "name", "queen")).For(180),
+					expectOffsetGrewBy(node1, commandWireSize("SET", "name", "queen")).For(180),
 					expectOffsetsEqual().For(179),
 				},
 			},
@@ -58,7 +58,7 @@ func offsetsLesson() kit.Exercise {
 				Answer:   answerIsItSentAsTyped,
 				Do:       storeOffsetBeforeWrite(),
 				Commands: []kit.Cmd{kit.At(node1, "SET session abc EX 1000")},
-				Checks:   []kit.Check{expectOffsetGrewBy(node1, sizeOfSession).For(180), expectOffsetsEqual().For(179)},
+				Checks:   []kit.Check{expectOffsetGrewBy(node1, propagatedSetExSize).For(180), expectOffsetsEqual().For(179)},
 			},
 		},
 	}
@@ -67,19 +67,19 @@ func offsetsLesson() kit.Exercise {
 // storeOffsetBeforeWrite returns an action that stores the offset, for expectOffsetGrewBy.
 func storeOffsetBeforeWrite() expect.Action {
 	forget := func(_ context.Context, r *kit.Run) error {
-		offsetsSeen(node1).Set(r, nil)
-		offsetsSeen(node2).Set(r, nil)
+		offsetsSeenVal(node1).Set(r, nil)
+		offsetsSeenVal(node2).Set(r, nil)
 		setSizeVal.Set(r, 0)
 		return nil
 	}
 	return expect.Sequence(storeOffset(offsetBaseVal), forget, expect.CaughtUp(node1, node2))
 }
 
-// offsetsSeen has the offsets at which checks have seen a node during the step.
-func offsetsSeen(node string) kit.Key[[]int64] { return kit.Key[[]int64]("offsets:" + node) }
+// offsetsSeenVal has the offsets at which checks have seen a node during the step.
+func offsetsSeenVal(node string) kit.Key[[]int64] { return kit.Key[[]int64]("offsets:" + node) }
 
-// sizeOf returns a function that returns the size of a command on the wire, for expectOffsetGrewBy.
-func sizeOf(words ...string) func(context.Context, *kit.Run) (int64, error) {
+// commandWireSize returns a function that returns the size of a command on the wire, for expectOffsetGrewBy.
+func commandWireSize(words ...string) func(context.Context, *kit.Run) (int64, error) {
 	return func(context.Context, *kit.Run) (int64, error) { return wire.Size(words...), nil }
 }
 
@@ -100,8 +100,8 @@ func expectOffsetGrewBy(node string, want func(context.Context, *kit.Run) (int64
 			if err != nil {
 				return "", err
 			}
-			from := append([]int64{offsetBaseVal.Or(r, 0)}, offsetsSeen(node).Or(r, nil)...)
-			offsetsSeen(node).Set(r, append(from[1:], now))
+			from := append([]int64{offsetBaseVal.Or(r, 0)}, offsetsSeenVal(node).Or(r, nil)...)
+			offsetsSeenVal(node).Set(r, append(from[1:], now))
 			if !slices.Contains(from, now-size) {
 				return r.Say("%+d bytes", "%+d 字节", now-from[0]), r.Errorf("+%d is expected", "应为 +%d", size)
 			}
@@ -118,7 +118,7 @@ func expectOffsetsEqual() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			_, acked, at, err := replkit.FirstReplica(ctx, r)
+			_, acked, at, err := replkit.FirstReplicaInfo(ctx, r)
 			if err == nil && (at != own || at != acked) {
 				err = r.Errorf("the three offsets differ", "三个偏移量不同")
 			}
@@ -126,9 +126,9 @@ func expectOffsetsEqual() kit.Check {
 		}).In(expect.SyncWithin)
 }
 
-// sizeOfSession returns the size of the command that a master sends instead of SET … EX. That command has the time of expiry, not the
+// propagatedSetExSize returns the size of the command that a master sends instead of SET … EX. That command has the time of expiry, not the
 // remaining time.
-func sizeOfSession(ctx context.Context, r *kit.Run) (int64, error) {
+func propagatedSetExSize(ctx context.Context, r *kit.Run) (int64, error) {
 	at, err := expect.Ask(ctx, r, node1, "PEXPIRETIME", "session")
 	if err != nil {
 		return 0, err

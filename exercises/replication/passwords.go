@@ -10,20 +10,20 @@ import (
 )
 
 const (
-	masterSecret  = "m-secret"
-	replicaSecret = "r-secret"
+	masterPassword  = "m-secret"
+	replicaPassword = "r-secret"
 )
 
 // passwordsLesson: the master's password, the replica's login and the replica's own password are three
 // different things.
 func passwordsLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "replication/passwords", Chapter: chapter, Items: []int{27, 28},
+		ID: "replication/passwords", Chapter: chapterID, Items: []int{27, 28},
 		After: []string{"single/password", "replication/first-write"},
 		Topology: func() lab.Topology {
 			return lab.OneToMany(2).
-				With(lab.Directive{Name: "masterauth", Value: masterSecret}).
-				WithNode(node1, lab.Directive{Name: "requirepass", Value: masterSecret})
+				With(lab.Directive{Name: "masterauth", Value: masterPassword}).
+				WithNode(node1, lab.Directive{Name: "requirepass", Value: masterPassword})
 		},
 		Steps: []kit.Step{
 			{
@@ -44,13 +44,13 @@ func passwordsLesson() kit.Exercise {
 			},
 			{
 				Name:     "own-password",
-				Commands: []kit.Cmd{kit.At(node2, "CONFIG SET requirepass "+replicaSecret)},
+				Commands: []kit.Cmd{kit.At(node2, "CONFIG SET requirepass "+replicaPassword)},
 				Checks: []kit.Check{
 					expect.Stranger(node2, "NOAUTH", "GET", "plan").For(28),
-					expectLogin("node-2 accepts "+replicaSecret, "node-2 接受密码 "+replicaSecret,
-						node2, replicaSecret, "secret", "GET", "plan").For(28),
+					expectLogin("node-2 accepts "+replicaPassword, "node-2 接受密码 "+replicaPassword,
+						node2, replicaPassword, "secret", "GET", "plan").For(28),
 					expectLogin("node-2 does not take the master's password", "node-2 不接受主节点的密码",
-						node2, masterSecret, "WRONGPASS", "PING").For(28),
+						node2, masterPassword, "WRONGPASS", "PING").For(28),
 					expect.Stranger(node3, "secret", "GET", "plan").For(28),
 				},
 			},
@@ -58,19 +58,19 @@ func passwordsLesson() kit.Exercise {
 				Name: "locked-out",
 				Commands: []kit.Cmd{
 					kit.At(node3, `CONFIG SET masterauth ""`),
-					kit.At(node1, "AUTH "+masterSecret),
+					kit.At(node1, "AUTH "+masterPassword),
 					kit.At(node1, "CLIENT KILL TYPE replica"),
 				},
 				Checks: []kit.Check{
 					expect.LinkDown(node3).For(27),
 					expect.Logged(node3, "NOAUTH").For(27),
 					expectLogin("INFO replication on node-2 says master_link_status:up", "node-2 的 INFO replication 显示 master_link_status:up",
-						node2, replicaSecret, "master_link_status:up", "INFO", "replication").For(27),
+						node2, replicaPassword, "master_link_status:up", "INFO", "replication").For(27),
 				},
 			},
 			{
 				Name:     "let-in",
-				Commands: []kit.Cmd{kit.At(node3, "CONFIG SET masterauth "+masterSecret)},
+				Commands: []kit.Cmd{kit.At(node3, "CONFIG SET masterauth "+masterPassword)},
 				Checks:   []kit.Check{expect.LinkUp(node3).For(27), expect.Replicas(node1, 2)},
 			},
 		},

@@ -28,10 +28,10 @@ const (
 // psyncRepliesLesson: the three possible replies of a master to PSYNC.
 func psyncRepliesLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "replication/psync-replies", Chapter: chapter, Items: []int{177},
+		ID: "replication/psync-replies", Chapter: chapterID, Items: []int{177},
 		After: []string{"replication/first-sync"},
 		Topology: func() lab.Topology {
-			t := replkit.WithMasters(replkit.With(lab.OneToOne(), replkit.NoPings()), noPSyncMaster).WithNode(noPSyncMaster, lab.Directive{Name: "rename-command", Value: `PSYNC ""`})
+			t := replkit.WithStandaloneMasters(replkit.WithDirectives(lab.OneToOne(), replkit.NoReplicationPings()), noPSyncMaster).WithNode(noPSyncMaster, lab.Directive{Name: "rename-command", Value: `PSYNC ""`})
 			t.Name = "with-mute"
 			return t
 		},
@@ -76,7 +76,7 @@ func requestFullSync(ctx context.Context, r *kit.Run) error {
 	}
 	fullResyncIDVal.Set(r, rep.ID)
 	fullResyncOffsetVal.Set(r, rep.Offset)
-	replkit.Record(r, fullResyncReplyVal, "PSYNC ? -1 →", "PSYNC ? -1 →", rep.Line)
+	replkit.StoreAndShow(r, fullResyncReplyVal, "PSYNC ? -1 →", "PSYNC ? -1 →", rep.Line)
 	return nil
 }
 
@@ -84,7 +84,7 @@ func expectFullResyncLine() kit.Check {
 	return expect.That("PSYNC ? -1 is answered by FULLRESYNC with the master's replication id and offset",
 		"PSYNC ? -1 的回复是 FULLRESYNC，带有主节点的复制 ID 和偏移量",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			id, offset, err := replkit.Position(ctx, r, node1)
+			id, offset, err := replkit.ReplIDAndOffset(ctx, r, node1)
 			line := fullResyncReplyVal.Or(r, "")
 			if want := fmt.Sprintf("+FULLRESYNC %s %d", id, offset); err == nil && line != want {
 				err = r.Errorf("expected %s", "应为 %s", want)
@@ -96,7 +96,7 @@ func expectFullResyncLine() kit.Check {
 // requestPartialSync asks twice for everything after the current offset: once like a replica that supports PSYNC2, and once like a replica
 // of Redis 3.
 func requestPartialSync(ctx context.Context, r *kit.Run) error {
-	id, offset, err := replkit.Position(ctx, r, node1)
+	id, offset, err := replkit.ReplIDAndOffset(ctx, r, node1)
 	if err != nil {
 		return err
 	}
@@ -104,12 +104,12 @@ func requestPartialSync(ctx context.Context, r *kit.Run) error {
 	if err != nil {
 		return err
 	}
-	old, err := replkit.BarePSync(ctx, r, node1, id, offset+1)
+	old, err := replkit.PSyncWithoutHandshake(ctx, r, node1, id, offset+1)
 	if err != nil {
 		return err
 	}
-	replkit.Record(r, continueReplyVal, "PSYNC id offset+1 →", "PSYNC ID 偏移量+1 →", rep.Line)
-	replkit.Record(r, bareContinueReplyVal, "the same without capa psync2 →", "同样的请求，不声明 capa psync2 →", old.Line)
+	replkit.StoreAndShow(r, continueReplyVal, "PSYNC id offset+1 →", "PSYNC ID 偏移量+1 →", rep.Line)
+	replkit.StoreAndShow(r, bareContinueReplyVal, "the same without capa psync2 →", "同样的请求，不声明 capa psync2 →", old.Line)
 	return nil
 }
 
@@ -117,7 +117,7 @@ func requestPartialSync(ctx context.Context, r *kit.Run) error {
 func expectContinueLines(psync2, bare bool) kit.Check {
 	return expect.That("PSYNC with id and offset + 1 is answered by CONTINUE", "带 ID 和偏移量+1 的 PSYNC 得到 CONTINUE",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			id, _, err := replkit.Position(ctx, r, node1)
+			id, _, err := replkit.ReplIDAndOffset(ctx, r, node1)
 			a, b := continueReplyVal.Or(r, ""), bareContinueReplyVal.Or(r, "")
 			line := map[bool]string{true: "+CONTINUE " + id, false: "+CONTINUE"}
 			if err == nil && (a != line[psync2] || b != line[bare]) {

@@ -12,7 +12,7 @@ import (
 // readOnlyLesson: replicas refuse writes.
 func readOnlyLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "replication/read-only", Chapter: chapter, Items: []int{16, 17},
+		ID: "replication/read-only", Chapter: chapterID, Items: []int{16, 17},
 		After:    []string{"replication/first-write"},
 		Topology: lab.OneToOne,
 		Steps: []kit.Step{

@@ -12,9 +12,9 @@ import (
 // replicaDiesLesson: losing a replica affects nobody else, and it catches up when it is back.
 func replicaDiesLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "replication/replica-dies", Chapter: chapter, Items: []int{20, 21},
+		ID: "replication/replica-dies", Chapter: chapterID, Items: []int{20, 21},
 		After:    []string{"replication/first-write"},
-		Topology: func() lab.Topology { return replkit.With(lab.OneToMany(2), replkit.EnableDebug()) },
+		Topology: func() lab.Topology { return replkit.WithDirectives(lab.OneToMany(2), replkit.EnableDebug()) },
 		Steps: []kit.Step{
 			{
 				Name:     "killed",
@@ -27,7 +27,7 @@ func replicaDiesLesson() kit.Exercise {
 			},
 			{
 				Name:     "catches-up",
-				Do:       expect.Sequence(replkit.Fill(node1, "missed", 200, "news"), expect.StoreSyncs(node1)),
+				Do:       expect.Sequence(replkit.FillKeys(node1, "missed", 200, "news"), expect.StoreSyncs(node1)),
 				Answer:   answerFullOrPartial(node1),
 				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
 				Checks: []kit.Check{

@@ -15,7 +15,7 @@ import (
 
 // discoveryLesson: sentinels get the master's address and find out everything else.
 func discoveryLesson() kit.Exercise {
-	return withDefaults(kit.Exercise{
+	return withLessonDefaults(kit.Exercise{
 		ID: "sentinel/discovery", Items: []int{37, 216, 218, 283},
 		After: []string{"sentinel/first-look"}, Needs: []lab.Capability{lab.CanFault},
 		Topology: oneReplicaKnownTopology,
@@ -25,38 +25,38 @@ func discoveryLesson() kit.Exercise {
 				Name:     "replica",
 				Answer:   answerWhoTellsOfTheReplica,
 				Commands: []kit.Cmd{kit.At(node3, "REPLICAOF {host:"+node1+"} {port:"+node1+"}")},
-				Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster"), kit.At(s1, "SENTINEL REPLICAS mymaster")},
+				Look:     []kit.Cmd{kit.At(sentinel1, "SENTINEL MASTER mymaster"), kit.At(sentinel1, "SENTINEL REPLICAS mymaster")},
 				Checks: []kit.Check{
 					expect.Follows(node3, node1),
-					expectDiscoveredTwo(s1, "num-slaves", foundReplica).For(37, 216),
-					expectDiscoveredTwo(s2, "num-slaves", foundReplica).For(37, 216),
-					expectEventReported(s1, "+slave").In(discoveryWithin).For(216),
-					expectReplicaDiscovered(s1, node3).For(37, 216),
+					expectDiscoveredTwo(sentinel1, "num-slaves", replicaDiscoveryKey).For(37, 216),
+					expectDiscoveredTwo(sentinel2, "num-slaves", replicaDiscoveryKey).For(37, 216),
+					expectEventReported(sentinel1, "+slave").In(discoveryTimeout).For(216),
+					expectReplicaDiscovered(sentinel1, node3).For(37, 216),
 				},
 			},
 			{
 				Name:     "sentinel",
-				Commands: []kit.Cmd{kit.At(s3, "SENTINEL MONITOR mymaster {host:"+node1+"} {port:"+node1+"} 2")},
-				Look:     []kit.Cmd{kit.At(s3, "SENTINEL SENTINELS mymaster"), kit.At(s1, "SENTINEL MASTER mymaster")},
+				Commands: []kit.Cmd{kit.At(sentinel3, "SENTINEL MONITOR mymaster {host:"+node1+"} {port:"+node1+"} 2")},
+				Look:     []kit.Cmd{kit.At(sentinel3, "SENTINEL SENTINELS mymaster"), kit.At(sentinel1, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
-					expectDiscoveredTwo(s3, "num-other-sentinels", foundSentinel).For(218),
-					expectDiscoveredTwo(s1, "num-other-sentinels", foundSentinel).For(218),
-					expectDiscoveredTwo(s2, "num-other-sentinels", foundSentinel).For(218),
-					expectDiscoveredTwo(s3, "num-slaves", foundSentinel).For(216),
+					expectDiscoveredTwo(sentinel3, "num-other-sentinels", sentinelDiscoveryKey).For(218),
+					expectDiscoveredTwo(sentinel1, "num-other-sentinels", sentinelDiscoveryKey).For(218),
+					expectDiscoveredTwo(sentinel2, "num-other-sentinels", sentinelDiscoveryKey).For(218),
+					expectDiscoveredTwo(sentinel3, "num-slaves", sentinelDiscoveryKey).For(216),
 				},
 			},
 			{
 				Name:     "file",
-				Commands: []kit.Cmd{kit.AtLab("cut " + s3 + " " + node1), kit.AtLab("restart " + s3)},
-				Look:     []kit.Cmd{kit.At(s3, "SENTINEL MASTER mymaster")},
+				Commands: []kit.Cmd{kit.AtLab("cut " + sentinel3 + " " + node1), kit.AtLab("restart " + sentinel3)},
+				Look:     []kit.Cmd{kit.At(sentinel3, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
-					expect.Restarted(s3), expectLinkCut(s3, node1),
-					expectFileKnows(s3, "known-replica", node2, node3).For(283),
-					expectFileKnows(s3, "known-sentinel", s1, s2).For(283),
-					expectFileKnows(s1, "known-replica", node2, node3).For(283),
-					expectFileKnows(s1, "known-sentinel", s2, s3).For(218, 283),
-					expectMasterField(s3, "num-slaves", "2").In(time.Second).For(283),
-					expectMasterField(s3, "num-other-sentinels", "2").In(time.Second).For(283),
+					expect.Restarted(sentinel3), expectLinkCut(sentinel3, node1),
+					expectConfigListsNodes(sentinel3, "known-replica", node2, node3).For(283),
+					expectConfigListsNodes(sentinel3, "known-sentinel", sentinel1, sentinel2).For(283),
+					expectConfigListsNodes(sentinel1, "known-replica", node2, node3).For(283),
+					expectConfigListsNodes(sentinel1, "known-sentinel", sentinel2, sentinel3).For(218, 283),
+					expectMasterField(sentinel3, "num-slaves", "2").In(time.Second).For(283),
+					expectMasterField(sentinel3, "num-other-sentinels", "2").In(time.Second).For(283),
 				},
 			},
 		},
@@ -68,15 +68,15 @@ func discoveryLesson() kit.Exercise {
 func oneReplicaKnownTopology() lab.Topology {
 	t := lab.OneToMany(1)
 	t.Nodes = append(t.Nodes, lab.NodeSpec{ID: node3})
-	t = t.WithSentinels(2, lab.Watch{Name: lab.MyMaster, Master: node1, Quorum: 2, Settings: settings()})
-	return t.WithSentinels(1).WithSplitPorts(dataPorts, sentinelPorts)
+	t = t.WithSentinels(2, lab.Watch{Name: lab.MyMaster, Master: node1, Quorum: 2, Settings: timeoutDirectives()})
+	return t.WithSentinels(1).WithSplitPorts(firstDataPort, firstSentinelPort)
 }
 
-const foundReplica, foundSentinel = "found-replica", "found-sentinel"
+const replicaDiscoveryKey, sentinelDiscoveryKey = "found-replica", "found-sentinel"
 
 // storeKnownNodes stores the initial counts for the prose.
 func storeKnownNodes(ctx context.Context, r *kit.Run) error {
-	f, err := masterFields(ctx, r, s1)
+	f, err := sentinelMasterFields(ctx, r, sentinel1)
 	kit.Key[string]("num-slaves").Set(r, f["num-slaves"])
 	kit.Key[string]("num-other-sentinels").Set(r, f["num-other-sentinels"])
 	return err
@@ -86,8 +86,8 @@ func storeKnownNodes(ctx context.Context, r *kit.Run) error {
 // MONITOR, because before that the learner may still be reading.
 func discoveryTime(r *kit.Run, sentinel, what string) time.Duration {
 	there, reports := expect.Match(func(e lab.Event) bool { return e.Kind == event.ReplicaOnline }), "+slave"
-	if what == foundSentinel {
-		there, reports = matchEvent(s3, "+monitor"), "+sentinel"
+	if what == sentinelDiscoveryKey {
+		there, reports = matchEvent(sentinel3, "+monitor"), "+sentinel"
 	}
 	began, known := expect.FirstEvent(r, there)
 	found, told := expect.FirstEvent(r, matchEvent(sentinel, reports))
@@ -97,12 +97,12 @@ func discoveryTime(r *kit.Run, sentinel, what string) time.Duration {
 	return max(0, found.At.Sub(began.At))
 }
 
-// discoveryWithin is longer than the INFO period of ten seconds and the steps around it.
-const discoveryWithin = 20 * time.Second
+// discoveryTimeout is longer than the INFO period of ten seconds and the steps around it.
+const discoveryTimeout = 20 * time.Second
 
 // expectDiscoveredTwo expects a count of SENTINEL MASTER to be 2, and measures how long that took.
 func expectDiscoveredTwo(sentinel, name, what string) kit.Check {
-	c := expectMasterField(sentinel, name, "2").In(discoveryWithin)
+	c := expectMasterField(sentinel, name, "2").In(discoveryTimeout)
 	probe := c.Probe
 	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
 		seen, err := probe(ctx, r)
@@ -122,13 +122,13 @@ func expectDiscoveredTwo(sentinel, name, what string) kit.Check {
 
 // expectReplicaDiscovered expects a sentinel to list a replica that no sentinel's file named at the start.
 func expectReplicaDiscovered(sentinel, node string) kit.Check {
-	return expectListsReplica(sentinel, node, "slave").In(discoveryWithin).Named(
+	return expectListsReplica(sentinel, node, "slave").In(discoveryTimeout).Named(
 		"SENTINEL REPLICAS on "+sentinel+" lists "+node+", which no sentinel was told of",
 		sentinel+" 的 SENTINEL REPLICAS 列出了 "+node+"，而没有人告诉过哨兵")
 }
 
-// expectFileKnows expects a sentinel's file to name exactly these nodes, in lines that the sentinel wrote itself.
-func expectFileKnows(sentinel, directive string, nodes ...string) kit.Check {
+// expectConfigListsNodes expects a sentinel's file to name exactly these nodes, in lines that the sentinel wrote itself.
+func expectConfigListsNodes(sentinel, directive string, nodes ...string) kit.Check {
 	return expect.That(fmt.Sprintf("the file of %s has %s for %s", sentinel, directive, strings.Join(nodes, " and ")),
 		fmt.Sprintf("%s 的配置文件里有 %s 的 %s 行", sentinel, strings.Join(nodes, " 和 "), directive),
 		func(_ context.Context, r *kit.Run) (string, error) {
@@ -145,7 +145,7 @@ func expectFileKnows(sentinel, directive string, nodes ...string) kit.Check {
 			slices.Sort(ids)
 			return directive + ": " + strings.Join(ids, ", "),
 				expect.ErrorIf(r, !slices.Equal(ids, nodes), "it should be %s", "应该是 %s", strings.Join(nodes, ", "))
-		}).In(discoveryWithin)
+		}).In(discoveryTimeout)
 }
 
 // expectLinkCut expects the link between two nodes to be cut, so that neither can have learned anything from the other.
@@ -162,7 +162,7 @@ func expectLinkCut(a, b string) kit.Check {
 }
 
 func answerWhoTellsOfTheReplica(ctx context.Context, r *kit.Run) (string, error) {
-	f, err := masterFields(ctx, r, s1)
+	f, err := sentinelMasterFields(ctx, r, sentinel1)
 	switch {
 	case err != nil:
 		return "", err

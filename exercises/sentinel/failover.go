@@ -11,7 +11,7 @@ import (
 
 // failoverLesson: the master dies, and the sentinels replace it without an operator.
 func failoverLesson() kit.Exercise {
-	return withDefaults(kit.Exercise{
+	return withLessonDefaults(kit.Exercise{
 		ID: "sentinel/failover", Items: []int{39, 40, 41, 45, 50, 194, 278},
 		After:    []string{"replication/master-dies"},
 		Topology: classicTopology,
@@ -30,7 +30,7 @@ func failoverLesson() kit.Exercise {
 			},
 			{
 				Name: "after",
-				Look: []kit.Cmd{kit.At(s1, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster"), kit.At(s1, "SENTINEL REPLICAS mymaster")},
+				Look: []kit.Cmd{kit.At(sentinel1, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster"), kit.At(sentinel1, "SENTINEL REPLICAS mymaster")},
 				Checks: []kit.Check{
 					expectOtherReplicaFollows().For(45, 50),
 					expectWritesContinue().For(194),
@@ -43,14 +43,14 @@ func failoverLesson() kit.Exercise {
 
 func expectOtherRunID() kit.Check {
 	runID := func(ctx context.Context, r *kit.Run) (string, error) {
-		f, err := masterFields(ctx, r, s1)
+		f, err := sentinelMasterFields(ctx, r, sentinel1)
 		return f["runid"], err
 	}
 	return expect.Compare("the watched master has a different run id", "被监控主节点的 run id 与之前不同", runID,
 		func(r *kit.Run, before, now string) (string, error) {
 			return r.Say("%.8s… before, %.8s… now", "之前 %.8s…，现在 %.8s…", before, now),
 				expect.ErrorIf(r, len(now) != 40 || now == before, "it is not a new one", "不是新的")
-		}).In(failoverWithin)
+		}).In(newMasterTimeout)
 }
 
 // failoverDuration returns the time from the master's death to the announcement of a new one.
@@ -70,8 +70,8 @@ func expectNotBeforeDownAfter() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			return measuredDuration(r, "switch-after", "from kill to the new address", "从杀死到公布新地址", took, minDetectionTime(r), 0)
-		}).In(failoverWithin)
+			return measureDuration(r, "switch-after", "from kill to the new address", "从杀死到公布新地址", took, minDetectionTime(r), 0)
+		}).In(newMasterTimeout)
 }
 
 const pingPeriod = time.Second
@@ -84,7 +84,7 @@ func expectOtherReplicaFollows() kit.Check {
 				other = node3
 			}
 			return expect.Follows(other, to).Probe(ctx, r)
-		})).In(failoverWithin)
+		})).In(newMasterTimeout)
 }
 
 // failedElectionTime returns the time between the first and the last election. It is zero unless votes were split and nobody won.

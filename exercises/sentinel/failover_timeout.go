@@ -13,7 +13,7 @@ import (
 // blockedPromotionLesson: a replica does not know the command for its promotion. The sentinel gives up after a time and tries
 // again later.
 func blockedPromotionLesson() kit.Exercise {
-	return withFastRetry(withDefaults(kit.Exercise{
+	return withFastRetry(withLessonDefaults(kit.Exercise{
 		ID: "sentinel/failover-timeout", Items: []int{292},
 		After:    []string{"sentinel/votes"},
 		Topology: renamedCommandTopology,
@@ -22,19 +22,19 @@ func blockedPromotionLesson() kit.Exercise {
 				Name:     "blocked",
 				Answer:   answerWhatIfTheReplicaIgnoresIt,
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
-				Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster"), kit.At(node2, "SLAVEOF NO ONE")},
+				Look:     []kit.Cmd{kit.At(sentinel1, "SENTINEL MASTER mymaster"), kit.At(node2, "SLAVEOF NO ONE")},
 				Checks: []kit.Check{
-					expectEventReported(s1, "+failover-state-wait-promotion").For(292),
-					expectEventReported(s1, "-failover-abort-slave-timeout").In(retryWithin).For(292),
+					expectEventReported(sentinel1, "+failover-state-wait-promotion").For(292),
+					expectEventReported(sentinel1, "-failover-abort-slave-timeout").In(electionRetryTimeout).For(292),
 					expectAbortedAfterTimeout().For(292),
-					expectBlockedBy(s1, lab.RuleCooldown).For(292),
+					expectFailoverBlockedBy(sentinel1, lab.RuleCooldown).For(292),
 				},
 			},
 			{
 				Name:     "renamed",
-				Commands: []kit.Cmd{kit.At(s1, "SENTINEL SET mymaster rename-command SLAVEOF "+renamedSlaveof)},
+				Commands: []kit.Cmd{kit.At(sentinel1, "SENTINEL SET mymaster rename-command SLAVEOF "+renamedSlaveof)},
 				Checks: []kit.Check{
-					expectEventReported(s1, "+promoted-slave").In(retryWithin).For(292),
+					expectEventReported(sentinel1, "+promoted-slave").In(electionRetryTimeout).For(292),
 					expectTriedAgainLater().For(292),
 					expectNewMasterAgreed(node1),
 				},
@@ -51,11 +51,11 @@ func renamedCommandTopology() lab.Topology {
 	return watchedTopology(1, 1).WithNode(node2, lab.Directive{Name: "rename-command", Value: "SLAVEOF " + renamedSlaveof})
 }
 
-// promotionWait returns how long sentinel-1 waited for the promotion before it gave up.
-func promotionWait(r *kit.Run) (took time.Duration, gaveUp bool, err error) {
-	waits, aborts := eventTimes(r, matchEvent(s1, "+failover-state-wait-promotion")), eventTimes(r, matchEvent(s1, "-failover-abort-slave-timeout"))
+// promotionWaitTime returns how long sentinel-1 waited for the promotion before it gave up.
+func promotionWaitTime(r *kit.Run) (took time.Duration, gaveUp bool, err error) {
+	waits, aborts := eventTimes(r, matchEvent(sentinel1, "+failover-state-wait-promotion")), eventTimes(r, matchEvent(sentinel1, "-failover-abort-slave-timeout"))
 	if len(waits) == 0 || len(aborts) == 0 {
-		return 0, false, expect.ErrorIf(r, len(waits) == 0, "%s has not ordered a promotion", "%s 还没有要求提升", s1)
+		return 0, false, expect.ErrorIf(r, len(waits) == 0, "%s has not ordered a promotion", "%s 还没有要求提升", sentinel1)
 	}
 	return aborts[0].Sub(waits[0]), true, nil
 }
@@ -63,23 +63,23 @@ func promotionWait(r *kit.Run) (took time.Duration, gaveUp bool, err error) {
 func expectAbortedAfterTimeout() kit.Check {
 	return expect.That("it waited for the promotion until failover-timeout had passed", "它一直等待提升，直到过了 failover-timeout",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			took, gaveUp, err := promotionWait(r)
+			took, gaveUp, err := promotionWaitTime(r)
 			if err != nil || !gaveUp {
-				return "", cmp.Or(err, r.Errorf("%s still waits for the promotion", "%s 还在等待提升", s1))
+				return "", cmp.Or(err, r.Errorf("%s still waits for the promotion", "%s 还在等待提升", sentinel1))
 			}
 			limit := failoverTimeoutVal.Or(r, 0)
-			return measuredDuration(r, "promotion-wait", "waited for the promotion", "等待提升的时间", took, limit-eventLag, limit+time.Second)
+			return measureDuration(r, "promotion-wait", "waited for the promotion", "等待提升的时间", took, limit-eventTimeTolerance, limit+time.Second)
 		})
 }
 
 func answerWhatIfTheReplicaIgnoresIt(_ context.Context, r *kit.Run) (string, error) {
-	took, gaveUp, err := promotionWait(r)
+	took, gaveUp, err := promotionWaitTime(r)
 	switch {
 	case err != nil:
 		return "", err
 	case !gaveUp:
 		return "for-ever", nil
-	case took < failoverTimeoutVal.Or(r, 0)-eventLag:
+	case took < failoverTimeoutVal.Or(r, 0)-eventTimeTolerance:
 		return "other-way", nil
 	}
 	return "waits", nil

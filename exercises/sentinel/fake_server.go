@@ -32,7 +32,7 @@ func startFakeServer(r *kit.Run, id, reply string) (addr string, err error) {
 				return
 			}
 			open.Go(func() {
-				serve(ctx, c, func(args []string) []byte {
+				serveFakeConnection(ctx, c, func(args []string) []byte {
 					if strings.EqualFold(strings.Join(args, " "), "SCRIPT KILL") {
 						sentScriptKillVal.Set(r, id)
 					}
@@ -44,8 +44,8 @@ func startFakeServer(r *kit.Run, id, reply string) (addr string, err error) {
 	return ln.Addr().String(), nil
 }
 
-// serve answers the commands of a connection until it ends.
-func serve(ctx context.Context, c net.Conn, answer func(args []string) []byte) {
+// serveFakeConnection answers the commands of a connection until it ends.
+func serveFakeConnection(ctx context.Context, c net.Conn, answer func(args []string) []byte) {
 	stop := context.AfterFunc(ctx, func() { _ = c.Close() })
 	defer stop()
 	defer c.Close()

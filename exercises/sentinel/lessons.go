@@ -14,23 +14,23 @@ import (
 )
 
 //go:embed *.md
-var prose embed.FS
+var lessonMarkdown embed.FS
 
-const chapter = "sentinel"
+const chapterID = "sentinel"
 
 // Lessons lists the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(prose,
+	return kit.Bind(lessonMarkdown,
 		firstLookLesson(),
-		specialServerLesson(),
+		sentinelModeLesson(),
 		discoveryLesson(),
-		linksLesson(),
+		sentinelLinksLesson(),
 		wrongAddressLesson(),
 		validRepliesLesson(),
 		sDownLesson(),
 		failoverLesson(),
 		oldMasterLesson(),
-		clientLesson(),
+		failoverClientLesson(),
 		sentinelRolesLesson(),
 		oDownLesson(),
 		votesLesson(),
@@ -39,11 +39,11 @@ func Lessons() []kit.Exercise {
 		blockedPromotionLesson(),
 		oneSentinelLesson(),
 		majorityLesson(),
-		twoThresholdsLesson(),
+		quorumVersusMajorityLesson(),
 		knownSentinelsLesson(),
 		oddCountsLesson(),
 		manyMastersLesson(),
-		allDeadLesson(),
+		allSentinelsDeadLesson(),
 		detectionLesson(),
 		noScalingLesson(),
 		divergenceLesson(),

@@ -11,7 +11,7 @@ import (
 
 // lostWritesLesson: a master that is cut off still acknowledges writes, and all of them are lost later.
 func lostWritesLesson() kit.Exercise {
-	return withDefaults(kit.Exercise{
+	return withLessonDefaults(kit.Exercise{
 		ID:       "sentinel/lost-writes",
 		Since:    version.Redis70,
 		After:    []string{"sentinel/failover", "sentinel/old-master"},
@@ -21,9 +21,9 @@ func lostWritesLesson() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "split",
-				Do:       startSplitWriter(false),
+				Do:       startMinorityWriter(false),
 				Commands: []kit.Cmd{partitionCommand(threeWithFastRetryTopology(), node1)},
-				Look:     []kit.Cmd{kit.At(node1, "ROLE"), kit.At(s1, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")},
+				Look:     []kit.Cmd{kit.At(node1, "ROLE"), kit.At(sentinel1, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")},
 				Checks: []kit.Check{
 					expectNewMasterAgreed(node1),
 					expect.Role(node1, "master"),
@@ -34,11 +34,11 @@ func lostWritesLesson() kit.Exercise {
 				Name:     "heal",
 				Answer:   answerWhatBecomesOfThem,
 				Commands: []kit.Cmd{kit.AtLab("heal")},
-				Look:     []kit.Cmd{kit.At(node1, "ROLE"), kit.At(node1, "LLEN "+writerKey), kit.At(s1, "SENTINEL REPLICAS mymaster")},
+				Look:     []kit.Cmd{kit.At(node1, "ROLE"), kit.At(node1, "LLEN "+writerListKey), kit.At(sentinel1, "SENTINEL REPLICAS mymaster")},
 				Checks: []kit.Check{
-					expectEventReported("", "+convert-to-slave").In(returnWithin),
+					expectEventReported("", "+convert-to-slave").In(demotionTimeout),
 					expectFollowsNewMaster(node1),
-					expectAcknowledgedAndGone().For(338),
+					expectAckedWritesLost().For(338),
 				},
 			},
 		},
@@ -49,7 +49,7 @@ const lostCountVal kit.Key[int] = "lost"
 
 func expectAcknowledgedAfterSwitch() kit.Check {
 	return expect.That("the old master still acknowledges writes while the new one is announced", "新主节点已公布，旧主节点仍在确认写入",
-		expect.Using(activeSplitWriterVal, func(_ context.Context, r *kit.Run, b *splitWriter) (string, error) {
+		expect.Using(minorityWriterVal, func(_ context.Context, r *kit.Run, b *minorityWriter) (string, error) {
 			switched, ok := expect.FirstEvent(r, matchEvent("", "+switch-master"))
 			_, alone, last := b.acked()
 			return r.Say("%d acknowledged so far", "目前已确认 %d 次", len(alone)),
@@ -57,18 +57,18 @@ func expectAcknowledgedAfterSwitch() kit.Check {
 		})).In(expect.SyncWithin)
 }
 
-// expectAcknowledgedAndGone expects some acknowledged writes to be on neither node, and both nodes to have the same
+// expectAckedWritesLost expects some acknowledged writes to be on neither node, and both nodes to have the same
 // list.
-func expectAcknowledgedAndGone() kit.Check {
+func expectAckedWritesLost() kit.Check {
 	return expect.That("acknowledged writes are gone on the new master and on the old one", "部分已确认的写入在新旧主节点上都已丢失",
-		probeLosses(func(ctx context.Context, r *kit.Run, _ *splitWriter, lost []lab.Stamp) (string, error) {
+		probeLostWrites(func(ctx context.Context, r *kit.Run, _ *minorityWriter, lost []lab.Stamp) (string, error) {
 			lostCountVal.Set(r, len(lost))
 			r.Measure("acknowledged writes lost", "已确认却丢失的写入", len(lost))
-			here, err := expect.Ask(ctx, r, node1, "LLEN", writerKey)
+			here, err := expect.Ask(ctx, r, node1, "LLEN", writerListKey)
 			if err != nil {
 				return "", err
 			}
-			there, err := expect.Ask(ctx, r, newMasterVal.Or(r, ""), "LLEN", writerKey)
+			there, err := expect.Ask(ctx, r, newMasterVal.Or(r, ""), "LLEN", writerListKey)
 			if err != nil {
 				return "", err
 			}

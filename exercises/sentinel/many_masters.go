@@ -15,28 +15,28 @@ const secondMaster = "sessions"
 
 // manyMastersLesson: the same sentinels watch two masters, and a failure of one does not affect the other.
 func manyMastersLesson() kit.Exercise {
-	return withDefaults(kit.Exercise{
+	return withLessonDefaults(kit.Exercise{
 		ID: "sentinel/many-masters", Items: []int{48, 214, 288},
 		After:    []string{"sentinel/failover"},
 		Topology: twoMastersTopology,
 		Steps: []kit.Step{
 			{
 				Name: "two-names",
-				Look: []kit.Cmd{kit.At(s1, "SENTINEL MASTERS"), kit.At(s1, "SENTINEL CKQUORUM "+secondMaster)},
+				Look: []kit.Cmd{kit.At(sentinel1, "SENTINEL MASTERS"), kit.At(sentinel1, "SENTINEL CKQUORUM "+secondMaster)},
 				Checks: []kit.Check{
-					expectWatchesBoth(s1).For(48, 214, 288), expectWatchesBoth(s2).For(288), expectWatchesBoth(s3).For(288),
-					expectCkquorumOK(s1, lab.MyMaster, 3), expectCkquorumOK(s1, secondMaster, 3),
+					expectWatchesBoth(sentinel1).For(48, 214, 288), expectWatchesBoth(sentinel2).For(288), expectWatchesBoth(sentinel3).For(288),
+					expectCkquorumOK(sentinel1, lab.MyMaster, 3), expectCkquorumOK(sentinel1, secondMaster, 3),
 				},
 			},
 			{
 				Name:     "one-fails",
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
-				Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTERS")},
+				Look:     []kit.Cmd{kit.At(sentinel1, "SENTINEL MASTERS")},
 				Checks: []kit.Check{
 					expect.Down(node1), expectNewMasterAgreed(node1).For(48, 214),
 					expectFailoverFinished(node1),
-					expectUntouched(secondMaster).In(downWithin).For(48, 214, 288),
-					expectReportsMaster(s1, secondMaster, node3).For(48),
+					expectMasterUnaffected(secondMaster).In(downDetectionTimeout).For(48, 214, 288),
+					expectReportsMaster(sentinel1, secondMaster, node3).For(48),
 					expect.Replicas(node3, 1).For(48),
 					expect.Reply(node3, "OK", "SET", "user", "7").For(48),
 				},
@@ -48,8 +48,8 @@ func manyMastersLesson() kit.Exercise {
 					kit.AtLab("kill " + node3),
 				},
 				Checks: []kit.Check{
-					expectReportsMaster(s1, secondMaster, node4).For(48, 214),
-					expectReportsMaster(s2, secondMaster, node4), expectReportsMaster(s3, secondMaster, node4),
+					expectReportsMaster(sentinel1, secondMaster, node4).For(48, 214),
+					expectReportsMaster(sentinel2, secondMaster, node4), expectReportsMaster(sentinel3, secondMaster, node4),
 					expectSecondFailoverPrompt().For(288),
 				},
 			},
@@ -63,9 +63,9 @@ func twoMastersTopology() lab.Topology {
 	t.Nodes = append(t.Nodes, lab.NodeSpec{ID: node3}, lab.NodeSpec{ID: node4, Follows: node3})
 	return t.WithSentinels(3,
 		lab.Watch{Name: secondMaster, Master: node3, Quorum: 2,
-			Settings: settings(lab.Directive{Name: "failover-timeout", Value: shortFailoverTimeout})},
-		lab.Watch{Name: lab.MyMaster, Master: node1, Quorum: 2, Settings: settings()}, // the last watch sets {val:failover-timeout}
-	).WithSplitPorts(dataPorts, sentinelPorts)
+			Settings: timeoutDirectives(lab.Directive{Name: "failover-timeout", Value: shortFailoverTimeout})},
+		lab.Watch{Name: lab.MyMaster, Master: node1, Quorum: 2, Settings: timeoutDirectives()}, // the last watch sets {val:failover-timeout}
+	).WithSplitPorts(firstDataPort, firstSentinelPort)
 }
 
 func expectWatchesBoth(sentinel string) kit.Check {
@@ -74,9 +74,9 @@ func expectWatchesBoth(sentinel string) kit.Check {
 		sentinel, []string{"name", "num-slaves"}, lab.MyMaster+" 1", secondMaster+" 1")
 }
 
-func expectUntouched(name string) kit.Check {
+func expectMasterUnaffected(name string) kit.Check {
 	state := func(ctx context.Context, r *kit.Run) (string, error) {
-		f, err := expect.SentinelMaster(ctx, r, s1, name)
+		f, err := expect.SentinelMaster(ctx, r, sentinel1, name)
 		return fmt.Sprintf("%s:%s, config-epoch %s, flags %s", f["ip"], f["port"], f["config-epoch"], f["flags"]), err
 	}
 	events := matchEvent("", "+odown").Or(matchEvent("", "+try-failover")).Or(matchEvent("", "+switch-master")).And(matchEventAbout(name))
@@ -89,10 +89,10 @@ func expectUntouched(name string) kit.Check {
 		})
 }
 
-// secondWaited reports whether the failover of the second master was delayed after the sentinels had agreed that it was down, and for how
+// wasSecondFailoverDelayed reports whether the failover of the second master was delayed after the sentinels had agreed that it was down, and for how
 // long. It does not count from the first failover, because the learner may read between the two. A sentinel logs such a delay. Where time
 // is simulated, a failover without a delay starts at once.
-func secondWaited(r *kit.Run) (bool, time.Duration, error) {
+func wasSecondFailoverDelayed(r *kit.Run) (bool, time.Duration, error) {
 	down, found := expect.FirstEvent(r, matchDownEvent(secondMaster, "+odown"))
 	try, tried := expect.FirstEvent(r, matchEvent("", "+try-failover").And(matchEventAbout(secondMaster)))
 	if !found || !tried {
@@ -107,7 +107,7 @@ func expectSecondFailoverPrompt() kit.Check {
 	return expect.That("the second failover did not wait for 2 × failover-timeout after the first",
 		"第二次故障转移没有等到第一次之后的 2 × failover-timeout",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			waited, took, err := secondWaited(r)
+			waited, took, err := wasSecondFailoverDelayed(r)
 			if err != nil {
 				return "", err
 			}
@@ -117,7 +117,7 @@ func expectSecondFailoverPrompt() kit.Check {
 }
 
 func answerMustTheSecondWait(_ context.Context, r *kit.Run) (string, error) {
-	waited, _, err := secondWaited(r)
+	waited, _, err := wasSecondFailoverDelayed(r)
 	if waited {
 		return "after-wait", err
 	}

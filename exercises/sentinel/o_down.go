@@ -12,7 +12,7 @@ import (
 
 // oDownLesson: the difference between one sentinel's opinion and the agreement of enough sentinels.
 func oDownLesson() kit.Exercise {
-	return withDefaults(kit.Exercise{
+	return withLessonDefaults(kit.Exercise{
 		ID: "sentinel/o-down", Items: []int{213, 221, 289},
 		After:    []string{"sentinel/failover"},
 		Needs:    []lab.Capability{lab.CanFault},
@@ -21,36 +21,36 @@ func oDownLesson() kit.Exercise {
 			{
 				Name:     "alone",
 				Answer:   answerWhatDoesOneSentinelDo,
-				Commands: []kit.Cmd{kit.AtLab("cut " + node1 + " " + s1), kit.AtLab("kill " + node2)},
+				Commands: []kit.Cmd{kit.AtLab("cut " + node1 + " " + sentinel1), kit.AtLab("kill " + node2)},
 				Look: []kit.Cmd{
-					kit.At(s1, "SENTINEL MASTER mymaster"), kit.At(s1, "SENTINEL REPLICAS mymaster"),
-					kit.At(s1, askIsMasterDown), kit.At(s2, askIsMasterDown),
+					kit.At(sentinel1, "SENTINEL MASTER mymaster"), kit.At(sentinel1, "SENTINEL REPLICAS mymaster"),
+					kit.At(sentinel1, isMasterDownCommand), kit.At(sentinel2, isMasterDownCommand),
 				},
 				Checks: []kit.Check{
-					expectFlagged(s1, "s_down").For(221),
+					expectMasterFlagged(sentinel1, "s_down").For(221),
 					expectReplicaDownOnly().For(221),
-					expectDownOpinion(s1, true).For(221), expectDownOpinion(s2, false).For(221), expectDownOpinion(s3, false).For(221),
-					expectBlockedBy(s1, lab.RuleNotAgreed).For(213, 289),
-					expectNoFailover(2*time.Minute, time.Second, matchMasterEvent(s1, "+sdown")).For(221, 289),
+					expectDownOpinion(sentinel1, true).For(221), expectDownOpinion(sentinel2, false).For(221), expectDownOpinion(sentinel3, false).For(221),
+					expectFailoverBlockedBy(sentinel1, lab.RuleNotAgreed).For(213, 289),
+					expectNoFailover(2*time.Minute, time.Second, matchMasterEvent(sentinel1, "+sdown")).For(221, 289),
 				},
 			},
 			{
 				Name:     "agreed",
-				Commands: []kit.Cmd{kit.AtLab("cut " + node1 + " " + s2)},
+				Commands: []kit.Cmd{kit.AtLab("cut " + node1 + " " + sentinel2)},
 				Checks: []kit.Check{
 					expectEventReported("", "+odown").For(213, 221),
 					expectODownReached("", node1, "#quorum 2/2").For(221, 289),
 					expectNewMasterAgreed(node1).For(213),
-					expectNotDownFor(s3).For(289),
-					expectHasVoted(s3).For(289),
+					expectNotDownFor(sentinel3).For(289),
+					expectHasVoted(sentinel3).For(289),
 				},
 			},
 		},
 	})
 }
 
-// askIsMasterDown asks a sentinel whether it considers the master down. The candidate * means that no vote is requested.
-const askIsMasterDown = "SENTINEL IS-MASTER-DOWN-BY-ADDR {host:" + node1 + "} {port:" + node1 + "} 0 *"
+// isMasterDownCommand asks a sentinel whether it considers the master down. The candidate * means that no vote is requested.
+const isMasterDownCommand = "SENTINEL IS-MASTER-DOWN-BY-ADDR {host:" + node1 + "} {port:" + node1 + "} 0 *"
 
 // expectDownOpinion expects this opinion about the master from a sentinel, in the reply that other sentinels get.
 func expectDownOpinion(sentinel string, down bool) kit.Check {
@@ -60,7 +60,7 @@ func expectDownOpinion(sentinel string, down bool) kit.Check {
 	}
 	return expect.That(sentinel+" answers other sentinels that the master "+en, sentinel+" 告诉其他哨兵：主节点"+zh,
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			v, err := expect.AskSentinel(ctx, r, sentinel, strings.Fields(r.Expand(askIsMasterDown))...)
+			v, err := expect.AskSentinel(ctx, r, sentinel, strings.Fields(r.Expand(isMasterDownCommand))...)
 			if err != nil {
 				return "", err
 			}
@@ -76,7 +76,7 @@ func expectReplicaDownOnly() kit.Check {
 			flags := map[string]string{}
 			var wrong error
 			for _, s := range r.Lab.Sentinels() {
-				all, err := replicasOf(ctx, r, s.ID())
+				all, err := sentinelReplicaFields(ctx, r, s.ID())
 				if err != nil {
 					return "", err
 				}
@@ -87,7 +87,7 @@ func expectReplicaDownOnly() kit.Check {
 				}
 			}
 			return formatByNode(flags), wrong
-		}).In(downWithin)
+		}).In(downDetectionTimeout)
 }
 
 // expectNotDownFor expects that a sentinel did not consider the master down when the others agreed. It may have done so earlier for a while,
@@ -118,11 +118,11 @@ func expectHasVoted(sentinel string) kit.Check {
 }
 
 func answerWhatDoesOneSentinelDo(ctx context.Context, r *kit.Run) (string, error) {
-	f, err := masterFields(ctx, r, s1)
+	f, err := sentinelMasterFields(ctx, r, sentinel1)
 	if err != nil {
 		return "", err
 	}
-	replicas, err := replicasOf(ctx, r, s1)
+	replicas, err := sentinelReplicaFields(ctx, r, sentinel1)
 	switch {
 	case expect.HasFlag(replicas[node2], "o_down"):
 		return "both-o-down", err

@@ -11,7 +11,7 @@ import (
 
 // oneSentinelLesson: the smallest setup. It works until its only sentinel fails.
 func oneSentinelLesson() kit.Exercise {
-	return withDefaults(kit.Exercise{
+	return withLessonDefaults(kit.Exercise{
 		ID: "sentinel/one-sentinel", Items: []int{47},
 		After:    []string{"sentinel/failover"},
 		Topology: func() lab.Topology { return quorumTopology(1, 1, 1) },
@@ -19,23 +19,23 @@ func oneSentinelLesson() kit.Exercise {
 			{
 				Name:     "alone",
 				Answer:   answerAnyMaster("first", "nobody", node2),
-				Commands: []kit.Cmd{kit.AtLab("kill " + s1), kit.AtLab("kill " + node1)},
+				Commands: []kit.Cmd{kit.AtLab("kill " + sentinel1), kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(node2, "ROLE"), kit.At(node2, "SET k v")},
 				Checks: []kit.Check{
-					expect.Down(s1), expect.Down(node1),
+					expect.Down(sentinel1), expect.Down(node1),
 					expectRoleUnchanged(node2, "slave", node1).For(47),
 					expect.Fails(node2, "READONLY", "SET", "k", "v").For(47),
 				},
 			},
 			{
 				Name:     "back",
-				Commands: []kit.Cmd{kit.AtLab("restart " + node1), kit.AtLab("restart " + s1)},
-				Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster"), ckquorum(s1)},
+				Commands: []kit.Cmd{kit.AtLab("restart " + node1), kit.AtLab("restart " + sentinel1)},
+				Look:     []kit.Cmd{kit.At(sentinel1, "SENTINEL MASTER mymaster"), ckquorumCommand(sentinel1)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),
-					expectMasterField(s1, "quorum", "1"), expectMasterField(s1, "num-other-sentinels", "0"),
-					expectCkquorumOK(s1, lab.MyMaster, 1).For(47),
-					expectReadyToFailOver(s1),
+					expectMasterField(sentinel1, "quorum", "1"), expectMasterField(sentinel1, "num-other-sentinels", "0"),
+					expectCkquorumOK(sentinel1, lab.MyMaster, 1).For(47),
+					expectReadyToFailOver(sentinel1),
 				},
 			},
 			{
@@ -43,7 +43,7 @@ func oneSentinelLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Checks: []kit.Check{
 					expect.Down(node1), expectNewMasterAgreed(node1).For(47),
-					expectODownReached(s1, node1, "#quorum 1/1").For(47),
+					expectODownReached(sentinel1, node1, "#quorum 1/1").For(47),
 					expect.Role(node2, "master").For(47),
 				},
 			},

@@ -12,7 +12,7 @@ import (
 
 // parallelSyncsLesson: how many replicas switch to the new master at the same time.
 func parallelSyncsLesson() kit.Exercise {
-	return withDefaults(kit.Exercise{
+	return withLessonDefaults(kit.Exercise{
 		ID: "sentinel/parallel-syncs", Items: []int{291},
 		After:    []string{"sentinel/failover"},
 		Topology: func() lab.Topology { return watchedTopology(1, 4) },
@@ -20,19 +20,19 @@ func parallelSyncsLesson() kit.Exercise {
 			{
 				Name:     "one",
 				Answer:   answerHowManyAtOnce,
-				Commands: []kit.Cmd{kit.At(s1, "SENTINEL FAILOVER mymaster")},
+				Commands: []kit.Cmd{kit.At(sentinel1, "SENTINEL FAILOVER mymaster")},
 				Checks: []kit.Check{
-					expectEventReported(s1, "+switch-master").For(291),
+					expectEventReported(sentinel1, "+switch-master").For(291),
 					expectParallelResyncs(1, 1).For(291),
 				},
 			},
 			{
 				Name:     "four",
-				Do:       func(ctx context.Context, r *kit.Run) error { return awaitReplicaInfo(ctx, r, s1) },
-				Commands: []kit.Cmd{kit.At(s1, "SENTINEL SET mymaster parallel-syncs 4"), kit.At(s1, "SENTINEL FAILOVER mymaster")},
+				Do:       func(ctx context.Context, r *kit.Run) error { return awaitReplicaInfo(ctx, r, sentinel1) },
+				Commands: []kit.Cmd{kit.At(sentinel1, "SENTINEL SET mymaster parallel-syncs 4"), kit.At(sentinel1, "SENTINEL FAILOVER mymaster")},
 				Checks: []kit.Check{
-					expectMasterField(s1, "parallel-syncs", "4").For(291),
-					expectEventReported(s1, "+switch-master").For(291),
+					expectMasterField(sentinel1, "parallel-syncs", "4").For(291),
+					expectEventReported(sentinel1, "+switch-master").For(291),
 					expectParallelResyncs(2, 4).For(291),
 				},
 			},
@@ -40,26 +40,26 @@ func parallelSyncsLesson() kit.Exercise {
 	})
 }
 
-// resyncs describes how the other replicas switched to the new master in this step.
-type resyncs struct {
-	all, maxParallel int           // number of replicas, and the most at the same time
-	took             time.Duration // from the first command until the last replica follows
+// resyncStats describes how the other replicas switched to the new master in this step.
+type resyncStats struct {
+	replicaCount, maxParallel int           // number of replicas, and the most at the same time
+	took                      time.Duration // from the first command until the last replica follows
 }
 
-// resyncsOf reads this from the events of sentinel-1. A replica counts from +slave-reconf-sent to
+// readResyncStats reads this from the events of sentinel-1. A replica counts from +slave-reconf-sent to
 // +slave-reconf-done.
-func resyncsOf(r *kit.Run) resyncs {
-	var out resyncs
+func readResyncStats(r *kit.Run) resyncStats {
+	var out resyncStats
 	var first time.Time
 	under := map[string]bool{}
-	for _, e := range expect.Events(r, func(e lab.Event) bool { return e.Node == s1 }) {
+	for _, e := range expect.Events(r, func(e lab.Event) bool { return e.Node == sentinel1 }) {
 		switch e.Fields["name"] {
 		case "+slave-reconf-sent":
 			if first.IsZero() {
 				first = e.At
 			}
 			under[e.Fields["instance"]] = true
-			out.all++
+			out.replicaCount++
 			out.maxParallel = max(out.maxParallel, len(under))
 		case "+slave-reconf-done", "-slave-reconf-sent-timeout":
 			delete(under, e.Fields["instance"])
@@ -77,12 +77,12 @@ func expectParallelResyncs(minimum, maximum int) kit.Check {
 		en, zh = "several replicas resynced at once", "多个从节点同时重新同步"
 	}
 	return expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
-		got := resyncsOf(r)
+		got := readResyncStats(r)
 		kit.Key[int]("at-once").Set(r, got.maxParallel)
 		r.Measure("replicas that resynced at once", "同时重新同步的从节点数", got.maxParallel)
 		r.Measure("from the first order until the last replica follows", "从第一条命令到最后一个从节点改为复制新主节点", got.took)
-		seen := r.Say("%d replicas, %d at once, in %s", "%d 个从节点，同时 %d 个，用时 %s", got.all, got.maxParallel, kit.Seconds(got.took))
-		if got.all < 3 {
+		seen := r.Say("%d replicas, %d at once, in %s", "%d 个从节点，同时 %d 个，用时 %s", got.replicaCount, got.maxParallel, kit.Seconds(got.took))
+		if got.replicaCount < 3 {
 			return seen, r.Errorf("at least 3 replicas have to resync", "至少要有 3 个从节点重新同步")
 		}
 		return seen, expect.ErrorIf(r, got.maxParallel < minimum || got.maxParallel > maximum, "not between %d and %d at once", "同时进行的不在 %d 与 %d 之间", minimum, maximum)
@@ -90,8 +90,8 @@ func expectParallelResyncs(minimum, maximum int) kit.Check {
 }
 
 func answerHowManyAtOnce(_ context.Context, r *kit.Run) (string, error) {
-	switch got := resyncsOf(r); {
-	case got.all <= 1:
+	switch got := readResyncStats(r); {
+	case got.replicaCount <= 1:
 		return "one-only", nil
 	case got.maxParallel > 1:
 		return "all-at-once", nil

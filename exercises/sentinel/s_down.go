@@ -12,7 +12,7 @@ import (
 
 // sDownLesson: what happens if sentinels miss a replica, and if only one sentinel misses the master.
 func sDownLesson() kit.Exercise {
-	return withDefaults(kit.Exercise{
+	return withLessonDefaults(kit.Exercise{
 		ID: "sentinel/s-down", Items: []int{279, 290},
 		After: []string{"sentinel/valid-replies"}, Needs: []lab.Capability{lab.CanPause},
 		Topology: func() lab.Topology { // the master is paused for as long as the learner reads; replicas that had lost it for too long would not be promoted
@@ -23,11 +23,11 @@ func sDownLesson() kit.Exercise {
 				Name:     "replica",
 				Answer:   answerWhoIsPromotedForAReplica,
 				Commands: []kit.Cmd{kit.AtLab("kill " + node2)},
-				Look:     []kit.Cmd{kit.At(s1, "SENTINEL REPLICAS mymaster"), kit.At(node1, "INFO replication")},
+				Look:     []kit.Cmd{kit.At(sentinel1, "SENTINEL REPLICAS mymaster"), kit.At(node1, "INFO replication")},
 				Checks: []kit.Check{
 					expect.Down(node2),
 					expectReplicaDownOnly().For(279),
-					expectNoFailover(2*time.Minute, 1500*time.Millisecond, matchEvent(s1, "+sdown")).For(279),
+					expectNoFailover(2*time.Minute, 1500*time.Millisecond, matchEvent(sentinel1, "+sdown")).For(279),
 					expectAllReportMaster(node1).For(279),
 					expect.Role(node1, "master").For(279), expect.Follows(node3, node1).For(279),
 				},
@@ -37,18 +37,18 @@ func sDownLesson() kit.Exercise {
 				Answer:   answerWhatDoesTheLimitTrigger,
 				Do:       raiseOtherDownAfter,
 				Commands: []kit.Cmd{kit.AtLab("pause " + node1)},
-				Look:     []kit.Cmd{kit.At(s1, "SENTINEL MASTER mymaster"), kit.At(s2, "SENTINEL MASTER mymaster")},
+				Look:     []kit.Cmd{kit.At(sentinel1, "SENTINEL MASTER mymaster"), kit.At(sentinel2, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
-					expectFlagged(s1, "s_down").For(290),
-					expectNotFlagged(s1, "o_down").For(290),
-					expectNotFlagged(s2, "s_down").For(290), expectNotFlagged(s3, "s_down").For(290),
-					expectNoFailover(2*time.Minute, 1500*time.Millisecond, matchMasterEvent(s1, "+sdown")).For(290),
+					expectMasterFlagged(sentinel1, "s_down").For(290),
+					expectMasterNotFlagged(sentinel1, "o_down").For(290),
+					expectMasterNotFlagged(sentinel2, "s_down").For(290), expectMasterNotFlagged(sentinel3, "s_down").For(290),
+					expectNoFailover(2*time.Minute, 1500*time.Millisecond, matchMasterEvent(sentinel1, "+sdown")).For(290),
 				},
 			},
 			{
 				Name:     "quorum",
-				Commands: []kit.Cmd{kit.At(s2, "SENTINEL SET mymaster down-after-milliseconds {val:down-after-ms}")},
-				Look:     []kit.Cmd{kit.At(s3, "SENTINEL MASTER mymaster")},
+				Commands: []kit.Cmd{kit.At(sentinel2, "SENTINEL SET mymaster down-after-milliseconds {val:down-after-ms}")},
+				Look:     []kit.Cmd{kit.At(sentinel3, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
 					expectEventReported("", "+odown").For(290),
 					expectODownReached("", node1, "#quorum 2/2").For(290),
@@ -64,19 +64,19 @@ func raiseOtherDownAfter(ctx context.Context, r *kit.Run) error {
 	if err := r.Lab.MustNode(node2).Restart(ctx); err != nil {
 		return err
 	}
-	for _, s := range []string{s2, s3} {
+	for _, s := range []string{sentinel2, sentinel3} {
 		if _, err := expect.Ask(ctx, r, s, "SENTINEL", "SET", lab.MyMaster, "down-after-milliseconds", "3600000"); err != nil {
 			return err
 		}
 	}
-	return r.Until(ctx, downWithin, r.Say("waiting until %s sees %s again", "等待 %s 重新看到 %s", s1, node2), func(ctx context.Context) error {
-		all, err := replicasOf(ctx, r, s1)
+	return r.Until(ctx, downDetectionTimeout, r.Say("waiting until %s sees %s again", "等待 %s 重新看到 %s", sentinel1, node2), func(ctx context.Context) error {
+		all, err := sentinelReplicaFields(ctx, r, sentinel1)
 		return cmp.Or(err, expect.ErrorIf(r, expect.HasFlag(all[node2], "s_down"), "it is s_down", "它是 s_down"))
 	})
 }
 
 func answerWhoIsPromotedForAReplica(ctx context.Context, r *kit.Run) (string, error) {
-	all, err := replicasOf(ctx, r, s1)
+	all, err := sentinelReplicaFields(ctx, r, sentinel1)
 	if err != nil {
 		return "", err
 	}
@@ -95,7 +95,7 @@ func answerWhatDoesTheLimitTrigger(ctx context.Context, r *kit.Run) (string, err
 	if err != nil {
 		return "", err
 	}
-	f, err := masterFields(ctx, r, s2)
+	f, err := sentinelMasterFields(ctx, r, sentinel2)
 	switch {
 	case moved == "yes":
 		return "failover", err

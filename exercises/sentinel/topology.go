@@ -13,23 +13,23 @@ import (
 
 // The nodes of most lessons.
 const (
-	node1 = "node-1" // the master, at first
-	node2 = "node-2"
-	node3 = "node-3"
-	node4 = "node-4"
-	s1    = "sentinel-1"
-	s2    = "sentinel-2"
-	s3    = "sentinel-3"
+	node1     = "node-1" // the master, at first
+	node2     = "node-2"
+	node3     = "node-3"
+	node4     = "node-4"
+	sentinel1 = "sentinel-1"
+	sentinel2 = "sentinel-2"
+	sentinel3 = "sentinel-3"
 )
 
 // The first ports of the nodes in the source documents.
 const (
-	dataPorts     = 9001
-	sentinelPorts = 19001
+	firstDataPort     = 9001
+	firstSentinelPort = 19001
 )
 
 // timeoutSetting is a setting of a watched master with its real and its short value, in milliseconds.
-type timeoutSetting struct{ name, real, short string }
+type timeoutSetting struct{ name, realMs, shortMs string }
 
 func timeoutSettings() []timeoutSetting {
 	return []timeoutSetting{
@@ -38,11 +38,11 @@ func timeoutSettings() []timeoutSetting {
 	}
 }
 
-// settings returns the limits of the source documents, followed by more.
-func settings(more ...lab.Directive) []lab.Directive {
+// timeoutDirectives returns the limits of the source documents, followed by more.
+func timeoutDirectives(more ...lab.Directive) []lab.Directive {
 	out := []lab.Directive{{Name: "parallel-syncs", Value: "1"}}
 	for _, l := range timeoutSettings() {
-		out = append(out, lab.Directive{Name: l.name, Value: l.real})
+		out = append(out, lab.Directive{Name: l.name, Value: l.realMs})
 	}
 	return append(out, more...)
 }
@@ -53,7 +53,7 @@ func shortenTimeouts(t lab.Topology) lab.Topology { return withShortTimeouts(t, 
 // withFastRetry shortens failover-timeout further than other lessons do, for lessons that wait for a second attempt.
 func withFastRetry(ex kit.Exercise) kit.Exercise {
 	ex.Short = func(t lab.Topology) lab.Topology {
-		return withShortTimeouts(t, append([]timeoutSetting{{"failover-timeout", timeoutSettings()[1].real, shortFailoverTimeout}}, timeoutSettings()...))
+		return withShortTimeouts(t, append([]timeoutSetting{{"failover-timeout", timeoutSettings()[1].realMs, shortFailoverTimeout}}, timeoutSettings()...))
 	}
 	return ex
 }
@@ -65,8 +65,8 @@ func withShortTimeouts(t lab.Topology, all []timeoutSetting) lab.Topology {
 			w := &n.Watches[j]
 			w.Settings = slices.Clone(w.Settings)
 			for k, d := range w.Settings {
-				if i := slices.IndexFunc(all, func(l timeoutSetting) bool { return l.name == d.Name && l.real == d.Value }); i >= 0 {
-					w.Settings[k].Value = all[i].short
+				if i := slices.IndexFunc(all, func(l timeoutSetting) bool { return l.name == d.Name && l.realMs == d.Value }); i >= 0 {
+					w.Settings[k].Value = all[i].shortMs
 				}
 			}
 		}
@@ -79,12 +79,12 @@ func classicTopology() lab.Topology { return watchedTopology(3, 2) }
 
 // watchedTopology returns a master with replicas and the sentinels that watch it, on the ports of the source documents.
 func watchedTopology(sentinels, replicas int) lab.Topology {
-	return lab.Sentinel(sentinels, replicas, settings()...).WithSplitPorts(dataPorts, sentinelPorts)
+	return lab.Sentinel(sentinels, replicas, timeoutDirectives()...).WithSplitPorts(firstDataPort, firstSentinelPort)
 }
 
-// withDefaults fills in what all lessons of the chapter have in common.
-func withDefaults(ex kit.Exercise) kit.Exercise {
-	ex.Chapter, ex.Short = chapter, shortenTimeouts
+// withLessonDefaults fills in what all lessons of the chapter have in common.
+func withLessonDefaults(ex kit.Exercise) kit.Exercise {
+	ex.Chapter, ex.Short = chapterID, shortenTimeouts
 	expect.MarkTurns(ex.Steps)
 	own := ex.Begin
 	ex.Begin = func(ctx context.Context, r *kit.Run) error {

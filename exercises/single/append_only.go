@@ -16,7 +16,7 @@ const (
 // appendOnlyLesson: a killed node keeps its data if it has an append-only file.
 func appendOnlyLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "single/append-only", Chapter: chapter, Items: []int{127},
+		ID: "single/append-only", Chapter: chapterID, Items: []int{127},
 		After: []string{"single/own-files"},
 		Topology: func() lab.Topology {
 			return lab.Topology{Name: "with-and-without-log", Nodes: []lab.NodeSpec{
@@ -40,7 +40,7 @@ func appendOnlyLesson() kit.Exercise {
 			},
 			{
 				Name:     "rewrite",
-				Do:       countVisits,
+				Do:       incrementAndStoreAOFSize,
 				Answer:   answerHowMuchShorter,
 				Commands: []kit.Cmd{kit.At("blue", "BGREWRITEAOF")},
 				Checks:   []kit.Check{expectAofShrunk()},
@@ -54,8 +54,8 @@ func appendOnlyLesson() kit.Exercise {
 	}
 }
 
-// countVisits increments one key many times and stores the resulting size of the log.
-func countVisits(ctx context.Context, r *kit.Run) error {
+// incrementAndStoreAOFSize increments one key many times and stores the resulting size of the log.
+func incrementAndStoreAOFSize(ctx context.Context, r *kit.Run) error {
 	for range 500 {
 		if _, err := expect.Ask(ctx, r, "blue", "INCR", "visits"); err != nil {
 			return err

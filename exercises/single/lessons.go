@@ -12,18 +12,18 @@ import (
 )
 
 //go:embed *.md
-var prose embed.FS
+var lessonMarkdown embed.FS
 
 // Lessons lists the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(prose,
-		own.Builtin(prose, "single/first-node"),
+	return kit.Bind(lessonMarkdown,
+		own.Builtin(lessonMarkdown, "single/first-node"),
 		rdbCompressionLesson(),
 		separateFilesLesson(),
 		appendOnlyLesson(),
 		bindLesson(),
-		own.Builtin(prose, "single/password"),
+		own.Builtin(lessonMarkdown, "single/password"),
 	)
 }
 
-const chapter = "single"
+const chapterID = "single"

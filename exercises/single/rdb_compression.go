@@ -24,7 +24,7 @@ const (
 // rdbCompressionLesson: the snapshot file is compressed, value by value.
 func rdbCompressionLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "single/rdb-compression", Chapter: chapter, Items: []int{4},
+		ID: "single/rdb-compression", Chapter: chapterID, Items: []int{4},
 		After: []string{"single/first-node"},
 		Topology: func() lab.Topology { // by default it would save after five minutes
 			return lab.Single().With(lab.Directive{Name: "save", Value: `""`})
@@ -69,8 +69,8 @@ func rdbCompressionLesson() kit.Exercise {
 	}
 }
 
-// dumpSize returns the size of the node's RDB file.
-func dumpSize(ctx context.Context, r *kit.Run) (int64, error) {
+// rdbFileSize returns the size of the node's RDB file.
+func rdbFileSize(ctx context.Context, r *kit.Run) (int64, error) {
 	n, err := r.Node("node-1")
 	if err != nil {
 		return 0, err
@@ -92,7 +92,7 @@ func dumpSize(ctx context.Context, r *kit.Run) (int64, error) {
 func expectSnapshotExists() kit.Check {
 	return expect.That("the snapshot is on disk", "快照文件已写到磁盘",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			n, err := dumpSize(ctx, r)
+			n, err := rdbFileSize(ctx, r)
 			if err != nil {
 				return "", err
 			}
@@ -109,7 +109,7 @@ func expectSnapshotGrew() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			n, err := dumpSize(ctx, r)
+			n, err := rdbFileSize(ctx, r)
 			if err != nil {
 				return "", err
 			}
@@ -144,7 +144,7 @@ func writeShortValues(ctx context.Context, r *kit.Run) error {
 	if err := expect.Sequence(kit.Lines(kit.At("node-1", "FLUSHALL")), fill, kit.Lines(kit.At("node-1", "SAVE")))(ctx, r); err != nil {
 		return err
 	}
-	n, err := dumpSize(ctx, r)
+	n, err := rdbFileSize(ctx, r)
 	if err != nil {
 		return err
 	}
@@ -161,7 +161,7 @@ func expectSnapshotSameSize() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			n, err := dumpSize(ctx, r)
+			n, err := rdbFileSize(ctx, r)
 			shortSizeCompressedVal.Set(r, n)
 			if err == nil && (n < before-before/20 || n > before+before/20) {
 				err = r.Errorf("the sizes differ by more than a twentieth", "两者相差超过二十分之一")

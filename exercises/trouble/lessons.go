@@ -17,39 +17,39 @@ import (
 )
 
 //go:embed *.md
-var prose embed.FS
+var lessonMarkdown embed.FS
 
-const chapter = "trouble"
+const chapterID = "trouble"
 
 // Lessons lists the chapter's challenges, from easier to harder.
 func Lessons() []kit.Exercise {
-	return kit.Bind(prose,
+	return kit.Bind(lessonMarkdown,
 		noReplicasChallenge(), noAnswerChallenge(), idleClientsChallenge(), wrongDatabaseChallenge(), noMemoryChallenge(),
-		noReadsChallenge(), divergedReplicaChallenge(), chainChallenge(), needsRedis70(noPermissionChallenge()), noMasterChallenge(),
+		noReadsChallenge(), divergedReplicaChallenge(), brokenReplicaChainChallenge(), needsRedis70(noPermissionChallenge()), noMasterChallenge(),
 		noQuorumChallenge(), noCandidateChallenge(), staleSentinelsChallenge(), needsRedis70(wrongAnnouncedAddressChallenge()),
-		uncoveredSlotsChallenge(), masterWithoutReplicaChallenge(), forgottenClusterChallenge(), movedNowhereChallenge(), openSlotChallenge(), noElectionChallenge(), needsRedis70(ignoredVoteRequestsChallenge()),
+		uncoveredSlotsChallenge(), masterWithoutReplicaChallenge(), forgottenClusterChallenge(), deadRedirectChallenge(), openSlotChallenge(), noElectionChallenge(), needsRedis70(ignoredVoteRequestsChallenge()),
 		loseAWriteChallenge(),
 	)
 }
 
 const (
-	node1 = "node-1" // the master at the beginning
-	node2 = "node-2"
-	node3 = "node-3"
-	node5 = "node-5" // in a cluster, the replica of node-1
-	s1    = "sentinel-1"
-	s2    = "sentinel-2"
-	s3    = "sentinel-3"
+	node1     = "node-1" // the master at the beginning
+	node2     = "node-2"
+	node3     = "node-3"
+	node5     = "node-5" // in a cluster, the replica of node-1
+	sentinel1 = "sentinel-1"
+	sentinel2 = "sentinel-2"
+	sentinel3 = "sentinel-3"
 )
 
-// healedWithin is far longer than a failover takes, even after one or two failed attempts.
-const healedWithin = 60 * time.Second
+// recoveryTimeout is far longer than a failover takes, even after one or two failed attempts.
+const recoveryTimeout = 60 * time.Second
 
-// challenge returns a lesson with a single step. damage comes before the learner's turn, and s has the solution and the checks.
-func challenge(name string, t lab.Topology, fault expect.Action, s kit.Step) kit.Exercise {
+// newChallenge returns a lesson with a single step. damage comes before the learner's turn, and s has the solution and the checks.
+func newChallenge(name string, t lab.Topology, fault expect.Action, s kit.Step) kit.Exercise {
 	s.Name, s.Do = "cure", fault
 	return kit.Exercise{
-		ID: chapter + "/" + name, Chapter: chapter, Challenge: true,
+		ID: chapterID + "/" + name, Chapter: chapterID, Challenge: true,
 		Topology: func() lab.Topology { return t },
 		Steps:    []kit.Step{s},
 	}
@@ -65,21 +65,21 @@ func needsRedis70(ex kit.Exercise) kit.Exercise {
 func awaitChecks(checks ...kit.Check) expect.Action {
 	var all []expect.Action
 	for _, c := range checks {
-		all = append(all, expect.Await(c.In(healedWithin)))
+		all = append(all, expect.Await(c.In(recoveryTimeout)))
 	}
 	return expect.Sequence(all...)
 }
 
-// onAll returns the same line for several nodes.
-func onAll(line string, nodes ...string) (cmds []kit.Cmd) {
+// commandOnAllNodes returns the same line for several nodes.
+func commandOnAllNodes(line string, nodes ...string) (cmds []kit.Cmd) {
 	for _, n := range nodes {
 		cmds = append(cmds, kit.At(n, line))
 	}
 	return cmds
 }
 
-// onEach returns a check of each node.
-func onEach(check func(node string) kit.Check, nodes ...string) (checks []kit.Check) {
+// checkOnEachNode returns a check of each node.
+func checkOnEachNode(check func(node string) kit.Check, nodes ...string) (checks []kit.Check) {
 	for _, n := range nodes {
 		checks = append(checks, check(n))
 	}
@@ -101,5 +101,5 @@ func expectAcceptsWrites(nodes ...string) kit.Check {
 			seen = append(seen, fmt.Sprintf("%s: %v", n, err))
 		}
 		return strings.Join(seen, "; "), r.Errorf("no node accepts the write", "没有节点接受写入")
-	}).In(healedWithin)
+	}).In(recoveryTimeout)
 }

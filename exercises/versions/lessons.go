@@ -10,13 +10,13 @@ import (
 )
 
 //go:embed *.md
-var prose embed.FS
+var lessonMarkdown embed.FS
 
-const chapter = "versions"
+const chapterID = "versions"
 
 // Lessons lists the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(prose, waitAOFLesson(), shardIDLesson(), upgradeLesson())
+	return kit.Bind(lessonMarkdown, waitAOFLesson(), shardIDLesson(), upgradeLesson())
 }
 
 // The nodes of the lessons.

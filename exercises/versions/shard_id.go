@@ -10,18 +10,18 @@ import (
 	"redislab/node/version"
 )
 
-// firstShardVal is the ID of the shard of node-1 when the lesson begins.
-const firstShardVal kit.Key[string] = "first-shard"
+// initialShardIDVal is the ID of the shard of node-1 when the lesson begins.
+const initialShardIDVal kit.Key[string] = "first-shard"
 
 // shardIDLesson: a shard keeps its ID through a failover, and a replica takes the ID of the master that it follows.
 func shardIDLesson() kit.Exercise {
 	return kit.Exercise{
-		ID: "versions/shard-id", Chapter: chapter, Since: version.Redis72,
+		ID: "versions/shard-id", Chapter: chapterID, Since: version.Redis72,
 		After:    []string{"clusterwork/manual-failover"},
 		Topology: func() lab.Topology { return lab.Cluster(3, 1, lab.Set("cluster-allow-replica-migration", "no")) },
 		Begin: func(ctx context.Context, r *kit.Run) error {
-			id, err := shardOf(ctx, r, node1)
-			firstShardVal.Set(r, id)
+			id, err := shardIDOf(ctx, r, node1)
+			initialShardIDVal.Set(r, id)
 			return err
 		},
 		Steps: []kit.Step{
@@ -49,7 +49,7 @@ func shardIDLesson() kit.Exercise {
 	}
 }
 
-func shardOf(ctx context.Context, r *kit.Run, node string) (string, error) {
+func shardIDOf(ctx context.Context, r *kit.Run, node string) (string, error) {
 	return expect.Ask(ctx, r, node, "CLUSTER", "MYSHARDID")
 }
 
@@ -60,8 +60,8 @@ func expectInFirstShard(node string, want bool) kit.Check {
 		en, zh = "%s has another shard ID", "%s 的分片 ID 不同"
 	}
 	return expect.That(fmt.Sprintf(en, node), fmt.Sprintf(zh, node),
-		expect.Using(firstShardVal, func(ctx context.Context, r *kit.Run, first string) (string, error) {
-			id, err := shardOf(ctx, r, node)
+		expect.Using(initialShardIDVal, func(ctx context.Context, r *kit.Run, first string) (string, error) {
+			id, err := shardIDOf(ctx, r, node)
 			if err != nil {
 				return "", err
 			}
@@ -71,11 +71,11 @@ func expectInFirstShard(node string, want bool) kit.Check {
 
 func expectSameShard(a, b string) kit.Check {
 	return expect.That(a+" has the shard ID of "+b, a+" 的分片 ID 与 "+b+" 相同", func(ctx context.Context, r *kit.Run) (string, error) {
-		want, err := shardOf(ctx, r, b)
+		want, err := shardIDOf(ctx, r, b)
 		if err != nil {
 			return "", err
 		}
-		id, err := shardOf(ctx, r, a)
+		id, err := shardIDOf(ctx, r, a)
 		if err != nil {
 			return "", err
 		}

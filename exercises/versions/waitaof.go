@@ -16,7 +16,7 @@ import (
 func waitAOFLesson() kit.Exercise {
 	restartBoth := []kit.Cmd{kit.AtLab("kill " + node1 + " " + node2), kit.AtLab("restart " + node1 + " " + node2)}
 	ex := kit.Exercise{
-		ID: "versions/waitaof", Chapter: chapter, Since: version.Redis72,
+		ID: "versions/waitaof", Chapter: chapterID, Since: version.Redis72,
 		After: []string{"single/append-only", "sentinel/wait"},
 		Topology: func() lab.Topology {
 			return lab.OneToOne().With(lab.Set("save", `""`), lab.Set("appendfsync", "always"))

@@ -1,8 +1,8 @@
 // Package clusterkit holds the topologies, actions and checks that the cluster chapters share.
 //
-//	return clusterkit.Lesson(kit.Exercise{ID: "failures/racks", Topology: clusterkit.SixNodes, Steps: steps})
+//	return clusterkit.WithLessonDefaults(kit.Exercise{ID: "failures/racks", Topology: clusterkit.SixNodes, Steps: steps})
 //
-// SixNodes uses Redis's default node timeout of 15 s, which Lesson shortens when the lesson runs in real time. Steps and prose
+// SixNodes uses Redis's default node timeout of 15 s, which WithLessonDefaults shortens when the lesson runs in real time. Steps and prose
 // read the timeout from the run: {val:node-timeout}.
 package clusterkit
 
@@ -39,37 +39,37 @@ const (
 
 // Directives that lessons set.
 const (
-	TimeoutDirective = "cluster-node-timeout"
-	FullCoverage     = "cluster-require-full-coverage"
-	MigrationBarrier = "cluster-migration-barrier"
-	ValidityFactor   = "cluster-replica-validity-factor"
-	NoFailover       = "cluster-replica-no-failover"
-	AllowMigration   = "cluster-allow-replica-migration"
+	NodeTimeoutDirective      = "cluster-node-timeout"
+	FullCoverageDirective     = "cluster-require-full-coverage"
+	MigrationBarrierDirective = "cluster-migration-barrier"
+	ValidityFactorDirective   = "cluster-replica-validity-factor"
+	NoFailoverDirective       = "cluster-replica-no-failover"
+	AllowMigrationDirective   = "cluster-allow-replica-migration"
 )
 
 const (
-	FirstPort      = 7001 // the first port in the source documents
-	DefaultTimeout = "15000"
-	ShortTimeout   = "2000"
+	FirstPort            = 7001 // the first port in the source documents
+	DefaultNodeTimeoutMs = "15000"
+	ShortNodeTimeoutMs   = "2000"
 )
 
-// NodeTimeout is the run's cluster-node-timeout. Prose shows it as {val:node-timeout}.
-const NodeTimeout kit.Key[time.Duration] = "node-timeout"
+// NodeTimeoutVal is the run's cluster-node-timeout. Prose shows it as {val:node-timeout}.
+const NodeTimeoutVal kit.Key[time.Duration] = "node-timeout"
 
-// ElectedWithin is far longer than a failover takes, even after a failed election.
-const ElectedWithin = 90 * time.Second
+// ElectionTimeout is far longer than a failover takes, even after a failed election.
+const ElectionTimeout = 90 * time.Second
 
-// ReelectedWithin is the more generous limit for lessons that watch an election on the bus.
-const ReelectedWithin = 2 * time.Minute
+// LongElectionTimeout is the more generous limit for lessons that watch an election on the bus.
+const LongElectionTimeout = 2 * time.Minute
 
 // SixNodes returns the cluster of the source documents. The masters are node-1 (slots 0 to 5460), node-2 (5461 to 10922) and
 // node-3 (10923 to 16383). Their replicas are node-5, node-6 and node-4, in that order.
 func SixNodes() lab.Topology {
-	return lab.Cluster(3, 1, lab.Directive{Name: TimeoutDirective, Value: DefaultTimeout}).WithPorts(FirstPort)
+	return lab.Cluster(3, 1, lab.Directive{Name: NodeTimeoutDirective, Value: DefaultNodeTimeoutMs}).WithPorts(FirstPort)
 }
 
-// TwoReplicas returns SixNodes with node-7 as a second replica of node-1.
-func TwoReplicas() lab.Topology {
+// SixNodesPlusReplica returns SixNodes with node-7 as a second replica of node-1.
+func SixNodesPlusReplica() lab.Topology {
 	t := SixNodes()
 	t.Nodes = append(t.Nodes, lab.NodeSpec{ID: node7, Cluster: true, Follows: node1})
 	return t.WithPorts(FirstPort)
@@ -77,18 +77,18 @@ func TwoReplicas() lab.Topology {
 
 // WithShortTimeout returns the topology with a short node timeout.
 func WithShortTimeout(t lab.Topology) lab.Topology {
-	return t.With(lab.Directive{Name: TimeoutDirective, Value: ShortTimeout}) // the last directive wins
+	return t.With(lab.Directive{Name: NodeTimeoutDirective, Value: ShortNodeTimeoutMs}) // the last directive wins
 }
 
 // WithRestartTimeout returns the topology with a node timeout that is short, but longer than a learner needs to restart or resume a node by hand.
 // Where the lab types, it pauses before each line so that people can follow.
 func WithRestartTimeout(t lab.Topology) lab.Topology {
-	return t.With(lab.Directive{Name: TimeoutDirective, Value: "6000"})
+	return t.With(lab.Directive{Name: NodeTimeoutDirective, Value: "6000"})
 }
 
-// Lesson fills in what lessons on SixNodes have in common. Every check gets at least the time that nodes need to spread a change
+// WithLessonDefaults fills in what lessons on SixNodes have in common. Every check gets at least the time that nodes need to spread a change
 // by gossip.
-func Lesson(ex kit.Exercise) kit.Exercise {
+func WithLessonDefaults(ex kit.Exercise) kit.Exercise {
 	ex.Chapter, _, _ = strings.Cut(ex.ID, "/")
 	if ex.Short == nil {
 		ex.Short = WithShortTimeout
@@ -101,8 +101,8 @@ func Lesson(ex kit.Exercise) kit.Exercise {
 	begin := ex.Begin
 	ex.Begin = func(ctx context.Context, r *kit.Run) error {
 		for _, d := range r.Lab.Topology().Nodes[0].Directives {
-			if ms, err := strconv.Atoi(d.Value); err == nil && d.Name == TimeoutDirective {
-				NodeTimeout.Set(r, time.Duration(ms)*time.Millisecond)
+			if ms, err := strconv.Atoi(d.Value); err == nil && d.Name == NodeTimeoutDirective {
+				NodeTimeoutVal.Set(r, time.Duration(ms)*time.Millisecond)
 			}
 		}
 		if begin == nil {
@@ -113,10 +113,10 @@ func Lesson(ex kit.Exercise) kit.Exercise {
 	return ex
 }
 
-// LessonWithoutFailures is like Lesson, for lessons in which no node fails. Nobody waits for the node timeout there, so it need not be short. With a
+// LessonWithoutFailures is like WithLessonDefaults, for lessons in which no node fails. Nobody waits for the node timeout there, so it need not be short. With a
 // short one, slow nodes on a busy machine would look like failed ones.
 func LessonWithoutFailures(ex kit.Exercise) kit.Exercise {
-	ex = Lesson(ex)
+	ex = WithLessonDefaults(ex)
 	ex.Short = nil
 	return ex
 }

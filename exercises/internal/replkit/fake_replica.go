@@ -54,9 +54,9 @@ func DialAndSync(ctx context.Context, r *kit.Run) (*wire.Conn, wire.PSyncReply, 
 	return c, rep, nil
 }
 
-// BarePSync sends PSYNC without an introduction, like a replica of Redis 3. After an introduction, the master would wait for more replicas
+// PSyncWithoutHandshake sends PSYNC without an introduction, like a replica of Redis 3. After an introduction, the master would wait for more replicas
 // before it starts a snapshot.
-func BarePSync(ctx context.Context, r *kit.Run, node, id string, offset int64) (wire.PSyncReply, error) {
+func PSyncWithoutHandshake(ctx context.Context, r *kit.Run, node, id string, offset int64) (wire.PSyncReply, error) {
 	c, err := r.Wire(ctx, node)
 	if err != nil {
 		return wire.PSyncReply{}, err

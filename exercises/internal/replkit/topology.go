@@ -1,34 +1,34 @@
 // Package replkit holds the directives, actions and checks that the chapters "replication" and "operations" share. Unless a
 // function takes a node, it assumes that node-1 is the master.
 //
-//	step := kit.Step{Do: replkit.MarkPSync, Checks: []kit.Check{replkit.PSyncHasMasterID()}}
+//	step := kit.Step{Do: replkit.MarkLatestPSync, Checks: []kit.Check{replkit.PSyncHasMasterID()}}
 package replkit
 
 import "redislab/lab"
 
 const node1, node2, node3 = "node-1", "node-2", "node-3"
 
-// WithMasters adds masters that know no other node to a topology.
-func WithMasters(t lab.Topology, ids ...string) lab.Topology {
+// WithStandaloneMasters adds masters that know no other node to a topology.
+func WithStandaloneMasters(t lab.Topology, ids ...string) lab.Topology {
 	for _, id := range ids {
 		t.Nodes = append(t.Nodes, lab.NodeSpec{ID: id})
 	}
 	return t
 }
 
-// TraceCommands makes nodes record every command they receive in the slow log, including PSYNC. Redis offers nothing closer to a wire
+// SlowLogEverything makes nodes record every command they receive in the slow log, including PSYNC. Redis offers nothing closer to a wire
 // trace.
-func TraceCommands() []lab.Directive {
+func SlowLogEverything() []lab.Directive {
 	return []lab.Directive{{Name: "slowlog-log-slower-than", Value: "0"}, {Name: "slowlog-max-len", Value: "20000"}}
 }
 
-// NoPings keeps the master's pings out of the replication stream, so that offsets only change when somebody writes.
-func NoPings() []lab.Directive {
+// NoReplicationPings keeps the master's pings out of the replication stream, so that offsets only change when somebody writes.
+func NoReplicationPings() []lab.Directive {
 	return []lab.Directive{{Name: "repl-ping-replica-period", Value: "3600"}, {Name: "repl-timeout", Value: "86400"}}
 }
 
-// With adds groups of directives to a topology.
-func With(t lab.Topology, groups ...[]lab.Directive) lab.Topology {
+// WithDirectives adds groups of directives to a topology.
+func WithDirectives(t lab.Topology, groups ...[]lab.Directive) lab.Topology {
 	for _, g := range groups {
 		t = t.With(g...)
 	}

@@ -43,18 +43,18 @@ func Holds(ctx context.Context, r *kit.Run, c kit.Check) bool {
 
 // Case is a possible answer to a step's question, with the checks that make it right.
 type Case struct {
-	checks []kit.Check
-	key    string
+	checks    []kit.Check
+	answerKey string
 }
 
 // If returns a case for Shown and Answer.
 func If(c kit.Check, key string) Case { return Case{[]kit.Check{c}, key} }
 
 // And returns the case with more checks. All of them must hold.
-func (c Case) And(also ...kit.Check) Case { return Case{slices.Concat(c.checks, also), c.key} }
+func (c Case) And(also ...kit.Check) Case { return Case{slices.Concat(c.checks, also), c.answerKey} }
 
-// unmet returns why the case is not the right one, or nil if it is.
-func (c Case) unmet(ctx context.Context, r *kit.Run) error {
+// whyUnmet returns why the case is not the right one, or nil if it is.
+func (c Case) whyUnmet(ctx context.Context, r *kit.Run) error {
 	for _, check := range c.checks {
 		if _, err := check.Probe(ctx, r); err != nil {
 			return err
@@ -67,7 +67,7 @@ func (c Case) unmet(ctx context.Context, r *kit.Run) error {
 // has not shown which answer is right.
 func Shown(cases ...Case) func(ctx context.Context, r *kit.Run) (key string, err error) {
 	return func(ctx context.Context, r *kit.Run) (string, error) {
-		key, unmet, err := firstMatch(ctx, r, cases)
+		key, unmet, err := firstMatchingCase(ctx, r, cases)
 		if err == nil && key == "" {
 			err = r.Errorf("the lab has shown none of the answers: %w", "实验结果与所有选项都不符：%w", unmet)
 		}
@@ -78,7 +78,7 @@ func Shown(cases ...Case) func(ctx context.Context, r *kit.Run) (key string, err
 // Answer is like Shown, but returns the key otherwise if there is no such case. It suits questions whose other choices the cases rule out.
 func Answer(otherwise string, cases ...Case) func(ctx context.Context, r *kit.Run) (key string, err error) {
 	return func(ctx context.Context, r *kit.Run) (string, error) {
-		key, _, err := firstMatch(ctx, r, cases)
+		key, _, err := firstMatchingCase(ctx, r, cases)
 		if err == nil && key == "" {
 			key = otherwise
 		}
@@ -86,12 +86,12 @@ func Answer(otherwise string, cases ...Case) func(ctx context.Context, r *kit.Ru
 	}
 }
 
-// firstMatch returns the key of the first case whose checks hold. If there is none, key is "" and unmet says why the first case does not hold.
-func firstMatch(ctx context.Context, r *kit.Run, cases []Case) (key string, unmet, err error) {
+// firstMatchingCase returns the key of the first case whose checks hold. If there is none, key is "" and unmet says why the first case does not hold.
+func firstMatchingCase(ctx context.Context, r *kit.Run, cases []Case) (key string, unmet, err error) {
 	for _, c := range cases {
-		err := c.unmet(ctx, r)
+		err := c.whyUnmet(ctx, r)
 		if err == nil {
-			return c.key, nil, nil
+			return c.answerKey, nil, nil
 		}
 		if busy := net.Error(nil); errors.As(err, &busy) { // the node has not answered, so the check says nothing
 			return "", nil, err

@@ -57,7 +57,7 @@ func TestClusterChecksFailThenHold(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			takeOn(t, three, kit.Step{Name: "s", Commands: []kit.Cmd{kit.At("node-2", tt.typed)}, Checks: []kit.Check{tt.check}})
+			runStepOnTopology(t, three, kit.Step{Name: "s", Commands: []kit.Cmd{kit.At("node-2", tt.typed)}, Checks: []kit.Check{tt.check}})
 		})
 	}
 }
@@ -101,7 +101,7 @@ func TestSameDataNoticesADifference(t *testing.T) {
 	}
 	check := expect.SameData("node-1", "node-2")
 	step := kit.Step{Name: "s", Do: differ, Commands: []kit.Cmd{{Node: "node-2", Line: "DEL a"}}, Checks: []kit.Check{check}}
-	take(t, step)
+	runStep(t, step)
 }
 
 func proveFailsThenHolds(t *testing.T, typed []kit.Cmd, check kit.Check) {
@@ -115,19 +115,19 @@ func proveFailsThenHolds(t *testing.T, typed []kit.Cmd, check kit.Check) {
 			return err
 		})
 	}
-	take(t, kit.Step{Name: "s", Do: old, Commands: typed, Checks: []kit.Check{check}})
+	runStep(t, kit.Step{Name: "s", Do: old, Commands: typed, Checks: []kit.Check{check}})
 }
 
-// take runs one step in Do mode, which proves that its checks fail before the commands and hold
+// runStep runs one step in Do mode, which proves that its checks fail before the commands and hold
 // after them.
-func take(t *testing.T, step kit.Step) {
+func runStep(t *testing.T, step kit.Step) {
 	t.Helper()
-	takeOn(t, func() lab.Topology {
+	runStepOnTopology(t, func() lab.Topology {
 		return lab.OneToOne().With(lab.Directive{Name: expect.DebugOn, Value: "yes"})
 	}, step)
 }
 
-func takeOn(t *testing.T, topology func() lab.Topology, step kit.Step) {
+func runStepOnTopology(t *testing.T, topology func() lab.Topology, step kit.Step) {
 	t.Helper()
 	inproc.Bubble(t, func(t *testing.T) {
 		ex := kit.Exercise{ID: "t/x", Chapter: "t", Steps: []kit.Step{step}, Topology: topology}

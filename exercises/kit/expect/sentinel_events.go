@@ -22,7 +22,7 @@ func Kind(kind, node string) Match {
 	return func(e lab.Event) bool { return e.Kind == kind && e.Node == node }
 }
 
-const turnStart kit.Key[uint64] = "turn-began"
+const turnStartVal kit.Key[uint64] = "turn-began"
 
 // MarkTurns makes the checks of these steps note where in the lab's events the learner's turn begins. Events, FirstEvent, Event and
 // Quiet need it.
@@ -35,7 +35,7 @@ func MarkTurns(steps []kit.Step) {
 		own := first.Begin
 		first.Begin = func(ctx context.Context, r *kit.Run) error {
 			if all := r.Lab.Events(); len(all) > 0 {
-				turnStart.Set(r, all[len(all)-1].Seq)
+				turnStartVal.Set(r, all[len(all)-1].Seq)
 			}
 			if own == nil {
 				return nil
@@ -47,7 +47,7 @@ func MarkTurns(steps []kit.Step) {
 
 // Events lists the events that match since the learner's turn began.
 func Events(r *kit.Run, m Match) (found []lab.Event) {
-	from := turnStart.Or(r, 0)
+	from := turnStartVal.Or(r, 0)
 	for _, e := range r.Lab.Events() {
 		if e.Seq > from && m(e) {
 			found = append(found, e)

@@ -22,11 +22,11 @@ type DialFunc func(ctx context.Context, network, addr string) (net.Conn, error)
 
 // Conn is one connection. Only one goroutine may use it at a time.
 type Conn struct {
-	nc    net.Conn
-	br    *bufio.Reader
-	ctx   context.Context
-	stop  func() bool
-	bytes int64 // read from the connection so far
+	nc               net.Conn
+	br               *bufio.Reader
+	ctx              context.Context
+	stopContextWatch func() bool
+	bytesRead        int64 // read from the connection so far
 }
 
 // Dial connects within DefaultTimeout. The connection closes when ctx ends.
@@ -38,17 +38,17 @@ func Dial(ctx context.Context, dial DialFunc, addr string) (*Conn, error) {
 		return nil, say.Errorf("connect to %s: %w", "连接 %s：%w", addr, err)
 	}
 	c := &Conn{nc: nc, ctx: ctx}
-	c.br = bufio.NewReader(countReader{c})
-	c.stop = context.AfterFunc(ctx, func() { _ = nc.Close() })
+	c.br = bufio.NewReader(countingReader{c})
+	c.stopContextWatch = context.AfterFunc(ctx, func() { _ = nc.Close() })
 	return c, nil
 }
 
-type countReader struct{ c *Conn }
+type countingReader struct{ c *Conn }
 
-func (r countReader) Read(p []byte) (int, error) {
+func (r countingReader) Read(p []byte) (int, error) {
 	_ = r.c.nc.SetReadDeadline(r.c.deadline())
 	n, err := r.c.nc.Read(p)
-	r.c.bytes += int64(n)
+	r.c.bytesRead += int64(n)
 	return n, err
 }
 
@@ -62,12 +62,12 @@ func (c *Conn) deadline() time.Time {
 
 // Close closes the connection.
 func (c *Conn) Close() error {
-	c.stop()
+	c.stopContextWatch()
 	return c.nc.Close()
 }
 
 // Consumed returns the number of bytes read and used so far.
-func (c *Conn) Consumed() int64 { return c.bytes - int64(c.br.Buffered()) }
+func (c *Conn) Consumed() int64 { return c.bytesRead - int64(c.br.Buffered()) }
 
 // Send writes one command.
 func (c *Conn) Send(args ...string) error {
@@ -96,7 +96,7 @@ func (c *Conn) Read() (resp.Value, error) {
 	return v, nil
 }
 
-func (c *Conn) line() (string, error) {
+func (c *Conn) readLine() (string, error) {
 	s, err := c.br.ReadString('\n')
 	if err != nil {
 		return "", fmt.Errorf("read: %w", err)

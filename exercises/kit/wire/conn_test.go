@@ -8,10 +8,12 @@ import (
 	"testing"
 )
 
-// hungUp is a connection whose other end no longer reads.
-type hungUp struct{ net.Conn }
+// brokenPipeConn is a connection whose other end no longer reads.
+type brokenPipeConn struct{ net.Conn }
 
-func (hungUp) Write([]byte) (int, error) { return 0, &net.OpError{Op: "write", Err: syscall.EPIPE} }
+func (brokenPipeConn) Write([]byte) (int, error) {
+	return 0, &net.OpError{Op: "write", Err: syscall.EPIPE}
+}
 
 func TestRefusalBeforeTheCommand(t *testing.T) {
 	client, server := net.Pipe()
@@ -19,7 +21,7 @@ func TestRefusalBeforeTheCommand(t *testing.T) {
 		_, _ = io.WriteString(server, "-DENIED\r\n")
 		_ = server.Close()
 	}()
-	c, err := Dial(t.Context(), func(context.Context, string, string) (net.Conn, error) { return hungUp{client}, nil }, "")
+	c, err := Dial(t.Context(), func(context.Context, string, string) (net.Conn, error) { return brokenPipeConn{client}, nil }, "")
 	if err != nil {
 		t.Fatal(err)
 	}

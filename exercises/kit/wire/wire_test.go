@@ -12,8 +12,8 @@ import (
 	"redislab/node/resp"
 )
 
-// script returns a connection whose other end sends text and discards what it receives.
-func script(t *testing.T, text string) *Conn {
+// scriptedConn returns a connection whose other end sends text and discards what it receives.
+func scriptedConn(t *testing.T, text string) *Conn {
 	t.Helper()
 	here, there := net.Pipe()
 	done := make(chan struct{}, 2)
@@ -53,7 +53,7 @@ func TestPSyncReplies(t *testing.T) {
 		{raw: "+HELLO\r\n", bad: true},
 	}
 	for _, tt := range tests {
-		got, err := script(t, tt.raw).PSync("?", -1)
+		got, err := scriptedConn(t, tt.raw).PSync("?", -1)
 		if (err != nil) != tt.bad {
 			t.Errorf("%q: error %v, want one: %v", tt.raw, err, tt.bad)
 			continue
@@ -77,7 +77,7 @@ func TestSnapshotAndStream(t *testing.T) {
 		{"\n$5\r\nREDIS", false},
 		{"$EOF:" + mark + "\r\nREDIS" + mark, true},
 	} {
-		c := script(t, tt.raw+"\n*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n")
+		c := scriptedConn(t, tt.raw+"\n*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n")
 		s, err := c.ReadSnapshot()
 		if err != nil || string(s.Data) != "REDIS" || s.Diskless != tt.diskless {
 			t.Errorf("%q: snapshot %q, %v, %v; want no error, string(s.Data) = %q, s.Diskless = %v", tt.raw, s.Data, s.Diskless, err, "REDIS", tt.diskless)

@@ -1,0 +1,186 @@
+package bus
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/node/cluster/bus"
+)
+
+// pingsLesson: how often a node sends pings, to which nodes, and how large they are.
+func pingsLesson() kit.Exercise {
+	return kit.Exercise{
+		ID: "bus/pings", Chapter: chapterID, Items: []int{92, 93, 94, 95, 245, 246, 314},
+		After: []string{"bus/greeting"}, Needs: []lab.Capability{lab.CanRecord},
+		Topology: func() lab.Topology {
+			return lab.Cluster(3, 1, lab.Set("cluster-node-timeout", "15000"))
+		},
+		Begin: clusterkit.RecordBus,
+		Steps: []kit.Step{
+			{
+				Name:   "often",
+				Answer: answerHowOftenItPings,
+				Do:     countPings,
+				Look:   []kit.Cmd{kit.At(node1, "CLUSTER INFO"), kit.At(node1, "CONFIG GET cluster-node-timeout")},
+				Checks: []kit.Check{expectFewPings().For(92, 245)},
+			},
+			{
+				Name:   "about",
+				Answer: answerHowManyGossipEntries,
+				Do:     clusterkit.StoreSamplePing,
+				Checks: []kit.Check{expectThreeGossipEntries().For(95, 246), expectPingSize().For(314)},
+			},
+			{
+				Name:     "timeout",
+				Answer:   answerDoesItPingMore,
+				Commands: []kit.Cmd{kit.At(node1, "CONFIG SET cluster-node-timeout 2000")},
+				Look:     []kit.Cmd{kit.At(node1, "CLUSTER INFO")},
+				Checks:   []kit.Check{expectPingsMoreThanOthers().For(93, 94)},
+				Pitfalls: []kit.Pitfall{{Name: "longer", Commands: []kit.Cmd{kit.At(node1, "CONFIG SET cluster-node-timeout 30000")}}},
+			},
+		},
+	}
+}
+
+// packetRate is a number of packets per second.
+type packetRate float64
+
+func pingRate(packets int, took time.Duration) packetRate {
+	return packetRate(float64(packets) / took.Seconds())
+}
+
+func (r packetRate) String() string { return fmt.Sprintf("%.1f/s", float64(r)) }
+
+const defaultPingRateVal kit.Key[packetRate] = "pings-slow"
+
+// countPings counts the pings from node-1 for a few seconds. If there are none, it waits for the first.
+func countPings(ctx context.Context, r *kit.Run) error {
+	from := r.Lab.Clock().Now()
+	if err := r.Sleep(ctx, 6*time.Second); err != nil {
+		return err
+	}
+	return r.Until(ctx, expect.GossipWithin, r.Say("waiting for pings from %s", "等待 %s 的 ping", node1), func(context.Context) error {
+		by, _ := countPingsSince(r, from)
+		if by[node1] == 0 {
+			return r.Errorf("none so far", "还没有")
+		}
+		often := pingRate(by[node1], r.Lab.Clock().Now().Sub(from))
+		defaultPingRateVal.Set(r, often)
+		r.Measure("pings that node-1 sends", "node-1 发送的 ping", often)
+		return nil
+	})
+}
+
+// expectFewPings expects at most two pings a second. A busy machine can only reduce their number.
+func expectFewPings() kit.Check {
+	return expect.Stored(defaultPingRateVal, "node-1 sends two pings a second at most", "node-1 每秒最多发送两个 ping", func(r *kit.Run, often packetRate) (seen string, err error) {
+		if often > 2.5 {
+			err = r.Errorf("more than two a second", "每秒超过两个")
+		}
+		return often.String(), err
+	})
+}
+
+func answerHowOftenItPings(_ context.Context, r *kit.Run) (string, error) {
+	often, err := defaultPingRateVal.Get(r)
+	switch {
+	case often > 25:
+		return "fifty", err
+	case often > 4:
+		return "ten", err
+	}
+	return "one", err
+}
+
+// gossipEntriesPerPing is how many other nodes a ping mentions in a healthy cluster.
+const gossipEntriesPerPing = 3
+
+func expectThreeGossipEntries() kit.Check {
+	return expect.Stored(clusterkit.SamplePingVal, "a ping mentions three of the five others", "一个 ping 提到其他五个节点中的三个", func(r *kit.Run, p lab.BusPacket) (seen string, err error) {
+		if len(p.Gossip) != gossipEntriesPerPing {
+			err = r.Errorf("not %d", "不是 %d 个", gossipEntriesPerPing)
+		}
+		return r.Say("%d nodes", "%d 个节点", len(p.Gossip)), err
+	})
+}
+
+func answerHowManyGossipEntries(_ context.Context, r *kit.Run) (string, error) {
+	p, err := clusterkit.SamplePingVal.Get(r)
+	return map[int]string{2: "two", gossipEntriesPerPing: "three", 5: "all"}[len(p.Gossip)], err
+}
+
+// The sizes of a ping's parts, in bytes.
+const (
+	headerBytes           = 2256
+	gossipEntryBytes      = 104
+	shardIDExtensionBytes = 48 // the extension with the shard's ID
+)
+
+func expectPingSize() kit.Check {
+	return expect.Stored(clusterkit.SamplePingVal, "it has 2256 bytes, 104 for each node that it mentions, and 48 for a shard ID if it has one", "它有 2256 字节，每提到一个节点再加 104 字节，带分片 ID 时再加 48 字节", func(r *kit.Run, p lab.BusPacket) (seen string, err error) {
+		want := headerBytes + gossipEntryBytes*len(p.Gossip)
+		if p.ExtensionsLen() > 0 {
+			want += shardIDExtensionBytes
+		}
+		if p.Size != want {
+			err = r.Errorf("not %d", "不是 %d 字节", want)
+		}
+		return r.Say("%d bytes", "%d 字节", p.Size), err
+	})
+}
+
+// shortTimeoutSinceVal is when node-1 was first seen with the timeout of 2 s.
+const shortTimeoutSinceVal kit.Key[time.Time] = "impatient-since"
+
+// countPingsSince counts the pings since a moment: by sender, and for node-1 by receiver.
+func countPingsSince(r *kit.Run, from time.Time) (by, to map[string]int) {
+	by, to = map[string]int{}, map[string]int{}
+	for _, p := range clusterkit.RecordedPackets(r, func(p lab.BusPacket) bool { return p.Type == bus.Ping && p.At.After(from) }) {
+		by[p.From]++
+		if p.From == node1 {
+			to[p.To]++
+		}
+	}
+	return by, to
+}
+
+// expectPingsMoreThanOthers compares node-1 with the nodes that still have the long timeout. All of them run on the same machine,
+// so its load does not matter.
+func expectPingsMoreThanOthers() kit.Check {
+	const enough = 10
+	return expect.That("node-1 pings every other node, and more than twice as often as any of them does",
+		"node-1 反复 ping 其他每个节点，次数比其中任何一个都多一倍以上",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			if v, err := expect.ConfigValue(ctx, r, node1, "cluster-node-timeout"); err != nil || v != "2000" {
+				shortTimeoutSinceVal.Set(r, time.Time{})
+				return v, cmp.Or(err, r.Errorf("the timeout of %s is not 2000", "%s 的超时不是 2000", node1))
+			}
+			from, now := shortTimeoutSinceVal.Or(r, time.Time{}), r.Lab.Clock().Now()
+			if from.IsZero() {
+				shortTimeoutSinceVal.Set(r, now)
+				return "", r.Errorf("counting has just begun", "刚刚开始计数")
+			}
+			by, to := countPingsSince(r, from)
+			r.Measure("pings with a timeout of 2 s", "超时为 2 秒时的 ping", pingRate(by[node1], now.Sub(from)))
+			var err error
+			for _, id := range clusterkit.OtherRunningNodes(r, node1) {
+				if by[node1] < enough || by[node1] <= 2*by[id] || to[id] < 2 {
+					err = r.Errorf("too few compared with %s", "与 %s 相比还不够多", id)
+				}
+			}
+			return r.Say("pings: %s", "ping：%s", clusterkit.FormatByNode(by)), err
+		}).In(expect.GossipWithin)
+}
+
+func answerDoesItPingMore(_ context.Context, r *kit.Run) (string, error) {
+	by, _ := countPingsSince(r, shortTimeoutSinceVal.Or(r, time.Time{}))
+	same := slices.ContainsFunc(clusterkit.OtherRunningNodes(r, node1), func(id string) bool { return by[node1] <= 2*by[id] })
+	return expect.Either(same, "same", "more"), nil
+}

@@ -1,0 +1,111 @@
+package failures
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+)
+
+// staleMapLesson: clients still reach a master that the other nodes have replaced.
+func staleMapLesson() kit.Exercise {
+	return clusterkit.WithLessonDefaults(kit.Exercise{
+		ID: "failures/stale-map", Items: []int{333},
+		After:    []string{"clusterwork/partition", "cluster/client-map"},
+		Needs:    []lab.Capability{lab.CanFault},
+		Topology: clusterkit.SixNodes,
+		Steps: []kit.Step{
+			{
+				Name:     "cut-off",
+				Answer:   expect.AnswerWhen("itself", "new", oldMasterClaimsSlot),
+				Commands: []kit.Cmd{kit.AtLab("isolate " + node1 + " bus")},
+				Look:     []kit.Cmd{kit.At(node1, "CLUSTER SLOTS"), kit.At(node2, "CLUSTER SLOTS")},
+				Checks: []kit.Check{
+					clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5),
+					expectReportsOwner(node2, node5).For(333), expectReportsOwner(node1, node1).For(333),
+					expect.Fails(node1, "CLUSTERDOWN", "GET", lab.KeyIn(clusterkit.FirstSlot1)).In(clusterkit.ElectionTimeout),
+				},
+			},
+			{
+				Name:   "client",
+				Answer: expect.AnswerWhen("works", "fails", oldMasterAcceptedWrite),
+				Do:     writeFromTwoSeedNodes,
+				Checks: []kit.Check{expectWriteResult(node1, "CLUSTERDOWN").For(333), expectWriteResult(node2, "OK").For(333)},
+			},
+			{
+				Name:     "heal",
+				Commands: []kit.Cmd{kit.AtLab("heal")},
+				Look:     []kit.Cmd{kit.At(node1, "CLUSTER SLOTS"), kit.At(node1, "ROLE")},
+				Checks:   []kit.Check{expectReportsOwner(node1, node5).In(clusterkit.ElectionTimeout), expect.Follows(node1, node5).In(clusterkit.ElectionTimeout)},
+				Pitfalls: []kit.Pitfall{{Name: "restart", Commands: []kit.Cmd{kit.AtLab("stop " + node1), kit.AtLab("restart " + node1)}}},
+			},
+		},
+	})
+}
+
+// slotOwnerSeenBy returns the owner of slot 0 according to one node.
+func slotOwnerSeenBy(ctx context.Context, r *kit.Run, observer string) (string, error) {
+	v, err := r.Ask(ctx, observer, "CLUSTER", "SLOTS")
+	if err = errors.Join(err, v.Err()); err != nil {
+		return "", err
+	}
+	for _, row := range v.Items { // a row has the first slot, the last slot, the master, replicas …
+		if len(row.Items) > 2 && row.Items[0].Int <= clusterkit.FirstSlot1 && clusterkit.FirstSlot1 <= row.Items[1].Int && len(row.Items[2].Items) > 1 {
+			master := row.Items[2].Items
+			return r.Lab.View(ctx).NodeAt(net.JoinHostPort(master[0].Text, master[1].Raw())), nil
+		}
+	}
+	return "", r.Errorf("%s names no owner", "%s 没有给出槽的主节点", observer)
+}
+
+func expectReportsOwner(observer, owner string) kit.Check {
+	return expect.Is(fmt.Sprintf("in the CLUSTER SLOTS of %s, slot 0 belongs to %s", observer, owner),
+		fmt.Sprintf("%s 的 CLUSTER SLOTS 中，槽 0 属于 %s", observer, owner), owner,
+		func(ctx context.Context, r *kit.Run) (string, error) { return slotOwnerSeenBy(ctx, r, observer) })
+}
+
+func oldMasterClaimsSlot(ctx context.Context, r *kit.Run) (bool, error) {
+	owner, err := slotOwnerSeenBy(ctx, r, node1)
+	return owner == node1, err
+}
+
+func writeResultVal(node string) kit.Key[string] { return kit.Key[string]("written-from-" + node) }
+
+// writeFromTwoSeedNodes writes the same key with two clients that start from different nodes.
+func writeFromTwoSeedNodes(ctx context.Context, r *kit.Run) error {
+	for _, first := range []string{node1, node2} {
+		n, err := r.Node(first)
+		if err != nil {
+			return err
+		}
+		c := r.Lab.ClusterClient(func(o *redis.ClusterOptions) {
+			o.Addrs = []string{n.Addr()}
+			o.ClusterStateReloadInterval = time.Hour // if the write takes long, the client would get a new map from any node between two tries
+		})
+		answer, err := c.Set(ctx, lab.KeyIn(clusterkit.FirstSlot1), "v", 0).Result()
+		if err != nil {
+			answer = lab.ErrorKind(err)
+		}
+		writeResultVal(first).Set(r, answer)
+		_ = c.Close()
+	}
+	return nil
+}
+
+func expectWriteResult(first, want string) kit.Check {
+	return expect.Is(fmt.Sprintf("the client that began at %s got %s", first, want), fmt.Sprintf("从 %s 开始的客户端得到 %s", first, want), want,
+		func(_ context.Context, r *kit.Run) (string, error) { return writeResultVal(first).Get(r) })
+}
+
+func oldMasterAcceptedWrite(_ context.Context, r *kit.Run) (bool, error) {
+	got, err := writeResultVal(node1).Get(r)
+	return got == "OK", err
+}

@@ -1,0 +1,157 @@
+package replkit
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+)
+
+// ReplIDAndOffset returns a node's replication ID and offset.
+func ReplIDAndOffset(ctx context.Context, r *kit.Run, node string) (id string, offset int64, err error) {
+	id, err = expect.Field(ctx, r, node, "replication", "master_replid")
+	if err != nil {
+		return "", 0, err
+	}
+	offset, err = expect.Number(ctx, r, node, "replication", "master_repl_offset")
+	return id, offset, err
+}
+
+// FirstReplicaInfo returns what node-1 says about its first replica, the offset in it, and node-1's own offset.
+func FirstReplicaInfo(ctx context.Context, r *kit.Run) (line string, offset, end int64, err error) {
+	line, err = expect.Field(ctx, r, node1, "replication", "slave0")
+	if err != nil {
+		return "", 0, 0, err
+	}
+	offset, err = strconv.ParseInt(InfoLineValue(line, "offset"), 10, 64)
+	if err != nil {
+		return line, 0, 0, err
+	}
+	_, end, err = ReplIDAndOffset(ctx, r, node1)
+	return line, offset, end, err
+}
+
+// InfoLineValue returns one value of a line of the form ip=…,port=…,offset=….
+func InfoLineValue(line, name string) string {
+	for f := range strings.SplitSeq(line, ",") {
+		if v, ok := strings.CutPrefix(f, name+"="); ok {
+			return v
+		}
+	}
+	return ""
+}
+
+// SlowLog returns a node's slow log, the latest command first. In lessons with SlowLogEverything it has every command.
+func SlowLog(ctx context.Context, r *kit.Run, node string) ([]redis.SlowLog, error) {
+	n, err := r.Node(node)
+	if err != nil {
+		return nil, err
+	}
+	logs, err := n.Client().SlowLogGet(ctx, -1).Result()
+	if err != nil {
+		return nil, fmt.Errorf("%s: SLOWLOG GET: %w", node, err)
+	}
+	return logs, nil
+}
+
+const (
+	StoredRunIDVal  kit.Key[string] = "run-id"
+	StoredReplIDVal kit.Key[string] = "repl-id"
+)
+
+// StoreRunAndReplID returns an action that stores a node's run_id and replication ID.
+func StoreRunAndReplID(node string) expect.Action {
+	return func(ctx context.Context, r *kit.Run) error {
+		run, err := expect.Field(ctx, r, node, "server", "run_id")
+		if err != nil {
+			return err
+		}
+		repl, _, err := ReplIDAndOffset(ctx, r, node)
+		StoredRunIDVal.Set(r, run)
+		StoredReplIDVal.Set(r, repl)
+		return err
+	}
+}
+
+var IDPattern = regexp.MustCompile(`^[0-9a-f]{40}$`)
+
+// ValidRunID expects a node's run_id to be 40 hexadecimal digits.
+func ValidRunID(node string) kit.Check {
+	return expect.That("run_id is 40 hexadecimal digits", "run_id 是 40 位十六进制数",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			id, err := expect.Field(ctx, r, node, "server", "run_id")
+			if err == nil && !IDPattern.MatchString(id) {
+				err = r.Errorf("this is not 40 hexadecimal digits", "这不是 40 位十六进制数")
+			}
+			return id, err
+		})
+}
+
+// RunIDChanged expects a node's run_id to have changed since StoreRunAndReplID, or to be the same.
+func RunIDChanged(node string, changed bool) kit.Check {
+	en, zh := node+" has kept its run_id", node+" 的 run_id 没有变"
+	if changed {
+		en, zh = node+" has a new run_id", node+" 的 run_id 变了"
+	}
+	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
+		id, err := expect.Field(ctx, r, node, "server", "run_id")
+		before := StoredRunIDVal.Or(r, "")
+		switch {
+		case err != nil:
+		case changed && id == before:
+			err = r.Errorf("the run_id is still the same", "run_id 还没有变")
+		case !changed && id != before:
+			err = r.Errorf("the run_id has changed", "run_id 变了")
+		}
+		return r.Say("%.8s… before, %.8s… now", "之前 %.8s…，现在 %.8s…", before, id), err
+	}).In(expect.SyncWithin)
+}
+
+// BytesSent is what node-1 has sent to its replicas until a moment.
+type BytesSent struct {
+	total    int64
+	byClient map[string]int64 // only with Valkey, whose 8.0.1 counts nothing but snapshots in the total
+}
+
+// ReadBytesSent reads node-1's counters of bytes sent to replicas.
+func ReadBytesSent(ctx context.Context, r *kit.Run) (s BytesSent, err error) {
+	s.total, err = expect.Number(ctx, r, node1, "stats", "total_net_repl_output_bytes")
+	if err != nil || !r.Version().IsValkey() {
+		return s, err
+	}
+	list, err := r.Lab.MustNode(node1).Do(ctx, "CLIENT", "LIST", "TYPE", "replica").Text()
+	s.byClient = map[string]int64{}
+	for line := range strings.Lines(list) {
+		fields := strings.Join(strings.Fields(line), ",")
+		s.byClient[InfoLineValue(fields, "id")], _ = strconv.ParseInt(InfoLineValue(fields, "tot-net-out"), 10, 64) // 0 before Valkey 8.0
+	}
+	return s, err
+}
+
+// Since returns how many bytes were sent after an earlier moment.
+func (s BytesSent) Since(before BytesSent) int64 {
+	var streamed int64
+	for id, n := range s.byClient {
+		streamed += n - before.byClient[id]
+	}
+	return max(s.total-before.total, streamed)
+}
+
+// BytesSentDuring runs actions and returns how many bytes node-1 has sent to its replicas meanwhile.
+func BytesSentDuring(ctx context.Context, r *kit.Run, actions ...expect.Action) (int64, error) {
+	before, err := ReadBytesSent(ctx, r)
+	if err != nil {
+		return 0, err
+	}
+	if err := expect.Sequence(actions...)(ctx, r); err != nil {
+		return 0, err
+	}
+	after, err := ReadBytesSent(ctx, r)
+	return after.Since(before), err
+}

@@ -1,0 +1,52 @@
+package kit
+
+import "redislab/lab/say"
+
+// Lang names a language that lessons are written in.
+type Lang = say.Lang
+
+// The languages every lesson has.
+const En, Zh = say.En, say.Zh
+
+// Langs lists the languages every lesson must have.
+func Langs() []Lang { return []Lang{En, Zh} }
+
+// Text is one piece of text in every language.
+type Text = say.Text
+
+// T makes a Text.
+func T(en, zh string) Text { return Text{En: en, Zh: zh} }
+
+// Say formats a text in the learner's language, like fmt.Sprintf. The Chinese text may take the arguments in another order: %[2]s.
+func (r *Run) Say(en, zh string, args ...any) string {
+	return say.Sprintf(r.Lang, en, zh, args...)
+}
+
+// Errorf returns an error in both languages, like fmt.Errorf. The learner reads it in one of them.
+func (r *Run) Errorf(en, zh string, args ...any) error {
+	return say.Errorf(en, zh, args...)
+}
+
+// singleLanguageText returns a text that exists in one language so far.
+func singleLanguageText(l Lang, s string) (t Text) {
+	setText(&t, l, s)
+	return t
+}
+
+// mergeText copies the languages that o has into t.
+func mergeText(t *Text, o Text) {
+	if o.En != "" {
+		t.En = o.En
+	}
+	if o.Zh != "" {
+		t.Zh = o.Zh
+	}
+}
+
+func setText(t *Text, l Lang, s string) {
+	if l == Zh {
+		t.Zh = s
+		return
+	}
+	t.En = s
+}

@@ -1,0 +1,93 @@
+package expect
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"redislab/exercises/kit"
+)
+
+// Numbers reads several fields of INFO as numbers.
+func Numbers(ctx context.Context, r *kit.Run, node, section string, fields ...string) ([]int64, error) {
+	all := make([]int64, len(fields))
+	for i, f := range fields {
+		n, err := Number(ctx, r, node, section, f)
+		if err != nil {
+			return all, err
+		}
+		all[i] = n
+	}
+	return all, nil
+}
+
+// catchUpTimeout is far longer than replicas need. Only the lab waits for this, not a learner's check.
+const catchUpTimeout = 60 * time.Second
+
+// CaughtUp returns an action that waits until the replicas have applied everything that their master has sent.
+func CaughtUp(master string, replicas ...string) Action {
+	var all []Action
+	for _, id := range replicas {
+		all = append(all, Await(That(id+" has caught up with "+master, id+" 已追上 "+master,
+			func(ctx context.Context, r *kit.Run) (string, error) {
+				sent, err := Number(ctx, r, master, "replication", "master_repl_offset")
+				if err != nil {
+					return "", err
+				}
+				link, err := Field(ctx, r, id, "replication", "master_link_status")
+				if err != nil {
+					return "", err
+				}
+				applied, err := Number(ctx, r, id, "replication", "slave_repl_offset")
+				if err == nil && (link != "up" || sent != applied) {
+					err = r.Errorf("link %s, offset %d of %d", "连接 %s，偏移量 %d，主节点为 %d", link, applied, sent)
+				}
+				return "", err
+			}).In(catchUpTimeout)))
+	}
+	return Sequence(all...)
+}
+
+// Syncs has a master's counters of full and partial resynchronisations.
+type Syncs struct{ Full, Partial int64 }
+
+func readSyncCounters(ctx context.Context, r *kit.Run, master string) (Syncs, error) {
+	n, err := Numbers(ctx, r, master, "stats", "sync_full", "sync_partial_ok")
+	return Syncs{n[0], n[1]}, err
+}
+
+func syncCountersVal(master string) kit.Key[Syncs] { return kit.Key[Syncs]("syncs:" + master) }
+
+// StoreSyncs returns an action that stores the counters, for SyncsSince and Resynced in the same step.
+func StoreSyncs(master string) Action {
+	return func(ctx context.Context, r *kit.Run) error {
+		s, err := readSyncCounters(ctx, r, master)
+		syncCountersVal(master).Set(r, s)
+		return err
+	}
+}
+
+// SyncsSince returns how much the counters have grown since StoreSyncs.
+func SyncsSince(ctx context.Context, r *kit.Run, master string) (Syncs, error) {
+	before, err := syncCountersVal(master).Get(r)
+	if err != nil {
+		return Syncs{}, err
+	}
+	now, err := readSyncCounters(ctx, r, master)
+	return Syncs{now.Full - before.Full, now.Partial - before.Partial}, err
+}
+
+// Resynced expects these numbers of full and partial resynchronisations since StoreSyncs. A number above zero may also be exceeded,
+// because the learner may try twice.
+func Resynced(master string, full, partial int64) kit.Check {
+	return That(fmt.Sprintf("%s has served %d full and %d partial resyncs", master, full, partial),
+		fmt.Sprintf("%s 完成了 %d 次全量同步和 %d 次增量同步", master, full, partial),
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			s, err := SyncsSince(ctx, r, master)
+			enough := func(got, want int64) bool { return got == want || want > 0 && got > want }
+			if err == nil && !(enough(s.Full, full) && enough(s.Partial, partial)) {
+				err = r.Errorf("expected %d full and %d partial", "应为全量 %d 次，增量 %d 次", full, partial)
+			}
+			return r.Say("%d full, %d partial", "全量 %d 次，增量 %d 次", s.Full, s.Partial), err
+		}).In(SyncWithin)
+}

@@ -1,0 +1,275 @@
+package kit
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"redislab/lab/say"
+	"time"
+)
+
+// RunDo enters the current step: it runs the lab's part and stores the baselines that the checks compare with.
+func (r *Runner) RunDo(ctx context.Context) error {
+	run, step, err := r.requireRunAndStep()
+	if err != nil {
+		return err
+	}
+	run.enterStep(step.Name)
+	r.notifyProgress(Progress{Kind: Entered, Step: step.Name})
+	if step.Do != nil {
+		if err := step.Do(ctx, run); err != nil {
+			return fmt.Errorf("%s: step %s: %w", r.exercise.ID, step.Name, err)
+		}
+	}
+	for _, c := range step.Checks {
+		if c.Begin == nil {
+			continue
+		}
+		if err := run.retry(ctx, func() error { return c.Begin(ctx, run) }); err != nil {
+			return fmt.Errorf("%s: step %s: before check %q: %w", r.exercise.ID, step.Name, c.Name.In(En), err)
+		}
+	}
+	run.setBaseline(true, r.Commands())
+	r.notifyProgress(Progress{Kind: Did, Step: step.Name})
+	return nil
+}
+
+func (r *Runner) requireRunAndStep() (*Run, Step, error) {
+	run := r.currentRun()
+	if run == nil {
+		return nil, Step{}, fmt.Errorf("%s: the lab is not started", r.exercise.ID)
+	}
+	return run, r.Step(), nil
+}
+
+// Solve applies the reference solution of the current step.
+func (r *Runner) Solve(ctx context.Context) error {
+	run, step, err := r.requireRunAndStep()
+	if err != nil || !step.Solvable() {
+		return err
+	}
+	if step.Solve != nil {
+		err = step.Solve(ctx, run)
+	} else {
+		_, err = run.Type(ctx, step.Commands...)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: step %s: solve: %w", r.exercise.ID, step.Name, err)
+	}
+	r.notifyProgress(Progress{Kind: Solved, Step: step.Name})
+	return nil
+}
+
+// Check waits for every check of the current step, each for its own time. After the first failure it looks at the remaining checks
+// only once. It also looks only once if the step asks for something that was not done, such as a kill; the first failed check then
+// says so.
+func (r *Runner) Check(ctx context.Context) []Result {
+	run, failed, undone := r.currentRun(), false, ""
+	if run != nil {
+		undone = run.firstPendingLabCommand(r.Commands())
+	}
+	results := r.runChecks(ctx, func(c Check) time.Duration {
+		if failed || undone != "" {
+			return 0
+		}
+		return c.timeout()
+	}, func(res *Result) {
+		if !res.OK && !failed && undone != "" {
+			res.Seen = run.Say("not done yet: @lab %s", "尚未执行：@lab %s", undone)
+		}
+		failed = failed || !res.OK
+	})
+	if run != nil && !failed {
+		run.updateBaseline(r.Trouble().Changed)
+	}
+	return results
+}
+
+// Glance looks once at every check of the current step.
+func (r *Runner) Glance(ctx context.Context) []Result {
+	return r.runChecks(ctx, func(Check) time.Duration { return 0 }, func(*Result) {})
+}
+
+func (r *Runner) runChecks(ctx context.Context, within func(Check) time.Duration, after func(*Result)) []Result {
+	run, step, err := r.requireRunAndStep()
+	if err != nil {
+		return []Result{{Check: "lab", Seen: r.describeFailedCheck("", err)}}
+	}
+	out := make([]Result, 0, len(step.Checks))
+	for _, c := range step.Checks {
+		from := run.Lab.Clock().Now()
+		seen, err := run.awaitCheck(ctx, r.withProgress(c, step.Name, from), within(c))
+		res := Result{
+			Step: step.Name, Check: run.Expand(c.Name.In(r.lang)), Items: c.Items, OK: err == nil,
+			Awaited: run.Expand(c.waitingText(r.lang)), Seen: seen, Took: run.Lab.Clock().Now().Sub(from),
+		}
+		if err != nil {
+			res.Seen = r.describeFailedCheck(seen, err)
+		}
+		after(&res)
+		r.notifyProgress(Progress{Kind: Checked, Step: step.Name, Result: &res})
+		out = append(out, res)
+	}
+	return out
+}
+
+// progressReportDelay is how long the lab waits for a check before it reports what the check sees. Most checks hold at once.
+const progressReportDelay = time.Second
+
+// withProgress returns a copy of c that reports what it sees while it does not hold: first after progressReportDelay, then whenever that changes.
+func (r *Runner) withProgress(c Check, step string, from time.Time) Check {
+	probe, last := c.Probe, ""
+	c.Probe = func(ctx context.Context, run *Run) (string, error) {
+		seen, err := probe(ctx, run)
+		if err == nil || ctx.Err() != nil || run.Lab.Clock().Now().Sub(from) < progressReportDelay {
+			return seen, err
+		}
+		if now := r.describeFailedCheck(seen, err); now != last {
+			last = now
+			r.notifyProgress(Progress{Kind: Awaiting, Step: step, Seen: now})
+		}
+		return seen, err
+	}
+	return c
+}
+
+// describeFailedCheck returns what a check saw and why it does not hold.
+func (r *Runner) describeFailedCheck(seen string, err error) string {
+	why := say.In(r.lang, err)
+	if seen == "" {
+		return why
+	}
+	return seen + " (" + why + ")"
+}
+
+// Answer computes the answer to the current step's question from the run. It returns nil if the step asks none.
+func (r *Runner) Answer(ctx context.Context) (*Outcome, error) {
+	run, step, err := r.requireRunAndStep()
+	if err != nil || step.Answer == nil {
+		return nil, err
+	}
+	var key string
+	err = run.retry(ctx, func() (err error) {
+		key, err = step.Answer(ctx, run)
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("%s: step %s: answer: %w", r.exercise.ID, step.Name, err)
+	}
+	q := step.Question
+	if q == nil {
+		return nil, fmt.Errorf("%s: step %s: no question in %s", r.exercise.ID, step.Name, ProseFile(r.exercise.ID, r.lang))
+	}
+	n := q.Index(key)
+	if n < 0 {
+		return nil, fmt.Errorf("%s: step %s: the answer is %q, the choices are %q", r.exercise.ID, step.Name, key, q.Keys())
+	}
+	r.mu.Lock()
+	guess, made := r.guessesByStep[r.stepIndex]
+	r.mu.Unlock()
+	if !made {
+		guess = -1
+	}
+	o := &Outcome{
+		Guess: guess, Correct: n, Key: key, Right: guess == n,
+		Choice: run.Expand(q.Choices[n].In(r.lang)), Explain: run.Expand(q.Explain.In(r.lang)),
+	}
+	r.notifyProgress(Progress{Kind: Answered, Step: step.Name, Outcome: o})
+	return o, nil
+}
+
+// StepReport is the result of one step in RunAll.
+type StepReport struct {
+	Step     string
+	Unsolved []Result // mode Do: the checks before the solution, at least one of which must fail
+	Results  []Result
+	Outcome  *Outcome
+}
+
+// Report is the result of a whole exercise in RunAll.
+type Report struct {
+	Exercise string
+	Mode     Mode
+	Steps    []StepReport
+	Measures []Measure
+	Took     time.Duration // real time, not the lab's
+}
+
+// ErrUnsolved is wrapped when the checks of a step hold before it is solved, and so prove nothing.
+var ErrUnsolved = errors.New("the checks hold before the step is solved")
+
+// ErrChecks is wrapped when a check of a solved step does not hold.
+var ErrChecks = errors.New("a check does not hold")
+
+// RunAll takes the whole exercise without a learner, from Start to Close. In Do mode it first proves that the checks of each solvable
+// step fail before the step is solved.
+func (r *Runner) RunAll(ctx context.Context) (rep Report, err error) {
+	rep = Report{Exercise: r.exercise.ID, Mode: r.mode}
+	began := time.Now()
+	defer func() {
+		rep.Measures = r.Measures()
+		err = errors.Join(err, r.Close())
+		rep.Took = time.Since(began)
+	}()
+	if err := r.Start(ctx); err != nil {
+		return rep, err
+	}
+	for {
+		sr, err := r.takeStep(ctx, r.mode == Do)
+		rep.Steps = append(rep.Steps, sr)
+		if err != nil {
+			return rep, err
+		}
+		if !r.Next() {
+			return rep, nil
+		}
+	}
+}
+
+// takeStep takes the current step without a learner. With prove, the step's checks must fail before it is solved.
+func (r *Runner) takeStep(ctx context.Context, prove bool) (StepReport, error) {
+	step := r.Step()
+	sr := StepReport{Step: step.Name}
+	if err := r.RunDo(ctx); err != nil {
+		return sr, err
+	}
+	if prove && step.Solvable() {
+		var err error
+		if sr.Unsolved, err = r.requireUnsolvedChecksFail(ctx); err != nil {
+			return sr, err
+		}
+	}
+	if err := r.Solve(ctx); err != nil {
+		return sr, err
+	}
+	sr.Results = r.Check(ctx)
+	for _, res := range sr.Results {
+		if !res.OK {
+			return sr, fmt.Errorf("%s: step %s: %w: awaited %q, saw %q", r.exercise.ID, step.Name, ErrChecks, res.Awaited, res.Seen)
+		}
+	}
+	var err error
+	sr.Outcome, err = r.Answer(ctx)
+	return sr, errors.Join(err, ctx.Err())
+}
+
+// requireUnsolvedChecksFail watches the unsolved step for unsolvedWatchTime on the lab's clock. It returns ErrUnsolved if all checks hold in that time.
+func (r *Runner) requireUnsolvedChecksFail(ctx context.Context) ([]Result, error) {
+	run, step, err := r.requireRunAndStep()
+	if err != nil {
+		return nil, err
+	}
+	end := run.Lab.Clock().Now().Add(unsolvedWatchTime)
+	for {
+		res := r.Glance(ctx)
+		if AllOK(res) {
+			return res, fmt.Errorf("%s: step %s: %w", r.exercise.ID, step.Name, ErrUnsolved)
+		}
+		if !run.Lab.Clock().Now().Before(end) {
+			return res, ctx.Err()
+		}
+		if err := run.Sleep(ctx, unsolvedWatchTime/4); err != nil {
+			return res, err
+		}
+	}
+}

@@ -1,0 +1,50 @@
+package operations
+
+import (
+	"context"
+	"os"
+
+	"redislab/exercises/internal/replkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+)
+
+// restart returns an action that restarts a node.
+func restart(id string) expect.Action {
+	return replkit.OnNode(id, func(ctx context.Context, _ *kit.Run, n *lab.Node) error { return n.Restart(ctx) })
+}
+
+// editConfig returns an action that kills a node and changes its configuration.
+func editConfig(id string, edit func(r *kit.Run, text string) string) expect.Action {
+	return expect.Sequence(replkit.Kill(id), replkit.OnNode(id, func(_ context.Context, r *kit.Run, n *lab.Node) error {
+		text, err := os.ReadFile(n.ConfigFile())
+		if err != nil {
+			return err
+		}
+		return os.WriteFile(n.ConfigFile(), []byte(edit(r, string(text))), 0o644)
+	}))
+}
+
+// lastLogLines returns the lines of a node's log that contain these texts, in this order. It begins at the last line with the first text.
+func lastLogLines(r *kit.Run, node string, parts ...string) (lines []string, err error) {
+	n, err := r.Node(node)
+	if err != nil {
+		return nil, err
+	}
+	has := expect.LogMatcher(n)
+	for _, l := range n.Logs() {
+		if has(l, parts[0]) {
+			lines = nil
+		}
+		if len(lines) < len(parts) && has(l, parts[len(lines)]) {
+			lines = append(lines, l)
+		}
+	}
+	return lines, nil
+}
+
+// standaloneMasters returns a topology of masters that don't know each other.
+func standaloneMasters(ids ...string) lab.Topology {
+	return replkit.WithStandaloneMasters(lab.Topology{Name: "masters"}, ids...)
+}

@@ -1,0 +1,73 @@
+package replication
+
+import (
+	"context"
+	"strings"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/node/version"
+)
+
+const (
+	planKey     = "plan"
+	replicaUser = "follower" // the user of the replica
+)
+
+// replicationUserLesson: a replica logs in as a user with no other permission than replication, and still gets
+// all data.
+func replicationUserLesson() kit.Exercise {
+	return kit.Exercise{
+		ID: "replication/own-user", Chapter: chapterID,
+		Since:    version.Redis70,
+		After:    []string{"replication/passwords"},
+		Topology: lab.OneToOne,
+		Steps: []kit.Step{
+			{
+				Name: "login",
+				Commands: []kit.Cmd{
+					kit.At(node1, "ACL SETUSER "+replicaUser+" on >s3cret +psync +replconf +ping"),
+					kit.At(node2, "CONFIG SET masteruser "+replicaUser+" masterauth s3cret"),
+					kit.At(node1, "CLIENT KILL TYPE replica"),
+				},
+				Look:   []kit.Cmd{kit.At(node1, "CLIENT LIST TYPE replica")},
+				Checks: []kit.Check{expectLoggedInAs(replicaUser).In(expect.SyncWithin), expect.LinkUp(node2).In(expect.SyncWithin)},
+			},
+			{
+				Name: "everything",
+				Answer: expect.Shown(expect.If(expect.Get(node2, planKey, "B"), "everything"),
+					expect.If(expect.LinkDown(node2), "denied"), expect.If(expect.Get(node1, planKey, "B"), "nothing").And(expect.NoKey(node2, planKey))),
+				Commands: []kit.Cmd{kit.At(node1, "ACL DRYRUN "+replicaUser+" GET "+planKey), kit.At(node1, "SET "+planKey+" B")},
+				Look:     []kit.Cmd{kit.At(node2, "GET "+planKey)},
+				Checks:   []kit.Check{expect.Called(node1, "set", 1), expect.Get(node2, planKey, "B").In(expect.SyncWithin)},
+			},
+			{
+				Name:     "locked-out",
+				Commands: []kit.Cmd{kit.At(node1, "ACL SETUSER "+replicaUser+" off"), kit.At(node1, "CLIENT KILL TYPE replica")},
+				Look:     []kit.Cmd{kit.At(node2, "INFO replication")},
+				Checks:   []kit.Check{expect.LinkDown(node2).In(expect.SyncWithin), expect.Get(node2, planKey, "B")},
+			},
+		},
+	}
+}
+
+// expectLoggedInAs expects the replica's connection to belong to this user.
+func expectLoggedInAs(user string) kit.Check {
+	return expect.That("the replica is logged in on the master as "+user, "从节点在主节点上以 "+user+" 的身份登录",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			list, err := expect.Ask(ctx, r, node1, "CLIENT", "LIST", "TYPE", "replica")
+			if err != nil {
+				return "", err
+			}
+			for word := range strings.FieldsSeq(list) {
+				if name, ok := strings.CutPrefix(word, "user="); ok {
+					if name != user {
+						err = r.Errorf("the replica is logged in as another user", "从节点以另一个用户的身份登录")
+					}
+					return word, err
+				}
+			}
+			return "", r.Errorf("no replica is connected", "没有从节点连接")
+		})
+}

@@ -1,0 +1,161 @@
+package replication
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+)
+
+// startAllLesson: one master and two replicas start together and run in the background.
+func startAllLesson() kit.Exercise {
+	return kit.Exercise{
+		ID: "replication/start-all", Chapter: chapterID, Items: []int{2, 5, 8, 9},
+		After:    []string{"single/first-node"},
+		Topology: func() lab.Topology { return lab.OneToMany(2) },
+		Steps: []kit.Step{
+			{
+				Name:   "three",
+				Answer: answerHowManyMasters,
+				Look:   []kit.Cmd{kit.At(node1, "ROLE"), kit.At(node2, "ROLE"), kit.At(node3, "ROLE")},
+				Checks: []kit.Check{
+					expectListeningNodeCount(3).For(2, 9),
+					expectSeparateDirectories().For(2),
+					expectInBackground().For(5),
+					expect.Role(node1, "master"), expect.Follows(node2, node1), expect.Follows(node3, node1),
+				},
+			},
+			{
+				Name:     "missing",
+				Commands: []kit.Cmd{kit.AtLab("kill " + node3)},
+				Checks:   []kit.Check{expectListeningNodeCount(2).For(9), expectNotReady().For(8)},
+			},
+			{
+				Name:     "again",
+				Commands: []kit.Cmd{kit.AtLab("restart " + node3)},
+				Checks: []kit.Check{
+					expectListeningNodeCount(3).For(9),
+					expectAllAnswer().For(8),
+					expect.Replicas(node1, 2),
+				},
+			},
+		},
+	}
+}
+
+func answerHowManyMasters(ctx context.Context, r *kit.Run) (string, error) {
+	n := 0
+	for _, id := range []string{node1, node2, node3} {
+		role, err := expect.Field(ctx, r, id, "replication", "role")
+		if err != nil {
+			return "", err
+		}
+		if role == "master" {
+			n++
+		}
+	}
+	if key := map[int]string{0: "none", 1: "one", 3: "three"}[n]; key != "" {
+		return key, nil
+	}
+	return "", r.Errorf("%d nodes call themselves master", "%d 个节点自称主节点", n)
+}
+
+// expectListeningNodeCount counts the nodes that accept connections, and shows their addresses and process IDs.
+func expectListeningNodeCount(want int) kit.Check {
+	return expect.That(fmt.Sprintf("%d nodes are listening", want), fmt.Sprintf("有 %d 个节点在监听", want),
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			addrs := map[string]bool{}
+			var rows []string
+			for _, n := range r.Lab.Nodes() {
+				if _, err := r.Ask(ctx, n.ID(), "PING"); err != nil {
+					continue
+				}
+				role, err := n.Role(ctx)
+				if err != nil {
+					return "", err
+				}
+				addrs[n.Addr()] = true
+				rows = append(rows, fmt.Sprint(n.Addr(), " ", role))
+			}
+			var err error
+			if len(addrs) != want {
+				err = r.Errorf("%d nodes are listening, not %d", "有 %d 个节点在监听，应为 %d 个", len(addrs), want)
+			}
+			return strings.Join(rows, ", "), err
+		})
+}
+
+// expectSeparateDirectories expects every node to have a directory of its own.
+func expectSeparateDirectories() kit.Check {
+	return expect.That("each node has its own directory", "每个节点都有自己的目录",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			owner := map[string]string{}
+			for _, n := range r.Lab.Nodes() {
+				dir, err := expect.ConfigValue(ctx, r, n.ID(), "dir")
+				if err != nil {
+					return "", err
+				}
+				if o := owner[dir]; o != "" {
+					return dir, r.Errorf("%s and %s share this directory", "%s 和 %s 共用这个目录", o, n.ID())
+				}
+				owner[dir] = n.ID()
+			}
+			return r.Say("%d directories", "%d 个目录", len(owner)), nil
+		})
+}
+
+// expectInBackground expects the nodes to serve after the start command has returned. The command has returned, because otherwise this
+// check would not run.
+func expectInBackground() kit.Check {
+	return expect.That("the start has returned and every node still serves", "启动命令已经返回，节点仍在服务",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			var up []string
+			for _, n := range r.Lab.Nodes() {
+				s, err := expect.Field(ctx, r, n.ID(), "server", "uptime_in_seconds")
+				if err != nil {
+					return "", err
+				}
+				up = append(up, r.Say("%s up %s s", "%s 已运行 %s 秒", n.ID(), s))
+			}
+			return strings.Join(up, ", "), nil
+		})
+}
+
+// expectNotReady expects the lab's readiness conditions to name what is missing.
+func expectNotReady() kit.Check {
+	return expect.That("the lab says that it is not ready, and why", "实验环境报告尚未就绪，并说明原因",
+		func(_ context.Context, r *kit.Run) (string, error) {
+			for _, p := range r.Lab.Ready() {
+				if !p.OK {
+					name, detail := p.In(r.Lang)
+					return name + ": " + detail, nil
+				}
+			}
+			return "", r.Errorf("the lab is ready", "实验环境已就绪")
+		})
+}
+
+func expectAllAnswer() kit.Check {
+	return expect.That("every node answers PONG and the lab is ready", "所有节点都返回 PONG，实验环境就绪",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			for _, n := range r.Lab.Nodes() {
+				if v, err := expect.Ask(ctx, r, n.ID(), "PING"); err != nil || v != "PONG" {
+					return v, cmp.Or(err, r.Errorf("%s does not answer PONG", "%s 没有返回 PONG", n.ID()))
+				}
+			}
+			var names []string
+			for _, p := range r.Lab.Ready() {
+				name, detail := p.In(r.Lang)
+				if !p.OK {
+					return name, errors.New(detail)
+				}
+				names = append(names, name)
+			}
+			return strings.Join(names, ", "), nil
+		}).In(expect.SyncWithin)
+}
