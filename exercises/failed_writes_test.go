@@ -103,7 +103,7 @@ func wantOutageCounted(t *testing.T, events []lab.Event, moment lab.Outage, time
 		other := moment
 		change(&other)
 		if clusterkit.IsHandoverGap(events, other, timeout) {
-			t.Errorf("%s, and it is forgiven: %+v, want clusterkit.IsHandoverGap(events, other, timeout) = false", name, other)
+			t.Errorf("%s, and it is forgiven: %+v, want it to count as a failure", name, other)
 		}
 	}
 	if moment.From = moment.From.Add(-timeout / 4); !clusterkit.IsHandoverGap(events, moment, timeout) {

@@ -44,7 +44,7 @@ func TestOneLessonPerTopology(t *testing.T) {
 	ids := []string{"single/append-only", "replication/first-write", "sentinel/failover", "clusterwork/failover"}
 	lessons := slices.DeleteFunc(exercises.All(), func(ex kit.Exercise) bool { return !slices.Contains(ids, ex.ID) })
 	if len(lessons) != len(ids) {
-		t.Fatalf("found %d of the lessons %q, want len(ids)", len(lessons), ids)
+		t.Fatalf("found %d of the lessons %q, want all", len(lessons), ids)
 	}
 	checkAnswers(t, kit.Test(t, realTimeBackend, lessons))
 }

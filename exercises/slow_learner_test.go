@@ -42,7 +42,7 @@ func runWithReadingPauses(t *testing.T, ex kit.Exercise) {
 		}
 		for _, res := range r.Check(t.Context()) {
 			if !res.OK {
-				t.Fatalf("step %s: awaited %q, saw %q, want res.OK = true", r.Step().Name, res.Awaited, res.Seen)
+				t.Fatalf("step %s: awaited %q, saw %q, want the check to pass", r.Step().Name, res.Awaited, res.Seen)
 			}
 		}
 	}

@@ -46,7 +46,7 @@ func TestItemsMatchTheLessons(t *testing.T) {
 	}
 	for _, ex := range exercises.All() {
 		if got := exercises.ItemsOf(ex); len(got) != len(ex.Items) {
-			t.Errorf("%s: %d of its items %v are described, want len(ex.Items)", ex.ID, len(got), ex.Items)
+			t.Errorf("%s: %d of its items %v are described, want all", ex.ID, len(got), ex.Items)
 		}
 		for _, n := range ex.Items {
 			delete(known, n)

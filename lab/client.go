@@ -16,7 +16,7 @@ import (
 // that starts with "client-". The client doesn't retry, so its first answer counts. It obeys contexts and, besides HELLO, sends only what
 // the caller asks for. It waits as long for an answer as go-redis does by default.
 func (n *Node) ClientOptions(end string) *redis.Options {
-	return goredis.Minimal(&redis.Options{
+	return goredis.WithMinimalOptions(&redis.Options{
 		Addr:                  n.Addr(),
 		Password:              n.spec.Password(),
 		Dialer:                n.lab.Dialer(end),
@@ -44,12 +44,12 @@ func (l *Lab) poolSize() int {
 // it returns a new client, made from ClientOptions as opts change them. The lab closes both.
 func (n *Node) Client(opts ...func(*redis.Options)) *redis.Client {
 	if len(opts) > 0 {
-		return track(n.lab, redis.NewClient(withOptions(n.ClientOptions(ClientEnd), opts)))
+		return closeWithLab(n.lab, redis.NewClient(withOptions(n.ClientOptions(ClientEnd), opts)))
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.client == nil {
-		n.client = track(n.lab, redis.NewClient(n.ClientOptions(ClientEnd)))
+		n.client = closeWithLab(n.lab, redis.NewClient(n.ClientOptions(ClientEnd)))
 	}
 	return n.client
 }
@@ -61,7 +61,7 @@ func (n *Node) resetClients() {
 	n.client = nil
 	n.mu.Unlock()
 	if c != nil {
-		n.lab.untrack(c)
+		n.lab.removeCloser(c)
 		_ = c.Close() // its connections are dead anyway
 	}
 	n.lab.poller.reset(n)
@@ -94,7 +94,7 @@ func (n *Node) Role(ctx context.Context) (Role, error) {
 
 // SentinelClient returns a new go-redis client of a sentinel. The lab closes it.
 func (n *Node) SentinelClient() *redis.SentinelClient {
-	return track(n.lab, redis.NewSentinelClient(n.ClientOptions(ClientEnd)))
+	return closeWithLab(n.lab, redis.NewSentinelClient(n.ClientOptions(ClientEnd)))
 }
 
 // SentinelAddrs returns the addresses of the sentinels that are running, for the configuration of a program.
@@ -126,7 +126,7 @@ func (l *Lab) FailoverOptions(end, master string) *redis.FailoverOptions {
 		// about the others.
 		addrs = addrs[:1]
 	}
-	return goredis.Minimal(&redis.FailoverOptions{
+	return goredis.WithMinimalOptions(&redis.FailoverOptions{
 		MasterName: master, SentinelAddrs: addrs, Password: password, Dialer: l.Dialer(end),
 		MaxRetries: -1, ContextTimeoutEnabled: true, PoolSize: l.poolSize(),
 	})
@@ -152,7 +152,7 @@ func (l *Lab) MasterAddr(ctx context.Context, name string) (string, error) {
 // are up. It follows redirections and retries like any go-redis client: three times. It reloads the slot map every second: with
 // go-redis's own minute, it might keep using a dead master for that long.
 func (l *Lab) ClusterOptions(end string) *redis.ClusterOptions {
-	o := goredis.Minimal(&redis.ClusterOptions{Dialer: l.Dialer(end), ContextTimeoutEnabled: true, PoolSize: l.poolSize()})
+	o := goredis.WithMinimalOptions(&redis.ClusterOptions{Dialer: l.Dialer(end), ContextTimeoutEnabled: true, PoolSize: l.poolSize()})
 	o.TLSConfig = l.TLSConfig() // the Dialer does TLS, but go-redis takes the TLS ports from CLUSTER SHARDS only if this is set
 	for _, n := range l.seedNodes() {
 		if n.State() == StateUp {

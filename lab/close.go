@@ -37,7 +37,7 @@ func (l *Lab) Close() error {
 	errs = append(errs, l.backend.Close())
 	l.goroutines.Wait()
 	l.events.Close()
-	if l.tempDir {
+	if l.isTempDir {
 		if err := files.RemoveAll(l.dir); err != nil {
 			errs = append(errs, say.Errorf("removing the lab's folder: %w", "删除实验环境的目录：%w", err))
 		}
@@ -56,7 +56,7 @@ func (l *Lab) shutDownAll(nodes []*Node) []error {
 	var ending sync.WaitGroup
 	for i, n := range slices.Backward(nodes) {
 		ending.Go(func() { errs[i] = n.shutDown() })
-		if !l.tempDir {
+		if !l.isTempDir {
 			ending.Wait()
 		}
 	}
@@ -66,11 +66,11 @@ func (l *Lab) shutDownAll(nodes []*Node) []error {
 
 // Owner returns a name for this process, made of letters, digits and hyphens. A lab uses it to mark whatever would outlive a killed
 // process, such as its folder or a container. Once [OwnerLives] returns false for the name, a later process can remove those things.
-func Owner() string { return owner.Name() }
+func Owner() string { return owner.ProcessTag() }
 
 // OwnerLives reports whether the process with the given [Owner] name is still running. It returns true if it cannot tell, for example for
 // a process on another machine.
-func OwnerLives(name string) bool { return owner.Lives(name) }
+func OwnerLives(name string) bool { return owner.IsProcessAlive(name) }
 
 // RemoveLeftovers removes the temporary folders that a process's labs have in a folder such as [os.TempDir], and kills the processes that
 // run for them. Use it for a process that was killed, or that exits without closing its labs. name is the [Owner] of that process.

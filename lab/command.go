@@ -15,39 +15,39 @@ import (
 // Command is a line typed at the lab, parsed and checked: "kill master", "cut node-1 node-2". A node is named by its ID, or as "master",
 // which means the node that is master when the command runs.
 type Command struct {
-	do       action
+	run      commandFunc
 	readOnly bool // it changes nothing in the lab, so a Scenario leaves it out
 }
 
-// action runs a command and returns its answer.
-type action func(ctx context.Context, l *Lab) (string, error)
+// commandFunc runs a command and returns its answer.
+type commandFunc func(ctx context.Context, l *Lab) (string, error)
 
-// replyOK returns the action of a command whose only answer is "OK".
-func replyOK(f func(ctx context.Context, l *Lab) error) action {
+// commandReplyingOK returns the function of a command whose only answer is "OK".
+func commandReplyingOK(f func(ctx context.Context, l *Lab) error) commandFunc {
 	return func(ctx context.Context, l *Lab) (string, error) { return "OK", f(ctx, l) }
 }
 
-// verb is the first word of a command, what may follow it, and a function that parses the other words.
-type verb struct {
-	name, args string
-	parse      func(args []string) (action, error)
+// commandSpec is the first word of a command, what may follow it, and a function that parses the other words.
+type commandSpec struct {
+	name, argsUsage string
+	parse           func(args []string) (commandFunc, error)
 }
 
-// verbs returns all commands except the rules of package netfault, which are commands too.
-func verbs() []verb {
-	return []verb{
-		onNodes("kill", func(_ context.Context, n *Node) error { return n.Kill() }),
-		onNodes("stop", func(ctx context.Context, n *Node) error { return n.Stop(ctx) }),
-		onNodes("restart", func(ctx context.Context, n *Node) error { return n.Restart(ctx) }),
-		onNodes("pause", func(_ context.Context, n *Node) error { return n.Pause() }),
-		onNodes("resume", func(_ context.Context, n *Node) error { return n.Resume() }),
-		onNodes("wipe", func(_ context.Context, n *Node) error { return n.Wipe() }),
-		onNodes("fill-memory", func(ctx context.Context, n *Node) error { return n.FillMemory(ctx) }),
-		onNodes("fill-disk", func(_ context.Context, n *Node) error { return n.FillDisk() }),
+// commandSpecs returns all commands except the rules of package netfault, which are commands too.
+func commandSpecs() []commandSpec {
+	return []commandSpec{
+		perNodeCommand("kill", func(_ context.Context, n *Node) error { return n.Kill() }),
+		perNodeCommand("stop", func(ctx context.Context, n *Node) error { return n.Stop(ctx) }),
+		perNodeCommand("restart", func(ctx context.Context, n *Node) error { return n.Restart(ctx) }),
+		perNodeCommand("pause", func(_ context.Context, n *Node) error { return n.Pause() }),
+		perNodeCommand("resume", func(_ context.Context, n *Node) error { return n.Resume() }),
+		perNodeCommand("wipe", func(_ context.Context, n *Node) error { return n.Wipe() }),
+		perNodeCommand("fill-memory", func(ctx context.Context, n *Node) error { return n.FillMemory(ctx) }),
+		perNodeCommand("fill-disk", func(_ context.Context, n *Node) error { return n.FillDisk() }),
 		{"slow-disk", "NODE DURATION", parseSlowDisk},
 		{"lose-reply", "NODE [COMMAND]", parseLoseReply},
-		onDuration("advance", func(_ context.Context, l *Lab, d time.Duration) error { return l.Advance(d) }),
-		onNodes("repair", func(ctx context.Context, n *Node) error { return n.Repair(ctx) }),
+		durationCommand("advance", func(_ context.Context, l *Lab, d time.Duration) error { return l.Advance(d) }),
+		perNodeCommand("repair", func(ctx context.Context, n *Node) error { return n.Repair(ctx) }),
 		{"isolate", "NODE [CLASS]", parseIsolate},
 		{"partition", "NODE,NODE NODE,NODE", parsePartition},
 		{"heal", "[NODE NODE]", parseHeal},
@@ -56,12 +56,12 @@ func verbs() []verb {
 		{"plan", "REPLICAS [HOST ...]", parsePlan},
 		{"create", "[REPLICAS]", parseCreate},
 		{"reshard", "SLOTS FROM TO [over DURATION]", parseReshard},
-		onSlot("open-slot", "NODE", openSlot),
-		onSlot("move-keys", "COUNT", moveKeys),
-		onSlot("close-slot", "NODE", closeSlot),
-		onNodes("add-node", func(ctx context.Context, n *Node) error { return n.addToCluster(ctx) }),
-		onNodes("del-node", func(ctx context.Context, n *Node) error { return n.removeFromCluster(ctx) }),
-		onDuration("wait", func(ctx context.Context, l *Lab, d time.Duration) error { return l.Clock().Sleep(ctx, d) }),
+		slotCommand("open-slot", "NODE", openSlot),
+		slotCommand("move-keys", "COUNT", moveKeys),
+		slotCommand("close-slot", "NODE", closeSlot),
+		perNodeCommand("add-node", func(ctx context.Context, n *Node) error { return n.addToCluster(ctx) }),
+		perNodeCommand("del-node", func(ctx context.Context, n *Node) error { return n.removeFromCluster(ctx) }),
+		durationCommand("wait", func(ctx context.Context, l *Lab, d time.Duration) error { return l.Clock().Sleep(ctx, d) }),
 		{"help", "", parseHelp},
 	}
 }
@@ -69,14 +69,14 @@ func verbs() []verb {
 // Usage lists the commands with their arguments.
 func Usage() []string {
 	usage := netfault.Usage()
-	for _, v := range verbs() {
-		usage = append(usage, strings.TrimSpace(v.name+" "+v.args))
+	for _, v := range commandSpecs() {
+		usage = append(usage, strings.TrimSpace(v.name+" "+v.argsUsage))
 	}
 	return usage
 }
 
-// verbNames lists the commands without their arguments, which "help" shows.
-func verbNames() []string {
+// commandNames lists the commands without their arguments, which "help" shows.
+func commandNames() []string {
 	names := Usage()
 	for i, usage := range names {
 		names[i], _, _ = strings.Cut(usage, " ")
@@ -90,21 +90,21 @@ func ParseCommand(line string) (Command, error) {
 	if len(words) == 0 {
 		return Command{}, say.Errorf("empty line; try %s", "空行；可用的命令：%s", strings.Join(Usage(), ", "))
 	}
-	for _, v := range verbs() {
+	for _, v := range commandSpecs() {
 		if v.name != words[0] {
 			continue
 		}
 		do, err := v.parse(words[1:])
 		if err != nil {
-			return Command{}, say.Errorf("%q: %w; usage: %s %s", "%q：%w；用法：%s %s", line, err, v.name, v.args)
+			return Command{}, say.Errorf("%q: %w; usage: %s %s", "%q：%w；用法：%s %s", line, err, v.name, v.argsUsage)
 		}
 		return Command{do, v.name == "help" || v.name == "plan" || v.name == "wait"}, nil
 	}
 	rule, err := netfault.ParseRule(line)
 	if errors.Is(err, netfault.ErrUnknownKind) {
-		return Command{}, say.Errorf("unknown lab command %q; try %s", "未知的 @lab 命令 %q；可用的命令：%s", words[0], strings.Join(verbNames(), ", "))
+		return Command{}, say.Errorf("unknown lab command %q; try %s", "未知的 @lab 命令 %q；可用的命令：%s", words[0], strings.Join(commandNames(), ", "))
 	}
-	return Command{do: replyOK(func(_ context.Context, l *Lab) error { return l.Apply(rule) })}, err
+	return Command{run: commandReplyingOK(func(_ context.Context, l *Lab) error { return l.Apply(rule) })}, err
 }
 
 // Do runs a command:
@@ -124,20 +124,20 @@ func (l *Lab) Exec(ctx context.Context, line string) (answer string, err error) 
 	if !c.readOnly {
 		l.Record("", line)
 	}
-	answer, err = c.do(ctx, l)
+	answer, err = c.run(ctx, l)
 	if err != nil && ctx.Err() == nil {
-		l.recorded.remove(line) // a scenario with this line would fail there when played
+		l.typedLines.remove(line) // a scenario with this line would fail there when played
 	}
 	return answer, err
 }
 
-// onNodes returns a verb that does the same to every node that is named.
-func onNodes(name string, f func(context.Context, *Node) error) verb {
-	return verb{name, "NODE", func(names []string) (action, error) {
+// perNodeCommand returns a command that does the same to every node that is named.
+func perNodeCommand(name string, f func(context.Context, *Node) error) commandSpec {
+	return commandSpec{name, "NODE", func(names []string) (commandFunc, error) {
 		if len(names) == 0 {
 			return nil, say.Errorf("no node is named", "没有指定节点")
 		}
-		return replyOK(func(ctx context.Context, l *Lab) error {
+		return commandReplyingOK(func(ctx context.Context, l *Lab) error {
 			for i, node := range names {
 				n, err := l.FindNode(ctx, node)
 				if err == nil {
@@ -155,7 +155,7 @@ func onNodes(name string, f func(context.Context, *Node) error) verb {
 	}}
 }
 
-func parseIsolate(args []string) (action, error) {
+func parseIsolate(args []string) (commandFunc, error) {
 	if len(args) != 1 && len(args) != 2 {
 		return nil, say.Errorf("want a node, and a class of links if only that is meant", "需要一个节点；只针对某类链路时，再加上类别")
 	}
@@ -163,28 +163,28 @@ func parseIsolate(args []string) (action, error) {
 	if len(args) == 2 {
 		rule.Class = Class(args[1])
 	}
-	return replyOK(func(_ context.Context, l *Lab) error { return l.Apply(rule) }), rule.Validate()
+	return commandReplyingOK(func(_ context.Context, l *Lab) error { return l.Apply(rule) }), rule.Validate()
 }
 
-func parsePartition(args []string) (action, error) {
+func parsePartition(args []string) (commandFunc, error) {
 	var groups [][]string
 	for _, g := range args {
 		groups = append(groups, strings.Split(g, ","))
 	}
-	return replyOK(func(_ context.Context, l *Lab) error { return l.Partition(groups...) }), checkGroups(groups)
+	return commandReplyingOK(func(_ context.Context, l *Lab) error { return l.Partition(groups...) }), validatePartitionSides(groups)
 }
 
-func parseHeal(args []string) (action, error) {
+func parseHeal(args []string) (commandFunc, error) {
 	switch len(args) {
 	case 0:
-		return replyOK(func(_ context.Context, l *Lab) error { return l.Heal() }), nil
+		return commandReplyingOK(func(_ context.Context, l *Lab) error { return l.Heal() }), nil
 	case 2:
-		return replyOK(func(_ context.Context, l *Lab) error { return l.HealLink(args[0], args[1]) }), nil
+		return commandReplyingOK(func(_ context.Context, l *Lab) error { return l.HealLink(args[0], args[1]) }), nil
 	}
 	return nil, say.Errorf("want the two ends of a link, or nothing for all links", "需要链路的两端；不写则针对所有链路")
 }
 
-func parseWrite(args []string) (action, error) {
+func parseWrite(args []string) (commandFunc, error) {
 	if len(args) != 2 {
 		return nil, say.Errorf("want a node and a number of bytes", "需要一个节点和字节数")
 	}
@@ -192,33 +192,33 @@ func parseWrite(args []string) (action, error) {
 	if err != nil || size < 1 {
 		return nil, say.Errorf("%q is no number of bytes", "%q 不是字节数", args[1])
 	}
-	return onNodes("write", func(ctx context.Context, n *Node) error { return n.WriteBytes(ctx, size) }).parse(args[:1])
+	return perNodeCommand("write", func(ctx context.Context, n *Node) error { return n.WriteBytes(ctx, size) }).parse(args[:1])
 }
 
-func parseLoad(args []string) (action, error) {
+func parseLoad(args []string) (commandFunc, error) {
 	if len(args) != 2 {
 		return nil, say.Errorf("want %s, %s or %s, and how often a second", "需要 %s、%s 或 %s，以及每秒多少次", LoadWrites, LoadReads, LoadMessages)
 	}
 	kind, perSecond, err := LoadKind(args[0]), 0, error(nil)
 	if perSecond, err = strconv.Atoi(args[1]); err == nil {
-		err = load.Check(kind, perSecond)
+		err = load.ValidateKindAndRate(kind, perSecond)
 	}
-	return replyOK(func(_ context.Context, l *Lab) error { return l.Load(kind, perSecond) }), err
+	return commandReplyingOK(func(_ context.Context, l *Lab) error { return l.Load(kind, perSecond) }), err
 }
 
 // parsePlan parses "plan", which shows the cluster that would be made of the lab's nodes, or of one node on each of the hosts named.
-func parsePlan(args []string) (action, error) {
+func parsePlan(args []string) (commandFunc, error) {
 	if len(args) == 0 {
 		return nil, say.Errorf("want a number of replicas for each master", "需要每个主节点的从节点数")
 	}
-	replicas, err := parseReplicas(args[0])
+	replicas, err := parseReplicaCount(args[0])
 	return func(_ context.Context, l *Lab) (string, error) {
 		nodes := l.Topology()
 		if hosts := args[1:]; len(hosts) > 0 {
 			nodes = Cluster(len(hosts), 0).WithHosts(hosts...)
 		}
 		plan, err := nodes.Planned(replicas)
-		l.notePlan(plan, err)
+		l.publishPlanEvent(plan, err)
 		if err != nil {
 			return "refused: " + err.Error(), nil // a refusal is an answer too
 		}
@@ -226,7 +226,7 @@ func parsePlan(args []string) (action, error) {
 	}, err
 }
 
-func parseReplicas(word string) (int, error) {
+func parseReplicaCount(word string) (int, error) {
 	n, err := strconv.Atoi(word)
 	if err != nil || n < 0 {
 		return 0, say.Errorf("%q is no number of replicas", "%q 不是从节点数", word)
@@ -236,13 +236,13 @@ func parseReplicas(word string) (int, error) {
 
 // parseCreate parses "create", which makes a cluster of nodes that don't know each other yet: as in the topology, or as "plan" shows it
 // for the given number of replicas.
-func parseCreate(args []string) (action, error) {
+func parseCreate(args []string) (commandFunc, error) {
 	switch len(args) {
 	case 0:
-		return replyOK(func(ctx context.Context, l *Lab) error { return l.CreateCluster(ctx) }), nil
+		return commandReplyingOK(func(ctx context.Context, l *Lab) error { return l.CreateCluster(ctx) }), nil
 	case 1:
-		replicas, err := parseReplicas(args[0])
-		return replyOK(func(ctx context.Context, l *Lab) error {
+		replicas, err := parseReplicaCount(args[0])
+		return commandReplyingOK(func(ctx context.Context, l *Lab) error {
 			plan, err := l.Topology().Planned(replicas)
 			if err != nil {
 				return err
@@ -254,7 +254,7 @@ func parseCreate(args []string) (action, error) {
 }
 
 // parseReshard parses "reshard 1000 node-1 node-2", which may end in "over 15s" for a move that is slow enough to watch.
-func parseReshard(args []string) (action, error) {
+func parseReshard(args []string) (commandFunc, error) {
 	var over time.Duration
 	if len(args) == 5 && args[3] == "over" {
 		var err error
@@ -274,8 +274,8 @@ func parseReshard(args []string) (action, error) {
 	if err != nil || count < 1 || count > SlotCount {
 		return nil, say.Errorf("%q is no number of slots", "%q 不是槽的数量", args[0])
 	}
-	return replyOK(func(ctx context.Context, l *Lab) error {
-		nodes, err := l.resolveEnds(args[1:]...)
+	return commandReplyingOK(func(ctx context.Context, l *Lab) error {
+		nodes, err := l.resolveLinkEnds(args[1:]...)
 		if err != nil {
 			return err
 		}
@@ -284,14 +284,14 @@ func parseReshard(args []string) (action, error) {
 	}), nil
 }
 
-// onDuration returns a verb whose only argument is a duration.
-func onDuration(name string, f func(context.Context, *Lab, time.Duration) error) verb {
-	return verb{name, "DURATION", func(args []string) (action, error) {
+// durationCommand returns a command whose only argument is a duration.
+func durationCommand(name string, f func(context.Context, *Lab, time.Duration) error) commandSpec {
+	return commandSpec{name, "DURATION", func(args []string) (commandFunc, error) {
 		if len(args) != 1 {
 			return nil, say.Errorf("want a duration", "需要一个时长")
 		}
 		d, err := parseDuration(args[0])
-		return replyOK(func(ctx context.Context, l *Lab) error { return f(ctx, l, d) }), err
+		return commandReplyingOK(func(ctx context.Context, l *Lab) error { return f(ctx, l, d) }), err
 	}}
 }
 
@@ -303,14 +303,14 @@ func parseDuration(word string) (time.Duration, error) {
 	return d, nil
 }
 
-func parseHelp(args []string) (action, error) {
+func parseHelp(args []string) (commandFunc, error) {
 	if len(args) > 0 {
 		return nil, say.Errorf("it takes nothing", "它没有参数")
 	}
 	return func(context.Context, *Lab) (string, error) { return strings.Join(Usage(), "\n"), nil }, nil
 }
 
-func parseSlowDisk(args []string) (action, error) {
+func parseSlowDisk(args []string) (commandFunc, error) {
 	if len(args) != 2 {
 		return nil, say.Errorf("want a node and a duration", "需要一个节点和一个时长")
 	}
@@ -318,12 +318,12 @@ func parseSlowDisk(args []string) (action, error) {
 	if err != nil {
 		return nil, err
 	}
-	return onNodes("slow-disk", func(_ context.Context, n *Node) error { return n.SlowDisk(d) }).parse(args[:1])
+	return perNodeCommand("slow-disk", func(_ context.Context, n *Node) error { return n.SlowDisk(d) }).parse(args[:1])
 }
 
 // parseLoseReply parses "lose-reply": the node runs the next command with a key, or the next one with the given name, and closes the connection
 // instead of replying.
-func parseLoseReply(args []string) (action, error) {
+func parseLoseReply(args []string) (commandFunc, error) {
 	a := Answer{Key: "*", Cut: true, Times: 1}
 	switch len(args) {
 	case 1:
@@ -332,13 +332,13 @@ func parseLoseReply(args []string) (action, error) {
 	default:
 		return nil, say.Errorf("want a node, and a command if only that is meant", "需要一个节点；只针对某个命令时，再加上命令名")
 	}
-	return replyOK(func(_ context.Context, l *Lab) error { return l.Answer(args[0], a) }), nil
+	return commandReplyingOK(func(_ context.Context, l *Lab) error { return l.Answer(args[0], a) }), nil
 }
 
-// notePlan records an event for a plan that somebody asked for, or for its refusal. Lessons check these events.
-func (l *Lab) notePlan(plan Topology, err error) {
+// publishPlanEvent records an event for a plan that somebody asked for, or for its refusal. Lessons check these events.
+func (l *Lab) publishPlanEvent(plan Topology, err error) {
 	if err != nil {
-		l.note("", EventPlan, say.Textf("no plan: %s", "无法规划：%s", err), map[string]string{"refused": err.Error()})
+		l.publishEvent("", EventPlan, say.Textf("no plan: %s", "无法规划：%s", err), map[string]string{"refused": err.Error()})
 		return
 	}
 	var masters []string
@@ -348,13 +348,13 @@ func (l *Lab) notePlan(plan Topology, err error) {
 		}
 	}
 	beside := strings.Join(plan.Beside(), " ")
-	l.note("", EventPlan, say.Textf("a plan with %d masters", "有 %d 个主节点的方案", len(masters)),
+	l.publishEvent("", EventPlan, say.Textf("a plan with %d masters", "有 %d 个主节点的方案", len(masters)),
 		map[string]string{"masters": strings.Join(masters, " "), "beside": beside})
 }
 
-// onSlot returns a verb that does something to one slot.
-func onSlot(name, what string, f func(ctx context.Context, l *Lab, slot int, arg string) error) verb {
-	return verb{name, "SLOT " + what, func(args []string) (action, error) {
+// slotCommand returns a command that does something to one slot.
+func slotCommand(name, what string, f func(ctx context.Context, l *Lab, slot int, arg string) error) commandSpec {
+	return commandSpec{name, "SLOT " + what, func(args []string) (commandFunc, error) {
 		if len(args) != 2 {
 			return nil, say.Errorf("want two words", "需要两个参数")
 		}
@@ -362,7 +362,7 @@ func onSlot(name, what string, f func(ctx context.Context, l *Lab, slot int, arg
 		if err != nil || slot < 0 || slot >= SlotCount {
 			return nil, say.Errorf("%q is no slot", "%q 不是槽的编号", args[0])
 		}
-		return replyOK(func(ctx context.Context, l *Lab) error { return f(ctx, l, slot, args[1]) }), nil
+		return commandReplyingOK(func(ctx context.Context, l *Lab) error { return f(ctx, l, slot, args[1]) }), nil
 	}}
 }
 

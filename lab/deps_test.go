@@ -14,69 +14,69 @@ import (
 	"testing"
 )
 
-// boundary says which packages some others must never import, directly or indirectly.
-type boundary struct {
-	from   []string // packages; "x/..." includes everything below x
-	except []string
-	never  []string
-	allow  []string // exceptions to never
-	direct bool     // it holds only for the packages' own imports
-	tests  bool     // it also holds for test files
-	reason string
+// importRule says which packages some others must never import, directly or indirectly.
+type importRule struct {
+	from          []string // packages; "x/..." includes everything below x
+	except        []string
+	forbidden     []string
+	allowed       []string // exceptions to never
+	isDirectOnly  bool     // it holds only for the packages' own imports
+	includesTests bool     // it also holds for test files
+	reason        string
 }
 
-// boundaries returns the rules that keep imports running one way. Names are relative to the module.
-func boundaries() []boundary {
+// importRules returns the rules that keep imports running one way. Names are relative to the module.
+func importRules() []importRule {
 	backends := []string{"lab/inproc", "lab/proc", "docker/..."}
 	program := []string{"tui", "tui/cli", "tui/redislab", "tui/manual"}
 	pure := []string{"node/resp", "node/rdb", "node/aof", "node/repl", "node/pubsub", "node/tracking", "node/store", "node/stream", "node/listpack", "node/lzf", "node/sentinel", "node/cluster", "node/slot", "node/sim", "node/acl", "node/dialog"}
 	machines := []string{"node/repl", "node/pubsub", "node/tracking", "node/sentinel", "node/cluster"}
 	wire := []string{"node/resp", "node/event", "node/slot", "node/why", "node/cluster/bus", "node/cert", "node/version", // what any Redis says, names for what it does, and what it is secured with
 		"node/files", "node/syserr", "node/bilingual"} // how systems differ, and text in two languages
-	return []boundary{
-		{from: []string{"node/..."}, never: []string{"lab/...", "exercises/...", "tui/...", "docker/..."}, tests: true,
+	return []importRule{
+		{from: []string{"node/..."}, forbidden: []string{"lab/...", "exercises/...", "tui/...", "docker/..."}, includesTests: true,
 			reason: "a node is a server of its own: it knows nothing of labs and lessons"},
-		{from: []string{"lab/..."}, never: []string{"exercises/...", "tui/..."}, tests: true,
+		{from: []string{"lab/..."}, forbidden: []string{"exercises/...", "tui/..."}, includesTests: true,
 			reason: "the lab serves anybody's go test, not only our lessons"},
-		{from: []string{"lab/..."}, except: []string{"lab/inproc"}, never: []string{"node/..."}, allow: wire,
+		{from: []string{"lab/..."}, except: []string{"lab/inproc"}, forbidden: []string{"node/..."}, allowed: wire,
 			reason: "only the in-process backend knows our own node: the others run any Redis"},
-		{from: []string{"lab"}, never: backends,
+		{from: []string{"lab"}, forbidden: backends,
 			reason: "a lab takes a backend as an argument"},
-		{from: []string{"lab/view"}, never: []string{"lab", "lab/backend", "lab/clock", "lab/netfault", "lab/internal/...", "net", "net/...", "crypto/tls", "os", "os/...", goRedis + "/..."},
+		{from: []string{"lab/view"}, forbidden: []string{"lab", "lab/backend", "lab/clock", "lab/netfault", "lab/internal/...", "net", "net/...", "crypto/tls", "os", "os/...", goRedisModule + "/..."},
 			reason: "a view is plain data and pure functions, so it also describes deployments that no lab runs"},
-		{from: []string{"lab/backend", "lab/internal/..."}, never: []string{"lab"},
+		{from: []string{"lab/backend", "lab/internal/..."}, forbidden: []string{"lab"},
 			reason: "the contract and the machinery are below the lab, and declare what they need from it"},
-		{from: []string{"exercises/..."}, never: append([]string{"node/...", "tui/..."}, backends...), allow: wire,
+		{from: []string{"exercises/..."}, forbidden: append([]string{"node/...", "tui/..."}, backends...), allowed: wire,
 			reason: "a lesson runs on every backend alike and without a terminal"},
-		{from: []string{"tui/topo", "tui/lanes", "tui/flow", "tui/slots", "tui/beliefs"}, never: []string{"lab", "lab/backend", "lab/netfault"}, direct: true,
+		{from: []string{"tui/topo", "tui/lanes", "tui/flow", "tui/slots", "tui/beliefs"}, forbidden: []string{"lab", "lab/backend", "lab/netfault"}, isDirectOnly: true,
 			reason: "pictures are drawn from lab/view, so they need no running lab"},
-		{from: []string{"tui/..."}, except: program, never: backends,
+		{from: []string{"tui/..."}, except: program, forbidden: backends,
 			reason: "only the program itself names backends"},
-		{from: []string{"tui/..."}, except: program, never: []string{"node", "node/data", "node/store", "node/command"},
+		{from: []string{"tui/..."}, except: program, forbidden: []string{"node", "node/data", "node/store", "node/command"},
 			reason: "the terminal program sees nodes as any client does"},
-		{from: []string{"docker/..."}, never: []string{"node/...", "exercises/...", "tui/..."}, allow: wire,
+		{from: []string{"docker/..."}, forbidden: []string{"node/...", "exercises/...", "tui/..."}, allowed: wire,
 			reason: "containers are a backend like the others"},
-		{from: []string{"node/resp", "node/rdb", "node/aof"}, never: []string{"node", "node/command", "node/config", "node/data", "node/pubsub", "node/repl", "node/store"},
+		{from: []string{"node/resp", "node/rdb", "node/aof"}, forbidden: []string{"node", "node/command", "node/config", "node/data", "node/pubsub", "node/repl", "node/store"},
 			reason: "a codec imports nothing of the module but codecs"},
-		{from: []string{"node/stream", "node/listpack", "node/lzf"}, never: []string{"node", "node/command", "node/config", "node/data", "node/store", "node/rdb"},
+		{from: []string{"node/stream", "node/listpack", "node/lzf"}, forbidden: []string{"node", "node/command", "node/config", "node/data", "node/store", "node/rdb"},
 			reason: "the structure of a value knows nothing of keys and files"},
-		{from: machines, never: []string{"node", "node/command", "node/config", "node/data", "node/store"},
+		{from: machines, forbidden: []string{"node", "node/command", "node/config", "node/data", "node/store"},
 			reason: "a machine imports nothing of the module but codecs"},
-		{from: []string{"node/...", "lab/...", "exercises/...", "tui/..."}, never: []string{"node/recording", "node/testcert", "node/mutate", "node/planted"},
+		{from: []string{"node/...", "lab/...", "exercises/...", "tui/..."}, forbidden: []string{"node/recording", "node/testcert", "node/mutate", "node/planted"},
 			reason: "what real Redis said is for tests, as are certificates made on the spot, and planted bugs"},
-		{from: []string{"node/cli", "node/dialog"}, never: []string{"node", "node/data", "node/host"},
+		{from: []string{"node/cli", "node/dialog"}, forbidden: []string{"node", "node/data", "node/host"},
 			reason: "redis-cli sees a server as any client does"},
-		{from: []string{"node/host"}, never: []string{"node", "node/command", "node/config", "node/data", "node/store", "node/resp", "node/repl", "node/sentinel"},
+		{from: []string{"node/host"}, forbidden: []string{"node", "node/command", "node/config", "node/data", "node/store", "node/resp", "node/repl", "node/sentinel"},
 			reason: "every part of a node stands on the host, so it knows none of them"},
-		{from: []string{"node/metrics", "node/migrate", "node/process", "node/thread"}, never: []string{"node", "node/command", "node/config", "node/data", "node/store"},
+		{from: []string{"node/metrics", "node/migrate", "node/process", "node/thread"}, forbidden: []string{"node", "node/command", "node/config", "node/data", "node/store"},
 			reason: "what they do needs nothing of a node"},
-		{from: []string{"node/transport", "node/link"}, never: []string{"node", "node/command", "node/config", "node/data", "node/store", "node/resp", "node/repl", "node/sentinel", "node/persist"},
+		{from: []string{"node/transport", "node/link"}, forbidden: []string{"node", "node/command", "node/config", "node/data", "node/store", "node/resp", "node/repl", "node/sentinel", "node/persist"},
 			reason: "connections carry bytes; what they mean is the business of who reads them"},
-		{from: []string{"node/sentinel", "node/cluster"}, never: []string{"sync", "sync/..."},
+		{from: []string{"node/sentinel", "node/cluster"}, forbidden: []string{"sync", "sync/..."},
 			reason: "the machine belongs to whoever holds the node's lock"},
-		{from: []string{"node/rdb"}, never: []string{"time"},
+		{from: []string{"node/rdb"}, forbidden: []string{"time"},
 			reason: "times are numbers in the data"},
-		{from: pure, never: []string{"net", "os", "os/...", "syscall", "log", "log/..."},
+		{from: pure, forbidden: []string{"net", "os", "os/...", "syscall", "log", "log/..."},
 			reason: "codecs, machines and the keyspace get what they need as arguments and return what to do"},
 	}
 }
@@ -89,25 +89,25 @@ func clockFreePackages() []string {
 
 func TestBoundaries(t *testing.T) {
 	m := readModule(t)
-	t.Run("imports run one way", func(t *testing.T) { importsRunOneWay(t, m) })
-	t.Run("time is an argument", func(t *testing.T) { timeIsAnArgument(t, m) })
-	t.Run("no hidden state", func(t *testing.T) { noHiddenState(t, m) })
+	t.Run("imports run one way", func(t *testing.T) { checkImportRules(t, m) })
+	t.Run("time is an argument", func(t *testing.T) { checkNoClockUse(t, m) })
+	t.Run("no hidden state", func(t *testing.T) { checkNoHiddenState(t, m) })
 }
 
-func importsRunOneWay(t *testing.T, m modulePackages) {
-	for _, b := range boundaries() {
+func checkImportRules(t *testing.T, m modulePackages) {
+	for _, b := range importRules() {
 		for _, name := range m.names() {
-			if !matches(b.from, name) || matches(b.except, name) {
+			if !matchesAnyPattern(b.from, name) || matchesAnyPattern(b.except, name) {
 				continue
 			}
 			imports := slices.Clone(m[name].imports)
-			if b.tests {
+			if b.includesTests {
 				imports = append(imports, m[name].testImports...)
 			}
 			slices.Sort(imports)
 			imports = slices.Compact(imports)
 			for _, imp := range imports {
-				if chain := m.reach(imp, b.never, b.allow, map[string]bool{}); chain != nil && (!b.direct || len(chain) == 1) {
+				if chain := m.forbiddenImportChain(imp, b.forbidden, b.allowed, map[string]bool{}); chain != nil && (!b.isDirectOnly || len(chain) == 1) {
 					t.Errorf("%s must not import %s (%s): %s", name, chain[len(chain)-1], b.reason,
 						strings.Join(append([]string{name}, chain...), " → "))
 				}
@@ -116,14 +116,14 @@ func importsRunOneWay(t *testing.T, m modulePackages) {
 	}
 }
 
-func timeIsAnArgument(t *testing.T, m modulePackages) {
+func checkNoClockUse(t *testing.T, m modulePackages) {
 	clocks := []string{"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "Tick", "NewTimer", "NewTicker"}
 	for _, name := range clockFreePackages() {
 		if m[name] == nil {
 			t.Errorf("there is no package %s", name)
 			continue
 		}
-		for _, use := range m[name].uses("time") {
+		for _, use := range m[name].usesOfImport("time") {
 			if slices.Contains(clocks, use.what) {
 				t.Errorf("%s: time.%s: %s takes the time as an argument", use.where, use.what, name)
 			}
@@ -131,12 +131,12 @@ func timeIsAnArgument(t *testing.T, m modulePackages) {
 	}
 }
 
-// noHiddenState forbids whatever would make two runs with the same seed differ, and code that runs before main.
-func noHiddenState(t *testing.T, m modulePackages) {
+// checkNoHiddenState forbids whatever would make two runs with the same seed differ, and code that runs before main.
+func checkNoHiddenState(t *testing.T, m modulePackages) {
 	makers := []string{"New", "NewPCG", "NewChaCha8", "NewSource", "NewZipf", "Rand", "PCG", "ChaCha8", "Source", "Zipf"}
 	for _, name := range m.names() {
 		p := m[name]
-		for _, use := range append(p.uses("math/rand/v2"), p.uses("math/rand")...) {
+		for _, use := range append(p.usesOfImport("math/rand/v2"), p.usesOfImport("math/rand")...) {
 			seedsOthers := name == "lab/inproc" && use.what == "Seed" // go-redis draws from the global source, and a replay must repeat that
 			if !slices.Contains(makers, use.what) && !seedsOthers {
 				t.Errorf("%s: rand.%s is the global source: draw from one with a seed of its own", use.where, use.what)
@@ -168,7 +168,7 @@ func TestImportChainsAreFound(t *testing.T) {
 		{"a", []string{"c"}, nil, ""},
 		{"e", []string{"e"}, nil, "e"},
 	} {
-		if got := strings.Join(m.reach(c.from, c.never, c.allow, map[string]bool{}), " "); got != c.want {
+		if got := strings.Join(m.forbiddenImportChain(c.from, c.never, c.allow, map[string]bool{}), " "); got != c.want {
 			t.Errorf("import chain from %s to %v: %q, want %q", c.from, c.never, got, c.want)
 		}
 	}
@@ -192,10 +192,10 @@ func (m modulePackages) names() []string {
 	return names
 }
 
-// reach returns a chain of imports from imp to a package that is in never but not in allow, or nil if there is none. It ignores what
+// forbiddenImportChain returns a chain of imports from imp to a package that is in never but not in allow, or nil if there is none. It ignores what
 // packages outside of the module import.
-func (m modulePackages) reach(imp string, never, allow []string, seen map[string]bool) []string {
-	if matches(never, imp) && !matches(allow, imp) {
+func (m modulePackages) forbiddenImportChain(imp string, never, allow []string, seen map[string]bool) []string {
+	if matchesAnyPattern(never, imp) && !matchesAnyPattern(allow, imp) {
 		return []string{imp}
 	}
 	p := m[imp]
@@ -204,25 +204,25 @@ func (m modulePackages) reach(imp string, never, allow []string, seen map[string
 	}
 	seen[imp] = true
 	for _, next := range p.imports {
-		if chain := m.reach(next, never, allow, seen); chain != nil {
+		if chain := m.forbiddenImportChain(next, never, allow, seen); chain != nil {
 			return append([]string{imp}, chain...)
 		}
 	}
 	return nil
 }
 
-func matches(patterns []string, name string) bool {
+func matchesAnyPattern(patterns []string, name string) bool {
 	return slices.ContainsFunc(patterns, func(p string) bool {
 		below, all := strings.CutSuffix(p, "/...")
 		return name == below || all && strings.HasPrefix(name, below+"/")
 	})
 }
 
-type use struct{ where, what string }
+type symbolUse struct{ where, what string }
 
-// uses returns what the package uses of an imported package.
-func (p *goPackage) uses(imported string) []use {
-	var found []use
+// usesOfImport returns what the package uses of an imported package.
+func (p *goPackage) usesOfImport(imported string) []symbolUse {
+	var found []symbolUse
 	for _, f := range p.files {
 		name := importName(f, imported)
 		if name == "" {
@@ -231,7 +231,7 @@ func (p *goPackage) uses(imported string) []use {
 		ast.Inspect(f, func(n ast.Node) bool {
 			if sel, ok := n.(*ast.SelectorExpr); ok {
 				if id, ok := sel.X.(*ast.Ident); ok && id.Name == name {
-					found = append(found, use{p.fset.Position(sel.Pos()).String(), sel.Sel.Name})
+					found = append(found, symbolUse{p.fset.Position(sel.Pos()).String(), sel.Sel.Name})
 				}
 			}
 			return true

@@ -28,9 +28,9 @@ func (l *Lab) Subscribe() (events <-chan Event, cancel func()) { return l.events
 
 // Note adds an event to the stream, such as what a lesson did or saw. node may be "".
 func (l *Lab) Note(node, kind, text string, fields map[string]string) {
-	l.note(node, kind, say.Text{En: text}, fields)
+	l.publishEvent(node, kind, say.Text{En: text}, fields)
 }
 
-func (l *Lab) note(node, kind string, text say.Text, fields map[string]string) {
+func (l *Lab) publishEvent(node, kind string, text say.Text, fields map[string]string) {
 	l.events.Publish(view.NewEvent(l.Clock().Now(), node, kind, text, fields))
 }

@@ -11,19 +11,19 @@ import (
 	"testing"
 )
 
-// kind is a constant for a kind of event. The comment on its line names the event's fields, after the word "fields".
-type kind struct {
-	value  string
-	fields string // the text after that word
-	used   bool
-	has    map[string]bool // fields with which such events are published
+// eventKindDecl is a constant for a kind of event. The comment on its line names the event's fields, after the word "fields".
+type eventKindDecl struct {
+	value           string
+	fields          string // the text after that word
+	used            bool
+	publishedFields map[string]bool // fields with which such events are published
 }
 
 // Each kind of event has a constant, each constant is used, and the comment on its line names the fields that the event carries.
 func TestEventKindsAreDeclaredOnce(t *testing.T) {
-	kinds := map[string]*kind{} // by the constant's name, as other packages write it
+	kinds := map[string]*eventKindDecl{} // by the constant's name, as other packages write it
 	for _, file := range []string{"view/event.go", "../node/event/event.go"} {
-		readKinds(t, file, kinds)
+		readEventKinds(t, file, kinds)
 	}
 	if len(kinds) < 25 {
 		t.Fatalf("found %d kinds, want at least 25", len(kinds))
@@ -36,7 +36,7 @@ func TestEventKindsAreDeclaredOnce(t *testing.T) {
 				continue
 			}
 			ast.Inspect(f, func(n ast.Node) bool {
-				useKind(t, kinds, m[name].fset, n)
+				recordKindUse(t, kinds, m[name].fset, n)
 				return true
 			})
 		}
@@ -46,15 +46,15 @@ func TestEventKindsAreDeclaredOnce(t *testing.T) {
 			t.Errorf("%s is never used", name)
 		}
 		for _, field := range strings.Fields(strings.NewReplacer(",", " ", ":", " ", ".", " ").Replace(k.fields)) {
-			delete(k.has, field)
+			delete(k.publishedFields, field)
 		}
-		for field := range k.has {
+		for field := range k.publishedFields {
 			t.Errorf("%s is published with the field %q, which its line does not name", name, field)
 		}
 	}
 }
 
-func readKinds(t *testing.T, file string, kinds map[string]*kind) {
+func readEventKinds(t *testing.T, file string, kinds map[string]*eventKindDecl) {
 	t.Helper()
 	f, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.ParseComments)
 	if err != nil {
@@ -74,7 +74,7 @@ func readKinds(t *testing.T, file string, kinds map[string]*kind) {
 		if f.Name.Name == "event" {
 			name = "event." + name
 		}
-		kinds[name] = &kind{value: value, fields: fields, has: map[string]bool{}}
+		kinds[name] = &eventKindDecl{value: value, fields: fields, publishedFields: map[string]bool{}}
 		return true
 	})
 }
@@ -88,8 +88,8 @@ func stringLiteral(n ast.Expr) (string, bool) {
 	return s, err == nil
 }
 
-// useKind records how a piece of code uses kinds: their names, their values, and the fields that events are published with.
-func useKind(t *testing.T, kinds map[string]*kind, fset *token.FileSet, n ast.Node) {
+// recordKindUse records how a piece of code uses kinds: their names, their values, and the fields that events are published with.
+func recordKindUse(t *testing.T, kinds map[string]*eventKindDecl, fset *token.FileSet, n ast.Node) {
 	switch n := n.(type) {
 	case *ast.BasicLit:
 		value, _ := stringLiteral(n)
@@ -99,15 +99,15 @@ func useKind(t *testing.T, kinds map[string]*kind, fset *token.FileSet, n ast.No
 			}
 		}
 	case *ast.Ident, *ast.SelectorExpr:
-		if k := kinds[nameOf(n.(ast.Expr))]; k != nil {
+		if k := kinds[qualifiedConstName(n.(ast.Expr))]; k != nil {
 			k.used = true
 		}
 	case *ast.CallExpr:
-		i := slices.IndexFunc(n.Args, func(a ast.Expr) bool { return kinds[nameOf(a)] != nil })
+		i := slices.IndexFunc(n.Args, func(a ast.Expr) bool { return kinds[qualifiedConstName(a)] != nil })
 		if i < 0 {
 			return
 		}
-		has := kinds[nameOf(n.Args[i])].has
+		has := kinds[qualifiedConstName(n.Args[i])].publishedFields
 		for j, a := range n.Args[i+1:] {
 			if fields, ok := a.(*ast.CompositeLit); ok { // lab.Note's
 				for _, e := range fields.Elts {
@@ -121,8 +121,8 @@ func useKind(t *testing.T, kinds map[string]*kind, fset *token.FileSet, n ast.No
 	}
 }
 
-// nameOf returns a constant's name as other packages write it, but without "lab." or "view.".
-func nameOf(n ast.Expr) string {
+// qualifiedConstName returns a constant's name as other packages write it, but without "lab." or "view.".
+func qualifiedConstName(n ast.Expr) string {
 	switch n := n.(type) {
 	case *ast.Ident:
 		return n.Name

@@ -10,8 +10,8 @@ import (
 	"redislab/lab/inproc"
 )
 
-// start does what lab.Run does in a test.
-func start(t lab.Topology) *lab.Lab {
+// startExampleLab does what lab.Run does in a test.
+func startExampleLab(t lab.Topology) *lab.Lab {
 	ctx := context.Background()
 	l, err := lab.Start(ctx, t, inproc.New())
 	if err != nil {
@@ -25,7 +25,7 @@ func start(t lab.Topology) *lab.Lab {
 
 func Example() {
 	ctx := context.Background()
-	l := start(lab.OneToMany(2)) // in a test: lab.Run(t, lab.OneToMany(2), inproc.New())
+	l := startExampleLab(lab.OneToMany(2)) // in a test: lab.Run(t, lab.OneToMany(2), inproc.New())
 	defer l.Close()
 	master, replica := l.MustNode("node-1"), l.MustNode("node-2")
 
@@ -45,7 +45,7 @@ func Example() {
 // A master that is cut off from its replica still acknowledges writes. They are lost when the replica takes over.
 func ExampleLedger() {
 	ctx := context.Background()
-	l := start(lab.OneToOne())
+	l := startExampleLab(lab.OneToOne())
 	defer l.Close()
 	master, replica, g := l.MustNode("node-1"), l.MustNode("node-2"), l.Ledger()
 
@@ -67,7 +67,7 @@ func ExampleLedger() {
 
 func ExampleLab_NewObserver() {
 	ctx := context.Background()
-	l := start(lab.OneToOne())
+	l := startExampleLab(lab.OneToOne())
 	defer l.Close()
 
 	o := l.NewObserver()
@@ -82,7 +82,7 @@ func ExampleLab_NewObserver() {
 // see inproc.Simulate.
 func ExampleFailovers() {
 	ctx := context.Background()
-	l := start(lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "1500")))
+	l := startExampleLab(lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "1500")))
 	defer l.Close()
 	old := l.MustNode("node-1")
 
@@ -100,7 +100,7 @@ func ExampleFailovers() {
 func ExampleLab_Cut() {
 	ctx, cancel := context.WithTimeout(context.Background(), 100*time.Millisecond)
 	defer cancel()
-	l := start(lab.Single())
+	l := startExampleLab(lab.Single())
 	defer l.Close()
 
 	fmt.Println(l.Cut("node-1", "slave"))

@@ -12,10 +12,10 @@ import (
 
 // How much of each kind, the latest first, goes into the log of a failed test.
 const (
-	reportEvents   = 40
-	reportLogLines = 8 // lines of each node
-	reportKeys     = 20
-	reportWidth    = 200 // characters of a line
+	maxReportEvents    = 40
+	maxReportLogLines  = 8 // lines of each node
+	maxReportKeys      = 20
+	maxReportLineWidth = 200 // characters of a line
 )
 
 // failureReport describes the lab at the end of a test: first what is wrong in it, since that is often the cause, then the latest events, what
@@ -31,15 +31,15 @@ func (l *Lab) failureReport(clients []string) string {
 	list("problems in the lab when the test ended", l.problems(v))
 	for i := range v.Nodes { // events name a sentinel by its run ID, which a dead one no longer tells
 		if n := &v.Nodes[i]; n.Role == SentinelRole && n.Sentinel == nil {
-			n.Sentinel = &SentinelView{MyID: l.identity(n.ID)}
+			n.Sentinel = &SentinelView{MyID: l.clusterOrSentinelID(n.ID)}
 		}
 	}
-	list("the lab's last events", summarize(l.Events(), v))
+	list("the lab's last events", summarizeEvents(l.Events(), v))
 	list("go-redis wrote", clients)
 	for _, n := range l.Nodes() {
 		var lines []string
-		for _, line := range lastN(n.Logs(), reportLogLines) {
-			lines = append(lines, truncate(line))
+		for _, line := range lastN(n.Logs(), maxReportLogLines) {
+			lines = append(lines, truncateLine(line))
 		}
 		list(fmt.Sprintf("%s (%s, %s) wrote", n.ID(), n.Addr(), n.State()), lines)
 	}
@@ -48,8 +48,8 @@ func (l *Lab) failureReport(clients []string) string {
 			continue
 		}
 		var lines []string
-		for line := range strings.Lines(l.Node(n.ID).dumpUpTo(reportKeys)) {
-			lines = append(lines, truncate(strings.TrimSpace(line)))
+		for line := range strings.Lines(l.Node(n.ID).dumpUpTo(maxReportKeys)) {
+			lines = append(lines, truncateLine(strings.TrimSpace(line)))
 		}
 		list("data of "+n.ID, lines)
 	}
@@ -59,7 +59,7 @@ func (l *Lab) failureReport(clients []string) string {
 // problems returns what is wrong in the lab: conditions that don't hold, faults in force, and why nobody replaces a missing master.
 func (l *Lab) problems(v View) []string {
 	var list []string
-	for _, missing := range view.Unmet(l.ready(v)) {
+	for _, missing := range view.Unmet(l.readyPredicates(v)) {
 		list = append(list, missing.En)
 	}
 	for _, f := range v.Faults {
@@ -83,9 +83,9 @@ func (l *Lab) problems(v View) []string {
 	return list
 }
 
-// summarize describes the latest events, oldest first. An event that was repeated appears once, at its latest time: otherwise a node that
+// summarizeEvents describes the latest events, oldest first. An event that was repeated appears once, at its latest time: otherwise a node that
 // dials a dead master every second would hide everything else.
-func summarize(events []Event, v View) []string {
+func summarizeEvents(events []Event, v View) []string {
 	var texts []string // the latest first
 	at, times := map[string]Event{}, map[string]int{}
 	for _, e := range slices.Backward(events) {
@@ -96,14 +96,14 @@ func summarize(events []Event, v View) []string {
 		if times[text]++; times[text] > 1 {
 			continue
 		}
-		if len(texts) == reportEvents {
+		if len(texts) == maxReportEvents {
 			break
 		}
 		texts, at[text] = append(texts, text), e
 	}
 	slices.Reverse(texts)
 	for i, text := range texts {
-		texts[i] = at[text].At.Format("15:04:05.000 ") + truncate(v.WithNames(text))
+		texts[i] = at[text].At.Format("15:04:05.000 ") + truncateLine(v.WithNames(text))
 		if n := times[text]; n > 1 {
 			texts[i] += fmt.Sprintf(" (%d times)", n)
 		}
@@ -111,9 +111,9 @@ func summarize(events []Event, v View) []string {
 	return texts
 }
 
-func truncate(line string) string {
-	if utf8.RuneCountInString(line) <= reportWidth {
+func truncateLine(line string) string {
+	if utf8.RuneCountInString(line) <= maxReportLineWidth {
 		return line
 	}
-	return string([]rune(line)[:reportWidth]) + " …"
+	return string([]rune(line)[:maxReportLineWidth]) + " …"
 }

@@ -24,35 +24,35 @@ import (
 
 // Lab is a running topology.
 type Lab struct {
-	backend     Backend
-	dir         string
-	tempDir     bool // made by Start, so removed by Close
-	events      eventlog.Stream
-	ledger      *Ledger
-	poller      poller
-	redirects   view.RedirectLog
-	answers     answers.Table
-	clientNames clientNames
-	handlers    handlers
-	recorded    recording
-	background  backgroundTasks
-	origin      *Moment // where the lab begins; nil for the beginning
-	crashes     crashReports
-	test        testing.TB         // the test that the lab was started for; nil for none
-	password    string             // see WithPassword
-	tls         *tls.Config        // how clients connect; nil without TLS
-	certHosts   []string           // see CertifiedAs
-	waitingTest testing.TB         // the test that Run keeps waiting now, to be told why; nil for none
-	cancel      context.CancelFunc // ends what runs in the background
-	ctx         context.Context
-	goroutines  sync.WaitGroup
+	backend         Backend
+	dir             string
+	isTempDir       bool // made by Start, so removed by Close
+	events          eventlog.Stream
+	ledger          *Ledger
+	poller          poller
+	redirects       view.RedirectLog
+	cannedAnswers   answers.Table
+	clientNames     clientNames
+	commandHandlers commandHandlers
+	typedLines      typedLineLog
+	background      backgroundTasks
+	startMoment     *Moment // where the lab begins; nil for the beginning
+	crashes         crashReports
+	test            testing.TB         // the test that the lab was started for; nil for none
+	password        string             // see WithPassword
+	clientTLS       *tls.Config        // how clients connect; nil without TLS
+	certHosts       []string           // see CertifiedAs
+	waitingTest     testing.TB         // the test that Run keeps waiting now, to be told why; nil for none
+	cancel          context.CancelFunc // ends what runs in the background
+	ctx             context.Context
+	goroutines      sync.WaitGroup
 
-	mu       sync.Mutex
-	topology Topology
-	nodes    []*Node
-	closers  []io.Closer
-	loads    []*load.Generator
-	moments  []*Moment // see Remember
+	mu             sync.Mutex
+	topology       Topology
+	nodes          []*Node
+	closers        []io.Closer
+	loadGenerators []*load.Generator
+	savedMoments   []*Moment // see Remember
 
 	observers []*Observer
 	closed    bool
@@ -92,18 +92,18 @@ func (l *Lab) MustNode(id string) *Node {
 	if l.test != nil {
 		l.test.Helper()
 	}
-	l.fatal(fmt.Sprintf("the lab has no node %q: it has %s", id, strings.Join(l.ids(), ", ")))
+	l.failTest(fmt.Sprintf("the lab has no node %q: it has %s", id, strings.Join(l.nodeIDs(), ", ")))
 	return nil
 }
 
-// fatal ends the test that the lab was started for, and names the line that called the lab. Without a test, it panics.
-func (l *Lab) fatal(text string) {
+// failTest ends the test that the lab was started for, and names the line that called the lab. Without a test, it panics.
+func (l *Lab) failTest(text string) {
 	if l.test == nil {
 		panic(text)
 	}
 	l.test.Helper()
-	_, at := caller.OfLab()
-	l.test.Fatal(caller.Position(at) + text)
+	_, at := caller.CalledLabMethod()
+	l.test.Fatal(caller.FormatPosition(at) + text)
 }
 
 // failIfIgnored returns err. If the calling test discards the error, it also fails the test and names the line: without the fault that it
@@ -111,14 +111,14 @@ func (l *Lab) fatal(text string) {
 func (l *Lab) failIfIgnored(err error) error {
 	if err != nil && l.test != nil {
 		l.test.Helper()
-		if method, at := caller.OfLab(); caller.IgnoresResult(at, method) {
-			l.test.Error(caller.Position(at) + err.Error())
+		if method, at := caller.CalledLabMethod(); caller.IgnoresResult(at, method) {
+			l.test.Error(caller.FormatPosition(at) + err.Error())
 		}
 	}
 	return err
 }
 
-func (l *Lab) ids() []string {
+func (l *Lab) nodeIDs() []string {
 	var ids []string
 	for _, n := range l.Nodes() {
 		ids = append(ids, n.spec.ID)
@@ -175,21 +175,21 @@ func (l *Lab) Ledger() *Ledger { return l.ledger }
 
 // Dir returns the folder that contains the nodes' folders.
 func (l *Lab) Dir() string {
-	l.copyFiles()
+	l.syncNodeFiles()
 	return l.dir
 }
 
-// copyFiles brings the lab's folder up to date, if the nodes don't write into it themselves.
-func (l *Lab) copyFiles() {
+// syncNodeFiles brings the lab's folder up to date, if the nodes don't write into it themselves.
+func (l *Lab) syncNodeFiles() {
 	if c, ok := l.backend.(FileCopier); ok {
 		c.CopyFiles()
 	}
 }
 
-// identity returns the ID that a node has in the cluster, or among sentinels. It is different in every lab, so that nobody mistakes a
+// clusterOrSentinelID returns the ID that a node has in the cluster, or among sentinels. It is different in every lab, so that nobody mistakes a
 // node of an earlier lab for one of this lab. In simulated time, where there are no other labs to meet, it is always the same, so that
 // runs repeat.
-func (l *Lab) identity(id string) string {
+func (l *Lab) clusterOrSentinelID(id string) string {
 	text := id
 	if !l.backend.Capabilities().SimulatedTime {
 		text = l.dir + " " + id
@@ -201,15 +201,15 @@ func (l *Lab) identity(id string) string {
 // ErrClosed is the error for using a lab after Close.
 var ErrClosed = say.Errorf("lab is closed", "实验环境已关闭")
 
-func errLacks(b Backend, c Capability) error {
+func errMissingCapability(b Backend, c Capability) error {
 	return say.Errorf("backend %s lacks %q: %w", "后端 %s 没有 %q：%w", b.Name(), c, ErrUnsupported)
 }
 
 var errNoCluster = say.Errorf("the lab has no nodes in cluster mode", "实验环境中没有集群模式的节点")
 
-// untilClosed returns a copy of ctx that also ends with the lab, and a function that releases it. Close waits for whoever starts or stops a
+// contextUntilClosed returns a copy of ctx that also ends with the lab, and a function that releases it. Close waits for whoever starts or stops a
 // node, so that must not go on after the lab's end.
-func (l *Lab) untilClosed(ctx context.Context) (context.Context, func()) {
+func (l *Lab) contextUntilClosed(ctx context.Context) (context.Context, func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	stop := context.AfterFunc(l.ctx, cancel)
 	return ctx, func() {
@@ -218,8 +218,8 @@ func (l *Lab) untilClosed(ctx context.Context) (context.Context, func()) {
 	}
 }
 
-// track makes [Lab.Close] close c, and returns c.
-func track[C io.Closer](l *Lab, c C) C {
+// closeWithLab makes [Lab.Close] close c, and returns c.
+func closeWithLab[C io.Closer](l *Lab, c C) C {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.closed {
@@ -230,7 +230,7 @@ func track[C io.Closer](l *Lab, c C) C {
 	return c
 }
 
-func (l *Lab) untrack(c io.Closer) {
+func (l *Lab) removeCloser(c io.Closer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.closers = slices.DeleteFunc(slices.Clone(l.closers), func(o io.Closer) bool { return o == c })

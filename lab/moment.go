@@ -18,34 +18,34 @@ import (
 // Moment is the state of a lab at some time: the nodes with their data, the faults, the programs and what they had measured. With [From],
 // another lab begins there. Only what was under way begins again, such as the time for which a sentinel has had no answer.
 type Moment struct {
-	dir      string // of the lab that it is from; the configuration files name it
-	topology Topology
-	password string
-	nodes    map[string]nodeMoment
-	faults   []Fault
-	loads    []load.State
-	ledger   *ledgerMoment
-	events   []Event
-	lines    []TypedLine
-	at       time.Time
-	elapsed  time.Duration // since the lab's start
-	earlier  []*Moment
+	dir            string // of the lab that it is from; the configuration files name it
+	topology       Topology
+	password       string
+	nodes          map[string]nodeSnapshot
+	faults         []Fault
+	loads          []load.State
+	ledger         *ledgerSnapshot
+	events         []Event
+	typedLines     []TypedLine
+	at             time.Time
+	elapsed        time.Duration // since the lab's start
+	earlierMoments []*Moment
 }
 
-type nodeMoment struct {
+type nodeSnapshot struct {
 	state          NodeState
-	fault          DiskFault
+	diskFault      DiskFault
 	savedMaxMemory string               // as in Node
 	clusterID      string               // its ID there
 	clusterDown    bool                 // it considers the cluster down, so it must not serve at once when it starts
 	failoverTimes  map[string]time.Time // as in LaunchSpec
 	downAddrs      []string             // the addresses of masters, in a cluster of all nodes, that it considers down
-	disk           map[string][]byte    // its folder
+	diskFiles      map[string][]byte    // its folder
 	startFiles     map[string][]byte    // files that take the place of those on disk while it starts
 }
 
-// copier is an Instance that can be copied while it runs.
-type copier interface {
+// copyableInstance is an Instance that can be copied while it runs.
+type copyableInstance interface {
 	// Copy returns the files that another node needs in its folder to continue from here. It fails if its data takes more than the given
 	// number of bytes of memory.
 	Copy(limit int64) (map[string][]byte, error)
@@ -59,27 +59,27 @@ const (
 
 // Remember keeps the present state for [Lab.Moment]. It works only if the nodes run in this process and have little data.
 func (l *Lab) Remember() error {
-	if l.tls != nil {
-		return errLacks(l.backend, "moments")
+	if l.clientTLS != nil {
+		return errMissingCapability(l.backend, "moments")
 	}
 	l.mu.Lock()
-	loads, nodes := slices.Clone(l.loads), slices.Clone(l.nodes)
-	m := &Moment{dir: l.dir, password: l.password, nodes: map[string]nodeMoment{}, topology: l.topology.clone()}
+	loads, nodes := slices.Clone(l.loadGenerators), slices.Clone(l.nodes)
+	m := &Moment{dir: l.dir, password: l.password, nodes: map[string]nodeSnapshot{}, topology: l.topology.clone()}
 	l.mu.Unlock()
 	m.at = l.Clock().Now()
-	m.ledger = l.ledger.moment() // first: then the nodes have all that it knows, and maybe more
+	m.ledger = l.ledger.snapshot() // first: then the nodes have all that it knows, and maybe more
 	for _, p := range loads {
 		m.loads = append(m.loads, p.State())
 	}
 	size := 0
 	for i, n := range nodes {
 		m.topology.Nodes[i].Port = n.Port()
-		one, err := n.moment()
+		one, err := n.snapshot()
 		if err != nil {
 			return say.Errorf("node %s: copying it: %w", "%s：复制：%w", n.spec.ID, err)
 		}
 		m.nodes[n.spec.ID] = one
-		for _, files := range []map[string][]byte{one.disk, one.startFiles} {
+		for _, files := range []map[string][]byte{one.diskFiles, one.startFiles} {
 			for _, data := range files {
 				size += len(data)
 			}
@@ -88,15 +88,15 @@ func (l *Lab) Remember() error {
 	m.faults, m.events = l.Faults(), l.Events()
 	m.events = slices.Clone(m.events[max(0, len(m.events)-maxMomentEvents):])
 	s := l.Scenario()
-	m.lines, m.elapsed = s.Lines, m.at.Sub(l.recorded.start)
+	m.typedLines, m.elapsed = s.Lines, m.at.Sub(l.typedLines.labStartedAt)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if last := len(l.moments) - 1; last >= 0 && len(l.moments[last].lines) == len(m.lines) {
-		l.moments = l.moments[:last:last] // nothing was done since
+	if last := len(l.savedMoments) - 1; last >= 0 && len(l.savedMoments[last].typedLines) == len(m.typedLines) {
+		l.savedMoments = l.savedMoments[:last:last] // nothing was done since
 	}
-	l.moments = append(l.moments, m)
+	l.savedMoments = append(l.savedMoments, m)
 	limit := max(1, min(maxMoments, maxMomentBytes/max(1, size)))
-	l.moments = slices.Delete(l.moments, 0, max(0, len(l.moments)-limit))
+	l.savedMoments = slices.Delete(l.savedMoments, 0, max(0, len(l.savedMoments)-limit))
 	return nil
 }
 
@@ -105,33 +105,33 @@ func (l *Lab) Remember() error {
 func (l *Lab) Moment(at time.Duration, lines int) *Moment {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for i, m := range slices.Backward(l.moments) {
-		if m.elapsed <= at && len(m.lines) == lines {
+	for i, m := range slices.Backward(l.savedMoments) {
+		if m.elapsed <= at && len(m.typedLines) == lines {
 			found := *m
-			found.earlier = slices.Clone(l.moments[:i])
+			found.earlierMoments = slices.Clone(l.savedMoments[:i])
 			return &found
 		}
 	}
 	return nil
 }
 
-func (n *Node) moment() (m nodeMoment, err error) {
+func (n *Node) snapshot() (m nodeSnapshot, err error) {
 	n.lifecycleMu.Lock()
 	defer n.lifecycleMu.Unlock()
-	m = nodeMoment{state: n.State(), clusterID: n.ClusterID(), disk: map[string][]byte{}}
+	m = nodeSnapshot{state: n.State(), clusterID: n.ClusterID(), diskFiles: map[string][]byte{}}
 	n.mu.Lock()
-	m.fault, m.savedMaxMemory = n.disk, n.savedMaxMemory
+	m.diskFault, m.savedMaxMemory = n.activeDiskFault, n.savedMaxMemory
 	n.mu.Unlock()
 	if m.state == StateUp || m.state == StatePaused {
-		c, ok := n.inst.(copier)
+		c, ok := n.lastInstance.(copyableInstance)
 		if !ok {
-			return m, errLacks(n.lab.backend, "moments")
+			return m, errMissingCapability(n.lab.backend, "moments")
 		}
 		if m.startFiles, err = c.Copy(maxMomentBytes); err != nil {
 			return m, err
 		}
-		m.downAddrs, m.clusterDown = considersDown(n.inst)
-		if i, ok := n.inst.(SentinelInstance); ok {
+		m.downAddrs, m.clusterDown = addrsConsideredDown(n.lastInstance)
+		if i, ok := n.lastInstance.(SentinelInstance); ok {
 			v, _ := i.SentinelView()
 			m.failoverTimes = map[string]time.Time{}
 			for _, w := range v.Masters {
@@ -152,16 +152,16 @@ func (n *Node) moment() (m nodeMoment, err error) {
 			}
 		}
 		if data, err := os.ReadFile(filepath.Join(n.dir, path)); err == nil {
-			m.disk[path] = data
+			m.diskFiles[path] = data
 		}
 		return nil
 	})
 	return m, err
 }
 
-// considersDown returns the addresses of the masters, in a cluster of all nodes, that a node considers down. refuses reports whether
+// addrsConsideredDown returns the addresses of the masters, in a cluster of all nodes, that a node considers down. refuses reports whether
 // it considers its whole cluster down.
-func considersDown(inst Instance) (missing []string, refuses bool) {
+func addrsConsideredDown(inst Instance) (missing []string, refuses bool) {
 	if i, ok := inst.(SentinelInstance); ok {
 		v, _ := i.SentinelView()
 		for _, w := range v.Masters {
@@ -182,17 +182,17 @@ func considersDown(inst Instance) (missing []string, refuses bool) {
 	return missing, refuses
 }
 
-// restore starts the lab's nodes as they were at the moment from which the lab begins.
-func (l *Lab) restore(ctx context.Context) error {
-	m := l.origin
+// restoreMoment starts the lab's nodes as they were at the moment from which the lab begins.
+func (l *Lab) restoreMoment(ctx context.Context) error {
+	m := l.startMoment
 	for _, s := range m.topology.Nodes {
-		n, err := l.register(ctx, s)
+		n, err := l.registerNode(ctx, s)
 		if err != nil {
 			return err
 		}
 		saved := m.nodes[s.ID]
 		n.setClusterID(saved.clusterID)
-		if err := n.restoreFiles(saved.disk, m.dir); err != nil {
+		if err := n.restoreFiles(saved.diskFiles, m.dir); err != nil {
 			return err
 		}
 	}
@@ -209,7 +209,7 @@ func (l *Lab) restore(ctx context.Context) error {
 	for _, s := range order {
 		n, saved := l.Node(s.ID), m.nodes[s.ID]
 		if s.Sentinel {
-			n.age, n.failoverTimes = time.Duration(sentinels)*sentinelStagger, map[string]time.Time{}
+			n.initialAge, n.failoverTimes = time.Duration(sentinels)*sentinelStartInterval, map[string]time.Time{}
 			for name, at := range saved.failoverTimes {
 				n.failoverTimes[name] = at.Add(l.Clock().Now().Sub(m.at))
 			}
@@ -221,7 +221,7 @@ func (l *Lab) restore(ctx context.Context) error {
 			n.state = saved.state
 		}
 		if ended || saved.clusterDown {
-			n.generation = 1 // so the next one is not Fresh: others may have replaced the node, or it can't reach them
+			n.launchCount = 1 // so the next one is not Fresh: others may have replaced the node, or it can't reach them
 		}
 		n.mu.Unlock()
 		if ended {
@@ -239,13 +239,13 @@ func (l *Lab) restore(ctx context.Context) error {
 	}
 	l.ledger = m.ledger.restore()
 	now := l.Clock().Now()
-	l.recorded.start, l.recorded.lines = now.Add(-m.elapsed), slices.Clone(m.lines)
-	l.moments = slices.Clone(m.earlier)
+	l.typedLines.labStartedAt, l.typedLines.lines = now.Add(-m.elapsed), slices.Clone(m.typedLines)
+	l.savedMoments = slices.Clone(m.earlierMoments)
 	l.events.Restore(m.events, now.Sub(m.at))
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, saved := range m.loads {
-		l.startLoad(saved.Shifted(now.Sub(m.at)))
+		l.startLoad(saved.ShiftedInTime(now.Sub(m.at)))
 	}
 	return nil
 }
@@ -253,26 +253,26 @@ func (l *Lab) restore(ctx context.Context) error {
 // finishRestore waits until the nodes have loaded their data and are linked again, as far as faults allow. Then it freezes those that were
 // frozen, and gives all of them the files that they had on disk: what they saved only to start is not theirs.
 func (l *Lab) finishRestore(ctx context.Context) error {
-	l.waitAttached(ctx, reattachTimeout)
+	l.waitReplicasOnline(ctx, reattachTimeout)
 	for _, n := range l.Nodes() {
-		saved := l.origin.nodes[n.spec.ID]
+		saved := l.startMoment.nodes[n.spec.ID]
 		n.mu.Lock()
-		n.disk, n.savedMaxMemory = saved.fault, saved.savedMaxMemory
+		n.activeDiskFault, n.savedMaxMemory = saved.diskFault, saved.savedMaxMemory
 		n.mu.Unlock()
 		if saved.startFiles == nil {
 			continue
 		}
 		if !n.spec.Sentinel { // a sentinel's file changes by itself
 			for name := range saved.startFiles {
-				if _, had := saved.disk[name]; !had {
+				if _, had := saved.diskFiles[name]; !had {
 					if err := files.Remove(filepath.Join(n.dir, name)); err != nil {
 						return say.Errorf("node %s: restoring its files: %w", "%s：恢复文件：%w", n.spec.ID, err)
 					}
 				}
 			}
-			old := maps.Clone(saved.disk)
+			old := maps.Clone(saved.diskFiles)
 			maps.DeleteFunc(old, func(name string, _ []byte) bool { return saved.startFiles[name] == nil })
-			if err := n.restoreFiles(old, l.origin.dir); err != nil {
+			if err := n.restoreFiles(old, l.startMoment.dir); err != nil {
 				return err
 			}
 		}
@@ -282,28 +282,28 @@ func (l *Lab) finishRestore(ctx context.Context) error {
 			}
 		}
 	}
-	return l.waitSuspicions(ctx)
+	return l.waitSuspicionsRestored(ctx)
 }
 
-// waitSuspicions waits until the nodes again consider the same masters down as at the moment from which the lab begins. Until then, a cluster
+// waitSuspicionsRestored waits until the nodes again consider the same masters down as at the moment from which the lab begins. Until then, a cluster
 // without a majority would take writes. The wait is as long as their timeouts, but the clock runs fast if it can.
-func (l *Lab) waitSuspicions(ctx context.Context) error {
+func (l *Lab) waitSuspicionsRestored(ctx context.Context) error {
 	left := map[*Node][]string{}
 	for _, n := range l.Nodes() {
-		if saved := l.origin.nodes[n.spec.ID]; saved.state == StateUp && len(saved.downAddrs) > 0 {
+		if saved := l.startMoment.nodes[n.spec.ID]; saved.state == StateUp && len(saved.downAddrs) > 0 {
 			left[n] = slices.Clone(saved.downAddrs)
 		}
 	}
 	if clock, ok := l.ControlClock(); ok && len(left) > 0 {
-		clock.SetSpeed(suspicionSpeed)
+		clock.SetSpeed(suspicionClockSpeed)
 		defer clock.SetSpeed(1)
 	}
 	for began := l.Clock().Now(); len(left) > 0 && l.Clock().Now().Sub(began) < suspicionTimeout; {
-		if err := l.Clock().Sleep(ctx, suspicionSpeed*time.Millisecond); err != nil {
+		if err := l.Clock().Sleep(ctx, suspicionClockSpeed*time.Millisecond); err != nil {
 			return err
 		}
 		for n, addrs := range left {
-			now, _ := considersDown(n.inst)
+			now, _ := addrsConsideredDown(n.lastInstance)
 			left[n] = slices.DeleteFunc(addrs, func(addr string) bool { return slices.Contains(now, addr) })
 			if len(left[n]) == 0 {
 				delete(left, n)
@@ -314,8 +314,8 @@ func (l *Lab) waitSuspicions(ctx context.Context) error {
 }
 
 const (
-	suspicionSpeed   = 20
-	suspicionTimeout = time.Minute // a node that was believed to be down may live
+	suspicionClockSpeed = 20
+	suspicionTimeout    = time.Minute // a node that was believed to be down may live
 )
 
 // reattachTimeout is how long a lab that continues from a moment waits for its replicas. Those that are cut off don't come.
@@ -325,7 +325,7 @@ const reattachTimeout = 2 * time.Second
 func (n *Node) restoreFiles(files map[string][]byte, oldDir string) error {
 	for name, data := range files {
 		path := filepath.Join(n.dir, name)
-		if name == configName || name == sentinelConf {
+		if name == configFileName || name == sentinelConfigName {
 			data = []byte(strings.ReplaceAll(string(data), oldDir, n.lab.dir))
 		}
 		err := os.MkdirAll(filepath.Dir(path), 0o755)

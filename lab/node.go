@@ -23,24 +23,24 @@ type Node struct {
 
 	lifecycleMu sync.Mutex // held while the node is launched, killed, stopped, paused or resumed
 
-	mu             sync.Mutex
-	state          NodeState
-	inst           Instance // of the current or last life
-	endedByLab     bool     // the lab ended this life itself
-	client         *redis.Client
-	generation     int
-	disk           DiskFault
-	savedMaxMemory string // its own maxmemory while FillMemory has replaced it; "" otherwise
+	mu              sync.Mutex
+	state           NodeState
+	lastInstance    Instance // of the current or last life
+	endedByLab      bool     // the lab ended this life itself
+	client          *redis.Client
+	launchCount     int
+	activeDiskFault DiskFault
+	savedMaxMemory  string // its own maxmemory while FillMemory has replaced it; "" otherwise
 
-	knownLines    []string             // lines for a sentinel's configuration file about nodes that it knows from the start
-	age           time.Duration        // LaunchSpec.Age for its first life
-	failoverTimes map[string]time.Time // LaunchSpec.Tried, likewise
+	sentinelKnownLines []string             // lines for a sentinel's configuration file about nodes that it knows from the start
+	initialAge         time.Duration        // LaunchSpec.Age for its first life
+	failoverTimes      map[string]time.Time // LaunchSpec.Tried, likewise
 
-	clusterID string // its ID in the cluster
-	lastSelf  Member // what it last said about itself in the cluster
+	clusterID      string // its ID in the cluster
+	lastSelfMember Member // what it last said about itself in the cluster
 
-	probeLock chan struct{} // holds one value while probe is in use
-	probe     *prober
+	probeLock    chan struct{} // holds one value while cachedProber is in use
+	cachedProber *prober
 }
 
 // ID returns the node's name in the lab.
@@ -67,7 +67,7 @@ func (n *Node) Port() int {
 
 // Dir returns the node's own folder, which serves as its disk.
 func (n *Node) Dir() string {
-	n.lab.copyFiles()
+	n.lab.syncNodeFiles()
 	return n.dir
 }
 
@@ -82,10 +82,10 @@ func (n *Node) State() NodeState {
 func (n *Node) PID() int {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.inst == nil || n.state == StateKilled || n.state == StateStopped {
+	if n.lastInstance == nil || n.state == StateKilled || n.state == StateStopped {
 		return 0
 	}
-	return n.inst.PID()
+	return n.lastInstance.PID()
 }
 
 // Logs returns the last lines of the node's log, at most 500. The log covers all starts of the node.
@@ -95,7 +95,7 @@ func (n *Node) Logs() []string { return Tail(n.LogFile(), 500) }
 func (n *Node) instance() Instance {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.inst
+	return n.lastInstance
 }
 
 // ClusterID returns the ID that the node has in the cluster, 40 hexadecimal digits, as far as the lab knows it; "" outside of a cluster.
@@ -122,43 +122,43 @@ func (l *Lab) idsByClusterID() map[string]string {
 	return names
 }
 
-// self returns what the node last said about itself in the cluster. Before its first answer, it returns what the topology says.
-func (n *Node) self() Member {
+// selfMember returns what the node last said about itself in the cluster. Before its first answer, it returns what the topology says.
+func (n *Node) selfMember() Member {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.lastSelf.ID == "" {
+	if n.lastSelfMember.ID == "" {
 		return Member{Role: n.spec.Role(), MasterID: n.spec.Follows}
 	}
-	return n.lastSelf
+	return n.lastSelfMember
 }
 
-func (n *Node) setSelf(m Member) {
+func (n *Node) setSelfMember(m Member) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.lastSelf = m
+	n.lastSelfMember = m
 }
 
 const (
-	configName   = "redis.conf"
-	logName      = "redis.log"
-	sentinelConf = "sentinel.conf"
-	sentinelLog  = "sentinel.log"
+	configFileName     = "redis.conf"
+	logFileName        = "redis.log"
+	sentinelConfigName = "sentinel.conf"
+	sentinelLogName    = "sentinel.log"
 )
 
 // ConfigFile returns the path of the node's configuration file.
 func (n *Node) ConfigFile() string {
 	if n.spec.Sentinel {
-		return filepath.Join(n.Dir(), sentinelConf)
+		return filepath.Join(n.Dir(), sentinelConfigName)
 	}
-	return filepath.Join(n.Dir(), configName)
+	return filepath.Join(n.Dir(), configFileName)
 }
 
 // LogFile returns the path of the node's log.
 func (n *Node) LogFile() string {
 	if n.spec.Sentinel {
-		return filepath.Join(n.Dir(), sentinelLog)
+		return filepath.Join(n.Dir(), sentinelLogName)
 	}
-	return filepath.Join(n.Dir(), logName)
+	return filepath.Join(n.Dir(), logFileName)
 }
 
 // Version returns the version of the node's server, which is [version.All] for our own node unless it is limited to one. Ask the result

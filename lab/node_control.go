@@ -12,13 +12,13 @@ import (
 	"redislab/lab/view"
 )
 
-// register adds a node to the lab, with an address and a folder, but does not start it.
-func (l *Lab) register(ctx context.Context, s NodeSpec) (*Node, error) {
+// registerNode adds a node to the lab, with an address and a folder, but does not start it.
+func (l *Lab) registerNode(ctx context.Context, s NodeSpec) (*Node, error) {
 	if l.ctx.Err() != nil {
 		return nil, say.Errorf("node %s: %w", "%s：%w", s.ID, ErrClosed)
 	}
 	if s.Cluster && !l.backend.Capabilities().Cluster {
-		return nil, say.Errorf("node %s: %w", "%s：%w", s.ID, errLacks(l.backend, CanCluster))
+		return nil, say.Errorf("node %s: %w", "%s：%w", s.ID, errMissingCapability(l.backend, CanCluster))
 	}
 	place, err := l.backend.Place(ctx, s)
 	if err != nil {
@@ -26,7 +26,7 @@ func (l *Lab) register(ctx context.Context, s NodeSpec) (*Node, error) {
 	}
 	n := &Node{lab: l, spec: s, place: place, dir: filepath.Join(l.dir, s.ID), state: StateStopped, probeLock: make(chan struct{}, 1)}
 	if s.Cluster {
-		n.clusterID = l.identity(s.ID)
+		n.clusterID = l.clusterOrSentinelID(s.ID)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -42,7 +42,7 @@ func (l *Lab) register(ctx context.Context, s NodeSpec) (*Node, error) {
 	return n, nil
 }
 
-func (l *Lab) unregister(n *Node) {
+func (l *Lab) unregisterNode(n *Node) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if i := slices.Index(l.nodes, n); i >= 0 {
@@ -64,18 +64,18 @@ func (n *Node) launchLocked(ctx context.Context) error {
 	if n.lab.Node(n.spec.ID) != n { // the lab would never end it
 		return say.Errorf("node %s: it was removed from the lab", "%s：它已移出实验环境", n.spec.ID)
 	}
-	ctx, cancel := n.lab.untilClosed(ctx)
+	ctx, cancel := n.lab.contextUntilClosed(ctx)
 	defer cancel()
 	n.mu.Lock()
-	n.generation++
-	generation := n.generation
+	n.launchCount++
+	generation := n.launchCount
 	n.endedByLab = false
 	n.mu.Unlock()
-	age, tried := n.age, n.failoverTimes
-	n.age, n.failoverTimes = 0, nil
+	age, tried := n.initialAge, n.failoverTimes
+	n.initialAge, n.failoverTimes = 0, nil
 	inst, err := n.lab.backend.Launch(ctx, LaunchSpec{
 		ID: n.spec.ID, Addr: n.place.Addr, Dir: n.dir, ConfigFile: n.ConfigFile(), LogFile: n.LogFile(),
-		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.place.Bus, Fresh: generation == 1, Age: age, Tried: tried, TLS: n.lab.tls, Observe: n.observe, Answer: n.answer, Disk: n.diskFault, Own: n.lab.handlers.find,
+		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.place.Bus, Fresh: generation == 1, Age: age, Tried: tried, TLS: n.lab.clientTLS, Observe: n.publishObservation, Answer: n.nextCannedAnswer, Disk: n.diskFault, Own: n.lab.commandHandlers.find,
 	})
 	if err != nil {
 		if settingErr := n.spec.ExplainRefusal(err, n.Logs()); settingErr != nil {
@@ -84,10 +84,10 @@ func (n *Node) launchLocked(ctx context.Context) error {
 		return say.Errorf("node %s: starting: %w%s", "%s：启动失败：%w%s", n.spec.ID, err, logTail(n.Logs()))
 	}
 	n.mu.Lock()
-	n.inst, n.state = inst, StateUp
+	n.lastInstance, n.state = inst, StateUp
 	n.mu.Unlock()
 	n.resetClients()
-	n.lab.note(n.spec.ID, EventStarted, say.Textf("%s started on %s", "%s 已启动：%s", n.spec.ID, n.place.Addr), map[string]string{"addr": n.place.Addr})
+	n.lab.publishEvent(n.spec.ID, EventStarted, say.Textf("%s started on %s", "%s 已启动：%s", n.spec.ID, n.place.Addr), map[string]string{"addr": n.place.Addr})
 	n.lab.goroutines.Go(func() { n.awaitExit(inst, generation) })
 	return nil
 }
@@ -106,7 +106,7 @@ func logTail(logs []string) say.Text {
 func (n *Node) awaitExit(inst Instance, generation int) {
 	<-inst.Done()
 	n.mu.Lock()
-	unexpected := n.generation == generation && !n.endedByLab
+	unexpected := n.launchCount == generation && !n.endedByLab
 	if unexpected {
 		n.state = StateStopped
 		if inst.Err() != nil {
@@ -122,17 +122,17 @@ func (n *Node) awaitExit(inst Instance, generation int) {
 	if err := inst.Err(); err != nil {
 		text = say.Textf("%s: %s", "%s：%s", text, err)
 	}
-	n.lab.note(n.spec.ID, EventExited, text, nil)
+	n.lab.publishEvent(n.spec.ID, EventExited, text, nil)
 }
 
-// running returns the node's instance, paused or not. Its error says that the node does not run.
-func (n *Node) running(verb string) (Instance, error) {
+// requireInstance returns the node's instance, paused or not. Its error says that the node does not run.
+func (n *Node) requireInstance(verb string) (Instance, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.inst == nil || n.state == StateStopped || n.state == StateKilled {
+	if n.lastInstance == nil || n.state == StateStopped || n.state == StateKilled {
 		return nil, say.Errorf("node %s: cannot %s a node that is %s", "%s：不能执行 %s：节点%s", n.spec.ID, verb, n.state)
 	}
-	return n.inst, nil
+	return n.lastInstance, nil
 }
 
 // Kill ends the node at once, as SIGKILL does: nothing is flushed.
@@ -143,7 +143,7 @@ func (n *Node) Kill() error {
 	if err := n.terminate("kill", StateKilled, func(i Instance) error { return i.Kill() }); err != nil {
 		return err
 	}
-	n.noteExit(asked, EventKilled)
+	n.publishExitEvent(asked, EventKilled)
 	return nil
 }
 
@@ -155,7 +155,7 @@ func (n *Node) Stop(ctx context.Context) error {
 }
 
 func (n *Node) stopLocked(ctx context.Context) error {
-	ctx, cancel := n.lab.untilClosed(ctx)
+	ctx, cancel := n.lab.contextUntilClosed(ctx)
 	defer cancel()
 	if n.State() == StatePaused { // a frozen process cannot act on SIGTERM
 		if err := n.resumeLocked(); err != nil {
@@ -165,16 +165,16 @@ func (n *Node) stopLocked(ctx context.Context) error {
 	if err := n.terminate("stop", StateStopped, func(i Instance) error { return i.Stop(ctx) }); err != nil {
 		return err
 	}
-	n.noteExit(n.lab.Clock().Now(), EventStopped)
+	n.publishExitEvent(n.lab.Clock().Now(), EventStopped)
 	return nil
 }
 
-func (n *Node) noteExit(at time.Time, event string) {
+func (n *Node) publishExitEvent(at time.Time, event string) {
 	n.lab.events.Publish(view.NewEvent(at, n.spec.ID, event, say.Textf("%s %s", "%s %s", n.spec.ID, n.State()), nil))
 }
 
 func (n *Node) terminate(verb string, state NodeState, end func(Instance) error) error {
-	inst, err := n.running(verb)
+	inst, err := n.requireInstance(verb)
 	if err != nil {
 		return err
 	}
@@ -232,9 +232,9 @@ func (n *Node) resumeLocked() error {
 
 func (n *Node) setPaused(verb string, state NodeState, event string, do func(Instance) error) error {
 	if !n.lab.backend.Capabilities().Pause {
-		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, verb, errLacks(n.lab.backend, CanPause))
+		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, verb, errMissingCapability(n.lab.backend, CanPause))
 	}
-	inst, err := n.running(verb)
+	inst, err := n.requireInstance(verb)
 	if err != nil {
 		return err
 	}
@@ -244,7 +244,7 @@ func (n *Node) setPaused(verb string, state NodeState, event string, do func(Ins
 	n.mu.Lock()
 	n.state = state
 	n.mu.Unlock()
-	n.lab.note(n.spec.ID, event, say.Textf("%s %s", "%s %s", n.spec.ID, say.Text{En: verb + "d", Zh: state.In(say.Zh)}), nil)
+	n.lab.publishEvent(n.spec.ID, event, say.Textf("%s %s", "%s %s", n.spec.ID, say.Text{En: verb + "d", Zh: state.In(say.Zh)}), nil)
 	return nil
 }
 
@@ -256,12 +256,12 @@ const saveTimeout = 30 * time.Second
 func (n *Node) shutDown() error {
 	n.lifecycleMu.Lock()
 	defer n.lifecycleMu.Unlock()
-	inst, err := n.running("end")
+	inst, err := n.requireInstance("end")
 	if err != nil {
 		return nil // it has ended already
 	}
 	n.mu.Lock()
-	saves := !n.lab.tempDir && n.state == StateUp
+	saves := !n.lab.isTempDir && n.state == StateUp
 	n.endedByLab = true
 	n.state = StateKilled
 	n.mu.Unlock()
@@ -278,7 +278,7 @@ func (n *Node) shutDown() error {
 
 // pauseForClose stops the timers of nodes that are about to be killed: those of a large cluster keep all cores busy.
 func (l *Lab) pauseForClose() {
-	if clock, ok := l.ControlClock(); ok && l.tempDir {
+	if clock, ok := l.ControlClock(); ok && l.isTempDir {
 		clock.Pause()
 	}
 }

@@ -40,7 +40,7 @@ func (n *Node) Keys() []string {
 //
 //	cart:7  list  "tea" "milk"
 //	order:1  string  "paid"  (59s left)
-func (n *Node) Dump() string { return dump.Text(n.mustQuery) }
+func (n *Node) Dump() string { return dump.FormatAllKeys(n.mustQuery) }
 
 // dumpUpTo returns what Dump returns, for the log of a failed test: only the number of keys if there are more than maxKeys, and nothing if the node
 // does not answer.
@@ -54,7 +54,7 @@ func (n *Node) dumpUpTo(maxKeys int64) string {
 	if keys := ask("DBSIZE").Int; keys > maxKeys {
 		return fmt.Sprintf("%d keys, which are too many to list here\n", keys)
 	}
-	return dump.Text(ask)
+	return dump.FormatAllKeys(ask)
 }
 
 // Check fails t unless a key has exactly these values. They are as in Dump: one for a string, the elements of a list, the sorted members of a
@@ -62,17 +62,17 @@ func (n *Node) dumpUpTo(maxKeys int64) string {
 func (n *Node) Check(t testing.TB, key string, want ...string) {
 	t.Helper()
 	kind := n.mustQuery("TYPE", key).Text
-	got := dump.Elements(n.mustQuery, kind, key)
+	got := dump.KeyElements(n.mustQuery, kind, key)
 	if kind == "hash" {
-		got, want = sortedPairs(got), sortedPairs(want)
+		got, want = sortedFieldValuePairs(got), sortedFieldValuePairs(want)
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("%s has %s %q at %q, want %q", n.ID(), kind, got, key, want)
 	}
 }
 
-// sortedPairs returns fields and their values in the order of the fields.
-func sortedPairs(list []string) []string {
+// sortedFieldValuePairs returns fields and their values in the order of the fields.
+func sortedFieldValuePairs(list []string) []string {
 	pairs := slices.Collect(slices.Chunk(list, 2))
 	slices.SortFunc(pairs, slices.Compare)
 	return slices.Concat(pairs...)
@@ -81,7 +81,7 @@ func sortedPairs(list []string) []string {
 func (n *Node) mustQuery(command ...string) resp.Value {
 	reply, err := n.query(command...)
 	if err != nil {
-		n.lab.fatal(fmt.Sprintf("%s: %s: %v", n.ID(), strings.Join(command, " "), err))
+		n.lab.failTest(fmt.Sprintf("%s: %s: %v", n.ID(), strings.Join(command, " "), err))
 	}
 	return reply
 }
@@ -89,8 +89,8 @@ func (n *Node) mustQuery(command ...string) resp.Value {
 // FillerKey is the key that [Node.WriteBytes] writes.
 const FillerKey = "lab:filler"
 
-// fillerChunk is the largest size on the wire, in bytes, of one command that WriteBytes sends.
-const fillerChunk = 1024
+// maxFillerCommandBytes is the largest size on the wire, in bytes, of one command that WriteBytes sends.
+const maxFillerCommandBytes = 1024
 
 // WriteBytes makes a master's replication stream grow by the given number of bytes, with SET commands for a single key. It leaves out a
 // remainder that is too small for a command.
@@ -98,7 +98,7 @@ func (n *Node) WriteBytes(ctx context.Context, bytes int) error {
 	size := func(value string) int { return len(resp.AppendCommand(nil, "SET", FillerKey, value)) }
 	smallest := size("")
 	for left := bytes; left > smallest; {
-		want := min(left, fillerChunk)
+		want := min(left, maxFillerCommandBytes)
 		value := strings.Repeat("x", want-smallest)
 		if over := size(value) - want; over > 0 { // the value's length takes digits of its own
 			value = value[:max(0, len(value)-over)]

@@ -10,18 +10,18 @@ import (
 	"redislab/node/event"
 )
 
-func (n *Node) observe(o Observation) {
+func (n *Node) publishObservation(o Observation) {
 	if o.At.IsZero() {
 		o.At = n.lab.Clock().Now()
 	}
 	if o.Text == "" {
 		o.Text = o.Describe(n.spec.ID)
 	}
-	n.lab.crashes.note(n.spec.ID, o)
+	n.lab.crashes.recordIfCrash(n.spec.ID, o)
 	if n.spec.Cluster {
 		o = n.withNodeIDs(o)
 	}
-	o = n.lab.withCondition(o)
+	o = n.lab.withMasterCondition(o)
 	n.lab.events.Publish(Event{At: o.At, Node: n.spec.ID, Kind: o.Kind, Fields: o.Fields, Text: o.Text})
 }
 
@@ -38,18 +38,18 @@ func (n *Node) withNodeIDs(o Observation) Observation {
 	switch o.Kind {
 	case event.ClusterPFail, event.ClusterFail, event.ClusterBack:
 		if about := n.lab.Node(o.Fields["node"]); about != nil {
-			o.Fields["role"] = string(about.self().Role)
+			o.Fields["role"] = string(about.selfMember().Role)
 		}
 	case event.ClusterManual, event.ClusterDelay, event.ClusterElection, event.ClusterStuck:
-		if m := n.self(); m.Role == Replica && m.MasterID != "" {
+		if m := n.selfMember(); m.Role == Replica && m.MasterID != "" {
 			o.Fields["master"] = m.MasterID
 		}
 	}
 	return o
 }
 
-// withCondition returns o with the condition that its master has now, if o is about the health of a master.
-func (l *Lab) withCondition(o Observation) Observation {
+// withMasterCondition returns o with the condition that its master has now, if o is about the health of a master.
+func (l *Lab) withMasterCondition(o Observation) Observation {
 	if !o.IsAboutHealth() {
 		return o
 	}
@@ -66,7 +66,7 @@ type crashReports struct {
 	reports []string
 }
 
-func (c *crashReports) note(id string, o Observation) {
+func (c *crashReports) recordIfCrash(id string, o Observation) {
 	if o.Kind != event.Crashed || o.Fields["wanted"] == "true" {
 		return
 	}
@@ -75,8 +75,8 @@ func (c *crashReports) note(id string, o Observation) {
 	c.reports = append(c.reports, id+" crashed: "+o.Fields["report"])
 }
 
-// fail fails a test with the reports that have come in since the last call.
-func (c *crashReports) fail(t testing.TB) {
+// failTest fails a test with the reports that have come in since the last call.
+func (c *crashReports) failTest(t testing.TB) {
 	t.Helper()
 	c.mu.Lock()
 	reports := slices.Clone(c.reports)

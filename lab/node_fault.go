@@ -16,7 +16,7 @@ import (
 func (n *Node) diskFault() DiskFault {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.disk
+	return n.activeDiskFault
 }
 
 // FillDisk makes the node's snapshots and the writes of its append-only file fail, until [Node.Repair]. After the first failure the node refuses
@@ -37,19 +37,19 @@ func (n *Node) SlowDisk(d time.Duration) error {
 
 func (n *Node) setDiskFault(kind string, text say.Text, change func(*DiskFault)) error {
 	if !n.lab.backend.Capabilities().Answers {
-		return fmt.Errorf("%s: %w", kind, errLacks(n.lab.backend, CanAnswer))
+		return fmt.Errorf("%s: %w", kind, errMissingCapability(n.lab.backend, CanAnswer))
 	}
-	if err := n.requireData(); err != nil {
+	if err := n.requireDataNode(); err != nil {
 		return err
 	}
 	n.mu.Lock()
-	change(&n.disk)
+	change(&n.activeDiskFault)
 	n.mu.Unlock()
-	n.lab.note(n.ID(), EventDamaged, text, map[string]string{"kind": kind})
+	n.lab.publishEvent(n.ID(), EventDamaged, text, map[string]string{"kind": kind})
 	return nil
 }
 
-func (n *Node) requireData() error {
+func (n *Node) requireDataNode() error {
 	if n.spec.Sentinel {
 		return say.Errorf("%s is a sentinel and keeps no data: name another node", "%s 是哨兵，不保存数据：请指定其他节点", n.ID())
 	}
@@ -61,7 +61,7 @@ func (n *Node) requireData() error {
 func (n *Node) FillMemory(ctx context.Context) error { return n.lab.failIfIgnored(n.fillMemory(ctx)) }
 
 func (n *Node) fillMemory(ctx context.Context) error {
-	if err := n.requireData(); err != nil {
+	if err := n.requireDataNode(); err != nil {
 		return err
 	}
 	replies, err := n.probeWithRetry(ctx, []string{"CONFIG", "GET", "maxmemory"}, []string{"CONFIG", "SET", "maxmemory", "1"})
@@ -73,7 +73,7 @@ func (n *Node) fillMemory(ctx context.Context) error {
 		n.savedMaxMemory = was[1]
 	}
 	n.mu.Unlock()
-	n.lab.note(n.ID(), EventDamaged, say.Textf("the memory of %s is full", "%s 的内存已满", n.ID()), map[string]string{"kind": "fill-memory"})
+	n.lab.publishEvent(n.ID(), EventDamaged, say.Textf("the memory of %s is full", "%s 的内存已满", n.ID()), map[string]string{"kind": "fill-memory"})
 	return nil
 }
 
@@ -84,14 +84,14 @@ func (n *Node) Wipe() error { return n.lab.failIfIgnored(n.wipe()) }
 func (n *Node) wipe() error {
 	n.lifecycleMu.Lock()
 	defer n.lifecycleMu.Unlock()
-	if err := n.requireData(); err != nil {
+	if err := n.requireDataNode(); err != nil {
 		return err
 	}
 	if s := n.State(); s == StateUp || s == StatePaused {
 		return say.Errorf("%s is %s: kill or stop it first", "%s %s：请先 kill 或 stop", n.ID(), s)
 	}
 	dir := n.Dir()
-	for _, name := range []string{n.directive("dbfilename", "dump.rdb"), n.directive("appenddirname", "appendonlydir")} {
+	for _, name := range []string{n.directiveValue("dbfilename", "dump.rdb"), n.directiveValue("appenddirname", "appendonlydir")} {
 		if name != filepath.Base(name) || name == "." || name == ".." {
 			continue // no node starts with such a name
 		}
@@ -99,13 +99,13 @@ func (n *Node) wipe() error {
 			return say.Errorf("deleting the data of %s: %w", "删除 %s 的数据：%w", n.ID(), err)
 		}
 	}
-	n.lab.copyFiles()
-	n.lab.note(n.ID(), EventDamaged, say.Textf("the data files of %s are deleted", "%s 的数据文件已删除", n.ID()), map[string]string{"kind": "wipe"})
+	n.lab.syncNodeFiles()
+	n.lab.publishEvent(n.ID(), EventDamaged, say.Textf("the data files of %s are deleted", "%s 的数据文件已删除", n.ID()), map[string]string{"kind": "wipe"})
 	return nil
 }
 
-// directive returns the value that the node's configuration file has for a directive with one value.
-func (n *Node) directive(name, fallback string) string {
+// directiveValue returns the value that the node's configuration file has for a directive with one value.
+func (n *Node) directiveValue(name, fallback string) string {
 	text, _ := os.ReadFile(n.ConfigFile()) // without a file, it has none
 	for line := range strings.Lines(string(text)) {
 		if words, _ := resp.SplitArgs(line); len(words) == 2 && strings.EqualFold(words[0], name) {
@@ -121,8 +121,8 @@ func (n *Node) Repair(ctx context.Context) error { return n.lab.failIfIgnored(n.
 
 func (n *Node) repair(ctx context.Context) error {
 	n.mu.Lock()
-	damaged, memory := n.disk != DiskFault{} || n.savedMaxMemory != "", n.savedMaxMemory
-	n.disk = DiskFault{}
+	damaged, memory := n.activeDiskFault != DiskFault{} || n.savedMaxMemory != "", n.savedMaxMemory
+	n.activeDiskFault = DiskFault{}
 	n.mu.Unlock()
 	var err error
 	switch n.State() {
@@ -132,17 +132,17 @@ func (n *Node) repair(ctx context.Context) error {
 		err = n.Restart(ctx)
 	}
 	if err == nil && memory != "" {
-		err = n.restoreMemory(ctx, memory)
+		err = n.restoreMaxMemory(ctx, memory)
 	}
 	if err == nil && damaged {
-		n.lab.note(n.ID(), EventRepaired, say.Textf("disk and memory of %s are in order again", "%s 的磁盘和内存已恢复正常", n.ID()), nil)
+		n.lab.publishEvent(n.ID(), EventRepaired, say.Textf("disk and memory of %s are in order again", "%s 的磁盘和内存已恢复正常", n.ID()), nil)
 	}
 	return err
 }
 
-func (n *Node) restoreMemory(ctx context.Context, was string) error {
+func (n *Node) restoreMaxMemory(ctx context.Context, was string) error {
 	commands := [][]string{{"CONFIG", "SET", "maxmemory", was}}
-	if n.directive("maxmemory", "") == "1" { // a sentinel has made the node write its settings to the file
+	if n.directiveValue("maxmemory", "") == "1" { // a sentinel has made the node write its settings to the file
 		commands = append(commands, []string{"CONFIG", "REWRITE"})
 	}
 	_, err := n.probeWithRetry(ctx, commands...)

@@ -15,9 +15,9 @@ import (
 // prober is a connection that shows what clients get. It counts its own commands and errors, so that they can be subtracted from the
 // node's statistics.
 type prober struct {
-	conn       *adminconn.Conn
-	generation int              // of the node
-	counts     map[string]int64 // by the name of the line in INFO: "errorstat_MOVED", "cmdstat_get"
+	conn              *adminconn.Conn
+	generation        int              // of the node
+	probeCountsByStat map[string]int64 // by the name of the line in INFO: "errorstat_MOVED", "cmdstat_get"
 }
 
 // Close implements io.Closer.
@@ -44,17 +44,17 @@ func (n *Node) Probe(ctx context.Context, commands ...[]string) ([]Reply, error)
 	for i, r := range replies {
 		kind, _, _ := strings.Cut(r.Text, " ")
 		if r.Err() != nil {
-			p.counts["errorstat_"+kind]++
+			p.probeCountsByStat["errorstat_"+kind]++
 		}
 		if r.Err() == nil || kind == "WRONGTYPE" { // with any other error, the command has not run
-			p.counts["cmdstat_"+statName(commands[i])]++
+			p.probeCountsByStat["cmdstat_"+commandStatName(commands[i])]++
 		}
 	}
 	return replies, nil
 }
 
-// statName returns the name that INFO has for a command: "get", "cluster|getkeysinslot".
-func statName(command []string) string {
+// commandStatName returns the name that INFO has for a command: "get", "cluster|getkeysinslot".
+func commandStatName(command []string) string {
 	name := strings.ToLower(command[0])
 	if name == "cluster" && len(command) > 1 {
 		name += "|" + strings.ToLower(command[1])
@@ -65,16 +65,16 @@ func statName(command []string) string {
 // Errors returns how many error replies with a prefix like "MOVED" the node has sent since its start, not counting those to the lab's own
 // probes.
 func (n *Node) Errors(ctx context.Context, prefix string) (int64, error) {
-	return n.readCounter(ctx, "errorstats", "errorstat_"+prefix, "count=")
+	return n.readInfoCounter(ctx, "errorstats", "errorstat_"+prefix, "count=")
 }
 
 // Calls returns how often a command like "get" or "cluster|meet" has run on the node since its start, not counting the lab's own probes.
 func (n *Node) Calls(ctx context.Context, command string) (int64, error) {
-	return n.readCounter(ctx, "commandstats", "cmdstat_"+strings.ToLower(command), "calls=")
+	return n.readInfoCounter(ctx, "commandstats", "cmdstat_"+strings.ToLower(command), "calls=")
 }
 
-// readCounter returns a number from a line of INFO, without the share of the lab's own probes; 0 when there is no such line.
-func (n *Node) readCounter(ctx context.Context, section, line, part string) (int64, error) {
+// readInfoCounter returns a number from a line of INFO, without the share of the lab's own probes; 0 when there is no such line.
+func (n *Node) readInfoCounter(ctx context.Context, section, line, part string) (int64, error) {
 	p, err := n.acquireProber(ctx)
 	if err != nil {
 		return 0, err
@@ -87,10 +87,10 @@ func (n *Node) readCounter(ctx context.Context, section, line, part string) (int
 	for f := range strings.SplitSeq(info[line], ",") {
 		if text, ok := strings.CutPrefix(f, part); ok {
 			all, err := strconv.ParseInt(text, 10, 64)
-			if all < p.counts[line] { // after CONFIG RESETSTAT
-				delete(p.counts, line)
+			if all < p.probeCountsByStat[line] { // after CONFIG RESETSTAT
+				delete(p.probeCountsByStat, line)
 			}
-			return all - p.counts[line], err
+			return all - p.probeCountsByStat[line], err
 		}
 	}
 	return 0, nil
@@ -105,17 +105,17 @@ func (n *Node) acquireProber(ctx context.Context) (*prober, error) {
 		return nil, say.Errorf("node %s: %w", "%s：%w", n.ID(), ctx.Err())
 	}
 	n.mu.Lock()
-	life := n.generation
+	life := n.launchCount
 	n.mu.Unlock()
-	if n.probe == nil || n.probe.generation != life {
-		if n.probe != nil {
-			n.lab.untrack(n.probe)
-			_ = n.probe.Close() // its node has ended
+	if n.cachedProber == nil || n.cachedProber.generation != life {
+		if n.cachedProber != nil {
+			n.lab.removeCloser(n.cachedProber)
+			_ = n.cachedProber.Close() // its node has ended
 		}
-		n.probe = &prober{conn: n.adminConn(), generation: life, counts: map[string]int64{}}
-		track(n.lab, n.probe)
+		n.cachedProber = &prober{conn: n.adminConn(), generation: life, probeCountsByStat: map[string]int64{}}
+		closeWithLab(n.lab, n.cachedProber)
 	}
-	return n.probe, nil
+	return n.cachedProber, nil
 }
 
 func (n *Node) releaseProber() { <-n.probeLock }

@@ -141,10 +141,10 @@ func (s *Scenario) parseLine(line string) error {
 		typed.Node, typed.Line = node[1:], line
 	}
 	s.Lines = append(s.Lines, typed)
-	return typed.check()
+	return typed.validate()
 }
 
-func (t TypedLine) check() error {
+func (t TypedLine) validate() error {
 	if t.Node == "" {
 		_, err := ParseCommand(t.Line)
 		return err
@@ -176,24 +176,24 @@ func (t TypedLine) text() string {
 	return "@" + t.Node + " " + textfile.QuoteMarks(t.Line)
 }
 
-// recording records the lines that were typed at a lab and its nodes.
-type recording struct {
-	mu    sync.Mutex
-	start time.Time // the start of the lab
-	lines []TypedLine
+// typedLineLog records the lines that were typed at a lab and its nodes.
+type typedLineLog struct {
+	mu           sync.Mutex
+	labStartedAt time.Time // the start of the lab
+	lines        []TypedLine
 
-	refused []Refusal // by nodes, while scenarios played
+	refusals []Refusal // by nodes, while scenarios played
 }
 
 // Record adds a command that somebody sent to a node to [Lab.Scenario]. Do and Exec record their commands themselves.
 func (l *Lab) Record(node, line string) {
-	l.recorded.mu.Lock()
-	defer l.recorded.mu.Unlock()
-	l.recorded.lines = append(l.recorded.lines, TypedLine{l.Clock().Now().Sub(l.recorded.start), node, line})
+	l.typedLines.mu.Lock()
+	defer l.typedLines.mu.Unlock()
+	l.typedLines.lines = append(l.typedLines.lines, TypedLine{l.Clock().Now().Sub(l.typedLines.labStartedAt), node, line})
 }
 
 // remove removes the record of a line that was typed at the lab, the latest one if there are several.
-func (t *recording) remove(line string) {
+func (t *typedLineLog) remove(line string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for i, typed := range slices.Backward(t.lines) {
@@ -207,7 +207,7 @@ func (t *recording) remove(line string) {
 // Scenario returns what was done to the lab up to now. If the topology came from ParseTopology, the scenario has a Name and can be played
 // again.
 func (l *Lab) Scenario() Scenario {
-	l.recorded.mu.Lock()
-	defer l.recorded.mu.Unlock()
-	return Scenario{Name: l.topology.Text, Lines: append([]TypedLine(nil), l.recorded.lines...), End: l.Clock().Now().Sub(l.recorded.start)}
+	l.typedLines.mu.Lock()
+	defer l.typedLines.mu.Unlock()
+	return Scenario{Name: l.topology.Text, Lines: append([]TypedLine(nil), l.typedLines.lines...), End: l.Clock().Now().Sub(l.typedLines.labStartedAt)}
 }

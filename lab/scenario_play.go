@@ -35,25 +35,25 @@ func (r Refusal) describe() say.Text {
 
 func (r Refusal) String() string { return r.In(say.En) }
 
-var malformed = regexp.MustCompile(`^ERR ((?i)unknown (command|subcommand|sentinel subcommand|option)|wrong number of arguments|syntax error|` +
+var malformedCommandPattern = regexp.MustCompile(`^ERR ((?i)unknown (command|subcommand|sentinel subcommand|option)|wrong number of arguments|syntax error|` +
 	`CONFIG SET failed|Unsupported CONFIG parameter|Invalid argument)`)
 
 // IsMalformed reports whether an error reply means that the command itself is wrong, as with a typo. Other errors, such as READONLY,
 // depend on the node's state, and may be what a scenario wants to show.
-func IsMalformed(reply string) bool { return malformed.MatchString(reply) }
+func IsMalformed(reply string) bool { return malformedCommandPattern.MatchString(reply) }
 
 // Refusals returns the lines that nodes have refused while scenarios played, in order.
 func (l *Lab) Refusals() []Refusal {
-	l.recorded.mu.Lock()
-	defer l.recorded.mu.Unlock()
-	return slices.Clone(l.recorded.refused)
+	l.typedLines.mu.Lock()
+	defer l.typedLines.mu.Unlock()
+	return slices.Clone(l.typedLines.refusals)
 }
 
 func (l *Lab) noteRefusal(r Refusal) {
-	l.recorded.mu.Lock()
-	l.recorded.refused = append(l.recorded.refused, r)
-	l.recorded.mu.Unlock()
-	l.note(r.Node, view.EventRefused, r.describe(), map[string]string{"line": strconv.Itoa(r.Number), "reply": r.Reply})
+	l.typedLines.mu.Lock()
+	l.typedLines.refusals = append(l.typedLines.refusals, r)
+	l.typedLines.mu.Unlock()
+	l.publishEvent(r.Node, view.EventRefused, r.describe(), map[string]string{"line": strconv.Itoa(r.Number), "reply": r.Reply})
 }
 
 // ErrMalformed is wrapped in the error of [Scenario.Play] if a node has refused a line as malformed.
@@ -64,7 +64,7 @@ var ErrMalformed = say.Errorf("malformed command", "命令有误")
 // An error from a node doesn't stop it: the node may have been killed on purpose. [Lab.Refusals], the lab's events and the log of its test
 // have each such line. If a line is malformed (see [IsMalformed]), Play returns [ErrMalformed] at the end.
 func (s Scenario) Play(ctx context.Context, l *Lab) error {
-	typists := sessions{}
+	typists := scenarioConns{}
 	var malformedErr error
 	for i, t := range s.Lines {
 		if err := l.sleepUntil(ctx, t.At); err != nil {
@@ -90,8 +90,8 @@ func (s Scenario) Play(ctx context.Context, l *Lab) error {
 	return cmp.Or(l.sleepUntil(ctx, s.End), malformedErr)
 }
 
-// sessions has one connection for each life of a node, so that MULTI and SELECT affect the lines after them.
-type sessions map[nodeGeneration]*redis.Client
+// scenarioConns has one connection for each life of a node, so that MULTI and SELECT affect the lines after them.
+type scenarioConns map[nodeGeneration]*redis.Client
 
 type nodeGeneration struct {
 	node       *Node
@@ -99,10 +99,10 @@ type nodeGeneration struct {
 }
 
 // send types a line at its node. It returns the errors in the reply, or why there was no reply.
-func (ts sessions) send(ctx context.Context, l *Lab, t TypedLine) (refused []string, err error) {
+func (ts scenarioConns) send(ctx context.Context, l *Lab, t TypedLine) (refused []string, err error) {
 	n, err := l.FindNode(ctx, t.Node)
 	words, _ := resp.SplitArgs(t.Line)
-	if err != nil || len(words) == 0 || isStreaming(words) {
+	if err != nil || len(words) == 0 || isStreamingCommand(words) {
 		return nil, err
 	}
 	args := make([]any, len(words))
@@ -110,7 +110,7 @@ func (ts sessions) send(ctx context.Context, l *Lab, t TypedLine) (refused []str
 		args[i] = w
 	}
 	n.mu.Lock()
-	key := nodeGeneration{n, n.generation}
+	key := nodeGeneration{n, n.launchCount}
 	n.mu.Unlock()
 	if ts[key] == nil {
 		ts[key] = n.Client(func(o *redis.Options) { o.PoolSize = 1 })
@@ -122,10 +122,10 @@ func (ts sessions) send(ctx context.Context, l *Lab, t TypedLine) (refused []str
 	var fromNode redis.Error
 	switch {
 	case err == nil:
-		return errorsIn(reply), nil
+		return errorsInReply(reply), nil
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
-	case goredis.IsNil(err), strings.EqualFold(words[0], "shutdown") && errors.Is(err, io.EOF):
+	case goredis.IsNilReply(err), strings.EqualFold(words[0], "shutdown") && errors.Is(err, io.EOF):
 		return nil, nil
 	case errors.As(err, &fromNode):
 		return []string{strings.TrimSpace(err.Error())}, nil
@@ -133,28 +133,28 @@ func (ts sessions) send(ctx context.Context, l *Lab, t TypedLine) (refused []str
 	return []string{"no reply: " + err.Error()}, nil
 }
 
-// errorsIn returns the errors within a reply, such as that of EXEC.
-func errorsIn(reply any) (found []string) {
+// errorsInReply returns the errors within a reply, such as that of EXEC.
+func errorsInReply(reply any) (found []string) {
 	switch reply := reply.(type) {
 	case error:
 		return []string{reply.Error()}
 	case []any:
 		for _, item := range reply {
-			found = append(found, errorsIn(item)...)
+			found = append(found, errorsInReply(item)...)
 		}
 	}
 	return found
 }
 
-// isStreaming reports whether a command only makes its connection show what happens from then on. Play leaves out such commands: the output
+// isStreamingCommand reports whether a command only makes its connection show what happens from then on. Play leaves out such commands: the output
 // was for the person who typed them, and afterwards the lab's connection could do nothing else.
-func isStreaming(words []string) bool {
+func isStreamingCommand(words []string) bool {
 	return slices.Contains([]string{"monitor", "subscribe", "psubscribe", "ssubscribe", "sync", "psync"}, strings.ToLower(words[0]))
 }
 
 // sleepUntil waits until the given time since the lab's start.
 func (l *Lab) sleepUntil(ctx context.Context, at time.Duration) error {
-	if left := at - l.Clock().Now().Sub(l.recorded.start); left > 0 {
+	if left := at - l.Clock().Now().Sub(l.typedLines.labStartedAt); left > 0 {
 		return l.Clock().Sleep(ctx, left)
 	}
 	return ctx.Err()

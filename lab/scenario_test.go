@@ -10,7 +10,7 @@ import (
 	"redislab/lab/inproc"
 )
 
-const splitNetwork = `topology sentinel:3,2 down-after-milliseconds=5000
+const splitNetworkScenario = `topology sentinel:3,2 down-after-milliseconds=5000
 2s       partition node-1 node-2,node-3,sentinel-1,sentinel-2,sentinel-3
 2.5s     @node-2 CONFIG SET repl-timeout 5
 15s      heal
@@ -18,9 +18,9 @@ const splitNetwork = `topology sentinel:3,2 down-after-milliseconds=5000
 `
 
 func TestParseScenario(t *testing.T) {
-	s, err := lab.ParseScenario("# a comment\n\n" + splitNetwork)
-	if err != nil || s.String() != splitNetwork {
-		t.Errorf("got %v\n%s\nwant %s", err, s, splitNetwork)
+	s, err := lab.ParseScenario("# a comment\n\n" + splitNetworkScenario)
+	if err != nil || s.String() != splitNetworkScenario {
+		t.Errorf("got %v\n%s\nwant %s", err, s, splitNetworkScenario)
 	}
 	for text, want := range map[string]string{
 		"":                                  `begin with "topology NAME"`,
@@ -40,7 +40,7 @@ func TestParseScenario(t *testing.T) {
 }
 
 func TestScenariosAsPeopleTypeThem(t *testing.T) {
-	clean := strings.Replace(splitNetwork, "15s ", "3s       @node-1 SET 订单：１ 已付款，谢谢！\n15s ", 1)
+	clean := strings.Replace(splitNetworkScenario, "15s ", "3s       @node-1 SET 订单：１ 已付款，谢谢！\n15s ", 1)
 	for _, change := range [][2]string{
 		{"\n", "\r"}, {"\n", "\r\n\ufeff"}, {"\n", "\n＃ 注释\n\u200b\n"}, {"\n", "\n# \xd7\xa2\xca\xcd in GBK\n"},
 		{"       ", "\t"}, {"topology ", "topology\t"}, {" SET 订", "\tＳＥＴ 订"}, {" ", "\u00a0"}, {" ", "\u3000"},
@@ -93,13 +93,13 @@ func TestScenarioIsPlayedAgain(t *testing.T) {
 		})
 		return events, again
 	}
-	s, err := lab.ParseScenario(splitNetwork)
+	s, err := lab.ParseScenario(splitNetworkScenario)
 	if err != nil {
 		t.Fatal(err)
 	}
 	first, kept := play(s)
-	if kept.String() != splitNetwork || len(kept.Lines) != 3 || kept.Lines[0].At < 2*time.Second {
-		t.Errorf("what is kept of it:\n%s\nwant %s", kept, splitNetwork)
+	if kept.String() != splitNetworkScenario || len(kept.Lines) != 3 || kept.Lines[0].At < 2*time.Second {
+		t.Errorf("what is kept of it:\n%s\nwant %s", kept, splitNetworkScenario)
 	}
 	second, _ := play(kept)
 	slices.Sort(first) // sentinels report the switch in any order

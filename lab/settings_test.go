@@ -52,13 +52,13 @@ func TestQuorumIsASetting(t *testing.T) {
 // countingBackend is a backend that counts the nodes that it has started.
 type countingBackend struct {
 	lab.Backend
-	count int
+	launchCount int
 }
 
 func (b *countingBackend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
 	inst, err := b.Backend.Launch(ctx, spec)
 	if err == nil {
-		b.count++
+		b.launchCount++
 	}
 	return inst, err
 }
@@ -80,15 +80,15 @@ func wrongSettings() map[string]string {
 	}
 }
 
-func checkRefused(t *testing.T, b lab.Backend, topology lab.Topology, want string) {
+func checkStartRefused(t *testing.T, b lab.Backend, topology lab.Topology, want string) {
 	t.Helper()
 	counted := &countingBackend{Backend: b}
 	l, err := lab.Start(t.Context(), topology, counted)
 	if err == nil {
 		err = errors.Join(errors.New("the lab started"), l.Close())
 	}
-	if !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "FATAL") || counted.count > 0 {
-		t.Errorf("%s: after %d nodes: %v\nwant %s", topology.Text, counted.count, err, want)
+	if !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "FATAL") || counted.launchCount > 0 {
+		t.Errorf("%s: after %d nodes: %v\nwant %s", topology.Text, counted.launchCount, err, want)
 	}
 }
 
@@ -96,15 +96,15 @@ func checkWrongSettings(t *testing.T, open func() lab.Backend) {
 	for text, want := range wrongSettings() {
 		topology, err := lab.ParseTopology(text)
 		if err == nil {
-			checkRefused(t, open(), topology, want)
+			checkStartRefused(t, open(), topology, want)
 		} else if !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", text, err, want)
 		}
 	}
-	checkRefused(t, open(), lab.Sentinel(3, 2, lab.Set("quorum", "4")), "from 1 to 3")
-	checkRefused(t, open(), lab.Sentinel(3, 2, lab.Set("failover-timout", "1")), "the closest known one is failover-timeout")
-	checkRefused(t, open(), lab.Sentinel(3, 2, lab.Set("appendonly", "yes")), `use .With(lab.Set("appendonly", …))`)
-	checkRefused(t, open(), lab.OneToOne().WithNode("node-2", lab.Set("maxmemroy", "1")), "the closest known one is maxmemory")
+	checkStartRefused(t, open(), lab.Sentinel(3, 2, lab.Set("quorum", "4")), "from 1 to 3")
+	checkStartRefused(t, open(), lab.Sentinel(3, 2, lab.Set("failover-timout", "1")), "the closest known one is failover-timeout")
+	checkStartRefused(t, open(), lab.Sentinel(3, 2, lab.Set("appendonly", "yes")), `use .With(lab.Set("appendonly", …))`)
+	checkStartRefused(t, open(), lab.OneToOne().WithNode("node-2", lab.Set("maxmemroy", "1")), "the closest known one is maxmemory")
 }
 
 func TestWrongSettingsAreNamed(t *testing.T) {
@@ -120,15 +120,15 @@ func TestWrongSettingsAreNamedOnRedis(t *testing.T) {
 		}
 		return b
 	}
-	checkRefused(t, open(), lab.Single().With(lab.Set("maxmemory", "lots")), `bad value "lots" for the setting maxmemory`)
-	checkRefused(t, open(), lab.Single().With(lab.Set("maxmemroy", "1")), "the closest known one is maxmemory")
-	checkRefused(t, laterServer{open()}, lab.Single().With(lab.Set("maxmemroy", "1")), "the closest known one is maxmemory")
+	checkStartRefused(t, open(), lab.Single().With(lab.Set("maxmemory", "lots")), `bad value "lots" for the setting maxmemory`)
+	checkStartRefused(t, open(), lab.Single().With(lab.Set("maxmemroy", "1")), "the closest known one is maxmemory")
+	checkStartRefused(t, newerServerBackend{open()}, lab.Single().With(lab.Set("maxmemroy", "1")), "the closest known one is maxmemory")
 }
 
-// laterServer is a backend whose server may know directives that the lab doesn't.
-type laterServer struct{ lab.Backend }
+// newerServerBackend is a backend whose server may know directives that the lab doesn't.
+type newerServerBackend struct{ lab.Backend }
 
-func (b laterServer) Capabilities() lab.Capabilities {
+func (b newerServerBackend) Capabilities() lab.Capabilities {
 	c := b.Backend.Capabilities()
 	c.RealRedis, c.Version = true, version.Redis82
 	return c
@@ -139,7 +139,7 @@ func TestNewerServersValidateTheirOwnSettings(t *testing.T) {
 	if err := later.CheckSettings(lab.Sentinel(3, 2, lab.Set("new-in-9", "1")).With(lab.Set("search-workers", "2")).Nodes...); err != nil {
 		t.Error(err)
 	}
-	checkRefused(t, laterServer{inproc.New()}, lab.Single().With(lab.Set("maxmemroy", "1")), "the closest known one is maxmemory")
+	checkStartRefused(t, newerServerBackend{inproc.New()}, lab.Single().With(lab.Set("maxmemroy", "1")), "the closest known one is maxmemory")
 }
 
 func TestManualListsTheDirectives(t *testing.T) {
@@ -151,7 +151,7 @@ func TestManualListsTheDirectives(t *testing.T) {
 	}
 	slices.Sort(names)
 	want := strings.Join(slices.Compact(names), "\n") + "\n"
-	if *rewrite {
+	if *rewriteDocs {
 		if err := os.WriteFile("backend/directives.txt", []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}

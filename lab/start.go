@@ -46,7 +46,7 @@ func CertifiedAs(hosts ...string) Option {
 }
 
 // From makes the lab begin at a moment of another lab, which must be closed. The lab's topology is then that of the other.
-func From(m *Moment) Option { return func(l *Lab) { l.origin = m } }
+func From(m *Moment) Option { return func(l *Lab) { l.startMoment = m } }
 
 // Start launches every node of the topology, masters first, and returns when all of them accept connections. From here on, the backend
 // belongs to the lab. If Start fails, it closes the backend.
@@ -62,8 +62,8 @@ func Start(ctx context.Context, t Topology, b Backend, opts ...Option) (*Lab, er
 	for _, o := range opts {
 		o(l)
 	}
-	if l.origin != nil {
-		t, l.password = l.origin.topology, l.origin.password // which is in the topology already
+	if l.startMoment != nil {
+		t, l.password = l.startMoment.topology, l.startMoment.password // which is in the topology already
 		l.topology = Topology{Name: t.Name, Text: t.Text}
 	} else if l.password != "" {
 		t = t.withPassword(l.password)
@@ -82,18 +82,18 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	if err := cmp.Or(can.CheckVersions(t.Nodes...), can.CheckSettings(t.Nodes...)); err != nil {
 		return err
 	}
-	owner.Sweep()
+	owner.SweepDeadLabs()
 	if err := l.makeDir(); err != nil {
 		return err
 	}
 	if l.topology.TLS {
 		var err error
-		if l.tls, err = certs.Create(l.dir, l.certHosts); err != nil {
+		if l.clientTLS, err = certs.Create(l.dir, l.certHosts); err != nil {
 			return say.Errorf("making certificates: %w", "创建证书：%w", err)
 		}
 	}
-	if l.origin != nil {
-		return l.restore(ctx)
+	if l.startMoment != nil {
+		return l.restoreMoment(ctx)
 	}
 	t = l.withLastMasters(t)
 	order, err := t.startOrder()
@@ -102,19 +102,19 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	}
 	t = t.withAvailablePorts(func(port int) bool { return can.OwnPorts || portIsFree(port) })
 	for _, s := range t.Nodes { // all have an address before any is started
-		if _, err := l.register(ctx, s); err != nil {
+		if _, err := l.registerNode(ctx, s); err != nil {
 			return err
 		}
 	}
 	if err := l.writeNodesConfs(); err != nil {
 		return err
 	}
-	l.introduceSentinels()
+	l.seedSentinelKnownNodes()
 	stop := context.AfterFunc(ctx, l.pauseForClose) // otherwise the launch that is under way may take seconds
 	if err = l.launchAll(ctx, order); !stop() {
 		err = cmp.Or(err, ctx.Err())
 	}
-	l.recorded.start = l.Clock().Now()
+	l.typedLines.labStartedAt = l.Clock().Now()
 	return err
 }
 
@@ -124,7 +124,7 @@ func (l *Lab) makeDir() error {
 		if err != nil {
 			return say.Errorf("making the lab's folder: %w", "创建实验环境的目录：%w", err)
 		}
-		l.dir, l.tempDir = dir, true
+		l.dir, l.isTempDir = dir, true
 		return nil
 	}
 	abs, err := filepath.Abs(l.dir)
@@ -145,12 +145,12 @@ func (l *Lab) launchAll(ctx context.Context, order []NodeSpec) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if waitsForSync(s, order[:i]) && inSync {
-			inSync = l.waitAttached(ctx, syncTimeout) // after the first failure nobody waits any more: one replica must not hold up all others
+		if shouldAwaitEarlierReplicas(s, order[:i]) && inSync {
+			inSync = l.waitReplicasOnline(ctx, previousReplicaSyncTimeout) // after the first failure nobody waits any more: one replica must not hold up all others
 		}
 		n := l.Node(s.ID)
 		if s.Sentinel {
-			if err := l.staggerSentinel(ctx, n, sentinels); err != nil {
+			if err := l.waitBeforeSentinelStart(ctx, n, sentinels); err != nil {
 				return err
 			}
 			sentinels++
@@ -165,35 +165,35 @@ func (l *Lab) launchAll(ctx context.Context, order []NodeSpec) error {
 	return nil
 }
 
-// syncTimeout is how long the start of a replica waits for the one before it. More would be useless: a replica that comes too early asks
+// previousReplicaSyncTimeout is how long the start of a replica waits for the one before it. More would be useless: a replica that comes too early asks
 // again after a second.
-const syncTimeout = time.Second
+const previousReplicaSyncTimeout = time.Second
 
-// waitsForSync reports whether a replica should not ask for its data before replicas that were started earlier have theirs. A master
+// shouldAwaitEarlierReplicas reports whether a replica should not ask for its data before replicas that were started earlier have theirs. A master
 // makes one snapshot at a time. A replica that asks meanwhile gets the next one, up to a second later. And a replica without data has
 // none to pass on: the replicas below it must ask again after a second, too.
-func waitsForSync(s NodeSpec, earlier []NodeSpec) bool {
+func shouldAwaitEarlierReplicas(s NodeSpec, earlier []NodeSpec) bool {
 	return s.Follows != "" && !s.Cluster && slices.ContainsFunc(earlier, func(o NodeSpec) bool {
 		return o.Follows == s.Follows || o.ID == s.Follows && o.Follows != ""
 	})
 }
 
-// sentinelStagger is the time between the starts of two sentinels. Sentinels that start together also ping together and find a dead master
+// sentinelStartInterval is the time between the starts of two sentinels. Sentinels that start together also ping together and find a dead master
 // together. Then each votes for itself, and a round without a winner costs minutes. Operators also start sentinels one by one.
-const sentinelStagger = 300 * time.Millisecond
+const sentinelStartInterval = 300 * time.Millisecond
 
-// staggerSentinel waits for what a sentinel needs before its start. started is how many sentinels were started before it.
-func (l *Lab) staggerSentinel(ctx context.Context, n *Node, started int) error {
+// waitBeforeSentinelStart waits for what a sentinel needs before its start. started is how many sentinels were started before it.
+func (l *Lab) waitBeforeSentinelStart(ctx context.Context, n *Node, started int) error {
 	if started == 0 {
-		l.waitAttached(ctx, attachTimeout)
+		l.waitReplicasOnline(ctx, replicaAttachTimeout)
 		return nil
 	}
 	if l.backend.Capabilities().Ages {
-		n.age = time.Duration(started) * sentinelStagger
+		n.initialAge = time.Duration(started) * sentinelStartInterval
 		return nil
 	}
-	return l.Clock().Sleep(ctx, sentinelStagger)
+	return l.Clock().Sleep(ctx, sentinelStartInterval)
 }
 
-// attachTimeout is how long the start of the first sentinel waits for the replicas, which may be unable to attach.
-const attachTimeout = 5 * time.Second
+// replicaAttachTimeout is how long the start of the first sentinel waits for the replicas, which may be unable to attach.
+const replicaAttachTimeout = 5 * time.Second

@@ -26,17 +26,17 @@ type Topology struct {
 	TLS       bool   // see WithTLS
 }
 
-// errorPrefix begins the ID of a node that no topology may have. The rest of the ID is what Validate returns, perhaps followed by
-// errorZhPrefix and the same in Chinese.
-const errorPrefix, errorZhPrefix = "!", "\x00"
+// errorNodeIDPrefix begins the ID of a node that no topology may have. The rest of the ID is what Validate returns, perhaps followed by
+// errorChineseSeparator and the same in Chinese.
+const errorNodeIDPrefix, errorChineseSeparator = "!", "\x00"
 
 // deferredErrorOf returns the error that a mistaken node stands for, and nil for other nodes.
 func deferredErrorOf(s NodeSpec) error {
-	text, is := strings.CutPrefix(s.ID, errorPrefix)
+	text, is := strings.CutPrefix(s.ID, errorNodeIDPrefix)
 	if !is {
 		return nil
 	}
-	en, zh, _ := strings.Cut(text, errorZhPrefix)
+	en, zh, _ := strings.Cut(text, errorChineseSeparator)
 	return say.Errorf("%s", "%s", say.Text{En: en, Zh: zh})
 }
 
@@ -48,10 +48,10 @@ func (t Topology) deferredError() (err error) {
 	return err
 }
 
-// requireCount adds a mistaken node unless count is at least least.
-func (t Topology) requireCount(what string, count, least int) Topology {
+// requireMinCount adds a mistaken node unless count is at least least.
+func (t Topology) requireMinCount(what string, count, least int) Topology {
 	if count < least {
-		t.Nodes = append(t.Nodes, NodeSpec{ID: fmt.Sprintf("%s%d %s in a topology: give at least %d", errorPrefix, count, what, least)})
+		t.Nodes = append(t.Nodes, NodeSpec{ID: fmt.Sprintf("%s%d %s in a topology: give at least %d", errorNodeIDPrefix, count, what, least)})
 	}
 	return t
 }
@@ -71,7 +71,7 @@ func Tree(fanout ...int) Topology {
 	t := Topology{Name: "tree", Nodes: []NodeSpec{{ID: nodeID(1)}}}
 	level := t.Nodes
 	for _, n := range fanout {
-		t = t.requireCount("replicas", n, 0)
+		t = t.requireMinCount("replicas", n, 0)
 		var next []NodeSpec
 		for _, parent := range level {
 			for range n {
@@ -211,7 +211,7 @@ func (t Topology) withAvailablePorts(free func(port int) bool) Topology {
 	for _, base := range t.PortBases {
 		taken := false
 		for i, s := range t.Nodes {
-			taken = taken || !free(base+i) || s.Cluster && !free(base+i+busOffset)
+			taken = taken || !free(base+i) || s.Cluster && !free(base+i+busPortOffset)
 		}
 		if !taken {
 			return t.WithPorts(base)
@@ -225,7 +225,7 @@ func portIsFree(port int) bool {
 	return err == nil && l.Close() == nil
 }
 
-const busOffset = netfault.BusOffset
+const busPortOffset = netfault.BusOffset
 
 // WithSplitPorts returns the topology on fixed ports: data nodes from one base upwards and sentinels from another, for example 8001 and
 // 19001.

@@ -24,7 +24,7 @@ func Cluster(masters, replicas int, directives ...Directive) Topology {
 	for m := range masters {
 		t.Nodes = append(t.Nodes, NodeSpec{
 			ID: nodeID(m + 1), Cluster: true, Host: host(m),
-			Slots: []Slots{clusteradmin.SlotShare(m, masters)},
+			Slots: []Slots{clusteradmin.SlotsOfMaster(m, masters)},
 		})
 	}
 	for round := 1; round <= replicas; round++ {
@@ -35,7 +35,7 @@ func Cluster(masters, replicas int, directives ...Directive) Topology {
 			})
 		}
 	}
-	return t.With(directives...).requireCount("masters", masters, 1).requireCount("replicas", replicas, 0)
+	return t.With(directives...).requireMinCount("masters", masters, 1).requireMinCount("replicas", replicas, 0)
 }
 
 // Unassembled returns the topology with nodes that start without knowing each other. Those of a cluster have no slots either: make a
@@ -102,7 +102,7 @@ func (t Topology) WithHosts(hosts ...string) Topology {
 //	plan, err := lab.Cluster(6, 0).WithHosts("a", "a", "b", "b", "c", "c").Planned(1)
 func (t Topology) Planned(replicas int) (Topology, error) {
 	t = t.clone()
-	if err := clusteradmin.Plan(t.Nodes, replicas); err != nil {
+	if err := clusteradmin.PlanSlotsAndReplicas(t.Nodes, replicas); err != nil {
 		return Topology{}, err
 	}
 	return t, nil

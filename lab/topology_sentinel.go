@@ -38,23 +38,23 @@ func majorityOf(sentinels int) int { return sentinels/2 + 1 }
 // WithSentinels returns the topology with n more sentinels, "sentinel-1" …, each of which watches all the given masters. A setting
 // "quorum" in a Watch replaces its Quorum.
 func (t Topology) WithSentinels(n int, watches ...Watch) Topology {
-	t = t.clone().requireCount("sentinels", n, 1)
+	t = t.clone().requireMinCount("sentinels", n, 1)
 	watches = slices.Clone(watches)
 	var errs []error
 	for i := range watches {
-		errs = append(errs, takeQuorum(&watches[i], t.sentinelCount()+n))
+		errs = append(errs, extractQuorumSetting(&watches[i], t.sentinelCount()+n))
 	}
 	for range n {
 		t.Nodes = append(t.Nodes, t.withCommonVersion(NodeSpec{ID: fmt.Sprintf("sentinel-%d", t.sentinelCount()+1), Sentinel: true, Watches: watches}))
 	}
 	if err := cmp.Or(errs...); err != nil {
-		t.Nodes = append(t.Nodes, NodeSpec{ID: errorPrefix + err.Error() + errorZhPrefix + say.In(say.Zh, err)})
+		t.Nodes = append(t.Nodes, NodeSpec{ID: errorNodeIDPrefix + err.Error() + errorChineseSeparator + say.In(say.Zh, err)})
 	}
 	return t
 }
 
-// takeQuorum moves the setting "quorum" to the field Quorum.
-func takeQuorum(w *Watch, sentinels int) (err error) {
+// extractQuorumSetting moves the setting "quorum" to the field Quorum.
+func extractQuorumSetting(w *Watch, sentinels int) (err error) {
 	w.Settings = slices.DeleteFunc(slices.Clone(w.Settings), func(d Directive) bool {
 		if !strings.EqualFold(d.Name, backend.QuorumSetting) {
 			return false

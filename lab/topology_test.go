@@ -10,7 +10,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-func names(nodes []NodeSpec) string {
+func describeNodes(nodes []NodeSpec) string {
 	var out []string
 	for _, n := range nodes {
 		name := n.ID
@@ -33,7 +33,7 @@ func TestTopologies(t *testing.T) {
 		{Tree(2, 1), "tree", "node-1 node-2<node-1 node-3<node-1 node-4<node-2 node-5<node-3"},
 		{Tree(1, 1, 2), "tree", "node-1 node-2<node-1 node-3<node-2 node-4<node-3 node-5<node-3"},
 	} {
-		if got := names(c.topology.Nodes); got != c.nodes || c.topology.Name != c.name {
+		if got := describeNodes(c.topology.Nodes); got != c.nodes || c.topology.Name != c.name {
 			t.Errorf("%s: %s; want %s: %s", c.topology.Name, got, c.name, c.nodes)
 		}
 		if err := c.topology.Validate(); err != nil {
@@ -86,15 +86,15 @@ func TestValidateErrors(t *testing.T) {
 
 func TestStartOrderPutsMastersFirst(t *testing.T) {
 	order, err := Topology{Nodes: []NodeSpec{{ID: "c", Follows: "b"}, {ID: "b", Follows: "a"}, {ID: "a"}, {ID: "d"}}}.startOrder()
-	if err != nil || names(order) != "a d b<a c<b" {
-		t.Errorf("got %s, %v; want %q, no error", names(order), err, "a d b<a c<b")
+	if err != nil || describeNodes(order) != "a d b<a c<b" {
+		t.Errorf("got %s, %v; want %q, no error", describeNodes(order), err, "a d b<a c<b")
 	}
 }
 
 func TestPasswordOfDirective(t *testing.T) {
 	values := map[string]string{`'single \' quoted'`: "single ' quoted"}
 	for _, s := range []string{"plain", "with a blank", `back\slash`, `"quotes"`, "it's"} {
-		values[quote(s)] = s
+		values[quoteConfigValue(s)] = s
 	}
 	for value, want := range values {
 		s := NodeSpec{Directives: []Directive{{Name: "requirepass", Value: value}}}

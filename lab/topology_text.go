@@ -141,13 +141,13 @@ func parseSizes(text string) ([]int, error) {
 // is for the most similar topology.
 func (t Topology) Describe() (text string, exact bool) {
 	text = t.Text
-	if text == "" || !t.isMadeBy(text) { // methods that change a topology leave its Text alone
+	if text == "" || !t.matchesText(text) { // methods that change a topology leave its Text alone
 		text = t.shapeText() + t.settingsText()
 	}
-	return text, t.isMadeBy(text)
+	return text, t.matchesText(text)
 }
 
-func (t Topology) isMadeBy(text string) bool {
+func (t Topology) matchesText(text string) bool {
 	other, err := ParseTopology(text)
 	return err == nil && other.TLS == t.TLS && fmt.Sprint(other.WithFreePorts().Nodes) == fmt.Sprint(t.WithFreePorts().Nodes)
 }
@@ -182,7 +182,7 @@ func (t Topology) settingsText() (text string) {
 		all = slices.Concat(all, t.Nodes[i].Directives)
 	}
 	for _, d := range all {
-		text += " " + d.Name + "=" + quote(d.Value)
+		text += " " + d.Name + "=" + quoteConfigValue(d.Value)
 	}
 	return text
 }

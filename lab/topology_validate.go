@@ -146,7 +146,7 @@ func (t Topology) validateCluster() []error {
 func validateSlots(s NodeSpec, owner []string) []error {
 	var errs errorList
 	errs.addIf(s.Cluster && s.Sentinel, "sentinel %q has no cluster mode", s.ID)
-	errs.addIf(s.Cluster && s.Port+busOffset > 65535, "node %q: port %d leaves no room for its bus port, %d above it", s.ID, s.Port, busOffset)
+	errs.addIf(s.Cluster && s.Port+busPortOffset > 65535, "node %q: port %d leaves no room for its bus port, %d above it", s.ID, s.Port, busPortOffset)
 	errs.addIf(len(s.Slots) > 0 && (!s.Cluster || s.Follows != ""), "node %q: only a master in cluster mode has slots", s.ID)
 	for _, r := range s.Slots {
 		if r.First < 0 || r.Last < r.First || r.Last >= SlotCount {

@@ -21,10 +21,10 @@ import (
 
 // What learners may read is in English and Chinese. The files in programmers have errors that only a programmer can cause.
 func TestErrorsAreTranslated(t *testing.T) {
-	programmers := []string{"advance.go", "answer.go", "ledger.go", "network.go", "start.go", "topology_validate.go"}
+	programmers := []string{"advance_time.go", "canned_answers.go", "write_ledger.go", "dial_and_listen.go", "start.go", "topology_validate.go"}
 	prose := regexp.MustCompile(`[a-z]{2,} [a-z]{2,}`)
 	texts := 0
-	for _, call := range callsIn(t, "*.go", "view/*.go", "backend/*.go", "internal/*/*.go", "netfault/*.go", "netfault/rule/*.go", "proc/*.go") {
+	for _, call := range textCallsIn(t, "*.go", "view/*.go", "backend/*.go", "internal/*/*.go", "netfault/*.go", "netfault/rule/*.go", "proc/*.go") {
 		texts += len(call.texts) / 2
 		switch {
 		case len(call.texts) == 2:
@@ -79,22 +79,22 @@ func TestReadinessIsTranslated(t *testing.T) {
 	})
 }
 
-// call is a call of a function whose arguments begin with texts.
-type call struct {
+// textCall is a call of a function whose arguments begin with texts.
+type textCall struct {
 	at    token.Position
 	name  string
 	texts []string
 	args  []any // as many as come after the texts
 }
 
-// argument stands for any argument: it fits every verb.
-type argument struct{}
+// anyVerbArg stands for any argument: it fits every verb.
+type anyVerbArg struct{}
 
 // Format implements fmt.Formatter.
-func (argument) Format(fmt.State, rune) {}
+func (anyVerbArg) Format(fmt.State, rune) {}
 
-// callsIn returns such calls in the files that match the patterns, except in tests.
-func callsIn(t *testing.T, patterns ...string) (calls []call) {
+// textCallsIn returns such calls in the files that match the patterns, except in tests.
+func textCallsIn(t *testing.T, patterns ...string) (calls []textCall) {
 	t.Helper()
 	for _, pattern := range patterns {
 		paths, err := filepath.Glob(pattern)
@@ -112,7 +112,7 @@ func callsIn(t *testing.T, patterns ...string) (calls []call) {
 			}
 			ast.Inspect(f, func(n ast.Node) bool {
 				if n, ok := n.(*ast.CallExpr); ok {
-					if c := readCall(n); len(c.texts) > 0 {
+					if c := parseTextCall(n); len(c.texts) > 0 {
 						c.at = files.Position(n.Pos())
 						calls = append(calls, c)
 					}
@@ -124,7 +124,7 @@ func callsIn(t *testing.T, patterns ...string) (calls []call) {
 	return calls
 }
 
-func readCall(n *ast.CallExpr) (c call) {
+func parseTextCall(n *ast.CallExpr) (c textCall) {
 	f, ok := n.Fun.(*ast.SelectorExpr)
 	if !ok {
 		return c
@@ -139,7 +139,7 @@ func readCall(n *ast.CallExpr) (c call) {
 	for _, arg := range n.Args {
 		text, ok := arg.(*ast.BasicLit)
 		if !ok || text.Kind != token.STRING || len(c.texts) == 2 || pkg.Name != "say" && len(c.texts) == 1 {
-			c.args = append(c.args, argument{})
+			c.args = append(c.args, anyVerbArg{})
 			continue
 		}
 		s, _ := strconv.Unquote(text.Value)

@@ -10,7 +10,7 @@ import (
 	"redislab/node/version"
 )
 
-func spokenBy(t Topology) string {
+func nodeVersions(t Topology) string {
 	var names []string
 	for _, s := range t.Nodes {
 		v, _ := s.Speaks()
@@ -38,7 +38,7 @@ func TestSpeaksReachesEveryNode(t *testing.T) {
 		{Cluster(2, 0, Speaks("8.0")), "8.0 8.0"},
 		{parsed, "valkey-8.0 valkey-8.0 valkey-8.0"},
 	} {
-		if got := spokenBy(c.topology); got != c.want || c.topology.Validate() != nil {
+		if got := nodeVersions(c.topology); got != c.want || c.topology.Validate() != nil {
 			t.Errorf("topology %d speaks %s, want %s; %v", i, got, c.want, c.topology.Validate())
 		}
 		for _, s := range c.topology.Nodes {

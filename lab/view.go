@@ -11,10 +11,10 @@ import (
 func (l *Lab) View(ctx context.Context) View {
 	ctx, cancel := context.WithTimeout(ctx, viewTimeout)
 	defer cancel()
-	l.poller.viewed.Store(true)
+	l.poller.wasViewed.Store(true)
 	for tries := 1; ; tries++ { // after an event, the answers that came before it are out of date
 		seq := l.events.LastSeq()
-		l.refresh(ctx, viewTimeout, false)
+		l.pollAllNodes(ctx, viewTimeout, false)
 		if l.events.LastSeq() == seq || tries == maxViewTries || ctx.Err() != nil {
 			return l.lastView()
 		}
@@ -37,7 +37,7 @@ func (l *Lab) lastView() View {
 
 // freshView asks all running nodes, waits for their answers, and returns the result.
 func (l *Lab) freshView() View {
-	l.refresh(l.ctx, refreshTimeout, true)
+	l.pollAllNodes(l.ctx, refreshTimeout, true)
 	return l.lastView()
 }
 
@@ -73,9 +73,9 @@ func (l *Lab) clusterView(ctx context.Context) (View, error) {
 		return View{}, errNoCluster
 	}
 	var v View
-	for range freshAttempts {
-		l.refresh(ctx, refreshTimeout, true) // an answer under way may be older than this call
-		l.refresh(ctx, refreshTimeout, true)
+	for range maxClusterViewAttempts {
+		l.pollAllNodes(ctx, refreshTimeout, true) // an answer under way may be older than this call
+		l.pollAllNodes(ctx, refreshTimeout, true)
 		if v = l.lastView(); len(view.ClusterNodes(v)) > 0 {
 			break
 		}
@@ -83,5 +83,5 @@ func (l *Lab) clusterView(ctx context.Context) (View, error) {
 	return v, ctx.Err()
 }
 
-// freshAttempts is how often clusterView asks when no node answers in time, which can happen on a busy machine.
-const freshAttempts = 4
+// maxClusterViewAttempts is how often clusterView asks when no node answers in time, which can happen on a busy machine.
+const maxClusterViewAttempts = 4

@@ -227,6 +227,6 @@ func TestValidateFindsDuplicates(t *testing.T) {
 		}
 	}
 	if got := Uncovered([]Exercise{validLesson()}, 1, 3); !cmp.Equal(got, []int{2, 3}) {
-		t.Errorf("Uncovered = %v, want cmp.Equal(got, []int{2, 3}) = true", got)
+		t.Errorf("Uncovered = %v, want [2 3]", got)
 	}
 }

@@ -67,10 +67,10 @@ func TestRunAllSolvesByTyping(t *testing.T) {
 				t.Fatal(err)
 			}
 			if len(rep.Steps) != 2 || !AllOK(rep.Steps[1].Results) || rep.Steps[1].Results[0].Seen != "2" {
-				t.Errorf("mode %s: report %+v; want len(rep.Steps) = 2, AllOK(rep.Steps[1].Results) = true, rep.Steps[1].Results[0].Seen = %q", m, rep, "2")
+				t.Errorf("mode %s: report %+v; want 2 steps, the second passed with %q", m, rep, "2")
 			}
 			if unsolved := rep.Steps[0].Unsolved; (m == Do) != (len(unsolved) == 1 && !AllOK(unsolved)) {
-				t.Errorf("mode %s: unsolved %+v, want (m == Do) = (len(unsolved) == 1 && !AllOK(unsolved))", m, unsolved)
+				t.Errorf("mode %s: unsolved %+v, want one failed check in mode do, and only there", m, unsolved)
 			}
 		})
 		if kinds[0] != Started || kinds[len(kinds)-1] != Closed || kinds[len(kinds)-2] != Finished {

@@ -32,7 +32,7 @@ func TestWrongVersion(t *testing.T) {
 		}
 		for i, v := range servers {
 			if err := WrongVersion(ex, lab.Capabilities{RealRedis: true, Version: v}); (err == nil) != (c.fit[i] == 'y') {
-				t.Errorf("a lesson for %q on %s: %v, want (err == nil) = (c.fit[i] == 'y')", c.words, v, err)
+				t.Errorf("a lesson for %q on %s: %v, want an error only if the version doesn't fit", c.words, v, err)
 			}
 		}
 	}

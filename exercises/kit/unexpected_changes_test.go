@@ -84,7 +84,7 @@ func TestRequestedShutdownIsExpected(t *testing.T) {
 		}
 		defer func() { _ = r.Close() }()
 		if trouble := r.Trouble(); !trouble.None() {
-			t.Errorf("got %+v, want trouble.None() = true", trouble)
+			t.Errorf("got %+v, want no problems", trouble)
 		}
 	})
 }
@@ -117,7 +117,7 @@ func TestChecksDoNotWaitForPendingCommands(t *testing.T) {
 			}
 			res := r.Check(t.Context())[0]
 			if res.Seen != c.seen || (res.Took >= never.Within) != (c.seen == "no") {
-				t.Errorf("%+v: saw %q after %s; want res.Seen = %v, (res.Took >= never.Within) = (c.seen == \"no\")", c, res.Seen, res.Took, c.seen)
+				t.Errorf("%+v: saw %q after %s; want %q, and the full wait only if that is \"no\"", c, res.Seen, res.Took, c.seen)
 			}
 		})
 	}

@@ -132,7 +132,7 @@ func TestAnswersMustBeShown(t *testing.T) {
 		inproc.Bubble(t, func(t *testing.T) {
 			got, err := kit.AnswerAfter(t, l.Chapter.Lessons[0], inproc.Sim(), "a", kit.Lines(kit.At("node-1", "SET k "+value)))
 			if got != want || (err == nil) != (want != "") {
-				t.Errorf("k is %s: the answer is %q, %v; want got = %v, (err == nil) = (want != \"\")", value, got, err, want)
+				t.Errorf("k is %s: the answer is %q, %v; want %q, or an error if that is empty", value, got, err, want)
 			}
 		})
 	}

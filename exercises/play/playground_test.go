@@ -70,7 +70,7 @@ func TestProgramLivesThroughAFailover(t *testing.T) {
 				}
 				if kind == "cluster" { // two thirds of the writes work
 					if now := figure("Slots 5461-10922"); now.Bad || now.Value != "ok" {
-						t.Errorf("with their master: %+v; want now.Bad = false, now.Value = %q", now, "ok")
+						t.Errorf("with their master: %+v; want a good value %q", now, "ok")
 					}
 				}
 				time.Sleep(30 * time.Second)
@@ -110,7 +110,7 @@ func TestLostWrites(t *testing.T) {
 		}
 		time.Sleep(30 * time.Second)
 		if gone := figure("Acknowledged, now missing"); !gone.Bad {
-			t.Errorf("after a split network: %+v, want gone.Bad = true", gone)
+			t.Errorf("after a split network: %+v, want it marked as bad", gone)
 		}
 	})
 }

@@ -11,12 +11,12 @@ import (
 // SpeaksDirective is the name of the directive that limits a node to one version.
 const SpeaksDirective = "speaks"
 
-func (d Directive) isSpeaks() bool { return strings.EqualFold(d.Name, SpeaksDirective) }
+func (d Directive) isVersionDirective() bool { return strings.EqualFold(d.Name, SpeaksDirective) }
 
 // CutSpeaks separates the directives of Speaks from the others.
 func CutSpeaks(directives []Directive) (speaks, others []Directive) {
 	for _, d := range directives {
-		if d.isSpeaks() {
+		if d.isVersionDirective() {
 			speaks = append(speaks, d)
 		} else {
 			others = append(others, d)
@@ -42,7 +42,7 @@ func (d Directive) version() (version.Version, error) {
 // Speaks returns the version that the node's directives name. The last one counts. It returns false if they name none.
 func (s NodeSpec) Speaks() (version.Version, bool) {
 	for _, d := range slices.Backward(s.Directives) {
-		if d.isSpeaks() {
+		if d.isVersionDirective() {
 			v, err := d.version()
 			return v, err == nil
 		}
@@ -53,7 +53,7 @@ func (s NodeSpec) Speaks() (version.Version, bool) {
 // ValidateVersion returns an error if one of the node's "speaks" directives names an unknown version.
 func (s NodeSpec) ValidateVersion() error {
 	for _, d := range s.Directives {
-		if d.isSpeaks() {
+		if d.isVersionDirective() {
 			if _, err := d.version(); err != nil {
 				return err
 			}
@@ -87,7 +87,7 @@ func (c Capabilities) ServerName() say.Text {
 
 // Omits reports whether a directive must be left out of the configuration file: a real server doesn't know it, and doesn't need it.
 func (c Capabilities) Omits(d Directive) bool {
-	return c.RealRedis && (d.isSpeaks() || d.isRedundantIn(c.Version))
+	return c.RealRedis && (d.isVersionDirective() || d.isRedundantIn(c.Version))
 }
 
 // isRedundantIn reports whether the directive permits something that a version neither forbids nor has a directive for.

@@ -14,8 +14,8 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// controlled runs body in a bubble. Wall time is exact there, and so is a Controlled clock.
-func controlled(t *testing.T, body func(t *testing.T, c *Controlled, began time.Time)) {
+// withControlledClock runs body in a bubble. Wall time is exact there, and so is a Controlled clock.
+func withControlledClock(t *testing.T, body func(t *testing.T, c *Controlled, began time.Time)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		c := NewControlled()
@@ -24,7 +24,7 @@ func controlled(t *testing.T, body func(t *testing.T, c *Controlled, began time.
 }
 
 func TestRunsLikeWallClock(t *testing.T) {
-	controlled(t, func(t *testing.T, c *Controlled, began time.Time) {
+	withControlledClock(t, func(t *testing.T, c *Controlled, began time.Time) {
 		if err := c.Sleep(t.Context(), time.Minute); err != nil {
 			t.Fatal(err)
 		}
@@ -35,7 +35,7 @@ func TestRunsLikeWallClock(t *testing.T) {
 }
 
 func TestSpeed(t *testing.T) {
-	controlled(t, func(t *testing.T, c *Controlled, began time.Time) {
+	withControlledClock(t, func(t *testing.T, c *Controlled, began time.Time) {
 		c.SetSpeed(10)
 		wall := time.Now()
 		fired := make(chan time.Duration, 1)
@@ -53,7 +53,7 @@ func TestSpeed(t *testing.T) {
 }
 
 func TestChangingSpeedMovesTimers(t *testing.T) {
-	controlled(t, func(t *testing.T, c *Controlled, began time.Time) {
+	withControlledClock(t, func(t *testing.T, c *Controlled, began time.Time) {
 		wall := time.Now()
 		fired := make(chan time.Duration, 1)
 		c.AfterFunc(10*time.Second, func() { fired <- time.Since(wall) })
@@ -66,7 +66,7 @@ func TestChangingSpeedMovesTimers(t *testing.T) {
 }
 
 func TestPauseStepResume(t *testing.T) {
-	controlled(t, func(t *testing.T, c *Controlled, began time.Time) {
+	withControlledClock(t, func(t *testing.T, c *Controlled, began time.Time) {
 		c.Pause()
 		var fired atomic.Int32
 		c.AfterFunc(time.Second, func() { fired.Add(1) })
@@ -93,7 +93,7 @@ func TestPauseStepResume(t *testing.T) {
 }
 
 func TestStepLetsCallbacksGoOn(t *testing.T) {
-	controlled(t, func(t *testing.T, c *Controlled, began time.Time) {
+	withControlledClock(t, func(t *testing.T, c *Controlled, began time.Time) {
 		c.Pause()
 		var ticks atomic.Int32
 		var tick func()
@@ -116,7 +116,7 @@ func TestStepLetsCallbacksGoOn(t *testing.T) {
 }
 
 func TestStop(t *testing.T) {
-	controlled(t, func(t *testing.T, c *Controlled, began time.Time) {
+	withControlledClock(t, func(t *testing.T, c *Controlled, began time.Time) {
 		fired := make(chan int, 3)
 		stopped := c.AfterFunc(time.Second, func() { fired <- 1 })
 		c.AfterFunc(3*time.Second, func() { fired <- 3 })

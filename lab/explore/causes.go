@@ -13,16 +13,16 @@ import (
 
 // The functions in this file look for what commonly breaks a program. They know the commands and the nodes, but not what the program means by them.
 
-// acknowledged returns the writes whose reply the client has received, and for which is returns true.
-func (r runRecord) acknowledged(is func(*call) bool) []*call {
-	return slices.DeleteFunc(slices.Clone(r.calls), func(k *call) bool { return !k.wrote || !k.answered || !is(k) })
+// ackedWrites returns the writes whose reply the client has received, and for which is returns true.
+func (r runRecord) ackedWrites(is func(*recordedCommand) bool) []*recordedCommand {
+	return slices.DeleteFunc(slices.Clone(r.commands), func(k *recordedCommand) bool { return !k.isWrite || !k.isAnswered || !is(k) })
 }
 
-func ackEntry(k *call) Entry {
+func ackEntry(k *recordedCommand) Entry {
 	return Entry{k.at, say.Textf("%s acknowledges %s", "%s 确认了 %s", k.node, k)}
 }
 
-func lossSummary(lost []*call) say.Text {
+func lossSummary(lost []*recordedCommand) say.Text {
 	if len(lost) == 1 {
 		return say.Textf("That write is lost.", "这次写入丢失了。")
 	}
@@ -30,42 +30,42 @@ func lossSummary(lost []*call) say.Text {
 }
 
 // reachedNewMaster reports whether a replica had a write when it became a master.
-func (r runRecord) reachedNewMaster(k *call) bool {
-	return r.firstEvent(k.at, func(e timedEvent) bool {
+func (r runRecord) reachedNewMaster(k *recordedCommand) bool {
+	return r.firstEventAfter(k.at, func(e timedEvent) bool {
 		second, _ := strconv.ParseInt(e.Fields["second"], 10, 64)
 		return isPromotion(e.Event) && e.Fields["replid2"] == k.replID && k.offset+1 < second
 	}) != nil
 }
 
-// demotion returns the event in which the node of a write becomes a replica. It returns nil if the node has started again and given its data to
+// demotionEvent returns the event in which the node of a write becomes a replica. It returns nil if the node has started again and given its data to
 // the replica that replaces it: then the write was on its disk, or lost earlier.
-func (r runRecord) demotion(k *call) *timedEvent {
-	e := r.firstEvent(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == event.Role })
-	start := r.firstEvent(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == lab.EventStarted })
-	if e == nil || start == nil || r.firstEvent(start.at, func(e timedEvent) bool { return isPromotion(e.Event) && e.Fields["replid2"] == k.replID }) != nil {
+func (r runRecord) demotionEvent(k *recordedCommand) *timedEvent {
+	e := r.firstEventAfter(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == event.Role })
+	start := r.firstEventAfter(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == lab.EventStarted })
+	if e == nil || start == nil || r.firstEventAfter(start.at, func(e timedEvent) bool { return isPromotion(e.Event) && e.Fields["replid2"] == k.replID }) != nil {
 		return e
 	}
-	if sync := r.firstEvent(start.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == event.ReplicaOnline }); sync != nil && sync.at < e.at {
+	if sync := r.firstEventAfter(start.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == event.ReplicaOnline }); sync != nil && sync.at < e.at {
 		return nil
 	}
 	return e
 }
 
-// lostInFailover finds writes of a master that the next master never got.
-func (r runRecord) lostInFailover() *finding {
-	lost := r.acknowledged(func(k *call) bool { return !r.reachedNewMaster(k) && r.demotion(k) != nil })
+// findLostInFailover finds writes of a master that the next master never got.
+func (r runRecord) findLostInFailover() *finding {
+	lost := r.ackedWrites(func(k *recordedCommand) bool { return !r.reachedNewMaster(k) && r.demotionEvent(k) != nil })
 	if len(lost) == 0 {
 		return nil
 	}
 	k := lost[0]
-	demoted := r.demotion(k)
-	newMaster := r.name(demoted.Fields["master"])
+	demoted := r.demotionEvent(k)
+	newMaster := r.nodeNameAt(demoted.Fields["master"])
 	why := say.Textf("%s never received it", "%s 从未收到这次写入", newMaster)
-	if e := r.firstEvent(0, func(e timedEvent) bool {
+	if e := r.firstEventAfter(0, func(e timedEvent) bool {
 		return e.Node == newMaster && isPromotion(e.Event) && e.Fields["replid2"] == k.replID
 	}); e != nil && e.at < k.at {
 		why = say.Textf("%s had replaced it at %s", "%s 已在 %s 取代了它", newMaster, formatOffset(e.at))
-	} else if at, ok := r.faultBefore(k.at, k.node, newMaster); ok {
+	} else if at, ok := r.lastLinkFaultBefore(k.at, k.node, newMaster); ok {
 		why = say.Textf("its writes had not reached %s since %s", "从 %[2]s 起，它的写入没有到达 %[1]s", newMaster, formatOffset(at))
 	}
 	f := &finding{
@@ -80,15 +80,15 @@ func (r runRecord) lostInFailover() *finding {
 			"one pipeline, in a cluster on the client that MasterForKey returns.",
 			"程序发送了 WAIT。但它必须等待所有从节点、检查回复，并且使用写入的那个连接：放在同一个 pipeline 中；在集群里要用 MasterForKey 返回的客户端。")
 	}
-	if lost[len(lost)-1].at-k.at > time.Second && setting(r.spec(k.node), "min-replicas-to-write") == "" {
+	if lost[len(lost)-1].at-k.at > time.Second && lastSettingValue(r.nodeSpec(k.node), "min-replicas-to-write") == "" {
 		f.advice = append(f.advice, say.Textf("With `min-replicas-to-write 1`, a master without replicas refuses writes after `min-replicas-max-lag`. That limits the loss.",
 			"设置 `min-replicas-to-write 1` 后，没有从节点的主节点会在 `min-replicas-max-lag` 之后拒绝写入，可以减少损失。"))
 	}
 	return f
 }
 
-// faultBefore returns when a link of one of two nodes was last broken before a time, unless it was healed again.
-func (r runRecord) faultBefore(at time.Duration, a, b string) (since time.Duration, ok bool) {
+// lastLinkFaultBefore returns when a link of one of two nodes was last broken before a time, unless it was healed again.
+func (r runRecord) lastLinkFaultBefore(at time.Duration, a, b string) (since time.Duration, ok bool) {
 	for _, e := range r.events {
 		ends := []string{e.Fields["from"], e.Fields["to"]}
 		touches := (slices.Contains(ends, a) || slices.Contains(ends, b)) && !slices.ContainsFunc(ends, func(end string) bool { return end != a && end != b && end != "*" })
@@ -103,7 +103,7 @@ func (r runRecord) faultBefore(at time.Duration, a, b string) (since time.Durati
 	return since, ok
 }
 
-func (r runRecord) spec(id string) lab.NodeSpec {
+func (r runRecord) nodeSpec(id string) lab.NodeSpec {
 	for _, n := range r.topology.Nodes {
 		if n.ID == id {
 			return n
@@ -112,15 +112,15 @@ func (r runRecord) spec(id string) lab.NodeSpec {
 	return lab.NodeSpec{}
 }
 
-// lostInRestart finds writes that were not on the disk of a master when it started again, still as the master.
-func (r runRecord) lostInRestart() *finding {
+// findLostInRestart finds writes that were not on the disk of a master when it started again, still as the master.
+func (r runRecord) findLostInRestart() *finding {
 	for _, start := range r.events {
 		if start.Kind != lab.EventStarted {
 			continue
 		}
 		kept, wiped := r.persistedUntil(start)
-		lost := r.acknowledged(func(k *call) bool {
-			return k.node == start.Node && k.at > kept && k.at < start.at && !r.reachedNewMaster(k) && r.demotion(k) == nil
+		lost := r.ackedWrites(func(k *recordedCommand) bool {
+			return k.node == start.Node && k.at > kept && k.at < start.at && !r.reachedNewMaster(k) && r.demotionEvent(k) == nil
 		})
 		if len(lost) == 0 {
 			continue
@@ -142,9 +142,9 @@ func (r runRecord) lostInRestart() *finding {
 
 // persistedUntil returns until when a node that starts again has its writes on disk.
 func (r runRecord) persistedUntil(start timedEvent) (until time.Duration, wiped bool) {
-	spec := r.spec(start.Node)
-	logs := strings.EqualFold(setting(spec, "appendonly"), "yes")
-	saves := !slices.ContainsFunc(spec.Directives, func(d lab.Directive) bool { return d.Name == "save" }) || setting(spec, "save") != ""
+	spec := r.nodeSpec(start.Node)
+	logs := strings.EqualFold(lastSettingValue(spec, "appendonly"), "yes")
+	saves := !slices.ContainsFunc(spec.Directives, func(d lab.Directive) bool { return d.Name == "save" }) || lastSettingValue(spec, "save") != ""
 	for _, e := range r.events {
 		switch {
 		case e.Node != start.Node || e.Seq >= start.Seq:
@@ -157,20 +157,20 @@ func (r runRecord) persistedUntil(start timedEvent) (until time.Duration, wiped 
 	return until, wiped
 }
 
-// doubleLock finds a key that was set twice with NX while nobody deleted it: a lock with two holders.
-func (r runRecord) doubleLock() *finding {
-	held := map[string]*call{}
-	for _, k := range r.calls {
+// findDoubleLock finds a key that was set twice with NX while nobody deleted it: a lock with two holders.
+func (r runRecord) findDoubleLock() *finding {
+	held := map[string]*recordedCommand{}
+	for _, k := range r.commands {
 		key := k.key
-		if spec := r.spec(k.node); !spec.Cluster { // masters that have nothing to do with each other have a lock each
-			key = groupOf(spec, r.topology) + " " + key
+		if spec := r.nodeSpec(k.node); !spec.Cluster { // masters that have nothing to do with each other have a lock each
+			key = redundancyGroupOf(spec, r.topology) + " " + key
 		}
 		first := held[key]
 		switch {
-		case !k.wrote:
+		case !k.isWrite:
 		case k.isOneOf("del", "unlink", "getdel"):
 			delete(held, key)
-		case !k.answered || !k.isOneOf("setnx") && !(k.isOneOf("set") && slices.ContainsFunc(k.words[3:], func(w string) bool { return strings.EqualFold(w, "nx") })):
+		case !k.isAnswered || !k.isOneOf("setnx") && !(k.isOneOf("set") && slices.ContainsFunc(k.words[3:], func(w string) bool { return strings.EqualFold(w, "nx") })):
 		case first == nil:
 			held[key] = k
 		default:
@@ -187,13 +187,13 @@ func (r runRecord) doubleLock() *finding {
 	return nil
 }
 
-// unanswered finds a write that was run although the client got no reply.
-func (r runRecord) unanswered() *finding {
-	i := slices.IndexFunc(r.calls, func(k *call) bool { return k.wrote && !k.answered })
+// findUnansweredWrite finds a write that was run although the client got no reply.
+func (r runRecord) findUnansweredWrite() *finding {
+	i := slices.IndexFunc(r.commands, func(k *recordedCommand) bool { return k.isWrite && !k.isAnswered })
 	if i < 0 {
 		return nil
 	}
-	k := r.calls[i]
+	k := r.commands[i]
 	f := &finding{
 		cause:   say.Textf("%s carried out %s at %s, but the client never got the reply.", "%s 在 %[3]s 执行了 %[2]s，但客户端没有收到回复。", k.node, k, formatOffset(k.at)),
 		entries: []Entry{{k.at, say.Textf("%s carries out %s; the client gets no reply", "%s 执行了 %s，客户端没有收到回复", k.node, k)}},
@@ -205,8 +205,8 @@ func (r runRecord) unanswered() *finding {
 			"弹出的元素会随回复一起丢失。任务完成前把它留在 Redis 中：先 LMOVE 再 LREM，或先 XREADGROUP 再 XACK。")}
 		return f
 	}
-	for _, again := range r.calls[i+1:] {
-		if again.wrote && again.client == k.client && slices.Equal(again.words, k.words) {
+	for _, again := range r.commands[i+1:] {
+		if again.isWrite && again.client == k.client && slices.Equal(again.words, k.words) {
 			f.cause = say.Textf("%s At %s the same command ran again, on %s.", "%s同一条命令于 %s 在 %s 上再次执行。", f.cause, formatOffset(again.at), again.node)
 			f.entries = append(f.entries, Entry{again.at, say.Textf("%s carries out %s again", "%s 再次执行 %s", again.node, k)})
 			break
@@ -215,19 +215,19 @@ func (r runRecord) unanswered() *finding {
 	return f
 }
 
-// staleRead finds a read at a node that didn't have the key's last write: it was behind, or on the other side of a failover.
-func (r runRecord) staleRead() *finding {
-	written := map[string]*call{}
-	for _, k := range r.calls {
+// findStaleRead finds a read at a node that didn't have the key's last write: it was behind, or on the other side of a failover.
+func (r runRecord) findStaleRead() *finding {
+	written := map[string]*recordedCommand{}
+	for _, k := range r.commands {
 		w := written[k.key]
-		if k.wrote && k.answered {
+		if k.isWrite && k.isAnswered {
 			written[k.key] = k
 		}
-		if k.wrote || !k.answered || w == nil || w.node == k.node {
+		if k.isWrite || !k.isAnswered || w == nil || w.node == k.node {
 			continue
 		}
-		succeeds := func(newer, older *call) bool {
-			return r.firstEvent(0, func(e timedEvent) bool {
+		succeeds := func(newer, older *recordedCommand) bool {
+			return r.firstEventAfter(0, func(e timedEvent) bool {
 				return e.Fields["replid"] == newer.replID && e.Fields["replid2"] == older.replID
 			}) != nil
 		}
@@ -244,8 +244,8 @@ func (r runRecord) staleRead() *finding {
 	return nil
 }
 
-// outage sums up the errors that clients got. It leaves out those that go-redis handles without a word.
-func (r runRecord) outage() *finding {
+// findOutage sums up the errors that clients got. It leaves out those that go-redis handles without a word.
+func (r runRecord) findOutage() *finding {
 	clientErrors := slices.DeleteFunc(slices.Clone(r.clientErrors), func(t clientError) bool {
 		return slices.Contains([]string{"MOVED", "ASK", "NOSCRIPT", "BUSYGROUP"}, t.kind)
 	})

@@ -45,42 +45,42 @@ func Faults() (all []Fault) {
 
 // faultKind describes a fault. A new fault needs a constant and a row in kinds.
 type faultKind struct {
-	name          Fault
-	weight        int                      // how often it is drawn
-	needs         func(Settings) bool      // nil: it is always possible
-	hitsSentinels bool                     // it can hit sentinels too
-	exclusive     bool                     // it changes the node itself, so a node has one such fault at a time
-	plan          func(planContext) Strike // sets Damages, Begin and End; without Begin the fault is not possible now
+	name               Fault
+	weight             int                      // how often it is drawn
+	isPossible         func(Settings) bool      // nil: it is always possible
+	canHitSentinels    bool                     // it can hit sentinels too
+	isExclusivePerNode bool                     // it changes the node itself, so a node has one such fault at a time
+	plan               func(planContext) Strike // sets Damages, Begin and End; without Begin the fault is not possible now
 }
 
 func faultKinds() []faultKind {
 	several := func(s Settings) bool { return len(s.Topology.Nodes) > 1 }
 	logs := func(s Settings) bool {
-		return s.hasNode(func(n lab.NodeSpec) bool { return strings.EqualFold(setting(n, "appendonly"), "yes") })
+		return s.hasNode(func(n lab.NodeSpec) bool { return strings.EqualFold(lastSettingValue(n, "appendonly"), "yes") })
 	}
 	return []faultKind{
-		{name: Kill, weight: 8, hitsSentinels: true, exclusive: true, plan: planCommands("kill", "restart")},
-		{name: Stop, weight: 2, hitsSentinels: true, exclusive: true, plan: planCommands("stop", "restart")},
-		{name: Wipe, weight: 2, exclusive: true, plan: planCommands("kill", "wipe", "restart")},
+		{name: Kill, weight: 8, canHitSentinels: true, isExclusivePerNode: true, plan: planCommands("kill", "restart")},
+		{name: Stop, weight: 2, canHitSentinels: true, isExclusivePerNode: true, plan: planCommands("stop", "restart")},
+		{name: Wipe, weight: 2, isExclusivePerNode: true, plan: planCommands("kill", "wipe", "restart")},
 		// go-redis holds a lock while it waits for a sentinel, which stops simulated time. So clients always get a sentinel's answer or refusal at once.
-		{name: Pause, weight: 4, exclusive: true, plan: planCommands("pause", "resume")},
-		{name: Isolate, weight: 6, needs: several, hitsSentinels: true, plan: planIsolate},
-		{name: Cut, weight: 3, needs: several, hitsSentinels: true, plan: planCut},
-		{name: Partition, weight: 4, needs: several, hitsSentinels: true, plan: planPartition},
-		{name: Delay, weight: 2, needs: several, hitsSentinels: true, plan: planLinkFault("delay", "20ms", "200ms", "1s", "3s")},
-		{name: Drop, weight: 1, needs: several, hitsSentinels: true, plan: planLinkFault("drop", "0.1", "0.3", "0.6")},
+		{name: Pause, weight: 4, isExclusivePerNode: true, plan: planCommands("pause", "resume")},
+		{name: Isolate, weight: 6, isPossible: several, canHitSentinels: true, plan: planIsolate},
+		{name: Cut, weight: 3, isPossible: several, canHitSentinels: true, plan: planCut},
+		{name: Partition, weight: 4, isPossible: several, canHitSentinels: true, plan: planPartition},
+		{name: Delay, weight: 2, isPossible: several, canHitSentinels: true, plan: planLinkFault("delay", "20ms", "200ms", "1s", "3s")},
+		{name: Drop, weight: 1, isPossible: several, canHitSentinels: true, plan: planLinkFault("drop", "0.1", "0.3", "0.6")},
 		{name: CutClient, weight: 3, plan: planCutClient},
 		{name: LoseReply, weight: 4, plan: planLoseReply},
-		{name: FillMemory, weight: 1, exclusive: true, plan: planCommands("fill-memory", "repair")},
-		{name: FillDisk, weight: 1, exclusive: true, plan: planCommands("fill-disk", "repair")},
-		{name: SlowDisk, weight: 1, needs: logs, exclusive: true, plan: planSlowDisk},
-		{name: Failover, weight: 2, needs: func(s Settings) bool { return s.hasSentinels() || s.isCluster() }, plan: planFailover},
-		{name: Reshard, weight: 3, needs: Settings.isCluster, plan: planReshard},
-		{name: ClockJump, weight: 1, needs: func(s Settings) bool { return s.Budget == Anything }, plan: planClockJump},
+		{name: FillMemory, weight: 1, isExclusivePerNode: true, plan: planCommands("fill-memory", "repair")},
+		{name: FillDisk, weight: 1, isExclusivePerNode: true, plan: planCommands("fill-disk", "repair")},
+		{name: SlowDisk, weight: 1, isPossible: logs, isExclusivePerNode: true, plan: planSlowDisk},
+		{name: Failover, weight: 2, isPossible: func(s Settings) bool { return s.hasSentinels() || s.isCluster() }, plan: planFailover},
+		{name: Reshard, weight: 3, isPossible: Settings.isCluster, plan: planReshard},
+		{name: ClockJump, weight: 1, isPossible: func(s Settings) bool { return s.Budget == Anything }, plan: planClockJump},
 	}
 }
 
-func kindOf(f Fault) faultKind {
+func faultKindOf(f Fault) faultKind {
 	all := faultKinds()
 	return all[slices.IndexFunc(all, func(k faultKind) bool { return k.name == f })]
 }
@@ -88,17 +88,17 @@ func kindOf(f Fault) faultKind {
 // planContext is the lab at the moment when a step strikes.
 type planContext struct {
 	view     lab.View
-	node     lab.NodeView // the step's target
+	target   lab.NodeView // the step's target
 	rand     *rand.Rand
 	baseline Profile
 	budget   Budget
-	key      string // the last one that a client has used
+	lastKey  string // the last one that a client has used
 }
 
-func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
+func pickRandom[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
 
-// nodes returns the IDs of the nodes for which is returns true.
-func (s planContext) nodes(is func(lab.NodeView) bool) (ids []string) {
+// nodeIDsWhere returns the IDs of the nodes for which is returns true.
+func (s planContext) nodeIDsWhere(is func(lab.NodeView) bool) (ids []string) {
 	for _, n := range s.view.Nodes {
 		if is(n) {
 			ids = append(ids, n.ID)
@@ -107,21 +107,21 @@ func (s planContext) nodes(is func(lab.NodeView) bool) (ids []string) {
 	return ids
 }
 
-func (s planContext) others() []string {
-	return s.nodes(func(n lab.NodeView) bool { return n.ID != s.node.ID })
+func (s planContext) otherNodeIDs() []string {
+	return s.nodeIDsWhere(func(n lab.NodeView) bool { return n.ID != s.target.ID })
 }
 
-// hit returns a strike that damages the target.
-func (s planContext) hit(begin string, end ...string) Strike {
-	return Strike{Damages: []string{s.node.ID}, Begin: []string{begin}, End: end}
+// strikeTarget returns a strike that damages the target.
+func (s planContext) strikeTarget(begin string, end ...string) Strike {
+	return Strike{Damages: []string{s.target.ID}, Begin: []string{begin}, End: end}
 }
 
 // planCommands plans a fault that one command begins and others end.
 func planCommands(begin string, end ...string) func(planContext) Strike {
 	return func(s planContext) Strike {
-		strike := s.hit(begin + " " + s.node.ID)
+		strike := s.strikeTarget(begin + " " + s.target.ID)
 		for _, verb := range end {
-			strike.End = append(strike.End, verb+" "+s.node.ID)
+			strike.End = append(strike.End, verb+" "+s.target.ID)
 		}
 		return strike
 	}
@@ -129,32 +129,32 @@ func planCommands(begin string, end ...string) func(planContext) Strike {
 
 func planLinkFault(verb string, sizes ...string) func(planContext) Strike {
 	return func(s planContext) Strike {
-		return s.hit(verb+" "+s.node.ID+" * "+pick(s.rand, sizes...), "heal "+s.node.ID+" *")
+		return s.strikeTarget(verb+" "+s.target.ID+" * "+pickRandom(s.rand, sizes...), "heal "+s.target.ID+" *")
 	}
 }
 
 func planIsolate(s planContext) Strike {
-	strike := s.hit("isolate "+s.node.ID, "heal "+s.node.ID+" *")
-	if s.node.Role != lab.SentinelRole && s.rand.IntN(4) == 0 {
-		strike.Begin = append(strike.Begin, "cut client "+s.node.ID)
-		strike.End = append(strike.End, "heal client "+s.node.ID)
+	strike := s.strikeTarget("isolate "+s.target.ID, "heal "+s.target.ID+" *")
+	if s.target.Role != lab.SentinelRole && s.rand.IntN(4) == 0 {
+		strike.Begin = append(strike.Begin, "cut client "+s.target.ID)
+		strike.End = append(strike.End, "heal client "+s.target.ID)
 	}
 	return strike
 }
 
-// cut returns a line that cuts the link between two ends, in one direction or both.
-func (s planContext) cut(a, b string) string {
-	return pick(s.rand, "cut "+a+" "+b, "cut "+a+" "+b, "cut-one-way "+a+" "+b, "cut-one-way "+b+" "+a)
+// cutCommand returns a line that cuts the link between two ends, in one direction or both.
+func (s planContext) cutCommand(a, b string) string {
+	return pickRandom(s.rand, "cut "+a+" "+b, "cut "+a+" "+b, "cut-one-way "+a+" "+b, "cut-one-way "+b+" "+a)
 }
 
 func planCut(s planContext) Strike {
-	other := pick(s.rand, s.others()...)
-	return s.hit(s.cut(s.node.ID, other), "heal "+s.node.ID+" "+other)
+	other := pickRandom(s.rand, s.otherNodeIDs()...)
+	return s.strikeTarget(s.cutCommand(s.target.ID, other), "heal "+s.target.ID+" "+other)
 }
 
 // planPartition cuts the target off from some nodes, or, if the budget allows it, the target and some nodes from the rest.
 func planPartition(s planContext) Strike {
-	side, rest := []string{s.node.ID}, s.others()
+	side, rest := []string{s.target.ID}, s.otherNodeIDs()
 	s.rand.Shuffle(len(rest), func(i, j int) { rest[i], rest[j] = rest[j], rest[i] })
 	with := s.rand.IntN((len(rest) + 1) / 2)
 	if s.budget != OneNode && s.rand.IntN(3) > 0 {
@@ -167,23 +167,23 @@ func planPartition(s planContext) Strike {
 }
 
 func planCutClient(s planContext) Strike {
-	client := pick(s.rand, s.baseline.Clients...)
-	return Strike{Begin: []string{s.cut(client, s.node.ID)}, End: []string{"heal " + client + " " + s.node.ID}}
+	client := pickRandom(s.rand, s.baseline.Clients...)
+	return Strike{Begin: []string{s.cutCommand(client, s.target.ID)}, End: []string{"heal " + client + " " + s.target.ID}}
 }
 
 func planLoseReply(s planContext) Strike {
-	return Strike{Begin: []string{"lose-reply " + s.node.ID + " " + pick(s.rand, s.baseline.Commands...)}}
+	return Strike{Begin: []string{"lose-reply " + s.target.ID + " " + pickRandom(s.rand, s.baseline.Commands...)}}
 }
 
 func planSlowDisk(s planContext) Strike {
-	return s.hit("slow-disk "+s.node.ID+" "+pick(s.rand, "100ms", "1s", "4s"), "repair "+s.node.ID)
+	return s.strikeTarget("slow-disk "+s.target.ID+" "+pickRandom(s.rand, "100ms", "1s", "4s"), "repair "+s.target.ID)
 }
 
 // planFailover has the target replaced if it is a master, and otherwise its master.
 func planFailover(s planContext) Strike {
-	master := s.node.ID
-	if s.node.Role == lab.Replica {
-		master = s.node.MasterID
+	master := s.target.ID
+	if s.target.Role == lab.Replica {
+		master = s.target.MasterID
 	}
 	var lines []string
 	for _, n := range s.view.Nodes {
@@ -192,27 +192,27 @@ func planFailover(s planContext) Strike {
 		case n.Cluster != nil && n.MasterID == master:
 			lines = append(lines, "@"+n.ID+" CLUSTER FAILOVER")
 		case n.Sentinel != nil && len(n.Sentinel.Masters) > 0:
-			lines = append(lines, "@"+n.ID+" SENTINEL FAILOVER "+pick(s.rand, n.Sentinel.Masters...).Name)
+			lines = append(lines, "@"+n.ID+" SENTINEL FAILOVER "+pickRandom(s.rand, n.Sentinel.Masters...).Name)
 		}
 	}
 	if master == "" || len(lines) == 0 {
 		return Strike{}
 	}
-	return Strike{Damages: []string{master}, Begin: []string{pick(s.rand, lines...)}}
+	return Strike{Damages: []string{master}, Begin: []string{pickRandom(s.rand, lines...)}}
 }
 
 func planReshard(s planContext) Strike {
-	slot, from := lab.SlotOf(s.key), ""
+	slot, from := lab.SlotOf(s.lastKey), ""
 	for _, o := range s.view.SlotMap() {
 		if o.First <= slot && slot <= o.Last {
 			from = o.Node
 		}
 	}
-	others := s.nodes(func(n lab.NodeView) bool { return n.Role == lab.Master && n.State == lab.StateUp && n.ID != from })
-	if s.key == "" || from == "" || len(others) == 0 {
+	others := s.nodeIDsWhere(func(n lab.NodeView) bool { return n.Role == lab.Master && n.State == lab.StateUp && n.ID != from })
+	if s.lastKey == "" || from == "" || len(others) == 0 {
 		return Strike{}
 	}
-	to, number := pick(s.rand, others...), strconv.Itoa(slot)
+	to, number := pickRandom(s.rand, others...), strconv.Itoa(slot)
 	return Strike{
 		Damages: []string{from, to},
 		Begin:   []string{"open-slot " + number + " " + to, "move-keys " + number + " 1"}, End: []string{"close-slot " + number + " " + to},
@@ -220,5 +220,5 @@ func planReshard(s planContext) Strike {
 }
 
 func planClockJump(s planContext) Strike {
-	return Strike{Begin: []string{fmt.Sprint("advance ", pick(s.rand, time.Second, 10*time.Second, 10*time.Minute))}}
+	return Strike{Begin: []string{fmt.Sprint("advance ", pickRandom(s.rand, time.Second, 10*time.Second, 10*time.Minute))}}
 }

@@ -14,19 +14,19 @@ import (
 // REDISLAB_SEED and REDISLAB_SCHEDULES make a longer trial of these tests: see make explore.
 
 type service struct {
-	name string
-	run  func(t *testing.T, l *lab.Lab, corrected bool)
-	told string // what the report must say about the flaw
+	name         string
+	run          func(t *testing.T, l *lab.Lab, corrected bool)
+	wantInReport string // what the report must say about the flaw
 }
 
 func services() []service {
 	all := []service{
-		{"counter", counter, "idempotency key"},
-		{"invoices", invoices, "fencing token"},
-		{"queue", queue, "Keep a job in Redis until it is done"},
-		{"profile", profile, "Read from the master"},
-		{"prices", prices, "Send WAIT"},
-		{"sessions", sessions, "Send WAIT"},
+		{"counter", counterService, "idempotency key"},
+		{"invoices", invoiceService, "fencing token"},
+		{"queue", jobQueue, "Keep a job in Redis until it is done"},
+		{"profile", profileService, "Read from the master"},
+		{"prices", priceCacheService, "Send WAIT"},
+		{"sessions", sessionService, "Send WAIT"},
 	}
 	if !testset.Full() {
 		return all[1:2] // it has several goroutines
@@ -44,8 +44,8 @@ func TestFlawsAreFound(t *testing.T) {
 			}
 			text := f.In(say.En)
 			t.Logf("%s\n%s", r.Summary(), text)
-			if steps := len(f.Scenario.Lines); steps == 0 || steps > 5 || f.Repeated != 20 || !f.Exact || !strings.Contains(text, s.told) {
-				t.Errorf("want one to five steps, 20 replays that fail, and %q", s.told)
+			if steps := len(f.Scenario.Lines); steps == 0 || steps > 5 || f.Repeated != 20 || !f.Exact || !strings.Contains(text, s.wantInReport) {
+				t.Errorf("want one to five steps, 20 replays that fail, and %q", s.wantInReport)
 			}
 		})
 	}

@@ -36,10 +36,10 @@ type Step struct {
 type Target string
 
 const (
-	targetMaster   Target = "master"
-	targetReplica  Target = "replica"
-	targetSentinel Target = "sentinel"
-	targetActor    Target = "actor" // the node at which the step's moment happened; without a moment, the node that last served a client
+	targetMaster      Target = "master"
+	targetReplica     Target = "replica"
+	targetSentinel    Target = "sentinel"
+	targetTriggerNode Target = "actor" // the node at which the step's moment happened; without a moment, the node that last served a client
 )
 
 // Strike is a step as it was played: with its time, and with the lines of a scenario that begin and end the fault.

@@ -27,11 +27,11 @@ func skipUnlessLong(t *testing.T) {
 	}
 }
 
-// write writes for a second, and calls refused at the first error.
-func write(t *testing.T, l *lab.Lab, refused func()) {
+// writeUntilRefused writes for a second, and calls refused at the first error.
+func writeUntilRefused(t *testing.T, l *lab.Lab, refused func()) {
 	c := l.NewObserver().Client(l.Master(t))
 	for range 10 {
-		if time.Sleep(pause); c.Incr(t.Context(), "k").Err() != nil {
+		if time.Sleep(roundInterval); c.Incr(t.Context(), "k").Err() != nil {
 			refused()
 			return
 		}
@@ -49,7 +49,7 @@ func TestProgramsThatMisbehave(t *testing.T) {
 		"never ends": {func() { time.Sleep(1000 * time.Hour) }, "the test still runs 20m2"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := inproc.Search(t, lab.Single(), func(t *testing.T, l *lab.Lab) { write(t, l, c.refused) }, explore.Only(explore.Kill), explore.Seed(1))
+			r := inproc.Search(t, lab.Single(), func(t *testing.T, l *lab.Lab) { writeUntilRefused(t, l, c.refused) }, explore.Only(explore.Kill), explore.Seed(1))
 			if f := r.Failure; f == nil || !strings.Contains(f.Output, c.want) || len(f.Scenario.Lines) != 2 || f.Repeated != 20 {
 				t.Errorf("got %+v; want a failure with %q, 2 lines and 20 repeats", f, c.want)
 			}
@@ -60,7 +60,7 @@ func TestProgramsThatMisbehave(t *testing.T) {
 func TestStallIsNotAFailure(t *testing.T) {
 	t.Parallel() // which users may do too
 	r := inproc.Search(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
-		write(t, l, func() {
+		writeUntilRefused(t, l, func() {
 			var mu sync.Mutex
 			mu.Lock()
 			time.AfterFunc(time.Second, mu.Unlock)
@@ -73,27 +73,27 @@ func TestStallIsNotAFailure(t *testing.T) {
 	}
 }
 
-var asUser = flag.String("user", "", "what TestAsAUser does")
+var userScenarioFlag = flag.String("user", "", "what TestAsAUser does")
 
 // TestAsAUser is a test of a user, which TestExploreOutput runs.
 func TestAsAUser(t *testing.T) {
-	flawed := func(t *testing.T, l *lab.Lab) { sessions(t, l, false) }
-	switch what, file, _ := strings.Cut(*asUser, " "); what {
+	flawed := func(t *testing.T, l *lab.Lab) { sessionService(t, l, false) }
+	switch what, file, _ := strings.Cut(*userScenarioFlag, " "); what {
 	case "explore": // the first call must not confuse the workers of the second
-		inproc.Explore(t, lab.Single(), func(t *testing.T, l *lab.Lab) { write(t, l, func() {}) }, explore.Schedules(1))
+		inproc.Explore(t, lab.Single(), func(t *testing.T, l *lab.Lab) { writeUntilRefused(t, l, func() {}) }, explore.Schedules(1))
 		inproc.Explore(t, sentinelTopology(), flawed, explore.Only(explore.Isolate), explore.Seed(1))
 	case "replay":
 		inproc.Replay(t, file, flawed)
 	case "replay-corrected":
-		inproc.Replay(t, file, func(t *testing.T, l *lab.Lab) { sessions(t, l, true) })
+		inproc.Replay(t, file, func(t *testing.T, l *lab.Lab) { sessionService(t, l, true) })
 	case "no-client":
 		inproc.Explore(t, lab.Single(), func(*testing.T, *lab.Lab) {})
 	case "never-acked":
-		inproc.Explore(t, lab.Sentinel(3, 1), func(t *testing.T, l *lab.Lab) { sessions(t, l, true) })
+		inproc.Explore(t, lab.Sentinel(3, 1), func(t *testing.T, l *lab.Lab) { sessionService(t, l, true) })
 	case "left-behind":
 		inproc.Explore(t, lab.Single(), func(*testing.T, *lab.Lab) { go time.Sleep(time.Hour) })
 	case "no-settle":
-		inproc.Explore(t, lab.Single(), func(t *testing.T, l *lab.Lab) { write(t, l, t.Fail) }, explore.Only(explore.FillMemory), explore.Seed(1))
+		inproc.Explore(t, lab.Single(), func(t *testing.T, l *lab.Lab) { writeUntilRefused(t, l, t.Fail) }, explore.Only(explore.FillMemory), explore.Seed(1))
 	case "always-wrong":
 		inproc.Explore(t, lab.Single(), func(t *testing.T, _ *lab.Lab) { t.Error("one and one is three") })
 	}
@@ -168,6 +168,6 @@ func writeSteadily(t *testing.T, l *lab.Lab, d time.Duration) {
 	}
 	for i, end := 0, time.Now().Add(d); time.Now().Before(end); i++ {
 		c.RPush(t.Context(), fmt.Sprint("visits:", i%5), i)
-		time.Sleep(pause)
+		time.Sleep(roundInterval)
 	}
 }

@@ -16,9 +16,9 @@ import (
 // Player plays a job. It may be called from several goroutines at once. [Pool.Do] is one.
 type Player func(ctx context.Context, job Job) (Outcome, error)
 
-// lookAhead is how many schedules are under way at a time. A schedule is made from the outcomes of all schedules that are this much older, however many
+// maxSchedulesInFlight is how many schedules are under way at a time. A schedule is made from the outcomes of all schedules that are this much older, however many
 // workers there are and whichever is faster. So a seed always leads to the same schedules.
-const lookAhead = 16
+const maxSchedulesInFlight = 16
 
 // Search tries schedules until one fails, and returns it reduced and explained. It calls progress, which may be nil, after each schedule. If ctx ends,
 // the report says how far the search got. An error means that the program can't be explored, and says why.
@@ -30,29 +30,29 @@ func Search(ctx context.Context, s Settings, play Player, progress func(Report))
 		return r, err
 	}
 	if baseline.Verdict == Failed {
-		r.Failure = confirm(ctx, s, play, baseline, baseline)
+		r.Failure = confirmByReplay(ctx, s, play, baseline, baseline)
 		return r, nil
 	}
-	g := newGenerator(s, baseline)
-	q, failures := queue{play: play}, 0
+	g := newScheduleGenerator(s, baseline)
+	q, failures := jobQueue{play: play}, 0
 	for r.Tried < s.Schedules && !r.isConclusive(failures) && ctx.Err() == nil {
-		for q.added < min(s.Schedules, r.Tried+lookAhead) {
-			q.add(ctx, Job{Steps: g.next(), Calm: baseline.Profile})
+		for q.addedCount < min(s.Schedules, r.Tried+maxSchedulesInFlight) {
+			q.add(ctx, Job{Steps: g.nextSchedule(), Calm: baseline.Profile})
 		}
 		job, o, err := q.next()
 		if err != nil {
 			q.drain()
 			return r, errUnlessCanceled(ctx, err)
 		}
-		g.learn(job.Steps, o)
-		r.count(o)
-		r.States, r.Took = len(g.seen), time.Since(began)
+		g.keepIfNewState(job.Steps, o)
+		r.addOutcome(o)
+		r.States, r.Took = len(g.seenStates), time.Since(began)
 		if progress != nil {
 			progress(r)
 		}
 		if o.Verdict == Failed {
 			failures++
-			if f := confirm(ctx, s, play, baseline, reduce(ctx, play, baseline, o)); r.Failure == nil || f.Repeated > r.Failure.Repeated {
+			if f := confirmByReplay(ctx, s, play, baseline, minimizeSchedule(ctx, play, baseline, o)); r.Failure == nil || f.Repeated > r.Failure.Repeated {
 				r.Failure = f
 			}
 		}
@@ -61,12 +61,12 @@ func Search(ctx context.Context, s Settings, play Player, progress func(Report))
 	return r, nil
 }
 
-// maxFailures is how many failures a search looks at to find one that repeats each time.
-const maxFailures = 4
+// maxFailuresToConfirm is how many failures a search looks at to find one that repeats each time.
+const maxFailuresToConfirm = 4
 
 // isConclusive reports whether the search has found what it is looking for.
 func (r Report) isConclusive(failures int) bool {
-	return r.Failure != nil && r.Failure.Repeated == replays || failures == maxFailures
+	return r.Failure != nil && r.Failure.Repeated == confirmReplayCount || failures == maxFailuresToConfirm
 }
 
 func errUnlessCanceled(ctx context.Context, err error) error {
@@ -92,27 +92,27 @@ func checkBaseline(baseline Outcome, err error) error {
 	return nil
 }
 
-// queue plays jobs side by side and returns their outcomes in order.
-type queue struct {
-	play    Player
-	added   int
-	pending []*pending
+// jobQueue plays jobs side by side and returns their outcomes in order.
+type jobQueue struct {
+	play       Player
+	addedCount int
+	pending    []*pendingJob
 }
 
-type pending struct {
+type pendingJob struct {
 	job     Job
 	done    sync.WaitGroup
 	outcome Outcome
 	err     error
 }
 
-func (q *queue) add(ctx context.Context, job Job) {
-	p := &pending{job: job}
+func (q *jobQueue) add(ctx context.Context, job Job) {
+	p := &pendingJob{job: job}
 	p.done.Go(func() { p.outcome, p.err = q.play(ctx, job) })
-	q.added, q.pending = q.added+1, append(q.pending, p)
+	q.addedCount, q.pending = q.addedCount+1, append(q.pending, p)
 }
 
-func (q *queue) next() (Job, Outcome, error) {
+func (q *jobQueue) next() (Job, Outcome, error) {
 	p := q.pending[0]
 	q.pending = q.pending[1:]
 	p.done.Wait()
@@ -120,14 +120,14 @@ func (q *queue) next() (Job, Outcome, error) {
 }
 
 // drain waits for the jobs that are under way, and ignores their outcomes.
-func (q *queue) drain() {
+func (q *jobQueue) drain() {
 	for len(q.pending) > 0 {
 		_, _, _ = q.next()
 	}
 }
 
-// replays is how often a scenario is played to confirm it.
-const replays = 20
+// confirmReplayCount is how often a scenario is played to confirm it.
+const confirmReplayCount = 20
 
 // withRepairs returns the lines that were played, and the repairs that were still due when the run ended. A corrected program may wait for those.
 func (o Outcome) withRepairs() []lab.TypedLine {
@@ -137,8 +137,8 @@ func (o Outcome) withRepairs() []lab.TypedLine {
 	}
 	for _, s := range o.Strikes {
 		for _, line := range s.End {
-			if s.end() > ended && !strings.HasPrefix(line, "wipe ") {
-				lines = append(lines, lab.TypedLine{At: s.end(), Line: line})
+			if s.endTime() > ended && !strings.HasPrefix(line, "wipe ") {
+				lines = append(lines, lab.TypedLine{At: s.endTime(), Line: line})
 			}
 		}
 	}
@@ -146,15 +146,15 @@ func (o Outcome) withRepairs() []lab.TypedLine {
 	return lines
 }
 
-// confirm turns a failed run into a scenario, and plays that repeatedly.
-func confirm(ctx context.Context, s Settings, play Player, baseline, failed Outcome) *Failure {
+// confirmByReplay turns a failed run into a scenario, and plays that repeatedly.
+func confirmByReplay(ctx context.Context, s Settings, play Player, baseline, failed Outcome) *Failure {
 	f := &Failure{Output: failed.Output, Scenario: lab.Scenario{Lines: failed.withRepairs()}}
 	f.Scenario.Name, f.Exact = s.Topology.Describe()
-	q := queue{play: play}
-	for q.added == 0 || q.added < replays && len(f.Scenario.Lines) > 0 { // without faults, one run is enough for the story
+	q := jobQueue{play: play}
+	for q.addedCount == 0 || q.addedCount < confirmReplayCount && len(f.Scenario.Lines) > 0 { // without faults, one run is enough for the story
 		q.add(ctx, Job{Scenario: f.Scenario.String(), Calm: baseline.Profile})
 	}
-	for range q.added {
+	for range q.addedCount {
 		_, o, err := q.next()
 		if err != nil {
 			continue

@@ -34,8 +34,8 @@ func fakePlayer(fails func(lines string) bool) Player {
 }
 
 func settingsFor(t *testing.T, topology lab.Topology, opts ...Option) Settings {
-	t.Setenv(seedVariable, "")
-	t.Setenv(schedulesVariable, "")
+	t.Setenv(seedEnvVar, "")
+	t.Setenv(schedulesEnvVar, "")
 	s, err := NewSettings(topology, opts...)
 	if err != nil {
 		t.Fatal(err)
@@ -76,7 +76,7 @@ func TestFailureIsMinimized(t *testing.T) {
 		t.Fatalf("got %v, %v; want a failure", r.Summary(), err)
 	}
 	lines := r.Failure.Scenario.Lines
-	if len(lines) != 3 || r.Failure.Repeated != replays || slices.ContainsFunc(lines, func(l lab.TypedLine) bool { return l.At%time.Second != 0 }) {
+	if len(lines) != 3 || r.Failure.Repeated != confirmReplayCount || slices.ContainsFunc(lines, func(l lab.TypedLine) bool { return l.At%time.Second != 0 }) {
 		t.Errorf("want 3 lines at whole seconds that fail in every replay, got:\n%s", r.Failure.In("en"))
 	}
 }
@@ -102,7 +102,7 @@ func TestBudgets(t *testing.T) {
 		for _, n := range c.topology.Nodes {
 			v.Nodes = append(v.Nodes, lab.NodeView{ID: n.ID, Role: n.Role()})
 		}
-		there := damage{}.with(Strike{Damages: strings.Fields(c.there)}, v)
+		there := damagedNodes{}.afterStrike(Strike{Damages: strings.Fields(c.there)}, v)
 		for i, b := range Budgets() {
 			if got := b.allows(Strike{Damages: strings.Fields(c.hit)}, there, v, c.topology); got != (i >= slices.Index(Budgets(), c.within)) {
 				t.Errorf("%s with %q damaged: %s allows %q: %v, want %v", c.topology.Name, c.there, b, c.hit, got, !got)
@@ -119,12 +119,12 @@ func TestWrongSettings(t *testing.T) {
 		"none of the faults [reshard]": Only(Reshard),
 		"leave out TLS":                On(lab.Topology{TLS: true}),
 	} {
-		t.Setenv(schedulesVariable, "")
+		t.Setenv(schedulesEnvVar, "")
 		if _, err := NewSettings(lab.Single(), opt); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
-	t.Setenv(seedVariable, "abc")
+	t.Setenv(seedEnvVar, "abc")
 	if _, err := NewSettings(lab.Single()); err == nil || !strings.Contains(err.Error(), "REDISLAB_SEED=abc") {
 		t.Errorf("got %v, want an error containing %q", err, "REDISLAB_SEED=abc")
 	}

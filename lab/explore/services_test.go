@@ -24,12 +24,12 @@ func sentinelTopology() lab.Topology {
 
 // Each service does that many things, with a pause after each.
 const (
-	rounds = 30
-	pause  = 100 * time.Millisecond
+	serviceRounds = 30
+	roundInterval = 100 * time.Millisecond
 )
 
-// retry calls f until it works.
-func retry(ctx context.Context, f func() error) {
+// retryUntilOK calls f until it works.
+func retryUntilOK(ctx context.Context, f func() error) {
 	for f() != nil && ctx.Err() == nil {
 		time.Sleep(250 * time.Millisecond)
 	}
@@ -48,9 +48,9 @@ func writeAndWait(ctx context.Context, c *redis.Client, write ...any) (*redis.Cm
 	return result, nil
 }
 
-// get returns a key's number, or 0.
-func get(ctx context.Context, c redis.Cmdable, key string) (n int64) {
-	retry(ctx, func() (err error) {
+// getNumber returns a key's number, or 0.
+func getNumber(ctx context.Context, c redis.Cmdable, key string) (n int64) {
+	retryUntilOK(ctx, func() (err error) {
 		if n, err = c.Get(ctx, key).Int64(); lab.ErrorKind(err) == lab.ErrorKind(redis.Nil) {
 			return nil
 		}
@@ -59,36 +59,36 @@ func get(ctx context.Context, c redis.Cmdable, key string) (n int64) {
 	return n
 }
 
-// counter counts visits. Its flaw: it sends INCR again when it doesn't know what became of the first one. Corrected, each visit has a key that says whether
+// counterService counts visits. Its flaw: it sends INCR again when it doesn't know what became of the first one. Corrected, each visit has a key that says whether
 // it was counted.
-func counter(t *testing.T, l *lab.Lab, corrected bool) {
+func counterService(t *testing.T, l *lab.Lab, corrected bool) {
 	const once = `if redis.call('set', KEYS[2], 1, 'get') == false then redis.call('incr', KEYS[1]) end return 1`
 	c, ctx := l.FailoverClient(lab.MyMaster), t.Context()
-	for i := range rounds {
+	for i := range serviceRounds {
 		if corrected {
-			retry(ctx, func() error {
+			retryUntilOK(ctx, func() error {
 				_, err := writeAndWait(ctx, c, "eval", once, 2, "visits", fmt.Sprint("visit:", i))
 				return err
 			})
 		} else {
-			retry(ctx, func() error { return c.Incr(ctx, "visits").Err() })
+			retryUntilOK(ctx, func() error { return c.Incr(ctx, "visits").Err() })
 		}
-		time.Sleep(pause)
+		time.Sleep(roundInterval)
 	}
 	l.Settle(t)
-	if n := get(ctx, c, "visits"); n > rounds || corrected && n != rounds {
-		t.Errorf("%d visits were counted as %d", rounds, n)
+	if n := getNumber(ctx, c, "visits"); n > serviceRounds || corrected && n != serviceRounds {
+		t.Errorf("%d visits were counted as %d", serviceRounds, n)
 	}
 }
 
-// books hand out the numbers of invoices. They stand for a database beside Redis.
-type books struct {
+// invoiceCounter hand out the numbers of invoices. They stand for a database beside Redis.
+type invoiceCounter struct {
 	mu          sync.Mutex
 	next, token int64
 }
 
-// use returns the next number, and sets it if next is not 0. It refuses a token that is older than one that it has seen.
-func (b *books) use(token, next int64) (int64, bool) {
+// nextNumber returns the next number, and sets it if next is not 0. It refuses a token that is older than one that it has seen.
+func (b *invoiceCounter) nextNumber(token, next int64) (int64, bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if token < b.token {
@@ -100,42 +100,42 @@ func (b *books) use(token, next int64) (int64, bool) {
 	return b.next, true
 }
 
-// invoices has two clerks who number invoices under a lock. Its flaw: a clerk continues after its lock has expired or was lost. Corrected, each holder gets a
+// invoiceService has two clerks who number invoices under a lock. Its flaw: a clerk continues after its lock has expired or was lost. Corrected, each holder gets a
 // fencing token.
-func invoices(t *testing.T, l *lab.Lab, corrected bool) {
+func invoiceService(t *testing.T, l *lab.Lab, corrected bool) {
 	const unlock = `if redis.call('get', KEYS[1]) == ARGV[1] then redis.call('del', KEYS[1]) end return 1`
 	h, ctx := check.New(t), t.Context()
-	var b books
+	var b invoiceCounter
 	var clerks sync.WaitGroup
 	for _, name := range []string{"client-a", "client-b"} {
 		c := l.NewObserver(name).FailoverClient(lab.MyMaster)
 		clerks.Go(func() {
-			for range rounds / 3 {
-				retry(ctx, func() error { return c.SetArgs(ctx, "lock", name, redis.SetArgs{Mode: "NX", TTL: time.Second}).Err() })
+			for range serviceRounds / 3 {
+				retryUntilOK(ctx, func() error { return c.SetArgs(ctx, "lock", name, redis.SetArgs{Mode: "NX", TTL: time.Second}).Err() })
 				var token int64
 				if corrected {
-					retry(ctx, func() error {
+					retryUntilOK(ctx, func() error {
 						result, err := writeAndWait(ctx, c, "incr", "fence")
 						token, _ = result.Int64()
 						return err
 					})
 				}
-				number, _ := b.use(token, 0)
-				time.Sleep(pause)
-				get(ctx, c, "tax")
-				if _, ok := b.use(token, number+1); ok {
+				number, _ := b.nextNumber(token, 0)
+				time.Sleep(roundInterval)
+				getNumber(ctx, c, "tax")
+				if _, ok := b.nextNumber(token, number+1); ok {
 					h.Ran(fmt.Sprint("invoice ", number))
 				}
 				c.Eval(ctx, unlock, []string{"lock"}, name)
-				time.Sleep(2 * pause)
+				time.Sleep(2 * roundInterval)
 			}
 		})
 	}
 	clerks.Wait()
 }
 
-// queue works off jobs. Its flaw: it takes a job off the list before the work is done. Corrected, it removes the job afterwards.
-func queue(t *testing.T, l *lab.Lab, corrected bool) {
+// jobQueue works off jobs. Its flaw: it takes a job off the list before the work is done. Corrected, it removes the job afterwards.
+func jobQueue(t *testing.T, l *lab.Lab, corrected bool) {
 	c, h, ctx := l.FailoverClient(lab.MyMaster), check.New(t), t.Context()
 	done := map[string]bool{}
 	work := func() (err error) {
@@ -153,16 +153,16 @@ func queue(t *testing.T, l *lab.Lab, corrected bool) {
 		}
 		return nil
 	}
-	for i := range rounds {
+	for i := range serviceRounds {
 		job := fmt.Sprint("job-", i)
 		if _, err := writeAndWait(ctx, c, "rpush", "jobs", job); err == nil {
 			h.Acked(job)
 		}
-		time.Sleep(pause)
+		time.Sleep(roundInterval)
 		_ = work() // there is another try
 	}
 	l.Settle(t)
-	retry(ctx, func() error {
+	retryUntilOK(ctx, func() error {
 		if err := work(); lab.ErrorKind(err) != lab.ErrorKind(redis.Nil) {
 			return errors.New("there may be more")
 		}
@@ -171,18 +171,18 @@ func queue(t *testing.T, l *lab.Lab, corrected bool) {
 	h.NoneLost(func(job string) (bool, error) { return done[job], nil })
 }
 
-// profile saves a user's profile and shows it. Its flaw: it shows what a replica has. Corrected, it asks again until it gets the version that it has saved.
-func profile(t *testing.T, l *lab.Lab, corrected bool) {
+// profileService saves a user's profile and shows it. Its flaw: it shows what a replica has. Corrected, it asks again until it gets the version that it has saved.
+func profileService(t *testing.T, l *lab.Lab, corrected bool) {
 	master, replica := l.FailoverClient(lab.MyMaster), l.MustNode("node-3").Client(func(*redis.Options) {})
 	h, ctx := check.New(t), t.Context()
-	for version := int64(1); version <= rounds; version++ {
+	for version := int64(1); version <= serviceRounds; version++ {
 		if corrected {
-			retry(ctx, func() error { _, err := writeAndWait(ctx, master, "set", "profile", version); return err })
+			retryUntilOK(ctx, func() error { _, err := writeAndWait(ctx, master, "set", "profile", version); return err })
 		} else if master.Set(ctx, "profile", version, 0).Err() != nil {
 			continue
 		}
 		h.Wrote("profile", version)
-		time.Sleep(pause)
+		time.Sleep(roundInterval)
 		_ = h.Read("profile", func() (int64, error) { // a page may fail
 			got, err := replica.Get(ctx, "profile").Int64()
 			if corrected && got < version {
@@ -195,10 +195,10 @@ func profile(t *testing.T, l *lab.Lab, corrected bool) {
 	}
 }
 
-// prices keeps in its own memory what it has written. Its flaw: it keeps a price that a failover takes back. Corrected, it keeps only what the replicas have.
-func prices(t *testing.T, l *lab.Lab, corrected bool) {
+// priceCacheService keeps in its own memory what it has written. Its flaw: it keeps a price that a failover takes back. Corrected, it keeps only what the replicas have.
+func priceCacheService(t *testing.T, l *lab.Lab, corrected bool) {
 	c, ctx := l.FailoverClient(lab.MyMaster), t.Context()
-	cache := make([]int64, rounds)
+	cache := make([]int64, serviceRounds)
 	for i := range cache {
 		key, price := fmt.Sprint("price:", i), int64(100+i)
 		var err error
@@ -210,20 +210,20 @@ func prices(t *testing.T, l *lab.Lab, corrected bool) {
 		if err == nil {
 			cache[i] = price
 		}
-		time.Sleep(pause)
+		time.Sleep(roundInterval)
 	}
 	l.Settle(t)
 	for i, price := range cache {
-		if stored := get(ctx, c, fmt.Sprint("price:", i)); price != 0 && price != stored {
+		if stored := getNumber(ctx, c, fmt.Sprint("price:", i)); price != 0 && price != stored {
 			t.Fatalf("the cache has %d for price:%d, and Redis %d", price, i, stored)
 		}
 	}
 }
 
-// sessions logs users in. Its flaw: it trusts the OK of SET. Corrected, it waits for the replicas.
-func sessions(t *testing.T, l *lab.Lab, corrected bool) {
+// sessionService logs users in. Its flaw: it trusts the OK of SET. Corrected, it waits for the replicas.
+func sessionService(t *testing.T, l *lab.Lab, corrected bool) {
 	c, h, ctx := l.FailoverClient(lab.MyMaster), check.New(t), t.Context()
-	for i := range rounds {
+	for i := range serviceRounds {
 		session := fmt.Sprint("session:", i)
 		var err error
 		if corrected {
@@ -234,8 +234,8 @@ func sessions(t *testing.T, l *lab.Lab, corrected bool) {
 		if err == nil {
 			h.Acked(session)
 		}
-		time.Sleep(pause)
+		time.Sleep(roundInterval)
 	}
 	l.Settle(t)
-	h.NoneLost(func(session string) (bool, error) { return get(ctx, c, session) == 1, nil })
+	h.NoneLost(func(session string) (bool, error) { return getNumber(ctx, c, session) == 1, nil })
 }

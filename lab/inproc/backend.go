@@ -20,18 +20,18 @@ import (
 
 // Backend runs nodes in this process.
 type Backend struct {
-	clock       clock.Clock
-	fabric      *netfault.Fabric
-	sim         bool
-	memoryLimit int64 // bytes of memory that a node may use, see Apart; 0 without it
-	scriptSlots chan struct{}
-	budget      *Budget
-	seed        uint64
-	run         *explore.Run // what plays a schedule here; nil outside of Explore and Replay
-	keyAge      atomic.Int64 // how much older the keys are than the clock says
+	clock           clock.Clock
+	fabric          *netfault.Fabric
+	isSimulated     bool
+	memoryLimit     int64 // bytes of memory that a node may use, see Apart; 0 without it
+	scriptSemaphore chan struct{}
+	memoryBudget    *Budget
+	seed            uint64
+	exploreRun      *explore.Run // what plays a schedule here; nil outside of Explore and Replay
+	keyTimeOffset   atomic.Int64 // how much older the keys are than the clock says
 
-	mu       sync.Mutex
-	launches uint64 // how many nodes have been started
+	mu          sync.Mutex
+	launchCount uint64 // how many nodes have been started
 }
 
 // Option adjusts a backend.
@@ -47,7 +47,7 @@ func Apart(memory int64) Option { return func(b *Backend) { b.memoryLimit = memo
 
 // Turns makes several backends of a process share a limit for scripts that take long. The channel has room for as many as may run at a
 // time, and the others wait. It only has an effect together with [Apart].
-func Turns(turns chan struct{}) Option { return func(b *Backend) { b.scriptSlots = turns } }
+func Turns(turns chan struct{}) Option { return func(b *Backend) { b.scriptSemaphore = turns } }
 
 // diskToMemoryRatio says how much a node may write to its folder, as a multiple of its memory.
 const diskToMemoryRatio = 8
@@ -72,7 +72,7 @@ func New(opts ...Option) *Backend {
 
 // Sim returns a backend for simulated time. Make the backend, and everything that uses it, inside one testing/synctest bubble.
 func Sim(opts ...Option) *Backend {
-	b := &Backend{clock: clock.Wall{}, sim: true, seed: 1}
+	b := &Backend{clock: clock.Wall{}, isSimulated: true, seed: 1}
 	for _, o := range opts {
 		o(b)
 	}
@@ -82,7 +82,7 @@ func Sim(opts ...Option) *Backend {
 
 // Name implements lab.Backend.
 func (b *Backend) Name() string {
-	if b.sim {
+	if b.isSimulated {
 		return "inproc-sim"
 	}
 	return "inproc"
@@ -92,9 +92,9 @@ func (b *Backend) Name() string {
 func (b *Backend) Capabilities() lab.Capabilities {
 	speaks, _ := version.FromEnvironment(os.Getenv) // the start of a node reports a bad name
 	return lab.Capabilities{
-		Faults: true, OneWay: true, Delay: true, Pause: true, Events: true, Cluster: true, Record: true, SimulatedTime: b.sim, ClockControl: !b.sim,
-		Shell: b.memoryLimit == 0 && lab.HasShell(), Ages: true, Answers: true, OwnPorts: b.sim || b.memoryLimit > 0,
-		Hosts: b.sim || b.memoryLimit > 0 || netfault.HasHosts(), Confined: b.memoryLimit > 0, Version: speaks,
+		Faults: true, OneWay: true, Delay: true, Pause: true, Events: true, Cluster: true, Record: true, SimulatedTime: b.isSimulated, ClockControl: !b.isSimulated,
+		Shell: b.memoryLimit == 0 && lab.HasShell(), Ages: true, Answers: true, OwnPorts: b.isSimulated || b.memoryLimit > 0,
+		Hosts: b.isSimulated || b.memoryLimit > 0 || netfault.HasHosts(), Confined: b.memoryLimit > 0, Version: speaks,
 	}
 }
 
@@ -112,8 +112,8 @@ func (b *Backend) Place(_ context.Context, s lab.NodeSpec) (lab.Place, error) {
 
 // Dial implements lab.Backend.
 func (b *Backend) Dial(ctx context.Context, from, addr string) (net.Conn, error) {
-	if b.run != nil {
-		return b.run.Dial(ctx, from, addr, b.fabric.Dial)
+	if b.exploreRun != nil {
+		return b.exploreRun.Dial(ctx, from, addr, b.fabric.Dial)
 	}
 	return b.fabric.Dial(ctx, from, addr)
 }
@@ -128,12 +128,12 @@ func (b *Backend) Faults() lab.FaultPlane { return b.fabric }
 func (b *Backend) Clock() lab.Clock { return b.clock }
 
 // Advance implements lab.Advancer. It adds a millisecond because a key lives until its last millisecond is over.
-func (b *Backend) Advance(d time.Duration) { b.keyAge.Add(int64(d + time.Millisecond)) }
+func (b *Backend) Advance(d time.Duration) { b.keyTimeOffset.Add(int64(d + time.Millisecond)) }
 
 // Close implements lab.Backend.
 func (b *Backend) Close() error {
-	if b.budget != nil {
-		b.budget.release(b)
+	if b.memoryBudget != nil {
+		b.memoryBudget.release(b)
 	}
 	return b.fabric.Close()
 }
@@ -150,9 +150,9 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 	}
 	var bounds *node.Bounds
 	if b.memoryLimit > 0 {
-		bounds = &node.Bounds{Memory: b.memoryLimit, Disk: diskToMemoryRatio * b.memoryLimit, Turns: b.scriptSlots}
-		if b.budget != nil {
-			if err := b.budget.admit(b, spec.ID); err != nil {
+		bounds = &node.Bounds{Memory: b.memoryLimit, Disk: diskToMemoryRatio * b.memoryLimit, Turns: b.scriptSemaphore}
+		if b.memoryBudget != nil {
+			if err := b.memoryBudget.reserveForNode(b, spec.ID); err != nil {
 				return nil, err
 			}
 			bounds.Shared = budgetAccount{b, spec.ID}
@@ -163,7 +163,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 		WorkDir: spec.Dir, NoSync: true, ClusterAtOnce: spec.Fresh, SentinelAge: spec.Age, SentinelTried: spec.Tried, Observe: func(e node.Event) {
 			spec.Observe(lab.Observation{At: e.At, Kind: e.Kind, Fields: e.Fields})
 		},
-		Ahead: func() time.Duration { return time.Duration(b.keyAge.Load()) },
+		Ahead: func() time.Duration { return time.Duration(b.keyTimeOffset.Load()) },
 		Trouble: func(client, command string, hasKey func(string) bool) node.Trouble {
 			a := spec.Answer(client, command, hasKey)
 			return node.Trouble{Error: a.Error, Cut: a.Cut, Late: a.Late}
@@ -173,15 +173,15 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 	if spec.Disk != nil {
 		cfg.Disk = func() node.DiskTrouble { return node.DiskTrouble(spec.Disk()) }
 	}
-	if b.run != nil {
+	if b.exploreRun != nil {
 		b.instrumentNode(spec.ID, &cfg)
 	}
 	n, err := node.Start(ctx, cfg)
 	if err != nil {
 		return nil, fmt.Errorf("in this process: %w", err)
 	}
-	if b.run != nil && spec.Fresh {
-		b.run.Started()
+	if b.exploreRun != nil && spec.Fresh {
+		b.exploreRun.Started()
 	}
 	return &instance{n}, nil
 }
@@ -193,9 +193,9 @@ func (b *Backend) nodeSeed(id string) uint64 {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.launches++
+	b.launchCount++
 	h := fnv.New64a()
-	fmt.Fprintf(h, "%d %d %s", b.seed, b.launches, id)
+	fmt.Fprintf(h, "%d %d %s", b.seed, b.launchCount, id)
 	return h.Sum64() | 1
 }
 

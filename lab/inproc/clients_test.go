@@ -76,12 +76,12 @@ func TestFailoverClientsInsideAndOutside(t *testing.T) {
 type closeSignalBackend struct {
 	*inproc.Backend
 	lab.FaultPlane
-	begun func()
+	onClose func()
 }
 
 func (c *closeSignalBackend) Faults() lab.FaultPlane { return c }
 
-func (c *closeSignalBackend) Heal() { c.begun() }
+func (c *closeSignalBackend) Heal() { c.onClose() }
 
 // The nodes still run while the lab closes its clients. A failover client that got through to a sentinel then would leave goroutines behind.
 func TestNoClientConnectsWhileTheLabCloses(t *testing.T) {
@@ -90,7 +90,7 @@ func TestNoClientConnectsWhileTheLabCloses(t *testing.T) {
 		b := &closeSignalBackend{Backend: sim, FaultPlane: sim.Faults()}
 		l := lab.Run(t, lab.Single(), b)
 		var err error
-		b.begun = func() { _, err = l.Dial(t.Context(), lab.ClientEnd, l.MustNode("node-1").Addr()) }
+		b.onClose = func() { _, err = l.Dial(t.Context(), lab.ClientEnd, l.MustNode("node-1").Addr()) }
 		l.Close()
 		if !errors.Is(err, lab.ErrClosed) {
 			t.Errorf("got %v, want %v", err, lab.ErrClosed)

@@ -42,8 +42,8 @@ func (f panickingBackend) Launch(ctx context.Context, s lab.LaunchSpec) (lab.Ins
 	return f.Backend.Launch(ctx, s)
 }
 
-// faults are bugs of a node, with the texts that the report of its crash must have.
-var faults = map[string]struct {
+// crashCases are bugs of a node, with the texts that the report of its crash must have.
+var crashCases = map[string]struct {
 	node, event, command string   // as in faulty
 	commands             string   // at node-1, by one client
 	report               []string // has these
@@ -59,16 +59,16 @@ var faults = map[string]struct {
 // nodes of this lab go on, and the node can start again from its files.
 func TestPanicEndsOneNode(t *testing.T) {
 	bystander := inproc.Run(t, lab.Single())
-	for name, f := range faults {
+	for name, f := range crashCases {
 		t.Run(name, func(t *testing.T) {
-			owner, backend := &recorder{TB: t}, panickingBackend{inproc.New(), new(atomic.Bool), f.node, f.event, f.command}
+			owner, backend := &fakeTest{TB: t}, panickingBackend{inproc.New(), new(atomic.Bool), f.node, f.event, f.command}
 			l := lab.Run(owner, lab.OneToOne().With(lab.Set("enable-debug-command", "yes")), backend)
 			first, crashed := l.MustNode("node-1"), l.MustNode(f.node)
 			if err := errors.Join(first.Do(t.Context(), "SET", "kept", 1).Err(), l.WaitReady(t.Context()), crashed.Do(t.Context(), "SAVE").Err()); err != nil {
 				t.Fatal(err)
 			}
 			backend.armed.Store(true)
-			crash(t, l, crashed, f.commands)
+			triggerCrash(t, l, crashed, f.commands)
 			for _, n := range append(l.Nodes(), bystander.Nodes()...) {
 				if err := n.Do(t.Context(), "PING").Err(); err != nil && n != crashed {
 					t.Errorf("%s does not answer any more: %v, want no error", n.ID(), err)
@@ -87,7 +87,7 @@ func TestPanicEndsOneNode(t *testing.T) {
 				}
 			}
 			wanted := strings.Contains(f.commands, "DEBUG")
-			if told := owner.end(); owner.failed == wanted || !wanted && !strings.Contains(told, f.node+" crashed: "+report) {
+			if told := owner.runCleanups(); owner.failed == wanted || !wanted && !strings.Contains(told, f.node+" crashed: "+report) {
 				t.Errorf("the test that owns the node: failed %t, with\n%s\nwant failed %t, and the report unless the crash was requested", owner.failed, told, !wanted)
 			}
 		})
@@ -104,9 +104,9 @@ func crashReport(l *lab.Lab) (report string) {
 	return report
 }
 
-// crash makes a client of node-1 send commands, and returns when the node n has ended by itself. The client must lose its connection only
+// triggerCrash makes a client of node-1 send commands, and returns when the node n has ended by itself. The client must lose its connection only
 // if n is node-1.
-func crash(t *testing.T, l *lab.Lab, n *lab.Node, commands string) {
+func triggerCrash(t *testing.T, l *lab.Lab, n *lab.Node, commands string) {
 	t.Helper()
 	events, cancel := l.Subscribe()
 	defer cancel()

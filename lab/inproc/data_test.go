@@ -81,10 +81,10 @@ user  hash  "name" "Ann" "age" "7"
 
 func TestFailureShowsTheData(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
-		r := &recorder{TB: t, failed: true}
+		r := &fakeTest{TB: t, failed: true}
 		l := lab.Run(r, lab.OneToOne(), inproc.Sim())
 		l.Master(t).Do(t.Context(), "SADD", "tags", "new")
-		if told := r.end(); !strings.Contains(told, "data of node-1:\n  tags  set  \"new\"\n") {
+		if told := r.runCleanups(); !strings.Contains(told, "data of node-1:\n  tags  set  \"new\"\n") {
 			t.Errorf("the log lacks the data:\n%s", told)
 		}
 	})
@@ -93,7 +93,7 @@ func TestFailureShowsTheData(t *testing.T) {
 // A fault that refers to nothing must not let a test pass by mistake.
 func TestIgnoredErrorsFailTheTest(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
-		r := &recorder{TB: t}
+		r := &fakeTest{TB: t}
 		l := lab.Run(r, lab.Single(), inproc.Sim())
 		l.Answer("master", lab.Answer{To: "get", Error: "ERR no"})
 		_ = l.Cut("node-8", "*")
@@ -112,7 +112,7 @@ func TestIgnoredErrorsFailTheTest(t *testing.T) {
 		if c, err := l.Dial(t.Context(), "client-near", l.Master(t).Addr()); err != nil || c.Close() != nil {
 			t.Errorf("dialling and closing: %v, want no error", err)
 		}
-		told := r.end()
+		told := r.runCleanups()
 		for _, want := range []string{
 			"data_test.go:", `there is no command "gett"`, "node-9", "node-7", "keys do not get younger", "this never happened: node-1 answers get by an error: ERR no",
 			"no client called client-naer has connected",

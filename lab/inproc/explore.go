@@ -57,7 +57,7 @@ func saveScenario(t *testing.T, r explore.Report) string {
 	sum := sha256.Sum256([]byte(r.Failure.Scenario.String()))
 	name := regexp.MustCompile(`[^\pL\pN_-]+`).ReplaceAllString(t.Name(), "-")
 	file := fmt.Sprintf("testdata/explore/%s-%x.txt", name[:min(len(name), 100)], sum[:3])
-	again := fmt.Sprintf("To search the same way again: REDISLAB_SEED=%d go test -run '%s'", r.Seed, runPattern(t.Name()))
+	again := fmt.Sprintf("To search the same way again: REDISLAB_SEED=%d go test -run '%s'", r.Seed, exactTestPattern(t.Name()))
 	err := os.MkdirAll(filepath.Dir(file), 0o755)
 	if err == nil {
 		err = os.WriteFile(file, []byte(r.File()), 0o644)
@@ -71,8 +71,8 @@ func saveScenario(t *testing.T, r explore.Report) string {
 	return fmt.Sprintf("To keep it as a test: inproc.Replay(t, %q, body)\nTo replay it with other settings, change the file's first line.\nTo watch it: redislab play %s\n%s", file, file, again)
 }
 
-// workerVariable tells a process of the test's program that it is a worker.
-const workerVariable = "REDISLAB_EXPLORE_WORKER"
+// workerEnvVar tells a process of the test's program that it is a worker.
+const workerEnvVar = "REDISLAB_EXPLORE_WORKER"
 
 // Search is [Explore] for tests that expect a failure or want the figures: it returns its report, and writes no file. The test fails only if body can't be
 // explored. Give each call a test or sub-test of its own.
@@ -85,11 +85,11 @@ func Search(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab.
 	// The sub-test gives each call a name by which a worker finds it. It is left out in a worker that is meant for another call.
 	var name string
 	t.Run("explore", func(t *testing.T) {
-		if name = t.Name(); os.Getenv(workerVariable) == name {
+		if name = t.Name(); os.Getenv(workerEnvVar) == name {
 			Work(t, s, body)
 		}
 	})
-	switch workerFor := os.Getenv(workerVariable); {
+	switch workerFor := os.Getenv(workerEnvVar); {
 	case workerFor == "" && name == "":
 		t.Skip("go test -run or -skip leaves out the sub-test explore")
 	case workerFor == name:
@@ -125,7 +125,7 @@ func contextBeforeDeadline(t *testing.T) (context.Context, context.CancelFunc) {
 
 // workerCommand returns the command that runs this program again, for one sub-test only. It passes on the flags that the program itself defines.
 func workerCommand(test string) *exec.Cmd {
-	args := []string{"-test.v", "-test.run=" + runPattern(test)}
+	args := []string{"-test.v", "-test.run=" + exactTestPattern(test)}
 	flag.Visit(func(f *flag.Flag) {
 		if !strings.HasPrefix(f.Name, "test.") || f.Name == "test.short" {
 			args = append(args, "-"+f.Name+"="+f.Value.String())
@@ -136,12 +136,12 @@ func workerCommand(test string) *exec.Cmd {
 		program = os.Args[0]
 	}
 	cmd := exec.Command(program, append(append(args, "--"), flag.Args()...)...)
-	cmd.Env = append(os.Environ(), workerVariable+"="+test)
+	cmd.Env = append(os.Environ(), workerEnvVar+"="+test)
 	return cmd
 }
 
-// runPattern returns what go test -run takes for exactly one test.
-func runPattern(test string) string {
+// exactTestPattern returns what go test -run takes for exactly one test.
+func exactTestPattern(test string) string {
 	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
 }
 

@@ -17,38 +17,38 @@ import (
 	"redislab/lab/inproc"
 )
 
-// recorder stands in for a test that may fail without failing the real one.
-type recorder struct {
+// fakeTest stands in for a test that may fail without failing the real one.
+type fakeTest struct {
 	testing.TB
-	failed bool
-	log    []string
-	clean  []func()
+	failed   bool
+	log      []string
+	cleanups []func()
 }
 
-func (r *recorder) Helper()          {}
-func (r *recorder) Failed() bool     { return r.failed }
-func (r *recorder) Cleanup(f func()) { r.clean = append(r.clean, f) }
-func (r *recorder) Log(args ...any)  { r.log = append(r.log, fmt.Sprint(args...)) }
-func (r *recorder) Error(args ...any) {
+func (r *fakeTest) Helper()          {}
+func (r *fakeTest) Failed() bool     { return r.failed }
+func (r *fakeTest) Cleanup(f func()) { r.cleanups = append(r.cleanups, f) }
+func (r *fakeTest) Log(args ...any)  { r.log = append(r.log, fmt.Sprint(args...)) }
+func (r *fakeTest) Error(args ...any) {
 	r.failed = true
 	r.Log(args...)
 }
-func (r *recorder) Fatal(args ...any) {
+func (r *fakeTest) Fatal(args ...any) {
 	r.failed = true
 	r.Log(args...)
 	runtime.Goexit()
 }
 
-// end runs the clean-ups, as after a test, and returns the log.
-func (r *recorder) end() string {
-	for _, f := range slices.Backward(r.clean) {
+// runCleanups runs the clean-ups, as after a test, and returns the log.
+func (r *fakeTest) runCleanups() string {
+	for _, f := range slices.Backward(r.cleanups) {
 		f()
 	}
 	return strings.Join(r.log, "\n")
 }
 
 func TestFailureReport(t *testing.T) {
-	r := &recorder{TB: t}
+	r := &fakeTest{TB: t}
 	l := lab.Run(r, lab.Single(), inproc.New())
 	client := redis.NewClient(&redis.Options{Addr: l.MustNode("node-1").Addr(), MaxRetries: -1})
 	defer client.Close()
@@ -65,7 +65,7 @@ func TestFailureReport(t *testing.T) {
 		t.Error("the test goes on with a node that is not there")
 	}()
 	<-done
-	told := r.end()
+	told := r.runCleanups()
 	for _, want := range []string{`the lab has no node "nod-1": it has node-1`, "node-1 killed", "Ready to accept connections"} {
 		if !strings.Contains(told, want) {
 			t.Errorf("the log lacks %q:\n%s", want, told)
@@ -77,7 +77,7 @@ func TestFailureReport(t *testing.T) {
 // of the replica's many vain dials.
 func TestFailureNamesTheCause(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
-		r := &recorder{TB: t}
+		r := &fakeTest{TB: t}
 		l := lab.Run(r, lab.Sentinel(3, 1), inproc.Sim())
 		for _, id := range []string{"sentinel-2", "sentinel-3", "node-1"} {
 			if err := l.MustNode(id).Kill(); err != nil {
@@ -86,7 +86,7 @@ func TestFailureNamesTheCause(t *testing.T) {
 		}
 		time.Sleep(2 * time.Minute)
 		r.failed = true
-		told := r.end()
+		told := r.runCleanups()
 		for _, want := range []string{
 			"node-1 is killed", "sentinel-1 does not replace mymaster: sentinels that consider the master down: 1 (2 needed)", " node-1 killed\n",
 			"sentinel-1 +sdown sentinel sentinel-2", " times)",

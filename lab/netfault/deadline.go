@@ -24,14 +24,14 @@ func newDeadline(c clock.Clock) *deadline {
 	return &deadline{clock: c, expiredCh: make(chan struct{})}
 }
 
-// wait returns a channel that is closed once the deadline has passed.
-func (d *deadline) wait() <-chan struct{} {
+// expiredChan returns a channel that is closed once the deadline has passed.
+func (d *deadline) expiredChan() <-chan struct{} {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.expiredCh
 }
 
-func (d *deadline) expired() bool { return isClosed(d.wait()) }
+func (d *deadline) isExpired() bool { return isClosed(d.expiredChan()) }
 
 func isClosed(ch <-chan struct{}) bool {
 	select {
@@ -92,8 +92,8 @@ func (d *deadline) expire() {
 	}
 }
 
-// detach stops the calls of kick and release, because the socket that they act on no longer follows this deadline.
-func (d *deadline) detach() {
+// removeCallbacks stops the calls of onExpire and onExtend, because the socket that they act on no longer follows this deadline.
+func (d *deadline) removeCallbacks() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.onExpire, d.onExtend = nil, nil

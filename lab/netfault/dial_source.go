@@ -23,7 +23,7 @@ func HasHosts() bool {
 
 // SetDialSource sets the loopback address from which the node dials, as bind-source-addr does. Any other text means the usual address:
 // Redis, too, continues without an address that it cannot have.
-func (n Net) SetDialSource(ip string) { n.fabric.setDialSource(n.id, ip) }
+func (n Net) SetDialSource(ip string) { n.fabric.setDialSource(n.nodeID, ip) }
 
 func (f *Fabric) setDialSource(from, ip string) {
 	f.mu.Lock()

@@ -21,40 +21,40 @@ const LabEnd = "lab"
 type Fabric struct {
 	clock clock.Clock
 
-	mu          sync.Mutex
-	rand        *rand.Rand
-	rules       []Rule
-	latency     []Rule // see SetLatency
-	links       map[linkKey]*link
-	owners      map[string]owner      // by host:port: who listens there, or will
-	dialers     map[string]Class      // by node: the class of everything that it dials, if the node has one
-	sources     map[string]string     // by host: the node that dials from there
-	dialSources map[string]netip.Addr // by end: the address it dials from, if that is not the usual one
-	dialled     map[string]string     // by host:port of a dialling socket: the end it belongs to
-	reserved    map[string]net.Listener
-	heldPorts   map[string]*heldPort // ports of nodes that do not run
-	open        map[*conn]struct{}
-	closed      bool
-	ctx         context.Context // ends with Close, which also ends the dials that wait
-	cancel      context.CancelFunc
-	portCursor  int         // how far the search for free ports has got
-	memory      *memNetwork // nil: loopback TCP
-	way         Way         // the way to the nodes of proxies; nil when they are in this network
-	goroutines  sync.WaitGroup
-	unused      sync.Map               // by name: a function that returns its UnusedAddr
-	taps        atomic.Pointer[[]*tap] // the current taps; atomic because every read looks at them
+	mu                sync.Mutex
+	rand              *rand.Rand
+	rules             []Rule
+	baseLatencyRules  []Rule // see SetLatency
+	links             map[linkKey]*link
+	ownersByAddr      map[string]addrOwner  // by host:port: who listens there, or will
+	dialClassByNode   map[string]Class      // by node: the class of everything that it dials, if the node has one
+	nodesBySourceHost map[string]string     // by host: the node that dials from there
+	dialSources       map[string]netip.Addr // by end: the address it dials from, if that is not the usual one
+	dialled           map[string]string     // by host:port of a dialling socket: the end it belongs to
+	reservedListeners map[string]net.Listener
+	heldPorts         map[string]*heldPort // ports of nodes that do not run
+	openConns         map[*conn]struct{}
+	closed            bool
+	ctx               context.Context // ends with Close, which also ends the dials that wait
+	cancel            context.CancelFunc
+	portCursor        int         // how far the search for free ports has got
+	memory            *memNetwork // nil: loopback TCP
+	remoteNetwork     Way         // the way to the nodes of proxies; nil when they are in this network
+	goroutines        sync.WaitGroup
+	unusedAddrsByName sync.Map               // by name: a function that returns its UnusedAddr
+	taps              atomic.Pointer[[]*tap] // the current taps; atomic because every read looks at them
 }
 
-type owner struct {
-	id    string
-	class Class
+type addrOwner struct {
+	nodeID string
+	class  Class
 }
 
 // NewMemory returns a network without sockets, for time simulated by testing/synctest and for nodes that are to be kept apart. Its
 // addresses look like those of the loopback interface. Nobody outside can connect to it, and nobody inside can reach anything else.
 func NewMemory(c clock.Clock, seed uint64) *Fabric {
 	f := New(c, seed)
-	f.memory = &memNetwork{listeners: map[string]*memListener{}, port: firstEphemeral}
+	f.memory = &memNetwork{listeners: map[string]*memListener{}, lastDialPort: firstEphemeralPort}
 	return f
 }
 
@@ -63,9 +63,9 @@ func New(c clock.Clock, seed uint64) *Fabric {
 	life, end := context.WithCancel(context.Background())
 	f := &Fabric{
 		clock: c, ctx: life, cancel: end, rand: rand.New(rand.NewPCG(seed, seed)),
-		links: map[linkKey]*link{}, owners: map[string]owner{}, sources: map[string]string{}, dialers: map[string]Class{},
+		links: map[linkKey]*link{}, ownersByAddr: map[string]addrOwner{}, nodesBySourceHost: map[string]string{}, dialClassByNode: map[string]Class{},
 		dialSources: map[string]netip.Addr{}, dialled: map[string]string{},
-		reserved: map[string]net.Listener{}, heldPorts: map[string]*heldPort{}, open: map[*conn]struct{}{},
+		reservedListeners: map[string]net.Listener{}, heldPorts: map[string]*heldPort{}, openConns: map[*conn]struct{}{},
 	}
 	f.setDialSource(RemoteEnd, remoteHost)
 	return f
@@ -116,12 +116,12 @@ func (f *Fabric) Rules() []Rule {
 
 func (f *Fabric) updateLinks() {
 	for e, l := range f.links {
-		l.set(f.effectOn(e))
+		l.setEffect(f.effectOn(e))
 	}
 }
 
 func (f *Fabric) effectOn(e linkKey) rule.Effect {
-	return rule.EffectOf(slices.Concat(f.latency, f.rules), e.from, e.to, e.class)
+	return rule.EffectOf(slices.Concat(f.baseLatencyRules, f.rules), e.from, e.to, e.class)
 }
 
 // SetLatency makes the healthy links of some classes between nodes take time, in each direction. That is not a fault: Heal leaves it, and Rules
@@ -129,9 +129,9 @@ func (f *Fabric) effectOn(e linkKey) rule.Effect {
 func (f *Fabric) SetLatency(d time.Duration, classes ...Class) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.latency = nil
+	f.baseLatencyRules = nil
 	for _, c := range classes {
-		f.latency = append(f.latency, Rule{Kind: Delay, From: AnyNode, To: AnyNode, Class: c, Delay: d})
+		f.baseLatencyRules = append(f.baseLatencyRules, Rule{Kind: Delay, From: AnyNode, To: AnyNode, Class: c, Delay: d})
 	}
 	f.updateLinks()
 }
@@ -157,55 +157,55 @@ func (f *Fabric) link(from, to string, class Class) *link {
 func (f *Fabric) Register(id, addr string, class Class) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.owners[addr] = owner{id, class}
+	f.ownersByAddr[addr] = addrOwner{id, class}
 }
 
 // RegisterDialer says that everything that a node dials is a link of the given class, as with a sentinel.
 func (f *Fabric) RegisterDialer(id string, class Class) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.dialers[id] = class
+	f.dialClassByNode[id] = class
 }
 
 // RegisterSource says that a node dials from a host address of its own.
 func (f *Fabric) RegisterSource(id, host string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.sources[host] = id
+	f.nodesBySourceHost[host] = id
 }
 
 // classOf returns the class of a connection that from dials to an owner's address.
-func (f *Fabric) classOf(o owner, from string) Class {
+func (f *Fabric) classOf(o addrOwner, from string) Class {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	switch {
 	case IsClient(from) || from == LabEnd:
 		return Client
-	case f.dialers[from] != AnyClass:
-		return f.dialers[from]
+	case f.dialClassByNode[from] != AnyClass:
+		return f.dialClassByNode[from]
 	case o.class != AnyClass:
 		return o.class
 	}
 	return Replication
 }
 
-func (f *Fabric) ownerOf(addr string) owner {
+func (f *Fabric) ownerOf(addr string) addrOwner {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.owners[addr]
+	return f.ownersByAddr[addr]
 }
 
 // How Linux dials: an unanswered SYN is sent again after 1 s, 2 s … six times, then the dial fails.
 const (
-	synRetryDelay = time.Second
-	maxSyns       = 7
-	dialTimeout   = 127 * time.Second
+	synRetryDelay  = time.Second
+	maxSynAttempts = 7
+	dialTimeout    = 127 * time.Second
 )
 
 // awaitHandshake waits until a dial gets through: while either direction is cut, and for the time that the handshake takes there and back.
 func (f *Fabric) awaitHandshake(ctx context.Context, from, to string, class Class) error {
 	there, back := f.link(from, to, class), f.link(to, from, class)
-	if there.isClear.Load() && back.isClear.Load() {
+	if there.isHealthy.Load() && back.isHealthy.Load() {
 		return ctx.Err()
 	}
 	ctx, cancel := context.WithCancel(ctx)
@@ -218,7 +218,7 @@ func (f *Fabric) awaitHandshake(ctx context.Context, from, to string, class Clas
 		a, aChanged := there.state()
 		b, bChanged := back.state()
 		if !a.Cut && !b.Cut {
-			err := f.handshake(ctx, a, b)
+			err := f.simulateHandshake(ctx, a, b)
 			if f.ctx.Err() != nil {
 				return net.ErrClosed
 			}
@@ -235,10 +235,10 @@ func (f *Fabric) awaitHandshake(ctx context.Context, from, to string, class Clas
 	}
 }
 
-func (f *Fabric) handshake(ctx context.Context, there, back rule.Effect) error {
+func (f *Fabric) simulateHandshake(ctx context.Context, there, back rule.Effect) error {
 	wait := there.Delay + back.Delay
 	if p := 1 - (1-there.Drop)*(1-back.Drop); p > 0 {
-		again, lost := retransmitDelay(p, f.random, synRetryDelay, dialTimeout, maxSyns)
+		again, lost := retransmitDelay(p, f.random, synRetryDelay, dialTimeout, maxSynAttempts)
 		wait += again
 		if lost {
 			if err := f.clock.Sleep(ctx, wait); err != nil {
@@ -256,8 +256,8 @@ func (f *Fabric) Close() error {
 	f.Heal()
 	f.mu.Lock()
 	f.closed = true
-	held, open := f.reserved, f.open
-	f.reserved, f.open = map[string]net.Listener{}, map[*conn]struct{}{}
+	held, open := f.reservedListeners, f.openConns
+	f.reservedListeners, f.openConns = map[string]net.Listener{}, map[*conn]struct{}{}
 	for addr := range f.heldPorts {
 		f.freeHeldPort(addr)
 	}

@@ -18,8 +18,8 @@ const (
 	maxResends     = 15
 )
 
-// maxInFlight is how many bytes may be under way before the writer must wait, like the sum of two socket buffers.
-const maxInFlight = 256 << 10
+// maxBytesInFlight is how many bytes may be under way before the writer must wait, like the sum of two socket buffers.
+const maxBytesInFlight = 256 << 10
 
 // flow carries one direction of a connection over a link. Bytes wait in it for the link's delay, and while the link is cut.
 type flow struct {
@@ -27,54 +27,54 @@ type flow struct {
 	link  *link
 	rand  func() float64
 
-	mu      sync.Mutex
-	chunks  []chunk
-	size    int
-	lastDue time.Time     // when the latest chunk is due; no later one may overtake it
-	broken  error         // the error for writers when the reader is gone or the connection was lost
-	ended   bool          // the writer has finished
-	wake    chan struct{} // closed when any of the above changes; nil when nobody waits
+	mu             sync.Mutex
+	chunks         []chunk
+	queuedBytes    int
+	lastDueAt      time.Time     // when the latest chunk is due; no later one may overtake it
+	writeErr       error         // the error for writers when the reader is gone or the connection was lost
+	isWriterClosed bool          // the writer has finished
+	changed        chan struct{} // closed when any of the above changes; nil when nobody waits
 }
 
 // chunk is bytes that arrive together, or the end of the stream.
 type chunk struct {
 	data   []byte
-	end    error // io.EOF, or what breaks the connection; nil for data
-	due    time.Time
-	lost   bool        // dropped so often that TCP gives up when it is due, unless the link changes before
+	endErr error // io.EOF, or what breaks the connection; nil for data
+	dueAt  time.Time
+	isLost bool        // dropped so often that TCP gives up when it is due, unless the link changes before
 	effect rule.Effect // the condition of the link from which due and lost were derived
 }
 
 func newFlow(f *Fabric, l *link) *flow { return &flow{clock: f.clock, link: l, rand: f.random} }
 
 func (q *flow) wakeAll() {
-	if q.wake != nil {
-		close(q.wake)
-		q.wake = nil
+	if q.changed != nil {
+		close(q.changed)
+		q.changed = nil
 	}
 }
 
-func (q *flow) waker() <-chan struct{} {
-	if q.wake == nil {
-		q.wake = make(chan struct{})
+func (q *flow) changedChan() <-chan struct{} {
+	if q.changed == nil {
+		q.changed = make(chan struct{})
 	}
-	return q.wake
+	return q.changed
 }
 
 // push puts bytes on their way. While too many are under way, it waits until the deadline passes or closed is closed.
 func (q *flow) push(p []byte, d *deadline, closed <-chan struct{}) (int, error) {
 	written := 0
 	for {
-		if d != nil && d.expired() {
+		if d != nil && d.isExpired() {
 			return written, os.ErrDeadlineExceeded
 		}
 		q.mu.Lock()
-		if err := q.writable(); err != nil {
+		if err := q.writeError(); err != nil {
 			q.mu.Unlock()
 			return written, err
 		}
-		if n := min(maxInFlight-q.size, len(p)); n > 0 {
-			q.add(chunk{data: append([]byte(nil), p[:n]...)})
+		if n := min(maxBytesInFlight-q.queuedBytes, len(p)); n > 0 {
+			q.enqueueChunk(chunk{data: append([]byte(nil), p[:n]...)})
 			p, written = p[n:], written+n
 		}
 		if len(p) == 0 {
@@ -82,7 +82,7 @@ func (q *flow) push(p []byte, d *deadline, closed <-chan struct{}) (int, error) 
 			return written, nil
 		}
 		_, changed := q.link.state()
-		w := wakeup{wake: q.waker(), changed: changed}
+		w := waitCondition{flowChanged: q.changedChan(), linkChanged: changed}
 		q.mu.Unlock()
 		if err := q.await(w, d, closed); err != nil {
 			return written, err
@@ -90,33 +90,33 @@ func (q *flow) push(p []byte, d *deadline, closed <-chan struct{}) (int, error) 
 	}
 }
 
-// writable returns the error that a write would get now. Over a cut link, a writer doesn't notice that the reader is gone.
-func (q *flow) writable() error {
-	if q.ended {
+// writeError returns the error that a write would get now. Over a cut link, a writer doesn't notice that the reader is gone.
+func (q *flow) writeError() error {
+	if q.isWriterClosed {
 		return syscall.EPIPE
 	}
-	if q.broken == nil {
+	if q.writeErr == nil {
 		return nil
 	}
 	if c, _ := q.link.state(); c.Cut {
 		return nil
 	}
-	return q.broken
+	return q.writeErr
 }
 
-func (q *flow) add(c chunk) {
+func (q *flow) enqueueChunk(c chunk) {
 	cond, _ := q.link.state()
 	if n := len(q.chunks); n > 0 && q.chunks[n-1].effect != cond {
 		q.reschedule(cond) // otherwise this chunk would wait behind older ones, which were timed before the link changed
 	}
-	c.due, c.lost = q.arrivalTime(cond)
+	c.dueAt, c.isLost = q.arrivalTime(cond)
 	c.effect = cond
-	if c.due.Before(q.lastDue) {
-		c.due = q.lastDue
+	if c.dueAt.Before(q.lastDueAt) {
+		c.dueAt = q.lastDueAt
 	}
-	q.lastDue = c.due
+	q.lastDueAt = c.dueAt
 	q.chunks = append(q.chunks, c)
-	q.size += len(c.data)
+	q.queuedBytes += len(c.data)
 	q.wakeAll()
 }
 
@@ -152,38 +152,38 @@ func (q *flow) reschedule(now rule.Effect) {
 		c := &q.chunks[i]
 		if c.effect != now {
 			c.effect = now
-			if due, lost := q.arrivalTime(now); due.Before(c.due) {
-				c.due, c.lost = due, lost
+			if due, lost := q.arrivalTime(now); due.Before(c.dueAt) {
+				c.dueAt, c.isLost = due, lost
 			}
 		}
-		if c.due.Before(last) {
-			c.due = last
+		if c.dueAt.Before(last) {
+			c.dueAt = last
 		}
-		last = c.due
+		last = c.dueAt
 	}
-	q.lastDue = last
+	q.lastDueAt = last
 }
 
 // closeWriter ends the writer's side, with io.EOF or with an error for the reader. The end travels like data.
 func (q *flow) closeWriter(end error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.ended {
+	if q.isWriterClosed {
 		return
 	}
-	q.ended = true
-	q.add(chunk{end: end})
+	q.isWriterClosed = true
+	q.enqueueChunk(chunk{endErr: end})
 }
 
 // closeReader ends the reader's side. Bytes under way are lost, and closeReader reports whether there were any.
 func (q *flow) closeReader(err error) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	left := q.size > 0
-	if q.broken == nil {
-		q.broken = err
+	left := q.queuedBytes > 0
+	if q.writeErr == nil {
+		q.writeErr = err
 	}
-	q.chunks, q.size = nil, 0
+	q.chunks, q.queuedBytes = nil, 0
 	q.wakeAll()
 	return left
 }
@@ -191,10 +191,10 @@ func (q *flow) closeReader(err error) bool {
 // pop returns bytes that have arrived, or waits until some do.
 func (q *flow) pop(p []byte, d *deadline, closed <-chan struct{}) (int, error) {
 	for {
-		if d != nil && d.expired() {
+		if d != nil && d.isExpired() {
 			return 0, os.ErrDeadlineExceeded
 		}
-		n, wait, err := q.take(p)
+		n, wait, err := q.takeArrived(p)
 		if n > 0 || err != nil || len(p) == 0 {
 			return n, err
 		}
@@ -204,38 +204,38 @@ func (q *flow) pop(p []byte, d *deadline, closed <-chan struct{}) (int, error) {
 	}
 }
 
-// wakeup is what a reader or writer waits for.
-type wakeup struct {
-	wake, changed <-chan struct{}
-	timeout       time.Duration // until the next chunk is due; 0 for no such time
+// waitCondition is what a reader or writer waits for.
+type waitCondition struct {
+	flowChanged, linkChanged <-chan struct{}
+	timeout                  time.Duration // until the next chunk is due; 0 for no such time
 }
 
-func (q *flow) take(p []byte) (int, wakeup, error) {
+func (q *flow) takeArrived(p []byte) (int, waitCondition, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	cond, changed := q.link.state()
-	w := wakeup{changed: changed}
+	w := waitCondition{linkChanged: changed}
 	if len(q.chunks) == 0 || cond.Cut {
-		w.wake = q.waker()
+		w.flowChanged = q.changedChan()
 		return 0, w, nil
 	}
 	head := &q.chunks[0]
 	if head.effect != cond {
 		q.reschedule(cond)
 	}
-	if left := head.due.Sub(q.clock.Now()); left > 0 {
-		w.wake, w.timeout = q.waker(), left
+	if left := head.dueAt.Sub(q.clock.Now()); left > 0 {
+		w.flowChanged, w.timeout = q.changedChan(), left
 		return 0, w, nil
 	}
-	if head.lost {
+	if head.isLost {
 		return 0, w, syscall.ETIMEDOUT
 	}
-	if head.end != nil {
-		return 0, w, head.end
+	if head.endErr != nil {
+		return 0, w, head.endErr
 	}
 	n := copy(p, head.data)
 	head.data = head.data[n:]
-	q.size -= n
+	q.queuedBytes -= n
 	if len(head.data) == 0 {
 		q.chunks[0] = chunk{}
 		if len(q.chunks) == 1 {
@@ -248,10 +248,10 @@ func (q *flow) take(p []byte) (int, wakeup, error) {
 	return n, w, nil
 }
 
-func (q *flow) await(w wakeup, d *deadline, closed <-chan struct{}) error {
+func (q *flow) await(w waitCondition, d *deadline, closed <-chan struct{}) error {
 	var passed <-chan struct{}
 	if d != nil {
-		passed = d.wait()
+		passed = d.expiredChan()
 	}
 	var due chan struct{}
 	if w.timeout > 0 {
@@ -260,8 +260,8 @@ func (q *flow) await(w wakeup, d *deadline, closed <-chan struct{}) error {
 		defer t.Stop()
 	}
 	select {
-	case <-w.wake:
-	case <-w.changed:
+	case <-w.flowChanged:
+	case <-w.linkChanged:
 	case <-due:
 	case <-passed:
 	case <-closed:

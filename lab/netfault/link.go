@@ -16,16 +16,16 @@ type linkKey struct {
 // link is one direction between two ends, for one class. All connections there share it.
 type link struct {
 	linkKey
-	isClear atomic.Bool // so that a healthy link costs nothing
+	isHealthy atomic.Bool // so that a healthy link costs nothing
 
 	mu      sync.Mutex
 	effect  rule.Effect
-	changed chan struct{} // closed when now changes
+	changed chan struct{} // closed when effect changes
 }
 
 func newLink(e linkKey, c rule.Effect) *link {
 	l := &link{linkKey: e, effect: c, changed: make(chan struct{})}
-	l.isClear.Store(c.IsZero())
+	l.isHealthy.Store(c.IsZero())
 	return l
 }
 
@@ -36,14 +36,14 @@ func (l *link) state() (rule.Effect, <-chan struct{}) {
 	return l.effect, l.changed
 }
 
-func (l *link) set(c rule.Effect) {
+func (l *link) setEffect(c rule.Effect) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.effect == c {
 		return
 	}
 	l.effect = c
-	l.isClear.Store(c.IsZero())
+	l.isHealthy.Store(c.IsZero())
 	close(l.changed)
 	l.changed = make(chan struct{})
 }

@@ -21,15 +21,15 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// pair is a connection from one end to a node, over a network under test.
-type pair struct {
-	f        *Fabric
-	near     net.Conn // who dialled
-	far      net.Conn // who accepted
+// connPair is a connection from one end to a node, over a network under test.
+type connPair struct {
+	fabric   *Fabric
+	dialed   net.Conn // who dialled
+	accepted net.Conn // who accepted
 	listener net.Listener
 }
 
-func connect(t *testing.T, f *Fabric, from, to string) pair {
+func connect(t *testing.T, f *Fabric, from, to string) connPair {
 	t.Helper()
 	addr, err := f.Reserve(to, 0)
 	if err != nil {
@@ -56,17 +56,17 @@ func connect(t *testing.T, f *Fabric, from, to string) pair {
 	if far.err != nil {
 		t.Fatal(far.err)
 	}
-	p := pair{f, near, far.c, l}
+	p := connPair{f, near, far.c, l}
 	t.Cleanup(func() {
-		p.near.Close()
-		p.far.Close()
+		p.dialed.Close()
+		p.accepted.Close()
 		p.listener.Close()
 		f.Close()
 	})
 	return p
 }
 
-func apply(t *testing.T, f *Fabric, rules ...string) {
+func applyRules(t *testing.T, f *Fabric, rules ...string) {
 	t.Helper()
 	for _, text := range rules {
 		r, err := rule.ParseRule(text)
@@ -86,7 +86,7 @@ func send(t *testing.T, c net.Conn, text string) {
 	}
 }
 
-func receive(t *testing.T, c net.Conn, want string) {
+func wantReceived(t *testing.T, c net.Conn, want string) {
 	t.Helper()
 	buf := make([]byte, len(want))
 	if _, err := io.ReadFull(c, buf); err != nil || string(buf) != want {
@@ -124,12 +124,12 @@ func TestBytesPassBothWays(t *testing.T) {
 		t.Run(from, func(t *testing.T) {
 			onBothNetworks(t, func(t *testing.T, f *Fabric) {
 				p := connect(t, f, from, "m")
-				send(t, p.near, "ping")
-				receive(t, p.far, "ping")
-				send(t, p.far, "pong")
-				receive(t, p.near, "pong")
-				if p.near.LocalAddr().String() != p.far.RemoteAddr().String() {
-					t.Errorf("ends disagree: %v, %v; want the same address", p.near.LocalAddr(), p.far.RemoteAddr())
+				send(t, p.dialed, "ping")
+				wantReceived(t, p.accepted, "ping")
+				send(t, p.accepted, "pong")
+				wantReceived(t, p.dialed, "pong")
+				if p.dialed.LocalAddr().String() != p.accepted.RemoteAddr().String() {
+					t.Errorf("ends disagree: %v, %v; want the same address", p.dialed.LocalAddr(), p.accepted.RemoteAddr())
 				}
 			})
 		})
@@ -141,14 +141,14 @@ func TestCutHoldsBytesAndHealReleasesThem(t *testing.T) {
 		t.Run(from, func(t *testing.T) {
 			onBothNetworks(t, func(t *testing.T, f *Fabric) {
 				p := connect(t, f, from, "m")
-				apply(t, f, "cut m "+from)
-				send(t, p.near, "up")
-				send(t, p.far, "down")
-				wantSilence(t, p.far, 30*time.Millisecond)
-				wantSilence(t, p.near, 30*time.Millisecond)
+				applyRules(t, f, "cut m "+from)
+				send(t, p.dialed, "up")
+				send(t, p.accepted, "down")
+				wantSilence(t, p.accepted, 30*time.Millisecond)
+				wantSilence(t, p.dialed, 30*time.Millisecond)
 				f.Heal()
-				receive(t, p.far, "up")
-				receive(t, p.near, "down")
+				wantReceived(t, p.accepted, "up")
+				wantReceived(t, p.dialed, "down")
 			})
 		})
 	}
@@ -157,70 +157,70 @@ func TestCutHoldsBytesAndHealReleasesThem(t *testing.T) {
 func TestCutOneWay(t *testing.T) {
 	onBothNetworks(t, func(t *testing.T, f *Fabric) {
 		p := connect(t, f, "r", "m")
-		apply(t, f, "cut-one-way m r")
-		send(t, p.near, "up")
-		receive(t, p.far, "up")
-		send(t, p.far, "down")
-		wantSilence(t, p.near, 30*time.Millisecond)
+		applyRules(t, f, "cut-one-way m r")
+		send(t, p.dialed, "up")
+		wantReceived(t, p.accepted, "up")
+		send(t, p.accepted, "down")
+		wantSilence(t, p.dialed, 30*time.Millisecond)
 		f.HealLink("r", "m")
-		receive(t, p.near, "down")
+		wantReceived(t, p.dialed, "down")
 	})
 }
 
 func TestCutOfAClassLeavesTheOthers(t *testing.T) {
 	onBothNetworks(t, func(t *testing.T, f *Fabric) {
 		p := connect(t, f, "r", "m")
-		apply(t, f, "cut m r bus", "cut m * client", "cut m client replication")
-		send(t, p.near, "up")
-		receive(t, p.far, "up")
-		apply(t, f, "cut * m replication")
-		send(t, p.near, "more")
-		wantSilence(t, p.far, 30*time.Millisecond)
+		applyRules(t, f, "cut m r bus", "cut m * client", "cut m client replication")
+		send(t, p.dialed, "up")
+		wantReceived(t, p.accepted, "up")
+		applyRules(t, f, "cut * m replication")
+		send(t, p.dialed, "more")
+		wantSilence(t, p.accepted, 30*time.Millisecond)
 	})
 }
 
 func TestLabIsNeverCut(t *testing.T) {
 	onBothNetworks(t, func(t *testing.T, f *Fabric) {
-		apply(t, f, "cut m *", "cut m client")
+		applyRules(t, f, "cut m *", "cut m client")
 		p := connect(t, f, LabEnd, "m")
-		send(t, p.near, "up")
-		receive(t, p.far, "up")
+		send(t, p.dialed, "up")
+		wantReceived(t, p.accepted, "up")
 	})
 }
 
 func TestNamedClientsAreDistinguished(t *testing.T) {
 	onBothNetworks(t, func(t *testing.T, f *Fabric) {
 		p := connect(t, f, "client-east", "m")
-		apply(t, f, "cut client-west m")
-		send(t, p.near, "up")
-		receive(t, p.far, "up")
-		apply(t, f, "cut client-east m")
-		send(t, p.near, "up")
-		wantSilence(t, p.far, 30*time.Millisecond)
+		applyRules(t, f, "cut client-west m")
+		send(t, p.dialed, "up")
+		wantReceived(t, p.accepted, "up")
+		applyRules(t, f, "cut client-east m")
+		send(t, p.dialed, "up")
+		wantSilence(t, p.accepted, 30*time.Millisecond)
 		f.Heal()
-		apply(t, f, "cut client m")
-		send(t, p.far, "down")
-		wantSilence(t, p.near, 30*time.Millisecond)
+		applyRules(t, f, "cut client m")
+		send(t, p.accepted, "down")
+		wantSilence(t, p.dialed, 30*time.Millisecond)
 	})
 }
 
 func TestDelayAddsUpOnceAndKeepsOrder(t *testing.T) {
 	onBothNetworks(t, func(t *testing.T, f *Fabric) {
 		p := connect(t, f, "r", "m")
-		apply(t, f, "delay m r 40ms")
+		applyRules(t, f, "delay m r 40ms")
 		began := time.Now()
 		for i := range 100 {
-			send(t, p.near, fmt.Sprintf("%3d", i))
+			send(t, p.dialed, fmt.Sprintf("%3d", i))
 		}
 		for i := range 100 {
-			receive(t, p.far, fmt.Sprintf("%3d", i))
+			wantReceived(t, p.accepted, fmt.Sprintf("%3d", i))
 		}
 		if took := time.Since(began); took < 40*time.Millisecond {
 			t.Errorf("took %s, which is less than the delay; want at least 40ms", took)
 		}
 		f.Heal()
-		send(t, p.near, "now")
-		receive(t, p.far, "now")
+		send(t, p.dialed, "now")
+		wantReceived(t, p.accepted, "now")
 	})
 }
 
@@ -228,23 +228,23 @@ func TestDelayIsExactInSimulatedTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := NewMemory(clock.Wall{}, 1)
 		p := connect(t, f, "r", "m")
-		apply(t, f, "delay m r 200ms")
+		applyRules(t, f, "delay m r 200ms")
 		began := time.Now()
-		send(t, p.near, "a")
+		send(t, p.dialed, "a")
 		time.Sleep(50 * time.Millisecond)
-		send(t, p.near, "b")
-		receive(t, p.far, "a")
+		send(t, p.dialed, "b")
+		wantReceived(t, p.accepted, "a")
 		if took := time.Since(began); took != 200*time.Millisecond {
 			t.Errorf("first byte after %s, want 200ms", took)
 		}
-		receive(t, p.far, "b")
+		wantReceived(t, p.accepted, "b")
 		if took := time.Since(began); took != 250*time.Millisecond {
 			t.Errorf("second byte after %s, want 250ms", took)
 		}
-		send(t, p.near, "c")
+		send(t, p.dialed, "c")
 		f.Heal() // a link that becomes faster delivers what is under way
 		healed := time.Now()
-		receive(t, p.far, "c")
+		wantReceived(t, p.accepted, "c")
 		if took := time.Since(healed); took != 0 {
 			t.Errorf("after healing it took %s, want 0", took)
 		}
@@ -258,13 +258,13 @@ func TestOldDelayEndsWhenLinkChanges(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			f := NewMemory(clock.Wall{}, 1)
 			p := connect(t, f, "r", "m")
-			apply(t, f, old)
-			send(t, p.near, "before ")
+			applyRules(t, f, old)
+			send(t, p.dialed, "before ")
 			f.Heal()
-			apply(t, f, "delay m r 1s")
+			applyRules(t, f, "delay m r 1s")
 			began := time.Now()
-			send(t, p.near, "after")
-			receive(t, p.far, "before after")
+			send(t, p.dialed, "after")
+			wantReceived(t, p.accepted, "before after")
 			if took := time.Since(began); took != time.Second {
 				t.Errorf("%s, and then a second: it took %v; want 1s", old, took)
 			}
@@ -276,20 +276,20 @@ func TestDropStallsAndGivesUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := NewMemory(clock.Wall{}, 7)
 		p := connect(t, f, "r", "m")
-		apply(t, f, "drop m r 0.5")
+		applyRules(t, f, "drop m r 0.5")
 		began := time.Now()
 		for range 20 {
-			send(t, p.near, "x")
-			receive(t, p.far, "x")
+			send(t, p.dialed, "x")
+			wantReceived(t, p.accepted, "x")
 		}
 		took := time.Since(began)
 		if took < minResendDelay || took%minResendDelay != 0 {
 			t.Errorf("20 packets took %s: want some resends of %s", took, minResendDelay)
 		}
-		apply(t, f, "drop m r 1")
-		send(t, p.near, "y")
+		applyRules(t, f, "drop m r 1")
+		send(t, p.dialed, "y")
 		began = time.Now()
-		_, err := p.far.Read(make([]byte, 1))
+		_, err := p.accepted.Read(make([]byte, 1))
 		if !errors.Is(err, syscall.ETIMEDOUT) {
 			t.Errorf("read error %v, want %v", err, syscall.ETIMEDOUT)
 		}
@@ -304,7 +304,7 @@ func TestDialOverCutLinkHangs(t *testing.T) {
 		f := NewMemory(clock.Wall{}, 1)
 		p := connect(t, f, "r", "m")
 		for _, rule := range []string{"cut m r", "cut-one-way m r", "cut-one-way r m"} {
-			apply(t, f, rule)
+			applyRules(t, f, rule)
 			ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 			began := time.Now()
 			_, err := f.Node("r").Dial(ctx, "tcp", p.listener.Addr().String())
@@ -315,7 +315,7 @@ func TestDialOverCutLinkHangs(t *testing.T) {
 			}
 			f.Heal()
 		}
-		apply(t, f, "cut m r")
+		applyRules(t, f, "cut m r")
 		began := time.Now()
 		_, err := f.Node("r").Dial(t.Context(), "tcp", p.listener.Addr().String())
 		if !errors.Is(err, syscall.ETIMEDOUT) || time.Since(began) != dialTimeout {
@@ -340,7 +340,7 @@ func TestCloseEndsWaitingDials(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			f := NewMemory(clock.Wall{}, 1)
 			p := connect(t, f, "r", "m")
-			apply(t, f, rule)
+			applyRules(t, f, rule)
 			failed := make(chan error)
 			go func() {
 				_, err := f.Node("r").Dial(context.Background(), "tcp", p.listener.Addr().String())
@@ -398,15 +398,15 @@ func TestCloseIsSeenUnlessCut(t *testing.T) {
 		t.Run(from, func(t *testing.T) {
 			onBothNetworks(t, func(t *testing.T, f *Fabric) {
 				p := connect(t, f, from, "m")
-				apply(t, f, "cut m "+from)
-				send(t, p.far, "last words")
-				if err := p.far.Close(); err != nil {
+				applyRules(t, f, "cut m "+from)
+				send(t, p.accepted, "last words")
+				if err := p.accepted.Close(); err != nil {
 					t.Fatal(err)
 				}
-				wantSilence(t, p.near, 30*time.Millisecond)
+				wantSilence(t, p.dialed, 30*time.Millisecond)
 				f.Heal()
-				receive(t, p.near, "last words")
-				if n, err := p.near.Read(make([]byte, 1)); n != 0 || err != io.EOF {
+				wantReceived(t, p.dialed, "last words")
+				if n, err := p.dialed.Read(make([]byte, 1)); n != 0 || err != io.EOF {
 					t.Errorf("after the close: %d, %v; want n = 0, err = %v", n, err, io.EOF)
 				}
 			})
@@ -417,17 +417,17 @@ func TestCloseIsSeenUnlessCut(t *testing.T) {
 func TestCloseEndsWaitingCalls(t *testing.T) {
 	onBothNetworks(t, func(t *testing.T, f *Fabric) {
 		p := connect(t, f, "r", "m")
-		apply(t, f, "cut m r")
+		applyRules(t, f, "cut m r")
 		errs := make(chan error, 2)
 		go func() {
-			_, err := p.near.Read(make([]byte, 1))
+			_, err := p.dialed.Read(make([]byte, 1))
 			errs <- err
 		}()
 		go func() {
 			_, err := p.listener.Accept()
 			errs <- err
 		}()
-		if err := p.near.Close(); err != nil {
+		if err := p.dialed.Close(); err != nil {
 			t.Fatal(err)
 		}
 		if err := p.listener.Close(); err != nil {
@@ -438,10 +438,10 @@ func TestCloseEndsWaitingCalls(t *testing.T) {
 				t.Errorf("got %v, want %v", err, net.ErrClosed)
 			}
 		}
-		if _, err := p.near.Write([]byte("x")); !errors.Is(err, net.ErrClosed) {
+		if _, err := p.dialed.Write([]byte("x")); !errors.Is(err, net.ErrClosed) {
 			t.Errorf("write after close: %v, want %v", err, net.ErrClosed)
 		}
-		if err := p.near.Close(); !errors.Is(err, net.ErrClosed) {
+		if err := p.dialed.Close(); !errors.Is(err, net.ErrClosed) {
 			t.Errorf("second close: %v, want %v", err, net.ErrClosed)
 		}
 	})
@@ -451,25 +451,25 @@ func TestWriterWaitsWhenTooMuchIsUnderWay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := NewMemory(clock.Wall{}, 1)
 		p := connect(t, f, "r", "m")
-		apply(t, f, "cut m r")
-		big := make([]byte, maxInFlight+1000)
-		if err := p.near.SetWriteDeadline(time.Now().Add(time.Minute)); err != nil {
+		applyRules(t, f, "cut m r")
+		big := make([]byte, maxBytesInFlight+1000)
+		if err := p.dialed.SetWriteDeadline(time.Now().Add(time.Minute)); err != nil {
 			t.Fatal(err)
 		}
-		n, err := p.near.Write(big)
-		if n != maxInFlight || !errors.Is(err, os.ErrDeadlineExceeded) {
-			t.Errorf("wrote %d, %v; want n = %v, %v", n, err, maxInFlight, os.ErrDeadlineExceeded)
+		n, err := p.dialed.Write(big)
+		if n != maxBytesInFlight || !errors.Is(err, os.ErrDeadlineExceeded) {
+			t.Errorf("wrote %d, %v; want n = %v, %v", n, err, maxBytesInFlight, os.ErrDeadlineExceeded)
 		}
-		if err := p.near.SetWriteDeadline(time.Time{}); err != nil {
+		if err := p.dialed.SetWriteDeadline(time.Time{}); err != nil {
 			t.Fatal(err)
 		}
 		go func() {
 			time.Sleep(time.Minute)
 			f.Heal()
-			_, _ = io.CopyN(io.Discard, p.far, int64(2*maxInFlight))
+			_, _ = io.CopyN(io.Discard, p.accepted, int64(2*maxBytesInFlight))
 		}()
-		if n, err := p.near.Write(big[:maxInFlight]); n != maxInFlight || err != nil {
-			t.Errorf("wrote %d, %v; want %v, no error", n, err, maxInFlight)
+		if n, err := p.dialed.Write(big[:maxBytesInFlight]); n != maxBytesInFlight || err != nil {
+			t.Errorf("wrote %d, %v; want %v, no error", n, err, maxBytesInFlight)
 		}
 	})
 }
@@ -501,8 +501,8 @@ func TestPortsAreFixedOrFree(t *testing.T) {
 	})
 }
 
-// forward starts a proxy for the node m, which listens at inner.
-func forward(t *testing.T, f *Fabric) (p *Proxy, inner net.Listener, public string) {
+// startProxy starts a proxy for the node m, which listens at inner.
+func startProxy(t *testing.T, f *Fabric) (p *Proxy, inner net.Listener, public string) {
 	t.Helper()
 	inner, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -519,7 +519,7 @@ func forward(t *testing.T, f *Fabric) (p *Proxy, inner net.Listener, public stri
 
 func TestProxy(t *testing.T) {
 	f := New(clock.Wall{}, 1)
-	p, inner, public := forward(t, f)
+	p, inner, public := startProxy(t, f)
 	client, err := f.Dial(t.Context(), "client-east", public)
 	if err != nil {
 		t.Fatal(err)
@@ -529,15 +529,15 @@ func TestProxy(t *testing.T) {
 		t.Fatal(err)
 	}
 	send(t, client, "ping")
-	receive(t, node, "ping")
-	apply(t, f, "cut client-east m")
+	wantReceived(t, node, "ping")
+	applyRules(t, f, "cut client-east m")
 	send(t, client, "again")
 	wantSilence(t, node, 30*time.Millisecond)
 	send(t, node, "hello")
 	wantSilence(t, client, 30*time.Millisecond)
 	f.Heal()
-	receive(t, node, "again")
-	receive(t, client, "hello")
+	wantReceived(t, node, "again")
+	wantReceived(t, client, "hello")
 	node.Close()
 	if _, err := client.Read(make([]byte, 1)); err != io.EOF {
 		t.Errorf("the node's end: %v, want %v", err, io.EOF)
@@ -557,12 +557,12 @@ func TestDeadlinesFollowTheLabsClock(t *testing.T) {
 	c := clock.NewControlled()
 	c.Pause()
 	p := connect(t, New(c, 1), "r", "m")
-	if err := p.near.SetReadDeadline(c.Now().Add(10 * time.Second)); err != nil {
+	if err := p.dialed.SetReadDeadline(c.Now().Add(10 * time.Second)); err != nil {
 		t.Fatal(err)
 	}
 	done := make(chan error, 1)
 	go func() {
-		_, err := p.near.Read(make([]byte, 1))
+		_, err := p.dialed.Read(make([]byte, 1))
 		done <- err
 	}()
 	go c.Step(11 * time.Second)
@@ -571,7 +571,7 @@ func TestDeadlinesFollowTheLabsClock(t *testing.T) {
 	}
 	// The step continues in the background; let it end before the leak check.
 	c.Step(time.Millisecond)
-	if !strings.Contains(fmt.Sprint(p.near.LocalAddr()), "127.0.0.1") {
-		t.Errorf("local address %v, want one on 127.0.0.1", p.near.LocalAddr())
+	if !strings.Contains(fmt.Sprint(p.dialed.LocalAddr()), "127.0.0.1") {
+		t.Errorf("local address %v, want one on 127.0.0.1", p.dialed.LocalAddr())
 	}
 }

@@ -16,19 +16,19 @@ import (
 // public address, and the proxy passes their bytes on over the links.
 type Proxy struct {
 	fabric         *Fabric
-	id             string
-	inner          string
-	l              net.Listener
+	nodeID         string
+	targetAddr     string
+	listener       net.Listener
 	remoteListener net.Listener // the same address in the nodes' network; nil when the nodes are in this network
 	ctx            context.Context
 	cancel         context.CancelFunc
-	work           sync.WaitGroup
+	goroutines     sync.WaitGroup
 }
 
 // Forward opens the public address of a node, which itself listens on inner. The Fabric recognizes its own dials, and those of processes
 // by RegisterSource. Everybody else counts as a client.
 func (f *Fabric) Forward(id, public, inner string) (*Proxy, error) {
-	l := f.takeReserved(public)
+	l := f.takeReservedListener(public)
 	if l == nil {
 		var err error
 		if l, err = listenTCP(public, time.Sleep); err != nil {
@@ -42,10 +42,10 @@ func (f *Fabric) Forward(id, public, inner string) (*Proxy, error) {
 	}
 	f.setOwner(id, public)
 	ctx, cancel := context.WithCancel(context.Background())
-	p := &Proxy{fabric: f, id: id, inner: inner, l: l, remoteListener: there, ctx: ctx, cancel: cancel}
-	p.work.Go(func() { p.accept(l) })
+	p := &Proxy{fabric: f, nodeID: id, targetAddr: inner, listener: l, remoteListener: there, ctx: ctx, cancel: cancel}
+	p.goroutines.Go(func() { p.accept(l) })
 	if there != nil {
-		p.work.Go(func() { p.accept(there) })
+		p.goroutines.Go(func() { p.accept(there) })
 	}
 	return p, nil
 }
@@ -56,16 +56,16 @@ const acceptBackoff = 50 * time.Millisecond
 // Close closes the public address, and the connections that came through it.
 func (p *Proxy) Close() error {
 	p.cancel()
-	err := p.fabric.holdPort(p.l)
+	err := p.fabric.holdPort(p.listener)
 	if p.remoteListener != nil {
 		err = errors.Join(err, p.remoteListener.Close())
 	}
-	p.work.Wait()
+	p.goroutines.Wait()
 	return err
 }
 
 func (p *Proxy) accept(l net.Listener) {
-	p.fabric.acceptLoop(p.ctx, l, &p.work, func(c net.Conn) { p.serve(socketOf(c), c.RemoteAddr()) })
+	p.fabric.acceptLoop(p.ctx, l, &p.goroutines, func(c net.Conn) { p.serve(socketOf(c), c.RemoteAddr()) })
 }
 
 // acceptLoop serves each connection in a goroutine of work, until l is closed.
@@ -82,13 +82,13 @@ func (f *Fabric) acceptLoop(ctx context.Context, l net.Listener, work *sync.Wait
 
 func (p *Proxy) serve(accepted *net.TCPConn, remote net.Addr) {
 	f := p.fabric
-	from, passed := f.identify(remote), f.dialledByUs(remote)
-	class := f.classOf(f.ownerOf(p.l.Addr().String()), from)
-	client := f.wrap(accepted, f.link(from, p.id, class), f.link(p.id, from, class), nil)
+	from, passed := f.endDialingFrom(remote), f.wasDialledByFabric(remote)
+	class := f.classOf(f.ownerOf(p.listener.Addr().String()), from)
+	client := f.wrapConn(accepted, f.link(from, p.nodeID, class), f.link(p.nodeID, from, class), nil)
 	defer client.Close()
 	// The kernel has already accepted the connection. While the link is cut, the node must not learn of it.
 	if !passed {
-		if err := f.awaitHandshake(p.ctx, from, p.id, class); err != nil {
+		if err := f.awaitHandshake(p.ctx, from, p.nodeID, class); err != nil {
 			return
 		}
 	}
@@ -97,7 +97,7 @@ func (p *Proxy) serve(accepted *net.TCPConn, remote net.Addr) {
 	if host := remote.(*net.TCPAddr).AddrPort().Addr().Unmap(); IsClient(from) && host.IsLoopback() {
 		source = host
 	}
-	node, err := f.dialNode(p.ctx, source, p.inner)
+	node, err := f.dialNode(p.ctx, source, p.targetAddr)
 	if err != nil {
 		return
 	}
@@ -107,7 +107,7 @@ func (p *Proxy) serve(accepted *net.TCPConn, remote net.Addr) {
 		_ = node.Close()   // both are closed again below
 	})
 	defer stop()
-	relay(client, node)
+	relayBothWays(client, node)
 }
 
 // halfCloser is a connection whose writing side can be closed separately.
@@ -116,8 +116,8 @@ type halfCloser interface {
 	CloseWrite() error
 }
 
-// relay passes bytes in both directions until the server's side has ended.
-func relay(client, server halfCloser) {
+// relayBothWays passes bytes in both directions until the server's side has ended.
+func relayBothWays(client, server halfCloser) {
 	var up sync.WaitGroup
 	up.Go(func() {
 		if _, err := io.Copy(server, client); err != nil {

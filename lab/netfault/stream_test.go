@@ -19,7 +19,7 @@ func TestStreamSurvivesChangesOfItsLink(t *testing.T) {
 				onBothNetworks(t, func(t *testing.T, f *Fabric) {
 					p := connect(t, f, from, "m")
 					if seed%2 == 1 {
-						p.near, p.far = p.far, p.near // the other direction
+						p.dialed, p.accepted = p.accepted, p.dialed // the other direction
 					}
 					rnd := rand.New(rand.NewPCG(seed, 1))
 					got := make(chan []byte, 2)
@@ -30,24 +30,24 @@ func TestStreamSurvivesChangesOfItsLink(t *testing.T) {
 						}
 						got <- all
 					}
-					go read(p.far)
+					go read(p.accepted)
 					var want bytes.Buffer
-					for want.Len() < maxInFlight-4096 {
+					for want.Len() < maxBytesInFlight-4096 {
 						if rnd.IntN(3) == 0 {
 							f.Heal()
 						} else {
-							apply(t, f, fmt.Sprintf(rules[rnd.IntN(len(rules))], from))
+							applyRules(t, f, fmt.Sprintf(rules[rnd.IntN(len(rules))], from))
 						}
 						piece := make([]byte, 1+rnd.IntN(4000))
 						for i := range piece {
 							piece[i] = byte(rnd.Uint32())
 						}
 						want.Write(piece)
-						if _, err := p.near.Write(piece); err != nil {
+						if _, err := p.dialed.Write(piece); err != nil {
 							t.Fatalf("writing: %v", err)
 						}
 					}
-					if err := p.near.Close(); err != nil {
+					if err := p.dialed.Close(); err != nil {
 						t.Fatal(err)
 					}
 					f.Heal()

@@ -11,7 +11,7 @@ import (
 // Net is the network as one node sees it. It can be used as Net in node.Config.
 type Net struct {
 	fabric *Fabric
-	id     string
+	nodeID string
 }
 
 // Node returns the network as the node with the given ID sees it. Its dials go over the links of this node.
@@ -30,18 +30,18 @@ func (n Net) Listen(network, address string) (net.Listener, error) {
 	if f.memory != nil {
 		l, err := f.memory.listen(ap, network)
 		if err == nil {
-			f.setOwner(n.id, ap.String())
+			f.setOwner(n.nodeID, ap.String())
 		}
 		return l, err
 	}
-	l := f.takeReserved(ap.String())
+	l := f.takeReservedListener(ap.String())
 	if l == nil {
 		if l, err = listenTCP(ap.String(), time.Sleep); err != nil {
 			return nil, err
 		}
 	}
-	f.setOwner(n.id, l.Addr().String())
-	return &listener{Listener: l, fabric: f, id: n.id}, nil
+	f.setOwner(n.nodeID, l.Addr().String())
+	return &listener{Listener: l, fabric: f, nodeID: n.nodeID}, nil
 }
 
 // Serve opens a listening socket, on any free port, for a server that is not a node.
@@ -51,7 +51,7 @@ func (f *Fabric) Serve(id string) (net.Listener, error) {
 		return nil, err
 	}
 	l, err := f.Node(id).Listen("tcp", addr)
-	if err != nil || f.way == nil {
+	if err != nil || f.remoteNetwork == nil {
 		return l, err
 	}
 	there, err := f.listenForNodes(addr)
@@ -65,15 +65,15 @@ func (f *Fabric) Serve(id string) (net.Listener, error) {
 
 // Dial connects as the node.
 func (n Net) Dial(ctx context.Context, network, address string) (net.Conn, error) {
-	return n.fabric.dial(ctx, n.id, network, address)
+	return n.fabric.dial(ctx, n.nodeID, network, address)
 }
 
 // setOwner records that an address belongs to a node, unless it is already registered as that.
 func (f *Fabric) setOwner(id, addr string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.owners[addr].id != id {
-		f.owners[addr] = owner{id: id}
+	if f.ownersByAddr[addr].nodeID != id {
+		f.ownersByAddr[addr] = addrOwner{nodeID: id}
 	}
 }
 
@@ -88,14 +88,14 @@ func (f *Fabric) dial(ctx context.Context, from, network, address string) (net.C
 		return nil, &net.OpError{Op: "dial", Net: network, Err: err}
 	}
 	to := f.ownerOf(ap.String())
-	if err := f.awaitHandshake(ctx, from, to.id, f.classOf(to, from)); err != nil {
+	if err := f.awaitHandshake(ctx, from, to.nodeID, f.classOf(to, from)); err != nil {
 		return nil, dialError(network, ap.String(), err)
 	}
 	var c net.Conn
 	switch {
 	case f.memory != nil:
 		c, err = f.memory.dial(ctx, f, from, to, ap)
-	case f.way != nil && to.id == "": // an address that exists only in the nodes' network
+	case f.remoteNetwork != nil && to.nodeID == "": // an address that exists only in the nodes' network
 		c, err = f.dialNode(ctx, f.dialSource(from, ap.Addr()), ap.String())
 	default:
 		c, err = f.dialTCP(ctx, from, to, ap)
@@ -106,7 +106,7 @@ func (f *Fabric) dial(ctx context.Context, from, network, address string) (net.C
 	return c, nil
 }
 
-func (f *Fabric) dialTCP(ctx context.Context, from string, to owner, ap netip.AddrPort) (net.Conn, error) {
+func (f *Fabric) dialTCP(ctx context.Context, from string, to addrOwner, ap netip.AddrPort) (net.Conn, error) {
 	inner, local, err := f.dialAs(ctx, from, ap)
 	if err != nil {
 		return nil, err
@@ -114,9 +114,9 @@ func (f *Fabric) dialTCP(ctx context.Context, from string, to owner, ap netip.Ad
 	forget := func() { f.forgetDial(local) }
 	if IsClient(from) || from == LabEnd {
 		// The accepting end handles both directions. The deadlines of this end are set by its user, on the machine's time.
-		return &clientConn{TCPConn: inner, forget: forget}, nil
+		return &clientConn{TCPConn: inner, forgetDial: forget}, nil
 	}
-	return f.wrap(inner, f.link(to.id, from, f.classOf(to, from)), nil, forget), nil
+	return f.wrapConn(inner, f.link(to.nodeID, from, f.classOf(to, from)), nil, forget), nil
 }
 
 func (f *Fabric) forgetDial(local string) {
@@ -128,13 +128,13 @@ func (f *Fabric) forgetDial(local string) {
 // clientConn is the dialling end of a client's connection.
 type clientConn struct {
 	*net.TCPConn
-	once   sync.Once
-	forget func()
+	once       sync.Once
+	forgetDial func()
 }
 
 func (c *clientConn) Close() error {
 	err := c.TCPConn.Close()
-	c.once.Do(c.forget)
+	c.once.Do(c.forgetDial)
 	return err
 }
 
@@ -142,7 +142,7 @@ func (c *clientConn) Close() error {
 type listener struct {
 	net.Listener
 	fabric *Fabric
-	id     string
+	nodeID string
 }
 
 // Close stops listening, but keeps the port so that nobody else gets it.
@@ -155,32 +155,32 @@ func (l *listener) Accept() (net.Conn, error) {
 		return nil, err
 	}
 	f := l.fabric
-	from := f.identify(inner.RemoteAddr())
+	from := f.endDialingFrom(inner.RemoteAddr())
 	class := f.classOf(f.ownerOf(l.Addr().String()), from)
-	in, out := f.link(from, l.id, class), (*link)(nil)
+	in, out := f.link(from, l.nodeID, class), (*link)(nil)
 	if IsClient(from) || from == LabEnd {
-		out = f.link(l.id, from, class)
+		out = f.link(l.nodeID, from, class)
 	}
-	return f.wrap(inner.(*net.TCPConn), in, out, nil), nil
+	return f.wrapConn(inner.(*net.TCPConn), in, out, nil), nil
 }
 
-// dialledByUs reports whether a connection from an address was made by dial, which has already waited for the link.
-func (f *Fabric) dialledByUs(remote net.Addr) bool {
+// wasDialledByFabric reports whether a connection from an address was made by dial, which has already waited for the link.
+func (f *Fabric) wasDialledByFabric(remote net.Addr) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	_, dialled := f.dialled[remote.String()]
 	return dialled
 }
 
-// identify returns the end that dials from an address.
-func (f *Fabric) identify(remote net.Addr) string {
+// endDialingFrom returns the end that dials from an address.
+func (f *Fabric) endDialingFrom(remote net.Addr) string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if from, ok := f.dialled[remote.String()]; ok {
 		return from
 	}
 	if host, _, err := net.SplitHostPort(remote.String()); err == nil {
-		if from, ok := f.sources[host]; ok {
+		if from, ok := f.nodesBySourceHost[host]; ok {
 			return from
 		}
 	}

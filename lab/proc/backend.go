@@ -26,17 +26,17 @@ type Backend struct {
 	name        string
 	isRealRedis bool   // the program is real redis-server
 	server      Server // which one, if real
-	program     string // its path; "" on another machine
+	programPath string // its path; "" on another machine
 	machine     Machine
 	fabric      *netfault.Fabric
 	canFault    bool // each process has a loopback address of its own, which faults need
-	work        sync.WaitGroup
-	followers   followers
+	goroutines  sync.WaitGroup
+	tailers     tailerGroup
 
-	mu     sync.Mutex
-	closed bool
-	placed int               // nodes placed so far, which gives the next one its loopback address
-	inner  map[string]string // by public address: where the process listens
+	mu                sync.Mutex
+	closed            bool
+	placedCount       int               // nodes placed so far, which gives the next one its loopback address
+	innerAddrByPublic map[string]string // by public address: where the process listens
 }
 
 // Redis returns a backend of processes of a real server: Redis 6.2 or later, or Valkey. [FindServer] finds the program.
@@ -49,12 +49,12 @@ func Redis() (*Backend, error) {
 }
 
 // RedisAt is like Redis for the given redis-server or valkey-server.
-func RedisAt(path string) (*Backend, error) { return newLocal("proc-redis", path, true) }
+func RedisAt(path string) (*Backend, error) { return newLocalBackend("proc-redis", path, true) }
 
 // NodeAt returns a backend of processes that run the given program, which must be the lab's own node.
-func NodeAt(path string) (*Backend, error) { return newLocal("proc-node", path, false) }
+func NodeAt(path string) (*Backend, error) { return newLocalBackend("proc-node", path, false) }
 
-func newLocal(name, program string, real bool) (*Backend, error) {
+func newLocalBackend(name, program string, real bool) (*Backend, error) {
 	path, err := exec.LookPath(program)
 	if err != nil && real {
 		err = say.Errorf("%w; give the path of a redis-server or valkey-server program", "%w；请给出 redis-server 或 valkey-server 程序的路径", err)
@@ -70,7 +70,7 @@ func newLocal(name, program string, real bool) (*Backend, error) {
 		return nil, say.Errorf("backend %s: %w", "后端 %s：%w", name, err)
 	}
 	b := On(localMachine{path, newSpawner()}, name, real)
-	b.canFault, b.program, b.server = netfault.HasHosts(), path, server
+	b.canFault, b.programPath, b.server = netfault.HasHosts(), path, server
 	return b, nil
 }
 
@@ -85,8 +85,8 @@ func RedisOn(m Machine, name string, s Server) *Backend {
 // are the real redis-server.
 func On(m Machine, name string, real bool) *Backend {
 	b := &Backend{
-		name: name, isRealRedis: real, machine: m, fabric: netfault.New(clock.Wall{}, uint64(os.Getpid())), canFault: true, inner: map[string]string{},
-		followers: followers{wake: make(chan struct{}, 1)},
+		name: name, isRealRedis: real, machine: m, fabric: netfault.New(clock.Wall{}, uint64(os.Getpid())), canFault: true, innerAddrByPublic: map[string]string{},
+		tailers: tailerGroup{wake: make(chan struct{}, 1)},
 	}
 	b.fabric.SetWay(m.Way())
 	return b
@@ -142,14 +142,14 @@ func (b *Backend) Place(_ context.Context, s lab.NodeSpec) (lab.Place, error) {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	own := loopbackHost(b.placed)
-	b.placed++
-	for _, public := range addresses(p.Addr, p.Bus) {
+	own := loopbackHost(b.placedCount)
+	b.placedCount++
+	for _, public := range clientAndBusAddrs(p.Addr, p.Bus) {
 		_, port, err := net.SplitHostPort(public)
 		if err != nil {
 			return lab.Place{}, err
 		}
-		b.inner[public] = net.JoinHostPort(own, port)
+		b.innerAddrByPublic[public] = net.JoinHostPort(own, port)
 	}
 	b.fabric.RegisterSource(s.ID, own)
 	p.Announce = "127.0.0.1"
@@ -160,8 +160,8 @@ func (b *Backend) Place(_ context.Context, s lab.NodeSpec) (lab.Place, error) {
 	return p, nil
 }
 
-// addresses returns a node's address and, if it has one, the address of its bus.
-func addresses(addr, bus string) []string {
+// clientAndBusAddrs returns a node's address and, if it has one, the address of its bus.
+func clientAndBusAddrs(addr, bus string) []string {
 	if bus == "" {
 		return []string{addr}
 	}
@@ -183,7 +183,7 @@ func (b *Backend) Listen(id string) (net.Listener, error) { return b.fabric.Serv
 func (b *Backend) innerAddr(public string) string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if own, ok := b.inner[public]; ok {
+	if own, ok := b.innerAddrByPublic[public]; ok {
 		return own
 	}
 	return public
@@ -198,7 +198,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 		return nil, lab.ErrClosed
 	}
 	if !b.canFault {
-		for _, public := range addresses(spec.Addr, spec.Bus) {
+		for _, public := range clientAndBusAddrs(spec.Addr, spec.Bus) {
 			b.fabric.Release(public) // the process listens there itself
 		}
 	}
@@ -223,10 +223,10 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 		}
 		return nil, errors.Join(err, killed)
 	}
-	b.followers.add(file, from, follower{ended: p.Ended(), parse: parse, observe: spec.Observe})
-	b.work.Go(func() {
+	b.tailers.add(file, from, fileTailer{programEnded: p.Ended(), parse: parse, onEvent: spec.Observe})
+	b.goroutines.Go(func() {
 		<-p.Ended()
-		b.followers.readNow()
+		b.tailers.readNow()
 		for _, proxy := range proxies {
 			_ = proxy.Close() // its port is free afterwards, even after an error
 		}
@@ -241,7 +241,7 @@ func (b *Backend) openProxies(ctx context.Context, p *process, spec lab.LaunchSp
 		return nil, err
 	}
 	var proxies []*netfault.Proxy
-	for _, public := range addresses(spec.Addr, spec.Bus) {
+	for _, public := range clientAndBusAddrs(spec.Addr, spec.Bus) {
 		proxy, err := b.fabric.Forward(spec.ID, public, b.innerAddr(public))
 		if err != nil {
 			for _, opened := range proxies {
@@ -309,7 +309,7 @@ func (b *Backend) Close() error {
 	}
 	b.closed = true
 	b.mu.Unlock()
-	b.work.Wait()
-	b.followers.work.Wait()
+	b.goroutines.Wait()
+	b.tailers.goroutines.Wait()
 	return errors.Join(b.fabric.Close(), b.machine.Close())
 }

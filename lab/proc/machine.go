@@ -28,9 +28,9 @@ type Program interface {
 	Err() error // after Ended: nil for exit status 0
 }
 
-// sentinelName returns the name under which a server runs as a sentinel without being told to: redis-sentinel is a link to redis-server.
+// sentinelProgramName returns the name under which a server runs as a sentinel without being told to: redis-sentinel is a link to redis-server.
 // Valkey knows both names.
-func sentinelName(program string) string {
+func sentinelProgramName(program string) string {
 	if filepath.Base(program) == "valkey-server" {
 		return "valkey-sentinel"
 	}
@@ -41,7 +41,7 @@ func sentinelName(program string) string {
 func CommandLine(program string, spec lab.LaunchSpec) []string {
 	switch {
 	case spec.Role == lab.SentinelRole && spec.ByName:
-		return []string{sentinelName(program), spec.ConfigFile}
+		return []string{sentinelProgramName(program), spec.ConfigFile}
 	case spec.Role == lab.SentinelRole:
 		return []string{program, spec.ConfigFile, "--sentinel"}
 	}

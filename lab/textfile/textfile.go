@@ -60,12 +60,12 @@ func readError(path string, err error) error {
 // Decode doesn't guess at legacy encodings such as GBK and Latin-1: a wrong guess would silently change names and passwords. Its error
 // names the first line that it can't read.
 func Decode(data []byte) (string, error) {
-	if kind, ok := documentKind(data); ok {
+	if kind, ok := detectWordProcessorFormat(data); ok {
 		return "", say.Errorf("line 1: this is %s, not plain text: save it as plain text in UTF-8",
 			"第 1 行：这是%s，不是纯文本：请另存为 UTF-8 编码的纯文本", kind)
 	}
 	text, err := decodeUTF8(data)
-	if order := utf16Order(data); order != nil {
+	if order := utf16ByteOrder(data); order != nil {
 		text, err = decodeUTF16(data, order)
 	}
 	if err != nil {
@@ -78,8 +78,8 @@ func Decode(data []byte) (string, error) {
 	return strings.Join(lines, "\n"), nil
 }
 
-// documentKind recognizes the formats that word processors save by default.
-func documentKind(data []byte) (kind say.Text, ok bool) {
+// detectWordProcessorFormat recognizes the formats that word processors save by default.
+func detectWordProcessorFormat(data []byte) (kind say.Text, ok bool) {
 	for _, format := range []struct{ magic, en, zh string }{
 		{`{\rtf`, "a rich text (RTF) document", "富文本（RTF）文档"},
 		{"PK\x03\x04", "an Office document (.docx, .xlsx) or a ZIP archive", " Office 文档（.docx、.xlsx）或 ZIP 压缩包"},
@@ -100,8 +100,8 @@ func decodeUTF8(data []byte) (string, error) {
 	}
 	// The first byte of appended UTF-16 is usually valid UTF-8, so look at it again.
 	rest := data[max(len(valid)-1, 0):]
-	if rest = rest[len(rest)%2:]; valid != "" && guessOrder(rest) != nil {
-		return "", mixedError(valid)
+	if rest = rest[len(rest)%2:]; valid != "" && guessByteOrder(rest) != nil {
+		return "", mixedEncodingError(valid)
 	}
 	if data[len(valid)] == 0 {
 		return "", say.Errorf("line %d: the text has a NUL byte, so the file may be damaged: retype this line and save the file as UTF-8",
@@ -134,8 +134,8 @@ func encodingError(before string) error {
 		"第 %d 行：不是 UTF-8 编码（可能是 GBK、Latin-1，或文件已损坏）：请把文件另存为 UTF-8（记事本：另存为 → 编码）", len(splitLines(before)))
 }
 
-// mixedError reports that the encoding changes after the text before.
-func mixedError(before string) error {
+// mixedEncodingError reports that the encoding changes after the text before.
+func mixedEncodingError(before string) error {
 	return say.Errorf("line %d: the file mixes UTF-8 and UTF-16, which PowerShell's > and >> write: retype it from this line on and save it as UTF-8",
 		"第 %d 行：文件混用了 UTF-8 和 UTF-16（PowerShell 的 > 和 >> 写入的是 UTF-16）：请从这一行起重新输入，并另存为 UTF-8", len(splitLines(before)))
 }
@@ -179,7 +179,7 @@ func Command(line string) string {
 	}
 	head := strings.TrimSuffix(strings.TrimSpace(line), args)
 	separators := head[len(strings.TrimRightFunc(head, unicode.IsSpace)):]
-	return name + " " + quotedOrSpace.ReplaceAllStringFunc(args, func(s string) string {
+	return name + " " + quotedOrSpacePattern.ReplaceAllStringFunc(args, func(s string) string {
 		if strings.Contains(separators, s) {
 			return " "
 		}
@@ -187,4 +187,4 @@ func Command(line string) string {
 	})
 }
 
-var quotedOrSpace = regexp.MustCompile(`"(?:\\.|[^"\\])*"|'(?:\\'|[^'])*'|\p{Zs}`)
+var quotedOrSpacePattern = regexp.MustCompile(`"(?:\\.|[^"\\])*"|'(?:\\'|[^'])*'|\p{Zs}`)

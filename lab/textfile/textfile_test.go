@@ -14,7 +14,7 @@ import (
 	"redislab/lab/say"
 )
 
-func inUTF16(order binary.AppendByteOrder, text string) string {
+func encodeUTF16(order binary.AppendByteOrder, text string) string {
 	var data []byte
 	for _, unit := range utf16.Encode([]rune(text)) {
 		data = order.AppendUint16(data, unit)
@@ -22,8 +22,8 @@ func inUTF16(order binary.AppendByteOrder, text string) string {
 	return string(data)
 }
 
-func le(text string) string { return inUTF16(binary.LittleEndian, text) }
-func be(text string) string { return inUTF16(binary.BigEndian, text) }
+func utf16LE(text string) string { return encodeUTF16(binary.LittleEndian, text) }
+func utf16BE(text string) string { return encodeUTF16(binary.BigEndian, text) }
 
 func TestDecode(t *testing.T) {
 	for _, want := range []string{"", "x", "redis2026", "redis2026\n", "王芳\n张伟\n", "一一\n", "# 上不上\n\n上\n马上，é 😀\ufffd\n\ta\ufeffb"} {
@@ -33,7 +33,7 @@ func TestDecode(t *testing.T) {
 				if text == "一一\r" { // equally valid in both byte orders
 					continue
 				}
-				for _, data := range []string{text, le(text), be(text)} {
+				for _, data := range []string{text, utf16LE(text), utf16BE(text)} {
 					if got, err := Decode([]byte(data)); got != want || err != nil {
 						t.Errorf("Decode(%q) = %q, %v; want %q", data, got, err, want)
 					}
@@ -53,15 +53,15 @@ func TestDecodeNamesTheProblem(t *testing.T) {
 		{"a\rb\rcaf\xe9", 3, "Latin-1"},
 		{`{\rtf1\ansi redis2026}`, 1, "RTF"},
 		{"PK\x03\x04\x14\x00", 1, ".docx"},
-		{"redis2026\n" + le("more\r\n"), 2, "PowerShell"},
-		{"redis2026\r\n" + le("more\r\n"), 2, "PowerShell"},
-		{"redis2026\r\n" + le("\ufeff王芳\r\n"), 2, "PowerShell"},
-		{"redis202" + le("more\r\n"), 1, "PowerShell"},
-		{"ab\r\n" + le("more\r\n"), 1, "PowerShell"},
-		{le("\ufeffa\r\n") + "more\r\n", 2, "PowerShell"},
-		{le("\ufeffa\r\n") + "more\n", 2, "PowerShell"},
-		{le("\ufeffa\nb") + "\x3d\xd8", 2, "UTF-8"},
-		{le("\ufeffa\nb") + "c", 2, "UTF-8"},
+		{"redis2026\n" + utf16LE("more\r\n"), 2, "PowerShell"},
+		{"redis2026\r\n" + utf16LE("more\r\n"), 2, "PowerShell"},
+		{"redis2026\r\n" + utf16LE("\ufeff王芳\r\n"), 2, "PowerShell"},
+		{"redis202" + utf16LE("more\r\n"), 1, "PowerShell"},
+		{"ab\r\n" + utf16LE("more\r\n"), 1, "PowerShell"},
+		{utf16LE("\ufeffa\r\n") + "more\r\n", 2, "PowerShell"},
+		{utf16LE("\ufeffa\r\n") + "more\n", 2, "PowerShell"},
+		{utf16LE("\ufeffa\nb") + "\x3d\xd8", 2, "UTF-8"},
+		{utf16LE("\ufeffa\nb") + "c", 2, "UTF-8"},
 		{"\xff\xfe\x00\x00a\x00\x00\x00", 1, "UTF-8"},
 		{"line one\n\x00\x00\x00\x00", 2, "NUL"},
 	} {
@@ -87,7 +87,7 @@ func TestRead(t *testing.T) {
 	if _, err := Read(dir); err == nil || !strings.Contains(err.Error(), "folder") {
 		t.Errorf("a folder: %v, want an error containing %q", err, "folder")
 	}
-	for data, want := range map[string]string{le("\ufeffa\r\n"): "a\n<nil>", "\xe9": path + ": line 1"} {
+	for data, want := range map[string]string{utf16LE("\ufeffa\r\n"): "a\n<nil>", "\xe9": path + ": line 1"} {
 		if err := os.WriteFile(path, []byte(data), 0o600); err != nil {
 			t.Fatal(err)
 		}

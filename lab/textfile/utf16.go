@@ -11,25 +11,25 @@ import (
 // UTF-8 read as UTF-16 is usually valid Chinese, and a few Chinese characters in UTF-16 can be valid UTF-8. These are the numbers of
 // bytes from which valid UTF-8 no longer counts as a coincidence.
 const (
-	utf8AtStart = 6  // at the start of a file without a byte order mark
-	utf8InUTF16 = 32 // at the start of a line in UTF-16
+	minUTF8BytesAtFileStart = 6  // at the start of a file without a byte order mark
+	minUTF8BytesInUTF16     = 32 // at the start of a line in UTF-16
 )
 
-// utf16Order returns the byte order of data, or nil if data doesn't begin in UTF-16.
-func utf16Order(data []byte) binary.ByteOrder {
+// utf16ByteOrder returns the byte order of data, or nil if data doesn't begin in UTF-16.
+func utf16ByteOrder(data []byte) binary.ByteOrder {
 	switch {
 	case bytes.HasPrefix(data, []byte("\xff\xfe")):
 		return binary.LittleEndian
 	case bytes.HasPrefix(data, []byte("\xfe\xff")):
 		return binary.BigEndian
-	case len(data)%2 != 0, len(utf8Prefix(data, isText)) >= utf8AtStart:
+	case len(data)%2 != 0, len(utf8Prefix(data, isTextRune)) >= minUTF8BytesAtFileStart:
 		return nil
 	}
-	return guessOrder(data)
+	return guessByteOrder(data)
 }
 
-// guessOrder returns the byte order in which data has more ASCII characters, or nil if data doesn't look like UTF-16.
-func guessOrder(data []byte) binary.ByteOrder {
+// guessByteOrder returns the byte order in which data has more ASCII characters, or nil if data doesn't look like UTF-16.
+func guessByteOrder(data []byte) binary.ByteOrder {
 	var best binary.ByteOrder
 	bestScore := 0
 	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
@@ -40,7 +40,7 @@ func guessOrder(data []byte) binary.ByteOrder {
 				return nil
 			case r == '\n': // unambiguous, whereas "N" in one order is "一" in the other
 				score += 100
-			case r < unicode.MaxASCII && isText(r):
+			case r < unicode.MaxASCII && isTextRune(r):
 				score++
 			}
 		}
@@ -51,13 +51,13 @@ func guessOrder(data []byte) binary.ByteOrder {
 	return best
 }
 
-func isText(r rune) bool { return r >= ' ' || r == '\t' || r == '\n' || r == '\r' }
+func isTextRune(r rune) bool { return r >= ' ' || r == '\t' || r == '\n' || r == '\r' }
 
 func decodeUTF16(data []byte, order binary.ByteOrder) (string, error) {
 	var text strings.Builder
 	for lineStart := true; len(data) > 0; {
 		if lineStart && isUTF8Line(data, order) {
-			return "", mixedError(text.String())
+			return "", mixedEncodingError(text.String())
 		}
 		if len(data) < 2 {
 			return "", encodingError(text.String())
@@ -80,9 +80,9 @@ func decodeUTF16(data []byte, order binary.ByteOrder) (string, error) {
 
 // isUTF8Line reports whether data, the rest of a file that is read as UTF-16, begins with a line in UTF-8.
 func isUTF8Line(data []byte, order binary.ByteOrder) bool {
-	text := utf8Prefix(data, isText)
+	text := utf8Prefix(data, isTextRune)
 	// As the high byte of a character, LF occurs only in Gurmukhi and Gujarati, where the first letter has it too.
 	end := strings.IndexByte(text, '\n')
 	highLF := end > 1 && (end%2 == 1) == (order == binary.LittleEndian)
-	return highLF || len(text) >= utf8InUTF16 || len(text) == len(data) && len(data)%2 != 0
+	return highLF || len(text) >= minUTF8BytesInUTF16 || len(text) == len(data) && len(data)%2 != 0
 }

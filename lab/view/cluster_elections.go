@@ -23,7 +23,7 @@ const (
 // "fail?" about a master that is lost (see [Condition]). If the master is running, "fail?" is only that node's belief, and nothing is
 // listed before "fail".
 func Elections(events []Event) []Failover {
-	r := electionReader{master: map[string]string{}, shard: map[string]string{}}
+	r := electionReader{masterByReplica: map[string]string{}, shardByMaster: map[string]string{}}
 	for _, e := range events {
 		r.read(e)
 	}
@@ -35,30 +35,30 @@ func Elections(events []Event) []Failover {
 }
 
 type electionReader struct {
-	elections  []*election
-	causes     causeTracker      // of the next election
-	suspicions []Event           // the suspicions about running masters that nodes have now
-	master     map[string]string // by the ID of a replica: the master that it wants to replace
-	shard      map[string]string // by the ID of a master that won an election: the shard that it took over, as in the events of clients
+	elections       []*election
+	causes          causeTracker      // of the next election
+	suspicions      []Event           // the suspicions about running masters that nodes have now
+	masterByReplica map[string]string // by the ID of a replica: the master that it wants to replace
+	shardByMaster   map[string]string // by the ID of a master that won an election: the shard that it took over, as in the events of clients
 }
 
 type election struct {
 	Failover
 	shard  string // the shard whose writes failed, as in the events of clients
-	closed bool   // later events about the same master belong to a new election
+	isOver bool   // later events about the same master belong to a new election
 }
 
 func (r *electionReader) read(e Event) {
 	r.causes.read(e)
 	switch e.Kind {
 	case EventOutage:
-		if f := lastMatch(r.elections, func(f *election) bool { return !f.Done && !f.closed && f.shard == e.Fields["shard"] }); f != nil {
-			f.add(StageOutage, e)
+		if f := lastMatch(r.elections, func(f *election) bool { return !f.Done && !f.isOver && f.shard == e.Fields["shard"] }); f != nil {
+			f.addStage(StageOutage, e)
 		}
 	case EventWriting:
 		for _, f := range r.elections {
 			if f.shard == e.Fields["shard"] {
-				f.addWrites(e)
+				f.addOutageEnd(e)
 			}
 		}
 	case EventKilled, EventStopped, EventExited:
@@ -66,12 +66,12 @@ func (r *electionReader) read(e Event) {
 	case event.ClusterPFail, event.ClusterFail, event.ClusterBack:
 		r.readHealth(e)
 	case event.ClusterVote, event.ClusterRefused: // a request may arrive long after its election, when a link is healed
-		if f := lastMatch(r.elections, func(f *election) bool { return f.Master == r.master[e.Fields["node"]] }); f != nil {
-			f.add(map[string]string{event.ClusterVote: StageVote, event.ClusterRefused: StageRefused}[e.Kind], e)
+		if f := lastMatch(r.elections, func(f *election) bool { return f.Master == r.masterByReplica[e.Fields["node"]] }); f != nil {
+			f.addStage(map[string]string{event.ClusterVote: StageVote, event.ClusterRefused: StageRefused}[e.Kind], e)
 		}
 	case event.ClusterFollow:
 		if f := lastMatch(r.elections, func(f *election) bool { return f.Master == e.Node && f.Done }); f != nil {
-			f.add(StageDemoted, e)
+			f.addStage(StageDemoted, e)
 		}
 	default:
 		r.readReplica(e)
@@ -85,39 +85,39 @@ func (r *electionReader) readHealth(e Event) {
 	}
 	master := e.Fields["node"]
 	f := lastMatch(r.elections, func(f *election) bool { return f.Master == master })
-	open := f != nil && !f.closed
+	open := f != nil && !f.isOver
 	switch {
 	case e.Kind == event.ClusterBack:
 		r.suspicions = slices.DeleteFunc(r.suspicions, func(b Event) bool { return b.Node == e.Node && b.Fields["node"] == master })
 		if f != nil && !e.isRealFailure() { // the first node to say so ends the election, but the others still belong to it
-			f.addOnce(StageBack, e)
-			f.closed = f.closed || !f.Done
+			f.addStageOnce(StageBack, e)
+			f.isOver = f.isOver || !f.Done
 		}
 	case e.isFalseAlarm() && e.Fields["by"] != "": // hearsay, which may have waited on a cut link
 		if open && e.Kind == event.ClusterFail {
-			f.addOnce(StageFail, e)
+			f.addStageOnce(StageFail, e)
 		}
 	case e.Kind == event.ClusterFail:
-		f = r.current(master)
+		f = r.openElection(master)
 		for _, b := range r.suspicions {
 			if !open && b.Fields["node"] == master {
-				f.addOnce(StagePFail, b)
+				f.addStageOnce(StagePFail, b)
 			}
 		}
-		f.addOnce(StageFail, e)
+		f.addStageOnce(StageFail, e)
 	case e.isFalseAlarm():
 		r.suspicions = append(r.suspicions, e)
 	default:
 		e.Node = cmp.Or(e.Fields["by"], e.Node)
-		if f = r.current(master); !f.hasStage(StageFail, e.Node) { // otherwise its report has arrived late
-			f.addOnce(StagePFail, e)
+		if f = r.openElection(master); !f.hasStage(StageFail, e.Node) { // otherwise its report has arrived late
+			f.addStageOnce(StagePFail, e)
 		}
 	}
 }
 
-func (f *election) addOnce(stage string, e Event) {
+func (f *election) addStageOnce(stage string, e Event) {
 	if !f.hasStage(stage, e.Node) {
-		f.add(stage, e)
+		f.addStage(stage, e)
 	}
 }
 
@@ -133,42 +133,42 @@ func (r *electionReader) readReplica(e Event) {
 	}
 	master := e.Fields["master"]
 	if e.Kind != event.ClusterManual {
-		master = cmp.Or(master, r.master[e.Node])
+		master = cmp.Or(master, r.masterByReplica[e.Node])
 	}
 	if master == "" { // the event is a master's: a replica asks it to pause for a moment
 		return
 	}
-	r.master[e.Node] = master
+	r.masterByReplica[e.Node] = master
 	f := lastMatch(r.elections, func(f *election) bool { return f.Master == master })
 	switch {
 	case stage == StageStuck && f == nil:
 		return
 	case stage == StageElected && f != nil && f.hasStage(StageElected, ""): // a second replica has won too
-		f.closed = true
-		f = r.current(master)
+		f.isOver = true
+		f = r.openElection(master)
 	case stage == StageStuck, stage == StageElected && f != nil: // the master may have come back too late
 	default:
-		f = r.current(master)
+		f = r.openElection(master)
 	}
-	f.add(stage, e)
+	f.addStage(stage, e)
 	if e.Kind == event.ClusterWon || e.Fields["state"] == "takeover" {
-		f.Done, f.closed = true, false
-		r.shard[e.Node] = f.shard
+		f.Done, f.isOver = true, false
+		r.shardByMaster[e.Node] = f.shard
 		for _, old := range r.elections {
-			old.closed = old.closed || old.Master == e.Node // it can be replaced again
+			old.isOver = old.isOver || old.Master == e.Node // it can be replaced again
 		}
 	}
 }
 
-// current returns the latest election about a master, unless it is over. Otherwise it returns a new one, which begins with the faults and
+// openElection returns the latest election about a master, unless it is over. Otherwise it returns a new one, which begins with the faults and
 // outages before it.
-func (r *electionReader) current(master string) *election {
-	if f := lastMatch(r.elections, func(f *election) bool { return f.Master == master && !f.closed }); f != nil {
+func (r *electionReader) openElection(master string) *election {
+	if f := lastMatch(r.elections, func(f *election) bool { return f.Master == master && !f.isOver }); f != nil {
 		return f
 	}
-	f := &election{Failover: Failover{Master: master}, shard: cmp.Or(r.shard[master], master)}
-	for _, b := range r.causes.take(master, f.shard) {
-		f.add(stageOfCause(b), b)
+	f := &election{Failover: Failover{Master: master}, shard: cmp.Or(r.shardByMaster[master], master)}
+	for _, b := range r.causes.takeCauses(master, f.shard) {
+		f.addStage(stageOfCause(b), b)
 	}
 	r.elections = append(r.elections, f)
 	return f

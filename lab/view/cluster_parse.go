@@ -35,7 +35,7 @@ func (v *ClusterView) parseMember(f []string) (Member, bool) {
 		m.Pinged = time.UnixMilli(ms)
 	}
 	for _, word := range f[8:] {
-		if open, ok := parseOpen(word, m.ID); ok {
+		if open, ok := parseOpenSlot(word, m.ID); ok {
 			v.Open = append(v.Open, open)
 			continue
 		}
@@ -52,8 +52,8 @@ func (v *ClusterView) parseMember(f []string) (Member, bool) {
 	return m, true
 }
 
-// parseOpen reads an open slot: "[93->-<id>]" for one that migrates to another node, "[93-<-<id>]" for one that is imported.
-func parseOpen(word, me string) (OpenSlot, bool) {
+// parseOpenSlot reads an open slot: "[93->-<id>]" for one that migrates to another node, "[93-<-<id>]" for one that is imported.
+func parseOpenSlot(word, me string) (OpenSlot, bool) {
 	word, ok := strings.CutPrefix(strings.TrimSuffix(word, "]"), "[")
 	if !ok {
 		return OpenSlot{}, false

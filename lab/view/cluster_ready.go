@@ -9,16 +9,16 @@ import (
 	"redislab/lab/say"
 )
 
-// clusterReady returns the conditions for a cluster to be ready; none before its nodes have met.
-func clusterReady(v View) []Predicate {
-	if !v.clusterFormed() {
+// clusterReadyPredicates returns the conditions for a cluster to be ready; none before its nodes have met.
+func clusterReadyPredicates(v View) []Predicate {
+	if !v.isClusterFormed() {
 		return nil
 	}
-	return []Predicate{nodesAgree(v), slotsCovered(v), SlotsClosed(v), clusterOK(v)}
+	return []Predicate{nodesAgreePredicate(v), slotsCoveredPredicate(v), SlotsClosed(v), clusterStateOKPredicate(v)}
 }
 
-// nodesAgree checks that each node knows all others, considers none of them down, and sees the same roles and slots as most nodes.
-func nodesAgree(v View) Predicate {
+// nodesAgreePredicate checks that each node knows all others, considers none of them down, and sees the same roles and slots as most nodes.
+func nodesAgreePredicate(v View) Predicate {
 	nodes, of := ClusterNodes(v), 0
 	for _, n := range v.Nodes {
 		if n.Cluster != nil || n.ClusterMode {
@@ -27,7 +27,7 @@ func nodesAgree(v View) Predicate {
 	}
 	majority, missing := v.SlotMap(), []say.Text(nil)
 	for _, n := range nodes {
-		if why := disagreement(n, nodes, majority); why.En != "" {
+		if why := describeDisagreement(n, nodes, majority); why.En != "" {
 			missing = append(missing, why)
 		}
 	}
@@ -40,8 +40,8 @@ func nodesAgree(v View) Predicate {
 	return countPredicate("nodes agree", "看法一致的节点", ok, of, missing)
 }
 
-// disagreement returns a belief of the node that is wrong, or that differs from what most nodes believe; an empty text when there is none.
-func disagreement(n NodeView, nodes []NodeView, majority []Owned) say.Text {
+// describeDisagreement returns a belief of the node that is wrong, or that differs from what most nodes believe; an empty text when there is none.
+func describeDisagreement(n NodeView, nodes []NodeView, majority []Owned) say.Text {
 	for _, o := range nodes {
 		m, self := n.Cluster.Member(o.ID), o.Cluster.Me()
 		switch {
@@ -78,8 +78,8 @@ func roleText(m *Member) say.Text {
 	return say.Text{En: "a master", Zh: "主节点"}
 }
 
-// slotsCovered checks that each slot has a running master.
-func slotsCovered(v View) Predicate {
+// slotsCoveredPredicate checks that each slot has a running master.
+func slotsCoveredPredicate(v View) Predicate {
 	up := map[string]bool{}
 	for _, n := range ClusterNodes(v) {
 		up[n.ID] = true
@@ -114,8 +114,8 @@ func SlotsClosed(v View) Predicate {
 	return newPredicate(say.Textf("open slots %d", "迁移中的槽 %d", len(open)), len(open) == 0, list)
 }
 
-// clusterOK checks that each node serves its slots (cluster_state).
-func clusterOK(v View) Predicate {
+// clusterStateOKPredicate checks that each node serves its slots (cluster_state).
+func clusterStateOKPredicate(v View) Predicate {
 	nodes, missing := ClusterNodes(v), []say.Text(nil)
 	for _, n := range nodes {
 		if !n.Cluster.OK {

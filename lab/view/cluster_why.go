@@ -72,12 +72,12 @@ func (v *ClusterView) Overdue(now time.Time) (masters []*Member) {
 func (v *ClusterView) ElectionRules(id string, info, config map[string]string, events []Event, now time.Time) *ElectionRules {
 	timeout := durationField(config, "cluster-node-timeout")
 	e := &ElectionRules{
-		ClusterView: v, self: id, info: info, now: now, events: events, timeout: timeout,
-		noFailover: config["cluster-replica-no-failover"] == "yes",
-		maxAge:     time.Duration(Number(config, "cluster-replica-validity-factor", 0)) * timeout,
+		ClusterView: v, nodeID: id, info: info, now: now, events: events, nodeTimeout: timeout,
+		noFailover:        config["cluster-replica-no-failover"] == "yes",
+		maxReplicaDataAge: time.Duration(Number(config, "cluster-replica-validity-factor", 0)) * timeout,
 	}
-	if e.maxAge > 0 {
-		e.maxAge += time.Duration(Number(config, "repl-ping-replica-period", 0)) * time.Second
+	if e.maxReplicaDataAge > 0 {
+		e.maxReplicaDataAge += time.Duration(Number(config, "repl-ping-replica-period", 0)) * time.Second
 	}
 	return e
 }
@@ -102,27 +102,27 @@ func (m *Member) silentFor(now time.Time) time.Duration {
 // clusterHandleSlaveFailover, clusterSendFailoverAuthIfNeeded.
 type ElectionRules struct {
 	*ClusterView
-	self       string
-	info       map[string]string
-	now        time.Time
-	events     []Event
-	timeout    time.Duration
-	maxAge     time.Duration // how old a replica's data may be; 0 means any age
-	noFailover bool
+	nodeID            string
+	info              map[string]string
+	now               time.Time
+	events            []Event
+	nodeTimeout       time.Duration
+	maxReplicaDataAge time.Duration // how old a replica's data may be; 0 means any age
+	noFailover        bool
 }
 
 // Blockers returns why no replica has replaced the master m, for which the node has the given number of failure reports.
 func (e *ElectionRules) Blockers(m *Member, reports int) []Reason {
 	if !m.isDown() {
-		return []Reason{{Rule: RuleNotDown, Parts: []why.Phrase{why.Say(why.OwesAnswer, formatSeconds(m.silentFor(e.now)), formatSeconds(e.timeout))},
-			Since: m.Pinged, Until: m.Pinged.Add(e.timeout)}}
+		return []Reason{{Rule: RuleNotDown, Parts: []why.Phrase{why.Say(why.OwesAnswer, formatSeconds(m.silentFor(e.now)), formatSeconds(e.nodeTimeout))},
+			Since: m.Pinged, Until: m.Pinged.Add(e.nodeTimeout)}}
 	}
 	var list []Reason
 	add := func(rule string, until time.Time, first why.Phrase, details ...why.Phrase) *Reason {
 		list = append(list, Reason{Rule: rule, Parts: append([]why.Phrase{first}, details...), Until: until})
 		return &list[len(list)-1]
 	}
-	size, reachable := e.reachable()
+	size, reachable := e.countReachableMasters()
 	needed := size/2 + 1
 	if m.Health == HealthPFail {
 		if me := e.Me(); me != nil && me.Role == Master {
@@ -135,11 +135,11 @@ func (e *ElectionRules) Blockers(m *Member, reports int) []Reason {
 	if reachable < needed {
 		add(RuleNoMajority, time.Time{}, why.Say(why.TooFewMasters, reachable, size, needed))
 	}
-	if unfit, fit := e.unfitReplicas(m); fit == 0 {
+	if unfit, fit := e.ineligibleReplicas(m); fit == 0 {
 		add(RuleNoReplica, time.Time{}, why.Say(why.NoReplica), unfit...)
 	}
-	if until := e.votedUntil(m); e.now.Before(until) {
-		add(RuleCooldown, until, e.phrase(why.VotedForMaster, formatSeconds(until.Sub(e.now)))).Since = until.Add(-2 * e.timeout)
+	if until := e.voteBlockedUntil(m); e.now.Before(until) {
+		add(RuleCooldown, until, e.phraseAboutSelf(why.VotedForMaster, formatSeconds(until.Sub(e.now)))).Since = until.Add(-2 * e.nodeTimeout)
 	}
 	if me := e.Me(); me != nil && me.MasterID == m.Name() && !e.noFailover {
 		e.addOwnBlocker(add)
@@ -147,8 +147,8 @@ func (e *ElectionRules) Blockers(m *Member, reports int) []Reason {
 	return list
 }
 
-// reachable returns the number of masters with slots, and how many of them the node can reach.
-func (e *ElectionRules) reachable() (size, reachable int) {
+// countReachableMasters returns the number of masters with slots, and how many of them the node can reach.
+func (e *ElectionRules) countReachableMasters() (size, reachable int) {
 	for _, m := range e.Members {
 		if m.Role != Master || len(m.Slots) == 0 {
 			continue
@@ -161,8 +161,8 @@ func (e *ElectionRules) reachable() (size, reachable int) {
 	return size, reachable
 }
 
-// unfitReplicas returns why replicas of a master cannot be elected, and counts the replicas that can.
-func (e *ElectionRules) unfitReplicas(m *Member) (unfit []why.Phrase, fit int) {
+// ineligibleReplicas returns why replicas of a master cannot be elected, and counts the replicas that can.
+func (e *ElectionRules) ineligibleReplicas(m *Member) (unfit []why.Phrase, fit int) {
 	for _, r := range e.Members {
 		switch {
 		case r.MasterID != m.Name():
@@ -180,14 +180,14 @@ func (e *ElectionRules) unfitReplicas(m *Member) (unfit []why.Phrase, fit int) {
 	return unfit, fit
 }
 
-// votedUntil returns the time before which the node votes for no other replica of a master, according to its own events.
-func (e *ElectionRules) votedUntil(m *Member) time.Time {
+// voteBlockedUntil returns the time before which the node votes for no other replica of a master, according to its own events.
+func (e *ElectionRules) voteBlockedUntil(m *Member) time.Time {
 	for _, ev := range slices.Backward(e.events) {
-		if ev.Node != e.self || ev.Kind != event.ClusterVote {
+		if ev.Node != e.nodeID || ev.Kind != event.ClusterVote {
 			continue
 		}
 		if r := e.Member(ev.Fields["node"]); r != nil && r.MasterID == m.Name() {
-			return ev.At.Add(2 * e.timeout)
+			return ev.At.Add(2 * e.nodeTimeout)
 		}
 	}
 	return time.Time{}
@@ -196,32 +196,32 @@ func (e *ElectionRules) votedUntil(m *Member) time.Time {
 // addOwnBlocker adds the reason why the node, a replica, has not replaced its master yet.
 func (e *ElectionRules) addOwnBlocker(add func(rule string, until time.Time, first why.Phrase, more ...why.Phrase) *Reason) {
 	age := time.Duration(Number(e.info, "master_link_down_since_seconds", 0)) * time.Second
-	if age > e.timeout {
-		age -= e.timeout
+	if age > e.nodeTimeout {
+		age -= e.nodeTimeout
 	}
-	if e.maxAge > 0 && age > e.maxAge {
-		add(RuleOldData, time.Time{}, e.phrase(why.DataTooOld, formatSeconds(age), formatSeconds(e.maxAge)))
+	if e.maxReplicaDataAge > 0 && age > e.maxReplicaDataAge {
+		add(RuleOldData, time.Time{}, e.phraseAboutSelf(why.DataTooOld, formatSeconds(age), formatSeconds(e.maxReplicaDataAge)))
 		return
 	}
-	voteTimeout := max(2*e.timeout, 2*time.Second) // for votes
+	voteTimeout := max(2*e.nodeTimeout, 2*time.Second) // for votes
 	for _, ev := range slices.Backward(e.events) {
-		if ev.Node != e.self {
+		if ev.Node != e.nodeID {
 			continue
 		}
 		switch ev.Kind {
 		case event.ClusterDelay:
 			delay, _ := strconv.Atoi(ev.Fields["delay"])
 			if at := ev.At.Add(time.Duration(delay) * time.Millisecond); e.now.Before(at) {
-				add(RuleElection, at, e.phrase(why.ElectionSoon, formatSeconds(at.Sub(e.now)), ev.Fields["rank"])).Since = ev.At
+				add(RuleElection, at, e.phraseAboutSelf(why.ElectionSoon, formatSeconds(at.Sub(e.now)), ev.Fields["rank"])).Since = ev.At
 			}
 			return
 		case event.ClusterElection:
 			epoch := ev.Fields["epoch"]
 			if end, again := ev.At.Add(voteTimeout), ev.At.Add(2*voteTimeout); e.now.After(end) && e.now.Before(again) {
-				add(RuleCooldown, again, e.phrase(why.ElectionLost, epoch, formatSeconds(again.Sub(e.now)))).Since = end
+				add(RuleCooldown, again, e.phraseAboutSelf(why.ElectionLost, epoch, formatSeconds(again.Sub(e.now)))).Since = end
 			} else if e.now.Before(end) {
-				size, _ := e.reachable()
-				add(RuleElection, end, e.phrase(why.VotesMissing, e.votes(epoch), size/2+1, epoch)).Since = ev.At
+				size, _ := e.countReachableMasters()
+				add(RuleElection, end, e.phraseAboutSelf(why.VotesMissing, e.countVotes(epoch), size/2+1, epoch)).Since = ev.At
 			}
 			return
 		case event.ClusterFollow, event.ClusterWon:
@@ -230,21 +230,21 @@ func (e *ElectionRules) addOwnBlocker(add func(rule string, until time.Time, fir
 	}
 }
 
-// votes counts the votes that masters gave the node in an epoch.
-func (e *ElectionRules) votes(epoch string) int {
+// countVotes counts the votes that masters gave the node in an epoch.
+func (e *ElectionRules) countVotes(epoch string) int {
 	n := 0
 	for _, ev := range e.events {
-		if ev.Kind == event.ClusterVote && ev.Fields["node"] == e.self && ev.Fields["epoch"] == epoch {
+		if ev.Kind == event.ClusterVote && ev.Fields["node"] == e.nodeID && ev.Fields["epoch"] == epoch {
 			n++
 		}
 	}
 	return n
 }
 
-// phrase makes a phrase about the node itself.
-func (e *ElectionRules) phrase(code why.Code, args ...any) why.Phrase {
+// phraseAboutSelf makes a phrase about the node itself.
+func (e *ElectionRules) phraseAboutSelf(code why.Code, args ...any) why.Phrase {
 	p := why.Say(code, args...)
-	p.Of = e.self
+	p.Of = e.nodeID
 	return p
 }
 

@@ -19,16 +19,16 @@ type Event struct {
 	Fields map[string]string `json:"fields,omitempty"`
 	Text   string            `json:"text,omitempty"`
 
-	zh string // Text in Chinese; "" if there is only one
+	chineseText string // Text in Chinese; "" if there is only one
 }
 
 // NewEvent returns an event whose text exists in both languages.
 func NewEvent(at time.Time, node, kind string, text say.Text, fields map[string]string) Event {
-	return Event{At: at, Node: node, Kind: kind, Text: text.En, Fields: fields, zh: text.Zh}
+	return Event{At: at, Node: node, Kind: kind, Text: text.En, Fields: fields, chineseText: text.Zh}
 }
 
 // In returns Text in a language. What nodes and lessons report exists in one language only.
-func (e Event) In(l say.Lang) string { return say.Text{En: e.Text, Zh: e.zh}.In(l) }
+func (e Event) In(l say.Lang) string { return say.Text{En: e.Text, Zh: e.chineseText}.In(l) }
 
 // The kinds of the lab's own events. Those of nodes are in package redislab/node/event. For real Redis, the lab reports what ParseLogLine
 // finds in its log. When a node considers a master down or up again, the lab adds the field condition: see [Condition].

@@ -10,7 +10,7 @@ import (
 // logPattern is a log line of redis-server that reports an event.
 type logPattern struct{ words, kind string }
 
-// logPatterns returns the log lines that become events, in the words of Redis: see primaryToMaster. The first one that fits counts.
+// logPatterns returns the log lines that become events, in the words of Redis: see primaryToMasterReplacer. The first one that fits counts.
 func logPatterns() []logPattern {
 	return []logPattern{
 		{"Ready to accept connections", event.Ready},
@@ -33,19 +33,19 @@ func logPatterns() []logPattern {
 	}
 }
 
-// primaryToMaster translates a log line of Valkey, which calls a master a primary.
-var primaryToMaster = strings.NewReplacer("primary", "master", "Primary", "Master", "PRIMARY", "MASTER")
+// primaryToMasterReplacer translates a log line of Valkey, which calls a master a primary.
+var primaryToMasterReplacer = strings.NewReplacer("primary", "master", "Primary", "Master", "PRIMARY", "MASTER")
 
 // ParseLogLine returns the event that a line of a Redis or Valkey log reports, or false if it reports none. The line must have been written
 // in the quarter of an hour before now:
 //
 //	123:M 22 Nov 2026 14:00:00.000 * Ready to accept connections
 func ParseLogLine(line string, now time.Time) (Observation, bool) {
-	head, text, ok := cutLevelMark(line)
+	head, text, ok := cutLogLevel(line)
 	if !ok {
 		return Observation{}, false
 	}
-	at := logTime(head, now)
+	at := parseLogTime(head, now)
 	if fields := parseSentinelLog(text); fields != nil {
 		return Observation{At: at, Kind: EventSentinel, Text: text, Fields: fields}, true
 	}
@@ -53,7 +53,7 @@ func ParseLogLine(line string, now time.Time) (Observation, bool) {
 		o.At = at
 		return o, true
 	}
-	plain := primaryToMaster.Replace(text)
+	plain := primaryToMasterReplacer.Replace(text)
 	for _, p := range logPatterns() {
 		if strings.Contains(plain, p.words) {
 			return Observation{At: at, Kind: p.kind, Text: text}, true
@@ -89,8 +89,8 @@ func parseSentinelLog(text string) map[string]string {
 	return fields
 }
 
-// cutLevelMark splits a log line at its level mark, one of . - * #.
-func cutLevelMark(line string) (head, text string, ok bool) {
+// cutLogLevel splits a log line at its level mark, one of . - * #.
+func cutLogLevel(line string) (head, text string, ok bool) {
 	for _, mark := range []string{" * ", " # ", " - ", " . "} {
 		if head, text, ok := strings.Cut(line, mark); ok && strings.Count(head, " ") == 4 {
 			return head, text, true
@@ -99,10 +99,10 @@ func cutLevelMark(line string) (head, text string, ok bool) {
 	return "", "", false
 }
 
-// logTime returns the time in the head of a log line, "123:M 22 Nov 2026 14:00:00.000", which was written a moment ago. The program may
-// use another time zone. Time zones differ by quarters of an hour, so logTime only uses the minutes within a quarter, the seconds and the
+// parseLogTime returns the time in the head of a log line, "123:M 22 Nov 2026 14:00:00.000", which was written a moment ago. The program may
+// use another time zone. Time zones differ by quarters of an hour, so parseLogTime only uses the minutes within a quarter, the seconds and the
 // milliseconds.
-func logTime(head string, now time.Time) time.Time {
+func parseLogTime(head string, now time.Time) time.Time {
 	const quarter = 15 * time.Minute
 	written, err := time.Parse("15:04:05.000", head[strings.LastIndexByte(head, ' ')+1:])
 	if err != nil {
@@ -112,13 +112,13 @@ func logTime(head string, now time.Time) time.Time {
 	return now.Add(-past)
 }
 
-// clusterPattern is a log line of a cluster's node. Each "%" in text stands for the value of a field; fields has the names in the same
+// clusterLogPattern is a log line of a cluster's node. Each "%" in text stands for the value of a field; fields has the names in the same
 // order. A field "name=value" is not in the line but always has this value. A field "_" is skipped.
-type clusterPattern struct{ text, kind, fields string }
+type clusterLogPattern struct{ text, kind, fields string }
 
-// clusterPatterns returns the lines of Redis from 6.2 on and of Valkey, in the words of Redis. The first one that fits counts.
-func clusterPatterns() []clusterPattern {
-	return []clusterPattern{
+// clusterLogPatterns returns the lines of Redis from 6.2 on and of Valkey, in the words of Redis. The first one that fits counts.
+func clusterLogPatterns() []clusterLogPattern {
+	return []clusterLogPattern{
 		{"Cluster state changed: %", event.ClusterState, "state"},
 		{"*** NODE % possibly failing", event.ClusterPFail, "node"},
 		{"NODE % possibly failing.", event.ClusterPFail, "node"},
@@ -150,8 +150,8 @@ func clusterPatterns() []clusterPattern {
 // parseClusterLog returns the event that the text of a log line reports; false when it reports none.
 func parseClusterLog(text string) (Observation, bool) {
 	text = strings.ReplaceAll(text, " ()", "") // since 7.2 a node's name follows its ID, and most nodes have none
-	plain := primaryToMaster.Replace(text)
-	for _, c := range clusterPatterns() {
+	plain := primaryToMasterReplacer.Replace(text)
+	for _, c := range clusterLogPatterns() {
 		found, ok := matchPattern(c.text, plain)
 		if !ok {
 			continue

@@ -38,8 +38,8 @@ func (r Redirect) Kind() string {
 }
 
 const (
-	redirectTTL  = 5 * time.Second // how long a View shows a redirect
-	maxRedirects = 8
+	redirectDisplayTime = 5 * time.Second // how long a View shows a redirect
+	maxRedirects        = 8
 )
 
 // RedirectLog holds the latest redirects that clients of the lab met, oldest first.
@@ -66,7 +66,7 @@ func (rs *RedirectLog) Add(r Redirect, now time.Time) {
 func (rs *RedirectLog) Recent(now time.Time, names map[string]string) []Redirect {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
-	rs.latest = slices.DeleteFunc(rs.latest, func(x Redirect) bool { return now.Sub(x.At) > redirectTTL })
+	rs.latest = slices.DeleteFunc(rs.latest, func(x Redirect) bool { return now.Sub(x.At) > redirectDisplayTime })
 	out := slices.Clone(rs.latest)
 	slices.Reverse(out)
 	for i, r := range out {

@@ -25,11 +25,11 @@ func TestRedirectsAreShownForAWhile(t *testing.T) {
 		{Slot: 1, From: "a:1", To: "b:1", At: at}, {Slot: 2, From: "b:1", To: "c:1", At: at.Add(time.Second)},
 	}}
 	names := map[string]string{"a:1": "node-1", "b:1": "node-2"}
-	got := r.Recent(at.Add(redirectTTL), names)
+	got := r.Recent(at.Add(redirectDisplayTime), names)
 	if len(got) != 2 || got[0].From != "node-2" || got[0].To != "c:1" || got[1].To != "node-2" {
 		t.Errorf("at first: %+v; want len(got) = 2, got[0].From = %q, got[0].To = %q, got[1].To = %q", got, "node-2", "c:1", "node-2")
 	}
-	if got = r.Recent(at.Add(redirectTTL+time.Millisecond), names); len(got) != 1 || got[0].Slot != 2 {
+	if got = r.Recent(at.Add(redirectDisplayTime+time.Millisecond), names); len(got) != 1 || got[0].Slot != 2 {
 		t.Errorf("later: %+v; want len(got) = 1, got[0].Slot = 2", got)
 	}
 }

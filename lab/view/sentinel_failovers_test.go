@@ -139,7 +139,7 @@ func TestReasons(t *testing.T) {
 		w.Replicas = append([]SeenNode(nil), sound.Replicas...)
 		c.change(&w)
 		var rules []string
-		for _, r := range w.reasons(c.tilt, now) {
+		for _, r := range w.failoverBlockers(c.tilt, now) {
 			rules = append(rules, r.Rule)
 			if r.String() == "" {
 				t.Errorf("%s: %s has no text", name, r.Rule)

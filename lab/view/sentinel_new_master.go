@@ -44,16 +44,16 @@ func NewMaster(v View, name, before string) (string, []say.Text) {
 	for _, n := range v.Nodes {
 		at[n.Addr] = n
 	}
-	to, informed := latestAddr(v, name, before)
+	to, informed := latestMasterAddr(v, name, before)
 	var why []say.Text
 	for _, n := range v.Nodes {
 		w := n.Sentinel.Master(name)
 		switch {
 		case w == nil || n.State != StateUp:
-		case w.Addr != to && to != "" && !canHear(v.Faults, n.ID, w, informed, at):
+		case w.Addr != to && to != "" && !canLearnNewMaster(v.Faults, n.ID, w, informed, at):
 		case w.Addr == before:
 			why = append(why, say.Textf("%s still gives %s%s", "%s 仍给出 %s%s", n.ID, before, blockerText(w)))
-		case w.Leads() && allUp(w.Replicas, at): // it tells its clients when it has finished, within two seconds
+		case w.Leads() && allReplicasUp(w.Replicas, at): // it tells its clients when it has finished, within two seconds
 			why = append(why, say.Textf("%s still makes replicas follow %s", "%s 仍在让从节点复制 %s", n.ID, w.Addr))
 		case w.Addr != to:
 			why = append(why, say.Textf("%s gives %s", "%s 给出 %s", n.ID, w.Addr))
@@ -74,9 +74,9 @@ func NewMaster(v View, name, before string) (string, []say.Text) {
 	return n.ID, why
 }
 
-// latestAddr returns the address that the latest failover gave the named master, and the sentinels that know it. The address is "" while
+// latestMasterAddr returns the address that the latest failover gave the named master, and the sentinels that know it. The address is "" while
 // there is only the one before.
-func latestAddr(v View, name, before string) (addr string, informed []string) {
+func latestMasterAddr(v View, name, before string) (addr string, informed []string) {
 	var epoch uint64
 	for _, n := range v.Nodes {
 		w := n.Sentinel.Master(name)
@@ -93,9 +93,9 @@ func latestAddr(v View, name, before string) (addr string, informed []string) {
 	return addr, informed
 }
 
-// canHear reports whether a sentinel can learn the new master from the informed ones: sentinels publish it on the nodes that they
+// canLearnNewMaster reports whether a sentinel can learn the new master from the informed ones: sentinels publish it on the nodes that they
 // watch, so a link to one of these nodes must work for both.
-func canHear(faults []Fault, sentinel string, w *WatchView, informed []string, at map[string]NodeView) bool {
+func canLearnNewMaster(faults []Fault, sentinel string, w *WatchView, informed []string, at map[string]NodeView) bool {
 	cut := func(sentinel, node string) bool {
 		return slices.ContainsFunc(faults, func(f Fault) bool {
 			return f.Kind == rule.Cut && (f.Touches(sentinel, node, SentinelLink) || f.Touches(node, sentinel, SentinelLink))
@@ -107,8 +107,8 @@ func canHear(faults []Fault, sentinel string, w *WatchView, informed []string, a
 	})
 }
 
-// allUp reports whether all replicas are up, so that the leader can finish its failover.
-func allUp(replicas []SeenNode, at map[string]NodeView) bool {
+// allReplicasUp reports whether all replicas are up, so that the leader can finish its failover.
+func allReplicasUp(replicas []SeenNode, at map[string]NodeView) bool {
 	return !slices.ContainsFunc(replicas, func(r SeenNode) bool { return at[r.Addr].State != StateUp })
 }
 

@@ -21,9 +21,9 @@ func ParseWatch(f map[string]string) WatchView {
 	}
 	w.SDown, w.ODown = slices.Contains(w.Flags, "s_down"), slices.Contains(w.Flags, "o_down")
 	w.Majority = w.Voters/2 + 1
-	w.silence = durationField(f, "last-ping-sent")
-	if w.silence == 0 && slices.Contains(w.Flags, "disconnected") {
-		w.silence = durationField(f, "last-ok-ping-reply")
+	w.masterSilentFor = durationField(f, "last-ping-sent")
+	if w.masterSilentFor == 0 && slices.Contains(w.Flags, "disconnected") {
+		w.masterSilentFor = durationField(f, "last-ok-ping-reply")
 	}
 	return w
 }
@@ -67,8 +67,8 @@ func parseSeenNode(f map[string]string) SeenNode {
 	return s
 }
 
-// readEvents fills in epochs and votes from the sentinel's own events, since no command returns them.
-func (v *SentinelView) readEvents(id string, events []Event) {
+// fillVotesFromEvents fills in epochs and votes from the sentinel's own events, since no command returns them.
+func (v *SentinelView) fillVotesFromEvents(id string, events []Event) {
 	for _, e := range slices.Backward(events) {
 		if e.Node != id || e.Kind != EventSentinel {
 			continue
@@ -116,16 +116,16 @@ func (v *SentinelView) NameNodes(self string, byAddr map[string]string) {
 			votes[name(id)] = count
 		}
 		w.Votes = votes
-		nameInReasons(w, ids)
+		replaceAddrsInReasons(w, ids)
 	}
 }
 
-// nameInReasons puts the lab's names into the reasons, which name nodes by their addresses or by the first characters of their run IDs.
-func nameInReasons(w *WatchView, ids map[string]string) {
+// replaceAddrsInReasons puts the lab's names into the reasons, which name nodes by their addresses or by the first characters of their run IDs.
+func replaceAddrsInReasons(w *WatchView, ids map[string]string) {
 	names := map[string]string{}
 	for key, name := range ids {
 		if len(key) == runIDLength {
-			key = key[:shortRunID]
+			key = key[:shortRunIDLength]
 		}
 		names[key] = name
 	}
@@ -136,16 +136,16 @@ func nameInReasons(w *WatchView, ids map[string]string) {
 }
 
 const (
-	runIDLength = 40
-	shortRunID  = 8
+	runIDLength      = 40
+	shortRunIDLength = 8
 )
 
 // Explain adds what replies to SENTINEL commands don't show: TILT mode, epochs, votes, and why there is no failover. id is the sentinel's
 // ID, and info has the fields of its INFO.
 func (v *SentinelView) Explain(id string, info map[string]string, events []Event, now time.Time) {
 	v.Tilt = info["sentinel_tilt"] == "1"
-	v.readEvents(id, events)
+	v.fillVotesFromEvents(id, events)
 	for i := range v.Masters {
-		v.Masters[i].Why = v.Masters[i].reasons(v.Tilt, now)
+		v.Masters[i].Why = v.Masters[i].failoverBlockers(v.Tilt, now)
 	}
 }

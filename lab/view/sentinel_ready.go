@@ -10,8 +10,8 @@ import (
 // Watches lists the names of the masters that each sentinel was configured to watch, by the sentinel's ID.
 type Watches map[string][]string
 
-// check returns the condition that problem finds nothing wrong with any master at any sentinel. en and zh name the condition.
-func (ws Watches) check(v View, en, zh string, problem func(sentinel string, w *WatchView) say.Text) Predicate {
+// predicateForAll returns the condition that problem finds nothing wrong with any master at any sentinel. en and zh name the condition.
+func (ws Watches) predicateForAll(v View, en, zh string, problem func(sentinel string, w *WatchView) say.Text) Predicate {
 	total, missing := 0, []say.Text(nil)
 	for _, n := range v.Nodes {
 		for _, name := range ws[n.ID] {
@@ -34,18 +34,18 @@ func (ws Watches) sentinelsConnected(v View) Predicate {
 			watchers[name]++
 		}
 	}
-	return ws.check(v, "sentinels see each other", "互相认识的哨兵", func(id string, w *WatchView) say.Text {
+	return ws.predicateForAll(v, "sentinels see each other", "互相认识的哨兵", func(id string, w *WatchView) say.Text {
 		switch {
 		case w.Voters != watchers[w.Name]:
 			return say.Textf("%s knows %d of %d for %s", "%s 认识 %[4]s 的 %[2]d 个哨兵，共 %[3]d 个", id, w.Voters, watchers[w.Name], w.Name)
-		case w.Usable != w.Voters || w.disconnected().En != "":
-			return say.Textf("%s reaches %d of %d%s", "%s 能连到 %d 个，共 %d 个%s", id, w.Usable, w.Voters, w.disconnected())
+		case w.Usable != w.Voters || w.describeDisconnected().En != "":
+			return say.Textf("%s reaches %d of %d%s", "%s 能连到 %d 个，共 %d 个%s", id, w.Usable, w.Voters, w.describeDisconnected())
 		}
 		return say.Text{}
 	})
 }
 
-func (w *WatchView) disconnected() say.Text {
+func (w *WatchView) describeDisconnected() say.Text {
 	for _, s := range w.Sentinels {
 		if strings.Contains(strings.Join(s.Flags, ","), "disconnected") {
 			return say.Textf(" (no link to %s)", "（没有到 %s 的连接）", s.NodeID)
@@ -63,7 +63,7 @@ func (ws Watches) replicasUsable(v View) Predicate {
 			followers[n.MasterAddr]++
 		}
 	}
-	return ws.check(v, "sentinels know the replicas", "认识从节点的哨兵", func(id string, w *WatchView) say.Text {
+	return ws.predicateForAll(v, "sentinels know the replicas", "认识从节点的哨兵", func(id string, w *WatchView) say.Text {
 		switch want := followers[w.Addr]; {
 		case len(w.Replicas) < want:
 			return say.Textf("%s knows %d of %d replicas of %s", "%s 认识 %[4]s 的 %[2]d 个从节点，共 %[3]d 个", id, len(w.Replicas), want, w.Name)
@@ -76,7 +76,7 @@ func (ws Watches) replicasUsable(v View) Predicate {
 
 // replicasFollow checks that the nodes that sentinels consider replicas really follow the master that the sentinels name.
 func (ws Watches) replicasFollow(v View) Predicate {
-	return ws.check(v, "nodes do as the sentinels say", "与哨兵的记录一致", func(id string, w *WatchView) say.Text {
+	return ws.predicateForAll(v, "nodes do as the sentinels say", "与哨兵的记录一致", func(id string, w *WatchView) say.Text {
 		for _, r := range w.Replicas {
 			if m := v.Node(r.NodeID); m.State == StateUp && (m.Role != Replica || m.MasterAddr != w.Addr) {
 				return say.Textf("%s takes %s for a replica of %s: it is %s of %q", "%s 认为 %s 是 %s 的从节点，但它的角色是 %s，主节点是 %q", id, m.ID, w.Addr, m.Role, m.MasterAddr)
@@ -88,7 +88,7 @@ func (ws Watches) replicasFollow(v View) Predicate {
 
 // quorumReachable checks the same as SENTINEL CKQUORUM: there are enough sentinels for the quorum and for a majority.
 func (ws Watches) quorumReachable(v View) Predicate {
-	return ws.check(v, "quorum reachable", "能达到 quorum 的哨兵", func(id string, w *WatchView) say.Text {
+	return ws.predicateForAll(v, "quorum reachable", "能达到 quorum 的哨兵", func(id string, w *WatchView) say.Text {
 		switch {
 		case w.SDown:
 			return say.Textf("%s considers %s down", "%s 认为 %s 已下线", id, w.Name)

@@ -8,9 +8,9 @@ import (
 	"redislab/node/why"
 )
 
-// reasons returns what prevents a failover, as far as a sentinel's replies show it. The rules are those of Redis's sentinel.c:
+// failoverBlockers returns what prevents a failover, as far as a sentinel's replies show it. The rules are those of Redis's sentinel.c:
 // sentinelStartFailoverIfNeeded, sentinelGetLeader, sentinelSelectSlave.
-func (w *WatchView) reasons(tilt bool, now time.Time) []Reason {
+func (w *WatchView) failoverBlockers(tilt bool, now time.Time) []Reason {
 	var list []Reason
 	add := func(rule string, until time.Time, first why.Phrase, details ...why.Phrase) *Reason {
 		list = append(list, Reason{Rule: rule, Parts: append([]why.Phrase{first}, details...), Until: until})
@@ -26,9 +26,9 @@ func (w *WatchView) reasons(tilt bool, now time.Time) []Reason {
 		add(RuleElection, time.Time{}, why.Say(why.WaitingAsked, needed, w.Voters))
 	case w.Failover != "":
 		add(RuleInProgress, time.Time{}, why.Say(why.InProgress, w.Failover))
-	case !w.SDown && w.silence > why.Overdue:
-		until := now.Add(w.DownAfter - w.silence)
-		add(RuleNotDown, until, why.Say(why.Answers, formatSeconds(w.silence), formatSeconds(w.DownAfter))).Since = now.Add(-w.silence)
+	case !w.SDown && w.masterSilentFor > why.Overdue:
+		until := now.Add(w.DownAfter - w.masterSilentFor)
+		add(RuleNotDown, until, why.Say(why.Answers, formatSeconds(w.masterSilentFor), formatSeconds(w.DownAfter))).Since = now.Add(-w.masterSilentFor)
 	case !w.SDown:
 		add(RuleNotDown, time.Time{}, why.Say(why.AnswersAsked, w.DownAfter))
 	}

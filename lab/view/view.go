@@ -71,10 +71,10 @@ func (v View) Sentinel(runID string) string {
 // WithNames returns the text with the IDs of sentinels instead of their run IDs, whole or shortened. People cannot tell run IDs apart.
 func (v View) WithNames(text string) string {
 	for _, n := range v.Nodes {
-		if n.Sentinel == nil || len(n.Sentinel.MyID) < shortRunID {
+		if n.Sentinel == nil || len(n.Sentinel.MyID) < shortRunIDLength {
 			continue
 		}
-		short := n.Sentinel.MyID[:shortRunID]
+		short := n.Sentinel.MyID[:shortRunIDLength]
 		text = strings.ReplaceAll(text, n.Sentinel.MyID, n.ID) // before the shortened form, which is a part of it
 		text = strings.NewReplacer("sentinel "+short, n.ID, short, n.ID).Replace(text)
 	}
@@ -117,7 +117,7 @@ type LinkView struct {
 
 // Derive fills in what follows from the nodes, the faults and the events: votes, replication lag and links.
 func (v *View) Derive(events []Event) {
-	v.Votes = v.votes(v.Reflected(events))
+	v.Votes = v.recentVotes(v.Reflected(events))
 	for i := range v.Nodes {
 		n := &v.Nodes[i]
 		n.Lag = -1
@@ -156,14 +156,14 @@ type Vote struct {
 	At   time.Time `json:"at"` // on the lab's clock
 }
 
-// voteTTL is how long a View shows a vote.
-const voteTTL = 5 * time.Second
+// voteDisplayTime is how long a View shows a vote.
+const voteDisplayTime = 5 * time.Second
 
-// votes returns the votes among the events that were given in the last seconds, oldest first.
-func (v View) votes(events []Event) []Vote {
+// recentVotes returns the votes among the events that were given in the last seconds, oldest first.
+func (v View) recentVotes(events []Event) []Vote {
 	var out []Vote
 	for _, e := range slices.Backward(events) {
-		if v.At.Sub(e.At) > voteTTL {
+		if v.At.Sub(e.At) > voteDisplayTime {
 			break
 		}
 		to := ""

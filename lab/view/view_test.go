@@ -20,13 +20,13 @@ func TestVotesAreShownForAWhile(t *testing.T) {
 	}
 	v := View{Nodes: []NodeView{{ID: "sentinel-1", Sentinel: &SentinelView{MyID: "abc"}}}}
 	for after, want := range map[time.Duration]string{
-		voteTTL:                    "node-1 → node-6, sentinel-2 → sentinel-1, ",
-		voteTTL + time.Millisecond: "sentinel-2 → sentinel-1, ",
-		2 * voteTTL:                "",
+		voteDisplayTime:                    "node-1 → node-6, sentinel-2 → sentinel-1, ",
+		voteDisplayTime + time.Millisecond: "sentinel-2 → sentinel-1, ",
+		2 * voteDisplayTime:                "",
 	} {
 		v.At = at.Add(after)
 		got := ""
-		for _, vote := range v.votes(events) {
+		for _, vote := range v.recentVotes(events) {
 			got += fmt.Sprintf("%s → %s, ", vote.From, vote.To)
 		}
 		if got != want {

@@ -183,7 +183,7 @@ func TestTerminalTooSmall(t *testing.T) {
 		sendMsg(m, tea.WindowSizeMsg{Width: size[0], Height: size[1]})
 		lines := strings.Split(m.View(), "\n")
 		if len(lines) > size[1] {
-			t.Errorf("%v: %d lines, want at most size[1]", size, len(lines))
+			t.Errorf("%v: %d lines, want no more than fit", size, len(lines))
 		}
 		if size[0] >= 79 && !strings.Contains(m.View(), fmt.Sprintf("%d×%d", size[0], size[1])) {
 			t.Errorf("%v: screen = %q, want it to name the size", size, m.View())
@@ -260,7 +260,7 @@ func TestQuittingTearsTheLabDown(t *testing.T) {
 		w, m := newFakeApp()
 		sendMsg(m, enter)
 		if !how(m) {
-			t.Errorf("%s: the program goes on, want how(m) = true", name)
+			t.Errorf("%s: the program goes on, want it to quit", name)
 		}
 		if w.sessions[0].CloseCount() == 0 {
 			t.Errorf("%s: the lab is left running, want w.sessions[0].Closed() > 0", name)

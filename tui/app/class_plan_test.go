@@ -30,7 +30,7 @@ func TestWhereAClassBegins(t *testing.T) {
 		m.common.WrapWaitingCmd = func(tea.Cmd) tea.Cmd { return nil }
 		runCmd(m, m.Init())
 		if s := m.Status(); s.Lesson.ID != c.want || s.PlanDone != (c.want == "") {
-			t.Errorf("%+v: at %q, done: %v; want s.Lesson.ID = %v, s.Done = (c.want == \"\")", c, s.Lesson.ID, s.PlanDone, c.want)
+			t.Errorf("%+v: at %q, done: %v; want %q, and done only if that is empty", c, s.Lesson.ID, s.PlanDone, c.want)
 		}
 		m.CancelBackgroundWork()
 	}

@@ -247,7 +247,7 @@ func TestWaitingCanBeInterrupted(t *testing.T) {
 	m.Interrupt()
 	m, _ = m.Update(<-got)
 	if m.Busy() || !strings.HasSuffix(strings.Join(m.outputLines, "\n"), "(given up)") {
-		t.Errorf("after giving up: %q; want m.Busy() = false, strings.Join(m.lines, \"\\n\") to end with %q", m.outputLines, "(given up)")
+		t.Errorf("after giving up: %q; want an idle console that ends with %q", m.outputLines, "(given up)")
 	}
 }
 

@@ -161,7 +161,7 @@ func TestSubscriptionStreams(t *testing.T) {
 	defer pub.Close()
 	want := "1) \"subscribe\"\n2) \"news\"\n3) (integer) 1\n1) \"subscribe\"\n2) \"sport\"\n3) (integer) 2\n"
 	if got := sub.Do(ctx, []string{"SUBSCRIBE", "news", "sport"}); got != want || !sub.Streaming {
-		t.Fatalf("subscribe: %q, streaming %v; want got = %v, sub.Streaming = true", got, sub.Streaming, want)
+		t.Fatalf("subscribe: %q, streaming %v; want %q and streaming", got, sub.Streaming, want)
 	}
 	pub.Do(ctx, []string{"PUBLISH", "news", "hello"})
 	got, err := sub.Next(ctx)

@@ -42,7 +42,7 @@ func TestCompletion(t *testing.T) {
 			t.Errorf("%q becomes %q, want %q", line, m.Line(), want)
 		}
 		if listed := strings.Contains(screen(m), "get  getrange  getset"); listed != (line == "get") {
-			t.Errorf("%q:\n%s\nwant listed = (line == \"get\")", line, screen(m))
+			t.Errorf("%q:\n%s\nwant a list of completions only for get", line, screen(m))
 		}
 		m.Close()
 	}

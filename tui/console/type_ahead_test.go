@@ -35,7 +35,7 @@ func TestLinesEnteredWhileACommandRuns(t *testing.T) {
 		t.Errorf("ran %q, want %q", got, want)
 	}
 	if _, ok := last.(EmptyMsg); !ok {
-		t.Errorf("the empty line was lost: %#v, want ok = true", last)
+		t.Errorf("the empty line was lost: %#v, want it sent", last)
 	}
 }
 

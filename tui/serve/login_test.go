@@ -33,7 +33,7 @@ func TestStudentNames(t *testing.T) {
 		"": "", "..": "", ".ssh": "", "-rf": "", "a/b": "", `a\b`: "", "a b": "", "a\x00": "", "\xff": "", strings.Repeat("a", 33): "",
 	} {
 		if got, err := StudentName(name); got != want || (err == nil) != (want != "") {
-			t.Errorf("%q: %q, %v; want got = %v, (err == nil) = (want != \"\")", name, got, err, want)
+			t.Errorf("%q: %q, %v; want %q, or an error if that is empty", name, got, err, want)
 		}
 	}
 	r := newClass(t, nil)

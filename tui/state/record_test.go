@@ -38,7 +38,7 @@ func TestRecordIsKept(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := again.Attempts("trouble/no-quorum"); !cmp.Equal(got, []Attempt{first, second}) || again.Points("trouble/no-quorum") != 80 {
-		t.Errorf("%+v, %d points; want cmp.Equal(got, []Attempt{first, second}) = true, again.Points(\"trouble/no-quorum\") = 80",
+		t.Errorf("%+v, %d points; want both attempts and 80 points",
 			got, again.Points("trouble/no-quorum"))
 	}
 	if err := again.Reset(); err != nil {
@@ -88,7 +88,7 @@ func TestRecordsAsPeopleSaveThem(t *testing.T) {
 			t.Fatal(err)
 		}
 		if list, skipped, err := ReadRecordWithSkipped(file); len(list) != 2 || !cmp.Equal(skipped, c.skipped) {
-			t.Errorf("%s, with another line: %+v, skipped %v, %v; want len(list) = 2, cmp.Equal(skipped, c.skipped) = true", name, list, skipped, err)
+			t.Errorf("%s, with another line: %+v, skipped %v, %v; want 2 records, and only the damaged lines skipped", name, list, skipped, err)
 		}
 	}
 }

@@ -145,7 +145,7 @@ func TestDir(t *testing.T) {
 	} {
 		got, err := Dir(c.asked, func(k string) string { return c.env[k] })
 		if got != c.want || (err == nil) != (c.want != "") {
-			t.Errorf("%+v: got %q, %v; want got = %v, (err == nil) = (c.want != \"\")", c, got, err, c.want)
+			t.Errorf("%+v: got %q, %v; want %q, or an error if that is empty", c, got, err, c.want)
 		}
 	}
 }

@@ -67,11 +67,11 @@ func compareGolden(t *testing.T, name string, v view.View, sizes [][2]int) {
 		t.Run(file, func(t *testing.T) {
 			lines := Draw(v, golden.PlainTheme(), english, size[0], size[1])
 			if len(lines) > size[1] {
-				t.Errorf("%d lines, room for %d, want at most size[1]", len(lines), size[1])
+				t.Errorf("%d lines, room for %d, want no more than fit", len(lines), size[1])
 			}
 			for _, l := range lines {
 				if widget.Width(l) > size[0] {
-					t.Errorf("line of %d cells, room for %d: %q, want at most size[0]", widget.Width(l), size[0], l)
+					t.Errorf("line of %d cells, room for %d: %q, want no more than fit", widget.Width(l), size[0], l)
 				}
 			}
 			golden.CompareText(t, file, strings.Join(lines, "\n")+"\n")

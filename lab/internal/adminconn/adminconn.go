@@ -24,10 +24,10 @@ type Conn struct {
 	password string // "" when the node has none
 
 	mu      sync.Mutex // held for a moment only, never across I/O
-	current net.Conn
+	netConn net.Conn
 	closed  bool
 
-	r *bufio.Reader // for the request in flight; there is one at a time
+	reader *bufio.Reader // for the request in flight; there is one at a time
 }
 
 // Info returns the fields of the given sections of INFO, asked for in one pipeline. If the connection was used before and turns out to be
@@ -38,7 +38,7 @@ func (a *Conn) Info(ctx context.Context, sections ...string) (map[string]string,
 	for _, section := range sections {
 		commands = append(commands, []string{"INFO", section})
 	}
-	used := a.conn() != nil
+	used := a.currentConn() != nil
 	replies, err := a.Do(ctx, commands...)
 	if err != nil && used && !errors.Is(err, os.ErrDeadlineExceeded) {
 		replies, err = a.Do(ctx, commands...)
@@ -60,14 +60,14 @@ func (a *Conn) Info(ctx context.Context, sections ...string) (map[string]string,
 
 // Do sends commands in one pipeline and returns the replies. An error reply is a value, not an error.
 func (a *Conn) Do(ctx context.Context, commands ...[]string) ([]resp.Value, error) {
-	c := a.conn()
+	c := a.currentConn()
 	if c == nil {
 		var err error
 		if c, err = a.connect(ctx); err != nil {
 			return nil, err
 		}
 	}
-	out, err := a.exchange(ctx, c, commands)
+	out, err := a.roundTrip(ctx, c, commands)
 	if err != nil {
 		a.disconnect() // late replies may still arrive on this connection
 	}
@@ -79,7 +79,7 @@ func (a *Conn) connect(ctx context.Context) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.r = bufio.NewReader(c)
+	a.reader = bufio.NewReader(c)
 	if !a.setConn(c) {
 		return nil, net.ErrClosed
 	}
@@ -87,14 +87,14 @@ func (a *Conn) connect(ctx context.Context) (net.Conn, error) {
 	if a.password != "" {
 		commands = append([][]string{{"AUTH", a.password}}, commands...)
 	}
-	if _, err := a.exchange(ctx, c, commands); err != nil {
+	if _, err := a.roundTrip(ctx, c, commands); err != nil {
 		a.disconnect()
 		return nil, err
 	}
 	return c, nil
 }
 
-func (a *Conn) exchange(ctx context.Context, c net.Conn, commands [][]string) ([]resp.Value, error) {
+func (a *Conn) roundTrip(ctx context.Context, c net.Conn, commands [][]string) ([]resp.Value, error) {
 	defer applyDeadline(ctx, c)()
 	var request []byte
 	for _, words := range commands {
@@ -106,7 +106,7 @@ func (a *Conn) exchange(ctx context.Context, c net.Conn, commands [][]string) ([
 	out := make([]resp.Value, len(commands))
 	for i := range out {
 		var err error
-		if out[i], err = resp.ReadValue(a.r); err != nil {
+		if out[i], err = resp.ReadValue(a.reader); err != nil {
 			return nil, err
 		}
 	}
@@ -124,13 +124,13 @@ func applyDeadline(ctx context.Context, c net.Conn) func() {
 	return func() { stop() }
 }
 
-func (a *Conn) conn() net.Conn {
+func (a *Conn) currentConn() net.Conn {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.closed {
 		return nil
 	}
-	return a.current
+	return a.netConn
 }
 
 // setConn makes c the current connection and reports whether it did. After Close it closes c instead.
@@ -141,16 +141,16 @@ func (a *Conn) setConn(c net.Conn) bool {
 		_ = c.Close() // nothing was said on it
 		return false
 	}
-	a.current = c
+	a.netConn = c
 	return true
 }
 
 func (a *Conn) disconnect() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.current != nil {
-		_ = a.current.Close() // nothing is lost by it
-		a.current = nil
+	if a.netConn != nil {
+		_ = a.netConn.Close() // nothing is lost by it
+		a.netConn = nil
 	}
 }
 
@@ -159,8 +159,8 @@ func (a *Conn) Close() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.closed = true
-	if a.current != nil {
-		_ = a.current.Close()
+	if a.netConn != nil {
+		_ = a.netConn.Close()
 	}
 }
 

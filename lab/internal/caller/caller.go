@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// OfLab returns the method of package lab that a program has called, and where.
-func OfLab() (method string, at runtime.Frame) {
+// CalledLabMethod returns the method of package lab that a program has called, and where.
+func CalledLabMethod() (method string, at runtime.Frame) {
 	calls := make([]uintptr, 32)
 	frames := runtime.CallersFrames(calls[:runtime.Callers(2, calls)])
 	for {
@@ -26,8 +26,8 @@ func OfLab() (method string, at runtime.Frame) {
 	}
 }
 
-// Position returns a frame's line, as "file.go:12: ".
-func Position(f runtime.Frame) string {
+// FormatPosition returns a frame's line, as "file.go:12: ".
+func FormatPosition(f runtime.Frame) string {
 	if f.File == "" {
 		return ""
 	}

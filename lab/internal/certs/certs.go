@@ -38,8 +38,8 @@ func Create(dir string, hosts []string) (*tls.Config, error) {
 	return pair.Config(ca.File)
 }
 
-// Copy copies the files that a node's configuration names from one folder to another.
-func Copy(from, to string) error {
+// CopyFiles copies the files that a node's configuration names from one folder to another.
+func CopyFiles(from, to string) error {
 	for _, name := range []string{CAFile, certFile, keyFile} {
 		text, err := os.ReadFile(filepath.Join(from, name))
 		if err != nil {

@@ -16,11 +16,11 @@ const (
 
 // Stream keeps the latest events and passes them to subscribers. It never waits for a subscriber.
 type Stream struct {
-	mu      sync.Mutex
-	seq     uint64
-	history []view.Event
-	subs    map[chan view.Event]struct{}
-	closed  bool
+	mu          sync.Mutex
+	lastSeq     uint64
+	history     []view.Event
+	subscribers map[chan view.Event]struct{}
+	closed      bool
 }
 
 // Publish numbers an event, keeps it and sends it to all subscribers.
@@ -30,15 +30,15 @@ func (s *Stream) Publish(e view.Event) {
 	if s.closed {
 		return
 	}
-	s.seq++
-	e.Seq = s.seq
+	s.lastSeq++
+	e.Seq = s.lastSeq
 	e.Fields = maps.Clone(e.Fields)
 	if len(s.history) >= 2*maxEvents {
 		s.history = append([]view.Event(nil), s.history[maxEvents:]...)
 	}
 	s.history = append(s.history, e)
-	for ch := range s.subs {
-		offer(ch, e)
+	for ch := range s.subscribers {
+		sendToSubscriber(ch, e)
 	}
 }
 
@@ -50,12 +50,12 @@ func (s *Stream) Restore(events []view.Event, later time.Duration) {
 	for _, e := range events {
 		e.At = e.At.Add(later)
 		s.history = append(s.history, e)
-		s.seq = max(s.seq, e.Seq)
+		s.lastSeq = max(s.lastSeq, e.Seq)
 	}
 }
 
-// offer sends an event to a subscriber. If the subscriber is too slow, it loses its oldest event, and Seq shows the gap.
-func offer(ch chan view.Event, e view.Event) {
+// sendToSubscriber sends an event to a subscriber. If the subscriber is too slow, it loses its oldest event, and Seq shows the gap.
+func sendToSubscriber(ch chan view.Event, e view.Event) {
 	for {
 		select {
 		case ch <- e:
@@ -73,7 +73,7 @@ func offer(ch chan view.Event, e view.Event) {
 func (s *Stream) LastSeq() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.seq
+	return s.lastSeq
 }
 
 // Events returns the latest events, oldest first. Callers must not change them.
@@ -96,18 +96,18 @@ func (s *Stream) Subscribe() (<-chan view.Event, func()) {
 		close(ch)
 		return ch, func() {}
 	}
-	if s.subs == nil {
-		s.subs = map[chan view.Event]struct{}{}
+	if s.subscribers == nil {
+		s.subscribers = map[chan view.Event]struct{}{}
 	}
-	s.subs[ch] = struct{}{}
-	return ch, func() { s.cancel(ch) }
+	s.subscribers[ch] = struct{}{}
+	return ch, func() { s.unsubscribe(ch) }
 }
 
-func (s *Stream) cancel(ch chan view.Event) {
+func (s *Stream) unsubscribe(ch chan view.Event) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if _, ok := s.subs[ch]; ok {
-		delete(s.subs, ch)
+	if _, ok := s.subscribers[ch]; ok {
+		delete(s.subscribers, ch)
 		close(ch)
 	}
 }
@@ -117,8 +117,8 @@ func (s *Stream) Close() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.closed = true
-	for ch := range s.subs {
-		delete(s.subs, ch)
+	for ch := range s.subscribers {
+		delete(s.subscribers, ch)
 		close(ch)
 	}
 }

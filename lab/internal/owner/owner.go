@@ -13,17 +13,17 @@ import (
 	"redislab/node/files"
 )
 
-// Name returns a name for this process, made of letters, digits and hyphens.
-func Name() string {
+// ProcessTag returns a name for this process, made of letters, digits and hyphens.
+func ProcessTag() string {
 	pid := os.Getpid()
 	started, _ := startTime(pid)
 	return fmt.Sprintf("%d-%s-%s", pid, started, pidScope())
 }
 
-// Lives reports whether the process that a [Name] stands for still lives. Another process that has its number by now doesn't count.
-// Lives returns true when it cannot know: for a process on another machine, in another container or from before the machine's last
+// IsProcessAlive reports whether the process that a [ProcessTag] stands for still lives. Another process that has its number by now doesn't count.
+// IsProcessAlive returns true when it cannot know: for a process on another machine, in another container or from before the machine's last
 // start, and for text that is not such a name.
-func Lives(owner string) bool {
+func IsProcessAlive(owner string) bool {
 	part := strings.Split(owner, "-")
 	if len(part) != 3 || part[2] != pidScope() {
 		return true
@@ -41,35 +41,37 @@ func Lives(owner string) bool {
 		return false
 	}
 	started, ended := startTime(pid)
-	return !ended && (started == part[1] || started == unknownStart || part[1] == unknownStart)
+	return !ended && (started == part[1] || started == unknownStartTime || part[1] == unknownStartTime)
 }
 
-// unknownStart is used as the start of a process when the system doesn't tell it.
-const unknownStart = "0"
+// unknownStartTime is used as the start of a process when the system doesn't tell it.
+const unknownStartTime = "0"
 
-// folderPrefix begins the name of a lab's temporary folder. After it come the folder's owner and a random part that distinguishes the
+// tempDirPrefix begins the name of a lab's temporary folder. After it come the folder's owner and a random part that distinguishes the
 // labs of one owner.
-const folderPrefix = "redislab-"
+const tempDirPrefix = "redislab-"
 
 // MakeTempDir makes a lab's temporary folder. The folder's name includes its owner from the start.
-func MakeTempDir() (string, error) { return os.MkdirTemp("", folderPrefix+Name()+"-*") }
+func MakeTempDir() (string, error) { return os.MkdirTemp("", tempDirPrefix+ProcessTag()+"-*") }
 
-// Sweep removes what the labs of killed processes have left: their folders, and processes that still run for them. What it has no right
+// SweepDeadLabs removes what the labs of killed processes have left: their folders, and processes that still run for them. What it has no right
 // to remove, such as another user's folder, stays.
-func Sweep() { sweepIn(os.TempDir(), func(owner string) bool { return !Lives(owner) }) }
-
-// RemoveLeftovers is like Sweep for one folder and one owner, which need not be dead.
-func RemoveLeftovers(folder, owner string) {
-	sweepIn(folder, func(o string) bool { return o == owner })
+func SweepDeadLabs() {
+	sweepFolder(os.TempDir(), func(owner string) bool { return !IsProcessAlive(owner) })
 }
 
-func sweepIn(folder string, isGone func(owner string) bool) {
+// RemoveLeftovers is like SweepDeadLabs for one folder and one owner, which need not be dead.
+func RemoveLeftovers(folder, owner string) {
+	sweepFolder(folder, func(o string) bool { return o == owner })
+}
+
+func sweepFolder(folder string, isGone func(owner string) bool) {
 	entries, err := os.ReadDir(folder)
 	if err != nil {
 		return // making the lab's own folder will fail there too, and say why
 	}
 	for _, e := range entries {
-		rest, ours := strings.CutPrefix(e.Name(), folderPrefix)
+		rest, ours := strings.CutPrefix(e.Name(), tempDirPrefix)
 		end := strings.LastIndexByte(rest, '-')
 		if !ours || end < 0 || !e.IsDir() || !isGone(rest[:end]) { // a link doesn't count as a folder: it may lead anywhere
 			continue

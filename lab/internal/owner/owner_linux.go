@@ -14,12 +14,12 @@ import (
 func startTime(pid int) (started string, ended bool) {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
-		return unknownStart, false
+		return unknownStartTime, false
 	}
 	// The program's name is in parentheses and may contain any character. After it comes the state, and 19 fields later the start.
 	fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
 	if len(fields) < 20 {
-		return unknownStart, false
+		return unknownStartTime, false
 	}
 	return fields[19], fields[0] == "Z" || fields[0] == "X"
 }
@@ -40,15 +40,15 @@ func killOrphans(dir string) {
 		dir = real
 	}
 	for range 1000 { // a second at most: nothing takes that long to die, unless its disk hangs
-		if !killWriters(dir) {
+		if !killProcessesWritingTo(dir) {
 			return
 		}
 		time.Sleep(time.Millisecond)
 	}
 }
 
-// killWriters kills the processes whose output goes into dir, and reports whether there were any.
-func killWriters(dir string) bool {
+// killProcessesWritingTo kills the processes whose output goes into dir, and reports whether there were any.
+func killProcessesWritingTo(dir string) bool {
 	entries, err := os.ReadDir("/proc")
 	if err != nil {
 		return false

@@ -9,7 +9,7 @@ import (
 )
 
 // startTime doesn't know when a process started. So what a dead process left behind stays for as long as another process has its number.
-func startTime(int) (started string, ended bool) { return unknownStart, false }
+func startTime(int) (started string, ended bool) { return unknownStartTime, false }
 
 // pidScope returns a name for the machine, the scope in which process numbers are unique.
 func pidScope() string {

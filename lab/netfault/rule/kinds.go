@@ -51,66 +51,66 @@ func EffectOf(rules []Rule, from, to string, class Class) Effect {
 }
 
 // kindSpec describes a kind of rule. A new kind needs a row at the end of kinds, and code for the effect of its condition: on bytes in
-// netfault/flow.go, and on new connections in netfault/fabric.go (handshake). It also needs its words in tui/i18n/enums.go and its key in the faults menu,
-// tui/page/lesson/faults.go. Links show the size of the fault, or a cut if it has none: see markOf in tui/topo/link.go.
+// netfault/flow.go, and on new connections in netfault/fabric.go (handshake). It also needs its words in tui/i18n/enum_texts.go and its key in the faults menu,
+// tui/page/lesson/fault_menu.go. Links show the size of the fault, or a cut if it has none: see markOf in tui/topo/link_faults.go.
 type kindSpec struct {
-	name    Kind
-	apply   func(*Effect, Rule) // to a link
-	size    *sizeSpec           // what follows the two ends in a command; nil for nothing
-	choices []string            // sizes worth trying
+	name               Kind
+	apply              func(*Effect, Rule) // to a link
+	strength           *strengthSpec       // what follows the two ends in a command; nil for nothing
+	suggestedStrengths []string            // sizes worth trying
 }
 
-// sizeSpec describes how the strength of a fault is read, written and checked. The value itself is in a field of Rule.
-type sizeSpec struct {
-	name    string   // "DURATION"
-	example say.Text // "a duration like 200ms"
-	read    func(r *Rule, word string) error
-	write   func(Rule) string // as read takes it
-	show    func(Rule) string // for people; nil: as written
-	check   func(Rule) error
+// strengthSpec describes how the strength of a fault is read, written and checked. The value itself is in a field of Rule.
+type strengthSpec struct {
+	placeholder      string   // "DURATION"
+	example          say.Text // "a duration like 200ms"
+	parse            func(r *Rule, word string) error
+	format           func(Rule) string // as read takes it
+	formatForDisplay func(Rule) string // for people; nil: as written
+	validate         func(Rule) error
 }
 
-func kinds() []kindSpec {
+func kindSpecs() []kindSpec {
 	return []kindSpec{
 		{name: Cut, apply: func(c *Effect, _ Rule) { c.Cut = true }},
 		{
 			name: Delay, apply: func(c *Effect, r Rule) { c.Delay = max(c.Delay, r.Delay) }, // the longest counts
-			size: &sizeSpec{
-				name: "DURATION", example: say.Text{En: "a duration like 200ms", Zh: "时长（例如 200ms）"},
-				read:  func(r *Rule, word string) (err error) { r.Delay, err = time.ParseDuration(word); return err },
-				write: func(r Rule) string { return r.Delay.String() },
-				show:  func(r Rule) string { return strings.Replace(r.Delay.String(), "m0s", "m", 1) },
-				check: func(r Rule) error {
+			strength: &strengthSpec{
+				placeholder: "DURATION", example: say.Text{En: "a duration like 200ms", Zh: "时长（例如 200ms）"},
+				parse:            func(r *Rule, word string) (err error) { r.Delay, err = time.ParseDuration(word); return err },
+				format:           func(r Rule) string { return r.Delay.String() },
+				formatForDisplay: func(r Rule) string { return strings.Replace(r.Delay.String(), "m0s", "m", 1) },
+				validate: func(r Rule) error {
 					if r.Delay <= 0 || r.Delay > time.Hour {
 						return say.Errorf("a delay is more than 0 and at most 1h, not %s", "延迟要大于 0，最多 1h，不能是 %s", r.Delay)
 					}
 					return nil
 				},
 			},
-			choices: []string{"50ms", "200ms", "1s", "5s"},
+			suggestedStrengths: []string{"50ms", "200ms", "1s", "5s"},
 		},
 		{
 			name: Drop, apply: func(c *Effect, r Rule) { c.Drop = 1 - (1-c.Drop)*(1-r.Probability) },
-			size: &sizeSpec{
-				name: "PROBABILITY", example: say.Text{En: "a probability like 0.1", Zh: "概率（例如 0.1）"},
-				read:  func(r *Rule, word string) (err error) { r.Probability, err = strconv.ParseFloat(word, 64); return err },
-				write: func(r Rule) string { return strconv.FormatFloat(r.Probability, 'g', -1, 64) },
-				show:  func(r Rule) string { return strconv.FormatFloat(100*r.Probability, 'g', 4, 64) + "%" },
-				check: func(r Rule) error {
+			strength: &strengthSpec{
+				placeholder: "PROBABILITY", example: say.Text{En: "a probability like 0.1", Zh: "概率（例如 0.1）"},
+				parse:            func(r *Rule, word string) (err error) { r.Probability, err = strconv.ParseFloat(word, 64); return err },
+				format:           func(r Rule) string { return strconv.FormatFloat(r.Probability, 'g', -1, 64) },
+				formatForDisplay: func(r Rule) string { return strconv.FormatFloat(100*r.Probability, 'g', 4, 64) + "%" },
+				validate: func(r Rule) error {
 					if math.IsNaN(r.Probability) || r.Probability <= 0 || r.Probability > 1 {
 						return say.Errorf("a drop probability is more than 0 and at most 1, not %v", "丢包概率要大于 0，最多是 1，不能是 %v", r.Probability)
 					}
 					return nil
 				},
 			},
-			choices: []string{"0.1", "0.3", "0.6", "1"},
+			suggestedStrengths: []string{"0.1", "0.3", "0.6", "1"},
 		},
 	}
 }
 
 // spec returns the description of a kind; false when there is no such kind.
 func (k Kind) spec() (kindSpec, bool) {
-	for _, row := range kinds() {
+	for _, row := range kindSpecs() {
 		if row.name == k {
 			return row, true
 		}
@@ -121,7 +121,7 @@ func (k Kind) spec() (kindSpec, bool) {
 // Kinds returns the kinds of rules.
 func Kinds() []Kind {
 	var out []Kind
-	for _, row := range kinds() {
+	for _, row := range kindSpecs() {
 		out = append(out, row.name)
 	}
 	return out
@@ -130,28 +130,28 @@ func Kinds() []Kind {
 // Choices returns sizes worth trying, in the form that ParseRule reads; none for a kind that has no size.
 func (k Kind) Choices() []string {
 	row, _ := k.spec()
-	return row.choices
+	return row.suggestedStrengths
 }
 
 // Size returns the strength of the fault, for people: "200ms", "10%"; "" for a kind that has no size.
 func (r Rule) Size() string {
 	row, _ := r.Kind.spec()
 	switch {
-	case row.size == nil:
+	case row.strength == nil:
 		return ""
-	case row.size.show != nil:
-		return row.size.show(r)
+	case row.strength.formatForDisplay != nil:
+		return row.strength.formatForDisplay(r)
 	}
-	return row.size.write(r)
+	return row.strength.format(r)
 }
 
 // Usage returns how rules of each kind are written, for both directions and for one.
 func Usage() []string {
 	var out []string
-	for _, row := range kinds() {
+	for _, row := range kindSpecs() {
 		args := " "
-		if row.size != nil {
-			args += row.size.name + " "
+		if row.strength != nil {
+			args += row.strength.placeholder + " "
 		}
 		out = append(out, string(row.name)+" NODE NODE"+args+"[CLASS]", string(row.name)+oneWaySuffix+" FROM TO"+args+"[CLASS]")
 	}

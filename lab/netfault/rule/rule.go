@@ -40,13 +40,13 @@ func (r Rule) Touches(from, to string, class Class) bool {
 	if r.Class != AnyClass && r.Class != class {
 		return false
 	}
-	if matches(r.From, from) && matches(r.To, to) {
+	if matchesEnd(r.From, from) && matchesEnd(r.To, to) {
 		return true
 	}
-	return !r.OneWay && matches(r.From, to) && matches(r.To, from)
+	return !r.OneWay && matchesEnd(r.From, to) && matchesEnd(r.To, from)
 }
 
-func matches(pattern, end string) bool {
+func matchesEnd(pattern, end string) bool {
 	if pattern == AnyNode {
 		return !IsClient(end)
 	}
@@ -64,8 +64,8 @@ func (r Rule) String() string {
 		b.WriteString(oneWaySuffix)
 	}
 	b.WriteString(" " + r.From + " " + r.To)
-	if row, _ := r.Kind.spec(); row.size != nil {
-		b.WriteString(" " + row.size.write(r))
+	if row, _ := r.Kind.spec(); row.strength != nil {
+		b.WriteString(" " + row.strength.format(r))
 	}
 	if r.Class != AnyClass {
 		b.WriteString(" " + string(r.Class))
@@ -75,10 +75,10 @@ func (r Rule) String() string {
 
 // Validate returns an error if the rule cannot be applied.
 func (r Rule) Validate() error {
-	if err := validEnd(r.From); err != nil {
+	if err := validateEnd(r.From); err != nil {
 		return err
 	}
-	if err := validEnd(r.To); err != nil {
+	if err := validateEnd(r.To); err != nil {
 		return err
 	}
 	if r.From == r.To && r.From != AnyNode {
@@ -90,14 +90,14 @@ func (r Rule) Validate() error {
 	row, ok := r.Kind.spec()
 	switch {
 	case !ok:
-		return errUnknown(string(r.Kind))
-	case row.size != nil:
-		return row.size.check(r)
+		return errUnknownKind(string(r.Kind))
+	case row.strength != nil:
+		return row.strength.validate(r)
 	}
 	return nil
 }
 
-func validEnd(end string) error {
+func validateEnd(end string) error {
 	if end == "" {
 		return say.Errorf("an end of a link has no name", "链路的一端没有名字")
 	}
@@ -140,10 +140,10 @@ func parseRule(words []string) (Rule, error) {
 	r := Rule{Kind: Kind(name), OneWay: one}
 	row, ok := r.Kind.spec()
 	if !ok {
-		return Rule{}, errUnknown(words[0])
+		return Rule{}, errUnknownKind(words[0])
 	}
 	args := 2
-	if row.size != nil {
+	if row.strength != nil {
 		args = 3
 	}
 	rest := words[1:]
@@ -155,22 +155,22 @@ func parseRule(words []string) (Rule, error) {
 		return Rule{}, say.Errorf("%s takes %s", "%s 需要%s", words[0], row.argsText())
 	}
 	r.From, r.To = rest[0], rest[1]
-	if row.size != nil && row.size.read(&r, rest[2]) != nil {
-		return Rule{}, say.Errorf("%q is not %s", "%q 不是%s", rest[2], row.size.example)
+	if row.strength != nil && row.strength.parse(&r, rest[2]) != nil {
+		return Rule{}, say.Errorf("%q is not %s", "%q 不是%s", rest[2], row.strength.example)
 	}
 	return r, r.Validate()
 }
 
 func (k kindSpec) argsText() say.Text {
-	if k.size == nil {
+	if k.strength == nil {
 		return say.Textf("two ends, and a class if wanted: %s m r", "链路的两端，还可以加类别：%s m r", k.name)
 	}
-	return say.Textf("two ends and %s, and a class if wanted: %s m r %s", "链路的两端和%s，还可以加类别：%s m r %s", k.size.example, k.name, k.choices[0])
+	return say.Textf("two ends and %s, and a class if wanted: %s m r %s", "链路的两端和%s，还可以加类别：%s m r %s", k.strength.example, k.name, k.suggestedStrengths[0])
 }
 
 // ErrUnknownKind is wrapped in the error for a rule whose first word is not a kind of fault.
 var ErrUnknownKind = say.Errorf("unknown fault", "未知的故障")
 
-func errUnknown(name string) error {
+func errUnknownKind(name string) error {
 	return say.Errorf("%w %q: use one of %v, with %s for one direction", "%w %q：可用 %v，加 %s 表示单向", ErrUnknownKind, name, Kinds(), oneWaySuffix)
 }

@@ -58,7 +58,7 @@ func TestProofIsOneKeyAway(t *testing.T) {
 	_, msg := press(newPage(80, 24, kit.En), "/", "slaveof", "enter")
 	open, ok := msg.(page.OpenLesson)
 	if !ok || open.ID == "" || open.Step == "" {
-		t.Fatalf("enter sent %#v; want ok = true, open.ID other than %q, open.Step other than %q", msg, "", "")
+		t.Fatalf("enter sent %#v; want a lesson to open, with an ID other than %q and a step other than %q", msg, "", "")
 	}
 	if _, msg := press(newPage(80, 24, kit.En), "/", "mongodb", "enter"); msg != nil {
 		t.Errorf("enter on nothing sent %#v, want nil", msg)

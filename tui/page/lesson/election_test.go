@@ -113,7 +113,7 @@ func TestTheLabWaitsForTheElection(t *testing.T) {
 	d.press("right").wantText("▶o_down")
 	d.press(" ").advanceTicks(200).wantText("✓client")
 	if clock.Paused() || clock.Speed() != 1 {
-		t.Errorf("afterwards paused = %v, speed = %v; want clock.Paused() = false, clock.Speed() = 1", clock.Paused(), clock.Speed())
+		t.Errorf("afterwards paused = %v, speed = %v; want a running clock at speed 1", clock.Paused(), clock.Speed())
 	}
 }
 
@@ -121,7 +121,7 @@ func TestLeavingAnElectionFreesTheClock(t *testing.T) {
 	for name, leave := range map[string]func(*driver){"enter": func(d *driver) { d.press("enter") }, "program ends": func(d *driver) { d.m.CancelBackgroundWork() }} {
 		d, clock := newElectionDriver(t)
 		if leave(d.press(" ")); clock.Paused() || clock.Speed() != 1 {
-			t.Errorf("%s: paused = %v, speed = %v; want clock.Paused() = false, clock.Speed() = 1", name, clock.Paused(), clock.Speed())
+			t.Errorf("%s: paused = %v, speed = %v; want a running clock at speed 1", name, clock.Paused(), clock.Speed())
 		}
 	}
 }

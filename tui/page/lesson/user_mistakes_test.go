@@ -92,7 +92,7 @@ func TestCtrlC(t *testing.T) {
 	d.wantText("Leave?")
 	d.run(d.m.Interrupt())
 	if len(d.sentToRoot) != 1 || d.sentToRoot[0] != (page.Quit{}) {
-		t.Errorf("asked a second time it sent %#v; want len(d.sent) = 1, d.sent[0] = (page.Quit{})", d.sentToRoot)
+		t.Errorf("asked a second time it sent %#v; want only page.Quit", d.sentToRoot)
 	}
 }
 

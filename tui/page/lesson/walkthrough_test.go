@@ -30,7 +30,7 @@ func TestWatchModeToTheEnd(t *testing.T) {
 	}
 	d.press("enter")
 	if len(d.sentToRoot) != 1 || d.sentToRoot[0] != (page.OpenLesson{}) {
-		t.Errorf("enter at the end sent %#v; want len(d.sent) = 1, d.sent[0] = (page.OpenLesson{})", d.sentToRoot)
+		t.Errorf("enter at the end sent %#v; want only page.OpenLesson", d.sentToRoot)
 	}
 	if d.s.CloseCount() != 1 {
 		t.Errorf("the lab was closed %d times, want 1", d.s.CloseCount())
@@ -152,7 +152,7 @@ func TestTimeMenu(t *testing.T) {
 	d.press("t", "p").wantText("clock paused")
 	d.press("t", "3", "t", "p", "t", "d").wantText("time ×20")
 	if d.s.FakeClock.TotalStepped() != 10*time.Second || d.s.FakeClock.Paused() || d.s.FakeClock.Speed() != 20 {
-		t.Errorf("clock: passed %v, paused %v, speed %v; want d.s.Ticker.Passed() = 10*time.Second, d.s.Ticker.Paused() = false, d.s.Ticker.Speed() = 20",
+		t.Errorf("clock: passed %v, paused %v, speed %v; want 10s, false, 20",
 			d.s.FakeClock.TotalStepped(), d.s.FakeClock.Paused(), d.s.FakeClock.Speed())
 	}
 	d = newDriver(t, kit.Watch, kit.En, 80, 24)
@@ -168,7 +168,7 @@ func TestLeaving(t *testing.T) {
 	}
 	d.press("q") // nothing would be lost yet
 	if d.s.CloseCount() != 1 || len(d.sentToRoot) != 1 || d.sentToRoot[0] != (page.LeavePage{}) {
-		t.Errorf("closed %d times, sent %#v; want d.s.Closed() = 1, len(d.sent) = 1, d.sent[0] = (page.Leave{})", d.s.CloseCount(), d.sentToRoot)
+		t.Errorf("closed %d times, sent %#v; want one close and only page.Leave", d.s.CloseCount(), d.sentToRoot)
 	}
 	d = newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter", "enter", "q")
 	d.wantText("Leave? The lab stops")
@@ -192,7 +192,7 @@ func TestLeavingWhileTheLabIsAtWork(t *testing.T) {
 	d.wantText("Stopping the lab")
 	d.run(leave)
 	if len(d.sentToRoot) != 1 || d.sentToRoot[0] != (page.LeavePage{}) {
-		t.Errorf("sent %#v; want len(d.sent) = 1, d.sent[0] = (page.Leave{})", d.sentToRoot)
+		t.Errorf("sent %#v; want only page.Leave", d.sentToRoot)
 	}
 }
 
@@ -226,7 +226,7 @@ func TestLabStartedAfterLeavingIsClosed(t *testing.T) {
 func TestLanguageAtRuntime(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("L")
 	if len(d.sentToRoot) != 1 || d.sentToRoot[0] != (page.SwitchLang{}) {
-		t.Fatalf("l sent %#v; want len(d.sent) = 1, d.sent[0] = (page.SwitchLang{})", d.sentToRoot)
+		t.Fatalf("l sent %#v; want only page.SwitchLang", d.sentToRoot)
 	}
 	d.common.SetLang(kit.Zh)
 	d.m.SetLang()
@@ -246,7 +246,7 @@ func TestLettersMove(t *testing.T) {
 func TestModeAtRuntime(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter", "m")
 	if len(d.sentToRoot) != 1 || d.sentToRoot[0] != (page.SetMode{Mode: kit.Do}) {
-		t.Fatalf("m sent %#v; want len(d.sent) = 1, d.sent[0] = (page.SetMode{Mode: kit.Do})", d.sentToRoot)
+		t.Fatalf("m sent %#v; want only page.SetMode{Mode: kit.Do}", d.sentToRoot)
 	}
 	d.wantText("[enter] begin step") // not yet begun, so that m can be pressed again
 	d.press("enter").wantText("Your turn: press c", "Type, with")

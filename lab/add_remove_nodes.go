@@ -1,0 +1,277 @@
+package lab
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"redislab/lab/internal/clusteradmin"
+	"redislab/lab/internal/goredis"
+	"redislab/lab/say"
+	"redislab/lab/view"
+)
+
+// AddNode starts one more node. Its master, if any, must be in the lab. A node in cluster mode joins the cluster, unless it is to be
+// Alone. A new master has no slots yet: [Lab.MoveSlots] gives it some.
+func (l *Lab) AddNode(ctx context.Context, s NodeSpec) (*Node, error) {
+	t := l.Topology()
+	for i := range t.Nodes { // the other nodes may have other roles by now, and their first masters may have been removed
+		t.Nodes[i].Follows, t.Nodes[i].Slots, t.Nodes[i].Watches = "", nil, nil
+	}
+	s = t.withCommonVersion(s)
+	t.Nodes = append(t.Nodes, s)
+	can := l.backend.Capabilities()
+	if err := errors.Join(t.Validate(), can.CheckVersions(s), can.CheckSettings(s)); err != nil {
+		return nil, say.Errorf("adding node %q: %w", "添加节点 %q：%w", s.ID, err)
+	}
+	n, err := l.registerNode(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	err = n.writeConfig()
+	if err == nil {
+		err = n.launch(ctx)
+	}
+	if err != nil {
+		l.unregisterNode(n)
+		return nil, err
+	}
+	if s.Cluster && !s.Alone {
+		return n, l.joinCluster(ctx, n)
+	}
+	return n, nil
+}
+
+// RemoveNode stops a node and takes it out of the lab. If it is a master of the cluster, it first gives its slots to the other masters,
+// and its replicas follow them. The other nodes forget it. A node that does not answer but still has slots is not removed, since the
+// slots would be lost.
+func (l *Lab) RemoveNode(ctx context.Context, id string) error {
+	n := l.Node(id)
+	if n == nil {
+		return say.Errorf("no node %q in this lab, which has %v", "实验环境中没有节点 %q，现有：%v", id, l.nodeIDs())
+	}
+	if n.spec.Cluster {
+		if err := l.drainMaster(ctx, n); err != nil {
+			return say.Errorf("removing %s: %w", "移除 %s：%w", id, err)
+		}
+	}
+	if s := n.State(); s == StateUp || s == StatePaused {
+		if err := n.Stop(ctx); err != nil {
+			return err
+		}
+	}
+	for _, o := range l.clusterNodes() {
+		if o == n || o.State() != StateUp {
+			continue
+		}
+		err := o.retryWhileLoading(ctx, func() error { return o.Do(ctx, "CLUSTER", "FORGET", n.ClusterID()).Err() })
+		if err != nil && goredis.ErrorKind(err) != "ERR" { // ERR: it doesn't know the node
+			return say.Errorf("having %s forget %s: %w", "让 %s 忘记 %s：%w", o.ID(), id, err)
+		}
+	}
+	l.unregisterNode(n)
+	if err := n.shutDown(); err != nil { // somebody may have started it again meanwhile
+		return err
+	}
+	if n.spec.Cluster {
+		l.publishEvent(id, EventLeave, say.Textf("%s has left the cluster", "%s 已离开集群", id), nil)
+	}
+	return nil
+}
+
+// joinCluster takes a new node into the cluster. A replica then follows its master.
+func (l *Lab) joinCluster(ctx context.Context, n *Node) error {
+	if err := n.meet(ctx, l.clusterNodes()); err != nil {
+		return say.Errorf("joining the cluster: %w", "加入集群：%w", err)
+	}
+	if err := l.waitConnected(ctx, n); err != nil {
+		return err
+	}
+	l.publishEvent(n.ID(), EventJoin, say.Textf("%s has joined the cluster", "%s 已加入集群", n.ID()), nil)
+	if n.spec.Follows == "" {
+		return nil
+	}
+	return n.Replicate(ctx, l.MustNode(n.spec.Follows))
+}
+
+// drainMaster distributes what a master has: its slots in equal parts to the other masters, and each replica to the master with the fewest.
+func (l *Lab) drainMaster(ctx context.Context, n *Node) error {
+	v, err := l.clusterView(ctx)
+	if err != nil {
+		return err
+	}
+	own := clusteradmin.SlotNumbers(v.SlotsOf(n.ID()))
+	if len(own) > 0 && n.State() != StateUp {
+		return say.Errorf("it is %s and still has slots %v: restart it, or have a replica take its place",
+			"它%s，但仍有槽 %v：请重启它，或让从节点接替它", n.State(), clusteradmin.SlotRanges(own))
+	}
+	takers := v.MastersExcept(n.ID())
+	if len(takers) == 0 {
+		if len(own) > 0 {
+			return say.Errorf("no other master could take its %d slots", "没有其他主节点能接收它的 %d 个槽", len(own))
+		}
+		return nil
+	}
+	for i, taker := range takers {
+		part := own[i*len(own)/len(takers) : (i+1)*len(own)/len(takers)]
+		if len(part) == 0 { // fewer slots than takers, or none
+			continue
+		}
+		if _, err := l.MoveSlots(ctx, Move{To: taker.ID, Slots: clusteradmin.SlotRanges(part)}); err != nil {
+			return err
+		}
+	}
+	for _, o := range view.ClusterNodes(v) {
+		if o.MasterID != n.ID() || o.Role != Replica {
+			continue
+		}
+		slices.SortStableFunc(takers, func(a, b NodeView) int { return a.Replicas - b.Replicas })
+		takers[0].Replicas++
+		if err := l.MustNode(o.ID).Replicate(ctx, l.MustNode(takers[0].ID)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addToCluster takes a node that runs alone into the cluster, as redis-cli --cluster add-node does: one node of the cluster meets it, and
+// the others hear about it by gossip. It fails if the node knows other nodes or has keys, and while the cluster has slots that are open
+// or not served.
+func (n *Node) addToCluster(ctx context.Context) error {
+	if err := clusteradmin.CheckEmpty(ctx, n); err != nil {
+		return say.Errorf("adding node %s: %w", "添加节点 %s：%w", n.ID(), err)
+	}
+	v, err := n.lab.clusterView(ctx)
+	if err != nil {
+		return err
+	}
+	v.Nodes = slices.DeleteFunc(v.Nodes, func(o NodeView) bool { return o.ID == n.ID() })
+	var friend *Node
+	for _, o := range v.SlotMap() {
+		if friend, err = n.lab.slotOwnerInView(v, o.First); err != nil {
+			return say.Errorf("adding node %s: first mend the cluster: %w", "添加节点 %s：请先修复集群：%w", n.ID(), err)
+		}
+	}
+	if friend == nil {
+		return say.Errorf("adding node %s: no other node answers", "添加节点 %s：没有其他节点响应", n.ID())
+	}
+	if open := view.SlotsClosed(v); !open.OK {
+		return say.Errorf("adding node %s: first mend the cluster: %s", "添加节点 %s：请先修复集群：%s", n.ID(), open.WithDetail())
+	}
+	return friend.meet(ctx, []*Node{n})
+}
+
+// removeFromCluster takes a node out of the cluster and lets it run alone, as redis-cli --cluster del-node does: all other nodes forget it,
+// and it forgets them. It fails while the node has slots. [Lab.RemoveNode] moves the slots instead, and ends the node.
+func (n *Node) removeFromCluster(ctx context.Context) error {
+	v, err := n.lab.clusterView(ctx)
+	if err != nil {
+		return err
+	}
+	for _, o := range v.SlotMap() {
+		if o.Node == n.ID() {
+			return say.Errorf("removing node %s: it is not empty: move its slots first (%s and maybe more)",
+				"移除节点 %s：它不是空的，请先迁走它的槽（%s，可能还有更多）", n.ID(), o.Slots)
+		}
+	}
+	for _, o := range view.ClusterNodes(v) {
+		if o.ID == n.ID() || o.Cluster.Member(n.ID()) == nil {
+			continue
+		}
+		if err := n.lab.Node(o.ID).Do(ctx, "CLUSTER", "FORGET", n.ClusterID()).Err(); err != nil {
+			return say.Errorf("removing node %s: %s: %w", "移除节点 %s：%s：%w", n.ID(), o.ID, err)
+		}
+	}
+	return n.Do(ctx, "CLUSTER", "RESET").Err()
+}
+
+// CreateCluster makes a cluster of [Topology.Unassembled] nodes, with the slots and replicas of the lab's topology, and returns when it
+// is ready. It works like redis-cli --cluster create: each node gets an epoch and its slots, the nodes meet, and replicas follow their
+// masters. It refuses nodes that know others or have keys, before it changes anything.
+func (l *Lab) CreateCluster(ctx context.Context) error { return l.CreatePlanned(ctx, l.Topology()) }
+
+// CreatePlanned is CreateCluster with the slots and masters of a plan, which [Topology.Planned] must have made from the lab's own
+// topology.
+func (l *Lab) CreatePlanned(ctx context.Context, plan Topology) error {
+	var specs []NodeSpec
+	var nodes []*Node
+	for _, s := range plan.Nodes {
+		n := l.Node(s.ID)
+		if !s.Cluster || n == nil {
+			continue
+		}
+		if err := clusteradmin.CheckEmpty(ctx, n); err != nil {
+			return say.Errorf("creating the cluster: %w", "创建集群：%w", err)
+		}
+		specs, nodes = append(specs, s), append(nodes, n)
+	}
+	if len(nodes) == 0 {
+		return errNoCluster
+	}
+	for i, n := range nodes {
+		commands := [][]any{{"CLUSTER", "SET-CONFIG-EPOCH", i + 1}}
+		for _, r := range specs[i].Slots {
+			commands = append(commands, clusteradmin.AddSlotsCommand(n, r))
+		}
+		err := clusteradmin.Pipeline(ctx, n, commands...)
+		if err == nil {
+			err = n.meet(ctx, nodes[:i]) // all of them, since gossip takes seconds to introduce nodes
+		}
+		if err != nil {
+			return say.Errorf("creating the cluster: %w", "创建集群：%w", err)
+		}
+	}
+	if err := l.waitConnected(ctx, nodes...); err != nil {
+		return err
+	}
+	for i, n := range nodes {
+		var err error
+		if master := specs[i].Follows; master != "" {
+			err = n.Replicate(ctx, l.MustNode(master))
+		} else {
+			err = n.meetAll(ctx)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return l.WaitReady(ctx)
+}
+
+// Replicate makes the node a replica of a master that it knows (CLUSTER REPLICATE). It waits while the node is loading data, including
+// the data that it gets from its new master.
+func (n *Node) Replicate(ctx context.Context, master *Node) error {
+	err := n.retryWhileLoading(ctx, func() error { return n.Do(ctx, "CLUSTER", "REPLICATE", master.ClusterID()).Err() })
+	if err != nil {
+		return say.Errorf("node %s: replicating %s: %w", "%s：复制 %s：%w", n.ID(), master.ID(), err)
+	}
+	return n.retryWhileLoading(ctx, func() error { return n.meetAll(ctx) })
+}
+
+// retryWhileLoading repeats a request while the node refuses it because it is loading data.
+func (n *Node) retryWhileLoading(ctx context.Context, request func() error) error {
+	var err error
+	waited := n.lab.waitUntilMet(ctx, say.Textf("node %s is loading", "%s 正在加载数据", n.ID()), func() []say.Text {
+		if err = request(); goredis.ErrorKind(err) == "LOADING" {
+			return []say.Text{say.Textf("%s", "%s", err)}
+		}
+		return nil
+	})
+	return cmp.Or(waited, err)
+}
+
+// meetAll makes the node meet the others again, so that they learn its slots and role at once. Otherwise they would learn them from its
+// next ping, which may take half the node timeout.
+func (n *Node) meetAll(ctx context.Context) error { return n.meet(ctx, n.lab.clusterNodes()) }
+
+// meet sends CLUSTER MEET to the node for each of the given nodes that is up.
+func (n *Node) meet(ctx context.Context, nodes []*Node) error {
+	var commands [][]any
+	for _, o := range nodes {
+		if o != n && o.State() == StateUp {
+			commands = append(commands, []any{"CLUSTER", "MEET", o.Host(), o.Port()})
+		}
+	}
+	return clusteradmin.Pipeline(ctx, n, commands...)
+}

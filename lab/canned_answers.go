@@ -1,0 +1,77 @@
+package lab
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"redislab/lab/netfault"
+)
+
+// Answer makes a node answer some commands of clients with an error, late, or not at all. This lasts until [Lab.Heal], or for a.Times
+// commands. A command that gets an Error is not run. The node is named as in [Lab.Cut]. If several answers match a command, the
+// oldest applies. Load a script before you cut its reply: go-redis first sends the checksum only, and would not run the script after a cut.
+//
+//	l.Answer("master", lab.Answer{To: "get", Error: "LOADING Redis is loading the dataset in memory", Times: 2})
+//	l.Answer("master", lab.Answer{Key: "cart:*", Cut: true}) // was it written or not?
+func (l *Lab) Answer(node string, a Answer) error { return l.failIfIgnored(l.addCannedAnswer(node, a)) }
+
+func (l *Lab) addCannedAnswer(node string, a Answer) error {
+	if !l.backend.Capabilities().Answers {
+		return fmt.Errorf("answer: %w", errMissingCapability(l.backend, CanAnswer))
+	}
+	if a.To == "" && a.Key == "" {
+		return errors.New(`answer: name a command (To), or a pattern for keys (Key: "*" is every command that has some)`)
+	}
+	if a.Error == "" && !a.Cut && a.Late <= 0 || strings.ContainsAny(a.Error, "\r\n") {
+		return errors.New("answer: say what goes wrong: an Error of one line, Cut or Late")
+	}
+	ends, err := l.resolveLinkEnds(node)
+	if err != nil {
+		return fmt.Errorf("answer: %w", err)
+	}
+	if netfault.IsClient(ends[0]) {
+		return fmt.Errorf("answer: %q is a client: name the node that answers", node)
+	}
+	a.To = strings.ToLower(strings.ReplaceAll(a.To, " ", "|"))
+	if a.To != "" && !l.hasCommand(a.To) {
+		return fmt.Errorf("answer: there is no command %q", a.To)
+	}
+	l.cannedAnswers.Add(ends[0], a)
+	l.Note("", EventFault, ends[0]+" answers "+a.String(), map[string]string{"from": ends[0], "to": ClientEnd, "kind": "answer"})
+	return nil
+}
+
+// SetError makes the node answer every command of clients with an error, until SetError("") or [Lab.Heal]:
+//
+//	node.SetError("LOADING Redis is loading the dataset in memory")
+func (n *Node) SetError(text string) error { return n.lab.failIfIgnored(n.setErrorReply(text)) }
+
+func (n *Node) setErrorReply(text string) error {
+	if !n.lab.backend.Capabilities().Answers {
+		return fmt.Errorf("answer: %w", errMissingCapability(n.lab.backend, CanAnswer))
+	}
+	if strings.ContainsAny(text, "\r\n") {
+		return errors.New("answer: an error is one line")
+	}
+	n.lab.cannedAnswers.SetError(n.ID(), text)
+	return nil
+}
+
+// hasCommand reports whether the nodes know a command, or no node can tell.
+func (l *Lab) hasCommand(name string) bool {
+	for _, n := range l.Nodes() {
+		if info, err := n.query("COMMAND", "INFO", name); err == nil {
+			return len(info.Items) != 1 || !info.Items[0].Null
+		}
+	}
+	return true
+}
+
+// nextCannedAnswer implements LaunchSpec.Answer.
+func (n *Node) nextCannedAnswer(client, command string, hasKey func(pattern string) bool) Answer {
+	if client == LabEnd { // the lab always gets the real answer
+		return Answer{}
+	}
+	return n.lab.cannedAnswers.TakeMatching(n.spec.ID, command, hasKey)
+}

@@ -1,0 +1,286 @@
+package lab
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"redislab/lab/internal/clusteradmin"
+	"redislab/lab/internal/goredis"
+	"redislab/lab/say"
+	"redislab/lab/view"
+)
+
+// Move says which slots a master gets: either Slots, or Count slots of the node From.
+type Move struct {
+	To       string      // ID of the node that gets them
+	Slots    []Slots     // these slots, whichever masters have them
+	Count    int         // or this many slots of From, the lowest first
+	From     string      // ID of the node that gives Count slots
+	Batch    int         // keys that move at once; 0 means 10, as in redis-cli
+	Progress func(Moved) // called after every few slots, unless nil
+	// Over spreads the move evenly over this time on the lab's clock; 0 means as fast as possible. Meanwhile a few slots are always open,
+	// with their keys already at the target, so clients get ASK as they do when slots hold a lot of data.
+	Over time.Duration
+}
+
+// Moved is the progress of a Move.
+type Moved struct {
+	Slots, Of int // moved so far, and in all
+	Keys      int
+}
+
+// maxOpenSlots is the largest number of slots that are open at once.
+const maxOpenSlots = 64
+
+// batchInterval is how long a batch of slots stays open in a move that is spread over time.
+const batchInterval = 300 * time.Millisecond
+
+// slotsAtOnce returns how many of the move's slots are open at once.
+func (m Move) slotsAtOnce(of int) int {
+	if m.Over <= 0 {
+		return maxOpenSlots
+	}
+	return int(min(max(time.Duration(of)*batchInterval/m.Over, 1), maxOpenSlots))
+}
+
+// MoveSlots moves slots and their keys to another master, while clients keep working. When ctx ends, the slots that are already moving
+// still arrive and the others stay where they are. So no slot is left open, unless nodes fail.
+//
+//	moved, err := l.MoveSlots(ctx, lab.Move{To: "node-7", From: "node-1", Count: 1000})
+func (l *Lab) MoveSlots(ctx context.Context, m Move) (Moved, error) {
+	to := l.Node(m.To)
+	if to == nil {
+		return Moved{}, say.Errorf("moving slots: no node %q in this lab, which has %v", "迁移槽：实验环境中没有节点 %q，现有：%v", m.To, l.nodeIDs())
+	}
+	if m.Slots == nil && m.Count < 1 {
+		return Moved{}, say.Errorf("moving slots: say which: Slots, or a Count of those that From has",
+			"迁移槽：请用 Slots 指明槽，或用 Count 指明从 From 迁走多少个")
+	}
+	v, err := l.clusterView(ctx)
+	if err != nil {
+		return Moved{}, say.Errorf("moving slots: %w", "迁移槽：%w", err)
+	}
+	groups, err := l.groupBySource(v, m)
+	if err != nil {
+		return Moved{}, say.Errorf("moving slots: %w", "迁移槽：%w", err)
+	}
+	var done Moved
+	for _, g := range groups {
+		done.Of += len(g.slots)
+	}
+	began := l.Clock().Now()
+	for _, g := range groups {
+		for part := range slices.Chunk(g.slots, m.slotsAtOnce(done.Of)) {
+			if ctx.Err() != nil {
+				return done, say.Errorf("moving slots: %d of %d are moved: %w", "迁移槽：已迁移 %d 个，共 %d 个：%w", done.Slots, done.Of, ctx.Err())
+			}
+			due := began.Add(m.Over / time.Duration(done.Of) * time.Duration(done.Slots+len(part)))
+			keys, err := l.moveBatch(ctx, &SlotMove{slots: part, From: g.from, To: to, lab: l, keysPerMigrate: m.Batch}, due)
+			done.Keys += keys
+			if err != nil {
+				return done, say.Errorf("moving slots %s from %s to %s: %w", "把槽 %s 从 %s 迁到 %s：%w", clusteradmin.SlotRanges(part), g.from.ID(), to.ID(), err)
+			}
+			done.Slots += len(part)
+			if m.Progress != nil {
+				m.Progress(done)
+			}
+		}
+	}
+	l.publishEvent("", EventMoved, say.Textf("%d slots with %d keys moved to %s", "%d 个槽和其中 %d 个键已迁到 %s", done.Slots, done.Keys, to.ID()),
+		map[string]string{"slots": strconv.Itoa(done.Slots), "keys": strconv.Itoa(done.Keys), "to": to.ID()})
+	return done, nil
+}
+
+// moveBatch moves slots completely, even when ctx ends in the meantime. It leaves them open until they are due or ctx ends.
+func (l *Lab) moveBatch(ctx context.Context, m *SlotMove, due time.Time) (early int, err error) {
+	work, cancel := l.contextUntilClosed(context.WithoutCancel(ctx))
+	defer cancel()
+	if err := m.migration().Open(work); err != nil {
+		return 0, err
+	}
+	if l.Clock().Now().Before(due) {
+		if early, err = m.Keys(work, clusteradmin.AllKeys); err != nil {
+			return early, err
+		}
+		pause, stop := l.contextUntilClosed(ctx)
+		_ = l.Clock().Sleep(pause, due.Sub(l.Clock().Now())) // an interrupted pause only closes the slots sooner
+		stop()
+	}
+	rest, err := m.Finish(work)
+	return early + rest, err
+}
+
+type slotsBySource struct {
+	from  *Node
+	slots []int
+}
+
+// groupBySource returns the slots that must move, grouped by the masters that have them now.
+func (l *Lab) groupBySource(v View, m Move) ([]slotsBySource, error) {
+	want := clusteradmin.SlotNumbers(m.Slots)
+	var groups []slotsBySource
+	for _, o := range v.SlotMap() {
+		from := l.Node(o.Node)
+		for n := o.First; n <= o.Last; n++ {
+			_, named := slices.BinarySearch(want, n)
+			if m.Slots == nil {
+				named = o.Node == m.From && m.Count > 0
+			}
+			if !named || o.Node == m.To {
+				continue
+			}
+			if from == nil || from.State() != StateUp {
+				return nil, say.Errorf("slot %d has no master that lives", "槽 %d 没有存活的主节点", n)
+			}
+			i := slices.IndexFunc(groups, func(g slotsBySource) bool { return g.from == from })
+			if i < 0 {
+				i, groups = len(groups), append(groups, slotsBySource{from: from})
+			}
+			groups[i].slots = append(groups[i].slots, n)
+			m.Count--
+		}
+	}
+	if m.Slots == nil && m.Count > 0 {
+		return nil, say.Errorf("%q has %d slots less than that", "%q 没有那么多槽，还差 %d 个", m.From, m.Count)
+	}
+	return groups, nil
+}
+
+// SlotMove is an open slot: it is moving from one master to another. The target serves the keys that have arrived, after ASKING; the
+// source serves the others.
+type SlotMove struct {
+	From, To *Node
+
+	lab            *Lab
+	slots          []int
+	keysPerMigrate int
+}
+
+func (m *SlotMove) migration() clusteradmin.Migration {
+	return clusteradmin.Migration{From: m.From, To: m.To, Slots: m.slots, KeysPerMigrate: m.keysPerMigrate}
+}
+
+// OpenSlot begins to move a slot to another master and leaves it open, with all keys still at the source.
+//
+//	m, err := l.OpenSlot(ctx, lab.SlotOf("{user:7}"), "node-2")
+//	m.Keys(ctx, 1)  // half-migrated: one key is there, the others are here
+//	m.Finish(ctx)   // or m.Undo(ctx)
+func (l *Lab) OpenSlot(ctx context.Context, number int, to string) (*SlotMove, error) {
+	from, err := l.FindOwner(ctx, number)
+	if err != nil {
+		return nil, err
+	}
+	target := l.Node(to)
+	if target == nil || target == from {
+		return nil, say.Errorf("slot %d cannot move from %s to %q", "槽 %d 不能从 %s 迁到 %q", number, from.ID(), to)
+	}
+	m := &SlotMove{slots: []int{number}, From: from, To: target, lab: l}
+	return m, m.migration().Open(ctx)
+}
+
+// FindMove returns the move of an open slot, whoever began it. Both masters must know about the move: a source that does not would answer
+// that keys which have already left don't exist.
+func (l *Lab) FindMove(ctx context.Context, number int) (*SlotMove, error) {
+	v, err := l.clusterView(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var open OpenSlot
+	knows := map[string]bool{}
+	for _, n := range view.ClusterNodes(v) {
+		for _, o := range n.Cluster.Open {
+			if o.Slot == number {
+				open, knows[n.ID] = o, true
+			}
+		}
+	}
+	from, to := l.Node(open.From), l.Node(open.To)
+	switch {
+	case len(knows) == 0:
+		return nil, say.Errorf("slot %d is not open", "槽 %d 不在迁移中", number)
+	case from == nil || to == nil:
+		return nil, say.Errorf("slot %d moves between nodes that are not both the lab's", "槽 %d 正在迁移，但两端不都是实验环境的节点", number)
+	case !knows[open.From]:
+		return nil, say.Errorf("slot %d is importing at %s, but not migrating at %s yet",
+			"槽 %d 在 %s 上已开始导入，但在 %s 上还没有开始迁出", number, open.To, open.From)
+	case !knows[open.To]:
+		return nil, say.Errorf("slot %d is migrating at %s, but not importing at %s yet",
+			"槽 %d 在 %s 上已开始迁出，但在 %s 上还没有开始导入", number, open.From, open.To)
+	}
+	return &SlotMove{slots: []int{number}, From: from, To: to, lab: l}, nil
+}
+
+// Keys moves up to count more keys and returns how many it moved.
+func (m *SlotMove) Keys(ctx context.Context, count int) (int, error) {
+	return m.migration().Migrate(ctx, count)
+}
+
+// Finish moves the remaining keys and assigns the slot to the target. It returns how many keys it moved.
+func (m *SlotMove) Finish(ctx context.Context) (int, error) {
+	moved, err := m.migration().Migrate(ctx, clusteradmin.AllKeys)
+	if err != nil {
+		return moved, err
+	}
+	// Tell the target first. Otherwise the source would send clients to a master that doesn't know yet that it owns the slot.
+	if err := m.migration().AssignSlotsToTarget(ctx); err != nil {
+		return moved, err
+	}
+	for _, n := range append([]*Node{m.From}, m.otherMasters(ctx)...) {
+		err := m.migration().SetSlots(ctx, n, "NODE", m.To.ClusterID())
+		if goredis.ErrorKind(err) == "LOADING" || err != nil && strings.Contains(err.Error(), "SETSLOT only with masters") {
+			continue // it already knows, and having lost its last slot it now replicates the target
+		}
+		if err != nil {
+			return moved, err
+		}
+	}
+	return moved, nil
+}
+
+// Undo puts the slot back where it was. It finishes the move and then moves the slot back, so that clients miss no key in the meantime.
+func (m *SlotMove) Undo(ctx context.Context) error {
+	if _, err := m.Finish(ctx); err != nil {
+		return err
+	}
+	back := &SlotMove{From: m.To, To: m.From, lab: m.lab, slots: m.slots, keysPerMigrate: m.keysPerMigrate}
+	if err := back.awaitSourceEpoch(ctx); err != nil {
+		return err
+	}
+	if err := back.migration().Open(ctx); err != nil {
+		return err
+	}
+	_, err := back.Finish(ctx)
+	return err
+}
+
+// awaitSourceEpoch waits until the target knows the epoch with which the source claims its slots. Before that, the target would claim them with
+// an older epoch, and lose.
+func (m *SlotMove) awaitSourceEpoch(ctx context.Context) error {
+	claimed, err := clusteradmin.ClusterInfoNumber(ctx, m.From, "cluster_my_epoch", 0)
+	if err != nil {
+		return err
+	}
+	return m.lab.waitUntilMet(ctx, say.Text{En: "moving a slot back", Zh: "把槽迁回"}, func() []say.Text {
+		if known, err := clusteradmin.ClusterInfoNumber(ctx, m.To, "cluster_current_epoch", 0); err != nil || known < claimed {
+			return []say.Text{say.Textf("%s has not heard of the last move (%d of epoch %d, %v)",
+				"%s 还不知道上一次迁移（纪元 %d，应为 %d，%v）", m.To.ID(), known, claimed, err)}
+		}
+		return nil
+	})
+}
+
+// otherMasters returns the running masters that know the target, except the source and the target themselves. They would learn the new
+// owner of a slot anyway, but a little later.
+func (m *SlotMove) otherMasters(ctx context.Context) []*Node {
+	var found []*Node
+	for _, n := range view.ClusterNodes(m.lab.View(ctx)) {
+		o := m.lab.Node(n.ID)
+		if n.Role == Master && o != nil && o != m.From && o != m.To && n.Cluster.Member(m.To.ID()) != nil {
+			found = append(found, o)
+		}
+	}
+	return found
+}

@@ -1,0 +1,124 @@
+package lab
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"redislab/lab/internal/adminconn"
+	"redislab/lab/netfault"
+	"redislab/lab/say"
+)
+
+// Dialer returns a function that connects clients of any kind to the lab's nodes. They appear on the lab's network under the name end, so
+// that faults on client links affect them. A connection that can't be made fails after five seconds at most: go-redis leaves such a limit to
+// the dialer, and closing a FailoverClient waits for a dial that is under way.
+func (l *Lab) Dialer(end string) func(ctx context.Context, network, addr string) (net.Conn, error) {
+	return func(ctx context.Context, _, addr string) (net.Conn, error) {
+		ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+		defer cancel()
+		return l.Dial(ctx, end, addr)
+	}
+}
+
+const dialTimeout = 5 * time.Second
+
+// Dial connects to a node as a client with the given name, which is ClientEnd or starts with "client-". Faults that affect this client delay or
+// prevent it.
+func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
+	if !netfault.IsClient(end) {
+		return nil, fmt.Errorf("a client's name is %q or starts with %q, unlike %q", ClientEnd, ClientEnd+"-", end)
+	}
+	// go-redis dials in the background. A failover client that reaches a sentinel after Lab.Close has closed the client subscribes there, and
+	// tries to do so again forever.
+	if l.ctx.Err() != nil {
+		return nil, ErrClosed
+	}
+	return l.dial(ctx, end, addr)
+}
+
+// dial connects to a node as the given end.
+func (l *Lab) dial(ctx context.Context, end, addr string) (net.Conn, error) {
+	l.clientNames.noteConnect(end)
+	conn, err := l.backend.Dial(ctx, end, addr)
+	if err != nil || l.clientTLS == nil {
+		return conn, err
+	}
+	c := tls.Client(conn, l.clientTLS)
+	if err := c.HandshakeContext(ctx); err != nil {
+		conn.Close()
+		return nil, err
+	}
+	return c, nil
+}
+
+// adminConn returns a new connection from the lab itself to the node.
+func (n *Node) adminConn() *adminconn.Conn {
+	dial := func(ctx context.Context) (net.Conn, error) { return n.lab.dial(ctx, LabEnd, n.place.Addr) }
+	return adminconn.New(dial, n.spec.Password())
+}
+
+// TLSConfig returns the configuration for clients that dial the nodes themselves. Without [WithTLS] it returns nil.
+func (l *Lab) TLSConfig() *tls.Config { return l.clientTLS.Clone() }
+
+// Listen opens a port for a server of a lesson's own, such as one that pretends to be a node. Nodes and clients reach it like a node. The
+// lab closes it.
+func (l *Lab) Listen(id string) (net.Listener, error) {
+	b, ok := l.backend.(Listener)
+	if !ok {
+		return nil, fmt.Errorf("listening as %s: %w on %s", id, ErrUnsupported, l.backend.Name())
+	}
+	ln, err := b.Listen(id)
+	if err != nil {
+		return nil, fmt.Errorf("listening as %s: %w", id, err)
+	}
+	return closeWithLab(l, ln), nil
+}
+
+// UnusedAddr returns an address where nobody listens, one for each name. The lab reserves its port until it is closed. Point a
+// replica or a client at it to see its connections refused.
+func (l *Lab) UnusedAddr(name string) (string, error) {
+	for _, part := range []any{l.backend, l.backend.Faults()} {
+		if ports, ok := part.(interface{ UnusedAddr(string) (string, error) }); ok {
+			return ports.UnusedAddr(name)
+		}
+	}
+	return "", say.Errorf("this backend cannot reserve a port: %w", "这个后端无法预留端口：%w", errors.ErrUnsupported)
+}
+
+// clientNames keeps the names that clients and faults have used, to find faults on clients that never existed: a misspelled name is not an error,
+// since a client may connect after the fault.
+type clientNames struct {
+	mu                      sync.Mutex
+	connected, usedInFaults []string
+}
+
+func (c *clientNames) noteConnect(name string) { c.add(&c.connected, name) }
+
+func (c *clientNames) noteFault(ends ...string) {
+	for _, name := range ends {
+		if netfault.IsClient(name) && name != ClientEnd && name != RemoteEnd {
+			c.add(&c.usedInFaults, name)
+		}
+	}
+}
+
+func (c *clientNames) add(list *[]string, name string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !slices.Contains(*list, name) {
+		*list = append(*list, name)
+	}
+}
+
+// neverConnected lists the names that only faults have used.
+func (c *clientNames) neverConnected() []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(c.usedInFaults), func(name string) bool { return slices.Contains(c.connected, name) })
+}

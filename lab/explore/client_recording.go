@@ -1,0 +1,159 @@
+package explore
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"redislab/lab"
+)
+
+// Command is a command of a client that a node has run.
+type Command struct {
+	Node   string
+	Addr   string // of the client
+	Argv   [][]byte
+	Key    []byte
+	Wrote  bool
+	ReplID string // the node's place in the replication stream before the command
+	Offset int64
+}
+
+// recordedCommand is a command in the record of a run.
+type recordedCommand struct {
+	at           time.Duration
+	node, client string
+	words        []string
+	key          string
+	isWrite      bool
+	replID       string
+	offset       int64
+	isAnswered   bool // the client has received the reply
+}
+
+// clientError is an error that a client has got.
+type clientError struct {
+	at   time.Duration
+	kind string // as lab.ErrorKind names it
+}
+
+// Served records a command. It keeps none of its slices.
+func (r *Run) Served(c Command) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	conn := r.clientsByAddr[c.Addr]
+	r.sentWait = r.sentWait || conn != nil && bytes.EqualFold(c.Argv[0], []byte("wait"))
+	if conn == nil || len(c.Key) == 0 {
+		return
+	}
+	r.lastNode, r.lastKey = c.Node, string(c.Key)
+	r.digest += digestOf(r.elapsed(), c.Node, string(c.Argv[0]))
+	if c.Wrote {
+		select {
+		case r.writeSignal <- c.Node:
+		default:
+		}
+	}
+	if r.job.Scenario == "" {
+		return
+	}
+	k := &recordedCommand{at: r.elapsed(), node: c.Node, client: conn.name, key: r.lastKey, isWrite: c.Wrote, replID: c.ReplID, offset: c.Offset}
+	for _, word := range c.Argv {
+		k.words = append(k.words, string(word))
+	}
+	r.commands, conn.unanswered = append(r.commands, k), append(conn.unanswered, k)
+}
+
+// Dial connects a client by dial, and returns a connection that is watched and whose requests take time.
+func (r *Run) Dial(ctx context.Context, from, addr string, dial func(ctx context.Context, from, addr string) (net.Conn, error)) (net.Conn, error) {
+	conn, err := dial(ctx, from, addr)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.lab == nil || from == lab.LabEnd || slices.ContainsFunc(r.lab.Sentinels(), func(n *lab.Node) bool { return n.Addr() == addr }) {
+		return conn, err
+	}
+	if err != nil {
+		r.clientErrors = append(r.clientErrors, clientError{r.elapsed(), lab.ErrorKind(err)})
+		return nil, err
+	}
+	c := &clientConn{Conn: conn, run: r, name: from, number: len(r.clientsByAddr)}
+	r.clientsByAddr[conn.LocalAddr().String()], r.profile.clients[from] = c, true
+	return c, nil
+}
+
+// requestLatency is how long a request of a client takes. Without it, a program that never sleeps would be done before any fault could strike.
+const requestLatency = time.Millisecond
+
+// clientConn is a connection of the program to a node that keeps data.
+type clientConn struct {
+	net.Conn
+	run    *Run
+	name   string
+	number int
+
+	// Guarded by the run's lock:
+	isUserCommand bool               // the last request was the program's own
+	hasReadFailed bool               // a read has failed; go-redis reads once more before it gives up
+	unanswered    []*recordedCommand // run, but not answered yet
+}
+
+// zeroLatencyCommands lists the commands that take no time. go-redis holds locks while it sends them, and that would stop simulated time.
+const zeroLatencyCommands = " hello auth select client command cluster readonly ping subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe "
+
+func (c *clientConn) Write(p []byte) (int, error) {
+	if name := commandName(p); name != "" {
+		working := !strings.Contains(zeroLatencyCommands, " "+name+" ")
+		c.run.mu.Lock()
+		if c.isUserCommand = working; working {
+			c.run.profile.commands[strings.Replace(name, "multi", "exec", 1)] = true
+		}
+		c.run.mu.Unlock()
+		if working {
+			time.Sleep(Apart(requestLatency, firstClientTimerSlot+c.number%timerSlotsPerNode))
+		}
+	}
+	return c.Conn.Write(p)
+}
+
+// commandName returns the name of the command with which a request begins; "" if it is the rest of a long request.
+func commandName(request []byte) string {
+	lines := bytes.SplitN(request[:min(len(request), 64)], []byte("\r\n"), 4) // "*2", "$3", "GET", …
+	if len(lines) < 4 || !bytes.HasPrefix(lines[0], []byte("*")) || string(lines[1]) != "$"+strconv.Itoa(len(lines[2])) {
+		return ""
+	}
+	return strings.ToLower(string(lines[2]))
+}
+
+func (c *clientConn) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	r := c.run
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, k := range c.unanswered {
+		k.isAnswered = n > 0
+	}
+	c.unanswered = nil
+	switch {
+	case n == 0 && err != nil && !errors.Is(err, net.ErrClosed) && !c.hasReadFailed:
+		c.hasReadFailed = true
+		r.clientErrors = append(r.clientErrors, clientError{r.elapsed(), lab.ErrorKind(err)})
+	case n > 0 && p[0] == '-' && c.isUserCommand:
+		code := p[1 : 1+len(p[1:n])-len(bytes.TrimLeft(p[1:n], "ABCDEFGHIJKLMNOPQRSTUVWXYZ"))]
+		r.clientErrors = append(r.clientErrors, clientError{r.elapsed(), string(code)})
+	}
+	return n, err
+}
+
+// SyscallConn lets go-redis see whether a connection in its pool has ended.
+func (c *clientConn) SyscallConn() (syscall.RawConn, error) {
+	if conn, ok := c.Conn.(syscall.Conn); ok {
+		return conn.SyscallConn()
+	}
+	return nil, errors.ErrUnsupported
+}

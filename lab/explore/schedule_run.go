@@ -1,0 +1,149 @@
+package explore
+
+import (
+	"context"
+	"errors"
+	"hash/fnv"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"redislab/lab"
+)
+
+// Run plays one job in a lab, and records what the program's clients do in the meantime. The lab's backend must pass each connection of a client through
+// [Run.Dial], and report each command to [Run.Served].
+type Run struct {
+	settings   Settings
+	job        Job
+	onProgress func(Outcome)
+
+	nodesStarted int // nodes
+	lab          *lab.Lab
+	labStartedAt time.Time     // when the lab started
+	programStart time.Duration // when the program began
+	playDone     chan struct{} // closed when the last line is played
+
+	mu            sync.Mutex
+	outcome       Outcome
+	clientsByAddr map[string]*clientConn // by their addresses
+	profile       struct{ clients, commands map[string]bool }
+	commands      []*recordedCommand // only of a job that is explained
+	clientErrors  []clientError
+	digest        uint64
+	sentWait      bool   // a client has sent WAIT
+	lastNode      string // the node that last served a client
+	lastKey       string // the key that it used
+	writeSignal   chan string
+}
+
+// NewRun returns the run of a job. It calls progress after each line that it plays, so that the faults are known even if the program then panics.
+func NewRun(s Settings, job Job, progress func(Outcome)) *Run {
+	r := &Run{settings: s, job: job, onProgress: progress, clientsByAddr: map[string]*clientConn{}, writeSignal: make(chan string, 1), playDone: make(chan struct{})}
+	r.profile.clients, r.profile.commands = map[string]bool{}, map[string]bool{}
+	return r
+}
+
+// Started must be called when a node of the topology has started for the first time, before the next one starts. It lets the node make its first dials:
+// otherwise chance would decide whether they find the next node. Those that fail are repeated after a second, which passes after the last start.
+func (r *Run) Started() {
+	time.Sleep(time.Nanosecond)
+	if r.nodesStarted++; r.nodesStarted == len(r.settings.Topology.Nodes) && r.nodesStarted > 1 {
+		time.Sleep(1200 * time.Millisecond)
+	}
+}
+
+// Begin starts to play the job in a lab that is ready. The program must begin now.
+func (r *Run) Begin(l *lab.Lab) error {
+	time.Sleep(Apart(0, programTimerSlot))
+	r.mu.Lock()
+	r.lab, r.programStart = l, l.Scenario().End
+	r.labStartedAt = time.Now().Add(-r.programStart)
+	r.mu.Unlock()
+	if strings.Contains(filepath.Base(l.Dir()), lab.Owner()) {
+		r.outcome.Folder = l.Dir()
+		r.onProgress(r.outcome)
+	}
+	play := r.newFaultPlayer().play
+	if r.job.Scenario != "" {
+		s, err := lab.ParseScenario(r.job.Scenario)
+		if err != nil {
+			return err
+		}
+		r.outcome.Lines = s.Lines
+		play = func(ctx context.Context) error { return s.Play(ctx, l) }
+	}
+	l.Meanwhile(func(ctx context.Context) error {
+		defer close(r.playDone)
+		if err := play(ctx); !errors.Is(err, context.Canceled) {
+			return err
+		}
+		return nil
+	})
+	return nil
+}
+
+// Played returns a channel that is closed when the job's last fault is repaired.
+func (r *Run) Played() <-chan struct{} { return r.playDone }
+
+// elapsed returns the time since the lab started.
+func (r *Run) elapsed() time.Duration { return time.Since(r.labStartedAt) }
+
+// End returns what has happened, without the verdict. Call it when the program has ended.
+func (r *Run) End() Outcome {
+	events := slices.DeleteFunc(slices.Clone(r.lab.Events()), func(e lab.Event) bool { return e.At.Sub(r.labStartedAt) < r.programStart })
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	o := r.outcome
+	o.Lasted = r.elapsed()
+	o.Profile = Profile{Lasts: o.Lasted - r.programStart, Clients: slices.Sorted(maps.Keys(r.profile.clients)), Commands: slices.Sorted(maps.Keys(r.profile.commands))}
+	if i := slices.IndexFunc(events, func(e lab.Event) bool { return e.Kind == lab.EventSettling }); i >= 0 {
+		o.Profile.Lasts = events[i].At.Sub(r.labStartedAt) - r.programStart
+	}
+	o.Features, o.Digest = r.reachedStates(events), r.digest
+	for _, e := range events {
+		o.Digest += digestOf(e.At.Sub(r.labStartedAt), e.Node, e.Kind+e.Fields["name"])
+	}
+	if r.job.Scenario != "" {
+		o.Story = r.buildRecord(events).story()
+	}
+	return o
+}
+
+// digestOf returns a number for something that happened. Such numbers are added up, so the order within a millisecond doesn't matter.
+func digestOf(at time.Duration, node, what string) uint64 {
+	h := fnv.New64a()
+	h.Write([]byte(strconv.FormatInt(at.Milliseconds(), 10) + node + what))
+	return h.Sum64()
+}
+
+// variablePartsPattern matches what differs between two events of the same kind: numbers, addresses and IDs.
+var variablePartsPattern = regexp.MustCompile(`[0-9a-f]{40}|[0-9][0-9.:]*`)
+
+// reachedStates names the states that the run has reached: each kind of event and of a client's error, alone and with the fault that came before it.
+func (r *Run) reachedStates(events []lab.Event) []string {
+	set := map[string]bool{}
+	add := func(at time.Duration, state string) {
+		set[state] = true
+		for _, s := range slices.Backward(r.outcome.Strikes) {
+			if s.At <= at {
+				set[string(s.Fault)+": "+state] = true
+				return
+			}
+		}
+	}
+	for _, e := range events {
+		if f := e.Fields; !strings.HasPrefix(e.Kind, "lab.") {
+			add(e.At.Sub(r.labStartedAt), e.Kind+" "+f["name"]+f["role"]+f["state"]+variablePartsPattern.ReplaceAllString(f["reason"], ""))
+		}
+	}
+	for _, t := range r.clientErrors {
+		add(t.at, "client "+t.kind)
+	}
+	return slices.Sorted(maps.Keys(set))
+}

@@ -1,0 +1,173 @@
+package explore
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/say"
+)
+
+// Report is the result of a search.
+type Report struct {
+	Seed      uint64
+	Budget    Budget
+	Wanted    int           // schedules
+	Tried     int           // of those, including the one that failed
+	Stalled   int           // of those, schedules that say nothing because simulated time stood still
+	Stall     string        // why the first one did
+	Faults    int           // that have struck
+	States    int           // different states that were reached
+	Simulated time.Duration // in all schedules together
+	Took      time.Duration // on the machine's clock, until the last schedule had ended
+	Digest    uint64        // of all runs: equal for searches that went exactly the same way
+	Failure   *Failure      // nil if the program has survived
+}
+
+// Failure is a scenario that the program doesn't survive.
+type Failure struct {
+	Scenario lab.Scenario
+	Exact    bool   // the scenario's first line describes the topology exactly
+	Output   string // what the test has logged
+	Story    Story
+	Replays  int // how often the scenario was played again
+	Repeated int // how many of those runs failed
+}
+
+func (r *Report) addOutcome(o Outcome) {
+	r.Tried++
+	r.Faults += len(o.Strikes)
+	r.Simulated += o.Lasted
+	r.Digest += o.Digest
+	if o.Verdict == Stalled {
+		if r.Stalled++; r.Stalled == 1 {
+			_, why, _ := strings.Cut(o.Output, StandsStill)
+			r.Stall = shortenOutput(StandsStill + why)
+		}
+	}
+}
+
+// Summary says in one line how far the search has got.
+func (r Report) Summary() say.Text {
+	faults := say.Textf("%d faults", "故障 %d 次", r.Faults)
+	if r.Faults == 1 {
+		faults.En = "1 fault"
+	}
+	return say.Textf("%d of %d schedules, %s, %d states, %s simulated in %s (seed %d, budget %s)",
+		"故障计划 %d/%d，%s，状态 %d 种，用 %[6]s 模拟了 %[5]s（种子 %[7]d，破坏范围 %[8]s）",
+		r.Tried, r.Wanted, faults, r.States, r.Simulated.Round(time.Second), r.Took.Round(100*time.Millisecond), r.Seed, r.Budget)
+}
+
+// scenarioFileHeader begins the first line of a file that a search has written.
+const scenarioFileHeader = "# Found by a search"
+
+// File returns the scenario of the report's failure as the text of a file.
+func (r Report) File() string {
+	return fmt.Sprintf("%s with seed %d and budget %s.\n%s", scenarioFileHeader, r.Seed, r.Budget, r.Failure.scenarioText())
+}
+
+func (f *Failure) scenarioText() string {
+	if f.Exact {
+		return f.Scenario.String()
+	}
+	return "# The next line can't describe the topology. Replay this with explore.On.\n" + f.Scenario.String()
+}
+
+// IsFound reports whether the text of a scenario comes from [Report.File].
+func IsFound(text string) bool { return strings.Contains(text, scenarioFileHeader) }
+
+// In describes the failure in a language: what the test said, the scenario, and its story.
+func (f *Failure) In(l say.Lang) string {
+	text := formatSection(say.Textf("The failure:", "失败：").In(l), splitLines(f.Output))
+	if len(f.Scenario.Lines) > 0 {
+		title := say.Textf("The scenario, which failed in %d of %d replays:", "场景（重放 %[2]d 次，失败 %[1]d 次）：", f.Repeated, f.Replays)
+		text += formatSection(title.In(l), splitLines(f.scenarioText()))
+	}
+	return text + f.Story.In(l)
+}
+
+// In returns the timeline, the causes and the advice in a language.
+func (s Story) In(l say.Lang) string {
+	points := func(all []say.Text) (lines []string) {
+		for _, t := range all {
+			lines = append(lines, "- "+t.In(l))
+		}
+		return lines
+	}
+	var timeline []string
+	for _, e := range s.Timeline {
+		timeline = append(timeline, fmt.Sprintf("%10s  %s", formatOffset(e.At), e.Text.In(l)))
+	}
+	return formatSection(say.Textf("The timeline:", "时间线：").In(l), timeline) +
+		formatSection(say.Textf("What happened to the program's commands:", "程序的命令遇到了什么：").In(l), points(s.Causes)) +
+		formatSection(say.Textf("What would have helped:", "可以怎样避免：").In(l), points(s.Advice))
+}
+
+func formatSection(title string, lines []string) string {
+	if len(lines) == 0 {
+		return ""
+	}
+	return "\n" + title + "\n  " + strings.Join(lines, "\n  ") + "\n"
+}
+
+// formatOffset returns a time since the lab's start: "+4.200 s".
+func formatOffset(at time.Duration) string { return fmt.Sprintf("+%.3f s", at.Seconds()) }
+
+func splitLines(text string) []string {
+	if text = strings.TrimRight(text, "\n"); text == "" {
+		return nil
+	}
+	return strings.Split(text, "\n")
+}
+
+// How much of a test's output is shown.
+const (
+	maxOutputLines = 24
+	maxLineWidth   = 400
+)
+
+// shortenOutput returns the beginning of a panic or the end of a log, without the indentation that package testing gives it.
+func shortenOutput(output string) string {
+	lines := splitLines(output)
+	if strings.Contains(output, "blocked goroutines remain") {
+		return leakedGoroutines(lines)
+	}
+	if i := slices.IndexFunc(lines, func(line string) bool {
+		return strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, StandsStill)
+	}); i >= 0 {
+		lines = lines[i:min(len(lines), i+maxOutputLines)]
+		if end := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "redislab/lab/inproc.") }); end > 1 {
+			lines = lines[:end-1]
+		}
+	} else if left := len(lines) - maxOutputLines; left > 0 {
+		lines = append([]string{fmt.Sprintf("(%d earlier lines)", left)}, lines[left:]...)
+	}
+	for i, line := range lines {
+		lines[i] = truncate(strings.TrimPrefix(line, "    "), maxLineWidth)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// leakedGoroutines names the goroutines in a dump that have outlived their test.
+func leakedGoroutines(dump []string) string {
+	text := "goroutines go on after the test. Close your own clients, and end your goroutines when t.Context() ends. They were"
+	inBubble := false
+	for _, line := range dump {
+		if strings.HasPrefix(line, "goroutine ") {
+			inBubble = strings.Contains(line, "(durable), synctest bubble")
+		}
+		if maker, _, _ := strings.Cut(line, " in goroutine "); inBubble && strings.HasPrefix(line, "created by ") && !strings.Contains(text, maker) {
+			text += "\n  " + maker
+		}
+	}
+	return text
+}
+
+func truncate(text string, width int) string {
+	if runes := []rune(text); len(runes) > width {
+		return string(runes[:width]) + "…"
+	}
+	return text
+}

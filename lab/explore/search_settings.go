@@ -1,0 +1,168 @@
+package explore
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/say"
+)
+
+// Settings say what a search may do. Tests change them with options.
+type Settings struct {
+	Topology  lab.Topology
+	Lab       []lab.Option
+	Budget    Budget
+	Faults    []Fault // those that schedules are made of
+	Schedules int
+	Seed      uint64
+	Workers   int // processes that play schedules
+
+	excludedFaults []Fault // kept to find misspelled names
+}
+
+// Option changes the settings of a search.
+type Option func(*Settings)
+
+// Within limits the damage that a schedule does at a time. The default is [OneNode].
+func Within(b Budget) Option { return func(s *Settings) { s.Budget = b } }
+
+// Only makes schedules of the given faults only.
+func Only(faults ...Fault) Option { return func(s *Settings) { s.Faults = slices.Clone(faults) } }
+
+// Without leaves faults out.
+func Without(faults ...Fault) Option {
+	return func(s *Settings) {
+		s.Faults = slices.DeleteFunc(s.Faults, func(f Fault) bool { return slices.Contains(faults, f) })
+		s.excludedFaults = append(s.excludedFaults, faults...)
+	}
+}
+
+// Schedules sets how many schedules are tried. The default is 300. REDISLAB_SCHEDULES takes precedence.
+func Schedules(n int) Option { return func(s *Settings) { s.Schedules = n } }
+
+// Seed makes a search try the same schedules each time. By default each search has a new seed. REDISLAB_SEED takes precedence.
+func Seed(seed uint64) Option { return func(s *Settings) { s.Seed = seed } }
+
+// Workers sets how many processes play schedules. The default is one for each core, up to 16. The number doesn't change which schedules are tried.
+func Workers(n int) Option { return func(s *Settings) { s.Workers = n } }
+
+// On replaces the topology. It is for replaying a scenario on a topology that the scenario's first line can't describe.
+func On(t lab.Topology) Option { return func(s *Settings) { s.Topology = t } }
+
+// LabOptions passes options to each lab, such as lab.WithPassword.
+func LabOptions(opts ...lab.Option) Option {
+	return func(s *Settings) { s.Lab = append(s.Lab, opts...) }
+}
+
+// The environment variables that change a search without a change of its test.
+const (
+	seedEnvVar      = "REDISLAB_SEED"
+	schedulesEnvVar = "REDISLAB_SCHEDULES"
+)
+
+// NewSettings returns the settings for a topology, as options and the environment change them. Its error says what is wrong with them.
+func NewSettings(t lab.Topology, opts ...Option) (Settings, error) {
+	s := Settings{
+		Topology: t, Budget: OneNode, Faults: Faults(), Schedules: 300, Workers: min(runtime.GOMAXPROCS(0), maxSchedulesInFlight),
+		Seed: uint64(time.Now().UnixNano()) / 1000 % 1_000_000_000,
+	}
+	for _, o := range opts {
+		o(&s)
+	}
+	count := uint64(max(0, s.Schedules))
+	if err := cmp.Or(uintFromEnv(seedEnvVar, &s.Seed), uintFromEnv(schedulesEnvVar, &count)); err != nil {
+		return s, err
+	}
+	s.Schedules = int(min(count, 1<<30))
+	return s, s.validate()
+}
+
+func uintFromEnv(variable string, to *uint64) (err error) {
+	text := os.Getenv(variable)
+	if text == "" {
+		return nil
+	}
+	if *to, err = strconv.ParseUint(text, 10, 64); err != nil {
+		return say.Errorf("%s=%s: give a whole number, or unset it", "%s=%s：请给出整数，或取消该变量", variable, text)
+	}
+	return nil
+}
+
+func (s Settings) validate() error {
+	for _, f := range slices.Concat(s.Faults, s.excludedFaults) {
+		if !slices.Contains(Faults(), f) {
+			return say.Errorf("there is no fault %q: use one of %v", "没有故障 %q：可用 %v", f, Faults())
+		}
+	}
+	switch {
+	case !slices.Contains(Budgets(), s.Budget):
+		return say.Errorf("there is no budget %q: use one of %v", "没有破坏范围 %q：可用 %v", s.Budget, Budgets())
+	case s.Schedules < 1 || s.Workers < 1:
+		return say.Errorf("a search needs at least one schedule and one worker", "搜索至少需要一个故障计划和一个工作进程")
+	case s.Topology.TLS:
+		return say.Errorf("leave out TLS: the search must see what clients send, and TLS changes nothing about failures",
+			"请去掉 TLS：搜索需要看到客户端发送的内容，而 TLS 不影响故障的结果")
+	case len(s.possibleFaultKinds()) == 0:
+		return say.Errorf("none of the faults %v is possible in this topology within the budget %s",
+			"在这个拓扑中，破坏范围 %[2]s 内无法制造 %[1]v 中的任何故障", s.Faults, s.Budget)
+	}
+	if err := s.Topology.Validate(); err != nil {
+		return fmt.Errorf("topology %s: %w", s.Topology.Name, err)
+	}
+	return nil
+}
+
+// possibleFaultKinds returns the kinds of faults that are wanted and make sense here.
+func (s Settings) possibleFaultKinds() []faultKind {
+	return slices.DeleteFunc(faultKinds(), func(k faultKind) bool {
+		return !slices.Contains(s.Faults, k.name) || k.isPossible != nil && !k.isPossible(s)
+	})
+}
+
+func (s Settings) hasNode(is func(lab.NodeSpec) bool) bool {
+	return slices.ContainsFunc(s.Topology.Nodes, is)
+}
+
+func (s Settings) hasSentinels() bool {
+	return s.hasNode(func(n lab.NodeSpec) bool { return n.Sentinel })
+}
+
+func (s Settings) isCluster() bool { return s.hasNode(func(n lab.NodeSpec) bool { return n.Cluster }) }
+
+// lastSettingValue returns the last value that a node or sentinel is given for a setting; "" for none.
+func lastSettingValue(n lab.NodeSpec, name string) (value string) {
+	all := n.Directives
+	for _, w := range n.Watches {
+		all = slices.Concat(all, w.Settings)
+	}
+	for _, d := range all {
+		if strings.EqualFold(d.Name, name) {
+			value = strings.Trim(d.Value, `"`)
+		}
+	}
+	return value
+}
+
+// failureTimeout returns how long a master must be gone until the others consider it down. Faults that are shorter and longer than this end differently.
+func (s Settings) failureTimeout() time.Duration {
+	name, d := "", 5*time.Second
+	switch {
+	case s.hasSentinels():
+		name, d = "down-after-milliseconds", 30*time.Second
+	case s.isCluster():
+		name, d = "cluster-node-timeout", 15*time.Second
+	}
+	for _, n := range s.Topology.Nodes {
+		if ms, err := strconv.Atoi(lastSettingValue(n, name)); err == nil && ms > 0 {
+			return time.Duration(ms) * time.Millisecond
+		}
+	}
+	return d
+}

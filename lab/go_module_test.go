@@ -1,0 +1,149 @@
+package lab_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"redislab/node/testset"
+)
+
+// The class server speaks SSH through x/crypto. Older releases have CVE-2026-56854, CVE-2026-56855 and CVE-2026-78662.
+func TestCryptoHasItsSecurityFixes(t *testing.T) {
+	if got, want := requiredVersion(t, "../go.mod", "golang.org/x/crypto"), []int{0, 62, 0}; slices.Compare(got, want) < 0 {
+		t.Errorf("go.mod requires x/crypto %v, want at least %v", got, want)
+	}
+}
+
+// Adding the lab must not raise the version of go-redis in somebody's module.
+func TestHarnessAllowsOldGoRedis(t *testing.T) {
+	if got, want := requiredVersion(t, "../.ci/harness/go.mod.txt", goRedisModule), []int{9, 7, 0}; !slices.Equal(got, want) {
+		t.Errorf("the harness requires go-redis %v, want %v", got, want)
+	}
+}
+
+const goRedisModule = "github.com/redis/go-redis/v9"
+
+// requiredVersion returns the major, minor and patch version of a module in a go.mod file.
+func requiredVersion(t *testing.T, file, module string) []int {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, rest, _ := strings.Cut(string(text), module+" ")
+	v := make([]int, 3)
+	if _, err := fmt.Sscanf(rest, "v%d.%d.%d", &v[0], &v[1], &v[2]); err != nil {
+		t.Fatalf("%s has no version of %s: %v", file, module, err)
+	}
+	return v
+}
+
+// TestUseItFromYourModule runs the code blocks of that section of the README as they are written. They get a clone of their own, and
+// a folder stands in for the git server.
+func TestUseItFromYourModule(t *testing.T) {
+	for _, program := range []string{"git", "bash", "make"} {
+		testset.Peer(t, program)
+	}
+	blocks := codeBlocks(t, "Use it from your module")
+	if len(blocks) != 4 {
+		t.Fatalf("%d code blocks, want a test, the steps with a copy, a release, and the steps with that release", len(blocks))
+	}
+	test, withCopy, release, withRelease := blocks[0], blocks[1], blocks[2], blocks[3]
+	u := newFreshCloneUser(t)
+	shop := filepath.Join(u.home, "shop")
+	newShop := func() {
+		if err := os.RemoveAll(shop); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.CopyFS(shop, fstest.MapFS{"shop_test.go": {Data: []byte(test)}}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	checkShop := func(way string) {
+		got, want := requiredVersion(t, filepath.Join(shop, "go.mod"), goRedisModule), requiredVersion(t, "../go.mod", goRedisModule)
+		if slices.Compare(got, want) < 0 {
+			t.Errorf("%s: the new module has go-redis %v, want at least %v", way, got, want)
+		}
+		module := u.run(shop, "go list -deps -test ./... >/dev/null; go list -m -f '{{.Dir}}' redislab")
+		for _, problem := range brokenLinks(t, os.DirFS(strings.TrimSpace(module))) {
+			t.Errorf("%s: %s", way, problem)
+		}
+	}
+
+	newShop()
+	if out := u.run(shop, withCopy); !regexp.MustCompile(`(?m)^ok\s+example.com/shop`).MatchString(out) {
+		t.Errorf("the README's test did not run:\n%s", out)
+	}
+	checkShop("with a copy")
+
+	u.run(filepath.Join(u.home, "redislab"), release)
+	newShop()
+	u.env = append(u.env, "GOMODCACHE="+filepath.Join(u.home, "modules")) // this release must not stay in the developer's cache
+	u.run(shop, withRelease)
+	checkShop("with a release")
+}
+
+// codeBlocks returns the code blocks of a section of the README.
+func codeBlocks(t *testing.T, heading string) (blocks []string) {
+	text, err := os.ReadFile("README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(string(text), "\n## "+heading+"\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	for _, m := range regexp.MustCompile("(?s)```\\w*\n(.*?)```").FindAllStringSubmatch(section, -1) {
+		blocks = append(blocks, m[1])
+	}
+	return blocks
+}
+
+// freshCloneUser is somebody with a fresh clone in home/redislab, and without a name in git.
+type freshCloneUser struct {
+	t    *testing.T
+	home string
+	env  []string
+}
+
+func newFreshCloneUser(t *testing.T) *freshCloneUser {
+	u := &freshCloneUser{t: t, home: t.TempDir(), env: os.Environ()}
+	u.env = slices.DeleteFunc(u.env, func(v string) bool { return strings.HasPrefix(v, "GIT_") }) // a git hook's variables name the developer's repository
+	known := strings.Fields(u.run("..", "go mod download "+goRedisModule+"; go env GOMODCACHE GOPROXY"))
+	u.env = append(u.env, "WORK="+u.home, "GIT_CONFIG_GLOBAL="+filepath.Join(u.home, "gitconfig"), "GIT_CONFIG_NOSYSTEM=1", "GIT_ALLOW_PROTOCOL=file:https")
+	u.run("..", `
+		git config --global user.useConfigOnly true
+		git config --global "url.file://$WORK/server/.insteadOf" https://git.example.com/
+		git init -q --bare "$WORK/server/tools/redislab.git"
+		git ls-files -z --cached --others --exclude-standard >"$WORK/files"
+		export GIT_DIR=$WORK/server/tools/redislab.git GIT_WORK_TREE=$PWD
+		git update-index -z --add --remove --stdin <"$WORK/files"
+		git -c user.name=Test -c user.email=test@example.com -c gc.auto=0 commit -qm "the working tree"
+		unset GIT_DIR GIT_WORK_TREE
+		git clone -q https://git.example.com/tools/redislab.git "$WORK/redislab"`)
+	// The developer's module cache serves as the first proxy, so little is downloaded.
+	u.env = append(u.env, "GOMODCACHE="+known[0], "GOFLAGS="+os.Getenv("GOFLAGS")+" -modcacherw -buildvcs=false -vet=off", "GOSUMDB=off", "GOWORK=off",
+		"GOENV=off", "GOPRIVATE=", "GONOPROXY=", "GOPROXY=file://"+known[0]+"/cache/download,"+strings.TrimSuffix(known[1], ",direct"))
+	return u
+}
+
+// run runs lines of a shell in dir, and returns their standard output. Every line must succeed.
+func (u *freshCloneUser) run(dir, lines string) string {
+	u.t.Helper()
+	var stderr strings.Builder
+	cmd := exec.CommandContext(u.t.Context(), "bash", "-ec", lines)
+	cmd.Dir, cmd.Env, cmd.Stderr = dir, u.env, &stderr
+	began := time.Now()
+	out, err := cmd.Output()
+	u.t.Logf("%v for %.60q", time.Since(began).Round(time.Millisecond), strings.TrimSpace(lines))
+	if err != nil {
+		u.t.Fatalf("%s\n%v\n%s%s", lines, err, out, &stderr)
+	}
+	return string(out)
+}

@@ -1,0 +1,141 @@
+package inproc
+
+import (
+	"context"
+	"fmt"
+	"math/rand"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/explore"
+	"redislab/node"
+	"redislab/node/files"
+)
+
+// Work makes this process a worker of an explore.Pool, until the pool is closed. It is for programs that search without go test; tests call [Explore].
+func Work(t *testing.T, s explore.Settings, body func(t *testing.T, l *lab.Lab)) {
+	setenv := func(name, value string) { _ = os.Setenv(name, value) } // the names are valid; t.Setenv would refuse a parallel test
+	makeDeterministic(t, setenv)
+	if dir, err := os.MkdirTemp(tmpfsDir, ""); err == nil && files.Remove(dir) == nil {
+		setenv("TMPDIR", tmpfsDir)
+	}
+	// Each bubble collects garbage before and after. A collection in between would take time, and change the order of goroutines.
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(ballastSize + workerGCLimitBytes))
+	defer runtime.KeepAlive(allocateGCBallast())
+	explore.Serve(func(job explore.Job, progress func(explore.Outcome)) (o explore.Outcome) {
+		passed := t.Run("schedule", func(t *testing.T) {
+			playJob(t, s, job, workerCheckInterval, body, func(snapshot explore.Outcome) {
+				o = snapshot
+				progress(snapshot)
+			})
+		})
+		if o.Verdict = explore.Failed; passed {
+			o.Verdict = explore.Passed
+		}
+		return o
+	})
+}
+
+const (
+	tmpfsDir           = "/dev/shm" // on Linux its files are in memory, so nodes don't wait for a disk
+	workerGCLimitBytes = 512 << 20  // bytes at which a worker collects garbage within a schedule
+)
+
+const ballastSize = 400 << 20
+
+// allocateGCBallast returns memory that is never touched, so it takes addresses only. After a collection, Go returns free memory to the system except for a tenth of
+// what is in use. With the ballast, that tenth is enough for the next schedule, which saves a third of a worker's time.
+func allocateGCBallast() (pieces [40][]byte) {
+	for i := range pieces { // Go clears a whole piece if a part of it was used before
+		pieces[i] = make([]byte, ballastSize/len(pieces))
+	}
+	return pieces
+}
+
+// makeDeterministic takes from the process, for one test, what makes two runs of a schedule differ: a second core, and the seed of math/rand.
+func makeDeterministic(t *testing.T, setenv func(name, value string)) {
+	setenv("GODEBUG", os.Getenv("GODEBUG")+",randseednop=0")
+	cores := runtime.GOMAXPROCS(1)
+	t.Cleanup(func() {
+		flushTimerPool()
+		runtime.GOMAXPROCS(cores)
+		seedGlobalRand(time.Now().UnixNano())
+	})
+}
+
+// seedGlobalRand seeds the source from which go-redis draws its pauses between retries and its choice of nodes.
+func seedGlobalRand(seed int64) {
+	//lint:ignore SA1019 go-redis can't be given a source of its own
+	rand.Seed(seed)
+}
+
+// linkLatency is how long a message takes between master and replica, and on the cluster bus. A fault can strike while it is under way.
+const linkLatency = 2 * time.Millisecond
+
+// playJob runs body beside a job in a bubble. It calls progress after each fault, and last with the whole outcome.
+func playJob(t *testing.T, s explore.Settings, job explore.Job, interval checkInterval, body func(*testing.T, *lab.Lab), progress func(explore.Outcome)) {
+	t.Helper()
+	seedGlobalRand(1)
+	runInBubble(t, interval, func(t *testing.T) {
+		run := explore.NewRun(s, job, progress)
+		b := Sim()
+		b.exploreRun = run
+		b.fabric.SetLatency(linkLatency, lab.ReplicationLink, lab.BusLink)
+		l := lab.Run(t, s.Topology, b, s.Lab...)
+		t.Cleanup(func() { progress(run.End()) })
+		if err := run.Begin(l); err != nil {
+			t.Fatal(err)
+		}
+		go enforceTimeLimit(t.Context(), run, job.Calm.Lasts, progress)
+		body(t, l)
+	})
+}
+
+// programGracePeriod is how long a program may go on after the last repair, beyond twice the time that it takes without faults. It is more than Settle waits.
+const programGracePeriod = 20 * time.Minute
+
+// enforceTimeLimit ends the process if the program doesn't end. Nothing else can stop a goroutine.
+func enforceTimeLimit(ctx context.Context, run *explore.Run, usual time.Duration, progress func(explore.Outcome)) {
+	if usual == 0 { // this is the run that finds it out, or a replay
+		usual = time.Hour
+	}
+	select {
+	case <-ctx.Done():
+		return
+	case <-run.Played():
+	}
+	select {
+	case <-ctx.Done():
+	case <-time.After(2*usual + programGracePeriod):
+		progress(run.End())
+		panic(fmt.Sprintf("the test still runs %s after the last repair, in simulated time: it waits for something that doesn't come", 2*usual+programGracePeriod))
+	}
+}
+
+// instrumentNode changes a node's configuration for a run: the run learns about each command, and no two timers are due at the same instant.
+func (b *Backend) instrumentNode(id string, cfg *node.Config) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	cfg.Clock = &staggeredClock{nodeIndex: int(b.launchCount)}
+	cfg.Served = func(s node.Served) {
+		b.exploreRun.Served(explore.Command{Node: id, Addr: s.Addr, Argv: s.Argv, Key: s.Key, Wrote: s.Wrote, ReplID: s.ReplID, Offset: s.Offset})
+	}
+}
+
+// staggeredClock is a node's clock in simulated time, see explore.Apart.
+type staggeredClock struct {
+	nodeIndex  int
+	timerCount atomic.Int32
+}
+
+func (*staggeredClock) Now() time.Time { return time.Now() }
+
+func (c *staggeredClock) AfterFunc(d time.Duration, f func()) node.Timer {
+	return time.AfterFunc(explore.Apart(max(0, d), explore.NodePlace(c.nodeIndex, int(c.timerCount.Add(1)))), f)
+}

@@ -1,0 +1,79 @@
+// Package answers holds the wrong answers that nodes have been told to give.
+package answers
+
+import (
+	"slices"
+	"sync"
+
+	"redislab/lab/backend"
+	"redislab/lab/netfault"
+)
+
+// Table holds the answers in force, oldest first.
+type Table struct {
+	mu    sync.Mutex
+	rules []nodeAnswer
+}
+
+type nodeAnswer struct {
+	node string // or netfault.AnyNode
+	backend.Answer
+	wasUsed bool // at least once
+}
+
+// Unused lists the answers that were never given.
+func (s *Table) Unused() (list []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, r := range s.rules {
+		if !r.wasUsed {
+			list = append(list, r.node+" answers "+r.String())
+		}
+	}
+	return list
+}
+
+func (s *Table) Add(node string, a backend.Answer) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.rules = append(s.rules, nodeAnswer{node: node, Answer: a})
+}
+
+// SetError replaces the error with which a node answers every command; "" removes it.
+func (s *Table) SetError(node, text string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.rules = slices.DeleteFunc(s.rules, func(r nodeAnswer) bool { return r.node == node && r.To == "" && r.Key == "" })
+	if text != "" {
+		s.rules = append(s.rules, nodeAnswer{node: node, Answer: backend.Answer{Error: text}})
+	}
+}
+
+func (s *Table) Clear() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.rules = nil
+}
+
+// TakeMatching returns the first answer that matches a command and counts it as given. Without a match it returns the zero Answer.
+func (s *Table) TakeMatching(node, command string, hasKey func(pattern string) bool) backend.Answer {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for i := range s.rules {
+		r := &s.rules[i]
+		if r.node != netfault.AnyNode && r.node != node || r.To != "" && r.To != command || r.Key != "" && !hasKey(r.Key) {
+			continue
+		}
+		found := r.Answer
+		r.wasUsed = true
+		switch r.Times {
+		case 0: // until Heal
+		case 1:
+			s.rules = slices.Delete(s.rules, i, i+1)
+		default:
+			r.Times--
+		}
+		return found
+	}
+	return backend.Answer{}
+}

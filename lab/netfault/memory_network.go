@@ -1,0 +1,247 @@
+package netfault
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"sync"
+	"syscall"
+	"time"
+
+	"redislab/lab/clock"
+	"redislab/lab/say"
+)
+
+const (
+	firstMemoryPort     = 47000 // a client that dials such an address by itself should not find a Redis of this machine
+	firstEphemeralPort  = 32768 // of dialling ends
+	memoryAcceptBacklog = 511
+)
+
+// memNetwork is the part of a Fabric that replaces the kernel.
+type memNetwork struct {
+	mu           sync.Mutex
+	listeners    map[string]*memListener
+	lastDialPort uint16 // the latest that a dialling end got
+	lastNodePort int    // the latest that reserve chose
+}
+
+func (m *memNetwork) reserve(f *Fabric, id string, port int) (string, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	addr := func(p int) string { return fmt.Sprintf("127.0.0.1:%d", p) }
+	if port != 0 {
+		if o, taken := f.ownersByAddr[addr(port)]; taken {
+			return "", say.Errorf("port %d is node %s's: %w", "端口 %d 属于节点 %s：%w", port, o.nodeID, syscall.EADDRINUSE)
+		}
+	}
+	for port == 0 {
+		m.lastNodePort = max(m.lastNodePort+1, firstMemoryPort)
+		if _, taken := f.ownersByAddr[addr(m.lastNodePort)]; !taken {
+			port = m.lastNodePort
+		}
+	}
+	f.ownersByAddr[addr(port)] = addrOwner{nodeID: id}
+	return addr(port), nil
+}
+
+func (m *memNetwork) listen(ap netip.AddrPort, network string) (net.Listener, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	addr := net.TCPAddrFromAddrPort(ap)
+	if m.listeners[ap.String()] != nil {
+		return nil, &net.OpError{Op: "listen", Net: network, Addr: addr, Err: os.NewSyscallError("bind", syscall.EADDRINUSE)}
+	}
+	l := &memListener{memory: m, addr: addr, acceptQueue: make(chan *memConn, memoryAcceptBacklog), closed: make(chan struct{})}
+	m.listeners[ap.String()] = l
+	return l, nil
+}
+
+// dial connects to the listener at ap. The caller has already waited until the link lets the dial through.
+func (m *memNetwork) dial(ctx context.Context, f *Fabric, from string, to addrOwner, ap netip.AddrPort) (net.Conn, error) {
+	source := f.dialSource(from, ap.Addr())
+	m.mu.Lock()
+	l := m.listeners[ap.String()]
+	m.lastDialPort = max(m.lastDialPort+1, firstEphemeralPort)
+	local := net.TCPAddrFromAddrPort(netip.AddrPortFrom(source, m.lastDialPort))
+	m.mu.Unlock()
+	if l == nil {
+		return nil, errRefused()
+	}
+	class := f.classOf(to, from)
+	there := newFlow(f, f.link(from, to.nodeID, class))
+	back := newFlow(f, f.link(to.nodeID, from, class))
+	mine := newMemConn(f, local, l.addr, back, there)
+	if IsClient(from) || from == LabEnd { // deadlines of programs are on the machine's time, as with loopback TCP
+		mine.readDeadline, mine.writeDeadline = newDeadline(clock.Wall{}), newDeadline(clock.Wall{})
+	}
+	theirs := newMemConn(f, l.addr, local, there, back)
+	select {
+	case l.acceptQueue <- theirs:
+	case <-l.closed:
+		return nil, errRefused()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	if isClosed(l.closed) { // Close may not have seen it in the queue
+		theirs.reset()
+	}
+	if IsClient(from) {
+		return memClientConn{mine}, nil
+	}
+	return mine, nil
+}
+
+// memListener is a listening socket without a kernel.
+type memListener struct {
+	memory      *memNetwork
+	addr        *net.TCPAddr
+	acceptQueue chan *memConn
+	once        sync.Once
+	closed      chan struct{}
+}
+
+func (l *memListener) Addr() net.Addr { return l.addr }
+
+func (l *memListener) Accept() (net.Conn, error) {
+	if isClosed(l.closed) {
+		return nil, l.errClosed()
+	}
+	select {
+	case c := <-l.acceptQueue:
+		return c, nil
+	case <-l.closed:
+		return nil, l.errClosed()
+	}
+}
+
+func (l *memListener) errClosed() error {
+	return &net.OpError{Op: "accept", Net: "tcp", Addr: l.addr, Err: net.ErrClosed}
+}
+
+func (l *memListener) Close() error {
+	first := false
+	l.once.Do(func() { first = true })
+	if !first {
+		return &net.OpError{Op: "close", Net: "tcp", Addr: l.addr, Err: net.ErrClosed}
+	}
+	l.memory.mu.Lock()
+	delete(l.memory.listeners, l.addr.String())
+	l.memory.mu.Unlock()
+	close(l.closed)
+	for {
+		select {
+		case c := <-l.acceptQueue:
+			c.reset()
+		default:
+			return nil
+		}
+	}
+}
+
+// memConn is one end of a connection without a kernel.
+type memConn struct {
+	fabric                      *Fabric
+	local, remote               net.Addr
+	in, out                     *flow
+	readDeadline, writeDeadline *deadline
+	once                        sync.Once
+	closed                      chan struct{}
+}
+
+func newMemConn(f *Fabric, local, remote net.Addr, in, out *flow) *memConn {
+	return &memConn{
+		fabric: f, local: local, remote: remote, in: in, out: out,
+		readDeadline: newDeadline(f.clock), writeDeadline: newDeadline(f.clock), closed: make(chan struct{}),
+	}
+}
+
+func (c *memConn) LocalAddr() net.Addr { return c.local }
+
+func (c *memConn) RemoteAddr() net.Addr { return c.remote }
+
+func (c *memConn) Read(p []byte) (int, error) {
+	if isClosed(c.closed) {
+		return 0, ioError("read", c, net.ErrClosed)
+	}
+	n, err := c.in.pop(p, c.readDeadline, c.closed)
+	c.fabric.notifyTaps(c.in.link, Stream{conn: c}, p[:n])
+	return n, ioError("read", c, err)
+}
+
+func (c *memConn) Write(p []byte) (int, error) {
+	if isClosed(c.closed) {
+		return 0, ioError("write", c, net.ErrClosed)
+	}
+	n, err := c.out.push(p, c.writeDeadline, c.closed)
+	if err != nil && isClosed(c.closed) {
+		err = net.ErrClosed
+	}
+	return n, ioError("write", c, err)
+}
+
+// Close closes both directions. As with TCP, the other end gets a reset if there are bytes that were not read.
+func (c *memConn) Close() error {
+	if !c.closeWith(nil) {
+		return ioError("close", c, net.ErrClosed)
+	}
+	return nil
+}
+
+// reset ends a connection that nobody has accepted.
+func (c *memConn) reset() { c.closeWith(syscall.ECONNRESET) }
+
+func (c *memConn) closeWith(with error) (first bool) {
+	c.once.Do(func() {
+		first = true
+		close(c.closed)
+		unread := c.in.closeReader(syscall.EPIPE)
+		if unread {
+			with = syscall.ECONNRESET
+		}
+		c.out.closeWriter(errorSeenByPeer(with))
+		c.readDeadline.stop()
+		c.writeDeadline.stop()
+	})
+	return first
+}
+
+func (c *memConn) SetDeadline(t time.Time) error {
+	return setDeadlines(c, c.closed, t, c.readDeadline, c.writeDeadline)
+}
+
+func (c *memConn) SetReadDeadline(t time.Time) error {
+	return setDeadlines(c, c.closed, t, c.readDeadline)
+}
+
+func (c *memConn) SetWriteDeadline(t time.Time) error {
+	return setDeadlines(c, c.closed, t, c.writeDeadline)
+}
+
+// memClientConn is a client's end of a connection without a kernel. Before go-redis uses a connection again, it looks whether the socket has been
+// closed. There is no socket here, but SyscallConn gives the same answer.
+type memClientConn struct{ *memConn }
+
+// SyscallConn implements syscall.Conn. It returns an error if the connection has ended.
+func (c memClientConn) SyscallConn() (syscall.RawConn, error) {
+	if isClosed(c.closed) {
+		return nil, net.ErrClosed
+	}
+	if _, _, err := c.in.takeArrived(nil); err != nil {
+		return nil, err
+	}
+	return stubRawConn{}, nil
+}
+
+// stubRawConn is a socket of which nothing is to be seen.
+type stubRawConn struct{}
+
+func (stubRawConn) Control(func(fd uintptr)) error { return nil }
+
+func (stubRawConn) Read(func(fd uintptr) (done bool)) error { return nil }
+
+func (stubRawConn) Write(func(fd uintptr) (done bool)) error { return nil }

@@ -1,0 +1,62 @@
+package netfault
+
+import (
+	"slices"
+	"time"
+)
+
+// Heard is bytes that have arrived over a link.
+type Heard struct {
+	At       time.Time // on the lab's clock
+	From, To string
+	Stream   Stream // the direction of a connection to which they belong
+	Data     []byte // valid during the call only
+}
+
+// Stream names one direction of one connection.
+type Stream struct {
+	conn       any
+	isOutbound bool
+}
+
+type tap struct {
+	class   Class
+	receive func(Heard)
+}
+
+// Tap calls hear with everything that arrives over links of a class, until stop is called. The bytes of one stream come in order. Whoever
+// reads or writes them waits until hear returns.
+func (f *Fabric) Tap(class Class, hear func(Heard)) (stop func()) {
+	t := &tap{class, hear}
+	f.updateTaps(func(taps []*tap) []*tap { return append(taps, t) })
+	return func() {
+		f.updateTaps(func(taps []*tap) []*tap { return slices.DeleteFunc(taps, func(o *tap) bool { return o == t }) })
+	}
+}
+
+func (f *Fabric) updateTaps(change func([]*tap) []*tap) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	taps := change(slices.Clone(f.currentTaps()))
+	f.taps.Store(&taps)
+}
+
+func (f *Fabric) currentTaps() []*tap {
+	if taps := f.taps.Load(); taps != nil {
+		return *taps
+	}
+	return nil
+}
+
+// notifyTaps shows the taps what has arrived over a link. l is nil for bytes that the other end of the connection shows them.
+func (f *Fabric) notifyTaps(l *link, s Stream, data []byte) {
+	taps := f.currentTaps()
+	if len(taps) == 0 || l == nil || len(data) == 0 {
+		return
+	}
+	for _, t := range taps {
+		if t.class == AnyClass || t.class == l.class {
+			t.receive(Heard{At: f.clock.Now(), From: l.from, To: l.to, Stream: s, Data: data})
+		}
+	}
+}

@@ -1,0 +1,199 @@
+package lab
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"redislab/lab/netfault"
+	"redislab/lab/say"
+)
+
+// The methods in this file return an error for a fault that is impossible or names an unknown node. If a test that [Run] started the lab for
+// ignores this error, it fails.
+
+// Cut stops all traffic between two ends, or only that of the given classes. Open connections stay open but silent, and new ones hang. An
+// end is a node's ID, "master" for the node that is master now, "*" for every node, or ClientEnd.
+//
+// What was sent over a cut link arrives after Heal, as with TCP, even if its sender was killed in the meantime. So if a write must be lost with
+// its master, keep the cut until there is another master.
+func (l *Lab) Cut(a, b string, classes ...Class) error {
+	return l.failIfIgnored(l.applyFault(Fault{Kind: netfault.Cut, From: a, To: b}, classes))
+}
+
+// CutOneWay stops what from sends to to. The other direction keeps working.
+func (l *Lab) CutOneWay(from, to string, classes ...Class) error {
+	return l.failIfIgnored(l.applyFault(Fault{Kind: netfault.Cut, From: from, To: to, OneWay: true}, classes))
+}
+
+// Isolate cuts a node off from every other node. Clients still reach it, unless you also call Cut(id, lab.ClientEnd).
+func (l *Lab) Isolate(id string, classes ...Class) error {
+	return l.failIfIgnored(l.applyFault(Fault{Kind: netfault.Cut, From: id, To: netfault.AnyNode}, classes))
+}
+
+// Partition cuts every link between nodes of different groups. Nodes that are in no group keep all their links.
+func (l *Lab) Partition(groups ...[]string) error { return l.failIfIgnored(l.partition(groups)) }
+
+func (l *Lab) partition(groups [][]string) error {
+	sides := make([][]string, len(groups))
+	for i, g := range groups {
+		var err error
+		if sides[i], err = l.resolveLinkEnds(g...); err != nil {
+			return say.Errorf("partition: %w", "网络分区：%w", err)
+		}
+	}
+	if err := validatePartitionSides(sides); err != nil {
+		return say.Errorf("partition: %w", "网络分区：%w", err)
+	}
+	for i, g := range sides {
+		for _, other := range sides[i+1:] {
+			for _, a := range g {
+				for _, b := range other {
+					if err := l.applyFault(Fault{Kind: netfault.Cut, From: a, To: b}, nil); err != nil {
+						return err
+					}
+				}
+			}
+		}
+	}
+	l.Note("", EventFault, partitionText(sides), map[string]string{"kind": "partition"}) // one event that sums up all the cuts
+	return nil
+}
+
+// partitionText returns a partition in the form in which it is typed.
+func partitionText(sides [][]string) string {
+	text := "partition"
+	for _, side := range sides {
+		text += " " + strings.Join(side, ",")
+	}
+	return text
+}
+
+// Delay makes every byte between two ends arrive later by d, in each direction. So a round trip takes 2d longer, and a new connection
+// that begins with a greeting 4d. d is at most an hour.
+func (l *Lab) Delay(a, b string, d time.Duration, classes ...Class) error {
+	return l.failIfIgnored(l.applyFault(Fault{Kind: netfault.Delay, From: a, To: b, Delay: d}, classes))
+}
+
+// Drop loses each packet between two ends with probability p, above 0 and at most 1. Since TCP sends lost packets again after 200 ms, 400
+// ms …, the ends notice stalls, and a reset when a packet is lost too often.
+func (l *Lab) Drop(a, b string, p float64, classes ...Class) error {
+	return l.failIfIgnored(l.applyFault(Fault{Kind: netfault.Drop, From: a, To: b, Probability: p}, classes))
+}
+
+// Apply adds a fault, for example one that netfault.ParseRule has read from text. [Lab.Do] takes the text itself.
+func (l *Lab) Apply(f Fault) error { return l.failIfIgnored(l.applyFault(f, nil)) }
+
+// Heal ends all faults, including those of [Lab.Answer].
+func (l *Lab) Heal() error {
+	plane := l.backend.Faults()
+	if plane == nil {
+		return errMissingCapability(l.backend, CanFault)
+	}
+	plane.Heal()
+	l.cannedAnswers.Clear()
+	l.publishEvent("", EventHealed, say.Textf("all links healed", "所有链路已恢复"), nil)
+	return nil
+}
+
+// HealLink ends the faults that were set between exactly these two ends, in either order.
+func (l *Lab) HealLink(a, b string) error {
+	plane := l.backend.Faults()
+	if plane == nil {
+		return errMissingCapability(l.backend, CanFault)
+	}
+	ends, err := l.resolveLinkEnds(a, b)
+	if err != nil {
+		return say.Errorf("heal: %w", "恢复链路：%w", err)
+	}
+	a, b = ends[0], ends[1]
+	plane.HealLink(a, b)
+	l.publishEvent("", EventHealed, say.Textf("link %s %s healed", "链路 %s %s 已恢复", a, b), map[string]string{"from": a, "to": b})
+	return nil
+}
+
+// Faults returns the faults in force.
+func (l *Lab) Faults() []Fault {
+	if plane := l.backend.Faults(); plane != nil {
+		return plane.Rules()
+	}
+	return nil
+}
+
+func (l *Lab) applyFault(f Fault, classes []Class) error {
+	if len(classes) == 0 {
+		classes = []Class{f.Class}
+	}
+	for _, c := range classes {
+		f.Class = c
+		if err := l.applyFaultToClass(f); err != nil {
+			return say.Errorf("fault %q: %w", "故障 %q：%w", f, err)
+		}
+	}
+	return nil
+}
+
+func (l *Lab) applyFaultToClass(f Fault) error {
+	ends, err := l.resolveLinkEnds(f.From, f.To)
+	if err != nil {
+		return err
+	}
+	f.From, f.To = ends[0], ends[1]
+	l.clientNames.noteFault(ends...)
+	if need, ok := missingCapability(l.backend.Capabilities(), f); ok {
+		return errMissingCapability(l.backend, need)
+	}
+	if f.Kind == netfault.Cut && l.poller.wasViewed.Load() && len(l.Faults()) == 0 {
+		l.View(l.ctx) // islands count their writes from the last View, so take one now
+	}
+	if err := l.backend.Faults().Apply(f); err != nil {
+		return err
+	}
+	l.Note("", EventFault, f.String(), map[string]string{"from": f.From, "to": f.To, "kind": string(f.Kind)})
+	return nil
+}
+
+// resolveLinkEnds returns the ends of links that names stand for. A role stands for the node that has it now.
+func (l *Lab) resolveLinkEnds(names ...string) ([]string, error) {
+	out := slices.Clone(names)
+	for i, name := range names {
+		if name == netfault.AnyNode || netfault.IsClient(name) {
+			continue
+		}
+		n, err := l.FindNode(l.ctx, name)
+		if err != nil {
+			return nil, say.Errorf("%w; %q stands for all nodes, %q for clients", "%w；%q 表示所有节点，%q 表示客户端", err, netfault.AnyNode, ClientEnd)
+		}
+		out[i] = n.ID()
+	}
+	return out, nil
+}
+
+func missingCapability(c Capabilities, f Fault) (Capability, bool) {
+	switch {
+	case !c.Faults:
+		return CanFault, true
+	case f.OneWay && !c.OneWay:
+		return CanOneWay, true
+	case f.Kind != netfault.Cut && !c.Delay:
+		return CanDelay, true
+	}
+	return "", false
+}
+
+// validatePartitionSides says what is wrong with the sides of a partition.
+func validatePartitionSides(groups [][]string) error {
+	if len(groups) < 2 {
+		return say.Errorf("a partition has two groups of nodes or more, not %d", "网络分区至少要有两组节点，现在是 %d 组", len(groups))
+	}
+	all := slices.Concat(groups...)
+	for i, name := range all {
+		if name == "" {
+			return say.Errorf("a node has no name", "有个节点没有名字")
+		}
+		if slices.Contains(all[:i], name) {
+			return say.Errorf("%q is named twice", "%q 写了两次", name)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,349 @@
+package lab_test
+
+import (
+	"cmp"
+	"context"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"io/fs"
+	"net"
+	"os"
+	"path"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// Programs were written against each commit in testdata/released, where a file lists its exported names, their types, and which types can be
+// compared with ==. These programs must keep working: add better names, and keep the old ones as deprecated.
+//
+// To add a release, check it out in a folder named after the commit, and run this test with REDISLAB_RELEASED=FOLDER.
+func TestReleasedNamesStay(t *testing.T) {
+	if root := os.Getenv("REDISLAB_RELEASED"); root != "" {
+		lines, _ := exportedIn(t, root)
+		slices.Sort(lines)
+		text := strings.Join(slices.Compact(lines), "\n") + "\n"
+		if err := os.WriteFile(filepath.Join("testdata/released", filepath.Base(root)+".txt"), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	lines, tree := exportedIn(t, "..")
+	now := map[string]bool{}
+	for _, line := range lines {
+		now[line], now[tree.canonicalAPILine(line)] = true, true
+	}
+	files, err := filepath.Glob("testdata/released/*.txt")
+	if err != nil || len(files) < 2 {
+		t.Fatalf("lists of released names = %v, %v; want at least 2", files, err)
+	}
+	for _, file := range files {
+		released, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for line := range strings.Lines(string(released)) {
+			if line = strings.TrimSpace(line); !now[line] && !now[tree.canonicalAPILine(line)] {
+				t.Errorf("%s: no longer true: %s", file, line)
+			}
+		}
+	}
+}
+
+// parsedCheckout has the parsed packages of a checkout. Type-checking them with all their imports would take seconds.
+type parsedCheckout struct {
+	t     *testing.T
+	root  string
+	files map[string][]*ast.File // by the package's folder
+}
+
+// exportedIn lists what docker, node and all packages in lab export, a line each: "lab func (*Node) Addr() (string)". It also returns the
+// parsed source.
+func exportedIn(t *testing.T, root string) (lines []string, s *parsedCheckout) {
+	dirs := []string{"docker", "node", "node/bilingual"} // say.Text is an alias for a type of the last one
+	// The others mention types of these packages, whose fields and methods must stay too.
+	mentioned := []string{"node/cluster/bus", "node/command", "node/config", "node/resp", "node/store", "node/version", "node/why"}
+	err := fs.WalkDir(os.DirFS(root), "lab", func(dir string, d fs.DirEntry, err error) error {
+		if err == nil && d.IsDir() {
+			if d.Name() == "testdata" || d.Name() == "internal" {
+				return fs.SkipDir
+			}
+			dirs = append(dirs, dir)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s = &parsedCheckout{t, root, map[string][]*ast.File{}}
+	for _, dir := range append(dirs, mentioned...) {
+		for _, f := range s.parse(dir) {
+			for _, n := range declarations(f) {
+				for _, line := range s.describeAPI(dir, f, n) {
+					if !slices.Contains(mentioned, dir) || strings.HasPrefix(line, "member ") || strings.HasPrefix(line, "func (") {
+						lines = append(lines, dir+" "+line)
+					}
+				}
+			}
+		}
+	}
+	return lines, s
+}
+
+var (
+	// apiLinePattern splits a line into its folder, its kind, the type that it belongs to, its own name, and the types that it mentions.
+	apiLinePattern  = regexp.MustCompile(`^(\S+) (func \(\*?|member |comparable |func )(\w*)(\) \w+|\.\w+|)(.*)$`)
+	typeNamePattern = regexp.MustCompile("`.*`|[\\w.]*\\w") // or a struct tag, which stays as it is
+)
+
+// canonicalAPILine rewrites a line so that it names each type by the package that defines it. A type may therefore move to another package if
+// an alias stays behind, but only with all its fields and methods. Lines for types, constants and variables stay as they are.
+func (s *parsedCheckout) canonicalAPILine(line string) string {
+	m := apiLinePattern.FindStringSubmatch(line)
+	if m == nil {
+		return line
+	}
+	dir, kind, owner, member, rest := m[1], m[2], m[3], m[4], m[5]
+	rest = typeNamePattern.ReplaceAllStringFunc(rest, func(name string) string { return s.resolveAlias(dir, name) })
+	if kind == "func " {
+		return dir + " " + kind + owner + rest
+	}
+	if defined := s.resolveAlias(dir, owner); defined != owner {
+		return kind + defined + member + rest
+	}
+	return line
+}
+
+// resolveAlias follows aliases from a type's name, as written in the package in dir, to its definition: "view.Event". It returns any other
+// word unchanged.
+func (s *parsedCheckout) resolveAlias(dir, name string) string {
+	pkg, local, qualified := strings.Cut(name, ".")
+	for _, f := range s.parse(dir) {
+		if from, ours := importedFrom(f, pkg); qualified && ours {
+			return s.resolveAlias(from, local)
+		}
+		for _, n := range declarations(f) {
+			if spec, ok := n.(*ast.TypeSpec); ok && spec.Name.Name == name {
+				if spec.Assign.IsValid() {
+					return s.resolveAlias(dir, types.ExprString(spec.Type))
+				}
+				return path.Base(dir) + "." + name
+			}
+		}
+	}
+	return name
+}
+
+// importedFrom returns the folder of the module's package that a file imports under the given name.
+func importedFrom(f *ast.File, name string) (dir string, ok bool) {
+	for _, imported := range f.Imports {
+		dir, ours := strings.CutPrefix(strings.Trim(imported.Path.Value, `"`), "redislab/")
+		if ours && cmp.Or(imported.Name, ast.NewIdent(path.Base(dir))).Name == name {
+			return dir, true
+		}
+	}
+	return "", false
+}
+
+// A moved type matches its released lines only through its alias, and only with the same signatures.
+func TestCanonicalFollowsAliases(t *testing.T) {
+	s := &parsedCheckout{t, "..", map[string][]*ast.File{}}
+	for _, c := range []struct {
+		released, now string
+		same          bool
+	}{
+		{"lab func (NodeSpec) Role() (Role)", "lab/backend func (NodeSpec) Role() (view.Role)", true},
+		{"lab member View.Faults []Fault", "lab/view member View.Faults []Fault", true},
+		{"lab comparable Fault", "lab/netfault/rule comparable Rule", true},
+		{"lab func (NodeSpec) Role() (Role)", "lab/backend func (NodeSpec) Role() (view.Health)", false},
+		{"lab func (NodeSpec) Role() (Role)", "lab/backend func (*NodeSpec) Role() (view.Role)", false},
+		{"lab member Gone.Name string", "lab/view member Gone.Name string", false},
+		{"lab member Backend.Name() (string)", "lab/proc member Backend.Name() (string)", false},
+		{"lab func KeyIn(int) (string)", "lab/view func KeyIn(int) (string)", false},
+		{"lab type View", "lab/view type View", false},
+		{"lab const Master", "lab/view const Master", false},
+	} {
+		if a, b := s.canonicalAPILine(c.released), s.canonicalAPILine(c.now); (a == b) != c.same {
+			t.Errorf("%q == %q is %t, want %t", a, b, a == b, c.same)
+		}
+	}
+}
+
+func (s *parsedCheckout) parse(dir string) []*ast.File {
+	if files, ok := s.files[dir]; ok {
+		return files
+	}
+	names, err := filepath.Glob(filepath.Join(s.root, dir, "*.go"))
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	for _, name := range names {
+		if strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		s.files[dir] = append(s.files[dir], f)
+	}
+	return s.files[dir]
+}
+
+// declarations returns a file's declarations and the specs in them.
+func declarations(f *ast.File) (all []ast.Node) {
+	for _, d := range f.Decls {
+		all = append(all, d)
+		if group, ok := d.(*ast.GenDecl); ok {
+			for _, spec := range group.Specs {
+				all = append(all, spec)
+			}
+		}
+	}
+	return all
+}
+
+// describeAPI returns what callers can see of a declaration. Parameters have no names.
+func (s *parsedCheckout) describeAPI(dir string, f *ast.File, n ast.Node) (lines []string) {
+	switch n := n.(type) {
+	case *ast.FuncDecl:
+		receiver := ""
+		if n.Recv != nil {
+			receiver = "(" + types.ExprString(n.Recv.List[0].Type) + ") "
+		}
+		if n.Name.IsExported() && (receiver == "" || ast.IsExported(strings.TrimLeft(receiver, "(*"))) {
+			lines = append(lines, "func "+receiver+n.Name.Name+signature(n.Type))
+		}
+	case *ast.GenDecl:
+		for _, spec := range n.Specs {
+			if values, ok := spec.(*ast.ValueSpec); ok {
+				for _, name := range values.Names {
+					if name.IsExported() {
+						lines = append(lines, n.Tok.String()+" "+name.Name)
+					}
+				}
+			}
+		}
+	case *ast.TypeSpec:
+		if !n.Name.IsExported() {
+			break
+		}
+		lines = append(lines, "type "+n.Name.Name)
+		if s.isComparable(dir, f, n.Type) {
+			lines = append(lines, "comparable "+n.Name.Name)
+		}
+		for _, member := range exportedMembers(n.Type) {
+			lines = append(lines, "member "+n.Name.Name+"."+member)
+		}
+	}
+	return lines
+}
+
+// foreignTypes has the types of other modules that ours contain by value.
+var foreignTypes = map[string]reflect.Type{
+	"atomic.Int64":       reflect.TypeFor[atomic.Int64](),
+	"context.CancelFunc": reflect.TypeFor[context.CancelFunc](),
+	"context.Context":    reflect.TypeFor[context.Context](),
+	"net.Listener":       reflect.TypeFor[net.Listener](),
+	"sync.Mutex":         reflect.TypeFor[sync.Mutex](),
+	"sync.WaitGroup":     reflect.TypeFor[sync.WaitGroup](),
+	"syscall.Signal":     reflect.TypeFor[syscall.Signal](),
+	"testing.TB":         reflect.TypeFor[testing.TB](),
+	"time.Duration":      reflect.TypeFor[time.Duration](),
+	"time.Time":          reflect.TypeFor[time.Time](),
+}
+
+// isComparable reports whether == works on a type that is written in the file f of the package in dir.
+func (s *parsedCheckout) isComparable(dir string, f *ast.File, t ast.Expr) bool {
+	switch t := t.(type) {
+	case *ast.FuncType, *ast.MapType:
+		return false
+	case *ast.ArrayType:
+		return t.Len != nil && s.isComparable(dir, f, t.Elt)
+	case *ast.StructType:
+		return !slices.ContainsFunc(t.Fields.List, func(field *ast.Field) bool { return !s.isComparable(dir, f, field.Type) })
+	case *ast.IndexExpr:
+		return s.isComparable(dir, f, t.X)
+	case *ast.IndexListExpr:
+		return s.isComparable(dir, f, t.X)
+	case *ast.Ident:
+		return s.isNamedTypeComparable(dir, t.Name)
+	case *ast.SelectorExpr:
+		if from, ours := importedFrom(f, types.ExprString(t.X)); ours {
+			return s.isNamedTypeComparable(from, t.Sel.Name)
+		}
+		foreign, known := foreignTypes[types.ExprString(t)]
+		if !known {
+			s.t.Errorf("%s: add %s to foreignTypes", dir, types.ExprString(t))
+		}
+		return !known || foreign.Comparable()
+	}
+	return true // a pointer, a channel or an interface
+}
+
+func (s *parsedCheckout) isNamedTypeComparable(dir, name string) bool {
+	for _, f := range s.parse(dir) {
+		for _, n := range declarations(f) {
+			if spec, ok := n.(*ast.TypeSpec); ok && spec.Name.Name == name {
+				return s.isComparable(dir, f, spec.Type)
+			}
+		}
+	}
+	return true // predeclared
+}
+
+// signature returns the types of the parameters and results.
+func signature(f *ast.FuncType) string {
+	list := func(fields *ast.FieldList) string {
+		var all []string
+		if fields != nil {
+			for _, p := range fields.List {
+				for range max(1, len(p.Names)) {
+					all = append(all, types.ExprString(p.Type))
+				}
+			}
+		}
+		return "(" + strings.Join(all, ", ") + ")"
+	}
+	return list(f.Params) + " " + list(f.Results)
+}
+
+// exportedMembers returns the exported fields of a struct with their tags, or the methods of an interface.
+func exportedMembers(t ast.Expr) (all []string) {
+	var fields *ast.FieldList
+	switch t := t.(type) {
+	case *ast.StructType:
+		fields = t.Fields
+	case *ast.InterfaceType:
+		fields = t.Methods
+	default:
+		return nil
+	}
+	for _, f := range fields.List {
+		if embedded := types.ExprString(f.Type); f.Names == nil && ast.IsExported(embedded[strings.LastIndexAny(embedded, "*.")+1:]) {
+			all = append(all, "embedded "+embedded)
+		}
+		for _, name := range f.Names {
+			if !name.IsExported() {
+				continue
+			}
+			if f.Tag != nil {
+				all = append(all, name.Name+" "+f.Tag.Value)
+			}
+			if method, ok := f.Type.(*ast.FuncType); ok && fields.Opening.IsValid() {
+				all = append(all, name.Name+signature(method))
+			} else {
+				all = append(all, name.Name+" "+types.ExprString(f.Type))
+			}
+		}
+	}
+	return all
+}

@@ -1,0 +1,80 @@
+package lab
+
+import (
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+)
+
+// withLastMasters returns the topology with the masters that the sentinels had chosen when the previous lab in this folder ended. If the lab began
+// with the original masters again, their older data would replace everything that was written since the failover.
+func (l *Lab) withLastMasters(t Topology) Topology {
+	if l.isTempDir {
+		return t
+	}
+	byPort, chosen := map[string]string{}, map[string]sentinelMasterChoice{} // IDs of nodes by port, and the latest choice by the name of a watched master
+	for _, s := range t.Nodes {
+		n := Node{lab: l, spec: s, dir: filepath.Join(l.dir, s.ID)}
+		text, err := os.ReadFile(n.ConfigFile())
+		if err != nil {
+			continue // the node is new in this folder
+		}
+		port, choices := parseOldConfig(string(text))
+		byPort[port] = s.ID
+		for name, c := range choices {
+			if c.epoch >= chosen[name].epoch { // some sentinels may not have heard of the last failover
+				chosen[name] = c
+			}
+		}
+	}
+	for _, s := range t.Nodes {
+		for _, w := range s.Watches {
+			if master := byPort[chosen[w.Name].port]; master != "" && master != w.Master {
+				t.replaceMaster(w.Master, master)
+			}
+		}
+	}
+	return t
+}
+
+// sentinelMasterChoice is the node that a sentinel considers the master, and the epoch of that choice.
+type sentinelMasterChoice struct {
+	port  string
+	epoch int
+}
+
+// parseOldConfig reads a node's configuration file. It returns the node's port and, for a sentinel, the masters it has chosen, by name.
+func parseOldConfig(text string) (port string, choices map[string]sentinelMasterChoice) {
+	choices = map[string]sentinelMasterChoice{}
+	for line := range strings.Lines(text) {
+		switch f := strings.Fields(line); {
+		case len(f) == 2 && f[0] == "port":
+			port = f[1]
+		case len(f) > 4 && f[1] == "monitor":
+			choices[f[2]] = sentinelMasterChoice{f[4], choices[f[2]].epoch}
+		case len(f) == 4 && f[1] == "config-epoch":
+			epoch, _ := strconv.Atoi(f[3]) // it is a number
+			choices[f[2]] = sentinelMasterChoice{choices[f[2]].port, epoch}
+		}
+	}
+	return port, choices
+}
+
+// replaceMaster changes t so that master, a replica of old, is the master of the other nodes.
+func (t Topology) replaceMaster(old, master string) {
+	for i := range t.Nodes {
+		s := &t.Nodes[i]
+		switch {
+		case s.ID == master:
+			s.Follows = ""
+		case s.ID == old, s.Follows == old:
+			s.Follows = master
+		}
+		for j := range s.Watches {
+			if s.Watches[j].Master == old {
+				s.Watches[j].Master = master
+			}
+		}
+	}
+}

@@ -1,0 +1,137 @@
+package lab
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+	"sync"
+	"testing"
+	"time"
+
+	"redislab/lab/say"
+	"redislab/lab/view"
+)
+
+// backgroundTasks keeps what runs beside a test, see [Lab.Meanwhile].
+type backgroundTasks struct {
+	mu      sync.Mutex
+	results []chan error
+}
+
+// Meanwhile runs f while the test continues: for example a scenario's Play. [Lab.Settle] waits for f, and fails the test if f returns an error. The context
+// ends with the lab.
+func (l *Lab) Meanwhile(f func(ctx context.Context) error) {
+	ended := make(chan error, 1)
+	l.background.mu.Lock()
+	l.background.results = append(l.background.results, ended)
+	l.background.mu.Unlock()
+	l.goroutines.Go(func() { ended <- f(l.ctx) })
+}
+
+// settleTimeout is how long a lab may take to become ready after its repair. Sentinels whose failover was disturbed wait for twice the failover-timeout, six
+// minutes by default, and the next attempt may end without a winner.
+const settleTimeout = 15 * time.Minute
+
+// Settle brings the lab back to health, so that the test can look at what is left of its data. It waits for the faults that are still to come (see
+// [Lab.Meanwhile]), heals all links, repairs all nodes, finishes open moves of slots, and waits until the lab is ready. The test fails at once if the lab
+// doesn't recover.
+func (l *Lab) Settle(t testing.TB) {
+	t.Helper()
+	if err := l.repairAndWaitReady(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (l *Lab) repairAndWaitReady(ctx context.Context) error {
+	l.publishEvent("", EventSettling, say.Textf("the test waits until the lab has recovered", "测试等待实验环境恢复"), nil)
+	l.background.mu.Lock()
+	ended := l.background.results
+	l.background.results = nil
+	l.background.mu.Unlock()
+	for _, e := range ended {
+		if err := <-e; err != nil {
+			return err
+		}
+	}
+	if err := l.repairAllFaults(ctx); err != nil {
+		return say.Errorf("repairing the lab: %w", "修复实验环境：%w", err)
+	}
+	if l.backend.Capabilities().SimulatedTime {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, settleTimeout)
+		defer cancel()
+	}
+	err := l.waitUntilMet(ctx, say.Textf("the lab does not recover", "实验环境没有恢复"), func() []say.Text {
+		v := l.freshView()
+		missing := slices.Concat(view.Unmet(l.readyPredicates(v)), l.finishSlotMoves(ctx, v), view.FailingOver(v))
+		if len(missing) > 0 && l.backend.Capabilities().SimulatedTime {
+			_ = l.Clock().Sleep(ctx, time.Second) // looking is what takes time here; wait notices the end of ctx
+		}
+		return missing
+	})
+	if err != nil {
+		return err
+	}
+	return l.WaitReady(ctx)
+}
+
+func (l *Lab) repairAllFaults(ctx context.Context) error {
+	var errs []error
+	if len(l.Faults()) > 0 {
+		errs = append(errs, l.Heal())
+	}
+	l.cannedAnswers.Clear()
+	for _, n := range l.Nodes() {
+		errs = append(errs, n.repair(ctx))
+	}
+	return errors.Join(errs...)
+}
+
+// finishSlotMoves finishes the moves of slots that are open, and lists those that it can't finish now. If a failover has ended one half of a move, the move
+// begins again, as redis-cli --cluster fix does it.
+func (l *Lab) finishSlotMoves(ctx context.Context, v View) (list []say.Text) {
+	seen := map[int]bool{}
+	for _, n := range view.ClusterNodes(v) {
+		for _, o := range n.Cluster.Open {
+			if seen[o.Slot] {
+				continue
+			}
+			seen[o.Slot] = true
+			if err := l.finishSlotMove(ctx, v, o); err != nil {
+				list = append(list, say.Textf("slot %d: %s", "槽 %d：%s", o.Slot, err))
+			}
+		}
+	}
+	return list
+}
+
+func (l *Lab) finishSlotMove(ctx context.Context, v View, o OpenSlot) error {
+	to := o.To
+	if n := v.Node(o.To); n.Role == Replica {
+		to = n.MasterID
+	}
+	owner, err := l.slotOwnerInView(v, o.Slot)
+	if err != nil {
+		return err
+	}
+	setSlot := func(at string, words ...string) error {
+		if l.Node(at) == nil {
+			return say.Errorf("%q is none of the lab's nodes", "%q 不是实验环境的节点", at)
+		}
+		_, err := l.Node(at).probeWithRetry(ctx, append([]string{"CLUSTER", "SETSLOT", strconv.Itoa(o.Slot)}, words...))
+		return err
+	}
+	if owner.ID() == to { // only the other side has missed the end
+		return setSlot(o.From, "STABLE")
+	}
+	// A node doesn't listen to claims for a slot that it imports. If the slot's master was replaced, it knows no owner, and considers the cluster down.
+	if err := setSlot(to, "NODE", owner.ClusterID()); err != nil {
+		return err
+	}
+	m, err := l.OpenSlot(ctx, o.Slot, to)
+	if err == nil {
+		_, err = m.Finish(ctx)
+	}
+	return err
+}

@@ -1,0 +1,204 @@
+package lab
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"redislab/lab/say"
+	"redislab/lab/view"
+)
+
+const (
+	refreshTimeout        = 2 * infoTimeout
+	defaultWaitTimeout    = 8 * time.Minute  // for a wait whose context has no deadline: longer than a failover's cooldown, shorter than go test's ten minutes
+	timeReservedForReport = 10 * time.Second // what a wait leaves of a test's time at most, so that the test can report why it failed
+)
+
+// pollInterval returns how long a wait pauses between two checks. The longer the wait has taken, the less a moment more matters. Pauses are longer
+// in simulated time: there, waiting costs nothing and looking is what takes time.
+func (l *Lab) pollInterval(waited time.Duration) time.Duration {
+	shortest := 2 * time.Millisecond
+	if l.backend.Capabilities().SimulatedTime {
+		shortest = 20 * time.Millisecond
+	}
+	return min(max(waited/16, shortest), 250*time.Millisecond)
+}
+
+// Ready returns the conditions for the lab to be ready, as they are now: every node answers; every replica has its link up, has loaded
+// its master's data, and counts as online at its master. With sentinels: they know each other and the replicas, and there are enough of
+// them for a failover.
+func (l *Lab) Ready() []Predicate {
+	return l.readyPredicates(l.freshView())
+}
+
+func (l *Lab) readyPredicates(v View) []Predicate {
+	watches := view.Watches{}
+	for _, s := range l.Topology().Nodes {
+		if s.Sentinel {
+			watches[s.ID] = nil
+		}
+		for _, w := range s.Watches {
+			watches[s.ID] = append(watches[s.ID], w.Name)
+		}
+	}
+	return v.Readiness(watches)
+}
+
+// WaitReady waits until all conditions of [Lab.Ready] hold and every replica has what its master had when the wait began. So whatever was
+// written before the call can be read from the replicas after it. Its error lists what is missing. If ctx has no deadline, it gives up
+// after eight minutes at most.
+func (l *Lab) WaitReady(ctx context.Context) error {
+	l.pollAllNodes(l.ctx, refreshTimeout, true) // a poll that is already under way may be older than this call, so it cannot set the goal
+	var goal View
+	return l.waitUntilMet(ctx, say.Text{En: "lab is not ready", Zh: "实验环境尚未就绪"}, func() []say.Text {
+		v := l.freshView()
+		if goal.Nodes == nil {
+			goal = v
+		}
+		return append(view.Unmet(l.readyPredicates(v)), view.Lagging(v, goal)...)
+	})
+}
+
+// waitUntilMet calls check repeatedly until nothing is missing. If it gives up, its error says what is missing.
+func (l *Lab) waitUntilMet(ctx context.Context, title say.Text, check func() []say.Text) error {
+	if _, bounded := ctx.Deadline(); !bounded {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, l.waitTimeout())
+		defer cancel()
+	}
+	began := time.Now()
+	t := time.NewTimer(0)
+	defer t.Stop()
+	for {
+		missing := check()
+		if len(missing) == 0 {
+			return nil
+		}
+		if l.waitingTest != nil && time.Since(began) > slowStartLogDelay {
+			l.waitingTest.Logf("%s after %s: %s", title.En, slowStartLogDelay, say.Join(missing, "; ", "；").En)
+			l.waitingTest = nil
+		}
+		t.Reset(l.pollInterval(time.Since(began)))
+		select {
+		case <-ctx.Done():
+			return say.Errorf("%s: %s: %w", "%s：%s：%w", title, say.Join(missing, "; ", "；"), ctx.Err())
+		case <-l.ctx.Done():
+			return say.Errorf("%s: %w", "%s：%w", title, ErrClosed)
+		case <-t.C:
+		}
+	}
+}
+
+// waitTimeout returns how long a wait may take if its context has no deadline.
+func (l *Lab) waitTimeout() time.Duration {
+	if l.test == nil || l.backend.Capabilities().SimulatedTime {
+		return defaultWaitTimeout
+	}
+	return limitToDeadline(l.test, defaultWaitTimeout)
+}
+
+// limitToDeadline returns limit, or less if the test ends before: it must still be able to report why it failed.
+func limitToDeadline(test testing.TB, limit time.Duration) time.Duration {
+	t, ok := test.(interface{ Deadline() (time.Time, bool) })
+	if !ok {
+		return limit
+	}
+	end, ok := t.Deadline()
+	if !ok {
+		return limit
+	}
+	left := time.Until(end)
+	return min(limit, left-min(left/10, timeReservedForReport))
+}
+
+// waitReplicasOnline waits for up to timeout until the masters count all started replicas as online, and reports whether they do. A sentinel asks
+// its master for the replicas when it starts, and learns about later ones only ten seconds later. Callers that need every replica use
+// WaitReady, whose error says what is missing.
+func (l *Lab) waitReplicasOnline(ctx context.Context, timeout time.Duration) bool {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	return l.waitUntilMet(ctx, say.Text{En: "replicas are not attached"}, func() []say.Text {
+		v := l.freshView()
+		v.Nodes = slices.DeleteFunc(v.Nodes, func(n NodeView) bool { return n.State != StateUp })
+		return view.Unmet(v.ReplicaReadiness())
+	}) == nil
+}
+
+// WaitFailover waits until every running sentinel gives the same address for the named master, one other than before, and the node there
+// says that it is a master. It returns that node. By then, clients that ask sentinels have been told. Only a sentinel that faults keep
+// from hearing about the new master may still give the old address, until [Lab.Heal]. before is the address of the old master, or its ID.
+//
+// The error says which rule prevents a failover, and at which sentinel. If ctx has no deadline, WaitFailover gives up after eight minutes
+// at most.
+func (l *Lab) WaitFailover(ctx context.Context, name, before string) (*Node, error) {
+	if err := view.CheckWatched(l.freshView(), name); err != nil {
+		return nil, err
+	}
+	if old := l.Node(before); old != nil {
+		before = old.Addr()
+	}
+	var id string
+	err := l.waitUntilMet(ctx, say.Textf("no failover of %s", "%s 没有发生故障转移", name), func() (why []say.Text) {
+		id, why = view.NewMaster(l.freshView(), name, before)
+		return why
+	})
+	return l.Node(id), err
+}
+
+// WaitMasterOf waits until a key has another master than before and every running node knows it, so that each sends clients there. It doesn't
+// wait for nodes that faults keep from hearing others. Its error says why no replica is elected. If ctx has no deadline, it gives up after
+// eight minutes at most.
+//
+// A go-redis client that is already in use may ask the old master for up to a minute more, and these commands fail. It reloads its slot map
+// when a node redirects it, when you call its ReloadState, or after its ClusterStateReloadInterval.
+func (l *Lab) WaitMasterOf(ctx context.Context, key string, before *Node) (*Node, error) {
+	if !l.Topology().isCluster() {
+		return nil, errNoCluster
+	}
+	var now *Node
+	err := l.waitUntilMet(ctx, say.Textf("no new master of %q", "%q 还没有新的主节点", key), func() []say.Text {
+		v := l.freshView()
+		n, err := l.slotOwnerInView(v, SlotOf(key))
+		switch {
+		case err != nil:
+			return []say.Text{say.Textf("%s%s", "%s%s", err, view.WhyNoSuccessor(v, before.ID()))}
+		case n == before:
+			return []say.Text{say.Textf("%s is still master%s", "%s 仍是主节点%s", n.ID(), view.WhyNoSuccessor(v, n.ID()))}
+		}
+		if o := v.Node(n.ID()); o.Role != Master || o.Cluster == nil || !o.Cluster.OK {
+			return []say.Text{say.Textf("%s does not serve its slots yet", "%s 还没有开始服务它的槽", n.ID())}
+		}
+		now = n
+		return view.UnawareOfOwner(v, SlotOf(key), n.ID())
+	})
+	return now, err
+}
+
+// WaitClusterConnected waits until all nodes of the cluster that answer know each other and are linked.
+func (l *Lab) WaitClusterConnected(ctx context.Context) error { return l.waitConnected(ctx) }
+
+// waitConnected is WaitClusterConnected, but it also waits for answers from all nodes in must.
+func (l *Lab) waitConnected(ctx context.Context, must ...*Node) error {
+	return l.waitUntilMet(ctx, say.Text{En: "the nodes have not met", Zh: "节点还没有互相认识"}, func() []say.Text {
+		nodes := view.ClusterNodes(l.freshView())
+		var missing []say.Text
+		for _, n := range must {
+			if !slices.ContainsFunc(nodes, func(v NodeView) bool { return v.ID == n.ID() }) {
+				missing = append(missing, say.Textf("%s does not answer", "%s 没有响应", n.ID()))
+			}
+		}
+		for _, n := range nodes {
+			for _, o := range nodes {
+				if m := n.Cluster.Member(o.ID); m == nil || m.Health == HealthHandshake || !m.Linked {
+					missing = append(missing, say.Textf("%s has not met %s", "%s 还不认识 %s", n.ID, o.ID))
+				}
+			}
+		}
+		if len(nodes) == 0 {
+			missing = append(missing, say.Text{En: "no node answers", Zh: "没有节点响应"})
+		}
+		return missing
+	})
+}

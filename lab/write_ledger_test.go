@@ -1,0 +1,222 @@
+package lab
+
+import (
+	"context"
+	"errors"
+	"net"
+	"slices"
+	"strconv"
+	"testing"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// fakeStore plays the part of the server for a ledger. The test decides what it does with a write.
+type fakeStore struct {
+	redis.Cmdable
+	values     map[string]string
+	lists      map[string][]string
+	replyErr   error // answered instead of OK …
+	applyCount int   // … though the write takes effect that many times
+}
+
+func newFakeStore() *fakeStore {
+	return &fakeStore{values: map[string]string{}, lists: map[string][]string{}, applyCount: 1}
+}
+
+// writeFunc returns a function that runs a write, as Ledger.write needs it.
+func (s *fakeStore) writeFunc(key string) func(Stamp) error {
+	return func(n Stamp) error {
+		for range s.applyCount {
+			s.values[key] = strconv.FormatUint(uint64(n), 10)
+			s.lists[key] = append(s.lists[key], s.values[key])
+		}
+		return s.replyErr
+	}
+}
+
+func (s *fakeStore) Get(ctx context.Context, key string) *redis.StringCmd {
+	if v, ok := s.values[key]; ok {
+		return redis.NewStringResult(v, nil)
+	}
+	return redis.NewStringResult("", redis.Nil)
+}
+
+func (s *fakeStore) LRange(ctx context.Context, key string, _, _ int64) *redis.StringSliceCmd {
+	return redis.NewStringSliceResult(s.lists[key], nil)
+}
+
+func TestLedgerCountsAnswers(t *testing.T) {
+	g, s := newLedger(), newFakeStore()
+	for _, c := range []struct {
+		fail  error
+		apply int
+	}{
+		{nil, 1}, {redis.Nil, 0}, {errors.New("connection lost"), 1}, {nil, 1},
+	} {
+		s.replyErr, s.applyCount = c.fail, c.apply
+		_, err := g.write("k", false, s.writeFunc("k"))
+		if (err == nil) != (c.fail == nil) || c.fail != nil && !errors.Is(err, c.fail) {
+			t.Errorf("answer %v gives %v, want the same error", c.fail, err)
+		}
+	}
+	if err := g.Verify(t.Context(), s); err != nil {
+		t.Fatal(err)
+	}
+	r := g.Report()
+	if r.Written != 4 || r.Acknowledged != 2 || r.Refused != 1 || r.Unknown != 1 || r.Lost != 0 {
+		t.Errorf("got %+v; want Written = 4, Acknowledged = 2, Refused = 1, Unknown = 1, Lost = 0", r)
+	}
+}
+
+func TestLedgerFindsLostWritesOfARegister(t *testing.T) {
+	for name, c := range map[string]struct {
+		left string // the value that is left, of 1 to 4; 4 was not answered
+		lost int
+	}{
+		"all there": {"3", 0}, "one lost": {"2", 1}, "two lost": {"1", 2}, "key gone": {"", 3}, "unanswered one survives": {"4", 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g, s := newLedger(), newFakeStore()
+			for range 3 {
+				if _, err := g.write("k", false, s.writeFunc("k")); err != nil {
+					t.Fatal(err)
+				}
+			}
+			s.replyErr = errors.New("connection lost")
+			_, _ = g.write("k", false, s.writeFunc("k"))
+			s.values["k"] = c.left
+			if c.left == "" {
+				delete(s.values, "k")
+			}
+			if err := g.Verify(t.Context(), s); err != nil {
+				t.Fatal(err)
+			}
+			if r := g.Report(); r.Lost != c.lost {
+				t.Errorf("left %q: %+v, want Lost = %v", c.left, r, c.lost)
+			}
+		})
+	}
+}
+
+func TestLedgerFindsWritesOfAListAppliedTwice(t *testing.T) {
+	g, s := newLedger(), newFakeStore()
+	for _, times := range []int{1, 2, 0, 3} {
+		s.applyCount = times
+		if _, err := g.write("l", true, s.writeFunc("l")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := g.Verify(t.Context(), s); err != nil {
+		t.Fatal(err)
+	}
+	r := g.Report()
+	if r.Lost != 1 || r.LostStamps[0] != 3 || r.Duplicated != 2 || r.DuplicatedStamps[1] != 4 {
+		t.Errorf("got %+v; want Lost = 1, LostStamps[0] = 3, Duplicated = 2, DuplicatedStamps[1] = 4", r)
+	}
+}
+
+// Of a key that is written all day, the ledger tracks only the last writes, but it still counts the others.
+func TestLedgerTracksOnlyLatestWrites(t *testing.T) {
+	g, s := newLedger(), newFakeStore()
+	for _, times := range []int{0, 1, 1, 0, 1, 2} {
+		s.applyCount = times
+		if _, err := g.write("l", true, s.writeFunc("l")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, kept := range []bool{true, false} { // the second time there are too few
+		if err := g.Verify(t.Context(), s); err != nil {
+			t.Fatal(err)
+		}
+		if g.trimHistory("l", 3) != kept {
+			t.Error("cut too early or not at all")
+		}
+		if r := g.Report(); r.Written != 6 || r.Acknowledged != 6 || r.Lost != 2 || r.Duplicated != 1 || len(r.LostStamps) > 2 {
+			t.Errorf("got %+v; want Written = 6, Acknowledged = 6, Lost = 2, Duplicated = 1, len(LostStamps) at most 2", r)
+		}
+	}
+	if len(g.writesByStamp) != 3 {
+		t.Errorf("%d writes are kept, want len(entries) = 3", len(g.writesByStamp))
+	}
+	if missed := g.missedWrites("l", 2, g.logicalTime+1); len(missed) != 3 {
+		t.Errorf("who still reads an older write has missed %v, want 3 writes", missed)
+	}
+}
+
+// Two writes at the same time may take effect in either order, so neither is lost when the other is read.
+func TestLedgerAllowsEitherOrderOfConcurrentWrites(t *testing.T) {
+	for left, lost := range map[string]int{"1": 0, "2": 0, "": 2} {
+		g, s := newLedger(), newFakeStore()
+		_, err := g.write("k", false, func(Stamp) error {
+			_, err := g.write("k", false, func(Stamp) error { return nil })
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if left != "" {
+			s.values["k"] = left
+		}
+		if err := g.Verify(t.Context(), s); err != nil {
+			t.Fatal(err)
+		}
+		if r := g.Report(); r.Lost != lost {
+			t.Errorf("left %q: %+v, want Lost = %v", left, r, lost)
+		}
+	}
+}
+
+func TestLedgerStaleReads(t *testing.T) {
+	g, s := newLedger(), newFakeStore()
+	for i, c := range []struct {
+		write bool
+		seen  string
+		stale int
+	}{
+		{false, "", 0}, {true, "1", 0}, {true, "1", 1}, {false, "2", 1}, {false, "1", 2}, {true, "3", 2},
+	} {
+		if c.write {
+			if _, err := g.write("k", false, s.writeFunc("k")); err != nil {
+				t.Fatal(err)
+			}
+		}
+		s.values["k"] = c.seen
+		if c.seen == "" {
+			delete(s.values, "k")
+		}
+		if _, err := g.Read(t.Context(), s, "k"); err != nil {
+			t.Fatal(err)
+		}
+		if r := g.Report(); r.Stale != c.stale {
+			t.Errorf("read %d saw %q: %+v, want Stale = %v", i, c.seen, r, c.stale)
+		}
+	}
+}
+
+func TestLedgerRefusesMixedUseAndForeignValues(t *testing.T) {
+	g, s := newLedger(), newFakeStore()
+	if _, err := g.write("k", false, s.writeFunc("k")); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := g.write("k", true, s.writeFunc("k")); err == nil {
+		t.Error("one key as value and as list: no error")
+	}
+	s.values["k"] = "somebody else's"
+	if err := g.Verify(t.Context(), s); err == nil {
+		t.Error("a foreign value: no error")
+	}
+}
+
+func TestLedgerKnowsTheProgramsOwnWrites(t *testing.T) {
+	g := newLedger()
+	g.Acked("a", "b")
+	g.Acked("c")
+	missing, err := g.Missing(func(name string) (bool, error) { return name == "b", nil })
+	if err != nil || !slices.Equal(missing, []string{"a", "c"}) {
+		t.Errorf("missing: %v, %v; want [a c]", missing, err)
+	}
+	if _, err := g.Missing(func(string) (bool, error) { return false, net.ErrClosed }); !errors.Is(err, net.ErrClosed) {
+		t.Errorf("an error of the look becomes %v, want %v", err, net.ErrClosed)
+	}
+}
