@@ -19,38 +19,40 @@ import (
 // Backend runs the nodes of a lab in containers. Everything in the lab works as with other backends.
 type Backend struct {
 	*proc.Backend
-	pod   *pod
-	shell bool
+	pod      *pod
+	hasShell bool
 }
 
 // Node returns a backend of our own nodes.
-func Node(ctx context.Context) (*Backend, error) { return open(ctx, settings{}) }
+func Node(ctx context.Context) (*Backend, error) { return openBackend(ctx, settings{}) }
 
 // InImage returns a backend of the server in an image, as the option [Image] describes it.
 func InImage(ctx context.Context, name string) (*Backend, error) {
-	return open(ctx, settings{image: name})
+	return openBackend(ctx, settings{image: name})
 }
 
 // Redis returns a backend of a real server. It takes the program that [proc.FindServer] finds, with the libraries that it loads.
-func Redis(ctx context.Context) (*Backend, error) { return open(ctx, settings{real: true}) }
+func Redis(ctx context.Context) (*Backend, error) {
+	return openBackend(ctx, settings{useRealRedis: true})
+}
 
-func open(ctx context.Context, s settings) (*Backend, error) {
+func openBackend(ctx context.Context, s settings) (*Backend, error) {
 	engine, err := openEngine(ctx)
 	if err != nil {
 		return nil, err
 	}
 	p := newPod(engine, s)
 	b := &Backend{pod: p}
-	if err = sweep(ctx, engine); err == nil {
+	if err = removeOrphanedContainers(ctx, engine); err == nil {
 		err = b.makeImages(ctx, s)
 	}
 	if err == nil && s.network != nil { // the nodes' addresses depend on the relay's
-		_, err = p.relayWay(ctx)
+		_, err = p.ensureRelay(ctx)
 	}
 	if err != nil {
 		return nil, errors.Join(err, p.Close())
 	}
-	if p.program == nodePath {
+	if p.serverProgram == nodePathInImage {
 		b.Backend = proc.On(p, "docker-node", false)
 	} else {
 		b.Backend = proc.RedisOn(p, "docker-redis", p.server)
@@ -65,33 +67,33 @@ func (b *Backend) makeImages(ctx context.Context, s settings) error {
 	if err != nil {
 		return fmt.Errorf("asking for the engine's processor: %w", err)
 	}
-	relay, err := findProgram(ctx, relayProgram, version.Arch)
+	relay, err := findProgram(ctx, relayPackagePath, version.Arch)
 	if err != nil {
 		return err
 	}
-	f := files{relayPath: relay}
+	f := imageFiles{relayPathInImage: relay}
 	if s.image != "" {
 		return p.useImage(ctx, s.image, f)
 	}
 	samePlatform := runtime.GOOS == "linux" && version.Arch == runtime.GOARCH // programs of this machine run in containers
-	if err := p.addServer(ctx, f, s.real, samePlatform, version.Arch); err != nil {
+	if err := p.addServerProgram(ctx, f, s.useRealRedis, samePlatform, version.Arch); err != nil {
 		return err
 	}
 	if samePlatform && lab.HasShell() { // only scripts that sentinels call need it, so a machine without ldd does without
-		shell, err := withLibraries(ctx, "/bin/sh", "/bin/sh")
-		b.shell = err == nil
+		shell, err := programWithLibraries(ctx, "/bin/sh", "/bin/sh")
+		b.hasShell = err == nil
 		maps.Copy(f, shell)
 	}
-	p.image, err = buildImage(ctx, p.engine, scratch, f)
+	p.image, err = buildImage(ctx, p.engine, scratchImage, f)
 	p.helperImage = p.image
 	return err
 }
 
-// addServer adds our server or the real one to the files, and makes it the pod's program.
-func (p *pod) addServer(ctx context.Context, f files, real, samePlatform bool, arch string) (err error) {
+// addServerProgram adds our server or the real one to the files, and makes it the pod's program.
+func (p *pod) addServerProgram(ctx context.Context, f imageFiles, real, samePlatform bool, arch string) (err error) {
 	if !real {
-		p.program = nodePath
-		f[nodePath], err = findProgram(ctx, nodeProgram, arch)
+		p.serverProgram = nodePathInImage
+		f[nodePathInImage], err = findProgram(ctx, nodePackagePath, arch)
 		return err
 	}
 	if !samePlatform {
@@ -104,44 +106,44 @@ func (p *pod) addServer(ctx context.Context, f files, real, samePlatform bool, a
 	if p.server, err = proc.AskServer(ctx, program); err != nil {
 		return err
 	}
-	p.program = "/" + strings.ToLower(p.server.Version.Product()) + "-server"
-	all, err := withLibraries(ctx, program, p.program)
+	p.serverProgram = "/" + strings.ToLower(p.server.Version.Product()) + "-server"
+	all, err := programWithLibraries(ctx, program, p.serverProgram)
 	maps.Copy(f, all)
 	return err
 }
 
 // useImage has the nodes run in the user's image, to which it adds the relay. Helpers get an image without the user's ports and volumes.
-func (p *pod) useImage(ctx context.Context, name string, relay files) error {
+func (p *pod) useImage(ctx context.Context, name string, relay imageFiles) error {
 	base, err := findImage(ctx, p.engine, name)
 	if err != nil {
 		return err
 	}
-	p.program = "redis-server,valkey-server"
-	if base.Config != nil && (slices.Equal(base.Config.Entrypoint, []string{nodePath}) || slices.Contains(base.Config.Env, "REDISLAB_IN_IMAGE=yes")) {
-		p.program = nodePath
+	p.serverProgram = "redis-server,valkey-server"
+	if base.Config != nil && (slices.Equal(base.Config.Entrypoint, []string{nodePathInImage}) || slices.Contains(base.Config.Env, "REDISLAB_IN_IMAGE=yes")) {
+		p.serverProgram = nodePathInImage
 	}
 	if p.image, err = buildImage(ctx, p.engine, base.ID, relay); err != nil {
 		return err
 	}
-	if p.helperImage, err = buildImage(ctx, p.engine, scratch, relay); err != nil || p.program == nodePath {
+	if p.helperImage, err = buildImage(ctx, p.engine, scratchImage, relay); err != nil || p.serverProgram == nodePathInImage {
 		return err
 	}
-	p.server, err = p.askServer(ctx)
+	p.server, err = p.detectServerVersion(ctx)
 	return err
 }
 
 // Capabilities implements lab.Backend.
 func (b *Backend) Capabilities() lab.Capabilities {
 	c := b.Backend.Capabilities()
-	c.Shell = b.shell
+	c.Shell = b.hasShell
 	return c
 }
 
 // Place implements lab.Backend. In a Docker network, a node's address is that of the relay there.
 func (b *Backend) Place(ctx context.Context, s lab.NodeSpec) (lab.Place, error) {
 	p, err := b.Backend.Place(ctx, s)
-	if n := b.pod.outer; err == nil && n != nil {
-		p.Addr, p.Bus, p.Announce = n.public(p.Addr), n.public(p.Bus), n.ip
+	if n := b.pod.userNetwork; err == nil && n != nil {
+		p.Addr, p.Bus, p.Announce = n.toNetworkAddr(p.Addr), n.toNetworkAddr(p.Bus), n.relayIP
 		err = b.pod.addAlias(ctx, s, p.Addr)
 	}
 	return p, err
@@ -149,13 +151,13 @@ func (b *Backend) Place(ctx context.Context, s lab.NodeSpec) (lab.Place, error) 
 
 // Launch implements lab.Backend.
 func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
-	spec.Addr, spec.Bus = b.pod.outer.local(spec.Addr), b.pod.outer.local(spec.Bus)
+	spec.Addr, spec.Bus = b.pod.userNetwork.toLocalAddr(spec.Addr), b.pod.userNetwork.toLocalAddr(spec.Bus)
 	return b.Backend.Launch(ctx, spec)
 }
 
 // Dial implements lab.Backend.
 func (b *Backend) Dial(ctx context.Context, from, addr string) (net.Conn, error) {
-	local := b.pod.outer.local(addr)
+	local := b.pod.userNetwork.toLocalAddr(addr)
 	c, err := b.Backend.Dial(ctx, from, local)
 	if err != nil || local == addr {
 		return c, err
@@ -164,14 +166,14 @@ func (b *Backend) Dial(ctx context.Context, from, addr string) (net.Conn, error)
 }
 
 // CopyFiles implements lab.FileCopier.
-func (b *Backend) CopyFiles() { b.pod.disk.sync() }
+func (b *Backend) CopyFiles() { b.pod.folder.sync() }
 
 // NetworkMode returns the network mode with which another container joins the nodes' network. There, the nodes have the same addresses as
 // on this machine. Use it in the HostConfig of your container, or for docker run --network. Such a container cannot publish ports: see
 // [WithNetwork] for that.
 func (b *Backend) NetworkMode(ctx context.Context) (string, error) {
-	if _, err := b.pod.relayWay(ctx); err != nil {
+	if _, err := b.pod.ensureRelay(ctx); err != nil {
 		return "", err
 	}
-	return b.pod.shared(), nil
+	return b.pod.sharedNamespaceMode(), nil
 }

@@ -12,7 +12,7 @@ import (
 	"redislab/node/testset"
 )
 
-func ourNodes(t testing.TB) lab.Backend {
+func ourNodesBackend(t testing.TB) lab.Backend {
 	b, err := docker.Node(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -20,7 +20,7 @@ func ourNodes(t testing.TB) lab.Backend {
 	return b
 }
 
-func copyingNodes(t testing.TB) lab.Backend {
+func fileCopyingBackend(t testing.TB) lab.Backend {
 	b, err := docker.Copying(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -28,7 +28,7 @@ func copyingNodes(t testing.TB) lab.Backend {
 	return b
 }
 
-func realRedis(t testing.TB) lab.Backend {
+func realRedisBackend(t testing.TB) lab.Backend {
 	b, err := docker.Redis(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -39,25 +39,25 @@ func realRedis(t testing.TB) lab.Backend {
 // TestConformance runs the suite for all backends, with the lab's folder mounted or copied.
 func TestConformance(t *testing.T) {
 	testset.Release.Only(t)
-	needEngine(t)
-	t.Run("mounted", func(t *testing.T) { labtest.Run(t, labtest.Subject{New: ourNodes}) })
-	t.Run("copied", func(t *testing.T) { labtest.Run(t, labtest.Subject{New: copyingNodes}) })
+	skipWithoutEngine(t)
+	t.Run("mounted", func(t *testing.T) { labtest.Run(t, labtest.Subject{New: ourNodesBackend}) })
+	t.Run("copied", func(t *testing.T) { labtest.Run(t, labtest.Subject{New: fileCopyingBackend}) })
 }
 
-// lessonsAtOnce is low because every byte of a lab passes the relay: more lessons would only starve each other.
-func lessonsAtOnce() int { return min(2*runtime.NumCPU(), 10) }
+// maxParallelLessons is low because every byte of a lab passes the relay: more lessons would only starve each other.
+func maxParallelLessons() int { return min(2*runtime.NumCPU(), 10) }
 
 func TestFirstPath(t *testing.T) {
-	needEngine(t)
-	kit.TestAtMost(t, lessonsAtOnce(), ourNodes, exercises.Path().Lessons)
+	skipWithoutEngine(t)
+	kit.TestAtMost(t, maxParallelLessons(), ourNodesBackend, exercises.Path().Lessons)
 }
 
 func TestLessons(t *testing.T) {
 	testset.Release.Only(t)
-	needEngine(t)
-	t.Run("ours", func(t *testing.T) { kit.TestAtMost(t, lessonsAtOnce(), ourNodes, exercises.All()) })
+	skipWithoutEngine(t)
+	t.Run("ours", func(t *testing.T) { kit.TestAtMost(t, maxParallelLessons(), ourNodesBackend, exercises.All()) })
 	t.Run("real", func(t *testing.T) {
 		testset.Peer(t, "redis-server")
-		kit.TestAtMost(t, lessonsAtOnce(), realRedis, exercises.All())
+		kit.TestAtMost(t, maxParallelLessons(), realRedisBackend, exercises.All())
 	})
 }

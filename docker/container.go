@@ -25,7 +25,7 @@ func (d *Deployment) Container(id string) (testcontainers.Container, error) {
 	if state := n.State(); running == nil || state == lab.StateKilled || state == lab.StateStopped {
 		return nil, fmt.Errorf("%s has no container, since it does not run", id)
 	}
-	return nodeContainer{running.handle, n}, nil
+	return nodeContainer{running.container, n}, nil
 }
 
 // nodeContainer is a container whose server writes its log to a file.

@@ -21,38 +21,38 @@ import (
 	"redislab/lab/proc"
 )
 
-// disk is the lab's folder as containers have it. They mount it if they can write into it as this user. That fails with a remote engine, in
+// sharedFolder is the lab's folder as containers have it. They mount it if they can write into it as this user. That fails with a remote engine, in
 // a container that uses the host's engine, with mapped user IDs, and outside the folders that a virtual machine shares. Then they get a
 // volume at the same path, and the lab keeps the two equal.
-type disk struct {
+type sharedFolder struct {
 	alwaysCopy bool
 
-	choosing sync.Mutex // held by prepareDisk
-	folder   string     // "" until the first node starts
-	keeper   string     // the container that has the volume; "" if the folder is mounted
+	prepareMu         sync.Mutex // held by prepareDisk
+	folder            string     // "" until the first node starts
+	volumeContainerID string     // the container that has the volume; "" if the folder is mounted
 
-	mu     sync.Mutex
-	mirror *mirror.Mirror // nil if the folder is mounted
-	err    error          // of the latest sync
-	stop   chan struct{}
-	work   sync.WaitGroup
+	mu          sync.Mutex
+	mirror      *mirror.Mirror // nil if the folder is mounted
+	lastSyncErr error          // of the latest sync
+	stop        chan struct{}
+	goroutines  sync.WaitGroup
 }
 
 // copyInterval is how often changes are copied while nobody asks for them. A lab reads the events of nodes at the same pace.
 const copyInterval = 50 * time.Millisecond
 
 // mirrorAddr is where the volume's keeper listens, in the relay's network.
-const mirrorAddr = loopback + ":8"
+const mirrorAddr = loopbackHost + ":8"
 
 // prepareDisk returns when the relay runs and a node can find its files.
 func (p *pod) prepareDisk(ctx context.Context, spec lab.LaunchSpec) error {
-	d := &p.disk
-	d.choosing.Lock()
-	defer d.choosing.Unlock()
+	d := &p.folder
+	d.prepareMu.Lock()
+	defer d.prepareMu.Unlock()
 	if d.folder == "" {
 		mountable := make(chan bool, 1)
 		go func() { mountable <- !d.alwaysCopy && p.canMount(ctx, spec.Dir) }()
-		_, err := p.relayWay(ctx)
+		_, err := p.ensureRelay(ctx)
 		if !<-mountable && err == nil {
 			err = p.startMirror(ctx, filepath.Dir(spec.Dir))
 		}
@@ -61,7 +61,7 @@ func (p *pod) prepareDisk(ctx context.Context, spec lab.LaunchSpec) error {
 		}
 		d.folder = filepath.Dir(spec.Dir)
 	}
-	if d.keeper == "" {
+	if d.volumeContainerID == "" {
 		return nil
 	}
 	for _, name := range proc.Followed(spec) { // the lab opens them before their first lines may have been copied
@@ -74,7 +74,7 @@ func (p *pod) prepareDisk(ctx context.Context, spec lab.LaunchSpec) error {
 	d.sync()
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.err
+	return d.lastSyncErr
 }
 
 // canMount reports whether a file that a container writes into a node's folder appears here.
@@ -83,7 +83,7 @@ func (p *pod) canMount(ctx context.Context, dir string) bool {
 	c, err := p.runHelper(ctx, []string{"touch", probe}, testcontainers.WithNoStart(),
 		testcontainers.WithConfigModifier(func(c *container.Config) { c.User = currentUser() }),
 		testcontainers.WithHostConfigModifier(func(h *container.HostConfig) {
-			h.NetworkMode, h.Mounts = "none", bind(filepath.Dir(dir))
+			h.NetworkMode, h.Mounts = "none", bindMount(filepath.Dir(dir))
 		}))
 	if err != nil {
 		return false // the engine has no such folder
@@ -101,21 +101,21 @@ func (p *pod) canMount(ctx context.Context, dir string) bool {
 	return os.Remove(probe) == nil
 }
 
-// bind mounts a folder at the same path. Unlike HostConfig.Binds, it does not make a missing folder on the engine's machine.
-func bind(folder string) []mount.Mount {
+// bindMount mounts a folder at the same path. Unlike HostConfig.Binds, it does not make a missing folder on the engine's machine.
+func bindMount(folder string) []mount.Mount {
 	return []mount.Mount{{Type: mount.TypeBind, Source: folder, Target: folder}}
 }
 
 // startMirror makes the volume and begins to copy. The volume has no name, so the engine removes it with the last container that uses it.
 func (p *pod) startMirror(ctx context.Context, folder string) error {
-	keeper, err := p.runServer(ctx, []string{"mirror", mirrorAddr, folder}, testcontainers.WithHostConfigModifier(func(h *container.HostConfig) {
-		h.NetworkMode = container.NetworkMode(p.shared())
+	keeper, err := p.runListeningHelper(ctx, []string{"mirror", mirrorAddr, folder}, testcontainers.WithHostConfigModifier(func(h *container.HostConfig) {
+		h.NetworkMode = container.NetworkMode(p.sharedNamespaceMode())
 		h.Mounts = []mount.Mount{{Type: mount.TypeVolume, Target: folder, VolumeOptions: &mount.VolumeOptions{Labels: map[string]string{ownerLabel: lab.Owner()}}}}
 	}))
 	if err != nil {
 		return fmt.Errorf("making a volume for the lab's folder: %w", err)
 	}
-	conn, err := p.Dial(ctx, netip.MustParseAddr(loopback), mirrorAddr)
+	conn, err := p.Dial(ctx, netip.MustParseAddr(loopbackHost), mirrorAddr)
 	if err != nil {
 		return fmt.Errorf("reaching the volume for the lab's folder: %w", err)
 	}
@@ -123,15 +123,15 @@ func (p *pod) startMirror(ctx context.Context, folder string) error {
 	if err != nil {
 		return err
 	}
-	d := &p.disk
+	d := &p.folder
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.keeper, d.mirror, d.stop = keeper.GetContainerID(), m, make(chan struct{})
-	d.work.Go(d.copyLoop)
+	d.volumeContainerID, d.mirror, d.stop = keeper.GetContainerID(), m, make(chan struct{})
+	d.goroutines.Go(d.copyLoop)
 	return nil
 }
 
-func (d *disk) copyLoop() {
+func (d *sharedFolder) copyLoop() {
 	pause := time.NewTicker(copyInterval)
 	defer pause.Stop()
 	for {
@@ -145,40 +145,40 @@ func (d *disk) copyLoop() {
 }
 
 // sync copies what has changed. The next start of a node reports an error, and so does close.
-func (d *disk) sync() {
+func (d *sharedFolder) sync() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.mirror != nil {
-		d.err = d.mirror.Sync()
+		d.lastSyncErr = d.mirror.Sync()
 	}
 }
 
 // close stops copying. The last changes of a node were copied when it ended.
-func (d *disk) close() error {
+func (d *sharedFolder) close() error {
 	d.mu.Lock()
-	m, err := d.mirror, d.err
+	m, err := d.mirror, d.lastSyncErr
 	d.mirror = nil
 	d.mu.Unlock()
 	if m == nil {
 		return nil
 	}
 	close(d.stop)
-	d.work.Wait()
+	d.goroutines.Wait()
 	return errors.Join(err, m.Close())
 }
 
 // mount gives a node's container the lab's folder.
-func (d *disk) mount(h *container.HostConfig) {
-	if d.keeper != "" {
-		h.VolumesFrom = []string{d.keeper}
+func (d *sharedFolder) mount(h *container.HostConfig) {
+	if d.volumeContainerID != "" {
+		h.VolumesFrom = []string{d.volumeContainerID}
 	} else {
-		h.Mounts = bind(d.folder)
+		h.Mounts = bindMount(d.folder)
 	}
 }
 
-// user returns the owner of the nodes' files. In a volume that is root, the only user who exists in every mapping of user IDs.
-func (d *disk) user() string {
-	if d.keeper != "" {
+// fileOwner returns the owner of the nodes' files. In a volume that is root, the only user who exists in every mapping of user IDs.
+func (d *sharedFolder) fileOwner() string {
+	if d.volumeContainerID != "" {
 		return "0:0"
 	}
 	return currentUser()

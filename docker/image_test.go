@@ -20,8 +20,8 @@ import (
 
 const testTimeout = time.Minute
 
-// cli runs the docker program and returns its output.
-func cli(ctx context.Context, args ...string) (string, error) {
+// runDockerCLI runs the docker program and returns its output.
+func runDockerCLI(ctx context.Context, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, testTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "docker", args...)
@@ -35,29 +35,29 @@ func cli(ctx context.Context, args ...string) (string, error) {
 
 func mustDocker(t *testing.T, args ...string) string {
 	t.Helper()
-	out, err := cli(t.Context(), args...)
+	out, err := runDockerCLI(t.Context(), args...)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return out
 }
 
-// needEngine skips the test unless a Docker engine on this machine answers: the test dials loopback, where no other engine would be.
-func needEngine(t *testing.T) {
+// skipWithoutEngine skips the test unless a Docker engine on this machine answers: the test dials loopback, where no other engine would be.
+func skipWithoutEngine(t *testing.T) {
 	t.Helper()
 	testset.NeedPeers(t)
-	testset.Uses(t, "docker", engineAnswers(t.Context()))
+	testset.Uses(t, "docker", checkEngineReachable(t.Context()))
 }
 
-func engineAnswers(ctx context.Context) error {
+func checkEngineReachable(ctx context.Context) error {
 	if _, err := exec.LookPath("docker"); err != nil {
 		return err
 	}
-	endpoint, err := cli(ctx, "context", "inspect", "--format", "{{.Endpoints.docker.Host}}")
+	endpoint, err := runDockerCLI(ctx, "context", "inspect", "--format", "{{.Endpoints.docker.Host}}")
 	if err != nil || !strings.HasPrefix(endpoint, "unix://") {
 		return fmt.Errorf("the Docker engine is not on this machine: %s %v", endpoint, err)
 	}
-	system, err := cli(ctx, "version", "--format", "{{.Server.Os}}/{{.Server.Arch}}")
+	system, err := runDockerCLI(ctx, "version", "--format", "{{.Server.Os}}/{{.Server.Arch}}")
 	if err != nil {
 		return fmt.Errorf("no Docker engine answers: %w", err)
 	}
@@ -78,7 +78,7 @@ func buildImage(t *testing.T, names ...string) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	for _, file := range []string{"../LICENSE", "docker-entrypoint.sh"} {
-		if err := os.WriteFile(filepath.Join(dir, filepath.Base(file)), []byte(read(t, file)), 0o755); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, filepath.Base(file)), []byte(mustReadFile(t, file)), 0o755); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -89,7 +89,7 @@ func buildImage(t *testing.T, names ...string) {
 		stage := []string{"node", "redis"}[i]
 		out, err := exec.CommandContext(t.Context(), "docker", "build", "--force-rm", "--build-arg", base, "--target", stage, "-t", name, "-f", "Dockerfile", dir).CombinedOutput()
 		t.Cleanup(func() {
-			_, _ = cli(context.Background(), "rmi", name)
+			_, _ = runDockerCLI(context.Background(), "rmi", name)
 			removeLayers(string(out))
 		})
 		if err != nil {
@@ -104,7 +104,7 @@ func removeLayers(log string) {
 	layers := regexp.MustCompile(`(?m)^( ---> Using cache\n)? ---> ([0-9a-f]{12})$`).FindAllStringSubmatch(log, -1)
 	for i := len(layers) - 1; i >= 0; i-- {
 		if layers[i][1] == "" {
-			_, _ = cli(context.Background(), "rmi", layers[i][2]) // gone with another, or in use by a later build
+			_, _ = runDockerCLI(context.Background(), "rmi", layers[i][2]) // gone with another, or in use by a later build
 		}
 	}
 }
@@ -119,17 +119,17 @@ func TestEngineReportsErrorsInEitherField(t *testing.T) {
 
 // TestImage builds the server's images once, for all that is tried with them.
 func TestImage(t *testing.T) {
-	needEngine(t)
+	skipWithoutEngine(t)
 	name := fmt.Sprintf("redislab-test-%d-%d", os.Getpid(), time.Now().UnixNano())
 	images := []string{name + ":node", name + ":redis"}
 	buildImage(t, images...)
 	for title, try := range map[string]func(*testing.T){
-		"server":         func(t *testing.T) { serverInContainer(t, name, images[0]) },
-		"folder of root": func(t *testing.T) { folderOfRoot(t, images[0], images[1]) },
-		"other users":    func(t *testing.T) { volumesOfOtherUsers(t, images[0], images[1]) },
-		"start scripts":  func(t *testing.T) { startScripts(t, images[1]) },
-		"memory limit":   func(t *testing.T) { memoryLimit(t, name+"-memory", images[0]) },
-		"official":       func(t *testing.T) { officialExamples(t, images) },
+		"server":         func(t *testing.T) { testServerInContainer(t, name, images[0]) },
+		"folder of root": func(t *testing.T) { testRootOwnedFolder(t, images[0], images[1]) },
+		"other users":    func(t *testing.T) { testVolumesOfOtherUsers(t, images[0], images[1]) },
+		"start scripts":  func(t *testing.T) { testStartScripts(t, images[1]) },
+		"memory limit":   func(t *testing.T) { testMemoryLimit(t, name+"-memory", images[0]) },
+		"official":       func(t *testing.T) { testOfficialExamples(t, images) },
 	} {
 		t.Run(title, func(t *testing.T) {
 			t.Parallel()
@@ -138,10 +138,10 @@ func TestImage(t *testing.T) {
 	}
 }
 
-// folderOfRoot mounts a folder that belongs to root. The image without root must warn, and the other one must take the folder over.
-func folderOfRoot(t *testing.T, withoutRoot, withRoot string) {
-	run := onVolume(t, withRoot)
-	if out := run(withRoot, "sh", "-c", "touch old && chown -R root . && chmod 755 . && head -1 /LICENSE"); !strings.HasPrefix(read(t, "../LICENSE"), out) || out == "" {
+// testRootOwnedFolder mounts a folder that belongs to root. The image without root must warn, and the other one must take the folder over.
+func testRootOwnedFolder(t *testing.T, withoutRoot, withRoot string) {
+	run := volumeRunner(t, withRoot)
+	if out := run(withRoot, "sh", "-c", "touch old && chown -R root . && chmod 755 . && head -1 /LICENSE"); !strings.HasPrefix(mustReadFile(t, "../LICENSE"), out) || out == "" {
 		t.Fatalf("output = %q, want the first line of LICENSE", out)
 	}
 	// Without a port, the server ends by itself.
@@ -153,13 +153,13 @@ func folderOfRoot(t *testing.T, withoutRoot, withRoot string) {
 	}
 }
 
-// serverInContainer runs a server. It must be configured by environment and arguments, become healthy, and still have its data after a stop.
-func serverInContainer(t *testing.T, name, image string) {
+// testServerInContainer runs a server. It must be configured by environment and arguments, become healthy, and still have its data after a stop.
+func testServerInContainer(t *testing.T, name, image string) {
 	t.Cleanup(func() {
-		if _, err := cli(context.Background(), "rm", "--force", name); err != nil {
+		if _, err := runDockerCLI(context.Background(), "rm", "--force", name); err != nil {
 			t.Error(err)
 		}
-		if _, err := cli(context.Background(), "volume", "rm", name); err != nil {
+		if _, err := runDockerCLI(context.Background(), "volume", "rm", name); err != nil {
 			t.Error(err)
 		}
 	})

@@ -16,16 +16,16 @@ import (
 
 // settings is what options change.
 type settings struct {
-	masters, replicas, sentinels int
-	real                         bool
-	image                        string
-	directives, watched          []lab.Directive
-	network                      *testcontainers.DockerNetwork
-	aliasPrefix                  string
-	copyFiles                    bool // even if containers could mount the lab's folder
-	logs                         io.Writer
-	lab                          []lab.Option
-	err                          error // of an option that cannot be obeyed
+	masters, replicas, sentinels   int
+	useRealRedis                   bool
+	image                          string
+	directives, sentinelDirectives []lab.Directive
+	network                        *testcontainers.DockerNetwork
+	aliasPrefix                    string
+	copyFiles                      bool // even if containers could mount the lab's folder
+	logWriter                      io.Writer
+	labOptions                     []lab.Option
+	err                            error // of an option that cannot be obeyed
 }
 
 // Option changes what is run.
@@ -47,16 +47,18 @@ func Set(name, value string) Option {
 
 // SetWatched adds a setting with which sentinels watch the master: SetWatched("down-after-milliseconds", "1500").
 func SetWatched(name, value string) Option {
-	return func(s *settings) { s.watched = append(s.watched, lab.Directive{Name: name, Value: value}) }
+	return func(s *settings) {
+		s.sentinelDirectives = append(s.sentinelDirectives, lab.Directive{Name: name, Value: value})
+	}
 }
 
 // RealRedis runs this machine's real server instead of our own: the program in REDISLAB_SERVER, or redis-server or valkey-server from PATH.
-func RealRedis() Option { return func(s *settings) { s.real, s.image = true, "" } }
+func RealRedis() Option { return func(s *settings) { s.useRealRedis, s.image = true, "" } }
 
 // Image runs the nodes in an image that has redis-server or valkey-server on its PATH: Image("valkey/valkey:8"). If the engine lacks the
 // image, it is pulled, from the mirror of testcontainers-go's settings if there is one. The image's entrypoint is not used,
 // so the modules that it loads in redis:8 need one [Set] each: Set("loadmodule", "/usr/local/lib/redis/modules/rejson.so").
-func Image(name string) Option { return func(s *settings) { s.real, s.image = false, name } }
+func Image(name string) Option { return func(s *settings) { s.useRealRedis, s.image = false, name } }
 
 // WithNetwork lets containers in an ordinary Docker network reach the nodes. Each node has its name as an alias there, with the default port
 // of Redis: node-1:6379, sentinel-1:26379. Give such containers [Deployment.NetworkConnectionString]. Faults affect them like any client.
@@ -76,15 +78,17 @@ func AliasPrefix(prefix string) Option { return func(s *settings) { s.aliasPrefi
 
 // WithTLS secures all connections, as [lab.WithTLS] does. Set the TLSConfig of a client to the deployment's; a container needs the file
 // [lab.CAFile] from the deployment's Dir. The certificate is also valid for the addresses and aliases of [WithNetwork].
-func WithTLS() Option { return func(s *settings) { s.lab = append(s.lab, lab.WithTLS()) } }
+func WithTLS() Option {
+	return func(s *settings) { s.labOptions = append(s.labOptions, lab.WithTLS()) }
+}
 
 // WithPassword protects every node that keeps data, as [lab.WithPassword] does. Connection strings contain the password.
 func WithPassword(password string) Option {
-	return func(s *settings) { s.lab = append(s.lab, lab.WithPassword(password)) }
+	return func(s *settings) { s.labOptions = append(s.labOptions, lab.WithPassword(password)) }
 }
 
 // WithLogs copies the logs of all nodes to w until the deployment is terminated, each line after its node's name: WithLogs(t.Output()).
-func WithLogs(w io.Writer) Option { return func(s *settings) { s.logs = w } }
+func WithLogs(w io.Writer) Option { return func(s *settings) { s.logWriter = w } }
 
 // WithConfigFile adds the directives of a redis.conf for every node except sentinels. It leaves out those that say where a server listens,
 // keeps its files and finds its master, since the lab decides that. requirepass acts like [WithPassword].
@@ -113,15 +117,15 @@ func (s *settings) readConfig(path string) error {
 			return fmt.Errorf("%s:%d: %s names a file that the containers don't have: put its lines into this file", path, i+1, name)
 		case name == "requirepass" && ok && len(words) == 1:
 			WithPassword(words[0])(s)
-		case !decidedByLab(name):
+		case !isReservedDirective(name):
 			Set(name, value)(s)
 		}
 	}
 	return nil
 }
 
-// decidedByLab reports whether the lab sets a directive itself, or needs its default.
-func decidedByLab(name string) bool {
+// isReservedDirective reports whether the lab sets a directive itself, or needs its default.
+func isReservedDirective(name string) bool {
 	return strings.Contains(name, "-announce-") || strings.HasPrefix(name, "tls-") || slices.Contains([]string{
 		"port", "bind", "bind-source-addr", "unixsocket", "dir", "logfile", "pidfile", "daemonize", "supervised", "replicaof", "slaveof",
 		"cluster-enabled", "cluster-config-file", "cluster-port",

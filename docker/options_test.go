@@ -18,7 +18,7 @@ import (
 	"redislab/node/testset"
 )
 
-func write(t *testing.T, name, text string) string {
+func writeTestFile(t *testing.T, name, text string) string {
 	t.Helper()
 	if !filepath.IsAbs(name) {
 		name = filepath.Join(t.TempDir(), name)
@@ -31,9 +31,9 @@ func write(t *testing.T, name, text string) string {
 
 // TestOptions runs a server with a configuration file as Windows saves it, with TLS and logs, in an image like Valkey's, with copied files.
 func TestOptions(t *testing.T) {
-	needEngine(t)
+	skipWithoutEngine(t)
 	f := must(docker.WithLibraries(t.Context(), testset.Peer(t, "redis-server"), "/usr/local/bin/valkey-server"))(t)
-	conf := write(t, "redis.conf", "\ufeff# ours\r\nPort 6379\r\nbind 10.1.1.1\r\ndir /var/lib/redis\r\n\r\nmaxmemory\t10mb\r\nrequirepass \"a b\"\r\n")
+	conf := writeTestFile(t, "redis.conf", "\ufeff# ours\r\nPort 6379\r\nbind 10.1.1.1\r\ndir /var/lib/redis\r\n\r\nmaxmemory\t10mb\r\nrequirepass \"a b\"\r\n")
 	var logs bytes.Buffer
 	d, err := docker.RunSingle(t.Context(), docker.Image(must(docker.BuildImage(t.Context(), "scratch", f))(t)),
 		docker.WithConfigFile(conf), docker.WithTLS(), docker.WithLogs(&logs), docker.CopyFiles())
@@ -48,7 +48,7 @@ func TestOptions(t *testing.T) {
 	if url := must(d.ConnectionString(t.Context()))(t); !strings.HasPrefix(url, "rediss://:a%20b@127.0.0.1:") {
 		t.Errorf("the connection string is %s", url)
 	}
-	c, n := client(t, d), d.MustNode("node-1")
+	c, n := clientFromURL(t, d), d.MustNode("node-1")
 	if got := must(c.ConfigGet(t.Context(), "maxmemory").Result())(t); got["maxmemory"] != "10485760" {
 		t.Errorf("CONFIG GET = %v, want maxmemory 10485760", got)
 	}
@@ -81,7 +81,7 @@ func TestOptions(t *testing.T) {
 func TestBadOptions(t *testing.T) {
 	for want, o := range map[string]docker.Option{
 		"missing.conf":            docker.WithConfigFile("missing.conf"),
-		"a.conf:2: include names": docker.WithConfigFile(write(t, "a.conf", "save 1 1\ninclude b.conf")),
+		"a.conf:2: include names": docker.WithConfigFile(writeTestFile(t, "a.conf", "save 1 1\ninclude b.conf")),
 		"the network is nil":      docker.WithNetwork(nil),
 	} {
 		if _, err := docker.RunSingle(t.Context(), o); err == nil || !strings.Contains(err.Error(), want) {
@@ -90,8 +90,8 @@ func TestBadOptions(t *testing.T) {
 	}
 }
 
-// emptyMirror runs a registry without images. It returns the prefix of image names, and a function that lists the paths that were asked for.
-func emptyMirror(t *testing.T) (prefix string, asked func() string) {
+// startEmptyRegistry runs a registry without images. It returns the prefix of image names, and a function that lists the paths that were asked for.
+func startEmptyRegistry(t *testing.T) (prefix string, asked func() string) {
 	var mu sync.Mutex
 	var paths string
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -111,12 +111,12 @@ func emptyMirror(t *testing.T) (prefix string, asked func() string) {
 
 // A missing image must be asked of the mirror. An image without a server must be named as the reason.
 func TestBadImages(t *testing.T) {
-	needEngine(t)
-	empty := must(docker.BuildImage(t.Context(), "scratch", map[string]string{"/file": write(t, "file", "")}))(t)
+	skipWithoutEngine(t)
+	empty := must(docker.BuildImage(t.Context(), "scratch", map[string]string{"/file": writeTestFile(t, "file", "")}))(t)
 	if _, err := docker.RunSingle(t.Context(), docker.Image(empty)); err == nil || !strings.Contains(err.Error(), "no redis-server or valkey-server on its PATH") {
 		t.Errorf("an image without a server: %v", err)
 	}
-	prefix, asked := emptyMirror(t)
+	prefix, asked := startEmptyRegistry(t)
 	t.Setenv("TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX", prefix) // testcontainers-go has read its settings by now
 	if _, err := docker.RunSingle(t.Context(), docker.Image("valkey/valkey:0")); err == nil || !strings.Contains(err.Error(), "cannot pull "+prefix+"/valkey/valkey:0") {
 		t.Errorf("a missing image: %v", err)
@@ -130,10 +130,10 @@ func TestBadImages(t *testing.T) {
 func TestVendored(t *testing.T) {
 	testset.Release.Only(t) // it compiles the server once more
 	dir := t.TempDir()
-	mod := strings.Replace(read(t, "../go.mod"), "module redislab", "module shop", 1)
-	write(t, filepath.Join(dir, "go.mod"), mod+"\nrequire redislab v0.0.0\nreplace redislab => "+must(filepath.Abs(".."))(t)+"\n")
-	write(t, filepath.Join(dir, "go.sum"), read(t, "../go.sum"))
-	write(t, filepath.Join(dir, "shop.go"), "package shop\n\nimport _ \"redislab/docker\"\n")
+	mod := strings.Replace(mustReadFile(t, "../go.mod"), "module redislab", "module shop", 1)
+	writeTestFile(t, filepath.Join(dir, "go.mod"), mod+"\nrequire redislab v0.0.0\nreplace redislab => "+must(filepath.Abs(".."))(t)+"\n")
+	writeTestFile(t, filepath.Join(dir, "go.sum"), mustReadFile(t, "../go.sum"))
+	writeTestFile(t, filepath.Join(dir, "shop.go"), "package shop\n\nimport _ \"redislab/docker\"\n")
 	for _, args := range []string{"mod vendor", "build -o bin/ redislab/node/cmd/redislab-node redislab/docker/relay/redislab-relay"} {
 		cmd := exec.CommandContext(t.Context(), "go", strings.Fields(args)...)
 		cmd.Dir, cmd.Env = dir, append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux")

@@ -29,15 +29,15 @@ import (
 type pod struct {
 	engine             *testcontainers.DockerClient
 	image, helperImage string
-	program            string        // the server in the image, as the relay's exec takes it
-	server             proc.Server   // which real server that is
-	outer              *outerNetwork // nil without WithNetwork
-	disk               disk
+	serverProgram      string       // the server in the image, as the relay's exec takes it
+	server             proc.Server  // which real server that is
+	userNetwork        *userNetwork // nil without WithNetwork
+	folder             sharedFolder
 
-	starting sync.Mutex // held while the relay is started, by the first caller that needs it
-	relay    *testcontainers.DockerContainer
-	tunnel   *relay.Tunnel
-	way      *relay.Way
+	relayStartMu   sync.Mutex // held while the relay is started, by the first caller that needs it
+	relayContainer *testcontainers.DockerContainer
+	tunnel         *relay.Tunnel
+	relayClient    *relay.Way
 
 	mu           sync.Mutex
 	containerIDs []string         // the IDs of all containers
@@ -46,9 +46,9 @@ type pod struct {
 
 func newPod(engine *testcontainers.DockerClient, s settings) *pod {
 	p := &pod{engine: engine, nodes: map[string]*node{}}
-	p.disk.alwaysCopy = s.copyFiles
+	p.folder.alwaysCopy = s.copyFiles
 	if s.network != nil {
-		p.outer = &outerNetwork{name: s.network.Name, prefix: s.aliasPrefix, aliases: map[string]*testcontainers.DockerContainer{}}
+		p.userNetwork = &userNetwork{name: s.network.Name, aliasPrefix: s.aliasPrefix, aliases: map[string]*testcontainers.DockerContainer{}}
 	}
 	return p
 }
@@ -61,15 +61,15 @@ const (
 	helperLabel = imageName + ".helper"
 )
 
-// shared returns the mode with which another container shares the relay's network or PID namespace.
-func (p *pod) shared() string { return "container:" + p.relay.GetContainerID() }
+// sharedNamespaceMode returns the mode with which another container shares the relay's network or PID namespace.
+func (p *pod) sharedNamespaceMode() string { return "container:" + p.relayContainer.GetContainerID() }
 
-// run makes a container with arguments for the relay program. It removes itself when it ends.
-func (p *pod) run(ctx context.Context, image string, args []string, opts ...testcontainers.ContainerCustomizer) (*testcontainers.DockerContainer, error) {
+// runContainer makes a container with arguments for the relay program. It removes itself when it ends.
+func (p *pod) runContainer(ctx context.Context, image string, args []string, opts ...testcontainers.ContainerCustomizer) (*testcontainers.DockerContainer, error) {
 	all := append([]testcontainers.ContainerCustomizer{
 		testcontainers.WithLogger(log.NewNoopLogger()),
 		testcontainers.WithLabels(map[string]string{ownerLabel: lab.Owner()}),
-		testcontainers.WithEntrypoint(relayPath),
+		testcontainers.WithEntrypoint(relayPathInImage),
 		testcontainers.WithCmd(args...),
 		testcontainers.WithHostConfigModifier(func(h *container.HostConfig) { h.AutoRemove = true }),
 	}, opts...)
@@ -84,14 +84,14 @@ func (p *pod) run(ctx context.Context, image string, args []string, opts ...test
 
 // runHelper is run for a container that is not a node.
 func (p *pod) runHelper(ctx context.Context, args []string, opts ...testcontainers.ContainerCustomizer) (*testcontainers.DockerContainer, error) {
-	return p.run(ctx, p.helperImage, args, append(opts, testcontainers.WithLabels(map[string]string{helperLabel: args[0]}))...)
+	return p.runContainer(ctx, p.helperImage, args, append(opts, testcontainers.WithLabels(map[string]string{helperLabel: args[0]}))...)
 }
 
-// runServer starts a helper that ends with the relay, and waits until it listens.
-func (p *pod) runServer(ctx context.Context, args []string, opts ...testcontainers.ContainerCustomizer) (*testcontainers.DockerContainer, error) {
+// runListeningHelper starts a helper that ends with the relay, and waits until it listens.
+func (p *pod) runListeningHelper(ctx context.Context, args []string, opts ...testcontainers.ContainerCustomizer) (*testcontainers.DockerContainer, error) {
 	return p.runHelper(ctx, args, append(opts,
 		testcontainers.WithHostConfigModifier(func(h *container.HostConfig) {
-			h.PidMode = container.PidMode(p.shared())
+			h.PidMode = container.PidMode(p.sharedNamespaceMode())
 			h.LogConfig.Type = "json-file" // the engine's own choice may be one that cannot be read
 		}),
 		testcontainers.WithWaitStrategyAndDeadline(startupTimeout,
@@ -103,24 +103,24 @@ func (p *pod) Start(ctx context.Context, spec lab.LaunchSpec) (proc.Program, err
 	if err := p.prepareDisk(ctx, spec); err != nil {
 		return nil, err
 	}
-	line := proc.CommandLine(p.program, spec)
-	args := append([]string{"exec", spec.LogFile, line[0], p.program}, line[1:]...)
-	c, err := p.run(ctx, p.image, args, testcontainers.WithNoStart(), testcontainers.WithEnv(proc.Environment(spec)),
+	line := proc.CommandLine(p.serverProgram, spec)
+	args := append([]string{"exec", spec.LogFile, line[0], p.serverProgram}, line[1:]...)
+	c, err := p.runContainer(ctx, p.image, args, testcontainers.WithNoStart(), testcontainers.WithEnv(proc.Environment(spec)),
 		testcontainers.WithLabels(map[string]string{NodeLabel: spec.ID}),
 		testcontainers.WithConfigModifier(func(c *container.Config) {
-			c.WorkingDir, c.User = spec.Dir, p.disk.user()
+			c.WorkingDir, c.User = spec.Dir, p.folder.fileOwner()
 			c.Healthcheck = &container.HealthConfig{Test: []string{"NONE"}} // that of the user's image knows nothing of the lab's ports
 		}),
 		testcontainers.WithHostConfigModifier(func(h *container.HostConfig) {
-			h.NetworkMode, h.PidMode = container.NetworkMode(p.shared()), container.PidMode(p.shared())
-			p.disk.mount(h)
+			h.NetworkMode, h.PidMode = container.NetworkMode(p.sharedNamespaceMode()), container.PidMode(p.sharedNamespaceMode())
+			p.folder.mount(h)
 		}))
 	if err != nil {
 		return nil, fmt.Errorf("making a container: %w", err)
 	}
-	n, err := startNode(ctx, p.engine, c, p.disk.sync)
+	n, err := startNode(ctx, p.engine, c, p.folder.sync)
 	if err != nil {
-		return nil, errors.Join(err, remove(p.engine, c.GetContainerID()))
+		return nil, errors.Join(err, removeContainer(p.engine, c.GetContainerID()))
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -133,7 +133,7 @@ func (p *pod) Way() netfault.Way { return p }
 
 // Dial implements netfault.Way.
 func (p *pod) Dial(ctx context.Context, source netip.Addr, addr string) (*net.TCPConn, error) {
-	w, err := p.relayWay(ctx)
+	w, err := p.ensureRelay(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -142,33 +142,33 @@ func (p *pod) Dial(ctx context.Context, source netip.Addr, addr string) (*net.TC
 
 // Listen implements netfault.Way.
 func (p *pod) Listen(addr string) (net.Listener, error) {
-	w, err := p.relayWay(context.Background())
+	w, err := p.ensureRelay(context.Background())
 	if err != nil {
 		return nil, err
 	}
 	inside, err := w.Listen(addr)
-	if err != nil || p.outer == nil {
+	if err != nil || p.userNetwork == nil {
 		return inside, err
 	}
-	outside, err := w.Listen(p.outer.public(addr))
+	outside, err := w.Listen(p.userNetwork.toNetworkAddr(addr))
 	if err != nil {
 		return nil, errors.Join(err, inside.Close())
 	}
-	return merge(inside, outside), nil
+	return mergeListeners(inside, outside), nil
 }
 
 // Close implements proc.Machine. It returns when all containers are gone, so that their network can be removed.
 func (p *pod) Close() error {
-	errs := []error{p.disk.close(), p.releaseRelay()}
+	errs := []error{p.folder.close(), p.stopRelay()}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, id := range slices.Backward(p.containerIDs) {
-		errs = append(errs, remove(p.engine, id))
+		errs = append(errs, removeContainer(p.engine, id))
 	}
 	// When this lab began, the engine may still have been making containers for a process that was killed just before.
 	ctx, cancel := context.WithTimeout(context.Background(), removeTimeout)
 	defer cancel()
-	_ = sweep(ctx, p.engine) // the next lab tries again
+	_ = removeOrphanedContainers(ctx, p.engine) // the next lab tries again
 	return errors.Join(append(errs, p.engine.Close())...)
 }
 
@@ -176,8 +176,8 @@ func (p *pod) Close() error {
 // busy.
 const removeTimeout = time.Minute
 
-// remove returns when a container is gone. The container may be removing itself.
-func remove(c client.APIClient, id string) error {
+// removeContainer returns when a container is gone. The container may be removing itself.
+func removeContainer(c client.APIClient, id string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), removeTimeout)
 	defer cancel()
 	wait := c.ContainerWait(ctx, id, client.ContainerWaitOptions{Condition: container.WaitConditionRemoved})
@@ -190,7 +190,7 @@ func remove(c client.APIClient, id string) error {
 	case <-wait.Result:
 		return nil
 	case err := <-wait.Error:
-		if isGone(err) {
+		if isContainerGone(err) {
 			return nil
 		}
 		return fmt.Errorf("waiting until container %s is removed: %w", id, errors.Join(err, refused))

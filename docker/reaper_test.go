@@ -11,31 +11,31 @@ import (
 	"redislab/docker"
 )
 
-// reaped tells the test binary that there is a reaper.
-const reaped = "REDISLAB_DOCKER_REAPED"
+// reaperEnvVar tells the test binary that there is a reaper.
+const reaperEnvVar = "REDISLAB_DOCKER_REAPED"
 
 // TestWithReaper runs containers while testcontainers' reaper is on. All other tests run without it: nothing is pulled, and the reaper's
 // image is not one of ours. If that image is missing, another one stands in for it.
 func TestWithReaper(t *testing.T) {
-	if os.Getenv(reaped) != "" {
+	if os.Getenv(reaperEnvVar) != "" {
 		useContainers(t)
 		if reapers := mustDocker(t, "ps", "--quiet", "--filter", "label=org.testcontainers.ryuk"); reapers == "" {
 			t.Error("no reaper runs")
 		}
 		return
 	}
-	needEngine(t)
-	if _, err := cli(t.Context(), "image", "inspect", docker.ReaperImage()); err != nil {
-		standIn(t)
+	skipWithoutEngine(t)
+	if _, err := runDockerCLI(t.Context(), "image", "inspect", docker.ReaperImage()); err != nil {
+		buildFakeReaper(t)
 	}
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.count=1")
-	cmd.Env = append(os.Environ(), reaped+"=1", "TESTCONTAINERS_RYUK_DISABLED=false", "TESTCONTAINERS_HOST_OVERRIDE=127.0.0.1", "TESTCONTAINERS_SESSION_ID="+strings.ToLower(t.Name()))
+	cmd.Env = append(os.Environ(), reaperEnvVar+"=1", "TESTCONTAINERS_RYUK_DISABLED=false", "TESTCONTAINERS_HOST_OVERRIDE=127.0.0.1", "TESTCONTAINERS_SESSION_ID="+strings.ToLower(t.Name()))
 	if text, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
 }
 
-func standIn(t *testing.T) {
+func buildFakeReaper(t *testing.T) {
 	dir := t.TempDir()
 	build := exec.CommandContext(t.Context(), "go", "build", "-o", filepath.Join(dir, "reaper"), "./testdata/reaper")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
@@ -47,11 +47,11 @@ func standIn(t *testing.T) {
 	}
 	out := mustDocker(t, "build", "-t", docker.ReaperImage(), dir)
 	t.Cleanup(func() {
-		ids, _ := cli(context.Background(), "ps", "--all", "--quiet", "--filter", "ancestor="+docker.ReaperImage())
+		ids, _ := runDockerCLI(context.Background(), "ps", "--all", "--quiet", "--filter", "ancestor="+docker.ReaperImage())
 		for _, id := range strings.Fields(ids) {
-			_, _ = cli(context.Background(), "rm", "--force", id) // it may be ending
+			_, _ = runDockerCLI(context.Background(), "rm", "--force", id) // it may be ending
 		}
-		if _, err := cli(context.Background(), "rmi", "--force", docker.ReaperImage()); err != nil {
+		if _, err := runDockerCLI(context.Background(), "rmi", "--force", docker.ReaperImage()); err != nil {
 			t.Error(err)
 		}
 		removeLayers(out)

@@ -21,16 +21,16 @@ import (
 // relayPort is the relay's port in its container.
 const relayPort = "7"
 
-// relayWay returns the way into the containers' network. The first call starts the relay.
-func (p *pod) relayWay(ctx context.Context) (*relay.Way, error) {
-	p.starting.Lock()
-	defer p.starting.Unlock()
-	if p.way != nil {
-		return p.way, nil
+// ensureRelay returns the way into the containers' network. The first call starts the relay.
+func (p *pod) ensureRelay(ctx context.Context) (*relay.Way, error) {
+	p.relayStartMu.Lock()
+	defer p.relayStartMu.Unlock()
+	if p.relayClient != nil {
+		return p.relayClient, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, startupTimeout)
 	defer cancel()
-	c, err := p.makeRelay(ctx)
+	c, err := p.createRelayContainer(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("making the relay's container: %w", err)
 	}
@@ -38,27 +38,27 @@ func (p *pod) relayWay(ctx context.Context) (*relay.Way, error) {
 	if err != nil {
 		return nil, fmt.Errorf("starting the relay: %w", err)
 	}
-	way, err := p.reachRelay(ctx, c, tunnel)
+	way, err := p.connectToRelay(ctx, c, tunnel)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("reaching the relay: %w", err), tunnel.Close())
 	}
-	p.relay, p.tunnel, p.way = c, tunnel, way
+	p.relayContainer, p.tunnel, p.relayClient = c, tunnel, way
 	return way, nil
 }
 
-// makeRelay makes the relay's container. If the engine may be on this machine, the relay's port is published on loopback.
-func (p *pod) makeRelay(ctx context.Context) (*testcontainers.DockerContainer, error) {
+// createRelayContainer makes the relay's container. If the engine may be on this machine, the relay's port is published on loopback.
+func (p *pod) createRelayContainer(ctx context.Context) (*testcontainers.DockerContainer, error) {
 	opts := []testcontainers.ContainerCustomizer{
 		testcontainers.WithNoStart(),
 		testcontainers.WithConfigModifier(func(c *container.Config) { c.OpenStdin, c.StdinOnce = true, true }),
 		testcontainers.WithHostConfigModifier(func(h *container.HostConfig) { h.LogConfig.Type = "none" }), // its output is the tunnel
 	}
-	if p.outer != nil {
-		opts = append(opts, p.outer.join())
+	if p.userNetwork != nil {
+		opts = append(opts, p.userNetwork.join())
 	}
 	if !strings.HasPrefix(p.engine.DaemonHost(), "tcp://") {
 		opts = append(opts, testcontainers.WithExposedPorts(relayPort+"/tcp"), testcontainers.WithHostConfigModifier(func(h *container.HostConfig) {
-			h.PortBindings = network.PortMap{network.MustParsePort(relayPort + "/tcp"): {{HostIP: netip.MustParseAddr(loopback)}}}
+			h.PortBindings = network.PortMap{network.MustParsePort(relayPort + "/tcp"): {{HostIP: netip.MustParseAddr(loopbackHost)}}}
 		}))
 	}
 	return p.runHelper(ctx, []string{"tunnel", ":" + relayPort}, opts...)
@@ -95,30 +95,30 @@ func (s standardStreams) Close() error {
 	return errors.Join(s.PipeReader.Close(), s.WriteCloser.Close())
 }
 
-// reachRelay connects to the running relay: at its published port if this process can reach that, or else through the tunnel.
-func (p *pod) reachRelay(ctx context.Context, c *testcontainers.DockerContainer, tunnel *relay.Tunnel) (*relay.Way, error) {
+// connectToRelay connects to the running relay: at its published port if this process can reach that, or else through the tunnel.
+func (p *pod) connectToRelay(ctx context.Context, c *testcontainers.DockerContainer, tunnel *relay.Tunnel) (*relay.Way, error) {
 	info, err := c.Inspect(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if p.outer != nil {
-		if err := p.outer.learnAddress(info.NetworkSettings); err != nil {
+	if p.userNetwork != nil {
+		if err := p.userNetwork.readRelayIP(info.NetworkSettings); err != nil {
 			return nil, err
 		}
 	}
 	published := ""
 	for _, b := range info.NetworkSettings.Ports[network.MustParsePort(relayPort+"/tcp")] {
-		published = net.JoinHostPort(loopback, b.HostPort)
+		published = net.JoinHostPort(loopbackHost, b.HostPort)
 	}
 	return tunnel.Connect(ctx, published)
 }
 
-// releaseRelay ends the relay, and with it all other containers.
-func (p *pod) releaseRelay() error {
-	p.starting.Lock()
-	defer p.starting.Unlock()
-	if p.way == nil {
+// stopRelay ends the relay, and with it all other containers.
+func (p *pod) stopRelay() error {
+	p.relayStartMu.Lock()
+	defer p.relayStartMu.Unlock()
+	if p.relayClient == nil {
 		return nil
 	}
-	return errors.Join(p.way.Close(), p.tunnel.Close())
+	return errors.Join(p.relayClient.Close(), p.tunnel.Close())
 }

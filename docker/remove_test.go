@@ -10,20 +10,20 @@ import (
 	"github.com/moby/moby/client"
 )
 
-// removingEngine answers a removal with refusal, and ends a wait only if it tells.
-type removingEngine struct {
+// fakeRemoveEngine answers a removal with refusal, and ends a wait only if it tells.
+type fakeRemoveEngine struct {
 	client.APIClient
-	refusal error
-	tells   bool
+	removeErr error
+	endsWait  bool
 }
 
-func (e removingEngine) ContainerRemove(context.Context, string, client.ContainerRemoveOptions) (client.ContainerRemoveResult, error) {
-	return client.ContainerRemoveResult{}, e.refusal
+func (e fakeRemoveEngine) ContainerRemove(context.Context, string, client.ContainerRemoveOptions) (client.ContainerRemoveResult, error) {
+	return client.ContainerRemoveResult{}, e.removeErr
 }
 
-func (e removingEngine) ContainerWait(ctx context.Context, _ string, _ client.ContainerWaitOptions) client.ContainerWaitResult {
+func (e fakeRemoveEngine) ContainerWait(ctx context.Context, _ string, _ client.ContainerWaitOptions) client.ContainerWaitResult {
 	result, failed := make(chan container.WaitResponse, 1), make(chan error, 1)
-	if e.tells {
+	if e.endsWait {
 		result <- container.WaitResponse{}
 	}
 	context.AfterFunc(ctx, func() { failed <- ctx.Err() })
@@ -32,16 +32,16 @@ func (e removingEngine) ContainerWait(ctx context.Context, _ string, _ client.Co
 
 func TestRemoveWaitsOnlyForARemovalUnderWay(t *testing.T) {
 	for name, c := range map[string]struct {
-		engine removingEngine
+		engine fakeRemoveEngine
 		gone   bool
 	}{
-		"removed by us":         {removingEngine{}, true},
-		"gone a moment ago":     {removingEngine{refusal: errdefs.ErrNotFound}, true},
-		"removes itself":        {removingEngine{refusal: errdefs.ErrConflict, tells: true}, true},
-		"never finishes itself": {removingEngine{refusal: errdefs.ErrConflict}, false},
+		"removed by us":         {fakeRemoveEngine{}, true},
+		"gone a moment ago":     {fakeRemoveEngine{removeErr: errdefs.ErrNotFound}, true},
+		"removes itself":        {fakeRemoveEngine{removeErr: errdefs.ErrConflict, endsWait: true}, true},
+		"never finishes itself": {fakeRemoveEngine{removeErr: errdefs.ErrConflict}, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			if err := remove(c.engine, "c"); (err == nil) != c.gone {
+			if err := removeContainer(c.engine, "c"); (err == nil) != c.gone {
 				t.Errorf("%s: got %v", name, err)
 			}
 		})

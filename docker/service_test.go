@@ -25,34 +25,34 @@ import (
 	"redislab/node/testset"
 )
 
-// elsewhere tells the test binary that it runs as somebody's CI job. Its value is the path of the service's program.
-const elsewhere = "REDISLAB_DOCKER_SERVICE"
+// ciJobEnvVar tells the test binary that it runs as somebody's CI job. Its value is the path of the service's program.
+const ciJobEnvVar = "REDISLAB_DOCKER_SERVICE"
 
 // TestService tests a service in a container of its own, in an ordinary network, from the places where people run their tests.
 func TestService(t *testing.T) {
-	program := os.Getenv(elsewhere)
+	program := os.Getenv(ciJobEnvVar)
 	if program != "" {
-		t.Run("sentinel", func(t *testing.T) { withSentinels(t, program) })
-		t.Run("cluster", func(t *testing.T) { withCluster(t, program) })
+		t.Run("sentinel", func(t *testing.T) { testServiceWithSentinels(t, program) })
+		t.Run("cluster", func(t *testing.T) { testServiceWithCluster(t, program) })
 		return
 	}
-	needEngine(t)
-	program = compile(t, "build", "./testdata/service")
-	t.Run("sentinel", func(t *testing.T) { withSentinels(t, program) })
-	t.Run("cluster", func(t *testing.T) { withCluster(t, program) })
+	skipWithoutEngine(t)
+	program = compileStatic(t, "build", "./testdata/service")
+	t.Run("sentinel", func(t *testing.T) { testServiceWithSentinels(t, program) })
+	t.Run("cluster", func(t *testing.T) { testServiceWithCluster(t, program) })
 	job := []string{"-test.run=^TestService$", "-test.v"}
 	t.Run("in a container with the socket", func(t *testing.T) {
 		testset.Release.Only(t)
-		inJobContainer(t, program, job)
+		testInJobContainer(t, program, job)
 	})
 	t.Run("engine at a TCP address", func(t *testing.T) {
 		testset.Release.Only(t)
-		overTCP(t, program, job)
+		testEngineOverTCP(t, program, job)
 	})
 }
 
-// compile has go make a program that needs no libraries, and returns its path.
-func compile(t *testing.T, args ...string) string {
+// compileStatic has go make a program that needs no libraries, and returns its path.
+func compileStatic(t *testing.T, args ...string) string {
 	t.Helper()
 	program := filepath.Join(t.TempDir(), "program")
 	cmd := exec.CommandContext(t.Context(), "go", append([]string{args[0], "-ldflags", "-s -w", "-o", program}, args[1:]...)...)
@@ -73,7 +73,7 @@ func must[T any](v T, err error) func(*testing.T) T {
 	}
 }
 
-func withSentinels(t *testing.T, program string) {
+func testServiceWithSentinels(t *testing.T, program string) {
 	s := newService(t, program)
 	d, err := docker.RunSentinel(t.Context(), docker.WithNetwork(s.network), docker.WithPassword("a&b c"),
 		docker.SetWatched("down-after-milliseconds", "3000"), docker.SetWatched("failover-timeout", "5000"))
@@ -81,36 +81,36 @@ func withSentinels(t *testing.T, program string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.survives(t, d, "sentinel-1:26379", d.Master(t))
-	counts(t, d.FailoverClient(lab.MyMaster))
+	s.checkSurvivesMasterKill(t, d, "sentinel-1:26379", d.Master(t))
+	checkClientFindsNewMaster(t, d.FailoverClient(lab.MyMaster))
 }
 
-func withCluster(t *testing.T, program string) {
+func testServiceWithCluster(t *testing.T, program string) {
 	s := newService(t, program)
 	d, err := docker.RunCluster(t.Context(), docker.WithNetwork(s.network), docker.AliasPrefix("cache-"), docker.WithTLS(), docker.Set("cluster-node-timeout", "3000"))
 	docker.CleanupContainer(t, d)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.survives(t, d, "rediss://cache-node-1:6379", d.MasterOf(t, "visits"),
+	s.checkSurvivesMasterKill(t, d, "rediss://cache-node-1:6379", d.MasterOf(t, "visits"),
 		testcontainers.WithEnv(map[string]string{"REDIS_CA": "/ca.crt"}),
 		testcontainers.WithFiles(testcontainers.ContainerFile{HostFilePath: filepath.Join(d.Dir(), lab.CAFile), ContainerFilePath: "/ca.crt", FileMode: 0o644}))
-	counts(t, d.ClusterClient())
+	checkClientFindsNewMaster(t, d.ClusterClient())
 }
 
-// counts expects that a client of the lab finds the new master too. The node that it asks may hear of the failover later than others.
-func counts(t *testing.T, c redis.UniversalClient) {
+// checkClientFindsNewMaster expects that a client of the lab finds the new master too. The node that it asks may hear of the failover later than others.
+func checkClientFindsNewMaster(t *testing.T, c redis.UniversalClient) {
 	t.Helper()
 	eventually(t, testTimeout, func() string {
 		got := c.Incr(t.Context(), "visits")
-		return unless(got.Err() == nil, got.String())
+		return problemUnless(got.Err() == nil, got.String())
 	})
 }
 
 type service struct {
-	image   string
-	network *testcontainers.DockerNetwork
-	c       testcontainers.Container
+	image     string
+	network   *testcontainers.DockerNetwork
+	container testcontainers.Container
 }
 
 func newService(t *testing.T, program string) *service {
@@ -124,8 +124,8 @@ func newService(t *testing.T, program string) *service {
 	return s
 }
 
-// survives starts the service, and expects it to go on counting after its master's death.
-func (s *service) survives(t *testing.T, d *docker.Deployment, alias string, master *lab.Node, more ...testcontainers.ContainerCustomizer) {
+// checkSurvivesMasterKill starts the service, and expects it to go on counting after its master's death.
+func (s *service) checkSurvivesMasterKill(t *testing.T, d *docker.Deployment, alias string, master *lab.Node, more ...testcontainers.ContainerCustomizer) {
 	url := must(d.NetworkConnectionString(t.Context()))(t)
 	if !strings.Contains(url, alias) {
 		t.Errorf("%s lacks %s", url, alias)
@@ -138,24 +138,24 @@ func (s *service) survives(t *testing.T, d *docker.Deployment, alias string, mas
 		}),
 		testcontainers.WithWaitStrategy(wait.ForLog("serving")))...)
 	testcontainers.CleanupContainer(t, c, testcontainers.StopTimeout(0))
-	if s.c = c; err != nil {
+	if s.container = c; err != nil {
 		t.Fatal(err)
 	}
 	must(c.MappedPort(t.Context(), "8080/tcp"))(t)
-	s.answers(t)
+	s.awaitCount(t)
 	if err := master.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	s.answers(t)
+	s.awaitCount(t)
 }
 
-// answers visits the service until it answers with its count.
-func (s *service) answers(t *testing.T) {
+// awaitCount visits the service until it answers with its count.
+func (s *service) awaitCount(t *testing.T) {
 	t.Helper()
 	eventually(t, testTimeout, func() string {
-		_, out, err := s.c.Exec(t.Context(), []string{"/service", "visit"}, tcexec.Multiplexed())
+		_, out, err := s.container.Exec(t.Context(), []string{"/service", "visit"}, tcexec.Multiplexed())
 		got := string(must(io.ReadAll(must(out, err)(t)))(t))
-		return unless(strings.HasPrefix(got, "visits: "), "the service says: "+got)
+		return problemUnless(strings.HasPrefix(got, "visits: "), "the service says: "+got)
 	})
 }
 
@@ -164,41 +164,41 @@ func engineSocket(t *testing.T) string {
 	return strings.TrimPrefix(mustDocker(t, "context", "inspect", "--format", "{{.Endpoints.docker.Host}}"), "unix://")
 }
 
-// inJobContainer runs this test in a container that has the engine's socket, but no network and no folder in common with the engine.
-func inJobContainer(t *testing.T, program string, args []string) {
+// testInJobContainer runs this test in a container that has the engine's socket, but no network and no folder in common with the engine.
+func testInJobContainer(t *testing.T, program string, args []string) {
 	f := must(docker.Programs(t.Context()))(t)
 	f["/service"] = program
 	for there, here := range must(docker.WithLibraries(t.Context(), must(os.Executable())(t), "/test"))(t) {
 		f[there] = here
 	}
 	image := must(docker.BuildImage(t.Context(), "scratch", f))(t)
-	passes(t, exec.CommandContext(t.Context(), "docker", append([]string{"run", "--rm", "--network", "none", "--tmpfs", "/tmp", "--env", elsewhere + "=/service",
+	mustRunTestBinary(t, exec.CommandContext(t.Context(), "docker", append([]string{"run", "--rm", "--network", "none", "--tmpfs", "/tmp", "--env", ciJobEnvVar + "=/service",
 		"--volume", engineSocket(t) + ":/var/run/docker.sock", image, "/test", "-test.timeout=5m"}, args...)...))
 }
 
-// overTCP runs this test with an engine that only ~/.testcontainers.properties names, together with a mirror that has no images.
-func overTCP(t *testing.T, program string, args []string) {
+// testEngineOverTCP runs this test with an engine that only ~/.testcontainers.properties names, together with a mirror that has no images.
+func testEngineOverTCP(t *testing.T, program string, args []string) {
 	l, socket, home := must(net.Listen("tcp", "127.0.0.1:0"))(t), engineSocket(t), t.TempDir()
 	defer l.Close()
 	go func() {
 		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
-			go carry(c.(*net.TCPConn), socket)
+			go forwardToEngine(c.(*net.TCPConn), socket)
 		}
 	}()
-	mirror, _ := emptyMirror(t)
+	mirror, _ := startEmptyRegistry(t)
 	settings := "tc.host=tcp://" + l.Addr().String() + "\nhub.image.name.prefix=" + mirror + "\n"
 	if err := os.WriteFile(filepath.Join(home, ".testcontainers.properties"), []byte(settings), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	path := filepath.Dir(must(docker.Programs(t.Context()))(t)["/redislab-node"])
 	cmd := exec.CommandContext(t.Context(), os.Args[0], args...)
-	cmd.Env = []string{"HOME=" + home, "PATH=" + path, "DOCKER_HOST=unix://" + filepath.Join(home, "none.sock"), elsewhere + "=" + program}
-	if out := passes(t, cmd); !strings.Contains(out, "Resolved Docker Host: tcp://") {
+	cmd.Env = []string{"HOME=" + home, "PATH=" + path, "DOCKER_HOST=unix://" + filepath.Join(home, "none.sock"), ciJobEnvVar + "=" + program}
+	if out := mustRunTestBinary(t, cmd); !strings.Contains(out, "Resolved Docker Host: tcp://") {
 		t.Errorf("it took another engine:\n%s", out)
 	}
 }
 
-func carry(c *net.TCPConn, socket string) {
+func forwardToEngine(c *net.TCPConn, socket string) {
 	defer c.Close()
 	engine, err := net.DialUnix("unix", nil, &net.UnixAddr{Name: socket})
 	if err != nil {
@@ -212,8 +212,8 @@ func carry(c *net.TCPConn, socket string) {
 	back.Wait()
 }
 
-// passes runs a test binary, and returns its output.
-func passes(t *testing.T, cmd *exec.Cmd) string {
+// mustRunTestBinary runs a test binary, and returns its output.
+func mustRunTestBinary(t *testing.T, cmd *exec.Cmd) string {
 	t.Helper()
 	out, err := cmd.CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "--- PASS: TestService/sentinel") {

@@ -8,35 +8,35 @@ import (
 	"testing"
 )
 
-// onVolume returns a function that runs a container with a new volume at /data, and returns its output.
-func onVolume(t *testing.T, volume string) func(args ...string) string {
+// volumeRunner returns a function that runs a container with a new volume at /data, and returns its output.
+func volumeRunner(t *testing.T, volume string) func(args ...string) string {
 	volume = strings.ReplaceAll(volume, ":", "-")
-	t.Cleanup(func() { _, _ = cli(context.Background(), "volume", "rm", volume) })
+	t.Cleanup(func() { _, _ = runDockerCLI(context.Background(), "volume", "rm", volume) })
 	return func(args ...string) string {
-		out, _ := cli(t.Context(), append([]string{"run", "--rm", "--network", "none", "--volume", volume + ":/data"}, args...)...)
+		out, _ := runDockerCLI(t.Context(), append([]string{"run", "--rm", "--network", "none", "--volume", volume + ":/data"}, args...)...)
 		return out
 	}
 }
 
-// incr is a script that starts a server through the entrypoint, increments a key, saves, and prints the value and the server's user.
-const incr = `docker-entrypoint.sh --appendonly yes >/tmp/log &
+// incrAndSaveScript is a script that starts a server through the entrypoint, increments a key, saves, and prints the value and the server's user.
+const incrAndSaveScript = `docker-entrypoint.sh --appendonly yes >/tmp/log &
 until [ "$(redis-cli ping 2>&1)" = PONG ]; do kill -0 $! || exec cat /tmp/log; done
 echo $(redis-cli incr n) $(redis-cli save) $(grep Uid /proc/$!/status | cut -f2); redis-cli shutdown; wait`
 
-// volumesOfOtherUsers hands one volume from user 1000, who wrote those of our first releases, to the official image's user 999.
-func volumesOfOtherUsers(t *testing.T, node, redis string) {
-	run := onVolume(t, redis+"-users")
+// testVolumesOfOtherUsers hands one volume from user 1000, who wrote those of our first releases, to the official image's user 999.
+func testVolumesOfOtherUsers(t *testing.T, node, redis string) {
+	run := volumeRunner(t, redis+"-users")
 	for _, step := range []struct {
 		args []string
 		want string
 	}{
-		{[]string{node, "sh", "-c", incr}, "1 OK 1000"},
+		{[]string{node, "sh", "-c", incrAndSaveScript}, "1 OK 1000"},
 		{[]string{"--user", "redis", redis, "--port", "0"}, "user 999 cannot write to /data/dump.rdb"},
-		{[]string{redis, "sh", "-c", incr}, "2 OK 999"},
-		{[]string{"--user", "redis", redis, "sh", "-c", "chmod 700 . && " + incr}, "3 OK 999"},
-		{[]string{"--workdir", "/var/lib/redis", redis, "sh", "-c", incr}, "1 OK 999"},
+		{[]string{redis, "sh", "-c", incrAndSaveScript}, "2 OK 999"},
+		{[]string{"--user", "redis", redis, "sh", "-c", "chmod 700 . && " + incrAndSaveScript}, "3 OK 999"},
+		{[]string{"--workdir", "/var/lib/redis", redis, "sh", "-c", incrAndSaveScript}, "1 OK 999"},
 		{[]string{"--workdir", "/", redis, "sh", "-c", "docker-entrypoint.sh --port 0; stat -c 'owner %U' /etc/passwd"}, "owner root"},
-		{[]string{redis, "sh", "-c", "echo x | tee -a */*incr.aof; echo y | redis-check-aof --fix */*.manifest && redis-check-rdb dump.rdb && " + incr}, "4 OK 999"},
+		{[]string{redis, "sh", "-c", "echo x | tee -a */*incr.aof; echo y | redis-check-aof --fix */*.manifest && redis-check-rdb dump.rdb && " + incrAndSaveScript}, "4 OK 999"},
 	} {
 		if out := run(step.args...); !strings.Contains(out, step.want) {
 			t.Fatalf("docker run %q:\n%s\nwant %q", step.args, out, step.want)
@@ -44,8 +44,8 @@ func volumesOfOtherUsers(t *testing.T, node, redis string) {
 	}
 }
 
-func startScripts(t *testing.T, image string) {
-	run := onVolume(t, image+"-scripts")
+func testStartScripts(t *testing.T, image string) {
+	run := volumeRunner(t, image+"-scripts")
 	own := filepath.Join(t.TempDir(), "own")
 	if err := os.WriteFile(own, []byte("#!/bin/sh\necho own; exec redis-server -v\n"), 0o755); err != nil {
 		t.Fatal(err)

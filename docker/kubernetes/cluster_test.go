@@ -14,13 +14,13 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// object has the fields that the tests below look at. That the manifest has no unknown fields is checked by fits.
+// object has the fields that the tests below look at. That the manifest has no unknown fields is checked by matchesExample.
 type object struct {
-	all      map[string]any // every field
-	Kind     string
-	Metadata metadata
-	Data     map[string]string
-	Spec     struct {
+	allFields map[string]any // every field
+	Kind      string
+	Metadata  metadata
+	Data      map[string]string
+	Spec      struct {
 		Replicas    int
 		ServiceName string
 		Selector    selector
@@ -64,18 +64,18 @@ type container struct {
 	Image          string
 	Args           []string
 	EnvFrom        []struct{ ConfigMapRef metadata }
-	Env            []variable
+	Env            []envVar
 	Resources      struct{ Requests, Limits struct{ Memory string } }
 	Ports          []struct{ Name string }
 	VolumeMounts   []struct{ Name, MountPath string }
-	Lifecycle      struct{ PreStop action }
-	ReadinessProbe action
+	Lifecycle      struct{ PreStop execAction }
+	ReadinessProbe execAction
 	LivenessProbe  struct{ TCPSocket struct{ Port string } }
 }
 
-type action struct{ Exec struct{ Command []string } }
+type execAction struct{ Exec struct{ Command []string } }
 
-type variable struct {
+type envVar struct {
 	Name, Value string
 	ValueFrom   struct{ SecretKeyRef secretKey }
 }
@@ -85,17 +85,17 @@ type secretKey struct {
 	Optional  bool
 }
 
-// directive returns the environment variable that sets a directive, or an empty one.
-func (c container) directive(name string) variable {
+// directiveEnvVar returns the environment variable that sets a directive, or an empty one.
+func (c container) directiveEnvVar(name string) envVar {
 	for _, v := range c.Env {
 		if v.Name == "REDISLAB_CONF_"+name {
 			return v
 		}
 	}
-	return variable{}
+	return envVar{}
 }
 
-func (o object) container() container { return o.Spec.Template.Spec.Containers[0] }
+func (o object) firstContainer() container { return o.Spec.Template.Spec.Containers[0] }
 
 // selector selects objects by their labels. In a service, the labels are directly in it; elsewhere they are below matchLabels.
 type selector map[string]any
@@ -113,7 +113,7 @@ func (s selector) matches(m metadata) bool {
 	return len(labels) > 0
 }
 
-func read(t *testing.T, file string) string {
+func mustReadFile(t *testing.T, file string) string {
 	t.Helper()
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -122,8 +122,8 @@ func read(t *testing.T, file string) string {
 	return string(text)
 }
 
-// objects returns the objects in YAML documents and in their Lists by kind, after it has checked that they fit their types.
-func objects(t *testing.T, text string) map[string][]object {
+// parseObjectsByKind returns the objects in YAML documents and in their Lists by kind, after it has checked that they fit their types.
+func parseObjectsByKind(t *testing.T, text string) map[string][]object {
 	t.Helper()
 	found := map[string][]object{}
 	for document := range strings.SplitSeq(text, "\n---\n") {
@@ -139,11 +139,11 @@ func objects(t *testing.T, text string) map[string][]object {
 			list.Items = append(list.Items, data)
 		}
 		for _, item := range list.Items {
-			if err := check(t, item); err != nil {
+			if err := checkKnownFields(t, item); err != nil {
 				t.Error(err)
 			}
 			var o object
-			if err := errors.Join(json.Unmarshal(item, &o), json.Unmarshal(item, &o.all)); err != nil {
+			if err := errors.Join(json.Unmarshal(item, &o), json.Unmarshal(item, &o.allFields)); err != nil {
 				t.Fatal(err)
 			}
 			found[o.Kind] = append(found[o.Kind], o)
@@ -152,14 +152,14 @@ func objects(t *testing.T, text string) map[string][]object {
 	return found
 }
 
-// manifest returns the objects in cluster.yaml by their kind.
-func manifest(t *testing.T) map[string][]object {
+// clusterManifest returns the objects in cluster.yaml by their kind.
+func clusterManifest(t *testing.T) map[string][]object {
 	t.Helper()
-	return complete(t, objects(t, read(t, "cluster.yaml")))
+	return requireAllParts(t, parseObjectsByKind(t, mustReadFile(t, "cluster.yaml")))
 }
 
-// complete returns m, and ends the test if m lacks a part of the cluster.
-func complete(t *testing.T, m map[string][]object) map[string][]object {
+// requireAllParts returns m, and ends the test if m lacks a part of the cluster.
+func requireAllParts(t *testing.T, m map[string][]object) map[string][]object {
 	t.Helper()
 	for kind, want := range map[string]int{"Service": 1, "ConfigMap": 1, "NetworkPolicy": 1, "PodDisruptionBudget": 1, "StatefulSet": 3, "Deployment": 1} {
 		if len(m[kind]) != want {
@@ -182,7 +182,7 @@ func TestUnknownFields(t *testing.T) {
 		`"ports": [{"prot": 1}]`:       false,
 		`"externalIPs": [["1.1.1.1"]]`: false,
 	} {
-		if err := check(t, fmt.Appendf(nil, service, fields)); (err == nil) != right {
+		if err := checkKnownFields(t, fmt.Appendf(nil, service, fields)); (err == nil) != right {
 			t.Errorf("%s: %v", fields, err)
 		}
 	}
@@ -190,7 +190,7 @@ func TestUnknownFields(t *testing.T) {
 
 // TestSelectors checks that selectors select the objects that they should, and no others.
 func TestSelectors(t *testing.T) {
-	m := manifest(t)
+	m := clusterManifest(t)
 	want := func(what string, s selector, of metadata, want bool) {
 		t.Helper()
 		if s.matches(of) != want {
@@ -227,7 +227,7 @@ func TestSelectors(t *testing.T) {
 
 // TestReferences looks for names of ports, volumes, configurations and programs that don't exist.
 func TestReferences(t *testing.T) {
-	m := manifest(t)
+	m := clusterManifest(t)
 	dockerfile, err := os.ReadFile("../Dockerfile")
 	if err != nil {
 		t.Fatal(err)
@@ -261,7 +261,7 @@ func TestReferences(t *testing.T) {
 
 // TestKeeperKnowsAllNodes checks that the keeper's arguments contain all pods, taking one of each shard in turn.
 func TestKeeperKnowsAllNodes(t *testing.T) {
-	m := manifest(t)
+	m := clusterManifest(t)
 	replicas := m["StatefulSet"][0].Spec.Replicas
 	want := []string{"--keep-cluster", fmt.Sprint(replicas - 1)}
 	for i := range replicas {

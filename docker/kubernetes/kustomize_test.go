@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 )
 
-// render returns the objects that kubectl apply -k would send.
-func render(t *testing.T, dir string) map[string][]object {
+// renderKustomize returns the objects that kubectl apply -k would send.
+func renderKustomize(t *testing.T, dir string) map[string][]object {
 	t.Helper()
 	resources, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), dir)
 	if err != nil {
@@ -24,18 +24,18 @@ func render(t *testing.T, dir string) map[string][]object {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return complete(t, objects(t, string(text)))
+	return requireAllParts(t, parseObjectsByKind(t, string(text)))
 }
 
 func TestBaseIsTheClusterFile(t *testing.T) {
-	if got, want := render(t, "base"), manifest(t); !reflect.DeepEqual(got, want) {
+	if got, want := renderKustomize(t, "base"), clusterManifest(t); !reflect.DeepEqual(got, want) {
 		t.Errorf("the base is\n%+v\nand cluster.yaml is\n%+v", got, want)
 	}
 }
 
 func TestExampleOverlay(t *testing.T) {
-	m := render(t, "overlays/example")
-	review(t, m, false)
+	m := renderKustomize(t, "overlays/example")
+	checkProductionReadiness(t, m, false)
 	for kind, all := range m {
 		for _, o := range all {
 			if o.Metadata.Namespace != "cache" {
@@ -44,7 +44,7 @@ func TestExampleOverlay(t *testing.T) {
 		}
 	}
 	for _, set := range m["StatefulSet"] {
-		if c := set.container(); c.Resources.Limits.Memory != "1Gi" || !strings.HasPrefix(c.Image, "registry.example.com/") {
+		if c := set.firstContainer(); c.Resources.Limits.Memory != "1Gi" || !strings.HasPrefix(c.Image, "registry.example.com/") {
 			t.Errorf("%s has the limit %s and the image %s", set.Metadata.Name, c.Resources.Limits.Memory, c.Image)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 
 var update = flag.Bool("update", false, "write cluster.yaml anew from base/")
 
-const header = `# A Redis Cluster on Kubernetes 1.27 or later: three shards, each a master and a replica.
+const clusterFileHeader = `# A Redis Cluster on Kubernetes 1.27 or later: three shards, each a master and a replica.
 #
 #   kubectl apply -f docker/kubernetes/cluster.yaml
 #   kubectl run redis-cli -it --rm --restart=Never -l redislab-client=true --image=redis:7.0 -- redis-cli -c -h shard-1-0.redislab
@@ -31,20 +31,20 @@ func TestClusterFile(t *testing.T) {
 		APIVersion, Kind string
 		Resources        []string
 	}
-	if err := yaml.UnmarshalStrict([]byte(read(t, "base/kustomization.yaml")), &base); err != nil {
+	if err := yaml.UnmarshalStrict([]byte(mustReadFile(t, "base/kustomization.yaml")), &base); err != nil {
 		t.Fatalf("the base may only list files, or cluster.yaml would differ from it: %v", err)
 	}
 	var documents []string
 	for _, file := range base.Resources {
-		documents = append(documents, read(t, filepath.Join("base", file)))
+		documents = append(documents, mustReadFile(t, filepath.Join("base", file)))
 	}
-	want := header + strings.Join(documents, "---\n")
+	want := clusterFileHeader + strings.Join(documents, "---\n")
 	if *update {
 		if err := os.WriteFile("cluster.yaml", []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if read(t, "cluster.yaml") != want {
+	if mustReadFile(t, "cluster.yaml") != want {
 		t.Error("cluster.yaml differs from base/: make your change there, and run go test -update")
 	}
 }
@@ -57,8 +57,8 @@ func TestAppliesOverTheRelease(t *testing.T) {
 		"StatefulSet": {"selector", "serviceName", "podManagementPolicy", "volumeClaimTemplates"},
 		"Deployment":  {"selector"},
 	}
-	m := manifest(t)
-	for kind, released := range objects(t, read(t, "testdata/released.yaml")) {
+	m := clusterManifest(t)
+	for kind, released := range parseObjectsByKind(t, mustReadFile(t, "testdata/released.yaml")) {
 		for _, old := range released {
 			i := slices.IndexFunc(m[kind], func(o object) bool { return o.Metadata.Name == old.Metadata.Name })
 			if i < 0 {
@@ -66,7 +66,7 @@ func TestAppliesOverTheRelease(t *testing.T) {
 				continue
 			}
 			for _, field := range immutable[kind] {
-				was, is := old.all["spec"].(map[string]any)[field], m[kind][i].all["spec"].(map[string]any)[field]
+				was, is := old.allFields["spec"].(map[string]any)[field], m[kind][i].allFields["spec"].(map[string]any)[field]
 				if was == nil || !reflect.DeepEqual(was, is) {
 					t.Errorf("%s %s: %s was %v, and is %v", kind, old.Metadata.Name, field, was, is)
 				}

@@ -22,15 +22,15 @@ import (
 
 // Mirror is this machine's end. Only one goroutine may use it at a time.
 type Mirror struct {
-	conn        net.Conn
-	root        *os.Root
-	here, there side
+	conn          net.Conn
+	root          *os.Root
+	local, remote side
 }
 
 // side is one of the two folders.
 type side struct {
-	do    func(request) (reply, error)
-	known map[string]entry // how each path looked when it was last equal on both sides
+	sendRequest func(request) (reply, error)
+	lastSynced  map[string]fileStamp // how each path looked when it was last equal on both sides
 }
 
 // New returns a mirror of dir. [Serve] must be at the other end of conn, which belongs to the mirror.
@@ -40,7 +40,7 @@ func New(conn net.Conn, dir string) (*Mirror, error) {
 		conn.Close()
 		return nil, err
 	}
-	return &Mirror{conn, root, side{folder{root}.do, map[string]entry{}}, side{remote(conn), map[string]entry{}}}, nil
+	return &Mirror{conn, root, side{localFolder{root}.handleRequest, map[string]fileStamp{}}, side{remoteRequestFunc(conn), map[string]fileStamp{}}}, nil
 }
 
 // Close ends the connection.
@@ -48,38 +48,38 @@ func (m *Mirror) Close() error { return errors.Join(m.conn.Close(), m.root.Close
 
 // Sync returns when each side has the changes that the other one had before the call.
 func (m *Mirror) Sync() error {
-	if err := m.here.update(m.there, false); err != nil {
+	if err := m.local.pushChanges(m.remote, false); err != nil {
 		return fmt.Errorf("copying files into the containers: %w", err)
 	}
-	if err := m.there.update(m.here, true); err != nil {
+	if err := m.remote.pushChanges(m.local, true); err != nil {
 		return fmt.Errorf("copying files out of the containers: %w", err)
 	}
 	return nil
 }
 
-// update repeats on the other side what has changed on this one. With logs, files that only grow are extended in place.
-func (s side) update(to side, logs bool) error {
-	now, err := s.do(request{Op: opList})
+// pushChanges repeats on the other side what has changed on this one. With logs, files that only grow are extended in place.
+func (s side) pushChanges(to side, logs bool) error {
+	now, err := s.sendRequest(request{Op: opList})
 	if err != nil {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(now.Entries)) { // a folder comes before its files
-		if now.Entries[name] == s.known[name] {
+		if now.Entries[name] == s.lastSynced[name] {
 			continue
 		}
-		if err := s.copy(to, name, logs && isAppendOnly(name)); err != nil && !errors.Is(err, fs.ErrNotExist) { // else it was removed meanwhile
+		if err := s.copyEntry(to, name, logs && isAppendOnly(name)); err != nil && !errors.Is(err, fs.ErrNotExist) { // else it was removed meanwhile
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	for name := range s.known {
+	for name := range s.lastSynced {
 		if _, exists := now.Entries[name]; exists {
 			continue
 		}
-		if _, err := to.do(request{Op: opRemove, Path: name}); err != nil {
+		if _, err := to.sendRequest(request{Op: opRemove, Path: name}); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
-		delete(s.known, name)
-		delete(to.known, name)
+		delete(s.lastSynced, name)
+		delete(to.lastSynced, name)
 	}
 	return nil
 }
@@ -89,55 +89,55 @@ func isAppendOnly(name string) bool {
 	return slices.Contains([]string{".log", ".events", ".aof"}, path.Ext(name))
 }
 
-// copy copies a file or makes a folder. A file is replaced in one step, unless it can be extended.
-func (s side) copy(to side, name string, extend bool) error {
-	source, err := s.do(request{Op: opMark, Path: name})
+// copyEntry copies a file or makes a folder. A file is replaced in one step, unless it can be extended.
+func (s side) copyEntry(to side, name string, extend bool) error {
+	source, err := s.sendRequest(request{Op: opBackdate, Path: name})
 	if err != nil {
 		return err
 	}
-	switch old, known := to.known[name]; {
+	switch old, known := to.lastSynced[name]; {
 	case source.Entry.Mode.IsDir():
-		_, err = to.do(request{Op: opMkdir, Path: name})
-	case extend && known && s.continues(to, name, old.Size):
-		err = s.send(to, name, name, old.Size, source.Entry)
+		_, err = to.sendRequest(request{Op: opMkdir, Path: name})
+	case extend && known && s.extendsOtherFile(to, name, old.Size):
+		err = s.sendFileRange(to, name, name, old.Size, source.Entry)
 	default:
-		temporary := path.Join(path.Dir(name), temporaryPrefix+"copy")
-		if err = s.send(to, name, temporary, 0, source.Entry); err == nil {
-			_, err = to.do(request{Op: opRename, Path: temporary, To: name})
+		temporary := path.Join(path.Dir(name), tempFilePrefix+"copy")
+		if err = s.sendFileRange(to, name, temporary, 0, source.Entry); err == nil {
+			_, err = to.sendRequest(request{Op: opRename, Path: temporary, To: name})
 		}
 	}
 	if err != nil {
 		return err
 	}
-	copied, err := to.do(request{Op: opMark, Path: name})
+	copied, err := to.sendRequest(request{Op: opBackdate, Path: name})
 	if err == nil {
-		s.known[name], to.known[name] = source.Entry, copied.Entry
+		s.lastSynced[name], to.lastSynced[name] = source.Entry, copied.Entry
 	}
 	return err
 }
 
-// overlap is how many bytes at the end of a copy must be equal for the file to count as the same one.
-const overlap = 4 << 10
+// tailCompareBytes is how many bytes at the end of a copy must be equal for the file to count as the same one.
+const tailCompareBytes = 4 << 10
 
-// continues reports whether this side's file begins with the other side's, which has size bytes.
-func (s side) continues(to side, name string, size int64) bool {
-	end := request{Op: opRead, Path: name, Offset: max(size-overlap, 0), Size: min(size, overlap)}
-	ours, err1 := s.do(end)
-	theirs, err2 := to.do(end)
+// extendsOtherFile reports whether this side's file begins with the other side's, which has size bytes.
+func (s side) extendsOtherFile(to side, name string, size int64) bool {
+	end := request{Op: opRead, Path: name, Offset: max(size-tailCompareBytes, 0), Size: min(size, tailCompareBytes)}
+	ours, err1 := s.sendRequest(end)
+	theirs, err2 := to.sendRequest(end)
 	return err1 == nil && err2 == nil && bytes.Equal(ours.Data, theirs.Data)
 }
 
-// chunk is the most bytes in one request.
-const chunk = 1 << 20
+// maxChunkBytes is the most bytes in one request.
+const maxChunkBytes = 1 << 20
 
-// send writes a file, from an offset up to the size that it had, into a file of the other side.
-func (s side) send(to side, name, as string, offset int64, e entry) error {
+// sendFileRange writes a file, from an offset up to the size that it had, into a file of the other side.
+func (s side) sendFileRange(to side, name, as string, offset int64, e fileStamp) error {
 	for {
-		part, err := s.do(request{Op: opRead, Path: name, Offset: offset, Size: max(min(e.Size-offset, chunk), 0)})
+		part, err := s.sendRequest(request{Op: opRead, Path: name, Offset: offset, Size: max(min(e.Size-offset, maxChunkBytes), 0)})
 		if err != nil {
 			return err
 		}
-		if _, err := to.do(request{Op: opWrite, Path: as, Offset: offset, Data: part.Data, Mode: e.Mode}); err != nil {
+		if _, err := to.sendRequest(request{Op: opWrite, Path: as, Offset: offset, Data: part.Data, Mode: e.Mode}); err != nil {
 			return err
 		}
 		if offset += int64(len(part.Data)); offset >= e.Size || len(part.Data) == 0 {

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// answer is a reply on its way.
-type answer struct {
+// wireReply is a reply on its way.
+type wireReply struct {
 	Reply   reply
 	Error   string
 	Missing bool // the error is fs.ErrNotExist
@@ -37,8 +37,8 @@ func Serve(l net.Listener, dir string) error {
 		} else if err != nil {
 			return err
 		}
-		var a answer
-		if a.Reply, err = (folder{root}).do(r); err != nil {
+		var a wireReply
+		if a.Reply, err = (localFolder{root}).handleRequest(r); err != nil {
 			a.Error, a.Missing = err.Error(), errors.Is(err, fs.ErrNotExist)
 		}
 		if err := out.Encode(a); err != nil {
@@ -47,15 +47,15 @@ func Serve(l net.Listener, dir string) error {
 	}
 }
 
-// timeout is how long one request may take.
-const timeout = time.Minute
+// requestTimeout is how long one request may take.
+const requestTimeout = time.Minute
 
-// remote returns a function that has [Serve] carry out a request.
-func remote(conn net.Conn) func(request) (reply, error) {
+// remoteRequestFunc returns a function that has [Serve] carry out a request.
+func remoteRequestFunc(conn net.Conn) func(request) (reply, error) {
 	in, out := gob.NewDecoder(conn), gob.NewEncoder(conn)
 	return func(r request) (reply, error) {
-		var a answer
-		err := conn.SetDeadline(time.Now().Add(timeout))
+		var a wireReply
+		err := conn.SetDeadline(time.Now().Add(requestTimeout))
 		if err == nil {
 			err = out.Encode(r)
 		}

@@ -12,10 +12,10 @@ import (
 	"time"
 )
 
-const patience = 20 * time.Second
+const testTimeout = 20 * time.Second
 
-// open runs a relay on this machine, which plays the part of both networks. The channel gets what Serve returns.
-func open(t *testing.T) (*Way, <-chan error) {
+// startRelay runs a relay on this machine, which plays the part of both networks. The channel gets what Serve returns.
+func startRelay(t *testing.T) (*Way, <-chan error) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -23,7 +23,7 @@ func open(t *testing.T) (*Way, <-chan error) {
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- Serve(l) }()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 	w, err := Connect(ctx, l.Addr().String())
 	if err != nil {
@@ -33,8 +33,8 @@ func open(t *testing.T) (*Way, <-chan error) {
 	return w, ended
 }
 
-// free returns an address where nobody listens.
-func free(t *testing.T) string {
+// freeAddr returns an address where nobody listens.
+func freeAddr(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -47,16 +47,16 @@ func free(t *testing.T) string {
 // TestBothWays dials into the relay's network, accepts the connection through a listener there, and passes bytes in both directions. The
 // relay must end with the way.
 func TestBothWays(t *testing.T) {
-	w, ended := open(t)
-	bothWays(t, w)
+	w, ended := startRelay(t)
+	checkBothDirections(t, w)
 	w.Close()
 	if err := <-ended; err != nil {
 		t.Errorf("the relay ended with %v", err)
 	}
 }
 
-func bothWays(t *testing.T, w *Way) {
-	l, err := w.Listen(free(t))
+func checkBothDirections(t *testing.T, w *Way) {
+	l, err := w.Listen(freeAddr(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -119,12 +119,14 @@ func TestTunnel(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer idleTimer.Close()
-	go func() { _ = forward(idleTimer, func(context.Context) (halfCloser, error) { return nil, io.EOF }) }()
+	go func() {
+		_ = acceptAndForward(idleTimer, func(context.Context) (halfCloser, error) { return nil, io.EOF })
+	}()
 	w, err := tunnel.Connect(t.Context(), idleTimer.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
-	bothWays(t, w)
+	checkBothDirections(t, w)
 	if err := errors.Join(tunnel.Close(), <-ended, <-ended); err != nil {
 		t.Error(err)
 	}
@@ -139,10 +141,10 @@ func (p pipes) Close() error                { return errors.Join(p.r.Close(), p.
 
 // TestRefused makes requests that the relay must refuse. The relay must go on afterwards.
 func TestRefused(t *testing.T) {
-	w, _ := open(t)
+	w, _ := startRelay(t)
 	for ask, want := range map[string]string{
 		"dial 192.0.2.1:80 127.0.0.1":        "is no loopback address",
-		"dial " + free(t) + " 127.0.0.1":     "refused",
+		"dial " + freeAddr(t) + " 127.0.0.1": "refused",
 		"dial localhost:1 127.0.0.1":         "ParseAddr",
 		"listen 0.0.0.0:0":                   "is no loopback address",
 		"accept 127.0.0.1:1":                 "nobody listens",
@@ -151,11 +153,11 @@ func TestRefused(t *testing.T) {
 		"":                                   "is no request",
 		"dial " + strings.Repeat("x", 2<<10): "too long",
 	} {
-		if c, answer, err := w.ask(t.Context(), ask); err == nil || !strings.Contains(err.Error(), want) {
+		if c, answer, err := w.dialAndRequest(t.Context(), ask); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.40q: %v, %q, %v; want %q", ask, c, answer, err, want)
 		}
 	}
-	if _, err := w.Listen(free(t)); err != nil {
+	if _, err := w.Listen(freeAddr(t)); err != nil {
 		t.Error(err)
 	}
 }

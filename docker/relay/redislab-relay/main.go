@@ -36,22 +36,22 @@ func main() {
 func run(args []string) error {
 	switch {
 	case len(args) == 2 && args[0] == "serve":
-		return listen(args[1], relay.Serve)
+		return listenAndServe(args[1], relay.Serve)
 	case len(args) == 2 && args[0] == "tunnel":
-		return listen(args[1], tunnel)
+		return listenAndServe(args[1], serveTunnel)
 	case len(args) >= 4 && args[0] == "exec":
 		return execProgram(args[1], args[2], args[3], args[4:])
 	case len(args) == 3 && args[0] == "forward":
-		return listen(args[1], func(l net.Listener) error { return relay.Forward(l, args[2]) })
+		return listenAndServe(args[1], func(l net.Listener) error { return relay.Forward(l, args[2]) })
 	case len(args) == 2 && args[0] == "touch":
 		return os.WriteFile(args[1], nil, 0o644)
 	case len(args) == 3 && args[0] == "mirror":
-		return listen(args[1], func(l net.Listener) error { return mirror.Serve(l, args[2]) })
+		return listenAndServe(args[1], func(l net.Listener) error { return mirror.Serve(l, args[2]) })
 	}
 	return errors.New("usage: redislab-relay serve ADDRESS | tunnel ADDRESS | exec LOG NAME PROGRAM [ARGUMENT…] | forward ADDRESS TO | touch FILE | mirror ADDRESS FOLDER")
 }
 
-func listen(addr string, serve func(net.Listener) error) error {
+func listenAndServe(addr string, serve func(net.Listener) error) error {
 	l, err := net.Listen("tcp", addr)
 	if err != nil {
 		return err
@@ -60,8 +60,8 @@ func listen(addr string, serve func(net.Listener) error) error {
 	return serve(l)
 }
 
-// tunnel serves until the relay is released or standard input ends.
-func tunnel(l net.Listener) error {
+// serveTunnel serves until the relay is released or standard input ends.
+func serveTunnel(l net.Listener) error {
 	ended := make(chan error, 2)
 	standard := struct {
 		io.ReadCloser

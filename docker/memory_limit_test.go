@@ -7,13 +7,13 @@ import (
 	"testing"
 )
 
-// memoryLimit writes 80 MB in one pipeline to a cache of 40 MB in a container of 64 MB, which redis-server survives.
-func memoryLimit(t *testing.T, name, image string) {
+// testMemoryLimit writes 80 MB in one pipeline to a cache of 40 MB in a container of 64 MB, which redis-server survives.
+func testMemoryLimit(t *testing.T, name, image string) {
 	if mustDocker(t, "info", "--format", "{{.MemoryLimit}}") != "true" {
 		t.Skip("this Docker engine cannot limit memory")
 	}
 	t.Cleanup(func() {
-		if _, err := cli(context.Background(), "rm", "--force", "--volumes", name); err != nil {
+		if _, err := runDockerCLI(context.Background(), "rm", "--force", "--volumes", name); err != nil {
 			t.Error(err)
 		}
 	})

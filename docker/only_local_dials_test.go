@@ -13,13 +13,13 @@ import (
 	"redislab/node/testset"
 )
 
-// traced tells the test binary that its connections are being traced.
-const traced = "REDISLAB_DOCKER_TRACED"
+// tracedEnvVar tells the test binary that its connections are being traced.
+const tracedEnvVar = "REDISLAB_DOCKER_TRACED"
 
 // TestDialsOnlyThisMachine has the kernel report all connections that a program with containers makes. Unless the user chooses otherwise,
 // libraries take the machine's gateway for the engine, and dial a stranger.
 func TestDialsOnlyThisMachine(t *testing.T) {
-	if os.Getenv(traced) != "" {
+	if os.Getenv(tracedEnvVar) != "" {
 		before := os.Getenv("TESTCONTAINERS_HOST_OVERRIDE")
 		useContainers(t)
 		if now := os.Getenv("TESTCONTAINERS_HOST_OVERRIDE"); now != before {
@@ -27,12 +27,12 @@ func TestDialsOnlyThisMachine(t *testing.T) {
 		}
 		return
 	}
-	needEngine(t)
+	skipWithoutEngine(t)
 	strace := testset.Peer(t, "strace")
 	out := filepath.Join(t.TempDir(), "connections")
 	cmd := exec.CommandContext(t.Context(), strace, "--seccomp-bpf", "-f", "-qq", "-e", "trace=connect,sendto,sendmsg", "-e", "signal=none", "-o", out,
 		os.Args[0], "-test.run=^"+t.Name()+"$", "-test.count=1")
-	cmd.Env = append(os.Environ(), traced+"=1")
+	cmd.Env = append(os.Environ(), tracedEnvVar+"=1")
 	if text, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
@@ -64,7 +64,7 @@ func useContainers(t *testing.T) {
 	if err := replica.Restart(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	c := client(t, d)
+	c := clientFromURL(t, d)
 	if err := c.Set(t.Context(), "k", "v", time.Minute).Err(); err != nil {
 		t.Fatal(err)
 	}

@@ -27,9 +27,9 @@ const idleTimeout = time.Minute
 
 // server is the side of a relay that runs in the other network.
 type server struct {
-	ctx  context.Context
-	end  context.CancelCauseFunc
-	work sync.WaitGroup
+	ctx        context.Context
+	cancel     context.CancelCauseFunc
+	goroutines sync.WaitGroup
 
 	mu        sync.Mutex
 	listeners map[string]net.Listener
@@ -42,7 +42,7 @@ var errReleased = errors.New("nobody holds the relay any more")
 // nobody has held the relay.
 func Serve(l net.Listener) error {
 	ctx, end := context.WithCancelCause(context.Background())
-	s := &server{ctx: ctx, end: end, listeners: map[string]net.Listener{}}
+	s := &server{ctx: ctx, cancel: end, listeners: map[string]net.Listener{}}
 	idleTimer := time.AfterFunc(idleTimeout, func() { end(errReleased) })
 	defer context.AfterFunc(ctx, func() { l.Close() })()
 	for {
@@ -51,22 +51,22 @@ func Serve(l net.Listener) error {
 			end(err)
 			break
 		}
-		s.work.Go(func() {
+		s.goroutines.Go(func() {
 			defer c.Close()
 			defer context.AfterFunc(ctx, func() { c.Close() })()
-			if err := s.answer(c.(*net.TCPConn), idleTimer); err != nil {
+			if err := s.handleRequest(c.(*net.TCPConn), idleTimer); err != nil {
 				_, _ = io.WriteString(c, answerError+err.Error()+"\n") // the client may be gone
 			}
 		})
 	}
-	s.work.Wait()
+	s.goroutines.Wait()
 	if err := context.Cause(ctx); !errors.Is(err, errReleased) {
 		return fmt.Errorf("relay: %w", err)
 	}
 	return nil
 }
 
-func (s *server) answer(c *net.TCPConn, idleTimer *time.Timer) error {
+func (s *server) handleRequest(c *net.TCPConn, idleTimer *time.Timer) error {
 	line, err := readLine(c)
 	if err != nil {
 		return err
@@ -77,8 +77,8 @@ func (s *server) answer(c *net.TCPConn, idleTimer *time.Timer) error {
 		if !idleTimer.Stop() { // another client that comes and goes must not end the relay
 			return errors.New("the relay is held already")
 		}
-		defer s.end(errReleased)
-		return answerAndWait(c)
+		defer s.cancel(errReleased)
+		return replyOKAndAwaitClose(c)
 	case len(words) == 2 && words[0] == requestListen:
 		return s.listen(c, words[1])
 	case len(words) == 2 && words[0] == requestAccept:
@@ -89,8 +89,8 @@ func (s *server) answer(c *net.TCPConn, idleTimer *time.Timer) error {
 	return fmt.Errorf("%q is no request", line)
 }
 
-// answerAndWait answers that the request has succeeded, and returns when the other side is gone.
-func answerAndWait(c net.Conn) error {
+// replyOKAndAwaitClose answers that the request has succeeded, and returns when the other side is gone.
+func replyOKAndAwaitClose(c net.Conn) error {
 	if _, err := io.WriteString(c, answerOK+"\n"); err != nil {
 		return nil
 	}
@@ -120,7 +120,7 @@ func (s *server) listen(c net.Conn, addr string) error {
 		s.mu.Unlock()
 		l.Close()
 	}()
-	return answerAndWait(c)
+	return replyOKAndAwaitClose(c)
 }
 
 func (s *server) accept(c *net.TCPConn, addr string) error {
@@ -138,12 +138,12 @@ func (s *server) accept(c *net.TCPConn, addr string) error {
 	if _, err := fmt.Fprintln(c, incoming.RemoteAddr()); err != nil {
 		return nil
 	}
-	join(s.ctx, c, incoming.(*net.TCPConn))
+	joinConns(s.ctx, c, incoming.(*net.TCPConn))
 	return nil
 }
 
 func (s *server) dial(c *net.TCPConn, addr, source string) error {
-	if err := loopback(addr); err != nil {
+	if err := requireLoopback(addr); err != nil {
 		return err
 	}
 	from, err := netip.ParseAddr(source)
@@ -159,12 +159,12 @@ func (s *server) dial(c *net.TCPConn, addr, source string) error {
 	if _, err := io.WriteString(c, answerOK+"\n"); err != nil {
 		return nil
 	}
-	join(s.ctx, c, host.(*net.TCPConn))
+	joinConns(s.ctx, c, host.(*net.TCPConn))
 	return nil
 }
 
-// loopback returns an error unless an address is on this machine: a relay must not lead anywhere else.
-func loopback(addr string) error {
+// requireLoopback returns an error unless an address is on this machine: a relay must not lead anywhere else.
+func requireLoopback(addr string) error {
 	ap, err := netip.ParseAddrPort(addr)
 	if err == nil && !ap.Addr().IsLoopback() {
 		err = fmt.Errorf("%s is no loopback address", addr)

@@ -16,8 +16,8 @@ import (
 	"redislab/node/testset"
 )
 
-// client connects like a program that was given the connection string and knows nothing about the lab.
-func client(t *testing.T, d *docker.Deployment) redis.UniversalClient {
+// clientFromURL connects like a program that was given the connection string and knows nothing about the lab.
+func clientFromURL(t *testing.T, d *docker.Deployment) redis.UniversalClient {
 	t.Helper()
 	url, err := d.ConnectionString(t.Context())
 	if err != nil {
@@ -54,10 +54,10 @@ func client(t *testing.T, d *docker.Deployment) redis.UniversalClient {
 	return c
 }
 
-// survives kills the master of a key that a client uses. The client must be able to write again when there is another master.
-func survives(t *testing.T, d *docker.Deployment, old *lab.Node) {
+// checkSurvivesMasterKill kills the master of a key that a client uses. The client must be able to write again when there is another master.
+func checkSurvivesMasterKill(t *testing.T, d *docker.Deployment, old *lab.Node) {
 	t.Helper()
-	c := client(t, d)
+	c := clientFromURL(t, d)
 	if err := c.Set(t.Context(), "k", "before", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
@@ -78,18 +78,18 @@ func survives(t *testing.T, d *docker.Deployment, old *lab.Node) {
 }
 
 func TestRunCluster(t *testing.T) {
-	needEngine(t)
+	skipWithoutEngine(t)
 	d, err := docker.RunCluster(t.Context(), docker.Masters(3), docker.Replicas(1), docker.Set("cluster-node-timeout", "1000"))
 	docker.CleanupContainer(t, d)
 	if err != nil {
 		t.Fatal(err)
 	}
-	survives(t, d, d.MasterOf(t, "k"))
-	t.Run("another container reaches the nodes at the same addresses", func(t *testing.T) { joins(t, d) })
+	checkSurvivesMasterKill(t, d, d.MasterOf(t, "k"))
+	t.Run("another container reaches the nodes at the same addresses", func(t *testing.T) { checkContainerJoinsNetwork(t, d) })
 }
 
 func TestRunSentinelOfRealRedis(t *testing.T) {
-	needEngine(t)
+	skipWithoutEngine(t)
 	testset.Peer(t, "redis-server")
 	d, err := docker.RunSentinel(t.Context(), docker.RealRedis(), docker.Sentinels(3), docker.Replicas(1), docker.WithPassword("a&b c"),
 		docker.SetWatched("down-after-milliseconds", "1000"), docker.SetWatched("failover-timeout", "5000"))
@@ -97,11 +97,11 @@ func TestRunSentinelOfRealRedis(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	survives(t, d, d.Master(t))
+	checkSurvivesMasterKill(t, d, d.Master(t))
 }
 
-// joins runs a container in the deployment's network, as a user might. Its program asks a node for its health.
-func joins(t *testing.T, d *docker.Deployment) {
+// checkContainerJoinsNetwork runs a container in the deployment's network, as a user might. Its program asks a node for its health.
+func checkContainerJoinsNetwork(t *testing.T, d *docker.Deployment) {
 	network, err := d.NetworkMode(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -124,7 +124,7 @@ func joins(t *testing.T, d *docker.Deployment) {
 // BenchmarkRunCluster measures how long six nodes take until all slots are served and all replicas are in sync, when the image already
 // exists: go test ./docker -run - -bench . -benchtime 20x
 func BenchmarkRunCluster(b *testing.B) {
-	if err := engineAnswers(b.Context()); err != nil {
+	if err := checkEngineReachable(b.Context()); err != nil {
 		b.Skip(err)
 	}
 	for b.Loop() {

@@ -12,8 +12,8 @@ import (
 	"redislab/lab"
 )
 
-// logInterval is how often WithLogs looks for new lines.
-const logInterval = 100 * time.Millisecond
+// logPollInterval is how often WithLogs looks for new lines.
+const logPollInterval = 100 * time.Millisecond
 
 // copyLogs copies the lines of the nodes' logs to w. The function that it returns copies the last lines and stops.
 func copyLogs(l *lab.Lab, w io.Writer) (stop func()) {
@@ -21,7 +21,7 @@ func copyLogs(l *lab.Lab, w io.Writer) (stop func()) {
 	copied := map[string]int64{} // bytes, by node
 	look := func() {
 		for _, n := range l.Nodes() {
-			for line := range bytes.Lines(linesFrom(n.LogFile(), copied[n.ID()])) {
+			for line := range bytes.Lines(readLinesFromOffset(n.LogFile(), copied[n.ID()])) {
 				copied[n.ID()] += int64(len(line))
 				fmt.Fprintf(w, "%s | %s", n.ID(), line)
 			}
@@ -29,7 +29,7 @@ func copyLogs(l *lab.Lab, w io.Writer) (stop func()) {
 	}
 	go func() {
 		defer close(stopped)
-		pause := time.NewTicker(logInterval)
+		pause := time.NewTicker(logPollInterval)
 		defer pause.Stop()
 		for {
 			select {
@@ -47,8 +47,8 @@ func copyLogs(l *lab.Lab, w io.Writer) (stop func()) {
 	})
 }
 
-// linesFrom returns the complete lines of a file from an offset on; none if the file cannot be read.
-func linesFrom(path string, offset int64) []byte {
+// readLinesFromOffset returns the complete lines of a file from an offset on; none if the file cannot be read.
+func readLinesFromOffset(path string, offset int64) []byte {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil

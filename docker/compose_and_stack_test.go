@@ -20,7 +20,7 @@ var startCount = flag.Int("ups", 0, "start each compose and stack file so many t
 // deployedFile is a compose or stack file. master and heirs match the names of containers.
 type deployedFile struct {
 	file               string
-	healthy            int // containers
+	healthyContainers  int // containers
 	master, candidates string
 }
 
@@ -31,7 +31,7 @@ func TestDeployed(t *testing.T) {
 		testset.Release.Only(t)
 		*startCount = 1
 	}
-	needEngine(t)
+	skipWithoutEngine(t)
 	for i, d := range []deployedFile{
 		{"single/compose.yml", 1, "", ""},
 		{"replicated/compose.yml", 2, `node-1`, `node-2`},
@@ -43,13 +43,15 @@ func TestDeployed(t *testing.T) {
 		t.Run(strings.TrimSuffix(d.file, "/compose.yml"), func(t *testing.T) {
 			t.Parallel()
 			for n := range *startCount {
-				t.Run(fmt.Sprint(n), func(t *testing.T) { d.failsOver(t, fmt.Sprintf("redislab-up-%d-%d-%03d", os.Getpid(), i, n), 100+i) })
+				t.Run(fmt.Sprint(n), func(t *testing.T) {
+					d.checkFailover(t, fmt.Sprintf("redislab-up-%d-%d-%03d", os.Getpid(), i, n), 100+i)
+				})
 			}
 		})
 	}
 }
 
-func (d deployedFile) failsOver(t *testing.T, project string, subnet int) {
+func (d deployedFile) checkFailover(t *testing.T, project string, subnet int) {
 	began := time.Now()
 	if strings.HasPrefix(d.file, "stack") {
 		deployStack(t, d.file, project)
@@ -59,7 +61,7 @@ func (d deployedFile) failsOver(t *testing.T, project string, subnet int) {
 	var names []string
 	eventually(t, 3*testTimeout, func() string {
 		names = strings.Fields(mustDocker(t, "ps", "--filter", "name="+project, "--filter", "health=healthy", "--format", "{{.Names}}"))
-		return unless(len(names) == d.healthy, fmt.Sprint("healthy are only ", names))
+		return problemUnless(len(names) == d.healthyContainers, fmt.Sprint("healthy are only ", names))
 	})
 	if d.master == "" {
 		return
@@ -78,7 +80,7 @@ func (d deployedFile) failsOver(t *testing.T, project string, subnet int) {
 	var candidate, promoted string
 	eventually(t, testTimeout, func() string {
 		for _, candidate = range candidates {
-			if times := found(`^(\S+) .*(?:MASTER MODE enabled|Failover election won)`, mustDocker(t, "logs", "--timestamps", candidate)); times != nil {
+			if times := findSubmatches(`^(\S+) .*(?:MASTER MODE enabled|Failover election won)`, mustDocker(t, "logs", "--timestamps", candidate)); times != nil {
 				promoted = times[0]
 				return ""
 			}
@@ -94,7 +96,7 @@ func (d deployedFile) failsOver(t *testing.T, project string, subnet int) {
 	t.Logf("%s: healthy after %.1f s, new master after %.1f s", d.file, healthy.Seconds(), took.Seconds())
 }
 
-func unless(ok bool, problem string) string {
+func problemUnless(ok bool, problem string) string {
 	if ok {
 		return ""
 	}
@@ -134,11 +136,11 @@ func deployStack(t *testing.T, file, name string) {
 		t.Skip("the engine is in no swarm: docker swarm init")
 	}
 	t.Cleanup(func() {
-		_, _ = cli(context.Background(), "stack", "rm", name) // what it leaves is found below
+		_, _ = runDockerCLI(context.Background(), "stack", "rm", name) // what it leaves is found below
 		eventually(t, 2*testTimeout, func() string {
-			volumes, _ := cli(context.Background(), "volume", "ls", "--quiet", "--filter", "name="+name)
+			volumes, _ := runDockerCLI(context.Background(), "volume", "ls", "--quiet", "--filter", "name="+name)
 			if volumes != "" {
-				_, _ = cli(context.Background(), append([]string{"volume", "rm"}, strings.Fields(volumes)...)...) // in use until the tasks have ended
+				_, _ = runDockerCLI(context.Background(), append([]string{"volume", "rm"}, strings.Fields(volumes)...)...) // in use until the tasks have ended
 			}
 			return volumes
 		})

@@ -13,8 +13,8 @@ type halfCloser interface {
 	CloseWrite() error
 }
 
-// join passes bytes between two connections until both directions have ended, one is broken, or ctx ends. Then it closes both.
-func join(ctx context.Context, a, b halfCloser) {
+// joinConns passes bytes between two connections until both directions have ended, one is broken, or ctx ends. Then it closes both.
+func joinConns(ctx context.Context, a, b halfCloser) {
 	end := func() {
 		a.Close()
 		b.Close()
@@ -22,14 +22,14 @@ func join(ctx context.Context, a, b halfCloser) {
 	defer end()
 	defer context.AfterFunc(ctx, end)()
 	var back sync.WaitGroup
-	back.Go(func() { copyHalf(a, b) })
-	copyHalf(b, a)
+	back.Go(func() { copyOneDirection(a, b) })
+	copyOneDirection(b, a)
 	back.Wait()
 }
 
-// copyHalf copies until the source ends, and then tells the other end. If the other end is gone, pass closes both, so that the source
+// copyOneDirection copies until the source ends, and then tells the other end. If the other end is gone, it closes both, so that the source
 // notices.
-func copyHalf(to, from halfCloser) {
+func copyOneDirection(to, from halfCloser) {
 	if _, err := io.Copy(to, from); err != nil {
 		to.Close()
 		from.Close()
@@ -40,7 +40,7 @@ func copyHalf(to, from halfCloser) {
 
 // Forward passes each connection that l accepts on to an address, until l is closed. If nobody listens there, it closes the connection.
 func Forward(l net.Listener, addr string) error {
-	return forward(l, func(ctx context.Context) (halfCloser, error) { return dialTCP(ctx, addr) })
+	return acceptAndForward(l, func(ctx context.Context) (halfCloser, error) { return dialTCP(ctx, addr) })
 }
 
 func dialTCP(ctx context.Context, addr string) (halfCloser, error) {
@@ -51,8 +51,8 @@ func dialTCP(ctx context.Context, addr string) (halfCloser, error) {
 	return c.(*net.TCPConn), nil
 }
 
-// forward joins each connection that l accepts with one from open. It returns when l is closed and all of them have ended.
-func forward(l net.Listener, open func(context.Context) (halfCloser, error)) error {
+// acceptAndForward joins each connection that l accepts with one from open. It returns when l is closed and all of them have ended.
+func acceptAndForward(l net.Listener, open func(context.Context) (halfCloser, error)) error {
 	var work sync.WaitGroup
 	defer work.Wait()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -65,7 +65,7 @@ func forward(l net.Listener, open func(context.Context) (halfCloser, error)) err
 		work.Go(func() {
 			defer c.Close()
 			if other, err := open(ctx); err == nil {
-				join(ctx, c.(*net.TCPConn), other)
+				joinConns(ctx, c.(*net.TCPConn), other)
 			}
 		})
 	}

@@ -8,10 +8,10 @@ import (
 	"testing"
 )
 
-func TestReview(t *testing.T) { review(t, manifest(t), true) }
+func TestReview(t *testing.T) { checkProductionReadiness(t, clusterManifest(t), true) }
 
-// review checks what a platform team asks for. It holds for overlays, too.
-func review(t *testing.T, m map[string][]object, optionalPassword bool) {
+// checkProductionReadiness checks what a platform team asks for. It holds for overlays, too.
+func checkProductionReadiness(t *testing.T, m map[string][]object, optionalPassword bool) {
 	t.Run("memory", func(t *testing.T) { checkMemory(t, m) })
 	t.Run("network", func(t *testing.T) { checkNetwork(t, m) })
 	t.Run("password", func(t *testing.T) { checkPassword(t, m, optionalPassword) })
@@ -19,8 +19,8 @@ func review(t *testing.T, m map[string][]object, optionalPassword bool) {
 	t.Run("updates", func(t *testing.T) { checkUpdates(t, m) })
 }
 
-// mebibytes parses a size of Kubernetes or of redis.conf.
-func mebibytes(t *testing.T, size string) int {
+// parseMebibytes parses a size of Kubernetes or of redis.conf.
+func parseMebibytes(t *testing.T, size string) int {
 	t.Helper()
 	var n int
 	var unit string
@@ -34,12 +34,12 @@ func mebibytes(t *testing.T, size string) int {
 
 func checkMemory(t *testing.T, m map[string][]object) {
 	for _, o := range slices.Concat(m["StatefulSet"], m["Deployment"]) {
-		c := o.container()
-		limit := mebibytes(t, c.Resources.Limits.Memory)
-		if request := mebibytes(t, c.Resources.Requests.Memory); request != limit {
+		c := o.firstContainer()
+		limit := parseMebibytes(t, c.Resources.Limits.Memory)
+		if request := parseMebibytes(t, c.Resources.Requests.Memory); request != limit {
 			t.Errorf("%s requests %d MiB and may use %d", o.Metadata.Name, request, limit)
 		}
-		if o.Kind == "StatefulSet" && 2*mebibytes(t, c.directive("MAXMEMORY").Value) != limit {
+		if o.Kind == "StatefulSet" && 2*parseMebibytes(t, c.directiveEnvVar("MAXMEMORY").Value) != limit {
 			t.Errorf("%s: maxmemory is not half of the limit", o.Metadata.Name)
 		}
 	}
@@ -86,7 +86,7 @@ func checkPassword(t *testing.T, m map[string][]object, optional bool) {
 	for _, o := range slices.Concat(m["StatefulSet"], m["Deployment"]) {
 		for _, name := range directives[o.Kind] {
 			want := secretKey{Name: "redislab", Key: "password", Optional: optional}
-			if got := o.container().directive(name).ValueFrom.SecretKeyRef; got != want {
+			if got := o.firstContainer().directiveEnvVar(name).ValueFrom.SecretKeyRef; got != want {
 				t.Errorf("%s has %s from %+v, want %+v", o.Metadata.Name, name, got, want)
 			}
 			if _, ok := m["ConfigMap"][0].Data["REDISLAB_CONF_"+name]; ok {
@@ -97,12 +97,12 @@ func checkPassword(t *testing.T, m map[string][]object, optional bool) {
 }
 
 func checkImages(t *testing.T, m map[string][]object) {
-	image := m["Deployment"][0].container().Image
+	image := m["Deployment"][0].firstContainer().Image
 	if !regexp.MustCompile(`(:v\d+\.\d+\.\d+|@sha256:[0-9a-f]{64})$`).MatchString(image) {
 		t.Errorf("%s has neither a version nor a digest", image)
 	}
 	for _, set := range m["StatefulSet"] {
-		if got := set.container().Image; got != image {
+		if got := set.firstContainer().Image; got != image {
 			t.Errorf("%s has the image %s, the keeper %s", set.Metadata.Name, got, image)
 		}
 	}
@@ -110,7 +110,7 @@ func checkImages(t *testing.T, m map[string][]object) {
 
 func checkUpdates(t *testing.T, m map[string][]object) {
 	for _, set := range m["StatefulSet"] {
-		c := set.container()
+		c := set.firstContainer()
 		got := []string{set.Spec.UpdateStrategy.Type, strings.Join(c.Lifecycle.PreStop.Exec.Command, " "), strings.Join(c.ReadinessProbe.Exec.Command, " ")}
 		want := []string{"RollingUpdate", "/redislab-node --hand-over", fmt.Sprint("/redislab-node --ready --replicas ", set.Spec.Replicas-1)}
 		if !slices.Equal(got, want) {

@@ -47,8 +47,8 @@ func openEngine(ctx context.Context) (c *testcontainers.DockerClient, err error)
 
 // Environment variables with settings of testcontainers-go, which reads them when it is first used.
 const (
-	noReaper     = "TESTCONTAINERS_RYUK_DISABLED"
-	mirrorPrefix = "TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX"
+	reaperDisabledEnvVar = "TESTCONTAINERS_RYUK_DISABLED"
+	registryMirrorEnvVar = "TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX"
 )
 
 // reaperImage returns the name of the reaper's image, which testcontainers-go chooses.
@@ -61,24 +61,24 @@ func reaperImage() string {
 //
 // testcontainers-go reads its settings once, when it looks for the engine. So configureReaper has to find the engine without it.
 func configureReaper(ctx context.Context) error {
-	chosen := userSettings()
+	chosen := testcontainersProperties()
 	c, err := findEngine(ctx, chosen)
 	if err != nil {
 		return err
 	}
 	defer c.Close()
-	_, inEnvironment := os.LookupEnv(noReaper)
+	_, inEnvironment := os.LookupEnv(reaperDisabledEnvVar)
 	if _, inFile := chosen.Get("ryuk.disabled"); inEnvironment || inFile {
 		return nil
 	}
-	if _, err := c.ImageInspect(ctx, mirrorName(reaperImage(), chosen)); errdefs.IsNotFound(err) {
-		return os.Setenv(noReaper, "true")
+	if _, err := c.ImageInspect(ctx, mirroredImageName(reaperImage(), chosen)); errdefs.IsNotFound(err) {
+		return os.Setenv(reaperDisabledEnvVar, "true")
 	}
 	return nil
 }
 
-// userSettings returns what is in ~/.testcontainers.properties. As for testcontainers-go, a file that cannot be read is empty.
-func userSettings() *properties.Properties {
+// testcontainersProperties returns what is in ~/.testcontainers.properties. As for testcontainers-go, a file that cannot be read is empty.
+func testcontainersProperties() *properties.Properties {
 	if home, err := os.UserHomeDir(); err == nil {
 		if p, err := properties.LoadFile(filepath.Join(home, ".testcontainers.properties"), properties.UTF8); err == nil {
 			return p
@@ -121,9 +121,9 @@ func engineHosts(chosen *properties.Properties) []string {
 	return slices.DeleteFunc(hosts, func(host string) bool { return host == "" })
 }
 
-// mirrorName returns the name under which an image of Docker Hub is pulled from the user's mirror, if there is one.
-func mirrorName(image string, chosen *properties.Properties) string {
-	prefix := os.Getenv(mirrorPrefix)
+// mirroredImageName returns the name under which an image of Docker Hub is pulled from the user's mirror, if there is one.
+func mirroredImageName(image string, chosen *properties.Properties) string {
+	prefix := os.Getenv(registryMirrorEnvVar)
 	if prefix == "" {
 		prefix = chosen.GetString("hub.image.name.prefix", "")
 	}

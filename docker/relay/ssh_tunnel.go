@@ -20,11 +20,11 @@ import (
 type Tunnel struct {
 	conn          ssh.Conn
 	localListener net.Listener // on this machine: what connects here comes out at the relay
-	work          sync.WaitGroup
+	goroutines    sync.WaitGroup
 }
 
-// channelType is the name of the tunnel's SSH channels.
-const channelType = "relay"
+// sshChannelType is the name of the tunnel's SSH channels.
+const sshChannelType = "relay"
 
 // ServeTunnel is the relay's end of a tunnel. It leads every connection to addr, and returns when the stream has ended.
 func ServeTunnel(s io.ReadWriteCloser, addr string) error {
@@ -38,7 +38,7 @@ func ServeTunnel(s io.ReadWriteCloser, addr string) error {
 	}
 	config := &ssh.ServerConfig{NoClientAuth: true}
 	config.AddHostKey(signer)
-	_, channels, requests, err := ssh.NewServerConn(stream{ReadWriteCloser: s}, config)
+	_, channels, requests, err := ssh.NewServerConn(streamConn{ReadWriteCloser: s}, config)
 	if err != nil {
 		return fmt.Errorf("tunnel: %w", err)
 	}
@@ -56,7 +56,7 @@ func ServeTunnel(s io.ReadWriteCloser, addr string) error {
 			defer c.Close()
 			work.Go(func() { ssh.DiscardRequests(requests) })
 			if relay, err := dialTCP(ctx, addr); err == nil {
-				join(ctx, c, relay)
+				joinConns(ctx, c, relay)
 			}
 		})
 	}
@@ -66,7 +66,7 @@ func ServeTunnel(s io.ReadWriteCloser, addr string) error {
 // OpenTunnel returns when [ServeTunnel] answers at the other end of the stream. The stream belongs to the tunnel, also after an error.
 func OpenTunnel(ctx context.Context, s io.ReadWriteCloser) (*Tunnel, error) {
 	defer context.AfterFunc(ctx, func() { s.Close() })()
-	conn, _, _, err := ssh.NewClientConn(stream{ReadWriteCloser: s}, "", &ssh.ClientConfig{HostKeyCallback: ssh.InsecureIgnoreHostKey()})
+	conn, _, _, err := ssh.NewClientConn(streamConn{ReadWriteCloser: s}, "", &ssh.ClientConfig{HostKeyCallback: ssh.InsecureIgnoreHostKey()})
 	if err != nil {
 		return nil, fmt.Errorf("tunnel: %w", errors.Join(err, ctx.Err()))
 	}
@@ -76,16 +76,16 @@ func OpenTunnel(ctx context.Context, s io.ReadWriteCloser) (*Tunnel, error) {
 		return nil, fmt.Errorf("tunnel: %w", err)
 	}
 	t := &Tunnel{conn: conn, localListener: localListener}
-	t.work.Go(func() { _ = forward(localListener, t.open) }) // ends with Close
+	t.goroutines.Go(func() { _ = acceptAndForward(localListener, t.openChannel) }) // ends with Close
 	return t, nil
 }
 
-func (t *Tunnel) open(context.Context) (halfCloser, error) {
-	c, requests, err := t.conn.OpenChannel(channelType, nil)
+func (t *Tunnel) openChannel(context.Context) (halfCloser, error) {
+	c, requests, err := t.conn.OpenChannel(sshChannelType, nil)
 	if err != nil {
 		return nil, err
 	}
-	t.work.Go(func() { ssh.DiscardRequests(requests) })
+	t.goroutines.Go(func() { ssh.DiscardRequests(requests) })
 	return c, nil
 }
 
@@ -98,26 +98,26 @@ func (t *Tunnel) Connect(ctx context.Context, shortcut string) (*Way, error) {
 	if shortcut != "" {
 		soon, cancel := context.WithTimeout(ctx, directDialTimeout)
 		defer cancel()
-		if w, err := hold(soon, shortcut); err == nil {
+		if w, err := tryConnect(soon, shortcut); err == nil {
 			return w, nil
 		}
 	}
-	return hold(ctx, t.localListener.Addr().String())
+	return tryConnect(ctx, t.localListener.Addr().String())
 }
 
 // Close ends the tunnel and all connections in it.
 func (t *Tunnel) Close() error {
 	_ = t.conn.Close() // the other side may have closed it first
 	err := t.localListener.Close()
-	t.work.Wait()
+	t.goroutines.Wait()
 	return err
 }
 
-// stream makes a net.Conn of a stream, as package ssh needs it. That package sets no deadlines.
-type stream struct{ io.ReadWriteCloser }
+// streamConn makes a net.Conn of a stream, as package ssh needs it. That package sets no deadlines.
+type streamConn struct{ io.ReadWriteCloser }
 
-func (stream) LocalAddr() net.Addr              { return &net.UnixAddr{} }
-func (stream) RemoteAddr() net.Addr             { return &net.UnixAddr{} }
-func (stream) SetDeadline(time.Time) error      { return errors.ErrUnsupported }
-func (stream) SetReadDeadline(time.Time) error  { return errors.ErrUnsupported }
-func (stream) SetWriteDeadline(time.Time) error { return errors.ErrUnsupported }
+func (streamConn) LocalAddr() net.Addr              { return &net.UnixAddr{} }
+func (streamConn) RemoteAddr() net.Addr             { return &net.UnixAddr{} }
+func (streamConn) SetDeadline(time.Time) error      { return errors.ErrUnsupported }
+func (streamConn) SetReadDeadline(time.Time) error  { return errors.ErrUnsupported }
+func (streamConn) SetWriteDeadline(time.Time) error { return errors.ErrUnsupported }

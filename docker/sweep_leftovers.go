@@ -12,9 +12,9 @@ import (
 // ownerLabel is the label that names the process to which a container belongs. See lab.Owner.
 const ownerLabel = imageName + ".owner"
 
-// sweep removes containers whose process was killed before it could start them. Containers that were already running have ended with
+// removeOrphanedContainers removes containers whose process was killed before it could start them. Containers that were already running have ended with
 // their process.
-func sweep(ctx context.Context, c client.APIClient) error {
+func removeOrphanedContainers(ctx context.Context, c client.APIClient) error {
 	all, err := c.ContainerList(ctx, client.ContainerListOptions{All: true, Filters: make(client.Filters).Add("label", ownerLabel)})
 	if err != nil {
 		return fmt.Errorf("looking for containers that nobody needs: %w", err)
@@ -24,15 +24,15 @@ func sweep(ctx context.Context, c client.APIClient) error {
 			continue
 		}
 		_, err := c.ContainerRemove(ctx, found.ID, client.ContainerRemoveOptions{Force: true, RemoveVolumes: true})
-		if err != nil && !isGone(err) {
+		if err != nil && !isContainerGone(err) {
 			return fmt.Errorf("removing a container that nobody needs: %w", err)
 		}
 	}
-	return sweepVolumes(ctx, c)
+	return removeOrphanedVolumes(ctx, c)
 }
 
-// sweepVolumes removes volumes whose process was killed while the engine made their container.
-func sweepVolumes(ctx context.Context, c client.APIClient) error {
+// removeOrphanedVolumes removes volumes whose process was killed while the engine made their container.
+func removeOrphanedVolumes(ctx context.Context, c client.APIClient) error {
 	all, err := c.VolumeList(ctx, client.VolumeListOptions{Filters: make(client.Filters).Add("label", ownerLabel).Add("dangling", "true")})
 	if err != nil {
 		return fmt.Errorf("looking for volumes that nobody needs: %w", err)
@@ -41,7 +41,7 @@ func sweepVolumes(ctx context.Context, c client.APIClient) error {
 		if lab.OwnerLives(found.Labels[ownerLabel]) {
 			continue
 		}
-		if _, err := c.VolumeRemove(ctx, found.Name, client.VolumeRemoveOptions{}); err != nil && !isGone(err) {
+		if _, err := c.VolumeRemove(ctx, found.Name, client.VolumeRemoveOptions{}); err != nil && !isContainerGone(err) {
 			return fmt.Errorf("removing a volume that nobody needs: %w", err)
 		}
 	}

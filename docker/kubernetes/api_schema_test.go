@@ -13,10 +13,10 @@ import (
 	"testing"
 )
 
-// examples returns the folder where the module k8s.io/api has an example of each kind, in which every field of its type is set. Comparing
+// apiExamplesDir returns the folder where the module k8s.io/api has an example of each kind, in which every field of its type is set. Comparing
 // an object with its example is as strict as decoding it into the type, and avoids compiling the types, which takes 50 s of processor
 // time.
-var examples = sync.OnceValues(func() (string, error) {
+var apiExamplesDir = sync.OnceValues(func() (string, error) {
 	out, err := exec.Command("go", "mod", "download", "-json", "k8s.io/api").Output()
 	if err != nil {
 		return "", fmt.Errorf("go mod download k8s.io/api: %w: %s", err, out)
@@ -26,10 +26,10 @@ var examples = sync.OnceValues(func() (string, error) {
 	return filepath.Join(module.Dir, "testdata/HEAD"), err
 })
 
-// check returns an error if an object has a field that its type doesn't have.
-func check(t *testing.T, data []byte) error {
+// checkKnownFields returns an error if an object has a field that its type doesn't have.
+func checkKnownFields(t *testing.T, data []byte) error {
 	t.Helper()
-	dir, err := examples()
+	dir, err := apiExamplesDir()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,14 +48,14 @@ func check(t *testing.T, data []byte) error {
 	if err := json.Unmarshal(text, &example); err != nil {
 		return err
 	}
-	return fits(fmt.Sprint(o["kind"]), "", o, example)
+	return matchesExample(fmt.Sprint(o["kind"]), "", o, example)
 }
 
-// numbersToo are the fields that may be a number although the example has a string.
-var numbersToo = []string{"maxUnavailable", "minAvailable", "port", "targetPort"}
+// intOrStringFields are the fields that may be a number although the example has a string.
+var intOrStringFields = []string{"maxUnavailable", "minAvailable", "port", "targetPort"}
 
-// fits compares the value of a field with the example's. at is the path of the value, for errors.
-func fits(at, field string, value, example any) error {
+// matchesExample compares the value of a field with the example's. at is the path of the value, for errors.
+func matchesExample(at, field string, value, example any) error {
 	wrong := fmt.Errorf("%s is %v, where the type has something like %v", at, value, example)
 	switch example := example.(type) {
 	case map[string]any:
@@ -72,7 +72,7 @@ func fits(at, field string, value, example any) error {
 			if !ok {
 				return fmt.Errorf("%s has no field %s", at, name)
 			}
-			all = append(all, fits(at+"."+name, name, v, like))
+			all = append(all, matchesExample(at+"."+name, name, v, like))
 		}
 		return errors.Join(all...)
 	case []any:
@@ -82,11 +82,11 @@ func fits(at, field string, value, example any) error {
 		}
 		var all []error
 		for _, v := range list {
-			all = append(all, fits(at, field, v, example[0]))
+			all = append(all, matchesExample(at, field, v, example[0]))
 		}
 		return errors.Join(all...)
 	}
-	if _, number := value.(float64); number && slices.Contains(numbersToo, field) {
+	if _, number := value.(float64); number && slices.Contains(intOrStringFields, field) {
 		return nil
 	}
 	if fmt.Sprintf("%T", value) != fmt.Sprintf("%T", example) {

@@ -13,19 +13,19 @@ import (
 
 // node is the container of a node. It lives only as long as its program, since the data is in the lab's folder.
 type node struct {
-	engine client.APIClient
-	handle *testcontainers.DockerContainer
-	id     string
-	pid    int
-	ended  chan struct{}
-	err    error // set before ended is closed
+	engine      client.APIClient
+	container   *testcontainers.DockerContainer
+	containerID string
+	pid         int
+	ended       chan struct{}
+	err         error // set before ended is closed
 }
 
 // startNode starts a container and watches for its end in the background. It calls last before it reports the end.
 func startNode(ctx context.Context, engine client.APIClient, c *testcontainers.DockerContainer, last func()) (*node, error) {
-	n := &node{engine: engine, handle: c, id: c.GetContainerID(), ended: make(chan struct{})}
+	n := &node{engine: engine, container: c, containerID: c.GetContainerID(), ended: make(chan struct{})}
 	life, stop := context.WithCancel(context.Background())
-	end := engine.ContainerWait(life, n.id, client.ContainerWaitOptions{Condition: container.WaitConditionNextExit})
+	end := engine.ContainerWait(life, n.containerID, client.ContainerWaitOptions{Condition: container.WaitConditionNextExit})
 	if err := c.Start(ctx); err != nil {
 		stop()
 		return nil, fmt.Errorf("starting a container: %w", err)
@@ -42,9 +42,9 @@ func startNode(ctx context.Context, engine client.APIClient, c *testcontainers.D
 		case n.err = <-end.Error:
 		}
 	}()
-	if info, err := engine.ContainerInspect(ctx, n.id, client.ContainerInspectOptions{}); err == nil {
+	if info, err := engine.ContainerInspect(ctx, n.containerID, client.ContainerInspectOptions{}); err == nil {
 		n.pid = info.Container.State.Pid
-	} else if !isGone(err) { // it may have ended already, which its log explains
+	} else if !isContainerGone(err) { // it may have ended already, which its log explains
 		return nil, fmt.Errorf("looking at a container: %w", err)
 	}
 	return n, nil
@@ -59,9 +59,9 @@ func (n *node) Terminate() error       { return n.signal("TERM") }
 func (n *node) signal(name string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), removeTimeout)
 	defer cancel()
-	_, err := n.engine.ContainerKill(ctx, n.id, client.ContainerKillOptions{Signal: name})
-	if err != nil && !isGone(err) {
-		return fmt.Errorf("sending SIG%s to container %s: %w", name, n.id, err)
+	_, err := n.engine.ContainerKill(ctx, n.containerID, client.ContainerKillOptions{Signal: name})
+	if err != nil && !isContainerGone(err) {
+		return fmt.Errorf("sending SIG%s to container %s: %w", name, n.containerID, err)
 	}
 	return nil
 }
@@ -69,9 +69,9 @@ func (n *node) signal(name string) error {
 func (n *node) Pause() error {
 	ctx, cancel := context.WithTimeout(context.Background(), removeTimeout)
 	defer cancel()
-	_, err := n.engine.ContainerPause(ctx, n.id, client.ContainerPauseOptions{})
+	_, err := n.engine.ContainerPause(ctx, n.containerID, client.ContainerPauseOptions{})
 	if err != nil {
-		return fmt.Errorf("pausing container %s: %w", n.id, err)
+		return fmt.Errorf("pausing container %s: %w", n.containerID, err)
 	}
 	return nil
 }
@@ -82,17 +82,17 @@ func (n *node) Resume() error {
 	ctx, cancel := context.WithTimeout(context.Background(), removeTimeout)
 	defer cancel()
 	for deadline := time.Now().Add(engineTimeout); ; time.Sleep(resumeInterval) {
-		_, err := n.engine.ContainerUnpause(ctx, n.id, client.ContainerUnpauseOptions{})
+		_, err := n.engine.ContainerUnpause(ctx, n.containerID, client.ContainerUnpauseOptions{})
 		switch {
 		case err == nil:
 			return nil
-		case isGone(err), time.Now().After(deadline):
-			return fmt.Errorf("resuming container %s: %w", n.id, err)
+		case isContainerGone(err), time.Now().After(deadline):
+			return fmt.Errorf("resuming container %s: %w", n.containerID, err)
 		}
 	}
 }
 
 const resumeInterval = 20 * time.Millisecond
 
-// isGone reports whether an error means that a container has ended or no longer exists.
-func isGone(err error) bool { return errdefs.IsNotFound(err) || errdefs.IsConflict(err) }
+// isContainerGone reports whether an error means that a container has ended or no longer exists.
+func isContainerGone(err error) bool { return errdefs.IsNotFound(err) || errdefs.IsConflict(err) }

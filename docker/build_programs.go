@@ -17,14 +17,14 @@ import (
 
 // The lab's own programs that containers need, named by the folders in this module that contain their code.
 const (
-	nodeProgram  = "node/cmd/redislab-node"
-	relayProgram = "docker/relay/redislab-relay"
+	nodePackagePath  = "node/cmd/redislab-node"
+	relayPackagePath = "docker/relay/redislab-relay"
 )
 
 // Where these programs are in the lab's images.
 const (
-	nodePath  = "/redislab-node"
-	relayPath = "/redislab-relay"
+	nodePathInImage  = "/redislab-node"
+	relayPathInImage = "/redislab-relay"
 )
 
 // findProgram returns the path of one of the lab's own programs. It looks next to this program and on PATH, or else has the Go compiler
@@ -32,7 +32,7 @@ const (
 // folder linux next to this program. For an engine with another kind of processor, arch, the program is always built.
 func findProgram(ctx context.Context, folder, arch string) (string, error) {
 	if arch != runtime.GOARCH {
-		return build(ctx, folder, arch)
+		return buildProgram(ctx, folder, arch)
 	}
 	name, beside := path.Base(folder), ""
 	if self, err := os.Executable(); err == nil {
@@ -47,7 +47,7 @@ func findProgram(ctx context.Context, folder, arch string) (string, error) {
 	if found, err := exec.LookPath(name); err == nil && runtime.GOOS == "linux" {
 		return found, nil
 	}
-	return build(ctx, folder, arch)
+	return buildProgram(ctx, folder, arch)
 }
 
 func isFile(name string) bool {
@@ -55,8 +55,8 @@ func isFile(name string) bool {
 	return err == nil && info.Mode().IsRegular()
 }
 
-func build(ctx context.Context, folder, arch string) (string, error) {
-	module := path.Dir(reflect.TypeFor[files]().PkgPath())
+func buildProgram(ctx context.Context, folder, arch string) (string, error) {
+	module := path.Dir(reflect.TypeFor[imageFiles]().PkgPath())
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		cache = os.TempDir()
@@ -74,10 +74,10 @@ func build(ctx context.Context, folder, arch string) (string, error) {
 	return out, nil
 }
 
-// withLibraries returns the files that an image needs for a program of this machine: the program, at the path there, and all libraries
+// programWithLibraries returns the files that an image needs for a program of this machine: the program, at the path there, and all libraries
 // that it loads.
-func withLibraries(ctx context.Context, program, there string) (files, error) {
-	out := files{there: program}
+func programWithLibraries(ctx context.Context, program, there string) (imageFiles, error) {
+	out := imageFiles{there: program}
 	ldd := exec.CommandContext(ctx, "ldd", program)
 	ldd.Env = append(os.Environ(), "LC_ALL=C")
 	text, err := ldd.CombinedOutput()

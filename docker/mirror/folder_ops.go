@@ -22,48 +22,48 @@ type request struct {
 type op int
 
 const (
-	opList   op = iota // all Entries
-	opMark             // the Entry of Path, which any later write changes
-	opRead             // Size bytes at Offset, or fewer at the end
-	opWrite            // Data at Offset, as the end of the file
-	opRename           // Path becomes To
+	opList     op = iota // all Entries
+	opBackdate           // the Entry of Path, which any later write changes
+	opRead               // Size bytes at Offset, or fewer at the end
+	opWrite              // Data at Offset, as the end of the file
+	opRename             // Path becomes To
 	opMkdir
 	opRemove
 )
 
 type reply struct {
-	Entries map[string]entry
-	Entry   entry
+	Entries map[string]fileStamp
+	Entry   fileStamp
 	Data    []byte
 }
 
-// entry is what shows that a file has changed. All folders have the same one.
-type entry struct {
+// fileStamp is what shows that a file has changed. All folders have the same one.
+type fileStamp struct {
 	Size, Time int64
 	Mode       fs.FileMode
 }
 
-func entryOf(info fs.FileInfo) entry {
+func fileStampOf(info fs.FileInfo) fileStamp {
 	if info.IsDir() {
-		return entry{Mode: fs.ModeDir}
+		return fileStamp{Mode: fs.ModeDir}
 	}
-	return entry{info.Size(), info.ModTime().UnixNano(), info.Mode()}
+	return fileStamp{info.Size(), info.ModTime().UnixNano(), info.Mode()}
 }
 
-// temporaryPrefix begins the names of files that are still being written, by Redis or by a mirror.
-const temporaryPrefix = "temp-"
+// tempFilePrefix begins the names of files that are still being written, by Redis or by a mirror.
+const tempFilePrefix = "temp-"
 
-// folder carries out requests on this machine.
-type folder struct{ *os.Root }
+// localFolder carries out requests on this machine.
+type localFolder struct{ *os.Root }
 
-func (f folder) do(r request) (out reply, err error) {
+func (f localFolder) handleRequest(r request) (out reply, err error) {
 	switch r.Op {
 	case opList:
 		out.Entries, err = f.list()
-	case opMark:
-		out.Entry, err = f.mark(r.Path)
+	case opBackdate:
+		out.Entry, err = f.backdate(r.Path)
 	case opRead:
-		out.Data, err = f.read(r.Path, r.Offset, min(r.Size, chunk))
+		out.Data, err = f.read(r.Path, r.Offset, min(r.Size, maxChunkBytes))
 	case opWrite:
 		err = f.write(r)
 	case opRename:
@@ -78,8 +78,8 @@ func (f folder) do(r request) (out reply, err error) {
 	return out, err
 }
 
-func (f folder) list() (map[string]entry, error) {
-	all := map[string]entry{}
+func (f localFolder) list() (map[string]fileStamp, error) {
+	all := map[string]fileStamp{}
 	return all, fs.WalkDir(f.FS(), ".", func(name string, d fs.DirEntry, err error) error {
 		var info fs.FileInfo
 		if err == nil {
@@ -89,21 +89,21 @@ func (f folder) list() (map[string]entry, error) {
 		case errors.Is(err, fs.ErrNotExist): // removed meanwhile
 		case err != nil:
 			return err
-		case d.IsDir() && name != ".", d.Type().IsRegular() && !strings.HasPrefix(d.Name(), temporaryPrefix):
-			all[name] = entryOf(info)
+		case d.IsDir() && name != ".", d.Type().IsRegular() && !strings.HasPrefix(d.Name(), tempFilePrefix):
+			all[name] = fileStampOf(info)
 		}
 		return nil
 	})
 }
 
-// mark sets a file's time back a little. The clock of a file system is coarse, so a write right after another one may leave both the time
+// backdate sets a file's time back a little. The clock of a file system is coarse, so a write right after another one may leave both the time
 // and the size as they were, and would never be copied.
-func (f folder) mark(name string) (entry, error) {
+func (f localFolder) backdate(name string) (fileStamp, error) {
 	info, err := f.Stat(name)
 	if err != nil {
-		return entry{}, err
+		return fileStamp{}, err
 	}
-	e := entryOf(info)
+	e := fileStampOf(info)
 	if info.IsDir() {
 		return e, nil
 	}
@@ -111,13 +111,13 @@ func (f folder) mark(name string) (entry, error) {
 	if err := f.Chtimes(name, time.Time{}, earlier); errors.Is(err, fs.ErrPermission) {
 		return e, nil // somebody else's file
 	} else if err != nil {
-		return entry{}, err
+		return fileStamp{}, err
 	}
 	e.Time = earlier.UnixNano()
 	return e, nil
 }
 
-func (f folder) read(name string, offset, size int64) ([]byte, error) {
+func (f localFolder) read(name string, offset, size int64) ([]byte, error) {
 	file, err := f.Open(name)
 	if err != nil {
 		return nil, err
@@ -126,7 +126,7 @@ func (f folder) read(name string, offset, size int64) ([]byte, error) {
 	return io.ReadAll(io.NewSectionReader(file, offset, size))
 }
 
-func (f folder) write(r request) error {
+func (f localFolder) write(r request) error {
 	file, err := f.OpenFile(r.Path, os.O_CREATE|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err

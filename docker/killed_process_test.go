@@ -17,23 +17,23 @@ import (
 
 const ownerLabel = "redislab-lab.owner"
 
-// victim tells the test binary that it was started to be killed.
-const victim = "REDISLAB_DOCKER_VICTIM"
+// victimEnvVar tells the test binary that it was started to be killed.
+const victimEnvVar = "REDISLAB_DOCKER_VICTIM"
 
 // TestKilled kills a test binary with containers at random moments (see -kills), and expects that the next start removes everything that
 // is left.
 func TestKilled(t *testing.T) {
-	if os.Getenv(victim) != "" {
+	if os.Getenv(victimEnvVar) != "" {
 		d, err := docker.RunReplicated(t.Context())
 		docker.CleanupContainer(t, d)
 		if err != nil {
 			t.Fatal(err)
 		}
-		fmt.Println(victim)
+		fmt.Println(victimEnvVar)
 		<-t.Context().Done() // at the limit of the test
 		return
 	}
-	needEngine(t)
+	skipWithoutEngine(t)
 	t.Setenv("TMPDIR", t.TempDir())
 	whole, pid := killAfter(t, time.Hour)
 	chance := rand.New(rand.NewPCG(1, 0))
@@ -69,7 +69,7 @@ func killAfter(t *testing.T, while time.Duration) (lived time.Duration, pid int)
 	t.Helper()
 	began := time.Now()
 	cmd := exec.Command(os.Args[0], "-test.run=^TestKilled$", "-test.timeout=2m")
-	cmd.Env = append(os.Environ(), victim+"=1")
+	cmd.Env = append(os.Environ(), victimEnvVar+"=1")
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -80,7 +80,7 @@ func killAfter(t *testing.T, while time.Duration) (lived time.Duration, pid int)
 	timer := time.AfterFunc(while, func() { _ = cmd.Process.Kill() })
 	defer timer.Stop()
 	said := ""
-	for lines := bufio.NewScanner(out); lines.Scan() && lines.Text() != victim; {
+	for lines := bufio.NewScanner(out); lines.Scan() && lines.Text() != victimEnvVar; {
 		said += lines.Text() + "\n"
 	}
 	lived = time.Since(began)

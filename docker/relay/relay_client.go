@@ -13,19 +13,19 @@ import (
 
 // Way leads into the network of a relay. The relay ends when the Way is closed, or when this process ends, however that happens.
 type Way struct {
-	addr string
-	hold net.Conn
+	addr          string
+	keepAliveConn net.Conn
 }
 
-// connectInterval is the pause between two attempts to reach a relay that is just starting.
-const connectInterval = 5 * time.Millisecond
+// connectRetryInterval is the pause between two attempts to reach a relay that is just starting.
+const connectRetryInterval = 5 * time.Millisecond
 
 // Connect waits until a relay answers at the address, and keeps it running until the Way is closed.
 func Connect(ctx context.Context, addr string) (*Way, error) {
-	pause := time.NewTicker(connectInterval)
+	pause := time.NewTicker(connectRetryInterval)
 	defer pause.Stop()
 	for {
-		w, err := hold(ctx, addr)
+		w, err := tryConnect(ctx, addr)
 		if err == nil {
 			return w, nil
 		}
@@ -37,10 +37,10 @@ func Connect(ctx context.Context, addr string) (*Way, error) {
 	}
 }
 
-// hold makes one attempt to reach a relay.
-func hold(ctx context.Context, addr string) (*Way, error) {
+// tryConnect makes one attempt to reach a relay.
+func tryConnect(ctx context.Context, addr string) (*Way, error) {
 	w := &Way{addr: addr}
-	c, answer, err := w.ask(ctx, requestHold)
+	c, answer, err := w.dialAndRequest(ctx, requestHold)
 	if err != nil {
 		return nil, err
 	}
@@ -48,22 +48,22 @@ func hold(ctx context.Context, addr string) (*Way, error) {
 		c.Close()
 		return nil, fmt.Errorf("%s is not a relay", addr)
 	}
-	w.hold = c
+	w.keepAliveConn = c
 	return w, nil
 }
 
 // Close releases the relay. That ends the relay and all connections that it carries.
-func (w *Way) Close() error { return w.hold.Close() }
+func (w *Way) Close() error { return w.keepAliveConn.Close() }
 
-// ask opens a connection for one request. It returns the connection and the relay's answer.
-func (w *Way) ask(ctx context.Context, words ...string) (*net.TCPConn, string, error) {
+// dialAndRequest opens a connection for one request. It returns the connection and the relay's answer.
+func (w *Way) dialAndRequest(ctx context.Context, words ...string) (*net.TCPConn, string, error) {
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "tcp", w.addr)
 	if err != nil {
 		return nil, "", err
 	}
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
-	answer, err := request(conn, words)
+	answer, err := sendRequest(conn, words)
 	if !stop() && err == nil {
 		err = ctx.Err()
 	}
@@ -74,7 +74,7 @@ func (w *Way) ask(ctx context.Context, words ...string) (*net.TCPConn, string, e
 	return conn.(*net.TCPConn), answer, nil
 }
 
-func request(conn net.Conn, words []string) (string, error) {
+func sendRequest(conn net.Conn, words []string) (string, error) {
 	if _, err := fmt.Fprintln(conn, strings.Join(words, " ")); err != nil {
 		return "", err
 	}
@@ -87,35 +87,35 @@ func request(conn net.Conn, words []string) (string, error) {
 
 // Dial connects to an address in the relay's network. The connection comes from source, another address there.
 func (w *Way) Dial(ctx context.Context, source netip.Addr, addr string) (*net.TCPConn, error) {
-	conn, _, err := w.ask(ctx, requestDial, addr, source.String())
+	conn, _, err := w.dialAndRequest(ctx, requestDial, addr, source.String())
 	return conn, err
 }
 
 // Listen opens a port in the relay's network. Its Accept returns connections of type [Visitor].
 func (w *Way) Listen(addr string) (net.Listener, error) {
 	ctx, stop := context.WithCancel(context.Background())
-	open, _, err := w.ask(ctx, requestListen, addr)
+	open, _, err := w.dialAndRequest(ctx, requestListen, addr)
 	if err != nil {
 		stop()
 		return nil, fmt.Errorf("listening on %s: %w", addr, err)
 	}
 	at, err := netip.ParseAddrPort(addr)
-	return &listener{way: w, addr: net.TCPAddrFromAddrPort(at), open: open, ctx: ctx, stop: stop}, err
+	return &listener{way: w, addr: net.TCPAddrFromAddrPort(at), keepAliveConn: open, ctx: ctx, stop: stop}, err
 }
 
 type listener struct {
-	way  *Way
-	addr net.Addr
-	open net.Conn
-	ctx  context.Context
-	stop context.CancelFunc
-	once sync.Once
+	way           *Way
+	addr          net.Addr
+	keepAliveConn net.Conn
+	ctx           context.Context
+	stop          context.CancelFunc
+	once          sync.Once
 }
 
 func (l *listener) Addr() net.Addr { return l.addr }
 
 func (l *listener) Accept() (net.Conn, error) {
-	conn, from, err := l.way.ask(l.ctx, requestAccept, l.addr.String())
+	conn, from, err := l.way.dialAndRequest(l.ctx, requestAccept, l.addr.String())
 	if l.ctx.Err() != nil {
 		return nil, net.ErrClosed
 	}
@@ -134,7 +134,7 @@ func (l *listener) Close() error {
 	err := net.ErrClosed
 	l.once.Do(func() {
 		l.stop()
-		err = l.open.Close()
+		err = l.keepAliveConn.Close()
 	})
 	return err
 }

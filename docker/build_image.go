@@ -27,15 +27,15 @@ const imageName = "redislab-lab"
 // a registry only in the user's mirror.
 const invalidRegistry = "redislab.invalid/"
 
-// scratch is the empty image.
-const scratch = "scratch"
+// scratchImage is the empty image.
+const scratchImage = "scratch"
 
-// files is the whole contents of an image: by path in the image, the path of the file on this machine.
-type files map[string]string
+// imageFiles is the whole contents of an image: by path in the image, the path of the file on this machine.
+type imageFiles map[string]string
 
 // buildImage makes an image of the files on top of base, unless it already exists, and returns its name. base is scratch or an image's ID.
-func buildImage(ctx context.Context, c client.APIClient, base string, f files) (string, error) {
-	archive, err := f.archive(base)
+func buildImage(ctx context.Context, c client.APIClient, base string, f imageFiles) (string, error) {
+	archive, err := f.tarBuildContext(base)
 	if err != nil {
 		return "", fmt.Errorf("packing an image: %w", err)
 	}
@@ -50,7 +50,7 @@ func buildImage(ctx context.Context, c client.APIClient, base string, f files) (
 		return "", fmt.Errorf("building an image: %w", err)
 	}
 	defer built.Body.Close()
-	if err := buildErrors(built.Body); err != nil {
+	if err := firstBuildError(built.Body); err != nil {
 		return "", fmt.Errorf("building an image: %w", err)
 	}
 	// Remove unused images that are older than a day: their programs have probably changed. Whoever needs one makes it again.
@@ -62,7 +62,7 @@ func buildImage(ctx context.Context, c client.APIClient, base string, f files) (
 // findImage returns an image that the user has named. If the engine has none of that name, findImage pulls it, from the user's mirror if
 // there is one.
 func findImage(ctx context.Context, c client.APIClient, name string) (client.ImageInspectResult, error) {
-	source := mirrorName(name, userSettings())
+	source := mirroredImageName(name, testcontainersProperties())
 	for _, local := range []string{name, source} {
 		if found, err := c.ImageInspect(ctx, local); !errdefs.IsNotFound(err) {
 			return found, err
@@ -75,7 +75,7 @@ func findImage(ctx context.Context, c client.APIClient, name string) (client.Ima
 	pull, err := c.ImagePull(ctx, source, options)
 	if err == nil {
 		defer pull.Close()
-		err = buildErrors(pull)
+		err = firstBuildError(pull)
 	}
 	if err != nil {
 		return client.ImageInspectResult{}, fmt.Errorf("the engine has no image %s, and cannot pull %s: %w", name, source, err)
@@ -83,8 +83,8 @@ func findImage(ctx context.Context, c client.APIClient, name string) (client.Ima
 	return c.ImageInspect(ctx, source)
 }
 
-// buildErrors reads the engine's messages about a build or a pull, and returns the first error among them.
-func buildErrors(r io.Reader) error {
+// firstBuildError reads the engine's messages about a build or a pull, and returns the first error among them.
+func firstBuildError(r io.Reader) error {
 	for d := json.NewDecoder(r); ; {
 		var line struct {
 			ErrorDetail struct{ Message string }
@@ -101,8 +101,8 @@ func buildErrors(r io.Reader) error {
 	}
 }
 
-// archive returns the build's context as a tar file. The same files give the same bytes.
-func (f files) archive(base string) ([]byte, error) {
+// tarBuildContext returns the build's context as a tar file. The same files give the same bytes.
+func (f imageFiles) tarBuildContext(base string) ([]byte, error) {
 	var out bytes.Buffer
 	w := tar.NewWriter(&out)
 	add := func(name string, mode int64, data []byte) error {

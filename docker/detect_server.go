@@ -13,9 +13,9 @@ import (
 	"redislab/lab/proc"
 )
 
-// askServer runs the server of the user's image with --version. Neither an image's tag nor its variables are a reliable answer.
-func (p *pod) askServer(ctx context.Context) (s proc.Server, err error) {
-	c, err := p.run(ctx, p.image, []string{"exec", "/dev/stdout", p.program, p.program, "--version"},
+// detectServerVersion runs the server of the user's image with --version. Neither an image's tag nor its variables are a reliable answer.
+func (p *pod) detectServerVersion(ctx context.Context) (s proc.Server, err error) {
+	c, err := p.runContainer(ctx, p.image, []string{"exec", "/dev/stdout", p.serverProgram, p.serverProgram, "--version"},
 		testcontainers.WithLabels(map[string]string{helperLabel: "exec"}),
 		testcontainers.WithConfigModifier(func(c *container.Config) {
 			c.User = "0" // the image's own user may not open /dev/stdout
@@ -27,11 +27,11 @@ func (p *pod) askServer(ctx context.Context) (s proc.Server, err error) {
 		}),
 		testcontainers.WithWaitStrategyAndDeadline(startupTimeout, wait.ForExit().WithExitTimeout(startupTimeout)))
 	if c != nil {
-		defer func() { err = errors.Join(err, remove(p.engine, c.GetContainerID())) }()
+		defer func() { err = errors.Join(err, removeContainer(p.engine, c.GetContainerID())) }()
 	}
 	var text []byte
 	if err == nil {
-		text, err = output(ctx, c)
+		text, err = containerOutput(ctx, c)
 	}
 	if err != nil {
 		return s, fmt.Errorf("asking the image's server for its version: %w", err)
@@ -39,7 +39,7 @@ func (p *pod) askServer(ctx context.Context) (s proc.Server, err error) {
 	return proc.ParseServer(string(text))
 }
 
-func output(ctx context.Context, c testcontainers.Container) ([]byte, error) {
+func containerOutput(ctx context.Context, c testcontainers.Container) ([]byte, error) {
 	logs, err := c.Logs(ctx)
 	if err != nil {
 		return nil, err

@@ -23,30 +23,30 @@ type Deployment struct {
 
 // RunSingle runs one server.
 func RunSingle(ctx context.Context, opts ...Option) (*Deployment, error) {
-	return run(ctx, opts, func(s settings) lab.Topology { return lab.Single().With(s.directives...) })
+	return runDeployment(ctx, opts, func(s settings) lab.Topology { return lab.Single().With(s.directives...) })
 }
 
 // RunReplicated runs a master with its replicas.
 func RunReplicated(ctx context.Context, opts ...Option) (*Deployment, error) {
-	return run(ctx, opts, func(s settings) lab.Topology { return lab.OneToMany(s.replicas).With(s.directives...) })
+	return runDeployment(ctx, opts, func(s settings) lab.Topology { return lab.OneToMany(s.replicas).With(s.directives...) })
 }
 
 // RunSentinel runs a master with its replicas, and the sentinels that watch them under the name [lab.MyMaster].
 func RunSentinel(ctx context.Context, opts ...Option) (*Deployment, error) {
-	return run(ctx, opts, func(s settings) lab.Topology {
-		return lab.Sentinel(s.sentinels, s.replicas, s.watched...).With(s.directives...)
+	return runDeployment(ctx, opts, func(s settings) lab.Topology {
+		return lab.Sentinel(s.sentinels, s.replicas, s.sentinelDirectives...).With(s.directives...)
 	})
 }
 
 // RunCluster runs a cluster with all its slots served.
 func RunCluster(ctx context.Context, opts ...Option) (*Deployment, error) {
-	return run(ctx, opts, func(s settings) lab.Topology { return lab.Cluster(s.masters, s.replicas, s.directives...) })
+	return runDeployment(ctx, opts, func(s settings) lab.Topology { return lab.Cluster(s.masters, s.replicas, s.directives...) })
 }
 
 // startTimeout is how long a start may take if its context has no deadline. The first start may have to compile the lab's programs.
 const startTimeout = 5 * time.Minute
 
-func run(ctx context.Context, opts []Option, topology func(settings) lab.Topology) (*Deployment, error) {
+func runDeployment(ctx context.Context, opts []Option, topology func(settings) lab.Topology) (*Deployment, error) {
 	if _, bounded := ctx.Deadline(); !bounded {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, startTimeout)
@@ -59,26 +59,26 @@ func run(ctx context.Context, opts []Option, topology func(settings) lab.Topolog
 	if s.err != nil {
 		return nil, s.err
 	}
-	b, err := open(ctx, s)
+	b, err := openBackend(ctx, s)
 	if err != nil {
 		return nil, err
 	}
 	t := topology(s)
-	if n := b.pod.outer; n != nil {
-		hosts := []string{n.ip}
+	if n := b.pod.userNetwork; n != nil {
+		hosts := []string{n.relayIP}
 		for _, spec := range t.Nodes {
 			host, _ := n.aliasOf(spec)
 			hosts = append(hosts, host)
 		}
-		s.lab = append(s.lab, lab.CertifiedAs(hosts...))
+		s.labOptions = append(s.labOptions, lab.CertifiedAs(hosts...))
 	}
-	l, err := lab.Start(ctx, t, b, s.lab...)
+	l, err := lab.Start(ctx, t, b, s.labOptions...)
 	if err != nil {
 		return nil, err
 	}
 	d := &Deployment{Lab: l, backend: b}
-	if s.logs != nil {
-		d.stopLogs = new(copyLogs(l, s.logs))
+	if s.logWriter != nil {
+		d.stopLogs = new(copyLogs(l, s.logWriter))
 	}
 	if err := l.WaitReady(ctx); err != nil {
 		return nil, errors.Join(err, d.Close())
@@ -89,12 +89,12 @@ func run(ctx context.Context, opts []Option, topology func(settings) lab.Topolog
 // ConnectionString returns a URL for go-redis: for redis.ParseURL, with sentinels for redis.ParseFailoverURL, and with a cluster for
 // redis.ParseClusterURL.
 func (d *Deployment) ConnectionString(context.Context) (string, error) {
-	return d.url(d.backend.pod.outer.local)
+	return d.connectionURL(d.backend.pod.userNetwork.toLocalAddr)
 }
 
 // NetworkConnectionString is like ConnectionString, for a client in the network of [WithNetwork]. It names the nodes by their aliases.
 func (d *Deployment) NetworkConnectionString(context.Context) (string, error) {
-	outer := d.backend.pod.outer
+	outer := d.backend.pod.userNetwork
 	if outer == nil {
 		return "", errors.New("the deployment is in no Docker network: run it with docker.WithNetwork")
 	}
@@ -102,11 +102,11 @@ func (d *Deployment) NetworkConnectionString(context.Context) (string, error) {
 	for _, n := range d.Nodes() {
 		aliases[n.Addr()] = net.JoinHostPort(outer.aliasOf(n.Spec()))
 	}
-	return d.url(func(addr string) string { return aliases[addr] })
+	return d.connectionURL(func(addr string) string { return aliases[addr] })
 }
 
-// url returns a connection string. rename turns a node's address into the one that the client must dial.
-func (d *Deployment) url(rename func(addr string) string) (string, error) {
+// connectionURL returns a connection string. rename turns a node's address into the one that the client must dial.
+func (d *Deployment) connectionURL(rename func(addr string) string) (string, error) {
 	var addrs []string
 	query, password := url.Values{}, ""
 	switch nodes := d.Nodes(); {

@@ -13,13 +13,13 @@ import (
 	"redislab/node/testset"
 )
 
-// officialExamples runs compose files that were written for the official Redis image. The set All runs the first one with the last image.
-func officialExamples(t *testing.T, images []string) {
+// testOfficialExamples runs compose files that were written for the official Redis image. The set All runs the first one with the last image.
+func testOfficialExamples(t *testing.T, images []string) {
 	testset.Peer(t, "docker-compose")
 	examples := []struct {
 		name string
-		try  func(example)
-	}{{"cache", tryCache}, {"replication", tryReplication}, {"sentinel", trySentinel}, {"cluster", tryCluster}}
+		try  func(composeExample)
+	}{{"cache", checkCacheExample}, {"replication", checkReplicationExample}, {"sentinel", checkSentinelExample}, {"cluster", checkClusterExample}}
 	for i, image := range images {
 		for j, e := range examples {
 			t.Run(e.name+" with "+image[strings.LastIndex(image, ":")+1:], func(t *testing.T) {
@@ -32,7 +32,7 @@ func officialExamples(t *testing.T, images []string) {
 	}
 }
 
-func tryCache(e example) {
+func checkCacheExample(e composeExample) {
 	e.await("redis", "redis-cli -a secret --no-auth-warning get warm-ups", "1")
 	e.await("redis", "redis-cli ping", "NOAUTH Authentication required.")
 	e.await("redis", "REDISCLI_AUTH=secret redis-cli config get maxmemory | tail -1", "10485760")
@@ -43,7 +43,7 @@ func tryCache(e example) {
 	e.await("redis", "REDISCLI_AUTH=secret redis-cli get warm-ups", "2")
 }
 
-func tryReplication(e example) {
+func checkReplicationExample(e composeExample) {
 	e.await("master", "redis-cli set k v", "OK")
 	for _, replica := range []string{"replica-1", "replica-2"} {
 		e.await(replica, "redis-cli get k", "v")
@@ -52,7 +52,7 @@ func tryReplication(e example) {
 	}
 }
 
-func trySentinel(e example) {
+func checkSentinelExample(e composeExample) {
 	sentinels := []string{"sentinel-1", "sentinel-2", "sentinel-3"}
 	for _, sentinel := range sentinels {
 		e.await(sentinel, "redis-cli -p 26379 info sentinel | grep -o 'slaves=.*sentinels=.'", "slaves=1,sentinels=3")
@@ -72,7 +72,7 @@ func trySentinel(e example) {
 	e.await("redis-replica", "redis-cli get k", "new")
 }
 
-func tryCluster(e example) {
+func checkClusterExample(e composeExample) {
 	for _, node := range []string{"redis-1", "redis-2", "redis-3"} {
 		e.await(node, "redis-cli -p 7000 cluster info | grep cluster_state", "cluster_state:ok")
 	}
@@ -83,14 +83,14 @@ func tryCluster(e example) {
 	}
 }
 
-// example is a compose project made of a folder in testdata/official.
-type example struct {
+// composeExample is a compose project made of a folder in testdata/official.
+type composeExample struct {
 	t                      *testing.T
 	folder, image, project string
 }
 
-func startExample(t *testing.T, folder, image string) example {
-	e := example{t, folder, image, strings.ReplaceAll(image, ":", "-") + "-" + folder}
+func startExample(t *testing.T, folder, image string) composeExample {
+	e := composeExample{t, folder, image, strings.ReplaceAll(image, ":", "-") + "-" + folder}
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Log(e.compose("logs", "--no-color", "--tail", "40"))
@@ -101,7 +101,7 @@ func startExample(t *testing.T, folder, image string) example {
 	return e
 }
 
-func (e example) compose(args ...string) string {
+func (e composeExample) compose(args ...string) string {
 	e.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 3*testTimeout) // it also cleans up
 	defer cancel()
@@ -116,21 +116,21 @@ func (e example) compose(args ...string) string {
 }
 
 // uid returns the user that the server has in the example's image.
-func (e example) uid() string {
+func (e composeExample) uid() string {
 	if strings.HasSuffix(e.image, ":redis") {
 		return "999"
 	}
 	return "1000"
 }
 
-func (e example) container(service string) string {
+func (e composeExample) container(service string) string {
 	e.t.Helper()
 	return mustDocker(e.t, "ps", "--all", "--quiet",
 		"--filter", "label=com.docker.compose.project="+e.project, "--filter", "label=com.docker.compose.service="+service)
 }
 
 // await runs a script in a service's container until it prints what is wanted.
-func (e example) await(service, script, want string) {
+func (e composeExample) await(service, script, want string) {
 	e.t.Helper()
 	awaitOutput(e.t, want, "exec", e.container(service), "sh", "-c", script)
 }
@@ -139,7 +139,7 @@ func (e example) await(service, script, want string) {
 func awaitOutput(t *testing.T, want string, args ...string) {
 	t.Helper()
 	for deadline := time.Now().Add(testTimeout); ; {
-		got, _ := cli(t.Context(), args...)
+		got, _ := runDockerCLI(t.Context(), args...)
 		if got == want {
 			return
 		}

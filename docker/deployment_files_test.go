@@ -13,7 +13,7 @@ import (
 	"redislab/node/config"
 )
 
-func read(t *testing.T, file string) string {
+func mustReadFile(t *testing.T, file string) string {
 	t.Helper()
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -22,8 +22,8 @@ func read(t *testing.T, file string) string {
 	return string(text)
 }
 
-// found returns what the group in a pattern matched, for each match.
-func found(pattern, text string) []string {
+// findSubmatches returns what the group in a pattern matched, for each match.
+func findSubmatches(pattern, text string) []string {
 	var out []string
 	for _, m := range regexp.MustCompile("(?m)"+pattern).FindAllStringSubmatch(text, -1) {
 		out = append(out, m[1])
@@ -33,8 +33,8 @@ func found(pattern, text string) []string {
 
 // TestDockerfile checks what the images promise: there is one base, the user is not root except in redislab-redis, and data has a volume.
 func TestDockerfile(t *testing.T) {
-	text := read(t, "Dockerfile")
-	built := append(found(`(?:-o bin|cp docker)/(\S+)`, read(t, "../Makefile")), found(`^\t.* -(licences) bin$`, read(t, "../Makefile"))...)
+	text := mustReadFile(t, "Dockerfile")
+	built := append(findSubmatches(`(?:-o bin|cp docker)/(\S+)`, mustReadFile(t, "../Makefile")), findSubmatches(`^\t.* -(licences) bin$`, mustReadFile(t, "../Makefile"))...)
 	stages := strings.Split(text, "\nFROM ")[1:]
 	bases := []string{"$BASE"}
 	for _, stage := range stages {
@@ -49,7 +49,7 @@ func TestDockerfile(t *testing.T) {
 				t.Errorf("%q is missing in FROM %s", want, stage)
 			}
 		}
-		for _, files := range found(`^COPY ([^-].*) /\S*$`, stage) {
+		for _, files := range findSubmatches(`^COPY ([^-].*) /\S*$`, stage) {
 			for _, file := range strings.Fields(files) {
 				if file == "*LICENSE*" {
 					file = "licences"
@@ -71,36 +71,36 @@ func TestComposeFiles(t *testing.T) {
 	}
 	networks := map[string]string{}
 	for _, file := range files {
-		text := read(t, file)
-		nodes := found(`^  ((?:node|sentinel)-\d):\n    `, text)
-		volumes := found(`^    volumes: \["(\S+):/data"\]$`, text)
+		text := mustReadFile(t, file)
+		nodes := findSubmatches(`^  ((?:node|sentinel)-\d):\n    `, text)
+		volumes := findSubmatches(`^    volumes: \["(\S+):/data"\]$`, text)
 		if len(nodes) == 0 || !slices.Equal(nodes, volumes) {
 			t.Errorf("%s: nodes %v have the volumes %v", file, nodes, volumes)
 		}
-		for _, image := range found(`image: (.*)`, text) {
+		for _, image := range findSubmatches(`image: (.*)`, text) {
 			if image != "redislab-node" {
 				t.Errorf("%s: the image %s would be pulled", file, image)
 			}
 		}
-		for _, port := range found(`ports: \["(.*)"\]`, text) {
+		for _, port := range findSubmatches(`ports: \["(.*)"\]`, text) {
 			if !strings.HasPrefix(port, "127.0.0.1:") {
 				t.Errorf("%s: port %s is open to other machines", file, port)
 			}
 		}
-		addresses := found(`ipv4_address: "(\S+)"`, text)
+		addresses := findSubmatches(`ipv4_address: "(\S+)"`, text)
 		if slices.Sort(addresses); len(slices.Compact(addresses)) != len(nodes) && file != "single/compose.yml" {
 			t.Errorf("%s: %d nodes have the addresses %v", file, len(nodes), addresses)
 		}
-		if create := found(`^      - (\S+):6379$`, text); create != nil && !slices.Equal(create, addresses) {
+		if create := findSubmatches(`^      - (\S+):6379$`, text); create != nil && !slices.Equal(create, addresses) {
 			t.Errorf("%s: the cluster is made of %v, the nodes are %v", file, create, addresses)
 		}
-		for _, network := range found(`REDISLAB_NET:-([\d.]+)`, text) {
+		for _, network := range findSubmatches(`REDISLAB_NET:-([\d.]+)`, text) {
 			if other := networks[network]; other != "" && other != file {
 				t.Errorf("%s and %s share the network %s", file, other, network)
 			}
 			networks[network] = file
 		}
-		if n := len(slices.Compact(slices.Sorted(slices.Values(found(`REDISLAB_NET:-([\d.]+)`, text))))); n > 1 {
+		if n := len(slices.Compact(slices.Sorted(slices.Values(findSubmatches(`REDISLAB_NET:-([\d.]+)`, text))))); n > 1 {
 			t.Errorf("%s: %d networks", file, n)
 		}
 	}
@@ -114,13 +114,13 @@ func TestStackFiles(t *testing.T) {
 		t.Fatalf("stack files: %v, %v", files, err)
 	}
 	for _, file := range files {
-		text := read(t, file)
-		services := found(`^  (\S+):\n    <<: `, text)
-		hostnames := found(`^    hostname: (?:&\S+ )?"(\S+)-{{.Task.Slot}}"$`, text)
+		text := mustReadFile(t, file)
+		services := findSubmatches(`^  (\S+):\n    <<: `, text)
+		hostnames := findSubmatches(`^    hostname: (?:&\S+ )?"(\S+)-{{.Task.Slot}}"$`, text)
 		if len(services) == 0 || !slices.Equal(services, hostnames) {
 			t.Errorf("%s: the services %v have the host names %v", file, services, hostnames)
 		}
-		for _, image := range found(`image: (?:&image )?(.*)`, text) {
+		for _, image := range findSubmatches(`image: (?:&image )?(.*)`, text) {
 			if image != "${REDISLAB_IMAGE:-redislab-node}" && image != "*image" {
 				t.Errorf("%s: the image %s cannot be replaced by that of a registry", file, image)
 			}
@@ -137,7 +137,7 @@ func TestStackFiles(t *testing.T) {
 				nodes = append(nodes, fmt.Sprintf("%s-%d:6379", name, slot))
 			}
 		}
-		if kept := found(`"(\S+:6379)"`, text); kept != nil && !slices.Equal(kept, nodes) {
+		if kept := findSubmatches(`"(\S+:6379)"`, text); kept != nil && !slices.Equal(kept, nodes) {
 			t.Errorf("%s: the keeper looks after %v, the nodes are %v", file, kept, nodes)
 		}
 	}
@@ -150,7 +150,7 @@ func TestDirectives(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, file := range append(files, "stack.yml", "stack-sentinel.yml", "Dockerfile") {
-		text := read(t, file)
+		text := mustReadFile(t, file)
 		for _, m := range regexp.MustCompile(`REDISLAB_CONF_(\w+)(?:: |, value: |=)"?([^"#{}\n]*)`).FindAllStringSubmatch(text, -1) {
 			name, value := "--"+strings.ReplaceAll(strings.ToLower(m[1]), "_", "-"), strings.TrimSpace(m[2])
 			if strings.ContainsAny(value, "*$") {
@@ -160,7 +160,7 @@ func TestDirectives(t *testing.T) {
 				t.Errorf("%s: %s %s: %v", file, name, value, err)
 			}
 		}
-		for _, command := range found(`command: \[(--[^\]]*)\]`, text) {
+		for _, command := range findSubmatches(`command: \[(--[^\]]*)\]`, text) {
 			args := regexp.MustCompile(`[^\s,"]+`).FindAllString(command, -1)
 			if _, err := config.Parse(args, nil, nil); err != nil && args[0] != "--keep-cluster" {
 				t.Errorf("%s: %v: %v", file, args, err)
