@@ -32,9 +32,7 @@ func InImage(ctx context.Context, name string) (*Backend, error) {
 }
 
 // Redis returns a backend of a real server. It takes the program that [proc.FindServer] finds, with the libraries that it loads.
-func Redis(ctx context.Context) (*Backend, error) {
-	return openBackend(ctx, settings{useRealRedis: true})
-}
+func Redis(ctx context.Context) (*Backend, error) { return openBackend(ctx, settings{realRedis: true}) }
 
 func openBackend(ctx context.Context, s settings) (*Backend, error) {
 	engine, err := openEngine(ctx)
@@ -76,7 +74,7 @@ func (b *Backend) makeImages(ctx context.Context, s settings) error {
 		return p.useImage(ctx, s.image, f)
 	}
 	samePlatform := runtime.GOOS == "linux" && version.Arch == runtime.GOARCH // programs of this machine run in containers
-	if err := p.addServerProgram(ctx, f, s.useRealRedis, samePlatform, version.Arch); err != nil {
+	if err := p.addServerProgram(ctx, f, s.realRedis, samePlatform, version.Arch); err != nil {
 		return err
 	}
 	if samePlatform && lab.HasShell() { // only scripts that sentinels call need it, so a machine without ldd does without

@@ -42,7 +42,7 @@ type sharedFolder struct {
 const copyInterval = 50 * time.Millisecond
 
 // mirrorAddr is where the volume's keeper listens, in the relay's network.
-const mirrorAddr = loopbackHost + ":8"
+const mirrorAddr = loopback + ":8"
 
 // prepareDisk returns when the relay runs and a node can find its files.
 func (p *pod) prepareDisk(ctx context.Context, spec lab.LaunchSpec) error {
@@ -115,7 +115,7 @@ func (p *pod) startMirror(ctx context.Context, folder string) error {
 	if err != nil {
 		return fmt.Errorf("making a volume for the lab's folder: %w", err)
 	}
-	conn, err := p.Dial(ctx, netip.MustParseAddr(loopbackHost), mirrorAddr)
+	conn, err := p.Dial(ctx, netip.MustParseAddr(loopback), mirrorAddr)
 	if err != nil {
 		return fmt.Errorf("reaching the volume for the lab's folder: %w", err)
 	}

@@ -16,8 +16,8 @@ import (
 	"redislab/lab"
 )
 
-// loopbackHost is the host of a node's address on this machine.
-const loopbackHost = "127.0.0.1"
+// loopback is the host of a node's address on this machine.
+const loopback = "127.0.0.1"
 
 // userNetwork is the user's Docker network. The relay is in it, and opens the nodes' ports at its address there, which is what nodes tell
 // their clients. Each alias is a small container that passes the usual port on to the relay. So all connections still go through the lab.
@@ -44,19 +44,17 @@ func (n *userNetwork) readRelayIP(relay *container.NetworkSettings) error {
 }
 
 // toNetworkAddr returns the address in the network for an address on this machine.
-func (n *userNetwork) toNetworkAddr(addr string) string {
-	return replaceHost(addr, loopbackHost, n.relayIP)
-}
+func (n *userNetwork) toNetworkAddr(addr string) string { return swapHost(addr, loopback, n.relayIP) }
 
 // toLocalAddr is the reverse of public. Without a network, it returns addr.
 func (n *userNetwork) toLocalAddr(addr string) string {
 	if n == nil {
 		return addr
 	}
-	return replaceHost(addr, n.relayIP, loopbackHost)
+	return swapHost(addr, n.relayIP, loopback)
 }
 
-func replaceHost(addr, from, to string) string {
+func swapHost(addr, from, to string) string {
 	if port, found := strings.CutPrefix(addr, from+":"); found {
 		return to + ":" + port
 	}

@@ -16,16 +16,16 @@ import (
 
 // settings is what options change.
 type settings struct {
-	masters, replicas, sentinels   int
-	useRealRedis                   bool
-	image                          string
-	directives, sentinelDirectives []lab.Directive
-	network                        *testcontainers.DockerNetwork
-	aliasPrefix                    string
-	copyFiles                      bool // even if containers could mount the lab's folder
-	logWriter                      io.Writer
-	labOptions                     []lab.Option
-	err                            error // of an option that cannot be obeyed
+	masters, replicas, sentinels int
+	realRedis                    bool
+	image                        string
+	directives, watchConfig      []lab.Directive
+	network                      *testcontainers.DockerNetwork
+	aliasPrefix                  string
+	copyFiles                    bool // even if containers could mount the lab's folder
+	logWriter                    io.Writer
+	labOpts                      []lab.Option
+	err                          error // of an option that cannot be obeyed
 }
 
 // Option changes what is run.
@@ -47,18 +47,16 @@ func Set(name, value string) Option {
 
 // SetWatched adds a setting with which sentinels watch the master: SetWatched("down-after-milliseconds", "1500").
 func SetWatched(name, value string) Option {
-	return func(s *settings) {
-		s.sentinelDirectives = append(s.sentinelDirectives, lab.Directive{Name: name, Value: value})
-	}
+	return func(s *settings) { s.watchConfig = append(s.watchConfig, lab.Directive{Name: name, Value: value}) }
 }
 
 // RealRedis runs this machine's real server instead of our own: the program in REDISLAB_SERVER, or redis-server or valkey-server from PATH.
-func RealRedis() Option { return func(s *settings) { s.useRealRedis, s.image = true, "" } }
+func RealRedis() Option { return func(s *settings) { s.realRedis, s.image = true, "" } }
 
 // Image runs the nodes in an image that has redis-server or valkey-server on its PATH: Image("valkey/valkey:8"). If the engine lacks the
 // image, it is pulled, from the mirror of testcontainers-go's settings if there is one. The image's entrypoint is not used,
 // so the modules that it loads in redis:8 need one [Set] each: Set("loadmodule", "/usr/local/lib/redis/modules/rejson.so").
-func Image(name string) Option { return func(s *settings) { s.useRealRedis, s.image = false, name } }
+func Image(name string) Option { return func(s *settings) { s.realRedis, s.image = false, name } }
 
 // WithNetwork lets containers in an ordinary Docker network reach the nodes. Each node has its name as an alias there, with the default port
 // of Redis: node-1:6379, sentinel-1:26379. Give such containers [Deployment.NetworkConnectionString]. Faults affect them like any client.
@@ -78,13 +76,11 @@ func AliasPrefix(prefix string) Option { return func(s *settings) { s.aliasPrefi
 
 // WithTLS secures all connections, as [lab.WithTLS] does. Set the TLSConfig of a client to the deployment's; a container needs the file
 // [lab.CAFile] from the deployment's Dir. The certificate is also valid for the addresses and aliases of [WithNetwork].
-func WithTLS() Option {
-	return func(s *settings) { s.labOptions = append(s.labOptions, lab.WithTLS()) }
-}
+func WithTLS() Option { return func(s *settings) { s.labOpts = append(s.labOpts, lab.WithTLS()) } }
 
 // WithPassword protects every node that keeps data, as [lab.WithPassword] does. Connection strings contain the password.
 func WithPassword(password string) Option {
-	return func(s *settings) { s.labOptions = append(s.labOptions, lab.WithPassword(password)) }
+	return func(s *settings) { s.labOpts = append(s.labOpts, lab.WithPassword(password)) }
 }
 
 // WithLogs copies the logs of all nodes to w until the deployment is terminated, each line after its node's name: WithLogs(t.Output()).

@@ -58,7 +58,7 @@ func (p *pod) createRelayContainer(ctx context.Context) (*testcontainers.DockerC
 	}
 	if !strings.HasPrefix(p.engine.DaemonHost(), "tcp://") {
 		opts = append(opts, testcontainers.WithExposedPorts(relayPort+"/tcp"), testcontainers.WithHostConfigModifier(func(h *container.HostConfig) {
-			h.PortBindings = network.PortMap{network.MustParsePort(relayPort + "/tcp"): {{HostIP: netip.MustParseAddr(loopbackHost)}}}
+			h.PortBindings = network.PortMap{network.MustParsePort(relayPort + "/tcp"): {{HostIP: netip.MustParseAddr(loopback)}}}
 		}))
 	}
 	return p.runHelper(ctx, []string{"tunnel", ":" + relayPort}, opts...)
@@ -108,7 +108,7 @@ func (p *pod) connectToRelay(ctx context.Context, c *testcontainers.DockerContai
 	}
 	published := ""
 	for _, b := range info.NetworkSettings.Ports[network.MustParsePort(relayPort+"/tcp")] {
-		published = net.JoinHostPort(loopbackHost, b.HostPort)
+		published = net.JoinHostPort(loopback, b.HostPort)
 	}
 	return tunnel.Connect(ctx, published)
 }

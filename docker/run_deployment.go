@@ -34,7 +34,7 @@ func RunReplicated(ctx context.Context, opts ...Option) (*Deployment, error) {
 // RunSentinel runs a master with its replicas, and the sentinels that watch them under the name [lab.MyMaster].
 func RunSentinel(ctx context.Context, opts ...Option) (*Deployment, error) {
 	return runDeployment(ctx, opts, func(s settings) lab.Topology {
-		return lab.Sentinel(s.sentinels, s.replicas, s.sentinelDirectives...).With(s.directives...)
+		return lab.Sentinel(s.sentinels, s.replicas, s.watchConfig...).With(s.directives...)
 	})
 }
 
@@ -70,9 +70,9 @@ func runDeployment(ctx context.Context, opts []Option, topology func(settings) l
 			host, _ := n.aliasOf(spec)
 			hosts = append(hosts, host)
 		}
-		s.labOptions = append(s.labOptions, lab.CertifiedAs(hosts...))
+		s.labOpts = append(s.labOpts, lab.CertifiedAs(hosts...))
 	}
-	l, err := lab.Start(ctx, t, b, s.labOptions...)
+	l, err := lab.Start(ctx, t, b, s.labOpts...)
 	if err != nil {
 		return nil, err
 	}

@@ -175,7 +175,7 @@ func (o *Observer) recordSent(cmd redis.Cmder, _ time.Time, err error) {
 // recordResult keeps track of the outages, by what callers get. A write that was refused for its own sake (wrong type, syntax) did find a
 // master. A write that its caller gave up says nothing, nor does an error that no node has sent.
 func (o *Observer) recordResult(cmd redis.Cmder, sent time.Time, err error) {
-	if !goredis.IsWriteCommand(cmd.Name()) || o.loadKind != "" || errors.Is(err, context.Canceled) {
+	if !goredis.IsWrite(cmd.Name()) || o.loadKind != "" || errors.Is(err, context.Canceled) {
 		return
 	}
 	kind := goredis.ErrorKind(err)

@@ -70,7 +70,7 @@ func Owner() string { return owner.ProcessTag() }
 
 // OwnerLives reports whether the process with the given [Owner] name is still running. It returns true if it cannot tell, for example for
 // a process on another machine.
-func OwnerLives(name string) bool { return owner.IsProcessAlive(name) }
+func OwnerLives(name string) bool { return owner.IsAlive(name) }
 
 // RemoveLeftovers removes the temporary folders that a process's labs have in a folder such as [os.TempDir], and kills the processes that
 // run for them. Use it for a process that was killed, or that exits without closing its labs. name is the [Owner] of that process.

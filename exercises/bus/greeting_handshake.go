@@ -113,7 +113,7 @@ func expectMaskIsModulo() kit.Check {
 					return fmt.Sprint(crc), r.Errorf("the two results differ", "两种算法的结果不同")
 				}
 			}
-			got, err := clusterkit.VerifyKeySlot(ctx, r, "hello", "hello")
+			got, err := clusterkit.VerifySlot(ctx, r, "hello", "hello")
 			return "hello: " + got, err
 		})
 }

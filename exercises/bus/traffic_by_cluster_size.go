@@ -46,10 +46,10 @@ func trafficLesson() kit.Exercise {
 
 // busTraffic is a summary of the recorded bus traffic.
 type busTraffic struct {
-	packets, bytes      int
-	duration            time.Duration
-	senderReceiverPairs map[[2]string]bool // the sender and the receiver of each packet
-	pingsBySender       map[string]int     // number of pings by sender
+	packets, bytes int
+	duration       time.Duration
+	nodePairs      map[[2]string]bool // the sender and the receiver of each packet
+	pingsBySender  map[string]int     // number of pings by sender
 }
 
 const (
@@ -78,14 +78,14 @@ func recordTraffic(ctx context.Context, r *kit.Run, to kit.Key[busTraffic], enou
 		return err
 	}
 	return r.Until(ctx, clusterkit.LongElectionTimeout, r.Say("listening to the nodes", "监听节点之间的通信"), func(context.Context) error {
-		t := busTraffic{duration: r.Lab.Clock().Now().Sub(from), senderReceiverPairs: map[[2]string]bool{}, pingsBySender: map[string]int{}}
+		t := busTraffic{duration: r.Lab.Clock().Now().Sub(from), nodePairs: map[[2]string]bool{}, pingsBySender: map[string]int{}}
 		for _, p := range rec.Packets() {
 			t.packets++
 			t.bytes += p.Size
 			if p.Type == bus.Ping {
 				t.pingsBySender[p.From]++
 			}
-			t.senderReceiverPairs[[2]string{p.From, p.To}] = true
+			t.nodePairs[[2]string{p.From, p.To}] = true
 		}
 		to.Set(r, t)
 		if !enough(t) {
@@ -96,9 +96,7 @@ func recordTraffic(ctx context.Context, r *kit.Run, to kit.Key[busTraffic], enou
 }
 
 // allHeardEachOther reports whether each of this many nodes has heard from all others.
-func (t busTraffic) allHeardEachOther(nodes int) bool {
-	return len(t.senderReceiverPairs) >= nodes*(nodes-1)
-}
+func (t busTraffic) allHeardEachOther(nodes int) bool { return len(t.nodePairs) >= nodes*(nodes-1) }
 
 func measureTrafficAtSize(ctx context.Context, r *kit.Run, to kit.Key[busTraffic], nodes int) error {
 	err := recordTraffic(ctx, r, to, func(t busTraffic) bool { return t.allHeardEachOther(nodes) })
@@ -132,12 +130,12 @@ func expectTrafficMoreThanDoubled() kit.Check {
 		case r.Simulated() && 5*b.bytes < 11*a.bytes:
 			err = r.Errorf("the traffic has not more than doubled", "流量没有增加到两倍以上")
 		}
-		return r.Say("%d pairs, %s; %d pairs, %s", "%d 对，%s；%d 对，%s", len(a.senderReceiverPairs), a.formatRate(), len(b.senderReceiverPairs), b.formatRate()), err
+		return r.Say("%d pairs, %s; %d pairs, %s", "%d 对，%s；%d 对，%s", len(a.nodePairs), a.formatRate(), len(b.nodePairs), b.formatRate()), err
 	})
 }
 
 func answerHowMuchMoreTraffic(_ context.Context, r *kit.Run) (string, error) {
-	return expect.Either(len(largeTrafficVal.Or(r, busTraffic{}).senderReceiverPairs) > 3*len(smallTrafficVal.Or(r, busTraffic{}).senderReceiverPairs), "more", "twice"), nil
+	return expect.Either(len(largeTrafficVal.Or(r, busTraffic{}).nodePairs) > 3*len(smallTrafficVal.Or(r, busTraffic{}).nodePairs), "more", "twice"), nil
 }
 
 // pingsByTimeoutGroup counts the pings of the first nodes, and of those that were added later and get twice the timeout.

@@ -78,7 +78,7 @@ func expectBusPortsAtOffset(node string) kit.Check {
 				addr, _, _ := strings.Cut(l.addr, ",") // a host name may follow
 				own, bus, _ := strings.Cut(addr[strings.LastIndex(addr, ":")+1:], "@")
 				port, _ := strconv.Atoi(own)
-				if want := strconv.Itoa(port + busPortOffset); bus != want {
+				if want := strconv.Itoa(port + busOffset); bus != want {
 					return addr, r.Errorf("the bus port is not %s", "总线端口不是 %s", want)
 				}
 				seen = append(seen, own+"@"+bus)

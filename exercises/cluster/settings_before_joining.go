@@ -14,8 +14,8 @@ import (
 	"redislab/node/version"
 )
 
-// busPortOffset is the distance from a node's client port to its bus port.
-const busPortOffset = 10_000
+// busOffset is the distance from a node's client port to its bus port.
+const busOffset = 10_000
 
 // nodeSettingsLesson: what belongs to each node before it meets another.
 func nodeSettingsLesson() kit.Exercise {
@@ -57,9 +57,7 @@ func nodeSettingsLesson() kit.Exercise {
 }
 
 // busAddr returns the address at which other nodes reach a node.
-func busAddr(n *lab.Node) string {
-	return net.JoinHostPort(n.Host(), strconv.Itoa(n.Port()+busPortOffset))
-}
+func busAddr(n *lab.Node) string { return net.JoinHostPort(n.Host(), strconv.Itoa(n.Port()+busOffset)) }
 
 // expectListensOnBothPorts expects a node to accept connections on both of its ports.
 func expectListensOnBothPorts(node string) kit.Check {

@@ -79,7 +79,7 @@ func expectSlotIsCRC16() kit.Check {
 			const keys = 20
 			for i := range keys {
 				key := fmt.Sprint("user:", i)
-				if got, err := clusterkit.VerifyKeySlot(ctx, r, key, key); err != nil {
+				if got, err := clusterkit.VerifySlot(ctx, r, key, key); err != nil {
 					return key + ": " + got, err
 				}
 			}
@@ -90,9 +90,7 @@ func expectSlotIsCRC16() kit.Check {
 // expectSameSlot expects a key to be in the slot of another text. en and zh say why.
 func expectSameSlot(key, as, en, zh string) kit.Check {
 	return expect.That(fmt.Sprintf("%s has the slot of %s: %s", key, as, en), fmt.Sprintf("%s 与 %s 同槽：%s", key, as, zh),
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			return clusterkit.VerifyKeySlot(ctx, r, key, as)
-		})
+		func(ctx context.Context, r *kit.Run) (string, error) { return clusterkit.VerifySlot(ctx, r, key, as) })
 }
 
 // slotCounts returns how many slots each node of the lab has, according to one node.

@@ -67,23 +67,21 @@ func placeByRing(nodes, points int) placementFunc {
 	}
 }
 
-// placementChange has the rules for the current number of nodes and for another number.
-type placementChange struct {
+// resize has the rules for the current number of nodes and for another number.
+type resize struct {
 	nodeCount     int
 	before, after placementFunc
 }
 
-func resizeWithModulo(before, after int) placementChange {
-	return placementChange{before, placeByModulo(before), placeByModulo(after)}
+func resizeModulo(before, after int) resize {
+	return resize{before, placeByModulo(before), placeByModulo(after)}
 }
 
-// resizeWithRing adds a fourth node to a ring of three.
-func resizeWithRing(points int) placementChange {
-	return placementChange{3, placeByRing(3, points), placeByRing(4, points)}
-}
+// resizeRing adds a fourth node to a ring of three.
+func resizeRing(points int) resize { return resize{3, placeByRing(3, points), placeByRing(4, points)} }
 
-// resizeWithSlots divides the slots equally among three nodes. Then a fourth node takes an equal number from each.
-func resizeWithSlots() placementChange {
+// resizeSlots divides the slots equally among three nodes. Then a fourth node takes an equal number from each.
+func resizeSlots() resize {
 	before := make([]int, lab.SlotCount)
 	after := make([]int, lab.SlotCount)
 	taken := make([]int, 3)
@@ -96,11 +94,11 @@ func resizeWithSlots() placementChange {
 		}
 	}
 	owner := func(owners []int) placementFunc { return func(key string) int { return owners[lab.SlotOf(key)] } }
-	return placementChange{3, owner(before), owner(after)}
+	return resize{3, owner(before), owner(after)}
 }
 
 // movedKeyShare returns the share of the keys that move to another node, and how many keys each node loses.
-func (c placementChange) movedKeyShare() (share float64, lost map[int]int) {
+func (c resize) movedKeyShare() (share float64, lost map[int]int) {
 	lost = map[int]int{}
 	sum := 0
 	for node, own := range keysPerNode(c.nodeCount, c.before) {

@@ -30,8 +30,8 @@ func moduloLesson() kit.Exercise {
 				Answer: answerIsItBetterWithMore,
 				Do:     compareServerCounts,
 				Checks: []kit.Check{
-					expectServersLoseKeys("5 servers, then 6: 83.3 % of the keys move", "服务器从 5 台变成 6 台：83.3 % 的键需要迁移", resizeWithModulo(5, 6), 5, 0.823, 0.843).For(65),
-					expectServersLoseKeys("5 servers, then 4: 80.0 % of the keys move", "服务器从 5 台变成 4 台：80.0 % 的键需要迁移", resizeWithModulo(5, 4), 5, 0.79, 0.81).For(65),
+					expectServersLoseKeys("5 servers, then 6: 83.3 % of the keys move", "服务器从 5 台变成 6 台：83.3 % 的键需要迁移", resizeModulo(5, 6), 5, 0.823, 0.843).For(65),
+					expectServersLoseKeys("5 servers, then 4: 80.0 % of the keys move", "服务器从 5 台变成 4 台：80.0 % 的键需要迁移", resizeModulo(5, 4), 5, 0.79, 0.81).For(65),
 				},
 			},
 		},
@@ -123,7 +123,7 @@ func answerHowManyAreFound(_ context.Context, r *kit.Run) (string, error) {
 func formatPercent(share float64) string { return fmt.Sprintf("%.1f %%", 100*share) }
 
 func compareServerCounts(_ context.Context, r *kit.Run) error {
-	for key, c := range map[kit.Key[string]]placementChange{"three-to-four": resizeWithModulo(3, 4), "five-to-six": resizeWithModulo(5, 6), "five-to-four": resizeWithModulo(5, 4)} {
+	for key, c := range map[kit.Key[string]]resize{"three-to-four": resizeModulo(3, 4), "five-to-six": resizeModulo(5, 6), "five-to-four": resizeModulo(5, 4)} {
 		share, _ := c.movedKeyShare()
 		key.Set(r, formatPercent(share))
 	}
@@ -131,7 +131,7 @@ func compareServerCounts(_ context.Context, r *kit.Run) error {
 }
 
 // expectServersLoseKeys expects this many servers to lose keys in a change, and the share of all keys that move to be in this range.
-func expectServersLoseKeys(en, zh string, c placementChange, servers int, minimum, maximum float64) kit.Check {
+func expectServersLoseKeys(en, zh string, c resize, servers int, minimum, maximum float64) kit.Check {
 	return expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
 		share, lost := c.movedKeyShare()
 		seen := formatPercent(share)
@@ -146,8 +146,8 @@ func expectServersLoseKeys(en, zh string, c placementChange, servers int, minimu
 }
 
 func answerIsItBetterWithMore(context.Context, *kit.Run) (string, error) {
-	few, _ := resizeWithModulo(3, 4).movedKeyShare()
-	more, _ := resizeWithModulo(5, 6).movedKeyShare()
+	few, _ := resizeModulo(3, 4).movedKeyShare()
+	more, _ := resizeModulo(5, 6).movedKeyShare()
 	if more > few {
 		return "more", nil
 	}

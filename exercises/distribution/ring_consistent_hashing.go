@@ -24,7 +24,7 @@ func hashRingLesson() kit.Exercise {
 				Answer: expect.Answer("even", expect.If(unevenRing, "uneven")),
 				Do:     drawKeysPerServer,
 				Checks: []kit.Check{
-					expectServersLoseKeys("the fourth server took keys from one neighbour only", "第四台服务器只从一个邻居那里拿走了键", resizeWithRing(1), 1, 0, 1).For(66),
+					expectServersLoseKeys("the fourth server took keys from one neighbour only", "第四台服务器只从一个邻居那里拿走了键", resizeRing(1), 1, 0, 1).For(66),
 					unevenRing,
 				},
 			},
@@ -35,7 +35,7 @@ func hashRingLesson() kit.Exercise {
 				Checks: []kit.Check{
 					expectMaxLoadOfFour(1000, 1, 1.1).For(67),
 					expectServersLoseKeys("with 1000 points each, a fourth server takes about a quarter, some from each",
-						"每台服务器 1000 个点时，第四台从其他每台各拿一些键，共约四分之一", resizeWithRing(1000), 3, 0.22, 0.28).For(67),
+						"每台服务器 1000 个点时，第四台从其他每台各拿一些键，共约四分之一", resizeRing(1000), 3, 0.22, 0.28).For(67),
 				},
 			},
 			{
@@ -82,12 +82,12 @@ func drawPlacementComparison(_ context.Context, r *kit.Run) error {
 	var lines []string
 	for _, way := range []struct {
 		en, zh string
-		placementChange
+		resize
 	}{
-		{"modulo        ", "取模        ", resizeWithModulo(3, 4)},
-		{"ring, 1 point ", "环，1 个点  ", resizeWithRing(1)},
-		{"ring, 1000    ", "环，1000 点 ", resizeWithRing(1000)},
-		{"slots         ", "槽          ", resizeWithSlots()},
+		{"modulo        ", "取模        ", resizeModulo(3, 4)},
+		{"ring, 1 point ", "环，1 个点  ", resizeRing(1)},
+		{"ring, 1000    ", "环，1000 点 ", resizeRing(1000)},
+		{"slots         ", "槽          ", resizeSlots()},
 	} {
 		share, _ := way.movedKeyShare()
 		lines = append(lines, fmt.Sprintf("%s%s %5.1f %%   × %.2f", r.Say(way.en, way.zh), drawBar(share, 1), 100*share, maxLoadFactor(4, way.after)))
@@ -108,7 +108,7 @@ func expectMaxLoadOfFour(points int, minimum, maximum float64) kit.Check {
 func expectSlotsAreEven() kit.Check {
 	return expect.That("with slots a quarter of the keys move, and no server is more than 2 % above average", "用槽时四分之一的键需要迁移，没有服务器比平均值多出 2%",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			c := resizeWithSlots()
+			c := resizeSlots()
 			share, _ := c.movedKeyShare()
 			x := maxLoadFactor(4, c.after)
 			err := checkInRange(r, share, 0.25-shareTolerance, 0.25+shareTolerance)
@@ -131,8 +131,8 @@ func answerRingPointsNeeded(context.Context, *kit.Run) (string, error) {
 }
 
 func answerWhichMovesLeast(context.Context, *kit.Run) (string, error) {
-	many, _ := resizeWithRing(1000).movedKeyShare()
-	slots, _ := resizeWithSlots().movedKeyShare()
+	many, _ := resizeRing(1000).movedKeyShare()
+	slots, _ := resizeSlots().movedKeyShare()
 	if math.Abs(many-slots) < 0.03 {
 		return "alike", nil
 	}

@@ -25,7 +25,7 @@ func handshakeLesson() kit.Exercise {
 		ID: "operations/handshake", Chapter: chapterID, Items: []int{203, 204, 205, 206, 207, 262},
 		After: []string{"replication/first-sync", "replication/passwords"},
 		Topology: func() lab.Topology {
-			t := replkit.WithDirectives(standaloneMasters(node1, node2, passwordMaster, authReplica), replkit.SlowLogEverything(), replkit.NoReplicationPings())
+			t := replkit.With(standaloneMasters(node1, node2, passwordMaster, authReplica), replkit.SlowLogAll(), replkit.NoReplPings())
 			t = t.With(lab.Directive{Name: "repl-diskless-sync", Value: "no"})
 			return t.WithNode(passwordMaster, lab.Directive{Name: "requirepass", Value: "secret"}).
 				WithNode(authReplica, lab.Directive{Name: "masterauth", Value: "secret"})

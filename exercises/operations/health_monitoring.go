@@ -18,7 +18,7 @@ func healthLesson() kit.Exercise {
 		ID: "operations/health", Chapter: chapterID, Items: []int{263, 264, 265, 266},
 		After: []string{"replication/offsets", "replication/backlog"}, Needs: []lab.Capability{lab.CanFault},
 		Topology: func() lab.Topology {
-			return replkit.WithDirectives(replkit.WithStandaloneMasters(lab.OneToOne(), node3), replkit.EnableDebug(), replkit.NoReplicationPings()) // so that the master keeps the replica while the link is cut
+			return replkit.With(replkit.WithMasters(lab.OneToOne(), node3), replkit.EnableDebug(), replkit.NoReplPings()) // so that the master keeps the replica while the link is cut
 		},
 		Steps: []kit.Step{
 			{

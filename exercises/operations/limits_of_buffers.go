@@ -24,7 +24,7 @@ func bufferLimitsLesson() kit.Exercise {
 		Since: version.Redis70,
 		After: []string{"replication/full-sync", "replication/backlog-size"},
 		Topology: func() lab.Topology {
-			return replkit.WithDirectives(standaloneMasters(node1, node2), replkit.NoReplicationPings()).With(lab.Directive{Name: "repl-backlog-size", Value: "16kb"}).
+			return replkit.With(standaloneMasters(node1, node2), replkit.NoReplPings()).With(lab.Directive{Name: "repl-backlog-size", Value: "16kb"}).
 				WithNode(node1, lab.Directive{Name: "client-output-buffer-limit", Value: "replica 64kb 32kb 60"})
 		},
 		Steps: []kit.Step{

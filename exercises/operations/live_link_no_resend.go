@@ -29,7 +29,7 @@ func noResendLesson() kit.Exercise {
 		ID: "operations/live-link", Chapter: chapterID, Items: []int{208},
 		Since: version.Redis70,
 		After: []string{"operations/handshake", "replication/resume"}, Needs: []lab.Capability{lab.CanFault},
-		Topology: func() lab.Topology { return replkit.WithDirectives(lab.OneToOne(), replkit.NoReplicationPings()) },
+		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.NoReplPings()) },
 		Steps: []kit.Step{
 			{
 				Name:   "short-count",

@@ -16,7 +16,7 @@ func manualFailoverLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/manual-failover", Chapter: chapterID, Items: []int{212},
 		After:    []string{"replication/master-dies", "replication/promotion"},
-		Topology: func() lab.Topology { return replkit.WithDirectives(lab.OneToMany(2), replkit.EnableDebug()) },
+		Topology: func() lab.Topology { return replkit.With(lab.OneToMany(2), replkit.EnableDebug()) },
 		Steps: []kit.Step{
 			{
 				Name:     "promote",

@@ -12,7 +12,7 @@ func minReplicasLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/min-replicas", Chapter: chapterID, Items: []int{209, 275, 276},
 		After: []string{"operations/handshake"}, Needs: []lab.Capability{lab.CanPause},
-		Topology: func() lab.Topology { return replkit.WithDirectives(lab.OneToOne(), replkit.NoReplicationPings()) }, // so that the master keeps a paused replica
+		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.NoReplPings()) }, // so that the master keeps a paused replica
 		Steps: []kit.Step{
 			{
 				Name:     "default",

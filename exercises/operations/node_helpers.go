@@ -46,5 +46,5 @@ func lastLogLines(r *kit.Run, node string, parts ...string) (lines []string, err
 
 // standaloneMasters returns a topology of masters that don't know each other.
 func standaloneMasters(ids ...string) lab.Topology {
-	return replkit.WithStandaloneMasters(lab.Topology{Name: "masters"}, ids...)
+	return replkit.WithMasters(lab.Topology{Name: "masters"}, ids...)
 }

@@ -51,7 +51,7 @@ func TestAnswersFollowTheLab(t *testing.T) {
 	alone := func(nodes ...string) expect.Action {
 		return func(ctx context.Context, r *kit.Run) error {
 			for _, n := range nodes {
-				if err := replkit.DetachReplica(n)(ctx, r); err != nil {
+				if err := replkit.Detach(n)(ctx, r); err != nil {
 					return err
 				}
 			}

@@ -21,7 +21,7 @@ func slowCommandsLesson() kit.Exercise {
 		ID: "operations/slow-commands", Chapter: chapterID, Items: []int{251},
 		Since:    version.Redis70,
 		After:    []string{"replication/reads"},
-		Topology: func() lab.Topology { return replkit.WithDirectives(lab.OneToOne(), replkit.EnableDebug()) },
+		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.EnableDebug()) },
 		Steps: []kit.Step{
 			{
 				Name: "where",

@@ -15,7 +15,7 @@ func switchMasterLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/switching", Chapter: chapterID, Items: []int{258, 259, 260},
 		After:    []string{"operations/three-ways"},
-		Topology: func() lab.Topology { return replkit.WithStandaloneMasters(lab.OneToOne(), node3, node4) },
+		Topology: func() lab.Topology { return replkit.WithMasters(lab.OneToOne(), node3, node4) },
 		Steps: []kit.Step{
 			{
 				Name:     "leave",

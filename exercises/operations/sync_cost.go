@@ -41,7 +41,7 @@ func syncCostLesson() kit.Exercise {
 		Since: version.Redis70,
 		After: []string{"replication/full-sync"}, Needs: []lab.Capability{lab.CanDelay},
 		Topology: func() lab.Topology {
-			return replkit.WithDirectives(standaloneMasters(node1, node2), replkit.NoReplicationPings(), replkit.NoAutoSave())
+			return replkit.With(standaloneMasters(node1, node2), replkit.NoReplPings(), replkit.NoAutoSave())
 		},
 		Steps: []kit.Step{
 			{
@@ -167,7 +167,7 @@ func measureFullSyncStages(ctx context.Context, r *kit.Run) error {
 			}
 		}
 		err := expect.Sequence(replkit.FillKeys(node1, "more", round.keys, strings.Repeat("m", 100)),
-			replkit.DetachReplica(node2), expect.TypeLines(replkit.ReplicaOf(node2, node1)), expect.CaughtUp(node1, node2))(ctx, r)
+			replkit.Detach(node2), expect.TypeLines(replkit.ReplicaOf(node2, node1)), expect.CaughtUp(node1, node2))(ctx, r)
 		if err != nil {
 			return err
 		}

@@ -22,10 +22,8 @@ const (
 func threeWaysToReplicateLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/three-ways", Chapter: chapterID, Items: []int{6, 7, 202, 255, 256, 257, 261},
-		After: []string{"replication/start-all", "replication/read-only"},
-		Topology: func() lab.Topology {
-			return replkit.WithStandaloneMasters(lab.OneToOne(), replicaByArgument, replicaByCommand)
-		},
+		After:    []string{"replication/start-all", "replication/read-only"},
+		Topology: func() lab.Topology { return replkit.WithMasters(lab.OneToOne(), replicaByArgument, replicaByCommand) },
 		Steps: []kit.Step{
 			{
 				Name:     "file",

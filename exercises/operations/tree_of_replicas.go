@@ -27,7 +27,7 @@ func replicaTreeLesson() kit.Exercise {
 		ID: "operations/tree", Chapter: chapterID, Items: []int{252, 253, 254},
 		Since: version.Redis70,
 		After: []string{"replication/costs"}, Needs: []lab.Capability{lab.CanDelay},
-		Topology: func() lab.Topology { return replkit.WithDirectives(lab.OneToMany(3), replkit.NoReplicationPings()) },
+		Topology: func() lab.Topology { return replkit.With(lab.OneToMany(3), replkit.NoReplPings()) },
 		Steps: []kit.Step{
 			{
 				Name:   "star",

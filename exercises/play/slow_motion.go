@@ -21,24 +21,22 @@ func Slowly(t lab.Topology, s lab.Scenario) kit.Exercise {
 		r.Background(func(ctx context.Context) {
 			defer cancel()
 			if len(s.Lines) > 0 {
-				_ = runAtSpeed(r, fastForwardSpeed, func() error { return r.Sleep(ctx, s.Lines[0].At-timeBeforeFirstLine) }) // slowDownOnEvents notices the end of life
+				_ = runAtSpeed(r, fastForwardSpeed, func() error { return r.Sleep(ctx, s.Lines[0].At-leadInTime) }) // slowDownOnEvents notices the end of life
 			}
 			slowDownOnEvents(ctx, r, events)
 		})
 		r.Background(func(ctx context.Context) { announceNextLine(ctx, r, s) })
-		r.Background(func(ctx context.Context) {
-			over <- errors.Join(playScenario(ctx, r, s), r.Sleep(ctx, timeAfterLastLine))
-		})
+		r.Background(func(ctx context.Context) { over <- errors.Join(playScenario(ctx, r, s), r.Sleep(ctx, leadOutTime)) })
 		return startProgram(ctx, r)
 	})
 }
 
 const (
-	timeAfterLastLine   = 15 * time.Second // after the last line: sentinels take that long to demote an old master
-	timeBeforeFirstLine = 3 * time.Second  // before the first line; until then the clock hurries
-	fastForwardSpeed    = 5
-	slowMotionSpeed     = 0.2
-	slowMotionTime      = 600 * time.Millisecond // on the lab's clock
+	leadOutTime      = 15 * time.Second // after the last line: sentinels take that long to demote an old master
+	leadInTime       = 3 * time.Second  // before the first line; until then the clock hurries
+	fastForwardSpeed = 5
+	slowMotionSpeed  = 0.2
+	slowMotionTime   = 600 * time.Millisecond // on the lab's clock
 )
 
 // announceNextLine says which line comes next, and when.

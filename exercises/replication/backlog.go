@@ -22,7 +22,7 @@ func backlogLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/backlog", Chapter: chapterID, Items: []int{181, 182},
 		After:    []string{"replication/resume"},
-		Topology: func() lab.Topology { return replkit.WithDirectives(lab.OneToMany(2), replkit.NoReplicationPings()) },
+		Topology: func() lab.Topology { return replkit.With(lab.OneToMany(2), replkit.NoReplPings()) },
 		Steps: []kit.Step{
 			{
 				Name:   "size",
@@ -74,7 +74,7 @@ func compareBacklogs() expect.Action {
 		replkit.FillKeys(node1, "page", 300, strings.Repeat("p", 100)),
 		expect.CaughtUp(node1, node2, node3),
 		storeBacklogMemory(backlogWithTwoReplicasVal, "backlog memory, two replicas", "两个从节点时积压缓冲区的内存"),
-		replkit.DetachReplica(node3),
+		replkit.Detach(node3),
 		expect.Await(expect.Replicas(node1, 1)),
 		storeBacklogMemory(backlogWithOneReplicaVal, "backlog memory, one replica", "一个从节点时积压缓冲区的内存"),
 		expect.TypeLines(replkit.ReplicaOf(node3, node1)),

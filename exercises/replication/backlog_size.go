@@ -33,7 +33,7 @@ func backlogSizeLesson() kit.Exercise {
 		ID: "replication/backlog-size", Chapter: chapterID, Items: []int{183},
 		After: []string{"replication/backlog"},
 		Topology: func() lab.Topology {
-			return replkit.WithDirectives(lab.OneToOne(), replkit.NoReplicationPings()).With(lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
+			return replkit.With(lab.OneToOne(), replkit.NoReplPings()).With(lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
 		},
 		Steps: []kit.Step{
 			{

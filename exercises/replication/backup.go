@@ -15,7 +15,7 @@ func backupLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/backup", Chapter: chapterID, Items: []int{13},
 		After:    []string{"replication/first-write"},
-		Topology: func() lab.Topology { return replkit.WithDirectives(lab.OneToOne(), replkit.EnableDebug()) },
+		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.EnableDebug()) },
 		Steps: []kit.Step{
 			{
 				Name:     "copy",

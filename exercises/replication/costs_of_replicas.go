@@ -117,7 +117,7 @@ func measureLatencyDuringSync(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	var busy time.Duration
-	sent, err := replkit.BytesSentDuring(ctx, r, expect.StoreSyncs(node1), replkit.DetachReplica(node4), expect.TypeLines(replkit.ReplicaOf(node4, node1)),
+	sent, err := replkit.BytesSentDuring(ctx, r, expect.StoreSyncs(node1), replkit.Detach(node4), expect.TypeLines(replkit.ReplicaOf(node4, node1)),
 		func(ctx context.Context, r *kit.Run) (err error) {
 			busy, err = measureMaxLatency(ctx, r)
 			return err

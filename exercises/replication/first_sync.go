@@ -13,10 +13,8 @@ import (
 func firstSyncLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/first-sync", Chapter: chapterID, Items: []int{174, 178},
-		After: []string{"replication/replica-dies"},
-		Topology: func() lab.Topology {
-			return replkit.WithDirectives(lab.OneToOne(), replkit.SlowLogEverything(), replkit.NoReplicationPings())
-		},
+		After:    []string{"replication/replica-dies"},
+		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.SlowLogAll(), replkit.NoReplPings()) },
 		Steps: []kit.Step{
 			{
 				Name:   "blank",

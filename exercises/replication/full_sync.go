@@ -28,7 +28,7 @@ func fullSyncLesson() kit.Exercise {
 		Since: version.Redis70,
 		After: []string{"replication/psync-replies"},
 		Topology: func() lab.Topology {
-			return replkit.WithDirectives(replkit.WithStandaloneMasters(lab.Single(), node2), replkit.NoReplicationPings()).WithNode(node1, lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
+			return replkit.With(replkit.WithMasters(lab.Single(), node2), replkit.NoReplPings()).WithNode(node1, lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
 		},
 		Steps: []kit.Step{
 			{

@@ -26,7 +26,7 @@ func offsetsLesson() kit.Exercise {
 		ID: "replication/offsets", Chapter: chapterID, Items: []int{179, 180},
 		Since:    version.Redis70,
 		After:    []string{"replication/first-sync"},
-		Topology: func() lab.Topology { return replkit.WithDirectives(lab.OneToOne(), replkit.NoReplicationPings()) },
+		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.NoReplPings()) },
 		Steps: []kit.Step{
 			{
 				Name:     "equal",

@@ -20,7 +20,7 @@ func promotionLesson() kit.Exercise {
 		ID: "replication/promotion", Chapter: chapterID, Items: []int{175, 189, 191},
 		After: []string{"replication/when-full", "replication/restarts"},
 		Topology: func() lab.Topology {
-			return replkit.WithDirectives(lab.OneToMany(2), replkit.SlowLogEverything(), replkit.NoReplicationPings(), replkit.EnableDebug(), replkit.NoAutoSave())
+			return replkit.With(lab.OneToMany(2), replkit.SlowLogAll(), replkit.NoReplPings(), replkit.EnableDebug(), replkit.NoAutoSave())
 		},
 		Steps: []kit.Step{
 			{

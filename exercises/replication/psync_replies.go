@@ -31,7 +31,7 @@ func psyncRepliesLesson() kit.Exercise {
 		ID: "replication/psync-replies", Chapter: chapterID, Items: []int{177},
 		After: []string{"replication/first-sync"},
 		Topology: func() lab.Topology {
-			t := replkit.WithStandaloneMasters(replkit.WithDirectives(lab.OneToOne(), replkit.NoReplicationPings()), noPSyncMaster).WithNode(noPSyncMaster, lab.Directive{Name: "rename-command", Value: `PSYNC ""`})
+			t := replkit.WithMasters(replkit.With(lab.OneToOne(), replkit.NoReplPings()), noPSyncMaster).WithNode(noPSyncMaster, lab.Directive{Name: "rename-command", Value: `PSYNC ""`})
 			t.Name = "with-mute"
 			return t
 		},

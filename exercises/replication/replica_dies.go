@@ -14,7 +14,7 @@ func replicaDiesLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/replica-dies", Chapter: chapterID, Items: []int{20, 21},
 		After:    []string{"replication/first-write"},
-		Topology: func() lab.Topology { return replkit.WithDirectives(lab.OneToMany(2), replkit.EnableDebug()) },
+		Topology: func() lab.Topology { return replkit.With(lab.OneToMany(2), replkit.EnableDebug()) },
 		Steps: []kit.Step{
 			{
 				Name:     "killed",

@@ -15,11 +15,9 @@ import (
 func restartsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/restarts", Chapter: chapterID, Items: []int{184, 185},
-		Since: version.Redis70,
-		After: []string{"replication/resume"},
-		Topology: func() lab.Topology {
-			return replkit.WithDirectives(lab.OneToOne(), replkit.NoReplicationPings(), replkit.EnableDebug())
-		},
+		Since:    version.Redis70,
+		After:    []string{"replication/resume"},
+		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.NoReplPings(), replkit.EnableDebug()) },
 		Steps: []kit.Step{
 			{
 				Name:   "run-id",

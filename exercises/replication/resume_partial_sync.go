@@ -25,10 +25,8 @@ const (
 func partialResyncLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "replication/resume", Chapter: chapterID, Items: []int{176, 190},
-		After: []string{"replication/offsets", "replication/psync-replies"},
-		Topology: func() lab.Topology {
-			return replkit.WithDirectives(lab.OneToOne(), replkit.SlowLogEverything(), replkit.NoReplicationPings())
-		},
+		After:    []string{"replication/offsets", "replication/psync-replies"},
+		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.SlowLogAll(), replkit.NoReplPings()) },
 		Steps: []kit.Step{
 			{
 				Name:   "next-byte",

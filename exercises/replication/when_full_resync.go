@@ -18,7 +18,7 @@ func fullResyncReasonsLesson() kit.Exercise {
 		ID: "replication/when-full", Chapter: chapterID, Items: []int{188},
 		After: []string{"replication/backlog-size"},
 		Topology: func() lab.Topology {
-			return replkit.WithDirectives(lab.OneToOne(), replkit.NoReplicationPings(), replkit.EnableDebug()).With(lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
+			return replkit.With(lab.OneToOne(), replkit.NoReplPings(), replkit.EnableDebug()).With(lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
 		},
 		Steps: []kit.Step{
 			{

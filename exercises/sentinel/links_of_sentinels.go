@@ -61,19 +61,19 @@ const (
 	pubsubLinkKind  = "pubsub"
 )
 
-// sentinelLink is a sentinel's connection to a node, as CLIENT LIST shows it.
-type sentinelLink struct {
+// link is a sentinel's connection to a node, as CLIENT LIST shows it.
+type link struct {
 	id   int64
 	addr string
 }
 
-// sentinelLinksTo returns the sentinels' connections of this kind to a node, by sentinel.
-func sentinelLinksTo(ctx context.Context, r *kit.Run, node, kind string) (map[string][]sentinelLink, error) {
+// linksTo returns the sentinels' connections of this kind to a node, by sentinel.
+func linksTo(ctx context.Context, r *kit.Run, node, kind string) (map[string][]link, error) {
 	list, err := expect.Ask(ctx, r, node, "CLIENT", "LIST")
 	if err != nil {
 		return nil, err
 	}
-	out := map[string][]sentinelLink{}
+	out := map[string][]link{}
 	for _, s := range r.Lab.Sentinels() {
 		id, err := expect.Ask(ctx, r, s.ID(), "SENTINEL", "MYID")
 		if err != nil {
@@ -83,7 +83,7 @@ func sentinelLinksTo(ctx context.Context, r *kit.Run, node, kind string) (map[st
 			if !strings.Contains(line, fmt.Sprintf(" name=sentinel-%.8s-%s ", id, kind)) {
 				continue
 			}
-			var c sentinelLink
+			var c link
 			if _, err := fmt.Sscanf(line, "id=%d addr=%s", &c.id, &c.addr); err != nil {
 				return nil, fmt.Errorf("%s: CLIENT LIST: %w", node, err)
 			}
@@ -95,7 +95,7 @@ func sentinelLinksTo(ctx context.Context, r *kit.Run, node, kind string) (map[st
 
 // checkOneLinkPerSentinel returns how many connections to a node the sentinels have, and an error unless it is one from each of them. A sentinel has none
 // to itself.
-func checkOneLinkPerSentinel(r *kit.Run, node string, links map[string][]sentinelLink) (seen string, err error) {
+func checkOneLinkPerSentinel(r *kit.Run, node string, links map[string][]link) (seen string, err error) {
 	counts := map[string]int{}
 	for _, s := range r.Lab.Sentinels() {
 		n := len(links[s.ID()])
@@ -111,7 +111,7 @@ func expectLinksFromAll(node, kind string) kit.Check {
 	return expect.That(fmt.Sprintf("on %s, every sentinel has one connection named sentinel-…-%s", node, kind),
 		fmt.Sprintf("在 %s 上，每个哨兵都有一条名为 sentinel-…-%s 的连接", node, kind),
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			links, err := sentinelLinksTo(ctx, r, node, kind)
+			links, err := linksTo(ctx, r, node, kind)
 			if err != nil {
 				return "", err
 			}
@@ -122,10 +122,8 @@ func expectLinksFromAll(node, kind string) kit.Check {
 func expectNewLinks(node, kind string) kit.Check {
 	return expect.Compare(fmt.Sprintf("every sentinel has reconnected its %s link to %s", kind, node),
 		fmt.Sprintf("每个哨兵都重新建立了到 %s 的 %s 连接", node, kind),
-		func(ctx context.Context, r *kit.Run) (map[string][]sentinelLink, error) {
-			return sentinelLinksTo(ctx, r, node, kind)
-		},
-		func(r *kit.Run, before, now map[string][]sentinelLink) (string, error) {
+		func(ctx context.Context, r *kit.Run) (map[string][]link, error) { return linksTo(ctx, r, node, kind) },
+		func(r *kit.Run, before, now map[string][]link) (string, error) {
 			seen, err := checkOneLinkPerSentinel(r, node, now)
 			for id := range now {
 				if err == nil && slices.Contains(before[id], now[id][0]) {
@@ -144,7 +142,7 @@ func expectLinksAmongSentinels(node string) kit.Check {
 			if err != nil {
 				return seen, err
 			}
-			others, err := sentinelLinksTo(ctx, r, node, pubsubLinkKind)
+			others, err := linksTo(ctx, r, node, pubsubLinkKind)
 			return seen, cmp.Or(err, expect.ErrorIf(r, len(others) > 0, "there is a %s link", "有 %s 连接", pubsubLinkKind))
 		}).In(expect.SyncWithin)
 }

@@ -87,7 +87,7 @@ func recordTraffic(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	for _, node := range []string{node1, node2} {
-		from, err := sentinelLinksTo(ctx, r, node, commandLinkKind)
+		from, err := linksTo(ctx, r, node, commandLinkKind)
 		if err != nil {
 			return err
 		}
@@ -116,7 +116,7 @@ func (h *trafficRecording) recordHello(r *kit.Run, v resp.Value) {
 }
 
 // recordPing records a line of MONITOR such as: 1700000000.123456 [0 127.0.0.1:52400] "PING"
-func (h *trafficRecording) recordPing(node string, from map[string][]sentinelLink, line string) {
+func (h *trafficRecording) recordPing(node string, from map[string][]link, line string) {
 	head, what, ok := strings.Cut(line, "] ")
 	if !ok || !strings.EqualFold(what, `"PING"`) {
 		return
@@ -127,7 +127,7 @@ func (h *trafficRecording) recordPing(node string, from map[string][]sentinelLin
 		return
 	}
 	for id, links := range from {
-		if slices.ContainsFunc(links, func(c sentinelLink) bool { return c.addr == addr }) {
+		if slices.ContainsFunc(links, func(c link) bool { return c.addr == addr }) {
 			h.messageTimes[node][id] = append(h.messageTimes[node][id], time.UnixMicro(int64(at*1e6)))
 		}
 	}

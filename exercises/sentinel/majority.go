@@ -18,7 +18,7 @@ func majorityLesson() kit.Exercise {
 			{
 				Name:     "one-dead",
 				Commands: []kit.Cmd{kit.AtLab("kill " + sentinel3), kit.AtLab("kill " + node1)},
-				Look:     []kit.Cmd{ckquorumCommand(sentinel1)},
+				Look:     []kit.Cmd{ckquorumCmd(sentinel1)},
 				Checks: []kit.Check{
 					expect.Down(sentinel3), expect.Down(node1),
 					expectNewMasterAgreed(node1).For(51),
@@ -30,7 +30,7 @@ func majorityLesson() kit.Exercise {
 				Name:     "two-dead",
 				Answer:   answerFailedOver,
 				Commands: []kit.Cmd{kit.AtLab("kill " + sentinel2), kit.AtLab("kill {val:new-master}")},
-				Look:     []kit.Cmd{ckquorumCommand(sentinel1), kit.At(sentinel1, "SENTINEL MASTER mymaster")},
+				Look:     []kit.Cmd{ckquorumCmd(sentinel1), kit.At(sentinel1, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
 					expect.Down(sentinel2),
 					expectMasterFlagged(sentinel1, "s_down").For(51),

@@ -24,7 +24,7 @@ func knownSentinelsLesson() kit.Exercise {
 					kit.AtLab("partition " + sentinel1 + "," + sentinel2 + " " + sentinel3),
 					kit.AtLab("kill " + node1),
 				},
-				Look: []kit.Cmd{ckquorumCommand(sentinel1), kit.At(sentinel1, "SENTINEL MASTER mymaster")},
+				Look: []kit.Cmd{ckquorumCmd(sentinel1), kit.At(sentinel1, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
 					expect.Down(sentinel4), expect.Down(node1),
 					expectMasterFlagged(sentinel3, "s_down"),
@@ -37,7 +37,7 @@ func knownSentinelsLesson() kit.Exercise {
 			{
 				Name:     "three-votes",
 				Commands: []kit.Cmd{kit.AtLab("heal")},
-				Look:     []kit.Cmd{ckquorumCommand(sentinel1)},
+				Look:     []kit.Cmd{ckquorumCmd(sentinel1)},
 				Checks: []kit.Check{
 					expectNewMasterAgreed(node1).For(286),
 					expectCkquorumOK(sentinel1, lab.MyMaster, 3).For(286),

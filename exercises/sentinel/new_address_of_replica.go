@@ -37,7 +37,7 @@ func newAddressLesson() kit.Exercise {
 				Name:     "gone",
 				Answer:   answerCanTheTwoLeftElect,
 				Commands: []kit.Cmd{kit.AtLab("kill " + sentinel3), kit.AtLab("kill " + sentinel4)},
-				Look:     []kit.Cmd{ckquorumCommand(sentinel1), kit.At(sentinel1, "SENTINEL SENTINELS mymaster")},
+				Look:     []kit.Cmd{ckquorumCmd(sentinel1), kit.At(sentinel1, "SENTINEL SENTINELS mymaster")},
 				Checks: []kit.Check{
 					expect.Down(sentinel3), expect.Down(sentinel4),
 					expectCkquorumFails(sentinel1, lab.MyMaster, 2, noMajorityReply).For(336),
@@ -48,7 +48,7 @@ func newAddressLesson() kit.Exercise {
 				Name:     "reset",
 				Answer:   answerWhoForgets,
 				Commands: []kit.Cmd{reset(sentinel1), kit.AtLab("wait 2500ms"), reset(sentinel2)},
-				Look:     []kit.Cmd{ckquorumCommand(sentinel1), kit.At(sentinel1, "SENTINEL MASTER mymaster"), kit.At(sentinel2, "SENTINEL MASTER mymaster")},
+				Look:     []kit.Cmd{ckquorumCmd(sentinel1), kit.At(sentinel1, "SENTINEL MASTER mymaster"), kit.At(sentinel2, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
 					expectMasterField(sentinel1, "num-slaves", "2").For(336), expectMasterField(sentinel2, "num-slaves", "2").For(336),
 					expectListsReplica(sentinel1, movedReplica, "slave").For(336), expectListsReplica(sentinel2, node2, "slave"),

@@ -30,7 +30,7 @@ func oneSentinelLesson() kit.Exercise {
 			{
 				Name:     "back",
 				Commands: []kit.Cmd{kit.AtLab("restart " + node1), kit.AtLab("restart " + sentinel1)},
-				Look:     []kit.Cmd{kit.At(sentinel1, "SENTINEL MASTER mymaster"), ckquorumCommand(sentinel1)},
+				Look:     []kit.Cmd{kit.At(sentinel1, "SENTINEL MASTER mymaster"), ckquorumCmd(sentinel1)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),
 					expectMasterField(sentinel1, "quorum", "1"), expectMasterField(sentinel1, "num-other-sentinels", "0"),

@@ -51,7 +51,5 @@ func expectCkquorumFails(sentinel, name string, usable int, lacks ...string) kit
 	return expect.Fails(sentinel, want, "SENTINEL", "CKQUORUM", name).In(downDetectionTimeout)
 }
 
-// ckquorumCommand returns the command that asks a sentinel for this.
-func ckquorumCommand(sentinel string) kit.Cmd {
-	return kit.At(sentinel, "SENTINEL CKQUORUM "+lab.MyMaster)
-}
+// ckquorumCmd returns the command that asks a sentinel for this.
+func ckquorumCmd(sentinel string) kit.Cmd { return kit.At(sentinel, "SENTINEL CKQUORUM "+lab.MyMaster) }

@@ -26,7 +26,7 @@ func quorumVersusMajorityLesson() kit.Exercise {
 					{Name: "quorum-not-set", Fatal: true, Commands: []kit.Cmd{kit.AtLab("kill " + sentinel5), kit.AtLab("kill " + node1), waitForFailover()}},
 					{Name: "master-first", Fatal: true, Commands: []kit.Cmd{setQuorum(sentinel1, "5"), kit.AtLab("kill " + node1), waitForFailover()}},
 				},
-				Look: []kit.Cmd{ckquorumCommand(sentinel1), kit.At(sentinel1, "SENTINEL MASTER mymaster")},
+				Look: []kit.Cmd{ckquorumCmd(sentinel1), kit.At(sentinel1, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
 					expect.Down(sentinel5), expect.Down(node1),
 					expectMasterFlagged(sentinel1, "s_down"), expectMasterFlagged(sentinel2, "s_down"), expectMasterFlagged(sentinel3, "s_down"), expectMasterFlagged(sentinel4, "s_down"),
@@ -50,7 +50,7 @@ func quorumVersusMajorityLesson() kit.Exercise {
 				Answer:   answerFailedOver,
 				Commands: []kit.Cmd{setQuorum(sentinel2, "2"), kit.AtLab("kill " + sentinel3), kit.AtLab("kill {val:new-master}")},
 				Pitfalls: []kit.Pitfall{{Name: "master-first", Fatal: true, Commands: []kit.Cmd{kit.AtLab("kill {val:new-master}"), waitForFailover()}}},
-				Look:     []kit.Cmd{ckquorumCommand(sentinel1), kit.At(sentinel1, "SENTINEL MASTER mymaster")},
+				Look:     []kit.Cmd{ckquorumCmd(sentinel1), kit.At(sentinel1, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
 					expectODownReached(sentinel1, "{val:new-master}", "#quorum 2/2").For(223),
 					expectEventReported("", "+try-failover").For(223),

@@ -47,7 +47,7 @@ func Faults() (all []Fault) {
 type faultKind struct {
 	name               Fault
 	weight             int                      // how often it is drawn
-	isPossible         func(Settings) bool      // nil: it is always possible
+	needs              func(Settings) bool      // nil: it is always possible
 	canHitSentinels    bool                     // it can hit sentinels too
 	isExclusivePerNode bool                     // it changes the node itself, so a node has one such fault at a time
 	plan               func(planContext) Strike // sets Damages, Begin and End; without Begin the fault is not possible now
@@ -64,19 +64,19 @@ func faultKinds() []faultKind {
 		{name: Wipe, weight: 2, isExclusivePerNode: true, plan: planCommands("kill", "wipe", "restart")},
 		// go-redis holds a lock while it waits for a sentinel, which stops simulated time. So clients always get a sentinel's answer or refusal at once.
 		{name: Pause, weight: 4, isExclusivePerNode: true, plan: planCommands("pause", "resume")},
-		{name: Isolate, weight: 6, isPossible: several, canHitSentinels: true, plan: planIsolate},
-		{name: Cut, weight: 3, isPossible: several, canHitSentinels: true, plan: planCut},
-		{name: Partition, weight: 4, isPossible: several, canHitSentinels: true, plan: planPartition},
-		{name: Delay, weight: 2, isPossible: several, canHitSentinels: true, plan: planLinkFault("delay", "20ms", "200ms", "1s", "3s")},
-		{name: Drop, weight: 1, isPossible: several, canHitSentinels: true, plan: planLinkFault("drop", "0.1", "0.3", "0.6")},
+		{name: Isolate, weight: 6, needs: several, canHitSentinels: true, plan: planIsolate},
+		{name: Cut, weight: 3, needs: several, canHitSentinels: true, plan: planCut},
+		{name: Partition, weight: 4, needs: several, canHitSentinels: true, plan: planPartition},
+		{name: Delay, weight: 2, needs: several, canHitSentinels: true, plan: planLinkFault("delay", "20ms", "200ms", "1s", "3s")},
+		{name: Drop, weight: 1, needs: several, canHitSentinels: true, plan: planLinkFault("drop", "0.1", "0.3", "0.6")},
 		{name: CutClient, weight: 3, plan: planCutClient},
 		{name: LoseReply, weight: 4, plan: planLoseReply},
 		{name: FillMemory, weight: 1, isExclusivePerNode: true, plan: planCommands("fill-memory", "repair")},
 		{name: FillDisk, weight: 1, isExclusivePerNode: true, plan: planCommands("fill-disk", "repair")},
-		{name: SlowDisk, weight: 1, isPossible: logs, isExclusivePerNode: true, plan: planSlowDisk},
-		{name: Failover, weight: 2, isPossible: func(s Settings) bool { return s.hasSentinels() || s.isCluster() }, plan: planFailover},
-		{name: Reshard, weight: 3, isPossible: Settings.isCluster, plan: planReshard},
-		{name: ClockJump, weight: 1, isPossible: func(s Settings) bool { return s.Budget == Anything }, plan: planClockJump},
+		{name: SlowDisk, weight: 1, needs: logs, isExclusivePerNode: true, plan: planSlowDisk},
+		{name: Failover, weight: 2, needs: func(s Settings) bool { return s.hasSentinels() || s.isCluster() }, plan: planFailover},
+		{name: Reshard, weight: 3, needs: Settings.isCluster, plan: planReshard},
+		{name: ClockJump, weight: 1, needs: func(s Settings) bool { return s.Budget == Anything }, plan: planClockJump},
 	}
 }
 

@@ -22,12 +22,10 @@ type faultPlayer struct {
 	isSettling      bool                // the program has called Settle
 	lastPromotionAt time.Duration       // when a replica last became a master
 	lastRepairAt    time.Duration       // when the last fault ended
-	rolesWhenHit    map[string]lab.Role // what each node was when it was last hit
+	hitRoles        map[string]lab.Role // what each node was when it was last hit
 }
 
-func (r *Run) newFaultPlayer() *faultPlayer {
-	return &faultPlayer{Run: r, rolesWhenHit: map[string]lab.Role{}}
-}
+func (r *Run) newPlayer() *faultPlayer { return &faultPlayer{Run: r, hitRoles: map[string]lab.Role{}} }
 
 const (
 	momentTimeout = 15 * time.Second // how long a step waits for its moment after the last repair: sentinels take that long to demote an old master
@@ -175,7 +173,7 @@ func (p *faultPlayer) beginFault(ctx context.Context, s Strike, v lab.View) bool
 		return false
 	}
 	p.damage = p.damage.afterStrike(s, v)
-	maps.Copy(p.rolesWhenHit, damagedNodes{}.afterStrike(s, v))
+	maps.Copy(p.hitRoles, damagedNodes{}.afterStrike(s, v))
 	p.awaitTimeOrMoment(ctx, p.nextMillisecond(), "") // a frozen node may have made the look take time
 	s.At = p.elapsed().Truncate(time.Millisecond)
 	if len(s.End) == 0 { // a requested failover takes a moment to show
@@ -219,7 +217,7 @@ func (p *faultPlayer) isReplaced(s Strike, v lab.View) bool {
 		named := n.Sentinel != nil && slices.ContainsFunc(n.Sentinel.Masters, func(w lab.WatchView) bool { return w.Addr == addr })
 		return n.State == lab.StateUp && (named || n.MasterID == id)
 	})
-	return !followed && (p.rolesWhenHit[id] == lab.Replica || p.lastPromotionAt > s.At)
+	return !followed && (p.hitRoles[id] == lab.Replica || p.lastPromotionAt > s.At)
 }
 
 // playLine plays a line, as a scenario does. A line that fails is left out of the record: Settle repairs what remains.

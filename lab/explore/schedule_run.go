@@ -69,7 +69,7 @@ func (r *Run) Begin(l *lab.Lab) error {
 		r.outcome.Folder = l.Dir()
 		r.onProgress(r.outcome)
 	}
-	play := r.newFaultPlayer().play
+	play := r.newPlayer().play
 	if r.job.Scenario != "" {
 		s, err := lab.ParseScenario(r.job.Scenario)
 		if err != nil {

@@ -121,9 +121,7 @@ func (s Settings) validate() error {
 
 // possibleFaultKinds returns the kinds of faults that are wanted and make sense here.
 func (s Settings) possibleFaultKinds() []faultKind {
-	return slices.DeleteFunc(faultKinds(), func(k faultKind) bool {
-		return !slices.Contains(s.Faults, k.name) || k.isPossible != nil && !k.isPossible(s)
-	})
+	return slices.DeleteFunc(faultKinds(), func(k faultKind) bool { return !slices.Contains(s.Faults, k.name) || k.needs != nil && !k.needs(s) })
 }
 
 func (s Settings) hasNode(is func(lab.NodeSpec) bool) bool {

@@ -14,13 +14,13 @@ import (
 // straight through. The first fault starts a flow, which the connection then keeps.
 type conn struct {
 	*net.TCPConn
-	fabric                      *Fabric
-	inLink, outLink             *link // nil: the other end of the connection handles that direction
-	readDeadline, writeDeadline *deadline
-	onClose                     func()
-	once                        sync.Once
-	closed                      chan struct{} // the owner has closed it
-	aborted                     chan struct{} // the socket is gone
+	fabric          *Fabric
+	inLink, outLink *link // nil: the other end of the connection handles that direction
+	rd, wd          *deadline
+	onClose         func()
+	once            sync.Once
+	closed          chan struct{} // the owner has closed it
+	aborted         chan struct{} // the socket is gone
 
 	mu              sync.Mutex
 	inFlow, outFlow *flow
@@ -30,14 +30,14 @@ type conn struct {
 func (f *Fabric) wrapConn(inner *net.TCPConn, in, out *link, onClose func()) *conn {
 	c := &conn{
 		TCPConn: inner, fabric: f, inLink: in, outLink: out, onClose: onClose,
-		readDeadline: newDeadline(f.clock), writeDeadline: newDeadline(f.clock),
+		rd: newDeadline(f.clock), wd: newDeadline(f.clock),
 		closed: make(chan struct{}), aborted: make(chan struct{}),
 	}
 	// Setting a deadline fails only on a closed socket, where reads and writes fail as well.
-	c.readDeadline.onExpire = func() { _ = inner.SetReadDeadline(time.Unix(1, 0)) }
-	c.readDeadline.onExtend = func() { _ = inner.SetReadDeadline(time.Time{}) }
-	c.writeDeadline.onExpire = func() { _ = inner.SetWriteDeadline(time.Unix(1, 0)) }
-	c.writeDeadline.onExtend = func() { _ = inner.SetWriteDeadline(time.Time{}) }
+	c.rd.onExpire = func() { _ = inner.SetReadDeadline(time.Unix(1, 0)) }
+	c.rd.onExtend = func() { _ = inner.SetReadDeadline(time.Time{}) }
+	c.wd.onExpire = func() { _ = inner.SetWriteDeadline(time.Unix(1, 0)) }
+	c.wd.onExtend = func() { _ = inner.SetWriteDeadline(time.Time{}) }
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.closed {
@@ -86,10 +86,10 @@ func (c *conn) read(p []byte) (int, error) {
 			return 0, ioError("read", c, net.ErrClosed)
 		}
 		if in, _ := c.flows(); in != nil {
-			n, err := in.pop(p, c.readDeadline, c.closed)
+			n, err := in.pop(p, c.rd, c.closed)
 			return n, ioError("read", c, err)
 		}
-		if c.readDeadline.isExpired() {
+		if c.rd.isExpired() {
 			return 0, ioError("read", c, os.ErrDeadlineExceeded)
 		}
 		n, err := c.TCPConn.Read(p)
@@ -107,7 +107,7 @@ func (c *conn) read(p []byte) (int, error) {
 func (c *conn) startInFlow(first []byte, end error) {
 	q := newFlow(c.fabric, c.inLink)
 	_, _ = q.push(first, nil, c.closed) // fits, as any one read does
-	c.readDeadline.removeCallbacks()
+	c.rd.removeCallbacks()
 	_ = c.TCPConn.SetReadDeadline(time.Time{})
 	c.mu.Lock()
 	c.inFlow = q
@@ -144,18 +144,18 @@ func (c *conn) Write(p []byte) (int, error) {
 	if isClosed(c.closed) {
 		return 0, ioError("write", c, net.ErrClosed)
 	}
-	if c.writeDeadline.isExpired() {
+	if c.wd.isExpired() {
 		return 0, ioError("write", c, os.ErrDeadlineExceeded)
 	}
 	if q := c.writeFlow(); q != nil {
-		n, err := q.push(p, c.writeDeadline, c.closed)
+		n, err := q.push(p, c.wd, c.closed)
 		return n, ioError("write", c, err)
 	}
 	done := 0
 	for {
 		n, err := c.writeAndNotifyTaps(p[done:])
 		done += n
-		if errors.Is(err, os.ErrDeadlineExceeded) && !c.writeDeadline.isExpired() && !isClosed(c.closed) {
+		if errors.Is(err, os.ErrDeadlineExceeded) && !c.wd.isExpired() && !isClosed(c.closed) {
 			continue // the deadline has been moved meanwhile
 		}
 		return done, err
@@ -171,7 +171,7 @@ func (c *conn) writeFlow() *flow {
 	}
 	q := newFlow(c.fabric, c.outLink)
 	c.outFlow = q
-	c.writeDeadline.removeCallbacks()
+	c.wd.removeCallbacks()
 	_ = c.TCPConn.SetWriteDeadline(time.Time{})
 	c.fabric.goroutines.Go(func() { c.pumpOut(q) })
 	return q
@@ -216,8 +216,8 @@ func (c *conn) Close() error {
 	c.once.Do(func() {
 		err = nil
 		close(c.closed)
-		c.readDeadline.stop()
-		c.writeDeadline.stop()
+		c.rd.stop()
+		c.wd.stop()
 		if in, _ := c.flows(); in != nil {
 			in.closeReader(syscall.EPIPE)
 		}
@@ -232,17 +232,11 @@ func (c *conn) Close() error {
 	return err
 }
 
-func (c *conn) SetDeadline(t time.Time) error {
-	return setDeadlines(c, c.closed, t, c.readDeadline, c.writeDeadline)
-}
+func (c *conn) SetDeadline(t time.Time) error { return setDeadlines(c, c.closed, t, c.rd, c.wd) }
 
-func (c *conn) SetReadDeadline(t time.Time) error {
-	return setDeadlines(c, c.closed, t, c.readDeadline)
-}
+func (c *conn) SetReadDeadline(t time.Time) error { return setDeadlines(c, c.closed, t, c.rd) }
 
-func (c *conn) SetWriteDeadline(t time.Time) error {
-	return setDeadlines(c, c.closed, t, c.writeDeadline)
-}
+func (c *conn) SetWriteDeadline(t time.Time) error { return setDeadlines(c, c.closed, t, c.wd) }
 
 // ReadFrom keeps io.Copy from going around Write.
 func (c *conn) ReadFrom(r io.Reader) (int64, error) {

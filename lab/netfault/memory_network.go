@@ -77,7 +77,7 @@ func (m *memNetwork) dial(ctx context.Context, f *Fabric, from string, to addrOw
 	back := newFlow(f, f.link(to.nodeID, from, class))
 	mine := newMemConn(f, local, l.addr, back, there)
 	if IsClient(from) || from == LabEnd { // deadlines of programs are on the machine's time, as with loopback TCP
-		mine.readDeadline, mine.writeDeadline = newDeadline(clock.Wall{}), newDeadline(clock.Wall{})
+		mine.rd, mine.wd = newDeadline(clock.Wall{}), newDeadline(clock.Wall{})
 	}
 	theirs := newMemConn(f, l.addr, local, there, back)
 	select {
@@ -145,18 +145,18 @@ func (l *memListener) Close() error {
 
 // memConn is one end of a connection without a kernel.
 type memConn struct {
-	fabric                      *Fabric
-	local, remote               net.Addr
-	in, out                     *flow
-	readDeadline, writeDeadline *deadline
-	once                        sync.Once
-	closed                      chan struct{}
+	fabric        *Fabric
+	local, remote net.Addr
+	in, out       *flow
+	rd, wd        *deadline
+	once          sync.Once
+	closed        chan struct{}
 }
 
 func newMemConn(f *Fabric, local, remote net.Addr, in, out *flow) *memConn {
 	return &memConn{
 		fabric: f, local: local, remote: remote, in: in, out: out,
-		readDeadline: newDeadline(f.clock), writeDeadline: newDeadline(f.clock), closed: make(chan struct{}),
+		rd: newDeadline(f.clock), wd: newDeadline(f.clock), closed: make(chan struct{}),
 	}
 }
 
@@ -168,7 +168,7 @@ func (c *memConn) Read(p []byte) (int, error) {
 	if isClosed(c.closed) {
 		return 0, ioError("read", c, net.ErrClosed)
 	}
-	n, err := c.in.pop(p, c.readDeadline, c.closed)
+	n, err := c.in.pop(p, c.rd, c.closed)
 	c.fabric.notifyTaps(c.in.link, Stream{conn: c}, p[:n])
 	return n, ioError("read", c, err)
 }
@@ -177,7 +177,7 @@ func (c *memConn) Write(p []byte) (int, error) {
 	if isClosed(c.closed) {
 		return 0, ioError("write", c, net.ErrClosed)
 	}
-	n, err := c.out.push(p, c.writeDeadline, c.closed)
+	n, err := c.out.push(p, c.wd, c.closed)
 	if err != nil && isClosed(c.closed) {
 		err = net.ErrClosed
 	}
@@ -204,23 +204,17 @@ func (c *memConn) closeWith(with error) (first bool) {
 			with = syscall.ECONNRESET
 		}
 		c.out.closeWriter(errorSeenByPeer(with))
-		c.readDeadline.stop()
-		c.writeDeadline.stop()
+		c.rd.stop()
+		c.wd.stop()
 	})
 	return first
 }
 
-func (c *memConn) SetDeadline(t time.Time) error {
-	return setDeadlines(c, c.closed, t, c.readDeadline, c.writeDeadline)
-}
+func (c *memConn) SetDeadline(t time.Time) error { return setDeadlines(c, c.closed, t, c.rd, c.wd) }
 
-func (c *memConn) SetReadDeadline(t time.Time) error {
-	return setDeadlines(c, c.closed, t, c.readDeadline)
-}
+func (c *memConn) SetReadDeadline(t time.Time) error { return setDeadlines(c, c.closed, t, c.rd) }
 
-func (c *memConn) SetWriteDeadline(t time.Time) error {
-	return setDeadlines(c, c.closed, t, c.writeDeadline)
-}
+func (c *memConn) SetWriteDeadline(t time.Time) error { return setDeadlines(c, c.closed, t, c.wd) }
 
 // memClientConn is a client's end of a connection without a kernel. Before go-redis uses a connection again, it looks whether the socket has been
 // closed. There is no socket here, but SyscallConn gives the same answer.

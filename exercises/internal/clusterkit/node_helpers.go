@@ -39,8 +39,8 @@ func FormatByNode[N int | int64](byNode map[string]N) string {
 	return strings.TrimSuffix(strings.TrimPrefix(fmt.Sprint(byNode), "map["), "]")
 }
 
-// VerifyKeySlot returns the slot that node-1 gives for a key, and an error if it is not the CRC16 of text.
-func VerifyKeySlot(ctx context.Context, r *kit.Run, key, text string) (string, error) {
+// VerifySlot returns the slot that node-1 gives for a key, and an error if it is not the CRC16 of text.
+func VerifySlot(ctx context.Context, r *kit.Run, key, text string) (string, error) {
 	got, err := expect.Ask(ctx, r, node1, "CLUSTER", "KEYSLOT", key)
 	if want := int(CRC16(text)) % lab.SlotCount; err == nil && got != strconv.Itoa(want) {
 		err = r.Errorf("computed: %d", "计算得 %d", want)

@@ -47,7 +47,7 @@ func InfoLineValue(line, name string) string {
 	return ""
 }
 
-// SlowLog returns a node's slow log, the latest command first. In lessons with SlowLogEverything it has every command.
+// SlowLog returns a node's slow log, the latest command first. In lessons with SlowLogAll it has every command.
 func SlowLog(ctx context.Context, r *kit.Run, node string) ([]redis.SlowLog, error) {
 	n, err := r.Node(node)
 	if err != nil {

@@ -37,10 +37,8 @@ func WriteBytes(size int64) expect.Action {
 	return OnNode(node1, func(ctx context.Context, _ *kit.Run, n *lab.Node) error { return n.WriteBytes(ctx, int(size)) })
 }
 
-// DetachReplica returns an action that makes a replica a master again.
-func DetachReplica(replica string) expect.Action {
-	return kit.Lines(kit.At(replica, "REPLICAOF NO ONE"))
-}
+// Detach returns an action that makes a replica a master again.
+func Detach(replica string) expect.Action { return kit.Lines(kit.At(replica, "REPLICAOF NO ONE")) }
 
 // Kill returns an action that kills a node, which then saves nothing.
 func Kill(id string) expect.Action {

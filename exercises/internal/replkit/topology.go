@@ -8,27 +8,27 @@ import "redislab/lab"
 
 const node1, node2, node3 = "node-1", "node-2", "node-3"
 
-// WithStandaloneMasters adds masters that know no other node to a topology.
-func WithStandaloneMasters(t lab.Topology, ids ...string) lab.Topology {
+// WithMasters adds masters that know no other node to a topology.
+func WithMasters(t lab.Topology, ids ...string) lab.Topology {
 	for _, id := range ids {
 		t.Nodes = append(t.Nodes, lab.NodeSpec{ID: id})
 	}
 	return t
 }
 
-// SlowLogEverything makes nodes record every command they receive in the slow log, including PSYNC. Redis offers nothing closer to a wire
+// SlowLogAll makes nodes record every command they receive in the slow log, including PSYNC. Redis offers nothing closer to a wire
 // trace.
-func SlowLogEverything() []lab.Directive {
+func SlowLogAll() []lab.Directive {
 	return []lab.Directive{{Name: "slowlog-log-slower-than", Value: "0"}, {Name: "slowlog-max-len", Value: "20000"}}
 }
 
-// NoReplicationPings keeps the master's pings out of the replication stream, so that offsets only change when somebody writes.
-func NoReplicationPings() []lab.Directive {
+// NoReplPings keeps the master's pings out of the replication stream, so that offsets only change when somebody writes.
+func NoReplPings() []lab.Directive {
 	return []lab.Directive{{Name: "repl-ping-replica-period", Value: "3600"}, {Name: "repl-timeout", Value: "86400"}}
 }
 
-// WithDirectives adds groups of directives to a topology.
-func WithDirectives(t lab.Topology, groups ...[]lab.Directive) lab.Topology {
+// With adds groups of directives to a topology.
+func With(t lab.Topology, groups ...[]lab.Directive) lab.Topology {
 	for _, g := range groups {
 		t = t.With(g...)
 	}

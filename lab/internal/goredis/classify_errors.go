@@ -67,6 +67,4 @@ const writeCommands = " append bitfield bitop blmove blmpop blpop brpop brpoplpu
 	" sinterstore smove sort spop srem sunionstore swapdb unlink xadd xdel xtrim zadd zdiffstore zincrby zinterstore zmpop" +
 	" zpopmax zpopmin zrangestore zrem zremrangebylex zremrangebyrank zremrangebyscore zunionstore "
 
-func IsWriteCommand(name string) bool {
-	return strings.Contains(writeCommands, " "+strings.ToLower(name)+" ")
-}
+func IsWrite(name string) bool { return strings.Contains(writeCommands, " "+strings.ToLower(name)+" ") }

@@ -20,10 +20,10 @@ func ProcessTag() string {
 	return fmt.Sprintf("%d-%s-%s", pid, started, pidScope())
 }
 
-// IsProcessAlive reports whether the process that a [ProcessTag] stands for still lives. Another process that has its number by now doesn't count.
-// IsProcessAlive returns true when it cannot know: for a process on another machine, in another container or from before the machine's last
+// IsAlive reports whether the process that a [ProcessTag] stands for still lives. Another process that has its number by now doesn't count.
+// IsAlive returns true when it cannot know: for a process on another machine, in another container or from before the machine's last
 // start, and for text that is not such a name.
-func IsProcessAlive(owner string) bool {
+func IsAlive(owner string) bool {
 	part := strings.Split(owner, "-")
 	if len(part) != 3 || part[2] != pidScope() {
 		return true
@@ -56,9 +56,7 @@ func MakeTempDir() (string, error) { return os.MkdirTemp("", tempDirPrefix+Proce
 
 // SweepDeadLabs removes what the labs of killed processes have left: their folders, and processes that still run for them. What it has no right
 // to remove, such as another user's folder, stays.
-func SweepDeadLabs() {
-	sweepFolder(os.TempDir(), func(owner string) bool { return !IsProcessAlive(owner) })
-}
+func SweepDeadLabs() { sweepFolder(os.TempDir(), func(owner string) bool { return !IsAlive(owner) }) }
 
 // RemoveLeftovers is like SweepDeadLabs for one folder and one owner, which need not be dead.
 func RemoveLeftovers(folder, owner string) {
