@@ -30,17 +30,6 @@ type Item struct {
 // Myth reports whether the claim is wrong as it stands.
 func (i Item) Myth() bool { return i.Verdict == False || i.Verdict == Dated }
 
-// ItemsOf lists the items that a lesson covers, in order.
-func ItemsOf(ex kit.Exercise) []Item {
-	var out []Item
-	for _, n := range ex.Items {
-		if it, ok := FindItem(n); ok {
-			out = append(out, it)
-		}
-	}
-	return out
-}
-
 // FindItem returns the item with this number. It reports false if no lesson covers the item.
 func FindItem(number int) (Item, bool) {
 	for _, it := range Items() {

@@ -45,7 +45,7 @@ func TestItemsMatchTheLessons(t *testing.T) {
 		known[it.Number] = true
 	}
 	for _, ex := range exercises.All() {
-		if got := exercises.ItemsOf(ex); len(got) != len(ex.Items) {
+		if got := itemsOf(ex); len(got) != len(ex.Items) {
 			t.Errorf("%s: %d of its items %v are described, want all", ex.ID, len(got), ex.Items)
 		}
 		for _, n := range ex.Items {
@@ -60,7 +60,7 @@ func TestItemsMatchTheLessons(t *testing.T) {
 // Every lesson about a wrong claim first asks the learner for a prediction.
 func TestMythsAreAskedFirst(t *testing.T) {
 	for _, ex := range exercises.All() {
-		for _, it := range exercises.ItemsOf(ex) {
+		for _, it := range itemsOf(ex) {
 			if it.Myth() && !asksAboutItem(ex, it.Number) {
 				t.Errorf("%s: item %d is a myth, and no step that proves it asks for a prediction", ex.ID, it.Number)
 			}
@@ -121,4 +121,15 @@ func TestStoredRecordsMatchLessons(t *testing.T) {
 			}
 		}
 	}
+}
+
+// itemsOf lists the items that a lesson covers, in order.
+func itemsOf(ex kit.Exercise) []exercises.Item {
+	var out []exercises.Item
+	for _, n := range ex.Items {
+		if it, ok := FindItem(n); ok {
+			out = append(out, it)
+		}
+	}
+	return out
 }

@@ -3,12 +3,14 @@ package rdb
 import (
 	"bytes"
 	"fmt"
+	"iter"
 	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
+	"redislab/node/listpack"
 	"redislab/node/lzf"
 )
 
@@ -149,7 +151,7 @@ func TestListNodesEqualReal(t *testing.T) {
 				elems = append(elems, incompressibleBytes(rng.IntN(most)))
 			}
 			o.send(append([]any{"RPUSH", key}, toAnySlice(elems)...)...)
-			got := AppendDumpFooter(AppendList([]byte{byte(TypeListQuick2)}, s, fill, slices.Values(elems)), 0)
+			got := AppendDumpFooter(appendList([]byte{byte(TypeListQuick2)}, s, fill, slices.Values(elems)), 0)
 			if !bytes.Equal(got, o.dump(key)) {
 				t.Errorf("fill %d, elements up to %d bytes: payloads differ", fill, most)
 			}
@@ -212,3 +214,50 @@ func compressible(rng *rand.Rand, n, alphabet, repeats int) []byte {
 	}
 	return b[:n]
 }
+
+// appendList appends the value of TypeListQuick2. It divides the elements into nodes as if they had been pushed one after the other. fill
+// is list-max-listpack-size.
+func appendList[T Text](dst []byte, s *Serializer, fill int, elems iter.Seq[T]) []byte {
+	at, nodes, n := len(dst), 0, 0
+	dst = AppendLen(dst, 1)
+	lp := listpack.Begin(s.packScratch[:0])
+	flush := func() {
+		if n == 0 {
+			return
+		}
+		dst = s.appendPack(AppendLen(dst, nodePacked), listpack.Finish(lp, 0, n))
+		lp, n, nodes = listpack.Begin(s.packScratch), 0, nodes+1
+	}
+	for e := range elems {
+		b := unsafeBytes(e)
+		switch {
+		case len(b) >= minPlainNodeSize:
+			flush()
+			dst, nodes = AppendListPlainNode(dst, s, e), nodes+1
+			continue
+		case !nodeHasRoom(len(lp)+1, n, len(b), fill):
+			flush()
+		}
+		lp = listpack.Append(lp, b)
+		n++
+	}
+	flush()
+	return patchLength(dst, at, 1, nodes)
+}
+
+// nodeHasRoom reports whether Redis adds an element of more bytes to a node that has size bytes and count elements.
+func nodeHasRoom(size, count, more, fill int) bool {
+	const (
+		overhead  = 8    // what Redis assumes for an element besides its bytes
+		safeLimit = 8192 // bytes, whatever a positive fill allows
+	)
+	limits := [...]int{4096, 8192, 16384, 32768, 65536}
+	size += more + overhead
+	if fill < 0 {
+		return size <= limits[min(-fill, len(limits))-1]
+	}
+	return size <= safeLimit && count < fill
+}
+
+// minPlainNodeSize is the length from which an element has a node of its own.
+const minPlainNodeSize = 1 << 30

@@ -112,53 +112,6 @@ func AppendZSetListpack[T Text](dst []byte, s *Serializer, members iter.Seq2[T, 
 	return s.appendPack(dst, listpack.Finish(lp, 0, n))
 }
 
-// AppendList appends the value of TypeListQuick2. It divides the elements into nodes as if they had been pushed one after the other. fill
-// is list-max-listpack-size.
-func AppendList[T Text](dst []byte, s *Serializer, fill int, elems iter.Seq[T]) []byte {
-	at, nodes, n := len(dst), 0, 0
-	dst = AppendLen(dst, 1)
-	lp := listpack.Begin(s.packScratch[:0])
-	flush := func() {
-		if n == 0 {
-			return
-		}
-		dst = s.appendPack(AppendLen(dst, nodePacked), listpack.Finish(lp, 0, n))
-		lp, n, nodes = listpack.Begin(s.packScratch), 0, nodes+1
-	}
-	for e := range elems {
-		b := unsafeBytes(e)
-		switch {
-		case len(b) >= minPlainNodeSize:
-			flush()
-			dst, nodes = AppendListPlainNode(dst, s, e), nodes+1
-			continue
-		case !nodeHasRoom(len(lp)+1, n, len(b), fill):
-			flush()
-		}
-		lp = listpack.Append(lp, b)
-		n++
-	}
-	flush()
-	return patchLength(dst, at, 1, nodes)
-}
-
-// minPlainNodeSize is the length from which an element has a node of its own.
-const minPlainNodeSize = 1 << 30
-
-// nodeHasRoom reports whether Redis adds an element of more bytes to a node that has size bytes and count elements.
-func nodeHasRoom(size, count, more, fill int) bool {
-	const (
-		overhead  = 8    // what Redis assumes for an element besides its bytes
-		safeLimit = 8192 // bytes, whatever a positive fill allows
-	)
-	limits := [...]int{4096, 8192, 16384, 32768, 65536}
-	size += more + overhead
-	if fill < 0 {
-		return size <= limits[min(-fill, len(limits))-1]
-	}
-	return size <= safeLimit && count < fill
-}
-
 // AppendListNodes begins a value of TypeListQuick2 whose nodes the caller knows. As many calls of AppendListNode or AppendListPlainNode
 // must follow.
 func AppendListNodes(dst []byte, nodes int) []byte { return AppendLen(dst, uint64(nodes)) }

@@ -19,7 +19,6 @@ type World struct {
 	hostsInOrder []*Host
 	net          network
 	log          []LogEntry
-	watchers     []func(LogEntry)
 }
 
 // LogEntry is a line of the log.
@@ -53,13 +52,7 @@ func (w *World) Rand() *rand.Rand { return w.rand }
 func (w *World) Logf(who, format string, args ...any) {
 	e := LogEntry{At: w.Elapsed(), HostName: who, Text: fmt.Sprintf(format, args...)}
 	w.log = append(w.log, e)
-	for _, f := range w.watchers {
-		f(e)
-	}
 }
-
-// WatchLog calls f for every line that is logged from now on.
-func (w *World) WatchLog(f func(LogEntry)) { w.watchers = append(w.watchers, f) }
 
 // LogEntries returns the log so far.
 func (w *World) LogEntries() []LogEntry { return w.log }

@@ -65,11 +65,6 @@ func (i ID) Key() (key [16]byte) {
 	return key
 }
 
-// FromKey returns the ID that has this Key.
-func FromKey(key [16]byte) ID {
-	return ID{binary.BigEndian.Uint64(key[:]), binary.BigEndian.Uint64(key[8:])}
-}
-
 // maxIDText is the length from which Redis does not accept a text as an ID.
 const maxIDText = 128
 

@@ -190,9 +190,6 @@ func (d *progressFile) creditMergedLessons() {
 // Path returns the name of the progress file.
 func (s *Store) Path() string { return s.path }
 
-// IsEmpty reports whether the store has neither settings nor progress.
-func (s *Store) IsEmpty() bool { return s.doc.Settings == Settings{} && len(s.doc.Lessons) == 0 }
-
 // Settings returns the saved settings.
 func (s *Store) Settings() Settings { return s.doc.Settings }
 

@@ -35,12 +35,6 @@ func Await(c kit.Check) Action {
 	}
 }
 
-// Holds looks once at a check and reports whether it holds.
-func Holds(ctx context.Context, r *kit.Run, c kit.Check) bool {
-	_, err := c.Probe(ctx, r)
-	return err == nil
-}
-
 // Case is a possible answer to a step's question, with the checks that make it right.
 type Case struct {
 	checks    []kit.Check
