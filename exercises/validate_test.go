@@ -127,7 +127,7 @@ func TestStoredRecordsMatchLessons(t *testing.T) {
 func itemsOf(ex kit.Exercise) []exercises.Item {
 	var out []exercises.Item
 	for _, n := range ex.Items {
-		if it, ok := FindItem(n); ok {
+		if it, ok := exercises.FindItem(n); ok {
 			out = append(out, it)
 		}
 	}

@@ -50,7 +50,7 @@ func attacks() []attack {
 		{one("BGSAVE with a string of 256 MB: others' longest wait", "ms"), startPlain(), measureBystanderLatency(1, writeBigString(256<<20), save)},
 		{one("SORT of 300 000 numbers: others' longest wait", "ms"), startPlain(), measureBystanderLatency(1, fillNumbers, sortNumbers)},
 		{one("BGSAVE of 2 million keys: others' p99", "ms"), startPlain(), measureBystanderLatency(0.99, twoDataSets, save)},
-		{never("files of a save that was killed with its container", "files"), startWrapped(startAsPID1...), killDuringSaves},
+		{never("files of a save that was killed with its container", "files"), startWrapped(pid1Wrapper...), killDuringSaves},
 		{one("a million subscriptions: memory", "MB"), startPlain(), subscribe},
 		{one("maxmemory 1gb, values of 100 to 1000 bytes: memory", "MB"), startPlain("--maxmemory-policy", "allkeys-lru"), overfillMaxmemory},
 	}
@@ -96,8 +96,8 @@ func startPlain(directives ...string) serverStarter {
 	}
 }
 
-// startAsPID1 makes the server process 1 of its own, as in a container.
-var startAsPID1 = []string{"unshare", "-rpf", "--kill-child"}
+// pid1Wrapper makes the server process 1 of its own, as in a container.
+var pid1Wrapper = []string{"unshare", "-rpf", "--kill-child"}
 
 // startWrapped starts the server through another program.
 func startWrapped(program ...string) serverStarter {

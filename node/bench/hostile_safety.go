@@ -206,7 +206,7 @@ func killDuringSaves(ctx context.Context, v attackedServer) ([]float64, error) {
 		}
 	}
 	v.kill()
-	again, err := v.b.startThrough(ctx, v.kind, v.dir, startAsPID1...)
+	again, err := v.b.startThrough(ctx, v.kind, v.dir, pid1Wrapper...)
 	if err != nil {
 		return nil, err
 	}

@@ -161,7 +161,7 @@ func lint(cmd *cobra.Command, lang kit.Lang, name string, timeout time.Duration)
 		})
 		found := printMistakes(out, lang, dir, mistakesOf(sum, lessons))
 		if sum.Abandoned {
-			forcedExiterOf(cmd.Context()).exit(exitFailed)
+			forcedExiterFromContext(cmd.Context()).exit(exitFailed)
 		}
 		if found || cmd.Context().Err() != nil { // after ctrl-c, some lessons did not run
 			return false

@@ -137,7 +137,7 @@ func (f *runFlags) run(cmd *cobra.Command, o headless.Options, report func(headl
 		sum := headless.Run(f.ctx, o)
 		err := report(sum)
 		if sum.Abandoned {
-			forcedExiterOf(f.ctx).exit(exitFailed)
+			forcedExiterFromContext(f.ctx).exit(exitFailed)
 		}
 		if err == nil && !sum.OK {
 			return errLessonsFailed
@@ -267,7 +267,7 @@ func (s settings) runTopology(cmd *cobra.Command, t lab.Topology, dir string, as
 	if err != nil {
 		return err
 	}
-	forcedExiterOf(s.ctx).exitCode.Store(exitOK) // from now on a signal is the normal end
+	forcedExiterFromContext(s.ctx).exitCode.Store(exitOK) // from now on a signal is the normal end
 	return headless.Up(s.ctx, cmd.OutOrStdout(), l, asJSON, lang)
 }
 

@@ -32,7 +32,7 @@ func Main() {
 	ctx, _ := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP) // until the process ends
 	logging.Disable()                                                                                   // otherwise go-redis writes over the screen; the lessons show the same problems
 	ctx = withForcedExit(ctx)
-	forcedExiterOf(ctx).exit(execute(ctx, os.Args[1:], os.Stdout, os.Stderr))
+	forcedExiterFromContext(ctx).exit(execute(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
 
 // The exit codes.

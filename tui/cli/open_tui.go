@@ -66,13 +66,13 @@ func openTUI(ctx context.Context, s settings) (err error) {
 	}
 	dir, _ := state.Dir(s.stateDir, os.Getenv) // configure has checked it
 	finishSaving := retrySaves(s.writeQueue, dir, os.Stdout)
-	forcedExiterOf(ctx).exitCode.Store(exitOK) // from now on a signal is a normal end
+	forcedExiterFromContext(ctx).exitCode.Store(exitOK) // from now on a signal is a normal end
 	defer func() {
 		release := delayExit(ctx)
 		unsaved := finishSaving()
 		release()
 		if err == nil && unsaved == nil {
-			forcedExiterOf(ctx).triggerShutdown() // on the screen, ctrl-c is a key
+			forcedExiterFromContext(ctx).triggerShutdown() // on the screen, ctrl-c is a key
 		}
 		err = errors.Join(unsaved, cmp.Or(err, reg.CloseAll()))
 	}()

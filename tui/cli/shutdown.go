@@ -59,8 +59,8 @@ func (s *forcedExiter) exitSoon() {
 	s.exit(int(s.exitCode.Load()))
 }
 
-// forcedExiterOf returns the stopper of a context, or one without effect.
-func forcedExiterOf(ctx context.Context) *forcedExiter {
+// forcedExiterFromContext returns the forcedExiter of a context, or one without effect.
+func forcedExiterFromContext(ctx context.Context) *forcedExiter {
 	if s, ok := ctx.Value(forcedExiterKey{}).(*forcedExiter); ok {
 		return s
 	}
@@ -70,7 +70,7 @@ func forcedExiterOf(ctx context.Context) *forcedExiter {
 // delayExit keeps the program from ending until release is called. It is for work that an exit would leave undone: saving data, removing
 // containers, restoring the terminal.
 func delayExit(ctx context.Context) (release func()) {
-	s := forcedExiterOf(ctx)
+	s := forcedExiterFromContext(ctx)
 	s.exitDelayCount.Add(1)
 	return func() { s.exitDelayCount.Add(-1) }
 }

@@ -39,7 +39,7 @@ func (m *Model) tabTitles() [tabCount]string {
 
 func (m *Model) sections(part int) []section {
 	lang := m.common.Lang
-	blocks := [...]func() []section{m.seenSections, m.missedSections, m.incidentSections, m.suggestionSections}[part]()
+	blocks := [...]func() []section{m.seenSections, m.missedSections, m.incidentChecklist, m.suggestionSections}[part]()
 	if len(blocks) > 0 {
 		return blocks
 	}
@@ -138,7 +138,7 @@ func (m *Model) verdictItems(p *prediction, guess int) (items []markdownItem) {
 	return append(items, markdownItem{rightMark, fmt.Sprintf(i18n.RecapAnswer.In(lang), m.choiceText(p, p.correctAnswer))}, markdownItem{text: m.explanation(p)})
 }
 
-func (m *Model) incidentSections() (all []section) {
+func (m *Model) incidentChecklist() (all []section) {
 	src, err := proseFiles.ReadFile("incident." + string(m.common.Lang) + ".md")
 	if err != nil {
 		panic(err) // cannot happen: the files are embedded in the program
