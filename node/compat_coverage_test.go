@@ -39,7 +39,7 @@ func TestEveryCommandIsCompared(t *testing.T) {
 		case !sent[name] && !container && why == "":
 			t.Errorf("no test compares what %s does with the real server: add a case, to TestOtherCommandsLikeRedis for instance", name)
 		case sent[name] && why != "":
-			t.Errorf("%s is compared: take it out of notCompared", name)
+			t.Errorf("%s is compared: take it off the list of commands that are not compared", name)
 		}
 	}
 }

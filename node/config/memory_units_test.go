@@ -18,7 +18,7 @@ func TestMemoryUnits(t *testing.T) {
 	}
 	for n, want := range map[uint64]string{1<<64 - 1: "18446744073709551615", 0: "0", 1000: "1000", 1024: "1kb", 3 << 20: "3mb", 5 << 30: "5gb", 1<<20 + 1: "1048577"} {
 		if got := formatMemory(n); got != want {
-			t.Errorf("shortMemory(%d) = %s, want %s", n, got, want)
+			t.Errorf("formatMemory(%d) = %s, want %s", n, got, want)
 		}
 	}
 }

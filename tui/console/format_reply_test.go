@@ -31,7 +31,7 @@ func TestLongValueIsCut(t *testing.T) {
 	m.Print(FormatFor([]string{"GET", "k"}, long))
 	m.Print(FormatFor([]string{"MGET", "k"}, resp.Value{Kind: resp.Array, Items: []resp.Value{long}}))
 	if len(m.outputLines) != 2 || len(m.outputLines[0])+len(m.outputLines[1]) > 3*maxLineBytes || !strings.HasSuffix(m.outputLines[0], "…") {
-		t.Errorf("%d lines; want 2, len(m.lines[0])+len(m.lines[1]) at most 3*maxLine, m.lines[0] to end with %q", len(m.outputLines), "…")
+		t.Errorf("%d lines; want 2 shortened lines, the first ending with %q", len(m.outputLines), "…")
 	}
 }
 

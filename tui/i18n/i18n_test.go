@@ -102,7 +102,7 @@ func TestEveryEnumValueHasText(t *testing.T) {
 		}
 	}
 	codes, en, zh := declarations(t, "../../node/why/codes.go"), why.English().Formats, why.Chinese().Formats
-	delete(codes, "formats")
+	delete(codes, "formatByCode")
 	for name, value := range codes {
 		code := why.Code(stringValue(t, value))
 		if en[code] == "" || en[code] == zh[code] || strings.Count(zh[code], "%") != strings.Count(en[code], "%") {
