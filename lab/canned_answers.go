@@ -18,7 +18,7 @@ func (l *Lab) Answer(node string, a Answer) error { return l.failIfIgnored(l.add
 
 func (l *Lab) addCannedAnswer(node string, a Answer) error {
 	if !l.backend.Capabilities().Answers {
-		return fmt.Errorf("answer: %w", errMissingCapability(l.backend, CanAnswer))
+		return say.Errorf("only nodes in this process can lose, delay or change a reply: %w", "只有本进程中的节点才能丢弃、延迟或更改回复：%w", errMissingCapability(l.backend, CanAnswer))
 	}
 	if a.To == "" && a.Key == "" {
 		return errors.New(`answer: name a command (To), or a pattern for keys (Key: "*" is every command that has some)`)

@@ -3,10 +3,12 @@ package lab
 import (
 	"context"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"redislab/lab/clock"
 	"redislab/lab/internal/load"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
@@ -62,7 +64,19 @@ func commandSpecs() []commandSpec {
 		perNodeCommand("add-node", func(ctx context.Context, n *Node) error { return n.addToCluster(ctx) }),
 		perNodeCommand("del-node", func(ctx context.Context, n *Node) error { return n.removeFromCluster(ctx) }),
 		durationCommand("wait", func(ctx context.Context, l *Lab, d time.Duration) error { return l.Clock().Sleep(ctx, d) }),
-		{"help", "", parseHelp},
+		{"find", "NODE | master-of KEY", parseFind},
+		waitCommand("wait-failover", (*Lab).waitAnyFailover),
+		waitCommand("wait-ready", func(l *Lab, ctx context.Context, limit time.Duration) (string, error) {
+			ctx, cancel := l.withClockTimeout(ctx, limit)
+			defer cancel()
+			return "OK", l.noteMastersUnless(l.WaitReady(ctx))
+		}),
+		waitCommand("settle", func(l *Lab, ctx context.Context, limit time.Duration) (string, error) {
+			return "OK", l.noteMastersUnless(l.settle(ctx, limit))
+		}),
+		{"speed", "[FACTOR]", parseSpeed},
+		plainCommand("reset", commandReplyingOK(func(ctx context.Context, l *Lab) error { return l.Reset(ctx) })),
+		plainCommand("help", func(context.Context, *Lab) (string, error) { return strings.Join(Usage(), "\n"), nil }),
 	}
 }
 
@@ -98,7 +112,7 @@ func ParseCommand(line string) (Command, error) {
 		if err != nil {
 			return Command{}, say.Errorf("%q: %w; usage: %s %s", "%q：%w；用法：%s %s", line, err, v.name, v.argsUsage)
 		}
-		return Command{do, v.name == "help" || v.name == "plan" || v.name == "wait"}, nil
+		return Command{do, slices.Contains([]string{"help", "plan", "find", "speed", "wait", "wait-failover", "wait-ready"}, v.name)}, nil
 	}
 	rule, err := netfault.ParseRule(line)
 	if errors.Is(err, netfault.ErrUnknownKind) {
@@ -303,11 +317,64 @@ func parseDuration(word string) (time.Duration, error) {
 	return d, nil
 }
 
-func parseHelp(args []string) (commandFunc, error) {
-	if len(args) > 0 {
-		return nil, say.Errorf("it takes nothing", "它没有参数")
+// plainCommand returns a command without arguments.
+func plainCommand(name string, run commandFunc) commandSpec {
+	return commandSpec{name, "", func(args []string) (commandFunc, error) {
+		if len(args) > 0 {
+			return nil, say.Errorf("it takes nothing", "它没有参数")
+		}
+		return run, nil
+	}}
+}
+
+// waitCommand returns a command whose optional argument is a timeout on the lab's clock.
+func waitCommand(name string, wait func(*Lab, context.Context, time.Duration) (string, error)) commandSpec {
+	return commandSpec{name, "[TIMEOUT]", func(args []string) (_ commandFunc, err error) {
+		limit := settleTimeout
+		if len(args) > 0 {
+			if limit, err = parseDuration(strings.Join(args, " ")); err == nil && limit <= 0 {
+				err = say.Errorf("the timeout must be more than 0", "超时时间要大于 0")
+			}
+		}
+		return func(ctx context.Context, l *Lab) (string, error) { return wait(l, ctx, limit) }, err
+	}}
+}
+
+// parseFind parses "find master" and "find master-of KEY", which answer with a node's ID.
+func parseFind(args []string) (commandFunc, error) {
+	ofKey := len(args) > 0 && args[0] == "master-of"
+	if len(args) != 1 && !ofKey || len(args) != 2 && ofKey {
+		return nil, say.Errorf("want master, or master-of and a key", "需要 master，或 master-of 和一个键")
 	}
-	return func(context.Context, *Lab) (string, error) { return strings.Join(Usage(), "\n"), nil }, nil
+	return func(ctx context.Context, l *Lab) (string, error) {
+		name := args[0]
+		if ofKey {
+			if name = string(Master); l.Topology().isCluster() {
+				name = "key:" + args[1]
+			}
+		}
+		n, err := l.FindNode(ctx, name)
+		if err != nil {
+			return "", err
+		}
+		return n.ID(), nil
+	}, nil
+}
+
+// parseSpeed parses "speed", which answers with the speed of the lab's clock, and "speed 10", which also sets it.
+func parseSpeed(args []string) (commandFunc, error) {
+	speed, err := strconv.ParseFloat(strings.Join(args, " "), 64)
+	if len(args) > 0 && (err != nil || !(speed >= clock.MinSpeed && speed <= clock.MaxSpeed)) {
+		return nil, say.Errorf("want a number from %v to %v", "需要 %v 到 %v 之间的数", clock.MinSpeed, clock.MaxSpeed)
+	}
+	return func(_ context.Context, l *Lab) (string, error) {
+		if c, ok := l.ControlClock(); ok && speed > 0 {
+			c.SetSpeed(speed)
+		} else if speed > 0 && speed != 1 {
+			return "", errMissingCapability(l.backend, CanClock)
+		}
+		return strconv.FormatFloat(l.Speed(), 'g', -1, 64), nil
+	}, nil
 }
 
 func parseSlowDisk(args []string) (commandFunc, error) {

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"redislab/lab/internal/answers"
@@ -28,7 +29,7 @@ type Lab struct {
 	dir             string
 	isTempDir       bool // made by Start, so removed by Close
 	events          eventlog.Stream
-	ledger          *Ledger
+	ledger          atomic.Pointer[Ledger]
 	poller          poller
 	redirects       view.RedirectLog
 	cannedAnswers   answers.Table
@@ -46,13 +47,17 @@ type Lab struct {
 	cancel          context.CancelFunc // ends what runs in the background
 	ctx             context.Context
 	goroutines      sync.WaitGroup
+	resetMu         sync.Mutex   // held during Reset
+	keyTimeOffset   atomic.Int64 // how far the keys' time is ahead of the clock, see Advance
 
 	mu             sync.Mutex
 	topology       Topology
 	nodes          []*Node
 	closers        []io.Closer
 	loadGenerators []*load.Generator
-	savedMoments   []*Moment // see Remember
+	stopLoads      []context.CancelFunc
+	savedMoments   []*Moment        // see Remember
+	knownMasters   []view.Incumbent // what wait-failover compares with; nil for the topology's masters
 
 	observers []*Observer
 	closed    bool
@@ -162,6 +167,14 @@ func (l *Lab) ControlClock() (ControlClock, bool) {
 	return c, ok
 }
 
+// Speed returns how many seconds pass on the lab's clock in a second of package time.
+func (l *Lab) Speed() float64 {
+	if c, ok := l.ControlClock(); ok {
+		return c.Speed()
+	}
+	return 1
+}
+
 // Version returns the version of the first node. Where versions are mixed, use [Node.Version].
 func (l *Lab) Version() version.Version {
 	if nodes := l.Nodes(); len(nodes) > 0 {
@@ -171,7 +184,7 @@ func (l *Lab) Version() version.Version {
 }
 
 // Ledger returns the lab's account of stamped writes.
-func (l *Lab) Ledger() *Ledger { return l.ledger }
+func (l *Lab) Ledger() *Ledger { return l.ledger.Load() }
 
 // Dir returns the folder that contains the nodes' folders.
 func (l *Lab) Dir() string {

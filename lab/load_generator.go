@@ -53,37 +53,42 @@ func (l *Lab) startLoad(from load.State) {
 			shards = append(shards, load.Shard{Name: s.ID, Slots: s.Slots})
 		}
 	}
-	l.loadGenerators = append(l.loadGenerators, load.Start(l.ctx, loadHost{o}, from, shards, len(l.loadGenerators)))
+	ctx, stop := context.WithCancel(l.ctx)
+	l.stopLoads = append(l.stopLoads, stop)
+	l.loadGenerators = append(l.loadGenerators, load.Start(ctx, loadHost{o, l.Ledger()}, from, shards, len(l.loadGenerators)))
 	l.observers = append(l.observers, o)
 }
 
 // loadHost implements load.Host for the generator whose results the observer records.
-type loadHost struct{ observer *Observer }
+type loadHost struct {
+	observer *Observer
+	ledger   *Ledger
+}
 
 func (h loadHost) Clock() Clock { return h.observer.lab.Clock() }
 
 func (h loadHost) Go(f func()) { h.observer.lab.goroutines.Go(f) }
 
-func (h loadHost) Trim(key string, n int) bool { return h.observer.lab.ledger.trimHistory(key, n) }
+func (h loadHost) Trim(key string, n int) bool { return h.ledger.trimHistory(key, n) }
 
-func (h loadHost) Lost() int { return h.observer.lab.ledger.Report().Lost }
+func (h loadHost) Lost() int { return h.ledger.Report().Lost }
 
 func (h loadHost) Push(ctx context.Context, c redis.Cmdable, key string) error {
-	_, err := h.observer.lab.ledger.Push(ctx, c, key)
+	_, err := h.ledger.Push(ctx, c, key)
 	return errors.Unwrap(err) // the client's error, without the ledger's prefix
 }
 
 func (h loadHost) Read(ctx context.Context, c redis.Cmdable, key string) (stale bool, err error) {
-	_, stale, err = h.observer.lab.ledger.read(ctx, c, key)
+	_, stale, err = h.ledger.read(ctx, c, key)
 	return stale, err
 }
 
 func (h loadHost) Verify(ctx context.Context, c redis.Cmdable, key string) error {
-	return h.observer.lab.ledger.verify(ctx, c, key)
+	return h.ledger.verify(ctx, c, key)
 }
 
 func (h loadHost) Subscribe(channel string) *redis.PubSub {
-	sub := loadHost{h.observer.lab.NewObserver()}.Client(false).Subscribe(h.observer.lab.ctx, channel)
+	sub := loadHost{observer: h.observer.lab.NewObserver()}.Client(false).Subscribe(h.observer.lab.ctx, channel)
 	return closeWithLab(h.observer.lab, sub)
 }
 

@@ -67,7 +67,7 @@ func (l *Lab) Remember() error {
 	m := &Moment{dir: l.dir, password: l.password, nodes: map[string]nodeSnapshot{}, topology: l.topology.clone()}
 	l.mu.Unlock()
 	m.at = l.Clock().Now()
-	m.ledger = l.ledger.snapshot() // first: then the nodes have all that it knows, and maybe more
+	m.ledger = l.Ledger().snapshot() // first: then the nodes have all that it knows, and maybe more
 	for _, p := range loads {
 		m.loads = append(m.loads, p.State())
 	}
@@ -237,7 +237,7 @@ func (l *Lab) restoreMoment(ctx context.Context) error {
 	if err := l.finishRestore(ctx); err != nil {
 		return err
 	}
-	l.ledger = m.ledger.restore()
+	l.ledger.Store(m.ledger.restore())
 	now := l.Clock().Now()
 	l.typedLines.labStartedAt, l.typedLines.lines = now.Add(-m.elapsed), slices.Clone(m.typedLines)
 	l.savedMoments = slices.Clone(m.earlierMoments)

@@ -29,6 +29,7 @@ type Node struct {
 	endedByLab      bool     // the lab ended this life itself
 	client          *redis.Client
 	launchCount     int
+	launchesAtReset int // launchCount at the last Reset
 	activeDiskFault DiskFault
 	savedMaxMemory  string // its own maxmemory while FillMemory has replaced it; "" otherwise
 

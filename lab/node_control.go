@@ -68,14 +68,14 @@ func (n *Node) launchLocked(ctx context.Context) error {
 	defer cancel()
 	n.mu.Lock()
 	n.launchCount++
-	generation := n.launchCount
+	generation, fresh := n.launchCount, n.launchCount == n.launchesAtReset+1
 	n.endedByLab = false
 	n.mu.Unlock()
 	age, tried := n.initialAge, n.failoverTimes
 	n.initialAge, n.failoverTimes = 0, nil
 	inst, err := n.lab.backend.Launch(ctx, LaunchSpec{
 		ID: n.spec.ID, Addr: n.place.Addr, Dir: n.dir, ConfigFile: n.ConfigFile(), LogFile: n.LogFile(),
-		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.place.Bus, Fresh: generation == 1, Age: age, Tried: tried, TLS: n.lab.clientTLS, Observe: n.publishObservation, Answer: n.nextCannedAnswer, Disk: n.diskFault, Own: n.lab.commandHandlers.find,
+		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.place.Bus, Fresh: fresh, Age: age, Tried: tried, TLS: n.lab.clientTLS, Observe: n.publishObservation, Answer: n.nextCannedAnswer, Disk: n.diskFault, Own: n.lab.commandHandlers.find,
 	})
 	if err != nil {
 		if settingErr := n.spec.ExplainRefusal(err, n.Logs()); settingErr != nil {

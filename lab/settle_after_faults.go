@@ -15,18 +15,50 @@ import (
 
 // backgroundTasks keeps what runs beside a test, see [Lab.Meanwhile].
 type backgroundTasks struct {
-	mu      sync.Mutex
-	results []chan error
+	mu    sync.Mutex
+	tasks []*backgroundTask
+}
+
+type backgroundTask struct {
+	done chan struct{}
+	err  error // set before done is closed
+}
+
+// inBackgroundKey marks the context of a background task.
+type inBackgroundKey struct{}
+
+// wait waits for all tasks and returns the first error. A task doesn't wait, since it would wait for itself.
+func (b *backgroundTasks) wait(ctx context.Context) error {
+	if ctx.Value(inBackgroundKey{}) != nil {
+		return nil
+	}
+	b.mu.Lock()
+	tasks := b.tasks
+	b.mu.Unlock()
+	for _, t := range tasks {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-t.done:
+		}
+		if t.err != nil {
+			return t.err
+		}
+	}
+	return nil
 }
 
 // Meanwhile runs f while the test continues: for example a scenario's Play. [Lab.Settle] waits for f, and fails the test if f returns an error. The context
 // ends with the lab.
 func (l *Lab) Meanwhile(f func(ctx context.Context) error) {
-	ended := make(chan error, 1)
+	t := &backgroundTask{done: make(chan struct{})}
 	l.background.mu.Lock()
-	l.background.results = append(l.background.results, ended)
+	l.background.tasks = append(l.background.tasks, t)
 	l.background.mu.Unlock()
-	l.goroutines.Go(func() { ended <- f(l.ctx) })
+	l.goroutines.Go(func() {
+		defer close(t.done)
+		t.err = f(context.WithValue(l.ctx, inBackgroundKey{}, true))
+	})
 }
 
 // settleTimeout is how long a lab may take to become ready after its repair. Sentinels whose failover was disturbed wait for twice the failover-timeout, six
@@ -38,30 +70,22 @@ const settleTimeout = 15 * time.Minute
 // doesn't recover.
 func (l *Lab) Settle(t testing.TB) {
 	t.Helper()
-	if err := l.repairAndWaitReady(t.Context()); err != nil {
+	if err := l.settle(t.Context(), settleTimeout); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func (l *Lab) repairAndWaitReady(ctx context.Context) error {
+// settle implements Settle. The timeout begins after the repairs.
+func (l *Lab) settle(ctx context.Context, timeout time.Duration) error {
 	l.publishEvent("", EventSettling, say.Textf("the test waits until the lab has recovered", "测试等待实验环境恢复"), nil)
-	l.background.mu.Lock()
-	ended := l.background.results
-	l.background.results = nil
-	l.background.mu.Unlock()
-	for _, e := range ended {
-		if err := <-e; err != nil {
-			return err
-		}
+	if err := l.background.wait(ctx); err != nil {
+		return err
 	}
 	if err := l.repairAllFaults(ctx); err != nil {
 		return say.Errorf("repairing the lab: %w", "修复实验环境：%w", err)
 	}
-	if l.backend.Capabilities().SimulatedTime {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, settleTimeout)
-		defer cancel()
-	}
+	ctx, cancel := l.withClockTimeout(ctx, timeout)
+	defer cancel()
 	err := l.waitUntilMet(ctx, say.Textf("the lab does not recover", "实验环境没有恢复"), func() []say.Text {
 		v := l.freshView()
 		missing := slices.Concat(view.Unmet(l.readyPredicates(v)), l.finishSlotMoves(ctx, v), view.FailingOver(v))

@@ -58,7 +58,7 @@ func Start(ctx context.Context, t Topology, b Backend, opts ...Option) (*Lab, er
 	l := &Lab{
 		backend: b, topology: Topology{Name: t.Name, Text: t.Text, TLS: t.TLS}, ctx: life, cancel: stop,
 	}
-	l.ledger = newLedger()
+	l.ledger.Store(newLedger())
 	for _, o := range opts {
 		o(l)
 	}

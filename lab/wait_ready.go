@@ -2,6 +2,7 @@ package lab
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"testing"
 	"time"
@@ -83,11 +84,35 @@ func (l *Lab) waitUntilMet(ctx context.Context, title say.Text, check func() []s
 		t.Reset(l.pollInterval(time.Since(began)))
 		select {
 		case <-ctx.Done():
-			return say.Errorf("%s: %s: %w", "%s：%s：%w", title, say.Join(missing, "; ", "；"), ctx.Err())
+			err := ctx.Err()
+			if cause := context.Cause(ctx); errors.Is(cause, errClockTimeout{}) {
+				err = cause
+			}
+			return say.Errorf("%s: %s: %w", "%s：%s：%w", title, say.Join(missing, "; ", "；"), err)
 		case <-l.ctx.Done():
 			return say.Errorf("%s: %w", "%s：%w", title, ErrClosed)
 		case <-t.C:
 		}
+	}
+}
+
+// errClockTimeout is the cause of a context from withClockTimeout.
+type errClockTimeout struct{}
+
+func (errClockTimeout) Error() string { return "timeout" }
+
+func (errClockTimeout) Unwrap() error { return context.DeadlineExceeded }
+
+// withClockTimeout returns a context that ends after d on the lab's clock.
+func (l *Lab) withClockTimeout(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
+	if l.backend.Capabilities().SimulatedTime {
+		return context.WithTimeout(ctx, d) // waitUntilMet sees this deadline, and adds no shorter one
+	}
+	ctx, cancel := context.WithCancelCause(ctx)
+	t := l.Clock().AfterFunc(d, func() { cancel(say.Errorf("%w after %s", "%w（%s）", errClockTimeout{}, d)) })
+	return ctx, func() {
+		t.Stop()
+		cancel(nil)
 	}
 }
 
@@ -145,6 +170,53 @@ func (l *Lab) WaitFailover(ctx context.Context, name, before string) (*Node, err
 		return why
 	})
 	return l.Node(id), err
+}
+
+// waitAnyFailover waits until a master has been replaced since noteMastersUnless, and returns the ID of the new master.
+func (l *Lab) waitAnyFailover(ctx context.Context, timeout time.Duration) (id string, err error) {
+	l.mu.Lock()
+	before := l.knownMasters
+	l.mu.Unlock()
+	if before == nil {
+		before = l.Topology().incumbents()
+	}
+	if len(before) == 0 {
+		return "", say.Errorf("only sentinels and clusters replace a master: promote a replica with REPLICAOF NO ONE",
+			"只有哨兵和集群会替换主节点：请用 REPLICAOF NO ONE 提升从节点")
+	}
+	ctx, cancel := l.withClockTimeout(ctx, timeout)
+	defer cancel()
+	err = l.waitUntilMet(ctx, say.Textf("no failover", "没有发生故障转移"), func() (why []say.Text) {
+		id, why = view.Successor(l.freshView(), before)
+		return why
+	})
+	return id, l.noteMastersUnless(err)
+}
+
+// noteMastersUnless records the present masters for the next wait-failover if err is nil. It returns err.
+func (l *Lab) noteMastersUnless(err error) error {
+	if err == nil {
+		masters := view.Incumbents(l.lastView())
+		l.mu.Lock()
+		l.knownMasters = masters
+		l.mu.Unlock()
+	}
+	return err
+}
+
+// incumbents returns the masters with which the topology starts, as far as a failover can replace them.
+func (t Topology) incumbents() (all []view.Incumbent) {
+	for _, n := range t.Nodes {
+		if len(n.Slots) > 0 {
+			all = append(all, view.Incumbent{ID: n.ID})
+		}
+		for _, w := range n.Watches {
+			if m := (view.Incumbent{ID: w.Master, Name: w.Name}); !slices.Contains(all, m) {
+				all = append(all, m)
+			}
+		}
+	}
+	return all
 }
 
 // WaitMasterOf waits until a key has another master than before and every running node knows it, so that each sends clients there. It doesn't

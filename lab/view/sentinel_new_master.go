@@ -63,7 +63,7 @@ func NewMaster(v View, name, before string) (string, []say.Text) {
 	switch {
 	case to == "" && len(why) > 0:
 	case to == "":
-		why = append(why, say.Textf("no living sentinel tells of a master %q", "没有在线的哨兵报告主节点 %q", name))
+		why = append(why, say.Textf("no running sentinel knows a master %q", "没有在线的哨兵报告主节点 %q", name))
 	case len(why) > 0:
 		why = append(why, say.Textf("%s is the new master for %s", "%s 是新的主节点（据 %s）", to, strings.Join(informed, ", ")))
 	case n.ID == "":
