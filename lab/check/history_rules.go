@@ -14,28 +14,27 @@
 package check
 
 import (
-	"fmt"
-	"strings"
 	"sync"
 	"testing"
 	"time"
+
+	"redislab/lab/internal/history"
 )
 
 // History records what a program has done in one test. It is safe for concurrent use. It reports each rule once, when it is first broken.
 type History struct {
-	t testing.TB
+	t     testing.TB
+	rules history.Rules
 
 	mu                 sync.Mutex
 	ackedIDs           []string
-	ranIDs             map[string]bool
-	holdersByLock      map[string]string
 	versionsByKey      map[string]int64
 	reportedViolations map[string]bool
 }
 
 // New returns an empty history.
 func New(t testing.TB) *History {
-	return &History{t: t, ranIDs: map[string]bool{}, holdersByLock: map[string]string{}, versionsByKey: map[string]int64{}, reportedViolations: map[string]bool{}}
+	return &History{t: t, versionsByKey: map[string]int64{}, reportedViolations: map[string]bool{}}
 }
 
 // reportViolation reports that a rule is broken. The caller holds the lock.
@@ -77,17 +76,9 @@ func (h *History) NoneLost(has func(id string) (bool, error)) {
 			lost = append(lost, id)
 		}
 	}
-	if len(lost) > 0 {
-		h.t.Errorf("lost %d of %d acknowledged writes: %s", len(lost), len(acked), abbreviateIDs(lost))
+	if err := history.Loss(lost, len(acked)); err != nil {
+		h.t.Errorf("%v", err)
 	}
-}
-
-func abbreviateIDs(ids []string) string {
-	const shown = 5
-	if len(ids) > shown {
-		return fmt.Sprintf("%s and %d more", strings.Join(ids[:shown], ", "), len(ids)-shown)
-	}
-	return strings.Join(ids, ", ")
 }
 
 // Ran records that something has taken effect, such as a job or a payment. The test fails if the same id has taken effect before.
@@ -95,10 +86,9 @@ func (h *History) Ran(id string) {
 	h.t.Helper()
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.ranIDs[id] {
-		h.reportViolation("once", "%s has run twice", id)
+	if err := h.rules.Ran(id); err != nil {
+		h.reportViolation("once", "%v", err)
 	}
-	h.ranIDs[id] = true
 }
 
 // Hold records that a holder works under a lock, until it calls release. The test fails if another holder does so too.
@@ -106,16 +96,11 @@ func (h *History) Hold(lock, holder string) (release func()) {
 	h.t.Helper()
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if other, held := h.holdersByLock[lock]; held {
-		h.reportViolation("lock", "the lock %s has two holders: %s and %s", lock, other, holder)
+	if err := h.rules.Hold(lock, holder); err != nil {
+		h.reportViolation("lock", "%v", err)
 		return func() {}
 	}
-	h.holdersByLock[lock] = holder
-	return sync.OnceFunc(func() {
-		h.mu.Lock()
-		defer h.mu.Unlock()
-		delete(h.holdersByLock, lock)
-	})
+	return sync.OnceFunc(func() { h.rules.Release(lock, holder) })
 }
 
 // Wrote records that a write of a key was acknowledged. Later writes of the key must have higher versions.

@@ -1,0 +1,178 @@
+package control
+
+import (
+	"context"
+	"crypto/tls"
+	"net"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+
+	"redislab/lab"
+	"redislab/lab/internal/adminconn"
+	"redislab/lab/internal/history"
+	"redislab/lab/say"
+	"redislab/node/resp"
+)
+
+// Checks is the result of the ready-made checks.
+type Checks struct {
+	Acked    int      `json:"acked"`    // writes that the program has reported as acknowledged
+	Lost     []string `json:"lost"`     // those that are gone, as they were reported
+	Failures []string `json:"failures"` // a sentence for each broken rule; empty if all hold
+}
+
+// checkHistory is what a program has reported since the lab's start or reset.
+type checkHistory struct {
+	rules history.Rules
+
+	mu         sync.Mutex
+	writes     [][]string // a key, or a key and a value
+	violations []error
+}
+
+// maxViolations is how many broken rules a history keeps.
+const maxViolations = 10
+
+func (s *Server) currentHistory() *checkHistory {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.history
+}
+
+func (h *checkHistory) acked(write []string) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.writes = append(h.writes, write)
+	return nil
+}
+
+// noteViolation keeps a broken rule for Check, in case the program ignores the answer.
+func (h *checkHistory) noteViolation(err error) error {
+	if err == nil {
+		return nil
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if len(h.violations) < maxViolations {
+		h.violations = append(h.violations, err)
+	}
+	return checkFailed(err)
+}
+
+func checkFailed(err error) error { return requestError{err, http.StatusConflict, "check-failed"} }
+
+// Violations returns the rules that the program has broken so far, without looking for lost writes. Unlike Check, it leaves the lab alone.
+func (s *Server) Violations() []error {
+	h := s.currentHistory()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.Clone(h.violations)
+}
+
+// Check returns the result of the checks. If the program has reported writes, Check first settles the lab: a master that is cut off still
+// has writes that are about to be lost. An error means that the lab can't tell.
+func (s *Server) Check(ctx context.Context) (Checks, error) {
+	h := s.currentHistory()
+	h.mu.Lock()
+	writes, violations := h.writes, slices.Clone(h.violations)
+	h.mu.Unlock()
+	c := Checks{Acked: len(writes), Lost: []string{}, Failures: []string{}}
+	if len(writes) > 0 {
+		err := s.lab.Do(ctx, "settle")
+		if err == nil {
+			c.Lost, err = s.lostWrites(ctx, writes)
+		}
+		if err != nil {
+			return c, say.Errorf("looking for acknowledged writes: %w", "查找已确认的写入：%w", err)
+		}
+	}
+	for _, err := range append(violations, history.Loss(c.Lost, c.Acked)) {
+		if err != nil {
+			c.Failures = append(c.Failures, say.In(s.opts.Lang, err))
+		}
+	}
+	return c, s.syncGateways()
+}
+
+func (s *Server) checkCommand(ctx context.Context, _ []string) (Reply, error) {
+	c, err := s.Check(ctx)
+	if err == nil && len(c.Failures) > 0 {
+		err = checkFailed(say.Errorf("%s", "%s", strings.Join(c.Failures, "; ")))
+	}
+	return Reply{Checks: &c}, err
+}
+
+// lostWrites returns the writes that the masters of a settled lab don't have in database 0.
+func (s *Server) lostWrites(ctx context.Context, writes [][]string) ([]string, error) {
+	v := s.lab.View(ctx)
+	owners := v.SlotMap()
+	if !v.IsCluster() {
+		master, err := s.lab.FindMaster(ctx)
+		if err != nil {
+			return nil, err
+		}
+		owners = []lab.Owned{{Slots: lab.Slots{Last: lab.SlotCount - 1}, Node: master.ID()}}
+	}
+	lost := []string{}
+	for _, w := range writes {
+		slot := lab.SlotOf(w[0])
+		i := slices.IndexFunc(owners, func(o lab.Owned) bool { return o.First <= slot && slot <= o.Last && s.lab.Node(o.Node) != nil })
+		if i < 0 {
+			return nil, say.Errorf("slot %d has no master now", "槽 %d 现在没有主节点", slot)
+		}
+		there, err := hasWrite(ctx, s.lab.Node(owners[i].Node), w)
+		if err != nil {
+			return nil, err
+		}
+		if !there {
+			lost = append(lost, strings.Join(w, " "))
+		}
+	}
+	return lost, nil
+}
+
+// hasWrite reports whether a key exists and, if a value is given, whether that is the key's string or one of its elements, members, fields
+// or entry IDs.
+func hasWrite(ctx context.Context, n *lab.Node, write []string) (bool, error) {
+	ask := func(command ...string) (resp.Value, error) {
+		replies, err := n.Probe(ctx, command)
+		if err != nil { // a sentinel closes a node's connections when it changes its role
+			replies, err = n.Probe(ctx, command)
+		}
+		if err != nil {
+			return resp.Value{}, err
+		}
+		return replies[0], replies[0].Err()
+	}
+	kind, err := ask("TYPE", write[0])
+	if err != nil || kind.Text == "none" || len(write) == 1 {
+		return err == nil && kind.Text != "none", err
+	}
+	key, value := write[0], write[1]
+	switch kind.Text {
+	case "string":
+		got, err := ask("GET", key)
+		return !got.Null && got.Text == value, err
+	case "set":
+		got, err := ask("SISMEMBER", key, value)
+		return got.Int == 1, err
+	case "stream":
+		got, err := ask("XRANGE", key, value, value)
+		return len(got.Items) > 0, err
+	}
+	got, err := ask(map[string]string{"list": "LPOS", "zset": "ZSCORE", "hash": "HGET"}[kind.Text], key, value)
+	return !got.Null, err
+}
+
+// adminConn returns a connection of the lab itself, which no fault affects.
+func adminConn(l *lab.Lab, n *lab.Node) *adminconn.Conn {
+	return adminconn.New(func(ctx context.Context) (net.Conn, error) {
+		conn, err := l.Backend().Dial(ctx, lab.LabEnd, n.Addr())
+		if config := l.TLSConfig(); err == nil && config != nil {
+			conn = tls.Client(conn, config)
+		}
+		return conn, err
+	}, n.Spec().Password())
+}

@@ -1,0 +1,99 @@
+package control
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+	"os/exec"
+	"runtime"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"redislab/lab/say"
+)
+
+// Program is a program that uses the lab.
+type Program struct {
+	Args           []string
+	Stdin          io.Reader
+	Stdout, Stderr io.Writer
+	// Signals are passed on to the program, which then shares the terminal with this process. If Signals is nil, the program runs in a
+	// process group of its own, which ends with it.
+	Signals <-chan os.Signal
+}
+
+// Find returns an error if the program can't be found. Call it before a lab is started for nothing.
+func (p Program) Find() error {
+	if len(p.Args) == 0 {
+		return say.Errorf("name a command after --, such as: -- pytest", "请在 -- 之后给出命令，例如：-- pytest")
+	}
+	if _, err := exec.LookPath(p.Args[0]); err != nil {
+		return say.Errorf("can't run %s: %w; give a program on PATH, or the path of an executable file", "无法运行 %s：%w；请给出 PATH 中的程序，或可执行文件的路径", p.Args[0], errors.Unwrap(err))
+	}
+	return nil
+}
+
+// outputGracePeriod is how long Run waits for output after the program has ended: a process that it has started may keep the pipes open.
+const outputGracePeriod = time.Second
+
+// Run runs a program with the variables of [Info.Env], and returns its exit status: 128 plus the signal's number if a signal has ended it.
+// The program is killed when ctx ends, and on Linux also when this process dies.
+func (s *Server) Run(ctx context.Context, p Program) (status int, err error) {
+	if err := p.Find(); err != nil {
+		return 0, err
+	}
+	cmd := exec.CommandContext(ctx, p.Args[0], p.Args[1:]...)
+	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.Env, cmd.WaitDelay = p.Stdin, p.Stdout, p.Stderr, s.environ(), outputGracePeriod
+	cmd.SysProcAttr = processAttr(p.Signals == nil)
+	runtime.LockOSThread() // Linux kills the program when the thread that has started it ends
+	defer runtime.UnlockOSThread()
+	if err := cmd.Start(); err != nil {
+		return 0, say.Errorf("starting %s: %w", "启动 %s：%w", p.Args[0], err)
+	}
+	ended := make(chan struct{})
+	go func() {
+		for {
+			select {
+			case sig := <-p.Signals:
+				_ = cmd.Process.Signal(sig) // it may just have ended
+			case <-ended:
+				return
+			}
+		}
+	}()
+	err = cmd.Wait()
+	if close(ended); p.Signals == nil {
+		killGroup(cmd.Process.Pid)
+	}
+	if cmd.ProcessState == nil {
+		return 0, err
+	}
+	if how, ok := cmd.ProcessState.Sys().(syscall.WaitStatus); ok && how.Signaled() {
+		return 128 + int(how.Signal()), nil
+	}
+	return cmd.ProcessState.ExitCode(), nil
+}
+
+// environ returns the environment of a program. It drops variables that describe another deployment, and keeps the secret from HTTP proxies.
+func (s *Server) environ() []string {
+	hasProxy := false
+	env := slices.DeleteFunc(os.Environ(), func(entry string) bool {
+		name, value, _ := strings.Cut(entry, "=")
+		hasProxy = hasProxy || value != "" && (strings.EqualFold(name, "http_proxy") || strings.EqualFold(name, "all_proxy"))
+		return slices.Contains(optionalVariables(), name)
+	})
+	if hasProxy {
+		hosts := strings.Trim(os.Getenv("no_proxy")+","+os.Getenv("NO_PROXY"), ",")
+		if !slices.Contains(strings.Split(hosts, ","), "*") {
+			hosts = strings.TrimPrefix(hosts+","+s.ownHost(), ",")
+			env = append(env, "no_proxy="+hosts, "NO_PROXY="+hosts)
+		}
+	}
+	for name, value := range s.Info().Env {
+		env = append(env, name+"="+value)
+	}
+	return env
+}

@@ -1,0 +1,144 @@
+// Package gateway gives a program outside the lab addresses of its own for the nodes. Its connections then appear on the lab's network
+// under one name, so that faults can single it out. The gateway also translates the addresses in redirects and in the replies of sentinels,
+// so that the program stays on its own addresses, even behind mapped ports.
+package gateway
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"net"
+	"strconv"
+	"sync"
+	"time"
+
+	"redislab/lab/clock"
+	"redislab/lab/netfault"
+	"redislab/lab/say"
+)
+
+// Node is a node behind the gateway.
+type Node struct {
+	Addr       string
+	IsSentinel bool
+	IsRunning  func() bool
+}
+
+// Config describes a gateway.
+type Config struct {
+	Nodes []Node
+	Dial  func(ctx context.Context, addr string) (net.Conn, error)
+	TLS   *tls.Config // for accepting connections; nil without TLS
+
+	// Listen opens the next port. If it is nil, the gateway uses free ports on loopback, which refuse connections while their node is down.
+	Listen func() (net.Listener, error)
+	// Announce returns where a client finds one of the gateway's ports. via is the host at which the client has connected.
+	Announce func(via string, port int) (string, int)
+	// OnCommand is called before each command is passed on.
+	OnCommand func()
+}
+
+// Gateway has one port for each node.
+type Gateway struct {
+	cfg        Config
+	ports      *netfault.Fabric // without faults: it only keeps the ports of nodes that are down
+	portByAddr map[string]int   // by the node's address
+	goroutines sync.WaitGroup
+
+	mu        sync.Mutex
+	listeners map[string]net.Listener // by the node's address; nil after Close
+	connsCtx  context.Context         // ends the present connections
+	dropConns context.CancelFunc
+}
+
+// Open opens the gateway's ports.
+func Open(cfg Config) (*Gateway, error) {
+	g := &Gateway{cfg: cfg, ports: netfault.New(clock.Wall{}, 0), portByAddr: map[string]int{}, listeners: map[string]net.Listener{}}
+	g.connsCtx, g.dropConns = context.WithCancel(context.Background())
+	listen := cfg.Listen
+	if listen == nil {
+		listen = func() (net.Listener, error) { return g.ports.Serve("gateway") }
+	}
+	for _, n := range cfg.Nodes {
+		l, err := listen()
+		if err != nil {
+			g.Close()
+			return nil, say.Errorf("opening a port for clients: %w", "为客户端打开端口：%w", err)
+		}
+		g.listeners[n.Addr], g.portByAddr[n.Addr] = l, l.Addr().(*net.TCPAddr).Port
+	}
+	for _, n := range cfg.Nodes {
+		g.accept(g.listeners[n.Addr], n)
+	}
+	return g, g.Sync()
+}
+
+// Port returns the gateway's port for the node at an address.
+func (g *Gateway) Port(addr string) int { return g.portByAddr[addr] }
+
+// Sync makes the ports of nodes that have ended refuse connections, and those of nodes that have started accept them again.
+func (g *Gateway) Sync() (err error) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.cfg.Listen != nil || g.listeners == nil {
+		return nil
+	}
+	for _, n := range g.cfg.Nodes {
+		switch l, running := g.listeners[n.Addr], n.IsRunning(); {
+		case l != nil && !running:
+			err = errors.Join(err, l.Close())
+			delete(g.listeners, n.Addr)
+		case l == nil && running:
+			l, listenErr := g.ports.Node("gateway").Listen("tcp", "127.0.0.1:"+strconv.Itoa(g.Port(n.Addr)))
+			if err = errors.Join(err, listenErr); listenErr == nil {
+				g.listeners[n.Addr] = l
+				g.accept(l, n)
+			}
+		}
+	}
+	return err
+}
+
+// acceptBackoff is the pause after a failed accept, as when too many files are open.
+const acceptBackoff = 50 * time.Millisecond
+
+func (g *Gateway) accept(l net.Listener, n Node) {
+	g.goroutines.Go(func() {
+		for {
+			c, err := l.Accept()
+			g.mu.Lock()
+			ctx, current := g.connsCtx, g.listeners[n.Addr] == l
+			g.mu.Unlock()
+			switch {
+			case err == nil:
+				g.goroutines.Go(func() { g.serve(ctx, c, n) })
+			case current:
+				time.Sleep(acceptBackoff)
+			default:
+				return
+			}
+		}
+	})
+}
+
+// DropConns closes all connections, including those that wait for a cut link.
+func (g *Gateway) DropConns() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.dropConns(); g.listeners != nil {
+		g.connsCtx, g.dropConns = context.WithCancel(context.Background())
+	}
+}
+
+// Close closes the ports and all connections.
+func (g *Gateway) Close() {
+	g.mu.Lock()
+	for _, l := range g.listeners {
+		_ = l.Close() // the port is free afterwards, even after an error
+	}
+	g.listeners = nil
+	g.dropConns()
+	g.mu.Unlock()
+	_ = g.ports.Close() // it returns no error
+	g.goroutines.Wait()
+}
