@@ -65,7 +65,10 @@ func execute(ctx context.Context, args []string, out, errOut io.Writer) int {
 	root.SetErr(errOut)
 	err := root.ExecuteContext(ctx)
 	var wrong usageError
+	var status exitStatus
 	switch {
+	case errors.As(err, &status):
+		return int(status)
 	case err == nil:
 		return exitOK
 	case errors.Is(err, errLessonsFailed):
@@ -85,9 +88,10 @@ func execute(ctx context.Context, args []string, out, errOut io.Writer) int {
 // settings are the flags that several commands share.
 type settings struct {
 	lang, backend, ports, node, stateDir string
-	server                               string // the real server's program or image; "" for the usual one
-	openLessonID                         string // the ID of the lesson to open at once
-	openAsScene                          bool   // open that lesson as a scene, in which the lab acts
+	speed                                float64 // of the lab's clock
+	server                               string  // the real server's program or image; "" for the usual one
+	openLessonID                         string  // the ID of the lesson to open at once
+	openAsScene                          bool    // open that lesson as a scene, in which the lab acts
 	playground                           *kit.Exercise
 	preferSavedLang                      bool              // the learner's last choice of language takes precedence over lang
 	asciiOnly                            bool              // draw with ASCII characters only
@@ -118,7 +122,7 @@ func Command() *cobra.Command {
 	f.StringVar(&s.lang, "lang", "", "language: en or zh (default: from your locale)")
 	f.StringArrayVar(&s.lessonDirs, "lessons", nil, "add your own lessons from `DIR`; see redislab lint --help")
 	addOpenFlags(root, &s)
-	root.AddCommand(demoCommand(&s), tourCommand(&s), playCommand(&s), exploreCommand(&s), listCommand(&s), runCommand(&s), gradeCommand(&s), upCommand(&s), lintCommand(&s), serveCommand(&s),
+	root.AddCommand(demoCommand(&s), tourCommand(&s), playCommand(&s), exploreCommand(&s), listCommand(&s), runCommand(&s), gradeCommand(&s), upCommand(&s), ctlCommand(), lintCommand(&s), serveCommand(&s),
 		withProgress(reportCommand(&s), &s, say.Textf("reading the records", "正在读取学习记录")), versionCommand())
 	return root
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -203,72 +202,6 @@ func (f *runFlags) options(root *settings, words []string) (headless.Options, er
 	}
 	o.RunnerOptions = append(o.RunnerOptions, kit.WithTopology(at.Apply))
 	return o, nil
-}
-
-func upCommand(root *settings) *cobra.Command {
-	var s settings
-	var dir string
-	var asJSON bool
-	cmd := &cobra.Command{
-		Use: "up TOPOLOGY [NAME=VALUE...]", Short: "Start a topology and keep it running until ctrl-c",
-		Long:    "Start the nodes of a topology, print their addresses, and keep them running until ctrl-c.\n\n" + topologyHelp,
-		Example: "  redislab up one-to-many:2\n  redislab up --ports free single\n  redislab up --backend redis --dir ./data tree:2,1\n  redislab up sentinel:3,2",
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return asUsageError(fmt.Errorf("up takes a topology: %s", headless.TopologyHelp))
-			}
-			return nil
-		},
-		RunE: func(cmd *cobra.Command, args []string) error {
-			all, err := root.curriculum()
-			if err != nil {
-				return err
-			}
-			t, err := headless.ParseTopology(all, strings.Join(args, " "))
-			if err != nil {
-				return asUsageError(err)
-			}
-			at, err := ports.Parse(s.ports)
-			if err == nil {
-				err = at.CheckRange(len(t.Nodes))
-			}
-			if err != nil {
-				return asUsageError(err)
-			}
-			s.lang, s.ctx = root.lang, cmd.Context()
-			return s.runTopology(cmd, at.Apply(t), dir, asJSON)
-		},
-	}
-	addBackendFlags(cmd, &s, ports.UseHandoutPorts)
-	cmd.Flags().StringVar(&dir, "dir", "", "keep the nodes' data in this folder (default: a temporary folder, removed at exit)")
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print the addresses as JSON")
-	return cmd
-}
-
-// runTopology runs a topology until the command is interrupted. It keeps the nodes' data in dir, unless that is "".
-func (s settings) runTopology(cmd *cobra.Command, t lab.Topology, dir string, asJSON bool) error {
-	lang, err := s.language()
-	if err != nil {
-		return err
-	}
-	chosen, err := findBackend(s, true)
-	if err != nil {
-		return err
-	}
-	if dir != "" || s.inContainers() {
-		defer delayExit(s.ctx)()
-	}
-	stop := s.showBackendProgress(cmd.ErrOrStderr())
-	b, err := chosen.open(s)
-	if stop(); err != nil {
-		return err
-	}
-	l, err := headless.StartTopology(s.ctx, cmd.ErrOrStderr(), t, b, lang, lab.Dir(dir))
-	if err != nil {
-		return err
-	}
-	forcedExiterFromContext(s.ctx).exitCode.Store(exitOK) // from now on a signal is the normal end
-	return headless.Up(s.ctx, cmd.OutOrStdout(), l, asJSON, lang)
 }
 
 func versionCommand() *cobra.Command {

@@ -28,6 +28,7 @@ type forcedExiter struct {
 	triggerShutdown func()       // has the effect of a signal
 	exitDelayCount  atomic.Int32 // see delayExit
 	exitCode        atomic.Int32 // to exit with
+	isQuiet         atomic.Bool  // the user's program has the terminal, and handles the signal
 
 	exitMu sync.Mutex
 }
@@ -46,14 +47,16 @@ func withForcedExit(ctx context.Context) context.Context {
 func (s *forcedExiter) exitSoon() {
 	time.Sleep(exitGrace)
 	lang := say.Lang(i18n.FromEnv(os.Getenv))
-	headless.StartProgress(os.Stderr, func() string { return say.Sprintf(lang, "still saving and cleaning up", "仍在保存和清理") }) // until the exit
+	if !s.isQuiet.Load() {
+		headless.StartProgress(os.Stderr, func() string { return say.Sprintf(lang, "still saving and cleaning up", "仍在保存和清理") }) // until the exit
+	}
 	for s.exitDelayCount.Load() > 0 {
 		time.Sleep(exitGrace)
 		if s.exitDelayCount.Load() == 0 {
 			time.Sleep(exitGrace) // the command is about to return, with an exit code of its own
 		}
 	}
-	if s.exitCode.Load() != exitOK {
+	if s.exitCode.Load() != exitOK && !s.isQuiet.Load() {
 		fmt.Fprintln(os.Stderr, say.Sprintf(lang, "redislab: interrupted", "redislab: 已中断"))
 	}
 	s.exit(int(s.exitCode.Load()))

@@ -16,6 +16,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/control"
 	"redislab/lab/say"
 	"redislab/tui/container"
 	"redislab/tui/i18n"
@@ -92,30 +93,16 @@ func startStatus(l *lab.Lab, nodes int) say.Text {
 	return say.Join(parts, ", ", "，")
 }
 
-// Up prints the addresses of a lab's nodes, keeps it running until ctx ends, and closes it.
-func Up(ctx context.Context, w io.Writer, l *lab.Lab, asJSON bool, lang kit.Lang) (err error) {
-	t, b := l.Topology(), l.Backend()
-	if asJSON {
-		err = printJSON(w, struct {
-			Topology  string   `json:"topology"`
-			Backend   string   `json:"backend"`
-			Server    string   `json:"server,omitempty"`    // the real server: "Valkey 8.0.1"
-			Container string   `json:"container,omitempty"` // in which the addresses and redis_cli hold
-			Nodes     []UpNode `json:"nodes"`
-		}{t.Name, b.Name(), b.Capabilities().Server, container.Name(), upNodes(l)})
-	} else {
-		err = printNodes(w, l, lang)
-	}
-	if err == nil {
-		<-ctx.Done()
-	}
-	if cerr := l.Close(); cerr != nil {
-		return cerr
-	}
-	if !asJSON {
-		fmt.Fprintln(w, i18n.UpNodesStopped.In(lang))
-	}
-	return err
+// PrintNodesJSON prints the addresses of a lab's nodes as up --json does.
+func PrintNodesJSON(w io.Writer, l *lab.Lab) error {
+	b := l.Backend()
+	return printJSON(w, struct {
+		Topology  string   `json:"topology"`
+		Backend   string   `json:"backend"`
+		Server    string   `json:"server,omitempty"`    // the real server: "Valkey 8.0.1"
+		Container string   `json:"container,omitempty"` // in which the addresses and redis_cli hold
+		Nodes     []UpNode `json:"nodes"`
+	}{l.Topology().Name, b.Name(), b.Capabilities().Server, container.Name(), upNodes(l)})
 }
 
 // KeepRunning prints the addresses of a running lab's nodes and waits until ctx ends.
@@ -124,7 +111,7 @@ func KeepRunning(ctx context.Context, w io.Writer, l *lab.Lab, lang kit.Lang) er
 		clock.SetSpeed(1)
 		clock.Resume()
 	}
-	if err := printNodes(w, l, lang); err != nil {
+	if err := PrintNodes(w, l, nil, lang); err != nil {
 		return err
 	}
 	<-ctx.Done()
@@ -157,30 +144,44 @@ func cliCommand(b lab.Backend) string {
 	return path
 }
 
+// cliCommandFor returns the command that connects to the node at an address.
+func cliCommandFor(l *lab.Lab, addr string) string {
+	host, port, _ := net.SplitHostPort(addr)
+	cli := cliCommand(l.Backend())
+	if l.TLSConfig() != nil {
+		cli += " --tls --cacert " + filepath.Join(l.Dir(), lab.CAFile)
+	}
+	if host != "127.0.0.1" {
+		cli += " -h " + host
+	}
+	return cli + " -p " + port
+}
+
 func upNodes(l *lab.Lab) []UpNode {
 	var out []UpNode
 	for _, n := range l.Nodes() {
-		host, port, _ := net.SplitHostPort(n.Addr())
-		cli := cliCommand(l.Backend())
-		if l.TLSConfig() != nil {
-			cli += " --tls --cacert " + filepath.Join(l.Dir(), lab.CAFile)
-		}
-		if host != "127.0.0.1" {
-			cli += " -h " + host
-		}
-		cli += " -p " + port
 		var watches []WatchedMaster
 		for _, w := range n.Spec().Watches {
 			watches = append(watches, WatchedMaster{w.Name, w.Master, w.Quorum})
 		}
-		out = append(out, UpNode{Watches: watches, ID: n.ID(), Role: string(n.Spec().Role()), Follows: n.Spec().Follows, Addr: n.Addr(), PID: n.PID(), CLI: cli})
+		out = append(out, UpNode{Watches: watches, ID: n.ID(), Role: string(n.Spec().Role()), Follows: n.Spec().Follows, Addr: n.Addr(), PID: n.PID(), CLI: cliCommandFor(l, n.Addr())})
 	}
 	return out
 }
 
-func printNodes(w io.Writer, l *lab.Lab, lang kit.Lang) error {
+// PrintNodes prints a table of a lab's nodes, and how to reach its control API unless api is nil.
+func PrintNodes(w io.Writer, l *lab.Lab, api *control.Server, lang kit.Lang) error {
 	t, within := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0), container.Name()
+	addrs := map[string]string{} // for clients; behind --listen they differ from the nodes' own
+	if api != nil {
+		for _, n := range slices.Concat(api.Info().Nodes, api.Info().Sentinels) {
+			addrs[n.ID] = n.Addr
+		}
+	}
 	for _, n := range upNodes(l) {
+		if addr := addrs[n.ID]; addr != "" && addr != n.Addr {
+			n.Addr, n.CLI, within = addr, cliCommandFor(l, addr), ""
+		}
 		role := n.Role
 		if n.Follows != "" {
 			role += " of " + n.Follows
@@ -206,6 +207,9 @@ func printNodes(w io.Writer, l *lab.Lab, lang kit.Lang) error {
 	}
 	if within != "" {
 		fmt.Fprintln(w, i18n.ContainerAddressesHint.In(lang))
+	}
+	if api != nil {
+		fmt.Fprintln(w, say.Sprintf(lang, "to inject faults from another terminal:\n  export REDISLAB_URL=%s\n  redislab ctl help", "在另一个终端中注入故障：\n  export REDISLAB_URL=%s\n  redislab ctl help", api.URL()))
 	}
 	var ready []string
 	for _, p := range l.Ready() {

@@ -1,0 +1,106 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"runtime"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"redislab/lab"
+	"redislab/lab/clock"
+	"redislab/lab/control"
+	"redislab/lab/say"
+)
+
+const programHelp = `COMMAND finds the nodes in REDIS_URL, REDIS_NODES, REDIS_SENTINELS and REDIS_MASTER_NAME,
+and the control API in REDISLAB_URL: see redislab ctl --help.`
+
+// cutProgram splits the arguments at "--" into the lab's own and the user's program, which is nil if there is none. Dashes before the
+// first argument or before a setting only end the flags.
+func cutProgram(cmd *cobra.Command, args []string) (own, program []string, err error) {
+	at := cmd.ArgsLenAtDash()
+	if at <= 0 || at < len(args) && strings.Contains(args[at], "=") {
+		return args, nil, nil
+	}
+	return args[:at], args[at:], control.Program{Args: args[at:]}.Find()
+}
+
+// exitStatus is the error of a command that ends with the status of the user's program, which has said why.
+type exitStatus int
+
+func (s exitStatus) Error() string { return "exit status " + strconv.Itoa(int(s)) }
+
+// runProgram runs the user's program in the foreground, and returns an exitStatus if it fails. Signals go to the program instead of ending
+// this one, so that the lab is still there while the program cleans up.
+func runProgram(ctx context.Context, s *control.Server, p control.Program) error {
+	defer delayExit(ctx)()
+	forcedExiterFromContext(ctx).isQuiet.Store(true)
+	passedOn := []os.Signal{syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT}
+	if !terminalInterruptsChildren() { // a second interrupt would cut the program's clean-up short
+		passedOn = append(passedOn, os.Interrupt)
+	}
+	signals := make(chan os.Signal, len(passedOn))
+	signal.Notify(signals, passedOn...)
+	defer signal.Stop(signals)
+	if p.Signals = signals; ctx.Err() != nil {
+		return say.Errorf("interrupted before %s started", "%s 尚未启动，已中断", p.Args[0])
+	}
+	status, err := s.Run(context.WithoutCancel(ctx), p)
+	if err == nil && status != exitOK {
+		err = exitStatus(status)
+	}
+	forcedExiterFromContext(ctx).exitCode.Store(int32(status))
+	return err
+}
+
+const parentPollInterval = 100 * time.Millisecond
+
+// shutDownWithParent has the effect of a signal when the parent process has ended, even by kill -9.
+func shutDownWithParent(ctx context.Context, parent int) {
+	defer forcedExiterFromContext(ctx).triggerShutdown()
+	if runtime.GOOS == "windows" { // there the parent's ID never changes, but anybody can wait for a process
+		if p, err := os.FindProcess(parent); err == nil {
+			if _, err := p.Wait(); err == nil {
+				return
+			}
+		}
+	}
+	for os.Getppid() == parent && (clock.Wall{}).Sleep(ctx, parentPollInterval) == nil {
+	}
+}
+
+// speedValue is the flag --speed.
+type speedValue struct{ speed *float64 }
+
+func (v speedValue) String() string { return strconv.FormatFloat(*v.speed, 'g', -1, 64) }
+
+func (speedValue) Type() string { return "FACTOR" }
+
+func (v speedValue) Set(text string) (err error) {
+	if *v.speed, err = strconv.ParseFloat(text, 64); err != nil || !(*v.speed >= clock.MinSpeed && *v.speed <= clock.MaxSpeed) {
+		return fmt.Errorf("give a number from %v to %v", clock.MinSpeed, clock.MaxSpeed)
+	}
+	return nil
+}
+
+func addSpeedFlag(cmd *cobra.Command, s *settings) {
+	s.speed = 1
+	cmd.Flags().Var(speedValue{&s.speed}, "speed", "run the nodes' clock this much faster; divide your own timeouts by $REDISLAB_SPEED")
+}
+
+// applySpeed sets the speed of the lab's clock. If the backend has no such clock, it says so on w, and the same tests still run.
+func (s settings) applySpeed(w io.Writer, l *lab.Lab) {
+	if c, ok := l.ControlClock(); ok {
+		c.SetSpeed(s.speed)
+	} else if lang, _ := s.language(); s.speed != 1 && !l.Backend().Capabilities().SimulatedTime {
+		fmt.Fprintln(w, say.Sprintf(lang, "redislab: backend %s runs on the machine's clock, so the speed stays 1", "redislab: 后端 %s 使用机器的时钟，速度保持为 1", s.backend))
+	}
+}
