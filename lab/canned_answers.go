@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"redislab/lab/netfault"
+	"redislab/lab/say"
 )
 
 // Answer makes a node answer some commands of clients with an error, late, or not at all. This lasts until [Lab.Heal], or for a.Times
