@@ -114,7 +114,8 @@ func (s *Server) ownHost() string {
 	return s.addr.IP.String()
 }
 
-// FirstCommand returns a channel that is closed when a program first sends something to a node. It needs [Options.WatchClients].
+// FirstCommand returns a channel that is closed when a program sends its first command to a node that keeps data. What clients send by
+// themselves when they connect, such as HELLO and PING, doesn't count. FirstCommand needs [Options.WatchClients].
 func (s *Server) FirstCommand() <-chan struct{} { return s.firstCommand }
 
 // Close stops the API, cancels the commands under way, and closes the clients' own ports.

@@ -77,8 +77,8 @@ func (r runRecord) findLostInFailover() *finding {
 	}
 	if r.sentWait {
 		f.advice[0] = say.Textf("The program sends WAIT. That helps only if it asks for all replicas, checks the reply, and uses the connection of the write: "+
-			"one pipeline, in a cluster on the client that MasterForKey returns.",
-			"程序发送了 WAIT。但它必须等待所有从节点、检查回复，并且使用写入的那个连接：放在同一个 pipeline 中；在集群里要用 MasterForKey 返回的客户端。")
+			"one pipeline, and in a cluster a connection to the key's master (MasterForKey in go-redis).",
+			"程序发送了 WAIT。但它必须等待所有从节点、检查回复，并且使用写入的那个连接：放在同一个 pipeline 中；在集群里要连接该键的主节点（go-redis 中用 MasterForKey）。")
 	}
 	if lost[len(lost)-1].at-k.at > time.Second && lastSettingValue(r.nodeSpec(k.node), "min-replicas-to-write") == "" {
 		f.advice = append(f.advice, say.Textf("With `min-replicas-to-write 1`, a master without replicas refuses writes after `min-replicas-max-lag`. That limits the loss.",
@@ -197,8 +197,8 @@ func (r runRecord) findUnansweredWrite() *finding {
 	f := &finding{
 		cause:   say.Textf("%s carried out %s at %s, but the client never got the reply.", "%s 在 %[3]s 执行了 %[2]s，但客户端没有收到回复。", k.node, k, formatOffset(k.at)),
 		entries: []Entry{{k.at, say.Textf("%s carries out %s; the client gets no reply", "%s 执行了 %s，客户端没有收到回复", k.node, k)}},
-		advice: []say.Text{say.Textf("A command without a reply may have run. Give it an idempotency key, so that a second try changes nothing. By default go-redis tries again by itself.",
-			"没有收到回复的命令可能已经执行。给它一个幂等键，让重试不再改变数据。go-redis 默认会自动重试。")},
+		advice: []say.Text{say.Textf("A command without a reply may have run. Give it an idempotency key, so that a second try changes nothing. Many clients retry by default, go-redis among them.",
+			"没有收到回复的命令可能已经执行。给它一个幂等键，让重试不再改变数据。许多客户端默认会自动重试，go-redis 也是如此。")},
 	}
 	if k.isOneOf("lpop", "rpop", "blpop", "brpop", "lmpop", "blmpop", "spop", "zpopmin", "zpopmax", "bzpopmin", "bzpopmax", "getdel") {
 		f.advice = []say.Text{say.Textf("What a client pops is gone with the reply. Keep a job in Redis until it is done: LMOVE and then LREM, or XREADGROUP and then XACK.",

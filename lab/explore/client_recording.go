@@ -114,7 +114,10 @@ func (c *clientConn) Write(p []byte) (int, error) {
 			c.run.profile.commands[strings.Replace(name, "multi", "exec", 1)] = true
 		}
 		c.run.mu.Unlock()
-		if working {
+		switch {
+		case working && c.run.isRealTime && name != "info": // some clients send INFO when they connect
+			c.run.onFirstCommand()
+		case working && !c.run.isRealTime:
 			time.Sleep(Apart(requestLatency, firstClientTimerSlot+c.number%timerSlotsPerNode))
 		}
 	}

@@ -20,6 +20,7 @@ type runRecord struct {
 	commands      []*recordedCommand
 	clientErrors  []clientError
 	sentWait      bool
+	settleAdvice  say.Text          // for a program that doesn't wait for the lab to recover
 	nodeIDsByAddr map[string]string // the IDs of nodes, by address
 }
 
@@ -30,6 +31,10 @@ type timedEvent struct {
 
 func (r *Run) buildRecord(events []lab.Event) runRecord {
 	rec := runRecord{topology: r.settings.Topology, lines: r.outcome.Lines, commands: r.commands, clientErrors: r.clientErrors, sentWait: r.sentWait, nodeIDsByAddr: map[string]string{}}
+	rec.settleAdvice = say.Textf("The test has not called l.Settle(t). Call it before you check the data.", "测试没有调用 l.Settle(t)。请在检查数据之前调用它。")
+	if r.isRealTime {
+		rec.settleAdvice = say.Textf("The program has not sent `settle` to the lab. Send it before you check the data.", "程序没有向实验环境发送 `settle`。请在检查数据之前发送它。")
+	}
 	for _, e := range events {
 		rec.events = append(rec.events, timedEvent{e, e.At.Sub(r.labStartedAt)})
 	}
@@ -64,7 +69,7 @@ func (r runRecord) story() (s Story) {
 		s.Advice = []say.Text{say.Textf("Errors are normal while a node is away. Try again until a deadline that outlasts a failover, or let the test accept the error.",
 			"节点不可用时出现错误是正常的。请持续重试，时限要长于一次故障转移；或者让测试接受这个错误。")}
 		if r.firstEventAfter(0, func(e timedEvent) bool { return e.Kind == lab.EventSettling }) == nil {
-			s.Advice = append(s.Advice, say.Textf("The test has not called l.Settle(t). Call it before you check the data.", "测试没有调用 l.Settle(t)。请在检查数据之前调用它。"))
+			s.Advice = append(s.Advice, r.settleAdvice)
 		}
 	}
 	slices.SortStableFunc(s.Timeline, func(a, b Entry) int { return cmp.Compare(a.At, b.At) })

@@ -62,16 +62,17 @@ const (
 
 // Outcome is the result of a job.
 type Outcome struct {
-	Verdict  Verdict `json:",omitempty"`
-	Output   string  `json:",omitempty"` // what the test has logged
-	Profile  Profile
-	Strikes  []Strike        `json:",omitempty"`
-	Lines    []lab.TypedLine `json:",omitempty"` // what was done to the lab
-	Lasted   time.Duration   // in simulated time
-	Features []string        `json:",omitempty"` // the states that the run has reached
-	Digest   uint64          // of all events and commands with their times: equal for runs that went the same way
-	Story    Story
-	Folder   string `json:",omitempty"` // the lab's temporary folder, which a worker that dies leaves behind
+	Verdict    Verdict `json:",omitempty"`
+	Output     string  `json:",omitempty"` // what the test has logged
+	Profile    Profile
+	Strikes    []Strike        `json:",omitempty"`
+	Lines      []lab.TypedLine `json:",omitempty"` // what was done to the lab
+	Lasted     time.Duration   // in simulated time
+	Features   []string        `json:",omitempty"` // the states that the run has reached
+	Digest     uint64          // of all events and commands with their times: equal for runs that went the same way
+	Story      Story
+	WasRetried bool   `json:",omitempty"` // it first failed on an overloaded machine
+	Folder     string `json:",omitempty"` // the lab's temporary folder, which a worker that dies leaves behind
 }
 
 // Story explains a run.

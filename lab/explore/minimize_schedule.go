@@ -12,69 +12,102 @@ import (
 
 // scheduleMinimizer looks for a simpler schedule that fails in the same way.
 type scheduleMinimizer struct {
-	play     Player
+	searcher
 	baseline Outcome
 	best     Outcome
+	repeats bool // best is known to fail again
 }
 
-// minimizeSchedule returns a run that fails like the given one, with as few faults as possible and with round times.
-func minimizeSchedule(ctx context.Context, play Player, baseline, failed Outcome) Outcome {
-	r := &scheduleMinimizer{play: play, baseline: baseline, best: failed}
-	for before := -1; before != len(r.best.Strikes); {
-		before = len(r.best.Strikes)
-		for i := before - 1; i >= 0; i-- {
-			r.tryEditedSchedule(ctx, i, func(all []Strike) []Strike { return slices.Delete(all, i, i+1) })
-		}
+// minimizeSchedule returns a run that fails like the given one, with as few faults as possible and with round times. In real time
+// it gives up early if the failure doesn't repeat.
+func (s searcher) minimizeSchedule(ctx context.Context, baseline, failed Outcome) (best Outcome, repeats bool) {
+	r := &scheduleMinimizer{searcher: s, baseline: baseline, best: failed, repeats: !s.isRealTime}
+	if !r.repeats && !r.keepFirstThatFails(ctx, append(smallerSchedules(failed.Strikes), failed.Strikes)) {
+		return failed, false
 	}
-	for i := range r.best.Strikes {
-		r.tryChangedStrike(ctx, i, func(s *Strike) { // of two lines, the second one makes the fault worse
-			if len(s.Begin) == 2 {
-				s.Begin, s.End = s.Begin[:1], s.End[:1]
-			}
-		})
-		r.tryChangedStrike(ctx, i, func(s *Strike) {
-			if s.Fault == Wipe {
-				s.Fault, s.End = Kill, s.End[1:]
-			}
-		})
-		for _, unit := range []time.Duration{time.Second, 100 * time.Millisecond, 10 * time.Millisecond} {
-			if r.tryChangedStrike(ctx, i, func(s *Strike) { s.At = max(unit, s.At.Round(unit)) }) {
-				break
-			}
-		}
-		for _, unit := range []time.Duration{5 * time.Second, time.Second, 100 * time.Millisecond} {
-			if r.tryChangedStrike(ctx, i, func(s *Strike) { s.For = max(unit, s.For.Round(unit)) }) {
-				break
-			}
-		}
+	for r.keepFirstThatFails(ctx, smallerSchedules(r.best.Strikes)) {
 	}
-	return r.best
+	const ms = time.Millisecond
+	var rounded [][]Strike
+	for _, unit := range [][2]time.Duration{{1000 * ms, 5000 * ms}, {1000 * ms, 1000 * ms}, {100 * ms, 1000 * ms}, {100 * ms, 100 * ms}} {
+		rounded = append(rounded, roundTimes(r.best.Strikes, -1, unit[0], unit[1]))
+	}
+	if r.keepFirstThatFails(ctx, rounded) || s.isRealTime { // real time can't repeat anything finer
+		return r.best, true
+	}
+	for i := 0; i < len(r.best.Strikes); i++ {
+		all := r.best.Strikes
+		r.keepFirstThatFails(ctx, [][]Strike{roundTimes(all, i, 1000*ms, 0), roundTimes(all, i, 100*ms, 0), roundTimes(all, i, 10*ms, 0)})
+		all = r.best.Strikes
+		r.keepFirstThatFails(ctx, [][]Strike{roundTimes(all, i, 0, 5000*ms), roundTimes(all, i, 0, 1000*ms), roundTimes(all, i, 0, 100*ms)})
+	}
+	return r.best, true
 }
 
-// tryChangedStrike tries the schedule with one strike changed.
-func (r *scheduleMinimizer) tryChangedStrike(ctx context.Context, i int, change func(*Strike)) bool {
-	return r.tryEditedSchedule(ctx, i, func(all []Strike) []Strike {
-		change(&all[i])
-		slices.SortStableFunc(all, func(a, b Strike) int { return cmp.Compare(a.At, b.At) })
-		return all
-	})
+// smallerSchedules returns the schedules with one strike only, with one strike less, and with one milder strike.
+func smallerSchedules(all []Strike) (smaller [][]Strike) {
+	for i := 0; i < len(all) && len(all) > 1; i++ {
+		smaller = append(smaller, all[i:i+1])
+	}
+	for i := len(all) - 1; i >= 0 && len(all) > 2; i-- {
+		smaller = append(smaller, slices.Delete(slices.Clone(all), i, i+1))
+	}
+	for i, s := range all {
+		switch {
+		case len(s.Begin) == 2: // the second line makes the fault worse
+			s.Begin, s.End = s.Begin[:1], s.End[:1]
+		case s.Fault == Wipe:
+			s.Fault, s.End = Kill, s.End[1:]
+		default:
+			continue
+		}
+		smaller = append(smaller, slices.Replace(slices.Clone(all), i, i+1, s))
+	}
+	return smaller
 }
 
-// tryEditedSchedule plays the schedule that edit makes of the best one, which must still have a strike i. It keeps the new schedule if that fails in the same way.
-func (r *scheduleMinimizer) tryEditedSchedule(ctx context.Context, i int, edit func([]Strike) []Strike) bool {
-	if i >= len(r.best.Strikes) {
-		return false
+// roundTimes returns a schedule in which the start and the length of one strike, or of all if only is -1, are multiples of the given
+// units. A unit of 0 changes nothing.
+func roundTimes(all []Strike, only int, start, length time.Duration) []Strike {
+	all = slices.Clone(all)
+	for i := range all {
+		if s := &all[i]; only < 0 || i == only {
+			s.At, s.For = max(start, s.At.Round(start)), max(length, s.For.Round(length))
+		}
 	}
-	strikes := edit(slices.Clone(r.best.Strikes))
-	if len(strikes) == 0 || reflect.DeepEqual(strikes, r.best.Strikes) {
-		return len(strikes) > 0
+	slices.SortStableFunc(all, func(a, b Strike) int { return cmp.Compare(a.At, b.At) })
+	return all
+}
+
+// keepFirstThatFails plays schedules side by side. The first of them that fails like the best one replaces that. In real time it must fail
+// twice, or the reduction would end at a schedule that fails only with luck.
+func (r *scheduleMinimizer) keepFirstThatFails(ctx context.Context, schedules [][]Strike) bool {
+	runs := 1
+	if r.isRealTime {
+		runs = 2
 	}
-	o, err := r.play(ctx, Job{Strikes: strikes, Calm: r.baseline.Profile})
-	if err != nil || o.Verdict != Failed || r.failureLocation(o) != r.failureLocation(r.best) {
-		return false
+	q := r.newQueue(ctx)
+	defer q.drain()
+	for i := 0; ; {
+		for ; i < len(schedules) && len(q.pending) < r.Workers && !(r.repeats && reflect.DeepEqual(schedules[i], r.best.Strikes)); i++ {
+			for range runs {
+				q.add(Job{Strikes: schedules[i], Calm: r.baseline.Profile})
+			}
+		}
+		if len(q.pending) == 0 {
+			return i < len(schedules) // the next one is the best one itself
+		}
+		var failed []Outcome
+		for range runs {
+			if _, o, err := q.next(false); err == nil && o.Verdict == Failed && len(o.Strikes) > 0 && r.failureLocation(o) == r.failureLocation(r.best) {
+				failed = append(failed, o)
+			}
+		}
+		if len(failed) == runs {
+			r.best, r.repeats = failed[0], true
+			return true
+		}
 	}
-	r.best = o
-	return true
 }
 
 var logLocationPattern = regexp.MustCompile(`(?m)^\s+\S+\.go:\d+: `)

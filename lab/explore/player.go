@@ -52,6 +52,14 @@ func (p *faultPlayer) play(ctx context.Context) error {
 
 func (s Strike) endTime() time.Duration { return s.At + s.For }
 
+// scenarioTime returns the present as a scenario names it: as exactly as a replay can hit it.
+func (p *faultPlayer) scenarioTime() time.Duration {
+	if p.isRealTime {
+		return p.elapsed().Truncate(100 * time.Millisecond)
+	}
+	return p.elapsed().Truncate(time.Millisecond)
+}
+
 // nextMillisecond returns the next time that a scenario can name.
 func (p *faultPlayer) nextMillisecond() time.Duration {
 	return (p.elapsed() + time.Millisecond - 1).Truncate(time.Millisecond)
@@ -120,7 +128,7 @@ func (p *faultPlayer) awaitTimeOrMoment(ctx context.Context, until time.Duration
 		if len(p.events) == 0 && until <= p.elapsed() {
 			break
 		}
-		timer.Reset(next - p.elapsed())
+		timer.Reset(time.Duration(float64(next-p.elapsed()) / p.lab.Speed()))
 		select {
 		case <-ctx.Done():
 		case <-timer.C:
@@ -175,7 +183,7 @@ func (p *faultPlayer) beginFault(ctx context.Context, s Strike, v lab.View) bool
 	p.damage = p.damage.afterStrike(s, v)
 	maps.Copy(p.hitRoles, damagedNodes{}.afterStrike(s, v))
 	p.awaitTimeOrMoment(ctx, p.nextMillisecond(), "") // a frozen node may have made the look take time
-	s.At = p.elapsed().Truncate(time.Millisecond)
+	s.At = p.scenarioTime()
 	if len(s.End) == 0 { // a requested failover takes a moment to show
 		s.For = min(s.For, time.Second)
 	}
@@ -222,7 +230,7 @@ func (p *faultPlayer) isReplaced(s Strike, v lab.View) bool {
 
 // playLine plays a line, as a scenario does. A line that fails is left out of the record: Settle repairs what remains.
 func (p *faultPlayer) playLine(ctx context.Context, text string) {
-	line := lab.TypedLine{At: p.elapsed().Truncate(time.Millisecond), Line: text}
+	line := lab.TypedLine{At: p.scenarioTime(), Line: text}
 	if node, rest, _ := strings.Cut(text, " "); strings.HasPrefix(node, "@") {
 		line.Node, line.Line = node[1:], rest
 	}

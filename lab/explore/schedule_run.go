@@ -23,11 +23,13 @@ type Run struct {
 	job        Job
 	onProgress func(Outcome)
 
-	nodesStarted int // nodes
-	lab          *lab.Lab
-	labStartedAt time.Time     // when the lab started
-	programStart time.Duration // when the program began
-	playDone     chan struct{} // closed when the last line is played
+	isRealTime     bool   // see RealTime
+	onFirstCommand func() // called before each of the program's own commands; nil in simulated time
+	nodesStarted   int
+	lab            *lab.Lab
+	labStartedAt   time.Time     // when the lab started
+	programStart   time.Duration // when the program began
+	playDone       chan struct{} // closed when the last line is played
 
 	mu            sync.Mutex
 	outcome       Outcome
@@ -52,6 +54,9 @@ func NewRun(s Settings, job Job, progress func(Outcome)) *Run {
 // Started must be called when a node of the topology has started for the first time, before the next one starts. It lets the node make its first dials:
 // otherwise chance would decide whether they find the next node. Those that fail are repeated after a second, which passes after the last start.
 func (r *Run) Started() {
+	if r.isRealTime {
+		return
+	}
 	time.Sleep(time.Nanosecond)
 	if r.nodesStarted++; r.nodesStarted == len(r.settings.Topology.Nodes) && r.nodesStarted > 1 {
 		time.Sleep(1200 * time.Millisecond)
@@ -61,21 +66,32 @@ func (r *Run) Started() {
 // Begin starts to play the job in a lab that is ready. The program must begin now.
 func (r *Run) Begin(l *lab.Lab) error {
 	time.Sleep(Apart(0, programTimerSlot))
-	r.mu.Lock()
-	r.lab, r.programStart = l, l.Scenario().End
-	r.labStartedAt = time.Now().Add(-r.programStart)
-	r.mu.Unlock()
+	r.attach(l)
 	if strings.Contains(filepath.Base(l.Dir()), lab.Owner()) {
 		r.outcome.Folder = l.Dir()
 		r.onProgress(r.outcome)
 	}
+	return r.startPlaying(l)
+}
+
+// attach makes the run record the lab's clients, as those of a program that begins now.
+func (r *Run) attach(l *lab.Lab) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.lab, r.programStart = l, l.Scenario().End
+	r.labStartedAt = l.Clock().Now().Add(-r.programStart)
+}
+
+func (r *Run) startPlaying(l *lab.Lab) error {
 	play := r.newPlayer().play
 	if r.job.Scenario != "" {
 		s, err := lab.ParseScenario(r.job.Scenario)
 		if err != nil {
 			return err
 		}
+		r.mu.Lock()
 		r.outcome.Lines = s.Lines
+		r.mu.Unlock()
 		play = func(ctx context.Context) error { return s.Play(ctx, l) }
 	}
 	l.Meanwhile(func(ctx context.Context) error {
@@ -92,7 +108,7 @@ func (r *Run) Begin(l *lab.Lab) error {
 func (r *Run) Played() <-chan struct{} { return r.playDone }
 
 // elapsed returns the time since the lab started.
-func (r *Run) elapsed() time.Duration { return time.Since(r.labStartedAt) }
+func (r *Run) elapsed() time.Duration { return r.lab.Clock().Now().Sub(r.labStartedAt) }
 
 // End returns what has happened, without the verdict. Call it when the program has ended.
 func (r *Run) End() Outcome {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"redislab/lab"
@@ -23,61 +22,96 @@ const maxSchedulesInFlight = 16
 // Search tries schedules until one fails, and returns it reduced and explained. It calls progress, which may be nil, after each schedule. If ctx ends,
 // the report says how far the search got. An error means that the program can't be explored, and says why.
 func Search(ctx context.Context, s Settings, play Player, progress func(Report)) (Report, error) {
+	return searcher{Settings: s, play: play, inFlight: maxSchedulesInFlight, replays: confirmReplayCount}.search(ctx, progress)
+}
+
+type searcher struct {
+	Settings
+	play     Player
+	inFlight int // schedules
+	replays  int
+	// In real time, runs never repeat exactly and mostly wait. So outcomes count as they arrive, and jobs are cancelled when they are no longer needed.
+	isRealTime bool
+}
+
+func (s searcher) search(ctx context.Context, progress func(Report)) (Report, error) {
 	began := time.Now()
 	r := Report{Seed: s.Seed, Budget: s.Budget, Wanted: s.Schedules}
-	baseline, err := play(ctx, Job{})
-	if err := checkBaseline(baseline, err); err != nil {
+	baseline, err := s.play(ctx, Job{})
+	if err := s.checkBaseline(baseline, err); err != nil {
 		return r, err
 	}
 	if baseline.Verdict == Failed {
-		r.Failure = confirmByReplay(ctx, s, play, baseline, baseline)
+		r.Failure = s.confirmByReplay(ctx, baseline, baseline)
 		return r, nil
 	}
-	g := newScheduleGenerator(s, baseline)
-	q, failures := jobQueue{play: play}, 0
-	for r.Tried < s.Schedules && !r.isConclusive(failures) && ctx.Err() == nil {
-		for q.addedCount < min(s.Schedules, r.Tried+maxSchedulesInFlight) {
-			q.add(ctx, Job{Steps: g.nextSchedule(), Calm: baseline.Profile})
+	g := newScheduleGenerator(s.Settings, baseline)
+	q := s.newQueue(ctx)
+	defer q.drain()
+	var failures int
+	var oneOffs []Outcome // failures that didn't repeat at once
+	for r.Tried < s.Schedules && !s.isConclusive(r, failures) && len(oneOffs) < maxOneOffFailures && ctx.Err() == nil {
+		for len(q.pending) < min(s.Schedules-r.Tried, s.inFlight) {
+			q.add(Job{Steps: g.nextSchedule(), Calm: baseline.Profile})
 		}
-		job, o, err := q.next()
-		if err != nil {
-			q.drain()
-			return r, errUnlessCanceled(ctx, err)
+		job, o, err := q.next(s.isRealTime)
+		if ctx.Err() != nil {
+			break
+		} else if err != nil {
+			return r, err
 		}
 		g.keepIfNewState(job.Steps, o)
 		r.addOutcome(o)
 		r.States, r.Took = len(g.seenStates), time.Since(began)
-		if progress != nil {
-			progress(r)
+		if update := r; progress != nil {
+			update.IsReducing = o.Verdict == Failed
+			progress(update)
 		}
-		if o.Verdict == Failed {
+		if o.Verdict != Failed {
+			continue
+		}
+		if o, repeats := s.minimizeSchedule(ctx, baseline, o); !repeats {
+			oneOffs = append(oneOffs, o)
+		} else {
 			failures++
-			if f := confirmByReplay(ctx, s, play, baseline, minimizeSchedule(ctx, play, baseline, o)); r.Failure == nil || f.Repeated > r.Failure.Repeated {
-				r.Failure = f
-			}
+			r.keepBetter(s.confirmByReplay(ctx, baseline, o))
 		}
 	}
-	q.drain()
+	if r.Failure == nil && len(oneOffs) > 0 {
+		r.Failure = s.confirmByReplay(ctx, baseline, oneOffs[0])
+	}
 	return r, nil
 }
+
+// keepBetter keeps the failure that repeats more often.
+func (r *Report) keepBetter(f *Failure) {
+	if r.Failure == nil || f.Repeated > r.Failure.Repeated {
+		r.Failure = f
+	}
+}
+
+// maxOneOffFailures is how many failures may not repeat before a search in real time reports the first of them.
+const maxOneOffFailures = 12
 
 // maxFailuresToConfirm is how many failures a search looks at to find one that repeats each time.
 const maxFailuresToConfirm = 4
 
 // isConclusive reports whether the search has found what it is looking for.
-func (r Report) isConclusive(failures int) bool {
-	return r.Failure != nil && r.Failure.Repeated == confirmReplayCount || failures == maxFailuresToConfirm
-}
-
-func errUnlessCanceled(ctx context.Context, err error) error {
-	if ctx.Err() != nil {
-		return nil
+func (s searcher) isConclusive(r Report, failures int) bool {
+	enough := s.replays
+	if s.isRealTime {
+		enough /= 2
 	}
-	return err
+	return r.Failure != nil && r.Failure.Repeated >= enough || failures == maxFailuresToConfirm
 }
 
-func checkBaseline(baseline Outcome, err error) error {
+func (s searcher) checkBaseline(baseline Outcome, err error) error {
 	switch {
+	case err != nil && s.isRealTime:
+		return err
+	case baseline.Verdict == Passed && len(baseline.Profile.Commands) == 0 && s.isRealTime:
+		return say.Errorf("even without faults, no command of the program has reached a node: it must connect to REDIS_URL, REDIS_SENTINELS or REDIS_NODES. Its output:\n%s",
+			"即使没有故障，程序的命令也没有到达任何节点：它必须连接 REDIS_URL、REDIS_SENTINELS 或 REDIS_NODES。它的输出：\n%s", shortenOutput(baseline.Output))
 	case err != nil:
 		return say.Errorf("the run without faults did not end: %w\n%s", "没有故障的运行未能结束：%w\n%s", err, baseline.Output)
 	case baseline.Verdict == Stalled:
@@ -90,40 +124,6 @@ func checkBaseline(baseline Outcome, err error) error {
 		return say.Errorf("even without faults, %s: look at the errors of the program's writes", "即使没有故障，也没有写入得到确认（%s）：请查看写入的错误", check.NothingAcked)
 	}
 	return nil
-}
-
-// jobQueue plays jobs side by side and returns their outcomes in order.
-type jobQueue struct {
-	play       Player
-	addedCount int
-	pending    []*pendingJob
-}
-
-type pendingJob struct {
-	job     Job
-	done    sync.WaitGroup
-	outcome Outcome
-	err     error
-}
-
-func (q *jobQueue) add(ctx context.Context, job Job) {
-	p := &pendingJob{job: job}
-	p.done.Go(func() { p.outcome, p.err = q.play(ctx, job) })
-	q.addedCount, q.pending = q.addedCount+1, append(q.pending, p)
-}
-
-func (q *jobQueue) next() (Job, Outcome, error) {
-	p := q.pending[0]
-	q.pending = q.pending[1:]
-	p.done.Wait()
-	return p.job, p.outcome, p.err
-}
-
-// drain waits for the jobs that are under way, and ignores their outcomes.
-func (q *jobQueue) drain() {
-	for len(q.pending) > 0 {
-		_, _, _ = q.next()
-	}
 }
 
 // confirmReplayCount is how often a scenario is played to confirm it.
@@ -147,15 +147,16 @@ func (o Outcome) withRepairs() []lab.TypedLine {
 }
 
 // confirmByReplay turns a failed run into a scenario, and plays that repeatedly.
-func confirmByReplay(ctx context.Context, s Settings, play Player, baseline, failed Outcome) *Failure {
+func (s searcher) confirmByReplay(ctx context.Context, baseline, failed Outcome) *Failure {
 	f := &Failure{Output: failed.Output, Scenario: lab.Scenario{Lines: failed.withRepairs()}}
 	f.Scenario.Name, f.Exact = s.Topology.Describe()
-	q := jobQueue{play: play}
-	for q.addedCount == 0 || q.addedCount < confirmReplayCount && len(f.Scenario.Lines) > 0 { // without faults, one run is enough for the story
-		q.add(ctx, Job{Scenario: f.Scenario.String(), Calm: baseline.Profile})
+	q := s.newQueue(ctx)
+	defer q.drain()
+	for len(q.pending) == 0 || len(q.pending) < s.replays && len(f.Scenario.Lines) > 0 { // without faults, one run is enough for the story
+		q.add(Job{Scenario: f.Scenario.String(), Calm: baseline.Profile})
 	}
-	for range q.addedCount {
-		_, o, err := q.next()
+	for len(q.pending) > 0 {
+		_, o, err := q.next(false)
 		if err != nil {
 			continue
 		}

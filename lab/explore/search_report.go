@@ -12,18 +12,20 @@ import (
 
 // Report is the result of a search.
 type Report struct {
-	Seed      uint64
-	Budget    Budget
-	Wanted    int           // schedules
-	Tried     int           // of those, including the one that failed
-	Stalled   int           // of those, schedules that say nothing because simulated time stood still
-	Stall     string        // why the first one did
-	Faults    int           // that have struck
-	States    int           // different states that were reached
-	Simulated time.Duration // in all schedules together
-	Took      time.Duration // on the machine's clock, until the last schedule had ended
-	Digest    uint64        // of all runs: equal for searches that went exactly the same way
-	Failure   *Failure      // nil if the program has survived
+	Seed       uint64
+	Budget     Budget
+	Wanted     int           // schedules
+	Tried      int           // of those, including the one that failed
+	Stalled    int           // of those, schedules that say nothing because simulated time stood still
+	Stall      string        // why the first one did
+	Retried    int           // of those tried, schedules that failed on an overloaded machine and passed when they were played alone
+	Faults     int           // that have struck
+	States     int           // different states that were reached
+	Simulated  time.Duration // in all schedules together
+	Took       time.Duration // on the machine's clock, until the last schedule had ended
+	Digest     uint64        // of all runs: equal for searches that went exactly the same way
+	IsReducing bool          // only in reports of progress: the last schedule has failed, and is now being reduced and replayed
+	Failure    *Failure      // nil if the program has survived
 }
 
 // Failure is a scenario that the program doesn't survive.
@@ -41,6 +43,9 @@ func (r *Report) addOutcome(o Outcome) {
 	r.Faults += len(o.Strikes)
 	r.Simulated += o.Lasted
 	r.Digest += o.Digest
+	if o.WasRetried && o.Verdict == Passed {
+		r.Retried++
+	}
 	if o.Verdict == Stalled {
 		if r.Stalled++; r.Stalled == 1 {
 			_, why, _ := strings.Cut(o.Output, StandsStill)

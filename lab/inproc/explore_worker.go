@@ -118,11 +118,13 @@ func enforceTimeLimit(ctx context.Context, run *explore.Run, usual time.Duration
 	}
 }
 
-// instrumentNode changes a node's configuration for a run: the run learns about each command, and no two timers are due at the same instant.
+// instrumentNode changes a node's configuration for a run: the run learns about each command, and in simulated time no two timers are due at the same instant.
 func (b *Backend) instrumentNode(id string, cfg *node.Config) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	cfg.Clock = &staggeredClock{nodeIndex: int(b.launchCount)}
+	if b.isSimulated {
+		cfg.Clock = &staggeredClock{nodeIndex: int(b.launchCount)}
+	}
 	cfg.Served = func(s node.Served) {
 		b.exploreRun.Served(explore.Command{Node: id, Addr: s.Addr, Argv: s.Argv, Key: s.Key, Wrote: s.Wrote, ReplID: s.ReplID, Offset: s.Offset})
 	}

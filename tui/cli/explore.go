@@ -18,37 +18,51 @@ import (
 
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/control"
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
 	"redislab/tui/headless"
 )
 
-// searchFlags describes a search with the lab's own program, as flags do. A worker gets the same flags.
+// searchFlags describes a search, as flags do. A worker gets the same flags.
 type searchFlags struct {
 	topology, faultBudget string
 	excludedFaults        []string
 	schedules             int
 	seed                  uint64
+
+	program  []string // the user's; nil for the lab's own
+	speed    float64
+	parallel int
 }
 
 // defaultSchedules is far more than it takes to find the usual ways of losing a write.
 const defaultSchedules = 300
+
+const exploreHelp = `Search for a way to lose an acknowledged write with these settings.
+
+A program keeps writing, in simulated time, while nodes die and links break. If a write is lost, explore prints
+a shortened scenario, its timeline and what would have helped, and exits with status 1.
+To watch the scenario, run redislab play FILE. The default topology is sentinel.
+
+With a COMMAND, explore searches for faults that your program doesn't survive. It runs the program once for each
+schedule, many times side by side. A run fails if the program exits with a status other than 0, or breaks a check.
+The program should work for 10 to 30 s on the lab's clock, send settle, check its data, and exit.
+Divide its sleeps and client timeouts by $REDISLAB_SPEED, but not the times that it sends to Redis, such as TTLs.
+` + programHelp + "\n\n" + topologyKindsHelp
 
 func exploreCommand(root *settings) *cobra.Command {
 	var s searchFlags
 	var file string
 	var worker bool
 	cmd := &cobra.Command{
-		Use: "explore [TOPOLOGY [NAME=VALUE...]]", Short: "Search for faults that lose an acknowledged write",
-		Long: "Search for a way to lose an acknowledged write with these settings.\n\n" +
-			"A program keeps writing, in simulated time, while nodes die and links break. If a write is lost, explore prints\n" +
-			"a shortened scenario, its timeline and what would have helped, and exits with status 1.\n" +
-			"To watch the scenario, run redislab play FILE. The default topology is sentinel.\n\n" + topologyKindsHelp,
-		Example: "  redislab explore sentinel:3,2\n  redislab explore sentinel appendonly=yes min-replicas-to-write=1\n  redislab explore cluster --budget minority --without kill,wipe",
+		Use: "explore [TOPOLOGY [NAME=VALUE...]] [-- COMMAND...]", Short: "Search for faults that lose a write or break your program", Long: exploreHelp,
+		Example: "  redislab explore sentinel:3,2\n  redislab explore sentinel appendonly=yes min-replicas-to-write=1\n" +
+			"  redislab explore cluster --budget minority --without kill,wipe\n  redislab explore sentinel --speed 10 -- python orders.py",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if s.topology = strings.Join(args, " "); len(args) < 2 && !worker {
-				s.topology = play.WithShortTimeout(cmp.Or(s.topology, "sentinel"))
+			if err := s.takeArgs(cmd, args, worker); err != nil {
+				return asUsageError(err)
 			}
 			settings, err := s.settings()
 			if err != nil {
@@ -57,20 +71,19 @@ func exploreCommand(root *settings) *cobra.Command {
 			if err := (lab.Capabilities{}).CheckSettings(settings.Topology.Nodes...); err != nil {
 				return err
 			}
-			chosen, err := root.language()
+			lang, err := root.language()
 			if err != nil {
 				return err
 			}
-			lang := chosen
 			if worker {
 				return runAsTest([]string{"-test.v"}, func(t *testing.T) { inproc.Work(t, settings, explore.Visitor(lang)) })
 			}
-			progress, stop := printProgress(cmd.ErrOrStderr(), lang)
+			progress, stop := s.printProgress(cmd.ErrOrStderr(), lang)
 			r, err := s.run(cmd.Context(), settings, lang, progress)
 			if stop(); err != nil && !errors.Is(err, context.Canceled) { // after ctrl-c, the result says how far the search got
 				return err
 			}
-			return printResult(cmd.OutOrStdout(), lang, r, file)
+			return s.printResult(cmd.OutOrStdout(), lang, r, file)
 		},
 	}
 	f := cmd.Flags()
@@ -79,9 +92,33 @@ func exploreCommand(root *settings) *cobra.Command {
 	f.IntVar(&s.schedules, "schedules", defaultSchedules, "number of fault schedules to try")
 	f.Uint64Var(&s.seed, "seed", 0, "random seed, to repeat a search (default: a new seed)")
 	f.StringVar(&file, "out", "", "write the scenario to `FILE` (default: explore-1.txt, or the next free number)")
+	s.speed = 1
+	f.Var(speedValue{&s.speed}, "speed", "with a COMMAND: run the nodes' clock this much faster")
+	f.IntVar(&s.parallel, "parallel", 0, "with a COMMAND: run at most `N` copies of it at a time (default: 8 for each core)")
 	f.BoolVar(&worker, "worker", false, "play the schedules of another process")
 	_ = f.MarkHidden("worker") // the flag exists
 	return cmd
+}
+
+// takeArgs reads the topology and the user's program from the arguments.
+func (s *searchFlags) takeArgs(cmd *cobra.Command, args []string, worker bool) (err error) {
+	if cmd.ArgsLenAtDash() == 0 && len(args) > 0 && !namesTopology(args[0]) {
+		args, s.program, err = nil, args, control.Program{Args: args}.Find()
+	} else {
+		args, s.program, err = cutProgram(cmd, args)
+	}
+	if s.topology = strings.Join(args, " "); len(args) < 2 && !worker {
+		s.topology = play.WithShortTimeout(cmp.Or(s.topology, "sentinel"))
+	}
+	if s.program == nil && (cmd.Flags().Changed("speed") || cmd.Flags().Changed("parallel")) {
+		return errors.New("--speed and --parallel are for your own program: name it after --. Without one, the search runs in simulated time")
+	}
+	return err
+}
+
+func namesTopology(word string) bool {
+	_, err := lab.ParseTopology(word)
+	return !errors.Is(err, lab.ErrNoSuchTopology)
 }
 
 func (s searchFlags) settings() (explore.Settings, error) {
@@ -93,14 +130,25 @@ func (s searchFlags) settings() (explore.Settings, error) {
 	for _, name := range s.excludedFaults {
 		opts = append(opts, explore.Without(explore.Fault(name)))
 	}
+	if s.program != nil {
+		opts = append(opts, explore.Workers(cmp.Or(s.parallel, explore.RealTimeWorkers())))
+	}
 	if s.seed != 0 {
 		opts = append(opts, explore.Seed(s.seed))
 	}
 	return explore.NewSettings(t, opts...)
 }
 
-// run searches, with processes of this program as workers.
+// run searches. Without a program of the user's, processes of this program are the workers.
 func (s searchFlags) run(ctx context.Context, settings explore.Settings, lang say.Lang, progress func(explore.Report)) (explore.Report, error) {
+	if s.program != nil {
+		defer delayExit(ctx)() // until the programs are killed
+		r, err := realTimeSearch(s.program, s.speed, lang).Search(ctx, settings, progress)
+		if f := r.Failure; f != nil && len(f.Scenario.Lines) == 0 {
+			return r, say.Errorf("the program fails without any fault:\n%s", "即使没有故障，程序也会失败：\n%s", f.Output)
+		}
+		return r, err
+	}
 	self, err := os.Executable()
 	if err != nil {
 		return explore.Report{}, fmt.Errorf("finding this program, which plays the schedules: %w", err)
@@ -134,27 +182,51 @@ func searchFromScreen(ctx context.Context, t lab.Topology, b explore.Budget, lan
 }
 
 // printProgress says every few seconds how far a search has got, until stop is called. The search passes its reports to progress.
-func printProgress(out io.Writer, lang say.Lang) (progress func(explore.Report), stop func()) {
-	fmt.Fprintln(out, say.Sprintf(lang, "Searching for a way to lose an acknowledged write. Ctrl-C stops.", "正在寻找丢失已确认写入的办法。按 Ctrl-C 停止。"))
+func (s searchFlags) printProgress(out io.Writer, lang say.Lang) (progress func(explore.Report), stop func()) {
 	var status atomic.Value
-	status.Store(say.Sprintf(lang, "trying the topology without faults", "正在试运行没有故障的拓扑"))
-	return func(r explore.Report) { status.Store(r.Summary().In(lang)) }, headless.StartProgress(out, func() string { return status.Load().(string) })
+	if s.program == nil {
+		fmt.Fprintln(out, say.Sprintf(lang, "Searching for a way to lose an acknowledged write. Ctrl-C stops.", "正在寻找丢失已确认写入的办法。按 Ctrl-C 停止。"))
+		status.Store(say.Sprintf(lang, "trying the topology without faults", "正在试运行没有故障的拓扑"))
+	} else {
+		fmt.Fprintln(out, say.Sprintf(lang, "Searching for faults that your program doesn't survive, on %s. Ctrl-C stops.", "正在寻找你的程序无法承受的故障，拓扑：%s。按 Ctrl-C 停止。", s.topology))
+		status.Store(say.Sprintf(lang, "waiting for the program's first runs; it must end by itself", "正在等待程序的前几次运行；它必须自行结束"))
+	}
+	return func(r explore.Report) {
+		text := r.Summary()
+		if r.IsReducing {
+			text = say.Textf("schedule %d has failed; reducing and replaying it", "第 %d 个故障计划失败；正在精简并重放", r.Tried)
+		} else if f := r.Failure; f != nil {
+			text = say.Textf("%d of %d schedules; one failure repeats in only %d of %d replays, so the search goes on. Ctrl-C shows that failure",
+				"故障计划 %d/%d；已发现的失败在 %[4]d 次重放中只出现 %[3]d 次，搜索继续。按 Ctrl-C 查看它", r.Tried, r.Wanted, f.Repeated, f.Replays)
+		}
+		status.Store(text.In(lang))
+	}, headless.StartProgress(out, func() string { return status.Load().(string) })
 }
 
-func printResult(out io.Writer, lang say.Lang, r explore.Report, file string) error {
+func (s searchFlags) printResult(out io.Writer, lang say.Lang, r explore.Report, file string) error {
+	if r.Retried > 0 {
+		fmt.Fprintln(out, say.Sprintf(lang, "Schedules that failed while this machine was overloaded, and passed when run alone: %d. Lower --parallel or --speed to avoid that.",
+			"有 %d 个故障计划在机器过载时失败，单独运行时通过。降低 --parallel 或 --speed 可以避免。", r.Retried))
+	}
 	f := r.Failure
 	switch {
 	case f == nil && r.Tried < r.Wanted:
 		return say.Errorf("stopped after %s", "已停止：%s", r.Summary())
 	case f == nil:
-		fmt.Fprintln(out, say.Sprintf(lang, "No write was lost in %s.\nThat is no proof: try a larger --budget, or more --schedules.",
-			"没有写入丢失：%s。\n这不是证明：可以试试更大的 --budget 或更多的 --schedules。", r.Summary()))
+		result := say.Textf("No write was lost in %s.", "没有写入丢失：%s。", r.Summary())
+		if s.program != nil {
+			result = say.Textf("The program survived %s.", "程序全部通过：%s。", r.Summary())
+		}
+		fmt.Fprintln(out, say.Sprintf(lang, "%s\nThat is no proof: try a larger --budget, or more --schedules.", "%s\n这不是证明：可以试试更大的 --budget 或更多的 --schedules。", result))
 		return nil
 	}
 	fmt.Fprintln(out, say.Sprintf(lang, "Found after %s.\n%s", "已找到：%s。\n%s", r.Summary(), f.In(lang)))
 	file, err := writeScenario(file, r.File())
 	if err != nil {
 		return say.Errorf("%w; name another file with --out, or copy the scenario from above", "%w；请用 --out 指定其他文件，或复制上面的场景", err)
+	}
+	if s.program != nil {
+		fmt.Fprintln(out, say.Sprintf(lang, "To replay it with your program: %s", "用你的程序重放：%s", replayCommand(file, s.speed, s.program)))
 	}
 	fmt.Fprintln(out, say.Sprintf(lang, "To watch it: redislab play %s", "观看回放：redislab play %s", file))
 	return errLessonsFailed

@@ -34,7 +34,7 @@ type Config struct {
 	Listen func() (net.Listener, error)
 	// Announce returns where a client finds one of the gateway's ports. via is the host at which the client has connected.
 	Announce func(via string, port int) (string, int)
-	// OnCommand is called before each command is passed on.
+	// OnCommand is called before a command is passed on to a node that keeps data, unless clients send it by themselves when they connect.
 	OnCommand func()
 }
 

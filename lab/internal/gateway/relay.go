@@ -81,11 +81,13 @@ func pump(from, to net.Conn, pass func(buf []byte) (used int, out []byte)) {
 	}
 }
 
+// greetings lists the commands that clients send by themselves when they connect.
+const greetings = " hello auth select client command cluster readonly ping info "
+
 func (r *relay) passCommands(client, node net.Conn, onCommand func()) {
 	reader := resp.Reader{Limits: resp.DefaultLimits()}
 	sent := 0 // bytes of an incomplete command that the node has already
 	pump(client, node, func(buf []byte) (used int, out []byte) {
-		onCommand()
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		for !r.isRaw {
@@ -94,7 +96,10 @@ func (r *relay) passCommands(client, node net.Conn, onCommand func()) {
 				break
 			}
 			if used += n; len(args) > 0 {
-				r.noteCommand(args)
+				name := string(bytes.ToLower(args[0]))
+				if r.noteCommand(name, args); !r.toSentinel && !strings.Contains(greetings, " "+name+" ") {
+					onCommand()
+				}
 			}
 		}
 		if r.isRaw {
@@ -106,8 +111,8 @@ func (r *relay) passCommands(client, node net.Conn, onCommand func()) {
 }
 
 // noteCommand records which reply a command will get. The caller holds r.mu.
-func (r *relay) noteCommand(args [][]byte) {
-	name, skipped := string(bytes.ToLower(args[0])), r.skipsReply
+func (r *relay) noteCommand(name string, args [][]byte) {
+	skipped := r.skipsReply
 	r.skipsReply = false
 	switch {
 	case name == "sync" || name == "psync":

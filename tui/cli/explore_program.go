@@ -1,0 +1,79 @@
+package cli
+
+import (
+	"context"
+	"strconv"
+	"strings"
+	"sync"
+
+	"redislab/lab"
+	"redislab/lab/control"
+	"redislab/lab/explore"
+	"redislab/lab/inproc"
+	"redislab/lab/say"
+)
+
+// realTimeSearch returns the search for the user's program. A run fails by the program's exit status, or by a ready-made check.
+func realTimeSearch(program []string, speed float64, lang say.Lang) explore.RealTime {
+	return explore.RealTime{
+		Speed:   speed,
+		Backend: func(run *explore.Run) lab.Backend { return inproc.New(inproc.Recording(run)) },
+		Program: func(ctx context.Context, l *lab.Lab) (string, bool, error) {
+			s, err := control.Serve(l, control.Options{WatchClients: true, Lang: lang})
+			if err != nil {
+				return "", false, err
+			}
+			defer s.Close()
+			var output outputTail
+			status, err := s.Run(ctx, control.Program{Args: program, Stdout: &output, Stderr: &output})
+			if err != nil || ctx.Err() != nil {
+				return output.String(), false, err
+			}
+			var failures []string
+			if status != exitOK {
+				for _, err := range s.Violations() {
+					failures = append(failures, say.In(lang, err))
+				}
+				failures = append(failures, say.Sprintf(lang, "%s exited with status %d", "%s 的退出状态是 %d", program[0], status))
+			} else if checks, err := s.Check(ctx); err != nil {
+				failures = []string{say.In(lang, err)}
+			} else {
+				failures = checks.Failures
+			}
+			return strings.TrimSpace(output.String() + "\n" + strings.Join(failures, "\n")), len(failures) > 0, nil
+		},
+	}
+}
+
+// outputTail keeps the end of a program's output.
+type outputTail struct {
+	mu   sync.Mutex
+	text []byte
+}
+
+const outputTailBytes = 16 << 10
+
+func (o *outputTail) Write(p []byte) (int, error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.text = append(o.text, p...)
+	o.text = o.text[max(0, len(o.text)-outputTailBytes):]
+	return len(p), nil
+}
+
+func (o *outputTail) String() string {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return strings.TrimSpace(strings.ToValidUTF8(string(o.text), ""))
+}
+
+// replayCommand returns the shell command that plays a scenario beside the user's program.
+func replayCommand(file string, speed float64, program []string) string {
+	words := append([]string{"redislab", "run", file, "--speed", strconv.FormatFloat(speed, 'g', -1, 64), "--"}, program...)
+	for i, w := range words {
+		if w == "" || strings.ContainsAny(w, " \t\n\"'\\$`*?;&|<>(){}[]#~!") {
+			words[i] = "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
+		}
+	}
+	return strings.Join(words, " ")
+}
