@@ -25,7 +25,7 @@ type Timer interface {
 // Clock is the time a lab runs on.
 type Clock interface {
 	Now() time.Time
-	// AfterFunc calls f in its own goroutine once d has passed on this clock.
+	// AfterFunc calls f in another goroutine once d has passed on this clock. f may block.
 	AfterFunc(d time.Duration, f func()) Timer
 	// Sleep waits until d has passed on this clock. If ctx ends first, Sleep returns its error.
 	Sleep(ctx context.Context, d time.Duration) error

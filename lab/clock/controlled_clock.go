@@ -22,6 +22,9 @@ const (
 
 // Controlled is a clock over wall time that can be paused, stepped and sped up. It starts with the time and the speed of the wall clock.
 // It needs no goroutine of its own, and nothing is left of it when its timers have been stopped or have fired.
+//
+// Above speed 1 it shortens only the waits, so that things happen in the same order as at speed 1. It never passes a timer that has not
+// fired, and fires a timer only when the work of the one before is done: see [Hold]. If the machine can't keep up, the clock runs slower.
 type Controlled struct {
 	stepMu sync.Mutex // one step at a time
 
@@ -31,8 +34,10 @@ type Controlled struct {
 	speed        float64
 	paused       bool
 	timers       timerHeap
-	wakeTimer    *time.Timer // fires when the earliest timer is due, or nil if there is none, or the clock is paused
+	wakeTimer    *time.Timer // fires when the earliest timer may fire; nil until the first one is set
 	timerSeq     uint64
+	latest       time.Time // the latest time that the clock has told above speed 1
+	work         work
 }
 
 // NewControlled returns a clock that runs like the wall clock until it is controlled.
@@ -52,13 +57,24 @@ func (c *Controlled) now() time.Time {
 	if c.paused {
 		return c.baseTime
 	}
-	return c.baseTime.Add(time.Duration(float64(time.Since(c.baseWallTime)) * c.speed))
+	if c.speed > 1 {
+		return c.fastNow(c.wallTime())
+	}
+	return c.nominalTime(c.wallTime())
+}
+
+// wallTime is time.Now at half the cost: it reads only the monotonic clock.
+func (c *Controlled) wallTime() time.Time { return c.baseWallTime.Add(time.Since(c.baseWallTime)) }
+
+// nominalTime returns the time that follows from the speed alone.
+func (c *Controlled) nominalTime(wall time.Time) time.Time {
+	return c.baseTime.Add(time.Duration(float64(wall.Sub(c.baseWallTime)) * c.speed))
 }
 
 // rebase makes the present moment the one from which time is counted. It must be called before speed or paused changes.
 func (c *Controlled) rebase() {
 	c.baseTime = c.now()
-	c.baseWallTime = time.Now()
+	c.baseWallTime, c.latest = time.Now(), c.baseTime
 }
 
 // AfterFunc implements Clock.
@@ -68,7 +84,9 @@ func (c *Controlled) AfterFunc(d time.Duration, f func()) Timer {
 	c.timerSeq++
 	t := &timer{clock: c, dueAt: c.now().Add(d), seq: c.timerSeq, callback: f}
 	heap.Push(&c.timers, t)
-	c.armWakeTimer()
+	if t.heapIndex == 0 {
+		c.armWakeTimer()
+	}
 	return t
 }
 
@@ -139,6 +157,7 @@ func (c *Controlled) advanceSlice(limit time.Duration) time.Duration {
 		limit = min(limit, max(c.timers[0].dueAt.Sub(c.baseTime), 1))
 	}
 	c.baseTime = c.baseTime.Add(limit)
+	c.latest = c.baseTime
 	c.fireDueTimers()
 	c.armWakeTimer()
 	return limit
@@ -153,23 +172,33 @@ func (c *Controlled) fireDueTimers() {
 	}
 }
 
-// armWakeTimer sets the wall timer that wakes the clock when its earliest timer is due.
+// armWakeTimer sets the wall timer that wakes the clock when its earliest timer is due, or when it has waited long enough for work.
 func (c *Controlled) armWakeTimer() {
-	if c.wakeTimer != nil {
-		c.wakeTimer.Stop()
-		c.wakeTimer = nil
-	}
 	if c.paused || len(c.timers) == 0 {
+		if c.wakeTimer != nil {
+			c.wakeTimer.Stop()
+		}
 		return
 	}
-	left := c.timers[0].dueAt.Sub(c.now())
-	c.wakeTimer = time.AfterFunc(time.Duration(min(float64(left)/c.speed, 1<<62))+1, c.onWake) // on a slow clock, a long wait can exceed the largest Duration
+	wall := c.wallTime()
+	left := c.timers[0].dueAt.Sub(c.nominalTime(wall))
+	wait := time.Duration(min(float64(left)/c.speed, 1<<62)) + 1 // on a slow clock, a long wait can exceed the largest Duration
+	if c.isHeld(wall) {
+		wait = maxHold - wall.Sub(c.work.beganWall)
+	}
+	if c.wakeTimer == nil {
+		c.wakeTimer = time.AfterFunc(wait, c.onWake)
+		return
+	}
+	c.wakeTimer.Reset(wait)
 }
 
 func (c *Controlled) onWake() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.paused {
+	for c.isFast() && c.fireInTurn() {
+	}
+	if !c.paused && !c.isFast() {
 		c.fireDueTimers()
 	}
 	c.armWakeTimer()
