@@ -34,6 +34,7 @@ type Fabric struct {
 	reservedListeners map[string]net.Listener
 	heldPorts         map[string]*heldPort // ports of nodes that do not run
 	openConns         map[*conn]struct{}
+	unpaired          map[route]*conn // connections whose other end has not come to pair yet
 	closed            bool
 	ctx               context.Context // ends with Close, which also ends the dials that wait
 	cancel            context.CancelFunc
@@ -64,7 +65,7 @@ func New(c clock.Clock, seed uint64) *Fabric {
 	f := &Fabric{
 		clock: c, ctx: life, cancel: end, rand: rand.New(rand.NewPCG(seed, seed)),
 		links: map[linkKey]*link{}, ownersByAddr: map[string]addrOwner{}, nodesBySourceHost: map[string]string{}, dialClassByNode: map[string]Class{},
-		dialSources: map[string]netip.Addr{}, dialled: map[string]string{},
+		dialSources: map[string]netip.Addr{}, dialled: map[string]string{}, unpaired: map[route]*conn{},
 		reservedListeners: map[string]net.Listener{}, heldPorts: map[string]*heldPort{}, openConns: map[*conn]struct{}{},
 	}
 	f.setDialSource(RemoteEnd, remoteHost)

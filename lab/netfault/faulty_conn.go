@@ -17,6 +17,7 @@ type conn struct {
 	fabric          *Fabric
 	inLink, outLink *link // nil: the other end of the connection handles that direction
 	rd, wd          *deadline
+	inbox, outbox   *inbox // outbox is the other end's inbox
 	onClose         func()
 	once            sync.Once
 	closed          chan struct{} // the owner has closed it
@@ -54,6 +55,9 @@ func (c *conn) abort() {
 		_ = c.TCPConn.Close() // whoever still uses it gets an error
 		c.fabric.mu.Lock()
 		delete(c.fabric.openConns, c)
+		if c.inbox != nil {
+			delete(c.fabric.unpaired, routeOf(c.LocalAddr(), c.RemoteAddr()))
+		}
 		c.fabric.mu.Unlock()
 		if c.onClose != nil {
 			c.onClose()
@@ -68,7 +72,9 @@ func (c *conn) flows() (in, out *flow) {
 }
 
 func (c *conn) Read(p []byte) (int, error) {
+	c.inbox.beginRead()
 	n, err := c.read(p)
+	c.inbox.endRead(n)
 	c.fabric.notifyTaps(c.inLink, Stream{conn: c}, p[:n])
 	return n, err
 }
@@ -147,6 +153,7 @@ func (c *conn) Write(p []byte) (int, error) {
 	if c.wd.isExpired() {
 		return 0, ioError("write", c, os.ErrDeadlineExceeded)
 	}
+	c.outbox.expect(len(p))
 	if q := c.writeFlow(); q != nil {
 		n, err := q.push(p, c.wd, c.closed)
 		return n, ioError("write", c, err)
@@ -216,6 +223,7 @@ func (c *conn) Close() error {
 	c.once.Do(func() {
 		err = nil
 		close(c.closed)
+		c.inbox.close()
 		c.rd.stop()
 		c.wd.stop()
 		if in, _ := c.flows(); in != nil {

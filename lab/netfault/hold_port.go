@@ -19,6 +19,12 @@ func (f *Fabric) holdPort(l net.Listener) error {
 	return err
 }
 
+func (f *Fabric) isPortHeld(addr string) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.heldPorts[addr] != nil
+}
+
 // relisten listens on a held port again. It returns nil if the port isn't held. The caller holds f.mu.
 func (f *Fabric) relisten(addr string) net.Listener {
 	p, ok := f.heldPorts[addr]

@@ -80,6 +80,8 @@ func (m *memNetwork) dial(ctx context.Context, f *Fabric, from string, to addrOw
 		mine.rd, mine.wd = newDeadline(clock.Wall{}), newDeadline(clock.Wall{})
 	}
 	theirs := newMemConn(f, l.addr, local, there, back)
+	mine.inbox, theirs.inbox = f.newInbox(back.link), f.newInbox(there.link)
+	mine.outbox, theirs.outbox = theirs.inbox, mine.inbox
 	select {
 	case l.acceptQueue <- theirs:
 	case <-l.closed:
@@ -149,6 +151,7 @@ type memConn struct {
 	local, remote net.Addr
 	in, out       *flow
 	rd, wd        *deadline
+	inbox, outbox *inbox // outbox is the other end's inbox
 	once          sync.Once
 	closed        chan struct{}
 }
@@ -168,7 +171,9 @@ func (c *memConn) Read(p []byte) (int, error) {
 	if isClosed(c.closed) {
 		return 0, ioError("read", c, net.ErrClosed)
 	}
+	c.inbox.beginRead()
 	n, err := c.in.pop(p, c.rd, c.closed)
+	c.inbox.endRead(n)
 	c.fabric.notifyTaps(c.in.link, Stream{conn: c}, p[:n])
 	return n, ioError("read", c, err)
 }
@@ -177,6 +182,7 @@ func (c *memConn) Write(p []byte) (int, error) {
 	if isClosed(c.closed) {
 		return 0, ioError("write", c, net.ErrClosed)
 	}
+	c.outbox.expect(len(p))
 	n, err := c.out.push(p, c.wd, c.closed)
 	if err != nil && isClosed(c.closed) {
 		err = net.ErrClosed
@@ -199,6 +205,7 @@ func (c *memConn) closeWith(with error) (first bool) {
 	c.once.Do(func() {
 		first = true
 		close(c.closed)
+		c.inbox.close()
 		unread := c.in.closeReader(syscall.EPIPE)
 		if unread {
 			with = syscall.ECONNRESET

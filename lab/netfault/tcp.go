@@ -95,6 +95,8 @@ func (f *Fabric) dial(ctx context.Context, from, network, address string) (net.C
 	switch {
 	case f.memory != nil:
 		c, err = f.memory.dial(ctx, f, from, to, ap)
+	case f.isPortHeld(ap.String()): // spares a socket: each sentinel dials a dead node some thirty times a second
+		err = errRefused()
 	case f.remoteNetwork != nil && to.nodeID == "": // an address that exists only in the nodes' network
 		c, err = f.dialNode(ctx, f.dialSource(from, ap.Addr()), ap.String())
 	default:
@@ -116,7 +118,7 @@ func (f *Fabric) dialTCP(ctx context.Context, from string, to addrOwner, ap neti
 		// The accepting end handles both directions. The deadlines of this end are set by its user, on the machine's time.
 		return &clientConn{TCPConn: inner, forgetDial: forget}, nil
 	}
-	return f.wrapConn(inner, f.link(to.nodeID, from, f.classOf(to, from)), nil, forget), nil
+	return f.pair(f.wrapConn(inner, f.link(to.nodeID, from, f.classOf(to, from)), nil, forget)), nil
 }
 
 func (f *Fabric) forgetDial(local string) {
@@ -161,7 +163,7 @@ func (l *listener) Accept() (net.Conn, error) {
 	if IsClient(from) || from == LabEnd {
 		out = f.link(l.nodeID, from, class)
 	}
-	return f.wrapConn(inner.(*net.TCPConn), in, out, nil), nil
+	return f.pair(f.wrapConn(inner.(*net.TCPConn), in, out, nil)), nil
 }
 
 // wasDialledByFabric reports whether a connection from an address was made by dial, which has already waited for the link.
