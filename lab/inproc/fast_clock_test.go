@@ -70,6 +70,10 @@ func (c failoverCase) runAtSpeed(b *testing.B, speed float64) failover {
 		return failover{}
 	}
 	defer l.Close()
+	if err := l.WaitReady(b.Context()); err != nil {
+		b.Error(err)
+		return failover{}
+	}
 	clock, _ := l.ControlClock()
 	clock.SetSpeed(speed)
 	return c.killMaster(b, l)
@@ -79,7 +83,7 @@ func (c failoverCase) runAtSpeed(b *testing.B, speed float64) failover {
 // 300 failovers with Redis's default timeouts.
 func BenchmarkFailoverAtSpeed(b *testing.B) {
 	for _, c := range []failoverCase{{"sentinel", lab.Sentinel(3, 2), 45 * time.Second}, {"cluster", lab.Cluster(3, 1), 30 * time.Second}} {
-		for _, x := range []struct{ speed, labs int }{{1, 100}, {10, 20}, {20, 1}, {20, 20}, {50, 1}, {50, 20}} {
+		for _, x := range []struct{ speed, labs int }{{1, 40}, {10, 20}, {20, 1}, {20, 20}, {50, 1}, {50, 20}} {
 			b.Run(fmt.Sprintf("%s/speed=%d/labs=%d", c.name, x.speed, x.labs), func(b *testing.B) {
 				var all []failover
 				var mu sync.Mutex
