@@ -15,7 +15,7 @@ type scheduleMinimizer struct {
 	searcher
 	baseline Outcome
 	best     Outcome
-	repeats bool // best is known to fail again
+	repeats  bool // best is known to fail again
 }
 
 // minimizeSchedule returns a run that fails like the given one, with as few faults as possible and with round times. In real time

@@ -30,6 +30,7 @@ func lifecycleCases() []testCase {
 		{name: "life/shutdown-is-noticed", body: testShutdownNoticed},
 		{name: "life/dead-node-refuses", body: testDeadNodeRefuses},
 		{name: "life/kept-folder", body: testReusedDir},
+		{name: "life/reset", body: testReset},
 		{name: "pause/silent-then-goes-on", requiredCapabilities: []lab.Capability{lab.CanPause}, body: testPausedNodeIsSilent},
 	}
 }
@@ -280,4 +281,20 @@ func testPausedNodeIsSilent(t *testing.T, b lab.Backend) {
 	await(t, "the replica to go on", func() (any, bool) { v := mustGet(t, n, "k"); return v, v == "v" })
 	must(t, n.Pause())
 	must(t, n.Stop(withTimeout(t, waitTimeout))) // resumes it first
+}
+
+func testReset(t *testing.T, b lab.Backend) {
+	l := lab.Run(t, lab.OneToOne().With(lab.Set("appendonly", "yes")), b)
+	ctx := withTimeout(t, waitTimeout)
+	master, replica := l.MustNode("node-1"), l.MustNode("node-2")
+	mustSet(t, master, "k", "v")
+	must(t, replica.Do(ctx, "REPLICAOF", "NO", "ONE").Err())
+	must(t, replica.Do(ctx, "CONFIG", "REWRITE").Err())
+	must(t, master.Stop(ctx))
+	must(t, l.Reset(ctx))
+	for _, n := range l.Nodes() {
+		if role, err := n.Role(ctx); role != n.Spec().Role() || n.Exists("k") {
+			t.Errorf("%s is %q (%v) with the keys %v; want %q without keys", n.ID(), role, err, n.Keys(), n.Spec().Role())
+		}
+	}
 }

@@ -141,7 +141,7 @@ func (f *upFlags) serve(cmd *cobra.Command, l *lab.Lab) error {
 	defer s.Close()
 	switch {
 	case f.program != nil:
-		return runProgram(f.ctx, s, control.Program{Args: f.program, Stdin: cmd.InOrStdin(), Stdout: out, Stderr: cmd.ErrOrStderr()})
+		return runInForeground(f.ctx, s, control.Program{Args: f.program, Stdin: cmd.InOrStdin(), Stdout: out, Stderr: cmd.ErrOrStderr()})
 	case f.asFixture:
 		return waitForSignal(f.ctx, func() error { return json.NewEncoder(out).Encode(s.Info()) })
 	}

@@ -38,9 +38,9 @@ type exitStatus int
 
 func (s exitStatus) Error() string { return "exit status " + strconv.Itoa(int(s)) }
 
-// runProgram runs the user's program in the foreground, and returns an exitStatus if it fails. Signals go to the program instead of ending
+// runInForeground runs the user's program in the foreground, and returns an exitStatus if it fails. Signals go to the program instead of ending
 // this one, so that the lab is still there while the program cleans up.
-func runProgram(ctx context.Context, s *control.Server, p control.Program) error {
+func runInForeground(ctx context.Context, s *control.Server, p control.Program) error {
 	defer delayExit(ctx)()
 	forcedExiterFromContext(ctx).isQuiet.Store(true)
 	passedOn := []os.Signal{syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT}
