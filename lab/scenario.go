@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"redislab/lab/internal/expect"
 	"redislab/lab/say"
 	"redislab/lab/textfile"
 	"redislab/node/resp"
@@ -17,11 +18,13 @@ import (
 //	topology sentinel:3,2 down-after-milliseconds=5000
 //	5s   partition node-1 node-2,node-3,sentinel-1,sentinel-2,sentinel-3
 //	7s   @node-2 CONFIG SET repl-timeout 5   # a comment
+//	20s  expect master not node-1
 //	20s  heal
 //	40s  end
+//	expect outage under 10s
 //
 // Each line has a time since the lab started and a line as it is typed at the lab. If that begins with @ and a node's ID, the rest is
-// typed at this node. In a test:
+// typed at this node. A line that begins with expect is an [Expectation]; it needs no time. In a test:
 //
 //	s, err := lab.ParseScenario(text)
 //	topology, err := s.Topology()
@@ -34,6 +37,9 @@ type Scenario struct {
 	Name  string // of the topology, as ParseTopology reads it
 	Lines []TypedLine
 	End   time.Duration // when it is over; 0 means after the last line
+
+	// Expect has the expect lines without a time, which are judged after the end. Those with a time are among Lines.
+	Expect []string
 
 	// LineNumbers says where each of Lines stood in the parsed text. Without it, lines are numbered as String writes them.
 	LineNumbers []int
@@ -52,6 +58,74 @@ type TypedLine struct {
 	At   time.Duration // since the lab started
 	Node string
 	Line string
+}
+
+// Expectation is an expect line of a scenario, in one of these forms:
+//
+//	expect no lost writes
+//	expect at most 5 lost writes
+//	expect lost writes
+//	expect outage under 10s
+//	expect master [not] node-2
+//	expect master-of KEY [not] node-4
+//
+// What can't be known counts as unmet: an outage that isn't over, writes that only a cut-off master has, or no acknowledged write at all.
+type Expectation struct {
+	Line  string        // without the time
+	At    time.Duration // since the lab started
+	AtEnd bool          // it has no time
+}
+
+// String returns the line with its time, if it has one.
+func (e Expectation) String() string {
+	if e.AtEnd {
+		return e.Line
+	}
+	return e.At.String() + " " + e.Line
+}
+
+func (e Expectation) isAbout(subject expect.Subject) bool {
+	rule, err := expect.Parse(e.Line)
+	return err == nil && rule.Subject == subject
+}
+
+// AboutLostWrites reports whether the expectation needs acknowledged writes to be read back.
+func (e Expectation) AboutLostWrites() bool { return e.isAbout(expect.LostWrites) }
+
+// AboutOutage reports whether the expectation needs a load of writes, see [Lab.Load].
+func (e Expectation) AboutOutage() bool { return e.isAbout(expect.Outage) }
+
+// Expectations returns all expect lines, in the order in which they are judged.
+func (s Scenario) Expectations() (all []Expectation) {
+	for _, t := range s.Lines {
+		if t.isExpectation() {
+			all = append(all, Expectation{Line: t.Line, At: t.At})
+		}
+	}
+	for _, line := range s.Expect {
+		all = append(all, Expectation{Line: line, AtEnd: true})
+	}
+	return all
+}
+
+func (t TypedLine) isExpectation() bool { return t.Node == "" && expect.Is(t.Line) }
+
+func (s Scenario) validateExpectation(line string) error {
+	rule, err := expect.Parse(line)
+	if err != nil || rule.Subject != expect.Master {
+		return err
+	}
+	t, err := s.Topology()
+	if err != nil {
+		return err
+	}
+	var nodes []string
+	for _, n := range t.Nodes {
+		if !n.Sentinel {
+			nodes = append(nodes, n.ID)
+		}
+	}
+	return rule.Validate(nodes, t.isCluster())
 }
 
 // Topology returns the topology on which the scenario is played.
@@ -122,6 +196,11 @@ func (s *Scenario) parseLine(line string) error {
 		_, err := ParseTopology(s.Name)
 		return err
 	}
+	plain := textfile.CutComment(strings.TrimSpace(textfile.Plain(rest))) // commands for the lab have no data
+	if first == "expect" {
+		s.Expect = append(s.Expect, "expect "+plain)
+		return s.validateExpectation("expect " + plain)
+	}
 	at, err := time.ParseDuration(first)
 	if err != nil || at < 0 {
 		return say.Errorf("%q is not a time like 500ms or 2m", "%q 不是时间；例如 500ms 或 2m", first)
@@ -130,7 +209,6 @@ func (s *Scenario) parseLine(line string) error {
 		return say.Errorf("%s comes too late: lines are in order of time, and nothing follows the end",
 			"%s 的位置不对：各行要按时间排列，end 之后不能再有内容", first)
 	}
-	plain := textfile.CutComment(strings.TrimSpace(textfile.Plain(rest))) // commands for the lab have no data
 	if plain == "end" {
 		s.End = at
 		return nil
@@ -141,6 +219,9 @@ func (s *Scenario) parseLine(line string) error {
 		typed.Node, typed.Line = node[1:], line
 	}
 	s.Lines = append(s.Lines, typed)
+	if typed.isExpectation() {
+		return s.validateExpectation(typed.Line)
+	}
 	return typed.validate()
 }
 
@@ -164,6 +245,9 @@ func (s Scenario) String() string {
 	}
 	if s.End > 0 {
 		fmt.Fprintf(&b, "%-8s end\n", s.End.Round(time.Millisecond))
+	}
+	for _, line := range s.Expect {
+		fmt.Fprintln(&b, line)
 	}
 	return b.String()
 }

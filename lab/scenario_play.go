@@ -13,6 +13,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/lab/internal/expect"
 	"redislab/lab/internal/goredis"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -59,11 +60,57 @@ func (l *Lab) noteRefusal(r Refusal) {
 // ErrMalformed is wrapped in the error of [Scenario.Play] if a node has refused a line as malformed.
 var ErrMalformed = say.Errorf("malformed command", "命令有误")
 
+// ErrUnmet is wrapped in the error of [Scenario.Play] if an expectation is not met.
+var ErrUnmet = say.Errorf("unmet expectations", "期望未满足")
+
+// The load of writes that runs beside a scenario, and the time between a scenario's end and the judging of its expectations.
+const (
+	ScenarioWritesPerSecond = 20
+	ScenarioSettleTime      = 4 * time.Second
+)
+
 // Play types the lines at their times. It returns at the end, or at the first error of the lab.
 //
 // An error from a node doesn't stop it: the node may have been killed on purpose. [Lab.Refusals], the lab's events and the log of its test
 // have each such line. If a line is malformed (see [IsMalformed]), Play returns [ErrMalformed] at the end.
+//
+// An unmet [Expectation] doesn't stop it either: Play returns [ErrUnmet] at the end, with each such line and what was seen. Expectations
+// without a time are judged [ScenarioSettleTime] after the end. If an expectation is about writes and the lab has no load of writes, Play
+// starts one.
 func (s Scenario) Play(ctx context.Context, l *Lab) error {
+	expectations := s.Expectations()
+	if slices.ContainsFunc(expectations, func(e Expectation) bool { return e.AboutLostWrites() || e.AboutOutage() }) && l.WriteLoad().Kind == "" {
+		if err := l.Load(LoadWrites, ScenarioWritesPerSecond); err != nil {
+			return err
+		}
+	}
+	var unmet []say.Text
+	judge := func(e Expectation) {
+		if v := l.Judge(ctx, e, l.CountWrites); !v.OK {
+			unmet = append(unmet, say.Textf("%s: %s", "%s：%s", e.String(), v.Seen))
+		}
+	}
+	err := s.PlayLines(ctx, l, judge)
+	if len(s.Expect) > 0 && (err == nil || errors.Is(err, ErrMalformed)) {
+		if err := l.Clock().Sleep(ctx, ScenarioSettleTime); err != nil {
+			return err
+		}
+		for _, line := range s.Expect {
+			judge(Expectation{Line: line, AtEnd: true})
+		}
+	}
+	switch {
+	case len(unmet) == 0:
+		return err
+	case err != nil:
+		return say.Errorf("%w\n%w:\n%s", "%w\n%w：\n%s", err, ErrUnmet, say.Join(unmet, "\n", "\n"))
+	}
+	return say.Errorf("%w:\n%s", "%w：\n%s", ErrUnmet, say.Join(unmet, "\n", "\n"))
+}
+
+// PlayLines is like Play, but leaves the expectations to the caller, who may use [Lab.Judge]. It calls judge for each expectation with a
+// time, at that time, and returns at the scenario's end.
+func (s Scenario) PlayLines(ctx context.Context, l *Lab, judge func(Expectation)) error {
 	typists := scenarioConns{}
 	var malformedErr error
 	for i, t := range s.Lines {
@@ -72,9 +119,12 @@ func (s Scenario) Play(ctx context.Context, l *Lab) error {
 		}
 		var refused []string
 		var err error
-		if t.Node == "" {
+		switch {
+		case t.isExpectation():
+			judge(Expectation{Line: t.Line, At: t.At})
+		case t.Node == "":
 			err = l.Do(ctx, t.Line)
-		} else {
+		default:
 			refused, err = typists.send(ctx, l, t)
 		}
 		if err != nil {
@@ -88,6 +138,122 @@ func (s Scenario) Play(ctx context.Context, l *Lab) error {
 		}
 	}
 	return cmp.Or(l.sleepUntil(ctx, s.End), malformedErr)
+}
+
+// Verdict says whether an expectation was met.
+type Verdict struct {
+	Expectation
+	OK   bool
+	Seen say.Text
+}
+
+// WriteCount says what has become of acknowledged writes: how many there were (Acknowledged), how many are missing on the master (Lost),
+// and how many more a failover can still lose (AtRisk). If they could not be read back, Err says why.
+type WriteCount = expect.Writes
+
+// Judge judges an expectation now. Lost writes are those that count returns, which is usually [Lab.CountWrites]. Outages are those of
+// [Lab.WriteLoad].
+func (l *Lab) Judge(ctx context.Context, e Expectation, count func(context.Context) WriteCount) Verdict {
+	v := Verdict{Expectation: e}
+	switch rule, err := expect.Parse(e.Line); {
+	case err != nil:
+		v.Seen = say.Textf("%s", "%s", err)
+	case rule.Subject == expect.LostWrites:
+		v.OK, v.Seen = rule.JudgeWrites(count(ctx))
+	case rule.Subject == expect.Outage:
+		load := l.WriteLoad()
+		if v.OK, v.Seen = rule.JudgeOutage(load); !v.OK && load.Longest > 0 && l.Speed() > 1 {
+			v.Seen = say.Textf("%s; a fast clock can lengthen outages, so confirm this at speed 1", "%s；时钟加快可能拉长中断，请用速度 1 确认", v.Seen)
+		}
+	default:
+		v.OK, v.Seen = rule.JudgeMaster(l.viewToJudge(ctx))
+	}
+	return v
+}
+
+// WriteLoad returns how the load of writes is doing. Its Kind is "" if there is none.
+func (l *Lab) WriteLoad() LoadStatus {
+	for _, s := range l.Loads() {
+		if s.Kind == LoadWrites {
+			return s
+		}
+	}
+	return LoadStatus{}
+}
+
+// viewToJudge returns a view in which no answer is older than the call. It asks again if a node is silent, as it may be on a busy machine.
+func (l *Lab) viewToJudge(ctx context.Context) (v View) {
+	l.pollAllNodes(ctx, refreshTimeout, true) // an answer under way may be older than this call
+	for range maxClusterViewAttempts {
+		l.pollAllNodes(ctx, refreshTimeout, true)
+		v = l.lastView()
+		if _, _, silent := view.Roles(v); len(silent) == 0 {
+			break
+		}
+	}
+	return v
+}
+
+// CountWrites reads back the acknowledged writes of the lab's [Ledger], such as those of a load. It asks the master that the sentinels or
+// the cluster have chosen last, whatever the faults, so a replaced master that still has the writes doesn't hide their loss.
+func (l *Lab) CountWrites(ctx context.Context) WriteCount {
+	g := l.Ledger()
+	g.mu.Lock()
+	g.logicalTime++
+	now, keys, lostEarlier := g.logicalTime, slices.Clone(g.keyOrder), g.untrackedCounts.Lost
+	g.mu.Unlock()
+	w := WriteCount{Acknowledged: g.Report().Acknowledged, Lost: lostEarlier}
+	v := l.viewToJudge(ctx)
+	for _, key := range keys {
+		m, err := v.MasterOf(key)
+		var missing []int // on the master, and on each successor
+		for _, id := range append([]string{m.Node}, m.Successors...) {
+			if n := 0; err == nil {
+				n, err = l.Node(id).countMissingWrites(ctx, g, key, now)
+				missing = append(missing, n)
+			}
+		}
+		if err != nil {
+			w.Err = cmp.Or(w.Err, err)
+			continue
+		}
+		w.Lost, w.AtRisk = w.Lost+missing[0], w.AtRisk+slices.Max(missing)-missing[0]
+	}
+	return w
+}
+
+// countMissingWrites returns how many writes to a key of the ledger the node lacks, of those acknowledged before the logical time now.
+func (n *Node) countMissingWrites(ctx context.Context, g *Ledger, key string, now uint64) (int, error) {
+	g.mu.Lock()
+	isList := g.historyByKey[key].isList
+	g.mu.Unlock()
+	commands := [][]string{{"GET", key}}
+	if isList {
+		commands = [][]string{{"LRANGE", key, "0", "-1"}}
+	}
+	if n.spec.Cluster {
+		commands = slices.Insert(commands, 0, []string{"READONLY"})
+	}
+	conn := n.adminConn() // not the prober's, which READONLY would change
+	defer conn.Close()
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
+	replies, err := conn.Do(ctx, commands...)
+	if err == nil {
+		err = replies[len(replies)-1].Err()
+	}
+	if err != nil {
+		return 0, say.Errorf("node %s: %w", "%s：%w", n.ID(), err)
+	}
+	reply := replies[len(replies)-1]
+	if isList {
+		lost, _ := g.findLostAndRepeated(key, reply.Strings(), now)
+		return len(lost), nil
+	}
+	stamp, _ := strconv.ParseUint(reply.Text, 10, 64) // 0 for no value, and for one that isn't the ledger's
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return len(g.missedWrites(key, Stamp(stamp), now)), nil
 }
 
 // scenarioConns has one connection for each life of a node, so that MULTI and SELECT affect the lines after them.
