@@ -15,16 +15,12 @@ import (
 
 // The programs that use the topology are the lab's own loads. This file shows the learner what happens to them.
 
-const (
-	initialWritesPerSecond = 20 // a second, from the beginning
-	reportInterval         = 500 * time.Millisecond
-	settleTime             = 4 * time.Second // after a scenario, to see what happened to the writes
-)
+const reportInterval = 500 * time.Millisecond
 
 // startProgram starts the program that writes. It also starts to report on all loads that run.
 func startProgram(_ context.Context, r *kit.Run) error {
 	reportLoads(r)
-	return r.Lab.Load(lab.LoadWrites, initialWritesPerSecond)
+	return r.Lab.Load(lab.LoadWrites, lab.ScenarioWritesPerSecond)
 }
 
 // reportLoads reports on all loads that run, for as long as the lab does.
@@ -51,16 +47,6 @@ func reportRefusals(r *kit.Run) {
 		shown = refused[i]
 	}
 	r.Show("Refused lines", "被拒绝的行", r.Say("%d (line %d: %s)", "%d（第 %d 行：%s）", len(refused), shown.Number, shown.Reply), i >= 0)
-}
-
-// writerStatus returns the figures of the program that writes.
-func writerStatus(r *kit.Run) lab.LoadStatus {
-	for _, s := range r.Lab.Loads() {
-		if s.Kind == lab.LoadWrites {
-			return s
-		}
-	}
-	return lab.LoadStatus{}
 }
 
 // loadFigureLabels are the words for the figures of one kind of load. Each figure has one label, wherever it is shown.

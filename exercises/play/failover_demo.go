@@ -91,7 +91,7 @@ func expectFailovers(n int, stage string) kit.Check {
 func expectWritesRecovered() kit.Check {
 	return expect.That("the program writes again, to another master", "程序又能写入了，写到另一个主节点",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			s := writerStatus(r)
+			s := r.Lab.WriteLoad()
 			longest := kit.Seconds(s.Longest)
 			outageVal.Set(r, longest)
 			seen := r.Say("no writes for %s", "%s 无法写入", longest)
@@ -104,7 +104,7 @@ func expectWritesRecovered() kit.Check {
 
 // answerWhenWritesResume answers the question of when the program can write again. Most of the outage is the time for which the sentinels wait.
 func answerWhenWritesResume(_ context.Context, r *kit.Run) (string, error) {
-	if writerStatus(r).Longest < time.Second {
+	if r.Lab.WriteLoad().Longest < time.Second {
 		return "at-once", nil
 	}
 	return "agreed", nil

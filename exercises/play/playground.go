@@ -16,7 +16,6 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
-	"redislab/lab/say"
 )
 
 //go:embed *.md single
@@ -43,26 +42,9 @@ func WithShortTimeout(name string) string {
 	return name + setting
 }
 
-// onScenarioEnd receives the result of the scenario when it ends.
-const onScenarioEnd kit.Key[chan error] = "played"
-
 // On returns the playground of a topology. It begins with scenario s; an empty scenario does nothing.
 func On(t lab.Topology, s lab.Scenario) kit.Exercise {
-	return newPlayground(t, func(ctx context.Context, r *kit.Run) error {
-		over := make(chan error, 1)
-		onScenarioEnd.Set(r, over)
-		r.Background(func(ctx context.Context) { over <- playScenario(ctx, r, s) })
-		return startProgram(ctx, r)
-	})
-}
-
-// playScenario plays a scenario. If the lab can't carry out a line, play shows that among the figures: with a learner, nobody waits for its error.
-func playScenario(ctx context.Context, r *kit.Run, s lab.Scenario) error {
-	err := s.Play(ctx, r.Lab)
-	if err != nil && ctx.Err() == nil && !errors.Is(err, lab.ErrMalformed) {
-		r.Show("The scenario has stopped", "场景已中止", say.In(r.Lang, err), true)
-	}
-	return err
+	return Script{Topology: t, Scenario: s}.Exercise()
 }
 
 // replayActions plays what a learner has typed before. That includes typos, which are no reason to fail.
@@ -142,7 +124,7 @@ func newPlayground(t lab.Topology, begin func(context.Context, *kit.Run) error) 
 				}
 				select {
 				case err := <-over:
-					return errors.Join(err, r.Sleep(ctx, settleTime))
+					return err
 				case <-ctx.Done():
 					return ctx.Err()
 				}

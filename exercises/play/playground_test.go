@@ -167,3 +167,26 @@ func TestSlowMotion(t *testing.T) {
 		}
 	})
 }
+
+func TestPlaygroundShowsVerdicts(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		s, _ := lab.ParseScenario("topology single\n1s expect master not node-1\nexpect no lost writes")
+		r := kit.New(play.On(lab.Single(), s), inproc.Sim(), kit.Do, kit.En)
+		if err := r.Start(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		defer r.Close()
+		for _, want := range []string{"not met true, not checked yet false", "not met true, met false"} {
+			time.Sleep(3 * time.Second)
+			var got []string
+			for _, m := range r.Measures() {
+				if state, _, _ := strings.Cut(m.Value, ":"); strings.Contains(m.Name.En, "expect") {
+					got = append(got, fmt.Sprint(state, " ", m.Bad))
+				}
+			}
+			if strings.Join(got, ", ") != want {
+				t.Errorf("verdicts = %q, want %q", got, want)
+			}
+		}
+	})
+}

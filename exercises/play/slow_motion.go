@@ -2,7 +2,6 @@ package play
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -14,21 +13,20 @@ import (
 // Slowly is like [On] for a scenario that a search has found. If the lab's clock can be controlled, it runs in slow motion after each line and during each
 // election, where much happens within a second.
 func Slowly(t lab.Topology, s lab.Scenario) kit.Exercise {
-	return newPlayground(t, func(ctx context.Context, r *kit.Run) error {
-		over := make(chan error, 1)
-		onScenarioEnd.Set(r, over)
-		events, cancel := r.Lab.Subscribe()
-		r.Background(func(ctx context.Context) {
-			defer cancel()
-			if len(s.Lines) > 0 {
-				_ = runAtSpeed(r, fastForwardSpeed, func() error { return r.Sleep(ctx, s.Lines[0].At-leadInTime) }) // slowDownOnEvents notices the end of life
-			}
-			slowDownOnEvents(ctx, r, events)
-		})
-		r.Background(func(ctx context.Context) { announceNextLine(ctx, r, s) })
-		r.Background(func(ctx context.Context) { over <- errors.Join(playScenario(ctx, r, s), r.Sleep(ctx, leadOutTime)) })
-		return startProgram(ctx, r)
+	return Script{Topology: t, Scenario: s, Slow: true}.Exercise()
+}
+
+// startSlowMotion controls the clock and announces the lines while a scenario plays.
+func startSlowMotion(r *kit.Run, s lab.Scenario) {
+	events, cancel := r.Lab.Subscribe()
+	r.Background(func(ctx context.Context) {
+		defer cancel()
+		if len(s.Lines) > 0 {
+			_ = runAtSpeed(r, fastForwardSpeed, func() error { return r.Sleep(ctx, s.Lines[0].At-leadInTime) }) // slowDownOnEvents notices the end of life
+		}
+		slowDownOnEvents(ctx, r, events)
 	})
+	r.Background(func(ctx context.Context) { announceNextLine(ctx, r, s) })
 }
 
 const (

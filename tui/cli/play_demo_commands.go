@@ -44,10 +44,11 @@ func playCommand(root *settings) *cobra.Command {
 			"Press w to save what you did to a file; redislab play FILE replays it. The default topology is sentinel.\n\n" + topologyHelp,
 		Example: "  redislab play\n  redislab play cluster:4,2\n  redislab play sentinel down-after-milliseconds=1500\n  redislab play --backend redis playground-1.txt",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			ex, err := root.playgroundOf(args)
+			script, err := root.playgroundOf(args)
 			if err != nil {
 				return asUsageError(err)
 			}
+			ex := script.Exercise()
 			s.playground, s.openLessonID, s.lang, s.lessonDirs = &ex, ex.ID, root.lang, root.lessonDirs
 			return openTUI(cmd.Context(), s)
 		},
@@ -97,72 +98,66 @@ func addASCIIFlag(cmd *cobra.Command, s *settings) {
 
 // playgroundOf returns the playground for the arguments of "play": a topology with its settings, or a scenario's
 // file.
-func (s *settings) playgroundOf(words []string) (kit.Exercise, error) {
+func (s *settings) playgroundOf(words []string) (play.Script, error) {
 	switch len(words) {
 	case 0:
 		words = []string{"sentinel"}
 		fallthrough
 	case 1:
-		if ex, isFile, err := playgroundFromFile(words[0]); isFile {
-			return ex, err
+		if script, isFile, err := scriptFromFile(words[0]); isFile {
+			return script, err
 		}
 		words = []string{play.WithShortTimeout(words[0])}
 	}
 	all, err := s.curriculum()
 	if err != nil {
-		return kit.Exercise{}, err
+		return play.Script{}, err
 	}
 	t, err := headless.ParseTopology(all, strings.Join(words, " "))
-	if err != nil {
-		return kit.Exercise{}, err
-	}
-	return play.On(t, lab.Scenario{}), nil
+	return play.Script{Topology: t}, err
 }
 
-// playgroundFromFile returns the playground that begins with the scenario in a file. isFile is false if there is no such
+// scriptFromFile returns the playground that begins with the scenario in a file. isFile is false if there is no such
 // file.
-func playgroundFromFile(name string) (ex kit.Exercise, isFile bool, err error) {
+func scriptFromFile(name string) (script play.Script, isFile bool, err error) {
 	text, err := textfile.ReadBytes(name, textfile.MaxLogSize)
 	if errors.Is(err, fs.ErrNotExist) {
-		return ex, false, nil
+		return script, false, nil
 	}
 	if err != nil {
-		return ex, true, err
+		return script, true, err
 	}
 	s, err := lab.ParseScenario(string(text))
 	if err != nil {
-		return ex, true, fmt.Errorf("%s: %w", name, err)
+		return script, true, fmt.Errorf("%s: %w", name, err)
 	}
 	t, err := s.Topology()
 	if err != nil {
-		return ex, true, fmt.Errorf("%s: %w", name, err)
+		return script, true, fmt.Errorf("%s: %w", name, err)
 	}
-	if explore.IsFound(string(text)) {
-		return play.Slowly(t, s), true, nil
-	}
-	return play.On(t, s), true, nil
+	return play.Script{File: name, Topology: t, Scenario: s, Slow: explore.IsFound(string(text))}, true, nil
 }
 
 // lessonsOf returns what run and grade should run: lessons by name and scenarios by file.
-func (s *settings) lessonsOf(words []string) ([]kit.Exercise, error) {
-	var scenarios []kit.Exercise
+func (s *settings) lessonsOf(words []string) ([]kit.Exercise, []play.Script, error) {
+	var scenarios []play.Script
 	var names []string
 	for _, w := range words {
-		switch ex, isFile, err := playgroundFromFile(w); {
+		switch script, isFile, err := scriptFromFile(w); {
 		case err != nil && isFile && !isFolder(w):
-			return nil, asUsageError(err)
+			return nil, nil, asUsageError(err)
 		case isFile && err == nil:
-			scenarios = append(scenarios, ex)
+			scenarios = append(scenarios, script)
 		default:
 			names = append(names, w)
 		}
 	}
 	all, err := s.curriculum()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	lessons, err := headless.MatchLessons(all, names)
-	return append(lessons, scenarios...), asUsageError(err)
+	return lessons, scenarios, asUsageError(err)
 }
 
 // isFolder reports whether a folder of this name exists. In the source folder of a chapter, a chapter's name can

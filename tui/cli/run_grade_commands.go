@@ -45,6 +45,7 @@ type runFlags struct {
 	timeout       time.Duration
 	asJSON        bool
 	scorePath     string
+	junitPath     string
 	chosenBackend backend
 }
 
@@ -52,29 +53,39 @@ func runCommand(root *settings) *cobra.Command {
 	var f runFlags
 	cmd := &cobra.Command{
 		Use: "run LESSON|CHAPTER|all|FILE...", Short: "Run lessons or saved scenarios without a terminal", Args: requireLessonArgs,
-		Long: "Run lessons without a terminal, each on fresh nodes. A FILE is a scenario saved in a playground.\n\n" +
+		Long: "Run lessons without a terminal, each on fresh nodes. A FILE is a scenario, such as one saved in a playground.\n" +
+			"A scenario fails if one of its expect lines isn't met, such as \"expect no lost writes\" or \"expect outage under 10s\".\n\n" +
 			"With --mode do, each step's checks must fail before the solution is applied, and pass afterwards.\n" +
 			"A lesson that the backend can't run is skipped, with the reason. The exit status is 0 only if no lesson failed.",
-		Example: "  redislab run all\n  redislab run --mode do --backend redis replication\n  redislab run --json single/first-node",
+		Example: "  redislab run all\n  redislab run --mode do --backend redis replication\n  redislab run --json single/first-node\n" +
+			"  redislab run --backend sim --junit report.xml outage.txt",
 		RunE: func(cmd *cobra.Command, words []string) error {
 			o, err := f.options(root, words)
+			if err != nil {
+				return err
+			}
+			junit, err := createReportFile("--junit", f.junitPath)
 			if err != nil {
 				return err
 			}
 			if !f.asJSON {
 				o.ResultOut = cmd.OutOrStdout()
 			}
-			return f.run(cmd, o, func(sum headless.Summary) error {
+			return f.run(cmd, o, func(sum headless.Summary) (err error) {
+				if junit != nil {
+					err = errors.Join(headless.PrintJUnit(junit, sum, o.Lang), junit.Close())
+				}
 				if f.asJSON {
-					return headless.PrintJSON(cmd.OutOrStdout(), sum)
+					return errors.Join(err, headless.PrintJSON(cmd.OutOrStdout(), sum))
 				}
 				headless.PrintSummary(cmd.OutOrStdout(), sum, o.Lang)
-				return nil
+				return err
 			})
 		},
 	}
 	f.addTo(cmd, kit.Watch)
 	cmd.Flags().BoolVar(&f.asJSON, "json", false, "print the results as one JSON document")
+	cmd.Flags().StringVar(&f.junitPath, "junit", "", "also write the results to `FILE` as JUnit XML")
 	return cmd
 }
 
@@ -92,7 +103,7 @@ func gradeCommand(root *settings) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			file, err := f.openScoreFile()
+			file, err := createReportFile("score file", f.scorePath)
 			if err != nil {
 				return err
 			}
@@ -112,15 +123,15 @@ func gradeCommand(root *settings) *cobra.Command {
 	return cmd
 }
 
-// openScoreFile opens the file for the score before anything runs, so that a bad name is reported at once. It
-// returns nil without --out.
-func (f *runFlags) openScoreFile() (*os.File, error) {
-	if f.scorePath == "" {
+// createReportFile creates a file for results before anything runs, so that a bad path is reported at once. It returns nil for an
+// empty path.
+func createReportFile(purpose, path string) (*os.File, error) {
+	if path == "" {
 		return nil, nil
 	}
-	file, err := os.Create(f.scorePath)
+	file, err := os.Create(path)
 	if err != nil {
-		return nil, fmt.Errorf("score file: %w", err)
+		return nil, fmt.Errorf("%s: %w", purpose, err)
 	}
 	return file, nil
 }
@@ -189,7 +200,7 @@ func (f *runFlags) options(root *settings, words []string) (headless.Options, er
 	if o.Lang, err = f.language(); err != nil {
 		return o, err
 	}
-	if o.Lessons, err = root.lessonsOf(words); err != nil {
+	if o.Lessons, o.Scenarios, err = root.lessonsOf(words); err != nil {
 		return o, err
 	}
 	if f.chosenBackend, err = findBackend(f.settings, false); err != nil {

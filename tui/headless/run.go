@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
+	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/say"
 	"redislab/tui/ports"
@@ -16,6 +17,7 @@ import (
 // Options say what to run and how.
 type Options struct {
 	Lessons       []kit.Exercise
+	Scenarios     []play.Script // run after the lessons
 	Mode          kit.Mode
 	Lang          kit.Lang
 	LessonTimeout time.Duration // for each lesson, in real time; 0 means none
@@ -27,7 +29,9 @@ type Options struct {
 	// directly.
 	WrapRun       func(f func()) error
 	RunnerOptions []kit.Option
-	ResultOut     io.Writer // receives the result of each lesson as soon as it has ended; may be nil
+	// OnReady is called with each lab that is ready, before its lesson begins. It may be nil.
+	OnReady   func(*lab.Lab) error
+	ResultOut io.Writer // receives the result of each lesson as soon as it has ended; may be nil
 	// ProgressOut receives a line every few seconds while ResultOut receives nothing. It may be nil.
 	ProgressOut io.Writer
 	// StopGracePeriod is how long to wait for a lesson that was interrupted or has timed out; 0 means without limit. After it, the run is Abandoned.
@@ -52,18 +56,23 @@ type StepResult struct {
 	Typed    []string      `json:"typed,omitempty"`
 	Checks   []CheckResult `json:"checks"`
 	Answer   string        `json:"answer,omitempty"` // the right answer to the question, computed from the run
+
+	unchecked []string // the names of the checks that the lesson did not get to
 }
 
 // LessonResult is the result of one lesson.
 type LessonResult struct {
 	ID       string            `json:"id"`
 	Title    string            `json:"title"`
-	Status   string            `json:"status"` // "passed", "failed", "skipped"
+	File     string            `json:"file,omitempty"` // of a scenario
+	Status   string            `json:"status"`         // "passed", "failed", "skipped"
 	Error    string            `json:"error,omitempty"`
 	Passed   int               `json:"checks_passed"`
 	Checks   int               `json:"checks_total"`
 	Steps    []StepResult      `json:"steps"`
 	Measures map[string]string `json:"measures,omitempty"`
+	Writes   *WriteFigures     `json:"writes,omitempty"` // of a scenario
+	Load     *LoadFigures      `json:"load,omitempty"`   // of a scenario
 	Refused  []ErrorReply      `json:"refused,omitempty"`
 	Seconds  float64           `json:"took_s"` // real time
 	Stopped  bool              `json:"-"`      // by a signal or the timeout
@@ -106,6 +115,7 @@ func Run(ctx context.Context, o Options) Summary {
 	began := time.Now()
 	sum := Summary{Mode: o.Mode, Backend: o.Backend, Server: o.ServerVersion, Lessons: []LessonResult{}}
 	var at runPosition
+	scenarios := o.addScenarios()
 	showProgress := func() func() { return StartProgress(o.ProgressOut, func() string { return at.text(o) }) }
 	for i, stop := 0, func() {}; i < len(o.Lessons) && ctx.Err() == nil && !sum.Abandoned; i++ {
 		if at.startLesson(i); i == 0 || o.ResultOut != nil {
@@ -119,6 +129,9 @@ func Run(ctx context.Context, o Options) Summary {
 		began := time.Now()
 		took := runWithTimeout(ctx, o, o.Lessons[i], &at, grace)
 		l := took.result(o, o.Lessons[i])
+		if s := scenarios[i]; s != nil {
+			s.addTo(&l, o.Lang)
+		}
 		l.Seconds, sum.Abandoned = time.Since(began).Seconds(), took.abandoned
 		if sum.add(l); o.ResultOut != nil {
 			stop()
@@ -186,6 +199,14 @@ func runLesson(ctx context.Context, o Options, ex kit.Exercise, at *runPosition)
 		return lessonRun{err: err}
 	}
 	t := lessonRun{typedByStep: map[string][]string{}}
+	if begin := ex.Begin; o.OnReady != nil {
+		ex.Begin = func(ctx context.Context, r *kit.Run) error {
+			if err := o.OnReady(r.Lab); err != nil || begin == nil {
+				return err
+			}
+			return begin(ctx, r)
+		}
+	}
 	r := kit.New(ex, b, o.Mode, o.Lang, o.RunnerOptions...)
 	r.Observe(func(p kit.Progress) {
 		if p.Kind == kit.Entered {
@@ -214,6 +235,9 @@ func (l *LessonResult) copyReport(ex kit.Exercise, rep kit.Report, typed map[str
 		if i < len(rep.Steps) {
 			s.copyReport(rep.Steps[i])
 			s.OK = len(rep.Steps[i].Results) == len(st.Checks) && kit.AllOK(rep.Steps[i].Results)
+		}
+		for _, c := range st.Checks[min(len(s.Checks), len(st.Checks)):] {
+			s.unchecked = append(s.unchecked, c.Name.In(lang))
 		}
 		for _, c := range s.Checks {
 			if c.OK {

@@ -1,6 +1,7 @@
 package headless
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"maps"
@@ -15,7 +16,7 @@ import (
 // lessonText formats the result of a lesson for people.
 func lessonText(l LessonResult, lang kit.Lang) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s  %s\n", l.ID, l.Title)
+	fmt.Fprintf(&b, "%s  %s\n", cmp.Or(l.File, l.ID), l.Title)
 	if l.Status == "skipped" {
 		fmt.Fprintf(&b, "  %s%s\n", i18n.RunSkipped.In(lang), l.Error)
 		return b.String()
@@ -25,13 +26,16 @@ func lessonText(l LessonResult, lang kit.Lang) string {
 			stepText(&b, s, lang)
 		}
 	}
-	if l.Checks == 0 { // a scenario has no checks, only measured values
+	if l.Checks == 0 || l.File != "" {
 		for _, name := range slices.Sorted(maps.Keys(l.Measures)) {
 			fmt.Fprintf(&b, "    %s: %s\n", name, l.Measures[name])
 		}
 	}
 	for _, r := range l.Refused {
 		fmt.Fprintf(&b, "  ! %s\n", r.text(lang))
+	}
+	for _, note := range l.scenarioNotes(lang) {
+		fmt.Fprintf(&b, "  ! %s\n", note)
 	}
 	status := i18n.RunPassed.In(lang)
 	if l.Status != "passed" {
@@ -79,6 +83,8 @@ func PrintSummary(w io.Writer, s Summary, l kit.Lang) {
 		word = i18n.RunNotOK.In(lang)
 	} else if s.Refused > 0 {
 		word = say.Sprintf(l, "finished with refused commands (%d)", "已完成，但有 %d 条命令被拒绝", s.Refused)
+	} else if !slices.ContainsFunc(s.Lessons, func(l LessonResult) bool { return !l.checkedNothing() }) {
+		word = say.Sprintf(l, "finished, but nothing was checked", "已完成，但没有检查任何内容")
 	}
 	where := s.Backend
 	if s.Server != "" {

@@ -1,0 +1,116 @@
+package headless
+
+import (
+	"maps"
+	"slices"
+	"sync/atomic"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/play"
+	"redislab/lab/say"
+)
+
+// WriteFigures say what has become of the writes during a scenario.
+type WriteFigures struct {
+	Acknowledged int    `json:"acknowledged"`
+	Lost         int    `json:"lost"`
+	AtRisk       int    `json:"at_risk"`              // a failover can still lose them
+	Unverified   string `json:"unverified,omitempty"` // why they could not be read back at the end; Lost is then what was known before
+}
+
+// LoadFigures say how the lab's own writer has fared during a scenario.
+type LoadFigures struct {
+	LongestOutageMillis int64          `json:"longest_outage_ms"`
+	OutageLasts         bool           `json:"outage_lasts"` // at the end
+	Errors              map[string]int `json:"errors"`       // by kind
+}
+
+// scenarioRun is a scenario among the lessons of a run.
+type scenarioRun struct {
+	play.Script
+	result atomic.Pointer[play.Result] // an abandoned lab may still store it
+}
+
+// addScenarios appends the scenarios to the lessons, and returns them by their index there.
+func (o *Options) addScenarios() map[int]*scenarioRun {
+	runs := map[int]*scenarioRun{}
+	o.Lessons = slices.Clip(o.Lessons)
+	for _, script := range o.Scenarios {
+		s := &scenarioRun{Script: script}
+		s.result.Store(&play.Result{})
+		s.Report = func(r play.Result) { s.result.Store(&r) }
+		runs[len(o.Lessons)] = s
+		o.Lessons = append(o.Lessons, s.Exercise())
+	}
+	return runs
+}
+
+// addTo adds the scenario's figures to its result, and a check for each expectation.
+func (s *scenarioRun) addTo(l *LessonResult, lang kit.Lang) {
+	res := *s.result.Load()
+	l.File = s.File
+	for i, e := range s.Scenario.Expectations() {
+		c := CheckResult{Name: e.String(), Seen: say.Sprintf(lang, "not checked: the scenario did not get that far", "未检查：场景没有运行到这里")}
+		if i < len(res.Verdicts) {
+			c.OK, c.Seen = res.Verdicts[i].OK, res.Verdicts[i].Seen.In(lang)
+		}
+		l.addCheck(c)
+	}
+	l.addFigures(res, lang)
+}
+
+// addCheck adds a check to the only step of a scenario.
+func (l *LessonResult) addCheck(c CheckResult) {
+	step := &l.Steps[0]
+	if l.Checks++; c.OK {
+		l.Passed++
+	} else {
+		c.Awaited, step.OK = c.Name, false
+	}
+	if step.Checks = append(step.Checks, c); !c.OK && l.Status == "passed" {
+		l.Status = "failed"
+	}
+}
+
+func (l *LessonResult) addFigures(res play.Result, lang kit.Lang) {
+	load := res.Load
+	if w := res.Writes; w != nil {
+		l.Writes = &WriteFigures{Acknowledged: w.Acknowledged, Lost: w.Lost, AtRisk: w.AtRisk}
+		if w.Err != nil {
+			l.Writes.Lost, l.Writes.Unverified = max(w.Lost, load.Wrong), say.In(lang, w.Err)
+		}
+		load.Done, load.Wrong = l.Writes.Acknowledged, l.Writes.Lost
+	}
+	if load.Kind == "" {
+		return
+	}
+	l.Load = &LoadFigures{LongestOutageMillis: load.Longest.Milliseconds(), OutageLasts: load.Without > 0, Errors: map[string]int{}}
+	maps.Copy(l.Load.Errors, load.Errors)
+	if l.Measures == nil {
+		l.Measures = map[string]string{}
+	}
+	for _, m := range play.Figures(load, lang) { // the playground's own are a moment older
+		l.Measures[m.Name.In(lang)] = m.Value
+	}
+}
+
+// checkedNothing reports whether l is a scenario that ran without any check.
+func (l LessonResult) checkedNothing() bool {
+	return l.File != "" && l.Checks == 0 && l.Status == "passed"
+}
+
+// scenarioNotes returns what a reader must know besides the checks and figures.
+func (l LessonResult) scenarioNotes(lang kit.Lang) (notes []string) {
+	switch w := l.Writes; {
+	case w == nil:
+	case w.Unverified != "":
+		notes = append(notes, say.Sprintf(lang, "more writes may be lost, since they can't be read back: %s", "可能还有写入丢失，因为无法读回数据：%s", w.Unverified))
+	case w.AtRisk > 0:
+		notes = append(notes, say.Sprintf(lang, "a failover can still lose %d acknowledged writes", "故障转移还可能丢失 %d 次已确认的写入", w.AtRisk))
+	}
+	if l.checkedNothing() {
+		notes = append(notes, say.Sprintf(lang, "nothing was checked: add a line such as \"expect no lost writes\" or \"expect outage under 10s\" to %s",
+			"没有检查任何内容：请在 %s 中加一行，例如 \"expect no lost writes\" 或 \"expect outage under 10s\"", l.File))
+	}
+	return notes
+}

@@ -1,0 +1,109 @@
+package headless
+
+import (
+	"bytes"
+	"encoding/xml"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/play"
+	"redislab/lab"
+	"redislab/lab/inproc"
+)
+
+// losingScenario loses the writes of its first second.
+const losingScenario = "topology single\n1s kill node-1\n2s restart node-1\n"
+
+// runScenario runs a scenario in simulated time, and returns its summary and its output.
+func runScenario(t *testing.T, text string) (sum Summary, output string) {
+	t.Helper()
+	s, err := lab.ParseScenario(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	topology, _ := s.Topology()
+	var out bytes.Buffer
+	inproc.Bubble(t, func(t *testing.T) {
+		sum = Run(t.Context(), Options{
+			Scenarios: []play.Script{{File: "a.txt", Topology: topology, Scenario: s}}, Mode: kit.Watch, Lang: kit.En, ResultOut: &out,
+			OpenBackend: func() (lab.Backend, error) { return inproc.Sim(), nil },
+		})
+	})
+	PrintSummary(&out, sum, kit.En)
+	return sum, out.String()
+}
+
+func wantInOutput(t *testing.T, out string, wants ...string) {
+	t.Helper()
+	for _, want := range wants {
+		if !strings.Contains(out, want) {
+			t.Errorf("%q is missing in\n%s", want, out)
+		}
+	}
+}
+
+// wantJUnit compares the test cases of a summary, each as "suite/name outcome".
+func wantJUnit(t *testing.T, sum Summary, want ...string) {
+	t.Helper()
+	var text bytes.Buffer
+	var report junitReport
+	if err := PrintJUnit(&text, sum, kit.En); err != nil {
+		t.Fatal(err)
+	}
+	if err := xml.Unmarshal(text.Bytes(), &report); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, suite := range report.Suites {
+		for _, c := range suite.Cases {
+			line := suite.Name + "/" + c.Name
+			for outcome, reason := range map[string]*junitReason{" failure": c.Failure, " error": c.Error, " skipped": c.Skipped} {
+				if reason != nil && reason.Message != "" {
+					line += outcome
+				}
+			}
+			got = append(got, line)
+		}
+	}
+	if !slices.Equal(got, want) || report.Tests != len(want) || report.Failures != strings.Count(fmt.Sprint(want), " failure") {
+		t.Errorf("test cases = %q, counts = %+v; want %q", got, report.junitCounts, want)
+	}
+}
+
+func TestUnmetExpectationFailsTheRun(t *testing.T) {
+	sum, out := runScenario(t, losingScenario+"expect no lost writes\nexpect outage under 5s")
+	l := sum.Lessons[0]
+	if sum.OK || sum.Score != (Score{1, 2, 50}) || l.File != "a.txt" {
+		t.Errorf("summary = %+v; want a failure of a.txt with 1 of 2 checks", sum)
+	}
+	if l.Writes.Lost < 10 || l.Writes.Acknowledged <= l.Writes.Lost || l.Load.LongestOutageMillis < 900 || len(l.Load.Errors) == 0 {
+		t.Errorf("writes = %+v, load = %+v; want a second of lost writes and a second of errors", l.Writes, l.Load)
+	}
+	lost := strconv.Itoa(l.Writes.Lost)
+	wantInOutput(t, out, "✗ expect no lost writes — saw: "+lost+" of", "✓ expect outage under 5s", "now missing: "+lost)
+	wantJUnit(t, sum, "a.txt/expect no lost writes failure", "a.txt/expect outage under 5s")
+}
+
+func TestScenarioWithoutExpectationsSaysSo(t *testing.T) {
+	sum, out := runScenario(t, losingScenario)
+	if !sum.OK {
+		t.Errorf("summary = %+v, want OK", sum)
+	}
+	wantInOutput(t, out, "now missing: "+strconv.Itoa(sum.Lessons[0].Writes.Lost), `add a line such as "expect no lost writes"`, "finished, but nothing was checked")
+	wantJUnit(t, sum, "a.txt/run skipped")
+}
+
+func TestExpectationsOfAStoppedScenarioFail(t *testing.T) {
+	sum, out := runScenario(t, "topology single\n1s expect master node-1\n1s kill node-7\nexpect master node-1")
+	wantInOutput(t, out, "✗ expect master node-1 — saw: not checked")
+	wantJUnit(t, sum, "a.txt/1s expect master node-1", "a.txt/expect master node-1 failure", "a.txt/run error")
+}
+
+func TestJUnitOfLessons(t *testing.T) {
+	sum, _ := run(t, exercise("bad", true), exercise("real", false, lab.CanRealRedis))
+	wantJUnit(t, sum, "bad/set: k is v failure", "bad/rest: k is v skipped", "bad/rest: k is v skipped", "real/run skipped")
+}
