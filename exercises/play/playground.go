@@ -49,39 +49,52 @@ func On(t lab.Topology, s lab.Scenario) kit.Exercise {
 
 // replayActions plays what a learner has typed before. That includes typos, which are no reason to fail.
 func replayActions(ctx context.Context, l *lab.Lab, s lab.Scenario) error {
+	if clock, ok := l.ControlClock(); ok {
+		clock.SetSpeed(rewindClockSpeed)
+		defer clock.SetSpeed(1)
+	} else {
+		s = withShortPauses(s)
+	}
 	if err := s.Play(ctx, l); !errors.Is(err, lab.ErrMalformed) {
 		return err
 	}
 	return nil
 }
 
-// rewindTo returns the playground of a topology as it was at a moment. The lab itself starts its programs again.
-func rewindTo(t lab.Topology, m *lab.Moment) kit.Exercise {
-	ex := newPlayground(t, func(_ context.Context, r *kit.Run) error {
+// rewindTo returns the playground as it was at a moment. The lab itself starts its loads again.
+func (s Script) rewindTo(m *lab.Moment) kit.Exercise {
+	ex := s.newPlayground(func(ctx context.Context, r *kit.Run) error {
 		reportLoads(r)
-		return nil
+		return s.restartProgram(ctx, r)
 	})
 	ex.From = m
 	return ex
 }
 
+// restartProgram starts the user's program, if there is one, on a lab that is past the scenario.
+func (s Script) restartProgram(ctx context.Context, r *kit.Run) error {
+	if s.Program == nil {
+		return nil
+	}
+	return Script{Program: s.Program}.begin(ctx, r)
+}
+
 // rewindClockSpeed is how fast a playground repeats earlier actions, on a clock that can be controlled.
 const rewindClockSpeed = 20
 
-// withReplay returns the playground of a topology that first repeats scenario s. That is for labs that can't return to a moment: chance may
-// decide otherwise than before.
-func withReplay(t lab.Topology, s lab.Scenario) kit.Exercise {
-	return newPlayground(t, func(ctx context.Context, r *kit.Run) error {
-		if err := startProgram(ctx, r); err != nil {
+// withReplay returns the playground that first repeats what was done. That is for labs that can't return to a moment: chance may decide
+// otherwise than before.
+func (s Script) withReplay(done lab.Scenario) kit.Exercise {
+	return s.newPlayground(func(ctx context.Context, r *kit.Run) error {
+		if s.Program == nil {
+			if err := startProgram(ctx, r); err != nil {
+				return err
+			}
+		}
+		if err := replayActions(ctx, r.Lab, done); err != nil {
 			return err
 		}
-		clock, ok := r.Lab.ControlClock()
-		if !ok {
-			return replayActions(ctx, r.Lab, withShortPauses(s))
-		}
-		clock.SetSpeed(rewindClockSpeed)
-		defer clock.SetSpeed(1)
-		return replayActions(ctx, r.Lab, s)
+		return s.restartProgram(ctx, r)
 	})
 }
 
@@ -104,16 +117,16 @@ func withShortPauses(s lab.Scenario) lab.Scenario {
 	return s
 }
 
-func newPlayground(t lab.Topology, begin func(context.Context, *kit.Run) error) kit.Exercise {
-	texts := fs.FS(lessonMarkdown)
+func (s Script) newPlayground(begin func(context.Context, *kit.Run) error) kit.Exercise {
+	t, texts := s.Topology, fs.FS(lessonMarkdown)
 	if len(t.Nodes) == 1 && topologyKindOf(t) == "replicas" { // a single node has its own text under the same ID
 		texts, _ = fs.Sub(lessonMarkdown, "single") // fails only for an invalid name
 	}
 	return kit.Bind(texts, kit.Exercise{
 		ID: "play/" + topologyKindOf(t), Chapter: "play", Free: true,
 		Topology: func() lab.Topology { return t },
-		Again:    func(s lab.Scenario) kit.Exercise { return withReplay(t, s) },
-		Back:     func(m *lab.Moment) kit.Exercise { return rewindTo(t, m) },
+		Again:    s.withReplay,
+		Back:     s.rewindTo,
 		Begin:    begin,
 		Steps: []kit.Step{{
 			Name: "play", Look: suggestedCommands(topologyKindOf(t)),

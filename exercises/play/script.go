@@ -3,6 +3,7 @@ package play
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 
 	"redislab/exercises/kit"
@@ -15,7 +16,8 @@ type Script struct {
 	File     string // where the scenario comes from; "" for nowhere
 	Topology lab.Topology
 	Scenario lab.Scenario
-	Slow     bool // see [Slowly]
+	Slow     bool     // see [Slowly]; it has no effect with a Program, whose own clock would not slow down
+	Program  *Program // runs instead of the lab's own writer; nil for none
 
 	// Report receives the result before the lab closes, also if the scenario was cut short. If Report is nil, the playground shows the
 	// verdicts among its figures.
@@ -24,89 +26,138 @@ type Script struct {
 
 // Result is what a script has found.
 type Result struct {
-	Verdicts []lab.Verdict // of the first expectations; of all, unless the scenario was cut short
+	Verdicts []lab.Verdict // one for each expectation
 	Load     lab.LoadStatus
-	Writes   *lab.WriteCount // at the end; nil if the scenario was cut short
+	Writes   *lab.WriteCount // at the end; nil if they were not counted
+	Program  *ProgramResult  // nil if no program ran
+}
+
+// Unplayed returns the result of a script that has not begun: no expectation is met.
+func (s Script) Unplayed() (res Result) {
+	for _, e := range s.Scenario.Expectations() {
+		res.Verdicts = append(res.Verdicts, lab.Verdict{Expectation: e, Seen: say.Textf("not checked: the scenario did not get that far", "未检查：场景没有运行到这里")})
+	}
+	return res
 }
 
 // onScenarioEnd receives the scenario's error when it has ended and is judged.
 const onScenarioEnd kit.Key[chan error] = "played"
 
 // Exercise returns the playground. Without a learner, its step ends with the scenario; an unmet expectation doesn't fail the step.
-func (s Script) Exercise() kit.Exercise {
-	return newPlayground(s.Topology, func(ctx context.Context, r *kit.Run) error {
-		over := make(chan error, 1)
-		onScenarioEnd.Set(r, over)
-		if s.Slow {
+func (s Script) Exercise() kit.Exercise { return s.newPlayground(s.begin) }
+
+func (s Script) begin(ctx context.Context, r *kit.Run) error {
+	p := &player{Script: s, r: r, result: s.Unplayed()}
+	p.judged = make([]bool, len(p.result.Verdicts))
+	p.showUnjudged(say.Textf("not checked yet", "尚未检查"))
+	play := p.playBesideProgram
+	if s.Program == nil {
+		if play = p.play; s.Slow {
 			startSlowMotion(r, s.Scenario)
 		}
 		if err := startProgram(ctx, r); err != nil {
 			return err
 		}
-		r.Background(func(ctx context.Context) { over <- s.play(ctx, r) })
-		return nil
+	}
+	over := make(chan error, 1)
+	onScenarioEnd.Set(r, over)
+	r.Background(func(ctx context.Context) {
+		err := play(ctx)
+		p.showUnjudged(say.Textf("not checked", "未检查"))
+		if s.Report != nil {
+			p.result.Load = r.Lab.WriteLoad()
+			s.Report(p.result)
+		}
+		over <- errors.Join(err, ctx.Err())
 	})
+	return nil
 }
 
-// play plays the scenario and judges its expectations.
-func (s Script) play(ctx context.Context, r *kit.Run) error {
-	var res Result
-	count := r.Lab.CountWrites
-	judge := func(e lab.Expectation) {
-		if v := r.Lab.Judge(ctx, e, count); ctx.Err() == nil {
-			res.Verdicts = append(res.Verdicts, v)
-			s.showVerdict(r, v)
-		}
-	}
-	if s.Report != nil {
-		defer func() {
-			res.Load = r.Lab.WriteLoad()
-			s.Report(res)
-		}()
-	}
-	s.showExpectations(r, say.Textf("not checked yet", "尚未检查"), 0)
-	err := s.Scenario.PlayLines(ctx, r.Lab, judge)
-	if err != nil && !errors.Is(err, lab.ErrMalformed) {
-		if ctx.Err() == nil { // with a learner, nobody waits for the error
-			r.Show("The scenario has stopped", "场景已中止", say.In(r.Lang, err), true)
-			s.showExpectations(r, say.Textf("not checked", "未检查"), len(res.Verdicts))
-		}
+// player plays a script on one lab.
+type player struct {
+	Script
+	r      *kit.Run
+	result Result
+	judged []bool // like result.Verdicts
+}
+
+// play plays the scenario beside the lab's own writer, and judges its expectations.
+func (p *player) play(ctx context.Context) error {
+	err := p.playLines(ctx, p.Scenario)
+	if stopped(err) {
 		return err
 	}
 	settle := lab.ScenarioSettleTime
-	if s.Slow {
+	if p.Slow {
 		settle += leadOutTime
 	}
-	if err := r.Sleep(ctx, settle); err != nil {
+	if p.r.Sleep(ctx, settle) != nil {
 		return err
 	}
-	final := sync.OnceValue(func() lab.WriteCount { return r.Lab.CountWrites(ctx) }) // so that verdicts and figures agree
-	count = func(context.Context) lab.WriteCount { return final() }
-	for _, e := range s.Scenario.Expectations()[len(res.Verdicts):] {
-		judge(e)
-	}
-	if s.Report != nil {
+	final := sync.OnceValue(func() lab.WriteCount { return p.r.Lab.CountWrites(ctx) }) // once, so that verdicts and figures agree
+	p.judgeAtEnd(ctx, func(lab.Expectation) bool { return true }, func(context.Context) lab.WriteCount { return final() })
+	if p.Report != nil {
 		w := final()
-		res.Writes = &w
+		p.result.Writes = &w
 	}
-	return errors.Join(err, ctx.Err())
+	return err
 }
 
-// showExpectations shows the same state for the expectations from number first on.
-func (s Script) showExpectations(r *kit.Run, state say.Text, first int) {
-	for _, e := range s.Scenario.Expectations()[first:] {
-		if s.Report == nil {
-			r.Show(e.String(), e.String(), state.In(r.Lang), false)
+// stopped reports whether an error of playLines has ended the scenario early.
+func stopped(err error) bool { return err != nil && !errors.Is(err, lab.ErrMalformed) }
+
+// playLines plays a scenario's lines. If the lab can't carry out one, it shows that among the figures: with a learner, nobody waits for
+// its error.
+func (p *player) playLines(ctx context.Context, s lab.Scenario) error {
+	err := s.PlayLines(ctx, p.r.Lab, func(e lab.Expectation) { p.judge(ctx, e, p.r.Lab.CountWrites) })
+	if stopped(err) && ctx.Err() == nil {
+		p.r.Show("The scenario has stopped", "场景已中止", say.In(p.r.Lang, err), true)
+	}
+	return err
+}
+
+// judgeAtEnd judges the chosen expectations that have no time.
+func (p *player) judgeAtEnd(ctx context.Context, chosen func(lab.Expectation) bool, count func(context.Context) lab.WriteCount) {
+	for _, e := range p.Scenario.Expectations() {
+		if e.AtEnd && chosen(e) {
+			p.judge(ctx, e, count)
 		}
 	}
 }
 
-func (s Script) showVerdict(r *kit.Run, v lab.Verdict) {
-	value := r.Say("met: %s", "满足：%s", v.Seen)
-	if !v.OK {
-		value = r.Say("not met: %s", "未满足：%s", v.Seen)
+func (p *player) judge(ctx context.Context, e lab.Expectation, count func(context.Context) lab.WriteCount) {
+	v := p.r.Lab.Judge(ctx, e, count)
+	if ctx.Err() != nil {
+		return
 	}
-	if s.Report == nil {
-		r.Show(v.String(), v.String(), value, !v.OK)
+	for i := range p.result.Verdicts {
+		if !p.judged[i] && p.result.Verdicts[i].Expectation == e { // a scenario may have the same line twice
+			p.result.Verdicts[i], p.judged[i] = v, true
+			break
+		}
 	}
+	if v.OK {
+		p.showExpectation(e, say.Textf("met: %s", "满足：%s", v.Seen), false)
+	} else {
+		p.showExpectation(e, say.Textf("not met: %s", "未满足：%s", v.Seen), true)
+	}
+}
+
+func (p *player) showUnjudged(state say.Text) {
+	for i, v := range p.result.Verdicts {
+		if !p.judged[i] {
+			p.showExpectation(v.Expectation, state, false)
+		}
+	}
+}
+
+func (p *player) showExpectation(e lab.Expectation, state say.Text, bad bool) {
+	if p.Report == nil {
+		p.r.Show(e.String(), e.String(), state.In(p.r.Lang), bad)
+	}
+}
+
+// expects reports whether the scenario has an expectation of some kind.
+func (s Script) expects(kind func(lab.Expectation) bool) bool {
+	return slices.ContainsFunc(s.Scenario.Expectations(), kind)
 }

@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"strings"
@@ -14,6 +16,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/explore"
+	"redislab/lab/say"
 	"redislab/lab/textfile"
 	"redislab/tui/headless"
 	"redislab/tui/i18n"
@@ -39,22 +42,61 @@ and speaks=7.2 limits the nodes to that Redis version.`
 func playCommand(root *settings) *cobra.Command {
 	var s settings
 	cmd := &cobra.Command{
-		Use: "play [TOPOLOGY [NAME=VALUE...] | FILE]", Short: "Break a running topology and see how a client is affected",
+		Use: "play [TOPOLOGY [NAME=VALUE...] | FILE] [-- COMMAND...]", Short: "Break a running topology and see how a client is affected",
 		Long: "Open a playground: a running topology, and a program that keeps writing to it.\nBreak things, and see how the program is affected.\n\n" +
-			"Press w to save what you did to a file; redislab play FILE replays it. The default topology is sentinel.\n\n" + topologyHelp,
-		Example: "  redislab play\n  redislab play cluster:4,2\n  redislab play sentinel down-after-milliseconds=1500\n  redislab play --backend redis playground-1.txt",
+			"Press w to save what you did to a file; redislab play FILE replays it. The default topology is sentinel.\n\n" +
+			"With a COMMAND, your own program runs in the playground instead, and its output goes to a file.\n" + programHelp + "\n\n" + topologyHelp,
+		Example: "  redislab play\n  redislab play cluster:4,2\n  redislab play sentinel down-after-milliseconds=1500\n  redislab play --backend redis playground-1.txt\n" +
+			"  redislab play cluster -- node worker.js",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			script, err := root.playgroundOf(args)
+			words, program, err := cutProgram(cmd, args)
+			if err != nil && len(program) > 0 {
+				return asUsageError(err)
+			}
+			script, err := root.playgroundOf(words)
 			if err != nil {
 				return asUsageError(err)
 			}
-			ex := script.Exercise()
-			s.playground, s.openLessonID, s.lang, s.lessonDirs = &ex, ex.ID, root.lang, root.lessonDirs
-			return openTUI(cmd.Context(), s)
+			if s.lang, s.lessonDirs = root.lang, root.lessonDirs; len(program) > 0 {
+				return s.playWithProgram(cmd.Context(), cmd.OutOrStdout(), script, program)
+			}
+			return s.openPlayground(cmd.Context(), script)
 		},
 	}
 	addOpenFlags(cmd, &s)
 	return cmd
+}
+
+func (s settings) openPlayground(ctx context.Context, script play.Script) error {
+	ex := script.Exercise()
+	s.playground, s.openLessonID = &ex, ex.ID
+	return openTUI(ctx, s)
+}
+
+// playWithProgram opens a playground in which the user's program runs. Afterwards it says on out where the program's output is.
+func (s settings) playWithProgram(ctx context.Context, out io.Writer, script play.Script, program []string) error {
+	lang, err := s.language()
+	if err != nil {
+		return err
+	}
+	if script, err = script.WithProgram(play.Program{Args: program}); err != nil {
+		return asUsageError(err)
+	}
+	log, err := os.CreateTemp("", "redislab-output-*.log")
+	if err != nil {
+		return say.Errorf("creating a file for the output of %s: %w; set TMPDIR to a folder that you can write to", "为 %s 的输出创建文件：%w；请把 TMPDIR 设为可写的目录", program[0], err)
+	}
+	script.Program.Output = log
+	if _, isSet := os.LookupEnv("PYTHONUNBUFFERED"); !isSet { // otherwise Python holds its output back, since that goes to a pipe
+		_ = os.Setenv("PYTHONUNBUFFERED", "1") // fails only for an invalid name
+	}
+	err = s.openPlayground(ctx, script)
+	size, _ := log.Seek(0, io.SeekCurrent)
+	if err = errors.Join(err, log.Close()); size == 0 { // the program never started
+		return errors.Join(err, os.Remove(log.Name()))
+	}
+	fmt.Fprintln(out, say.Sprintf(lang, "The output of %s is in %s", "%s 的输出保存在 %s", program[0], log.Name()))
+	return err
 }
 
 func demoCommand(root *settings) *cobra.Command {

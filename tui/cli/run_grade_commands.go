@@ -1,16 +1,22 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
+	"os/signal"
 	"runtime"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"redislab/exercises/kit"
+	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/control"
+	"redislab/lab/say"
 	"redislab/node/product"
 	"redislab/node/version"
 	"redislab/tui/headless"
@@ -52,18 +58,21 @@ type runFlags struct {
 func runCommand(root *settings) *cobra.Command {
 	var f runFlags
 	cmd := &cobra.Command{
-		Use: "run LESSON|CHAPTER|all|FILE...", Short: "Run lessons or saved scenarios without a terminal", Args: requireLessonArgs,
+		Use: "run LESSON|CHAPTER|all|FILE... [-- COMMAND...]", Short: "Run lessons or saved scenarios without a terminal", Args: requireLessonArgs,
 		Long: "Run lessons without a terminal, each on fresh nodes. A FILE is a scenario, such as one saved in a playground.\n" +
 			"A scenario fails if one of its expect lines isn't met, such as \"expect no lost writes\" or \"expect outage under 10s\".\n\n" +
 			"With --mode do, each step's checks must fail before the solution is applied, and pass afterwards.\n" +
-			"A lesson that the backend can't run is skipped, with the reason. The exit status is 0 only if no lesson failed.",
+			"A lesson that the backend can't run is skipped, with the reason. The exit status is 0 only if no lesson failed.\n\n" +
+			"With a COMMAND, one scenario plays while COMMAND runs, counting from its first Redis command. If COMMAND fails, run exits with\n" +
+			"its status. No time limit applies unless you set --timeout.\n" + programHelp,
 		Example: "  redislab run all\n  redislab run --mode do --backend redis replication\n  redislab run --json single/first-node\n" +
-			"  redislab run --backend sim --junit report.xml outage.txt",
+			"  redislab run --backend sim --junit report.xml outage.txt\n  redislab run --speed 10 outage.txt -- mvn test",
 		RunE: func(cmd *cobra.Command, words []string) error {
-			o, err := f.options(root, words)
+			o, err := f.optionsWithProgram(cmd, root, words)
 			if err != nil {
 				return err
 			}
+			o.OnReady = func(l *lab.Lab) { f.applySpeed(cmd.ErrOrStderr(), l) }
 			junit, err := createReportFile("--junit", f.junitPath)
 			if err != nil {
 				return err
@@ -84,9 +93,68 @@ func runCommand(root *settings) *cobra.Command {
 		},
 	}
 	f.addTo(cmd, kit.Watch)
+	addSpeedFlag(cmd, &f.settings)
 	cmd.Flags().BoolVar(&f.asJSON, "json", false, "print the results as one JSON document")
 	cmd.Flags().StringVar(&f.junitPath, "junit", "", "also write the results to `FILE` as JUnit XML")
 	return cmd
+}
+
+// optionsWithProgram is like options for arguments that may end with the user's program.
+func (f *runFlags) optionsWithProgram(cmd *cobra.Command, root *settings, args []string) (headless.Options, error) {
+	words, program, err := cutProgram(cmd, args)
+	if err != nil && len(program) > 0 {
+		if _, _, notLessons := root.lessonsOf(program); notLessons != nil {
+			return headless.Options{}, asUsageError(err)
+		}
+	}
+	if err != nil || program == nil { // the dashes have only ended the flags
+		return f.options(root, args)
+	}
+	o, err := f.options(root, words)
+	switch {
+	case err != nil:
+		return o, err
+	case len(o.Lessons) > 0 || len(o.Scenarios) != 1:
+		return o, asUsageError(say.Errorf("a command runs beside exactly one scenario file: redislab run FILE -- %s", "命令只能与一个场景文件一起运行：redislab run FILE -- %s", program[0]))
+	case f.chosenBackend.simulated:
+		return o, asUsageError(say.Errorf("a command can't reach nodes in simulated time: leave out --backend %s, and use --speed 10 to save time",
+			"命令无法连接模拟时间中的节点：请去掉 --backend %s，可用 --speed 10 节省时间", f.backend))
+	case !cmd.Flags().Changed("timeout"):
+		o.LessonTimeout = 0
+	}
+	p := control.Program{Args: program, Stdin: cmd.InOrStdin(), Stdout: cmd.OutOrStdout(), Stderr: cmd.ErrOrStderr()}
+	if f.asJSON {
+		p.Stdout = p.Stderr
+	}
+	o.Scenarios[0], err = o.Scenarios[0].WithProgram(play.Program{Args: program, Run: func(labCtx context.Context, s *control.Server) (int, error) {
+		return runBesideScenario(cmd.Context(), labCtx, s, p)
+	}})
+	return o, asUsageError(err)
+}
+
+// runBesideScenario runs the user's program in the foreground. Signals, which end ctx, go to the program, and the lab stays while the
+// program cleans up. The program is killed if labCtx ends for another reason, such as the timeout.
+func runBesideScenario(ctx, labCtx context.Context, s *control.Server, p control.Program) (status int, err error) {
+	defer delayExit(ctx)()
+	forcedExiterFromContext(ctx).isQuiet.Store(true)
+	passedOn := []os.Signal{syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT}
+	if !terminalInterruptsChildren() { // a second interrupt would cut the program's clean-up short
+		passedOn = append(passedOn, os.Interrupt)
+	}
+	signals := make(chan os.Signal, len(passedOn))
+	signal.Notify(signals, passedOn...)
+	defer signal.Stop(signals)
+	if p.Signals = signals; ctx.Err() != nil {
+		return 0, ctx.Err()
+	}
+	life, kill := context.WithCancel(context.Background())
+	defer kill()
+	defer context.AfterFunc(labCtx, func() {
+		if ctx.Err() == nil {
+			kill()
+		}
+	})()
+	return s.Run(life, p)
 }
 
 func gradeCommand(root *settings) *cobra.Command {
@@ -139,6 +207,9 @@ func createReportFile(purpose, path string) (*os.File, error) {
 // run runs the lessons and passes the summary to report. It uses simulated time if the backend needs that.
 func (f *runFlags) run(cmd *cobra.Command, o headless.Options, report func(headless.Summary) error) error {
 	f.ctx, o.ProgressOut, o.StopGracePeriod = cmd.Context(), cmd.ErrOrStderr(), lessonGrace
+	if len(o.Scenarios) == 1 && o.Scenarios[0].Program != nil { // it has the terminal, and may take its time after a signal
+		o.ProgressOut, o.StopGracePeriod = nil, 0
+	}
 	if f.inContainers() {
 		o.StopGracePeriod = 0
 		defer delayExit(f.ctx)()
@@ -149,7 +220,11 @@ func (f *runFlags) run(cmd *cobra.Command, o headless.Options, report func(headl
 		if sum.Abandoned {
 			forcedExiterFromContext(f.ctx).exit(exitFailed)
 		}
-		if err == nil && !sum.OK {
+		switch {
+		case err != nil:
+		case sum.CommandStatus() != exitOK:
+			return exitStatus(sum.CommandStatus())
+		case !sum.OK:
 			return errLessonsFailed
 		}
 		return err

@@ -108,7 +108,7 @@ func junitCases(l LessonResult, lang kit.Lang) (cases []junitCase) {
 	case l.Error != "" && !explained:
 		first, _, _ := strings.Cut(l.Error, "\n")
 		whole.Error = &junitReason{first, l.Error}
-	case l.checkedNothing():
+	case l.checkedNothing(), l.missedScenario():
 		whole.Skipped = &junitReason{Message: strings.Join(l.scenarioNotes(lang), "; ")}
 	case len(cases) > 0:
 		return cases

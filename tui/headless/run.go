@@ -30,7 +30,7 @@ type Options struct {
 	WrapRun       func(f func()) error
 	RunnerOptions []kit.Option
 	// OnReady is called with each lab that is ready, before its lesson begins. It may be nil.
-	OnReady   func(*lab.Lab) error
+	OnReady   func(*lab.Lab)
 	ResultOut io.Writer // receives the result of each lesson as soon as it has ended; may be nil
 	// ProgressOut receives a line every few seconds while ResultOut receives nothing. It may be nil.
 	ProgressOut io.Writer
@@ -71,11 +71,14 @@ type LessonResult struct {
 	Checks   int               `json:"checks_total"`
 	Steps    []StepResult      `json:"steps"`
 	Measures map[string]string `json:"measures,omitempty"`
-	Writes   *WriteFigures     `json:"writes,omitempty"` // of a scenario
-	Load     *LoadFigures      `json:"load,omitempty"`   // of a scenario
+	Writes   *WriteFigures     `json:"writes,omitempty"`  // of a scenario
+	Load     *LoadFigures      `json:"load,omitempty"`    // of a scenario
+	Command  *CommandResult    `json:"command,omitempty"` // that ran beside a scenario
 	Refused  []ErrorReply      `json:"refused,omitempty"`
 	Seconds  float64           `json:"took_s"` // real time
 	Stopped  bool              `json:"-"`      // by a signal or the timeout
+
+	timedOut bool
 }
 
 // Summary is the result of a run.
@@ -173,6 +176,7 @@ func (took lessonRun) result(o Options, ex kit.Exercise) LessonResult {
 	case errors.As(took.err, &skip):
 		l.Status, l.Error = "skipped", say.In(lang, skip)
 	case errors.Is(took.ctxErr, context.DeadlineExceeded):
+		l.timedOut = true
 		l.Error = say.Sprintf(lang, "not done within %s (--timeout): %v", "%s 内没有完成（--timeout）：%v", o.LessonTimeout, took.err)
 	case took.ctxErr != nil:
 		l.Error = say.Sprintf(lang, "interrupted: %v", "已中断：%v", took.err)
@@ -201,8 +205,8 @@ func runLesson(ctx context.Context, o Options, ex kit.Exercise, at *runPosition)
 	t := lessonRun{typedByStep: map[string][]string{}}
 	if begin := ex.Begin; o.OnReady != nil {
 		ex.Begin = func(ctx context.Context, r *kit.Run) error {
-			if err := o.OnReady(r.Lab); err != nil || begin == nil {
-				return err
+			if o.OnReady(r.Lab); begin == nil {
+				return nil
 			}
 			return begin(ctx, r)
 		}

@@ -37,7 +37,8 @@ func (o *Options) addScenarios() map[int]*scenarioRun {
 	o.Lessons = slices.Clip(o.Lessons)
 	for _, script := range o.Scenarios {
 		s := &scenarioRun{Script: script}
-		s.result.Store(&play.Result{})
+		unplayed := s.Unplayed()
+		s.result.Store(&unplayed)
 		s.Report = func(r play.Result) { s.result.Store(&r) }
 		runs[len(o.Lessons)] = s
 		o.Lessons = append(o.Lessons, s.Exercise())
@@ -49,12 +50,11 @@ func (o *Options) addScenarios() map[int]*scenarioRun {
 func (s *scenarioRun) addTo(l *LessonResult, lang kit.Lang) {
 	res := *s.result.Load()
 	l.File = s.File
-	for i, e := range s.Scenario.Expectations() {
-		c := CheckResult{Name: e.String(), Seen: say.Sprintf(lang, "not checked: the scenario did not get that far", "未检查：场景没有运行到这里")}
-		if i < len(res.Verdicts) {
-			c.OK, c.Seen = res.Verdicts[i].OK, res.Verdicts[i].Seen.In(lang)
-		}
-		l.addCheck(c)
+	if res.Program != nil {
+		l.addProgram(s.Script, res, lang)
+	}
+	for _, v := range res.Verdicts {
+		l.addCheck(CheckResult{Name: v.String(), OK: v.OK, Seen: v.Seen.In(lang)})
 	}
 	l.addFigures(res, lang)
 }
@@ -77,7 +77,10 @@ func (l *LessonResult) addFigures(res play.Result, lang kit.Lang) {
 	if w := res.Writes; w != nil {
 		l.Writes = &WriteFigures{Acknowledged: w.Acknowledged, Lost: w.Lost, AtRisk: w.AtRisk}
 		if w.Err != nil {
-			l.Writes.Lost, l.Writes.Unverified = max(w.Lost, load.Wrong), say.In(lang, w.Err)
+			l.Writes.Unverified = say.In(lang, w.Err)
+		}
+		if w.Err != nil && res.Program == nil {
+			l.Writes.Lost = max(w.Lost, load.Wrong)
 		}
 		load.Done, load.Wrong = l.Writes.Acknowledged, l.Writes.Lost
 	}
@@ -86,6 +89,9 @@ func (l *LessonResult) addFigures(res play.Result, lang kit.Lang) {
 	}
 	l.Load = &LoadFigures{LongestOutageMillis: load.Longest.Milliseconds(), OutageLasts: load.Without > 0, Errors: map[string]int{}}
 	maps.Copy(l.Load.Errors, load.Errors)
+	if res.Program != nil { // the figures of the lab's writer would pass for the command's
+		return
+	}
 	if l.Measures == nil {
 		l.Measures = map[string]string{}
 	}
@@ -107,6 +113,13 @@ func (l LessonResult) scenarioNotes(lang kit.Lang) (notes []string) {
 		notes = append(notes, say.Sprintf(lang, "more writes may be lost, since they can't be read back: %s", "可能还有写入丢失，因为无法读回数据：%s", w.Unverified))
 	case w.AtRisk > 0:
 		notes = append(notes, say.Sprintf(lang, "a failover can still lose %d acknowledged writes", "故障转移还可能丢失 %d 次已确认的写入", w.AtRisk))
+	}
+	if l.missedScenario() {
+		notes = append(notes, l.Command.warning)
+	}
+	if l.Command != nil && l.Writes != nil && l.Writes.Acknowledged == 0 {
+		notes = append(notes, say.Sprintf(lang, "no write was checked for loss: have the command send \"acked KEY\" to $REDISLAB_URL after each write",
+			"没有检查写入是否丢失：请让命令在每次写入后向 $REDISLAB_URL 发送 \"acked KEY\""))
 	}
 	if l.checkedNothing() {
 		notes = append(notes, say.Sprintf(lang, "nothing was checked: add a line such as \"expect no lost writes\" or \"expect outage under 10s\" to %s",

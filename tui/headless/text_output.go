@@ -81,6 +81,8 @@ func PrintSummary(w io.Writer, s Summary, l kit.Lang) {
 	word := i18n.RunOK.In(lang)
 	if !s.OK {
 		word = i18n.RunNotOK.In(lang)
+	} else if slices.ContainsFunc(s.Lessons, LessonResult.missedScenario) {
+		word = say.Sprintf(l, "finished, but the command ended before the scenario", "已完成，但命令比场景先结束")
 	} else if s.Refused > 0 {
 		word = say.Sprintf(l, "finished with refused commands (%d)", "已完成，但有 %d 条命令被拒绝", s.Refused)
 	} else if !slices.ContainsFunc(s.Lessons, func(l LessonResult) bool { return !l.checkedNothing() }) {

@@ -54,6 +54,7 @@ func (m *Model) latestMeasures() []kit.Measure {
 			last = append(slices.DeleteFunc(last, same), x) // the program may have reported it in an earlier step, too
 		}
 	}
+	play.UserProgramFirst(last)
 	return last
 }
 
