@@ -15,7 +15,7 @@ import (
 	"redislab/node/testset"
 )
 
-var startCount = flag.Int("ups", 0, "start each compose and stack file so many times, with the image of make image; stacks need a swarm")
+var startCount = flag.Int("ups", 0, "how often to start each compose and stack file, with the image of make image; stacks need a swarm")
 
 // deployedFile is a compose or stack file. master and heirs match the names of containers.
 type deployedFile struct {

@@ -150,14 +150,14 @@ func (n *Node) addToCluster(ctx context.Context) error {
 	var friend *Node
 	for _, o := range v.SlotMap() {
 		if friend, err = n.lab.slotOwnerInView(v, o.First); err != nil {
-			return say.Errorf("adding node %s: first mend the cluster: %w", "添加节点 %s：请先修复集群：%w", n.ID(), err)
+			return say.Errorf("adding node %s: fix the cluster first: %w", "添加节点 %s：请先修复集群：%w", n.ID(), err)
 		}
 	}
 	if friend == nil {
 		return say.Errorf("adding node %s: no other node answers", "添加节点 %s：没有其他节点响应", n.ID())
 	}
 	if open := view.SlotsClosed(v); !open.OK {
-		return say.Errorf("adding node %s: first mend the cluster: %s", "添加节点 %s：请先修复集群：%s", n.ID(), open.WithDetail())
+		return say.Errorf("adding node %s: fix the cluster first: %s", "添加节点 %s：请先修复集群：%s", n.ID(), open.WithDetail())
 	}
 	return friend.meet(ctx, []*Node{n})
 }

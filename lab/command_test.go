@@ -149,7 +149,7 @@ func TestNodesJoinAndLeaveACluster(t *testing.T) {
 		for _, c := range []struct{ line, refused string }{
 			{"del-node node-1", "not empty"},
 			{"add-node node-1", "other nodes that it knows: 2"},
-			{"open-slot 7 node-2", ""}, {"add-node node-4", "first mend the cluster: open slots 1"}, {"close-slot 7 node-2", ""},
+			{"open-slot 7 node-2", ""}, {"add-node node-4", "fix the cluster first: open slots 1"}, {"close-slot 7 node-2", ""},
 			{"add-node node-4", ""},
 		} {
 			if err := l.Do(ctx, c.line); (err == nil) != (c.refused == "") || err != nil && !strings.Contains(err.Error(), c.refused) {

@@ -67,6 +67,8 @@ type loadHost struct {
 
 func (h loadHost) Clock() Clock { return h.observer.lab.Clock() }
 
+func (h loadHost) Speed() float64 { return h.observer.lab.Speed() }
+
 func (h loadHost) Go(f func()) { h.observer.lab.goroutines.Go(f) }
 
 func (h loadHost) Trim(key string, n int) bool { return h.ledger.trimHistory(key, n) }
@@ -138,6 +140,7 @@ func (h loadHost) Client(reads bool) redis.UniversalClient {
 		case n.spec.Sentinel && len(n.spec.Watches) > 0:
 			return o.FailoverClient(n.spec.Watches[0].Name, func(fo *redis.FailoverOptions) {
 				fo.ReplicaOnly, fo.ReadTimeout = reads, load.RequestTimeout
+				fo.PoolSize = simPoolSize       // after that many failed dials, go-redis dials only once per real second
 				if len(fo.SentinelAddrs) == 0 { // no sentinel is up now, but one may be later
 					for _, s := range l.Sentinels() {
 						fo.SentinelAddrs = append(fo.SentinelAddrs, s.Addr())
@@ -150,6 +153,7 @@ func (h loadHost) Client(reads bool) redis.UniversalClient {
 		case n.spec.Cluster:
 			return o.ClusterClient(func(co *redis.ClusterOptions) {
 				co.ReadOnly, co.RouteRandomly, co.ReadTimeout, co.Dialer = reads, reads, load.RequestTimeout, dial
+				co.PoolSize = simPoolSize
 				if len(co.Addrs) == 0 {
 					for _, m := range l.seedNodes() {
 						co.Addrs = append(co.Addrs, m.Addr())

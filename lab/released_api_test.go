@@ -253,6 +253,7 @@ var foreignTypes = map[string]reflect.Type{
 	"context.CancelFunc": reflect.TypeFor[context.CancelFunc](),
 	"context.Context":    reflect.TypeFor[context.Context](),
 	"net.Listener":       reflect.TypeFor[net.Listener](),
+	"sync.Map":           reflect.TypeFor[sync.Map](),
 	"sync.Mutex":         reflect.TypeFor[sync.Mutex](),
 	"sync.WaitGroup":     reflect.TypeFor[sync.WaitGroup](),
 	"syscall.Signal":     reflect.TypeFor[syscall.Signal](),

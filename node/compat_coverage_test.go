@@ -15,7 +15,7 @@ var uncomparedCommands = map[string]string{
 	"module|load": "there are no modules", "module|loadex": "likewise", "module|unload": "likewise",
 	"config|rewrite":      "needs a file: package config compares what it writes",
 	"sync":                "begins each comparison of streams, see compareStreams",
-	"memory|malloc-stats": "tells of Redis's allocator",
+	"memory|malloc-stats": "describes Redis's allocator",
 }
 
 // TestEveryCommandIsCompared checks that the recorded comparisons contain each command of the real server at

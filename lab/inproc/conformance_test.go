@@ -224,7 +224,7 @@ func TestWaitsTimeOut(t *testing.T) {
 		}
 		for name, why := range map[string]string{
 			lab.MyMaster: "sentinel-1 does not respond either",
-			"another":    `no living sentinel tells of a master "another"`,
+			"another":    `no running sentinel knows a master "another"`,
 		} {
 			if _, err := l.WaitFailover(t.Context(), name, old.Addr()); err == nil || !strings.Contains(err.Error(), why) {
 				t.Errorf("%s: %v, want an error containing %q", name, err, why)

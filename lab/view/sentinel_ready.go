@@ -17,7 +17,7 @@ func (ws Watches) predicateForAll(v View, en, zh string, problem func(sentinel s
 		for _, name := range ws[n.ID] {
 			total++
 			if w := n.Sentinel.Master(name); w == nil || !n.Answers() {
-				missing = append(missing, say.Textf("%s does not tell of %s", "%s 没有报告 %s", n.ID, name))
+				missing = append(missing, say.Textf("%s does not report %s", "%s 没有报告 %s", n.ID, name))
 			} else if text := problem(n.ID, w); text.En != "" {
 				missing = append(missing, text)
 			}

@@ -11,7 +11,7 @@ import (
 	"redislab/node/resp"
 )
 
-// sendRepeated sends a command so many times, and prints the replies. It connects if there is no connection.
+// sendRepeated sends a command repeatedly, and prints the replies. It connects if there is no connection.
 func (p *cliSession) sendRepeated(args []string, times int) error {
 	switch name := strings.ToLower(args[0]); name {
 	case "help", "?":

@@ -5,9 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/signal"
 	"runtime"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -127,34 +125,9 @@ func (f *runFlags) optionsWithProgram(cmd *cobra.Command, root *settings, args [
 		p.Stdout = p.Stderr
 	}
 	o.Scenarios[0], err = o.Scenarios[0].WithProgram(play.Program{Args: program, Run: func(labCtx context.Context, s *control.Server) (int, error) {
-		return runBesideScenario(cmd.Context(), labCtx, s, p)
+		return runInForeground(cmd.Context(), labCtx, s, p)
 	}})
 	return o, asUsageError(err)
-}
-
-// runBesideScenario runs the user's program in the foreground. Signals, which end ctx, go to the program, and the lab stays while the
-// program cleans up. The program is killed if labCtx ends for another reason, such as the timeout.
-func runBesideScenario(ctx, labCtx context.Context, s *control.Server, p control.Program) (status int, err error) {
-	defer delayExit(ctx)()
-	forcedExiterFromContext(ctx).isQuiet.Store(true)
-	passedOn := []os.Signal{syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT}
-	if !terminalInterruptsChildren() { // a second interrupt would cut the program's clean-up short
-		passedOn = append(passedOn, os.Interrupt)
-	}
-	signals := make(chan os.Signal, len(passedOn))
-	signal.Notify(signals, passedOn...)
-	defer signal.Stop(signals)
-	if p.Signals = signals; ctx.Err() != nil {
-		return 0, ctx.Err()
-	}
-	life, kill := context.WithCancel(context.Background())
-	defer kill()
-	defer context.AfterFunc(labCtx, func() {
-		if ctx.Err() == nil {
-			kill()
-		}
-	})()
-	return s.Run(life, p)
 }
 
 func gradeCommand(root *settings) *cobra.Command {

@@ -141,7 +141,11 @@ func (f *upFlags) serve(cmd *cobra.Command, l *lab.Lab) error {
 	defer s.Close()
 	switch {
 	case f.program != nil:
-		return runInForeground(f.ctx, s, control.Program{Args: f.program, Stdin: cmd.InOrStdin(), Stdout: out, Stderr: cmd.ErrOrStderr()})
+		status, err := runInForeground(f.ctx, f.ctx, s, control.Program{Args: f.program, Stdin: cmd.InOrStdin(), Stdout: out, Stderr: cmd.ErrOrStderr()})
+		if err == nil && status != exitOK {
+			return exitStatus(status)
+		}
+		return err
 	case f.asFixture:
 		return waitForSignal(f.ctx, func() error { return json.NewEncoder(out).Encode(s.Info()) })
 	}

@@ -38,9 +38,9 @@ type exitStatus int
 
 func (s exitStatus) Error() string { return "exit status " + strconv.Itoa(int(s)) }
 
-// runInForeground runs the user's program in the foreground, and returns an exitStatus if it fails. Signals go to the program instead of ending
-// this one, so that the lab is still there while the program cleans up.
-func runInForeground(ctx context.Context, s *control.Server, p control.Program) error {
+// runInForeground runs the user's program, and returns its exit status. Signals, which end ctx, go to the program, and the lab stays while
+// the program cleans up. The program is killed if labCtx ends for another reason, such as a timeout.
+func runInForeground(ctx, labCtx context.Context, s *control.Server, p control.Program) (status int, err error) {
 	defer delayExit(ctx)()
 	forcedExiterFromContext(ctx).isQuiet.Store(true)
 	passedOn := []os.Signal{syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT}
@@ -51,14 +51,19 @@ func runInForeground(ctx context.Context, s *control.Server, p control.Program) 
 	signal.Notify(signals, passedOn...)
 	defer signal.Stop(signals)
 	if p.Signals = signals; ctx.Err() != nil {
-		return say.Errorf("interrupted before %s started", "%s 尚未启动，已中断", p.Args[0])
+		return 0, say.Errorf("%s has not started: %w", "%s 尚未启动：%w", p.Args[0], ctx.Err())
 	}
-	status, err := s.Run(context.WithoutCancel(ctx), p)
-	if err == nil && status != exitOK {
-		err = exitStatus(status)
+	life, kill := context.WithCancel(context.Background())
+	defer kill()
+	defer context.AfterFunc(labCtx, func() {
+		if ctx.Err() == nil {
+			kill()
+		}
+	})()
+	if status, err = s.Run(life, p); status != exitOK { // for an exit that can't wait for the lab to close
+		forcedExiterFromContext(ctx).exitCode.Store(int32(status))
 	}
-	forcedExiterFromContext(ctx).exitCode.Store(int32(status))
-	return err
+	return status, err
 }
 
 const parentPollInterval = 100 * time.Millisecond

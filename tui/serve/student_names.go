@@ -77,7 +77,7 @@ func readNameRegistry(keys []StudentKey, dir string) (*nameRegistry, error) {
 		}
 	}
 	if err != nil {
-		return nil, say.Errorf("%s: %w; mend it, or delete it and the students are asked again", "%s：%w；请修正，或者删除它，学生会被重新询问", n.file, err)
+		return nil, say.Errorf("%s: %w; fix it, or delete it and the students are asked again", "%s：%w；请修正，或者删除它，学生会被重新询问", n.file, err)
 	}
 	return n, nil
 }

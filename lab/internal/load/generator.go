@@ -20,6 +20,7 @@ import (
 type Host interface {
 	Ledger
 	Clock() clock.Clock
+	Speed() float64                                             // of the clock
 	Go(func())                                                  // runs a goroutine that the lab waits for
 	Client(readReplicas bool) redis.UniversalClient             // a new client that suits the topology
 	Subscribe(channel string) *redis.PubSub                     // on a client of its own
@@ -38,6 +39,9 @@ type Ledger interface {
 
 // RequestTimeout is how long a generator waits for an answer.
 const RequestTimeout = time.Second
+
+// maxTimeoutSpeedUp limits how much a fast clock shortens RequestTimeout, since the machine doesn't answer any faster.
+const maxTimeoutSpeedUp = 10
 
 // maxRate is the highest rate of a generator, in uses per second. The generator waits for each answer before it continues.
 const maxRate = 1000
@@ -158,7 +162,7 @@ func (p *Generator) SetRate(perSecond int) {
 func (p *Generator) runShard(life context.Context, part int, use func(ctx context.Context, key string) error) {
 	for p.waitForNextRequest(life) {
 		sent := p.host.Clock().Now()
-		one, cancel := context.WithTimeout(life, RequestTimeout)
+		one, cancel := context.WithTimeout(life, time.Duration(float64(RequestTimeout)/min(max(1, p.host.Speed()), maxTimeoutSpeedUp)))
 		err := use(one, p.shards[part].key)
 		cancel()
 		if life.Err() == nil {

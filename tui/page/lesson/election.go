@@ -277,7 +277,7 @@ func (m *Model) electionHints() []key.Binding {
 	return nil
 }
 
-// atHeldFrame returns the page as it was in the frame that is held, so that all panes tell of the same moment.
+// atHeldFrame returns the page as it was in the frame that is held, so that all panes show the same moment.
 func (m *Model) atHeldFrame() *Model {
 	d := &m.replay
 	if !d.showsFrame {

@@ -172,7 +172,7 @@ func TestAForcedFailoverHasNoVotes(t *testing.T) {
 		synctest.Wait()
 		p.run(p.m.RequestView())
 		if p.wantText("▶SENTINEL FAILOVER", "it needs no agreement or vote"); strings.Contains(p.m.View(), "votes") {
-			t.Errorf("the screen tells of votes:\n%s\nwant it not to contain %q", p.m.View(), "votes")
+			t.Errorf("the screen shows votes:\n%s\nwant it not to contain %q", p.m.View(), "votes")
 		}
 	})
 }
