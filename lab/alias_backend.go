@@ -40,6 +40,7 @@ const (
 	CanHosts, CanOneWay      = backend.CanHosts, backend.CanOneWay
 	CanPause, CanRealRedis   = backend.CanPause, backend.CanRealRedis
 	CanRecord, CanShareFiles = backend.CanRecord, backend.CanShareFiles
+	CanLoseReply             = backend.CanLoseReply
 	CanShell, CanSim         = backend.CanShell, backend.CanSim
 )
 

@@ -3,6 +3,7 @@ package lab
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"redislab/lab/netfault"
@@ -19,7 +20,9 @@ func (l *Lab) Answer(node string, a Answer) error { return l.failIfIgnored(l.add
 
 func (l *Lab) addCannedAnswer(node string, a Answer) error {
 	if !l.backend.Capabilities().Answers {
-		return say.Errorf("only nodes in this process can lose, delay or change a reply: %w", "只有本进程中的节点才能丢弃、延迟或更改回复：%w", errMissingCapability(l.backend, CanAnswer))
+		if err := l.prepareLostReply(a); err != nil {
+			return err
+		}
 	}
 	if a.To == "" && a.Key == "" {
 		return errors.New(`answer: name a command (To), or a pattern for keys (Key: "*" is every command that has some)`)
@@ -41,6 +44,30 @@ func (l *Lab) addCannedAnswer(node string, a Answer) error {
 	l.cannedAnswers.Add(ends[0], a)
 	l.Note("", EventFault, ends[0]+" answers "+a.String(), map[string]string{"from": ends[0], "to": ClientEnd, "kind": "answer"})
 	return nil
+}
+
+// prepareLostReply checks that a backend without CanAnswer can give an answer. Its proxy sees only the names of commands, so the lab finds
+// out which commands have keys.
+func (l *Lab) prepareLostReply(a Answer) error {
+	switch {
+	case !l.backend.Capabilities().LosesReplies || a.Error != "" || a.Late > 0 || a.Key != "" && a.Key != "*" || strings.ContainsAny(a.To, " |"):
+		return say.Errorf("only nodes in this process can give this answer: %w", "只有本进程中的节点才能给出这种回复：%w", errMissingCapability(l.backend, CanAnswer))
+	case l.clientTLS != nil:
+		return say.Errorf("with TLS, only nodes in this process can lose a reply: %w", "使用 TLS 时，只有本进程中的节点才能丢弃回复：%w", ErrUnsupported)
+	case a.Key == "" || l.commandsWithKeys.Load() != nil:
+		return nil
+	}
+	for _, n := range l.Nodes() {
+		if all, err := n.query("COMMAND"); err == nil && !n.spec.Sentinel {
+			names := map[string]bool{}
+			for _, c := range all.Items { // name, arity, flags, position of the first key …
+				names[c.Items[0].Text] = c.Items[3].Int > 0 || slices.Contains(c.Items[2].Strings(), "movablekeys")
+			}
+			l.commandsWithKeys.Store(&names)
+			return nil
+		}
+	}
+	return say.Errorf("no node says which commands have keys: name the command", "没有节点能说明哪些命令带有键：请指定命令名")
 }
 
 // SetError makes the node answer every command of clients with an error, until SetError("") or [Lab.Heal]:
@@ -73,6 +100,9 @@ func (l *Lab) hasCommand(name string) bool {
 func (n *Node) nextCannedAnswer(client, command string, hasKey func(pattern string) bool) Answer {
 	if client == LabEnd { // the lab always gets the real answer
 		return Answer{}
+	}
+	if hasKey == nil {
+		hasKey = func(string) bool { return (*n.lab.commandsWithKeys.Load())[command] } // prepareLostReply has stored them
 	}
 	return n.lab.cannedAnswers.TakeMatching(n.spec.ID, command, hasKey)
 }

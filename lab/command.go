@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -18,7 +19,8 @@ import (
 // which means the node that is master when the command runs.
 type Command struct {
 	run      commandFunc
-	readOnly bool // it changes nothing in the lab, so a Scenario leaves it out
+	needs    Capability // of the backend; "" for nothing
+	readOnly bool       // it changes nothing in the lab, so a Scenario leaves it out
 }
 
 // commandFunc runs a command and returns its answer.
@@ -112,13 +114,24 @@ func ParseCommand(line string) (Command, error) {
 		if err != nil {
 			return Command{}, say.Errorf("%q: %w; usage: %s %s", "%q：%w；用法：%s %s", line, err, v.name, v.argsUsage)
 		}
-		return Command{do, slices.Contains([]string{"help", "plan", "find", "speed", "wait", "wait-failover", "wait-ready"}, v.name)}, nil
+		return Command{do, neededCapability(words), slices.Contains([]string{"help", "plan", "find", "speed", "wait", "wait-failover", "wait-ready"}, v.name)}, nil
 	}
 	rule, err := netfault.ParseRule(line)
 	if errors.Is(err, netfault.ErrUnknownKind) {
 		return Command{}, say.Errorf("unknown lab command %q; try %s", "未知的 @lab 命令 %q；可用的命令：%s", words[0], strings.Join(commandNames(), ", "))
 	}
-	return Command{run: commandReplyingOK(func(_ context.Context, l *Lab) error { return l.Apply(rule) })}, err
+	needs, _ := missingCapability(Capabilities{Faults: true}, rule)
+	return Command{run: commandReplyingOK(func(_ context.Context, l *Lab) error { return l.Apply(rule) }), needs: cmp.Or(needs, CanFault)}, err
+}
+
+// neededCapability returns what a backend needs for a command that is not a rule of package netfault.
+func neededCapability(words []string) Capability {
+	if words[0] == "speed" && len(words) > 1 && words[1] != "1" {
+		return CanClock
+	}
+	return map[string]Capability{
+		"pause": CanPause, "isolate": CanFault, "partition": CanFault, "lose-reply": CanLoseReply, "fill-disk": CanAnswer, "slow-disk": CanAnswer, "advance": CanAnswer,
+	}[words[0]]
 }
 
 // Do runs a command:

@@ -25,30 +25,31 @@ import (
 
 // Lab is a running topology.
 type Lab struct {
-	backend         Backend
-	dir             string
-	isTempDir       bool // made by Start, so removed by Close
-	events          eventlog.Stream
-	ledger          atomic.Pointer[Ledger]
-	poller          poller
-	redirects       view.RedirectLog
-	cannedAnswers   answers.Table
-	clientNames     clientNames
-	commandHandlers commandHandlers
-	typedLines      typedLineLog
-	background      backgroundTasks
-	startMoment     *Moment // where the lab begins; nil for the beginning
-	crashes         crashReports
-	test            testing.TB         // the test that the lab was started for; nil for none
-	password        string             // see WithPassword
-	clientTLS       *tls.Config        // how clients connect; nil without TLS
-	certHosts       []string           // see CertifiedAs
-	waitingTest     testing.TB         // the test that Run keeps waiting now, to be told why; nil for none
-	cancel          context.CancelFunc // ends what runs in the background
-	ctx             context.Context
-	goroutines      sync.WaitGroup
-	resetMu         sync.Mutex   // held during Reset
-	keyTimeOffset   atomic.Int64 // how far the keys' time is ahead of the clock, see Advance
+	backend          Backend
+	dir              string
+	isTempDir        bool // made by Start, so removed by Close
+	events           eventlog.Stream
+	ledger           atomic.Pointer[Ledger]
+	poller           poller
+	redirects        view.RedirectLog
+	cannedAnswers    answers.Table
+	commandsWithKeys atomic.Pointer[map[string]bool] // see prepareLostReply
+	clientNames      clientNames
+	commandHandlers  commandHandlers
+	typedLines       typedLineLog
+	background       backgroundTasks
+	startMoment      *Moment // where the lab begins; nil for the beginning
+	crashes          crashReports
+	test             testing.TB         // the test that the lab was started for; nil for none
+	password         string             // see WithPassword
+	clientTLS        *tls.Config        // how clients connect; nil without TLS
+	certHosts        []string           // see CertifiedAs
+	waitingTest      testing.TB         // the test that Run keeps waiting now, to be told why; nil for none
+	cancel           context.CancelFunc // ends what runs in the background
+	ctx              context.Context
+	goroutines       sync.WaitGroup
+	resetMu          sync.Mutex   // held during Reset
+	keyTimeOffset    atomic.Int64 // how far the keys' time is ahead of the clock, see Advance
 
 	mu             sync.Mutex
 	topology       Topology

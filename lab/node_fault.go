@@ -2,7 +2,6 @@ package lab
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -37,7 +36,7 @@ func (n *Node) SlowDisk(d time.Duration) error {
 
 func (n *Node) setDiskFault(kind string, text say.Text, change func(*DiskFault)) error {
 	if !n.lab.backend.Capabilities().Answers {
-		return fmt.Errorf("%s: %w", kind, errMissingCapability(n.lab.backend, CanAnswer))
+		return say.Errorf("%s works only on nodes in this process: %w", "%s 只能用于本进程中的节点：%w", kind, errMissingCapability(n.lab.backend, CanAnswer))
 	}
 	if err := n.requireDataNode(); err != nil {
 		return err

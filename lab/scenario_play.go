@@ -108,9 +108,27 @@ func (s Scenario) Play(ctx context.Context, l *Lab) error {
 	return say.Errorf("%w:\n%s", "%w：\n%s", ErrUnmet, say.Join(unmet, "\n", "\n"))
 }
 
+// CheckBackend returns an error for the first line that a backend can't play. Play returns it before it plays any line.
+func (s Scenario) CheckBackend(b Backend) error {
+	for i, t := range s.Lines {
+		if t.Node != "" || t.isExpectation() {
+			continue
+		}
+		c, _ := ParseCommand(t.Line) // a line that is wrong fails when it is played
+		if _, ages := b.(Advancer); c.needs != "" && !b.Capabilities().Has(c.needs) && !(ages && strings.HasPrefix(t.Line, "advance")) {
+			return say.Errorf("scenario, line %d, at %s: %s: %w; remove the line, or use the backend inproc",
+				"场景第 %d 行（%s）：%s：%w；请删除这一行，或使用 inproc 后端", s.lineNumber(i), t.At, t.text(), errMissingCapability(b, c.needs))
+		}
+	}
+	return nil
+}
+
 // PlayLines is like Play, but leaves the expectations to the caller, who may use [Lab.Judge]. It calls judge for each expectation with a
 // time, at that time, and returns at the scenario's end.
 func (s Scenario) PlayLines(ctx context.Context, l *Lab, judge func(Expectation)) error {
+	if err := s.CheckBackend(l.backend); err != nil {
+		return err
+	}
 	typists := scenarioConns{}
 	var malformedErr error
 	for i, t := range s.Lines {

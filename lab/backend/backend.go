@@ -78,7 +78,8 @@ type LaunchSpec struct {
 	Observe    func(view.Observation) // must not block
 
 	// Answer returns how to answer a client's command, for backends with Capabilities.Answers. It gets the names of the client and the
-	// command, and a function that reports whether a key of the command matches a pattern.
+	// command, and a function that reports whether a key of the command matches a pattern. A backend with only
+	// Capabilities.LosesReplies passes nil for that function.
 	Answer func(client, command string, hasKey func(pattern string) bool) Answer
 	// Disk returns what is wrong with the node's disk now; also for backends with Capabilities.Answers.
 	Disk func() DiskFault

@@ -23,6 +23,7 @@ const (
 	CanCluster    Capability = "cluster"     // nodes have cluster mode
 	CanRecord     Capability = "record"      // what nodes send each other can be recorded
 	CanAnswer     Capability = "answers"     // nodes can be told to answer with errors, late or not at all
+	CanLoseReply  Capability = "lose-reply"  // a connection can break between a command and its reply
 	CanShell      Capability = "shell"       // shell scripts can run where the nodes are: see HasShell
 	CanHosts      Capability = "hosts"       // nodes and clients can have other loopback addresses than 127.0.0.1, as on Linux
 	CanShareFiles Capability = "share-files" // a node may write into the folder of another
@@ -32,9 +33,10 @@ const (
 type Capabilities struct {
 	Faults, OneWay, Delay, Pause, SimulatedTime, ClockControl, Events, RealRedis, Cluster, Record, Answers, Shell, Hosts bool
 
-	Ages     bool // it obeys LaunchSpec.Age; no lesson needs that
-	OwnPorts bool // its nodes' ports are not ports of this machine, so no other program can have taken them
-	Confined bool // each node keeps to its own folder
+	Ages         bool // it obeys LaunchSpec.Age; no lesson needs that
+	OwnPorts     bool // its nodes' ports are not ports of this machine, so no other program can have taken them
+	LosesReplies bool // it obeys LaunchSpec.Answer for answers that only Cut, even without Answers
+	Confined     bool // each node keeps to its own folder
 
 	Version version.Version // of the real server, or what our nodes speak unless a directive says otherwise; All if unknown or unlimited
 	Server  string          // the real server's name and release: "Valkey 8.0.1"; "" if unknown, and for our nodes
@@ -58,9 +60,9 @@ func (c Capabilities) List() []Capability {
 	return out
 }
 
-// Has reports whether the backend has a capability. Every backend that is not Confined has CanShareFiles, which List leaves out.
+// Has reports whether the backend has a capability. List leaves out CanShareFiles, which every backend has that is not Confined, and CanLoseReply.
 func (c Capabilities) Has(name Capability) bool {
-	return slices.Contains(c.List(), name) || name == CanShareFiles && !c.Confined
+	return slices.Contains(c.List(), name) || name == CanShareFiles && !c.Confined || name == CanLoseReply && (c.Answers || c.LosesReplies)
 }
 
 // Missing returns those of the needed capabilities that the backend lacks.

@@ -13,6 +13,7 @@ import (
 func faultCases() []testCase {
 	faults := []lab.Capability{lab.CanFault}
 	return []testCase{
+		{name: "fault/lose-reply", requiredCapabilities: []lab.Capability{lab.CanLoseReply}, body: testLostReply},
 		{name: "fault/cut-and-heal", requiredCapabilities: faults, body: testCutAndHeal},
 		{name: "fault/cut-class-client", requiredCapabilities: faults, body: testCutClient},
 		{name: "fault/isolate-leaves-both-sides-alive", requiredCapabilities: faults, body: testIsolate},
@@ -195,4 +196,19 @@ func testUnsupportedFaults(t *testing.T, b lab.Backend) {
 	}
 	_, ok := l.ControlClock()
 	wantEqual(t, "the clock can be controlled", ok, has.ClockControl)
+}
+
+func testLostReply(t *testing.T, b lab.Backend) {
+	l := lab.Run(t, lab.Single(), b)
+	ctx, n := withTimeout(t, waitTimeout), l.MustNode("node-1")
+	for i, line := range []string{"lose-reply node-1 incr", "lose-reply node-1"} {
+		must(t, l.Do(ctx, line))
+		must(t, n.Do(ctx, "ECHO", "no key").Err())
+		if err := n.Do(ctx, "INCR", "n").Err(); err == nil {
+			t.Errorf("%s: INCR was answered, want a broken connection", line)
+		}
+		if got, err := n.Do(ctx, "INCR", "n").Int(); got != 2*i+2 {
+			t.Errorf("%s: the next INCR = %d, %v; want %d, since the first has run", line, got, err, 2*i+2)
+		}
+	}
 }

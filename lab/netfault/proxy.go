@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"redislab/lab/say"
+	"redislab/node/resp"
 )
 
 // Proxy makes faults possible for a node that has sockets of its own, such as a process. Clients and other nodes connect to the node's
@@ -18,6 +19,7 @@ type Proxy struct {
 	fabric         *Fabric
 	nodeID         string
 	targetAddr     string
+	losesReply     func(command string) bool // nil for never
 	listener       net.Listener
 	remoteListener net.Listener // the same address in the nodes' network; nil when the nodes are in this network
 	ctx            context.Context
@@ -28,6 +30,12 @@ type Proxy struct {
 // Forward opens the public address of a node, which itself listens on inner. The Fabric recognizes its own dials, and those of processes
 // by RegisterSource. Everybody else counts as a client.
 func (f *Fabric) Forward(id, public, inner string) (*Proxy, error) {
+	return f.ForwardLosingReplies(id, public, inner, nil)
+}
+
+// ForwardLosingReplies is like Forward, but asks loses about each command of a client, by its name in lower case. If loses returns true,
+// the node gets the command, and the proxy closes the connection when the reply comes.
+func (f *Fabric) ForwardLosingReplies(id, public, inner string, loses func(command string) bool) (*Proxy, error) {
 	l := f.takeReservedListener(public)
 	if l == nil {
 		var err error
@@ -42,7 +50,7 @@ func (f *Fabric) Forward(id, public, inner string) (*Proxy, error) {
 	}
 	f.setOwner(id, public)
 	ctx, cancel := context.WithCancel(context.Background())
-	p := &Proxy{fabric: f, nodeID: id, targetAddr: inner, listener: l, remoteListener: there, ctx: ctx, cancel: cancel}
+	p := &Proxy{fabric: f, nodeID: id, targetAddr: inner, losesReply: loses, listener: l, remoteListener: there, ctx: ctx, cancel: cancel}
 	p.goroutines.Go(func() { p.accept(l) })
 	if there != nil {
 		p.goroutines.Go(func() { p.accept(there) })
@@ -107,6 +115,10 @@ func (p *Proxy) serve(accepted *net.TCPConn, remote net.Addr) {
 		_ = node.Close()   // both are closed again below
 	})
 	defer stop()
+	if p.losesReply != nil && IsClient(from) {
+		relayBothWays(client, &replyLoser{halfCloser: node, loses: p.losesReply, commands: resp.Reader{Limits: resp.DefaultLimits()}})
+		return
+	}
 	relayBothWays(client, node)
 }
 

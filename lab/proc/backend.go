@@ -105,7 +105,7 @@ func (b *Backend) Capabilities() lab.Capabilities {
 		speaks, _ = version.FromEnvironment(os.Getenv) // the start of a node reports a bad name
 	}
 	return lab.Capabilities{
-		Faults: b.canFault, OneWay: b.canFault, Delay: b.canFault, Pause: true, RealRedis: b.isRealRedis,
+		Faults: b.canFault, LosesReplies: b.canFault, OneWay: b.canFault, Delay: b.canFault, Pause: true, RealRedis: b.isRealRedis,
 		Cluster: true, Record: b.canFault, Hosts: b.canFault, Events: !b.isRealRedis, Shell: lab.HasShell(), Version: speaks, Server: b.server.Name,
 	}
 }
@@ -242,7 +242,11 @@ func (b *Backend) openProxies(ctx context.Context, p *process, spec lab.LaunchSp
 	}
 	var proxies []*netfault.Proxy
 	for _, public := range clientAndBusAddrs(spec.Addr, spec.Bus) {
-		proxy, err := b.fabric.Forward(spec.ID, public, b.innerAddr(public))
+		var loses func(command string) bool
+		if public == spec.Addr && spec.TLS == nil && spec.Answer != nil {
+			loses = func(command string) bool { return spec.Answer("", command, nil).Cut }
+		}
+		proxy, err := b.fabric.ForwardLosingReplies(spec.ID, public, b.innerAddr(public), loses)
 		if err != nil {
 			for _, opened := range proxies {
 				_ = opened.Close() // nobody has used it
