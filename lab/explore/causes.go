@@ -11,7 +11,8 @@ import (
 	"redislab/node/event"
 )
 
-// The functions in this file look for what commonly breaks a program. They know the commands and the nodes, but not what the program means by them.
+// The functions in this file look for what commonly breaks a program, among the commands that a filter accepts. They know the commands and the
+// nodes, but not what the program means by them: story.go decides which findings explain a failure.
 
 // ackedWrites returns the writes whose reply the client has received, and for which is returns true.
 func (r runRecord) ackedWrites(is func(*recordedCommand) bool) []*recordedCommand {
@@ -52,12 +53,13 @@ func (r runRecord) demotionEvent(k *recordedCommand) *timedEvent {
 }
 
 // findLostInFailover finds writes of a master that the next master never got.
-func (r runRecord) findLostInFailover() *finding {
+func (r runRecord) findLostInFailover(about commandFilter) *finding {
 	lost := r.ackedWrites(func(k *recordedCommand) bool { return !r.reachedNewMaster(k) && r.demotionEvent(k) != nil })
-	if len(lost) == 0 {
+	i := slices.IndexFunc(lost, about)
+	if i < 0 {
 		return nil
 	}
-	k := lost[0]
+	k := lost[i]
 	demoted := r.demotionEvent(k)
 	newMaster := r.nodeNameAt(demoted.Fields["master"])
 	why := say.Textf("%s never received it", "%s 从未收到这次写入", newMaster)
@@ -80,9 +82,9 @@ func (r runRecord) findLostInFailover() *finding {
 			"one pipeline, and in a cluster a connection to the key's master (MasterForKey in go-redis).",
 			"程序发送了 WAIT。但它必须等待所有从节点、检查回复，并且使用写入的那个连接：放在同一个 pipeline 中；在集群里要连接该键的主节点（go-redis 中用 MasterForKey）。")
 	}
-	if lost[len(lost)-1].at-k.at > time.Second && lastSettingValue(r.nodeSpec(k.node), "min-replicas-to-write") == "" {
-		f.advice = append(f.advice, say.Textf("With `min-replicas-to-write 1`, a master without replicas refuses writes after `min-replicas-max-lag`. That limits the loss.",
-			"设置 `min-replicas-to-write 1` 后，没有从节点的主节点会在 `min-replicas-max-lag` 之后拒绝写入，可以减少损失。"))
+	if lastSettingValue(r.nodeSpec(k.node), "min-replicas-to-write") == "" {
+		f.remedies = []Remedy{{Directives: []lab.Directive{lab.Set("min-replicas-to-write", "1")},
+			Text: say.Textf("With `min-replicas-to-write 1`, a master without replicas refuses writes.", "设置 `min-replicas-to-write 1` 后，没有从节点的主节点会拒绝写入。")}}
 	}
 	return f
 }
@@ -113,7 +115,7 @@ func (r runRecord) nodeSpec(id string) lab.NodeSpec {
 }
 
 // findLostInRestart finds writes that were not on the disk of a master when it started again, still as the master.
-func (r runRecord) findLostInRestart() *finding {
+func (r runRecord) findLostInRestart(about commandFilter) *finding {
 	for _, start := range r.events {
 		if start.Kind != lab.EventStarted {
 			continue
@@ -122,18 +124,23 @@ func (r runRecord) findLostInRestart() *finding {
 		lost := r.ackedWrites(func(k *recordedCommand) bool {
 			return k.node == start.Node && k.at > kept && k.at < start.at && !r.reachedNewMaster(k) && r.demotionEvent(k) == nil
 		})
-		if len(lost) == 0 {
+		i := slices.IndexFunc(lost, about)
+		if i < 0 {
 			continue
 		}
-		k := lost[len(lost)-1]
+		k := lost[i]
 		f := &finding{
-			cause: say.Textf("%s acknowledged %s at %s, but didn't have it on disk when it started again at %s. It was still the master, so any replicas copied what it had. %s",
-				"%s 在 %[3]s 确认了 %[2]s，但它在 %[4]s 重启时磁盘上没有这次写入。它仍是主节点，从节点会复制它的数据。%[5]s", k.node, k, formatOffset(k.at), formatOffset(start.at), lossSummary(lost)),
+			cause: say.Textf("%s acknowledged %s at %s, but didn't have it on disk when it started again at %s. %s",
+				"%s 在 %[3]s 确认了 %[2]s，但它在 %[4]s 重启时磁盘上没有这次写入。%[5]s", k.node, k, formatOffset(k.at), formatOffset(start.at), lossSummary(lost)),
 			entries: []Entry{ackEntry(k)},
-			advice:  []say.Text{say.Textf("Don't start a master again before a replica has replaced it.", "在从节点接替之前，不要重启主节点。")},
 		}
 		if !wiped {
-			f.advice = slices.Insert(f.advice, 0, say.Textf("With `appendonly yes`, a node has its writes again after a restart.", "设置 `appendonly yes` 后，节点重启时能恢复它的写入。"))
+			f.remedies = []Remedy{{Directives: []lab.Directive{lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always")},
+				Text: say.Textf("With `appendonly yes` and `appendfsync always`, a node has its writes again after a restart.", "设置 `appendonly yes` 和 `appendfsync always` 后，节点重启时能恢复它的写入。")}}
+		}
+		if r.firstEventAfter(start.at, func(e timedEvent) bool { return e.Node == start.Node && e.Kind == event.ReplicaOnline }) != nil {
+			f.cause = say.Textf("%s %s was still the master, so its replicas copied what it had.", "%s%s 仍是主节点，所以从节点复制了它的数据。", f.cause, k.node)
+			f.remedies = append(f.remedies, Remedy{RestartsLate: true, Text: say.Textf("Don't start a master again before a replica has replaced it.", "在从节点接替之前，不要重启主节点。")})
 		}
 		return f
 	}
@@ -158,7 +165,7 @@ func (r runRecord) persistedUntil(start timedEvent) (until time.Duration, wiped 
 }
 
 // findDoubleLock finds a key that was set twice with NX while nobody deleted it: a lock with two holders.
-func (r runRecord) findDoubleLock() *finding {
+func (r runRecord) findDoubleLock(about commandFilter) *finding {
 	held := map[string]*recordedCommand{}
 	for _, k := range r.commands {
 		key := k.key
@@ -167,10 +174,10 @@ func (r runRecord) findDoubleLock() *finding {
 		}
 		first := held[key]
 		switch {
-		case !k.isWrite:
+		case !k.isWrite || !about(k):
 		case k.isOneOf("del", "unlink", "getdel"):
 			delete(held, key)
-		case !k.isAnswered || !k.isOneOf("setnx") && !(k.isOneOf("set") && slices.ContainsFunc(k.words[3:], func(w string) bool { return strings.EqualFold(w, "nx") })):
+		case !k.isAnswered || !k.isOneOf("setnx", "msetnx") && !(k.isOneOf("set") && slices.ContainsFunc(k.words[3:], func(w string) bool { return strings.EqualFold(w, "nx") })):
 		case first == nil:
 			held[key] = k
 		default:
@@ -187,65 +194,99 @@ func (r runRecord) findDoubleLock() *finding {
 	return nil
 }
 
-// findUnansweredWrite finds a write that was run although the client got no reply.
-func (r runRecord) findUnansweredWrite() *finding {
-	i := slices.IndexFunc(r.commands, func(k *recordedCommand) bool { return k.isWrite && !k.isAnswered })
-	if i < 0 {
-		return nil
-	}
-	k := r.commands[i]
-	f := &finding{
-		cause:   say.Textf("%s carried out %s at %s, but the client never got the reply.", "%s 在 %[3]s 执行了 %[2]s，但客户端没有收到回复。", k.node, k, formatOffset(k.at)),
-		entries: []Entry{{k.at, say.Textf("%s carries out %s; the client gets no reply", "%s 执行了 %s，客户端没有收到回复", k.node, k)}},
-		advice: []say.Text{say.Textf("A command without a reply may have run. Give it an idempotency key, so that a second try changes nothing. Many clients retry by default, go-redis among them.",
-			"没有收到回复的命令可能已经执行。给它一个幂等键，让重试不再改变数据。许多客户端默认会自动重试，go-redis 也是如此。")},
-	}
-	if k.isOneOf("lpop", "rpop", "blpop", "brpop", "lmpop", "blmpop", "spop", "zpopmin", "zpopmax", "bzpopmin", "bzpopmax", "getdel") {
-		f.advice = []say.Text{say.Textf("What a client pops is gone with the reply. Keep a job in Redis until it is done: LMOVE and then LREM, or XREADGROUP and then XACK.",
-			"弹出的元素会随回复一起丢失。任务完成前把它留在 Redis 中：先 LMOVE 再 LREM，或先 XREADGROUP 再 XACK。")}
-		return f
-	}
-	for _, again := range r.commands[i+1:] {
-		if again.isWrite && again.client == k.client && slices.Equal(again.words, k.words) {
-			f.cause = say.Textf("%s At %s the same command ran again, on %s.", "%s同一条命令于 %s 在 %s 上再次执行。", f.cause, formatOffset(again.at), again.node)
-			f.entries = append(f.entries, Entry{again.at, say.Textf("%s carries out %s again", "%s 再次执行 %s", again.node, k)})
-			break
-		}
-	}
-	return f
+func unansweredEntry(k *recordedCommand) Entry {
+	return Entry{k.at, say.Textf("%s carries out %s; the client gets no reply", "%s 执行了 %s，客户端没有收到回复", k.node, k)}
 }
 
-// findStaleRead finds a read at a node that didn't have the key's last write: it was behind, or on the other side of a failover.
-func (r runRecord) findStaleRead() *finding {
+func unansweredCause(k *recordedCommand) say.Text {
+	return say.Textf("%s carried out %s at %s, but the client never got the reply.", "%s 在 %[3]s 执行了 %[2]s，但客户端没有收到回复。", k.node, k, formatOffset(k.at))
+}
+
+func (k *recordedCommand) isPop() bool {
+	return k.isOneOf("lpop", "rpop", "blpop", "brpop", "lmpop", "blmpop", "spop", "zpopmin", "zpopmax", "bzpopmin", "bzpopmax", "getdel")
+}
+
+// findUnansweredPop finds an element that was removed although the client got no reply. The filter applies to the write that has added it.
+func (r runRecord) findUnansweredPop(about commandFilter) *finding {
+	for i, k := range r.commands {
+		if !k.isWrite || k.isAnswered || !k.isPop() || !slices.ContainsFunc(r.commands[:i], func(w *recordedCommand) bool {
+			return w.isWrite && about(w) && slices.Contains(k.words[1:], w.key)
+		}) {
+			continue
+		}
+		return &finding{cause: unansweredCause(k), entries: []Entry{unansweredEntry(k)},
+			advice: []say.Text{say.Textf("What a client pops is gone with the reply. Keep a job in Redis until it is done: LMOVE and then LREM, or XREADGROUP and then XACK.",
+				"弹出的元素会随回复一起丢失。任务完成前把它留在 Redis 中：先 LMOVE 再 LREM，或先 XREADGROUP 再 XACK。")}}
+	}
+	return nil
+}
+
+// findRepeatedWrite finds a write that was run without a reply, and then again. It leaves out writes that have the same effect however
+// often they run.
+func (r runRecord) findRepeatedWrite(about commandFilter) *finding {
+	for i, k := range r.commands {
+		if !k.isWrite || k.isAnswered || k.isPop() || !about(k) || k.isOneOf("set", "setex", "psetex", "mset", "hset", "hmset", "expire", "pexpire") {
+			continue
+		}
+		j := slices.IndexFunc(r.commands[i+1:], func(o *recordedCommand) bool {
+			return o.isWrite && o.client == k.client && slices.Equal(o.words, k.words)
+		})
+		if j < 0 {
+			continue
+		}
+		again := r.commands[i+1+j]
+		return &finding{
+			cause:   say.Textf("%s At %s the same command ran again, on %s.", "%s同一条命令于 %s 在 %s 上再次执行。", unansweredCause(k), formatOffset(again.at), again.node),
+			entries: []Entry{unansweredEntry(k), {again.at, say.Textf("%s carries out %s again", "%s 再次执行 %s", again.node, k)}},
+			advice: []say.Text{say.Textf("A command without a reply may have run. Give it an idempotency key, so that a second try changes nothing. Many clients retry by default, go-redis among them.",
+				"没有收到回复的命令可能已经执行。给它一个幂等键，让重试不再改变数据。许多客户端默认会自动重试，go-redis 也是如此。")},
+		}
+	}
+	return nil
+}
+
+// findStaleRead finds a read at a replica that didn't have the key's last write yet, or at a master that had been replaced.
+func (r runRecord) findStaleRead(about commandFilter) *finding {
 	written := map[string]*recordedCommand{}
 	for _, k := range r.commands {
 		w := written[k.key]
 		if k.isWrite && k.isAnswered {
 			written[k.key] = k
 		}
-		if k.isWrite || !k.isAnswered || w == nil || w.node == k.node {
+		if k.isWrite || !k.isAnswered || w == nil || w.node == k.node || !about(k) {
 			continue
 		}
-		succeeds := func(newer, older *recordedCommand) bool {
-			return r.firstEventAfter(0, func(e timedEvent) bool {
-				return e.Fields["replid"] == newer.replID && e.Fields["replid2"] == older.replID
-			}) != nil
+		isSuperseded := r.firstEventAfter(0, func(e timedEvent) bool { return e.Fields["replid"] == w.replID && e.Fields["replid2"] == k.replID }) != nil
+		if !isSuperseded && (k.replID != w.replID || k.offset > w.offset) {
+			continue
 		}
-		if succeeds(w, k) || succeeds(k, w) && !r.reachedNewMaster(w) || k.replID == w.replID && k.offset <= w.offset {
-			return &finding{
-				cause: say.Textf("%s answered %s at %s. It didn't have %s yet, which %s had acknowledged at %s.", "%s 在 %[3]s 回答了 %[2]s。它还没有收到 %[5]s 在 %[6]s 确认的 %[4]s。",
-					k.node, k, formatOffset(k.at), w, w.node, formatOffset(w.at)),
-				entries: []Entry{ackEntry(w), {k.at, say.Textf("%s answers %s from older data", "%s 用较旧的数据回答 %s", k.node, k)}},
-				advice: []say.Text{say.Textf("Read from the master what must be current, or send WAIT for all replicas after the write.",
-					"必须是最新的数据请从主节点读取，或在写入后用 WAIT 等待所有从节点。")},
-			}
+		f := &finding{
+			cause: say.Textf("%s answered %s at %s. It didn't have %s yet, which %s had acknowledged at %s.", "%s 在 %[3]s 回答了 %[2]s。它还没有收到 %[5]s 在 %[6]s 确认的 %[4]s。",
+				k.node, k, formatOffset(k.at), w, w.node, formatOffset(w.at)),
+			entries: []Entry{ackEntry(w), {k.at, say.Textf("%s answers %s from older data", "%s 用较旧的数据回答 %s", k.node, k)}},
+			advice: []say.Text{say.Textf("A master that has been replaced still answers reads. Store a version with the value, and read again if it is older than one that you have seen.",
+				"已被取代的主节点仍会响应读取。请把版本号和值一起保存；如果读到的版本比见过的旧，就重新读取。")},
 		}
+		if r.isReplicaAt(k.node, k.at) {
+			f.advice[0] = say.Textf("Read from the master what must be current, or send WAIT for all replicas after the write.", "必须是最新的数据请从主节点读取，或在写入后用 WAIT 等待所有从节点。")
+		}
+		return f
 	}
 	return nil
 }
 
+func (r runRecord) isReplicaAt(node string, at time.Duration) bool {
+	is := r.nodeSpec(node).Follows != ""
+	for _, e := range r.events {
+		if e.Node == node && e.Kind == event.Role && e.at <= at {
+			is = !isPromotion(e.Event)
+		}
+	}
+	return is
+}
+
 // findOutage sums up the errors that clients got. It leaves out those that go-redis handles without a word.
-func (r runRecord) findOutage() *finding {
+func (r runRecord) findOutage(commandFilter) *finding {
 	clientErrors := slices.DeleteFunc(slices.Clone(r.clientErrors), func(t clientError) bool {
 		return slices.Contains([]string{"MOVED", "ASK", "NOSCRIPT", "BUSYGROUP"}, t.kind)
 	})
@@ -262,6 +303,12 @@ func (r runRecord) findOutage() *finding {
 	f := &finding{
 		cause:   say.Textf("A client got an error at %s: %s.", "客户端在 %s 遇到错误：%s。", formatOffset(first.at), first.kind),
 		entries: []Entry{{first.at, say.Textf("a client gets the first error: %s", "客户端遇到第一个错误：%s", first.kind)}},
+	}
+	f.advice = []say.Text{say.Textf("Errors are normal while a node is away. Try again until a deadline that outlasts a failover, or let the test accept the error.",
+		"节点不可用时出现错误是正常的。请持续重试，时限要长于一次故障转移；或者让测试接受这个错误。")}
+	if r.firstEventAfter(0, func(e timedEvent) bool { return e.Kind == lab.EventSettling }) == nil {
+		f.advice = append(f.advice, say.Textf("Let the lab recover before you check the data: call l.Settle(t), or send `settle` to the control API.",
+			"检查数据之前请让实验环境恢复：调用 l.Settle(t)，或向控制接口发送 `settle`。"))
 	}
 	if len(clientErrors) > 1 {
 		f.cause = say.Textf("Clients got %d errors from %s to %s: %s.", "客户端在 %[2]s 到 %[3]s 之间遇到 %[1]d 个错误：%[4]s。", len(clientErrors), formatOffset(first.at), formatOffset(last.at), strings.Join(kinds, ", "))

@@ -45,6 +45,9 @@ type clientError struct {
 
 // Served records a command. It keeps none of its slices.
 func (r *Run) Served(c Command) {
+	if r.isRealTime && len(c.Key) > 0 {
+		r.noteDirectClient(c)
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	conn := r.clientsByAddr[c.Addr]
@@ -60,14 +63,17 @@ func (r *Run) Served(c Command) {
 		default:
 		}
 	}
-	if r.job.Scenario == "" {
+	if r.job.Scenario == "" && !r.job.isBaseline() {
 		return
 	}
 	k := &recordedCommand{at: r.elapsed(), node: c.Node, client: conn.name, key: r.lastKey, isWrite: c.Wrote, replID: c.ReplID, offset: c.Offset}
 	for _, word := range c.Argv {
 		k.words = append(k.words, string(word))
 	}
-	r.commands, conn.unanswered = append(r.commands, k), append(conn.unanswered, k)
+	r.commands = append(r.commands, k)
+	if k.isAnswered = conn.Conn == nil; !k.isAnswered { // nobody sees the replies to a client that dials the nodes itself
+		conn.unanswered = append(conn.unanswered, k)
+	}
 }
 
 // Dial connects a client by dial, and returns a connection that is watched and whose requests take time.
@@ -75,6 +81,9 @@ func (r *Run) Dial(ctx context.Context, from, addr string, dial func(ctx context
 	conn, err := dial(ctx, from, addr)
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.isRealTime && err == nil && from == lab.LabEnd {
+		r.realTime.labAddrs[conn.LocalAddr().String()] = true
+	}
 	if r.lab == nil || from == lab.LabEnd || slices.ContainsFunc(r.lab.Sentinels(), func(n *lab.Node) bool { return n.Addr() == addr }) {
 		return conn, err
 	}
@@ -116,7 +125,7 @@ func (c *clientConn) Write(p []byte) (int, error) {
 		c.run.mu.Unlock()
 		switch {
 		case working && c.run.isRealTime && name != "info": // some clients send INFO when they connect
-			c.run.onFirstCommand()
+			c.run.realTime.onCommand()
 		case working && !c.run.isRealTime:
 			time.Sleep(Apart(requestLatency, firstClientTimerSlot+c.number%timerSlotsPerNode))
 		}

@@ -20,7 +20,6 @@ type runRecord struct {
 	commands      []*recordedCommand
 	clientErrors  []clientError
 	sentWait      bool
-	settleAdvice  say.Text          // for a program that doesn't wait for the lab to recover
 	nodeIDsByAddr map[string]string // the IDs of nodes, by address
 }
 
@@ -31,10 +30,6 @@ type timedEvent struct {
 
 func (r *Run) buildRecord(events []lab.Event) runRecord {
 	rec := runRecord{topology: r.settings.Topology, lines: r.outcome.Lines, commands: r.commands, clientErrors: r.clientErrors, sentWait: r.sentWait, nodeIDsByAddr: map[string]string{}}
-	rec.settleAdvice = say.Textf("The test has not called l.Settle(t). Call it before you check the data.", "测试没有调用 l.Settle(t)。请在检查数据之前调用它。")
-	if r.isRealTime {
-		rec.settleAdvice = say.Textf("The program has not sent `settle` to the lab. Send it before you check the data.", "程序没有向实验环境发送 `settle`。请在检查数据之前发送它。")
-	}
 	for _, e := range events {
 		rec.events = append(rec.events, timedEvent{e, e.At.Sub(r.labStartedAt)})
 	}
@@ -42,38 +37,6 @@ func (r *Run) buildRecord(events []lab.Event) runRecord {
 		rec.nodeIDsByAddr[n.Addr()] = n.ID()
 	}
 	return rec
-}
-
-// finding is something that happened to the program's commands.
-type finding struct {
-	cause   say.Text
-	entries []Entry
-	advice  []say.Text
-}
-
-func (r runRecord) story() (s Story) {
-	s.Timeline = r.timeline()
-	for _, find := range []func() *finding{r.findLostInFailover, r.findLostInRestart, r.findDoubleLock, r.findUnansweredWrite, r.findStaleRead, r.findOutage} {
-		f := find()
-		if f == nil {
-			continue
-		}
-		s.Causes, s.Timeline = append(s.Causes, f.cause), append(s.Timeline, f.entries...)
-		for _, a := range f.advice {
-			if !slices.Contains(s.Advice, a) {
-				s.Advice = append(s.Advice, a)
-			}
-		}
-	}
-	if len(s.Advice) == 0 && len(s.Causes) > 0 { // errors are all there was
-		s.Advice = []say.Text{say.Textf("Errors are normal while a node is away. Try again until a deadline that outlasts a failover, or let the test accept the error.",
-			"节点不可用时出现错误是正常的。请持续重试，时限要长于一次故障转移；或者让测试接受这个错误。")}
-		if r.firstEventAfter(0, func(e timedEvent) bool { return e.Kind == lab.EventSettling }) == nil {
-			s.Advice = append(s.Advice, r.settleAdvice)
-		}
-	}
-	slices.SortStableFunc(s.Timeline, func(a, b Entry) int { return cmp.Compare(a.At, b.At) })
-	return s
 }
 
 // maxTimelineEntries is how many events of nodes a timeline has.

@@ -16,6 +16,10 @@ type scheduleGenerator struct {
 
 	seenStates map[string]bool
 	corpus     [][]Step
+
+	singleFaults []Step // see singleFaultSteps
+	singlesLimit int    // how many of them the search has room for
+	madeCount    int
 }
 
 // maxScheduleSteps limits how long a schedule grows by variation.
@@ -33,6 +37,8 @@ func newScheduleGenerator(s Settings, baseline Outcome) *scheduleGenerator {
 		g.targets = append(g.targets, targetSentinel)
 	}
 	g.keepIfNewState(nil, baseline)
+	g.singleFaults = g.singleFaultSteps(s, baseline.Moments)
+	g.singlesLimit = min(len(g.singleFaults), singlesWithin(s.Schedules))
 	return g
 }
 
@@ -48,6 +54,9 @@ func (g *scheduleGenerator) keepIfNewState(steps []Step, o Outcome) {
 }
 
 func (g *scheduleGenerator) nextSchedule() []Step {
+	if g.madeCount++; g.madeCount <= g.singlesLimit {
+		return []Step{g.singleFaults[g.madeCount-1]}
+	}
 	if len(g.corpus) > 0 && g.rand.IntN(2) == 0 {
 		return g.mutate(pickRandom(g.rand, g.corpus...))
 	}
@@ -60,6 +69,7 @@ func (g *scheduleGenerator) nextSchedule() []Step {
 
 func (g *scheduleGenerator) mutate(steps []Step) []Step {
 	steps = slices.Clone(steps)
+	steps[0].Aim = CommandMoment{} // only the first can have one, and the variation is not systematic
 	i := g.rand.IntN(len(steps))
 	other := g.randomStep(i == 0)
 	switch change := g.rand.IntN(8); {
@@ -83,9 +93,14 @@ func (g *scheduleGenerator) randomDuration(d time.Duration) time.Duration {
 	return time.Duration(g.rand.Int64N(d.Milliseconds()+1)) * time.Millisecond
 }
 
+// outlastFailover returns a length for a fault that lets a failover happen.
+func (g *scheduleGenerator) outlastFailover() time.Duration {
+	return g.failureTimeout + 2*time.Second + g.randomDuration(g.failureTimeout/4+6*time.Second)
+}
+
 func (g *scheduleGenerator) randomStep(first bool) Step {
 	s := Step{Fault: pickRandom(g.rand, g.weightedKinds...).name, Target: pickRandom(g.rand, g.targets...), Choice: g.rand.Uint64()}
-	outlasts := g.failureTimeout + 2*time.Second + g.randomDuration(g.failureTimeout/4+6*time.Second)
+	outlasts := g.outlastFailover()
 	s.For = pickRandom(g.rand, time.Millisecond+g.randomDuration(time.Second), time.Second+g.randomDuration(g.failureTimeout), outlasts, outlasts)
 	switch when := g.rand.IntN(5); {
 	case first:

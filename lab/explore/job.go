@@ -1,6 +1,8 @@
 package explore
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"redislab/lab"
@@ -13,7 +15,15 @@ type Job struct {
 	Strikes  []Strike `json:",omitempty"` // a schedule that is being reduced
 	Scenario string   `json:",omitempty"` // the result, which is also explained
 	Calm     Profile
+
+	Failure    string          `json:",omitempty"` // what the program said when the Scenario failed; its story explains that
+	Directives []lab.Directive `json:",omitempty"` // for all nodes that keep data, to try a remedy
 }
+
+// Topology returns the topology on which the job is played.
+func (j Job) Topology(s Settings) lab.Topology { return s.Topology.With(j.Directives...) }
+
+func (j Job) isBaseline() bool { return j.Steps == nil && j.Strikes == nil && j.Scenario == "" }
 
 // Profile is what a program does. Schedules are fitted to the profile of a run without faults.
 type Profile struct {
@@ -30,6 +40,16 @@ type Step struct {
 	Target Target
 	For    time.Duration // until the repair
 	Choice uint64        // decides what else is open: which of the replicas, which direction, how much loss
+
+	Aim CommandMoment `json:",omitzero"` // the command that a systematic step strikes next to
+}
+
+// CommandMoment is a moment in the run without faults at which a node runs one kind of command.
+type CommandMoment struct {
+	At           time.Duration // since the program began
+	Node, Client string
+	Command      string `json:",omitempty"` // as the client sends it; "" if it is part of a script or a pipeline
+	IsWrite      bool   `json:",omitempty"`
 }
 
 // Target names a node by what it does when a step strikes.
@@ -71,8 +91,10 @@ type Outcome struct {
 	Features   []string        `json:",omitempty"` // the states that the run has reached
 	Digest     uint64          // of all events and commands with their times: equal for runs that went the same way
 	Story      Story
-	WasRetried bool   `json:",omitempty"` // it first failed on an overloaded machine
-	Folder     string `json:",omitempty"` // the lab's temporary folder, which a worker that dies leaves behind
+	Moments    []CommandMoment `json:",omitempty"` // only of the run without faults
+	Delay      time.Duration   `json:",omitempty"` // in real time, the most by which the machine fell behind; 0 if that was harmless
+	WasRetried bool            `json:",omitempty"` // it first failed on an overloaded machine
+	Folder     string          `json:",omitempty"` // the lab's temporary folder, which a worker that dies leaves behind
 }
 
 // Story explains a run.
@@ -80,6 +102,28 @@ type Story struct {
 	Timeline []Entry    `json:",omitempty"`
 	Causes   []say.Text `json:",omitempty"` // what happened to the program's commands
 	Advice   []say.Text `json:",omitempty"` // what would have helped against that
+
+	Remedies []Remedy `json:",omitempty"` // what may help; a search tries each, and keeps as Advice what does
+}
+
+// Remedy is a change of the deployment that may prevent a failure.
+type Remedy struct {
+	Text         say.Text
+	Directives   []lab.Directive `json:",omitempty"`
+	RestartsLate bool            `json:",omitempty"` // nodes stay down until a failover is over
+}
+
+// scenario returns the scenario that tries the remedy.
+func (r Remedy) scenario(s lab.Scenario, failureTimeout time.Duration) lab.Scenario {
+	s.Lines = slices.Clone(s.Lines)
+	var later time.Duration
+	for i, t := range s.Lines {
+		if r.RestartsLate && strings.HasPrefix(t.Line, "restart ") {
+			later += 2*failureTimeout + 5*time.Second
+		}
+		s.Lines[i].At += later
+	}
+	return s
 }
 
 // Entry is a line of a timeline.

@@ -156,7 +156,7 @@ func (p *faultPlayer) planStrike(s Step, v lab.View, actor string) Strike {
 	targets := slices.DeleteFunc(slices.Clone(eligible), func(n lab.NodeView) bool {
 		return string(n.Role) != string(s.Target) && (s.Target != targetTriggerNode || n.ID != actor)
 	})
-	if len(targets) == 0 {
+	if targets = closestTo(v.Node(s.Aim.Node), targets); len(targets) == 0 {
 		targets = eligible
 	}
 	if len(targets) == 0 {
@@ -165,6 +165,12 @@ func (p *faultPlayer) planStrike(s Step, v lab.View, actor string) Strike {
 	p.mu.Lock()
 	scene := planContext{view: v, rand: rand.New(rand.NewPCG(s.Choice, 0)), baseline: p.job.Calm, budget: p.settings.Budget, lastKey: p.lastKey}
 	p.mu.Unlock()
+	if s.Aim.Client != "" {
+		scene.baseline.Clients = []string{s.Aim.Client}
+	}
+	if s.Aim.Command != "" {
+		scene.baseline.Commands = []string{s.Aim.Command}
+	}
 	scene.target = pickRandom(scene.rand, targets...)
 	strike := k.plan(scene)
 	strike.Fault, strike.For = s.Fault, s.For

@@ -94,6 +94,12 @@ func TestAsAUser(t *testing.T) {
 		inproc.Explore(t, lab.Single(), func(*testing.T, *lab.Lab) { go time.Sleep(time.Hour) })
 	case "no-settle":
 		inproc.Explore(t, lab.Single(), func(t *testing.T, l *lab.Lab) { writeUntilRefused(t, l, t.Fail) }, explore.Only(explore.FillMemory), explore.Seed(1))
+	case "no-dialer":
+		inproc.Explore(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+			c := redis.NewClient(&redis.Options{Addr: l.Nodes()[0].Addr(), MaxRetries: -1})
+			defer c.Close()
+			c.Set(t.Context(), "k", "v", 0)
+		})
 	case "always-wrong":
 		inproc.Explore(t, lab.Single(), func(t *testing.T, _ *lab.Lab) { t.Error("one and one is three") })
 	}
@@ -128,7 +134,8 @@ func TestExploreOutput(t *testing.T) {
 	sees("no-client", "FAIL", "l.Dialer(lab.ClientEnd)")
 	sees("never-acked", "FAIL", "even without faults, no write was acknowledged")
 	sees("left-behind", "Close your own clients", "created by redislab/lab/explore_test.TestAsAUser")
-	sees("no-settle", "fill-memory node-1", "OOM", "has not called l.Settle(t)")
+	sees("no-settle", "fill-memory node-1", "OOM", "call l.Settle(t)")
+	sees("no-dialer", "FAIL", "dials the real loopback", "explore.InRealTime")
 	sees("always-wrong", "fails without any fault", "one and one is three")
 }
 

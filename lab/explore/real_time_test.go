@@ -15,18 +15,15 @@ import (
 // searchInRealTime runs a search for real time inside a bubble, where the test decides how late the machine is.
 func searchInRealTime(t *testing.T, program func(ctx context.Context, l *lab.Lab) (failure string)) (r explore.Report, err error) {
 	inproc.Bubble(t, func(t *testing.T) {
-		s, settingsErr := explore.NewSettings(lab.Single(), explore.Only(explore.LoseReply), explore.Schedules(4), explore.Workers(2), explore.Seed(1))
+		s, settingsErr := explore.NewSettings(lab.Single(), explore.Only(explore.LoseReply), explore.Schedules(4), explore.InRealTime(10), explore.Workers(2), explore.Seed(1))
 		if settingsErr != nil {
 			t.Fatal(settingsErr)
 		}
-		r, err = explore.RealTime{
-			Speed:   10,
-			Backend: func(run *explore.Run) lab.Backend { return inproc.New(inproc.Recording(run), inproc.Apart(64<<20)) },
-			Program: func(ctx context.Context, l *lab.Lab) (string, bool, error) {
-				failure := program(ctx, l)
-				return failure, failure != "", nil
-			},
-		}.Search(t.Context(), s, nil)
+		backend := func(run *explore.Run) lab.Backend { return inproc.New(inproc.Recording(run), inproc.Apart(64<<20)) }
+		r, err = explore.Search(t.Context(), s, explore.ProgramPlayer(s, backend, func(ctx context.Context, l *lab.Lab) (string, bool, error) {
+			failure := program(ctx, l)
+			return failure, failure != "", nil
+		}), nil)
 	})
 	return r, err
 }

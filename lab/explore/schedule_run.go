@@ -23,19 +23,19 @@ type Run struct {
 	job        Job
 	onProgress func(Outcome)
 
-	isRealTime     bool   // see RealTime
-	onFirstCommand func() // called before each of the program's own commands; nil in simulated time
-	nodesStarted   int
-	lab            *lab.Lab
-	labStartedAt   time.Time     // when the lab started
-	programStart   time.Duration // when the program began
-	playDone       chan struct{} // closed when the last line is played
+	isRealTime   bool // see InRealTime
+	realTime     realTimeState
+	nodesStarted int
+	lab          *lab.Lab
+	labStartedAt time.Time     // when the lab started
+	programStart time.Duration // when the program began
+	playDone     chan struct{} // closed when the last line is played
 
 	mu            sync.Mutex
 	outcome       Outcome
 	clientsByAddr map[string]*clientConn // by their addresses
 	profile       struct{ clients, commands map[string]bool }
-	commands      []*recordedCommand // only of a job that is explained
+	commands      []*recordedCommand // only of the run without faults, and of a job that is explained
 	clientErrors  []clientError
 	digest        uint64
 	sentWait      bool   // a client has sent WAIT
@@ -47,6 +47,7 @@ type Run struct {
 // NewRun returns the run of a job. It calls progress after each line that it plays, so that the faults are known even if the program then panics.
 func NewRun(s Settings, job Job, progress func(Outcome)) *Run {
 	r := &Run{settings: s, job: job, onProgress: progress, clientsByAddr: map[string]*clientConn{}, writeSignal: make(chan string, 1), playDone: make(chan struct{})}
+	r.isRealTime, r.realTime.labAddrs = s.Speed > 0, map[string]bool{}
 	r.profile.clients, r.profile.commands = map[string]bool{}, map[string]bool{}
 	return r
 }
@@ -65,13 +66,36 @@ func (r *Run) Started() {
 
 // Begin starts to play the job in a lab that is ready. The program must begin now.
 func (r *Run) Begin(l *lab.Lab) error {
-	time.Sleep(Apart(0, programTimerSlot))
-	r.attach(l)
+	play := r.newPlayer().play
+	if r.job.Scenario != "" {
+		s, err := lab.ParseScenario(r.job.Scenario)
+		if err != nil {
+			return err
+		}
+		r.outcome.Lines = s.Lines
+		play = func(ctx context.Context) error { return s.Play(ctx, l) }
+	}
+	start := func() {
+		l.Meanwhile(func(ctx context.Context) error {
+			defer close(r.playDone)
+			if err := play(ctx); !errors.Is(err, context.Canceled) {
+				return err
+			}
+			return nil
+		})
+	}
 	if strings.Contains(filepath.Base(l.Dir()), lab.Owner()) {
 		r.outcome.Folder = l.Dir()
 		r.onProgress(r.outcome)
 	}
-	return r.startPlaying(l)
+	if r.isRealTime {
+		r.startAtFirstCommand(l, start)
+		return nil
+	}
+	time.Sleep(Apart(0, programTimerSlot))
+	r.attach(l)
+	start()
+	return nil
 }
 
 // attach makes the run record the lab's clients, as those of a program that begins now.
@@ -82,28 +106,6 @@ func (r *Run) attach(l *lab.Lab) {
 	r.labStartedAt = l.Clock().Now().Add(-r.programStart)
 }
 
-func (r *Run) startPlaying(l *lab.Lab) error {
-	play := r.newPlayer().play
-	if r.job.Scenario != "" {
-		s, err := lab.ParseScenario(r.job.Scenario)
-		if err != nil {
-			return err
-		}
-		r.mu.Lock()
-		r.outcome.Lines = s.Lines
-		r.mu.Unlock()
-		play = func(ctx context.Context) error { return s.Play(ctx, l) }
-	}
-	l.Meanwhile(func(ctx context.Context) error {
-		defer close(r.playDone)
-		if err := play(ctx); !errors.Is(err, context.Canceled) {
-			return err
-		}
-		return nil
-	})
-	return nil
-}
-
 // Played returns a channel that is closed when the job's last fault is repaired.
 func (r *Run) Played() <-chan struct{} { return r.playDone }
 
@@ -111,12 +113,19 @@ func (r *Run) Played() <-chan struct{} { return r.playDone }
 func (r *Run) elapsed() time.Duration { return r.lab.Clock().Now().Sub(r.labStartedAt) }
 
 // End returns what has happened, without the verdict. Call it when the program has ended.
-func (r *Run) End() Outcome {
+func (r *Run) End() Outcome { return r.end(r.job.Failure) }
+
+// end is End with a story that explains the given failure.
+func (r *Run) end(failure string) Outcome {
+	var delay time.Duration
+	if r.isRealTime {
+		delay = r.realTime.stop()
+	}
 	events := slices.DeleteFunc(slices.Clone(r.lab.Events()), func(e lab.Event) bool { return e.At.Sub(r.labStartedAt) < r.programStart })
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	o := r.outcome
-	o.Lasted = r.elapsed()
+	o.Lasted, o.Delay = r.elapsed(), delay
 	o.Profile = Profile{Lasts: o.Lasted - r.programStart, Clients: slices.Sorted(maps.Keys(r.profile.clients)), Commands: slices.Sorted(maps.Keys(r.profile.commands))}
 	if i := slices.IndexFunc(events, func(e lab.Event) bool { return e.Kind == lab.EventSettling }); i >= 0 {
 		o.Profile.Lasts = events[i].At.Sub(r.labStartedAt) - r.programStart
@@ -126,7 +135,9 @@ func (r *Run) End() Outcome {
 		o.Digest += digestOf(e.At.Sub(r.labStartedAt), e.Node, e.Kind+e.Fields["name"])
 	}
 	if r.job.Scenario != "" {
-		o.Story = r.buildRecord(events).story()
+		o.Story = r.buildRecord(events).story(failure)
+	} else if r.job.isBaseline() {
+		o.Moments = r.distinctMoments(o.Profile.Lasts)
 	}
 	return o
 }

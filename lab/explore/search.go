@@ -21,7 +21,14 @@ const maxSchedulesInFlight = 16
 
 // Search tries schedules until one fails, and returns it reduced and explained. It calls progress, which may be nil, after each schedule. If ctx ends,
 // the report says how far the search got. An error means that the program can't be explored, and says why.
+//
+// It first tries single faults systematically, and then random combinations. With [InRealTime], a run that fails on an overloaded machine
+// is played again alone. If the machine is overloaded even then, the error says so.
 func Search(ctx context.Context, s Settings, play Player, progress func(Report)) (Report, error) {
+	if s.Speed > 0 {
+		guard := &overloadGuard{play: play, speed: s.Speed, slots: make(chan struct{}, s.Workers)}
+		return searcher{Settings: s, play: guard.do, inFlight: s.Workers, replays: realTimeReplayCount, isRealTime: true}.search(ctx, progress)
+	}
 	return searcher{Settings: s, play: play, inFlight: maxSchedulesInFlight, replays: confirmReplayCount}.search(ctx, progress)
 }
 
@@ -46,6 +53,7 @@ func (s searcher) search(ctx context.Context, progress func(Report)) (Report, er
 		return r, nil
 	}
 	g := newScheduleGenerator(s.Settings, baseline)
+	r.SingleFaults, r.Moments = len(g.singleFaults), len(baseline.Moments)
 	q := s.newQueue(ctx)
 	defer q.drain()
 	var failures int
@@ -61,7 +69,7 @@ func (s searcher) search(ctx context.Context, progress func(Report)) (Report, er
 			return r, err
 		}
 		g.keepIfNewState(job.Steps, o)
-		r.addOutcome(o)
+		r.addOutcome(job, o)
 		r.States, r.Took = len(g.seenStates), time.Since(began)
 		if update := r; progress != nil {
 			update.IsReducing = o.Verdict == Failed
@@ -79,6 +87,9 @@ func (s searcher) search(ctx context.Context, progress func(Report)) (Report, er
 	}
 	if r.Failure == nil && len(oneOffs) > 0 {
 		r.Failure = s.confirmByReplay(ctx, baseline, oneOffs[0])
+	}
+	if r.Failure != nil {
+		s.tryRemedies(ctx, baseline, r.Failure)
 	}
 	return r, nil
 }
@@ -110,8 +121,8 @@ func (s searcher) checkBaseline(baseline Outcome, err error) error {
 	case err != nil && s.isRealTime:
 		return err
 	case baseline.Verdict == Passed && len(baseline.Profile.Commands) == 0 && s.isRealTime:
-		return say.Errorf("even without faults, no command of the program has reached a node: it must connect to REDIS_URL, REDIS_SENTINELS or REDIS_NODES. Its output:\n%s",
-			"即使没有故障，程序的命令也没有到达任何节点：它必须连接 REDIS_URL、REDIS_SENTINELS 或 REDIS_NODES。它的输出：\n%s", shortenOutput(baseline.Output))
+		return say.Errorf("even without faults, no command of the program has reached a node: it must connect to the lab's addresses. Its output:\n%s",
+			"即使没有故障，程序的命令也没有到达任何节点：它必须连接实验环境的地址。它的输出：\n%s", shortenOutput(baseline.Output))
 	case err != nil:
 		return say.Errorf("the run without faults did not end: %w\n%s", "没有故障的运行未能结束：%w\n%s", err, baseline.Output)
 	case baseline.Verdict == Stalled:
@@ -153,20 +164,45 @@ func (s searcher) confirmByReplay(ctx context.Context, baseline, failed Outcome)
 	q := s.newQueue(ctx)
 	defer q.drain()
 	for len(q.pending) == 0 || len(q.pending) < s.replays && len(f.Scenario.Lines) > 0 { // without faults, one run is enough for the story
-		q.add(Job{Scenario: f.Scenario.String(), Calm: baseline.Profile})
+		q.add(Job{Scenario: f.Scenario.String(), Calm: baseline.Profile, Failure: failed.Output})
 	}
-	for len(q.pending) > 0 {
+	for isExplained := false; len(q.pending) > 0; {
 		_, o, err := q.next(false)
 		if err != nil {
 			continue
 		}
-		f.Replays++
-		if o.Verdict == Failed {
-			if f.Repeated++; f.Repeated == 1 {
-				f.Output, f.Story = o.Output, o.Story
-			}
+		if f.Replays++; o.Verdict != Failed {
+			continue
+		}
+		if f.Repeated++; f.Repeated == 1 || !isExplained && o.Output == failed.Output { // then the story is about this very failure
+			f.Output, f.Story, isExplained = o.Output, o.Story, o.Output == failed.Output
 		}
 	}
 	f.Output = shortenOutput(f.Output)
 	return f
+}
+
+// remedyReplayCount is how often a scenario must pass with a remedy.
+const remedyReplayCount = 3
+
+// tryRemedies plays a failure's scenario with each of its remedies, and turns those that help into advice.
+func (s searcher) tryRemedies(ctx context.Context, baseline Outcome, f *Failure) {
+	q := s.newQueue(ctx)
+	defer q.drain()
+	for _, remedy := range f.Story.Remedies {
+		for range remedyReplayCount {
+			q.add(Job{Scenario: remedy.scenario(f.Scenario, s.failureTimeout()).String(), Directives: remedy.Directives, Calm: baseline.Profile})
+		}
+	}
+	for _, remedy := range f.Story.Remedies {
+		helps := true
+		for range remedyReplayCount {
+			_, o, err := q.next(false)
+			helps = helps && err == nil && o.Verdict == Passed
+		}
+		if helps {
+			f.Story.Advice = append(f.Story.Advice, say.Textf("%s Replayed that way, the scenario passes.", "%s这样重放时，场景可以通过。", remedy.Text))
+		}
+	}
+	f.Story.Remedies = nil
 }

@@ -25,7 +25,12 @@ type Report struct {
 	Took       time.Duration // on the machine's clock, until the last schedule had ended
 	Digest     uint64        // of all runs: equal for searches that went exactly the same way
 	IsReducing bool          // only in reports of progress: the last schedule has failed, and is now being reduced and replayed
-	Failure    *Failure      // nil if the program has survived
+
+	Moments      int // distinct ones in the run without faults
+	SingleFaults int // how many schedules it takes to try each fault on each role at each moment
+	SinglesTried int // of those
+
+	Failure *Failure // nil if the program has survived
 }
 
 // Failure is a scenario that the program doesn't survive.
@@ -38,7 +43,10 @@ type Failure struct {
 	Repeated int // how many of those runs failed
 }
 
-func (r *Report) addOutcome(o Outcome) {
+func (r *Report) addOutcome(job Job, o Outcome) {
+	if len(job.Steps) == 1 && job.Steps[0].Aim.Node != "" {
+		r.SinglesTried++
+	}
 	r.Tried++
 	r.Faults += len(o.Strikes)
 	r.Simulated += o.Lasted
@@ -63,6 +71,16 @@ func (r Report) Summary() say.Text {
 	return say.Textf("%d of %d schedules, %s, %d states, %s simulated in %s (seed %d, budget %s)",
 		"故障计划 %d/%d，%s，状态 %d 种，用 %[6]s 模拟了 %[5]s（种子 %[7]d，破坏范围 %[8]s）",
 		r.Tried, r.Wanted, faults, r.States, r.Simulated.Round(time.Second), r.Took.Round(100*time.Millisecond), r.Seed, r.Budget)
+}
+
+// Coverage says what the search has tried.
+func (r Report) Coverage() say.Text {
+	text := say.Textf("Single faults: %d of %d (each kind on each role, at each of the program's distinct commands: %d). Random schedules: %d.",
+		"单一故障：%d/%d（每种故障作用于每种角色，针对程序的 %d 种不同命令）。随机故障计划：%d。", r.SinglesTried, r.SingleFaults, r.Moments, r.Tried-r.SinglesTried)
+	if r.SinglesTried < r.SingleFaults {
+		return say.Textf("%s To try all single faults, allow %d schedules.", "%s要尝试所有单一故障，需要 %d 个故障计划。", text, schedulesForSingles(r.SingleFaults))
+	}
+	return text
 }
 
 // scenarioFileHeader begins the first line of a file that a search has written.
@@ -104,6 +122,9 @@ func (s Story) In(l say.Lang) string {
 	var timeline []string
 	for _, e := range s.Timeline {
 		timeline = append(timeline, fmt.Sprintf("%10s  %s", formatOffset(e.At), e.Text.In(l)))
+	}
+	if len(s.Causes) == 0 && len(timeline) > 0 {
+		s.Causes = []say.Text{say.Textf("No rule explains this failure. The timeline shows what happened.", "没有规则能解释这次失败。请查看时间线。")}
 	}
 	return formatSection(say.Textf("The timeline:", "时间线：").In(l), timeline) +
 		formatSection(say.Textf("What happened to the program's commands:", "程序的命令遇到了什么：").In(l), points(s.Causes)) +

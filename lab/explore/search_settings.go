@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/clock"
 	"redislab/lab/say"
 )
 
@@ -22,7 +23,8 @@ type Settings struct {
 	Faults    []Fault // those that schedules are made of
 	Schedules int
 	Seed      uint64
-	Workers   int // processes that play schedules
+	Workers   int     // processes that play schedules
+	Speed     float64 // of the labs' clocks in real time; 0 for simulated time
 
 	excludedFaults []Fault // kept to find misspelled names
 }
@@ -52,6 +54,13 @@ func Seed(seed uint64) Option { return func(s *Settings) { s.Seed = seed } }
 
 // Workers sets how many processes play schedules. The default is one for each core, up to 16. The number doesn't change which schedules are tried.
 func Workers(n int) Option { return func(s *Settings) { s.Workers = n } }
+
+// InRealTime runs the program in real time, for programs that simulated time can't run: they hold a mutex while they wait, use real
+// sockets, or can't be given the lab's dialer. The nodes' clock runs speed times as fast, so the program must divide its own timeouts by
+// speed, and sleep with the lab's Clock. InRealTime also sets [Workers] to eight for each core, since runs mostly wait.
+func InRealTime(speed float64) Option {
+	return func(s *Settings) { s.Speed, s.Workers = cmp.Or(speed, -1), min(8*runtime.GOMAXPROCS(0), 64) }
+}
 
 // On replaces the topology. It is for replaying a scenario on a topology that the scenario's first line can't describe.
 func On(t lab.Topology) Option { return func(s *Settings) { s.Topology = t } }
@@ -106,6 +115,8 @@ func (s Settings) validate() error {
 		return say.Errorf("there is no budget %q: use one of %v", "没有破坏范围 %q：可用 %v", s.Budget, Budgets())
 	case s.Schedules < 1 || s.Workers < 1:
 		return say.Errorf("a search needs at least one schedule and one worker", "搜索至少需要一个故障计划和一个工作进程")
+	case s.Speed != 0 && !(s.Speed >= clock.MinSpeed && s.Speed <= clock.MaxSpeed):
+		return say.Errorf("the speed must be from %v to %v", "速度应在 %v 到 %v 之间", clock.MinSpeed, clock.MaxSpeed)
 	case s.Topology.TLS:
 		return say.Errorf("leave out TLS: the search must see what clients send, and TLS changes nothing about failures",
 			"请去掉 TLS：搜索需要看到客户端发送的内容，而 TLS 不影响故障的结果")

@@ -49,7 +49,7 @@ func Apart(memory int64) Option { return func(b *Backend) { b.memoryLimit = memo
 // time, and the others wait. It only has an effect together with [Apart].
 func Turns(turns chan struct{}) Option { return func(b *Backend) { b.scriptSemaphore = turns } }
 
-// Recording makes a backend of [New] report its clients and their commands to a run of [explore.RealTime].
+// Recording makes a backend of [New] report its clients and their commands to a run in real time, see [explore.ProgramPlayer].
 func Recording(run *explore.Run) Option { return func(b *Backend) { b.exploreRun = run } }
 
 // diskToMemoryRatio says how much a node may write to its folder, as a multiple of its memory.

@@ -48,7 +48,7 @@ func Explore(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab
 	case r.Stalled*2 > r.Tried:
 		t.Errorf("simulated time stood still in most of %s", r.Summary())
 	case r.Tried > 0:
-		t.Logf("survived %s", r.Summary())
+		t.Logf("survived %s\n%s", r.Summary(), r.Coverage())
 	}
 }
 
@@ -97,7 +97,8 @@ func Search(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab.
 	case workerFor != "":
 		return explore.Report{}
 	}
-	pool := explore.NewPool(s.Workers, func() *exec.Cmd { return workerCommand(name) })
+	ports := holdRealPorts(t, s)
+	pool := explore.NewPool(s.Workers, func() *exec.Cmd { return workerCommand(name, ports) })
 	defer pool.Close()
 	ctx, cancel := contextBeforeDeadline(t)
 	defer cancel()
@@ -124,7 +125,7 @@ func contextBeforeDeadline(t *testing.T) (context.Context, context.CancelFunc) {
 }
 
 // workerCommand returns the command that runs this program again, for one sub-test only. It passes on the flags that the program itself defines.
-func workerCommand(test string) *exec.Cmd {
+func workerCommand(test, ports string) *exec.Cmd {
 	args := []string{"-test.v", "-test.run=" + exactTestPattern(test)}
 	flag.Visit(func(f *flag.Flag) {
 		if !strings.HasPrefix(f.Name, "test.") || f.Name == "test.short" {
@@ -136,7 +137,7 @@ func workerCommand(test string) *exec.Cmd {
 		program = os.Args[0]
 	}
 	cmd := exec.Command(program, append(append(args, "--"), flag.Args()...)...)
-	cmd.Env = append(os.Environ(), workerEnvVar+"="+test)
+	cmd.Env = append(os.Environ(), workerEnvVar+"="+test, portsEnvVar+"="+ports)
 	return cmd
 }
 
@@ -166,13 +167,15 @@ func Replay(t *testing.T, file string, body func(t *testing.T, l *lab.Lab), opts
 	if err != nil {
 		t.Fatalf("%s: %v", file, err)
 	}
-	makeDeterministic(t, t.Setenv)
+	if s.Topology = withPortsFrom(holdRealPorts(t, s), s.Topology); s.Speed == 0 {
+		makeDeterministic(t, t.Setenv)
+	}
 	var story explore.Story
 	failed := t.Failed()
-	defer func() {
+	t.Cleanup(func() { // in real time, the story comes with a later clean-up
 		if t.Failed() && !failed {
 			fmt.Fprint(t.Output(), story.In(say.En))
 		}
-	}()
+	})
 	playJob(t, s, explore.Job{Scenario: string(text)}, defaultCheckInterval, body, func(o explore.Outcome) { story = o.Story })
 }

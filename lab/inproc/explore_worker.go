@@ -19,6 +19,11 @@ import (
 
 // Work makes this process a worker of an explore.Pool, until the pool is closed. It is for programs that search without go test; tests call [Explore].
 func Work(t *testing.T, s explore.Settings, body func(t *testing.T, l *lab.Lab)) {
+	s.Topology = withPortsFrom(os.Getenv(portsEnvVar), s.Topology)
+	if s.Speed > 0 {
+		serveJobs(t, s, body)
+		return
+	}
 	setenv := func(name, value string) { _ = os.Setenv(name, value) } // the names are valid; t.Setenv would refuse a parallel test
 	makeDeterministic(t, setenv)
 	if dir, err := os.MkdirTemp(tmpfsDir, ""); err == nil && files.Remove(dir) == nil {
@@ -28,6 +33,10 @@ func Work(t *testing.T, s explore.Settings, body func(t *testing.T, l *lab.Lab))
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(ballastSize + workerGCLimitBytes))
 	defer runtime.KeepAlive(allocateGCBallast())
+	serveJobs(t, s, body)
+}
+
+func serveJobs(t *testing.T, s explore.Settings, body func(t *testing.T, l *lab.Lab)) {
 	explore.Serve(func(job explore.Job, progress func(explore.Outcome)) (o explore.Outcome) {
 		passed := t.Run("schedule", func(t *testing.T) {
 			playJob(t, s, job, workerCheckInterval, body, func(snapshot explore.Outcome) {
@@ -81,13 +90,17 @@ const linkLatency = 2 * time.Millisecond
 // playJob runs body beside a job in a bubble. It calls progress after each fault, and last with the whole outcome.
 func playJob(t *testing.T, s explore.Settings, job explore.Job, interval checkInterval, body func(*testing.T, *lab.Lab), progress func(explore.Outcome)) {
 	t.Helper()
+	if s.Speed > 0 {
+		playJobInRealTime(t, s, job, body, progress)
+		return
+	}
 	seedGlobalRand(1)
 	runInBubble(t, interval, func(t *testing.T) {
 		run := explore.NewRun(s, job, progress)
 		b := Sim()
 		b.exploreRun = run
 		b.fabric.SetLatency(linkLatency, lab.ReplicationLink, lab.BusLink)
-		l := lab.Run(t, s.Topology, b, s.Lab...)
+		l := lab.Run(t, job.Topology(s), b, s.Lab...)
 		t.Cleanup(func() { progress(run.End()) })
 		if err := run.Begin(l); err != nil {
 			t.Fatal(err)
@@ -95,6 +108,21 @@ func playJob(t *testing.T, s explore.Settings, job explore.Job, interval checkIn
 		go enforceTimeLimit(t.Context(), run, job.Calm.Lasts, progress)
 		body(t, l)
 	})
+}
+
+func playJobInRealTime(t *testing.T, s explore.Settings, job explore.Job, body func(*testing.T, *lab.Lab), progress func(explore.Outcome)) {
+	t.Helper()
+	run := explore.NewRun(s, job, progress)
+	l := lab.Run(t, job.Topology(s).WithFreePorts(), New(Recording(run)), s.Lab...)
+	if err := run.Begin(l); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { progress(run.End()) })
+	defer time.AfterFunc(s.RealTimeLimit(), func() { // nothing else can stop a goroutine
+		progress(run.End())
+		panic(fmt.Sprintf("the test still runs after %s: it waits for something that doesn't come", s.RealTimeLimit()))
+	}).Stop()
+	body(t, l)
 }
 
 // programGracePeriod is how long a program may go on after the last repair, beyond twice the time that it takes without faults. It is more than Settle waits.

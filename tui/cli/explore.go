@@ -131,7 +131,10 @@ func (s searchFlags) settings() (explore.Settings, error) {
 		opts = append(opts, explore.Without(explore.Fault(name)))
 	}
 	if s.program != nil {
-		opts = append(opts, explore.Workers(cmp.Or(s.parallel, explore.RealTimeWorkers())))
+		opts = append(opts, explore.InRealTime(s.speed))
+	}
+	if s.parallel != 0 {
+		opts = append(opts, explore.Workers(s.parallel))
 	}
 	if s.seed != 0 {
 		opts = append(opts, explore.Seed(s.seed))
@@ -143,7 +146,7 @@ func (s searchFlags) settings() (explore.Settings, error) {
 func (s searchFlags) run(ctx context.Context, settings explore.Settings, lang say.Lang, progress func(explore.Report)) (explore.Report, error) {
 	if s.program != nil {
 		defer delayExit(ctx)() // until the programs are killed
-		r, err := realTimeSearch(s.program, s.speed, lang).Search(ctx, settings, progress)
+		r, err := explore.Search(ctx, settings, programPlayer(settings, s.program, lang), progress)
 		if f := r.Failure; f != nil && len(f.Scenario.Lines) == 0 {
 			return r, say.Errorf("the program fails without any fault:\n%s", "即使没有故障，程序也会失败：\n%s", f.Output)
 		}
@@ -217,7 +220,7 @@ func (s searchFlags) printResult(out io.Writer, lang say.Lang, r explore.Report,
 		if s.program != nil {
 			result = say.Textf("The program survived %s.", "程序全部通过：%s。", r.Summary())
 		}
-		fmt.Fprintln(out, say.Sprintf(lang, "%s\nThat is no proof: try a larger --budget, or more --schedules.", "%s\n这不是证明：可以试试更大的 --budget 或更多的 --schedules。", result))
+		fmt.Fprintln(out, say.Sprintf(lang, "%s\n%s\nThat is no proof: try a larger --budget, or more --schedules.", "%s\n%s\n这不是证明：可以试试更大的 --budget 或更多的 --schedules。", result, r.Coverage()))
 		return nil
 	}
 	fmt.Fprintln(out, say.Sprintf(lang, "Found after %s.\n%s", "已找到：%s。\n%s", r.Summary(), f.In(lang)))

@@ -13,36 +13,33 @@ import (
 	"redislab/lab/say"
 )
 
-// realTimeSearch returns the search for the user's program. A run fails by the program's exit status, or by a ready-made check.
-func realTimeSearch(program []string, speed float64, lang say.Lang) explore.RealTime {
-	return explore.RealTime{
-		Speed:   speed,
-		Backend: func(run *explore.Run) lab.Backend { return inproc.New(inproc.Recording(run)) },
-		Program: func(ctx context.Context, l *lab.Lab) (string, bool, error) {
-			s, err := control.Serve(l, control.Options{WatchClients: true, Lang: lang})
-			if err != nil {
-				return "", false, err
+// programPlayer returns the player that runs the user's program. A run fails by the program's exit status, or by a ready-made check.
+func programPlayer(settings explore.Settings, program []string, lang say.Lang) explore.Player {
+	backend := func(run *explore.Run) lab.Backend { return inproc.New(inproc.Recording(run)) }
+	return explore.ProgramPlayer(settings, backend, func(ctx context.Context, l *lab.Lab) (string, bool, error) {
+		s, err := control.Serve(l, control.Options{WatchClients: true, Lang: lang})
+		if err != nil {
+			return "", false, err
+		}
+		defer s.Close()
+		var output outputTail
+		status, err := s.Run(ctx, control.Program{Args: program, Stdout: &output, Stderr: &output})
+		if err != nil || ctx.Err() != nil {
+			return output.String(), false, err
+		}
+		var failures []string
+		if status != exitOK {
+			for _, err := range s.Violations() {
+				failures = append(failures, say.In(lang, err))
 			}
-			defer s.Close()
-			var output outputTail
-			status, err := s.Run(ctx, control.Program{Args: program, Stdout: &output, Stderr: &output})
-			if err != nil || ctx.Err() != nil {
-				return output.String(), false, err
-			}
-			var failures []string
-			if status != exitOK {
-				for _, err := range s.Violations() {
-					failures = append(failures, say.In(lang, err))
-				}
-				failures = append(failures, say.Sprintf(lang, "%s exited with status %d", "%s 的退出状态是 %d", program[0], status))
-			} else if checks, err := s.Check(ctx); err != nil {
-				failures = []string{say.In(lang, err)}
-			} else {
-				failures = checks.Failures
-			}
-			return strings.TrimSpace(output.String() + "\n" + strings.Join(failures, "\n")), len(failures) > 0, nil
-		},
-	}
+			failures = append(failures, say.Sprintf(lang, "%s exited with status %d", "%s 的退出状态是 %d", program[0], status))
+		} else if checks, err := s.Check(ctx); err != nil {
+			failures = []string{say.In(lang, err)}
+		} else {
+			failures = checks.Failures
+		}
+		return strings.TrimSpace(output.String() + "\n" + strings.Join(failures, "\n")), len(failures) > 0, nil
+	})
 }
 
 // outputTail keeps the end of a program's output.

@@ -1,0 +1,73 @@
+package explore
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/clock"
+	"redislab/lab/say"
+)
+
+const (
+	delayProbePeriod = 500 * time.Millisecond // on the lab's clock
+	maxLabDelay      = time.Second            // by which the machine may be late, on the lab's clock
+	minOverloadDelay = 100 * time.Millisecond // a delay that even an idle machine has now and then
+	overloadPause    = 500 * time.Millisecond // how long after a run with a delay no other run starts
+)
+
+// watchDelays returns, when ctx ends, the most by which the lab's timers were late; 0 if that never mattered.
+func watchDelays(ctx context.Context, l *lab.Lab) (longest time.Duration) {
+	for ctx.Err() == nil {
+		due := time.Now().Add(time.Duration(float64(delayProbePeriod) / l.Speed()))
+		_ = l.Clock().Sleep(ctx, delayProbePeriod) // a delay counts even if the program has ended during it
+		if late := time.Since(due); late > max(minOverloadDelay, time.Duration(float64(maxLabDelay)/l.Speed())) {
+			longest = max(longest, late)
+		}
+	}
+	return longest
+}
+
+// overloadGuard plays jobs in real time, and keeps a late machine from being taken for a faulty program.
+type overloadGuard struct {
+	play        Player
+	speed       float64
+	slots       chan struct{} // one value for each run
+	alone       sync.RWMutex  // locked by a run that must have the machine to itself
+	lastDelayAt atomic.Int64  // when a run with a delay last ended, in Unix nanoseconds
+}
+
+func (g *overloadGuard) do(ctx context.Context, job Job) (o Outcome, err error) {
+	select {
+	case g.slots <- struct{}{}:
+		defer func() { <-g.slots }()
+	case <-ctx.Done():
+		return o, ctx.Err()
+	}
+	for time.Since(time.Unix(0, g.lastDelayAt.Load())) < overloadPause {
+		if err := (clock.Wall{}).Sleep(ctx, overloadPause); err != nil {
+			return o, err
+		}
+	}
+	g.alone.RLock()
+	o, err = g.play(ctx, job)
+	g.alone.RUnlock()
+	if err != nil || o.Delay == 0 {
+		return o, err
+	}
+	if g.lastDelayAt.Store(time.Now().UnixNano()); o.Verdict == Passed {
+		return o, nil
+	}
+	g.alone.Lock()
+	defer g.alone.Unlock()
+	o, err = g.play(ctx, job)
+	if o.WasRetried = true; err == nil && o.Verdict == Failed && o.Delay > 0 {
+		err = say.Errorf("this machine is overloaded: even with one lab it fell behind by %s, which is %s on the lab's clock. The program failed meanwhile, "+
+			"but that says nothing about it. Stop other work, or lower the speed",
+			"这台机器过载：即使只运行一个实验环境，也延迟了 %s，相当于实验时钟的 %s。程序在此期间失败，但这不能说明程序有问题。请停止其他任务，或降低速度",
+			o.Delay.Round(time.Millisecond), time.Duration(float64(o.Delay)*g.speed).Round(100*time.Millisecond))
+	}
+	return o, err
+}

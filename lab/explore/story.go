@@ -1,0 +1,162 @@
+package explore
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"redislab/lab/say"
+)
+
+// finding is something that happened to the program's commands.
+type finding struct {
+	cause    say.Text
+	entries  []Entry
+	advice   []say.Text // about the program
+	remedies []Remedy   // about the deployment
+}
+
+// commandFilter accepts the commands that a failure is about.
+type commandFilter func(*recordedCommand) bool
+
+func anyCommand(*recordedCommand) bool { return true }
+
+type finder func(commandFilter) *finding
+
+// story explains a failure, which is what the program has printed. It names only what can lead to that kind of failure, and only commands
+// that have the failure's IDs. If no rule fits, it has just the timeline.
+func (r runRecord) story(failure string) (s Story) {
+	s.Timeline = r.timeline()
+	findings := r.explain(strings.TrimSpace(labReportPattern.ReplaceAllString(failure, "")))
+	if errors := r.findOutage(anyCommand); errors != nil { // whatever the cause
+		s.Timeline = append(s.Timeline, errors.entries...)
+	}
+	if len(findings) > 1 {
+		s.Causes = []say.Text{say.Textf("The failure's message doesn't show which of these is its cause:", "从失败消息看不出以下哪一项是原因：")}
+	}
+	for _, f := range findings {
+		s.Causes, s.Timeline = append(s.Causes, f.cause), append(s.Timeline, f.entries...)
+		s.Advice, s.Remedies = append(s.Advice, f.advice...), append(s.Remedies, f.remedies...)
+	}
+	slices.SortStableFunc(s.Timeline, func(a, b Entry) int { return cmp.Compare(a.At, b.At) })
+	seen := map[Entry]bool{}
+	s.Timeline = slices.DeleteFunc(s.Timeline, func(e Entry) (again bool) {
+		again, seen[e] = seen[e], true
+		return again
+	})
+	return s
+}
+
+// labReportPattern matches what the lab adds to the log of a failed test.
+var labReportPattern = regexp.MustCompile(`(?s)\S+\.go:\d+: (the lab's last events|problems in the lab when the test ended):.*`)
+
+// The messages of the ready-made checks, in both languages. The group has the IDs.
+var (
+	lostPattern    = regexp.MustCompile(`(?m)(?:lost \d+ of \d+ acknowledged writes: |丢失了 \d+ 次：)(.*?)(?: and \d+ more|，以及另外.*)?$|acknowledged writes are lost|次已确认的写入中丢失了`)
+	twicePattern   = regexp.MustCompile(`(?m)^(?:.*?\.go:\d+: )?(.*) (?:has run twice|执行了两次)`)
+	holdersPattern = regexp.MustCompile(`(?:the lock|锁) (.*) (?:has two holders|同时有两个持有者)`)
+	stalePattern   = regexp.MustCompile(`a read of (.*) went back in time`)
+	// errorPattern matches the check AnswersWithin, and what clients say when a node is away or refuses.
+	errorPattern = regexp.MustCompile(`has not answered for|(?i:time(d )?out|deadline|refused|\breset\b|closed|broken pipe|connection ?error|no master found)|` +
+		`\b(EOF|READONLY|LOADING|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|MISCONF|OOM|TRYAGAIN|UNBLOCKED)\b|ReadOnlyError|BusyLoading`)
+)
+
+func (r runRecord) explain(failure string) []*finding {
+	switch {
+	case lostPattern.MatchString(failure):
+		return firstFinding(r.mentioning(strings.Split(lostPattern.FindStringSubmatch(failure)[1], ", ")...), r.findLostInFailover, r.findLostInRestart, r.findUnansweredPop)
+	case holdersPattern.MatchString(failure):
+		return firstFinding(r.mentioning(holdersPattern.FindStringSubmatch(failure)[1]), r.findDoubleLock)
+	case stalePattern.MatchString(failure):
+		return firstFinding(r.mentioning(stalePattern.FindStringSubmatch(failure)[1]), r.findStaleRead, r.findLostInFailover, r.findLostInRestart)
+	case twicePattern.MatchString(failure):
+		return r.explainRunTwice(twicePattern.FindStringSubmatch(failure)[1])
+	case errorPattern.MatchString(failure):
+		return firstFinding(anyCommand, r.findOutage)
+	}
+	var found []*finding
+	about := r.withKeysIn(failure)
+	for _, find := range []finder{r.findLostInFailover, r.findLostInRestart, r.findRepeatedWrite, r.findUnansweredPop, r.findStaleRead} {
+		found = append(found, firstFinding(about, find)...)
+	}
+	switch {
+	case len(found) > 0:
+		return found
+	case failure == "": // the test doesn't say why it has failed
+		return firstFinding(about, r.findDoubleLock, r.findOutage)
+	}
+	return firstFinding(about, r.findDoubleLock)
+}
+
+// explainRunTwice explains why something has taken effect twice: it was sent twice, its lock had two holders, or Redis forgot that it was done.
+func (r runRecord) explainRunTwice(id string) []*finding {
+	about := r.mentioning(id)
+	if !slices.ContainsFunc(r.commands, func(k *recordedCommand) bool { return !about(k) }) { // Redis has never seen the ID, or nothing else
+		if found := firstFinding(anyCommand, r.findDoubleLock); found != nil {
+			return found
+		}
+	}
+	if found := firstFinding(about, r.findRepeatedWrite, r.findDoubleLock); found != nil {
+		return found
+	}
+	found := firstFinding(about, r.findLostInFailover, r.findLostInRestart)
+	for _, f := range found {
+		f.advice = []say.Text{say.Textf("Redis can forget that a job was taken or finished, and then hands it out again. Record the job's ID where it takes effect, and skip IDs that are there.",
+			"Redis 可能忘记任务已被领取或已完成，于是再次分发它。请在任务生效的地方记录它的 ID，并跳过已有的 ID。")}
+	}
+	return found
+}
+
+func firstFinding(about commandFilter, finders ...finder) []*finding {
+	for _, find := range finders {
+		if f := find(about); f != nil {
+			return []*finding{f}
+		}
+	}
+	return nil
+}
+
+// mentioning returns a filter for the commands that have one of the IDs in their key or, if no key has one, in another argument. If no
+// command has one, the program keeps its IDs from Redis, and the filter accepts all.
+func (r runRecord) mentioning(ids ...string) commandFilter {
+	has := func(word string) bool {
+		return slices.ContainsFunc(ids, func(id string) bool { return containsToken(word, id) })
+	}
+	return r.firstFilterInUse(
+		func(k *recordedCommand) bool { return has(k.key) },
+		func(k *recordedCommand) bool { return slices.ContainsFunc(k.words[1:], has) },
+		func(k *recordedCommand) bool { return slices.Contains(ids, k.key+" "+k.words[len(k.words)-1]) }, // acked KEY VALUE
+	)
+}
+
+// withKeysIn returns a filter for the commands whose key a text names, or for all if it names none.
+func (r runRecord) withKeysIn(text string) commandFilter {
+	return r.firstFilterInUse(func(k *recordedCommand) bool { return strings.ContainsAny(k.key, ":-_") && containsToken(text, k.key) })
+}
+
+func (r runRecord) firstFilterInUse(filters ...commandFilter) commandFilter {
+	for _, accepts := range filters {
+		if slices.ContainsFunc(r.commands, accepts) {
+			return accepts
+		}
+	}
+	return anyCommand
+}
+
+// containsToken reports whether token occurs in text with no letter or digit right next to it.
+func containsToken(text, token string) bool {
+	isWordByte := func(i int) bool {
+		return i >= 0 && i < len(text) && ('0' <= text[i] && text[i] <= '9' || 'a' <= text[i]|0x20 && text[i]|0x20 <= 'z')
+	}
+	for from := 0; token != ""; from++ {
+		i := strings.Index(text[from:], token)
+		if i < 0 {
+			break
+		}
+		if from += i; !isWordByte(from-1) && !isWordByte(from+len(token)) {
+			return true
+		}
+	}
+	return false
+}
