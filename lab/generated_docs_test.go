@@ -41,7 +41,7 @@ func TestManual(t *testing.T) {
 		{"../node/README.md", "left out", omittedCommandsTable(t, served)},
 		{"../node/README.md", "directives", directiveTable()},
 	}
-	for _, p := range append(parts, readmeExamples(t)...) {
+	for _, p := range slices.Concat(parts, readmeExamples(t), languageExamples(t)) {
 		p.check(t)
 	}
 }
@@ -104,6 +104,31 @@ func readmeExamples(t *testing.T) (all []generatedSection) {
 		}
 	}
 	return all
+}
+
+// languageExamples returns the files that LANGUAGES.md shows, as Markdown.
+func languageExamples(t *testing.T) (all []generatedSection) {
+	t.Helper()
+	for name, language := range map[string]string{"first/test_first.py": "python", "pytest/conftest.py": "python", "shell/failover.sh": "sh"} {
+		code, err := os.ReadFile("control/examples/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, generatedSection{"LANGUAGES.md", "example " + name, "```" + language + "\n" + string(code) + "```\n"})
+	}
+	return all
+}
+
+func TestManualNamesEveryCommand(t *testing.T) {
+	page, err := os.ReadFile("LANGUAGES.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, usage := range lab.Usage() {
+		if want := "`" + strings.ReplaceAll(usage, "|", `\|`) + "`"; !strings.Contains(string(page), want) {
+			t.Errorf("LANGUAGES.md lacks the command %s, want it in a table", want)
+		}
+	}
 }
 
 func sectionMarker(name string) string { return "<!-- " + name + " -->\n" }
