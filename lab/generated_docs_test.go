@@ -109,7 +109,7 @@ func readmeExamples(t *testing.T) (all []generatedSection) {
 // languageExamples returns the files that LANGUAGES.md shows, as Markdown.
 func languageExamples(t *testing.T) (all []generatedSection) {
 	t.Helper()
-	for name, language := range map[string]string{"first/test_first.py": "python", "pytest/conftest.py": "python", "shell/failover.sh": "sh"} {
+	for name, language := range map[string]string{"first/test_first.py": "python", "search/orders.py": "python", "pytest/conftest.py": "python", "shell/failover.sh": "sh"} {
 		code, err := os.ReadFile("control/examples/" + name)
 		if err != nil {
 			t.Fatal(err)

@@ -8,7 +8,7 @@
 //		s.MustHave(t, placed)
 //	}, explore.Within(explore.Minority))
 //
-// The manual is lab/EXPLORE.md.
+// It tries single faults systematically first. With [InRealTime], it also runs programs that simulated time can't. The manual is lab/EXPLORE.md.
 //
 // The package has two halves, which run in different processes. [Search] decides what to try and sends each [Job] to a [Pool] of workers. In a
 // worker, [Serve] receives the job and a [Run] plays it in a lab. Workers are processes because a process can run only one simulation at a

@@ -36,7 +36,8 @@ func TestExamplesInOtherLanguages(t *testing.T) {
 		{"first test", "first", python, "redislab up sentinel --speed 20 -- " + pytest, `= 1 passed`},
 		{"pytest starts the lab", "pytest", python, pytest, `= 4 passed`},
 		{"real Redis, split brain", "pytest", withRedis, onReal + " -k split", `= 1 passed`},
-		{"real Redis, the others", "pytest", withRedis, onReal + " -k 'not split'", `(?s)SKIPPED.*only nodes in this process.*= 2 passed, 1 skipped`},
+		{"real Redis, the others", "pytest", withRedis, onReal + " -k 'not split'", `= 3 passed`},
+		{"real Redis, unsupported", "shell", withRedis[:1], "redislab up single --backend redis -- sh -c '! redislab ctl --json fill-disk node-1'", `only on nodes in this process.*"code":"unsupported"`},
 		{"node", "node", []string{`node -e 'require("redis")'`}, "redislab up sentinel --speed 20 -- node faults.test.js", `(?m)^\S+ pass 4$`},
 		{"shell", "shell", []string{"redis-cli --version", "curl --version"}, "redislab up cluster --speed 20 -- ./failover.sh", `"acked":1,"lost":\[\]`},
 	} {

@@ -36,7 +36,7 @@ const topologyKindsHelp = `TOPOLOGY is one of these:
 const topologyHelp = topologyKindsHelp + `
   LESSON                          the topology of that lesson
 
-NAME=VALUE sets a Redis directive. requirepass=SECRET and tls=yes protect every connection,
+NAME=VALUE sets a Redis directive. requirepass=SECRET protects the data nodes, tls=yes encrypts every connection,
 and speaks=7.2 limits the nodes to that Redis version.`
 
 func playCommand(root *settings) *cobra.Command {
