@@ -32,7 +32,7 @@ func (n *Node) runCustomCommand(c *client, argv [][]byte) bool {
 	c.block = block
 	n.host.Go(func() {
 		reply := run(words)
-		if !n.host.Reenter() {
+		if !n.enter() {
 			return
 		}
 		if c.block == block { // otherwise the client has left

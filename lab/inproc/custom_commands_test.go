@@ -79,3 +79,20 @@ func TestInvalidCustomCommands(t *testing.T) {
 		}
 	}
 }
+
+func TestNodeStillFreezesAfterACustomCommand(t *testing.T) {
+	inproc.Simulate(t, lab.Single().With(lab.Set("enable-debug-command", "yes")), func(t *testing.T, l *lab.Lab) {
+		n := l.Master(t)
+		if err := l.Handle("own", func([]string) any { return 1 }); err != nil || n.Do(t.Context(), "own").Err() != nil {
+			t.Fatalf("Handle = %v, or the command has failed; want both to work", err)
+		}
+		began := time.Now()
+		go n.Do(t.Context(), "DEBUG", "SLEEP", "2")
+		time.Sleep(time.Second)
+		n.Pause()
+		n.Resume() // which must not end the other freeze
+		if err := n.Do(t.Context(), "PING").Err(); err != nil || time.Since(began) < 2*time.Second {
+			t.Errorf("PING = %v after %s, want a reply after the two seconds of DEBUG SLEEP", err, time.Since(began))
+		}
+	})
+}
