@@ -18,6 +18,8 @@ type Job struct {
 
 	Failure    string          `json:",omitempty"` // what the program said when the Scenario failed; its story explains that
 	Directives []lab.Directive `json:",omitempty"` // for all nodes that keep data, to try a remedy
+
+	limit time.Duration // in real time, after how long the run is given up; 0 for never
 }
 
 // Topology returns the topology on which the job is played.

@@ -3,6 +3,7 @@ package explore
 import (
 	"context"
 	"slices"
+	"time"
 )
 
 // jobQueue plays jobs side by side.
@@ -11,6 +12,8 @@ type jobQueue struct {
 	cancel     context.CancelFunc
 	play       Player
 	cancelRest bool
+	limit      time.Duration // for each job
+	onEnd      func()        // may be nil
 	pending    []*pendingJob
 	ended      chan *pendingJob
 }
@@ -23,12 +26,13 @@ type pendingJob struct {
 }
 
 func (s searcher) newQueue(ctx context.Context) *jobQueue {
-	q := &jobQueue{play: s.play, cancelRest: s.isRealTime, ended: make(chan *pendingJob)}
+	q := &jobQueue{play: s.play, cancelRest: s.isRealTime, limit: s.rerunLimit, onEnd: s.onRerun, ended: make(chan *pendingJob)}
 	q.ctx, q.cancel = context.WithCancel(ctx)
 	return q
 }
 
 func (q *jobQueue) add(job Job) {
+	job.limit = q.limit
 	p := &pendingJob{job: job}
 	q.pending = append(q.pending, p)
 	go func() {
@@ -43,6 +47,9 @@ func (q *jobQueue) next(anyJob bool) (Job, Outcome, error) {
 		if i := slices.IndexFunc(q.pending, func(p *pendingJob) bool { return p.hasEnded }); i == 0 || i > 0 && anyJob {
 			p := q.pending[i]
 			q.pending = slices.Delete(q.pending, i, i+1)
+			if q.onEnd != nil && q.ctx.Err() == nil {
+				q.onEnd()
+			}
 			return p.job, p.outcome, p.err
 		}
 		(<-q.ended).hasEnded = true

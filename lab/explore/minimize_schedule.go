@@ -15,25 +15,23 @@ type scheduleMinimizer struct {
 	searcher
 	baseline Outcome
 	best     Outcome
-	repeats  bool // best is known to fail again
 }
 
-// minimizeSchedule returns a run that fails like the given one, with as few faults as possible and with round times. In real time
-// it gives up early if the failure doesn't repeat.
-func (s searcher) minimizeSchedule(ctx context.Context, baseline, failed Outcome) (best Outcome, repeats bool) {
-	r := &scheduleMinimizer{searcher: s, baseline: baseline, best: failed, repeats: !s.isRealTime}
-	if !r.repeats && !r.keepFirstThatFails(ctx, append(smallerSchedules(failed.Strikes), failed.Strikes)) {
-		return failed, false
-	}
+// minimizeSchedule returns a run that fails like the given one, with as few faults as possible and with round times.
+func (s searcher) minimizeSchedule(ctx context.Context, baseline, failed Outcome) Outcome {
+	r := &scheduleMinimizer{searcher: s, baseline: baseline, best: failed}
 	for r.keepFirstThatFails(ctx, smallerSchedules(r.best.Strikes)) {
+	}
+	if s.isRealTime { // its times are tenths of a second already
+		return r.best
 	}
 	const ms = time.Millisecond
 	var rounded [][]Strike
 	for _, unit := range [][2]time.Duration{{1000 * ms, 5000 * ms}, {1000 * ms, 1000 * ms}, {100 * ms, 1000 * ms}, {100 * ms, 100 * ms}} {
 		rounded = append(rounded, roundTimes(r.best.Strikes, -1, unit[0], unit[1]))
 	}
-	if r.keepFirstThatFails(ctx, rounded) || s.isRealTime { // real time can't repeat anything finer
-		return r.best, true
+	if r.keepFirstThatFails(ctx, rounded) {
+		return r.best
 	}
 	for i := 0; i < len(r.best.Strikes); i++ {
 		all := r.best.Strikes
@@ -41,7 +39,7 @@ func (s searcher) minimizeSchedule(ctx context.Context, baseline, failed Outcome
 		all = r.best.Strikes
 		r.keepFirstThatFails(ctx, [][]Strike{roundTimes(all, i, 0, 5000*ms), roundTimes(all, i, 0, 1000*ms), roundTimes(all, i, 0, 100*ms)})
 	}
-	return r.best, true
+	return r.best
 }
 
 // smallerSchedules returns the schedules with one strike only, with one strike less, and with one milder strike.
@@ -89,7 +87,7 @@ func (r *scheduleMinimizer) keepFirstThatFails(ctx context.Context, schedules []
 	q := r.newQueue(ctx)
 	defer q.drain()
 	for i := 0; ; {
-		for ; i < len(schedules) && len(q.pending) < r.Workers && !(r.repeats && reflect.DeepEqual(schedules[i], r.best.Strikes)); i++ {
+		for ; i < len(schedules) && len(q.pending) < r.Workers && !reflect.DeepEqual(schedules[i], r.best.Strikes); i++ {
 			for range runs {
 				q.add(Job{Strikes: schedules[i], Calm: r.baseline.Profile})
 			}
@@ -104,7 +102,7 @@ func (r *scheduleMinimizer) keepFirstThatFails(ctx context.Context, schedules []
 			}
 		}
 		if len(failed) == runs {
-			r.best, r.repeats = failed[0], true
+			r.best = failed[0]
 			return true
 		}
 	}

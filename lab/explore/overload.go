@@ -32,11 +32,12 @@ func watchDelays(ctx context.Context, l *lab.Lab) (longest time.Duration) {
 
 // overloadGuard plays jobs in real time, and keeps a late machine from being taken for a faulty program.
 type overloadGuard struct {
-	play        Player
-	speed       float64
-	slots       chan struct{} // one value for each run
-	alone       sync.RWMutex  // locked by a run that must have the machine to itself
-	lastDelayAt atomic.Int64  // when a run with a delay last ended, in Unix nanoseconds
+	play           Player
+	speed          float64
+	slots          chan struct{} // one value for each run
+	alone          sync.RWMutex  // locked by a run that must have the machine to itself
+	startAllowance time.Duration // for what a job's limit leaves out: the program's start, and waiting for other starts
+	lastDelayAt    atomic.Int64  // when a run with a delay last ended, in Unix nanoseconds
 }
 
 func (g *overloadGuard) do(ctx context.Context, job Job) (o Outcome, err error) {
@@ -52,7 +53,7 @@ func (g *overloadGuard) do(ctx context.Context, job Job) (o Outcome, err error) 
 		}
 	}
 	g.alone.RLock()
-	o, err = g.play(ctx, job)
+	o, err = g.playWithinLimit(ctx, job)
 	g.alone.RUnlock()
 	if err != nil || o.Delay == 0 {
 		return o, err
@@ -62,12 +63,26 @@ func (g *overloadGuard) do(ctx context.Context, job Job) (o Outcome, err error) 
 	}
 	g.alone.Lock()
 	defer g.alone.Unlock()
-	o, err = g.play(ctx, job)
+	o, err = g.playWithinLimit(ctx, job)
 	if o.WasRetried = true; err == nil && o.Verdict == Failed && o.Delay > 0 {
 		err = say.Errorf("this machine is overloaded: even with one lab it fell behind by %s, which is %s on the lab's clock. The program failed meanwhile, "+
 			"but that says nothing about it. Stop other work, or lower the speed",
 			"这台机器过载：即使只运行一个实验环境，也延迟了 %s，相当于实验时钟的 %s。程序在此期间失败，但这不能说明程序有问题。请停止其他任务，或降低速度",
 			o.Delay.Round(time.Millisecond), time.Duration(float64(o.Delay)*g.speed).Round(100*time.Millisecond))
+	}
+	return o, err
+}
+
+func (g *overloadGuard) playWithinLimit(ctx context.Context, job Job) (Outcome, error) {
+	if job.limit > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, job.limit+g.startAllowance)
+		defer cancel()
+	}
+	began := time.Now()
+	o, err := g.play(ctx, job)
+	if job.isBaseline() {
+		g.startAllowance = time.Duration(cap(g.slots)) * max(0, time.Since(began)-time.Duration(float64(o.Lasted)/g.speed))
 	}
 	return o, err
 }

@@ -3,7 +3,6 @@ package explore
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"runtime"
 	"strings"
@@ -107,7 +106,7 @@ func ProgramPlayer(s Settings, backend func(*Run) lab.Backend, program Program) 
 		running, stop := context.WithTimeout(ctx, s.RealTimeLimit())
 		defer stop()
 		output, failed, err := program(running, l)
-		if errors.Is(running.Err(), context.DeadlineExceeded) {
+		if running.Err() != nil && ctx.Err() == nil {
 			output, failed, err = fmt.Sprintf("%s\nthe program has not ended within %s; it must end by itself", output, s.RealTimeLimit()), true, nil
 		}
 		o = run.end(output)

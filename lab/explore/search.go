@@ -39,9 +39,16 @@ type searcher struct {
 	replays  int
 	// In real time, runs never repeat exactly and mostly wait. So outcomes count as they arrive, and jobs are cancelled when they are no longer needed.
 	isRealTime bool
+
+	// While a failure is reduced and replayed:
+	onRerun    func()        // called after each run
+	rerunLimit time.Duration // see Job.limit
 }
 
 func (s searcher) search(ctx context.Context, progress func(Report)) (Report, error) {
+	if progress == nil {
+		progress = func(Report) {}
+	}
 	began := time.Now()
 	r := Report{Seed: s.Seed, Budget: s.Budget, Wanted: s.Schedules}
 	baseline, err := s.play(ctx, Job{})
@@ -56,9 +63,7 @@ func (s searcher) search(ctx context.Context, progress func(Report)) (Report, er
 	r.SingleFaults, r.Moments = len(g.singleFaults), len(baseline.Moments)
 	q := s.newQueue(ctx)
 	defer q.drain()
-	var failures int
-	var oneOffs []Outcome // failures that didn't repeat at once
-	for r.Tried < s.Schedules && !s.isConclusive(r, failures) && len(oneOffs) < maxOneOffFailures && ctx.Err() == nil {
+	for failures := 0; r.Tried < s.Schedules && !s.isConclusive(r, failures) && ctx.Err() == nil; {
 		for len(q.pending) < min(s.Schedules-r.Tried, s.inFlight) {
 			q.add(Job{Steps: g.nextSchedule(), Calm: baseline.Profile})
 		}
@@ -71,27 +76,28 @@ func (s searcher) search(ctx context.Context, progress func(Report)) (Report, er
 		g.keepIfNewState(job.Steps, o)
 		r.addOutcome(job, o)
 		r.States, r.Took = len(g.seenStates), time.Since(began)
-		if update := r; progress != nil {
-			update.IsReducing = o.Verdict == Failed
-			progress(update)
-		}
-		if o.Verdict != Failed {
+		update := r
+		update.IsReducing = o.Verdict == Failed
+		if progress(update); o.Verdict != Failed {
 			continue
 		}
-		if o, repeats := s.minimizeSchedule(ctx, baseline, o); !repeats {
-			oneOffs = append(oneOffs, o)
-		} else {
-			failures++
-			r.keepBetter(s.confirmByReplay(ctx, baseline, o))
-		}
-	}
-	if r.Failure == nil && len(oneOffs) > 0 {
-		r.Failure = s.confirmByReplay(ctx, baseline, oneOffs[0])
+		failures++
+		s.onRerun, s.rerunLimit = func() { update.Reruns++; progress(update) }, s.limitForRerunsOf(o)
+		r.keepBetter(s.confirmByReplay(ctx, baseline, s.minimizeSchedule(ctx, baseline, o)))
 	}
 	if r.Failure != nil {
 		s.tryRemedies(ctx, baseline, r.Failure)
 	}
 	return r, nil
+}
+
+// limitForRerunsOf returns how long a variation of a failed run may take in real time. The few that wait minutes for a second election are
+// left out, so that they don't hold up the report.
+func (s searcher) limitForRerunsOf(failed Outcome) time.Duration {
+	if !s.isRealTime {
+		return 0
+	}
+	return time.Duration(float64(2*failed.Lasted+2*s.failureTimeout()+30*time.Second) / s.Speed)
 }
 
 // keepBetter keeps the failure that repeats more often.
@@ -101,9 +107,6 @@ func (r *Report) keepBetter(f *Failure) {
 	}
 }
 
-// maxOneOffFailures is how many failures may not repeat before a search in real time reports the first of them.
-const maxOneOffFailures = 12
-
 // maxFailuresToConfirm is how many failures a search looks at to find one that repeats each time.
 const maxFailuresToConfirm = 4
 
@@ -111,7 +114,7 @@ const maxFailuresToConfirm = 4
 func (s searcher) isConclusive(r Report, failures int) bool {
 	enough := s.replays
 	if s.isRealTime {
-		enough /= 2
+		enough = 2 // the program's own races decide too
 	}
 	return r.Failure != nil && r.Failure.Repeated >= enough || failures == maxFailuresToConfirm
 }
@@ -187,6 +190,7 @@ const remedyReplayCount = 3
 
 // tryRemedies plays a failure's scenario with each of its remedies, and turns those that help into advice.
 func (s searcher) tryRemedies(ctx context.Context, baseline Outcome, f *Failure) {
+	s.rerunLimit = 0 // a remedy may make a run longer
 	q := s.newQueue(ctx)
 	defer q.drain()
 	for _, remedy := range f.Story.Remedies {

@@ -25,6 +25,7 @@ type Report struct {
 	Took       time.Duration // on the machine's clock, until the last schedule had ended
 	Digest     uint64        // of all runs: equal for searches that went exactly the same way
 	IsReducing bool          // only in reports of progress: the last schedule has failed, and is now being reduced and replayed
+	Reruns     int           // likewise: how many runs that has taken so far
 
 	Moments      int // distinct ones in the run without faults
 	SingleFaults int // how many schedules it takes to try each fault on each role at each moment
