@@ -56,8 +56,9 @@ func TestPlayJudgesExpectations(t *testing.T) {
 		{"order within a moment", "single\n1s expect master node-1\n1s kill node-1\n1s expect master node-1", []string{"no master answers"}},
 		{"no writes", "single\n0s expect no lost writes\n0s expect outage under 1s", []string{"proves nothing", "proves nothing"}},
 		{"outage that lasts", "single\n1s kill node-1\nexpect outage under 1m\nexpect no lost writes", []string{"not over", "can't be read back"}},
-		{"outage that is over", "single\n1s kill node-1\n3s restart node-1\nexpect outage under 1s\nexpect outage under 4s\nexpect lost writes\n" +
+		{"outage that is over", "single\n1s kill node-1\n3.5s restart node-1\nexpect outage under 1s\nexpect outage under 4s\nexpect lost writes\n" +
 			"expect at most 30 lost writes\nexpect at most 5 lost writes", []string{`under 1s: .* lasted [23]\.\d s`, `at most 5 lost writes: \d+ of`}},
+		{"failover after the end", "sentinel down-after-milliseconds=6000\n1s kill master\nexpect outage under 10s", nil},
 		{"two masters", "one-to-one\n1s @node-2 REPLICAOF NO ONE\nexpect no lost writes", []string{"2 masters"}},
 		{"split, not yet replaced", "sentinel" + split + "expect no lost writes\nexpect lost writes\nexpect master node-1",
 			[]string{`0 of \d+ .* can still lose \d\d more`, "^expect lost writes"}},

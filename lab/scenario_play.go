@@ -169,7 +169,9 @@ type Verdict struct {
 // and how many more a failover can still lose (AtRisk). If they could not be read back, Err says why.
 type WriteCount = expect.Writes
 
-// Judge judges an expectation now. Lost writes are those that count returns, which is usually [Lab.CountWrites]. Outages are those of
+const outagePollInterval = 100 * time.Millisecond
+
+// Judge judges an expectation now. For one at the end, it waits for an outage that may still end in time. Lost writes are those that count returns, which is usually [Lab.CountWrites]. Outages are those of
 // [Lab.WriteLoad].
 func (l *Lab) Judge(ctx context.Context, e Expectation, count func(context.Context) WriteCount) Verdict {
 	v := Verdict{Expectation: e}
@@ -180,7 +182,10 @@ func (l *Lab) Judge(ctx context.Context, e Expectation, count func(context.Conte
 		v.OK, v.Seen = rule.JudgeWrites(count(ctx))
 	case rule.Subject == expect.Outage:
 		load := l.WriteLoad()
-		if v.OK, v.Seen = rule.JudgeOutage(load); !v.OK && load.Longest > 0 && l.Speed() > 1 {
+		for e.AtEnd && rule.IsOpen(load) && l.Clock().Sleep(ctx, outagePollInterval) == nil {
+			load = l.WriteLoad()
+		}
+		if v.OK, v.Seen = rule.JudgeOutage(load); !v.OK && load.Longest > 0 && load.Without == 0 && l.Speed() > 1 {
 			v.Seen = say.Textf("%s; a fast clock can lengthen outages, so confirm this at speed 1", "%s；时钟加快可能拉长中断，请用速度 1 确认", v.Seen)
 		}
 	default:

@@ -14,7 +14,7 @@ func TestCapabilities(t *testing.T) {
 	if diff := cmp.Diff([]Capability{CanClock, "nonsense"}, c.Missing(CanPause, CanClock, "nonsense")); diff != "" {
 		t.Error(diff)
 	}
-	all := Capabilities{true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, 0, ""}
+	all := Capabilities{true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, 0, ""}
 	if n := len(all.List()); n != 13 {
 		t.Errorf("%d capabilities, want 13", n)
 	}

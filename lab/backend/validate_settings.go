@@ -1,13 +1,13 @@
 package backend
 
 import (
-	"cmp"
 	_ "embed"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"redislab/lab/internal/spelling"
 	"redislab/lab/say"
 	"redislab/lab/textfile"
 	"redislab/node/version"
@@ -108,19 +108,7 @@ func unknownSettingError(name string) error {
 			"%q 是数据节点的设置，不是哨兵的设置：请用 .With(lab.Set(%[1]q, …))", name)
 	}
 	return say.Errorf("unknown setting %q; the closest known one is %s", "未知的设置 %q；最接近的是 %s",
-		name, closestName(name, slices.Concat(SentinelSettings(), []string{"tls"}, ofNodes)))
-}
-
-// closestName returns the known name that is most like name. One that only lengthens it counts as two edits away.
-func closestName(name string, known []string) string {
-	name = strings.ReplaceAll(name[:min(len(name), 64)], "_", "-")
-	cost := func(k string) int {
-		if len(name) > 3 && strings.Contains(k, name) {
-			return min(2, len(k)-len(name))
-		}
-		return textfile.Distance(name, k)
-	}
-	return slices.MinFunc(known, func(a, b string) int { return cmp.Compare(cost(a), cost(b)) })
+		name, spelling.Closest(name, slices.Concat(SentinelSettings(), []string{"tls"}, ofNodes)))
 }
 
 // badConfigLinePattern matches how servers report a line of their configuration file, and the reason.

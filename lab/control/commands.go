@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"redislab/lab"
+	"redislab/lab/internal/spelling"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
 	"redislab/node/resp"
@@ -34,6 +35,15 @@ func (s *Server) ownCommands() []ownCommand {
 		{"release", "LOCK HOLDER", 2, 2, record(func(args []string) error { h.rules.Release(args[0], args[1]); return nil })},
 		{"check", "", 0, 0, s.checkCommand},
 	}
+}
+
+// Usage lists the commands of the API with their arguments.
+func Usage() []string {
+	usage := lab.Usage()
+	for _, c := range (&Server{}).ownCommands() {
+		usage = append(usage, strings.TrimSpace(c.name+" "+c.argsUsage))
+	}
+	return append(usage, "@NODE REDIS-COMMAND")
 }
 
 // exec runs a line: one of ownCommands, a Redis command after "@NODE", or a command of the lab.
@@ -66,8 +76,18 @@ func (s *Server) exec(ctx context.Context, line string) (r Reply, err error) {
 }
 
 func (s *Server) execInLab(ctx context.Context, verb, line string) (Reply, error) {
+	var names []string
+	for _, usage := range Usage() {
+		names = append(names, strings.Fields(usage)[0])
+	}
+	if !slices.Contains(names, verb) {
+		return Reply{}, badCommand(say.Errorf("unknown lab command %q; the closest is %s, and help lists all", "未知的命令 %q；最接近的是 %s，help 会列出所有命令", verb, spelling.Closest(verb, names)))
+	}
 	if _, err := lab.ParseCommand(line); err != nil {
 		return Reply{}, badCommand(err)
+	}
+	if err := s.checkClientNames(line); err != nil {
+		return Reply{}, err
 	}
 	answer, err := s.lab.Exec(ctx, line)
 	if err != nil {
@@ -79,14 +99,23 @@ func (s *Server) execInLab(ctx context.Context, verb, line string) (Reply, error
 		at := s.addressOf(n, lab.ClientEnd)
 		r.Node = &at
 	case verb == "help":
-		for _, c := range s.ownCommands() {
-			answer += "\n" + strings.TrimSpace(c.name+" "+c.argsUsage)
-		}
-		r.Answer = answer + "\n@NODE REDIS-COMMAND"
+		r.Answer = strings.Join(Usage(), "\n")
 	case verb == "reset":
 		s.forgetProgram()
 	}
 	return r, s.syncGateways() // so that a node is reachable when restart has answered
+}
+
+// checkClientNames refuses a fault on a client that has no addresses: after a typo, a test would pass without any fault.
+func (s *Server) checkClientNames(line string) error {
+	s.clientsMu.Lock()
+	defer s.clientsMu.Unlock()
+	for _, word := range strings.Fields(strings.ReplaceAll(line, ",", " ")) {
+		if name, named := strings.CutPrefix(word, lab.ClientEnd+"-"); named && s.gateways[word] == nil && !strings.HasPrefix(line, "find ") {
+			return say.Errorf("there is no %s: send \"client %s\" first, and connect to the addresses in the reply", "没有 %s：请先发送 \"client %s\"，再连接回复中的地址", word, name)
+		}
+	}
+	return nil
 }
 
 // forgetProgram clears the checks, and closes connections that could still deliver commands of the last test.

@@ -123,6 +123,8 @@ func TestErrorsHaveCodeAndReason(t *testing.T) {
 		"speed 1000":           "400 bad-command \"speed 1000\": want a number from",
 		"acked 'k":             "400 bad-command \"acked 'k\" has unbalanced",
 		"client a,b":           "400 bad-command \"a,b\" can't name a client",
+		"kil master":           "400 bad-command unknown lab command \"kil\"; the closest is kill",
+		"cut client-typo *":    "409 failed there is no client-typo",
 		"kill node-9":          "409 failed no node \"node-9\"",
 		"wait-failover":        "409 failed only sentinels and clusters",
 		"announce host 70=71":  "409 failed only ports that other machines can reach",

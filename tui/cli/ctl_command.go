@@ -26,11 +26,14 @@ func ctlCommand() *cobra.Command {
 		Use: "ctl COMMAND...", Short: "Send a command to a running lab, such as: kill master",
 		Long: "Send a command to the lab at $REDISLAB_URL, and print the answer. redislab ctl help lists the commands.\n" +
 			"Any HTTP client can do the same: curl -d 'kill master' \"$REDISLAB_URL\"\n\nThe exit status is 1 if the command fails, and 2 if it is malformed.",
-		Example: "  redislab ctl kill master\n  redislab ctl wait-failover\n  redislab ctl isolate master\n  redislab ctl @node-2 INFO replication\n  redislab ctl reset",
+		Example: "  redislab ctl kill master\n  redislab ctl wait-failover\n  redislab ctl cut client '*'\n  redislab ctl @node-2 INFO replication\n  redislab ctl reset",
 		RunE: func(cmd *cobra.Command, words []string) error {
 			switch api = cmp.Or(api, os.Getenv("REDISLAB_URL")); {
 			case len(words) == 0:
 				return asUsageError(say.Errorf("ctl takes a command, such as kill master; redislab ctl help lists them", "ctl 需要一条命令，例如 kill master；redislab ctl help 会列出所有命令"))
+			case api == "" && words[0] == "help":
+				_, err := fmt.Fprintln(cmd.OutOrStdout(), strings.Join(control.Usage(), "\n"))
+				return err
 			case api == "":
 				return asUsageError(say.Errorf("REDISLAB_URL is not set: start a lab with redislab up, and copy the export line that it prints",
 					"没有设置 REDISLAB_URL：请用 redislab up 启动实验环境，并复制它输出的 export 命令"))

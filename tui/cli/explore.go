@@ -197,7 +197,7 @@ func (s searchFlags) printProgress(out io.Writer, lang say.Lang) (progress func(
 	return func(r explore.Report) {
 		text := r.Summary()
 		if r.IsReducing {
-			text = say.Textf("schedule %d has failed; reducing and replaying it", "第 %d 个故障计划失败；正在精简并重放", r.Tried)
+			text = say.Textf("schedule %d has failed; reducing and replaying it: %d runs so far, usually 10 to 40", "第 %d 个故障计划失败；正在精简并重放：已运行 %d 次，通常需要 10 到 40 次", r.Tried, r.Reruns)
 		} else if f := r.Failure; f != nil {
 			text = say.Textf("%d of %d schedules; one failure repeats in only %d of %d replays, so the search goes on. Ctrl-C shows that failure",
 				"故障计划 %d/%d；已发现的失败在 %[4]d 次重放中只出现 %[3]d 次，搜索继续。按 Ctrl-C 查看它", r.Tried, r.Wanted, f.Repeated, f.Replays)

@@ -78,7 +78,11 @@ func execute(ctx context.Context, args []string, out, errOut io.Writer) int {
 	known, _ := settings{lang: name}.language()
 	lang := known
 	if errors.As(err, &wrong) || strings.HasPrefix(err.Error(), "unknown command") {
-		fmt.Fprintf(errOut, "redislab: %s\n%s\n", say.In(lang, err), say.Sprintf(lang, "Run redislab --help for usage.", "运行 redislab --help 查看用法。"))
+		hint := say.Sprintf(lang, "Run redislab --help for usage.", "运行 redislab --help 查看用法。")
+		if program := programWithoutDashes(args); program != "" {
+			hint = say.Sprintf(lang, "To run %s in the lab, put -- before it.", "要在实验环境中运行 %s，请在它前面加上 --。", program)
+		}
+		fmt.Fprintf(errOut, "redislab: %s\n%s\n", say.In(lang, err), hint)
 		return exitUsage
 	}
 	fmt.Fprintf(errOut, "redislab: %s\n", say.In(lang, err))

@@ -58,7 +58,8 @@ func runCommand(root *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "run LESSON|CHAPTER|all|FILE... [-- COMMAND...]", Short: "Run lessons or saved scenarios without a terminal", Args: requireLessonArgs,
 		Long: "Run lessons without a terminal, each on fresh nodes. A FILE is a scenario, such as one saved in a playground.\n" +
-			"A scenario fails if one of its expect lines isn't met, such as \"expect no lost writes\" or \"expect outage under 10s\".\n\n" +
+			"A scenario fails if one of its expect lines isn't met, as in this one:\n\n" +
+			"  topology sentinel down-after-milliseconds=5000\n  2s kill master\n  20s end\n  expect no lost writes\n  expect outage under 10s\n\n" +
 			"With --mode do, each step's checks must fail before the solution is applied, and pass afterwards.\n" +
 			"A lesson that the backend can't run is skipped, with the reason. The exit status is 0 only if no lesson failed.\n\n" +
 			"With a COMMAND, one scenario plays while COMMAND runs, counting from its first Redis command. If COMMAND fails, run exits with\n" +

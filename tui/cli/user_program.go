@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"os/signal"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -31,6 +33,19 @@ func cutProgram(cmd *cobra.Command, args []string) (own, program []string, err e
 		return args, nil, nil
 	}
 	return args[:at], args[at:], control.Program{Args: args[at:]}.Find()
+}
+
+// programWithoutDashes returns an argument that looks like a program before which "--" is missing, or "".
+func programWithoutDashes(args []string) string {
+	if len(args) < 3 || !slices.Contains([]string{"up", "run", "play", "explore"}, args[0]) || slices.Contains(args, "--") {
+		return ""
+	}
+	for i, word := range args[2:] {
+		if _, err := exec.LookPath(word); err == nil && args[i+1] != "--server" && args[i+1] != "--node" {
+			return word
+		}
+	}
+	return ""
 }
 
 // exitStatus is the error of a command that ends with the status of the user's program, which has said why.

@@ -42,6 +42,8 @@ func TestCommandInALab(t *testing.T) {
 		{"up single", `redislab ctl explode`, exitUsage, "unknown lab command"},
 		{"up single", `redislab ctl --json kill node-9`, exitFailed, `"code":"failed"`},
 		{"up single", `REDISLAB_URL= redislab ctl heal`, exitUsage, "REDISLAB_URL is not set"},
+		{"up single", `REDISLAB_URL= redislab ctl help`, 0, "acked KEY [VALUE]"},
+		{"up single", `redislab up sentinel sh -c true`, exitUsage, "To run sh in the lab, put -- before it."},
 		{"up single", `kill -9 $$`, 128 + 9, ""},
 		{"up single --speed 0", "", exitUsage, "give a number from"},
 		{"up single --json", "", exitUsage, "--fixture"},

@@ -133,6 +133,9 @@ func (r Rule) JudgeOutage(s view.LoadStatus) (ok bool, seen say.Text) {
 	return s.Longest < r.limit, say.Textf("the longest outage lasted %.1f s", "最长的中断持续了 %.1f 秒", s.Longest.Seconds())
 }
 
+// IsOpen reports whether an outage still lasts that may yet turn out short enough for the rule.
+func (r Rule) IsOpen(s view.LoadStatus) bool { return s.Without > 0 && s.Longest < r.limit }
+
 // JudgeMaster reports whether a rule about the master holds, and what was seen. Without a master, no such rule holds.
 func (r Rule) JudgeMaster(v view.View) (ok bool, seen say.Text) {
 	m, err := v.MasterOf(r.Key)

@@ -163,9 +163,9 @@ func parseRule(words []string) (Rule, error) {
 
 func (k kindSpec) argsText() say.Text {
 	if k.strength == nil {
-		return say.Textf("two ends, and a class if wanted: %s m r", "链路的两端，还可以加类别：%s m r", k.name)
+		return say.Textf("two ends, and optionally a class of links: %s node-1 node-2", "链路的两端，还可以加类别：%s node-1 node-2", k.name)
 	}
-	return say.Textf("two ends and %s, and a class if wanted: %s m r %s", "链路的两端和%s，还可以加类别：%s m r %s", k.strength.example, k.name, k.suggestedStrengths[0])
+	return say.Textf("two ends and %s, and optionally a class of links: %s node-1 node-2 %s", "链路的两端和%s，还可以加类别：%s node-1 node-2 %s", k.strength.example, k.name, k.suggestedStrengths[0])
 }
 
 // ErrUnknownKind is wrapped in the error for a rule whose first word is not a kind of fault.

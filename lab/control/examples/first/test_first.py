@@ -1,13 +1,17 @@
 import json
 import os
+import urllib.error
 import urllib.request
 
 from redis.sentinel import Sentinel
 
 
-def lab(command):
-    with urllib.request.urlopen(os.environ["REDISLAB_URL"], command.encode()) as response:
-        return json.load(response)["answer"]
+def ctl(command):
+    try:
+        with urllib.request.urlopen(os.environ["REDISLAB_URL"], command.encode()) as response:
+            return json.load(response)["answer"]
+    except urllib.error.HTTPError as refusal:
+        raise AssertionError(json.load(refusal)["error"]) from None
 
 
 def test_an_order_survives_a_failover():
@@ -16,8 +20,8 @@ def test_an_order_survives_a_failover():
     db.set("order:1", "tea")
     assert db.wait(2, 0) == 2  # both replicas have the order
 
-    old_master = lab("find master")
-    lab("kill master")
-    assert lab("wait-failover") != old_master
+    old_master = ctl("find master")
+    ctl("kill master")
+    assert ctl("wait-failover") != old_master
 
     assert db.get("order:1") == b"tea"
