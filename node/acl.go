@@ -38,12 +38,20 @@ func (n *Node) createConfiguredUsers() error {
 		return err
 	}
 	n.directives.Users, n.acl.users, n.acl.log.Speaks = users, users, n.version
-	n.acl.ruleIDs = make([]int, n.commandTable.Len())
-	for id := range n.acl.ruleIDs {
-		n.acl.ruleIDs[id] = users.Catalog().ID(n.commandTable.ByID(id).FullName())
+	if n.acl.ruleIDs == nil {
+		n.acl.ruleIDs = aclRuleIDs(n.commandTable, users.Catalog())
 	}
 	n.updateAuthRequired()
 	return nil
+}
+
+// aclRuleIDs returns the ID that each command has in the ACL rules, by Spec.ID.
+func aclRuleIDs(table *command.Table, catalog *acl.Catalog) []int {
+	ids := make([]int, table.Len())
+	for id := range ids {
+		ids[id] = catalog.ID(table.ByID(id).FullName())
+	}
+	return ids
 }
 
 // loadUsers reads aclfile, if there is one, when the node starts.
@@ -116,6 +124,9 @@ func (c *client) logIn(name string, password []byte) bool {
 	}
 	c.user, c.authenticated = u, true
 	c.reader.Limits.Authenticated = true
+	if c.session != nil {
+		c.session.hasLoggedIn = true
+	}
 	return true
 }
 

@@ -81,6 +81,7 @@ type client struct {
 	block        *blockState
 	delayedFault *Trouble     // what is to go wrong with a command that was delayed for it, while that command runs
 	replica      *replicaLink // what a master keeps for a replica
+	session      *Session     // nil unless the node is Embedded
 	writeOffset  int64        // replication offset after the client's last write, for WAIT
 
 	memoryAccount clientMemoryAccount // its part of what maxmemory-clients limits

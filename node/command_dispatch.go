@@ -48,6 +48,9 @@ func (c *client) dispatch(argv [][]byte) (waits bool) {
 	n := c.n
 	spec, outcome := n.commandTable.Lookup(argv)
 	c.lastCommand = spec
+	if c.session != nil && c.session.intercept(argv, outcome != command.NoCommand) {
+		return true
+	}
 	if outcome != command.Found {
 		return c.handleUnknownCommand(spec, argv, outcome)
 	}

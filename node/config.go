@@ -70,6 +70,8 @@ type Config struct {
 	Crashed func(*Crash)
 	// Executable is the path of the program that INFO prints.
 	Executable string
+
+	embedded *Embedded // nil unless Embed has made the node
 }
 
 // What a node is built on, besides its directives.

@@ -32,6 +32,9 @@ func (n *Node) onEnter(now time.Time) {
 	n.nowMs = now.UnixMilli()
 	n.keyClockOffsetMs = n.keyClockOffset().Milliseconds()
 	n.ks.Now = n.nowMs + n.keyClockOffsetMs
+	if e := n.cfg.embedded; e != nil {
+		n.ks.Now = e.keyTime()
+	}
 	n.lastCommandEnd = now.Sub(n.startedAt)
 }
 

@@ -52,7 +52,7 @@ func (n *Node) dbSizes() (list [][2]int) {
 func (n *Node) newEmptyFork() (*Node, error) {
 	cfg := n.cfg
 	cfg.Observe, cfg.SetTitle, cfg.Trouble, cfg.Crashed, cfg.OwnProcess = nil, nil, nil, nil, false
-	cfg.Served = nil
+	cfg.Served, cfg.embedded = nil, nil
 	own, err := n.newFork(cfg, n.directives.Clone())
 	if err != nil {
 		return nil, fmt.Errorf("copying the node: %w", err)

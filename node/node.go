@@ -216,16 +216,10 @@ func (n *Node) initFromDirectives() error {
 	if err := n.loadSentinelConfig(); err != nil {
 		return err
 	}
-	table, err := n.newCommandTable()
-	if err != nil {
-		return fmt.Errorf("building the command table: %w", err)
-	}
-	n.fixPayloadChecksums(table)
-	if err := renameCommands(table, n.directives); err != nil {
+	if err := n.initCommandTable(); err != nil {
 		return err
 	}
-	n.commandTable = table
-	n.cmdStats = make([]cmdStat, table.Len())
+	n.cmdStats = make([]cmdStat, n.commandTable.Len())
 	n.startedAt = n.host.Now()
 	n.now, n.nowMs = n.startedAt, n.startedAt.UnixMilli()
 	n.saveState.lastSaveAt = n.startedAt.Unix()
@@ -237,6 +231,18 @@ func (n *Node) initFromDirectives() error {
 		return err
 	}
 	return n.applySettings(nil)
+}
+
+func (n *Node) initCommandTable() (err error) {
+	if e := n.cfg.embedded; e != nil {
+		n.commandTable, n.acl.ruleIDs = e.commands.table, e.commands.ruleIDs
+		return nil
+	}
+	if n.commandTable, err = n.newCommandTable(); err != nil {
+		return fmt.Errorf("building the command table: %w", err)
+	}
+	n.fixPayloadChecksums(n.commandTable)
+	return renameCommands(n.commandTable, n.directives)
 }
 
 // newCommandTable returns the table of the commands that the node's mode serves.

@@ -117,6 +117,12 @@ func (s *Stream) End() {
 	close(s.closed)
 }
 
+// Wait waits until a connection that Serve has started is no longer served.
+func (s *Stream) Wait() {
+	<-s.closed
+	<-s.writerDone
+}
+
 // closeNow closes the connection at once.
 func (s *Stream) closeNow() {
 	if s.tls != nil {
