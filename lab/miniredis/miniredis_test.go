@@ -203,6 +203,9 @@ func TestLabFaults(t *testing.T) {
 	l.Advance(time.Second)
 	equal(t, "TTL", s.TTL("k"), "9s")
 
+	equal(t, "Handle", l.Handle("hi", func([]string) any { return "there" }), "<nil>")
+	equal(t, "the lab's client", n.Client().Do(t.Context(), "hi").Val(), "there")
+
 	c = connect(t, s)
 	for _, fault := range [][2]string{{"cut client master", "heal"}, {"pause node-1", "resume node-1"}} {
 		equal(t, fault[0], l.Do(t.Context(), fault[0]), "<nil>")

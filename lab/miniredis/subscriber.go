@@ -50,15 +50,15 @@ func (m *Miniredis) PubSubNumSub(channels ...string) map[string]int {
 
 // Subscriber receives published messages without a client. Messages wait until they are read, in the order in which they were published.
 type Subscriber struct {
+	mu                 sync.Mutex
+	channels, patterns map[string]bool
+
 	session   *node.Session // nil if the server was closed
 	messages  chan PubsubMessage
 	pmessages chan PubsubPmessage
 	ended     chan struct{} // closed by Close and by the end of the connection
 	conn      net.Conn
 	sending   sync.RWMutex // read-locked by Publish, so that the channels stay open
-
-	mu                 sync.Mutex
-	channels, patterns map[string]bool
 }
 
 // NewSubscriber returns a subscriber without subscriptions. It lasts until its own Close or that of the server.
