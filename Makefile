@@ -80,6 +80,7 @@ check: ## gofmt, go vet, staticcheck, go mod tidy: nothing to complain about
 	$(GO) run $(STATICCHECK) $(PACKAGES)
 	$(GO) mod tidy -diff
 	cd lab/explore/libraries && $(GO) vet . && $(GO) mod tidy -diff
+	cd lab/miniredis/compare && $(GO) vet . && $(GO) mod tidy -diff
 
 manifests: ## check docker/kubernetes against the types of Kubernetes (a Go module of its own)
 	cd docker/kubernetes && $(GO) vet . && $(GO) test -vet=off -count=1 $(TESTFLAGS) .
@@ -148,8 +149,9 @@ dist: ## make archives and packages for all systems in bin/dist: make dist VERSI
 	$(GO) run ./.ci/dist -version $(or $(VERSION),$(shell git describe --always --dirty --exclude '*')) -ldflags '$(LDFLAGS)' $(DISTFLAGS) bin/dist
 	@ls -l bin/dist
 
-module: ## test the module that other projects add, with the oldest versions that it allows
+module: ## test the module that other projects add, with the oldest versions that it allows, and compare with miniredis
 	@.ci/harness/check $(TESTFLAGS)
+	cd lab/miniredis/compare && $(GO) test -vet=off $(TESTFLAGS) .
 
 release: ## tag that module, so that git can deliver it: make release VERSION=v0.3.0
 	@.ci/harness/export --tag $(VERSION)
