@@ -56,8 +56,8 @@ func (s *Server) exec(ctx context.Context, line string) (r Reply, err error) {
 			"请求体应为一条命令，例如：kill master。用 curl 发送以 @ 开头的命令时，需要 --data-raw"))
 	case !balanced:
 		return r, badCommand(say.Errorf("%q has unbalanced quotes", "%q 的引号不成对", line))
-	case words[0] == "@lab": // as the console has it
-		return s.exec(ctx, strings.TrimPrefix(strings.Join(words, " "), "@lab"))
+	case words[0] == "@lab" && strings.HasPrefix(line, "@lab"): // as the console has it
+		return s.exec(ctx, strings.TrimPrefix(line, "@lab"))
 	}
 	own := s.ownCommands()
 	switch i, args := slices.IndexFunc(own, func(c ownCommand) bool { return c.name == words[0] }), words[1:]; {
@@ -69,13 +69,17 @@ func (s *Server) exec(ctx context.Context, line string) (r Reply, err error) {
 	case strings.HasPrefix(words[0], "@"):
 		r.Answer, err = s.sendToNode(ctx, words[0][1:], args)
 	default:
-		r, err = s.execInLab(ctx, words[0], line)
+		r, err = s.execInLab(ctx, words)
 	}
 	r.OK = err == nil
 	return r, err
 }
 
-func (s *Server) execInLab(ctx context.Context, verb, line string) (Reply, error) {
+func (s *Server) execInLab(ctx context.Context, words []string) (Reply, error) {
+	verb, line := words[0], strings.Join(words, " ") // without quotes, which the lab's own commands don't have
+	if !slices.Equal(strings.Fields(line), words) {
+		return Reply{}, badCommand(say.Errorf("the arguments of %s can't be empty or have spaces; for such a key, write slot:NUMBER", "%s 的参数不能为空或含有空格；对于这样的键，请写 slot:NUMBER", verb))
+	}
 	var names []string
 	for _, usage := range Usage() {
 		names = append(names, strings.Fields(usage)[0])

@@ -88,6 +88,7 @@ func TestStoredAddressesStayAsTheyAre(t *testing.T) {
 		{[]string{"CLIENT REPLY OFF", "ROLE", "GET k", "CLIENT REPLY ON"}, 1},
 		{[]string{"SUBSCRIBE a b c", "UNSUBSCRIBE"}, 6},
 		{[]string{"HELLO 3", "SUBSCRIBE a b"}, 3},
+		{[]string{"SUBSCRIBE a", "UNSUBSCRIBE", `EVAL "return {'message','a','b'}" 0`}, 3},
 		{[]string{"ECHO " + strings.Repeat("x", 60_000)}, 1},
 	} {
 		got := exchange(t, own[1].Addr, c.replies+3, append(c.before, "GET k", "ROLE", "GET k")...)[c.replies:]

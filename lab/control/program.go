@@ -88,7 +88,8 @@ func (s *Server) environ() []string {
 	if hasProxy {
 		hosts := strings.Trim(os.Getenv("no_proxy")+","+os.Getenv("NO_PROXY"), ",")
 		if !slices.Contains(strings.Split(hosts, ","), "*") {
-			hosts = strings.TrimPrefix(hosts+","+s.ownHost(), ",")
+			own, _ := s.announce(s.ownHost(), s.addr.Port)
+			hosts = strings.TrimPrefix(hosts+","+own, ",")
 			env = append(env, "no_proxy="+hosts, "NO_PROXY="+hosts)
 		}
 	}

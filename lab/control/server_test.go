@@ -125,6 +125,8 @@ func TestErrorsHaveCodeAndReason(t *testing.T) {
 		"client a,b":           "400 bad-command \"a,b\" can't name a client",
 		"kil master":           "400 bad-command unknown lab command \"kil\"; the closest is kill",
 		"cut client-typo *":    "409 failed there is no client-typo",
+		"find master-of 'a b'": "400 bad-command the arguments of find",
+		"kill 'node-8'":        "409 failed no node \"node-8\"",
 		"kill node-9":          "409 failed no node \"node-9\"",
 		"wait-failover":        "409 failed only sentinels and clusters",
 		"announce host 70=71":  "409 failed only ports that other machines can reach",

@@ -3,6 +3,7 @@ package explore
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"runtime"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/say"
 )
 
 const (
@@ -75,6 +77,9 @@ func (r *Run) noteDirectClient(c Command) {
 	}
 }
 
+// ErrNoVerdict is wrapped in the error of a [Program] whose run proves nothing. The search counts it as stalled, and goes on.
+var ErrNoVerdict = say.Errorf("the lab could not check this run", "实验环境无法检查这次运行")
+
 // Program runs a program once, until it ends or ctx does. It returns the program's output, and whether the program has failed.
 type Program func(ctx context.Context, l *lab.Lab) (output string, failed bool, err error)
 
@@ -112,6 +117,8 @@ func ProgramPlayer(s Settings, backend func(*Run) lab.Backend, program Program) 
 		o = run.end(output)
 		if o.Output, o.Verdict = output, Passed; failed {
 			o.Verdict = Failed
+		} else if errors.Is(err, ErrNoVerdict) {
+			o.Output, o.Verdict, err = err.Error(), Stalled, nil
 		}
 		return o, cmp.Or(ctx.Err(), err)
 	}

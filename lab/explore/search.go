@@ -3,6 +3,7 @@ package explore
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -68,7 +69,7 @@ func (s searcher) search(ctx context.Context, progress func(Report)) (Report, er
 			q.add(Job{Steps: g.nextSchedule(), Calm: baseline.Profile})
 		}
 		job, o, err := q.next(s.isRealTime)
-		if ctx.Err() != nil {
+		if ctx.Err() != nil || err != nil && r.Failure != nil { // what was found stays true
 			break
 		} else if err != nil {
 			return r, err
@@ -123,6 +124,8 @@ func (s searcher) checkBaseline(baseline Outcome, err error) error {
 	switch {
 	case err != nil && s.isRealTime:
 		return err
+	case baseline.Verdict == Stalled && s.isRealTime:
+		return errors.New(baseline.Output)
 	case baseline.Verdict == Passed && len(baseline.Profile.Commands) == 0 && s.isRealTime:
 		return say.Errorf("even without faults, no command of the program has reached a node: it must connect to the lab's addresses. Its output:\n%s",
 			"即使没有故障，程序的命令也没有到达任何节点：它必须连接实验环境的地址。它的输出：\n%s", shortenOutput(baseline.Output))
@@ -172,6 +175,9 @@ func (s searcher) confirmByReplay(ctx context.Context, baseline, failed Outcome)
 	for isExplained := false; len(q.pending) > 0; {
 		_, o, err := q.next(false)
 		if err != nil {
+			if ctx.Err() == nil && !errors.Is(err, context.DeadlineExceeded) {
+				f.ReplayError = err
+			}
 			continue
 		}
 		if f.Replays++; o.Verdict != Failed {

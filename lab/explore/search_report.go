@@ -42,6 +42,8 @@ type Failure struct {
 	Story    Story
 	Replays  int // how often the scenario was played again
 	Repeated int // how many of those runs failed
+
+	ReplayError error // why some replays don't count, such as an overloaded machine; nil if there is no such reason
 }
 
 func (r *Report) addOutcome(job Job, o Outcome) {
@@ -57,8 +59,7 @@ func (r *Report) addOutcome(job Job, o Outcome) {
 	}
 	if o.Verdict == Stalled {
 		if r.Stalled++; r.Stalled == 1 {
-			_, why, _ := strings.Cut(o.Output, StandsStill)
-			r.Stall = shortenOutput(StandsStill + why)
+			r.Stall = shortenOutput(o.Output[max(0, strings.Index(o.Output, StandsStill)):])
 		}
 	}
 }
@@ -108,6 +109,9 @@ func (f *Failure) In(l say.Lang) string {
 	if len(f.Scenario.Lines) > 0 {
 		title := say.Textf("The scenario, which failed in %d of %d replays:", "场景（重放 %[2]d 次，失败 %[1]d 次）：", f.Repeated, f.Replays)
 		text += formatSection(title.In(l), splitLines(f.scenarioText()))
+	}
+	if f.ReplayError != nil {
+		text += formatSection(say.Textf("Some replays don't count:", "有些重放不计入结果：").In(l), splitLines(say.In(l, f.ReplayError)))
 	}
 	return text + f.Story.In(l)
 }

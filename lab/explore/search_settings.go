@@ -57,7 +57,7 @@ func Workers(n int) Option { return func(s *Settings) { s.Workers = n } }
 
 // InRealTime runs the program in real time, for programs that simulated time can't run: they hold a mutex while they wait, use real
 // sockets, or can't be given the lab's dialer. The nodes' clock runs speed times as fast, so the program must divide its own timeouts by
-// speed, and sleep with the lab's Clock. InRealTime also sets [Workers] to eight for each core, since runs mostly wait.
+// speed, and sleep with the lab's Clock. InRealTime also sets [Workers] to eight for each core, up to 64, since runs mostly wait.
 func InRealTime(speed float64) Option {
 	return func(s *Settings) { s.Speed, s.Workers = cmp.Or(speed, -1), min(8*runtime.GOMAXPROCS(0), 64) }
 }

@@ -56,12 +56,14 @@ func holdRealPorts(t *testing.T, s explore.Settings) string {
 	return strings.Join(ports, ",")
 }
 
-// withPortsFrom returns the topology with the ports of a list from holdRealPorts.
+// withPortsFrom returns the topology with the ports of a list from holdRealPorts. Ports that the topology names stay.
 func withPortsFrom(list string, t lab.Topology) lab.Topology {
-	if ports := strings.Split(list, ","); list != "" && len(ports) == len(t.Nodes) {
+	if ports := strings.Split(list, ","); list != "" && len(ports) == len(t.Nodes) && len(t.PortBases) == 0 {
 		t.Nodes = slices.Clone(t.Nodes)
 		for i, port := range ports {
-			t.Nodes[i].Port, _ = strconv.Atoi(port) // after an error, any free port
+			if t.Nodes[i].Port == 0 {
+				t.Nodes[i].Port, _ = strconv.Atoi(port) // after an error, any free port
+			}
 		}
 	}
 	return t

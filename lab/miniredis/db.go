@@ -11,17 +11,18 @@ import (
 
 	"redislab/lab/say"
 	"redislab/node"
+	"redislab/node/command"
 	"redislab/node/resp"
 )
 
 // The errors of the methods for data.
 var (
-	ErrKeyNotFound           = errors.New("ERR no such key")
-	ErrWrongType             = errors.New("WRONGTYPE Operation against a key holding the wrong kind of value")
+	ErrKeyNotFound           = errors.New(command.ErrNoKey)
+	ErrWrongType             = errors.New(command.ErrWrongType)
 	ErrNotValidHllValue      = errors.New("WRONGTYPE Key is not a valid HyperLogLog string value.") //lint:ignore ST1005 Redis's text
-	ErrIntValueError         = errors.New("ERR value is not an integer or out of range")
-	ErrIntValueOverflowError = errors.New("ERR increment or decrement would overflow")
-	ErrFloatValueError       = errors.New("ERR value is not a valid float")
+	ErrIntValueError         = errors.New(command.ErrNotInteger)
+	ErrIntValueOverflowError = errors.New(command.ErrOverflow)
+	ErrFloatValueError       = errors.New(command.ErrNotFloat)
 )
 
 // RedisDB is one of the numbered databases. A [Miniredis] has the same methods, for its selected database. Those that read a value return
@@ -67,9 +68,9 @@ func (db *RedisDB) do(words ...string) (resp.Value, error) {
 		}
 	}
 	switch v.Text {
-	case "ERR hash value is not an integer":
+	case command.ErrHashInt:
 		return resp.Value{}, ErrIntValueError
-	case "ERR hash value is not a float":
+	case command.ErrHashFloat:
 		return resp.Value{}, ErrFloatValueError
 	}
 	return resp.Value{}, errors.New(v.Text)

@@ -94,7 +94,7 @@ func exploreCommand(root *settings) *cobra.Command {
 	f.StringVar(&file, "out", "", "write the scenario to `FILE` (default: explore-1.txt, or the next free number)")
 	s.speed = 1
 	f.Var(speedValue{&s.speed}, "speed", "with a COMMAND: run the nodes' clock this much faster")
-	f.IntVar(&s.parallel, "parallel", 0, "with a COMMAND: run at most `N` copies of it at a time (default: 8 for each core)")
+	f.IntVar(&s.parallel, "parallel", 0, "with a COMMAND: run at most `N` copies of it at a time (default: 8 for each core, up to 64)")
 	f.BoolVar(&worker, "worker", false, "play the schedules of another process")
 	_ = f.MarkHidden("worker") // the flag exists
 	return cmd
@@ -211,8 +211,14 @@ func (s searchFlags) printResult(out io.Writer, lang say.Lang, r explore.Report,
 		fmt.Fprintln(out, say.Sprintf(lang, "Schedules that failed while this machine was overloaded, and passed when run alone: %d. Lower --parallel or --speed to avoid that.",
 			"有 %d 个故障计划在机器过载时失败，单独运行时通过。降低 --parallel 或 --speed 可以避免。", r.Retried))
 	}
+	if r.Stalled > 0 {
+		fmt.Fprintln(out, say.Sprintf(lang, "Schedules that prove nothing: %d. In the first of them, %s", "有 %d 个故障计划不能说明问题。其中第一个：%s", r.Stalled, r.Stall))
+	}
 	f := r.Failure
 	switch {
+	case f == nil && r.Tried == r.Wanted && (r.Stalled*2 > r.Tried || r.Faults == 0 && s.program != nil):
+		return say.Errorf("too few runs have met a fault and been checked: %s. The program must work for several seconds after its first command",
+			"遇到故障并得到检查的运行太少：%s。程序在发出第一条命令后应继续工作几秒钟", r.Summary())
 	case f == nil && r.Tried < r.Wanted:
 		return say.Errorf("stopped after %s", "已停止：%s", r.Summary())
 	case f == nil:

@@ -27,16 +27,21 @@ func programPlayer(settings explore.Settings, program []string, lang say.Lang) e
 		if err != nil || ctx.Err() != nil {
 			return output.String(), false, err
 		}
-		var failures []string
-		if status != exitOK {
-			for _, err := range s.Violations() {
-				failures = append(failures, say.In(lang, err))
+		var checks control.Checks
+		if status == exitOK {
+			checks, err = s.Check(ctx)
+		}
+		failures := checks.Failures
+		if status != exitOK || err != nil {
+			for _, broken := range s.Violations() {
+				failures = append(failures, say.In(lang, broken))
 			}
+		}
+		if status != exitOK {
 			failures = append(failures, say.Sprintf(lang, "%s exited with status %d", "%s 的退出状态是 %d", program[0], status))
-		} else if checks, err := s.Check(ctx); err != nil {
-			failures = []string{say.In(lang, err)}
-		} else {
-			failures = checks.Failures
+		}
+		if err != nil && len(failures) == 0 {
+			return "", false, say.Errorf("%w: %w", "%w：%w", explore.ErrNoVerdict, err)
 		}
 		return strings.TrimSpace(output.String() + "\n" + strings.Join(failures, "\n")), len(failures) > 0, nil
 	})

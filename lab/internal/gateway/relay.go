@@ -20,10 +20,11 @@ type relay struct {
 
 	mu            sync.Mutex
 	pending       []bool // for each command that awaits its reply, whether the reply has addresses
-	hasSubscribed bool
-	isRaw         bool // the bytes are no longer commands and replies
-	repliesOff    bool // after CLIENT REPLY OFF
-	skipsReply    bool // after CLIENT REPLY SKIP
+	hasSubscribed bool   // the client has sent SUBSCRIBE or the like
+	isSubscribed  bool   // in RESP2, messages may come
+	isRaw         bool   // the bytes are no longer commands and replies
+	repliesOff    bool   // after CLIENT REPLY OFF
+	skipsReply    bool   // after CLIENT REPLY SKIP
 }
 
 func (g *Gateway) serve(ctx context.Context, client net.Conn, n Node) {
@@ -117,7 +118,7 @@ func (r *relay) noteCommand(name string, args [][]byte) {
 	switch {
 	case name == "sync" || name == "psync":
 		r.isRaw = true
-	case strings.HasSuffix(name, "subscribe"): // it is answered like a message, once for each channel
+	case isSubscribeCommand(name): // it is answered like a message, once for each channel
 		r.hasSubscribed = true
 		return
 	case name == "reset":
@@ -168,8 +169,21 @@ func (r *relay) hasAddresses(v resp.Value) bool {
 	return has || v.Kind == resp.SimpleError && (code == "MOVED" || code == "ASK" || code == "REDIRECT")
 }
 
-// isMessage reports whether a value belongs to a subscription. In RESP2 only its first item shows that.
+// isMessage reports whether a value belongs to a subscription. In RESP2 only its first item shows that. The caller holds r.mu.
 func (r *relay) isMessage(v resp.Value) bool {
-	return v.Kind == resp.Push || r.hasSubscribed && len(v.Items) >= 3 &&
-		(strings.HasSuffix(v.Items[0].Text, "message") || strings.HasSuffix(v.Items[0].Text, "subscribe"))
+	if v.Kind == resp.Push || !r.hasSubscribed || len(v.Items) < 3 {
+		return v.Kind == resp.Push
+	}
+	switch kind, count := v.Items[0].Text, v.Items[2]; {
+	case isSubscribeCommand(kind) && count.Kind == resp.Integer:
+		r.isSubscribed = count.Int > 0
+		return true
+	case r.isSubscribed:
+		return kind == "message" || kind == "pmessage" || kind == "smessage"
+	}
+	return false
+}
+
+func isSubscribeCommand(name string) bool {
+	return slices.Contains([]string{"subscribe", "psubscribe", "ssubscribe", "unsubscribe", "punsubscribe", "sunsubscribe"}, name)
 }
