@@ -33,6 +33,8 @@ type flow struct {
 	lastDueAt      time.Time     // when the latest chunk is due; no later one may overtake it
 	writeErr       error         // the error for writers when the reader is gone or the connection was lost
 	isWriterClosed bool          // the writer has finished
+	isWriteWaiting bool          // a write waits for room, and others must wait behind it
+	dropsNextWrite bool          // the reader has closed in order, which a writer learns from the reset that answers its next bytes
 	changed        chan struct{} // closed when any of the above changes; nil when nobody waits
 }
 
@@ -63,23 +65,43 @@ func (q *flow) changedChan() <-chan struct{} {
 
 // push puts bytes on their way. While too many are under way, it waits until the deadline passes or closed is closed.
 func (q *flow) push(p []byte, d *deadline, closed <-chan struct{}) (int, error) {
-	written := 0
+	return q.pushDelayed(p, 0, d, closed)
+}
+
+// pushDelayed is push for bytes that take longer than the link's own delay. The bytes of two concurrent calls don't mix.
+func (q *flow) pushDelayed(p []byte, delay time.Duration, d *deadline, closed <-chan struct{}) (int, error) {
+	written, isFirstInLine := 0, false
+	defer func() {
+		if isFirstInLine {
+			q.mu.Lock()
+			defer q.mu.Unlock()
+			q.isWriteWaiting = false
+			q.wakeAll()
+		}
+	}()
 	for {
 		if d != nil && d.isExpired() {
 			return written, os.ErrDeadlineExceeded
 		}
 		q.mu.Lock()
 		if err := q.writeError(); err != nil {
+			if q.dropsNextWrite && !q.isWriterClosed && written == 0 && len(p) <= maxBytesInFlight {
+				written, err = len(p), nil
+			}
+			q.dropsNextWrite = false
 			q.mu.Unlock()
 			return written, err
 		}
-		if n := min(maxBytesInFlight-q.queuedBytes, len(p)); n > 0 {
-			q.enqueueChunk(chunk{data: append([]byte(nil), p[:n]...)})
+		if n := min(maxBytesInFlight-q.queuedBytes, len(p)); n > 0 && (isFirstInLine || !q.isWriteWaiting) {
+			q.enqueueChunk(chunk{data: append([]byte(nil), p[:n]...)}, delay)
 			p, written = p[n:], written+n
 		}
 		if len(p) == 0 {
 			q.mu.Unlock()
 			return written, nil
+		}
+		if !q.isWriteWaiting {
+			q.isWriteWaiting, isFirstInLine = true, true
 		}
 		_, changed := q.link.state()
 		w := waitCondition{flowChanged: q.changedChan(), linkChanged: changed}
@@ -104,13 +126,13 @@ func (q *flow) writeError() error {
 	return q.writeErr
 }
 
-func (q *flow) enqueueChunk(c chunk) {
+func (q *flow) enqueueChunk(c chunk, delay time.Duration) {
 	cond, _ := q.link.state()
 	if n := len(q.chunks); n > 0 && q.chunks[n-1].effect != cond {
 		q.reschedule(cond) // otherwise this chunk would wait behind older ones, which were timed before the link changed
 	}
 	c.dueAt, c.isLost = q.arrivalTime(cond)
-	c.effect = cond
+	c.dueAt, c.effect = c.dueAt.Add(delay), cond
 	if c.dueAt.Before(q.lastDueAt) {
 		c.dueAt = q.lastDueAt
 	}
@@ -172,7 +194,7 @@ func (q *flow) closeWriter(end error) {
 		return
 	}
 	q.isWriterClosed = true
-	q.enqueueChunk(chunk{endErr: end})
+	q.enqueueChunk(chunk{endErr: end}, 0)
 }
 
 // closeReader ends the reader's side. Bytes under way are lost, and closeReader reports whether there were any.
@@ -181,7 +203,7 @@ func (q *flow) closeReader(err error) bool {
 	defer q.mu.Unlock()
 	left := q.queuedBytes > 0
 	if q.writeErr == nil {
-		q.writeErr = err
+		q.writeErr, q.dropsNextWrite = err, !left
 	}
 	q.chunks, q.queuedBytes = nil, 0
 	q.wakeAll()

@@ -3,6 +3,7 @@ package netfault
 import (
 	"context"
 	"fmt"
+	"io"
 	"net"
 	"net/netip"
 	"os"
@@ -178,12 +179,15 @@ func (c *memConn) Read(p []byte) (int, error) {
 	return n, ioError("read", c, err)
 }
 
-func (c *memConn) Write(p []byte) (int, error) {
+func (c *memConn) Write(p []byte) (int, error) { return c.WriteDelayed(p, 0) }
+
+// WriteDelayed is Write for bytes that arrive later by delay. Like Write, it doesn't wait for them to arrive.
+func (c *memConn) WriteDelayed(p []byte, delay time.Duration) (int, error) {
 	if isClosed(c.closed) {
 		return 0, ioError("write", c, net.ErrClosed)
 	}
 	c.outbox.expect(len(p))
-	n, err := c.out.push(p, c.wd, c.closed)
+	n, err := c.out.pushDelayed(p, delay, c.wd, c.closed)
 	if err != nil && isClosed(c.closed) {
 		err = net.ErrClosed
 	}
@@ -195,6 +199,15 @@ func (c *memConn) Close() error {
 	if !c.closeWith(nil) {
 		return ioError("close", c, net.ErrClosed)
 	}
+	return nil
+}
+
+// CloseWrite closes the writing side, after the bytes that are still under way.
+func (c *memConn) CloseWrite() error {
+	if isClosed(c.closed) {
+		return ioError("close", c, net.ErrClosed)
+	}
+	c.out.closeWriter(io.EOF)
 	return nil
 }
 

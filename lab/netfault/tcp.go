@@ -6,6 +6,8 @@ import (
 	"net/netip"
 	"sync"
 	"time"
+
+	"redislab/lab/clock"
 )
 
 // Net is the network as one node sees it. It can be used as Net in node.Config.
@@ -44,15 +46,19 @@ func (n Net) Listen(network, address string) (net.Listener, error) {
 	return &listener{Listener: l, fabric: f, nodeID: n.nodeID}, nil
 }
 
-// Serve opens a listening socket, on any free port, for a server that is not a node.
+// Serve opens a listening socket, on any free port, for a server that is not a node. The deadlines of its connections are on the machine's
+// time, as the server expects.
 func (f *Fabric) Serve(id string) (net.Listener, error) {
 	addr, err := f.Reserve(id, 0)
 	if err != nil {
 		return nil, err
 	}
 	l, err := f.Node(id).Listen("tcp", addr)
-	if err != nil || f.remoteNetwork == nil {
-		return l, err
+	if err != nil {
+		return nil, err
+	}
+	if l = (serverListener{l}); f.remoteNetwork == nil {
+		return l, nil
 	}
 	there, err := f.listenForNodes(addr)
 	if err != nil {
@@ -61,6 +67,20 @@ func (f *Fabric) Serve(id string) (net.Listener, error) {
 	}
 	f.goroutines.Go(func() { f.forwardFromNodes(there) })
 	return dualListener{l, there}, nil
+}
+
+// serverListener is the listening socket of a server that doesn't know the lab's clock.
+type serverListener struct{ net.Listener }
+
+func (l serverListener) Accept() (net.Conn, error) {
+	accepted, err := l.Listener.Accept()
+	switch c := accepted.(type) {
+	case *conn:
+		c.rd.clock, c.wd.clock = clock.Wall{}, clock.Wall{}
+	case *memConn:
+		c.rd.clock, c.wd.clock = clock.Wall{}, clock.Wall{}
+	}
+	return accepted, err
 }
 
 // Dial connects as the node.
