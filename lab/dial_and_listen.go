@@ -6,7 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
+	"runtime"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -39,7 +42,40 @@ func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
 	if l.ctx.Err() != nil {
 		return nil, ErrClosed
 	}
+	if l.IsSilent(end, addr) && l.backend.Capabilities().SimulatedTime && isDialingUnderLock() {
+		l.clientNames.noteConnect(end)
+		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: os.ErrDeadlineExceeded}
+	}
 	return l.dial(ctx, end, addr)
+}
+
+// IsSilent reports whether a client with the given name would wait in vain for the node at addr, because the node is paused or their link is cut.
+func (l *Lab) IsSilent(end, addr string) bool {
+	nodes := l.Nodes()
+	i := slices.IndexFunc(nodes, func(n *Node) bool { return n.Addr() == addr })
+	if i < 0 {
+		return false
+	}
+	id := nodes[i].ID()
+	return nodes[i].State() == StatePaused || slices.ContainsFunc(l.Faults(), func(f Fault) bool {
+		return f.Kind == netfault.Cut && (f.Touches(end, id, ClientLink) || f.Touches(id, end, ClientLink))
+	})
+}
+
+// isDialingUnderLock reports whether the caller is a library that reconnects in the background, while it holds a mutex that its other goroutines need.
+// Waiting would stop simulated time, so such a dial times out at once. The library soon tries again, and connects when the node answers.
+func isDialingUnderLock() bool {
+	var callers [64]uintptr
+	frames := runtime.CallersFrames(callers[:runtime.Callers(2, callers[:])])
+	for more := true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		isSubscriber := strings.Contains(f.Function, "/go-redis/") && strings.Contains(f.Function, ".(*channel).init") // the goroutines of PubSub.Channel
+		if isSubscriber || strings.HasSuffix(f.Function, "/rueidis.(*sentinelClient)._switchTarget") {
+			return true
+		}
+	}
+	return false
 }
 
 // dial connects to a node as the given end.
@@ -66,8 +102,14 @@ func (n *Node) adminConn() *adminconn.Conn {
 // TLSConfig returns the configuration for clients that dial the nodes themselves. Without [WithTLS] it returns nil.
 func (l *Lab) TLSConfig() *tls.Config { return l.clientTLS.Clone() }
 
-// Listen opens a port for a server of a lesson's own, such as one that pretends to be a node. Nodes and clients reach it like a node. The
-// lab closes it.
+// Listen opens a port on the lab's network for a server of your own, such as an HTTP or gRPC service, or one that pretends to be a node. Nodes
+// and clients reach it like a node, also in simulated time. The lab closes it.
+//
+//	ln, err := l.Listen("shop")
+//	server := &httptest.Server{Listener: ln, Config: &http.Server{Handler: handler}}
+//	server.Start()
+//	defer server.Close()
+//	client := &http.Client{Transport: &http.Transport{DialContext: l.Dialer("client-web")}}
 func (l *Lab) Listen(id string) (net.Listener, error) {
 	b, ok := l.backend.(Listener)
 	if !ok {
