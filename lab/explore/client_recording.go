@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"net"
-	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -78,13 +77,17 @@ func (r *Run) Served(c Command) {
 
 // Dial connects a client by dial, and returns a connection that is watched and whose requests take time.
 func (r *Run) Dial(ctx context.Context, from, addr string, dial func(ctx context.Context, from, addr string) (net.Conn, error)) (net.Conn, error) {
+	node := r.nodeDialedBy(from, addr)
+	if node != nil && node.Spec().Sentinel && !r.isRealTime {
+		return dialSentinel(ctx, r.lab, from, node.Addr(), dial)
+	}
 	conn, err := dial(ctx, from, addr)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.isRealTime && err == nil && from == lab.LabEnd {
 		r.realTime.labAddrs[conn.LocalAddr().String()] = true
 	}
-	if r.lab == nil || from == lab.LabEnd || slices.ContainsFunc(r.lab.Sentinels(), func(n *lab.Node) bool { return n.Addr() == addr }) {
+	if node == nil || node.Spec().Sentinel {
 		return conn, err
 	}
 	if err != nil {
@@ -94,6 +97,23 @@ func (r *Run) Dial(ctx context.Context, from, addr string, dial func(ctx context
 	c := &clientConn{Conn: conn, run: r, name: from, number: len(r.clientsByAddr)}
 	r.clientsByAddr[conn.LocalAddr().String()], r.profile.clients[from] = c, true
 	return c, nil
+}
+
+// nodeDialedBy returns the node at addr. It returns nil for the program's own servers, and for dials that are not the program's.
+func (r *Run) nodeDialedBy(from, addr string) *lab.Node {
+	r.mu.Lock()
+	l := r.lab
+	r.mu.Unlock()
+	if l == nil || from == lab.LabEnd {
+		return nil
+	}
+	_, port, _ := net.SplitHostPort(addr) // the host has several names
+	for _, n := range l.Nodes() {
+		if strings.HasSuffix(n.Addr(), ":"+port) {
+			return n
+		}
+	}
+	return nil
 }
 
 // requestLatency is how long a request of a client takes. Without it, a program that never sleeps would be done before any fault could strike.
@@ -112,8 +132,8 @@ type clientConn struct {
 	unanswered    []*recordedCommand // run, but not answered yet
 }
 
-// zeroLatencyCommands lists the commands that take no time. go-redis holds locks while it sends them, and that would stop simulated time.
-const zeroLatencyCommands = " hello auth select client command cluster readonly ping subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe "
+// zeroLatencyCommands lists the commands that take no time. Libraries hold locks while they wait for the replies, and that would stop simulated time.
+const zeroLatencyCommands = " hello auth select client command cluster readonly role ping subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe "
 
 func (c *clientConn) Write(p []byte) (int, error) {
 	if name := commandName(p); name != "" {
@@ -127,10 +147,16 @@ func (c *clientConn) Write(p []byte) (int, error) {
 		case working && c.run.isRealTime && name != "info": // some clients send INFO when they connect
 			c.run.realTime.onCommand()
 		case working && !c.run.isRealTime:
-			time.Sleep(Apart(requestLatency, firstClientTimerSlot+c.number%timerSlotsPerNode))
+			// The request takes its time on the network. Libraries rely on a Write that doesn't wait, as with TCP.
+			return c.Conn.(delayedWriter).WriteDelayed(p, Apart(requestLatency, firstClientTimerSlot+c.number%timerSlotsPerNode))
 		}
 	}
 	return c.Conn.Write(p)
+}
+
+// delayedWriter is a connection of the network in memory.
+type delayedWriter interface {
+	WriteDelayed(p []byte, delay time.Duration) (int, error)
 }
 
 // commandName returns the name of the command with which a request begins; "" if it is the rest of a long request.
@@ -163,8 +189,10 @@ func (c *clientConn) Read(p []byte) (int, error) {
 }
 
 // SyscallConn lets go-redis see whether a connection in its pool has ended.
-func (c *clientConn) SyscallConn() (syscall.RawConn, error) {
-	if conn, ok := c.Conn.(syscall.Conn); ok {
+func (c *clientConn) SyscallConn() (syscall.RawConn, error) { return syscallConnOf(c.Conn) }
+
+func syscallConnOf(c net.Conn) (syscall.RawConn, error) {
+	if conn, ok := c.(syscall.Conn); ok {
 		return conn.SyscallConn()
 	}
 	return nil, errors.ErrUnsupported

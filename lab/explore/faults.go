@@ -19,13 +19,13 @@ const (
 	Kill       Fault = "kill"        // a node dies, and starts again with what is on its disk
 	Stop       Fault = "stop"        // a node shuts down in order, and starts again
 	Wipe       Fault = "wipe"        // a node dies, and starts again without data
-	Pause      Fault = "pause"       // a node that keeps data freezes
+	Pause      Fault = "pause"       // a node freezes
 	Isolate    Fault = "isolate"     // a node loses all other nodes, and sometimes its clients too
 	Cut        Fault = "cut"         // a node loses one other node, in one direction or both
 	Partition  Fault = "partition"   // some nodes lose some others
 	Delay      Fault = "delay"       // a node's links to other nodes are slow
 	Drop       Fault = "drop"        // a node's links to other nodes lose packets
-	CutClient  Fault = "cut-client"  // a client loses a node that keeps data, in one direction or both
+	CutClient  Fault = "cut-client"  // a client loses a node, in one direction or both
 	LoseReply  Fault = "lose-reply"  // a node runs a command, and the connection breaks before the reply
 	FillMemory Fault = "fill-memory" // a node reaches its maxmemory
 	FillDisk   Fault = "fill-disk"   // a node can't write its files
@@ -62,14 +62,13 @@ func faultKinds() []faultKind {
 		{name: Kill, weight: 8, canHitSentinels: true, isExclusivePerNode: true, plan: planCommands("kill", "restart")},
 		{name: Stop, weight: 2, canHitSentinels: true, isExclusivePerNode: true, plan: planCommands("stop", "restart")},
 		{name: Wipe, weight: 2, isExclusivePerNode: true, plan: planCommands("kill", "wipe", "restart")},
-		// go-redis holds a lock while it waits for a sentinel, which stops simulated time. So clients always get a sentinel's answer or refusal at once.
-		{name: Pause, weight: 4, isExclusivePerNode: true, plan: planCommands("pause", "resume")},
+		{name: Pause, weight: 4, canHitSentinels: true, isExclusivePerNode: true, plan: planCommands("pause", "resume")},
 		{name: Isolate, weight: 6, needs: several, canHitSentinels: true, plan: planIsolate},
 		{name: Cut, weight: 3, needs: several, canHitSentinels: true, plan: planCut},
 		{name: Partition, weight: 4, needs: several, canHitSentinels: true, plan: planPartition},
 		{name: Delay, weight: 2, needs: several, canHitSentinels: true, plan: planLinkFault("delay", "20ms", "200ms", "1s", "3s")},
 		{name: Drop, weight: 1, needs: several, canHitSentinels: true, plan: planLinkFault("drop", "0.1", "0.3", "0.6")},
-		{name: CutClient, weight: 3, plan: planCutClient},
+		{name: CutClient, weight: 3, canHitSentinels: true, plan: planCutClient},
 		{name: LoseReply, weight: 4, plan: planLoseReply},
 		{name: FillMemory, weight: 1, isExclusivePerNode: true, plan: planCommands("fill-memory", "repair")},
 		{name: FillDisk, weight: 1, isExclusivePerNode: true, plan: planCommands("fill-disk", "repair")},
@@ -135,7 +134,7 @@ func planLinkFault(verb string, sizes ...string) func(planContext) Strike {
 
 func planIsolate(s planContext) Strike {
 	strike := s.strikeTarget("isolate "+s.target.ID, "heal "+s.target.ID+" *")
-	if s.target.Role != lab.SentinelRole && s.rand.IntN(4) == 0 {
+	if s.rand.IntN(4) == 0 {
 		strike.Begin = append(strike.Begin, "cut client "+s.target.ID)
 		strike.End = append(strike.End, "heal client "+s.target.ID)
 	}

@@ -1,0 +1,55 @@
+package explore
+
+import (
+	"context"
+	"errors"
+	"net"
+	"syscall"
+
+	"redislab/lab"
+)
+
+// Libraries hold a mutex while they ask the sentinels for the master, so any wait there would stop simulated time. That includes the pauses between the
+// retries of a refused dial. So a question to a sentinel that can't answer fails at once, with an error that libraries don't retry, and they ask the next
+// sentinel. A subscription just stays silent, as on a real network, and misses the news of a failover.
+var errSentinelUnreachable = errors.New("the sentinel is unreachable")
+
+// sentinelConn is a connection of the program to a sentinel in simulated time.
+type sentinelConn struct {
+	net.Conn
+	isSilent func() bool
+}
+
+// dialSentinel connects to a sentinel without waiting. If the sentinel can't be reached, the connection fails when it is used.
+func dialSentinel(ctx context.Context, l *lab.Lab, from, addr string, dial func(ctx context.Context, from, addr string) (net.Conn, error)) (net.Conn, error) {
+	isSilent := func() bool { return l.IsSilent(from, addr) }
+	if !isSilent() {
+		conn, err := dial(ctx, from, addr)
+		if err == nil {
+			return sentinelConn{conn, isSilent}, nil
+		}
+		if !errors.Is(err, syscall.ECONNREFUSED) {
+			return nil, err
+		}
+	}
+	conn, _ := net.Pipe() // for its addresses and deadlines
+	return unreachableConn{conn}, nil
+}
+
+func (c sentinelConn) Write(p []byte) (int, error) {
+	if commandName(p) != "ping" && c.isSilent() { // subscribers send PING, and don't hold a lock until its reply
+		c.Close()
+		return 0, errSentinelUnreachable
+	}
+	return c.Conn.Write(p)
+}
+
+// SyscallConn lets go-redis see whether a connection in its pool has ended.
+func (c sentinelConn) SyscallConn() (syscall.RawConn, error) { return syscallConnOf(c.Conn) }
+
+// unreachableConn stands for a dial that has failed.
+type unreachableConn struct{ net.Conn }
+
+func (unreachableConn) Read([]byte) (int, error) { return 0, errSentinelUnreachable }
+
+func (unreachableConn) Write([]byte) (int, error) { return 0, errSentinelUnreachable }
