@@ -2,6 +2,7 @@ package inproc
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"reflect"
 	"regexp"
@@ -22,30 +23,47 @@ const (
 	busyWarningDelay    = 20 * time.Second // of wall time after which it says who has been running all the time
 )
 
+// wallLimits says how much wall time a bubble may take. The zero value sets no limit.
+type wallLimits struct {
+	perSecond time.Duration // for one second of simulated time
+	total     time.Duration
+}
+
+// scheduleLimits returns the limits of one schedule or replay, which usually takes less than a second.
+func scheduleLimits() wallLimits {
+	return wallLimits{perSecond: 10 * time.Second, total: 2 * time.Minute}
+}
+
+// realTimeHint ends each message about a stall.
+const realTimeHint = "If you can't change that, give inproc.Explore or inproc.Replay the option explore.InRealTime(10), or use inproc.Run in place of inproc.Simulate."
+
 // checkInterval is the wall time between two checks of a watchdog. It begins to look when five times as long has gone by, in which not a second passed inside.
 type checkInterval time.Duration
 
 const (
 	defaultCheckInterval = checkInterval(time.Second)
-	workerCheckInterval  = checkInterval(20 * time.Millisecond) // some schedules hang in go-redis, and the search must go on soon
+	workerCheckInterval  = checkInterval(20 * time.Millisecond) // the search must go on soon after a stall
 )
 
 // hangWatchdog ends the test binary when a bubble hangs.
 type hangWatchdog struct {
 	testName         string
 	interval         checkInterval
+	limits           wallLimits
 	bubbleName       atomic.Pointer[string] // the bubble's name in stack traces: "synctest bubble 7"
 	simulatedSeconds atomic.Int64           // seconds that have passed inside
 	done             chan struct{}
 }
 
 // startWatchdog starts a watchdog for a test. Call it, and the function that it returns, outside of the bubble.
-func startWatchdog(t *testing.T, interval checkInterval) (w *hangWatchdog, stop func()) {
-	w = &hangWatchdog{testName: t.Name(), interval: interval, done: make(chan struct{})}
+func startWatchdog(t *testing.T, interval checkInterval, limits wallLimits) (w *hangWatchdog, stop func()) {
+	w = &hangWatchdog{testName: t.Name(), interval: interval, limits: limits, done: make(chan struct{})}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		w.watch()
+		if hang := w.watch(); hang != "" {
+			panic(w.testName + " hangs: " + hang + "\n\n" + realTimeHint)
+		}
 	}()
 	return w, func() {
 		close(w.done)
@@ -69,106 +87,188 @@ func (w *hangWatchdog) countSimulatedSeconds() (leave func()) {
 	return func() { left.Store(true) }
 }
 
-func (w *hangWatchdog) watch() {
-	last, since, still, warned := int64(0), time.Now(), 0, false
+// watch returns why the bubble hangs, or "" when the bubble has ended.
+func (w *hangWatchdog) watch() string {
+	var total, stoodFor time.Duration
+	last, lastCheck, still, warned := int64(0), time.Now(), 0, false
 	for {
 		select {
 		case <-w.done:
-			return
+			return ""
 		case <-time.After(time.Duration(w.interval)):
 		}
+		passed := min(time.Since(lastCheck), time.Duration(w.interval)+time.Second) // a stop in a debugger doesn't count
+		total, stoodFor, lastCheck = total+passed, stoodFor+passed, time.Now()
+		if w.limits.total > 0 && total > w.limits.total {
+			return fmt.Sprintf("%s, or nearly: only %d s have passed in %s of wall time.\n\n%s", explore.StandsStill, last, w.limits.total, w.findSpinners())
+		}
 		if now := w.simulatedSeconds.Load(); now != last {
-			last, since, still = now, time.Now(), 0
+			last, stoodFor, still = now, 0, 0
 			continue
 		}
-		if time.Since(since) < 5*time.Duration(w.interval) {
+		if stoodFor < 5*time.Duration(w.interval) {
 			continue
 		}
 		blockers, alive := w.findBlockers()
-		if alive && !warned && time.Since(since) > busyWarningDelay && len(blockers) > 0 {
+		if alive && w.limits.perSecond > 0 && stoodFor > w.limits.perSecond {
+			return fmt.Sprintf("%s: not a second has passed in %s of wall time.\n\n%s", explore.StandsStill, w.limits.perSecond, w.findSpinners())
+		}
+		if alive && !warned && stoodFor > busyWarningDelay {
 			warned = true // it may be long work, so the test continues
-			fmt.Fprintf(os.Stderr, "%s: simulated time has stood still for %s. It passes only while everybody waits, and this runs:\n%s\n",
-				w.testName, busyWarningDelay, strings.Join(blockers, "\n"))
+			fmt.Fprintf(os.Stderr, "%s: simulated time has stood still for %s.\n%s\n", w.testName, busyWarningDelay, w.findSpinners())
 		}
 		// A goroutine that waits for the system may only be slow, so such a wait gets the usual timeout at any pace.
-		slow := time.Since(since) < 5*time.Duration(defaultCheckInterval) && slices.ContainsFunc(blockers, func(c string) bool { return !strings.Contains(c, "waits (sync.") })
+		slow := stoodFor < 5*time.Duration(defaultCheckInterval) && slices.ContainsFunc(blockers, func(c string) bool { return !strings.Contains(c, "waits (sync.") })
 		if alive || len(blockers) == 0 || slow {
 			still = 0
 			continue
 		}
 		if still++; still == idleChecksUntilHang {
-			panic(fmt.Sprintf("%s hangs: %s, as not everybody waits in a way that lets it pass.\n\n%s", w.testName, explore.StandsStill, strings.Join(blockers, "\n")))
+			return fmt.Sprintf("%s, because a goroutine waits for something other than a timer, a channel or the lab's network.\n\n%s", explore.StandsStill, strings.Join(blockers, "\n"))
 		}
 	}
 }
 
-// findBlockers describes the goroutines that keep the bubble's time from passing, and reports whether any goroutine of the bubble runs. If one does, it
-// describes only those of the program that run, as far as their stacks can be read.
+// goroutine is an entry of a stack dump.
+type goroutine struct {
+	name   string // "goroutine 7"
+	state  string // "sync.Mutex.Lock"
+	frames string
+}
+
+func (g goroutine) isRunning() bool { return strings.HasPrefix(g.state, "runn") }
+
+// activeGoroutines returns the goroutines of the bubble that keep its time from passing.
+func (w *hangWatchdog) activeGoroutines() (active []goroutine) {
+	bubble := w.bubbleName.Load()
+	if bubble == nil {
+		return nil
+	}
+	buf := make([]byte, 4<<20)
+	for stack := range strings.SplitSeq(string(buf[:runtime.Stack(buf, true)]), "\n\n") {
+		head, frames, _ := strings.Cut(stack, "\n")
+		if bubbleNameIn(head) == *bubble && !strings.Contains(head, "(durable)") {
+			name, state, _ := strings.Cut(head, " [")
+			state, _, _ = strings.Cut(state, ",")
+			active = append(active, goroutine{name, state, frames})
+		}
+	}
+	return active
+}
+
+// findBlockers reports whether any goroutine of the bubble runs. If none does, it describes those that keep time from passing, one for each place.
 func (w *hangWatchdog) findBlockers() (blockers []string, alive bool) {
-	name := w.bubbleName.Load()
-	if name == nil {
+	active := w.activeGoroutines()
+	if slices.ContainsFunc(active, goroutine.isRunning) {
 		return nil, true
 	}
-	var running []string
-	buf := make([]byte, 4<<20)
-	buf = buf[:runtime.Stack(buf, true)]
-	for stack := range strings.SplitSeq(string(buf), "\n\n") {
-		head, frames, _ := strings.Cut(stack, "\n")
-		if bubbleNameIn(head) != *name || strings.Contains(head, "(durable)") {
-			continue
+	seen := map[string]bool{}
+	for _, g := range active {
+		if place := userStackFrames(g.frames); !seen[place] {
+			seen[place] = true
+			blockers = append(blockers, fmt.Sprintf("%s waits (%s)\n  %s\n  %s", g.name, g.state, place, brokenSimulationRule(g.state, g.frames)))
 		}
-		if strings.Contains(head, "[running") || strings.Contains(head, "[runnable") {
-			if alive = true; strings.Contains(frames, "testing.tRunner") {
-				running = append(running, userStackFrames(frames)+"\n  A loop that waits for time to pass must sleep.")
-			}
-			continue
-		}
-		blockers = append(blockers, describeBlockedGoroutine(head, frames))
-	}
-	if alive {
-		return running, true
 	}
 	return blockers, false
 }
+
+const (
+	spinSamples = 20
+	maxSpinners = 2
+)
+
+// findSpinners looks at the bubble repeatedly, and describes the goroutines that run most often, whoever started them. The lab's own come last, since
+// they mostly answer a program that spins.
+func (w *hangWatchdog) findSpinners() string {
+	counts, latest := map[string]int{}, map[string]goroutine{}
+	for range spinSamples {
+		for _, g := range w.activeGoroutines() {
+			if g.isRunning() {
+				counts[g.name], latest[g.name] = counts[g.name]+1, g
+			}
+		}
+		time.Sleep(time.Millisecond)
+	}
+	rank := func(name string) int {
+		if labGoroutinePattern.MatchString(latest[name].frames) {
+			return counts[name]
+		}
+		return counts[name] + spinSamples
+	}
+	names := slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return rank(b) - rank(a) })
+	var text strings.Builder
+	for _, name := range names[:min(len(names), maxSpinners)] {
+		fmt.Fprintf(&text, "%s runs in %d of %d samples\n  %s\n", name, counts[name], spinSamples, userStackFrames(latest[name].frames))
+	}
+	return text.String() + "Time passes only while every goroutine waits, so a loop that polls or retries must sleep."
+}
+
+var labGoroutinePattern = regexp.MustCompile(`created by redislab/(node|lab)[./]`)
 
 var bubblePattern = regexp.MustCompile(`synctest bubble \d+`)
 
 func bubbleNameIn(text string) string { return bubblePattern.FindString(text) }
 
-// describeBlockedGoroutine says what a goroutine waits for, where it does so, and which rule that breaks.
-func describeBlockedGoroutine(head, frames string) string {
-	state := head[strings.IndexByte(head, '[')+1:]
-	state, _, _ = strings.Cut(state, ",")
-	state = strings.TrimSuffix(state, "]:")
-	return fmt.Sprintf("%s waits (%s)\n  %s\n  %s", head[:max(0, strings.IndexByte(head, '[')-1)], state, userStackFrames(frames), brokenSimulationRule(state, frames))
-}
-
 // brokenSimulationRule returns the rule in the package comment that is broken by a goroutine in this state.
 func brokenSimulationRule(state, frames string) string {
-	switch inClient := strings.Index(frames, "/go-redis/"); {
-	case inClient >= 0 && strings.HasPrefix(state, "sync."):
-		return "go-redis holds this lock while it greets the server. Let the client connect (Ping) before its links get slow or lossy."
-	case strings.HasPrefix(state, "sync.") || strings.HasPrefix(state, "semacquire"):
-		return "No lock is held while waiting for the network or for time: whoever holds this one does."
-	case strings.HasPrefix(state, "IO wait") || strings.HasPrefix(state, "syscall"):
-		return "Clients dial by the lab (Lab.Dialer): this is a real connection, on which nobody answers in simulated time."
+	isLock := strings.HasPrefix(state, "sync.") || strings.HasPrefix(state, "semacquire")
+	isSystem := strings.HasPrefix(state, "IO wait") || strings.HasPrefix(state, "syscall")
+	switch caller := firstCaller(frames); {
+	case isLock && strings.Contains(caller, "/go-redis/") && (strings.Contains(caller, "(*PubSub)") || strings.Contains(caller, "(*channel)")):
+		return "go-redis holds a subscriber's lock while it connects, and the node or a sentinel doesn't answer at once."
+	case isLock && (strings.Contains(caller, "(*sentinelFailover)") || strings.Contains(caller, "(*sentinelClient)")):
+		return "The client holds this lock while it looks for the master, and a sentinel or the master doesn't answer at once."
+	case isLock && strings.Contains(caller, "/go-redis/"):
+		return "go-redis holds this lock while it waits for a node, usually in the first handshake. Let the client connect (Ping) before its links get slow."
+	case isLock:
+		return "Another goroutine holds this lock while it waits for the network or for time. Release the lock first, or use a channel as the lock."
+	case isSystem && strings.Contains(frames, ").Accept("):
+		return "This server listens on a real socket, as with httptest.NewServer or net.Listen. Give it a listener from Lab.Listen, and give its clients\n" +
+			"  Lab.Dialer. `go doc redislab/lab Lab.Listen` has an example."
+	case isSystem:
+		return "This is a real connection or file, which can't be waited for in simulated time. Give the client the lab's dialer, Lab.Dialer."
 	}
-	return "What is waited for was made outside the bubble: make channels, timers and clients inside it."
+	return "This channel or timer was made outside of the bubble. Make channels, timers and clients inside it."
 }
 
-// userStackFrames returns where a goroutine is, without the lines in Go's own packages and in go-redis.
-func userStackFrames(frames string) string {
-	lines := strings.Split(strings.TrimSpace(frames), "\n")
-	std := stdlibDir()
-	var own []string
+// stackFrame is a function call in a stack dump.
+type stackFrame struct{ function, file string }
+
+// framesOutsideStdlib returns the calls of a goroutine that are not in Go's own packages, the innermost first.
+func framesOutsideStdlib(frames string) (calls []stackFrame) {
+	lines, std := strings.Split(strings.TrimSpace(frames), "\n"), stdlibDir()
 	for i := 0; i+1 < len(lines); i += 2 {
-		file, _, _ := strings.Cut(strings.TrimSpace(lines[i+1]), " ")
-		if !strings.HasPrefix(file, std) && !strings.Contains(file, "/go-redis/") {
-			own = append(own, file+" in "+strings.TrimSuffix(lines[i], "(...)"))
+		function, _, _ := strings.Cut(lines[i], " in goroutine ")
+		if strings.HasSuffix(function, ")") {
+			function = function[:strings.LastIndexByte(function, '(')]
+		}
+		if file, _, _ := strings.Cut(strings.TrimSpace(lines[i+1]), " +0x"); !strings.HasPrefix(file, std) {
+			calls = append(calls, stackFrame{function, file})
+		}
+	}
+	return calls
+}
+
+// firstCaller returns the innermost function that is not in Go's own packages.
+func firstCaller(frames string) string {
+	if calls := framesOutsideStdlib(frames); len(calls) > 0 {
+		return calls[0].function
+	}
+	return ""
+}
+
+// userStackFrames returns where a goroutine is: its innermost call outside of Go's own packages, and the next ones that are not in go-redis or in the
+// lab's network. A goroutine that has only Go's own code is described by its outermost function and its creator.
+func userStackFrames(frames string) string {
+	var own []string
+	for i, call := range framesOutsideStdlib(frames) {
+		if (i == 0 || !strings.Contains(call.function, "/go-redis/")) && !strings.HasPrefix(call.function, "redislab/lab/netfault.") {
+			own = append(own, call.function+" at "+call.file)
 		}
 	}
 	if len(own) == 0 {
-		return strings.Join(lines[:min(len(lines), 4)], "\n  ")
+		lines := strings.Split(strings.TrimSpace(frames), "\n")
+		return strings.Join(lines[max(0, len(lines)-4):], "\n  ")
 	}
 	return strings.Join(own[:min(len(own), 3)], "\n  ")
 }

@@ -30,7 +30,7 @@ func TestWatchdogNamesBlockedGoroutine(t *testing.T) {
 		wait(&mu)
 		time.Sleep(time.Minute)
 	})
-	for _, want := range []string{"hang_watchdog_test.go:", "inproc.wait", "No lock is held"} {
+	for _, want := range []string{"hang_watchdog_test.go:", "inproc.wait", "Another goroutine holds this lock"} {
 		if text := <-found; !strings.Contains(text, want) {
 			t.Errorf("it does not say %q:\n%s", want, text)
 		} else {

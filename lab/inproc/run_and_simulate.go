@@ -35,14 +35,19 @@ func Simulate(t *testing.T, topology lab.Topology, body func(t *testing.T, l *la
 func Bubble(t *testing.T, body func(t *testing.T)) {
 	t.Helper()
 	defer flushTimerPool()
-	runInBubble(t, defaultCheckInterval, body)
+	runWatched(t, defaultCheckInterval, wallLimits{}, body)
 }
 
-// runInBubble is Bubble for callers that call flushTimerPool themselves, after their last bubble.
+// runInBubble is Bubble for a schedule, whose wall time is limited. Callers call flushTimerPool themselves, after their last bubble.
 func runInBubble(t *testing.T, interval checkInterval, body func(t *testing.T)) {
 	t.Helper()
+	runWatched(t, interval, scheduleLimits(), body)
+}
+
+func runWatched(t *testing.T, interval checkInterval, limits wallLimits, body func(t *testing.T)) {
+	t.Helper()
 	initProcessGlobals()
-	watchdog, stop := startWatchdog(t, interval)
+	watchdog, stop := startWatchdog(t, interval, limits)
 	defer stop()
 	synctest.Test(t, func(t *testing.T) {
 		t.Cleanup(func() { time.Sleep(bubbleDrainTime) }) // registered first, so done last
