@@ -42,9 +42,11 @@ func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
 	if l.ctx.Err() != nil {
 		return nil, ErrClosed
 	}
-	if l.IsSilent(end, addr) && l.backend.Capabilities().SimulatedTime && isDialingUnderLock() {
-		l.clientNames.noteConnect(end)
-		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: os.ErrDeadlineExceeded}
+	if l.backend.Capabilities().SimulatedTime {
+		if err := l.keepTimeGoing(ctx, end, addr); err != nil {
+			l.clientNames.noteConnect(end)
+			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: err}
+		}
 	}
 	return l.dial(ctx, end, addr)
 }
@@ -62,20 +64,29 @@ func (l *Lab) IsSilent(end, addr string) bool {
 	})
 }
 
-// isDialingUnderLock reports whether the caller is a library that reconnects in the background, while it holds a mutex that its other goroutines need.
-// Waiting would stop simulated time, so such a dial times out at once. The library soon tries again, and connects when the node answers.
-func isDialingUnderLock() bool {
+// sentinelRedialDelay is how long rueidis needs to reach a sentinel again in simulated time.
+const sentinelRedialDelay = 50 * time.Millisecond
+
+// keepTimeGoing adapts a dial to the libraries whose reconnects would stop simulated time. It recognizes them by the caller's stack.
+func (l *Lab) keepTimeGoing(ctx context.Context, end, addr string) error {
 	var callers [64]uintptr
 	frames := runtime.CallersFrames(callers[:runtime.Callers(2, callers[:])])
 	for more := true; more; {
 		var f runtime.Frame
-		f, more = frames.Next()
-		isSubscriber := strings.Contains(f.Function, "/go-redis/") && strings.Contains(f.Function, ".(*channel).init") // the goroutines of PubSub.Channel
-		if isSubscriber || strings.HasSuffix(f.Function, "/rueidis.(*sentinelClient)._switchTarget") {
-			return true
+		switch f, more = frames.Next(); {
+		case strings.Contains(f.Function, "/go-redis/") && strings.Contains(f.Function, ".(*channel).init"), // the goroutines of PubSub.Channel
+			strings.HasSuffix(f.Function, "/rueidis.(*sentinelClient)._switchTarget"):
+			// These hold a mutex that their other goroutines need, so they must not wait. They try again soon.
+			if l.IsSilent(end, addr) {
+				return os.ErrDeadlineExceeded
+			}
+			return nil
+		case strings.HasSuffix(f.Function, "/rueidis.(*sentinelClient).refreshRetry"):
+			// While the master is unreachable, this asks one sentinel after the other without a pause.
+			return l.Clock().Sleep(ctx, sentinelRedialDelay)
 		}
 	}
-	return false
+	return nil
 }
 
 // dial connects to a node as the given end.

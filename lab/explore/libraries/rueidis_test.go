@@ -5,6 +5,8 @@ import (
 	"crypto/tls"
 	"fmt"
 	"net"
+	"os"
+	"path/filepath"
 	"strconv"
 	"sync"
 	"testing"
@@ -15,6 +17,8 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/check"
+	"redislab/lab/explore"
+	"redislab/lab/inproc"
 )
 
 // rueidisOptions returns the options that suit the topology. They are the defaults, except for the dialer and smaller buffers.
@@ -136,3 +140,20 @@ func rueidisLockTurns(t *testing.T, l *lab.Lab) {
 }
 
 func TestRueidisLock(t *testing.T) { survives(t, singleTopology(), rueidisLockTurns) }
+
+// rueidis asks the sentinels again when it loses one. Time must pass, even if the master that they name doesn't answer.
+func TestRueidisLosesSentinelAndMaster(t *testing.T) {
+	for name, fault := range map[string]string{"dead": "kill node-1", "paused": "pause node-1", "cut": "cut client-a node-1"} {
+		t.Run(name, func(t *testing.T) {
+			file := filepath.Join(t.TempDir(), "scenario.txt")
+			scenario := "topology sentinel:3,2\n2s " + fault + "\n"
+			for i, sentinel := range []string{"sentinel-1", "sentinel-2", "sentinel-3"} { // it uses one of them
+				scenario += fmt.Sprintf("%ds kill %s\n%[1]d500ms restart %[2]s\n", 3+i, sentinel)
+			}
+			if err := os.WriteFile(file, []byte(scenario+"50s heal\n"), 0o644); err != nil {
+				t.Fatal(err)
+			}
+			inproc.Replay(t, file, rueidisOrders, explore.On(sentinelTopology()))
+		})
+	}
+}
