@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -70,6 +71,22 @@ func TestStallIsNotAFailure(t *testing.T) {
 	}, explore.Only(explore.Kill), explore.Seed(1), explore.Schedules(3))
 	if r.Failure != nil || r.Stalled == 0 || !strings.Contains(r.Stall, "programs_test.go") {
 		t.Errorf("got %+v; want no failure, and a stall that names programs_test.go", r)
+	}
+}
+
+func TestSpinningGoroutineIsNamed(t *testing.T) {
+	skipUnlessLong(t)
+	t.Parallel()
+	r := inproc.Search(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		writeUntilRefused(t, l, func() { go spinUntil(time.Now().Add(time.Second)) })
+	}, explore.Only(explore.Kill), explore.Seed(1), explore.Schedules(1))
+	if r.Failure != nil || r.Stalled != 1 || !strings.Contains(r.Stall, "explore_test.spinUntil") || !strings.Contains(r.Stall, "explore.InRealTime(10)") {
+		t.Errorf("got %+v; want no failure, and a stall that names spinUntil and InRealTime", r)
+	}
+}
+
+func spinUntil(end time.Time) {
+	for time.Now().Before(end) {
 	}
 }
 
@@ -176,5 +193,77 @@ func writeSteadily(t *testing.T, l *lab.Lab, d time.Duration) {
 	for i, end := 0, time.Now().Add(d); time.Now().Before(end); i++ {
 		c.RPush(t.Context(), fmt.Sprint("visits:", i%5), i)
 		time.Sleep(roundInterval)
+	}
+}
+
+// replay runs body beside the lines of a scenario.
+func replay(t *testing.T, scenario string, body func(*testing.T, *lab.Lab)) {
+	file := filepath.Join(t.TempDir(), "scenario.txt")
+	if err := os.WriteFile(file, []byte(scenario), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	inproc.Replay(t, file, body)
+}
+
+// Some libraries spin until their writer has returned, so a request must take its time after Write.
+func TestRequestTakesTimeAfterWrite(t *testing.T) {
+	replay(t, "topology single\n", func(t *testing.T, l *lab.Lab) {
+		c, err := l.Dial(t.Context(), lab.ClientEnd, l.Master(t).Addr())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		began := time.Now()
+		if _, err := c.Write([]byte("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n")); err != nil || time.Since(began) != 0 {
+			t.Errorf("write: got %v after %s, want no error and no wait", err, time.Since(began))
+		}
+		if _, err := c.Read(make([]byte, 10)); err != nil || time.Since(began) < time.Millisecond {
+			t.Errorf("read: got %v after %s, want a reply after 1ms", err, time.Since(began))
+		}
+	})
+}
+
+// Several goroutines need new connections while the client's sentinel doesn't answer. They wait for go-redis's lock, and get the master from another sentinel.
+func TestClientLosesItsSentinel(t *testing.T) {
+	for _, fault := range []string{"pause sentinel-1", "cut client sentinel-1", "kill sentinel-1"} {
+		t.Run(fault, func(t *testing.T) {
+			replay(t, "topology sentinel:3,1\n3s "+fault+"\n", func(t *testing.T, l *lab.Lab) {
+				c := l.FailoverClient(lab.MyMaster)
+				if err := c.Ping(t.Context()).Err(); err != nil {
+					t.Fatal(err)
+				}
+				time.Sleep(4 * time.Second)
+				var writers sync.WaitGroup
+				for range 4 {
+					writers.Go(func() {
+						if err := c.Incr(t.Context(), "k").Err(); err != nil {
+							t.Errorf("got %v, want no error", err)
+						}
+					})
+				}
+				writers.Wait()
+			})
+		})
+	}
+}
+
+func TestSearchPausesAndCutsSentinels(t *testing.T) {
+	skipUnlessLong(t)
+	for _, fault := range []explore.Fault{explore.Pause, explore.CutClient} {
+		t.Run(string(fault), func(t *testing.T) {
+			r := inproc.Search(t, sentinelTopology(), func(t *testing.T, l *lab.Lab) {
+				c := l.FailoverClient(lab.MyMaster)
+				for range 20 {
+					c.Incr(t.Context(), "k")
+					time.Sleep(roundInterval)
+					if slices.ContainsFunc(l.Sentinels(), func(n *lab.Node) bool { return l.IsSilent(lab.ClientEnd, n.Addr()) }) {
+						t.Fatal("a sentinel is silent")
+					}
+				}
+			}, explore.Only(fault), explore.Seed(1))
+			if r.Failure == nil || !strings.Contains(r.Failure.Output, "a sentinel is silent") || r.Stalled > 0 {
+				t.Errorf("got %+v; want the failure %q and no stall", r, "a sentinel is silent")
+			}
+		})
 	}
 }

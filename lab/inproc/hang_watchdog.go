@@ -173,15 +173,17 @@ func (w *hangWatchdog) findBlockers() (blockers []string, alive bool) {
 }
 
 const (
-	spinSamples = 20
-	maxSpinners = 2
+	spinSamples     = 20
+	maxSamplingTime = time.Second // a dump of thousands of goroutines is slow
+	maxSpinners     = 2
 )
 
 // findSpinners looks at the bubble repeatedly, and describes the goroutines that run most often, whoever started them. The lab's own come last, since
 // they mostly answer a program that spins.
 func (w *hangWatchdog) findSpinners() string {
 	counts, latest := map[string]int{}, map[string]goroutine{}
-	for range spinSamples {
+	samples := 0
+	for began := time.Now(); samples < spinSamples && time.Since(began) < maxSamplingTime; samples++ {
 		for _, g := range w.activeGoroutines() {
 			if g.isRunning() {
 				counts[g.name], latest[g.name] = counts[g.name]+1, g
@@ -198,7 +200,7 @@ func (w *hangWatchdog) findSpinners() string {
 	names := slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return rank(b) - rank(a) })
 	var text strings.Builder
 	for _, name := range names[:min(len(names), maxSpinners)] {
-		fmt.Fprintf(&text, "%s runs in %d of %d samples\n  %s\n", name, counts[name], spinSamples, userStackFrames(latest[name].frames))
+		fmt.Fprintf(&text, "%s runs in %d of %d samples\n  %s\n", name, counts[name], samples, userStackFrames(latest[name].frames))
 	}
 	return text.String() + "Time passes only while every goroutine waits, so a loop that polls or retries must sleep."
 }

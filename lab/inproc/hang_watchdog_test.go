@@ -1,11 +1,16 @@
 package inproc
 
 import (
+	"net"
+	"runtime"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"redislab/lab/explore"
 )
 
 // A lock that is held outside of the bubble keeps time from passing, until the test releases it.
@@ -45,4 +50,89 @@ func TestWatchdogNamesBlockedGoroutine(t *testing.T) {
 func wait(mu *sync.Mutex) {
 	mu.Lock()
 	defer mu.Unlock()
+}
+
+// watchUntilHang runs body in a bubble, and returns what the watchdog says. Then it calls release, after which body must end.
+func watchUntilHang(t *testing.T, limits wallLimits, body func(), release func()) string {
+	dog := &hangWatchdog{interval: checkInterval(time.Millisecond), limits: limits, done: make(chan struct{})}
+	entered, said := new(atomic.Bool), make(chan string, 1)
+	go func() {
+		defer release()
+		for !entered.Load() {
+			runtime.Gosched()
+		}
+		said <- dog.watch()
+	}()
+	synctest.Test(t, func(*testing.T) {
+		defer dog.countSimulatedSeconds()()
+		entered.Store(true)
+		body()
+	})
+	return <-said
+}
+
+func spin(stop *atomic.Bool) {
+	for !stop.Load() {
+		runtime.Gosched()
+	}
+}
+
+func TestWatchdogNamesSpinningGoroutine(t *testing.T) {
+	for want, limits := range map[string]wallLimits{
+		"not a second has passed in 10ms":  {perSecond: 10 * time.Millisecond},
+		"have passed in 10ms of wall time": {total: 10 * time.Millisecond},
+	} {
+		var stop atomic.Bool
+		got := watchUntilHang(t, limits, func() {
+			var library sync.WaitGroup // its goroutine has no frame of the test's own
+			library.Go(func() { spin(&stop) })
+			library.Wait()
+		}, func() { stop.Store(true) })
+		for _, want := range []string{want, explore.StandsStill, "inproc.spin at ", "must sleep"} {
+			if !strings.Contains(got, want) {
+				t.Errorf("got no %q in:\n%s", want, got)
+			}
+		}
+	}
+}
+
+func TestWatchdogNamesRealListener(t *testing.T) {
+	dog := &hangWatchdog{}
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	found := make(chan string, 1)
+	go func() {
+		defer ln.Close()
+		for {
+			if blockers, _ := dog.findBlockers(); strings.Contains(strings.Join(blockers, ""), "IO wait") {
+				found <- blockers[0]
+				return
+			}
+		}
+	}()
+	synctest.Test(t, func(*testing.T) {
+		defer dog.countSimulatedSeconds()()
+		_, _ = ln.Accept() // until it is closed
+	})
+	if got := <-found; !strings.Contains(got, "httptest.NewServer") || !strings.Contains(got, "Lab.Listen") {
+		t.Errorf("got:\n%s\nwant httptest.NewServer and Lab.Listen in it", got)
+	}
+}
+
+func TestLockIsBlamedOnItsLibrary(t *testing.T) {
+	for function, want := range map[string]string{
+		"github.com/redis/go-redis/v9.(*PubSub).Ping":                 "subscriber's lock",
+		"github.com/redis/go-redis/v9.(*sentinelFailover).MasterAddr": "looks for the master",
+		"github.com/redis/rueidis.(*sentinelClient).Close":            "looks for the master",
+		"github.com/redis/go-redis/v9.(*baseClient).initConn":         "first handshake",
+		"shop.(*Cache).Get": "Another goroutine holds",
+	} {
+		frames := "sync.(*Mutex).Lock(...)\n\t" + stdlibDir() + "sync/mutex.go:46\n" + function + "(0x1)\n\t/src/a.go:1 +0x1\n" +
+			"github.com/redis/go-redis/v9.(*Client).Process(0x1)\n\t/src/b.go:1 +0x1"
+		if got := brokenSimulationRule("sync.Mutex.Lock", frames); !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q in it", function, got, want)
+		}
+	}
 }
