@@ -28,13 +28,16 @@
 //   - Clients must dial through the lab. The lab's own clients do, as do redis.NewClient(n.ClientOptions(lab.ClientEnd)) and clients with
 //     the dialer l.Dialer(lab.ClientEnd). There are no sockets behind the addresses: a client that dials 127.0.0.1:47000 directly leaves
 //     the lab, and finds nothing or an unrelated server.
+//   - Servers must listen through the lab. An HTTP or gRPC server takes its listener from [lab.Lab.Listen]: httptest.NewServer opens a real
+//     socket, which stops the clock.
 //   - Don't hold a lock while you wait for the network or for time: a goroutine that blocks on a sync.Mutex stops the clock. A test that
 //     hangs is aborted after a few seconds, with the goroutine's name, its line and the rule that it breaks.
 //   - A loop that only polls the time never ends, because no time passes while it runs. Make it sleep. After 20 seconds, the test's output
-//     names the loop.
+//     names the loop. [Explore] and [Replay] end such a run after 10 seconds.
 //   - A loop that writes nonstop never blocks, because the in-memory network takes no time. Sleep briefly between writes.
 //   - A go-redis client with default options must connect once (Ping) before its links become slow or lossy, because it holds a lock
-//     during its first handshake.
+//     during its first handshake. It also holds one while it asks the sentinels, and while a subscriber reconnects. So the dial of a
+//     PubSub.Channel to a node that is paused or cut off times out at once, and is repeated until the node answers.
 //   - Every goroutine that the test starts must end with the test: loop while t.Context().Err() == nil. Otherwise you get the panic
 //     "deadlock: main bubble goroutine has exited but blocked goroutines remain", which names the goroutine.
 //   - t.Run and t.Parallel don't work inside the body. Put t.Run around Simulate, and simulate one test at a time.
