@@ -137,14 +137,14 @@ const zeroLatencyCommands = " hello auth select client command cluster readonly 
 
 func (c *clientConn) Write(p []byte) (int, error) {
 	if name := commandName(p); name != "" {
-		working := !strings.Contains(zeroLatencyCommands, " "+name+" ")
+		working := !strings.Contains(zeroLatencyCommands, " "+name+" ") && !(c.run.isRealTime && name == "info") // some clients send INFO when they connect
 		c.run.mu.Lock()
 		if c.isUserCommand = working; working {
 			c.run.profile.commands[strings.Replace(name, "multi", "exec", 1)] = true
 		}
 		c.run.mu.Unlock()
 		switch {
-		case working && c.run.isRealTime && name != "info": // some clients send INFO when they connect
+		case c.run.isRealTime && (working || strings.HasSuffix(name, "subscribe")):
 			c.run.realTime.onCommand()
 		case working && !c.run.isRealTime:
 			// The request takes its time on the network. Libraries rely on a Write that doesn't wait, as with TCP.

@@ -111,13 +111,16 @@ func (r *Report) keepBetter(f *Failure) {
 // maxFailuresToConfirm is how many failures a search looks at to find one that repeats each time.
 const maxFailuresToConfirm = 4
 
-// isConclusive reports whether the search has found what it is looking for.
+// maxEarlyStalls is after how many stalled schedules a search gives up if they are the majority: each can take seconds.
+const maxEarlyStalls = 10
+
+// isConclusive reports whether the search has found what it is looking for, or can't find it.
 func (s searcher) isConclusive(r Report, failures int) bool {
 	enough := s.replays
 	if s.isRealTime {
 		enough = 2 // the program's own races decide too
 	}
-	return r.Failure != nil && r.Failure.Repeated >= enough || failures == maxFailuresToConfirm
+	return r.Failure != nil && r.Failure.Repeated >= enough || failures == maxFailuresToConfirm || r.Stalled >= maxEarlyStalls && r.Stalled*2 > r.Tried
 }
 
 func (s searcher) checkBaseline(baseline Outcome, err error) error {

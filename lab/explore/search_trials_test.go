@@ -143,3 +143,18 @@ func TestTrialPlantedBugs(t *testing.T) {
 		}
 	}
 }
+
+func TestTrialFlawsAreFoundWithEverySeed(t *testing.T) {
+	skipUnlessRelease(t)
+	for _, s := range services() {
+		for seed := uint64(1); seed <= 20; seed++ {
+			t.Run(fmt.Sprint(s.name, "-", seed), func(t *testing.T) {
+				r := inproc.Search(t, sentinelTopology(), func(t *testing.T, l *lab.Lab) { s.run(t, l, false) }, explore.Seed(seed))
+				if r.Failure == nil {
+					t.Fatalf("nothing found in %s, want a failure", r.Summary())
+				}
+				t.Logf("%s\n%s", r.Summary(), r.Failure.Story.In(say.En))
+			})
+		}
+	}
+}

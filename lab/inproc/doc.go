@@ -27,7 +27,7 @@
 //
 //   - Clients must dial through the lab. The lab's own clients do, as do redis.NewClient(n.ClientOptions(lab.ClientEnd)) and clients with
 //     the dialer l.Dialer(lab.ClientEnd). There are no sockets behind the addresses: a client that dials 127.0.0.1:47000 directly leaves
-//     the lab, and finds nothing or an unrelated server.
+//     the lab, and finds nothing or an unrelated server. [Explore] and [Replay] hold the real ports, and fail the test instead.
 //   - Servers must listen through the lab. An HTTP or gRPC server takes its listener from [lab.Lab.Listen]: httptest.NewServer opens a real
 //     socket, which stops the clock.
 //   - Don't hold a lock while you wait for the network or for time: a goroutine that blocks on a sync.Mutex stops the clock. A test that

@@ -43,10 +43,10 @@ func Explore(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab
 		t.Errorf("the test fails without any fault\n%s", f.In(say.En))
 	case f != nil:
 		t.Errorf("found a failure after %s\n%s\n%s", r.Summary(), f.In(say.En), saveScenario(t, r))
-	case r.Tried < r.Wanted:
-		t.Errorf("the test's time is over after %s: raise go test -timeout, or try fewer schedules", r.Summary())
 	case r.Stalled*2 > r.Tried:
 		t.Errorf("simulated time stood still in most of %s", r.Summary())
+	case r.Tried < r.Wanted:
+		t.Errorf("the test's time is over after %s: raise go test -timeout, or try fewer schedules", r.Summary())
 	case r.Tried > 0:
 		t.Logf("survived %s\n%s", r.Summary(), r.Coverage())
 	}

@@ -216,7 +216,7 @@ func (s searchFlags) printResult(out io.Writer, lang say.Lang, r explore.Report,
 	}
 	f := r.Failure
 	switch {
-	case f == nil && r.Tried == r.Wanted && (r.Stalled*2 > r.Tried || r.Faults == 0 && s.program != nil):
+	case f == nil && (r.Stalled*2 > r.Tried || r.Tried == r.Wanted && r.Faults == 0 && s.program != nil):
 		return say.Errorf("too few runs have met a fault and been checked: %s. The program must work for several seconds after its first command",
 			"遇到故障并得到检查的运行太少：%s。程序在发出第一条命令后应继续工作几秒钟", r.Summary())
 	case f == nil && r.Tried < r.Wanted:
