@@ -39,6 +39,12 @@ func (l *Lab) Reset(ctx context.Context) error {
 	if err = errors.Join(append(errs, err, l.writeNodesConfs())...); err != nil {
 		return err
 	}
+	if ports, ok := l.backend.Faults().(interface{ ReserveAgain(string) }); ok { // a node that is refused by a later one dials again only after a second
+		for _, n := range l.Nodes() {
+			ports.ReserveAgain(n.place.Addr)
+			ports.ReserveAgain(n.place.Bus)
+		}
+	}
 	if err := l.launchAll(ctx, order); err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/redis/go-redis/v9/logging"
 
@@ -244,9 +245,13 @@ func BenchmarkReset(b *testing.B) {
 	for _, topology := range []string{"single", "sentinel", "cluster"} {
 		b.Run(topology, func(b *testing.B) {
 			a := serve(b, topology, control.Options{})
+			var longest time.Duration
 			for b.Loop() {
+				began := time.Now()
 				a.do("kill node-1", "reset")
+				longest = max(longest, time.Since(began))
 			}
+			b.ReportMetric(longest.Seconds()*1000, "max-ms")
 		})
 	}
 }

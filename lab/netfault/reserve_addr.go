@@ -153,6 +153,16 @@ func (f *Fabric) takeReservedListener(addr string) net.Listener {
 	return l
 }
 
+// ReserveAgain makes the address of a node that has ended accept connections, as it did before the node's first start. They wait until the
+// node runs. If that is not possible, the address goes on refusing them.
+func (f *Fabric) ReserveAgain(addr string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if l := f.relisten(addr); l != nil {
+		f.reservedListeners[addr] = l
+	}
+}
+
 // Release gives up a reserved address, so that somebody else's socket can use it.
 func (f *Fabric) Release(addr string) {
 	if l := f.takeReservedListener(addr); l != nil {

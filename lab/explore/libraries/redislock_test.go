@@ -1,6 +1,8 @@
 package libraries
 
 import (
+	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -9,6 +11,8 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/check"
+	"redislab/lab/explore"
+	"redislab/lab/inproc"
 )
 
 // redislockTurns has two programs take a lock in turns. Each counts the lock's life from before it asked, and stops working in time.
@@ -49,3 +53,17 @@ func redislockTurns(t *testing.T, l *lab.Lab) {
 }
 
 func TestRedislock(t *testing.T) { survives(t, singleTopology(), redislockTurns) }
+
+// With sentinels, one planned failover gives the lock two holders. Every seed must find that.
+func TestRedislockOnSentinelsHasTwoHolders(t *testing.T) {
+	for seed := uint64(1); seed <= 20; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			durable := lab.Sentinel(3, 2).With(lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always"))
+			r := inproc.Search(t, durable, redislockTurns, explore.Seed(seed))
+			if r.Failure == nil || !strings.Contains(r.Failure.In("en"), "fencing token") {
+				t.Fatalf("got %+v after %s, want two holders, explained", r.Failure, r.Summary())
+			}
+			t.Log(r.Summary())
+		})
+	}
+}
