@@ -54,7 +54,7 @@ func (g *scheduleGenerator) singleFaultSteps(s Settings, moments []CommandMoment
 		isOneOff := slices.Contains([]Fault{LoseReply, Failover, Reshard, ClockJump}, k.name)
 		for _, m := range moments {
 			add := func(target Target, length time.Duration) {
-				for _, offset := range offsetsOf(k.name, s.Speed) {
+				for _, offset := range offsetsOf(k.name, m, s) {
 					steps = append(steps, Step{Fault: k.name, After: max(0, m.At+offset), Target: target, For: length, Choice: g.rand.Uint64(), Aim: m})
 				}
 			}
@@ -99,12 +99,19 @@ func (s Settings) rankOf(step Step) (rank int) {
 }
 
 // offsetsOf returns when a fault strikes, relative to a command: before the client sends it, and before a replica has it.
-func offsetsOf(f Fault, speed float64) []time.Duration {
-	before := -2*requestLatency - time.Duration(speed*float64(10*time.Millisecond)) // real time is less exact
-	switch f {
-	case LoseReply:
+func offsetsOf(f Fault, m CommandMoment, s Settings) []time.Duration {
+	before := -2*requestLatency - time.Duration(s.Speed*float64(10*time.Millisecond)) // real time is less exact
+	switch {
+	case f == LoseReply:
 		return []time.Duration{before}
-	case Failover: // a replica is promoted some tenths of a second later, and clients learn of it within a second more
+	case f == Failover && m.IsWrite && s.hasSentinels() && s.Speed == 0:
+		// A sentinel promotes a replica some of its ticks later. One of these offsets makes that fall between this write and the one before.
+		offsets := []time.Duration{time.Millisecond}
+		for lead := 60 * time.Millisecond; lead <= 300*time.Millisecond; lead += 12 * time.Millisecond {
+			offsets = append(offsets, -lead)
+		}
+		return offsets
+	case f == Failover: // clients learn of it about a second later
 		return []time.Duration{before - 600*time.Millisecond, time.Millisecond}
 	}
 	return []time.Duration{before, time.Millisecond}

@@ -54,16 +54,44 @@ func redislockTurns(t *testing.T, l *lab.Lab) {
 
 func TestRedislock(t *testing.T) { survives(t, singleTopology(), redislockTurns) }
 
+// redislockHandOver has two programs wait for a lock, and work four seconds each time. The lock is free only for a few milliseconds.
+func redislockHandOver(t *testing.T, l *lab.Lab) {
+	h := check.New(t)
+	var programs sync.WaitGroup
+	for _, name := range []string{"client-a", "client-b"} {
+		c := newGoRedis(t, l, name)
+		programs.Go(func() {
+			for turns, tries := 0, 0; turns < 3 && tries < 300; tries++ {
+				asked := time.Now()
+				lock, err := redislock.Obtain(t.Context(), c, "job", 10*time.Second, nil)
+				if err != nil {
+					time.Sleep(100 * time.Millisecond)
+					continue
+				}
+				if left := time.Until(asked.Add(9 * time.Second)); left > 0 {
+					release := h.Hold("job", name)
+					time.Sleep(min(4*time.Second, left))
+					release()
+				}
+				_ = lock.Release(t.Context()) // otherwise it expires
+				time.Sleep(300 * time.Millisecond)
+				turns++
+			}
+		})
+	}
+	programs.Wait()
+}
+
 // With sentinels, one planned failover gives the lock two holders. Every seed must find that.
 func TestRedislockOnSentinelsHasTwoHolders(t *testing.T) {
 	for seed := uint64(1); seed <= 20; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			durable := lab.Sentinel(3, 2).With(lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always"))
-			r := inproc.Search(t, durable, redislockTurns, explore.Seed(seed))
+			r := inproc.Search(t, durable, redislockHandOver, explore.Seed(seed))
 			if r.Failure == nil || !strings.Contains(r.Failure.In("en"), "fencing token") {
 				t.Fatalf("got %+v after %s, want two holders, explained", r.Failure, r.Summary())
 			}
-			t.Log(r.Summary())
+			t.Log(r.Summary(), r.Failure.Story.In("en"))
 		})
 	}
 }
