@@ -52,16 +52,32 @@ func (r runRecord) demotionEvent(k *recordedCommand) *timedEvent {
 	return e
 }
 
+// lastingSuccessor returns the replica that has replaced the node of a write and is still a master when the run ends, or "". A run may end
+// before the old master learns of it.
+func (r runRecord) lastingSuccessor(k *recordedCommand) string {
+	e := r.firstEventAfter(0, func(e timedEvent) bool { return isPromotion(e.Event) && e.Fields["replid2"] == k.replID })
+	if e == nil || e.Node == k.node || r.firstEventAfter(e.at, func(o timedEvent) bool { return o.Node == e.Node && o.Kind == event.Role && o.Seq > e.Seq }) != nil {
+		return ""
+	}
+	return e.Node
+}
+
 // findLostInFailover finds writes of a master that the next master never got.
 func (r runRecord) findLostInFailover(about commandFilter) *finding {
-	lost := r.ackedWrites(func(k *recordedCommand) bool { return !r.reachedNewMaster(k) && r.demotionEvent(k) != nil })
+	lost := r.ackedWrites(func(k *recordedCommand) bool {
+		return !r.reachedNewMaster(k) && (r.demotionEvent(k) != nil || r.lastingSuccessor(k) != "")
+	})
 	i := slices.IndexFunc(lost, about)
 	if i < 0 {
 		return nil
 	}
 	k := lost[i]
-	demoted := r.demotionEvent(k)
-	newMaster := r.nodeNameAt(demoted.Fields["master"])
+	newMaster := r.lastingSuccessor(k)
+	end := say.Textf("%s is the master now.", "现在 %s 是主节点。", newMaster)
+	if demoted := r.demotionEvent(k); demoted != nil {
+		newMaster = r.nodeNameAt(demoted.Fields["master"])
+		end = say.Textf("At %s %s became a replica of %s.", "%[2]s 在 %[1]s 成为 %[3]s 的从节点。", formatOffset(demoted.at), k.node, newMaster)
+	}
 	why := say.Textf("%s never received it", "%s 从未收到这次写入", newMaster)
 	if e := r.firstEventAfter(0, func(e timedEvent) bool {
 		return e.Node == newMaster && isPromotion(e.Event) && e.Fields["replid2"] == k.replID
@@ -71,8 +87,7 @@ func (r runRecord) findLostInFailover(about commandFilter) *finding {
 		why = say.Textf("its writes had not reached %s since %s", "从 %[2]s 起，它的写入没有到达 %[1]s", newMaster, formatOffset(at))
 	}
 	f := &finding{
-		cause: say.Textf("%s acknowledged %s at %s, but %s. At %s %[1]s became a replica of %[6]s. %[7]s", "%s 在 %[3]s 确认了 %[2]s，但%[4]s。%[1]s 在 %[5]s 成为 %[6]s 的从节点。%[7]s",
-			k.node, k, formatOffset(k.at), why, formatOffset(demoted.at), newMaster, lossSummary(lost)),
+		cause:   say.Textf("%s acknowledged %s at %s, but %s. %s %s", "%s 在 %[3]s 确认了 %[2]s，但%[4]s。%[5]s%[6]s", k.node, k, formatOffset(k.at), why, end, lossSummary(lost)),
 		entries: []Entry{ackEntry(k)},
 		advice: []say.Text{say.Textf("Send WAIT after a write, on the same connection, and count the write as done only if all replicas have it. Any of them may become the master.",
 			"写入后在同一连接上发送 WAIT，所有从节点都收到后才算写入成功：其中任何一个都可能成为主节点。")},

@@ -24,7 +24,7 @@ func services() []service {
 		{"counter", counterService, "idempotency key"},
 		{"invoices", invoiceService, "fencing token"},
 		{"queue", jobQueue, "Keep a job in Redis until it is done"},
-		{"profile", profileService, "Read from the master"},
+		{"profile", profileService, "WAIT"}, // it fails by a late replica or by a failover: TestCausesAndAdviceFitTheFailure has both
 		{"prices", priceCacheService, "Send WAIT"},
 		{"sessions", sessionService, "Send WAIT"},
 	}

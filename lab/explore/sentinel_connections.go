@@ -7,6 +7,7 @@ import (
 	"syscall"
 
 	"redislab/lab"
+	"redislab/node/syserr"
 )
 
 // Libraries hold a mutex while they ask the sentinels for the master, so any wait there would stop simulated time. That includes the pauses between the
@@ -28,7 +29,7 @@ func dialSentinel(ctx context.Context, l *lab.Lab, from, addr string, dial func(
 		if err == nil {
 			return sentinelConn{conn, isSilent}, nil
 		}
-		if !errors.Is(err, syscall.ECONNREFUSED) {
+		if !syserr.Is(err, syscall.ECONNREFUSED) {
 			return nil, err
 		}
 	}

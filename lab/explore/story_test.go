@@ -51,6 +51,7 @@ func runsTwiceAfterAnError(t *testing.T, l *lab.Lab) {
 
 func TestCausesAndAdviceFitTheFailure(t *testing.T) {
 	testset.All.Only(t)
+	flawedProfile := func(t *testing.T, l *lab.Lab) { profileService(t, l, false) }
 	volatile := lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "2000"))
 	for name, c := range map[string]struct {
 		topology      lab.Topology
@@ -62,8 +63,10 @@ func TestCausesAndAdviceFitTheFailure(t *testing.T) {
 			[]string{"acknowledged `SET order:", "Send WAIT"}, []string{"RPUSH", "Read from the master", "min-replicas-to-write", "accept the error"}},
 		"single node": {lab.Single(), ordersBesideALog, explore.Kill,
 			[]string{"acknowledged `SET order:0 1`", "`appendonly yes`", "the scenario passes"}, []string{"RPUSH", "replica"}},
-		"quick restart": {volatile, ordersBesideALog, explore.Kill, []string{"its replicas copied", "Don't start a master again", "the scenario passes"}, []string{"RPUSH"}},
-		"no rule":       {lab.Single(), runsTwiceAfterAnError, explore.FillMemory, []string{"No rule explains", "first error: OOM"}, []string{"would have helped"}},
+		"quick restart":              {volatile, ordersBesideALog, explore.Kill, []string{"its replicas copied", "Don't start a master again", "the scenario passes"}, []string{"RPUSH"}},
+		"late replica":               {sentinelTopology(), flawedProfile, explore.Delay, []string{"node-3 answered `GET profile`", "Read from the master"}, []string{"lost"}},
+		"old master not demoted yet": {sentinelTopology(), flawedProfile, explore.Failover, []string{"had replaced it", "Send WAIT"}, []string{"Read from the master"}},
+		"no rule":                    {lab.Single(), runsTwiceAfterAnError, explore.FillMemory, []string{"No rule explains", "first error: OOM"}, []string{"would have helped"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := inproc.Search(t, c.topology, c.body, explore.Only(c.fault), explore.Seed(1))
