@@ -37,11 +37,14 @@ const (
 	Redis80 Version = 800
 	Redis82 Version = 802
 	Redis84 Version = 804
+	Redis86 Version = 806
+	Redis88 Version = 808
 
 	Valkey72 Version = 702 << bitsPerFamily
 	Valkey80 Version = 800 << bitsPerFamily
 	Valkey81 Version = 801 << bitsPerFamily
 	Valkey90 Version = 900 << bitsPerFamily
+	Valkey91 Version = 901 << bitsPerFamily
 )
 
 const (
@@ -89,7 +92,9 @@ func (v Version) Like() Version {
 }
 
 // Spoken returns the versions that a node can speak.
-func Spoken() []Version { return []Version{All, Redis70, Redis72, Redis74, Redis80, Valkey80} }
+func Spoken() []Version {
+	return []Version{All, Redis70, Redis72, Redis74, Redis80, Redis88, Valkey80, Valkey91}
+}
 
 // String returns the name that the directive speaks takes: "all", "7.2", "valkey-8.0".
 func (v Version) String() string {
@@ -171,12 +176,17 @@ func FromEnvironment(getenv func(name string) string) (Version, error) {
 	return v, nil
 }
 
-// Of returns the version of a server from what it prints for --version, or from its reply to INFO server.
+// Of returns the version of a server from what it prints for --version, or from its reply to INFO server. A development build has no number, and counts
+// as the newest release of its family that the tests know.
 func Of(text string) (v Version, found bool) {
 	for _, form := range []struct {
 		before string
 		shift  int
-	}{{`(?:valkey_version:|(?:Valkey server|^Server) v=)`, bitsPerFamily}, {`(?:redis_version:|Redis server v=)`, 0}} {
+		newest Version
+	}{{`(?:valkey_version:|(?:Valkey server|^Server) v=)`, bitsPerFamily, Valkey91}, {`(?:redis_version:|Redis server v=)`, 0, Redis88}} {
+		if regexp.MustCompile(form.before + `255\.255\.255`).MatchString(text) {
+			return form.newest, true
+		}
 		if m := regexp.MustCompile(form.before + `(\d{1,2})\.(\d{1,2})\.`).FindStringSubmatch(text); m != nil {
 			major, _ := strconv.Atoi(m[1]) // both are digits
 			minor, _ := strconv.Atoi(m[2])
