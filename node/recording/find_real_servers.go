@@ -71,6 +71,9 @@ func Later() []version.Version {
 	return []version.Version{version.Redis72, version.Redis74, version.Valkey80}
 }
 
+// AllLater returns [Later] followed by Redis 8.8 and Valkey 9.1, for the tests that our node passes with those too.
+func AllLater() []version.Version { return append(Later(), version.Redis88, version.Valkey91) }
+
 // versionFolder returns the name of the folder in testdata with the recordings of a version.
 func versionFolder(v version.Version) string {
 	switch {
