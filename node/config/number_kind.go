@@ -54,6 +54,9 @@ func (k numberKind) read(s string) (int64, string) {
 		if n, ok := parseMemory(s); ok {
 			return n, ""
 		}
+		if n, ok := parseStrictInt(s); ok && k.min < 0 {
+			return n, ""
+		}
 		return 0, "argument must be a memory value"
 	case percentNotation:
 		if n, ok := parseMemory(s); ok {
@@ -102,7 +105,7 @@ func (k numberKind) show(v value) string {
 	switch {
 	case k.notation == percentNotation && v.n < 0:
 		return strconv.FormatInt(-v.n, 10) + "%"
-	case k.notation == memoryNotation || k.notation == percentNotation:
+	case k.notation == memoryNotation && k.min >= 0 || k.notation == percentNotation:
 		return strconv.FormatUint(uint64(v.n), 10)
 	case k.notation == octalNotation:
 		return strconv.FormatInt(v.n, 8)
@@ -112,7 +115,7 @@ func (k numberKind) show(v value) string {
 
 func (k numberKind) rewrite(name string, v, def value) []rewriteLine {
 	shown := k.show(v)
-	if k.notation == memoryNotation || k.notation == percentNotation && v.n >= 0 {
+	if k.notation == memoryNotation && k.min >= 0 || k.min < 0 && k.notation != plainNotation && v.n >= 0 {
 		shown = formatMemory(uint64(v.n))
 	}
 	return []rewriteLine{{name + " " + shown, v.n != def.n}}

@@ -201,6 +201,9 @@ func (l *loader) loadDirective(name string, line Line) error {
 	if row, known := l.set.rowByName[name]; known {
 		return l.setTableDirective(row, line)
 	}
+	if retiredIn(l.set.version, name) && len(line.Args) == 1 {
+		return nil
+	}
 	for _, d := range fileOnlyDirectives() {
 		if d.name == name && d.minArgs <= len(line.Args) && (d.maxArgs < 0 || len(line.Args) <= d.maxArgs) {
 			return d.load(l, name, line)

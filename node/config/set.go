@@ -106,7 +106,7 @@ func newBaseSet(v version.Version) Set {
 	}
 	for _, a := range addedDirectives() {
 		for _, d := range a.directives {
-			add(d, v.Offers(a.since))
+			add(d, v.Offers(a.since) && d.existsIn(v))
 		}
 		for name, older := range a.aliases {
 			if v.Offers(a.since) {

@@ -19,7 +19,7 @@ const forbiddenNameChars = "!#$%&()*+;<>?@[]^{|}~"
 // addedDirectives returns the directives that came after Redis 7.0. The program can read them in every version; users can't.
 func addedDirectives() []versionAdditions {
 	absent := stringKind{emptyIsUnset: true}
-	return []versionAdditions{
+	return append([]versionAdditions{
 		{since: version.Redis72, directives: []directive{
 			{"set-max-listpack-entries", "", numberUpTo(maxInt64), "128", Live, 0},
 			{"set-max-listpack-value", "", numberUpTo(maxInt64), "64", Live, 0},
@@ -51,12 +51,15 @@ func addedDirectives() []versionAdditions {
 			{"prefetch-batch-max-size", "", numberUpTo(128), "16", Kept, 0},
 			{"unixsocketgroup", "", absent, "", Kept, immutable},
 		}, aliases: map[string]string{"primaryauth": "masterauth", "primaryuser": "masteruser"}},
-	}
+	}, valkey9Additions()...)
 }
 
-// existsIn reports whether a version still has a directive of Redis 7.0.
+// existsIn reports whether a version still has a directive of an earlier release.
 func (d directive) existsIn(v version.Version) bool {
-	return d.name != "lua-enable-deprecated-api" || v == version.All || v == version.Redis70
+	if d.name == "lua-enable-deprecated-api" {
+		return v == version.All || v == version.Redis70 || v.Behaves(version.Valkey91)
+	}
+	return !retiredIn(v, d.name)
 }
 
 // inVersion returns the directive as a version has it. The default version keeps the wider bounds of Redis 7.0.
@@ -72,6 +75,8 @@ func (d directive) inVersion(v version.Version) directive {
 		d.flags |= sensitive
 	case d.name == "cluster-announce-human-nodename" && v == version.All: // real servers accept these too, and can't read their nodes.conf then
 		d.kind = stringKind{emptyIsUnset: true, check: checkNodeName(forbiddenNameChars + ": ,\t\r\n\"'")}
+	case v.Behaves(version.Valkey91):
+		return d.inValkey9()
 	case v.Behaves(version.Valkey80):
 		return d.inValkey()
 	}

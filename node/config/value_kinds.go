@@ -128,7 +128,7 @@ func enumOf(list ...string) enumKind {
 func (k enumKind) parse(_ value, args []string) (value, string) {
 	var n int64
 	for _, arg := range args {
-		at := slices.IndexFunc(k.choices, func(c enumChoice) bool { return equalFold(arg, c.word) })
+		at := slices.IndexFunc(k.choices, func(c enumChoice) bool { return equalFold(arg, lowerASCII(c.word)) })
 		if at < 0 {
 			return value{}, k.errorText()
 		}

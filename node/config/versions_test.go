@@ -56,7 +56,7 @@ func TestErrorsOfTheVersion(t *testing.T) {
 		usual         version.Version
 		content, want string
 	}{
-		{version.All, "speaks 6.2", "'speaks 6.2'\nargument(s) must be one of the following: all, 7.0, 7.2, 7.4, 8.0, valkey-8.0"},
+		{version.All, "speaks 6.2", "'speaks 6.2'\nargument(s) must be one of the following: all, 7.0, 7.2, 7.4, 8.0, 8.8, valkey-8.0, valkey-9.1"},
 		{version.All, "set-max-listpack-value 1\nspeaks 7.0", "(Redis 7.0.15) ***\nReading the configuration file, at line 1\n"},
 		{version.All, "port x\nspeaks valkey-8.0", "(Version 8.0.1) ***\nReading the configuration file, at line 1\n"},
 		{version.Redis70, "set-max-listpack-value 1\nport x\nspeaks 7.2", "(Redis 7.2.6) ***\nReading the configuration file, at line 2\n"},
