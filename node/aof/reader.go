@@ -18,7 +18,7 @@ var (
 	ErrAfterLimit = errors.New("written after the time limit")
 )
 
-// Magic is the beginning of a base that is an RDB file.
+// Magic is the beginning of a base that is an RDB file of Redis. rdb.HasSignature also knows those of Valkey 9.
 const Magic = "REDIS"
 
 const (

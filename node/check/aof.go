@@ -12,6 +12,7 @@ import (
 	"strconv"
 
 	"redislab/node/aof"
+	"redislab/node/rdb"
 	"redislab/node/syserr"
 )
 
@@ -127,7 +128,7 @@ func (c *aofChecker) checkFile(kind, name, path string, last bool) error {
 
 // scan reads a file. It returns where the commands start, where the last complete one ends, and the error that stopped it.
 func (c *aofChecker) scan(name string, r *bufio.Reader) (start, valid int64, err error) {
-	if head, _ := r.Peek(len(aof.Magic)); string(head) == aof.Magic {
+	if head, _ := r.Peek(rdb.SignatureLen); rdb.HasSignature(head) {
 		var ok bool
 		if start, ok = checkRDB(c.out, name, r); !ok {
 			return 0, 0, errors.New("RDB preamble of AOF file is not sane, aborting.")

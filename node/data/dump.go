@@ -51,7 +51,7 @@ func AppendPayload(dst []byte, o *store.Object, s *rdb.Serializer, speaks versio
 // PayloadRDBVersion returns the RDB version in which a node writes a single value.
 func PayloadRDBVersion(o *store.Object, speaks version.Version) int {
 	if h, ok := o.Value().(*store.Hash); ok && h.FirstExpiry() != 0 {
-		return rdb.Version12
+		return max(rdb.Version12, DefaultRDBVersion(speaks))
 	}
 	return DefaultRDBVersion(speaks)
 }

@@ -11,6 +11,10 @@ import (
 // hashRDBType returns the type as which a hash is written. Before version 12, none of its fields may expire.
 func hashRDBType(h *store.Hash, format int) rdb.Type {
 	switch encoding := h.Encoding(); {
+	case format == rdb.Version80 && h.FirstExpiry() != 0:
+		return rdb.TypeValkeyHashExpiry
+	case format == rdb.Version80 && encoding == "listpackex":
+		return rdb.TypeHashListpack
 	case encoding == "listpackex" && format >= rdb.Version12:
 		return rdb.TypeHashListpackExpiry
 	case encoding != "hashtable":
@@ -25,6 +29,8 @@ func appendHash(dst []byte, s *rdb.Serializer, format int, h *store.Hash) []byte
 	switch hashRDBType(h, format) {
 	case rdb.TypeHashListpackExpiry:
 		return rdb.AppendHashListpackExpiry(dst, s, h.Due(), rdbFields(h))
+	case rdb.TypeValkeyHashExpiry:
+		return rdb.AppendValkeyHashExpiry(dst, s, h.Len(), rdbFields(h))
 	case rdb.TypeHashExpiry:
 		return rdb.AppendHashExpiry(dst, s, h.FirstExpiry(), h.Len(), rdbFields(h))
 	case rdb.TypeHashListpack:

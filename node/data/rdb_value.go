@@ -176,6 +176,10 @@ func setFromRDB(v *rdb.Value, lim *store.Limits) (*store.Set, error) {
 // rdbVersionFor returns the newest RDB version of the releases for which has reports true.
 func rdbVersionFor(has func(since version.Version) bool) int {
 	switch {
+	case has(version.Valkey90):
+		return rdb.Version80
+	case has(version.Redis88):
+		return rdb.Version14
 	case has(version.Redis74):
 		return rdb.Version12
 	case has(version.Redis72):
@@ -184,8 +188,13 @@ func rdbVersionFor(has func(since version.Version) bool) int {
 	return rdb.Version10
 }
 
-// NewestReadableRDB returns the newest RDB version that a node reads.
-func NewestReadableRDB(speaks version.Version) int { return rdbVersionFor(speaks.Offers) }
+// NewestReadableRDB returns the newest RDB version that a node reads; see rdb.Reads.
+func NewestReadableRDB(speaks version.Version) int {
+	if speaks == version.All {
+		return rdb.AnyVersion
+	}
+	return rdbVersionFor(speaks.Offers)
+}
 
 // DefaultRDBVersion returns the RDB version that a node writes if no field of a hash expires. Such fields need rdb.Version12.
 func DefaultRDBVersion(speaks version.Version) int { return rdbVersionFor(speaks.Writes) }

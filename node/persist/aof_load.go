@@ -113,7 +113,7 @@ func (s *Stored) loadFile(name string, length int64, last bool, l Loader) error 
 	defer f.Close()
 	read := &countingReader{r: f}
 	r := bufio.NewReaderSize(read, 128<<10)
-	if head, _ := r.Peek(len(aof.Magic)); string(head) == aof.Magic {
+	if head, _ := r.Peek(rdb.SignatureLen); rdb.HasSignature(head) {
 		s.host.Noticef("Reading RDB base file on AOF loading...")
 		if err := l.LoadRDB(r); err != nil {
 			if errors.Is(err, rdb.ErrTruncated) {

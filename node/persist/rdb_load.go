@@ -28,6 +28,7 @@ type Load struct {
 	KeepExpired bool                    // load expired keys too: somebody else will delete them
 	NoChecksum  bool                    // rdbchecksum no
 	Library     func(code string) error // loads a library of functions, under the lock; may be nil
+	SlotImport  func(rdb.SlotImport)    // gets an unfinished migration before the keys, under the lock; may be nil
 	BadVersion  func(version int)       // see rdb.Handler; it runs on another goroutine and may be nil
 	Pulse       func()                  // runs now and then without the lock; may be nil
 	Pace        func() Pace             // called now and then, under the lock; may be nil
@@ -181,6 +182,11 @@ func (l *Load) storeBatch(b *loadBatch) error {
 		}
 		if err := l.Library(code); err != nil {
 			return fmt.Errorf("Failed creating the library of functions: %w", err)
+		}
+	}
+	for _, job := range b.imports {
+		if l.SlotImport != nil {
+			l.SlotImport(job)
 		}
 	}
 	db := l.Keyspace.DB(b.db)

@@ -21,9 +21,10 @@ const (
 type loadBatch struct {
 	auxFields                     [][2]string // from the head of the file
 	libraries                     []string    // of functions
-	db                            int         // database of everything below
-	hasSizeHint                   bool        // the file says how many keys the database has
-	keyCountHint, expiryCountHint uint64      // that many; this comes before the keys
+	imports                       []rdb.SlotImport
+	db                            int    // database of everything below
+	hasSizeHint                   bool   // the file says how many keys the database has
+	keyCountHint, expiryCountHint uint64 // that many; this comes before the keys
 	names                         []string
 	values                        []loadedValue // of each name
 	bytesRead                     int64         // bytes of the file so far
@@ -61,6 +62,7 @@ func startRDBPrefetch(r io.Reader, h rdb.Handler, limits store.Limits) *rdbPrefe
 		a.empty <- new(loadBatch)
 	}
 	h.Aux, h.Function, h.Resize, h.Entry, h.Progress = a.onAuxField, a.onLibrary, a.onResize, a.onEntry, a.onProgress
+	h.SlotImport = func(job rdb.SlotImport) error { a.b.imports = append(a.b.imports, job); return nil }
 	go func() {
 		defer close(a.full)
 		err := catchPanic(func() error {

@@ -40,13 +40,14 @@ const (
 // SnapshotConfig says what a snapshot contains, and in which format.
 type SnapshotConfig struct {
 	Purpose   Purpose
-	Commands  bool        // instead of an RDB file
-	RDB       rdb.Options // its version is raised to 12 if fields of a hash expire
-	Aux       [][2]string // facts at the head of an RDB file
-	Libraries []string    // of functions: their texts
-	Idle      bool        // save how long keys have been idle
-	Freq      bool        // save how often keys are used
-	KeyDelay  int64       // rdb-key-save-delay; it does not delay what is written under the lock
+	Commands  bool             // instead of an RDB file
+	RDB       rdb.Options      // its version is raised to 12 if fields of a hash expire
+	Aux       [][2]string      // facts at the head of an RDB file
+	Libraries []string         // of functions: their texts
+	Imports   []rdb.SlotImport // only version 80 has them
+	Idle      bool             // save how long keys have been idle
+	Freq      bool             // save how often keys are used
+	KeyDelay  int64            // rdb-key-save-delay; it does not delay what is written under the lock
 }
 
 // Snapshot is one walk over the keyspace while commands keep running. There is only one at a time, as Redis has only one child process. The fields
@@ -80,7 +81,7 @@ func BeginSnapshot(gate Gate, ks *store.Keyspace, now time.Time, c SnapshotConfi
 	if c.Commands {
 		s.format = &commandFormat{libraries: c.Libraries}
 	} else {
-		s.format = &rdbFormat{options: c.RDB, aux: c.Aux, libraries: c.Libraries, lockedSerializer: rdb.NewSerializer(c.RDB.Compress)}
+		s.format = &rdbFormat{options: c.RDB, aux: c.Aux, libraries: c.Libraries, imports: c.Imports, lockedSerializer: rdb.NewSerializer(c.RDB.Compress)}
 	}
 	if s.walk = ks.BeginWalk(s.addKey); s.walk == nil {
 		return nil

@@ -27,7 +27,8 @@ type snapshotFormat interface {
 type rdbFormat struct {
 	options          rdb.Options
 	aux              [][2]string
-	libraries        []string        // of functions
+	libraries        []string // of functions
+	imports          []rdb.SlotImport
 	lockedSerializer *rdb.Serializer // for what is serialised under the lock
 	enc              *rdb.Encoder
 }
@@ -54,7 +55,15 @@ func (f *rdbFormat) begin(w io.Writer) error {
 			return err
 		}
 	}
-	return f.enc.Append(func(dst []byte, s *rdb.Serializer) []byte { return rdb.AppendFunctions(dst, s, f.libraries) })
+	return f.enc.Append(func(dst []byte, s *rdb.Serializer) []byte {
+		dst = rdb.AppendFunctions(dst, s, f.libraries)
+		for _, job := range f.imports {
+			if f.options.Version == rdb.Version80 {
+				dst = rdb.AppendSlotImport(dst, s, job)
+			}
+		}
+		return dst
+	})
 }
 
 func (f *rdbFormat) raw(p []byte) error {

@@ -47,9 +47,12 @@ func unpackZipmap(dst [][]byte, _ *arena, blob []byte) ([][]byte, error) {
 }
 
 // checkType returns an error for a type that does not exist up to the newest version.
-func checkType(t Type, newest int) error {
+func (d *decoder) checkType(t Type) error {
 	switch {
-	case int(t) < len(loaderByType) && loaderByType[t] != nil && t.since() <= newest:
+	case d.version == Version80 && t == TypeValkeyHashExpiry:
+	case d.version == Version80 && t.since() > Version11:
+		return corruptError("unknown type or opcode %d", t)
+	case int(t) < len(loaderByType) && loaderByType[t] != nil && Reads(d.h.Newest, t.since()):
 	case t == TypeModulePreGA, t == TypeModule2:
 	default:
 		return corruptError("unknown type or opcode %d", t)

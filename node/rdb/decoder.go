@@ -2,7 +2,7 @@ package rdb
 
 import (
 	"bufio"
-	"cmp"
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -22,6 +22,8 @@ type Handler struct {
 	Aux func(key, val []byte) error
 	// Function gets the text of a library of functions. If it is nil, libraries are skipped.
 	Function func(code []byte) error
+	// SlotImport gets an atomic slot migration that the writer had not finished importing. The file has the keys that had arrived.
+	SlotImport func(SlotImport) error
 	// Resize gets the number of keys in a database. This is only a hint: the file may say anything.
 	Resize func(db int, keys, expires uint64) error
 	// Entry gets a key with its value. If it is nil, values are only checked, which needs hardly any memory.
@@ -36,7 +38,7 @@ type Handler struct {
 	Databases int
 	// NoChecksum skips the check of the checksum at the end (rdbchecksum no).
 	NoChecksum bool
-	// Newest is the newest version that is read; 0 means all.
+	// Newest is the newest version that is read; see Reads.
 	Newest int
 	// BadVersion gets the version of a file that is refused for it, before the decoding ends with ErrVersion.
 	BadVersion func(version int)
@@ -68,7 +70,6 @@ func Decode(r io.Reader, h Handler) (Stats, error) {
 	if !ok {
 		src = bufio.NewReaderSize(r, readBufferSize)
 	}
-	h.Newest = cmp.Or(h.Newest, Newest)
 	d := &decoder{h: h}
 	d.src, d.computesChecksum, d.progress, d.progressInterval = src, !h.NoChecksum, h.Progress, h.Every
 	if d.progressInterval <= 0 {
@@ -119,22 +120,38 @@ func (d *decoder) readHeader() error {
 	if err != nil {
 		return err
 	}
-	if string(p[:5]) != "REDIS" {
+	digits, found := bytes.CutPrefix(p, []byte(redisSignature))
+	ofValkey := !found && Reads(d.h.Newest, Version80)
+	if ofValkey {
+		digits, found = bytes.CutPrefix(p, []byte(valkeySignature))
+	}
+	if !found {
 		return fmt.Errorf("%w: it begins with %s", ErrSignature, quote(p[:5]))
 	}
-	for _, c := range p[5:] {
+	for _, c := range digits {
 		if c < '0' || c > '9' {
-			return fmt.Errorf("%w %s", ErrVersion, quote(p[5:]))
+			return fmt.Errorf("%w %s", ErrVersion, quote(digits))
 		}
-		d.stats.Version = d.stats.Version*10 + int(c-'0')
+		d.version = d.version*10 + int(c-'0')
 	}
-	if d.stats.Version < 1 || d.stats.Version > d.h.Newest {
+	d.stats.Version = d.version
+	if d.version < 1 || !Reads(d.h.Newest, d.version) || ofValkey != (d.version == Version80) {
 		if d.h.BadVersion != nil {
-			d.h.BadVersion(d.stats.Version)
+			d.h.BadVersion(d.version)
 		}
-		return fmt.Errorf("%w %d: 1 to %d are known", ErrVersion, d.stats.Version, d.h.Newest)
+		return fmt.Errorf("%w %d: %s are known", ErrVersion, d.version, knownVersions(d.h.Newest))
 	}
 	return nil
+}
+
+func knownVersions(newest int) string {
+	switch newest {
+	case AnyVersion:
+		return fmt.Sprintf("1 to %d and Valkey's %d", Newest, Version80)
+	case Version80:
+		return fmt.Sprintf("1 to %d and Valkey's %d", Version11, Version80)
+	}
+	return fmt.Sprintf("1 to %d", newest)
 }
 
 func (d *decoder) readFooter() error {
@@ -174,8 +191,12 @@ func (d *decoder) readOpcode(op byte) error {
 	case opFunctionPreGA, opModuleAux:
 		return d.skipOpcode(op)
 	case opSlotInfo:
-		if d.h.Newest >= Version12 {
+		if d.h.Newest == AnyVersion || d.h.Newest >= Version12 {
 			return d.skipLengths(3) // a hint: the slot, its number of keys, and how many of them expire
+		}
+	case opSlotImport:
+		if d.version == Version80 {
+			return d.readSlotImport()
 		}
 	}
 	return d.readKey(Type(op))
@@ -245,7 +266,7 @@ func (d *decoder) readKeyMeta(op byte) (err error) {
 // readKey reads a key with its value, and passes it to the Handler.
 func (d *decoder) readKey(t Type) error {
 	e := &d.entry
-	if err := checkType(t, d.h.Newest); err != nil {
+	if err := d.checkType(t); err != nil {
 		return err
 	}
 	key, err := d.readString(false)

@@ -17,13 +17,13 @@ func AppendDumpFooterOf(dst []byte, start, version int) []byte {
 	return binary.LittleEndian.AppendUint64(dst, CRC64(0, dst[start:]))
 }
 
-// VerifyDump checks the footer of a DUMP payload, which may be of any version up to newest. The error is ErrDump.
+// VerifyDump checks the footer of a DUMP payload, which may be of any version that newest [Reads]. The error is ErrDump.
 func VerifyDump(p []byte, newest int) error {
 	at := len(p) - dumpFooterLen
 	if at < 0 {
 		return ErrDump
 	}
-	if int(binary.LittleEndian.Uint16(p[at:])) > newest {
+	if !Reads(newest, int(binary.LittleEndian.Uint16(p[at:]))) {
 		return ErrDump
 	}
 	if binary.LittleEndian.Uint64(p[at+2:]) != CRC64(0, p[:at+2]) {
@@ -34,7 +34,7 @@ func VerifyDump(p []byte, newest int) error {
 
 // DecodeDump reads a payload for RESTORE. The error is ErrDump if the footer is wrong, and otherwise one like those of Decode (a client is
 // told "Bad data format"). The value may refer to p. Like Redis, DecodeDump ignores bytes between the value and the footer.
-func DecodeDump(p []byte) (*Value, error) { return DecodeDumpUpTo(p, Newest) }
+func DecodeDump(p []byte) (*Value, error) { return DecodeDumpUpTo(p, AnyVersion) }
 
 // DecodeDumpUpTo is DecodeDump that knows no version after newest, nor their types.
 func DecodeDumpUpTo(p []byte, newest int) (*Value, error) {
@@ -43,6 +43,7 @@ func DecodeDumpUpTo(p []byte, newest int) (*Value, error) {
 	}
 	d := &decoder{h: Handler{Newest: newest}}
 	d.window = p[:len(p)-dumpFooterLen]
+	d.version = int(binary.LittleEndian.Uint16(p[len(d.window):]))
 	v := new(Value)
 	if err := d.readDump(v); err != nil {
 		return nil, d.withPosition(err, d.offset())
@@ -56,7 +57,7 @@ func (d *decoder) readDump(v *Value) error {
 		return err
 	}
 	t := Type(op)
-	if err := checkType(t, d.h.Newest); err != nil {
+	if err := d.checkType(t); err != nil {
 		return err
 	}
 	if t.Kind() == moduleKind {

@@ -37,7 +37,11 @@ func NewEncoder(w io.Writer, o Options) *Encoder {
 
 // Header writes the signature with the version.
 func (e *Encoder) Header() error {
-	return e.Append(func(dst []byte, _ *Serializer) []byte { return fmt.Appendf(dst, "REDIS%04d", e.version) })
+	format := redisSignature + "%04d"
+	if e.version == Version80 {
+		format = valkeySignature + "%03d"
+	}
+	return e.Append(func(dst []byte, _ *Serializer) []byte { return fmt.Appendf(dst, format, e.version) })
 }
 
 // Aux writes a fact about the file, such as "redis-ver".

@@ -216,7 +216,7 @@ func TestFileErrors(t *testing.T) {
 	}{
 		{"empty", nil, ErrTruncated, "at byte 0"},
 		{"no RDB", []byte("SQLite format 3"), ErrSignature, "Wrong signature trying to load DB from file"},
-		{"too new", []byte("REDIS0013\xff"), ErrVersion, "Can't handle RDB format version 13"},
+		{"too new", []byte("REDIS0015\xff"), ErrVersion, "Can't handle RDB format version 15"},
 		{"version 0", []byte("REDIS0000\xff"), ErrVersion, "Can't handle RDB format version 0"},
 		{"no version", []byte("REDIS00x0\xff"), ErrVersion, "Can't handle RDB format version"},
 		{"wrong checksum", crc, ErrChecksum, "Wrong RDB checksum expected: (807060504030201) but got ("},
@@ -356,7 +356,7 @@ func TestDumpFooter(t *testing.T) {
 	if err := VerifyDump(older, Version10); err != nil {
 		t.Errorf("version 6: %v", err)
 	}
-	newer := binary.LittleEndian.AppendUint16([]byte("\x00\x01v"), 13)
+	newer := binary.LittleEndian.AppendUint16([]byte("\x00\x01v"), 15)
 	newer = binary.LittleEndian.AppendUint64(newer, CRC64(0, newer))
 	bad := bytes.Clone(good)
 	bad[2] ^= 1

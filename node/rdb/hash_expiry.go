@@ -1,6 +1,7 @@
 package rdb
 
 import (
+	"cmp"
 	"encoding/binary"
 	"iter"
 
@@ -62,7 +63,43 @@ func (r *reader) eachExpiry(t Type, pair func(at int64) error) (err error) {
 	})
 }
 
+// noValkeyExpiry is the time of a field that doesn't expire, in TypeValkeyHashExpiry.
+const noValkeyExpiry = -1
+
+// AppendValkeyHashExpiry appends the value of TypeValkeyHashExpiry with n fields.
+func AppendValkeyHashExpiry(dst []byte, s *Serializer, n int, fields iter.Seq[Field]) []byte {
+	dst = AppendLen(dst, uint64(n))
+	for f := range fields {
+		dst = s.appendString(s.appendString(dst, f.Name), f.Value)
+		dst = binary.LittleEndian.AppendUint64(dst, uint64(cmp.Or(f.ExpireAt, noValkeyExpiry)))
+	}
+	return dst
+}
+
+// readValkeyExpiry reads the time that follows a field's value in TypeValkeyHashExpiry, and returns it as Field has it.
+func (r *reader) readValkeyExpiry() (int64, error) {
+	bits, err := r.readUint64()
+	switch at := int64(bits); {
+	case err != nil, at == noValkeyExpiry:
+		return 0, err
+	case at < 0:
+		return 0, corruptError("a hash's field expires at %d", at)
+	default:
+		return max(at, 1), nil
+	}
+}
+
 func (r *reader) readExpiringPairs(v *Value) error {
+	if r.version == Version80 {
+		return r.repeatCounted(func() error {
+			if err := r.readElems(v, 2); err != nil {
+				return err
+			}
+			at, err := r.readValkeyExpiry()
+			v.Expiries = append(v.Expiries, at)
+			return err
+		})
+	}
 	return r.eachExpiry(v.Type, func(at int64) error {
 		v.Expiries = append(v.Expiries, at)
 		return r.readElems(v, 2)
@@ -71,6 +108,15 @@ func (r *reader) readExpiringPairs(v *Value) error {
 
 // checkExpiringPairs is readExpiringPairs without keeping anything.
 func (d *decoder) checkExpiringPairs(t Type) (fields uint64, err error) {
+	if d.version == Version80 {
+		return d.countEach(func() error {
+			if err := d.skipStrings(2); err != nil {
+				return err
+			}
+			_, err := d.readValkeyExpiry()
+			return err
+		})
+	}
 	err = d.eachExpiry(t, func(int64) error {
 		fields++
 		return d.skipStrings(2)

@@ -16,6 +16,7 @@ const maxPrealloc = 1 << 20
 // reader reads primitives from a window onto a bufio.Reader's buffer. Small strings thus need no copy, and nothing beyond what is used is
 // taken from the source.
 type reader struct {
+	version          int           // of the format
 	src              *bufio.Reader // nil when the window holds everything
 	window           []byte
 	pos              int

@@ -128,7 +128,7 @@ func (r *streamReader) read() error {
 	)
 }
 
-func (r *streamReader) readLengths(to ...*uint64) (err error) {
+func (r *reader) readLengths(to ...*uint64) (err error) {
 	for _, n := range to {
 		if *n, err = r.readLength(); err != nil {
 			return err

@@ -1,15 +1,44 @@
 package rdb
 
-import "fmt"
+import (
+	"bytes"
+	"fmt"
+)
 
 // The versions of the format that can be written. Older ones can be read too.
 const (
 	Version10 = 10 // Redis 7.0
 	Version11 = 11 // Redis 7.2 and Valkey 8
 	Version12 = 12 // Redis 7.4 and 8.0
+	Version14 = 14 // Redis 8.8
+	Version80 = 80 // Valkey 9, which continues version 11 in its own way
 
-	Newest = Version12
+	Newest = Version14 // of Redis
 )
+
+// AnyVersion, as the newest version that is read, stands for every version of Redis and of Valkey.
+const AnyVersion = 0
+
+// Reads reports whether a server whose own version of the format is newest reads version v.
+func Reads(newest, v int) bool {
+	switch newest {
+	case AnyVersion:
+		return v <= Newest || v == Version80
+	case Version80:
+		return v <= Version11 || v == Version80
+	}
+	return v <= newest
+}
+
+// SignatureLen is the length of the signature that HasSignature needs.
+const SignatureLen = len(valkeySignature)
+
+const redisSignature, valkeySignature = "REDIS", "VALKEY"
+
+// HasSignature reports whether head is the beginning of an RDB file.
+func HasSignature(head []byte) bool {
+	return bytes.HasPrefix(head, []byte(redisSignature)) || bytes.HasPrefix(head, []byte(valkeySignature))
+}
 
 // Type is the byte that says how a value is encoded.
 type Type byte
@@ -43,6 +72,8 @@ const (
 	TypeHashListpackExpiryPreGA Type = 23
 	TypeHashExpiry              Type = 24 // w
 	TypeHashListpackExpiry      Type = 25 // w
+
+	TypeValkeyHashExpiry Type = 22 // w, what this number means in version 80
 )
 
 // since returns the version that introduced the type, or 0 if version 10 has it.
@@ -58,6 +89,7 @@ func (t Type) since() int {
 
 // The opcodes, which stand in the place of a type.
 const (
+	opSlotImport    = 243 // in version 80
 	opSlotInfo      = 244 // since version 12
 	opFunction2     = 245
 	opFunctionPreGA = 246
