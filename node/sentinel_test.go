@@ -115,7 +115,7 @@ type testSentinel struct {
 }
 
 // startSentinels starts one sentinel per letter: o is ours and r the real one, both 7.0. a is ours without a limit, and 2, 4 and v are
-// the real 7.2, 7.4 and Valkey 8.0. more are lines of their files.
+// the real 7.2, 7.4 and Valkey 8.0. n is ours and 9 the real one, both Valkey 9.1; 8 is the real 8.8. more are lines of their files.
 func startSentinels(t testing.TB, kinds, master string, quorum int, more ...string) []testSentinel {
 	t.Helper()
 	var list []testSentinel
@@ -128,8 +128,9 @@ func startSentinels(t testing.TB, kinds, master string, quorum int, more ...stri
 
 func startSentinel(t testing.TB, kind rune, master string, quorum int, more ...string) (w testSentinel) {
 	t.Helper()
-	v := map[rune]version.Version{'o': version.Redis70, 'r': version.Redis70, 'a': version.All, '2': version.Redis72, '4': version.Redis74, 'v': version.Valkey80}[kind]
-	if kind == 'o' || kind == 'a' {
+	v := map[rune]version.Version{'o': version.Redis70, 'r': version.Redis70, 'a': version.All, '2': version.Redis72, '4': version.Redis74, 'v': version.Valkey80,
+		'n': version.Valkey91, '9': version.Valkey91, '8': version.Redis88}[kind]
+	if kind == 'o' || kind == 'a' || kind == 'n' {
 		w.file = sentinelFile(t, 0, master, quorum, more...)
 		w.addr = ourSentinel(t, w.file, "--speaks", v.String()).Addr().String()
 	} else {
@@ -249,7 +250,7 @@ func TestSentinelsFailOver(t *testing.T) {
 // TestSentinelsOfLaterVersionsFailOver has two sentinels with a quorum of two, so that no failover happens without both.
 func TestSentinelsOfLaterVersionsFailOver(t *testing.T) {
 	t.Parallel()
-	for kinds, v := range map[string]version.Version{"a2": version.Redis72, "a4": version.Redis74, "av": version.Valkey80} {
+	for kinds, v := range map[string]version.Version{"a2": version.Redis72, "a4": version.Redis74, "av": version.Valkey80, "a8": version.Redis88, "n9": version.Valkey91} {
 		for _, servers := range []serverKind{ourServerOf(v), realServerOf(v)} {
 			t.Run(v.String()+" over "+servers.name, func(t *testing.T) {
 				recording.RequireServerOf(t, v)

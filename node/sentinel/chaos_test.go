@@ -12,6 +12,7 @@ import (
 	"redislab/node/sentinel"
 	"redislab/node/sim"
 	"redislab/node/testset"
+	"redislab/node/version"
 )
 
 // TestChaos does seeded random harm to sentinels and servers, repairs everything, and checks that they recover: there is one master, all
@@ -82,7 +83,7 @@ type chaosRun struct {
 
 func newChaos(seed uint64) *chaosRun {
 	r := rand.New(rand.NewPCG(seed, 99))
-	t := topology{seed: seed, sentinels: 3 + 2*r.IntN(2), replicas: 1 + r.IntN(3), masters: 1, quorum: 2, downAfter: 1000 + r.IntN(4000),
+	t := topology{seed: seed, speaks: []version.Version{version.All, version.Valkey91}[seed%2], sentinels: 3 + 2*r.IntN(2), replicas: 1 + r.IntN(3), masters: 1, quorum: 2, downAfter: 1000 + r.IntN(4000),
 		failoverTimeout: 10000 + r.IntN(10000), parallelSyncs: 1 + r.IntN(2), syncTime: r.IntN(1500)}
 	c := &chaosRun{deployment: newDeployment(t), rand: r, votes: map[string]string{}, leaderByEpoch: map[uint64]string{}, epochs: map[string]uint64{}}
 	c.onEvent, c.onSave = c.checkEvent, c.checkSavedEpochs
@@ -190,7 +191,13 @@ func (c *chaosRun) injectFault() {
 		{"isolate " + a.Name, func() { c.w.Isolate(a.Addr) }},
 		{"split", c.partition},
 		{"delay " + a.Name + " " + b.Name, func() { c.w.Delay(a.Addr, b.Addr, time.Duration(c.rand.IntN(3000))*time.Millisecond) }},
-		{"failover by hand", c.failover},
+		{"failover by hand", func() { c.failover() }},
+		{"coordinated failover", func() { c.failover("COORDINATED") }},
+		{"coordinated failover, disturbed by " + a.Name, func() {
+			c.failover("COORDINATED")
+			c.w.Run(ms(c.rand.IntN(400)))
+			c.w.Isolate(a.Addr)
+		}},
 		{"heal", c.w.Heal},
 		{"resume all", c.resumeAll},
 		{"restart all", c.restartAll},
@@ -224,10 +231,10 @@ func (c *chaosRun) partition() {
 	}
 }
 
-func (c *chaosRun) failover() {
+func (c *chaosRun) failover(option ...string) {
 	h := c.sentinels[c.rand.IntN(len(c.sentinels))]
 	if s, up := h.Process().(*sim.Sentinel); up && !h.Paused() {
-		s.Command("FAILOVER", "m1")
+		s.Command(append([]string{"FAILOVER", "m1"}, option...)...)
 	}
 }
 

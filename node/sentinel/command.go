@@ -27,11 +27,15 @@ func subcommands(v version.Version) []subcommand {
 	if v.Behaves(multiOptionConfigSince) {
 		configArity = -4
 	}
+	failoverArity := 3
+	if v.Offers(coordinatedSince) {
+		failoverArity = -3
+	}
 	rows := []subcommand{
 		{"ckquorum", 3, (*Machine).cmdCkQuorum},
 		{"config", configArity, (*Machine).cmdConfig},
 		{"debug", -2, (*Machine).cmdDebug},
-		{"failover", 3, (*Machine).cmdFailover},
+		{"failover", failoverArity, (*Machine).cmdFailover},
 		{"flushconfig", 2, (*Machine).cmdFlushConfig},
 		{"get-master-addr-by-name", 3, (*Machine).cmdGetMasterAddr},
 		{"info-cache", -3, (*Machine).cmdInfoCache},
@@ -159,17 +163,31 @@ func (m *Machine) groupAt(host string, port int) *masterGroup {
 }
 
 func (m *Machine) cmdFailover(a *replyBuilder, args []string) {
-	g := m.lookupGroup(a, args[0])
+	if len(args) > 2 {
+		a.err("ERR wrong number of arguments for 'sentinel|failover' command")
+		return
+	}
+	g, coordinated := m.lookupGroup(a, args[0]), len(args) == 2
 	switch {
 	case g == nil:
+	case coordinated && !strings.EqualFold(args[1], "coordinated"):
+		a.Error("ERR Unknown failover option specified")
+	case coordinated && g.handover == handoverUnsupported:
+		a.Error("NOGOODPRIMARY Primary does not support FAILOVER command")
 	case g.inProgress:
 		a.Error("INPROG Failover already in progress")
 	case m.bestReplica(g) == nil:
 		a.Error("NOGOODSLAVE No suitable replica to promote")
 	default:
 		m.log(m.routineLogLevel(), "Executing user requested FAILOVER of '%s'", g.name)
+		if coordinated || m.cfg.Speaks.Behaves(coordinatedSince) {
+			g.sdown, g.sdownSince = true, m.now // until the next tick: only a master that is down is asked about
+		}
 		m.startFailover(g)
-		g.force = true
+		g.force, g.coordinated = !coordinated, coordinated
+		if coordinated {
+			m.askPeersIfMasterDown(g, true)
+		}
 		a.OK()
 	}
 }

@@ -96,6 +96,9 @@ const answerValidityPeriods = 5
 // askPeersIfMasterDown asks the other sentinels about a master that we consider down. During a failover attempt, it also asks for their vote. With
 // force it asks at once, however recent the last answer is.
 func (m *Machine) askPeersIfMasterDown(g *masterGroup, force bool) {
+	if !g.sdown && (g.coordinated || m.cfg.Speaks.Behaves(coordinatedSince)) {
+		return // old answers stay valid
+	}
 	for _, p := range g.peers {
 		age := m.now.Sub(p.lastDownReplyAt)
 		if age > answerValidityPeriods*m.timing.AskPeriod {

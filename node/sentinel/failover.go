@@ -29,6 +29,7 @@ func (s FailoverState) String() string { return failoverStateNames[s] }
 type failover struct {
 	inProgress      bool
 	force           bool // SENTINEL FAILOVER: no votes needed
+	coordinated     bool // SENTINEL FAILOVER with COORDINATED: the master hands over
 	state           FailoverState
 	epoch           uint64 // epoch of this attempt
 	startedAt       time.Time
@@ -87,7 +88,11 @@ func (m *Machine) stepFailover(g *masterGroup) {
 	case SelectReplica:
 		m.selectReplica(g)
 	case SendReplicaOfNoOne:
-		m.sendReplicaOfNoOne(g)
+		if g.coordinated {
+			m.requestHandover(g)
+		} else {
+			m.sendReplicaOfNoOne(g)
+		}
 	case WaitPromotion:
 		m.checkPromotionTimeout(g)
 	case ReconfSlaves:
@@ -137,9 +142,12 @@ func (m *Machine) sendReplicaOfNoOne(g *masterGroup) {
 		}
 		return
 	}
-	if !m.sendSlaveOf(g.promotedReplica, nil) {
-		return
+	if m.sendSlaveOf(g.promotedReplica, nil) {
+		m.awaitPromotion(g)
 	}
+}
+
+func (m *Machine) awaitPromotion(g *masterGroup) {
 	m.emitEvent(Notice, "+failover-state-wait-promotion", g.promotedReplica, "")
 	m.setFailoverState(g, WaitPromotion)
 }
@@ -160,6 +168,10 @@ func (m *Machine) handlePromotion(g *masterGroup, inst *instance) {
 	m.emitEvent(Warning, "+promoted-slave", inst, "")
 	if m.simulatedFailures.afterPromotion {
 		m.simulateCrash()
+	}
+	if g.coordinated {
+		m.releaseClients(g.instance)
+		m.releaseClients(inst)
 	}
 	m.emitEvent(Warning, "+failover-state-reconf-slaves", g.instance, "")
 	m.scheduleReconfigScript(g, "leader", g.addr, inst.addr)
@@ -245,7 +257,7 @@ func (m *Machine) switchToPromotedReplica(g *masterGroup) {
 func (m *Machine) abortFailover(g *masterGroup, event string) {
 	m.emitEvent(Warning, event, g.instance, "")
 	g.lastAbort, g.abortedAt = Event{Level: Warning, Name: event, Payload: m.describeInstance(g.instance), Master: g.name}, m.now
-	g.inProgress, g.force = false, false
+	g.inProgress, g.force, g.coordinated = false, false, false
 	m.setFailoverState(g, NoFailover)
 	if g.promotedReplica != nil {
 		g.promotedReplica.promoted = false

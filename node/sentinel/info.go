@@ -21,6 +21,7 @@ func (m *Machine) handleInfo(inst *instance, info string) {
 	case Master:
 		m.handleReplicaAsMaster(inst)
 	case Replica:
+		m.abortStuckHandover(inst)
 		m.fixReplicaConfig(inst)
 		m.trackReconfProgress(inst)
 	}
@@ -44,6 +45,8 @@ func (m *Machine) parseInfo(inst *instance, info string) (role Role) {
 		case key == "master_link_down_since_seconds":
 			n, _ := strconv.ParseInt(value, 10, 64)
 			inst.masterLinkDownFor = time.Duration(n) * time.Second
+		case key == "master_failover_state" && m.cfg.Speaks.Offers(coordinatedSince):
+			m.recordHandoverState(inst, value)
 		case inst.role == Master && len(key) > 5 && key[:5] == "slave" && key[5] >= '0' && key[5] <= '9':
 			m.discoverReplica(inst.group, value)
 		case role == Replica:
@@ -144,12 +147,16 @@ func (m *Machine) handleReplicaAsMaster(inst *instance) {
 
 // fixReplicaConfig makes a replica follow our master if it has followed another one for too long.
 func (m *Machine) fixReplicaConfig(inst *instance) {
-	g := inst.group
-	if inst.masterPort == g.addr.Port && m.sameHost(g.addr, inst.masterHost) {
-		return
+	if g := inst.group; inst.masterPort != g.addr.Port || !m.sameHost(g.addr, inst.masterHost) {
+		m.fixConfigAfterTimeout(inst, inst.masterChangedAt)
 	}
+}
+
+// fixConfigAfterTimeout makes a replica follow our master once failover-timeout has passed since its configuration went wrong.
+func (m *Machine) fixConfigAfterTimeout(inst *instance, since time.Time) {
+	g := inst.group
 	wait := g.FailoverTimeout
-	if m.masterLooksHealthy(g) && inst.noDownFor(m.now, wait) && m.now.Sub(inst.masterChangedAt) > wait {
+	if m.masterLooksHealthy(g) && inst.noDownFor(m.now, wait) && m.now.Sub(since) > wait {
 		if m.sendSlaveOf(inst, &g.addr) {
 			m.emitEvent(Notice, "+fix-slave-config", inst, "")
 		}

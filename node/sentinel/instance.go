@@ -67,6 +67,7 @@ type instance struct {
 	lastInfoText    string
 	roleSince       time.Time // since when it reports its role
 	masterChangedAt time.Time // when a replica's master last changed
+	handoverSince   time.Time // when handover last changed
 	reconfSentAt    time.Time // when it was told to follow its new master
 }
 
@@ -80,6 +81,7 @@ type reportedInfo struct {
 	priority          int
 	offset            uint64
 	announced         bool
+	handover          handoverState
 }
 
 const defaultPriority = 100

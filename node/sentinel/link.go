@@ -197,20 +197,30 @@ func (m *Machine) sendOn(c *conn, inst *instance, purpose Purpose, command strin
 // happens: the instance also saves its configuration, and closes its clients' connections so that they ask for the master again. INFO shows
 // whether it has worked.
 func (m *Machine) sendSlaveOf(inst *instance, master *Addr) bool {
-	if inst.link.commandConn == nil {
-		return false
-	}
 	host, port := "NO", "ONE"
 	if master != nil {
 		host, port = m.announcedHost(*master), strconv.Itoa(master.Port)
 	}
+	var commands [][]string
+	if inst.handover == handoverRunning {
+		commands = append(commands, []string{"FAILOVER", "ABORT"})
+	}
+	commands = append(commands, []string{"SLAVEOF", host, port})
+	return m.sendTransaction(inst, append(commands, roleChangedCommands()...)...)
+}
+
+// roleChangedCommands returns the commands that make a server save its role and disconnect its clients.
+func roleChangedCommands() [][]string {
+	return [][]string{{"CONFIG", "REWRITE"}, {"CLIENT", "KILL", "TYPE", "normal"}, {"CLIENT", "KILL", "TYPE", "pubsub"}}
+}
+
+// sendTransaction sends commands between MULTI and EXEC. It returns false if there is no connection.
+func (m *Machine) sendTransaction(inst *instance, commands ...[]string) bool {
 	m.send(inst, Reconfigure, "MULTI")
-	m.send(inst, Reconfigure, "SLAVEOF", host, port)
-	m.send(inst, Reconfigure, "CONFIG", "REWRITE")
-	m.send(inst, Reconfigure, "CLIENT", "KILL", "TYPE", "normal")
-	m.send(inst, Reconfigure, "CLIENT", "KILL", "TYPE", "pubsub")
-	m.send(inst, Reconfigure, "EXEC")
-	return true
+	for _, c := range commands {
+		m.send(inst, Reconfigure, c[0], c[1:]...)
+	}
+	return m.send(inst, Reconfigure, "EXEC")
 }
 
 func (m *Machine) onLinkUp(in LinkUp) {

@@ -27,6 +27,7 @@ type Machine struct {
 	groups            []*masterGroup
 	tiltActive        bool
 	tiltSince         time.Time
+	tiltCount         int
 	simulatedFailures simulatedFailures
 	scripts           scriptQueue
 
@@ -185,6 +186,7 @@ func (m *Machine) requestSave() {
 func (m *Machine) checkTilt() {
 	if d := m.now.Sub(m.lastTickAt); d < 0 || d > m.timing.TiltTrigger {
 		m.tiltActive, m.tiltSince = true, m.now
+		m.tiltCount++
 		m.emitEvent(Warning, "+tilt", nil, "#tilt mode entered")
 	}
 	m.lastTickAt = m.now

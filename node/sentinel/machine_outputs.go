@@ -36,7 +36,7 @@ const (
 	Publish                    // PUBLISH of a hello
 	Subscribe                  // SUBSCRIBE to hellos
 	AskDown                    // SENTINEL IS-MASTER-DOWN-BY-ADDR
-	Reconfigure                // MULTI, SLAVEOF, CONFIG REWRITE, CLIENT KILL, EXEC
+	Reconfigure                // the transactions with SLAVEOF, FAILOVER, CONFIG REWRITE and CLIENT
 	KillScripts                // SCRIPT KILL to a server that is busy
 )
 

@@ -51,7 +51,7 @@ func oracleCommands() [][]string {
 }
 
 // laterCommands use what later versions have added.
-func laterCommands() (list [][]string) {
+func laterCommands(v version.Version) (list [][]string) {
 	for _, l := range []string{"CONFIG GET sentinel-pass ANN* announce-ip *pass nope", "CONFIG GET loglevel", "CONFIG SET loglevel x", "CONFIG SET LOGLEVEL Warning",
 		"CONFIG SET announce-port", "CONFIG SET announce-port 8 loglevel", "CONFIG SET announce-port 8 ANNOUNCE-PORT 9", "CONFIG SET announce-port 8 foo",
 		"CONFIG SET announce-port 8 resolve-hostnames x", "CONFIG GET *", "CONFIG SET announce-port 8 sentinel-user w", "CONFIG GET * *",
@@ -59,12 +59,17 @@ func laterCommands() (list [][]string) {
 		"SET m2 primary-reboot-down-after-period 5", "SET m2 primary-reboot-down-after-period -1"} {
 		list = append(list, strings.Fields(l))
 	}
+	if v == version.Valkey91 || v == version.Redis88 {
+		for _, l := range []string{"FAILOVER m COORDINATED", "FAILOVER nope COORDINATED", "FAILOVER m x", "FAILOVER nope x", "FAILOVER nope coordinated x", "FAILOVER"} {
+			list = append(list, strings.Fields(l))
+		}
+	}
 	return list
 }
 
 // TestAgainstRealSentinel compares the replies and the written file with those of a real sentinel of each version.
 func TestAgainstRealSentinel(t *testing.T) {
-	for _, v := range append(recording.Later(), version.Redis70) {
+	for _, v := range append(recording.AllLater(), version.Redis70) {
 		t.Run(v.String(), func(t *testing.T) { againstRealSentinel(t, v) })
 	}
 }
@@ -90,7 +95,7 @@ func againstRealSentinel(t *testing.T, v version.Version) {
 			t.Errorf("SENTINEL %q, RESP%d:\n got %q\nwant %q", args, proto, got, want)
 		}
 	}
-	for _, args := range append(oracleCommands(), laterCommands()...) {
+	for _, args := range append(oracleCommands(), laterCommands(v)...) {
 		compare(2, args, strings.Clone)
 		compare(3, args, strings.Clone)
 	}

@@ -24,7 +24,7 @@ func (m *Machine) sendPeriodic(inst *instance) {
 	if m.now.Sub(l.lastPongAt) > period && m.now.Sub(l.lastPingAt) > period/2 {
 		m.sendPing(inst)
 	}
-	if m.now.Sub(inst.lastHelloSentAt) > m.timing.PublishPeriod {
+	if m.now.Sub(inst.lastHelloSentAt) > m.timing.PublishPeriod && !inst.pausesWrites() {
 		m.sendHello(inst)
 	}
 }

@@ -19,7 +19,7 @@ var rewriteFlag = flag.Bool("rewrite", false, "write what the scripts in testdat
 // TestScripts plays testdata/*.txt: commands, and below ---- their results. In addition to those of sim.Script, there are:
 //
 //	new key=value …          a world: sentinels, replicas, quorum, down-after, failover-timeout (ms), parallel-syncs,
-//	                         masters, seed, sync (ms), reboot-down-after, scripts; it runs for 8 s
+//	                         masters, seed, sync (ms), reboot-down-after, scripts, speaks; it runs for 8 s
 //	trap EVENT               the next sentinel that says EVENT is killed at once
 //	redis X key=value …      settings of a server: priority, offset, loading (ms of the next start), password
 //	tell s1 FAILOVER m1      a SENTINEL command, with its reply

@@ -8,6 +8,7 @@ import (
 
 	"redislab/node/sentinel"
 	"redislab/node/sim"
+	"redislab/node/version"
 )
 
 // topology describes the servers and sentinels of a world.
@@ -17,12 +18,17 @@ type topology struct {
 	quorum, downAfter, failoverTimeout, parallelSyncs int
 	rebootDownAfter, syncTime                         int
 	notify                                            bool
+	speaks                                            version.Version
 }
 
 func parseTopology(args []string) topology {
 	t := topology{seed: 1, sentinels: 3, replicas: 2, masters: 1, quorum: 2, downAfter: 5000, failoverTimeout: 60000, parallelSyncs: 1, syncTime: 100}
 	for _, a := range args {
 		key, value, _ := strings.Cut(a, "=")
+		if v, err := version.Parse(value); key == "speaks" && err == nil {
+			t.speaks = v
+			continue
+		}
 		n, err := strconv.Atoi(value)
 		if err != nil {
 			panic(a)
@@ -83,7 +89,7 @@ func newDeployment(t topology) *deployment {
 		name := "s" + strconv.Itoa(i+1)
 		id := fmt.Sprintf("%dabcdef%033d", i+1, 0)
 		names = append(names, id, "<"+name+">", id[:8], "<"+name+">")
-		d := &sim.SentinelDisk{Lines: append([]string{"myid " + id}, t.lines()...)}
+		d := &sim.SentinelDisk{Lines: append([]string{"myid " + id}, t.lines()...), Config: sentinel.Config{Speaks: t.speaks}}
 		d.OnEvent = func(h *sim.Host, e sentinel.Event) {
 			if c.onEvent != nil {
 				c.onEvent(h, e)

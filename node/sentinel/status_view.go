@@ -23,6 +23,9 @@ type View struct {
 	Queued       int // scripts, including those that run
 	Simulate     int // SIMULATE-FAILURE's bits: 1 after election, 2 after promotion
 	Masters      []MasterView
+	TiltCount    int // how often tilt mode has begun
+
+	speaks version.Version
 }
 
 // MasterView is a monitored master.
@@ -47,16 +50,17 @@ type MasterView struct {
 
 // FailoverView is the failover that is in progress here, or the last one.
 type FailoverView struct {
-	State     FailoverState
-	Epoch     uint64
-	Forced    bool
-	Since     time.Time // of the state
-	Start     time.Time // time of the last start, or of the last vote for another sentinel
-	Cooldown  time.Time // no failover begins before this time
-	Promoted  string    // the chosen replica
-	Votes     map[string]int
-	LastAbort string // name of the event that ended the last attempt
-	AbortedAt time.Time
+	State       FailoverState
+	Epoch       uint64
+	Forced      bool
+	Coordinated bool      // the master is asked to hand over
+	Since       time.Time // of the state
+	Start       time.Time // time of the last start, or of the last vote for another sentinel
+	Cooldown    time.Time // no failover begins before this time
+	Promoted    string    // the chosen replica
+	Votes       map[string]int
+	LastAbort   string // name of the event that ended the last attempt
+	AbortedAt   time.Time
 }
 
 // ReplicaView is a replica.
@@ -111,7 +115,8 @@ type InstanceView struct {
 // View returns what the machine knows. It is empty before the first Step or Tick.
 func (m *Machine) View() View {
 	v := View{At: m.now, MyID: m.myID, CurrentEpoch: m.epoch, Options: m.options, Timing: m.timing, Tilt: m.tiltActive,
-		TiltSince: m.tiltSince, Running: m.scripts.countRunning(), Queued: len(m.scripts.list), Simulate: m.simulatedFailures.bits()}
+		TiltSince: m.tiltSince, Running: m.scripts.countRunning(), Queued: len(m.scripts.list), Simulate: m.simulatedFailures.bits(),
+		TiltCount: m.tiltCount, speaks: m.cfg.Speaks}
 	for _, g := range m.groups {
 		v.Masters = append(v.Masters, m.masterView(g))
 	}
@@ -124,7 +129,7 @@ func (m *Machine) masterView(g *masterGroup) MasterView {
 		Agree: g.countDownVotes(), Usable: g.countUsableSentinels(), Voters: g.voterCount(), Majority: g.majority(), Needed: g.votesNeeded(),
 		Why: m.whyNoFailover(g)}
 	v.extraFields = append(v.extraFields, masterFields(g)...)
-	v.Failover = FailoverView{State: g.state, Epoch: g.failover.epoch, Forced: g.force, Since: g.stateSince, Start: g.startedAt,
+	v.Failover = FailoverView{State: g.state, Epoch: g.failover.epoch, Forced: g.force, Coordinated: g.coordinated, Since: g.stateSince, Start: g.startedAt,
 		Cooldown: g.nextAttemptAt(), LastAbort: g.lastAbort.Name, AbortedAt: g.abortedAt}
 	if g.promotedReplica != nil {
 		v.Failover.Promoted = g.promotedReplica.name
@@ -190,6 +195,7 @@ func (inst *instance) flagNames() []string {
 	add(inst.reconfInProg, "reconf_inprog")
 	add(inst.reconfDone, "reconf_done")
 	add(inst.role == Master && g.force, "force_failover")
+	add(inst.role == Master && g.coordinated, "coordinated_failover")
 	add(inst.scriptKillSent, "script_kill_sent")
 	return words
 }
@@ -280,6 +286,9 @@ func (v *View) InfoSection(now time.Time) string {
 	line("sentinel_masters:%d", len(v.Masters))
 	line("sentinel_tilt:%d", tilt)
 	line("sentinel_tilt_since_seconds:%d", tiltFor)
+	if v.speaks.Behaves(version.Redis88 | version.Valkey81) {
+		line("sentinel_total_tilt:%d", v.TiltCount)
+	}
 	line("sentinel_running_scripts:%d", v.Running)
 	line("sentinel_scripts_queue_length:%d", v.Queued)
 	line("sentinel_simulate_failure_flags:%d", v.Simulate)

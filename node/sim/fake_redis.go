@@ -24,6 +24,8 @@ type Redis struct {
 	downSince   time.Time
 	lastHeardAt time.Time // when it last heard from the master
 
+	handover handover
+
 	replicas    []*Conn
 	clients     []*Conn
 	subscribers []*Conn
@@ -67,7 +69,7 @@ func (r *Redis) MasterStatus() (master string, up bool) { return r.master, r.lin
 
 // Write extends a master's replication stream by n bytes.
 func (r *Redis) Write(n uint64) {
-	if r.IsMaster() {
+	if r.IsMaster() && !r.writesPaused() {
 		r.Offset += n
 		r.feedReplicas(streamChunk{n, ""})
 	}
@@ -75,8 +77,8 @@ func (r *Redis) Write(n uint64) {
 
 // The messages of replication.
 type (
-	syncRequest struct{} // a replica requests the data
-	syncRefused struct{} // the master can't serve it now: it is loading, or has lost its own master
+	syncRequest struct{ takeOver bool } // a replica requests the data
+	syncRefused struct{}                // the master can't serve it now: it is loading, or has lost its own master
 	syncDone    struct{ offset uint64 }
 	streamChunk struct { // the stream continues
 		byteCount uint64
@@ -94,8 +96,7 @@ func (r *Redis) cron() {
 	case r.master == "":
 		r.feedReplicas(streamChunk{})
 	case r.masterConn == nil:
-		r.masterConn, r.lastHeardAt = r.host.Dial(r.master), now
-		r.masterConn.Send(syncRequest{})
+		r.connectToMaster()
 	case now.Sub(r.lastHeardAt) > replTimeout:
 		r.masterConn.Close()
 		r.onMasterLost()
@@ -103,6 +104,11 @@ func (r *Redis) cron() {
 		r.feedReplicas(streamChunk{})
 	}
 	r.host.After(time.Second, r.cron)
+}
+
+func (r *Redis) connectToMaster() {
+	r.masterConn, r.lastHeardAt = r.host.Dial(r.master), r.host.world.now
+	r.masterConn.Send(syncRequest{takeOver: r.handover.target != ""})
 }
 
 func (r *Redis) onMasterLost() {
@@ -149,6 +155,7 @@ type clientSession struct {
 	authed         bool
 	queuedCommands [][]string
 	inMulti        bool
+	heldCommands   [][]string // a PUBLISH that waits for the end of a pause, and the commands behind it
 }
 
 // Accept accepts a client.
@@ -179,15 +186,25 @@ func (r *Redis) dropConn(c *Conn) {
 func (r *Redis) Receive(c *Conn, msg any) {
 	switch msg := msg.(type) {
 	case []string:
+		if s := c.Tag.(*clientSession); len(s.heldCommands) > 0 || msg[0] == "PUBLISH" && r.writesPaused() {
+			s.heldCommands = append(s.heldCommands, msg)
+			return
+		}
 		for _, v := range r.command(c, msg) {
 			c.Send(v)
 		}
+	case ackRequest:
+		c.Send(ack{})
+	case ack:
+		r.handOver(c)
 	case syncRequest:
-		r.serveSync(c)
+		r.serveSync(c, msg.takeOver)
 	case syncRefused:
 		r.masterConn.Close()
 		r.onMasterLost()
+		r.abortHandover()
 	case syncDone:
+		r.endHandover()
 		r.lastHeardAt, r.linkUp, r.Offset = r.host.world.now, true, msg.offset
 	case streamChunk:
 		r.lastHeardAt = r.host.world.now
@@ -201,10 +218,17 @@ func (r *Redis) Receive(c *Conn, msg any) {
 	}
 }
 
-func (r *Redis) serveSync(c *Conn) {
-	if r.loadingUntil.After(r.host.world.now) || r.master != "" && !r.linkUp {
+func (r *Redis) serveSync(c *Conn, takeOver bool) {
+	ready := r.IsMaster() || r.linkUp
+	if takeOver {
+		ready = r.master == c.remote
+	}
+	if !ready || r.loadingUntil.After(r.host.world.now) || r.handover.target != "" {
 		c.Send(syncRefused{})
 		return
+	}
+	if takeOver {
+		r.follow("")
 	}
 	r.clients = slices.DeleteFunc(r.clients, func(o *Conn) bool { return o == c })
 	r.host.After(r.FullSyncDuration, func() {
@@ -263,6 +287,10 @@ func (r *Redis) execute(c *Conn, args []string) []resp.Value {
 		return singleReply(bulkReply(r.infoText()))
 	case name == "CLIENT" && args[1] == "KILL":
 		r.killClients(c, args[3])
+	case name == "CLIENT" && args[1] == "PAUSE":
+		r.pauseWrites(parseMillis(args[2]))
+	case name == "CLIENT" && args[1] == "UNPAUSE":
+		r.pauseWrites(0)
 	case name == "SUBSCRIBE":
 		r.subscribers = append(r.subscribers, c)
 		return singleReply(resp.Value{Kind: resp.Array, Items: []resp.Value{bulkReply("subscribe"), bulkReply(args[1]), integerReply(1)}})
@@ -274,6 +302,10 @@ func (r *Redis) execute(c *Conn, args []string) []resp.Value {
 		return singleReply(errorReply("LOADING Redis is loading the dataset in memory"))
 	case name == "PING":
 		return singleReply(statusReply("PONG"))
+	case name == "FAILOVER":
+		return singleReply(r.failover(args))
+	case name == "SLAVEOF" && r.handover.target != "":
+		return singleReply(errorReply("ERR REPLICAOF not allowed while failing over."))
 	case name == "SLAVEOF" || name == "REPLICAOF":
 		master := args[1] + ":" + args[2]
 		if strings.EqualFold(args[1], "NO") {
@@ -322,6 +354,7 @@ func (r *Redis) infoText() string {
 		line("slave_priority:%d", r.Priority)
 		line("replica_announced:%d", map[bool]int{true: 0, false: 1}[r.Unannounced])
 	}
+	line("master_failover_state:%s", r.handoverState())
 	line("connected_slaves:%d", len(r.replicas))
 	for i, c := range r.replicas {
 		host, port, _ := strings.Cut(c.remote, ":")
