@@ -187,7 +187,7 @@ func TestNewStringsAndStreamsHaveKeysAndEvents(t *testing.T) {
 }
 
 func TestNewStringsAndStreamsAreRefusedByOlderVersions(t *testing.T) {
-	for _, v := range version.Spoken()[1:] {
+	for _, v := range []version.Version{version.Redis70, version.Redis72, version.Redis74, version.Redis80, version.Valkey80} {
 		c := testClient(t, startNodeOfVersion(t, v, t.TempDir()).Addr().String())
 		for _, test := range newStringsAndStreams {
 			text := fmt.Sprint(doLine(t, c, test.line).Err())
@@ -209,5 +209,6 @@ func TestNewStringsAndStreamsAreRoutedAndGuarded(t *testing.T) {
 	wantResult(t, doLine(t, c, "msetex 2 w1 a w2 b"), "1")
 	wantResult(t, doLine(t, c, "msetex 2 w1 a secret b"), "NOPERM")
 	wantResult(t, doLine(t, c, "set w1 b"), "OK")
-	wantResult(t, doLine(t, c, "set w1 b ifeq guess"), "NOPERM")
+	wantResult(t, doLine(t, c, "set w1 c ifeq b"), "OK")
+	wantResult(t, doLine(t, c, "set w1 d ifeq c get"), "NOPERM")
 }

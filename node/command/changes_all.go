@@ -11,4 +11,7 @@ var versionLayers = [...]versionLayer{
 	{version.Redis72, redis72Part3},
 	{version.Redis74, redis74Part1},
 	{version.Valkey80, valkey80Part1},
+	{version.Redis88, redis88Part1},
+	{version.Valkey91, valkey91Part1},
+	{version.Valkey91, valkey91Part2},
 }

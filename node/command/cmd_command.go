@@ -20,7 +20,7 @@ func (t *Table) handlers() map[string]Handler {
 func (t *Table) replyAll(c *Ctx) {
 	c.Array(len(t.specs))
 	for _, s := range t.specs {
-		writeInfo(c.Writer, s)
+		writeInfo(c.Writer, s, t.version)
 	}
 }
 
@@ -36,7 +36,7 @@ func (t *Table) replyInfo(c *Ctx) {
 	c.Array(len(c.Argv) - 2)
 	for _, name := range c.Argv[2:] {
 		if s := t.byFullName(name); s != nil {
-			writeInfo(c.Writer, s)
+			writeInfo(c.Writer, s, t.version)
 		} else {
 			c.Null()
 		}

@@ -2,17 +2,22 @@ package command
 
 import (
 	"cmp"
+	"math/bits"
 
 	"redislab/node/resp"
 	"redislab/node/version"
 )
 
 // writeInfo writes a command's row of COMMAND and COMMAND INFO.
-func writeInfo(w *resp.Writer, s *Spec) {
+func writeInfo(w *resp.Writer, s *Spec, v version.Version) {
 	w.Array(10)
 	w.BulkString(s.FullName())
 	w.Int(int64(s.Arity))
-	writeFlags(w, uint32(s.Flags), flagNames[:])
+	names := flagNames
+	if v.Behaves(version.Valkey81) {
+		names[bits.TrailingZeros32(uint32(SkipSlowlog))] = "skip_commandlog"
+	}
+	writeFlags(w, uint32(s.Flags), names[:])
 	w.Int(int64(s.FirstKey))
 	w.Int(int64(s.LastKey))
 	w.Int(int64(s.Step))
@@ -28,7 +33,7 @@ func writeInfo(w *resp.Writer, s *Spec) {
 	notes := s.doc().keyNotes
 	for i := range s.KeySpecs {
 		note := ""
-		if i < len(notes) {
+		if i < len(notes) && (s.Name != "hgetex" || !v.IsValkey()) { // only Redis has a note on HGETEX
 			note = notes[i]
 		}
 		writeKeySpec(w, &s.KeySpecs[i], note)
@@ -39,7 +44,7 @@ func writeInfo(w *resp.Writer, s *Spec) {
 		w.Set(0) // Redis 7.0 sends an empty set here, and an array when there are sub-commands
 	}
 	for _, sub := range s.Subs {
-		writeInfo(w, sub)
+		writeInfo(w, sub, v)
 	}
 }
 
@@ -199,6 +204,9 @@ func writeArg(w *resp.Writer, a *Arg, v version.Version) {
 	if a.Token != "" || a.Name == "empty_string" || a.Name == "empty-string" { // MIGRATE's "" is a token
 		n++
 		writePair(w, "token", a.Token)
+	}
+	if a.Name == "comparison-value" { // the only argument with a summary, in Valkey's SET
+		n += writeOptionalPair(w, "summary", "Sets the key only if it has this value.")
 	}
 	n += writeOptionalPair(w, "since", a.Since)
 	n += writeOptionalPair(w, "deprecated_since", a.Deprecated)

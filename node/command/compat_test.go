@@ -2,6 +2,7 @@ package command
 
 import (
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -145,6 +146,38 @@ func pairsByName(v any) any {
 	return mapReply(sorted(all))
 }
 
+// omittedCommands matches the commands of a real server that our node doesn't have.
+var omittedCommands = map[version.Version]*regexp.Regexp{
+	version.Redis88: regexp.MustCompile(`^(V(ADD|CARD|DIM|EMB|[GS]ETATTR|INFO|ISMEMBER|LINKS|RANDMEMBER|RANGE|REM|SIM)|` +
+		`ar(count|del|delrange|m?[gs]et|getrange|grep|info|insert|lastitems|len|next|op|ring|scan|seek)|` +
+		`cluster\|(migration|syncslots)|hotkeys.*|increx|trimslots|xcfgset|xidmprecord|xnack)$`),
+	version.Valkey91: regexp.MustCompile(`^(client\|import-source|clusterscan|commandlog.*)$`),
+}
+
+// withoutOmitted removes the omitted commands from a list of names, rows or documents, and from their lists of sub-commands.
+func withoutOmitted(table *Table, reply any) any {
+	omitted := omittedCommands[table.version]
+	filter := func(items []any) (kept []any) {
+		for _, item := range items {
+			first := item
+			if row, ok := item.(arrayReply); ok && len(row) > 0 {
+				first = row[0]
+			}
+			if name, ok := first.(bulkReply); !ok || omitted == nil || !omitted.MatchString(string(name)) {
+				kept = append(kept, withoutOmitted(table, item))
+			}
+		}
+		return kept
+	}
+	switch v := reply.(type) {
+	case arrayReply:
+		return arrayReply(filter(v))
+	case mapReply:
+		return mapReply(filter(v))
+	}
+	return reply
+}
+
 func TestCommandEqualsRedis(t *testing.T) { inEachVersion(t, compareAllCommands) }
 
 func compareAllCommands(t *testing.T, p *realServer, table *Table) {
@@ -159,7 +192,7 @@ func compareAllCommands(t *testing.T, p *realServer, table *Table) {
 			{[]string{"COMMAND", "LIST"}, func(v any) any { return arrayReply(sorted(v.(arrayReply))) }},
 		} {
 			p.compareReply(fmt.Sprintf("RESP%d %q", proto, c.argv), c.order(run(t, table, proto, c.argv...)), func() any {
-				return c.order(p.do([]string{"HELLO", strconv.Itoa(proto)}, c.argv)[1])
+				return withoutOmitted(table, c.order(p.do([]string{"HELLO", strconv.Itoa(proto)}, c.argv)[1]))
 			})
 		}
 	}
@@ -204,7 +237,9 @@ func compareCommandReplies(t *testing.T, p *realServer, table *Table) {
 		"COMMAND GETKEYS config nosuch", "COMMAND GETKEYS config get x", "COMMAND GETKEYS get a b",
 		"COMMAND GETKEYSANDFLAGS object encoding k", "COMMAND GETKEYSANDFLAGS OBJECT HELP x",
 	} {
-		p.sameReply(table, strings.Fields(line)...)
+		if line != "COMMAND COUNT" || omittedCommands[table.version] == nil {
+			p.sameReply(table, strings.Fields(line)...)
+		}
 	}
 	filters := []string{"PATTERN *", "PATTERN z*store", "PATTERN CONFIG|*", "PATTERN [ab]?t*", "pattern *|help"}
 	for _, category := range categories(table) {
@@ -213,7 +248,7 @@ func compareCommandReplies(t *testing.T, p *realServer, table *Table) {
 	for _, filter := range filters {
 		argv := append([]string{"COMMAND", "LIST", "FILTERBY"}, strings.Fields(filter)...)
 		got := arrayReply(sorted(run(t, table, 2, argv...).(arrayReply)))
-		p.compareReply(fmt.Sprintf("%q", argv), got, func() any { return arrayReply(sorted(p.doOne(argv...).(arrayReply))) })
+		p.compareReply(fmt.Sprintf("%q", argv), got, func() any { return withoutOmitted(table, arrayReply(sorted(p.doOne(argv...).(arrayReply)))) })
 	}
 }
 

@@ -16,7 +16,6 @@ func bitmapDocs() map[string]commandDoc {
 		"bitop": {
 			summary:        "Combines strings bit by bit, for example with AND, OR, XOR or NOT, and stores the result.",
 			complexityNote: "for N bytes in the longest string.",
-			laterHistory:   map[string]string{"8.2.0": "The operations `DIFF`, `DIFF1`, `ANDOR` and `ONE`."},
 		},
 		"bitpos": {
 			summary:        "Returns the position of the first 0 or the first 1 in a string.",

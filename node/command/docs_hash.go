@@ -11,7 +11,7 @@ func hashDocs() map[string]commandDoc {
 		"hget":         {summary: "Returns the value of one field, or nil without it."},
 		"hgetall":      {summary: "Returns every field of a hash with its value.", complexityNote: "for N fields."},
 		"hgetdel":      {summary: "Returns the values of fields and deletes them.", complexityNote: "for N fields named."},
-		"hgetex":       {summary: "Returns the values of fields, and sets or removes their expiry.", complexityNote: "for N fields named."},
+		"hgetex":       {summary: "Returns the values of fields, and sets or removes their expiry.", complexityNote: "for N fields named.", keyNotes: []string{"A change of the expiry is an update."}},
 		"hincrby":      {summary: "Adds an integer to the number in a field; a missing field counts as 0."},
 		"hincrbyfloat": {summary: "Adds a decimal number to the number in a field; a missing field counts as 0."},
 		"hkeys":        {summary: "Returns the names of the fields of a hash.", complexityNote: "for N fields."},

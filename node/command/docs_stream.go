@@ -40,7 +40,6 @@ func streamDocs() map[string]commandDoc {
 		"xreadgroup": {
 			summary:        "Reads streams as a consumer of a group: each new entry goes to one consumer.",
 			complexityNote: "for M entries returned, for each stream.",
-			laterHistory:   map[string]string{"8.4.0": "`CLAIM` first takes over entries that have been pending for long."},
 		},
 		"xrevrange": {
 			summary:        "Returns the entries from one ID back to another, newest first.",

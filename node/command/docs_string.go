@@ -31,7 +31,7 @@ func stringDocs() map[string]commandDoc {
 				"`EX` and `PX` add an expiry, `NX` and `XX` a condition.", "`KEEPTTL` keeps the expiry the key has.",
 				"`GET` returns the old string; `EXAT` and `PXAT` take Unix times.", "`GET` works together with `NX`.",
 			},
-			laterHistory: map[string]string{"8.4.0": "`IFEQ` and `IFNE` compare the old string, `IFDEQ` and `IFDNE` its digest."},
+			laterHistory: map[string]string{"8.1.0": "`IFEQ` compares the old string.", "8.4.0": "`IFEQ` and `IFNE` compare the old string, `IFDEQ` and `IFDNE` its digest."},
 			keyNotes:     []string{"It reads the key only if an option needs the old string, as `GET` does."},
 		},
 		"setex":    {summary: "Sets a key to a string that expires after some seconds."},

@@ -58,7 +58,7 @@ func TestLaterErrorTextsAreReal(t *testing.T) {
 	texts := laterErrors(t)
 	delete(texts, "ErrXReadUnbalanced") // the servers make both from one format
 	delete(texts, "ErrReadGroupUnbalanced")
-	expectInBinaries(t, texts, recording.Later()...)
+	expectInBinaries(t, texts, recording.AllLater()...)
 }
 
 // expectInBinaries expects each text in the program of one of the versions.

@@ -65,3 +65,17 @@ const (
 	ErrWaitOnReplicaValkey = "ERR WAIT cannot be used with replica instances. Please also note that if a replica is configured to be writable (which is not the default) writes to replicas are just local and are not propagated."
 	ErrReplicaVersionF     = "ERR Unrecognized version format: %s"
 )
+
+// Errors of Redis 8.0 to 8.8.
+const (
+	ErrSetFieldsExpiries   = "ERR Only one of EX, PX, EXAT, PXAT or KEEPTTL arguments can be specified"
+	ErrGetFieldsExpiries   = "ERR Only one of EX, PX, EXAT, PXAT or PERSIST arguments can be specified"
+	ErrSetFieldsConditions = "ERR Only one of FXX or FNX arguments can be specified"
+
+	ErrIDCount      = "ERR Number of IDs must be a positive integer"
+	ErrIDsMissing   = "ERR The `numids` parameter must match the number of arguments"
+	ErrReadMinIdle  = "ERR min-idle-time is not an integer or out of range"
+	ErrDigestFormat = "ERR must be exactly 16 hexadecimal characters"
+	ErrPairCount    = "ERR invalid numkeys value"
+	ErrPairsMissing = "ERR wrong number of key-value pairs"
+)

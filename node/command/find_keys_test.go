@@ -2,6 +2,7 @@ package command
 
 import (
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -131,10 +132,23 @@ var keySearchWords = []string{
 
 // With random arguments our keys are the same as Redis's.
 func TestKeysEqualRedis(t *testing.T) {
-	p := startPeer(t, version.Redis70)
 	table := newTable(t, allHandlers())
+	compareKeys(t, startPeer(t, version.Redis70), table, fullNames(table, false), keySearchWords)
+	for _, v := range []version.Version{version.Redis88, version.Valkey91} {
+		t.Run(v.String(), func(t *testing.T) {
+			table := newTableOf(t, v, allHandlers())
+			names := slices.DeleteFunc(fullNames(table, false), func(name string) bool {
+				s := table.Find(name)
+				return !s.HasKeys() || s.Added() == version.All && !slices.Contains(defaultOptionsFrom[version.Redis88], name)
+			})
+			compareKeys(t, startPeer(t, v), table, names, strings.Fields("a b 1 2 2x 0 ifeq IFNE ifdeq ifdne get claim streams group count"))
+		})
+	}
+}
+
+func compareKeys(t *testing.T, p *realServer, table *Table, names, words []string) {
 	r := rand.New(rand.NewPCG(7, 0))
-	for _, full := range fullNames(table, false) {
+	for _, full := range names {
 		spec := table.Find(full)
 		tries := 4
 		if spec.HasKeys() {
@@ -146,7 +160,7 @@ func TestKeysEqualRedis(t *testing.T) {
 			argv := append([]string{"COMMAND", "GETKEYSANDFLAGS"}, strings.Split(full, "|")...)
 			n := max(spec.Arity, -spec.Arity) + r.IntN(9) - 1
 			for len(argv)-2 < n {
-				argv = append(argv, keySearchWords[r.IntN(len(keySearchWords))])
+				argv = append(argv, words[r.IntN(len(words))])
 			}
 			commands = append(commands, argv)
 			ours = append(ours, arrayReply{bulkReply(strings.Join(argv, " ")), run(t, table, 2, argv...)})

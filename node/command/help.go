@@ -96,6 +96,10 @@ func sentinelHelpForms(forms []string, v version.Version) (own []string) {
 		changes = append(changes, "CONFIG SET <param> <value>", "CONFIG SET param value [param value ...]",
 			"CONFIG GET <param>", "CONFIG GET <param> [param param param ...]")
 	}
+	if v.Offers(version.Valkey90) {
+		name := map[bool]string{false: "master", true: "primary"}[v.IsValkey()]
+		changes = append(changes, "FAILOVER <master-name>", "FAILOVER <"+name+"-name> [COORDINATED]")
+	}
 	if v.IsValkey() {
 		changes = append(changes, "MASTERS", "PRIMARIES", "MASTER", "PRIMARY", "master", "primary")
 	}

@@ -3,6 +3,8 @@ package command
 import (
 	"bytes"
 	"math"
+	"slices"
+	"strconv"
 )
 
 // These functions find keys that key specs cannot describe. The tables bind them to commands, see gen.
@@ -79,14 +81,27 @@ func setCommandKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 	return append(dst, KeyRef{1, writeKeyFlags})
 }
 
-// conditionalSetKeys: a condition on the value reads the key too, because the reply tells whether it holds.
+// conditionalSetKeys: a condition on the value needs no permission to read the key.
 func conditionalSetKeys(dst []KeyRef, argv [][]byte) []KeyRef {
-	for i := 3; i < len(argv); i++ {
-		if len(argv[i]) > 2 && isWord(argv[i][:2], "if") {
-			return append(dst, KeyRef{1, readWriteKey})
-		}
+	dst = setCommandKeys(dst, argv)
+	if hasValueCondition(argv, 3) && dst[len(dst)-1].Flags == writeKeyFlags {
+		dst[len(dst)-1].Flags = KeyRW | KeyUpdate
 	}
-	return setCommandKeys(dst, argv)
+	return dst
+}
+
+// delexKeys: DELEX looks at the value only if it has a condition.
+func delexKeys(dst []KeyRef, argv [][]byte) []KeyRef {
+	if hasValueCondition(argv, 2) {
+		return append(dst, KeyRef{1, KeyRW | KeyDelete})
+	}
+	return append(dst, KeyRef{1, KeyRM | KeyDelete})
+}
+
+func hasValueCondition(argv [][]byte, from int) bool {
+	return slices.ContainsFunc(argv[min(from, len(argv)):], func(a []byte) bool {
+		return isWord(a, "ifeq") || isWord(a, "ifne") || isWord(a, "ifdeq") || isWord(a, "ifdne")
+	})
 }
 
 // msetexKeys: MSETEX numkeys key value [key value …].
@@ -94,8 +109,8 @@ func msetexKeys(dst []KeyRef, argv [][]byte) []KeyRef {
 	if len(argv) < 2 {
 		return dst
 	}
-	n := parseLeadingInt(argv[1])
-	if n > (len(argv)-2)/2 {
+	n, err := strconv.Atoi(string(argv[1]))
+	if err != nil || !isCanonicalInt(argv[1]) || n > (len(argv)-2)/2 {
 		return dst
 	}
 	for i := range n {

@@ -149,7 +149,7 @@ func sorted(items []any) []any {
 // inEachVersion runs a comparison for each version whose real server the tests know.
 func inEachVersion(t *testing.T, compare func(*testing.T, *realServer, *Table)) {
 	compare(t, startPeer(t, version.Redis70), newTable(t, allHandlers()))
-	for _, v := range recording.Later() {
+	for _, v := range recording.AllLater() {
 		t.Run(v.String(), func(t *testing.T) { compare(t, startPeer(t, v), newTableOf(t, v, allHandlers())) })
 	}
 }

@@ -35,25 +35,18 @@ func applyVersionLayers(v version.Version) []*Spec {
 			list.put(&group[i])
 		}
 	}
-	for _, l := range append(versionLayers[:len(versionLayers):len(versionLayers)], versionLayer{version.Redis80, redis8Specs()}) {
+	for _, l := range versionLayers {
 		for i := range l.specs {
 			row := &l.specs[i]
 			switch old := list.find(row); {
 			case !v.Offers(row.Added()):
 			case old == nil || v.Behaves(l.since):
 				list.put(row)
-			case v == version.All && len(row.History) > len(old.History): // the other family has added an option
+			case v == version.All && slices.Contains(defaultOptionsFrom[l.since], row.FullName()):
 				both := *old
-				both.Args, both.History = row.Args, row.History
+				both.Arity, both.GetKeys, both.Args, both.History = row.Arity, row.GetKeys, row.Args, row.History
 				list.put(&both)
 			}
-		}
-	}
-	for _, o := range redis8Options() {
-		if v.Offers(o.since) {
-			row := *list.find(&Spec{Name: o.command})
-			o.add(&row)
-			list.put(&row)
 		}
 	}
 	return list.rows

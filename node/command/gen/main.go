@@ -3,9 +3,9 @@
 //
 //	go generate ./node/command
 //
-// Given the paths of Redis 7.2, Redis 7.4 and Valkey 8.0 as arguments, it also generates their changes (changes_*.go):
+// Given the paths of Redis 7.2, 7.4 and 8.8 and of Valkey 8.0 and 9.1 as arguments, it also generates their changes (changes_*.go):
 //
-//	go run ./node/command/gen -dir node/command 7.2/redis-server 7.4/redis-server valkey-server
+//	go run ./node/command/gen -dir node/command 7.2/redis-server 7.4/redis-server 8.8/redis-server 8.0/valkey-server 9.1/valkey-server
 package main
 
 import (
@@ -44,7 +44,7 @@ func run(ctx context.Context, dir string, later ...string) error {
 		return errors.New("the redis-server on PATH is not version 7.0")
 	}
 	if len(later) > 0 {
-		if err := writeChanges(ctx, dir, append(later, redis70)); err != nil {
+		if err := writeChanges(ctx, dir, append([]string{redis70}, later...)); err != nil {
 			return err
 		}
 	}

@@ -13,7 +13,7 @@ import (
 func TestGeneratedFilesAreUpToDate(t *testing.T) {
 	recording.RequireServer(t)
 	var later []string
-	for _, v := range recording.Later() {
+	for _, v := range recording.AllLater() {
 		later = append(later, recording.ServerOf(v))
 	}
 	if slices.Contains(later, "") {

@@ -12,7 +12,7 @@ import (
 // These are facts that redis-server does not report about its commands.
 var (
 	mayReplicateCommands = map[string]bool{
-		"publish": true, "spublish": true, "pfcount": true, "eval": true, "evalsha": true, "fcall": true,
+		"publish": true, "spublish": true, "pfcount": true, "eval": true, "evalsha": true, "fcall": true, "cluster|syncslots": true,
 	}
 	protectedCommands = map[string]bool{
 		"debug": true, "module|load": true, "module|loadex": true, "module|unload": true,
@@ -21,7 +21,7 @@ var (
 	keyFinderNames = map[string]string{
 		"sort": "sortKeys", "sort_ro": "sortReadOnlyKeys", "migrate": "migrateKeys", "set": "setCommandKeys",
 		"bitfield": "bitfieldKeys", "georadius": "georadiusKeys", "georadiusbymember": "georadiusKeys",
-		"xread": "xreadKeys", "xreadgroup": "xreadKeys",
+		"xread": "xreadKeys", "xreadgroup": "xreadKeys", "msetex": "msetexKeys", "delex": "delexKeys",
 		"zunion": "numkeysAt1", "zinter": "numkeysAt1", "zdiff": "numkeysAt1", "zintercard": "numkeysAt1",
 		"sintercard": "numkeysAt1", "lmpop": "numkeysAt1", "zmpop": "numkeysAt1",
 		"blmpop": "numkeysAt2", "bzmpop": "numkeysAt2",
@@ -29,6 +29,8 @@ var (
 		"fcall": "numkeysAt2", "fcall_ro": "numkeysAt2",
 		"zunionstore": "numkeysAfterStore", "zinterstore": "numkeysAfterStore", "zdiffstore": "numkeysAfterStore",
 	}
+	// keyFinderByOption names another function for the releases in which a command has an option.
+	keyFinderByOption = map[string]map[string]string{"set": {"IFDEQ": "conditionalSetKeys"}, "xreadgroup": {"CLAIM": "xreadClaimKeys"}}
 )
 
 // These maps lead from the words in the replies to the names in package command.
@@ -36,7 +38,7 @@ var (
 	commandFlags = map[string]string{
 		"write": "Write", "readonly": "ReadOnly", "denyoom": "DenyOOM", "module": "Module", "admin": "Admin",
 		"pubsub": "PubSub", "noscript": "NoScript", "blocking": "Blocking", "loading": "Loading", "stale": "Stale",
-		"skip_monitor": "SkipMonitor", "skip_slowlog": "SkipSlowlog", "asking": "Asking", "fast": "Fast",
+		"skip_monitor": "SkipMonitor", "skip_slowlog": "SkipSlowlog", "skip_commandlog": "SkipSlowlog", "asking": "Asking", "fast": "Fast",
 		"no_auth": "NoAuth", "no_mandatory_keys": "NoMandatoryKeys", "no_async_loading": "NoAsyncLoading",
 		"no_multi": "NoMulti", "movablekeys": "MovableKeys", "allow_busy": "AllowBusy",
 	}
@@ -85,10 +87,16 @@ func (e *sourceWriter) writeSpec(c *command, parent string) error {
 	if parent != "" {
 		full = quote(c.fullName)
 	}
+	finder := keyFinderNames[c.fullName]
+	for option, name := range keyFinderByOption[c.fullName] {
+		if strings.Contains(fmt.Sprint(c.doc["arguments"]), option) {
+			finder = name
+		}
+	}
 	e.WriteString("{\n")
 	e.writeFields(field{"Name", quote(name)}, field{"Parent", quote(parent)}, field{"fullName", full}, field{"Arity", intLiteral(c.row[1])}, field{"Flags", flags})
 	e.writeFields(field{"ACL", stringSlice(c.row[6], "@")}, field{"Tips", stringSlice(c.row[7], "")})
-	e.writeFields(field{"FirstKey", intLiteral(c.row[3])}, field{"LastKey", intLiteral(c.row[4])}, field{"Step", intLiteral(c.row[5])}, field{"GetKeys", keyFinderNames[c.fullName]})
+	e.writeFields(field{"FirstKey", intLiteral(c.row[3])}, field{"LastKey", intLiteral(c.row[4])}, field{"Step", intLiteral(c.row[5])}, field{"GetKeys", finder})
 	if err := e.writeKeySpecs(c.row[8].([]any)); err != nil {
 		return err
 	}
