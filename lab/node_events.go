@@ -1,12 +1,16 @@
 package lab
 
 import (
+	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -58,6 +62,36 @@ func (l *Lab) withMasterCondition(o Observation) Observation {
 		v.Nodes = append(v.Nodes, l.nodeView(n, nil))
 	}
 	return v.WithCondition(o)
+}
+
+// CheckEvents returns an error if the events of replication contradict the counters in INFO. The events of a real server come from its
+// log, so a new release or a higher loglevel can make them wrong. CheckEvents skips nodes that don't answer, and gives late events a
+// second to arrive. On real servers, [Run] calls it when the test ends.
+func (l *Lab) CheckEvents(ctx context.Context) error {
+	const tries, pause = 20, 50 * time.Millisecond
+	for try := 1; ; try++ {
+		var errs []error
+		for _, n := range l.Nodes() {
+			if n.State() == StateUp && !n.spec.Sentinel {
+				errs = append(errs, n.checkSyncEvents(ctx))
+			}
+		}
+		if err := errors.Join(errs...); err == nil || try == tries || l.Clock().Sleep(ctx, pause) != nil {
+			return err
+		}
+	}
+}
+
+func (n *Node) checkSyncEvents(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, infoTimeout)
+	defer cancel()
+	conn := n.adminConn()
+	defer conn.Close()
+	info, err := conn.Info(ctx, "server", "stats", "replication", "commandstats")
+	if err != nil {
+		return nil // there is nothing to compare with
+	}
+	return view.CheckSyncEvents(n.spec.ID, n.lab.Events(), info)
 }
 
 // crashReports collects the reports of nodes that ended because of a bug in their own code.

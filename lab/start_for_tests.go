@@ -2,8 +2,11 @@ package lab
 
 import (
 	"context"
+	"fmt"
 	"maps"
+	"os"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -16,6 +19,16 @@ const startTimeout = 2 * time.Minute
 // slowStartLogDelay is how long Run waits before the test's log says what is missing.
 const slowStartLogDelay = 5 * time.Second
 
+// printedWarnings has the warnings that this process has printed. A hundred tests on one server need only one.
+var printedWarnings sync.Map
+
+// warnOnce prints a warning on standard error, since go test hides the log of a test that passes.
+func warnOnce(text string) {
+	if _, printed := printedWarnings.LoadOrStore(text, true); !printed && text != "" {
+		fmt.Fprintln(os.Stderr, "redislab: warning:", text)
+	}
+}
+
 // Run starts a topology for a test and closes it when the test ends. It returns when every node accepts connections and every replica is
 // in sync:
 //
@@ -26,6 +39,8 @@ const slowStartLogDelay = 5 * time.Second
 //
 // If a node panics, only that node ends, as if it were killed, and the test fails with the node's report. After DEBUG SEGFAULT and the
 // like, which ask for a crash, the test continues.
+//
+// Run warns on standard error if a real server is newer than any that the lab knows, and if [Lab.CheckEvents] fails at the end.
 //
 // Package inproc has the same function with its backend already chosen: inproc.Run(t, lab.OneToMany(2)).
 func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
@@ -41,6 +56,7 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 		t.Fatal(err)
 	}
 	l.test = t
+	warnOnce(b.Capabilities().Warning().En)
 	stopCapture := goredis.CaptureLog(slices.Collect(maps.Keys(l.idsByAddr())))
 	t.Cleanup(func() {
 		l.crashes.failTest(t)
@@ -52,6 +68,11 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 		}
 		for _, name := range l.clientNames.neverConnected() {
 			t.Log("no client called " + name + " has connected, so faults on its links had no effect")
+		}
+		if b.Capabilities().RealRedis {
+			if err := l.CheckEvents(l.ctx); err != nil {
+				warnOnce(t.Name() + ": don't rely on the lab's events: " + err.Error())
+			}
 		}
 		if clients := stopCapture(); t.Failed() {
 			t.Log(l.failureReport(clients))

@@ -85,6 +85,31 @@ func (c Capabilities) ServerName() say.Text {
 	return say.Text{En: c.Version.Like().Title()}
 }
 
+// Warning says why the lab's events may be wrong on the backend's real server, or returns an empty text. The lab reads them from the
+// server's log, whose lines change from release to release.
+func (c Capabilities) Warning() say.Text {
+	var newest version.Version
+	for _, v := range version.Spoken() {
+		if v.IsValkey() == c.Version.IsValkey() {
+			newest = max(newest, v)
+		}
+	}
+	var server say.Text
+	switch {
+	case !c.RealRedis:
+		return say.Text{}
+	case c.Server == "":
+		server = say.Textf("the server's version is unknown", "服务器的版本未知")
+	case strings.HasSuffix(c.Server, " 255.255.255"):
+		server = say.Textf("%s is a development build, treated as %s", "%s 是开发版，按 %s 对待", c.Server, c.Version.Title())
+	case c.Version > newest:
+		server = say.Textf("%s is newer than %s, the last that the lab knows", "%s 比实验环境已知的最新版本 %s 更新", c.Server, newest.Title())
+	default:
+		return say.Text{}
+	}
+	return say.Textf("%s: events and lessons may be wrong", "%s：事件和课程可能不准确", server)
+}
+
 // Omits reports whether a directive must be left out of the configuration file: a real server doesn't know it, and doesn't need it.
 func (c Capabilities) Omits(d Directive) bool {
 	return c.RealRedis && (d.isVersionDirective() || d.isRedundantIn(c.Version))

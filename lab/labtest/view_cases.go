@@ -3,11 +3,14 @@ package labtest
 import (
 	"context"
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 	"time"
 
 	"redislab/lab"
+	"redislab/node/event"
+	"redislab/node/version"
 )
 
 func viewCases() []testCase {
@@ -20,6 +23,7 @@ func viewCases() []testCase {
 		{name: "ready/names-what-is-missing", body: testReadyNamesWhatIsMissing},
 		{name: "events/in-order", body: testEventsInOrder},
 		{name: "events/of-nodes", requiredCapabilities: []lab.Capability{lab.CanEvents}, body: testNodeEvents},
+		{name: "events/agree-with-counters", body: testEventsAgreeWithCounters, isSlow: true},
 	}
 }
 
@@ -156,6 +160,43 @@ func testNodeEvents(t *testing.T, b lab.Backend) {
 			t.Errorf("want %q before %q, got the order %v", pair[0], pair[1], at)
 		}
 	}
+}
+
+// testEventsAgreeWithCounters counts the events of two full syncs and two partial ones. Valkey uses two connections only on request.
+func testEventsAgreeWithCounters(t *testing.T, b lab.Backend) {
+	l := lab.Run(t, lab.OneToMany(2), b)
+	master, replica := l.MustNode("node-1"), l.MustNode("node-3")
+	wantCounts := func(full, partial, gone int) {
+		t.Helper()
+		want := map[string]int{event.PSync: full + partial, event.ReplicaGone: gone, event.FullSync: full, event.Continue: partial, event.LinkUp: full + partial}
+		await(t, fmt.Sprint("the events ", want), func() (any, bool) {
+			got := map[string]int{event.ReplicaGone: 0, event.Continue: 0}
+			for _, e := range l.Events() {
+				ofMaster := e.Kind == event.PSync || e.Kind == event.ReplicaGone
+				if _, counts := want[e.Kind]; counts && ofMaster == (e.Node == master.ID()) {
+					got[e.Kind]++
+				}
+			}
+			return got, maps.Equal(got, want)
+		})
+		must(t, l.WaitReady(withTimeout(t, waitTimeout)))
+		must(t, l.CheckEvents(t.Context()))
+		stats, err := master.Info(t.Context(), "stats")
+		must(t, err)
+		wantEqual(t, "sync_full", stats["sync_full"], fmt.Sprint(full))
+	}
+	wantCounts(2, 0, 0)
+	wantAcks(t, master, 2, waitTimeout, 2)
+	must(t, master.Do(t.Context(), "CLIENT", "KILL", "TYPE", "replica").Err())
+	wantCounts(2, 2, 2)
+	if b.Capabilities().RealRedis && l.Version().Offers(version.Valkey80) {
+		for _, n := range l.Nodes() {
+			must(t, n.Do(t.Context(), "CONFIG", "SET", "dual-channel-replication-enabled", "yes").Err())
+		}
+	}
+	must(t, replica.Do(t.Context(), "REPLICAOF", "NO", "ONE").Err())
+	must(t, replica.Do(t.Context(), "REPLICAOF", master.Host(), master.Port()).Err())
+	wantCounts(3, 2, 3)
 }
 
 func testCurrentMaster(t *testing.T, b lab.Backend) {

@@ -207,7 +207,8 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 	}
 	file, parse := eventsFile(spec), parseNodeEvent
 	if b.isRealRedis {
-		file, parse = spec.LogFile, func(line string) (lab.Observation, bool) { return view.ParseLogLine(line, time.Now()) }
+		var log view.LogReader
+		file, parse = spec.LogFile, func(line string) (lab.Observation, bool) { return log.Parse(line, time.Now()) }
 	}
 	from := fileSize(file)
 	program, err := b.machine.Start(ctx, spec)

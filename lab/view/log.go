@@ -1,13 +1,14 @@
 package view
 
 import (
+	"regexp"
 	"strings"
 	"time"
 
 	"redislab/node/event"
 )
 
-// logPattern is a log line of redis-server that reports an event.
+// logPattern is a log line of redis-server that reports an event. Without a kind, it only looks like one.
 type logPattern struct{ words, kind string }
 
 // logPatterns returns the log lines that become events, in the words of Redis: see primaryToMasterReplacer. The first one that fits counts.
@@ -16,7 +17,15 @@ func logPatterns() []logPattern {
 		{"Ready to accept connections", event.Ready},
 		{"User requested shutdown", event.Stopping},
 		{"MASTER MODE enabled", event.Role},
+		{"REPLICAOF would result into", ""},
 		{"REPLICAOF ", event.Role},
+
+		// A full sync over two connections: the default since Redis 8.0, and Valkey's dual-channel replication.
+		{"PSYNC is not possible, initialize RDB channel", event.FullSync},
+		{"Trying a partial resynchronization using main channel", ""},
+		{"Dual channel replication: MASTER <-> REPLICA sync: Master accepted", ""},
+		{"Connection with replica (rdbchannel)", ""},
+
 		{"asks for synchronization", event.PSync},
 		{"Trying a partial resynchronization", event.PSyncSent},
 		{"Full resync from master", event.FullSync},
@@ -37,7 +46,7 @@ func logPatterns() []logPattern {
 var primaryToMasterReplacer = strings.NewReplacer("primary", "master", "Primary", "Master", "PRIMARY", "MASTER")
 
 // ParseLogLine returns the event that a line of a Redis or Valkey log reports, or false if it reports none. The line must have been written
-// in the quarter of an hour before now:
+// in the quarter of an hour before now. To count events in a whole log, use a [LogReader].
 //
 //	123:M 22 Nov 2026 14:00:00.000 * Ready to accept connections
 func ParseLogLine(line string, now time.Time) (Observation, bool) {
@@ -56,10 +65,45 @@ func ParseLogLine(line string, now time.Time) (Observation, bool) {
 	plain := primaryToMasterReplacer.Replace(text)
 	for _, p := range logPatterns() {
 		if strings.Contains(plain, p.words) {
-			return Observation{At: at, Kind: p.kind, Text: text}, true
+			return Observation{At: at, Kind: p.kind, Text: text}, p.kind != ""
 		}
 	}
 	return Observation{}, false
+}
+
+// LogReader turns the log of one server into events. The zero value is ready to use.
+//
+// In a full sync over two connections, a master logs two or three requests in the same words. LogReader reports only the first.
+type LogReader struct {
+	asksAgain map[string]bool        // by replica: its next request belongs to the sync that has begun
+	skipped   map[string]Observation // by replica: its latest request, if that wasn't reported
+}
+
+// Parse is like [ParseLogLine] for the next line of the log.
+func (r *LogReader) Parse(line string, now time.Time) (Observation, bool) {
+	if r.asksAgain == nil {
+		r.asksAgain, r.skipped = map[string]bool{}, map[string]Observation{}
+	}
+	if found, ok := matchPattern("%Replica % is capable of % channel synchronization%", line); ok {
+		r.asksAgain[found[1]] = true
+		o, isNew := r.skipped[found[1]] // the earlier sync broke off, and this request began another
+		delete(r.skipped, found[1])
+		return o, isNew
+	}
+	if found, ok := matchPattern("%Sending to replica % RDB end offset%", line); ok {
+		r.asksAgain[found[1]] = true
+	}
+	o, ok := ParseLogLine(line, now)
+	if found, asks := matchPattern("Replica % asks for synchronization", o.Text); asks {
+		replica := found[0]
+		delete(r.skipped, replica)
+		if r.asksAgain[replica] {
+			delete(r.asksAgain, replica)
+			r.skipped[replica] = o
+			return Observation{}, false
+		}
+	}
+	return o, ok
 }
 
 // parseSentinelLog parses a sentinel's event, as sentinelEvent in Redis's sentinel.c writes it:
@@ -133,7 +177,7 @@ func clusterLogPatterns() []clusterLogPattern {
 		{"Currently unable to failover: %", event.ClusterStuck, "reason"},
 		{"Failover election won: I'm the new master.", event.ClusterWon, ""},
 		{"Manual failover user request accepted%", event.ClusterManual, "_ state=accepted"},
-		{"Forced failover user request accepted%", event.ClusterManual, "_ state=forced"},
+		{"Forced failover % request accepted%", event.ClusterManual, "_ _ state=forced"},
 		{"Taking over the master (user request%", event.ClusterManual, "_ state=takeover"},
 		{"Manual failover requested by replica %.", event.ClusterManual, "node state=requested"},
 		{"All master replication stream processed, manual failover can start.", event.ClusterManual, "state=caught-up"},
@@ -147,9 +191,12 @@ func clusterLogPatterns() []clusterLogPattern {
 	}
 }
 
+// defaultNodeName matches what follows the ID of a node without a name: nothing in parentheses since Redis 7.2, and its address in Valkey 9.1.
+var defaultNodeName = regexp.MustCompile(` \(([0-9a-f.:]*:\d+)?\)`)
+
 // parseClusterLog returns the event that the text of a log line reports; false when it reports none.
 func parseClusterLog(text string) (Observation, bool) {
-	text = strings.ReplaceAll(text, " ()", "") // since 7.2 a node's name follows its ID, and most nodes have none
+	text = defaultNodeName.ReplaceAllString(text, "")
 	plain := primaryToMasterReplacer.Replace(text)
 	for _, c := range clusterLogPatterns() {
 		found, ok := matchPattern(c.text, plain)

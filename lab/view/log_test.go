@@ -1,6 +1,7 @@
 package view
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -50,6 +51,72 @@ func TestLogsOfRealServers(t *testing.T) {
 			if !seen[kind] {
 				t.Errorf("%s: no event %s", file, kind)
 			}
+		}
+	}
+}
+
+// TestSyncsOverTwoConnections reads what a master and its replica logged during a full sync, a partial one, a full one that CLIENT KILL broke
+// off, and the full one after that. The master's INFO had sync_full:3.
+func TestSyncsOverTwoConnections(t *testing.T) {
+	for side, want := range map[string]map[string]int{
+		"master":  {event.PSync: 4, event.ReplicaOnline: 2, event.ReplicaGone: 3},
+		"replica": {event.PSyncSent: 4, event.FullSync: 3, event.Continue: 1, event.LinkUp: 3, event.LinkDown: 2},
+	} {
+		for _, server := range []string{"redis-8.8-dev", "valkey-9.1.0"} {
+			text, err := os.ReadFile("testdata/two-connections/" + server + "-" + side + ".log")
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := countEvents(string(text)); !maps.Equal(got, want) {
+				t.Errorf("events of the %s of %s = %v, want %v", side, server, got, want)
+			}
+		}
+	}
+}
+
+func TestSecondConnectionThatNeverComes(t *testing.T) {
+	const (
+		asks    = "1:M 26 Dec 2026 23:05:00.000 * Replica 127.0.0.1:7002 asks for synchronization\n"
+		capable = "1:M 26 Dec 2026 23:05:00.000 * Replica 127.0.0.1:7002 is capable of rdb channel synchronization, and partial sync isn't possible.\n"
+	)
+	if got := countEvents(asks + capable + asks + capable + asks)[event.PSync]; got != 2 {
+		t.Errorf("%d requests, want 2: one that broke off, and one over two connections", got)
+	}
+}
+
+func countEvents(log string) map[string]int {
+	var r LogReader
+	count := map[string]int{}
+	for line := range strings.SplitSeq(log, "\n") {
+		if o, ok := r.Parse(line, time.Now()); ok {
+			count[o.Kind]++
+		}
+	}
+	return count
+}
+
+func TestCheckSyncEvents(t *testing.T) {
+	const ready, psync, full, up = event.Ready, event.PSync, event.FullSync, event.LinkUp
+	for _, c := range []struct {
+		name, info string
+		kinds      []string
+		agree      bool
+	}{
+		{"master", "sync_full:1 sync_partial_ok:1", []string{psync, ready, psync, psync}, true},
+		{"a request counted twice", "sync_full:1", []string{ready, psync, psync}, false},
+		{"a request missed", "sync_full:2", []string{ready, psync}, false},
+		{"counters reset", "sync_full:0 cmdstat_config|resetstat:calls=1", []string{ready, psync}, true},
+		{"Valkey's two connections", "valkey_version:9.1.0 sync_full:1 sync_partial_ok:1", []string{ready, psync}, true},
+		{"replica", "master_link_status:up", []string{ready, full, full, up}, true},
+		{"a full sync missed", "master_link_status:up", []string{ready, up}, false},
+		{"its end missed", "master_link_status:up", []string{ready, full}, false},
+	} {
+		var events []Event
+		for _, kind := range c.kinds {
+			events = append(events, Event{Node: "a", Kind: kind}, Event{Node: "other", Kind: psync})
+		}
+		if err := CheckSyncEvents("a", events, ParseInfo(strings.ReplaceAll(c.info, " ", "\r\n"))); (err == nil) != c.agree {
+			t.Errorf("%s: error = %v, want agreement = %v", c.name, err, c.agree)
 		}
 	}
 }

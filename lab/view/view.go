@@ -1,7 +1,7 @@
 // Package view describes what can be seen of a Redis deployment, as plain data and pure functions. It needs no lab, network or clock.
 //
 //   - Replies become a [View]: [ParseInfo] and [NodeView.ReadInfo], [ParseWatch] for sentinels, [ParseCluster].
-//   - Log lines become events: [ParseLogLine].
+//   - Log lines become events: [LogReader], [ParseLogLine].
 //   - Events become failovers: [Failovers] with sentinels, [Elections] in a cluster.
 //   - Rules say what is wrong: [View.Readiness], [View.Suspects], [SentinelView.Explain], [View.WhyNoElection].
 //

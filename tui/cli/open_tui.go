@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -19,6 +20,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/say"
 	"redislab/tui/app"
 	"redislab/tui/container"
 	"redislab/tui/headless"
@@ -177,7 +179,7 @@ func newAppConfigOn(chosen backend, s settings) (app.Config, *session.Registry, 
 	if err != nil {
 		return cfg, nil, err
 	}
-	cfg = app.Config{Lang: lang, Backend: s.backend, ServerVersion: caps.Server, Chapters: exercises.PathFirst(all), Claims: exercises.Items(), Store: learnerStore{store}, StartupNotice: notice}
+	cfg = app.Config{Lang: lang, Backend: s.backend, ServerVersion: caps.Server, Chapters: exercises.PathFirst(all), Claims: exercises.Items(), Store: learnerStore{store}}
 	cfg.Demo, cfg.ShowStartScreen = play.Demo(), s.openLessonID == "" || s.openAsScene
 	kept := store.Settings()
 	cfg.LastLessonID, _, _ = exercises.Current(kept.Lesson, "", "")
@@ -185,6 +187,7 @@ func newAppConfigOn(chosen backend, s settings) (app.Config, *session.Registry, 
 	if l, err := i18n.Parse(kept.Lang); err == nil && (s.lang == "" || s.preferSavedLang) {
 		cfg.Lang = l
 	}
+	cfg.StartupNotice = strings.TrimSpace(notice + " " + caps.Warning().In(cfg.Lang))
 	if mode := kit.Mode(kept.Mode); slices.Contains(kit.Modes(), mode) {
 		cfg.Mode = mode
 	}
@@ -221,6 +224,13 @@ func (s *settings) chapters() ([]kit.Chapter, error) {
 	}
 	all, err := s.curriculum()
 	return append([]kit.Chapter{ch}, all...), err
+}
+
+// warnAboutServer prints the warning about a backend's real server, if there is one.
+func (s settings) warnAboutServer(w io.Writer, caps lab.Capabilities) {
+	if lang, _ := s.language(); caps.Warning().En != "" { // the caller has reported a bad language
+		fmt.Fprintln(w, say.Sprintf(lang, "redislab: warning: %s", "redislab: 警告：%s", caps.Warning()))
+	}
 }
 
 // probeCapabilities returns what a backend can do, before any lesson needs it.

@@ -219,6 +219,7 @@ func (f *runFlags) run(cmd *cobra.Command, o headless.Options, report func(headl
 		return err
 	}
 	o.ServerVersion = caps.Server
+	f.warnAboutServer(cmd.ErrOrStderr(), caps)
 	return run()
 }
 

@@ -113,6 +113,7 @@ func (f *upFlags) run(cmd *cobra.Command, t lab.Topology) (err error) {
 	if stop(); err != nil {
 		return err
 	}
+	f.warnAboutServer(cmd.ErrOrStderr(), b.Capabilities())
 	l, err := headless.StartTopology(f.ctx, cmd.ErrOrStderr(), t, b, lang, lab.Dir(f.dir), lab.CertifiedAs(f.control.Hosts...))
 	if err != nil {
 		return err
