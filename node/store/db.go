@@ -35,10 +35,10 @@ func (db *DB) expiryTable() *Dict[int64] {
 }
 
 // Len returns the number of keys, including expired ones that have not been deleted yet.
-func (db *DB) Len() int { return db.table().Len() }
+func (db *DB) Len() int { return db.table().Len() - db.countHidden((*DB).KeysInSlot) }
 
 // Expires returns the number of keys with an expiry.
-func (db *DB) Expires() int { return db.expiryTable().Len() }
+func (db *DB) Expires() int { return db.expiryTable().Len() - db.countHidden((*DB).expiresInSlot) }
 
 // Expect makes room for the given numbers of keys and expiry times in an empty database. Fit later frees what was not needed.
 func (db *DB) Expect(keys, expires int) {
@@ -342,7 +342,7 @@ func (db *DB) Modified(key []byte) {
 // Scan visits keys from cursor on and returns the next cursor: see Dict.Scan. It skips expired keys.
 func (db *DB) Scan(cursor uint64, fn func(key string, o *Object)) uint64 {
 	return db.table().Scan(cursor, func(n *Entry[Object]) {
-		if !db.Expired(n.key) {
+		if !db.Expired(n.key) && !db.ks.hides(n.key) {
 			fn(n.key, &n.Val)
 		}
 	})
@@ -350,7 +350,11 @@ func (db *DB) Scan(cursor uint64, fn func(key string, o *Object)) uint64 {
 
 // ScanKeys is Scan for the names only, including those of expired keys.
 func (db *DB) ScanKeys(cursor uint64, fn func(key string)) uint64 {
-	return db.table().Scan(cursor, func(n *Entry[Object]) { fn(n.key) })
+	return db.table().Scan(cursor, func(n *Entry[Object]) {
+		if !db.ks.hides(n.key) {
+			fn(n.key)
+		}
+	})
 }
 
 // Footprint returns the approximate memory of a key with its value in bytes, expired or not, for MEMORY USAGE. ok is false if the key does
@@ -366,7 +370,7 @@ func (db *DB) Footprint(key []byte) (bytes int, ok bool) {
 // Each visits all keys that have not expired until fn returns false. fn must not change the database.
 func (db *DB) Each(fn func(key string, o *Object) bool) {
 	db.table().Each(func(n *Entry[Object]) bool {
-		return db.Expired(n.key) || fn(n.key, &n.Val)
+		return db.Expired(n.key) || db.ks.hides(n.key) || fn(n.key, &n.Val)
 	})
 }
 
@@ -383,12 +387,12 @@ func (db *DB) Expired(key string) bool {
 func (db *DB) Random(r *rand.Rand) (string, bool) {
 	// A replica does not delete expired keys: give up after a while, as Redis does.
 	for tries := 100; db.Len() > 0; tries-- {
-		n := db.table().Random(r)
-		if db.ks.Expiry != ExpiryDelete && tries <= 0 && db.Expires() == db.Len() {
-			return n.key, true
+		key := db.randomVisibleKey(r)
+		if db.ks.Expiry != ExpiryDelete && tries <= 0 && (db.Expires() == db.Len() || len(db.ks.hidden.ranges) > 0) {
+			return key, true
 		}
-		if db.unexpiredEntry([]byte(n.key)) != nil {
-			return n.key, true
+		if db.unexpiredEntry([]byte(key)) != nil {
+			return key, true
 		}
 	}
 	return "", false
@@ -396,7 +400,7 @@ func (db *DB) Random(r *rand.Rand) (string, bool) {
 
 // Flush empties the database and returns the number of keys it had. A running snapshot keeps the old content.
 func (db *DB) Flush() int {
-	n := db.Len()
+	n := db.table().Len()
 	db.ks.Settle()
 	db.keys, db.expires, db.hashExpiries, db.usedBytes, db.expireCursor, db.AvgTTL = nil, nil, nil, 0, 0, 0
 	db.ks.stringPool = stringBlockPool{}

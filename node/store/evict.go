@@ -23,6 +23,15 @@ type evictionCandidate struct {
 // The method is that of Redis's evict.c. The random policies take the databases in turn. The others keep a pool of the best candidates of
 // all samples so far, which comes close to a true LRU/LFU order even with small samples.
 func (ks *Keyspace) Evict(policy string, samples int) (dbID int, key string, ok bool) {
+	for range maxHiddenVictims {
+		if dbID, key, ok = ks.chooseVictim(policy, samples); !ok || !ks.hides(key) {
+			return dbID, key, ok
+		}
+	}
+	return 0, "", false
+}
+
+func (ks *Keyspace) chooseVictim(policy string, samples int) (dbID int, key string, ok bool) {
 	volatile := strings.HasPrefix(policy, "volatile-")
 	if !volatile && !strings.HasPrefix(policy, "allkeys-") {
 		return 0, "", false
@@ -50,9 +59,9 @@ func (ks *Keyspace) Evict(policy string, samples int) (dbID int, key string, ok 
 
 func (db *DB) evictableCount(volatile bool) int {
 	if volatile {
-		return db.Expires()
+		return db.expiryTable().Len()
 	}
-	return db.Len()
+	return db.table().Len()
 }
 
 func (ks *Keyspace) randomVictim(volatile bool) (dbID int, key string, ok bool) {

@@ -11,7 +11,7 @@ func (ks *Keyspace) ActiveExpire(stale int, within func() bool) {
 	}
 	var sampled, expired int
 	for _, db := range ks.dbs {
-		for db.Expires() > 0 {
+		for db.expiryTable().Len() > 0 {
 			n, dead := db.expireOneSample()
 			sampled, expired = sampled+n, expired+dead
 			if !within() {
@@ -42,6 +42,9 @@ func (db *DB) expireOneSample() (sampled, dead int) {
 	for buckets := 0; sampled < expireSampleSize && buckets < 20*expireSampleSize; buckets++ {
 		db.expireCursor = db.expiryTable().Scan(db.expireCursor, func(n *Entry[int64]) {
 			sampled++
+			if db.ks.hides(n.key) {
+				return
+			}
 			if db.ks.Now > n.Val {
 				due = append(due, n.key)
 				return

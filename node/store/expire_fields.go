@@ -90,7 +90,9 @@ func (ks *Keyspace) ActiveExpireFields(expired func(db *DB, key string, gone boo
 	}
 	for _, db := range ks.dbs {
 		for db.hashExpiries.len() > 0 && ks.Passed(db.hashExpiries.earliest().at) {
-			if key := db.hashExpiries.earliest().name; db.Exists(unsafeBytes(key)) { // the key itself may have expired
+			if key := db.hashExpiries.earliest().name; ks.hides(key) {
+				db.hashExpiries.set(key, ks.Now+hiddenFieldsDelay)
+			} else if db.Exists(unsafeBytes(key)) { // the key itself may have expired
 				if deleted, gone := db.ExpireFields(unsafeBytes(key), fieldsPerExpiryStep); deleted > 0 {
 					expired(db, key, gone)
 				}

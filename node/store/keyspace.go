@@ -53,6 +53,7 @@ type Keyspace struct {
 	NoTouch bool // look-ups and overwrites don't count as a use
 
 	dbs                 []*DB
+	hidden              hiddenSlots
 	pendingEdits        []pendingEdit // values that Edit returned during this command
 	stringPool          stringBlockPool
 	spareLimitReduction int   // by how much LimitSpares has lowered maxSpareBytes
@@ -216,11 +217,11 @@ func (ks *Keyspace) Adopt(other *Keyspace) {
 	ks.evictionPool = nil
 }
 
-// Size returns the number of keys in all databases.
+// Size returns the number of keys in all databases, including hidden ones.
 func (ks *Keyspace) Size() int {
 	total := 0
 	for _, db := range ks.dbs {
-		total += db.Len()
+		total += db.table().Len()
 	}
 	return total
 }

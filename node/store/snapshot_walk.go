@@ -39,7 +39,7 @@ func (ks *Keyspace) BeginWalk(emit func(Saved)) *Walk {
 	ks.nextEpoch()
 	w := &Walk{ks: ks, emit: emit}
 	for _, db := range ks.dbs {
-		if db.Len() > 0 {
+		if db.table().Len() > 0 {
 			w.dbs = append(w.dbs, walkedDB{db.ID, db.table(), db.expiryTable()})
 		}
 	}
