@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/redis/go-redis/v9"
+
 	"redislab/lab/internal/clusteradmin"
 	"redislab/lab/internal/goredis"
 	"redislab/lab/say"
@@ -24,6 +26,10 @@ type Move struct {
 	// Over spreads the move evenly over this time on the lab's clock; 0 means as fast as possible. Meanwhile a few slots are always open,
 	// with their keys already at the target, so clients get ASK as they do when slots hold a lot of data.
 	Over time.Duration
+	// Atomic lets the servers move the slots by themselves, in the background. No slot is ever open, so clients get no ASK, and Batch
+	// is ignored. It needs Valkey 9, a real Redis 8.4 or later, or our node with speaks valkey-9.1. Moved.Keys then counts the keys that
+	// the slots had in database 0 when their move began.
+	Atomic bool
 }
 
 // Moved is the progress of a Move.
@@ -40,10 +46,14 @@ const batchInterval = 300 * time.Millisecond
 
 // slotsAtOnce returns how many of the move's slots are open at once.
 func (m Move) slotsAtOnce(of int) int {
-	if m.Over <= 0 {
-		return maxOpenSlots
+	limit := maxOpenSlots
+	if m.Atomic {
+		limit = SlotCount
 	}
-	return int(min(max(time.Duration(of)*batchInterval/m.Over, 1), maxOpenSlots))
+	if m.Over <= 0 {
+		return limit
+	}
+	return int(min(max(time.Duration(of)*batchInterval/m.Over, 1), time.Duration(limit)))
 }
 
 // MoveSlots moves slots and their keys to another master, while clients keep working. When ctx ends, the slots that are already moving
@@ -71,14 +81,17 @@ func (l *Lab) MoveSlots(ctx context.Context, m Move) (Moved, error) {
 	for _, g := range groups {
 		done.Of += len(g.slots)
 	}
-	began := l.Clock().Now()
+	began, move := l.Clock().Now(), l.moveBatch
+	if m.Atomic {
+		move = l.moveAtomically
+	}
 	for _, g := range groups {
 		for part := range slices.Chunk(g.slots, m.slotsAtOnce(done.Of)) {
 			if ctx.Err() != nil {
 				return done, say.Errorf("moving slots: %d of %d are moved: %w", "迁移槽：已迁移 %d 个，共 %d 个：%w", done.Slots, done.Of, ctx.Err())
 			}
 			due := began.Add(m.Over / time.Duration(done.Of) * time.Duration(done.Slots+len(part)))
-			keys, err := l.moveBatch(ctx, &SlotMove{slots: part, From: g.from, To: to, lab: l, keysPerMigrate: m.Batch}, due)
+			keys, err := move(ctx, &SlotMove{slots: part, From: g.from, To: to, lab: l, keysPerMigrate: m.Batch}, due)
 			done.Keys += keys
 			if err != nil {
 				return done, say.Errorf("moving slots %s from %s to %s: %w", "把槽 %s 从 %s 迁到 %s：%w", clusteradmin.SlotRanges(part), g.from.ID(), to.ID(), err)
@@ -105,12 +118,73 @@ func (l *Lab) moveBatch(ctx context.Context, m *SlotMove, due time.Time) (early 
 		if early, err = m.Keys(work, clusteradmin.AllKeys); err != nil {
 			return early, err
 		}
-		pause, stop := l.contextUntilClosed(ctx)
-		_ = l.Clock().Sleep(pause, due.Sub(l.Clock().Now())) // an interrupted pause only closes the slots sooner
-		stop()
+		l.waitUntilDue(ctx, due)
 	}
 	rest, err := m.Finish(work)
 	return early + rest, err
+}
+
+// moveAtomically is moveBatch for an atomic move. It returns when the slots are due, and the source and the target agree on their owner.
+func (l *Lab) moveAtomically(ctx context.Context, m *SlotMove, due time.Time) (keys int, err error) {
+	work, cancel := l.contextUntilClosed(context.WithoutCancel(ctx))
+	defer cancel()
+	for _, n := range []*Node{m.From, m.To} {
+		if err := clusteradmin.CheckAtomic(n, l.backend.Capabilities().RealRedis); err != nil {
+			return 0, err
+		}
+	}
+	if err := m.awaitSourceEpoch(work); err != nil {
+		return 0, err
+	}
+	if err := m.awaitOwner(work, m.To, m.From); err != nil {
+		return 0, err
+	}
+	job, err := m.migration().StartAtomic(work)
+	if err != nil {
+		return 0, err
+	}
+	var state string
+	if timeout := l.waitUntilMet(work, movingSlotsTitle(), func() []say.Text {
+		if state, err = job.Poll(work); state == "" {
+			return nil
+		}
+		return []say.Text{say.Textf("the migration is in the state %s", "迁移处于 %s 状态", state)}
+	}); timeout != nil {
+		job.Cancel(work)
+		return 0, timeout
+	}
+	if err != nil {
+		return 0, err
+	}
+	err = m.awaitOwner(work, m.From, m.To)
+	l.waitUntilDue(ctx, due)
+	return job.Keys, err
+}
+
+func movingSlotsTitle() say.Text { return say.Text{En: "moving slots", Zh: "迁移槽"} }
+
+// awaitOwner waits until a node knows that owner has the slots. Slots that move atomically change hands together, so it checks the ends only.
+func (m *SlotMove) awaitOwner(ctx context.Context, at, owner *Node) error {
+	return m.lab.waitUntilMet(ctx, movingSlotsTitle(), func() []say.Text {
+		ranges, err := at.Client().ClusterSlots(ctx).Result()
+		for _, s := range []int{m.slots[0], m.slots[len(m.slots)-1]} {
+			if !slices.ContainsFunc(ranges, func(r redis.ClusterSlot) bool {
+				return r.Start <= s && s <= r.End && len(r.Nodes) > 0 && r.Nodes[0].ID == owner.ClusterID()
+			}) {
+				return []say.Text{say.Textf("%s does not know yet that %s has slot %d (%v)", "%s 还不知道 %s 拥有槽 %d（%v）", at.ID(), owner.ID(), s, err)}
+			}
+		}
+		return nil
+	})
+}
+
+// waitUntilDue waits until a time on the lab's clock, or until ctx ends.
+func (l *Lab) waitUntilDue(ctx context.Context, due time.Time) {
+	pause, stop := l.contextUntilClosed(ctx)
+	defer stop()
+	if left := due.Sub(l.Clock().Now()); left > 0 {
+		_ = l.Clock().Sleep(pause, left) // an interrupted pause only ends the move sooner
+	}
 }
 
 type slotsBySource struct {
@@ -263,7 +337,7 @@ func (m *SlotMove) awaitSourceEpoch(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return m.lab.waitUntilMet(ctx, say.Text{En: "moving a slot back", Zh: "把槽迁回"}, func() []say.Text {
+	return m.lab.waitUntilMet(ctx, movingSlotsTitle(), func() []say.Text {
 		if known, err := clusteradmin.ClusterInfoNumber(ctx, m.To, "cluster_current_epoch", 0); err != nil || known < claimed {
 			return []say.Text{say.Textf("%s has not heard of the last move (%d of epoch %d, %v)",
 				"%s 还不知道上一次迁移（纪元 %d，应为 %d，%v）", m.To.ID(), known, claimed, err)}

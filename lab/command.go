@@ -59,7 +59,7 @@ func commandSpecs() []commandSpec {
 		{"load", "KIND PER-SECOND", parseLoad},
 		{"plan", "REPLICAS [HOST ...]", parsePlan},
 		{"create", "[REPLICAS]", parseCreate},
-		{"reshard", "SLOTS FROM TO [over DURATION]", parseReshard},
+		{"reshard", "SLOTS FROM TO [atomic] [over DURATION]", parseReshard},
 		slotCommand("open-slot", "NODE", openSlot),
 		slotCommand("move-keys", "COUNT", moveKeys),
 		slotCommand("close-slot", "NODE", closeSlot),
@@ -281,8 +281,13 @@ func parseCreate(args []string) (commandFunc, error) {
 }
 
 // parseReshard parses "reshard 1000 node-1 node-2", which may end in "over 15s" for a move that is slow enough to watch.
+// The word "atomic" after the nodes asks for an atomic move.
 func parseReshard(args []string) (commandFunc, error) {
 	var over time.Duration
+	atomic := len(args) > 3 && args[3] == "atomic"
+	if atomic {
+		args = slices.Concat(args[:3], args[4:])
+	}
 	if len(args) == 5 && args[3] == "over" {
 		var err error
 		if over, err = parseDuration(args[4]); err != nil {
@@ -306,7 +311,7 @@ func parseReshard(args []string) (commandFunc, error) {
 		if err != nil {
 			return err
 		}
-		_, err = l.MoveSlots(ctx, Move{Count: count, From: nodes[0], To: nodes[1], Over: over})
+		_, err = l.MoveSlots(ctx, Move{Count: count, From: nodes[0], To: nodes[1], Over: over, Atomic: atomic})
 		return err
 	}), nil
 }

@@ -53,8 +53,8 @@ func (m Migration) Open(ctx context.Context) error {
 	return m.SetSlots(ctx, m.From, "MIGRATING", m.To.ClusterID())
 }
 
-// Migrate moves up to count keys and returns how many it moved.
-func (m Migration) Migrate(ctx context.Context, count int) (int, error) {
+// countKeys asks the source how many keys each slot has.
+func (m Migration) countKeys(ctx context.Context) ([]*redis.IntCmd, error) {
 	counted := make([]*redis.IntCmd, len(m.Slots))
 	_, err := m.From.Client().Pipelined(ctx, func(p redis.Pipeliner) error {
 		for i, s := range m.Slots {
@@ -62,8 +62,14 @@ func (m Migration) Migrate(ctx context.Context, count int) (int, error) {
 		}
 		return nil
 	})
+	return counted, nodeError(m.From, err)
+}
+
+// Migrate moves up to count keys and returns how many it moved.
+func (m Migration) Migrate(ctx context.Context, count int) (int, error) {
+	counted, err := m.countKeys(ctx)
 	if err != nil {
-		return 0, nodeError(m.From, err)
+		return 0, err
 	}
 	moved := 0
 	for i, s := range m.Slots {
