@@ -14,6 +14,7 @@ func (n *Node) clusterHandlers() map[string]command.Handler {
 		all[name] = n.cmdCluster
 	}
 	all["cluster|help"] = n.cmdClusterHelp
+	all["cluster|flushslot"] = n.cmdClusterFlushSlot
 	return all
 }
 
@@ -26,8 +27,11 @@ func (n *Node) cmdCluster(ctx *command.Ctx) {
 	c := ctx.Client.(*client)
 	in := cluster.Command{Proto: ctx.Proto, Plain: c.isPlaintext(), IPv6: c.isIPv6(), FromMaster: c.hasFlag(flagMaster), Args: argStrings(ctx, 1)}
 	switch ctx.Spec.Name {
-	case "failover":
-		in.Client = c.clientListLine()
+	case "failover", "meet", "forget", "replicate", "reset":
+		in.Client = c.logLine()
+	case "countkeysinslot", "getkeysinslot":
+		n.cluster.selectedDB = ctx.DB
+		defer func() { n.cluster.selectedDB = nil }()
 	case "setslot":
 		if n.holdSetSlot(ctx, in) {
 			return

@@ -11,10 +11,17 @@ import (
 type clusterData struct{ n *Node }
 
 // KeysInSlot implements cluster.Data.
-func (d clusterData) KeysInSlot(slot int) int { return d.n.ks.DB(0).KeysInSlot(slot) }
+func (d clusterData) KeysInSlot(slot int) int {
+	if db := d.n.cluster.selectedDB; db != nil {
+		return db.KeysInSlot(slot)
+	}
+	return d.n.keysInSlot(slot)
+}
 
 // Keys implements cluster.Data.
-func (d clusterData) Keys(slot, limit int) []string { return d.n.ks.DB(0).SlotKeys(slot, limit) }
+func (d clusterData) Keys(slot, limit int) []string {
+	return d.n.cluster.selectedDB.SlotKeys(slot, limit)
+}
 
 // Empty implements cluster.Data.
 func (d clusterData) Empty() bool { return d.n.ks.Size() == 0 }

@@ -6,6 +6,7 @@ import (
 	"redislab/node/cluster"
 	"redislab/node/command"
 	"redislab/node/slot"
+	"redislab/node/store"
 	"redislab/node/version"
 )
 
@@ -65,9 +66,9 @@ const propagateSlotDeletionSince = version.Redis72
 
 // deleteKeysInSlots deletes the keys of slots that another node serves now. Subscribers of keyspace events are never told.
 func (n *Node) deleteKeysInSlots(slots []int) {
-	db, lazy := n.ks.DB(0), n.directives.Bool("lazyfree-lazy-server-del")
+	lazy := n.directives.Bool("lazyfree-lazy-server-del")
 	for _, slot := range slots {
-		for _, key := range db.SlotKeys(slot, db.KeysInSlot(slot)) {
+		n.eachKeyInSlot(slot, func(db *store.DB, key string) {
 			db.Delete([]byte(key))
 			if n.version.Behaves(propagateSlotDeletionSince) {
 				n.beginExecutionUnit()
@@ -76,6 +77,6 @@ func (n *Node) deleteKeysInSlots(slots []int) {
 				n.saveState.dirty++
 				n.endExecutionUnit(nil)
 			}
-		}
+		})
 	}
 }

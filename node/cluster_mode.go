@@ -14,6 +14,7 @@ import (
 	"redislab/node/host"
 	"redislab/node/link"
 	"redislab/node/repl"
+	"redislab/node/store"
 	"redislab/node/version"
 )
 
@@ -36,6 +37,7 @@ type clusterShell struct {
 	lastPacketBytes    []byte            // the last packet as bytes, since many packets go to several nodes
 	lastPacket         *bus.Packet
 	pendingSetSlots    []*pendingSetSlot
+	selectedDB         *store.DB // set while COUNTKEYSINSLOT or GETKEYSINSLOT runs: they see only the client's database
 
 	slotStatsEnabled bool // cluster-slot-stats-enabled
 	execSlot         int  // of the transaction that runs, while counting
@@ -45,10 +47,10 @@ func (n *Node) inCluster() bool {
 	return n.directives.Bool("cluster-enabled") && !n.directives.Sentinel()
 }
 
-// databaseCount returns the number of databases. Since Redis 7.2, a cluster node has only one.
+// databaseCount returns the number of databases. Since Redis 7.2, a cluster node has only one, unless cluster-databases says otherwise.
 func (n *Node) databaseCount() int {
 	if n.inCluster() && n.version.Behaves(version.Redis72) {
-		return 1
+		return int(n.directives.Int("cluster-databases"))
 	}
 	return int(n.directives.Int("databases"))
 }
@@ -56,7 +58,7 @@ func (n *Node) databaseCount() int {
 // openCluster reads nodes.conf, creates the machine and opens the bus port. The node accepts connections there only from startCluster
 // on. The ports for clients are open already.
 func (n *Node) openCluster() error {
-	if count := n.directives.Int("databases"); count != int64(n.databaseCount()) {
+	if count := n.directives.Int("databases"); count != int64(n.databaseCount()) && !n.clusterHasDatabases() {
 		n.warnf("WARNING: Changing databases number from %d to 1 since we are in cluster mode", count)
 		if err := n.directives.SetInternal("databases", "1"); err != nil {
 			return err
@@ -89,7 +91,7 @@ func (n *Node) startCluster() error {
 	if c == nil {
 		return nil
 	}
-	if n.ks.Size() != n.ks.DB(0).Len() {
+	if n.ks.Size() != n.ks.DB(0).Len() && !n.clusterHasDatabases() {
 		return errKeysOutsideDB0
 	}
 	c.machine.DataLoaded(n.now)
@@ -129,7 +131,9 @@ func (n *Node) runClusterOutput(out cluster.Output) {
 	case cluster.Save:
 		if err := c.file.save(out); err != nil {
 			n.warnf("%v", err)
-			n.host.End(errClusterSave)
+			if n.directives.String("cluster-config-save-behavior") == "sync" {
+				n.host.End(errClusterSave)
+			}
 		}
 	case cluster.Dial:
 		c.links.Dial(out.Conn, net.JoinHostPort(out.IP, strconv.Itoa(out.Port)))
@@ -192,6 +196,11 @@ func (n *Node) clusterOptions() cluster.Options {
 		PingInterval:          time.Duration(min(s.Int("cluster-ping-interval"), math.MaxInt32)) * time.Millisecond,
 		ForgetSeconds:         uint64(s.Int("cluster-blacklist-ttl")),
 		SlotStats:             s.Bool("cluster-slot-stats-enabled"),
+		ManualFailoverTimeout: time.Duration(s.Int("cluster-manual-failover-timeout")) * time.Millisecond,
+		GossipPercent:         int(s.Int("cluster-message-gossip-perc")),
+		AnnounceClientPort:    int(s.Int("cluster-announce-client-port")),
+		AnnounceClientTLSPort: int(s.Int("cluster-announce-client-tls-port")),
+		AvailabilityZone:      s.String("availability-zone"),
 	}
 }
 

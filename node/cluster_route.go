@@ -20,7 +20,7 @@ func (n *Node) clusterRouteError(c *client, spec *command.Spec, argv [][]byte, f
 	if !spec.Routed() && spec.Name != "exec" || c.hasFlag(flagMaster) {
 		return ""
 	}
-	keys := routedKeys{n: n, refs: n.cluster.keyRefsScratch, areChannels: n.routedByChannel(spec)}
+	keys := routedKeys{n: n, db: c.db, refs: n.cluster.keyRefsScratch, areChannels: n.routedByChannel(spec)}
 	write := flags&command.Write != 0 // EXEC never counts as a write while the cluster is down
 	if spec.Name == "exec" && c.multi != nil {
 		if c.hasFlag(flagDirtyExec|flagDirtyCAS) && n.version.Behaves(version.Valkey80) {
@@ -29,10 +29,14 @@ func (n *Node) clusterRouteError(c *client, spec *command.Spec, argv [][]byte, f
 		for i := range c.multi.queue {
 			keys.areChannels = keys.areChannels || n.version.Behaves(routeChannelsInMultiSince) && n.routedByChannel(c.multi.queue[i].spec)
 			keys.add(c.multi.queue[i].spec, c.multi.queue[i].argv)
+			keys.db = n.databaseAfter(c.multi.queue[i].spec, c.multi.queue[i].argv, keys.db)
 		}
 		flags |= c.multi.combinedFlags
 	} else {
 		keys.add(spec, argv)
+	}
+	if c.multi != nil && spec.Name != "exec" && n.version.Behaves(clusterDatabasesSince) {
+		keys.missingCount = 0 // only EXEC knows which database a queued command uses
 	}
 	n.cluster.keyRefsScratch = keys.refs[:0]
 	if keys.count == 0 {
@@ -44,6 +48,7 @@ func (n *Node) clusterRouteError(c *client, spec *command.Spec, argv [][]byte, f
 		Asking:   c.hasFlag(flagAsking) || spec.Flags&command.Asking != 0,
 		ReadOnly: c.hasFlag(flagReadOnly) && flags&command.Write == 0,
 		Migrate:  spec.Name == "migrate",
+		OtherDB:  keys.otherDB,
 		PubSub:   keys.areChannels,
 		Plain:    c.isPlaintext(),
 		IPv6:     c.isIPv6(),
@@ -56,12 +61,14 @@ const routeChannelsInMultiSince = version.Redis74 | version.Valkey80
 // routedByChannel reports whether a command is routed by shard channels. Redis 7.4 routes SUNSUBSCRIBE as if it named keys, so it refuses
 // some that other versions accept.
 func (n *Node) routedByChannel(spec *command.Spec) bool {
-	return spec.Group == "pubsub" && spec.Routed() && (spec.Name != "sunsubscribe" || n.version == version.All || !n.version.Behaves(version.Redis74))
+	return spec.Group == "pubsub" && spec.Routed() && (spec.Name != "sunsubscribe" || n.version == version.All || !n.version.Behaves(version.Redis74) || n.version.Behaves(version.Redis88))
 }
 
 // routedKeys collects what decides where one or several commands go.
 type routedKeys struct {
 	n            *Node
+	db           *store.DB        // of the current command
+	otherDB      bool             // a command takes a key to another database
 	refs         []command.KeyRef // of the current command
 	areChannels  bool             // the names are shard channels, not keys
 	firstKey     []byte
@@ -86,18 +93,19 @@ func (k *routedKeys) add(spec *command.Spec, argv [][]byte) {
 			continue
 		}
 		k.count++
-		if k.slotMoving && !k.areChannels && !k.n.keyExists(key) {
+		if k.slotMoving && !k.areChannels && !k.n.keyExists(k.db, key) {
 			k.missingCount++
 		}
 	}
+	k.otherDB = k.otherDB || k.slotMoving && k.n.clusterHasDatabases() && leavesDatabase(spec, argv, k.db)
 }
 
 // keyExists reports whether a key is there and has not expired. It deletes nothing.
-func (n *Node) keyExists(key []byte) bool {
+func (n *Node) keyExists(db *store.DB, key []byte) bool {
 	was := n.ks.Expiry
 	defer func() { n.ks.Expiry = was }()
 	n.ks.Expiry = store.ExpiryHide
-	return n.ks.DB(0).Exists(key)
+	return db.Exists(key)
 }
 
 // replyRedirect replies with the error from route. EXEC ends its transaction at once; another command in a transaction

@@ -99,7 +99,7 @@ func (n *Node) countSlotDelivery(channel string, size int) {
 // resetSlotUsage is for CONFIG RESETSTAT.
 func (n *Node) resetSlotUsage() {
 	if n.cluster != nil {
-		n.cluster.machine.ResetUsage()
+		n.cluster.machine.ResetStats()
 	}
 }
 

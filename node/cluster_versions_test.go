@@ -16,7 +16,7 @@ import (
 
 func TestClusterCompatLater(t *testing.T) {
 	t.Parallel()
-	for _, v := range recording.Later() {
+	for _, v := range recording.AllLater() {
 		for _, c := range []pairCase{{name: "later", script: laterVersionsScript}, {name: "usage", script: slotUsageScript}} {
 			if c.name == "usage" && !v.IsValkey() {
 				continue

@@ -46,7 +46,7 @@ func (n *Node) cmdSelect(ctx *command.Ctx) {
 	case !ok:
 		ctx.Error(command.ErrNotInteger)
 		return
-	case n.cluster != nil && id != 0:
+	case n.cluster != nil && id != 0 && !n.clusterHasDatabases():
 		ctx.Error(command.ErrClusterSelect)
 		return
 	case int64(int32(id)) != id:

@@ -16,6 +16,9 @@ type Aux struct {
 	OtherPort  int
 	ClientIPv4 string
 	ClientIPv6 string
+	Zone       string
+
+	ClientPort, ClientTLSPort int // 0 if the file doesn't say
 }
 
 const (
@@ -33,13 +36,26 @@ func (n *NodeState) appendAux(b []byte, v version.Version) []byte {
 		b = append(b, ',')
 	}
 	x := &n.Aux
-	for _, f := range [...][2]string{{"client-ipv6", x.ClientIPv6}, {"client-ipv4", x.ClientIPv4}, {x.OtherName, strconv.Itoa(x.OtherPort)},
+	for _, f := range [...][2]string{{"availability-zone", x.Zone}, {"client-tls-port", portOrEmpty(x.ClientTLSPort)}, {"client-tcp-port", portOrEmpty(x.ClientPort)},
+		{"client-ipv6", x.ClientIPv6}, {"client-ipv4", x.ClientIPv4}, {x.OtherName, strconv.Itoa(x.OtherPort)},
 		{"nodename", x.Name}, {"shard-id", x.Shard}} {
 		if f[0] != "" && sanitizeForNodesConf(f[1]) != "" && validAux(f[1], v) {
 			b = append(b, ","+f[0]+"="+f[1]...)
 		}
 	}
 	return b
+}
+
+func portOrEmpty(port int) string {
+	if port == 0 {
+		return ""
+	}
+	return strconv.Itoa(port)
+}
+
+func loadPort(value string) (port int, ok bool) {
+	port = atoi(value)
+	return port, value != "" && len(value) <= 5 && port >= 0 && port <= 65535
 }
 
 func validAux(s string, v version.Version) bool {
@@ -58,8 +74,14 @@ func (x *Aux) load(fields string, v version.Version) bool {
 		case name == "nodename":
 			x.Name = printableOrEmpty(value)
 		case name == auxTLSPort || name == auxTCPPort:
-			x.OtherName, x.OtherPort = name, atoi(value)
-			ok = value != "" && len(value) <= 5 && x.OtherPort >= 0 && x.OtherPort <= 65535
+			x.OtherName = name
+			x.OtherPort, ok = loadPort(value)
+		case name == "client-tcp-port" && v.Offers(valkey9BusSince):
+			x.ClientPort, ok = loadPort(value)
+		case name == "client-tls-port" && v.Offers(valkey9BusSince):
+			x.ClientTLSPort, ok = loadPort(value)
+		case name == "availability-zone" && v.Behaves(valkey9BusSince):
+			x.Zone = value
 		case name == "client-ipv4" && v.Offers(valkeyBusSince):
 			x.ClientIPv4, ok = value, ipOrEmpty(value) == value
 		case name == "client-ipv6" && v.Offers(valkeyBusSince):
@@ -101,7 +123,8 @@ func (s *State) loadShards(list string) {
 
 // auxFieldsOf returns what nodes.conf says about a node after its address.
 func (m *Machine) auxFieldsOf(n *node) Aux {
-	x := Aux{Shard: n.shardID, Name: n.name, OtherName: auxTLSPort, OtherPort: n.otherPort, ClientIPv4: n.clientIPv4, ClientIPv6: n.clientIPv6}
+	x := Aux{Shard: n.shardID, Name: n.name, OtherName: auxTLSPort, OtherPort: n.otherPort, ClientIPv4: n.clientIPv4, ClientIPv6: n.clientIPv6,
+		Zone: n.zone, ClientPort: n.clientPort, ClientTLSPort: n.clientTLSPort}
 	if m.options.TLS {
 		x.OtherName = auxTCPPort
 	}
@@ -111,6 +134,7 @@ func (m *Machine) auxFieldsOf(n *node) Aux {
 // restoreAux adopts what auxFieldsOf has returned, perhaps before tls-cluster was changed.
 func (m *Machine) restoreAux(n *node, x *Aux) {
 	n.name, n.clientIPv4, n.clientIPv6, n.otherPort = x.Name, x.ClientIPv4, x.ClientIPv6, x.OtherPort
+	n.zone, n.clientPort, n.clientTLSPort = x.Zone, x.ClientPort, x.ClientTLSPort
 	if x.OtherName != "" && (x.OtherName == auxTLSPort) == m.cfg.Options.TLS {
 		n.port, n.otherPort = n.otherPort, n.port
 	}

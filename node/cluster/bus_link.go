@@ -12,6 +12,8 @@ type link struct {
 	createdAt int64
 	remoteIP  string // IP address of the other side, for inbound links only
 	localIP   string // our own IP address
+
+	readsExtensions bool // a packet on it had ExtData
 }
 
 // dial connects to a node.
@@ -44,6 +46,28 @@ func (m *Machine) onLinkUp(in LinkUp) {
 	m.log(Debug, "Connecting with Node %s at %s:%d", n.id, n.ip, n.busPort)
 }
 
+// handshakeTimeout returns how long a handshake may take, in milliseconds.
+func (m *Machine) handshakeTimeout() int64 { return max(m.nodeTimeoutMs(), 1000) }
+
+// repeatMeet sends MEET to a node that does not connect to us. It may have given up its side of the handshake, and then doesn't know us.
+func (m *Machine) repeatMeet(n *node) {
+	if n.inboundLink != nil || n.link == nil || !n.link.up || !n.capabilities.isValkey9 || !m.version.Behaves(valkey9BusSince) ||
+		n.hasFlag(bus.InHandshake|bus.SendMeet|bus.PFail|bus.Failed) || m.now-max(n.createdAt, n.inboundLostAt, n.meetSentAt) <= m.handshakeTimeout() {
+		return
+	}
+	n.flags |= bus.SendMeet
+	m.log(Notice, "Sending MEET packet to node %s because there is no inbound link for it", m.nodeLogName(n))
+	m.sendPing(n.link, bus.Meet)
+}
+
+// acceptRepeatedMeet connects again to a known node that has sent MEET, because our connection does not reach it.
+func (m *Machine) acceptRepeatedMeet(n *node) {
+	if n.link != nil && m.now-n.createdAt > m.handshakeTimeout() && m.version.Behaves(valkey9BusSince) {
+		m.log(Notice, "Freeing outbound link to node %s after receiving a MEET packet from this known node", m.nodeLogName(n))
+		m.closeLink(n.link)
+	}
+}
+
 // onLinkDown forgets a connection that has ended. The next tick makes a new one.
 func (m *Machine) onLinkDown(in LinkDown) {
 	l := m.links[in.Conn]
@@ -71,7 +95,7 @@ func (m *Machine) dropLink(l *link) {
 			n.link = nil
 		}
 		if n.inboundLink == l {
-			n.inboundLink = nil
+			n.inboundLink, n.inboundLostAt = nil, m.now
 		}
 	}
 }

@@ -26,6 +26,10 @@ func TestChaos(t *testing.T) { playChaos(t, 100, version.Redis70) }
 func TestChaosOfLaterVersions(t *testing.T) {
 	t.Run("all", func(t *testing.T) { playChaos(t, 20, version.All) })
 	t.Run("valkey-8.0", func(t *testing.T) { playChaos(t, 10, version.Valkey80) })
+	t.Run("valkey-9.1", func(t *testing.T) { playChaos(t, 10, version.Valkey91) })
+	t.Run("mixed with the newest", func(t *testing.T) {
+		playChaos(t, 7, version.Valkey91, version.All, version.Redis88, version.Valkey91, version.Valkey80)
+	})
 	t.Run("mixed", func(t *testing.T) { playChaos(t, 10, version.All, version.Redis70, version.Redis74, version.Valkey80) })
 }
 

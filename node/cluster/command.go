@@ -21,6 +21,10 @@ type subcommand struct {
 
 // subcommands lists all sub-commands of a version except HELP, which the node answers itself.
 func subcommands(v version.Version) []subcommand {
+	maxArgs := 1
+	if v.Offers(valkey9RepliesSince) {
+		maxArgs = -1
+	}
 	rows := []subcommand{
 		{"addslots", 1, -1, (*Machine).cmdAddSlots},
 		{"addslotsrange", 2, -1, (*Machine).cmdAddSlotsRange},
@@ -29,7 +33,7 @@ func subcommands(v version.Version) []subcommand {
 		{"countkeysinslot", 1, 1, (*Machine).cmdCountKeysInSlot},
 		{"delslots", 1, -1, (*Machine).cmdDelSlots},
 		{"delslotsrange", 2, -1, (*Machine).cmdDelSlotsRange},
-		{"failover", 0, 1, (*Machine).cmdFailover},
+		{"failover", 0, maxArgs, (*Machine).cmdFailover},
 		{"flushslots", 0, 0, (*Machine).cmdFlushSlots},
 		{"forget", 1, 1, (*Machine).cmdForget},
 		{"getkeysinslot", 2, 2, (*Machine).cmdGetKeysInSlot},
@@ -40,7 +44,7 @@ func subcommands(v version.Version) []subcommand {
 		{"myid", 0, 0, (*Machine).cmdMyID},
 		{"nodes", 0, 0, (*Machine).cmdNodes},
 		{"replicas", 1, 1, (*Machine).cmdReplicas},
-		{"replicate", 1, 1, (*Machine).cmdReplicate},
+		{"replicate", 1, maxArgs, (*Machine).cmdReplicate},
 		{"reset", 0, 1, (*Machine).cmdReset},
 		{"saveconfig", 0, 0, (*Machine).cmdSaveConfig},
 		{"set-config-epoch", 1, 1, (*Machine).cmdSetConfigEpoch},

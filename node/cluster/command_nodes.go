@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"redislab/node/cluster/bus"
-	"redislab/node/version"
 )
 
 func (m *Machine) cmdMeet(a *replyBuilder, args []string) {
@@ -15,6 +14,10 @@ func (m *Machine) cmdMeet(a *replyBuilder, args []string) {
 		a.err("Invalid %sbase port specified: %s", tcp, args[1])
 		return
 	}
+	if (port <= 0 || port > 65535) && m.version.Behaves(valkey9RepliesSince) {
+		a.err("Port number is out of range")
+		return
+	}
 	busPort := port + busPortOffset
 	if len(args) == 3 {
 		if busPort, ok = parseStrictInt(args[2]); !ok {
@@ -22,12 +25,17 @@ func (m *Machine) cmdMeet(a *replyBuilder, args []string) {
 			return
 		}
 	}
+	if (busPort <= 0 || busPort > 65535) && m.version.Behaves(valkey9RepliesSince) {
+		a.err("Cluster bus port number is out of range")
+		return
+	}
 	ip, err := netip.ParseAddr(args[0])
 	if err != nil || ip.Zone() != "" || port <= 0 || port > 65535 || busPort <= 0 || busPort > 65535 {
 		a.err("Invalid node address specified: %s:%s", args[0], args[1])
 		return
 	}
 	m.startHandshake(ip.String(), int(port), int(busPort))
+	m.logValkey9(Notice, "Cluster meet %s:%d (user request from '%s').", args[0], port, a.client)
 	a.OK()
 }
 
@@ -57,12 +65,17 @@ func (m *Machine) cmdForget(a *replyBuilder, args []string) {
 	case m.me.isReplica() && m.me.master == n:
 		a.err("Can't forget my master!")
 	default:
+		m.logValkey9(Notice, "Cluster forget %s (user request from '%s').", n.id, a.client)
 		m.forgetNode(n, m.options.ForgetSeconds)
 		a.OK()
 	}
 }
 
 func (m *Machine) cmdReplicate(a *replyBuilder, args []string) {
+	if len(args) > 1 {
+		m.cmdReplicateNoOne(a, args)
+		return
+	}
 	n := m.lookupNode(a, args[0])
 	switch {
 	case n == nil:
@@ -79,20 +92,67 @@ func (m *Machine) cmdReplicate(a *replyBuilder, args []string) {
 		if n != m.me.master {
 			m.cancelMigrations()
 			m.replicate(n)
-			m.broadcastPong()
+			if !m.version.Behaves(valkey9BusSince) { // which has done so
+				m.broadcastPong()
+			}
 		}
 		a.OK()
 	}
 }
 
+// cmdReplicateNoOne makes this replica an empty master in a shard of its own.
+func (m *Machine) cmdReplicateNoOne(a *replyBuilder, args []string) {
+	switch {
+	case len(args) == 2 && strings.EqualFold(args[0], "no") && strings.EqualFold(args[1], "one"):
+	case m.version.Behaves(valkey9RepliesSince):
+		a.wrongSyntax()
+		return
+	default:
+		a.wrongArity("replicate")
+		return
+	}
+	if m.me.isReplica() {
+		m.logValkey9(Notice, "Stop replication and turning myself into empty primary (request from '%s').", a.client)
+		m.markAsMaster(m.me)
+		m.emit(Flush{})
+		m.cancelMigrations()
+		m.endManualFailover()
+		m.leaveShard()
+		m.broadcastPong()
+	}
+	a.OK()
+}
+
+// parseFailover returns "", "force" or "takeover". If ok is false, it has replied. A master that shuts down names its successor with REPLICAID.
+func (m *Machine) parseFailover(a *replyBuilder, args []string) (how string, ok bool) {
+	if len(args) > 1 && !a.fromMaster && !m.version.Behaves(valkey9RepliesSince) {
+		a.wrongSyntax()
+		return "", false
+	}
+	successor := m.me.id
+	for i := 0; i < len(args); i++ {
+		switch word := strings.ToLower(args[i]); {
+		case word == "takeover" || word == "force":
+			how = max(how, word) // TAKEOVER wins
+		case word == "replicaid" && a.fromMaster && i+1 < len(args):
+			i++
+			successor = args[i]
+		default:
+			a.err(errSyntax)
+			return "", false
+		}
+	}
+	if successor != m.me.id {
+		a.OK()
+	}
+	return how, successor == m.me.id
+}
+
 // cmdFailover makes this replica the master: in agreement with the master, without it (FORCE), or without asking anybody (TAKEOVER).
 func (m *Machine) cmdFailover(a *replyBuilder, args []string) {
-	how := ""
-	if len(args) == 1 {
-		if how = strings.ToLower(args[0]); how != "force" && how != "takeover" {
-			a.err(errSyntax)
-			return
-		}
+	how, ok := m.parseFailover(a, args)
+	if !ok {
+		return
 	}
 	master := m.me.master
 	switch {
@@ -107,8 +167,12 @@ func (m *Machine) cmdFailover(a *replyBuilder, args []string) {
 		return
 	}
 	m.endManualFailover()
-	m.manualFailover.deadline = m.now + manualFailoverTimeout
-	request := "user request" + byVersion(m, valkeyLogsSince, " from '"+a.client+"'", "")
+	m.manualFailover.deadline = m.now + m.manualFailoverTimeout()
+	by := "user request"
+	if a.fromMaster {
+		by = "primary request"
+	}
+	request := by + byVersion(m, valkeyLogsSince, " from '"+a.client+"'", "")
 	from := byVersion(m, valkeyLogsSince, " ("+request+")", "")
 	switch how {
 	case "takeover":
@@ -117,9 +181,9 @@ func (m *Machine) cmdFailover(a *replyBuilder, args []string) {
 		m.bumpEpoch()
 		m.replaceMaster()
 	case "force":
-		m.logRoutine("Forced failover user request accepted%s.", from)
+		m.logRoutine("Forced failover %s accepted%s.", by, from)
 		m.emitManualFailoverEvent("forced", master)
-		m.manualFailover.canStartElection = true
+		m.allowManualElection()
 	default:
 		m.logRoutine("Manual failover user request accepted%s.", from)
 		m.emitManualFailoverEvent("accepted", master)
@@ -141,12 +205,13 @@ func (m *Machine) cmdReset(a *replyBuilder, args []string) {
 		a.err("CLUSTER RESET can't be called with master nodes containing keys")
 		return
 	}
+	m.logValkey9(Notice, "Cluster reset (user request from '%s').", a.client)
 	m.reset(hard)
 	a.OK()
 }
 
 func (m *Machine) reset(hard bool) {
-	if m.version == version.All {
+	if m.version.Offers(valkey9BusSince) {
 		m.leaveShard() // Redis keeps the ID, so the node would be listed in its old shard if it joined again
 	}
 	if m.version.Behaves(gossipForgetSince) {

@@ -1,11 +1,14 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"redislab/node/cluster/bus"
 	"redislab/node/slot"
+	"redislab/node/version"
 )
 
 func (m *Machine) cmdNodes(a *replyBuilder, _ []string) {
@@ -33,9 +36,17 @@ func (m *Machine) cmdReplicas(a *replyBuilder, args []string) {
 		return
 	}
 	a.Array(len(n.replicas))
-	for _, r := range n.replicas {
+	for _, r := range m.listReplicas(n) {
 		a.Bulk(m.appendNodeLine(nil, r, a.clientConnInfo))
 	}
+}
+
+// listReplicas returns a master's replicas in the order for replies. Redis promises none, so they are sorted by default too.
+func (m *Machine) listReplicas(master *node) []*node {
+	if !m.version.Offers(sortedReplicasSince) {
+		return master.replicas
+	}
+	return slices.SortedFunc(slices.Values(master.replicas), func(a, b *node) int { return strings.Compare(a.id, b.id) })
 }
 
 func (m *Machine) cmdInfo(a *replyBuilder, _ []string) { a.Verbatim("txt", m.Info()) }
@@ -67,18 +78,44 @@ func (m *Machine) Info() string {
 	line("cluster_slots_ok", ok)
 	line("cluster_slots_pfail", pfail)
 	line("cluster_slots_fail", fail)
+	if m.version.Behaves(valkey9RepliesSince) {
+		m.writeFailingNodes(line)
+	}
 	line("cluster_known_nodes", len(m.nodes))
 	line("cluster_size", m.health.mastersWithSlots)
 	line("cluster_current_epoch", m.currentEpoch)
 	line("cluster_my_epoch", epoch)
 	writeMessageCounts(line, "sent", m.stats.sent[:])
 	writeMessageCounts(line, "received", m.stats.received[:])
+	if m.version.Behaves(valkey9RepliesSince) {
+		m.stats.writeBytes(line)
+	}
 	line("total_cluster_links_buffer_limit_exceeded", m.stats.linksOverLimit)
+	if m.version.Behaves(version.Redis88) { // CLUSTER MIGRATION is refused, so nothing has run
+		for name := range strings.FieldsSeq("active_tasks active_trim_running active_trim_current_job_keys active_trim_current_job_trimmed " +
+			"stats_active_trim_started stats_active_trim_completed stats_active_trim_cancelled") {
+			line("cluster_slot_migration_"+name, 0)
+		}
+	}
 	return b.String()
 }
 
-func writeMessageCounts(line func(string, any), direction string, counts []int64) {
+func (m *Machine) writeFailingNodes(line func(string, any)) {
+	count := func(flag bus.Flags, votersOnly bool) (count int) {
+		for _, n := range m.nodes {
+			if n.hasFlag(flag) && (!votersOnly || n.canVote()) {
+				count++
+			}
+		}
+		return count
+	}
+	line("cluster_nodes_pfail", count(bus.PFail, false))
+	line("cluster_nodes_fail", count(bus.Failed, false))
+	line("cluster_voting_nodes_pfail", count(bus.PFail, true))
+	line("cluster_voting_nodes_fail", count(bus.Failed, true))
+}
 
+func writeMessageCounts(line func(string, any), direction string, counts []int64) {
 	total := int64(0)
 	for kind, n := range counts {
 		if n > 0 {
@@ -108,7 +145,7 @@ func (m *Machine) cmdSlots(a *replyBuilder, _ []string) {
 
 func (m *Machine) writeSlotRange(a *replyBuilder, first, last int, owner *node) {
 	nodes := []*node{owner}
-	for _, r := range owner.replicas {
+	for _, r := range m.listReplicas(owner) {
 		if !r.hasFlag(bus.Failed) && m.offsetOf(r) != 0 {
 			nodes = append(nodes, r)
 		}
@@ -145,6 +182,9 @@ func (m *Machine) writeAddress(a *replyBuilder, n *node) {
 	if m.options.PreferredEndpoint != "hostname" && n.hostname != "" {
 		more = append(more, "hostname", n.hostname)
 	}
+	if n.zone != "" {
+		more = append(more, "availability-zone", n.zone)
+	}
 	a.Map(len(more) / 2)
 	for _, word := range more {
 		a.BulkString(word)
@@ -157,7 +197,7 @@ func (m *Machine) cmdShards(a *replyBuilder, _ []string) {
 	a.Array(len(list))
 	for _, e := range list {
 		ranges := e.owner.slots.Ranges()
-		a.Map(2)
+		a.Map(byVersion(m, valkey9RepliesSince, 3, 2))
 		a.BulkString("slots")
 		a.Array(2 * len(ranges))
 		for _, r := range ranges {
@@ -168,6 +208,10 @@ func (m *Machine) cmdShards(a *replyBuilder, _ []string) {
 		a.Array(len(e.nodes))
 		for _, n := range e.nodes {
 			m.writeShardNode(a, n)
+		}
+		if m.version.Behaves(valkey9RepliesSince) {
+			a.BulkString("id")
+			a.BulkString(e.owner.shardID)
 		}
 	}
 }
@@ -189,16 +233,20 @@ func (m *Machine) writeShardNode(a *replyBuilder, n *node) {
 		port, secure = n.otherPort, n.port
 	}
 	if port != 0 {
-		fields = append(fields, "port", port)
+		fields = append(fields, "port", cmp.Or(n.clientPort, port))
 	}
 	if secure != 0 {
-		fields = append(fields, auxTLSPort, secure)
+		fields = append(fields, auxTLSPort, cmp.Or(n.clientTLSPort, secure))
 	}
 	fields = append(fields, "ip", n.ipFor(a.clientConnInfo), "endpoint", m.endpoint(n, a.clientConnInfo))
 	if n.hostname != "" {
 		fields = append(fields, "hostname", n.hostname)
 	}
-	a.writeMap(append(fields, "role", role, "replication-offset", int(offset), "health", health))
+	fields = append(fields, "role", role, "replication-offset", int(offset), "health", health)
+	if n.zone != "" {
+		fields = append(fields, "availability-zone", n.zone)
+	}
+	a.writeMap(fields)
 }
 
 // writeMap writes a map. list alternates names and values.

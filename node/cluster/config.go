@@ -44,6 +44,11 @@ type Options struct {
 	PingInterval          time.Duration // 0 for half the node timeout
 	ForgetSeconds         uint64        // cluster-blacklist-ttl: how long gossip can't add a forgotten node again
 	SlotStats             bool          // cluster-slot-stats-enabled
+	ManualFailoverTimeout time.Duration // 0 for 5 seconds
+	GossipPercent         int           // cluster-message-gossip-perc; 0 for 10
+	AnnounceClientPort    int
+	AnnounceClientTLSPort int
+	AvailabilityZone      string
 }
 
 // Data tells the machine about the node's keys and their replication.

@@ -3,17 +3,15 @@ package cluster
 import (
 	"fmt"
 	"strconv"
+	"time"
 
 	"redislab/node/cluster/bus"
 	"redislab/node/event"
 	"redislab/node/slot"
 )
 
-// Delays of an election, in milliseconds.
+// Times of an election, in milliseconds.
 const (
-	electionDelay      = 500  // for the FAIL message to spread
-	electionJitter     = 500  // plus a random time up to this, so that two replicas don't ask at once
-	delayPerRank       = 1000 // for each replica that has more of the master's data
 	minElectionTimeout = 2000 // shortest time to wait for votes; otherwise it is twice the node timeout
 	obstacleLogDelay   = 5000 // after the node timeout: only later is it logged that a failover does not begin
 )
@@ -24,6 +22,7 @@ type election struct {
 	votesRequested bool
 	votes          int
 	rank           int
+	shardRank      int
 	epoch          uint64
 	lastObstacle   failoverObstacle // why there is no failover, as last logged
 	loggedAt       int64
@@ -99,55 +98,16 @@ func (m *Machine) maxDataAge() int64 {
 	return m.options.ReplPingPeriod.Milliseconds() + m.nodeTimeoutMs()*int64(m.options.ReplicaValidityFactor)
 }
 
-// replicaRank returns the number of replicas that have more of our master's data than we have.
-func (m *Machine) replicaRank() int {
-	rank, offset := 0, m.data.Offset()
-	for _, r := range m.me.master.replicas {
-		if r != m.me && !r.hasFlag(bus.NoFailover) && r.replOffset > offset {
-			rank++
-		}
-	}
-	return rank
-}
-
-// scheduleElection chooses when to ask for votes.
-func (m *Machine) scheduleElection() {
-	e := &m.election
-	e.rank = m.replicaRank()
-	e.startAt = m.now + electionDelay + m.rand.Int64N(electionJitter) + int64(e.rank)*delayPerRank
-	e.votes, e.votesRequested = 0, false
-	if m.manualFailover.deadline != 0 {
-		e.startAt, e.rank = m.now, 0
-		m.pending.stepFailover = true
-	}
-	m.logRoutine("Start of election delayed for %d milliseconds (rank #%d, offset %d).", e.startAt-m.now, e.rank, m.data.Offset())
-	m.emitEvent(event.ClusterDelay, "delay", strconv.FormatInt(e.startAt-m.now, 10), "rank", strconv.Itoa(e.rank), "offset", strconv.FormatUint(m.data.Offset(), 10))
-	m.pongSiblingReplicas()
-}
-
-// updateRank delays the election further if another replica turns out to have more data.
-func (m *Machine) updateRank() {
-	e := &m.election
-	if e.votesRequested || m.manualFailover.deadline != 0 {
-		return
-	}
-	if rank := m.replicaRank(); rank > e.rank {
-		added := int64(rank-e.rank) * delayPerRank
-		e.startAt += added
-		e.rank = rank
-		m.logRoutine("Replica rank updated to #%d, added %d milliseconds of delay.", rank, added)
-	}
-}
-
 // askForVotes asks all masters for their vote.
 func (m *Machine) askForVotes() {
 	e := &m.election
 	m.currentEpoch++
 	e.epoch, e.votesRequested = m.currentEpoch, true
-	m.logRoutine("Starting a failover election for epoch %d.", m.currentEpoch)
+	m.logRoutine("Starting a failover election for epoch %d%s", m.currentEpoch,
+		byVersion(m, valkey9LogsSince, fmt.Sprintf(", node config epoch is %d", m.me.master.configEpoch), "."))
 	m.emitEvent(event.ClusterElection, "epoch", strconv.FormatUint(e.epoch, 10))
 	p := m.newPacket(bus.AuthRequest)
-	if m.manualFailover.deadline != 0 {
+	if m.manualFailover.deadline != 0 || m.isBestReplica() { // the FAIL message may not have reached all masters yet
 		p.MFlags |= bus.ForceAck
 	}
 	m.broadcast(p)
@@ -157,7 +117,7 @@ func (m *Machine) askForVotes() {
 
 // receiveVote counts a vote for us.
 func (m *Machine) receiveVote(sender *node, p *bus.Packet) {
-	if sender.isMaster() && sender.slotCount > 0 && p.CurrentEpoch >= m.election.epoch {
+	if sender.canVote() && p.CurrentEpoch >= m.election.epoch {
 		m.election.votes++
 		m.pending.stepFailover = true
 	}
@@ -180,19 +140,29 @@ func (m *Machine) replaceMaster() {
 	if m.me.isMaster() || old == nil {
 		return
 	}
+	m.logValkey9(Notice, "Setting myself to primary in shard %s after failover; my old primary is %s", m.me.shardID, m.nodeLogName(old))
 	m.markAsMaster(m.me)
-	moved := *old.slots
-	for s := range slot.Count {
-		if moved.Has(s) {
-			m.unassignSlot(s)
-			m.assignSlot(s, m.me)
-		}
-	}
-	m.emitSlotsEvent(m.me, &moved)
+	m.transferSlots(old, m.me)
 	m.updateHealth()
 	m.scheduleSave(true)
 	m.broadcastPong()
 	m.endManualFailover()
+	if m.version.Behaves(fastElectionSince) {
+		m.election.startAt = 0
+		m.DataLoaded(time.UnixMilli(m.now)) // deletes the keys of slots that our old master lost last
+	}
+}
+
+// transferSlots gives all of a master's slots to the node that has replaced it.
+func (m *Machine) transferSlots(old, heir *node) {
+	moved := *old.slots
+	for s := range slot.Count {
+		if moved.Has(s) {
+			m.unassignSlot(s)
+			m.assignSlot(s, heir)
+		}
+	}
+	m.emitSlotsEvent(heir, &moved)
 }
 
 // maybeGrantVote votes for a replica that wants to replace its master, unless a rule forbids it.
@@ -209,6 +179,8 @@ func (m *Machine) maybeGrantVote(candidate *node, p *bus.Packet) {
 	}
 	master := candidate.master
 	switch {
+	case !m.health.settled && m.version.Behaves(fastElectionSince):
+		deny(who, "it is not safe to vote in this moment)")
 	case p.CurrentEpoch < m.currentEpoch:
 		deny(who, "reqEpoch (%d) < curEpoch(%d)", p.CurrentEpoch, m.currentEpoch)
 	case m.lastVoteEpoch == m.currentEpoch:
@@ -224,11 +196,12 @@ func (m *Machine) maybeGrantVote(candidate *node, p *bus.Packet) {
 		deny(who, "can't vote about this master before %d milliseconds", 2*m.nodeTimeoutMs()-(m.now-master.votedAt))
 	default:
 		if s := m.slotWithNewerOwner(p); s >= 0 {
-			deny(who, "slot %d epoch (%d) > reqEpoch (%d)", s, m.slots[s].configEpoch, p.ConfigEpoch)
+			deny(who, "slot %d epoch (%d) > req%sEpoch (%d)", s, m.slots[s].configEpoch, byVersion(m, valkey9LogsSince, "Config", ""), p.ConfigEpoch)
+			m.sendUpdate(byVersion(m, fastElectionSince, candidate.link, nil), m.slots[s])
 			return
 		}
 		m.lastVoteEpoch = m.currentEpoch
-		master.votedAt = m.now
+		master.votedAt = byVersion(m, fastElectionSince, 0, m.now)
 		m.scheduleSave(true)
 		if candidate.link != nil {
 			m.send(candidate.link, m.newPacket(bus.AuthAck))
@@ -253,6 +226,9 @@ func (m *Machine) slotWithNewerOwner(p *bus.Packet) int {
 func (m *Machine) logObstacle(o failoverObstacle) {
 	e := &m.election
 	again := byVersion(m, valkeyLogsSince, 1000, byVersion[int64](m, nodeNamesInLogSince, 10_000, 300_000))
+	if o == obstacleDataTooOld && m.version.Behaves(valkey9LogsSince) {
+		again *= 10
+	}
 	if o == e.lastObstacle && m.now-e.loggedAt < again {
 		return
 	}

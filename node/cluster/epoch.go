@@ -24,6 +24,9 @@ func (m *Machine) bumpEpoch() bool {
 	m.currentEpoch++
 	m.setEpoch(m.currentEpoch, "without asking")
 	m.logRoutine("New configEpoch set to %d", m.me.configEpoch)
+	if m.me.isMaster() {
+		m.announceChange()
+	}
 	return true
 }
 
@@ -42,4 +45,5 @@ func (m *Machine) resolveEpochCollision(other *node) {
 	m.setEpoch(m.currentEpoch, "collision")
 	m.log(byVersion(m, valkeyLogsSince, Notice, Verbose), "%sconfigEpoch collision with node %s. configEpoch set to %d", byVersion(m, valkeyLogsSince, "", "WARNING: "),
 		m.nodeLogName(other), m.me.configEpoch)
+	m.announceChange()
 }

@@ -18,24 +18,26 @@ type peerCapabilities struct {
 	setsExtData bool // it has set ExtData, as Redis 7.0 does with a host name
 	sendsShard  bool // its last packet with gossip named its shard
 	isValkey    bool // its last packet with gossip had Valkey's flag
+	isValkey9   bool // and that of Valkey 9
 }
 
 // recordCapabilities records what a packet with gossip shows about its sender. The sender may have been restarted as an older version.
 func (n *node) recordCapabilities(p *bus.Packet) {
-	n.capabilities = peerCapabilities{setsExtData: n.capabilities.setsExtData || p.MFlags&bus.ExtData != 0, sendsShard: p.Shard != "", isValkey: p.Flags&bus.ReadsLight != 0}
+	n.capabilities = peerCapabilities{setsExtData: n.capabilities.setsExtData || p.MFlags&bus.ExtData != 0, sendsShard: p.Shard != "", isValkey: p.Flags&bus.ReadsLight != 0,
+		isValkey9: p.Flags&bus.ReadsRepeatedMeet != 0}
 }
 
-// addExtensions adds the extensions for a node to a packet. to is nil for a stranger.
-func (m *Machine) addExtensions(p *bus.Packet, to *node) {
+// addExtensions adds the extensions for the node at the other end of a connection to a packet.
+func (m *Machine) addExtensions(p *bus.Packet, l *link) {
 	var reads peerCapabilities
-	if to != nil {
-		reads = to.capabilities
+	if l.node != nil {
+		reads = l.node.capabilities
 	}
 	me, perPeer := m.me, m.version == version.All
 	if m.version.Offers(extensionsSince) || me.hostname != "" {
 		p.MFlags |= bus.ExtData
 	}
-	if m.version.Behaves(valkeyBusSince) && !reads.setsExtData {
+	if m.version.Behaves(askForExtensionsSince) && !reads.setsExtData && !(l.readsExtensions && m.version.Behaves(valkey9BusSince)) {
 		return
 	}
 	if name := me.hostname; name != "" {
@@ -48,11 +50,31 @@ func (m *Machine) addExtensions(p *bus.Packet, to *node) {
 	if !perPeer || reads.isValkey {
 		p.ClientIPv4, p.ClientIPv6 = me.clientIPv4, me.clientIPv6
 	}
+	if m.version.Offers(valkey9BusSince) && (!perPeer || reads.isValkey9) {
+		p.ClientPort, p.ClientTLSPort, p.Zone = uint16(me.clientPort), uint16(me.clientTLSPort), me.zone
+	}
+	p.Secret = m.secret()
 	// Each node guesses the shard of a master that has not named it, as 7.0 never does. If we told our guess, Redis 7.2 would put us in
 	// another shard than our master: it would not send us sharded messages, and would refuse its own nodes.conf at its next start.
 	if !perPeer || me.master == nil || me.master.shardKnown {
 		p.Shard = me.shardID
 	}
+}
+
+// secret returns the lowest secret that we have heard of, or "" if the version has none.
+func (m *Machine) secret() string {
+	if m.me.secret == "" && m.version.Behaves(internalSecretSince) {
+		m.me.secret = m.newID()
+	}
+	return m.me.secret
+}
+
+// ownNames returns what the directives make us announce.
+func (m *Machine) ownNames() announcedNames {
+	o := &m.options
+	return announcedNames{hostname: o.AnnounceHostname, name: printableOrEmpty(o.AnnounceName), clientIPv4: ipOrEmpty(o.AnnounceClientIPv4),
+		clientIPv6: ipOrEmpty(o.AnnounceClientIPv6), zone: byVersion(m, valkey9BusSince, o.AvailabilityZone, ""),
+		clientPort: o.AnnounceClientPort, clientTLSPort: o.AnnounceClientTLSPort}
 }
 
 // listForgotten returns the nodes that gossip must not add again, in an order that does not depend on the map's.
@@ -81,6 +103,12 @@ func (m *Machine) applyExtensions(sender *node, p *bus.Packet) {
 	if m.version.Offers(valkeyBusSince) {
 		sender.clientIPv4, sender.clientIPv6 = ipOrEmpty(p.ClientIPv4), ipOrEmpty(p.ClientIPv6)
 	}
+	if m.version.Offers(valkey9BusSince) {
+		sender.clientPort, sender.clientTLSPort, sender.zone = int(p.ClientPort), int(p.ClientTLSPort), byVersion(m, valkey9BusSince, p.Zone, "")
+	}
+	if p.Secret != "" {
+		m.me.secret = min(m.secret(), p.Secret)
+	}
 	if sender.announcedNames != was {
 		m.scheduleSave(false)
 	}
@@ -99,12 +127,16 @@ func (m *Machine) warnUnknownExtensions(p *bus.Packet) {
 		return
 	}
 	var kinds []uint16
-	if p.ClientIPv4 != "" && !m.version.Offers(valkeyBusSince) {
-		kinds = append(kinds, bus.ClientIPv4Ext)
+	add := func(kind uint16, present bool, since version.Version) {
+		if present && !m.version.Offers(since) {
+			kinds = append(kinds, kind)
+		}
 	}
-	if p.ClientIPv6 != "" && !m.version.Offers(valkeyBusSince) {
-		kinds = append(kinds, bus.ClientIPv6Ext)
-	}
+	add(bus.ClientIPv4Ext, p.ClientIPv4 != "" || p.Secret != "", valkeyBusSince|internalSecretSince)
+	add(bus.ClientIPv6Ext, p.ClientIPv6 != "", valkeyBusSince)
+	add(bus.ClientPortExt, p.ClientPort != 0, valkey9BusSince)
+	add(bus.ClientTLSPortExt, p.ClientTLSPort != 0, valkey9BusSince)
+	add(bus.ZoneExt, p.Zone != "", valkey9BusSince)
 	for _, kind := range append(kinds, p.Unknown...) {
 		m.log(Warning, "Received unknown extension type %d", kind)
 	}
@@ -137,5 +169,7 @@ func (m *Machine) receiveLightPublish(l *link, p *bus.Packet) {
 		return
 	}
 	l.node.dataReceivedAt = m.now
-	m.emit(Publish{Channel: p.Channel, Message: p.Message, Sharded: p.Type == bus.PublishShard})
+	if p.Type != bus.Module {
+		m.emit(Publish{Channel: p.Channel, Message: p.Message, Sharded: p.Type == bus.PublishShard})
+	}
 }

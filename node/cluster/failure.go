@@ -16,21 +16,38 @@ const (
 
 // recordFailureReport records whether another master considers a node to be failing.
 func (m *Machine) recordFailureReport(by, n *node, down bool) {
+	level := byVersion(m, valkey9LogsSince, Verbose, byVersion(m, valkeyLogsSince, Notice, Verbose))
 	if !down {
 		if m.withdrawFailureReport(n, by) {
-			m.log(byVersion(m, valkeyLogsSince, Notice, Verbose), "Node %s reported node %s is back online.", m.nodeLogName(by), m.nodeLogName(n))
+			m.log(level, "Node %s reported node %s is back online.", m.nodeLogName(by), m.nodeLogName(n))
 		}
 		return
 	}
 	i := slices.IndexFunc(n.failureReports, func(r failureReport) bool { return r.reporter == by })
-	if i >= 0 {
-		n.failureReports[i].at = m.now
-	} else {
-		n.failureReports = append(n.failureReports, failureReport{by, m.now})
-		m.log(byVersion(m, valkeyLogsSince, Notice, Verbose), "Node %s reported node %s as not reachable.", m.nodeLogName(by), m.nodeLogName(n))
+	at := byVersion(m, fastElectionSince, (m.now/1000+1)*1000, m.now)
+	switch {
+	case !m.countsAsReporter(by) || n.hasFlag(bus.Failed) && m.version.Behaves(fastElectionSince):
+	case i >= 0:
+		n.failureReports[i].at = at
+	default:
+		n.failureReports = append(n.failureReports, failureReport{by, at})
+		m.log(level, "Node %s reported node %s as not reachable.", m.nodeLogName(by), m.nodeLogName(n))
 		m.emitEvent(event.ClusterPFail, "node", n.id, "by", by.id)
 	}
 	m.markFailedIfMajorityAgrees(n)
+}
+
+// countsAsReporter reports whether n's opinion counts when a node is marked as failed.
+func (m *Machine) countsAsReporter(n *node) bool {
+	return byVersion(m, votersOnlySince, n.canVote(), n.isMaster())
+}
+
+// countAgreeing returns the number of masters that consider n failing, which we do too.
+func (m *Machine) countAgreeing(n *node) int {
+	if m.countsAsReporter(m.me) {
+		return m.countFailureReports(n) + 1
+	}
+	return m.countFailureReports(n)
 }
 
 // withdrawFailureReport removes a master's failure report about n, and reports whether there was one.
@@ -54,9 +71,9 @@ func (m *Machine) countFailureReports(n *node) int {
 
 // markPFail marks a node as failing in our own view (PFAIL).
 func (m *Machine) markPFail(n *node) {
-	alone := m.version.Behaves(soleMasterFailSince) && m.me.isMaster() && m.health.mastersWithSlots == 1 && (m.me.slotCount > 0 || !m.version.Behaves(valkeyLogsSince))
+	atOnce := m.countsAsReporter(m.me) && (m.version.Behaves(soleMasterFailSince) && m.health.mastersWithSlots == 1 || m.version.Behaves(fastElectionSince))
 	switch {
-	case alone:
+	case atOnce:
 	case m.version.Behaves(valkeyLogsSince):
 		m.log(Notice, "NODE %s possibly failing.", m.nodeLogName(n))
 	default:
@@ -65,21 +82,14 @@ func (m *Machine) markPFail(n *node) {
 	n.flags |= bus.PFail
 	m.pending.updateHealth = true
 	m.emitEvent(event.ClusterPFail, "node", n.id)
-	if alone {
+	if atOnce {
 		m.markFailedIfMajorityAgrees(n)
 	}
 }
 
 // markFailedIfMajorityAgrees marks a node as failed (FAIL) if we and a majority of the masters with slots cannot reach it. It then tells all other nodes.
 func (m *Machine) markFailedIfMajorityAgrees(n *node) {
-	if !n.hasFlag(bus.PFail) || n.hasFlag(bus.Failed) {
-		return
-	}
-	agree := m.countFailureReports(n)
-	if m.me.isMaster() {
-		agree++
-	}
-	if agree < m.majority() {
+	if !n.hasFlag(bus.PFail) || n.hasFlag(bus.Failed) || m.countAgreeing(n) < m.majority() {
 		return
 	}
 	m.log(Notice, "Marking node %s as failing (quorum reached).", m.nodeLogName(n))
@@ -92,6 +102,9 @@ func (m *Machine) markFailedIfMajorityAgrees(n *node) {
 func (m *Machine) markFailed(n *node) {
 	n.flags = n.flags&^bus.PFail | bus.Failed
 	n.failedAt = m.now
+	if n == m.me.master && m.version.Behaves(fastElectionSince) {
+		m.pending.stepFailover = true
+	}
 	m.scheduleSave(false)
 	m.pending.updateHealth = true
 }

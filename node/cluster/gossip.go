@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"strings"
 
 	"redislab/node/cluster/bus"
@@ -15,16 +16,19 @@ func (m *Machine) sendPing(l *link, kind bus.Type) {
 	if !l.inbound && kind == bus.Ping {
 		l.node.pingSentAt = m.now
 	}
+	if !l.inbound && kind == bus.Meet {
+		l.node.meetSentAt = m.now
+	}
 	p := m.newPacket(kind)
 	p.Gossip = m.chooseGossip()
-	m.addExtensions(p, l.node)
+	m.addExtensions(p, l)
 	m.send(l, p)
 }
 
 // chooseGossip chooses nodes at random, and adds all nodes that may be failing, because reports about them must spread fast.
 func (m *Machine) chooseGossip() []bus.Gossip {
 	fresh := len(m.nodes) - 2 // without us and the receiver
-	wanted := min(max(len(m.nodes)/10, minGossipEntries), fresh)
+	wanted := min(max(len(m.nodes)*cmp.Or(m.options.GossipPercent, 10)/100, minGossipEntries), fresh)
 	if wanted <= 0 && m.stats.pfailNodes == 0 {
 		return nil
 	}
@@ -79,7 +83,7 @@ func (m *Machine) processGossip(sender *node, list []bus.Gossip) {
 // processGossipEntry processes what another node says about a node that we know.
 func (m *Machine) processGossipEntry(sender, n *node, g *bus.Gossip) {
 	down := g.Flags&(bus.Failed|bus.PFail) != 0
-	if sender != nil && sender.isMaster() && n != m.me {
+	if sender != nil && n != m.me && (m.countsAsReporter(sender) || m.version.Behaves(fastElectionSince)) {
 		m.recordFailureReport(sender, n, down)
 	}
 	if down {

@@ -16,9 +16,11 @@ const (
 // clusterHealth says whether the cluster is up, as we see it.
 type clusterHealth struct {
 	down             bool
-	mastersWithSlots int   // masters with slots
-	firstCheckAt     int64 // time of the first check
-	lastInMinorityAt int64 // time when we last could not reach a majority of those masters
+	settled          bool   // startupWritableDelay is over, or does not apply
+	downReason       string // as last logged
+	mastersWithSlots int    // masters with slots
+	firstCheckAt     int64  // time of the first check
+	lastInMinorityAt int64  // time when we last could not reach a majority of those masters
 }
 
 // updateHealth decides whether the cluster is up.
@@ -28,7 +30,7 @@ func (m *Machine) updateHealth() {
 	if h.firstCheckAt == 0 {
 		h.firstCheckAt = m.now
 	}
-	if m.me.isMaster() && h.down && m.now-h.firstCheckAt < startupWritableDelay && !m.cfg.AtOnce {
+	if h.settled = !m.me.isMaster() || !h.down || m.now-h.firstCheckAt >= startupWritableDelay || m.cfg.AtOnce; !h.settled {
 		return
 	}
 	down := m.options.RequireFullCoverage && !m.allSlotsCovered()
@@ -41,6 +43,7 @@ func (m *Machine) updateHealth() {
 		}
 	}
 	if down == h.down {
+		m.logDownReason(down, reachable)
 		return
 	}
 	delay := min(max(m.nodeTimeoutMs(), minRejoinDelay), maxRejoinDelay)
@@ -53,7 +56,23 @@ func (m *Machine) updateHealth() {
 		level = byVersion(m, nodeNamesInLogSince, Notice, Warning)
 	}
 	m.log(level, "Cluster state changed: %s", h)
+	m.logDownReason(down, reachable)
 	m.emitEvent(event.ClusterState, "state", h.String())
+}
+
+// logDownReason logs why the cluster is down, whenever the reason changes.
+func (m *Machine) logDownReason(down bool, reachable int) {
+	reason := ""
+	switch {
+	case reachable < m.majority():
+		reason = "I am part of a minority partition."
+	case down:
+		reason = "At least one hash slot is not served by any available node. Please check the 'cluster-require-full-coverage' configuration."
+	}
+	if reason != "" && reason != m.health.downReason {
+		m.logValkey9(Warning, "Cluster is currently down: %s", reason)
+	}
+	m.health.downReason = reason
 }
 
 // countReachableMasters returns the number of masters with slots, and how many of them we can reach.

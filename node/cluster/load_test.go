@@ -69,6 +69,14 @@ func TestLoadAgainstLater(t *testing.T) {
 	for _, v := range recording.Later() {
 		t.Run(v.String(), func(t *testing.T) { compareLoading(t, v, cases) })
 	}
+	for _, aux := range []string{",availability-zone=east", ",client-tcp-port=1,client-tls-port=2", ",client-tcp-port=65536", ",client-tls-port="} {
+		cases["aux "+aux] = nodeID("c") + " 127.0.0.1:7000@17000," + aux + " myself,master - 0 0 5 connected\n"
+	}
+	other := nodeID("b") + " 127.0.0.1:1@2 master - 0 0 3 connected\n"
+	cases["one node twice"] = cases["aux h"] + other + other
+	for _, v := range []version.Version{version.Redis88, version.Valkey91} {
+		t.Run(v.String(), func(t *testing.T) { compareLoading(t, v, cases) })
+	}
 }
 
 func compareLoading(t *testing.T, v version.Version, cases map[string]string) {

@@ -64,6 +64,8 @@ type busStats struct {
 	sent, received [bus.PublishShard + 1]int64
 	linksOverLimit int64 // connections closed because too much data was waiting on them
 	pfailNodes     int   // nodes that we consider failing
+
+	bytesSent, bytesReceived busBytes
 }
 
 // New returns a machine with the state from nodes.conf. With an empty state, the node begins alone with a new ID. r chooses that ID, so it
@@ -117,7 +119,7 @@ func (m *Machine) SetOptions(o Options) {
 		m.me.ip = o.AnnounceIP // if it is empty, the next packet will tell us
 	}
 	named := m.me.announcedNames
-	m.me.announcedNames = announcedNames{o.AnnounceHostname, printableOrEmpty(o.AnnounceName), ipOrEmpty(o.AnnounceClientIPv4), ipOrEmpty(o.AnnounceClientIPv6)}
+	m.me.announcedNames = m.ownNames()
 	if m.me.announcedNames != named && m.version.Behaves(auxFieldsSince) {
 		m.scheduleSave(false)
 	}

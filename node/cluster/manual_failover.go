@@ -1,12 +1,16 @@
 package cluster
 
 import (
+	"cmp"
+
 	"redislab/node/cluster/bus"
 	"redislab/node/event"
 )
 
-// manualFailoverTimeout is how long a manual failover may take, in milliseconds. The master's clients are paused for at most twice as long.
-const manualFailoverTimeout = 5000
+// manualFailoverTimeout returns how long a manual failover may take, in milliseconds. The master's clients are paused for at most twice as long.
+func (m *Machine) manualFailoverTimeout() int64 {
+	return cmp.Or(m.options.ManualFailoverTimeout.Milliseconds(), 5000)
+}
 
 const unknownOffset = -1
 
@@ -24,9 +28,9 @@ func (m *Machine) pauseForFailover(l *link, replica *node) {
 		return
 	}
 	m.endManualFailover()
-	m.manualFailover.deadline = m.now + manualFailoverTimeout
+	m.manualFailover.deadline = m.now + m.manualFailoverTimeout()
 	m.manualFailover.replica = replica
-	m.emit(Pause{Ms: 2 * manualFailoverTimeout})
+	m.emit(Pause{Ms: 2 * m.manualFailoverTimeout()})
 	m.logRoutine("Manual failover requested by replica %s.", m.nodeLogName(replica))
 	m.emitManualFailoverEvent("requested", replica)
 	m.sendPing(l, bus.Ping) // with our offset
@@ -58,11 +62,23 @@ func (m *Machine) AwaitsOffset() bool {
 // checkManualFailoverOffset lets the election begin once we have all data.
 func (m *Machine) checkManualFailoverOffset() {
 	if m.AwaitsOffset() && m.manualFailover.masterOffset != unknownOffset && uint64(m.manualFailover.masterOffset) == m.data.Offset() {
-		m.manualFailover.canStartElection = true
+		m.allowManualElection()
 		m.logRoutine("All %s replication stream processed, manual failover can start.", m.masterWord())
 		m.emitManualFailoverEvent("caught-up", m.me.master)
 		m.pending.stepFailover = true
 	}
+}
+
+// allowManualElection lets the election of a manual failover begin. Before fastElectionSince, it must wait for an earlier election to expire.
+func (m *Machine) allowManualElection() {
+	m.manualFailover.canStartElection = true
+	if !m.version.Behaves(fastElectionSince) {
+		return
+	}
+	if m.election.startAt != 0 {
+		m.log(Warning, "Failover election in progress for epoch %d, but received a new manual failover. Resetting the election.", m.election.epoch)
+	}
+	m.election.startAt, m.pending.stepFailover = 0, true
 }
 
 // emitManualFailoverEvent emits an event with the state of a manual failover and the other node.

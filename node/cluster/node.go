@@ -33,6 +33,11 @@ type node struct {
 	shardKnown   bool   // the node itself has named its shard
 	capabilities peerCapabilities
 	announcedNames
+	secret string // ours only: see bus.Extensions
+
+	seesMasterFailed bool // its last packet said that its master has failed
+	meetSentAt       int64
+	inboundLostAt    int64 // when inboundLink last ended
 
 	configEpoch uint64
 	replOffset  uint64 // of replication, as it last said
@@ -57,6 +62,9 @@ type announcedNames struct {
 	name       string // for the log
 	clientIPv4 string // replaces ip for clients that are connected by IPv4
 	clientIPv6 string
+	zone       string // availability-zone
+
+	clientPort, clientTLSPort int // replace the ports for clients unless they are 0
 }
 
 // failureReport says that a master considers a node failing.
@@ -73,6 +81,9 @@ func newNode(id string, flags bus.Flags) *node {
 func (n *node) hasFlag(f bus.Flags) bool { return n.flags&f != 0 }
 func (n *node) isMaster() bool           { return n.hasFlag(bus.Master) }
 func (n *node) isReplica() bool          { return n.hasFlag(bus.Replica) }
+
+// canVote reports whether n is a master with slots.
+func (n *node) canVote() bool { return n.isMaster() && n.slotCount > 0 }
 
 // masterOrSelf returns n itself if it is a master, or else the master that it replicates. It returns nil if that master is unknown.
 func (n *node) masterOrSelf() *node {

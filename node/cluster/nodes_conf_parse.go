@@ -87,6 +87,9 @@ func (s *State) loadLine(line string) error {
 		return errCorrupted
 	}
 	n, err := loadNode(words, s.Speaks)
+	if s.Speaks.Behaves(valkey9RepliesSince) && slices.ContainsFunc(s.Nodes, func(o NodeState) bool { return o.ID == n.ID }) {
+		return errCorrupted
+	}
 	if err == nil {
 		s.Nodes = append(s.Nodes, n)
 	}

@@ -184,6 +184,9 @@ func (m *Machine) restoreNode(s *NodeState) {
 	n := m.find(s.ID)
 	n.ip, n.port, n.busPort, n.hostname = s.IP, s.Port, s.BusPort, s.Hostname
 	n.flags |= s.Flags
+	if n.hasFlag(bus.NoAddr) && m.version.Behaves(fastElectionSince) {
+		n.flags |= bus.Failed
+	}
 	n.pingSentAt, n.pongReceivedAt = s.PingSent, s.PongReceived
 	if n.hasFlag(bus.Failed) {
 		n.failedAt = 1 // any time but 0: begin replaces it

@@ -151,8 +151,8 @@ func oracleCommands() []string {
 }
 
 // laterCommands are sent before oracleCommands to servers after 7.0.
-func laterCommands() []string {
-	return []string{
+func laterCommands(v version.Version) []string {
+	list := []string{
 		"MYSHARDID", "MYSHARDID x", "SHARDS",
 		"SLOT-STATS", "SLOT-STATS x", "SLOT-STATS x y", "SLOT-STATS SLOTSRANGE 1", "SLOT-STATS SLOTSRANGE 1 2 3", "SLOT-STATS SLOTSRANGE 2 1",
 		"SLOT-STATS SLOTSRANGE x 1", "SLOT-STATS SLOTSRANGE 1 16384", "SLOT-STATS SLOTSRANGE 12181 12183", "SLOT-STATS slotsrange 15999 16383",
@@ -163,6 +163,11 @@ func laterCommands() []string {
 		"SETSLOT 1 STABLE TIMEOUT", "SETSLOT 1 STABLE TIMEOUT x", "SETSLOT 1 STABLE TIMEOUT -1", "SETSLOT 1 STABLE TIMEOUT 9223372036854775807",
 		"SETSLOT 1 STABLE TIMEOUT 0", "SETSLOT 1 MIGRATING B x TIMEOUT 5", "SETSLOT 1 MIGRATING nope TIMEOUT x", "SETSLOT 1 NODE C TIMEOUT 1",
 	}
+	if v == version.Valkey91 || v == version.Redis88 {
+		list = append(list, "REPLICATE NO ONE", "REPLICATE no two", "REPLICATE NO ONE x", "FAILOVER FORCE TAKEOVER", "FAILOVER FORCE REPLICAID C",
+			"SETSLOT 9 MIGRATING C", "SETSLOT 9 STABLE", "SETSLOT 16004 IMPORTING C", "SETSLOT 16004 STABLE", "MEET 127.0.0.1 1 0", "MEET host 0")
+	}
+	return list
 }
 
 // laterConf is oracleConf as later servers write it.
@@ -171,6 +176,9 @@ func laterConf(v version.Version, port, busPort int) string {
 	first := ""
 	if v.IsValkey() {
 		first = ",client-ipv6=::9,client-ipv4=127.0.0.9"
+	}
+	if v == version.Valkey91 {
+		first = ",availability-zone=east,client-tls-port=13,client-tcp-port=12" + first
 	}
 	return strings.NewReplacer(" myself", ",,tls-port=0,shard-id="+nodeID("1")+" myself", ",host.b", ",host.b"+first+",tls-port=11,nodename=bee,shard-id="+nodeID("2"),
 		":3@4", ":3@4,,tls-port=0,shard-id="+nodeID("3"), ":5@6", ":5@6,,tls-port=0,shard-id="+nodeID("2"), ":7@8", ":7@8,,tls-port=0,shard-id="+nodeID("1")).Replace(conf)
@@ -182,9 +190,9 @@ func TestAgainstRealCluster(t *testing.T) {
 }
 
 func TestAgainstLaterClusters(t *testing.T) {
-	for _, v := range recording.Later() {
+	for _, v := range recording.AllLater() {
 		t.Run(v.String(), func(t *testing.T) {
-			compareReplies(t, v, func(port, busPort int) string { return laterConf(v, port, busPort) }, append(laterCommands(), oracleCommands()...))
+			compareReplies(t, v, func(port, busPort int) string { return laterConf(v, port, busPort) }, append(laterCommands(v), oracleCommands()...))
 		})
 	}
 }
@@ -236,11 +244,11 @@ func normalizeReply(reply string, port, busPort int) string {
 	for _, r := range []struct{ from, to string }{
 		{` \d{13} \d{13} `, " T T "}, {` 0 \d{13} `, " 0 T "}, {` \d{13} 0 `, " T 0 "}, {`:\d{13}\r`, ":T\r"}, {`^[$=]\d+\r\n(txt:)?`, "TEXT "},
 		{`\$\d+\r\n([a-e]{40} )`, "$$ $1"}, {`[0-9a-f]{40}( [0-9.]+:\d+@\d+ handshake)`, "ID$1"}, {`(buffer-[a-z]+\r\n):\d+`, "$1"},
-		{`cluster_stats_messages_[a-z_]+:\d+\r\n`, ""},
+		{`cluster_stats_(messages|bytes)_[a-z_]+:\d+\r\n`, ""},
 	} {
 		reply = regexp.MustCompile(r.from).ReplaceAllString(reply, r.to)
 	}
-	for _, separator := range []string{"\n", "*4\r\n$5\r\nslots", "%2\r\n$5\r\nslots"} { // nodes and shards have no order
+	for _, separator := range []string{"\n", "*4\r\n$5\r\nslots", "%2\r\n$5\r\nslots", "*6\r\n$5\r\nslots", "%3\r\n$5\r\nslots"} { // nodes and shards have no order
 		if separator != "\n" || strings.Contains(reply, "myself") {
 			parts := strings.Split(reply, separator)
 			parts[0] = strings.TrimPrefix(parts[0], "TEXT ")

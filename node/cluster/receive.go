@@ -1,11 +1,13 @@
 package cluster
 
 import (
+	"fmt"
 	"strconv"
 
 	"redislab/node/cluster/bus"
 	"redislab/node/event"
 	"redislab/node/slot"
+	"redislab/node/version"
 )
 
 // receive processes a packet.
@@ -21,6 +23,7 @@ func (m *Machine) receive(in Received) {
 		}
 		return
 	}
+	m.stats.bytesReceived.add(p)
 	if p.Light {
 		m.receiveLightPublish(l, p)
 		return
@@ -30,6 +33,7 @@ func (m *Machine) receive(in Received) {
 		m.closeLink(sender.inboundLink) // it has connected again: the other connection is most likely the older one
 		l.node, sender.inboundLink = sender, l
 	}
+	l.readsExtensions = l.readsExtensions || p.MFlags&bus.ExtData != 0
 	if sender != nil {
 		m.updateSender(sender, p)
 	}
@@ -52,13 +56,13 @@ func (m *Machine) receive(in Received) {
 	case bus.MFStart:
 		m.pauseForFailover(l, sender)
 	case bus.Update:
-		m.receiveUpdate(p.Update)
+		m.receiveUpdate(sender, p.Update)
 	}
 }
 
 // updateSender processes what every packet says about its sender.
 func (m *Machine) updateSender(sender *node, p *bus.Packet) {
-	sender.dataReceivedAt = m.now
+	sender.dataReceivedAt, sender.seesMasterFailed = m.now, p.Flags&bus.MasterFailed != 0
 	if sender.hasFlag(bus.InHandshake) {
 		return
 	}
@@ -67,6 +71,9 @@ func (m *Machine) updateSender(sender *node, p *bus.Packet) {
 		sender.configEpoch = p.ConfigEpoch
 		if !sender.isReplica() { // its line in nodes.conf has its master's epoch
 			m.scheduleSave(true)
+		}
+		if p.Master == "" {
+			m.restartLostElection(sender)
 		}
 	}
 	sender.replOffset = p.Offset
@@ -90,6 +97,8 @@ func (m *Machine) receivePing(l *link, sender *node, p *bus.Packet) {
 		m.learnOwnAddress(l, p)
 		if sender == nil && p.Type == bus.Meet {
 			m.acceptMeet(l, p)
+		} else if p.Type == bus.Meet && l.inbound {
+			m.acceptRepeatedMeet(sender)
 		}
 		m.sendPing(l, bus.Pong)
 	}
@@ -162,6 +171,11 @@ func (m *Machine) identifyPeer(l *link, sender *node, p *bus.Packet) bool {
 		n.ip, n.port, n.otherPort, n.busPort = "", 0, 0, 0
 		m.closeLink(l)
 		m.scheduleSave(false)
+		if !n.hasFlag(bus.Failed) && m.version.Behaves(fastElectionSince) { // nobody pings it any more, so it would never fail
+			m.emitEvent(event.ClusterFail, "node", n.id)
+			m.markFailed(n)
+			m.sendFail(n)
+		}
 		return false
 	case sender != nil:
 		m.log(Verbose, "Handshake: we already know node %s, updating the address if needed.", m.nodeLogName(sender))
@@ -219,6 +233,7 @@ func (m *Machine) updateRole(n *node, p *bus.Packet) {
 	}
 	if n.isMaster() {
 		m.logDemotion(n, m.byID[masterID], p.ConfigEpoch)
+		m.inferFailover(n, m.byID[masterID], p.ConfigEpoch)
 		m.unassignAll(n)
 		n.flags = n.flags&^(bus.Master|bus.MigrateTo) | bus.Replica
 		m.scheduleSave(false)
@@ -235,15 +250,40 @@ func (m *Machine) updateRole(n *node, p *bus.Packet) {
 	}
 }
 
-// logDemotion logs that a master has become a replica. master is nil if we don't know its new master.
-func (m *Machine) logDemotion(n, master *node, epoch uint64) {
-	if master != nil && master.shardID == n.shardID {
-		m.logValkeyOnly("A failover occurred in shard %s; node %s failed over to node %s with a config epoch of %d", n.shardID, m.nodeLogName(n), m.nodeLogName(master), epoch)
+// inferFailover gives a master's slots to its replica when the master reports the failover before the replica does. Otherwise they would have
+// no owner for a moment.
+func (m *Machine) inferFailover(old, heir *node, epoch uint64) {
+	if !m.version.Behaves(fastElectionSince) || heir == nil || heir == m.me || heir.master != old || epoch < max(old.configEpoch, heir.configEpoch) {
 		return
 	}
-	m.logValkeyOnly("Node %s is no longer primary of shard %s; removed all %d slot(s) it used to own", m.nodeLogName(n), n.shardID, n.slotCount)
-	if master != nil {
-		m.logValkeyOnly("Node %s is now part of shard %s", m.nodeLogName(n), master.shardID)
+	if old.slotCount > 0 {
+		m.log(Notice, "A failover occurred in shard %s; node %s lost %d slot(s) and failed over to node %s with a config epoch of %d",
+			old.shardID, m.nodeLogName(old), old.slotCount, m.nodeLogName(heir), epoch)
+	}
+	m.markAsMaster(heir)
+	heir.configEpoch = epoch
+	for _, marks := range []map[int]*node{m.importing, m.migrating} {
+		for s, peer := range marks {
+			if peer == old {
+				marks[s] = heir
+			}
+		}
+	}
+	m.transferSlots(old, heir)
+}
+
+// logDemotion logs that a master has become a replica. master is nil if we don't know its new master.
+func (m *Machine) logDemotion(n, master *node, epoch uint64) {
+	switch {
+	case !m.version.Behaves(version.Redis88 | valkeyLogsSince):
+	case master == nil || master.shardID != n.shardID:
+		m.log(Notice, "Node %s is no longer %s of shard %s; removed all %d slot(s) it used to own", m.nodeLogName(n), m.masterWord(), n.shardID, n.slotCount)
+		if master != nil {
+			m.log(Notice, "Node %s is now part of shard %s", m.nodeLogName(n), master.shardID)
+		}
+	case !m.version.Behaves(valkey9LogsSince):
+		m.log(Notice, "A failover occurred in shard %s; node %s %s to node %s with a config epoch of %d", n.shardID, m.nodeLogName(n),
+			byVersion(m, valkeyLogsSince, "failed over", fmt.Sprintf("lost %d slot(s)", n.slotCount)), m.nodeLogName(master), epoch)
 	}
 }
 
@@ -252,6 +292,7 @@ func (m *Machine) markAsMaster(n *node) {
 	if n.isMaster() {
 		return
 	}
+	m.logValkey9(Notice, "Reconfiguring node %s as primary for shard %s", m.nodeLogName(n), n.shardID)
 	if n.master != nil {
 		old := n.master.id
 		n.detachFromMaster()
@@ -277,6 +318,7 @@ func (m *Machine) updateSlots(sender *node, p *bus.Packet) {
 		return
 	}
 	if sender.isMaster() {
+		m.logValkey9(Notice, "Mismatch in topology information for sender node %s", m.labelWithShard(sender))
 		m.processSlotClaim(sender, p.ConfigEpoch, p.Slots)
 	}
 	for s := range slot.Count {
@@ -303,11 +345,13 @@ func (m *Machine) receiveFail(sender *node, p *bus.Packet) {
 }
 
 // receiveUpdate adopts who owns some slots, from a node that found our view to be outdated.
-func (m *Machine) receiveUpdate(u *bus.Ownership) {
+func (m *Machine) receiveUpdate(sender *node, u *bus.Ownership) {
 	n := m.byID[u.ID]
 	if n == nil || n.configEpoch >= u.ConfigEpoch {
 		return
 	}
+	m.logValkey9(Notice, "Processing UPDATE message received from %s about node %s. old configEpoch %d, new configEpoch %d",
+		m.labelWithShard(sender), m.labelWithShard(n), n.configEpoch, u.ConfigEpoch)
 	m.markAsMaster(n)
 	n.configEpoch = u.ConfigEpoch
 	m.scheduleSave(true)

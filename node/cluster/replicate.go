@@ -23,6 +23,9 @@ func (m *Machine) becomeReplica(master *node) {
 	if !m.tracksOpenSlots() || master.shardID != m.me.shardID {
 		m.cancelMigrations()
 	}
+	if m.me.master != nil && m.me.master != master && m.version.Behaves(leaveChannelsSince) {
+		m.leaveMasterChannels()
+	}
 	m.me.flags = m.me.flags&^(bus.Master|bus.MigrateTo) | bus.Replica
 	m.me.follow(master)
 	if m.version.Behaves(replicatedMovesSince) {
@@ -32,6 +35,16 @@ func (m *Machine) becomeReplica(master *node) {
 	m.scheduleSave(true)
 	m.pending.updateHealth = true
 	m.emitEvent(event.ClusterRole, "node", m.me.id, "role", "replica", "master", master.id)
+	m.announceChange()
+}
+
+// leaveMasterChannels ends the subscriptions to the shard channels of the master that we are leaving.
+func (m *Machine) leaveMasterChannels() {
+	for s, owner := range m.slots {
+		if owner == m.me.master {
+			m.lostSlots = append(m.lostSlots, s)
+		}
+	}
 }
 
 // isSubReplica reports whether our master is a replica itself. It ignores two nodes that replicate each other: the user must resolve that.

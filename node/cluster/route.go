@@ -18,6 +18,7 @@ type Query struct {
 	PubSub    bool // sharded pub/sub: the slot is the channel's, and there are no keys
 	Plain     bool // the client is connected without TLS
 	IPv6      bool // the client is connected by IPv6
+	OtherDB   bool // it takes a key to another database; needed only if SlotMoving(Slot)
 	Blocked   bool // it is already waiting for its keys: served even while the slot is imported, but never while the cluster is down
 }
 
@@ -39,7 +40,7 @@ func (m *Machine) Route(q Query) string {
 		return errClusterDown
 	case q.Blocked && m.importing[q.Slot] != nil && !m.me.isReplica():
 		return ""
-	case owner == nil:
+	case owner == nil && !(q.CrossSlot && m.version.Behaves(valkey9RepliesSince)):
 		return errSlotNotServed
 	case q.CrossSlot:
 		return errCrossSlot
@@ -80,6 +81,8 @@ func (m *Machine) routeMovingSlot(q Query, owner *node) (answer string, decided 
 	}
 	migrating := owner == m.me.masterOrSelf() // else importing
 	switch {
+	case q.OtherDB:
+		return errTryAgain, true
 	case q.Migrate:
 		return "", true
 	case migrating && missing > 0 && missing < q.Keys:
@@ -107,6 +110,12 @@ type clientConnInfo struct {
 
 // portFor returns the port that a client should use for a node: one of the kind that it uses now, if we know one.
 func (m *Machine) portFor(n *node, r clientConnInfo) int {
+	switch {
+	case r.plaintext && n.clientPort != 0:
+		return n.clientPort
+	case !r.plaintext && n.clientTLSPort != 0:
+		return n.clientTLSPort
+	}
 	if r.plaintext == m.options.TLS && n.otherPort != 0 && (r.plaintext || m.version.Behaves(bothPortsSince)) {
 		return n.otherPort
 	}

@@ -13,6 +13,12 @@ func (m *Machine) newPacket(kind bus.Type) *bus.Packet {
 	if m.version.Offers(valkeyBusSince) {
 		p.Flags |= bus.ReadsLight
 	}
+	if m.version.Offers(valkey9BusSince) {
+		p.Flags |= bus.ReadsRepeatedMeet
+	}
+	if me.master != nil && me.master.hasFlag(bus.Failed) && m.version.Behaves(fastElectionSince) {
+		p.Flags |= bus.MasterFailed
+	}
 	if me.master != nil {
 		p.Master = me.master.id
 		owner = me.master
@@ -29,6 +35,7 @@ func (m *Machine) send(l *link, p *bus.Packet) {
 		return
 	}
 	m.stats.sent[p.Type]++
+	m.stats.bytesSent.add(p)
 	m.emit(Send{Conn: l.conn, Packet: p})
 }
 
@@ -47,6 +54,13 @@ func (m *Machine) broadcastPong() {
 		if n != m.me && !n.hasFlag(bus.InHandshake) && n.link != nil {
 			m.sendPing(n.link, bus.Pong)
 		}
+	}
+}
+
+// announceChange is broadcastPong for the changes that older versions leave to the next PINGs.
+func (m *Machine) announceChange() {
+	if m.version.Behaves(valkey9BusSince) {
+		m.broadcastPong()
 	}
 }
 

@@ -104,6 +104,8 @@ func (m *Machine) migrationPeer(a *replyBuilder, c setSlotRequest, id string) *n
 		a.err(unknownNodeFormat, id)
 	case n == nil:
 		a.err("I don't know about node %s", id)
+	case n == m.me && c.action != "node" && m.version.Behaves(valkey9RepliesSince):
+		a.err("Target node is myself")
 	case n.isReplica():
 		a.err("Target node is not a master")
 	case c.action == "node" && mine && n != m.me && m.data.KeysInSlot(c.slot) > 0:

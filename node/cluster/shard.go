@@ -45,6 +45,7 @@ func (m *Machine) updateShard(n *node, shard string) {
 func (m *Machine) leaveShard() {
 	if slices.ContainsFunc(m.nodes, func(n *node) bool { return n != m.me && n.shardID == m.me.shardID }) {
 		m.me.shardID = initialShardID(m.me.shardID + m.me.id + strconv.FormatInt(m.now, 10))
+		m.logValkey9(Notice, "Moving myself to a new shard %s.", m.me.shardID)
 	}
 }
 

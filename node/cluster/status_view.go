@@ -87,11 +87,7 @@ func (m *Machine) whyNoFailover(n *node) []why.Reason {
 		return &list[len(list)-1]
 	}
 	if n.hasFlag(bus.PFail) {
-		agree := m.countFailureReports(n)
-		if m.me.isMaster() {
-			agree++
-		}
-		if agree < m.majority() { // else it is FAIL with the next message
+		if agree := m.countAgreeing(n); agree < m.majority() { // else it is FAIL with the next message
 			add(why.RuleNotAgreed, 0, why.Say(why.TooFewReport, agree, m.majority()))
 		}
 	}

@@ -40,7 +40,6 @@ func (m *Machine) tick() {
 
 // connectMissingLinks makes missing connections, and gives up handshakes that take too long.
 func (m *Machine) connectMissingLinks() {
-	handshake := max(m.nodeTimeoutMs(), 1000)
 	m.stats.pfailNodes = 0
 	var late []*node
 	for _, n := range m.nodes {
@@ -54,10 +53,12 @@ func (m *Machine) connectMissingLinks() {
 		if n.hasFlag(bus.PFail) {
 			m.stats.pfailNodes++
 		}
-		if n.hasFlag(bus.InHandshake) && m.now-n.createdAt > handshake {
+		if n.hasFlag(bus.InHandshake) && m.now-n.createdAt > m.handshakeTimeout() {
+			m.logValkey9(Warning, "Clusterbus handshake timeout %s:%d", n.ip, n.busPort)
 			late = append(late, n)
 			continue
 		}
+		m.repeatMeet(n)
 		if n.link == nil {
 			m.dial(n)
 		}

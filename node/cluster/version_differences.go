@@ -8,17 +8,30 @@ import (
 
 // The releases that changed the cluster.
 const (
-	shardIDsSince        = version.Redis72  // shards have IDs, and CLUSTER SHARDS groups nodes by them
-	auxFieldsSince       = version.Redis72  // nodes.conf has name=value after each address
-	extensionsSince      = version.Redis72  // packets tell the shard, the node's name and forgotten nodes
-	bothPortsSince       = version.Redis72  // nodes know each other's ports with and without TLS
-	gossipForgetSince    = version.Redis72  // CLUSTER FORGET reaches all nodes, and can be repeated
-	nodeNamesInLogSince  = version.Redis72  // the log has a node's name after its ID, and fewer warnings
-	soleMasterFailSince  = version.Redis72  // the only master with slots needs no reports to mark a node as failed
-	valkeyBusSince       = version.Valkey80 // extensions are negotiated; addresses for clients; light headers
-	replicatedMovesSince = version.Valkey80 // replicas know which slots their master moves, so a move outlasts a failover
-	valkeyLogsSince      = version.Valkey80 // the log says primary, and tells more about shards
-	slotStatsSince       = version.Valkey80 | version.Redis82
+	shardIDsSince         = version.Redis72                    // shards have IDs, and CLUSTER SHARDS groups nodes by them
+	auxFieldsSince        = version.Redis72                    // nodes.conf has name=value after each address
+	extensionsSince       = version.Redis72                    // packets tell the shard, the node's name and forgotten nodes
+	bothPortsSince        = version.Redis72                    // nodes know each other's ports with and without TLS
+	gossipForgetSince     = version.Redis72                    // CLUSTER FORGET reaches all nodes, and can be repeated
+	nodeNamesInLogSince   = version.Redis72                    // the log has a node's name after its ID, and fewer warnings
+	soleMasterFailSince   = version.Redis72                    // the only master with slots needs no reports to mark a node as failed
+	valkeyBusSince        = version.Valkey80                   // extensions are negotiated; addresses for clients; light headers
+	replicatedMovesSince  = version.Valkey80                   // replicas know which slots their master moves, so a move outlasts a failover
+	valkeyLogsSince       = version.Valkey80                   // the log says primary, and tells more about shards
+	votersOnlySince       = version.Valkey80                   // only masters with slots report failures
+	uniqueRanksSince      = version.Valkey80                   // replicas with the same offset have different ranks
+	sortedReplicasSince   = version.Valkey80                   // all nodes list a master's replicas in the same order
+	leaveChannelsSince    = version.Redis74 | version.Valkey80 // a replica with a new master ends the subscriptions to the old one's shard channels
+	askForExtensionsSince = version.Redis88 | version.Valkey80 // extensions go only to nodes that have set ExtData
+	internalSecretSince   = version.Redis88                    // the nodes agree on a secret
+
+	// The changes from Valkey 8.1 to 9.1, of which only 9.1 was compared.
+	fastElectionSince   = version.Valkey91 // shorter delays, none for the best replica, and no pause between two votes for one shard
+	valkey9BusSince     = version.Valkey91 // ports for clients and zones; MEET is repeated; more changes are told to all nodes at once
+	valkey9RepliesSince = version.Valkey91 // more fields, options and errors
+	valkey9LogsSince    = version.Valkey91
+
+	slotStatsSince = version.Valkey80 | version.Redis82
 )
 
 // logRoutine logs an ordinary step, which is a warning in Redis 7.0.
@@ -30,6 +43,13 @@ func (m *Machine) logRoutine(format string, args ...any) {
 func (m *Machine) logValkeyOnly(format string, args ...any) {
 	if m.version.Behaves(valkeyLogsSince) {
 		m.log(Notice, format, args...)
+	}
+}
+
+// logValkey9 logs what only Valkey 9 logs.
+func (m *Machine) logValkey9(level Level, format string, args ...any) {
+	if m.version.Behaves(valkey9LogsSince) {
+		m.log(level, format, args...)
 	}
 }
 

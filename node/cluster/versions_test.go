@@ -115,7 +115,7 @@ func TestShardOfAReplica(t *testing.T) {
 }
 
 func TestDefaultReadsEveryConf(t *testing.T) {
-	for _, v := range recording.Later() {
+	for _, v := range recording.AllLater() {
 		conf := laterConf(v, 7000, 17000)
 		r := fixtureOf(t, version.All, strings.Replace(conf, ",nodename", ",colour=red,nodename", 1))
 		if b := r.m.byID[nodeID("b")]; b.hostname != "host.b" || b.name != "bee" || b.otherPort != 11 || b.shardID != nodeID("2") || r.m.me.shardID != nodeID("1") {

@@ -104,7 +104,7 @@ func evictAll(t *testing.T, ks *Keyspace, policy string, count int) (victims []s
 func TestEvictionPolicies(t *testing.T) {
 	fill := func(lfu bool) *Keyspace {
 		ks := NewKeyspace(2, testRand(5))
-		ks.SplitBySlot() // the first database has a table for each slot, the second one has a single table
+		ks.dbs[0].splitBySlot = true // the first database has a table for each slot, the second one has a single table
 		ks.Policy = Policy{LFU: lfu, LFULogFactor: 10}
 		ks.Now = 1_700_000_000_000
 		for i := range 200 {

@@ -157,23 +157,27 @@ func (s *slotTables) shape() []Table {
 	return all
 }
 
-// SplitBySlot gives the first database, the only one in cluster mode, one table per slot. It must be called before any key is stored.
-func (ks *Keyspace) SplitBySlot() { ks.dbs[0].splitBySlot, ks.dbs[0].keys = true, nil }
+// SplitBySlot gives each database one table per slot. It must be called before any key is stored.
+func (ks *Keyspace) SplitBySlot() {
+	for i := range ks.dbs {
+		ks.dbs[i].splitBySlot, ks.dbs[i].keys = true, nil
+	}
+}
 
 // KeysInSlot returns the number of keys in a slot, including expired ones. The database must be split by slot.
 func (db *DB) KeysInSlot(slot int) int {
-	if d := db.table().slots.tables[slot]; d != nil {
-		return d.Len()
+	if db.keys == nil || db.keys.slots.tables[slot] == nil { // an unused database gets no tables
+		return 0
 	}
-	return 0
+	return db.keys.slots.tables[slot].Len()
 }
 
 // SlotKeys returns up to limit keys of a slot, including expired ones. The database must be split by slot.
 func (db *DB) SlotKeys(slot, limit int) []string {
-	d := db.table().slots.tables[slot]
-	if d == nil || limit <= 0 {
+	if db.KeysInSlot(slot) == 0 || limit <= 0 {
 		return nil
 	}
+	d := db.keys.slots.tables[slot]
 	keys := make([]string, 0, min(limit, d.Len()))
 	d.Each(func(n *Entry[Object]) bool {
 		if len(keys) < limit {

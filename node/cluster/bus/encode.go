@@ -83,3 +83,22 @@ func appendPadded(dst []byte, text string, size int) []byte {
 	dst = append(dst, text[:min(len(text), size)]...)
 	return append(dst, make([]byte, size-min(len(text), size))...)
 }
+
+// Len returns the length that Append gives a packet.
+func (p *Packet) Len() int {
+	size := int(headerLen)
+	if p.Light {
+		size = lightHeaderLen
+	}
+	switch p.Type {
+	case Ping, Pong, Meet:
+		size += len(p.Gossip)*gossipEntryLen + p.ExtensionsLen()
+	case Fail:
+		size += idLen
+	case Publish, PublishShard:
+		size += publishHeaderLen + len(p.Channel) + len(p.Message)
+	case Update:
+		size += updateLen
+	}
+	return size
+}

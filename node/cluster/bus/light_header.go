@@ -3,6 +3,7 @@ package bus
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"redislab/node/slot"
 )
@@ -21,7 +22,7 @@ func Parse(in []byte) (p *Packet, used int, err error) {
 		return ParseFull(in)
 	case len(in) < lightHeaderLen:
 		return nil, 0, nil
-	case be.Uint16(in[typeOffset:]) != lightTypeBit|uint16(Publish) && be.Uint16(in[typeOffset:]) != lightTypeBit|uint16(PublishShard):
+	case !slices.Contains([]Type{Publish, PublishShard, Module}, Type(be.Uint16(in[typeOffset:])^lightTypeBit)):
 		return ParseFull(in)
 	case uint64(len(in)) < uint64(be.Uint32(in[lengthOffset:])):
 		return nil, 0, nil
@@ -40,6 +41,8 @@ func parseLightPacket(in []byte) *Packet {
 	switch {
 	case be.Uint16(in[versionOffset:]) != version:
 		p.Ignored = wrongVersionReason
+	case p.Type == Module: // there are no modules to read it
+		p.Light, p.Slots = true, new(slot.Set)
 	case want != uint64(len(in)):
 		p.Ignored = fmt.Sprintf(wrongLengthFormat, p.Type, len(in), want)
 	default:

@@ -37,7 +37,9 @@ const (
 	MigrateTo
 	NoFailover
 	KnowsExtensions
-	ReadsLight // Valkey 8.0: the node reads packets with a light header
+	ReadsLight        // Valkey 8.0: the node reads packets with a light header
+	ReadsRepeatedMeet // Valkey 9: the node accepts a second MEET, and reads Module packets with a light header
+	MasterFailed      // Valkey 9: the sender is a replica and considers its master failed
 )
 
 // Message flags, the first of the header's three bytes.
@@ -54,7 +56,7 @@ type Packet struct {
 	// Ignored says why a received packet must be dropped. Such a packet has only a type.
 	Ignored string
 
-	// Light is set for a Publish or PublishShard with Valkey's light header, which says nothing about the sender.
+	// Light is set for a Publish, PublishShard or Module with Valkey's light header, which says nothing about the sender.
 	Light bool
 
 	// About the sender.

@@ -1,0 +1,34 @@
+package cluster
+
+import "redislab/node/cluster/bus"
+
+// busBytes counts the bytes of packets in one direction.
+type busBytes struct{ all, pubsub, module int64 }
+
+func (b *busBytes) add(p *bus.Packet) {
+	size := int64(p.Len())
+	b.all += size
+	switch p.Type {
+	case bus.Publish, bus.PublishShard:
+		b.pubsub += size
+	case bus.Module:
+		b.module += size
+	}
+}
+
+func (s *busStats) writeBytes(line func(string, any)) {
+	line("cluster_stats_bytes_sent", s.bytesSent.all)
+	line("cluster_stats_bytes_received", s.bytesReceived.all)
+	line("cluster_stats_pubsub_bytes_sent", s.bytesSent.pubsub)
+	line("cluster_stats_pubsub_bytes_received", s.bytesReceived.pubsub)
+	line("cluster_stats_module_bytes_sent", s.bytesSent.module)
+	line("cluster_stats_module_bytes_received", s.bytesReceived.module)
+}
+
+// ResetStats is for CONFIG RESETSTAT.
+func (m *Machine) ResetStats() {
+	m.ResetUsage()
+	if m.version.Behaves(valkey9RepliesSince) {
+		m.stats = busStats{pfailNodes: m.stats.pfailNodes}
+	}
+}
