@@ -123,6 +123,9 @@ func validateWatch(w Watch, sentinel string, kind Role) []error {
 
 // validateCluster returns what is wrong with the nodes of a cluster.
 func (t Topology) validateCluster() []error {
+	if !slices.ContainsFunc(t.Nodes, func(s NodeSpec) bool { return s.Cluster || len(s.Slots) > 0 }) {
+		return nil
+	}
 	var errs errorList
 	specs := map[string]NodeSpec{}
 	for _, s := range t.Nodes {

@@ -14,6 +14,13 @@ const replicationCronInterval = time.Second
 // startCrons starts both crons. The lock is held.
 func (n *Node) startCrons() {
 	n.cronsStarted = true
+	if n.sentinel != nil { // as in Redis, one timer does all of a sentinel's work
+		n.host.Every(n.sentinel.machine.TickEvery, func() {
+			n.addElapsedTime(&n.stats.loop.cronTime, n.serverCron)
+			n.sentinelTick()
+		})
+		return
+	}
 	n.host.Every(func() time.Duration { return time.Second / time.Duration(max(n.settings.hz, 1)) }, func() { n.addElapsedTime(&n.stats.loop.cronTime, n.serverCron) })
 	n.host.Every(func() time.Duration { return replicationCronInterval }, n.replicationCron)
 }
@@ -126,7 +133,7 @@ func (n *Node) saveCron() {
 		_ = n.bgsave(nil)
 		return
 	}
-	for _, sp := range n.directives.SavePoints() {
+	for _, sp := range n.settings.savePoints {
 		if p.dirty >= sp.Changes && now-p.lastSaveAt > sp.Seconds && (now-p.lastAttemptAt > bgsaveRetrySeconds || p.lastSaveOK) {
 			n.noticef("%d changes in %d seconds. Saving...", sp.Changes, sp.Seconds)
 			_ = n.bgsave(nil)

@@ -68,7 +68,8 @@ func (n *Node) flushBatch() {
 	if n.host.Ended() {
 		return // no client may get a reply for changes that could not be saved
 	}
-	for i, c := range n.clientsWithOutput {
+	for i := 0; i < len(n.clientsWithOutput); i++ { // Notify may add clients
+		c := n.clientsWithOutput[i]
 		c.inOutputQueue = false
 		n.clientsWithOutput[i] = nil
 		c.t.Notify()

@@ -125,7 +125,6 @@ func (n *Node) startSentinel() error {
 	s.machine = sentinel.New(s.cfg, s.initialState, n.rand)
 	n.startCrons()
 	n.sentinelTick()
-	n.host.Every(s.machine.TickEvery, n.sentinelTick)
 	n.emitEvent(event.Ready, "addr", n.server.Addr().String(), "runid", n.runID)
 	return nil
 }

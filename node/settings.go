@@ -37,6 +37,7 @@ type cachedSettings struct {
 	replTimeout           int64
 	replPingPeriod        int64
 	activeExpire          bool
+	savePoints            []config.SavePoint
 	maxTrackedKeys        int // tracking-table-max-keys
 }
 
@@ -61,7 +62,7 @@ func (n *Node) applySettings(changed []string) error {
 		lazyExpire: s.Bool("lazyfree-lazy-expire"), notifyClasses: parseNotifyClasses(s.NotifyFlags()),
 		hz: s.Int("hz"), clientIdleTimeout: s.Int("timeout"), replTimeout: s.Int("repl-timeout"),
 		replPingPeriod: s.Int("repl-ping-replica-period"), activeExpire: was.activeExpire,
-		maxTrackedKeys: int(s.Int("tracking-table-max-keys")),
+		maxTrackedKeys: int(s.Int("tracking-table-max-keys")), savePoints: s.SavePoints(),
 	}
 	if changed == nil {
 		n.settings.activeExpire = true

@@ -91,12 +91,15 @@ func (b *Backend) Name() string {
 	return "inproc"
 }
 
+// hasShell looks only once, since the lab asks for the capabilities at every dial.
+var hasShell = sync.OnceValue(lab.HasShell)
+
 // Capabilities implements lab.Backend.
 func (b *Backend) Capabilities() lab.Capabilities {
 	speaks, _ := version.FromEnvironment(os.Getenv) // the start of a node reports a bad name
 	return lab.Capabilities{
 		Faults: true, OneWay: true, Delay: true, Pause: true, Events: true, Cluster: true, Record: true, SimulatedTime: b.isSimulated, ClockControl: !b.isSimulated,
-		Shell: b.memoryLimit == 0 && lab.HasShell(), Ages: true, Answers: true, OwnPorts: b.isSimulated || b.memoryLimit > 0,
+		Shell: b.memoryLimit == 0 && hasShell(), Ages: true, Answers: true, OwnPorts: b.isSimulated || b.memoryLimit > 0,
 		Hosts: b.isSimulated || b.memoryLimit > 0 || netfault.HasHosts(), Confined: b.memoryLimit > 0, Version: speaks,
 	}
 }

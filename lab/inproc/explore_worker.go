@@ -167,5 +167,12 @@ type staggeredClock struct {
 func (*staggeredClock) Now() time.Time { return time.Now() }
 
 func (c *staggeredClock) AfterFunc(d time.Duration, f func()) node.Timer {
-	return time.AfterFunc(explore.Apart(max(0, d), explore.NodePlace(c.nodeIndex, int(c.timerCount.Add(1)))), f)
+	return time.AfterFunc(c.stagger(d), f)
+}
+
+// Sleep implements host.Sleeper.
+func (c *staggeredClock) Sleep(d time.Duration) { time.Sleep(c.stagger(d)) }
+
+func (c *staggeredClock) stagger(d time.Duration) time.Duration {
+	return explore.Apart(max(0, d), explore.NodePlace(c.nodeIndex, int(c.timerCount.Add(1))))
 }

@@ -3,6 +3,7 @@ package netfault
 import (
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"redislab/lab/clock"
@@ -10,28 +11,21 @@ import (
 
 // deadline is a read or write deadline on a lab's clock.
 type deadline struct {
-	clock clock.Clock
+	clock     clock.Clock
+	hasPassed atomic.Bool
+	flow      atomic.Pointer[flow] // woken when the deadline passes
 
 	mu         sync.Mutex
 	timer      clock.Timer
-	expiredCh  chan struct{} // closed when the deadline has passed
-	generation int           // tells a timer that it was replaced
-	onExpire   func()        // called when the deadline passes
-	onExtend   func()        // called when a deadline that had passed is moved
+	generation int    // tells a timer that it was replaced
+	onExpire   func() // called when the deadline passes
+	onExtend   func() // called when a deadline that had passed is moved
 }
 
-func newDeadline(c clock.Clock) *deadline {
-	return &deadline{clock: c, expiredCh: make(chan struct{})}
-}
+func newDeadline(c clock.Clock) *deadline { return &deadline{clock: c} }
 
-// expiredChan returns a channel that is closed once the deadline has passed.
-func (d *deadline) expiredChan() <-chan struct{} {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.expiredCh
-}
-
-func (d *deadline) isExpired() bool { return isClosed(d.expiredChan()) }
+// isExpired reports whether the deadline has passed. A nil deadline never does.
+func (d *deadline) isExpired() bool { return d != nil && d.hasPassed.Load() }
 
 func isClosed(ch <-chan struct{}) bool {
 	select {
@@ -61,11 +55,8 @@ func (d *deadline) set(t time.Time) {
 		d.timer.Stop()
 		d.timer = nil
 	}
-	if isClosed(d.expiredCh) {
-		d.expiredCh = make(chan struct{})
-		if d.onExtend != nil {
-			d.onExtend()
-		}
+	if d.hasPassed.Swap(false) && d.onExtend != nil {
+		d.onExtend()
 	}
 	if t.IsZero() {
 		return
@@ -86,7 +77,10 @@ func (d *deadline) set(t time.Time) {
 }
 
 func (d *deadline) expire() {
-	close(d.expiredCh)
+	d.hasPassed.Store(true)
+	if q := d.flow.Load(); q != nil {
+		q.wake()
+	}
 	if d.onExpire != nil {
 		d.onExpire()
 	}

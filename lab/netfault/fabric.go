@@ -22,7 +22,6 @@ type Fabric struct {
 	clock clock.Clock
 
 	mu                sync.Mutex
-	rand              *rand.Rand
 	rules             []Rule
 	baseLatencyRules  []Rule // see SetLatency
 	links             map[linkKey]*link
@@ -44,6 +43,9 @@ type Fabric struct {
 	goroutines        sync.WaitGroup
 	unusedAddrsByName sync.Map               // by name: a function that returns its UnusedAddr
 	taps              atomic.Pointer[[]*tap] // the current taps; atomic because every read looks at them
+
+	randMu sync.Mutex // not mu, since flows draw numbers while they hold their own locks
+	rand   *rand.Rand
 }
 
 type addrOwner struct {
@@ -73,8 +75,8 @@ func New(c clock.Clock, seed uint64) *Fabric {
 }
 
 func (f *Fabric) random() float64 {
-	f.mu.Lock()
-	defer f.mu.Unlock()
+	f.randMu.Lock()
+	defer f.randMu.Unlock()
 	return f.rand.Float64()
 }
 

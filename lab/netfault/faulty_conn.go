@@ -52,6 +52,9 @@ func (f *Fabric) wrapConn(inner *net.TCPConn, in, out *link, onClose func()) *co
 func (c *conn) abort() {
 	c.abortOnce.Do(func() {
 		close(c.aborted)
+		if _, out := c.flows(); out != nil {
+			out.wake()
+		}
 		_ = c.TCPConn.Close() // whoever still uses it gets an error
 		c.fabric.mu.Lock()
 		delete(c.fabric.openConns, c)

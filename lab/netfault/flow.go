@@ -1,6 +1,7 @@
 package netfault
 
 import (
+	"bytes"
 	"os"
 	"sync"
 	"syscall"
@@ -28,39 +29,41 @@ type flow struct {
 	rand  func() float64
 
 	mu             sync.Mutex
+	changed        sync.Cond // readers and writers wait here, also for their deadline and for the connection's end
 	chunks         []chunk
-	queuedBytes    int
-	lastDueAt      time.Time     // when the latest chunk is due; no later one may overtake it
-	writeErr       error         // the error for writers when the reader is gone or the connection was lost
-	isWriterClosed bool          // the writer has finished
-	isWriteWaiting bool          // a write waits for room, and others must wait behind it
-	dropsNextWrite bool          // the reader has closed in order, which a writer learns from the reset that answers its next bytes
-	changed        chan struct{} // closed when any of the above changes; nil when nobody waits
+	queued         bytes.Buffer // the bytes of all chunks
+	lastDueAt      time.Time    // when the latest chunk is due; no later one may overtake it
+	writeErr       error        // the error for writers when the reader is gone or the connection was lost
+	isWriterClosed bool         // the writer has finished
+	isWriteWaiting bool         // a write waits for room, and others must wait behind it
+	dropsNextWrite bool         // the reader has closed in order, which a writer learns from the reset that answers its next bytes
+	alarm          clock.Timer  // wakes the reader when the first chunk is due
+	alarmAt        time.Time    // zero if no alarm is set
+
+	isWatching bool // the link wakes the flow at its next change; guarded by the link's lock
 }
 
 // chunk is bytes that arrive together, or the end of the stream.
 type chunk struct {
-	data   []byte
-	endErr error // io.EOF, or what breaks the connection; nil for data
-	dueAt  time.Time
-	isLost bool        // dropped so often that TCP gives up when it is due, unless the link changes before
-	effect rule.Effect // the condition of the link from which due and lost were derived
+	size    int
+	endErr  error // io.EOF, or what breaks the connection; nil for data
+	dueAt   time.Time
+	isReady bool        // sent without any delay
+	isLost  bool        // dropped so often that TCP gives up when it is due, unless the link changes before
+	effect  rule.Effect // the condition of the link from which due and lost were derived
 }
 
-func newFlow(f *Fabric, l *link) *flow { return &flow{clock: f.clock, link: l, rand: f.random} }
-
-func (q *flow) wakeAll() {
-	if q.changed != nil {
-		close(q.changed)
-		q.changed = nil
-	}
+func newFlow(f *Fabric, l *link) *flow {
+	q := &flow{clock: f.clock, link: l, rand: f.random}
+	q.changed.L = &q.mu
+	return q
 }
 
-func (q *flow) changedChan() <-chan struct{} {
-	if q.changed == nil {
-		q.changed = make(chan struct{})
-	}
-	return q.changed
+// wake makes the readers and writers check again what they wait for.
+func (q *flow) wake() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.changed.Broadcast()
 }
 
 // push puts bytes on their way. While too many are under way, it waits until the deadline passes or closed is closed.
@@ -70,46 +73,49 @@ func (q *flow) push(p []byte, d *deadline, closed <-chan struct{}) (int, error) 
 
 // pushDelayed is push for bytes that take longer than the link's own delay. The bytes of two concurrent calls don't mix.
 func (q *flow) pushDelayed(p []byte, delay time.Duration, d *deadline, closed <-chan struct{}) (int, error) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
 	written, isFirstInLine := 0, false
 	defer func() {
 		if isFirstInLine {
-			q.mu.Lock()
-			defer q.mu.Unlock()
 			q.isWriteWaiting = false
-			q.wakeAll()
+			q.changed.Broadcast()
 		}
 	}()
-	for {
-		if d != nil && d.isExpired() {
-			return written, os.ErrDeadlineExceeded
-		}
-		q.mu.Lock()
+	for !d.isExpired() {
 		if err := q.writeError(); err != nil {
 			if q.dropsNextWrite && !q.isWriterClosed && written == 0 && len(p) <= maxBytesInFlight {
 				written, err = len(p), nil
 			}
 			q.dropsNextWrite = false
-			q.mu.Unlock()
 			return written, err
 		}
-		if n := min(maxBytesInFlight-q.queuedBytes, len(p)); n > 0 && (isFirstInLine || !q.isWriteWaiting) {
-			q.enqueueChunk(chunk{data: append([]byte(nil), p[:n]...)}, delay)
+		if n := min(maxBytesInFlight-q.queued.Len(), len(p)); n > 0 && (isFirstInLine || !q.isWriteWaiting) {
+			q.enqueue(p[:n], nil, delay)
 			p, written = p[n:], written+n
 		}
 		if len(p) == 0 {
-			q.mu.Unlock()
 			return written, nil
 		}
 		if !q.isWriteWaiting {
 			q.isWriteWaiting, isFirstInLine = true, true
 		}
-		_, changed := q.link.state()
-		w := waitCondition{flowChanged: q.changedChan(), linkChanged: changed}
-		q.mu.Unlock()
-		if err := q.await(w, d, closed); err != nil {
-			return written, err
+		if q.link.watch(q); q.writeError() == nil && !q.await(d, closed) {
+			return written, os.ErrClosed
 		}
 	}
+	return written, os.ErrDeadlineExceeded
+}
+
+// tryPush puts all of p on its way if that needs no waiting and can't fail, and reports whether it did.
+func (q *flow) tryPush(p []byte) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.isWriterClosed || q.writeErr != nil || q.isWriteWaiting || q.queued.Len()+len(p) > maxBytesInFlight {
+		return false
+	}
+	q.enqueue(p, nil, 0)
+	return true
 }
 
 // writeError returns the error that a write would get now. Over a cut link, a writer doesn't notice that the reader is gone.
@@ -126,7 +132,9 @@ func (q *flow) writeError() error {
 	return q.writeErr
 }
 
-func (q *flow) enqueueChunk(c chunk, delay time.Duration) {
+// enqueue adds a chunk with data, or with the end of the stream.
+func (q *flow) enqueue(data []byte, end error, delay time.Duration) {
+	c := chunk{size: len(data), endErr: end}
 	cond, _ := q.link.state()
 	if n := len(q.chunks); n > 0 && q.chunks[n-1].effect != cond {
 		q.reschedule(cond) // otherwise this chunk would wait behind older ones, which were timed before the link changed
@@ -136,10 +144,13 @@ func (q *flow) enqueueChunk(c chunk, delay time.Duration) {
 	if c.dueAt.Before(q.lastDueAt) {
 		c.dueAt = q.lastDueAt
 	}
+	c.isReady = delay == 0 && cond.IsZero() && len(q.chunks) == 0
 	q.lastDueAt = c.dueAt
 	q.chunks = append(q.chunks, c)
-	q.queuedBytes += len(c.data)
-	q.wakeAll()
+	q.queued.Write(data)
+	if end != nil || q.hasArrived() {
+		q.changed.Broadcast()
+	}
 }
 
 // arrivalTime returns when bytes arrive that are sent now, and whether they are dropped so often that TCP gives up at that time.
@@ -194,100 +205,122 @@ func (q *flow) closeWriter(end error) {
 		return
 	}
 	q.isWriterClosed = true
-	q.enqueueChunk(chunk{endErr: end}, 0)
+	q.enqueue(nil, end, 0)
 }
 
 // closeReader ends the reader's side. Bytes under way are lost, and closeReader reports whether there were any.
 func (q *flow) closeReader(err error) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	left := q.queuedBytes > 0
+	left := q.queued.Len() > 0
 	if q.writeErr == nil {
 		q.writeErr, q.dropsNextWrite = err, !left
 	}
-	q.chunks, q.queuedBytes = nil, 0
-	q.wakeAll()
+	q.chunks, q.queued = nil, bytes.Buffer{}
+	q.link.unwatch(q)
+	q.changed.Broadcast()
 	return left
 }
 
 // pop returns bytes that have arrived, or waits until some do.
 func (q *flow) pop(p []byte, d *deadline, closed <-chan struct{}) (int, error) {
-	for {
-		if d != nil && d.isExpired() {
-			return 0, os.ErrDeadlineExceeded
-		}
-		n, wait, err := q.takeArrived(p)
-		if n > 0 || err != nil || len(p) == 0 {
-			return n, err
-		}
-		if err := q.await(wait, d, closed); err != nil {
-			return 0, err
-		}
-	}
-}
-
-// waitCondition is what a reader or writer waits for.
-type waitCondition struct {
-	flowChanged, linkChanged <-chan struct{}
-	timeout                  time.Duration // until the next chunk is due; 0 for no such time
-}
-
-func (q *flow) takeArrived(p []byte) (int, waitCondition, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	cond, changed := q.link.state()
-	w := waitCondition{linkChanged: changed}
-	if len(q.chunks) == 0 || cond.Cut {
-		w.flowChanged = q.changedChan()
-		return 0, w, nil
+	for !d.isExpired() {
+		if n, err := q.takeArrived(p); n > 0 || err != nil || len(p) == 0 {
+			return n, err
+		}
+		if !q.await(d, closed) {
+			return 0, os.ErrClosed
+		}
+	}
+	return 0, os.ErrDeadlineExceeded
+}
+
+// hasArrived reports whether the first chunk can be read. If it is still under way, the flow is woken when it may have arrived.
+func (q *flow) hasArrived() bool {
+	if len(q.chunks) == 0 {
+		return false
 	}
 	head := &q.chunks[0]
+	if head.isReady && q.link.isHealthy.Load() {
+		return true
+	}
+	cond := q.link.watch(q)
+	if cond.Cut {
+		return false
+	}
 	if head.effect != cond {
 		q.reschedule(cond)
 	}
-	if left := head.dueAt.Sub(q.clock.Now()); left > 0 {
-		w.flowChanged, w.timeout = q.changedChan(), left
-		return 0, w, nil
+	left := head.dueAt.Sub(q.clock.Now())
+	if left > 0 && (q.alarmAt.IsZero() || head.dueAt.Before(q.alarmAt)) {
+		if q.alarm != nil {
+			q.alarm.Stop()
+		}
+		q.alarm, q.alarmAt = q.clock.AfterFunc(left, q.ring), head.dueAt
 	}
-	if head.isLost {
-		return 0, w, syscall.ETIMEDOUT
-	}
-	if head.endErr != nil {
-		return 0, w, head.endErr
-	}
-	n := copy(p, head.data)
-	head.data = head.data[n:]
-	q.queuedBytes -= n
-	if len(head.data) == 0 {
-		q.chunks[0] = chunk{}
-		if len(q.chunks) == 1 {
+	return left <= 0
+}
+
+// ring is called by the alarm.
+func (q *flow) ring() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.alarm, q.alarmAt = nil, time.Time{}
+	q.changed.Broadcast()
+}
+
+// maxIdleBuffer is the size up to which an empty flow keeps its buffer.
+const maxIdleBuffer = 16 << 10
+
+// takeArrived moves the bytes that have arrived to p. It returns the end of the stream only when no bytes are before it.
+func (q *flow) takeArrived(p []byte) (n int, err error) {
+	for q.hasArrived() {
+		head := &q.chunks[0]
+		if err = head.endErr; head.isLost {
+			err = syscall.ETIMEDOUT
+		}
+		if err != nil || n == len(p) {
+			break
+		}
+		size := copy(p[n:], q.queued.Next(min(head.size, len(p)-n)))
+		n, head.size = n+size, head.size-size
+		if head.size == 0 && len(q.chunks) == 1 {
 			q.chunks = q.chunks[:0] // which keeps the room for the next one
-		} else {
+		} else if head.size == 0 {
 			q.chunks = q.chunks[1:]
 		}
 	}
-	q.wakeAll()
-	return n, w, nil
+	if n == 0 {
+		return 0, err
+	}
+	if q.isWriteWaiting {
+		q.changed.Broadcast()
+	} else if q.queued.Len() == 0 && q.queued.Cap() > maxIdleBuffer {
+		q.queued = bytes.Buffer{}
+	}
+	return n, nil
 }
 
-func (q *flow) await(w waitCondition, d *deadline, closed <-chan struct{}) error {
-	var passed <-chan struct{}
+// endError returns the error that ends the stream, if it is the next thing to read.
+func (q *flow) endError() error {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	_, err := q.takeArrived(nil)
+	return err
+}
+
+// await waits until the flow is woken or d expires. It returns false at once if closed is closed; whoever closes it must wake the flow.
+func (q *flow) await(d *deadline, closed <-chan struct{}) bool {
+	if isClosed(closed) {
+		return false
+	}
 	if d != nil {
-		passed = d.expiredChan()
+		d.flow.Store(q)
 	}
-	var due chan struct{}
-	if w.timeout > 0 {
-		due = make(chan struct{})
-		t := q.clock.AfterFunc(w.timeout, func() { close(due) })
-		defer t.Stop()
+	if !d.isExpired() {
+		q.changed.Wait()
 	}
-	select {
-	case <-w.flowChanged:
-	case <-w.linkChanged:
-	case <-due:
-	case <-passed:
-	case <-closed:
-		return os.ErrClosed
-	}
-	return nil
+	return true
 }

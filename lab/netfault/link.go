@@ -1,6 +1,7 @@
 package netfault
 
 import (
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -18,9 +19,10 @@ type link struct {
 	linkKey
 	isHealthy atomic.Bool // so that a healthy link costs nothing
 
-	mu      sync.Mutex
-	effect  rule.Effect
-	changed chan struct{} // closed when effect changes
+	mu       sync.Mutex
+	effect   rule.Effect
+	changed  chan struct{} // closed when effect changes
+	watchers []*flow       // woken when effect changes
 }
 
 func newLink(e linkKey, c rule.Effect) *link {
@@ -36,14 +38,39 @@ func (l *link) state() (rule.Effect, <-chan struct{}) {
 	return l.effect, l.changed
 }
 
-func (l *link) setEffect(c rule.Effect) {
+// watch returns the link's condition, and has a flow woken when the condition next changes.
+func (l *link) watch(q *flow) rule.Effect {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.effect == c {
-		return
+	if !q.isWatching {
+		q.isWatching, l.watchers = true, append(l.watchers, q)
 	}
-	l.effect = c
-	l.isHealthy.Store(c.IsZero())
-	close(l.changed)
-	l.changed = make(chan struct{})
+	return l.effect
+}
+
+func (l *link) unwatch(q *flow) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if q.isWatching {
+		q.isWatching, l.watchers = false, slices.DeleteFunc(l.watchers, func(w *flow) bool { return w == q })
+	}
+}
+
+func (l *link) setEffect(c rule.Effect) {
+	var watchers []*flow
+	l.mu.Lock()
+	if l.effect != c {
+		l.effect = c
+		l.isHealthy.Store(c.IsZero())
+		close(l.changed)
+		l.changed = make(chan struct{})
+		watchers, l.watchers = l.watchers, nil
+		for _, q := range watchers {
+			q.isWatching = false
+		}
+	}
+	l.mu.Unlock()
+	for _, q := range watchers {
+		q.wake() // without the lock, since a flow takes it while it holds its own
+	}
 }

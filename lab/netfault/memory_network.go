@@ -194,6 +194,11 @@ func (c *memConn) WriteDelayed(p []byte, delay time.Duration) (int, error) {
 	return n, ioError("write", c, err)
 }
 
+// TryWrite writes all of p if that needs no waiting, and reports whether it did. A node then needn't wake a goroutine to write.
+func (c *memConn) TryWrite(p []byte) bool {
+	return c.outbox == nil && !c.wd.isExpired() && c.out.tryPush(p)
+}
+
 // Close closes both directions. As with TCP, the other end gets a reset if there are bytes that were not read.
 func (c *memConn) Close() error {
 	if !c.closeWith(nil) {
@@ -245,7 +250,7 @@ func (c memClientConn) SyscallConn() (syscall.RawConn, error) {
 	if isClosed(c.closed) {
 		return nil, net.ErrClosed
 	}
-	if _, _, err := c.in.takeArrived(nil); err != nil {
+	if err := c.in.endError(); err != nil {
 		return nil, err
 	}
 	return stubRawConn{}, nil

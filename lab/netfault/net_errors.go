@@ -29,11 +29,10 @@ func dialError(network, addr string, err error) error {
 
 // ioError returns the error of a read or write in the form that package net uses. The end of a stream stays io.EOF.
 func ioError(op string, c net.Conn, err error) error {
-	var known *net.OpError
-	switch {
-	case err == nil || errors.Is(err, io.EOF) || errors.As(err, &known):
+	if _, isKnown := errors.AsType[*net.OpError](err); err == nil || isKnown || errors.Is(err, io.EOF) {
 		return err
-	case errors.Is(err, os.ErrClosed):
+	}
+	if errors.Is(err, os.ErrClosed) {
 		err = net.ErrClosed
 	}
 	var number syscall.Errno

@@ -73,11 +73,26 @@ func (t *Timer) Stop() {
 
 // Every runs fn inside again and again until the node ends. It calls period before each round, so the interval may change.
 func (h *Host) Every(period func() time.Duration, fn func()) {
-	h.AfterFunc(period(), func() {
-		fn()
-		h.Every(period, fn)
-	})
+	sleeper, ok := h.clock.(Sleeper)
+	if !ok {
+		h.AfterFunc(period(), func() {
+			fn()
+			h.Every(period, fn)
+		})
+		return
+	}
+	go func(d time.Duration) {
+		defer h.RecoverPanic()
+		for sleeper.Sleep(d); h.Enter(); sleeper.Sleep(d) {
+			fn()
+			d = period()
+			h.Leave()
+		}
+	}(period())
 }
+
+// Sleeper is a Clock of simulated time, in which a sleep costs much less than a timer. The sleeps of Every may outlast the node by one period.
+type Sleeper interface{ Sleep(d time.Duration) }
 
 // WithTimeout returns a context that ends after d on the node's clock, or with the node.
 func (h *Host) WithTimeout(d time.Duration) (context.Context, context.CancelFunc) {

@@ -15,6 +15,9 @@ type Net interface {
 	Dial(ctx context.Context, network, address string) (net.Conn, error)
 }
 
+// TryWriter is a connection that can be written to inside. TryWrite writes all of p if that needs no waiting, and reports whether it did.
+type TryWriter interface{ TryWrite(p []byte) bool }
+
 // Listen opens a listener on the node's network.
 func (h *Host) Listen(network, address string) (net.Listener, error) {
 	return h.net.Listen(network, address)

@@ -15,6 +15,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"slices"
 
 	"redislab/node/host"
 )
@@ -30,6 +31,7 @@ type Machine[ID comparable, M any] interface {
 }
 
 // Parser parses the message at the start of in and returns its length, 0 if it is incomplete. Each connection has its own Parser.
+// The message must not refer to in.
 type Parser[M any] func(in []byte) (message M, used int, err error)
 
 // Links are the connections of one machine. All methods are called inside.
@@ -64,6 +66,7 @@ func (s *Links[ID, M]) Dial(id ID, addr string) {
 // Serve serves a connection that somebody else has opened. The machine must already know its ID: there is no LinkUp.
 func (s *Links[ID, M]) Serve(id ID, conn net.Conn) {
 	l := s.add(id)
+	l.direct, _ = conn.(host.TryWriter)
 	s.host.Go(func() {
 		defer l.cancel()
 		l.reportClosed(l.serve(conn))
@@ -80,7 +83,7 @@ func (s *Links[ID, M]) add(id ID) *link[ID, M] {
 // Send queues a message. It does nothing if the connection is closed.
 func (s *Links[ID, M]) Send(id ID, message []byte) {
 	l := s.byID[id]
-	if l == nil {
+	if l == nil || l.direct != nil && len(l.unsent)+l.bytesInFlight == 0 && l.direct.TryWrite(message) {
 		return
 	}
 	l.unsent = append(l.unsent, message...)
@@ -120,9 +123,10 @@ type link[ID comparable, M any] struct {
 	id            ID
 	ctx           context.Context // of the connection
 	cancel        context.CancelFunc
-	wake          chan struct{} // there is something to write
-	unsent        []byte        // not written yet
-	bytesInFlight int           // bytes that are being written
+	direct        host.TryWriter // the connection, if Send can write to it
+	wake          chan struct{}  // there is something to write
+	unsent        []byte         // not written yet
+	bytesInFlight int            // bytes that are being written
 }
 
 // serveDialed tells the machine that a connection it asked for is up, and serves the connection.
@@ -131,6 +135,7 @@ func (l *link[ID, M]) serveDialed(conn net.Conn) error {
 		conn.Close()
 		return nil
 	}
+	l.direct, _ = conn.(host.TryWriter)
 	l.links.machine.LinkUp(l.id, conn.LocalAddr())
 	l.links.host.Leave()
 	return l.serve(conn)
@@ -189,20 +194,22 @@ func (l *link[ID, M]) write(conn net.Conn) {
 	}
 }
 
-// maxRetainedBuffer is the size up to which a write buffer is kept for reuse.
-const maxRetainedBuffer = 64 << 10
+const (
+	minReadBuffer     = 1 << 10  // it grows to the size of the messages
+	maxRetainedBuffer = 64 << 10 // the size up to which a buffer is kept for reuse
+)
 
 func (l *link[ID, M]) read(conn net.Conn) error {
 	parse := l.links.newParser()
-	var in []byte
 	var messages []M
-	buf := make([]byte, 16<<10)
+	buf := make([]byte, 0, minReadBuffer) // the bytes that aren't parsed yet
 	for {
-		size, err := conn.Read(buf)
+		size, err := conn.Read(buf[len(buf):cap(buf)])
 		if err != nil {
 			return err
 		}
-		in = append(in, buf[:size]...)
+		buf = buf[:len(buf)+size]
+		in := buf
 		for used := 1; used > 0 && err == nil; in = in[used:] {
 			var m M
 			if m, used, err = parse(in); used > 0 {
@@ -217,8 +224,13 @@ func (l *link[ID, M]) read(conn net.Conn) error {
 		}
 		clear(messages)
 		messages = messages[:0]
-		if len(in) == 0 {
-			in = nil
+		switch {
+		case len(in) == 0 && cap(buf) > maxRetainedBuffer:
+			buf = make([]byte, 0, minReadBuffer)
+		case len(in) < len(buf):
+			buf = append(buf[:0], in...)
+		case len(buf) == cap(buf):
+			buf = slices.Grow(buf, len(buf))
 		}
 	}
 }

@@ -10,7 +10,14 @@ const (
 	letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 )
 
-func consistsOf(s, allowed string) bool { return s != "" && strings.Trim(s, allowed) == "" }
+func consistsOf(s, allowed string) bool {
+	for i := range len(s) {
+		if strings.IndexByte(allowed, s[i]) < 0 {
+			return false
+		}
+	}
+	return s != ""
+}
 
 // isValidRunID reports whether s can be the ID of a server: 40 hexadecimal digits.
 func isValidRunID(s string) bool { return len(s) == runIDLen && consistsOf(s, digits+"abcdefABCDEF") }

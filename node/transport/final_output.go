@@ -37,7 +37,7 @@ func (s *Stream) onNodeEnd() {
 		return
 	}
 	s.shortenWriteDeadline()
-	s.Notify()
+	s.wakeWriter()
 }
 
 // awaitFinalOutput keeps the connection open until the writer has sent the last output.

@@ -24,6 +24,11 @@ type Stream struct {
 	cancelEndHook func() bool // cancels the call of ended
 	hijack        func(net.Conn)
 
+	// If the connection never makes its writer wait, Notify writes by itself while the writer is idle. These fields are used inside.
+	direct       host.TryWriter
+	isWriterIdle bool
+	unwritten    []byte // what Notify has taken and left to the writer
+
 	writerDone chan struct{} // closed when the writer has ended
 }
 
@@ -31,6 +36,7 @@ type Stream struct {
 func NewStream(h *host.Host, conn net.Conn) *Stream {
 	s := &Stream{host: h, conn: conn, wake: make(chan struct{}, 1), closed: make(chan struct{}), writerDone: make(chan struct{})}
 	s.tls, _ = conn.(*tls.Conn)
+	s.direct, _ = conn.(host.TryWriter)
 	return s
 }
 
@@ -155,6 +161,22 @@ func (s *Stream) Conn() net.Conn { return s.conn }
 
 // Notify implements Conn.
 func (s *Stream) Notify() {
+	if s.direct != nil && s.isWriterIdle && !s.host.Frozen() {
+		out, more := s.client.Take()
+		if len(out) > 0 && s.direct.TryWrite(out) {
+			s.client.Sent(len(out))
+			out = nil
+		}
+		if len(out) == 0 && !more {
+			return
+		}
+		s.unwritten = out
+	}
+	s.isWriterIdle = false
+	s.wakeWriter()
+}
+
+func (s *Stream) wakeWriter() {
 	select {
 	case s.wake <- struct{}{}:
 	default:
@@ -237,8 +259,12 @@ func (s *Stream) write() {
 	defer close(s.writerDone)
 	var out []byte
 	for wrote := 0; ; {
-		if !s.host.EnterForClient() {
-			sendFinalOutput(s.host, s.client, out[wrote:], func(p []byte) bool { _, err := s.conn.Write(p); return err == nil })
+		isInside := s.host.EnterForClient()
+		if out = out[wrote:]; s.unwritten != nil {
+			out, s.unwritten = s.unwritten, nil
+		}
+		if !isInside {
+			sendFinalOutput(s.host, s.client, out, func(p []byte) bool { _, err := s.conn.Write(p); return err == nil })
 			s.closeNow()
 			return
 		}
@@ -246,9 +272,10 @@ func (s *Stream) write() {
 			s.client.Sent(wrote)
 		}
 		more := false
-		if out = out[wrote:]; len(out) == 0 {
+		if len(out) == 0 {
 			out, more = s.client.Take()
 		}
+		s.isWriterIdle = len(out) == 0 && !more
 		s.host.Leave()
 		if len(out) == 0 {
 			if more {
