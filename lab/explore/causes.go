@@ -201,8 +201,9 @@ func (r runRecord) findDoubleLock(about commandFilter) *finding {
 					"%s 在 %[4]s 执行 %[2]s，从 %[3]s 得到 OK。没有人删除这个键，但它过期或丢失了；%[6]s 在 %[5]s 执行 %[7]s，也从 %[8]s 得到了 OK。",
 					first.client, first, first.node, formatOffset(first.at), formatOffset(k.at), k.client, k, k.node),
 				entries: []Entry{ackEntry(k)},
-				advice: []say.Text{say.Textf("A lock in Redis can have two holders. Give each holder a fencing token that only grows, and let the resource refuse older tokens.",
-					"Redis 中的锁可能同时有两个持有者。给每个持有者一个只增不减的 fencing token，让被保护的资源拒绝较旧的 token。")},
+				advice: []say.Text{say.Textf("A lock in Redis can have two holders. Give each holder a fencing token that only grows, and let the resource refuse older tokens. "+
+					"Take the token from the resource or a database: a counter in Redis can go back as well.",
+					"Redis 中的锁可能同时有两个持有者。给每个持有者一个只增不减的 fencing token，让被保护的资源拒绝较旧的 token。token 应由该资源或数据库生成：Redis 中的计数器同样可能回退。")},
 			}
 		}
 	}
@@ -321,7 +322,7 @@ func (r runRecord) findOutage(commandFilter) *finding {
 	}
 	f.advice = []say.Text{say.Textf("Errors are normal while a node is away. Try again until a deadline that outlasts a failover, or let the test accept the error.",
 		"节点不可用时出现错误是正常的。请持续重试，时限要长于一次故障转移；或者让测试接受这个错误。")}
-	if r.firstEventAfter(0, func(e timedEvent) bool { return e.Kind == lab.EventSettling }) == nil {
+	if r.neverSettles {
 		f.advice = append(f.advice, say.Textf("Let the lab recover before you check the data: call l.Settle(t), or send `settle` to the control API.",
 			"检查数据之前请让实验环境恢复：调用 l.Settle(t)，或向控制接口发送 `settle`。"))
 	}

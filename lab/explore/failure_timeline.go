@@ -20,6 +20,7 @@ type runRecord struct {
 	commands      []*recordedCommand
 	clientErrors  []clientError
 	sentWait      bool
+	neverSettles  bool              // the program doesn't call Settle even when it runs to its end
 	nodeIDsByAddr map[string]string // the IDs of nodes, by address
 }
 
@@ -30,6 +31,7 @@ type timedEvent struct {
 
 func (r *Run) buildRecord(events []lab.Event) runRecord {
 	rec := runRecord{topology: r.settings.Topology, lines: r.outcome.Lines, commands: r.commands, clientErrors: r.clientErrors, sentWait: r.sentWait, nodeIDsByAddr: map[string]string{}}
+	rec.neverSettles = r.job.Calm.Lasts > 0 && !r.job.Calm.Settles
 	for _, e := range events {
 		rec.events = append(rec.events, timedEvent{e, e.At.Sub(r.labStartedAt)})
 	}

@@ -30,6 +30,7 @@ func (j Job) isBaseline() bool { return j.Steps == nil && j.Strikes == nil && j.
 // Profile is what a program does. Schedules are fitted to the profile of a run without faults.
 type Profile struct {
 	Lasts    time.Duration // until it calls Settle, or ends
+	Settles  bool          `json:",omitempty"` // it calls Settle
 	Clients  []string      // their names on the lab's network
 	Commands []string      // what they send to nodes that keep data
 }

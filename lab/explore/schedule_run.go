@@ -128,7 +128,7 @@ func (r *Run) end(failure string) Outcome {
 	o.Lasted, o.Delay = r.elapsed(), delay
 	o.Profile = Profile{Lasts: o.Lasted - r.programStart, Clients: slices.Sorted(maps.Keys(r.profile.clients)), Commands: slices.Sorted(maps.Keys(r.profile.commands))}
 	if i := slices.IndexFunc(events, func(e lab.Event) bool { return e.Kind == lab.EventSettling }); i >= 0 {
-		o.Profile.Lasts = events[i].At.Sub(r.labStartedAt) - r.programStart
+		o.Profile.Lasts, o.Profile.Settles = events[i].At.Sub(r.labStartedAt)-r.programStart, true
 	}
 	o.Features, o.Digest = r.reachedStates(events), r.digest
 	for _, e := range events {

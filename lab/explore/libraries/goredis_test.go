@@ -37,6 +37,9 @@ func nodeAddrs(l *lab.Lab) (addrs []string) {
 func goRedisStore(c redis.UniversalClient) store {
 	return store{
 		put: func(ctx context.Context, key string, replicas int) error {
+			if replicas == 0 {
+				return c.Set(ctx, key, "tea", 0).Err()
+			}
 			p := c.Pipeline() // WAIT must use the same connection as the write
 			if cluster, ok := c.(*redis.ClusterClient); ok {
 				master, err := cluster.MasterForKey(ctx, key)
@@ -61,9 +64,11 @@ func goRedisStore(c redis.UniversalClient) store {
 	}
 }
 
-func goRedisOrders(t *testing.T, l *lab.Lab) {
-	placeOrders(t, l, goRedisStore(newGoRedis(t, l, "client-a")))
+func newGoRedisStore(t *testing.T, l *lab.Lab) store {
+	return goRedisStore(newGoRedis(t, l, "client-a"))
 }
+
+func goRedisOrders(t *testing.T, l *lab.Lab) { placeOrders(t, l, newGoRedisStore(t, l)) }
 
 func TestGoRedisSingle(t *testing.T) { survives(t, singleTopology(), goRedisOrders) }
 

@@ -54,9 +54,10 @@ func redislockTurns(t *testing.T, l *lab.Lab) {
 
 func TestRedislock(t *testing.T) { survives(t, singleTopology(), redislockTurns) }
 
-// redislockHandOver has two programs wait for a lock, and work four seconds each time. The lock is free only for a few milliseconds.
-func redislockHandOver(t *testing.T, l *lab.Lab) {
-	h := check.New(t)
+func redislockHandOver(t *testing.T, l *lab.Lab) { redislockWorkers(t, l, check.New(t).Hold) }
+
+// redislockWorkers has two programs wait for a lock, and work four seconds each time. The lock is free only for a few milliseconds.
+func redislockWorkers(t *testing.T, l *lab.Lab, hold holdFunc) {
 	var programs sync.WaitGroup
 	for _, name := range []string{"client-a", "client-b"} {
 		c := newGoRedis(t, l, name)
@@ -69,7 +70,7 @@ func redislockHandOver(t *testing.T, l *lab.Lab) {
 					continue
 				}
 				if left := time.Until(asked.Add(9 * time.Second)); left > 0 {
-					release := h.Hold("job", name)
+					release := hold("job", name)
 					time.Sleep(min(4*time.Second, left))
 					release()
 				}

@@ -41,10 +41,13 @@ func newRueidis(t *testing.T, l *lab.Lab, name string) rueidis.Client {
 	return c
 }
 
-func rueidisOrders(t *testing.T, l *lab.Lab) {
+func newRueidisStore(t *testing.T, l *lab.Lab) store {
 	c := newRueidis(t, l, "client-a")
-	placeOrders(t, l, store{
+	return store{
 		put: func(ctx context.Context, key string, replicas int) error {
+			if replicas == 0 {
+				return c.Do(ctx, c.B().Set().Key(key).Value("tea").Build()).Error()
+			}
 			replies := c.DoMulti(ctx, c.B().Set().Key(key).Value("tea").Build(), c.B().Wait().Numreplicas(int64(replicas)).Timeout(1000).Build())
 			if err := replies[0].Error(); err != nil {
 				return err
@@ -55,8 +58,10 @@ func rueidisOrders(t *testing.T, l *lab.Lab) {
 		has: func(ctx context.Context, key string) (bool, error) {
 			return c.Do(ctx, c.B().Exists().Key(key).Build()).AsBool()
 		},
-	})
+	}
 }
+
+func rueidisOrders(t *testing.T, l *lab.Lab) { placeOrders(t, l, newRueidisStore(t, l)) }
 
 func TestRueidisSingle(t *testing.T) { survives(t, singleTopology(), rueidisOrders) }
 
@@ -99,9 +104,10 @@ func rueidisPrices(t *testing.T, l *lab.Lab) {
 
 func TestRueidisClientSideCache(t *testing.T) { survives(t, singleTopology(), rueidisPrices) }
 
-// rueidisLockTurns has two programs take a lock in turns. Each works only while the lock's context lives, and for less than the lock's validity.
-func rueidisLockTurns(t *testing.T, l *lab.Lab) {
-	h := check.New(t)
+func rueidisLockTurns(t *testing.T, l *lab.Lab) { rueidisLockWorkers(t, l, check.New(t).Hold) }
+
+// rueidisLockWorkers has two programs take a lock in turns. Each works only while the lock's context lives, and for less than the lock's validity.
+func rueidisLockWorkers(t *testing.T, l *lab.Lab, hold holdFunc) {
 	var programs sync.WaitGroup
 	var turns []func() error
 	for _, name := range []string{"client-a", "client-b"} {
@@ -117,7 +123,7 @@ func rueidisLockTurns(t *testing.T, l *lab.Lab) {
 				return err
 			}
 			defer unlock()
-			defer h.Hold("job", name)()
+			defer hold("job", name)()
 			select {
 			case <-held.Done():
 			case <-time.After(time.Second):
