@@ -25,7 +25,7 @@ func (o *Object) LendValue(l *Loans) (lent Object, ok bool) {
 	if v == nil || v.Size() < minLentValueSize {
 		return Object{}, false
 	}
-	return Object{obj: v.Lend(l), kind: o.kind}, true
+	return newBoxed(v.Lend(l), o.Kind()), true
 }
 
 // loanState is what a Dict knows about readers without the lock. They use the buckets and entries as they were when Lend was called. The Dict
@@ -95,8 +95,7 @@ func (t *table[V]) mutablePagedHead(at int) **Entry[V] {
 	if !p.copied[at] {
 		p.copied[at] = true
 		for n := &p.heads[at]; *n != nil; n = &(*n).next {
-			clone := **n
-			*n = &clone
+			*n = (*n).clone()
 		}
 	}
 	return &p.heads[at]

@@ -128,7 +128,7 @@ func (db *DB) unexpiredEntry(key []byte) *Entry[Object] {
 	}
 	if db.expiryTable().Len() != 0 && db.ks.Expiry != ExpiryIgnore && db.isExpired(key) {
 		if db.ks.Expiry == ExpiryDelete {
-			db.deleteExpired(n.key)
+			db.deleteExpired(n.Key())
 		}
 		return nil
 	}
@@ -160,10 +160,10 @@ func (db *DB) put(key []byte, o Object, keepTTL bool) *Object {
 	if n := db.entryToReplace(unsafeString(key), hash, keepTTL); n != nil {
 		return db.replace(n, o)
 	}
-	return db.create(string(key), hash, o)
+	return db.create(keyForEntry(key), hash, o)
 }
 
-// Load is PutKeepTTL for a key whose string is kept without a copy. It reports whether the key is new.
+// Load is PutKeepTTL for a key that is a string already. It reports whether the key is new.
 func (db *DB) Load(key string, o Object) (stored *Object, added bool) {
 	hash := hashString(key)
 	if n := db.entryToReplace(key, hash, true); n != nil {
@@ -181,7 +181,7 @@ func (db *DB) entryToReplace(key string, hash uint64, keepTTL bool) *Entry[Objec
 	}
 	if db.ks.Expiry != ExpiryIgnore && db.isExpired(unsafeBytes(key)) {
 		if db.ks.Expiry == ExpiryDelete {
-			db.deleteExpired(n.key)
+			db.deleteExpired(n.Key())
 			return nil
 		}
 		keepTTL = false
@@ -197,14 +197,14 @@ func (db *DB) entryToReplace(key string, hash uint64, keepTTL bool) *Entry[Objec
 func (db *DB) create(key string, hash uint64, o Object) *Object {
 	n := db.table().add(key, hash)
 	db.usedBytes += int64(keySize(key))
-	if o.lru == 0 { // otherwise it was moved from another key
-		o.lru = db.ks.initialLRU()
+	if o.lru() == 0 { // otherwise it was moved from another key
+		o.setLRU(db.ks.initialLRU())
 	}
 	if h := db.ks.Hooks.New; h != nil {
-		h(db, n.key)
+		h(db, n.Key())
 	}
-	if o.kind == KindList || o.kind == KindZSet || o.kind == KindStream {
-		db.Grown(n.key, o.kind)
+	if o.Kind() == KindList || o.Kind() == KindZSet || o.Kind() == KindStream {
+		db.Grown(n.Key(), o.Kind())
 	}
 	return db.assign(n, o)
 }
@@ -219,10 +219,10 @@ func (db *DB) Grown(key string, kind Kind) {
 // releaseValue must be called when a value is about to leave its key.
 func (db *DB) releaseValue(n *Entry[Object]) {
 	switch h := db.ks.Hooks.Gone; {
-	case n.Val.kind == KindHash:
-		db.unscheduleFieldExpiry(n.key)
-	case n.Val.kind == KindStream && h != nil:
-		h(db, n.key)
+	case n.Val.Kind() == KindHash:
+		db.unscheduleFieldExpiry(n.Key())
+	case n.Val.Kind() == KindStream && h != nil:
+		h(db, n.Key())
 	}
 }
 
@@ -233,23 +233,23 @@ func (db *DB) replace(n *Entry[Object], o Object) *Object {
 	db.ks.finishEdits(&n.Val)
 	db.usedBytes -= int64(n.Val.Size())
 	db.ks.recycleString(&n.Val)
-	o.lru = n.Val.lru
+	o.setLRU(n.Val.lru())
 	if db.ks.Policy.LFU || db.ks.NoTouch {
 		db.ks.touch(&n.Val)
-		o.lru = n.Val.lru
+		o.setLRU(n.Val.lru())
 	} else {
-		o.lru = db.ks.initialLRU()
+		o.setLRU(db.ks.initialLRU())
 	}
 	return db.assign(n, o)
 }
 
 func (db *DB) assign(n *Entry[Object], o Object) *Object {
 	o.snapshotEpoch = db.ks.snapshotEpoch
-	if o.kind == KindList {
+	if o.Kind() == KindList {
 		db.ks.compressList(&o)
 	}
 	n.Val = o
-	if o.kind == KindHash && o.obj.(*Hash).expiries != nil {
+	if o.Kind() == KindHash && o.boxed().(*Hash).expiries != nil {
 		db.scheduleFieldExpiry(n)
 	}
 	db.usedBytes += int64(o.Size())
@@ -267,7 +267,7 @@ func (db *DB) Delete(key []byte) bool {
 	db.ks.finishEdits(&n.Val)
 	db.dropExpiry(key)
 	db.table().Delete(key)
-	db.usedBytes -= int64(keySize(n.key) + n.Val.Size())
+	db.usedBytes -= int64(keySize(n.Key()) + n.Val.Size())
 	db.ks.recycleString(&n.Val)
 	return true
 }
@@ -295,7 +295,7 @@ func (db *DB) SetExpire(key []byte, at int64) {
 		return
 	}
 	db.ks.beforeWrite(db, n)
-	e, added := db.expiryTable().Insert(n.key)
+	e, added := db.expiryTable().Insert(n.Key())
 	if added {
 		db.usedBytes += expiryOverhead
 	}
@@ -342,8 +342,8 @@ func (db *DB) Modified(key []byte) {
 // Scan visits keys from cursor on and returns the next cursor: see Dict.Scan. It skips expired keys.
 func (db *DB) Scan(cursor uint64, fn func(key string, o *Object)) uint64 {
 	return db.table().Scan(cursor, func(n *Entry[Object]) {
-		if !db.Expired(n.key) && !db.ks.hides(n.key) {
-			fn(n.key, &n.Val)
+		if !db.Expired(n.Key()) && !db.ks.hides(n.Key()) {
+			fn(n.Key(), &n.Val)
 		}
 	})
 }
@@ -351,8 +351,8 @@ func (db *DB) Scan(cursor uint64, fn func(key string, o *Object)) uint64 {
 // ScanKeys is Scan for the names only, including those of expired keys.
 func (db *DB) ScanKeys(cursor uint64, fn func(key string)) uint64 {
 	return db.table().Scan(cursor, func(n *Entry[Object]) {
-		if !db.ks.hides(n.key) {
-			fn(n.key)
+		if !db.ks.hides(n.Key()) {
+			fn(n.Key())
 		}
 	})
 }
@@ -364,13 +364,13 @@ func (db *DB) Footprint(key []byte) (bytes int, ok bool) {
 	if n == nil {
 		return 0, false
 	}
-	return keySize(n.key) + n.Val.Size(), true
+	return keySize(n.Key()) + n.Val.Size(), true
 }
 
 // Each visits all keys that have not expired until fn returns false. fn must not change the database.
 func (db *DB) Each(fn func(key string, o *Object) bool) {
 	db.table().Each(func(n *Entry[Object]) bool {
-		return db.Expired(n.key) || db.ks.hides(n.key) || fn(n.key, &n.Val)
+		return db.Expired(n.Key()) || db.ks.hides(n.Key()) || fn(n.Key(), &n.Val)
 	})
 }
 

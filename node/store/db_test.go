@@ -35,7 +35,7 @@ func sizeOf(ks *Keyspace) (total int64) {
 	for i := range ks.Databases() {
 		db := ks.DB(i)
 		db.table().Each(func(n *Entry[Object]) bool {
-			total += int64(keySize(n.key) + n.Val.Size())
+			total += int64(keySize(n.Key()) + n.Val.Size())
 			return true
 		})
 		total += int64(db.Expires()) * expiryOverhead

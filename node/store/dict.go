@@ -10,16 +10,6 @@ import (
 // hashSeed is fixed for the life of the process, like Redis's hash seed.
 var hashSeed = maphash.MakeSeed()
 
-// Entry is one entry of a Dict. Its address stays the same while the entry lives.
-type Entry[V any] struct {
-	next *Entry[V]
-	key  string
-	Val  V
-}
-
-// Key returns the entry's key.
-func (n *Entry[V]) Key() string { return n.key }
-
 const minTableSize = 4
 
 type table[V any] struct {
@@ -87,7 +77,7 @@ func (d *Dict[V]) find(key string, h uint64) *Entry[V] {
 			break
 		}
 		for n := ht.head(ht.bucketOf(h)); n != nil; n = n.next {
-			if n.key == key {
+			if n.Key() == key {
 				return n
 			}
 		}
@@ -110,7 +100,7 @@ func (d *Dict[V]) InsertBytes(key []byte) (n *Entry[V], added bool) {
 	if n := d.find(unsafeString(key), h); n != nil {
 		return d.mutableEntry(n, h), false
 	}
-	return d.add(string(key), h), true
+	return d.add(keyForEntry(key), h), true
 }
 
 // mutableEntry returns an entry that was found, ready to be changed. While the Dict is lent, that is a copy.
@@ -123,7 +113,7 @@ func (d *Dict[V]) mutableEntry(n *Entry[V], h uint64) *Entry[V] {
 			ht.mutableHead(ht.bucketOf(h))
 		}
 	}
-	return d.find(n.key, h)
+	return d.find(n.Key(), h)
 }
 
 // add adds a new entry. h is the hash of its key.
@@ -134,7 +124,7 @@ func (d *Dict[V]) add(key string, h uint64) *Entry[V] {
 	if d.isRehashing() {
 		ht = &d.tables[1]
 	}
-	n := &Entry[V]{key: key}
+	n := newEntry[V](key)
 	at := ht.mutableHead(ht.bucketOf(h))
 	n.next = *at
 	*at = n
@@ -178,17 +168,12 @@ func (d *Dict[V]) bucketHeadFor(key string) *Entry[V] {
 	return ht.head(ht.bucketOf(hashString(key)))
 }
 
-// prefetchEntries reads all entries, then all their keys. The processor can then fetch them at the same time, not one after the other.
+// prefetchEntries reads all entries. The processor can then fetch them at the same time, not one after the other.
 func prefetchEntries[V any](heads []*Entry[V]) {
 	read := 0
 	for _, n := range heads {
 		if n != nil {
-			read += len(n.key)
-		}
-	}
-	for _, n := range heads {
-		if n != nil && n.key != "" {
-			read += int(n.key[0])
+			read += len(n.Key())
 		}
 	}
 	runtime.KeepAlive(read) // keeps the compiler from removing the reads
@@ -212,7 +197,7 @@ func (d *Dict[V]) PrefetchScan(cursor uint64, n int) {
 	for range 2 { // few buckets have more entries
 		for i, e := range heads {
 			if e != nil {
-				read += len(e.key)
+				read += len(e.Key())
 				heads[i] = e.next
 			}
 		}
@@ -249,7 +234,7 @@ func (d *Dict[V]) DeleteString(key string) *Entry[V] {
 		}
 		at := ht.mutableHead(ht.bucketOf(h))
 		for n := *at; n != nil; at, n = &n.next, n.next {
-			if n.key != key {
+			if n.Key() != key {
 				continue
 			}
 			*at = n.next
@@ -440,7 +425,7 @@ func (d *Dict[V]) Rehash(n int) bool {
 		bucket := from.mutableHead(d.rehashIndex)
 		for e := *bucket; e != nil; {
 			next := e.next
-			at := to.mutableHead(to.bucketOf(hashString(e.key)))
+			at := to.mutableHead(to.bucketOf(hashString(e.Key())))
 			e.next = *at
 			*at = e
 			from.used--

@@ -71,9 +71,9 @@ func (ks *Keyspace) randomVictim(volatile bool) (dbID int, key string, ok bool) 
 		switch {
 		case db.evictableCount(volatile) == 0:
 		case volatile:
-			return db.ID, db.expiryTable().Random(ks.Rand).key, true
+			return db.ID, db.expiryTable().Random(ks.Rand).Key(), true
 		default:
-			return db.ID, db.table().Random(ks.Rand).key, true
+			return db.ID, db.table().Random(ks.Rand).Key(), true
 		}
 	}
 	return 0, "", false
@@ -93,13 +93,13 @@ func (ks *Keyspace) evictionScorer(policy string) func(o *Object, at int64) uint
 func (db *DB) fillEvictionPool(volatile bool, samples int, score func(*Object, int64) uint64) {
 	if !volatile {
 		for _, n := range db.table().Sample(db.ks.Rand, samples) {
-			db.ks.addCandidate(evictionCandidate{score(&n.Val, 0), db.ID, n.key})
+			db.ks.addCandidate(evictionCandidate{score(&n.Val, 0), db.ID, n.Key()})
 		}
 		return
 	}
 	for _, e := range db.expiryTable().Sample(db.ks.Rand, samples, nil) {
-		if n := db.table().FindString(e.key); n != nil {
-			db.ks.addCandidate(evictionCandidate{score(&n.Val, e.Val), db.ID, n.key})
+		if n := db.table().FindString(e.Key()); n != nil {
+			db.ks.addCandidate(evictionCandidate{score(&n.Val, e.Val), db.ID, n.Key()})
 		}
 	}
 }
@@ -117,11 +117,13 @@ func (ks *Keyspace) addCandidate(c evictionCandidate) {
 		}
 		return 1
 	})
-	if len(ks.evictionPool) < evictionPoolSize {
-		ks.evictionPool = slices.Insert(ks.evictionPool, at, c)
+	isFull := len(ks.evictionPool) == evictionPoolSize
+	if isFull && at == 0 {
 		return
 	}
-	if at == 0 {
+	c.key = strings.Clone(c.key) // see Entry.Key
+	if !isFull {
+		ks.evictionPool = slices.Insert(ks.evictionPool, at, c)
 		return
 	}
 	copy(ks.evictionPool, ks.evictionPool[1:at])

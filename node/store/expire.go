@@ -42,11 +42,11 @@ func (db *DB) expireOneSample() (sampled, dead int) {
 	for buckets := 0; sampled < expireSampleSize && buckets < 20*expireSampleSize; buckets++ {
 		db.expireCursor = db.expiryTable().Scan(db.expireCursor, func(n *Entry[int64]) {
 			sampled++
-			if db.ks.hides(n.key) {
+			if db.ks.hides(n.Key()) {
 				return
 			}
 			if db.ks.Now > n.Val {
-				due = append(due, n.key)
+				due = append(due, n.Key())
 				return
 			}
 			ttl += n.Val - db.ks.Now

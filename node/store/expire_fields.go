@@ -17,14 +17,14 @@ func (db *DB) ScheduleFields(key []byte) {
 
 // scheduleFieldExpiry makes the database's schedule agree with the hash in n.
 func (db *DB) scheduleFieldExpiry(n *Entry[Object]) {
-	switch due := n.Val.obj.(*Hash).Due(); {
+	switch due := n.Val.boxed().(*Hash).Due(); {
 	case due == 0:
-		db.unscheduleFieldExpiry(n.key)
+		db.unscheduleFieldExpiry(n.Key())
 	case db.hashExpiries == nil:
 		db.hashExpiries = new(expirySchedule)
 		fallthrough
-	case db.hashExpiries.get(n.key) != due:
-		db.hashExpiries.set(n.key, due)
+	case db.hashExpiries.get(n.Key()) != due:
+		db.hashExpiries.set(n.Key(), due)
 	}
 }
 
@@ -36,7 +36,7 @@ func (db *DB) unscheduleFieldExpiry(key string) {
 
 // rescheduleFieldExpiry moves a hash to the time at which its first field expires.
 func (db *DB) rescheduleFieldExpiry(n *Entry[Object]) {
-	h := n.Val.obj.(*Hash)
+	h := n.Val.boxed().(*Hash)
 	h.expiries.nextCheckAt = h.FirstExpiry()
 	db.scheduleFieldExpiry(n)
 }
@@ -45,7 +45,7 @@ func (db *DB) rescheduleFieldExpiry(n *Entry[Object]) {
 // true. Keyspace events are left to the caller.
 func (db *DB) DeleteExpired(key, field []byte) (gone bool) {
 	n := db.table().Find(key)
-	h := n.Val.obj.(*Hash)
+	h := n.Val.boxed().(*Hash)
 	db.ks.beforeWrite(db, n)
 	db.ks.recordEdit(db, &n.Val)
 	h.Delete(field)
@@ -66,7 +66,7 @@ func (db *DB) ExpireFields(key []byte, limit int) (deleted int, gone bool) {
 		return 0, false
 	}
 	n := db.table().Find(key)
-	h := n.Val.obj.(*Hash)
+	h := n.Val.boxed().(*Hash)
 	if !db.ks.Passed(h.Due()) {
 		return 0, false
 	}
@@ -109,7 +109,7 @@ func (ks *Keyspace) HasExpiringFields() bool {
 	for _, db := range ks.dbs {
 		for db.hashExpiries.len() > 0 {
 			n := db.table().FindString(db.hashExpiries.earliest().name)
-			if n.Val.obj.(*Hash).FirstExpiry() != 0 {
+			if n.Val.boxed().(*Hash).FirstExpiry() != 0 {
 				return true
 			}
 			db.rescheduleFieldExpiry(n) // which takes it out

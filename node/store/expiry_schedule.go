@@ -43,7 +43,7 @@ func (s *expirySchedule) get(name string) int64 {
 // set adds a name or changes its time. It keeps name without a copy.
 func (s *expirySchedule) set(name string, at int64) {
 	e, added := s.byName.Insert(name)
-	d := &deadline{name: e.key, at: at}
+	d := &deadline{name: e.Key(), at: at}
 	if added {
 		heap.Push(&s.heap, d)
 	} else {

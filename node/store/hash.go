@@ -16,7 +16,7 @@ type Hash struct {
 }
 
 // hashEntryBytes is the memory of a Dict entry and its bucket.
-const hashEntryBytes = int(unsafe.Sizeof(Entry[string]{})) + 8
+const hashEntryBytes = int(unsafe.Sizeof(Entry[string]{})) + entryOverhead
 
 // NewHash returns an empty hash.
 func NewHash() *Hash { return new(Hash) }
@@ -53,7 +53,7 @@ func (h *Hash) Clone() Value {
 	}
 	c := &Hash{dict: new(Dict[string]), dictBytes: h.dictBytes, expiries: h.expiries.clone()}
 	h.dict.Each(func(n *Entry[string]) bool {
-		e, _ := c.dict.Insert(n.key)
+		e, _ := c.dict.Insert(n.Key())
 		e.Val = n.Val
 		return true
 	})
@@ -173,7 +173,7 @@ func (h *Hash) Delete(field []byte) bool {
 		if n == nil {
 			return false
 		}
-		h.dictBytes -= hashEntryBytes + len(n.key) + len(n.Val)
+		h.dictBytes -= hashEntryBytes + len(n.Key()) + len(n.Val)
 		return true
 	}
 	pos, ok := h.packed.find(field, 2)
@@ -190,7 +190,7 @@ func (h *Hash) Delete(field []byte) bool {
 func (h *Hash) All() iter.Seq2[[]byte, []byte] {
 	return func(yield func(field, value []byte) bool) {
 		if h.dict != nil {
-			h.dict.Each(func(n *Entry[string]) bool { return yield(unsafeBytes(n.key), unsafeBytes(n.Val)) })
+			h.dict.Each(func(n *Entry[string]) bool { return yield(unsafeBytes(n.Key()), unsafeBytes(n.Val)) })
 			return
 		}
 		for pos := h.packed.headroom; pos < len(h.packed.buf); {
@@ -207,7 +207,7 @@ func (h *Hash) All() iter.Seq2[[]byte, []byte] {
 // Scan visits the pairs of a cursor and returns the next cursor: see Dict.Scan. A small hash is visited as a whole.
 func (h *Hash) Scan(cursor uint64, fn func(field, value []byte)) uint64 {
 	if h.dict != nil {
-		return h.dict.Scan(cursor, func(n *Entry[string]) { fn(unsafeBytes(n.key), unsafeBytes(n.Val)) })
+		return h.dict.Scan(cursor, func(n *Entry[string]) { fn(unsafeBytes(n.Key()), unsafeBytes(n.Val)) })
 	}
 	for f, v := range h.All() {
 		fn(f, v)
@@ -220,7 +220,7 @@ func (h *Hash) Scan(cursor uint64, fn func(field, value []byte)) uint64 {
 func (h *Hash) Random(r *rand.Rand) (field, value []byte) {
 	if h.dict != nil {
 		n := fairRandomEntry(h.dict, r)
-		return unsafeBytes(n.key), unsafeBytes(n.Val)
+		return unsafeBytes(n.Key()), unsafeBytes(n.Val)
 	}
 	return h.pairAt(r.IntN(h.packed.n / 2))
 }

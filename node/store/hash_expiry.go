@@ -111,7 +111,7 @@ func (h *Hash) SetExpire(field []byte, at int64) {
 		t.nextCheckAt = at
 	}
 	if h.dict != nil {
-		t.schedule.set(h.dict.Find(field).key, at)
+		t.schedule.set(h.dict.Find(field).Key(), at)
 		return
 	}
 	value := h.removeSmall(field)
@@ -161,7 +161,7 @@ func (h *Hash) convertExpiries(old *packedList) {
 	t.schedule = new(expirySchedule)
 	for _, at := range t.packedTimes {
 		field, next := old.at(pos)
-		t.schedule.set(h.dict.Find(field).key, at)
+		t.schedule.set(h.dict.Find(field).Key(), at)
 		_, pos = old.at(next)
 	}
 	t.packedTimes = nil

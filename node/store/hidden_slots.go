@@ -47,7 +47,7 @@ func (db *DB) expiresInSlot(s int) (count int) {
 
 // randomVisibleKey returns a random key, expired or not. The database must have a key that is not hidden.
 func (db *DB) randomVisibleKey(r *rand.Rand) string {
-	key := db.table().Random(r).key
+	key := db.table().Random(r).Key()
 	if !db.ks.hides(key) {
 		return key
 	}

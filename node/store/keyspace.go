@@ -156,7 +156,7 @@ func (ks *Keyspace) recordEdit(db *DB, o *Object) {
 
 // compressList compresses a list's inner nodes if the list has list-compress-depth.
 func (ks *Keyspace) compressList(o *Object) {
-	if l, ok := o.obj.(*List); ok && l.compressDepth > 0 {
+	if l, ok := o.boxed().(*List); ok && l.compressDepth > 0 {
 		if ks.packer == nil {
 			ks.packer = new(lzf.Packer)
 		}
@@ -166,7 +166,7 @@ func (ks *Keyspace) compressList(o *Object) {
 
 func (e *pendingEdit) accountSize() {
 	if e.o != nil {
-		if e.o.kind == KindList {
+		if e.o.Kind() == KindList {
 			e.db.ks.compressList(e.o)
 		}
 		e.db.usedBytes += int64(e.o.Size() - e.sizeBefore)

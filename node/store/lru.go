@@ -26,19 +26,19 @@ func (ks *Keyspace) touch(o *Object) {
 		return
 	}
 	if !ks.Policy.LFU {
-		o.lru = ks.lruClock()
+		o.setLRU(ks.lruClock())
 		return
 	}
-	o.lru = ks.lfuMinutes()<<8 | uint32(ks.incrementLFU(ks.decayedLFUCounter(o)))
+	o.setLRU(ks.lfuMinutes()<<8 | uint32(ks.incrementLFU(ks.decayedLFUCounter(o))))
 }
 
 // decayedLFUCounter returns the LFU counter, less one for each decay period since the last access.
 func (ks *Keyspace) decayedLFUCounter(o *Object) uint8 {
-	counter := uint8(o.lru)
+	counter := uint8(o.lru())
 	if ks.Policy.LFUDecayTime <= 0 {
 		return counter
 	}
-	elapsed := (ks.lfuMinutes() - o.lru>>8) & 0xffff
+	elapsed := (ks.lfuMinutes() - o.lru()>>8) & 0xffff
 	periods := elapsed / uint32(ks.Policy.LFUDecayTime)
 	if periods > uint32(counter) {
 		return 0
@@ -66,7 +66,7 @@ func randFloat(r *rand.Rand) float64 {
 
 // Idle returns the number of seconds since the object was last used (LRU policies).
 func (ks *Keyspace) Idle(o *Object) int64 {
-	return int64((ks.lruClock() - o.lru) & lruMask)
+	return int64((ks.lruClock() - o.lru()) & lruMask)
 }
 
 // Freq returns the logarithmic access counter after decay (LFU policies).
@@ -79,15 +79,15 @@ func (ks *Keyspace) SetIdle(o *Object, seconds int64) {
 	}
 	now := int64(ks.lruClock())
 	if seconds > now { // before the clock last wrapped: as old as the clock can express
-		o.lru = uint32((now + lruMask/2) % lruMask)
+		o.setLRU(uint32((now + lruMask/2) % lruMask))
 		return
 	}
-	o.lru = uint32(now - seconds)
+	o.setLRU(uint32(now - seconds))
 }
 
 // SetFreq sets the access counter, for RESTORE FREQ and RDB files.
 func (ks *Keyspace) SetFreq(o *Object, freq uint8) {
 	if ks.Policy.LFU {
-		o.lru = ks.lfuMinutes()<<8 | uint32(freq)
+		o.setLRU(ks.lfuMinutes()<<8 | uint32(freq))
 	}
 }

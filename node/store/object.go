@@ -1,6 +1,7 @@
 package store
 
 import (
+	"math"
 	"math/bits"
 	"slices"
 	"strconv"
@@ -42,57 +43,90 @@ type Buf struct {
 	lent bool // somebody may still read the current bytes of B, see Lend
 }
 
-// Object is one value in the keyspace. A string that is not changed in place is in str. Everything else is a Value or a *Buf in obj.
+// Object is one value in the keyspace. It has 16 bytes, since there is one for each key.
 type Object struct {
-	str           string
-	obj           any
-	lru           uint32 // LRU clock in seconds, or LFU: minutes<<8 | counter
-	snapshotEpoch uint16 // of the snapshot that has seen this object
-	kind          Kind
-	flags         stringFlag
+	data          unsafe.Pointer // the bytes of a string, or with flagBoxed an *any
+	size          uint16         // of the string
+	snapshotEpoch uint16         // of the snapshot that has seen this object
+	lruLow        uint16         // see lru
+	lruHigh       uint8
+	flags         objectFlag
 }
 
-// stringFlag holds facts about an object's str.
-type stringFlag uint8
+// objectFlag holds the Kind in its lowest bits, and facts about the object in the others.
+type objectFlag uint8
 
 const (
-	keepAsText   stringFlag = 1 << iota // a number that stays text, see NewPlain
-	flagUnshared                        // nobody else refers to it, see stringBlockPool
+	kindMask     objectFlag = 7
+	flagBoxed    objectFlag = 4 << iota // a Value, a *Buf, or a string that is too long for size
+	keepAsText                          // a number that stays text, see NewPlain
+	flagUnshared                        // nobody else refers to the string, see stringBlockPool
 )
 
+func newString(s string, flags objectFlag) Object {
+	if len(s) > math.MaxUint16 {
+		return newBoxed(s, KindString)
+	}
+	return Object{data: unsafe.Pointer(unsafe.StringData(s)), size: uint16(len(s)), flags: flags}
+}
+
+func newBoxed(v any, kind Kind) Object {
+	return Object{data: unsafe.Pointer(&v), flags: flagBoxed | objectFlag(kind)}
+}
+
+// boxed returns the content of an object with flagBoxed, and nil for others.
+func (o *Object) boxed() any {
+	if o.flags&flagBoxed == 0 {
+		return nil
+	}
+	return *(*any)(o.data)
+}
+
+// setContent gives the object the content of another one.
+func (o *Object) setContent(from Object) { o.data, o.size, o.flags = from.data, from.size, from.flags }
+
+// lru returns the LRU clock in seconds, or with LFU minutes<<8 | counter.
+func (o *Object) lru() uint32     { return uint32(o.lruHigh)<<16 | uint32(o.lruLow) }
+func (o *Object) setLRU(v uint32) { o.lruHigh, o.lruLow = uint8(v>>16), uint16(v) }
+
 // NewString returns a string object with a copy of b.
-func NewString(b []byte) Object { return Object{str: string(b), flags: flagUnshared} }
+func NewString(b []byte) Object { return newString(string(b), flagUnshared) }
 
 // NewText returns a string object.
-func NewText(s string) Object { return Object{str: s} }
+func NewText(s string) Object { return newString(s, 0) }
 
 // NewInt returns a string object that holds a decimal number.
-func NewInt(n int64) Object { return Object{str: strconv.FormatInt(n, 10)} }
+func NewInt(n int64) Object { return NewText(strconv.FormatInt(n, 10)) }
 
 // NewPlain returns a string object whose encoding is never "int", even if it holds a number: the result of INCRBYFLOAT.
-func NewPlain(s string) Object { return Object{str: s, flags: keepAsText} }
+func NewPlain(s string) Object { return newString(s, keepAsText) }
 
 // NewBuf returns a string object that can be changed in place. The object owns b from then on.
-func NewBuf(b []byte) Object { return Object{obj: &Buf{B: b}} }
+func NewBuf(b []byte) Object { return newBoxed(&Buf{B: b}, KindString) }
 
 // NewValue wraps a collection.
-func NewValue(v Value) Object { return Object{obj: v, kind: v.Kind()} }
+func NewValue(v Value) Object { return newBoxed(v, v.Kind()) }
 
 // Kind returns the object's type.
-func (o *Object) Kind() Kind { return o.kind }
+func (o *Object) Kind() Kind { return Kind(o.flags & kindMask) }
 
 // Value returns the collection, nil for strings.
 func (o *Object) Value() Value {
-	v, _ := o.obj.(Value)
+	v, _ := o.boxed().(Value)
 	return v
 }
 
 // Text returns the string's content. It is valid until the object changes. Whoever needs it after the command must copy it (strings.Clone).
 func (o *Object) Text() string {
-	if b, ok := o.obj.(*Buf); ok {
-		return unsafe.String(unsafe.SliceData(b.B), len(b.B))
+	switch v := o.boxed().(type) {
+	case nil:
+		return unsafe.String((*byte)(o.data), o.size)
+	case *Buf:
+		return unsafeString(v.B)
+	case string:
+		return v
 	}
-	return o.str
+	return ""
 }
 
 // minLentSize is the size from which it pays to lend a buffer, which may then have to be copied later.
@@ -101,10 +135,10 @@ const minLentSize = 32 << 10
 // Lend returns the string's content, which may be read until the running snapshot ends, with or without a lock. ok is false for what is not
 // lent: collections, and short strings that can be changed in place.
 func (o *Object) Lend() (text string, ok bool) {
-	b, isBuf := o.obj.(*Buf)
+	b, isBuf := o.boxed().(*Buf)
 	switch {
 	case !isBuf:
-		return o.str, o.kind == KindString
+		return o.Text(), o.Kind() == KindString
 	case len(b.B) < minLentSize:
 		return "", false
 	}
@@ -114,10 +148,10 @@ func (o *Object) Lend() (text string, ok bool) {
 
 // Bytes returns the string's content as bytes that must not be changed. They are valid for as long as the result of Text.
 func (o *Object) Bytes() []byte {
-	if b, ok := o.obj.(*Buf); ok {
+	if b, ok := o.boxed().(*Buf); ok {
 		return b.B
 	}
-	return unsafe.Slice(unsafe.StringData(o.str), len(o.str))
+	return unsafeBytes(o.Text())
 }
 
 // Buf returns the string's buffer, ready to be changed in place.
@@ -130,11 +164,11 @@ func (o *Object) Buf() *Buf {
 }
 
 func (o *Object) buf() *Buf {
-	if b, ok := o.obj.(*Buf); ok {
+	if b, ok := o.boxed().(*Buf); ok {
 		return b
 	}
-	b := &Buf{B: []byte(o.str)}
-	o.obj, o.str, o.flags = b, "", 0
+	b := &Buf{B: []byte(o.Text())}
+	o.setContent(newBoxed(b, KindString))
 	return b
 }
 
@@ -145,7 +179,7 @@ func (o *Object) Append(more []byte) {
 }
 
 // SetText replaces a string's content.
-func (o *Object) SetText(s string) { o.str, o.obj, o.flags = s, nil, 0 }
+func (o *Object) SetText(s string) { o.setContent(NewText(s)) }
 
 // SetInt replaces a string's content by a decimal number.
 func (o *Object) SetInt(n int64) { o.SetText(strconv.FormatInt(n, 10)) }
@@ -161,22 +195,19 @@ func (o *Object) Encoding() string {
 	if v := o.Value(); v != nil {
 		return v.Encoding()
 	}
-	if o.obj != nil {
+	if o.boxed() != nil {
 		return "raw"
 	}
-	if len(o.str) <= 20 && o.flags&keepAsText == 0 {
+	if len(o.Text()) <= 20 && o.flags&keepAsText == 0 {
 		if _, ok := o.Int(); ok {
 			return "int"
 		}
 	}
-	if len(o.str) <= embstrLimit {
+	if len(o.Text()) <= embstrLimit {
 		return "embstr"
 	}
 	return "raw"
 }
-
-// objectOverhead is the memory of an Entry with its Object, and of its place in the table.
-const objectOverhead = int(unsafe.Sizeof(Entry[Object]{})) + 8
 
 // allocationSize returns about how much memory Go's allocator takes for n bytes. It has about eight block sizes between a power of two and the
 // next, and the rest of a block is wasted.
@@ -186,29 +217,35 @@ func allocationSize(n int) int {
 }
 
 // keySize returns the memory of a key without its value.
-func keySize(key string) int { return objectOverhead + allocationSize(len(key)) }
+func keySize(key string) int {
+	const entrySize, bucketSize = int(unsafe.Sizeof(Entry[Object]{})), 8
+	if len(key) > maxShortKey {
+		return bucketSize + entrySize + int(unsafe.Sizeof(longKey{})) + allocationSize(len(key))
+	}
+	return bucketSize + allocationSize(entrySize+1+len(key))
+}
 
 // Size returns the approximate memory of the value in bytes.
 func (o *Object) Size() int {
 	if v := o.Value(); v != nil {
 		return v.Size()
 	}
-	if b, ok := o.obj.(*Buf); ok {
+	if b, ok := o.boxed().(*Buf); ok {
 		return cap(b.B) + 32
 	}
-	return allocationSize(len(o.str))
+	return allocationSize(len(o.Text()))
 }
 
 // Clone returns a deep copy that no snapshot has seen.
 func (o *Object) Clone() Object {
-	switch v := o.obj.(type) {
+	switch v := o.boxed().(type) {
 	case Value:
-		return Object{obj: v.Clone(), kind: o.kind}
+		return NewValue(v.Clone())
 	case *Buf:
 		return NewBuf(append([]byte(nil), v.B...))
 	}
 	o.flags &^= flagUnshared
-	return Object{str: o.str, flags: o.flags}
+	return newString(o.Text(), o.flags)
 }
 
 // ParseInt parses a 64 bit integer in the only form that Redis accepts: no blanks, no plus sign, no leading zeros.

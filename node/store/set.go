@@ -18,7 +18,7 @@ type Set struct {
 }
 
 // setEntryBytes is the memory of a Dict entry and its bucket.
-const setEntryBytes = int(unsafe.Sizeof(Entry[struct{}]{})) + 8
+const setEntryBytes = int(unsafe.Sizeof(Entry[struct{}]{})) + entryOverhead
 
 // NewSet returns an empty set.
 func NewSet() *Set { return new(Set) }
@@ -69,7 +69,7 @@ func (s *Set) Clone() Value {
 	}
 	c := &Set{dict: new(Dict[struct{}]), dictBytes: s.dictBytes}
 	s.dict.Each(func(n *Entry[struct{}]) bool {
-		c.dict.Insert(n.key)
+		c.dict.Insert(n.Key())
 		return true
 	})
 	return c
@@ -138,7 +138,7 @@ func (s *Set) Remove(member []byte) bool {
 	if n == nil {
 		return false
 	}
-	s.dictBytes -= setEntryBytes + len(n.key)
+	s.dictBytes -= setEntryBytes + len(n.Key())
 	return true
 }
 
@@ -161,7 +161,7 @@ func (s *Set) All() iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		switch {
 		case s.dict != nil:
-			s.dict.Each(func(n *Entry[struct{}]) bool { return yield(unsafeBytes(n.key)) })
+			s.dict.Each(func(n *Entry[struct{}]) bool { return yield(unsafeBytes(n.Key())) })
 		case s.packed != nil:
 			for pos := s.packed.firstPos(); pos < s.packed.endPos(); {
 				member, next := s.packed.at(pos)
@@ -189,7 +189,7 @@ func (s *Set) Ints() (members []int64, width int, ok bool) {
 // Scan visits the members of a cursor and returns the next cursor: see Dict.Scan. A small set is visited as a whole.
 func (s *Set) Scan(cursor uint64, fn func(member []byte)) uint64 {
 	if s.dict != nil {
-		return s.dict.Scan(cursor, func(n *Entry[struct{}]) { fn(unsafeBytes(n.key)) })
+		return s.dict.Scan(cursor, func(n *Entry[struct{}]) { fn(unsafeBytes(n.Key())) })
 	}
 	for m := range s.All() {
 		fn(m)
@@ -207,7 +207,7 @@ func (s *Set) Random(r *rand.Rand, tmp []byte) []byte {
 	case s.dict == nil:
 		return formatMember(tmp, s.ints[r.IntN(len(s.ints))])
 	}
-	return unsafeBytes(fairRandomEntry(s.dict, r).key)
+	return unsafeBytes(fairRandomEntry(s.dict, r).Key())
 }
 
 // Pop removes a random member of a set that is not empty, and returns it. The member is valid until tmp is used again.
@@ -225,7 +225,7 @@ func (s *Set) Pop(r *rand.Rand, tmp []byte) []byte {
 		s.ints = slices.Delete(s.ints, at, at+1)
 		return formatMember(tmp, v)
 	}
-	n := s.dict.DeleteString(fairRandomEntry(s.dict, r).key)
-	s.dictBytes -= setEntryBytes + len(n.key)
-	return unsafeBytes(n.key)
+	n := s.dict.DeleteString(fairRandomEntry(s.dict, r).Key())
+	s.dictBytes -= setEntryBytes + len(n.Key())
+	return unsafeBytes(n.Key())
 }

@@ -181,7 +181,7 @@ func (db *DB) SlotKeys(slot, limit int) []string {
 	keys := make([]string, 0, min(limit, d.Len()))
 	d.Each(func(n *Entry[Object]) bool {
 		if len(keys) < limit {
-			keys = append(keys, n.key)
+			keys = append(keys, n.Key())
 		}
 		return len(keys) < limit
 	})

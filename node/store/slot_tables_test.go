@@ -108,7 +108,7 @@ func TestRandomOverSlots(t *testing.T) {
 		key, _ := db.Random(r)
 		random[key]++
 		for _, n := range db.table().Sample(r, 5) {
-			sampled[n.key]++
+			sampled[n.Key()]++
 		}
 	}
 	for _, key := range keys {

@@ -99,11 +99,11 @@ func (w *Walk) emitOnce(p walkedDB, n *Entry[Object]) {
 	n.Val.snapshotEpoch = w.ks.snapshotEpoch
 	var at int64
 	if p.expires.Len() != 0 {
-		if e := p.expires.FindString(n.key); e != nil {
+		if e := p.expires.FindString(n.Key()); e != nil {
 			at = e.Val
 		}
 	}
-	w.emit(Saved{DB: p.id, Key: n.key, Object: &n.Val, ExpireAt: at})
+	w.emit(Saved{DB: p.id, Key: n.Key(), Object: &n.Val, ExpireAt: at})
 }
 
 // beforeWrite passes the object to a running walk, if necessary, before it is changed.

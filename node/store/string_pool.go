@@ -34,7 +34,7 @@ func (ks *Keyspace) NewString(b []byte) Object {
 	*list = (*list)[:last]
 	ks.stringPool.bytes -= size
 	copy(unsafe.Slice(start, size), b)
-	return Object{str: unsafe.String(start, len(b)), flags: flagUnshared}
+	return newString(unsafe.String(start, len(b)), flagUnshared)
 }
 
 // LimitSpares lowers how many bytes of deleted strings are kept for reuse, for a process that has little memory.
@@ -50,11 +50,11 @@ func (ks *Keyspace) Loans() *Loans { return &ks.loans }
 
 // recycleString keeps the string of an object that has left the keyspace for reuse, unless it may have been lent.
 func (ks *Keyspace) recycleString(o *Object) {
-	size := len(o.str)
+	size := len(o.Text())
 	if o.flags&flagUnshared == 0 || size < minSpareSize || size > maxSpareSize || ks.stringPool.bytes > maxSpareBytes-ks.spareLimitReduction || ks.loans.openCount > 0 {
 		return
 	}
-	ks.stringPool.released = append(ks.stringPool.released, o.str)
+	ks.stringPool.released = append(ks.stringPool.released, o.Text())
 	ks.stringPool.bytes += allocationSize(size)
 }
 

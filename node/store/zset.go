@@ -19,7 +19,7 @@ type ZSet struct {
 }
 
 // zsetEntryBytes is the memory of a Dict entry and its bucket.
-const zsetEntryBytes = int(unsafe.Sizeof(Entry[*skipNode]{})) + 8
+const zsetEntryBytes = int(unsafe.Sizeof(Entry[*skipNode]{})) + entryOverhead
 
 // NewZSet returns an empty sorted set for members of up to longest bytes. Redis chooses the encoding when it creates the key, by the first
 // member.
@@ -221,7 +221,7 @@ func (z *ZSet) updateScore(n *Entry[*skipNode], score float64) {
 	}
 	old := n.Val
 	z.skiplist.remove(old)
-	n, _ = z.dict.Insert(n.key)
+	n, _ = z.dict.Insert(n.Key())
 	n.Val = newSkipNode(len(old.links))
 	n.Val.member, n.Val.score = old.member, score
 	z.skiplist.link(n.Val)
@@ -244,7 +244,7 @@ func (z *ZSet) insertSmall(member []byte, score float64) {
 // put adds a new member to the large encoding. The Dict and the skiplist share its bytes.
 func (z *ZSet) put(member []byte, score float64) {
 	e := z.dict.add(string(member), hashString(unsafeString(member)))
-	e.Val = z.skiplist.insert(e.key, score)
+	e.Val = z.skiplist.insert(e.Key(), score)
 	z.bytes += zsetEntryBytes + len(member)
 }
 
@@ -256,7 +256,7 @@ func (z *ZSet) Remove(member []byte) bool {
 			return false
 		}
 		z.skiplist.remove(n.Val)
-		z.bytes -= zsetEntryBytes + len(n.key)
+		z.bytes -= zsetEntryBytes + len(n.Key())
 		return true
 	}
 	pos, _, ok := z.findSmall(member)
@@ -314,7 +314,7 @@ func (z *ZSet) Backward() iter.Seq2[[]byte, float64] {
 // Scan visits the members of a cursor and returns the next cursor: see Dict.Scan. A small set is visited as a whole.
 func (z *ZSet) Scan(cursor uint64, fn func(member []byte, score float64)) uint64 {
 	if z.skiplist != nil {
-		return z.dict.Scan(cursor, func(n *Entry[*skipNode]) { fn(unsafeBytes(n.key), n.Val.score) })
+		return z.dict.Scan(cursor, func(n *Entry[*skipNode]) { fn(unsafeBytes(n.Key()), n.Val.score) })
 	}
 	for m, score := range z.All() {
 		fn(m, score)

@@ -69,7 +69,7 @@ func sortedRuns(d *Dict[*skipNode], order func(a, b memberScore) int) (runs [][]
 			finish()
 			run = make([]memberScore, 0, maxSortRun)
 		}
-		run = append(run, memberScore{n.Val.score, n.key})
+		run = append(run, memberScore{n.Val.score, n.Key()})
 		return true
 	})
 	finish()
