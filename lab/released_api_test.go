@@ -21,6 +21,7 @@ import (
 	"syscall"
 	"testing"
 	"time"
+	"unsafe"
 )
 
 // Programs were written against each commit in testdata/released, where a file lists its exported names, their types, and which types can be
@@ -260,6 +261,7 @@ var foreignTypes = map[string]reflect.Type{
 	"testing.TB":         reflect.TypeFor[testing.TB](),
 	"time.Duration":      reflect.TypeFor[time.Duration](),
 	"time.Time":          reflect.TypeFor[time.Time](),
+	"unsafe.Pointer":     reflect.TypeFor[unsafe.Pointer](),
 }
 
 // isComparable reports whether == works on a type that is written in the file f of the package in dir.

@@ -53,7 +53,7 @@ func TestSpeaksReachesEveryNode(t *testing.T) {
 }
 
 func TestSpeaksWithABadName(t *testing.T) {
-	const want = `a node can't speak "7.3": use one of all, 7.0, 7.2, 7.4, 8.0, valkey-8.0`
+	const want = `a node can't speak "7.3": use one of all, 7.0, 7.2, 7.4, 8.0, 8.8, valkey-8.0, valkey-9.1`
 	_, parsed := ParseTopology("cluster speaks=7.3")
 	for _, err := range []error{parsed, Sentinel(3, 2, Speaks("7.3")).Validate()} {
 		if err == nil || err.Error() != want || !strings.Contains(say.In(say.Zh, err), "不支持版本") {
