@@ -174,7 +174,7 @@ func (t Topology) clone() Topology {
 	return t
 }
 
-// Speaks returns the directive that limits a node to one version: "7.0", "7.2", "7.4", "8.0" or "valkey-8.0". Unlike other directives, it
+// Speaks returns the directive that limits a node to one version: "7.0", "7.2", "7.4", "8.0", "8.8", "valkey-8.0" or "valkey-9.1". Unlike other directives, it
 // also reaches the sentinels, and nodes that are added later if all others speak the same.
 //
 //	lab.Sentinel(3, 2, lab.Speaks("7.2"))

@@ -219,7 +219,7 @@ Examples:
        ./redislab-node --port 7777 --replicaof 127.0.0.1 8888
        ./redislab-node /etc/myredis.conf --loglevel verbose -
        ./redislab-node /etc/myredis.conf --loglevel verbose
-       ./redislab-node --speaks 7.2 (limit it to a version: 7.0, 7.2, 7.4, 8.0 or valkey-8.0; REDISLAB_SPEAKS does the same)
+       ./redislab-node --speaks 7.2 (limit it to a version: 7.0, 7.2, 7.4, 8.0, 8.8, valkey-8.0 or valkey-9.1; REDISLAB_SPEAKS does the same)
 
 Sentinel mode:
        ./redislab-node /etc/sentinel.conf --sentinel
