@@ -40,7 +40,7 @@ func (m *Machine) Route(q Query) string {
 		return errClusterDown
 	case q.Blocked && m.importing[q.Slot] != nil && !m.me.isReplica():
 		return ""
-	case owner == nil && !(q.CrossSlot && m.version.Behaves(valkey9RepliesSince)):
+	case owner == nil && !(q.CrossSlot && m.version.Behaves(crossSlotFirstSince)):
 		return errSlotNotServed
 	case q.CrossSlot:
 		return errCrossSlot

@@ -10,6 +10,7 @@ import (
 
 	"redislab/node/recording"
 	"redislab/node/sim"
+	"redislab/node/version"
 )
 
 var (
@@ -20,7 +21,7 @@ var (
 
 // TestScripts plays testdata/*.txt: commands, and below ---- their results. In addition to those of sim.Script, there are:
 //
-//	new key=value …        a cluster that is up: masters, replicas (of each), timeout (ms), seed; 0 masters are 6 nodes alone
+//	new key=value …        a cluster that is up: masters, replicas (of each), timeout (ms), seed, speaks; 0 masters are 6 nodes alone
 //	set X key=value …      settings: no-failover, migration, coverage, barrier, factor, link-limit, hostname
 //	tell X FORGET <Y>      a CLUSTER command, with its reply; <Y> is an ID
 //	jump X 10s             its clock jumps
@@ -81,8 +82,13 @@ func (s *scriptRun) do(name string, args []string) string {
 
 func (s *scriptRun) begin(args []string) {
 	values := map[string]int{"masters": 3, "replicas": 1, "timeout": 5000, "seed": 1}
+	speaks := version.Redis70
 	for _, a := range args {
 		key, value, _ := strings.Cut(a, "=")
+		if v, err := version.Parse(value); key == "speaks" && err == nil {
+			speaks = v
+			continue
+		}
 		n, err := strconv.Atoi(value)
 		if _, known := values[key]; !known || err != nil {
 			panic(a)
@@ -93,7 +99,7 @@ func (s *scriptRun) begin(args []string) {
 	if nodes == 0 {
 		nodes = 6
 	}
-	s.world = newWorld(uint64(values["seed"]), values["masters"], nodes, options(time.Duration(values["timeout"])*time.Millisecond))
+	s.world = newWorld(uint64(values["seed"]), values["masters"], nodes, options(time.Duration(values["timeout"])*time.Millisecond), speaks)
 	s.Run(4 * time.Second)
 }
 

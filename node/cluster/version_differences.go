@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"net"
+	"strconv"
 	"strings"
 
 	"redislab/node/version"
@@ -23,6 +25,7 @@ const (
 	sortedReplicasSince   = version.Valkey80                   // all nodes list a master's replicas in the same order
 	leaveChannelsSince    = version.Redis74 | version.Valkey80 // a replica with a new master ends the subscriptions to the old one's shard channels
 	askForExtensionsSince = version.Redis88 | version.Valkey80 // extensions go only to nodes that have set ExtData
+	crossSlotFirstSince   = version.Redis88 | version.Valkey91 // CROSSSLOT comes before a slot without an owner
 	internalSecretSince   = version.Redis88                    // the nodes agree on a secret
 
 	// The changes from Valkey 8.1 to 9.1, of which only 9.1 was compared.
@@ -63,6 +66,9 @@ func byVersion[T any](m *Machine, change version.Version, later, before T) T {
 
 // nodeLogName returns what the log calls a node.
 func (m *Machine) nodeLogName(n *node) string {
+	if n.name == "" && m.version.Behaves(valkey9LogsSince) {
+		return n.id + " (" + net.JoinHostPort(n.ip, strconv.Itoa(n.port)) + ")"
+	}
 	if m.version.Behaves(nodeNamesInLogSince) {
 		return n.id + " (" + n.name + ")"
 	}

@@ -57,11 +57,13 @@ func logOf(list []Output) (text string) {
 // One node pings as Redis 7.0, as 7.0 with a host name, as 7.2, as Valkey, and as 7.0 again.
 func TestExtensionsPerPeer(t *testing.T) {
 	const old, redis, valkey = "hostname", "hostname nodename shard", "hostname nodename client-ipv4 shard"
+	const secret = redis + " internal-secret"
 	host := "b"
 	for v, want := range map[version.Version][]string{
 		version.All:      {old, old, redis, valkey, old},
 		version.Redis70:  {old, old, old, old, old},
 		version.Redis74:  {redis, redis, redis, redis, redis},
+		version.Redis88:  {"", secret, secret, secret, secret},
 		version.Valkey80: {"", valkey, valkey, valkey, valkey},
 	} {
 		r := fixtureOf(t, v, oracleConf(7000, 17000))
@@ -148,6 +150,37 @@ func TestForgetSpreads(t *testing.T) {
 	}
 }
 
+func TestLowestSecretWins(t *testing.T) {
+	r := fixtureOf(t, version.Redis88, oracleConf(7000, 17000))
+	for _, secret := range []string{nodeID("0"), nodeID("f")} {
+		p := r.packetFrom("b", bus.Ping)
+		p.Secret = secret
+		if log := logOf(r.deliverPacket(p)); r.m.secret() != nodeID("0") || log != "" {
+			t.Errorf("after %s: the secret is %s and the log %q, want only zeros and no log", secret, r.m.secret(), log)
+		}
+	}
+}
+
+func TestOpenSlotsInAFullSync(t *testing.T) {
+	want := "7<" + nodeID("c") + ",16001>" + nodeID("d") + ","
+	r := fixtureOf(t, version.Valkey80, replicaConf())
+	r.m.AdoptOpenSlots("16384>" + nodeID("c") + ",-1>" + nodeID("c") + ",8>x,9," + want)
+	if got := r.m.OpenSlotsAux(); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// A master of Valkey 9 that shuts down tells all its replicas which one takes over.
+func TestFailoverOnShutdown(t *testing.T) {
+	r := fixtureOf(t, version.Valkey91, replicaConf())
+	for _, successor := range []string{"e", "a"} {
+		r.step(Command{Proto: 2, FromMaster: true, Args: []string{"FAILOVER", "FORCE", "REPLICAID", nodeID(successor)}})
+		if log := logOf(r.takeOutputs()); strings.Contains(log, "Starting a failover election") != (successor == "a") {
+			t.Errorf("A is told that %s takes over, and logs\n%s", successor, log)
+		}
+	}
+}
+
 func TestPingInterval(t *testing.T) {
 	for interval, want := range map[time.Duration]string{0: "", 50 * time.Millisecond: "ping"} {
 		r := fixtureOf(t, version.All, oracleConf(7000, 17000))
@@ -226,5 +259,73 @@ func TestClientGetsPortOfItsKind(t *testing.T) {
 		if plain != "MOVED 16001 127.0.0.1:1" || secure != "MOVED 16001 127.0.0.1:11" {
 			t.Errorf("tls-cluster %v: %q without TLS, %q with it; want redirects to ports 1 and 11", tls, plain, secure)
 		}
+	}
+}
+
+// Our master B and the master C have failed. We are B's only replica, so only the order of the shards can delay our election.
+func TestFailedShardsTakeTurns(t *testing.T) {
+	for shardOfC, want := range map[string]string{"0": "(rank #0, primary rank #1, offset 9)", "f": "delayed for 0 milliseconds (rank #0, primary rank #0, offset 9)"} {
+		r := fixtureOf(t, version.Valkey91, replicaConf())
+		r.offset, r.m.byID[nodeID("c")].shardID = 9, nodeID(shardOfC)
+		log := ""
+		for _, letter := range []string{"c", "b"} {
+			p := r.packetFrom("d", bus.Fail)
+			p.Subject = nodeID(letter)
+			log += logOf(r.deliverPacket(p))
+		}
+		if !strings.Contains(log, want) || strings.Contains(log, "Starting a failover election") != (shardOfC == "f") {
+			t.Errorf("with C in shard %s, the log is\n%swant %q", shardOfC, log, want)
+		}
+	}
+}
+
+// A master reports that it follows its former replica, before the replica reports that it has won.
+func TestSlotsKeepAnOwnerDuringAFailover(t *testing.T) {
+	for v, want := range map[version.Version]bool{version.Valkey80: false, version.Valkey91: true} {
+		r := fixtureOf(t, v, oracleConf(7000, 17000))
+		p := r.packetFrom("b", bus.Ping)
+		p.Flags, p.Master, p.ConfigEpoch = bus.Replica, nodeID("a"), 9
+		r.deliverPacket(p)
+		if got := r.m.slots[16001] == r.m.byID[nodeID("a")]; got != want {
+			t.Errorf("%v: the replica owns the slots: %v, want %v", v, got, want)
+		}
+	}
+}
+
+// In Valkey 9.1, a replica doesn't wait for the end of an election that it can no longer win.
+func TestLostElectionIsRestarted(t *testing.T) {
+	for v, want := range map[version.Version]bool{version.Valkey80: false, version.Valkey91: true} {
+		r := fixtureOf(t, v, replicaConf())
+		r.clusterCommand(2, "FAILOVER", "FORCE")
+		r.tick(TickEvery)
+		p := r.packetFrom("c", bus.Ping)
+		p.ConfigEpoch = r.m.election.epoch
+		if log := logOf(r.deliverPacket(p)); strings.Contains(log, "Starting a failover election for epoch 7") != want {
+			t.Errorf("%v logs\n%swant a second election: %v", v, log, want)
+		}
+	}
+}
+
+func TestManualFailoverTimeoutOption(t *testing.T) {
+	r := fixtureOf(t, version.Valkey91, oracleConf(7000, 17000))
+	r.m.options.ManualFailoverTimeout = 300 * time.Millisecond
+	if out := r.deliverPacket(r.packetFrom("e", bus.MFStart)); !slices.Contains(out, Output(Pause{Ms: 600})) {
+		t.Errorf("got %s, want a pause of 600 ms", outputKinds(out))
+	}
+	r.tick(400 * time.Millisecond)
+	if got := outputKinds(r.takeOutputs()); !strings.Contains(got, "resume") {
+		t.Errorf("after 400 ms: %s; want the pause to end", got)
+	}
+}
+
+func TestBusBytesAreCountedAndReset(t *testing.T) {
+	r := fixtureOf(t, version.Valkey91, oracleConf(7000, 17000))
+	p := r.packetFrom("b", bus.Publish)
+	r.deliverPacket(p)
+	if want := fmt.Sprintf("cluster_stats_pubsub_bytes_received:%d\r", len(bus.Append(nil, p))); !strings.Contains(r.m.Info(), want) {
+		t.Errorf("got %s, want %q", r.m.Info(), want)
+	}
+	if r.m.ResetStats(); !strings.Contains(r.m.Info(), "cluster_stats_bytes_received:0\r") {
+		t.Errorf("after a reset: %s; want no bytes", r.m.Info())
 	}
 }

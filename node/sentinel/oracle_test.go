@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -101,6 +102,16 @@ func againstRealSentinel(t *testing.T, v version.Version) {
 	}
 	for _, args := range [][]string{{"MASTER", "m"}, {"MASTER", "m2"}, {"PRIMARY", "m2"}, {"REPLICAS", "m"}, {"SENTINELS", "m"}} {
 		compare(2, args, normalizeReply)
+	}
+	if v == version.Redis88 || v == version.Valkey91 {
+		names := func(info string) string {
+			return strings.Join(regexp.MustCompile(`sentinel_\w+:`).FindAllString(info, -1), " ")
+		}
+		view := r.m.View()
+		want := said.Answer("INFO", func() string { return names(recording.SendCommands(t, conn, 2, []string{"INFO", "sentinel"})) })
+		if got := names(view.InfoSection(view.At)); !recording.Equal(want, got) {
+			t.Errorf("INFO has %s, want %s", got, want)
+		}
 	}
 	compareFile(t, r, said.List("file", func() []string { return sentinelLines(t, file) }))
 }

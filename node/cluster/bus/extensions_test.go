@@ -29,6 +29,19 @@ func TestExtensionsOfARealServer(t *testing.T) {
 	}
 }
 
+// Redis 8.8 has sent its secret like this. Valkey's address for clients has the same number.
+func TestExtensionsOfTheNewestServers(t *testing.T) {
+	const secret = "149f4e2e4d33b63b3ab263c89e15b3ee115fae72"
+	p := &Packet{Type: Ping, Slots: new(slot.Set), Extensions: Extensions{Secret: secret}}
+	if got, want := string(Append(nil, p)[headerLen:]), "\x00\x00\x000\x00\x04\x00\x00"+secret; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	p.ClientIPv4, p.ClientPort, p.ClientTLSPort, p.Zone = "10.0.0.1", 7000, 7001, "east"
+	if got := roundTrip(t, p); !reflect.DeepEqual(got.Extensions, p.Extensions) {
+		t.Errorf("read as %+v, want %+v", got.Extensions, p.Extensions)
+	}
+}
+
 // roundTrip writes a packet and reads it. No beginning of it may be an error, and its sections must add up.
 func roundTrip(t *testing.T, p *Packet) *Packet {
 	t.Helper()
@@ -39,7 +52,7 @@ func roundTrip(t *testing.T, p *Packet) *Packet {
 		}
 	}
 	got, size, err := Parse(wire)
-	if err != nil || size != len(wire) {
+	if err != nil || size != len(wire) || size != p.Len() {
 		t.Fatalf("%d of %d bytes used, %v; want all of them", size, len(wire), err)
 	}
 	for _, s := range got.Sections(strings.Clone) {
