@@ -234,7 +234,7 @@ type SlotMove struct {
 }
 
 func (m *SlotMove) migration() clusteradmin.Migration {
-	return clusteradmin.Migration{From: m.From, To: m.To, Slots: m.slots, KeysPerMigrate: m.keysPerMigrate}
+	return clusteradmin.Migration{From: m.From, To: m.To, Slots: m.slots, KeysPerMigrate: m.keysPerMigrate, RealTime: !m.lab.backend.Capabilities().SimulatedTime}
 }
 
 // OpenSlot begins to move a slot to another master and leaves it open, with all keys still at the source.

@@ -18,7 +18,8 @@ import (
 type Migration struct {
 	From, To       Node
 	Slots          []int
-	KeysPerMigrate int // keys in one MIGRATE; 0 means 10, as in redis-cli
+	KeysPerMigrate int  // keys in one MIGRATE; 0 means 10, as in redis-cli
+	RealTime       bool // time is not simulated: speed matters, and the order of commands need not repeat
 }
 
 // AllKeys makes Migrate move all keys.
@@ -32,6 +33,9 @@ func (m Migration) SetSlots(ctx context.Context, at Node, state ...any) error {
 	var commands [][]any
 	for _, s := range m.Slots {
 		commands = append(commands, append([]any{"CLUSTER", "SETSLOT", s}, state...))
+	}
+	if m.RealTime && at.Version().Behaves(version.Valkey80) {
+		return sideBySide(ctx, at, commands)
 	}
 	atOnce := max(len(commands), 1)
 	if at.Version().Behaves(version.Valkey80) { // each command waits for the replicas, and a pipeline has one time limit for all

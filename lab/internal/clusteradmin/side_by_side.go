@@ -1,0 +1,21 @@
+package clusteradmin
+
+import (
+	"cmp"
+	"context"
+	"sync"
+)
+
+// sideBySide sends each command on a connection of its own, and returns the first error.
+//
+// That is for Valkey's CLUSTER SETSLOT, which blocks its connection until the replicas have it, and then makes the node save nodes.conf and
+// tell the other nodes. In a pipeline, each command pays for all that. Commands that wait together share the cost: 64 are nine times as fast.
+func sideBySide(ctx context.Context, n Node, commands [][]any) error {
+	errs := make([]error, len(commands))
+	var sending sync.WaitGroup
+	for i, c := range commands {
+		sending.Go(func() { errs[i] = Pipeline(ctx, n, c) })
+	}
+	sending.Wait()
+	return cmp.Or(errs...)
+}
