@@ -6,6 +6,7 @@ import (
 	"redislab/node/acl"
 	"redislab/node/command"
 	"redislab/node/resp"
+	"redislab/node/slotsync"
 	"redislab/node/store"
 	"redislab/node/transport"
 )
@@ -34,6 +35,7 @@ const (
 	flagInDebugSession                          // a debug session owns its connection
 	flagNoTouch                                 // CLIENT NO-TOUCH ON
 	flagCapaRedirect                            // CLIENT CAPA REDIRECT: a replica sends it to its master
+	flagSlotImport                              // the source of an atomic slot migration: its commands are applied, nothing is replied
 )
 
 // client is one connection, or the stand-in for one, with everything that Redis keeps for it. Use it only between enter and leave,
@@ -82,6 +84,7 @@ type client struct {
 	delayedFault *Trouble     // what is to go wrong with a command that was delayed for it, while that command runs
 	replica      *replicaLink // what a master keeps for a replica
 	session      *Session     // nil unless the node is Embedded
+	importJob    string       // with flagSlotImport, the name of the import
 	writeOffset  int64        // replication offset after the client's last write, for WAIT
 
 	memoryAccount clientMemoryAccount // its part of what maxmemory-clients limits
@@ -197,6 +200,9 @@ func (n *Node) removeClient(c *client) {
 	}
 	if c.hasFlag(flagMaster) {
 		n.onMasterLinkLost(c)
+	}
+	if c.hasFlag(flagSlotImport) && n.cluster.sync.imports[c.importJob] == c {
+		n.slotSyncStep(slotsync.Disconnected{Job: c.importJob})
 	}
 	c.queryBuf, c.multi = nil, nil
 	c.dropOutput()

@@ -14,6 +14,7 @@ type pauseState struct {
 	pausesWrites      bool  // CLIENT PAUSE WRITE
 	endsAt            int64 // ms, the end of CLIENT PAUSE
 	forFailover       bool  // writes are paused for a failover
+	forSlots          bool  // writes are paused for the handover of an atomic slot migration
 	timer             *host.Timer
 	waiting           []*client
 	deferredReadyKeys []watchKey // that became ready for commands that have to wait, see heldByPause
@@ -24,7 +25,7 @@ type pauseState struct {
 func (p *pauseState) hasClientPause() bool { return p.pausesAll || p.pausesWrites }
 
 // blocksExpiry reports whether no key may be deleted now: replicas would be told of it.
-func (p *pauseState) blocksExpiry() bool { return p.hasClientPause() || p.forFailover }
+func (p *pauseState) blocksExpiry() bool { return p.hasClientPause() || p.forFailover || p.forSlots }
 
 // blocks reports whether the client's command has to wait for the end of a pause.
 func (p *pauseState) blocks(c *client, spec *command.Spec, flags command.Flags) bool {
@@ -33,6 +34,9 @@ func (p *pauseState) blocks(c *client, spec *command.Spec, flags command.Flags) 
 	}
 	if p.pausesAll {
 		return true
+	}
+	if c.hasFlag(flagSlotImport) && !p.pausesWrites && !p.forFailover {
+		return false // or two masters that swap slots would wait for each other
 	}
 	if spec.Name == "exec" && c.multi != nil {
 		flags |= c.multi.combinedFlags

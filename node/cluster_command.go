@@ -13,6 +13,9 @@ func (n *Node) clusterHandlers() map[string]command.Handler {
 	for _, name := range command.ClusterSubcommands() {
 		all[name] = n.cmdCluster
 	}
+	for _, name := range []string{"migrateslots", "getslotmigrations", "cancelslotmigrations", "syncslots"} {
+		all["cluster|"+name] = n.cmdSlotSync
+	}
 	all["cluster|help"] = n.cmdClusterHelp
 	all["cluster|flushslot"] = n.cmdClusterFlushSlot
 	return all
@@ -33,6 +36,10 @@ func (n *Node) cmdCluster(ctx *command.Ctx) {
 		n.cluster.selectedDB = ctx.DB
 		defer func() { n.cluster.selectedDB = nil }()
 	case "setslot":
+		if text := n.cluster.sync.machine.SetSlotRefusal(); text != "" && !n.isReplica() {
+			ctx.Error(text)
+			return
+		}
 		if n.holdSetSlot(ctx, in) {
 			return
 		}

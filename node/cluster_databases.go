@@ -46,8 +46,12 @@ func (n *Node) cmdClusterFlushSlot(ctx *command.Ctx) {
 	case len(ctx.Argv) == 4 && !argEqualsFold(ctx.Argv[3], "sync") && !argEqualsFold(ctx.Argv[3], "async"):
 		ctx.Error(command.ErrSyntax)
 	default:
+		ctx.NoPropagate = !n.version.Writes(atomicMigrationSince) // older replicas don't know the command
 		n.eachKeyInSlot(int(at), func(db *store.DB, key string) {
 			db.Delete([]byte(key))
+			if ctx.NoPropagate {
+				n.propagateDelete(db.ID, key, false)
+			}
 			db.Modified([]byte(key))
 			n.Notify('g', "del", db.ID, key)
 			ctx.Dirty++

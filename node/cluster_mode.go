@@ -38,6 +38,7 @@ type clusterShell struct {
 	lastPacket         *bus.Packet
 	pendingSetSlots    []*pendingSetSlot
 	selectedDB         *store.DB // set while COUNTKEYSINSLOT or GETKEYSINSLOT runs: they see only the client's database
+	sync               slotSyncShell
 
 	slotStatsEnabled bool // cluster-slot-stats-enabled
 	execSlot         int  // of the transaction that runs, while counting
@@ -75,6 +76,7 @@ func (n *Node) openCluster() error {
 	c.slotStatsEnabled = n.directives.Bool("cluster-slot-stats-enabled")
 	busPort, portErr := n.openBus()
 	c.machine = cluster.New(cluster.Config{Port: n.plaintextPort(), TLSPort: int(n.directives.Int("tls-port")), BusPort: busPort, Options: n.clusterOptions(), Data: clusterData{n}, AtOnce: n.cfg.ClusterAtOnce}, state, n.rand)
+	n.openSlotSync()
 	n.runClusterOutputs()
 	if n.loading.Load != nil {
 		n.loading.KeepExpired = c.machine.IsReplica()
@@ -107,6 +109,8 @@ func (n *Node) clusterTick() {
 	if !n.debug.cronPaused {
 		n.cluster.machine.Tick(n.now)
 		n.runClusterOutputs()
+		n.cluster.sync.machine.Tick(n.now)
+		n.runSlotSyncOutputs()
 	}
 }
 
@@ -114,6 +118,7 @@ func (n *Node) clusterTick() {
 func (n *Node) clusterStep(in cluster.Input) {
 	n.cluster.machine.Step(n.now, in)
 	n.runClusterOutputs()
+	n.checkSlotSync()
 }
 
 func (n *Node) runClusterOutputs() {

@@ -12,12 +12,12 @@ import (
 
 // clusterRouteError returns the error reply if another node of the cluster must serve a command, or none can. It returns "" if this node may run the
 // command. flags must come from commandFlags, because a script that may write belongs on a master. EXEC is routed by its whole queue.
-// Commands from the master always run here.
+// Commands from the master, and those of a slot import, always run here.
 func (n *Node) clusterRouteError(c *client, spec *command.Spec, argv [][]byte, flags command.Flags) string {
 	if n.cluster.slotStatsEnabled {
 		n.countSlotInput(c, spec, argv, flags)
 	}
-	if !spec.Routed() && spec.Name != "exec" || c.hasFlag(flagMaster) {
+	if !spec.Routed() && spec.Name != "exec" || c.hasFlag(flagMaster|flagSlotImport) {
 		return ""
 	}
 	keys := routedKeys{n: n, db: c.db, refs: n.cluster.keyRefsScratch, areChannels: n.routedByChannel(spec)}

@@ -57,6 +57,10 @@ func (c *client) dispatch(argv [][]byte) (waits bool) {
 	if n.maxClientMemory > 0 && n.evictClientsBeforeCommand(c) {
 		return false
 	}
+	if c.hasFlag(flagSlotImport) && n.scripts.currentRun != nil {
+		n.pause.postpone(c, argv) // until the script ends: BUSY would fail the import
+		return true
+	}
 	flags := n.commandFlags(spec, argv)
 	refusal := n.accessRefusal(c, spec, argv)
 	if refusal == "" && n.cluster != nil {
@@ -190,6 +194,9 @@ func (c *client) beginReply() (mark resp.Mark) {
 func (c *client) afterReply(mark resp.Mark) {
 	if text, failed := c.errorReplyAt(mark); failed {
 		c.n.recordError(text)
+		if c.hasFlag(flagSlotImport) {
+			c.onImportError(text)
+		}
 	}
 	c.unmuteReplies()
 	c.endReplySkip()
@@ -247,8 +254,8 @@ func (n *Node) call(c *client, spec *command.Spec, argv [][]byte) {
 	n.beginExecutionUnit()
 	ctx.Writer, ctx.Spec, ctx.Argv, ctx.DB, ctx.Now, ctx.Ahead = &c.w, spec, argv, c.db, n.ks.Now, n.keyClockOffsetMs
 	ctx.Dirty, ctx.Replaced, ctx.NoPropagate, ctx.Blocked = 0, nil, false, nil
-	ctx.CanBlock, ctx.Scripted = !n.inExec && !c.hasFlag(flagMaster|flagScriptClient), c.hasFlag(flagScriptClient)
-	ctx.Unheard = !n.aof.Appends() && !n.hasReplicationStream()
+	ctx.CanBlock, ctx.Scripted = !n.inExec && !c.hasFlag(flagMaster|flagScriptClient|flagSlotImport), c.hasFlag(flagScriptClient)
+	ctx.Unheard = !n.aof.Appends() && !n.streamsChanges()
 	if n.executionUnitDepth > 1 && !n.version.Behaves(frozenTimeSince) {
 		ctx.Now = n.commandTime(ctx).UnixMilli()
 	}
@@ -303,7 +310,7 @@ func (n *Node) call(c *client, spec *command.Spec, argv [][]byte) {
 // expiryMode returns how a client's look-ups treat expired keys.
 func (n *Node) expiryMode(c *client) store.ExpiryMode {
 	switch {
-	case n.loading.active || c.hasFlag(flagMaster):
+	case n.loading.active || c.hasFlag(flagMaster|flagSlotImport):
 		return store.ExpiryIgnore
 	case n.isReplica() || n.pause.blocksExpiry():
 		return store.ExpiryHide
@@ -349,6 +356,9 @@ func (n *Node) propagate(o *propagatedCommand) {
 	}
 	if o.toReplicas {
 		n.propagateNow(o.db, o.argv)
+		if n.isExporting() {
+			n.feedExports(o.db, o.argv)
+		}
 	}
 }
 
@@ -380,7 +390,7 @@ func (n *Node) alsoPropagate(ctx *command.Ctx) {
 // propagationTargets returns where the changes of a command go. A script can restrict that.
 func (n *Node) propagationTargets(ctx *command.Ctx) (log, replicas bool) {
 	c := ctx.Client.(*client)
-	log, replicas = n.aof.Appends(), n.hasReplicationStream() && !c.hasFlag(flagMaster)
+	log, replicas = n.aof.Appends(), n.streamsChanges() && !c.hasFlag(flagMaster)
 	if c.hasFlag(flagScriptClient) {
 		to := n.scripts.currentRun.replTargets
 		log, replicas = log && to&script.ReplAOF != 0, replicas && to&script.ReplReplicas != 0
@@ -390,14 +400,14 @@ func (n *Node) propagationTargets(ctx *command.Ctx) (log, replicas bool) {
 
 // propagateInternal queues a command for a change that the node made by itself.
 func (n *Node) propagateInternal(db int, argv [][]byte) {
-	if log, replicas := n.aof.Appends(), n.hasReplicationStream(); log || replicas {
+	if log, replicas := n.aof.Appends(), n.streamsChanges(); log || replicas {
 		n.pendingPropagation = append(n.pendingPropagation, propagatedCommand{db, argv, log, replicas})
 	}
 }
 
 // propagateDelete queues the deletion of a key that the node removed by itself (expiry, eviction).
 func (n *Node) propagateDelete(db int, key string, lazy bool) {
-	if !n.aof.Appends() && !n.hasReplicationStream() {
+	if !n.aof.Appends() && !n.streamsChanges() {
 		return
 	}
 	word := "DEL"

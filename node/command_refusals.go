@@ -102,7 +102,7 @@ func (n *Node) writeRefusal(c *client, write bool) string {
 	if !write {
 		return ""
 	}
-	if !n.isReplica() && !c.hasFlag(flagMaster) && s.minReplicas > 0 && s.minReplicasLag > 0 && n.countGoodReplicas() < s.minReplicas {
+	if !n.isReplica() && !c.hasFlag(flagMaster|flagSlotImport) && s.minReplicas > 0 && s.minReplicasLag > 0 && n.countGoodReplicas() < s.minReplicas {
 		return command.ErrNoReplicas
 	}
 	if n.isReplica() && s.replicaReadOnly && !c.hasFlag(flagMaster) {

@@ -20,6 +20,7 @@ var post70DebugSubcommands = []struct {
 	{version.Redis72, debugSubcommand{"htstats-key", 4, 0, (*Node).debugHTStatsKey}},
 	{version.Redis74, debugSubcommand{"script", 3, 3, (*Node).debugScript}},
 	{version.Redis74 | version.Valkey80, debugSubcommand{"dict-resizing", 3, 3, unsupportedDebugSubcommand("This server can't keep its hash tables from resizing.")}},
+	{atomicMigrationSince, debugSubcommand{"slotmigration", 4, 4, (*Node).debugSlotMigration}},
 	{version.Valkey80, debugSubcommand{"object", 4, 4, (*Node).debugObject}},
 	{version.Valkey80, debugSubcommand{"pause-after-fork", 3, 3, unsupportedDebugSubcommand("This server takes snapshots without a fork. Try CONFIG SET rdb-key-save-delay.")}},
 	{version.Valkey80, debugSubcommand{"delay-rdb-client-free-seconds", 3, 3, unsupportedDebugSubcommand("This server has no dual-channel replication.")}},

@@ -11,7 +11,7 @@ import (
 // onFieldExpired is the keyspace's hook for a field of a hash that was deleted because it had expired.
 func (n *Node) onFieldExpired(db *store.DB, key, field []byte) {
 	n.beginExecutionUnit()
-	if n.aof.Appends() || n.hasReplicationStream() {
+	if n.aof.Appends() || n.streamsChanges() {
 		n.propagateInternal(db.ID, copyArgs([][]byte{[]byte("HDEL"), key, field}))
 	}
 	n.onKeyModified(db, key)

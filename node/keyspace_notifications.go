@@ -31,10 +31,10 @@ func parseNotifyClasses(flags string) (set [256]byte) {
 	return set
 }
 
-// FromMaster reports whether a command comes from the replication link or from an append-only file that is being loaded.
+// FromMaster reports whether a command comes from the replication link, a slot import or an append-only file that is being loaded.
 func (n *Node) FromMaster(ctx *command.Ctx) bool {
 	c, _ := ctx.Client.(*client)
-	return c != nil && c.hasFlag(flagMaster)
+	return c != nil && c.hasFlag(flagMaster|flagSlotImport)
 }
 
 // ConfigBool returns a yes/no directive.

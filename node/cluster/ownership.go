@@ -10,11 +10,12 @@ import (
 
 // slotOwnership says who owns which slot, as far as we know.
 type slotOwnership struct {
-	slots     [slot.Count]*node
-	unclaimed slot.Set // the owner no longer claims these, but keeps them until another node does
-	migrating map[int]*node
-	importing map[int]*node
-	lostSlots []int // served here until this step
+	slots          [slot.Count]*node
+	unclaimed      slot.Set // the owner no longer claims these, but keeps them until another node does
+	migrating      map[int]*node
+	importing      map[int]*node
+	lostSlots      []int // served here until this step
+	yielded, taken []*handover
 }
 
 func newSlotOwnership() slotOwnership {
@@ -148,6 +149,7 @@ type claimResult struct {
 // assignClaimedSlots gives a master those of its slots for which we know no newer owner.
 func (m *Machine) assignClaimedSlots(by *node, epoch uint64, slots *slot.Set) (c claimResult) {
 	was, tracked := m.me.masterOrSelf(), m.tracksOpenSlots() && len(m.migrating)+len(m.importing) > 0
+	var run migratedRun
 	for s := range slot.Count {
 		owner := m.slots[s]
 		if !slots.Has(s) {
@@ -165,11 +167,16 @@ func (m *Machine) assignClaimedSlots(by *node, epoch uint64, slots *slot.Set) (c
 			continue
 		}
 		held := owner != nil && !m.unclaimed.Has(s)
-		if m.importing[s] != nil && !tracked || held && owner.configEpoch >= epoch {
+		yielded := owner == m.me && m.hasYielded(s, by)
+		if !yielded && (m.importing[s] != nil && !tracked || held && owner.configEpoch >= epoch) {
+			continue
+		}
+		if !yielded && m.isStaleClaim(s, by) {
+			m.bumpEpoch()
 			continue
 		}
 		if held && owner.shardID != by.shardID && m.version.Behaves(valkeyLogsSince) {
-			m.log(Notice, "Slot %d is migrated from node %s to node %s.", s, m.labelWithShard(owner), m.labelWithShard(by))
+			run = m.logMigratedSlot(run, s, owner, by)
 		}
 		if tracked {
 			m.updateOpenSlotOnClaim(s, by)
@@ -184,7 +191,34 @@ func (m *Machine) assignClaimedSlots(by *node, epoch uint64, slots *slot.Set) (c
 		m.assignSlot(s, by)
 		c.moved.Add(s, s)
 	}
+	m.logMigratedRun(run, by)
 	return c
+}
+
+// migratedRun is a range of slots that have left one master.
+type migratedRun struct {
+	slot.Range
+	from *node // nil for no slots
+}
+
+// logMigratedSlot logs a slot that has gone to another shard. Valkey 9.1 logs whole ranges, so it returns the range that is not logged yet.
+func (m *Machine) logMigratedSlot(run migratedRun, s int, from, to *node) migratedRun {
+	switch {
+	case !m.version.Behaves(valkey9RepliesSince):
+		m.log(Notice, "Slot %d is migrated from node %s to node %s.", s, m.labelWithShard(from), m.labelWithShard(to))
+	case run.from == from && run.Last == s-1:
+		run.Last = s
+	default:
+		m.logMigratedRun(run, to)
+		run = migratedRun{slot.Range{First: s, Last: s}, from}
+	}
+	return run
+}
+
+func (m *Machine) logMigratedRun(run migratedRun, to *node) {
+	if run.from != nil {
+		m.log(Notice, "Slot range [%d, %d] is migrated from node %s to node %s.", run.First, run.Last, m.labelWithShard(run.from), m.labelWithShard(to))
+	}
 }
 
 func (m *Machine) emitSlotsEvent(owner *node, moved *slot.Set) {

@@ -122,6 +122,7 @@ func (m *Machine) cmdSetSlot(a *replyBuilder, args []string) {
 	if !ok {
 		return
 	}
+	m.forgetTakenSlot(c.slot)
 	switch c.action {
 	case "migrating":
 		m.logValkeyOnly("Migrating slot %d to node %s", c.slot, m.nodeLogName(c.node))

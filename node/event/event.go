@@ -59,4 +59,8 @@ const (
 	ClusterRole     = "cluster.role"     // a node becomes a master or a replica; fields node, role, and master of a replica
 	ClusterSlots    = "cluster.slots"    // slots have another owner; fields node, slots ("0-5460 7000"), epoch: its config epoch
 	ClusterOpen     = "cluster.open"     // a slot begins or stops moving; fields slot, state ("importing", "migrating", "stable"), node: the other one
+
+	// ClusterMigration is a step of an atomic slot migration. Its fields are name, operation ("export", "import"), slots, state and message as
+	// in CLUSTER GETSLOTMIGRATIONS, and node: the other master, "" on a replica.
+	ClusterMigration = "cluster.migration"
 )

@@ -1,0 +1,88 @@
+package cluster
+
+import (
+	"net"
+	"slices"
+	"strconv"
+	"time"
+
+	"redislab/node/slot"
+)
+
+// handover is the end of an atomic migration, which package slotsync runs. The target chooses its new epoch without asking. The source
+// may have a higher one by then, so between these two nodes the handover counts for more than the epochs.
+type handover struct {
+	slots slot.Set
+	peer  string
+	until int64 // on the target, the time until which claims of the source may still be on their way
+}
+
+// staleClaimMs is how long the target of a handover considers the source's claims outdated.
+const staleClaimMs = 2000
+
+// Owner returns the ID of a slot's master, or "" if it has none.
+func (m *Machine) Owner(s int) string {
+	if n := m.slots[s]; n != nil {
+		return n.id
+	}
+	return ""
+}
+
+// ClientAddr returns a node's address for clients with or without TLS. ok is false for an unknown node.
+func (m *Machine) ClientAddr(id string, tls bool) (addr string, ok bool) {
+	n := m.byID[id]
+	if n == nil {
+		return "", false
+	}
+	port := n.port
+	if tls != m.options.TLS && n.otherPort != 0 {
+		port = n.otherPort
+	}
+	return net.JoinHostPort(n.ip, strconv.Itoa(port)), true
+}
+
+// OpenSlots returns how many slots CLUSTER SETSLOT has marked.
+func (m *Machine) OpenSlots() (importing, migrating int) { return len(m.importing), len(m.migrating) }
+
+// YieldSlots makes the machine accept a node's claim to the slots, whatever its epoch. An empty ID withdraws that.
+func (m *Machine) YieldSlots(slots *slot.Set, to string) {
+	m.yielded = slices.DeleteFunc(m.yielded, func(h *handover) bool { return h.slots == *slots })
+	if to != "" {
+		m.yielded = append(m.yielded, &handover{slots: *slots, peer: to})
+	}
+}
+
+// TakeSlots takes the slots that a node has yielded, and tells all nodes.
+func (m *Machine) TakeSlots(now time.Time, slots *slot.Set, from string) {
+	m.beginStep(now)
+	m.bumpEpoch()
+	for s := range slot.Count {
+		if slots.Has(s) {
+			m.unassignSlot(s)
+			m.assignSlot(s, m.me)
+		}
+	}
+	m.taken = append(slices.DeleteFunc(m.taken, func(h *handover) bool { return h.until < m.now }), &handover{*slots, from, m.now + staleClaimMs})
+	m.scheduleSave(true)
+	m.pending.updateHealth = true
+	m.emitSlotsEvent(m.me, slots)
+	m.broadcastPong()
+	m.endStep()
+}
+
+func (m *Machine) hasYielded(s int, to *node) bool {
+	return slices.ContainsFunc(m.yielded, func(h *handover) bool { return h.peer == to.id && h.slots.Has(s) })
+}
+
+// isStaleClaim reports whether a node claims a slot that it has just handed over to us. Accepting that would delete the keys on both nodes.
+func (m *Machine) isStaleClaim(s int, by *node) bool {
+	return m.slots[s] == m.me &&
+		slices.ContainsFunc(m.taken, func(h *handover) bool { return h.peer == by.id && m.now <= h.until && h.slots.Has(s) })
+}
+
+// forgetTakenSlot must be called when a slot begins to move by CLUSTER SETSLOT, because it may go back to where it came from.
+func (m *Machine) forgetTakenSlot(s int) {
+	for _, h := range m.taken {
+		h.slots.Remove(s)
+	}
+}
