@@ -16,6 +16,7 @@ import (
 	"redislab/lab/clock"
 	"redislab/lab/inproc"
 	"redislab/lab/netfault"
+	"redislab/node/version"
 )
 
 // clusterSoakRun is a cluster of three masters with a replica each, in simulated time. One client sends commands while slots move, replicas
@@ -31,11 +32,19 @@ type clusterSoakRun struct {
 var keySlots = []int{0, 8000, 16000, 16383}
 
 func runClusterSoak(t *testing.T, dir string, s soakScript) error {
-	c := &clusterSoakRun{lab: lab.Run(t, lab.Cluster(3, 1, lab.Set("cluster-node-timeout", "5000"), lab.Set("appendonly", "yes"),
+	speaks := version.All
+	if len(s[0]) > 1 {
+		var err error
+		if speaks, err = version.Parse(s[0][1]); err != nil {
+			return err
+		}
+	}
+	c := &clusterSoakRun{lab: lab.Run(t, lab.Cluster(3, 1, lab.Set("speaks", speaks.String()), lab.Set("rdb-key-save-delay", "2000"),
+		lab.Set("cluster-node-timeout", "5000"), lab.Set("appendonly", "yes"),
 		lab.Set("appendfsync", "always"), lab.Set("enable-debug-command", "yes"), lab.Set("repl-diskless-sync-delay", "0")), inproc.Sim())}
 	c.client = c.lab.ClusterClient()
 	w := &simulatedHost{net: netfault.NewMemory(clock.Wall{}, 1)}
-	c.referenceTwin = &server{name: "twin", dir: dir, directives: commonDirectives()}
+	c.referenceTwin = &server{name: "twin", version: speaks, dir: dir, directives: commonDirectives()}
 	if err := w.start(c.referenceTwin); err != nil {
 		return err
 	}
@@ -61,8 +70,10 @@ func (c *clusterSoakRun) runStep(ctx context.Context, s scriptStep) error {
 		return c.lab.Clock().Sleep(ctx, pauseDuration)
 	case "check":
 		return c.compareData(ctx)
-	case "move":
-		return c.startSlotMove(ctx, atoiOrZero(args[0]))
+	case "move", "atomic":
+		return c.startSlotMove(ctx, atoiOrZero(args[0]), name == "atomic")
+	case "disturb":
+		return c.disturbAtomicMove(ctx, atoiOrZero(args[0]))
 	case "failover":
 		return c.startFailover(ctx, atoiOrZero(args[0]))
 	case "kill":
@@ -109,8 +120,8 @@ func (c *clusterSoakRun) sendUntilAccepted(ctx context.Context, args []any) erro
 	return err
 }
 
-// startSlotMove begins to give one of the slots to a master, key by key, while commands go on.
-func (c *clusterSoakRun) startSlotMove(ctx context.Context, n int) error {
+// startSlotMove begins to give one of the slots to a master, key by key or atomically, while commands go on.
+func (c *clusterSoakRun) startSlotMove(ctx context.Context, n int, atomic bool) error {
 	if err := c.waitReady(ctx); err != nil {
 		return err
 	}
@@ -121,10 +132,56 @@ func (c *clusterSoakRun) startSlotMove(ctx context.Context, n int) error {
 	}
 	c.changeResult = make(chan error, 1)
 	go func() {
-		_, err := c.lab.MoveSlots(ctx, lab.Move{To: to.ID(), Slots: []lab.Slots{{First: slot, Last: slot}}, Batch: 1})
+		_, err := c.lab.MoveSlots(ctx, lab.Move{To: to.ID(), Slots: []lab.Slots{{First: slot, Last: slot}}, Batch: 1, Atomic: atomic})
 		c.changeResult <- err
 	}()
 	return nil
+}
+
+// disturbAtomicMove starts to move a slot atomically. A moment later it cancels the move, breaks its connection, or kills and restarts one
+// of the two masters. The move may or may not succeed.
+func (c *clusterSoakRun) disturbAtomicMove(ctx context.Context, n int) error {
+	if err := c.waitReady(ctx); err != nil {
+		return err
+	}
+	slot := keySlots[n%len(keySlots)]
+	from, err := c.lab.FindOwner(ctx, slot)
+	to, other := c.lab.FindOwner(ctx, keySlots[(n+1)%len(keySlots)])
+	if err := errors.Join(err, other); err != nil || from == to {
+		return err
+	}
+	if err := from.Do(ctx, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", slot, slot, "NODE", to.ClusterID()).Err(); err != nil {
+		return err
+	}
+	if err := c.lab.Clock().Sleep(ctx, time.Duration(n%23)*time.Millisecond); err != nil {
+		return err
+	}
+	switch how := n % 5; how {
+	case 0:
+		from.Do(ctx, "CLUSTER", "CANCELSLOTMIGRATIONS") // an error means that the move is over
+	case 1:
+		err = to.Do(ctx, "CLIENT", "KILL", "ADDR", importClientAddr(ctx, to)).Err()
+		if redis.HasErrorPrefix(err, "No such client") {
+			err = nil
+		}
+	default:
+		victim := []*lab.Node{from, to}[how%2]
+		err = errors.Join(victim.Kill(), victim.Restart(ctx))
+	}
+	return errors.Join(err, c.lab.Clock().Sleep(ctx, maxHandoverPause), c.waitReady(ctx))
+}
+
+// maxHandoverPause is a little longer than the source of an atomic move waits for the target to take over.
+const maxHandoverPause = 11 * time.Second
+
+// importClientAddr returns the address from which a node gets an import.
+func importClientAddr(ctx context.Context, n *lab.Node) string {
+	for line := range strings.Lines(n.Client().ClientList(ctx).Val()) {
+		if strings.Contains(line, " flags=i ") {
+			return strings.TrimPrefix(strings.Fields(line)[1], "addr=")
+		}
+	}
+	return "none:0"
 }
 
 // waitForChange waits until the move or failover that is under way has ended.
@@ -234,6 +291,9 @@ func (c *clusterSoakRun) compareData(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		if stored := countStoredKeys(ctx, n); stored != len(mine) {
+			return failf("hidden keys", "%s stores %d keys and lists %d", n.ID(), stored, len(mine))
+		}
 		for key := range mine {
 			if _, twice := got[key]; twice {
 				return failf("a key of two masters", "%s", key)
@@ -281,6 +341,14 @@ func (c *clusterSoakRun) checkReplicas(ctx context.Context, master *lab.Node) er
 		}
 	}
 	return nil
+}
+
+// countStoredKeys counts the node's keys, including those that an import hides.
+func countStoredKeys(ctx context.Context, n *lab.Node) (count int) {
+	for _, slot := range keySlots {
+		count += int(n.Client().ClusterCountKeysInSlot(ctx, slot).Val())
+	}
+	return count
 }
 
 func keyDigestsOf(ctx context.Context, n *lab.Node) (map[string]string, error) {

@@ -19,9 +19,10 @@
 //
 // # Versions
 //
-// The seed picks the version of the master, and so which commands it gets: 7.0, 7.4, valkey-8.0 or all. The twin runs the same version. Replicas of
+// The seed picks the version of the master, and so which commands it gets: 7.0, 7.4, valkey-8.0, valkey-9.1 or all. The twin runs the same version. Replicas of
 // the other kind and the readers of files are the "peer" in !born: with the default and no expiring fields, that is Redis 7.0. Real servers
-// after 7.0 take part if REDISLAB_TEST_SERVERS lists them.
+// after 7.0 take part if REDISLAB_TEST_SERVERS lists them. Every second life of a cluster speaks valkey-9.1, and also moves slots
+// atomically (!atomic), or starts to and is interrupted (!disturb).
 //
 // # What can be compared
 //

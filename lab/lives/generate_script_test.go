@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // eventTemplates are the events between commands. Some are listed more than once to make them more frequent.
@@ -149,10 +150,22 @@ const clusterEventTemplates = `
 !check
 `
 
-// generateClusterScript returns the life of a cluster for a seed.
+// atomicEventTemplates are added in a cluster that speaks Valkey 9.1.
+const atomicEventTemplates = `!atomic %n
+!atomic %n
+!atomic %n
+!disturb %n
+!disturb %n
+`
+
+// generateClusterScript returns the life of a cluster for a seed. Every second cluster speaks Valkey 9.1.
 func generateClusterScript(seed uint64, steps int) soakScript {
 	w := &scriptGenerator{rand: rand.New(rand.NewPCG(seed, 28)), versions: versionPair{templates: templatesSince72 + compatibleTemplates + fieldExpiryTemplates + templatesSince80}}
-	s := soakScript{{"!cluster"}}
+	s, events := soakScript{{"!cluster"}}, clusterEventTemplates
+	if seed%2 == 0 {
+		s[0], events = append(s[0], version.Valkey91.String()), events+atomicEventTemplates
+		w.versions.templates = valkey91Templates
+	}
 	for len(s) < steps {
 		if len(s)%stepsBetweenPauses == 0 {
 			s = append(s, scriptStep{"!rest"})
@@ -160,7 +173,7 @@ func generateClusterScript(seed uint64, steps int) soakScript {
 		w.keyPrefix = lab.KeyIn(keySlots[w.rand.IntN(len(keySlots))])
 		switch n := w.rand.IntN(100); {
 		case n < 4:
-			s = append(s, w.fillTemplate(w.randomLine(clusterEventTemplates)))
+			s = append(s, w.fillTemplate(w.randomLine(events)))
 		case n < 8:
 			s = append(s, w.fillTemplate(w.randomLine(scriptTemplates)))
 		default:

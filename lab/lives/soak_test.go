@@ -34,7 +34,7 @@ func TestMain(m *testing.M) {
 func TestLives(t *testing.T) {
 	testset.All.Only(t)
 	w := &processHost{}
-	for _, v := range []version.Version{version.Redis70, version.Redis74, version.Valkey80} {
+	for _, v := range []version.Version{version.Redis70, version.Redis74, version.Valkey80, version.Valkey91} {
 		if !w.hasRealServer(v) {
 			t.Logf("without a real %s, nodes of ours that speak it are the twins and the replicas of the other kind", v.Title())
 		}

@@ -19,6 +19,7 @@ func versionPairOf(seed uint64) versionPair {
 		{version.All, version.Redis74, templatesSince72 + compatibleTemplates + fieldExpiryTemplates + templatesSince80, shortLivedFieldTemplates + shortLivedFieldTemplatesSince80},
 		{version.Redis74, version.Redis74, templatesSince72 + fieldExpiryTemplates, shortLivedFieldTemplates},
 		{version.Valkey80, version.Valkey80, templatesSince72, ""},
+		{version.Valkey91, version.Valkey91, valkey91Templates, shortLivedFieldTemplates},
 	}
 	return eras[seed%uint64(len(eras))]
 }
@@ -81,6 +82,12 @@ hsetex %hash fnx pxat 4000000000000 fields 1 %m %v
 hgetex %hash ex 100000 fields 2 %m %m
 hgetex %hash persist fields 2 %m %m
 hgetex %hash pxat 1 fields 1 %m`
+
+const valkey91Templates = templatesSince72 + fieldExpiryTemplates + templatesSince80 + `
+set %num %i ifeq %n
+delifeq %str %v
+msetex 2 %str %v %num %i ex 100000
+hgetdel %hash fields 2 %m %m`
 
 // shortLivedFieldTemplates are nondeterministic templates for fields that exist only briefly. A digest waits for the fields of these keys only.
 const shortLivedFieldTemplates = `
