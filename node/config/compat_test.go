@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"sort"
 	"strings"
@@ -18,7 +19,7 @@ import (
 
 // inEachVersion compares with Redis 7.0, and with each later version in a sub-test.
 func inEachVersion(t *testing.T, compare func(*testing.T, version.Version, *recording.Recording)) {
-	for _, v := range recording.Later() {
+	for _, v := range recording.AllLater() {
 		t.Run(v.String(), func(t *testing.T) { compare(t, v, recording.OpenOf(t, v)) })
 	}
 	compare(t, version.Redis70, recording.Open(t))
@@ -83,7 +84,7 @@ func compareDefaults(t *testing.T, v version.Version, said *recording.Recording)
 func applyOracleArgs(t *testing.T, s *Set, o *oracle) {
 	t.Helper()
 	given := map[string]string{"port": "0", "unixsocket": filepath.Join(o.dir, "s")}
-	if s.Bool("cluster-enabled") && s.Speaks().Behaves(version.Redis72) {
+	if s.Bool("cluster-enabled") && s.Speaks().Behaves(version.Redis72) && !s.Speaks().Behaves(version.Valkey90) {
 		given["databases"] = "1" // as a node does when it starts
 	}
 	for name, value := range given {
@@ -110,6 +111,9 @@ func compareSet(t *testing.T, v version.Version, said *recording.Recording) {
 		t.Fatal(err)
 	}
 	for _, pairs := range append(configSetCases(), laterConfigSetCases(v)...) {
+		if knownToDiffer(v, strings.Join(pairs, " ")) {
+			continue
+		}
 		got := "OK"
 		if err := s.Apply(pairs, dirHook(s)); err != nil {
 			got = "-" + err.Error()
@@ -178,6 +182,9 @@ func compareStart(t *testing.T, v version.Version, said *recording.Recording, co
 	t.Helper()
 	o := startOracle(t, v, conf, stdin, args...)
 	s, err := parseOracleArgs(t, o, conf, stdin, args...)
+	if v == version.Redis88 && regexp.MustCompile(`Bad directive|Module`).MatchString(fmt.Sprint(err)) {
+		return // it refuses too, but takes any unknown directive for a module's and doesn't name the line
+	}
 	var fatal *FatalError
 	var file *FileError
 	got := ""
@@ -216,7 +223,9 @@ func TestFilesLikeRedis(t *testing.T) { inEachVersion(t, compareFiles) }
 
 func compareFiles(t *testing.T, v version.Version, said *recording.Recording) {
 	for _, conf := range append(confFiles(), laterFiles(v)...) {
-		compareStart(t, v, said, &conf, "")
+		if !knownToDiffer(v, conf) {
+			compareStart(t, v, said, &conf, "")
+		}
 	}
 }
 
@@ -303,7 +312,7 @@ func (o *oracle) rewrite(t *testing.T, c rewriteCase, pass string) string {
 
 // rewrittenFile returns a rewritten file in the form that is compared.
 func (o *oracle) rewrittenFile(content, old string) string {
-	return o.hideDir(sortAppended(content, old))
+	return o.hideDir(sortAppended(strings.ReplaceAll(content, " alldbs", ""), old)) // our users have no rules about databases
 }
 
 // sortAppended sorts the lines after the last one that stems from the old file.

@@ -22,6 +22,7 @@ type numberKind struct {
 	min, max int64
 	notation numberNotation
 	unsigned bool
+	check    func(n int64) (reason string)
 }
 
 // Bounds that occur often: Redis's C types.
@@ -44,6 +45,9 @@ func (k numberKind) parse(_ value, args []string) (value, string) {
 	n, reason := k.read(args[0])
 	if reason == "" {
 		reason = k.checkRange(n)
+	}
+	if reason == "" && k.check != nil {
+		reason = k.check(n)
 	}
 	return value{n: n}, reason
 }

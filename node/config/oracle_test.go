@@ -122,8 +122,11 @@ func (o *oracle) ask(t *testing.T, args ...string) resp.Value {
 	return v
 }
 
-// hideDir returns what was said with the server's folder, which is another one in each run, replaced.
-func (o *oracle) hideDir(said string) string { return strings.ReplaceAll(said, o.dir, "<dir>") }
+// hideDir returns what was said with the server's folder, which is another one in each run, replaced. A development build gets
+// the number of its release.
+func (o *oracle) hideDir(said string) string {
+	return strings.NewReplacer(o.dir, "<dir>", "(Redis 255.255.255)", "(Redis "+o.version.Release()+")").Replace(said)
+}
 
 // values are directives and their values, one a line.
 func (o *oracle) values(all map[string]string) string {

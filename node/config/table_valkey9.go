@@ -28,8 +28,8 @@ func valkey9Additions() []versionAdditions {
 		}},
 		{since: version.Valkey90, directives: []directive{
 			{"cluster-databases", "", numberKind{min: 1, max: maxInt32}, "1", Start, immutable},
-			{"cluster-announce-client-port", "", numberUpTo(maxPort), "0", Kept, 0},
-			{"cluster-announce-client-tls-port", "", numberUpTo(maxPort), "0", Kept, 0},
+			{"cluster-announce-client-port", "", numberUpTo(maxPort), "0", Live, 0},
+			{"cluster-announce-client-tls-port", "", numberUpTo(maxPort), "0", Live, 0},
 			{"cluster-slot-migration-log-max-len", "", length, "1000", Live, 0},
 			{"slot-migration-max-failover-repl-bytes", "", numberKind{min: -1, max: maxInt64, notation: memoryNotation}, "0", Live, 0},
 			{"min-io-threads-avoid-copy-reply", "", numberUpTo(maxInt32), "7", Kept, hidden},
@@ -37,11 +37,10 @@ func valkey9Additions() []versionAdditions {
 			{"min-string-size-avoid-copy-reply-threaded", "", numberUpTo(maxInt32), "65536", Kept, hidden},
 			{"mptcp", "", yesNoKind{}, "no", Kept, immutable},
 			{"repl-mptcp", "", yesNoKind{}, "no", Kept, immutable},
-			{"tls-auth-clients-user", "", enumOf("CN", "URI", "off"), "off", Kept, 0},
 		}},
 		{since: version.Valkey91, directives: []directive{
-			{"cluster-config-save-behavior", "", enumOf("sync", "best-effort"), "sync", Kept, 0},
-			{"cluster-message-gossip-perc", "", numberKind{min: 1, max: 100}, "10", Kept, hidden},
+			{"cluster-config-save-behavior", "", enumOf("sync", "best-effort"), "sync", Live, 0},
+			{"cluster-message-gossip-perc", "", numberKind{min: 1, max: 100}, "10", Live, hidden},
 			{"hash-seed", "", stringKind{emptyIsUnset: true, binary: true, check: checkHashSeed}, "", Kept, immutable},
 			{"io-threads-always-active", "", yesNoKind{}, "no", Kept, hidden},
 			{"tls-auto-reload-interval", "", numberUpTo(maxInt32), "0", Kept, 0},
@@ -51,7 +50,10 @@ func valkey9Additions() []versionAdditions {
 
 // retiredIn reports whether a version has dropped a directive, but still ignores it in a file.
 func retiredIn(v version.Version, name string) bool {
-	return v.Behaves(version.Valkey91) && (name == "dynamic-hz" || name == "io-threads-do-reads" || name == "events-per-io-thread")
+	if name == "io-threads-do-reads" {
+		return v.Behaves(version.Redis88 | version.Valkey91)
+	}
+	return v.Behaves(version.Valkey91) && (name == "dynamic-hz" || name == "events-per-io-thread")
 }
 
 // inValkey9 returns the directive as Valkey 9.1 has it.
@@ -59,6 +61,12 @@ func (d directive) inValkey9() directive {
 	switch d.name {
 	case "io-threads":
 		d.kind, d.flags = numberKind{min: 1, max: 256}, 0
+	case "shutdown-on-sigint", "shutdown-on-sigterm":
+		modes := shutdownModes()
+		modes.choices = append(modes.choices, enumChoice{"safe", 16}, enumChoice{"failover", 32})
+		d.kind = modes
+	case "repl-diskless-load":
+		d.kind = enumOf("disabled", "on-empty-db", "swapdb", "flush-before-load")
 	case "lua-enable-deprecated-api":
 		d.flags = hidden | protected
 	}

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"slices"
 	"strings"
 
 	"redislab/node/version"
@@ -19,7 +20,7 @@ const forbiddenNameChars = "!#$%&()*+;<>?@[]^{|}~"
 // addedDirectives returns the directives that came after Redis 7.0. The program can read them in every version; users can't.
 func addedDirectives() []versionAdditions {
 	absent := stringKind{emptyIsUnset: true}
-	return append([]versionAdditions{
+	return slices.Concat([]versionAdditions{
 		{since: version.Redis72, directives: []directive{
 			{"set-max-listpack-entries", "", numberUpTo(maxInt64), "128", Live, 0},
 			{"set-max-listpack-value", "", numberUpTo(maxInt64), "64", Live, 0},
@@ -48,16 +49,15 @@ func addedDirectives() []versionAdditions {
 			{"dual-channel-replication-enabled", "", yesNoKind{}, "no", Kept, 0},
 			{"events-per-io-thread", "", numberUpTo(maxInt32), "2", Kept, 0},
 			{"extended-redis-compatibility", "", yesNoKind{}, "no", Live, 0},
-			{"prefetch-batch-max-size", "", numberUpTo(128), "16", Kept, 0},
 			{"unixsocketgroup", "", absent, "", Kept, immutable},
 		}, aliases: map[string]string{"primaryauth": "masterauth", "primaryuser": "masteruser"}},
-	}, valkey9Additions()...)
+	}, valkey9Additions(), redis8Additions())
 }
 
 // existsIn reports whether a version still has a directive of an earlier release.
 func (d directive) existsIn(v version.Version) bool {
 	if d.name == "lua-enable-deprecated-api" {
-		return v == version.All || v == version.Redis70 || v.Behaves(version.Valkey91)
+		return v == version.All || v == version.Redis70 || v.Behaves(version.Redis88|version.Valkey91)
 	}
 	return !retiredIn(v, d.name)
 }
@@ -75,6 +75,10 @@ func (d directive) inVersion(v version.Version) directive {
 		d.flags |= sensitive
 	case d.name == "cluster-announce-human-nodename" && v == version.All: // real servers accept these too, and can't read their nodes.conf then
 		d.kind = stringKind{emptyIsUnset: true, check: checkNodeName(forbiddenNameChars + ": ,\t\r\n\"'")}
+	case d.name == "repl-diskless-load" && v == version.All:
+		d.kind = enumOf("disabled", "on-empty-db", "swapdb", "flushdb", "flush-before-load")
+	case v.Behaves(version.Redis88):
+		return d.inRedis88()
 	case v.Behaves(version.Valkey91):
 		return d.inValkey9()
 	case v.Behaves(version.Valkey80):

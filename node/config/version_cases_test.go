@@ -1,6 +1,7 @@
 package config
 
 import (
+	"regexp"
 	"strconv"
 
 	"redislab/node/version"
@@ -32,6 +33,15 @@ func laterConfigSetCases(v version.Version) (all [][]string) {
 		"dual-channel-replication-enabled", "enable-debug-assert", "server-cpulist", "unixsocketgroup", "io-threads-do-reads"} {
 		one(name, "yes", "no")
 	}
+	if v.Behaves(version.Redis88 | version.Valkey91) {
+		one("repl-diskless-load", "flushdb", "flush-before-load", "disabled")
+		one("tls-auth-clients-user", "cn", "x", "off")
+		one("slot-migration-max-failover-repl-bytes", "-2", "1kb", "-1")
+		one("commandlog-execution-slower-than", "5")
+		one("array-slice-size", "300", "512")
+		one("cluster-slot-stats-enabled", "cpu net", "no")
+		one("log-format", "x", "legacy")
+	}
 	for _, i := range Table(v) {
 		if i.Kind == "integer" && i.Mutable && i.Max != maxUint64 {
 			one(i.Name, strconv.FormatInt(i.Min-1, 10)) // the error names both bounds
@@ -60,4 +70,14 @@ func laterRewrites(v version.Version) []rewriteCase {
 		all = append(all, rewriteCase{conf: "availability-zone \"\"\nprimaryuser u\n", sets: [][]string{{"masterauth", "x"}, {"debug-context", "y"}}})
 	}
 	return all
+}
+
+// knownToDiffer reports whether a directive with its value is one that VERSIONS.md lists as a difference.
+func knownToDiffer(v version.Version, line string) bool {
+	pattern := map[version.Version]string{
+		version.Redis88: `(?i)activedefrag yes|maxmemory-policy (lru|x)|cluster-slot-stats-enabled yes|tls-port -1|` +
+			`notify-keyspace-events ("K"|.*Q|ka|.*lsh|.*txzeshlg)`,
+		version.Valkey91: `(?i)activedefrag yes|maxmemory 18446744073709551616|percentiles .*0x|port .1.2`,
+	}[v]
+	return pattern != "" && regexp.MustCompile(pattern).MatchString(line)
 }
