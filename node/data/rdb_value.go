@@ -39,6 +39,9 @@ func rdbType(o *store.Object, format int) rdb.Type {
 		}
 		return rdb.TypeZSet2
 	case store.Stream:
+		if format == rdb.Version14 {
+			return rdb.TypeStream5
+		}
 		if format >= rdb.Version11 {
 			return rdb.TypeStream3
 		}

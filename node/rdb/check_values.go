@@ -22,7 +22,7 @@ func (d *decoder) checkValue(t Type) (elements uint64, err error) {
 		return d.countEach(func() error { return d.checkZSet((*reader).readBinaryScore) })
 	case TypeListQuicklist, TypeListQuick2:
 		return d.checkListNodes(t)
-	case TypeStream, TypeStream2, TypeStream3:
+	case TypeStream, TypeStream2, TypeStream3, TypeStream4, TypeStream5:
 		return 0, d.checkStream(t)
 	}
 	err = d.readValue(&d.entry.Value, t)

@@ -32,6 +32,8 @@ var loaderByType = [...]func(*reader, *Value) error{
 	TypeStream2:       (*reader).readStream,
 	TypeSetListpack:   func(r *reader, v *Value) error { return r.readPacked(v, listpackElems) },
 	TypeStream3:       (*reader).readStream,
+	TypeStream4:       (*reader).readStream,
+	TypeStream5:       (*reader).readStream,
 
 	TypeHashExpiryPreGA:         (*reader).readExpiringPairs,
 	TypeHashListpackExpiryPreGA: (*reader).readPackedExpiringPairs,
@@ -53,7 +55,7 @@ func (d *decoder) checkType(t Type) error {
 	case d.version == Version80 && t.since() > Version11:
 		return corruptError("unknown type or opcode %d", t)
 	case int(t) < len(loaderByType) && loaderByType[t] != nil && Reads(d.h.Newest, t.since()):
-	case t == TypeModulePreGA, t == TypeModule2:
+	case t == TypeModulePreGA, t == TypeModule2, t == TypeArray && d.version == Version14:
 	default:
 		return corruptError("unknown type or opcode %d", t)
 	}

@@ -41,7 +41,7 @@ func (e *Error) Unwrap() error { return e.Err }
 // UnsupportedError means that the data is valid but contains something that this package does not decode. Handler.Unsupported can continue
 // without it.
 type UnsupportedError struct {
-	What   string // "module value", "module data"
+	What   string // "module value", "module data", "value of type array"
 	Name   string // of the module
 	DB     int
 	Key    []byte // nil where What belongs to no key

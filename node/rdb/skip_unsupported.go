@@ -41,6 +41,8 @@ func (d *decoder) skipValue(t Type) error {
 		if u.Name, err = d.readModuleName(); err == nil {
 			err = d.skipModule()
 		}
+	case TypeArray:
+		u.What, err = "value of type array", errUnknownLength
 	case TypeModulePreGA:
 		u.What, err = "module value of a Redis 4.0 release candidate", errUnknownLength
 	}

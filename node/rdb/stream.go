@@ -1,6 +1,9 @@
 package rdb
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+	"slices"
+)
 
 // Stream is the value of a stream. A file with TypeStream does not say everything. Then First, MaxDeleted, Added and its groups' Read are
 // zero.
@@ -47,7 +50,7 @@ type StreamConsumer struct {
 	Pending []StreamID
 }
 
-// AppendStream appends the value of t, which is TypeStream2 or TypeStream3.
+// AppendStream appends the value of t, which is TypeStream2, TypeStream3 or TypeStream5.
 func AppendStream(dst []byte, s *Serializer, t Type, v *Stream) []byte {
 	dst = AppendLen(dst, uint64(len(v.Blocks)))
 	for _, b := range v.Blocks {
@@ -64,6 +67,10 @@ func AppendStream(dst []byte, s *Serializer, t Type, v *Stream) []byte {
 	for i := range v.Groups {
 		dst = appendGroup(dst, s, t, &v.Groups[i])
 	}
+	if t == TypeStream5 {
+		const seconds, idsPerProducer = 100, 100                                  // Redis's defaults for idempotent producers
+		dst = append(AppendLen(AppendLen(dst, seconds), idsPerProducer), 0, 0, 0) // no producers, and two counters
+	}
 	return dst
 }
 
@@ -79,13 +86,16 @@ func appendGroup(dst []byte, s *Serializer, t Type, g *StreamGroup) []byte {
 	dst = AppendLen(dst, uint64(len(g.Consumers)))
 	for _, c := range g.Consumers {
 		dst = binary.LittleEndian.AppendUint64(s.appendString(dst, c.Name), uint64(c.Seen))
-		if t == TypeStream3 {
+		if t >= TypeStream3 {
 			dst = binary.LittleEndian.AppendUint64(dst, uint64(c.Active))
 		}
 		dst = AppendLen(dst, uint64(len(c.Pending)))
 		for _, id := range c.Pending {
 			dst = appendRawID(s.maybeSpill(dst), id)
 		}
+	}
+	if t == TypeStream5 {
+		dst = AppendLen(dst, 0) // every pending entry has an owner
 	}
 	return dst
 }
@@ -125,7 +135,21 @@ func (r *streamReader) read() error {
 			return r.readLengths(&s.First.Ms, &s.First.Seq, &s.MaxDeleted.Ms, &s.MaxDeleted.Seq, &s.Added)
 		},
 		func() error { return r.repeatCounted(r.readGroup) },
+		r.skipProducers,
 	)
+}
+
+// skipProducers skips what XADD IDMP remembers: two limits, each producer with its IDs and their entries, and two counters.
+func (r *streamReader) skipProducers() error {
+	if r.typ < TypeStream4 {
+		return nil
+	}
+	var unused uint64
+	skipPair := func() error { return r.readLengths(&unused, &unused) }
+	skipName := func() error { _, err := r.readString(false); return err }
+	skipIDs := func() error { return r.repeatCounted(func() error { return runUntilError(skipName, skipPair) }) }
+	skipAll := func() error { return r.repeatCounted(func() error { return runUntilError(skipName, skipIDs) }) }
+	return runUntilError(skipPair, skipAll, skipPair)
 }
 
 func (r *reader) readLengths(to ...*uint64) (err error) {
@@ -185,6 +209,7 @@ func (r *streamReader) readGroup() (err error) {
 	err = runUntilError(
 		func() error { return r.repeatCounted(func() error { return r.readPendingEntry(&g) }) },
 		func() error { return r.repeatCounted(func() error { return r.readConsumer(&g) }) },
+		func() error { return r.readReleased(&g) },
 	)
 	if r.keepsData {
 		r.out.Groups = append(r.out.Groups, g)
@@ -214,21 +239,44 @@ func (r *streamReader) readConsumer(g *StreamGroup) (err error) {
 		return err
 	}
 	active := seen
-	if r.typ == TypeStream3 {
+	if r.typ >= TypeStream3 {
 		if active, err = r.readUint64(); err != nil {
 			return err
 		}
 	}
 	c.Seen, c.Active = int64(seen), int64(active)
-	err = r.repeatCounted(func() error {
+	err = r.readOwnedIDs(&c)
+	if r.keepsData {
+		g.Consumers = append(g.Consumers, c)
+	}
+	return err
+}
+
+func (r *streamReader) readOwnedIDs(c *StreamConsumer) error {
+	return r.repeatCounted(func() error {
 		raw, err := r.readFixed(16)
 		if err == nil && r.keepsData {
 			c.Pending = append(c.Pending, rawID(raw))
 		}
 		return err
 	})
-	if r.keepsData {
-		g.Consumers = append(g.Consumers, c)
+}
+
+// readReleased reads the pending entries that XNACK took from their consumers. It gives them to the consumer with the empty name, which is
+// the owner that XPENDING shows for them, so that they can still be claimed.
+func (r *streamReader) readReleased(g *StreamGroup) error {
+	if r.typ < TypeStream5 {
+		return nil
 	}
-	return err
+	nobody := StreamConsumer{Active: -1}
+	if err := r.readOwnedIDs(&nobody); err != nil || len(nobody.Pending) == 0 {
+		return err
+	}
+	at := slices.IndexFunc(g.Consumers, func(c StreamConsumer) bool { return len(c.Name) == 0 })
+	if at < 0 {
+		g.Consumers = slices.Insert(g.Consumers, 0, nobody)
+	} else {
+		g.Consumers[at].Pending = append(g.Consumers[at].Pending, nobody.Pending...)
+	}
+	return nil
 }

@@ -10,6 +10,7 @@ const (
 	Version10 = 10 // Redis 7.0
 	Version11 = 11 // Redis 7.2 and Valkey 8
 	Version12 = 12 // Redis 7.4 and 8.0
+	Version13 = 13 // Redis 8.6
 	Version14 = 14 // Redis 8.8
 	Version80 = 80 // Valkey 9, which continues version 11 in its own way
 
@@ -73,12 +74,20 @@ const (
 	TypeHashExpiry              Type = 24 // w
 	TypeHashListpackExpiry      Type = 25 // w
 
+	TypeStream4 Type = 26 // since version 13, with the IDs that idempotent producers have used
+	TypeStream5 Type = 27 // w, since version 14, with pending entries that no consumer owns
+	TypeArray   Type = 28 // not decoded
+
 	TypeValkeyHashExpiry Type = 22 // w, what this number means in version 80
 )
 
 // since returns the version that introduced the type, or 0 if version 10 has it.
 func (t Type) since() int {
 	switch {
+	case t >= TypeStream5:
+		return Version14
+	case t >= TypeStream4:
+		return Version13
 	case t >= TypeHashExpiryPreGA:
 		return Version12
 	case t >= TypeSetListpack:
@@ -114,7 +123,7 @@ const (
 	Set
 	ZSet
 	Hash
-	moduleKind // module: not decoded
+	moduleKind // a module's type or another one that is not decoded
 	StreamKind
 )
 
@@ -141,7 +150,7 @@ func (t Type) Kind() Kind {
 	case TypeHash, TypeHashZipmap, TypeHashZiplist, TypeHashListpack,
 		TypeHashExpiryPreGA, TypeHashListpackExpiryPreGA, TypeHashExpiry, TypeHashListpackExpiry:
 		return Hash
-	case TypeStream, TypeStream2, TypeStream3:
+	case TypeStream, TypeStream2, TypeStream3, TypeStream4, TypeStream5:
 		return StreamKind
 	}
 	return moduleKind
