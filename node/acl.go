@@ -169,6 +169,12 @@ func (n *Node) writeACLDenialInfo(t *infoText) {
 	t.addLine("acl_access_denied_cmd", n.acl.denialsByReason[acl.DeniedCommand])
 	t.addLine("acl_access_denied_key", n.acl.denialsByReason[acl.DeniedKey])
 	t.addLine("acl_access_denied_channel", n.acl.denialsByReason[acl.DeniedChannel])
+	if n.version.Behaves(version.Redis88 | version.Valkey91) {
+		t.addLine("acl_access_denied_tls_cert", 0) // neither certificates nor databases decide about access here
+	}
+	if n.version.Behaves(version.Valkey91) {
+		t.addLine("acl_access_denied_db", 0)
+	}
 }
 
 // newACLCall describes a command for package acl. The result is valid until the next call.

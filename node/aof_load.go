@@ -146,6 +146,9 @@ func (r *aofReplay) presizeDatabase(b *aof.Batch) {
 // replayCommand runs one command. Commands of a transaction wait for its EXEC; without an EXEC they never run.
 func (r *aofReplay) replayCommand(argv [][]byte) error {
 	n := r.n
+	if argv = n.withoutIdempotence(argv); argv == nil {
+		return nil
+	}
 	spec, outcome := n.commandTable.Lookup(argv)
 	switch {
 	case outcome == command.BadArity:

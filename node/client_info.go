@@ -37,22 +37,39 @@ func (c *client) formatLine(name, user string) string {
 	if first > 0 {
 		events = "rw"
 	}
-	watch := ""
+	watch, sharing := "", ""
+	if n.version.Behaves(version.Redis88) {
+		sharing = fmt.Sprintf(" omem-shared=0 omem-unshared=%d", rest)
+	}
 	if n.version.Behaves(watchCountsSince) {
 		watch = fmt.Sprintf(" watch=%d", len(c.watchedKeys))
 	}
-	line := fmt.Sprintf("id=%d addr=%s laddr=%s fd=%d name=%s age=%d idle=%d flags=%s db=%d sub=%d psub=%d ssub=%d multi=%d%s qbuf=%d qbuf-free=%d argv-mem=%d multi-mem=%d rbs=%d rbp=%d obl=%d oll=%d omem=%d tot-mem=%d events=%s cmd=%s user=%s redir=%d resp=%d",
-		c.id, c.addr, c.laddr, c.fd(), name, (n.nowMs-c.createdAt)/1000, (n.nowMs-c.lastActiveAt)/1000, c.flagLetters(), c.db.ID,
+	line := fmt.Sprintf("id=%d addr=%s laddr=%s fd=%d name=%s age=%d idle=%d flags=%s%s db=%d sub=%d psub=%d ssub=%d multi=%d%s qbuf=%d qbuf-free=%d argv-mem=%d multi-mem=%d rbs=%d rbp=%d obl=%d oll=%d omem=%d%s tot-mem=%d events=%s cmd=%s user=%s redir=%d resp=%d",
+		c.id, c.addr, c.laddr, c.fd(), name, (n.nowMs-c.createdAt)/1000, (n.nowMs-c.lastActiveAt)/1000, c.flagLetters(), c.capaField(), c.db.ID,
 		n.pubsub.Channels.Count(c), n.pubsub.Patterns.Count(c), n.pubsub.Shard.Count(c), queued, watch,
 		len(c.queryBuf), max(cap(c.queryBuf)-len(c.queryBuf), 0), c.argvMemory(), multiMem, min(cap(c.w.Buf), outputBlockSize), c.out.peakBytes,
-		first, blocks, rest, c.memoryBytes(), events, cmd, user, c.trackingRedirectID(), c.w.Proto)
+		first, blocks, rest, sharing, c.memoryBytes(), events, cmd, user, c.trackingRedirectID(), c.w.Proto)
 	if n.version.Behaves(version.Redis72) {
 		line += fmt.Sprintf(" lib-name=%s lib-ver=%s", c.libName, c.libVer)
 	}
-	if n.version.Behaves(version.Valkey80) {
+	if n.version.Behaves(version.Redis88) {
+		line += " io-thread=0"
+	}
+	if n.version.Behaves(version.Redis88 | version.Valkey80) {
 		line += fmt.Sprintf(" tot-net-in=%d tot-net-out=%d tot-cmds=%d", c.bytesIn, c.bytesOut, c.commandCount)
 	}
 	return line
+}
+
+// capaField returns the field of CLIENT LIST that shows what the client has announced with CLIENT CAPA.
+func (c *client) capaField() string {
+	switch {
+	case !c.n.version.Behaves(version.Valkey81):
+		return ""
+	case c.hasFlag(flagCapaRedirect):
+		return " capa=r"
+	}
+	return " capa="
 }
 
 func (c *client) fd() int {

@@ -143,12 +143,17 @@ func (p *clientGroup) collect(b *strings.Builder, name byte) {
 // oneLine returns a reply in a form similar to that of the protocol.
 func oneLine(v resp.Value) string {
 	r := replyOf(v)
+	hideMissingFeatures(nil, r)
+	return r.oneLine()
+}
+
+func (r *reply) oneLine() string {
 	if len(r.items) == 0 {
 		return string(r.kind) + r.text
 	}
 	var items []string
-	for _, item := range v.Items {
-		items = append(items, oneLine(item))
+	for _, item := range r.items {
+		items = append(items, item.oneLine())
 	}
 	return string(r.kind) + "[" + strings.Join(items, " ") + "]"
 }

@@ -392,5 +392,6 @@ func clientNoTouch(ctx *command.Ctx) {
 
 // isNoTouch reports whether a command doesn't count as a use of its keys. TOUCH always counts, except in a script.
 func (n *Node) isNoTouch(c *client, spec *command.Spec) bool {
-	return n.currentClient != nil && n.currentClient.hasFlag(flagNoTouch) && (spec.Name != "touch" || c.hasFlag(flagScriptClient))
+	return n.currentClient != nil && n.currentClient.hasFlag(flagNoTouch) &&
+		(spec.Name != "touch" || c.hasFlag(flagScriptClient) && !n.version.Behaves(version.Redis88|version.Valkey91))
 }

@@ -127,6 +127,11 @@ func (n *Node) memoryStatFields(m *memoryUsage) []memoryStat {
 	after("functions.caches", memoryStat{"overhead.db.hashtable.lut", tables.Bytes}, memoryStat{"overhead.db.hashtable.rehashing", tables.Old})
 	after("overhead.total", memoryStat{"db.dict.rehashing.count", tables.Resizing})
 	after("allocator.resident", memoryStat{"allocator.muzzy", int64(muzzyBytes)})
+	if n.version.Behaves(version.Valkey91) { // these two are buffers of a full sync over two connections
+		after("replication.backlog", memoryStat{"replicas.repl.buffer", int64(0)})
+	} else if n.version.Behaves(version.Redis88) {
+		after("replication.backlog", memoryStat{"replica.fullsync.buffer", int64(0)})
+	}
 	return list
 }
 

@@ -8,6 +8,7 @@ import (
 	"redislab/node/command"
 	"redislab/node/repl"
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // cmdReplconf handles what a replica says about itself, and its acknowledgements.
@@ -71,9 +72,26 @@ func (n *Node) applyReplconfOption(ctx *command.Ctx, word string, i int) string 
 		if !isVersionNumber(value) {
 			return fmt.Sprintf(command.ErrReplicaVersionF, value)
 		}
+		major, _, _ := strings.Cut(value, ".")
+		number, _ := strconv.Atoi(major) // a missing one is 0
+		c.ensureReplicaLink().readsValkey9 = number >= 9
+	case word == "set-cluster-node-id" && n.version.Offers(version.Valkey90):
+		return n.setReplicaClusterID(c, value)
 	default:
 		return "ERR Unrecognized REPLCONF option: " + ctx.Arg(i-1)
 	}
+	return ""
+}
+
+// setReplicaClusterID records the ID that a replica has in the cluster. It returns an error reply, or "".
+func (n *Node) setReplicaClusterID(c *client, id string) string {
+	if n.cluster == nil {
+		return command.ErrNoCluster
+	}
+	if _, known := n.clusterNode(id); !known {
+		return fmt.Sprintf(command.ErrUnknownNodeF, id)
+	}
+	c.ensureReplicaLink().clusterID = id
 	return ""
 }
 

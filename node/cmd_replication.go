@@ -118,6 +118,8 @@ func (n *Node) writeReplicationInfo(t *infoText) {
 		text := fmt.Sprintf("ip=%s,port=%d,state=%s,offset=%d,lag=%d", l.address(), l.port, l.state, l.ackOffset, lag)
 		if n.version.Behaves(dualChannelSince) {
 			text += ",type=replica"
+		} else if n.version.Behaves(version.Redis88) {
+			text += ",io-thread=0"
 		}
 		t.addLine(fmt.Sprintf("slave%d", i), text)
 	}
@@ -166,6 +168,9 @@ func (n *Node) writeReplicaInfo(t *infoText) {
 	if n.version.Behaves(dualChannelSince) {
 		t.addLine("replicas_repl_buffer_size", 0)
 		t.addLine("replicas_repl_buffer_peak", 0)
+	} else if n.version.Behaves(version.Redis88) {
+		t.addLine("replica_full_sync_buffer_size", 0)
+		t.addLine("replica_full_sync_buffer_peak", 0)
 	}
 	if s := v.Snapshot; v.State == repl.LinkTransferring {
 		perc := 0.0 // as in Redis: odd while the total is -1 (not known yet), and 0 if there is no size

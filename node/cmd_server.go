@@ -214,6 +214,9 @@ func parseShutdown(ctx *command.Ctx) (o shutdownOptions, abort, ok bool) {
 			return o, abort, false
 		}
 	}
+	if (o.safe || o.failover) && !ctx.Speaks.Behaves(shutdownFailoverSince) {
+		return o, abort, false
+	}
 	return o, abort, !(o.save && o.nosave) && !(abort && o != shutdownOptions{})
 }
 
@@ -223,6 +226,8 @@ func (n *Node) cmdShutdown(ctx *command.Ctx) {
 	switch {
 	case !ok:
 		ctx.Error(command.ErrSyntax)
+	case o.failover && n.cluster == nil:
+		ctx.Error(errShutdownFailover)
 	case abort && n.abortShutdown():
 		ctx.OK()
 	case abort:

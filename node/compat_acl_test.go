@@ -16,7 +16,7 @@ import (
 
 var (
 	commandRulesPattern = regexp.MustCompile(`[+-][^@ ()][^ ()]*( [+-][^@ ()][^ ()]*)+`)
-	clientLinePattern   = regexp.MustCompile(`(?m)^id=.* (flags=\S+ db=\d+) .* (cmd=\S+ user=\S+) .*$`)
+	clientLinePattern   = regexp.MustCompile(`(?m)^id=.* (flags=\S+(?: capa=)? db=\d+) .* (cmd=\S+ user=\S+) .*$`)
 )
 
 // hideACLRuleOrder hides the order of commands in rules, which is that of a hash table in Redis, and the client and the time in ACL LOG.

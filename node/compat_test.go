@@ -43,6 +43,7 @@ type compatCase struct {
 	script    string
 	hideRules []hideRule
 	only70    bool // the real servers after 7.0 differ on purpose
+	before88  bool // Redis 8.8 and Valkey 9.1 differ, as VERSIONS.md says
 }
 
 // hideRule changes r, the reply to argv, so that the replies of both servers can be compared.
@@ -85,7 +86,7 @@ func compare(t *testing.T, cases []compatCase) {
 			got := c.runScript(t, testNodeIn(t, c.makeDir(t), c.args...).Addr().String())
 			sameAnswers(t, got, func() []exchange { return c.runScript(t, redisPeer(t, c.makeDir(t), c.args...)) })
 		})
-		for _, v := range recording.Later() {
+		for _, v := range c.laterVersions() {
 			if recording.ServerOf(v) != "" && !c.only70 {
 				t.Run(c.name+"@"+v.String(), func(t *testing.T) { c.compareWith(t, v, nil) })
 			}
@@ -97,10 +98,17 @@ func compare(t *testing.T, cases []compatCase) {
 func compareLater(t *testing.T, cases []compatCase) {
 	t.Helper()
 	for _, c := range cases {
-		for _, v := range recording.Later() {
+		for _, v := range c.laterVersions() {
 			t.Run(c.name+"@"+v.String(), func(t *testing.T) { c.compareWith(t, v, recording.OpenOf(t, v)) })
 		}
 	}
+}
+
+func (c *compatCase) laterVersions() []version.Version {
+	if c.before88 {
+		return recording.Later()
+	}
+	return recording.AllLater()
 }
 
 func (c *compatCase) compareWith(t *testing.T, v version.Version, said *recording.Recording) {
@@ -281,6 +289,7 @@ func (c *compatConn) step(t testing.TB, line string, hide []hideRule) string {
 			b.WriteString("closed\n")
 			break
 		}
+		hideMissingFeatures(c.lastCommand, r)
 		for _, rule := range hide {
 			rule(c.lastCommand, r)
 		}

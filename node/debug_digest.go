@@ -55,7 +55,7 @@ func (d *datasetDigest) add(o *store.Object, expires bool, speaks version.Versio
 		}
 	case *store.Hash:
 		for f := range v.Fields() {
-			d.addPair(f.Name, f.Value, f.ExpireAt != 0)
+			d.addPair(f.Name, f.Value, f.ExpireAt != 0 && !speaks.IsValkey())
 		}
 	case *store.ZSet:
 		format := resp.AppendDouble

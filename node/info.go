@@ -12,6 +12,7 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/process"
+	"redislab/node/version"
 )
 
 // infoText collects the lines of INFO.
@@ -55,7 +56,7 @@ type infoSection struct {
 func (n *Node) infoSections() []infoSection {
 	all := []infoSection{
 		{name: "Server", inDefault: true, fields: serverInfoFields, writeLines: (*Node).writeOptionalServerInfo},
-		{name: "Clients", inDefault: true, fields: clientInfoFields},
+		{name: "Clients", inDefault: true, fields: clientInfoFields, writeLines: (*Node).writePauseInfo},
 		{name: "Memory", inDefault: true, writeLines: (*Node).writeMemoryInfo},
 		{name: "Persistence", inDefault: true, writeLines: (*Node).writePersistenceInfo},
 		{name: "Stats", inDefault: true, fields: statsInfoFields, writeLines: (*Node).writeACLDenialInfo},
@@ -253,6 +254,11 @@ func (n *Node) writeMemoryInfo(t *infoText) {
 	t.addLine("mem_not_counted_for_evict", m.replicas)
 	t.addLine("mem_replication_backlog", m.backlog)
 	t.addLine("mem_total_replication_buffers", m.backlog+m.replicas)
+	if n.version.Behaves(version.Valkey91) { // these two are buffers of a full sync over two connections
+		t.addLine("mem_replicas_repl_buffer", 0)
+	} else if n.version.Behaves(version.Redis88) {
+		t.addLine("mem_replica_full_sync_buffer", 0)
+	}
 	t.addLine("mem_clients_slaves", m.replicas)
 	t.addLine("mem_clients_normal", m.normal)
 	t.addLine("mem_cluster_links", n.cluster.queuedBusBytes())
@@ -305,6 +311,9 @@ func (n *Node) writeCPUInfo(t *infoText) {
 	} {
 		t.addLine(f.name, fmt.Sprintf("%.6f", f.v.Seconds()))
 	}
+	if n.version.Behaves(version.Valkey91) {
+		t.addLine("used_active_time_main_thread", fmt.Sprintf("%.6f", n.stats.loop.busyTime.Seconds()))
+	}
 }
 
 func (n *Node) commandStatsInfo(t *infoText) {
@@ -346,6 +355,10 @@ func (n *Node) writeKeyspaceInfo(t *infoText) {
 		if db.Len() == 0 && db.Expires() == 0 {
 			continue
 		}
-		t.addLine(fmt.Sprintf("db%d", i), fmt.Sprintf("keys=%d,expires=%d,avg_ttl=%d", db.Len(), db.Expires(), db.AvgTTL)+n.subexpiryInfoSuffix(db))
+		text := fmt.Sprintf("keys=%d,expires=%d,avg_ttl=%d", db.Len(), db.Expires(), db.AvgTTL) + n.subexpiryInfoSuffix(db)
+		if n.version.Behaves(version.Valkey90) {
+			text += fmt.Sprintf(",keys_with_volatile_items=%d", db.ExpiringHashes())
+		}
+		t.addLine(fmt.Sprintf("db%d", i), text)
 	}
 }

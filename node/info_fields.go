@@ -37,6 +37,7 @@ var serverInfoFields = []infoField{
 	{"redis_version", allVersions, func(n *Node) any { return n.version.RedisRelease() }},
 	{"server_name", version.Valkey80, constantField("valkey")},
 	{"valkey_version", version.Valkey80, func(n *Node) any { return n.version.Release() }},
+	{"valkey_release_stage", version.Valkey91, constantField("ga")},
 	{"redis_git_sha1", allVersions, constantField("00000000")},
 	{"redis_git_dirty", allVersions, constantField(0)},
 	{"redis_build_id", allVersions, constantField("0")},
@@ -62,6 +63,7 @@ var serverInfoFields = []infoField{
 	{"uptime_in_days", allVersions, func(n *Node) any { return int64(n.now.Sub(n.startedAt) / (24 * time.Hour)) }},
 	{"hz", allVersions, func(n *Node) any { return n.settings.hz }},
 	{"configured_hz", allVersions, func(n *Node) any { return n.settings.hz }},
+	{"clients_hz", version.Valkey91, func(n *Node) any { return n.settings.hz }},
 	{"lru_clock", allVersions, func(n *Node) any { return n.ks.Now / 1000 & (1<<24 - 1) }},
 	{"executable", allVersions, func(n *Node) any { return n.cfg.Executable }},
 	{"config_file", allVersions, func(n *Node) any { return n.directives.File() }},
@@ -106,6 +108,7 @@ var statsInfoFields = []infoField{
 	{"sync_partial_err", allVersions, func(n *Node) any { return n.stats.syncPartialError }},
 	{"expired_subkeys", version.Redis74, func(n *Node) any { return n.ks.Stats.ExpiredFields }},
 	{"expired_keys", allVersions, func(n *Node) any { return n.ks.Stats.Expired }},
+	{"expired_fields", version.Valkey91, func(n *Node) any { return n.ks.Stats.ExpiredFields }},
 	{"expired_stale_perc", allVersions, func(n *Node) any { return n.ks.Stats.ExpiredStale * 100 }},
 	{"expired_time_cap_reached_count", allVersions, func(n *Node) any { return n.ks.Stats.ExpiredTimeCapReached }},
 	{"expire_cycle_cpu_milliseconds", allVersions, func(n *Node) any { return n.stats.expireCPU.Milliseconds() }},
@@ -140,9 +143,10 @@ var statsInfoFields = []infoField{
 	{"io_threaded_reads_processed", allVersions, constantField(0)},
 	{"io_threaded_writes_processed", allVersions, constantField(0)},
 	{"io_threaded_freed_objects", version.Valkey80, constantField(0)},
+	{"io_threaded_accept_processed", version.Valkey91, constantField(0)},
 	{"io_threaded_poll_processed", version.Valkey80, constantField(0)},
-	{"io_threaded_total_prefetch_batches", version.Valkey80, constantField(0)},
-	{"io_threaded_total_prefetch_entries", version.Valkey80, constantField(0)},
+	{"io_threaded_total_prefetch_batches", version.Redis88 | version.Valkey80, constantField(0)},
+	{"io_threaded_total_prefetch_entries", version.Redis88 | version.Valkey80, constantField(0)},
 	{"client_query_buffer_limit_disconnections", since74OrValkey, func(n *Node) any { return n.stats.queryLimitDisconnects }},
 	{"client_output_buffer_limit_disconnections", since74OrValkey, func(n *Node) any { return n.stats.outputLimitDisconnects }},
 	{"reply_buffer_shrinks", allVersions, constantField(0)},
@@ -160,6 +164,8 @@ var debugInfoFields = []infoField{
 	{"eventloop_duration_cron_sum", loopStatsSince, func(n *Node) any { return n.stats.loop.cronTime.Microseconds() }},
 	{"eventloop_duration_max", loopStatsSince, func(n *Node) any { return n.stats.loop.maxDuration.Microseconds() }},
 	{"eventloop_cmd_per_cycle_max", loopStatsSince, func(n *Node) any { return n.stats.loop.maxCommands }},
+	{"io_threaded_reads_pending", version.Valkey91, constantField(0)},
+	{"io_threaded_writes_pending", version.Valkey91, constantField(0)},
 	{"allocator_allocated_lua", version.Redis74, constantField(0)},
 	{"allocator_active_lua", version.Redis74, constantField(0)},
 	{"allocator_resident_lua", version.Redis74, constantField(0)},
@@ -182,6 +188,30 @@ func (n *Node) writeOptionalServerInfo(t *infoText) {
 		}
 		t.addLine(fmt.Sprintf("listener%d", l.infoIndex), text)
 	}
+}
+
+// writePauseInfo adds why, for what and for how much longer clients are paused. Only CLIENT PAUSE and a shutdown have a known end.
+func (n *Node) writePauseInfo(t *infoText) {
+	if !n.version.Behaves(version.Valkey91) {
+		return
+	}
+	p := &n.pause
+	reason, actions, left := "slot_migration_in_progress", "write", int64(0)
+	switch {
+	case !p.blocksExpiry():
+		reason, actions = "none", "none"
+	case p.pausesAll:
+		reason, actions, left = "client_pause", "all", p.endsAt-n.nowMs
+	case n.shutdown.active:
+		reason, left = "shutdown_in_progress", n.shutdown.deadline-n.nowMs
+	case p.forFailover:
+		reason = "failover_in_progress"
+	case p.pausesWrites:
+		reason, left = "client_pause", p.endsAt-n.nowMs
+	}
+	t.addLine("paused_reason", reason)
+	t.addLine("paused_actions", actions)
+	t.addLine("paused_timeout_milliseconds", max(left, 0))
 }
 
 // availabilityZone returns the value of availability_zone. The default version shows the line only if there is a zone.

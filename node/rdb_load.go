@@ -112,7 +112,10 @@ func (n *Node) loadFromDisk(f *os.File) error {
 	if errno := syscall.Errno(0); errors.As(err, &errno) {
 		return n.unreadableRDBError(f.Name(), err)
 	}
-	if err != nil && !isCanceled(err) {
+	if errors.As(err, new(*rdb.UnsupportedError)) {
+		err = fmt.Errorf("Error loading the RDB file %s: %w. The file was left as it is", f.Name(), err)
+		n.warnf("%v", err)
+	} else if err != nil && !isCanceled(err) {
 		err = fmt.Errorf("Error loading the RDB file %s: %w. The file was left as it is: check it with redis-check-rdb, restore it from a backup, or move it away to start empty", f.Name(), err)
 		n.warnf("%v", err)
 	}

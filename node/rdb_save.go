@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -69,10 +70,11 @@ func (n *Node) beginSnapshotOf(purpose persist.Purpose, commands bool, omits rdb
 	policy := n.settings.maxmemoryPolicy
 	r := persist.BeginSnapshot(n.host, keys, n.now, persist.SnapshotConfig{
 		Purpose: purpose, Commands: commands, Aux: n.rdbAuxFields(purpose), Libraries: libraries,
-		RDB:      rdb.Options{Compress: n.directives.Bool("rdbcompression"), Checksum: n.directives.Bool("rdbchecksum"), Version: data.DefaultRDBVersion(n.version)},
-		Freq:     policy == "allkeys-lfu" || policy == "volatile-lfu",
-		Idle:     policy == "allkeys-lru" || policy == "volatile-lru",
-		KeyDelay: n.directives.Int("rdb-key-save-delay"),
+		RDB:         rdb.Options{Compress: n.directives.Bool("rdbcompression"), Checksum: n.directives.Bool("rdbchecksum"), Version: cmp.Or(omits.format, data.DefaultRDBVersion(n.version))},
+		KeepVersion: omits.format != 0,
+		Freq:        policy == "allkeys-lfu" || policy == "volatile-lfu",
+		Idle:        policy == "allkeys-lru" || policy == "volatile-lru",
+		KeyDelay:    n.directives.Int("rdb-key-save-delay"),
 	})
 	if r == nil {
 		return nil

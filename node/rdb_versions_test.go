@@ -15,7 +15,7 @@ import (
 )
 
 // laterValues makes a value of each type that RDB 11 added, and expiringFields of each that RDB 12 added. The real servers saved the files
-// in testdata/dumps after these commands, 7.4 and Valkey in cluster mode, where they write facts about slots.
+// in testdata/dumps after these commands, 7.4, 8.8 and Valkey in cluster mode, where they write facts about slots.
 const (
 	laterValues = `
 		sadd {k}set b a 1
@@ -49,7 +49,7 @@ func runScriptOnOneLine(t *testing.T, addr, script string) string {
 func fillVersionValues(t *testing.T, v version.Version, addr string) string {
 	t.Helper()
 	runScriptOnOneLine(t, addr, laterValues)
-	if v.Offers(version.Redis74) {
+	if v.Offers(version.Redis74 | version.Valkey90) {
 		runScriptOnOneLine(t, addr, expiringFields)
 	}
 	return laterData(t, v, addr)
@@ -58,8 +58,11 @@ func fillVersionValues(t *testing.T, v version.Version, addr string) string {
 func laterData(t *testing.T, v version.Version, addr string) string {
 	t.Helper()
 	script := "dbsize\ndebug digest\nxpending {k}stream g\n"
+	if v.Offers(version.Redis74 | version.Valkey90) {
+		script += "hpexpiretime {k}small fields 3 a b c\nhpexpiretime {k}large fields 3 a b c\n"
+	}
 	if v.Offers(version.Redis74) {
-		script += "hpexpiretime {k}small fields 3 a b c\nhpexpiretime {k}large fields 3 a b c\nobject encoding {k}small"
+		script += "object encoding {k}small"
 	}
 	return runScriptOnOneLine(t, addr, script)
 }
@@ -67,17 +70,14 @@ func laterData(t *testing.T, v version.Version, addr string) string {
 // dirWithDump returns a folder with the file that a real server saved.
 func dirWithDump(t *testing.T, v version.Version) string {
 	t.Helper()
-	file, err := os.ReadFile(filepath.Join("testdata", "dumps", v.String()+".rdb"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return (&compatCase{files: map[string]string{"dump.rdb": string(file)}}).makeDir(t)
+	return dirWithFixture(t, v.String()+".rdb")
 }
 
 func TestFilesOfLaterServersAreRead(t *testing.T) {
-	for _, v := range recording.Later() {
-		want := fillVersionValues(t, v, startNodeOfVersion(t, v, t.TempDir()).Addr().String())
+	for _, v := range recording.AllLater() {
 		for _, reader := range []version.Version{v, version.All} {
+			filled := startNodeOfVersion(t, reader, t.TempDir()).Addr().String()
+			want := fillVersionValues(t, v, filled)
 			if got := laterData(t, v, startNodeOfVersion(t, reader, dirWithDump(t, v)).Addr().String()); got != want {
 				t.Errorf("%v read the file of %v as\n%s, want\n%s", reader, v, got, want)
 			}
@@ -89,7 +89,8 @@ func TestNewerFilesAreRefused(t *testing.T) {
 	for _, c := range []struct {
 		reader, writer version.Version
 		format         int
-	}{{version.Redis70, version.Redis72, 11}, {version.Redis72, version.Redis74, 12}, {version.Valkey80, version.Redis74, 12}} {
+	}{{version.Redis70, version.Redis72, 11}, {version.Redis72, version.Redis74, 12}, {version.Valkey80, version.Redis74, 12},
+		{version.Redis80, version.Redis88, 14}, {version.Valkey91, version.Redis74, 12}, {version.Valkey91, version.Redis88, 14}} {
 		var log bytes.Buffer
 		dir := dirWithDump(t, c.writer)
 		n, err := Start(t.Context(), Config{
@@ -117,6 +118,7 @@ func TestFormatsWritten(t *testing.T) {
 	for v, head := range map[version.Version]string{
 		version.All: "REDIS0010\xfa\x09redis-ver", version.Redis70: "REDIS0010\xfa\x09redis-ver", version.Redis72: "REDIS0011\xfa\x09redis-ver",
 		version.Redis74: "REDIS0012\xfa\x09redis-ver", version.Redis80: "REDIS0012\xfa\x09redis-ver", version.Valkey80: "REDIS0011\xfa\x0avalkey-ver",
+		version.Redis88: "REDIS0014\xfa\x09redis-ver", version.Valkey91: "VALKEY080\xfa\x0avalkey-ver",
 	} {
 		if file := saved(startNodeOfVersion(t, v, t.TempDir())); !strings.HasPrefix(file, head) {
 			t.Errorf("%v writes %.30q, want %q", v, file, head)
@@ -160,7 +162,7 @@ func forEachServerPair(t *testing.T, v version.Version, test func(t *testing.T, 
 }
 
 func TestLaterFormatsBothWays(t *testing.T) {
-	for _, v := range recording.Later() {
+	for _, v := range recording.AllLater() {
 		forEachServerPair(t, v, func(t *testing.T, from, to serverStarter) {
 			dir := t.TempDir()
 			source := from(t, v, dir)
@@ -215,7 +217,7 @@ func awaitInfo(t *testing.T, addr, section, name, want string) {
 func checkWithTool(t *testing.T, v version.Version, kind, file string) {
 	t.Helper()
 	tool, err := exec.LookPath(strings.TrimSuffix(recording.ServerOf(v), "server") + "check-" + kind)
-	if err != nil {
+	if err != nil || v == version.Valkey91 && kind == "aof" { // that one refuses the base of its own server
 		return
 	}
 	if out, err := exec.Command(tool, file).CombinedOutput(); err != nil {

@@ -14,6 +14,8 @@ import (
 	"redislab/node/event"
 	"redislab/node/files"
 	"redislab/node/persist"
+	"redislab/node/rdb"
+	"redislab/node/version"
 )
 
 // outgoingSync is one snapshot on its way to one or more replicas, through a file or straight from memory ("diskless").
@@ -28,7 +30,7 @@ type outgoingSync struct {
 // beginFullSync makes a replica wait for a snapshot. It joins a running snapshot if possible, and otherwise starts one unless
 // that has to wait.
 func (n *Node) beginFullSync(l *replicaLink) {
-	l.c.holdOutput = true
+	l.c.holdOutput, l.snapshotFilter.format = true, n.formatForReplica(l)
 	l.state, l.waitingSince, l.lastAckAt = waitBgsaveStart, n.nowMs, n.nowMs
 	if err := n.addReplicaLink(l); err != nil {
 		n.warnf("%v", err)
@@ -44,6 +46,18 @@ func (n *Node) beginFullSync(l *replicaLink) {
 	default:
 		n.startFullSync()
 	}
+}
+
+// formatForReplica returns the RDB version for a replica that can't read the usual one, and otherwise 0.
+func (n *Node) formatForReplica(l *replicaLink) int {
+	switch {
+	case !l.supportsEOF: // another format can only be sent without a file
+	case n.version.Behaves(version.Valkey90) && !l.readsValkey9:
+		return rdb.Version11
+	case n.version == version.All && l.readsValkey9 && n.ks.HasExpiringFields():
+		return rdb.Version80
+	}
+	return 0
 }
 
 // joinRunningSync lets a replica share a snapshot that is being written to disk, and reports whether there is one to share. The replica
@@ -140,7 +154,7 @@ func (n *Node) startFullSync() {
 		return
 	}
 	if links[0].snapshotFilter != (rdbFilter{}) {
-		diskless = true // a part of the data must not replace the node's own file
+		diskless = true // a part of the data, or another format, must not replace the node's own file
 	}
 	target := "disk"
 	if diskless {

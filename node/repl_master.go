@@ -39,11 +39,17 @@ func (s replicaState) String() string {
 	return [...]string{"wait_bgsave", "wait_bgsave", "send_bulk", "online"}[s]
 }
 
-// rdbFilter is what a full sync leaves out for a client that asks for only a part, like redis-cli --functions-rdb.
-type rdbFilter struct{ keys, functions bool }
+// rdbFilter is what a full sync leaves out for a client that asks for only a part, like redis-cli --functions-rdb, or for a replica that
+// needs another format than that of the node's own file.
+type rdbFilter struct {
+	keys, functions bool
+	format          int // of the RDB, 0 for the usual one
+}
 
 // replicaLink is what a master keeps for one replica.
 type replicaLink struct {
+	clusterID      string // "" unless it has announced one
+	readsValkey9   bool   // it has announced version 9 or later
 	c              *client
 	state          replicaState
 	port           int

@@ -22,11 +22,22 @@ import (
 	"redislab/node/version"
 )
 
+// checksBeforeFlushSince is the release whose replicas keep their data if they can't read the format of their master's RDB.
+const checksBeforeFlushSince = version.Valkey91
+
 // receiveSnapshot receives the RDB into a file and replaces the data set with it.
 func (l *masterLink) receiveSnapshot(sameHistory bool) error {
 	tmp, usedMark, err := l.receiveToTempFile()
 	if tmp != "" {
 		defer files.Remove(tmp) // unless it has become dbfilename
+	}
+	if l.n.version.Behaves(checksBeforeFlushSince) && (err == nil || errors.Is(err, rdb.ErrVersion)) {
+		l.n.noticef("Loading the RDB and finalizing primary-replica sync...")
+		l.n.replNoticef("MASTER <-> REPLICA sync: Loading DB in memory")
+		if err != nil {
+			l.n.replNoticef("MASTER <-> REPLICA sync: Skipping flush, no new data was loaded.")
+			return l.loadError(err, false)
+		}
 	}
 	if err != nil {
 		return err
@@ -86,9 +97,9 @@ func (l *masterLink) receiveToTempFile() (tmp string, usedMark bool, err error) 
 }
 
 // loadsDespiteError reports whether the node goes on to load an RDB whose check has failed with err. A real server drops its data before it
-// finds out that the format is too new, and so does a node that speaks its version.
+// finds out that the format is too new, and so does a node that speaks its version, until checksBeforeFlushSince.
 func (n *Node) loadsDespiteError(err error) bool {
-	return errors.Is(err, rdb.ErrVersion) && n.version != version.All
+	return errors.Is(err, rdb.ErrVersion) && n.version != version.All && !n.version.Behaves(checksBeforeFlushSince)
 }
 
 // lenientVersionCheck is a check that doesn't stop the transfer of an RDB that the node loads anyway.
@@ -252,7 +263,7 @@ func (l *masterLink) loadReceived(tmp string, sameHistory bool, done func(db int
 	}
 	how := n.directives.String("repl-diskless-load")
 	swap := how == "swapdb"
-	fromMemory := swap || how == "on-empty-db" && n.ks.Size() == 0 // the received file is not kept, and dbfilename stays as it is
+	fromMemory := how != "disabled" && (how != "on-empty-db" || n.ks.Size() == 0) // the received file is not kept, and dbfilename stays as it is
 	f, err := l.openReceived(tmp, path, fromMemory)
 	if err != nil {
 		n.leave()
@@ -315,8 +326,7 @@ func (n *Node) loadAndSwap(load *persist.Load, sameHistory bool, done func()) fu
 	var libraries script.Functions
 	load.Library = n.libraryLoader(&libraries)
 	n.loading.active = !sameHistory
-	n.replNoticef("MASTER <-> REPLICA sync: Loading DB in memory")
-	n.emitEvent(event.Load)
+	n.announceLoad()
 	return func() {
 		n.master.disconnectReplicas()
 		n.replNoticef("MASTER <-> REPLICA sync: Swapping active DB with loaded DB")
@@ -351,12 +361,23 @@ func (n *Node) flushForFullSync() {
 	n.aof.Switch(false)
 	n.master.disconnectReplicas()
 	n.master.backlog = nil
-	n.replNoticef("MASTER <-> REPLICA sync: Flushing old data")
+	if n.version.Behaves(checksBeforeFlushSince) {
+		n.noticef("RDB signature and version check passed. Flushing old data")
+	} else {
+		n.replNoticef("MASTER <-> REPLICA sync: Flushing old data")
+	}
 	n.emitEvent(event.Flush)
 	n.flushAll()
 	n.replica.localExpiry = nil
 	n.replicationStep(repl.Flushed{})
-	n.replNoticef("MASTER <-> REPLICA sync: Loading DB in memory")
+	n.announceLoad()
+}
+
+// announceLoad tells the observer and the log that the master's RDB is being loaded.
+func (n *Node) announceLoad() {
+	if !n.version.Behaves(checksBeforeFlushSince) { // or the line is there already
+		n.replNoticef("MASTER <-> REPLICA sync: Loading DB in memory")
+	}
 	n.emitEvent(event.Load)
 }
 

@@ -57,7 +57,11 @@ func (d replicaMachineHost) Introduction() repl.Handshake {
 	if port == 0 {
 		port = d.n.replicationPort()
 	}
-	return repl.Handshake{Port: port, IP: s.String("replica-announce-ip"), User: s.String("masteruser"), Password: s.String("masterauth")}
+	h := repl.Handshake{Port: port, IP: s.String("replica-announce-ip"), User: s.String("masteruser"), Password: s.String("masterauth")}
+	if d.n.cluster != nil && d.n.version.Behaves(shutdownFailoverSince) {
+		h.NodeID = d.n.cluster.machine.MyID()
+	}
+	return h
 }
 
 // Replicas implements repl.Node.

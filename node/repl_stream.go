@@ -35,7 +35,7 @@ func (n *Node) applyMasterStream(c *client, data []byte) {
 		raw := c.queryBuf[at : at+size]
 		at += size
 		f.unapplied = append(f.unapplied, raw...)
-		if len(argv) > 0 {
+		if argv = n.withoutIdempotence(argv); len(argv) > 0 {
 			c.applyStreamCommand(argv)
 		}
 		if c.multi == nil && f.masterClient == c {

@@ -53,7 +53,7 @@ func compareScenario(t *testing.T, scenario func(p *scenarioRun)) {
 func comparePlaysLater(t *testing.T, scenario func(p *scenarioRun)) {
 	t.Helper()
 	t.Parallel()
-	for _, v := range recording.Later() {
+	for _, v := range recording.AllLater() {
 		t.Run(v.String(), func(t *testing.T) { comparePlaysOf(t, v, scenario) })
 	}
 }
@@ -119,6 +119,9 @@ func (p *scenarioRun) start(name string, args ...string) *scenarioServer {
 func (p *scenarioRun) startIn(name, dir string, args ...string) *scenarioServer {
 	p.t.Helper()
 	a := &scenarioServer{p: p, name: name, dir: dir, args: append([]string{"--repl-ping-replica-period", "3600"}, args...)}
+	if p.speaks == version.Redis88 {
+		a.args = append(a.args, "--repl-rdb-channel", "no") // our node has no second connection
+	}
 	if p.kind.name == ourServer.name {
 		port := strconv.Itoa(freeport.For(p.t)) // one that it finds again when it restarts
 		a.node = startNodeOfVersion(p.t, p.speaks, dir, append(slices.Clone(a.args), "--port", port)...)
@@ -128,6 +131,14 @@ func (p *scenarioRun) startIn(name, dir string, args ...string) *scenarioServer 
 	}
 	a.c = testClient(p.t, a.addr)
 	p.actors = append(p.actors, a)
+	if a.node == nil && p.speaks == version.Valkey91 { // its first cron comes late, and pings the replicas that are there by then
+		eventually(p.t, "the cron has run", func() error {
+			if a.info("stats")["instantaneous_ops_per_sec"] == "0" {
+				return errors.New("it has no rates yet")
+			}
+			return nil
+		})
+	}
 	return a
 }
 
@@ -197,7 +208,7 @@ var (
 	hexID = regexp.MustCompile(`(?i)\b[0-9a-f]{40}\b`)
 	noID  = strings.Repeat("0", 40)
 	// Real Redis takes the lag between two clocks, of which one is a tick behind: it can be -1. Elsewhere -1 is not a moment.
-	timingFieldsPattern = regexp.MustCompile(`\b(?:(lag=)-?|(master_last_io_seconds_ago:|master_sync_last_io_seconds_ago:|master_link_down_since_seconds:|rdb_last_bgsave_time_sec:))\d+`)
+	timingFieldsPattern = regexp.MustCompile(`\b(?:(lag=)-?|(master_last_io_seconds_ago:|master_sync_last_io_seconds_ago:|master_link_(?:down|up)_since_seconds:|rdb_last_bgsave_time_sec:))\d+`)
 )
 
 // normalize replaces what differs from run to run.
@@ -255,7 +266,7 @@ func (a *scenarioServer) recordReplication() {
 		names = append(names, name)
 	}
 	slices.Sort(names)
-	for _, name := range names {
+	for _, name := range slices.DeleteFunc(names, missingInfoField.MatchString) {
 		a.p.recordf("%s %s:%s", a.name, name, fields[name])
 	}
 	a.do("ROLE")

@@ -13,6 +13,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/node/rdb"
 	"redislab/node/recording"
 	"redislab/node/resp"
 	"redislab/node/version"
@@ -62,9 +63,10 @@ func (e *replEnd) String() string {
 // rdbVersions returns the version of the RDB that the server writes, and the newest that it reads.
 func (e *replEnd) rdbVersions() (writes, reads int) {
 	if e.speaks == version.All {
-		return 10, 12
+		return 10, rdb.AnyVersion
 	}
-	own := map[version.Version]int{version.Redis62: 9, version.Redis70: 10, version.Redis72: 11, version.Valkey80: 11, version.Redis74: 12, version.Redis80: 12}
+	own := map[version.Version]int{version.Redis62: 9, version.Redis70: 10, version.Redis72: 11, version.Valkey80: 11, version.Redis74: 12, version.Redis80: 12,
+		version.Redis88: 14, version.Valkey91: 80}
 	return own[e.speaks], own[e.speaks]
 }
 
@@ -83,7 +85,7 @@ func (e *replEnd) start(t *testing.T) {
 // master's RDB, and refuse otherwise, as among real servers.
 func TestReplicationBetweenVersions(t *testing.T) {
 	t.Parallel()
-	for _, theirs := range append([]version.Version{version.Redis62, version.Redis70}, recording.Later()...) {
+	for _, theirs := range append([]version.Version{version.Redis62, version.Redis70}, recording.AllLater()...) {
 		for _, own := range version.Spoken() {
 			a, b := replEnd{speaks: own}, replEnd{speaks: theirs, real: true}
 			for _, pair := range [][2]replEnd{{a, b}, {b, a}} {
@@ -108,7 +110,10 @@ func replicateBetween(t *testing.T, m, r *replEnd) {
 	expireFields(t, m, r, "f1")
 	replicaOf(t, r.c, m.addr)
 	writes, _ := m.rdbVersions()
-	if _, reads := r.rdbVersions(); reads < writes {
+	if writes == rdb.Version80 && r.speaks != m.speaks {
+		writes = rdb.Version11 // Valkey 9 falls back for other replicas
+	}
+	if _, reads := r.rdbVersions(); !rdb.Reads(reads, writes) {
 		refusal := fmt.Sprint("# Can't handle RDB format version ", writes)
 		eventually(t, "the replica refuses, and tries again", func() error {
 			if log := logLinesIn(t, r.dir); strings.Count(strings.Join(log, "\n")+"\n", refusal+"\n") < 2 {
@@ -155,7 +160,7 @@ func setIntegerScores(t *testing.T, c *redis.Client) {
 // expireFields lets a field of two hashes expire, if both ends can do that.
 func expireFields(t *testing.T, m, r *replEnd, field string) {
 	t.Helper()
-	if m.speaks.Offers(version.Redis74) && r.speaks.Offers(version.Redis74) {
+	if m.speaks.Offers(version.Redis74) && r.speaks.Offers(version.Redis74) || m.speaks == version.Valkey91 && r.speaks == m.speaks {
 		mustDo(t, m.c, "HEXPIRE", "hash:small", 5000, "FIELDS", 1, field)
 		mustDo(t, m.c, "HEXPIRE", "hash:large", 5000, "FIELDS", 1, field)
 	}
@@ -179,7 +184,7 @@ func TestWaitAOFBetweenVersions(t *testing.T) {
 	}
 	own := ourServerOf(version.All)
 	pairs := map[string]pair{"ours": {own, own, 1}, "ours-to-7.0": {own, ourServerOf(version.Redis70), 0}}
-	for _, v := range recording.Later() {
+	for _, v := range recording.AllLater() {
 		pairs["to-real-"+v.String()], pairs["from-real-"+v.String()] = pair{own, realServerOf(v), 1}, pair{realServerOf(v), own, 1}
 	}
 	for name, p := range pairs {
@@ -215,7 +220,7 @@ func TestWaitAOFBetweenVersions(t *testing.T) {
 
 var (
 	replicationLogPattern = regexp.MustCompile(`(?i)master|primary|replica|sync|failover|AOF was|DEBUG LOADAOF|RDB format`)
-	ignoredLogPattern     = regexp.MustCompile(`Discarding previously cached|Streamed RDB|Diskless rdb|Loading RDB`)
+	ignoredLogPattern     = regexp.MustCompile(`Discarding previously cached|Streamed RDB|Diskless rdb|Loading RDB|Done downloading|Replica main thread`)
 	ofTheClient           = regexp.MustCompile(`'id=.*`)
 )
 
@@ -223,6 +228,7 @@ var (
 func (a *scenarioServer) recordReplicationLog() {
 	var lines []string
 	for _, line := range logLinesIn(a.p.t, a.dir) {
+		line = strings.Replace(line, "Replica bio thread: ", "", 1) // our node has no such thread
 		if replicationLogPattern.MatchString(line) && !ignoredLogPattern.MatchString(line) {
 			lines = append(lines, a.p.normalize(hexID.ReplaceAllString(ofTheClient.ReplaceAllString(line, ""), "ID")))
 		}

@@ -17,7 +17,7 @@ import (
 )
 
 // shutdownOptions are the options of SHUTDOWN.
-type shutdownOptions struct{ save, nosave, now, force bool }
+type shutdownOptions struct{ save, nosave, now, force, safe, failover bool }
 
 // parseOption sets the option that word names, and reports whether there is one.
 func (o *shutdownOptions) parseOption(word string) bool {
@@ -30,6 +30,10 @@ func (o *shutdownOptions) parseOption(word string) bool {
 		o.now = true
 	case "force":
 		o.force = true
+	case "safe":
+		o.safe = true
+	case "failover":
+		o.failover = true
 	default:
 		return false
 	}
@@ -200,13 +204,16 @@ func (c *client) FinalSender() bool {
 // node continues.
 func (n *Node) shutdownNow(o shutdownOptions) string {
 	n.logReplicaLag()
-	if !n.finishAOF(o.force) || !n.saveBeforeShutdown(o) {
+	if !n.mayLeaveCluster(o) || !n.finishAOF(o.force) || !n.saveBeforeShutdown(o) {
 		n.warnf("Errors trying to shut down the server. Check the logs for more information.")
 		return command.ErrShutdown
 	}
 	if name := n.directives.String("pidfile"); name != "" && n.wrotePID {
 		n.noticef("Removing the pid file.")
 		files.Remove(n.filePath(name))
+	}
+	if o.failover {
+		n.handOverAtShutdown()
 	}
 	name := n.version.Product()
 	if n.sentinel != nil {

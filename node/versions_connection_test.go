@@ -241,7 +241,7 @@ func TestHeldMessagesAreLimited(t *testing.T) {
 
 // inLaterVersions compares what talk returns for a node and for the real server of each version after 7.0.
 func inLaterVersions(t *testing.T, name string, talk func(t *testing.T, addr string) []exchange) {
-	for _, v := range recording.Later() {
+	for _, v := range recording.AllLater() {
 		t.Run(name+"@"+v.String(), func(t *testing.T) {
 			t.Parallel()
 			sameAnswersAs(t, recording.OpenOf(t, v), talk(t, startNodeOfVersion(t, v, t.TempDir()).Addr().String()), func() []exchange { return talk(t, startPeerOfVersion(t, v, t.TempDir())) })
@@ -253,7 +253,7 @@ func TestProtectedModeOfLaterVersions(t *testing.T) {
 	inLaterVersions(t, "loopback", func(t *testing.T, addr string) []exchange {
 		return []exchange{{"ping and quit from 127.0.0.2", pingFromAddr(t, "127.0.0.2", addr)}}
 	})
-	for _, v := range recording.Later() { // no test is on another machine, so the text comes from the program
+	for _, v := range recording.AllLater() { // no test is on another machine, so the text comes from the program
 		t.Run("text@"+v.String(), func(t *testing.T) {
 			sameAnswersAs(t, recording.OpenOf(t, v), []exchange{{"the refusal", protectedModeError(v)}}, func() []exchange {
 				program, err := os.ReadFile(recording.RequireServerOf(t, v))
@@ -289,7 +289,7 @@ func TestCachingOfLaterVersions(t *testing.T) {
 func TestRandomPushesOfLaterVersions(t *testing.T) {
 	more := strings.Split("subscribe x|psubscribe x*|ssubscribe x|punsubscribe|sunsubscribe|publish x m|spublish x m|client info|"+
 		"hello 3|hello 3|client no-touch on|client no-evict on|readonly|watch a1|pubsub numsub x|subscribe __redis__:invalidate|unsubscribe x", "|")
-	for _, v := range recording.Later() {
+	for _, v := range recording.AllLater() {
 		t.Run(v.String(), func(t *testing.T) {
 			real := newClientGroup(t, startPeerOfVersion(t, v, t.TempDir()))
 			ours, r := newClientGroup(t, startNodeOfVersion(t, v, t.TempDir()).Addr().String()), rand.New(rand.NewPCG(1, 11))

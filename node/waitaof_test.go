@@ -261,6 +261,14 @@ func TestWaitAOFConfirmsOnlyWhatIsOnDisk(t *testing.T) {
 		{"scheduled first rewrite", "--appendonly no", func(d *durableNode) {
 			d.sendWhileFsyncBlocked("temp-rewrite", nil, "MULTI", "CONFIG SET appendonly yes", "EXEC", "SET k 1")
 		}},
+		{"first rewrite after a background save", "--appendonly no --rdb-key-save-delay 100000000", func(d *durableNode) {
+			for _, line := range []string{"SET k 0", "BGSAVE", "CONFIG SET appendonly yes rdb-key-save-delay 0", "SET k 1"} {
+				d.send(line, "")
+			}
+			d.notOnDisk()
+			d.send("WAITAOF 1 0 0", "* 2 : 1 : 0")
+			d.checkDurable("1")
+		}},
 		{"full disk", "", func(d *durableNode) {
 			d.disk.Fail(syscall.ENOSPC)
 			d.send("SET k 1", "+ OK")

@@ -2,6 +2,7 @@ package persist
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"runtime"
 	"time"
@@ -39,15 +40,16 @@ const (
 
 // SnapshotConfig says what a snapshot contains, and in which format.
 type SnapshotConfig struct {
-	Purpose   Purpose
-	Commands  bool             // instead of an RDB file
-	RDB       rdb.Options      // its version is raised to 12 if fields of a hash expire
-	Aux       [][2]string      // facts at the head of an RDB file
-	Libraries []string         // of functions: their texts
-	Imports   []rdb.SlotImport // only version 80 has them
-	Idle      bool             // save how long keys have been idle
-	Freq      bool             // save how often keys are used
-	KeyDelay  int64            // rdb-key-save-delay; it does not delay what is written under the lock
+	Purpose     Purpose
+	Commands    bool             // instead of an RDB file
+	RDB         rdb.Options      // its version is raised to 12 if fields of a hash expire
+	KeepVersion bool             // Encode fails instead
+	Aux         [][2]string      // facts at the head of an RDB file
+	Libraries   []string         // of functions: their texts
+	Imports     []rdb.SlotImport // only version 80 has them
+	Idle        bool             // save how long keys have been idle
+	Freq        bool             // save how often keys are used
+	KeyDelay    int64            // rdb-key-save-delay; it does not delay what is written under the lock
 }
 
 // Snapshot is one walk over the keyspace while commands keep running. There is only one at a time, as Redis has only one child process. The fields
@@ -66,6 +68,7 @@ type Snapshot struct {
 	dbSizes map[int][2]int // database → keys, keys with expiry
 	loans   *store.Loans   // nil while the caller of EncodeLocked keeps the lock
 	aborted bool
+	refusal error         // why the data can't be written at all
 	quit    chan struct{} // closed by Abort
 }
 
@@ -74,10 +77,14 @@ var ErrAborted = errors.New("the snapshot was aborted")
 
 // BeginSnapshot starts a walk. The caller must hold the lock. It returns nil while another walk is under way.
 func BeginSnapshot(gate Gate, ks *store.Keyspace, now time.Time, c SnapshotConfig) *Snapshot {
-	if !c.Commands && c.RDB.Version < rdb.Version12 && ks.HasExpiringFields() {
+	tooOld := !c.Commands && c.RDB.Version < rdb.Version12 && ks.HasExpiringFields()
+	if tooOld && !c.KeepVersion {
 		c.RDB.Version = rdb.Version12
 	}
 	s := &Snapshot{SnapshotConfig: c, Began: now, gate: gate, ks: ks, db: -1, dbSizes: map[int][2]int{}, loans: ks.Loans(), quit: make(chan struct{})}
+	if tooOld && c.KeepVersion {
+		s.refusal = fmt.Errorf("Can't store a hash with expiring fields in RDB version %d", c.RDB.Version)
+	}
 	if c.Commands {
 		s.format = &commandFormat{libraries: c.Libraries}
 	} else {
@@ -131,6 +138,9 @@ func (s *Snapshot) End() { s.walk.Close() }
 
 // Encode writes the whole snapshot to w, piece by piece. It must be called without the lock.
 func (s *Snapshot) Encode(w io.Writer) error {
+	if s.refusal != nil {
+		return s.refusal
+	}
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	turns := thread.NewYielder()

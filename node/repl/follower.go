@@ -29,6 +29,11 @@ type Follower struct {
 	transferProgress Received
 	failover         failover
 	retriedThisTick  bool // an attempt has followed a failed one at once since the last tick
+
+	// transferBroke is set from a snapshot that didn't arrive until the next link is up. Valkey 9 sends RDB 11 to a replica that names no version,
+	// and breaks off at a hash whose fields expire. A node that speaks all versions then says that it reads Valkey 9's format. It doesn't do so
+	// at first, because Redis counts the option as an error.
+	transferBroke bool
 }
 
 // Address is where a node listens.

@@ -16,13 +16,17 @@ type Handshake struct {
 	IP       string // announced address, "" for none
 	User     string // masteruser
 	Password string // masterauth, "" for none
+	NodeID   string // in the cluster, "" for none
 
 	version        version.Version
+	claimsValkey9  bool     // see Follower.transferBroke
 	awaitedReplies []string // the commands whose replies are still to come
 }
 
 // SendsVersionSince is the release whose replicas tell the master their version.
 const SendsVersionSince = version.Valkey80
+
+const claimedVersion = "claimed version"
 
 // ErrRefused is wrapped by the errors for a master that replied with an error.
 var ErrRefused = errors.New("the master refused")
@@ -52,6 +56,7 @@ func (h *Handshake) Step(line string) (send [][]string, done bool, note string, 
 		if failed {
 			return nil, false, "", fmt.Errorf(WordingFor(h.version, "%w: Unable to AUTH to MASTER: %s"), ErrRefused, line)
 		}
+	case claimedVersion: // Redis doesn't know the option
 	default:
 		if failed {
 			note = fmt.Sprintf(WordingFor(h.version, "(Non critical) Master does not understand %s: %s"), what, line)
@@ -78,6 +83,11 @@ func (h *Handshake) remainingCommands() (send [][]string) {
 	add("REPLCONF capa", "REPLCONF", "capa", "eof", "capa", "psync2")
 	if h.version.Writes(SendsVersionSince) {
 		add("REPLCONF VERSION", "REPLCONF", "version", h.version.Release())
+	} else if h.claimsValkey9 {
+		add(claimedVersion, "REPLCONF", "version", version.Valkey90.Release())
+	}
+	if h.NodeID != "" {
+		add("REPLCONF SET-CLUSTER-NODE-ID", "REPLCONF", "SET-CLUSTER-NODE-ID", h.NodeID)
 	}
 	return send
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"redislab/node/event"
+	"redislab/node/version"
 )
 
 // A link goes through its states in order: dial, introduce, greeted, ask, answered, and then either resume or receive and loaded. It can
@@ -22,6 +23,7 @@ func (f *Follower) beginHandshake() {
 	f.log("Non blocking connect for SYNC fired the event.")
 	f.handshake = f.node.Introduction()
 	f.handshake.version = f.node.Speaks()
+	f.handshake.claimsValkey9 = f.transferBroke && f.node.Speaks() == version.All
 	f.emit(Send{f.handshake.Begin()})
 }
 
@@ -139,6 +141,7 @@ func (f *Follower) handleLoaded() {
 func (f *Follower) onConnected(continues bool) {
 	partial := f.state == LinkAsked
 	f.state, f.lastHeardAt, f.downSince, f.canPsync = LinkConnected, f.now, 0, continues
+	f.transferBroke = false
 	f.emit(Stream{Partial: partial})
 }
 
@@ -160,6 +163,8 @@ func (f *Follower) onLinkDown(reason string) {
 		reason = f.wordingForVersion("Master did not respond to command during SYNC handshake")
 	case LinkAsked:
 		reason = f.wordingForVersion("Master did not reply to PSYNC, will try later")
+	case LinkTransferring:
+		f.transferBroke = true
 	}
 	f.warn("%s", reason)
 	f.abortAttempt(reason)
