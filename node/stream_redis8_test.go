@@ -13,8 +13,6 @@ import (
 	"redislab/node/version"
 )
 
-// No real server with the commands in this file was at hand. What the tests expect comes from the documentation.
-
 // fillStream makes the stream s anew, with the entries 1-1 to n-1 and groups that have read nothing.
 func fillStream(t *testing.T, c *redis.Client, n int, groups ...string) {
 	t.Helper()
@@ -68,20 +66,23 @@ func TestStreamReferences(t *testing.T) {
 	}{
 		{func() any { return c.XDelEx(ctx, "s", "KEEPREF", ids...).Val() }, "[1 1 1 1 -1]", "3 5 | g: 2 4 | h: 4"},
 		{func() any { return c.XDelEx(ctx, "s", "DELREF", ids...).Val() }, "[1 1 1 1 -1]", "3 5 | g: | h:"},
-		{func() any { return c.XDelEx(ctx, "s", "ACKED", ids...).Val() }, "[1 2 2 2 -1]", "2 3 4 5 6 | g: 2 4 | h: 4"},
+		{func() any { return c.XDelEx(ctx, "s", "ACKED", ids...).Val() }, "[1 2 2 2 2]", "2 3 4 5 6 | g: 2 4 | h: 4"},
 		{func() any { c.XDel(ctx, "s", "4-1"); return c.XDelEx(ctx, "s", "DELREF", "4-1").Val() }, "[-1]", "1 2 3 5 6 | g: 2 | h:"},
 		{func() any { return doLine(t, c, "xdelex s ids 1 4-1 delref").Val() }, "[1]", "1 2 3 5 6 | g: 2 | h:"},
 		{func() any { return c.XAckDel(ctx, "s", "g", "KEEPREF", ids...).Val() }, "[-1 1 1 -1 -1]", "1 3 5 6 | g: | h: 4"},
 		{func() any { return c.XAckDel(ctx, "s", "g", "DELREF", ids...).Val() }, "[-1 1 1 -1 -1]", "1 3 5 6 | g: | h:"},
 		{func() any { return c.XAckDel(ctx, "s", "g", "ACKED", ids...).Val() }, "[-1 1 2 -1 -1]", "1 3 4 5 6 | g: | h: 4"},
+		{func() any { c.XTrimMaxLen(ctx, "s", 2); return c.XAckDel(ctx, "s", "g", "KEEPREF", "2-1", "4-1").Val() }, "[1 1]", "5 6 | g: | h: 4"},
+		{func() any { c.XTrimMaxLen(ctx, "s", 2); return c.XAckDel(ctx, "s", "g", "ACKED", "2-1", "4-1").Val() }, "[1 2]", "5 6 | g: | h: 4"},
+		{func() any { c.XTrimMaxLen(ctx, "s", 2); return c.XAckDel(ctx, "s", "h", "DELREF", "2-1").Val() }, "[-1]", "5 6 | g: 2 4 | h: 4"},
 		{func() any { return c.XAckDel(ctx, "s", "none", "DELREF", "2-1").Val() }, "[-1]", "1 2 3 4 5 6 | g: 2 4 | h: 4"},
 		{func() any { return c.XTrimMaxLenMode(ctx, "s", 3, "KEEPREF").Val() }, "3", "4 5 6 | g: 2 4 | h: 4"},
 		{func() any { return c.XTrimMaxLenMode(ctx, "s", 3, "DELREF").Val() }, "3", "4 5 6 | g: 4 | h: 4"},
 		{func() any { return c.XTrimMaxLenMode(ctx, "s", 4, "ACKED").Val() }, "2", "2 4 5 6 | g: 2 4 | h: 4"},
 		{func() any { return c.XTrimMaxLenMode(ctx, "s", 0, "ACKED").Val() }, "3", "2 4 6 | g: 2 4 | h: 4"},
 		{func() any { return c.XTrimMinIDMode(ctx, "s", "5", "ACKED").Val() }, "2", "2 4 5 6 | g: 2 4 | h: 4"},
-		{func() any { return c.XTrimMinIDApproxMode(ctx, "s", "4", 0, "DELREF").Val() }, "2", "3 4 5 6 | g: 4 | h: 4"},
-		{func() any { return c.XTrimMinIDApproxMode(ctx, "s", "4", 0, "ACKED").Val() }, "1", "2 3 4 5 6 | g: 2 4 | h: 4"},
+		{func() any { return c.XTrimMinIDApproxMode(ctx, "s", "4", 0, "DELREF").Val() }, "3", "4 5 6 | g: 4 | h: 4"},
+		{func() any { return c.XTrimMinIDApproxMode(ctx, "s", "4", 0, "ACKED").Val() }, "2", "2 4 5 6 | g: 2 4 | h: 4"},
 		{func() any { return c.XTrimMaxLenApproxMode(ctx, "s", 0, 3, "ACKED").Val() }, "2", "2 4 5 6 | g: 2 4 | h: 4"},
 		{func() any { return add("KEEPREF") }, "7-1", "5 6 7 | g: 2 4 | h: 4"},
 		{func() any { return add("DELREF") }, "7-1", "5 6 7 | g: | h:"},
@@ -95,7 +96,7 @@ func TestStreamReferences(t *testing.T) {
 	for _, step := range [][2]string{
 		{"xdelex none ids 2 1 2", "[-1 -1]"}, {"xackdel none g ids 1 1", "[-1]"}, {"set k v", "OK"}, {"xdelex k ids 1 1", "WRONGTYPE"},
 		{"xdelex s ids 0 2-1", "ERR Number of IDs"}, {"xdelex s ids 2 2-1", "ERR The `numids`"}, {"xdelex s ids 1 2-1 4-1", "ERR syntax"},
-		{"xdelex s ids 2 2-1 x", "ERR Invalid stream ID"}, {"xdelex s acked delref ids 1 2-1", "ERR syntax"}, {"xlen s", "4"},
+		{"xdelex s ids 2 2-1 x", "ERR Invalid stream ID"}, {"xdelex s acked delref ids 1 2-1", "ERR syntax"}, {"xadd s idmp p i * f v", "ERR IDMP"}, {"xlen s", "4"},
 	} {
 		wantResult(t, doLine(t, c, step[0]), step[1])
 	}

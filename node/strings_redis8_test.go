@@ -14,8 +14,6 @@ import (
 	"redislab/node/version"
 )
 
-// No real server with the commands in this file was at hand. What the tests expect comes from the documentation.
-
 // defaultClient returns a client of a new node that offers everything.
 func defaultClient(t *testing.T, args ...string) *redis.Client {
 	t.Helper()
@@ -79,7 +77,7 @@ func TestSetIfValue(t *testing.T) {
 	c.RPush(ctx, "list", "a")
 	wantResult(t, c.SetIFNE(ctx, "list", "v", "x", 0), "WRONGTYPE")
 	wantResult(t, c.Digest(ctx, "list"), "WRONGTYPE")
-	for _, line := range []string{"set k v ifeq", "set k v nx ifeq v", "set k v ifeq v xx", "set k v ifeq v ifne w", "getex k ifeq v"} {
+	for _, line := range []string{"set k v ifeq", "set k v nx ifeq v", "set k v ifeq v ifne w", "getex k ifeq v"} {
 		wantResult(t, doLine(t, c, line), "ERR syntax error")
 	}
 }
@@ -107,8 +105,8 @@ func TestDeleteIfValue(t *testing.T) {
 	}
 	for _, step := range [][2]string{
 		{"set k abc123", "OK"}, {"delifeq k xyz789", "0"}, {"delifeq k abc123", "1"}, {"delifeq k abc123", "0"},
-		{"sadd k a", "1"}, {"delifeq k a", "WRONGTYPE"}, {"delex k ifne a", "WRONGTYPE"},
-		{"delex k ifeq", "ERR wrong number"}, {"delex k if a", "ERR syntax"}, {"delex k", "1"},
+		{"sadd k a", "1"}, {"delifeq k a", "WRONGTYPE"}, {"delex k ifne a", "ERR Key should be"},
+		{"delex k ifeq", "ERR wrong number"}, {"delex k", "1"}, {"set k v", "OK"}, {"delex k if a", "ERR Invalid condition"},
 		{"set k v pxat 1", "OK"}, {"delex k", "0"},
 	} {
 		wantResult(t, doLine(t, c, step[0]), step[1])
@@ -126,7 +124,7 @@ func TestMSetEX(t *testing.T) {
 	wantResult(t, c.MSetEX(ctx, redis.MSetEXArgs{}, "a", 5, "nx", "xx"), "1")
 	for _, step := range [][2]string{
 		{"mget a b nx", "[5 4 xx]"}, {"expiretime a", "-1"}, {"expiretime b", "4000000000"},
-		{"msetex 0 a 1", "ERR invalid numkeys"}, {"msetex 2 a 1 b", "ERR wrong number"}, {"msetex 4294967297 a 1", "ERR wrong number"},
+		{"msetex 0 a 1", "ERR invalid numkeys"}, {"msetex 2 a 1 b", "ERR wrong number"}, {"msetex 4294967297 a 1", "ERR invalid numkeys"},
 		{"msetex 1 a 1 get", "ERR syntax"}, {"msetex 1 a 1 ifeq 5", "ERR syntax"}, {"msetex 1 a 1 ex 5 keepttl", "ERR syntax"},
 		{"msetex 1 a 1 px 0", "ERR invalid expire time in 'msetex' command"},
 	} {
@@ -146,13 +144,15 @@ func TestBitOpSetLogic(t *testing.T) {
 		wantResult(t, op, "3")
 		wantResult(t, c.Get(ctx, op.Args()[2].(string)), want)
 	}
+	wantResult(t, c.BitOpDiff(ctx, "diff", "x"), "ERR BITOP DIFF must be called with at least two source keys.")
+	wantResult(t, c.Get(ctx, "diff"), "\x10\x0c\x00")
 	wantResult(t, c.BitOpOne(ctx, "one", "none"), "0")
 	wantResult(t, c.Exists(ctx, "one"), "0")
 }
 
 // newStringsAndStreams has a use of each addition, with its keys and the events that it causes.
 var newStringsAndStreams = []struct{ line, keys, events string }{
-	{"msetex 3 a 1 b 2 c 3 ex 100", "[a b c]", "set expire set expire set expire"},
+	{"msetex 3 a 1 b 2 c 3 ex 100", "[a b c]", "expire set expire set expire set"},
 	{"set a 2 ifeq 1", "[a]", "set"},
 	{"digest a", "[a]", ""},
 	{"bitop one d a b", "[d a b]", "set"},

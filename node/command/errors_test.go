@@ -56,8 +56,9 @@ func laterErrors(t *testing.T) map[string]string {
 
 func TestLaterErrorTextsAreReal(t *testing.T) {
 	texts := laterErrors(t)
-	delete(texts, "ErrXReadUnbalanced") // the servers make both from one format
+	delete(texts, "ErrXReadUnbalanced") // the servers put these together from parts
 	delete(texts, "ErrReadGroupUnbalanced")
+	delete(texts, "ErrXReadUnbalanced88")
 	expectInBinaries(t, texts, recording.AllLater()...)
 }
 

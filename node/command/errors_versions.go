@@ -71,6 +71,20 @@ const (
 	ErrSetFieldsExpiries   = "ERR Only one of EX, PX, EXAT, PXAT or KEEPTTL arguments can be specified"
 	ErrGetFieldsExpiries   = "ERR Only one of EX, PX, EXAT, PXAT or PERSIST arguments can be specified"
 	ErrSetFieldsConditions = "ERR Only one of FXX or FNX arguments can be specified"
+	ErrFieldsAbsent        = "ERR missing FIELDS argument"
+	ErrFieldsTwice         = "ERR FIELDS keyword specified multiple times"
+	ErrFieldsEmpty         = "ERR FIELDS requires at least numfields and one field argument"
+	ErrFieldsTooFew        = "ERR wrong number of arguments"
+	ErrFieldsCountInvalid  = "ERR invalid number of fields"
+	ErrFieldsConditions    = "ERR Multiple condition flags specified"
+	ErrFieldsNoTime        = "ERR missing expire time"
+	ErrUnknownArgumentF    = "ERR unknown argument: %s"
+
+	ErrDelexCondition      = "ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE"
+	ErrDelexType           = "ERR Key should be of string type if conditions are specified"
+	ErrReadMinIdleNegative = "ERR min-idle-time must be a positive integer"
+	ErrXReadUnbalanced88   = "ERR Unbalanced 'xread' list of streams: for each stream key an ID, '+', or '$' must be specified."
+	ErrReadClaim           = "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead."
 
 	ErrIDCount      = "ERR Number of IDs must be a positive integer"
 	ErrIDsMissing   = "ERR The `numids` parameter must match the number of arguments"
@@ -78,4 +92,14 @@ const (
 	ErrDigestFormat = "ERR must be exactly 16 hexadecimal characters"
 	ErrPairCount    = "ERR invalid numkeys value"
 	ErrPairsMissing = "ERR wrong number of key-value pairs"
+)
+
+// Errors of Valkey 9.0 and 9.1.
+const (
+	ErrFieldsCountValkey = "ERR numfields should be greater than 0 and match the provided number of fields"
+	ErrPairCountValkey   = "ERR invalid numkeys value or out of range"
+	ErrNoMemberF         = "ERR member %s does not exist"
+	ErrVertexCount       = "ERR invalid number of vertices"
+	ErrFewVertices       = "ERR GEOSEARCH BYPOLYGON must have at least 3 vertices"
+	ErrOneShapeF         = "ERR exactly one of BYRADIUS, BYBOX and BYPOLYGON can be specified for %s"
 )

@@ -45,6 +45,7 @@ func applyVersionLayers(v version.Version) []*Spec {
 			case v == version.All && slices.Contains(defaultOptionsFrom[l.since], row.FullName()):
 				both := *old
 				both.Arity, both.GetKeys, both.Args, both.History = row.Arity, row.GetKeys, row.Args, row.History
+				both.Args = slices.DeleteFunc(slices.Clone(both.Args), func(a Arg) bool { return a.Name == "idmp" }) // XADD refuses it
 				list.put(&both)
 			}
 		}

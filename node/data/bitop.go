@@ -1,6 +1,9 @@
 package data
 
 import (
+	"bytes"
+	"fmt"
+
 	"redislab/node/command"
 	"redislab/node/store"
 )
@@ -15,6 +18,11 @@ func bitop(c *command.Ctx) {
 		c.Error("ERR BITOP NOT must be called with a single source key.")
 		return
 	}
+	if later && len(c.Argv) == 4 && !isWord(c.Argv[1], "one") {
+		c.Error(fmt.Sprintf("ERR BITOP %s must be called with at least two source keys.", bytes.ToUpper(c.Argv[1])))
+		return
+	}
+	later = later && !c.Speaks.Writes(command.BitopSetLogic) // replicas get the result
 	sources := make([][]byte, 0, len(c.Argv)-3)
 	size := 0
 	for _, key := range c.Argv[3:] {

@@ -55,7 +55,7 @@ func TestPopsAreBatched(t *testing.T) {
 		return all
 	}
 	lines := []string{numberedWords("SADD s", "%d", 3000), "SPOP s 2049", "SADD t a b c d", "SPOP t 3"}
-	for _, v := range recording.Later() {
+	for _, v := range recording.AllLater() {
 		t.Run(v.String(), func(t *testing.T) {
 			ours, said, real := newPeerOf(t, v, 2), recording.OpenOf(t, v), startOracle(t, v)
 			want := said.List("propagated", func() []string {
@@ -143,7 +143,7 @@ func TestLaterScans(t *testing.T) {
 
 // Since 7.2, a blocked command simply runs again.
 func TestBlockedCommandReruns(t *testing.T) {
-	for _, v := range recording.Later() {
+	for _, v := range recording.AllLater() {
 		real := startOracle(t, v)
 		for i, c := range []blockingCase{
 			{nil, "BLMOVE l m Left RIGHT 0", []string{"RPUSH l a b"}, "l"},

@@ -23,7 +23,7 @@ func pexpireat(c *command.Ctx) { setExpiry(c, c.ClientTime(), 1) }
 
 // setExpiry implements EXPIRE and its variants. The time argument is relative to base, and unit is the length of its unit in milliseconds.
 func setExpiry(c *command.Ctx, base, unit int64) {
-	cond, ok := parseExpireConditions(c)
+	cond, ok := parseExpireConditions(c, c.Argv[3:])
 	if !ok {
 		return
 	}
@@ -37,15 +37,14 @@ func setExpiry(c *command.Ctx, base, unit int64) {
 	}
 	at = at*unit + base
 	key := c.Argv[1]
-	if !c.DB.Exists(key) || !cond.allow(c, key, at) {
+	exists := c.DB.Exists(key)
+	if old, has := c.DB.ExpireAt(key); !exists || !cond.allow(old, has, at) {
 		c.Int(0)
 		return
 	}
 	c.Int(1)
 	if alreadyExpired(c, at) {
-		c.DB.Delete(key)
-		c.Changed('g', "del", key)
-		propagateDeletion(c, key)
+		deleteAsExpired(c, key)
 		return
 	}
 	c.DB.SetExpire(key, at)
@@ -60,18 +59,26 @@ func setExpiry(c *command.Ctx, base, unit int64) {
 // expireConditions say when an expiry may be set.
 type expireConditions struct{ nx, xx, gt, lt bool }
 
-func parseExpireConditions(c *command.Ctx) (e expireConditions, ok bool) {
-	for _, a := range c.Argv[3:] {
-		switch {
-		case isWord(a, "nx"):
-			e.nx = true
-		case isWord(a, "xx"):
-			e.xx = true
-		case isWord(a, "gt"):
-			e.gt = true
-		case isWord(a, "lt"):
-			e.lt = true
-		default:
+// add adds the condition that a word names, and reports whether it names one.
+func (e *expireConditions) add(word []byte) bool {
+	switch {
+	case isWord(word, "nx"):
+		e.nx = true
+	case isWord(word, "xx"):
+		e.xx = true
+	case isWord(word, "gt"):
+		e.gt = true
+	case isWord(word, "lt"):
+		e.lt = true
+	default:
+		return false
+	}
+	return true
+}
+
+func parseExpireConditions(c *command.Ctx, words [][]byte) (e expireConditions, ok bool) {
+	for _, a := range words {
+		if !e.add(a) {
 			name, _, _ := strings.Cut(string(a), "\x00")
 			c.Error("ERR Unsupported option " + name)
 			return e, false
@@ -88,9 +95,8 @@ func parseExpireConditions(c *command.Ctx) (e expireConditions, ok bool) {
 	return e, false
 }
 
-// allow reports whether key may get the expiry at. A key without an expiry counts as one that expires infinitely late.
-func (e expireConditions) allow(c *command.Ctx, key []byte, at int64) bool {
-	now, has := c.DB.ExpireAt(key)
+// allow reports whether the expiry at may replace the present one, now. No expiry counts as one that is infinitely late.
+func (e expireConditions) allow(now int64, has bool, at int64) bool {
 	switch {
 	case e.nx && has, e.xx && !has:
 		return false

@@ -37,8 +37,8 @@ const (
 
 // pointArg reads longitude and latitude from argument i on.
 func pointArg(c *command.Ctx, i int) (p geo.Point, ok bool) {
-	lon, ok1 := parseDouble(c.Argv[i])
-	lat, ok2 := parseDouble(c.Argv[i+1])
+	lon, ok1 := parseDouble(c.Speaks, c.Argv[i])
+	lat, ok2 := parseDouble(c.Speaks, c.Argv[i+1])
 	p = geo.Point{Lon: lon, Lat: lat}
 	switch {
 	case !ok1 || !ok2:
@@ -92,7 +92,11 @@ func geoadd(c *command.Ctx) {
 		c.Error(command.ErrSyntax)
 		return
 	}
-	argv := append([][]byte{[]byte("zadd")}, c.Argv[1:first]...)
+	name := "zadd"
+	if c.Speaks.Behaves(version.Valkey91) {
+		name = "ZADD"
+	}
+	argv := append([][]byte{[]byte(name)}, c.Argv[1:first]...)
 	for i := first; i < len(c.Argv); i += 3 {
 		p, ok := pointArg(c, i)
 		if !ok {
@@ -195,6 +199,10 @@ func writePoint(c *command.Ctx, p geo.Point) {
 
 // writeDegrees writes degrees, which have more digits than other numbers.
 func writeDegrees(c *command.Ctx, x float64) {
+	if c.Speaks.Behaves(version.Redis88) {
+		c.Double(x)
+		return
+	}
 	text := strings.TrimRight(strings.TrimRight(strconv.FormatFloat(x, 'f', 17, 64), "0"), ".")
 	if c.Proto == 3 {
 		c.RawString("," + text + "\r\n")

@@ -2,11 +2,14 @@ package data
 
 import (
 	"fmt"
+	"math"
 	"slices"
+	"strings"
 
 	"redislab/node/command"
 	"redislab/node/geo"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 // geoVariant is what the name of a GEOSEARCH or GEORADIUS command determines.
@@ -89,14 +92,18 @@ func (q *geoQuery) lonLatArg(c *command.Ctx, i int) (ok bool) {
 func (q *geoQuery) parseMemberArg(c *command.Ctx, o *store.Object, i int) (ok bool) {
 	q.centerOption = "frommember"
 	if q.center, ok = positionOf(o, c.Argv[i]); !ok && o != nil {
-		c.Error(errCannotDecodeMember)
+		if name, _, _ := strings.Cut(c.Arg(i), "\x00"); c.Speaks.Behaves(version.Valkey91) {
+			c.Error(fmt.Sprintf(command.ErrNoMemberF, name))
+		} else {
+			c.Error(errCannotDecodeMember)
+		}
 		return false
 	}
 	return true
 }
 
 func (q *geoQuery) parseRadiusArg(c *command.Ctx, i int) (ok bool) {
-	radius, ok := parseDouble(c.Argv[i])
+	radius, ok := parseDouble(c.Speaks, c.Argv[i])
 	switch {
 	case !ok:
 		c.Error(errNeedRadius)
@@ -112,8 +119,8 @@ func (q *geoQuery) parseRadiusArg(c *command.Ctx, i int) (ok bool) {
 }
 
 func (q *geoQuery) parseBoxArg(c *command.Ctx, i int) (ok bool) {
-	width, ok1 := parseDouble(c.Argv[i])
-	height, ok2 := parseDouble(c.Argv[i+1])
+	width, ok1 := parseDouble(c.Speaks, c.Argv[i])
+	height, ok2 := parseDouble(c.Speaks, c.Argv[i+1])
 	switch {
 	case !ok1:
 		c.Error(errNeedWidth)
@@ -129,6 +136,27 @@ func (q *geoQuery) parseBoxArg(c *command.Ctx, i int) (ok bool) {
 	q.metersPerUnit, ok = parseGeoUnit(c, i+2)
 	q.shape = func(center geo.Point) geo.Area { return geo.Box(center, width*q.metersPerUnit, height*q.metersPerUnit) }
 	return ok
+}
+
+// parsePolygonArg reads the number of vertices at argument i and the vertices after it. It returns how many arguments these are.
+func (q *geoQuery) parsePolygonArg(c *command.Ctx, i int) (used int, ok bool) {
+	n, ok := intArgInRange(c, i, math.MinInt32, math.MaxInt32, command.ErrVertexCount)
+	if !ok {
+		return 0, false
+	}
+	if n < 3 || n > int64(len(c.Argv)-i-1)/2 {
+		c.Error(command.ErrFewVertices)
+		return 0, false
+	}
+	vertices := make([]geo.Point, n)
+	for j := range vertices {
+		if vertices[j], ok = pointArg(c, i+1+2*j); !ok {
+			return 0, false
+		}
+	}
+	q.centerOption, q.shapeOption = "bypolygon", "bypolygon"
+	q.shape = func(geo.Point) geo.Area { return geo.Polygon(vertices) }
+	return 1 + 2*len(vertices), true
 }
 
 func (q *geoQuery) parseOptions(c *command.Ctx, o *store.Object) bool {
@@ -150,7 +178,7 @@ func (q *geoQuery) parseOptions(c *command.Ctx, o *store.Object) bool {
 // such option.
 func (q *geoQuery) parseOption(c *command.Ctx, o *store.Object, i int) (used int, ok bool) {
 	a, left := c.Argv[i], len(c.Argv)-i-1
-	unless := func(chosen, other string) bool { return !q.isRadius && chosen != other }
+	unless := func(chosen, other string) bool { return !q.isRadius && chosen != other && chosen != "bypolygon" }
 	switch {
 	case isWord(a, "withdist"):
 		q.withDist = true
@@ -177,6 +205,9 @@ func (q *geoQuery) parseOption(c *command.Ctx, o *store.Object, i int) (used int
 		return 3, q.parseRadiusArg(c, i+1)
 	case isWord(a, "bybox") && left >= 3 && unless(q.shapeOption, "byradius"):
 		return 4, q.parseBoxArg(c, i+1)
+	case isWord(a, "bypolygon") && left >= 2 && !q.isRadius && c.Speaks.Offers(command.SearchPolygon) && (q.centerOption+q.shapeOption == "" || q.shapeOption == "bypolygon"):
+		used, ok = q.parsePolygonArg(c, i+1)
+		return 1 + used, ok
 	case isWord(a, "storedist") && !q.isRadius && q.storeKey != nil:
 		q.storeDist = true
 	default:
@@ -204,6 +235,8 @@ func (q *geoQuery) validate(c *command.Ctx) bool {
 		c.Error(fmt.Sprintf(errStoreWithF, what))
 	case !q.isRadius && q.centerOption == "":
 		c.Error(fmt.Sprintf(errOneCenterF, c.Argv[0]))
+	case !q.isRadius && q.shapeOption == "" && c.Speaks.Behaves(command.SearchPolygon):
+		c.Error(fmt.Sprintf(command.ErrOneShapeF, c.Argv[0]))
 	case !q.isRadius && q.shapeOption == "":
 		c.Error(fmt.Sprintf(errOneGeoShapeF, c.Argv[0]))
 	case q.stopAtCount && q.count == 0:

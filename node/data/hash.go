@@ -53,6 +53,7 @@ type editedField struct {
 	h                   *store.Hash
 	value               []byte
 	hashCreated, exists bool
+	propagateResult     bool // Valkey does that if a replica may still have an expired field
 }
 
 // fieldForWrite is hashForWrite for a command that sets one field, depending on its value.
@@ -63,9 +64,12 @@ func fieldForWrite(c *command.Ctx) (f editedField, ok bool) {
 	}
 	r := newFieldReader(c, c.Argv[1], o)
 	f.value, f.exists = r.get(c.Argv[2])
-	r.notifyExpired()
+	r.notifyExpiredOnRead()
 	if f.h = r.h; f.h == nil {
 		f.h, f.hashCreated = store.NewHash(), true
+	}
+	if f.propagateResult = c.Speaks.IsValkey() && f.h.FirstExpiry() != 0; !f.exists {
+		dropExpiredFields(c, f.h, c.Argv[2:3], 1)
 	}
 	return f, true
 }
@@ -90,6 +94,7 @@ func hset(c *command.Ctx, simple bool) {
 	if c.Speaks.Behaves(version.Redis72) {
 		h.Outgrow(&c.Keys.Limits, len(c.Argv)/2-1)
 	}
+	dropExpiredFields(c, h, c.Argv[2:], 2)
 	added := int64(0)
 	for i := 2; i < len(c.Argv); i += 2 {
 		if h.Set(&c.Keys.Limits, c.Argv[i], c.Argv[i+1]) {
@@ -116,6 +121,9 @@ func hsetnx(c *command.Ctx) {
 	}
 	f.h.Set(&c.Keys.Limits, c.Argv[2], c.Argv[3])
 	commitHash(c, "hset", f.h, f.hashCreated)
+	if f.propagateResult {
+		c.Propagate([]byte("HSET"), c.Argv[1], c.Argv[2], c.Argv[3])
+	}
 	c.Int(1)
 }
 
@@ -126,7 +134,7 @@ func hget(c *command.Ctx) {
 			c.Bulk(value)
 			return
 		}
-		r.notifyExpired()
+		r.notifyExpiredOnRead()
 		c.Null()
 	}
 }
@@ -138,8 +146,8 @@ func hmget(c *command.Ctx) {
 	}
 	r := newFieldReader(c, c.Argv[1], o)
 	r.deleteExpired(c.Argv[2:])
-	if r.h != nil { // Redis 7.4 publishes nothing if the last field expires here
-		r.notifyExpired()
+	if !r.lostOnlyLastField() || c.Speaks.Behaves(version.Redis88) { // Redis 7.4 publishes nothing in that case
+		r.notifyExpiredOnRead()
 	}
 	c.Array(len(c.Argv) - 2)
 	for _, name := range c.Argv[2:] {
@@ -193,7 +201,7 @@ func hdel(c *command.Ctx) {
 	if o != nil {
 		h := hashOf(o)
 		for _, name := range c.Argv[2:] {
-			if h.Delete(name) {
+			if !isHidden(c, h, name) && h.Delete(name) {
 				if removed++; h.Len() == 0 {
 					break
 				}
@@ -258,6 +266,9 @@ func hincrby(c *command.Ctx) {
 	f.h.SetKeepTTL(&c.Keys.Limits, c.Argv[2], strconv.AppendInt(tmp[:0], sum, 10))
 	c.Int(sum)
 	commitHash(c, "hincrby", f.h, f.hashCreated)
+	if f.propagateResult {
+		propagateIncrement(c, f.h, strconv.FormatInt(sum, 10))
+	}
 }
 
 const errIncrementNotFinite = "ERR value is NaN or Infinity"
@@ -291,11 +302,7 @@ func hincrbyfloat(c *command.Ctx) {
 	f.h.SetKeepTTL(&c.Keys.Limits, c.Argv[2], []byte(sum))
 	c.BulkString(sum)
 	commitHash(c, "hincrbyfloat", f.h, f.hashCreated)
-	// Replicas get the result, so that their own arithmetic does not matter.
-	c.PropagateStrings("HSET", c.Arg(1), c.Arg(2), sum)
-	if c.Speaks.Offers(version.Redis80) { // the replicas and the append-only file of Redis 7.4 lose the field's expiry
-		propagateKeptExpiry(c, f.h, c.Argv[2])
-	}
+	propagateIncrement(c, f.h, sum)
 }
 
 func hrandfield(c *command.Ctx) {

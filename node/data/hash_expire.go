@@ -4,9 +4,11 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"redislab/node/command"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 func fieldExpiryHandlers() map[string]command.Handler {
@@ -35,15 +37,13 @@ const (
 	fieldDeleted         = 2
 )
 
-// maxFieldExpiry is the latest time at which a field can be told to expire.
-const maxFieldExpiry = 1<<46 - 1
-
 // fieldReader looks up fields of the hash at a key. On a master, it deletes those that have expired, and the key with the last one.
+// Valkey only hides them, until the active expiry deletes them or a command overwrites them.
 type fieldReader struct {
-	c              *command.Ctx
-	key            []byte
-	h              *store.Hash // nil if the key does not exist, or not any more
-	deletedExpired bool        // a field was deleted
+	c       *command.Ctx
+	key     []byte
+	h       *store.Hash // nil if the key does not exist, or not any more
+	expired int         // fields that it has deleted
 }
 
 // newFieldReader returns the reader for what lookupRead has found.
@@ -62,8 +62,8 @@ func (r *fieldReader) get(name []byte) (value []byte, ok bool) {
 	if keys := r.c.Keys; !keys.Passed(r.h.Due()) || !keys.Passed(r.h.ExpireAt(name)) {
 		return r.h.Get(name)
 	}
-	if r.c.Keys.Expiry == store.ExpiryDelete {
-		r.deletedExpired = true
+	if r.c.Keys.Expiry == store.ExpiryDelete && !r.c.Speaks.IsValkey() {
+		r.expired++
 		if r.c.DB.DeleteExpired(r.key, name) {
 			r.h = nil
 		}
@@ -95,32 +95,74 @@ func (r *fieldReader) reply(name []byte) bool {
 
 // notifyExpired publishes the events for what get has deleted.
 func (r *fieldReader) notifyExpired() {
-	if r.deletedExpired {
+	if r.expired > 0 {
 		NotifyExpiredFields(r.c.Server, r.c.DB, string(r.key), r.h == nil)
 	}
 }
 
+// notifyExpiredOnRead is notifyExpired for the commands that are older than field expiry. In Redis 8.8, they publish no "hexpired" for a hash's last field.
+func (r *fieldReader) notifyExpiredOnRead() {
+	if r.lostOnlyLastField() && r.c.Speaks.Behaves(version.Redis88) {
+		r.c.Notify('g', "del", r.key)
+	} else {
+		r.notifyExpired()
+	}
+}
+
+func (r *fieldReader) lostOnlyLastField() bool { return r.expired == 1 && r.h == nil }
+
 // NotifyExpiredFields publishes the events for a hash that has lost expired fields. gone means that the key was deleted with the last one.
 func NotifyExpiredFields(s command.Server, db *store.DB, key string, gone bool) {
-	s.Notify('h', "hexpired", db.ID, key)
+	class := byte('h')
+	if strings.HasPrefix(s.ConfigString("speaks"), "valkey") { // only its active expiry gets here
+		class = 'x'
+	}
+	s.Notify(class, "hexpired", db.ID, key)
 	if gone {
 		s.Notify('g', "del", db.ID, key)
 	}
+}
+
+// isHidden reports whether a field counts as missing because it has expired, even for the commands that in Redis don't look at its expiry.
+func isHidden(c *command.Ctx, h *store.Hash, name []byte) bool {
+	return c.Speaks.IsValkey() && c.Keys.Passed(h.ExpireAt(name))
+}
+
+// dropExpiredFields deletes and returns the expired fields that a command is about to overwrite, if the node speaks Valkey. Each field has
+// width arguments. The hash may be empty afterwards.
+func dropExpiredFields(c *command.Ctx, h *store.Hash, args [][]byte, width int) (dropped [][]byte) {
+	if !c.Speaks.IsValkey() || h.Due() == 0 {
+		return nil
+	}
+	for field := range slices.Chunk(args, width) {
+		if at := h.ExpireAt(field[0]); at != 0 && alreadyExpired(c, at) && h.Delete(field[0]) {
+			dropped = append(dropped, field[0])
+		}
+	}
+	if len(dropped) > 0 {
+		c.Keys.Stats.ExpiredFields += int64(len(dropped))
+		c.Notify('h', "hexpired", c.Argv[1])
+	}
+	return dropped
 }
 
 // getUnexpiredField is get and notifyExpired for a single field.
 func getUnexpiredField(c *command.Ctx, key []byte, o *store.Object, name []byte) (value []byte, ok bool) {
 	r := newFieldReader(c, key, o)
 	value, ok = r.get(name)
-	r.notifyExpired()
+	r.notifyExpiredOnRead()
 	return value, ok
 }
 
-// lookupLiveHash is lookupRead for the command's hash. On a master, it first deletes all fields that have expired.
+// lookupLiveHash is lookupRead for the command's hash. On a master, it first deletes all fields that have expired. For Valkey, it
+// returns a copy without them.
 func lookupLiveHash(c *command.Ctx) (o *store.Object, ok bool) {
 	o, ok = lookupRead(c, c.Argv[1], store.KindHash)
 	if o == nil || hashOf(o).Due() == 0 {
 		return o, ok
+	}
+	if c.Speaks.IsValkey() {
+		return withoutExpiredFields(c, o), true
 	}
 	deleted, gone := c.DB.ExpireFields(c.Argv[1], math.MaxInt)
 	if deleted > 0 {
@@ -132,73 +174,78 @@ func lookupLiveHash(c *command.Ctx) (o *store.Object, ok bool) {
 	return o, true
 }
 
-// fieldsArg reads FIELDS at argument i and the count after it, and returns the remaining arguments: width of them for each field. badCount is
-// the error for a count that is not positive.
-func fieldsArg(c *command.Ctx, i, width int, badCount string) (rest [][]byte, ok bool) {
-	if i+1 >= len(c.Argv) || !isWord(c.Argv[i], "fields") {
-		c.Error(command.ErrFieldsMissing)
-		return nil, false
+// withoutExpiredFields returns a hash or, if some of its fields have expired, a copy without them. It returns nil if all have.
+func withoutExpiredFields(c *command.Ctx, o *store.Object) *store.Object {
+	if !c.Keys.Passed(hashOf(o).FirstExpiry()) {
+		return o
 	}
-	count, ok := intArgInRange(c, i+1, 1, math.MaxInt64, badCount)
+	live := store.NewHash()
+	for f := range hashOf(o).Fields() {
+		if !c.Keys.Passed(f.ExpireAt) {
+			live.Set(&c.Keys.Limits, f.Name, f.Value)
+		}
+	}
+	if live.Len() == 0 {
+		return nil
+	}
+	copied := store.NewValue(live)
+	return &copied
+}
+
+// lookupWithFields finds the hash of a command that has nothing but "FIELDS count field …" after its key, and returns those fields. mismatch
+// is Valkey's error for a wrong count.
+func lookupWithFields(c *command.Ctx, lookup func(*command.Ctx, []byte, store.Kind) (*store.Object, bool), mismatch string) (o *store.Object, names [][]byte, ok bool) {
+	var opt fieldOptions
+	if c.Speaks.IsValkey() && !opt.parseValkeyCount(c, 2, 1, mismatch) {
+		return nil, nil, false
+	}
+	o, ok = lookup(c, c.Argv[1], store.KindHash)
+	ok = ok && (c.Speaks.IsValkey() || opt.parseCounted(c, 2, command.ErrFieldsCount))
+	return o, opt.fields, ok
+}
+
+// lookupForExpire reads the arguments of HEXPIRE and its variants and finds the hash, in the order in which the version reports errors.
+func (o *fieldOptions) lookupForExpire(c *command.Ctx, base, unit int64) (hash *store.Object, ok bool) {
+	if !c.Speaks.IsValkey() {
+		if hash, ok = lookupWrite(c, c.Argv[1], store.KindHash); !ok || !o.parseExpire(c, base, unit) {
+			return nil, false
+		}
+		if hash != nil {
+			hashOf(hash).PrepareExpiry()
+		}
+		return hash, true
+	}
+	ok = o.parseValkey(c, 3, 1, func(end int) (ok bool) {
+		o.cond, ok = parseExpireConditions(c, c.Argv[3:end])
+		return ok
+	})
+	if ok {
+		o.expireAt, ok = fieldTimeArg(c, 2, base, unit)
+	}
 	if !ok {
 		return nil, false
 	}
-	if rest = c.Argv[i+2:]; len(rest)%width != 0 || int64(len(rest)/width) != count {
-		c.Error(command.ErrFieldsMismatch)
-		return nil, false
-	}
-	return rest, true
+	return lookupWrite(c, c.Argv[1], store.KindHash)
 }
 
-// fieldTimeArg reads argument i as a time relative to base. unit is the length of its unit in milliseconds.
-func fieldTimeArg(c *command.Ctx, i int, base, unit int64) (at int64, ok bool) {
-	n, ok := intArg(c, i)
-	switch {
-	case !ok:
-		return 0, false
-	case n < 0:
-		c.Error(command.ErrFieldExpiry)
-		return 0, false
-	case n > (maxFieldExpiry-base)/unit:
-		return 0, replyBadExpireTime(c)
-	}
-	return max(base+n*unit, 1), true // 0 would mean never
-}
-
-// hexpire implements HEXPIRE and its variants. Like Redis 7.4, it gives a new expiry even to a field that has expired but is still there.
+// hexpire implements HEXPIRE and its variants. Redis gives a new expiry even to a field that has expired but is still there.
 func hexpire(c *command.Ctx, base, unit int64) {
-	key := c.Argv[1]
-	o, ok := lookupWrite(c, key, store.KindHash)
+	var opt fieldOptions
+	o, ok := opt.lookupForExpire(c, base, unit)
 	if !ok {
 		return
-	}
-	at, ok := fieldTimeArg(c, 2, base, unit)
-	if !ok {
-		return
-	}
-	word, fieldsAt := c.Argv[3], 3
-	cond := fieldCondition{nx: isWord(word, "nx"), xx: isWord(word, "xx"), gt: isWord(word, "gt"), lt: isWord(word, "lt")}
-	if cond != (fieldCondition{}) {
-		fieldsAt++
-	}
-	names, ok := fieldsArg(c, fieldsAt, 1, command.ErrFieldsCountToSet)
-	if !ok {
-		return
-	}
-	if o != nil {
-		hashOf(o).PrepareExpiry()
 	}
 	var changed [][]byte
-	c.Array(len(names))
-	for _, name := range names {
-		outcome := expireField(c, o, name, at, cond)
+	c.Array(len(opt.fields))
+	for _, name := range opt.fields {
+		outcome := expireField(c, o, name, opt.expireAt, opt.cond)
 		if c.Int(outcome); outcome >= fieldChanged {
 			changed = append(changed, name)
 		}
 	}
 	switch {
 	case len(changed) == 0:
-	case alreadyExpired(c, at):
+	case alreadyExpired(c, opt.expireAt):
 		recordFieldsExpired(c, hashOf(o), changed)
 	default:
 		recordFieldExpiry(c, len(changed))
@@ -206,28 +253,37 @@ func hexpire(c *command.Ctx, base, unit int64) {
 		if base != 0 || unit != 1 {
 			name = []byte("HPEXPIREAT")
 		}
-		propagateFields(c, slices.Concat([][]byte{name, key, formatInt(at)}, c.Argv[3:fieldsAt+1]), changed)
+		if c.Speaks.IsValkey() {
+			changed = opt.fields
+		}
+		head := slices.Concat([][]byte{name, c.Argv[1], formatInt(opt.expireAt)}, c.Argv[3:opt.fieldsAt+1])
+		propagateFields(c, head, changed, c.Argv[opt.fieldsAt+2+len(opt.fields):]...)
 	}
 }
 
-// fieldCondition says when a field may get an expiry. At most one is true.
-type fieldCondition struct{ nx, xx, gt, lt bool }
-
 // expireField sets the expiry of one field, or deletes the field if that time has passed. o may be nil.
-func expireField(c *command.Ctx, o *store.Object, name []byte, at int64, cond fieldCondition) (outcome int64) {
+func expireField(c *command.Ctx, o *store.Object, name []byte, at int64, cond expireConditions) (outcome int64) {
 	if o == nil {
 		return fieldMissing
 	}
 	h := hashOf(o)
-	if _, exists := h.Get(name); !exists {
+	if _, exists := h.Get(name); !exists || isHidden(c, h, name) {
 		return fieldMissing
 	}
-	switch old := h.ExpireAt(name); {
-	case cond.nx && old != 0, cond.xx && old == 0, cond.gt && (old == 0 || at <= old), cond.lt && old != 0 && at >= old:
+	if old := h.ExpireAt(name); !cond.allow(old, old != 0, at) {
 		return fieldConditionNotMet
-	case alreadyExpired(c, at):
+	}
+	return applyFieldExpiry(c, h, name, at)
+}
+
+// applyFieldExpiry is expireField for a field that exists.
+func applyFieldExpiry(c *command.Ctx, h *store.Hash, name []byte, at int64) (outcome int64) {
+	if alreadyExpired(c, at) {
 		h.Delete(name)
 		return fieldDeleted
+	}
+	if c.Speaks.IsValkey() { // it has no small encoding with expiry times
+		h.Outgrow(&c.Keys.Limits, math.MaxInt)
 	}
 	h.SetExpire(name, at)
 	return fieldChanged
@@ -243,16 +299,23 @@ func recordFieldExpiry(c *command.Ctx, n int) {
 // recordFieldsExpired records that fields of the command's hash were deleted because they got an expiry in the past.
 func recordFieldsExpired(c *command.Ctx, h *store.Hash, names [][]byte) {
 	c.Keys.Stats.ExpiredFields += int64(len(names))
-	for _, name := range names {
-		c.Propagate([]byte("HDEL"), c.Argv[1], name)
+	if !c.Speaks.IsValkey() {
+		for _, name := range names {
+			propagateHDEL(c, name)
+		}
+		afterRemoval(c, 'h', "hdel", c.Argv[1], h, len(names))
+		return
 	}
-	afterRemoval(c, 'h', "hdel", c.Argv[1], h, len(names))
+	if len(names) > 0 {
+		propagateHDEL(c, names...)
+	}
+	afterRemoval(c, 'h', "hexpired", c.Argv[1], h, len(names))
 }
 
-// propagateFields propagates a command that ends with a count and that many fields.
-func propagateFields(c *command.Ctx, head, names [][]byte) {
+// propagateFields propagates a command that has a count and that many fields between head and tail.
+func propagateFields(c *command.Ctx, head, names [][]byte, tail ...[]byte) {
 	if !c.Unheard {
-		c.Propagate(slices.Concat(head, [][]byte{formatInt(int64(len(names)))}, names)...)
+		c.Propagate(slices.Concat(head, [][]byte{formatInt(int64(len(names)))}, names, tail)...)
 	}
 }
 
@@ -278,13 +341,9 @@ func fieldExpiryOf(c *command.Ctx, o *store.Object, name []byte) int64 {
 	return at
 }
 
-// httl implements HTTL and its variants. Unlike TTL, they round up.
+// httl implements HTTL and its variants. In Redis they round up, unlike TTL.
 func httl(c *command.Ctx, base, unit int64) {
-	o, ok := lookupRead(c, c.Argv[1], store.KindHash)
-	if !ok {
-		return
-	}
-	names, ok := fieldsArg(c, 2, 1, command.ErrFieldsCount)
+	o, names, ok := lookupWithFields(c, lookupRead, command.ErrSyntax)
 	if !ok {
 		return
 	}
@@ -295,6 +354,8 @@ func httl(c *command.Ctx, base, unit int64) {
 			c.Int(at)
 		case at <= c.Now && hashOf(o).Encoding() != "hashtable": // in its last millisecond, although it can still be read
 			c.Int(fieldMissing)
+		case c.Speaks.IsValkey():
+			c.Int((max(at-base, 0) + unit/2) / unit)
 		default:
 			c.Int((at - base + unit - 1) / unit)
 		}
@@ -302,11 +363,7 @@ func httl(c *command.Ctx, base, unit int64) {
 }
 
 func hpersist(c *command.Ctx) {
-	o, ok := lookupWrite(c, c.Argv[1], store.KindHash)
-	if !ok {
-		return
-	}
-	names, ok := fieldsArg(c, 2, 1, command.ErrFieldsCount)
+	o, names, ok := lookupWithFields(c, lookupWrite, command.ErrFieldsCountValkey)
 	if !ok {
 		return
 	}
@@ -327,7 +384,10 @@ func hpersist(c *command.Ctx) {
 		return
 	}
 	c.Changed('h', "hpersist", c.Argv[1])
-	if skipped { // a replica would keep that field for good
+	if c.Speaks.IsValkey() {
+		c.Dirty += len(changed) - 1
+	}
+	if skipped && c.Speaks == version.All { // the replica of a real server keeps that field for good
 		propagateFields(c, c.Argv[:3], changed)
 	}
 }

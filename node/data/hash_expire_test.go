@@ -38,6 +38,7 @@ func TestFieldExpiry(t *testing.T) {
 			HEXPIREAT h 4000000000 FIELDS 1 a; DUMP h; HEXPIREAT h 4000000009 XX FIELDS 1 a; DUMP h; HPERSIST h FIELDS 1 a; DUMP h`)},
 		{"expired small", expiredSteps(128)},
 		{"expired large", expiredSteps(0)},
+		{"all expired", splitSteps(`HSET h a 1 b 2; HPEXPIRE h 1 FIELDS 2 a b; sleep> 2; HMGET h a b; EXISTS h`)},
 		{"random small", randomFieldSteps(128)},
 		{"random growing", randomFieldSteps(4)},
 	})
@@ -141,24 +142,27 @@ func (p *peer) runAndDescribe(commands string) string {
 	return strings.NewReplacer("; 0|", "; ", "; 0 ", "; ", "|", " ", "$1 ", "").Replace(text)
 }
 
-// No server with these commands was at hand: the replies are those of the documentation.
+// The default version replies like Redis 8.8, and propagates what Redis 7.4 understands.
 func TestGetAndSetWithExpiry(t *testing.T) {
 	for _, c := range []struct{ commands, want string }{
-		{"HGETDEL h FIELDS 3 a none a", "*3 1 $-1 $-1; HDEL h a; hdel h"},
-		{"HGETDEL h FIELDS 3 a b old; EXISTS h", "*3 1 2 $-1; :0; HDEL h old; HDEL h a b; hexpired h; hdel h; del h"},
+		{"HGETDEL h FIELDS 3 a none a", "*3 1 $-1 $-1; HDEL h a none a; hdel h"},
+		{"HGETDEL h FIELDS 3 a b old; EXISTS h", "*3 1 2 $-1; :0; HDEL h old; HDEL h a b old; hexpired h; hdel h; del h"},
 		{"HGETDEL none FIELDS 1 a; HGETEX none EX 1 FIELDS 1 a; HGETEX h FIELDS 1 a", "*1 $-1; *1 $-1; *1 1"},
-		{"HGETEX h EX 7 FIELDS 2 a none; HTTL h FIELDS 1 a", "*2 1 $-1; *1 :7; HPEXPIREAT h 1007000 FIELDS 1 a; hexpire h"},
-		{"HGETEX h PERSIST FIELDS 2 a b; HTTL h FIELDS 1 b", "*2 1 2; *1 :-1; HPERSIST h FIELDS 1 b; hpersist h"},
+		{"HGETEX h EX 7 FIELDS 2 a none; HTTL h FIELDS 1 a", "*2 1 $-1; *1 :7; HPEXPIREAT h 1007000 FIELDS 2 a none; hexpire h"},
+		{"HGETEX h PERSIST FIELDS 2 a b; HTTL h FIELDS 1 b", "*2 1 2; *1 :-1; HPERSIST h FIELDS 2 a b; hpersist h"},
 		{"HGETEX h PXAT 0 FIELDS 1 a", "*1 1; HDEL h a; hdel h"},
 		{"HSETEX h FIELDS 1 b 3; HTTL h FIELDS 1 b", ":1; *1 :-1; HSET h b 3; hset h"},
 		{"HSETEX h KEEPTTL FIELDS 2 a 3 b 4; HTTL h FIELDS 1 b", ":1; *1 :5; HSET h a 3 b 4; HPEXPIREAT h 1005000 FIELDS 1 b; hset h"},
 		{"HSETEX n PX 9 FNX FIELDS 1 a 1; HPTTL n FIELDS 1 a", ":1; *1 :9; HSET n a 1; HPEXPIREAT n 1000009 FIELDS 1 a; hset n; hexpire n"},
 		{"HSETEX h FNX FIELDS 2 n 1 a 1; HSETEX h FXX FIELDS 2 a 1 n 1; HSETEX n FXX FIELDS 1 a 1; EXISTS n", ":0; :0; :0; :0"},
 		{"HSETEX h FNX FIELDS 1 old 1", ":1; HDEL h old; HSET h old 1; hexpired h; hset h"},
-		{"HSETEX n EXAT 1 FIELDS 2 a 1 a 2; EXISTS n", ":1; :0; HDEL n a; hset n; hdel n; del n"},
+		{"HSETEX n EXAT 1 FIELDS 2 a 1 a 2; EXISTS n", ":1; :0; HDEL n a; HDEL n a; hset n; hdel n; del n"},
 		{"HSETEX h EX 1 KEEPTTL FIELDS 1 a 1", "-ERR Only one of EX, PX, EXAT, PXAT or KEEPTTL arguments can be specified"},
-		{"HSETEX h FIELDS 1 a 1 b", "-ERR The `numfields` parameter must match the number of arguments"},
-		{"HSETEX h FNX EX 1 FIELDS", "-ERR Mandatory argument FIELDS is missing or not at the right position"},
+		{"HSETEX h FIELDS 1 a 1 b", "-ERR unknown argument: b"},
+		{"HSETEX h FIELDS 1 a 1 EX 100", ":1; HSET h a 1; HPEXPIREAT h 1100000 FIELDS 1 a; hset h; hexpire h"},
+		{"HSETEX h NX FIELDS 1 a 1; HSETEX n XX FIELDS 1 a 1; HSETEX n NX FIELDS 1 a 1", ":0; :0; :1; HSET n a 1; hset n"},
+
+		{"HSETEX h FNX EX 1 FIELDS", "-ERR wrong number of arguments for 'hsetex' command"},
 		{"HINCRBYFLOAT h b 1", "3; HSET h b 3; HPEXPIREAT h 1005000 FIELDS 1 b; hincrbyfloat h"},
 		{"HPERSIST h FIELDS 2 old b", "*2 :-2 :1; HPERSIST h FIELDS 1 b; hpersist h"},
 	} {
@@ -173,7 +177,7 @@ func TestGetAndSetWithExpiry(t *testing.T) {
 			t.Errorf("%s: %d bytes are counted without a key; want 0", c.commands, p.ks.Used())
 		}
 	}
-	const want = ":1; HSETEX h PXAT 1001000 FIELDS 1 a 1; hset h; hexpire h"
+	const want = ":1; HSETEX h FNX PXAT 1001000 FIELDS 1 a 1; hset h; hexpire h"
 	if got := fixedClockPeerOf(t, version.Redis80).runAndDescribe("HSETEX h FNX EX 1 FIELDS 1 a 1"); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

@@ -8,65 +8,6 @@ import (
 	"redislab/node/version"
 )
 
-// fieldOptions are the arguments of HGETEX and HSETEX.
-type fieldOptions struct {
-	expireAt         int64 // 0 without EX, PX, EXAT and PXAT
-	persistOrKeepTTL bool  // PERSIST or KEEPTTL
-	fnx, fxx         bool
-	fields           [][]byte // for HSETEX, with their values
-}
-
-// parseFieldOptions reads the arguments of HSETEX (sets) or HGETEX.
-func parseFieldOptions(c *command.Ctx, sets bool) (opt fieldOptions, ok bool) {
-	untimed, twice, width := "persist", command.ErrGetFieldsExpiries, 1
-	if sets {
-		untimed, twice, width = "keepttl", command.ErrSetFieldsExpiries, 2
-	}
-	for i := 2; ; i++ {
-		var word []byte
-		if i+1 < len(c.Argv) {
-			word = c.Argv[i]
-		}
-		base, unit := timeOptionBaseAndUnit(c, word)
-		condition := sets && (isWord(word, "fnx") || isWord(word, "fxx"))
-		switch {
-		case condition && (opt.fnx || opt.fxx):
-			c.Error(command.ErrSetFieldsConditions)
-			return opt, false
-		case condition:
-			opt.fnx, opt.fxx = isWord(word, "fnx"), isWord(word, "fxx")
-		case unit == 0 && !isWord(word, untimed):
-			opt.fields, ok = fieldsArg(c, i, width, command.ErrFieldsCount)
-			return opt, ok
-		case opt.expireAt != 0 || opt.persistOrKeepTTL:
-			c.Error(twice)
-			return opt, false
-		case unit == 0:
-			opt.persistOrKeepTTL = true
-		default:
-			i++
-			if opt.expireAt, ok = fieldTimeArg(c, i, base, unit); !ok {
-				return opt, false
-			}
-		}
-	}
-}
-
-// timeOptionBaseAndUnit returns from when and in which unit the time after EX, PX, EXAT or PXAT counts. unit is 0 for other words.
-func timeOptionBaseAndUnit(c *command.Ctx, word []byte) (base, unit int64) {
-	switch {
-	case isWord(word, "ex"):
-		return c.Now, 1000
-	case isWord(word, "px"):
-		return c.Now, 1
-	case isWord(word, "exat"):
-		return c.ClientTime(), 1000
-	case isWord(word, "pxat"):
-		return c.ClientTime(), 1
-	}
-	return 0, 0
-}
-
 // replyAndUpdateFields replies with the values of fields, and calls change for each one that exists. It returns those for which change reports
 // true. The caller must delete the key if change has emptied the hash.
 func replyAndUpdateFields(c *command.Ctx, o *store.Object, names [][]byte, change func(name []byte) bool) (changed [][]byte) {
@@ -83,118 +24,189 @@ func replyAndUpdateFields(c *command.Ctx, o *store.Object, names [][]byte, chang
 }
 
 func hgetdel(c *command.Ctx) {
-	o, ok := lookupWrite(c, c.Argv[1], store.KindHash)
-	if !ok {
-		return
-	}
-	names, ok := fieldsArg(c, 2, 1, command.ErrFieldsCount)
+	o, names, ok := lookupWithFields(c, lookupWrite, command.ErrFieldsCountValkey)
 	if !ok {
 		return
 	}
 	deleted := replyAndUpdateFields(c, o, names, func(name []byte) bool { return hashOf(o).Delete(name) })
-	if len(deleted) > 0 {
-		c.Propagate(append([][]byte{[]byte("HDEL"), c.Argv[1]}, deleted...)...)
-		afterRemoval(c, 'h', "hdel", c.Argv[1], hashOf(o), len(deleted))
+	if len(deleted) == 0 {
+		return
 	}
+	if !c.Speaks.IsValkey() {
+		propagateHDEL(c, names...)
+	}
+	afterRemoval(c, 'h', "hdel", c.Argv[1], hashOf(o), len(deleted))
+}
+
+func propagateHDEL(c *command.Ctx, names ...[]byte) {
+	c.Propagate(append([][]byte{[]byte("HDEL"), c.Argv[1]}, names...)...)
+}
+
+// parseAndLookup reads the arguments of HSETEX (sets) or HGETEX and finds the hash, in the order in which the version reports errors. Valkey
+// checks the time later, with resolveTime.
+func (o *fieldOptions) parseAndLookup(c *command.Ctx, sets bool) (hash *store.Object, ok bool) {
+	switch {
+	case c.Speaks.IsValkey():
+		form, width := variantGetex, 1
+		if sets {
+			form, width = variantHsetex, 2
+		}
+		ok = o.parseValkey(c, 2, width, func(end int) (ok bool) {
+			o.setOptions, ok = parseSetOptions(c, 2, end, form)
+			return ok
+		})
+	case sets:
+		ok = o.parseGetOrSet(c, true)
+	default:
+		hash, ok = lookupWrite(c, c.Argv[1], store.KindHash)
+		return hash, ok && o.parseGetOrSet(c, false)
+	}
+	if !ok {
+		return nil, false
+	}
+	return lookupWrite(c, c.Argv[1], store.KindHash)
 }
 
 func hgetex(c *command.Ctx) {
-	o, ok := lookupWrite(c, c.Argv[1], store.KindHash)
-	if !ok {
+	var opt fieldOptions
+	o, ok := opt.parseAndLookup(c, false)
+	if !ok || !opt.resolveTime(c) {
 		return
 	}
-	opt, ok := parseFieldOptions(c, false)
-	if !ok {
-		return
+	if o != nil && (opt.expireAt != 0 || opt.persist) && !c.Speaks.IsValkey() {
+		hashOf(o).PrepareExpiry()
 	}
 	changed := replyAndUpdateFields(c, o, opt.fields, func(name []byte) bool {
 		if opt.expireAt != 0 {
-			return expireField(c, o, name, opt.expireAt, fieldCondition{}) >= fieldChanged
+			return expireField(c, o, name, opt.expireAt, expireConditions{}) >= fieldChanged
 		}
-		return opt.persistOrKeepTTL && hashOf(o).Persist(name)
+		return opt.persist && hashOf(o).Persist(name)
 	})
+	propagated := opt.fields
+	if c.Speaks.IsValkey() {
+		propagated = changed
+	}
 	switch {
 	case len(changed) == 0:
-	case opt.persistOrKeepTTL:
+	case opt.persist:
 		c.Changed('h', "hpersist", c.Argv[1])
-		propagateFields(c, [][]byte{[]byte("HPERSIST"), c.Argv[1], []byte("FIELDS")}, changed)
+		c.Dirty += len(changed) - 1
+		propagateFields(c, [][]byte{[]byte("HPERSIST"), c.Argv[1], []byte("FIELDS")}, propagated)
 	case alreadyExpired(c, opt.expireAt):
 		recordFieldsExpired(c, hashOf(o), changed)
 	default:
 		recordFieldExpiry(c, len(changed))
-		propagateFieldExpiry(c, opt.expireAt, changed...)
+		propagateFieldExpiry(c, opt.expireAt, propagated...)
 	}
 }
 
 func hsetex(c *command.Ctx) {
-	opt, ok := parseFieldOptions(c, true)
-	if !ok {
+	var opt fieldOptions
+	o, ok := opt.parseAndLookup(c, true)
+	switch {
+	case !ok:
 		return
-	}
-	o, ok := lookupWrite(c, c.Argv[1], store.KindHash)
-	if !ok {
+	case opt.nx && o != nil, opt.xx && o == nil:
+		c.Int(0)
+		return
+	case !opt.resolveTime(c):
 		return
 	}
 	r := newFieldReader(c, c.Argv[1], o)
 	var names [][]byte
-	existing := 0
 	for pair := range slices.Chunk(opt.fields, 2) {
-		names = append(names, pair[0])
-		if _, exists := r.get(pair[0]); exists {
-			existing++
+		if names = append(names, pair[0]); !opt.fnx && !opt.fxx {
+			continue
+		}
+		if _, exists := r.get(pair[0]); exists == opt.fnx {
+			r.notifyExpired()
+			c.Int(0)
+			return
 		}
 	}
-	r.notifyExpired()
-	if opt.fnx && existing > 0 || opt.fxx && existing < len(names) {
-		c.Int(0)
-		return
+	if r.expired > 0 { // without "del", even if the hash is gone
+		c.Notify('h', "hexpired", c.Argv[1])
 	}
-	h, made := r.h, r.h == nil
-	if made {
+	h := r.h
+	if h == nil {
 		h = store.NewHash()
+		c.DB.Put(c.Argv[1], store.NewValue(h))
+		c.DB.Edit(c.Argv[1])
 	}
-	for pair := range slices.Chunk(opt.fields, 2) {
-		if opt.persistOrKeepTTL {
+	if opt.expireAt != 0 && alreadyExpired(c, opt.expireAt) {
+		opt.setExpiredFields(c, h, names)
+	} else {
+		opt.setFields(c, h, names)
+	}
+	c.Int(1)
+}
+
+// setFields stores the fields of HSETEX with their expiry.
+func (o *fieldOptions) setFields(c *command.Ctx, h *store.Hash, names [][]byte) {
+	if replaced := dropExpiredFields(c, h, o.fields, 2); len(replaced) > 0 && o.keepTTL {
+		propagateHDEL(c, replaced...) // a replica would keep the old expiry
+	}
+	o.storeFields(c, h)
+	c.Changed('h', "hset", c.Argv[1])
+	c.Dirty += len(names) - 1
+	if o.expireAt != 0 {
+		c.DB.ScheduleFields(c.Argv[1])
+		c.Notify('h', "hexpire", c.Argv[1])
+	}
+	switch {
+	case c.Unheard:
+	case c.Speaks.Writes(version.Redis80 | version.Valkey90):
+		argv := o.withAbsoluteTime(c, o.expireAt)
+		if c.Speaks.IsValkey() { // it leaves the conditions out
+			options := slices.DeleteFunc(slices.Clone(argv[2:o.fieldsAt]), func(a []byte) bool {
+				return isWord(a, "nx") || isWord(a, "xx") || isWord(a, "fnx") || isWord(a, "fxx")
+			})
+			argv = slices.Concat(argv[:2], options, argv[o.fieldsAt:])
+		}
+		c.Propagate(argv...)
+	default:
+		c.Propagate(append([][]byte{[]byte("HSET"), c.Argv[1]}, o.fields...)...)
+		if o.expireAt != 0 {
+			propagateFieldExpiry(c, o.expireAt, names...)
+		} else if o.keepTTL {
+			propagateKeptExpiry(c, h, names...)
+		}
+	}
+}
+
+// storeFields sets each field and gives it its expiry, which deletes the field again if that time has passed.
+func (o *fieldOptions) storeFields(c *command.Ctx, h *store.Hash) {
+	if !c.Speaks.IsValkey() {
+		h.Outgrow(&c.Keys.Limits, len(o.fields)/2)
+		if o.expireAt != 0 {
+			h.PrepareExpiry()
+		}
+	}
+	for pair := range slices.Chunk(o.fields, 2) {
+		if o.keepTTL {
 			h.SetKeepTTL(&c.Keys.Limits, pair[0], pair[1])
 		} else {
 			h.Set(&c.Keys.Limits, pair[0], pair[1])
 		}
+		if o.expireAt != 0 {
+			applyFieldExpiry(c, h, pair[0], o.expireAt)
+		}
 	}
-	commitHash(c, "hset", h, made)
-	if made && opt.expireAt != 0 {
-		c.DB.Edit(c.Argv[1]) // the expiry changes its size
-	}
-	c.Dirty += len(names) - 1
-	c.Int(1)
-	expireSetFields(c, h, &opt, names)
 }
 
-// expireSetFields gives the fields that HSETEX has set their expiry, and propagates the command.
-func expireSetFields(c *command.Ctx, h *store.Hash, opt *fieldOptions, names [][]byte) {
-	switch {
-	case opt.expireAt == 0:
-	case alreadyExpired(c, opt.expireAt):
-		recordFieldsExpired(c, h, slices.DeleteFunc(names, func(name []byte) bool { return !h.Delete(name) }))
+// setExpiredFields implements HSETEX with a time in the past, which deletes the fields.
+func (o *fieldOptions) setExpiredFields(c *command.Ctx, h *store.Hash, names [][]byte) {
+	key := c.Argv[1]
+	if c.Notify('h', "hset", key); !c.Speaks.IsValkey() {
+		o.storeFields(c, h)
+		recordFieldsExpired(c, h, names)
 		return
-	default:
-		for _, name := range names {
-			h.SetExpire(name, opt.expireAt)
-		}
-		recordFieldExpiry(c, 1)
 	}
-	switch {
-	case c.Unheard:
-	case !c.Speaks.Writes(version.Redis80):
-		c.Propagate(append([][]byte{[]byte("HSET"), c.Argv[1]}, opt.fields...)...)
-		if opt.expireAt != 0 {
-			propagateFieldExpiry(c, opt.expireAt, names...)
-		} else if opt.persistOrKeepTTL {
-			propagateKeptExpiry(c, h, names...)
-		}
-	case opt.expireAt != 0:
-		head := [][]byte{[]byte("HSETEX"), c.Argv[1], []byte("PXAT"), formatInt(opt.expireAt), []byte("FIELDS"), formatInt(int64(len(names)))}
-		c.Propagate(append(head, opt.fields...)...)
-	}
+	c.Notify('h', "hexpire", key)
+	named := len(names)
+	names = slices.DeleteFunc(names, func(name []byte) bool { return !h.Delete(name) })
+	c.Keys.Stats.ExpiredFields += int64(named - len(names))
+	recordFieldsExpired(c, h, names)
 }
 
 // propagateKeptExpiry follows a propagated HSET, which removes the expiry that these fields have kept here.
@@ -202,6 +214,22 @@ func propagateKeptExpiry(c *command.Ctx, h *store.Hash, names ...[]byte) {
 	for _, name := range names {
 		if at := h.ExpireAt(name); at != 0 {
 			propagateFieldExpiry(c, at, name)
+		}
+	}
+}
+
+// propagateIncrement propagates the result of HINCRBY or HINCRBYFLOAT, so that a replica's own arithmetic and clock don't matter.
+func propagateIncrement(c *command.Ctx, h *store.Hash, sum string) {
+	switch at := h.ExpireAt(c.Argv[2]); {
+	case c.Unheard:
+	case c.Speaks.Writes(version.Redis88):
+		c.PropagateStrings("HSETEX", c.Arg(1), "KEEPTTL", "FIELDS", "1", c.Arg(2), sum)
+	case c.Speaks.IsValkey() && at != 0:
+		c.PropagateStrings("HSETEX", c.Arg(1), "PXAT", string(formatInt(at)), "FIELDS", "1", c.Arg(2), sum)
+	default:
+		c.PropagateStrings("HSET", c.Arg(1), c.Arg(2), sum)
+		if c.Speaks.Offers(version.Redis80) { // the replicas and the append-only file of Redis 7.4 lose the field's expiry
+			propagateKeptExpiry(c, h, c.Argv[2])
 		}
 	}
 }

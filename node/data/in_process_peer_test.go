@@ -51,6 +51,7 @@ func newPeerOf(t *testing.T, v version.Version, proto int) *peer {
 		t.Fatal(err)
 	}
 	p := &peer{t: t, proto: proto, table: table, conf: map[string]string{"proto-max-bulk-len": "536870912", "hll-sparse-max-bytes": "3000"}}
+	p.conf["stream-idmp-duration"], p.conf["stream-idmp-maxsize"] = "100", "100"
 	if v.IsValkey() {
 		p.conf["lazyfree-lazy-expire"], p.conf["lazyfree-lazy-server-del"] = "yes", "yes"
 	}

@@ -7,6 +7,7 @@ import (
 	"redislab/node/command"
 	"redislab/node/glob"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 func keyHandlers() map[string]command.Handler {
@@ -129,8 +130,16 @@ func dbArg(c *command.Ctx, i int) (db *store.DB, ok bool) {
 	return db, true
 }
 
+// hasOnlyDatabaseZero reports whether the node is in a cluster that refuses other databases outright. Since Valkey 9.0, they are at most out of range.
+func hasOnlyDatabaseZero(c *command.Ctx) bool {
+	if !c.Server.ConfigBool("cluster-enabled") || c.Speaks.Behaves(version.Valkey90) {
+		return false
+	}
+	return !c.Speaks.Offers(version.Valkey90) || c.Server.ConfigInt("cluster-databases") <= 1
+}
+
 func moveKey(c *command.Ctx) {
-	if c.Server.ConfigBool("cluster-enabled") {
+	if hasOnlyDatabaseZero(c) {
 		c.Error(command.ErrClusterMove)
 		return
 	}
@@ -175,7 +184,7 @@ func copyKey(c *command.Ctx) {
 			return
 		}
 	}
-	if c.Server.ConfigBool("cluster-enabled") && (c.DB.ID != 0 || to.ID != 0) {
+	if hasOnlyDatabaseZero(c) && (c.DB.ID != 0 || to.ID != 0) {
 		c.Error(command.ErrClusterCopy)
 		return
 	}

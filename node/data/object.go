@@ -5,6 +5,7 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 func objectHandlers() map[string]command.Handler {
@@ -30,8 +31,35 @@ func lookupNoTouch(c *command.Ctx) *store.Object {
 
 func objectEncoding(c *command.Ctx) {
 	if o := lookupNoTouch(c); o != nil {
-		c.BulkString(o.Encoding())
+		c.BulkString(encodingOf(c, c.Argv[2], o))
 	}
+}
+
+// keyInValueSince are the releases since which a value is stored together with its key, and so can't be shared.
+const keyInValueSince = version.Redis88 | version.Valkey91
+
+// encodingOf returns the encoding that a version would give a value. Whether a string is "embstr" may depend on the room that its key takes.
+func encodingOf(c *command.Ctx, key []byte, o *store.Object) string {
+	const redisRoom, valkeyRoom, expirySize, longHeaderFrom = 41, 113, 8, 32
+	name := o.Encoding()
+	if o.Kind() != store.KindString || name == "int" || !c.Speaks.Behaves(keyInValueSince) {
+		return name
+	}
+	room := redisRoom - len(key)
+	if c.Speaks.IsValkey() {
+		if room = valkeyRoom - len(key); len(key) >= longHeaderFrom {
+			room -= 2
+		}
+		if _, expires := c.DB.ExpireAt(key); expires {
+			room -= expirySize
+		}
+	}
+	if len(o.Text()) <= room {
+		if _, immutable := o.Lend(); immutable { // it doesn't lend a short string that has been changed in place
+			return "embstr"
+		}
+	}
+	return "raw"
 }
 
 // objectRefcount replies 1, because references are not counted here. The exception is small integers, which Redis shares unless
@@ -52,6 +80,9 @@ func objectRefcount(c *command.Ctx) {
 }
 
 func sharesIntegers(c *command.Ctx) bool {
+	if c.Speaks.Behaves(keyInValueSince) {
+		return false
+	}
 	policy := c.Server.ConfigString("maxmemory-policy")
 	return c.Server.ConfigInt("maxmemory") == 0 || !strings.HasSuffix(policy, "lru") && !strings.HasSuffix(policy, "lfu")
 }

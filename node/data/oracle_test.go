@@ -47,7 +47,7 @@ type script struct {
 func compare(t *testing.T, scripts []script) {
 	t.Helper()
 	compareWith(t, version.Redis70, true, scripts)
-	for _, v := range recording.Later() {
+	for _, v := range recording.AllLater() {
 		compareWith(t, v, false, scripts)
 	}
 }
@@ -55,7 +55,7 @@ func compare(t *testing.T, scripts []script) {
 // compareLater runs the scripts under each version after 7.0 that offers something, real or recorded. With version.All, that is each one.
 func compareLater(t *testing.T, since version.Version, scripts []script) {
 	t.Helper()
-	for _, v := range recording.Later() {
+	for _, v := range recording.AllLater() {
 		if v.Offers(since) {
 			compareWith(t, v, true, scripts)
 		}

@@ -209,7 +209,7 @@ func loadWeights(c *command.Ctx, items []sortItem, opt *sortOptions) (ok bool) {
 		}
 		if !opt.alpha {
 			var good bool
-			it.score, good = parseSortScore(by)
+			it.score, good = parseSortScore(c.Speaks, by)
 			ok = ok && good
 		}
 	}
@@ -347,13 +347,18 @@ func lookupPattern(c *command.Ctx, pattern string, elem []byte) *store.Object {
 const minNormalFloat = 0x1p-1022
 
 // parseSortScore reads a number like C's strtod: leading blanks are allowed, "" is 0, the text ends at a zero byte, and hexadecimal
-// and infinite numbers are allowed.
-func parseSortScore(b []byte) (f float64, ok bool) {
+// and infinite numbers are allowed. The newest releases read it like a score instead.
+func parseSortScore(v version.Version, b []byte) (f float64, ok bool) {
 	if n, ok := store.ParseInt(b); ok && len(b) < 16 {
 		return float64(n), true // exact
 	}
 	s, _, _ := strings.Cut(string(b), "\x00")
-	if s == "" {
+	switch {
+	case v.Behaves(version.Redis88):
+		return parseDouble(v, b)
+	case v.Behaves(version.Valkey91):
+		return parseDouble(v, b[:len(s)])
+	case s == "":
 		return 0, true
 	}
 	s = strings.TrimLeft(s, " \t\n\v\f\r")

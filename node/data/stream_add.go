@@ -17,6 +17,7 @@ type xaddOptions struct {
 	thresholdIndex int // index of the argument of MAXLEN or MINID, 0 if there is none
 	noCreate       bool
 	policy         groupRefPolicy
+	idempotent     bool // IDMP or IDMPAUTO, from a master
 
 	idIndex int       // index of the ID
 	id      stream.ID // as far as it was given
@@ -52,6 +53,10 @@ parse:
 			opt.noCreate = true
 		case opt.policy == noPolicy && refPolicyOf(a) != noPolicy && c.Speaks.Offers(command.TrimReferences):
 			opt.policy = refPolicyOf(a)
+		case add && more && (isWord(a, "idmp") || isWord(a, "idmpauto")) && c.Speaks.Offers(version.Redis86):
+			if i, ok = opt.skipProducer(c, i); !ok {
+				return opt, false
+			}
 		case add:
 			opt.autoID = false
 			if opt.id, opt.autoSeq, ok = stream.ParseOpenID(a); !ok || isWord(a, "-") || isWord(a, "+") {
@@ -70,6 +75,20 @@ parse:
 		c.Error(text)
 	}
 	return opt, text == ""
+}
+
+const errNoProducers = "ERR IDMP and IDMPAUTO are not supported by this server"
+
+// skipProducer returns the index of the last argument of IDMP or IDMPAUTO, which is argument i. Only a master may send these, because it has
+// already decided whether the entry is a duplicate.
+func (o *xaddOptions) skipProducer(c *command.Ctx, i int) (last int, ok bool) {
+	if o.idempotent = c.Server.FromMaster(c); !o.idempotent {
+		c.Error(errNoProducers)
+	}
+	if isWord(c.Argv[i], "idmp") {
+		i++
+	}
+	return i + 1, o.idempotent
 }
 
 // parseThreshold reads MAXLEN or MINID, which is argument i, and returns the index of its last argument.
@@ -135,6 +154,10 @@ func xadd(c *command.Ctx) {
 		c.Error(command.WrongArity("xadd"))
 		return
 	}
+	if opt.idempotent && opt.autoID { // a master propagates a duplicate without an ID
+		c.Null()
+		return
+	}
 	if !opt.autoID && !opt.autoSeq && opt.id.IsZero() {
 		c.Error(command.ErrStreamIDZero)
 		return
@@ -168,18 +191,24 @@ func xadd(c *command.Ctx) {
 
 // trimAfterAdd trims the stream if XADD asks for it, and propagates the command. id is that of the new entry.
 func (o *xaddOptions) trimAfterAdd(c *command.Ctx, s store.Stream, id stream.ID) (removed int64) {
-	if o.policy == noPolicy {
-		if o.thresholdIndex > 0 {
-			removed = s.Trim(o.trim)
-		}
-		o.propagate(c, s, id)
-		return removed
+	verbatim := o.policy == noPolicy || knowsPolicies(c)
+	if !verbatim {
+		c.Propagate(append([][]byte{[]byte("XADD"), c.Argv[1], id.Append(nil)}, c.Argv[o.idIndex+1:]...)...)
 	}
-	c.Propagate(append([][]byte{[]byte("XADD"), c.Argv[1], id.Append(nil)}, c.Argv[o.idIndex+1:]...)...)
 	if o.thresholdIndex > 0 {
-		removed = trimWithPolicy(c, s, o.policy, o.trim)
+		removed = o.trimStream(c, s)
+	}
+	if verbatim {
+		o.propagate(c, s, id)
 	}
 	return removed
+}
+
+func (o *xaddOptions) trimStream(c *command.Ctx, s store.Stream) (removed int64) {
+	if o.policy == noPolicy {
+		return s.Trim(o.trim)
+	}
+	return trimWithPolicy(c, s, o.policy, o.trim)
 }
 
 // add appends the entry. text is the error to reply, "" if there is none.
@@ -250,16 +279,11 @@ func xtrim(c *command.Ctx) {
 		return
 	}
 	s := streamOf(o)
-	var removed int64
-	if opt.policy == noPolicy {
-		removed = s.Trim(opt.trim)
-	} else {
-		removed = trimWithPolicy(c, s, opt.policy, opt.trim)
-	}
+	removed := opt.trimStream(c, s)
 	if removed > 0 {
 		c.Changed('t', "xtrim", key)
 		c.Dirty += int(removed) - 1
-		if opt.trim.Approx && opt.policy == noPolicy {
+		if opt.trim.Approx && (opt.policy == noPolicy || knowsPolicies(c)) {
 			argv := append([][]byte(nil), c.Argv...)
 			opt.makeThresholdExact(argv, s)
 			c.Propagate(argv...)

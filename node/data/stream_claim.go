@@ -55,7 +55,7 @@ func (cl *streamClaim) claimEntry(id stream.ID, text []byte) (taken, forgotten b
 	switch {
 	case !cl.s.Has(id):
 		if p != nil {
-			propagateClaim(c, cl.key, g, text, p)
+			propagateClaim(c, cl.key, g.Name, g.Last, text, p)
 			g.Ack(id)
 			c.Dirty++
 		}
@@ -83,7 +83,7 @@ func (cl *streamClaim) claimEntry(id stream.ID, text []byte) (taken, forgotten b
 	} else {
 		replyEntryByID(c, cl.s, id)
 	}
-	propagateClaim(c, cl.key, g, text, p)
+	propagateClaim(c, cl.key, g.Name, g.Last, text, p)
 	signalPending(c, cl.key, g)
 	c.Dirty++
 	return true, false

@@ -1,6 +1,7 @@
 package data
 
 import (
+	"math"
 	"strconv"
 
 	"redislab/node/command"
@@ -31,7 +32,7 @@ func refPolicyOf(arg []byte) groupRefPolicy {
 }
 
 // entryDeleter deletes entries under a policy. It keeps what it did, so that it can propagate XACK, XTRIM and XDEL, which Redis 7.0
-// understands.
+// understands. A version whose replicas know the policies propagates the command itself.
 type entryDeleter struct {
 	c      *command.Ctx
 	s      store.Stream
@@ -48,6 +49,9 @@ const (
 	entryReferenced = 2
 )
 
+// knowsPolicies reports whether the replicas and the append-only file of the version may get commands with a policy.
+func knowsPolicies(c *command.Ctx) bool { return c.Speaks.Writes(command.TrimReferences) }
+
 // ack acknowledges an entry and reports whether it was pending.
 func (r *entryDeleter) ack(g *stream.Group, id stream.ID) bool {
 	if !g.Ack(id) {
@@ -57,13 +61,14 @@ func (r *entryDeleter) ack(g *stream.Group, id stream.ID) bool {
 		r.acked = map[*stream.Group][]stream.ID{}
 	}
 	r.acked[g] = append(r.acked[g], id)
-	r.c.Dirty++
 	return true
 }
 
 func (r *entryDeleter) ackEverywhere(id stream.ID) {
 	for _, g := range r.s.Groups() {
-		r.ack(g, id)
+		if r.ack(g, id) && !knowsPolicies(r.c) {
+			r.c.Dirty++ // or else a replica would keep an entry pending that is not in the stream
+		}
 	}
 }
 
@@ -72,7 +77,7 @@ func (r *entryDeleter) delete(id stream.ID) int64 {
 	switch {
 	case r.policy == dropRefs:
 		r.ackEverywhere(id)
-	case r.policy == onlyAcked && r.s.Needed(id) && r.s.Has(id):
+	case r.policy == onlyAcked && r.s.Needed(id):
 		return entryReferenced
 	}
 	if !r.s.Delete(id) {
@@ -82,10 +87,12 @@ func (r *entryDeleter) delete(id stream.ID) int64 {
 	return entryDeleted
 }
 
-// trimWithPolicy trims a stream under a policy, propagates that, and returns the number of entries removed.
+// trimWithPolicy trims a stream under a policy and returns the number of entries removed. It propagates that unless knowsPolicies.
+// With DELREF and ACKED, "~" only limits the work.
 func trimWithPolicy(c *command.Ctx, s store.Stream, policy groupRefPolicy, t stream.Trim) int64 {
 	r := &entryDeleter{c: c, s: s, policy: policy}
 	var scattered []stream.ID
+	t.Approx = t.Approx && policy <= keepRefs
 	switch r.policy {
 	case dropRefs:
 		t.Removed = r.ackEverywhere
@@ -95,17 +102,24 @@ func trimWithPolicy(c *command.Ctx, s store.Stream, policy groupRefPolicy, t str
 		t = stream.Trim{MaxLen: uint64(r.s.Len() - front)}
 	}
 	removed := r.s.Trim(t)
-	if removed > 0 {
+	if removed > 0 && !knowsPolicies(c) {
 		r.c.Propagate([]byte("XTRIM"), r.c.Argv[1], []byte("MAXLEN"), strconv.AppendInt(nil, int64(r.s.Len()), 10))
 	}
+	maxDeleted := s.MaxDeleted
 	for _, id := range scattered {
 		r.delete(id)
+	}
+	if knowsPolicies(c) { // otherwise the master must stay equal to replicas that get XDEL
+		s.MaxDeleted = maxDeleted
 	}
 	r.propagate()
 	return removed + int64(len(r.deleted))
 }
 
 func (r *entryDeleter) propagate() {
+	if knowsPolicies(r.c) {
+		return
+	}
 	key := r.c.Argv[1]
 	for _, g := range r.s.Groups() {
 		propagateIDs(r.c, r.acked[g], []byte("XACK"), key, []byte(g.Name))
@@ -124,57 +138,85 @@ func propagateIDs(c *command.Ctx, ids []stream.ID, argv ...[]byte) {
 	c.Propagate(argv...)
 }
 
-func xdelex(c *command.Ctx) { deleteEntries(c, 2, (*entryDeleter).delete) }
-
-func xackdel(c *command.Ctx) {
-	deleteEntries(c, 3, func(r *entryDeleter, id stream.ID) int64 {
-		g := r.s.Group(c.Argv[2])
-		if g == nil || !r.ack(g, id) && r.s.Has(id) {
-			return entryMissing // a group deletes only what it has received
+func xdelex(c *command.Ctx) {
+	if r, ids := beginDeletion(c, false); r != nil {
+		for _, id := range ids {
+			c.Int(r.delete(id))
 		}
-		return r.delete(id)
-	})
+		r.finish(len(r.deleted))
+	}
 }
 
-// deleteEntries implements XDELEX and XACKDEL, whose options begin at argument i. remove returns the reply for an ID.
-func deleteEntries(c *command.Ctx, i int, remove func(*entryDeleter, stream.ID) int64) {
-	policy, ids, ok := parseDeleteArgs(c, i)
-	if !ok {
+// xackdel replies entryDeleted even for a pending entry that is no longer in the stream.
+func xackdel(c *command.Ctx) {
+	r, ids := beginDeletion(c, true)
+	if r == nil {
 		return
 	}
-	o, ok := lookupWrite(c, c.Argv[1], store.KindStream)
-	if !ok {
-		return
-	}
-	c.Array(len(ids))
-	if o == nil {
-		for range ids {
-			c.Int(entryMissing)
-		}
-		return
-	}
-	r := entryDeleter{c: c, s: streamOf(o), policy: policy}
+	g, acked := r.s.Group(c.Argv[2]), 0
 	for _, id := range ids {
-		c.Int(remove(&r, id))
+		if !r.ack(g, id) {
+			c.Int(entryMissing)
+			continue
+		}
+		acked++
+		c.Int(max(r.delete(id), entryDeleted))
 	}
-	if len(r.deleted) > 0 {
-		c.Changed('t', "xdel", c.Argv[1])
-		c.Dirty += len(r.deleted) - 1
+	r.finish(acked)
+}
+
+// finish records and propagates what XDELEX or XACKDEL has done.
+func (r *entryDeleter) finish(changes int) {
+	if r.c.Dirty += changes; len(r.deleted) > 0 {
+		r.c.DB.Modified(r.c.Argv[1])
+		r.c.Notify('t', "xdel", r.c.Argv[1])
 	}
 	r.propagate()
 }
 
+// beginDeletion reads the arguments of XDELEX, or of XACKDEL if there is a group, and begins the reply. r is nil if the reply is complete.
+func beginDeletion(c *command.Ctx, grouped bool) (r *entryDeleter, ids []stream.ID) {
+	o, ok := lookupWrite(c, c.Argv[1], store.KindStream)
+	if !ok {
+		return nil, nil
+	}
+	first := 2
+	if grouped {
+		first++
+	}
+	policy, args, ok := parseDeleteArgs(c, first)
+	if !ok {
+		return nil, nil
+	}
+	if o == nil || grouped && streamOf(o).Group(c.Argv[2]) == nil {
+		c.Array(len(args))
+		for range args {
+			c.Int(entryMissing)
+		}
+		return nil, nil
+	}
+	if ids, ok = streamIDArgs(c, args); !ok {
+		return nil, nil
+	}
+	c.Array(len(ids))
+	return &entryDeleter{c: c, s: streamOf(o), policy: policy}, ids
+}
+
 // parseDeleteArgs reads a policy and "IDS numids id …", in either order, from argument i on.
-func parseDeleteArgs(c *command.Ctx, i int) (policy groupRefPolicy, ids []stream.ID, ok bool) {
+func parseDeleteArgs(c *command.Ctx, i int) (policy groupRefPolicy, ids [][]byte, ok bool) {
 	for ; i < len(c.Argv); i++ {
 		switch named := refPolicyOf(c.Argv[i]); {
 		case named != noPolicy && policy == noPolicy:
 			policy = named
-		case isWord(c.Argv[i], "ids") && ids == nil && i+1 < len(c.Argv):
-			if ids, ok = parseCountedIDs(c, i+1); !ok {
+		case isWord(c.Argv[i], "ids") && i+1 < len(c.Argv):
+			n, ok := intArgInRange(c, i+1, 1, math.MaxInt64, command.ErrIDCount)
+			if ids = c.Argv[i+2:]; ok && n > int64(len(ids)) {
+				c.Error(command.ErrIDsMissing)
+			}
+			if !ok || n > int64(len(ids)) {
 				return policy, nil, false
 			}
-			i += 1 + len(ids)
+			ids, i = ids[:n], i+1+int(n)
 		default:
 			c.Error(command.ErrSyntax)
 			return policy, nil, false
@@ -184,18 +226,4 @@ func parseDeleteArgs(c *command.Ctx, i int) (policy groupRefPolicy, ids []stream
 		c.Error(command.ErrSyntax)
 	}
 	return policy, ids, ids != nil
-}
-
-// parseCountedIDs reads as many IDs as argument i says.
-func parseCountedIDs(c *command.Ctx, i int) (ids []stream.ID, ok bool) {
-	rest := c.Argv[i+1:]
-	switch n, isInt := store.ParseInt(c.Argv[i]); {
-	case !isInt || n < 1:
-		c.Error(command.ErrIDCount)
-	case n > int64(len(rest)):
-		c.Error(command.ErrIDsMissing)
-	default:
-		return streamIDArgs(c, rest[:n])
-	}
-	return nil, false
 }

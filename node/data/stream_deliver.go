@@ -11,14 +11,31 @@ import (
 // that only with NOACK.
 const propagateEntriesReadSince = version.Redis74 | version.Valkey80
 
+// deferredPositionSince is the release since which XREADGROUP propagates the group's new position only after the entries, and a new consumer
+// last of all, unless it got an entry to acknowledge.
+const deferredPositionSince = version.Redis88
+
+// countingOf returns the rules by which the version counts the entries that a group has read.
+func countingOf(c *command.Ctx) stream.Counting {
+	switch {
+	case c.Speaks.Behaves(version.Redis88):
+		return stream.CountingOfRedis88
+	case c.Speaks.Behaves(version.Valkey91):
+		return stream.CountingOfValkey91
+	}
+	return stream.CountingOfRedis70
+}
+
 // groupDelivery is what XREADGROUP does with one stream.
 type groupDelivery struct {
-	opt      xreadOptions
-	c        *command.Ctx
-	key      []byte
-	s        store.Stream
-	g        *stream.Group
-	consumer *stream.Consumer
+	opt         xreadOptions
+	c           *command.Ctx
+	key         []byte
+	s           store.Stream
+	g           *stream.Group
+	consumer    *stream.Consumer
+	start       stream.ID // the position of the group before the command
+	unannounced bool      // the consumer is new, and finish must propagate it
 }
 
 // newDelivery finds or creates the consumer. The stream and the group must exist.
@@ -26,10 +43,23 @@ func (r *xreadOptions) newDelivery(c *command.Ctx, key []byte) groupDelivery {
 	s := streamOf(c.DB.Edit(key))
 	g := s.Group(r.group)
 	member, made := touchConsumer(c, key, g, r.consumer)
-	if made && r.noAck {
-		c.PropagateStrings("XGROUP", "CREATECONSUMER", string(key), g.Name, member.Name)
+	deferred := c.Speaks.Writes(deferredPositionSince)
+	d := groupDelivery{*r, c, key, s, g, member, g.Last, made && deferred}
+	if made && r.noAck && !deferred {
+		d.propagateConsumer()
 	}
-	return groupDelivery{*r, c, key, s, g, member}
+	return d
+}
+
+func (d *groupDelivery) propagateConsumer() {
+	d.c.PropagateStrings("XGROUP", "CREATECONSUMER", string(d.key), d.g.Name, d.consumer.Name)
+}
+
+// finish must be called after the last entry.
+func (d *groupDelivery) finish() {
+	if d.unannounced && (d.opt.noAck || d.consumer.Pending() == 0) {
+		d.propagateConsumer()
+	}
 }
 
 // deliverNew replies with entries that the group has not received yet. The reply has n entries already; fresh returns the new number.
@@ -42,7 +72,7 @@ func (d *groupDelivery) deliverNew(n int) int {
 		} else {
 			replyEntry(d.c, &r)
 		}
-		d.g.Deliver(r.ID)
+		countingOf(d.c).Deliver(d.g, r.ID)
 		if !d.opt.noAck {
 			d.assign(r.ID, 1)
 		}
@@ -65,7 +95,11 @@ func (d *groupDelivery) reclaim(id stream.ID) {
 func (d *groupDelivery) assign(id stream.ID, count uint64) {
 	p := d.g.Assign(id, d.consumer)
 	p.Time, p.Count, d.consumer.Active = d.c.Now, count, d.c.Now
-	propagateClaim(d.c, d.key, d.g, id.Append(nil), p)
+	last := d.g.Last
+	if d.c.Speaks.Writes(deferredPositionSince) {
+		last = d.start
+	}
+	propagateClaim(d.c, d.key, d.g.Name, last, id.Append(nil), p)
 }
 
 // replyEntryWithStats replies with an entry in the form of CLAIM, which adds how long it was idle and how often it was delivered before.

@@ -38,6 +38,14 @@ func parseXgroupOptions(c *command.Ctx, create bool) (opt xgroupOptions, ok bool
 	return opt, true
 }
 
+// entriesReadIn returns the number of entries that the group has read. Redis 8.8 limits it to those that the stream ever had.
+func (o xgroupOptions) entriesReadIn(c *command.Ctx, s store.Stream) int64 {
+	if c.Speaks.Behaves(version.Redis88) {
+		return min(o.entriesRead, int64(s.Added))
+	}
+	return o.entriesRead
+}
+
 // lookupGroupStream finds the stream of an XGROUP sub-command. found is false if lookupGroupStream has replied with an error.
 func lookupGroupStream(c *command.Ctx) (s store.Stream, found bool) {
 	o, ok := lookupWrite(c, c.Argv[2], store.KindStream)
@@ -95,7 +103,7 @@ func xgroupCreate(c *command.Ctx) {
 		o = c.DB.Edit(key)
 		c.DB.Modified(key)
 	}
-	if streamOf(o).AddGroup(c.Arg(3), id, opt.entriesRead) == nil {
+	if streamOf(o).AddGroup(c.Arg(3), id, opt.entriesReadIn(c, streamOf(o))) == nil {
 		c.Error(command.ErrGroupExists)
 		return
 	}
@@ -128,7 +136,7 @@ func xgroupSetID(c *command.Ctx) {
 			return
 		}
 	}
-	g.Last, g.Read = id, opt.entriesRead
+	g.Last, g.Read = id, opt.entriesReadIn(c, s)
 	c.OK()
 	c.Notify('t', "xgroup-setid", c.Argv[2])
 	c.Dirty++
@@ -226,16 +234,16 @@ func xack(c *command.Ctx) {
 	c.Int(int64(acked))
 }
 
-// propagateClaim propagates which consumer has an entry now. The command has the same result however often it runs.
-func propagateClaim(c *command.Ctx, key []byte, g *stream.Group, id []byte, p *stream.Pending) {
+// propagateClaim propagates which consumer has an entry now, and the last ID of its group. The command has the same result however often it runs.
+func propagateClaim(c *command.Ctx, key []byte, group string, last stream.ID, id []byte, p *stream.Pending) {
 	if c.Unheard {
 		return
 	}
 	var room [3][maxIDLength]byte
-	c.Propagate([]byte("XCLAIM"), key, []byte(g.Name), []byte(p.Consumer.Name), []byte("0"), id,
+	c.Propagate([]byte("XCLAIM"), key, []byte(group), []byte(p.Consumer.Name), []byte("0"), id,
 		[]byte("TIME"), strconv.AppendInt(room[0][:0], p.Time, 10),
 		[]byte("RETRYCOUNT"), strconv.AppendInt(room[1][:0], int64(p.Count), 10),
-		[]byte("FORCE"), []byte("JUSTID"), []byte("LASTID"), g.Last.Append(room[2][:0]))
+		[]byte("FORCE"), []byte("JUSTID"), []byte("LASTID"), last.Append(room[2][:0]))
 }
 
 // propagateGroupPosition propagates how far a group has read.

@@ -4,6 +4,7 @@ import (
 	"redislab/node/command"
 	"redislab/node/store"
 	"redislab/node/stream"
+	"redislab/node/version"
 )
 
 // lookupInfoStream finds the stream of an XINFO sub-command. found is false if lookupInfoStream has replied with an error.
@@ -84,7 +85,7 @@ func replyGroupProgress(c *command.Ctx, g *stream.Group) {
 	c.BulkString("entries-read")
 	replyIntOrNull(c, g.Read, g.Read != stream.Unknown)
 	c.BulkString("lag")
-	lag, ok := g.Lag()
+	lag, ok := countingOf(c).Lag(g)
 	replyIntOrNull(c, lag, ok)
 }
 
@@ -127,6 +128,10 @@ func xinfoStream(c *command.Ctx) {
 
 // replyInfoHeader replies with the fields that both forms begin with. fields is the number of all fields in the reply.
 func replyInfoHeader(c *command.Ctx, s store.Stream, fields int) {
+	producers := c.Speaks.Behaves(version.Redis86)
+	if producers {
+		fields += 6
+	}
 	c.Map(fields)
 	c.BulkString("length")
 	c.Int(int64(s.Len()))
@@ -142,6 +147,17 @@ func replyInfoHeader(c *command.Ctx, s store.Stream, fields int) {
 	c.Int(int64(s.Added))
 	c.BulkString("recorded-first-entry-id")
 	replyID(c, s.First())
+	if !producers {
+		return
+	}
+	for _, limit := range [...]string{"idmp-duration", "idmp-maxsize"} {
+		c.BulkString(limit)
+		c.Int(c.Server.ConfigInt("stream-" + limit))
+	}
+	for _, counter := range [...]string{"pids-tracked", "iids-tracked", "iids-added", "iids-duplicates"} {
+		c.BulkString(counter)
+		c.Int(0) // XADD refuses idempotent producers
+	}
 }
 
 func replyFirstAndLast(c *command.Ctx, s store.Stream) {
@@ -170,7 +186,11 @@ func replyInfoFull(c *command.Ctx, s store.Stream, count int64) {
 	c.BulkString("groups")
 	c.Array(len(s.Groups()))
 	for _, g := range s.Groups() {
-		c.Map(7)
+		if c.Speaks.Behaves(version.Redis88) {
+			c.Map(8)
+		} else {
+			c.Map(7)
+		}
 		c.BulkString("name")
 		c.BulkString(g.Name)
 		replyGroupProgress(c, g)
@@ -196,6 +216,10 @@ func replyInfoFull(c *command.Ctx, s store.Stream, count int64) {
 func replyPendingList(c *command.Ctx, total int, count int64, walk stream.Walk, owner bool) {
 	c.BulkString("pel-count")
 	c.Int(int64(total))
+	if owner && c.Speaks.Behaves(version.Redis88) {
+		c.BulkString("nacked-count")
+		c.Int(0) // there is no XNACK
+	}
 	c.BulkString("pending")
 	mark, n := c.Defer(), int64(0)
 	walk(stream.ID{}, stream.MaxID, func(id stream.ID, p *stream.Pending) bool {

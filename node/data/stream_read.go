@@ -89,7 +89,12 @@ func (r *xreadOptions) parseOption(c *command.Ctx, i int) (last int, ok bool) {
 		r.count = max(r.count, 0)
 	case more >= 1 && isWord(a, "claim") && r.isReadGroup && c.Speaks.Offers(command.ReadGroupClaim):
 		r.claim = true
-		r.minIdle, ok = intArgInRange(c, i+1, 0, math.MaxInt64, command.ErrReadMinIdle)
+		if r.minIdle, ok = intArgWithError(c, i+1, command.ErrReadMinIdle); ok && r.minIdle < 0 {
+			c.Error(command.ErrReadMinIdleNegative)
+			return i, false
+		}
+	case more >= 1 && isWord(a, "claim") && c.Speaks.Behaves(command.ReadGroupClaim):
+		c.Error(command.ErrReadClaim)
 	case !r.isReadGroup && more >= 2 && isWord(a, "group"):
 		c.Error(command.ErrReadGroup)
 	case !r.isReadGroup && isWord(a, "noack"):
@@ -113,6 +118,8 @@ func (r *xreadOptions) parseStreams(c *command.Ctx, rest [][]byte) (ids [][]byte
 		c.Error(command.ErrReadUnbalanced)
 	case odd && r.isReadGroup:
 		c.Error(command.ErrReadGroupUnbalanced)
+	case odd && c.Speaks.Behaves(version.Redis88):
+		c.Error(command.ErrXReadUnbalanced88)
 	case odd:
 		c.Error(command.ErrXReadUnbalanced)
 	case r.isReadGroup && r.group == nil:
@@ -177,11 +184,14 @@ func (r *xreadOptions) idAfter(c *command.Ctx, arg []byte, o *store.Object) (id 
 		return undeliveredID, true
 	case !last && !newest:
 		return streamIDArg(c, arg)
-	case o == nil:
+	case o == nil, newest && streamOf(o).Len() == 0 && c.Speaks.Behaves(version.Valkey91|version.Redis88):
 		return id, true
 	case last:
 		return streamOf(o).Last, true
-	default: // as in Redis, this finds nothing if the entry with the last ID has been deleted
+	case c.Speaks.Behaves(version.Redis88):
+		id, _ = streamOf(o).Newest().Prev()
+		return id, true
+	default: // as in Redis 7.4, this finds nothing if the entry with the last ID has been deleted
 		if id, ok = streamOf(o).Last.Prev(); !ok {
 			c.Error(command.ErrReadNoLast)
 		}
@@ -205,7 +215,8 @@ func (r *xreadOptions) replyIfAvailable(c *command.Ctx, key []byte, s store.Stre
 		return true
 	}
 	if r.isReadGroup && c.Speaks.Behaves(activeTimeSince) {
-		r.newDelivery(c, key)
+		d := r.newDelivery(c, key)
+		d.finish()
 	}
 	return false
 }
@@ -222,6 +233,7 @@ func (r *xreadOptions) replyStream(c *command.Ctx, key []byte, s store.Stream, a
 		return
 	}
 	d := r.newDelivery(c, key)
+	defer d.finish()
 	if after == undeliveredID || !c.Speaks.Behaves(historyNotDirtySince) {
 		c.Dirty++
 	}

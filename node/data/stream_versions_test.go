@@ -70,3 +70,14 @@ func TestStreamConsumerTimes(t *testing.T) {
 		}
 	}
 }
+
+// Redis 8.8 propagates a new entry of an idempotent producer with its ID, and a duplicate as it came.
+func TestIdempotentEntriesFromMaster(t *testing.T) {
+	p := fixedClockPeerOf(t, version.All)
+	p.fromMaster = true
+	p.runAndDescribe("XADD s IDMP p i 1-1 a b; XADD s MAXLEN 0 IDMP p i * a c; XADD s IDMPAUTO p 2-1 a d; XADD s IDMPAUTO p * a d")
+	const want = "*2 *2 $3 1-1 *2 a b *2 $3 2-1 *2 a d"
+	if got := p.runAndDescribe("XRANGE s - +"); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

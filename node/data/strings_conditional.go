@@ -3,7 +3,6 @@ package data
 import (
 	"bytes"
 	"fmt"
-	"strconv"
 
 	"github.com/zeebo/xxh3"
 
@@ -37,6 +36,11 @@ func parseValueCondition(c *command.Ctx, i int) (t valueCondition, found bool) {
 	return t, t.operandIndex < len(c.Argv) && c.Speaks.Offers(since)
 }
 
+// mayReplace reports whether SET takes the condition although it already has one. Redis takes the last of the same kind.
+func (t valueCondition) mayReplace(c *command.Ctx, old valueCondition) bool {
+	return !c.Speaks.IsValkey() && t.byDigest == old.byDigest && t.negated == old.negated
+}
+
 // digestLength is the number of hexadecimal digits in a digest.
 const digestLength = 16
 
@@ -53,13 +57,14 @@ func (t valueCondition) holds(c *command.Ctx, o *store.Object) (met, ok bool) {
 	case !t.byDigest:
 		return bytes.Equal(o.Bytes(), operand) != t.negated, true
 	}
-	sum, err := strconv.ParseUint(string(operand), 16, 64)
-	if err != nil || len(operand) != digestLength {
+	if len(operand) != digestLength {
 		c.Error(command.ErrDigestFormat)
 		return false, false
 	}
-	return (xxh3.Hash(o.Bytes()) == sum) != t.negated, true
+	return isWord(operand, digestOf(o)) != t.negated, true
 }
+
+func digestOf(o *store.Object) string { return fmt.Sprintf("%0*x", digestLength, xxh3.Hash(o.Bytes())) }
 
 func digest(c *command.Ctx) {
 	o, ok := lookupRead(c, c.Argv[1], store.KindString)
@@ -68,22 +73,29 @@ func digest(c *command.Ctx) {
 	case o == nil:
 		c.Null()
 	default:
-		c.BulkString(fmt.Sprintf("%0*x", digestLength, xxh3.Hash(o.Bytes())))
+		c.BulkString(digestOf(o))
 	}
 }
 
 func delex(c *command.Ctx) {
-	switch len(c.Argv) {
-	case 2:
+	if len(c.Argv) == 2 {
 		deleteIf(c, valueCondition{})
-	case 4:
-		if t, found := parseValueCondition(c, 2); found {
-			deleteIf(c, t)
-		} else {
-			c.Error(command.ErrSyntax)
-		}
-	default:
+		return
+	}
+	if len(c.Argv) != 4 {
 		c.Error(command.WrongArity("delex"))
+		return
+	}
+	t, found := parseValueCondition(c, 2)
+	switch o := c.DB.Peek(c.Argv[1]); {
+	case o == nil:
+		c.Int(0)
+	case o.Kind() != store.KindString:
+		c.Error(command.ErrDelexType)
+	case !found:
+		c.Error(command.ErrDelexCondition)
+	default:
+		deleteIf(c, t)
 	}
 }
 
@@ -101,7 +113,9 @@ func deleteIf(c *command.Ctx, t valueCondition) {
 	case met && o != nil:
 		c.DB.Delete(key)
 		c.Changed('g', "del", key)
-		c.Propagate([]byte("DEL"), key)
+		if t.operandIndex > 0 || !c.Speaks.Writes(c.Spec.Added()) {
+			c.Propagate([]byte("DEL"), key)
+		}
 		c.Int(1)
 	default:
 		c.Int(0)

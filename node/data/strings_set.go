@@ -3,6 +3,7 @@ package data
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 
 	"redislab/node/command"
@@ -11,13 +12,15 @@ import (
 )
 
 const (
-	verbatimPXATSince      = version.Redis72  // SET with PXAT is propagated as it came
-	pastExpiryDeletesSince = version.Valkey80 // SET with a time in the past deletes the key, instead of storing one that has expired
+	verbatimPXATSince      = version.Redis72                    // SET with PXAT is propagated as it came
+	pastExpiryDeletesSince = version.Valkey80 | version.Redis88 // SET with a time in the past deletes the key, instead of storing one that has expired
+	pastExpiryExpiresSince = version.Valkey91                   // a key that gets a time in the past counts as expired, not as deleted
 )
 
-// setOptions are the options of SET, MSETEX and GETEX.
+// setOptions are the options of SET, MSETEX and GETEX, and of their relatives for hashes.
 type setOptions struct {
 	nx, xx, get, keepTTL, persist bool
+	fnx, fxx                      bool // of HSETEX
 	expireArgIndex                int  // index of the argument with the time, 0 if there is none
 	unit                          byte // 'e' EX, 'p' PX, 'E' EXAT, 'P' PXAT
 	condition                     valueCondition
@@ -30,6 +33,7 @@ const (
 	variantSet setVariant = iota
 	variantMsetex
 	variantGetex
+	variantHsetex
 )
 
 func set(c *command.Ctx) {
@@ -38,7 +42,7 @@ func set(c *command.Ctx) {
 		c.OK()
 		return
 	}
-	opt, ok := parseSetOptions(c, 3, variantSet)
+	opt, ok := parseSetOptions(c, 3, len(c.Argv), variantSet)
 	if ok {
 		setWithOptions(c, opt, 2)
 	}
@@ -56,8 +60,9 @@ func setWithOptions(c *command.Ctx, opt setOptions, value int) {
 			return
 		}
 	}
-	key, met := c.Argv[1], true
-	if opt.condition.operandIndex > 0 { // before GET replies, because the test may reply with an error
+	key := c.Argv[1]
+	met := !opt.forbidsSet(c, key)
+	if met && opt.condition.operandIndex > 0 { // before GET replies, because the test may reply with an error
 		var ok bool
 		if met, ok = opt.condition.holds(c, c.DB.Peek(key)); !ok {
 			return
@@ -66,7 +71,7 @@ func setWithOptions(c *command.Ctx, opt setOptions, value int) {
 	if opt.get && !replyString(c, key) {
 		return
 	}
-	if !met || opt.forbidsSet(c, key) {
+	if !met {
 		if !opt.get {
 			c.Null()
 		}
@@ -95,17 +100,24 @@ func (o *setOptions) store(c *command.Ctx, key, value []byte, at int64) {
 	} else {
 		c.DB.Put(key, c.Keys.NewString(value))
 	}
-	c.Changed('$', "set", key)
-	if o.expireArgIndex > 0 {
+	timed := o.expireArgIndex > 0
+	setFirst := !timed || c.Spec.Name != "msetex" || c.Speaks.IsValkey()
+	if setFirst {
+		c.Changed('$', "set", key)
+	}
+	if timed {
 		c.DB.SetExpire(key, at)
 		c.Notify('g', "expire", key)
+	}
+	if !setFirst {
+		c.Changed('$', "set", key)
 	}
 }
 
 // propagate replaces a SET that must not be propagated as it came.
 func (o *setOptions) propagate(c *command.Ctx, key, value []byte, at int64) {
 	switch {
-	case o.condition.operandIndex > 0:
+	case o.condition.operandIndex > 0 && !c.Speaks.Writes(command.SetIfEqual):
 		o.propagatePlain(c, key, value, at)
 	case o.unit == 'P' && c.Speaks.Writes(verbatimPXATSince) && c.ClientTime() == 0:
 	case o.expireArgIndex > 0:
@@ -127,6 +139,16 @@ func (o *setOptions) propagatePlain(c *command.Ctx, key, value []byte, at int64)
 	}
 }
 
+// withAbsoluteTime returns the command's arguments with PXAT at in place of its own time, unless that already is what a replica needs.
+func (o *setOptions) withAbsoluteTime(c *command.Ctx, at int64) [][]byte {
+	if o.expireArgIndex == 0 || o.unit == 'P' && c.ClientTime() == 0 {
+		return c.Argv
+	}
+	argv := slices.Clone(c.Argv)
+	argv[o.expireArgIndex-1], argv[o.expireArgIndex] = []byte("PXAT"), formatInt(at)
+	return argv
+}
+
 // propagateWithoutGet drops the GET option: nobody reads a replica's reply.
 func propagateWithoutGet(c *command.Ctx) {
 	argv := make([][]byte, 0, len(c.Argv))
@@ -138,19 +160,21 @@ func propagateWithoutGet(c *command.Ctx) {
 	c.Propagate(argv...)
 }
 
-// msetex propagates a SET for each key, which Redis 7.0 understands.
 func msetex(c *command.Ctx) {
-	n, ok := store.ParseInt(c.Argv[1])
-	switch {
-	case !ok || n < 1:
-		c.Error(command.ErrPairCount)
+	badCount, tooFew := command.ErrPairCount, command.ErrPairsMissing
+	if c.Speaks.IsValkey() {
+		badCount, tooFew = command.ErrPairCountValkey, command.ErrSyntax
+	}
+	n, ok := intArgInRange(c, 1, 1, math.MaxInt32, badCount)
+	if !ok {
 		return
-	case n > int64(len(c.Argv)-2)/2:
-		c.Error(command.ErrPairsMissing)
+	}
+	if n > int64(len(c.Argv)-2)/2 {
+		c.Error(tooFew)
 		return
 	}
 	end := 2 + 2*int(n)
-	opt, ok := parseSetOptions(c, end, variantMsetex)
+	opt, ok := parseSetOptions(c, end, len(c.Argv), variantMsetex)
 	var at int64
 	if ok && opt.expireArgIndex > 0 {
 		at, ok = parseExpireTime(c, opt)
@@ -164,17 +188,27 @@ func msetex(c *command.Ctx) {
 			return
 		}
 	}
+	known := c.Speaks.Writes(c.Spec.Added()) // by the replicas
 	for i := 2; i < end; i += 2 {
-		opt.store(c, c.Argv[i], c.Argv[i+1], at)
-		opt.propagatePlain(c, c.Argv[i], c.Argv[i+1], at)
+		if opt.store(c, c.Argv[i], c.Argv[i+1], at); !known {
+			opt.propagatePlain(c, c.Argv[i], c.Argv[i+1], at)
+		}
+	}
+	if known && (opt.unit != 'E' || c.Speaks.IsValkey() || c.ClientTime() != 0) { // Redis leaves EXAT as it is
+		c.Propagate(opt.withAbsoluteTime(c, at)...)
 	}
 	c.Int(1)
 }
 
 func getex(c *command.Ctx) {
-	opt, ok := parseSetOptions(c, 2, variantGetex)
+	opt, ok := parseSetOptions(c, 2, len(c.Argv), variantGetex)
 	if !ok {
 		return
+	}
+	if opt.expireArgIndex > 0 && c.Speaks.Behaves(version.Valkey91) { // it checks the time before the key
+		if _, ok = parseExpireTime(c, opt); !ok {
+			return
+		}
 	}
 	key := c.Argv[1]
 	o, ok := lookupRead(c, key, store.KindString)
@@ -213,15 +247,15 @@ func alreadyExpired(c *command.Ctx, at int64) bool {
 
 // deleteAsExpired deletes a key whose expiry was set to the past, if it exists.
 func deleteAsExpired(c *command.Ctx, key []byte) {
-	if c.DB.Exists(key) {
-		c.DB.Delete(key)
-		c.Changed('g', "del", key)
-		propagateDeletion(c, key)
+	if !c.DB.Exists(key) {
+		return
 	}
-}
-
-// propagateDeletion propagates the deletion of a key whose expiry was set to the past.
-func propagateDeletion(c *command.Ctx, key []byte) {
+	if c.DB.Delete(key); c.Speaks.Behaves(pastExpiryExpiresSince) {
+		c.Keys.Stats.Expired++
+		c.Changed('x', "expired", key)
+	} else {
+		c.Changed('g', "del", key)
+	}
 	name := "DEL"
 	if c.Server.ConfigBool("lazyfree-lazy-expire") {
 		name = "UNLINK"
@@ -229,17 +263,22 @@ func propagateDeletion(c *command.Ctx, key []byte) {
 	c.Propagate([]byte(name), key)
 }
 
-// parseSetOptions reads the options from argument i on.
-func parseSetOptions(c *command.Ctx, i int, form setVariant) (opt setOptions, ok bool) {
+// parseSetOptions reads the options from argument i up to argument end.
+func parseSetOptions(c *command.Ctx, i, end int, form setVariant) (opt setOptions, ok bool) {
 	getex := form == variantGetex
-	for ; i < len(c.Argv); i++ {
+	for ; i < end; i++ {
 		a := c.Argv[i]
 		timed, compares := opt.expireArgIndex > 0, opt.condition.operandIndex > 0
+		exclusive := compares && c.Speaks.IsValkey() // Redis takes NX and XX after a condition, though not before one
 		switch {
-		case !getex && isWord(a, "nx") && !opt.xx && !compares:
+		case !getex && isWord(a, "nx") && !opt.xx && !exclusive:
 			opt.nx = true
-		case !getex && isWord(a, "xx") && !opt.nx && !compares:
+		case !getex && isWord(a, "xx") && !opt.nx && !exclusive:
 			opt.xx = true
+		case form == variantHsetex && isWord(a, "fnx") && !opt.fxx:
+			opt.fnx = true
+		case form == variantHsetex && isWord(a, "fxx") && !opt.fnx:
+			opt.fxx = true
 		case form == variantSet && isWord(a, "get"):
 			opt.get = true
 		case !getex && isWord(a, "keepttl") && !timed:
@@ -248,13 +287,14 @@ func parseSetOptions(c *command.Ctx, i int, form setVariant) (opt setOptions, ok
 			opt.persist = true
 		default:
 			unit := expireUnit(a)
-			if unit == 0 && form == variantSet && !opt.nx && !opt.xx && !compares {
-				if opt.condition, ok = parseValueCondition(c, i); ok {
+			if unit == 0 && form == variantSet && !opt.nx && !opt.xx {
+				if t, found := parseValueCondition(c, i); found && (!compares || t.mayReplace(c, opt.condition)) {
+					opt.condition = t
 					i++
 					continue
 				}
 			}
-			if unit == 0 || i+1 == len(c.Argv) || opt.keepTTL || opt.persist || timed && unit != opt.unit {
+			if unit == 0 || i+1 == end || opt.keepTTL || opt.persist || timed && unit != opt.unit {
 				c.Error(command.ErrSyntax)
 				return opt, false
 			}

@@ -3,7 +3,9 @@ package data
 import (
 	"crypto/sha256"
 	"fmt"
+	"regexp"
 	"slices"
+	"sort"
 	"strconv"
 	"strings"
 	"testing"
@@ -17,6 +19,7 @@ import (
 const (
 	randomBlocks = 200
 	blockLength  = 1000 // commands
+	lapseMs      = 3
 )
 
 // TestRandomVersions sends 200,000 random commands to each of the newest real servers. Each block of commands begins on an empty
@@ -27,29 +30,52 @@ func TestRandomVersions(t *testing.T) {
 	if !testset.Full() {
 		blocks /= 20
 	}
-	for _, v := range []version.Version{version.Redis74, version.Valkey80} {
+	for _, v := range []version.Version{version.Redis74, version.Valkey80, version.Redis88, version.Valkey91} {
 		t.Run(v.String(), func(t *testing.T) {
 			t.Parallel()
 			said, real, families := recording.OpenOf(t, v), startOracle(t, v), familiesOf(v)
 			for number, failed := 0, 0; number < blocks && failed < 10; number++ {
-				b := randomBlock(number, families)
+				b := randomBlock(number, v, families)
 				got := b.runOurs(t, v)
-				var want blockOutcome
-				sum := said.Answer(fmt.Sprint("block ", number), func() string {
-					want = b.runReal(t, real)
-					return want.checksum()
-				})
+				sum := said.Answer(fmt.Sprint("block ", number), func() string { return b.runReal(t, real).checksum() })
 				switch {
 				case sum == got.checksum():
 					continue
 				case real == nil:
 					t.Errorf("block %d differs from the recording: with %s among %s, this test names the command", number, v.Title(), recording.ServersVariable)
 				default:
-					t.Errorf("block %d, RESP%d: %s", number, b.proto, b.difference(got, want))
+					t.Errorf("block %d, RESP%d: %s", number, b.proto, b.difference(t, v, real))
 				}
 				failed++
 			}
 		})
+	}
+}
+
+// TestDefaultRepliesLikeRedis88 compares the replies to what Redis 7.4 lacks with those of "speaks 8.8", which TestRandomVersions checks.
+func TestDefaultRepliesLikeRedis88(t *testing.T) {
+	later := regexp.MustCompile(`^(HGETEX|HSETEX|HGETDEL|MSETEX|DELEX|DIGEST|XDELEX|XACKDEL|BITOP (DIFF|andor|ONE))|^SET .* IF|KEEPREF|DELREF|ACKED|AGGREGATE COUNT|^XREADGROUP .* CLAIM`)
+	// The default takes these as Redis 7.4 or Valkey does, so the data would differ.
+	skipped := regexp.MustCompile(`^XSETID|^HP?EXPIRE.* (FIELDS .*|[NXGL][XT] )[NXGL][XT]\b|^HSETEX .* [NX]X\b`)
+	families, blocks, compared := familiesOf(version.Redis88), randomBlocks, 0
+	if !testset.Full() {
+		blocks = len(families)
+	}
+	for number := range blocks {
+		b := randomBlock(number, version.Redis88, families)
+		b.steps = slices.DeleteFunc(b.steps, func(s blockStep) bool { return skipped.MatchString(s.line) })
+		got, want := b.runOurs(t, version.All), b.runOurs(t, version.Redis88)
+		for i, s := range b.steps {
+			if !later.MatchString(s.line) {
+				continue
+			}
+			if compared++; got.replies[i] != want.replies[i] {
+				t.Fatalf("block %d, step %d: %s\n got %q\nwant %q\nafter %s", number, i, s.line, got.replies[i], want.replies[i], b.historyOf(i))
+			}
+		}
+	}
+	if compared < 50*blocks {
+		t.Errorf("compared %d replies, want at least 50 in a block", compared)
 	}
 }
 
@@ -60,7 +86,7 @@ type commandBlock struct {
 }
 
 // blockStep is a step of a script: see script for the modes. Here, "near" leaves out all times that depend on the clock, and "scan" is
-// the reply of a scan with its elements in any order.
+// the reply of a scan with its elements in any order. "idle" leaves out idle times. After a step with the mode "lapse", lapseMs pass.
 type blockStep struct {
 	mode, line string
 	argv       [][]byte
@@ -98,6 +124,9 @@ func (b *commandBlock) runOurs(t *testing.T, v version.Version) (o blockOutcome)
 			continue
 		}
 		o.replies = append(o.replies, s.comparable(p.do(s.argv)))
+		if s.mode == "lapse" {
+			p.clockOffsetMs += lapseMs
+		}
 	}
 	o.propagated, o.events, o.changes = withoutClock(p.propagated), p.events, p.dirty
 	return o
@@ -112,6 +141,8 @@ func (b *commandBlock) runReal(t *testing.T, real *oracle) (o blockOutcome) {
 			pipeline = resp.AppendCommand(pipeline, "CONFIG", "SET", argv[0], argv[1])
 		case "nb":
 			pipeline = resp.AppendCommand(resp.AppendCommand(resp.AppendCommand(pipeline, "MULTI"), argv...), "EXEC")
+		case "lapse":
+			pipeline = resp.AppendCommand(resp.AppendCommand(pipeline, argv...), "DEBUG", "SLEEP", fmt.Sprint(lapseMs/1000.0))
 		default:
 			pipeline = resp.AppendCommand(pipeline, argv...)
 		}
@@ -122,9 +153,12 @@ func (b *commandBlock) runReal(t *testing.T, real *oracle) (o blockOutcome) {
 	}
 	for _, s := range b.steps {
 		reply := l.readReply(t)
-		if s.mode == "nb" {
+		switch s.mode {
+		case "nb":
 			l.readReply(t) // QUEUED
 			reply = l.readReply(t)[len("*1\r\n"):]
+		case "lapse":
+			l.readReply(t)
 		}
 		o.replies = append(o.replies, s.comparable(reply))
 	}
@@ -144,6 +178,8 @@ func (s blockStep) comparable(reply []byte) string {
 			}
 		}
 		return strings.Join(lines, "\r\n")
+	case s.mode == "idle":
+		return idlePattern.ReplaceAllString(string(reply), "\n:idle\r\n:")
 	case s.mode == "scan" && reply[0] == '*':
 		_, parts := splitAggregate(reply)
 		mode := "pairs"
@@ -154,6 +190,9 @@ func (s blockStep) comparable(reply []byte) string {
 	}
 	return normalizeReply(s.mode, reply)
 }
+
+// idlePattern is the first of the two numbers that XREADGROUP CLAIM adds to an entry.
+var idlePattern = regexp.MustCompile(`\n:\d+\r\n:`)
 
 // farFuture begins each absolute time of the templates that is not in the past. It is in the year 3021.
 const farFuture = "33177117"
@@ -182,35 +221,42 @@ func withoutClock(commands []string) []string {
 	return commands
 }
 
-// difference describes the first thing in which two outcomes of the block differ.
-func (b *commandBlock) difference(got, want blockOutcome) string {
-	if at := firstUnequal(got.replies, want.replies); at >= 0 {
-		var before []string // the limits of that moment, and the last commands with one of the same keys
-		limits, commands := map[string]bool{}, 0
-		for _, s := range slices.Backward(b.steps[:at]) {
-			switch name := string(s.argv[0]); {
-			case s.mode == "config" && !limits[name]:
-				limits[name] = true
-			case s.mode != "config" && commands < 8 && sharesKey(s, b.steps[at]):
-				commands++
-			default:
-				continue
-			}
-			before = append(before, fmt.Sprintf("%.100s", s.line))
-		}
-		slices.Reverse(before)
-		return fmt.Sprintf("step %d: %.200s\n got %.600q\nwant %.600q\nafter %s", at, b.steps[at].line, got.replies[at], want.replies[at], strings.Join(before, " | "))
+// difference finds the first step after which the outcomes of the block differ, and describes what that step did.
+func (b *commandBlock) difference(t *testing.T, v version.Version, real *oracle) string {
+	outcomes := func(steps int) (got, want blockOutcome) {
+		head := commandBlock{b.proto, b.steps[:steps]}
+		return head.runOurs(t, v), head.runReal(t, real)
 	}
-	for _, part := range []struct {
-		name      string
-		got, want []string
-	}{{"propagated", got.propagated, want.propagated}, {"events", got.events, want.events}} {
-		if at := firstUnequal(part.got, part.want); at >= 0 {
-			near := func(all []string) []string { return all[max(at-2, 0):min(at+2, len(all))] }
-			return fmt.Sprintf("%s, number %d:\n got %.200q\nwant %.200q", part.name, at, near(part.got), near(part.want))
-		}
+	at := sort.Search(len(b.steps)-1, func(i int) bool {
+		got, want := outcomes(i + 1)
+		return got.checksum() != want.checksum()
+	})
+	before, _ := outcomes(at)
+	got, want := outcomes(at + 1)
+	describe := func(o blockOutcome) string {
+		return fmt.Sprintf("%.900q, propagated %.200q, events %q, %d changes", o.replies[at], o.propagated[min(len(before.propagated), len(o.propagated)):],
+			o.events[min(len(before.events), len(o.events)):], o.changes-before.changes)
 	}
-	return fmt.Sprintf("changes: got %d want %d", got.changes, want.changes)
+	return fmt.Sprintf("step %d: %.200s\n got %s\nwant %s\nafter %s", at, b.steps[at].line, describe(got), describe(want), b.historyOf(at))
+}
+
+// historyOf returns the limits at the moment of a step, and the last commands with one of the same keys.
+func (b *commandBlock) historyOf(at int) string {
+	var before []string
+	limits, commands := map[string]bool{}, 0
+	for _, s := range slices.Backward(b.steps[:at]) {
+		switch name := string(s.argv[0]); {
+		case s.mode == "config" && !limits[name]:
+			limits[name] = true
+		case s.mode != "config" && commands < 8 && sharesKey(s, b.steps[at]):
+			commands++
+		default:
+			continue
+		}
+		before = append(before, fmt.Sprintf("%.100s", s.line))
+	}
+	slices.Reverse(before)
+	return strings.Join(before, " | ")
 }
 
 // sharesKey guesses that the key of a command is its first argument, or the second one after a sub-command or a number.
@@ -218,16 +264,4 @@ func sharesKey(earlier, s blockStep) bool {
 	return slices.ContainsFunc(s.argv[1:min(3, len(s.argv))], func(key []byte) bool {
 		return len(key) > 0 && key[0] >= 'a' && slices.Contains(words(earlier.argv), string(key))
 	})
-}
-
-// firstUnequal returns the first index at which two lists differ, or -1.
-func firstUnequal(a, b []string) int {
-	at := 0
-	for at < min(len(a), len(b)) && a[at] == b[at] {
-		at++
-	}
-	if at == len(a) && at == len(b) {
-		return -1
-	}
-	return at
 }

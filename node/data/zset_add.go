@@ -65,7 +65,7 @@ func zadd(c *command.Ctx, opt zaddOptions) {
 	var few [8]float64
 	scores := few[:0]
 	for i := first; i < len(c.Argv); i += 2 {
-		s, ok := parseDouble(c.Argv[i])
+		s, ok := parseDouble(c.Speaks, c.Argv[i])
 		if !ok {
 			c.Error(command.ErrNotFloat)
 			return

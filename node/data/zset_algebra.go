@@ -24,6 +24,7 @@ type zsetOp struct {
 	storeEvent string // event of a …STORE command, "" for the others
 	countOnly  bool   // ZINTERCARD
 	sources    []zsetSource
+	counts     bool // AGGREGATE COUNT: each score counts as 1
 	aggregate  func(a, b float64) float64
 	withScores bool
 	limit      int64
@@ -134,14 +135,16 @@ func (op *zsetOp) parseOptions(c *command.Ctx, i int) (ok bool) {
 		switch {
 		case weighted && left > len(op.sources) && isWord(a, "weights"):
 			for j := range op.sources {
-				if op.sources[j].weight, ok = parseDouble(c.Argv[i+1+j]); !ok {
+				if op.sources[j].weight, ok = parseDouble(c.Speaks, c.Argv[i+1+j]); !ok {
 					c.Error("ERR weight value is not a float")
 					return false
 				}
 			}
 			i += 1 + len(op.sources)
 		case weighted && left >= 2 && isWord(a, "aggregate"):
-			if op.aggregate = aggregateOf(c.Argv[i+1]); op.aggregate == nil {
+			if op.counts = isWord(c.Argv[i+1], "count") && c.Speaks.Offers(command.AggregateCount); op.counts {
+				op.aggregate = sumScores
+			} else if op.aggregate = aggregateOf(c.Argv[i+1]); op.aggregate == nil {
 				c.Error(command.ErrSyntax)
 				return false
 			}
@@ -160,6 +163,13 @@ func (op *zsetOp) parseOptions(c *command.Ctx, i int) (ok bool) {
 		}
 	}
 	return true
+}
+
+func (op *zsetOp) weighted(score, weight float64) float64 {
+	if op.counts {
+		return weight
+	}
+	return score * weight
 }
 
 func aggregateOf(word []byte) func(a, b float64) float64 {
@@ -219,7 +229,7 @@ func (op *zsetOp) result(lim *store.Limits) *store.ZSet {
 		op.sortBySize()
 		for _, s := range op.sources {
 			s.each(func(m []byte, score float64) bool {
-				score = zeroForNaN(score * s.weight)
+				score = zeroForNaN(op.weighted(score, s.weight))
 				out.Change(lim, m, func(old float64, exists bool) (float64, bool) {
 					if exists {
 						score = op.aggregate(old, score)
@@ -245,7 +255,7 @@ func (op *zsetOp) intersect(fn func(member []byte, score float64) bool) {
 	op.sortBySize()
 	first := op.sources[0]
 	first.each(func(m []byte, own float64) bool {
-		score := zeroForNaN(own * first.weight)
+		score := zeroForNaN(op.weighted(own, first.weight))
 		for _, s := range op.sources[1:] {
 			other, exists := own, true
 			if s.value != first.value { // a value must not be read while it is being walked
@@ -254,7 +264,7 @@ func (op *zsetOp) intersect(fn func(member []byte, score float64) bool) {
 			if !exists {
 				return true
 			}
-			score = op.aggregate(score, other*s.weight)
+			score = op.aggregate(score, op.weighted(other, s.weight))
 		}
 		return fn(m, score)
 	})

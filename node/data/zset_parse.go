@@ -8,21 +8,37 @@ import (
 	"strings"
 
 	"redislab/node/store"
+	"redislab/node/version"
 )
 
 // parseDouble reads a number as Redis reads scores and weights: the whole text, without leading blanks, no NaN, nothing too big
 // or too small for a double.
-func parseDouble(b []byte) (f float64, ok bool) {
+func parseDouble(v version.Version, b []byte) (f float64, ok bool) {
 	if n, ok := store.ParseInt(b); ok && n > -1<<53 && n < 1<<53 {
 		return float64(n), true
 	}
 	f, exact, ok := strtod(string(b))
-	return f, ok && exact && !math.IsNaN(f)
+	exact = exact || f == 0 && v.Behaves(version.Redis88) && roundsToZero(b)
+	return f, ok && exact && !math.IsNaN(f) && !refusesForm(v, b)
+}
+
+// roundsToZero reports whether Redis 8.8 takes a number that is too small for a double as 0. That depends on the power of ten of its last digit.
+func roundsToZero(b []byte) bool {
+	const lowestPower = -342
+	digits, exponent, _ := strings.Cut(strings.ToLower(string(b)), "e")
+	_, fraction, _ := strings.Cut(digits, ".")
+	power, err := strconv.Atoi(exponent)
+	return err == nil && power >= lowestPower+len(fraction)
+}
+
+// refusesForm reports whether a version refuses a number that C's strtod reads: Valkey 9.1 takes neither leading blanks nor hexadecimal digits.
+func refusesForm(v version.Version, b []byte) bool {
+	return v.Behaves(version.Valkey91) && bytes.ContainsAny(b, "xX \t\n\v\f\r")
 }
 
 // parseScoreBound reads a number as the ends of score intervals are read, like C's strtod: leading blanks are allowed, "" is 0, and
 // the text ends at a zero byte.
-func parseScoreBound(b []byte) (f float64, ok bool) {
+func parseScoreBound(v version.Version, b []byte) (f float64, ok bool) {
 	if at := bytes.IndexByte(b, 0); at >= 0 {
 		b = b[:at]
 	}
@@ -30,7 +46,7 @@ func parseScoreBound(b []byte) (f float64, ok bool) {
 		return 0, true
 	}
 	f, _, ok = strtod(strings.TrimLeft(string(b), " \t\n\v\f\r"))
-	return f, ok && !math.IsNaN(f)
+	return f, ok && !math.IsNaN(f) && !refusesForm(v, b)
 }
 
 // strtod is like C's. exact is false if the number was too big (f is infinite) or too small (f is 0).
@@ -67,13 +83,13 @@ func isZero(s string, decimal bool) bool {
 }
 
 // parseScoreRange reads the ends of an interval of scores. A leading "(" excludes an end.
-func parseScoreRange(low, high []byte) (r store.ScoreRange, ok bool) {
+func parseScoreRange(v version.Version, low, high []byte) (r store.ScoreRange, ok bool) {
 	low, r.MinEx = bytes.CutPrefix(low, []byte("("))
 	high, r.MaxEx = bytes.CutPrefix(high, []byte("("))
-	if r.Min, ok = parseScoreBound(low); !ok {
+	if r.Min, ok = parseScoreBound(v, low); !ok {
 		return r, false
 	}
-	r.Max, ok = parseScoreBound(high)
+	r.Max, ok = parseScoreBound(v, high)
 	return r, ok
 }
 

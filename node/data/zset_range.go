@@ -32,7 +32,7 @@ type rangeFinder func(z *store.ZSet) store.Span
 func rangeArgs(c *command.Ctx, by rangeType, i, j int) (find rangeFinder, ok bool) {
 	switch by {
 	case byScore:
-		r, ok := parseScoreRange(c.Argv[i], c.Argv[j])
+		r, ok := parseScoreRange(c.Speaks, c.Argv[i], c.Argv[j])
 		if !ok {
 			c.Error(command.ErrMinMaxFloat)
 		}
@@ -175,7 +175,7 @@ func zrange(c *command.Ctx, f zrangeOptions) {
 	var start, n int
 	if o != nil {
 		z = zsetOf(o)
-		start, n = f.applyLimit(z, find, c.Speaks.Behaves(negativeOffsetSince) && z.Encoding() == "skiplist")
+		start, n = f.applyLimit(z, find, c.Speaks.Behaves(negativeOffsetSince) && !c.Speaks.Behaves(version.Redis88) && z.Encoding() == "skiplist")
 	}
 	if f.store {
 		storeRange(c, f, z, start, n)
@@ -192,6 +192,7 @@ func zrange(c *command.Ctx, f zrangeOptions) {
 }
 
 // negativeOffsetSince is the release since which a negative offset of LIMIT counts from the end of the range, though only in a skiplist.
+// Redis 8.8 has dropped that again.
 const negativeOffsetSince = version.Redis74 | version.Valkey80
 
 // applyLimit returns where the range begins, in its order, and how many members of it LIMIT leaves.

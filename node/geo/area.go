@@ -2,7 +2,7 @@ package geo
 
 import "math"
 
-// Area is a circle or a box around a place.
+// Area is a circle or a box around a place, or a polygon.
 type Area struct {
 	center        Point
 	centerLatCos  float64 // of the centre's latitude
@@ -11,6 +11,7 @@ type Area struct {
 	radius        float64 // in metres; for a box, from its centre to a corner
 	width, height float64 // in metres; for a circle, its diameter
 	isBox         bool
+	vertices      []Point // of a polygon
 }
 
 // Circle returns the area within radius metres of center.
@@ -26,6 +27,35 @@ func Box(center Point, width, height float64) Area {
 	a := Area{center: center, radius: math.Sqrt(float64(width/2*(width/2)) + float64(height/2*(height/2))), width: width, height: height, isBox: true}
 	a.setCorners()
 	return a
+}
+
+// Polygon returns the area within at least three vertices, whose edges are straight lines in longitude and latitude. Its centre is the mean
+// direction of the vertices from the centre of the earth.
+func Polygon(vertices []Point) Area {
+	var x, y, z float64
+	for _, v := range vertices {
+		lon, lat := v.Lon*radiansPerDegree, v.Lat*radiansPerDegree
+		x, y, z = x+float64(math.Cos(lat)*math.Cos(lon)), y+float64(math.Cos(lat)*math.Sin(lon)), z+math.Sin(lat)
+	}
+	a := Area{center: Point{math.Atan2(y, x) / radiansPerDegree, math.Atan2(z, math.Hypot(x, y)) / radiansPerDegree}, vertices: vertices}
+	lon, lat := a.bounds()
+	for _, corner := range [...]Point{{lon.min, lat.min}, {lon.min, lat.max}, {lon.max, lat.min}, {lon.max, lat.max}} {
+		a.radius = max(a.radius, Distance(a.center, corner))
+	}
+	a.setCorners()
+	return a
+}
+
+// encloses reports whether a line from p to the east crosses an odd number of a polygon's edges.
+func (a *Area) encloses(p Point) (odd bool) {
+	from := a.vertices[len(a.vertices)-1]
+	for _, to := range a.vertices {
+		if (from.Lat > p.Lat) != (to.Lat > p.Lat) && p.Lon < to.Lon+(from.Lon-to.Lon)*(p.Lat-to.Lat)/(from.Lat-to.Lat) {
+			odd = !odd
+		}
+		from = to
+	}
+	return odd
 }
 
 // setCorners finds the rows and columns of the grid between which the area lies. These are all of them if the area may reach round the
@@ -58,6 +88,9 @@ func (a *Area) Find(score uint64) (p Point, distance float64, within bool) {
 
 // Contains reports whether a place is within the area and, if so, how far it is from the centre.
 func (a *Area) Contains(p Point) (distance float64, within bool) {
+	if a.vertices != nil {
+		return Distance(a.center, p), a.encloses(p)
+	}
 	if !a.isBox {
 		if latDistance(a.center.Lat, p.Lat) > a.radius*1.000001 {
 			return 0, false
@@ -77,6 +110,13 @@ func (a *Area) Contains(p Point) (distance float64, within bool) {
 
 // bounds returns the degrees that the area extends to.
 func (a Area) bounds() (lon, lat degreeRange) {
+	if a.vertices != nil {
+		lon, lat = degreeRange{math.Inf(1), math.Inf(-1)}, degreeRange{math.Inf(1), math.Inf(-1)}
+		for _, v := range a.vertices {
+			lon, lat = degreeRange{min(lon.min, v.Lon), max(lon.max, v.Lon)}, degreeRange{min(lat.min, v.Lat), max(lat.max, v.Lat)}
+		}
+		return lon, lat
+	}
 	up := a.height / 2 / earthRadius / radiansPerDegree
 	// Circles of latitude are shortest on the side of the pole.
 	wide := a.center.Lat + up

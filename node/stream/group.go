@@ -17,6 +17,7 @@ type Group struct {
 	s         *Stream
 	consumers []*Consumer
 	pending   sortedMap[Pending]
+	assigned  uint64 // calls of Assign so far
 }
 
 // Unknown is the value of Group.Read if the number is not known.
@@ -44,6 +45,8 @@ type Pending struct {
 	Consumer *Consumer
 	Time     int64  // of the last delivery
 	Count    uint64 // number of deliveries
+
+	order uint64 // of the last delivery among those of the group
 }
 
 func (p Pending) clone() Pending { return p }
@@ -51,7 +54,7 @@ func (p Pending) clone() Pending { return p }
 const (
 	groupOverhead    = 160
 	consumerOverhead = 112
-	pendingOverhead  = 40 + 16 // in the group and at the consumer
+	pendingOverhead  = 48 + 16 // in the group and at the consumer
 )
 
 // Groups returns all groups, sorted by name.

@@ -22,10 +22,10 @@ func (s *Stream) Unneeded(t Trim) (front int, scattered []ID) {
 		if t.stopsAt(left, r.ID) {
 			break
 		}
-		if t.Approx && r.block != in {
+		if r.block != in {
 			in = r.block
 			live, _ := r.b.entryCounts()
-			if t.Limit > 0 && int64(s.length-left)+live > t.Limit || !t.dropsBlock(left, s.blocks.at(in).id, r.b, uint64(live)) {
+			if t.Limit > 0 && int64(s.length-left)+live > t.Limit || t.Approx && !t.dropsBlock(left, s.blocks.at(in).id, r.b, uint64(live)) {
 				break
 			}
 		}
@@ -46,14 +46,16 @@ func (s *Stream) Unneeded(t Trim) (front int, scattered []ID) {
 // Idle returns the pending entries that still exist and were delivered at least minIdle ago, the longest idle first. It returns at most
 // count of them, or all if count is 0. It looks at every pending entry.
 func (g *Group) Idle(now, minIdle, count int64) (ids []ID) {
-	var idle []item[int64]
+	var idle []item[Pending]
 	g.Between(ID{}, MaxID, func(id ID, p *Pending) bool {
 		if p.Idle(now) >= minIdle {
-			idle = append(idle, item[int64]{p.Time, id})
+			idle = append(idle, item[Pending]{*p, id})
 		}
 		return true
 	})
-	slices.SortFunc(idle, func(a, b item[int64]) int { return cmp.Or(cmp.Compare(a.val, b.val), a.id.Compare(b.id)) })
+	slices.SortFunc(idle, func(a, b item[Pending]) int {
+		return cmp.Or(cmp.Compare(a.val.Time, b.val.Time), cmp.Compare(a.val.order, b.val.order))
+	})
 	for _, it := range idle {
 		if !g.s.Has(it.id) {
 			continue

@@ -19,6 +19,8 @@ func (g *Group) Ends() (first, last ID) {
 // for the consumer.
 func (g *Group) Assign(id ID, c *Consumer) *Pending {
 	p, added := g.pending.insert(id, Pending{Consumer: c})
+	g.assigned++
+	p.order = g.assigned
 	switch {
 	case added:
 		g.s.groupBytes += pendingOverhead
