@@ -88,6 +88,7 @@ func (c *client) flagLetters() string {
 		{c.hasFlag(flagMonitor), 'O'},
 		{c.isReplica(), 'S'},
 		{c.hasFlag(flagMaster), 'M'},
+		{c.hasFlag(flagSlotImport), 'i'},
 		{c.n.pubsub.Count(c) > 0, 'P'},
 		{c.multi != nil, 'x'},
 		{c.block != nil, 'b'},

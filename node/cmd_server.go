@@ -38,6 +38,7 @@ func (n *Node) cmdTime(ctx *command.Ctx) {
 func (n *Node) emptyDB(db *store.DB) int {
 	n.watchers.touchAll(db, nil)
 	n.markAllKeysReady(db.ID)
+	n.failSlotMigrations()
 	return db.Flush()
 }
 

@@ -45,7 +45,7 @@ func (n *Node) writeLoadingInfo(t *infoText) {
 func (n *Node) beginLoad(ctx context.Context, total int64) *persist.Load {
 	l := &persist.Load{
 		Gate: n.host, Keyspace: n.ks, Context: ctx, KeepExpired: n.startsAsReplica(), NoChecksum: n.skipsChecksums(),
-		Since: n.now, Total: total, Library: n.libraryLoader(&n.functions.set), BadVersion: n.warnRDBTooNew,
+		Since: n.now, Total: total, Library: n.libraryLoader(&n.functions.set), BadVersion: n.warnRDBTooNew, SlotImport: n.resetSlotImports(),
 		Pace: func() persist.Pace {
 			return persist.Pace{KeyDelay: n.directives.Int("key-load-delay"), Interval: n.directives.Int("loading-process-events-interval-bytes")}
 		},

@@ -69,7 +69,7 @@ func (n *Node) beginSnapshotOf(purpose persist.Purpose, commands bool, omits rdb
 	n.finishForkCopy()
 	policy := n.settings.maxmemoryPolicy
 	r := persist.BeginSnapshot(n.host, keys, n.now, persist.SnapshotConfig{
-		Purpose: purpose, Commands: commands, Aux: n.rdbAuxFields(purpose), Libraries: libraries,
+		Purpose: purpose, Commands: commands, Aux: n.rdbAuxFields(purpose), Libraries: libraries, Imports: n.slotImports(),
 		RDB:         rdb.Options{Compress: n.directives.Bool("rdbcompression"), Checksum: n.directives.Bool("rdbchecksum"), Version: cmp.Or(omits.format, data.DefaultRDBVersion(n.version))},
 		KeepVersion: omits.format != 0,
 		Freq:        policy == "allkeys-lfu" || policy == "volatile-lfu",
@@ -98,7 +98,7 @@ func (n *Node) rdbAuxFields(purpose persist.Purpose) [][2]string {
 		aux = append(aux, [2]string{"repl-stream-db", strconv.Itoa(stream)},
 			[2]string{"repl-id", n.replHistory.ID}, [2]string{"repl-offset", strconv.FormatInt(n.replHistory.Offset, 10)})
 	}
-	return append(aux, [2]string{"aof-base", "0"})
+	return append(append(aux, [2]string{"aof-base", "0"}), n.openSlotsAux(purpose)...)
 }
 
 // endSnapshot ends a snapshot. The caller holds the lock.

@@ -273,6 +273,7 @@ func (l *masterLink) loadReceived(tmp string, sameHistory bool, done func(db int
 	load := n.beginLoad(l.ctx, fileSize(f))
 	load.KeepExpired, load.Pulse = true, l.keepaliveFunc()
 	loaded := func() {
+		n.adoptOpenSlots(load.Aux)
 		// A master that is itself a replica passes on a stream whose last SELECT was long ago: only the file tells the database.
 		db, _ := strconv.Atoi(load.Aux["repl-stream-db"])
 		if fromMemory {
