@@ -1,7 +1,9 @@
 package lab
 
 import (
+	"cmp"
 	"context"
+	"runtime"
 	"net"
 	"slices"
 
@@ -49,7 +51,11 @@ func (n *Node) Client(opts ...func(*redis.Options)) *redis.Client {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.client == nil {
-		n.client = closeWithLab(n.lab, redis.NewClient(n.ClientOptions(ClientEnd)))
+		o := n.ClientOptions(ClientEnd)
+		if n.spec.Cluster { // MoveSlots may use a connection for each open slot
+			o.PoolSize = cmp.Or(o.PoolSize, max(maxOpenSlots, 10*runtime.GOMAXPROCS(0)))
+		}
+		n.client = closeWithLab(n.lab, redis.NewClient(o))
 	}
 	return n.client
 }

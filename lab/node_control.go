@@ -92,12 +92,20 @@ func (n *Node) launchLocked(ctx context.Context) error {
 	return nil
 }
 
-// logTail returns the end of a node's log, for an error about it.
+// logTail returns the end of a node's log, up to the reason of a crash, for an error about it.
 func logTail(logs []string) say.Text {
 	if len(logs) == 0 {
 		return say.Text{}
 	}
-
+	for i, line := range slices.Backward(logs) { // a crash report has a hundred lines after the reason
+		if strings.Contains(line, "Guru Meditation:") {
+			logs = logs[:i+1]
+			break
+		}
+		if strings.Contains(line, " is starting ") {
+			break
+		}
+	}
 	return say.Textf("; its log ends:\n  %s", "；日志的最后几行：\n  %s", strings.Join(lastN(logs, 5), "\n  "))
 }
 

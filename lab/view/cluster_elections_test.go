@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"redislab/node/event"
 )
 
 // clusterEvents returns the events that lines like "1.2 node-3 cluster.pfail node=node-1 role=master" describe.
@@ -87,6 +89,19 @@ func TestElections(t *testing.T) {
 		got := stageLines(Elections(clusterEvents(t, c.events)))
 		if diff := cmp.Diff(c.want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", c.name, diff)
+		}
+	}
+}
+
+func TestValkey81VotesAgainAtOnce(t *testing.T) {
+	now := time.Now()
+	v := ParseCluster("", "aa 127.0.0.1:1@2 master,fail - 0 0 1 connected 0-16383\nbb 127.0.0.1:3@4 slave aa 0 0 1 connected\n")
+	v.NameNodes(map[string]string{"aa": "a", "bb": "b"}, []string{"a", "b"})
+	voted := []Event{{At: now, Node: "c", Kind: event.ClusterVote, Fields: map[string]string{"node": "b"}}}
+	for release, want := range map[string]bool{"": true, "8.0.1": true, "9.1.0": false} {
+		rules := v.ElectionRules("c", map[string]string{"valkey_version": release}, map[string]string{"cluster-node-timeout": "1000"}, voted, now)
+		if waits := rules.voteBlockedUntil(v.Member("a")).After(now); waits != want {
+			t.Errorf("with valkey_version %q, the voter waits = %v, want %v", release, waits, want)
 		}
 	}
 }

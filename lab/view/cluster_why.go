@@ -8,6 +8,7 @@ import (
 
 	"redislab/lab/say"
 	"redislab/node/event"
+	"redislab/node/version"
 	"redislab/node/why"
 )
 
@@ -182,6 +183,9 @@ func (e *ElectionRules) ineligibleReplicas(m *Member) (unfit []why.Phrase, fit i
 
 // voteBlockedUntil returns the time before which the node votes for no other replica of a master, according to its own events.
 func (e *ElectionRules) voteBlockedUntil(m *Member) time.Time {
+	if v, _ := version.Of("valkey_version:" + e.info["valkey_version"]); v.Behaves(version.Valkey81) { // it may vote again in the next epoch
+		return time.Time{}
+	}
 	for _, ev := range slices.Backward(e.events) {
 		if ev.Node != e.nodeID || ev.Kind != event.ClusterVote {
 			continue

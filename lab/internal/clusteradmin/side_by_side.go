@@ -3,6 +3,7 @@ package clusteradmin
 import (
 	"cmp"
 	"context"
+	"strings"
 	"sync"
 )
 
@@ -14,7 +15,13 @@ func sideBySide(ctx context.Context, n Node, commands [][]any) error {
 	errs := make([]error, len(commands))
 	var sending sync.WaitGroup
 	for i, c := range commands {
-		sending.Go(func() { errs[i] = Pipeline(ctx, n, c) })
+		sending.Go(func() {
+			for range 3 { // on a busy machine, the replicas may miss the time limit; the master has then changed nothing
+				if errs[i] = Pipeline(ctx, n, c); errs[i] == nil || !strings.Contains(errs[i].Error(), "NOREPLICAS") {
+					return
+				}
+			}
+		})
 	}
 	sending.Wait()
 	return cmp.Or(errs...)
