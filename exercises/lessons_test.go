@@ -86,14 +86,24 @@ func TestLessonsOnRealRedis(t *testing.T) {
 	if server.Version.Behaves(version.Redis72) {
 		delete(answers, "cluster/nodes-file/shared") // these servers answer differently, as the lesson says
 	}
-	checkAnswers(t, answers)
+	checkAnswersOf(t, server.Version, answers)
 }
 
 // answersMu guards answersFile.
 var answersMu sync.Mutex
 
+// checkAnswers compares the answers of our own nodes with answersFile.
 func checkAnswers(t *testing.T, got kit.Answers) {
 	t.Helper()
+	speaks, _ := version.FromEnvironment(os.Getenv) // the nodes have reported a bad name
+	checkAnswersOf(t, speaks, got)
+}
+
+func checkAnswersOf(t *testing.T, v version.Version, got kit.Answers) {
+	t.Helper()
+	if v.Behaves(version.Valkey81) && got["bus/spread/six"] == "at-once" { // as the lesson says
+		delete(got, "bus/spread/six")
+	}
 	answersMu.Lock()
 	defer answersMu.Unlock()
 	var want kit.Answers

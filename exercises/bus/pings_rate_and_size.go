@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/node/cluster/bus"
+	"redislab/node/version"
 )
 
 // pingsLesson: how often a node sends pings, to which nodes, and how large they are.
@@ -121,13 +122,17 @@ const (
 	headerBytes           = 2256
 	gossipEntryBytes      = 104
 	shardIDExtensionBytes = 48 // the extension with the shard's ID
+	redis8ExtensionBytes  = 48 // another one that Redis 8 adds
 )
 
 func expectPingSize() kit.Check {
-	return expect.Stored(clusterkit.SamplePingVal, "it has 2256 bytes, 104 for each node that it mentions, and 48 for a shard ID if it has one", "它有 2256 字节，每提到一个节点再加 104 字节，带分片 ID 时再加 48 字节", func(r *kit.Run, p lab.BusPacket) (seen string, err error) {
+	return expect.Stored(clusterkit.SamplePingVal, "it has 2256 bytes, 104 for each node that it mentions, and 48 for each extension, such as a shard ID", "它有 2256 字节，每提到一个节点再加 104 字节，每个扩展（如分片 ID）再加 48 字节", func(r *kit.Run, p lab.BusPacket) (seen string, err error) {
 		want := headerBytes + gossipEntryBytes*len(p.Gossip)
 		if p.ExtensionsLen() > 0 {
 			want += shardIDExtensionBytes
+		}
+		if r.Version().Behaves(version.Redis80) && p.Size > want {
+			want += redis8ExtensionBytes
 		}
 		if p.Size != want {
 			err = r.Errorf("not %d", "不是 %d 字节", want)

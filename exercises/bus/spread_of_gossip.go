@@ -13,6 +13,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
+	"redislab/node/version"
 )
 
 // gossipSpreadLesson: how long it takes until all nodes know some news. The lesson measures six real nodes and simulates thousands.
@@ -28,7 +30,7 @@ func gossipSpreadLesson() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "six",
-				Answer: expect.AnswerByValue(spreadTimeVal, func(took time.Duration) bool { return took < maxBroadcastTime }, "at-once", "later"),
+				Answer: answerWhenNodesAgree,
 				Do:     measureEpochSpread,
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node2, "CLUSTER NODES")},
 				Checks: []kit.Check{expectSlowerThanBroadcast().For(83)},
@@ -45,6 +47,7 @@ func gossipSpreadLesson() kit.Exercise {
 
 const (
 	spreadTimeVal        kit.Key[time.Duration] = "known-after"
+	wasBroadcastVal      kit.Key[bool]          = "broadcast"
 	roundsChartVal       kit.Key[string]        = "rumour"
 	roundsForThousandVal kit.Key[int]           = "rounds-1000"
 )
@@ -54,13 +57,29 @@ const (
 func measureEpochSpread(ctx context.Context, r *kit.Run) (err error) {
 	var took time.Duration
 	for _, id := range []string{node1, node2, node3} {
-		if took, err = bumpEpochAndAwaitSpread(ctx, r, id); err != nil || took >= maxBroadcastTime {
+		before, beforeErr := unaskedPongs(ctx, r, id)
+		took, err = bumpEpochAndAwaitSpread(ctx, r, id)
+		after, afterErr := unaskedPongs(ctx, r, id)
+		wasBroadcastVal.Set(r, after > before && r.Version().Behaves(version.Valkey81))
+		if err = cmp.Or(beforeErr, err, afterErr); err != nil || took >= maxBroadcastTime || wasBroadcastVal.Or(r, false) {
 			break
 		}
 	}
 	spreadTimeVal.Set(r, took.Round(10*time.Millisecond))
 	r.Measure("until all nodes know", "所有节点都知道，用了", took)
 	return err
+}
+
+// unaskedPongs returns how many more pongs a node has sent than it has received pings. Only a broadcast raises that number.
+func unaskedPongs(ctx context.Context, r *kit.Run, node string) (int64, error) {
+	text, err := expect.Ask(ctx, r, node, "CLUSTER", "INFO")
+	info := view.ParseInfo(text)
+	return view.Number(info, "cluster_stats_messages_pong_sent", 0) - view.Number(info, "cluster_stats_messages_ping_received", 0), err
+}
+
+func answerWhenNodesAgree(_ context.Context, r *kit.Run) (string, error) {
+	took, err := spreadTimeVal.Get(r)
+	return expect.Either(took < maxBroadcastTime || wasBroadcastVal.Or(r, false), "at-once", "later"), err
 }
 
 // bumpEpochAndAwaitSpread gives a master a new epoch and returns how long it takes until all others know it.
@@ -89,7 +108,10 @@ func bumpEpochAndAwaitSpread(ctx context.Context, r *kit.Run, master string) (ti
 const maxBroadcastTime = 100 * time.Millisecond
 
 func expectSlowerThanBroadcast() kit.Check {
-	return expect.Stored(spreadTimeVal, "it took longer than one message to each node would", "比给每个节点各发一条消息要久", func(r *kit.Run, took time.Duration) (seen string, err error) {
+	return expect.Stored(spreadTimeVal, "it took longer than one message to each node would, unless Valkey sent those", "比给每个节点各发一条消息要久，除非 Valkey 做了广播", func(r *kit.Run, took time.Duration) (seen string, err error) {
+		if wasBroadcastVal.Or(r, false) {
+			return r.Say("%s, by a broadcast", "%s，通过广播", kit.Seconds(took)), nil
+		}
 		if took < maxBroadcastTime {
 			err = r.Errorf("sooner than %s", "早于 %s", kit.Seconds(maxBroadcastTime))
 		}

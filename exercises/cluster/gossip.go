@@ -219,6 +219,9 @@ func firstPacketsAsMaster(r *kit.Run) map[string]lab.BusPacket {
 	from := promotedReplicaVal.Or(r, "")
 	first := map[string]lab.BusPacket{}
 	for _, p := range slices.Backward(clusterkit.RecordedPackets(r, func(p lab.BusPacket) bool { return p.From == from && p.Flags&bus.Master != 0 })) {
+		if next, found := first[p.To]; found && p.Type == bus.Ping && next.Type == bus.Pong && next.At.Sub(p.At) < clusterkit.EventTimeTolerance {
+			continue // a routine ping has just overtaken the announcement
+		}
 		first[p.To] = p
 	}
 	return first

@@ -23,10 +23,9 @@ func sharedAOFLesson() kit.Exercise {
 		Topology: func() lab.Topology {
 			return lab.Cluster(2, 0, lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always"))
 		},
-		Short: clusterkit.WithGossipTimeout,
-		Since: version.Redis70, Before: version.Valkey80,
-		Because: kit.T("older servers have no appendonlydir, and Valkey 8 deletes the keys of other nodes' slots at its start",
-			"更早的版本没有 appendonlydir；Valkey 8 启动时会删除属于其他节点的槽里的键"),
+		Short:   clusterkit.WithGossipTimeout,
+		Since:   version.Redis70,
+		Because: kit.T("older servers have no appendonlydir", "更早的版本没有 appendonlydir"),
 		Steps: []kit.Step{
 			{
 				Name:   "shared",
@@ -34,8 +33,9 @@ func sharedAOFLesson() kit.Exercise {
 				Do:     shareAOF,
 				Look:   []kit.Cmd{kit.At(node2, "KEYS *"), kit.At(node2, "CLUSTER NODES"), kit.At(node1, "KEYS *")},
 				Checks: []kit.Check{
-					expect.Reply(node2, "[hello]", "KEYS", "*").For(126),
-					expectReadyConditionUnmet("open slots", "slot 866 is open", "866 号槽没有迁移完").For(126),
+					unlessKeysDeleted(expect.Reply(node2, "[hello]", "KEYS", "*")).For(126).
+						Named("node-2 has hello instead of foo, or on newer servers no key", "node-2 上只有 hello，没有 foo；较新的版本上一个键也没有"),
+					unlessKeysDeleted(expectReadyConditionUnmet("open slots", "slot 866 is open, if node-2 has kept hello", "node-2 如果留下了 hello，866 号槽就处于迁移状态")).For(126),
 				},
 			},
 			{
@@ -51,6 +51,18 @@ func sharedAOFLesson() kit.Exercise {
 			},
 		},
 	}
+}
+
+// unlessKeysDeleted returns a check that also holds if node-2 is a newer server that has deleted the keys of another node's slots.
+func unlessKeysDeleted(kept kit.Check) kit.Check {
+	c := kept
+	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
+		if _, err := expect.Reply(node2, "0", "DBSIZE").Probe(ctx, r); err == nil && r.Version().Behaves(version.Redis80|version.Valkey80) {
+			return r.Say("it has deleted hello", "它删除了 hello"), nil
+		}
+		return kept.Probe(ctx, r)
+	}
+	return c
 }
 
 // aofDirs returns the folder of a node's append-only file, and the folder where the lab keeps that file

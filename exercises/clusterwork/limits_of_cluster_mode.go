@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // clusterRestrictionsLesson: what a single node accepts and a cluster refuses.
@@ -51,7 +52,10 @@ func clusterRestrictionsLesson() kit.Exercise {
 				Name:     "rest",
 				Commands: []kit.Cmd{kit.At(node1, "SELECT 1"), kit.At(node6, "CLUSTER REPLICATE {id:node-5}")},
 				Checks: []kit.Check{
-					expect.Fails(node1, "ERR SELECT is not allowed in cluster mode", "SELECT", "1").For(114, 294),
+					expect.ByVersion(version.Valkey90,
+						expect.Fails(node1, "ERR SELECT is not allowed in cluster mode", "SELECT", "1"),
+						expect.Fails(node1, "ERR DB index is out of range", "SELECT", "1"),
+					).Named("node-1 refuses SELECT 1", "node-1 拒绝 SELECT 1").For(114, 294),
 					expect.Refused(node6, "ERR").For(115, 294),
 				},
 			},

@@ -26,6 +26,7 @@ func replicaRankLesson() kit.Exercise {
 		After:    []string{"clusterwork/failover", "cluster/replicas"},
 		Needs:    []lab.Capability{lab.CanFault},
 		Topology: clusterkit.SixNodesPlusReplica,
+		Short:    clusterkit.WithRestartTimeout, // in Valkey 9, the head start of node-5 shrinks with the node timeout
 		Steps: []kit.Step{
 			{
 				Name:     "equal",
@@ -128,7 +129,7 @@ func answerWhoIsMaster(ctx context.Context, r *kit.Run) (string, error) {
 	return n.ID(), nil
 }
 
-// killMasterWhileReplicaLags kills the master. node-7 waits a second longer than node-5 before it asks for votes, which may not be enough on a busy
+// killMasterWhileReplicaLags kills the master. node-7 waits up to a second longer than node-5 before it asks for votes, which may not be enough on a busy
 // machine. So once node-7 has scheduled its election, its messages don't reach the masters until node-5 has won. Simulated time doesn't
 // need this.
 func killMasterWhileReplicaLags(ctx context.Context, r *kit.Run) error {
@@ -158,19 +159,20 @@ func killMasterWhileReplicaLags(ctx context.Context, r *kit.Run) error {
 	return err
 }
 
-// How long a replica waits before it asks for votes, in milliseconds: half a second, a random time of up to half a second, and one
-// second for each replica that has more data.
-const (
-	minElectionDelayMs = 500
-	delayPerRankMs     = 1000
-)
+// electionDelayUnitMs is the unit of the time that a replica waits before it asks for votes: one unit, a random time of up to another, and
+// two for each replica that has more data. Valkey 9 makes the unit a thirtieth of the node timeout at most, and may let the best replica ask at once.
+const electionDelayUnitMs = 500
 
-// expectWaitedByRank expects that node-5 asked for votes within a second, and that node-7 scheduled its request a second later. On a busy
+// expectWaitedByRank expects that node-5 asked for votes within two units, and that node-7 scheduled its request two units later. On a busy
 // machine node-7 may hear about the new master before that.
 func expectWaitedByRank() kit.Check {
-	return expect.That("node-5 asked for votes within a second, node-7 waited a second longer", "node-5 在一秒内请求投票，node-7 多等一秒",
+	return expect.That("node-5 asked for votes within a second, node-7 waited longer", "node-5 在一秒内请求投票，node-7 等得更久",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			delay := map[string]int{node7: minElectionDelayMs + delayPerRankMs}
+			unit, least := electionDelayUnitMs, electionDelayUnitMs
+			if r.Version().Behaves(version.Valkey90) {
+				unit, least = min(unit, int(clusterkit.NodeTimeoutVal.Or(r, 0).Milliseconds()/30)), 0
+			}
+			delay := map[string]int{node5: -1, node7: 3 * unit}
 			var seen []string
 			for _, e := range clusterkit.EventsOfKind(r, event.ClusterDelay, "") {
 				ms, err := strconv.Atoi(e.Fields["delay"])
@@ -181,8 +183,8 @@ func expectWaitedByRank() kit.Check {
 				seen = append(seen, r.Say("%s: rank %s, %d ms", "%s：排名 %s，%d 毫秒", e.Node, e.Fields["rank"], ms))
 			}
 			var err error
-			if d := delay[node5]; d < minElectionDelayMs || d > minElectionDelayMs+delayPerRankMs/2 || delay[node7] < minElectionDelayMs+delayPerRankMs {
-				err = r.Errorf("%s must wait %d ms or longer, %s at most %d ms", "%s 要等待 %d 毫秒以上，%s 最多 %d 毫秒", node7, minElectionDelayMs+delayPerRankMs, node5, minElectionDelayMs+delayPerRankMs/2)
+			if d := delay[node5]; d < least || d > 2*electionDelayUnitMs || delay[node7] < max(3*unit, d) {
+				err = r.Errorf("%s must wait %d ms or longer, %s less", "%s 要等待 %d 毫秒以上，%s 要比它短", node7, 3*unit, node5)
 			}
 			return strings.Join(seen, "; "), err
 		})

@@ -32,6 +32,7 @@ func rackFailureLesson() kit.Exercise {
 			},
 			{
 				Name: "apart",
+				Do:   clusterkit.DisableFailover(node5), // after the heal it hears that node-1 has failed, and Valkey 9.1 would elect it at once
 				Commands: []kit.Cmd{
 					kit.AtLab("heal"), kit.At(node6, "CLUSTER REPLICATE {id:node-1}"), kit.At(node5, "CLUSTER REPLICATE {id:node-2}"),
 				},

@@ -3,6 +3,8 @@ package operations
 import (
 	"context"
 	"os"
+	"slices"
+	"strings"
 
 	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
@@ -26,13 +28,20 @@ func editConfig(id string, edit func(r *kit.Run, text string) string) expect.Act
 	}))
 }
 
+// loadBeginsLogLine is what a replica logs after it has dropped its old data. Redis 8.8 and Valkey 9.1 log the first text before that.
+const loadBeginsLogLine = "Loading DB in memory|Loading RDB produced"
+
 // lastLogLines returns the lines of a node's log that contain these texts, in this order. It begins at the last line with the first text.
+// A text may list alternatives, separated by "|".
 func lastLogLines(r *kit.Run, node string, parts ...string) (lines []string, err error) {
 	n, err := r.Node(node)
 	if err != nil {
 		return nil, err
 	}
-	has := expect.LogMatcher(n)
+	matches := expect.LogMatcher(n)
+	has := func(line, part string) bool {
+		return slices.ContainsFunc(strings.Split(part, "|"), func(text string) bool { return matches(line, text) })
+	}
 	for _, l := range n.Logs() {
 		if has(l, parts[0]) {
 			lines = nil

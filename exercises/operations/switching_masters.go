@@ -49,8 +49,8 @@ func switchMasterLesson() kit.Exercise {
 				Checks: []kit.Check{
 					expect.Follows(node2, node1).For(260),
 					expectLoggedInOrder(node2,
-						"Connecting to MASTER", "Full resync from master",
-						"Flushing old data", "Loading DB in memory", "Finished with success").For(260),
+						"Connecting to MASTER", "Full resync from master|initialize RDB channel",
+						"Flushing old data", loadBeginsLogLine, "Finished with success").For(260),
 					expect.Reply(node2, "11", "DBSIZE").For(260),
 				},
 			},
@@ -68,11 +68,16 @@ func switchMasterLesson() kit.Exercise {
 
 // expectLoggedInOrder expects these texts in this order in a node's log, as lastLogLines finds them.
 func expectLoggedInOrder(node string, parts ...string) kit.Check {
-	return expect.That("its log has, in order: "+strings.Join(parts, "; "), "它的日志依次有："+strings.Join(parts, "；"),
+	var names []string
+	for _, part := range parts {
+		name, _, _ := strings.Cut(part, "|")
+		names = append(names, name)
+	}
+	return expect.That("its log has, in order: "+strings.Join(names, "; "), "它的日志依次有："+strings.Join(names, "；"),
 		func(_ context.Context, r *kit.Run) (string, error) {
 			lines, err := lastLogLines(r, node, parts...)
 			if err == nil && len(lines) < len(parts) {
-				err = r.Errorf("the log does not have %q", "日志里没有 %q", parts[len(lines)])
+				err = r.Errorf("the log does not have %q", "日志里没有 %q", names[len(lines)])
 			}
 			return r.Say("%d of %d", "%d 项，共 %d 项", len(lines), len(parts)), err
 		}).In(expect.SyncWithin)

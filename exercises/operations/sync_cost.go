@@ -191,7 +191,7 @@ func stageNames() []kit.Text {
 // readStageTimesFromLog reads the stages of the replica's last full copy from its log. Each line begins with process ID, role and time.
 func readStageTimesFromLog(r *kit.Run, what string) (fullSyncStageTimes, error) {
 	lines, err := lastLogLines(r, node2,
-		"Connecting to MASTER", "receiving", "Flushing old data", "Loading DB in memory", "Finished with success")
+		"Connecting to MASTER", "receiving", "Flushing old data", loadBeginsLogLine, "Finished with success")
 	if err != nil {
 		return fullSyncStageTimes{}, err
 	}
@@ -245,7 +245,13 @@ func expectStagesAddUp() kit.Check {
 func expectAofRewritten(node string, does bool) kit.Check {
 	before := kit.Key[int64]("rewrites before: " + node)
 	count := func(ctx context.Context, r *kit.Run) (int64, error) {
-		return expect.Number(ctx, r, node, "persistence", "aof_rewrites")
+		n, err := expect.Number(ctx, r, node, "persistence", "aof_rewrites")
+		for _, line := range r.Lab.MustNode(node).Logs() {
+			if strings.Contains(line, "as AOF base file") { // Valkey 9.1 makes a new AOF from the snapshot that it has received
+				n++
+			}
+		}
+		return n, err
 	}
 	en, zh := node+" doesn't rewrite its AOF", node+" 不重写 AOF"
 	if does {
@@ -256,7 +262,7 @@ func expectAofRewritten(node string, does bool) kit.Check {
 		if err == nil && (n > before.Or(r, 0)) != does {
 			err = r.Errorf("the opposite is expected", "情况应该相反")
 		}
-		return fmt.Sprintf("aof_rewrites:%d", n), err
+		return r.Say("new AOFs so far: %d", "至今新写了 %d 份 AOF", n), err
 	}).In(expect.SyncWithin)
 	c.Begin = func(ctx context.Context, r *kit.Run) error {
 		n, err := count(ctx, r)

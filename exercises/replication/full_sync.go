@@ -88,7 +88,7 @@ func observeFullSyncStages(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	data := string(snap.Data)
-	note("snapshot", strings.HasPrefix(data, "REDIS") && strings.Contains(data, "page:199"),
+	note("snapshot", (strings.HasPrefix(data, "REDIS") || strings.HasPrefix(data, "VALKEY")) && strings.Contains(data, "page:199"),
 		r.Say("%d bytes that begin with %.9q", "%d 字节，开头是 %.9q", len(data), data))
 	if err := c.AwaitStream(rep.Offset); err != nil {
 		return err

@@ -14,13 +14,22 @@ import (
 // IsPSync reports whether a slow log entry is a PSYNC command.
 func IsPSync(l redis.SlowLog) bool { return len(l.Args) == 3 && strings.EqualFold(l.Args[0], "PSYNC") }
 
+// latestPSync returns the index of the latest PSYNC in a slow log, or -1. It skips the one with which Redis 8 asks for the snapshot on its second connection.
+func latestPSync(logs []redis.SlowLog) int {
+	return slices.IndexFunc(logs, func(l redis.SlowLog) bool {
+		return IsPSync(l) && !slices.ContainsFunc(logs, func(o redis.SlowLog) bool {
+			return o.ClientAddr == l.ClientAddr && slices.Contains(o.Args, "rdb-channel")
+		})
+	})
+}
+
 // lastPSyncNumberVal is the number of the last PSYNC that node-1 received before the current step.
 const lastPSyncNumberVal kit.Key[int64] = "latest-psync"
 
 // MarkLatestPSync stores which PSYNC is the latest so far, for PSyncMatches.
 func MarkLatestPSync(ctx context.Context, r *kit.Run) error {
 	logs, err := SlowLog(ctx, r, node1)
-	if i := slices.IndexFunc(logs, IsPSync); i >= 0 {
+	if i := latestPSync(logs); i >= 0 {
 		lastPSyncNumberVal.Set(r, logs[i].ID)
 	}
 	return err
@@ -34,7 +43,7 @@ func PSyncMatches(en, zh string, fits func(r *kit.Run, id, offset, master string
 		if err != nil {
 			return "", err
 		}
-		i := slices.IndexFunc(logs, IsPSync)
+		i := latestPSync(logs)
 		if i < 0 || logs[i].ID <= lastPSyncNumberVal.Or(r, -1) {
 			return "", r.Errorf("node-1 has received no PSYNC in this step", "node-1 在这一步里还没有收到 PSYNC")
 		}

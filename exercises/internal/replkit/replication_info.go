@@ -11,6 +11,8 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/node/version"
 )
 
 // ReplIDAndOffset returns a node's replication ID and offset.
@@ -116,17 +118,22 @@ func RunIDChanged(node string, changed bool) kit.Check {
 // BytesSent is what node-1 has sent to its replicas until a moment.
 type BytesSent struct {
 	total    int64
-	byClient map[string]int64 // only with Valkey, whose 8.0.1 counts nothing but snapshots in the total
+	byClient map[string]int64 // where the total is incomplete: Valkey 8.0.1 counts only snapshots, Redis 8.8 none on a second connection
 }
 
 // ReadBytesSent reads node-1's counters of bytes sent to replicas.
 func ReadBytesSent(ctx context.Context, r *kit.Run) (s BytesSent, err error) {
 	s.total, err = expect.Number(ctx, r, node1, "stats", "total_net_repl_output_bytes")
+	s.byClient = map[string]int64{}
+	for _, n := range r.Lab.Nodes() {
+		if err == nil && r.Version().Behaves(version.Redis80) && n.State() == lab.StateUp {
+			s.byClient[n.ID()], err = bytesReceivedFromNode1(ctx, r, n)
+		}
+	}
 	if err != nil || !r.Version().IsValkey() {
 		return s, err
 	}
 	list, err := r.Lab.MustNode(node1).Do(ctx, "CLIENT", "LIST", "TYPE", "replica").Text()
-	s.byClient = map[string]int64{}
 	for line := range strings.Lines(list) {
 		fields := strings.Join(strings.Fields(line), ",")
 		s.byClient[InfoLineValue(fields, "id")], _ = strconv.ParseInt(InfoLineValue(fields, "tot-net-out"), 10, 64) // 0 before Valkey 8.0
@@ -134,11 +141,20 @@ func ReadBytesSent(ctx context.Context, r *kit.Run) (s BytesSent, err error) {
 	return s, err
 }
 
+// bytesReceivedFromNode1 returns what a node has received from its masters, or 0 if it replicates another node than node-1 now.
+func bytesReceivedFromNode1(ctx context.Context, r *kit.Run, n *lab.Node) (int64, error) {
+	info, err := n.Info(ctx, "")
+	if port := info["master_port"]; err != nil || port != "" && port != strconv.Itoa(r.Lab.MustNode(node1).Port()) {
+		return 0, err
+	}
+	return strconv.ParseInt(info["total_net_repl_input_bytes"], 10, 64)
+}
+
 // Since returns how many bytes were sent after an earlier moment.
 func (s BytesSent) Since(before BytesSent) int64 {
 	var streamed int64
 	for id, n := range s.byClient {
-		streamed += n - before.byClient[id]
+		streamed += max(n-before.byClient[id], 0)
 	}
 	return max(s.total-before.total, streamed)
 }
