@@ -1,6 +1,7 @@
 package exercises_test
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -29,7 +30,9 @@ func runWithReadingPauses(t *testing.T, ex kit.Exercise) {
 			t.Error(err)
 		}
 	}()
-	if err := r.Start(t.Context()); err != nil {
+	if err := r.Start(t.Context()); errors.As(err, new(*kit.SkipError)) {
+		t.Skip(err)
+	} else if err != nil {
 		t.Fatal(err)
 	}
 	for more := true; more; more = r.Next() {

@@ -32,7 +32,7 @@ type SkipError struct {
 	Exercise string
 	Backend  string
 	Missing  []lab.Capability
-	Version  error // why the server's version is wrong; nil if capabilities are missing
+	Version  error // why the server's version is wrong; nil if only capabilities are missing
 }
 
 // Unwrap returns the reason about the version, so that say.In finds its Chinese text.
@@ -131,12 +131,9 @@ func Missing(ex Exercise, b lab.Backend) []lab.Capability {
 // Start starts the lab and waits until it is ready. If it fails, nothing is left running. The error is a *SkipError
 // if the backend lacks something that the exercise needs.
 func (r *Runner) Start(ctx context.Context) error {
-	if miss := Missing(r.exercise, r.backend); len(miss) > 0 {
-		return &SkipError{Exercise: r.exercise.ID, Backend: r.backend.Name(), Missing: miss}
-	}
 	can := r.backend.Capabilities()
-	if err := WrongVersion(r.exercise, can); err != nil {
-		return &SkipError{Exercise: r.exercise.ID, Backend: r.backend.Name(), Version: err}
+	if miss, wrong := Missing(r.exercise, r.backend), WrongVersion(r.exercise, can); len(miss) > 0 || wrong != nil {
+		return &SkipError{Exercise: r.exercise.ID, Backend: r.backend.Name(), Missing: miss, Version: wrong}
 	}
 	topo := r.exercise.withVersion(r.exercise.Topology(), can)
 	if r.exercise.Short != nil && !can.SimulatedTime {

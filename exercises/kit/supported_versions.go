@@ -46,14 +46,23 @@ func (ex Exercise) withVersion(t lab.Topology, c lab.Capabilities) lab.Topology 
 	return t
 }
 
+// needsRealVersion reports whether the lesson is about something that only real servers of some versions have.
+func (ex Exercise) needsRealVersion() bool {
+	return ex.Since != version.All && slices.Contains(ex.Needs, lab.CanRealRedis)
+}
+
 // WrongVersion returns why a backend's server is not one for the lesson, or nil. Use [say.In] to show the reason in Chinese.
 func WrongVersion(ex Exercise, c lab.Capabilities) error {
-	if !ex.supportsVersion(ex.versionFor(c)) {
+	server, lacksReal := c.ServerName(), ex.needsRealVersion() && !c.RealRedis
+	if lacksReal {
+		server = T("the lab's own node", "实验环境自带的节点")
+	}
+	if lacksReal || !ex.supportsVersion(ex.versionFor(c)) {
 		var because say.Text
 		if ex.Because != (Text{}) {
 			because = say.Textf(": %s", "：%s", ex.Because)
 		}
-		return say.Errorf("it needs %s, and the server is %s%s", "需要 %s，而服务器是 %s%s", ex.Servers(), c.ServerName(), because)
+		return say.Errorf("it needs %s, and the server is %s%s", "需要 %s，而服务器是 %s%s", ex.Servers(), server, because)
 	}
 	if !c.RealRedis || ex.Topology == nil {
 		return nil

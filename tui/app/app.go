@@ -121,15 +121,17 @@ func (m *Model) missingCapabilities(ex kit.Exercise) string {
 	for _, c := range m.cfg.MissingCapabilities(ex) {
 		lacks = append(lacks, i18n.CapabilityTexts[c].In(m.common.Lang))
 	}
+	var wrongVersion error
+	if m.cfg.CheckServerVersion != nil {
+		wrongVersion = m.cfg.CheckServerVersion(ex)
+	}
 	switch {
 	case len(lacks) > 0 && m.cfg.IsGuest:
 		return fmt.Sprintf(i18n.UnavailableInClass.In(m.common.Lang), strings.Join(lacks, i18n.Comma.In(m.common.Lang)))
+	case wrongVersion != nil:
+		return say.In(m.common.Lang, wrongVersion)
 	case len(lacks) > 0:
 		return fmt.Sprintf(i18n.UnavailableOnBackend.In(m.common.Lang), m.cfg.Backend, strings.Join(lacks, i18n.Comma.In(m.common.Lang)))
-	case m.cfg.CheckServerVersion != nil:
-		if err := m.cfg.CheckServerVersion(ex); err != nil {
-			return say.In(m.common.Lang, err)
-		}
 	}
 	return ""
 }
