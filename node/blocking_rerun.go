@@ -70,21 +70,26 @@ func (n *Node) recordBlockedCall(c *client, spec *command.Spec, argv [][]byte, t
 	default:
 		b.runTime += took
 		if c.ctx.Blocked == nil {
-			n.recordUnblockedCall(c, b, failed)
+			n.recordUnblockedCall(c, b, false)
+			if failed && b.spec != nil {
+				n.cmdStats[b.spec.ID].failed++
+			}
 		}
 	}
 	return true
 }
 
 // recordUnblockedCall counts the command whose wait b has ended, unless the version has counted it at its start.
-func (n *Node) recordUnblockedCall(c *client, b *blockState, failed bool) {
+func (n *Node) recordUnblockedCall(c *client, b *blockState, endedByError bool) {
 	if b.spec == nil || !n.version.Behaves(rerunOnWakeSince) {
 		return
 	}
 	st := &n.cmdStats[b.spec.ID]
 	st.calls++
 	st.usec += b.runTime.Microseconds()
-	if failed {
+	if endedByError && n.version.Behaves(version.Valkey91) {
+		st.rejected++
+	} else if endedByError {
 		st.failed++
 	}
 	n.stats.commands++

@@ -43,7 +43,6 @@ type compatCase struct {
 	script    string
 	hideRules []hideRule
 	only70    bool // the real servers after 7.0 differ on purpose
-	before88  bool // Redis 8.8 and Valkey 9.1 differ, as VERSIONS.md says
 }
 
 // hideRule changes r, the reply to argv, so that the replies of both servers can be compared.
@@ -86,7 +85,7 @@ func compare(t *testing.T, cases []compatCase) {
 			got := c.runScript(t, testNodeIn(t, c.makeDir(t), c.args...).Addr().String())
 			sameAnswers(t, got, func() []exchange { return c.runScript(t, redisPeer(t, c.makeDir(t), c.args...)) })
 		})
-		for _, v := range c.laterVersions() {
+		for _, v := range versionsThatAgree(t.Name() + "/" + c.name) {
 			if recording.ServerOf(v) != "" && !c.only70 {
 				t.Run(c.name+"@"+v.String(), func(t *testing.T) { c.compareWith(t, v, nil) })
 			}
@@ -98,17 +97,10 @@ func compare(t *testing.T, cases []compatCase) {
 func compareLater(t *testing.T, cases []compatCase) {
 	t.Helper()
 	for _, c := range cases {
-		for _, v := range c.laterVersions() {
+		for _, v := range versionsThatAgree(t.Name() + "/" + c.name) {
 			t.Run(c.name+"@"+v.String(), func(t *testing.T) { c.compareWith(t, v, recording.OpenOf(t, v)) })
 		}
 	}
-}
-
-func (c *compatCase) laterVersions() []version.Version {
-	if c.before88 {
-		return recording.Later()
-	}
-	return recording.AllLater()
 }
 
 func (c *compatCase) compareWith(t *testing.T, v version.Version, said *recording.Recording) {

@@ -7,6 +7,7 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/metrics"
+	"redislab/node/version"
 )
 
 // recordLatency records an event if it took at least latency-monitor-threshold.
@@ -30,11 +31,15 @@ func (n *Node) latencyLatest(ctx *command.Ctx) {
 	for _, name := range events {
 		s := n.latency.Series(name)
 		last := s.Samples[len(s.Samples)-1]
-		ctx.Array(4)
+		figures := []int64{last.At, last.Ms, s.Worst}
+		if ctx.Speaks.Behaves(version.Valkey81) {
+			figures = append(figures, s.Sum, s.Count)
+		}
+		ctx.Array(1 + len(figures))
 		ctx.BulkString(name)
-		ctx.Int(last.At)
-		ctx.Int(last.Ms)
-		ctx.Int(s.Worst)
+		for _, figure := range figures {
+			ctx.Int(figure)
+		}
 	}
 }
 

@@ -292,6 +292,9 @@ func (n *Node) startStream(l *replicaLink) {
 	l.c.markHasOutput()
 	n.noticef("Synchronization with replica %s succeeded", l.name())
 	n.emitEvent(event.ReplicaOnline, "replica", l.name())
+	if n.replHistory.Offset == 0 && !l.rdbOnly && !n.isReplica() && n.version.Behaves(version.Valkey91) {
+		n.feedStream(resp.AppendCommand(nil, "ping")) // CLUSTER SLOTS leaves out a replica whose offset is 0
+	}
 }
 
 // removeReplica forgets a replica whose connection closed.

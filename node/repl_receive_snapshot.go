@@ -36,6 +36,7 @@ func (l *masterLink) receiveSnapshot(sameHistory bool) error {
 		l.n.replNoticef("MASTER <-> REPLICA sync: Loading DB in memory")
 		if err != nil {
 			l.n.replNoticef("MASTER <-> REPLICA sync: Skipping flush, no new data was loaded.")
+			_ = l.step(repl.Unreadable{}) // if the link was given up, the error below goes nowhere either
 			return l.loadError(err, false)
 		}
 	}

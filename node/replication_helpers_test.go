@@ -131,14 +131,6 @@ func (p *scenarioRun) startIn(name, dir string, args ...string) *scenarioServer 
 	}
 	a.c = testClient(p.t, a.addr)
 	p.actors = append(p.actors, a)
-	if a.node == nil && p.speaks == version.Valkey91 { // its first cron comes late, and pings the replicas that are there by then
-		eventually(p.t, "the cron has run", func() error {
-			if a.info("stats")["instantaneous_ops_per_sec"] == "0" {
-				return errors.New("it has no rates yet")
-			}
-			return nil
-		})
-	}
 	return a
 }
 

@@ -19,9 +19,10 @@ var keepStableClientFields = hideMatch(`\b(id|addr|laddr|fd|age|idle|qbuf|qbuf-f
 // keepClientFlags keeps the flags of CLIENT INFO.
 var keepClientFlags = forCommand("client info", func(_ []string, r *reply) { r.text = regexp.MustCompile(`flags=\S+`).FindString(r.text) })
 
+// Valkey 9.1 shows multi=0 outside a transaction, once a client has used WATCH or MULTI.
 func TestClientsOfLaterVersions(t *testing.T) {
 	compareLater(t, []compatCase{
-		{name: "fields", hideRules: []hideRule{keepStableClientFields}, script: `
+		{name: "fields", hideRules: []hideRule{keepStableClientFields, hideMatch(`multi=0`, "multi=-1")}, script: `
 			client info
 			client setinfo lib-name go-redis(,go1)
 			client setinfo LIB-VER 9.1

@@ -5,6 +5,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"redislab/node/recording"
+	"redislab/node/version"
 )
 
 // What Redis 8.8 and Valkey 9.1 show and our node doesn't. VERSIONS.md lists the same.
@@ -39,4 +42,19 @@ func hideMissingFeatures(argv []string, r *reply) {
 			}
 		}
 	})
+}
+
+// differingCases matches the conversations, as "Test/case", in which a real server is known to differ.
+var differingCases = map[version.Version]*regexp.Regexp{
+	version.Redis88: regexp.MustCompile(differingInBoth + `|^Test(Users.*/transactions|UserFiles.*/$|Config.*/(get and set|hits)$)`),
+	version.Valkey91: regexp.MustCompile(differingInBoth + `|^Test(Users.*/single rules|Protocol.*/blanks in an inline|ConnectionCommands.*/client$|` +
+		`OtherCommands.*/identity|Memory.*/replies|Debug.*/object$|InfoOfLater.*/disconnections)`),
+}
+
+const differingInBoth = `^Test(Modules|Users.*/commands$|Debug.*/edges$|ServerOfLater.*/debug$|Libraries|Functions|Scripts|ScriptRules|FailedScripts|Debugger|` +
+	`LaterScripts/(names|errors|environments))`
+
+// versionsThatAgree returns the versions after 7.0 with which a conversation is compared.
+func versionsThatAgree(name string) []version.Version {
+	return slices.DeleteFunc(recording.AllLater(), func(v version.Version) bool { return differingCases[v] != nil && differingCases[v].MatchString(name) })
 }

@@ -61,7 +61,7 @@ func TestInfoOfLaterVersions(t *testing.T) {
 			b| reset
 			info clients
 		`},
-		{name: "disconnections", before88: true, args: []string{"--client-output-buffer-limit", "normal 100kb 0 0"}, hideRules: []hideRule{
+		{name: "disconnections", args: []string{"--client-output-buffer-limit", "normal 100kb 0 0"}, hideRules: []hideRule{
 			onlyInfoLines("client_query_buffer_limit_disconnections", "client_output_buffer_limit_disconnections"),
 		}, script: `
 			setrange k 1000000 x
@@ -135,7 +135,7 @@ func TestServerOfLaterVersions(t *testing.T) {
 			config set locale-collate nowhere
 			config get locale-collate
 		`},
-		{name: "debug", before88: true, hideRules: []hideRule{hideMallctlHelp, hideMatch(`(?m)^   \d.*\n|(at:0x|lru:|idle:|lfu_\w+:|size: )\w+`, "$1")}, script: `
+		{name: "debug", hideRules: []hideRule{hideMallctlHelp, hideMatch(`(?m)^   \d.*\n|(at:0x|lru:|idle:|lfu_\w+:|size: )\w+`, "$1")}, script: `
 			debug help
 			debug htstats 0
 			set a v

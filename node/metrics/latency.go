@@ -13,8 +13,9 @@ type Sample struct{ At, Ms int64 }
 
 // Series holds the spikes of one kind of event, oldest sample first.
 type Series struct {
-	Samples []Sample
-	Worst   int64 // ms, of all time
+	Samples    []Sample
+	Worst      int64 // ms, of all time
+	Sum, Count int64 // of all events, also those whose sample is gone
 }
 
 // Latency keeps the spikes of each kind of event. The zero value is empty and ready.
@@ -30,7 +31,7 @@ func (l *Latency) Add(unixSeconds int64, event string, ms int64) {
 		s = &Series{}
 		l.events[event] = s
 	}
-	s.Worst = max(s.Worst, ms)
+	s.Worst, s.Sum, s.Count = max(s.Worst, ms), s.Sum+ms, s.Count+1
 	if last := len(s.Samples) - 1; last >= 0 && s.Samples[last].At == unixSeconds {
 		s.Samples[last].Ms = max(s.Samples[last].Ms, ms)
 		return
