@@ -17,7 +17,7 @@ func (n *Node) clusterRouteError(c *client, spec *command.Spec, argv [][]byte, f
 	if n.cluster.slotStatsEnabled {
 		n.countSlotInput(c, spec, argv, flags)
 	}
-	if !spec.Routed() && spec.Name != "exec" || c.hasFlag(flagMaster|flagSlotImport) {
+	if !spec.Routed() && spec.Name != "exec" || c.hasFlag(flagMaster|flagSlotImport) || spec.Name == "sunsubscribe" && n.version.Behaves(version.Redis88) {
 		return ""
 	}
 	keys := routedKeys{n: n, db: c.db, refs: n.cluster.keyRefsScratch, areChannels: n.routedByChannel(spec)}
@@ -61,7 +61,7 @@ const routeChannelsInMultiSince = version.Redis74 | version.Valkey80
 // routedByChannel reports whether a command is routed by shard channels. Redis 7.4 routes SUNSUBSCRIBE as if it named keys, so it refuses
 // some that other versions accept.
 func (n *Node) routedByChannel(spec *command.Spec) bool {
-	return spec.Group == "pubsub" && spec.Routed() && (spec.Name != "sunsubscribe" || n.version == version.All || !n.version.Behaves(version.Redis74) || n.version.Behaves(version.Redis88))
+	return spec.Group == "pubsub" && spec.Routed() && (spec.Name != "sunsubscribe" || n.version == version.All || !n.version.Behaves(version.Redis74))
 }
 
 // routedKeys collects what decides where one or several commands go.
