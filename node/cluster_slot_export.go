@@ -83,6 +83,9 @@ func (n *Node) continueExport(e *slotExport) {
 			n.exportNextSlot(e)
 		}
 	}
+	if e.current == slot.Count {
+		e.selectDB(0) // as the target assumes after the keys, see cmdSlotSync
+	}
 	e.largest = max(e.largest, len(e.buf))
 	n.flushExport(e)
 	if e.current < slot.Count {

@@ -125,6 +125,9 @@ func (n *Node) cmdSlotSync(ctx *command.Ctx) {
 		ctx.Error(command.ErrNoCluster)
 		return
 	}
+	if c.hasFlag(flagSlotImport) && len(ctx.Argv) > 2 && argEqualsFold(ctx.Argv[2], "snapshot-eof") {
+		c.db = n.ks.DB(0) // Valkey 9.1.0 sends the writes to database 0 that follow without a SELECT
+	}
 	n.slotSyncStep(slotsync.Command{Args: argStrings(ctx, 1), Reply: ctx.Writer, Job: c.importJob, FromMaster: c.hasFlag(flagMaster)})
 }
 

@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -98,39 +99,54 @@ func TestAtomicMigrationWithValkey(t *testing.T) {
 	real, ours := members[0], members[1]
 	formShards(t, members, 2, real, ours, real, ours)
 	shards := map[*clusterMember][]*clusterMember{real: {real, members[2], members[4]}, ours: {ours, members[3], members[5]}}
-	fillSlotOfB(t, real)
-	want := digestsOfB(t, real)
+	fillSlotOfB(t, real, 0)
 	client := startTraffic(t, members)
-	for round, way := range [][2]*clusterMember{{real, ours}, {ours, real}, {real, ours}, {ours, real}} {
-		from, to := way[0], way[1]
-		from.do("debug", "slotmigration", "prevent-pause", 1-round/2) // the last two rounds run freely
-		from.do("cluster", "migrateslots", "slotsrange", 0, 4000, 5000, 8191, "node", to.id)
-		if round < 2 {
-			checkImportIsHidden(t, shards[to])
-			client.awaitAllRewritten()
-			from.do("debug", "slotmigration", "prevent-pause", 0)
-		}
-		for _, m := range append([]*clusterMember{from}, shards[to]...) {
-			m.awaitNewestJob("success")
-		}
-		awaitHealth(t, members)
-		client.checkNoWriteLost("an atomic migration")
-		for _, m := range shards[to] {
-			if got := digestsOfB(t, m); got != want {
-				t.Fatalf("from %v, %v got\n%s\nwant\n%s", from, m, got, want)
-			}
-		}
-		for _, m := range shards[from] {
-			m.awaitText("0", "cluster", "countkeysinslot", 3300)
+	for _, hold := range []bool{true, false} {
+		for _, way := range [][2]*clusterMember{{real, ours}, {ours, real}} {
+			migrateAndCompare(t, shards[way[0]], shards[way[1]], hold)
+			client.checkNoWriteLost("an atomic migration")
 		}
 	}
+	// Without traffic: Valkey passes an import's SELECT on to its replicas, which then apply Valkey's own writes to that database.
 	client.stop()
+	client.done.Wait()
+	fillSlotOfB(t, real, 9)
+	migrateAndCompare(t, shards[real], shards[ours], true)
+	migrateAndCompare(t, shards[ours], shards[real], true)
 	for master, shard := range shards {
 		awaitSameKeys(t, master, shard[1])
 		awaitSameKeys(t, master, shard[2])
 		if asks := info(t, master.c, "errorstats")["errorstat_ASK"]; asks != "" {
 			t.Errorf("%v replied ASK: %s", master, asks)
 		}
+	}
+}
+
+// migrateAndCompare moves slots between two shards, each a master and its replicas. With hold, the migration waits for a while before
+// the handover.
+func migrateAndCompare(t *testing.T, from, to []*clusterMember, hold bool) {
+	t.Helper()
+	source, want := from[0], digestsOfB(t, from[0])
+	source.do("debug", "slotmigration", "prevent-pause", hold)
+	source.do("cluster", "migrateslots", "slotsrange", 0, 4000, 5000, 8191, "node", to[0].id)
+	if hold {
+		source.awaitNewestJob("waiting-to-pause")
+		source.do("rpush", "{b}list", "meanwhile")
+		want = digestsOfB(t, source)
+		checkImportIsHidden(t, to)
+		source.do("debug", "slotmigration", "prevent-pause", 0)
+	}
+	for _, m := range append([]*clusterMember{source}, to...) {
+		m.awaitNewestJob("success")
+	}
+	awaitHealth(t, slices.Concat(from, to))
+	for _, m := range to {
+		if got := digestsOfB(t, m); got != want {
+			t.Fatalf("from %v, %v got\n%s\nwant\n%s", source, m, got, want)
+		}
+	}
+	for _, m := range from {
+		m.awaitText("0", "cluster", "countkeysinslot", 3300)
 	}
 }
 
@@ -172,12 +188,11 @@ func (m *clusterMember) awaitNewestJob(state string) {
 	})
 }
 
-// fillSlotOfB stores a value of each type in slot 3300 of two databases.
-func fillSlotOfB(t *testing.T, m *clusterMember) {
-	for _, db := range []int{0, 9} {
-		c := redis.NewClient(&redis.Options{Addr: m.addr(), DB: db})
-		defer c.Close()
-		for line := range strings.Lines(`set {b}string v pxat 4000000000000
+// fillSlotOfB stores a value of each type in slot 3300 of a database.
+func fillSlotOfB(t *testing.T, m *clusterMember, db int) {
+	c := redis.NewClient(&redis.Options{Addr: m.addr(), DB: db})
+	defer c.Close()
+	for line := range strings.Lines(`set {b}string v pxat 4000000000000
 			rpush {b}list 1 2 x
 			sadd {b}set 1 2 x
 			zadd {b}zset 0.1 a -inf b
@@ -186,13 +201,12 @@ func fillSlotOfB(t *testing.T, m *clusterMember) {
 			xadd {b}stream 1-1 f v
 			xgroup create {b}stream g 0
 			xreadgroup group g bob streams {b}stream >`) {
-			var words []any
-			for _, w := range strings.Fields(line) {
-				words = append(words, w)
-			}
-			if err := c.Do(t.Context(), words...).Err(); err != nil {
-				t.Fatalf("%s: %v", line, err)
-			}
+		var words []any
+		for _, w := range strings.Fields(line) {
+			words = append(words, w)
+		}
+		if err := c.Do(t.Context(), words...).Err(); err != nil {
+			t.Fatalf("%s: %v", line, err)
 		}
 	}
 }

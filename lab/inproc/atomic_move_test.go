@@ -209,7 +209,14 @@ func TestAtomicMoveFailures(t *testing.T) {
 		"target reloads":  func(m *atomicMove) { m.do(m.target, "DEBUG", "RELOAD") },
 		"source restarts": func(m *atomicMove) { m.restart(m.source, false) },
 		"target restarts": func(m *atomicMove) { m.restart(m.target, false) },
-		"source dies":     func(m *atomicMove) { m.restart(m.source, true) },
+		"target restarts from a snapshot": func(m *atomicMove) {
+			m.do(m.target, "CONFIG", "SET", "appendonly", "no")
+			m.do(m.target, "CONFIG", "REWRITE")
+			m.do(m.target, "SAVE")
+			m.restart(m.target, false)
+			m.awaitJob(m.target, "failed", "Process restarted")
+		},
+		"source dies": func(m *atomicMove) { m.restart(m.source, true) },
 		"target dies": func(m *atomicMove) {
 			m.restart(m.target, true)
 			m.awaitJob(m.targetReplica, "failed", "A failover occurred")
@@ -336,6 +343,27 @@ func TestAtomicMoveOfFlushedData(t *testing.T) {
 			m.awaitKeys(0, 0, m.source, m.sourceReplica, m.target, m.targetReplica)
 		})
 	}
+}
+
+// Keys change their name and their database while their slot is being sent.
+func TestAtomicMoveOfChangingKeys(t *testing.T) {
+	testset.All.Only(t)
+	simulateAtomicMove(t, func(m *atomicMove) {
+		m.do(m.source, "CONFIG", "SET", "rdb-key-save-delay", 100_000)
+		m.do(m.source, "DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 1)
+		m.start()
+		time.Sleep(time.Second) // about half of the keys are sent
+		for i := range 20 {
+			m.do(m.source, [][]any{{"MOVE", fmt.Sprint("{b}", i), 1}, {"RENAME", fmt.Sprint("{b}", i), fmt.Sprint("{b}new", i)}}[i%2]...)
+		}
+		m.awaitJob(m.source, "snapshotting", "")
+		want := m.do(m.source, "DEBUG", "DIGEST")
+		m.release()
+		m.awaitJob(m.targetReplica, "success", "")
+		if got := m.do(m.targetReplica, "DEBUG", "DIGEST"); got != want {
+			m.t.Errorf("digest = %v, want %v", got, want)
+		}
+	})
 }
 
 // Both masters pause at the same moment, and must still read each other's messages.

@@ -217,7 +217,7 @@ func (m *Machine) enter(j *job, s state) {
 	}
 	j.state, j.updatedAt = s, m.now
 	_, peer := j.peer()
-	m.emit(Event{[]string{"name", j.name, "operation", j.operation(), "slots", j.slots.String(), "state", string(s), "node", peer, "message", j.message}})
+	m.emit(Event{[]string{"name", j.name, "operation", j.operation(), "slots", j.rangesText(), "state", string(s), "node", peer, "message", j.message}})
 }
 
 // fail ends a job. On a master, a failed import stays until its keys are deleted.
