@@ -26,10 +26,10 @@ const programHelp = `COMMAND finds the nodes in REDIS_URL, REDIS_NODES, REDIS_SE
 and the control API in REDISLAB_URL: see redislab ctl --help.`
 
 // cutProgram splits the arguments at "--" into the lab's own and the user's program, which is nil if there is none. Dashes before the
-// first argument or before a setting only end the flags.
+// first argument, before a setting or at the end only end the flags.
 func cutProgram(cmd *cobra.Command, args []string) (own, program []string, err error) {
 	at := cmd.ArgsLenAtDash()
-	if at <= 0 || at < len(args) && strings.Contains(args[at], "=") {
+	if at <= 0 || at == len(args) || strings.Contains(args[at], "=") {
 		return args, nil, nil
 	}
 	return args[:at], args[at:], control.Program{Args: args[at:]}.Find()
