@@ -100,7 +100,7 @@ func (r runRecord) explainRunTwice(id string) []*finding {
 	if found := firstFinding(about, r.findRepeatedWrite, r.findDoubleLock); found != nil {
 		return found
 	}
-	found := firstFinding(about, r.findLostInFailover, r.findLostInRestart)
+	found := firstFinding(r.withOwnKeys(about), r.findLostInFailover, r.findLostInRestart)
 	for _, f := range found {
 		f.advice = []say.Text{say.Textf("Redis can forget that a job was taken or finished, and then hands it out again. Record the job's ID where it takes effect, and skip IDs that are there.",
 			"Redis 可能忘记任务已被领取或已完成，于是再次分发它。请在任务生效的地方记录它的 ID，并跳过已有的 ID。")}
@@ -128,6 +128,20 @@ func (r runRecord) mentioning(ids ...string) commandFilter {
 		func(k *recordedCommand) bool { return slices.ContainsFunc(k.words[1:], has) },
 		func(k *recordedCommand) bool { return slices.Contains(ids, k.key+" "+k.words[len(k.words)-1]) }, // acked KEY VALUE
 	)
+}
+
+// withOwnKeys widens a filter for one ID to all commands on the keys that store only that ID, such as a job's hash under a random name.
+// A key is shared if the command that stored the ID also stores something else there.
+func (r runRecord) withOwnKeys(about commandFilter) commandFilter {
+	isOwn := map[string]bool{}
+	for _, k := range r.commands {
+		if _, isKnown := isOwn[k.key]; !isKnown && k.isWrite && about(k) {
+			isOwn[k.key] = !slices.ContainsFunc(r.commands, func(o *recordedCommand) bool {
+				return o.key == k.key && len(o.words) == len(k.words) && o.words[0] == k.words[0] && !about(o)
+			})
+		}
+	}
+	return func(k *recordedCommand) bool { return about(k) || isOwn[k.key] }
 }
 
 // withKeysIn returns a filter for the commands whose key a text names, or for all if it names none.

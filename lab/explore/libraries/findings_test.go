@@ -59,7 +59,11 @@ func TestFindingsAreExplained(t *testing.T) {
 		{"HTTP/no files", lab.Single(), ordersWaitingFor(0, newHTTPStore), lostInRestart},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := inproc.Search(t, c.topology, func(t *testing.T, l *lab.Lab) { c.program(t, l, false) }, explore.Seed(1), explore.Schedules(1000))
+			opts := []explore.Option{explore.Seed(1), explore.Schedules(1000)}
+			if strings.HasPrefix(c.name, "asynq") && c.want != lostInRestart { // its waits have no seed, so the first finding would vary
+				opts = append(opts, explore.Only(explore.Failover))
+			}
+			r := inproc.Search(t, c.topology, func(t *testing.T, l *lab.Lab) { c.program(t, l, false) }, opts...)
 			if r.Failure == nil || len(r.Failure.Scenario.Lines) == 0 {
 				t.Fatalf("got %+v after %s, want a failure with a scenario", r.Failure, r.Summary())
 			}
