@@ -259,7 +259,7 @@ func addedCommandsTable(served map[string]bool) string {
 	table := "| since | commands | checked against |\n| --- | --- | --- |\n"
 	for _, since := range releases {
 		var servers []string
-		for _, v := range recording.Later() {
+		for _, v := range recording.AllLater() {
 			if v.Offers(since) {
 				servers = append(servers, v.Title())
 			}
