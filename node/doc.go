@@ -36,6 +36,7 @@
 //	repl               replication and FAILOVER
 //	sentinel           monitoring, elections and failover
 //	cluster            membership, slot ownership and elections
+//	slotsync           atomic slot migration
 //
 // Storage:
 //
