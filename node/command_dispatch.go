@@ -124,7 +124,7 @@ func (c *client) handleUnknownCommand(spec *command.Spec, argv [][]byte, outcome
 	case n.runCustomCommand(c, argv):
 		return c.block != nil
 	}
-	return c.reject(spec, argv, outcome.Error(spec, argv))
+	return c.reject(spec, argv, n.lookupError(spec, argv, outcome))
 }
 
 // reject replies with an error. Inside MULTI, it makes the later EXEC fail. A rejected EXEC ends its transaction and replies EXECABORT,

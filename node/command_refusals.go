@@ -24,7 +24,7 @@ func (n *Node) accessRefusal(c *client, spec *command.Spec, argv [][]byte) strin
 		return command.ErrNoAuth
 	}
 	if c.multi != nil && spec.Flags&command.NoMulti != 0 {
-		return command.ErrNotInMulti
+		return n.notInMultiError(spec)
 	}
 	if c.user.Unlimited() {
 		return ""
