@@ -37,6 +37,7 @@ const atomicMigrationScript = `
 	cluster migrateslots slotsrange 1 2 node x
 	cluster migrateslots slotsrange 1 2 node NAME40
 	cluster migrateslots slotsrange 1 2 node $1
+	cluster migrateslots "slotsrange\x00" 1 2 node $1
 	cluster migrateslots slotsrange 1 2 node $2 slotsrange 2 3 node $2
 	cluster migrateslots slotsrange 1 2 node $2 more
 	cluster syncslots ack

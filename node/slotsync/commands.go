@@ -73,7 +73,7 @@ func (m *Machine) cmdMigrateSlots(args []string) (err error) {
 	}
 	var jobs []*job
 	for len(args) > 0 {
-		if !strings.EqualFold(args[0], "slotsrange") {
+		if word, _, _ := strings.Cut(args[0], "\x00"); !strings.EqualFold(word, "slotsrange") { // valkey-cli 9.1.0 sends a NUL after the word
 			return errSyntax
 		}
 		var ranges []slot.Range
