@@ -48,7 +48,7 @@ func TestOurNodesSpeakWhatALessonNeeds(t *testing.T) {
 		{version.Redis72, 0, version.All},
 		{0, version.Redis72, version.Redis70},
 		{OnlyValkey, 0, version.Valkey80},
-		{version.Redis82, 0, version.All},
+		{version.Redis82, 0, version.Redis88},
 	} {
 		step, got := writeStep("a", "1"), version.Redis62
 		step.Do = func(_ context.Context, r *Run) error { got = r.Version(); return nil }

@@ -1,9 +1,11 @@
 package versions
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -73,24 +75,25 @@ func twoConnectionsLesson() kit.Exercise {
 	}
 }
 
-// writeDuringSnapshot writes to the master if it is sending a snapshot. It returns the buffers halfway between the last write and the
-// snapshot's end: the writes have arrived by then, and no buffer has begun to drain.
-func writeDuringSnapshot(ctx context.Context, r *kit.Run) (s observedSync, err error) {
-	var samples []observedSync
-	for written := 0; err == nil; written += megabyte {
-		if _, ended := expect.Info(node1, "persistence", "rdb_bgsave_in_progress", "1").Probe(ctx, r); ended != nil {
+// writeDuringSnapshot writes to the master if it is sending a snapshot. It watches the buffers until the snapshot ends, and returns them as
+// they were when the replica had the most.
+func writeDuringSnapshot(ctx context.Context, r *kit.Run) (best observedSync, err error) {
+	const script = "for i = 1, ARGV[1] do redis.call('SET', KEYS[1], string.rep('v', 1048576)) end" // faster than a client on a busy machine
+	saving := expect.Info(node1, "persistence", "rdb_bgsave_in_progress", "1")
+	for first := true; err == nil; first = false {
+		if _, ended := saving.Probe(ctx, r); ended != nil {
 			break
 		}
-		if written < writtenDuringSync {
-			err = r.Lab.MustNode(node1).Do(ctx, "SET", "video", strings.Repeat("v", megabyte)).Err()
-		} else if s, err = readSyncBuffers(ctx, r); err == nil {
-			samples, err = append(samples, s), r.Sleep(ctx, 100*time.Millisecond)
+		if first {
+			_, err = expect.Ask(ctx, r, node1, "EVAL", script, "1", "video", strconv.Itoa(writtenDuringSync/megabyte))
 		}
+		now, readErr := readSyncBuffers(ctx, r)
+		if first || now.connections == best.connections && now.onReplica > best.onReplica {
+			best = now
+		}
+		err = cmp.Or(err, readErr, r.Sleep(ctx, 100*time.Millisecond))
 	}
-	if len(samples) == 0 {
-		return observedSync{}, err
-	}
-	return samples[len(samples)/2], err
+	return best, err
 }
 
 func readSyncBuffers(ctx context.Context, r *kit.Run) (s observedSync, err error) {

@@ -186,6 +186,7 @@ func clusterLogPatterns() []clusterLogPattern {
 		{"%Reconfiguring myself as a replica of grandmaster %", event.ClusterFollow, "_ node"},
 		{"%Reconfiguring myself as a replica of %", event.ClusterFollow, "_ node"},
 		{"Migrating to orphaned master %", event.ClusterFollow, "node"},
+		{"Slot migration {name: %, operation: %, %_id: %, %slots: %} state transition: % -> %", event.ClusterMigration, "name operation _ node _ slots _ state"},
 		{"configEpoch set to % after successful failover", event.ClusterEpoch, "epoch reason=elected"},
 		{"%configEpoch collision with node %. configEpoch set to %", event.ClusterEpoch, "_ node epoch reason=collision"},
 	}
@@ -210,7 +211,7 @@ func parseClusterLog(text string) (Observation, bool) {
 			case name == "_":
 				continue
 			case fixed:
-			case name == "reason":
+			case name == "reason" || name == "slots":
 				value = strings.TrimSpace(found[i])
 			default: // an ID or a number, after which later versions say more: a node's name, its shard, an epoch
 				value = found[i][:strings.IndexAny(found[i]+" ", " ,.")]

@@ -29,6 +29,8 @@ func TestClusterLines(t *testing.T) {
 			map[string]string{"node": "aa", "reason": "replica is reachable again."}},
 		{"12:S 17 Dec 2026 10:30:00.123 * Start of election delayed for 0 milliseconds (rank #1, primary rank #2, offset 84).", event.ClusterDelay,
 			map[string]string{"delay": "0", "rank": "1", "offset": "84"}},
+		{"12:M 17 Dec 2026 10:30:00.123 * Slot migration {name: cc, operation: export, target_node_id: aa, slots: 1-5 9-9} state transition: connecting -> sending-auth-command",
+			event.ClusterMigration, map[string]string{"name": "cc", "operation": "export", "node": "aa", "slots": "1-5 9-9", "state": "sending-auth-command"}},
 		{"12:S 17 Dec 2026 10:30:00.123 * I'm a sub-replica! Reconfiguring myself as a replica of aa from bb", event.ClusterFollow, map[string]string{"node": "aa"}},
 		{"12:S 17 Dec 2026 10:30:00.123 # Failover election won: I'm the new master.", event.ClusterWon, map[string]string{}},
 		{"12:M 17 Dec 2026 10:30:00.123 # Manual failover requested by replica aa.", event.ClusterManual, map[string]string{"node": "aa", "state": "requested"}},
