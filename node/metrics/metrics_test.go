@@ -14,7 +14,7 @@ func TestLatencySeries(t *testing.T) {
 	l.Add(100, "command", 9)
 	l.Add(100, "command", 7)
 	l.Add(101, "command", 3)
-	want := Series{Samples: []Sample{{100, 9}, {101, 3}}, Worst: 9}
+	want := Series{Samples: []Sample{{100, 9}, {101, 3}}, Worst: 9, Sum: 24, Count: 4}
 	if diff := cmp.Diff(want, *l.events["command"], cmp.AllowUnexported(Series{}, Sample{})); diff != "" {
 		t.Error(diff)
 	}

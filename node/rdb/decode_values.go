@@ -55,7 +55,8 @@ func (d *decoder) checkType(t Type) error {
 	case d.version == Version80 && t.since() > Version11:
 		return corruptError("unknown type or opcode %d", t)
 	case int(t) < len(loaderByType) && loaderByType[t] != nil && Reads(d.h.Newest, t.since()):
-	case t == TypeModulePreGA, t == TypeModule2, t == TypeArray && d.version == Version14:
+	case t == TypeModulePreGA, t == TypeModule2:
+	case t >= TypeArray && t < opSlotImport && (d.version == Version13 || d.version == Version14): // skipValue names the key
 	default:
 		return corruptError("unknown type or opcode %d", t)
 	}

@@ -1,5 +1,7 @@
 package rdb
 
+import "fmt"
+
 // The data of modules is skipped, not decoded. Thus, a file with such data can be distinguished from a damaged one.
 
 // The kinds of parts in a module's data. Each part begins with its kind, written as a length.
@@ -45,6 +47,8 @@ func (d *decoder) skipValue(t Type) error {
 		u.What, err = "value of type array", errUnknownLength
 	case TypeModulePreGA:
 		u.What, err = "module value of a Redis 4.0 release candidate", errUnknownLength
+	default:
+		u.What, err = fmt.Sprint("value of type ", int(t)), errUnknownLength
 	}
 	return d.reportUnsupported(u, err)
 }
