@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/node/acl"
 	"redislab/node/command"
 	"redislab/node/version"
 )
@@ -66,6 +65,12 @@ func (n *Node) clientList(ctx *command.Ctx) {
 	switch {
 	case len(ctx.Argv) == 2:
 		list = n.clients.sortedByID()
+	case len(ctx.Argv) > 3 && ctx.Speaks.Behaves(moreFiltersSince):
+		var problem string
+		if list, problem = n.matchingClients(ctx, false); problem != "" {
+			ctx.Error(problem)
+			return
+		}
 	case len(ctx.Argv) == 4 && strings.EqualFold(ctx.Arg(2), "type"):
 		kind, ok := parseClientType(ctx.Speaks, ctx.Arg(3))
 		if !ok {
@@ -108,33 +113,20 @@ func parseClientType(v version.Version, word string) (string, bool) {
 	return "", false
 }
 
-// killFilter holds the conditions of CLIENT KILL.
-type killFilter struct {
-	addr, laddr, kind string
-	user              *acl.User
-	id                uint64
-	maxAge            int64 // seconds; younger clients stay
-	skipMe            bool
-}
-
 func (n *Node) clientKill(ctx *command.Ctx) {
 	if len(ctx.Argv) == 3 {
 		n.killByAddr(ctx)
 		return
 	}
-	f, problem := n.parseKillFilter(ctx)
+	list, problem := n.matchingClients(ctx, true)
 	if problem != "" {
 		ctx.Error(problem)
 		return
 	}
-	killed := 0
-	for _, c := range n.clients.sortedByID() {
-		if f.matches(c, ctx.Client.(*client)) {
-			n.killClient(c, ctx.Client.(*client))
-			killed++
-		}
+	for _, c := range list {
+		n.killClient(c, ctx.Client.(*client))
 	}
-	ctx.Int(int64(killed))
+	ctx.Int(int64(len(list)))
 }
 
 func (n *Node) killByAddr(ctx *command.Ctx) {
@@ -162,81 +154,6 @@ func (n *Node) killClient(c, caller *client) {
 	if !c.isReplica() || !n.shutdown.active { // a shutdown that waits for the replica must not end in the middle of this command
 		n.removeClient(c) // at once: what it waited for goes to others, and PUBLISH no longer counts it
 	}
-}
-
-func (n *Node) parseKillFilter(ctx *command.Ctx) (f killFilter, problem string) {
-	f.skipMe = true
-	for i := 2; i < len(ctx.Argv); i += 2 {
-		if i+1 >= len(ctx.Argv) {
-			return f, command.ErrSyntax
-		}
-		value := ctx.Arg(i + 1)
-		switch strings.ToLower(ctx.Arg(i)) {
-		case "id":
-			id, ok := intArg(ctx, i+1)
-			if !ok || id < 1 {
-				return f, command.ErrClientIDZero
-			}
-			f.id = uint64(id)
-		case "maxage":
-			if f.maxAge, problem = parseMaxAge(ctx, i+1); problem != "" {
-				return f, problem
-			}
-		case "addr":
-			f.addr = value
-		case "laddr":
-			f.laddr = value
-		case "user":
-			if f.user = n.acl.users.Find(value); f.user == nil {
-				return f, fmt.Sprintf(command.ErrNoUserF, value)
-			}
-		case "type":
-			kind, ok := parseClientType(ctx.Speaks, value)
-			if !ok {
-				return f, fmt.Sprintf(command.ErrClientTypeF, value)
-			}
-			f.kind = kind
-		case "skipme":
-			switch strings.ToLower(value) {
-			case "yes":
-				f.skipMe = true
-			case "no":
-				f.skipMe = false
-			default:
-				return f, command.ErrSyntax
-			}
-		default:
-			return f, command.ErrSyntax
-		}
-	}
-	return f, ""
-}
-
-func parseMaxAge(ctx *command.Ctx, i int) (seconds int64, problem string) {
-	switch seconds, ok := intArg(ctx, i); {
-	case !ctx.Speaks.Offers(version.Redis74 | version.Valkey80):
-		return 0, command.ErrSyntax
-	case !ok:
-		return 0, command.ErrMaxAge
-	case seconds <= 0:
-		return 0, command.ErrMaxAgeZero
-	default:
-		return seconds, ""
-	}
-}
-
-func (f *killFilter) matches(c, me *client) bool {
-	switch {
-	case f.addr != "" && c.addr != f.addr, f.laddr != "" && c.laddr != f.laddr:
-		return false
-	case f.id != 0 && c.id != f.id, f.kind != "" && c.clientTypeName() != f.kind:
-		return false
-	case f.user != nil && c.user != f.user, f.skipMe && c == me:
-		return false
-	case f.maxAge != 0 && (c.n.nowMs-c.createdAt)/1000 < f.maxAge:
-		return false
-	}
-	return true
 }
 
 func (n *Node) clientPause(ctx *command.Ctx) {

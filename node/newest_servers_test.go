@@ -12,6 +12,7 @@ import (
 	"redislab/node/check"
 	"redislab/node/config"
 	"redislab/node/recording"
+	"redislab/node/resp"
 	"redislab/node/testset"
 	"redislab/node/version"
 )
@@ -272,5 +273,29 @@ func TestStockConfigurations(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestClientFiltersLikeValkey(t *testing.T) {
+	script := "b| client setname b\nb| select 3\nb| client setinfo lib-name x\nb| client setinfo lib-ver 1\nc| client setname c\nc| client capa redirect\nc| multi\n"
+	for filter := range strings.SplitSeq("name b|not-name b|name b name c|lib-name x|not-lib-ver 1|db 3|not-db 3|db 16|not-db x|flags x|flags N|not-flags xN|"+
+		"flags z|not-flags z|capa r|not-capa r|not-capa x|ip 127.0.0.1|not-ip 127.0.0.1|idle 1000|idle 0|idle x|not-idle 1|maxage 1000|skipme yes|skipme x|"+
+		"id 98 99|not-id 98 99 name c|id name b|id 5 0|id 01|not-type normal|not-user default|not-user nobody|name b db", "|") {
+		script += "client list " + filter + "\n"
+	}
+	c := compatCase{script: script + "client kill not-name b\nclient kill db 3 lib-name x\nclient list",
+		hideRules: []hideRule{hideMatch(`(?m)^id=.* (name=\S*) .*$`, "$1")}}
+	c.compareWith(t, version.Valkey91, recording.OpenOf(t, version.Valkey91))
+}
+
+func TestIdempotentWritesAreReplayed(t *testing.T) {
+	var log []byte
+	for line := range strings.SplitSeq("xadd y idmp p 1 1-1 f v|XCFGSET y IDMP-DURATION 5|XIDMPRECORD y p 1 1-1|xadd y minid = 0-1 IDMPAUTO p 2-2 f v|xadd y 3-3 idmp v idmpauto w", "|") {
+		log = resp.AppendCommand(log, strings.Fields(line)...)
+	}
+	dir := (&compatCase{files: map[string]string{"appendonly.aof": string(log)}}).makeDir(t)
+	got := runScriptOnOneLine(t, startNodeOfVersion(t, version.All, dir, "--appendonly", "yes").Addr().String(), "xlen y\nxrange y 3 +")
+	if want := ": 3 * 1 * 2 $ 3-3 * 4 $ idmp $ v $ idmpauto $ w"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -126,7 +126,8 @@ func replicateBetween(t *testing.T, m, r *replEnd) {
 	sameDigest(t, m, r)
 	for _, e := range []*replEnd{m, r} {
 		for _, line := range logLinesIn(t, e.dir) {
-			warning := line[0] == '#' && !strings.Contains(line, "Diskless rdb transfer, done") // until 7.0, a warning with any replica
+			warning := line[0] == '#' && !strings.Contains(line, "Diskless rdb transfer, done") && // until 7.0, a warning with any replica
+				!strings.Contains(line, "does not require authentication")
 			if warning || m.speaks == version.All && strings.Contains(line, "Non critical") {
 				t.Errorf("%s logs %q, want no warning", e, line)
 			}

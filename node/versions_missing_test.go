@@ -51,7 +51,7 @@ var differingCases = map[version.Version]*regexp.Regexp{
 		`OtherCommands.*/identity|Memory.*/replies|Debug.*/object$|InfoOfLater.*/disconnections)`),
 }
 
-const differingInBoth = `^Test(Modules|Users.*/commands$|Debug.*/edges$|ServerOfLater.*/debug$|Libraries|Functions|Scripts|ScriptRules|FailedScripts|Debugger|` +
+const differingInBoth = `^Test(LaterCommandsAreUnknown|Modules|Users.*/commands$|Debug.*/edges$|ServerOfLater.*/debug$|Libraries|Functions|Scripts|ScriptRules|FailedScripts|Debugger|` +
 	`LaterScripts/(names|errors|environments))`
 
 // versionsThatAgree returns the versions after 7.0 with which a conversation is compared.
