@@ -221,7 +221,7 @@ func TestFileErrors(t *testing.T) {
 		{"no version", []byte("REDIS00x0\xff"), ErrVersion, "Can't handle RDB format version"},
 		{"wrong checksum", crc, ErrChecksum, "Wrong RDB checksum expected: (807060504030201) but got ("},
 		{"unknown opcode", fileWithBody(t, "f3"), ErrCorrupt, "at byte 10: corrupt data: unknown type or opcode 243"},
-		{"unknown type", fileWithBody(t, "1a 01 'k'"), ErrCorrupt, "unknown type or opcode 29"},
+		{"unknown type", fileWithBody(t, "1d 01 'k'"), ErrCorrupt, "unknown type or opcode 29"},
 		{"in a key", fileWithBody(t, "fe02 10 01 'k' 07 09000000 0000 ff"), ErrCorrupt, `at byte 22, in key "k" of database 2: corrupt data: malformed listpack`},
 		{"too many databases", fileWithBody(t, "fe10"), ErrCorrupt, "configured to handle more than 16 databases"},
 		{"absurd length", fileWithBody(t, "00 01 'k' 81 0fffffffffffffff"), ErrTruncated, `in key "k"`},
