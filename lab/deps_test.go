@@ -29,8 +29,8 @@ type importRule struct {
 func importRules() []importRule {
 	backends := []string{"lab/inproc", "lab/proc", "docker/..."}
 	program := []string{"tui", "tui/cli", "tui/redislab", "tui/manual"}
-	pure := []string{"node/resp", "node/rdb", "node/aof", "node/repl", "node/pubsub", "node/tracking", "node/store", "node/stream", "node/listpack", "node/lzf", "node/sentinel", "node/cluster", "node/slot", "node/sim", "node/acl", "node/dialog"}
-	machines := []string{"node/repl", "node/pubsub", "node/tracking", "node/sentinel", "node/cluster"}
+	pure := []string{"node/resp", "node/rdb", "node/aof", "node/repl", "node/pubsub", "node/tracking", "node/store", "node/stream", "node/listpack", "node/lzf", "node/sentinel", "node/cluster", "node/slotsync", "node/slot", "node/sim", "node/acl", "node/dialog"}
+	machines := []string{"node/repl", "node/pubsub", "node/tracking", "node/sentinel", "node/cluster", "node/slotsync"}
 	wire := []string{"node/resp", "node/event", "node/slot", "node/why", "node/cluster/bus", "node/cert", "node/version", // what any Redis says, names for what it does, and what it is secured with
 		"node/files", "node/syserr", "node/bilingual"} // how systems differ, and text in two languages
 	return []importRule{

@@ -2,6 +2,7 @@ package node
 
 import (
 	"net"
+	"strconv"
 	"time"
 
 	"redislab/node/command"
@@ -66,7 +67,7 @@ func (n *Node) runSlotSyncOutput(out slotsync.Output) {
 	s := &n.cluster.sync
 	switch out := out.(type) {
 	case slotsync.Dial:
-		s.links.Dial(out.Job, out.Addr)
+		s.links.Dial(out.Job, net.JoinHostPort(out.IP, strconv.Itoa(out.Port)))
 	case slotsync.Accept:
 		c := n.currentClient
 		s.imports[out.Job], c.importJob = c, out.Job

@@ -1,9 +1,7 @@
 package cluster
 
 import (
-	"net"
 	"slices"
-	"strconv"
 	"time"
 
 	"redislab/node/slot"
@@ -29,16 +27,16 @@ func (m *Machine) Owner(s int) string {
 }
 
 // ClientAddr returns a node's address for clients with or without TLS. ok is false for an unknown node.
-func (m *Machine) ClientAddr(id string, tls bool) (addr string, ok bool) {
+func (m *Machine) ClientAddr(id string, tls bool) (ip string, port int, ok bool) {
 	n := m.byID[id]
 	if n == nil {
-		return "", false
+		return "", 0, false
 	}
-	port := n.port
+	port = n.port
 	if tls != m.options.TLS && n.otherPort != 0 {
 		port = n.otherPort
 	}
-	return net.JoinHostPort(n.ip, strconv.Itoa(port)), true
+	return n.ip, port, true
 }
 
 // OpenSlots returns how many slots CLUSTER SETSLOT has marked.

@@ -116,7 +116,7 @@ func (m *Machine) parseTarget(args []string) (string, error) {
 		return "", errSyntax
 	}
 	id := args[1]
-	switch _, known := m.cluster.ClientAddr(id, false); {
+	switch _, _, known := m.cluster.ClientAddr(id, false); {
 	case len(id) != nameLen:
 		return "", refusef("Invalid node name: %s", id)
 	case !known:
@@ -261,7 +261,7 @@ func (m *Machine) parseEstablish(args []string, check bool) (j *job, err error) 
 		switch word, hasID := strings.ToLower(args[0]), len(args) > 1 && len(args[1]) == nameLen; {
 		case word == "source" && source == "" && hasID:
 			source, args = args[1], args[2:]
-			if _, known := m.cluster.ClientAddr(source, false); check && !known {
+			if _, _, known := m.cluster.ClientAddr(source, false); check && !known {
 				err = refusal("Target node does not know the source node")
 			} else if check && source == m.cluster.MyID() {
 				err = refusal("Source node is target node itself")

@@ -9,8 +9,8 @@ import (
 
 func (m *Machine) beginExport(j *job) {
 	m.begin(j, connecting)
-	addr, _ := m.cluster.ClientAddr(j.target, m.node.Options().TLS)
-	m.emit(Dial{j.name, addr})
+	ip, port, _ := m.cluster.ClientAddr(j.target, m.node.Options().TLS)
+	m.emit(Dial{j.name, ip, port})
 }
 
 func (m *Machine) onConnected(j *job) {

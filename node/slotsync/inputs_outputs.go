@@ -68,7 +68,10 @@ func (Changed) input()      {}
 type Output interface{ output() }
 
 // Dial asks for a connection to the client port of an export's target.
-type Dial struct{ Job, Addr string }
+type Dial struct {
+	Job, IP string
+	Port    int
+}
 
 // Accept makes the client of the current Command the connection of an import. It gets no replies after this one.
 type Accept struct{ Job string }

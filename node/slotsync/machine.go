@@ -17,7 +17,7 @@ type Cluster interface {
 	// Owner returns the ID of a slot's master, or "".
 	Owner(slot int) string
 	// ClientAddr returns a node's address for clients with or without TLS. ok is false for an unknown node.
-	ClientAddr(id string, tls bool) (addr string, ok bool)
+	ClientAddr(id string, tls bool) (ip string, port int, ok bool)
 	// OpenSlots returns how many slots CLUSTER SETSLOT has marked.
 	OpenSlots() (importing, migrating int)
 }

@@ -20,14 +20,14 @@ type fakeNode struct {
 	hasCopy   bool // of the source's keys
 }
 
-func (n *fakeNode) MyID() string                           { return n.id }
-func (n *fakeNode) IsReplica() bool                        { return false }
-func (n *fakeNode) Owner(int) string                       { return n.owner }
-func (n *fakeNode) ClientAddr(string, bool) (string, bool) { return "peer", true }
-func (n *fakeNode) OpenSlots() (int, int)                  { return 0, 0 }
-func (n *fakeNode) Busy() bool                             { return n.busy }
-func (n *fakeNode) Queued(string) int64                    { return 0 }
-func (n *fakeNode) BytesRead(string) int64                 { return 0 }
+func (n *fakeNode) MyID() string                                { return n.id }
+func (n *fakeNode) IsReplica() bool                             { return false }
+func (n *fakeNode) Owner(int) string                            { return n.owner }
+func (n *fakeNode) ClientAddr(string, bool) (string, int, bool) { return "peer", 1, true }
+func (n *fakeNode) OpenSlots() (int, int)                       { return 0, 0 }
+func (n *fakeNode) Busy() bool                                  { return n.busy }
+func (n *fakeNode) Queued(string) int64                         { return 0 }
+func (n *fakeNode) BytesRead(string) int64                      { return 0 }
 func (n *fakeNode) Options() Options {
 	return Options{Timeout: 20 * time.Second, MaxPause: 10 * time.Second, MaxJobs: 1}
 }
