@@ -336,7 +336,7 @@ func addSlowLoadingReplica(t *testing.T, l *lab.Lab, id string, master *lab.Node
 	must(t, err)
 	must(t, n.Do(ctx, "CLUSTER", "REPLICATE", master.ClusterID()).Err())
 	await(t, id+" is loading", func() (any, bool) {
-		err := n.Do(ctx, "CLUSTER", "MYID").Err()
+		err := n.Do(ctx, "DBSIZE").Err()
 		return err, lab.ErrorKind(err) == "LOADING"
 	})
 	must(t, n.Replicate(ctx, master))
@@ -400,7 +400,7 @@ func testBusRecorder(t *testing.T, b lab.Backend) {
 			for _, p := range rec.Packets() {
 				text := p.From + "→" + p.To + " " + p.Type.String()
 				for _, s := range p.Sections()[2:] {
-					if s.Name != "shard" {
+					if s.Name != "shard" && s.Name != "internal-secret" {
 						text += " " + s.Text
 					}
 				}

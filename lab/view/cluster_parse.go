@@ -88,8 +88,14 @@ func (v *ClusterView) NameNodes(names map[string]string, order []string) {
 			m.Why[j] = m.Why[j].Rename(name)
 		}
 	}
+	master := func(id string) string {
+		if me := v.Me(); me != nil && me.ID == id && me.Role == Replica { // in Valkey, it lists its master's open slots as its own
+			return me.MasterID
+		}
+		return name(id)
+	}
 	for i := range v.Open {
-		v.Open[i].From, v.Open[i].To = name(v.Open[i].From), name(v.Open[i].To)
+		v.Open[i].From, v.Open[i].To = master(v.Open[i].From), master(v.Open[i].To)
 	}
 	rank := func(m Member) int { return cmp.Or(slices.Index(order, m.NodeID)+1, len(order)+1) }
 	slices.SortStableFunc(v.Members, func(a, b Member) int { return rank(a) - rank(b) })

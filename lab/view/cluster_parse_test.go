@@ -32,3 +32,11 @@ func TestParseMember(t *testing.T) {
 		t.Error(diff)
 	}
 }
+
+func TestOpenSlotsOfAReplicaAreItsMasters(t *testing.T) {
+	v := ParseCluster("", "cc 127.0.0.1:7003@17003 myself,slave bb 0 0 2 connected [7-<-aa]\n")
+	v.NameNodes(map[string]string{"aa": "source", "bb": "target", "cc": "replica"}, nil)
+	if diff := cmp.Diff([]OpenSlot{{Slot: 7, From: "source", To: "target"}}, v.Open); diff != "" {
+		t.Error(diff)
+	}
+}

@@ -24,6 +24,7 @@ func logPatterns() []logPattern {
 		{"PSYNC is not possible, initialize RDB channel", event.FullSync},
 		{"Trying a partial resynchronization using main channel", ""},
 		{"Dual channel replication: MASTER <-> REPLICA sync: Master accepted", ""},
+		{"Master <-> REPLICA sync: Master accepted", ""}, // the same in Valkey 8.0
 		{"Connection with replica (rdbchannel)", ""},
 
 		{"asks for synchronization", event.PSync},
