@@ -13,11 +13,15 @@ func TestLibrariesLikeRedis(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var script strings.Builder
+	cases := []compatCase{{name: "libraries"}, {name: "logging", before88: true}} // a bad call of redis.log in a library crashes Valkey 9.1
 	for line := range strings.Lines(string(text)) {
-		script.WriteString(`function load replace "` + strings.TrimSuffix(line, "\n") + "\"\nfunction list withcode\n")
+		c := &cases[0]
+		if strings.Contains(line, "redis.log(1)") {
+			c = &cases[1]
+		}
+		c.script += `function load replace "` + strings.TrimSuffix(line, "\n") + "\"\nfunction list withcode\n"
 	}
-	compare(t, []compatCase{{name: "libraries", script: script.String()}})
+	compare(t, cases)
 }
 
 // inAnyOrder sorts the functions in the reply to FUNCTION LIST.

@@ -15,8 +15,9 @@ import (
 
 // What later releases have changed.
 const (
-	trackScriptReadsSince   = version.Redis72 // client-side caching remembers the keys that a script reads, not those that it is given
-	noScriptAddressSince    = version.Redis72 // in the slow log
+	trackScriptReadsSince   = version.Redis72  // client-side caching remembers the keys that a script reads, not those that it is given
+	noScriptAddressSince    = version.Redis72  // in the slow log
+	scriptsAsModuleSince    = version.Valkey91 // which changes some refusals of a script's commands
 	logScriptCallerSince    = version.Valkey80
 	exactClusterErrorsSince = version.Redis74 | version.Valkey80
 )
@@ -147,7 +148,11 @@ func (h scriptHost) Call(argv [][]byte, resp3 bool) (reply []byte, refused strin
 	}()
 	spec, refused := n.scriptCommandRefusal(argv)
 	if refused != "" {
-		n.countScriptError([]byte(withErrorCode(refused)))
+		counted := withErrorCode(refused)
+		if strings.HasPrefix(refused, command.RefusedByRules) && n.version.Behaves(scriptsAsModuleSince) {
+			counted = command.ErrDeniedPrefix + refused
+		}
+		n.countScriptError([]byte(counted))
 		if spec != nil {
 			n.cmdStats[spec.ID].rejected++
 		}
@@ -191,6 +196,9 @@ func (n *Node) scriptCommandRefusal(argv [][]byte) (spec *command.Spec, refused 
 	case outcome != command.Found:
 		return nil, n.redisOrValkeyText(command.RefusedUnknown, command.RefusedUnknownValkey)
 	case spec.Flags&command.NoScript != 0 && !n.debug.allowsInScript(spec):
+		if n.version.Behaves(scriptsAsModuleSince) {
+			return spec, command.RefusedNoScriptValkey
+		}
 		return spec, command.RefusedNoScript
 	case n.isStaleReplica() && spec.Flags&command.Stale == 0:
 		return spec, command.RefusedStale
@@ -201,6 +209,9 @@ func (n *Node) scriptCommandRefusal(argv [][]byte) (spec *command.Spec, refused 
 		}
 	}
 	if run.readOnly && spec.Flags&(command.Write|command.MayReplicate) != 0 {
+		if n.version.Behaves(scriptsAsModuleSince) && spec.Flags&command.DenyOOM != 0 && n.scriptIsOutOfMemory(run) {
+			return spec, "-" + command.ErrOOM
+		}
 		return spec, command.RefusedWrite
 	}
 	if spec.Flags&command.DenyOOM != 0 && !run.caller.hasFlag(flagMaster) && n.argsWouldExceedMemory(spec, argv, int64(argvBytes(argv))) {
@@ -349,6 +360,12 @@ func (h scriptHost) Allows(argv [][]byte) (allowed, known bool) {
 	}
 	u := h.n.scripts.currentRun.caller.user
 	return u.Unlimited() || u.Check(h.n.newACLCall(u, spec, argv)).Reason == acl.Allowed, true
+}
+
+// ArityOK reports whether a known command has the right number of arguments.
+func (h scriptHost) ArityOK(argv [][]byte) bool {
+	_, outcome := h.n.commandTable.Lookup(argv)
+	return outcome != command.BadArity
 }
 
 // Log implements script.Host.

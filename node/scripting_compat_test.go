@@ -7,6 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"redislab/node/recording"
+	"redislab/node/version"
+
 	"redislab/node/resp"
 )
 
@@ -36,6 +39,15 @@ func TestScriptsLikeRedis(t *testing.T) {
 		cases = append(cases, compatCase{name: strings.TrimSuffix(filepath.Base(file), ".txt"), script: script.String()})
 	}
 	compare(t, cases)
+}
+
+func TestMarkedArraysLikeRedis88(t *testing.T) {
+	c := compatCase{script: evalCommands(`
+		return {tostring(cjson.decode_array_with_array_mt()), cjson.encode(cjson.decode('[]'))}
+		cjson.decode_array_with_array_mt(true) local t = cjson.decode('[[],{},[1]]') return {cjson.encode(t), cjson.encode(getmetatable(t))}
+		return cjson.encode(setmetatable({1, a = 2}, {__is_cjson_array = true}))
+		return cjson.encode(setmetatable({}, {__is_cjson_array = false}))`)}
+	c.compareWith(t, version.Redis88, recording.OpenOf(t, version.Redis88))
 }
 
 // quotedCommand writes a command as a line that is split into the same words again.

@@ -96,10 +96,12 @@ const (
 
 // Errors of Valkey 9.0 and 9.1.
 const (
-	ErrFieldsCountValkey = "ERR numfields should be greater than 0 and match the provided number of fields"
-	ErrPairCountValkey   = "ERR invalid numkeys value or out of range"
-	ErrNoMemberF         = "ERR member %s does not exist"
-	ErrVertexCount       = "ERR invalid number of vertices"
-	ErrFewVertices       = "ERR GEOSEARCH BYPOLYGON must have at least 3 vertices"
-	ErrOneShapeF         = "ERR exactly one of BYRADIUS, BYBOX and BYPOLYGON can be specified for %s"
+	ErrFieldsCountValkey  = "ERR numfields should be greater than 0 and match the provided number of fields"
+	ErrPairCountValkey    = "ERR invalid numkeys value or out of range"
+	RefusedNoScriptValkey = "This Valkey command is not allowed from script"
+
+	ErrNoMemberF   = "ERR member %s does not exist"
+	ErrVertexCount = "ERR invalid number of vertices"
+	ErrFewVertices = "ERR GEOSEARCH BYPOLYGON must have at least 3 vertices"
+	ErrOneShapeF   = "ERR exactly one of BYRADIUS, BYBOX and BYPOLYGON can be specified for %s"
 )

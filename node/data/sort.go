@@ -134,6 +134,8 @@ func rejectPatternIfForbidden(c *command.Ctx, pattern []byte, inCluster, otherSl
 	switch cluster := c.Server.ConfigBool("cluster-enabled"); {
 	case cluster && !c.Speaks.Offers(clusterPatternsSince):
 		c.Error(inCluster)
+	case cluster && string(pattern) == "#" && denied == command.ErrSortGet && c.Speaks.Behaves(version.Redis88|version.Valkey91) && c.Server.ReadsEverything(c):
+		return false // "GET #" reads no other key
 	case cluster && !patternStaysInSlot(pattern, slot.Of(c.Argv[1])):
 		c.Error(otherSlots)
 	case !c.Server.ReadsEverything(c):

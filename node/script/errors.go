@@ -59,7 +59,7 @@ func (e *Engine) replyFailure(c Call, err *lua.ApiError) (counted bool) {
 		text, counted = "ERR "+e.guard.err.Error(), false
 	}
 	if at := e.errorPosition(err.StackTrace); at != "" {
-		text += " script: " + c.Script.SHA + ", on " + at + "."
+		text += " script: " + e.textByVersion(c.Script.SHA+", ", unnamedFailureSince, "") + "on " + at + "."
 	}
 	c.Reply.Error(text)
 	return counted

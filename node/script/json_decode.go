@@ -240,6 +240,9 @@ func (d *jsonDecoder) decodeObject() lua.LValue {
 
 func (d *jsonDecoder) decodeArray() lua.LValue {
 	t := d.descend()
+	if d.marksArrays {
+		t.Metatable = singleFieldTable(arrayMark, lua.LTrue)
+	}
 	d.nextToken()
 	for i := 1; d.tokenKind != "T_ARR_END"; i++ {
 		t.RawSetInt(i, d.decodeValue())

@@ -21,7 +21,11 @@ type jsonSettings struct {
 	keepBuffer              bool
 	encodeInvalid           int // 0 off, 1 on, 2 null
 	decodeInvalid           bool
+	readsMarks, marksArrays bool // the encoder looks for arrayMark, and the decoder sets it
 }
+
+// arrayMark is the field of a metatable that makes its table an array in JSON, even if it is empty.
+const arrayMark = "__is_cjson_array"
 
 func (e *Engine) openJSON() {
 	null := &lua.LUserData{Metatable: lua.LNil}
@@ -60,6 +64,9 @@ func (e *Engine) jsonLibrary(null *lua.LUserData) (map[string]lua.LGFunction, ma
 		"encode_max_depth": numberSetting(&s.maxEncodeDepth, math.MaxInt32), "decode_max_depth": numberSetting(&s.maxDecodeDepth, math.MaxInt32),
 		"encode_number_precision": numberSetting(&s.precision, 14), "encode_keep_buffer": switchSetting(&s.keepBuffer),
 		"decode_invalid_numbers": switchSetting(&s.decodeInvalid), "new": e.newJSON,
+	}
+	if s.readsMarks = e.version.Behaves(markedArraysSince); s.readsMarks {
+		functions["decode_array_with_array_mt"] = switchSetting(&s.marksArrays)
 	}
 	return functions, map[string]lua.LValue{"null": null, "_NAME": lua.LString("cjson"), "_VERSION": lua.LString("2.1.0")}
 }
@@ -167,7 +174,9 @@ func (enc *jsonEncoder) encodeValue(v lua.LValue, depth int) {
 			raiseError(enc.L, fmt.Sprintf("Cannot serialise, excessive nesting (%d)", depth))
 		}
 		t := enc.e.backingTable(v)
-		if size := enc.arraySize(t); size > 0 {
+		if meta, ok := t.Metatable.(*lua.LTable); ok && enc.readsMarks && lua.LVAsBool(meta.RawGetString(arrayMark)) {
+			enc.encodeArray(t, t.Len(), depth)
+		} else if size := enc.arraySize(t); size > 0 {
 			enc.encodeArray(t, size, depth)
 		} else {
 			enc.encodeObject(t, depth)

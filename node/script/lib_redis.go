@@ -190,6 +190,9 @@ func (e *Engine) aclCheckCmd(L *lua.LState) int {
 	if !known {
 		return raiseErrorTable(L, e.wordingForVersion("Invalid command passed to redis.acl_check_cmd()"))
 	}
+	if host, can := e.host.(arityChecker); can && e.version.Behaves(arityCheckSince) && !host.ArityOK(argv) {
+		return raiseErrorTable(L, "Wrong number of args for redis.acl_check_cmd()")
+	}
 	L.Push(lua.LBool(allowed))
 	return 1
 }
@@ -270,3 +273,6 @@ func statusReply(L *lua.LState) int {
 	L.Push(singleFieldTable("ok", text))
 	return 1
 }
+
+// arityChecker is a Host that can tell whether a command has the right number of arguments.
+type arityChecker interface{ ArityOK(argv [][]byte) bool }

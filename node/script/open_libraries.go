@@ -32,6 +32,8 @@ func (e *Engine) openLibraries() {
 	if e.forLibraries {
 		e.globals.RawSetString("__redis__err__handler", lua.LNil) // only EVAL has it
 		e.openLoadGlobals()
+	} else if e.version.Behaves(serverHandlerSince) {
+		e.globals.RawSetString("__server__err__handler", e.globals.RawGetString("__redis__err__handler"))
 	}
 	e.builtins[syntax.Concat] = e.state.NewFunction(e.concat)
 	e.builtins[syntax.Join] = e.state.NewFunction(joinTables)

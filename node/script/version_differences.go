@@ -18,12 +18,16 @@ const (
 	serverAliasSince     = version.Valkey80 // "server" is another name of the table "redis"
 	valkeyWordingSince   = version.Valkey80
 	loadPinsScriptSince  = version.Valkey80 // SCRIPT LOAD saves a script of EVAL from eviction
+	unnamedFailureSince  = version.Valkey91 // the error of a script doesn't name the script
+	serverHandlerSince   = version.Valkey91 // the error handler has a second name
+	arityCheckSince      = version.Redis88  // redis.acl_check_cmd checks the number of arguments
+	markedArraysSince    = version.Redis88  // cjson can tell an empty array from an empty object
 )
 
-// hasGetfenv reports whether scripts have getfenv, setfenv and newproxy. The releases after 7.0 that we compare with have them,
-// while our build of 7.0.15 has a later security fix, which removes them. By default, they stay out too.
+// hasGetfenv reports whether scripts have getfenv, setfenv and newproxy. A security fix removed them, which our builds of 7.0.15, Redis 8.8 and
+// Valkey 9.1 have. By default, they stay out too.
 func (e *Engine) hasGetfenv() bool {
-	return e.version != version.All && e.version.Offers(version.Redis72)
+	return e.version != version.All && e.version.Offers(version.Redis72) && !e.version.Offers(version.Redis88|version.Valkey91)
 }
 
 // textByVersion returns the text that the engine's version has.
