@@ -99,7 +99,7 @@ func trimWithPolicy(c *command.Ctx, s store.Stream, policy groupRefPolicy, t str
 	case onlyAcked:
 		var front int
 		front, scattered = r.s.Unneeded(t)
-		t = stream.Trim{MaxLen: uint64(r.s.Len() - front)}
+		t = r.frontTrim(t, front)
 	}
 	removed := r.s.Trim(t)
 	if removed > 0 && !knowsPolicies(c) {
@@ -114,6 +114,23 @@ func trimWithPolicy(c *command.Ctx, s store.Stream, policy groupRefPolicy, t str
 	}
 	r.propagate()
 	return removed + int64(len(r.deleted))
+}
+
+// frontTrim returns the part of a trim that removes the first n entries. It keeps or removes blocks without entries as Redis does, unless
+// replicas get a trim by length.
+func (r *entryDeleter) frontTrim(t stream.Trim, n int) stream.Trim {
+	if left := uint64(r.s.Len() - n); !knowsPolicies(r.c) || !t.ByID && left <= t.MaxLen {
+		return stream.Trim{MaxLen: left}
+	}
+	if !t.ByID {
+		t.MinID = stream.MaxID
+	}
+	for entries := r.s.Range(stream.ID{}, t.MinID); entries.Next(); n-- {
+		if n == 0 {
+			return stream.Trim{ByID: true, MinID: entries.ID}
+		}
+	}
+	return stream.Trim{ByID: true, MinID: t.MinID}
 }
 
 func (r *entryDeleter) propagate() {

@@ -71,6 +71,15 @@ func TestStreamConsumerTimes(t *testing.T) {
 	}
 }
 
+func TestTrimAcked(t *testing.T) {
+	const filled = `config> stream-node-max-entries 2; XADD x 1-1 a b; XADD x 2-1 a b; XADD x 3-1 a b; XADD x 4-1 a b; XADD x 5-1 a b
+		XGROUP CREATE x g 0; XREADGROUP GROUP g c STREAMS x >; `
+	compareLater(t, version.Redis82, []script{
+		{"ends with a block", splitSteps(filled + `XACK x g 3-1 4-1 5-1; XTRIM x MAXLEN 4 ACKED; XTRIM x MAXLEN 3 ACKED; XINFO STREAM x`)},
+		{"leaves an empty block", splitSteps(filled + `XACK x g 1-1; XDEL x 2-1; XTRIM x MINID ~ 2-0 ACKED; XINFO STREAM x; XTRIM x MAXLEN 0 ACKED; XINFO STREAM x`)},
+	})
+}
+
 // Redis 8.8 propagates a new entry of an idempotent producer with its ID, and a duplicate as it came.
 func TestIdempotentEntriesFromMaster(t *testing.T) {
 	p := fixedClockPeerOf(t, version.All)

@@ -15,9 +15,10 @@ func (s *Stream) isUnreadByAnyGroup(id ID) bool {
 }
 
 // Unneeded returns what a trim removes if it must keep the entries that are Needed: a number of entries at the front, and the scattered
-// ones that follow a needed entry. It changes nothing.
+// ones that follow a needed entry. It changes nothing. As in Redis, it ends with the first block that the trim may not remove as a whole, even if
+// that leaves the stream too long.
 func (s *Stream) Unneeded(t Trim) (front int, scattered []ID) {
-	left, kept, in := s.length, false, position{part: -1}
+	left, kept, last, in := s.length, false, false, position{part: -1}
 	for r := s.Range(ID{}, MaxID); r.Next() && !s.isUnreadByAnyGroup(r.ID); {
 		if t.stopsAt(left, r.ID) {
 			break
@@ -25,9 +26,11 @@ func (s *Stream) Unneeded(t Trim) (front int, scattered []ID) {
 		if r.block != in {
 			in = r.block
 			live, _ := r.b.entryCounts()
-			if t.Limit > 0 && int64(s.length-left)+live > t.Limit || t.Approx && !t.dropsBlock(left, s.blocks.at(in).id, r.b, uint64(live)) {
+			whole := t.dropsBlock(left, s.blocks.at(in).id, r.b, uint64(live))
+			if last || t.Limit > 0 && int64(s.length-left)+live > t.Limit || t.Approx && !whole {
 				break
 			}
+			last = !whole
 		}
 		switch {
 		case s.Needed(r.ID):
