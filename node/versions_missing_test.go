@@ -33,6 +33,9 @@ func hideMissingFeatures(argv []string, r *reply) {
 		if len(r.text) < 1<<15 && (r.kind == '$' || r.kind == '=') {
 			r.text = strings.ReplaceAll(missingText.ReplaceAllString(r.text, ""), "255.255.255", "8.8.0")
 		}
+		if r.kind == ':' && r.text == "16777215" { // redis.REDIS_VERSION_NUM
+			r.text = "526336"
+		}
 		for i := len(r.items) - 2; i >= 0 && len(r.items)%2 == 0 && !asksConfig; i -= 2 {
 			if r.items[i].text == "modules" && r.items[i+1].kind == '*' { // built into the real servers
 				r.items[i+1].items, r.items[i+1].text = nil, "0"

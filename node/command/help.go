@@ -126,6 +126,8 @@ var debugHelpChanges = []struct {
 	{version.Valkey80, "PAUSE-AFTER-FORK <0|1>", "CLUSTERLINK"},
 	{version.Valkey80, "DELAY-RDB-CLIENT-FREE-SECOND <seconds>", "CLUSTERLINK"},
 	{version.Redis74 | version.Valkey80, "DICT-RESIZING <0|1>", "CLUSTERLINK"},
+	{version.Valkey90, "SLOTMIGRATION PREVENT-PAUSE <0|1>", "CLUSTERLINK"},
+	{version.Valkey90, "SLOTMIGRATION PREVENT-FAILOVER <0|1>", "CLUSTERLINK"},
 	{version.Redis74, "SCRIPT <LIST|<sha>>", "CLUSTERLINK"},
 }
 
@@ -154,6 +156,7 @@ func debugSummary(full string) string {
 		"debug|pause-after-fork":                  "Stops the server after each fork; refused by this server, which doesn't fork.",
 		"debug|delay-rdb-client-free-second":      "Sets a delay of dual-channel replication; refused by this server, which has none.",
 		"debug|dict-resizing":                     "With 0, hash tables keep their size; refused by this server.",
+		"debug|slotmigration":                     "Holds atomic slot migrations back before the source pauses writes, or before the target takes over.",
 		"debug|script":                            "Prints the text of a loaded script, or of all, to the server's log.",
 	}[full]
 }

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"strings"
-
-	"redislab/node/version"
 )
 
 // maxShownBytes is how many bytes of an unknown command's name, and of its arguments, the error shows.
@@ -22,15 +20,6 @@ func (o Outcome) Error(spec *Spec, argv [][]byte) string {
 		return WrongArity(spec.FullName())
 	}
 	return ""
-}
-
-// ErrorOf is Error in the words of a version.
-func (o Outcome) ErrorOf(v version.Version, spec *Spec, argv [][]byte) string {
-	text := o.Error(spec, argv)
-	if o == NoCommand && len(argv) == 1 && v.Behaves(version.Redis88) {
-		return text[:strings.LastIndex(text, ", with args")]
-	}
-	return text
 }
 
 func unknownCommandError(argv [][]byte) string {

@@ -37,6 +37,17 @@ var errLoadTimeout = errors.New("FUNCTION LOAD timeout")
 
 const badNameText = "Library names can only contain letters, numbers, or underscores(_) and must be at least one character long"
 
+// nameProblem returns why a library that has the earlier functions can't have f, or "" if it can.
+func nameProblem(f *Function, earlier []*Function, badName string) string {
+	switch {
+	case !isValidName(f.SHA):
+		return badName
+	case slices.ContainsFunc(earlier, func(other *Function) bool { return other.SHA == f.SHA }):
+		return "Function already exists in the library"
+	}
+	return ""
+}
+
 // isValidName reports whether a name is allowed for a library or function.
 func isValidName(name string) bool {
 	return name != "" && strings.Trim(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") == ""
@@ -105,7 +116,12 @@ func (e *Engine) runLibraryBody(l *Library, text string, timeout time.Duration) 
 		}
 		return fmt.Errorf("Error registering functions: %s", text)
 	}
-	for _, f := range l.Functions {
+	for i, f := range l.Functions {
+		if e.version.Behaves(lateNameCheckSince) {
+			if problem := nameProblem(f, l.Functions[:i], strings.Replace(badNameText, "Library", "Function", 1)); problem != "" {
+				return errors.New(problem)
+			}
+		}
 		f.hasLoops = chunk.HasLoops
 	}
 	return nil
@@ -146,11 +162,8 @@ func (e *Engine) registerFunction(L *lua.LState) int {
 	if problem := read(L); problem != "" {
 		return raiseErrorTable(L, e.wordingForVersion(problem))
 	}
-	if !isValidName(f.SHA) {
-		return raiseErrorTable(L, badNameText)
-	}
-	if slices.ContainsFunc(e.loadingLibrary.Functions, func(other *Function) bool { return other.SHA == f.SHA }) {
-		return raiseErrorTable(L, "Function already exists in the library")
+	if problem := nameProblem(f, e.loadingLibrary.Functions, badNameText); problem != "" && !e.version.Behaves(lateNameCheckSince) {
+		return raiseErrorTable(L, problem)
 	}
 	f.params = []syntax.Param{{Table: "KEYS"}, {Table: "ARGV"}}
 	e.loadingLibrary.Functions = append(e.loadingLibrary.Functions, f)

@@ -20,6 +20,7 @@ const (
 	loadPinsScriptSince  = version.Valkey80 // SCRIPT LOAD saves a script of EVAL from eviction
 	unnamedFailureSince  = version.Valkey91 // the error of a script doesn't name the script
 	serverHandlerSince   = version.Valkey91 // the error handler has a second name
+	lateNameCheckSince   = version.Valkey91 // the names of functions are checked after their library has run
 	arityCheckSince      = version.Redis88  // redis.acl_check_cmd checks the number of arguments
 	markedArraysSince    = version.Redis88  // cjson can tell an empty array from an empty object
 )
