@@ -13,7 +13,7 @@ func TestLibrariesLikeRedis(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cases := []compatCase{{name: "libraries"}, {name: "logging", before88: true}} // a bad call of redis.log in a library crashes Valkey 9.1
+	cases := []compatCase{{name: "libraries"}, {name: "logging"}} // a bad call of redis.log in a library crashes Valkey 9.1
 	for line := range strings.Lines(string(text)) {
 		c := &cases[0]
 		if strings.Contains(line, "redis.log(1)") {

@@ -1,19 +1,16 @@
 package command
 
+import "maps"
+
 // docChangedIn is short for the sentences of a command that one later release changed.
 func docChangedIn(release, what string) commandDoc {
 	return commandDoc{laterHistory: map[string]string{release: what}}
 }
 
-// newerDocs has the commands that came after Redis 7.0, and what later releases add to the sentences of older ones.
+// newerDocs has the commands that came after Redis 7.0, and changedDocs.
 func newerDocs() map[string]commandDoc {
 	const fields = "for N fields named."
-	geo := commandDoc{laterHistory: map[string]string{"6.2.0": "`ANY` after `COUNT`.", "7.0.0": "Units in upper case too."}}
-	count := docChangedIn("8.8.0", "`AGGREGATE COUNT` adds up the weights of the sets that have a member.")
-	polygon := docChangedIn("9.0.0", "`BYPOLYGON` searches within a polygon.")
-	databases := docChangedIn("9.1.0", "Rules for databases.")
-	const filters = "More filters, and their opposites with `NOT-`."
-	return map[string]commandDoc{
+	all := map[string]commandDoc{
 		"hexpire":      {summary: "Lets fields of a hash expire after so many seconds.", complexityNote: fields},
 		"hexpireat":    {summary: "Lets fields of a hash expire at a Unix time in seconds.", complexityNote: fields},
 		"hexpiretime":  {summary: "Returns when fields of a hash expire, as Unix times in seconds.", complexityNote: fields},
@@ -42,7 +39,19 @@ func newerDocs() map[string]commandDoc {
 		"sentinel|is-primary-down-by-addr":  {summary: "Valkey's name for IS-MASTER-DOWN-BY-ADDR.", helpSyntax: "IS-PRIMARY-DOWN-BY-ADDR <ip> <port> <epoch> <runid>"},
 		"sentinel|primaries":                {summary: "Valkey's name for MASTERS.", complexityNote: "for N masters.", helpSyntax: "PRIMARIES"},
 		"sentinel|primary":                  {summary: "Valkey's name for MASTER.", helpSyntax: "PRIMARY <name>"},
+	}
+	maps.Copy(all, changedDocs())
+	return all
+}
 
+// changedDocs has what later releases add to the sentences of older commands.
+func changedDocs() map[string]commandDoc {
+	geo := commandDoc{laterHistory: map[string]string{"6.2.0": "`ANY` after `COUNT`.", "7.0.0": "Units in upper case too."}}
+	count := docChangedIn("8.8.0", "`AGGREGATE COUNT` adds up the weights of the sets that have a member.")
+	polygon := docChangedIn("9.0.0", "`BYPOLYGON` searches within a polygon.")
+	databases := docChangedIn("9.1.0", "Rules for databases.")
+	const filters = "More filters, and their opposites with `NOT-`."
+	return map[string]commandDoc{
 		"acl|log":              docChangedIn("7.2.0", "Each entry has an ID, and the times when it was made and last updated."),
 		"bitcount":             docChangedIn("8.0.0", "The end may be left out."),
 		"client|kill":          {laterHistory: map[string]string{"7.4.0": "The filter `MAXAGE`.", "8.0.0": "The filter `MAXAGE`, and `primary` as a type.", "8.1.0": "Several IDs.", "9.0.0": filters}},
