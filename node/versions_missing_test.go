@@ -51,11 +51,10 @@ func hideMissingFeatures(argv []string, r *reply) {
 var differingCases = map[version.Version]*regexp.Regexp{
 	version.Redis88: regexp.MustCompile(differingInBoth + `|^Test(Users.*/transactions|UserFiles.*/$|Config.*/(get and set|hits)$)`),
 	version.Valkey91: regexp.MustCompile(differingInBoth + `|^Test(Users.*/single rules|Protocol.*/blanks in an inline|ConnectionCommands.*/client$|` +
-		`OtherCommands.*/identity|Memory.*/replies|Debug.*/object$|InfoOfLater.*/disconnections)`),
+		`Libraries.*/logging|OtherCommands.*/identity|Memory.*/replies|Debug.*/object$|InfoOfLater.*/disconnections)`),
 }
 
-const differingInBoth = `^Test(LaterCommandsAreUnknown|Modules|Users.*/commands$|Debug.*/edges$|ServerOfLater.*/debug$|Libraries|Functions|Scripts|ScriptRules|FailedScripts|Debugger|` +
-	`LaterScripts/(names|errors|environments))`
+const differingInBoth = `^Test(LaterCommandsAreUnknown|Modules|Users.*/commands$|Debug.*/edges$|ServerOfLater.*/debug$|Debugger)`
 
 // versionsThatAgree returns the versions after 7.0 with which a conversation is compared.
 func versionsThatAgree(name string) []version.Version {
