@@ -19,7 +19,7 @@ import (
 const (
 	megabyte          = 1 << 20
 	writtenDuringSync = 64 * megabyte // more than the sockets' buffers can hide
-	snapshotKeys      = 500           // with rdb-key-save-delay, a snapshot takes five seconds
+	snapshotKeys      = 800           // with rdb-key-save-delay, a snapshot takes eight seconds
 
 	observedSyncVal kit.Key[observedSync] = "sync"
 )
@@ -57,8 +57,8 @@ func twoConnectionsLesson() kit.Exercise {
 		},
 		Begin: func(ctx context.Context, r *kit.Run) error {
 			r.Background(func(ctx context.Context) {
-				for r.Sleep(ctx, 20*time.Millisecond) == nil {
-					if s, err := writeDuringSnapshot(ctx, r); err == nil && s.connections > 0 { // after an error, the learner attaches the replica again
+				for ctx.Err() == nil {
+					if s := writeDuringSnapshot(ctx, r); s.connections > 0 {
 						observedSyncVal.Set(r, s)
 					}
 				}
@@ -77,30 +77,32 @@ func twoConnectionsLesson() kit.Exercise {
 
 // writeDuringSnapshot writes to the master if it is sending a snapshot. It watches the buffers until the snapshot ends, and returns them as
 // they were when the replica had the most.
-func writeDuringSnapshot(ctx context.Context, r *kit.Run) (best observedSync, err error) {
+func writeDuringSnapshot(ctx context.Context, r *kit.Run) (best observedSync) {
 	const script = "for i = 1, ARGV[1] do redis.call('SET', KEYS[1], string.rep('v', 1048576)) end" // faster than a client on a busy machine
-	saving := expect.Info(node1, "persistence", "rdb_bgsave_in_progress", "1")
-	for first := true; err == nil; first = false {
-		if _, ended := saving.Probe(ctx, r); ended != nil {
+	for written := false; r.Sleep(ctx, 100*time.Millisecond) == nil; {
+		saving, err := expect.Number(ctx, r, node1, "persistence", "rdb_bgsave_in_progress")
+		if err != nil {
+			continue // the machine is busy
+		}
+		if saving == 0 {
 			break
 		}
-		if first {
-			_, err = expect.Ask(ctx, r, node1, "EVAL", script, "1", "video", strconv.Itoa(writtenDuringSync/megabyte))
+		if !written {
+			written = true
+			_, _ = expect.Ask(ctx, r, node1, "EVAL", script, "1", "video", strconv.Itoa(writtenDuringSync/megabyte)) // the buffers show whether it has run
 		}
-		now, readErr := readSyncBuffers(ctx, r)
-		if first || now.connections == best.connections && now.onReplica > best.onReplica {
+		if now, err := readSyncBuffers(ctx, r); err == nil && cmp.Or(cmp.Compare(now.connections, best.connections), cmp.Compare(now.onReplica, best.onReplica)) > 0 {
 			best = now
 		}
-		err = cmp.Or(err, readErr, r.Sleep(ctx, 100*time.Millisecond))
 	}
-	return best, err
+	return best
 }
 
 func readSyncBuffers(ctx context.Context, r *kit.Run) (s observedSync, err error) {
-	list, listErr := r.Lab.MustNode(node1).Do(ctx, "CLIENT", "LIST", "TYPE", "replica").Text()
+	list, listErr := expect.Ask(ctx, r, node1, "CLIENT", "LIST", "TYPE", "replica")
 	onMaster, masterErr := replkit.OutputBufferBytes(ctx, r)
 	onReplica, replicaErr := expect.Number(ctx, r, node2, "replication", "replica_full_sync_buffer_size")
-	return observedSync{strings.Count(list, "\n"), onMaster, onReplica}, errors.Join(listErr, masterErr, replicaErr)
+	return observedSync{strings.Count(list, " omem="), onMaster, onReplica}, errors.Join(listErr, masterErr, replicaErr)
 }
 
 // expectWritesWaited expects a full sync over so many connections, during which the writes waited where fits says.
