@@ -3,8 +3,8 @@ package lab
 import (
 	"cmp"
 	"context"
-	"runtime"
 	"net"
+	"runtime"
 	"slices"
 
 	"github.com/redis/go-redis/v9"

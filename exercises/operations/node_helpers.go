@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/version"
 )
 
 // restart returns an action that restarts a node.
@@ -40,13 +41,16 @@ func lastLogLines(r *kit.Run, node string, parts ...string) (lines []string, err
 	}
 	matches := expect.LogMatcher(n)
 	has := func(line, part string) bool {
+		if part == loadBeginsLogLine && n.Version().Behaves(version.Valkey81) && !r.Lab.Backend().Capabilities().RealRedis {
+			part += "|Finished with success" // our node logs nothing between the flush and the end of the load
+		}
 		return slices.ContainsFunc(strings.Split(part, "|"), func(text string) bool { return matches(line, text) })
 	}
 	for _, l := range n.Logs() {
 		if has(l, parts[0]) {
 			lines = nil
 		}
-		if len(lines) < len(parts) && has(l, parts[len(lines)]) {
+		for len(lines) < len(parts) && has(l, parts[len(lines)]) {
 			lines = append(lines, l)
 		}
 	}

@@ -78,7 +78,7 @@ func twoConnectionsLesson() kit.Exercise {
 // writeDuringSnapshot writes to the master if it is sending a snapshot. It watches the buffers until the snapshot ends, and returns them as
 // they were when the replica had the most.
 func writeDuringSnapshot(ctx context.Context, r *kit.Run) (best observedSync) {
-	const script = "for i = 1, ARGV[1] do redis.call('SET', KEYS[1], string.rep('v', 1048576)) end" // faster than a client on a busy machine
+	const script = "local v = string.rep('v', 1048576) for i = 1, ARGV[1] do redis.call('SET', KEYS[1], v) end" // faster than a client on a busy machine
 	for written := false; r.Sleep(ctx, 100*time.Millisecond) == nil; {
 		saving, err := expect.Number(ctx, r, node1, "persistence", "rdb_bgsave_in_progress")
 		if err != nil {
