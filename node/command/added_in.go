@@ -20,7 +20,7 @@ const (
 var defaultOptionsFrom = map[version.Version][]string{
 	version.Valkey80: {"bitcount", "client|kill", "client|list", "cluster|setslot", "zscan"},
 	version.Redis88:  {"bitop", "set", "xadd", "xreadgroup", "xtrim", "zinter", "zinterstore", "zunion", "zunionstore"},
-	version.Valkey91: {"geosearch", "geosearchstore", "sentinel|failover"},
+	version.Valkey91: {"cluster|replicate", "geosearch", "geosearchstore", "sentinel|failover"},
 }
 
 // addedIn has the releases that introduced each command that Redis 7.0 does not have. The generator makes rows only for these.
