@@ -104,9 +104,18 @@ func (c *compatConn) repeatUntil(t *testing.T, command, text string) {
 
 // clusterHideRules lists what differs from run to run.
 var clusterHideRules = []hideRule{
-	forCommand("client info", hideMatch(`(?s).*( flags=\S+ db=\S+ .*multi=\S+).*`, "$1")),
-	forCommand("hello", hideInts), forCommand("keys", sortItems(1)), forCommand("pubsub shardchannels", sortItems(1)),
+	forCommand("client info", hideMatch(`(?s).*( flags=\S+)(?: capa=\S*)?( db=\S+ .*multi=\S+).*`, "$1$2")),
+	forCommand("client info", hideMatch(`multi=0`, "multi=-1")), // Valkey 9.1 shows 0 once a client has had a transaction
+	forCommand("hello", hideInts), forCommand("hello", hideBuild), forCommand("keys", sortItems(1)), forCommand("pubsub shardchannels", sortItems(1)),
 	forCommand("cluster slot-stats", hideTimes), forCommand("blpop user1000", slotOrCluster), forCommand("blpop {b}q", slotOrCluster),
+}
+
+// hideBuild hides what HELLO says about the build: the modules that are built in, and that it is a snapshot of Redis 8.8.
+func hideBuild(_ []string, r *reply) {
+	if len(r.items) > 0 {
+		r.items[3].text = strings.Replace(r.items[3].text, "255.255.255", version.Redis88.Release(), 1)
+		r.items[len(r.items)-1].items = nil
+	}
 }
 
 // slotOrCluster hides why a waiting client gets an error: Redis may check the client before or after it notices that a slot is missing.
@@ -155,7 +164,7 @@ func TestClusterCompat(t *testing.T) {
 			t.Parallel()
 			c.compare(t)
 		})
-		for _, v := range recording.Later() {
+		for _, v := range recording.AllLater() {
 			t.Run(c.name+"@"+v.String(), func(t *testing.T) {
 				t.Parallel()
 				recording.RequireServerOf(t, v)

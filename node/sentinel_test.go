@@ -268,7 +268,7 @@ func TestSentinelOfLaterVersions(t *testing.T) {
 		sentinel config get
 		sentinel config get announce-port log*
 		sentinel get-primary-addr-by-name mymaster`, hideRules: []hideRule{hideUnusedPort}}
-	for _, v := range recording.Later() {
+	for _, v := range recording.AllLater() {
 		t.Run(v.String(), func(t *testing.T) {
 			master := "127.0.0.1:" + unusedPort()
 			got := c.runScript(t, ourSentinel(t, sentinelFile(t, 0, master, 1), "--speaks", v.String()).Addr().String())
