@@ -21,7 +21,7 @@ var (
 	MenuAllLessons        = text("All lessons", "全部课程")
 	AboutAllLessons       = text("Browse the lessons by topic, or search them.", "按主题浏览课程，也可以搜索。")
 	MenuTestYourService   = text("Test your own service", "测试你自己的服务")
-	AboutYourService      = text("Start the same nodes in a Go test, and kill the master under your own code.", "在 Go 测试里启动同样的节点，杀死主节点，检验你自己的代码。")
+	AboutYourService      = text("Start the same nodes in a Go test, and kill the master under your own code. For other languages, see redislab up --help.", "在 Go 测试里启动同样的节点，杀死主节点，检验你自己的代码。其他语言请看 redislab up --help。")
 	MenuLaunchTitle       = text("Launch a topology", "启动一种拓扑")
 	MenuSingleNode        = text("Single node", "单节点")
 	AboutSingleNode       = text("One node, and a program that writes to it. Kill the node, restart it, and see which writes survive.", "一个节点，加一个不停写入的程序。杀死节点再重启，看看哪些写入还在。")
