@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"net"
 	"strconv"
 	"strings"
 
@@ -67,7 +66,11 @@ func byVersion[T any](m *Machine, change version.Version, later, before T) T {
 // nodeLogName returns what the log calls a node.
 func (m *Machine) nodeLogName(n *node) string {
 	if n.name == "" && m.version.Behaves(valkey9LogsSince) {
-		return n.id + " (" + net.JoinHostPort(n.ip, strconv.Itoa(n.port)) + ")"
+		host := n.ip
+		if strings.Contains(host, ":") {
+			host = "[" + host + "]"
+		}
+		return n.id + " (" + host + ":" + strconv.Itoa(n.port) + ")"
 	}
 	if m.version.Behaves(nodeNamesInLogSince) {
 		return n.id + " (" + n.name + ")"
