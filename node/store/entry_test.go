@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 	"unsafe"
+	"weak"
 )
 
 func TestEntriesOwnKeysOfEveryLength(t *testing.T) {
@@ -45,5 +46,16 @@ func TestObjectHoldsStringsOfEveryLength(t *testing.T) {
 		if clone.Text() != want || o.Text() != want+"!" || o.Kind() != KindString || o.Value() != nil || o.lru() != lruMask {
 			t.Errorf("%d bytes: got a clone of %d, and %d after APPEND with the clock at %d", size, len(clone.Text()), len(o.Text()), o.lru())
 		}
+	}
+}
+
+func TestCopyOfASortedSetDoesNotKeepItsSource(t *testing.T) {
+	z := &ZSet{dict: new(Dict[*skipNode]), skiplist: newSkiplist()}
+	z.put([]byte("member"), 1)
+	source := weak.Make(z.dict.FindString("member").Val)
+	clone := z.Clone()
+	runtime.GC()
+	if source.Value() != nil || clone.Len() != 1 {
+		t.Errorf("the source's node is still there, or the copy has %d members; want it collected, and 1", clone.Len())
 	}
 }

@@ -21,6 +21,14 @@ type ZSet struct {
 // zsetEntryBytes is the memory of a Dict entry and its bucket.
 const zsetEntryBytes = int(unsafe.Sizeof(Entry[*skipNode]{})) + entryOverhead
 
+// memberSize returns the memory of a member without its node. The entry has its own copy of a short one.
+func memberSize(member string) int {
+	if len(member) <= maxShortKey {
+		return zsetEntryBytes + 2*len(member)
+	}
+	return zsetEntryBytes + len(member)
+}
+
 // NewZSet returns an empty sorted set for members of up to longest bytes. Redis chooses the encoding when it creates the key, by the first
 // member.
 func NewZSet(lim *Limits, longest int) *ZSet {
@@ -241,11 +249,12 @@ func (z *ZSet) insertSmall(member []byte, score float64) {
 	z.packed.pushBack(b[:], member)
 }
 
-// put adds a new member to the large encoding. The Dict and the skiplist share its bytes.
+// put adds a new member to the large encoding. The node must not use the entry's key, which would keep old entries and their nodes
+// from being collected after a copy or a snapshot.
 func (z *ZSet) put(member []byte, score float64) {
-	e := z.dict.add(string(member), hashString(unsafeString(member)))
-	e.Val = z.skiplist.insert(e.Key(), score)
-	z.bytes += zsetEntryBytes + len(member)
+	name := string(member)
+	z.dict.add(name, hashString(name)).Val = z.skiplist.insert(name, score)
+	z.bytes += memberSize(name)
 }
 
 // Remove removes a member and reports whether it existed.
@@ -256,7 +265,7 @@ func (z *ZSet) Remove(member []byte) bool {
 			return false
 		}
 		z.skiplist.remove(n.Val)
-		z.bytes -= zsetEntryBytes + len(n.Key())
+		z.bytes -= memberSize(n.Key())
 		return true
 	}
 	pos, _, ok := z.findSmall(member)

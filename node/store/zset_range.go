@@ -192,7 +192,7 @@ func (z *ZSet) DeleteSpan(s Span) {
 		next := n.next()
 		z.skiplist.unlink(n, &path)
 		z.dict.DeleteString(n.member)
-		z.bytes -= zsetEntryBytes + len(n.member)
+		z.bytes -= memberSize(n.member)
 		n = next
 	}
 }

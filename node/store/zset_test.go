@@ -25,7 +25,7 @@ func checkZSet(t *testing.T, z *ZSet, model map[string]float64) []scoredMember {
 	bytes := 0
 	for m, s := range model {
 		want = append(want, scoredMember{m, s})
-		bytes += zsetEntryBytes + len(m)
+		bytes += memberSize(m)
 	}
 	slices.SortFunc(want, compareScored)
 	for m, s := range z.All() {
