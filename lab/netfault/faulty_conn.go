@@ -189,6 +189,7 @@ func (c *conn) writeFlow() *flow {
 
 // pumpOut sends what has arrived over the link, and closes the socket after the last byte.
 func (c *conn) pumpOut(q *flow) {
+	defer q.link.unwatch(q)
 	buf := make([]byte, pumpBufferSize)
 	for {
 		n, err := q.pop(buf, nil, c.aborted)

@@ -83,7 +83,7 @@ func (s *Links[ID, M]) add(id ID) *link[ID, M] {
 // Send queues a message. It does nothing if the connection is closed.
 func (s *Links[ID, M]) Send(id ID, message []byte) {
 	l := s.byID[id]
-	if l == nil || l.direct != nil && len(l.unsent)+l.bytesInFlight == 0 && l.direct.TryWrite(message) {
+	if l == nil || l.direct != nil && !s.host.Frozen() && len(l.unsent)+l.bytesInFlight == 0 && l.direct.TryWrite(message) {
 		return
 	}
 	l.unsent = append(l.unsent, message...)
