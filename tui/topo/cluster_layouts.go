@@ -19,7 +19,7 @@ func (d drawer) clusterLayouts(width int) (forms []layout) {
 	if _, _, ok := boxColumns(len(shards), width); ok {
 		for _, size := range d.boxSizes([][3]int{{5, 3, 6}, {4, 2, 5}, {3, 1, 4}, {3, 1, 3}, {3, 1, 2}, {3, 1, 1}, {3, 1, 0}}) {
 			tall, lane := size[0], size[1]
-			if deepest > 2 {
+			if deepest != 2 { // only pairs have a lane between them
 				lane = 0
 			}
 			height := deepest*tall + (deepest-1)*lane

@@ -105,6 +105,19 @@ func TestKeysAreMarkedOnSlotBar(t *testing.T) {
 	golden.CompareText(t, "keys", strings.Join(all, "\n")+"\n")
 }
 
+func TestReshardWithoutReplicasIsDrawn(t *testing.T) {
+	var s Stage
+	var v view.View
+	for i := range 4 {
+		v = clusterView([]view.Slots{{First: 0, Last: 5460 + 700*i}}, []view.Slots{{First: 5461 + 700*i, Last: 10922}}, []view.Slots{{First: 10923, Last: 16383}})
+		v.At, v.Nodes = time.Unix(int64(i), 0), v.Nodes[:3]
+		s.AddView(v)
+	}
+	for height := 8; height <= 20; height++ {
+		wantText(t, drawToString(s, Scene{View: v}, 118, height), "node-2 → node-1")
+	}
+}
+
 func TestAReshardIsWatched(t *testing.T) {
 	var s Stage
 	var v view.View
