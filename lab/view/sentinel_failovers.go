@@ -138,6 +138,9 @@ func (t *failoverReader) readRecovery(f *sentinelFailover, e Event) {
 	if f == nil || f.isOver || f.Replaced() {
 		return
 	}
+	if !f.hasStage(StageSDown, "") && !f.hasStage(StageODown, "") {
+		return // a coordinated failover logs -sdown, although the master was never down
+	}
 	f.isOver = answers && (e.isFalseAlarm() || len(t.sdownEvents) == 0)
 	if (f.isOver || !answers && !e.isRealFailure()) && f.Stages[len(f.Stages)-1].Name != StageBack {
 		f.addStage(StageBack, e)

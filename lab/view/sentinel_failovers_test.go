@@ -91,6 +91,8 @@ func TestFailovers(t *testing.T) {
 		"a later outage": {whole + "\n90 client !client.outage\n91 client !client.writes", []string{told}},
 		"SENTINEL FAILOVER": {"1 s1 +try-failover master m 127.0.0.1 9001\n2 s1 +switch-master m 127.0.0.1 9001 127.0.0.1 9002",
 			[]string{"done=true: try/s1+0 switch/s1+1"}},
+		"coordinated": {"1 s1 +try-failover master m 127.0.0.1 9001\n1.5 s1 -sdown master m 127.0.0.1 9001\n2 s1 +switch-master m 127.0.0.1 9001 127.0.0.1 9002",
+			[]string{"done=true: try/s1+0 switch/s1+1"}},
 		"given up": {"0 master !lab.paused\n1 s1 +sdown master m 127.0.0.1 9001\n2 s1 -failover-abort-no-good-slave master m 127.0.0.1 9001",
 			[]string{"done=false: fault/master+0 s_down/s1+1 abort/s1+2"}},
 	} {
