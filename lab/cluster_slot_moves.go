@@ -73,6 +73,9 @@ func (l *Lab) MoveSlots(ctx context.Context, m Move) (Moved, error) {
 	if err != nil {
 		return Moved{}, say.Errorf("moving slots: %w", "迁移槽：%w", err)
 	}
+	if m.Atomic && slices.ContainsFunc(v.Nodes, func(n NodeView) bool { return n.ID == m.To && n.Role == Replica }) {
+		return Moved{}, say.Errorf("moving slots: %s is a replica: name a master", "迁移槽：%s 是从节点，请指定主节点", m.To)
+	}
 	groups, err := l.groupBySource(v, m)
 	if err != nil {
 		return Moved{}, say.Errorf("moving slots: %w", "迁移槽：%w", err)
@@ -194,7 +197,7 @@ type slotsBySource struct {
 
 // groupBySource returns the slots that must move, grouped by the masters that have them now.
 func (l *Lab) groupBySource(v View, m Move) ([]slotsBySource, error) {
-	want := clusteradmin.SlotNumbers(m.Slots)
+	want, asked := clusteradmin.SlotNumbers(m.Slots), m.Count
 	var groups []slotsBySource
 	for _, o := range v.SlotMap() {
 		from := l.Node(o.Node)
@@ -218,7 +221,7 @@ func (l *Lab) groupBySource(v View, m Move) ([]slotsBySource, error) {
 		}
 	}
 	if m.Slots == nil && m.Count > 0 {
-		return nil, say.Errorf("%q has %d slots less than that", "%q 没有那么多槽，还差 %d 个", m.From, m.Count)
+		return nil, say.Errorf("%q has only %d slots", "%q 只有 %d 个槽", m.From, asked-m.Count)
 	}
 	return groups, nil
 }

@@ -284,9 +284,10 @@ func parseCreate(args []string) (commandFunc, error) {
 // The word "atomic" after the nodes asks for an atomic move.
 func parseReshard(args []string) (commandFunc, error) {
 	var over time.Duration
-	atomic := len(args) > 3 && args[3] == "atomic"
+	at := slices.Index(args, "atomic")
+	atomic := at >= 3
 	if atomic {
-		args = slices.Concat(args[:3], args[4:])
+		args = slices.Concat(args[:at], args[at+1:])
 	}
 	if len(args) == 5 && args[3] == "over" {
 		var err error

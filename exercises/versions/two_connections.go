@@ -48,8 +48,8 @@ func twoConnectionsLesson() kit.Exercise {
 	}
 	return kit.Exercise{
 		ID: "versions/two-connections", Chapter: chapterID, Since: version.Redis80, Needs: []lab.Capability{lab.CanRealRedis},
-		Because: kit.T("only real Redis has repl-rdb-channel. Set REDISLAB_SERVER to the path of its redis-server, and use --backend redis",
-			"只有真实的 Redis 才有 repl-rdb-channel。请把 REDISLAB_SERVER 设为它的 redis-server 的路径，并使用 --backend redis"),
+		Because: kit.T("only real Redis has repl-rdb-channel. Use: redislab --backend redis --server PATH versions/two-connections",
+			"只有真实的 Redis 才有 repl-rdb-channel。请运行：redislab --backend redis --server PATH versions/two-connections"),
 		After: []string{"replication/full-sync", "operations/limits"},
 		Topology: func() lab.Topology {
 			return replkit.With(replkit.WithMasters(lab.Single(), node2), replkit.NoAutoSave()).

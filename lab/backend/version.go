@@ -107,7 +107,7 @@ func (c Capabilities) Warning() say.Text {
 	default:
 		return say.Text{}
 	}
-	return say.Textf("%s: events and lessons may be wrong", "%s：事件和课程可能不准确", server)
+	return say.Textf("%s: events and lessons may be wrong, so check important results with INFO", "%s：事件和课程可能不准确，重要结果请用 INFO 核对", server)
 }
 
 // Omits reports whether a directive must be left out of the configuration file: a real server doesn't know it, and doesn't need it.

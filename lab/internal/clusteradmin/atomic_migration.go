@@ -16,8 +16,8 @@ func CheckAtomic(n Node, realServer bool) error {
 	if v := n.Version(); v.Writes(version.Valkey90) || realServer && v.Writes(version.Redis84) {
 		return nil
 	}
-	return say.Errorf("%s has no atomic slot migration: that needs Valkey 9, a real Redis 8.4 or later, or our node with `speaks valkey-9.1`",
-		"%s 不支持原子槽迁移：需要 Valkey 9、真实的 Redis 8.4 及以上版本，或配置了 `speaks valkey-9.1` 的内置节点", n.ID())
+	return say.Errorf("%s has no atomic slot migration: that needs Valkey 9, a real Redis 8.4 or later, or our nodes with `speaks valkey-9.1`. Start the lab as `cluster speaks=valkey-9.1`",
+		"%s 不支持原子槽迁移：需要 Valkey 9、真实的 Redis 8.4 及以上版本，或配置了 `speaks valkey-9.1` 的内置节点。请用 `cluster speaks=valkey-9.1` 启动实验环境", n.ID())
 }
 
 // AtomicMigration is a move that the servers carry out by themselves: CLUSTER MIGRATESLOTS on Valkey's source, or CLUSTER MIGRATION
