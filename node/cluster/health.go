@@ -64,7 +64,7 @@ func (m *Machine) updateHealth() {
 func (m *Machine) logDownReason(down bool, reachable int) {
 	reason := ""
 	switch {
-	case reachable < m.majority():
+	case m.majority() > reachable:
 		reason = "I am part of a minority partition."
 	case down:
 		reason = "At least one hash slot is not served by any available node. Please check the 'cluster-require-full-coverage' configuration."
