@@ -169,6 +169,7 @@ func movingSlotsTitle() say.Text { return say.Text{En: "moving slots", Zh: "ËøÅÁ
 // awaitOwner waits until a node knows that owner has the slots. Slots that move atomically change hands together, so it checks the ends only.
 func (m *SlotMove) awaitOwner(ctx context.Context, at, owner *Node) error {
 	return m.lab.waitUntilMet(ctx, movingSlotsTitle(), func() []say.Text {
+		//lint:ignore SA1019 CLUSTER SHARDS can omit the slots of a shard with a failed master
 		ranges, err := at.Client().ClusterSlots(ctx).Result()
 		for _, s := range []int{m.slots[0], m.slots[len(m.slots)-1]} {
 			if !slices.ContainsFunc(ranges, func(r redis.ClusterSlot) bool {
