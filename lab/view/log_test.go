@@ -108,6 +108,8 @@ func TestCheckSyncEvents(t *testing.T) {
 		{"counters reset", "sync_full:0 cmdstat_config|resetstat:calls=1", []string{ready, psync}, true},
 		{"Valkey's two connections", "valkey_version:9.1.0 sync_full:1 sync_partial_ok:1", []string{ready, psync}, true},
 		{"replica", "master_link_status:up", []string{ready, full, full, up}, true},
+		{"a sync that began before the node was ready", "master_link_status:up", []string{full, ready, up}, true},
+		{"a sync before the restart", "master_link_status:up", []string{ready, full, up, EventKilled, ready, up}, false},
 		{"a full sync missed", "master_link_status:up", []string{ready, up}, false},
 		{"its end missed", "master_link_status:up", []string{ready, full}, false},
 	} {

@@ -12,10 +12,12 @@ import (
 func CheckSyncEvents(id string, events []Event, info map[string]string) error {
 	count := map[string]int64{}
 	for _, e := range slices.Backward(events) {
-		if e.Node == id {
-			if count[e.Kind]++; e.Kind == event.Ready {
-				break
-			}
+		isBeforeReady := count[event.Ready] > 0
+		if e.Node == id && isBeforeReady && slices.Contains([]string{event.Ready, EventKilled, EventStopped, EventExited}, e.Kind) {
+			break
+		}
+		if e.Node == id && (!isBeforeReady || e.Kind != event.PSync) { // a replica may begin to sync before it reports that it is ready
+			count[e.Kind]++
 		}
 	}
 	if count[event.Ready] == 0 && len(events) > 0 && events[0].Seq > 1 {
