@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"redislab/exercises/kit"
+	"redislab/lab/output"
 	"redislab/lab/proc"
 	"redislab/lab/say"
 	"redislab/tui/headless"
@@ -77,7 +78,7 @@ func execute(ctx context.Context, args []string, out, errOut io.Writer) int {
 	name, _ := root.PersistentFlags().GetString("lang")
 	known, _ := settings{lang: name}.language()
 	lang := known
-	if errors.As(err, &wrong) || strings.HasPrefix(err.Error(), "unknown command") {
+	if errors.As(err, &wrong) || errors.Is(err, output.ErrRefused) || strings.HasPrefix(err.Error(), "unknown command") {
 		hint := say.Sprintf(lang, "Run redislab --help for usage.", "运行 redislab --help 查看用法。")
 		if program := programWithoutDashes(args); program != "" {
 			hint = say.Sprintf(lang, "To run %s in the lab, put -- before it.", "要在实验环境中运行 %s，请在它前面加上 --。", program)

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
+	"io"
 	"runtime"
 	"time"
 
@@ -67,22 +67,20 @@ func runCommand(root *settings) *cobra.Command {
 		Example: "  redislab run all\n  redislab run --mode do --backend redis replication\n  redislab run --json single/first-node\n" +
 			"  redislab run --backend sim --junit report.xml outage.txt\n  redislab run --speed 10 outage.txt -- mvn test",
 		RunE: func(cmd *cobra.Command, words []string) error {
+			junit, err := verdictFile("--junit", f.junitPath, junitKind, words)
+			if err != nil {
+				return err
+			}
 			o, err := f.optionsWithProgram(cmd, root, words)
 			if err != nil {
 				return err
 			}
 			o.OnReady = func(l *lab.Lab) { f.applySpeed(cmd.ErrOrStderr(), l) }
-			junit, err := createReportFile("--junit", f.junitPath)
-			if err != nil {
-				return err
-			}
 			if !f.asJSON {
 				o.ResultOut = cmd.OutOrStdout()
 			}
-			return f.run(cmd, o, func(sum headless.Summary) (err error) {
-				if junit != nil {
-					err = errors.Join(headless.PrintJUnit(junit, sum, o.Lang), junit.Close())
-				}
+			return f.run(cmd, o, func(sum headless.Summary) error {
+				err := junit.Write(func(w io.Writer) error { return headless.PrintJUnit(w, sum, o.Lang) })
 				if f.asJSON {
 					return errors.Join(err, headless.PrintJSON(cmd.OutOrStdout(), sum))
 				}
@@ -114,7 +112,8 @@ func (f *runFlags) optionsWithProgram(cmd *cobra.Command, root *settings, args [
 	case err != nil:
 		return o, err
 	case len(o.Lessons) > 0 || len(o.Scenarios) != 1:
-		return o, asUsageError(say.Errorf("a command runs beside exactly one scenario file: redislab run FILE -- %s", "命令只能与一个场景文件一起运行：redislab run FILE -- %s", program[0]))
+		return o, asUsageError(say.Errorf("a command runs beside exactly one scenario file: redislab run FILE -- COMMAND",
+			"命令只能与一个场景文件一起运行：redislab run FILE -- COMMAND"))
 	case f.chosenBackend.simulated:
 		return o, asUsageError(say.Errorf("a command can't reach nodes in simulated time: leave out --backend %s, and use --speed 10 to save time",
 			"命令无法连接模拟时间中的节点：请去掉 --backend %s，可用 --speed 10 节省时间", f.backend))
@@ -141,11 +140,11 @@ func gradeCommand(root *settings) *cobra.Command {
 			"The exit status is 0 if everything passed, 1 if something failed, and 2 for a usage error.",
 		Example: "  redislab grade --out score.json all",
 		RunE: func(cmd *cobra.Command, words []string) error {
-			o, err := f.options(root, words)
+			file, err := verdictFile("score file", f.scorePath, scoreKind, words)
 			if err != nil {
 				return err
 			}
-			file, err := createReportFile("score file", f.scorePath)
+			o, err := f.options(root, words)
 			if err != nil {
 				return err
 			}
@@ -155,7 +154,7 @@ func gradeCommand(root *settings) *cobra.Command {
 				if file == nil {
 					return headless.PrintJSON(cmd.OutOrStdout(), sum)
 				}
-				return errors.Join(headless.PrintJSON(file, sum), file.Close())
+				return file.Write(func(w io.Writer) error { return headless.PrintJSON(w, sum) })
 			})
 		},
 	}
@@ -163,19 +162,6 @@ func gradeCommand(root *settings) *cobra.Command {
 	cmd.Flags().StringVar(&f.scorePath, "out", "", "write the score to this file instead of standard output")
 	cmd.Flags().Bool("json", true, "has no effect: the score is always JSON")
 	return cmd
-}
-
-// createReportFile creates a file for results before anything runs, so that a bad path is reported at once. It returns nil for an
-// empty path.
-func createReportFile(purpose, path string) (*os.File, error) {
-	if path == "" {
-		return nil, nil
-	}
-	file, err := os.Create(path)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", purpose, err)
-	}
-	return file, nil
 }
 
 // run runs the lessons and passes the summary to report. It uses simulated time if the backend needs that.
