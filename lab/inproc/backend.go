@@ -24,6 +24,7 @@ type Backend struct {
 	clock           clock.Clock
 	fabric          *netfault.Fabric
 	isSimulated     bool
+	isStaggered     bool  // no two timers of its nodes are due at the same instant
 	memoryLimit     int64 // bytes of memory that a node may use, see Apart; 0 without it
 	scriptSemaphore chan struct{}
 	memoryBudget    *Budget
@@ -184,9 +185,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 	if spec.Disk != nil {
 		cfg.Disk = func() node.DiskTrouble { return node.DiskTrouble(spec.Disk()) }
 	}
-	if b.exploreRun != nil {
-		b.instrumentNode(spec.ID, &cfg)
-	}
+	b.instrumentNode(spec.ID, &cfg)
 	n, err := node.Start(ctx, cfg)
 	if err != nil {
 		return nil, fmt.Errorf("in this process: %w", err)

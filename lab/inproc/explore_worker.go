@@ -98,7 +98,7 @@ func playJob(t *testing.T, s explore.Settings, job explore.Job, interval checkIn
 	runInBubble(t, interval, func(t *testing.T) {
 		run := explore.NewRun(s, job, progress)
 		b := Sim()
-		b.exploreRun = run
+		b.exploreRun, b.isStaggered = run, true
 		b.fabric.SetLatency(linkLatency, lab.ReplicationLink, lab.BusLink)
 		l := lab.Run(t, job.Topology(s), b, s.Lab...)
 		t.Cleanup(func() { progress(run.End()) })
@@ -150,8 +150,11 @@ func enforceTimeLimit(ctx context.Context, run *explore.Run, usual time.Duration
 func (b *Backend) instrumentNode(id string, cfg *node.Config) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.isSimulated {
+	if b.isStaggered {
 		cfg.Clock = &staggeredClock{nodeIndex: int(b.launchCount)}
+	}
+	if b.exploreRun == nil {
+		return
 	}
 	cfg.Served = func(s node.Served) {
 		b.exploreRun.Served(explore.Command{Node: id, Addr: s.Addr, Argv: s.Argv, Key: s.Key, Wrote: s.Wrote, ReplID: s.ReplID, Offset: s.Offset})

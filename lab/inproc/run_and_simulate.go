@@ -38,6 +38,20 @@ func Bubble(t *testing.T, body func(t *testing.T)) {
 	runWatched(t, defaultCheckInterval, wallLimits{}, body)
 }
 
+// Repeat is like Bubble, and gives body a backend on which a scenario goes the same way whenever it has the same seed, which must not be
+// 0. For the rest of the test, the process uses one core, so the test can't be parallel.
+func Repeat(t *testing.T, seed uint64, body func(t *testing.T, b *Backend)) {
+	t.Helper()
+	makeDeterministic(t, t.Setenv)
+	seedGlobalRand(int64(seed))
+	Bubble(t, func(t *testing.T) {
+		b := Sim(Seed(seed))
+		b.isStaggered = true
+		b.fabric.Stagger()
+		body(t, b)
+	})
+}
+
 // runInBubble is Bubble for a schedule, whose wall time is limited. Callers call flushTimerPool themselves, after their last bubble.
 func runInBubble(t *testing.T, interval checkInterval, body func(t *testing.T)) {
 	t.Helper()

@@ -255,7 +255,7 @@ func (f *Fabric) awaitHandshake(ctx context.Context, from, to string, class Clas
 		a, aChanged := there.state()
 		b, bChanged := back.state()
 		if !a.Cut && !b.Cut {
-			err := f.simulateHandshake(ctx, a, b)
+			err := f.simulateHandshake(ctx, a, b, f.beatOf(there, "dial").chance(f.clock.Now(), f.random))
 			if f.ctx.Err() != nil {
 				return net.ErrClosed
 			}
@@ -275,10 +275,10 @@ func (f *Fabric) awaitHandshake(ctx context.Context, from, to string, class Clas
 	}
 }
 
-func (f *Fabric) simulateHandshake(ctx context.Context, there, back rule.Effect) error {
+func (f *Fabric) simulateHandshake(ctx context.Context, there, back rule.Effect, chance func() float64) error {
 	wait := there.Delay + back.Delay
 	if p := 1 - (1-there.Drop)*(1-back.Drop); p > 0 {
-		again, lost := retransmitDelay(p, f.random, synRetryDelay, dialTimeout, maxSynAttempts)
+		again, lost := retransmitDelay(p, chance, synRetryDelay, dialTimeout, maxSynAttempts)
 		wait += again
 		if lost {
 			if err := f.clock.Sleep(ctx, wait); err != nil {

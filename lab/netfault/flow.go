@@ -27,6 +27,7 @@ type flow struct {
 	clock clock.Clock
 	link  *link
 	rand  func() float64
+	beat  beat
 
 	mu             sync.Mutex
 	changed        signal // readers and writers wait here, also for their deadline and for the connection's end
@@ -156,7 +157,7 @@ func (q *flow) enqueue(data []byte, end error, delay time.Duration) {
 	if c.dueAt.Before(q.lastDueAt) {
 		c.dueAt = q.lastDueAt
 	}
-	c.isReady = delay == 0 && cond.IsZero() && len(q.chunks) == 0
+	c.isReady = q.beat == 0 && delay == 0 && cond.IsZero() && len(q.chunks) == 0
 	q.lastDueAt = c.dueAt
 	q.chunks = append(q.chunks, c)
 	q.idleBuffers.lend(&q.queued)
@@ -177,10 +178,10 @@ func (q *flow) arrivalTime(c rule.Effect, size int) (due time.Time, lost bool) {
 	}
 	if c.Drop > 0 {
 		var again time.Duration
-		again, lost = retransmitDelay(c.Drop, q.rand, minResendDelay, maxResendDelay, maxResends)
+		again, lost = retransmitDelay(c.Drop, q.beat.chance(now, q.rand), minResendDelay, maxResendDelay, maxResends)
 		wait += again
 	}
-	return now.Add(wait), lost
+	return q.beat.after(now.Add(wait)), lost
 }
 
 // retransmitDelay returns how long something is sent again when each try is lost with probability p, and whether it is given up in the end.
@@ -203,8 +204,9 @@ func (q *flow) reschedule(now rule.Effect) {
 	for i := range q.chunks {
 		c := &q.chunks[i]
 		if c.effect != now {
+			wasHeld := q.beat != 0 && c.effect.Cut // otherwise all links would deliver at the instant of a heal
 			c.effect = now
-			if due, lost := q.arrivalTime(now, c.size); due.Before(c.dueAt) {
+			if due, lost := q.arrivalTime(now, c.size); due.Before(c.dueAt) || wasHeld {
 				c.dueAt, c.isLost = due, lost
 			}
 		}

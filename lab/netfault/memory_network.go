@@ -27,6 +27,7 @@ type memNetwork struct {
 	listeners    map[string]*memListener
 	lastDialPort uint16 // the latest that a dialling end got
 	lastNodePort int    // the latest that reserve chose
+	staggerSeed  uint64 // 0 without Stagger
 
 	idleBuffers bufferPool // see appendArrived
 }
@@ -66,7 +67,12 @@ func (m *memNetwork) listen(ap netip.AddrPort, network string) (net.Listener, er
 
 // dial connects to the listener at ap. The caller has already waited until the link lets the dial through.
 func (m *memNetwork) dial(ctx context.Context, f *Fabric, from string, to addrOwner, ap netip.AddrPort) (net.Conn, error) {
-	source := f.dialSource(from, ap.Addr())
+	source, class := f.dialSource(from, ap.Addr()), f.classOf(to, from)
+	if b, now := f.beatOf(f.link(from, to.nodeID, class), "dial"), f.clock.Now(); b != 0 {
+		if err := f.clock.Sleep(ctx, b.after(now).Sub(now)); err != nil {
+			return nil, err
+		}
+	}
 	m.mu.Lock()
 	l := m.listeners[ap.String()]
 	m.lastDialPort = max(m.lastDialPort+1, firstEphemeralPort)
@@ -75,9 +81,9 @@ func (m *memNetwork) dial(ctx context.Context, f *Fabric, from string, to addrOw
 	if l == nil {
 		return nil, errRefused()
 	}
-	class := f.classOf(to, from)
 	there := newFlow(f, f.link(from, to.nodeID, class))
 	back := newFlow(f, f.link(to.nodeID, from, class))
+	there.beat, back.beat = f.beatOf(there.link, "requests"), f.beatOf(back.link, "replies")
 	mine := newMemConn(f, local, l.addr, back, there)
 	if IsClient(from) || from == LabEnd { // deadlines of programs are on the machine's time, as with loopback TCP
 		mine.rd, mine.wd = newDeadline(clock.Wall{}), newDeadline(clock.Wall{})
