@@ -14,6 +14,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/internal/goredis"
+	"redislab/lab/internal/load"
 	"redislab/lab/internal/outage"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -30,7 +31,8 @@ type Observer struct {
 	lab        *Lab
 	clientName string
 
-	loadKind LoadKind // of the program that it belongs to, if any: a load reports its own results, see loadHost.Record
+	loadKind  LoadKind        // of the program that it belongs to, if any: a load reports its own results, see loadHost.Record
+	generator *load.Generator // that program
 
 	mu         sync.Mutex
 	seen       Seen
@@ -269,10 +271,12 @@ func (l *Lab) clientViews(now time.Time, byAddr map[string]string) []ClientView 
 
 func (o *Observer) view(now time.Time, byAddr map[string]string) (v ClientView, busy bool) {
 	several, slots := len(o.lab.clusterNodes()) > 0, map[string]string{}
-	for _, n := range o.lab.Nodes() {
-		if len(n.spec.Slots) > 0 {
-			slots[n.spec.ID] = view.FormatSlots(n.spec.Slots)
-		}
+	shards := o.lab.Topology().loadShards
+	if o.generator != nil {
+		shards = o.generator.Shards
+	}
+	for _, s := range shards() {
+		slots[s.Name] = view.FormatSlots(s.Slots)
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()

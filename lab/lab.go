@@ -52,7 +52,7 @@ type Lab struct {
 	cancel           context.CancelFunc // ends what runs in the background
 	ctx              context.Context
 	goroutines       sync.WaitGroup
-	resetMu          sync.Mutex   // held during Reset
+	beforeResets     resetHistory
 	keyTimeOffset    atomic.Int64 // how far the keys' time is ahead of the clock, see Advance
 
 	mu             sync.Mutex

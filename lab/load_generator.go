@@ -17,7 +17,7 @@ import (
 
 // Load starts a program that uses the lab perSecond times a second, on the lab's clock. If a program of this kind is already there, Load
 // changes its rate; 0 stops it. The program uses the client that suits the topology: one for the endpoint, one that asks the sentinels,
-// one for clusters, or one that knows a node's address.
+// one for clusters, or one that knows a node's address. Writes and reads go to every master that serves data, also after slots have moved.
 //
 //	err := l.Load(lab.LoadReads, 100)
 //	…
@@ -49,15 +49,10 @@ func (l *Lab) Load(kind LoadKind, perSecond int) error {
 // startLoad starts a load generator. The caller holds l.mu.
 func (l *Lab) startLoad(from load.State) {
 	o := &Observer{lab: l, clientName: ClientEnd, loadKind: from.Kind}
-	var shards []load.Shard
-	for _, s := range l.topology.Nodes {
-		if len(s.Slots) > 0 {
-			shards = append(shards, load.Shard{Name: s.ID, Slots: s.Slots})
-		}
-	}
 	ctx, stop := context.WithCancel(l.ctx)
 	l.stopLoads = append(l.stopLoads, stop)
-	l.loadGenerators = append(l.loadGenerators, load.Start(ctx, loadHost{o, l.Ledger()}, from, shards, len(l.loadGenerators)))
+	o.generator = load.Start(ctx, loadHost{o, l.Ledger(), ctx}, from, l.topology.loadShards(), len(l.loadGenerators))
+	l.loadGenerators = append(l.loadGenerators, o.generator)
 	l.observers = append(l.observers, o)
 }
 
@@ -65,6 +60,7 @@ func (l *Lab) startLoad(from load.State) {
 type loadHost struct {
 	observer *Observer
 	ledger   *Ledger
+	life     context.Context // of the generator
 }
 
 func (h loadHost) Clock() Clock { return h.observer.lab.Clock() }
@@ -83,7 +79,7 @@ func (h loadHost) Push(ctx context.Context, c redis.Cmdable, key string) error {
 }
 
 func (h loadHost) Read(ctx context.Context, c redis.Cmdable, key string) (stale bool, err error) {
-	_, stale, err = h.ledger.read(ctx, c, key)
+	_, stale, err = h.ledger.read(ctx, c, key, true)
 	return stale, err
 }
 
@@ -91,9 +87,8 @@ func (h loadHost) Verify(ctx context.Context, c redis.Cmdable, key string) error
 	return h.ledger.verify(ctx, c, key)
 }
 
-func (h loadHost) Subscribe(channel string) *redis.PubSub {
-	sub := loadHost{observer: h.observer.lab.NewObserver()}.Client(false).Subscribe(h.observer.lab.ctx, channel)
-	return closeWithLab(h.observer.lab, sub)
+func (h loadHost) Subscriber(s load.Shard) redis.UniversalClient {
+	return loadHost{observer: h.observer.lab.NewObserver(), life: h.life}.Client(s, false)
 }
 
 func (h loadHost) WithOutages(f func(*outage.Log)) {
@@ -132,63 +127,102 @@ func (h loadHost) Record(write bool, shard string, sent time.Time, err error) {
 // connection would hide what the many connections of a real application meet.
 const balancedConnLifetime = 500 * time.Millisecond
 
-// Client returns a new client of the type that suits the topology. If reads is set, the client asks replicas. It waits for nothing
-// longer than Timeout, not even when it asks for the slot map: otherwise an outage would last longer for the program than for others.
-func (h loadHost) Client(reads bool) redis.UniversalClient {
-	o, l, nodes := h.observer, h.observer.lab, h.observer.lab.Nodes()
-	_, dialWithoutLimit := l.clusterService(o.clientName) // outside of a cluster, it is l.Dialer
-	dial := func(ctx context.Context, network, addr string) (net.Conn, error) {
-		ctx, cancel := context.WithTimeout(ctx, load.RequestTimeout)
-		defer cancel()
-		return dialWithoutLimit(ctx, network, addr)
-	}
-	if l.EndpointAddr() != "" {
-		return o.EndpointClient(func(options *redis.Options) {
-			options.PoolSize, options.Dialer = simPoolSize, dial
+// Client returns a new client of the type that suits the shard, and closes it with the generator. If reads is set, the client asks replicas.
+func (h loadHost) Client(s load.Shard, reads bool) (c redis.UniversalClient) {
+	o, l := h.observer, h.observer.lab
+	groups := l.Topology().dataGroups()
+	switch i := slices.IndexFunc(groups, func(g dataGroup) bool { return g.shard.Name == s.Name }); {
+	case i < 0:
+		c = h.clusterClient(reads)
+	case i == 0 && l.EndpointAddr() != "":
+		c = o.EndpointClient(func(options *redis.Options) {
+			options.PoolSize, options.Dialer = simPoolSize, withStepTimeout(l.Dialer(o.clientName))
 			if l.endpoint.currentSettings().Setting(backend.EndpointSetting) == "any-master" {
 				options.ConnMaxLifetime = balancedConnLifetime
 			}
 		})
+	case groups[i].Name != "":
+		c = h.sentinelClient(groups[i], reads)
+	case reads:
+		c = o.Client(l.Node(groups[i].Nodes[len(groups[i].Nodes)-1]))
+	default:
+		c = o.Client(l.Node(groups[i].Nodes[0]))
 	}
-	for _, n := range nodes {
-		switch {
-		case n.spec.Sentinel && len(n.spec.Watches) > 0:
-			return o.FailoverClient(n.spec.Watches[0].Name, func(fo *redis.FailoverOptions) {
-				fo.ReplicaOnly, fo.ReadTimeout = reads, load.RequestTimeout
-				fo.PoolSize = simPoolSize       // after that many failed dials, go-redis dials only once per real second
-				if len(fo.SentinelAddrs) == 0 { // no sentinel is up now, but one may be later
-					for _, s := range l.Sentinels() {
-						fo.SentinelAddrs = append(fo.SentinelAddrs, s.Addr())
-					}
-					if l.backend.Capabilities().SimulatedTime { // see FailoverOptions
-						fo.SentinelAddrs = fo.SentinelAddrs[:1]
-					}
-				}
-			})
-		case n.spec.Cluster:
-			isLarge := len(nodes) > largeClusterSize
-			c := o.ClusterClient(func(co *redis.ClusterOptions) {
-				co.ReadOnly, co.RouteRandomly, co.ReadTimeout, co.Dialer = reads, reads, load.RequestTimeout, dial
-				if co.PoolSize = simPoolSize; isLarge {
-					goredis.WithSmallPools(co)
-					goredis.WithRareReloads(co)
-				}
-				if len(co.Addrs) == 0 {
-					for _, m := range l.seedNodes() {
-						co.Addrs = append(co.Addrs, m.Addr())
-					}
-				}
-			})
-			if isLarge {
-				goredis.ReloadAfterFailures(c)
-			}
-			return c
+	context.AfterFunc(h.life, func() { _ = c.Close() }) // the lab may have closed it
+	return c
+}
+
+// stepTimeout limits a load's dials and look-ups: otherwise an outage would last longer for it than for others. It ends just after the
+// request that it serves, so that the two never expire at the same instant.
+const stepTimeout = load.RequestTimeout + time.Millisecond
+
+func withStepTimeout(dial dialFunc) dialFunc {
+	return func(ctx context.Context, network, addr string) (net.Conn, error) {
+		ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+		defer cancel()
+		return dial(ctx, network, addr)
+	}
+}
+
+func (h loadHost) servers(nodes []*Node) goredis.Servers {
+	return func() (all []*redis.Options) {
+		for _, n := range nodes {
+			o := n.ClientOptions(h.observer.clientName)
+			o.ReadTimeout, o.Dialer = stepTimeout, withStepTimeout(o.Dialer)
+			all = append(all, o)
 		}
+		return all
 	}
-	if reads {
-		return o.Client(nodes[len(nodes)-1])
+}
+
+func (h loadHost) sentinelClient(g dataGroup, reads bool) *redis.Client {
+	o, l := h.observer, h.observer.lab
+	master := l.Node(g.Nodes[0])
+	sentinels := slices.DeleteFunc(l.Sentinels(), func(n *Node) bool { return !slices.Contains(g.Sentinels, n.ID()) })
+	if !l.backend.Capabilities().SimulatedTime {
+		return o.FailoverClient(g.Name, func(fo *redis.FailoverOptions) {
+			fo.ReplicaOnly, fo.ReadTimeout, fo.Password, fo.SentinelAddrs = reads, load.RequestTimeout, master.spec.Password(), nil
+			fo.PoolSize = simPoolSize // after that many failed dials, go-redis dials only once per real second
+			for _, s := range sentinels {
+				fo.SentinelAddrs = append(fo.SentinelAddrs, s.Addr())
+			}
+		})
 	}
-	return o.Client(nodes[0])
+	d := &goredis.SentinelDialer{
+		Sentinels: h.servers(sentinels), Name: g.Name, Replicas: reads, DialNode: o.DialHook(l.Dialer(o.clientName)),
+	}
+	if !reads {
+		h.Go(func() { d.Watch(h.life) })
+	}
+	options := master.ClientOptions(o.clientName)
+	options.Dialer, options.ReadTimeout = d.Dial, load.RequestTimeout
+	c := redis.NewClient(options)
+	c.AddHook(failoverHook{o})
+	return closeWithLab(l, c)
+}
+
+func (h loadHost) clusterClient(reads bool) *redis.ClusterClient {
+	l := h.observer.lab
+	isLarge := len(l.Nodes()) > largeClusterSize
+	c := h.observer.ClusterClient(func(co *redis.ClusterOptions) {
+		co.ReadOnly, co.RouteRandomly, co.ReadTimeout, co.Dialer = reads, reads, load.RequestTimeout, withStepTimeout(co.Dialer)
+		if co.PoolSize = simPoolSize; isLarge {
+			goredis.WithSmallPools(co)
+			goredis.WithRareReloads(co)
+		}
+		if l.backend.Capabilities().SimulatedTime {
+			goredis.WithRepeatableRouting(co, h.servers(l.seedNodes()))
+		}
+		if len(co.Addrs) == 0 {
+			for _, m := range l.seedNodes() {
+				co.Addrs, co.Password = append(co.Addrs, m.Addr()), m.spec.Password()
+			}
+		}
+	})
+	if isLarge {
+		goredis.ReloadAfterFailures(c)
+	}
+	return c
 }
 
 // largeClusterSize is the number of nodes above which the clients of a load save memory: there is one for each master.

@@ -1,26 +1,35 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
+	"sync/atomic"
 	"time"
 
+	"redislab/lab/internal/durable"
+	"redislab/lab/internal/load"
 	"redislab/lab/say"
 )
 
 // Reset returns the lab to its start, for the next test: all nodes start again with their first addresses, roles and settings
 // and without data. Faults and loads end, and [Lab.Ledger] returns a new ledger. Events, logs and the clock's speed stay. Reset returns when
 // the lab is ready. It refuses to delete data in a folder that was given by [Dir].
+//
+// While a scenario with expectations plays, loads go on after a reset, and what happened before it still counts.
 func (l *Lab) Reset(ctx context.Context) error {
 	if !l.isTempDir {
 		return say.Errorf("reset would delete the data that is kept in %s: start the lab without a folder of its own",
 			"reset 会删除保存在 %s 中的数据：请在启动时不指定目录", l.dir)
 	}
-	l.resetMu.Lock()
-	defer l.resetMu.Unlock()
+	l.beforeResets.resetting.Lock()
+	defer l.beforeResets.resetting.Unlock()
 	l.stopOrchestrator()
+	earlier := l.evidenceToKeep(ctx)
 	l.forgetLoadsAndMasters()
+	l.beforeResets.evidence.Store(&earlier)
+	defer l.resumeLoads(earlier.loads, l.Clock().Now())
 	var errs []error
 	for _, n := range slices.Backward(l.Nodes()) { // sentinels first, so that no failover begins
 		errs = append(errs, n.erase())
@@ -51,6 +60,56 @@ func (l *Lab) Reset(ctx context.Context) error {
 		return err
 	}
 	return l.WaitReady(ctx)
+}
+
+// resetHistory keeps resets from hiding what a scenario's expectations are about.
+type resetHistory struct {
+	resetting durable.Mutex // held during Reset
+	scenarios atomic.Int32  // with expectations, that play now
+	evidence  atomic.Pointer[resetEvidence]
+}
+
+// resetEvidence is what had happened up to a reset.
+type resetEvidence struct {
+	writes   WriteCount
+	restarts map[string]int
+	loads    []load.State
+}
+
+// keep makes resets keep their evidence until the returned function is called.
+func (h *resetHistory) keep() (done func()) {
+	h.scenarios.Add(1)
+	return func() { h.scenarios.Add(-1) }
+}
+
+func (h *resetHistory) get() resetEvidence { return *cmp.Or(h.evidence.Load(), &resetEvidence{}) }
+
+func (l *Lab) evidenceToKeep(ctx context.Context) (e resetEvidence) {
+	if l.beforeResets.scenarios.Load() == 0 {
+		return e
+	}
+	e.writes, e.restarts = l.CountWrites(ctx), map[string]int{}
+	for _, n := range l.Nodes() {
+		e.restarts[n.ID()] = n.restarts()
+	}
+	l.mu.Lock()
+	generators := l.loadGenerators
+	l.mu.Unlock()
+	for _, g := range generators {
+		e.loads = append(e.loads, g.State())
+	}
+	return e
+}
+
+// resumeLoads starts loads again as if no time had passed since they stopped.
+func (l *Lab) resumeLoads(loads []load.State, stoppedAt time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, s := range loads {
+		if !l.closed {
+			l.startLoad(s.ShiftedInTime(l.Clock().Now().Sub(stoppedAt)))
+		}
+	}
 }
 
 func (l *Lab) forgetLoadsAndMasters() {

@@ -2,6 +2,7 @@ package lab
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -68,13 +69,19 @@ type TypedLine struct {
 //	expect lost writes
 //	expect outage under 10s
 //	expect outage over 30s
+//	expect read outage under|over 2s
+//	expect [no|at most 5|at least 5] [READONLY] errors
 //	expect node-1 up|down
+//	expect node-1 is master|replica|replica-of node-2
+//	expect node-1 restarts [at most|at least] 2 times
+//	expect node-1 never restarts
 //	expect node-1 logs TEXT [at least 3 times]
 //	expect node-1 never logs TEXT
 //	expect master [not] node-2
 //	expect master-of KEY [not] node-4
 //
-// In place of a node whose log is meant, "any" stands for all nodes together. What can't be known counts as unmet: an outage that isn't over, writes that only a cut-off master has, or no acknowledged write at all.
+// In place of a node whose log is meant, "any" stands for all nodes together. What can't be known is not judged, and counts as unmet:
+// an outage or a rolling update that isn't over, writes that only a cut-off master has, or no acknowledged write at all.
 type Expectation struct {
 	Line  string        // without the time
 	At    time.Duration // since the lab started
@@ -97,7 +104,7 @@ func (e Expectation) isAbout(subject expect.Subject) bool {
 // AboutLostWrites reports whether the expectation needs acknowledged writes to be read back.
 func (e Expectation) AboutLostWrites() bool { return e.isAbout(expect.LostWrites) }
 
-// AboutOutage reports whether the expectation needs a load of writes, see [Lab.Load].
+// AboutOutage reports whether the expectation is about the outages of a load, see [Lab.Load].
 func (e Expectation) AboutOutage() bool { return e.isAbout(expect.Outage) }
 
 // Expectations returns all expect lines, in the order in which they are judged.
@@ -114,6 +121,29 @@ func (s Scenario) Expectations() (all []Expectation) {
 }
 
 func (t TypedLine) isExpectation() bool { return t.Node == "" && expect.Is(t.Line) }
+
+// The first words of the lab's commands that disturb nothing, and the Redis commands that disturb a node.
+var (
+	harmlessLinePattern = regexp.MustCompile(
+		`^(expect|load|write|heal|resume|repair|power-on|check-aof|settle|reset|wait\S*|find|plan|help|speed|dns \S+ ok)( |$)`)
+	faultCommandPattern = regexp.MustCompile(`(?i)^(shutdown|debug|replicaof|slaveof|failover|flushall|flushdb|swapdb|migrate|eval|exec|` +
+		`(bg)?save|bgrewriteaof|config +set|client +(kill|pause|unblock)|acl +(setuser|deluser|load)|(script|function) +(flush|kill)|` +
+		`sentinel +(failover|set|reset|remove|monitor|config +set|simulate-failure|debug)|` +
+		`cluster +(failover|reset|forget|meet|replicate|setslot|bumpepoch|migration|(add|del|flush|migrate)slots\w*))( |$)`)
+)
+
+// IsFault reports whether the line disturbs the lab, unlike a repair, a wait or a command that reads or writes a key.
+func (t TypedLine) IsFault() bool {
+	if t.Node != "" {
+		return faultCommandPattern.MatchString(t.Line)
+	}
+	return !harmlessLinePattern.MatchString(t.Line)
+}
+
+// String returns the line as a scenario has it.
+func (t TypedLine) String() string {
+	return fmt.Sprintf("%-8s %s", t.At.Round(time.Millisecond), t.text())
+}
 
 func (s Scenario) validateExpectation(line string) error {
 	rule, err := expect.Parse(line)
@@ -285,7 +315,7 @@ func (s Scenario) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "topology %s\n", s.Name)
 	for _, t := range s.Lines {
-		fmt.Fprintf(&b, "%-8s %s\n", t.At.Round(time.Millisecond), t.text())
+		fmt.Fprintln(&b, t)
 	}
 	if s.End > 0 {
 		fmt.Fprintf(&b, "%-8s end\n", s.End.Round(time.Millisecond))

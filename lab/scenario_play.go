@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -16,6 +15,7 @@ import (
 
 	"redislab/lab/internal/expect"
 	"redislab/lab/internal/goredis"
+	"redislab/lab/internal/load"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/resp"
@@ -26,6 +26,7 @@ type Refusal struct {
 	TypedLine
 	Number int    // of the line in the scenario's text
 	Reply  string // the error reply, or "no reply: " and the reason
+	Struck bool   // the node is silent because the line has worked, as after DEBUG SLEEP
 }
 
 // In returns the line's number, the line and the reply in a language.
@@ -61,7 +62,7 @@ func (l *Lab) noteRefusal(r Refusal) {
 // ErrMalformed is wrapped in the error of [Scenario.Play] if a node has refused a line as malformed.
 var ErrMalformed = say.Errorf("malformed command", "命令有误")
 
-// ErrUnmet is wrapped in the error of [Scenario.Play] if an expectation is not met.
+// ErrUnmet is wrapped in the error of [Scenario.Play] if an expectation has failed or can't be judged.
 var ErrUnmet = say.Errorf("unmet expectations", "期望未满足")
 
 // The load of writes that runs beside a scenario, and the time between a scenario's end and the judging of its expectations.
@@ -79,8 +80,7 @@ const (
 // without a time are judged [ScenarioSettleTime] after the end. If an expectation is about writes and the lab has no load of writes, Play
 // starts one.
 func (s Scenario) Play(ctx context.Context, l *Lab) error {
-	expectations := s.Expectations()
-	if slices.ContainsFunc(expectations, func(e Expectation) bool { return e.AboutLostWrites() || e.AboutOutage() }) && l.WriteLoad().Kind == "" {
+	if slices.ContainsFunc(s.Expectations(), Expectation.AboutLostWrites) && l.WriteLoad().Kind == "" {
 		if err := l.Load(LoadWrites, ScenarioWritesPerSecond); err != nil {
 			return err
 		}
@@ -109,6 +109,27 @@ func (s Scenario) Play(ctx context.Context, l *Lab) error {
 	return say.Errorf("%w:\n%s", "%w：\n%s", ErrUnmet, say.Join(unmet, "\n", "\n"))
 }
 
+// requestsPerLimit is how many requests a shard gets at least in the time that an outage may last.
+const requestsPerLimit = 4
+
+// startLoads starts the loads that expectations about outages and errors need, or makes them fast enough for their limits.
+func (s Scenario) startLoads(l *Lab) error {
+	for _, e := range s.Expectations() {
+		rule, _ := expect.Parse(e.Line) // a line that is wrong fails when it is judged
+		if rule.Subject != expect.Outage && rule.Subject != expect.Errors {
+			continue
+		}
+		rate := cmp.Or(l.loadOf(rule.Load).PerSecond, ScenarioWritesPerSecond)
+		if rule.Limit > 0 {
+			rate = max(rate, int(min(load.MaxRate, requestsPerLimit*float64(len(l.Topology().loadShards()))/rule.Limit.Seconds())))
+		}
+		if err := l.Load(rule.Load, rate); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // CheckBackend returns an error for the first line that a backend can't play. Play returns it before it plays any line.
 func (s Scenario) CheckBackend(b Backend) error {
 	for i, t := range s.Lines {
@@ -125,9 +146,15 @@ func (s Scenario) CheckBackend(b Backend) error {
 }
 
 // PlayLines is like Play, but leaves the expectations to the caller, who may use [Lab.Judge]. It calls judge for each expectation with a
-// time, at that time, and returns at the scenario's end.
+// time, at that time, and returns at the scenario's end. It starts the loads for expectations about outages and errors.
 func (s Scenario) PlayLines(ctx context.Context, l *Lab, judge func(Expectation)) error {
 	if err := s.CheckBackend(l.backend); err != nil {
+		return err
+	}
+	if len(s.Expectations()) > 0 {
+		defer l.beforeResets.keep()()
+	}
+	if err := s.startLoads(l); err != nil {
 		return err
 	}
 	typists := scenarioConns{}
@@ -136,7 +163,7 @@ func (s Scenario) PlayLines(ctx context.Context, l *Lab, judge func(Expectation)
 		if err := l.sleepUntil(ctx, t.At); err != nil {
 			return err
 		}
-		var refused []string
+		var refused []Refusal
 		var err error
 		switch {
 		case t.isExpectation():
@@ -149,148 +176,14 @@ func (s Scenario) PlayLines(ctx context.Context, l *Lab, judge func(Expectation)
 		if err != nil {
 			return say.Errorf("scenario, line %d, at %s: %s: %w", "场景第 %d 行（%s）：%s：%w", s.lineNumber(i), t.At, t.text(), err)
 		}
-		for _, reply := range refused {
-			r := Refusal{t, s.lineNumber(i), reply}
-			if l.noteRefusal(r); malformedErr == nil && IsMalformed(reply) {
+		for _, r := range refused {
+			r.TypedLine, r.Number = t, s.lineNumber(i)
+			if l.noteRefusal(r); malformedErr == nil && IsMalformed(r.Reply) {
 				malformedErr = say.Errorf("%w in the scenario, %s", "场景中的%w，%s", ErrMalformed, r)
 			}
 		}
 	}
 	return cmp.Or(l.sleepUntil(ctx, s.End), malformedErr)
-}
-
-// Verdict says whether an expectation was met.
-type Verdict struct {
-	Expectation
-	OK   bool
-	Seen say.Text
-}
-
-// WriteCount says what has become of acknowledged writes: how many there were (Acknowledged), how many are missing on the master (Lost),
-// and how many more a failover can still lose (AtRisk). If they could not be read back, Err says why.
-type WriteCount = expect.Writes
-
-const outagePollInterval = 100 * time.Millisecond
-
-// Judge judges an expectation now. For one at the end, it waits for an outage that may still end in time. Lost writes are those that count returns, which is usually [Lab.CountWrites]. Outages are those of
-// [Lab.WriteLoad].
-func (l *Lab) Judge(ctx context.Context, e Expectation, count func(context.Context) WriteCount) Verdict {
-	v := Verdict{Expectation: e}
-	switch rule, err := expect.Parse(e.Line); {
-	case err != nil:
-		v.Seen = say.Textf("%s", "%s", err)
-	case rule.Subject == expect.LostWrites:
-		v.OK, v.Seen = rule.JudgeWrites(count(ctx))
-	case rule.Subject == expect.Outage:
-		load := l.WriteLoad()
-		for e.AtEnd && rule.IsOpen(load) && l.Clock().Sleep(ctx, outagePollInterval) == nil {
-			load = l.WriteLoad()
-		}
-		if v.OK, v.Seen = rule.JudgeOutage(load); !v.OK && load.Longest > 0 && load.Without == 0 && l.Speed() > 1 {
-			v.Seen = say.Textf("%s; a fast clock can lengthen outages, so confirm this at speed 1", "%s；时钟加快可能拉长中断，请用速度 1 确认", v.Seen)
-		}
-	case rule.Subject != expect.Master && rule.Node != "" && l.Node(rule.Node) == nil:
-		v.Seen = say.Textf("no node %q in this lab", "实验环境中没有节点 %q", rule.Node)
-	case rule.Subject == expect.State:
-		v.OK, v.Seen = rule.JudgeState(NodeView{State: l.Node(rule.Node).State()})
-	case rule.Subject == expect.Log:
-		var logs []string
-		for _, n := range l.Nodes() {
-			if rule.Node == "" || rule.Node == n.ID() {
-				log, _ := os.ReadFile(n.LogFile()) // a node that never started has none
-				logs = append(logs, string(log))
-			}
-		}
-		v.OK, v.Seen = rule.JudgeLog(strings.Lines(strings.Join(logs, "")))
-	default:
-		v.OK, v.Seen = rule.JudgeMaster(l.viewToJudge(ctx))
-	}
-	return v
-}
-
-// WriteLoad returns how the load of writes is doing. Its Kind is "" if there is none.
-func (l *Lab) WriteLoad() LoadStatus {
-	for _, s := range l.Loads() {
-		if s.Kind == LoadWrites {
-			return s
-		}
-	}
-	return LoadStatus{}
-}
-
-// viewToJudge returns a view in which no answer is older than the call. It asks again if a node is silent, as it may be on a busy machine.
-func (l *Lab) viewToJudge(ctx context.Context) (v View) {
-	l.pollAllNodes(ctx, refreshTimeout, true) // an answer under way may be older than this call
-	for range maxClusterViewAttempts {
-		l.pollAllNodes(ctx, refreshTimeout, true)
-		v = l.lastView()
-		if _, _, silent := view.Roles(v); len(silent) == 0 {
-			break
-		}
-	}
-	return v
-}
-
-// CountWrites reads back the acknowledged writes of the lab's [Ledger], such as those of a load. It asks the master that the sentinels or
-// the cluster have chosen last, whatever the faults, so a replaced master that still has the writes doesn't hide their loss.
-func (l *Lab) CountWrites(ctx context.Context) WriteCount {
-	g := l.Ledger()
-	g.mu.Lock()
-	g.logicalTime++
-	now, keys, lostEarlier := g.logicalTime, slices.Clone(g.keyOrder), g.untrackedCounts.Lost
-	g.mu.Unlock()
-	w := WriteCount{Acknowledged: g.Report().Acknowledged, Lost: lostEarlier}
-	v := l.viewToJudge(ctx)
-	for _, key := range keys {
-		m, err := v.MasterOf(key)
-		var missing []int // on the master, and on each successor
-		for _, id := range append([]string{m.Node}, m.Successors...) {
-			if n := 0; err == nil {
-				n, err = l.Node(id).countMissingWrites(ctx, g, key, now)
-				missing = append(missing, n)
-			}
-		}
-		if err != nil {
-			w.Err = cmp.Or(w.Err, err)
-			continue
-		}
-		w.Lost, w.AtRisk = w.Lost+missing[0], w.AtRisk+slices.Max(missing)-missing[0]
-	}
-	return w
-}
-
-// countMissingWrites returns how many writes to a key of the ledger the node lacks, of those acknowledged before the logical time now.
-func (n *Node) countMissingWrites(ctx context.Context, g *Ledger, key string, now uint64) (int, error) {
-	g.mu.Lock()
-	isList := g.historyByKey[key].isList
-	g.mu.Unlock()
-	commands := [][]string{{"GET", key}}
-	if isList {
-		commands = [][]string{{"LRANGE", key, "0", "-1"}}
-	}
-	if n.spec.Cluster {
-		commands = slices.Insert(commands, 0, []string{"READONLY"})
-	}
-	conn := n.adminConn() // not the prober's, which READONLY would change
-	defer conn.Close()
-	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
-	defer cancel()
-	replies, err := conn.Do(ctx, commands...)
-	if err == nil {
-		err = replies[len(replies)-1].Err()
-	}
-	if err != nil {
-		return 0, say.Errorf("node %s: %w", "%s：%w", n.ID(), err)
-	}
-	reply := replies[len(replies)-1]
-	if isList {
-		lost, _ := g.findLostAndRepeated(key, reply.Strings(), now)
-		return len(lost), nil
-	}
-	stamp, _ := strconv.ParseUint(reply.Text, 10, 64) // 0 for no value, and for one that isn't the ledger's
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return len(g.missedWrites(key, Stamp(stamp), now)), nil
 }
 
 // scenarioConns has one connection for each life of a node, so that MULTI and SELECT affect the lines after them.
@@ -302,7 +195,7 @@ type nodeGeneration struct {
 }
 
 // send types a line at its node. It returns the errors in the reply, or why there was no reply.
-func (ts scenarioConns) send(ctx context.Context, l *Lab, t TypedLine) (refused []string, err error) {
+func (ts scenarioConns) send(ctx context.Context, l *Lab, t TypedLine) (refused []Refusal, err error) {
 	n, err := l.FindNode(ctx, t.Node)
 	words, _ := resp.SplitArgs(l.withAddresses(t.Line))
 	if err != nil || len(words) == 0 || isStreamingCommand(words) {
@@ -318,7 +211,7 @@ func (ts scenarioConns) send(ctx context.Context, l *Lab, t TypedLine) (refused 
 	if ts[key] == nil {
 		ts[key] = n.Client(func(o *redis.Options) { o.PoolSize = 1 })
 	}
-	c := ts[key]
+	c, wasReachable := ts[key], n.State() == StateUp && !l.IsSilent(ClientEnd, n.Addr())
 	defer context.AfterFunc(ctx, func() { _ = c.Close() })() // go-redis waits for a reply whether or not ctx is canceled
 	reply, err := c.Do(ctx, args...).Result()
 	l.Record(t.Node, t.Line)
@@ -331,16 +224,19 @@ func (ts scenarioConns) send(ctx context.Context, l *Lab, t TypedLine) (refused 
 	case goredis.IsNilReply(err), strings.EqualFold(words[0], "shutdown") && errors.Is(err, io.EOF):
 		return nil, nil
 	case errors.As(err, &fromNode):
-		return []string{strings.TrimSpace(err.Error())}, nil
+		return []Refusal{{Reply: strings.TrimSpace(err.Error())}}, nil
 	}
-	return []string{"no reply: " + err.Error()}, nil
+	return []Refusal{{Reply: "no reply: " + err.Error(), Struck: wasReachable && slices.Contains(blockingCommands, strings.ToLower(words[0]))}}, nil
 }
 
+// blockingCommands can keep a node from answering, or end it.
+var blockingCommands = []string{"debug", "eval", "save", "shutdown"}
+
 // errorsInReply returns the errors within a reply, such as that of EXEC.
-func errorsInReply(reply any) (found []string) {
+func errorsInReply(reply any) (found []Refusal) {
 	switch reply := reply.(type) {
 	case error:
-		return []string{reply.Error()}
+		return []Refusal{{Reply: reply.Error()}}
 	case []any:
 		for _, item := range reply {
 			found = append(found, errorsInReply(item)...)

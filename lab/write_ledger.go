@@ -125,15 +125,16 @@ func (g *Ledger) beginWrite(key string, list bool) (*writeRecord, error) {
 // Read returns the last stamp of a key, or 0 if the key has no value. It counts the read as stale if it missed a write that had been
 // acknowledged before the read began.
 func (g *Ledger) Read(ctx context.Context, c redis.Cmdable, key string) (Stamp, error) {
-	seen, _, err := g.read(ctx, c, key)
+	seen, _, err := g.read(ctx, c, key, false)
 	return seen, err
 }
 
-func (g *Ledger) read(ctx context.Context, c redis.Cmdable, key string) (seen Stamp, stale bool, err error) {
+// read is like Read. With list, the key counts as a list even before its first write.
+func (g *Ledger) read(ctx context.Context, c redis.Cmdable, key string, list bool) (seen Stamp, stale bool, err error) {
 	g.mu.Lock()
 	g.logicalTime++
 	began := g.logicalTime
-	list := g.historyByKey[key] != nil && g.historyByKey[key].isList
+	list = list || g.historyByKey[key] != nil && g.historyByKey[key].isList
 	g.mu.Unlock()
 	if seen, err = readStamp(ctx, c, key, list); err != nil {
 		return 0, false, fmt.Errorf("ledger: reading %q: %w", key, err)
@@ -147,9 +148,11 @@ func (g *Ledger) read(ctx context.Context, c redis.Cmdable, key string) (seen St
 }
 
 func readStamp(ctx context.Context, c redis.Cmdable, key string, list bool) (Stamp, error) {
-	get := c.Get(ctx, key)
+	var get *redis.StringCmd
 	if list {
 		get = c.LIndex(ctx, key, -1)
+	} else {
+		get = c.Get(ctx, key)
 	}
 	v, err := get.Result()
 	if goredis.IsNilReply(err) {

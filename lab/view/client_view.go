@@ -42,6 +42,10 @@ type LoadStatus struct {
 	Nothing        time.Duration `json:"nothing"`          // how long nothing at all has worked now
 	LongestNothing time.Duration `json:"longest_nothing"`  // the longest time for which nothing at all worked
 	Shards         []ShardStatus `json:"shards,omitempty"` // of a cluster; none for messages, which every node takes
+
+	Slowest    time.Duration `json:"slowest"`     // the longest wait for a request that worked
+	LongestGap time.Duration `json:"longest_gap"` // the longest time in which no request to a shard worked; no outage can have been longer
+	WasStopped bool          `json:"was_stopped"` // its rate was 0 for some time
 }
 
 // Failed returns how often the program got an error.
@@ -52,7 +56,7 @@ func (s LoadStatus) Failed() (n int) {
 	return n
 }
 
-// ShardStatus shows how a program is doing with the slots that one master had when the lab began.
+// ShardStatus shows how a program is doing with the slots of one master.
 type ShardStatus struct {
 	Slots   string        `json:"slots"`   // "0-5460"
 	Without time.Duration `json:"without"` // how long it has been failing now; 0 while it works

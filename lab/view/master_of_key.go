@@ -1,10 +1,14 @@
 package view
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
+	"redislab/node/slot"
 )
 
 // Mastership says whose data counts for a key.
@@ -67,4 +71,81 @@ func (v View) chosenMaster(key string) (s Suspect, endangered bool) {
 		s = v.clusterSuspect(owner.Name(), v.slotOwners())
 	}
 	return s, endangered || s.Condition == ConditionCutOff || s.Replacing()
+}
+
+// Group is a master outside of a cluster, with its replicas and sentinels.
+type Group struct {
+	Nodes     []string // the first master, and then its replicas
+	Sentinels []string
+	Name      string // under which the sentinels watch it
+}
+
+// MasterIn is like MasterOf for one of several groups.
+func (v View) MasterIn(g Group) (Mastership, error) {
+	isStranger := func(id string) bool { return !slices.Contains(g.Nodes, id) && !slices.Contains(g.Sentinels, id) }
+	v.Nodes = slices.DeleteFunc(slices.Clone(v.Nodes), func(n NodeView) bool { // sentinels may promote a node that has joined later
+		return isStranger(n.ID) && (n.Role == SentinelRole || n.ClusterMode)
+	})
+	for i, n := range v.Nodes {
+		if n.Sentinel != nil {
+			only := *n.Sentinel
+			only.Masters = slices.DeleteFunc(slices.Clone(only.Masters), func(w WatchView) bool { return w.Name != g.Name })
+			v.Nodes[i].Sentinel = &only
+		}
+	}
+	chosen, _ := v.chosenMaster("")
+	v.Nodes = slices.DeleteFunc(v.Nodes, func(n NodeView) bool { return isStranger(n.ID) && n.ID != chosen.Node })
+	return v.MasterOf("")
+}
+
+// SlotOwner is a master of a cluster, and its slots.
+type SlotOwner struct {
+	Node  string
+	Slots []Slots
+}
+
+// SlotOwners returns the masters with slots, by their lowest slot. Unlike SlotMap, it doesn't wait for gossip: a node that answers speaks
+// for itself, and of two claims the one with the higher epoch wins.
+func (v View) SlotOwners() (owners []SlotOwner) {
+	nodes, claims := ClusterNodes(v), map[string]Member{}
+	for _, n := range nodes {
+		for _, m := range n.Cluster.Members {
+			if known, ok := claims[m.ID]; m.Me || !ok || !known.Me && m.Epoch > known.Epoch {
+				claims[m.ID] = m
+			}
+		}
+	}
+	var taken slot.Set
+	newestFirst := func(a, b Member) int { return cmp.Or(cmp.Compare(b.Epoch, a.Epoch), cmp.Compare(a.ID, b.ID)) }
+	for _, m := range slices.SortedFunc(maps.Values(claims), newestFirst) {
+		var own slot.Set
+		for _, r := range m.Slots {
+			own.Add(r.First, r.Last)
+		}
+		for i := range own {
+			own[i], taken[i] = own[i]&^taken[i], own[i]|taken[i]
+		}
+		if ranges := own.Ranges(); len(ranges) > 0 {
+			owners = append(owners, SlotOwner{m.Name(), ranges})
+		}
+	}
+	slices.SortFunc(owners, func(a, b SlotOwner) int { return a.Slots[0].First - b.Slots[0].First })
+	return owners
+}
+
+// FailoverDue returns a master that sentinels are replacing, or that is lost while the timeouts of others still run; "" for none.
+func (v View) FailoverDue() string {
+	isCut := slices.ContainsFunc(v.Faults, func(f Fault) bool { return f.Kind == rule.Cut })
+	for _, s := range v.Suspects() {
+		countsDown := slices.ContainsFunc(s.By, func(id string) bool {
+			if w := v.Node(id).Sentinel.Master(s.Name); w != nil {
+				return !w.SDown
+			}
+			return v.Node(id).Cluster.Member(s.Node).isOverdue()
+		})
+		if s.Leader != "" || countsDown && (s.Condition == ConditionDown || s.Condition == ConditionCutOff && isCut) {
+			return s.Node
+		}
+	}
+	return ""
 }

@@ -1,12 +1,11 @@
 // Package expect parses the expect lines of scenarios, and judges them by what a lab has observed.
 //
 //	e, err := expect.Parse("expect at most 5 lost writes")
-//	ok, seen := e.JudgeWrites(expect.Writes{Acknowledged: 200, Lost: 66})
+//	outcome, seen := e.JudgeWrites(expect.Writes{Acknowledged: 200, Lost: 66})
 package expect
 
 import (
-	"cmp"
-	"iter"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -27,25 +26,43 @@ const (
 	Master
 	State
 	Log
+	Role
+	Restarts
+	Errors
 )
 
 // Rule is a parsed expect line.
 type Rule struct {
 	Subject Subject
-	Node    string // Master, State, Log: the node that is named; "" for the logs of all nodes
-	Key     string // Master: the key after master-of; "" for none
+	Node    string        // the node that is named; "" for the logs of all nodes
+	Key     string        // Master: the key after master-of; "" for none
+	Load    view.LoadKind // the load that the rule needs; "" for none
+	Limit   time.Duration // Outage
 
-	negated bool          // Master: any other node; LostWrites: more than maxLost; Outage: longer than limit; State: down
-	maxLost int           // LostWrites
-	limit   time.Duration // Outage
-	text    string        // Log
-	times   int           // Log: at least so many lines; 0 for none at all
+	negated bool   // Master: any other node; Outage: longer than Limit; State: down
+	count   bounds // LostWrites, Log, Restarts, Errors
+	text    string // Log: the text; Errors: their kind, or "" for all
+	role    view.Role
+	follows string // Role: the replica's master; "" for any
 }
 
-const usage = "no lost writes, at most N lost writes, lost writes, outage under|over DURATION, master [not] NODE, master-of KEY [not] NODE, " +
-	"NODE up|down, NODE|any [never] logs TEXT [at least N times]"
+// bounds are the least and the greatest count that meet a rule.
+type bounds struct{ min, max int }
 
-var logPattern = regexp.MustCompile(`^expect (\S+) (never )?logs (.+?)(?: at least (\d{1,9}) times?)?$`)
+func atLeast(n int) bounds { return bounds{n, math.MaxInt} }
+
+func (b bounds) has(n int) bool { return b.min <= n && n <= b.max }
+
+const usage = "no lost writes, at most N lost writes, lost writes, [read] outage under|over DURATION, master [not] NODE, " +
+	"master-of KEY [not] NODE, NODE up|down, NODE is master|replica|replica-of NODE, NODE never restarts, " +
+	"NODE restarts [at most|at least] N times, [no|at most N|at least N] [CODE] errors, NODE|any [never] logs TEXT [at least N times]"
+
+var (
+	logPattern      = regexp.MustCompile(`^expect (\S+) (never )?logs (.+?)(?: at least (\d{1,9}) times?)?$`)
+	lossPattern     = regexp.MustCompile(`^expect (?:(no|at most \S+|at least \S+) )?lost writes?$`)
+	errorsPattern   = regexp.MustCompile(`^expect (?:(no|at most \S+|at least \S+) )?(?:(\S+) )?errors?$`)
+	restartsPattern = regexp.MustCompile(`^expect (\S+) (?:(never) restarts|restarts(?: (.+) times?)?)$`)
+)
 
 // Is reports whether a line, without its time, is an expectation.
 func Is(line string) bool {
@@ -56,43 +73,108 @@ func Is(line string) bool {
 // Parse parses a line that begins with "expect".
 func Parse(line string) (Rule, error) {
 	words := strings.Fields(line)
-	matches := func(pattern string) bool {
-		return slices.EqualFunc(strings.Fields("expect "+pattern), words, func(p, w string) bool { return p == w || p == "_" && w != "not" })
+	line = strings.Join(words, " ")
+	if m := logPattern.FindStringSubmatch(line); m != nil && (m[2] == "" || m[4] == "") {
+		return logRule(m[1], m[2] != "", m[3], m[4]), nil
 	}
-	switch m := logPattern.FindStringSubmatch(strings.Join(words, " ")); {
-	case m != nil && (m[2] == "" || m[4] == ""):
-		r := Rule{Subject: Log, text: strings.Trim(m[3], `"`)}
-		if m[1] != "any" {
-			r.Node = m[1]
+	if m := lossPattern.FindStringSubmatch(line); m != nil {
+		count, err := parseBounds(m[1])
+		return Rule{Subject: LostWrites, Load: view.LoadWrites, count: count}, err
+	}
+	if m := errorsPattern.FindStringSubmatch(line); m != nil {
+		return errorsRule(m[1], m[2])
+	}
+	if m := restartsPattern.FindStringSubmatch(line); m != nil {
+		count, err := parseBounds(m[2] + m[3])
+		return Rule{Subject: Restarts, Node: m[1], count: count}, err
+	}
+	matches := func(pattern string) bool {
+		return slices.EqualFunc(strings.Fields("expect "+pattern), words, func(p, w string) bool {
+			return slices.Contains(strings.Split(p, "|"), w) || p == "_" && w != "not"
+		})
+	}
+	switch last := len(words) - 1; {
+	case matches("outage under|over _"), matches("read|write outage under|over _"):
+		d, err := time.ParseDuration(words[last])
+		if err != nil || d <= 0 {
+			return Rule{}, say.Errorf("%q is not a duration like 500ms or 10s", "%q 不是时长；例如 500ms 或 10s", words[last])
 		}
-		if times, _ := strconv.Atoi(m[4]); m[2] == "" {
-			r.times = max(times, 1)
+		r := Rule{Subject: Outage, Load: view.LoadWrites, Limit: d, negated: words[last-1] == "over"}
+		if words[1] == "read" {
+			r.Load = view.LoadReads
 		}
 		return r, nil
-	case matches("no lost writes"):
-		return Rule{Subject: LostWrites}, nil
-	case matches("lost writes"):
-		return Rule{Subject: LostWrites, negated: true}, nil
-	case matches("at most _ lost writes"), matches("at most _ lost write"):
-		n, err := strconv.Atoi(words[3])
-		if err != nil || n < 0 {
-			return Rule{}, say.Errorf("%q is not a number of writes", "%q 不是写入次数", words[3])
-		}
-		return Rule{Subject: LostWrites, maxLost: n}, nil
-	case matches("outage under _"), matches("outage over _"):
-		d, err := time.ParseDuration(words[3])
-		if err != nil || d <= 0 {
-			return Rule{}, say.Errorf("%q is not a duration like 500ms or 10s", "%q 不是时长；例如 500ms 或 10s", words[3])
-		}
-		return Rule{Subject: Outage, limit: d, negated: words[2] == "over"}, nil
 	case matches("master _"), matches("master not _"):
-		return Rule{Subject: Master, Node: words[len(words)-1], negated: len(words) == 4}, nil
+		return Rule{Subject: Master, Node: words[last], negated: len(words) == 4}, nil
 	case matches("master-of _ _"), matches("master-of _ not _"):
-		return Rule{Subject: Master, Node: words[len(words)-1], Key: words[2], negated: len(words) == 5}, nil
-	case matches("_ up"), matches("_ down"):
+		return Rule{Subject: Master, Node: words[last], Key: unquote(words[2]), negated: len(words) == 5}, nil
+	case matches("_ up|down"):
 		return Rule{Subject: State, Node: words[1], negated: words[2] == "down"}, nil
+	case matches("_ is master|replica"):
+		return Rule{Subject: Role, Node: words[1], role: view.Role(words[3])}, nil
+	case matches("_ is replica-of _"):
+		return Rule{Subject: Role, Node: words[1], role: view.Replica, follows: words[4]}, nil
 	}
 	return Rule{}, say.Errorf("unknown expectation %q; after expect, write one of: %s", "未知的期望 %q；expect 后面可以写：%s", line, usage)
+}
+
+// parseBounds parses "no", "never", "3", "at most 3", "at least 3", and "" for at least one.
+func parseBounds(text string) (bounds, error) {
+	switch text {
+	case "":
+		return atLeast(1), nil
+	case "no", "never":
+		return bounds{}, nil
+	}
+	text, isMax := strings.CutPrefix(text, "at most ")
+	text, isMin := strings.CutPrefix(text, "at least ")
+	switch n, err := strconv.Atoi(text); {
+	case err != nil || n < 0:
+		return bounds{}, say.Errorf("%q is not a number like 0 or 5", "%q 不是次数；例如 0 或 5", text)
+	case isMin && n == 0:
+		return bounds{}, say.Errorf("at least 0 is always true: write 1 or more", "at least 0 恒成立：请写 1 或更大的数")
+	case isMin:
+		return atLeast(n), nil
+	case isMax:
+		return bounds{0, n}, nil
+	default:
+		return bounds{n, n}, nil
+	}
+}
+
+func logRule(node string, never bool, text, times string) Rule {
+	r := Rule{Subject: Log, text: strings.ToLower(unquote(text))}
+	if node != "any" {
+		r.Node = node
+	}
+	if n, _ := strconv.Atoi(times); !never {
+		r.count = atLeast(max(n, 1))
+	}
+	return r
+}
+
+// unquote removes the quotes around a text. A comment may have taken the closing one.
+func unquote(text string) string {
+	const quotes = "\"'`“”‘’"
+	if strings.IndexAny(text, quotes) != 0 {
+		return strings.TrimRight(text, `"`)
+	}
+	return strings.Trim(strings.NewReplacer(`\"`, `"`, `\'`, `'`).Replace(text), quotes)
+}
+
+// errorKinds are those that a load can get. With any other, such as a typo, "no errors" would always hold.
+const errorKinds = "READONLY LOADING MASTERDOWN NOREPLICAS MISCONF OOM BUSY CLUSTERDOWN NOAUTH WRONGPASS NOPERM WRONGTYPE ERR " +
+	"timeout refused closed no-sentinel other"
+
+func errorsRule(count, kind string) (r Rule, err error) {
+	r, kinds := Rule{Subject: Errors, Load: view.LoadWrites}, strings.Fields(errorKinds)
+	if i := slices.IndexFunc(kinds, func(k string) bool { return strings.EqualFold(k, kind) }); i >= 0 {
+		r.text = kinds[i]
+	} else if kind != "" {
+		return r, say.Errorf("the lab's client doesn't report %q errors; write one of: %s", "实验环境的客户端不会报告 %q 错误；可以写：%s", kind, errorKinds)
+	}
+	r.count, err = parseBounds(count)
+	return r, err
 }
 
 // Validate returns an error if the rule makes no sense in a topology with these nodes, which for a rule about the master are its data nodes. With a misspelled node, "master not" would
@@ -101,6 +183,8 @@ func (r Rule) Validate(nodes []string, isCluster bool) error {
 	switch {
 	case r.Subject != Master && r.Node != "" && !slices.Contains(nodes, r.Node):
 		return say.Errorf("the topology has no node %q, only %s", "拓扑中没有节点 %q，只有 %s", r.Node, strings.Join(nodes, ", "))
+	case r.follows != "":
+		return Rule{Node: r.follows}.Validate(nodes, isCluster)
 	case r.Subject != Master:
 		return nil
 	case !slices.Contains(nodes, r.Node):
@@ -109,84 +193,4 @@ func (r Rule) Validate(nodes []string, isCluster bool) error {
 		return say.Errorf("a cluster has several masters: write expect master-of KEY %s", "集群有多个主节点：请写 expect master-of KEY %s", r.Node)
 	}
 	return nil
-}
-
-// Writes says what has become of acknowledged writes.
-type Writes struct {
-	Acknowledged int
-	Lost         int   // missing on the master
-	AtRisk       int   // on a master that a failover may replace, but missing on a node that may take its place
-	Err          error // why the writes could not be read back; Lost is then not reliable
-}
-
-// JudgeWrites reports whether a rule about lost writes holds, and what was seen. A rule holds only if it does so whatever becomes of the
-// writes at risk.
-func (r Rule) JudgeWrites(w Writes) (ok bool, seen say.Text) {
-	switch {
-	case w.Acknowledged == 0:
-		return false, nothingAcknowledged()
-	case w.Err != nil:
-		return false, say.Textf("the writes can't be read back: %s", "无法读回写入的数据：%s", w.Err)
-	}
-	seen = say.Textf("%d of %d acknowledged writes lost", "%[2]d 次已确认的写入中丢失 %[1]d 次", w.Lost, w.Acknowledged)
-	if w.AtRisk > 0 {
-		seen = say.Textf("%s, and a failover can still lose %d more; let the scenario run longer", "%s，故障转移还可能再丢失 %d 次；请让场景运行得更久", seen, w.AtRisk)
-	}
-	if r.negated {
-		return w.Lost > 0, seen
-	}
-	return w.Lost+w.AtRisk <= r.maxLost, seen
-}
-
-func nothingAcknowledged() say.Text {
-	return say.Textf("no write was acknowledged, so this proves nothing", "没有任何写入得到确认，因此什么也证明不了")
-}
-
-// JudgeOutage reports whether a rule about outages holds for a load of writes, and what was seen. An outage that still lasts may reach any
-// length, so no upper limit holds for it.
-func (r Rule) JudgeOutage(s view.LoadStatus) (ok bool, seen say.Text) {
-	switch {
-	case s.Without > 0:
-		return r.negated && s.Longest > r.limit, say.Textf("writes have been failing for %.1f s, and the outage is not over", "写入已中断 %.1f 秒，且尚未恢复", s.Without.Seconds())
-	case s.Done == 0:
-		return false, nothingAcknowledged()
-	case s.Longest == 0:
-		return !r.negated, say.Textf("no outage", "没有中断")
-	}
-	return (s.Longest < r.limit) != r.negated, say.Textf("the longest outage lasted %.1f s", "最长的中断持续了 %.1f 秒", s.Longest.Seconds())
-}
-
-// IsOpen reports whether an outage still lasts that has not reached the rule's limit.
-func (r Rule) IsOpen(s view.LoadStatus) bool { return s.Without > 0 && s.Longest < r.limit }
-
-// JudgeMaster reports whether a rule about the master holds, and what was seen. Without a master, no such rule holds.
-func (r Rule) JudgeMaster(v view.View) (ok bool, seen say.Text) {
-	m, err := v.MasterOf(r.Key)
-	if err != nil {
-		return false, say.Textf("%s", "%s", err)
-	}
-	seen = say.Textf("the master is %s", "主节点是 %s", m.Node)
-	if len(m.Deposed) > 0 {
-		seen = say.Textf("%s; %s still acts as one", "%s；%s 仍自认为是主节点", seen, strings.Join(m.Deposed, ", "))
-	}
-	return (m.Node == r.Node) != r.negated, seen
-}
-
-// JudgeState reports whether a rule about a node's state holds, and what was seen. A paused node is neither up nor down.
-func (r Rule) JudgeState(n view.NodeView) (ok bool, seen say.Text) {
-	return r.negated && n.Ended() || !r.negated && n.State == view.StateUp, say.Textf("%s is %s", "%s %s", r.Node, n.State)
-}
-
-// JudgeLog reports whether a rule about a log holds for its lines, and what was seen. Case doesn't matter.
-func (r Rule) JudgeLog(lines iter.Seq[string]) (ok bool, seen say.Text) {
-	count, first, text := 0, "", strings.ToLower(r.text)
-	for line := range lines {
-		if strings.Contains(strings.ToLower(line), text) {
-			count, first = count+1, cmp.Or(first, strings.TrimSpace(line))
-		}
-	}
-	if count == 0 {
-		return r.times == 0, say.Textf("no such line", "没有这样的日志行")
-	}
-	return r.times > 0 && count >= r.times, say.Textf("%d×, first: %s", "%d 次，第一次：%s", count, first)
 }

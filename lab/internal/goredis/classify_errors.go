@@ -43,7 +43,8 @@ func ErrorKind(err error) string {
 
 // isMasterNotFound reports whether a FailoverClient has found no master. go-redis has no names for these errors.
 func isMasterNotFound(err error) bool {
-	return strings.Contains(err.Error(), "all sentinels specified") || strings.Contains(err.Error(), "no sentinels configured")
+	return errors.Is(err, errNoSentinel) ||
+		strings.Contains(err.Error(), "all sentinels specified") || strings.Contains(err.Error(), "no sentinels configured")
 }
 
 // IsNilReply reports whether a command was answered with nil: there is no such key. A FailoverClient also wraps redis.Nil when no sentinel knows the

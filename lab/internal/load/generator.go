@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"context"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -23,10 +24,13 @@ type Host interface {
 	Clock() clock.Clock
 	Speed() float64                                             // of the clock
 	Go(func())                                                  // runs a goroutine that the lab waits for
-	Client(readReplicas bool) redis.UniversalClient             // a new client that suits the topology
-	Subscribe(channel string) *redis.PubSub                     // on a client of its own
+	Client(s Shard, readReplicas bool) redis.UniversalClient    // a new client that suits the shard
+	Subscriber(s Shard) redis.UniversalClient                   // like Client, but its requests are not the generator's
 	Record(write bool, shard string, sent time.Time, err error) // adds the result of a request to the outages
 	WithOutages(func(*outage.Log))                              // calls a function with the outages locked
+
+	// WatchSlots returns a function that returns the masters of the cluster, or nil if they can't have changed since its last call.
+	WatchSlots() func(context.Context) []view.SlotOwner
 }
 
 // Ledger keeps track of a generator's writes.
@@ -44,41 +48,18 @@ const RequestTimeout = time.Second
 // maxTimeoutSpeedUp limits how much a fast clock shortens RequestTimeout, since the machine doesn't answer any faster.
 const maxTimeoutSpeedUp = 10
 
-// maxRate is the highest rate of a generator, in uses per second. The generator waits for each answer before it continues.
-const maxRate = 1000
+// MaxRate is the highest rate of a generator, in uses per second. The generator waits for each answer before it continues.
+const MaxRate = 1000
 
 // ValidateKindAndRate returns an error for an unknown kind or a rate that is out of range.
 func ValidateKindAndRate(kind view.LoadKind, perSecond int) error {
 	if startFuncsByKind[kind] == nil {
 		return say.Errorf("unknown load %q: there are %s, %s and %s", "未知的负载 %q：可用 %s、%s 和 %s", kind, view.LoadWrites, view.LoadReads, view.LoadMessages)
 	}
-	if perSecond < 0 || perSecond > maxRate {
-		return say.Errorf("%d times a second: want 1 to %d, or 0 to end it", "每秒 %d 次：需要 1 到 %d，或用 0 停止", perSecond, maxRate)
+	if perSecond < 0 || perSecond > MaxRate {
+		return say.Errorf("%d times a second: want 1 to %d, or 0 to end it", "每秒 %d 次：需要 1 到 %d，或用 0 停止", perSecond, MaxRate)
 	}
 	return nil
-}
-
-// Shard is what a generator uses independently of the rest: the slots of one master. Requests to a master that doesn't answer must not
-// hold up requests to the others.
-type Shard struct {
-	Name  string // the ID of the master that had the slots at the start; "" outside of a cluster
-	Slots []view.Slots
-
-	key string
-}
-
-// pickKeyPerShard picks a key in each shard. Without shards, and for messages, there is one part.
-func pickKeyPerShard(kind view.LoadKind, shards []Shard) (parts []Shard) {
-	if len(shards) == 0 || kind == view.LoadMessages {
-		return []Shard{{key: keyName(1)}}
-	}
-	for _, s := range shards {
-		for i := 1; s.key == "" || !view.HasSlot(s.Slots, view.SlotOf(s.key)); i++ {
-			s.key = keyName(i)
-		}
-		parts = append(parts, s)
-	}
-	return parts
 }
 
 // State is the state of a generator, from which another one can continue.
@@ -87,10 +68,17 @@ type State struct {
 	Rate int // requests per second
 
 	writeSize int
+	counts    counts
+	outages   outage.Log
+	parts     []part
+}
 
-	doneCount, wrongCount int
-	errorsByKind          map[string]int
-	outages               outage.Log
+// counts are a generator's figures, apart from its outages.
+type counts struct {
+	done, wrong         int
+	errorsByKind        map[string]int
+	slowest, longestGap time.Duration
+	wasStopped          bool
 }
 
 // ShiftedInTime returns a copy of the state in which all times are later by d.
@@ -101,41 +89,51 @@ func (s State) ShiftedInTime(d time.Duration) State {
 
 // Generator is a running load generator.
 type Generator struct {
-	host   Host
-	kind   view.LoadKind
-	shards []Shard
+	host  Host
+	kind  view.LoadKind
+	phase time.Duration // keeps its timers apart from those of other generators
 
 	mu                sync.Mutex
+	parts             []part        // only grows
 	rateChanged       chan struct{} // closed when the rate changes
-	requestsPerSecond int           // uses per second
-	filler            []byte        // what each write sets beside its entry; empty for nothing
-	doneCount         int
-	wrongCount        int
-	errorsByKind      map[string]int
+	requestsPerSecond int
+	filler            []byte // what each write sets beside its entry; empty for nothing
+	counts            counts
 }
 
-// Start starts a generator in the given state, which runs until ctx ends. shards is empty outside of a cluster. earlier is the number of
+// Start starts a generator in the given state, which runs until ctx ends. shards are those of the topology. earlier is the number of
 // generators that the lab already has.
 func Start(ctx context.Context, h Host, from State, shards []Shard, earlier int) *Generator {
 	p := &Generator{
-		host: h, kind: from.Kind, shards: pickKeyPerShard(from.Kind, shards), rateChanged: make(chan struct{}),
-		requestsPerSecond: from.Rate, doneCount: from.doneCount, wrongCount: from.wrongCount, errorsByKind: map[string]int{},
+		host: h, kind: from.Kind, phase: time.Second / MaxRate / 3 * time.Duration(earlier), rateChanged: make(chan struct{}),
+		requestsPerSecond: from.Rate, counts: from.counts, parts: slices.Clone(from.parts),
 	}
 	p.SetWriteSize(from.writeSize)
-	maps.Copy(p.errorsByKind, from.errorsByKind)
+	p.counts.errorsByKind = map[string]int{}
+	maps.Copy(p.counts.errorsByKind, from.counts.errorsByKind)
 	h.WithOutages(func(o *outage.Log) { *o = from.outages })
-	first := time.Second / maxRate / 3 * time.Duration(earlier) // so that in simulated time the generators don't all act at the same moment
-	apart := time.Second / time.Duration(max(1, p.requestsPerSecond))
-	h.Go(func() {
-		use := startFuncsByKind[p.kind](ctx, p)
-		for i := range p.shards {
-			h.Go(func() {
-				if h.Clock().Sleep(ctx, first+time.Duration(i)*apart) == nil {
-					p.runShard(ctx, i, use)
-				}
-			})
-		}
-	})
+	if p.kind == view.LoadMessages { // every node of a cluster takes them
+		shards = []Shard{{}}
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, s := range shards[min(len(p.parts), len(shards)):] {
+		p.parts = append(p.parts, newPart(s, h.Clock().Now()))
+	}
+	for i := range p.parts {
+		p.parts[i].workedAt = h.Clock().Now()
+		h.Go(func() {
+			if h.Clock().Sleep(ctx, p.phase+timerOffset+time.Duration(i+1)*time.Second/MaxRate) == nil {
+				p.runPart(ctx, i)
+			}
+		})
+	}
+	if len(shards) > 0 && len(shards[0].Slots) > 0 {
+		h.Go(func() { p.followSlots(ctx) })
+	}
+	if p.kind == view.LoadWrites {
+		h.Go(func() { p.verifyWrites(ctx) })
+	}
 	return p
 }
 
@@ -144,11 +142,25 @@ func (p *Generator) Kind() view.LoadKind { return p.kind }
 
 // State returns the current state.
 func (p *Generator) State() State {
+	gap := p.Status(p.host.Clock().Now()).LongestGap
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	s := State{Kind: p.kind, Rate: p.requestsPerSecond, writeSize: len(p.filler), doneCount: p.doneCount, wrongCount: p.wrongCount, errorsByKind: maps.Clone(p.errorsByKind)}
+	s := State{Kind: p.kind, Rate: p.requestsPerSecond, writeSize: len(p.filler), counts: p.counts, parts: slices.Clone(p.parts)}
+	s.counts.errorsByKind, s.counts.longestGap = maps.Clone(s.counts.errorsByKind), gap
 	p.host.WithOutages(func(o *outage.Log) { s.outages = o.ShiftedInTime(0) })
 	return s
+}
+
+// Shards returns the shards that the generator uses now.
+func (p *Generator) Shards() (shards []Shard) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, part := range p.parts {
+		if part.isActive() {
+			shards = append(shards, part.Shard)
+		}
+	}
+	return shards
 }
 
 // SetRate sets the number of requests per second. 0 stops the generator.
@@ -157,6 +169,7 @@ func (p *Generator) SetRate(perSecond int) {
 	defer p.mu.Unlock()
 	if perSecond == 0 { // a generator that has stopped misses nothing
 		p.host.WithOutages(func(o *outage.Log) { o.EndAll(p.host.Clock().Now()) })
+		p.counts.wasStopped = true
 	}
 	p.requestsPerSecond = perSecond
 	close(p.rateChanged)
@@ -170,27 +183,42 @@ func (p *Generator) SetWriteSize(size int) {
 	p.filler = bytes.Repeat([]byte{'x'}, size)
 }
 
-// runShard uses one part repeatedly until the lab ends.
-func (p *Generator) runShard(life context.Context, part int, use func(ctx context.Context, key string) error) {
-	for p.waitForNextRequest(life) {
+// runPart uses one part repeatedly until life ends. Parts don't share a client, because go-redis makes all users of a client wait while it
+// greets a server that doesn't answer.
+func (p *Generator) runPart(life context.Context, i int) {
+	p.mu.Lock()
+	shard := p.parts[i].Shard
+	p.mu.Unlock()
+	use := startFuncsByKind[p.kind](life, p, shard)
+	for goesOn := true; goesOn; goesOn = p.waitForNextRequest(life, i) {
+		p.mu.Lock()
+		key, isDue := p.parts[i].nextKey(), p.parts[i].isActive() && p.requestsPerSecond > 0
+		p.mu.Unlock()
+		if !isDue {
+			continue
+		}
 		sent := p.host.Clock().Now()
 		one, cancel := context.WithTimeout(life, time.Duration(float64(RequestTimeout)/min(max(1, p.host.Speed()), maxTimeoutSpeedUp)))
-		err := use(one, p.shards[part].key)
+		err := use(one, key)
 		cancel()
 		if life.Err() == nil {
-			p.recordResult(p.shards[part].Name, sent, err)
+			p.recordResult(i, sent, err)
 		}
 	}
 }
 
-// waitForNextRequest waits until the next use of a part is due. It returns false when the lab ends.
-func (p *Generator) waitForNextRequest(life context.Context) bool {
+// timerOffset keeps a generator's timers apart from each other and from round times: Go runs timers of one instant in random order.
+const timerOffset = 13 * time.Nanosecond
+
+// waitForNextRequest waits until the next use of a part is due. It returns false when life ends.
+func (p *Generator) waitForNextRequest(life context.Context, part int) bool {
 	for {
 		p.mu.Lock()
-		rate, paced := p.requestsPerSecond, p.rateChanged
+		rate, paced, parts := p.requestsPerSecond, p.rateChanged, len(p.parts)
 		p.mu.Unlock()
 		if rate > 0 {
-			return p.host.Clock().Sleep(life, time.Duration(len(p.shards))*time.Second/time.Duration(rate)) == nil
+			apart := time.Duration(part+2)*timerOffset + p.phase/time.Microsecond
+			return p.host.Clock().Sleep(life, time.Duration(parts)*time.Second/time.Duration(rate)+apart) == nil
 		}
 		select {
 		case <-paced:
@@ -201,16 +229,21 @@ func (p *Generator) waitForNextRequest(life context.Context) bool {
 }
 
 // recordResult records the result of a use that began at the given time.
-func (p *Generator) recordResult(shard string, sent time.Time, err error) {
+func (p *Generator) recordResult(i int, sent time.Time, err error) {
+	now := p.host.Clock().Now()
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	part, c := &p.parts[i], &p.counts
+	part.isFailing = err != nil
 	if err == nil {
-		p.doneCount++
+		c.done++
+		c.slowest, c.longestGap = max(c.slowest, now.Sub(sent)), max(c.longestGap, now.Sub(part.workedAt))
+		part.workedAt = now
 	} else {
-		p.errorsByKind[goredis.ErrorKind(err)]++
+		c.errorsByKind[goredis.ErrorKind(err)]++
 	}
 	if p.requestsPerSecond > 0 || err == nil { // after SetRate has ended the outages, none may begin
-		p.host.Record(p.kind == view.LoadWrites, shard, sent, err)
+		p.host.Record(p.kind == view.LoadWrites, part.Name, sent, err)
 	}
 }
 
@@ -218,14 +251,23 @@ func (p *Generator) recordResult(shard string, sent time.Time, err error) {
 func (p *Generator) updateWrongCount(change func(wrong int) int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.wrongCount = change(p.wrongCount)
+	p.counts.wrong = change(p.counts.wrong)
 }
 
 // Status returns how the generator is doing at the given time, which is now or a moment ago.
 func (p *Generator) Status(now time.Time) view.LoadStatus {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	s := view.LoadStatus{Kind: p.kind, PerSecond: p.requestsPerSecond, Done: p.doneCount, Errors: maps.Clone(p.errorsByKind), Wrong: p.wrongCount, Keys: len(p.shards)}
+	c := p.counts
+	s := view.LoadStatus{
+		Kind: p.kind, PerSecond: p.requestsPerSecond, Done: c.done, Errors: maps.Clone(c.errorsByKind), Wrong: c.wrong,
+		Slowest: c.slowest, LongestGap: c.longestGap, WasStopped: c.wasStopped,
+	}
+	for _, part := range p.parts {
+		if part.isActive() {
+			s.Keys, s.LongestGap = s.Keys+1, max(s.LongestGap, now.Sub(part.workedAt))
+		}
+	}
 	p.host.WithOutages(func(out *outage.Log) { p.addOutages(&s, out, now) })
 	return s
 }
@@ -238,9 +280,9 @@ func (p *Generator) addOutages(s *view.LoadStatus, out *outage.Log, now time.Tim
 	for _, o := range out.All {
 		s.Longest = max(s.Longest, o.Duration(now))
 	}
-	s.Nothing, s.LongestNothing = out.AllShardsDownTime(len(p.shards), now)
-	for _, part := range p.shards {
-		if part.Name == "" {
+	s.Nothing, s.LongestNothing = out.AllShardsDownTime(s.Keys, now)
+	for _, part := range p.parts {
+		if len(part.Slots) == 0 || !part.isActive() {
 			continue
 		}
 		one := view.ShardStatus{Slots: view.FormatSlots(part.Slots)}

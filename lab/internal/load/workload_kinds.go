@@ -2,7 +2,7 @@ package load
 
 import (
 	"context"
-	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -12,13 +12,11 @@ import (
 )
 
 // startFuncsByKind has a function for each kind of load. It connects a client and returns what the generator does repeatedly.
-var startFuncsByKind = map[view.LoadKind]func(life context.Context, p *Generator) func(ctx context.Context, key string) error{
+var startFuncsByKind = map[view.LoadKind]func(life context.Context, p *Generator, s Shard) func(ctx context.Context, key string) error{
 	view.LoadWrites:   startWrites,
 	view.LoadReads:    startReads,
 	view.LoadMessages: startMessages,
 }
-
-func keyName(i int) string { return fmt.Sprintf("visits:%d", i) }
 
 // verifyInterval is the time between two checks whether acknowledged writes are still there.
 const verifyInterval = 2 * time.Second
@@ -29,38 +27,42 @@ const verifyTimeout = 10 * RequestTimeout
 // maxTrackedWrites is how many writes of a key the ledger keeps track of.
 const maxTrackedWrites = 20_000
 
-// clientsByKey returns a client for each part of a generator, by its key. They don't share one because go-redis makes all users of a client wait
-// while it greets a server that doesn't answer.
-func (p *Generator) clientsByKey(reads bool) map[string]redis.UniversalClient {
-	all := map[string]redis.UniversalClient{}
-	for _, part := range p.shards {
-		all[part.key] = p.host.Client(reads)
-	}
-	return all
-}
-
-func startWrites(life context.Context, p *Generator) func(context.Context, string) error {
-	clients, checker := p.clientsByKey(false), p.host.Client(false)
-	p.host.Go(func() {
-		for p.host.Clock().Sleep(life, verifyInterval) == nil {
-			for _, part := range p.shards {
+// verifyWrites keeps looking whether the acknowledged writes are still there, until life ends.
+func (p *Generator) verifyWrites(life context.Context) {
+	clients := map[string]redis.UniversalClient{}
+	for p.host.Clock().Sleep(life, verifyInterval+timerOffset/2) == nil {
+		p.mu.Lock()
+		parts := slices.Clone(p.parts)
+		p.mu.Unlock()
+		for _, part := range parts {
+			if len(part.Slots) > 0 {
+				part.Shard = parts[0].Shard // one client is enough for a cluster
+			}
+			if clients[part.Name] == nil {
+				clients[part.Name] = p.host.Client(part.Shard, false)
+			}
+			for _, key := range part.keys {
 				// A key that can't be read now may still be there: look again later. Other keys can be read in the meantime.
 				ctx, cancel := context.WithTimeout(life, verifyTimeout)
-				_ = p.host.Verify(ctx, checker, part.key)
+				_ = p.host.Verify(ctx, clients[part.Name], key)
 				cancel()
 			}
-			p.updateWrongCount(func(int) int { return p.host.Lost() })
 		}
-	})
+		p.updateWrongCount(func(int) int { return p.host.Lost() })
+	}
+}
+
+func startWrites(_ context.Context, p *Generator, s Shard) func(context.Context, string) error {
+	c := p.host.Client(s, false)
 	return func(ctx context.Context, key string) error {
-		if err := p.host.Push(ctx, clients[key], key); err != nil {
+		if err := p.host.Push(ctx, c, key); err != nil {
 			return err
 		}
-		if err := p.writeFiller(ctx, clients[key], key); err != nil {
+		if err := p.writeFiller(ctx, c, key); err != nil {
 			return err
 		}
 		if p.host.Trim(key, maxTrackedWrites) {
-			return clients[key].LTrim(ctx, key, -maxTrackedWrites-maxTrackedWrites/10, -1).Err() // a tenth more, since some may be there twice
+			return c.LTrim(ctx, key, -maxTrackedWrites-maxTrackedWrites/10, -1).Err() // a tenth more, since some may be there twice
 		}
 		return nil
 	}
@@ -77,10 +79,10 @@ func (p *Generator) writeFiller(ctx context.Context, c redis.Cmdable, key string
 	return c.Set(ctx, "filler:{"+key+"}", filler, 0).Err()
 }
 
-func startReads(_ context.Context, p *Generator) func(context.Context, string) error {
-	clients := p.clientsByKey(true)
+func startReads(_ context.Context, p *Generator, s Shard) func(context.Context, string) error {
+	c := p.host.Client(s, true)
 	return func(ctx context.Context, key string) error {
-		stale, err := p.host.Read(ctx, clients[key], key)
+		stale, err := p.host.Read(ctx, c, key)
 		if stale {
 			p.updateWrongCount(func(wrong int) int { return wrong + 1 })
 		}
@@ -92,17 +94,17 @@ func startReads(_ context.Context, p *Generator) func(context.Context, string) e
 const channelName = "news"
 
 // startMessages subscribes to the channel and publishes numbered messages, so that the subscriber notices which ones never arrived.
-func startMessages(_ context.Context, p *Generator) func(context.Context, string) error {
-	sender, sub := p.host.Client(false), p.host.Subscribe(channelName)
+func startMessages(life context.Context, p *Generator, s Shard) func(context.Context, string) error {
+	sender := p.host.Client(s, false)
 	p.host.Go(func() {
 		last := 0
-		for m := range sub.Channel() {
+		p.receive(life, p.host.Subscriber(s), func(m *redis.Message) {
 			n, _ := strconv.Atoi(m.Payload) // 0 for text that somebody else published
 			if last > 0 && n > last+1 {
 				p.updateWrongCount(func(wrong int) int { return wrong + n - last - 1 })
 			}
 			last = max(last, n)
-		}
+		})
 	})
 	sent := 1
 	return func(ctx context.Context, _ string) error {
@@ -111,5 +113,30 @@ func startMessages(_ context.Context, p *Generator) func(context.Context, string
 			sent++
 		}
 		return err
+	}
+}
+
+// The times of go-redis's PubSub.Channel: for how long a subscription may be silent, and the pause before it subscribes again.
+const (
+	maxSilence       = 3 * time.Second
+	resubscribeDelay = 100 * time.Millisecond
+)
+
+// receive passes on the channel's messages until life ends. PubSub.Channel would do that with goroutines that wait for each other's
+// mutex, which stops simulated time.
+func (p *Generator) receive(life context.Context, c redis.UniversalClient, got func(*redis.Message)) {
+	for goesOn := true; goesOn; goesOn = p.host.Clock().Sleep(life, resubscribeDelay) == nil {
+		sub := c.Subscribe(life, channelName)
+		for wasPinged := false; life.Err() == nil; {
+			reply, err := sub.ReceiveTimeout(life, maxSilence)
+			if err != nil && (wasPinged || sub.Ping(life) != nil) {
+				break
+			}
+			wasPinged = err != nil
+			if m, ok := reply.(*redis.Message); ok {
+				got(m)
+			}
+		}
+		_ = sub.Close() // its connection has failed
 	}
 }

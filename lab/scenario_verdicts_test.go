@@ -1,0 +1,179 @@
+package lab_test
+
+import (
+	"cmp"
+	"errors"
+	"flag"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/lab/verdict"
+)
+
+// verdictsOf plays a scenario with a seed, and returns a verdict for each expectation.
+func verdictsOf(t *testing.T, seed uint64, text string) (all []lab.Verdict) {
+	t.Helper()
+	s, err := lab.ParseScenario("topology " + text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	topology, _ := s.Topology()
+	inproc.Repeat(t, seed, func(t *testing.T, b *inproc.Backend) {
+		l := lab.Run(t, topology, b)
+		judge := func(e lab.Expectation) { all = append(all, l.Judge(t.Context(), e, l.CountWrites)) }
+		l.RestartTimeline()
+		err := errors.Join(l.Load(lab.LoadWrites, lab.ScenarioWritesPerSecond), s.PlayLines(t.Context(), l, judge))
+		if err := errors.Join(err, l.Clock().Sleep(t.Context(), lab.ScenarioSettleTime)); err != nil {
+			t.Fatal(err)
+		}
+		for _, line := range s.Expect {
+			judge(lab.Expectation{Line: line, AtEnd: true})
+		}
+	})
+	return all
+}
+
+func TestEveryExpectationCanPassAndFail(t *testing.T) {
+	const (
+		calm  = ""
+		crash = "1s kill *\n3s restart *" // nothing is saved
+		death = "1s kill *"
+	)
+	for _, topology := range []struct{ name, handover string }{
+		{"single\nnode node-2 replica-of=node-1", ""}, // node lines
+		{"single", ""}, {"one-to-one", ""}, {"one-to-many", ""}, {"tree", ""},
+		{"sentinel:3,1", "1s @sentinel-1 SENTINEL FAILOVER mymaster\n25s end"},
+		{"cluster", "1s @HEIR CLUSTER FAILOVER"},
+	} {
+		t.Run(topology.name, func(t *testing.T) {
+			parsed, _ := lab.ParseTopology(topology.name)
+			master, replica := "master", ""
+			if topology.name == "cluster" {
+				master = "master-of b"
+			}
+			if i := slices.IndexFunc(parsed.Nodes, func(n lab.NodeSpec) bool { return n.Follows == "node-1" }); i >= 0 {
+				replica = parsed.Nodes[i].ID
+			}
+			handover := cmp.Or(topology.handover, "1s @HEIR REPLICAOF NO ONE\n1s @node-1 REPLICAOF {host:HEIR} {port:HEIR}\n10s end")
+			lines, want := map[string]string{}, map[string][]verdict.Verdict{}
+			for _, c := range []struct{ passes, fails, kinds string }{
+				{calm, crash, "no lost writes;at most 3 lost writes;outage under 1s;read outage under 1s;no errors;at most 2 errors;" +
+					"node-1 never restarts;node-1 restarts at most 0 times"},
+				{crash, calm, "lost writes;at least 3 lost writes;outage over 1s;read outage over 1s;errors;at least 2 errors;node-1 restarts;" +
+					"node-1 restarts 1 time;node-1 restarts at least 1 time;node-1 logs ready to accept at least 2 times"},
+				{calm, death, "node-1 up;node-1 is master;" + master + " node-1"},
+				{death, calm, "node-1 down"},
+				{calm, "1s stop node-1", "node-1 never logs 'ready to exit';any never logs \"ready to exit\""},
+				{"1s stop node-1", calm, "node-1 logs ready to exit;any logs 'ready to exit'"},
+				{"1s fill-memory node-1", crash, "OOM errors;at least 2 OOM errors"},
+				{crash, "1s fill-memory node-1", "no OOM errors;at most 2 OOM errors"},
+				{handover, calm, "node-1 is replica;node-1 is replica-of HEIR;HEIR is master;" + master + " not node-1"},
+			} {
+				if c.passes == handover && replica == "" {
+					continue // a single node has no other role to take
+				}
+				for kind := range strings.SplitSeq(c.kinds, ";") {
+					for faults, v := range map[string]verdict.Verdict{c.passes: verdict.Passed, c.fails: verdict.Failed} {
+						lines[faults], want[faults] = lines[faults]+"\nexpect "+kind, append(want[faults], v)
+					}
+				}
+			}
+			for faults := range lines {
+				got := verdictsOf(t, 1, strings.ReplaceAll(topology.name+"\n"+faults+lines[faults], "HEIR", replica))
+				for i, w := range want[faults] {
+					if v := got[i]; v.Outcome != w || v.OK != (w == verdict.Passed) {
+						t.Errorf("after %q: %s: %s (%s), want %s", faults, v.Line, v.Outcome, v.Seen, w)
+					}
+				}
+			}
+		})
+	}
+}
+
+func TestPassMustBeEarned(t *testing.T) {
+	const (
+		growing = "cluster:3,0 cluster-require-full-coverage=no\nnode new slots=none\n"
+		two     = "sentinel:3,1 down-after-milliseconds=1000\nnode b master\nnode b2 replica-of=b\nnode s watches=second:b\n"
+		rollout = "sentinel orchestrator=yes\n1s rollout\n"
+		restart = "single\n1s kill node-1\n2s restart node-1\n"
+	)
+	for _, c := range []struct{ text, want string }{
+		{rollout + "expect outage under 1s", "not judged: .*yet to replace .*node-1"},
+		{rollout + "expect no lost writes", "not judged: .*rolling update"},
+		{rollout + "1s wait-ready\nexpect node-1 restarts 1 time", "passed"},
+		{growing + "1s reshard 50 node-1 new\nexpect outage under 1s", "passed"},
+		{growing + "1s reshard 50 node-1 new\n1s kill new\nexpect outage under 2s", "failed"},
+		{growing + "1s reshard 50 node-1 new\n3s kill new\n3s restart new\nexpect no lost writes", "failed"},
+		{growing + "1s reshard 5460 node-1 new\n3s kill node-1\nexpect outage under 2s", "failed"},
+		{growing + "1s reshard 5461 node-1 node-2\n3s kill node-1\nexpect outage under 2s", "passed"},
+		{growing + "1s @node-1 CLUSTER DELSLOTS 7\nexpect outage under 2s", "failed"},
+		{two + "expect no lost writes", "passed"},
+		{two + "1s kill b b2\nexpect outage under 5s", "failed"},
+		{two + "1s kill b\nexpect outage under 5s", "passed: the longest"},
+		{two + "1s @b FLUSHALL\nexpect no lost writes", "failed"},
+		{two + "expect master not b", "failed"},
+		{"single\nnode b master\n1s kill b\nexpect outage under 1s", "failed"},
+		{restart + "3s reset\nexpect no lost writes", "failed"},
+		{restart + "3s reset\nexpect outage under 500ms", "failed"},
+		{restart + "3s reset\nexpect node-1 never restarts", "failed"},
+		{"single\n1s reset\nexpect no lost writes", "passed"},
+		{"single\n1s pause node-1\n1.9s resume node-1\nexpect outage under 200ms", "failed: a request waited 0.9 s"},
+		{"cluster\n1s pause node-1\n1.04s resume node-1\nexpect outage under 20ms", "failed"},
+		{"cluster\nexpect outage under 20ms", "passed"},
+		{"single\n1s load writes 1\nexpect outage under 200ms", "not judged: .*apart"},
+		{"single\n1s load writes 0\n2s kill node-1\nexpect outage under 1s", "not judged: .*stopped"},
+		{"single\n1s load writes 0\n2s kill node-1\nexpect no errors", "not judged: .*stopped"},
+		{"sentinel\n1s isolate node-1\nexpect outage under 1s", "not judged: .*about to replace node-1"},
+		{"cluster\n1s isolate node-1\nexpect outage under 1s", "not judged: .*about to replace node-1"},
+		{"sentinel\n1s kill node-1\nexpect any never logs +switch-master", "not judged: .*about to replace node-1"},
+		{"sentinel\n1s isolate sentinel-3\nexpect outage under 1s", "passed"},
+		{"single orchestrator=yes restart-delay=1m\n1s kill node-1\nexpect node-1 never restarts", "not judged: .*due"},
+		{"single\n1s pause node-1\nexpect node-1 is master", "not judged"},
+		{"sentinel\nexpect any never logs “+monitor”", "failed"},
+		{"sentinel\nexpect any never logs mymaster {host:node-1} {port:node-1}", "failed"},
+		{"sentinel\nexpect any never logs monitor.*quorum", "not judged: .*pattern"},
+		{"sentinel\nexpect node-1 never logs +switch-master", "not judged: only a sentinel"},
+		{"single\nexpect any logs ''", "not judged: .*empty"},
+	} {
+		t.Run("", func(t *testing.T) {
+			v := verdictsOf(t, 1, c.text)[0]
+			if got := fmt.Sprint(v.Outcome, ": ", v.Seen); !regexp.MustCompile("^" + c.want).MatchString(got) {
+				t.Errorf("%s\nverdict = %s, want %s", c.text, got, c.want)
+			}
+		})
+	}
+}
+
+var repeatCount = flag.Int("repeats", 2, "how often TestSeededScenariosRepeat plays each scenario")
+
+// The limits are half a second apart, so that a run that goes differently is likely to change a verdict.
+func TestSeededScenariosRepeat(t *testing.T) {
+	limits := "\n12s end\nexpect no lost writes\nexpect no timeout errors\nexpect node-2 is master"
+	for d := 250 * time.Millisecond; d < 8*time.Second; d += 500 * time.Millisecond {
+		limits += fmt.Sprint("\nexpect outage under ", d)
+	}
+	for _, topology := range []string{"sentinel zones=3 down-after-milliseconds=2000", "cluster zones=3 cluster-node-timeout=2000"} {
+		for _, faults := range []string{
+			"\n2s kill node-1", "\n2s kill node-1\n3s restart node-1", "\n2s pause node-1\n8s resume node-1", "\n2s isolate node-1\n8s heal",
+			"\n2s kill zone-a", " appendonly=yes\n2s power-off node-1\n7s power-on node-1", " ips=own\n2s new-ip node-1",
+			" orchestrator=yes\n1s rollout", " names=yes\n2s dns node-1 slow 3s\n2s stop node-1", "\n1s drop node-2 * 0.2\n2s kill node-1",
+		} {
+			t.Run("", func(t *testing.T) {
+				first := verdictsOf(t, 1, topology+faults+limits)
+				for run := 2; run <= *repeatCount; run++ {
+					for i, v := range verdictsOf(t, 1, topology+faults+limits) {
+						if v.Outcome != first[i].Outcome {
+							t.Fatalf("%s\nrun %d: %s: %s, but at first: %s", topology+faults, run, v.Line, v.Seen, first[i].Seen)
+						}
+					}
+				}
+			})
+		}
+	}
+}
