@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"net"
@@ -25,11 +26,20 @@ type Checks struct {
 
 // checkHistory is what a program has reported since the lab's start or reset.
 type checkHistory struct {
-	rules history.Rules
+	rules   history.Rules
+	earlier findings // before the last reset, see Options.KeepChecks
 
 	mu         sync.Mutex
 	writes     [][]string // a key, or a key and a value
 	violations []error
+}
+
+// findings are what the checks have found.
+type findings struct {
+	acked      int
+	lost       []string
+	violations []error
+	err        error // why writes could not be looked for
 }
 
 // maxViolations is how many broken rules a history keeps.
@@ -68,27 +78,53 @@ func (s *Server) Violations() []error {
 	h := s.currentHistory()
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return slices.Clone(h.violations)
+	return slices.Concat(h.earlier.violations, h.violations)
 }
 
 // Check returns the result of the checks. If the program has reported writes, Check first settles the lab: a master that is cut off still
 // has writes that are about to be lost. An error means that the lab can't tell.
 func (s *Server) Check(ctx context.Context) (Checks, error) {
+	return s.describe(s.addFindings(ctx, s.currentHistory().earlier))
+}
+
+// addFindings returns f with the findings since the last reset.
+func (s *Server) addFindings(ctx context.Context, f findings) findings {
 	h := s.currentHistory()
 	h.mu.Lock()
-	writes, violations := h.writes, slices.Clone(h.violations)
+	writes := h.writes
+	f.acked, f.violations = f.acked+len(writes), slices.Concat(f.violations, h.violations)
 	h.mu.Unlock()
-	c := Checks{Acked: len(writes), Lost: []string{}, Failures: []string{}}
-	if len(writes) > 0 {
-		err := s.lab.Do(ctx, "settle")
-		if err == nil {
-			c.Lost, err = s.lostWrites(ctx, writes)
-		}
-		if err != nil {
-			return c, say.Errorf("looking for acknowledged writes: %w", "查找已确认的写入：%w", err)
-		}
+	if len(writes) == 0 {
+		return f
 	}
-	for _, err := range append(violations, history.Loss(c.Lost, c.Acked)) {
+	var lost []string
+	err := s.lab.Do(ctx, "settle")
+	if err == nil {
+		lost, err = s.lostWrites(ctx, writes)
+	}
+	f.lost, f.err = slices.Concat(f.lost, lost), cmp.Or(f.err, err)
+	return f
+}
+
+// findingsBeforeReset returns what a reset must not hide.
+func (s *Server) findingsBeforeReset(ctx context.Context) findings {
+	found := make(chan findings, 1)
+	s.lab.Meanwhile(func(task context.Context) error { // in a task, settle doesn't wait for the rest of a scenario
+		task, cancel := context.WithCancel(task)
+		defer cancel()
+		defer context.AfterFunc(ctx, cancel)()
+		found <- s.addFindings(task, s.currentHistory().earlier)
+		return nil
+	})
+	return <-found
+}
+
+func (s *Server) describe(f findings) (Checks, error) {
+	c := Checks{Acked: f.acked, Lost: append([]string{}, f.lost...), Failures: []string{}}
+	if f.err != nil {
+		return c, say.Errorf("looking for acknowledged writes: %w", "查找已确认的写入：%w", f.err)
+	}
+	for _, err := range append(f.violations, history.Loss(c.Lost, c.Acked)) {
 		if err != nil {
 			c.Failures = append(c.Failures, say.In(s.opts.Lang, err))
 		}
@@ -97,7 +133,7 @@ func (s *Server) Check(ctx context.Context) (Checks, error) {
 }
 
 func (s *Server) checkCommand(ctx context.Context, _ []string) (Reply, error) {
-	c, err := s.Check(ctx)
+	c, err := s.describe(s.addFindings(ctx, findings{})) // a test answers only for itself
 	if err == nil && len(c.Failures) > 0 {
 		err = checkFailed(say.Errorf("%s", "%s", strings.Join(c.Failures, "; ")))
 	}

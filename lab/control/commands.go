@@ -93,6 +93,10 @@ func (s *Server) execInLab(ctx context.Context, words []string) (Reply, error) {
 	if err := s.checkClientNames(line); err != nil {
 		return Reply{}, err
 	}
+	var earlier findings
+	if verb == "reset" && s.opts.KeepChecks {
+		earlier = s.findingsBeforeReset(ctx)
+	}
 	answer, err := s.lab.Exec(ctx, line)
 	if err != nil {
 		return Reply{}, err
@@ -105,7 +109,7 @@ func (s *Server) execInLab(ctx context.Context, words []string) (Reply, error) {
 	case verb == "help":
 		r.Answer = strings.Join(Usage(), "\n")
 	case verb == "reset":
-		s.forgetProgram()
+		s.forgetProgram(earlier)
 	}
 	return r, s.syncGateways() // so that a node is reachable when restart has answered
 }
@@ -123,7 +127,7 @@ func (s *Server) checkClientNames(line string) error {
 }
 
 // forgetProgram clears the checks, and closes connections that could still deliver commands of the last test.
-func (s *Server) forgetProgram() {
+func (s *Server) forgetProgram(earlier findings) {
 	s.clientsMu.Lock()
 	for _, g := range s.gateways {
 		g.DropConns()
@@ -131,7 +135,7 @@ func (s *Server) forgetProgram() {
 	s.clientsMu.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.history = &checkHistory{}
+	s.history = &checkHistory{earlier: earlier}
 }
 
 // sendToNode runs a Redis command past all faults, and returns its reply as JSON values.

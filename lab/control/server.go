@@ -16,8 +16,10 @@ import (
 	"net"
 	"net/http"
 	"regexp"
+	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"redislab/lab"
@@ -35,7 +37,11 @@ type Options struct {
 	Hosts []string
 	// WatchClients leads programs to the nodes through ports of the server's own, which [Server.FirstCommand] needs.
 	WatchClients bool
-	Lang         say.Lang // of error messages
+	// WatchFaults lets [Server.MetFault] see a program that only dials a dead node: the first such connection is closed, not refused.
+	WatchFaults bool
+	// KeepChecks makes reset run the checks first, so that [Server.Check] and [Server.Violations] cover the server's whole life.
+	KeepChecks bool
+	Lang       say.Lang // of error messages
 }
 
 // Server controls one lab.
@@ -50,6 +56,7 @@ type Server struct {
 
 	firstCommand     chan struct{}
 	noteFirstCommand func()
+	metFault         atomic.Bool
 
 	clientsMu sync.Mutex
 	gateways  map[string]*gateway.Gateway // by the client's name; nil after Close
@@ -118,6 +125,15 @@ func (s *Server) ownHost() string {
 // themselves when they connect, such as HELLO and PING, doesn't count. FirstCommand needs [Options.WatchClients].
 func (s *Server) FirstCommand() <-chan struct{} { return s.firstCommand }
 
+// MetFault reports whether a program has connected or sent a command since the lab's first fault. It needs [Options.WatchClients].
+func (s *Server) MetFault() bool { return s.metFault.Load() }
+
+func (s *Server) noteContact() {
+	if !s.MetFault() && slices.ContainsFunc(s.lab.Scenario().Lines, lab.TypedLine.IsFault) && !s.metFault.Swap(true) {
+		go s.syncGateways() // not here, since Close holds the lock while it waits for this connection; the next command reports an error
+	}
+}
+
 // Close stops the API, cancels the commands under way, and closes the clients' own ports.
 func (s *Server) Close() error {
 	err := s.http.Close()
@@ -148,12 +164,19 @@ func (s *Server) gatewayFor(client string) (*gateway.Gateway, error) {
 		return nil, say.Errorf("%d clients have addresses of their own already: use one of their names again", "已有 %d 个客户端拥有自己的地址：请重复使用它们的名字", maxClients)
 	}
 	cfg := gateway.Config{
-		Dial: func(ctx context.Context, addr string) (net.Conn, error) { return s.lab.Dial(ctx, client, addr) },
-		TLS:  s.lab.TLSConfig(), Announce: s.announce, OnCommand: s.noteFirstCommand,
+		Dial: func(ctx context.Context, addr string) (net.Conn, error) {
+			s.noteContact()
+			return s.lab.Dial(ctx, client, addr)
+		},
+		TLS: s.lab.TLSConfig(), Announce: s.announce,
+		OnCommand: func() {
+			s.noteContact()
+			s.noteFirstCommand()
+		},
 	}
 	for _, n := range s.lab.Nodes() {
 		cfg.Nodes = append(cfg.Nodes, gateway.Node{ID: n.ID(), Addr: n.Addr, IsSentinel: n.Spec().Sentinel, IsRunning: func() bool {
-			return n.State() == lab.StateUp || n.State() == lab.StatePaused
+			return n.State() == lab.StateUp || n.State() == lab.StatePaused || s.opts.WatchFaults && !s.MetFault()
 		}})
 	}
 	if addr := s.lab.EndpointAddr(); addr != "" {
