@@ -2,6 +2,7 @@ package kit
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 )
 
@@ -58,6 +59,13 @@ func (v *Values) storeMeasure(m Measure) bool {
 	}
 	v.measures = append(v.measures, m)
 	return true
+}
+
+// Hide removes the figures with these names, which no longer apply.
+func (v *Values) Hide(names ...Text) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.measures = slices.DeleteFunc(v.measures, func(m Measure) bool { return slices.Contains(names, m.Name) })
 }
 
 // Key names one value of a run and its type:

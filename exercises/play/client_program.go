@@ -26,9 +26,10 @@ func startProgram(_ context.Context, r *kit.Run) error {
 // reportLoads reports on all loads that run, for as long as the lab does.
 func reportLoads(r *kit.Run) {
 	r.Background(func(ctx context.Context) {
+		shown := map[lab.LoadKind][]kit.Text{}
 		for r.Sleep(ctx, reportInterval) == nil {
 			for _, s := range r.Lab.Loads() {
-				reportLoad(r, s)
+				shown[s.Kind] = reportLoad(r, s, shown[s.Kind])
 			}
 			reportRefusals(r)
 		}
@@ -116,10 +117,19 @@ func Summary(s lab.LoadStatus, l kit.Lang) string {
 	return text
 }
 
-func reportLoad(r *kit.Run, s lab.LoadStatus) {
-	for _, m := range Figures(s, r.Lang) {
+// reportLoad shows a load's figures in place of those with the earlier names, and returns their names, which change when slots move.
+func reportLoad(r *kit.Run, s lab.LoadStatus, earlier []kit.Text) (names []kit.Text) {
+	figures := Figures(s, r.Lang)
+	for _, m := range figures {
+		names = append(names, m.Name)
+	}
+	if !slices.Equal(names, earlier) {
+		r.Values.Hide(earlier...)
+	}
+	for _, m := range figures {
 		r.Show(m.Name.En, m.Name.Zh, m.Value, m.Bad)
 	}
+	return names
 }
 
 // formatFailures returns how many requests failed, and with which errors: "45 (CLUSTERDOWN 7, refused 38)".

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/verdict"
 )
 
 // Script is a playground that begins with a scenario.
@@ -30,13 +32,17 @@ type Result struct {
 	Load     lab.LoadStatus
 	Writes   *lab.WriteCount // at the end; nil if they were not counted
 	Program  *ProgramResult  // nil if no program ran
+	Played   []lab.TypedLine // what was done to the lab, also by the program
+	Refused  []lab.Refusal
+	Took     []time.Duration // like Verdicts: when each was reached, since the start and on the lab's clock
 }
 
 // Unplayed returns the result of a script that has not begun: no expectation is met.
 func (s Script) Unplayed() (res Result) {
 	for _, e := range s.Scenario.Expectations() {
-		res.Verdicts = append(res.Verdicts, lab.Verdict{Expectation: e, Seen: say.Textf("not checked: the scenario did not get that far", "未检查：场景没有运行到这里")})
+		res.Verdicts = append(res.Verdicts, lab.Verdict{Expectation: e, Seen: say.Textf("the scenario did not get that far", "场景没有运行到这里")})
 	}
+	res.Took = make([]time.Duration, len(res.Verdicts))
 	return res
 }
 
@@ -65,7 +71,7 @@ func (s Script) begin(ctx context.Context, r *kit.Run) error {
 		err := play(ctx)
 		p.showUnjudged(say.Textf("not checked", "未检查"))
 		if s.Report != nil {
-			p.result.Load = r.Lab.WriteLoad()
+			p.result.Load, p.result.Played, p.result.Refused = r.Lab.WriteLoad(), r.Lab.Scenario().Lines, r.Lab.Refusals()
 			s.Report(p.result)
 		}
 		over <- errors.Join(err, ctx.Err())
@@ -132,13 +138,16 @@ func (p *player) judge(ctx context.Context, e lab.Expectation, count func(contex
 	}
 	for i := range p.result.Verdicts {
 		if !p.judged[i] && p.result.Verdicts[i].Expectation == e { // a scenario may have the same line twice
-			p.result.Verdicts[i], p.judged[i] = v, true
+			p.result.Verdicts[i], p.result.Took[i], p.judged[i] = v, p.r.Lab.Scenario().End, true
 			break
 		}
 	}
-	if v.OK {
+	switch v.Outcome {
+	case verdict.Passed:
 		p.showExpectation(e, say.Textf("met: %s", "满足：%s", v.Seen), false)
-	} else {
+	case verdict.NotJudged:
+		p.showExpectation(e, say.Textf("not judged: %s", "无法判定：%s", v.Seen), true)
+	default:
 		p.showExpectation(e, say.Textf("not met: %s", "未满足：%s", v.Seen), true)
 	}
 }

@@ -18,13 +18,17 @@ import (
 // Program is a user's program that runs in a playground, with the environment of package control. Each lab gets a new process.
 //
 // The scenario's times count from the program's first Redis command, and lost writes are those that the program has reported as
-// acknowledged. The lab's own writer runs only for an expectation about outages, or after a load line.
+// acknowledged. The lab's own writer runs only for an expectation about outages or errors, or after a load line.
 type Program struct {
 	Args []string
 	// Output receives what the program prints, while the playground shows the last line. The program is killed when the lab closes.
 	Output io.Writer
 	// Run, if set, runs the program instead, and returns its exit status. ctx ends before the lab closes, and the lab waits for Run.
 	Run func(ctx context.Context, s *control.Server) (status int, err error)
+	// Tail, if set, is where Run copies the program's output, for [ProgramResult.LastLines].
+	Tail *Tail
+	// Watched makes [ProgramResult.Idle] known: see [control.Options.WatchFaults].
+	Watched bool
 }
 
 // ProgramResult says how a program has fared.
@@ -35,6 +39,8 @@ type ProgramResult struct {
 	EndedAt     time.Duration // since its first command, on the lab's clock
 	Violations  []error       // of the ready-made rules
 	Loss        string        // describes the lost writes; "" for none
+	Idle        bool          // it hasn't used Redis since the first fault
+	LastLines   []string      // of its output
 }
 
 // WithProgram returns the script with a program, or an error if the scenario can't be played beside one.
@@ -54,7 +60,7 @@ func (s Script) WithProgram(p Program) (Script, error) {
 func (p *player) playBesideProgram(ctx context.Context) error {
 	l := p.r.Lab
 	hasScenario := p.File != "" || len(p.Scenario.Lines)+len(p.Scenario.Expect) > 0
-	server, err := control.Serve(l, control.Options{WatchClients: hasScenario, Lang: p.r.Lang})
+	server, err := control.Serve(l, control.Options{WatchClients: hasScenario, WatchFaults: p.Program.Watched, KeepChecks: p.Report != nil, Lang: p.r.Lang})
 	if err != nil {
 		p.showProgramState(say.Textf("%s", "%s", err), true)
 		return err
@@ -70,6 +76,7 @@ func (p *player) playBesideProgram(ctx context.Context) error {
 	if res.SentCommand = isClosed(server.FirstCommand()); res.SentCommand {
 		res.EndedEarly, res.EndedAt = len(p.Scenario.Lines) > 0 && !linesPlayed.Load(), l.Scenario().End
 	}
+	res.Idle, res.LastLines = p.Program.Watched && !server.MetFault(), p.Program.Tail.lines()
 	if err == nil {
 		p.result.Program = res
 	}
@@ -140,24 +147,21 @@ func (p *player) afterFirstCommand(ctx context.Context, server *control.Server, 
 func (p *player) playOnTimeline(ctx context.Context, linesPlayed *atomic.Bool) error {
 	l, lines := p.r.Lab, p.Scenario
 	l.RestartTimeline()
-	if p.expects(lab.Expectation.AboutOutage) {
-		if err := l.Load(lab.LoadWrites, lab.ScenarioWritesPerSecond); err != nil {
-			return err
-		}
-	}
 	lines.End = 0
 	err := p.playLines(ctx, lines)
 	if stopped(err) {
 		return err
 	}
 	linesPlayed.Store(true)
-	if err := p.playLines(ctx, lab.Scenario{End: p.Scenario.End}); err != nil {
+	aboutLab := func(e lab.Expectation) bool { return e.AtEnd && !e.AboutLostWrites() }
+	end := p.Scenario.End
+	if p.expects(aboutLab) {
+		end = max(end, l.Scenario().End) + lab.ScenarioSettleTime
+	}
+	if err := p.playLines(ctx, lab.Scenario{End: end, Expect: p.Scenario.Expect}); err != nil {
 		return err
 	}
-	aboutLab := func(e lab.Expectation) bool { return e.AtEnd && !e.AboutLostWrites() }
-	if p.expects(aboutLab) && p.r.Sleep(ctx, lab.ScenarioSettleTime) == nil {
-		p.judgeAtEnd(ctx, aboutLab, nil)
-	}
+	p.judgeAtEnd(ctx, aboutLab, nil)
 	return err
 }
 
@@ -196,7 +200,7 @@ func (p *player) runProgram(ctx context.Context, server *control.Server) (status
 		return p.Program.Run(ctx, server)
 	}
 	fmt.Fprintf(p.Program.Output, "--- %s %s\n", time.Now().Format(time.TimeOnly), p.r.Say("started on a new lab", "已在新的实验环境中启动"))
-	out := &lastLineWriter{to: p.Program.Output}
+	out := &Tail{to: p.Program.Output}
 	p.showProgramState(say.Textf("running", "运行中"), false)
 	ended := make(chan struct{})
 	go func() {
@@ -242,7 +246,7 @@ func (p *player) showProgramState(state say.Text, bad bool) {
 	p.show(stateLabel, state.In(p.r.Lang), bad)
 }
 
-func (p *player) showProgramOutput(server *control.Server, out *lastLineWriter) {
+func (p *player) showProgramOutput(server *control.Server, out *Tail) {
 	if broken := server.Violations(); len(broken) > 0 {
 		p.show(failedCheckLabel, printable(say.In(p.r.Lang, broken[0])), true)
 	}

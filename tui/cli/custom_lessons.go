@@ -154,9 +154,9 @@ func lint(cmd *cobra.Command, lang kit.Lang, name string, timeout time.Duration)
 			return err
 		}
 	}
-	return runSimulated(func(inside func(func()) error) bool {
+	return runSimulated(func(sim simulator) bool {
 		sum := headless.Run(cmd.Context(), headless.Options{
-			Lessons: lessons.Chapter.Lessons, Mode: kit.Do, Lang: lang, WrapRun: inside, LessonTimeout: timeout, StopGracePeriod: lessonGrace, ProgressOut: cmd.ErrOrStderr(),
+			Lessons: lessons.Chapter.Lessons, Mode: kit.Do, Lang: lang, WrapRun: sim.run, LessonTimeout: timeout, StopGracePeriod: lessonGrace, ProgressOut: cmd.ErrOrStderr(),
 			OpenBackend: func() (lab.Backend, error) { return inproc.Sim(), nil },
 		})
 		found := printMistakes(out, lang, dir, mistakesOf(sum, lessons))

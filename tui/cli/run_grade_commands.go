@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"runtime"
 	"time"
 
@@ -50,6 +51,9 @@ type runFlags struct {
 	asJSON        bool
 	scorePath     string
 	junitPath     string
+	strict        bool
+	runs          int
+	seed          uint64
 	chosenBackend backend
 }
 
@@ -58,14 +62,14 @@ func runCommand(root *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "run LESSON|CHAPTER|all|FILE... [-- COMMAND...]", Short: "Run lessons or saved scenarios without a terminal", Args: requireLessonArgs,
 		Long: "Run lessons without a terminal, each on fresh nodes. A FILE is a scenario, such as one saved in a playground.\n" +
-			"A scenario fails if one of its expect lines isn't met, as in this one:\n\n" +
+			"A scenario fails if one of its expect lines isn't met or can't be judged, as in this one:\n\n" +
 			"  topology sentinel down-after-milliseconds=5000\n  2s kill master\n  20s end\n  expect no lost writes\n  expect outage under 10s\n\n" +
 			"With --mode do, each step's checks must fail before the solution is applied, and pass afterwards.\n" +
-			"A lesson that the backend can't run is skipped, with the reason. The exit status is 0 only if no lesson failed.\n\n" +
+			"A lesson that the backend can't run is skipped, with the reason. The exit status is 0 only if nothing failed.\n\n" +
 			"With a COMMAND, one scenario plays while COMMAND runs, counting from its first Redis command. If COMMAND fails, run exits with\n" +
 			"its status. No time limit applies unless you set --timeout.\n" + programHelp,
 		Example: "  redislab run all\n  redislab run --mode do --backend redis replication\n  redislab run --json single/first-node\n" +
-			"  redislab run --backend sim --junit report.xml outage.txt\n  redislab run --speed 10 outage.txt -- mvn test",
+			"  redislab run --strict --backend sim --runs 20 --junit report.xml outage.txt\n  redislab run --strict --speed 10 outage.txt -- mvn test",
 		RunE: func(cmd *cobra.Command, words []string) error {
 			junit, err := verdictFile("--junit", f.junitPath, junitKind, words)
 			if err != nil {
@@ -74,6 +78,9 @@ func runCommand(root *settings) *cobra.Command {
 			o, err := f.optionsWithProgram(cmd, root, words)
 			if err != nil {
 				return err
+			}
+			if err := f.applyScenarioFlags(cmd, &o); err != nil {
+				return asUsageError(err)
 			}
 			o.OnReady = func(l *lab.Lab) { f.applySpeed(cmd.ErrOrStderr(), l) }
 			if !f.asJSON {
@@ -93,7 +100,27 @@ func runCommand(root *settings) *cobra.Command {
 	addSpeedFlag(cmd, &f.settings)
 	cmd.Flags().BoolVar(&f.asJSON, "json", false, "print the results as one JSON document")
 	cmd.Flags().StringVar(&f.junitPath, "junit", "", "also write the results to `FILE` as JUnit XML")
+	cmd.Flags().BoolVar(&f.strict, "strict", false, "also fail if a fault was refused, COMMAND missed the faults, or nothing was checked")
+	cmd.Flags().IntVar(&f.runs, "runs", 1, "play each scenario `N` times, on sim with one seed after the other, and report the range of outcomes")
+	cmd.Flags().Uint64Var(&f.seed, "seed", 1, "the seed `N` of a scenario on --backend sim")
 	return cmd
+}
+
+const maxRuns = 10_000
+
+func (f *runFlags) applyScenarioFlags(cmd *cobra.Command, o *headless.Options) error {
+	o.Strict, o.Runs, o.Seed = f.strict, f.runs, f.seed
+	switch hasSeed := cmd.Flags().Changed("seed"); {
+	case f.runs < 1 || f.runs > maxRuns:
+		return say.Errorf("--runs takes a number from 1 to %d", "--runs 需要 1 到 %d 之间的数", maxRuns)
+	case f.seed < 1 || f.seed > math.MaxInt64:
+		return say.Errorf("--seed takes a number from 1 to %d", "--seed 需要 1 到 %d 之间的数", int64(math.MaxInt64))
+	case (hasSeed || f.runs > 1) && len(o.Lessons) > 0:
+		return say.Errorf("--seed and --runs are for scenario files, not for %s", "--seed 和 --runs 只适用于场景文件，不适用于 %s", o.Lessons[0].ID)
+	case hasSeed && !f.chosenBackend.simulated:
+		return say.Errorf("a seed repeats a run only in simulated time: add --backend sim", "只有在模拟时间中，种子才能重现一次运行：请加上 --backend sim")
+	}
+	return nil
 }
 
 // optionsWithProgram is like options for arguments that may end with the user's program.
@@ -124,9 +151,14 @@ func (f *runFlags) optionsWithProgram(cmd *cobra.Command, root *settings, args [
 	if f.asJSON {
 		p.Stdout = p.Stderr
 	}
-	o.Scenarios[0], err = o.Scenarios[0].WithProgram(play.Program{Args: program, Run: func(labCtx context.Context, s *control.Server) (int, error) {
+	tail := &play.Tail{}
+	if f.junitPath != "" { // otherwise the program keeps the terminal for its output
+		p.Stdout, p.Stderr = io.MultiWriter(tail, p.Stdout), io.MultiWriter(tail, p.Stderr)
+	}
+	run := func(labCtx context.Context, s *control.Server) (int, error) {
 		return runInForeground(cmd.Context(), labCtx, s, p)
-	}})
+	}
+	o.Scenarios[0], err = o.Scenarios[0].WithProgram(play.Program{Args: program, Run: run, Tail: tail, Watched: f.strict})
 	return o, asUsageError(err)
 }
 
@@ -190,8 +222,8 @@ func (f *runFlags) run(cmd *cobra.Command, o headless.Options, report func(headl
 		return err
 	}
 	if f.chosenBackend.simulated {
-		return runSimulated(func(inside func(func()) error) bool {
-			o.WrapRun = inside
+		return runSimulated(func(s simulator) bool {
+			o.WrapRun, o.Repeat = s.run, s.repeat
 			err := run()
 			if err != nil && !errors.Is(err, errLessonsFailed) {
 				fmt.Fprintf(cmd.ErrOrStderr(), "redislab: %v\n", err)
@@ -216,12 +248,12 @@ func (f *runFlags) addTo(cmd *cobra.Command, mode kit.Mode) {
 }
 
 func addTimeoutFlag(cmd *cobra.Command, timeout *time.Duration) {
-	cmd.Flags().DurationVar(timeout, "timeout", 2*time.Minute, "real-time limit for each lesson; 0 for none")
+	cmd.Flags().DurationVar(timeout, "timeout", 2*time.Minute, "real-time limit for each lesson or scenario; 0 for none")
 }
 
 func requireLessonArgs(_ *cobra.Command, args []string) error {
 	if len(args) == 0 {
-		return asUsageError(fmt.Errorf("no lesson named: give lessons, chapters or all; redislab list shows them"))
+		return asUsageError(fmt.Errorf("no lesson named: give lessons, chapters, scenario files or all; redislab list shows them"))
 	}
 	return nil
 }

@@ -54,12 +54,12 @@ func whatIfCommand(root *settings) *cobra.Command {
 			}
 			out := cmd.OutOrStdout()
 			theme := terminalTheme() // now, since simulated time replaces standard output
-			return runSimulated(func(inside func(func()) error) bool {
+			return runSimulated(func(sim simulator) bool {
 				var trials atomic.Int64 // their total isn't known in advance, since proposals add trials
 				stop := headless.StartProgress(cmd.ErrOrStderr(), func() string {
 					return say.Sprintf(lang, "failing each node, host and zone: trial %d", "正在逐个试验节点、主机和可用区的故障：第 %d 次试验", trials.Load())
 				})
-				r, err := f.run(cmd.Context(), t, func(trial func()) error { trials.Add(1); return inside(trial) })
+				r, err := f.run(cmd.Context(), t, func(trial func()) error { trials.Add(1); return sim.run(trial) })
 				if stop(); err == nil {
 					page := explain.WhatIf{Report: r, Lang: lang, Width: 80}
 					err = f.write(out, r, page.WriteHTML, func() error { return page.WriteText(out, theme) })

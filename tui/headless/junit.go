@@ -1,15 +1,16 @@
 package headless
 
 import (
-	"cmp"
 	"encoding/xml"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strings"
 
 	"redislab/exercises/kit"
 	"redislab/lab/say"
+	"redislab/lab/verdict"
 )
 
 type junitCounts struct {
@@ -37,9 +38,11 @@ type junitSuite struct {
 type junitCase struct {
 	Name    string       `xml:"name,attr"`
 	Class   string       `xml:"classname,attr"`
+	Time    float64      `xml:"time,attr"` // seconds on the lab's clock
 	Failure *junitReason `xml:"failure"`
 	Error   *junitReason `xml:"error"`
 	Skipped *junitReason `xml:"skipped"`
+	Output  string       `xml:"system-out,omitempty"`
 }
 
 type junitReason struct {
@@ -52,10 +55,10 @@ type junitReason struct {
 func PrintJUnit(w io.Writer, s Summary, lang kit.Lang) error {
 	report := junitReport{Name: "redislab", junitCounts: junitCounts{Time: fmt.Sprintf("%.3f", s.Seconds)}}
 	for _, l := range s.Lessons {
-		suite := junitSuite{Name: cmp.Or(l.File, l.ID), Cases: junitCases(l, lang), Output: lessonText(l, lang)}
+		suite := junitSuite{Name: l.name(), Cases: junitCases(l, lang), Output: lessonText(l, lang)}
 		suite.Time = fmt.Sprintf("%.3f", l.Seconds)
 		for i := range suite.Cases {
-			suite.Cases[i].Class = suite.Name
+			suite.Cases[i].Class, suite.Cases[i].Output = suite.Name, l.background(lang)
 			suite.count(suite.Cases[i])
 			report.count(suite.Cases[i])
 		}
@@ -82,7 +85,7 @@ func (n *junitCounts) count(c junitCase) {
 }
 
 func junitCases(l LessonResult, lang kit.Lang) (cases []junitCase) {
-	whole := junitCase{Name: "run"}
+	whole := junitCase{Name: "run", Time: math.Round(l.Seconds*1000) / 1000}
 	if l.Status == "skipped" {
 		whole.Skipped = &junitReason{Message: l.Error}
 		return []junitCase{whole}
@@ -93,9 +96,12 @@ func junitCases(l LessonResult, lang kit.Lang) (cases []junitCase) {
 			prefix = ""
 		}
 		for _, c := range step.Checks {
-			one := junitCase{Name: prefix + c.Name}
+			one := junitCase{Name: prefix + c.Name, Time: float64(c.Millis) / 1000}
+			if c.Verdict == verdict.NotJudged {
+				c.Seen = say.Sprintf(lang, "not judged: %s", "无法判定：%s", c.Seen)
+			}
 			if !c.OK {
-				one.Failure = &junitReason{c.Seen, say.Sprintf(lang, "expected: %s\nsaw: %s", "期望：%s\n看到：%s", c.Awaited, c.Seen)}
+				one.Failure = &junitReason{c.Seen, say.Sprintf(lang, "expected: %s\nsaw: %s", "期望：%s\n看到：%s", c.Awaited, c.Seen) + l.background(lang)}
 			}
 			cases = append(cases, one)
 		}
@@ -108,10 +114,24 @@ func junitCases(l LessonResult, lang kit.Lang) (cases []junitCase) {
 	case l.Error != "" && !explained:
 		first, _, _ := strings.Cut(l.Error, "\n")
 		whole.Error = &junitReason{first, l.Error}
-	case l.checkedNothing(), l.missedScenario():
+	case len(l.Doubts) > 0 && l.Status == "failed" && l.Passed == l.Checks: // because of Options.Strict
+		whole.Failure = &junitReason{l.Doubts[0], strings.Join(l.Doubts, "\n") + l.background(lang)}
+	case len(l.Doubts) > 0, l.missedScenario():
 		whole.Skipped = &junitReason{Message: strings.Join(l.scenarioNotes(lang), "; ")}
 	case len(cases) > 0:
 		return cases
 	}
 	return append(cases, whole)
+}
+
+// background returns what helps to understand a scenario's checks: its faults and the command's last lines. CI servers show only the
+// text of the test case that failed.
+func (l LessonResult) background(lang kit.Lang) (text string) {
+	if len(l.Played) > 0 {
+		text += say.Sprintf(lang, "\nplayed:\n  %s", "\n已执行：\n  %s", strings.Join(l.Played, "\n  "))
+	}
+	if l.Command != nil && len(l.Command.lastLines) > 0 {
+		text += say.Sprintf(lang, "\nthe command's last lines:\n  %s", "\n命令最后的输出：\n  %s", strings.Join(l.Command.lastLines, "\n  "))
+	}
+	return text
 }

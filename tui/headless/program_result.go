@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/verdict"
 )
 
 // CommandResult says how the user's command has fared beside a scenario.
@@ -18,13 +20,14 @@ type CommandResult struct {
 	SentCommand bool     `json:"sent_command"` // to Redis; the scenario begins then
 	EndedEarly  bool     `json:"ended_early"`  // before the scenario's last line
 
-	warning string // why the command has not met the whole scenario; "" if it has
+	lastLines []string // of its output
+	warning   string   // why the command has not met the whole scenario; "" if it has
 }
 
 // addProgram adds a check for the command's exit status, and those of the ready-made checks that the command has used.
 func (l *LessonResult) addProgram(s play.Script, res play.Result, lang kit.Lang) {
 	p, name := res.Program, s.Program.Args[0]
-	l.Command = &CommandResult{Args: s.Program.Args, ExitStatus: p.Status, SentCommand: p.SentCommand, EndedEarly: p.EndedEarly}
+	l.Command = &CommandResult{Args: s.Program.Args, ExitStatus: p.Status, SentCommand: p.SentCommand, EndedEarly: p.EndedEarly, lastLines: p.LastLines}
 	switch {
 	case !p.SentCommand:
 		l.Command.warning = say.Sprintf(lang, "%s sent no Redis command, so the scenario never began; connect to $REDIS_URL, $REDIS_SENTINELS or $REDIS_NODES",
@@ -33,25 +36,50 @@ func (l *LessonResult) addProgram(s play.Script, res play.Result, lang kit.Lang)
 		l.Command.warning = say.Sprintf(lang, "%s ended at %.1f s, before the scenario's last line at %s; let it run longer, or have it send settle to wait",
 			"%s 在 %.1f 秒时结束，早于场景在 %s 的最后一行；请让它运行得更久，或让它发送 settle 来等待", name, p.EndedAt.Seconds(), s.Scenario.Lines[len(s.Scenario.Lines)-1].At)
 	}
+	switch {
+	case !p.SentCommand, p.EndedEarly && p.EndedAt < lastFaultAt(s.Scenario):
+		l.doubt(l.Command.warning)
+	case !slices.ContainsFunc(res.Played, lab.TypedLine.IsFault):
+		l.doubt(say.Sprintf(lang, "no fault struck while %s ran; add a line such as \"2s kill master\"",
+			"%s 运行期间没有发生故障；请加一行，例如 \"2s kill master\"", name))
+	case p.Idle && (res.Writes == nil || res.Writes.Acknowledged == 0):
+		l.doubt(say.Sprintf(lang, "%s didn't use Redis after the first fault; keep it working, or let the fault strike earlier",
+			"第一个故障之后 %s 没有再使用 Redis；请让它持续工作，或把故障提前", name))
+	}
 	l.addCheck(CheckResult{
-		Name: say.Sprintf(lang, "the command succeeds", "命令执行成功"), OK: p.Status == 0, Seen: say.Sprintf(lang, "%s: exit status %d", "%s：退出状态 %d", name, p.Status),
+		Name: say.Sprintf(lang, "the command succeeds", "命令执行成功"), Verdict: verdict.Of(p.Status == 0), Millis: p.EndedAt.Milliseconds(),
+		Seen: say.Sprintf(lang, "%s: exit status %d", "%s：退出状态 %d", name, p.Status),
 	})
 	var broken []string
 	for _, err := range p.Violations {
 		broken = append(broken, say.In(lang, err))
 	}
 	if len(broken) > 0 {
-		l.addCheck(CheckResult{Name: say.Sprintf(lang, "the rules of ran and hold are kept", "遵守 ran 和 hold 的规则"), Seen: strings.Join(broken, "; ")})
+		l.addCheck(CheckResult{Name: say.Sprintf(lang, "the rules of ran and hold are kept", "遵守 ran 和 hold 的规则"), Verdict: verdict.Failed,
+			Seen: strings.Join(broken, "; ")})
 	}
 	w := res.Writes
 	if w == nil || w.Acknowledged == 0 || slices.ContainsFunc(s.Scenario.Expectations(), lab.Expectation.AboutLostWrites) { // the scenario may allow a loss
 		return
 	}
-	seen := cmp.Or(p.Loss, say.Sprintf(lang, "all %d are there", "%d 次全部都在", w.Acknowledged))
+	outcome, seen := verdict.Of(w.Lost == 0), cmp.Or(p.Loss, say.Sprintf(lang, "all %d are there", "%d 次全部都在", w.Acknowledged))
 	if w.Err != nil {
-		seen = say.In(lang, w.Err)
+		outcome, seen = verdict.NotJudged, say.In(lang, w.Err)
 	}
-	l.addCheck(CheckResult{Name: say.Sprintf(lang, "no acked write is lost", "acked 报告的写入没有丢失"), OK: w.Lost == 0 && w.Err == nil, Seen: seen})
+	l.addCheck(CheckResult{Name: say.Sprintf(lang, "no acked write is lost", "acked 报告的写入没有丢失"), Verdict: outcome, Seen: seen})
+}
+
+// lastFaultAt returns the time of a scenario's last fault. A restart counts as a repair if a node was taken down before it.
+func lastFaultAt(s lab.Scenario) (at time.Duration) {
+	isNodeDown := false
+	for _, line := range s.Lines {
+		verb, _, _ := strings.Cut(line.Line, " ")
+		if verb == "restart" && isNodeDown || !line.IsFault() {
+			continue
+		}
+		at, isNodeDown = line.At, isNodeDown || slices.Contains([]string{"kill", "stop", "power-off"}, verb)
+	}
+	return at
 }
 
 // missedScenario reports whether a command has not met all lines of its scenario.
@@ -60,7 +88,7 @@ func (l LessonResult) missedScenario() bool { return l.Command != nil && l.Comma
 // CommandStatus returns the exit status of the command that ran beside a scenario. It is 0 if there was none, or if the timeout killed it.
 func (s Summary) CommandStatus() int {
 	for _, l := range s.Lessons {
-		if l.Command != nil && !l.timedOut {
+		if l.Command != nil && l.Command.ExitStatus != 0 && !l.timedOut {
 			return l.Command.ExitStatus
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/verdict"
 	"redislab/tui/ports"
 )
 
@@ -18,6 +19,9 @@ import (
 type Options struct {
 	Lessons       []kit.Exercise
 	Scenarios     []play.Script // run after the lessons
+	Runs          int           // of each scenario; 0 means once
+	Seed          uint64        // of a scenario's first run, for Repeat
+	Strict        bool          // a scenario that is not judged fails, even if no expect line does
 	Mode          kit.Mode
 	Lang          kit.Lang
 	LessonTimeout time.Duration // for each lesson, in real time; 0 means none
@@ -27,7 +31,9 @@ type Options struct {
 	OpenBackend func() (lab.Backend, error)
 	// WrapRun runs f where the backend needs it, for example in a bubble of simulated time. nil means that f is called
 	// directly.
-	WrapRun       func(f func()) error
+	WrapRun func(f func()) error
+	// Repeat runs f in simulated time with a seeded backend. If it is set, scenarios use it instead of OpenBackend and WrapRun.
+	Repeat        func(seed uint64, f func(lab.Backend)) error
 	RunnerOptions []kit.Option
 	// OnReady is called with each lab that is ready, before its lesson begins. It may be nil.
 	OnReady   func(*lab.Lab)
@@ -40,11 +46,12 @@ type Options struct {
 
 // CheckResult is the result of one check.
 type CheckResult struct {
-	Name    string `json:"name"`
-	OK      bool   `json:"ok"`
-	Awaited string `json:"awaited,omitempty"` // set if the check does not hold
-	Seen    string `json:"seen,omitempty"`
-	Millis  int64  `json:"took_ms"` // on the lab's clock
+	Name    string          `json:"name"`
+	OK      bool            `json:"ok"`
+	Verdict verdict.Verdict `json:"verdict"`
+	Awaited string          `json:"awaited,omitempty"` // set if the check does not hold
+	Seen    string          `json:"seen,omitempty"`
+	Millis  int64           `json:"took_ms"` // on the lab's clock
 }
 
 // StepResult is the result of one step.
@@ -66,6 +73,10 @@ type LessonResult struct {
 	Title    string            `json:"title"`
 	File     string            `json:"file,omitempty"` // of a scenario
 	Status   string            `json:"status"`         // "passed", "failed", "skipped"
+	Verdict  verdict.Verdict   `json:"verdict"`
+	Doubts   []string          `json:"not_judged,omitempty"` // why a scenario is not judged, whatever its checks say
+	Seed     uint64            `json:"seed,omitempty"`       // of a simulated scenario
+	Played   []string          `json:"played,omitempty"`     // the faults and other lines that were carried out, with their times
 	Error    string            `json:"error,omitempty"`
 	Passed   int               `json:"checks_passed"`
 	Checks   int               `json:"checks_total"`
@@ -79,21 +90,24 @@ type LessonResult struct {
 	Stopped  bool              `json:"-"`      // by a signal or the timeout
 
 	timedOut bool
+	run      int // its number among several runs of a scenario; 0 for a single one
 }
 
 // Summary is the result of a run.
 type Summary struct {
-	OK      bool           `json:"ok"`
-	Mode    kit.Mode       `json:"mode"`
-	Backend string         `json:"backend"`
-	Server  string         `json:"server,omitempty"` // the real server: "Valkey 8.0.1"
-	Passed  int            `json:"lessons_passed"`
-	Failed  int            `json:"lessons_failed"`
-	Skipped int            `json:"lessons_skipped"`
-	Refused int            `json:"commands_refused,omitempty"`
-	Score   Score          `json:"score"`
-	Lessons []LessonResult `json:"lessons"`
-	Seconds float64        `json:"took_s"`
+	OK      bool            `json:"ok"`
+	Verdict verdict.Verdict `json:"verdict"`
+	Mode    kit.Mode        `json:"mode"`
+	Backend string          `json:"backend"`
+	Server  string          `json:"server,omitempty"` // the real server: "Valkey 8.0.1"
+	Passed  int             `json:"lessons_passed"`
+	Failed  int             `json:"lessons_failed"`
+	Skipped int             `json:"lessons_skipped"`
+	Refused int             `json:"commands_refused,omitempty"`
+	Score   Score           `json:"score"`
+	Lessons []LessonResult  `json:"lessons"`
+	Series  []Series        `json:"runs,omitempty"`
+	Seconds float64         `json:"took_s"`
 
 	Abandoned bool `json:"-"` // the lab of the last lesson still runs, so the program must end
 }
@@ -118,10 +132,11 @@ func Run(ctx context.Context, o Options) Summary {
 	began := time.Now()
 	sum := Summary{Mode: o.Mode, Backend: o.Backend, Server: o.ServerVersion, Lessons: []LessonResult{}}
 	var at runPosition
+	var isShown bool // the last result
 	scenarios := o.addScenarios()
 	showProgress := func() func() { return StartProgress(o.ProgressOut, func() string { return at.text(o) }) }
 	for i, stop := 0, func() {}; i < len(o.Lessons) && ctx.Err() == nil && !sum.Abandoned; i++ {
-		if at.startLesson(i); i == 0 || o.ResultOut != nil {
+		if at.startLesson(i); i == 0 || isShown {
 			stop = showProgress()
 			defer stop()
 		}
@@ -130,19 +145,23 @@ func Run(ctx context.Context, o Options) Summary {
 			grace = 0
 		}
 		began := time.Now()
-		took := runWithTimeout(ctx, o, o.Lessons[i], &at, grace)
+		took := runWithTimeout(ctx, scenarios[i].options(o), o.Lessons[i], &at, grace)
 		l := took.result(o, o.Lessons[i])
 		if s := scenarios[i]; s != nil {
-			s.addTo(&l, o.Lang)
+			s.addTo(&l, o)
 		}
 		l.Seconds, sum.Abandoned = time.Since(began).Seconds(), took.abandoned
-		if sum.add(l); o.ResultOut != nil {
+		sum.add(l)
+		if isShown = o.ResultOut != nil && sum.isWorthShowing(l, o.Runs); isShown {
 			stop()
 			fmt.Fprint(o.ResultOut, lessonText(l, o.Lang))
 		}
 	}
 	sum.Seconds = time.Since(began).Seconds()
 	sum.OK = sum.Failed == 0 && sum.Passed > 0 && ctx.Err() == nil
+	if ctx.Err() != nil {
+		sum.Verdict = verdict.All(sum.Verdict, verdict.NotJudged)
+	}
 	if sum.Score.Total > 0 {
 		sum.Score.Percent = float64(sum.Score.Passed*1000/sum.Score.Total) / 10
 	}
@@ -152,6 +171,7 @@ func Run(ctx context.Context, o Options) Summary {
 func (s *Summary) add(l LessonResult) {
 	s.Lessons = append(s.Lessons, l)
 	s.Refused += len(l.Refused)
+	s.addToSeries(l)
 	switch l.Status {
 	case "passed":
 		s.Passed++
@@ -161,6 +181,10 @@ func (s *Summary) add(l LessonResult) {
 	default:
 		s.Failed++
 	}
+	if s.Passed+s.Failed == 1 {
+		s.Verdict = l.Verdict
+	}
+	s.Verdict = verdict.All(s.Verdict, l.Verdict)
 	s.Score.Passed += l.Passed
 	s.Score.Total += l.Checks
 }
@@ -172,7 +196,7 @@ func (took lessonRun) result(o Options, ex kit.Exercise) LessonResult {
 	var skip *kit.SkipError
 	switch {
 	case took.err == nil:
-		l.Status = "passed"
+		l.Status, l.Verdict = "passed", verdict.Passed
 	case errors.As(took.err, &skip):
 		l.Status, l.Error = "skipped", say.In(lang, skip)
 	case errors.Is(took.ctxErr, context.DeadlineExceeded):
@@ -181,7 +205,7 @@ func (took lessonRun) result(o Options, ex kit.Exercise) LessonResult {
 	case took.ctxErr != nil:
 		l.Error = say.Sprintf(lang, "interrupted: %v", "已中断：%v", took.err)
 	default:
-		l.Error = say.In(lang, took.err)
+		l.Verdict, l.Error = verdict.Failed, say.In(lang, took.err)
 	}
 	return l
 }
@@ -270,7 +294,7 @@ func (s *StepResult) copyReport(rep kit.StepReport) {
 		s.Unsolved = fmt.Sprintf("%d/%d", held, len(rep.Unsolved))
 	}
 	for _, r := range rep.Results {
-		c := CheckResult{Name: r.Check, OK: r.OK, Seen: r.Seen, Millis: r.Took.Milliseconds()}
+		c := CheckResult{Name: r.Check, OK: r.OK, Verdict: verdict.Of(r.OK), Seen: r.Seen, Millis: r.Took.Milliseconds()}
 		if !r.OK {
 			c.Awaited = r.Awaited
 		}

@@ -7,7 +7,9 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
+	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/verdict"
 )
 
 // WriteFigures say what has become of the writes during a scenario.
@@ -21,6 +23,7 @@ type WriteFigures struct {
 // LoadFigures say how the lab's own writer has fared during a scenario.
 type LoadFigures struct {
 	LongestOutageMillis int64          `json:"longest_outage_ms"`
+	SlowestMillis       int64          `json:"slowest_ms"`   // the longest wait for a write that worked
 	OutageLasts         bool           `json:"outage_lasts"` // at the end
 	Errors              map[string]int `json:"errors"`       // by kind
 }
@@ -28,6 +31,7 @@ type LoadFigures struct {
 // scenarioRun is a scenario among the lessons of a run.
 type scenarioRun struct {
 	play.Script
+	number int                         // among its runs, from 0
 	result atomic.Pointer[play.Result] // an abandoned lab may still store it
 }
 
@@ -36,32 +40,79 @@ func (o *Options) addScenarios() map[int]*scenarioRun {
 	runs := map[int]*scenarioRun{}
 	o.Lessons = slices.Clip(o.Lessons)
 	for _, script := range o.Scenarios {
-		s := &scenarioRun{Script: script}
-		unplayed := s.Unplayed()
-		s.result.Store(&unplayed)
-		s.Report = func(r play.Result) { s.result.Store(&r) }
-		runs[len(o.Lessons)] = s
-		o.Lessons = append(o.Lessons, s.Exercise())
+		for number := range max(1, o.Runs) {
+			s := &scenarioRun{Script: script, number: number}
+			unplayed := s.Unplayed()
+			s.result.Store(&unplayed)
+			s.Report = func(r play.Result) { s.result.Store(&r) }
+			runs[len(o.Lessons)] = s
+			o.Lessons = append(o.Lessons, s.Exercise())
+		}
 	}
 	return runs
 }
 
-// addTo adds the scenario's figures to its result, and a check for each expectation.
-func (s *scenarioRun) addTo(l *LessonResult, lang kit.Lang) {
+// options returns the options for this run. s is nil for a lesson.
+func (s *scenarioRun) options(o Options) Options {
+	if s != nil && o.Repeat != nil {
+		var backend lab.Backend
+		o.OpenBackend = func() (lab.Backend, error) { return backend, nil }
+		o.WrapRun = func(f func()) error {
+			return o.Repeat(o.Seed+uint64(s.number), func(b lab.Backend) {
+				backend = b
+				f()
+			})
+		}
+	}
+	return o
+}
+
+// addTo adds the scenario's figures to its result, a check for each expectation, and the verdict.
+func (s *scenarioRun) addTo(l *LessonResult, o Options) {
 	res := *s.result.Load()
 	l.File = s.File
+	if o.Repeat != nil {
+		l.Seed = o.Seed + uint64(s.number)
+	}
+	if o.Runs > 1 {
+		l.run = s.number + 1
+	}
+	if l.Verdict == verdict.Failed { // the scenario has stopped, which says nothing about Redis
+		l.Verdict = verdict.NotJudged
+	}
 	if res.Program != nil {
-		l.addProgram(s.Script, res, lang)
+		l.addProgram(s.Script, res, o.Lang)
 	}
-	for _, v := range res.Verdicts {
-		l.addCheck(CheckResult{Name: v.String(), OK: v.OK, Seen: v.Seen.In(lang)})
+	for i, v := range res.Verdicts {
+		l.addCheck(CheckResult{Name: v.String(), Verdict: v.Outcome, Seen: v.Seen.In(o.Lang), Millis: res.Took[i].Milliseconds()})
 	}
-	l.addFigures(res, lang)
+	for _, line := range res.Played {
+		l.Played = append(l.Played, line.String())
+	}
+	l.addFigures(res, o.Lang)
+	for _, r := range res.Refused {
+		if r.IsFault() && !r.Struck {
+			l.doubt(say.Sprintf(o.Lang, "the fault in line %d was refused, so it wasn't tested", "第 %d 行的故障被拒绝，因此没有测试到", r.Number))
+		}
+	}
+	if l.checkedNothing() {
+		l.doubt(say.Sprintf(o.Lang, "nothing was checked: add a line such as \"expect no lost writes\" or \"expect outage under 10s\" to %s",
+			"没有检查任何内容：请在 %s 中加一行，例如 \"expect no lost writes\" 或 \"expect outage under 10s\"", l.File))
+	}
+	if o.Strict && l.Verdict != verdict.Passed {
+		l.Status = "failed"
+	}
+}
+
+// doubt records a reason why the scenario can't pass.
+func (l *LessonResult) doubt(reason string) {
+	l.Verdict, l.Doubts = verdict.All(l.Verdict, verdict.NotJudged), append(l.Doubts, reason)
 }
 
 // addCheck adds a check to the only step of a scenario.
 func (l *LessonResult) addCheck(c CheckResult) {
 	step := &l.Steps[0]
+	c.OK, l.Verdict = c.Verdict == verdict.Passed, verdict.All(l.Verdict, c.Verdict)
 	if l.Checks++; c.OK {
 		l.Passed++
 	} else {
@@ -87,7 +138,8 @@ func (l *LessonResult) addFigures(res play.Result, lang kit.Lang) {
 	if load.Kind == "" {
 		return
 	}
-	l.Load = &LoadFigures{LongestOutageMillis: load.Longest.Milliseconds(), OutageLasts: load.Without > 0, Errors: map[string]int{}}
+	l.Load = &LoadFigures{LongestOutageMillis: load.Longest.Milliseconds(), SlowestMillis: load.Slowest.Milliseconds(),
+		OutageLasts: load.Without > 0, Errors: map[string]int{}}
 	maps.Copy(l.Load.Errors, load.Errors)
 	if res.Program != nil { // the figures of the lab's writer would pass for the command's
 		return
@@ -105,6 +157,9 @@ func (l LessonResult) checkedNothing() bool {
 	return l.File != "" && l.Checks == 0 && l.Status == "passed"
 }
 
+// noticeableMillis is the wait from which a write that worked is worth a note.
+const noticeableMillis = 250
+
 // scenarioNotes returns what a reader must know besides the checks and figures.
 func (l LessonResult) scenarioNotes(lang kit.Lang) (notes []string) {
 	switch w := l.Writes; {
@@ -114,16 +169,15 @@ func (l LessonResult) scenarioNotes(lang kit.Lang) (notes []string) {
 	case w.AtRisk > 0:
 		notes = append(notes, say.Sprintf(lang, "a failover can still lose %d acknowledged writes", "故障转移还可能丢失 %d 次已确认的写入", w.AtRisk))
 	}
-	if l.missedScenario() {
+	if f := l.Load; f != nil && f.SlowestMillis > max(f.LongestOutageMillis, noticeableMillis) {
+		notes = append(notes, say.Sprintf(lang, "a write waited %d ms for its answer", "有一次写入等了 %d 毫秒才得到响应", f.SlowestMillis))
+	}
+	if l.missedScenario() && !slices.Contains(l.Doubts, l.Command.warning) {
 		notes = append(notes, l.Command.warning)
 	}
 	if l.Command != nil && l.Writes != nil && l.Writes.Acknowledged == 0 {
 		notes = append(notes, say.Sprintf(lang, "no write was checked for loss: have the command send \"acked KEY\" to $REDISLAB_URL after each write",
 			"没有检查写入是否丢失：请让命令在每次写入后向 $REDISLAB_URL 发送 \"acked KEY\""))
 	}
-	if l.checkedNothing() {
-		notes = append(notes, say.Sprintf(lang, "nothing was checked: add a line such as \"expect no lost writes\" or \"expect outage under 10s\" to %s",
-			"没有检查任何内容：请在 %s 中加一行，例如 \"expect no lost writes\" 或 \"expect outage under 10s\"", l.File))
-	}
-	return notes
+	return append(notes, l.Doubts...)
 }

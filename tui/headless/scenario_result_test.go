@@ -99,7 +99,7 @@ func TestScenarioWithoutExpectationsSaysSo(t *testing.T) {
 
 func TestExpectationsOfAStoppedScenarioFail(t *testing.T) {
 	sum, out := runScenario(t, "topology single\n1s expect master node-1\n1s kill node-7\nexpect master node-1")
-	wantInOutput(t, out, "✗ expect master node-1 — saw: not checked")
+	wantInOutput(t, out, "? expect master node-1 — not judged: the scenario did not get that far")
 	wantJUnit(t, sum, "a.txt/1s expect master node-1", "a.txt/expect master node-1 failure", "a.txt/run error")
 }
 

@@ -1,7 +1,6 @@
 package headless
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"maps"
@@ -10,13 +9,14 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab/say"
+	"redislab/lab/verdict"
 	"redislab/tui/i18n"
 )
 
 // lessonText formats the result of a lesson for people.
 func lessonText(l LessonResult, lang kit.Lang) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s  %s\n", cmp.Or(l.File, l.ID), l.Title)
+	fmt.Fprintf(&b, "%s  %s\n", l.name(), l.Title)
 	if l.Status == "skipped" {
 		fmt.Fprintf(&b, "  %s%s\n", i18n.RunSkipped.In(lang), l.Error)
 		return b.String()
@@ -37,14 +37,10 @@ func lessonText(l LessonResult, lang kit.Lang) string {
 	for _, note := range l.scenarioNotes(lang) {
 		fmt.Fprintf(&b, "  ! %s\n", note)
 	}
-	status := i18n.RunPassed.In(lang)
-	if l.Status != "passed" {
-		status = i18n.RunFailed.In(lang)
-	}
 	if l.Error != "" {
 		fmt.Fprintf(&b, "  %s%s\n", i18n.RunError.In(lang), strings.ReplaceAll(l.Error, "\n", "\n    "))
 	}
-	fmt.Fprintf(&b, "  "+i18n.RunLessonResultFmt.In(lang)+"\n", status, l.Passed, l.Checks, l.Seconds)
+	fmt.Fprintf(&b, "  "+i18n.RunLessonResultFmt.In(lang)+"\n", l.Verdict.In(lang), l.Passed, l.Checks, l.Seconds)
 	return b.String()
 }
 
@@ -57,13 +53,16 @@ func stepText(b *strings.Builder, s StepResult, lang i18n.Lang) {
 		fmt.Fprintf(b, "    %s\n", line)
 	}
 	for _, c := range s.Checks {
-		mark := "✓"
-		if !c.OK {
+		mark, lead := "✓", i18n.RunGot.In(lang)
+		switch c.Verdict {
+		case verdict.Failed:
 			mark = "✗"
+		case verdict.NotJudged:
+			mark, lead = "?", say.Sprintf(lang, "not judged: ", "无法判定：")
 		}
 		fmt.Fprintf(b, "    %s %s", mark, c.Name)
 		if c.Seen != "" {
-			fmt.Fprintf(b, " — %s%s", i18n.RunGot.In(lang), strings.Join(strings.Fields(c.Seen), " "))
+			fmt.Fprintf(b, " — %s%s", lead, strings.Join(strings.Fields(c.Seen), " "))
 		}
 		b.WriteByte('\n')
 		if c.Awaited != "" && c.Awaited != c.Name {
@@ -79,7 +78,10 @@ func stepText(b *strings.Builder, s StepResult, lang i18n.Lang) {
 func PrintSummary(w io.Writer, s Summary, l kit.Lang) {
 	lang := l
 	word := i18n.RunOK.In(lang)
-	if !s.OK {
+	hasScenarios := slices.ContainsFunc(s.Lessons, func(l LessonResult) bool { return l.File != "" })
+	if !s.OK && hasScenarios && s.Verdict == verdict.NotJudged {
+		word = say.Sprintf(l, "NOT JUDGED", "无法判定")
+	} else if !s.OK {
 		word = i18n.RunNotOK.In(lang)
 	} else if slices.ContainsFunc(s.Lessons, LessonResult.missedScenario) {
 		word = say.Sprintf(l, "finished, but the command ended before the scenario", "已完成，但命令比场景先结束")
@@ -87,10 +89,25 @@ func PrintSummary(w io.Writer, s Summary, l kit.Lang) {
 		word = say.Sprintf(l, "finished with refused commands (%d)", "已完成，但有 %d 条命令被拒绝", s.Refused)
 	} else if !slices.ContainsFunc(s.Lessons, func(l LessonResult) bool { return !l.checkedNothing() }) {
 		word = say.Sprintf(l, "finished, but nothing was checked", "已完成，但没有检查任何内容")
+	} else if s.Verdict != verdict.Passed {
+		word = say.Sprintf(l, "finished, but not everything was judged", "已完成，但有内容无法判定")
 	}
 	where := s.Backend
 	if s.Server != "" {
 		where += " (" + s.Server + ")"
+	}
+	if hasScenarios {
+		counts := map[verdict.Verdict]int{}
+		for _, one := range s.Lessons {
+			counts[one.Verdict]++
+		}
+		for _, series := range s.Series {
+			fmt.Fprintln(w, series.text(lang))
+		}
+		fmt.Fprintln(w, say.Sprintf(l, "%s: on %s: %d passed, %d failed, %d not judged; checks %d/%d; %.1fs",
+			"%s：后端 %s，%d 个通过，%d 个未通过，%d 个无法判定；检查 %d/%d；%.1f 秒",
+			word, where, counts[verdict.Passed], counts[verdict.Failed], counts[verdict.NotJudged], s.Score.Passed, s.Score.Total, s.Seconds))
+		return
 	}
 	fmt.Fprintf(w, i18n.RunSummary.In(lang)+"\n",
 		word, s.Mode, where, s.Passed, s.Failed, s.Skipped, s.Score.Passed, s.Score.Total, s.Seconds)

@@ -32,7 +32,11 @@ func (p *runPosition) text(o Options) string {
 	if d := time.Duration(p.simulatedElapsed.Load()); d > 0 {
 		activity = say.Textf("%s, at %s of simulated time", "%s，模拟时间 %s", activity, d.Round(time.Second))
 	}
-	return say.Sprintf(lang, "%s (%d of %d): %s", "%s（%d/%d）：%s", o.Lessons[i].ID, i+1, len(o.Lessons), activity)
+	name, runs := o.Lessons[i].ID, max(1, o.Runs)
+	if n := int(i) - (len(o.Lessons) - runs*len(o.Scenarios)); n >= 0 {
+		name = o.Scenarios[n/runs].File
+	}
+	return say.Sprintf(lang, "%s (%d of %d): %s", "%s（%d/%d）：%s", name, i+1, len(o.Lessons), activity)
 }
 
 // runWithTimeout takes a lesson until ctx ends or the timeout has passed, in real time. After that it waits for the lesson to end, but no longer

@@ -2,8 +2,6 @@ package i18n
 
 // The commands that run lessons and nodes without the terminal UI.
 var (
-	RunPassed              = text("passed", "通过")
-	RunFailed              = text("failed", "未通过")
 	RunSkipped             = text("skipped: ", "跳过：")
 	RunError               = text("error: ", "错误：")
 	RunLessonResultFmt     = text("%s: %d of %d checks in %.1fs", "%s：%d/%d 项检查，%.1f 秒")
