@@ -12,10 +12,22 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/internal/certs"
+	"redislab/lab/output"
 	"redislab/lab/say"
 	"redislab/node/files"
 	"redislab/node/resp"
 )
+
+// checkConfigsAreOwn returns an error if a node's folder has a configuration file that no lab has written.
+func (l *Lab) checkConfigsAreOwn() error {
+	for _, n := range l.Nodes() {
+		if text, _ := os.ReadFile(n.ConfigFile()); len(text) > 0 && !strings.Contains(string(text), " of a Redis Lab") {
+			return say.Errorf("%w %s, which no lab has written: name another folder, or move the file away",
+				"%w %s：它不是实验环境写入的，请指定其他文件夹，或把该文件移走", output.ErrRefused, n.ConfigFile())
+		}
+	}
+	return nil
+}
 
 // writeConfig writes the node's configuration file. Later starts use the file as the node left it (CONFIG REWRITE).
 func (n *Node) writeConfig() error {

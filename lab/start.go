@@ -109,6 +109,9 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 			return err
 		}
 	}
+	if err := l.checkConfigsAreOwn(); err != nil {
+		return err
+	}
 	if err := l.writeNodesConfs(); err != nil {
 		return err
 	}

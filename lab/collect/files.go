@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"redislab/lab/evidence"
+	"redislab/lab/output"
 	"redislab/lab/say"
+	"redislab/node/files"
 )
 
 // MissingFile is the name of the file that lists the Missing addresses, if there are any.
@@ -24,7 +26,7 @@ func CheckDir(dir string) error {
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return say.Errorf("cannot use %s as a folder: %w", "无法把 %s 用作文件夹：%w", dir, err)
 	}
-	return nil
+	return output.CheckDir(dir)
 }
 
 // Write writes a file for each node to a new or empty folder. Only the user can read the files.
@@ -33,12 +35,20 @@ func (r *Result) Write(dir string) error {
 		return err
 	}
 	err := os.MkdirAll(dir, 0o700)
+	var written []string
 	for name, text := range r.files() {
-		if err == nil {
-			err = writeNew(filepath.Join(dir, name), text)
+		if err != nil {
+			break
+		}
+		name = filepath.Join(dir, name)
+		if err = writeNew(name, text); err == nil {
+			written = append(written, name)
 		}
 	}
 	if err != nil {
+		for _, name := range written { // some of the nodes would pass for all of them
+			err = errors.Join(err, files.Remove(name))
+		}
 		return say.Errorf("cannot write the replies: %w", "无法写入回复：%w", err)
 	}
 	return nil
@@ -67,10 +77,10 @@ func (r *Result) files() map[string]string {
 }
 
 func writeNew(name, text string) error {
-	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	f, err := output.Check(name, nil)
 	if err != nil {
 		return err
 	}
-	_, err = f.WriteString(text)
-	return errors.Join(err, f.Close())
+	f.Perm = 0o600
+	return f.WriteString(text)
 }

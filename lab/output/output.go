@@ -73,6 +73,15 @@ func Check(name string, kind *regexp.Regexp, inputs ...string) (*File, error) {
 	return f, err
 }
 
+// Save checks a file and writes it at once, for a name that is known only after the work.
+func Save(name string, kind *regexp.Regexp, text string) error {
+	f, err := Check(name, kind)
+	if err != nil {
+		return err
+	}
+	return f.WriteString(text)
+}
+
 // Same reports whether two names lead to the same existing file.
 func Same(a, b string) bool {
 	infoA, errA := os.Stat(a)

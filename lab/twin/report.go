@@ -3,9 +3,6 @@ package twin
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 
 	"redislab/lab"
@@ -118,26 +115,4 @@ func (o Outcome) Text() evidence.Text {
 		return textf("%s, %d writes lost", "%s，丢失 %d 次写入", say.Text(outage), o.Lost)
 	}
 	return textf("%s, none lost", "%s，没有丢失", say.Text(outage))
-}
-
-// Save writes the twin, each failure's scenario and each proposal's twin into a folder, and notes the files' names in the report.
-func (r *Report) Save(dir string) error {
-	err := os.MkdirAll(dir, 0o755)
-	write := func(name, text string) string {
-		if name = filepath.Join(dir, name); err == nil {
-			err = os.WriteFile(name, []byte(text), 0o644)
-		}
-		return name
-	}
-	r.File = write("twin.txt", r.Twin.String()+"\n")
-	for i, f := range r.Failures {
-		r.Failures[i].File = write(fmt.Sprintf("%s-%s.scenario", f.Kind, f.Target), fmt.Sprintf("# %s of %s %s: %s\n%s", f.Kind, f.Unit, f.Target, f.Text(), f.Scenario))
-	}
-	for i, p := range r.Proposals {
-		r.Proposals[i].File = write(fmt.Sprintf("proposal-%d.txt", i+1), p.Twin.String()+"\n")
-	}
-	if err == nil && r.Changed != nil {
-		return r.Changed.Save(filepath.Join(dir, "changed"))
-	}
-	return err
 }

@@ -68,9 +68,12 @@ func readEvidence(paths []string, stdin io.Reader) (*evidence.Report, error) {
 }
 
 func (f explainFlags) run(cmd *cobra.Command, root *settings, paths []string, lang say.Lang) (*evidence.Report, error) {
+	paths, err := f.checkPage(paths)
+	if err != nil {
+		return nil, err
+	}
 	out, keyboard := cmd.OutOrStdout(), os.Stdin
 	if f.step { // before the evidence is read, which may take a while
-		var err error
 		if keyboard, err = f.openKeyboard(out); err != nil {
 			return nil, err
 		}

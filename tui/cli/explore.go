@@ -21,6 +21,7 @@ import (
 	"redislab/lab/control"
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
+	"redislab/lab/output"
 	"redislab/lab/say"
 	"redislab/tui/headless"
 )
@@ -84,9 +85,16 @@ func exploreCommand(root *settings) *cobra.Command {
 				}
 				return runAsTest([]string{"-test.v"}, func(t *testing.T) { inproc.Work(t, settings, program) })
 			}
+			earlier, err := output.Check(file, foundKind, args...)
+			if err != nil {
+				return fmt.Errorf("--out: %w", err)
+			}
 			progress, stop := s.printProgress(cmd.ErrOrStderr(), lang)
 			r, err := s.run(cmd.Context(), settings, lang, progress)
-			if stop(); err != nil && !errors.Is(err, context.Canceled) { // after ctrl-c, the result says how far the search got
+			if stop(); r.Failure == nil || len(r.Failure.Scenario.Lines) == 0 {
+				err = errors.Join(err, earlier.Clear())
+			}
+			if err != nil && !errors.Is(err, context.Canceled) { // after ctrl-c, the result says how far the search got
 				return err
 			}
 			return s.printResult(cmd.OutOrStdout(), lang, r, file)
@@ -255,24 +263,13 @@ func (s searchFlags) printResult(out io.Writer, lang say.Lang, r explore.Report,
 		return nil
 	}
 	fmt.Fprintln(out, say.Sprintf(lang, "Found after %s.\n%s", "已找到：%s。\n%s", r.Summary(), f.In(lang)))
-	file, err := writeScenario(file, r.File())
-	if err != nil {
-		return say.Errorf("%w; name another file with --out, or copy the scenario from above", "%w；请用 --out 指定其他文件，或复制上面的场景", err)
+	file = cmp.Or(file, freeName("explore-%d.txt"))
+	if err := output.Save(file, foundKind, r.File()); err != nil {
+		return say.Errorf("--out: %w. You can also copy the scenario from above", "--out：%w。也可以复制上面的场景", err)
 	}
 	if s.program != nil {
 		fmt.Fprintln(out, say.Sprintf(lang, "To replay it with your program: %s", "用你的程序重放：%s", replayCommand(file, s.speed, s.program)))
 	}
 	fmt.Fprintln(out, say.Sprintf(lang, "To watch it: redislab play %s", "观看回放：redislab play %s", file))
 	return errLessonsFailed
-}
-
-// writeScenario writes a scenario to a file, or without a name to a new one. It returns the file's name.
-func writeScenario(file, text string) (string, error) {
-	for i := 1; file == ""; i++ {
-		name := "explore-" + strconv.Itoa(i) + ".txt"
-		if _, err := os.Lstat(name); err != nil {
-			file = name
-		}
-	}
-	return file, os.WriteFile(file, []byte(text), 0o644)
 }

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -12,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"redislab/exercises/play"
+	"redislab/lab/output"
 	"redislab/lab/say"
 	"redislab/tui/report"
 	"redislab/tui/state"
@@ -38,18 +38,36 @@ func reportCommand(root *settings) *cobra.Command {
 				return asUsageError(fmt.Errorf("unknown table %q: use all or one of %s", table, strings.Join(report.TableNames(), ", ")))
 			}
 			lang, _ := root.language() // report returns the error
-			report := func(t say.Text) { fmt.Fprintln(cmd.ErrOrStderr(), widget.StripControls(t.In(lang))) }
-			r, err := root.buildReport(dirs, report)
-			if err != nil {
-				return err
-			}
-			write := func(table, file string) error {
-				return writeTo(cmd.OutOrStdout(), file, func(w io.Writer) error { return r.OnlyTable(table).Write(w, format) })
-			}
+			tell := func(t say.Text) { fmt.Fprintln(cmd.ErrOrStderr(), widget.StripControls(t.In(lang))) }
+			tables, names := []string{table}, []string{out}
 			if format == "csv" && table == "" {
-				return writeTables(out, write, report)
+				tables, names = report.TableNames(), tableFiles(out)
 			}
-			return write(table, out)
+			files := make([]*output.File, len(names))
+			for i, name := range names {
+				var err error
+				if files[i], err = output.Check(name, classKind, dirs...); err != nil {
+					return fmt.Errorf("--out: %w", err)
+				}
+			}
+			r, err := root.buildReport(dirs, tell)
+			for i := 0; i < len(files) && err == nil; i++ {
+				write := func(w io.Writer) error { return r.OnlyTable(tables[i]).Write(w, format) }
+				if out == "" {
+					err = write(cmd.OutOrStdout())
+				} else {
+					err = files[i].Write(write)
+				}
+			}
+			switch {
+			case err != nil:
+			case len(names) > 1:
+				tell(say.Textf("Written: %s", "已写入：%s", strings.Join(names, ", ")))
+			case len(tables) > 1:
+				tell(say.Textf("This is the table of the class. For the others, add --table predictions, --table steps or --out FILE.",
+					"这是全班的总表。其他表格请加 --table predictions、--table steps 或 --out 文件名。"))
+			}
+			return err
 		},
 	}
 	cmd.Flags().StringVar(&format, "format", "text", "text, csv or html")
@@ -58,27 +76,16 @@ func reportCommand(root *settings) *cobra.Command {
 	return cmd
 }
 
-// writeTables writes the table of the class to out, and the other tables to files beside it: a spreadsheet expects one table in a file.
-func writeTables(out string, write func(table, file string) error, tell func(say.Text)) error {
-	names := report.TableNames()
-	if err := write(names[0], out); err != nil {
-		return err
-	}
-	if info, err := os.Lstat(out); err != nil || !info.Mode().IsRegular() {
-		tell(say.Textf("This is the table of the class. For the others, add --table predictions, --table steps or --out FILE.",
-			"这是全班的总表。其他表格请加 --table predictions、--table steps 或 --out 文件名。"))
-		return nil
-	}
+// tableFiles returns out and, if that is a file, one beside it for each further table: a spreadsheet expects one table in a file.
+func tableFiles(out string) []string {
 	files, ext := []string{out}, filepath.Ext(out)
-	for _, name := range names[1:] {
-		file := strings.TrimSuffix(out, ext) + "-" + name + ext
-		if err := write(name, file); err != nil {
-			return err
-		}
-		files = append(files, file)
+	if info, err := os.Lstat(out); out == "" || err == nil && !info.Mode().IsRegular() {
+		return files
 	}
-	tell(say.Textf("Written: %s", "已写入：%s", strings.Join(files, ", ")))
-	return nil
+	for _, table := range report.TableNames()[1:] {
+		files = append(files, strings.TrimSuffix(out, ext)+"-"+table+ext)
+	}
+	return files
 }
 
 // buildReport returns the report on the students in these folders. Without folders, it uses the user's
@@ -105,16 +112,4 @@ func (s *settings) buildReport(dirs []string, warn func(say.Text)) (r report.Rep
 		warn(say.Textf("%v", "%v", w))
 	}
 	return report.New(students, all, lang), err
-}
-
-// writeTo writes to the named file, or to out if name is empty.
-func writeTo(out io.Writer, name string, write func(io.Writer) error) error {
-	if name == "" {
-		return write(out)
-	}
-	file, err := os.Create(name)
-	if err != nil {
-		return err
-	}
-	return errors.Join(write(file), file.Close())
 }

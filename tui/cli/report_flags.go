@@ -6,9 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"slices"
 
 	"github.com/spf13/cobra"
 
+	"redislab/lab/output"
 	"redislab/lab/say"
 )
 
@@ -16,6 +19,7 @@ import (
 type reportFlags struct {
 	asJSON, anonymize bool
 	htmlFile          string
+	page              *output.File // of htmlFile; see checkPage
 }
 
 func (f *reportFlags) addTo(cmd *cobra.Command) {
@@ -24,12 +28,20 @@ func (f *reportFlags) addTo(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.anonymize, "anonymize", false, "replace addresses, IDs and names, for pasting into an issue")
 }
 
+// checkPage prepares the file of --html. It returns paths without the earlier page, which a pattern like * matches in a second run.
+func (f *reportFlags) checkPage(paths []string, otherInputs ...string) (_ []string, err error) {
+	others := slices.DeleteFunc(slices.Clone(paths), func(path string) bool { return output.Same(path, f.htmlFile) })
+	if info, err := os.Stat(f.htmlFile); err == nil && info.Size() > 0 && len(others) > 0 {
+		paths = others // unless it is a page, it is refused for its content
+	}
+	f.page, err = verdictFile("--html", f.htmlFile, pageKind, slices.Concat(paths, otherInputs))
+	return paths, err
+}
+
 // write saves the HTML page if the flags ask for it. It then prints the report as JSON, or calls showText.
 func (f reportFlags) write(out io.Writer, report any, writeHTML func(io.Writer) error, showText func() error) error {
-	if f.htmlFile != "" {
-		if err := writeTo(out, f.htmlFile, writeHTML); err != nil {
-			return err
-		}
+	if err := f.page.Write(writeHTML); err != nil {
+		return err
 	}
 	if !f.asJSON {
 		return showText()

@@ -6,9 +6,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"runtime"
 	"runtime/debug"
-	"strconv"
+	"strings"
 	"sync/atomic"
 
 	"github.com/spf13/cobra"
@@ -48,7 +49,7 @@ func whatIfCommand(root *settings) *cobra.Command {
 			if len(paths) == 0 {
 				return asUsageError(say.Errorf("name the files or folders that describe the deployment", "请给出描述这套部署的文件或文件夹"))
 			}
-			t, err := f.load(paths, cmd.InOrStdin())
+			t, err := f.prepare(paths, cmd.InOrStdin())
 			if err != nil {
 				return exitStatus(failReport(cmd, lang, err))
 			}
@@ -78,6 +79,33 @@ func whatIfCommand(root *settings) *cobra.Command {
 	flags.StringVar(&f.dir, "out", "", "write the scenarios to `DIR` (default: whatif-1, or the next free number)")
 	f.addTo(cmd)
 	return cmd
+}
+
+const whatIfDirFormat = "whatif-%d"
+
+// prepare removes earlier results, which may be in a folder of the input, builds the twin, and checks that its results can be saved.
+func (f *whatIfFlags) prepare(paths []string, stdin io.Reader) (*twin.Twin, error) {
+	dir := cmp.Or(f.dir, freeName(whatIfDirFormat))
+	absDir, _ := filepath.Abs(dir) // these fail only without a working directory, which the checks report
+	pageDir, _ := filepath.Abs(filepath.Dir(f.htmlFile))
+	if sep := string(filepath.Separator); !isFolder(pageDir) && strings.HasPrefix(absDir+sep, pageDir+sep) {
+		f.dir, _ = dir, os.MkdirAll(pageDir, 0o755) // the page goes with the scenarios; checkPage reports an error
+	}
+	paths, err := f.checkPage(paths, f.zonesFile)
+	if err == nil && f.dir != "" {
+		err = twin.ClearDir(dir, append([]string{f.zonesFile}, paths...)...)
+	}
+	if err != nil {
+		return nil, err
+	}
+	t, err := f.load(paths, stdin)
+	if err != nil {
+		return nil, err
+	}
+	if err := t.CheckDir(dir); err != nil {
+		return nil, fmt.Errorf("--out: %w", err)
+	}
+	return t, nil
 }
 
 func (f whatIfFlags) load(paths []string, stdin io.Reader) (*twin.Twin, error) {
@@ -113,13 +141,9 @@ func (f whatIfFlags) run(ctx context.Context, t *twin.Twin, inside func(func()) 
 	if err != nil {
 		return nil, err
 	}
-	for i := 1; f.dir == ""; i++ {
-		if _, err := os.Lstat("whatif-" + strconv.Itoa(i)); err != nil {
-			f.dir = "whatif-" + strconv.Itoa(i)
-		}
-	}
-	if err := r.Save(f.dir); err != nil {
-		return nil, say.Errorf("%w; name another folder with --out", "%w；请用 --out 指定其他文件夹", err)
+	defer delayExit(ctx)()
+	if err := r.Save(cmp.Or(f.dir, freeName(whatIfDirFormat))); err != nil {
+		return nil, fmt.Errorf("--out: %w", err)
 	}
 	return r, nil
 }

@@ -3,10 +3,14 @@ package certs
 
 import (
 	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
 	"os"
 	"path/filepath"
 	"time"
 
+	"redislab/lab/output"
+	"redislab/lab/say"
 	"redislab/node/cert"
 )
 
@@ -20,6 +24,29 @@ const (
 	keyFile  = "redis.key"
 )
 
+// The certificates are valid this long because simulated time begins in the year 2000, and a lab's clock can be set to any day.
+const firstYear, lastYear = 1990, 2190
+
+// foreignFile returns a file that Create would replace although no lab has written it, or "". A key belongs with the certificates.
+func foreignFile(dir string) string {
+	hasOwn := false
+	for _, name := range []string{CAFile, certFile, keyFile} {
+		text, _ := os.ReadFile(filepath.Join(dir, name))
+		if len(text) == 0 || name == keyFile && hasOwn {
+			continue
+		}
+		block, _ := pem.Decode(text)
+		if hasOwn = false; block != nil {
+			c, err := x509.ParseCertificate(block.Bytes)
+			hasOwn = err == nil && c.NotAfter.Year() == lastYear
+		}
+		if !hasOwn {
+			return filepath.Join(dir, name)
+		}
+	}
+	return ""
+}
+
 // Create creates an authority and a certificate for the hosts in dir, and returns the configuration for clients. Certificates
 // that are already there are reused, so that clients still trust them.
 func Create(dir string, hosts []string) (*tls.Config, error) {
@@ -27,8 +54,11 @@ func Create(dir string, hosts []string) (*tls.Config, error) {
 	if config, err := pair.Config(filepath.Join(dir, CAFile)); err == nil {
 		return config, nil
 	}
-	// Simulated time begins in the year 2000, and a lab's clock can be set to any day.
-	ca, err := cert.New(dir, time.Date(1990, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(2190, 1, 1, 0, 0, 0, 0, time.UTC))
+	if file := foreignFile(dir); file != "" {
+		return nil, say.Errorf("%w %s: name another folder, or put a matching %s, %s and %s there",
+			"%w %s：请指定其他文件夹，或在其中放入相互匹配的 %s、%s 和 %s", output.ErrRefused, file, CAFile, certFile, keyFile)
+	}
+	ca, err := cert.New(dir, time.Date(firstYear, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(lastYear, 1, 1, 0, 0, 0, 0, time.UTC))
 	if err != nil {
 		return nil, err
 	}

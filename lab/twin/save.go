@@ -1,0 +1,113 @@
+package twin
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+
+	"redislab/lab/output"
+)
+
+const (
+	twinFile   = "twin.txt"
+	changedDir = "changed"
+)
+
+var savedName = regexp.MustCompile(`^(?:twin\.txt|proposal-\d+\.txt|(death|isolation|restart)-(.+)\.scenario)$`)
+
+// savedKind returns how Save begins a file of this name, or nil if it writes no such file. A renamed copy is the user's, and doesn't match.
+func savedKind(path string) *regexp.Regexp {
+	switch m := savedName.FindStringSubmatch(filepath.Base(path)); {
+	case m == nil:
+		return nil
+	case m[1] != "":
+		kind, _ := regexp.Compile(`^# ` + m[1] + ` of \w+ ` + regexp.QuoteMeta(m[2]) + `: `) // nil for a name that isn't UTF-8
+		return kind
+	}
+	return regexp.MustCompile(`^nodes.*\nnode `)
+}
+
+func (f Failure) fileName() string { return fmt.Sprintf("%s-%s.scenario", f.Kind, f.Target) }
+
+// ClearDir removes what [Report.Save] has written to dir, and nothing else. It refuses if one of those files is among inputs.
+func ClearDir(dir string, inputs ...string) error {
+	var saved []*output.File
+	changed := filepath.Join(dir, changedDir)
+	for _, dir := range []string{dir, changed} {
+		entries, _ := os.ReadDir(dir) // Save reports a folder that is of no use
+		for _, e := range entries {
+			path := filepath.Join(dir, e.Name())
+			kind := savedKind(path)
+			if kind == nil || !e.Type().IsRegular() {
+				continue
+			}
+			if _, err := output.Check(path, kind); errors.Is(err, output.ErrRefused) {
+				continue
+			}
+			file, err := output.Check(path, kind, inputs...)
+			if err != nil {
+				return err
+			}
+			saved = append(saved, file)
+		}
+	}
+	for _, file := range saved {
+		if err := file.Clear(); err != nil {
+			return err
+		}
+	}
+	if info, err := os.Lstat(changed); err == nil && info.IsDir() {
+		_ = os.Remove(changed) // fails if the user has files there
+	}
+	return nil
+}
+
+// CheckDir returns an error if [Report.Save] can't write the twin and its scenarios to dir. Call it before the trials.
+func (t *Twin) CheckDir(dir string) error {
+	paths := []string{filepath.Join(dir, twinFile)}
+	for _, f := range slices.Concat(t.failures(Death), t.failures(Isolation), t.failures(Restart)) {
+		paths = append(paths, filepath.Join(dir, f.fileName()))
+	}
+	for _, path := range paths {
+		if _, err := output.Check(path, savedKind(path)); errors.Is(err, output.ErrRefused) {
+			return err
+		}
+	}
+	return output.CheckDir(dir)
+}
+
+// Save writes the twin, each failure's scenario and each proposal's twin into a folder, and notes the files' names in the report.
+// It removes the files of an earlier report, and never replaces any other. After an error, none of its files are left.
+func (r *Report) Save(dir string) error {
+	if err := ClearDir(dir); err != nil {
+		return err
+	}
+	if err := r.save(dir); err != nil {
+		return errors.Join(err, ClearDir(dir))
+	}
+	return nil
+}
+
+func (r *Report) save(dir string) error {
+	err := os.MkdirAll(dir, 0o755)
+	write := func(name, text string) string {
+		if name = filepath.Join(dir, name); err == nil {
+			err = output.Save(name, savedKind(name), text)
+		}
+		return name
+	}
+	r.File = write(twinFile, r.Twin.String()+"\n")
+	for i, f := range r.Failures {
+		r.Failures[i].File = write(f.fileName(), fmt.Sprintf("# %s of %s %s: %s\n%s", f.Kind, f.Unit, f.Target, f.Text(), f.Scenario))
+	}
+	for i, p := range r.Proposals {
+		r.Proposals[i].File = write(fmt.Sprintf("proposal-%d.txt", i+1), p.Twin.String()+"\n")
+	}
+	if err == nil && r.Changed != nil {
+		return r.Changed.save(filepath.Join(dir, changedDir))
+	}
+	return err
+}
