@@ -57,7 +57,7 @@ func saveScenario(t *testing.T, r explore.Report) string {
 	sum := sha256.Sum256([]byte(r.Failure.Scenario.String()))
 	name := regexp.MustCompile(`[^\pL\pN_-]+`).ReplaceAllString(t.Name(), "-")
 	file := fmt.Sprintf("testdata/explore/%s-%x.txt", name[:min(len(name), 100)], sum[:3])
-	again := fmt.Sprintf("To search the same way again: REDISLAB_SEED=%d go test -run '%s'", r.Seed, exactTestPattern(t.Name()))
+	again := fmt.Sprintf("To search the same way again: REDISLAB_SEED=%d go test -run %s", r.Seed, say.ShellWords(exactTestPattern(t.Name())))
 	err := os.MkdirAll(filepath.Dir(file), 0o755)
 	if err == nil {
 		err = os.WriteFile(file, []byte(r.File()), 0o644)

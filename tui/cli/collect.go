@@ -154,5 +154,6 @@ func printCollected(out io.Writer, r *collect.Result, dir string, lang say.Lang)
 		fmt.Fprintf(out, "%s %s  %s\n", widget.FitWidth(say.Sprintf(lang, "missing", "缺失"), 8), widget.FitWidth(m.Addr, width), say.In(lang, m.Err))
 	}
 	fmt.Fprintln(out, say.Sprintf(lang, "\nSaved %d of %d nodes. Logs aren't included: add them to explain past failovers.\nNext: redislab explain %s",
-		"\n已保存 %d 个节点，共 %d 个。其中不含日志：要分析过去的故障转移，请把日志也加进来。\n下一步：redislab explain %s", len(r.Nodes), len(r.Nodes)+len(r.Missing), dir))
+		"\n已保存 %d 个节点，共 %d 个。其中不含日志：要分析过去的故障转移，请把日志也加进来。\n下一步：redislab explain %s",
+		len(r.Nodes), len(r.Nodes)+len(r.Missing), say.ShellPath(dir)))
 }

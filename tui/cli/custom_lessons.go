@@ -37,7 +37,7 @@ func (s *settings) curriculum() ([]kit.Chapter, error) {
 		}
 		if len(lessons.Mistakes) > 0 {
 			first := say.Text{En: lessons.Mistakes[0].In(kit.En), Zh: lessons.Mistakes[0].In(kit.Zh)}
-			return nil, asUsageError(say.Errorf("%s\nredislab lint %s shows all that is wrong", "%s\n运行 redislab lint %s 查看全部错误", first, dir))
+			return nil, asUsageError(say.Errorf("%s\nredislab lint %s shows all that is wrong", "%s\n运行 redislab lint %s 查看全部错误", first, say.ShellPath(dir)))
 		}
 		id := lessons.Chapter.ID
 		if id == "play" || slices.ContainsFunc(all, func(ch kit.Chapter) bool { return ch.ID == id }) {
@@ -51,7 +51,8 @@ func (s *settings) curriculum() ([]kit.Chapter, error) {
 // readCustomLessons reads a folder with lessons. The folder's name becomes the chapter's ID.
 func readCustomLessons(dir string) (*own.Lessons, error) {
 	if isFile(dir) {
-		return nil, asUsageError(say.Errorf("%s is a file: pass its folder, as in --lessons %s", "%s 是文件：请指定所在的文件夹，即 --lessons %s", dir, filepath.Dir(dir)))
+		return nil, asUsageError(say.Errorf("%s is a file: pass its folder, as in --lessons %s", "%s 是文件：请指定所在的文件夹，即 --lessons %s",
+			dir, say.ShellPath(filepath.Dir(dir))))
 	}
 	if !isFolder(dir) {
 		return nil, asUsageError(say.Errorf("there is no folder %s, and no file of that name", "找不到文件夹或文件 %s", dir))
@@ -166,7 +167,7 @@ func lint(cmd *cobra.Command, lang kit.Lang, name string, timeout time.Duration)
 		if found || cmd.Context().Err() != nil { // after ctrl-c, some lessons did not run
 			return false
 		}
-		fmt.Fprintf(out, i18n.LintPassed.In(lang)+"\n", len(lessons.Chapter.Lessons), dir)
+		fmt.Fprintf(out, i18n.LintPassed.In(lang)+"\n", len(lessons.Chapter.Lessons), say.ShellPath(dir))
 		return true
 	})
 }

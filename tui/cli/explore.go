@@ -270,6 +270,6 @@ func (s searchFlags) printResult(out io.Writer, lang say.Lang, r explore.Report,
 	if s.program != nil {
 		fmt.Fprintln(out, say.Sprintf(lang, "To replay it with your program: %s", "用你的程序重放：%s", replayCommand(file, s.speed, s.program)))
 	}
-	fmt.Fprintln(out, say.Sprintf(lang, "To watch it: redislab play %s", "观看回放：redislab play %s", file))
+	fmt.Fprintln(out, say.Sprintf(lang, "To watch it: redislab play %s", "观看回放：redislab play %s", say.ShellPath(file)))
 	return errLessonsFailed
 }

@@ -2,7 +2,7 @@ package cli
 
 import (
 	"context"
-	"strconv"
+	"fmt"
 	"strings"
 	"sync"
 
@@ -71,11 +71,5 @@ func (o *outputTail) String() string {
 
 // replayCommand returns the shell command that plays a scenario beside the user's program.
 func replayCommand(file string, speed float64, program []string) string {
-	words := append([]string{"redislab", "run", file, "--speed", strconv.FormatFloat(speed, 'g', -1, 64), "--"}, program...)
-	for i, w := range words {
-		if w == "" || strings.ContainsAny(w, " \t\n\"'\\$`*?;&|<>(){}[]#~!") {
-			words[i] = "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
-		}
-	}
-	return strings.Join(words, " ")
+	return fmt.Sprintf("redislab run %s --speed %g -- %s", say.ShellPath(file), speed, say.ShellWords(program...))
 }

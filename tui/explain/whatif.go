@@ -59,7 +59,8 @@ func (p WhatIf) verdict(r *twin.Report) []block {
 	if shown.File == "" {
 		return []block{b}
 	}
-	return []block{b, {Picture: []string{p.say("Each failure has a scenario. To watch one:", "每种故障都有场景文件。观看其中一个："), "redislab play " + shown.File}}}
+	return []block{b, {Picture: []string{p.say("Each failure has a scenario. To watch one:", "每种故障都有场景文件。观看其中一个："),
+		"redislab play " + say.ShellPath(shown.File)}}}
 }
 
 // failures has a table for each kind, and in it a row for each result. With today, it compares.

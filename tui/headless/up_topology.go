@@ -149,9 +149,9 @@ func cliCommand(b lab.Backend) string {
 // cliCommandFor returns the command that connects to the node at an address.
 func cliCommandFor(l *lab.Lab, addr string) string {
 	host, port, _ := net.SplitHostPort(addr)
-	cli := cliCommand(l.Backend())
+	cli := say.ShellWords(cliCommand(l.Backend()))
 	if l.TLSConfig() != nil {
-		cli += " --tls --cacert " + filepath.Join(l.Dir(), lab.CAFile)
+		cli += " --tls --cacert " + say.ShellPath(filepath.Join(l.Dir(), lab.CAFile))
 	}
 	if host != "127.0.0.1" {
 		cli += " -h " + host
@@ -221,7 +221,8 @@ func PrintNodes(w io.Writer, l *lab.Lab, api *control.Server, lang kit.Lang) err
 		fmt.Fprintln(w, i18n.ContainerAddressesHint.In(lang))
 	}
 	if api != nil {
-		fmt.Fprintln(w, say.Sprintf(lang, "to inject faults from another terminal:\n  export REDISLAB_URL=%s\n  redislab ctl help", "在另一个终端中注入故障：\n  export REDISLAB_URL=%s\n  redislab ctl help", api.URL()))
+		fmt.Fprintln(w, say.Sprintf(lang, "to inject faults from another terminal:\n  export REDISLAB_URL=%s\n  redislab ctl help", "在另一个终端中注入故障：\n  export REDISLAB_URL=%s\n  redislab ctl help",
+			say.ShellWords(api.URL())))
 	}
 	var ready []string
 	for _, p := range l.Ready() {

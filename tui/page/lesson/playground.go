@@ -100,6 +100,6 @@ func (m *Model) saveScenario() tea.Cmd {
 		if err != nil {
 			return operationDoneMsg{err: err, commandOutput: say.In(lang, err)}
 		}
-		return operationDoneMsg{commandOutput: fmt.Sprintf(kept, file)}
+		return operationDoneMsg{commandOutput: fmt.Sprintf(kept, file, say.ShellPath(file))}
 	})
 }

@@ -1,0 +1,15 @@
+//go:build unix
+
+package say
+
+import "testing"
+
+func TestShellPath(t *testing.T) {
+	for path, want := range map[string]string{
+		"out/场景-1.txt": "out/场景-1.txt", "": "''", "my out": "'my out'", "it's": `'it'\''s'`, "$(x)": "'$(x)'", "~": "'~'", "-x": "./-x",
+	} {
+		if got := ShellPath(path); got != want {
+			t.Errorf("ShellPath(%q) = %s, want %s", path, got, want)
+		}
+	}
+}
