@@ -20,8 +20,8 @@ type Program struct {
 	Args           []string
 	Stdin          io.Reader
 	Stdout, Stderr io.Writer
-	// Signals are passed on to the program, which then shares the terminal with this process. If Signals is nil, the program runs in a
-	// process group of its own, which ends with it.
+	// Signals are passed on to the program, which then shares the terminal with this process. The processes that it leaves
+	// behind get three seconds to end. If Signals is nil, they are killed at once.
 	Signals <-chan os.Signal
 }
 
@@ -40,34 +40,23 @@ func (p Program) Find() error {
 const outputGracePeriod = time.Second
 
 // Run runs a program with the variables of [Info.Env], and returns its exit status: 128 plus the signal's number if a signal has ended it.
-// The program is killed when ctx ends, and on Linux also when this process dies.
+// The program is killed when ctx ends or this process dies, and the processes that it has started end with it. Windows ends only the
+// program, and only with ctx. So does macOS if the program shares a terminal.
 func (s *Server) Run(ctx context.Context, p Program) (status int, err error) {
 	if err := p.Find(); err != nil {
 		return 0, err
 	}
 	cmd := exec.CommandContext(ctx, p.Args[0], p.Args[1:]...)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.Env, cmd.WaitDelay = p.Stdin, p.Stdout, p.Stderr, s.environ(), outputGracePeriod
-	cmd.SysProcAttr = processAttr(p.Signals == nil)
+	cmd.Cancel = nil       // waitForTree finds the children before it kills their parent
 	runtime.LockOSThread() // Linux kills the program when the thread that has started it ends
 	defer runtime.UnlockOSThread()
-	if err := cmd.Start(); err != nil {
+	tree, err := startTree(cmd, p.Signals != nil)
+	if err != nil {
 		return 0, say.Errorf("starting %s: %w", "启动 %s：%w", p.Args[0], err)
 	}
-	ended := make(chan struct{})
-	go func() {
-		for {
-			select {
-			case sig := <-p.Signals:
-				_ = cmd.Process.Signal(sig) // it may just have ended
-			case <-ended:
-				return
-			}
-		}
-	}()
-	err = cmd.Wait()
-	if close(ended); p.Signals == nil {
-		killGroup(cmd.Process.Pid)
-	}
+	defer tree.close()
+	err = p.waitForTree(ctx, tree)
 	if cmd.ProcessState == nil {
 		return 0, err
 	}
@@ -75,6 +64,35 @@ func (s *Server) Run(ctx context.Context, p Program) (status int, err error) {
 		return 128 + int(how.Signal()), nil
 	}
 	return cmd.ProcessState.ExitCode(), nil
+}
+
+// waitForTree waits for the program, and then ends the processes that it has left behind.
+func (p Program) waitForTree(ctx context.Context, tree *processTree) error {
+	const probe = syscall.Signal(0)
+	repeat := func(ctx context.Context, sig os.Signal, limit time.Duration) { // until no process is left
+		for end := time.Now().Add(limit); ctx.Err() == nil && tree.signal(sig) && time.Now().Before(end); {
+			time.Sleep(20 * time.Millisecond)
+		}
+	}
+	defer repeat(context.Background(), os.Kill, time.Second) // a process may fork meanwhile
+	ended := make(chan error, 1)
+	go func() { ended <- tree.cmd.Wait() }()
+	for {
+		select {
+		case sig := <-p.Signals:
+			tree.forward(sig)
+		case <-ctx.Done():
+			tree.signal(os.Kill)
+			return <-ended
+		case err := <-ended:
+			if p.Signals != nil {
+				repeat(ctx, probe, time.Second) // they may be cleaning up after a signal, or copying the last output
+				tree.signal(syscall.SIGTERM)
+				repeat(ctx, probe, 2*time.Second)
+			}
+			return err
+		}
+	}
 }
 
 // environ returns the environment of a program. It drops variables that describe another deployment, and keeps the secret from HTTP proxies.

@@ -166,6 +166,25 @@ func (p *terminal) start(tmp string, args ...string) *exec.Cmd {
 	return cmd
 }
 
+func TestCommandKeepsTheTerminal(t *testing.T) {
+	testset.All.Only(t)
+	const script = `cd "$TMPDIR"; mkfifo never; (trap '' HUP; read x <>never) & trap 'n=$((n+1)); echo caught' INT
+		read name </dev/tty; echo "hello $name $!."; until [ "$n" ]; do :; done; until read x; do :; done; echo "interrupts: $n."`
+	p := newTerminal(t)
+	cmd := p.start(t.TempDir(), "up", "single", "--", "sh", "-c", script)
+	t.Cleanup(func() { _ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) })
+	p.press("ann\n")
+	child := p.waitForMatch(`hello ann (\d+)\.`)[1]
+	p.press("\x03")
+	p.waitForMatch("caught")
+	p.press("\n")
+	count := p.waitForMatch(`interrupts: (\d+)\.`)[1]
+	p.wantCleanExit(cmd.Wait())
+	if running, _ := os.ReadFile("/proc/" + child + "/cmdline"); count != "1" || len(running) > 0 {
+		t.Errorf("got %s interrupts, and the child is %q; want 1, and no child", count, running)
+	}
+}
+
 // Terminals that don't answer keep a program waiting for seconds, so only the full-screen program asks for the background's colour.
 func TestOnlyTheScreenAsksTheTerminal(t *testing.T) {
 	testset.All.Only(t)
