@@ -60,7 +60,7 @@ func (s *Server) infoFor(client string) Info {
 		info.Endpoint, first.Host = &at, at.Addr
 	}
 	if info.Password != "" {
-		first.User = url.UserPassword("", info.Password)
+		first.User = url.UserPassword("default", info.Password) // redis-cli would send an empty name as it is
 	}
 	if l.TLSConfig() != nil {
 		first.Scheme, info.CAFile = "rediss", filepath.Join(l.Dir(), lab.CAFile)
