@@ -141,15 +141,19 @@ func TestImage(t *testing.T) {
 // testRootOwnedFolder mounts a folder that belongs to root. The image without root must warn, and the other one must take the folder over.
 func testRootOwnedFolder(t *testing.T, withoutRoot, withRoot string) {
 	run := volumeRunner(t, withRoot)
-	if out := run(withRoot, "sh", "-c", "touch old && chown -R root . && chmod 755 . && head -1 /LICENSE"); !strings.HasPrefix(mustReadFile(t, "../LICENSE"), out) || out == "" {
+	if out := run(withRoot, "sh", "-c", "touch old.rdb && chown -R root . && chmod 755 . && head -1 /LICENSE"); !strings.HasPrefix(mustReadFile(t, "../LICENSE"), out) || out == "" {
 		t.Fatalf("output = %q, want the first line of LICENSE", out)
 	}
 	// Without a port, the server ends by itself.
 	if out := run(withoutRoot, "redis-server", "--port", "0"); !strings.Contains(out, "user 1000 cannot write to /data") || !strings.Contains(out, "chown -R 1000:1000") {
 		t.Errorf("no warning with the cure:\n%s", out)
 	}
-	if out := run(withRoot, "sh", "-c", "docker-entrypoint.sh --port 0; ls -l old"); strings.Contains(out, "cannot write") || !strings.Contains(out, " redis ") {
+	if out := run(withRoot, "sh", "-c", "docker-entrypoint.sh --port 0; ls -l old.rdb"); strings.Contains(out, "cannot write") || !strings.Contains(out, " redis ") {
 		t.Errorf("the folder was not taken over:\n%s", out)
+	}
+	const shared = "touch notes.txt; chown root .; docker-entrypoint.sh --port 0; echo $(umask) $(stat -c %U . notes.txt)"
+	if out := run(withRoot, "sh", "-c", shared); !strings.Contains(out, "/data keeps its owner") || !strings.Contains(out, "0077 root root") {
+		t.Errorf("a folder with another file:\n%s\nwant a notice, umask 0077 and unchanged owners", out)
 	}
 }
 

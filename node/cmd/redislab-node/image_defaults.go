@@ -107,7 +107,8 @@ func unwritableDirWarning(set *config.Set) string {
 	case errors.Is(err, syscall.EROFS):
 		cure = "Mount a volume there, without :ro"
 	case errors.Is(err, os.ErrPermission):
-		cure = fmt.Sprintf("Run chown -R %d:%d on the folder or volume. Started without a user, the image redislab-redis gives the folder to user 999 by itself", os.Geteuid(), os.Getegid())
+		cure = fmt.Sprintf("Run chown -R %d:%d on the folder or volume. Started without a user, the image redislab-redis "+
+			"gives the folder to user 999 by itself, if it holds only files of Redis", os.Geteuid(), os.Getegid())
 	default:
 		return ""
 	}
