@@ -13,6 +13,7 @@ import (
 	"redislab/lab/internal/certs"
 	"redislab/lab/internal/owner"
 	"redislab/lab/say"
+	"redislab/lab/secret"
 )
 
 // Option adjusts a lab.
@@ -69,6 +70,7 @@ func Start(ctx context.Context, t Topology, b Backend, opts ...Option) (*Lab, er
 		t = t.withPassword(l.password)
 	}
 	if err := l.start(ctx, t.clone()); err != nil {
+		err = secret.HideError(err, t.Text) // a node quotes the line that it refuses
 		return nil, errors.Join(say.Errorf("starting lab %q on %s: %w", "启动实验环境 %q（%s）：%w", t.Name, b.Name(), err), l.Close())
 	}
 	return l, nil

@@ -10,6 +10,7 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/say"
+	"redislab/lab/secret"
 	"redislab/lab/textfile"
 	"redislab/node/resp"
 )
@@ -42,7 +43,8 @@ const maxNodes = 250
 //	node s1,s2,s3 sentinel watches=orders:a quorum=2
 //
 // A master with slots=0-5460 or slots=none is in cluster mode, and so are its replicas.
-func ParseTopology(text string) (Topology, error) {
+func ParseTopology(text string) (_ Topology, err error) {
+	defer func() { err = secret.HideError(err, text) }()
 	lines := topologyLines(text)
 	words, ok := resp.SplitArgs(lines[0])
 	if len(words) == 0 || !ok {

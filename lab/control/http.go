@@ -16,6 +16,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/secret"
 )
 
 // Reply is the JSON that answers a command, and any request that fails.
@@ -95,13 +96,13 @@ func newEncoder(w io.Writer) *json.Encoder {
 
 // authorize returns the path after the secret. It refuses what a web page can make a browser send, also by DNS rebinding.
 func (s *Server) authorize(r *http.Request) (route string, err error) {
-	secret, route, _ := strings.Cut(strings.Trim(r.URL.Path, "/"), "/")
+	given, route, _ := strings.Cut(strings.Trim(r.URL.Path, "/"), "/")
 	host := strings.ToLower((&url.URL{Host: r.Host}).Hostname())
 	ip, notIP := netip.ParseAddr(host)
 	known := host == "localhost" || notIP == nil && (ip.IsLoopback() || s.isExposed()) ||
 		slices.ContainsFunc(s.opts.Hosts, func(h string) bool { return strings.EqualFold(h, host) })
 	switch site := r.Header.Get("Sec-Fetch-Site"); {
-	case subtle.ConstantTimeCompare([]byte(secret), []byte(s.opts.Secret)) != 1:
+	case subtle.ConstantTimeCompare([]byte(given), []byte(s.opts.Secret)) != 1:
 		err = say.Errorf("the secret is missing or wrong: use the whole URL, as in $REDISLAB_URL", "缺少密钥或密钥有误：请使用 $REDISLAB_URL 中的完整 URL")
 	case len(r.Header["Origin"]) > 0 || site != "" && site != "none":
 		err = say.Errorf("requests from web pages are refused", "不接受来自网页的请求")
@@ -121,7 +122,8 @@ func (s *Server) serveCommand(w http.ResponseWriter, r *http.Request) (Reply, er
 	if err != nil {
 		return Reply{}, badCommand(err)
 	}
-	return s.exec(r.Context(), string(line))
+	reply, err := s.exec(r.Context(), string(line))
+	return reply, secret.HideError(err, string(line))
 }
 
 // view returns the lab's view with the addresses of [Server.Info], and without the process ID of nodes that run in this process: killing it

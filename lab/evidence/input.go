@@ -15,6 +15,7 @@ import (
 	"unicode"
 
 	"redislab/lab/say"
+	"redislab/lab/secret"
 	"redislab/lab/textfile"
 )
 
@@ -203,7 +204,7 @@ func stripControls(text string) string {
 
 // secretPattern matches the words after which a line may hold a password, and the rest of the line.
 var secretPattern = regexp.MustCompile(
-	`(?i)(requirepass|masterauth|primaryauth|auth-pass|sentinel-pass|file-pass|rename-command|args beginning with|unknown command|rediss?://|valkeys?://).*`)
+	`(?i)(` + secret.Directives + `|rename-command|args beginning with|unknown command|rediss?://|valkeys?://).*`)
 
 // quotable returns a line as it may be shown. Only lines of known forms are ever quoted; this guards against what follows on such a line.
 func quotable(text string) string {

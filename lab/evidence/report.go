@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"redislab/lab/say"
+	"redislab/lab/secret"
 	"redislab/lab/view"
 )
 
@@ -105,7 +106,7 @@ type Setting struct {
 }
 
 // Hidden stands for a password.
-const Hidden = "(hidden)"
+const Hidden = secret.Hidden
 
 // Entry is a line of the merged timeline.
 type Entry struct {

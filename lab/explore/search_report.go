@@ -8,6 +8,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/secret"
 )
 
 // Report is the result of a search.
@@ -113,7 +114,7 @@ func (f *Failure) In(l say.Lang) string {
 	if f.ReplayError != nil {
 		text += formatSection(say.Textf("Some replays don't count:", "有些重放不计入结果：").In(l), splitLines(say.In(l, f.ReplayError)))
 	}
-	return text + f.Story.In(l)
+	return secret.Hide(text+f.Story.In(l), f.scenarioText())
 }
 
 // In returns the timeline, the causes and the advice in a language.

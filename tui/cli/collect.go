@@ -16,6 +16,7 @@ import (
 
 	"redislab/lab/collect"
 	"redislab/lab/say"
+	"redislab/lab/secret"
 	"redislab/tui/headless"
 	"redislab/tui/widget"
 )
@@ -51,7 +52,7 @@ func collectCommand(root *settings) *cobra.Command {
 			dir := cmp.Or(f.dir, time.Now().Format("redis-20060102-150405"))
 			result, err := collectInto(cmd.Context(), dir, o, cmd.ErrOrStderr(), lang)
 			if err != nil { // status 1 would mean that the folder is of use
-				fmt.Fprintf(cmd.ErrOrStderr(), "redislab: %s\n", say.In(lang, err))
+				fmt.Fprintf(cmd.ErrOrStderr(), "redislab: %s\n", secret.Hide(say.In(lang, err)))
 				return exitStatus(exitUsage)
 			}
 			printCollected(cmd.OutOrStdout(), result, dir, lang)

@@ -23,6 +23,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/output"
 	"redislab/lab/say"
+	"redislab/lab/secret"
 	"redislab/tui/headless"
 )
 
@@ -138,6 +139,11 @@ func (s *searchFlags) takeArgs(cmd *cobra.Command, args []string, worker bool) (
 	return err
 }
 
+// hide returns text without passwords.
+func (s searchFlags) hide(text string) string {
+	return secret.Hide(text, s.topology, secret.Args(s.program))
+}
+
 func namesTopology(word string) bool {
 	_, err := lab.ParseTopology(word)
 	return !errors.Is(err, lab.ErrNoSuchTopology)
@@ -173,7 +179,7 @@ func (s searchFlags) run(ctx context.Context, settings explore.Settings, lang sa
 		defer delayExit(ctx)() // until the programs are killed
 		r, err := explore.Search(ctx, settings, programPlayer(settings, s.program, lang), progress)
 		if f := r.Failure; f != nil && len(f.Scenario.Lines) == 0 {
-			return r, say.Errorf("the program fails without any fault:\n%s", "即使没有故障，程序也会失败：\n%s", f.Output)
+			return r, say.Errorf("the program fails without any fault:\n%s", "即使没有故障，程序也会失败：\n%s", s.hide(f.Output))
 		}
 		return r, err
 	}
@@ -221,7 +227,8 @@ func (s searchFlags) printProgress(out io.Writer, lang say.Lang) (progress func(
 		fmt.Fprintln(out, say.Sprintf(lang, "Searching for %s. Ctrl-C stops.", "正在寻找%s。按 Ctrl-C 停止。", goal))
 		status.Store(say.Sprintf(lang, "trying the topology without faults", "正在试运行没有故障的拓扑"))
 	} else {
-		fmt.Fprintln(out, say.Sprintf(lang, "Searching for faults that your program doesn't survive, on %s. Ctrl-C stops.", "正在寻找你的程序无法承受的故障，拓扑：%s。按 Ctrl-C 停止。", s.topology))
+		fmt.Fprintln(out, say.Sprintf(lang, "Searching for faults that your program doesn't survive, on %s. Ctrl-C stops.", "正在寻找你的程序无法承受的故障，拓扑：%s。按 Ctrl-C 停止。",
+			secret.Hide(s.topology)))
 		status.Store(say.Sprintf(lang, "waiting for the program's first runs; it must end by itself", "正在等待程序的前几次运行；它必须自行结束"))
 	}
 	return func(r explore.Report) {
@@ -242,7 +249,8 @@ func (s searchFlags) printResult(out io.Writer, lang say.Lang, r explore.Report,
 			"有 %d 个故障计划在机器过载时失败，单独运行时通过。降低 --parallel 或 --speed 可以避免。", r.Retried))
 	}
 	if r.Stalled > 0 {
-		fmt.Fprintln(out, say.Sprintf(lang, "Schedules that prove nothing: %d. In the first of them, %s", "有 %d 个故障计划不能说明问题。其中第一个：%s", r.Stalled, r.Stall))
+		fmt.Fprintln(out, say.Sprintf(lang, "Schedules that prove nothing: %d. In the first of them, %s", "有 %d 个故障计划不能说明问题。其中第一个：%s",
+			r.Stalled, s.hide(r.Stall)))
 	}
 	f := r.Failure
 	switch {
@@ -262,13 +270,14 @@ func (s searchFlags) printResult(out io.Writer, lang say.Lang, r explore.Report,
 		fmt.Fprintln(out, say.Sprintf(lang, "%s\n%s\nThat is no proof: try a larger --budget, or more --schedules.", "%s\n%s\n这不是证明：可以试试更大的 --budget 或更多的 --schedules。", result, r.Coverage()))
 		return nil
 	}
-	fmt.Fprintln(out, say.Sprintf(lang, "Found after %s.\n%s", "已找到：%s。\n%s", r.Summary(), f.In(lang)))
+	fmt.Fprintln(out, say.Sprintf(lang, "Found after %s.\n%s", "已找到：%s。\n%s", r.Summary(), s.hide(f.In(lang))))
 	file = cmp.Or(file, freeName("explore-%d.txt"))
 	if err := output.Save(file, foundKind, r.File()); err != nil {
 		return say.Errorf("--out: %w. You can also copy the scenario from above", "--out：%w。也可以复制上面的场景", err)
 	}
 	if s.program != nil {
-		fmt.Fprintln(out, say.Sprintf(lang, "To replay it with your program: %s", "用你的程序重放：%s", replayCommand(file, s.speed, s.program)))
+		program := secret.HideAll(s.program, s.topology, secret.Args(s.program))
+		fmt.Fprintln(out, say.Sprintf(lang, "To replay it with your program: %s", "用你的程序重放：%s", replayCommand(file, s.speed, program)))
 	}
 	fmt.Fprintln(out, say.Sprintf(lang, "To watch it: redislab play %s", "观看回放：redislab play %s", say.ShellPath(file)))
 	return errLessonsFailed

@@ -19,6 +19,7 @@ import (
 	"redislab/lab/output"
 	"redislab/lab/proc"
 	"redislab/lab/say"
+	"redislab/lab/secret"
 	"redislab/tui/headless"
 	"redislab/tui/i18n"
 	"redislab/tui/ports"
@@ -75,6 +76,7 @@ func execute(ctx context.Context, args []string, out, errOut io.Writer) int {
 	case errors.Is(err, errLessonsFailed):
 		return exitFailed
 	}
+	err = secret.HideError(err, secret.Args(args))
 	name, _ := root.PersistentFlags().GetString("lang")
 	known, _ := settings{lang: name}.language()
 	lang := known

@@ -13,6 +13,7 @@ import (
 
 	"redislab/lab/output"
 	"redislab/lab/say"
+	"redislab/lab/secret"
 )
 
 // reportFlags are the flags that redislab explain and redislab whatif share.
@@ -56,6 +57,6 @@ func failReport(cmd *cobra.Command, lang say.Lang, err error) int {
 	if errors.Is(err, context.Canceled) {
 		err = say.Errorf("interrupted, so there is no report", "已中断，没有生成报告")
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "redislab: %s\n", say.In(lang, err))
+	fmt.Fprintf(cmd.ErrOrStderr(), "redislab: %s\n", secret.Hide(say.In(lang, err), secret.Args(os.Args)))
 	return exitUsage
 }

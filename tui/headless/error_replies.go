@@ -5,8 +5,10 @@ import (
 	"regexp"
 
 	"redislab/exercises/kit"
+	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/secret"
 )
 
 // ErrorReply is an error reply to a line of a scenario, or one that a lesson without Go doesn't expect.
@@ -36,10 +38,19 @@ func unexpectedErrors(step kit.Step, i int, typed kit.Typed) (found []ErrorReply
 	}
 	for _, m := range errorReplyPattern.FindAllStringSubmatch(typed.Reply, -1) {
 		if file, line := step.Unexpected(i, m[1]); line > 0 {
-			found = append(found, ErrorReply{file, line, typed.Cmd.Node, typed.Cmd.Line, m[1]})
+			found = append(found, secret.HideAll(ErrorReply{file, line, typed.Cmd.Node, typed.Cmd.Line, m[1]}, typed.Cmd.Line))
 		}
 	}
 	return found
+}
+
+// withoutSecrets returns a scenario's result without passwords. It reaches only exported fields.
+func withoutSecrets(l LessonResult, s play.Script) LessonResult {
+	sources := []string{s.Scenario.String()}
+	if s.Program != nil {
+		sources = append(sources, secret.Args(s.Program.Args))
+	}
+	return secret.HideAll(l, sources...)
 }
 
 // scenarioErrorReplies returns the lines that the lab's nodes have refused while a scenario played.

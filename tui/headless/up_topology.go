@@ -25,7 +25,7 @@ import (
 )
 
 // TopologyHelp describes what ParseTopology accepts, for help texts.
-const TopologyHelp = lab.TopologyNames + ", settings behind it (NAME=VALUE; requirepass=SECRET protects the data nodes; tls=yes encrypts every connection; speaks=7.2 chooses a version), a file with a line per node, or a lesson's ID"
+const TopologyHelp = lab.TopologyNames + ", settings behind it (NAME=VALUE; requirepass protects the data nodes; tls=yes encrypts every connection; speaks=7.2 chooses a version), a file with a line per node, or a lesson's ID"
 
 // ParseTopology parses the name of a topology with its settings ("one-to-many:3", "tree:2,1"), or a lesson's
 // ID.

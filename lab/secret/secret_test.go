@@ -1,0 +1,78 @@
+package secret
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"reflect"
+	"strings"
+	"testing"
+
+	"redislab/lab/say"
+)
+
+func TestPasswordsAreFoundByTheirPlace(t *testing.T) {
+	for _, form := range []string{
+		"redis://:PW@db:6379: no such file", "rediss://ann:PW@db", "redis://PW@db", "ann:PW@db:6379", "redis://a:1,redis://:PW@b:2",
+		"single requirepass=PW zones=4", "node-2.MasterAuth=PW", "REDISCLI_AUTH=PW app", "app --password PW -v", "app --pass PW",
+		"redis-cli -p 1 -a PW ping", "2s @node-1 AUTH PW", "node-1> auth PW: refused", "HELLO 3 AUTH ann PW SETNAME x",
+		"config\tset maxmemory 1 masterauth PW requirepass PW", "@node-1 CONFG SET masterauth PW", "ACL SETUSER ann on >PW ~* <PW",
+		"SENTINEL SET shop auth-pass PW quorum 2", "SENTINEL CONFIG SET sentinel-pass PW", "sentinel auth-pass shop PW",
+		`MIGRATE h 1 "" 0 5 AUTH PW KEYS a`, "MIGRATE h 1 k 0 5 AUTH2 ann PW", `"single requirepass PW" is wrong`,
+	} {
+		for _, password := range []string{"sesame", "S3$a@me", "芝麻"} {
+			text, want := strings.ReplaceAll(form, "PW", password), strings.ReplaceAll(form, "PW", Hidden)
+			if got := Hide(text); got != want || Hide(got) != got {
+				t.Errorf("Hide(%q) = %q, want %q", text, got, want)
+			}
+			if got := Hide("saw "+password+".", text); got != "saw (hidden)." {
+				t.Errorf("with source %q: %q, want the password hidden", text, got)
+			}
+		}
+	}
+}
+
+func TestQuotedPasswords(t *testing.T) {
+	for _, text := range []string{
+		`single requirepass="open sesame"`, `AUTH ann 'open sesame'`, `ACL SETUSER a ">open sesame"`, `single "requirepass=open sesame"`,
+		`CONFIG SET masterauth "open sesame`, `single requirepass='open sesame`,
+	} {
+		if got := Hide(text) + Hide(fmt.Sprintf("%q is wrong", text), text); strings.Contains(got, "open") || strings.Contains(got, "sesame") {
+			t.Errorf("%s: got %s, want no part of the password", text, got)
+		}
+	}
+}
+
+func TestOtherTextStays(t *testing.T) {
+	for _, text := range []string{
+		"NOAUTH Authentication required.", "AUTH failed: WRONGPASS", "ERR AUTH <password> called without any password", "redis://db:6379",
+		"set requirepass there", "10.0.0.1:7000@17000", "Give --password-file FILE", `CONFIG SET requirepass ""`, "1 passed on node-1",
+	} {
+		if got := Hide(text, "requirepass=pass masterauth=1", "AUTH there node"); got != text {
+			t.Errorf("Hide(%q) = %q, want it unchanged", text, got)
+		}
+	}
+}
+
+func TestHideError(t *testing.T) {
+	err := HideError(say.Errorf("sesame: %w", "错误 sesame：%w", io.EOF), "AUTH sesame")
+	if got, want := err.Error()+say.In(say.Zh, err), "(hidden): EOF错误 (hidden)：EOF"; got != want || !errors.Is(err, io.EOF) {
+		t.Errorf("got %q, want %q around io.EOF", got, want)
+	}
+}
+
+func TestHideAllCopies(t *testing.T) {
+	type result struct {
+		Status string
+		Args   []string
+		More   map[string]*result
+	}
+	with := func(short, long string) result {
+		return result{"failed", []string{"redis-cli", "-a", short}, map[string]*result{"a": {Args: []string{"saw " + long}}, "b": nil}}
+	}
+	in := with("pw", "failed")
+	got := HideAll(in, Args(in.Args), "requirepass=failed")
+	if !reflect.DeepEqual(got, with(Hidden, Hidden)) || !reflect.DeepEqual(in, with("pw", "failed")) {
+		t.Errorf("got %v from %v, want passwords hidden in the copy only", got, in)
+	}
+}
