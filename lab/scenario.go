@@ -9,6 +9,7 @@ import (
 
 	"redislab/lab/internal/expect"
 	"redislab/lab/say"
+	"redislab/lab/secret"
 	"redislab/lab/textfile"
 	"redislab/node/resp"
 )
@@ -154,6 +155,7 @@ func (s Scenario) Before(at time.Duration) Scenario {
 // The text may be a file's bytes in any encoding that [textfile.Decode] accepts. Keywords, times and names may be full-width, with any kind
 // of space between them. The arguments of Redis commands stay as written.
 func ParseScenario(text string) (s Scenario, err error) {
+	defer func() { err = secret.HideError(err, text) }()
 	if err := textfile.CheckSize(int64(len(text)), textfile.MaxLogSize); err != nil {
 		return s, say.Errorf("scenario: %w", "场景：%w", err)
 	}

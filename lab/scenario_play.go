@@ -17,6 +17,7 @@ import (
 	"redislab/lab/internal/expect"
 	"redislab/lab/internal/goredis"
 	"redislab/lab/say"
+	"redislab/lab/secret"
 	"redislab/lab/view"
 	"redislab/node/resp"
 )
@@ -32,7 +33,7 @@ type Refusal struct {
 func (r Refusal) In(l say.Lang) string { return r.describe().In(l) }
 
 func (r Refusal) describe() say.Text {
-	return say.Textf("line %d: %s: %s", "第 %d 行：%s：%s", r.Number, r.text(), r.Reply)
+	return secret.HideText(say.Textf("line %d: %s: %s", "第 %d 行：%s：%s", r.Number, r.text(), r.Reply), r.text())
 }
 
 func (r Refusal) String() string { return r.In(say.En) }
@@ -52,6 +53,7 @@ func (l *Lab) Refusals() []Refusal {
 }
 
 func (l *Lab) noteRefusal(r Refusal) {
+	r.Reply = secret.Hide(r.Reply, r.text())
 	l.typedLines.mu.Lock()
 	l.typedLines.refusals = append(l.typedLines.refusals, r)
 	l.typedLines.mu.Unlock()
@@ -147,7 +149,7 @@ func (s Scenario) PlayLines(ctx context.Context, l *Lab, judge func(Expectation)
 			refused, err = typists.send(ctx, l, t)
 		}
 		if err != nil {
-			return say.Errorf("scenario, line %d, at %s: %s: %w", "场景第 %d 行（%s）：%s：%w", s.lineNumber(i), t.At, t.text(), err)
+			return say.Errorf("scenario, line %d, at %s: %s: %w", "场景第 %d 行（%s）：%s：%w", s.lineNumber(i), t.At, secret.Hide(t.text()), err)
 		}
 		for _, reply := range refused {
 			r := Refusal{t, s.lineNumber(i), reply}

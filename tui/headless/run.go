@@ -134,6 +134,7 @@ func Run(ctx context.Context, o Options) Summary {
 		l := took.result(o, o.Lessons[i])
 		if s := scenarios[i]; s != nil {
 			s.addTo(&l, o.Lang)
+			l = withoutSecrets(l, s.Script)
 		}
 		l.Seconds, sum.Abandoned = time.Since(began).Seconds(), took.abandoned
 		if sum.add(l); o.ResultOut != nil {
