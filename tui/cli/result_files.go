@@ -16,7 +16,8 @@ var (
 	foundKind = regexp.MustCompile(`^# Found by a search`)
 	// A class report is HTML, or begins with a table's title, or with its first columns.
 	classKind = regexp.MustCompile(`^<!doctype html>(?s:.*)<title>Redis Lab[:：]|^\x{feff}?(` +
-		`(The class|全班|Most common wrong predictions|第一次预测时错得最多的问题|Steps that took the most tries and help|尝试和求助最多的步骤)\r?\n|` +
+		`(The class|全班|Most common wrong predictions|Most often predicted wrong at first|第一次预测时错得最多的问题|` +
+		`Steps that took the most tries and help|尝试和求助最多的步骤)\r?\n|` +
 		`(student,steps|学生,通过的步骤|wrong,question|错误,问题|failed tries,hints|失败次数,提示),)`)
 )
 

@@ -11,10 +11,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"redislab/lab/control"
 	"redislab/node/testset"
@@ -39,6 +39,9 @@ func TestCommandInALab(t *testing.T) {
 		{"up single", `echo "${REDIS_SENTINELS-unset} $no_proxy ${REDIS_URL%:*}"; exit 7`, 7, "unset 127.0.0.1 redis://127.0.0.1\n"},
 		{"up sentinel --speed 50", `redislab ctl kill master && redislab ctl wait-failover >new && redislab ctl @$(cat new) role`, 0, "OK\nmaster\n"},
 		{"up single", `redislab ctl @master rpush l 'a b' 12345678 && redislab ctl @master lrange l 0 -1`, 0, "2\na b\n12345678\n"},
+		{"up single requirepass=p@ss", `echo "$REDIS_URL"`, 0, "redis://default:p%40ss@"},
+		{"up single", `redislab ctl --json @master confg set masterauth sesame`, exitFailed, `'(hidden)' ","code"`},
+		{"up single", `redislab collect "$REDIS_URL" -o "my prod"`, 0, "redislab explain 'my prod'"},
 		{"up single", `redislab ctl explode`, exitUsage, "unknown lab command"},
 		{"up single", `redislab ctl --json kill node-9`, exitFailed, `"code":"failed"`},
 		{"up single", `REDISLAB_URL= redislab ctl heal`, exitUsage, "REDISLAB_URL is not set"},
@@ -112,19 +115,28 @@ func TestLabEndsWithAKilledRunner(t *testing.T) {
 	}
 }
 
-func TestCommandEndsWithAKilledLab(t *testing.T) {
+func TestChildrenEndWithTheLab(t *testing.T) {
 	if testset.All.Only(t); runtime.GOOS != "linux" {
-		t.Skip("only Linux kills a child with its parent")
+		t.Skip("only Linux finds the children that leave their process group")
 	}
-	cmd := shellInLab(t, "up single", `mkfifo never; echo $$; read x <>never`)
-	cmd.Env = append(cmd.Env, "TMPDIR="+t.TempDir())
-	pid, rest := startAndReadLine(t, cmd)
-	_ = cmd.Process.Kill()
-	out, err := io.ReadAll(rest) // ends only when the command has ended
-	if _, notNumber := strconv.Atoi(pid); err != nil || notNumber != nil || len(out) > 0 {
-		t.Errorf("got %q, %q, %v; want the end of the command's output", pid, out, err)
+	// One child drops the environment, and one leaves the session and ignores SIGTERM. Both wait for input that never comes.
+	const script = `exec 3<&0; mkfifo up; env -i cat <&3 &
+		(setsid sh -c 'trap "" TERM; echo >up; exec cat' <&3 &); read x <up; echo ready; `
+	for signal, end := range map[syscall.Signal]string{0: "exit", syscall.SIGINT: "wait", syscall.SIGTERM: "wait", syscall.SIGKILL: "wait"} {
+		t.Run(signal.String(), func(t *testing.T) {
+			t.Parallel()
+			cmd := shellInLab(t, "up single", script+end)
+			cmd.Env = append(cmd.Env, "TMPDIR="+t.TempDir())
+			input, _ := cmd.StdinPipe()
+			_, rest := startAndReadLine(t, cmd)
+			_ = cmd.Process.Signal(signal)
+			giveUp := time.AfterFunc(time.Minute, func() { _ = input.Close() })
+			if _, _ = io.ReadAll(rest); !giveUp.Stop() {
+				t.Error("a child still held the output open")
+			}
+			_ = cmd.Wait()
+		})
 	}
-	_ = cmd.Wait()
 }
 
 // The examples of the manual. Set Release searches as the manual's figures say.
