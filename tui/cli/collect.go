@@ -16,6 +16,7 @@ import (
 
 	"redislab/lab/collect"
 	"redislab/lab/say"
+	"redislab/lab/secret"
 	"redislab/tui/headless"
 	"redislab/tui/widget"
 )
@@ -51,7 +52,7 @@ func collectCommand(root *settings) *cobra.Command {
 			dir := cmp.Or(f.dir, time.Now().Format("redis-20060102-150405"))
 			result, err := collectInto(cmd.Context(), dir, o, cmd.ErrOrStderr(), lang)
 			if err != nil { // status 1 would mean that the folder is of use
-				fmt.Fprintf(cmd.ErrOrStderr(), "redislab: %s\n", say.In(lang, err))
+				fmt.Fprintf(cmd.ErrOrStderr(), "redislab: %s\n", secret.Hide(say.In(lang, err)))
 				return exitStatus(exitUsage)
 			}
 			printCollected(cmd.OutOrStdout(), result, dir, lang)
@@ -154,5 +155,6 @@ func printCollected(out io.Writer, r *collect.Result, dir string, lang say.Lang)
 		fmt.Fprintf(out, "%s %s  %s\n", widget.FitWidth(say.Sprintf(lang, "missing", "缺失"), 8), widget.FitWidth(m.Addr, width), say.In(lang, m.Err))
 	}
 	fmt.Fprintln(out, say.Sprintf(lang, "\nSaved %d of %d nodes. Logs aren't included: add them to explain past failovers.\nNext: redislab explain %s",
-		"\n已保存 %d 个节点，共 %d 个。其中不含日志：要分析过去的故障转移，请把日志也加进来。\n下一步：redislab explain %s", len(r.Nodes), len(r.Nodes)+len(r.Missing), dir))
+		"\n已保存 %d 个节点，共 %d 个。其中不含日志：要分析过去的故障转移，请把日志也加进来。\n下一步：redislab explain %s",
+		len(r.Nodes), len(r.Nodes)+len(r.Missing), say.ShellPath(dir)))
 }
