@@ -72,10 +72,12 @@ func TestScenarioBesideAProgram(t *testing.T) {
 		want        string
 	}{
 		{"its writes count", "0s @node-1 PING\nexpect no lost writes", 0, []string{"set", "acked k", "acked gone", "settle"}, "sent true, early false: 1 of 2 acknowledged writes lost"},
+		{"a reset hides no loss", "expect no lost writes", 0, []string{"set", "acked k", "acked gone", "reset", "set", "acked k", "check"},
+			"sent true, early false: 1 of 3 acknowledged writes lost"},
 		{"nothing acked", "0s @node-1 PING\nexpect no lost writes", 0, []string{"set", "settle"}, "sent true, early false: no write was acknowledged"},
 		{"settle waits for the scenario", "200ms @node-1 SET late 1\nexpect no lost writes", 0, []string{"set", "acked late", "settle"}, "sent true, early false: 0 of 1"},
-		{"settle before the first command", later, 0, []string{"settle"}, "sent false, early false: not checked"},
-		{"a failure ends the scenario", later, 3, []string{"set"}, "sent true, early true: not checked"},
+		{"settle before the first command", later, 0, []string{"settle"}, "sent false, early false: the scenario did not get"},
+		{"a failure ends the scenario", later, 3, []string{"set"}, "sent true, early true: the scenario did not get"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			res := runBeside(t, c.lines, c.status, c.steps...)

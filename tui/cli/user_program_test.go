@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 	"syscall"
@@ -163,6 +164,28 @@ func TestSearchWithPythonServices(t *testing.T) {
 		code, out := search("--schedules "+schedules, "--fixed")
 		if code != exitOK || !strings.Contains(out, "survived "+schedules+" of") {
 			t.Errorf("%s --fixed: got status %d:\n%s\nwant it to survive %s schedules", service, code, out, schedules)
+		}
+	}
+}
+
+func TestStrictRunNeedsTheCommandToMeetAFault(t *testing.T) {
+	testset.Peer(t, "redis-cli")
+	const set, kill = `redis-cli -u "$REDIS_URL" set k v; `, "redislab ctl kill node-1; "
+	for script, want := range map[string]string{
+		"true":           "sent no Redis command",
+		set:              "no fault struck",
+		set + kill:       "use Redis after the first fault",
+		set + kill + set: "",
+		set + kill + "echo the last words are $((6*7)) sesame; exit 1; ": `(?s)<testcase [^>]*time=.*kill node-1.*the last words are 42 \(hidden\)`,
+	} {
+		cmd := shellInLab(t, "run --strict --junit out.xml s.txt", strings.TrimSuffix(script, "; ")+"; true")
+		if err := os.WriteFile(filepath.Join(cmd.Dir, "s.txt"), []byte("topology single requirepass=sesame"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		code, _, _ := runProgram(t, cmd)
+		report, _ := os.ReadFile(filepath.Join(cmd.Dir, "out.xml"))
+		if (code == exitOK) != (want == "") || !regexp.MustCompile(want).Match(report) {
+			t.Errorf("%s: got status %d and\n%s\nwant %q", script, code, report, want)
 		}
 	}
 }

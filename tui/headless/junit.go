@@ -130,8 +130,8 @@ func (l LessonResult) background(lang kit.Lang) (text string) {
 	if len(l.Played) > 0 {
 		text += say.Sprintf(lang, "\nplayed:\n  %s", "\n已执行：\n  %s", strings.Join(l.Played, "\n  "))
 	}
-	if l.Command != nil && len(l.Command.lastLines) > 0 {
-		text += say.Sprintf(lang, "\nthe command's last lines:\n  %s", "\n命令最后的输出：\n  %s", strings.Join(l.Command.lastLines, "\n  "))
+	if l.Command != nil && len(l.Command.LastLines) > 0 {
+		text += say.Sprintf(lang, "\nthe command's last lines:\n  %s", "\n命令最后的输出：\n  %s", strings.Join(l.Command.LastLines, "\n  "))
 	}
 	return text
 }

@@ -20,14 +20,14 @@ type CommandResult struct {
 	SentCommand bool     `json:"sent_command"` // to Redis; the scenario begins then
 	EndedEarly  bool     `json:"ended_early"`  // before the scenario's last line
 
-	lastLines []string // of its output
+	LastLines []string `json:"-"` // of its output
 	warning   string   // why the command has not met the whole scenario; "" if it has
 }
 
 // addProgram adds a check for the command's exit status, and those of the ready-made checks that the command has used.
 func (l *LessonResult) addProgram(s play.Script, res play.Result, lang kit.Lang) {
 	p, name := res.Program, s.Program.Args[0]
-	l.Command = &CommandResult{Args: s.Program.Args, ExitStatus: p.Status, SentCommand: p.SentCommand, EndedEarly: p.EndedEarly, lastLines: p.LastLines}
+	l.Command = &CommandResult{Args: s.Program.Args, ExitStatus: p.Status, SentCommand: p.SentCommand, EndedEarly: p.EndedEarly, LastLines: p.LastLines}
 	switch {
 	case !p.SentCommand:
 		l.Command.warning = say.Sprintf(lang, "%s sent no Redis command, so the scenario never began; connect to $REDIS_URL, $REDIS_SENTINELS or $REDIS_NODES",

@@ -13,13 +13,14 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/verdict"
 )
 
 // losingScenario loses the writes of its first second.
 const losingScenario = "topology single\n1s kill node-1\n2s restart node-1\n"
 
 // runScenario runs a scenario in simulated time, and returns its summary and its output.
-func runScenario(t *testing.T, text string) (sum Summary, output string) {
+func runScenario(t *testing.T, text string, changes ...func(*Options)) (sum Summary, output string) {
 	t.Helper()
 	s, err := lab.ParseScenario(text)
 	if err != nil {
@@ -27,12 +28,17 @@ func runScenario(t *testing.T, text string) (sum Summary, output string) {
 	}
 	topology, _ := s.Topology()
 	var out bytes.Buffer
-	inproc.Bubble(t, func(t *testing.T) {
-		sum = Run(t.Context(), Options{
-			Scenarios: []play.Script{{File: "a.txt", Topology: topology, Scenario: s}}, Mode: kit.Watch, Lang: kit.En, ResultOut: &out,
-			OpenBackend: func() (lab.Backend, error) { return inproc.Sim(), nil },
-		})
-	})
+	o := Options{
+		Scenarios: []play.Script{{File: "a.txt", Topology: topology, Scenario: s}}, Mode: kit.Watch, Lang: kit.En, ResultOut: &out, Seed: 1,
+		Repeat: func(seed uint64, f func(lab.Backend)) error {
+			inproc.Repeat(t, seed, func(_ *testing.T, b *inproc.Backend) { f(b) })
+			return nil
+		},
+	}
+	for _, change := range changes {
+		change(&o)
+	}
+	sum = Run(t.Context(), o)
 	PrintSummary(&out, sum, kit.En)
 	return sum, out.String()
 }
@@ -106,4 +112,43 @@ func TestExpectationsOfAStoppedScenarioFail(t *testing.T) {
 func TestJUnitOfLessons(t *testing.T) {
 	sum, _ := run(t, exercise("bad", true), exercise("real", false, lab.CanRealRedis))
 	wantJUnit(t, sum, "bad/set: k is v failure", "bad/rest: k is v skipped", "bad/rest: k is v skipped", "real/run skipped")
+}
+
+func TestStrictFailsWhatIsNotJudged(t *testing.T) {
+	for lines, want := range map[string]verdict.Verdict{
+		"1s kill node-2": verdict.NotJudged,
+		"1s @sentinel-1 SENTINEL FAILOVER typo\nexpect no lost writes": verdict.NotJudged,
+		"1s @node-2 SET k v\nexpect no lost writes":                    verdict.Passed,
+		"1s @node-2 DEBUG SLEEP 6\nexpect no lost writes":              verdict.Passed,
+	} {
+		for _, strict := range []bool{false, true} {
+			sum, out := runScenario(t, "topology sentinel enable-debug-command=yes\n"+lines, func(o *Options) { o.Strict = strict })
+			var report bytes.Buffer
+			err := PrintJUnit(&report, sum, kit.En)
+			wantOK := !strict || want == verdict.Passed
+			if err != nil || sum.Verdict != want || sum.OK != wantOK || strings.Contains(report.String(), "<failure") == wantOK {
+				t.Errorf("strict %v: verdict = %s, OK = %v, %v; want %s, %v:\n%s%s", strict, sum.Verdict, sum.OK, err, want, wantOK, out, &report)
+			}
+		}
+	}
+}
+
+func TestSeriesNamesTheFailingSeeds(t *testing.T) {
+	const text = "topology cluster cluster-node-timeout=2000\n1s kill node-1\n5s end\nexpect outage under 3700ms"
+	sum, out := runScenario(t, text, func(o *Options) { o.Runs, o.Seed = 10, 3 })
+	s := sum.Series[0]
+	if sum.OK || s.Runs != 10 || s.Passed == 0 || len(s.FailingSeeds) != 10-s.Passed || s.OutageMillis.Min > 3700 || s.OutageMillis.Max < 3700 {
+		t.Fatalf("series = %+v; want runs on both sides of the limit:\n%s", s, out)
+	}
+	if again, out := runScenario(t, text, func(o *Options) { o.Seed = s.FailingSeeds[0] }); again.OK || strings.Contains(out, "lesson") {
+		t.Errorf("seed %d alone:\n%s\nwant a scenario that fails", s.FailingSeeds[0], out)
+	}
+}
+
+func TestFiguresFollowSlots(t *testing.T) {
+	_, out := runScenario(t, "topology cluster:3,0\nnode new slots=none\n1s reshard 50 node-1 new\n2s kill new")
+	wantInOutput(t, out, "Slots 0-49: no writes for", "Slots 50-5460: ok")
+	if strings.Contains(out, "Slots 0-5460") {
+		t.Errorf("the figure from before the reshard is still there:\n%s", out)
+	}
 }
