@@ -40,7 +40,8 @@ func (n *Node) aofConfig() persist.AOFConfig {
 // flushAOF writes the changes of the batch to the log. It must run before the replies are sent, because a reply
 // promises that the change is kept.
 func (n *Node) flushAOF() {
-	if slow := n.debug.aofFlushDelay + n.diskFault().Slow; slow > 0 && n.aof.Pending() {
+	// Retrying a failed write takes no time. The end of each sleep leads here again, so the node would never wake up.
+	if slow := n.debug.aofFlushDelay + n.diskFault().Slow; slow > 0 && n.aof.Pending() && n.aof.Refusal() == nil {
 		n.host.Sleep(slow)
 	}
 	if err := n.aof.Flush(); err != nil {

@@ -50,8 +50,9 @@ type shutdownState struct {
 	bySignal       bool  // a signal asked for it, not a client
 	deadline       int64 // when it stops waiting (ms)
 	options        shutdownOptions
-	waitingClients []*client // clients whose SHUTDOWN has no reply yet
-	completed      bool      // the node has ended in good order
+	waitingClients []*client       // clients whose SHUTDOWN has no reply yet
+	waitingSignals []chan struct{} // closed if the shutdown fails or is aborted
+	completed      bool            // the node has ended in good order
 	timer          *host.Timer
 }
 
@@ -76,7 +77,7 @@ func (n *Node) stopOnSignal(ctx context.Context, signal string) error {
 		n.warnf("You insist... exiting now.")
 		n.host.End(ErrInsisted)
 	}
-	text := ""
+	text, failed := "", make(chan struct{})
 	if !n.host.Ended() {
 		n.warnf("Received %s scheduling shutdown...", signal)
 		var o shutdownOptions
@@ -85,6 +86,9 @@ func (n *Node) stopOnSignal(ctx context.Context, signal string) error {
 		}
 		text = n.beginShutdown(nil, o)
 		n.shutdown.bySignal = true
+		if text == "" {
+			n.shutdown.waitingSignals = append(n.shutdown.waitingSignals, failed)
+		}
 	}
 	n.leave()
 	if text != "" {
@@ -93,6 +97,8 @@ func (n *Node) stopOnSignal(ctx context.Context, signal string) error {
 	select {
 	case <-n.Done():
 		return n.Err()
+	case <-failed:
+		return errors.New(command.ErrShutdown)
 	case <-ctx.Done():
 		return fmt.Errorf("stopping the node: %w", context.Cause(ctx))
 	}
@@ -133,7 +139,7 @@ func (n *Node) awaitShutdown(c *client) {
 	}
 }
 
-// replyShutdownFailed replies to the clients that wait for a shutdown that will not happen.
+// replyShutdownFailed replies to the clients and signals that wait for a shutdown that will not happen.
 func (n *Node) replyShutdownFailed() {
 	for _, c := range slices.Clone(n.shutdown.waitingClients) {
 		n.unblock(c)
@@ -141,6 +147,9 @@ func (n *Node) replyShutdownFailed() {
 		c.w.Error(command.ErrShutdown)
 		c.afterReply(mark)
 		n.unblockedClients = append(n.unblockedClients, c)
+	}
+	for _, failed := range n.shutdown.waitingSignals {
+		close(failed)
 	}
 	n.shutdown = shutdownState{}
 	n.unpause()

@@ -57,6 +57,26 @@ func TestDamagedDisks(t *testing.T) {
 	})
 }
 
+func TestStopReturnsOnAFullDisk(t *testing.T) {
+	for name, fault := range map[string]string{"slow disk": "slow-disk node-1 200ms", "lagging replica": "pause node-2"} {
+		t.Run(name, func(t *testing.T) {
+			inproc.Simulate(t, lab.OneToOne().With(lab.Set("appendonly", "yes"), lab.Set("save", "3600 1")), func(t *testing.T, l *lab.Lab) {
+				n := l.Master(t)
+				mustDo(t, l, "wait 2010ms", "fill-disk node-1", fault)
+				n.Do(t.Context(), "INCR", "k")
+				mustDo(t, l, "wait 2s")
+				defer time.AfterFunc(time.Minute, func() { panic("Stop hangs") }).Stop()
+				if err := n.Stop(t.Context()); err == nil || !strings.Contains(err.Error(), "Errors trying to SHUTDOWN") {
+					t.Errorf("Stop = %v, want the error of a failed SHUTDOWN", err)
+				}
+				wantWrite(t, n, "MISCONF")
+				mustDo(t, l, "repair node-1", "stop node-1", "restart node-1")
+				n.Check(t, "k", "1")
+			})
+		})
+	}
+}
+
 func TestFullMemoryLastsUntilTheRepair(t *testing.T) {
 	inproc.Simulate(t, lab.Single().With(lab.Set("maxmemory", "50mb")), func(t *testing.T, l *lab.Lab) {
 		n := l.Master(t)
