@@ -240,8 +240,12 @@ func (l *Lab) isVacant(addr string) bool {
 	return ok && network.IsVacant(addr)
 }
 
-// restoreFirstAddresses gives all nodes the addresses with which they began. The nodes must have ended, and need new configuration files.
+// restoreFirstAddresses gives all nodes the addresses with which they began, and releases all other addresses. The nodes must have
+// ended, and need new configuration files.
 func (l *Lab) restoreFirstAddresses() error {
+	if network, ok := l.backend.Faults().(interface{ ReleaseVacated() }); ok {
+		defer network.ReleaseVacated()
+	}
 	return l.restoreAddresses(func(n *Node) string { return n.firstAddr }, nil)
 }
 

@@ -137,6 +137,13 @@ func (f *Fabric) Vacate(addr string) {
 	}
 }
 
+// ReleaseVacated closes the sockets of all vacated addresses. Programs outside the lab are refused there from then on.
+func (f *Fabric) ReleaseVacated() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.reopen(func(netip.AddrPort) bool { return true })
+}
+
 // reopen forgets the vacated addresses that match, and frees their ports. The caller holds f.mu.
 func (f *Fabric) reopen(matches func(netip.AddrPort) bool) {
 	maps.DeleteFunc(f.vacated, func(ap netip.AddrPort, hole io.Closer) bool {
