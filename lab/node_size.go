@@ -102,11 +102,29 @@ func (n *Node) DataSet() int64 {
 	return 0
 }
 
+// waitUntilLoaded waits until no node is loading its data.
+func (l *Lab) waitUntilLoaded(ctx context.Context) error {
+	return l.waitUntilMet(ctx, say.Textf("the lab is not ready", "实验环境未就绪"), func() (loading []say.Text) {
+		for _, n := range l.freshView().Nodes {
+			if n.Answers() && n.LoadedPercent > 0 {
+				loading = append(loading, say.Textf("%s is loading its data", "%s 正在加载数据", n.ID))
+			}
+		}
+		return loading
+	})
+}
+
 // applyDataSets gives nodes that have just started the sizes of their settings. The replicas get their first copy before that, so the lab
 // begins as a deployment that has been running for long.
 func (l *Lab) applyDataSets(ctx context.Context) error {
+	if !l.isTempDir && l.backend.Capabilities().DataSets {
+		defer l.skipDataSetDelays(false)
+		if err := l.waitUntilLoaded(ctx); err != nil {
+			return err
+		}
+	}
 	nodes := slices.DeleteFunc(slices.Clone(l.Nodes()), func(n *Node) bool { return n.spec.Sentinel || !n.spec.Uses(backend.DataSetSetting) })
-	if len(nodes) > 0 {
+	if len(nodes) > 0 || slices.ContainsFunc(l.Nodes(), func(n *Node) bool { return n.DataSet() > 0 }) {
 		l.waitReplicasOnline(ctx, replicaAttachTimeout)
 	}
 	for _, n := range nodes {

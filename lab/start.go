@@ -173,6 +173,9 @@ func (l *Lab) launchAll(ctx context.Context, order []NodeSpec) error {
 		if err := n.launch(ctx); err != nil {
 			return err
 		}
+		if !l.isTempDir {
+			l.skipDataSetDelays(true) // until applyDataSets: the lab begins with the data that it has kept
+		}
 	}
 	return l.applyDataSets(ctx)
 }

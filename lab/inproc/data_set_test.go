@@ -1,6 +1,7 @@
 package inproc_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -167,6 +168,37 @@ func TestMomentKeepsDataSetWithoutLoading(t *testing.T) {
 			t.Error("node-3 has power again")
 		}
 	})
+}
+
+func TestKeptLabOpensWithItsDataSet(t *testing.T) {
+	for _, text := range []string{"single", "one-to-one appendonly=yes", "sentinel", "cluster:3,1"} {
+		t.Run(text, func(t *testing.T) {
+			inproc.Bubble(t, func(t *testing.T) {
+				dir := t.TempDir()
+				for i, size := range []int64{200, 200, 1} {
+					topology, err := lab.ParseTopology(fmt.Sprintf("%s dataset=%dgb", text, size))
+					if err != nil {
+						t.Fatal(err)
+					}
+					l := lab.Run(t, topology, inproc.Sim(), lab.Dir(dir))
+					wantDataSets(t, l, size*gb)
+					n := l.MustNode("node-1")
+					if got, err := n.Do(t.Context(), "INCR", lab.KeyIn(0)).Int(); got != i+1 {
+						t.Errorf("INCR = %d, %v; want %d", got, err, i+1)
+					}
+					if began := time.Now(); size == 1 {
+						mustDo(t, l, "stop node-1")
+						if took := time.Since(began); took < saveTimePerGB {
+							t.Errorf("the last save took %s, want at least %s", took, saveTimePerGB)
+						}
+					}
+					if err := l.Close(); err != nil {
+						t.Fatal(err)
+					}
+				}
+			})
+		})
+	}
 }
 
 func TestBadSizeAndPowerCommands(t *testing.T) {
