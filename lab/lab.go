@@ -128,6 +128,15 @@ func (l *Lab) failIfIgnored(err error) error {
 	return err
 }
 
+// failIfIgnoredFrom is failIfIgnored for a method that the lab also calls itself, and whose error it may expect then. It fails only a
+// test that has called this very method.
+func (l *Lab) failIfIgnoredFrom(method string, err error) error {
+	if called, _ := caller.CalledLabMethod(); called != method {
+		return err
+	}
+	return l.failIfIgnored(err)
+}
+
 func (l *Lab) nodeIDs() []string {
 	var ids []string
 	for _, n := range l.Nodes() {

@@ -155,7 +155,7 @@ func (n *Node) Kill() error {
 	defer n.lifecycleMu.Unlock()
 	asked := n.lab.Clock().Now() // from now on the node is gone, though a container engine may take seconds to say so
 	if err := n.terminate("kill", StateKilled, func(i Instance) error { return i.Kill() }); err != nil {
-		return err
+		return n.lab.failIfIgnoredFrom("Kill", err)
 	}
 	n.publishExitEvent(asked, EventKilled)
 	return nil
@@ -165,7 +165,7 @@ func (n *Node) Kill() error {
 func (n *Node) Stop(ctx context.Context) error {
 	n.lifecycleMu.Lock()
 	defer n.lifecycleMu.Unlock()
-	return n.stopLocked(ctx)
+	return n.lab.failIfIgnoredFrom("Stop", n.stopLocked(ctx))
 }
 
 func (n *Node) stopLocked(ctx context.Context) error {
@@ -213,10 +213,11 @@ func (n *Node) terminate(verb string, state NodeState, end func(Instance) error)
 func (n *Node) Restart(ctx context.Context) error {
 	n.lifecycleMu.Lock() // held for the stop and the launch, so that two concurrent restarts don't start it twice
 	defer n.lifecycleMu.Unlock()
-	if err := n.stopIfRunningLocked(ctx); err != nil {
-		return err
+	err := n.stopIfRunningLocked(ctx)
+	if err == nil {
+		err = n.launchLocked(ctx)
 	}
-	return n.launchLocked(ctx)
+	return n.lab.failIfIgnoredFrom("Restart", err)
 }
 
 func (n *Node) stopIfRunningLocked(ctx context.Context) error {
@@ -233,7 +234,7 @@ func (n *Node) Pause() error {
 	if n.State() == StatePaused {
 		return nil
 	}
-	return n.setPaused("pause", StatePaused, EventPaused, func(i Instance) error { return i.Pause() })
+	return n.lab.failIfIgnoredFrom("Pause", n.setPaused("pause", StatePaused, EventPaused, Instance.Pause))
 }
 
 // Resume continues a paused node.

@@ -127,6 +127,38 @@ func TestIgnoredErrorsFailTheTest(t *testing.T) {
 	})
 }
 
+func TestIgnoredErrorsAreFoundInAnyStatement(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		r := &fakeTest{TB: t}
+		l := lab.Run(r, lab.Single(), inproc.Sim())
+		nodes := l.Nodes()
+		nodes[0].Kill()
+		l.Reset(t.Context()) // kills the dead node again, and expects the error
+		nodes[0].Kill()
+		_ = fmt.Sprint(
+			nodes[0].Kill())
+		_ =
+			nodes[0].Kill()
+		func() { defer nodes[0].Kill() }()
+		if r.failed {
+			t.Fatalf("the test failed for errors that it has not ignored:\n%s", r.runCleanups())
+		}
+		nodes[0].Kill()
+		func() { nodes[len(nodes)-1].Pause() }()
+		l.MustNode("node-1").
+			Stop(t.Context())
+		l.Cut(
+			"node-9", ":-)",
+		)
+		told := r.runCleanups()
+		for _, want := range []string{"cannot kill", "cannot pause", "cannot stop", "node-9"} {
+			if !strings.Contains(told, want) {
+				t.Errorf("the log lacks %q:\n%s", want, told)
+			}
+		}
+	})
+}
+
 func TestSetErrorAndSetTime(t *testing.T) {
 	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
 		n, ctx := l.Master(t), t.Context()

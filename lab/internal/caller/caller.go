@@ -3,9 +3,10 @@ package caller
 
 import (
 	"fmt"
-	"os"
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"strings"
 )
@@ -34,16 +35,32 @@ func FormatPosition(f runtime.Frame) string {
 	return fmt.Sprintf("%s:%d: ", filepath.Base(f.File), f.Line)
 }
 
-// IgnoresResult reports whether a line of source is nothing but a call of the method. It says no if there is no source, as after go test -trimpath.
+// IgnoresResult reports whether the call of the method at a frame is a statement of its own. It returns false if there is no source.
 func IgnoresResult(at runtime.Frame, method string) bool {
-	source, err := os.ReadFile(at.File)
+	name := at.File
+	if !filepath.IsAbs(name) { // built with -trimpath; a test runs in the folder of its package
+		name = filepath.Base(name)
+	}
+	positions := token.NewFileSet()
+	file, err := parser.ParseFile(positions, name, nil, parser.SkipObjectResolution)
 	if err != nil {
 		return false
 	}
-	lines := strings.Split(string(source), "\n")
-	if at.Line < 1 || at.Line > len(lines) {
-		return false
+	isTheCall := func(n ast.Node) bool {
+		call, ok := n.(*ast.CallExpr)
+		if !ok || positions.Position(call.Lparen).Line != at.Line {
+			return false
+		}
+		selector, ok := call.Fun.(*ast.SelectorExpr)
+		return ok && selector.Sel.Name == method
 	}
-	call := regexp.MustCompile(`^\s*[\w.()"-]+\.` + method + `\((.*)\)\s*(//.*)?$`).FindStringSubmatch(lines[at.Line-1])
-	return call != nil && strings.Count(call[1], "(") == strings.Count(call[1], ")")
+	calls, ignored := 0, 0
+	for n := range ast.Preorder(file) {
+		if statement, ok := n.(*ast.ExprStmt); ok && isTheCall(ast.Unparen(statement.X)) {
+			ignored++
+		} else if isTheCall(n) {
+			calls++
+		}
+	}
+	return calls > 0 && ignored == calls // a frame has no column to tell the calls of one line apart
 }
