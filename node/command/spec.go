@@ -69,6 +69,9 @@ type Spec struct {
 	// ID numbers the commands and sub-commands of a Table from 0. It is an index for slices of length Table.Len.
 	ID int
 
+	// Deprecated: Extra is always false, because COMMAND lists every command that the node serves.
+	Extra bool
+
 	fullName        string // of a sub-command
 	subcommandIndex *specIndex
 }
@@ -146,3 +149,8 @@ const (
 )
 
 var argFlagNames = [...]string{"optional", "multiple", "multiple_token"}
+
+// Rule returns the name by which access rules allow the command.
+//
+// Deprecated: Use [Spec.FullName].
+func (s *Spec) Rule() string { return s.FullName() }

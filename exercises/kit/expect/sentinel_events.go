@@ -25,7 +25,7 @@ func Kind(kind, node string) Match {
 const turnStartVal kit.Key[uint64] = "turn-began"
 
 // MarkTurns makes the checks of these steps note where in the lab's events the learner's turn begins. Events, FirstEvent, Event and
-// Quiet need it.
+// NoEvent need it.
 func MarkTurns(steps []kit.Step) {
 	for _, step := range steps {
 		if len(step.Checks) == 0 {
