@@ -38,13 +38,15 @@ func TestReleasedNamesStay(t *testing.T) {
 		}
 	}
 	lines, tree := exportedIn(t, "..")
-	now := map[string]bool{}
+	now := map[string]bool{
+		"node/acl func (*Users) Load(string, string) ([]*User, error)": true, // later releases have another result, and Go allows only one
+	}
 	for _, line := range lines {
 		now[line], now[tree.canonicalAPILine(line)] = true, true
 	}
 	files, err := filepath.Glob("testdata/released/*.txt")
-	if err != nil || len(files) < 2 {
-		t.Fatalf("lists of released names = %v, %v; want at least 2", files, err)
+	if err != nil || len(files) < 3 {
+		t.Fatalf("lists of released names = %v, %v; want at least 3", files, err)
 	}
 	for _, file := range files {
 		released, err := os.ReadFile(file)
@@ -66,37 +68,87 @@ type parsedCheckout struct {
 	files map[string][]*ast.File // by the package's folder
 }
 
-// exportedIn lists what docker, node and all packages in lab export, a line each: "lab func (*Node) Addr() (string)". It also returns the
-// parsed source.
+// exportedIn lists what docker, node, exercises and all packages in lab and exercises/kit export, a line each: "lab func (*Node) Addr()
+// (string)". It adds the fields and methods of all other types that these lines lead to. It also returns the parsed source.
 func exportedIn(t *testing.T, root string) (lines []string, s *parsedCheckout) {
-	dirs := []string{"docker", "node", "node/bilingual"} // say.Text is an alias for a type of the last one
-	// The others mention types of these packages, whose fields and methods must stay too.
-	mentioned := []string{"node/cluster/bus", "node/command", "node/config", "node/resp", "node/store", "node/version", "node/why"}
-	err := fs.WalkDir(os.DirFS(root), "lab", func(dir string, d fs.DirEntry, err error) error {
-		if err == nil && d.IsDir() {
-			if d.Name() == "testdata" || d.Name() == "internal" {
-				return fs.SkipDir
-			}
-			dirs = append(dirs, dir)
-		}
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
 	s = &parsedCheckout{t, root, map[string][]*ast.File{}}
-	for _, dir := range append(dirs, mentioned...) {
+	seen := map[string]bool{}
+	var add func(dir, onlyType string)
+	add = func(dir, onlyType string) {
+		if seen[dir+"."] || seen[dir+"."+onlyType] {
+			return
+		}
+		seen[dir+"."+onlyType] = true
 		for _, f := range s.parse(dir) {
 			for _, n := range declarations(f) {
-				for _, line := range s.describeAPI(dir, f, n) {
-					if !slices.Contains(mentioned, dir) || strings.HasPrefix(line, "member ") || strings.HasPrefix(line, "func (") {
-						lines = append(lines, dir+" "+line)
+				if onlyType != "" && typeOf(n) != onlyType {
+					continue
+				}
+				described := s.describeAPI(dir, f, n)
+				for _, line := range described {
+					lines = append(lines, dir+" "+line)
+				}
+				for _, name := range mentionedBy(n, described) {
+					pkg, local, _ := strings.Cut(name, ".")
+					if from, ours := importedFrom(f, pkg); ours && local != "" {
+						add(from, local)
+					} else if ast.IsExported(name) {
+						add(dir, name)
 					}
 				}
 			}
 		}
 	}
+	for _, dir := range promisedPackages(t, root) {
+		add(dir, "")
+	}
 	return lines, s
+}
+
+func promisedPackages(t *testing.T, root string) []string {
+	dirs := []string{"docker", "node", "exercises"}
+	for _, top := range []string{"lab", "exercises/kit"} {
+		err := fs.WalkDir(os.DirFS(root), top, func(dir string, d fs.DirEntry, err error) error {
+			if err == nil && d.IsDir() {
+				if d.Name() == "testdata" || d.Name() == "internal" {
+					return fs.SkipDir
+				}
+				dirs = append(dirs, dir)
+			}
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dirs
+}
+
+// typeOf returns the name of the type that a declaration defines or adds a method to; "" for any other declaration.
+func typeOf(n ast.Node) string {
+	if spec, ok := n.(*ast.TypeSpec); ok {
+		return spec.Name.Name
+	}
+	if f, ok := n.(*ast.FuncDecl); ok && f.Recv != nil {
+		return typeNamePattern.FindString(types.ExprString(f.Recv.List[0].Type))
+	}
+	return ""
+}
+
+// mentionedBy returns the words that may name a type in the lines of a declaration, or in the definition of an exported type.
+func mentionedBy(n ast.Node, lines []string) []string {
+	text := ""
+	for _, line := range lines {
+		if m := apiLinePattern.FindStringSubmatch(". " + line); m != nil {
+			text += " " + m[5]
+		}
+	}
+	if spec, ok := n.(*ast.TypeSpec); ok && spec.Name.IsExported() {
+		if _, isStruct := spec.Type.(*ast.StructType); !isStruct {
+			text += " " + types.ExprString(spec.Type)
+		}
+	}
+	return typeNamePattern.FindAllString(strings.ReplaceAll(text, "...", " "), -1)
 }
 
 var (
@@ -253,6 +305,7 @@ var foreignTypes = map[string]reflect.Type{
 	"atomic.Int64":       reflect.TypeFor[atomic.Int64](),
 	"context.CancelFunc": reflect.TypeFor[context.CancelFunc](),
 	"context.Context":    reflect.TypeFor[context.Context](),
+	"net.Conn":           reflect.TypeFor[net.Conn](),
 	"net.Listener":       reflect.TypeFor[net.Listener](),
 	"sync.Map":           reflect.TypeFor[sync.Map](),
 	"sync.Mutex":         reflect.TypeFor[sync.Mutex](),
