@@ -174,6 +174,7 @@ func expectMillionKeysSpreadEvenly() kit.Check {
 					each[lab.SlotOf("key:"+strconv.Itoa(i))*masters/lab.SlotCount]++
 				}
 				computedSlotVal.Set(r, each)
+				r.Measure("a million keys on five masters", "一百万个键在五个主节点上的分布", each)
 			}
 			if !isEvenlySpread(each, keys) {
 				return fmt.Sprint(each), r.Errorf("the keys are not spread evenly", "键的分布不均匀")
