@@ -27,6 +27,7 @@ type Script struct {
 // Result is what a script has found.
 type Result struct {
 	Verdicts []lab.Verdict // one for each expectation
+	Loads    []lab.LoadStatus
 	Load     lab.LoadStatus
 	Writes   *lab.WriteCount // at the end; nil if they were not counted
 	Program  *ProgramResult  // nil if no program ran
@@ -65,7 +66,7 @@ func (s Script) begin(ctx context.Context, r *kit.Run) error {
 		err := play(ctx)
 		p.showUnjudged(say.Textf("not checked", "未检查"))
 		if s.Report != nil {
-			p.result.Load = r.Lab.WriteLoad()
+			p.result.Load, p.result.Loads = r.Lab.WriteLoad(), r.Lab.Loads()
 			s.Report(p.result)
 		}
 		over <- errors.Join(err, ctx.Err())

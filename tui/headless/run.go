@@ -79,6 +79,8 @@ type LessonResult struct {
 	Stopped  bool              `json:"-"`      // by a signal or the timeout
 
 	timedOut bool
+
+	measureLabels []string // the keys of Measures that people see, sorted
 }
 
 // Summary is the result of a run.
@@ -250,12 +252,7 @@ func (l *LessonResult) copyReport(ex kit.Exercise, rep kit.Report, typed map[str
 		}
 		l.Steps = append(l.Steps, s)
 	}
-	for _, m := range rep.Measures {
-		if l.Measures == nil {
-			l.Measures = map[string]string{}
-		}
-		l.Measures[m.Name.In(lang)] = m.Value
-	}
+	l.addLessonMeasures(ex, rep.Measures, lang)
 }
 
 func (s *StepResult) copyReport(rep kit.StepReport) {

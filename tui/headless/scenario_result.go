@@ -92,12 +92,7 @@ func (l *LessonResult) addFigures(res play.Result, lang kit.Lang) {
 	if res.Program != nil { // the figures of the lab's writer would pass for the command's
 		return
 	}
-	if l.Measures == nil {
-		l.Measures = map[string]string{}
-	}
-	for _, m := range play.Figures(load, lang) { // the playground's own are a moment older
-		l.Measures[m.Name.In(lang)] = m.Value
-	}
+	l.addLoadMeasures(append(slices.Clip(res.Loads), load), lang) // load has the writes as they were read back
 }
 
 // checkedNothing reports whether l is a scenario that ran without any check.

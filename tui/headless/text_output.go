@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 
@@ -27,7 +26,7 @@ func lessonText(l LessonResult, lang kit.Lang) string {
 		}
 	}
 	if l.Checks == 0 || l.File != "" {
-		for _, name := range slices.Sorted(maps.Keys(l.Measures)) {
+		for _, name := range l.measureLabels {
 			fmt.Fprintf(&b, "    %s: %s\n", name, l.Measures[name])
 		}
 	}
