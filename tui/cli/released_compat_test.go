@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,10 +11,11 @@ import (
 	"redislab/exercises"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/twin"
 	"redislab/tui/state"
 )
 
-// The files in testdata/released were written by the first release, by using it as a learner does. Everything that users stored with it must
+// The files in testdata/released were written by or for the releases, as their users do. Everything that users stored with them must
 // still open, complete.
 
 // copyReleasedDir returns a copy of a stored folder, which the test may change.
@@ -82,6 +84,40 @@ func TestReleasedTextsRun(t *testing.T) {
 	}
 }
 
+// TestReleasedTopologiesOpen reads a topology file, and what collect and whatif have made of that topology with other zones.
+func TestReleasedTopologiesOpen(t *testing.T) {
+	check := func(name string, topology lab.Topology, err error, want string) {
+		got := ""
+		for _, n := range topology.Nodes {
+			got += fmt.Sprintf("%s@%s>%s ", n.ID, n.Host, n.Follows)
+		}
+		text, _ := topology.Describe()
+		hasSettings := strings.Contains(text, "replica-priority=0") && strings.Contains(text, "down-after-milliseconds=1000")
+		if err != nil || !strings.HasPrefix(got, want) || !hasSettings {
+			t.Errorf("%s: nodes = %s, %v; want %s with their settings:\n%s", name, got, err, want, text)
+		}
+	}
+	const twinNodes = "node-1@east/a> node-2@west/127.1.0.2>node-1 node-3@c>node-1 sentinel-1@east/a> sentinel-2@east/a> sentinel-3@c>"
+	for name, want := range map[string]string{
+		"topology.txt":          "node-1@east/a> node-2@west/b>node-1 sentinel-1@east/a> sentinel-2@west/b> sentinel-3@north/c> backup@north/c>node-1",
+		"whatif/twin.txt":       twinNodes,
+		"whatif/proposal-1.txt": "node-1@east/a>",
+	} {
+		topology, err := parseTopologyArgs(nil, []string{"testdata/released/" + name})
+		check(name, topology, err, want)
+	}
+	zones, err := os.ReadFile("testdata/released/zones.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	tw, err := twin.Load(twin.Options{Zones: string(zones)}, "testdata/released/collected")
+	if err != nil {
+		t.Fatal(err)
+	}
+	topology, err := tw.Topology()
+	check("collected", topology, err, twinNodes)
+}
+
 // TestReleasedLabsOpen starts kept labs. In two of them, a replica had become the master.
 func TestReleasedLabsOpen(t *testing.T) {
 	t.Parallel()
@@ -90,6 +126,8 @@ func TestReleasedLabsOpen(t *testing.T) {
 		data                     map[string][]string
 	}{
 		{"aof", "single appendonly=yes", "node-1", map[string][]string{"after": {"rewrite"}}},
+		{"8.8", "single speaks=8.8", "node-1", nil},
+		{"valkey-9.1", "single speaks=valkey-9.1", "node-1", nil},
 		{"sentinel", "sentinel:3,2 down-after-milliseconds=1000 failover-timeout=5000", "node-2", map[string][]string{"newest": {"1"}}},
 		{"cluster", "cluster:3,1 cluster-node-timeout=2000", "node-4", map[string][]string{"key:6": {"6"}}},
 	} {
@@ -118,6 +156,11 @@ func TestReleasedLabsOpen(t *testing.T) {
 				}
 				if p, err := master.Client().XPending(t.Context(), "stream", "g").Result(); err != nil || p.Count != 1 {
 					t.Errorf("the stream's group has %+v, %v; want no error, p.Count = 1", p, err)
+				}
+			}
+			if strings.Contains(c.topology, "speaks") {
+				if at, err := master.Client().HExpireTime(t.Context(), "hash", "f").Result(); err != nil || at[0] != 4e9 {
+					t.Errorf("the hash field expires at %v, %v; want 4000000000", at, err)
 				}
 			}
 			for key, value := range c.data {
