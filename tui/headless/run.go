@@ -91,6 +91,8 @@ type LessonResult struct {
 
 	timedOut bool
 	run      int // its number among several runs of a scenario; 0 for a single one
+
+	measureLabels []string // the keys of Measures that people see, sorted
 }
 
 // Summary is the result of a run.
@@ -275,12 +277,7 @@ func (l *LessonResult) copyReport(ex kit.Exercise, rep kit.Report, typed map[str
 		}
 		l.Steps = append(l.Steps, s)
 	}
-	for _, m := range rep.Measures {
-		if l.Measures == nil {
-			l.Measures = map[string]string{}
-		}
-		l.Measures[m.Name.In(lang)] = m.Value
-	}
+	l.addLessonMeasures(ex, rep.Measures, lang)
 }
 
 func (s *StepResult) copyReport(rep kit.StepReport) {
