@@ -73,7 +73,8 @@ const (
 	ScenarioSettleTime      = 4 * time.Second
 )
 
-// Play types the lines at their times. It returns at the end, or at the first error of the lab.
+// Play types the lines at their times. It returns at the end, or at the first error of the lab. A fault that is late postpones
+// the lines after it, so that it lasts as long as written.
 //
 // An error from a node doesn't stop it: the node may have been killed on purpose. [Lab.Refusals], the lab's events and the log of its test
 // have each such line. If a line is malformed (see [IsMalformed]), Play returns [ErrMalformed] at the end.
@@ -161,8 +162,12 @@ func (s Scenario) PlayLines(ctx context.Context, l *Lab, judge func(Expectation)
 	}
 	typists := scenarioConns{}
 	var malformedErr error
+	delay := s.startDelay(l.sinceStart())
 	for i, t := range s.Lines {
-		if err := l.sleepUntil(ctx, t.At); err != nil {
+		if late := l.sinceStart() - t.At; t.IsFault() && late > delay+maxLateness { // otherwise its repair might follow at once
+			delay = late
+		}
+		if err := l.sleepUntil(ctx, t.At+delay); err != nil {
 			return err
 		}
 		var refused []Refusal
@@ -185,8 +190,22 @@ func (s Scenario) PlayLines(ctx context.Context, l *Lab, judge func(Expectation)
 			}
 		}
 	}
-	return cmp.Or(l.sleepUntil(ctx, s.End), malformedErr)
+	return cmp.Or(l.sleepUntil(ctx, s.End+delay), malformedErr)
 }
+
+// maxLateness is how late a fault may strike without postponing the lines after it.
+const maxLateness = 50 * time.Millisecond
+
+// startDelay returns how much later the lines are played if the lab has become ready only at the given time. A fault that strikes before the
+// load has written anything would test nothing.
+func (s Scenario) startDelay(ready time.Duration) time.Duration {
+	if len(s.Expectations()) > 0 && slices.ContainsFunc(s.Lines, func(t TypedLine) bool { return t.At > 0 && t.At < ready+maxLateness }) {
+		return ready
+	}
+	return 0
+}
+
+func (l *Lab) sinceStart() time.Duration { return l.Clock().Now().Sub(l.typedLines.labStartedAt) }
 
 // scenarioConns has one connection for each life of a node, so that MULTI and SELECT affect the lines after them.
 type scenarioConns map[nodeGeneration]*redis.Client
@@ -255,7 +274,7 @@ func isStreamingCommand(words []string) bool {
 
 // sleepUntil waits until the given time since the lab's start.
 func (l *Lab) sleepUntil(ctx context.Context, at time.Duration) error {
-	if left := at - l.Clock().Now().Sub(l.typedLines.labStartedAt); left > 0 {
+	if left := at - l.sinceStart(); left > 0 {
 		return l.Clock().Sleep(ctx, left)
 	}
 	return ctx.Err()

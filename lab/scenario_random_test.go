@@ -158,7 +158,7 @@ func (p *masterProbe) write(ctx context.Context, n *lab.Node, keys []string, int
 		return p.lab.Dial(ctx, lab.ClientEnd, n.Addr())
 	}, "")
 	defer conn.Close()
-	home := n.Addr()
+	home, wasSilent := n.Addr(), false
 	for i := 0; p.lab.Clock().Sleep(ctx, interval) == nil; i++ {
 		value := fmt.Sprint(n.ID(), "/", i)
 		var commands [][]string
@@ -172,11 +172,13 @@ func (p *masterProbe) write(ctx context.Context, n *lab.Node, keys []string, int
 		for k, r := range replies {
 			if r.Err() == nil {
 				p.acks[keys[k]] = append(p.acks[keys[k]], probeAck{n.ID(), value, time.Now(), n.Addr() != home})
-			} else if strings.HasPrefix(r.Err().Error(), "ASK ") { // the slot is served, but nothing was written
+			} else if code, _, _ := strings.Cut(r.Err().Error(), " "); code == "ASK" || code == "MISCONF" && wasSilent {
+				// The key is served elsewhere, or a node that has returned to a full disk has just taken its one write.
 				p.acks[keys[k]] = append(p.acks[keys[k]], probeAck{node: n.ID(), at: time.Now()})
 			}
 		}
 		p.mu.Unlock()
+		wasSilent = replies == nil
 	}
 }
 
@@ -297,7 +299,10 @@ func compareWithProbe(t *testing.T, l *lab.Lab, p *masterProbe, s lab.Scenario, 
 	}
 	v := judge("expect no lost writes")
 	tally["no lost writes: "+v.Outcome.String()]++
-	if v.OK && f.lostForSure > int(resolution/probeInterval) || v.Outcome == verdict.Failed && f.lostAnyhow == 0 {
+	isMissed := v.OK && f.lostForSure > int(resolution/probeInterval)
+	if isMissed && f.hadRivals && len(l.Sentinels()) > 0 { // of two failovers at once, a client hears of only one
+		tally["losses that only the probe had"]++
+	} else if isMissed || v.Outcome == verdict.Failed && f.lostAnyhow == 0 {
 		t.Errorf("%s: %s (%s), but the probe saw %+v", v.Line, v.Outcome, v.Seen, f)
 	}
 	for _, e := range l.Events() {

@@ -27,7 +27,6 @@ func verdictsOf(t *testing.T, seed uint64, text string) (all []lab.Verdict) {
 	inproc.Repeat(t, seed, func(t *testing.T, b *inproc.Backend) {
 		l := lab.Run(t, topology, b)
 		judge := func(e lab.Expectation) { all = append(all, l.Judge(t.Context(), e, l.CountWrites)) }
-		l.RestartTimeline()
 		err := errors.Join(l.Load(lab.LoadWrites, lab.ScenarioWritesPerSecond), s.PlayLines(t.Context(), l, judge))
 		if err := errors.Join(err, l.Clock().Sleep(t.Context(), lab.ScenarioSettleTime)); err != nil {
 			t.Fatal(err)
@@ -125,6 +124,8 @@ func TestPassMustBeEarned(t *testing.T) {
 		{"single\n1s reset\nexpect no lost writes", "passed"},
 		{"single\n1s pause node-1\n1.9s resume node-1\nexpect outage under 200ms", "failed: a request waited 0.9 s"},
 		{"cluster\n1s pause node-1\n1.04s resume node-1\nexpect outage under 20ms", "failed"},
+		{"single\n1s wait 5s\n2s pause node-1\n4s resume node-1\nexpect outage under 1s", "failed"},
+		{"one-to-one repl-diskless-sync-delay=5\n1s @node-1 FLUSHALL\nexpect no lost writes", "failed"},
 		{"cluster\nexpect outage under 20ms", "passed"},
 		{"single\n1s load writes 1\nexpect outage under 200ms", "not judged: .*apart"},
 		{"single\n1s load writes 0\n2s kill node-1\nexpect outage under 1s", "not judged: .*stopped"},

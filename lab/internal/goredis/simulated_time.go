@@ -125,26 +125,20 @@ func (d *SentinelDialer) find(ctx context.Context) (sentinel *redis.Client, addr
 	return sentinel, addr, err
 }
 
-// healthCheckInterval is how long go-redis lets a subscription be silent.
-const healthCheckInterval = 3 * time.Second
-
 // Watch follows the sentinel's announcements until ctx ends.
 func (d *SentinelDialer) Watch(ctx context.Context) {
-	for ctx.Err() == nil {
+	for ; ctx.Err() == nil; time.Sleep(ResubscribeDelay) {
 		sentinel, addr, err := d.find(ctx)
-		if err == nil {
-			d.closeAllExcept(addr)
-			sub := sentinel.Subscribe(ctx, "+switch-master")
-			for range 2 { // the confirmation, and an announcement
-				if err == nil {
-					_, err = sub.ReceiveTimeout(ctx, healthCheckInterval)
-				}
-			}
-			_, _ = sub.Close(), sentinel.Close() // the next round connects again
-		}
 		if err != nil {
-			time.Sleep(retryBackoff)
+			continue
 		}
+		d.closeAllExcept(addr)
+		Listen(ctx, sentinel, "+switch-master", func(payload string) {
+			if words := strings.Fields(payload); len(words) == 5 && words[0] == d.Name {
+				d.closeAllExcept(net.JoinHostPort(words[3], words[4]))
+			}
+		})
+		_ = sentinel.Close() // its connection has failed
 	}
 }
 
@@ -155,6 +149,29 @@ func (d *SentinelDialer) closeAllExcept(master string) {
 		if addr != master {
 			_ = conn.Close() // the client may have closed it
 			delete(d.addrs, conn)
+		}
+	}
+}
+
+// The times of PubSub.Channel: how long a subscription may be silent, and the pause before it subscribes again.
+const (
+	maxSilence       = 3 * time.Second
+	ResubscribeDelay = 100 * time.Millisecond
+)
+
+// Listen passes on a channel's messages until the connection fails or ctx ends. PubSub.Channel would do that with goroutines that wait
+// for each other's mutex.
+func Listen(ctx context.Context, c redis.UniversalClient, channel string, got func(payload string)) {
+	sub := c.Subscribe(ctx, channel)
+	defer sub.Close()
+	for wasPinged := false; ctx.Err() == nil; {
+		reply, err := sub.ReceiveTimeout(ctx, maxSilence)
+		if err != nil && (wasPinged || sub.Ping(ctx) != nil) {
+			return
+		}
+		wasPinged = err != nil
+		if m, ok := reply.(*redis.Message); ok {
+			got(m.Payload)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/lab/internal/goredis"
 	"redislab/lab/view"
 )
 
@@ -97,14 +98,17 @@ const channelName = "news"
 func startMessages(life context.Context, p *Generator, s Shard) func(context.Context, string) error {
 	sender := p.host.Client(s, false)
 	p.host.Go(func() {
-		last := 0
-		p.receive(life, p.host.Subscriber(s), func(m *redis.Message) {
-			n, _ := strconv.Atoi(m.Payload) // 0 for text that somebody else published
+		subscriber, last := p.host.Subscriber(s), 0
+		count := func(payload string) {
+			n, _ := strconv.Atoi(payload) // 0 for text that somebody else published
 			if last > 0 && n > last+1 {
 				p.updateWrongCount(func(wrong int) int { return wrong + n - last - 1 })
 			}
 			last = max(last, n)
-		})
+		}
+		for goesOn := true; goesOn; goesOn = p.host.Clock().Sleep(life, goredis.ResubscribeDelay) == nil {
+			goredis.Listen(life, subscriber, channelName, count)
+		}
 	})
 	sent := 1
 	return func(ctx context.Context, _ string) error {
@@ -113,30 +117,5 @@ func startMessages(life context.Context, p *Generator, s Shard) func(context.Con
 			sent++
 		}
 		return err
-	}
-}
-
-// The times of go-redis's PubSub.Channel: for how long a subscription may be silent, and the pause before it subscribes again.
-const (
-	maxSilence       = 3 * time.Second
-	resubscribeDelay = 100 * time.Millisecond
-)
-
-// receive passes on the channel's messages until life ends. PubSub.Channel would do that with goroutines that wait for each other's
-// mutex, which stops simulated time.
-func (p *Generator) receive(life context.Context, c redis.UniversalClient, got func(*redis.Message)) {
-	for goesOn := true; goesOn; goesOn = p.host.Clock().Sleep(life, resubscribeDelay) == nil {
-		sub := c.Subscribe(life, channelName)
-		for wasPinged := false; life.Err() == nil; {
-			reply, err := sub.ReceiveTimeout(life, maxSilence)
-			if err != nil && (wasPinged || sub.Ping(life) != nil) {
-				break
-			}
-			wasPinged = err != nil
-			if m, ok := reply.(*redis.Message); ok {
-				got(m)
-			}
-		}
-		_ = sub.Close() // its connection has failed
 	}
 }
