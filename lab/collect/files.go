@@ -81,6 +81,6 @@ func writeNew(name, text string) error {
 	if err != nil {
 		return err
 	}
-	f.Perm = 0o600
+	f.MakePrivate()
 	return f.WriteString(text)
 }

@@ -26,13 +26,11 @@ import (
 // ErrRefused is wrapped in the error for a file that a result must not replace.
 var ErrRefused = say.Errorf("won't replace", "不会覆盖")
 
-// File is a checked place for a result. The methods of a nil File do nothing.
+// File is a checked place for a result. Clearing or writing a nil File does nothing.
 type File struct {
-	// Perm is the mode to write with. Check takes it from the earlier result; 0 leaves it to the umask.
-	Perm fs.FileMode
-
-	name     string // as the user gave it
-	path     string // after symbolic links
+	perm     fs.FileMode // of the earlier result; 0 leaves the mode to the umask
+	name     string      // as the user gave it
+	path     string      // after symbolic links
 	kind     *regexp.Regexp
 	isStream bool     // a device, a pipe or an inherited descriptor, which is only appended to
 	standard *os.File // standard output or error, if name leads there
@@ -68,7 +66,7 @@ func Check(name string, kind *regexp.Regexp, inputs ...string) (*File, error) {
 	if f.isStream {
 		return f, nil
 	}
-	f.Perm = info.Mode().Perm()
+	f.perm = info.Mode().Perm()
 	_, err = f.checkContent()
 	return f, err
 }
@@ -121,6 +119,9 @@ func (f *File) checkContent() (isEmpty bool, err error) {
 	return false, say.Errorf("%w %s, which is not an earlier result of this command: name another place for the result, or remove the file",
 		"%w %s：它不是这条命令先前的结果，请为结果指定其他位置，或先删除该文件", ErrRefused, f.name)
 }
+
+// MakePrivate lets only the user read the new file.
+func (f *File) MakePrivate() { f.perm = 0o600 }
 
 // Clear removes an earlier result. It empties a file that can't be removed, such as one that is mounted into a container.
 func (f *File) Clear() error {
@@ -183,8 +184,8 @@ func (f *File) replace(text string) error {
 	if err != nil {
 		return err
 	}
-	if f.Perm != 0 {
-		_ = temp.Chmod(f.Perm) // some file systems have no permissions
+	if f.perm != 0 {
+		_ = temp.Chmod(f.perm) // some file systems have no permissions
 	}
 	if err = writeAndClose(temp, text); err == nil {
 		err = files.Rename(temp.Name(), f.path)
