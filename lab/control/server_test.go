@@ -181,7 +181,7 @@ func TestInfoDescribesTheLab(t *testing.T) {
 	a := serve(t, "sentinel:1,1 requirepass=p@ss tls=yes", control.Options{})
 	addr := func(id string) string { return a.lab.MustNode(id).Addr() }
 	want := map[string]string{
-		"REDISLAB_URL": a.url, "REDISLAB_SPEED": "1", "REDIS_URL": "rediss://:p%40ss@" + addr("node-1"), "REDIS_NODES": addr("node-1") + "," + addr("node-2"),
+		"REDISLAB_URL": a.url, "REDISLAB_SPEED": "1", "REDIS_URL": "rediss://default:p%40ss@" + addr("node-1"), "REDIS_NODES": addr("node-1") + "," + addr("node-2"),
 		"REDIS_SENTINELS": addr("sentinel-1"), "REDIS_MASTER_NAME": "mymaster", "REDIS_PASSWORD": "p@ss", "REDIS_CA_FILE": a.lab.Dir() + string(os.PathSeparator) + "ca.crt",
 	}
 	if got := decode[control.Info](t, a.request("GET", a.url, "")).Env; !reflect.DeepEqual(got, want) {

@@ -168,7 +168,8 @@ func (p *terminal) start(tmp string, args ...string) *exec.Cmd {
 
 func TestCommandKeepsTheTerminal(t *testing.T) {
 	testset.All.Only(t)
-	const script = `cd "$TMPDIR"; mkfifo never; (trap '' HUP; read x <>never) & trap 'n=$((n+1)); echo caught' INT
+	const script = `cd "$TMPDIR"; mkfifo never up; (trap '' HUP INT; echo >up; exec cat <>never) & read x <up
+		trap 'n=$((n+1)); echo caught' INT
 		read name </dev/tty; echo "hello $name $!."; until [ "$n" ]; do :; done; until read x; do :; done; echo "interrupts: $n."`
 	p := newTerminal(t)
 	cmd := p.start(t.TempDir(), "up", "single", "--", "sh", "-c", script)
