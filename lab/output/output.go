@@ -28,9 +28,9 @@ var ErrRefused = say.Errorf("won't replace", "不会覆盖")
 
 // File is a checked place for a result. Clearing or writing a nil File does nothing.
 type File struct {
-	perm     fs.FileMode // of the earlier result; 0 leaves the mode to the umask
-	name     string      // as the user gave it
-	path     string      // after symbolic links
+	perm     uint32 // of the earlier result; 0 leaves the mode to the umask
+	name     string // as the user gave it
+	path     string // after symbolic links
 	kind     *regexp.Regexp
 	isStream bool     // a device, a pipe or an inherited descriptor, which is only appended to
 	standard *os.File // standard output or error, if name leads there
@@ -66,7 +66,7 @@ func Check(name string, kind *regexp.Regexp, inputs ...string) (*File, error) {
 	if f.isStream {
 		return f, nil
 	}
-	f.perm = info.Mode().Perm()
+	f.perm = uint32(info.Mode().Perm())
 	_, err = f.checkContent()
 	return f, err
 }
@@ -185,7 +185,7 @@ func (f *File) replace(text string) error {
 		return err
 	}
 	if f.perm != 0 {
-		_ = temp.Chmod(f.perm) // some file systems have no permissions
+		_ = temp.Chmod(fs.FileMode(f.perm)) // some file systems have no permissions
 	}
 	if err = writeAndClose(temp, text); err == nil {
 		err = files.Rename(temp.Name(), f.path)
