@@ -18,7 +18,7 @@ type dataGroup struct {
 // dataGroups returns the topology's groups. The first is the one that its first sentinel watches, to which an endpoint leads.
 func (t Topology) dataGroups() (groups []dataGroup) {
 	for _, n := range t.Nodes {
-		if n.Sentinel || n.Cluster || n.Follows != "" {
+		if n.Sentinel || n.Cluster || slices.ContainsFunc(t.Nodes, func(o NodeSpec) bool { return o.ID == n.Follows }) {
 			continue
 		}
 		g := dataGroup{view.Group{Nodes: []string{n.ID}}, load.Shard{Name: n.ID}}
