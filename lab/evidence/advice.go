@@ -64,14 +64,20 @@ var adviceByKey = map[string]advice{
 		"请让 sentinel.conf 及其所在文件夹可写。在容器里请挂载文件夹，不要只挂载文件。"},
 
 	"cluster-no-majority": {"clusterwork/no-majority",
-		"Bring back enough masters, or repair the network. If their addresses have changed, send `CLUSTER MEET` with the new ones. If they are lost, send `CLUSTER FAILOVER TAKEOVER` to a replica of each.",
-		"请恢复足够多的主节点，或修复网络。如果它们的地址变了，请用新地址发送 `CLUSTER MEET`。如果它们无法恢复，请向各自的一个从节点发送 `CLUSTER FAILOVER TAKEOVER`。"},
+		secureReplicasEn + "If the masters still run, repair the network, or send `CLUSTER MEET` with their new addresses. " +
+			"If they are dead, first send `CLUSTER FAILOVER TAKEOVER` to each one's replica with the newest data, never to an empty one.",
+		secureReplicasZh + "如果主节点仍在运行，请修复网络，或用新地址发送 `CLUSTER MEET`。" +
+			"如果它们已停止，请先向各自数据最新的从节点发送 `CLUSTER FAILOVER TAKEOVER`，切勿发给空的从节点。"},
 	"cluster-no-replica": {"clusterwork/coverage",
-		"Restart the master or one of its replicas. Give every master a replica on another host, without cluster-replica-no-failover.",
-		"请重启该主节点或它的从节点。每个主节点都应在另一台主机上有从节点，且不设置 cluster-replica-no-failover。"},
+		"Copy the data files of the master and its replicas, then restart the node with the newest data: an empty master erases its replicas. " +
+			"Give every master a replica on another host, without cluster-replica-no-failover.",
+		"请先备份该主节点及其从节点的数据文件，再重启数据最新的节点：空的主节点会清空它的从节点。" +
+			"每个主节点都应在另一台主机上有从节点，且不设置 cluster-replica-no-failover。"},
 	"cluster-old-data": {"clusterwork/old-data",
-		"Restart the master, or accept the old data and send `CLUSTER FAILOVER FORCE` to the replica. cluster-replica-validity-factor 0 turns this rule off.",
-		"请重启主节点，或者接受旧数据，向从节点发送 `CLUSTER FAILOVER FORCE`。把 cluster-replica-validity-factor 设为 0 可以关闭这条规则。"},
+		secureReplicasEn + "A replica that has never synced is empty: don't promote it, but bring the master back with its files. " +
+			"Send `CLUSTER FAILOVER FORCE` only to a replica with the best copy, since that erases all that only the master has.",
+		secureReplicasZh + "从未同步过的从节点是空的：不要提升它，而应带着数据文件恢复主节点。" +
+			"只向数据最完整的从节点发送 `CLUSTER FAILOVER FORCE`，因为这会抹掉仅存于主节点的数据。"},
 	"cluster-election": {"trouble/deaf",
 		"Look for \"Failover auth denied\" in the masters' logs, and check that the replica reaches their bus ports.",
 		"请在各主节点的日志里查找 \"Failover auth denied\"，并确认从节点能连上它们的总线端口。"},
@@ -245,3 +251,11 @@ func listOf(names []string) Text {
 	}
 	return Text{strings.Join(names, ", "), strings.Join(names, "、")}
 }
+
+// The first step before a master is restarted or replaced, either of which can erase the only copy of the data.
+const (
+	secureReplicasEn = "Don't restart a master yet: without an append-only file, it returns empty or with an old snapshot, and its replicas copy that. " +
+		"Copy all data files, ask each replica for `DBSIZE`, and back up those with keys by `SAVE` and another copy. "
+	secureReplicasZh = "先不要重启主节点：没有 AOF 时，它重启后是空的或只有旧快照，从节点也会随之丢失数据。" +
+		"请先复制所有数据文件，再用 `DBSIZE` 查看每个从节点，对有数据的从节点执行 `SAVE` 并再复制一份。"
+)
