@@ -104,5 +104,8 @@ func (n *Node) nextCannedAnswer(client, command string, hasKey func(pattern stri
 	if hasKey == nil {
 		hasKey = func(string) bool { return (*n.lab.commandsWithKeys.Load())[command] } // prepareLostReply has stored them
 	}
+	if command == "lrange" && slices.ContainsFunc(n.lab.Ledger().loadKeys(), hasKey) { // a load's check would use the fault up unseen
+		return Answer{}
+	}
 	return n.lab.cannedAnswers.TakeMatching(n.spec.ID, command, hasKey)
 }

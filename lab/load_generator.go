@@ -143,10 +143,12 @@ func (h loadHost) Client(s load.Shard, reads bool) (c redis.UniversalClient) {
 		})
 	case groups[i].Name != "":
 		c = h.sentinelClient(groups[i], reads)
-	case reads:
-		c = o.Client(l.Node(groups[i].Nodes[len(groups[i].Nodes)-1]))
 	default:
-		c = o.Client(l.Node(groups[i].Nodes[0]))
+		nodes := groups[i].Nodes
+		if reads {
+			slices.Reverse(nodes)
+		}
+		c = o.Client(l.Node(nodes[0]), func(options *redis.Options) { options.PoolSize = simPoolSize }) // see sentinelClient
 	}
 	context.AfterFunc(h.life, func() { _ = c.Close() }) // the lab may have closed it
 	return c

@@ -3,6 +3,7 @@ package lab
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"redislab/lab/internal/load"
@@ -94,4 +95,11 @@ func (h loadHost) WatchSlots() func(context.Context) []view.SlotOwner {
 		}
 		return v.SlotOwners()
 	}
+}
+
+// loadKeys returns the keys that a load has written.
+func (g *Ledger) loadKeys() []string {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(g.keyOrder), func(key string) bool { return !strings.HasPrefix(key, load.KeyPrefix) })
 }

@@ -61,7 +61,7 @@ func TestPlayJudgesExpectations(t *testing.T) {
 		{"failover after the end", "sentinel down-after-milliseconds=6000\n1s kill master\nexpect outage under 10s", nil},
 		{"two masters", "one-to-one\n1s @node-2 REPLICAOF NO ONE\nexpect no lost writes", []string{"2 masters"}},
 		{"split, not yet replaced", "sentinel" + split + "expect no lost writes\nexpect lost writes\nexpect master node-1",
-			[]string{`0 of \d+ .* can still lose \d\d more`, "^expect lost writes"}},
+			[]string{`0 of \d+ .* can still lose \d\d more`, "^expect lost writes", "about to replace node-1"}},
 		{"split, replaced, not healed", "sentinel down-after-milliseconds=1000" + split + "expect no lost writes\nexpect lost writes\nexpect master node-1",
 			[]string{`no lost writes: \d\d of \d+ acknowledged writes lost$`, "node-1 still acts as one"}},
 		{"cluster", "cluster cluster-node-timeout=1000\n1s isolate node-1 bus\n1s isolate node-1 replication\n1.5s expect no lost writes\n" +

@@ -11,6 +11,7 @@ import (
 
 	"redislab/lab/internal/expect"
 	"redislab/lab/internal/orchestrate"
+	"redislab/lab/netfault"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 	"redislab/lab/view"
@@ -86,14 +87,43 @@ func (l *Lab) checkPlayedOut(ctx context.Context, rule expect.Rule) error {
 		return say.Errorf("the rolling update has yet to replace %s; add a wait-ready line, or a later end",
 			"滚动更新还没有替换 %s；请加一行 wait-ready，或推迟 end", strings.Join(left, ", "))
 	}
-	if names := l.clientNames.neverConnected(); len(names) > 0 {
-		return say.Errorf("a fault names %s, which never connected", "故障针对的 %s 从未连接过", strings.Join(names, ", "))
+	if err := l.CheckFaultsStruck(); err != nil {
+		return err
 	}
-	if slices.Contains([]expect.Subject{expect.Master, expect.Role, expect.State, expect.Restarts}, rule.Subject) { // about this moment
+	if rule.Subject == expect.State || rule.Subject == expect.Restarts { // a failover changes neither
 		return nil
 	}
 	if master := l.viewToJudge(ctx).FailoverDue(); master != "" {
 		return say.Errorf("a failover may be about to replace %s; let the scenario run longer", "故障转移可能即将替换 %s；请让场景运行得更久", master)
+	}
+	return nil
+}
+
+// CheckFaultsStruck returns an error if the lab has accepted a fault that touched nothing, such as a cut of links that don't exist.
+func (l *Lab) CheckFaultsStruck() error {
+	if names := l.clientNames.neverConnected(); len(names) > 0 {
+		return say.Errorf("a fault names %s, which never connected", "故障针对的 %s 从未连接过", strings.Join(names, ", "))
+	}
+	replies := l.cannedAnswers.Given()
+	for _, t := range l.Scenario().Lines {
+		words := strings.Fields(t.Line)
+		if t.Node != "" || len(words) < 2 {
+			continue
+		}
+		fault, _ := netfault.ParseRule(t.Line) // other lines have no class
+		switch {
+		case words[0] == "lose-reply":
+			replies--
+		case words[0] == "isolate" && len(words) == 3:
+			fault.Class = Class(words[2])
+		}
+		hasClient := netfault.IsClient(fault.From) || netfault.IsClient(fault.To)
+		switch c := fault.Class; {
+		case replies < 0:
+			return say.Errorf("no client sent the command that a lose-reply line waits for", "没有客户端发送 lose-reply 所等待的命令")
+		case c == BusLink && !l.Topology().isCluster(), c == SentinelLink && len(l.Sentinels()) == 0, hasClient && c != "" && c != ClientLink:
+			return say.Errorf("%q names links that don't exist; leave out %s", "%q 指定的链路不存在；请去掉 %s", t.Line, c)
+		}
 	}
 	return nil
 }

@@ -50,7 +50,8 @@ var rules = sync.OnceValue(func() (all []rule) {
 		{`-[\w-]*` + name + ` .+`, `(?:--pass|--[\w-]*` + name + `) +(` + word + `)`},
 		{`(?:redis|valkey)-(?:cli|benchmark)\b.+`, ` +-a +(` + word + `)`},
 		{`(?:(?:config|sentinel|@\S+ +\S+) +set +|sentinel +\w+-pass +|>>> '|args beginning with: ).+`, setting},
-		{`"\w[^"\n]*"`, `(?:requirepass|masterauth|primaryauth) +([^\s"\\]+)`}, // a quoted line that lacks its =
+		{`"\w[^"\n]*"`, `(?:requirepass|masterauth|primaryauth) +([^\s"\\]+)`},   // a quoted line that lacks its =
+		{`\bconfig +set +.+`, ` +(?:requ\S*|\w*(?:pas+|auth?)) +(` + word + `)`}, // also a mistyped name
 		{command + `auth +.+`, `\bauth +(` + word + `)(?: +(` + word + `))?`},
 		{`\bhello +\d.+`, `\bauth +(?:` + word + ` +)?(` + word + `)`},
 		{`\bmigrate +.+`, `\b(?:auth|auth2 +` + word + `) +(` + word + `)`},

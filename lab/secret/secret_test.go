@@ -18,7 +18,7 @@ func TestPasswordsAreFoundByTheirPlace(t *testing.T) {
 		"redis-cli -p 1 -a PW ping", "2s @node-1 AUTH PW", "node-1> auth PW: refused", "HELLO 3 AUTH ann PW SETNAME x",
 		"config\tset maxmemory 1 masterauth PW requirepass PW", "@node-1 CONFG SET masterauth PW", "ACL SETUSER ann on >PW ~* <PW",
 		"SENTINEL SET shop auth-pass PW quorum 2", "SENTINEL CONFIG SET sentinel-pass PW", "sentinel auth-pass shop PW",
-		`MIGRATE h 1 "" 0 5 AUTH PW KEYS a`, "MIGRATE h 1 k 0 5 AUTH2 ann PW", `"single requirepass PW" is wrong`,
+		`MIGRATE h 1 "" 0 5 AUTH PW KEYS a`, "MIGRATE h 1 k 0 5 AUTH2 ann PW", `"single requirepass PW" is wrong`, "CONFIG SET requirepas PW",
 	} {
 		for _, password := range []string{"sesame", "S3$a@me", "芝麻"} {
 			text, want := strings.ReplaceAll(form, "PW", password), strings.ReplaceAll(form, "PW", Hidden)

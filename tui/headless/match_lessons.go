@@ -91,6 +91,9 @@ func unknownNameError(chapters []kit.Chapter, w string) error {
 			names = append(names, n.id)
 		}
 	}
+	if strings.Contains(w, ".") {
+		return fmt.Errorf("no scenario file %q; check its path", w)
+	}
 	if len(names) == 0 {
 		return fmt.Errorf("unknown lesson %q; redislab list shows them all", w)
 	}

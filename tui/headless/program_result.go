@@ -42,7 +42,7 @@ func (l *LessonResult) addProgram(s play.Script, res play.Result, lang kit.Lang)
 	case !slices.ContainsFunc(res.Played, lab.TypedLine.IsFault):
 		l.doubt(say.Sprintf(lang, "no fault struck while %s ran; add a line such as \"2s kill master\"",
 			"%s 运行期间没有发生故障；请加一行，例如 \"2s kill master\"", name))
-	case p.Idle && (res.Writes == nil || res.Writes.Acknowledged == 0):
+	case p.Idle && (res.Writes == nil || res.Writes.Acknowledged == 0 || res.Load.Wrong > 0):
 		l.doubt(say.Sprintf(lang, "%s didn't use Redis after the first fault; keep it working, or let the fault strike earlier",
 			"第一个故障之后 %s 没有再使用 Redis；请让它持续工作，或把故障提前", name))
 	}

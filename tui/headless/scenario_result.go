@@ -3,6 +3,7 @@ package headless
 import (
 	"maps"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"redislab/exercises/kit"
@@ -70,7 +71,7 @@ func (s *scenarioRun) options(o Options) Options {
 // addTo adds the scenario's figures to its result, a check for each expectation, and the verdict.
 func (s *scenarioRun) addTo(l *LessonResult, o Options) {
 	res := *s.result.Load()
-	l.File = s.File
+	l.File, l.Error = s.File, strings.Replace(l.Error, l.ID+": step "+l.Steps[0].Name+": ", "", 1) // a scenario has no steps
 	if o.Repeat != nil {
 		l.Seed = o.Seed + uint64(s.number)
 	}
@@ -94,6 +95,9 @@ func (s *scenarioRun) addTo(l *LessonResult, o Options) {
 		if r.IsFault() && !r.Struck {
 			l.doubt(say.Sprintf(o.Lang, "the fault in line %d was refused, so it wasn't tested", "第 %d 行的故障被拒绝，因此没有测试到", r.Number))
 		}
+	}
+	if res.Missed != nil {
+		l.doubt(say.In(o.Lang, res.Missed))
 	}
 	if l.checkedNothing() {
 		l.doubt(say.Sprintf(o.Lang, "nothing was checked: add a line such as \"expect no lost writes\" or \"expect outage under 10s\" to %s",

@@ -13,6 +13,7 @@ import (
 type Table struct {
 	mu    sync.Mutex
 	rules []nodeAnswer
+	given int
 }
 
 type nodeAnswer struct {
@@ -31,6 +32,13 @@ func (s *Table) Unused() (list []string) {
 		}
 	}
 	return list
+}
+
+// Given returns how many wrong answers were ever given.
+func (s *Table) Given() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.given
 }
 
 func (s *Table) Add(node string, a backend.Answer) {
@@ -66,6 +74,7 @@ func (s *Table) TakeMatching(node, command string, hasKey func(pattern string) b
 		}
 		found := r.Answer
 		r.wasUsed = true
+		s.given++
 		switch r.Times {
 		case 0: // until Heal
 		case 1:

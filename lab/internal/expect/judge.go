@@ -172,7 +172,8 @@ type NodeLog struct {
 
 var (
 	sentinelEventPattern = regexp.MustCompile(`^(\+[a-z]|-(sdown|odown|tilt|failover-abort))`)
-	wildcardPattern      = regexp.MustCompile(`\w\*|\*\w|\.[*+]|[|\\]|^\^|\$$|^/.*/$`)
+	wildcardPattern      = regexp.MustCompile(`\w\*|\*\w|\.[*+]|[|\\]|^\^|\$$|^/.*/$| or [+-]`)
+	nodeIDPattern        = regexp.MustCompile(`(^| )(node|sentinel)-\d+( |$)`)
 )
 
 // JudgeLog judges a rule about logs. Case and the width of spaces don't matter.
@@ -195,6 +196,9 @@ func (r Rule) JudgeLog(logs []NodeLog) (verdict.Verdict, say.Text) {
 		return verdict.NotJudged, say.Textf("the log of %s is empty; check logfile and loglevel", "%s 的日志为空；请检查 logfile 和 loglevel", logs[empty].Node)
 	case wildcardPattern.MatchString(r.text):
 		return verdict.NotJudged, say.Textf("the text is not a pattern; write the words as they are logged", "文本不支持通配符；请照日志原样书写")
+	case nodeIDPattern.MatchString(r.text):
+		return verdict.NotJudged, say.Textf("a log names a node by its address; write {host:NODE} and {port:NODE}",
+			"日志用地址来指代节点；请写 {host:NODE} 和 {port:NODE}")
 	case sentinelEventPattern.MatchString(r.text) && !slices.ContainsFunc(logs, func(log NodeLog) bool { return log.IsSentinel }):
 		return verdict.NotJudged, say.Textf("only a sentinel logs that; name one, or any", "只有哨兵会记录这样的日志；请指定哨兵，或写 any")
 	}

@@ -17,13 +17,16 @@ type Shard struct {
 	Slots []view.Slots // empty outside of a cluster
 }
 
+// KeyPrefix begins each key of a generator.
+const KeyPrefix = "visits:"
+
 // Key returns the key that a generator uses in the shard.
 func (s Shard) Key() string {
 	if len(s.Slots) == 0 {
-		return "visits:" + cmp.Or(s.Name, "1")
+		return KeyPrefix + cmp.Or(s.Name, "1")
 	}
 	for i := 1; ; i++ {
-		if key := fmt.Sprint("visits:", i); view.HasSlot(s.Slots, view.SlotOf(key)) {
+		if key := fmt.Sprint(KeyPrefix, i); view.HasSlot(s.Slots, view.SlotOf(key)) {
 			return key
 		}
 	}
