@@ -102,7 +102,8 @@ func (n *Node) nextCannedAnswer(client, command string, hasKey func(pattern stri
 		return Answer{}
 	}
 	if hasKey == nil {
-		hasKey = func(string) bool { return (*n.lab.commandsWithKeys.Load())[command] } // prepareLostReply has stored them
+		known := n.lab.commandsWithKeys.Load() // nil until prepareLostReply has stored them
+		hasKey = func(string) bool { return known != nil && (*known)[command] }
 	}
 	if command == "lrange" && slices.ContainsFunc(n.lab.Ledger().loadKeys(), hasKey) { // a load's check would use the fault up unseen
 		return Answer{}

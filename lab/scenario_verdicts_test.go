@@ -13,7 +13,9 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/proc"
 	"redislab/lab/verdict"
+	"redislab/node/testset"
 )
 
 // verdictsOf plays a scenario with a seed, and returns a verdict for each expectation.
@@ -182,5 +184,17 @@ func TestSeededScenariosRepeat(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// The load reads its writes back every two seconds, and a real server's proxy sees only the names of commands.
+func TestLostReplyReachesTheWriterOnRealRedis(t *testing.T) {
+	b, err := proc.RedisAt(testset.Peer(t, "redis-server"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := lab.ParseScenario("topology single\n4s lose-reply node-1\nexpect closed errors")
+	if err := errors.Join(err, s.Play(t.Context(), lab.Run(t, lab.Single(), b))); err != nil {
+		t.Error(err)
 	}
 }
