@@ -147,7 +147,7 @@ func (n *Node) runClusterOutput(out cluster.Output) {
 	case cluster.Close:
 		c.links.Close(out.Conn)
 	case cluster.Follow:
-		n.replicationStep(repl.Follow{Host: out.IP, Port: out.Port})
+		n.replicationStep(repl.Follow{Host: out.IP, Port: out.Port, DropHistory: out.DropHistory})
 	case cluster.Promote:
 		n.replicationStep(repl.Unfollow{})
 	case cluster.SlotsMoved:

@@ -90,7 +90,7 @@ func (m *Machine) cmdReplicate(a *replyBuilder, args []string) {
 		a.OK()
 	default:
 		if n != m.me.master {
-			m.cancelMigrations()
+			m.dropHistory()
 			m.replicate(n)
 			if !m.version.Behaves(valkey9BusSince) { // which has done so
 				m.broadcastPong()

@@ -42,6 +42,7 @@ type Machine struct {
 	election       election
 	manualFailover manualFailover
 	masterAddr     address // the master that the node was told to replicate
+	dropsHistory   bool    // we have changed shards, and the node still has the old shard's offset
 	chainedSince   int64   // since when our master has been a replica itself
 
 	pending   pendingWork
@@ -221,6 +222,7 @@ func (m *Machine) endStep() {
 func (m *Machine) Drain() []Output {
 	out := m.outputs
 	m.outputs = nil
+	m.dropsHistory = m.dropsHistory && m.me.isReplica() && m.masterAddr == address{} // until the node gets its Follow
 	if m.pending.saveConfig {
 		state := m.State()
 		out = slices.Insert(out, 0, Output(Save{Text: state.Text(), Sync: m.pending.syncConfig}))

@@ -31,8 +31,9 @@ type Close struct{ Conn ConnID }
 
 // Follow asks the node to replicate another one.
 type Follow struct {
-	IP   string
-	Port int
+	IP          string
+	Port        int
+	DropHistory bool // the node's offset belongs to another shard
 }
 
 // Promote asks the node to be a master from now on, with the data it has.

@@ -242,6 +242,9 @@ func (m *Machine) updateRole(n *node, p *bus.Packet) {
 	}
 	if master := m.byID[masterID]; master != nil && n.master != master {
 		m.logValkeyOnly("Node %s is now a replica of node %s", m.nodeLogName(n), m.labelWithShard(master))
+		if n == m.me.master && master.shardID != n.shardID { // follow takes us along to the new shard
+			m.dropHistory()
+		}
 		n.follow(master)
 		m.scheduleSave(false)
 		if m.version.Behaves(replicatedMovesSince) {

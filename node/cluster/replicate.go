@@ -13,14 +13,20 @@ type address struct {
 
 // replicate makes us a replica of a master.
 func (m *Machine) replicate(master *node) {
+	if master.shardID != m.me.shardID {
+		m.dropHistory()
+	}
 	m.emitFollow(master)
 	m.becomeReplica(master)
 }
 
+// dropHistory must be called before we follow a master with unrelated data. Our old offset could rank us ahead of its other replicas.
+func (m *Machine) dropHistory() { m.dropsHistory = m.version.Behaves(dropHistorySince) }
+
 // becomeReplica is replicate without telling the node.
 func (m *Machine) becomeReplica(master *node) {
 	// After a failover, the shard continues its slot migrations.
-	if !m.tracksOpenSlots() || master.shardID != m.me.shardID {
+	if !m.tracksOpenSlots() || m.dropsHistory || master.shardID != m.me.shardID {
 		m.cancelMigrations()
 	}
 	if m.me.master != nil && m.me.master != master && m.version.Behaves(leaveChannelsSince) {
@@ -80,7 +86,7 @@ func (m *Machine) leaveReplicaChain() bool {
 // emitFollow tells the node which master to replicate.
 func (m *Machine) emitFollow(master *node) {
 	m.masterAddr = address{master.ip, master.port}
-	m.emit(Follow{IP: master.ip, Port: master.port})
+	m.emit(Follow{IP: master.ip, Port: master.port, DropHistory: m.dropsHistory})
 }
 
 // replicaMigrationDelay is how long a master must be without a replica before another one migrates to it, in milliseconds. After a failover, its own

@@ -10,6 +10,9 @@ func (m *Machine) newPacket(kind bus.Type) *bus.Packet {
 	owner := me
 	p := &bus.Packet{Type: kind, Sender: me.id, IP: m.options.AnnounceIP, Port: uint16(me.port), PlainPort: uint16(me.otherPort), BusPort: uint16(me.busPort),
 		Flags: me.flags, Down: m.health.down, CurrentEpoch: m.currentEpoch, Offset: m.data.Offset()}
+	if m.dropsHistory {
+		p.Offset = 0
+	}
 	if m.version.Offers(valkeyBusSince) {
 		p.Flags |= bus.ReadsLight
 	}

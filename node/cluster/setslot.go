@@ -183,6 +183,7 @@ func (m *Machine) followAfterLastSlot(to *node) {
 	m.logRoutine("%s Reconfiguring myself as a replica of %s",
 		byVersion(m, valkeyLogsSince, "Lost my last slot during slot migration.", "Configuration change detected."), m.labelWithShard(to))
 	m.emitEvent(event.ClusterFollow, "node", to.id)
+	m.dropHistory()
 	if m.me.isMaster() {
 		m.replicate(to)
 		return

@@ -22,6 +22,7 @@ const (
 	votersOnlySince       = version.Valkey80                   // only masters with slots report failures
 	uniqueRanksSince      = version.Valkey80                   // replicas with the same offset have different ranks
 	sortedReplicasSince   = version.Valkey80                   // all nodes list a master's replicas in the same order
+	dropHistorySince      = version.Valkey80                   // a node that joins another shard has offset 0 until it has synced
 	leaveChannelsSince    = version.Redis74 | version.Valkey80 // a replica with a new master ends the subscriptions to the old one's shard channels
 	askForExtensionsSince = version.Redis88 | version.Valkey80 // extensions go only to nodes that have set ExtData
 	crossSlotFirstSince   = version.Redis88 | version.Valkey91 // CROSSSLOT comes before a slot without an owner

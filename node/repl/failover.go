@@ -77,7 +77,7 @@ func (f *Follower) checkFailover() {
 func (f *Follower) handOver(target Address) {
 	f.failover.state, f.failover.target = FailoverRunning, target
 	f.failoverEvent()
-	f.follow(target, false)
+	f.follow(target, true)
 }
 
 // abortFailover ends the failover; the node is a normal master again.

@@ -140,7 +140,10 @@ func (f *Follower) Step(now time.Time, in Input) {
 	f.now = now.UnixMilli()
 	switch in := in.(type) {
 	case Follow:
-		f.follow(Address{in.Host, in.Port}, in.Starting)
+		if in.DropHistory && (f.Connected() || !f.HasMaster()) {
+			f.canPsync = false
+		}
+		f.follow(Address{in.Host, in.Port}, !in.Starting && !in.DropHistory)
 	case Configured:
 		f.master, f.state = Address(in), LinkDue
 	case Unfollow:
@@ -218,12 +221,12 @@ func (f *Follower) logRoutine(format string, args ...any) {
 func (f *Follower) emitEvent(kind string, fields ...string) { f.emit(Event{kind, fields}) }
 
 // follow makes the node a replica of master.
-func (f *Follower) follow(master Address, starting bool) {
+func (f *Follower) follow(master Address, offerOwnHistory bool) {
 	wasMaster := !f.HasMaster()
 	f.closeLink()
 	f.master, f.state = master, LinkDue
 	f.emit(RoleChanged{})
-	if wasMaster && !starting {
+	if wasMaster && offerOwnHistory {
 		f.canPsync = true // the node's own history may be a prefix of the new master's
 		f.log("Before turning into a replica, using my own master parameters to synthesize a cached master: I may be able to synchronize with the new master with just a partial transfer.")
 	}

@@ -11,6 +11,8 @@ type Follow struct {
 	Port int
 	// Starting is set when the node starts as a replica. It then has no history to offer but one that it has Recovered.
 	Starting bool
+	// DropHistory is set when the master has unrelated data. As in Valkey, a replica whose link is down keeps its history anyway.
+	DropHistory bool
 }
 
 // Unfollow makes a replica a master, which continues its history under a new ID.
