@@ -115,9 +115,14 @@ func (n *Node) sendAck() {
 	c.markHasOutput()
 }
 
-// onMasterLinkLost forgets the master's client when that goes away by itself, without closeMasterLink.
+// onMasterLinkLost forgets the master's client when that goes away by itself, without closeMasterLink. It tells the machine at once:
+// the data's age counts from now, and the link's goroutine can't report anything while the node is busy.
 func (n *Node) onMasterLinkLost(c *client) {
-	if n.replica.masterClient == c {
-		n.replica.masterClient = nil
+	if n.replica.masterClient != c {
+		return
+	}
+	n.replica.masterClient = nil
+	if n.replica.link != nil { // a copy of a replica has no link of its own
+		n.replicationStep(repl.LinkDown{Reason: "the connection was closed"})
 	}
 }
