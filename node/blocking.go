@@ -6,6 +6,8 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/host"
+	"redislab/node/repl"
+	"redislab/node/version"
 )
 
 // blockState is what a client waits for. Exactly one of the groups of fields is in use.
@@ -251,18 +253,38 @@ func (n *Node) markAllKeysReady(db int) {
 	}
 }
 
-// unblockAll ends the waits with an error and closes the connections, because the node became a replica.
-func (n *Node) unblockAll(text string) {
-	for _, c := range n.clients {
-		if c.block == nil || c.block.waitsForUnpause || c.block.waitsForShutdown {
-			continue
-		}
-		n.recordUnblockedCall(c, c.block, true)
-		n.unblock(c)
-		mark := c.beginReply()
-		c.w.Error(text)
-		c.flags |= flagCloseAfterReply
-		c.afterReply(mark)
-		n.unblockedClients = append(n.unblockedClients, c)
+// redirectBlockedSince is the release that redirects blocked clients when the node gets a new master, and lets READONLY readers wait on.
+const redirectBlockedSince = version.Valkey90
+
+// unblockForNewMaster ends the waits that can't go on, because the node has become a replica or has another master.
+func (n *Node) unblockForNewMaster() {
+	redirects := n.version.Behaves(redirectBlockedSince)
+	if redirects && n.cluster != nil {
+		n.redirectBlockedClients()
+		return
 	}
+	if redirects && n.replica.FailoverState() == repl.FailoverRunning {
+		return // the target may still refuse
+	}
+	for _, c := range n.clients {
+		switch b := c.block; {
+		case b == nil || b.waitsForUnpause || b.waitsForShutdown:
+		case redirects && c.hasFlag(flagReadOnly) && (b.waitsForAcks || b.keyWait != nil && b.spec.Flags&command.Write == 0):
+		case redirects && c.hasFlag(flagCapaRedirect) && b.keyWait != nil:
+			n.unblockWithError(c, n.redirectError())
+		default:
+			c.flags |= flagCloseAfterReply
+			n.unblockWithError(c, command.ErrUnblockedRole)
+		}
+	}
+}
+
+// unblockWithError ends a client's wait with an error reply.
+func (n *Node) unblockWithError(c *client, text string) {
+	n.recordUnblockedCall(c, c.block, true)
+	n.unblock(c)
+	mark := c.beginReply()
+	c.w.Error(text)
+	c.afterReply(mark)
+	n.unblockedClients = append(n.unblockedClients, c)
 }

@@ -42,7 +42,11 @@ func (n *Node) redirectToMaster(c *client, spec *command.Spec, argv [][]byte) (w
 		return true
 	}
 	n.cmdStats[spec.ID].rejected++
-	master := n.replica.View().Master
-	c.replyRedirect(spec, fmt.Sprintf(command.ErrRedirectF, master.Host, master.Port))
+	c.replyRedirect(spec, n.redirectError())
 	return false
+}
+
+func (n *Node) redirectError() string {
+	master := n.replica.View().Master
+	return fmt.Sprintf(command.ErrRedirectF, master.Host, master.Port)
 }

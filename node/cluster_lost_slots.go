@@ -32,15 +32,9 @@ func (n *Node) redirectBlockedClients() {
 			Slot: slot.Of([]byte(c.block.keyWait.Keys[0])), Keys: 1, Blocked: true, Plain: c.isPlaintext(), IPv6: c.isIPv6(),
 			Write: spec.Flags&command.Write != 0, ReadOnly: c.hasFlag(flagReadOnly) && spec.Flags&command.Write == 0,
 		})
-		if text == "" {
-			continue
+		if text != "" {
+			n.unblockWithError(c, text)
 		}
-		n.recordUnblockedCall(c, c.block, true)
-		n.unblock(c)
-		mark := c.beginReply()
-		c.w.Error(text)
-		c.afterReply(mark)
-		n.unblockedClients = append(n.unblockedClients, c)
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"redislab/node/command"
 	"redislab/node/event"
 	"redislab/node/files"
 	"redislab/node/persist"
@@ -122,6 +121,9 @@ func (n *Node) runReplicationOutput(out repl.Output) {
 	case repl.PauseWrites:
 		n.pause.forFailover = true
 	case repl.ResumeWrites:
+		if n.isReplica() && n.version.Behaves(redirectBlockedSince) { // the failover has succeeded
+			n.unblockForNewMaster()
+		}
 		n.endFailoverPause()
 	case repl.Log:
 		if out.Warning {
@@ -140,7 +142,7 @@ func (n *Node) onRoleChanged() {
 	if n.isReplica() {
 		n.host.SetLogRole('S')
 		if n.cronsStarted {
-			n.unblockAll(command.ErrUnblockedRole)
+			n.unblockForNewMaster()
 		}
 		if n.lastPropagatedDB >= 0 {
 			f.streamDB = n.lastPropagatedDB // the new master may continue our own stream
