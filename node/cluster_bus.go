@@ -18,16 +18,31 @@ const busPortOffset = 10000
 
 const maxPort = 65535
 
+// configuredBusPort returns the bus port according to the directives. anyPort is true if the node may take another one.
+func (n *Node) configuredBusPort() (port int, anyPort bool) {
+	if port := n.directives.Int("cluster-port"); port != 0 {
+		return int(port), false
+	}
+	if n.directives.Bool("tls-cluster") {
+		return int(n.directives.Int("tls-port")) + busPortOffset, n.cfg.AnyPort
+	}
+	return n.plaintextPort() + busPortOffset, n.cfg.AnyPort
+}
+
+// announcePorts tells the cluster the ports after CONFIG SET. As on the real servers, the announced bus port moves with the port for
+// clients unless cluster-port is set, although the bus keeps listening on the old one.
+func (n *Node) announcePorts() {
+	busPort, anyPort := n.configuredBusPort()
+	if anyPort || busPort > maxPort {
+		busPort = 0
+	}
+	n.cluster.machine.SetPorts(n.plaintextPort(), int(n.directives.Int("tls-port")), busPort)
+	n.runClusterOutputs()
+}
+
 // openBus listens on the bus port and returns it.
 func (n *Node) openBus() (int, error) {
-	port := int(n.directives.Int("cluster-port"))
-	anyPort := port == 0 && n.cfg.AnyPort
-	if port == 0 {
-		port = n.plaintextPort() + busPortOffset
-		if n.directives.Bool("tls-cluster") {
-			port = int(n.directives.Int("tls-port")) + busPortOffset
-		}
-	}
+	port, anyPort := n.configuredBusPort()
 	if port > maxPort && !anyPort {
 		return 0, fmt.Errorf("%[1]s port number too high. Cluster communication port is 10,000 port numbers higher than your %[1]s port. "+
 			"Your %[1]s port number must be 55535 or less.", n.version.Product())

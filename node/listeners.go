@@ -119,6 +119,9 @@ func (n *Node) rebindListeners(directive, failure string) error {
 		}
 		return &config.ArgError{Name: directive, Reason: failure}
 	}
+	if n.cluster != nil {
+		n.announcePorts()
+	}
 	return nil
 }
 

@@ -124,8 +124,10 @@ func (m *Machine) SetOptions(o Options) {
 	if m.me.announcedNames != named && m.version.Behaves(auxFieldsSince) {
 		m.scheduleSave(false)
 	}
-	m.me.port, m.me.otherPort = m.announcedPorts()
-	m.me.busPort = cmp.Or(o.AnnounceBusPort, m.cfg.BusPort)
+	if !m.started || o.TLS != was.TLS ||
+		o.AnnouncePort != was.AnnouncePort || o.AnnounceTLSPort != was.AnnounceTLSPort || o.AnnounceBusPort != was.AnnounceBusPort {
+		m.updateOwnPorts()
+	}
 	if o.SlotStats && m.slotUsage == nil {
 		m.slotUsage = make([]Usage, slot.Count)
 	}
@@ -135,6 +137,23 @@ func (m *Machine) SetOptions(o Options) {
 		m.pending.updateHealth = true
 	}
 }
+
+// SetPorts changes the ports of Config, which the next packets announce. A busPort of 0 keeps the present one.
+func (m *Machine) SetPorts(port, tlsPort, busPort int) {
+	m.cfg.Port, m.cfg.TLSPort, m.cfg.BusPort = port, tlsPort, cmp.Or(busPort, m.cfg.BusPort)
+	if m.version.Behaves(showsNewPortSince) {
+		m.updateOwnPorts()
+		m.scheduleSave(false)
+	}
+}
+
+// updateOwnPorts sets the ports that our replies and nodes.conf show for this node.
+func (m *Machine) updateOwnPorts() {
+	m.me.port, m.me.otherPort = m.announcedPorts()
+	m.me.busPort = m.announcedBusPort()
+}
+
+func (m *Machine) announcedBusPort() int { return cmp.Or(m.options.AnnounceBusPort, m.cfg.BusPort) }
 
 // announcedPorts returns the port by which the nodes know us, and our other port for clients.
 func (m *Machine) announcedPorts() (port, other int) {

@@ -217,7 +217,7 @@ func compareReplies(t *testing.T, v version.Version, conf func(port, busPort int
 			o.NodeTimeout, o.PreferredEndpoint, o.RequireFullCoverage = time.Hour, endpoint, false
 			r := newFixture(t, o, conf(port, busPort), "foo")
 			r.m.cfg.Port, r.m.cfg.BusPort = port, busPort
-			r.m.SetOptions(o)
+			r.m.updateOwnPorts()
 			r.tick(3 * time.Second)
 			for _, line := range commands {
 				for _, proto := range []int{2, 3} {

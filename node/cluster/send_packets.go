@@ -8,8 +8,9 @@ import (
 func (m *Machine) newPacket(kind bus.Type) *bus.Packet {
 	me := m.me
 	owner := me
-	p := &bus.Packet{Type: kind, Sender: me.id, IP: m.options.AnnounceIP, Port: uint16(me.port), PlainPort: uint16(me.otherPort), BusPort: uint16(me.busPort),
-		Flags: me.flags, Down: m.health.down, CurrentEpoch: m.currentEpoch, Offset: m.data.Offset()}
+	port, otherPort := m.announcedPorts()
+	p := &bus.Packet{Type: kind, Sender: me.id, IP: m.options.AnnounceIP, Port: uint16(port), PlainPort: uint16(otherPort),
+		BusPort: uint16(m.announcedBusPort()), Flags: me.flags, Down: m.health.down, CurrentEpoch: m.currentEpoch, Offset: m.data.Offset()}
 	if m.dropsHistory {
 		p.Offset = 0
 	}

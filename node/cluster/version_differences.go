@@ -32,6 +32,7 @@ const (
 	fastElectionSince   = version.Valkey91 // shorter delays, none for the best replica, and no pause between two votes for one shard
 	valkey9BusSince     = version.Valkey91 // ports for clients and zones; MEET is repeated; more changes are told to all nodes at once
 	valkey9RepliesSince = version.Valkey91 // more fields, options and errors
+	showsNewPortSince   = version.Valkey91 // a node's own line in CLUSTER NODES follows CONFIG SET port
 	valkey9LogsSince    = version.Valkey91
 
 	slotStatsSince = version.Valkey80 | version.Redis82
