@@ -45,7 +45,7 @@ func (m *Machine) electionTimeout() int64 { return max(2*m.nodeTimeoutMs(), minE
 // shouldReplaceMaster reports whether we should replace our master.
 func (m *Machine) shouldReplaceMaster() bool {
 	master := m.me.master
-	return m.me.isReplica() && master != nil && master.slotCount > 0 &&
+	return m.me.isReplica() && master != nil && (master.slotCount > 0 || m.version.Behaves(emptyShardsSince)) &&
 		(m.manualFailover.canStartElection || master.hasFlag(bus.Failed) && !m.options.ReplicaNoFailover)
 }
 

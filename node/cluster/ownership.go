@@ -122,9 +122,7 @@ func (m *Machine) processSlotClaim(by *node, epoch uint64, slots *slot.Set) {
 	failover := byVersion(m, replicatedMovesSince, by.shardID == m.me.shardID, c.claimedCount == c.takenFromOurShard)
 	switch {
 	case emptied && (m.options.AllowReplicaMigration || failover):
-		m.logRoutine("Configuration change detected. Reconfiguring myself as a replica of %s%s", byVersion(m, valkeyLogsSince, "node ", ""), m.labelWithShard(by))
-		m.emitEvent(event.ClusterFollow, "node", by.id)
-		m.replicate(by)
+		m.followNewOwner(by)
 		return
 	case emptied:
 		m.logLastSlotLost(by)
@@ -136,6 +134,21 @@ func (m *Machine) processSlotClaim(by *node, epoch uint64, slots *slot.Set) {
 		m.emitLostSlots()
 		m.emit(SlotsMoved{Slots: c.lostSlotsWithKeys, Delete: true})
 	}
+}
+
+// followNewOwner makes us a replica of the master that has taken our place, or our master's.
+func (m *Machine) followNewOwner(by *node) {
+	m.logRoutine("Configuration change detected. Reconfiguring myself as a replica of %s%s",
+		byVersion(m, valkeyLogsSince, "node ", ""), m.labelWithShard(by))
+	m.emitEvent(event.ClusterFollow, "node", by.id)
+	m.replicate(by)
+}
+
+// hasTakenOverEmptyShard reports whether a former replica has won a failover in our shard, if no slots can show that.
+func (m *Machine) hasTakenOverEmptyShard(n *node) bool {
+	old := m.me.masterOrSelf()
+	return m.version.Behaves(emptyShardsSince) && old != nil && old.slotCount == 0 && n.slotCount == 0 &&
+		n.shardID == m.me.shardID && n.configEpoch > old.configEpoch
 }
 
 // claimResult is what a master's claim has changed.

@@ -119,8 +119,12 @@ func (m *Machine) receivePing(l *link, sender *node, p *bus.Packet) {
 	if sender == nil || m.isStalePacket(sender, p) {
 		return
 	}
+	promoted := sender.isReplica() && p.Master == ""
 	m.updateRole(sender, p)
 	m.updateSlots(sender, p)
+	if promoted && m.hasTakenOverEmptyShard(sender) {
+		m.followNewOwner(sender)
+	}
 	if m.me.isMaster() && sender.isMaster() && p.ConfigEpoch == m.me.configEpoch {
 		m.resolveEpochCollision(sender)
 	}

@@ -23,6 +23,7 @@ const (
 	uniqueRanksSince      = version.Valkey80                   // replicas with the same offset have different ranks
 	sortedReplicasSince   = version.Valkey80                   // all nodes list a master's replicas in the same order
 	dropHistorySince      = version.Valkey80                   // a node that joins another shard has offset 0 until it has synced
+	emptyShardsSince      = version.Valkey80                   // a master without slots is replaced too
 	leaveChannelsSince    = version.Redis74 | version.Valkey80 // a replica with a new master ends the subscriptions to the old one's shard channels
 	askForExtensionsSince = version.Redis88 | version.Valkey80 // extensions go only to nodes that have set ExtData
 	crossSlotFirstSince   = version.Redis88 | version.Valkey91 // CROSSSLOT comes before a slot without an owner
