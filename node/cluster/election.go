@@ -214,7 +214,7 @@ func (m *Machine) maybeGrantVote(candidate *node, p *bus.Packet) {
 // slotWithNewerOwner returns a slot that the candidate's master has lost to a node with a newer epoch, or -1.
 func (m *Machine) slotWithNewerOwner(p *bus.Packet) int {
 	for s, owner := range m.slots {
-		if owner != nil && owner.configEpoch > p.ConfigEpoch && p.Slots.Has(s) {
+		if owner != nil && owner.configEpoch > p.ConfigEpoch && p.Slots.Has(s) && !m.unclaimed.Has(s) {
 			return s
 		}
 	}
