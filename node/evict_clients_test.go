@@ -158,9 +158,9 @@ var evictionScenarios = []struct {
 	}},
 	{name: "its own setting", run: func(c *evictionFixture) string {
 		own := c.connectClient("own")
-		_, _ = io.WriteString(own, "CONFIG SET maxmemory-clients 500000\r\n")
+		accepted := own.step(c.t, "config set maxmemory-clients 500000", nil) // an eviction would drop a reply that is not sent yet
 		fillFrom(own, 1_000_000)
-		return own.step(c.t, "< 2", nil) + c.awaitSurvivors(1)
+		return accepted + own.step(c.t, "< 1", nil) + c.awaitSurvivors(1)
 	}},
 	{name: "unread replies of a pipeline", run: func(c *evictionFixture) string {
 		c.do("setrange k 200000 x")
