@@ -6,10 +6,11 @@ import (
 
 	"redislab/node/cluster"
 	"redislab/node/command"
+	"redislab/node/data"
 )
 
 func (n *Node) clusterHandlers() map[string]command.Handler {
-	all := map[string]command.Handler{}
+	all := map[string]command.Handler{"clusterscan": n.cmdClusterScan}
 	for _, name := range command.ClusterSubcommands() {
 		all[name] = n.cmdCluster
 	}
@@ -115,4 +116,12 @@ func (c *clusterShell) queuedBusBytes() int64 {
 		return 0
 	}
 	return int64(c.links.TotalQueuedBytes())
+}
+
+func (n *Node) cmdClusterScan(ctx *command.Ctx) {
+	if n.cluster == nil {
+		ctx.Error(command.ErrNoCluster)
+		return
+	}
+	data.ClusterScan(ctx, n.runID[:6], n.cluster.machine.RangeEnd)
 }

@@ -159,3 +159,12 @@ func (m *Machine) Owns(slot int) bool {
 	owner := m.slots[slot]
 	return owner != nil && owner == m.me.masterOrSelf()
 }
+
+// RangeEnd returns the last of the consecutive slots that have the same owner as first.
+func (m *Machine) RangeEnd(first int) int {
+	last := first
+	for last+1 < len(m.slots) && m.slots[last+1] == m.slots[first] {
+		last++
+	}
+	return last
+}

@@ -52,6 +52,7 @@ var addedIn = map[string]version.Version{
 	"client|capa":        version.Valkey80,
 	"cluster|slot-stats": version.Valkey80 | version.Redis82,
 	"script|show":        version.Valkey80,
+	"clusterscan":        version.Valkey91,
 	"delifeq":            version.Valkey90,
 
 	"cluster|cancelslotmigrations": version.Valkey90,

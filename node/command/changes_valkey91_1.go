@@ -189,6 +189,20 @@ var valkey91Part1 = []Spec{
 		Group: "cluster", Since: "9.0.0", DocFlags: []string{"syscmd"},
 	},
 	{
+		Name: "clusterscan", Arity: -2, Flags: ReadOnly,
+		ACL: []string{"keyspace", "read", "slow"}, Tips: []string{"nondeterministic_output", "request_policy:special", "response_policy:special"},
+		FirstKey: 1, LastKey: 1, Step: 1,
+		KeySpecs: []KeySpec{{Flags: KeyNotKey, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
+		Group:    "cluster", Since: "9.1.0", Complexity: "O(N)",
+		Args: []Arg{
+			{Name: "cursor", Type: StringArg},
+			{Name: "match-pattern", Type: PatternArg, Token: "MATCH", Flags: Optional},
+			{Name: "count", Type: IntegerArg, Token: "COUNT", Flags: Optional},
+			{Name: "type", Type: StringArg, Token: "TYPE", Flags: Optional},
+			{Name: "slot", Type: IntegerArg, Token: "SLOT", Flags: Optional},
+		},
+	},
+	{
 		Name: "delifeq", Arity: 3, Flags: Fast | Write,
 		ACL:      []string{"write", "string", "fast"},
 		FirstKey: 1, LastKey: 1, Step: 1,
@@ -525,10 +539,5 @@ var valkey91Part1 = []Spec{
 			{Name: "milliseconds", Type: IntegerArg},
 			{Name: "value", Type: StringArg},
 		},
-	},
-	{
-		Name: "quit", Arity: -1, Flags: AllowBusy | Fast | Loading | NoAuth | NoScript | Stale,
-		ACL:   []string{"fast", "connection"},
-		Group: "connection", Since: "1.0.0", Complexity: "O(1)",
 	},
 }

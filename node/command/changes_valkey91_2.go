@@ -4,6 +4,11 @@ package command
 
 var valkey91Part2 = []Spec{
 	{
+		Name: "quit", Arity: -1, Flags: AllowBusy | Fast | Loading | NoAuth | NoScript | Stale,
+		ACL:   []string{"fast", "connection"},
+		Group: "connection", Since: "1.0.0", Complexity: "O(1)",
+	},
+	{
 		Name: "rpoplpush", Arity: 3, Flags: DenyOOM | Write,
 		ACL:      []string{"write", "list", "slow"},
 		FirstKey: 1, LastKey: 2, Step: 1,

@@ -151,7 +151,7 @@ var omittedCommands = map[version.Version]*regexp.Regexp{
 	version.Redis88: regexp.MustCompile(`^(V(ADD|CARD|DIM|EMB|[GS]ETATTR|INFO|ISMEMBER|LINKS|RANDMEMBER|RANGE|REM|SIM)|` +
 		`ar(count|del|delrange|m?[gs]et|getrange|grep|info|insert|lastitems|len|next|op|ring|scan|seek)|` +
 		`cluster\|(migration|syncslots)|hotkeys.*|increx|trimslots|xcfgset|xidmprecord|xnack)$`),
-	version.Valkey91: regexp.MustCompile(`^(client\|import-source|clusterscan|commandlog.*)$`),
+	version.Valkey91: regexp.MustCompile(`^(client\|import-source|commandlog.*)$`),
 }
 
 // withoutOmitted removes the omitted commands from a list of names, rows or documents, and from their lists of sub-commands.

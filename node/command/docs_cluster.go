@@ -6,6 +6,10 @@ func clusterDocs() map[string]commandDoc {
 		"cluster":   {summary: "Shows and changes the nodes of a cluster and the slots that they serve.", complexityNote: dependsOnSubcommand},
 		"readonly":  {summary: "Lets a replica answer this connection's reads instead of redirecting them."},
 		"readwrite": {summary: "Ends READONLY: a replica redirects reads to its master again."},
+		"clusterscan": {
+			summary:        "Returns some of a cluster's keys and a cursor, which is redirected like a key to the node that has the next ones.",
+			complexityNote: "for N returned keys.",
+		},
 
 		"cluster|addslots":              {summary: "Makes this node serve slots that no node serves yet.", complexityNote: "for N slots."},
 		"cluster|addslotsrange":         {summary: "Makes this node serve ranges of slots that no node serves yet.", complexityNote: "for N slots in the ranges."},

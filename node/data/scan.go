@@ -9,6 +9,7 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/glob"
+	"redislab/node/slot"
 	"redislab/node/store"
 	"redislab/node/version"
 )
@@ -28,12 +29,13 @@ type scanOptions struct {
 	hasType    bool   // TYPE was given
 	hasPattern bool
 	noValues   bool // NOVALUES or NOSCORES
+	slot       int  // of CLUSTERSCAN's SLOT, or anySlot
 }
 
-// parseScan reads the options from argument i on. Only SCAN itself (keys) has TYPE. ok is false if parseScan has replied with an
+// parseScan reads the options from argument i on. Only a scan of keys has TYPE. ok is false if parseScan has replied with an
 // error.
 func parseScan(c *command.Ctx, i int, keys bool) (opt scanOptions, ok bool) {
-	opt.count = 10
+	opt.count, opt.slot = 10, anySlot
 	for ; i < len(c.Argv); i += 2 {
 		a, more := c.Argv[i], i+1 < len(c.Argv)
 		switch {
@@ -55,6 +57,10 @@ func parseScan(c *command.Ctx, i int, keys bool) (opt scanOptions, ok bool) {
 			if opt.typeName, ok = typeArg(c, i+1); !ok {
 				return opt, false
 			}
+		case more && isWord(a, "slot") && c.Spec.Name == "clusterscan":
+			if !opt.parseSlot(c, i+1) {
+				return opt, false
+			}
 		case isNoValuesOption(c, a):
 			opt.noValues = true
 			i-- // it has no value
@@ -69,7 +75,8 @@ func parseScan(c *command.Ctx, i int, keys bool) (opt scanOptions, ok bool) {
 func typeArg(c *command.Ctx, i int) (kind string, ok bool) {
 	name, _, _ := strings.Cut(c.Arg(i), "\x00")
 	kind = strings.ToLower(name)
-	if c.Speaks.Behaves(earlyTypeFilterSince) && !slices.Contains([]string{"string", "list", "set", "zset", "hash", "stream"}, kind) {
+	strict := c.Speaks.Behaves(earlyTypeFilterSince) || c.Spec.Name == "clusterscan"
+	if strict && !slices.Contains([]string{"string", "list", "set", "zset", "hash", "stream"}, kind) {
 		c.Error(fmt.Sprintf(command.ErrScanTypeF, name))
 		return "", false
 	}
@@ -118,23 +125,37 @@ func scan(c *command.Ctx) {
 	if !ok {
 		return
 	}
+	cursor, keys := scanKeys(c, &opt, cursor, anySlot)
+	replyScan(c, strconv.FormatUint(cursor, 10), keys)
+}
+
+// scanKeys returns the next cursor, and the keys before it that pass the options. The scan ends after lastSlot, unless that is anySlot.
+func scanKeys(c *command.Ctx, opt *scanOptions, cursor uint64, lastSlot int) (uint64, []string) {
 	var found []string
 	for steps := 10 * opt.count; ; steps-- {
 		cursor = c.DB.ScanKeys(cursor, func(key string) { found = append(found, key) })
+		if lastSlot != anySlot && int(cursor%slot.Count) > lastSlot {
+			cursor = 0
+		}
 		if cursor == 0 || steps == 0 || len(found) >= opt.count {
 			break
 		}
 	}
 	kept := found[:0]
 	for _, key := range found {
-		if opt.matches(key) && scanTypeMatches(c, &opt, key) && c.DB.Exists([]byte(key)) {
+		inRange := lastSlot == anySlot || slot.Of([]byte(key)) <= lastSlot // ScanKeys skips empty slots
+		if inRange && opt.matches(key) && scanTypeMatches(c, opt, key) && c.DB.Exists([]byte(key)) {
 			kept = append(kept, key)
 		}
 	}
+	return cursor, kept
+}
+
+func replyScan(c *command.Ctx, cursor string, keys []string) {
 	c.Array(2)
-	c.BulkString(strconv.FormatUint(cursor, 10))
-	c.Array(len(kept))
-	for _, key := range kept {
+	c.BulkString(cursor)
+	c.Array(len(keys))
+	for _, key := range keys {
 		c.BulkString(key)
 	}
 }

@@ -348,7 +348,8 @@ func (db *DB) Scan(cursor uint64, fn func(key string, o *Object)) uint64 {
 	})
 }
 
-// ScanKeys is Scan for the names only, including those of expired keys.
+// ScanKeys is Scan for the names only, including those of expired keys. In a database that is split by slot, a cursor is
+// slot.Count × the position in a slot + that slot.
 func (db *DB) ScanKeys(cursor uint64, fn func(key string)) uint64 {
 	return db.table().Scan(cursor, func(n *Entry[Object]) {
 		if !db.ks.hides(n.Key()) {
