@@ -45,7 +45,7 @@ func (m *Machine) electionTimeout() int64 { return max(2*m.nodeTimeoutMs(), minE
 // shouldReplaceMaster reports whether we should replace our master.
 func (m *Machine) shouldReplaceMaster() bool {
 	master := m.me.master
-	return m.me.isReplica() && master != nil && master.slotCount > 0 &&
+	return m.me.isReplica() && master != nil && (master.slotCount > 0 || m.version.Behaves(emptyShardsSince)) &&
 		(m.manualFailover.canStartElection || master.hasFlag(bus.Failed) && !m.options.ReplicaNoFailover)
 }
 
@@ -214,7 +214,7 @@ func (m *Machine) maybeGrantVote(candidate *node, p *bus.Packet) {
 // slotWithNewerOwner returns a slot that the candidate's master has lost to a node with a newer epoch, or -1.
 func (m *Machine) slotWithNewerOwner(p *bus.Packet) int {
 	for s, owner := range m.slots {
-		if owner != nil && owner.configEpoch > p.ConfigEpoch && p.Slots.Has(s) {
+		if owner != nil && owner.configEpoch > p.ConfigEpoch && p.Slots.Has(s) && !m.unclaimed.Has(s) {
 			return s
 		}
 	}

@@ -119,8 +119,12 @@ func (m *Machine) receivePing(l *link, sender *node, p *bus.Packet) {
 	if sender == nil || m.isStalePacket(sender, p) {
 		return
 	}
+	promoted := sender.isReplica() && p.Master == ""
 	m.updateRole(sender, p)
 	m.updateSlots(sender, p)
+	if promoted && m.hasTakenOverEmptyShard(sender) {
+		m.followNewOwner(sender)
+	}
 	if m.me.isMaster() && sender.isMaster() && p.ConfigEpoch == m.me.configEpoch {
 		m.resolveEpochCollision(sender)
 	}
@@ -242,6 +246,9 @@ func (m *Machine) updateRole(n *node, p *bus.Packet) {
 	}
 	if master := m.byID[masterID]; master != nil && n.master != master {
 		m.logValkeyOnly("Node %s is now a replica of node %s", m.nodeLogName(n), m.labelWithShard(master))
+		if n == m.me.master && master.shardID != n.shardID { // follow takes us along to the new shard
+			m.dropHistory()
+		}
 		n.follow(master)
 		m.scheduleSave(false)
 		if m.version.Behaves(replicatedMovesSince) {

@@ -22,6 +22,8 @@ const (
 	votersOnlySince       = version.Valkey80                   // only masters with slots report failures
 	uniqueRanksSince      = version.Valkey80                   // replicas with the same offset have different ranks
 	sortedReplicasSince   = version.Valkey80                   // all nodes list a master's replicas in the same order
+	dropHistorySince      = version.Valkey80                   // a node that joins another shard has offset 0 until it has synced
+	emptyShardsSince      = version.Valkey80                   // a master without slots is replaced too
 	leaveChannelsSince    = version.Redis74 | version.Valkey80 // a replica with a new master ends the subscriptions to the old one's shard channels
 	askForExtensionsSince = version.Redis88 | version.Valkey80 // extensions go only to nodes that have set ExtData
 	crossSlotFirstSince   = version.Redis88 | version.Valkey91 // CROSSSLOT comes before a slot without an owner
@@ -31,6 +33,7 @@ const (
 	fastElectionSince   = version.Valkey91 // shorter delays, none for the best replica, and no pause between two votes for one shard
 	valkey9BusSince     = version.Valkey91 // ports for clients and zones; MEET is repeated; more changes are told to all nodes at once
 	valkey9RepliesSince = version.Valkey91 // more fields, options and errors
+	showsNewPortSince   = version.Valkey91 // a node's own line in CLUSTER NODES follows CONFIG SET port
 	valkey9LogsSince    = version.Valkey91
 
 	slotStatsSince = version.Valkey80 | version.Redis82
