@@ -8,6 +8,7 @@ import (
 
 	"redislab/lab/internal/load"
 	"redislab/lab/view"
+	"redislab/node/event"
 )
 
 // dataGroup is a master outside of a cluster, with its replicas and sentinels.
@@ -102,4 +103,25 @@ func (g *Ledger) loadKeys() []string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(g.keyOrder), func(key string) bool { return !strings.HasPrefix(key, load.KeyPrefix) })
+}
+
+// unvisitedMaster returns a node that has become a master among sentinels while the load wrote, but that the load has never reached; "" for none. Of
+// two failovers at once, a client hears of only one, and other clients may lose their writes on the other master.
+func (l *Lab) unvisitedMaster() string {
+	l.mu.Lock()
+	observers := l.observers
+	l.mu.Unlock()
+	i := slices.IndexFunc(observers, func(o *Observer) bool { return o.loadKind == LoadWrites })
+	if i < 0 || len(l.Sentinels()) == 0 || l.EndpointAddr() != "" {
+		return ""
+	}
+	dials, ids := observers[i].Seen().Dials, l.idsByAddr()
+	for _, e := range l.Events() {
+		isPromotion := e.Kind == event.Role && e.Fields["role"] == string(Master)
+		reaches := func(d DialSeen) bool { return d.Error == "" && ids[d.Addr] == e.Node }
+		if isPromotion && len(dials) > 0 && e.At.After(dials[0].At) && !slices.ContainsFunc(dials, reaches) {
+			return e.Node
+		}
+	}
+	return ""
 }

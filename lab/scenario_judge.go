@@ -41,6 +41,10 @@ func (l *Lab) Judge(ctx context.Context, e Expectation, count func(context.Conte
 		v.Seen = say.Textf("%s", "%s", err)
 	case rule.Subject == expect.LostWrites:
 		v.Outcome, v.Seen = rule.JudgeWrites(count(ctx))
+		if id := l.unvisitedMaster(); id != "" && v.Outcome == verdict.Passed && !rule.IsFinal() {
+			v.Outcome, v.Seen = verdict.NotJudged, say.Textf("%s, but the lab's client never reached %s, which has become a master",
+				"%s，但实验环境的客户端从未连上已成为主节点的 %s", v.Seen, id)
+		}
 	case rule.Subject == expect.Outage:
 		v.Outcome, v.Seen = l.judgeOutage(ctx, rule, e.AtEnd)
 	case rule.Subject == expect.Errors:

@@ -299,10 +299,7 @@ func compareWithProbe(t *testing.T, l *lab.Lab, p *masterProbe, s lab.Scenario, 
 	}
 	v := judge("expect no lost writes")
 	tally["no lost writes: "+v.Outcome.String()]++
-	isMissed := v.OK && f.lostForSure > int(resolution/probeInterval)
-	if isMissed && f.hadRivals && len(l.Sentinels()) > 0 { // of two failovers at once, a client hears of only one
-		tally["losses that only the probe had"]++
-	} else if isMissed || v.Outcome == verdict.Failed && f.lostAnyhow == 0 {
+	if v.OK && f.lostForSure > int(resolution/probeInterval) || v.Outcome == verdict.Failed && f.lostAnyhow == 0 {
 		t.Errorf("%s: %s (%s), but the probe saw %+v", v.Line, v.Outcome, v.Seen, f)
 	}
 	for _, e := range l.Events() {

@@ -118,6 +118,7 @@ func TestPassMustBeEarned(t *testing.T) {
 		{two + "1s kill b b2\nexpect outage under 5s", "failed"},
 		{two + "1s kill b\nexpect outage under 5s", "passed: the longest"},
 		{two + "1s @b FLUSHALL\nexpect no lost writes", "failed"},
+		{two + "1s cut client b2\n2s kill b\n8s end\nexpect no lost writes", "not judged: .*never reached b2"},
 		{two + "expect master not b", "failed"},
 		{"single\nnode b master\n1s kill b\nexpect outage under 1s", "failed"},
 		{restart + "3s reset\nexpect no lost writes", "failed"},
