@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"redislab/lab/output"
+	"redislab/node/files"
 )
 
 const (
@@ -60,7 +61,7 @@ func ClearDir(dir string, inputs ...string) error {
 		}
 	}
 	if info, err := os.Lstat(changed); err == nil && info.IsDir() {
-		_ = os.Remove(changed) // fails if the user has files there
+		_ = files.Remove(changed) // fails if the user has files there
 	}
 	return nil
 }
