@@ -41,10 +41,10 @@ func TestLongWorkShowsProgressAndStops(t *testing.T) {
 		args, progress, out string
 		signal              os.Signal // nil: it ends by itself
 	}{
-		{"run --backend sim long.txt", "play/sentinel (1 of 1)", "", os.Interrupt},
-		{"run --backend sim --json --timeout 3s long.txt", "play/sentinel (1 of 1)", "(--timeout)", nil},
-		{"run --backend sim --timeout 3s busy.txt", "play/replicas (1 of 1)", "(--timeout)", nil},
-		{"grade long.txt", "play/sentinel (1 of 1)", "", syscall.SIGTERM},
+		{"run --backend sim long.txt", "long.txt (1 of 1)", "", os.Interrupt},
+		{"run --backend sim --json --timeout 3s long.txt", "long.txt (1 of 1)", "(--timeout)", nil},
+		{"run --backend sim --timeout 3s busy.txt", "busy.txt (1 of 1)", "(--timeout)", nil},
+		{"grade long.txt", "long.txt (1 of 1)", "", syscall.SIGTERM},
 		{"lint wait.md", "own/wait (1 of 1)", "", syscall.SIGTERM},
 		{"report pipe", "reading the records", "", os.Interrupt},
 	} {
