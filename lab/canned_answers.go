@@ -110,3 +110,6 @@ func (n *Node) nextCannedAnswer(client, command string, hasKey func(pattern stri
 	}
 	return n.lab.cannedAnswers.TakeMatching(n.spec.ID, command, hasKey)
 }
+
+// WrongAnswers returns how many commands have got a wrong answer or lost their reply, because a fault asked for that.
+func (l *Lab) WrongAnswers() int { return l.cannedAnswers.Given() }

@@ -77,6 +77,9 @@ func basicCommands() []commandSpec {
 			defer cancel()
 			return "OK", l.noteMastersUnless(l.WaitReady(ctx))
 		}),
+		waitCommand("wait-recovered", func(l *Lab, ctx context.Context, limit time.Duration) (string, error) {
+			return "OK", l.waitRecovered(ctx, limit)
+		}),
 		waitCommand("settle", func(l *Lab, ctx context.Context, limit time.Duration) (string, error) {
 			return "OK", l.noteMastersUnless(l.settle(ctx, limit))
 		}),
@@ -118,7 +121,7 @@ func ParseCommand(line string) (Command, error) {
 		if err != nil {
 			return Command{}, say.Errorf("%q: %w; usage: %s %s", "%q：%w；用法：%s %s", line, err, v.name, v.argsUsage)
 		}
-		return Command{do, neededCapability(words), slices.Contains([]string{"help", "plan", "find", "speed", "wait", "wait-failover", "wait-ready"}, v.name)}, nil
+		return Command{do, neededCapability(words), slices.Contains([]string{"help", "plan", "find", "speed", "wait", "wait-failover", "wait-ready", "wait-recovered"}, v.name)}, nil
 	}
 	rule, err := netfault.ParseRule(line)
 	if errors.Is(err, netfault.ErrUnknownKind) {

@@ -48,6 +48,14 @@ func (t Topology) dataGroups() (groups []dataGroup) {
 	return groups
 }
 
+// Groups returns each master outside of a cluster, with its replicas and sentinels.
+func (t Topology) Groups() (groups []view.Group) {
+	for _, g := range t.dataGroups() {
+		groups = append(groups, g.Group)
+	}
+	return groups
+}
+
 // loadShards returns a shard for each master that serves data at the start.
 func (t Topology) loadShards() (shards []load.Shard) {
 	for _, n := range t.Nodes {

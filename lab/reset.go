@@ -120,7 +120,9 @@ func (l *Lab) forgetLoadsAndMasters() {
 	}
 	l.loadGenerators, l.stopLoads, l.knownMasters = nil, nil, nil
 	l.observers = slices.DeleteFunc(slices.Clone(l.observers), func(o *Observer) bool { return o.loadKind != "" })
-	l.ledger.Store(newLedger())
+	ledger := newLedger()
+	ledger.history = *l.Ledger().history.Branch() // a search goes on watching
+	l.ledger.Store(ledger)
 }
 
 // erase kills the node and deletes all its files but the log, so that its next start is like its first.

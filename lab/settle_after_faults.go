@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"redislab/lab/internal/history"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -75,6 +76,44 @@ func (l *Lab) Settle(t testing.TB) {
 	}
 }
 
+// WaitRecovered waits until Redis serves again, and repairs nothing: a master that has been replaced stays dead. That is when to check
+// that your service has recovered too, since the node that [Lab.Settle] revives can cure a stuck client. Like Settle, it first waits for
+// the faults that are still to come, and fails the test at once if Redis doesn't recover.
+func (l *Lab) WaitRecovered(t testing.TB) {
+	t.Helper()
+	if err := l.waitRecovered(t.Context(), settleTimeout); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (l *Lab) waitRecovered(ctx context.Context, timeout time.Duration) error {
+	l.publishEvent("", view.EventAwaitingRecovery, say.Textf("the test waits until Redis serves again", "测试等待 Redis 恢复服务"), nil)
+	if err := l.background.wait(ctx); err != nil {
+		return err
+	}
+	ctx, cancel := l.withClockTimeout(ctx, timeout)
+	defer cancel()
+	return l.waitForRecovery(ctx, func(v View) []say.Text {
+		_, missing := v.Serving(l.Topology().Groups())
+		return missing
+	})
+}
+
+// waitForRecovery waits until check finds nothing missing. Giving up is a violation in the lab's history.
+func (l *Lab) waitForRecovery(ctx context.Context, check func(View) []say.Text) error {
+	err := l.waitUntilMet(ctx, say.Textf("the lab does not recover", "实验环境没有恢复"), func() []say.Text {
+		missing := check(l.freshView())
+		if len(missing) > 0 && l.backend.Capabilities().SimulatedTime {
+			_ = l.Clock().Sleep(ctx, time.Second) // looking is what takes time here; wait notices the end of ctx
+		}
+		return missing
+	})
+	if errors.Is(err, context.DeadlineExceeded) {
+		return l.Ledger().history.Report(history.Violation{Rule: history.NoRecovery, Err: err})
+	}
+	return err
+}
+
 // settle implements Settle. The timeout begins after the repairs.
 func (l *Lab) settle(ctx context.Context, timeout time.Duration) error {
 	l.publishEvent("", EventSettling, say.Textf("the test waits until the lab has recovered", "测试等待实验环境恢复"), nil)
@@ -86,13 +125,8 @@ func (l *Lab) settle(ctx context.Context, timeout time.Duration) error {
 	}
 	ctx, cancel := l.withClockTimeout(ctx, timeout)
 	defer cancel()
-	err := l.waitUntilMet(ctx, say.Textf("the lab does not recover", "实验环境没有恢复"), func() []say.Text {
-		v := l.freshView()
-		missing := slices.Concat(view.Unmet(l.readyPredicates(v)), l.finishSlotMoves(ctx, v), view.FailingOver(v))
-		if len(missing) > 0 && l.backend.Capabilities().SimulatedTime {
-			_ = l.Clock().Sleep(ctx, time.Second) // looking is what takes time here; wait notices the end of ctx
-		}
-		return missing
+	err := l.waitForRecovery(ctx, func(v View) []say.Text {
+		return slices.Concat(view.Unmet(l.readyPredicates(v)), l.finishSlotMoves(ctx, v), view.FailingOver(v))
 	})
 	if err != nil {
 		return err

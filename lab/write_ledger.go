@@ -11,6 +11,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/internal/goredis"
+	"redislab/lab/internal/history"
 )
 
 // Stamp identifies one write of a ledger. Later writes have higher stamps; 0 means no write.
@@ -34,8 +35,8 @@ type Ledger struct {
 	historyByKey    map[string]*keyHistory
 	keyOrder        []string // keys, in the order of their first use
 	staleReads      int
-	untrackedCounts Report   // counts of writes that are no longer tracked, see trimHistory
-	ackedNames      []string // the names given to Acked, in order
+	untrackedCounts Report // counts of writes that are no longer tracked, see trimHistory
+	history         history.History
 }
 
 // writeRecord is one write. It may take effect at any time between began and ended; ended is 0 while the end is not known.
@@ -66,6 +67,9 @@ type Report struct {
 	LostStamps       []Stamp `json:"lost_stamps,omitempty"`
 	DuplicatedStamps []Stamp `json:"duplicated_stamps,omitempty"`
 }
+
+// History returns the record that the ledger shares with the ready-made checks and the fault search. It is for the lab's own packages.
+func (g *Ledger) History() *history.History { return &g.history }
 
 func newLedger() *Ledger {
 	return &Ledger{writesByStamp: map[Stamp]*writeRecord{}, historyByKey: map[string]*keyHistory{}}
@@ -143,6 +147,7 @@ func (g *Ledger) read(ctx context.Context, c redis.Cmdable, key string, list boo
 	defer g.mu.Unlock()
 	if stale = len(g.missedWrites(key, seen, began)) > 0; stale {
 		g.staleReads++
+		g.note(history.StaleRead, key)
 	}
 	return seen, stale, nil
 }
@@ -240,6 +245,11 @@ func (g *Ledger) verify(ctx context.Context, c redis.Cmdable, keys ...string) er
 	for key, f := range found {
 		a := g.historyByKey[key]
 		a.lost, a.duplicated = a.stillTracked(f.lost), a.stillTracked(f.repeated)
+		if len(a.lost) > 0 {
+			g.note(history.LostWrite, fmt.Sprint(key, " ", a.lost[0]))
+		} else if len(a.duplicated) > 0 {
+			g.note(history.RanTwice, fmt.Sprint(key, " ", a.duplicated[0]))
+		}
 	}
 	return nil
 }
@@ -266,9 +276,9 @@ func (g *Ledger) findLostAndRepeated(key string, values []string, now uint64) (l
 // Acked records that writes of the program under test were acknowledged. Each has a name, such as its key, by which [Ledger.Missing] can
 // find it.
 func (g *Ledger) Acked(names ...string) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.ackedNames = append(g.ackedNames, names...)
+	for _, name := range names {
+		g.history.Acked(history.Write{name})
+	}
 }
 
 // Missing calls there for each name that was given to Acked before this call, and returns the names of the writes that are gone.
@@ -278,20 +288,16 @@ func (g *Ledger) Acked(names ...string) {
 //		return n == 1, err
 //	})
 func (g *Ledger) Missing(there func(name string) (bool, error)) ([]string, error) {
-	g.mu.Lock()
-	own := slices.Clone(g.ackedNames)
-	g.mu.Unlock()
-	var missing []string
-	for _, name := range own {
-		found, err := there(name)
-		if err != nil {
-			return missing, fmt.Errorf("ledger: looking for %q: %w", name, err)
-		}
-		if !found {
-			missing = append(missing, name)
-		}
+	missing, err := history.Missing(g.history.Writes(), func(w history.Write) (bool, error) { return there(w[0]) })
+	if len(missing) > 0 {
+		g.note(history.LostWrite, missing[0])
 	}
-	return missing, nil
+	return missing, err
+}
+
+// note reports a violation that the ledger only counts.
+func (g *Ledger) note(rule history.Rule, id string) {
+	_ = g.history.Report(history.Violation{Rule: rule, IDs: []string{id}, IsTolerable: true}) // it has no error
 }
 
 // Report returns the account so far. What was lost or applied twice is as of the last Verify.
@@ -358,13 +364,14 @@ const stampsSkippedOnRestore = 10_000
 type ledgerSnapshot struct {
 	Ledger  // without entries
 	entries []*writeRecord
+	acked   []history.Write
 }
 
 func (g *Ledger) snapshot() *ledgerSnapshot {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	m := &ledgerSnapshot{entries: make([]*writeRecord, 0, len(g.writesByStamp))}
-	m.logicalTime, m.lastStamp, m.keyOrder, m.staleReads, m.untrackedCounts, m.ackedNames = g.logicalTime, g.lastStamp, slices.Clone(g.keyOrder), g.staleReads, g.untrackedCounts, slices.Clone(g.ackedNames)
+	m.logicalTime, m.lastStamp, m.keyOrder, m.staleReads, m.untrackedCounts, m.acked = g.logicalTime, g.lastStamp, slices.Clone(g.keyOrder), g.staleReads, g.untrackedCounts, g.history.Writes()
 	m.historyByKey = cloneKeyHistories(g.historyByKey)
 	for _, e := range g.writesByStamp {
 		if e.ended == 0 {
@@ -379,9 +386,10 @@ func (g *Ledger) snapshot() *ledgerSnapshot {
 // restore returns a ledger that begins at the moment.
 func (m *ledgerSnapshot) restore() *Ledger {
 	g := &Ledger{
-		logicalTime: m.logicalTime, lastStamp: m.lastStamp + stampsSkippedOnRestore, keyOrder: slices.Clone(m.keyOrder), staleReads: m.staleReads, untrackedCounts: m.untrackedCounts, ackedNames: slices.Clone(m.ackedNames),
+		logicalTime: m.logicalTime, lastStamp: m.lastStamp + stampsSkippedOnRestore, keyOrder: slices.Clone(m.keyOrder), staleReads: m.staleReads, untrackedCounts: m.untrackedCounts,
 		writesByStamp: make(map[Stamp]*writeRecord, len(m.entries)), historyByKey: cloneKeyHistories(m.historyByKey),
 	}
+	g.history.Acked(m.acked...)
 	for _, e := range m.entries {
 		g.writesByStamp[e.stamp] = e
 	}

@@ -13,6 +13,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/control"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // Program is a user's program that runs in a playground, with the environment of package control. Each lab gets a new process.
@@ -131,7 +132,7 @@ func (p *player) afterFirstCommand(ctx context.Context, server *control.Server, 
 				settling = true
 			case <-ctx.Done():
 			case e := <-events:
-				settling = e.Kind == lab.EventSettling
+				settling = e.Kind == lab.EventSettling || e.Kind == view.EventAwaitingRecovery
 			}
 		}
 		if unsubscribe(); isClosed(server.FirstCommand()) {

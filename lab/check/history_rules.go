@@ -14,6 +14,7 @@
 package check
 
 import (
+	"fmt"
 	"sync"
 	"testing"
 	"time"
@@ -24,34 +25,29 @@ import (
 // History records what a program has done in one test. It is safe for concurrent use. It reports each rule once, when it is first broken.
 type History struct {
 	t     testing.TB
-	rules history.Rules
+	rules *history.History
 
 	mu                 sync.Mutex
-	ackedIDs           []string
 	versionsByKey      map[string]int64
-	reportedViolations map[string]bool
+	reportedViolations map[history.Rule]bool
 }
 
 // New returns an empty history.
 func New(t testing.TB) *History {
-	return &History{t: t, versionsByKey: map[string]int64{}, reportedViolations: map[string]bool{}}
+	return &History{t: t, rules: history.Of(t).Branch(), versionsByKey: map[string]int64{}, reportedViolations: map[history.Rule]bool{}}
 }
 
 // reportViolation reports that a rule is broken. The caller holds the lock.
-func (h *History) reportViolation(rule, format string, args ...any) {
+func (h *History) reportViolation(rule history.Rule, err error) {
 	h.t.Helper()
 	if !h.reportedViolations[rule] {
 		h.reportedViolations[rule] = true
-		h.t.Errorf(format, args...)
+		h.t.Errorf("%v", err)
 	}
 }
 
 // Acked records that the program has told its caller that a write is done. id names the write for [History.NoneLost].
-func (h *History) Acked(id string) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.ackedIDs = append(h.ackedIDs, id)
-}
+func (h *History) Acked(id string) { h.rules.Acked(history.Write{id}) }
 
 // NothingAcked is what NoneLost logs if it has nothing to look for. That can happen under faults. If it happens without them, a search refuses to begin.
 const NothingAcked = "no write was acknowledged, so none could be lost"
@@ -59,24 +55,15 @@ const NothingAcked = "no write was acknowledged, so none could be lost"
 // NoneLost fails the test unless has returns true for each acknowledged write. Call it after the lab's Settle.
 func (h *History) NoneLost(has func(id string) (bool, error)) {
 	h.t.Helper()
-	h.mu.Lock()
-	acked := h.ackedIDs
-	h.mu.Unlock()
+	acked := h.rules.Writes()
 	if len(acked) == 0 {
 		h.t.Log(NothingAcked)
 	}
-	var lost []string
-	for _, id := range acked {
-		there, err := has(id)
-		if err != nil {
-			h.t.Errorf("looking for the acknowledged write %s: %v", id, err)
-			return
-		}
-		if !there {
-			lost = append(lost, id)
-		}
+	lost, err := history.Missing(acked, func(w history.Write) (bool, error) { return has(w[0]) })
+	if err == nil && len(lost) > 0 {
+		err = h.rules.Report(history.Loss(lost, len(acked)))
 	}
-	if err := history.Loss(lost, len(acked)); err != nil {
+	if err != nil {
 		h.t.Errorf("%v", err)
 	}
 }
@@ -87,7 +74,7 @@ func (h *History) Ran(id string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if err := h.rules.Ran(id); err != nil {
-		h.reportViolation("once", "%v", err)
+		h.reportViolation(history.RanTwice, err)
 	}
 }
 
@@ -97,7 +84,7 @@ func (h *History) Hold(lock, holder string) (release func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if err := h.rules.Hold(lock, holder); err != nil {
-		h.reportViolation("lock", "%v", err)
+		h.reportViolation(history.TwoHolders, err)
 		return func() {}
 	}
 	return sync.OnceFunc(func() { h.rules.Release(lock, holder) })
@@ -124,7 +111,8 @@ func (h *History) Read(key string, read func() (version int64, err error)) error
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if version < known {
-		h.reportViolation("read", "a read of %s went back in time: it returned version %d after version %d", key, version, known)
+		err := fmt.Errorf("a read of %s went back in time: it returned version %d after version %d", key, version, known)
+		h.reportViolation(history.StaleRead, h.rules.Report(history.Violation{Rule: history.StaleRead, IDs: []string{key}, Err: err}))
 	}
 	h.versionsByKey[key] = max(h.versionsByKey[key], version)
 	return nil
@@ -146,11 +134,29 @@ func (h *History) AnswersWithin(limit time.Duration) (try func(operation func() 
 			}
 		}
 		if without := time.Since(failing); without > limit {
-			h.reportViolation("answer", "the program has not answered for %s, longer than %s; the last error: %v", without.Round(time.Millisecond), limit, err)
+			late := fmt.Errorf("the program has not answered for %s, longer than %s; the last error: %v", without.Round(time.Millisecond), limit, err)
+			h.reportViolation(history.NoAnswer, h.rules.Report(history.Violation{Rule: history.NoAnswer, Err: late}))
 		}
 		if err == nil {
 			failing, worked = time.Time{}, time.Now()
 		}
 		return err
+	}
+}
+
+// RecoversWithin calls an operation of the program until it succeeds. The test fails if that takes longer than limit. Call it after the
+// lab's WaitRecovered, and before Settle.
+func (h *History) RecoversWithin(limit time.Duration, operation func() error) {
+	h.t.Helper()
+	const name = "the program"
+	own := h.rules.Branch()
+	own.Expect(name, limit)
+	defer own.GiveUp() // the operation may end the test
+	err := operation()
+	for ; err != nil && own.HasDeadline(); err = operation() {
+		time.Sleep(min(limit/20, time.Second))
+	}
+	if late := own.Works(name); late != nil {
+		h.t.Errorf("%v; the last error: %v", late, err)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"redislab/lab"
 	"redislab/lab/internal/adminconn"
@@ -26,11 +27,10 @@ type Checks struct {
 
 // checkHistory is what a program has reported since the lab's start or reset.
 type checkHistory struct {
-	rules   history.Rules
+	rules   *history.History
 	earlier findings // before the last reset, see Options.KeepChecks
 
 	mu         sync.Mutex
-	writes     [][]string // a key, or a key and a value
 	violations []error
 }
 
@@ -51,27 +51,39 @@ func (s *Server) currentHistory() *checkHistory {
 	return s.history
 }
 
-func (h *checkHistory) acked(write []string) error {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.writes = append(h.writes, write)
-	return nil
+// newCheckHistory returns a history that keeps each broken rule for Check, in case the program ignores the answer.
+func newCheckHistory(l *lab.Lab, earlier findings) *checkHistory {
+	h := &checkHistory{rules: l.Ledger().History().Branch(), earlier: earlier}
+	h.rules.Watch(func(v history.Violation) {
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		if len(h.violations) < maxViolations {
+			h.violations = append(h.violations, v.Err)
+		}
+	})
+	return h
 }
 
-// noteViolation keeps a broken rule for Check, in case the program ignores the answer.
-func (h *checkHistory) noteViolation(err error) error {
+// checkFailed returns the error with which the API answers a broken rule; nil for nil.
+func checkFailed(err error) error {
 	if err == nil {
 		return nil
 	}
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if len(h.violations) < maxViolations {
-		h.violations = append(h.violations, err)
-	}
-	return checkFailed(err)
+	return requestError{err, http.StatusConflict, "check-failed"}
 }
 
-func checkFailed(err error) error { return requestError{err, http.StatusConflict, "check-failed"} }
+// expectRecovery waits until Redis serves again, and then starts an operation's deadline.
+func (s *Server) expectRecovery(ctx context.Context, args []string) (Reply, error) {
+	limit, err := time.ParseDuration(args[1])
+	if err != nil || limit <= 0 {
+		return Reply{}, badCommand(say.Errorf("%q is not a duration such as 10s", "%q 不是时长；例如 10s", args[1]))
+	}
+	if err := s.lab.Do(ctx, "wait-recovered"); err != nil {
+		return Reply{}, err
+	}
+	s.currentHistory().rules.Expect(args[0], limit)
+	return Reply{}, s.syncGateways()
+}
 
 // Violations returns the rules that the program has broken so far, without looking for lost writes. Unlike Check, it leaves the lab alone.
 func (s *Server) Violations() []error {
@@ -90,8 +102,9 @@ func (s *Server) Check(ctx context.Context) (Checks, error) {
 // addFindings returns f with the findings since the last reset.
 func (s *Server) addFindings(ctx context.Context, f findings) findings {
 	h := s.currentHistory()
+	h.rules.GiveUp()
+	writes := h.rules.Writes()
 	h.mu.Lock()
-	writes := h.writes
 	f.acked, f.violations = f.acked+len(writes), slices.Concat(f.violations, h.violations)
 	h.mu.Unlock()
 	if len(writes) == 0 {
@@ -124,10 +137,11 @@ func (s *Server) describe(f findings) (Checks, error) {
 	if f.err != nil {
 		return c, say.Errorf("looking for acknowledged writes: %w", "查找已确认的写入：%w", f.err)
 	}
-	for _, err := range append(f.violations, history.Loss(c.Lost, c.Acked)) {
-		if err != nil {
-			c.Failures = append(c.Failures, say.In(s.opts.Lang, err))
-		}
+	if len(c.Lost) > 0 {
+		f.violations = append(f.violations, s.lab.Ledger().History().Report(history.Loss(c.Lost, c.Acked)))
+	}
+	for _, err := range f.violations {
+		c.Failures = append(c.Failures, say.In(s.opts.Lang, err))
 	}
 	return c, s.syncGateways()
 }
@@ -141,7 +155,7 @@ func (s *Server) checkCommand(ctx context.Context, _ []string) (Reply, error) {
 }
 
 // lostWrites returns the writes that the masters of a settled lab don't have in database 0.
-func (s *Server) lostWrites(ctx context.Context, writes [][]string) ([]string, error) {
+func (s *Server) lostWrites(ctx context.Context, writes []history.Write) ([]string, error) {
 	v := s.lab.View(ctx)
 	owners := v.SlotMap()
 	if !v.IsCluster() {
@@ -151,22 +165,14 @@ func (s *Server) lostWrites(ctx context.Context, writes [][]string) ([]string, e
 		}
 		owners = []lab.Owned{{Slots: lab.Slots{Last: lab.SlotCount - 1}, Node: master.ID()}}
 	}
-	lost := []string{}
-	for _, w := range writes {
+	return history.Missing(writes, func(w history.Write) (bool, error) {
 		slot := lab.SlotOf(w[0])
 		i := slices.IndexFunc(owners, func(o lab.Owned) bool { return o.First <= slot && slot <= o.Last && s.lab.Node(o.Node) != nil })
 		if i < 0 {
-			return nil, say.Errorf("slot %d has no master now", "槽 %d 现在没有主节点", slot)
+			return false, say.Errorf("slot %d has no master now", "槽 %d 现在没有主节点", slot)
 		}
-		there, err := hasWrite(ctx, s.lab.Node(owners[i].Node), w)
-		if err != nil {
-			return nil, err
-		}
-		if !there {
-			lost = append(lost, strings.Join(w, " "))
-		}
-	}
-	return lost, nil
+		return hasWrite(ctx, s.lab.Node(owners[i].Node), w)
+	})
 }
 
 // hasWrite reports whether a key exists and, if a value is given, whether that is the key's string or one of its elements, members, fields

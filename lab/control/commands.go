@@ -24,15 +24,17 @@ type ownCommand struct {
 func (s *Server) ownCommands() []ownCommand {
 	h := s.currentHistory()
 	record := func(f func(args []string) error) func(context.Context, []string) (Reply, error) {
-		return func(_ context.Context, args []string) (Reply, error) { return Reply{}, h.noteViolation(f(args)) }
+		return func(_ context.Context, args []string) (Reply, error) { return Reply{}, checkFailed(f(args)) }
 	}
 	return []ownCommand{
 		{"client", "NAME", 1, 1, s.addClient},
 		{"announce", "HOST PORT=MAPPED-PORT ...", 2, 1 << 16, s.announcePorts},
-		{"acked", "KEY [VALUE]", 1, 2, record(h.acked)},
+		{"acked", "KEY [VALUE]", 1, 2, record(func(args []string) error { h.rules.Acked(args); return nil })},
 		{"ran", "ID", 1, 1, record(func(args []string) error { return h.rules.Ran(args[0]) })},
 		{"hold", "LOCK HOLDER", 2, 2, record(func(args []string) error { return h.rules.Hold(args[0], args[1]) })},
 		{"release", "LOCK HOLDER", 2, 2, record(func(args []string) error { h.rules.Release(args[0], args[1]); return nil })},
+		{"recovers", "NAME LIMIT", 2, 2, s.expectRecovery},
+		{"works", "NAME", 1, 1, record(func(args []string) error { return h.rules.Works(args[0]) })},
 		{"check", "", 0, 0, s.checkCommand},
 	}
 }
@@ -135,7 +137,7 @@ func (s *Server) forgetProgram(earlier findings) {
 	s.clientsMu.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.history = &checkHistory{earlier: earlier}
+	s.history = newCheckHistory(s.lab, earlier)
 }
 
 // sendToNode runs a Redis command past all faults, and returns its reply as JSON values.

@@ -81,7 +81,7 @@ func Serve(l *lab.Lab, o Options) (*Server, error) {
 	}
 	s := &Server{
 		lab: l, opts: o, addr: listener.Addr().(*net.TCPAddr), firstCommand: make(chan struct{}),
-		gateways: map[string]*gateway.Gateway{}, history: &checkHistory{},
+		gateways: map[string]*gateway.Gateway{}, history: newCheckHistory(l, findings{}),
 	}
 	s.listenHost, _, _ = net.SplitHostPort(o.Listen) // Listen has checked it
 	s.noteFirstCommand = sync.OnceFunc(func() { close(s.firstCommand) })

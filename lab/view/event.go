@@ -49,6 +49,8 @@ const (
 	EventRepaired = "lab.repaired" // a node's disk and memory are in order again
 	EventSettling = "lab.settling" // a test has called Lab.Settle
 
+	EventAwaitingRecovery = "lab.awaiting-recovery" // a test has called Lab.WaitRecovered
+
 	EventRestartDue    = "orchestrator.restart-due"    // a node was found dead; fields delay, deaths (more than 1 in a back-off)
 	EventRestartFailed = "orchestrator.restart-failed" // the node didn't start; fields error
 	EventNotLive       = "orchestrator.not-live"       // a node is killed for its liveness probe; fields error

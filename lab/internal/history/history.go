@@ -1,44 +1,155 @@
-// Package history has the rules of the ready-made checks, for Go tests and for the control API alike.
+// Package history records what a program believes, and reports the rules that it breaks as typed values. The lab's ledger, package
+// check and the control API each keep a branch of one lab's history, and the fault search watches the root:
+//
+//	root.Watch(func(v history.Violation) { … })
+//	err := root.Branch().Ran("job-7")
 package history
 
 import (
+	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"testing"
 
 	"redislab/lab/say"
 )
 
-// Rules records what has taken effect and who holds which lock. The zero value is ready, and it is safe for concurrent use.
-type Rules struct{ ranIDs, holdersByLock sync.Map }
+// Rule names what a violation breaks.
+type Rule string
+
+// The rules.
+const (
+	LostWrite  Rule = "lost-write"
+	RanTwice   Rule = "ran-twice"
+	TwoHolders Rule = "two-holders"
+	StaleRead  Rule = "stale-read"
+	NoAnswer   Rule = "no-answer"   // the program's operations fail for too long
+	Hang       Rule = "hang"        // the program doesn't end
+	NoRecovery Rule = "no-recovery" // Redis itself doesn't recover
+)
+
+// Violation is a broken rule.
+type Violation struct {
+	Rule        Rule
+	IDs         []string // of the writes, the job, the lock or the key
+	Err         error    // the message for people
+	IsTolerable bool     // it was only counted, and the test decides whether that is a failure
+}
+
+// Write names an acknowledged write: by an ID, or by a key and a value.
+type Write []string
+
+// History is safe for concurrent use. The zero value is an empty root.
+type History struct {
+	parent                *History
+	ranIDs, holdersByLock sync.Map
+	openDeadlines         atomic.Int32 // here and in the branches
+
+	mu        sync.Mutex
+	writes    []Write
+	deadlines map[string]*deadline
+	watcher   func(Violation)
+}
+
+// Branch returns an empty history whose violations also reach the watcher of h. h may be nil.
+func (h *History) Branch() *History { return &History{parent: h} }
+
+// Watch makes f the function that is told of each violation here and in the branches.
+func (h *History) Watch(f func(Violation)) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.watcher = f
+}
+
+// Report tells the watchers of a violation, and returns its error.
+func (h *History) Report(v Violation) error {
+	for ; h != nil; h = h.parent {
+		h.mu.Lock()
+		tell := h.watcher
+		h.mu.Unlock()
+		if tell != nil {
+			tell(v)
+		}
+	}
+	return v.Err
+}
+
+// byTest is global because check.New gets nothing but the test.
+var byTest sync.Map
+
+// Bind makes h the history of a test, until the test ends.
+func (h *History) Bind(t testing.TB) {
+	byTest.Store(t.Name(), h)
+	t.Cleanup(func() { byTest.Delete(t.Name()) })
+}
+
+// Of returns the history that is bound to a test or to a test above it; nil if there is none.
+func Of(t testing.TB) (found *History) {
+	for name, h := range byTest.Range {
+		if strings.HasPrefix(t.Name()+"/", name.(string)+"/") {
+			found = h.(*History)
+		}
+	}
+	return found
+}
 
 // Ran records that id has taken effect. It returns an error if id has done so before.
-func (r *Rules) Ran(id string) error {
-	if _, again := r.ranIDs.Swap(id, true); again {
-		return say.Errorf("%s has run twice", "%s 执行了两次", id)
+func (h *History) Ran(id string) error {
+	if _, again := h.ranIDs.Swap(id, true); again {
+		return h.Report(Violation{Rule: RanTwice, IDs: []string{id}, Err: say.Errorf("%s has run twice", "%s 执行了两次", id)})
 	}
 	return nil
 }
 
 // Hold records a lock's holder. It returns an error, and keeps the earlier holder, if the lock is held.
-func (r *Rules) Hold(lock, holder string) error {
-	if other, held := r.holdersByLock.LoadOrStore(lock, holder); held {
-		return say.Errorf("the lock %s has two holders: %s and %s", "锁 %s 同时有两个持有者：%s 和 %s", lock, other, holder)
+func (h *History) Hold(lock, holder string) error {
+	if other, held := h.holdersByLock.LoadOrStore(lock, holder); held {
+		return h.Report(Violation{Rule: TwoHolders, IDs: []string{lock},
+			Err: say.Errorf("the lock %s has two holders: %s and %s", "锁 %s 同时有两个持有者：%s 和 %s", lock, other, holder)})
 	}
 	return nil
 }
 
 // Release frees a lock if holder holds it.
-func (r *Rules) Release(lock, holder string) { r.holdersByLock.CompareAndDelete(lock, holder) }
+func (h *History) Release(lock, holder string) { h.holdersByLock.CompareAndDelete(lock, holder) }
 
-// Loss returns an error that names the first lost writes, or nil if there are none.
-func Loss(lost []string, acked int) error {
-	const shown = 5
-	if len(lost) == 0 {
-		return nil
+// Acked records acknowledged writes.
+func (h *History) Acked(writes ...Write) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.writes = append(h.writes, writes...)
+}
+
+// Writes returns the acknowledged writes so far.
+func (h *History) Writes() []Write {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.Clip(h.writes)
+}
+
+// Missing returns the names of the writes for which has returns false. It stops at the first error.
+func Missing(writes []Write, has func(Write) (bool, error)) (lost []string, err error) {
+	for _, w := range writes {
+		name := strings.Join(w, " ")
+		there, err := has(w)
+		if err != nil {
+			return lost, say.Errorf("looking for the acknowledged write %s: %w", "查找已确认的写入 %s：%w", name, err)
+		}
+		if !there {
+			lost = append(lost, name)
+		}
 	}
-	names := say.Text{En: strings.Join(lost[:min(len(lost), shown)], ", ")}
-	if len(lost) > shown {
-		names = say.Textf("%s and %d more", "%s，以及另外 %d 次", names, len(lost)-shown)
+	return lost, nil
+}
+
+// Loss returns the violation that names the first lost writes.
+func Loss(lost []string, acked int) Violation {
+	shown := lost[:min(len(lost), 5)]
+	names := say.Text{En: strings.Join(shown, ", ")}
+	if len(lost) > len(shown) {
+		names = say.Textf("%s and %d more", "%s，以及另外 %d 次", names, len(lost)-len(shown))
 	}
-	return say.Errorf("lost %d of %d acknowledged writes: %s", "%[2]d 次已确认的写入中丢失了 %[1]d 次：%[3]s", len(lost), acked, names)
+	return Violation{Rule: LostWrite, IDs: shown,
+		Err: say.Errorf("lost %d of %d acknowledged writes: %s", "%[2]d 次已确认的写入中丢失了 %[1]d 次：%[3]s", len(lost), acked, names)}
 }
