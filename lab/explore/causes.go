@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/internal/history"
 	"redislab/lab/say"
 	"redislab/node/event"
 )
@@ -87,6 +88,7 @@ func (r runRecord) findLostInFailover(about commandFilter) *finding {
 		why = say.Textf("its writes had not reached %s since %s", "从 %[2]s 起，它的写入没有到达 %[1]s", newMaster, formatOffset(at))
 	}
 	f := &finding{
+		code:    "lost-in-failover",
 		cause:   say.Textf("%s acknowledged %s at %s, but %s. %s %s", "%s 在 %[3]s 确认了 %[2]s，但%[4]s。%[5]s%[6]s", k.node, k, formatOffset(k.at), why, end, lossSummary(lost)),
 		entries: []Entry{ackEntry(k)},
 		advice: []say.Text{say.Textf("Send WAIT after a write, on the same connection, and count the write as done only if all replicas have it. Any of them may become the master.",
@@ -145,6 +147,7 @@ func (r runRecord) findLostInRestart(about commandFilter) *finding {
 		}
 		k := lost[i]
 		f := &finding{
+			code: "lost-in-restart",
 			cause: say.Textf("%s acknowledged %s at %s, but didn't have it on disk when it started again at %s. %s",
 				"%s 在 %[3]s 确认了 %[2]s，但它在 %[4]s 重启时磁盘上没有这次写入。%[5]s", k.node, k, formatOffset(k.at), formatOffset(start.at), lossSummary(lost)),
 			entries: []Entry{ackEntry(k)},
@@ -197,6 +200,7 @@ func (r runRecord) findDoubleLock(about commandFilter) *finding {
 			held[key] = k
 		default:
 			return &finding{
+				code: "two-holders",
 				cause: say.Textf("%s got OK for %s from %s at %s. Nobody deleted the key, but it expired or was lost, and at %s %s got OK for %s from %s.",
 					"%s 在 %[4]s 执行 %[2]s，从 %[3]s 得到 OK。没有人删除这个键，但它过期或丢失了；%[6]s 在 %[5]s 执行 %[7]s，也从 %[8]s 得到了 OK。",
 					first.client, first, first.node, formatOffset(first.at), formatOffset(k.at), k.client, k, k.node),
@@ -230,7 +234,7 @@ func (r runRecord) findUnansweredPop(about commandFilter) *finding {
 		}) {
 			continue
 		}
-		return &finding{cause: unansweredCause(k), entries: []Entry{unansweredEntry(k)},
+		return &finding{code: "unanswered-pop", cause: unansweredCause(k), entries: []Entry{unansweredEntry(k)},
 			advice: []say.Text{say.Textf("What a client pops is gone with the reply. Keep a job in Redis until it is done: LMOVE and then LREM, or XREADGROUP and then XACK.",
 				"弹出的元素会随回复一起丢失。任务完成前把它留在 Redis 中：先 LMOVE 再 LREM，或先 XREADGROUP 再 XACK。")}}
 	}
@@ -252,6 +256,7 @@ func (r runRecord) findRepeatedWrite(about commandFilter) *finding {
 		}
 		again := r.commands[i+1+j]
 		return &finding{
+			code:    "repeated-write",
 			cause:   say.Textf("%s At %s the same command ran again, on %s.", "%s同一条命令于 %s 在 %s 上再次执行。", unansweredCause(k), formatOffset(again.at), again.node),
 			entries: []Entry{unansweredEntry(k), {again.at, say.Textf("%s carries out %s again", "%s 再次执行 %s", again.node, k)}},
 			advice: []say.Text{say.Textf("A command without a reply may have run. Give it an idempotency key, so that a second try changes nothing. Many clients retry by default, go-redis among them.",
@@ -277,6 +282,7 @@ func (r runRecord) findStaleRead(about commandFilter) *finding {
 			continue
 		}
 		f := &finding{
+			code: "stale-read",
 			cause: say.Textf("%s answered %s at %s. It didn't have %s yet, which %s had acknowledged at %s.", "%s 在 %[3]s 回答了 %[2]s。它还没有收到 %[5]s 在 %[6]s 确认的 %[4]s。",
 				k.node, k, formatOffset(k.at), w, w.node, formatOffset(w.at)),
 			entries: []Entry{ackEntry(w), {k.at, say.Textf("%s answers %s from older data", "%s 用较旧的数据回答 %s", k.node, k)}},
@@ -317,12 +323,15 @@ func (r runRecord) findOutage(commandFilter) *finding {
 	}
 	first, last := clientErrors[0], clientErrors[len(clientErrors)-1]
 	f := &finding{
+		code:    "outage",
 		cause:   say.Textf("A client got an error at %s: %s.", "客户端在 %s 遇到错误：%s。", formatOffset(first.at), first.kind),
 		entries: []Entry{{first.at, say.Textf("a client gets the first error: %s", "客户端遇到第一个错误：%s", first.kind)}},
 	}
 	f.advice = []say.Text{say.Textf("Errors are normal while a node is away. Try again until a deadline that outlasts a failover, or let the test accept the error.",
 		"节点不可用时出现错误是正常的。请持续重试，时限要长于一次故障转移；或者让测试接受这个错误。")}
-	if r.neverSettles {
+	if r.outlastsRedis(last.at) {
+		f.advice = nil // those errors are not normal
+	} else if r.neverSettles {
 		f.advice = append(f.advice, say.Textf("Let the lab recover before you check the data: call l.Settle(t), or send `settle` to the control API.",
 			"检查数据之前请让实验环境恢复：调用 l.Settle(t)，或向控制接口发送 `settle`。"))
 	}
@@ -330,4 +339,15 @@ func (r runRecord) findOutage(commandFilter) *finding {
 		f.cause = say.Textf("Clients got %d errors from %s to %s: %s.", "客户端在 %[2]s 到 %[3]s 之间遇到 %[1]d 个错误：%[4]s。", len(clientErrors), formatOffset(first.at), formatOffset(last.at), strings.Join(kinds, ", "))
 	}
 	return f
+}
+
+// outlastsRedis reports whether the program's trouble has gone on long after Redis was back.
+func (r runRecord) outlastsRedis(lastError time.Duration) bool {
+	at := r.origin.Add(lastError)
+	if r.violation.Rule == history.NoAnswer {
+		at = r.violation.at
+	}
+	state := r.traffic.StateAt(at)
+	hasReturned := len(r.lines) > 0 && state.At.After(r.origin.Add(r.lines[0].At))
+	return len(state.Missing) == 0 && (hasReturned || r.violation.Rule == history.NoAnswer) && at.Sub(state.At) > 3*minStuckTime
 }

@@ -5,12 +5,14 @@ import (
 	"context"
 	"errors"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/internal/traffic"
 	"redislab/lab/netfault"
 	"redislab/lab/view"
 )
@@ -32,6 +34,7 @@ type recordedCommand struct {
 	node, client string
 	words        []string
 	key          string
+	kind         traffic.Kind
 	isWrite      bool
 	replID       string
 	offset       int64
@@ -42,10 +45,26 @@ type recordedCommand struct {
 type clientError struct {
 	at   time.Duration
 	kind string // as lab.ErrorKind names it
+	text string // as a program would quote it: "connection refused", "READONLY"
+}
+
+func newClientError(at time.Duration, err error) clientError {
+	text := err.Error()
+	return clientError{at, lab.ErrorKind(err), strings.TrimSpace(text[strings.LastIndex(text, ":")+1:])}
+}
+
+// namesChannel reports whether a command's first argument is a channel, at which the search aims as at a key.
+func namesChannel(command []byte) bool {
+	return slices.ContainsFunc([]string{"publish", "spublish", "subscribe", "psubscribe", "ssubscribe"}, func(name string) bool {
+		return len(name) == len(command) && strings.EqualFold(name, string(command))
+	})
 }
 
 // Served records a command. It keeps none of its slices.
 func (r *Run) Served(c Command) {
+	if c.Key == nil && len(c.Argv) > 1 && namesChannel(c.Argv[0]) && !bytes.HasPrefix(c.Argv[1], []byte("__sentinel__")) {
+		c.Key = c.Argv[1]
+	}
 	if r.isRealTime && len(c.Key) > 0 {
 		r.noteDirectClient(c)
 	}
@@ -57,6 +76,9 @@ func (r *Run) Served(c Command) {
 		return
 	}
 	r.lastNode, r.lastKey = c.Node, string(c.Key)
+	if len(r.job.Steps) == 1 {
+		r.aimed.follow(r.job.Steps[0].Aim, c)
+	}
 	r.digest += digestOf(r.elapsed(), c.Node, string(c.Argv[0]))
 	if c.Wrote {
 		select {
@@ -68,6 +90,7 @@ func (r *Run) Served(c Command) {
 		return
 	}
 	k := &recordedCommand{at: r.elapsed(), node: c.Node, client: conn.name, key: r.lastKey, isWrite: c.Wrote, replID: c.ReplID, offset: c.Offset}
+	k.kind, _ = traffic.Classify(c.Argv)
 	for _, word := range c.Argv {
 		k.words = append(k.words, string(word))
 	}
@@ -77,8 +100,8 @@ func (r *Run) Served(c Command) {
 	}
 }
 
-// Dial connects a client by dial, and returns a connection that is watched and whose requests take time.
-func (r *Run) Dial(ctx context.Context, from, addr string, dial func(ctx context.Context, from, addr string) (net.Conn, error)) (net.Conn, error) {
+// dial returns a connection whose errors are recorded and whose requests take time.
+func (r *Run) dial(ctx context.Context, from, addr string, dial func(ctx context.Context, from, addr string) (net.Conn, error)) (net.Conn, error) {
 	node := r.nodeDialedBy(from, addr)
 	if node != nil && node.Spec().Sentinel && !r.isRealTime {
 		return dialSentinel(ctx, r.lab, from, node.Addr(), dial)
@@ -94,7 +117,7 @@ func (r *Run) Dial(ctx context.Context, from, addr string, dial func(ctx context
 	}
 	if err != nil {
 		if from != view.EndpointEnd { // its health checks fail without the program noticing
-			r.clientErrors = append(r.clientErrors, clientError{r.elapsed(), lab.ErrorKind(err)})
+			r.clientErrors = append(r.clientErrors, newClientError(r.elapsed(), err))
 		}
 		return nil, err
 	}
@@ -105,9 +128,7 @@ func (r *Run) Dial(ctx context.Context, from, addr string, dial func(ctx context
 
 // nodeDialedBy returns the node at addr. It returns nil for the program's own servers, and for dials that are not the program's.
 func (r *Run) nodeDialedBy(from, addr string) *lab.Node {
-	r.mu.Lock()
-	l := r.lab
-	r.mu.Unlock()
+	l := r.currentLab()
 	if l == nil || from == lab.LabEnd {
 		return nil
 	}
@@ -143,7 +164,7 @@ func (c *clientConn) Write(p []byte) (int, error) {
 	if name := commandName(p); name != "" {
 		working := !strings.Contains(zeroLatencyCommands, " "+name+" ") && !(c.run.isRealTime && name == "info") // some clients send INFO when they connect
 		c.run.mu.Lock()
-		if c.isUserCommand = working; working {
+		if c.isUserCommand = working; working || namesChannel([]byte(name)) {
 			c.run.profile.commands[strings.Replace(name, "multi", "exec", 1)] = true
 		}
 		c.run.mu.Unlock()
@@ -184,10 +205,10 @@ func (c *clientConn) Read(p []byte) (int, error) {
 	switch {
 	case n == 0 && err != nil && !errors.Is(err, net.ErrClosed) && !c.hasReadFailed && c.name != view.EndpointEnd: // that one also ends when the program closes its own
 		c.hasReadFailed = true
-		r.clientErrors = append(r.clientErrors, clientError{r.elapsed(), lab.ErrorKind(err)})
+		r.clientErrors = append(r.clientErrors, newClientError(r.elapsed(), err))
 	case n > 0 && p[0] == '-' && c.isUserCommand:
 		code := p[1 : 1+len(p[1:n])-len(bytes.TrimLeft(p[1:n], "ABCDEFGHIJKLMNOPQRSTUVWXYZ"))]
-		r.clientErrors = append(r.clientErrors, clientError{r.elapsed(), string(code)})
+		r.clientErrors = append(r.clientErrors, clientError{r.elapsed(), string(code), string(code)})
 	}
 	return n, err
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/internal/history"
 	"redislab/lab/say"
 )
 
@@ -15,7 +16,8 @@ func Visitor(lang say.Lang) func(*testing.T, *lab.Lab) {
 		writeAndSettle(t, l, lang)
 		time.Sleep(5 * time.Second) // the program looks for its writes every two seconds
 		if r := l.Ledger().Report(); r.Lost > 0 {
-			t.Error(say.Sprintf(lang, "%d of %d acknowledged writes are lost", "%[2]d 次已确认的写入中丢失了 %[1]d 次", r.Lost, r.Acknowledged))
+			err := say.Errorf("%d of %d acknowledged writes are lost", "%[2]d 次已确认的写入中丢失了 %[1]d 次", r.Lost, r.Acknowledged)
+			t.Error(say.In(lang, l.Ledger().History().Report(history.Violation{Rule: history.LostWrite, Err: err})))
 		}
 	}
 }

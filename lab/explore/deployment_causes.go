@@ -18,7 +18,7 @@ func (r runRecord) findNoFailover(commandFilter) *finding {
 		if sentinel == "" {
 			continue
 		}
-		f := &finding{cause: say.Textf("The failover never comes. %s considers %s down, but %s.",
+		f := &finding{code: "no-failover", cause: say.Textf("The failover never comes. %s considers %s down, but %s.",
 			"故障转移一直没有发生。%s 认为 %s 已下线，但%s。", sentinel, r.nodeNameAt(master.Node), reason.Text())}
 		if moved := r.soughtAtOldIPs(sentinel); len(moved) > 0 {
 			f.cause = say.Textf("%s %s still looks for these nodes at the IPs that they have given up: %s.", "%s%s 仍在已被放弃的 IP 上寻找这些节点：%s。",
@@ -66,7 +66,7 @@ func (r runRecord) findLeftBehind(commandFilter) *finding {
 	}
 	for _, n := range r.topology.Nodes {
 		if move, ok := givenUp[follows[n.ID]]; ok {
-			return &finding{remedies: r.namesRemedy(), cause: say.Textf("%s still follows %s, which %s has given up at %s. Nobody has told it another address.",
+			return &finding{code: "left-behind", remedies: r.namesRemedy(), cause: say.Textf("%s still follows %s, which %s has given up at %s. Nobody has told it another address.",
 				"%s 仍在跟随 %s，但 %s 已在 %s 放弃了这个地址。没有人告诉它新的地址。", n.ID, follows[n.ID], move.Node, formatOffset(move.at))}
 		}
 	}

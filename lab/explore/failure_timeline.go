@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/internal/traffic"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/event"
@@ -24,6 +25,11 @@ type runRecord struct {
 	sentWait      bool
 	neverSettles  bool              // the program doesn't call Settle even when it runs to its end
 	nodeIDsByAddr map[string]string // the IDs of nodes, by address
+
+	violation timedViolation
+	traffic   *traffic.Log
+	origin    time.Time // when the lab started
+	lasted    time.Duration
 }
 
 type timedEvent struct {
@@ -33,7 +39,8 @@ type timedEvent struct {
 
 func (r *Run) buildRecord(events []lab.Event) runRecord {
 	rec := runRecord{topology: r.settings.Topology, lines: r.outcome.Lines, commands: r.commands, clientErrors: r.clientErrors, sentWait: r.sentWait, nodeIDsByAddr: map[string]string{}}
-	rec.neverSettles = r.job.Calm.Lasts > 0 && !r.job.Calm.Settles
+	rec.neverSettles = r.job.Calm.Lasts > 0 && !r.job.Calm.Settles && !r.job.Calm.AwaitsRecovery
+	rec.traffic, rec.origin = r.watch.traffic, r.labStartedAt
 	for _, e := range events {
 		rec.events = append(rec.events, timedEvent{e, e.At.Sub(r.labStartedAt)})
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // Fault is a kind of step in a schedule.
@@ -81,7 +82,7 @@ func basicFaultKinds() []faultKind {
 		{name: FillMemory, weight: 1, isExclusivePerNode: true, plan: planCommands("fill-memory", "repair")},
 		{name: FillDisk, weight: 1, isExclusivePerNode: true, plan: planCommands("fill-disk", "repair")},
 		{name: SlowDisk, weight: 1, needs: logs, isExclusivePerNode: true, plan: planSlowDisk},
-		{name: Failover, weight: 2, needs: func(s Settings) bool { return s.hasSentinels() || s.isCluster() }, plan: planFailover},
+		{name: Failover, weight: 2, needs: Settings.canHandOver, plan: planFailover},
 		{name: Reshard, weight: 3, needs: Settings.isCluster, isOneEvent: true, plan: planReshard},
 		{name: ClockJump, weight: 1, needs: func(s Settings) bool { return s.Budget == Anything }, plan: planClockJump},
 	}
@@ -191,6 +192,11 @@ func planSlowDisk(s planContext) Strike {
 	return s.strikeTarget("slow-disk "+s.target.ID+" "+pickRandom(s.rand, "100ms", "1s", "4s"), "repair "+s.target.ID)
 }
 
+// canHandOver reports whether an operator can replace a master in a way that clients can follow.
+func (s Settings) canHandOver() bool {
+	return s.hasSentinels() || s.isCluster() || s.hasNode(func(n lab.NodeSpec) bool { return n.Follows != "" && n.Uses(backend.EndpointSetting) })
+}
+
 // planFailover has the target replaced if it is a master, and otherwise its master.
 func planFailover(s planContext) Strike {
 	master := s.target.ID
@@ -206,6 +212,9 @@ func planFailover(s planContext) Strike {
 		case n.Sentinel != nil && len(n.Sentinel.Masters) > 0:
 			lines = append(lines, "@"+n.ID+" SENTINEL FAILOVER "+pickRandom(s.rand, n.Sentinel.Masters...).Name)
 		}
+	}
+	if settings := (Settings{Topology: s.topology}); !settings.hasSentinels() && !settings.isCluster() { // as a managed service does it
+		lines = []string{"@" + master + " FAILOVER TIMEOUT 5000"}
 	}
 	if master == "" || len(lines) == 0 {
 		return Strike{}

@@ -11,6 +11,7 @@ type scheduleGenerator struct {
 	rand             *rand.Rand
 	weightedKinds    []faultKind // each as often as its weight says
 	targets          []Target
+	lastingFaults    []Fault
 	baselineDuration time.Duration // the program, without faults
 	failureTimeout   time.Duration
 
@@ -38,7 +39,13 @@ func newScheduleGenerator(s Settings, baseline Outcome) *scheduleGenerator {
 		g.targets = append(g.targets, targetSentinel)
 	}
 	g.keepIfNewState(nil, baseline)
+	g.lastingFaults = s.lastingFaults(baseline.Profile)
 	g.singleFaults = g.singleFaultSteps(s, baseline.Moments)
+	// Lasting faults follow the likeliest one. They strike early, when a client's periodic refresh is furthest away, and again when
+	// even a slow program is at work.
+	early, late := min(g.baselineDuration/5, 3*time.Second), g.baselineDuration*3/5
+	lasting := append(g.lastingSteps(baseline.Moments, early), g.lastingSteps(baseline.Moments, late)...)
+	g.singleFaults = slices.Insert(g.singleFaults, min(1, len(g.singleFaults)), lasting...)
 	g.singlesLimit = min(len(g.singleFaults), singlesWithin(s.Schedules))
 	g.repeats = g.repeatedFaults(s)
 	return g
@@ -69,6 +76,8 @@ func (g *scheduleGenerator) nextSchedule() []Step {
 	for len(steps) < maxScheduleSteps/2 && g.rand.IntN(5) < 3 {
 		steps = append(steps, g.randomStep(false))
 	}
+	last := &steps[len(steps)-1] // an earlier one would use up the budget
+	last.IsLasting = last.Choice%4 == 0 && slices.Contains(g.lastingFaults, last.Fault)
 	return steps
 }
 

@@ -20,19 +20,25 @@ type Job struct {
 	Directives []lab.Directive `json:",omitempty"` // for all nodes that keep data, to try a remedy
 
 	limit time.Duration // in real time, after how long the run is given up; 0 for never
+	drill *drillRun     // nil unless the job is a row of a drill
 }
 
 // Topology returns the topology on which the job is played.
 func (j Job) Topology(s Settings) lab.Topology { return s.Topology.With(j.Directives...) }
 
-func (j Job) isBaseline() bool { return j.Steps == nil && j.Strikes == nil && j.Scenario == "" }
+func (j Job) isBaseline() bool {
+	return j.Steps == nil && j.Strikes == nil && j.Scenario == "" && j.drill == nil
+}
 
 // Profile is what a program does. Schedules are fitted to the profile of a run without faults.
 type Profile struct {
-	Lasts    time.Duration // until it calls Settle, or ends
+	Lasts    time.Duration // until it calls Settle or WaitRecovered, or ends
 	Settles  bool          `json:",omitempty"` // it calls Settle
 	Clients  []string      // their names on the lab's network
 	Commands []string      // what they send to nodes that keep data
+
+	Total          time.Duration `json:",omitempty"` // until it ends
+	AwaitsRecovery bool          `json:",omitempty"` // it calls WaitRecovered
 }
 
 // Step is a fault in a schedule. Where and when exactly it strikes is decided while the schedule is played.
@@ -44,7 +50,8 @@ type Step struct {
 	For    time.Duration // until the repair
 	Choice uint64        // decides what else is open: which of the replicas, which direction, how much loss
 
-	Aim CommandMoment `json:",omitzero"` // the command that a systematic step strikes next to
+	Aim       CommandMoment `json:",omitzero"`  // the command that a systematic step strikes next to
+	IsLasting bool          `json:",omitempty"` // For is only the least length: the node stays away while the program works
 }
 
 // CommandMoment is a moment in the run without faults at which a node runs one kind of command.
@@ -53,6 +60,8 @@ type CommandMoment struct {
 	Node, Client string
 	Command      string `json:",omitempty"` // as the client sends it; "" if it is part of a script or a pipeline
 	IsWrite      bool   `json:",omitempty"`
+	Key          string `json:",omitempty"` // or the channel
+	Waits        bool   `json:",omitempty"` // it is a subscription or a blocking read
 }
 
 // Target names a node by what it does when a step strikes.
@@ -62,6 +71,7 @@ const (
 	targetMaster      Target = "master"
 	targetReplica     Target = "replica"
 	targetSentinel    Target = "sentinel"
+	targetAim         Target = "aim"   // the node that runs the step's command, whatever its role
 	targetTriggerNode Target = "actor" // the node at which the step's moment happened; without a moment, the node that last served a client
 )
 
@@ -71,6 +81,8 @@ type Strike struct {
 	At, For    time.Duration // At is since the lab started
 	Damages    []string      // the nodes that count against the budget
 	Begin, End []string
+
+	lastingIndex int // of a lasting fault while it is played: its place among the outcome's strikes, from 1
 }
 
 // Verdict says how a run ended.
@@ -98,6 +110,10 @@ type Outcome struct {
 	Delay      time.Duration   `json:",omitempty"` // in real time, the most by which the machine fell behind; 0 if that was harmless
 	WasRetried bool            `json:",omitempty"` // it first failed on an overloaded machine
 	Folder     string          `json:",omitempty"` // the lab's temporary folder, which a worker that dies leaves behind
+	Missed     int             `json:",omitempty"` // how many of the strikes failed, were refused or met no command
+	Violation  string          `json:",omitempty"` // the rule of the first ready-made check that failed, such as "lost-write"
+
+	miss say.Text // why a line was not played
 }
 
 // Story explains a run.
@@ -107,6 +123,7 @@ type Story struct {
 	Advice   []say.Text `json:",omitempty"` // what would have helped against that
 
 	Remedies []Remedy `json:",omitempty"` // what may help; a search tries each, and keeps as Advice what does
+	Code     string   `json:",omitempty"` // the kind of the first cause, such as "stale-slot-map"; "" if no rule fits
 }
 
 // Remedy is a change of the deployment that may prevent a failure.

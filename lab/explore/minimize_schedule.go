@@ -97,7 +97,7 @@ func (r *scheduleMinimizer) keepFirstThatFails(ctx context.Context, schedules []
 		}
 		var failed []Outcome
 		for range runs {
-			if _, o, err := q.next(false); err == nil && o.Verdict == Failed && len(o.Strikes) > 0 && r.failureLocation(o) == r.failureLocation(r.best) {
+			if _, o, err := q.next(false); err == nil && o.Verdict == Failed && len(o.Strikes) > 0 && symptomOf(o, r.baseline) == symptomOf(r.best, r.baseline) {
 				failed = append(failed, o)
 			}
 		}
@@ -110,12 +110,17 @@ func (r *scheduleMinimizer) keepFirstThatFails(ctx context.Context, schedules []
 
 var logLocationPattern = regexp.MustCompile(`(?m)^\s+\S+\.go:\d+: `)
 
-// failureLocation returns the last line of the test that has logged something only because of the faults. Failures at the same line count as the same.
-func (r *scheduleMinimizer) failureLocation(o Outcome) string {
+// symptom is how a run has failed. Failures with equal symptoms count as the same.
+type symptom struct {
+	violation string
+	location  string // the last line of the test that has logged something only because of the faults
+}
+
+func symptomOf(o, baseline Outcome) symptom {
 	for _, place := range slices.Backward(logLocationPattern.FindAllString(o.Output, -1)) {
-		if !strings.Contains(r.baseline.Output, place) {
-			return strings.TrimSpace(place)
+		if !strings.Contains(baseline.Output, place) {
+			return symptom{o.Violation, strings.TrimSpace(place)}
 		}
 	}
-	return ""
+	return symptom{violation: o.Violation}
 }

@@ -3,6 +3,7 @@ package explore
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/say"
 	"redislab/lab/view"
 )
 
@@ -20,6 +22,7 @@ type faultPlayer struct {
 	activeStrikes   []Strike // not repaired yet, in the order of their ends
 	damage          damagedNodes
 	isSettling      bool                // the program has called Settle
+	awaitsRecovery  bool                // or WaitRecovered
 	lastPromotionAt time.Duration       // when a replica last became a master
 	lastRepairAt    time.Duration       // when the last fault ended
 	hitRoles        map[string]lab.Role // what each node was when it was last hit
@@ -36,9 +39,13 @@ func (p *faultPlayer) play(ctx context.Context) error {
 	events, cancel := p.lab.Subscribe()
 	defer cancel()
 	p.events = events
-	for _, s := range p.job.Strikes {
+	strikes := p.job.Strikes
+	if p.job.drill != nil {
+		strikes = p.planDrill(ctx)
+	}
+	for _, s := range strikes {
 		if p.awaitTimeOrMoment(ctx, s.At, ""); ctx.Err() == nil {
-			p.beginFault(ctx, s, p.lab.View(ctx))
+			p.beginFault(ctx, s, p.lab.View(ctx), false)
 		}
 	}
 	for _, s := range p.job.Steps {
@@ -49,6 +56,8 @@ func (p *faultPlayer) play(ctx context.Context) error {
 	}
 	return ctx.Err()
 }
+
+func (p *faultPlayer) hasStoppedWorking() bool { return p.isSettling || p.awaitsRecovery }
 
 func (s Strike) endTime() time.Duration { return s.At + s.For }
 
@@ -76,7 +85,7 @@ func (p *faultPlayer) playStep(ctx context.Context, s Step) {
 		p.awaitTimeOrMoment(ctx, p.nextMillisecond(), "")
 		v := p.lab.View(ctx)
 		strike := p.planStrike(s, v, actor)
-		if len(strike.Begin) == 0 || p.beginFault(ctx, strike, v) || p.isSettling || p.elapsed() > limit || slices.Contains(momentsAfterFault(), s.Moment) {
+		if len(strike.Begin) == 0 || p.beginFault(ctx, strike, v, s.IsLasting) || p.hasStoppedWorking() || p.elapsed() > limit || slices.Contains(momentsAfterFault(), s.Moment) {
 			return
 		}
 		next := p.elapsed() + 2*time.Second
@@ -95,7 +104,7 @@ func (p *faultPlayer) awaitMoment(ctx context.Context, m Moment) (actor string, 
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		return p.lastNode, true
-	case m == momentUnreplicatedWrite && p.isSettling:
+	case m == momentUnreplicatedWrite && p.hasStoppedWorking():
 		return "", false
 	case m == momentUnreplicatedWrite:
 		limit = p.elapsed() + maxStepWait
@@ -136,10 +145,11 @@ func (p *faultPlayer) awaitTimeOrMoment(ctx context.Context, until time.Duration
 			return node, true
 		case e := <-p.events:
 			p.isSettling = p.isSettling || e.Kind == lab.EventSettling
+			p.awaitsRecovery = p.awaitsRecovery || e.Kind == view.EventAwaitingRecovery
 			if isPromotion(e) {
 				p.lastPromotionAt = e.At.Sub(p.labStartedAt)
 			}
-			if m != "" && momentOf(e) == m || m == momentUnreplicatedWrite && p.isSettling {
+			if m != "" && momentOf(e) == m || m == momentUnreplicatedWrite && p.hasStoppedWorking() {
 				return e.Node, m != momentUnreplicatedWrite
 			}
 		}
@@ -150,11 +160,14 @@ func (p *faultPlayer) awaitTimeOrMoment(ctx context.Context, until time.Duration
 // planStrike decides where a step strikes. Without a node that it could hit, the strike has no lines.
 func (p *faultPlayer) planStrike(s Step, v lab.View, actor string) Strike {
 	k := faultKindOf(s.Fault)
+	p.mu.Lock()
+	s.Aim.Node, s.Aim.Key = cmp.Or(p.aimed.Node, s.Aim.Node), cmp.Or(p.aimed.Key, p.lastKey)
+	p.mu.Unlock()
 	eligible := slices.DeleteFunc(slices.Clone(v.Nodes), func(n lab.NodeView) bool {
 		return n.State != lab.StateUp || n.Role == lab.SentinelRole && !k.canHitSentinels || isStray(n, v)
 	})
 	targets := slices.DeleteFunc(slices.Clone(eligible), func(n lab.NodeView) bool {
-		return string(n.Role) != string(s.Target) && (s.Target != targetTriggerNode || n.ID != actor)
+		return s.Target != targetAim && string(n.Role) != string(s.Target) && (s.Target != targetTriggerNode || n.ID != actor)
 	})
 	if targets = closestTo(v.Node(s.Aim.Node), targets); len(targets) == 0 {
 		targets = eligible
@@ -162,9 +175,7 @@ func (p *faultPlayer) planStrike(s Step, v lab.View, actor string) Strike {
 	if len(targets) == 0 {
 		return Strike{}
 	}
-	p.mu.Lock()
-	scene := planContext{view: v, topology: p.settings.Topology, rand: rand.New(rand.NewPCG(s.Choice, 0)), baseline: p.job.Calm, budget: p.settings.Budget, lastKey: p.lastKey}
-	p.mu.Unlock()
+	scene := planContext{view: v, topology: p.settings.Topology, rand: rand.New(rand.NewPCG(s.Choice, 0)), baseline: p.job.Calm, budget: p.settings.Budget, lastKey: s.Aim.Key}
 	if s.Aim.Client != "" {
 		scene.baseline.Clients = []string{s.Aim.Client}
 	}
@@ -178,8 +189,8 @@ func (p *faultPlayer) planStrike(s Step, v lab.View, actor string) Strike {
 }
 
 // beginFault begins a fault. It reports false if the budget has no room for it.
-func (p *faultPlayer) beginFault(ctx context.Context, s Strike, v lab.View) bool {
-	if len(p.damage) > 0 && len(p.activeStrikes) == 0 && len(s.Damages) > 0 && p.hasRecovered(v) {
+func (p *faultPlayer) beginFault(ctx context.Context, s Strike, v lab.View, isLasting bool) bool {
+	if len(p.damage) > 0 && len(p.activeStrikes) == 0 && len(s.Damages) > 0 && hasRecovered(p.lab, v) {
 		p.damage = nil
 	}
 	taken := faultKindOf(s.Fault).isExclusivePerNode && slices.ContainsFunc(p.activeStrikes, func(o Strike) bool { return faultKindOf(o.Fault).isExclusivePerNode && o.Damages[0] == s.Damages[0] })
@@ -195,24 +206,41 @@ func (p *faultPlayer) beginFault(ctx context.Context, s Strike, v lab.View) bool
 	}
 	p.mu.Lock()
 	p.outcome.Strikes = append(p.outcome.Strikes, s)
-	p.mu.Unlock()
-	for _, line := range s.Begin {
-		p.playLine(ctx, line)
+	if isLasting && len(s.End) > 0 {
+		s.lastingIndex = len(p.outcome.Strikes)
+		p.outcome.Strikes[s.lastingIndex-1].For = lastingTime + p.settings.failureTimeout() // in case the program ends first
 	}
-	p.activeStrikes = append(p.activeStrikes, s)
-	slices.SortStableFunc(p.activeStrikes, func(a, b Strike) int { return cmp.Compare(a.endTime(), b.endTime()) })
+	p.outcome.Missed++ // until its first line has worked
+	p.mu.Unlock()
+	for i, line := range s.Begin {
+		if p.playLine(ctx, line) && i == 0 {
+			p.mu.Lock()
+			p.outcome.Missed--
+			p.mu.Unlock()
+		}
+	}
+	p.activate(s)
 	return true
 }
 
+func (p *faultPlayer) activate(s Strike) {
+	p.activeStrikes = append(p.activeStrikes, s)
+	slices.SortStableFunc(p.activeStrikes, func(a, b Strike) int { return cmp.Compare(a.endTime(), b.endTime()) })
+}
+
 // hasRecovered reports whether the lab is ready, and stays so: sentinels go on with a failover even if the master is back.
-func (p *faultPlayer) hasRecovered(v lab.View) bool {
-	return len(view.FailingOver(v)) == 0 && len(view.Unmet(p.lab.Ready())) == 0
+func hasRecovered(l *lab.Lab, v lab.View) bool {
+	return len(view.FailingOver(v)) == 0 && len(view.Unmet(l.Ready())) == 0
 }
 
 // repairNextFault ends the fault that is due first.
 func (p *faultPlayer) repairNextFault(ctx context.Context) {
 	s := p.activeStrikes[0]
 	p.activeStrikes = p.activeStrikes[1:]
+	if s.lastingIndex > 0 && p.prolong(ctx, &s) {
+		p.activate(s)
+		return
+	}
 	for _, line := range s.End {
 		// A master that returns empty makes its replicas delete their data too. That is the damage of all of them.
 		if strings.HasPrefix(line, "wipe ") && p.settings.Budget != Anything && !p.isReplaced(s, p.lab.View(ctx)) {
@@ -233,8 +261,9 @@ func (p *faultPlayer) isReplaced(s Strike, v lab.View) bool {
 	return !followed && (p.hitRoles[id] == lab.Replica || p.lastPromotionAt > s.At)
 }
 
-// playLine plays a line, as a scenario does. A line that fails is left out of the record: Settle repairs what remains.
-func (p *faultPlayer) playLine(ctx context.Context, text string) {
+// playLine plays a line, as a scenario does. It reports false for a line that fails or is refused, and leaves that out of the
+// record: Settle repairs what remains.
+func (p *faultPlayer) playLine(ctx context.Context, text string) bool {
 	line := lab.TypedLine{At: p.scenarioTime(), Line: text}
 	if node, rest, _ := strings.Cut(text, " "); strings.HasPrefix(node, "@") {
 		line.Node, line.Line = node[1:], rest
@@ -244,9 +273,16 @@ func (p *faultPlayer) playLine(ctx context.Context, text string) {
 	snapshot := p.outcome
 	p.mu.Unlock()
 	p.onProgress(snapshot)
-	if err := (lab.Scenario{Lines: []lab.TypedLine{line}}).Play(ctx, p.lab); err != nil && ctx.Err() == nil {
+	refusals := len(p.lab.Refusals())
+	err := (lab.Scenario{Lines: []lab.TypedLine{line}}).Play(ctx, p.lab)
+	if all := p.lab.Refusals(); len(all) > refusals {
+		err = fmt.Errorf("%s: %s", text, all[refusals].Reply)
+	}
+	if err != nil && ctx.Err() == nil {
 		p.mu.Lock()
+		p.outcome.miss = say.Textf("%s", "%s", err)
 		p.outcome.Lines = p.outcome.Lines[:len(p.outcome.Lines)-1]
 		p.mu.Unlock()
 	}
+	return err == nil
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"runtime"
 	"strings"
 	"sync"
@@ -86,6 +85,10 @@ type Program func(ctx context.Context, l *lab.Lab) (output string, failed bool, 
 // ProgramPlayer returns a player for a search with [InRealTime] whose labs all run in this process. It is for a program that is a process
 // of its own. backend must return a backend that reports to the run, as with inproc.Recording.
 func ProgramPlayer(s Settings, backend func(*Run) lab.Backend, program Program) Player {
+	return programPlayer(s, func(r *Run) (lab.Backend, error) { return backend(r), nil }, program)
+}
+
+func programPlayer(s Settings, open func(*Run) (lab.Backend, error), program Program) Player {
 	startTurns := make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2)) // a program's start takes most of its CPU time
 	return func(ctx context.Context, job Job) (o Outcome, err error) {
 		select {
@@ -97,7 +100,11 @@ func ProgramPlayer(s Settings, backend func(*Run) lab.Backend, program Program) 
 		run.realTime.onStart = sync.OnceFunc(func() { <-startTurns })
 		defer run.realTime.onStart()
 		defer time.AfterFunc(startTurnTime, run.realTime.onStart).Stop()
-		l, err := lab.Start(ctx, job.Topology(s), backend(run), s.Lab...)
+		b, err := open(run)
+		if err != nil {
+			return o, err
+		}
+		l, err := lab.Start(ctx, job.Topology(s), b, s.Lab...)
 		if err != nil {
 			return o, err
 		}
@@ -108,12 +115,7 @@ func ProgramPlayer(s Settings, backend func(*Run) lab.Backend, program Program) 
 		if err := run.Begin(l); err != nil {
 			return o, err
 		}
-		running, stop := context.WithTimeout(ctx, s.RealTimeLimit())
-		defer stop()
-		output, failed, err := program(running, l)
-		if running.Err() != nil && ctx.Err() == nil {
-			output, failed, err = fmt.Sprintf("%s\nthe program has not ended within %s; it must end by itself", output, s.RealTimeLimit()), true, nil
-		}
+		output, failed, err := run.supervise(ctx, program)
 		o = run.end(output)
 		if o.Output, o.Verdict = output, Passed; failed {
 			o.Verdict = Failed
@@ -122,4 +124,33 @@ func ProgramPlayer(s Settings, backend func(*Run) lab.Backend, program Program) 
 		}
 		return o, cmp.Or(ctx.Err(), err)
 	}
+}
+
+// supervise runs a program, and ends it if it hangs, misses the deadline of a recovery, or has done its part in a drill.
+func (r *Run) supervise(ctx context.Context, program Program) (output string, failed bool, err error) {
+	running, stop := context.WithCancel(ctx)
+	var guards sync.WaitGroup
+	guards.Go(func() {
+		defer stop()
+		if r.job.drill != nil {
+			r.observeDrill(running)
+		} else {
+			_ = r.AwaitHang(running) // it is a violation too
+		}
+	})
+	guards.Go(func() {
+		select {
+		case <-running.Done():
+		case <-r.watch.gaveUp:
+			stop()
+		}
+	})
+	output, failed, err = program(running, r.currentLab())
+	wasStopped := running.Err() != nil && ctx.Err() == nil
+	stop()
+	guards.Wait()
+	if v := r.watch.firstViolation(); wasStopped && v.Err != nil && !failed {
+		return strings.TrimSpace(output + "\n" + v.Err.Error()), true, nil
+	}
+	return output, failed, err
 }

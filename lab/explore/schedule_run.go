@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // Run plays one job in a lab, and records what the program's clients do in the meantime. The lab's backend must pass each connection of a client through
@@ -25,6 +26,7 @@ type Run struct {
 
 	isRealTime   bool // see InRealTime
 	realTime     realTimeState
+	watch        clientWatch
 	nodesStarted int
 	lab          *lab.Lab
 	labStartedAt time.Time     // when the lab started
@@ -42,6 +44,7 @@ type Run struct {
 	lastNode      string // the node that last served a client
 	lastKey       string // the key that it used
 	writeSignal   chan string
+	aimed         CommandMoment // where the command of a systematic step has run in this run
 }
 
 // NewRun returns the run of a job. It calls progress after each line that it plays, so that the faults are known even if the program then panics.
@@ -66,6 +69,7 @@ func (r *Run) Started() {
 
 // Begin starts to play the job in a lab that is ready. The program must begin now.
 func (r *Run) Begin(l *lab.Lab) error {
+	r.startWatching(l)
 	play := r.newPlayer().play
 	if r.job.Scenario != "" {
 		s, err := lab.ParseScenario(r.job.Scenario)
@@ -109,6 +113,15 @@ func (r *Run) attach(l *lab.Lab) {
 // Played returns a channel that is closed when the job's last fault is repaired.
 func (r *Run) Played() <-chan struct{} { return r.playDone }
 
+func (r *Run) isPlayed() bool {
+	select {
+	case <-r.playDone:
+		return true
+	default:
+		return false
+	}
+}
+
 // elapsed returns the time since the lab started.
 func (r *Run) elapsed() time.Duration { return r.lab.Clock().Now().Sub(r.labStartedAt) }
 
@@ -135,13 +148,23 @@ func (r *Run) end(failure string) Outcome {
 	if i := slices.IndexFunc(events, func(e lab.Event) bool { return e.Kind == lab.EventSettling }); i >= 0 {
 		o.Profile.Lasts, o.Profile.Settles = events[i].At.Sub(r.labStartedAt)-r.programStart, true
 	}
+	if i := slices.IndexFunc(events, func(e lab.Event) bool { return e.Kind == view.EventAwaitingRecovery }); i >= 0 {
+		o.Profile.Lasts, o.Profile.AwaitsRecovery = min(o.Profile.Lasts, events[i].At.Sub(r.labStartedAt)-r.programStart), true
+	}
+	o.Profile.Total = max(time.Millisecond, lasted-r.programStart)
+	armed := slices.DeleteFunc(slices.Clone(o.Strikes), func(s Strike) bool { return s.Fault != LoseReply })
+	o.Strikes, o.Missed = slices.Clone(o.Strikes), o.Missed+max(0, len(armed)-r.lab.WrongAnswers())
+	violation := r.watch.firstViolation()
+	if !violation.IsTolerable {
+		o.Violation = string(violation.Rule)
+	}
 	o.Features, o.Digest = r.reachedStates(events), r.digest
 	for _, e := range events {
 		o.Digest += digestOf(e.At.Sub(r.labStartedAt), e.Node, e.Kind+e.Fields["name"])
 	}
 	if r.job.Scenario != "" {
 		record := r.buildRecord(events)
-		record.lastView = lastView
+		record.lastView, record.violation, record.lasted = lastView, violation, lasted
 		o.Story = record.story(failure)
 	} else if r.job.isBaseline() {
 		o.Moments = r.distinctMoments(o.Profile.Lasts)

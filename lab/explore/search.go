@@ -64,6 +64,7 @@ func (s searcher) search(ctx context.Context, progress func(Report)) (Report, er
 	r.SingleFaults, r.Moments = len(g.singleFaults), len(baseline.Moments)
 	q := s.newQueue(ctx)
 	defer q.drain()
+	reduced := reducedFailures{}
 	for failures := 0; r.Tried < s.Schedules && !s.isConclusive(r, failures) && ctx.Err() == nil; {
 		for len(q.pending) < min(s.Schedules-r.Tried, s.inFlight) {
 			q.add(Job{Steps: g.nextSchedule(), Calm: baseline.Profile})
@@ -78,16 +79,20 @@ func (s searcher) search(ctx context.Context, progress func(Report)) (Report, er
 		r.addOutcome(job, o)
 		r.States, r.Took = len(g.seenStates), time.Since(began)
 		update := r
-		update.IsReducing = o.Verdict == Failed
-		if progress(update); o.Verdict != Failed {
+		update.IsReducing = o.Verdict == Failed && !(s.KeepsGoing && reduced.has(symptomOf(o, baseline), o))
+		if progress(update); !update.IsReducing {
 			continue
 		}
 		failures++
 		s.onRerun, s.rerunLimit = func() { update.Reruns++; progress(update) }, s.limitForRerunsOf(o)
-		r.keepBetter(s.confirmByReplay(ctx, baseline, s.minimizeSchedule(ctx, baseline, o)))
+		o = s.minimizeSchedule(ctx, baseline, o)
+		f := s.confirmByReplay(ctx, baseline, o)
+		f.symptom = symptomOf(o, baseline)
+		reduced[f.symptom] = append(reduced[f.symptom], o)
+		r.keep(f, s.KeepsGoing)
 	}
-	if r.Failure != nil {
-		s.tryRemedies(ctx, baseline, r.Failure)
+	for _, f := range r.Failures() {
+		s.tryRemedies(ctx, baseline, f)
 	}
 	return r, nil
 }
@@ -101,11 +106,31 @@ func (s searcher) limitForRerunsOf(failed Outcome) time.Duration {
 	return time.Duration(float64(2*failed.Lasted+2*s.failureTimeout()+30*time.Second) / s.Speed)
 }
 
-// keepBetter keeps the failure that repeats more often.
-func (r *Report) keepBetter(f *Failure) {
-	if r.Failure == nil || f.Repeated > r.Failure.Repeated {
-		r.Failure = f
+// reducedFailures holds the reduced runs of a search that keeps going.
+type reducedFailures map[symptom][]Outcome
+
+// has reports whether a failed run has the symptom and all the faults of one that was reduced. Reducing it would most likely end there.
+func (known reducedFailures) has(s symptom, failed Outcome) bool {
+	lacks := func(s Strike) bool {
+		return !slices.ContainsFunc(failed.Strikes, func(o Strike) bool { return o.Fault == s.Fault })
 	}
+	return slices.ContainsFunc(known[s], func(o Outcome) bool { return !slices.ContainsFunc(o.Strikes, lacks) })
+}
+
+// keep adds a failure to the report. Of two that are alike, or of any two unless distinct ones are wanted, it keeps the one that repeats
+// more often.
+func (r *Report) keep(f *Failure, wantsDistinct bool) {
+	all := r.Failures()
+	i := slices.IndexFunc(all, func(o *Failure) bool {
+		return !wantsDistinct || o.symptom == f.symptom && (o.Story.Code == f.Story.Code || min(o.Repeated, f.Repeated) == 0)
+	})
+	if i < 0 {
+		all = append(all, f)
+	} else if f.Repeated > all[i].Repeated {
+		all[i] = f
+	}
+	r.Failure = all[0]
+	r.Failure.others = all[1:]
 }
 
 // maxFailuresToConfirm is how many failures a search looks at to find one that repeats each time.
@@ -120,7 +145,8 @@ func (s searcher) isConclusive(r Report, failures int) bool {
 	if s.isRealTime {
 		enough = 2 // the program's own races decide too
 	}
-	return r.Failure != nil && r.Failure.Repeated >= enough || failures == maxFailuresToConfirm || r.Stalled >= maxEarlyStalls && r.Stalled*2 > r.Tried
+	isFound := r.Failure != nil && r.Failure.Repeated >= enough || failures == maxFailuresToConfirm
+	return isFound && !s.KeepsGoing || r.Stalled >= maxEarlyStalls && r.Stalled*2 > r.Tried || r.isMostlyIdle()
 }
 
 func (s searcher) checkBaseline(baseline Outcome, err error) error {

@@ -9,6 +9,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/say"
 	"redislab/lab/secret"
+	"redislab/lab/verdict"
 )
 
 // Report is the result of a search.
@@ -19,8 +20,9 @@ type Report struct {
 	Tried      int           // of those, including the one that failed
 	Stalled    int           // of those, schedules that say nothing because simulated time stood still
 	Stall      string        // why the first one did
+	Idle       int           // further schedules in which no fault struck; others were tried in their place
 	Retried    int           // of those tried, schedules that failed on an overloaded machine and passed when they were played alone
-	Faults     int           // that have struck
+	Faults     int           // that have struck in schedules that were played to their end
 	States     int           // different states that were reached
 	Simulated  time.Duration // in all schedules together
 	Took       time.Duration // on the machine's clock, until the last schedule had ended
@@ -31,8 +33,9 @@ type Report struct {
 	Moments      int // distinct ones in the run without faults
 	SingleFaults int // how many schedules it takes to try each fault on each role at each moment
 	SinglesTried int // of those
+	singlesIdle  int // of those, the ones that could not strike
 
-	Failure *Failure // nil if the program has survived
+	Failure *Failure // nil if none was found; see also Verdict
 }
 
 // Failure is a scenario that the program doesn't survive.
@@ -45,14 +48,55 @@ type Failure struct {
 	Repeated int // how many of those runs failed
 
 	ReplayError error // why some replays don't count, such as an overloaded machine; nil if there is no such reason
+
+	symptom symptom
+	others  []*Failure // of a report's first failure
+}
+
+// Failures returns the distinct failures that were found. Without [KeepGoing], that is one at most.
+func (r Report) Failures() []*Failure {
+	if r.Failure == nil {
+		return nil
+	}
+	return append([]*Failure{r.Failure}, r.Failure.others...)
+}
+
+// isMostlyIdle reports whether so few faults strike that the search gives up.
+func (r Report) isMostlyIdle() bool { return r.Idle >= 40+10*r.Tried }
+
+// Verdict returns the result of the search and, if it is not judged, the reason. A search passes only if each of its schedules has met a
+// fault and was played to its end.
+func (r Report) Verdict() (verdict.Verdict, say.Text) {
+	switch {
+	case r.Failure != nil:
+		return verdict.Failed, say.Text{}
+	case r.Stalled > 0:
+		return verdict.NotJudged, say.Textf("%d schedules prove nothing. In the first of them, %s", "有 %d 个故障计划不能说明问题。其中第一个：%s", r.Stalled, r.Stall)
+	case r.isMostlyIdle():
+		return verdict.NotJudged, say.Textf("too few runs have met a fault: none struck in %d schedules. The program must work for several seconds after its first command, "+
+			"and use what the chosen faults aim at", "遇到故障的运行太少：%d 个故障计划没有制造任何故障。程序在发出第一条命令后应继续工作几秒钟，并用到所选故障针对的对象", r.Idle)
+	case r.Tried < r.Wanted || r.Tried == 0:
+		return verdict.NotJudged, say.Textf("the search was stopped: give it more time, or fewer schedules", "搜索已停止：请给它更多时间，或减少故障计划")
+	}
+	return verdict.Passed, say.Text{}
 }
 
 func (r *Report) addOutcome(job Job, o Outcome) {
+	singles := 0
 	if len(job.Steps) == 1 && job.Steps[0].Aim.Node != "" {
-		r.SinglesTried++
+		singles = 1
+	}
+	struck := max(0, len(o.Strikes)-o.Missed)
+	if o.Verdict == Passed && struck == 0 {
+		r.Idle++
+		r.singlesIdle += singles
+		return
 	}
 	r.Tried++
-	r.Faults += len(o.Strikes)
+	r.SinglesTried += singles
+	if o.Verdict != Stalled {
+		r.Faults += struck
+	}
 	r.Simulated += o.Lasted
 	r.Digest += o.Digest
 	if o.WasRetried && o.Verdict == Passed {
@@ -73,14 +117,17 @@ func (r Report) Summary() say.Text {
 	}
 	return say.Textf("%d of %d schedules, %s, %d states, %s simulated in %s (seed %d, budget %s)",
 		"故障计划 %d/%d，%s，状态 %d 种，用 %[6]s 模拟了 %[5]s（种子 %[7]d，破坏范围 %[8]s）",
-		r.Tried, r.Wanted, faults, r.States, r.Simulated.Round(time.Second), r.Took.Round(100*time.Millisecond), r.Seed, r.Budget)
+		r.Tried-r.Stalled, r.Wanted, faults, r.States, r.Simulated.Round(time.Second), r.Took.Round(100*time.Millisecond), r.Seed, r.Budget)
 }
 
 // Coverage says what the search has tried.
 func (r Report) Coverage() say.Text {
 	text := say.Textf("Single faults: %d of %d (each kind on each role, at each of the program's distinct commands: %d). Random schedules: %d.",
 		"单一故障：%d/%d（每种故障作用于每种角色，针对程序的 %d 种不同命令）。随机故障计划：%d。", r.SinglesTried, r.SingleFaults, r.Moments, r.Tried-r.SinglesTried)
-	if r.SinglesTried < r.SingleFaults {
+	if r.Idle > 0 {
+		text = say.Textf("%s Not counted, since no fault struck: %d.", "%s没有制造故障而未计入：%d。", text, r.Idle)
+	}
+	if r.SinglesTried+r.singlesIdle < r.SingleFaults {
 		return say.Textf("%s To try all single faults, allow %d schedules.", "%s要尝试所有单一故障，需要 %d 个故障计划。", text, schedulesForSingles(r.SingleFaults))
 	}
 	return text

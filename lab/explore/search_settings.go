@@ -17,14 +17,16 @@ import (
 
 // Settings say what a search may do. Tests change them with options.
 type Settings struct {
-	Topology  lab.Topology
-	Lab       []lab.Option
-	Budget    Budget
-	Faults    []Fault // those that schedules are made of
-	Schedules int
-	Seed      uint64
-	Workers   int     // processes that play schedules
-	Speed     float64 // of the labs' clocks in real time; 0 for simulated time
+	Topology   lab.Topology
+	Lab        []lab.Option
+	Budget     Budget
+	Faults     []Fault // those that schedules are made of
+	Schedules  int
+	Seed       uint64
+	Workers    int           // processes that play schedules
+	Speed      float64       // of the labs' clocks in real time; 0 for simulated time
+	HangAfter  time.Duration // see [HangAfter]; 0 derives it from the run without faults
+	KeepsGoing bool          // see [KeepGoing]
 
 	excludedFaults []Fault // kept to find misspelled names
 }
@@ -61,6 +63,13 @@ func Workers(n int) Option { return func(s *Settings) { s.Workers = n } }
 func InRealTime(speed float64) Option {
 	return func(s *Settings) { s.Speed, s.Workers = cmp.Or(speed, -1), min(8*runtime.GOMAXPROCS(0), 64) }
 }
+
+// HangAfter sets how long the program may go on, on its own clock, once the faults are over and Redis serves. A longer run fails. The
+// default is twice the run without faults, plus 20 simulated minutes or, in real time, a minute on the lab's clock and 15 s.
+func HangAfter(d time.Duration) Option { return func(s *Settings) { s.HangAfter = d } }
+
+// KeepGoing makes a search try all its schedules, and report each distinct failure instead of only the first.
+func KeepGoing() Option { return func(s *Settings) { s.KeepsGoing = true } }
 
 // On replaces the topology. It is for replaying a scenario on a topology that the scenario's first line can't describe.
 func On(t lab.Topology) Option { return func(s *Settings) { s.Topology = t } }
@@ -118,6 +127,8 @@ func (s Settings) validate() error {
 		return say.Errorf("a search needs at least one schedule and one worker", "搜索至少需要一个故障计划和一个工作进程")
 	case s.Speed != 0 && !(s.Speed >= clock.MinSpeed && s.Speed <= clock.MaxSpeed):
 		return say.Errorf("the speed must be from %v to %v", "速度应在 %v 到 %v 之间", clock.MinSpeed, clock.MaxSpeed)
+	case s.HangAfter < 0:
+		return say.Errorf("the limit for a hang must be positive, such as 30s", "判定卡住的时限必须为正数，例如 30s")
 	case s.Topology.TLS:
 		return say.Errorf("leave out TLS: the search must see what clients send, and TLS changes nothing about failures",
 			"请去掉 TLS：搜索需要看到客户端发送的内容，而 TLS 不影响故障的结果")

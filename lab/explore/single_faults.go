@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/internal/traffic"
 )
 
 // Single faults take at most two thirds of a search's schedules. The rest is for combinations, which some failures need.
@@ -17,8 +17,16 @@ func singlesWithin(schedules int) int { return schedules * 2 / 3 }
 
 func schedulesForSingles(singles int) int { return (singles*3 + 1) / 2 }
 
-// idPattern matches the parts of a key that differ from one use to the next.
-var idPattern = regexp.MustCompile(`[0-9A-Za-z-]*[0-9][0-9A-Za-z-]*`)
+// follow records where the command that a step aims at runs. A key with a random part, and the node of a subscription, differ from run
+// to run.
+func (m *CommandMoment) follow(aim CommandMoment, c Command) {
+	if string(c.Key) == aim.Key && !aim.Waits {
+		m.Key = aim.Key
+	}
+	if aim.Waits && strings.EqualFold(string(c.Argv[0]), aim.Command) && traffic.Pattern(string(c.Key)) == traffic.Pattern(aim.Key) {
+		m.Node, m.Key = c.Node, string(c.Key)
+	}
+}
 
 // distinctMoments returns one moment for each kind of command that the program sends while it works: the middle one of those with the
 // same name, the same pattern of key and the same effect. The caller holds r.mu.
@@ -27,17 +35,20 @@ func (r *Run) distinctMoments(lasts time.Duration) (moments []CommandMoment) {
 	byKind := map[string][]*recordedCommand{}
 	for _, k := range r.commands {
 		if k.at <= r.programStart+lasts {
-			kind := fmt.Sprint(strings.ToLower(k.words[0]), " ", idPattern.ReplaceAllString(k.key, "#"), k.isWrite)
+			kind := fmt.Sprint(strings.ToLower(k.words[0]), " ", traffic.Pattern(k.key), k.isWrite)
 			byKind[kind] = append(byKind[kind], k)
 		}
 	}
 	for _, kind := range slices.Sorted(maps.Keys(byKind)) {
 		k := byKind[kind][len(byKind[kind])/2]
-		m := CommandMoment{At: max(0, k.at-began).Truncate(time.Millisecond), Node: k.node, Client: k.client, IsWrite: k.isWrite}
+		m := CommandMoment{At: max(0, k.at-began).Truncate(time.Millisecond), Node: k.node, Client: k.client, IsWrite: k.isWrite, Key: k.key, Waits: k.kind.Waits()}
+		if m.Waits && !m.IsWrite { // while it waits, not while the program starts
+			m.At = max(m.At, lasts/2).Truncate(time.Millisecond)
+		}
 		if name := strings.ToLower(k.words[0]); r.profile.commands[name] {
 			m.Command = name
 		}
-		if i := slices.IndexFunc(moments, func(o CommandMoment) bool { return o.At == m.At && o.Client == m.Client }); i >= 0 { // of one script or pipeline
+		if i := slices.IndexFunc(moments, func(o CommandMoment) bool { return o.At == m.At && o.Client == m.Client && !o.Waits && !m.Waits }); i >= 0 { // of one script or pipeline
 			moments[i].Command, moments[i].IsWrite = cmp.Or(moments[i].Command, m.Command), moments[i].IsWrite || m.IsWrite
 		} else {
 			moments = append(moments, m)
@@ -89,7 +100,9 @@ func (s Settings) rankOf(step Step) (rank int) {
 		return 5
 	case (step.Target == targetReplica) != s.nodeFollows(step.Aim.Node): // not the node that runs the command
 		return 4
-	case !step.Aim.IsWrite && step.Target == targetMaster:
+	case step.Aim.Waits && step.Fault == Reshard:
+		rank = -1
+	case !step.Aim.IsWrite && !step.Aim.Waits && step.Target == targetMaster:
 		rank = 2
 	case s.isTypical(step.Fault):
 		rank = -2
@@ -104,7 +117,7 @@ func (s Settings) rankOf(step Step) (rank int) {
 func offsetsOf(f Fault, m CommandMoment, s Settings) []time.Duration {
 	before := -2*requestLatency - time.Duration(s.Speed*float64(10*time.Millisecond)) // real time is less exact
 	switch {
-	case f == LoseReply:
+	case f == LoseReply, m.Waits && !m.IsWrite:
 		return []time.Duration{before}
 	case f == Failover && m.IsWrite && s.hasSentinels() && s.Speed == 0:
 		// A sentinel promotes a replica some of its ticks later. One of these offsets makes that fall between this write and the one before.

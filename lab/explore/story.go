@@ -6,12 +6,17 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/lab"
+	"redislab/lab/internal/history"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // finding is something that happened to the program's commands.
 type finding struct {
+	code     string // see Story.Code
 	cause    say.Text
+	details  []say.Text
 	entries  []Entry
 	advice   []say.Text // about the program
 	remedies []Remedy   // about the deployment
@@ -24,8 +29,8 @@ func anyCommand(*recordedCommand) bool { return true }
 
 type finder func(commandFilter) *finding
 
-// story explains a failure, which is what the program has printed. It names only what can lead to that kind of failure, and only commands
-// that have the failure's IDs. If no rule fits, it has just the timeline.
+// story explains a failed run. It names only what can lead to the run's violation, and only commands that have the violation's IDs or a
+// key that the program has printed in failure. If no rule fits, it has just the timeline.
 func (r runRecord) story(failure string) (s Story) {
 	s.Timeline = r.timeline()
 	findings := r.explain(strings.TrimSpace(labReportPattern.ReplaceAllString(failure, "")))
@@ -36,7 +41,8 @@ func (r runRecord) story(failure string) (s Story) {
 		s.Causes = []say.Text{say.Textf("The failure's message doesn't show which of these is its cause:", "从失败消息看不出以下哪一项是原因：")}
 	}
 	for _, f := range findings {
-		s.Causes, s.Timeline = append(s.Causes, f.cause), append(s.Timeline, f.entries...)
+		s.Causes, s.Timeline = append(append(s.Causes, f.cause), f.details...), append(s.Timeline, f.entries...)
+		s.Code = cmp.Or(s.Code, f.code)
 		s.Advice, s.Remedies = append(s.Advice, f.advice...), append(s.Remedies, f.remedies...)
 	}
 	slices.SortStableFunc(s.Timeline, func(a, b Entry) int { return cmp.Compare(a.At, b.At) })
@@ -51,45 +57,64 @@ func (r runRecord) story(failure string) (s Story) {
 // labReportPattern matches what the lab adds to the log of a failed test.
 var labReportPattern = regexp.MustCompile(`(?s)\S+\.go:\d+: (the lab's last events|problems in the lab when the test ended):.*`)
 
-// The messages of the ready-made checks, in both languages. The group has the IDs.
-var (
-	lostPattern        = regexp.MustCompile(`(?m)(?:lost \d+ of \d+ acknowledged writes: |丢失了 \d+ 次：)(.*?)(?: and \d+ more|，以及另外.*)?$|acknowledged writes are lost|次已确认的写入中丢失了`)
-	twicePattern       = regexp.MustCompile(`(?m)^(?:.*?\.go:\d+: )?(.*) (?:has run twice|执行了两次)`)
-	holdersPattern     = regexp.MustCompile(`(?:the lock|锁) (.*) (?:has two holders|同时有两个持有者)`)
-	stalePattern       = regexp.MustCompile(`a read of (.*) went back in time`)
-	unrecoveredPattern = regexp.MustCompile(`the lab does not recover|实验环境没有恢复`)
-	// errorPattern matches the check AnswersWithin, and what clients say when a node is away or refuses.
-	errorPattern = regexp.MustCompile(`has not answered for|(?i:time(d )?out|deadline|refused|\breset\b|closed|broken pipe|connection ?error|no master found)|` +
-		`\b(EOF|READONLY|LOADING|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|MISCONF|OOM|TRYAGAIN|UNBLOCKED)\b|ReadOnlyError|BusyLoading`)
-)
-
 func (r runRecord) explain(failure string) []*finding {
-	switch {
-	case lostPattern.MatchString(failure):
-		return firstFinding(r.mentioning(strings.Split(lostPattern.FindStringSubmatch(failure)[1], ", ")...), r.findLostInFailover, r.findLostInRestart, r.findUnansweredPop)
-	case holdersPattern.MatchString(failure):
-		return firstFinding(r.mentioning(holdersPattern.FindStringSubmatch(failure)[1]), r.findDoubleLock)
-	case stalePattern.MatchString(failure):
-		return firstFinding(r.mentioning(stalePattern.FindStringSubmatch(failure)[1]), r.findStaleRead, r.findLostInFailover, r.findLostInRestart)
-	case twicePattern.MatchString(failure):
-		return r.explainRunTwice(twicePattern.FindStringSubmatch(failure)[1])
-	case unrecoveredPattern.MatchString(failure):
-		return firstFinding(anyCommand, r.findNoFailover, r.findLeftBehind)
-	case errorPattern.MatchString(failure):
-		return firstFinding(anyCommand, r.findNoFailover, r.findOutage)
-	}
-	var found []*finding
-	about := r.withKeysIn(failure)
-	for _, find := range []finder{r.findLostInFailover, r.findLostInRestart, r.findRepeatedWrite, r.findUnansweredPop, r.findStaleRead} {
-		found = append(found, firstFinding(about, find)...)
-	}
-	switch {
-	case len(found) > 0:
+	found := r.explainViolation()
+	if r.violation.Rule != "" && !r.violation.IsTolerable {
 		return found
-	case failure == "": // the test doesn't say why it has failed
-		return firstFinding(about, r.findDoubleLock, r.findOutage)
 	}
-	return firstFinding(about, r.findDoubleLock)
+	// The test has failed by a rule of its own, so everything that has gone wrong is a candidate.
+	about, stuck := r.withKeysIn(failure), firstFinding(anyCommand, r.findStuckClient)
+	if found == nil {
+		for _, find := range []finder{r.findLostInFailover, r.findLostInRestart, r.findRepeatedWrite, r.findUnansweredPop, r.findStaleRead} {
+			found = append(found, firstFinding(about, find)...)
+		}
+	}
+	if found == nil {
+		found = firstFinding(about, r.findDoubleLock)
+	}
+	isQuoted := slices.ContainsFunc(r.clientErrors, func(e clientError) bool { return containsToken(strings.ToLower(failure), strings.ToLower(e.text)) })
+	switch {
+	case stuck != nil && isQuoted:
+		return stuck
+	case stuck != nil:
+		return append(stuck, found...)
+	case isQuoted:
+		return firstFinding(anyCommand, r.findNoFailover, r.findOutage)
+	case r.endsAtAnError() || failure == "" && found == nil:
+		return append(firstFinding(anyCommand, r.findNoFailover, r.findOutage), found...)
+	}
+	return found
+}
+
+// endsAtAnError reports whether the program has ended right after a client's error, with no command that worked in between.
+func (r runRecord) endsAtAnError() bool {
+	if len(r.clientErrors) == 0 {
+		return false
+	}
+	last := r.clientErrors[len(r.clientErrors)-1].at
+	isWaiting := func(e timedEvent) bool { return e.Kind == lab.EventSettling || e.Kind == view.EventAwaitingRecovery }
+	return r.firstEventAfter(last, isWaiting) == nil && !slices.ContainsFunc(r.commands, func(k *recordedCommand) bool { return k.at > last && k.isAnswered })
+}
+
+func (r runRecord) explainViolation() []*finding {
+	about := r.mentioning(r.violation.IDs...)
+	switch r.violation.Rule {
+	case history.LostWrite:
+		return firstFinding(about, r.findLostInFailover, r.findLostInRestart, r.findUnansweredPop)
+	case history.TwoHolders:
+		return firstFinding(about, r.findDoubleLock)
+	case history.StaleRead:
+		return firstFinding(about, r.findStaleRead, r.findLostInFailover, r.findLostInRestart)
+	case history.RanTwice:
+		return r.explainRunTwice(r.violation.IDs[0])
+	case history.NoRecovery:
+		return firstFinding(about, r.findNoFailover, r.findLeftBehind)
+	case history.NoAnswer:
+		return firstFinding(about, r.findStuckClient, r.findNoFailover, r.findOutage)
+	case history.Hang:
+		return firstFinding(about, r.findStuckClient, r.findNoFailover)
+	}
+	return nil
 }
 
 // explainRunTwice explains why something has taken effect twice: it was sent twice, its lock had two holders, or Redis forgot that it was done.
@@ -104,6 +129,9 @@ func (r runRecord) explainRunTwice(id string) []*finding {
 		return found
 	}
 	found := firstFinding(r.withOwnKeys(about), r.findLostInFailover, r.findLostInRestart)
+	if found == nil {
+		return firstFinding(about, r.findOutageBeforeRerun)
+	}
 	for _, f := range found {
 		f.advice = []say.Text{say.Textf("Redis can forget that a job was taken or finished, and then hands it out again. Record the job's ID where it takes effect, and skip IDs that are there.",
 			"Redis 可能忘记任务已被领取或已完成，于是再次分发它。请在任务生效的地方记录它的 ID，并跳过已有的 ID。")}

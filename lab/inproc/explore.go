@@ -17,6 +17,7 @@ import (
 	"redislab/lab/explore"
 	"redislab/lab/say"
 	"redislab/lab/textfile"
+	"redislab/lab/verdict"
 )
 
 // Explore searches for faults that a program doesn't survive. It runs body once for each schedule of faults, as [Simulate] does, while nodes die and
@@ -35,19 +36,17 @@ import (
 func Explore(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab.Lab), opts ...explore.Option) {
 	t.Helper()
 	r := Search(t, topology, body, opts...)
-	if r.Stalled > 0 {
-		t.Logf("%d schedules prove nothing. In the first of them, %s", r.Stalled, r.Stall)
-	}
-	switch f := r.Failure; {
-	case f != nil && len(f.Scenario.Lines) == 0:
-		t.Errorf("the test fails without any fault\n%s", f.In(say.En))
-	case f != nil:
-		t.Errorf("found a failure after %s\n%s\n%s", r.Summary(), f.In(say.En), saveScenario(t, r))
-	case r.Stalled*2 > r.Tried:
-		t.Errorf("simulated time stood still in most of %s", r.Summary())
-	case r.Tried < r.Wanted:
-		t.Errorf("the test's time is over after %s: raise go test -timeout, or try fewer schedules", r.Summary())
-	case r.Tried > 0:
+	switch v, reason := r.Verdict(); {
+	case r.Wanted == 0: // in a worker for another call
+	case v == verdict.NotJudged:
+		t.Errorf("not judged after %s: %s", r.Summary(), reason)
+	case v == verdict.Failed && len(r.Failure.Scenario.Lines) == 0:
+		t.Errorf("the test fails without any fault\n%s", r.Failure.In(say.En))
+	case v == verdict.Failed:
+		for _, r.Failure = range r.Failures() {
+			t.Errorf("found a failure after %s\n%s\n%s", r.Summary(), r.Failure.In(say.En), saveScenario(t, r))
+		}
+	default:
 		t.Logf("survived %s\n%s", r.Summary(), r.Coverage())
 	}
 }

@@ -1,8 +1,6 @@
 package inproc
 
 import (
-	"context"
-	"fmt"
 	"math/rand"
 	"os"
 	"runtime"
@@ -105,7 +103,7 @@ func playJob(t *testing.T, s explore.Settings, job explore.Job, interval checkIn
 		if err := run.Begin(l); err != nil {
 			t.Fatal(err)
 		}
-		go enforceTimeLimit(t.Context(), run, job.Calm.Lasts, progress)
+		supervise(t, run, l, progress)
 		body(t, l)
 	})
 }
@@ -118,32 +116,19 @@ func playJobInRealTime(t *testing.T, s explore.Settings, job explore.Job, body f
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { progress(run.End()) })
-	defer time.AfterFunc(s.RealTimeLimit(), func() { // nothing else can stop a goroutine
-		progress(run.End())
-		panic(fmt.Sprintf("the test still runs after %s: it waits for something that doesn't come", s.RealTimeLimit()))
-	}).Stop()
+	supervise(t, run, l, progress)
 	body(t, l)
 }
 
-// programGracePeriod is how long a program may go on after the last repair, beyond twice the time that it takes without faults. It is more than Settle waits.
-const programGracePeriod = 20 * time.Minute
-
-// enforceTimeLimit ends the process if the program doesn't end. Nothing else can stop a goroutine.
-func enforceTimeLimit(ctx context.Context, run *explore.Run, usual time.Duration, progress func(explore.Outcome)) {
-	if usual == 0 { // this is the run that finds it out, or a replay
-		usual = time.Hour
-	}
-	select {
-	case <-ctx.Done():
-		return
-	case <-run.Played():
-	}
-	select {
-	case <-ctx.Done():
-	case <-time.After(2*usual + programGracePeriod):
-		progress(run.End())
-		panic(fmt.Sprintf("the test still runs %s after the last repair, in simulated time: it waits for something that doesn't come", 2*usual+programGracePeriod))
-	}
+// supervise lets a run hear of the test's failed checks. It ends the process if the program hangs, since nothing else can stop a goroutine.
+func supervise(t *testing.T, run *explore.Run, l *lab.Lab, progress func(explore.Outcome)) {
+	l.Ledger().History().Bind(t)
+	go func() {
+		if err := run.AwaitHang(t.Context()); err != nil {
+			progress(run.End())
+			panic(err.Error())
+		}
+	}()
 }
 
 // instrumentNode changes a node's configuration for a run: the run learns about each command, and in simulated time no two timers are due at the same instant.
@@ -156,6 +141,7 @@ func (b *Backend) instrumentNode(id string, cfg *node.Config) {
 	if b.exploreRun == nil {
 		return
 	}
+	cfg.Net = watchedNet{b.fabric.Node(id), b, id}
 	cfg.Served = func(s node.Served) {
 		b.exploreRun.Served(explore.Command{Node: id, Addr: s.Addr, Argv: s.Argv, Key: s.Key, Wrote: s.Wrote, ReplID: s.ReplID, Offset: s.Offset})
 	}

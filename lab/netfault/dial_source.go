@@ -46,3 +46,8 @@ func (f *Fabric) dialSource(from string, to netip.Addr) netip.Addr {
 	}
 	return netip.IPv6Loopback()
 }
+
+// HasDialled reports whether a connection from an address was made through the fabric.
+func (f *Fabric) HasDialled(remote net.Addr) bool {
+	return f.memory != nil || f.wasDialledByFabric(remote)
+}

@@ -1,0 +1,90 @@
+package explore
+
+import (
+	"slices"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/internal/history"
+	"redislab/lab/internal/traffic"
+	"redislab/lab/say"
+	"redislab/lab/view"
+)
+
+// minStuckTime is how long a client may need after Redis is back without being called stuck.
+const minStuckTime = 2 * time.Second
+
+// findStuckClient finds what the program has not resumed although Redis had recovered. Without a violation that says so, the traffic must
+// show a stuck client: the program may also have finished that part of its work.
+func (r runRecord) findStuckClient(commandFilter) *finding {
+	if r.traffic == nil || len(r.lines) == 0 {
+		return nil
+	}
+	isReported := r.violation.Rule == history.NoAnswer || r.violation.Rule == history.Hang
+	times := []time.Time{r.violation.at}
+	if !isReported {
+		times = []time.Time{r.origin.Add(r.lasted - stateInterval)} // before the test closes its clients
+		if e := r.firstEventAfter(0, func(e timedEvent) bool { return e.Kind == lab.EventSettling }); e != nil {
+			times = append(times, e.At) // before the repair cures them
+		}
+	}
+	for _, at := range times {
+		faultAt, backAt := r.origin.Add(r.lines[0].At), r.traffic.StateAt(at).At
+		habits := r.traffic.Judge(r.origin, faultAt, at)
+		stuck := slices.DeleteFunc(slices.Clone(habits), func(h traffic.Habit) bool { return !h.Why.IsEvident })
+		if len(stuck) == 0 && isReported {
+			stuck = slices.DeleteFunc(habits, func(h traffic.Habit) bool { return h.Why.Code == "" || !h.IsRegular })
+		}
+		if len(stuck) > 0 && at.Sub(backAt) >= minStuckTime && at.Sub(faultAt) >= minStuckTime {
+			return r.describeStuck(stuck, backAt.Sub(r.origin), at.Sub(r.origin))
+		}
+	}
+	return nil
+}
+
+func (r runRecord) describeStuck(stuck []traffic.Habit, backAt, at time.Duration) *finding {
+	f := &finding{code: stuck[0].Why.Code, cause: say.Textf("At %s Redis was serving, but the program had not recovered.",
+		"在 %s，Redis 正常提供服务，但程序还没有恢复。", formatOffset(at))}
+	if len(r.traffic.StateAt(r.origin.Add(backAt-1)).Missing) > 0 {
+		f.entries = []Entry{{backAt, say.Textf("Redis serves again", "Redis 恢复服务")}}
+	}
+	f.details, f.advice = explainHabits(stuck)
+	return f
+}
+
+// explainHabits returns a sentence for each distinct reason why habits are not back, and the distinct advice.
+func explainHabits(stuck []traffic.Habit) (reasons, advice []say.Text) {
+	for i, h := range stuck {
+		if slices.ContainsFunc(stuck[:i], func(o traffic.Habit) bool {
+			return o.Why.Code == h.Why.Code && o.Kind == h.Kind && o.Client == h.Client
+		}) {
+			continue
+		}
+		who := say.Textf("The program", "程序")
+		if h.Client != lab.ClientEnd && h.Client != view.EndpointEnd {
+			who = say.Text{En: h.Client, Zh: h.Client + " "}
+		}
+		reasons = append(reasons, say.Textf("%s %s (%s).", "%s%s（%s）。", who, h.Why.Text, h.Text()))
+		if h.Why.Advice.En != "" && !slices.Contains(advice, h.Why.Advice) {
+			advice = append(advice, h.Why.Advice)
+		}
+	}
+	return reasons, advice
+}
+
+// findOutageBeforeRerun finds the outage during or after which a job has run again.
+func (r runRecord) findOutageBeforeRerun(commandFilter) *finding {
+	end := r.violation.at
+	state := r.traffic.StateAt(end)
+	if len(state.Missing) == 0 {
+		end, state = state.At, r.traffic.StateAt(state.At.Add(-time.Nanosecond))
+	}
+	if len(state.Missing) == 0 {
+		return nil
+	}
+	return &finding{code: "rerun-after-outage",
+		cause: say.Textf("Redis was unavailable for %s from %s, and %s ran again at %s. During an outage, a worker can neither mark a job as done nor renew its lease.",
+			"Redis 从 %[2]s 起有 %[1]s 不可用，%[3]s 在 %[4]s 再次执行。中断期间，工作进程既不能把任务标记为完成，也不能续租。",
+			end.Sub(state.At).Round(time.Second), formatOffset(state.At.Sub(r.origin)), r.violation.IDs[0], formatOffset(r.violation.at.Sub(r.origin))),
+		advice: []say.Text{say.Textf("Record the job's ID where it takes effect, and skip IDs that are there.", "请在任务生效的地方记录它的 ID，并跳过已有的 ID。")}}
+}

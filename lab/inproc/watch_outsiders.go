@@ -1,0 +1,35 @@
+package inproc
+
+import (
+	"net"
+
+	"redislab/lab/netfault"
+)
+
+// watchedNet shows the backend's run those connections to a node that were made without the lab's dialer.
+type watchedNet struct {
+	netfault.Net
+	backend *Backend
+	nodeID  string
+}
+
+func (n watchedNet) Listen(network, address string) (net.Listener, error) {
+	l, err := n.Net.Listen(network, address)
+	if err != nil {
+		return nil, err
+	}
+	return watchedListener{l, n}, nil
+}
+
+type watchedListener struct {
+	net.Listener
+	watchedNet
+}
+
+func (l watchedListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	if err != nil || l.backend.fabric.HasDialled(conn.RemoteAddr()) {
+		return conn, err
+	}
+	return l.backend.exploreRun.Accepted(l.nodeID, conn), nil
+}
