@@ -9,10 +9,11 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -24,6 +25,7 @@ import (
 	"redislab/lab/output"
 	"redislab/lab/say"
 	"redislab/lab/secret"
+	"redislab/lab/verdict"
 	"redislab/tui/headless"
 )
 
@@ -33,6 +35,9 @@ type searchFlags struct {
 	excludedFaults        []string
 	acceptsLoss           bool
 	addedFaults           []string
+	onlyFaults            []string
+	keepsGoing            bool
+	hangAfter             time.Duration
 	schedules             int
 	seed                  uint64
 
@@ -51,20 +56,24 @@ a shortened scenario, its timeline and what would have helped, and exits with st
 To watch the scenario, run redislab play FILE. The default topology is sentinel.
 
 With a COMMAND, explore searches for faults that your program doesn't survive. It runs the program once for each
-schedule, many times side by side. A run fails if the program exits with a status other than 0, or breaks a check.
+schedule, many times side by side. A run fails if the program exits with a status other than 0, breaks a check or hangs.
 The program should work for 10 to 30 s on the lab's clock, send settle, check its data, and exit.
 Divide its sleeps and client timeouts by $REDISLAB_SPEED, but not the times that it sends to Redis, such as TTLs.
 ` + programHelp + "\n\n" + topologyKindsHelp
 
 func exploreCommand(root *settings) *cobra.Command {
 	var s searchFlags
-	var file string
+	var file, junitFile string
 	var worker bool
 	cmd := &cobra.Command{
 		Use: "explore [TOPOLOGY [NAME=VALUE...]] [-- COMMAND...]", Short: "Search for faults that lose a write or break your program", Long: exploreHelp,
 		Example: "  redislab explore sentinel:3,2\n  redislab explore sentinel appendonly=yes min-replicas-to-write=1\n" +
 			"  redislab explore sentinel ips=changing --accept-loss\n  redislab explore cluster --budget minority --without kill,wipe\n  redislab explore sentinel --speed 10 -- python orders.py",
 		RunE: func(cmd *cobra.Command, args []string) error {
+			junit, err := verdictFile("--junit", junitFile, junitKind, args)
+			if err != nil {
+				return err
+			}
 			if err := s.takeArgs(cmd, args, worker); err != nil {
 				return asUsageError(err)
 			}
@@ -95,16 +104,21 @@ func exploreCommand(root *settings) *cobra.Command {
 			if stop(); r.Failure == nil || len(r.Failure.Scenario.Lines) == 0 {
 				err = errors.Join(err, earlier.Clear())
 			}
+			junitErr := junit.Write(func(w io.Writer) error { return headless.PrintJUnitCases(w, "explore", s.cases(r, err, lang)) })
 			if err != nil && !errors.Is(err, context.Canceled) { // after ctrl-c, the result says how far the search got
 				return err
 			}
-			return s.printResult(cmd.OutOrStdout(), lang, r, file)
+			return cmp.Or(junitErr, s.printResult(cmd.OutOrStdout(), lang, r, file))
 		},
 	}
 	f := cmd.Flags()
 	f.StringVar(&s.faultBudget, "budget", string(explore.OneNode), fmt.Sprintf("how much may break at once: one of %v", explore.Budgets()))
 	f.StringSliceVar(&s.excludedFaults, "without", nil, fmt.Sprintf("`FAULTS` to leave out, from %v", explore.Faults()))
 	f.StringSliceVar(&s.addedFaults, "with", nil, fmt.Sprintf("`FAULTS` to add, from %v.\nMost come with the topology's settings: zones=3 brings kill-zone", explore.DeploymentFaults()))
+	f.StringSliceVar(&s.onlyFaults, "only", nil, "use only these `FAULTS`")
+	f.BoolVar(&s.keepsGoing, "keep-going", false, "go on after the first failure, and list the distinct ones")
+	f.DurationVar(&s.hangAfter, "hang-after", 0, "with a COMMAND: fail a run that goes on for this long after Redis is back\n(default: derived from the run without faults)")
+	f.StringVar(&junitFile, "junit", "", "also write the result to `FILE` as JUnit XML")
 	f.BoolVar(&s.acceptsLoss, "accept-loss", false, "accept lost writes, and search for faults from which the topology never recovers")
 	f.IntVar(&s.schedules, "schedules", defaultSchedules, "number of fault schedules to try")
 	f.Uint64Var(&s.seed, "seed", 0, "random seed, to repeat a search (default: a new seed)")
@@ -133,6 +147,9 @@ func (s *searchFlags) takeArgs(cmd *cobra.Command, args []string, worker bool) (
 	if s.program != nil && s.acceptsLoss {
 		return errors.New("--accept-loss is for the lab's own program: yours decides itself what a failure is")
 	}
+	if s.program == nil && s.hangAfter != 0 {
+		return errors.New("--hang-after is for your own program: name it after --")
+	}
 	if s.program == nil && (cmd.Flags().Changed("speed") || cmd.Flags().Changed("parallel")) {
 		return errors.New("--speed and --parallel are for your own program: name it after --. Without one, the search runs in simulated time")
 	}
@@ -154,8 +171,14 @@ func (s searchFlags) settings() (explore.Settings, error) {
 	if err != nil {
 		return explore.Settings{}, err
 	}
-	opts := []explore.Option{explore.Within(explore.Budget(s.faultBudget)), explore.Schedules(s.schedules)}
-	for _, name := range s.addedFaults {
+	opts := []explore.Option{explore.Within(explore.Budget(s.faultBudget)), explore.Schedules(s.schedules), explore.HangAfter(s.hangAfter)}
+	if s.keepsGoing {
+		opts = append(opts, explore.KeepGoing())
+	}
+	if len(s.onlyFaults) > 0 {
+		opts = append(opts, explore.Only())
+	}
+	for _, name := range slices.Concat(s.onlyFaults, s.addedFaults) {
 		opts = append(opts, explore.With(explore.Fault(name)))
 	}
 	for _, name := range s.excludedFaults {
@@ -193,7 +216,7 @@ func (s searchFlags) run(ctx context.Context, settings explore.Settings, lang sa
 	})
 	defer pool.Close()
 	r, err := explore.Search(ctx, settings, pool.Do, progress)
-	if f := r.Failure; f != nil {
+	for _, f := range r.Failures() {
 		f.Output = regexp.MustCompile(`(?m)^\w+\.go:\d+: `).ReplaceAllString(f.Output, "") // lines of our own code
 		if len(f.Scenario.Lines) == 0 {
 			return r, say.Errorf("the topology fails without any fault: %s", "即使没有故障，这个拓扑也会失败：%s", strings.TrimSpace(f.Output))
@@ -213,72 +236,9 @@ func searchFromScreen(ctx context.Context, t lab.Topology, b explore.Budget, lan
 	if err != nil {
 		return explore.Report{}, err
 	}
-	return s.run(ctx, settings, lang, progress)
-}
-
-// printProgress says every few seconds how far a search has got, until stop is called. The search passes its reports to progress.
-func (s searchFlags) printProgress(out io.Writer, lang say.Lang) (progress func(explore.Report), stop func()) {
-	var status atomic.Value
-	if s.program == nil {
-		goal := say.Textf("a way to lose an acknowledged write", "丢失已确认写入的办法")
-		if s.acceptsLoss {
-			goal = say.Textf("faults from which the topology never recovers", "使拓扑无法恢复的故障")
-		}
-		fmt.Fprintln(out, say.Sprintf(lang, "Searching for %s. Ctrl-C stops.", "正在寻找%s。按 Ctrl-C 停止。", goal))
-		status.Store(say.Sprintf(lang, "trying the topology without faults", "正在试运行没有故障的拓扑"))
-	} else {
-		fmt.Fprintln(out, say.Sprintf(lang, "Searching for faults that your program doesn't survive, on %s. Ctrl-C stops.", "正在寻找你的程序无法承受的故障，拓扑：%s。按 Ctrl-C 停止。",
-			secret.Hide(s.topology)))
-		status.Store(say.Sprintf(lang, "waiting for the program's first runs; it must end by itself", "正在等待程序的前几次运行；它必须自行结束"))
+	r, err := s.run(ctx, settings, lang, progress)
+	if v, reason := r.Verdict(); v == verdict.NotJudged && err == nil && ctx.Err() == nil {
+		err = say.Errorf("not judged: %s", "无法判定：%s", reason)
 	}
-	return func(r explore.Report) {
-		text := r.Summary()
-		if r.IsReducing {
-			text = say.Textf("schedule %d has failed; reducing and replaying it: %d runs so far, usually 10 to 40", "第 %d 个故障计划失败；正在精简并重放：已运行 %d 次，通常需要 10 到 40 次", r.Tried, r.Reruns)
-		} else if f := r.Failure; f != nil {
-			text = say.Textf("%d of %d schedules; one failure repeats in only %d of %d replays, so the search goes on. Ctrl-C shows that failure",
-				"故障计划 %d/%d；已发现的失败在 %[4]d 次重放中只出现 %[3]d 次，搜索继续。按 Ctrl-C 查看它", r.Tried, r.Wanted, f.Repeated, f.Replays)
-		}
-		status.Store(text.In(lang))
-	}, headless.StartProgress(out, func() string { return status.Load().(string) })
-}
-
-func (s searchFlags) printResult(out io.Writer, lang say.Lang, r explore.Report, file string) error {
-	if r.Retried > 0 {
-		fmt.Fprintln(out, say.Sprintf(lang, "Schedules that failed while this machine was overloaded, and passed when run alone: %d. Lower --parallel or --speed to avoid that.",
-			"有 %d 个故障计划在机器过载时失败，单独运行时通过。降低 --parallel 或 --speed 可以避免。", r.Retried))
-	}
-	if r.Stalled > 0 {
-		fmt.Fprintln(out, say.Sprintf(lang, "Schedules that prove nothing: %d. In the first of them, %s", "有 %d 个故障计划不能说明问题。其中第一个：%s",
-			r.Stalled, s.hide(r.Stall)))
-	}
-	f := r.Failure
-	switch {
-	case f == nil && (r.Stalled*2 > r.Tried || r.Tried == r.Wanted && r.Faults == 0 && s.program != nil):
-		return say.Errorf("too few runs have met a fault and been checked: %s. The program must work for several seconds after its first command",
-			"遇到故障并得到检查的运行太少：%s。程序在发出第一条命令后应继续工作几秒钟", r.Summary())
-	case f == nil && r.Tried < r.Wanted:
-		return say.Errorf("stopped after %s", "已停止：%s", r.Summary())
-	case f == nil:
-		result := say.Textf("No write was lost in %s.", "没有写入丢失：%s。", r.Summary())
-		if s.program != nil {
-			result = say.Textf("The program survived %s.", "程序全部通过：%s。", r.Summary())
-		} else if s.acceptsLoss {
-			result = say.Textf("Once its faults had ended, the topology recovered in %s. An outage while a fault lasts doesn't count.",
-				"故障结束后，拓扑每次都恢复了：%s。故障持续期间的中断不计在内。", r.Summary())
-		}
-		fmt.Fprintln(out, say.Sprintf(lang, "%s\n%s\nThat is no proof: try a larger --budget, or more --schedules.", "%s\n%s\n这不是证明：可以试试更大的 --budget 或更多的 --schedules。", result, r.Coverage()))
-		return nil
-	}
-	fmt.Fprintln(out, say.Sprintf(lang, "Found after %s.\n%s", "已找到：%s。\n%s", r.Summary(), s.hide(f.In(lang))))
-	file = cmp.Or(file, freeName("explore-%d.txt"))
-	if err := output.Save(file, foundKind, r.File()); err != nil {
-		return say.Errorf("--out: %w. You can also copy the scenario from above", "--out：%w。也可以复制上面的场景", err)
-	}
-	if s.program != nil {
-		program := secret.HideAll(s.program, s.topology, secret.Args(s.program))
-		fmt.Fprintln(out, say.Sprintf(lang, "To replay it with your program: %s", "用你的程序重放：%s", replayCommand(file, s.speed, program)))
-	}
-	fmt.Fprintln(out, say.Sprintf(lang, "To watch it: redislab play %s", "观看回放：redislab play %s", say.ShellPath(file)))
-	return errLessonsFailed
+	return r, err
 }

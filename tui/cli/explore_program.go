@@ -13,10 +13,15 @@ import (
 	"redislab/lab/say"
 )
 
-// programPlayer returns the player that runs the user's program. A run fails by the program's exit status, or by a ready-made check.
+// programPlayer returns the player that runs the user's program.
 func programPlayer(settings explore.Settings, program []string, lang say.Lang) explore.Player {
 	backend := func(run *explore.Run) lab.Backend { return inproc.New(inproc.Recording(run)) }
-	return explore.ProgramPlayer(settings, backend, func(ctx context.Context, l *lab.Lab) (string, bool, error) {
+	return explore.ProgramPlayer(settings, backend, userProgram(program, lang))
+}
+
+// userProgram runs a command with the control API. A run fails by the command's exit status, or by a ready-made check.
+func userProgram(program []string, lang say.Lang) explore.Program {
+	return func(ctx context.Context, l *lab.Lab) (string, bool, error) {
 		s, err := control.Serve(l, control.Options{WatchClients: true, Lang: lang})
 		if err != nil {
 			return "", false, err
@@ -44,7 +49,7 @@ func programPlayer(settings explore.Settings, program []string, lang say.Lang) e
 			return "", false, say.Errorf("%w: %w", "%w：%w", explore.ErrNoVerdict, err)
 		}
 		return strings.TrimSpace(output.String() + "\n" + strings.Join(failures, "\n")), len(failures) > 0, nil
-	})
+	}
 }
 
 // outputTail keeps the end of a program's output.

@@ -129,7 +129,7 @@ func Command() *cobra.Command {
 	f.StringVar(&s.lang, "lang", "", "language: en or zh (default: from your locale)")
 	f.StringArrayVar(&s.lessonDirs, "lessons", nil, "add your own lessons from `DIR`; see redislab lint --help")
 	addOpenFlags(root, &s)
-	root.AddCommand(demoCommand(&s), tourCommand(&s), playCommand(&s), exploreCommand(&s), explainCommand(&s), whatIfCommand(&s), collectCommand(&s),
+	root.AddCommand(demoCommand(&s), tourCommand(&s), playCommand(&s), exploreCommand(&s), drillCommand(&s), explainCommand(&s), whatIfCommand(&s), collectCommand(&s),
 		listCommand(&s), runCommand(&s), gradeCommand(&s), upCommand(&s), ctlCommand(), lintCommand(&s), serveCommand(&s),
 		withProgress(reportCommand(&s), &s, say.Textf("reading the records", "正在读取学习记录")), versionCommand())
 	return root

@@ -64,6 +64,35 @@ func PrintJUnit(w io.Writer, s Summary, lang kit.Lang) error {
 		}
 		report.Suites = append(report.Suites, suite)
 	}
+	return report.print(w)
+}
+
+// Case is one verdict of a search or a drill. The first line of its text sums it up.
+type Case struct {
+	Name, Text string
+	Verdict    verdict.Verdict
+}
+
+// PrintJUnitCases prints one test suite as JUnit XML. A case that is not judged is an error.
+func PrintJUnitCases(w io.Writer, name string, cases []Case) error {
+	suite := junitSuite{Name: name, junitCounts: junitCounts{Time: "0"}}
+	for _, c := range cases {
+		one := junitCase{Name: c.Name, Class: name}
+		switch first, _, _ := strings.Cut(c.Text, "\n"); c.Verdict {
+		case verdict.Failed:
+			one.Failure = &junitReason{first, c.Text}
+		case verdict.NotJudged:
+			one.Error = &junitReason{first, c.Text}
+		default:
+			one.Output = c.Text
+		}
+		suite.Cases = append(suite.Cases, one)
+		suite.count(one)
+	}
+	return junitReport{Name: "redislab", junitCounts: suite.junitCounts, Suites: []junitSuite{suite}}.print(w)
+}
+
+func (report junitReport) print(w io.Writer) error {
 	text, err := xml.MarshalIndent(report, "", "  ")
 	if err != nil {
 		return err

@@ -1,0 +1,161 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"redislab/lab"
+	"redislab/lab/control"
+	"redislab/lab/explore"
+	"redislab/lab/inproc"
+	"redislab/lab/proc"
+	"redislab/lab/say"
+	"redislab/lab/verdict"
+	"redislab/tui/headless"
+)
+
+const drillHelp = `Run an unchanged, long-running program through about ten standard failures, and see whether it comes back.
+
+Each failure gets a lab and a copy of the program. The drill first learns from the traffic what the program does:
+its writes, reads, subscriptions and blocking reads. After the fault, it waits for all of them to resume.
+It exits with status 0 only if they did after every failure. It takes up to two minutes, and doesn't check your data.
+
+` + programHelp + "\n\n" + topologyKindsHelp
+
+type drillFlags struct {
+	settings
+	search    searchFlags
+	drill     explore.Drill
+	asJSON    bool
+	junitFile string
+}
+
+func drillCommand(root *settings) *cobra.Command {
+	var f drillFlags
+	cmd := &cobra.Command{
+		Use: "drill [TOPOLOGY [NAME=VALUE...]] -- COMMAND...", Short: "See whether your program recovers from standard failures", Long: drillHelp,
+		Example: "  redislab drill sentinel -- python worker.py\n  redislab drill sentinel endpoint=master -- node server.js\n" +
+			"  redislab drill cluster --only kill,reshard --junit drill.xml -- ./service",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			f.lang, f.ctx = root.lang, cmd.Context()
+			return f.run(cmd, args)
+		},
+	}
+	flags := cmd.Flags()
+	flags.DurationVar(&f.drill.WarmUp, "warm-up", 10*time.Second, "how long to learn what the program does; twice its slowest interval or more")
+	flags.DurationVar(&f.drill.Timeout, "timeout", 65*time.Second, "how long the program may take after Redis is back")
+	flags.StringSliceVar(&f.drill.Only, "only", nil, "`FAILURES` to play, by their names in the first column")
+	flags.IntVar(&f.search.parallel, "parallel", 16, "run at most `N` copies of the program at a time")
+	flags.BoolVar(&f.asJSON, "json", false, "print the result as JSON")
+	flags.StringVar(&f.junitFile, "junit", "", "also write the result to `FILE` as JUnit XML")
+	flags.StringVar(&f.backend, "backend", "inproc", "where the nodes run: inproc, or redis for real servers")
+	flags.StringVar(&f.server, "server", "", "server program for --backend redis")
+	f.speed = 1
+	flags.Var(speedValue{&f.speed}, "speed", "run the nodes' clock this much faster; the drill's own times stay on the machine's clock")
+	return cmd
+}
+
+// prepare completes the drill from the arguments, and returns how many rows it has.
+func (f *drillFlags) prepare(cmd *cobra.Command, args []string, lang say.Lang) (rows int, err error) {
+	if at := cmd.ArgsLenAtDash(); at < 0 || at == len(args) {
+		return 0, errors.New("name your program after --, such as: redislab drill sentinel -- python worker.py")
+	}
+	if f.backend != "inproc" && (f.backend != "redis" || f.speed != 1) {
+		return 0, errors.New("a drill runs on --backend inproc, or on --backend redis without --speed")
+	}
+	chosen, err := findBackend(f.settings, true)
+	if err = cmp.Or(err, f.search.takeArgs(cmd, args, false), control.Program{Args: f.search.program}.Find()); err != nil {
+		return 0, err
+	}
+	f.search.topology = withDrillTimeouts(f.search.topology)
+	t, err := lab.ParseTopology(f.search.topology)
+	if err != nil {
+		return 0, err
+	}
+	f.drill.Settings, err = explore.NewSettings(t.WithFreePorts(), explore.InRealTime(f.speed), explore.Workers(f.search.parallel))
+	if err != nil {
+		return 0, err
+	}
+	f.drill.Program = userProgram(f.search.program, lang)
+	f.drill.Open = func(run *explore.Run) (lab.Backend, error) {
+		if f.backend == "inproc" {
+			return inproc.New(inproc.Recording(run)), nil
+		}
+		b, err := chosen.open(f.settings)
+		servers, _ := b.(*proc.Backend)
+		return watchedServers{servers, run}, err
+	}
+	names, err := f.drill.Names()
+	return len(names), err
+}
+
+// withDrillTimeouts adds short timeouts to a topology's line, unless it has its own. A drill is about the time after the failover.
+func withDrillTimeouts(topology string) string {
+	for _, d := range []struct{ kind, name, value string }{
+		{"sentinel", "down-after-milliseconds", "5000"}, {"sentinel", "failover-timeout", "10000"}, {"cluster", "cluster-node-timeout", "5000"},
+	} {
+		if strings.HasPrefix(topology, d.kind) && !strings.Contains(topology, d.name) && !strings.Contains(topology, "\n") {
+			topology += " " + d.name + "=" + d.value
+		}
+	}
+	return topology
+}
+
+// watchedServers passes the connections to real servers through a run.
+type watchedServers struct {
+	*proc.Backend
+	run *explore.Run
+}
+
+func (b watchedServers) Dial(ctx context.Context, from, addr string) (net.Conn, error) {
+	return b.run.Dial(ctx, from, addr, b.Backend.Dial)
+}
+
+func (f *drillFlags) run(cmd *cobra.Command, args []string) error {
+	junit, err := verdictFile("--junit", f.junitFile, junitKind, args)
+	if err != nil {
+		return err
+	}
+	lang, err := f.language()
+	if err != nil {
+		return err
+	}
+	total, err := f.prepare(cmd, args, lang)
+	if err != nil {
+		return asUsageError(err)
+	}
+	defer delayExit(f.ctx)() // until the programs are killed
+	topology := f.search.hide(f.search.topology)
+	fmt.Fprintln(cmd.ErrOrStderr(), say.Sprintf(lang, "Drilling your program on %s. Ctrl-C stops.", "正在演练你的程序，拓扑：%s。按 Ctrl-C 停止。", topology))
+	var done atomic.Int32
+	stop := headless.StartProgress(cmd.ErrOrStderr(), func() string {
+		return say.Sprintf(lang, "%d of %d rows are done; a stuck program gets %s", "已完成 %d/%d 行；卡住的程序最多等待 %s", done.Load(), total, f.drill.Timeout)
+	})
+	rows, err := f.drill.Run(f.ctx, func() { done.Add(1) })
+	if stop(); err != nil {
+		return err
+	}
+	card := headless.NewReportCard(topology, f.drill.Timeout, rows, lang, f.search.hide)
+	if f.asJSON {
+		out := json.NewEncoder(cmd.OutOrStdout())
+		out.SetIndent("", "  ")
+		err = out.Encode(card)
+	} else {
+		card.Print(cmd.OutOrStdout())
+	}
+	err = cmp.Or(err, junit.Write(func(w io.Writer) error { return headless.PrintJUnitCases(w, "drill", card.Cases()) }))
+	if err == nil && card.Verdict != verdict.Passed {
+		return errLessonsFailed
+	}
+	return err
+}
