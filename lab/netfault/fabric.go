@@ -34,7 +34,8 @@ type Fabric struct {
 	dialSources       map[string]netip.Addr // by end: the address it dials from, if that is not the usual one
 	dialled           map[string]string     // by host:port of a dialling socket: the end it belongs to
 	reservedListeners map[string]net.Listener
-	heldPorts         map[string]*heldPort // ports of nodes that do not run
+	openListeners     map[string]net.Listener // those that a node or a proxy accepts from
+	heldPorts         map[string]*heldPort    // ports of nodes that do not run
 	openConns         map[*conn]struct{}
 	unpaired          map[route]*conn // connections whose other end has not come to pair yet
 	closed            bool
@@ -49,6 +50,10 @@ type Fabric struct {
 
 	vacated  map[netip.AddrPort]io.Closer // addresses that nodes have given up, each with its black hole or nil; guarded by mu
 	usesPool bool                         // a node has had an IP of the pool; guarded by mu
+
+	powerMu           sync.Mutex // orders changes of power; taken before mu
+	powerFollowers    []*Fabric  // see SharePower
+	silentInUserSpace atomic.Bool
 
 	commonPortsMu sync.Mutex
 	commonPorts   map[string]int // by group and by their number, see CommonPort
@@ -78,7 +83,7 @@ func New(c clock.Clock, seed uint64) *Fabric {
 		links: map[linkKey]*link{}, ownersByAddr: map[string]addrOwner{}, nodesBySourceHost: map[string]string{}, dialClassByNode: map[string]Class{},
 		dialSources: map[string]netip.Addr{}, dialled: map[string]string{}, unpaired: map[route]*conn{},
 		reservedListeners: map[string]net.Listener{}, heldPorts: map[string]*heldPort{}, openConns: map[*conn]struct{}{},
-		vacated: map[netip.AddrPort]io.Closer{}, commonPorts: map[string]int{},
+		vacated: map[netip.AddrPort]io.Closer{}, commonPorts: map[string]int{}, openListeners: map[string]net.Listener{},
 	}
 	f.setDialSource(RemoteEnd, remoteHost)
 	return f

@@ -47,6 +47,9 @@ func (f *Fabric) wrapConn(inner *net.TCPConn, in, out *link, onClose func()) *co
 	if f.closed {
 		_ = inner.Close() // the lab is ending
 	}
+	if f.isPoweredOffLocked(c.sender()) {
+		c.silence(f.dialled[c.RemoteAddr().String()] != "", time.Time{})
+	}
 	f.openConns[c] = struct{}{}
 	return c
 }

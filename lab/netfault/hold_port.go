@@ -6,11 +6,28 @@ import "net"
 // take the port, such as the node of another lab, and others would take it for the node that has died: a cluster that gets an answer from
 // there never replaces its master. Systems that can't hold a port without listening there leave it free: see closeAndHold.
 func (f *Fabric) holdPort(l net.Listener) error {
-	addr := l.Addr().String()
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	return f.holdPortLocked(l)
+}
+
+func (f *Fabric) holdPortLocked(l net.Listener) error {
+	addr := l.Addr().String()
+	if f.openListeners[addr] == l {
+		delete(f.openListeners, addr)
+	}
 	if f.closed {
 		return l.Close()
+	}
+	if tcp, ok := l.(*net.TCPListener); ok && f.isPoweredOffLocked(f.ownersByAddr[addr].nodeID) {
+		if socket, err := tcp.File(); err == nil { // the copy keeps listening, so no connection is refused in between
+			defer socket.Close()
+			closeErr := l.Close()
+			if kept, err := net.FileListener(socket); err == nil {
+				f.reservedListeners[addr] = kept
+			}
+			return closeErr
+		}
 	}
 	p, err := closeAndHold(l)
 	if p != nil {

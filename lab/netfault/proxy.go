@@ -48,7 +48,7 @@ func (f *Fabric) ForwardLosingReplies(id, public, inner string, loses func(comma
 		_ = l.Close() // nobody has used it
 		return nil, say.Errorf("opening the address of node %s: %w", "打开节点 %s 的地址：%w", id, err)
 	}
-	f.setOwner(id, public)
+	f.addListener(id, l)
 	ctx, cancel := context.WithCancel(context.Background())
 	p := &Proxy{fabric: f, nodeID: id, targetAddr: inner, losesReply: loses, listener: l, remoteListener: there, ctx: ctx, cancel: cancel}
 	p.goroutines.Go(func() { p.accept(l) })

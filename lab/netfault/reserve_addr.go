@@ -159,8 +159,9 @@ func (f *Fabric) takeReservedListener(addr string) net.Listener {
 }
 
 // ReserveAgain makes the address of a node that has ended accept connections, as it did before the node's first start. They wait until the
-// node runs. If that is not possible, the address goes on refusing them.
+// node runs. If that is not possible, the address goes on refusing them. The node's machine gets its power back.
 func (f *Fabric) ReserveAgain(addr string) {
+	f.PowerOn(f.ownerOf(addr).nodeID)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if l := f.relisten(addr); l != nil {

@@ -42,8 +42,23 @@ func (n Net) Listen(network, address string) (net.Listener, error) {
 			return nil, err
 		}
 	}
-	f.setOwner(n.nodeID, l.Addr().String())
-	return &listener{Listener: l, fabric: f, nodeID: n.nodeID}, nil
+	return n.Adopt(l), nil
+}
+
+// Adopt makes a TCP listener one of the node's. Only plain TCP can be silenced in the kernel, not Multipath TCP.
+func (n Net) Adopt(l net.Listener) net.Listener {
+	n.fabric.addListener(n.nodeID, l)
+	return &listener{Listener: l, fabric: n.fabric, nodeID: n.nodeID}
+}
+
+func (f *Fabric) addListener(id string, l net.Listener) {
+	f.setOwner(id, l.Addr().String())
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.openListeners[l.Addr().String()] = l
+	if tcp, ok := l.(*net.TCPListener); ok { // the power may have changed since the caller took l
+		dropIncoming(tcp, f.isPoweredOffLocked(id) && !f.silentInUserSpace.Load())
+	}
 }
 
 // Serve opens a listening socket, on any free port, for a server that is not a node. The deadlines of its connections are on the machine's
@@ -118,6 +133,8 @@ func (f *Fabric) dial(ctx context.Context, from, network, address string) (net.C
 	switch {
 	case f.memory != nil:
 		c, err = f.memory.dial(ctx, f, from, to, ap)
+	case from == LabEnd && f.IsPoweredOff(to.nodeID): // the lab itself never waits for a fault
+		err = errRefused()
 	case f.isPortHeld(ap.String()): // spares a socket: each sentinel dials a dead node some thirty times a second
 		err = errRefused()
 	case f.remoteNetwork != nil && to.nodeID == "": // an address that exists only in the nodes' network
