@@ -24,6 +24,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/internal/gateway"
+	"redislab/lab/netfault"
 	"redislab/lab/say"
 )
 
@@ -174,6 +175,8 @@ func (s *Server) gatewayFor(client string) (*gateway.Gateway, error) {
 			s.noteFirstCommand()
 		},
 	}
+	cfg.Network, _ = s.lab.Backend().Faults().(*netfault.Fabric)
+	cfg.OnSilentSend = s.noteContact
 	for _, n := range s.lab.Nodes() {
 		cfg.Nodes = append(cfg.Nodes, gateway.Node{ID: n.ID(), Addr: n.Addr, IsSentinel: n.Spec().Sentinel, IsRunning: func() bool {
 			return n.State() == lab.StateUp || n.State() == lab.StatePaused || s.opts.WatchFaults && !s.MetFault()
@@ -184,11 +187,13 @@ func (s *Server) gatewayFor(client string) (*gateway.Gateway, error) {
 	}
 	if port := s.addr.Port + len(s.gateways)*len(cfg.Nodes); s.isExposed() {
 		_, asked, _ := net.SplitHostPort(s.opts.Listen)
+		var plain net.ListenConfig
+		plain.SetMultipathTCP(false) // or power-off couldn't silence the ports
 		cfg.Listen = func() (net.Listener, error) {
 			if port++; asked == "0" {
-				return net.Listen("tcp", s.opts.Listen)
+				return plain.Listen(context.Background(), "tcp", s.opts.Listen)
 			}
-			return net.Listen("tcp", net.JoinHostPort(s.listenHost, strconv.Itoa(port)))
+			return plain.Listen(context.Background(), "tcp", net.JoinHostPort(s.listenHost, strconv.Itoa(port)))
 		}
 	}
 	g, err := gateway.Open(cfg)

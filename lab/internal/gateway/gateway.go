@@ -38,12 +38,18 @@ type Config struct {
 	Announce func(via string, port int) (string, int)
 	// OnCommand is called before a command is passed on to a node that keeps data, unless clients send it by themselves when they connect.
 	OnCommand func()
+
+	// Network is the nodes' network, or nil. While a node has no power there, its port is silent. A connection from Dial then stays open
+	// until the program gives up its socket, and gets none of the program's bytes.
+	Network *netfault.Fabric
+	// OnSilentSend, if not nil, is called repeatedly while a program has sent bytes to a silent port that its kernel can't deliver.
+	OnSilentSend func()
 }
 
 // Gateway has one port for each node.
 type Gateway struct {
 	cfg        Config
-	ports      *netfault.Fabric // without faults: it only keeps the ports of nodes that are down
+	ports      *netfault.Fabric // keeps the ports of nodes that are down, and silences those without power
 	portByID   map[string]int   // by the node's ID
 	goroutines sync.WaitGroup
 
@@ -57,22 +63,35 @@ type Gateway struct {
 func Open(cfg Config) (*Gateway, error) {
 	g := &Gateway{cfg: cfg, ports: netfault.New(clock.Wall{}, 0), portByID: map[string]int{}, listeners: map[string]net.Listener{}}
 	g.connsCtx, g.dropConns = context.WithCancel(context.Background())
-	listen := cfg.Listen
-	if listen == nil {
-		listen = func() (net.Listener, error) { return g.ports.Serve("gateway") }
+	if cfg.OnSilentSend == nil {
+		g.cfg.OnSilentSend = func() {}
 	}
 	for _, n := range cfg.Nodes {
-		l, err := listen()
+		l, err := g.listen(n.ID)
 		if err != nil {
 			g.Close()
 			return nil, say.Errorf("opening a port for clients: %w", "为客户端打开端口：%w", err)
 		}
 		g.listeners[n.ID], g.portByID[n.ID] = l, l.Addr().(*net.TCPAddr).Port
 	}
+	if cfg.Network != nil {
+		cfg.Network.SharePower(g.ports)
+	}
 	for _, n := range cfg.Nodes {
 		g.accept(g.listeners[n.ID], n)
 	}
 	return g, g.Sync()
+}
+
+func (g *Gateway) listen(id string) (net.Listener, error) {
+	if g.cfg.Listen == nil {
+		return g.ports.Serve(id)
+	}
+	l, err := g.cfg.Listen()
+	if err != nil {
+		return nil, err
+	}
+	return g.ports.Node(id).Adopt(l), nil
 }
 
 // Port returns the gateway's port for the node that has an address now, by IP or by host name; 0 if there is none. A port follows its node when that moves.
@@ -98,7 +117,7 @@ func (g *Gateway) Sync() (err error) {
 			err = errors.Join(err, l.Close())
 			delete(g.listeners, n.ID)
 		case l == nil && running:
-			l, listenErr := g.ports.Node("gateway").Listen("tcp", "127.0.0.1:"+strconv.Itoa(g.portByID[n.ID]))
+			l, listenErr := g.ports.Node(n.ID).Listen("tcp", "127.0.0.1:"+strconv.Itoa(g.portByID[n.ID]))
 			if err = errors.Join(err, listenErr); listenErr == nil {
 				g.listeners[n.ID] = l
 				g.accept(l, n)

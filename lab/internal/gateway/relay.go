@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"redislab/lab/netfault"
 	"redislab/node/resp"
 )
 
@@ -29,12 +30,18 @@ type relay struct {
 
 func (g *Gateway) serve(ctx context.Context, client net.Conn, n Node) {
 	defer client.Close()
+	socket := client
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	g.goroutines.Go(func() {
+		defer cancel()
+		netfault.WatchPeer(ctx, socket, g.cfg.OnSilentSend)
+	})
 	node, err := g.cfg.Dial(ctx, n.Addr())
 	if err != nil {
 		return
 	}
 	defer node.Close()
-	socket := client
 	defer context.AfterFunc(ctx, func() { _, _ = socket.Close(), node.Close() })()
 	via, _, _ := net.SplitHostPort(client.LocalAddr().String())
 	r := &relay{toSentinel: n.IsSentinel, translator: func(addr string) (string, int) {
