@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -62,6 +63,8 @@ type aofChecker interface {
 // PowerOff cuts the power of the node's machine. The append-only file keeps only a random part of what was not synced. Unlike after Kill,
 // nobody is told: connections to the node stay open but silent, and new ones hang. Whatever starts the node brings the power back, and the
 // old connections are reset then.
+//
+// Child processes can't lose unsynced data, so there PowerOff needs a sentinel, appendonly no or appendfsync always.
 func (n *Node) PowerOff() error { return n.lab.failIfIgnored(n.powerOff(false)) }
 
 // PowerOffTorn is PowerOff on a file system that has recorded the length of the append-only file, but not its data. What was not synced
@@ -71,19 +74,22 @@ func (n *Node) PowerOffTorn() error { return n.lab.failIfIgnored(n.powerOff(true
 func (n *Node) powerOff(torn bool) error {
 	n.lifecycleMu.Lock()
 	defer n.lifecycleMu.Unlock()
-	inst, ok := n.instance().(poweredInstance)
-	switch {
-	case !n.lab.backend.Capabilities().PowersOff:
-		return say.Errorf("power-off works only on nodes in this process: %w", "power-off 只能用于本进程中的节点：%w", errMissingCapability(n.lab.backend, CanPowerOff))
-	case n.IsPoweredOff():
+	if n.IsPoweredOff() {
 		return say.Errorf("%s is off already: power-on starts it", "%s 已经关机：可用 power-on 启动", n.ID())
 	}
+	if err := n.checkPowerOff(torn); err != nil {
+		return err
+	}
+	inst, ok := n.instance().(poweredInstance)
 	var lost int64
 	end := func(Instance) (err error) { lost, err = inst.PowerOff(torn); return err }
 	at, runs := n.lab.Clock().Now(), n.PID() != 0
 	var err error
 	switch {
-	case !ok: // it has not run in this lab
+	case !ok && runs:
+		n.restorePower(true) // first, or the peers would see the connections end
+		err = n.terminate("power-off", StateKilled, Instance.Kill)
+	case !ok:
 		n.restorePower(true)
 	case runs:
 		err = n.terminate("power-off", StateKilled, end)
@@ -104,13 +110,47 @@ func (n *Node) powerOff(torn bool) error {
 	return nil
 }
 
+// silencesMachines reports whether a backend without CanPowerOff can still kill a node in silence.
+func silencesMachines(b Backend) bool {
+	s, ok := b.(interface{ SilencesMachines() bool })
+	return ok && s.SilencesMachines()
+}
+
+// checkPowerOff returns an error if the backend can't show what a power failure does to the node.
+func (n *Node) checkPowerOff(torn bool) error {
+	b := n.lab.backend
+	switch {
+	case b.Capabilities().PowersOff:
+		return nil
+	case !silencesMachines(b):
+		return say.Errorf("power-off can't silence this backend's nodes: %w", "power-off 无法让这个后端的节点静默：%w", errMissingCapability(b, CanPowerOff))
+	case torn:
+		return say.Errorf("power-off torn works only on nodes in this process: %w", "power-off torn 只能用于本进程中的节点：%w", errMissingCapability(b, CanPowerOff))
+	case n.spec.Sentinel || n.currentSetting("appendonly", "no") == "no" || n.currentSetting("appendfsync", "everysec") == "always":
+		return nil
+	}
+	return say.Errorf("%s would keep the writes that it hasn't synced; set appendfsync=always or appendonly=no, or use the inproc backend: %w",
+		"%s 不会丢失尚未同步的写入；请设置 appendfsync=always 或 appendonly=no，或使用 inproc 后端：%w", n.ID(), errMissingCapability(b, CanPowerOff))
+}
+
+// currentSetting returns a setting in lower case: from the node if it answers, otherwise from its configuration file.
+func (n *Node) currentSetting(name, fallback string) string {
+	if n.State() == StateUp {
+		replies, err := n.probeWithRetry(n.lab.ctx, []string{"CONFIG", "GET", name})
+		if err == nil && len(replies[0].Items) == 2 {
+			return replies[0].Items[1].Text
+		}
+	}
+	return strings.ToLower(n.directiveValue(name, fallback))
+}
+
 // IsPoweredOff reports whether the node's machine has no power.
 func (n *Node) IsPoweredOff() bool {
 	grid, ok := n.lab.backend.Faults().(powerGrid)
 	return ok && grid.IsPoweredOff(n.ID())
 }
 
-// restorePower takes the power from a node that had none at the moment from which the lab begins.
+// restorePower silences the node's machine if wasOff is true. It leaves the process and its files alone.
 func (n *Node) restorePower(wasOff bool) {
 	if grid, ok := n.lab.backend.Faults().(powerGrid); ok && wasOff {
 		grid.PowerOff(n.ID())

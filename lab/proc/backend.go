@@ -122,6 +122,9 @@ func (b *Backend) Faults() lab.FaultPlane {
 	return b.fabric
 }
 
+// SilencesMachines reports whether [lab.Node.PowerOff] works for nodes that have no unsynced data to lose.
+func (b *Backend) SilencesMachines() bool { return b.canFault && b.programPath != "" }
+
 // UnusedAddr returns the address for [lab.Lab.UnusedAddr].
 func (b *Backend) UnusedAddr(name string) (string, error) { return b.fabric.UnusedAddr(name) }
 
@@ -229,6 +232,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 		file, parse = spec.LogFile, func(line string) (lab.Observation, bool) { return log.Parse(line, time.Now()) }
 	}
 	from := fileSize(file)
+	b.fabric.PowerOn(spec.ID)
 	program, err := b.machine.Start(ctx, spec)
 	if err != nil {
 		return nil, err
