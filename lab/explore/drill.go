@@ -82,7 +82,7 @@ func (d Drill) Run(ctx context.Context, progress func()) ([]DrillRow, error) {
 	play := programPlayer(d.Settings, d.Open, d.Program)
 	rows, slots := make([]DrillRow, len(faults)), make(chan struct{}, d.Settings.Workers)
 	var playing sync.WaitGroup
-	for i, f := range faults {
+	for i, f := range slices.Backward(faults) { // the last one takes longest
 		slots <- struct{}{}
 		playing.Go(func() {
 			run := &drillRun{Drill: d, fault: f, row: DrillRow{Name: f.name, Title: f.title, RedisBack: -1, ProgramBack: -1}}

@@ -8,6 +8,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/clock"
+	"redislab/lab/internal/history"
 	"redislab/lab/say"
 )
 
@@ -58,7 +59,7 @@ func (g *overloadGuard) do(ctx context.Context, job Job) (o Outcome, err error) 
 	if err != nil || o.Delay == 0 {
 		return o, err
 	}
-	if g.lastDelayAt.Store(time.Now().UnixNano()); o.Verdict == Passed {
+	if g.lastDelayAt.Store(time.Now().UnixNano()); o.Verdict == Passed || g.outlastsDelay(o) {
 		return o, nil
 	}
 	g.alone.Lock()
@@ -85,4 +86,10 @@ func (g *overloadGuard) playWithinLimit(ctx context.Context, job Job) (Outcome, 
 		g.startAllowance = time.Duration(cap(g.slots)) * max(0, time.Since(began)-time.Duration(float64(o.Lasted)/g.speed))
 	}
 	return o, err
+}
+
+// outlastsDelay reports whether the program was stuck for so long that the machine's delay can't be the reason.
+func (g *overloadGuard) outlastsDelay(o Outcome) bool {
+	waited := time.Duration(float64(o.Profile.Total-o.Profile.Lasts) / g.speed)
+	return o.Violation == string(history.Hang) && o.Delay < time.Second || o.Violation == string(history.NoAnswer) && o.Profile.AwaitsRecovery && 10*o.Delay < waited
 }

@@ -72,7 +72,7 @@ func (r Report) Verdict() (verdict.Verdict, say.Text) {
 		return verdict.Failed, say.Text{}
 	case r.Stalled > 0:
 		return verdict.NotJudged, say.Textf("%d schedules prove nothing. In the first of them, %s", "有 %d 个故障计划不能说明问题。其中第一个：%s", r.Stalled, r.Stall)
-	case r.isMostlyIdle():
+	case r.isMostlyIdle(), r.Tried > 0 && r.Faults == 0:
 		return verdict.NotJudged, say.Textf("too few runs have met a fault: none struck in %d schedules. The program must work for several seconds after its first command, "+
 			"and use what the chosen faults aim at", "遇到故障的运行太少：%d 个故障计划没有制造任何故障。程序在发出第一条命令后应继续工作几秒钟，并用到所选故障针对的对象", r.Idle)
 	case r.Tried < r.Wanted || r.Tried == 0:
@@ -87,7 +87,7 @@ func (r *Report) addOutcome(job Job, o Outcome) {
 		singles = 1
 	}
 	struck := max(0, len(o.Strikes)-o.Missed)
-	if o.Verdict == Passed && struck == 0 {
+	if o.Verdict == Passed && struck == 0 && o.Lasted > 0 { // a Player of the user's may report only verdicts
 		r.Idle++
 		r.singlesIdle += singles
 		return

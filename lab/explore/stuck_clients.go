@@ -55,19 +55,28 @@ func (r runRecord) describeStuck(stuck []traffic.Habit, backAt, at time.Duration
 // explainHabits returns a sentence for each distinct reason why habits are not back, and the distinct advice.
 func explainHabits(stuck []traffic.Habit) (reasons, advice []say.Text) {
 	for i, h := range stuck {
-		if slices.ContainsFunc(stuck[:i], func(o traffic.Habit) bool {
-			return o.Why.Code == h.Why.Code && o.Kind == h.Kind && o.Client == h.Client
-		}) {
+		isAlike := func(o traffic.Habit) bool {
+			return o.Why.Code == h.Why.Code && o.Client == h.Client && o.Node == h.Node
+		}
+		for _, a := range h.Why.Advice {
+			if !slices.Contains(advice, a) {
+				advice = append(advice, a)
+			}
+		}
+		if slices.ContainsFunc(stuck[:i], isAlike) {
 			continue
+		}
+		var affected []say.Text
+		for _, o := range slices.CompactFunc(slices.Clone(stuck), func(a, b traffic.Habit) bool { return a.Kind == b.Kind && isAlike(a) == isAlike(b) }) {
+			if isAlike(o) {
+				affected = append(affected, o.Text())
+			}
 		}
 		who := say.Textf("The program", "程序")
 		if h.Client != lab.ClientEnd && h.Client != view.EndpointEnd {
 			who = say.Text{En: h.Client, Zh: h.Client + " "}
 		}
-		reasons = append(reasons, say.Textf("%s %s (%s).", "%s%s（%s）。", who, h.Why.Text, h.Text()))
-		if h.Why.Advice.En != "" && !slices.Contains(advice, h.Why.Advice) {
-			advice = append(advice, h.Why.Advice)
-		}
+		reasons = append(reasons, say.Textf("%s %s (%s).", "%s%s（%s）。", who, h.Why.Text, say.Join(affected, ", ", "、")))
 	}
 	return reasons, advice
 }

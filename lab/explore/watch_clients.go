@@ -153,8 +153,8 @@ func (r *Run) AwaitHang(ctx context.Context) error {
 	if r.settings.Speed > 0 {
 		overall = time.After(max(r.settings.RealTimeLimit(), 2*r.settings.HangAfter))
 	}
-	err := say.Errorf("the program still runs %s after the faults are over: it waits for something that doesn't come",
-		"故障结束 %s 之后程序仍在运行：它在等待不会发生的事情", limit)
+	err := say.Errorf("the test still runs %s after the faults are over: it waits for something that doesn't come",
+		"故障结束 %s 之后测试仍在运行：它在等待不会发生的事情", limit)
 	for idle, excused := time.Duration(0), time.Duration(0); idle < limit; {
 		select {
 		case <-ctx.Done():

@@ -11,12 +11,20 @@ import (
 
 // Reason says why an activity has not resumed.
 type Reason struct {
-	Code         string // for programs, such as "stale-slot-map"
-	Text, Advice say.Text
-	IsEvident    bool // the traffic shows a stuck client. Otherwise it shows only an absence, as also after the program's work is done
+	Code      string // for programs, such as "stale-slot-map"
+	Text      say.Text
+	Advice    []say.Text
+	IsEvident bool // the traffic shows a stuck client. Otherwise it shows only an absence, as also after the program's work is done
 }
 
-func (m moment) offset(t time.Time) string { return fmt.Sprintf("%+.1f s", t.Sub(m.origin).Seconds()) }
+func advise(texts ...say.Text) []say.Text { return texts }
+
+func (m moment) offset(t time.Time) say.Text {
+	if t.Before(m.origin) {
+		return say.Textf("before the fault", "故障之前")
+	}
+	return say.Text{En: fmt.Sprintf("%+.1f s", t.Sub(m.origin).Seconds())}
+}
 
 // lastUse returns the last of the uses for which is returns true; nil if there is none.
 func lastUse(uses []*use, is func(*use) bool) *use {
@@ -48,12 +56,12 @@ func (m moment) diagnose(h Habit, uses []*use) Reason {
 	case waiting != nil:
 		return m.deadConnection(waiting, true)
 	case isRecent(last) && !isSilent(last) && !m.isRightNode(last) && (last.isAnswered || last.Kind == Blocking):
-		return Reason{"old-master", say.Textf("still uses %s, which is no longer the master", "仍在使用 %s，但它已不是主节点", last.conn.Node), m.followAdvice(last), true}
+		return Reason{"old-master", say.Textf("still uses %s, which is no longer the master", "仍在使用 %s，但它已不是主节点", last.conn.Node), advise(m.followAdvice(last)), true}
 	case dropped != nil && dropped.command == "ssubscribe" && m.redis.serves(dropped.conn.Node) && dropped.conn.isOpen(dropped.to):
 		return Reason{"slot-moved",
 			say.Textf("never subscribed again after the channel's slot left %s at %s", "频道的槽在 %[2]s 迁出 %[1]s 之后，没有重新订阅", dropped.conn.Node, m.offset(dropped.to)),
-			say.Textf("A node ends a shard subscription when the slot moves. On its `sunsubscribe` message, reload the slot map and subscribe at the new owner.",
-				"槽迁走时，节点会结束分片订阅。收到 `sunsubscribe` 消息后，请重新加载槽映射，并在新的节点上订阅。"), true}
+			advise(say.Textf("A node ends a shard subscription when the slot moves. On its `sunsubscribe` message, reload the slot map and subscribe at the new owner.",
+				"槽迁走时，节点会结束分片订阅。收到 `sunsubscribe` 消息后，请重新加载槽映射，并在新的节点上订阅。")), true}
 	case misled != nil:
 		return m.oldAddress(h, last, true)
 	case dropped != nil && (!isRecent(last) || last == dropped || last.isOpen(m.now)):
@@ -71,7 +79,7 @@ func (m moment) diagnose(h Habit, uses []*use) Reason {
 	if last.refusal != "" {
 		text = say.Textf("%s, when %s answered %s", "%s，当时 %s 回复了 %s", text, last.conn.Node, last.code())
 	}
-	return Reason{Code: "stopped", Text: text, Advice: keepTryingAdvice()}
+	return Reason{Code: "stopped", Text: text, Advice: advise(keepTryingAdvice())}
 }
 
 func (c *conn) isOpen(at time.Time) bool { return c.endedAt.IsZero() || c.endedAt.After(at) }
@@ -95,46 +103,46 @@ func (m moment) refused(u *use) Reason {
 			since = s.At
 		}
 		r.Code, r.Text = "writes-to-replica", say.Textf("still writes to %s, a replica since %s", "仍在写入 %s，但它从 %s 起已是从节点", node, m.offset(since))
-		r.Advice = say.Textf("Close a connection that answers READONLY. %s", "连接返回 READONLY 时应将其关闭。%s", m.followAdvice(u))
+		r.Advice = advise(say.Textf("Close a connection that answers READONLY.", "连接返回 READONLY 时应将其关闭。"), m.followAdvice(u))
 	case "MOVED", "ASK":
-		r.Code, r.Advice = "ignores-redirect", say.Textf("Follow redirects, and reload the slot map after MOVED.", "请跟随重定向，并在收到 MOVED 后重新加载槽映射。")
+		r.Code, r.Advice = "ignores-redirect", advise(say.Textf("Follow redirects, and reload the slot map after MOVED.", "请跟随重定向，并在收到 MOVED 后重新加载槽映射。"))
 	case "NOSCRIPT":
-		r.Advice = say.Textf("A new or restarted master may not have your scripts. After NOSCRIPT, load the script again.", "新的或重启后的主节点可能没有你的脚本。收到 NOSCRIPT 后请重新加载脚本。")
+		r.Advice = advise(say.Textf("A new or restarted master may not have your scripts. After NOSCRIPT, load the script again.", "新的或重启后的主节点可能没有你的脚本。收到 NOSCRIPT 后请重新加载脚本。"))
 	case "NOGROUP":
-		r.Advice = say.Textf("The consumer group was lost with the data. After NOGROUP, create it again at ID 0, so that no entry is skipped.",
-			"消费者组已随数据丢失。收到 NOGROUP 后请从 ID 0 重新创建，以免跳过消息。")
+		r.Advice = advise(say.Textf("The consumer group was lost with the data. After NOGROUP, create it again at ID 0, so that no entry is skipped.",
+			"消费者组已随数据丢失。收到 NOGROUP 后请从 ID 0 重新创建，以免跳过消息。"))
 	}
 	return r
 }
 
 func (m moment) deadConnection(u *use, isEvident bool) Reason {
 	return Reason{"dead-connection",
-		say.Textf("waits on a dead connection to %s, and no timeout has ended that since %s", "在通往 %s 的失效连接上等待，从 %s 起一直没有超时", u.conn.Node, m.offset(later(u.from, m.faultAt))),
-		say.Textf("A node that loses power or freezes closes no connection. Set a read timeout, and let blocking reads end before it. "+
-			"A subscriber must send PING and reconnect if no reply comes. TCP keepalive finds a dead machine, but not a frozen process.",
-			"断电或卡住的节点不会关闭连接。请设置读超时，并让阻塞读取在此之前结束。订阅者应发送 PING，收不到回复就重连。TCP keepalive 能发现宕机，但发现不了卡住的进程。"), isEvident}
+		say.Textf("waits on a dead connection to %s without timing out", "在通往 %s 的失效连接上等待，一直没有超时", u.conn.Node),
+		advise(say.Textf("A node that loses power or freezes closes no connection. Set a read timeout, and let blocking reads end before it. "+
+			"Where no timeout applies, as in many subscribers, send a heartbeat and reconnect when it stops arriving. TCP keepalive finds a dead machine, but not a frozen process.",
+			"断电或卡住的节点不会关闭连接。请设置读超时，并让阻塞读取在此之前结束。超时不起作用的地方（许多订阅者如此），请发送心跳，收不到就重连。TCP keepalive 能发现宕机，但发现不了卡住的进程。")), isEvident}
 }
 
 func (m moment) notRenewed(u *use, isEvident bool) Reason {
 	at := m.offset(later(u.from, u.to))
-	r := Reason{"not-blocking", say.Textf("never asked again after its wait at %s ended at %s", "在 %s 上的等待于 %s 结束后，没有再次请求", u.conn.Node, at), keepTryingAdvice(), isEvident}
+	r := Reason{"not-blocking", say.Textf("never resumed its wait after it lost %s at %s", "在 %[2]s 与 %[1]s 断开后，没有恢复等待", u.conn.Node, at), advise(keepTryingAdvice()), isEvident}
 	if u.Kind == Subscribed {
 		r.Code, r.Text = "not-subscribed", say.Textf("never subscribed again after it lost %s at %s", "在 %[2]s 与 %[1]s 断开后，没有重新订阅", u.conn.Node, at)
-		r.Advice = say.Textf("A subscription ends with its connection. Keep the listener running after an error, and subscribe again on a new connection.",
-			"订阅会随连接一起结束。出错后应让监听继续运行，并在新连接上重新订阅。")
+		r.Advice = advise(say.Textf("A subscription ends with its connection. Keep the listener running after an error, and subscribe again on a new connection.",
+			"订阅会随连接一起结束。出错后应让监听继续运行，并在新连接上重新订阅。"))
 	}
-	if !m.redis.serves(u.conn.Node) {
-		r.Advice = say.Textf("%s %s", "%s%s", r.Advice, m.followAdvice(u))
+	if !m.redis.serves(u.conn.Node) && u.Client != view.EndpointEnd {
+		r.Advice = append(r.Advice, m.followAdvice(u))
 	}
 	return r
 }
 
 // oldAddress explains a client whose node is gone. isTrying means that the client was seen trying that node.
 func (m moment) oldAddress(h Habit, last *use, isTrying bool) Reason {
-	r := Reason{"old-address", say.Textf("still tries %s, which is gone", "仍在尝试已经下线的 %s", h.Node), m.followAdvice(last), isTrying}
+	r := Reason{"old-address", say.Textf("still tries %s, which is gone", "仍在尝试已经下线的 %s", h.Node), advise(m.followAdvice(last)), isTrying}
 	if !isTrying {
 		r.Text = say.Textf("has reached no other node since it lost %s", "与 %s 断开后，没有到达其他节点", last.conn.Node)
-		r.Advice = say.Textf("%s %s", "%s%s", r.Advice, keepTryingAdvice())
+		r.Advice = append(r.Advice, keepTryingAdvice())
 	}
 	asked := lastUse(m.all, func(u *use) bool { return u.Kind == discovering && u.Client == h.Client && u.isAnswered })
 	switch {
