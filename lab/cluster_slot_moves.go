@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -296,10 +297,14 @@ func (m *SlotMove) Keys(ctx context.Context, count int) (int, error) {
 	return m.migration().Migrate(ctx, count)
 }
 
-// Finish moves the remaining keys and assigns the slot to the target. It returns how many keys it moved.
+// Finish moves the remaining keys and assigns the slot to the target. It returns how many keys it moved. It waits while the source's
+// config epoch could overtake the target's, and fails if the target doesn't keep the slot.
 func (m *SlotMove) Finish(ctx context.Context) (int, error) {
 	moved, err := m.migration().Migrate(ctx, clusteradmin.AllKeys)
 	if err != nil {
+		return moved, err
+	}
+	if err := m.await(ctx, m.migration().EpochRisks); err != nil {
 		return moved, err
 	}
 	// Tell the target first. Otherwise the source would send clients to a master that doesn't know yet that it owns the slot.
@@ -315,7 +320,18 @@ func (m *SlotMove) Finish(ctx context.Context) (int, error) {
 			return moved, err
 		}
 	}
-	return moved, nil
+	return moved, m.await(ctx, m.migration().Confirm)
+}
+
+// await calls check until it fails or has nothing left to wait for.
+func (m *SlotMove) await(ctx context.Context, check func(context.Context) ([]say.Text, error)) (err error) {
+	timeout := m.lab.waitUntilMet(ctx, movingSlotsTitle(), func() (missing []say.Text) {
+		if missing, err = check(ctx); err != nil {
+			return nil
+		}
+		return missing
+	})
+	return cmp.Or(err, timeout)
 }
 
 // Undo puts the slot back where it was. It finishes the move and then moves the slot back, so that clients miss no key in the meantime.
