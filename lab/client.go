@@ -127,7 +127,7 @@ func (l *Lab) FailoverOptions(end, master string) *redis.FailoverOptions {
 			}
 		}
 	}
-	if l.backend.Capabilities().SimulatedTime && len(addrs) > 1 {
+	if l.inBubble() && len(addrs) > 1 {
 		// go-redis would ask several sentinels at once and wait for a lock meanwhile, which stops simulated time. The first one tells it
 		// about the others.
 		addrs = addrs[:1]

@@ -43,7 +43,7 @@ func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
 	if l.ctx.Err() != nil {
 		return nil, ErrClosed
 	}
-	if l.backend.Capabilities().SimulatedTime {
+	if l.inBubble() {
 		var err error
 		if ctx, err = l.keepTimeGoing(ctx, end, addr); err != nil {
 			l.clientNames.noteConnect(end)
@@ -51,6 +51,13 @@ func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
 		}
 	}
 	return l.dial(ctx, end, addr)
+}
+
+// inBubble reports whether the lab is in a synctest bubble, where waiting for a mutex stops time. A lab in simulated time that has real
+// ports is not: its whole process has a simulated clock.
+func (l *Lab) inBubble() bool {
+	can := l.backend.Capabilities()
+	return can.SimulatedTime && can.OwnPorts
 }
 
 // IsSilent reports whether a client with the given name would wait in vain for the node at addr, because the node is paused, their link is cut

@@ -21,15 +21,15 @@ type endTurnKey struct{}
 // newFailoverClient returns a client with a hook. The lab closes it.
 func (l *Lab) newFailoverClient(o *redis.FailoverOptions, hook redis.Hook) *redis.Client {
 	t := dialTurns{l, make(chan struct{}, 1)}
-	isSimulated := l.backend.Capabilities().SimulatedTime
-	if isSimulated {
+	inBubble := l.inBubble()
+	if inBubble {
 		o.Dialer = t.endingAtMaster(o.Dialer)
 	}
 	failoverClientDNSMu.Lock()
 	c := redis.NewFailoverClient(o)
 	failoverClientDNSMu.Unlock()
 	c.AddHook(hook)
-	if isSimulated {
+	if inBubble {
 		c.AddHook(t)
 	}
 	closeWithLab(l, closerInTurn{t, c})
