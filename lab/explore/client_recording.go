@@ -46,7 +46,7 @@ type clientError struct {
 
 // Served records a command. It keeps none of its slices.
 func (r *Run) Served(c Command) {
-	if r.isRealTime && len(c.Key) > 0 {
+	if !r.inBubble() && len(c.Key) > 0 {
 		r.noteDirectClient(c)
 	}
 	r.mu.Lock()
@@ -80,13 +80,13 @@ func (r *Run) Served(c Command) {
 // Dial connects a client by dial, and returns a connection that is watched and whose requests take time.
 func (r *Run) Dial(ctx context.Context, from, addr string, dial func(ctx context.Context, from, addr string) (net.Conn, error)) (net.Conn, error) {
 	node := r.nodeDialedBy(from, addr)
-	if node != nil && node.Spec().Sentinel && !r.isRealTime {
+	if node != nil && node.Spec().Sentinel && r.inBubble() {
 		return dialSentinel(ctx, r.lab, from, node.Addr(), dial)
 	}
 	conn, err := dial(ctx, from, addr)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.isRealTime && err == nil && from == lab.LabEnd {
+	if !r.inBubble() && err == nil && from == lab.LabEnd {
 		r.realTime.labAddrs[conn.LocalAddr().String()] = true
 	}
 	if node == nil || node.Spec().Sentinel {
@@ -150,7 +150,7 @@ func (c *clientConn) Write(p []byte) (int, error) {
 		switch {
 		case c.run.isRealTime && (working || strings.HasSuffix(name, "subscribe")):
 			c.run.realTime.onCommand()
-		case working && !c.run.isRealTime:
+		case working && c.run.inBubble():
 			// The request takes its time on the network. Libraries rely on a Write that doesn't wait, as with TCP.
 			return c.Conn.(delayedWriter).WriteDelayed(p, Apart(requestLatency, firstClientTimerSlot+c.number%timerSlotsPerNode))
 		}

@@ -59,7 +59,7 @@ func TestProgramsThatMisbehave(t *testing.T) {
 }
 
 func TestStallIsNotAFailure(t *testing.T) {
-	t.Parallel() // which users may do too
+	t.Setenv("PATH", "") // without the go tool, a stall remains
 	r := inproc.Search(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
 		writeUntilRefused(t, l, func() {
 			var mu sync.Mutex
@@ -69,14 +69,15 @@ func TestStallIsNotAFailure(t *testing.T) {
 			defer mu.Unlock()
 		})
 	}, explore.Only(explore.Kill), explore.Seed(1), explore.Schedules(3))
-	if r.Failure != nil || r.Stalled == 0 || !strings.Contains(r.Stall, "programs_test.go") {
-		t.Errorf("got %+v; want no failure, and a stall that names programs_test.go", r)
+	if r.Failure != nil || r.Stalled == 0 || !strings.Contains(r.Stall, "programs_test.go") ||
+		!strings.Contains(r.Stall, "explore.InRealTime(10)") {
+		t.Errorf("got %+v; want no failure, and a stall that names programs_test.go and InRealTime", r)
 	}
 }
 
 func TestSpinningGoroutineIsNamed(t *testing.T) {
 	skipUnlessLong(t)
-	t.Parallel()
+	t.Setenv("PATH", "") // process time would take a minute to give up
 	r := inproc.Search(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
 		writeUntilRefused(t, l, func() { go spinUntil(time.Now().Add(time.Second)) })
 	}, explore.Only(explore.Kill), explore.Seed(1), explore.Schedules(1))
@@ -132,7 +133,7 @@ func TestExploreOutput(t *testing.T) {
 	sees := func(what string, wants ...string) {
 		t.Helper()
 		cmd := exec.Command(self, "-test.run=^TestAsAUser$", "-user="+what)
-		cmd.Dir, cmd.Env = dir, append(os.Environ(), "REDISLAB_SEED=", "REDISLAB_SCHEDULES=")
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), "REDISLAB_SEED=", "REDISLAB_SCHEDULES=", "PATH=")
 		out, _ := cmd.CombinedOutput() // the output says whether it has failed
 		for _, want := range wants {
 			if !strings.Contains(string(out), want) {

@@ -72,7 +72,7 @@ func (r *Run) noteDirectClient(c Command) {
 		r.profile.clients[lab.ClientEnd], r.profile.commands[strings.ToLower(string(c.Argv[0]))] = true, true
 	}
 	r.mu.Unlock()
-	if isDirect {
+	if isDirect && r.isRealTime {
 		r.realTime.onCommand()
 	}
 }

@@ -45,6 +45,8 @@ type Failure struct {
 	Repeated int // how many of those runs failed
 
 	ReplayError error // why some replays don't count, such as an overloaded machine; nil if there is no such reason
+
+	ProcessTime bool // a replay needs InProcessTime
 }
 
 func (r *Report) addOutcome(job Job, o Outcome) {

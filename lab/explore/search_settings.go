@@ -26,6 +26,8 @@ type Settings struct {
 	Workers   int     // processes that play schedules
 	Speed     float64 // of the labs' clocks in real time; 0 for simulated time
 
+	ProcessTime bool // see InProcessTime
+
 	excludedFaults []Fault // kept to find misspelled names
 }
 

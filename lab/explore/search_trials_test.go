@@ -24,6 +24,13 @@ func writeForAMinute(t *testing.T, l *lab.Lab) {
 	l.Settle(t)
 }
 
+func TestTrialSpeedInProcessTime(t *testing.T) {
+	skipUnlessRelease(t)
+	r := inproc.Search(t, lab.Sentinel(3, 2), webShop(time.Minute, false), explore.InProcessTime(), explore.Seed(1), explore.Schedules(600))
+	t.Logf("%.0f schedules a minute, with the build: %s", float64(r.Tried)/r.Took.Minutes(), r.Summary())
+	wantSurvival(t, r)
+}
+
 func TestTrialSpeed(t *testing.T) {
 	skipUnlessRelease(t)
 	r := inproc.Search(t, lab.Sentinel(3, 2), writeForAMinute, explore.Seed(1), explore.Schedules(1500))

@@ -9,10 +9,12 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"runtime"
 	"strings"
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/internal/faketime"
 )
 
 // A worker reads jobs from its standard input, one on each line. What it writes is the output of its test, with reports in between. A report is a line with
@@ -21,6 +23,9 @@ const reportLinePrefix = "\x00explore:"
 
 // helloLinePrefix begins the line in which a worker names itself and its temporary folder.
 const helloLinePrefix = "\x00home:"
+
+// spentLine asks the pool to replace a worker after this job. In process time, no bubble keeps goroutines from running on into the next job.
+const spentLine = "\x00spent\n"
 
 // StandsStill is in the output of a worker that ends because simulated time doesn't pass.
 const StandsStill = "simulated time stands still"
@@ -40,7 +45,12 @@ func Serve(run func(job Job, progress func(Outcome)) Outcome) {
 		if in.Decode(&job) != nil {
 			return
 		}
-		report(run(job, report))
+		goroutines := runtime.NumGoroutine()
+		o := run(job, report)
+		if faketime.IsOn() && runtime.NumGoroutine() > goroutines {
+			fmt.Print(spentLine)
+		}
+		report(o)
 	}
 }
 
@@ -81,6 +91,7 @@ type worker struct {
 	stdout *bufio.Reader
 
 	tempDir, owner string // where its labs have their folders, and its lab.Owner; known from its first line
+	isSpent        bool   // see spentLine
 }
 
 // removeLeftovers removes the folders of a worker that has ended within a job.
@@ -124,7 +135,7 @@ func (p *Pool) Do(ctx context.Context, job Job) (o Outcome, err error) {
 	process := w.cmd.Process
 	defer context.AfterFunc(ctx, func() { _ = process.Kill() })() // it may have ended already
 	o, alive := w.runJob(job)
-	if !alive {
+	if !alive || w.isSpent {
 		w.stop()
 		w.removeLeftovers()
 		w = nil
@@ -137,7 +148,11 @@ func (w *worker) runJob(job Job) (o Outcome, alive bool) {
 	_ = json.NewEncoder(w.stdin).Encode(job) // the output of a worker that has ended says why
 	var output, own string                   // own: what came before the lab's account
 	for {
-		line, err := w.stdout.ReadString('\n')
+		line, err := faketime.ReadLine(w.stdout)
+		if strings.HasSuffix(line, spentLine) {
+			w.isSpent = true
+			continue
+		}
 		if _, home, isHome := strings.Cut(line, helloLinePrefix); isHome && err == nil {
 			w.owner, w.tempDir, _ = strings.Cut(strings.TrimRight(home, "\r\n"), " ")
 			continue
@@ -170,7 +185,11 @@ func (w *worker) runJob(job Job) (o Outcome, alive bool) {
 // maxOutputBytes is how many bytes of a job's output are kept.
 const maxOutputBytes = 256 << 10
 
+// maxStopTime is how long the clean-up of a worker's test may take.
+const maxStopTime = time.Minute
+
 func (w *worker) stop() {
+	defer time.AfterFunc(maxStopTime, func() { _ = w.cmd.Process.Kill() }).Stop() // it may have ended already
 	w.stdin.Close()
 	_, _ = io.Copy(io.Discard, w.stdout)
 	_ = w.cmd.Wait() // a worker in which a schedule has failed ends as a failed test

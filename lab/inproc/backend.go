@@ -23,6 +23,7 @@ import (
 type Backend struct {
 	clock           clock.Clock
 	fabric          *netfault.Fabric
+	shortcut        *netfault.Shortcut // nil except in process time
 	isSimulated     bool
 	isStaggered     bool  // no two timers of its nodes are due at the same instant
 	memoryLimit     int64 // bytes of memory that a node may use, see Apart; 0 without it
@@ -99,10 +100,11 @@ var hasShell = sync.OnceValue(lab.HasShell)
 // Capabilities implements lab.Backend.
 func (b *Backend) Capabilities() lab.Capabilities {
 	speaks, _ := version.FromEnvironment(os.Getenv) // the start of a node reports a bad name
-	hosts := b.isSimulated || b.memoryLimit > 0 || netfault.HasHosts()
+	inMemory := b.isSimulated && b.shortcut == nil || b.memoryLimit > 0
+	hosts := inMemory || netfault.HasHosts()
 	return lab.Capabilities{
 		Faults: true, OneWay: true, Delay: true, Pause: true, Events: true, Cluster: true, Record: true, SimulatedTime: b.isSimulated, ClockControl: !b.isSimulated,
-		Shell: b.memoryLimit == 0 && hasShell(), Ages: true, Resolves: true, Answers: true, OwnPorts: b.isSimulated || b.memoryLimit > 0,
+		Shell: b.memoryLimit == 0 && hasShell(), Ages: true, Resolves: true, Answers: true, OwnPorts: inMemory,
 		Hosts: hosts, ChangesIPs: hosts, DataSets: true, PowersOff: true, Confined: b.memoryLimit > 0, Version: speaks,
 	}
 }
@@ -122,9 +124,20 @@ func (b *Backend) Place(_ context.Context, s lab.NodeSpec) (lab.Place, error) {
 // Dial implements lab.Backend.
 func (b *Backend) Dial(ctx context.Context, from, addr string) (net.Conn, error) {
 	if b.exploreRun != nil {
-		return b.exploreRun.Dial(ctx, from, addr, b.fabric.Dial)
+		return b.exploreRun.Dial(ctx, from, addr, b.dial)
 	}
-	return b.fabric.Dial(ctx, from, addr)
+	return b.dial(ctx, from, addr)
+}
+
+func (b *Backend) dial(ctx context.Context, from, addr string) (net.Conn, error) {
+	if b.shortcut == nil {
+		return b.fabric.Dial(ctx, from, addr)
+	}
+	conn, err := b.shortcut.As(from).Dial(ctx, "tcp", addr)
+	if err != nil && netfault.IsClient(from) {
+		_ = b.clock.Sleep(ctx, failedDialTime) // the dial has failed in any case
+	}
+	return conn, err
 }
 
 // Listen implements lab.Listener.

@@ -22,12 +22,13 @@ const forgottenDialer = "this client dials the real loopback, but in simulated t
 	"Give the client the Dialer l.Dialer(lab.ClientEnd), or search with explore.InRealTime(10)"
 
 // holdRealPorts listens on one real port for each simulated node until the test ends, and returns the ports with commas between them. A
-// simulated address looks like a real one, so a client without the lab's dialer would otherwise reach whoever has that port.
-func holdRealPorts(t *testing.T, s explore.Settings) string {
+// simulated address looks like a real one, so a client without the lab's dialer would otherwise reach whoever has that port. Such a
+// client causes one call of onDial.
+func holdRealPorts(t *testing.T, s explore.Settings, onDial func()) string {
 	if s.Speed > 0 {
 		return ""
 	}
-	fabric, warn := netfault.New(clock.Wall{}, 0), sync.OnceFunc(func() { t.Error(forgottenDialer) })
+	fabric, warn := netfault.New(clock.Wall{}, 0), sync.OnceFunc(onDial)
 	var serving sync.WaitGroup
 	t.Cleanup(func() {
 		_ = fabric.Close() // it returns no error
@@ -47,7 +48,7 @@ func holdRealPorts(t *testing.T, s explore.Settings) string {
 					defer conn.Close()
 					if n, _ := conn.Read(make([]byte, 4096)); n > 0 {
 						warn()
-						_, _ = io.WriteString(conn, "-ERR "+forgottenDialer+"\r\n") // the test fails in any case
+						_, _ = io.WriteString(conn, "-ERR "+forgottenDialer+"\r\n") // the run doesn't count in any case
 					}
 				})
 			}

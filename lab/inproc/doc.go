@@ -27,7 +27,7 @@
 //
 //   - Clients must dial through the lab. The lab's own clients do, as do redis.NewClient(n.ClientOptions(lab.ClientEnd)) and clients with
 //     the dialer l.Dialer(lab.ClientEnd). There are no sockets behind the addresses: a client that dials 127.0.0.1:47000 directly leaves
-//     the lab, and finds nothing or an unrelated server. [Explore] and [Replay] hold the real ports, and fail the test instead.
+//     the lab, and finds nothing or an unrelated server. [Explore] and [Replay] hold the real ports.
 //   - Servers must listen through the lab. An HTTP or gRPC server takes its listener from [lab.Lab.Listen]: httptest.NewServer opens a real
 //     socket, which stops the clock.
 //   - Don't hold a lock while you wait for the network or for time: a goroutine that blocks on a sync.Mutex stops the clock. A test that
@@ -42,4 +42,6 @@
 //     "deadlock: main bubble goroutine has exited but blocked goroutines remain", which names the goroutine.
 //   - t.Run and t.Parallel don't work inside the body. Put t.Run around Simulate, and simulate one test at a time.
 //   - The clock starts at midnight of 1 January 2000, UTC.
+//
+// [Explore] and [Replay] also run code that breaks the rules on dialers, servers and locks: see [explore.InProcessTime].
 package inproc

@@ -31,7 +31,7 @@ import (
 //	})
 //
 // body runs in other processes of the test's program. They run the test up to this call, and nothing of it afterwards. What body does to variables is not
-// seen here. The manual is lab/EXPLORE.md.
+// seen here. Schedules that stop simulated time are played again with [explore.InProcessTime]. The manual is lab/EXPLORE.md.
 func Explore(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab.Lab), opts ...explore.Option) {
 	t.Helper()
 	r := Search(t, topology, body, opts...)
@@ -65,10 +65,14 @@ func saveScenario(t *testing.T, r explore.Report) string {
 	if err != nil {
 		return fmt.Sprintf("Copy the scenario to a file yourself: %v\n%s", err, again)
 	}
-	if !r.Failure.Exact {
-		return fmt.Sprintf("To keep it as a test: inproc.Replay(t, %q, body, explore.On(topology))\n%s", file, again)
+	args := "body"
+	if r.Failure.ProcessTime {
+		args += ", explore.InProcessTime()"
 	}
-	return fmt.Sprintf("To keep it as a test: inproc.Replay(t, %q, body)\nTo replay it with other settings, change the file's first line.\nTo watch it: redislab play %s\n%s", file, file, again)
+	if !r.Failure.Exact {
+		return fmt.Sprintf("To keep it as a test: inproc.Replay(t, %q, %s, explore.On(topology))\n%s", file, args, again)
+	}
+	return fmt.Sprintf("To keep it as a test: inproc.Replay(t, %q, %s)\nTo replay it with other settings, change the file's first line.\nTo watch it: redislab play %s\n%s", file, args, file, again)
 }
 
 // workerEnvVar tells a process of the test's program that it is a worker.
@@ -82,28 +86,23 @@ func Search(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab.
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The sub-test gives each call a name by which a worker finds it. It is left out in a worker that is meant for another call.
-	var name string
-	t.Run("explore", func(t *testing.T) {
-		if name = t.Name(); os.Getenv(workerEnvVar) == name {
-			Work(t, s, body)
-		}
-	})
-	switch workerFor := os.Getenv(workerEnvVar); {
-	case workerFor == "" && name == "":
-		t.Skip("go test -run or -skip leaves out the sub-test explore")
-	case workerFor == name:
-		t.SkipNow()
-	case workerFor != "":
+	name := claimWorkers(t, "explore", s, body)
+	switch {
+	case os.Getenv(workerEnvVar) != "":
 		return explore.Report{}
+	case name == "":
+		t.Skip("go test -run or -skip leaves out the sub-test explore")
 	}
-	ports := holdRealPorts(t, s)
-	pool := explore.NewPool(s.Workers, func() *exec.Cmd { return workerCommand(name, ports) })
-	defer pool.Close()
 	ctx, cancel := contextBeforeDeadline(t)
 	defer cancel()
+	players, stop := newStallFallback(ctx, t, name, s)
+	defer stop()
+	play := players.play
+	if s.Speed > 0 {
+		play = players.inBubble // whose workers then use no bubble
+	}
 	lastReport := time.Now()
-	r, err := explore.Search(ctx, s, pool.Do, func(r explore.Report) {
+	r, err := explore.Search(ctx, s, play, func(r explore.Report) {
 		if time.Since(lastReport) > 10*time.Second {
 			lastReport = time.Now()
 			fmt.Fprintln(t.Output(), r.Summary())
@@ -112,7 +111,27 @@ func Search(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab.
 	if err != nil {
 		t.Fatal(err)
 	}
+	if f := r.Failure; f != nil {
+		_, f.ProcessTime = players.processTimeScenarios.Load(f.Scenario.String())
+	}
 	return r
+}
+
+// claimWorkers runs a sub-test, and returns its name, by which a worker finds this call. In that worker it serves jobs and ends the test.
+// The name is "" if the sub-test is left out, as in a worker that is meant for another call.
+func claimWorkers(t *testing.T, subTest string, s explore.Settings, body func(*testing.T, *lab.Lab)) (name string) {
+	isWorker := false
+	t.Run(subTest, func(t *testing.T) {
+		name = t.Name()
+		isWorker = os.Getenv(workerEnvVar) == name
+		if isWorker {
+			Work(t, s, body)
+		}
+	})
+	if isWorker {
+		t.SkipNow()
+	}
+	return name
 }
 
 // contextBeforeDeadline returns a context that ends early enough for the test to say how far it got.
@@ -152,6 +171,9 @@ func exactTestPattern(test string) string {
 //
 // The topology is the one in the file's first line, unless explore.On names another one. If body fails, the log has the timeline and the likely cause. The
 // test must not be parallel.
+//
+// Nothing can end a run that stops simulated time, so Replay first tries the scenario in a worker, which runs the test up to this call. If
+// it stalls there, or with [explore.InProcessTime], body runs in a worker in process time, and not in this process.
 func Replay(t *testing.T, file string, body func(t *testing.T, l *lab.Lab), opts ...explore.Option) {
 	t.Helper()
 	text, err := textfile.ReadBytes(file, textfile.MaxLogSize)
@@ -167,7 +189,12 @@ func Replay(t *testing.T, file string, body func(t *testing.T, l *lab.Lab), opts
 	if err != nil {
 		t.Fatalf("%s: %v", file, err)
 	}
-	if s.Topology = withPortsFrom(holdRealPorts(t, s), s.Topology); s.Speed == 0 {
+	job := explore.Job{Scenario: string(text)}
+	if s.Speed == 0 && replayInProcessTime(t, s, job, body) {
+		return
+	}
+	ports := holdRealPorts(t, s, func() { t.Error(forgottenDialer) })
+	if s.Topology = withPortsFrom(ports, s.Topology); s.Speed == 0 {
 		makeDeterministic(t, t.Setenv)
 	}
 	var story explore.Story
@@ -177,5 +204,45 @@ func Replay(t *testing.T, file string, body func(t *testing.T, l *lab.Lab), opts
 			fmt.Fprint(t.Output(), story.In(say.En))
 		}
 	})
-	playJob(t, s, explore.Job{Scenario: string(text)}, defaultCheckInterval, body, func(o explore.Outcome) { story = o.Story })
+	playJob(t, s, job, defaultCheckInterval, body, func(o explore.Outcome) { story = o.Story })
+}
+
+// stalledReplayEnvVar is set for the rest of a test in which a replay has stalled. The workers of its later calls then skip replays.
+const stalledReplayEnvVar = "REDISLAB_EXPLORE_STALLED_REPLAY"
+
+// replayInProcessTime plays a job in process time if the job needs that, and reports whether it does.
+func replayInProcessTime(t *testing.T, s explore.Settings, job explore.Job, body func(*testing.T, *lab.Lab)) bool {
+	t.Helper()
+	name := claimWorkers(t, "replay", s, body)
+	switch {
+	case os.Getenv(workerEnvVar) != "":
+		return s.ProcessTime || os.Getenv(stalledReplayEnvVar) != ""
+	case name == "" && s.ProcessTime:
+		t.Skip("go test -run or -skip leaves out the sub-test replay")
+	case name == "":
+		return false
+	}
+	ctx, cancel := contextBeforeDeadline(t)
+	defer cancel()
+	players, stop := newStallFallback(ctx, t, name, s)
+	defer stop()
+	var trial explore.Outcome
+	if !s.ProcessTime {
+		trial, _ = players.inBubble(ctx, job) // without a worker, the replay can still run here
+		if trial.Verdict != explore.Stalled {
+			return false
+		}
+		t.Setenv(stalledReplayEnvVar, "1")
+	}
+	o, err := players.inProcessTime(ctx, job)
+	switch {
+	case err != nil:
+		t.Fatalf("not judged: the replay has not ended: %v\n%s", err, o.Output)
+	case o.Verdict == explore.Stalled:
+		t.Fatalf("not judged: %s%s", o.Output, stallReason(trial))
+	case o.Verdict != explore.Passed:
+		t.Fatalf("the replay has failed in process time:\n%s%s", o.Output, o.Story.In(say.En))
+	}
+	fmt.Fprint(t.Output(), o.Output)
+	return true
 }

@@ -13,6 +13,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/explore"
+	"redislab/lab/internal/faketime"
 	"redislab/node"
 	"redislab/node/files"
 )
@@ -23,6 +24,13 @@ func Work(t *testing.T, s explore.Settings, body func(t *testing.T, l *lab.Lab))
 	if s.Speed > 0 {
 		serveJobs(t, s, body)
 		return
+	}
+	s.ProcessTime = os.Getenv(processTimeEnvVar) != ""
+	if s.ProcessTime {
+		if err := faketime.SelfTest(); err != nil {
+			t.Fatalf("the self-test of Go's tag faketime has failed: %v", err)
+		}
+		disableSimulatedDNS()
 	}
 	setenv := func(name, value string) { _ = os.Setenv(name, value) } // the names are valid; t.Setenv would refuse a parallel test
 	makeDeterministic(t, setenv)
@@ -87,7 +95,7 @@ func seedGlobalRand(seed int64) {
 // linkLatency is how long a message takes between master and replica, and on the cluster bus. A fault can strike while it is under way.
 const linkLatency = 2 * time.Millisecond
 
-// playJob runs body beside a job in a bubble. It calls progress after each fault, and last with the whole outcome.
+// playJob runs body beside a job. It calls progress after each fault, and last with the whole outcome.
 func playJob(t *testing.T, s explore.Settings, job explore.Job, interval checkInterval, body func(*testing.T, *lab.Lab), progress func(explore.Outcome)) {
 	t.Helper()
 	if s.Speed > 0 {
@@ -95,18 +103,25 @@ func playJob(t *testing.T, s explore.Settings, job explore.Job, interval checkIn
 		return
 	}
 	seedGlobalRand(1)
-	runInBubble(t, interval, func(t *testing.T) {
+	play := func(t *testing.T, b *Backend, topology lab.Topology) {
 		run := explore.NewRun(s, job, progress)
-		b := Sim()
 		b.exploreRun, b.isStaggered = run, true
-		b.fabric.SetLatency(linkLatency, lab.ReplicationLink, lab.BusLink)
-		l := lab.Run(t, job.Topology(s), b, s.Lab...)
+		l := lab.Run(t, topology, b, s.Lab...)
 		t.Cleanup(func() { progress(run.End()) })
 		if err := run.Begin(l); err != nil {
 			t.Fatal(err)
 		}
 		go enforceTimeLimit(t.Context(), run, job.Calm.Lasts, progress)
 		body(t, l)
+	}
+	if s.ProcessTime {
+		play(t, processTimeBackend(t), job.Topology(s).WithFreePorts())
+		return
+	}
+	runInBubble(t, interval, func(t *testing.T) {
+		b := Sim()
+		b.fabric.SetLatency(linkLatency, lab.ReplicationLink, lab.BusLink)
+		play(t, b, job.Topology(s))
 	})
 }
 
@@ -152,6 +167,9 @@ func (b *Backend) instrumentNode(id string, cfg *node.Config) {
 	defer b.mu.Unlock()
 	if b.isStaggered {
 		cfg.Clock = &staggeredClock{nodeIndex: int(b.launchCount)}
+	}
+	if b.shortcut != nil {
+		cfg.Net = b.shortcut.As(id)
 	}
 	if b.exploreRun == nil {
 		return

@@ -35,7 +35,8 @@ func scheduleLimits() wallLimits {
 }
 
 // realTimeHint ends each message about a stall.
-const realTimeHint = "If you can't change that, give inproc.Explore or inproc.Replay the option explore.InRealTime(10), or use inproc.Run in place of inproc.Simulate."
+const realTimeHint = "If you can't change that, give inproc.Explore or inproc.Replay the option explore.InProcessTime() or explore.InRealTime(10),\n" +
+	"or use inproc.Run in place of inproc.Simulate."
 
 // checkInterval is the wall time between two checks of a watchdog. It begins to look when five times as long has gone by, in which not a second passed inside.
 type checkInterval time.Duration
