@@ -65,7 +65,7 @@ func (r *Run) Served(c Command) {
 	if c.Key == nil && len(c.Argv) > 1 && namesChannel(c.Argv[0]) && !bytes.HasPrefix(c.Argv[1], []byte("__sentinel__")) {
 		c.Key = c.Argv[1]
 	}
-	if r.isRealTime && len(c.Key) > 0 {
+	if !r.inBubble() && len(c.Key) > 0 {
 		r.noteDirectClient(c)
 	}
 	r.mu.Lock()
@@ -103,13 +103,13 @@ func (r *Run) Served(c Command) {
 // dial returns a connection whose errors are recorded and whose requests take time.
 func (r *Run) dial(ctx context.Context, from, addr string, dial func(ctx context.Context, from, addr string) (net.Conn, error)) (net.Conn, error) {
 	node := r.nodeDialedBy(from, addr)
-	if node != nil && node.Spec().Sentinel && !r.isRealTime {
+	if node != nil && node.Spec().Sentinel && r.inBubble() {
 		return dialSentinel(ctx, r.lab, from, node.Addr(), dial)
 	}
 	conn, err := dial(ctx, from, addr)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.isRealTime && err == nil && from == lab.LabEnd {
+	if !r.inBubble() && err == nil && from == lab.LabEnd {
 		r.realTime.labAddrs[conn.LocalAddr().String()] = true
 	}
 	if node == nil || node.Spec().Sentinel {
@@ -171,7 +171,7 @@ func (c *clientConn) Write(p []byte) (int, error) {
 		switch {
 		case c.run.isRealTime && (working || strings.HasSuffix(name, "subscribe")):
 			c.run.realTime.onCommand()
-		case working && !c.run.isRealTime:
+		case working && c.run.inBubble():
 			// The request takes its time on the network. Libraries rely on a Write that doesn't wait, as with TCP.
 			return c.Conn.(delayedWriter).WriteDelayed(p, Apart(requestLatency, firstClientTimerSlot+c.number%timerSlotsPerNode))
 		}

@@ -49,6 +49,8 @@ type Failure struct {
 
 	ReplayError error // why some replays don't count, such as an overloaded machine; nil if there is no such reason
 
+	ProcessTime bool // a replay needs InProcessTime
+
 	symptom symptom
 	others  []*Failure // of a report's first failure
 }

@@ -28,6 +28,8 @@ type Settings struct {
 	HangAfter  time.Duration // see [HangAfter]; 0 derives it from the run without faults
 	KeepsGoing bool          // see [KeepGoing]
 
+	ProcessTime bool // see InProcessTime
+
 	excludedFaults []Fault // kept to find misspelled names
 }
 

@@ -3,12 +3,12 @@ package inproc
 import (
 	"net"
 
-	"redislab/lab/netfault"
+	"redislab/node"
 )
 
 // watchedNet shows the backend's run those connections to a node that were made without the lab's dialer.
 type watchedNet struct {
-	netfault.Net
+	node.Net
 	backend *Backend
 	nodeID  string
 }
@@ -28,7 +28,7 @@ type watchedListener struct {
 
 func (l watchedListener) Accept() (net.Conn, error) {
 	conn, err := l.Listener.Accept()
-	if err != nil || l.backend.fabric.HasDialled(conn.RemoteAddr()) {
+	if err != nil || !l.backend.fabric.IsOutsider(conn) {
 		return conn, err
 	}
 	return l.backend.exploreRun.Accepted(l.nodeID, conn), nil

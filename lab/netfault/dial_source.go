@@ -47,7 +47,8 @@ func (f *Fabric) dialSource(from string, to netip.Addr) netip.Addr {
 	return netip.IPv6Loopback()
 }
 
-// HasDialled reports whether a connection from an address was made through the fabric.
-func (f *Fabric) HasDialled(remote net.Addr) bool {
-	return f.memory != nil || f.wasDialledByFabric(remote)
+// IsOutsider reports whether a connection that a node has accepted was dialled without the fabric.
+func (f *Fabric) IsOutsider(accepted net.Conn) bool {
+	_, isSocket := accepted.(*conn)
+	return isSocket && !f.wasDialledByFabric(accepted.RemoteAddr())
 }
