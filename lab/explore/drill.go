@@ -170,12 +170,12 @@ func (d *drillRun) judge(habits []traffic.Habit, faultAt time.Time, redis traffi
 		}
 		row.Watched = append(row.Watched, h.Text())
 		if h.BackAt.IsZero() {
-			stuck, row.Codes = append(stuck, h), append(row.Codes, h.Why.Code)
+			stuck = append(stuck, h)
 		} else if h.BackAt.After(backAt) {
 			backAt = h.BackAt
 		}
 	}
-	row.Watched, row.Codes = slices.Compact(row.Watched), slices.Compact(slices.Sorted(slices.Values(row.Codes)))
+	row.Watched = slices.Compact(row.Watched)
 	row.Unwatched = slices.DeleteFunc(slices.Compact(row.Unwatched), func(t say.Text) bool { return slices.Contains(row.Watched, t) })
 	switch {
 	case len(row.Watched) == 0:
@@ -187,7 +187,7 @@ func (d *drillRun) judge(habits []traffic.Habit, faultAt time.Time, redis traffi
 		row.set(verdict.NotJudged, "no-recovery", say.Textf("Redis itself has not recovered: %s.", "Redis 本身没有恢复：%s。", say.Join(redis.Missing, "; ", "；")))
 	case len(stuck) > 0:
 		row.Verdict = verdict.Failed
-		row.Reasons, row.Advice = explainHabits(stuck)
+		row.Codes, row.Reasons, row.Advice = explainHabits(stuck)
 	default:
 		row.Verdict, row.ProgramBack = verdict.Passed, backAt.Sub(faultAt)
 	}

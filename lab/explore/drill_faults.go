@@ -29,11 +29,13 @@ func (s Settings) drillFaults() []drillFault {
 	const outage = 20 * time.Second // longer than many clients go on reconnecting
 	failsOver := s.canFailOver()
 	outlasts := time.Duration(float64(s.failureTimeout()*3/2+5*time.Second) / s.Speed)
+	masters := slices.DeleteFunc(slices.Clone(s.Topology.Nodes), func(n lab.NodeSpec) bool { return len(n.Slots) == 0 })
+	hasReplicas := s.hasNode(func(n lab.NodeSpec) bool { return n.Follows != "" })
 	all := []drillFault{
 		{name: "control", title: say.Textf("no fault", "没有故障"), applies: true},
 		{name: "disconnect", title: say.Textf("connections closed", "连接被关闭"), applies: true, plan: planDisconnect},
 		{name: "restart", title: say.Textf("master restarts", "主节点重启"), applies: true, begin: "stop MASTER", end: "restart MASTER", lasts: time.Second},
-		{name: "handover", title: say.Textf("planned failover", "计划内的主从切换"), applies: s.canHandOver(),
+		{name: "handover", title: say.Textf("planned failover", "计划内的主从切换"), applies: s.canHandOver() && hasReplicas,
 			plan: func(c planContext, _ []traffic.Habit) Strike { return planFailover(c) }},
 		{name: "kill", title: say.Textf("master dies for good", "主节点永久宕机"), applies: failsOver, begin: "kill MASTER"},
 		{name: "power-off", title: say.Textf("master loses power for good", "主节点永久断电"), applies: failsOver, begin: "power-off MASTER"},
@@ -42,7 +44,7 @@ func (s Settings) drillFaults() []drillFault {
 		{name: "demote", title: say.Textf("master isolated, then demoted", "主节点被隔离后降级"), applies: failsOver, begin: "isolate MASTER", end: "heal", lasts: outlasts},
 		{name: "host", title: say.Textf("master and a sentinel lose power", "主节点和一个哨兵断电"), begin: "power-off SENTINEL;power-off MASTER",
 			applies: failsOver && slices.ContainsFunc(s.Topology.Groups(), func(g view.Group) bool { return len(g.Sentinels) > 2 })},
-		{name: "reshard", title: say.Textf("slots move", "槽迁移"), applies: s.isCluster(), plan: planMoveAll},
+		{name: "reshard", title: say.Textf("slots move", "槽迁移"), applies: len(masters) > 1, plan: planMoveAll},
 		{name: "replica", title: say.Textf("replica dies for good", "从节点永久宕机"), applies: failsOver, begin: "kill REPLICA"},
 		{name: "stall", title: say.Textf("master freezes for 20 s", "主节点卡住 20 秒"), applies: !failsOver, begin: "pause MASTER", end: "resume MASTER", lasts: outage},
 		{name: "reboot", title: say.Textf("master loses power for 20 s", "主节点断电 20 秒"), applies: !failsOver, begin: "power-off MASTER", end: "power-on MASTER", lasts: outage},
@@ -50,7 +52,6 @@ func (s Settings) drillFaults() []drillFault {
 	}
 	all = slices.DeleteFunc(all, func(f drillFault) bool { return !f.applies })
 	// A program may write to one shard and wait at another.
-	masters := slices.DeleteFunc(slices.Clone(s.Topology.Nodes), func(n lab.NodeSpec) bool { return len(n.Slots) == 0 })
 	for i, f := range slices.Backward(all) {
 		if f.name != "kill" && f.name != "power-off" {
 			continue

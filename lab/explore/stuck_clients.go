@@ -21,18 +21,19 @@ func (r runRecord) findStuckClient(commandFilter) *finding {
 		return nil
 	}
 	isReported := r.violation.Rule == history.NoAnswer || r.violation.Rule == history.Hang
+	settling := r.firstEventAfter(0, func(e timedEvent) bool { return e.Kind == lab.EventSettling })
 	times := []time.Time{r.violation.at}
 	if !isReported {
 		times = []time.Time{r.origin.Add(r.lasted - stateInterval)} // before the test closes its clients
-		if e := r.firstEventAfter(0, func(e timedEvent) bool { return e.Kind == lab.EventSettling }); e != nil {
-			times = append(times, e.At) // before the repair cures them
+		if settling != nil {
+			times = append(times, settling.At) // before the repair cures them
 		}
 	}
 	for _, at := range times {
 		faultAt, backAt := r.origin.Add(r.lines[0].At), r.traffic.StateAt(at).At
 		habits := r.traffic.Judge(r.origin, faultAt, at)
 		stuck := slices.DeleteFunc(slices.Clone(habits), func(h traffic.Habit) bool { return !h.Why.IsEvident })
-		if len(stuck) == 0 && isReported {
+		if len(stuck) == 0 && isReported && (settling == nil || settling.At.After(at) || r.violation.Rule == history.NoAnswer) {
 			stuck = slices.DeleteFunc(habits, func(h traffic.Habit) bool { return h.Why.Code == "" || !h.IsRegular })
 		}
 		if len(stuck) > 0 && at.Sub(backAt) >= minStuckTime && at.Sub(faultAt) >= minStuckTime {
@@ -43,17 +44,22 @@ func (r runRecord) findStuckClient(commandFilter) *finding {
 }
 
 func (r runRecord) describeStuck(stuck []traffic.Habit, backAt, at time.Duration) *finding {
-	f := &finding{code: stuck[0].Why.Code, cause: say.Textf("At %s Redis was serving, but the program had not recovered.",
+	f := &finding{cause: say.Textf("At %s Redis was serving, but the program had not recovered.",
 		"在 %s，Redis 正常提供服务，但程序还没有恢复。", formatOffset(at))}
 	if len(r.traffic.StateAt(r.origin.Add(backAt-1)).Missing) > 0 {
 		f.entries = []Entry{{backAt, say.Textf("Redis serves again", "Redis 恢复服务")}}
 	}
-	f.details, f.advice = explainHabits(stuck)
+	var codes []string
+	codes, f.details, f.advice = explainHabits(stuck)
+	f.code = codes[0]
 	return f
 }
 
-// explainHabits returns a sentence for each distinct reason why habits are not back, and the distinct advice.
-func explainHabits(stuck []traffic.Habit) (reasons, advice []say.Text) {
+// explainHabits returns a code and a sentence for each distinct reason why habits are not back, and the distinct advice.
+func explainHabits(stuck []traffic.Habit) (codes []string, reasons, advice []say.Text) {
+	if specific := slices.DeleteFunc(slices.Clone(stuck), func(h traffic.Habit) bool { return h.Why.IsVague() }); len(specific) > 0 {
+		stuck = specific
+	}
 	for i, h := range stuck {
 		isAlike := func(o traffic.Habit) bool {
 			return o.Why.Code == h.Why.Code && o.Client == h.Client && o.Node == h.Node
@@ -76,9 +82,10 @@ func explainHabits(stuck []traffic.Habit) (reasons, advice []say.Text) {
 		if h.Client != lab.ClientEnd && h.Client != view.EndpointEnd {
 			who = say.Text{En: h.Client, Zh: h.Client + " "}
 		}
+		codes = append(codes, h.Why.Code)
 		reasons = append(reasons, say.Textf("%s %s (%s).", "%s%s（%s）。", who, h.Why.Text, say.Join(affected, ", ", "、")))
 	}
-	return reasons, advice
+	return codes, reasons, advice
 }
 
 // findOutageBeforeRerun finds the outage during or after which a job has run again.

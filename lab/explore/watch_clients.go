@@ -90,6 +90,9 @@ func stateOf(ctx context.Context, l *lab.Lab) (s traffic.State) {
 	v := l.View(ctx)
 	s.Masters, s.Missing = v.Serving(l.Topology().Groups())
 	for _, n := range v.Nodes {
+		if node := l.Node(n.ID); node != nil && node.IsPoweredOff() {
+			s.Off = append(s.Off, n.ID)
+		}
 		if n.State != lab.StateUp {
 			s.Silent = append(s.Silent, n.ID)
 		} else if n.Role == lab.Replica && n.LinkStatus == "up" {

@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -28,6 +29,7 @@ type conn struct {
 	pending           []*use // sent, and not answered yet
 	queued            []*use // within MULTI
 	subscriptions     []*use
+	database          int
 	hasSubscribed     bool
 	lastKept          map[Activity]time.Time
 	endedAt           time.Time
@@ -143,6 +145,9 @@ func (c *conn) note(p []byte, isRequest bool) {
 func (c *conn) noteCommand(args [][]byte) {
 	name := strings.ToLower(string(args[0]))
 	kind, key := Classify(args)
+	if name == "select" && len(args) == 2 {
+		c.database, _ = strconv.Atoi(string(args[1])) // the node refuses other words
+	}
 	switch {
 	case isOneOf(name, "sync psync monitor"), name == "client" && len(args) > 1 && bytes.EqualFold(args[1], []byte("reply")):
 		c.isLost = true
@@ -159,7 +164,7 @@ func (c *conn) newUse(command string, kind Kind, key string) *use {
 	if c.ToSentinel && kind != discovering { // what a client hears from a sentinel is not the program's work
 		kind = ""
 	}
-	return &use{Activity: c.log.activityOf(c.Client, kind, key), conn: c, command: command, key: key, from: c.log.Now()}
+	return &use{Activity: c.log.activityOf(c.Client, kind, key), conn: c, command: command, key: key, database: c.database, from: c.log.Now()}
 }
 
 // unsubscribe ends the subscriptions to some channels, or to all.
@@ -256,7 +261,9 @@ func Classify(args [][]byte) (Kind, []byte) {
 		return Reading, arg(index("streams") + 1)
 	case strings.HasPrefix(name, "eval"), strings.HasPrefix(name, "fcall"):
 		return Scripting, arg(3)
-	case goredis.IsWrite(name), isOneOf(name, "xack xclaim xautoclaim xgroup"):
+	case name == "xgroup":
+		return Writing, arg(2)
+	case goredis.IsWrite(name), isOneOf(name, "xack xclaim xautoclaim"):
 		return Writing, arg(1)
 	}
 	return Reading, arg(1)

@@ -17,6 +17,9 @@ type Reason struct {
 	IsEvident bool // the traffic shows a stuck client. Otherwise it shows only an absence, as also after the program's work is done
 }
 
+// IsVague reports whether the reason says only that something is missing. That is often the effect of another habit that is stuck.
+func (r Reason) IsVague() bool { return r.Code == "stopped" || r.Code == "partly" }
+
 func advise(texts ...say.Text) []say.Text { return texts }
 
 func (m moment) offset(t time.Time) say.Text {
@@ -53,6 +56,9 @@ func (m moment) diagnose(h Habit, uses []*use) Reason {
 	switch {
 	case len(refusals) >= minRefusals && isRecent(refusals[len(refusals)-1]):
 		return m.refused(refusals[len(refusals)-1])
+	case m.isInWrongDatabase(last):
+		return Reason{"wrong-database", say.Textf("has reconnected without SELECT, and now uses database 0", "重连后没有发送 SELECT，现在使用的是 0 号数据库"),
+			advise(say.Textf("Select the database on every new connection, also on one that the client opens by itself.", "每个新连接都要选择数据库，客户端自动建立的连接也不例外。")), true}
 	case waiting != nil:
 		return m.deadConnection(waiting, true)
 	case isRecent(last) && !isSilent(last) && !m.isRightNode(last) && (last.isAnswered || last.Kind == Blocking):
@@ -79,14 +85,14 @@ func (m moment) diagnose(h Habit, uses []*use) Reason {
 	if last.refusal != "" {
 		text = say.Textf("%s, when %s answered %s", "%s，当时 %s 回复了 %s", text, last.conn.Node, last.code())
 	}
-	return Reason{Code: "stopped", Text: text, Advice: advise(keepTryingAdvice())}
+	return Reason{Code: "stopped", Text: text, Advice: advise(restartAdvice())}
 }
 
 func (c *conn) isOpen(at time.Time) bool { return c.endedAt.IsZero() || c.endedAt.After(at) }
 
-func keepTryingAdvice() say.Text {
-	return say.Textf("Check whether an error has ended a thread or a loop, or the client has given up reconnecting. Catch the error, connect again, and don't limit the attempts.",
-		"请检查是否有线程或循环因错误而结束，或客户端已放弃重连。应捕获错误并重新连接，且不要限制尝试次数。")
+func restartAdvice() say.Text {
+	return say.Textf("The commands no longer leave the program, so read its log for the cause. Where a client has given up, create a new one and restart the work that used it.",
+		"命令已不再从程序发出，请在程序的日志中查找原因。如果客户端已经放弃，请创建新的客户端，并重启使用它的工作。")
 }
 
 // refused explains a client that gets the same error again and again.
@@ -108,6 +114,12 @@ func (m moment) refused(u *use) Reason {
 		r.Code, r.Advice = "ignores-redirect", advise(say.Textf("Follow redirects, and reload the slot map after MOVED.", "请跟随重定向，并在收到 MOVED 后重新加载槽映射。"))
 	case "NOSCRIPT":
 		r.Advice = advise(say.Textf("A new or restarted master may not have your scripts. After NOSCRIPT, load the script again.", "新的或重启后的主节点可能没有你的脚本。收到 NOSCRIPT 后请重新加载脚本。"))
+	case "NOAUTH":
+		r.Advice = advise(say.Textf("Authenticate on every new connection, also on one that the client opens by itself.", "每个新连接都要认证，客户端自动建立的连接也不例外。"))
+	case "CLUSTERDOWN", "NOREPLICAS", "MASTERDOWN":
+		if !m.redis.serves(node) {
+			r.Advice = advise(m.followAdvice(u))
+		}
 	case "NOGROUP":
 		r.Advice = advise(say.Textf("The consumer group was lost with the data. After NOGROUP, create it again at ID 0, so that no entry is skipped.",
 			"消费者组已随数据丢失。收到 NOGROUP 后请从 ID 0 重新创建，以免跳过消息。"))
@@ -125,11 +137,11 @@ func (m moment) deadConnection(u *use, isEvident bool) Reason {
 
 func (m moment) notRenewed(u *use, isEvident bool) Reason {
 	at := m.offset(later(u.from, u.to))
-	r := Reason{"not-blocking", say.Textf("never resumed its wait after it lost %s at %s", "在 %[2]s 与 %[1]s 断开后，没有恢复等待", u.conn.Node, at), advise(keepTryingAdvice()), isEvident}
+	r := Reason{"not-blocking", say.Textf("never resumed its wait after it lost %s at %s", "在 %[2]s 与 %[1]s 断开后，没有恢复等待", u.conn.Node, at), advise(restartAdvice()), isEvident}
 	if u.Kind == Subscribed {
 		r.Code, r.Text = "not-subscribed", say.Textf("never subscribed again after it lost %s at %s", "在 %[2]s 与 %[1]s 断开后，没有重新订阅", u.conn.Node, at)
-		r.Advice = advise(say.Textf("A subscription ends with its connection. Keep the listener running after an error, and subscribe again on a new connection.",
-			"订阅会随连接一起结束。出错后应让监听继续运行，并在新连接上重新订阅。"))
+		r.Advice = advise(say.Textf("A subscription ends with its connection. Subscribe again on a new connection after every error; if the client doesn't, your code must.",
+			"订阅会随连接一起结束。每次出错后都要在新连接上重新订阅；客户端不做，就由你的代码来做。"))
 	}
 	if !m.redis.serves(u.conn.Node) && u.Client != view.EndpointEnd {
 		r.Advice = append(r.Advice, m.followAdvice(u))
@@ -142,7 +154,9 @@ func (m moment) oldAddress(h Habit, last *use, isTrying bool) Reason {
 	r := Reason{"old-address", say.Textf("still tries %s, which is gone", "仍在尝试已经下线的 %s", h.Node), advise(m.followAdvice(last)), isTrying}
 	if !isTrying {
 		r.Text = say.Textf("has reached no other node since it lost %s", "与 %s 断开后，没有到达其他节点", last.conn.Node)
-		r.Advice = append(r.Advice, keepTryingAdvice())
+		if slices.Contains(m.redis.Off, last.conn.Node) {
+			r.Advice = append(r.Advice, say.Textf("Check that connecting has a timeout: a machine without power refuses no connection.", "请确认建立连接有超时：断电的机器不会拒绝连接。"))
+		}
 	}
 	asked := lastUse(m.all, func(u *use) bool { return u.Kind == discovering && u.Client == h.Client && u.isAnswered })
 	switch {
@@ -159,8 +173,8 @@ func (m moment) oldAddress(h Habit, last *use, isTrying bool) Reason {
 func (m moment) followAdvice(u *use) say.Text {
 	switch {
 	case len(m.Shards) > 0:
-		return say.Textf("Reload the slot map from another node after a connection error, or every few seconds: a dead master sends no redirect.",
-			"连接出错后，或每隔几秒，从其他节点重新加载槽映射：已经下线的主节点不会发送重定向。")
+		return say.Textf("Reload the slot map from another node after a connection error or CLUSTERDOWN, or every few seconds: a lost master sends no redirect.",
+			"连接出错或收到 CLUSTERDOWN 后，或每隔几秒，从其他节点重新加载槽映射：已经下线的主节点不会发送重定向。")
 	case u.Client == view.EndpointEnd:
 		return say.Textf("Only a new connection to the endpoint reaches the new master.", "只有重新连接入口，才能到达新的主节点。")
 	}

@@ -24,7 +24,8 @@ type moment struct {
 	began, faultAt, now time.Time
 	origin              time.Time // from which texts count
 	byActivity          map[Activity][]*use
-	all                 []*use // in the order of their ends
+	databases           map[int]bool // those that the activity at hand has used before the fault
+	all                 []*use       // in the order of their ends
 }
 
 // Judge returns the activities that had worked before a fault, as they were at the time now. Times in texts count from origin.
@@ -70,7 +71,7 @@ func (m *moment) collect() {
 			continue
 		}
 		if u.to.After(m.now) {
-			u = &use{Activity: u.Activity, conn: u.conn, command: u.command, key: u.key, from: u.from, isAnswered: u.Kind == Subscribed && u.isAnswered}
+			u = &use{Activity: u.Activity, conn: u.conn, command: u.command, key: u.key, database: u.database, from: u.from, isAnswered: u.Kind == Subscribed && u.isAnswered}
 		}
 		m.all = append(m.all, u)
 		if u.Kind == discovering || u.Kind == dialing {
@@ -122,9 +123,11 @@ func (m moment) judge(a Activity) Habit {
 	}
 	var longestGap time.Duration
 	last := before[0].first
+	m.databases = map[int]bool{}
 	for _, s := range before {
 		longestGap, last = max(longestGap, s.first.Sub(last)), later(last, s.last)
 		h.Node, h.Key = s.conn.Node, s.key
+		m.databases[s.database] = true
 	}
 	pause := 3*longestGap + slack
 	waiters := min(countOpen(before, m.faultAt), countOpen(before, m.faultAt.Add(-m.faultAt.Sub(m.began)/4)))
@@ -158,6 +161,9 @@ func (m moment) backAt(uses []*use, pause time.Duration, waiters int) (since tim
 			from = later(from, u.to)
 		}
 	}
+	if u := lastUse(uses, m.isInWrongDatabase); u != nil {
+		from = later(from, cmp.Or(u.to, m.now))
+	}
 	var last time.Time
 	recent := map[*conn]bool{}
 	for _, s := range spans(uses, m.now) {
@@ -183,6 +189,11 @@ func (m moment) isRightNode(u *use) bool {
 		return slices.Contains(m.redis.Masters, u.conn.Node)
 	}
 	return m.redis.serves(u.conn.Node)
+}
+
+// isInWrongDatabase reports whether a use has fallen back to database 0. Channels belong to no database.
+func (m moment) isInWrongDatabase(u *use) bool {
+	return u.database == 0 && !m.databases[0] && u.Kind != Subscribed && u.Kind != Publishing
 }
 
 // newRefusals returns the error replies since Redis is back, except for those that the program also got before the fault.

@@ -69,6 +69,7 @@ type use struct {
 	Activity
 	conn         *conn
 	command, key string
+	database     int
 	from, to     time.Time // to is zero while it goes on
 	isAnswered   bool
 	refusal      string // the error reply
@@ -85,6 +86,7 @@ type State struct {
 	Masters  []string
 	Replicas []string   // those that answer and are linked to their masters
 	Silent   []string   // nodes that answer nothing
+	Off      []string   // those among them whose machine doesn't even refuse a connection
 	Missing  []say.Text // what keeps Redis from serving
 }
 

@@ -1,0 +1,141 @@
+package traffic
+
+import (
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"redislab/lab/say"
+	"redislab/node/resp"
+)
+
+// script is a program's traffic on a clock of its own. node-1 is the master until failOver.
+type script struct {
+	*Log
+	now, faultAt time.Time
+}
+
+func (s *script) dial(node string) *conn {
+	return s.Watch(struct{ net.Conn }{}, Route{Client: "client", Node: node}).(*conn)
+}
+
+// exchange passes a command and its reply, byte by byte.
+func exchange(c *conn, command, reply string) *conn {
+	for _, b := range resp.AppendCommand(nil, strings.Fields(command)...) {
+		c.note([]byte{b}, true)
+	}
+	for _, b := range []byte(strings.ReplaceAll(reply, "|", "\r\n")) {
+		c.note([]byte{b}, false)
+	}
+	return c
+}
+
+func (s *script) pass(d time.Duration) { s.now = s.now.Add(d) }
+
+// repeat sends a command once a second for ten seconds.
+func (s *script) repeat(c *conn, command, reply string) *conn {
+	for range 10 {
+		s.pass(time.Second)
+		exchange(c, command, reply)
+	}
+	return c
+}
+
+func (s *script) failOver(after State, dropped ...*conn) {
+	s.faultAt = s.now
+	s.NoteState(State{Missing: []say.Text{{En: "no master"}}})
+	s.pass(time.Second)
+	for _, c := range dropped {
+		c.end(true)
+	}
+	s.pass(5 * time.Second)
+	after.Masters = []string{"node-2"}
+	s.NoteState(after)
+}
+
+func TestJudge(t *testing.T) {
+	dead, demoted, isolated := State{Silent: []string{"node-1"}}, State{Replicas: []string{"node-1"}}, State{}
+	write := func(s *script, c *conn) *conn { return s.repeat(c, "SET order:1 tea", "+OK|") }
+	subscribe := func(s *script, node string) *conn {
+		defer s.pass(10 * time.Second)
+		return exchange(s.dial(node), "SUBSCRIBE news", "*3|$9|subscribe|$4|news|:1|*3|$7|message|$4|news|$1|a|")
+	}
+	for name, c := range map[string]struct {
+		want string // the codes of the regular habits
+		play func(s *script, old *conn)
+	}{
+		"follows": {"back", func(s *script, old *conn) {
+			s.failOver(dead, write(s, old))
+			write(s, s.dial("node-2"))
+		}},
+		"start-up is no habit": {"back", func(s *script, old *conn) {
+			s.failOver(dead, write(s, exchange(old, "GET config", "$-1|")))
+			write(s, s.dial("node-2"))
+		}},
+		"comes back and dies": {"stopped", func(s *script, old *conn) {
+			s.failOver(dead, write(s, old))
+			write(s, s.dial("node-2"))
+			s.pass(time.Minute)
+		}},
+		"only the heartbeat is back": {"old-address", func(s *script, old *conn) {
+			s.failOver(dead, write(s, old))
+			s.repeat(s.dial("node-2"), "SET alive 1", "+OK|")
+		}},
+		"split brain": {"old-master", func(s *script, old *conn) {
+			write(s, old)
+			s.failOver(isolated)
+			write(s, old)
+		}},
+		"demoted": {"writes-to-replica", func(s *script, old *conn) {
+			write(s, old)
+			s.failOver(demoted)
+			s.repeat(old, "SET order:2 tea", "-READONLY no|")
+		}},
+		"QUEUED is no success": {"refused", func(s *script, old *conn) {
+			s.failOver(dead, write(s, old))
+			for range 5 {
+				s.pass(time.Second)
+				exchange(exchange(s.dial("node-2"), "SET order:2 tea", "+QUEUED|"), "EXEC", "-EXECABORT no|")
+			}
+		}},
+		"forgets its database": {"wrong-database", func(s *script, old *conn) {
+			s.failOver(dead, write(s, exchange(old, "SELECT 3", "+OK|")))
+			write(s, s.dial("node-2"))
+		}},
+		"blocks at a silent node": {"dead-connection", func(s *script, old *conn) {
+			exchange(old, "BLPOP jobs 0", "")
+			s.pass(10 * time.Second)
+			s.failOver(dead)
+			s.pass(time.Minute)
+		}},
+		"subscribes again": {"back", func(s *script, _ *conn) {
+			s.failOver(dead, subscribe(s, "node-1"))
+			subscribe(s, "node-2")
+		}},
+		"one of two subscribes again": {"not-subscribed", func(s *script, _ *conn) {
+			s.failOver(dead, subscribe(s, "node-1"), subscribe(s, "node-1"))
+			subscribe(s, "node-2")
+		}},
+		"a replica passes messages on": {"back", func(s *script, _ *conn) {
+			subscribe(s, "node-1")
+			s.failOver(demoted)
+			s.pass(time.Minute)
+		}},
+	} {
+		s := &script{now: time.Unix(1000, 0)}
+		s.Log = &Log{Now: func() time.Time { return s.now }}
+		c.play(s, s.dial("node-1"))
+		var got []string
+		for _, h := range s.Judge(s.faultAt, s.faultAt, s.now) {
+			if h.IsRegular && h.BackAt.IsZero() {
+				got = append(got, h.Why.Code)
+			} else if h.IsRegular {
+				got = append(got, "back")
+			}
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%s: habits = %q, want %q", name, got, c.want)
+		}
+	}
+}
