@@ -40,8 +40,9 @@ func TestManual(t *testing.T) {
 		{"../node/README.md", "added", addedCommandsTable(served)},
 		{"../node/README.md", "left out", omittedCommandsTable(t, served)},
 		{"../node/README.md", "directives", directiveTable()},
+		firstPythonTest(t),
 	}
-	for _, p := range slices.Concat(parts, readmeExamples(t), languageExamples(t)) {
+	for _, p := range slices.Concat(parts, readmeExamples(t)) {
 		p.check(t)
 	}
 }
@@ -77,7 +78,7 @@ func (p generatedSection) check(t *testing.T) {
 	}
 }
 
-// readmeExamples returns the functions of a test file that README.md shows, as Markdown.
+// readmeExamples returns the functions of a test file that README.md and EXPLORE.md show, as Markdown.
 func readmeExamples(t *testing.T) (all []generatedSection) {
 	t.Helper()
 	src, err := os.ReadFile("inproc/manual_test.go")
@@ -95,10 +96,10 @@ func readmeExamples(t *testing.T) (all []generatedSection) {
 			continue
 		}
 		page := "README.md"
-		if slices.Contains([]string{"TestOrdersSurvive", "ordersSurvive", "orderSafely"}, f.Name.Name) {
+		if slices.Contains([]string{"TestOrdersSurvive", "ordersSurvive", "TestOrdersRecover"}, f.Name.Name) {
 			page = "EXPLORE.md"
 		}
-		if f.Recv == nil || page != "README.md" {
+		if f.Recv == nil {
 			code := src[files.Position(f.Pos()).Offset:files.Position(f.End()).Offset]
 			all = append(all, generatedSection{page, "example " + f.Name.Name, "```go\n" + string(code) + "\n```\n"})
 		}
@@ -106,17 +107,15 @@ func readmeExamples(t *testing.T) (all []generatedSection) {
 	return all
 }
 
-// languageExamples returns the files that LANGUAGES.md shows, as Markdown.
-func languageExamples(t *testing.T) (all []generatedSection) {
+// firstPythonTest returns the file that LANGUAGES.md shows, as Markdown.
+func firstPythonTest(t *testing.T) generatedSection {
 	t.Helper()
-	for name, language := range map[string]string{"first/test_first.py": "python", "search/orders.py": "python", "pytest/conftest.py": "python", "shell/failover.sh": "sh"} {
-		code, err := os.ReadFile("control/examples/" + name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		all = append(all, generatedSection{"LANGUAGES.md", "example " + name, "```" + language + "\n" + string(code) + "```\n"})
+	const name = "first/test_first.py"
+	code, err := os.ReadFile("control/examples/" + name)
+	if err != nil {
+		t.Fatal(err)
 	}
-	return all
+	return generatedSection{"LANGUAGES.md", "example " + name, "```python\n" + string(code) + "```\n"}
 }
 
 func TestManualNamesEveryCommand(t *testing.T) {

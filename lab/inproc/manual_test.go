@@ -147,17 +147,31 @@ func TestBadAnswersAndADayLater(t *testing.T) {
 
 func TestOrdersSurvive(t *testing.T) {
 	topology := lab.Sentinel(3, 2).With(lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always"))
-	inproc.Explore(t, topology, ordersSurvive, explore.Schedules(10), explore.Seed(1)) // the default is 300 schedules, different on every run
+	inproc.Explore(t, topology, ordersSurvive, explore.Schedules(10), explore.Seed(1)) // default: 300, with a new seed
 }
 
 func ordersSurvive(t *testing.T, l *lab.Lab) { // runs once for each schedule of faults
 	s, h := shop{l.FailoverClient(lab.MyMaster)}, check.New(t)
 	for i := range 50 { // meanwhile nodes die and links break
-		if id := fmt.Sprint(i); s.orderSafely(t.Context(), id) == nil { // an error is fine: the customer knows that the order failed
+		if id := fmt.Sprint(i); s.orderSafely(t.Context(), id) == nil { // errors are fine
 			h.Acked(id)
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
 	l.Settle(t) // repairs everything and lets the nodes recover
 	h.NoneLost(func(id string) (bool, error) { return s.has(t.Context(), id) })
+}
+
+func TestOrdersRecover(t *testing.T) {
+	inproc.Explore(t, lab.Sentinel(3, 2), func(t *testing.T, l *lab.Lab) {
+		s, h := shop{l.FailoverClient(lab.MyMaster)}, check.New(t)
+		order := func() error { return s.order(t.Context(), "7") }
+		for range 10 {
+			_ = order()
+			time.Sleep(time.Second)
+		}
+		l.WaitRecovered(t)                      // Redis serves; the old master may still be dead
+		h.RecoversWithin(30*time.Second, order) // retries until it succeeds
+		l.Settle(t)
+	}, explore.Schedules(10), explore.Seed(1))
 }

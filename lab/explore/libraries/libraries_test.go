@@ -1,4 +1,4 @@
-// Package libraries runs the search on public Go libraries. lab/EXPLORE.md reports the results. It is a module of its own, so that the lab doesn't depend on them.
+// Package libraries runs the search on public Go libraries. README.md reports the results. It is a module of its own, so that the lab doesn't depend on them.
 package libraries
 
 import (
