@@ -145,7 +145,7 @@ func (h *History) AnswersWithin(limit time.Duration) (try func(operation func() 
 }
 
 // RecoversWithin calls an operation of the program until it succeeds. The test fails if that takes longer than limit. Call it after the
-// lab's WaitRecovered, and before Settle.
+// lab's WaitRecovered, and before Settle. It can't interrupt an operation that blocks; a search reports that as a hang.
 func (h *History) RecoversWithin(limit time.Duration, operation func() error) {
 	h.t.Helper()
 	const name = "the program"
@@ -156,7 +156,9 @@ func (h *History) RecoversWithin(limit time.Duration, operation func() error) {
 	for ; err != nil && own.HasDeadline(); err = operation() {
 		time.Sleep(min(limit/20, time.Second))
 	}
-	if late := own.Works(name); late != nil {
+	if late := own.Works(name); late != nil && err != nil {
 		h.t.Errorf("%v; the last error: %v", late, err)
+	} else if late != nil {
+		h.t.Errorf("%v", late)
 	}
 }

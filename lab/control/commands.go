@@ -137,6 +137,7 @@ func (s *Server) forgetProgram(earlier findings) {
 	s.clientsMu.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.history.rules.GiveUp()
 	s.history = newCheckHistory(s.lab, earlier)
 }
 

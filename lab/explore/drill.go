@@ -24,6 +24,7 @@ type Drill struct {
 	Program  Program                         // it must connect through the lab's Dial, as with control.Options.WatchClients
 	WarmUp   time.Duration                   // how long the drill learns what the program does, before each fault
 	Timeout  time.Duration                   // how long the program may take after Redis is back
+	Outage   time.Duration                   // how long Redis stays away in the failures that have no failover
 	Only     []string                        // names of failures; nil for all
 }
 
@@ -46,6 +47,7 @@ type drillRun struct {
 	Drill
 	fault   drillFault
 	struck  atomic.Pointer[drillStrike] // nil until the fault
+	dialing sync.Mutex
 	row     DrillRow
 	isFinal bool // the row was judged while the program ran
 }
@@ -57,7 +59,7 @@ type drillStrike struct {
 
 // Names returns the names of the drill's failures. Its error says what is wrong with the drill.
 func (d Drill) Names() (names []string, err error) {
-	for _, f := range d.Settings.drillFaults() {
+	for _, f := range d.Settings.drillFaults(d.Outage) {
 		names = append(names, f.name)
 	}
 	for _, name := range d.Only {
@@ -65,8 +67,8 @@ func (d Drill) Names() (names []string, err error) {
 			return nil, say.Errorf("this topology has no failure %q: use one of %v", "这个拓扑没有故障 %q：可用 %v", name, names[1:])
 		}
 	}
-	if d.WarmUp < time.Second || d.Timeout < time.Second {
-		return nil, say.Errorf("the warm-up and the timeout must each be at least 1s", "预热时间和超时都至少为 1s")
+	if min(d.WarmUp, d.Timeout, d.Outage) < time.Second {
+		return nil, say.Errorf("the warm-up, the timeout and the outage must each be at least 1s", "预热时间、超时和中断时间都至少为 1s")
 	}
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return len(d.Only) > 0 && name != names[0] && !slices.Contains(d.Only, name) }), nil
 }
@@ -78,7 +80,7 @@ func (d Drill) Run(ctx context.Context, progress func()) ([]DrillRow, error) {
 	if err != nil {
 		return nil, err
 	}
-	faults := slices.DeleteFunc(d.Settings.drillFaults(), func(f drillFault) bool { return !slices.Contains(names, f.name) })
+	faults := slices.DeleteFunc(d.Settings.drillFaults(d.Outage), func(f drillFault) bool { return !slices.Contains(names, f.name) })
 	play := programPlayer(d.Settings, d.Open, d.Program)
 	rows, slots := make([]DrillRow, len(faults)), make(chan struct{}, d.Settings.Workers)
 	var playing sync.WaitGroup
@@ -103,6 +105,13 @@ func (d Drill) Run(ctx context.Context, progress func()) ([]DrillRow, error) {
 	return rows, nil
 }
 
+// paceDial limits a program to 200 new connections a second. A client that reconnects without a pause would starve the other rows.
+func (d *drillRun) paceDial(ctx context.Context) {
+	d.dialing.Lock()
+	defer d.dialing.Unlock()
+	_ = clock.Wall{}.Sleep(ctx, 5*time.Millisecond) // the dial notices the end of ctx
+}
+
 // planDrill waits for the end of the warm-up, and returns the row's strike.
 func (p *faultPlayer) planDrill(ctx context.Context) []Strike {
 	d := p.job.drill
@@ -125,14 +134,21 @@ const (
 // observeDrill follows Redis and the program until the row can be judged, or ctx ends.
 func (r *Run) observeDrill(ctx context.Context) {
 	d, l, log := r.job.drill, r.currentLab(), r.watch.traffic
-	began, disturbedAt := time.Now(), time.Now()
+	began := time.Now()
+	disturbedAt, sureAt := began, began
 	for polls := 0; !d.isFinal && (clock.Wall{}).Sleep(ctx, drillPollInterval) == nil; polls++ {
 		struck := d.struck.Load()
 		if struck == nil {
 			d.isFinal = time.Since(began) > maxStartTime+d.WarmUp
+			sureAt = time.Now()
 			continue
 		}
 		state, now := stateOf(ctx, l), time.Now()
+		if state.IsLate && now.Sub(sureAt) < aftermathTime {
+			continue
+		} else if !state.IsLate {
+			sureAt = now
+		}
 		log.NoteState(state)
 		state.At = log.StateAt(time.Now()).At
 		if !r.isPlayed() || disturbedAt.Before(struck.at) {

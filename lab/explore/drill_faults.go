@@ -25,8 +25,7 @@ type drillFault struct {
 }
 
 // drillFaults returns the failures that make sense on the topology. The first is the control, which has no fault.
-func (s Settings) drillFaults() []drillFault {
-	const outage = 20 * time.Second // longer than many clients go on reconnecting
+func (s Settings) drillFaults(outage time.Duration) []drillFault {
 	failsOver := s.canFailOver()
 	outlasts := time.Duration(float64(s.failureTimeout()*3/2+5*time.Second) / s.Speed)
 	masters := slices.DeleteFunc(slices.Clone(s.Topology.Nodes), func(n lab.NodeSpec) bool { return len(n.Slots) == 0 })
@@ -46,9 +45,10 @@ func (s Settings) drillFaults() []drillFault {
 			applies: failsOver && slices.ContainsFunc(s.Topology.Groups(), func(g view.Group) bool { return len(g.Sentinels) > 2 })},
 		{name: "reshard", title: say.Textf("slots move", "槽迁移"), applies: len(masters) > 1, plan: planMoveAll},
 		{name: "replica", title: say.Textf("replica dies for good", "从节点永久宕机"), applies: failsOver, begin: "kill REPLICA"},
-		{name: "stall", title: say.Textf("master freezes for 20 s", "主节点卡住 20 秒"), applies: !failsOver, begin: "pause MASTER", end: "resume MASTER", lasts: outage},
-		{name: "reboot", title: say.Textf("master loses power for 20 s", "主节点断电 20 秒"), applies: !failsOver, begin: "power-off MASTER", end: "power-on MASTER", lasts: outage},
-		{name: "outage", title: say.Textf("all nodes down for 20 s", "所有节点宕机 20 秒"), applies: true, begin: "kill *", end: "restart *", lasts: outage},
+		{name: "stall", title: say.Textf("master freezes for %g s", "主节点卡住 %g 秒", outage.Seconds()), applies: !failsOver, begin: "pause MASTER", end: "resume MASTER", lasts: outage},
+		{name: "reboot", title: say.Textf("master loses power for %g s", "主节点断电 %g 秒", outage.Seconds()), applies: !failsOver, begin: "power-off MASTER", end: "power-on MASTER", lasts: outage},
+		{name: "twice", title: say.Textf("failover, then new master dies", "切换后新主节点宕机"), applies: failsOver && len(s.Topology.Groups()) <= 1, plan: planSecondFailover},
+		{name: "outage", title: say.Textf("all nodes down for %g s", "所有节点宕机 %g 秒", outage.Seconds()), applies: true, begin: "kill *", end: "restart *", lasts: outage},
 	}
 	all = slices.DeleteFunc(all, func(f drillFault) bool { return !f.applies })
 	// A program may write to one shard and wait at another.
@@ -90,6 +90,18 @@ func (f drillFault) strike(v lab.View, s Settings, habits []traffic.Habit, senti
 		return strings.FieldsFunc(names.Replace(text), func(r rune) bool { return r == ';' })
 	}
 	return Strike{Begin: lines(f.begin), End: lines(f.end), For: time.Duration(float64(f.lasts) * s.Speed)}
+}
+
+// planSecondFailover kills a master that the program has only known as a replica when it started.
+func planSecondFailover(c planContext, _ []traffic.Habit) Strike {
+	s, successor := planFailover(c), "master"
+	for _, o := range c.view.SlotMap() {
+		if o.Node == c.target.ID {
+			successor = "slot:" + strconv.Itoa(o.First)
+		}
+	}
+	s.For, s.End = 3*time.Second, []string{"wait-ready 1m", "wait 2s", "kill " + successor}
+	return s
 }
 
 func planDisconnect(c planContext, habits []traffic.Habit) (s Strike) {

@@ -90,6 +90,7 @@ func stateOf(ctx context.Context, l *lab.Lab) (s traffic.State) {
 	v := l.View(ctx)
 	s.Masters, s.Missing = v.Serving(l.Topology().Groups())
 	for _, n := range v.Nodes {
+		s.IsLate = s.IsLate || n.State == lab.StateUp && n.Silent
 		if node := l.Node(n.ID); node != nil && node.IsPoweredOff() {
 			s.Off = append(s.Off, n.ID)
 		}
@@ -107,6 +108,9 @@ func stateOf(ctx context.Context, l *lab.Lab) (s traffic.State) {
 
 // Dial connects a client by dial, and returns a connection that is watched and whose requests take time.
 func (r *Run) Dial(ctx context.Context, from, addr string, dial func(ctx context.Context, from, addr string) (net.Conn, error)) (net.Conn, error) {
+	if r.job.drill != nil && from == lab.ClientEnd {
+		r.job.drill.paceDial(ctx)
+	}
 	conn, err := r.dial(ctx, from, addr, dial)
 	node := r.nodeDialedBy(from, addr)
 	if node == nil || r.watch.traffic == nil {
@@ -153,8 +157,10 @@ func (r *Run) AwaitHang(ctx context.Context) error {
 	limit, l := r.hangLimit(), r.currentLab()
 	step := limit / 20
 	var overall <-chan time.Time // for a program that never begins, and a lab that never recovers
+	var overallLimit time.Duration
 	if r.settings.Speed > 0 {
-		overall = time.After(max(r.settings.RealTimeLimit(), 2*r.settings.HangAfter))
+		overallLimit = max(r.settings.RealTimeLimit(), 2*r.settings.HangAfter)
+		overall = time.After(overallLimit)
 	}
 	err := say.Errorf("the test still runs %s after the faults are over: it waits for something that doesn't come",
 		"故障结束 %s 之后测试仍在运行：它在等待不会发生的事情", limit)
@@ -163,7 +169,7 @@ func (r *Run) AwaitHang(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-overall:
-			idle, err = limit, fmt.Errorf("the program has not ended within %s; it must end by itself", r.settings.RealTimeLimit())
+			idle, err = limit, fmt.Errorf("the program has not ended within %s; it must end by itself", overallLimit)
 		case <-time.After(step):
 			if idle += step; r.isExcused(ctx, l, excused < maxRunTime) {
 				idle, excused = 0, excused+step

@@ -164,7 +164,7 @@ func exactTestPattern(test string) string {
 	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
 }
 
-// Replay runs body beside the scenario in a file, as [Explore] has run it, but in this process. It makes a regression test of what Explore has found:
+// Replay runs body beside the scenario in a file, as [Explore] has run it. It makes a regression test of what Explore has found:
 //
 //	inproc.Replay(t, "testdata/explore/TestOrdersSurvive-1f3a9c.txt", ordersSurvive)
 //

@@ -34,7 +34,7 @@ func processTimePlayer(ctx context.Context, t *testing.T, test string, workers i
 	var program string
 	dir := faketime.SourceDir()
 	build := sync.OnceValue(func() error {
-		fmt.Fprintln(t.Output(), "building the test again for explore.InProcessTime; the first build can take a minute")
+		fmt.Fprintln(t.Output(), "building the test again for explore.InProcessTime, without the race detector; the first build can take a minute")
 		program = filepath.Join(t.TempDir(), "worker.test")
 		return faketime.Build(ctx, dir, program)
 	})

@@ -54,6 +54,7 @@ func drillCommand(root *settings) *cobra.Command {
 	flags := cmd.Flags()
 	flags.DurationVar(&f.drill.WarmUp, "warm-up", 10*time.Second, "how long to learn what the program does; twice its slowest interval or more")
 	flags.DurationVar(&f.drill.Timeout, "timeout", 65*time.Second, "how long the program may take after Redis is back")
+	flags.DurationVar(&f.drill.Outage, "outage", 20*time.Second, "how long Redis stays away; some clients give up only after a minute or more")
 	flags.StringSliceVar(&f.drill.Only, "only", nil, "`FAILURES` to play, by their names in the first column")
 	flags.IntVar(&f.search.parallel, "parallel", 16, "run at most `N` copies of the program at a time")
 	flags.BoolVar(&f.asJSON, "json", false, "print the result as JSON")
@@ -102,7 +103,7 @@ func (f *drillFlags) prepare(cmd *cobra.Command, args []string, lang say.Lang) (
 // withDrillTimeouts adds short timeouts to a topology's line, unless it has its own. A drill is about the time after the failover.
 func withDrillTimeouts(topology string) string {
 	for _, d := range []struct{ kind, name, value string }{
-		{"sentinel", "down-after-milliseconds", "5000"}, {"sentinel", "failover-timeout", "10000"}, {"cluster", "cluster-node-timeout", "5000"},
+		{"sentinel", "down-after-milliseconds", "5000"}, {"sentinel", "failover-timeout", "5000"}, {"cluster", "cluster-node-timeout", "5000"},
 	} {
 		if strings.HasPrefix(topology, d.kind) && !strings.Contains(topology, d.name) && !strings.Contains(topology, "\n") {
 			topology += " " + d.name + "=" + d.value

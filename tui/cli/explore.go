@@ -58,6 +58,7 @@ To watch the scenario, run redislab play FILE. The default topology is sentinel.
 With a COMMAND, explore searches for faults that your program doesn't survive. It runs the program once for each
 schedule, many times side by side. A run fails if the program exits with a status other than 0, breaks a check or hangs.
 The program should work for 10 to 30 s on the lab's clock, send settle, check its data, and exit.
+To check that it recovers, it sends "recovers NAME 10s" before settle, and "works NAME" once an operation succeeds.
 Divide its sleeps and client timeouts by $REDISLAB_SPEED, but not the times that it sends to Redis, such as TTLs.
 ` + programHelp + "\n\n" + topologyKindsHelp
 

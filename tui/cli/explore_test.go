@@ -22,6 +22,8 @@ func TestExplore(t *testing.T) {
 		{"explore single bogus=1", exitFailed, []string{`unknown setting "bogus"`}},
 		{"explore single maxmemory=lots", exitFailed, []string{`bad value "lots"`, "fails without any fault"}},
 		{"explore --budget most", exitUsage, []string{"one-node minority anything"}},
+		{"explore single --only kill --keep-going --schedules 4 --junit out.xml", exitFailed, []string{"4 of 4 schedules", "kill node-1"}},
+		{"explore single --only melt", exitUsage, []string{`no fault "melt"`}},
 		{"explore ring", exitUsage, []string{"no such topology"}},
 	} {
 		cmd := programCmd(t, strings.Fields(c.args)...)

@@ -145,7 +145,7 @@ func TestSearchWithPythonServices(t *testing.T) {
 	testset.Peer(t, "/usr/bin/python3")
 	testset.Uses(t, "python3-redis", exec.Command("/usr/bin/python3", "-c", "import redis").Run())
 	services, schedules := map[string]string{"payments": "there were only 30"}, "8"
-	flags := "--speed 5 --without kill,stop,wipe,pause,isolate,cut,partition,delay,drop,cut-client,fill-memory,fill-disk,slow-disk,failover" // only lost replies
+	flags := "--speed 5 --only lose-reply"
 	if testset.Release.Runs() {
 		services["orders"], services["invoices"], schedules, flags = "acknowledged writes", "has run twice", "300", "--speed 10"
 	}

@@ -77,7 +77,10 @@ func (c ReportCard) Print(w io.Writer) {
 	counts := map[verdict.Verdict]int{}
 	for i, r := range c.Rows {
 		counts[r.Verdict] += min(i, 1) // the first row has no fault
-		advice, watched, unwatched = append(advice, r.Advice...), append(watched, r.Watched...), append(unwatched, r.Unwatched...)
+		advice = append(advice, r.Advice...)
+		if len(watched) == 0 { // other copies differ only in random names
+			watched, unwatched = r.Watched, r.Unwatched
+		}
 		isAlike := func(o CardRow) bool { return slices.Equal(o.Reasons, r.Reasons) }
 		if slices.ContainsFunc(c.Rows[:i], isAlike) {
 			continue
@@ -97,8 +100,7 @@ func (c ReportCard) Print(w io.Writer) {
 	}
 	printPoints(w, say.Sprintf(c.lang, "What to try:", "可以尝试："), advice)
 	printPoints(w, say.Sprintf(c.lang, "The drill has watched:", "演练观察了："), watched)
-	printPoints(w, say.Sprintf(c.lang, "Too rare to watch (a longer --warm-up may help):", "出现太少，未能观察（可增大 --warm-up）："),
-		slices.DeleteFunc(unwatched, func(s string) bool { return slices.Contains(watched, s) }))
+	printPoints(w, say.Sprintf(c.lang, "Too rare to watch (a longer --warm-up may help):", "出现太少，未能观察（可增大 --warm-up）："), unwatched)
 	fmt.Fprintln(w, say.Sprintf(c.lang, "\nVerdict: %s. The program came back after %d of %d failures; not judged: %d.\nA drill doesn't look for lost or repeated writes: redislab explore does.",
 		"\n结论：%s。%[3]d 种故障中，程序在 %[2]d 种之后恢复；无法判定 %[4]d 种。\n演练不检查写入是否丢失或重复：请使用 redislab explore。",
 		c.Verdict.In(c.lang), counts[verdict.Passed], len(c.Rows)-1, counts[verdict.NotJudged]))

@@ -48,6 +48,9 @@ func (m moment) diagnose(h Habit, uses []*use) Reason {
 	isRecent := func(u *use) bool { return u.isOpen(m.now) || m.now.Sub(u.to) < m.now.Sub(m.redis.At)/2 }
 	last := uses[len(uses)-1]
 	refusals := m.newRefusals(uses)
+	if lastUse(uses, func(u *use) bool { return u.isAnswered && u.refusal == "" && isRecent(u) }) != nil { // then it does handle these
+		refusals = slices.DeleteFunc(refusals, (*use).isRoutineRefusal)
+	}
 	waiting := lastUse(uses, func(u *use) bool { return u.isOpen(m.now) && isSilent(u) && !u.from.After(m.redis.At) })
 	dropped := lastUse(uses, func(u *use) bool { return u.Kind.Waits() && (u.isDropped || u.refusal != "") && u.to.After(m.faultAt) })
 	misled := lastUse(m.all, func(u *use) bool {
@@ -151,20 +154,29 @@ func (m moment) notRenewed(u *use, isEvident bool) Reason {
 
 // oldAddress explains a client whose node is gone. isTrying means that the client was seen trying that node.
 func (m moment) oldAddress(h Habit, last *use, isTrying bool) Reason {
-	r := Reason{"old-address", say.Textf("still tries %s, which is gone", "仍在尝试已经下线的 %s", h.Node), advise(m.followAdvice(last)), isTrying}
+	r := Reason{"old-address", say.Textf("still tries %s, which no longer serves", "仍在尝试已不再提供服务的 %s", h.Node), advise(m.followAdvice(last)), isTrying}
 	if !isTrying {
 		r.Text = say.Textf("has reached no other node since it lost %s", "与 %s 断开后，没有到达其他节点", last.conn.Node)
-		if slices.Contains(m.redis.Off, last.conn.Node) {
-			r.Advice = append(r.Advice, say.Textf("Check that connecting has a timeout: a machine without power refuses no connection.", "请确认建立连接有超时：断电的机器不会拒绝连接。"))
-		}
 	}
 	asked := lastUse(m.all, func(u *use) bool { return u.Kind == discovering && u.Client == h.Client && u.isAnswered })
+	informed := lastUse(m.all, func(u *use) bool {
+		isRight := u.isAnswered && u.to.After(m.redis.At) && (u.conn.ToSentinel || m.redis.serves(u.conn.Node))
+		return u.Kind == discovering && u.Client == h.Client && isRight && m.now.Sub(u.to) > m.now.Sub(m.redis.At)/2
+	})
 	switch {
+	case informed != nil:
+		r.Text = say.Textf("%s, although it was told the new master at %s", "%s，尽管在 %s 已被告知新的主节点", r.Text, m.offset(informed.to))
+		r.Advice = advise(say.Textf("The new address reaches the program, but not these commands. Look for a second client or pool that keeps the old address, and for a newer version of the library.",
+			"程序得到了新地址，但这些命令没有用上。请检查是否有其他客户端或连接池保留着旧地址，以及客户端库是否有新版本。"))
 	case asked == nil || asked.to.After(m.redis.At):
 	case len(m.Shards) > 0:
 		r.Code, r.Text = "stale-slot-map", say.Textf("%s, and hasn't asked for the slot map since %s", "%s，且从 %s 起没有再查询槽映射", r.Text, m.offset(asked.to))
 	default:
 		r.Text = say.Textf("%s, and hasn't had an answer from a sentinel since %s", "%s，且从 %s 起没有再得到哨兵的回答", r.Text, m.offset(asked.to))
+		if asked.to.After(m.faultAt) && slices.Contains(m.redis.Off, last.conn.Node) { // it did ask, and then went quiet
+			r.Advice = advise(say.Textf("Give each attempt to connect a timeout, also to sentinels: a machine without power refuses no connection.",
+				"每次建立连接（包括连接哨兵）都要有超时：断电的机器不会拒绝连接。"))
+		}
 	}
 	return r
 }

@@ -157,7 +157,7 @@ func countOpen(list []span, at time.Time) int {
 func (m moment) backAt(uses []*use, pause time.Duration, waiters int) (since time.Time) {
 	from := m.redis.At
 	for _, u := range m.newRefusals(uses) {
-		if !isOneOf(u.code(), "MOVED ASK NOSCRIPT") {
+		if !u.isRoutineRefusal() {
 			from = later(from, u.to)
 		}
 	}
@@ -208,6 +208,9 @@ func (m moment) newRefusals(uses []*use) (list []*use) {
 	}
 	return list
 }
+
+// isRoutineRefusal reports whether the reply is an error that healthy clients get and handle.
+func (u *use) isRoutineRefusal() bool { return isOneOf(u.code(), "MOVED ASK NOSCRIPT") }
 
 // code returns the first word of the error reply.
 func (u *use) code() string {

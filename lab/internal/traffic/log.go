@@ -88,6 +88,7 @@ type State struct {
 	Silent   []string   // nodes that answer nothing
 	Off      []string   // those among them whose machine doesn't even refuse a connection
 	Missing  []say.Text // what keeps Redis from serving
+	IsLate   bool       // a running node has not answered in time, as on a busy machine
 }
 
 func (s State) serves(node string) bool {

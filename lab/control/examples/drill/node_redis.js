@@ -1,10 +1,11 @@
-// redislab drill sentinel endpoint=master -- node node_redis.js
+// redislab drill sentinel endpoint=master -- node node_redis.js [--fixed]
 //
 // Counts visits, listens for the new counts, and waits for jobs, until it is killed.
 // node-redis 4 has no Sentinel support, so it needs an endpoint.
-// The endpoint closes connections to a former master, so the defaults are enough, and --fixed changes nothing.
 const { setTimeout: sleep } = require('node:timers/promises');
 const { createClient } = require('redis');
+
+const FIXED = process.argv.includes('--fixed');
 
 async function connect(name) {
   const client = createClient({ url: process.env.REDIS_URL });
@@ -24,7 +25,24 @@ async function retry(name, step) {
   }
 }
 
+// node-redis 4.5 can crash while it reconnects to an endpoint that closes each connection. So the fix turns that off.
+async function runOnNewClient(work) {
+  const client = createClient({ url: process.env.REDIS_URL, socket: { reconnectStrategy: () => new Error('lost') } });
+  const failed = new Promise((_, reject) => {
+    client.on('error', (error) => {
+      client.disconnect().catch(() => {});
+      reject(error);
+    });
+  });
+  try {
+    await Promise.all([failed, client.connect().then(() => work(client))]);
+  } finally {
+    await client.disconnect().catch(() => {});
+  }
+}
+
 async function run(name, work) {
+  if (FIXED) return retry(name, () => runOnNewClient(work));
   const client = await retry(name, () => connect(name));
   await retry(name, () => work(client));
 }

@@ -1,4 +1,4 @@
-"""What the three services share: the lab's control API, its clock, and a client."""
+"""What the services share: the lab's control API, its clock, and a client."""
 import http.client
 import json
 import os
