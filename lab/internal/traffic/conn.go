@@ -213,8 +213,13 @@ func (c *conn) noteMessage(v resp.Value) bool {
 	name, channel := v.Items[0].Text, v.Items[1].Text
 	isSame := func(u *use) bool { return u.command == name && u.key == channel }
 	switch {
+	case isOneOf(name, "message pmessage smessage"):
+		u := c.newUse(name, Receiving, channel)
+		u.isAnswered = true
+		c.finish(u)
+		return true
 	case !strings.HasSuffix(name, "subscribe") || v.Items[2].Kind != resp.Integer:
-		return v.Kind == resp.Push || isOneOf(name, "message pmessage smessage")
+		return v.Kind == resp.Push
 	case strings.HasSuffix(name, "unsubscribe"): // only a shard channel ends without being asked
 		c.unsubscribe(name, name == "sunsubscribe", []byte(channel))
 		return true

@@ -3,6 +3,7 @@ package traffic
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"redislab/lab/say"
@@ -18,7 +19,7 @@ type Reason struct {
 }
 
 // IsVague reports whether the reason says only that something is missing. That is often the effect of another habit that is stuck.
-func (r Reason) IsVague() bool { return r.Code == "stopped" || r.Code == "partly" }
+func (r Reason) IsVague() bool { return isOneOf(r.Code, "stopped partly no-messages") }
 
 func advise(texts ...say.Text) []say.Text { return texts }
 
@@ -57,6 +58,8 @@ func (m moment) diagnose(h Habit, uses []*use) Reason {
 		return u.Client == h.Client && u.conn.Node == h.Node && !m.redis.serves(h.Node) && u.from.After(m.redis.At) && isRecent(u)
 	})
 	switch {
+	case h.Kind == Receiving:
+		return m.noMessages(h)
 	case len(refusals) >= minRefusals && isRecent(refusals[len(refusals)-1]):
 		return m.refused(refusals[len(refusals)-1])
 	case m.isInWrongDatabase(last):
@@ -96,6 +99,16 @@ func (c *conn) isOpen(at time.Time) bool { return c.endedAt.IsZero() || c.endedA
 func restartAdvice() say.Text {
 	return say.Textf("The commands no longer leave the program, so read its log for the cause. Where a client has given up, create a new one and restart the work that used it.",
 		"命令已不再从程序发出，请在程序的日志中查找原因。如果客户端已经放弃，请创建新的客户端，并重启使用它的工作。")
+}
+
+// noMessages explains a subscription whose messages have stopped.
+func (m moment) noMessages(h Habit) Reason {
+	r := Reason{Code: "no-messages", Text: say.Textf("no longer gets its regular messages", "不再收到原本定期到达的消息")}
+	if strings.HasPrefix(h.Key, "__key") {
+		r.Advice = advise(say.Textf("Set `notify-keyspace-events` in every node's configuration: CONFIG SET reaches no replica, and a restart undoes it.",
+			"请在每个节点的配置中设置 `notify-keyspace-events`：CONFIG SET 不会传给从节点，重启后也会失效。"))
+	}
+	return r
 }
 
 // refused explains a client that gets the same error again and again.

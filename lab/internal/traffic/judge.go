@@ -193,7 +193,7 @@ func (m moment) isRightNode(u *use) bool {
 
 // isInWrongDatabase reports whether a use has fallen back to database 0. Channels belong to no database.
 func (m moment) isInWrongDatabase(u *use) bool {
-	return u.database == 0 && !m.databases[0] && u.Kind != Subscribed && u.Kind != Publishing
+	return u.database == 0 && !m.databases[0] && u.Kind != Subscribed && u.Kind != Publishing && u.Kind != Receiving
 }
 
 // newRefusals returns the error replies since Redis is back, except for those that the program also got before the fault.

@@ -59,7 +59,7 @@ func TestJudge(t *testing.T) {
 	write := func(s *script, c *conn) *conn { return s.repeat(c, "SET order:1 tea", "+OK|") }
 	subscribe := func(s *script, node string) *conn {
 		defer s.pass(10 * time.Second)
-		return exchange(s.dial(node), "SUBSCRIBE news", "*3|$9|subscribe|$4|news|:1|*3|$7|message|$4|news|$1|a|")
+		return exchange(s.dial(node), "SUBSCRIBE news", "*3|$9|subscribe|$4|news|:1|")
 	}
 	for name, c := range map[string]struct {
 		want string // the codes of the regular habits
@@ -116,6 +116,11 @@ func TestJudge(t *testing.T) {
 		"one of two subscribes again": {"not-subscribed", func(s *script, _ *conn) {
 			s.failOver(dead, subscribe(s, "node-1"), subscribe(s, "node-1"))
 			subscribe(s, "node-2")
+		}},
+		"subscribed, but hears nothing": {"back no-messages", func(s *script, _ *conn) {
+			s.failOver(dead, s.repeat(subscribe(s, "node-1"), "PING", "+PONG|*3|$7|message|$4|news|$1|a|"))
+			subscribe(s, "node-2")
+			s.pass(time.Minute)
 		}},
 		"a replica passes messages on": {"back", func(s *script, _ *conn) {
 			subscribe(s, "node-1")

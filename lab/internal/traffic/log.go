@@ -27,6 +27,7 @@ const (
 	Scripting  Kind = "scripting"
 	Publishing Kind = "publishing"
 	Subscribed Kind = "subscribed"
+	Receiving  Kind = "receiving" // the messages of a subscription
 	Blocking   Kind = "blocking"
 
 	discovering Kind = "discovering" // asking for the slot map, or a sentinel for the master
@@ -49,6 +50,7 @@ func (a Activity) Text() say.Text {
 	verb := map[Kind]say.Text{
 		Writing: {En: "writes to", Zh: "写入"}, Reading: {En: "reads of", Zh: "读取"}, Scripting: {En: "scripts on", Zh: "脚本访问"},
 		Publishing: {En: "messages to", Zh: "发布到"}, Subscribed: {En: "subscription to", Zh: "订阅"}, Blocking: {En: "blocking read of", Zh: "阻塞读取"},
+		Receiving: {En: "messages from", Zh: "接收"},
 	}[a.Kind]
 	return say.Textf("%s %#.60q", "%s %#.60q", verb, a.Pattern)
 }
