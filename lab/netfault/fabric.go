@@ -44,7 +44,7 @@ type Fabric struct {
 	portCursor        int         // how far the search for free ports has got
 	memory            *memNetwork // nil: loopback TCP
 	remoteNetwork     Way         // the way to the nodes of proxies; nil when they are in this network
-	goroutines        sync.WaitGroup
+	goroutines        taskGroup
 	unusedAddrsByName sync.Map               // by name: a function that returns its UnusedAddr
 	taps              atomic.Pointer[[]*tap] // the current taps; atomic because every read looks at them
 

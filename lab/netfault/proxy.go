@@ -24,7 +24,7 @@ type Proxy struct {
 	remoteListener net.Listener // the same address in the nodes' network; nil when the nodes are in this network
 	ctx            context.Context
 	cancel         context.CancelFunc
-	goroutines     sync.WaitGroup
+	goroutines     taskGroup
 }
 
 // Forward opens the public address of a node, which itself listens on inner. The Fabric recognizes its own dials, and those of processes
@@ -77,7 +77,7 @@ func (p *Proxy) accept(l net.Listener) {
 }
 
 // acceptLoop serves each connection in a goroutine of work, until l is closed.
-func (f *Fabric) acceptLoop(ctx context.Context, l net.Listener, work *sync.WaitGroup, serve func(net.Conn)) {
+func (f *Fabric) acceptLoop(ctx context.Context, l net.Listener, work *taskGroup, serve func(net.Conn)) {
 	for {
 		c, err := l.Accept()
 		if err == nil {
