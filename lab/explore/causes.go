@@ -245,7 +245,7 @@ func (r runRecord) findUnansweredPop(about commandFilter) *finding {
 // often they run.
 func (r runRecord) findRepeatedWrite(about commandFilter) *finding {
 	for i, k := range r.commands {
-		if !k.isWrite || k.isAnswered || k.isPop() || !about(k) || k.isOneOf("set", "setex", "psetex", "mset", "hset", "hmset", "expire", "pexpire") {
+		if !k.isWrite || k.isAnswered || k.isPop() || !about(k) || k.isOneOf("set", "setex", "psetex", "mset", "hset", "hmset", "sadd", "expire", "pexpire") {
 			continue
 		}
 		j := slices.IndexFunc(r.commands[i+1:], func(o *recordedCommand) bool {
