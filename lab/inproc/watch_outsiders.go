@@ -21,6 +21,9 @@ func (n watchedNet) Listen(network, address string) (net.Listener, error) {
 	return watchedListener{l, n}, nil
 }
 
+// SetDialSource lets a node with an IP of its own dial from there. The node looks for this method, which node.Net doesn't have.
+func (n watchedNet) SetDialSource(ip string) { n.backend.fabric.Node(n.nodeID).SetDialSource(ip) }
+
 type watchedListener struct {
 	net.Listener
 	watchedNet
