@@ -80,6 +80,7 @@ type Model struct {
 	modePrompt  *welcome.Model
 	lesson      *lesson.Model
 
+	mouseState
 	wasFinished    bool // the lesson was already finished when it was opened
 	showHelp       bool
 	showSymbols    bool // the help explains signs instead of keys
@@ -156,6 +157,8 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		return m, nil
 	case tea.KeyMsg:
 		return m, m.splitKeys(msg)
+	case tea.MouseMsg:
+		return m, m.handleMouse(msg)
 	case page.Quit:
 		return m, m.quit()
 	case page.QuitKeepingLab:
@@ -280,7 +283,10 @@ func (m *Model) splitKeys(msg tea.KeyMsg) tea.Cmd {
 }
 
 func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
+	m.hasDragged = false
 	switch {
+	case msg.Type == tea.KeyF2:
+		return m.toggleMouse()
 	case msg.String() == "ctrl+c" && m.showHelp:
 		m.showHelp, m.showSymbols = false, false
 		return nil
@@ -374,7 +380,7 @@ func (m *Model) view() string {
 		view = m.lessonList.View()
 	}
 	if !m.showHelp {
-		return view
+		return m.withMouseHint(view)
 	}
 	return strings.Join(widget.Overlay(strings.Split(view, "\n"), m.helpView(), c.Width), "\n")
 }

@@ -81,7 +81,7 @@ func openTUI(ctx context.Context, s settings) (err error) {
 	cfg.Theme, cfg.CanKeepRunning, cfg.Container = terminalTheme(), true, container.Name()
 	cfg.Theme.ASCII, cfg.SearchFaults = s.asciiOnly, searchFromScreen
 	screen := app.New(cfg)
-	if err = runScreen(ctx, os.Stdin, screen); err != nil || !screen.KeepsLabRunning() {
+	if err = runScreen(ctx, os.Stdin, screen, tea.WithMouseCellMotion()); err != nil || !screen.KeepsLabRunning() {
 		return err
 	}
 	for _, l := range reg.Labs() {
@@ -95,20 +95,21 @@ func openTUI(ctx context.Context, s settings) (err error) {
 func isTerminal() bool { return isatty.IsTerminal(os.Stdin.Fd()) && isatty.IsTerminal(os.Stdout.Fd()) }
 
 // runScreen gives the terminal to a model until the model or ctx ends. It reads the keys from keyboard.
-func runScreen(ctx context.Context, keyboard *os.File, screen tea.Model) error {
+func runScreen(ctx context.Context, keyboard *os.File, screen tea.Model, opts ...tea.ProgramOption) error {
 	defer delayExit(ctx)()
 	ctx, hangUp := context.WithCancel(ctx)
 	defer hangUp()
 	// ctx ends with a signal or when the terminal closes, and then the program ends as it does after a key. Bubbletea's own ways
 	// don't work here: its signal handler would take the signal away from ctx, and a program that is given ctx releases the
 	// terminal while it still reads from it.
-	p := tea.NewProgram(screen, tea.WithInput(terminalInput{keyboard, hangUp}), tea.WithAltScreen(), tea.WithoutSignalHandler(), tea.WithFPS(widget.FramesPerSecond),
+	opts = append(opts, tea.WithInput(terminalInput{keyboard, hangUp}), tea.WithAltScreen(), tea.WithoutSignalHandler(), tea.WithFPS(widget.FramesPerSecond),
 		tea.WithFilter(func(_ tea.Model, msg tea.Msg) tea.Msg {
 			if _, quits := msg.(page.Quit); quits {
 				time.AfterFunc(screenGrace, hangUp)
 			}
 			return msg
 		}))
+	p := tea.NewProgram(screen, opts...)
 	defer context.AfterFunc(ctx, p.Quit)()
 	_, err := p.Run()
 	return err

@@ -71,3 +71,13 @@ func CompareScreen(t *testing.T, name, view string, width, height int) {
 	}
 	CompareText(t, name, strings.Join(lines, "\n")+"\n")
 }
+
+// Find returns the cell in which a text first begins on a screen.
+func Find(t testing.TB, screen, text string) (x, y int) {
+	t.Helper()
+	before, _, found := strings.Cut(screen, text)
+	if !found {
+		t.Fatalf("%q is not in\n%s", text, screen)
+	}
+	return widget.Width(before[strings.LastIndexByte(before, '\n')+1:]), strings.Count(before, "\n")
+}

@@ -1,6 +1,10 @@
 package page
 
-import "fmt"
+import (
+	"fmt"
+
+	"redislab/tui/widget"
+)
 
 // List is a list with headings among its rows. The cursor only stands on rows that can be chosen, never on a heading. We don't use
 // the list of bubbles: it turns pages instead of scrolling, and its cursor would stop at headings.
@@ -98,4 +102,15 @@ func (l *List[R]) jumpToSection(step int) {
 			return
 		}
 	}
+}
+
+// ClickKeys returns the keys for a click on a row. The first click selects the row, and the second opens it.
+func (l List[R]) ClickKeys(row int) widget.Keys {
+	switch {
+	case l.Rows[row].Heading():
+		return nil
+	case row == l.Cursor:
+		return widget.Press("enter")
+	}
+	return widget.Arrows(l.Cursor, row, func(i int) bool { return !l.Rows[i].Heading() })
 }

@@ -35,6 +35,7 @@ const (
 	OpenConsole
 	OpenFaultMenu
 	OpenClockMenu
+	OpenNode
 	SolveStep
 	RestartLesson
 	EarlierStep
@@ -184,6 +185,7 @@ func LessonKeys() KeyMap {
 		bind(PrevPane, "shift+tab", func(lang i18n.Lang) string { return i18n.NextPane.In(lang) }, "shift+tab"),
 		bind(OpenConsole, "c", func(lang i18n.Lang) string { return i18n.OpenConsole.In(lang) }, "c", ":"),
 		bind(OpenFaultMenu, "f", func(lang i18n.Lang) string { return i18n.FaultsKeyLabel.In(lang) }, "f"),
+		bind(OpenNode, "o", i18n.OpenNodeLabel.In, "o"),
 		bind(OpenClockMenu, "t", func(lang i18n.Lang) string { return i18n.ClockKeyLabel.In(lang) }, "t"),
 		bind(ToggleFailoverLanes, "v", func(lang i18n.Lang) string { return i18n.LanesHelp.In(lang) }, "v"),
 		bind(ToggleBeliefs, "b", func(lang i18n.Lang) string { return i18n.BeliefsHelp.In(lang) }, "b"),

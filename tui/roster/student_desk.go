@@ -58,13 +58,16 @@ func (d *Desk) waitForWake() tea.Msg {
 // Init starts the program.
 func (d *Desk) Init() tea.Cmd { return tea.Batch(d.program.Init(), d.waitForWake) }
 
-// Update passes messages to the program, but no keys while a message or the pause covers it.
+// Update passes messages to the program, but no keys or clicks while a message or the pause covers it.
 func (d *Desk) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	if size, ok := msg.(tea.WindowSizeMsg); ok {
 		d.width, d.height = size.Width, size.Height
 	}
 	var cmd tea.Cmd
 	key, typed := msg.(tea.KeyMsg)
+	if _, pointed := msg.(tea.MouseMsg); pointed {
+		typed = true
+	}
 	switch _, woke := msg.(wakeMsg); {
 	case woke:
 		cmd = d.waitForWake

@@ -55,7 +55,8 @@ func themeFor(term string, w io.Writer) *widget.Theme {
 
 func (s *seat) start(p Program, t *widget.Theme) {
 	s.desk = s.cfg.Roster.NewDesk(s.name, p.Model, t)
-	s.program = tea.NewProgram(s.desk, tea.WithInput(s.inputReader), tea.WithOutput(s), tea.WithAltScreen(), tea.WithoutSignalHandler(), tea.WithFPS(widget.FramesPerSecond))
+	s.program = tea.NewProgram(s.desk, tea.WithInput(s.inputReader), tea.WithOutput(s), tea.WithAltScreen(), tea.WithMouseCellMotion(),
+		tea.WithoutSignalHandler(), tea.WithFPS(widget.FramesPerSecond))
 	s.mu.Lock()
 	s.idleTimer = time.AfterFunc(s.cfg.IdleTimeout, s.endIfIdle)
 	s.disconnectTimer = time.AfterFunc(s.cfg.DisconnectTimeout, func() { s.end("") })

@@ -80,7 +80,8 @@ func (v *terminalConn) monitorLiveness(answers func(bool)) {
 func (v *terminalConn) prepareScreen() {
 	v.screenPrepared = true
 	defer v.closeAfterGoodbye().Stop()
-	_, _ = io.WriteString(v.session, ansi.SetModeAltScreenSaveCursor+ansi.EraseEntireScreen+ansi.CursorHomePosition+ansi.HideCursor+ansi.SetModeBracketedPaste)
+	_, _ = io.WriteString(v.session, ansi.SetModeAltScreenSaveCursor+ansi.EraseEntireScreen+ansi.CursorHomePosition+ansi.HideCursor+ansi.SetModeBracketedPaste+
+		ansi.SetModeMouseButtonEvent+ansi.SetModeMouseExtSgr)
 }
 
 // restoreAndPrint restores the terminal to its earlier state and prints text as a last line.
@@ -88,7 +89,8 @@ func (v *terminalConn) restoreAndPrint(text string) {
 	v.closeAfterGoodbye()
 	if v.screenPrepared {
 		v.screenPrepared = false
-		_, _ = io.WriteString(v.session, ansi.ResetModeBracketedPaste+ansi.ShowCursor+ansi.ResetModeAltScreenSaveCursor)
+		_, _ = io.WriteString(v.session, ansi.ResetModeMouseButtonEvent+ansi.ResetModeMouseExtSgr+
+			ansi.ResetModeBracketedPaste+ansi.ShowCursor+ansi.ResetModeAltScreenSaveCursor)
 	}
 	if text != "" {
 		_, _ = io.WriteString(v.session, text+"\n")

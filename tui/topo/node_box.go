@@ -63,6 +63,9 @@ func (d drawer) boxBorder(n view.NodeView) ([]rune, lipgloss.Style) {
 	return []rune("╭╮╰╯─│"), d.shardColour(n.ID)
 }
 
+// NodeTarget is the ID of the node whose box is under the pointer.
+type NodeTarget string
+
 // drawBox draws a node with its name and address in the top edge.
 func (d drawer) drawBox(c canvas, at image.Rectangle, n view.NodeView, lines []string) {
 	f, style := d.boxBorder(n)
@@ -74,7 +77,7 @@ func (d drawer) drawBox(c canvas, at image.Rectangle, n view.NodeView, lines []s
 		y := at.Min.Y + 1 + i
 		c.putSymbols(at.Min.X, y, string(f[5]), &style)
 		c.putSymbols(at.Max.X-1, y, string(f[5]), &style)
-		c.writeStyled(at.Min.X+2, y, line)
+		c.writeStyled(at.Min.X+2, y, d.theme.Target(line, NodeTarget(n.ID)))
 	}
 	d.drawBoxTitle(c, at, n)
 	d.drawPlaces(c, at, n)

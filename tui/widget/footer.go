@@ -33,7 +33,7 @@ func Footer(t *Theme, hints []key.Binding, width int) string {
 		if i > 0 {
 			line += t.Faint.Render(" · ")
 		}
-		line += renderHint(t, h, i == 0)
+		line += t.Target(renderHint(t, h, i == 0), Press(h.Help().Key))
 	}
 	return FitWidth(line, width)
 }

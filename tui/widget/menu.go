@@ -71,6 +71,7 @@ func (m Menu) move(step int) Menu {
 
 // View draws the menu as a box of at most width × height. A longer list scrolls.
 func (m Menu) View(t *Theme, width, height int) []string {
+	clear(t.targets) // the page below takes no clicks
 	label := 0
 	for _, it := range m.Items {
 		label = max(label, Width(it.Label))
@@ -82,6 +83,11 @@ func (m Menu) View(t *Theme, width, height int) []string {
 		inner = max(inner, Width(rows[i]))
 	}
 	inner = min(inner, width-4)
+	for i := range rows {
+		if m.selectable(i) && t.targets != nil {
+			rows[i] = t.Target(FitWidth(rows[i], inner), append(Arrows(m.Cursor, i, m.selectable), Press("enter")...))
+		}
+	}
 	note := ""
 	if room := max(1, height-3); len(rows) > room {
 		note = fmt.Sprintf("%d/%d", m.Cursor+1, len(rows))

@@ -2,6 +2,7 @@ package widget
 
 import (
 	"fmt"
+	"slices"
 
 	tea "github.com/charmbracelet/bubbletea"
 )
@@ -27,6 +28,20 @@ func (p *Pager) SetSize(width, height int) {
 	}
 	p.height = max(1, h)
 	p.scroll(0)
+}
+
+// SetText replaces the text. With follow, the end stays visible if it was.
+func (p *Pager) SetText(text []string, follow bool) {
+	if slices.Equal(text, p.Text) {
+		return
+	}
+	follow = follow && p.AtEnd()
+	width := p.width
+	p.Text, p.width = text, 0
+	p.SetSize(width+4, p.height+2)
+	if follow {
+		p.scroll(len(p.rows))
+	}
 }
 
 func (p *Pager) scroll(n int) { p.scrollOffset = min(max(0, p.scrollOffset+n), p.maxScroll()) }

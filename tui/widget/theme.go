@@ -1,6 +1,9 @@
 package widget
 
-import "github.com/charmbracelet/lipgloss"
+import (
+	tea "github.com/charmbracelet/bubbletea"
+	"github.com/charmbracelet/lipgloss"
+)
 
 // FramesPerSecond is how often a screen may change. Bubbletea wakes up for every frame, even if there is nothing to draw.
 const FramesPerSecond = 20
@@ -15,6 +18,8 @@ type Theme struct {
 	Good, Bad, Warn, Selected, Border, Focus lipgloss.Style
 
 	ShardStyles []lipgloss.Style // a colour for each group of a master and its replicas; none of them means good or bad
+
+	targets []tea.Msg // not nil during Locate
 }
 
 // NewTheme returns the styles for a renderer. It mostly uses the terminal's sixteen base colours, which follow the

@@ -131,7 +131,7 @@ func (m Model) drawList(width, height int) []string {
 		lines = []string{i18n.NoLessonMatches.In(m.common.Lang)}
 	}
 	for i := from; i < to; i++ {
-		lines = append(lines, m.drawRow(i, w))
+		lines = append(lines, m.common.Theme.Target(m.drawRow(i, w), m.lessons.ClickKeys(i)))
 	}
 	if len(m.lessons.Rows) > h {
 		box.Note = m.lessons.RangeLabel(from, to)

@@ -118,7 +118,7 @@ func (m Model) drawList(width, height int) []string {
 		if i == m.claimList.Cursor {
 			arrow, text = t.Selected.Render("▸ "), t.Selected.Render(text)
 		}
-		lines = append(lines, arrow+v.style(t).Render(v.symbol)+" "+text)
+		lines = append(lines, t.Target(arrow+v.style(t).Render(v.symbol)+" "+text, m.claimList.ClickKeys(i)))
 	}
 	if len(m.claimList.Rows) > h {
 		box.Note = m.claimList.RangeLabel(from, to)

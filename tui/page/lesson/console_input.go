@@ -105,6 +105,8 @@ func (m *Model) Interrupt() tea.Cmd {
 		m.pager = nil
 	case len(m.menus) > 0:
 		m.menus = nil
+	case m.inspector != nil:
+		return m.handleInspectorKey(tea.KeyMsg{Type: tea.KeyEsc})
 	case m.session == nil || m.phase == phaseFinished:
 		return m.leave()
 	case m.focus != consolePane || m.watchingConsole(): // it asks even where q does not, because the key may have been meant for something else

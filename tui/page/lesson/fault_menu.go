@@ -134,7 +134,7 @@ func (m *Model) askNode(f faultMenuItem, pick func(name string) tea.Cmd) {
 		if f.skipsSentinels && n.Role == lab.SentinelRole {
 			continue
 		}
-		items = append(items, widget.MenuItem{Label: n.ID})
+		items = append(items, widget.MenuItem{Label: n.ID, Note: roleNote(n, lang)})
 		if !f.canApply(n) {
 			items[len(items)-1].DisabledReason = i18n.NodeStateNames[n.State].In(lang)
 		}
@@ -157,6 +157,14 @@ func (m *Model) askNode(f faultMenuItem, pick func(name string) tea.Cmd) {
 	}
 	items = slices.Concat(groups[:first], items, groups[first:])
 	m.openNumberedMenu(fmt.Sprintf(i18n.FaultAskNode.In(lang), f.label), items, func(i int) tea.Cmd { return pick(items[i].Label) })
+}
+
+// roleNote marks a node that is a master now.
+func roleNote(n lab.NodeView, lang i18n.Lang) string {
+	if n.Role != lab.Master || n.Ended() {
+		return ""
+	}
+	return i18n.MasterMark.In(lang)
 }
 
 // maxNodesForLinkList is the size of the largest topology for which a menu lists all links.

@@ -16,6 +16,9 @@ func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	if m.phase != phaseStartFailed && m.phase != phaseFailed { // these phases show the error; elsewhere a failed lab command caused it, and the learner has read it by now
 		m.err = nil
 	}
+	if m.inspector != nil && m.pager == nil && m.phase != phaseClosing {
+		return m.handleInspectorKey(msg)
+	}
 	if cmd, taken := m.catchStrayTyping(msg); taken {
 		return cmd
 	}
@@ -174,9 +177,9 @@ func (m *Model) handleAction(a page.Action) tea.Cmd {
 		m.setFocus(consolePane)
 		m.consoleJustOpened = m.console.Empty()
 	case page.Up:
-		m.scrollBy(-1)
+		m.scrollBy(m.focus, -1)
 	case page.Down:
-		m.scrollBy(1)
+		m.scrollBy(m.focus, 1)
 	case page.PageUp:
 		m.scrollPage(-1)
 	case page.PageDown:
@@ -191,6 +194,8 @@ func (m *Model) handleAction(a page.Action) tea.Cmd {
 		m.askToSolve()
 	case page.OpenFaultMenu:
 		m.openFaultMenu()
+	case page.OpenNode:
+		return m.askNodeToOpen()
 	case page.OpenClockMenu:
 		m.openClockMenu()
 	case page.ToggleFailoverLanes:

@@ -16,6 +16,7 @@ import (
 	"redislab/tui/console"
 	"redislab/tui/flow"
 	"redislab/tui/i18n"
+	"redislab/tui/internal/inspect"
 	"redislab/tui/lanes"
 	"redislab/tui/page"
 	"redislab/tui/slots"
@@ -148,6 +149,7 @@ type Model struct {
 	pager            *widget.Pager                   // shows a long reply; nil if there is none
 	foundScenario    *kit.Exercise                   // the playground that enter opens at the end of the pager; nil for none
 	searchProgress   *atomic.Pointer[explore.Report] // the progress of the search that runs; nil if none does
+	inspector        *inspect.Model                  // the open node; nil if there is none
 	inbox            *inbox
 	unsubscribe      func()
 	msgAfterClose    tea.Msg // the message to send when the lab has shut down
@@ -188,7 +190,7 @@ func (m *Model) reset() {
 		m.steps[i].guess = -1
 	}
 	m.view, m.traffic, m.stage, m.failoverAxis, m.startTime, m.focus = lab.View{}, flow.TrafficHistory{}, topo.Stage{}, lanes.Axis{}, time.Time{}, stepPane
-	m.replay, m.keyMarker = replayDirector{}, keyMarker{}
+	m.replay, m.keyMarker, m.inspector = replayDirector{}, keyMarker{}, nil
 	m.stage.AddView(m.topologySpec.View()) // the plan decides the shards' places and colours
 	m.scrollOffsets, m.timeline, m.spinner = [paneCount]int{stepPane: offsetAtStart, eventsPane: offsetAtEnd}, timeline{}, newSpinner()
 	m.inbox, m.pacer, m.slots = newInbox(), newTypingPacer(), slotPane{Model: slots.New()}
@@ -212,6 +214,9 @@ func (m *Model) LessonID() string { return m.ex.ID }
 
 // Typing reports whether letters are text at the moment, and not keys.
 func (m *Model) Typing() bool {
+	if m.inspector != nil {
+		return m.inspector.Editing()
+	}
 	return m.focus == consolePane && len(m.menus) == 0 || m.slotsFocused() && m.slots.Typing()
 }
 
@@ -358,8 +363,10 @@ func (m *Model) handle(msg tea.Msg) tea.Cmd {
 		probe := m.DrainInbox()
 		m.hasNewEvents = true
 		return tea.Batch(m.waitForInbox(), m.markTypedKeys(), probe)
+	case inspect.Snapshot:
+		m.inspector.Show(msg)
 	case pollMsg:
-		return m.requestView(true)
+		return tea.Batch(m.requestView(true), m.tagWithSession(m.inspector.Refresh(m.ctx)))
 	case commandNamesMsg:
 		s := m.session
 		m.console.Know(msg, func(ctx context.Context, node, prefix string) []string { return scanKeys(ctx, s, node, prefix) })

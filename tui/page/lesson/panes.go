@@ -273,7 +273,7 @@ func (m *Model) questionLines(w int) []string {
 			if j > 0 {
 				mark = "  "
 			}
-			lines = append(lines, style.Render(mark+l))
+			lines = append(lines, t.Target(style.Render(mark+l), choiceTarget(i)))
 		}
 	}
 	return lines

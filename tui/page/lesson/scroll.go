@@ -68,15 +68,15 @@ func (m *Model) questionSeen() bool {
 	return b.pinnedLines != nil || b.firstVisible(m.scrollOffsets[stepPane]) >= b.firstVisible(offsetAtEnd)
 }
 
-// scrollBy scrolls the focused pane by n lines.
-func (m *Model) scrollBy(n int) {
-	w, h := m.layout().paneSize(m.focus).inner()
-	b := m.body(m.focus, w, h)
-	offset := min(max(0, b.firstVisible(m.scrollOffsets[m.focus])+n), max(0, b.lineCount-b.visibleRows))
-	if m.focus == eventsPane && offset+b.visibleRows >= b.lineCount {
+// scrollBy scrolls a pane by n lines.
+func (m *Model) scrollBy(p pane, n int) {
+	w, h := m.layout().paneSize(p).inner()
+	b := m.body(p, w, h)
+	offset := min(max(0, b.firstVisible(m.scrollOffsets[p])+n), max(0, b.lineCount-b.visibleRows))
+	if p == eventsPane && offset+b.visibleRows >= b.lineCount {
 		offset = offsetAtEnd
 	}
-	m.scrollOffsets[m.focus] = offset
+	m.scrollOffsets[p] = offset
 }
 
 // maxPageScroll is the most that a page key scrolls.
@@ -85,7 +85,7 @@ const maxPageScroll = 8
 // scrollPage scrolls the focused pane by almost the visible lines, so that no line is skipped.
 func (m *Model) scrollPage(direction int) {
 	w, h := m.layout().paneSize(m.focus).inner()
-	m.scrollBy(direction * min(maxPageScroll, max(1, m.body(m.focus, w, h).visibleRows-1)))
+	m.scrollBy(m.focus, direction*min(maxPageScroll, max(1, m.body(m.focus, w, h).visibleRows-1)))
 }
 
 // scrollText scrolls the step's text by n lines. It returns false if there is nothing more in that direction.

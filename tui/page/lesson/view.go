@@ -20,6 +20,8 @@ func (m *Model) View() string {
 	lines := []string{m.header()}
 	if m.pager != nil {
 		lines = append(lines, m.pager.View(c.Theme)...)
+	} else if m.inspector != nil {
+		lines = append(lines, m.inspector.View()...)
 	} else if m.projectorMode && m.phase != phasePredicting { // the learner has to read the question
 		lines = append(lines, m.projectorView()...)
 	} else if r.wide {
@@ -46,7 +48,7 @@ func stageWidth(screen int) int { return min(screen-2, 150) }
 func (m *Model) centredStage(r rect) (lines []string) {
 	w := stageWidth(r.w)
 	for _, l := range widget.FitBlock(m.drawTopology(w, r.h), w, r.h) {
-		lines = append(lines, strings.Repeat(" ", (r.w-w)/2)+l)
+		lines = append(lines, strings.Repeat(" ", (r.w-w)/2)+m.common.Theme.Target(l, stageTarget{}))
 	}
 	return lines
 }
@@ -65,7 +67,11 @@ func (m *Model) drawWide(r layout) []string {
 		box := widget.Box{Title: m.paneTitle(p), Width: r.paneSize(p).w, Height: r.paneSize(p).h, Focused: m.focus == p}
 		body, note := m.paneContent(p, box)
 		box.Note = note
-		return box.Render(m.common.Theme, body)
+		lines := box.Render(m.common.Theme, body)
+		for i := range lines {
+			lines[i] = m.common.Theme.Target(lines[i], p)
+		}
+		return lines
 	}
 	lines := append(m.centredStage(r.topo), widget.JoinSideBySide(framed(stepPane), framed(checksPane))...)
 	switch {
@@ -125,7 +131,7 @@ func (m *Model) tabBar(width int, note string) string {
 			cells += widget.Width(name) + 1
 			continue
 		}
-		line += t.Focus.Render("━") + t.Faint.Render(name)
+		line += t.Focus.Render("━") + t.Target(t.Faint.Render(name), p)
 		cells += widget.Width(name) + 1
 	}
 	if note != "" && cells+widget.Width(note)+5 <= width {
@@ -150,6 +156,9 @@ func (m *Model) header() string {
 func (m *Model) statusLine() string {
 	t := m.common.Theme
 	text, good, bad := m.statusText()
+	if m.inspector != nil && m.notice == "" && m.err == nil {
+		text, good, bad = m.inspector.Status(), false, false
+	}
 	text = widget.Truncate(text, m.common.Width-2)
 	switch {
 	case good:
@@ -168,6 +177,9 @@ func (m *Model) footer() string {
 	help := k.FooterHint(lang, page.ShowHelp, "")
 	if m.pager != nil {
 		return m.common.Footer(m.pagerHints()...)
+	}
+	if m.inspector != nil && len(m.menus) == 0 {
+		return m.common.Footer(m.inspector.Hints()...)
 	}
 	election := m.electionHints()
 	if m.replay.showsFrame && len(m.menus) == 0 && m.console.Empty() {
@@ -234,6 +246,7 @@ func (m *Model) stepHints(election []key.Binding) (hints []key.Binding) {
 	}
 	hints = append(hints, m.openSlotsHint()...)
 	hints = append(hints, k.FooterHint(lang, page.NextPane, ""), k.FooterHint(lang, page.GoBack, ""))
+	hints = append(hints, k.FooterHint(lang, page.OpenNode, ""))
 	hints = append(hints, m.replicationHint()...)
 	if m.phase != phasePlayground && !m.ex.Searchable {
 		hints = append(hints, k.FooterHint(lang, page.OpenFaultMenu, ""), k.FooterHint(lang, page.OpenClockMenu, ""))

@@ -87,7 +87,7 @@ func (m *Model) quizLines(w int) []string {
 			mark, style = "▸ ", c.Theme.Selected
 		}
 		for _, l := range widget.WrapLines(fmt.Sprintf("%d. %s", i+1, c.Markdown.Inline(m.choiceText(p, i))), w-2) {
-			lines, mark = append(lines, style.Render(mark+l)), "  "
+			lines, mark = append(lines, c.Theme.Target(style.Render(mark+l), widget.Press(fmt.Sprint(i+1), "enter"))), "  "
 		}
 	}
 	return lines

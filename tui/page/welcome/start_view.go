@@ -109,7 +109,7 @@ func (m *StartScreen) drawMenu(menu menu, cursor, width, rows int) []string {
 		if i == cursor {
 			mark, label = t.Selected.Render("▸ "), t.Selected.Render(label)
 		}
-		lines = append(lines, mark+t.Key.Render(e.key)+"  "+label+t.Faint.Render(e.note))
+		lines = append(lines, t.Target(mark+t.Key.Render(e.key)+"  "+label+t.Faint.Render(e.note), widget.Press(e.key)))
 	}
 	return box.Render(t, lines)
 }

@@ -58,7 +58,7 @@ func (m *Model) lines(w int) []string {
 			if j > 0 {
 				mark = "  "
 			}
-			lines = append(lines, style.Render(mark+l))
+			lines = append(lines, c.Theme.Target(style.Render(mark+l), widget.Press(fmt.Sprint(i+1), "enter")))
 		}
 	}
 	return append(append(lines, ""), c.Markdown.Lines(q.Explain.In(c.Lang), w)...)

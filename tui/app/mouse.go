@@ -1,0 +1,68 @@
+package app
+
+import (
+	"strings"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/tui/i18n"
+	"redislab/tui/widget"
+)
+
+// mouseState says whether the learner wants to select text.
+type mouseState struct{ selectsText, hasDragged bool }
+
+// handleMouse turns a click or the wheel into keys. A lesson, which has panes and nodes, gets the rest.
+func (m *Model) handleMouse(msg tea.MouseMsg) tea.Cmd {
+	scroll, known := map[tea.MouseButton]int{tea.MouseButtonLeft: 0, tea.MouseButtonWheelUp: -1, tea.MouseButtonWheelDown: 1}[msg.Button]
+	if msg.Action != tea.MouseActionRelease {
+		m.hasDragged = msg.Action == tea.MouseActionMotion
+	}
+	if !known || msg.Action != tea.MouseActionPress || m.tooSmall() {
+		return nil
+	}
+	if m.showHelp {
+		return m.press(widget.Press("esc"))
+	}
+	p := m.common.Theme.Locate(m.view, msg.X, msg.Y)
+	p.Scroll = scroll
+	for _, target := range p.Targets {
+		if keys, ok := target.(widget.Keys); ok && scroll == 0 {
+			return m.press(keys)
+		}
+	}
+	if m.lesson != nil {
+		return m.lesson.Point(p)
+	}
+	return m.press(widget.Press(map[int]string{-1: "↑", 1: "↓"}[scroll]))
+}
+
+func (m *Model) press(keys widget.Keys) tea.Cmd {
+	var cmds []tea.Cmd
+	for _, key := range keys {
+		cmds = append(cmds, m.handleKey(key))
+	}
+	return tea.Batch(cmds...)
+}
+
+// toggleMouse hands the mouse to the terminal, which then selects text with it, or takes it back.
+func (m *Model) toggleMouse() tea.Cmd {
+	m.selectsText = !m.selectsText
+	if m.selectsText {
+		return tea.DisableMouse
+	}
+	return tea.EnableMouseCellMotion
+}
+
+// withMouseHint replaces the header while the terminal has the mouse, and after a drag that could not select anything.
+func (m *Model) withMouseHint(view string) string {
+	if !m.selectsText && !m.hasDragged {
+		return view
+	}
+	hint := i18n.MouseHowToSelect
+	if m.selectsText {
+		hint = i18n.MouseOff
+	}
+	_, rest, _ := strings.Cut(view, "\n")
+	return m.common.Theme.Primary.Render(widget.FitWidth(" "+hint.In(m.common.Lang), m.common.Width)) + "\n" + rest
+}

@@ -1,0 +1,68 @@
+package lesson_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/exercises/kit"
+	"redislab/lab/inproc"
+	"redislab/tui/golden"
+)
+
+func (d *driver) click(text string) {
+	d.t.Helper()
+	x, y := golden.Find(d.t, d.m.View(), text)
+	d.run(d.m.Point(d.common.Theme.Locate(d.m.View, x, y)))
+}
+
+func (d *driver) mustShow(texts ...string) {
+	d.t.Helper()
+	for _, text := range texts {
+		golden.Find(d.t, d.m.View(), text)
+	}
+}
+
+func TestClickAnswersUnlessAMenuIsOpen(t *testing.T) {
+	d := newDriver(t, kit.Watch, kit.En, 200, 60).start()
+	d.press("f").click("2. an error")
+	d.press("esc").click("3. OK")
+	if calls := strings.Join(d.s.Calls(), "; "); strings.Contains(calls, "guess 1") || !strings.Contains(calls, "guess 2") {
+		t.Errorf("calls = %s, want only guess 2", calls)
+	}
+}
+
+func TestInspectorShowsAFailover(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		p := newPlaygroundDriver(t, "sentinel", 0, map[string]int{})
+		p.click("node-1")
+		p.press("f", "k", "3").mustShow("No reply to INFO")
+		p.press("esc")
+		p.do("wait-failover")
+		p.passTime(3 * time.Second)
+		p.press("o", "4").mustShow("+switch-master", "The old master, then the new one", "= node-1")
+		p.press("2").mustShow("+ sentinel monitor", "- sentinel monitor", "  logfile")
+		p.press("3").mustShow("sentinel_masters:1")
+		p.press("4").mustShow("sentinel.conf")
+	})
+}
+
+func TestInspectorEditsTheConfiguration(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		p := newPlaygroundDriver(t, "one-to-many", 0, map[string]int{})
+		n, save := p.lab.MustNode("node-2"), func() { p.run(p.m.Update(tea.KeyMsg{Type: tea.KeyCtrlS})) }
+		p.press("o", "2", "e", "replica-priority 7", "esc").mustShow("Not saved yet")
+		p.do("redis-cli -p node-2 CONFIG REWRITE")
+		save()
+		p.mustShow("changed while you were editing")
+		if text, _ := os.ReadFile(n.ConfigFile()); strings.Contains(string(text), "priority 7") {
+			t.Error("the first ctrl+s overwrote what Redis had written")
+		}
+		save()
+		p.mustShow("Saved.", "  replica-priority 7")
+		p.press("f", "r", "3").mustShow("slave_priority:7")
+	})
+}
