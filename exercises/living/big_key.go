@@ -27,11 +27,11 @@ func bigKeyLesson() kit.Exercise {
 		ID: "living/big-key", Items: []int{319, 321},
 		After:    []string{"living/hot-slot"},
 		Topology: clusterkit.SixNodes,
+		Begin:    expect.Sequence(clusterkit.FillMasters, writeCart(wholeCartKey)),
 		Steps: []kit.Step{
 			{
 				Name:     "find",
 				Answer:   expect.AnswerWhen("double", "even", isBigKeyDominant),
-				Do:       expect.Sequence(clusterkit.FillMasters, writeCart(wholeCartKey)),
 				Look:     []kit.Cmd{kit.At(node2, "DBSIZE"), kit.At(node2, "MEMORY USAGE "+cartKey()), kit.At(node2, "HLEN "+cartKey())},
 				Checks:   []kit.Check{expectEvenKeys(clusterkit.FillKeyCount).For(319), expectBigKeyOutweighsOthers().For(319)},
 				Pitfalls: []kit.Pitfall{{Name: "deleted", Commands: []kit.Cmd{kit.At(node2, "DEL "+cartKey())}}},
@@ -53,7 +53,7 @@ func bigKeyLesson() kit.Exercise {
 	})
 }
 
-// writeCart returns a Step.Do that writes the fields of the cart. to names the hash for each part of them.
+// writeCart returns an action that writes the fields of the cart. to names the hash for each part of them.
 func writeCart(to func(part int) string) func(context.Context, *kit.Run) error {
 	return func(ctx context.Context, r *kit.Run) error {
 		return clusterkit.Pipeline(ctx, r, cartPartCount, func(p redis.Pipeliner, part int) {

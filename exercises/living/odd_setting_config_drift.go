@@ -29,11 +29,11 @@ func configDriftLesson() kit.Exercise {
 		After:    []string{"living/big-key"},
 		Topology: clusterkit.SixNodes,
 		Short:    clusterkit.WithRestartTimeout,
+		Begin:    lowerListpackLimit,
 		Steps: []kit.Step{
 			{
 				Name:     "correct",
 				Answer:   expect.AnswerWhen("none", "at-once", stillUsesTwiceTheMemory),
-				Do:       lowerListpackLimit,
 				Commands: []kit.Cmd{kit.At(node2, "CONFIG SET "+listpackLimitDirective+" 512")},
 				Look: []kit.Cmd{
 					kit.At(node1, "CONFIG GET hash-max-*"), kit.At(node2, "CONFIG GET hash-max-*"),

@@ -43,12 +43,13 @@ func syncCostLesson() kit.Exercise {
 		Topology: func() lab.Topology {
 			return replkit.With(standaloneMasters(node1, node2), replkit.NoReplPings(), replkit.NoAutoSave())
 		},
+		Begin: replkit.FillKeys(node1, "page", 5000, strings.Repeat("p", 100)),
 		Steps: []kit.Step{
 			{
 				Name: "full",
 				Answer: expect.Shown(expect.If(expect.Logged(node1, disklessSyncLogLine), "connection").And(expectDumpFile(false)),
 					expect.If(expect.Logged(node1, diskSyncLogLine), "file").And(expectDumpFile(true))),
-				Do:       expect.Sequence(replkit.FillKeys(node1, "page", 5000, strings.Repeat("p", 100)), expect.StoreSyncs(node1), storeBytesSent),
+				Do:       expect.Sequence(expect.StoreSyncs(node1), storeBytesSent),
 				Commands: []kit.Cmd{replkit.ReplicaOf(node2, node1)},
 				Checks: []kit.Check{
 					expect.Resynced(node1, 1, 0).For(268),
