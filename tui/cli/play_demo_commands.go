@@ -154,7 +154,9 @@ func (s *settings) playgroundOf(words []string) (play.Script, error) {
 		if script, isFile, err := scriptFromFile(words[0]); isFile && !isDeployment(words[0]) {
 			return script, err
 		}
-		words = []string{play.WithShortTimeout(words[0])}
+	}
+	if text := strings.Join(words, " "); !strings.Contains(text, "down-after-milliseconds") && !strings.Contains(text, "cluster-node-timeout") {
+		words = append([]string{play.WithShortTimeout(words[0])}, words[1:]...)
 	}
 	all, err := s.curriculum()
 	if err != nil {

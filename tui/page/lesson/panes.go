@@ -294,7 +294,10 @@ func (m *Model) predictionOutcome(o kit.Outcome, q *kit.Question, w int) []strin
 	case o.Guess >= 0:
 		verdict, style = fmt.Sprintf(i18n.PredictionWrong.In(lang), m.formatInline(q.Choices[o.Guess].Text)), t.Warn
 	}
-	text := []string{}
+	var text []string
+	for _, l := range widget.WrapLines("? "+m.formatInline(q.Text), w) {
+		text = append(text, t.Faint.Render(l))
+	}
 	for _, l := range widget.WrapLines(verdict, w) {
 		text = append(text, style.Render(l))
 	}

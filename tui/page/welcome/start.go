@@ -3,6 +3,7 @@ package welcome
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	tea "github.com/charmbracelet/bubbletea"
 
@@ -65,12 +66,13 @@ type (
 
 func (m *StartScreen) menus() [2]menu {
 	lang := m.common.Lang
-	topology := func(key, name, label, about string) menuEntry {
-		t, err := lab.ParseTopology(play.WithShortTimeout(name))
+	topology := func(key, name, label, about string, settings ...string) menuEntry {
+		name = strings.Join(append([]string{play.WithShortTimeout(name)}, settings...), " ")
+		t, err := lab.ParseTopology(name)
 		if err != nil {
 			panic(err) // cannot happen: the names below are valid
 		}
-		return menuEntry{key, label, topologySymbols(t), about, m.topologyPreview(t), page.OpenPlayground{Topology: play.WithShortTimeout(name)}}
+		return menuEntry{key, label, topologySymbols(t), about, m.topologyPreview(t), page.OpenPlayground{Topology: name}}
 	}
 	cluster := topology("4", "cluster", i18n.MenuCluster.In(lang), i18n.AboutCluster.In(lang))
 	if m.inClusterMenu {
@@ -95,6 +97,8 @@ func (m *StartScreen) menus() [2]menu {
 		topology("1", "single", i18n.MenuSingleNode.In(lang), i18n.AboutSingleNode.In(lang)),
 		topology("2", "one-to-many", i18n.MenuReplicas.In(lang), i18n.AboutReplicas.In(lang)),
 		sentinel, cluster,
+		topology("5", "sentinel", i18n.MenuZones.In(lang), i18n.AboutZones.In(lang), "zones=3"),
+		topology("6", "sentinel", i18n.MenuChangingIPs.In(lang), i18n.AboutChangingIPs.In(lang), "ips=changing"),
 	}}}
 }
 
@@ -113,12 +117,16 @@ func (m *StartScreen) learnEntries(demo func(w, h int) []string) (all []menuEntr
 	if m.course.PathDone() {
 		path.label, path.description, path.msg = i18n.RecapTitle.In(lang), i18n.AboutRecap.In(lang), page.OpenRecap{}
 	}
+	demoNote := i18n.MenuDemoDuration.In(lang)
+	if m.course.Finished(play.Demo().ID) {
+		demoNote = "✓"
+	}
 	count := 0
 	for _, ch := range m.chapters() {
 		count += len(ch.Lessons)
 	}
 	return append(all,
-		menuEntry{"d", i18n.MenuDemo.In(lang), i18n.MenuDemoDuration.In(lang), i18n.AboutDemo.In(lang), demo, page.OpenDemo{}},
+		menuEntry{"d", i18n.MenuDemo.In(lang), demoNote, i18n.AboutDemo.In(lang), demo, page.OpenDemo{}},
 		path,
 		menuEntry{"a", i18n.MenuAllLessons.In(lang), fmt.Sprint(count), i18n.AboutAllLessons.In(lang), m.chapterList, page.OpenLessonList{}},
 		menuEntry{"t", i18n.MenuTestYourService.In(lang), "go test", i18n.AboutYourService.In(lang), func(w, _ int) []string { return exampleTestLines(m.common.Theme, w) }, openExampleTestMsg{}},
