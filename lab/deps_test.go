@@ -33,6 +33,7 @@ func importRules() []importRule {
 	machines := []string{"node/repl", "node/pubsub", "node/tracking", "node/sentinel", "node/cluster", "node/slotsync"}
 	wire := []string{"node/resp", "node/event", "node/slot", "node/why", "node/cluster/bus", "node/cert", "node/version", // what any Redis says, names for what it does, and what it is secured with
 		"node/files", "node/syserr", "node/bilingual"} // how systems differ, and text in two languages
+	wire = append(wire, "node/cli", "node/clusteradmin", "node/dialog", "node/secure") // a client that works with any Redis
 	return []importRule{
 		{from: []string{"node/..."}, forbidden: []string{"lab/...", "exercises/...", "tui/...", "docker/..."}, includesTests: true,
 			reason: "a node is a server of its own: it knows nothing of labs and lessons"},
@@ -68,7 +69,7 @@ func importRules() []importRule {
 			reason: "a machine imports nothing of the module but codecs"},
 		{from: []string{"node/...", "lab/...", "exercises/...", "tui/..."}, forbidden: []string{"node/recording", "node/testcert", "node/mutate", "node/planted"},
 			reason: "what real Redis said is for tests, as are certificates made on the spot, and planted bugs"},
-		{from: []string{"node/cli", "node/dialog"}, forbidden: []string{"node", "node/data", "node/host"},
+		{from: []string{"node/cli", "node/clusteradmin", "node/dialog", "node/secure"}, forbidden: []string{"node", "node/data", "node/store", "node/host"},
 			reason: "redis-cli sees a server as any client does"},
 		{from: []string{"node/host"}, forbidden: []string{"node", "node/command", "node/config", "node/data", "node/store", "node/resp", "node/repl", "node/sentinel"},
 			reason: "every part of a node stands on the host, so it knows none of them"},

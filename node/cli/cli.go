@@ -6,10 +6,12 @@ package cli
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"net"
 	"os"
 	"slices"
 	"strconv"
@@ -21,11 +23,12 @@ import (
 // cliSession is one run of redis-cli.
 type cliSession struct {
 	options
-	version          string // the line of --version
-	stdin            *bufio.Reader
-	stdout, stderr   io.Writer
-	stdinIsTerminal  bool // stdin is a terminal
-	stdoutIsTerminal bool // stdout is a terminal
+	ctx             context.Context
+	env             Env
+	version         string // the line of --version
+	stdin           *bufio.Reader
+	stdinIsTerminal bool // stdin is a terminal
+	ownsProcess     bool // it may use the system's certificate authorities
 
 	conn        *conn // nil while there is no connection
 	state       dialog.State
@@ -37,15 +40,29 @@ var errAlreadyReported = errors.New("reported")
 
 // Main runs redis-cli and returns its exit status. args are without the program's name.
 func Main(args []string, stdin io.Reader, stdout, stderr io.Writer, getenv func(string) string) int {
-	p := &cliSession{stdin: bufio.NewReader(stdin), stdout: stdout, stderr: stderr, stdinIsTerminal: isTerminal(stdin), stdoutIsTerminal: isTerminal(stdout)}
-	p.version = versionLine(getenv)
+	p := &cliSession{ownsProcess: true, stdinIsTerminal: isTerminal(stdin)}
+	return p.main(context.Background(), args, Env{Stdin: stdin, Stdout: stdout, Stderr: stderr, Getenv: getenv,
+		Terminal: isTerminal(stdout), Dial: new(net.Dialer).DialContext, ReadFile: os.ReadFile})
+}
+
+// Run is Main for use inside another program. It reaches only what env gives it, handles no signals and shows no prompt.
+// When ctx ends, it returns 1 without a message. A read of env.Stdin may then be pending until the caller closes that stream.
+func Run(ctx context.Context, args []string, env Env) (status int) {
+	if env.Stdin != nil {
+		env.Stdin = cancellableReader{ctx, env.Stdin}
+	}
+	return new(cliSession).main(ctx, args, env)
+}
+
+func (p *cliSession) main(ctx context.Context, args []string, env Env) (status int) {
+	env = env.withDefaults()
+	p.ctx, p.env, p.stdin, p.version = ctx, env, bufio.NewReader(env.Stdin), versionLine(env.Getenv)
 	defer p.disconnect()
 	var err error
-	if p.options, err = parseOptions(args, getenv, p.stdoutIsTerminal); err == nil {
+	if p.options, err = parseOptions(args, env); err == nil {
 		err = p.run()
 	}
-	if err != nil {
-		p.printError(err)
+	if p.printError(err); err != nil || ctx.Err() != nil {
 		return 1
 	}
 	return 0
@@ -53,7 +70,7 @@ func Main(args []string, stdin io.Reader, stdout, stderr io.Writer, getenv func(
 
 func (p *cliSession) run() error {
 	if p.warnAboutPassword {
-		fmt.Fprintln(p.stderr, "Warning: Using a password with '-a' or '-u' option on the command line interface may not be safe.")
+		fmt.Fprintln(p.env.Stderr, "Warning: Using a password with '-a' or '-u' option on the command line interface may not be safe.")
 	}
 	switch {
 	case p.helpOrVersionText != "":
@@ -95,7 +112,7 @@ func (p *cliSession) runCommand() error {
 
 // runScript sends the file of --eval. A comma separates its keys from its arguments.
 func (p *cliSession) runScript() error {
-	text, err := os.ReadFile(p.evalFile)
+	text, err := p.env.ReadFile(p.evalFile)
 	if err != nil {
 		return fmt.Errorf("Can't open file '%s': %w", p.evalFile, syserr.Plain(err))
 	}
@@ -108,7 +125,7 @@ func (p *cliSession) runScript() error {
 
 // print writes to stdout. A failure is fatal, so that streams and repetitions end when nobody reads them.
 func (p *cliSession) print(text string) error {
-	if _, err := io.WriteString(p.stdout, text); err != nil {
+	if _, err := io.WriteString(p.env.Stdout, text); err != nil {
 		return fatalError{fmt.Errorf("Error writing to standard output: %w", syserr.Plain(err))}
 	}
 	return nil
@@ -116,8 +133,8 @@ func (p *cliSession) print(text string) error {
 
 // printError writes an error to stderr. It does nothing for nil.
 func (p *cliSession) printError(err error) {
-	if err != nil && !errors.Is(err, errAlreadyReported) {
-		fmt.Fprintln(p.stderr, err)
+	if err != nil && p.ctx.Err() == nil && !errors.Is(err, errAlreadyReported) {
+		fmt.Fprintln(p.env.Stderr, err)
 	}
 }
 

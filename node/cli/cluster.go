@@ -53,7 +53,7 @@ func (m *clusterManager) printColored(color, format string, args ...any) {
 	if m.cluster.color && color != colorPlain {
 		line = "\x1b[" + color + ";1m" + line + "\x1b[0m"
 	}
-	fmt.Fprint(m.stdout, line)
+	fmt.Fprint(m.env.Stdout, line)
 }
 
 // fail prints an error to stdout, where redis-cli has those of the manager.

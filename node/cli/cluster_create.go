@@ -112,7 +112,7 @@ func (m *clusterManager) askConfirmation() bool {
 	if m.cluster.yes {
 		return true
 	}
-	fmt.Fprint(m.stdout, "Can I set the above configuration? (type 'yes' to accept): ")
+	fmt.Fprint(m.env.Stdout, "Can I set the above configuration? (type 'yes' to accept): ")
 	line, _ := m.stdin.ReadString('\n') // no answer means no
 	return strings.TrimSpace(line) == "yes"
 }
@@ -193,9 +193,11 @@ func (m *clusterManager) await(nodes []*clusterMember, problem string, ready fun
 			return m.fail("\n[ERR] Node %s %s.", nodes[0].addr, problem)
 		case dots < int(waited.Seconds()):
 			dots++
-			fmt.Fprint(m.stdout, ".")
+			fmt.Fprint(m.env.Stdout, ".")
 		}
-		time.Sleep(joinPollInterval)
+		if err := m.sleep(joinPollInterval); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -54,6 +55,7 @@ func (a address) endpoint() (network, addr string) {
 // conn is a connection to a server. Unlike resp.ReadValue, it takes replies with any number of items.
 type conn struct {
 	net.Conn
+	stopWatching  func() bool
 	parser        resp.Parser
 	buf           []byte
 	consumedBytes int          // bytes of buf that were returned as replies
@@ -61,39 +63,58 @@ type conn struct {
 }
 
 // dial connects to a server, without logging in.
-func (o *options) dial(a address) (*conn, error) {
-	c, err := o.dialSocket(a)
+func (p *cliSession) dial(a address) (*conn, error) {
+	c, err := p.dialSocket(a)
 	if err != nil {
 		return nil, fmt.Errorf("Could not connect to Redis at %s: %w", a, syserr.Plain(err))
 	}
-	if !o.tls.enabled {
-		return &conn{Conn: c}, nil
+	if !p.tls.enabled {
+		return p.newConn(c, c), nil
 	}
-	config, err := o.tls.config()
+	config, err := p.tls.config(p.env.ReadFile, p.ownsProcess)
 	if err != nil {
 		_ = c.Close() // nothing was sent
 		return nil, fmt.Errorf("Could not negotiate a TLS connection: %w", err)
 	}
 	inner := tls.Client(c, config)
-	if err := inner.Handshake(); err != nil {
+	if err := inner.HandshakeContext(p.ctx); err != nil {
 		_ = c.Close() // the handshake's error says more
 		return nil, fmt.Errorf("Could not connect to Redis at %s: SSL_connect failed: %w", a, syserr.Say(err, errorReason(err)))
 	}
-	return &conn{Conn: inner}, nil
+	return p.newConn(inner, c), nil
+}
+
+// newConn returns a connection whose socket is closed when the run is cancelled.
+func (p *cliSession) newConn(stream, socket net.Conn) *conn {
+	return &conn{Conn: stream, stopWatching: context.AfterFunc(p.ctx, func() { _ = socket.Close() })}
+}
+
+// Close closes the connection.
+func (c *conn) Close() error {
+	defer c.stopWatching()
+	return c.Conn.Close()
 }
 
 // dialSocket opens the connection as -t, -4 and -6 say. The other family is used only if the host has no address of the preferred one.
-func (o *options) dialSocket(a address) (net.Conn, error) {
+func (p *cliSession) dialSocket(a address) (net.Conn, error) {
 	network, addr := a.endpoint()
-	dialer, preferred := net.Dialer{Timeout: o.connectTimeout}, network
-	if network == "tcp" && o.ipv4 {
+	ctx, preferred := p.ctx, network
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	if p.connectTimeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, p.connectTimeout)
+		defer cancel()
+	}
+	if network == "tcp" && p.ipv4 {
 		preferred = "tcp4"
-	} else if network == "tcp" && o.ipv6 {
+	} else if network == "tcp" && p.ipv6 {
 		preferred = "tcp6"
 	}
-	c, err := dialer.Dial(preferred, addr)
+	c, err := p.env.Dial(ctx, preferred, addr)
 	if preferred != network && (errors.As(err, new(*net.AddrError)) || errors.As(err, new(*net.DNSError))) {
-		c, err = dialer.Dial(network, addr)
+		c, err = p.env.Dial(ctx, network, addr)
 	}
 	if timeout := net.Error(nil); errors.As(err, &timeout) && timeout.Timeout() {
 		return nil, syserr.Say(err, "Connection timed out")

@@ -42,7 +42,7 @@ func (p *cliSession) runStdinLines() error {
 		default:
 			err = p.runLine(args)
 		}
-		if errors.As(err, new(fatalError)) {
+		if errors.As(err, new(fatalError)) || p.ctx.Err() != nil {
 			return err
 		}
 		if p.printError(err); !more {

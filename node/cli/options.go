@@ -47,9 +47,14 @@ type clusterOptions struct {
 }
 
 // parseOptions reads the arguments. Options end at the first other word, except after --cluster.
-func parseOptions(args []string, getenv func(string) string, terminal bool) (options, error) {
-	o := options{server: address{host: "127.0.0.1", port: 6379}, repeat: 1, delimiter: "\n", format: formatRaw}
-	if terminal {
+func parseOptions(args []string, env Env) (options, error) {
+	getenv := env.Getenv
+	server, ok := parseAddress(env.DefaultAddr)
+	if !ok {
+		return options{}, fmt.Errorf("The default address must be HOST:PORT, not '%s'.", env.DefaultAddr)
+	}
+	o := options{server: server, repeat: 1, delimiter: "\n", format: formatRaw}
+	if env.Terminal {
 		o.format = formatStandard
 	}
 	for len(args) > 0 {

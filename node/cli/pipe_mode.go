@@ -69,7 +69,7 @@ func (t *pipeTransfer) send() {
 			return
 		}
 	}
-	t.withLock(func() { fmt.Fprintln(t.p.stdout, "All data transferred. Waiting for the last reply...") })
+	t.withLock(func() { fmt.Fprintln(t.p.env.Stdout, "All data transferred. Waiting for the last reply...") })
 	t.conn.setReadTimeout(pipeTimeout)
 	_, _ = t.conn.Write(resp.AppendCommand([]byte("\r\n"), "ECHO", t.endMarker)) // the input may lack its last line end
 }

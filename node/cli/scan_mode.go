@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"redislab/node/resp"
 )
@@ -41,6 +40,8 @@ func (p *cliSession) runScan() error {
 		if args[1] = page.Items[0].Text; args[1] == "0" {
 			return nil
 		}
-		time.Sleep(p.interval)
+		if err := p.sleep(p.interval); err != nil {
+			return err
+		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"os"
 	"os/signal"
 	"strings"
-	"time"
 
 	"redislab/node/dialog"
 	"redislab/node/resp"
@@ -26,7 +25,9 @@ func (p *cliSession) sendRepeated(args []string, times int) error {
 		if err := p.sendAndPrint(args); err != nil || p.conn == nil {
 			return err
 		}
-		time.Sleep(p.interval)
+		if err := p.sleep(p.interval); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -102,7 +103,7 @@ func (p *cliSession) roundTrip(args []string) (resp.Value, error) {
 	repliesByPush := strings.HasSuffix(strings.ToLower(args[0]), "subscribe") // so do the commands that unsubscribe
 	reply, err := p.conn.do(args...)
 	for err == nil && reply.Kind == resp.Push && !repliesByPush {
-		if p.stdoutIsTerminal {
+		if p.env.Terminal {
 			if err := p.print(p.formatPush(reply)); err != nil {
 				return reply, err
 			}

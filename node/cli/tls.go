@@ -1,11 +1,11 @@
 package cli
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
-	"os"
 
 	"redislab/node/syserr"
 )
@@ -17,15 +17,17 @@ type tlsOptions struct {
 }
 
 // config reads the files. Like redis-cli, it checks who signed the server's certificate, but not the name in it.
-func (o tlsOptions) config() (*tls.Config, error) {
+func (o tlsOptions) config(readFile func(string) ([]byte, error), systemRoots bool) (*tls.Config, error) {
 	var roots *x509.CertPool // nil means the system's
-	if o.caFile != "" {
+	if o.caFile != "" || !systemRoots {
 		roots = x509.NewCertPool()
-		if text, err := os.ReadFile(o.caFile); err != nil || !roots.AppendCertsFromPEM(text) {
+	}
+	if o.caFile != "" {
+		if text, err := readFile(o.caFile); err != nil || !roots.AppendCertsFromPEM(text) {
 			return nil, errors.New("Invalid CA Certificate File/Directory")
 		}
 	}
-	own, err := o.certificate()
+	own, err := o.certificate(readFile)
 	if err != nil {
 		return nil, err
 	}
@@ -41,16 +43,17 @@ func (o tlsOptions) config() (*tls.Config, error) {
 }
 
 // certificate returns the client's certificate, which is empty if the options name none.
-func (o tlsOptions) certificate() (tls.Certificate, error) {
+func (o tlsOptions) certificate(readFile func(string) ([]byte, error)) (tls.Certificate, error) {
 	if o.cert == "" && o.key == "" {
 		return tls.Certificate{}, nil
 	}
-	text, err := os.ReadFile(o.cert)
+	text, err := readFile(o.cert)
 	if block, _ := pem.Decode(text); err != nil || block == nil {
 		return tls.Certificate{}, errors.New("Invalid client certificate")
 	}
-	own, err := tls.LoadX509KeyPair(o.cert, o.key)
-	if err != nil {
+	key, readErr := readFile(o.key)
+	own, err := tls.X509KeyPair(text, key)
+	if err = cmp.Or(readErr, err); err != nil {
 		return own, syserr.Say(err, "Invalid private key")
 	}
 	return own, nil
