@@ -10,6 +10,7 @@ import (
 	"redislab/lab/internal/goredis"
 	"redislab/lab/say"
 	"redislab/lab/view"
+	admin "redislab/node/clusteradmin"
 )
 
 // AddNode starts one more node. Its master, if any, must be in the lab. A node in cluster mode joins the cluster, unless it is to be
@@ -66,8 +67,8 @@ func (l *Lab) RemoveNode(ctx context.Context, id string) error {
 		if o == n || o.State() != StateUp {
 			continue
 		}
-		err := o.retryWhileLoading(ctx, func() error { return o.Do(ctx, "CLUSTER", "FORGET", n.ClusterID()).Err() })
-		if err != nil && goredis.ErrorKind(err) != "ERR" { // ERR: it doesn't know the node
+		err := o.retryWhileLoading(ctx, func() error { return adminNode(o).Forget(ctx, n.ClusterID()) })
+		if err != nil && goredis.ErrorKind(err) != "ERR" { // ERR: it still replicates the node
 			return say.Errorf("having %s forget %s: %w", "让 %s 忘记 %s：%w", o.ID(), id, err)
 		}
 	}
@@ -102,10 +103,10 @@ func (l *Lab) drainMaster(ctx context.Context, n *Node) error {
 	if err != nil {
 		return err
 	}
-	own := clusteradmin.SlotNumbers(v.SlotsOf(n.ID()))
+	own := admin.SlotNumbers(v.SlotsOf(n.ID()))
 	if len(own) > 0 && n.State() != StateUp {
 		return say.Errorf("it is %s and still has slots %v: restart it, or have a replica take its place",
-			"它%s，但仍有槽 %v：请重启它，或让从节点接替它", n.State(), clusteradmin.SlotRanges(own))
+			"它%s，但仍有槽 %v：请重启它，或让从节点接替它", n.State(), admin.SlotRanges(own))
 	}
 	takers := v.MastersExcept(n.ID())
 	if len(takers) == 0 {
@@ -119,7 +120,7 @@ func (l *Lab) drainMaster(ctx context.Context, n *Node) error {
 		if len(part) == 0 { // fewer slots than takers, or none
 			continue
 		}
-		if _, err := l.MoveSlots(ctx, Move{To: taker.ID, Slots: clusteradmin.SlotRanges(part)}); err != nil {
+		if _, err := l.MoveSlots(ctx, Move{To: taker.ID, Slots: admin.SlotRanges(part)}); err != nil {
 			return err
 		}
 	}
@@ -176,15 +177,16 @@ func (n *Node) removeFromCluster(ctx context.Context) error {
 				"移除节点 %s：它不是空的，请先迁走它的槽（%s，可能还有更多）", n.ID(), o.Slots)
 		}
 	}
+	var others []admin.Node
 	for _, o := range view.ClusterNodes(v) {
-		if o.ID == n.ID() || o.Cluster.Member(n.ID()) == nil {
-			continue
-		}
-		if err := n.lab.Node(o.ID).Do(ctx, "CLUSTER", "FORGET", n.ClusterID()).Err(); err != nil {
-			return say.Errorf("removing node %s: %s: %w", "移除节点 %s：%s：%w", n.ID(), o.ID, err)
+		if o.ID != n.ID() && o.Cluster.Member(n.ID()) != nil {
+			others = append(others, adminNode(n.lab.Node(o.ID)))
 		}
 	}
-	return n.Do(ctx, "CLUSTER", "RESET").Err()
+	if err := adminNode(n).Leave(ctx, others); err != nil {
+		return say.Errorf("removing node %s: %w", "移除节点 %s：%w", n.ID(), err)
+	}
+	return nil
 }
 
 // CreateCluster makes a cluster of [Topology.Unassembled] nodes, with the slots and replicas of the lab's topology, and returns when it
@@ -211,11 +213,7 @@ func (l *Lab) CreatePlanned(ctx context.Context, plan Topology) error {
 		return errNoCluster
 	}
 	for i, n := range nodes {
-		commands := [][]any{{"CLUSTER", "SET-CONFIG-EPOCH", i + 1}}
-		for _, r := range specs[i].Slots {
-			commands = append(commands, clusteradmin.AddSlotsCommand(n, r))
-		}
-		err := clusteradmin.Pipeline(ctx, n, commands...)
+		err := adminNode(n).Prepare(ctx, i+1, specs[i].Slots...)
 		if err == nil {
 			err = n.meet(ctx, nodes[:i]) // all of them, since gossip takes seconds to introduce nodes
 		}
@@ -243,9 +241,9 @@ func (l *Lab) CreatePlanned(ctx context.Context, plan Topology) error {
 // Replicate makes the node a replica of a master that it knows (CLUSTER REPLICATE). It waits while the node is loading data, including
 // the data that it gets from its new master.
 func (n *Node) Replicate(ctx context.Context, master *Node) error {
-	err := n.retryWhileLoading(ctx, func() error { return n.Do(ctx, "CLUSTER", "REPLICATE", master.ClusterID()).Err() })
+	err := n.retryWhileLoading(ctx, func() error { return adminNode(n).Replicate(ctx, master.ClusterID()) })
 	if err != nil {
-		return say.Errorf("node %s: replicating %s: %w", "%s：复制 %s：%w", n.ID(), master.ID(), err)
+		return say.Errorf("replicating %s: %w", "复制 %s：%w", master.ID(), err)
 	}
 	return n.retryWhileLoading(ctx, func() error { return n.meetAll(ctx) })
 }
@@ -268,11 +266,11 @@ func (n *Node) meetAll(ctx context.Context) error { return n.meet(ctx, n.lab.clu
 
 // meet sends CLUSTER MEET to the node for each of the given nodes that is up.
 func (n *Node) meet(ctx context.Context, nodes []*Node) error {
-	var commands [][]any
+	var others []admin.Node
 	for _, o := range nodes {
 		if o != n && o.State() == StateUp {
-			commands = append(commands, []any{"CLUSTER", "MEET", o.Host(), o.Port()})
+			others = append(others, admin.Node{Host: o.Host(), Port: o.Port()})
 		}
 	}
-	return clusteradmin.Pipeline(ctx, n, commands...)
+	return adminNode(n).Meet(ctx, others...)
 }

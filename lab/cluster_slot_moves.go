@@ -3,17 +3,17 @@ package lab
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/internal/clusteradmin"
-	"redislab/lab/internal/goredis"
 	"redislab/lab/say"
 	"redislab/lab/view"
+	admin "redislab/node/clusteradmin"
 )
 
 // Move says which slots a master gets: either Slots, or Count slots of the node From.
@@ -98,7 +98,7 @@ func (l *Lab) MoveSlots(ctx context.Context, m Move) (Moved, error) {
 			keys, err := move(ctx, &SlotMove{slots: part, From: g.from, To: to, lab: l, keysPerMigrate: m.Batch}, due)
 			done.Keys += keys
 			if err != nil {
-				return done, say.Errorf("moving slots %s from %s to %s: %w", "把槽 %s 从 %s 迁到 %s：%w", clusteradmin.SlotRanges(part), g.from.ID(), to.ID(), err)
+				return done, say.Errorf("moving slots %s from %s to %s: %w", "把槽 %s 从 %s 迁到 %s：%w", admin.SlotRanges(part), g.from.ID(), to.ID(), err)
 			}
 			done.Slots += len(part)
 			if m.Progress != nil {
@@ -119,7 +119,7 @@ func (l *Lab) moveBatch(ctx context.Context, m *SlotMove, due time.Time) (early 
 		return 0, err
 	}
 	if l.Clock().Now().Before(due) {
-		if early, err = m.Keys(work, clusteradmin.AllKeys); err != nil {
+		if early, err = m.Keys(work, admin.AllKeys); err != nil {
 			return early, err
 		}
 		l.waitUntilDue(ctx, due)
@@ -143,7 +143,7 @@ func (l *Lab) moveAtomically(ctx context.Context, m *SlotMove, due time.Time) (k
 	if err := m.awaitOwner(work, m.To, m.From); err != nil {
 		return 0, err
 	}
-	job, err := m.migration().StartAtomic(work)
+	job, err := clusteradmin.StartAtomic(work, m.From, m.To, m.slots)
 	if err != nil {
 		return 0, err
 	}
@@ -199,7 +199,7 @@ type slotsBySource struct {
 
 // groupBySource returns the slots that must move, grouped by the masters that have them now.
 func (l *Lab) groupBySource(v View, m Move) ([]slotsBySource, error) {
-	want, asked := clusteradmin.SlotNumbers(m.Slots), m.Count
+	want, asked := admin.SlotNumbers(m.Slots), m.Count
 	var groups []slotsBySource
 	for _, o := range v.SlotMap() {
 		from := l.Node(o.Node)
@@ -238,8 +238,14 @@ type SlotMove struct {
 	keysPerMigrate int
 }
 
-func (m *SlotMove) migration() clusteradmin.Migration {
-	return clusteradmin.Migration{From: m.From, To: m.To, Slots: m.slots, KeysPerMigrate: m.keysPerMigrate, RealTime: !m.lab.backend.Capabilities().SimulatedTime}
+func (m *SlotMove) migration() admin.Migration {
+	return admin.Migration{From: adminNode(m.From), To: adminNode(m.To), Slots: m.slots, KeysPerMigrate: m.keysPerMigrate}
+}
+
+func adminNode(n *Node) admin.Node {
+	a := clusteradmin.Admin(n)
+	a.Concurrent = !n.lab.backend.Capabilities().SimulatedTime
+	return a
 }
 
 // OpenSlot begins to move a slot to another master and leaves it open, with all keys still at the source.
@@ -300,27 +306,11 @@ func (m *SlotMove) Keys(ctx context.Context, count int) (int, error) {
 // Finish moves the remaining keys and assigns the slot to the target. It returns how many keys it moved. It waits while the source's
 // config epoch could overtake the target's, and fails if the target doesn't keep the slot.
 func (m *SlotMove) Finish(ctx context.Context) (int, error) {
-	moved, err := m.migration().Migrate(ctx, clusteradmin.AllKeys)
-	if err != nil {
-		return moved, err
+	moved, err := m.migration().Finish(ctx, m.await, func() []admin.Node { return m.otherMasters(ctx) })
+	if lost := (admin.LostSlotsError{}); errors.As(err, &lost) {
+		return moved, say.Errorf("%s", "%s", lost.Text)
 	}
-	if err := m.await(ctx, m.migration().EpochRisks); err != nil {
-		return moved, err
-	}
-	// Tell the target first. Otherwise the source would send clients to a master that doesn't know yet that it owns the slot.
-	if err := m.migration().AssignSlotsToTarget(ctx); err != nil {
-		return moved, err
-	}
-	for _, n := range append([]*Node{m.From}, m.otherMasters(ctx)...) {
-		err := m.migration().SetSlots(ctx, n, "NODE", m.To.ClusterID())
-		if goredis.ErrorKind(err) == "LOADING" || err != nil && strings.Contains(err.Error(), "SETSLOT only with masters") {
-			continue // it already knows, and having lost its last slot it now replicates the target
-		}
-		if err != nil {
-			return moved, err
-		}
-	}
-	return moved, m.await(ctx, m.migration().Confirm)
+	return moved, err
 }
 
 // await calls check until it fails or has nothing left to wait for.
@@ -368,12 +358,12 @@ func (m *SlotMove) awaitSourceEpoch(ctx context.Context) error {
 
 // otherMasters returns the running masters that know the target, except the source and the target themselves. They would learn the new
 // owner of a slot anyway, but a little later.
-func (m *SlotMove) otherMasters(ctx context.Context) []*Node {
-	var found []*Node
+func (m *SlotMove) otherMasters(ctx context.Context) []admin.Node {
+	var found []admin.Node
 	for _, n := range view.ClusterNodes(m.lab.View(ctx)) {
 		o := m.lab.Node(n.ID)
 		if n.Role == Master && o != nil && o != m.From && o != m.To && n.Cluster.Member(m.To.ID()) != nil {
-			found = append(found, o)
+			found = append(found, adminNode(o))
 		}
 	}
 	return found

@@ -1,5 +1,5 @@
 // Package cli is the redis-cli of the image. It covers what containers use redis-cli for: single commands and health checks,
-// commands from standard input, a prompt, --pipe, --scan, --eval, and --cluster create, check and info. It refuses all other options.
+// commands from standard input, a prompt, --pipe, --scan, --bigkeys, --eval and most of --cluster. It refuses all other options.
 //
 //	os.Exit(cli.Main(os.Args[1:], os.Stdin, os.Stdout, os.Stderr, os.Getenv))
 package cli
@@ -79,6 +79,8 @@ func (p *cliSession) run() error {
 		return p.manageCluster()
 	case p.pipe:
 		return p.withConnection(p.runPipe)
+	case p.bigKeys:
+		return p.withConnection(p.runBigKeys)
 	case p.scan:
 		return p.withConnection(p.runScan)
 	case p.evalFile != "":
@@ -99,15 +101,23 @@ func (p *cliSession) withConnection(mode func() error) error {
 
 // runCommand sends the command on the command line.
 func (p *cliSession) runCommand() error {
-	args := p.positionalArgs
-	if p.lastFromStdin {
-		last, err := io.ReadAll(p.stdin)
-		if err != nil {
-			return fmt.Errorf("Reading from standard input: %w", syserr.Plain(err))
-		}
-		args = append(slices.Clip(args), string(last))
+	args, err := p.withLastFromStdin(p.positionalArgs)
+	if err != nil {
+		return err
 	}
 	return p.sendRepeated(args, p.repeat)
+}
+
+// withLastFromStdin adds the argument of -x.
+func (p *cliSession) withLastFromStdin(args []string) ([]string, error) {
+	if !p.lastFromStdin {
+		return args, nil
+	}
+	last, err := io.ReadAll(p.stdin)
+	if err != nil {
+		return nil, fmt.Errorf("Reading from standard input: %w", syserr.Plain(err))
+	}
+	return append(slices.Clip(args), string(last)), nil
 }
 
 // runScript sends the file of --eval. A comma separates its keys from its arguments.

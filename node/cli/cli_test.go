@@ -110,8 +110,8 @@ func TestBrokenStreams(t *testing.T) {
 func TestUnsupportedIsRefused(t *testing.T) {
 	w := newTestEnv(t)
 	for line, what := range map[string]string{
-		"--bigkeys": "the option --bigkeys", "--rdb x": "the option --rdb", "--cluster fix x": "--cluster fix",
-		"--cluster check x --cluster-timeout 1": "the option --cluster-timeout", "sync": "the replication stream that follows SYNC",
+		"--hotkeys": "the option --hotkeys", "--rdb x": "the option --rdb", "--cluster backup x": "--cluster backup",
+		"--cluster check x --cluster-copy": "the option --cluster-copy", "sync": "the replication stream that follows SYNC",
 	} {
 		w.expect(cliCall{line: line}, cliResult{1, "", unsupportedError(what).Error() + "\n"})
 	}

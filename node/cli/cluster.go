@@ -4,13 +4,19 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"strings"
+	"time"
+
+	"redislab/node/resp"
 )
 
 // clusterManager carries out the commands of --cluster.
 type clusterManager struct {
 	*cliSession
-	openConns []*conn
+	openConns          []*conn
+	nodes              []*clusterMember // those that answer; the first is the one on the command line
+	unreachableMasters int
 }
 
 func (p *cliSession) manageCluster() error {
@@ -20,22 +26,93 @@ func (p *cliSession) manageCluster() error {
 			_ = c.Close() // all replies have been read
 		}
 	}()
-	name := p.cluster.command
+	name, args := p.cluster.command, p.positionalArgs
+	const many = math.MaxInt
+	c, known := map[string]struct {
+		run              func() error
+		minArgs, maxArgs int
+		entryArgs        int // how many arguments are the address of a cluster that is read first
+	}{
+		"create": {m.create, 2, many, 0}, "add-node": {m.addNode, 2, 2, 0}, "del-node": {m.deleteNode, 2, 2, 1},
+		"info": {m.printKeyCounts, 1, many, many}, "check": {m.infoAndCheck, 1, many, many}, "fix": {m.infoAndCheck, 1, many, many},
+		"reshard": {m.reshard, 1, many, many}, "rebalance": {m.rebalance, 1, many, many}, "call": {m.callAll, 2, many, 1},
+	}[name]
 	switch {
 	case name == "help":
 		return cmp.Or(p.print(clusterUsage), errAlreadyReported) // redis-cli exits with 1 here
-	case name == "create" && len(p.positionalArgs) < 2, (name == "check" || name == "info") && len(p.positionalArgs) == 0:
+	case name == "set-timeout", name == "import", name == "backup":
+		return unsupportedError("--cluster " + name)
+	case !known:
+		return errors.New("Unknown --cluster subcommand")
+	case len(args) < c.minArgs || len(args) > c.maxArgs:
 		return errors.New("[ERR] Wrong number of arguments for specified --cluster sub command")
 	}
-	switch name {
-	case "create":
-		return m.create()
-	case "check", "info":
-		return m.runInfoOrCheck(name == "check")
-	case "fix", "reshard", "rebalance", "add-node", "del-node", "call", "set-timeout", "import", "backup":
-		return unsupportedError("--cluster " + name)
+	if entry := args[:min(len(args), c.entryArgs)]; len(entry) > 0 {
+		at, ok := parseNodeAddress(strings.Join(entry, ":"))
+		if !ok || len(entry) > 2 {
+			return errInvalidAddress
+		}
+		if err := m.discoverNodes(at); err != nil {
+			return m.reportReply(err)
+		}
 	}
-	return errors.New("Unknown --cluster subcommand")
+	return m.reportReply(c.run())
+}
+
+var errInvalidAddress = errors.New("[ERR] Invalid arguments: you need to pass either a valid address (ie. 120.0.0.1:7000) " +
+	"or space separated IP and port (ie. 120.0.0.1 7000)")
+
+// callAll sends a command to each node. As in redis-cli, the replies don't change the exit status.
+func (m *clusterManager) callAll() error {
+	args, err := m.withLastFromStdin(m.positionalArgs[1:])
+	if err != nil {
+		return err
+	}
+	m.printColored(colorHeading, ">>> Calling %s", strings.Join(args, " "))
+	for _, n := range m.nodes {
+		if m.cluster.onlyMasters && n.MasterID != "" || m.cluster.onlyReplicas && n.MasterID == "" {
+			continue
+		}
+		text := []byte("Failed!")
+		if v, err := n.conn.do(args...); err == nil {
+			text = appendRaw(nil, v, m.delimiter)
+		}
+		m.printColored(colorPlain, "%s: %s", n.addr, text)
+	}
+	return nil
+}
+
+// ask prints a question and returns the answer.
+func (m *clusterManager) ask(question string) (string, error) {
+	fmt.Fprint(m.env.Stdout, question)
+	line, err := m.stdin.ReadString('\n')
+	if err != nil && line == "" {
+		return "", errors.New("\nThe input ended before the answer. See --cluster help for the options that answer the questions.")
+	}
+	return strings.TrimSpace(line), nil
+}
+
+func (m *clusterManager) confirm(question string) bool {
+	answer, _ := m.ask(question + " (type 'yes' to accept): ") // no answer means no
+	return answer == "yes"
+}
+
+// poll reports whether done becomes true in time.
+func (m *clusterManager) poll(timeout time.Duration, done func() bool) bool {
+	for start := time.Now(); !done(); {
+		if time.Since(start) > timeout || m.sleep(joinPollInterval) != nil {
+			return false
+		}
+	}
+	return true
+}
+
+// reportReply passes an error reply to fail, and returns other errors as they are.
+func (m *clusterManager) reportReply(err error) error {
+	if errors.As(err, new(resp.Error)) {
+		return m.fail("%s", err)
+	}
+	return err
 }
 
 // The colours of the manager's messages, as terminals number them.
@@ -53,7 +130,9 @@ func (m *clusterManager) printColored(color, format string, args ...any) {
 	if m.cluster.color && color != colorPlain {
 		line = "\x1b[" + color + ";1m" + line + "\x1b[0m"
 	}
-	fmt.Fprint(m.env.Stdout, line)
+	if m.ctx.Err() == nil { // what fails after a cancellation says nothing about the cluster
+		fmt.Fprint(m.env.Stdout, line)
+	}
 }
 
 // fail prints an error to stdout, where redis-cli has those of the manager.
@@ -63,9 +142,7 @@ func (m *clusterManager) fail(format string, args ...any) error {
 }
 
 // parseNodeAddress reads HOST:PORT, which may be followed by the bus port and the host name as in CLUSTER NODES.
-func parseNodeAddress(text string) (a address, busPort string, ok bool) {
-	text, rest, _ := strings.Cut(text, "@")
-	busPort, _, _ = strings.Cut(rest, ",")
-	a, ok = parseAddress(text)
-	return a, busPort, ok
+func parseNodeAddress(text string) (a address, ok bool) {
+	text, _, _ = strings.Cut(text, "@")
+	return parseAddress(text)
 }

@@ -1,7 +1,7 @@
 package cli
 
 import (
-	"errors"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,58 +9,53 @@ import (
 	"redislab/node/slot"
 )
 
-// runInfoOrCheck carries out --cluster info, and then --cluster check if that is asked for.
-func (m *clusterManager) runInfoOrCheck(check bool) error {
-	at, _, ok := parseNodeAddress(strings.Join(m.positionalArgs, ":"))
-	if !ok || len(m.positionalArgs) > 2 {
-		return errors.New("[ERR] Invalid arguments: you need to pass either a valid address (ie. 120.0.0.1:7000) or space separated IP and port (ie. 120.0.0.1 7000)")
-	}
-	nodes, err := m.discoverNodes(at)
-	if err != nil {
+// infoAndCheck carries out check and fix.
+func (m *clusterManager) infoAndCheck() error {
+	if err := m.printKeyCounts(); err != nil {
 		return err
 	}
-	if err := m.printKeyCounts(nodes); err != nil || !check {
-		return err
-	}
-	return m.check(nodes)
+	return m.check()
 }
 
-// discoverNodes returns the node at an address, followed by those that it knows and that answer.
-func (m *clusterManager) discoverNodes(at address) ([]*clusterMember, error) {
+// discoverNodes connects to the node at an address, and to those that it knows.
+func (m *clusterManager) discoverNodes(at address) error {
 	first, err := m.open(at)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	nodes := []*clusterMember{first}
+	m.nodes = []*clusterMember{first}
 	for _, e := range first.knownNodes {
-		if e.hasFlag("myself", "noaddr", "handshake") {
+		if e.Is("myself", "handshake") {
 			continue
 		}
-		n, err := m.open(e.addr)
-		if m.printError(err); err == nil && !e.hasFlag("fail") {
-			nodes = append(nodes, n)
+		if at, ok := parseAddress(e.Addr); ok && !e.Is("noaddr") {
+			n, err := m.open(at)
+			if m.printError(m.reportReply(err)); err == nil && !e.Is("fail") {
+				m.nodes = append(m.nodes, n)
+				continue
+			}
+		}
+		if e.MasterID == "" {
+			m.unreachableMasters++
 		}
 	}
-	for _, n := range nodes {
-		if n.masterID != "" && !slices.ContainsFunc(nodes, func(o *clusterMember) bool { return o.id == n.masterID }) {
-			m.printColored(colorWarning, "*** WARNING: %s claims to be slave of unknown node ID %s.", n.addr, n.masterID)
+	for _, n := range m.nodes {
+		if n.MasterID != "" && findMember(m.nodes, n.MasterID) == nil {
+			m.printColored(colorWarning, "*** WARNING: %s claims to be slave of unknown node ID %s.", n.addr, n.MasterID)
 		}
 	}
-	return nodes, nil
+	return nil
 }
 
 // printKeyCounts prints a line for each master, and the sum.
-func (m *clusterManager) printKeyCounts(nodes []*clusterMember) error {
+func (m *clusterManager) printKeyCounts() error {
 	var masters, keys int64
-	for _, n := range nodes {
-		if n.masterID != "" {
-			continue
-		}
+	for _, n := range m.masters() {
 		size, err := m.call(n, "DBSIZE")
 		if err != nil {
 			return err
 		}
-		m.printColored(colorPlain, "%s (%.8s...) -> %d keys | %d slots | %d slaves.", n.addr, n.id, size.Int, n.slots.Len(), countReplicas(nodes, n))
+		m.printColored(colorPlain, "%s (%.8s...) -> %d keys | %d slots | %d slaves.", n.addr, n.ID, size.Int, n.Slots.Len(), countReplicas(m.nodes, n))
 		masters, keys = masters+1, keys+size.Int
 	}
 	m.printColored(colorOK, "[OK] %d keys in %d masters.", keys, masters)
@@ -68,58 +63,58 @@ func (m *clusterManager) printKeyCounts(nodes []*clusterMember) error {
 	return nil
 }
 
-// check prints the nodes and all that is wrong with their slots.
-func (m *clusterManager) check(nodes []*clusterMember) error {
-	m.printColored(colorHeading, ">>> Performing Cluster Check (using node %s)", nodes[0].addr)
-	for _, n := range nodes {
-		m.printMember(n)
-		if count := countReplicas(nodes, n); count > 0 {
-			m.printColored(colorPlain, "   %d additional replica(s)", count)
+// check prints the nodes and all that is wrong with their slots. For fix, it also repairs them, and the last repair decides the result.
+func (m *clusterManager) check() (result error) {
+	fix := m.cluster.command == "fix"
+	m.printColored(colorHeading, ">>> Performing Cluster Check (using node %s)", m.nodes[0].addr)
+	if m.cluster.command != "rebalance" {
+		m.printMembers("", m.nodes...)
+	}
+	if agreeOnSlotOwners(m.nodes) {
+		m.printColored(colorOK, "[OK] All nodes agree about slots configuration.")
+	} else {
+		result = m.fail("[ERR] Nodes don't agree about configuration!")
+	}
+	if open := m.findOpenSlots(); len(open) > 0 {
+		result = m.fail("[WARNING] The following slots are open: %s.", joinInts(open))
+		for i := 0; fix && i < len(open); i++ {
+			if result = m.fixOpenSlot(open[i]); result != nil {
+				return result
+			}
 		}
 	}
-	return errors.Join(m.checkAgreement(nodes), m.checkOpenSlots(nodes), m.checkSlotCoverage(nodes))
-}
-
-func (m *clusterManager) checkAgreement(nodes []*clusterMember) error {
-	if !agreeOnSlotOwners(nodes) {
-		return m.fail("[ERR] Nodes don't agree about configuration!")
+	if uncovered := m.findUncoveredSlots(); len(uncovered) == 0 {
+		m.printColored(colorOK, "[OK] All %d slots covered.", slot.Count)
+	} else if result = m.fail("[ERR] Not all %d slots are covered by nodes.\n", slot.Count); fix {
+		return m.fixCoverage(uncovered)
 	}
-	m.printColored(colorOK, "[OK] All nodes agree about slots configuration.")
-	return nil
+	return result
 }
 
-func (m *clusterManager) checkOpenSlots(nodes []*clusterMember) error {
+func (m *clusterManager) findOpenSlots() (open []int) {
 	m.printColored(colorHeading, ">>> Check for open slots...")
-	var open []int
-	for _, n := range nodes {
-		if len(n.migrating) > 0 {
-			m.printColored(colorError, "[WARNING] Node %s has slots in migrating state %s.", n.addr, joinInts(n.migrating))
+	for _, n := range m.nodes {
+		migrating, importing := slices.Sorted(maps.Keys(n.Migrating)), slices.Sorted(maps.Keys(n.Importing))
+		if len(migrating) > 0 {
+			m.printColored(colorError, "[WARNING] Node %s has slots in migrating state %s.", n.addr, joinInts(migrating))
 		}
-		if len(n.importing) > 0 {
-			m.printColored(colorError, "[WARNING] Node %s has slots in importing state %s.", n.addr, joinInts(n.importing))
+		if len(importing) > 0 {
+			m.printColored(colorError, "[WARNING] Node %s has slots in importing state %s.", n.addr, joinInts(importing))
 		}
-		open = slices.Concat(open, n.migrating, n.importing)
-	}
-	if len(open) == 0 {
-		return nil
+		open = slices.Concat(open, migrating, importing)
 	}
 	slices.Sort(open)
-	return m.fail("[WARNING] The following slots are open: %s.", joinInts(slices.Compact(open)))
+	return slices.Compact(open)
 }
 
-func (m *clusterManager) checkSlotCoverage(nodes []*clusterMember) error {
+func (m *clusterManager) findUncoveredSlots() (uncovered []int) {
 	m.printColored(colorHeading, ">>> Check slots coverage...")
-	var covered slot.Set
-	for _, n := range nodes {
-		for _, r := range n.slots.Ranges() {
-			covered.Add(r.First, r.Last)
+	for s := range slot.Count {
+		if !slices.ContainsFunc(m.nodes, func(n *clusterMember) bool { return n.Slots.Has(s) }) {
+			uncovered = append(uncovered, s)
 		}
 	}
-	if covered.Len() < slot.Count {
-		return m.fail("[ERR] Not all %d slots are covered by nodes.\n", slot.Count)
-	}
-	m.printColored(colorOK, "[OK] All %d slots covered.", slot.Count)
-	return nil
+	return uncovered
 }
 
 func joinInts(numbers []int) string {

@@ -3,17 +3,26 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"net"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
+
+	"redislab/node/clusteradmin"
 )
 
 const (
-	minMasters       = 3
+	minMasters       = clusteradmin.MinMasters
 	joinTimeout      = 2 * time.Minute // for each thing that new nodes must learn from each other
 	joinPollInterval = 50 * time.Millisecond
+	notMet           = "has not met all other nodes; check that they can reach each other's bus ports"
+
+	// sameHostPenalty is the cost of a replica on its master's host. It outweighs any number of replicas that share a host with each other.
+	sameHostPenalty = 1 << 20
+)
+
+type (
+	clusterPlan       = clusteradmin.Plan[*clusterMember]
+	replicaAssignment = clusteradmin.Pair[*clusterMember]
 )
 
 // create makes a cluster of empty nodes. It returns when all of them serve it, so the next line of a script can use the cluster.
@@ -32,40 +41,33 @@ func (m *clusterManager) create() error {
 			minMasters, len(nodes), replicas, minMasters*(replicas+1))
 	}
 	p := m.proposePlan(nodes)
-	if !m.askConfirmation() {
+	if !m.cluster.yes && !m.confirm("Can I set the above configuration?") {
 		return nil
 	}
-	if err := m.assignAndMeet(nodes, p); err != nil {
+	if err := m.assignAndMeet(nodes); err != nil {
 		return err
 	}
 	if err := m.joinNodes(nodes, p); err != nil {
 		return err
 	}
-	if nodes, err = m.discoverNodes(nodes[0].addr); err != nil {
+	if err := m.discoverNodes(nodes[0].addr); err != nil {
 		return err
 	}
-	return m.check(nodes)
+	return m.check()
 }
 
 // connectEmptyNodes connects to the nodes on the command line, and checks that they are new.
 func (m *clusterManager) connectEmptyNodes() (nodes []*clusterMember, err error) {
 	for _, word := range m.positionalArgs {
-		at, _, ok := parseNodeAddress(word)
+		at, ok := parseNodeAddress(word)
 		if !ok {
 			return nil, errors.New("Invalid address format: " + word)
 		}
-		n, err := m.open(at)
+		n, err := m.openEmpty(at)
 		if err != nil {
 			return nil, err
 		}
-		size, err := m.call(n, "DBSIZE")
-		if err != nil {
-			return nil, err
-		}
-		if size.Int > 0 || len(n.knownNodes) != 1 {
-			return nil, m.fail("[ERR] Node %s is not empty. Either the node already knows other nodes (check with CLUSTER NODES) or contains some key in database 0.", at)
-		}
-		if i := slices.IndexFunc(nodes, func(o *clusterMember) bool { return o.id == n.id }); i >= 0 {
+		if i := slices.IndexFunc(nodes, func(o *clusterMember) bool { return o.ID == n.ID }); i >= 0 {
 			return nil, m.fail("[ERR] %s and %s are the same node.", nodes[i].addr, at)
 		}
 		nodes = append(nodes, n)
@@ -73,23 +75,38 @@ func (m *clusterManager) connectEmptyNodes() (nodes []*clusterMember, err error)
 	return nodes, nil
 }
 
+// openEmpty is open for a node that is to join a cluster.
+func (m *clusterManager) openEmpty(at address) (*clusterMember, error) {
+	n, err := m.open(at)
+	if err != nil {
+		return nil, err
+	}
+	others, keys, err := n.admin.Contents(m.ctx)
+	if others > 0 || keys > 0 {
+		return nil, m.fail("[ERR] Node %s is not empty. Either the node already knows other nodes (check with CLUSTER NODES) "+
+			"or contains some key in database 0.", at)
+	}
+	return n, err
+}
+
 // proposePlan makes a plan and prints it.
 func (m *clusterManager) proposePlan(nodes []*clusterMember) clusterPlan {
-	p := newPlan(nodes, m.cluster.replicas)
+	p := clusteradmin.NewPlan(nodes, m.cluster.replicas, func(n *clusterMember) string { return n.addr.host })
 	m.printColored(colorHeading, ">>> Performing hash slots allocation on %d nodes...", len(nodes))
-	for i, r := range p.slots {
+	for i, n := range p.Masters {
+		r := clusteradmin.SlotsOfMaster(i, len(p.Masters))
 		m.printColored(colorPlain, "Master[%d] -> Slots %d - %d", i, r.First, r.Last)
-		p.masters[i].slots.Add(r.First, r.Last)
+		n.Slots.Add(r.First, r.Last)
 	}
-	for i, r := range p.replicas {
-		if i == p.requestedReplicas {
+	for i, r := range p.Replicas {
+		if i == len(p.Masters)*m.cluster.replicas {
 			m.printColored(colorPlain, "Adding extra replicas...")
 		}
-		m.printColored(colorPlain, "Adding replica %s to %s", r.replica.addr, r.master.addr)
+		m.printColored(colorPlain, "Adding replica %s to %s", r.Replica.addr, r.Master.addr)
 	}
-	if p.antiAffinityCost() > 0 {
+	if antiAffinityCost(p.Replicas) > 0 {
 		m.printColored(colorHeading, ">>> Trying to optimize slaves allocation for anti-affinity")
-		switch cost := p.optimizeAntiAffinity(); {
+		switch cost := clusteradmin.Spread(p.Replicas, antiAffinityCost); {
 		case cost == 0:
 			m.printColored(colorOK, "[OK] Perfect anti-affinity obtained!")
 		case cost >= sameHostPenalty:
@@ -99,50 +116,45 @@ func (m *clusterManager) proposePlan(nodes []*clusterMember) clusterPlan {
 		}
 	}
 	for _, n := range nodes {
-		if i := slices.IndexFunc(p.replicas, func(r replicaAssignment) bool { return r.replica == n }); i >= 0 {
-			m.printColored(colorPlain, "S: %s %s\n   replicates %s", n.id, n.addr, p.replicas[i].master.id)
+		if i := slices.IndexFunc(p.Replicas, func(r replicaAssignment) bool { return r.Replica == n }); i >= 0 {
+			m.printColored(colorPlain, "S: %s %s\n   replicates %s", n.ID, n.addr, p.Replicas[i].Master.ID)
 		} else {
-			m.printMember(n)
+			m.printMembers("", n)
 		}
 	}
 	return p
 }
 
-func (m *clusterManager) askConfirmation() bool {
-	if m.cluster.yes {
-		return true
+// antiAffinityCost measures how much the failure of one host can take from a shard; 0 is best.
+func antiAffinityCost(pairs []replicaAssignment) (cost int) {
+	type place struct {
+		master *clusterMember
+		host   string
 	}
-	fmt.Fprint(m.env.Stdout, "Can I set the above configuration? (type 'yes' to accept): ")
-	line, _ := m.stdin.ReadString('\n') // no answer means no
-	return strings.TrimSpace(line) == "yes"
+	seen := map[place]int{}
+	for _, r := range pairs {
+		if r.Replica.addr.host == r.Master.addr.host {
+			cost += sameHostPenalty
+		}
+		at := place{r.Master, r.Replica.addr.host}
+		cost += seen[at]
+		seen[at]++
+	}
+	return cost
 }
 
 // assignAndMeet gives the nodes their slots and epochs, and makes each of them meet the first one.
-func (m *clusterManager) assignAndMeet(nodes []*clusterMember, p clusterPlan) error {
-	for i, r := range p.slots {
-		args := []string{"CLUSTER", "ADDSLOTS"} // servers before 7.0 have no ADDSLOTSRANGE
-		for s := r.First; s <= r.Last; s++ {
-			args = append(args, strconv.Itoa(s))
-		}
-		if _, err := m.call(p.masters[i], args...); err != nil {
+func (m *clusterManager) assignAndMeet(nodes []*clusterMember) error {
+	for i, n := range nodes {
+		if err := n.admin.Prepare(m.ctx, i+1, n.Slots.Ranges()...); err != nil {
 			return err
 		}
 	}
 	m.printColored(colorHeading, ">>> Nodes configuration updated")
 	m.printColored(colorHeading, ">>> Assign a different config epoch to each node")
-	for i, n := range nodes {
-		// A node that was reset refuses this, because it has kept its epoch. The cluster resolves equal epochs by itself.
-		if _, err := n.conn.do("CLUSTER", "SET-CONFIG-EPOCH", strconv.Itoa(i+1)); err != nil {
-			return fmt.Errorf("Node %s: %w", n.addr, err)
-		}
-	}
 	m.printColored(colorHeading, ">>> Sending CLUSTER MEET messages to join the cluster")
-	ip, port, err := net.SplitHostPort(nodes[0].conn.RemoteAddr().String()) // MEET takes no host names
-	if err != nil {
-		return err
-	}
 	for _, n := range nodes[1:] {
-		if _, err := m.call(n, "CLUSTER", "MEET", ip, port, nodes[0].busPort); err != nil {
+		if err := n.admin.Meet(m.ctx, nodes[0].admin); err != nil {
 			return err
 		}
 	}
@@ -152,24 +164,16 @@ func (m *clusterManager) assignAndMeet(nodes []*clusterMember, p clusterPlan) er
 // joinNodes waits until the nodes know each other, attaches the replicas, and waits until all nodes serve.
 func (m *clusterManager) joinNodes(nodes []*clusterMember, p clusterPlan) error {
 	m.printColored(colorPlain, "Waiting for the cluster to join")
-	err := m.await(nodes, "has not met all other nodes; check that they can reach each other's bus ports", func(n *clusterMember) (bool, error) {
-		err := m.refreshView(n)
-		return len(n.knownNodes) == len(nodes) && !slices.ContainsFunc(n.knownNodes, func(e nodesLine) bool { return e.hasFlag("handshake") }), err
-	})
-	if err != nil {
+	if err := m.await(nodes, notMet, func(n *clusterMember) bool { return len(filter(nodes, n.knows)) == len(nodes) }); err != nil {
 		return err
 	}
-	for _, r := range p.replicas {
-		if _, err := m.call(r.replica, "CLUSTER", "REPLICATE", r.master.id); err != nil {
+	for _, r := range p.Replicas {
+		if err := r.Replica.admin.Replicate(m.ctx, r.Master.ID); err != nil {
 			return err
 		}
 	}
-	err = m.await(nodes, "does not report cluster_state:ok", func(n *clusterMember) (bool, error) {
-		info, err := m.call(n, "CLUSTER", "INFO")
-		if err == nil {
-			err = m.refreshView(n)
-		}
-		return strings.Contains(info.Text, "cluster_state:ok") && n.slotOwners() == p.slotOwners(), err
+	err := m.await(nodes, "does not report cluster_state:ok", func(n *clusterMember) bool {
+		return m.serves(n) && !slices.ContainsFunc(p.Masters, func(o *clusterMember) bool { return n.knownNodes.Find(o.ID).Slots != o.Slots })
 	})
 	if err == nil {
 		m.printColored(colorPlain, "")
@@ -177,27 +181,24 @@ func (m *clusterManager) joinNodes(nodes []*clusterMember, p clusterPlan) error 
 	return err
 }
 
-// await waits until each node is ready, and prints a dot a second. problem describes a node that never is.
-func (m *clusterManager) await(nodes []*clusterMember, problem string, ready func(*clusterMember) (bool, error)) error {
+func (m *clusterManager) serves(n *clusterMember) bool {
+	info, err := m.call(n, "CLUSTER", "INFO")
+	return err == nil && strings.Contains(info.Text, "cluster_state:ok")
+}
+
+// await reads each node's view until the node is ready, and prints a dot a second. problem describes a node that never is.
+func (m *clusterManager) await(nodes []*clusterMember, problem string, ready func(*clusterMember) bool) (err error) {
 	start, dots := time.Now(), 0
-	for len(nodes) > 0 {
-		ok, err := ready(nodes[0])
-		waited := time.Since(start)
-		switch {
-		case err != nil:
-			return err
-		case ok:
-			nodes = nodes[1:]
-			continue
-		case waited > joinTimeout:
-			return m.fail("\n[ERR] Node %s %s.", nodes[0].addr, problem)
-		case dots < int(waited.Seconds()):
-			dots++
-			fmt.Fprint(m.env.Stdout, ".")
-		}
-		if err := m.sleep(joinPollInterval); err != nil {
-			return err
+	for i := 0; i < len(nodes) && err == nil; i++ {
+		if !m.poll(joinTimeout-time.Since(start), func() bool {
+			for ; dots < int(time.Since(start).Seconds()); dots++ {
+				fmt.Fprint(m.env.Stdout, ".")
+			}
+			err = m.refreshView(nodes[i])
+			return err != nil || ready(nodes[i])
+		}) {
+			return m.fail("\n[ERR] Node %s %s.", nodes[i].addr, problem)
 		}
 	}
-	return nil
+	return err
 }

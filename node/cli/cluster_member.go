@@ -1,37 +1,55 @@
 package cli
 
 import (
-	"errors"
+	"cmp"
+	"context"
 	"fmt"
+	"net"
 	"slices"
-	"strconv"
 	"strings"
+	"time"
 
+	"redislab/node/clusteradmin"
 	"redislab/node/resp"
 	"redislab/node/slot"
+	"redislab/node/version"
 )
 
 // clusterMember is a node of a cluster, with a connection to it.
 type clusterMember struct {
-	nodesLine          // what it says of itself
-	addr       address // where it was reached
-	conn       *conn
-	knownNodes []nodesLine // all nodes that it knows, itself included
+	clusteradmin.Member         // what it says of itself
+	addr                address // where it was reached
+	conn                *conn
+	admin               clusteradmin.Node
+	knownNodes          clusteradmin.Members
 }
 
-// nodesLine is a line of CLUSTER NODES.
-type nodesLine struct {
-	id                   string
-	addr                 address
-	busPort              string
-	flags                []string
-	masterID             string // the master's ID; "" for a master
-	slots                slot.Set
-	migrating, importing []int
+func (n *clusterMember) knows(o *clusterMember) bool {
+	return n.knownNodes.Find(o.ID).Is("master", "slave")
 }
 
-func (e *nodesLine) hasFlag(flags ...string) bool {
-	return slices.ContainsFunc(flags, func(f string) bool { return slices.Contains(e.flags, f) })
+func filter(nodes []*clusterMember, keep func(*clusterMember) bool) []*clusterMember {
+	return slices.DeleteFunc(slices.Clone(nodes), func(n *clusterMember) bool { return !keep(n) })
+}
+
+func without(nodes []*clusterMember, except ...*clusterMember) []*clusterMember {
+	return filter(nodes, func(n *clusterMember) bool { return !slices.Contains(except, n) })
+}
+
+// findMember returns the node with an ID, or nil.
+func findMember(nodes []*clusterMember, id string) *clusterMember {
+	return cmp.Or(filter(nodes, func(n *clusterMember) bool { return strings.EqualFold(n.ID, id) })...)
+}
+
+func adminNodes(nodes []*clusterMember) (all []clusteradmin.Node) {
+	for _, n := range nodes {
+		all = append(all, n.admin)
+	}
+	return all
+}
+
+func (m *clusterManager) masters() []*clusterMember {
+	return filter(m.nodes, func(n *clusterMember) bool { return n.MasterID == "" })
 }
 
 // open connects to a node, logs in and reads its view of the cluster.
@@ -42,12 +60,21 @@ func (m *clusterManager) open(at address) (*clusterMember, error) {
 	}
 	m.openConns = append(m.openConns, c)
 	n := &clusterMember{addr: at, conn: c}
+	ip, ok := parseAddress(c.RemoteAddr().String()) // MEET takes no host names
+	if !ok || net.ParseIP(at.host) != nil {
+		ip = at
+	}
+	n.admin = clusteradmin.Node{Name: at.String(), Host: ip.host, Port: ip.port,
+		Send: func(_ context.Context, commands ...[]string) ([]resp.Value, error) { return m.send(n, commands) }}
 	if m.password != nil {
+		if n.admin.Auth = m.authCommand(); m.user != nil {
+			n.admin.Auth[0] = "AUTH2"
+		}
 		if _, err := m.call(n, m.authCommand()...); err != nil {
 			return nil, err
 		}
 	}
-	info, err := c.do("INFO", "cluster")
+	info, err := c.do("INFO")
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("Node %s: %w", at, err)
@@ -56,19 +83,28 @@ func (m *clusterManager) open(at address) (*clusterMember, error) {
 	case !strings.Contains(info.Text, "cluster_enabled:1"):
 		return nil, m.fail("[ERR] Node %s is not configured as a cluster node.", at)
 	}
+	n.admin.Version, _ = version.Of(info.Text) // an unknown server is taken for a recent one
 	return n, m.refreshView(n)
 }
 
 // call sends a command to a node. An error reply is an error.
 func (m *clusterManager) call(n *clusterMember, args ...string) (resp.Value, error) {
-	v, err := n.conn.do(args...)
+	return n.admin.Do(m.ctx, args...)
+}
+
+// send is clusteradmin.Node.Send. It gives a node a second to finish loading, since the manager's own steps cause full resyncs.
+func (m *clusterManager) send(n *clusterMember, commands [][]string) (replies []resp.Value, err error) {
+	m.poll(time.Second, func() bool {
+		replies, err = n.conn.pipeline(commands)
+		return len(replies) == 0 || !clusteradmin.Refused(replies[0].Err(), "LOADING")
+	})
 	if err != nil {
-		return v, fmt.Errorf("Node %s: %w", n.addr, err)
+		return nil, fmt.Errorf("Node %s: %w", n.addr, err)
 	}
-	if v.Err() != nil {
-		return v, m.fail("Node %s replied with error:\n%s", n.addr, v.Text)
+	if err := firstError(replies); err != nil {
+		return nil, fmt.Errorf("Node %s replied with error:\n%w", n.addr, err)
 	}
-	return v, nil
+	return replies, nil
 }
 
 // refreshView reads a node's view of the cluster again.
@@ -77,55 +113,23 @@ func (m *clusterManager) refreshView(n *clusterMember) error {
 	if err != nil {
 		return err
 	}
-	n.knownNodes = nil
-	for line := range strings.Lines(v.Raw()) {
-		e, err := parseNodesLine(line)
-		if err != nil {
-			return m.fail("[ERR] Node %s has %s in CLUSTER NODES: %s", n.addr, err, strings.TrimSpace(line))
-		}
-		if n.knownNodes = append(n.knownNodes, e); e.hasFlag("myself") {
-			n.nodesLine = e
+	if n.knownNodes, err = clusteradmin.ParseMembers(v.Raw()); err != nil {
+		return m.fail("[ERR] Node %s has %s", n.addr, err)
+	}
+	for _, e := range n.knownNodes {
+		if e.Is("myself") {
+			n.Member, n.admin.ID, n.admin.BusPort = *e, e.ID, e.BusPort
 		}
 	}
 	return nil
-}
-
-func parseNodesLine(line string) (nodesLine, error) {
-	f := strings.Fields(line)
-	if len(f) < 8 {
-		return nodesLine{}, errors.New("too few fields")
-	}
-	e := nodesLine{id: f[0], flags: strings.Split(f[2], ","), masterID: strings.TrimPrefix(f[3], "-")}
-	e.addr, e.busPort, _ = parseNodeAddress(f[1])
-	for _, word := range f[8:] {
-		from, to, isRange := strings.Cut(strings.TrimPrefix(word, "["), "-") // 5, 0-5460, [5->-ID] or [5-<-ID]
-		open := strings.HasPrefix(word, "[")
-		last := to
-		if open || !isRange {
-			last = from
-		}
-		a, err1 := strconv.Atoi(from)
-		b, err2 := strconv.Atoi(last)
-		switch {
-		case err1 != nil || err2 != nil || a > b || b >= slot.Count:
-			return e, errors.New("an invalid slot")
-		case !open:
-			e.slots.Add(a, b)
-		case strings.HasPrefix(to, ">"):
-			e.migrating = append(e.migrating, a)
-		default:
-			e.importing = append(e.importing, a)
-		}
-	}
-	return e, nil
 }
 
 // slotOwners returns who has which slots in the node's view. Nodes that agree return the same text.
 func (n *clusterMember) slotOwners() string {
 	var lines []string
 	for _, e := range n.knownNodes {
-		if e.slots.Len() > 0 {
-			lines = append(lines, e.id+" "+e.slots.String())
+		if e.Slots.Len() > 0 {
+			lines = append(lines, e.ID+" "+e.Slots.String())
 		}
 	}
 	slices.Sort(lines)
@@ -140,22 +144,31 @@ func agreeOnSlotOwners(nodes []*clusterMember) bool {
 
 func countReplicas(nodes []*clusterMember, master *clusterMember) (count int) {
 	for _, n := range nodes {
-		if n.masterID == master.id {
+		if n.MasterID == master.ID {
 			count++
 		}
 	}
 	return count
 }
 
-// printMember prints a node's role, address and slots.
-func (m *clusterManager) printMember(n *clusterMember) {
-	if n.masterID != "" {
-		m.printColored(colorPlain, "S: %s %s\n   slots: (0 slots) slave\n   replicates %s", n.id, n.addr, n.masterID)
-		return
+// printMembers prints each node's role, address, slots and number of replicas.
+func (m *clusterManager) printMembers(indent string, nodes ...*clusterMember) {
+	for _, n := range nodes {
+		text := fmt.Sprintf("M: %s %s\n   slots:%s (%d slots) master", n.ID, n.addr, formatSlots(&n.Slots), n.Slots.Len())
+		if n.MasterID != "" {
+			text = fmt.Sprintf("S: %s %s\n   slots: (0 slots) slave\n   replicates %s", n.ID, n.addr, n.MasterID)
+		}
+		if count := countReplicas(m.nodes, n); count > 0 {
+			text += fmt.Sprintf("\n   %d additional replica(s)", count)
+		}
+		m.printColored(colorPlain, "%s%s", indent, strings.ReplaceAll(text, "\n", "\n"+indent))
 	}
+}
+
+func formatSlots(set *slot.Set) string {
 	var ranges []string
-	for _, r := range n.slots.Ranges() {
+	for _, r := range set.Ranges() {
 		ranges = append(ranges, "["+r.String()+"]")
 	}
-	m.printColored(colorPlain, "M: %s %s\n   slots:%s (%d slots) master", n.id, n.addr, strings.Join(ranges, ","), n.slots.Len())
+	return strings.Join(ranges, ",")
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"redislab/node/clusteradmin"
 	"redislab/node/freeport"
 )
 
@@ -101,16 +102,16 @@ func TestPlanKeepsShardsApart(t *testing.T) {
 		for i, host := range c.hosts {
 			nodes = append(nodes, &clusterMember{addr: address{host: string(host), port: i}})
 		}
-		p := newPlan(nodes, c.replicas)
-		if cost := p.optimizeAntiAffinity(); cost != c.cost {
+		p := clusteradmin.NewPlan(nodes, c.replicas, func(n *clusterMember) string { return n.addr.host })
+		if cost := clusteradmin.Spread(p.Replicas, antiAffinityCost); cost != c.cost {
 			t.Errorf("%s: cost %d, want %d", c.hosts, cost, c.cost)
 		}
 		placed, count := map[*clusterMember]bool{}, map[*clusterMember]int{}
-		for _, r := range p.replicas {
-			placed[r.replica] = true
-			count[r.master]++
+		for _, r := range p.Replicas {
+			placed[r.Replica] = true
+			count[r.Master]++
 		}
-		for _, m := range p.masters {
+		for _, m := range p.Masters {
 			if placed[m] || count[m] < c.replicas {
 				t.Errorf("%s: the master %s has %d replicas", c.hosts, m.addr, count[m])
 			}
@@ -118,6 +119,31 @@ func TestPlanKeepsShardsApart(t *testing.T) {
 		}
 		if len(placed) != len(nodes) {
 			t.Errorf("%s: %d nodes are placed", c.hosts, len(placed))
+		}
+	}
+}
+
+func TestClusterScriptNeedsNoPauses(t *testing.T) {
+	w := newTestEnv(t)
+	n := w.clusterNodes(4, "localhost", "--cluster-node-timeout 5000")
+	for _, c := range []struct {
+		line, want string
+		status     int
+	}{
+		{"--cluster create --cluster-yes " + strings.Join(n[:3], " "), "All 16384 slots covered", 0},
+		{"-p {n0} set 06S kept", "OK", 0}, // in slot 0
+		{"--cluster add-node " + n[3] + " " + n[0], "added correctly", 0},
+		{"--cluster reshard --cluster-from {id0} --cluster-to {id3} --cluster-slots 3 --cluster-yes " + n[1], "Moving slot 2", 0},
+		{"-p {n3} get 06S", "kept", 0},
+		{"--cluster reshard " + n[0], "The input ended", 1},
+		{"--cluster rebalance " + n[0] + " --cluster-weight {id3}=-1", "from 0 up", 1},
+		{"--cluster rebalance " + n[0] + " --cluster-weight {id0}=0 {id1}=0 {id2}=0 {id3}=0", "a weight above 0", 1},
+		{"--cluster rebalance " + n[0] + " --cluster-weight {id3}=0", "Rebalancing across 4", 0},
+		{"--cluster del-node " + n[0] + " {id3}", "RESET SOFT", 0},
+		{"-p {n0} get 06S", "kept", 0},
+	} {
+		if got := w.run(cliCall{line: c.line}); got.status != c.status || !strings.Contains(got.stdout+got.stderr, c.want) {
+			t.Fatalf("%s: %v, want status %d and %q", c.line, got, c.status, c.want)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -128,6 +129,31 @@ func (c *conn) do(args ...string) (resp.Value, error) {
 		return resp.Value{}, err
 	}
 	return c.receive()
+}
+
+// pipeline is do for several commands at once.
+func (c *conn) pipeline(commands [][]string) (replies []resp.Value, err error) {
+	var out []byte
+	for _, args := range commands {
+		out = resp.AppendCommand(out, args...)
+	}
+	if _, err := c.Write(out); err != nil {
+		return nil, connError(err)
+	}
+	replies = make([]resp.Value, len(commands))
+	for i := range replies {
+		if replies[i], err = c.receive(); err != nil {
+			return nil, err
+		}
+	}
+	return replies, nil
+}
+
+func firstError(replies []resp.Value) (err error) {
+	for _, v := range replies {
+		err = cmp.Or(err, v.Err())
+	}
+	return err
 }
 
 func (c *conn) send(args []string) error {

@@ -31,6 +31,7 @@ type options struct {
 	warnAboutPassword bool // about a password on the command line
 
 	pipe, scan bool
+	bigKeys    bool
 	pattern    *string
 	scanCount  string // for SCAN
 	evalFile   string
@@ -44,6 +45,14 @@ type clusterOptions struct {
 	command    string
 	replicas   int
 	yes, color bool
+
+	from, to, masterID                 string
+	slots, pipeline, timeoutMillis     int
+	weights                            []string // ID=NUMBER
+	threshold                          float64  // in percent
+	asReplica, replace, fixUnreachable bool
+	useEmptyMasters, simulate          bool
+	onlyMasters, onlyReplicas          bool
 }
 
 // parseOptions reads the arguments. Options end at the first other word, except after --cluster.
@@ -53,7 +62,7 @@ func parseOptions(args []string, env Env) (options, error) {
 	if !ok {
 		return options{}, fmt.Errorf("The default address must be HOST:PORT, not '%s'.", env.DefaultAddr)
 	}
-	o := options{server: server, repeat: 1, delimiter: "\n", format: formatRaw}
+	o := options{server: server, repeat: 1, delimiter: "\n", format: formatRaw, cluster: clusterOptions{threshold: 2, pipeline: 10}}
 	if env.Terminal {
 		o.format = formatStandard
 	}
@@ -63,6 +72,8 @@ func parseOptions(args []string, env Env) (options, error) {
 		case !strings.HasPrefix(name, "-") && o.cluster.command == "":
 			o.positionalArgs = args
 			return o, o.validateAndApplyEnv(getenv)
+		case !strings.HasPrefix(name, "-") && o.cluster.weights != nil && strings.Contains(name, "="):
+			o.cluster.weights = append(o.cluster.weights, name)
 		case !strings.HasPrefix(name, "-"):
 			o.positionalArgs = append(o.positionalArgs, name)
 		case name == "--help", name == "-h" && last:
@@ -96,7 +107,10 @@ func (o *options) setFlag(name string) bool {
 	flag := map[string]*bool{
 		"-2": &o.resp2, "-3": &o.resp3, "-4": &o.ipv4, "-6": &o.ipv6, "-c": &o.clusterMode, "-e": &o.failOnError, "-x": &o.lastFromStdin,
 		"--no-auth-warning": &o.noWarning, "--tls": &o.tls.enabled, "--insecure": &o.tls.insecure,
-		"--pipe": &o.pipe, "--scan": &o.scan, "--cluster-yes": &o.cluster.yes,
+		"--pipe": &o.pipe, "--scan": &o.scan, "--cluster-yes": &o.cluster.yes, "--bigkeys": &o.bigKeys,
+		"--cluster-slave": &o.cluster.asReplica, "--cluster-replace": &o.cluster.replace, "--cluster-simulate": &o.cluster.simulate,
+		"--cluster-use-empty-masters": &o.cluster.useEmptyMasters, "--cluster-fix-with-unreachable-masters": &o.cluster.fixUnreachable,
+		"--cluster-only-masters": &o.cluster.onlyMasters, "--cluster-only-replicas": &o.cluster.onlyReplicas,
 	}[name]
 	if flag != nil {
 		*flag = true
@@ -109,8 +123,12 @@ func (o *options) setValue(name, value string) (err error) {
 	text := map[string]*string{
 		"-h": &o.server.host, "-s": &o.server.socket, "-d": &o.delimiter, "--eval": &o.evalFile, "--cluster": &o.cluster.command,
 		"--cacert": &o.tls.caFile, "--cert": &o.tls.cert, "--key": &o.tls.key, "--sni": &o.tls.serverName, "--count": &o.scanCount,
+		"--cluster-from": &o.cluster.from, "--cluster-to": &o.cluster.to, "--cluster-master-id": &o.cluster.masterID,
 	}[name]
-	number := map[string]*int{"-p": &o.server.port, "-n": &o.db, "-r": &o.repeat, "--cluster-replicas": &o.cluster.replicas}[name]
+	number := map[string]*int{
+		"-p": &o.server.port, "-n": &o.db, "-r": &o.repeat, "--cluster-replicas": &o.cluster.replicas,
+		"--cluster-slots": &o.cluster.slots, "--cluster-pipeline": &o.cluster.pipeline, "--cluster-timeout": &o.cluster.timeoutMillis,
+	}[name]
 	switch {
 	case value == "" && (name == "--eval" || name == "--cluster" || name == "-s"):
 		return unrecognizedOptionError(name)
@@ -118,6 +136,12 @@ func (o *options) setValue(name, value string) (err error) {
 		*text = value
 	case number != nil:
 		*number, err = strconv.Atoi(value)
+	case name == "--cluster-weight" && o.cluster.weights != nil:
+		return errors.New("Write --cluster-weight once, with all weights after it: --cluster-weight ID1=2 ID2=0.5")
+	case name == "--cluster-weight":
+		o.cluster.weights = []string{value}
+	case name == "--cluster-threshold":
+		o.cluster.threshold, err = strconv.ParseFloat(value, 64)
 	case name == "-i":
 		var seconds float64
 		seconds, err = strconv.ParseFloat(value, 64)
@@ -194,6 +218,8 @@ func (o *options) validateAndApplyEnv(getenv func(string) string) error {
 		return errors.New("Options -c and -s are mutually exclusive.")
 	case o.resp2 && o.resp3:
 		return errors.New("Options -2 and -3 are mutually exclusive.")
+	case o.cluster.pipeline < 1:
+		return errors.New("The option --cluster-pipeline takes a number from 1 up.")
 	case o.ipv4 && o.ipv6:
 		return errors.New("Options -4 and -6 are mutually exclusive.")
 	}
@@ -219,9 +245,6 @@ func unsupportedError(what string) error {
 func isUnsupported(name string) bool {
 	return slices.Contains(strings.Fields(`-X -D --askpass --cacertdir --tls-ciphers --tls-ciphersuites --quoted-input --json --quoted-json
 		--show-pushes --stat --latency --latency-history --latency-dist --mono --lru-test --replica --slave --rdb --functions-rdb
-		--pipe-timeout --bigkeys --memkeys --memkeys-samples --hotkeys --quoted-pattern --intrinsic-latency --ldb --ldb-sync-mode --verbose
-		--cluster-search-multiple-owners --cluster-fix-with-unreachable-masters --cluster-from --cluster-to --cluster-slots
-		--cluster-timeout --cluster-pipeline --cluster-replace --cluster-weight --cluster-use-empty-masters --cluster-simulate
-		--cluster-threshold --cluster-slave --cluster-master-id --cluster-only-masters --cluster-only-replicas --cluster-from-user
-		--cluster-from-pass --cluster-from-askpass --cluster-copy`), name)
+		--pipe-timeout --memkeys --memkeys-samples --hotkeys --quoted-pattern --intrinsic-latency --ldb --ldb-sync-mode --verbose
+		--cluster-search-multiple-owners --cluster-from-user --cluster-from-pass --cluster-from-askpass --cluster-copy`), name)
 }

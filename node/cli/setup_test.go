@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bufio"
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -14,6 +15,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"redislab/node"
 	"redislab/node/freeport"
@@ -39,6 +41,7 @@ type cliCall struct{ line, stdin string }
 type testEnv struct {
 	t            *testing.T
 	placeholders []string // each name followed by its value
+	realServers  bool     // startNode starts redis-server
 }
 
 // newTestEnv returns a world with the port {dead}, on which nobody listens, and the folder {dir}.
@@ -73,6 +76,10 @@ func (w *testEnv) startNode(name, directives string) {
 	w.definePlaceholder(name, strconv.Itoa(freeport.For(w.t)))
 	dir := w.t.TempDir()
 	args := append([]string{"--bind", "127.0.0.1", "--save", ""}, strings.Fields(w.expand("--port {"+name+"} "+directives))...)
+	if w.realServers {
+		w.startRealNode(append(args, "--dir", dir))
+		return
+	}
 	n, err := node.Start(w.t.Context(), node.Config{Args: append(args, "--dir", dir, "--logfile", filepath.Join(dir, "log")), NoSync: true, ClusterAtOnce: true})
 	if err != nil {
 		w.t.Fatal(err)
@@ -172,13 +179,37 @@ func (w *testEnv) run(c cliCall) cliResult {
 func (w *testEnv) runReal(c cliCall) cliResult {
 	env, args := w.splitEnvAndArgs(c.line)
 	var stdout, stderr strings.Builder
-	cmd := exec.CommandContext(w.t.Context(), "redis-cli", args...)
+	ctx, cancel := context.WithTimeout(w.t.Context(), time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "redis-cli", args...)
 	cmd.Env = append(env, "PATH="+os.Getenv("PATH"))
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(w.expand(c.stdin)), &stdout, &stderr
+	if slices.Contains(args, "reshard") {
+		cmd.Stdin = nil
+		keyboard, err := cmd.StdinPipe()
+		if err != nil {
+			w.t.Fatal(err)
+		}
+		cmd.Stdout = &typist{&stdout, keyboard, slices.Collect(strings.Lines(w.expand(c.stdin)))}
+	}
 	if err := cmd.Run(); cmd.ProcessState == nil {
 		w.t.Fatal(err)
 	}
 	return w.restorePlaceholders(cliResult{cmd.ProcessState.ExitCode(), stdout.String(), stderr.String()})
+}
+
+// typist answers each question when it appears. The real reshard drops what is typed ahead, and never ends when its input does.
+type typist struct {
+	screen, keyboard io.Writer
+	answers          []string
+}
+
+func (t *typist) Write(text []byte) (int, error) {
+	if len(t.answers) > 0 && regexp.MustCompile(`(\?|#\d+:) $`).Match(text) {
+		_, _ = io.WriteString(t.keyboard, t.answers[0])
+		t.answers = t.answers[1:]
+	}
+	return t.screen.Write(text)
 }
 
 // compare checks that each call has the same result as with the real redis-cli or, where there is none, as in its recording. A call

@@ -49,6 +49,7 @@ Other modes:
   --scan             List the keys with SCAN.
   --pattern GLOB     List only the keys that match.
   --count N          Ask SCAN for about N keys at a time (10).
+  --bigkeys          Find the biggest key of each type.
   --eval FILE        Run a Lua script: --eval FILE key1 key2 , arg1 arg2
   --version          Print the version of Redis that this program follows.
   --help             Print this text.
@@ -61,4 +62,24 @@ const clusterUsage = `Cluster Manager Commands:
       --cluster-yes              Don't ask before changing the nodes.
   --cluster check HOST:PORT      Check that the nodes agree and serve all slots.
   --cluster info HOST:PORT       List the masters with their keys and slots.
+  --cluster fix HOST:PORT        Close open slots, and assign uncovered ones.
+      --cluster-fix-with-unreachable-masters  Reassign their slots, losing keys.
+  --cluster add-node NEW_HOST:PORT HOST:PORT  Add an empty node as a master.
+      --cluster-slave            Add it as a replica instead.
+      --cluster-master-id ID     Its master (the one with the fewest replicas).
+  --cluster del-node HOST:PORT ID  Remove a node that has no slots.
+  --cluster reshard HOST:PORT    Move slots. It asks for what you leave out:
+      --cluster-slots N  --cluster-to ID  --cluster-from ID,ID|all
+      --cluster-yes
+  --cluster rebalance HOST:PORT  Give each master its share of the slots.
+      --cluster-weight ID=N...   Sizes of the shares (1); 0 empties a master.
+      --cluster-use-empty-masters  Include masters without slots.
+      --cluster-threshold N      Do nothing if all are within N percent (2).
+      --cluster-simulate         Only print the moves.
+  --cluster call HOST:PORT COMMAND...  Send a command to every node.
+      --cluster-only-masters  --cluster-only-replicas
+  For reshard, rebalance and fix:
+      --cluster-pipeline N       Keys in one MIGRATE (10).
+      --cluster-timeout MS       Timeout of one MIGRATE (60000).
+      --cluster-replace          Overwrite keys that the target has already.
 `

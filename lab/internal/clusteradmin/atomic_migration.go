@@ -8,6 +8,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/say"
+	admin "redislab/node/clusteradmin"
 	"redislab/node/version"
 )
 
@@ -23,34 +24,34 @@ func CheckAtomic(n Node, realServer bool) error {
 // AtomicMigration is a move that the servers carry out by themselves: CLUSTER MIGRATESLOTS on Valkey's source, or CLUSTER MIGRATION
 // IMPORT on Redis's target.
 type AtomicMigration struct {
-	Migration
-	Keys int // that the slots had in database 0 at the start
+	From, To Node
+	Keys     int // that the slots had in database 0 at the start
 
 	ranges string // as Valkey lists them
 	taskID string // Redis's; "" for Valkey
 }
 
 // StartAtomic starts an atomic move of the slots.
-func (m Migration) StartAtomic(ctx context.Context) (*AtomicMigration, error) {
-	counted, err := m.countKeys(ctx)
+func StartAtomic(ctx context.Context, from, to Node, slots []int) (*AtomicMigration, error) {
+	counted, err := Admin(from).CountKeys(ctx, slots...)
 	if err != nil {
 		return nil, err
 	}
-	a := &AtomicMigration{Migration: m}
+	a := &AtomicMigration{From: from, To: to}
 	for _, c := range counted {
-		a.Keys += int(c.Val())
+		a.Keys += c
 	}
 	var bounds []any
-	for _, r := range SlotRanges(m.Slots) {
+	for _, r := range admin.SlotRanges(slots) {
 		bounds = append(bounds, r.First, r.Last)
 		a.ranges = strings.TrimSpace(fmt.Sprintf("%s %d-%d", a.ranges, r.First, r.Last))
 	}
-	if m.From.Version().IsValkey() {
-		command := append(append([]any{"CLUSTER", "MIGRATESLOTS", "SLOTSRANGE"}, bounds...), "NODE", m.To.ClusterID())
-		return a, Pipeline(ctx, m.From, command)
+	if from.Version().IsValkey() {
+		command := append(append([]any{"CLUSTER", "MIGRATESLOTS", "SLOTSRANGE"}, bounds...), "NODE", to.ClusterID())
+		return a, nodeError(from, from.Client().Do(ctx, command...).Err())
 	}
-	a.taskID, err = m.To.Client().Do(ctx, append([]any{"CLUSTER", "MIGRATION", "IMPORT"}, bounds...)...).Text()
-	return a, nodeError(m.To, err)
+	a.taskID, err = to.Client().Do(ctx, append([]any{"CLUSTER", "MIGRATION", "IMPORT"}, bounds...)...).Text()
+	return a, nodeError(to, err)
 }
 
 // Poll returns the server's word for the state of the move, or "" once the target owns the slots. It returns an error if the move has failed.
@@ -93,9 +94,9 @@ func (a *AtomicMigration) pollRedis(ctx context.Context) (state string, err erro
 // Cancel asks the servers to give up the move. Valkey cancels all moves of the source.
 func (a *AtomicMigration) Cancel(ctx context.Context) {
 	if a.taskID != "" {
-		_ = Pipeline(ctx, a.To, []any{"CLUSTER", "MIGRATION", "CANCEL", "ID", a.taskID}) // the caller has a better error
+		_ = a.To.Client().Do(ctx, "CLUSTER", "MIGRATION", "CANCEL", "ID", a.taskID) // the caller has a better error
 	} else {
-		_ = Pipeline(ctx, a.From, []any{"CLUSTER", "CANCELSLOTMIGRATIONS"})
+		_ = a.From.Client().Do(ctx, "CLUSTER", "CANCELSLOTMIGRATIONS")
 	}
 }
 

@@ -1,14 +1,17 @@
-// Package clusteradmin administers a cluster as redis-cli --cluster does: it plans the layout and migrates slots.
+// Package clusteradmin connects node/clusteradmin to the lab's nodes and topologies, and adds atomic slot migration.
 package clusteradmin
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/backend"
 	"redislab/lab/say"
 	"redislab/lab/view"
+	admin "redislab/node/clusteradmin"
+	"redislab/node/resp"
 	"redislab/node/version"
 )
 
@@ -39,43 +42,59 @@ func ClusterInfoNumber(ctx context.Context, n Node, field string, fallback int64
 
 // CheckEmpty returns an error if the node knows other nodes or has keys: then it cannot be taken into a new cluster.
 func CheckEmpty(ctx context.Context, n Node) error {
-	known, err := ClusterInfoNumber(ctx, n, "cluster_known_nodes", 1)
-	if err != nil {
-		return err
-	}
-	switch keys, err := n.Client().DBSize(ctx).Result(); {
+	switch others, keys, err := Admin(n).Contents(ctx); {
 	case err != nil:
-		return nodeError(n, err)
-	case known > 1:
-		return say.Errorf("node %s is not empty: other nodes that it knows: %d", "节点 %s 不是空的：它认识 %d 个其他节点", n.ID(), known-1)
+		return err
+	case others > 0:
+		return say.Errorf("node %s is not empty: other nodes that it knows: %d", "节点 %s 不是空的：它认识 %d 个其他节点", n.ID(), others)
 	case keys > 0:
 		return say.Errorf("node %s is not empty: keys: %d", "节点 %s 不是空的：里面有 %d 个键", n.ID(), keys)
 	}
 	return nil
 }
 
-// Pipeline sends commands in one pipeline and returns the first error among the replies.
-func Pipeline(ctx context.Context, n Node, commands ...[]any) error {
-	if len(commands) == 0 {
-		return nil
+// Admin returns the node as node/clusteradmin takes it.
+func Admin(n Node) admin.Node {
+	a := admin.Node{Name: n.ID(), ID: n.ClusterID(), Host: n.Host(), Port: n.Port(), Version: n.Version()}
+	if password := n.Spec().Password(); password != "" {
+		a.Auth = []string{"AUTH", password}
 	}
-	_, err := n.Client().Pipelined(ctx, func(p redis.Pipeliner) error {
-		for _, c := range commands {
-			p.Do(ctx, c...)
-		}
-		return nil
-	})
-	return nodeError(n, err)
+	a.Send = func(ctx context.Context, commands ...[]string) ([]resp.Value, error) { return send(ctx, n, commands) }
+	return a
 }
 
-// AddSlotsCommand returns the command that gives the node a range of slots. Redis 6.2 needs each slot named.
-func AddSlotsCommand(n Node, r view.Slots) []any {
-	if n.Version().Offers(version.Redis70) {
-		return []any{"CLUSTER", "ADDSLOTSRANGE", r.First, r.Last}
+func send(ctx context.Context, n Node, commands [][]string) (replies []resp.Value, err error) {
+	p := n.Client().Pipeline()
+	if len(commands) > 1 && commands[0][0] == "MULTI" { // go-redis adds MULTI and EXEC, and finds the errors in EXEC's reply
+		p, commands = n.Client().TxPipeline(), commands[1:len(commands)-1]
 	}
-	command := []any{"CLUSTER", "ADDSLOTS"}
-	for s := r.First; s <= r.Last; s++ {
-		command = append(command, s)
+	for _, words := range commands {
+		args := make([]any, len(words))
+		for i, word := range words {
+			args[i] = word
+		}
+		p.Do(ctx, args...)
 	}
-	return command
+	results, err := p.Exec(ctx)
+	if err != nil {
+		return nil, nodeError(n, err)
+	}
+	for _, r := range results {
+		replies = append(replies, toValue(r.(*redis.Cmd).Val()))
+	}
+	return replies, nil
+}
+
+func toValue(reply any) resp.Value {
+	switch reply := reply.(type) {
+	case int64:
+		return resp.Value{Kind: resp.Integer, Int: reply}
+	case []any:
+		v := resp.Value{Kind: resp.Array}
+		for _, item := range reply {
+			v.Items = append(v.Items, toValue(item))
+		}
+		return v
+	}
+	return resp.Value{Kind: resp.BulkString, Text: fmt.Sprint(reply)}
 }

@@ -14,7 +14,9 @@ import (
 	"syscall"
 	"time"
 
-	"redislab/node/slot"
+	"redislab/node/clusteradmin"
+	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // createTimeout is how long the nodes may take to start, meet and agree.
@@ -233,12 +235,20 @@ func parseNodeLine(f []string, now int64) nodeLine {
 	}
 }
 
-// clusterCommand sends a CLUSTER command.
-func (n *clusterMember) clusterCommand(words ...string) error {
-	if _, err := n.do(append([]string{"CLUSTER"}, words...)...); err != nil {
-		return fmt.Errorf("%s: CLUSTER %s: %w", n.addr, strings.Join(words, " "), err)
+// admin returns the node at the address where it was reached. Each command has the client's timeout, so contexts are ignored.
+func (n *clusterMember) admin() clusteradmin.Node {
+	at := n.RemoteAddr().(*net.TCPAddr)
+	_, busPort, _ := strings.Cut(n.self.addr, "@")
+	send := func(_ context.Context, commands ...[]string) (replies []resp.Value, err error) {
+		replies = make([]resp.Value, len(commands))
+		for i, words := range commands {
+			if replies[i], err = n.do(words...); err != nil {
+				return nil, fmt.Errorf("%s: %s: %w", n.addr, strings.Join(words, " "), err)
+			}
+		}
+		return replies, nil
 	}
-	return nil
+	return clusteradmin.Node{Host: at.IP.String(), Port: at.Port, BusPort: busPort, Version: version.Redis70, Send: send}
 }
 
 // distributeSlots distributes the slots over the masters, each with an epoch of its own, before the nodes know each other.
@@ -247,11 +257,7 @@ func distributeSlots(nodes []*clusterMember, masters int) error {
 		if n.self.hasSlots {
 			continue
 		}
-		first, last := i*slot.Count/masters, (i+1)*slot.Count/masters-1
-		if err := n.clusterCommand("ADDSLOTSRANGE", strconv.Itoa(first), strconv.Itoa(last)); err != nil {
-			return err
-		}
-		if err := n.clusterCommand("SET-CONFIG-EPOCH", strconv.Itoa(i+1)); err != nil {
+		if err := n.admin().Prepare(context.Background(), i+1, clusteradmin.SlotsOfMaster(i, masters)); err != nil {
 			return err
 		}
 	}
@@ -267,12 +273,7 @@ func meetAll(nodes []*clusterMember) (missing error) {
 			if n == o || e.connected && e.addr == o.self.addr {
 				continue
 			}
-			host, port, err := net.SplitHostPort(o.RemoteAddr().String())
-			if err != nil {
-				return err
-			}
-			_, busPort, _ := strings.Cut(o.self.addr, "@")
-			if err := n.clusterCommand("MEET", host, port, busPort); err != nil {
+			if err := n.admin().Meet(context.Background(), o.admin()); err != nil {
 				return err
 			}
 			if !e.connected {
@@ -292,7 +293,7 @@ func attachReplicas(nodes []*clusterMember) (missing error) {
 		missing = cmp.Or(missing, fmt.Errorf("%s is neither a master with slots nor a replica", n.addr))
 		for _, o := range nodes {
 			if o.shard == n.shard && o.self.hasSlots && n.knownNodes[o.self.id].connected {
-				missing = cmp.Or(n.clusterCommand("REPLICATE", o.self.id), missing)
+				missing = cmp.Or(n.admin().Replicate(context.Background(), o.self.id), missing)
 			}
 		}
 	}
@@ -321,7 +322,7 @@ func forgetStaleNodes(nodes []*clusterMember) error {
 			if !e.failed || e.hasSlots || slices.ContainsFunc(nodes, func(o *clusterMember) bool { return o.self.id == e.id }) {
 				continue
 			}
-			if err := n.clusterCommand("FORGET", e.id); err != nil {
+			if err := n.admin().Forget(context.Background(), e.id); err != nil {
 				return err
 			}
 		}

@@ -3,7 +3,6 @@ package clusteradmin
 import (
 	"cmp"
 	"context"
-	"strings"
 	"sync"
 )
 
@@ -11,13 +10,13 @@ import (
 //
 // That is for Valkey's CLUSTER SETSLOT, which blocks its connection until the replicas have it, and then makes the node save nodes.conf and
 // tell the other nodes. In a pipeline, each command pays for all that. Commands that wait together share the cost: 64 are nine times as fast.
-func sideBySide(ctx context.Context, n Node, commands [][]any) error {
+func sideBySide(ctx context.Context, n Node, commands [][]string) error {
 	errs := make([]error, len(commands))
 	var sending sync.WaitGroup
 	for i, c := range commands {
 		sending.Go(func() {
 			for range 3 { // on a busy machine, the replicas may miss the time limit; the master has then changed nothing
-				if errs[i] = Pipeline(ctx, n, c); errs[i] == nil || !strings.Contains(errs[i].Error(), "NOREPLICAS") {
+				if errs[i] = n.run(ctx, c); !Refused(errs[i], "NOREPLICAS") {
 					return
 				}
 			}

@@ -1,0 +1,204 @@
+package clusteradmin
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"redislab/node/bilingual"
+	"redislab/node/slot"
+	"redislab/node/version"
+)
+
+// Migration has the steps that move slots from one master to another: Open, optionally Migrate, and Finish.
+type Migration struct {
+	From, To       Node
+	Slots          []int
+	KeysPerMigrate int           // keys in one MIGRATE; 0 means 10, as in redis-cli
+	Timeout        time.Duration // of one MIGRATE; 0 means a minute, as in redis-cli
+
+	// BeforeReplace is called if the target has one of the keys already, and may refuse with an error. If nil, such keys are replaced.
+	BeforeReplace func(keys []string) error
+}
+
+// AllKeys makes Migrate move all keys.
+const AllKeys = -1
+
+// SetSlots sends CLUSTER SETSLOT for each of the slots.
+func (n Node) SetSlots(ctx context.Context, slots []int, state ...string) error {
+	var commands [][]string
+	for _, s := range slots {
+		commands = append(commands, setSlot(s, state...))
+	}
+	if n.Concurrent && n.Version.Behaves(version.Valkey80) {
+		return sideBySide(ctx, n, commands)
+	}
+	atOnce := max(len(commands), 1)
+	if n.Version.Behaves(version.Valkey80) { // each command waits for the replicas, and a pipeline has one time limit for all
+		atOnce = 8
+	}
+	for some := range slices.Chunk(commands, atOnce) {
+		if err := n.run(ctx, some...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Open marks the slots as importing on the target and migrating on the source.
+func (m Migration) Open(ctx context.Context) error {
+	if err := m.To.SetSlots(ctx, m.Slots, "IMPORTING", m.From.ID); err != nil {
+		return err
+	}
+	return m.From.SetSlots(ctx, m.Slots, "MIGRATING", m.To.ID)
+}
+
+// CountKeys returns how many keys the node has in each of the slots.
+func (n Node) CountKeys(ctx context.Context, slots ...int) (counts []int, err error) {
+	var commands [][]string
+	for _, s := range slots {
+		commands = append(commands, cluster("COUNTKEYSINSLOT", strconv.Itoa(s)))
+	}
+	replies, err := n.Send(ctx, commands...)
+	for _, v := range replies {
+		counts = append(counts, int(v.Int))
+	}
+	return counts, err
+}
+
+// Migrate moves up to count keys and returns how many it moved.
+func (m Migration) Migrate(ctx context.Context, count int) (int, error) {
+	counted, err := m.From.CountKeys(ctx, m.Slots...)
+	if err != nil {
+		return 0, err
+	}
+	moved := 0
+	for i, s := range m.Slots {
+		for counted[i] > 0 && (count == AllKeys || moved < count) {
+			size := cmp.Or(m.KeysPerMigrate, 10)
+			if count != AllKeys {
+				size = min(size, count-moved)
+			}
+			n, err := m.migrateKeys(ctx, s, size)
+			if moved += n; err != nil {
+				return moved, err
+			}
+			if n == 0 {
+				break
+			}
+		}
+	}
+	return moved, nil
+}
+
+// migrateKeys moves up to size keys of a slot and returns how many it moved.
+func (m Migration) migrateKeys(ctx context.Context, number, size int) (int, error) {
+	found, err := m.From.Do(ctx, cluster("GETKEYSINSLOT", strconv.Itoa(number), strconv.Itoa(size))...)
+	keys := found.Strings()
+	if err != nil || len(keys) == 0 {
+		return 0, err
+	}
+	migrate := func(options ...string) error {
+		command := []string{"MIGRATE", m.To.Host, strconv.Itoa(m.To.Port), "", "0", fmt.Sprint(cmp.Or(m.Timeout, time.Minute).Milliseconds())}
+		return m.From.run(ctx, slices.Concat(command, options, m.To.Auth, []string{"KEYS"}, keys))
+	}
+	if m.BeforeReplace == nil {
+		err = migrate("REPLACE")
+	} else if err = migrate(); Refused(err, "BUSYKEY") {
+		if err = m.BeforeReplace(keys); err == nil {
+			err = migrate("REPLACE")
+		}
+	}
+	if err != nil {
+		return 0, err
+	}
+	return len(keys), nil
+}
+
+// Condition returns what is left to wait for.
+type Condition = func(context.Context) ([]bilingual.Text, error)
+
+// Finish moves the remaining keys, assigns the slots to the target and tells the other masters. It returns how many keys it moved.
+// await must call its condition until that fails or has nothing left to wait for.
+func (m Migration) Finish(ctx context.Context, await func(context.Context, Condition) error, otherMasters func() []Node) (int, error) {
+	moved, err := m.Migrate(ctx, AllKeys)
+	if err != nil {
+		return moved, err
+	}
+	if err := await(ctx, m.epochRisks); err != nil {
+		return moved, err
+	}
+	// Tell the target first. Otherwise the source would send clients to a master that doesn't know yet that it owns the slot.
+	if err := m.assignToTarget(ctx); err != nil {
+		return moved, err
+	}
+	for _, n := range append([]Node{m.From}, otherMasters()...) {
+		err := n.SetSlots(ctx, m.Slots, "NODE", m.To.ID)
+		// A master that has lost its last slot already knows, and now replicates the target.
+		if err != nil && !Refused(err, "LOADING") && !Refused(err, "SETSLOT only with masters") {
+			return moved, err
+		}
+	}
+	return moved, await(ctx, m.confirm)
+}
+
+// assignToTarget makes the target the master of all the slots at the same moment. A master tells every node when it takes over a slot that it was
+// importing. To announce all slots at once, assignToTarget ends the import of every slot but the last before the target takes it over.
+//
+// Valkey takes the slots one by one. Its SETSLOT waits for the replicas, and in a transaction that makes Valkey 8.0.1 crash.
+func (m Migration) assignToTarget(ctx context.Context) error {
+	if len(m.Slots) == 1 || m.To.Version.Behaves(version.Valkey80) {
+		return m.To.SetSlots(ctx, m.Slots, "NODE", m.To.ID)
+	}
+	commands := [][]string{{"MULTI"}}
+	for i, s := range m.Slots {
+		if i < len(m.Slots)-1 {
+			commands = append(commands, setSlot(s, "STABLE"))
+		}
+		commands = append(commands, setSlot(s, "NODE", m.To.ID))
+	}
+	return m.To.run(ctx, append(commands, []string{"EXEC"})...)
+}
+
+// Seize gives the node a slot that has no master or several, and moves no keys. The other masters give the slot up first,
+// because a master that loses a slot by gossip deletes its keys.
+func (n Node) Seize(ctx context.Context, s int, otherMasters []Node) error {
+	for _, o := range slices.Concat(otherMasters, []Node{n}) {
+		_ = o.run(ctx, cluster("DELSLOTS", strconv.Itoa(s)), setSlot(s, "NODE", n.ID)) // DELSLOTS fails for an unassigned slot
+		if err := o.run(ctx, setSlot(s, "NODE", n.ID)); err != nil {
+			return err
+		}
+	}
+	return n.run(ctx, cluster("BUMPEPOCH"))
+}
+
+func setSlot(s int, state ...string) []string {
+	return append(cluster("SETSLOT", strconv.Itoa(s)), state...)
+}
+
+// SlotNumbers lists the slots in the ranges, in ascending order.
+func SlotNumbers(rs []slot.Range) []int {
+	var set slot.Set
+	for _, r := range rs {
+		set.Add(max(r.First, 0), min(r.Last, slot.Count-1))
+	}
+	var out []int
+	for _, r := range set.Ranges() {
+		for n := r.First; n <= r.Last; n++ {
+			out = append(out, n)
+		}
+	}
+	return out
+}
+
+// SlotRanges joins slots into ranges.
+func SlotRanges(slots []int) []slot.Range {
+	var set slot.Set
+	for _, n := range slots {
+		set.Add(n, n)
+	}
+	return set.Ranges()
+}
