@@ -20,7 +20,7 @@ import (
 type Command struct {
 	run      commandFunc
 	needs    Capability // of the backend; "" for nothing
-	readOnly bool       // it changes nothing in the lab, so a Scenario leaves it out
+	readOnly bool       // Exec leaves it out of the Scenario
 }
 
 // commandFunc runs a command and returns its answer.
@@ -109,7 +109,10 @@ func commandNames() []string {
 
 // ParseCommand parses a line. Its error lists the commands that exist, or shows the usage of the one that was meant.
 func ParseCommand(line string) (Command, error) {
-	words := strings.Fields(line)
+	if IsProgramLine(line) {
+		return parsePrograms(line)
+	}
+	words := strings.Fields(strings.TrimSuffix(line, backgroundMark))
 	if len(words) == 0 {
 		return Command{}, say.Errorf("empty line; try %s", "空行；可用的命令：%s", strings.Join(Usage(), ", "))
 	}
@@ -123,7 +126,7 @@ func ParseCommand(line string) (Command, error) {
 		}
 		return Command{do, neededCapability(words), slices.Contains([]string{"help", "plan", "find", "speed", "wait", "wait-failover", "wait-ready", "wait-recovered"}, v.name)}, nil
 	}
-	rule, err := netfault.ParseRule(line)
+	rule, err := netfault.ParseRule(strings.TrimSuffix(line, backgroundMark))
 	if errors.Is(err, netfault.ErrUnknownKind) {
 		return Command{}, say.Errorf("unknown lab command %q; try %s", "未知的 @lab 命令 %q；可用的命令：%s", words[0], strings.Join(commandNames(), ", "))
 	}
@@ -150,19 +153,21 @@ func (l *Lab) Do(ctx context.Context, line string) error {
 	return err
 }
 
-// Exec is like Do, but also returns the answer: "OK" from most commands, a plan from "plan 1".
+// Exec is like Do, but also returns the answer: "OK" from most commands, a plan from "plan 1", the output from one of
+// the [Programs]. A program that fails returns an [ExitError] as well.
+//
+//	out, err := l.Exec(ctx, "echo yes | redis-cli --cluster create node-1 node-2 node-3")
 func (l *Lab) Exec(ctx context.Context, line string) (answer string, err error) {
 	c, err := ParseCommand(line)
 	if err != nil {
 		return "", err
 	}
-	if !c.readOnly {
-		l.Record("", line)
+	if c.readOnly {
+		return c.run(ctx, l)
 	}
+	typed := l.record("", line)
 	answer, err = c.run(ctx, l)
-	if err != nil && ctx.Err() == nil {
-		l.typedLines.remove(line) // a scenario with this line would fail there when played
-	}
+	l.typedLines.finish(ctx, typed, line, err != nil && ctx.Err() == nil)
 	return answer, err
 }
 

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"regexp"
@@ -44,7 +45,7 @@ func (l *Lab) clusterService(end string) (seeds []string, dial dialFunc) {
 	}
 }
 
-var addrPlaceholder = regexp.MustCompile(`\{(host|port):([^{}\s]+)\}`)
+var addrPlaceholder = regexp.MustCompile(`\{(host|port|id):([^{}\s]+)\}`)
 
 // withAddresses replaces {host:node-2} and {port:node-2} by the parts of that node's present address.
 func (l *Lab) withAddresses(text string) string {
@@ -53,6 +54,8 @@ func (l *Lab) withAddresses(text string) string {
 		switch n := l.Node(m[2]); {
 		case n == nil: // a hash tag
 			return found
+		case m[1] == "id":
+			return cmp.Or(n.ClusterID(), found)
 		case m[1] == "host":
 			return n.Host()
 		default:

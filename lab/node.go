@@ -46,6 +46,8 @@ type Node struct {
 	clusterID      string // its ID in the cluster
 	lastSelfMember Member // what it last said about itself in the cluster
 
+	isSpare atomic.Bool // redis-cli --cluster has left it out of the cluster
+
 	probeLock    chan struct{} // holds one value while cachedProber is in use
 	cachedProber *prober
 }

@@ -58,20 +58,37 @@ func (n *Node) launch(ctx context.Context) error {
 }
 
 func (n *Node) launchLocked(ctx context.Context) error {
-	if n.lab.ctx.Err() != nil {
-		return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, ErrClosed)
-	}
-	if n.lab.Node(n.spec.ID) != n { // the lab would never end it
-		return say.Errorf("node %s: it was removed from the lab", "%s：它已移出实验环境", n.spec.ID)
-	}
-	isNewPod := n.startsInNewPod()
-	n.lab.orchestrator.pods.markUnready(n)
-	if err := n.renewIP(isNewPod); err != nil {
+	isNewPod, err := n.prepareAddress()
+	if err != nil {
 		return err
 	}
 	if err := n.prepareRestart(ctx, isNewPod); err != nil {
 		return err
 	}
+	if err := n.startInstance(ctx, nil); err != nil {
+		if settingErr := n.spec.ExplainRefusal(err, n.Logs()); settingErr != nil {
+			return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, settingErr)
+		}
+		return say.Errorf("node %s: starting: %w%s", "%s：启动失败：%w%s", n.spec.ID, err, logTail(n.Logs()))
+	}
+	return nil
+}
+
+// prepareAddress checks that the node may start, and gives it a new IP if one is due.
+func (n *Node) prepareAddress() (isNewPod bool, err error) {
+	if n.lab.ctx.Err() != nil {
+		return false, say.Errorf("node %s: %w", "%s：%w", n.spec.ID, ErrClosed)
+	}
+	if n.lab.Node(n.spec.ID) != n { // the lab would never end it
+		return false, say.Errorf("node %s: it was removed from the lab", "%s：它已移出实验环境", n.spec.ID)
+	}
+	isNewPod = n.startsInNewPod()
+	n.lab.orchestrator.pods.markUnready(n)
+	return isNewPod, n.renewIP(isNewPod)
+}
+
+// startInstance starts the node from its file and the options, and returns the backend's error. The caller holds lifecycleMu.
+func (n *Node) startInstance(ctx context.Context, options []string) error {
 	ctx, cancel := n.lab.contextUntilClosed(ctx)
 	defer cancel()
 	n.mu.Lock()
@@ -82,14 +99,11 @@ func (n *Node) launchLocked(ctx context.Context) error {
 	age, tried := n.initialAge, n.failoverTimes
 	n.initialAge, n.failoverTimes = 0, nil
 	inst, err := n.lab.backend.Launch(ctx, LaunchSpec{
-		ID: n.spec.ID, Addr: n.Addr(), Dir: n.dir, ConfigFile: n.ConfigFile(), LogFile: n.LogFile(),
+		ID: n.spec.ID, Addr: n.Addr(), Dir: n.dir, ConfigFile: n.ConfigFile(), LogFile: n.LogFile(), Options: n.withLabOptions(options),
 		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.currentPlace().Bus, Fresh: fresh, Age: age, Tried: tried, TLS: n.lab.clientTLS, Observe: n.publishObservation, Answer: n.nextCannedAnswer, Disk: n.diskFault, Resolve: n.resolve, Own: n.lab.commandHandlers.find,
 	})
 	if err != nil {
-		if settingErr := n.spec.ExplainRefusal(err, n.Logs()); settingErr != nil {
-			return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, settingErr)
-		}
-		return say.Errorf("node %s: starting: %w%s", "%s：启动失败：%w%s", n.spec.ID, err, logTail(n.Logs()))
+		return err
 	}
 	n.mu.Lock()
 	n.lastInstance, n.state = inst, StateUp

@@ -132,6 +132,7 @@ func (n *Node) erase() error {
 	}
 	n.mu.Lock()
 	n.launchesAtReset, n.activeDiskFault, n.savedMaxMemory, n.lastSelfMember = n.launchCount, DiskFault{}, "", Member{}
+	n.isSpare.Store(false)
 	n.mu.Unlock()
 	if n.spec.Cluster {
 		n.setClusterID(n.lab.clusterOrSentinelID(n.spec.ID))

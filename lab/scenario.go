@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"context"
 	"fmt"
 	"regexp"
 	"slices"
@@ -26,7 +27,8 @@ import (
 //	expect outage under 10s
 //
 // Lines about single nodes may follow the topology: see [ParseTopology]. Each other line has a time since the lab started and a line as it is typed at the lab. If that begins with @ and a node's ID, the rest is
-// typed at this node, with the present address of node-2 in place of {host:node-2} and {port:node-2}.
+// typed at this node, with the present address of node-2 in place of {host:node-2} and {port:node-2}, and its cluster ID in place of {id:node-2}.
+// A move of slots that ends with & goes on while the next lines are played.
 // A line that begins with expect is an [Expectation]; it needs no time. In a test:
 //
 //	s, err := lab.ParseScenario(text)
@@ -137,6 +139,9 @@ var (
 func (t TypedLine) IsFault() bool {
 	if t.Node != "" {
 		return faultCommandPattern.MatchString(t.Line)
+	}
+	if IsProgramLine(t.Line) {
+		return isFaultyProgram(t.Line)
 	}
 	return !harmlessLinePattern.MatchString(t.Line)
 }
@@ -293,6 +298,8 @@ func (s *Scenario) parseLine(line string) error {
 	node, line := textfile.CutWord(rest)
 	if line = textfile.CutDataComment(textfile.Command(line)); line != "" && strings.HasPrefix(node, "@") {
 		typed.Node, typed.Line = node[1:], line
+	} else if IsProgramLine(plain) { // it may have data
+		typed.Line = strings.TrimSpace(rest)
 	}
 	s.Lines = append(s.Lines, typed)
 	if typed.isExpectation() {
@@ -346,21 +353,47 @@ type typedLineLog struct {
 }
 
 // Record adds a command that somebody sent to a node to [Lab.Scenario]. Do and Exec record their commands themselves.
+// In commands that name other nodes, placeholders take the place of ports and IDs.
 func (l *Lab) Record(node, line string) {
-	l.typedLines.mu.Lock()
-	defer l.typedLines.mu.Unlock()
-	l.typedLines.lines = append(l.typedLines.lines, TypedLine{l.Clock().Now().Sub(l.typedLines.labStartedAt), node, line})
+	if node != "" && namesNodesPattern.MatchString(line) {
+		line = l.withPlaceholders(line)
+	}
+	l.record(node, line)
 }
 
-// remove removes the record of a line that was typed at the lab, the latest one if there are several.
-func (t *typedLineLog) remove(line string) {
+var namesNodesPattern = regexp.MustCompile(`(?i)^(replicaof|slaveof|failover|migrate|cluster|sentinel) `)
+
+func (l *Lab) record(node, line string) TypedLine {
+	l.typedLines.mu.Lock()
+	defer l.typedLines.mu.Unlock()
+	typed := TypedLine{l.sinceStart(), node, line}
+	l.typedLines.lines = append(l.typedLines.lines, typed)
+	return typed
+}
+
+// backgroundMark ends a line for the lab that a scenario doesn't wait for.
+const backgroundMark = " &"
+
+// movesSlotsPattern matches the lines that take long and leave a part of their work behind when a fault ends them.
+var movesSlotsPattern = regexp.MustCompile(`^reshard |redis-cli .*--cluster `)
+
+// finish gives the record of a command that has ended its final text. It removes a command without a text, and one that failed, since a
+// scenario would fail there. But a move during which a person did something else stays, and is played in the background.
+func (t *typedLineLog) finish(ctx context.Context, typed TypedLine, text string, failed bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for i, typed := range slices.Backward(t.lines) {
-		if typed.Node == "" && typed.Line == line {
+	for i, line := range slices.Backward(t.lines) {
+		switch {
+		case line != typed:
+			continue
+		case i < len(t.lines)-1 && ctx.Value(terminalKey{}) != nil && movesSlotsPattern.MatchString(text):
+			t.lines[i].Line = strings.TrimSuffix(text, backgroundMark) + backgroundMark
+		case failed || text == "":
 			t.lines = slices.Delete(t.lines, i, i+1)
-			return
+		default:
+			t.lines[i].Line = text
 		}
+		return
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -163,6 +164,10 @@ func (s Scenario) PlayLines(ctx context.Context, l *Lab, judge func(Expectation)
 	if err := s.startLoads(l); err != nil {
 		return err
 	}
+	var background sync.WaitGroup
+	defer background.Wait()
+	backgroundCtx, cancel := context.WithCancel(WithTerminal(ctx, Terminal{}))
+	defer cancel()
 	typists := scenarioConns{}
 	var malformedErr error
 	delay := s.startDelay(l.sinceStart())
@@ -178,6 +183,12 @@ func (s Scenario) PlayLines(ctx context.Context, l *Lab, judge func(Expectation)
 		switch {
 		case t.isExpectation():
 			judge(Expectation{Line: t.Line, At: t.At})
+		case t.Node == "" && strings.HasSuffix(t.Line, backgroundMark) && movesSlotsPattern.MatchString(t.Line):
+			background.Go(func() {
+				if err := l.Do(backgroundCtx, t.Line); err != nil {
+					l.noteRefusal(Refusal{TypedLine: t, Number: s.lineNumber(i), Reply: err.Error()})
+				}
+			})
 		case t.Node == "":
 			err = l.Do(ctx, t.Line)
 		default:

@@ -47,7 +47,7 @@ func (l *Lab) readyPredicates(v View) []Predicate {
 			watches[s.ID] = append(watches[s.ID], w.Name)
 		}
 	}
-	return append(ignorePriorities(v, hasPriorityZero).Readiness(watches), l.rolloutPredicates()...)
+	return append(ignorePriorities(l.withoutSpares(v), hasPriorityZero).Readiness(watches), l.rolloutPredicates()...)
 }
 
 // ignorePriorities returns a view in which a master's replicas count as promotable if each has priority 0 on purpose, and no other fault.

@@ -29,7 +29,7 @@ func (r *Run) firstPendingLabCommand(lines []Cmd) string {
 		return ""
 	}
 	for _, c := range lines {
-		words := strings.Fields(c.Line)
+		words := strings.Fields(r.Lab.Equivalent(r.Expand(c.Line)))
 		if c.Node != LabNode || len(words) == 0 || eventsByLabCommand()[words[0]] == nil {
 			continue
 		}

@@ -2,10 +2,14 @@ package kit
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"os"
+	"strings"
 	"time"
 
 	"redislab/exercises/kit/wire"
+	"redislab/lab"
 	"redislab/lab/say"
 	"redislab/node/resp"
 )
@@ -42,7 +46,7 @@ func (r *Run) Type(ctx context.Context, cmds ...Cmd) ([]Typed, error) {
 
 func (r *Run) typeCommand(ctx context.Context, c Cmd) (string, error) {
 	if c.Node == LabNode {
-		return r.Lab.Exec(ctx, c.Line)
+		return r.typeAtLab(ctx, c.Line)
 	}
 	args, err := SplitLine(c.Line)
 	if err != nil {
@@ -61,6 +65,39 @@ func (r *Run) typeCommand(ctx context.Context, c Cmd) (string, error) {
 		return err.Error(), nil
 	}
 	return v.String(), nil
+}
+
+// typeAtLab runs a line for the lab. A program's failure is a result, and so is a node that doesn't answer redis-cli.
+func (r *Run) typeAtLab(ctx context.Context, line string) (string, error) {
+	limited, cancel := ctx, func() {}
+	if strings.Contains(line, "redis-cli ") && !strings.Contains(line, " --") { // modes such as --cluster may take long
+		limited, cancel = context.WithTimeout(ctx, typingTimeout)
+	}
+	defer cancel()
+	out, err := r.Lab.Exec(limited, line)
+	switch {
+	case errors.As(err, new(*lab.ExitError)):
+		return out, nil
+	case err != nil && limited.Err() != nil && ctx.Err() == nil:
+		return strings.TrimSpace(out + "\n" + os.ErrDeadlineExceeded.Error()), nil
+	}
+	return out, err
+}
+
+// Input returns what a learner types for the command at any prompt: "@node-2 GET k", "@lab heal" or "redis-server node-1/redis.conf".
+func (c Cmd) Input() string {
+	if c.Node == LabNode && lab.IsProgramLine(c.Line) {
+		return c.Line
+	}
+	return "@" + c.Node + " " + c.Line
+}
+
+// Echo returns the command after its prompt: "node-2> GET k" or "$ redis-server node-1/redis.conf".
+func (c Cmd) Echo() string {
+	if c.Input() == c.Line {
+		return "$ " + c.Line
+	}
+	return c.Node + "> " + c.Line
 }
 
 // typingTimeout bounds one typed line, so that a paused node gives a result too.

@@ -88,6 +88,9 @@ type LaunchSpec struct {
 	Resolve func(host string) (ip string, takes time.Duration, err error)
 	// Own returns what runs a command that the node does not know, or nil; also for backends with Capabilities.Answers.
 	Own func(command string) func(words []string) any
+
+	// Options follow ConfigFile on the server's command line: "--appendonly", "yes".
+	Options []string
 }
 
 // Instance is a running node.

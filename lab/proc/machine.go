@@ -39,11 +39,12 @@ func sentinelProgramName(program string) string {
 
 // CommandLine returns the name under which a node's program is started, followed by its arguments.
 func CommandLine(program string, spec lab.LaunchSpec) []string {
+	args := append([]string{program, spec.ConfigFile}, spec.Options...)
 	switch {
 	case spec.Role == lab.SentinelRole && spec.ByName:
-		return []string{sentinelProgramName(program), spec.ConfigFile}
+		args[0] = sentinelProgramName(program)
 	case spec.Role == lab.SentinelRole:
-		return []string{program, spec.ConfigFile, "--sentinel"}
+		args = append(args, "--sentinel")
 	}
-	return []string{program, spec.ConfigFile}
+	return args
 }

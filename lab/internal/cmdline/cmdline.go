@@ -1,0 +1,185 @@
+// Package cmdline parses the command lines that people paste from a terminal or a tutorial. It is not a shell, and runs nothing.
+//
+//	calls, err := cmdline.Parse("$ ./redis-cli -p 7001 cluster nodes | grep myself  # its ID")
+package cmdline
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"redislab/lab/say"
+)
+
+// Call is one run of a program. An echo or printf on its own becomes a cat without files.
+type Call struct {
+	Program  string // without its directory
+	Args     []string
+	Input    string // from an echo or printf before it
+	Filters  []Grep
+	Redirect string // ">", ">>" or ""
+	File     string // after Redirect
+}
+
+// Programs lists the programs that a line may start with.
+func Programs() []string {
+	return []string{"redis-cli", "redis-server", "redis-sentinel", "redis-check-aof", "redis-check-rdb", "cat", "ls", "echo", "printf"}
+}
+
+const maxLoopRuns = 100
+
+var (
+	promptPattern = regexp.MustCompile(`^\s*(?:(?:[\w.-]+@[\w.-]+:[^\s$#]*|\[[\w.-]+@[^\]]*\])[$#]\s*|[$#%]\s+)?`)
+	startPattern  = regexp.MustCompile(`^(\S*/\S+|redis-\S+|cat|ls|printf|for|sudo|cd|cp|mv|rm|mkdir|vim?|nano|ps|netstat|grep|tail|(ba)?sh)(\s|$)`)
+	loopPattern   = regexp.MustCompile(`^for\s+(\w+)\s+in\s+\{(\d{1,5})\.\.(\d{1,5})\}\s*;\s*do\s+(.*?)[;&]\s*done\s*(#.*)?$`)
+	partPattern   = regexp.MustCompile(`'[^']*'|"(?:\\.|[^"\\$\x60])*"|\\.|[^\s\pZ'"\\|&;<>()$\x60]+`)
+	tokenPattern  = regexp.MustCompile(`#.*|(?:` + partPattern.String() + `)+|>>|&&|\|\||[^\s\pZ]`)
+	plainPattern  = regexp.MustCompile(`^[\w./:,=@{}+-]+$`)
+)
+
+// Is reports whether a line is meant for a shell. An echo without a pipe or a file is Redis's ECHO.
+func Is(line string) bool {
+	prompt := promptPattern.FindString(line)
+	if line = line[len(prompt):]; strings.HasPrefix(line, "echo ") {
+		return slices.ContainsFunc(tokenPattern.FindAllString(line, -1), func(t string) bool { return t == "|" || t[0] == '>' })
+	}
+	return startPattern.MatchString(line) || strings.Contains(prompt, "$")
+}
+
+// Parse returns the calls of a line: one, or one for each round of a for loop.
+func Parse(line string) (calls []Call, err error) {
+	line = strings.TrimSpace(promptPattern.ReplaceAllString(line, ""))
+	loop := loopPattern.FindStringSubmatch(line)
+	if loop == nil {
+		c, err := parseCall(line)
+		return []Call{c}, err
+	}
+	first, _ := strconv.Atoi(loop[2]) // the pattern takes only digits
+	last, _ := strconv.Atoi(loop[3])
+	if last < first || last-first >= maxLoopRuns {
+		return nil, say.Errorf("a loop must count upwards, at most %d times", "循环必须从小到大，最多 %d 次", maxLoopRuns)
+	}
+	variable := regexp.MustCompile(`\$(\{` + loop[1] + `\}|` + loop[1] + `\b)`)
+	for i := first; i <= last; i++ {
+		c, err := parseCall(variable.ReplaceAllString(loop[4], strconv.Itoa(i)))
+		if err != nil {
+			return nil, err
+		}
+		calls = append(calls, c)
+	}
+	return calls, nil
+}
+
+func errNotAShell(what string) error {
+	return say.Errorf("this is not a shell, so %q doesn't work here. Type one of %s; you can add | grep WORD",
+		"这里不是 shell，不支持 %q。可以输入 %s，后面可加 | grep WORD", what, strings.Join(Programs(), ", "))
+}
+
+func parseCall(line string) (c Call, err error) {
+	tokens := slices.DeleteFunc(tokenPattern.FindAllString(line, -1), func(t string) bool { return t[0] == '#' })
+	if n := len(tokens); n > 1 && tokens[n-1] == "&" {
+		tokens = tokens[:n-1]
+	}
+	if n := len(tokens); n > 2 && tokens[n-2][0] == '>' {
+		c.Redirect, c.File, tokens = tokens[n-2], unquote(tokens[n-1]), tokens[:n-2]
+	}
+	stages, err := splitPipeline(tokens)
+	if err != nil {
+		return c, err
+	}
+	if first := stages[0]; first[0] == "echo" || first[0] == "printf" {
+		if c.Input, err = printed(first); err != nil {
+			return c, err
+		}
+		if stages = stages[1:]; len(stages) == 0 {
+			c.Program = "cat"
+			return c, nil
+		}
+	}
+	c.Program, c.Args = path.Base(stages[0][0]), stages[0][1:]
+	if !slices.Contains(Programs(), c.Program) || c.Program == "echo" || c.Program == "printf" {
+		return c, errNotAShell(stages[0][0])
+	}
+	if c.Redirect != "" {
+		return c, errNotAShell(c.Program + " " + c.Redirect)
+	}
+	for _, words := range stages[1:] {
+		g, err := parseGrep(words)
+		if err != nil {
+			return c, err
+		}
+		c.Filters = append(c.Filters, g)
+	}
+	return c, nil
+}
+
+// splitPipeline returns the words of each command. None of the commands is empty.
+func splitPipeline(tokens []string) (stages [][]string, err error) {
+	var words []string
+	for _, t := range append(tokens, "|") {
+		switch {
+		case t == "|" && words != nil:
+			stages, words = append(stages, words), nil
+		case t == `"` || t == "'":
+			return nil, say.Errorf("close each quote, and put $ and ` in single quotes", "引号要成对，$ 和 ` 要放在单引号里")
+		case !partPattern.MatchString(t):
+			return nil, errNotAShell(t)
+		default:
+			words = append(words, unquote(t))
+		}
+	}
+	return stages, nil
+}
+
+func unquote(word string) string {
+	return partPattern.ReplaceAllStringFunc(word, func(part string) string {
+		switch part[0] {
+		case '\'':
+			return part[1 : len(part)-1]
+		case '"':
+			return strings.NewReplacer(`\"`, `"`, `\\`, `\`, `\$`, "$", "\\`", "`").Replace(part[1 : len(part)-1])
+		}
+		return strings.TrimPrefix(part, `\`)
+	})
+}
+
+// printed returns the output of an echo or printf.
+func printed(words []string) (string, error) {
+	escapes := strings.NewReplacer(`\n`, "\n", `\r`, "\r", `\t`, "\t", `\\`, `\`)
+	switch args := words[1:]; {
+	case words[0] == "printf" && (len(args) != 1 || strings.Contains(strings.ReplaceAll(args[0], "%%", ""), "%")):
+		return "", say.Errorf(`printf takes one text here: printf 'all\nyes\n'`, `这里的 printf 只接受一段文本：printf 'all\nyes\n'`)
+	case words[0] == "printf":
+		return escapes.Replace(strings.ReplaceAll(args[0], "%%", "%")), nil
+	case len(args) > 0 && args[0] == "-e":
+		return escapes.Replace(strings.Join(args[1:], " ")) + "\n", nil
+	case len(args) > 0 && args[0] == "-n":
+		return strings.Join(args[1:], " "), nil
+	}
+	return strings.Join(words[1:], " ") + "\n", nil
+}
+
+// String returns a line that has the same effect as the call. It leaves out the filters.
+func (c Call) String() string {
+	line := c.Program
+	for _, a := range c.Args {
+		line += " " + quote(a)
+	}
+	input := "printf " + quote(strings.NewReplacer("\n", `\n`, "\r", `\r`, `\`, `\\`, "%", "%%").Replace(c.Input))
+	switch {
+	case c.Redirect != "":
+		return input + " " + c.Redirect + " " + quote(c.File)
+	case c.Input != "":
+		return input + " | " + line
+	}
+	return line
+}
+
+func quote(word string) string {
+	if plainPattern.MatchString(word) {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}

@@ -1,0 +1,90 @@
+package lab
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"redislab/lab/internal/cmdline"
+	"redislab/node/cli"
+)
+
+// Programs lists the programs that [Lab.Exec] runs.
+func Programs() []string { return cmdline.Programs() }
+
+// Completions returns candidates for the last word of a program line that is typed at a node: options, addresses, IDs or files.
+// The caller picks those that begin with the word.
+func (l *Lab) Completions(node, line string) (found []string) {
+	words := strings.Split(line, " ")
+	before, word := words[:len(words)-1], words[len(words)-1]
+	previous, isCLI := strings.Join(lastN(before, 1), ""), strings.Contains(line, "redis-cli ")
+	switch isOption := strings.HasPrefix(word, "-"); {
+	case previous == "--cluster":
+		return strings.Fields("create check info fix reshard rebalance add-node del-node call help")
+	case isOption && isCLI:
+		var help strings.Builder
+		cli.Run(l.ctx, []string{"--help"}, cli.Env{Stdout: &help})
+		cli.Run(l.ctx, []string{"--cluster", "help"}, cli.Env{Stdout: &help, Stderr: &help})
+		return regexp.MustCompile(`\B--?\w[\w-]*`).FindAllString(help.String(), -1)
+	case isOption && path.Base(previous) == "redis-check-aof":
+		return []string{"--fix", "--truncate-to-timestamp"}
+	case isOption:
+		return strings.Fields("--sentinel --port --replicaof --appendonly --save --maxmemory --cluster-enabled --loglevel")
+	}
+	for _, n := range l.Nodes() {
+		switch dir, _ := path.Split(word); {
+		case !isCLI:
+			if found = append(found, n.ID()+"/"); n.ID() == node || node == "" && len(found) == 1 {
+				names, _ := (&programRun{lab: l, home: n}).listFolder(dir) // a wrong folder has no candidates
+				for _, name := range names {
+					found = append(found, dir+name)
+				}
+			}
+		case word != "" && strings.HasPrefix(n.ID(), word):
+			found = append(found, n.ID())
+		case takesClusterID(before):
+			found = append(found, n.ClusterID())
+		case previous == "-p":
+			found = append(found, strconv.Itoa(n.Port()))
+		case previous == "-h":
+			found = append(found, n.Host())
+		case slices.Contains(before, "--cluster"):
+			found = append(found, n.Addr())
+		}
+	}
+	return found
+}
+
+// Equivalent returns the lab's own command for what a program line does to nodes: "restart node-1" for "redis-server node-1/redis.conf",
+// and "stop node-1" for "redis-cli -p node-1 shutdown". It is "" for other program lines. Any other line is returned as it is.
+func (l *Lab) Equivalent(line string) string {
+	calls, err := cmdline.Parse(line)
+	if !cmdline.Is(line) || err != nil || len(l.Nodes()) == 0 {
+		return line
+	}
+	verb, names := "", ""
+	for _, c := range calls {
+		p := &programRun{Call: c, lab: l, home: l.Nodes()[0]}
+		for _, arg := range c.Args {
+			if n, err := p.configOwner(arg); err == nil && (c.Program == "redis-server" || c.Program == "redis-sentinel") {
+				verb, names = "restart", names+" "+n.ID()
+			} else if c.Program == "redis-cli" && strings.EqualFold(arg, "shutdown") {
+				verb, names = "stop", names+" "+p.defaultServer().ID()
+			}
+		}
+	}
+	return verb + names
+}
+
+// isFaultyProgram reports whether a program line moves slots, removes a node or sends a command that disturbs one.
+func isFaultyProgram(line string) bool {
+	calls, _ := cmdline.Parse(line) // a line that is wrong does nothing
+	return slices.ContainsFunc(calls, func(c cmdline.Call) bool {
+		return c.Program == "redis-cli" && (slices.Contains([]string{"reshard", "rebalance", "del-node"}, optionValue(c.Args, "--cluster")) ||
+			faultCommandPattern.MatchString(leadingOptionsPattern.ReplaceAllString(strings.Join(c.Args, " "), "")))
+	})
+}
+
+var leadingOptionsPattern = regexp.MustCompile(`^((-[hpanu]|--user|--pass|--cluster call) \S+ |-\S+ )*`)

@@ -1,0 +1,110 @@
+package lab_test
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"redislab/lab"
+	"redislab/lab/inproc"
+)
+
+// execAll runs pairs of a line and a part of its output. For a failure, the output is followed by "status N" or "refused: " and the error.
+func execAll(t *testing.T, l *lab.Lab, pairs ...string) {
+	t.Helper()
+	for i := 0; i < len(pairs); i += 2 {
+		got, err := l.Exec(t.Context(), pairs[i])
+		if exit := new(lab.ExitError); errors.As(err, &exit) {
+			got += fmt.Sprint(" status ", exit.Status)
+		} else if err != nil {
+			got += "refused: " + err.Error()
+		}
+		want := pairs[i+1]
+		if !strings.Contains(got, want) || err != nil && !strings.Contains(want, "status ") && !strings.Contains(want, "refused: ") {
+			t.Fatalf("%s: got %q, want %q", pairs[i], got, want)
+		}
+	}
+}
+
+func startAndRepair(t *testing.T, l *lab.Lab) {
+	const aof = "node-1/appendonlydir/appendonly.aof"
+	execAll(t, l,
+		"redis-server redis.conf", "(TCP), aborting. status 1",
+		"stop node-1 node-2 sentinel-1", "OK",
+		"redis-server redis.conf --port 1", `refused: in this lab, node-1 needs "port`,
+		"redis-server redis.conf --prot 1", "status 1",
+		"me@box:~/a$ ./redis-server node-1/redis.conf --appendonly yes --daemonize yes &", "Ready to accept",
+		"redis-server sentinel-1/sentinel.conf", "refused: sentinel-1 can't run in this mode",
+		"redis-server sentinel-1/sentinel.conf --sentinel", "+monitor",
+		"stop sentinel-1", "OK",
+		"redis-sentinel sentinel-1/sentinel.conf", "+monitor",
+		"echo port {port:node-2} > node-2/redis.conf", "",
+		`echo "replicaof 127.0.0.1 {port:node-1}" >> node-2/redis.conf`, "",
+		"redis-server /etc/redis-{port:node-2}.conf", "Ready to accept",
+		"# redis-cli -p node-2 info | grep -i ROLE:  #角色", "role:slave",
+		"redis-cli ping | grep -v PONG", "status 1",
+		`for i in {1..2};do redis-cli set k$i "a | ${i}";done`, "OK\nOK",
+		"redis-cli get k2", `"a | 2"`,
+		"redis-cli save", "OK",
+		"redis-check-rdb dump.rdb", "Checking RDB file node-1/dump.rdb",
+		"ls node-1", "appendonlydir/\ndump.rdb",
+		"kill node-2 node-1", "OK")
+	if err := os.WriteFile(filepath.Join(l.Dir(), aof+".1.incr.aof"), []byte("*1\r\n$4\r\nPING\r\n*oops"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	execAll(t, l,
+		"redis-check-aof --fix "+aof+".manifest", "Aborting... status 1",
+		"echo y | redis-check-aof --fix "+aof+".manifest", "[y/N]: y\nSuccessfully truncated",
+		"echo prot 1 >> redis.conf", "")
+	if out, _ := l.Exec(t.Context(), "redis-server redis.conf"); !strings.Contains(out, ">>> 'prot 1'\nBad directive") {
+		t.Errorf("a start with a typo printed %q, want Redis's complaint", out)
+	}
+}
+
+func TestProgramsStartAndRepairNodes(t *testing.T) {
+	inproc.Simulate(t, lab.Sentinel(1, 1), startAndRepair)
+}
+
+func TestProgramsRefuseShellSyntax(t *testing.T) {
+	for _, line := range []string{"redis-cli ping; ls", "redis-cli ping && ls", "redis-cli get $(ls)", "redis-cli get `ls`", `redis-cli get "$A"`,
+		"redis-cli ping | wc", "redis-cli ping > f", "redis-cli < f", "redis-cli ping |", "$ ", "$ make", "cd x", "redis-cli get 'k", "echo a | echo",
+		"ls | grep", "ls | grep -c a", "for i in {1..999};do ls;done", "printf %s a | redis-cli", "echo >"} {
+		if _, err := lab.ParseCommand(line); err == nil || !lab.IsProgramLine(line) {
+			t.Errorf("%s: got %v, want a refusal", line, err)
+		}
+	}
+}
+
+func TestProgramsReplayOnOtherPorts(t *testing.T) {
+	var text string
+	topology := lab.Cluster(4, 0).Unassembled()
+	inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
+		first, last := l.MustNode("node-1"), l.MustNode("node-4")
+		config, _ := os.ReadFile(last.ConfigFile())
+		if err := last.SaveConfig(string(config) + "# it's 100%，\\n\nhz 17\n"); err != nil {
+			t.Fatal(err)
+		}
+		execAll(t, l, "restart node-4", "OK", "echo yes | redis-cli --cluster create "+first.Addr()+" node-2 node-3", "All 16384",
+			"wait-ready 30s", "OK", "redis-cli -p node-4 cluster meet 127.0.0.1 "+strconv.Itoa(first.Port()), "OK", "wait 20s", "OK")
+		execAll(t, l, "redis-cli -p node-4 cluster replicate "+first.ClusterID(), "OK")
+		s := l.Scenario()
+		s.Name = "cluster:4,0"
+		if text = s.String(); strings.Contains(text, first.ClusterID()) || !strings.Contains(text, "create node-1 node-2") {
+			t.Errorf("want names in the scenario:\n%s", text)
+		}
+	})
+	for i := range topology.Nodes {
+		topology.Nodes[i].Port = 9101 + i
+	}
+	inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
+		s, err := lab.ParseScenario(text)
+		if err = errors.Join(err, s.Play(t.Context(), l)); err != nil {
+			t.Fatal(err, text)
+		}
+		execAll(t, l, "wait-ready", "OK", "redis-cli -p 9104 role", "9101", "cat node-4/redis.conf", "# it's 100%，\\n\nhz 17")
+	})
+}
