@@ -46,7 +46,7 @@ func (l *Lab) poolSize() int {
 // it returns a new client, made from ClientOptions as opts change them. The lab closes both.
 func (n *Node) Client(opts ...func(*redis.Options)) *redis.Client {
 	if len(opts) > 0 {
-		return closeWithLab(n.lab, redis.NewClient(withOptions(n.ClientOptions(ClientEnd), opts)))
+		return closeWithLab(n.lab, n.lab.withCallHook(redis.NewClient(withOptions(n.ClientOptions(ClientEnd), opts))))
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -55,7 +55,7 @@ func (n *Node) Client(opts ...func(*redis.Options)) *redis.Client {
 		if n.spec.Cluster { // MoveSlots may use a connection for each open slot
 			o.PoolSize = cmp.Or(o.PoolSize, max(maxOpenSlots, 10*runtime.GOMAXPROCS(0)))
 		}
-		n.client = closeWithLab(n.lab, redis.NewClient(o))
+		n.client = closeWithLab(n.lab, n.lab.withCallHook(redis.NewClient(o)))
 	}
 	return n.client
 }
@@ -100,7 +100,9 @@ func (n *Node) Role(ctx context.Context) (Role, error) {
 
 // SentinelClient returns a new go-redis client of a sentinel. The lab closes it.
 func (n *Node) SentinelClient() *redis.SentinelClient {
-	return closeWithLab(n.lab, redis.NewSentinelClient(n.ClientOptions(ClientEnd)))
+	c := redis.NewSentinelClient(n.ClientOptions(ClientEnd))
+	c.AddHook(callHook{n.lab, n.Addr()})
+	return closeWithLab(n.lab, c)
 }
 
 // SentinelAddrs returns the addresses of the sentinels that are running, for the configuration of a program.

@@ -85,7 +85,7 @@ func (l *Lab) NamedClient(name string, n *Node, opts ...func(*redis.Options)) *r
 func (o *Observer) Client(n *Node, opts ...func(*redis.Options)) *redis.Client {
 	c := redis.NewClient(withOptions(n.ClientOptions(o.clientName), opts))
 	c.AddHook(o)
-	return closeWithLab(n.lab, c)
+	return closeWithLab(n.lab, n.lab.withCallHook(c))
 }
 
 // Seen returns what the observer has recorded so far.
@@ -321,7 +321,7 @@ func (o *Observer) FailoverClient(master string, opts ...func(*redis.FailoverOpt
 		o.recordDial(addr, err)
 		return c, err
 	}
-	return o.lab.newFailoverClient(fo, failoverHook{o})
+	return o.lab.withCallHook(o.lab.newFailoverClient(fo, failoverHook{o}))
 }
 
 // failoverHook is an Observer that records no dials: when go-redis calls the hook, it doesn't know yet where it will connect to.
@@ -340,7 +340,7 @@ func (l *Lab) ClusterClient(opts ...func(*redis.ClusterOptions)) *redis.ClusterC
 func (o *Observer) ClusterClient(opts ...func(*redis.ClusterOptions)) *redis.ClusterClient {
 	c := redis.NewClusterClient(withOptions(o.lab.ClusterOptions(o.clientName), opts))
 	c.OnNewNode(func(node *redis.Client) {
-		node.AddHook(resultHook{o, func(cmd redis.Cmder, sent time.Time, err error) {
+		o.lab.withCallHook(node).AddHook(resultHook{o, func(cmd redis.Cmder, sent time.Time, err error) {
 			o.recordSent(cmd, sent, err)
 			if err == nil {
 				return

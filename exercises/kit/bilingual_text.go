@@ -19,7 +19,7 @@ func T(en, zh string) Text { return Text{En: en, Zh: zh} }
 
 // Say formats a text in the learner's language, like fmt.Sprintf. The Chinese text may take the arguments in another order: %[2]s.
 func (r *Run) Say(en, zh string, args ...any) string {
-	return say.Sprintf(r.Lang, en, zh, args...)
+	return r.In(say.Textf(en, zh, args...))
 }
 
 // Errorf returns an error in both languages, like fmt.Errorf. The learner reads it in one of them.

@@ -1,6 +1,9 @@
 package kit
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // ProgressKind says what a Progress reports.
 type ProgressKind string
@@ -30,6 +33,15 @@ type Progress struct {
 	Outcome *Outcome // Answered
 	Measure *Measure // Measured
 	Err     error
+	Trace   *Trace `json:"-"` // Awaiting: the latest attempt
+}
+
+// SeenIn returns Seen in a language.
+func (p Progress) SeenIn(l Lang) string {
+	if p.Trace == nil {
+		return p.Seen
+	}
+	return p.Trace.Seen.In(l)
 }
 
 // Result is the result of one check.
@@ -39,7 +51,11 @@ type Result struct {
 	OK            bool
 	Awaited, Seen string
 	Took          time.Duration // of the lab's clock
+	Trace         Trace         `json:"-"`
 }
+
+// SeenIn returns Seen in a language.
+func (r Result) SeenIn(l Lang) string { return cmp.Or(r.Trace.Seen.In(l), r.Seen) }
 
 // AllOK reports whether every check held.
 func AllOK(rs []Result) bool {

@@ -1,12 +1,16 @@
 package kit
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
+
+	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/kit/wire"
 	"redislab/lab"
@@ -25,6 +29,7 @@ type Run struct {
 	ctx              context.Context                  // ends when the lesson is left; background work uses it
 	cancel           context.CancelFunc
 	background       sync.WaitGroup
+	tracer           atomic.Pointer[tracer] // of the running check; nil between checks
 
 	mu             sync.Mutex
 	currentStep    string
@@ -175,6 +180,7 @@ func (r *Run) Wire(ctx context.Context, id string) (*wire.Conn, error) {
 
 // WireAddr opens a raw connection to an address on the lab's network.
 func (r *Run) WireAddr(ctx context.Context, addr string) (*wire.Conn, error) {
+	r.tracer.Load().addSource(FromWire)
 	return wire.Dial(ctx, r.dial, addr)
 }
 
@@ -189,7 +195,15 @@ func (r *Run) Ask(ctx context.Context, id string, args ...string) (resp.Value, e
 		return resp.Value{}, err
 	}
 	defer func() { _ = c.Close() }()
-	return c.Do(args...)
+	reply, err := c.Do(args...)
+	words := make([]any, len(args))
+	for i, a := range args {
+		words[i] = a
+	}
+	cmd := redis.NewCmd(ctx, words...)
+	cmd.SetVal(reply.Raw())
+	r.tracer.Load().addCall(Call{Node: id, Cmd: cmd, Err: cmp.Or(err, reply.Err()), Raw: true})
+	return reply, err
 }
 
 // Measure records a measured value and shows it to the learner under a name in each language.

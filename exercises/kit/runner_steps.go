@@ -4,8 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"redislab/lab/say"
 	"time"
+
+	"redislab/lab/say"
 )
 
 // RunDo enters the current step: it runs the lab's part and stores the baselines that the checks compare with.
@@ -75,7 +76,8 @@ func (r *Runner) Check(ctx context.Context) []Result {
 		return c.timeout()
 	}, func(res *Result) {
 		if !res.OK && !failed && undone != "" {
-			res.Seen = run.Say("not done yet: @lab %s", "尚未执行：@lab %s", undone)
+			res.Trace.Seen = say.Textf("not done yet: @lab %s", "尚未执行：@lab %s", undone)
+			res.Seen = res.Trace.Seen.In(r.lang)
 		}
 		failed = failed || !res.OK
 	})
@@ -93,18 +95,19 @@ func (r *Runner) Glance(ctx context.Context) []Result {
 func (r *Runner) runChecks(ctx context.Context, within func(Check) time.Duration, after func(*Result)) []Result {
 	run, step, err := r.requireRunAndStep()
 	if err != nil {
-		return []Result{{Check: "lab", Seen: r.describeFailedCheck("", err)}}
+		return []Result{{Check: "lab", Seen: say.In(r.lang, err)}}
 	}
 	out := make([]Result, 0, len(step.Checks))
 	for _, c := range step.Checks {
 		from := run.Lab.Clock().Now()
-		seen, err := run.awaitCheck(ctx, r.withProgress(c, step.Name, from), within(c))
+		var trace Trace
+		_, err := run.awaitCheck(ctx, r.withProgress(c, step.Name, from, &trace), within(c))
+		if err != nil && ctx.Err() != nil {
+			trace.Seen = say.Textf("%s (%s)", "%s (%s)", trace.Seen, ctx.Err())
+		}
 		res := Result{
 			Step: step.Name, Check: run.Expand(c.Name.In(r.lang)), Items: c.Items, OK: err == nil,
-			Awaited: run.Expand(c.waitingText(r.lang)), Seen: seen, Took: run.Lab.Clock().Now().Sub(from),
-		}
-		if err != nil {
-			res.Seen = r.describeFailedCheck(seen, err)
+			Awaited: run.Expand(c.waitingText(r.lang)), Seen: trace.Seen.In(r.lang), Took: run.Lab.Clock().Now().Sub(from), Trace: trace,
 		}
 		after(&res)
 		r.notifyProgress(Progress{Kind: Checked, Step: step.Name, Result: &res})
@@ -117,29 +120,22 @@ func (r *Runner) runChecks(ctx context.Context, within func(Check) time.Duration
 const progressReportDelay = time.Second
 
 // withProgress returns a copy of c that reports what it sees while it does not hold: first after progressReportDelay, then whenever that changes.
-func (r *Runner) withProgress(c Check, step string, from time.Time) Check {
-	probe, last := c.Probe, ""
+// Each attempt overwrites latest, which has what the check saw.
+func (r *Runner) withProgress(c Check, step string, from time.Time, latest *Trace) Check {
+	plain, last := c, ""
 	c.Probe = func(ctx context.Context, run *Run) (string, error) {
-		seen, err := probe(ctx, run)
+		trace, err := run.traceProbe(ctx, plain)
+		*latest = trace
 		if err == nil || ctx.Err() != nil || run.Lab.Clock().Now().Sub(from) < progressReportDelay {
-			return seen, err
+			return "", err
 		}
-		if now := r.describeFailedCheck(seen, err); now != last {
+		if now := trace.Seen.In(r.lang); now != last {
 			last = now
-			r.notifyProgress(Progress{Kind: Awaiting, Step: step, Seen: now})
+			r.notifyProgress(Progress{Kind: Awaiting, Step: step, Seen: now, Trace: &trace})
 		}
-		return seen, err
+		return "", err
 	}
 	return c
-}
-
-// describeFailedCheck returns what a check saw and why it does not hold.
-func (r *Runner) describeFailedCheck(seen string, err error) string {
-	why := say.In(r.lang, err)
-	if seen == "" {
-		return why
-	}
-	return seen + " (" + why + ")"
 }
 
 // Answer computes the answer to the current step's question from the run. It returns nil if the step asks none.

@@ -44,7 +44,7 @@ func ClusterInfo(node, field, want string) kit.Check {
 
 // Member returns what one node says about another in CLUSTER NODES.
 func Member(ctx context.Context, r *kit.Run, observer, about string) (*lab.Member, error) {
-	for _, n := range r.Lab.View(ctx).Nodes {
+	for _, n := range r.View(ctx).Nodes {
 		if n.ID != observer {
 			continue
 		}
@@ -77,7 +77,7 @@ func HasSlot(node string, slot int) kit.Check {
 	return That(fmt.Sprintf("every node that answers has %s as the master of slot %d", node, slot),
 		fmt.Sprintf("每个在线节点都认为槽 %d 属于 %s", slot, node),
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			all := r.Lab.View(ctx).SlotMap()
+			all := r.View(ctx).SlotMap()
 			i := slices.IndexFunc(all, func(o lab.Owned) bool { return o.First <= slot && slot <= o.Last })
 			if i < 0 {
 				return "", r.Errorf("no node answers", "没有节点响应")

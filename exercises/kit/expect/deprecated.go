@@ -31,4 +31,4 @@ func Quiet(en, zh string, long, short time.Duration, from, never Match) kit.Chec
 // Reason returns the words for a reason that prevents a failover, in the learner's language.
 //
 // Deprecated: Use the reason's Text.
-func Reason(r *kit.Run, reason lab.Reason) string { return reason.Text().In(r.Lang) }
+func Reason(r *kit.Run, reason lab.Reason) string { return r.In(reason.Text()) }

@@ -166,7 +166,7 @@ func Logged(node, part string) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			logs, has := n.Logs(), LogMatcher(n)
+			logs, has := r.Logs(n), LogMatcher(n)
 			for i := len(logs) - 1; i >= 0; i-- {
 				if has(logs[i], part) {
 					return logs[i], nil

@@ -34,7 +34,7 @@ func MarkTurns(steps []kit.Step) {
 		first := &step.Checks[0]
 		own := first.Begin
 		first.Begin = func(ctx context.Context, r *kit.Run) error {
-			if all := r.Lab.Events(); len(all) > 0 {
+			if all := r.Events(); len(all) > 0 {
 				turnStartVal.Set(r, all[len(all)-1].Seq)
 			}
 			if own == nil {
@@ -48,7 +48,7 @@ func MarkTurns(steps []kit.Step) {
 // Events lists the events that match since the learner's turn began.
 func Events(r *kit.Run, m Match) (found []lab.Event) {
 	from := turnStartVal.Or(r, 0)
-	for _, e := range r.Lab.Events() {
+	for _, e := range r.Events() {
 		if e.Seq > from && m(e) {
 			found = append(found, e)
 		}

@@ -1,0 +1,141 @@
+package kit
+
+import (
+	"context"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/lab"
+	"redislab/lab/say"
+)
+
+// Trace is what a check did in the attempt that decided it.
+type Trace struct {
+	Calls   []Call   // in order; of a long series, the first ones and the last
+	Omitted int      // how many calls are missing before the last
+	Sources []Source // what else it read through its Run
+	Seen    Text     // Result.Seen in both languages
+}
+
+// Call is a command that a check sent.
+type Call struct {
+	Node string      // see lab.CallFunc
+	Cmd  redis.Cmder // has the arguments and the reply
+	Err  error
+	Raw  bool // it went over a raw connection, not through go-redis
+}
+
+// Source is something other than a go-redis client that a check reads.
+type Source int
+
+// The sources.
+const (
+	FromEvents Source = iota // Run.Events
+	FromView                 // Run.View
+	FromFiles                // Run.Logs and Run.ReadFile
+	FromWire                 // Run.Wire, Run.WireAddr and Run.Ask
+)
+
+// maxTracedCalls is enough for two calls to each node of a six-node cluster.
+const maxTracedCalls = 12
+
+// tracer records one attempt of a check. A nil tracer records nothing.
+type tracer struct {
+	mu    sync.Mutex
+	trace Trace
+	said  []Text // the texts from which the check may have built what it saw
+}
+
+func (t *tracer) record(change func()) {
+	if t != nil {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		change()
+	}
+}
+
+func (t *tracer) addCall(c Call) {
+	t.record(func() {
+		if len(t.trace.Calls) == maxTracedCalls {
+			t.trace.Calls = t.trace.Calls[:maxTracedCalls-1]
+			t.trace.Omitted++
+		}
+		t.trace.Calls = append(t.trace.Calls, c)
+	})
+}
+
+func (t *tracer) addSource(s Source) {
+	t.record(func() {
+		if !slices.Contains(t.trace.Sources, s) {
+			t.trace.Sources = append(t.trace.Sources, s)
+		}
+	})
+}
+
+// traceProbe runs one attempt of a check.
+func (r *Run) traceProbe(ctx context.Context, c Check) (Trace, error) {
+	t := new(tracer)
+	r.tracer.Store(t)
+	defer r.tracer.Store(nil)
+	ctx = lab.WithCalls(ctx, func(node string, cmd redis.Cmder, err error) { t.addCall(Call{Node: node, Cmd: cmd, Err: err}) })
+	seen, err := c.Probe(ctx, r)
+
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	trace := t.trace
+	t.trace = Trace{} // a goroutine of the check may still report calls
+	for _, lang := range Langs() {
+		text := describeCheck(lang, seen, err)
+		for _, part := range slices.Backward(t.said) { // a later text may contain an earlier one
+			text = strings.Replace(text, part.In(r.Lang), part.In(lang), 1)
+		}
+		setText(&trace.Seen, lang, text)
+	}
+	return trace, err
+}
+
+// describeCheck returns what a check saw and, if it does not hold, why.
+func describeCheck(lang Lang, seen string, err error) string {
+	switch {
+	case err == nil:
+		return seen
+	case seen == "":
+		return say.In(lang, err)
+	}
+	return seen + " (" + say.In(lang, err) + ")"
+}
+
+// In returns a text in the learner's language. If a check reports the text as seen, its Trace has the other language too.
+func (r *Run) In(text Text) string {
+	t := r.tracer.Load()
+	t.record(func() { t.said = append(t.said, text) })
+	return text.In(r.Lang)
+}
+
+// Events returns the lab's events, and notes that in the Trace of the running check.
+func (r *Run) Events() []lab.Event {
+	r.tracer.Load().addSource(FromEvents)
+	return r.Lab.Events()
+}
+
+// View returns the lab's view, and notes that in the Trace of the running check.
+func (r *Run) View(ctx context.Context) lab.View {
+	r.tracer.Load().addSource(FromView)
+	return r.Lab.View(ctx)
+}
+
+// Logs returns the end of a node's log, and notes that in the Trace of the running check.
+func (r *Run) Logs(n *lab.Node) []string {
+	r.tracer.Load().addSource(FromFiles)
+	return n.Logs()
+}
+
+// ReadFile reads a node's file, and notes that in the Trace of the running check.
+func (r *Run) ReadFile(path string) ([]byte, error) {
+	r.tracer.Load().addSource(FromFiles)
+	return os.ReadFile(path)
+}
