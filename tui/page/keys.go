@@ -61,6 +61,8 @@ const (
 	EarlierFailover
 	LaterFailover
 	ShowFindings
+	ShowAssertions
+	SaveTest
 )
 
 // Binding is one line of a key map: keys, how they are shown, and what they do. Label is a function because the
@@ -193,6 +195,7 @@ func LessonKeys() KeyMap {
 		bind(ToggleReplicationView, "d", func(lang i18n.Lang) string { return i18n.ReplicationHelp.In(lang) }, "d"),
 		bind(ToggleEvents, "e", func(lang i18n.Lang) string { return i18n.EventsHelp.In(lang) }, "e"),
 		bind(ToggleProjector, "p", func(lang i18n.Lang) string { return i18n.ProjectorViewLabel.In(lang) }, "p"),
+		bind(ShowAssertions, "a", i18n.AssertionsKeyLabel.In, "a"),
 		bind(SolveStep, "s", func(lang i18n.Lang) string { return i18n.SolveKeyLabel.In(lang) }, "s"),
 		bind(Up, "↑↓", func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }, "up", "k"),
 		bind(Down, "↓", func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }, "down", "j"),
@@ -211,10 +214,12 @@ func LessonKeys() KeyMap {
 func PlaygroundKeys() KeyMap {
 	keep := bind(SaveScenario, "w", func(lang i18n.Lang) string { return i18n.SaveScenarioLabel.In(lang) }, "w")
 	programs := bind(OpenLoadMenu, "u", func(lang i18n.Lang) string { return i18n.ProgramsKeyLabel.In(lang) }, "u")
-	return append(KeyMap{programs, keep, FaultSearchKey()}, slices.DeleteFunc(LessonKeys(), func(b Binding) bool {
-		return slices.Contains([]Action{SolveStep, EarlierStep, LaterStep, ToggleMode}, b.Action)
+	return append(KeyMap{programs, keep, saveTestKey(), FaultSearchKey()}, slices.DeleteFunc(LessonKeys(), func(b Binding) bool {
+		return slices.Contains([]Action{SolveStep, ShowAssertions, EarlierStep, LaterStep, ToggleMode}, b.Action)
 	})...)
 }
+
+func saveTestKey() Binding { return bind(SaveTest, "T", i18n.SaveTestLabel.In, "T") }
 
 // FaultSearchKey is the key that has the lab search for faults, in playgrounds and in the lessons that allow it.
 func FaultSearchKey() Binding {
@@ -233,7 +238,8 @@ func GoalModeKeys() KeyMap {
 
 // DemoKeys are the keys of the demonstration, in which the lab acts.
 func DemoKeys() KeyMap {
-	return slices.DeleteFunc(LessonKeys(), func(b Binding) bool { return b.Action == SolveStep || b.Action == ToggleMode })
+	keys := append(KeyMap{saveTestKey()}, LessonKeys()...)
+	return slices.DeleteFunc(keys, func(b Binding) bool { return b.Action == SolveStep || b.Action == ToggleMode })
 }
 
 // WelcomeKeys are the keys of pages that only offer a choice.

@@ -19,6 +19,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/node/resp"
+	"redislab/tui/internal/savedtest"
 	"redislab/tui/ports"
 )
 
@@ -31,6 +32,7 @@ type Session struct {
 	reg       *Registry
 	closeOnce sync.Once
 	closeErr  error
+	journal   *savedtest.Journal
 
 	startMu sync.Mutex // held while the lab starts
 	ctx     context.Context
@@ -41,8 +43,9 @@ type Session struct {
 type Registry struct {
 	ScenarioDir string // where to keep scenarios; "" means the working directory
 
-	mu       sync.Mutex
-	sessions map[*Session]bool
+	mu          sync.Mutex
+	sessions    map[*Session]bool
+	lastJournal *savedtest.Journal // of the session that started last, to which a playground may go back
 }
 
 // NewRegistry returns a registry without sessions.
@@ -50,7 +53,7 @@ func NewRegistry() *Registry { return &Registry{sessions: map[*Session]bool{}} }
 
 // Open returns a session on a backend. The session owns the backend and closes it.
 func (r *Registry) Open(ex kit.Exercise, b lab.Backend, mode kit.Mode, l kit.Lang, opts ...kit.Option) *Session {
-	s := &Session{Runner: kit.New(ex, b, mode, l, opts...), backend: b, reg: r}
+	s := &Session{Runner: kit.New(ex, b, mode, l, opts...), backend: b, reg: r, journal: new(savedtest.Journal)}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -95,7 +98,16 @@ func (s *Session) Start(ctx context.Context) error {
 	if err := s.ctx.Err(); err != nil {
 		return err
 	}
-	return ports.WithPortAdvice(s.Runner.Start(ctx))
+	if err := s.Runner.Start(ctx); err != nil {
+		return ports.WithPortAdvice(err)
+	}
+	s.reg.mu.Lock()
+	defer s.reg.mu.Unlock()
+	if s.Exercise().From != nil && s.reg.lastJournal != nil {
+		s.journal.Continue(s.reg.lastJournal, s.Lab())
+	}
+	s.reg.lastJournal = s.journal
+	return nil
 }
 
 // Close closes the lab, or the backend if no lab was started. It may be called several times and while the lab is
@@ -148,6 +160,7 @@ func (s *Session) RunLabCommand(ctx context.Context, line string) (string, error
 // SaveCheckpoint keeps the current state of a playground, because something is about to be done. Not every backend can do that: CheckpointBefore says so.
 func (s *Session) SaveCheckpoint() {
 	if s.Exercise().Free {
+		s.journal.BeforeAction(s.ctx, s.Lab())
 		_ = s.Lab().Remember()
 	}
 }
@@ -159,6 +172,26 @@ func (s *Session) CheckpointBefore(line int) *lab.Moment {
 
 // RecordCommand records a command that was typed at a node.
 func (s *Session) RecordCommand(node, line string) { s.Lab().Record(node, line) }
+
+// RecordReply records the reply to the command of the last RecordCommand, as redis-cli prints it.
+func (s *Session) RecordReply(reply string) { s.journal.Reply(s.Lab(), reply) }
+
+// RecordGivenUp records a command whose reply the learner didn't wait for.
+func (s *Session) RecordGivenUp(line string) { s.journal.GivenUp(s.Lab(), line) }
+
+// SaveTest writes everything that was done so far as a Go test, to a new folder in the registry's. A guest runs the test on
+// another machine, so it gets no path of this one.
+func (s *Session) SaveTest(ctx context.Context, lang kit.Lang, isGuest bool) (savedtest.Saved, error) {
+	source, err := s.journal.Source(ctx, s.Lab(), lang)
+	if err != nil {
+		return savedtest.Saved{}, err
+	}
+	clone := ""
+	if !isGuest {
+		clone = savedtest.FindClone()
+	}
+	return savedtest.Save(s.reg.ScenarioDir, clone, source)
+}
 
 // Scenario returns everything that was done so far.
 func (s *Session) Scenario() lab.Scenario { return s.Lab().Scenario() }
@@ -201,4 +234,4 @@ func (s *Session) Probe(ctx context.Context, node string, commands ...[]string) 
 }
 
 // View returns the current view of the lab.
-func (s *Session) View(ctx context.Context) lab.View { return s.Lab().View(ctx) }
+func (s *Session) View(ctx context.Context) lab.View { return s.journal.Look(ctx, s.Lab()) }

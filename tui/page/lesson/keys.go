@@ -20,6 +20,7 @@ func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 		return m.handleInspectorKey(msg)
 	}
 	if cmd, taken := m.catchStrayTyping(msg); taken {
+		m.pager = nil // a letter of the command may have opened it
 		return cmd
 	}
 	m.keyPressedSinceCheck = m.keyPressedSinceCheck || !m.busy()
@@ -216,6 +217,10 @@ func (m *Model) handleAction(a page.Action) tea.Cmd {
 		m.openSearchMenu()
 	case page.SaveScenario:
 		return m.saveScenario()
+	case page.ShowAssertions:
+		m.showAssertions()
+	case page.SaveTest:
+		m.saveTest()
 	case page.RestartLesson:
 		m.askWhatToRestart()
 	case page.ToggleMode:

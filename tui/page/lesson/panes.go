@@ -377,7 +377,7 @@ func (m *Model) checkLines(w int) []string {
 				}
 			}
 			if r.Seen != "" {
-				seen = append(seen, i18n.GotLabel.In(lang)+r.Seen)
+				seen = append(seen, i18n.GotLabel.In(lang)+r.SeenIn(lang))
 			}
 		}
 		for j, l := range widget.WrapLines(m.expandPlaceholders(c.Name.In(lang)), w-2) {

@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab/say"
+	"redislab/tui/console"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
@@ -82,6 +83,18 @@ func (m *Model) updatePlayground() {
 		m.notice = "" // the program's problem is more important than the notice about its cause
 	}
 	m.loadFailing = failing
+}
+
+// recordCommand records a command that the console has sent to a node of a playground.
+func (m *Model) recordCommand(msg console.DoneMsg) {
+	switch {
+	case m.phase != phasePlayground || msg.Target == kit.LabNode || msg.Redirect != nil: // a redirected command did nothing at this node
+	case msg.GivenUp:
+		m.session.RecordGivenUp(msg.Line())
+	default:
+		m.session.RecordCommand(msg.Target, msg.Line())
+		m.session.RecordReply(msg.Output)
+	}
 }
 
 // saveScenario writes everything that was done to a file, in the background.

@@ -92,8 +92,11 @@ func (m *Model) handleCheckUpdate(p kit.Progress) {
 	switch {
 	case p.Kind == kit.Awaiting && i < len(st.results):
 		st.results[i].Seen = p.Seen
+		if p.Trace != nil {
+			st.results[i].Trace = *p.Trace
+		}
 	case p.Kind == kit.Awaiting:
-		st.checkProgress = p.Seen
+		st.checkProgress = p.SeenIn(m.common.Lang)
 	case p.Result != nil:
 		st.checkProgress = ""
 		m.checks.resultCount++

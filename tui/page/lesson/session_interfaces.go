@@ -15,6 +15,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/node/resp"
+	"redislab/tui/internal/savedtest"
 	"redislab/tui/state"
 )
 
@@ -62,11 +63,19 @@ type Lab interface {
 	Clock() (lab.ControlClock, bool)
 }
 
+// TestSaver saves a playground or the demonstration as a Go test.
+type TestSaver interface {
+	RecordReply(reply string)  // reports the reply to the command of the last RecordCommand
+	RecordGivenUp(line string) // reports a command whose reply the learner didn't wait for
+	SaveTest(ctx context.Context, lang kit.Lang, isGuest bool) (savedtest.Saved, error)
+}
+
 // Session is one run of a lesson.
 type Session interface {
 	StepContent
 	StepDriver
 	Lab
+	TestSaver
 }
 
 // ProgressRecorder stores the learner's progress.

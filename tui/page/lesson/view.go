@@ -205,7 +205,7 @@ func (m *Model) footer() string {
 		return m.common.Footer(k.FooterHint(lang, page.PrimaryAction, i18n.Retry.In(lang)), k.FooterHint(lang, page.GoBack, ""), help)
 	}
 	if m.ex.Shown { // keep the footer short, so that the learner watches the picture
-		return m.common.Footer(slices.Concat([]key.Binding{k.FooterHint(lang, page.PrimaryAction, m.primaryLabel())}, election,
+		return m.common.Footer(slices.Concat([]key.Binding{k.FooterHint(lang, page.PrimaryAction, m.primaryLabel())}, m.testHints(), election,
 			[]key.Binding{k.FooterHint(lang, page.GoBack, i18n.EndSearch.In(lang)), k.FooterHint(lang, page.ToggleLang, ""), help})...)
 	}
 	return m.common.Footer(append(m.stepHints(election), help)...)
@@ -244,7 +244,7 @@ func (m *Model) stepHints(election []key.Binding) (hints []key.Binding) {
 	if !m.mustReset() && (m.phase == phaseFailed || m.inTrouble()) {
 		hints = append(hints, k.FooterHint(lang, page.RestartLesson, i18n.RestartStep.In(lang)))
 	}
-	hints = append(hints, m.openSlotsHint()...)
+	hints = slices.Concat(hints, m.testHints(), m.openSlotsHint())
 	hints = append(hints, k.FooterHint(lang, page.NextPane, ""), k.FooterHint(lang, page.GoBack, ""))
 	hints = append(hints, k.FooterHint(lang, page.OpenNode, ""))
 	hints = append(hints, m.replicationHint()...)

@@ -21,6 +21,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/node/resp"
+	"redislab/tui/internal/savedtest"
 	"redislab/tui/page/lesson"
 )
 
@@ -161,6 +162,17 @@ func (s *Session) CheckpointBefore(int) *lab.Moment { return nil }
 func (s *Session) SaveScenario() (string, error) {
 	s.recordCall("keep scenario")
 	return "playground-1.txt", nil
+}
+
+// RecordReply implements lesson.TestSaver.
+func (s *Session) RecordReply(string) {}
+
+// RecordGivenUp implements lesson.TestSaver.
+func (s *Session) RecordGivenUp(string) {}
+
+// SaveTest implements lesson.TestSaver.
+func (s *Session) SaveTest(_ context.Context, _ kit.Lang, isGuest bool) (savedtest.Saved, error) {
+	return savedtest.Saved{File: "saved_test.go", Source: "package saved", Commands: []string{"go test"}, NeedsClone: isGuest}, nil
 }
 
 // TakenPorts implements lesson.Lab.

@@ -1,0 +1,22 @@
+package i18n
+
+// The texts about a check's calls, and about saved tests.
+var (
+	AssertionsKeyLabel = text("assertions", "断言")
+	AssertionsTitle    = text("Assertions: what each check did in its last attempt", "断言：每项检查最后一次尝试做了什么")
+	AssertionsNotYet   = text("No check has run in this step yet. Press a again afterwards.", "这一步还没有运行检查。检查之后再按 a。")
+	MoreCalls          = text("… calls not shown: %d", "… 另有 %d 次调用")
+	MoreReplyLines     = text("… lines not shown: %d", "… 另有 %d 行")
+	ReadsEvents        = text("Reads the lab's events, not through go-redis: l.Events()", "读取实验环境的事件，不经过 go-redis：l.Events()")
+	ReadsView          = text("Reads the lab's view of the nodes, not through go-redis: l.View(ctx)", "读取实验环境的节点视图，不经过 go-redis：l.View(ctx)")
+	ReadsFiles         = text("Reads a node's log or another of its files.", "读取节点的日志或其他文件。")
+	ReadsWire          = text("Uses a raw connection, not go-redis.", "使用原始连接，不经过 go-redis。")
+	ReadsRecords       = text("No go-redis call: it uses what the lab has observed or computed.", "没有 go-redis 调用：使用实验环境观察或计算出的结果。")
+
+	SaveTestLabel     = text("save as test", "存为测试")
+	TestSaved         = text("Saved as %s", "已保存为 %s")
+	TestRunHint       = text("Run it from the folder in which you started the lab:", "在启动本程序的目录中运行：")
+	TestNeedsClone    = text("The test needs Redis Lab's source: put your clone in place of %s.", "测试需要 Redis Lab 的源码：请把 %s 换成你克隆的目录。")
+	TestSavedOnServer = text("The test is on the server: ask your teacher for its folder. Next to the folder, run:",
+		"测试保存在服务器上：请向老师索取它的目录，然后在其上级目录运行：")
+)

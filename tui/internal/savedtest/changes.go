@@ -1,0 +1,96 @@
+package savedtest
+
+import (
+	"slices"
+
+	"redislab/lab"
+	"redislab/lab/netfault"
+	"redislab/lab/view"
+)
+
+// writeChanges makes the test wait for what has changed in a step. It leaves out states that pass by themselves.
+func (w *writer) writeChanges(s step) {
+	for _, n := range s.after.Nodes {
+		switch was, is := isReachable(s.before, n.ID), isReachable(s.after, n.ID); {
+		case was && !is:
+			w.waitUntil(w.say("%s doesn't answer", "%s 没有响应", n.ID), "rdb(%q).Ping(ctx).Err() != nil", n.ID)
+		case is && !was && n.Answers():
+			w.waitUntil(w.say("%s answers", "%s 有响应", n.ID), "rdb(%q).Info(ctx).Err() == nil", n.ID)
+		}
+	}
+	for _, id := range s.promotions() {
+		if !w.promoted[id] {
+			w.awaitPromotion(id, s.after)
+		}
+	}
+	clear(w.promoted)
+	for _, n := range s.after.Nodes {
+		if isReachable(s.after, n.ID) && n.Answers() {
+			w.writeLink(s, n)
+			w.writeSlots(s, n)
+		}
+	}
+	w.writeBlockedFailovers(s)
+	if hasFailover(s.after) && w.serves(s.after) && (!w.serves(s.before) || len(s.promotions()) > 0) {
+		w.code("l.WaitRecovered(t)")
+	}
+}
+
+func (w *writer) serves(v lab.View) bool {
+	_, missing := v.Serving(w.topology.Groups())
+	return len(missing) == 0
+}
+
+func hasFailover(v lab.View) bool { return v.IsCluster() || len(v.Watched()) > 0 }
+
+func isReachable(v lab.View, id string) bool {
+	n := v.Node(id)
+	return !n.Ended() && n.State != lab.StatePaused && !isCut(v, lab.ClientEnd, id, lab.ClientLink)
+}
+
+func isCut(v lab.View, a, b string, class lab.Class) bool {
+	return slices.ContainsFunc(v.Faults, func(f lab.Fault) bool {
+		return f.Kind == netfault.Cut && (f.Touches(a, b, class) || f.Touches(b, a, class))
+	})
+}
+
+func (w *writer) writeLink(s step, n lab.NodeView) {
+	was := s.before.Node(n.ID)
+	wasLinked := was.LinkStatus == "up" && was.MasterID == n.MasterID && !was.Ended()
+	isCutOff := isCut(s.after, n.ID, n.MasterID, lab.ReplicationLink)
+	switch {
+	case n.Role != lab.Replica || n.MasterID == "":
+	case n.LinkStatus == "up" && !wasLinked && !isCutOff && s.after.Node(n.MasterID).Answers():
+		w.waitUntil(w.say("%s replicates %s", "%s 复制 %s", n.ID, n.MasterID), "follows(ctx, rdb(%q), l.MustNode(%q))", n.ID, n.MasterID)
+		if key := w.doomedKeys[n.ID]; key != "" {
+			delete(w.doomedKeys, n.ID)
+			w.code("if got, err := rdb(%q).Get(ctx, %q).Result(); err != redis.Nil { // %s", n.MasterID, key,
+				w.say("the acknowledged write is lost", "已确认的写入丢失了"))
+			w.code("t.Fatalf(\"got %%q, %%v; want redis.Nil\", got, err)\n}")
+		}
+	case n.LinkStatus == "down" && wasLinked && (isCutOff || s.after.Node(n.MasterID).State != lab.StateUp && !hasFailover(s.after)):
+		w.waitUntil(w.say("%s has lost its master", "%s 与主节点断开", n.ID), `has(rdb(%q).Info(ctx), "master_link_status:down")`, n.ID)
+	}
+}
+
+// writeSlots waits until a cluster's master serves again, and until it serves a slot that was moved to it.
+func (w *writer) writeSlots(s step, n lab.NodeView) {
+	was := s.before.Node(n.ID)
+	if n.Cluster == nil || was.Cluster == nil || !n.Cluster.OK || n.Role != lab.Master || was.Role != lab.Master {
+		return
+	}
+	if (!was.Cluster.OK || was.Ended()) && !w.serves(s.after) {
+		w.waitUntil(w.say("%s serves again", "%s 恢复服务", n.ID), `has(rdb(%q).ClusterInfo(ctx), "cluster_state:ok")`, n.ID)
+	}
+	if was.Cluster.Me() == nil || n.Cluster.Me() == nil {
+		return
+	}
+	for _, r := range n.Cluster.Me().Slots {
+		for _, slot := range []int{r.First, r.Last} {
+			if !view.HasSlot(was.Cluster.Me().Slots, slot) {
+				w.waitUntil(w.say("%s serves slot %d", "%s 负责槽 %d", n.ID, slot), "rdb(%q).Exists(ctx, lab.KeyIn(%d)).Err() == nil", n.ID, slot)
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,155 @@
+package savedtest
+
+import (
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/netfault"
+	"redislab/node/resp"
+)
+
+// writeLabCommand writes a command for the lab: as a typed call if there is one, and otherwise in the lab's command language.
+func (w *writer) writeLabCommand(s step) {
+	words := strings.Fields(s.Line)
+	verb, args := words[0], words[1:]
+	method := map[string]string{
+		"kill": "Kill()", "stop": "Stop(ctx)", "restart": "Restart(ctx)", "pause": "Pause()", "resume": "Resume()", "wipe": "Wipe()",
+		"fill-memory": "FillMemory(ctx)", "fill-disk": "FillDisk()", "repair": "Repair(ctx)", "new-ip": "NewIP(ctx)",
+		"power-off": "PowerOff()", "power-on": "PowerOn(ctx)",
+	}[verb]
+	call := "l.Do(ctx, " + lineCode(s.before, words) + ")"
+	switch rule, _ := netfault.ParseRule(s.Line); {
+	case method != "" && len(args) == 1 && args[0] == "master":
+		call = "l.Master(t)." + method
+	case method != "" && len(args) == 1 && s.before.Node(args[0]).ID != "":
+		call = fmt.Sprintf("l.MustNode(%q).%s", args[0], method)
+	case verb == "heal" && len(args) == 0:
+		call = "l.Heal()"
+	case verb == "heal":
+		call = "l.HealLink(" + quoted(args) + ")"
+	case verb == "isolate":
+		call = "l.Isolate(" + quoted(args) + ")"
+	case verb == "partition":
+		for i, side := range args {
+			args[i] = "[]string{" + quoted(strings.Split(side, ",")) + "}"
+		}
+		call = "l.Partition(" + strings.Join(args, ", ") + ")"
+	case rule.Class != "" || rule.OneWay:
+	case rule.Kind == netfault.Cut:
+		call = fmt.Sprintf("l.Cut(%q, %q)", rule.From, rule.To)
+	case rule.Kind == netfault.Delay && rule.Delay%time.Millisecond == 0:
+		call = fmt.Sprintf("l.Delay(%q, %q, %d*time.Millisecond)", rule.From, rule.To, rule.Delay.Milliseconds())
+	case rule.Kind == netfault.Drop:
+		call = fmt.Sprintf("l.Drop(%q, %q, %v)", rule.From, rule.To, rule.Probability)
+	case rule.Kind == netfault.Bandwidth:
+		call = fmt.Sprintf("l.Bandwidth(%q, %q, %d)", rule.From, rule.To, rule.Bandwidth)
+	}
+	w.code("must(t, %s)", call)
+	w.isChancy = w.isChancy || isOneOf(verb, "power-off lose-reply drop fill-memory")
+}
+
+func isOneOf(word, list string) bool {
+	return slices.Contains(strings.Fields(list), strings.ToLower(word))
+}
+
+func quoted(words []string) string { return strings.Join(wordsCode(lab.View{}, words), ", ") }
+
+// wordsCode returns a Go expression for each word. Addresses and cluster IDs differ from run to run, so the test asks its lab for them.
+func wordsCode(v lab.View, words []string) (code []string) {
+	for i, word := range words {
+		code = append(code, strconv.Quote(word))
+		for _, n := range v.Nodes {
+			host, port, _ := net.SplitHostPort(n.Addr)
+			switch node := fmt.Sprintf("l.MustNode(%q)", n.ID); {
+			case word == "":
+			case word == n.Addr:
+				code[i] = node + ".Addr()"
+			case n.Cluster != nil && word == n.Cluster.MyID:
+				code[i] = node + ".ClusterID()"
+			case word == "{host:"+n.ID+"}":
+				code[i] = node + ".Host()"
+			case word == port && i > 0 && isOneOf(words[i-1], "localhost "+host):
+				code[i-1], code[i] = node+".Host()", "fmt.Sprint("+node+".Port())"
+			case word == "{port:"+n.ID+"}", word == port && i > 0 && isOneOf(words[i-1], "-p --port "+n.HostName):
+				code[i] = "fmt.Sprint(" + node + ".Port())"
+			}
+		}
+	}
+	return code
+}
+
+// lineCode is like wordsCode, for the whole line as one string.
+func lineCode(v lab.View, words []string) string {
+	return strings.ReplaceAll(strings.Join(wordsCode(v, words), ` + " " + `), `" + "`, "")
+}
+
+// The commands whose replies depend only on the commands before them.
+const (
+	repeatableReads  = "get strlen exists type hget hlen hexists llen lindex scard sismember zcard zrank xlen ping echo"
+	repeatableWrites = "set setnx mset getset getdel append incr incrby decr decrby del unlink hset hdel hincrby " +
+		"lpush rpush lpop rpop sadd srem zadd zrem"
+)
+
+// writeRedisCommand writes a command for a node. It asserts the reply if that is the same in every run.
+func (w *writer) writeRedisCommand(s step) {
+	words, _ := resp.SplitArgs(s.Line)
+	refusal, isRefused := strings.CutPrefix(s.reply, "(error) ")
+	kind, _, _ := strings.Cut(refusal, " ")
+	if len(words) == 0 || isOneOf(words[0], "monitor subscribe psubscribe ssubscribe sync psync hello quit") ||
+		isRefused && !isOneOf(kind, "err readonly wrongtype crossslot noperm") {
+		w.comment("Left out, since a test can't repeat the reply: %s %q", "已略去（测试无法重现其回复）：%s %q", s.Node, s.Line)
+		return
+	}
+	call := fmt.Sprintf("rdb(%q).Do(ctx, %s)", s.Node, strings.Join(wordsCode(s.before, words), ", "))
+	if s.Node == "master" {
+		call = strings.Replace(call, `rdb("master")`, "l.Master(t).Client()", 1)
+	}
+	isRead, isWrite := isOneOf(words[0], repeatableReads), isOneOf(words[0], repeatableWrites)
+	want, node := valueCode(s.reply), s.before.Node(s.Node)
+	dependsOnTime := w.dependsOnTime(words)
+	switch {
+	case isRefused && !w.isChancy:
+		w.code("if err := %s.Err(); !strings.HasPrefix(fmt.Sprint(err), %q) {\nt.Fatalf(\"got %%v, want %[2]s\", err)\n}", call, kind)
+	case want == "" || w.isChancy || s.reply != "OK" && (!isRead && !isWrite || dependsOnTime):
+		w.code("t.Log(%s) // %s", call, w.say("reply not asserted", "不断言此回复"))
+	case isRead && want == "nil":
+		w.waitUntil(s.Node+": "+s.Line+" → (nil)", "%s.Err() == redis.Nil", call)
+	case isRead:
+		w.waitUntil(s.Node+": "+s.Line+" → "+strings.Trim(s.reply, `"`), "%s.Val() == %s", call, want)
+	case want == "nil":
+		w.code("if err := %s.Err(); err != redis.Nil {\nt.Fatalf(\"got %%v, want redis.Nil\", err)\n}", call)
+	default:
+		w.code("if got, err := %s.Result(); got != %s {\nt.Fatalf(\"got %%v, %%v; want %%v\", got, err, %[2]s)\n}", call, want)
+	}
+	if (isWrite && want != "" || isOneOf(words[0], "exec")) && node.Replicas > 0 {
+		w.code("rdb(%q).Wait(ctx, %d, time.Second) // %s", s.Node, node.Replicas, w.say("lets the replicas catch up", "等从节点跟上"))
+	}
+}
+
+// dependsOnTime reports whether a command names a key that expires, that has lost a random member, or that the lab's program writes.
+func (w *writer) dependsOnTime(words []string) bool {
+	const unsettling = "ex px exat pxat setex psetex expire pexpire expireat pexpireat hexpire hpexpire spop"
+	if len(words) > 1 && slices.ContainsFunc(words, func(word string) bool { return isOneOf(word, unsettling) }) {
+		w.uncertain[words[1]] = true
+	}
+	return slices.ContainsFunc(words, func(word string) bool { return w.uncertain[word] || strings.HasPrefix(word, "visits:") })
+}
+
+// valueCode returns the Go value of a scalar reply as redis-cli prints it, or "" for any other output.
+func valueCode(reply string) string {
+	if number, ok := strings.CutPrefix(reply, "(integer) "); ok {
+		return "int64(" + number + ")"
+	}
+	if text, err := strconv.Unquote(reply); err == nil {
+		return strconv.Quote(text)
+	}
+	if isOneOf(reply, "ok pong none string list set zset hash stream") {
+		return strconv.Quote(reply)
+	}
+	return map[string]string{"(nil)": "nil"}[reply]
+}

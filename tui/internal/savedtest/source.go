@@ -1,0 +1,175 @@
+package savedtest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"go/format"
+	"maps"
+	"strconv"
+	"strings"
+	"text/scanner"
+
+	"redislab/lab"
+	"redislab/lab/say"
+)
+
+// writer writes the body of a test.
+type writer struct {
+	body     strings.Builder
+	lang     say.Lang
+	topology lab.Topology
+	steps    []step
+
+	promoted   map[string]bool   // replicas whose promotion the test has awaited ahead of their step
+	priorities map[string]int    // see pinWinner
+	preferred  []string          // the nodes that begin with firstPriority and the following ones
+	barred     map[string]bool   // replicas of a cluster that may not stand for election
+	doomedKeys map[string]string // by node: a key that it has acknowledged and will lose
+	uncertain  map[string]bool   // keys whose values may differ from run to run
+	isChancy   bool              // a fault has left the data to chance
+}
+
+func (w *writer) code(format string, args ...any) { fmt.Fprintf(&w.body, format+"\n", args...) }
+
+func (w *writer) say(en, zh string, args ...any) string { return say.Sprintf(w.lang, en, zh, args...) }
+
+func (w *writer) comment(en, zh string, args ...any) { w.code("// %s", w.say(en, zh, args...)) }
+
+func (w *writer) waitUntil(what, condition string, args ...any) {
+	w.code("waitUntil(t, %q, func() bool { return %s })", what, fmt.Sprintf(condition, args...))
+}
+
+// Source returns a formatted test file that repeats what was done to l. Its comments are in lang.
+func (j *Journal) Source(ctx context.Context, l *lab.Lab, lang say.Lang) ([]byte, error) {
+	w := writer{
+		lang: lang, topology: l.Topology(), steps: j.steps(l.Scenario(), l.Topology().View(), l.View(ctx)),
+		promoted: map[string]bool{}, priorities: map[string]int{}, barred: map[string]bool{},
+		doomedKeys: map[string]string{}, uncertain: map[string]bool{},
+	}
+	if len(w.steps) == 0 {
+		return nil, say.Errorf("nothing to save yet: cause a fault or send a command first", "还没有可保存的内容：请先制造故障或发送命令")
+	}
+	for i := range w.steps {
+		for _, key := range j.entry(i).givenUp {
+			w.uncertain[key] = true
+		}
+		w.writeStep(i)
+	}
+	w.writeOwnPlace()
+	steps := w.body.String()
+	w.body.Reset()
+	w.comment("TestSaved repeats a session of Redis Lab. Time is simulated, so waiting for a failover takes milliseconds.",
+		"TestSaved 重现在 Redis Lab 中的操作。时间是模拟的，等待故障转移只需几毫秒。")
+	w.code("func TestSaved(t *testing.T) {")
+	w.writeTopology()
+	w.code("inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {\nctx := t.Context()")
+	w.code("rdb := func(node string) *redis.Client { return l.MustNode(node).Client() }\n%s})\n}", steps)
+	w.writeHelpers()
+	return withImports(w.body.String())
+}
+
+func (w *writer) writeStep(i int) {
+	s := w.steps[i]
+	w.code("")
+	maps.DeleteFunc(w.barred, func(id string, _ bool) bool { return s.before.Node(id).Ended() }) // a restart undoes CONFIG SET
+	for _, id := range w.promotionsAfter(i) {
+		w.pinWinner(id, s.before)
+	}
+	if s.Node == "" {
+		w.writeLabCommand(s)
+		w.writeDoomedKeys(i)
+	} else {
+		w.writeRedisCommand(s)
+	}
+	if ms := s.unwatched.Milliseconds(); ms > 0 {
+		w.code("time.Sleep(%d * time.Millisecond) // %s", ms, w.say("the screen didn't show this time", "屏幕没有显示这段时间"))
+	}
+	w.writeChanges(s)
+	if i+1 < len(w.steps) {
+		w.finishElections(w.steps[i+1])
+	}
+}
+
+func (w *writer) writeTopology() {
+	text, isExact := w.topology.Describe()
+	if !isExact {
+		text = cmp.Or(w.topology.Text, text)
+	}
+	w.code("topology, err := lab.ParseTopology(%q)\nmust(t, err)", text)
+	for i, id := range w.preferred {
+		if i == 0 {
+			w.comment("Sentinels choose among equal replicas by run ID, which is random. This makes them choose as you saw.",
+				"从节点条件相同时，哨兵按随机的 run ID 选择。下面的设置让结果与你看到的一致。")
+		}
+		w.code(`topology = topology.WithNode(%q, lab.Set("replica-priority", "%d"))`, id, firstPriority+i)
+	}
+}
+
+func (w *writer) writeOwnPlace() {
+	client := fmt.Sprintf("rdb(%q)", w.topology.Nodes[0].ID)
+	if groups := w.topology.Groups(); w.topology.Nodes[0].Cluster {
+		client = "l.ClusterClient()"
+	} else if len(groups) > 0 && groups[0].Name != "" {
+		client = fmt.Sprintf("l.FailoverClient(%q)", groups[0].Name)
+	}
+	w.code("")
+	w.comment("YOUR CODE HERE, or between the steps above. Give your service the go-redis client %s.",
+		"YOUR CODE HERE：在这里或上面各步之间写你的代码。把 go-redis 客户端 %s 交给你的服务。", client)
+	w.comment("A client of your own needs the option Dialer: l.Dialer(lab.ClientEnd).", "自己创建的客户端需要设置 Dialer: l.Dialer(lab.ClientEnd)。")
+	if used := namesIn(w.body.String()); !used["ctx"] || !used["rdb"] {
+		w.code("_, _ = ctx, rdb")
+	}
+}
+
+func (w *writer) writeHelpers() {
+	used := namesIn(w.body.String())
+	for _, h := range []struct{ name, en, zh, code string }{
+		{"must", "ends the test if err is not nil.", "在 err 不为 nil 时结束测试。", `(t *testing.T, err error) {
+			t.Helper()
+			if err != nil { t.Fatal(err) }`},
+		{"waitUntil", "polls ok. The limit allows for split votes, after which sentinels pause for six minutes by default.",
+			"轮询 ok。时限考虑了选票分散的情况：此后哨兵默认暂停六分钟。", `(t *testing.T, what string, ok func() bool) {
+			t.Helper()
+			for end := time.Now().Add(20 * time.Minute); !ok(); time.Sleep(100 * time.Millisecond) {
+				if time.Now().After(end) { t.Fatal("never happened:", what) }
+			}
+			t.Log(what)`},
+		{"staysTrue", "checks ok for ten seconds.", "持续检查 ok 十秒。", `(t *testing.T, what string, ok func() bool) {
+			t.Helper()
+			for end := time.Now().Add(10 * time.Second); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
+				if !ok() { t.Fatal("no longer true:", what) }
+			}
+			t.Log(what)`},
+		{"has", "reports whether a reply contains a text.", "判断回复是否包含某段文本。", `(reply *redis.StringCmd, text string) bool {
+			return strings.Contains(reply.Val(), text)`},
+		{"follows", "reports whether a replica has a working link to master.", "判断从节点与 master 的复制连接是否正常。",
+			`(ctx context.Context, replica *redis.Client, master *lab.Node) bool {
+			info := replica.InfoMap(ctx, "replication").Val()["Replication"]
+			return info["master_port"] == fmt.Sprint(master.Port()) && info["master_link_status"] == "up"`},
+	} {
+		if used[h.name] {
+			w.code("\n// %s %s\nfunc %[1]s%[3]s\n}", h.name, w.say(h.en, h.zh), h.code)
+		}
+	}
+}
+
+// namesIn returns the identifiers in Go code. The user's keys and values don't count.
+func namesIn(code string) map[string]bool {
+	names, s := map[string]bool{}, new(scanner.Scanner).Init(strings.NewReader(code))
+	s.Error = func(*scanner.Scanner, string) {} // formatting reports errors
+	for token := s.Scan(); token != scanner.EOF; token = s.Scan() {
+		names[s.TokenText()] = token == scanner.Ident
+	}
+	return names
+}
+
+func withImports(code string) ([]byte, error) {
+	used, head := namesIn(code), "package saved\n\nimport (\n"
+	for _, name := range []string{"context", "fmt", "strings", "testing", "time"} {
+		if used[name] {
+			head += strconv.Quote(name) + "\n"
+		}
+	}
+	return format.Source([]byte(head + "\n\"github.com/redis/go-redis/v9\"\n\n\"redislab/lab\"\n\"redislab/lab/inproc\"\n)\n\n" + code))
+}

@@ -1,0 +1,236 @@
+package session_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/play"
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/node/testset"
+	"redislab/tui/console"
+	"redislab/tui/internal/savedtest"
+	"redislab/tui/session"
+)
+
+// user acts in a session as the lesson's page does, in simulated time.
+type user struct {
+	*session.Session
+	t *testing.T
+}
+
+// saveSession returns the test that a user gets after acting in an exercise.
+func saveSession(t *testing.T, dir string, ex kit.Exercise, lang kit.Lang, act func(user)) (saved savedtest.Saved) {
+	inproc.Bubble(t, func(t *testing.T) {
+		reg := session.NewRegistry()
+		reg.ScenarioDir = dir
+		defer func() { _ = reg.CloseAll() }()
+		u := user{reg.Open(ex, inproc.Sim(), kit.Watch, lang), t}
+		u.must(u.Start(t.Context()))
+		if _, err := u.SaveTest(t.Context(), lang, false); err == nil {
+			t.Error("a test without steps was saved")
+		}
+		time.Sleep(2 * time.Second)
+		act(u)
+		var err error
+		saved, err = u.SaveTest(t.Context(), lang, false)
+		u.must(err)
+	})
+	return saved
+}
+
+func (u user) must(err error) {
+	u.t.Helper()
+	if err != nil {
+		u.t.Fatal(err)
+	}
+}
+
+func (u user) takeTour() {
+	ctx := u.t.Context()
+	u.Pace(func(context.Context, kit.Cmd) error { u.View(ctx); return nil })
+	for more := true; more; more = u.Next() {
+		u.must(errors.Join(u.RunDo(ctx), u.Solve(ctx)))
+		u.Check(ctx)
+	}
+}
+
+// enter types a line, as "@node-1 GET k" or "kill node-1", and then watches for a while.
+func (u user) enter(line string, watch time.Duration) {
+	defer time.Sleep(watch)
+	words := strings.Fields(line)
+	id, isForNode := strings.CutPrefix(words[0], "@")
+	if id == "luck" { // unknown to the session, this decides the next election
+		u.must(u.Lab().MustNode(words[1]).Client().ConfigSet(u.t.Context(), "replica-priority", "1").Err())
+		return
+	}
+	if !isForNode {
+		_, _ = u.RunLabCommand(u.t.Context(), line) // a refused line stays out of the test
+		return
+	}
+	u.SaveCheckpoint()
+	ctx, cancel := context.WithTimeout(u.t.Context(), time.Second)
+	defer cancel()
+	c := console.NewClient(u.Lab().MustNode(id).Addr(), u.Dial)
+	defer c.Close()
+	if reply := c.Do(ctx, words[1:]); ctx.Err() != nil {
+		u.RecordGivenUp(strings.Join(words[1:], " "))
+	} else if c.Redirect == nil {
+		u.RecordCommand(id, strings.Join(words[1:], " "))
+		u.RecordReply(reply)
+	}
+}
+
+// playAtRandom causes and repairs faults, and reads and writes in between. Sometimes it doesn't wait for what a fault does.
+func (u user) playAtRandom(r *rand.Rand) {
+	pick := func(from ...string) string { return from[r.IntN(len(from))] }
+	var repairs []string
+	for range 5 {
+		var nodes []string
+		for _, n := range u.View(u.t.Context()).Nodes {
+			nodes = append(nodes, n.ID)
+			if n.Role == lab.Master && n.Answers() {
+				nodes = append(nodes, n.ID, n.ID)
+			}
+		}
+		for range 2 {
+			u.enter("@"+pick(nodes...)+" "+pick("SET k v", "GET k", "INCR n", "GET n", "DBSIZE"), time.Second)
+		}
+		id, watch := pick(nodes...), []time.Duration{1, 20, 30, 40}[r.IntN(4)]*time.Second
+		if len(repairs) > r.IntN(3) {
+			u.enter(repairs[0], watch)
+			repairs = repairs[1:]
+			continue
+		}
+		fault, repair, _ := strings.Cut(strings.ReplaceAll(pick("kill N;restart N", "stop N;restart N", "pause N;resume N", "isolate N;heal",
+			"cut N "+pick(nodes...)+";heal", "delay N "+pick(nodes...)+" 50ms;heal"), "N", id), ";")
+		u.enter(fault, watch)
+		repairs = append(repairs, repair)
+	}
+}
+
+func playground(t *testing.T, text string) kit.Exercise {
+	topology, err := lab.ParseTopology(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return play.On(topology, lab.Scenario{})
+}
+
+func TestSavedTourIsShortAndOverwritesNothing(t *testing.T) {
+	dir := t.TempDir()
+	first, second := saveSession(t, dir, play.Demo(), kit.En, user.takeTour), saveSession(t, dir, play.Demo(), kit.Zh, user.takeTour)
+	if kept, _ := os.ReadFile(filepath.Join(dir, first.File)); string(kept) != first.Source || first.File == second.File {
+		t.Errorf("%s has changed after saving %s", first.File, second.File)
+	}
+	if lines := strings.Count(first.Source, "\n"); lines > 80 {
+		t.Errorf("the test has %d lines, want at most 80:\n%s", lines, first.Source)
+	}
+	for _, want := range []string{`l.MustNode("node-1").Kill()`, "l.Partition(", "err != redis.Nil", "YOUR CODE HERE"} {
+		if !strings.Contains(first.Source, want) {
+			t.Errorf("the test lacks %s:\n%s", want, first.Source)
+		}
+	}
+}
+
+// scriptedSessions are what random play doesn't reach: a topology, and the lines typed in it.
+func scriptedSessions() [][]string {
+	return [][]string{
+		{"one-to-many", "@node-1 SET time.Now %d` EX 5", "kill node-1", "@node-2 REPLICAOF NO ONE",
+			"@node-3 REPLICAOF {host:node-2} {port:node-2}", "@node-2 INCR n", "@node-3 GET n"},
+		{"cluster:3,2 cluster-node-timeout=5000", "reshard 10 node-1 node-2", "isolate node-2", "heal", "kill node-3"},
+		{"sentinel zones=3 requirepass=x down-after-milliseconds=5000 failover-timeout=5000", "kill zone-a", "restart zone-a",
+			"isolate master", "heal", "luck node-1", "isolate master", "heal", "kill sentinel-1 sentinel-2", "kill master"},
+	}
+}
+
+// effectiveFault matches a fault after which the user saw a node go away, a link break or a failover.
+var effectiveFault = regexp.MustCompile(`(?m)^\t\tmust\(t, l\.(.*\.(Kill|Stop|Pause)|Isolate|Partition|Cut)\(.*\n`)
+
+// withoutFaults returns the test once for each fault that changed what the user saw, without that fault. Of the network faults, it takes
+// only those in an otherwise healthy lab, since elsewhere the change may have come from an earlier fault.
+func withoutFaults(source string) (mutants []string) {
+	for i, at := range effectiveFault.FindAllStringSubmatchIndex(source, -1) {
+		step, _, _ := strings.Cut(source[at[1]-1:], "\n\n")
+		isOfNode := at[4] >= 0
+		if isOfNode && strings.Contains(step, ".Ping(") || strings.Contains(step, "split-brain") || i == 0 && strings.Contains(step, "waitUntil") {
+			mutants = append(mutants, source[:at[0]]+source[at[1]:])
+		}
+	}
+	return mutants
+}
+
+// TestSavedTestsPassAndNeedTheirFaults puts all saved tests into the tour's module, so that they are compiled once.
+func TestSavedTestsPassAndNeedTheirFaults(t *testing.T) {
+	testset.All.Only(t)
+	seeds, count, scripts := 3, "-count=1", scriptedSessions()[:1]
+	if testset.Release.Runs() {
+		seeds, count, scripts = 30, "-count=10", scriptedSessions()
+	}
+	dir := t.ArtifactDir() // -artifacts keeps the tests
+	tour := saveSession(t, dir, play.Demo(), kit.En, user.takeTour)
+	sources := map[string]string{"Tour": tour.Source}
+	for seed := range seeds {
+		act := func(u user) { u.playAtRandom(rand.New(rand.NewPCG(uint64(seed), 0))) }
+		sources[fmt.Sprint("Seed", seed)] = saveSession(t, dir, play.Chapter().Lessons[seed%3], kit.Langs()[seed%2], act).Source
+	}
+	for i, script := range scripts {
+		sources[fmt.Sprint("Script", i)] = saveSession(t, dir, playground(t, script[0]), kit.En, func(u user) {
+			for _, line := range script[1:] {
+				u.enter(u.Expand(line), 30*time.Second)
+			}
+		}).Source
+	}
+	module := filepath.Join(dir, filepath.Dir(tour.File))
+	var mutants []string
+	for name, source := range sources {
+		addTest(t, module, "Whole"+name, source)
+		for i, mutant := range withoutFaults(source) {
+			if testset.Release.Runs() || name == "Tour" {
+				mutants = append(mutants, fmt.Sprint("Without", name, "Fault", i))
+				addTest(t, module, mutants[len(mutants)-1], strings.Replace(mutant, "20 * time.Minute", "2 * time.Minute", 1))
+			}
+		}
+	}
+	if out, err := runIn(module, "go vet"); err != nil {
+		t.Fatalf("go vet: %v\n%s", err, out)
+	}
+	if out, err := runIn(dir, tour.Commands[0]+" -v=false -o saved.test -run=Whole "+count); err != nil {
+		t.Errorf("the saved tests fail: %v\n%s", err, out)
+	}
+	out, _ := runIn(module, "./saved.test -test.run=Without")
+	for _, name := range mutants {
+		if !strings.Contains(out, "--- FAIL: TestSaved"+name+" ") {
+			t.Errorf("%s doesn't fail", name)
+		}
+	}
+	if t.Logf("%d tests, %d faults removed", len(sources), len(mutants)); len(mutants) < 2 {
+		t.Error("want at least the tour's two faults removed")
+	}
+}
+
+// addTest adds a saved test to a module, with a suffix on the names of its functions.
+func addTest(t *testing.T, module, suffix, source string) {
+	source = regexp.MustCompile(`\b(TestSaved|must|waitUntil|staysTrue|has|follows)\(`).ReplaceAllString(source, "${1}"+suffix+"(")
+	if err := os.WriteFile(filepath.Join(module, suffix+"_test.go"), []byte(source), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func runIn(dir, line string) (string, error) {
+	words := strings.Fields(line)
+	cmd := exec.Command(words[0], words[1:]...)
+	cmd.Dir = dir
+	out, err := cmd.CombinedOutput()
+	return string(out), err
+}
