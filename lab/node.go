@@ -39,6 +39,8 @@ type Node struct {
 	activeDiskFault DiskFault
 	savedMaxMemory  string // its own maxmemory while FillMemory has replaced it; "" otherwise
 
+	savedConfig atomic.Pointer[string] // see SavedConfig
+
 	sentinelKnownLines []string             // lines for a sentinel's configuration file about nodes that it knows from the start
 	initialAge         time.Duration        // LaunchSpec.Age for its first life
 	failoverTimes      map[string]time.Time // LaunchSpec.Tried, likewise

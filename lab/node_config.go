@@ -49,11 +49,15 @@ func (n *Node) writeConfigWith(c startConfig) error {
 			return say.Errorf("node %s: copying its certificate: %w", "%s：复制证书：%w", n.spec.ID, err)
 		}
 	}
+	n.savedConfig.Store(&text)
 	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
 		return say.Errorf("node %s: writing its configuration file: %w", "%s：写配置文件：%w", n.spec.ID, err)
 	}
 	return nil
 }
+
+// SavedConfig returns the configuration as the lab or [Node.SaveConfig] last wrote it. Redis may have rewritten the file since.
+func (n *Node) SavedConfig() string { return *cmp.Or(n.savedConfig.Load(), new(string)) }
 
 func (n *Node) configText(c startConfig) string {
 	var b strings.Builder
@@ -133,7 +137,9 @@ func (n *Node) replaceDirectives(old, new []Directive) error {
 			b.WriteString(line)
 		}
 	}
-	if err := os.WriteFile(n.ConfigFile(), []byte(b.String()), 0o644); err != nil {
+	edited := b.String()
+	n.savedConfig.Store(&edited)
+	if err := os.WriteFile(n.ConfigFile(), []byte(edited), 0o644); err != nil {
 		return say.Errorf("node %s: writing its configuration file: %w", "%s：写配置文件：%w", n.spec.ID, err)
 	}
 	return nil

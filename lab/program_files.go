@@ -45,6 +45,8 @@ func (n *Node) editConfig(redirect, text string) error {
 	if err != nil {
 		return say.Errorf("node %s: writing its configuration file: %w", "%s：写配置文件：%w", n.spec.ID, err)
 	}
+	saved := string(old) + text
+	n.savedConfig.Store(&saved)
 	n.lab.syncNodeFiles()
 	text = n.lab.withPlaceholders(strings.NewReplacer(quoteConfigValue(n.dir), ".", n.dir, ".").Replace(text))
 	n.lab.Record("", cmdline.Call{Input: text, Redirect: redirect, File: n.configName()}.String())

@@ -249,7 +249,10 @@ func (m *Model) appendCommands(lines []string, head string, cmds []kit.Cmd, w in
 	}
 	indent := min(node+5, w/2)
 	for _, c := range cmds {
-		name := "  @" + c.Node
+		name, indent := "  @"+c.Node, indent
+		if c.Input() == c.Line {
+			name, indent = "  $", 4
+		}
 		for _, l := range widget.WrapLines(c.Line, max(1, w-indent)) {
 			lines = append(lines, m.common.Theme.Accent.Render(widget.FitWidth(name, indent)+l))
 			name = ""
