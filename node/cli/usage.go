@@ -77,7 +77,8 @@ const clusterUsage = `Cluster Manager Commands:
       --cluster-threshold N      Do nothing if all are within N percent (2).
       --cluster-simulate         Only print the moves.
   --cluster call HOST:PORT COMMAND...  Send a command to every node.
-      --cluster-only-masters  --cluster-only-replicas
+      --cluster-only-masters     Leave out the replicas.
+      --cluster-only-replicas    Leave out the masters.
   For reshard, rebalance and fix:
       --cluster-pipeline N       Keys in one MIGRATE (10).
       --cluster-timeout MS       Timeout of one MIGRATE (60000).
