@@ -37,15 +37,18 @@ func (m *Model) helpView() []string {
 		end = i18n.HelpShowSymbolsHint.In(lang)
 		left := m.helpSection(m.lesson.Keys())
 		right := m.helpSection(i18n.HelpConsoleHeading.In(lang), page.ConsoleKeys())
+		if room := c.Height - 4; len(left) > room { // the keys go on in the right column
+			left, right = left[:room], slices.Concat(left[room:], right)
+		}
 		w := 0
 		for _, l := range left {
 			w = max(w, widget.Width(l))
 		}
 		for i := range left {
-			left[i] = widget.FitWidth(left[i], w+4)
+			left[i] = widget.FitWidth(left[i], w+1)
 		}
 		for len(left) < len(right) {
-			left = append(left, strings.Repeat(" ", w+4))
+			left = append(left, strings.Repeat(" ", w+1))
 		}
 		lines = append(widget.JoinSideBySide(left, right), "")
 		lines = append(lines, widget.WrapLines(i18n.HelpAtNodeSyntax.In(lang), 68)...)

@@ -17,6 +17,7 @@ var (
 	InspectNoInfoFmt = text("No reply to INFO: %s", "INFO 没有得到回复：%s")
 	InspectAtWorkFmt = text("At work: %s", "实际工作中：%s")
 	InspectRewritten = text("Redis has rewritten this file: + added, - removed.", "Redis 改写过这个文件：+ 表示新增，- 表示删除。")
+	InspectLogPaused = text("The log stands still while you read. Press end to follow it again.", "阅读旧日志时暂停刷新。按 end 继续跟踪。")
 	InspectSaved     = text("Saved. Redis reads this file only when it starts: press f, then r.", "已保存。Redis 只在启动时读取此文件：先按 f，再按 r。")
 	InspectUnsaved   = text("Not saved yet: ctrl+s saves, and another esc discards your changes.", "尚未保存：按 ctrl+s 保存，再按一次 esc 则放弃修改。")
 	InspectConflict  = text("The file changed while you were editing. Another ctrl+s overwrites it.", "编辑期间文件已被改动。再按一次 ctrl+s 将覆盖它。")

@@ -145,6 +145,9 @@ func (m *Model) Status() string {
 	if m.notice != "" || m.editor != nil {
 		return m.notice
 	}
+	if m.tab == logTab && !m.pager.AtEnd() {
+		return i18n.InspectLogPaused.In(m.common.Lang)
+	}
 	return m.shown.status
 }
 

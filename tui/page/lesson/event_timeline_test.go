@@ -36,12 +36,12 @@ func TestTimelineForgetsTheOldest(t *testing.T) {
 		t.Errorf("%d events, shown:\n%s\nwant len(m.timeline.events) = %v, got to contain %q, got to contain %q",
 			len(m.timeline.events), got, maxEvents, "event-1020.", "event-1016.")
 	}
-	m.scrollBy(-8)
+	m.scrollBy(eventsPane, -8)
 	read := come(0)
 	if got := come(30); got != read || !strings.Contains(got, "event-1012.") {
 		t.Errorf("was read:\n%s\nnow:\n%s\nwant got = %v, got to contain %q", read, got, read, "event-1012.")
 	}
-	m.scrollBy(38)
+	m.scrollBy(eventsPane, 38)
 	if got := come(1); !strings.Contains(got, "event-1051.") {
 		t.Errorf("back at the end, the newest is not shown:\n%s", got)
 	}

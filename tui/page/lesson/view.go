@@ -215,7 +215,8 @@ func (m *Model) footer() string {
 func (m *Model) stepHints(election []key.Binding) (hints []key.Binding) {
 	lang, k := m.common.Lang, m.keys
 	if m.phase == phasePlayground {
-		hints = append(hints, k.FooterHint(lang, page.OpenFaultMenu, ""), k.FooterHint(lang, page.OpenClockMenu, ""))
+		hints = append(hints, k.FooterHint(lang, page.OpenFaultMenu, ""), k.FooterHint(lang, page.OpenNode, i18n.OpenNodeTitle.In(lang)),
+			k.FooterHint(lang, page.OpenClockMenu, ""))
 	}
 	if label := m.primaryLabel(); label != "" {
 		hints = append(hints, k.FooterHint(lang, page.PrimaryAction, label))
@@ -246,7 +247,9 @@ func (m *Model) stepHints(election []key.Binding) (hints []key.Binding) {
 	}
 	hints = slices.Concat(hints, m.testHints(), m.openSlotsHint())
 	hints = append(hints, k.FooterHint(lang, page.NextPane, ""), k.FooterHint(lang, page.GoBack, ""))
-	hints = append(hints, k.FooterHint(lang, page.OpenNode, ""))
+	if m.phase != phasePlayground {
+		hints = append(hints, k.FooterHint(lang, page.OpenNode, ""))
+	}
 	hints = append(hints, m.replicationHint()...)
 	if m.phase != phasePlayground && !m.ex.Searchable {
 		hints = append(hints, k.FooterHint(lang, page.OpenFaultMenu, ""), k.FooterHint(lang, page.OpenClockMenu, ""))
