@@ -11,7 +11,8 @@ var (
 	ReadsView          = text("Reads the lab's view of the nodes, not through go-redis: l.View(ctx)", "读取实验环境的节点视图，不经过 go-redis：l.View(ctx)")
 	ReadsFiles         = text("Reads a node's log or another of its files.", "读取节点的日志或其他文件。")
 	ReadsWire          = text("Uses a raw connection, not go-redis.", "使用原始连接，不经过 go-redis。")
-	ReadsRecords       = text("No go-redis call: it uses what the lab has observed or computed.", "没有 go-redis 调用：使用实验环境观察或计算出的结果。")
+	ReadsRecords       = text("Sends no go-redis command: uses the lab's data, earlier results or a connection of its own.",
+		"不发送 go-redis 命令：使用实验环境的数据、先前的结果或自己的连接。")
 
 	SaveTestLabel     = text("save as test", "存为测试")
 	TestSaved         = text("Saved as %s", "已保存为 %s")
