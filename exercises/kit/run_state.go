@@ -1,7 +1,6 @@
 package kit
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,8 +8,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/kit/wire"
 	"redislab/lab"
@@ -190,20 +187,18 @@ func (r *Run) dial(ctx context.Context, _, addr string) (net.Conn, error) {
 
 // Ask sends one command on a new raw connection and returns the reply. An error reply is a value, not an error.
 func (r *Run) Ask(ctx context.Context, id string, args ...string) (resp.Value, error) {
+	reply, err := r.ask(ctx, id, args)
+	r.tracer.Load().addRawCall(ctx, id, args, reply, err)
+	return reply, err
+}
+
+func (r *Run) ask(ctx context.Context, id string, args []string) (resp.Value, error) {
 	c, err := r.Wire(ctx, id)
 	if err != nil {
 		return resp.Value{}, err
 	}
 	defer func() { _ = c.Close() }()
-	reply, err := c.Do(args...)
-	words := make([]any, len(args))
-	for i, a := range args {
-		words[i] = a
-	}
-	cmd := redis.NewCmd(ctx, words...)
-	cmd.SetVal(reply.Raw())
-	r.tracer.Load().addCall(Call{Node: id, Cmd: cmd, Err: cmp.Or(err, reply.Err()), Raw: true})
-	return reply, err
+	return c.Do(args...)
 }
 
 // Measure records a measured value and shows it to the learner under a name in each language.

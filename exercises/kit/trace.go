@@ -11,6 +11,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/node/resp"
 )
 
 // Trace is what a check did in the attempt that decided it.
@@ -66,6 +67,22 @@ func (t *tracer) addCall(c Call) {
 		}
 		t.trace.Calls = append(t.trace.Calls, c)
 	})
+}
+
+func (t *tracer) addRawCall(ctx context.Context, node string, args []string, reply resp.Value, err error) {
+	if t == nil {
+		return
+	}
+	words := make([]any, len(args))
+	for i, a := range args {
+		words[i] = a
+	}
+	cmd := redis.NewCmd(ctx, words...)
+	cmd.SetVal(reply.String())
+	if strings.Contains(reply.Text, "\n") { // such as INFO
+		cmd.SetVal(reply.Raw())
+	}
+	t.addCall(Call{Node: node, Cmd: cmd, Err: err, Raw: true})
 }
 
 func (t *tracer) addSource(s Source) {

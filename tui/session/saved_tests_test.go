@@ -143,6 +143,27 @@ func TestSavedTourIsShortAndOverwritesNothing(t *testing.T) {
 	}
 }
 
+func TestSavedTestRemembersWhatWasSeenBeforeGoingBack(t *testing.T) {
+	reg, ex := session.NewRegistry(), playground(t, "single")
+	reg.ScenarioDir = t.TempDir()
+	defer func() { _ = reg.CloseAll() }()
+	inproc.Bubble(t, func(t *testing.T) {
+		u := user{reg.Open(ex, inproc.Sim(), kit.Watch, kit.En), t}
+		u.must(u.Start(t.Context()))
+		u.enter("@node-1 INCRBY n 7", time.Second)
+		u.enter("kill node-1", time.Second)
+		moment := u.CheckpointBefore(1)
+		u.must(u.Close())
+		u.Session = reg.Open(ex.Back(moment), inproc.Sim(), kit.Watch, kit.En)
+		u.must(u.Start(t.Context()))
+		saved, err := u.SaveTest(t.Context(), kit.En, true)
+		u.must(errors.Join(err, u.Close()))
+		if !strings.Contains(saved.Source, "int64(7)") || strings.Contains(saved.Source, "Kill") || !saved.NeedsClone {
+			t.Errorf("want a guest's test with the reply 7 and no kill, got %+v", saved)
+		}
+	})
+}
+
 // scriptedSessions are what random play doesn't reach: a topology, and the lines typed in it.
 func scriptedSessions() [][]string {
 	return [][]string{

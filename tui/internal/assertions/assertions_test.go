@@ -29,7 +29,7 @@ func TestLinesShowTheDecidingAttempt(t *testing.T) {
 		{probing(func(_ context.Context, r *kit.Run) string { return r.Events()[0].Kind }), "l.Events()", "rdb"},
 		{probing(func(_ context.Context, r *kit.Run) string { return r.Say("a %s", "甲%s", r.Say("b", "乙")) }), "实际：甲乙", "rdb"},
 		{probing(func(ctx context.Context, r *kit.Run) string {
-			_, _ = r.Ask(ctx, "node-1", "ECHO", "\x1b[2J")
+			_, _ = r.Ask(ctx, "node-1", "ECHO", "\x1b[2J\n")
 			return ""
 		}), "→ [2J\n  使用原始连接", "rdb"},
 		{probing(func(ctx context.Context, r *kit.Run) string {
