@@ -22,6 +22,8 @@ import (
 	"testing"
 	"time"
 	"unsafe"
+
+	"github.com/redis/go-redis/v9"
 )
 
 // Programs were written against each commit in testdata/released, where a file lists its exported names, their types, and which types can be
@@ -307,6 +309,7 @@ var foreignTypes = map[string]reflect.Type{
 	"context.Context":    reflect.TypeFor[context.Context](),
 	"net.Conn":           reflect.TypeFor[net.Conn](),
 	"net.Listener":       reflect.TypeFor[net.Listener](),
+	"redis.Cmder":        reflect.TypeFor[redis.Cmder](),
 	"sync.Map":           reflect.TypeFor[sync.Map](),
 	"sync.Mutex":         reflect.TypeFor[sync.Mutex](),
 	"sync.WaitGroup":     reflect.TypeFor[sync.WaitGroup](),

@@ -55,9 +55,7 @@ func newRingClient(r *kit.Run) *redis.Ring {
 		Addrs:      addrs,
 		MaxRetries: -1,
 		NewClient: func(o *redis.Options) *redis.Client {
-			own := r.Lab.Nodes()[0].ClientOptions(lab.ClientEnd)
-			own.Addr = o.Addr
-			return redis.NewClient(own)
+			return r.Lab.Nodes()[0].Client(func(own *redis.Options) { own.Addr = o.Addr })
 		},
 	})
 }

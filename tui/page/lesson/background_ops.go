@@ -371,7 +371,7 @@ func (m *Model) handleProgress(p kit.Progress) {
 		m.handleCheckUpdate(p)
 	case p.Kind == kit.Awaiting && p.Step == m.step().Name && m.busy():
 		m.switchToChecks()
-		m.currentStepState().checkProgress = p.Seen
+		m.currentStepState().checkProgress = p.SeenIn(m.common.Lang)
 	case p.Result != nil && p.Step == m.step().Name && m.busy():
 		m.switchToChecks()
 		m.currentStepState().checkProgress = ""

@@ -292,9 +292,7 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	case tea.KeyMsg:
 		return m.handleKey(msg)
 	case console.DoneMsg:
-		if m.phase == phasePlayground && msg.Target != kit.LabNode && msg.Redirect == nil && !msg.GivenUp { // a redirected command did nothing at this node
-			m.session.RecordCommand(msg.Target, msg.Line())
-		}
+		m.recordCommand(msg)
 		if msg.Redirect != nil && m.session != nil { // the reply may come after the lab has closed
 			m.session.RecordRedirect(*msg.Redirect)
 		}
