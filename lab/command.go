@@ -85,7 +85,7 @@ func basicCommands() []commandSpec {
 		}),
 		{"speed", "[FACTOR]", parseSpeed},
 		plainCommand("reset", commandReplyingOK(func(ctx context.Context, l *Lab) error { return l.Reset(ctx) })),
-		plainCommand("help", func(context.Context, *Lab) (string, error) { return strings.Join(Usage(), "\n"), nil }),
+		plainCommand("help", help),
 	}
 }
 

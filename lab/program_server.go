@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -91,11 +92,15 @@ func (n *Node) startSettings(options []string) map[string]string {
 	return settings
 }
 
-// withLabOptions adds the options that keep a node with an edited file in the lab: at its address, with a log, and not as a daemon.
+// withLabOptions adds the options that keep a node with an edited file in the lab: at its address, in its folder, with a log,
+// and not as a daemon.
 func (n *Node) withLabOptions(options []string) []string {
 	settings := n.startSettings(options)
 	if strings.EqualFold(settings["daemonize"], "yes") {
 		options = append(options, "--daemonize", "no")
+	}
+	if dir := settings["dir"]; !filepath.IsAbs(dir) { // a node in this process would start from the process's folder
+		options = append(options, "--dir", filepath.Join(n.dir, dir))
 	}
 	if settings["logfile"] == "" {
 		options = append(options, "--logfile", n.LogFile())

@@ -5,12 +5,17 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/proc"
+	"redislab/lab/say"
+	"redislab/node/testset"
 )
 
 // execAll runs pairs of a line and a part of its output. For a failure, the output is followed by "status N" or "refused: " and the error.
@@ -46,6 +51,7 @@ func startAndRepair(t *testing.T, l *lab.Lab) {
 		`echo "replicaof 127.0.0.1 {port:node-1}" >> node-2/redis.conf`, "",
 		"redis-server /etc/redis-{port:node-2}.conf", "Ready to accept",
 		"# redis-cli -p node-2 info | grep -i ROLE:  #角色", "role:slave",
+		"redis-cli -p node-2 config get dir", "node-2",
 		"redis-cli ping | grep -v PONG", "status 1",
 		`for i in {1..2};do redis-cli set k$i "a | ${i}";done`, "OK\nOK",
 		"redis-cli get k2", `"a | 2"`,
@@ -67,6 +73,39 @@ func startAndRepair(t *testing.T, l *lab.Lab) {
 
 func TestProgramsStartAndRepairNodes(t *testing.T) {
 	inproc.Simulate(t, lab.Sentinel(1, 1), startAndRepair)
+}
+
+func TestProgramsOnRealRedis(t *testing.T) {
+	testset.All.Only(t)
+	testset.Peer(t, "redis-server")
+	b, err := proc.Redis()
+	if err != nil {
+		t.Fatal(err)
+	}
+	startAndRepair(t, lab.Run(t, lab.Sentinel(1, 1), b))
+}
+
+func TestHelpDescribesEveryCommand(t *testing.T) {
+	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		help, err := l.Exec(lab.WithTerminal(t.Context(), lab.Terminal{Lang: say.Zh}), "help")
+		for _, usage := range lab.Usage() {
+			if !regexp.MustCompile(`\n  ` + regexp.QuoteMeta(usage) + `\s+.*\p{Han}`).MatchString(help) {
+				t.Errorf("help lacks %q or its description (%v)", usage, err)
+			}
+		}
+	})
+}
+
+func TestKillDuringReshardReplays(t *testing.T) {
+	s, err := lab.ParseScenario("topology cluster:3,0\n1s reshard 100 node-1 node-2 over 10s &\n5s kill node-2\n60s end")
+	inproc.Simulate(t, lab.Cluster(3, 0), func(t *testing.T, l *lab.Lab) {
+		if err := errors.Join(err, s.Play(t.Context(), l)); err != nil || len(l.Refusals()) != 1 {
+			t.Errorf("got %v and refusals %v, want only the reshard to fail", err, l.Refusals())
+		}
+		if got := l.Scenario().Lines; !slices.Equal(got, s.Lines) {
+			t.Errorf("recorded %v, want %v", got, s.Lines)
+		}
+	})
 }
 
 func TestProgramsRefuseShellSyntax(t *testing.T) {

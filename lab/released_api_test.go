@@ -7,6 +7,7 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"io"
 	"io/fs"
 	"net"
 	"os"
@@ -307,6 +308,7 @@ var foreignTypes = map[string]reflect.Type{
 	"atomic.Int64":       reflect.TypeFor[atomic.Int64](),
 	"context.CancelFunc": reflect.TypeFor[context.CancelFunc](),
 	"context.Context":    reflect.TypeFor[context.Context](),
+	"io.Writer":          reflect.TypeFor[io.Writer](),
 	"net.Conn":           reflect.TypeFor[net.Conn](),
 	"net.Listener":       reflect.TypeFor[net.Listener](),
 	"redis.Cmder":        reflect.TypeFor[redis.Cmder](),

@@ -137,6 +137,10 @@ func (n *Node) debugLog(ctx *command.Ctx) {
 }
 
 func (n *Node) debugLeak(ctx *command.Ctx) {
+	if n.cfg.Bounds != nil { // leaked memory is not counted
+		ctx.Error(command.ErrOOM)
+		return
+	}
 	n.debug.leaked = append(n.debug.leaked, append([]byte(nil), ctx.Argv[2]...))
 	ctx.OK()
 }

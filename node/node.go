@@ -131,7 +131,7 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	set, err := config.ParseFor(usual, cfg.Args, cfg.Stdin, cfg.readFile)
+	set, err := config.ParseFor(usual, cfg.Args, cfg.Stdin, cfg.configReader())
 	if err == nil {
 		err = cfg.checkBounds(set)
 	}
@@ -186,7 +186,9 @@ func newNode(cfg Config, set *config.Set) (*Node, error) {
 	n.readyKeys.init()
 	logs := host.LogConfig{File: n.logFilePath(), Logger: cfg.Logger, Syslog: n.syslogConfig()}
 	if cfg.Bounds != nil {
-		logs.Most = cfg.Bounds.Disk / logSizeDivisor
+		if err := cfg.boundLog(&logs); err != nil {
+			return nil, err
+		}
 	}
 	h, err := host.New(host.Config{Net: cfg.Net, Clock: cfg.Clock, Observe: cfg.Observe, Hooks: n.hostHooks(), Log: logs})
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -13,6 +14,7 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/config"
+	"redislab/node/host"
 	"redislab/node/persist"
 )
 
@@ -42,6 +44,9 @@ const (
 	scriptMemoryFactor      = 16               // times Memory, for the growth of the process during a script: other work adds to that growth
 	maxScriptTime           = 30 * time.Second // how long a script may run
 	maxCostlyDirectiveValue = 20000            // the highest value of the directives that costlyDirectives returns
+	maxDatabases            = 64               // empty databases take memory that is not counted
+	maxConfigReads          = 16               // of the configuration file and what it includes
+	maxConfigBytes          = 1 << 20          // of each of these files
 
 	maxScriptTimeWithoutTurn = 50 * time.Millisecond // a script that ends sooner needs no turn
 	turnPollInterval         = 10 * time.Millisecond // how often a script that waits for a turn checks whether it must end
@@ -74,7 +79,7 @@ func (c *Config) checkBounds(s *config.Set) error {
 		return nil
 	}
 	for _, name := range fileDirectives() {
-		if at := s.String(name); at != "" && !c.inWorkDir(at) {
+		if at := s.String(name); at != "" && (!c.inWorkDir(at) || name != "dir" && !c.inWorkDir(s.InDir(at))) {
 			return &config.ArgError{Name: name, Reason: errProtectedDirective}
 		}
 	}
@@ -86,6 +91,10 @@ func (c *Config) checkBounds(s *config.Set) error {
 	switch {
 	case s.String("oom-score-adj") != "no":
 		return &config.ArgError{Name: "oom-score-adj", Reason: errProtectedDirective}
+	case s.Bool("syslog-enabled"):
+		return &config.ArgError{Name: "syslog-enabled", Reason: errProtectedDirective}
+	case s.Int("databases") > maxDatabases || s.Int("cluster-databases") > maxDatabases:
+		return &config.ArgError{Name: "databases", Reason: errProtectedDirective}
 	case s.Int("stream-node-max-entries") == 0: // 0 means no limit
 		return &config.ArgError{Name: "stream-node-max-entries", Reason: errProtectedDirective}
 	case s.Int("repl-backlog-size") > c.Bounds.Memory/2:
@@ -94,21 +103,42 @@ func (c *Config) checkBounds(s *config.Set) error {
 	return nil
 }
 
-// inWorkDir reports whether a file is in WorkDir. It need not follow links, because no client can create one there.
+// inWorkDir reports whether a file is in WorkDir. It need not follow links, because no client can create one there. But a path
+// with ".." could pass through a link elsewhere.
 func (c *Config) inWorkDir(name string) bool {
 	if c.Bounds == nil {
 		return true
 	}
 	rel, err := filepath.Rel(c.WorkDir, c.resolve(name))
-	return err == nil && filepath.IsLocal(rel)
+	return err == nil && filepath.IsLocal(rel) && !slices.Contains(strings.Split(filepath.ToSlash(c.resolve(name)), "/"), "..")
 }
 
-// readFile reads a file of the configuration.
-func (c *Config) readFile(name string) ([]byte, error) {
-	if !c.inWorkDir(name) {
-		return nil, fmt.Errorf("%s: %w", name, os.ErrPermission)
+// configReader returns a function that reads the files of one configuration. Bounds forbid wildcards, which would list other folders.
+func (c *Config) configReader() func(string) ([]byte, error) {
+	reads := 0
+	return func(name string) ([]byte, error) {
+		if reads++; c.Bounds != nil {
+			if !c.inWorkDir(name) || reads > maxConfigReads || strings.ContainsAny(strings.TrimPrefix(name, c.WorkDir), "*?[") {
+				return nil, config.ErrForbidden
+			}
+			if info, err := os.Stat(c.resolve(name)); err == nil && info.Size() > maxConfigBytes {
+				return nil, syscall.EFBIG
+			}
+		}
+		return os.ReadFile(c.resolve(name))
 	}
-	return os.ReadFile(c.resolve(name))
+}
+
+// boundLog keeps the log off the standard output of the process, and limits its size. It fails if logs under ever new names have filled the
+// folder.
+func (c *Config) boundLog(logs *host.LogConfig) error {
+	if logs.Most = c.Bounds.Disk / logSizeDivisor; logs.File == "" && logs.Logger == nil {
+		logs.File = c.resolve("redis.log")
+	}
+	if _, err := os.Stat(logs.File); err != nil && logs.File != "" && persist.Held(c.resolve(".")) > c.Bounds.Disk {
+		return &os.PathError{Op: "open", Path: logs.File, Err: syscall.ENOSPC}
+	}
+	return nil
 }
 
 // scriptNeedsTurn reports whether a script needs a turn before it may continue.

@@ -94,6 +94,9 @@ func (n *Node) checkSentinelFile() error {
 
 // isExecutable reports whether path is an executable file.
 func (n *Node) isExecutable(path string) bool {
+	if !n.cfg.inWorkDir(n.filePath(path)) {
+		return false
+	}
 	info, err := os.Stat(n.filePath(path))
 	return err == nil && info.Mode().Perm()&0o111 != 0
 }

@@ -2,6 +2,7 @@ package config
 
 import (
 	"fmt"
+	"io/fs"
 	"strings"
 
 	"redislab/node/syserr"
@@ -32,6 +33,9 @@ func (e *FatalError) Error() string {
 	b.WriteString(e.Reason + "\n")
 	return b.String()
 }
+
+// ErrForbidden is how the readFile of Parse refuses a path. If it refuses a pattern, no folder is searched for it.
+var ErrForbidden = fmt.Errorf("%w", fs.ErrPermission)
 
 // FileError is a configuration file that could not be opened. redis-server logs its text at warning level and exits.
 type FileError struct {

@@ -1,6 +1,9 @@
 package config
 
-import "strings"
+import (
+	"errors"
+	"strings"
+)
 
 // fileDirective is a directive that exists in configuration files only.
 type fileDirective struct {
@@ -41,7 +44,10 @@ func loadInclude(l *loader, _ string, line Line) error {
 	path := cutAtNUL(line.Args[0])
 	paths := []string{path}
 	if strings.ContainsAny(path, "*?[") {
-		var err error
+		_, err := l.loadFile(path)
+		if errors.Is(err, ErrForbidden) {
+			return err
+		}
 		if paths, err = l.glob(l.set.InDir(path)); err != nil {
 			return nil // a malformed pattern matches nothing
 		}

@@ -31,7 +31,7 @@ func Programs() []string {
 const maxLoopRuns = 100
 
 var (
-	promptPattern = regexp.MustCompile(`^\s*(?:(?:[\w.-]+@[\w.-]+:[^\s$#]*|\[[\w.-]+@[^\]]*\])[$#]\s*|[$#%]\s+)?`)
+	promptPattern = regexp.MustCompile(`^\s*(?:(?:[\w.-]+@[\w.-]+: ?[^\s$#]*|\[[\w.-]+@[^\]]*\])[$#]\s*|[$#%]\s+)?`)
 	startPattern  = regexp.MustCompile(`^(\S*/\S+|redis-\S+|cat|ls|printf|for|sudo|cd|cp|mv|rm|mkdir|vim?|nano|ps|netstat|grep|tail|(ba)?sh)(\s|$)`)
 	loopPattern   = regexp.MustCompile(`^for\s+(\w+)\s+in\s+\{(\d{1,5})\.\.(\d{1,5})\}\s*;\s*do\s+(.*?)[;&]\s*done\s*(#.*)?$`)
 	partPattern   = regexp.MustCompile(`'[^']*'|"(?:\\.|[^"\\$\x60])*"|\\.|[^\s\pZ'"\\|&;<>()$\x60]+`)
