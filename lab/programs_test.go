@@ -55,7 +55,6 @@ func startAndRepair(t *testing.T, l *lab.Lab) {
 		"redis-cli ping | grep -v PONG", "status 1",
 		`for i in {1..2};do redis-cli set k$i "a | ${i}";done`, "OK\nOK",
 		"redis-cli get k2", `"a | 2"`,
-		"redis-cli save", "OK",
 		"redis-check-rdb dump.rdb", "Checking RDB file node-1/dump.rdb",
 		"ls node-1", "appendonlydir/\ndump.rdb",
 		"kill node-2 node-1", "OK")

@@ -11,6 +11,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/lab"
+	"redislab/lab/say"
 	"redislab/node/resp"
 )
 
@@ -20,6 +21,8 @@ type Target struct {
 	Role     string // its current role, "" if unknown; a line may name the target by its role too
 	Line     func(ctx context.Context, line string) (string, error)
 	Names    []string // what a line for the lab may name beside nodes: zones and hosts
+
+	Complete func(node, line string) []string // see lab.Lab.Completions; may be nil
 }
 
 // Suggestion is a line worth typing next.
@@ -28,9 +31,13 @@ type Suggestion struct{ Target, Line string }
 // Words are the console's texts in the learner's language.
 type Words struct {
 	Waiting, Streaming, Suggest, NoNode, SeveralNodes, GivenUp, Placeholder string
-	Follows, Shows, Options                                                 string // about redis-cli with -c, without -c, and with other options
+	Follows, Shows                                                          string // about redis-cli with and without -c
 	ForLab                                                                  string // stands before a line that was meant for the lab
 	TooLong                                                                 string // a pasted line doesn't fit
+
+	Running, Answer, InBackground, JobEnded, TooManyJobs string // about commands for the lab
+	ExitStatus                                           string // a format with %d
+	Lang                                                 say.Lang
 
 	Error func(error) string // returns the text of the lab's errors; nil for the English one
 	// Said translates that text.
@@ -65,6 +72,8 @@ type Model struct {
 
 	busyTargetID        string   // ID of the target that is working on a line; "" if none
 	queuedLines         []string // lines that were entered meanwhile, and are next
+	foreground          *job     // the job that has the prompt; nil if none
+	background          []*job
 	streaming           bool
 	followRedirects     bool // follow MOVED and ASK, as redis-cli -c does
 	cancel              context.CancelFunc
@@ -83,11 +92,16 @@ type DoneMsg struct {
 	Redirect       *lab.Redirect // where the reply redirects the client, or nil
 	GivenUp        bool          // the learner has cancelled the command
 	streaming      bool
+	job            *job // nil for a command at a node
+	isPrinted      bool // Output was printed as it came
 	command
 }
 
 // Line returns the command that was sent.
 func (d DoneMsg) Line() string {
+	if d.job != nil {
+		return d.typed
+	}
 	words := make([]string, len(d.args))
 	for i, a := range d.args {
 		words[i] = resp.Word(a)
@@ -99,9 +113,10 @@ func (d DoneMsg) Line() string {
 type command struct {
 	targetID        string // ID of the target for which it was typed
 	args            []string
-	keepsPrompt     bool // the line named its target, so the prompt stays where it is
-	followRedirects bool // follow MOVED and ASK
-	redirectCount   int  // number of redirections followed so far
+	typed           string // the whole line, without a target
+	keepsPrompt     bool   // the line named its target, so the prompt stays where it is
+	followRedirects bool   // follow MOVED and ASK
+	redirectCount   int    // number of redirections followed so far
 }
 
 type streamMsg struct {
@@ -143,6 +158,9 @@ func (m Model) Line() string { return m.input.Value() }
 func (m Model) Addressed() (target, line string) {
 	line = strings.TrimSpace(m.Line())
 	rest, named := strings.CutPrefix(line, "@")
+	if at := m.labIndex(); at >= 0 && lab.IsProgramLine(line) && watchedPattern.MatchString(line) {
+		return m.targets[at].ID, line
+	}
 	if !named {
 		return m.Target().ID, line
 	}
@@ -216,6 +234,11 @@ func (m Model) indexOfTarget(id string) int {
 	return slices.IndexFunc(m.targets, func(t Target) bool { return t.ID == id })
 }
 
+// labIndex returns the index of the lab among the targets, or -1.
+func (m Model) labIndex() int {
+	return slices.IndexFunc(m.targets, func(t Target) bool { return t.Line != nil })
+}
+
 // Suggest sets the lines that the learner should type, in order, and lines that are worth typing after those.
 func (m *Model) Suggest(s, looks []Suggestion) {
 	m.suggestions, m.optionalSuggestions = s, looks
@@ -246,14 +269,21 @@ func (m *Model) Close() {
 	if m.cancel != nil {
 		m.cancel()
 	}
+	for _, j := range m.background {
+		j.cancel()
+	}
 	for _, c := range m.clients {
 		c.Close()
 	}
 }
 
 // Update handles the console's own messages, and keys while the console has the focus.
-func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
+func (m Model) Update(msg tea.Msg) (next Model, _ tea.Cmd) {
+	defer next.serveQuestions()
 	switch msg := msg.(type) {
+	case jobMsg:
+		m.printOutput(msg.job, false)
+		return m, msg.job.wait
 	case DoneMsg:
 		return m.handleDone(msg)
 	case streamMsg:
@@ -337,22 +367,10 @@ func (m *Model) acceptSuggestion() {
 
 // suggestionInput returns what to type on the current prompt for a suggestion: "GET k", or "@node-2 GET k" if it is for another target.
 func (m Model) suggestionInput(s Suggestion) string {
-	if s.Target == m.Target().ID {
+	if s.Target == m.Target().ID || m.indexOfTarget(s.Target) == m.labIndex() && lab.IsProgramLine(s.Line) {
 		return s.Line
 	}
 	return "@" + s.Target + " " + s.Line
-}
-
-// Interrupt cancels the running command or stream. It returns false if there is none.
-func (m *Model) Interrupt() bool {
-	if m.busyTargetID == "" {
-		return false
-	}
-	if m.cancel != nil {
-		m.cancel()
-	}
-	m.queuedLines = nil
-	return true
 }
 
 // EmptyMsg reports that an empty line was entered while a command was running, and that it is its turn now.
@@ -409,13 +427,16 @@ func (m Model) execLine(line string) (Model, tea.Cmd) {
 func (m Model) startLine(at int, line string, once bool) (Model, tea.Cmd) {
 	args, ok := resp.SplitArgs(line)
 	c := command{args: args, keepsPrompt: once, followRedirects: m.followRedirects}
-	switch {
-	case ok && len(args) > 0 && args[0] == "redis-cli":
-		if at, c, ok = m.parseRedisCLI(at, args[1:]); !ok {
-			return m, nil
-		}
-	case m.targets[at].Line != nil:
-		return m.sendToLab(m.targets[at], line)
+	switch to, cli, isPlainCLI := m.parseRedisCLI(at, line); {
+	case isPlainCLI && len(cli.args) == 0:
+		m.targetIndex, m.followRedirects = to, cli.followRedirects
+		m.Print(map[bool]string{true: m.texts.Follows, false: m.texts.Shows}[cli.followRedirects])
+		m.dropSuggestion(cli)
+		return m, nil
+	case isPlainCLI:
+		at, c = to, cli
+	case m.targets[at].Line != nil, lab.IsProgramLine(line) && m.labIndex() >= 0:
+		return m.sendToLab(m.targets[m.labIndex()], at, line)
 	case !ok || len(args) == 0:
 		m.Print("Invalid argument(s)")
 		return m, nil
@@ -426,23 +447,6 @@ func (m Model) startLine(at int, line string, once bool) (Model, tea.Cmd) {
 	}
 	c.targetID = m.targets[at].ID
 	return m.sendToNode(m.targets[at], c, false)
-}
-
-// sendToLab sends a line to the lab.
-func (m Model) sendToLab(t Target, line string) (Model, tea.Cmd) {
-	text := m.texts.errorText
-	ctx, cancel := m.markBusy(t)
-	return m, func() tea.Msg {
-		defer cancel()
-		out, err := t.Line(ctx, line)
-		switch {
-		case ctx.Err() != nil:
-			out = "(given up)"
-		case err != nil:
-			out = "(error) " + text(err)
-		}
-		return DoneMsg{Target: t.ID, Output: out, command: command{targetID: t.ID, args: strings.Fields(line)}}
-	}
 }
 
 // sendToNode sends a command to a node. With asking, it sends ASKING first, because the slot is still moving to that node.
@@ -472,22 +476,19 @@ func (m *Model) client(t Target) *Client {
 }
 
 func (m Model) handleDone(msg DoneMsg) (Model, tea.Cmd) {
-	m.busyTargetID = ""
+	if msg.job == nil || m.endJob(msg.job) {
+		m.busyTargetID = ""
+	}
 	if msg.Redirect != nil && msg.followRedirects {
 		return m.followRedirect(msg)
 	}
-	if msg.Output != "" {
+	if msg.Output != "" && !msg.isPrinted {
 		m.Print(msg.Output)
 	}
 	if line := m.labCommandHint(msg); line != "" {
 		m.Print(m.texts.ForLab + line)
 	}
-	switch {
-	case len(m.suggestions) > 0 && matchesSuggestion(m.suggestions[0], msg.command):
-		m.suggestions = m.suggestions[1:]
-	case len(m.optionalSuggestions) > 0 && matchesSuggestion(m.optionalSuggestions[0], msg.command):
-		m.optionalSuggestions = m.optionalSuggestions[1:]
-	}
+	m.dropSuggestion(msg.command)
 	if !msg.streaming {
 		return m.runQueued()
 	}
@@ -500,7 +501,7 @@ func (m Model) handleDone(msg DoneMsg) (Model, tea.Cmd) {
 
 // labCommandHint returns the line to type if a node did not know a command that the lab knows, or "".
 func (m *Model) labCommandHint(msg DoneMsg) string {
-	at := slices.IndexFunc(m.targets, func(t Target) bool { return t.Line != nil })
+	at := m.labIndex()
 	verb, _, _ := strings.Cut(msg.Line(), " ")
 	if at < 0 || !strings.HasPrefix(msg.Output, "(error) ERR unknown command") || !slices.Contains(m.labCompletions(nil, nil), verb) {
 		return ""
@@ -508,7 +509,21 @@ func (m *Model) labCommandHint(msg DoneMsg) string {
 	return "@" + m.targets[at].ID + " " + msg.Line()
 }
 
+// dropSuggestion moves on to the next suggestion if the command was the current one.
+func (m *Model) dropSuggestion(c command) {
+	switch {
+	case len(m.suggestions) > 0 && matchesSuggestion(m.suggestions[0], c):
+		m.suggestions = m.suggestions[1:]
+	case len(m.optionalSuggestions) > 0 && matchesSuggestion(m.optionalSuggestions[0], c):
+		m.optionalSuggestions = m.optionalSuggestions[1:]
+	}
+}
+
 func matchesSuggestion(s Suggestion, c command) bool {
+	if lab.IsProgramLine(s.Line) {
+		words := lab.ProgramWords(s.Line)
+		return strings.Contains(c.typed, s.Line) || words != nil && slices.EqualFunc(words, lab.ProgramWords(c.typed), strings.EqualFold)
+	}
 	args, _ := resp.SplitArgs(s.Line)
 	return s.Target == c.targetID && slices.EqualFunc(args, c.args, strings.EqualFold)
 }
@@ -537,6 +552,9 @@ func (m Model) handleStream(msg streamMsg) (Model, tea.Cmd) {
 
 // Prompt returns the text before the input, which shows where the next line goes: the node's ID and the prompt of redis-cli.
 func (m Model) Prompt() string {
+	if m.Asking() {
+		return "> "
+	}
 	t := m.Target()
 	if t.Line != nil || t.ID == "" {
 		return t.ID + "> "

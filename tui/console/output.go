@@ -42,7 +42,7 @@ const maxPagerLines = 10 * maxOutputLines
 func (m Model) Overflow(msg DoneMsg) []string {
 	lines := strings.Split(strings.TrimSuffix(msg.Output, "\n"), "\n")
 	room := m.height - 2 // for the command and the prompt
-	if msg.streaming || msg.Redirect != nil && msg.followRedirects {
+	if msg.streaming || msg.Redirect != nil && msg.followRedirects || watchedPattern.MatchString(msg.typed) {
 		return nil
 	}
 	rows := 0
@@ -88,6 +88,10 @@ func (m Model) promptLine(t *widget.Theme) string {
 	switch {
 	case m.streaming && m.busyTargetID != "":
 		return t.Faint.Render(widget.Truncate(m.texts.Streaming, m.width))
+	case m.Asking():
+		return t.Accent.Render(m.Prompt()) + m.inputView(t, m.width-widget.Width(m.Prompt()), m.texts.Answer)
+	case m.foreground != nil:
+		return t.Faint.Render(widget.Truncate(m.texts.Running+" "+printable(m.foreground.openLine), m.width))
 	case m.busyTargetID != "":
 		return t.Faint.Render(widget.Truncate(m.texts.Waiting, m.width))
 	}

@@ -1,6 +1,8 @@
 package console
 
 import (
+	"cmp"
+	"net"
 	"slices"
 	"strings"
 
@@ -50,39 +52,36 @@ func (m *Model) disconnect(id string) {
 	}
 }
 
-// parseRedisCLI handles a line that begins with redis-cli, as instructions copied from elsewhere often do. args are the words after
-// it: -c, which follows redirections, a node's address, and a command. As in a shell, a command runs once and changes nothing for the
-// lines after it. Without a command, the prompt moves to that node. ok is false if there is nothing to run. at is the target of the line.
-func (m *Model) parseRedisCLI(at int, args []string) (to int, c command, ok bool) {
-	follows, host, port := false, "127.0.0.1", ""
-	for len(args) > 0 && strings.HasPrefix(args[0], "-") {
-		switch {
-		case args[0] == "-c":
-			follows, args = true, args[1:]
-		case args[0] == "-h" && len(args) > 1:
-			host, args = args[1], args[2:]
-		case args[0] == "-p" && len(args) > 1:
-			port, args = args[1], args[2:]
-		default:
-			m.Print("(error) " + m.texts.Options + ": " + args[0])
-			return at, c, false
-		}
-	}
-	switch {
-	case port == "" && m.targets[at].Line != nil: // the lab is no node, so go to the first target
-		at = 0
-	case port != "":
-		addr := strings.Replace(host, "localhost", "127.0.0.1", 1) + ":" + port
-		at = slices.IndexFunc(m.targets, func(t Target) bool { return t.isAt(addr) })
-		if at < 0 {
-			m.Print("(error) " + m.texts.NoNode + ": " + addr)
-			return at, c, false
-		}
-	}
-	if len(args) == 0 {
-		m.targetIndex, m.followRedirects = at, follows
-		m.Print(map[bool]string{true: m.texts.Follows, false: m.texts.Shows}[follows])
+// parseRedisCLI parses a redis-cli line that the console serves itself, so that the prompt and the picture can follow it: one with only -c,
+// a node's address and a command, each optional. ok is false for any other line. at is the target at which it was typed.
+func (m Model) parseRedisCLI(at int, line string) (to int, c command, ok bool) {
+	args := lab.ProgramWords(line)
+	if len(args) == 0 || args[0] != "redis-cli" {
 		return at, c, false
 	}
-	return at, command{args: args, keepsPrompt: true, followRedirects: follows}, true
+	c = command{typed: line, keepsPrompt: true}
+	host, port := "", ""
+	for args = args[1:]; len(args) > 0 && strings.HasPrefix(args[0], "-"); args = args[1:] {
+		switch {
+		case args[0] == "-c":
+			c.followRedirects = true
+		case args[0] == "-h" && len(args) > 1:
+			host, args = strings.Replace(args[1], "localhost", "127.0.0.1", 1), args[1:]
+		case args[0] == "-p" && len(args) > 1:
+			port, args = args[1], args[1:]
+		default:
+			return at, c, false
+		}
+	}
+	matches := func(t Target) bool {
+		ownHost, ownPort, _ := net.SplitHostPort(t.Addr)
+		return t.Line == nil && (host+port == t.ID || t.isAt(cmp.Or(host, ownHost)+":"+cmp.Or(port, ownPort)))
+	}
+	if c.args = args; !matches(m.targets[at]) {
+		at = slices.IndexFunc(m.targets, matches)
+	}
+	namesNode := slices.ContainsFunc(m.targets, func(t Target) bool { // only the lab knows the ID that a name stands for
+		return slices.Contains(args, t.ID) || strings.Contains(line, ":"+t.ID+"}")
+	})
+	return at, c, at >= 0 && !namesNode
 }

@@ -117,8 +117,6 @@ func TestRedisCLIOnTheLine(t *testing.T) {
 		{"GET here", `"a"`, a},
 		{"redis-cli -p " + portB, "shows", b},
 		{"GET here", "(error) MOVED 5061 " + a, b},
-		{"redis-cli -p 1 PING", "(error) no such node: 127.0.0.1:1", b},
-		{"redis-cli --cluster check", "(error) unknown option: --cluster", b},
 		{"redis-cli -c -h localhost -p " + portB + " GET circle", "(error) MOVED 1 " + a, b},
 	} {
 		m = submitLine(t, m, c.line)

@@ -2,6 +2,7 @@ package console
 
 import (
 	"context"
+	"path"
 	"slices"
 	"strings"
 
@@ -45,7 +46,14 @@ func (m *Model) Complete() tea.Cmd {
 		}
 		target, words = m.targets[at], words[1:]
 	}
-	switch {
+	switch text, at := strings.Join(words, " "), m.labIndex(); {
+	case m.Asking():
+		return m.completeProgram(line, target, "redis-cli --cluster-to "+text) // the answers worth completing are IDs
+	case at >= 0 && len(words) > 1 && lab.IsProgramLine(text):
+		return m.completeProgram(line, target, text)
+	case len(words) == 1 && strings.HasPrefix(path.Base(text), "red"):
+		dir, _ := path.Split(text)
+		m.applyCompletion(completionMsg{line: line, words: strings.Fields(dir + strings.Join(lab.Programs(), " "+dir))})
 	case target.Line != nil:
 		m.applyCompletion(completionMsg{line: line, words: m.labCompletions(words[:len(words)-1], target.Names)})
 	case len(words) == 1:
@@ -63,6 +71,18 @@ func (m *Model) Complete() tea.Cmd {
 		}
 	}
 	return nil
+}
+
+// completeProgram asks the lab for the words that can end a program line.
+func (m *Model) completeProgram(line string, at Target, program string) tea.Cmd {
+	complete := m.targets[m.labIndex()].Complete
+	if complete == nil {
+		return nil
+	}
+	if at.Line != nil {
+		at.ID = ""
+	}
+	return func() tea.Msg { return completionMsg{line: line, words: complete(at.ID, program)} }
 }
 
 // targetNames returns the IDs of all targets, with mark before each.
@@ -110,7 +130,7 @@ func (m *Model) IsCommand(prefix string) bool {
 	if m.knownCommands == nil {
 		return false
 	}
-	return slices.ContainsFunc(slices.Concat(m.knownCommands, m.labCompletions(nil, nil), []string{"redis-cli"}), func(name string) bool { return strings.HasPrefix(name, strings.ToLower(prefix)) })
+	return slices.ContainsFunc(slices.Concat(m.knownCommands, m.labCompletions(nil, nil), []string{"redis-cli", "cat"}), func(name string) bool { return strings.HasPrefix(name, strings.ToLower(prefix)) })
 }
 
 // applyCompletion adds the part that all matching words share. If they share no more than was typed, it lists them.
@@ -139,7 +159,7 @@ func (m *Model) applyCompletion(msg completionMsg) {
 		more = strings.ToUpper(more)
 	}
 	switch {
-	case len(fit) == 1:
+	case len(fit) == 1 && !strings.HasSuffix(fit[0], "/"):
 		more += " "
 	case more == "":
 		m.Print(strings.Join(fit, "  "))

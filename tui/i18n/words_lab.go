@@ -21,7 +21,6 @@ var (
 	ConsolePasteTooLong         = text("Nothing was pasted: a line can have at most 65536 characters.", "没有粘贴：一行最多 65536 个字符。")
 	ConsoleLabCommandHint       = text("A command for the lab, not for a node. Type: ", "这是给实验环境的命令，不是给节点的。请输入：")
 	ConsoleFollowsRedirects     = text("The console follows MOVED and ASK now. After redis-cli, you see them again.", "现在自动跟随 MOVED 和 ASK；执行 redis-cli 之后会重新显示。")
-	ConsoleUnsupportedOptions   = text("redis-cli takes only -c, -h and -p here; use a terminal of your own for", "这里的 redis-cli 只支持 -c、-h 和 -p；其他选项请在自己的终端里用")
 	FollowRedirectsHelp         = text("follow MOVED, ASK", "跟随 MOVED、ASK")
 	ConsolePlaceholder          = text("type a command; ctrl+t: next node", "输入命令；ctrl+t：下一个节点")
 )

@@ -215,7 +215,7 @@ func (m *Model) handleView(msg viewMsg) tea.Cmd {
 		}
 		targets = append(targets, t)
 	}
-	m.console.SetTargets(append(targets, console.Target{ID: kit.LabNode, Line: m.session.RunLabCommand, Names: m.topologySpec.Places()}))
+	m.console.SetTargets(append(targets, m.labTarget()))
 	if !msg.pollAgain { // something was done that may have changed what nodes answer
 		return tea.Batch(show, m.querySlots(true, false))
 	}
@@ -361,7 +361,7 @@ func (m *Model) handleProgress(p kit.Progress) {
 	case p.Typed != nil:
 		m.keyMarker.pendingCommand = p.Typed
 		m.pacer.setRunning(kit.Cmd{})
-		m.console.Print(p.Typed.Cmd.Node + "> " + p.Typed.Cmd.Line + "\n" + p.Typed.Reply)
+		m.console.Print(p.Typed.Cmd.Echo() + "\n" + p.Typed.Reply)
 		if r, ok := lab.ParseRedirect(strings.TrimPrefix(p.Typed.Reply, "(error) ")); ok && m.session != nil {
 			r.From = p.Typed.Cmd.Node
 			m.session.RecordRedirect(r)

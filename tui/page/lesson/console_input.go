@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/node/resp"
+	"redislab/tui/console"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
 )
@@ -95,7 +96,7 @@ func (m *Model) restoreFirstLetter() {
 	}
 }
 
-// Interrupt handles ctrl+c. In the console it clears the line. Elsewhere it asks whether to leave, and a second ctrl+c ends the program.
+// Interrupt handles ctrl+c. In the console it cancels a command or clears the line. Elsewhere it asks whether to leave, and a second ctrl+c ends the program.
 func (m *Model) Interrupt() tea.Cmd {
 	m.notice = ""
 	switch {
@@ -111,13 +112,22 @@ func (m *Model) Interrupt() tea.Cmd {
 		return m.leave()
 	case m.focus != consolePane || m.watchingConsole(): // it asks even where q does not, because the key may have been meant for something else
 		m.askToLeave()
-	case m.console.Interrupt():
+	case m.console.Cancel():
 	case m.console.Empty():
 		m.setNotice(i18n.EmptyLineHint.In(m.common.Lang))
 	default:
 		m.console.SetLine("")
 	}
 	return nil
+}
+
+// labTarget returns the lab as a target of the console.
+func (m *Model) labTarget() console.Target {
+	t := console.Target{ID: kit.LabNode, Line: m.session.RunLabCommand, Names: m.topologySpec.Places()}
+	if s, ok := m.session.(interface{ Completions(_, _ string) []string }); ok {
+		t.Complete = s.Completions
+	}
+	return t
 }
 
 // commandNamesMsg lists the commands that the lab's nodes know.

@@ -252,7 +252,9 @@ func (m *Model) consoleTexts() console.Words {
 		NoNode: i18n.ConsoleNoNode.In(lang), SeveralNodes: i18n.ConsoleSeveralNodes.In(lang),
 		Error: func(err error) string { return say.In(lang, err) }, GivenUp: i18n.ConsoleStopped.In(lang), Placeholder: i18n.ConsolePlaceholder.In(lang),
 		Follows: i18n.ConsoleFollowsRedirects.In(lang), Shows: i18n.ConsoleRedirectsNotFollowed.In(lang),
-		Options: i18n.ConsoleUnsupportedOptions.In(lang), ForLab: i18n.ConsoleLabCommandHint.In(lang), TooLong: i18n.ConsolePasteTooLong.In(lang),
+		Running: i18n.JobRunning.In(lang), Answer: i18n.JobAnswer.In(lang), InBackground: i18n.JobInBackground.In(lang), Lang: lang,
+		JobEnded: i18n.JobEnded.In(lang), TooManyJobs: i18n.TooManyJobs.In(lang), ExitStatus: i18n.JobExitStatus.In(lang),
+		ForLab: i18n.ConsoleLabCommandHint.In(lang), TooLong: i18n.ConsolePasteTooLong.In(lang),
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
+	"redislab/exercises/kit"
 	"redislab/tui/console"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
@@ -18,7 +19,7 @@ func (m *Model) openPager(msg console.DoneMsg) {
 	}
 	if text := m.console.Overflow(msg); text != nil {
 		m.foundScenario = nil
-		m.pager = &widget.Pager{Title: "@" + msg.Target + " " + msg.Line(), Text: text}
+		m.pager = &widget.Pager{Title: kit.Cmd{Node: msg.Target, Line: msg.Line()}.Input(), Text: text}
 		m.SetSize()
 	}
 }
