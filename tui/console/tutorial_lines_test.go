@@ -160,7 +160,7 @@ func TestTutorialLinesInConsole(t *testing.T) {
 }
 
 func TestTutorialLinesInBash(t *testing.T) {
-	testset.All.Only(t)
+	testset.Release.Only(t)
 	if _, err := exec.LookPath("bash"); err != nil {
 		t.Skip(err)
 	}
