@@ -102,7 +102,7 @@ func help(ctx context.Context, _ *Lab) (string, error) {
 			add(usages[i], text)
 		}
 		if i := slices.Index(names, row.command+"-one-way"); i >= 0 {
-			add(usages[i], say.Sprintf(terminal.Lang, "the same in one direction", "同上，只影响一个方向"))
+			add(usages[i], say.Textf("the same in one direction", "同上，只影响一个方向").In(terminal.Lang))
 		}
 	}
 	return strings.TrimSpace(b.String()), nil

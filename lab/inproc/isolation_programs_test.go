@@ -1,6 +1,7 @@
 package inproc_test
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -109,5 +110,8 @@ func TestIsolatedNodeKeepsBoundsWithOptions(t *testing.T) {
 		if l.View(t.Context()); time.Now().After(end) {
 			t.Fatal("the nodes have not failed to reach the decoy")
 		}
+	}
+	if err := errors.Join(l.Do(t.Context(), fill("echo port PORT >> redis.conf")), l.Do(t.Context(), "restart node-1")); err != nil {
+		t.Errorf("a start on the decoy's port: %v; want no conflict, since the node opens no real port", err)
 	}
 }
