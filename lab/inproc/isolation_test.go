@@ -235,13 +235,13 @@ func TestIsolatedTransactionLimit(t *testing.T) {
 
 // A sentinel that is kept apart runs no program, even if its owner has allowed it.
 func TestIsolatedNodeRunsNoPrograms(t *testing.T) {
-	mark := filepath.Join(t.TempDir(), "ran")
-	script := filepath.Join(t.TempDir(), "notify.sh")
+	topology := lab.Sentinel(1, 0).WithNode("sentinel-1", lab.Set("sentinel", "deny-scripts-reconfig no"))
+	l := lab.Run(t, topology, inproc.New(inproc.Apart(16<<20)))
+	mark := filepath.Join(l.MustNode("sentinel-1").Dir(), "ran")
+	script := filepath.Join(l.MustNode("sentinel-1").Dir(), "notify.sh")
 	if err := os.WriteFile(script, []byte("#!/bin/sh\ntouch "+mark+"\n"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	topology := lab.Sentinel(1, 0).WithNode("sentinel-1", lab.Set("sentinel", "deny-scripts-reconfig no"))
-	l := lab.Run(t, topology, inproc.New(inproc.Apart(16<<20)))
 	s := l.MustNode("sentinel-1")
 	for _, c := range [][]any{{"SENTINEL", "SET", lab.MyMaster, "notification-script", script}, {"SENTINEL", "SET", lab.MyMaster, "quorum", 1}} {
 		if err := s.Do(t.Context(), c...).Err(); err != nil {
