@@ -33,7 +33,8 @@ func importRules() []importRule {
 	machines := []string{"node/repl", "node/pubsub", "node/tracking", "node/sentinel", "node/cluster", "node/slotsync"}
 	wire := []string{"node/resp", "node/event", "node/slot", "node/why", "node/cluster/bus", "node/cert", "node/version", // what any Redis says, names for what it does, and what it is secured with
 		"node/files", "node/syserr", "node/bilingual"} // how systems differ, and text in two languages
-	wire = append(wire, "node/cli", "node/clusteradmin", "node/dialog", "node/secure") // a client that works with any Redis
+	wire = append(wire, "node/cli", "node/clusteradmin", "node/dialog", "node/secure")     // a client that works with any Redis
+	wire = append(wire, "node/check", "node/aof", "node/rdb", "node/listpack", "node/lzf") // checkers for the files of any Redis
 	return []importRule{
 		{from: []string{"node/..."}, forbidden: []string{"lab/...", "exercises/...", "tui/...", "docker/..."}, includesTests: true,
 			reason: "a node is a server of its own: it knows nothing of labs and lessons"},

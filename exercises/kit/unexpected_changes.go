@@ -39,7 +39,7 @@ const alwaysWrongState lab.NodeState = ""
 // setBaseline records the lab's current state as the one that the lesson expects. acting means that the learner or the solution acts
 // next; lines are the commands that the step asks for.
 func (r *Run) setBaseline(acting bool, lines []Cmd) {
-	s := &expectedLabState{nodeStates: map[string]lab.NodeState{}, faults: r.Lab.Faults(), isLearnersTurn: acting, expectedLabWords: expectedLabWords(lines)}
+	s := &expectedLabState{nodeStates: map[string]lab.NodeState{}, faults: r.Lab.Faults(), isLearnersTurn: acting, expectedLabWords: r.expectedLabWords(lines)}
 	for _, n := range r.Lab.Nodes() {
 		s.nodeStates[n.ID()] = n.State()
 	}
@@ -96,12 +96,12 @@ func (r *Runner) Trouble() Trouble {
 
 // expectedLabWords lists the words of the lines for the lab, and so the nodes that the step kills, starts and so on. It adds nodes that
 // are sent SHUTDOWN.
-func expectedLabWords(lines []Cmd) (asked []string) {
+func (r *Run) expectedLabWords(lines []Cmd) (asked []string) {
 	for _, c := range lines {
 		words := strings.Fields(c.Line)
 		switch {
 		case c.Node == LabNode:
-			asked = append(asked, words...)
+			asked = append(asked, strings.Fields(r.Lab.Equivalent(r.Expand(c.Line)))...)
 		case len(words) > 0 && strings.EqualFold(words[0], "shutdown"):
 			asked = append(asked, c.Node)
 		}

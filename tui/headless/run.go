@@ -245,7 +245,7 @@ func runLesson(ctx context.Context, o Options, ex kit.Exercise, at *runPosition)
 		}
 		if p.Typed != nil {
 			t.errorReplies = append(t.errorReplies, unexpectedErrors(r.Step(), len(t.typedByStep[p.Step]), *p.Typed)...)
-			t.typedByStep[p.Step] = append(t.typedByStep[p.Step], p.Typed.Cmd.Node+"> "+p.Typed.Cmd.Line)
+			t.typedByStep[p.Step] = append(t.typedByStep[p.Step], p.Typed.Cmd.Echo())
 		}
 	})
 	t.report, err = r.RunAll(ctx)

@@ -170,6 +170,8 @@ func scriptedSessions() [][]string {
 		{"one-to-many", "@node-1 SET time.Now %d` EX 5", "kill node-1", "@node-2 REPLICAOF NO ONE",
 			"@node-3 REPLICAOF {host:node-2} {port:node-2}", "@node-2 INCR n", "@node-3 GET n"},
 		{"cluster:3,2 cluster-node-timeout=5000", "reshard 10 node-1 node-2", "isolate node-2", "heal", "kill node-3"},
+		{"cluster", "redis-cli -p node-4 shutdown", `echo "maxclients 99" >> node-4/redis.conf`, "redis-server node-4/redis.conf",
+			"@node-4 CLUSTER REPLICATE {id:node-1}", `printf '5\nnode-2\nall\nyes\n' | redis-cli --cluster reshard {addr:node-1}`},
 		{"sentinel zones=3 requirepass=x down-after-milliseconds=5000 failover-timeout=5000", "kill zone-a", "restart zone-a",
 			"isolate master", "heal", "luck node-1", "isolate master", "heal", "kill sentinel-1 sentinel-2", "kill master"},
 	}

@@ -22,7 +22,7 @@ func (w *writer) writeLabCommand(s step) {
 		"fill-memory": "FillMemory(ctx)", "fill-disk": "FillDisk()", "repair": "Repair(ctx)", "new-ip": "NewIP(ctx)",
 		"power-off": "PowerOff()", "power-on": "PowerOn(ctx)",
 	}[verb]
-	call := "l.Do(ctx, " + lineCode(s.before, words) + ")"
+	call := "l.Do(ctx, " + strconv.Quote(s.Line) + ")"
 	switch rule, _ := netfault.ParseRule(s.Line); {
 	case method != "" && len(args) == 1 && args[0] == "master":
 		call = "l.Master(t)." + method
@@ -69,7 +69,7 @@ func wordsCode(v lab.View, words []string) (code []string) {
 			case word == "":
 			case word == n.Addr:
 				code[i] = node + ".Addr()"
-			case n.Cluster != nil && word == n.Cluster.MyID:
+			case n.Cluster != nil && word == n.Cluster.MyID, word == "{id:"+n.ID+"}":
 				code[i] = node + ".ClusterID()"
 			case word == "{host:"+n.ID+"}":
 				code[i] = node + ".Host()"
@@ -81,11 +81,6 @@ func wordsCode(v lab.View, words []string) (code []string) {
 		}
 	}
 	return code
-}
-
-// lineCode is like wordsCode, for the whole line as one string.
-func lineCode(v lab.View, words []string) string {
-	return strings.ReplaceAll(strings.Join(wordsCode(v, words), ` + " " + `), `" + "`, "")
 }
 
 // The commands whose replies depend only on the commands before them.

@@ -71,7 +71,7 @@ func (p *typingPacer) wait(ctx context.Context, c kit.Cmd) error {
 
 // setRunning records which line is being carried out; the zero Cmd means none.
 func (p *typingPacer) setRunning(c kit.Cmd) {
-	p.withLock(func() { p.runningLine = map[bool]string{true: "@" + c.Node + " " + c.Line}[c.Node == kit.LabNode] })
+	p.withLock(func() { p.runningLine = map[bool]string{true: c.Input()}[c.Node == kit.LabNode] })
 }
 
 // runningCommand returns the lab's own command that is being carried out, or "".
@@ -129,7 +129,7 @@ func (m *Model) nextLineText() string {
 	if next == nil {
 		return ""
 	}
-	text := "@" + next.Node + " " + next.Line
+	text := next.Input()
 	if paused {
 		return i18n.PausedBeforePrefix.In(m.common.Lang) + text
 	}

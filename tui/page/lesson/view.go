@@ -265,6 +265,8 @@ func (m *Model) busyHints() []key.Binding {
 func (m *Model) consoleHints() []key.Binding {
 	lang, keys := m.common.Lang, page.ConsoleKeys()
 	switch {
+	case m.console.CanDetach():
+		return []key.Binding{widget.KeyHint("esc", i18n.JobToBackground.In(lang)), widget.KeyHint("ctrl+c", i18n.Cancel.In(lang))}
 	case m.console.Busy():
 		return []key.Binding{widget.KeyHint("esc", i18n.StopWaiting.In(lang)), keys.FooterHint(lang, page.ShowHelp, "")}
 	case m.busy() && m.console.Empty():
