@@ -71,11 +71,17 @@ func (h loadHost) Go(f func()) { h.observer.lab.goroutines.Go(f) }
 
 func (h loadHost) Trim(key string, n int) bool { return h.ledger.trimHistory(key, n) }
 
-func (h loadHost) Lost() int { return h.ledger.Report().Lost }
+func (h loadHost) Lost() (int, map[uint64]bool) {
+	r, stamps := h.ledger.Report(), map[uint64]bool{}
+	for _, s := range r.LostStamps {
+		stamps[uint64(s)] = true
+	}
+	return r.Lost, stamps
+}
 
-func (h loadHost) Push(ctx context.Context, c redis.Cmdable, key string) error {
-	_, err := h.ledger.Push(ctx, c, key)
-	return errors.Unwrap(err) // the client's error, without the ledger's prefix
+func (h loadHost) Push(ctx context.Context, c redis.Cmdable, key string) (uint64, error) {
+	stamp, err := h.ledger.Push(ctx, c, key)
+	return uint64(stamp), errors.Unwrap(err) // the client's error, without the ledger's prefix
 }
 
 func (h loadHost) Read(ctx context.Context, c redis.Cmdable, key string) (stale bool, err error) {

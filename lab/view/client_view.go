@@ -12,6 +12,9 @@ type ClientView struct {
 	Tries  int       `json:"tries,omitempty"`   // writes that failed in that outage
 	Slots  string    `json:"slots,omitempty"`   // the slots to which this outage is limited, in a cluster that takes other writes
 
+	// FirstFailing is the shard whose current outage has lasted longest. While all shards fail, Since is only when the last one began to.
+	FirstFailing ShardStatus `json:"-"`
+
 	// Load is set if the client belongs to a program of lab.Lab.Load. Sent and Failed include go-redis's retries and the lab's checks, so
 	// the figures to show for it are those in View.Loads.
 	Load LoadKind `json:"load,omitempty"`
@@ -46,6 +49,15 @@ type LoadStatus struct {
 	Slowest    time.Duration `json:"slowest"`     // the longest wait for a request that worked
 	LongestGap time.Duration `json:"longest_gap"` // the longest time in which no request to a shard worked; no outage can have been longer
 	WasStopped bool          `json:"was_stopped"` // its rate was 0 for some time
+
+	Recent []WritesInSecond `json:"-"` // of LoadWrites: the last 120 seconds in which a write ended, oldest first
+}
+
+// WritesInSecond counts the writes that ended in one second of the lab's time.
+type WritesInSecond struct {
+	Start                time.Time
+	Acknowledged, Failed int
+	Lost                 int // of those that were acknowledged
 }
 
 // Failed returns how often the program got an error.

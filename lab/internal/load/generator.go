@@ -35,11 +35,11 @@ type Host interface {
 
 // Ledger keeps track of a generator's writes.
 type Ledger interface {
-	Push(ctx context.Context, c redis.Cmdable, key string) error
+	Push(ctx context.Context, c redis.Cmdable, key string) (stamp uint64, err error)
 	Read(ctx context.Context, c redis.Cmdable, key string) (stale bool, err error)
 	Verify(ctx context.Context, c redis.Cmdable, key string) error
 	Trim(key string, n int) bool // stops tracking all but the last n writes once there are 2n, and reports whether it did
-	Lost() int
+	Lost() (count int, trackedStamps map[uint64]bool)
 }
 
 // RequestTimeout is how long a generator waits for an answer.
@@ -71,6 +71,7 @@ type State struct {
 	counts    counts
 	outages   outage.Log
 	parts     []part
+	recent    recentWrites
 }
 
 // counts are a generator's figures, apart from its outages.
@@ -83,7 +84,7 @@ type counts struct {
 
 // ShiftedInTime returns a copy of the state in which all times are later by d.
 func (s State) ShiftedInTime(d time.Duration) State {
-	s.outages = s.outages.ShiftedInTime(d)
+	s.outages, s.recent = s.outages.ShiftedInTime(d), s.recent.shiftedInTime(d)
 	return s
 }
 
@@ -99,6 +100,7 @@ type Generator struct {
 	requestsPerSecond int
 	filler            []byte // what each write sets beside its entry; empty for nothing
 	counts            counts
+	recent            recentWrites
 }
 
 // Start starts a generator in the given state, which runs until ctx ends. shards are those of the topology. earlier is the number of
@@ -106,7 +108,7 @@ type Generator struct {
 func Start(ctx context.Context, h Host, from State, shards []Shard, earlier int) *Generator {
 	p := &Generator{
 		host: h, kind: from.Kind, phase: time.Second / MaxRate / 3 * time.Duration(earlier), rateChanged: make(chan struct{}),
-		requestsPerSecond: from.Rate, counts: from.counts, parts: slices.Clone(from.parts),
+		requestsPerSecond: from.Rate, counts: from.counts, parts: slices.Clone(from.parts), recent: from.recent.shiftedInTime(0),
 	}
 	p.SetWriteSize(from.writeSize)
 	p.counts.errorsByKind = map[string]int{}
@@ -147,6 +149,7 @@ func (p *Generator) State() State {
 	defer p.mu.Unlock()
 	s := State{Kind: p.kind, Rate: p.requestsPerSecond, writeSize: len(p.filler), counts: p.counts, parts: slices.Clone(p.parts)}
 	s.counts.errorsByKind, s.counts.longestGap = maps.Clone(s.counts.errorsByKind), gap
+	s.recent = p.recent.shiftedInTime(0)
 	p.host.WithOutages(func(o *outage.Log) { s.outages = o.ShiftedInTime(0) })
 	return s
 }
@@ -267,6 +270,9 @@ func (p *Generator) Status(now time.Time) view.LoadStatus {
 		if part.isActive() {
 			s.Keys, s.LongestGap = s.Keys+1, max(s.LongestGap, now.Sub(part.workedAt))
 		}
+	}
+	for _, second := range p.recent {
+		s.Recent = append(s.Recent, second.WritesInSecond)
 	}
 	p.host.WithOutages(func(out *outage.Log) { p.addOutages(&s, out, now) })
 	return s

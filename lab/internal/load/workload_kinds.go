@@ -49,14 +49,24 @@ func (p *Generator) verifyWrites(life context.Context) {
 				cancel()
 			}
 		}
-		p.updateWrongCount(func(int) int { return p.host.Lost() })
+		lost, stamps := p.host.Lost()
+		p.mu.Lock()
+		p.counts.wrong = lost
+		p.recent.setLost(stamps)
+		p.mu.Unlock()
 	}
 }
 
 func startWrites(_ context.Context, p *Generator, s Shard) func(context.Context, string) error {
 	c := p.host.Client(s, false)
-	return func(ctx context.Context, key string) error {
-		if err := p.host.Push(ctx, c, key); err != nil {
+	return func(ctx context.Context, key string) (err error) {
+		stamp, err := p.host.Push(ctx, c, key)
+		defer func() {
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			p.recent.add(p.host.Clock().Now(), stamp, err)
+		}()
+		if err != nil {
 			return err
 		}
 		if err := p.writeFiller(ctx, c, key); err != nil {

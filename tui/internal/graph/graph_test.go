@@ -1,0 +1,47 @@
+package graph
+
+import (
+	"redislab/exercises/kit"
+	"redislab/lab/view"
+	"redislab/tui/golden"
+	"redislab/tui/widget"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// sample has a single lost write, a single failed one, and then an outage.
+func sample() Writes {
+	w := Writes{Now: time.Unix(30, 0), Events: []view.Event{
+		{At: time.Unix(10, 0), Kind: view.EventFault}, {At: time.Unix(12, 0), Kind: view.EventHealed},
+		{At: time.Unix(30, 0), Kind: view.EventStarted, Node: "node-1"},
+	}}
+	for i := range int64(30) {
+		w.Seconds = append(w.Seconds, view.WritesInSecond{Start: time.Unix(i, 0), Acknowledged: 1000 - 10*int(i)})
+	}
+	w.Seconds[1].Lost, w.Seconds[3].Failed = 1, 1
+	w.Seconds[10].Lost, w.Seconds[11].Acknowledged, w.Seconds[11].Failed = 900, 0, 500
+	return w
+}
+
+func TestGolden(t *testing.T) {
+	draw := func(lang kit.Lang, width, height int) string {
+		return strings.Join(sample().Draw(golden.PlainTheme(), lang, width, height), "\n") + "\n"
+	}
+	golden.CompareText(t, "writes", draw(kit.En, 76, 12)+draw(kit.Zh, 60, 7)+widget.ToASCII(draw(kit.En, 76, 7)))
+}
+
+func TestItFitsAtAnyTime(t *testing.T) {
+	w := sample()
+	for _, now := range []int64{-1, 0, 11, 80, 86400} {
+		w.Now = time.Unix(now, 0)
+		for more := range 12 {
+			width, height := minWidth+7*more, minHeight+more
+			lines := w.Draw(golden.PlainTheme(), kit.Zh, width, height)
+			if len(lines) != height || slices.ContainsFunc(lines, func(l string) bool { return widget.Width(l) > width }) {
+				t.Errorf("at %d s, want %d×%d cells:\n%s", now, width, height, strings.Join(lines, "\n"))
+			}
+		}
+	}
+}
