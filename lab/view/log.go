@@ -159,7 +159,7 @@ func parseLogTime(head string, now time.Time) time.Time {
 		return now
 	}
 	past := (now.Sub(now.Truncate(quarter)) - written.Sub(written.Truncate(quarter)) + quarter) % quarter
-	return now.Add(-past)
+	return now.Add(-past).Round(0) // with a monotonic reading, lines of the same millisecond would sort at random
 }
 
 // clusterLogPattern is a log line of a cluster's node. Each "%" in text stands for the value of a field; fields has the names in the same

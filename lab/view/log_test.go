@@ -122,3 +122,13 @@ func TestCheckSyncEvents(t *testing.T) {
 		}
 	}
 }
+
+func TestLinesOfOneMillisecondHaveOneTime(t *testing.T) {
+	line := "1:M " + time.Now().UTC().Format("02 Jan 2006 15:04:05.000") + " * Ready to accept connections"
+	first, _ := ParseLogLine(line, time.Now())
+	for range 100 {
+		if next, ok := ParseLogLine(line, time.Now()); !ok || !next.At.Equal(first.At) {
+			t.Fatalf("time = %v, want %v", next.At, first.At)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package lanes
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -210,7 +211,7 @@ func (d drawer) footnotes(s failoverModel) []string {
 		case view.StageReconf:
 			add(i18n.LaneReconfFmt.In(d.lang), s.eventSubject(st.Text), s.newMaster, formatElapsed(st.After))
 		case view.StageDemoted:
-			add(i18n.LaneDemotedFmt.In(d.lang), s.eventSubject(st.Text), formatElapsed(st.After))
+			add(i18n.LaneDemotedFmt.In(d.lang), cmp.Or(s.oldMaster, s.eventSubject(st.Text)), formatElapsed(st.After))
 		}
 	}
 	return slices.Compact(notes)

@@ -40,7 +40,7 @@ func ElectionOf(f view.Failover, v view.View) Election {
 	e := Election{OldMaster: s.oldMaster, NewMaster: s.newMaster, InCluster: v.IsCluster(), IsOver: wasAbandoned(s)}
 	_, _, _, e.ClientAffected = s.Outage()
 	votes, agree := map[string]int{}, []string(nil)
-	for _, st := range f.Stages {
+	for _, st := range inCausalOrder(f.Stages) {
 		b := ElectionBeat{Stage: st}
 		switch st.Name {
 		case view.StagePFail, view.StageSDown:
@@ -81,6 +81,21 @@ func ElectionOf(f view.Failover, v view.View) Election {
 		s.addFinalBeats(&e)
 	}
 	return e
+}
+
+// inCausalOrder puts a request before its votes, and those before the win, if they have the same time. Logs count only milliseconds, so
+// the lines of different servers may arrive in any order.
+func inCausalOrder(stages []view.Stage) []view.Stage {
+	stages = slices.Clone(stages)
+	rank := map[string]int{view.StageTry: 1, view.StageVote: 2, view.StageElected: 3}
+	for i := range stages {
+		for j := i - 1; j >= 0 && stages[j].At.Equal(stages[i].At); j-- {
+			if r := rank[stages[i].Name]; r > 0 && r < rank[stages[j].Name] {
+				stages[i], stages[j], i = stages[j], stages[i], j
+			}
+		}
+	}
+	return stages
 }
 
 // addFinalBeats adds what follows the promotion: the slots change their owner, and clients find it.

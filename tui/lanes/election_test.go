@@ -92,3 +92,16 @@ func TestAnElectionNamesWhoseWritesFailed(t *testing.T) {
 		t.Errorf("got\n%s\nwant %q", got, want)
 	}
 }
+
+func TestVotesOfTheSameMillisecondCount(t *testing.T) {
+	for _, order := range []string{"vote try elected", "try elected vote"} {
+		f, v := view.Failover{Master: "node-1"}, sixNodeView()
+		v.Nodes[3].Role = view.Master
+		for name := range strings.FieldsSeq(order) {
+			f.Stages = append(f.Stages, view.Stage{Name: name, At: start, Node: map[bool]string{true: "node-2", false: "node-4"}[name == "vote"]})
+		}
+		if beats := ElectionOf(f, v).Beats; len(beats) != 3 || beats[1].Name != view.StageVote {
+			t.Errorf("%s: beats = %+v, want the request, the vote and the win", order, beats)
+		}
+	}
+}

@@ -42,6 +42,7 @@ type electionReplay struct {
 	step      int // of the lesson in which it began
 	latest    lanes.Election
 	frames    []replayFrame // one for each beat
+	shownAt   time.Time     // on the lab's clock, which can't be slowed for real servers: when a frame was last added or shown
 
 	frameIndex, ticks int  // the frame shown last, and for how long
 	showsFrame        bool // the page shows that frame instead of the present
@@ -82,7 +83,10 @@ func (m *Model) updateReplay(first bool) tea.Cmd {
 		d.beforePromotion = present
 	}
 	for i := len(d.frames); i < len(d.latest.Beats); i++ {
-		d.frames = append(d.frames, m.frameOf(i, present))
+		d.frames, d.shownAt = append(d.frames, m.frameOf(i, present)), m.view.At
+	}
+	if d.showsFrame {
+		d.shownAt = m.view.At
 	}
 	if d.prevView = m.view; d.latest.HasPromoted() {
 		d.beforePromotion = present
@@ -137,6 +141,9 @@ func (m *Model) frameOf(i int, present replayFrame) replayFrame {
 	b := e.Beats[i]
 	if i > 0 && e.HasPromoted() && e.ClientAffected && b.Name != lab.StageWrites { // clients have a beat of their own
 		last := d.frames[i-1]
+		if !d.showsFrame && i == d.frameIndex+1 { // the present was on the screen, and an outage must not get shorter
+			last.view = d.prevView
+		}
 		f.view.At, f.view.Clients, f.view.Loads, f.view.Redirects, f.lastEventSeq = last.view.At, last.view.Clients, last.view.Loads, nil, last.lastEventSeq
 	}
 	f.lastEventSeq, f.election = cmp.Or(b.Seq, f.lastEventSeq), e
@@ -308,7 +315,7 @@ func (m *Model) shownElection() (e lanes.Election, progress float64) {
 		return next, 1
 	}
 	if e.IsOver && len(e.Beats) > 0 && (d.step != m.stepIndex || m.stage.IsResharding(m.view) || m.masterFailing() ||
-		m.ex.Free && m.view.At.Sub(d.frames[len(d.frames)-1].view.At) > captionDuration) {
+		m.ex.Free && m.view.At.Sub(d.shownAt) > captionDuration) {
 		return lanes.Election{}, 1
 	}
 	return e, 1
