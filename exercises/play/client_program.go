@@ -102,6 +102,17 @@ func Figures(s lab.LoadStatus, l kit.Lang) []kit.Measure {
 	return append(list, kit.Measure{Name: name.longest, Value: formatSeconds(s.Longest, l)})
 }
 
+// IsShardFigure reports whether a figure is about one shard. Its name changes when slots move, so an older one may name slots that no
+// master has together any more.
+func IsShardFigure(m kit.Measure) bool {
+	for _, labels := range labelsByLoadKind {
+		if prefix, ok := strings.CutSuffix(labels.slots.En, "%s"); ok && strings.HasPrefix(m.Name.En, prefix) {
+			return true
+		}
+	}
+	return false
+}
+
 // formerLabelsByLoadKind has the labels that earlier releases gave the figures. Scripts know them as keys of run --json.
 var formerLabelsByLoadKind = map[lab.LoadKind]struct {
 	verb                                              string

@@ -121,6 +121,21 @@ func (v View) SlotMap() []Owned {
 	return out
 }
 
+// WithoutOutsiders returns the view without the nodes that have yet to join the cluster or have left it: they have no slots, and no
+// other node knows them. If no member answers, it returns v.
+func (v View) WithoutOutsiders() View {
+	members := v
+	members.Nodes = slices.DeleteFunc(slices.Clone(v.Nodes), func(n NodeView) bool {
+		knows := func(o NodeView) bool { return o.ID != n.ID && o.Cluster.Member(n.ID) != nil }
+		me := n.Cluster.Me()
+		return me != nil && len(me.Slots) == 0 && !slices.ContainsFunc(v.Nodes, knows)
+	})
+	if len(ClusterNodes(members)) == 0 {
+		return v
+	}
+	return members
+}
+
 // Moving is a range of open slots, which are moving from one master to another.
 type Moving struct {
 	Slots

@@ -47,7 +47,7 @@ func (m *Model) SetSize(width, height int) { m.width, m.height = width, height }
 
 // SetView applies a new view of the lab. Masters get the colours that they have on the stage.
 func (m *Model) SetView(v view.View, s topo.Stage) {
-	m.view, m.stage, m.ownedSlots, m.movingSlots = v, s, v.SlotMap(), v.Moving()
+	m.view, m.stage, m.ownedSlots, m.movingSlots = v, s, v.WithoutOutsiders().SlotMap(), v.Moving()
 }
 
 // Typing reports whether the learner is typing, so that letters are text.

@@ -29,6 +29,8 @@ func (d drawer) clientLine(c view.ClientView, p pulse) string {
 	switch {
 	case to == "" && d.view.Endpoint != nil:
 		to = i18n.DiagramEndpoint.In(d.lang)
+	case to == "" && !d.IsCluster:
+		to = i18n.DiagramNotConnected.In(d.lang)
 	case to == "":
 		to = i18n.TopoCluster.In(d.lang)
 	}
@@ -38,6 +40,8 @@ func (d drawer) clientLine(c view.ClientView, p pulse) string {
 		arrow, style, text = "╌╌╌╌╳", d.theme.Bad, fmt.Sprintf(i18n.TopoWriteOutageFmt.In(d.lang), lasts, c.Tries)
 		if c.Slots != "" {
 			text = fmt.Sprintf(i18n.TopoSlotOutageFmt.In(d.lang), c.Slots, lasts, c.Tries)
+		} else if first := c.FirstFailing; first.Slots != "" { // keep counting when the other shards fail too
+			text = fmt.Sprintf(i18n.DiagramAllSlotsFailFmt.In(d.lang), first.Slots, first.Without.Seconds())
 		}
 	}
 	for _, s := range d.view.Loads {

@@ -76,7 +76,8 @@ func (s Stage) drawer(scene Scene, t *widget.Theme, lang i18n.Lang) drawer {
 	if scene.HideSolution {
 		s.lastMoves = nil
 	}
-	d := drawer{Scene: scene, Stage: s, view: v, theme: t, lang: lang, ownedSlots: v.SlotMap(), rivalMasters: s.rivalMasters(v)}
+	d := drawer{Scene: scene, Stage: s, view: v, theme: t, lang: lang, rivalMasters: s.rivalMasters(v)}
+	d.ownedSlots = v.WithoutOutsiders().SlotMap()
 	d.IsCluster = d.IsCluster || v.IsCluster() || d.looksLikeCluster()
 	d.electionRoles, d.places, d.showsIPs = d.findElectionRoles(), d.shownPlaces(), differByIP(v.Nodes)
 	if scene.Evidence != nil { // logs don't show whether two masters both took writes

@@ -75,6 +75,15 @@ func (d drawer) findElectionRoles() map[string]string {
 	return marks
 }
 
+// captionFlag returns the flag that the caption gives a master while its election is open, even if only a minority holds that opinion.
+func (d drawer) captionFlag(n view.NodeView) string {
+	if e := d.Election; n.ID != e.OldMaster || e.IsOver || e.HasPromoted() || n.Ended() && !e.InCluster {
+		return ""
+	}
+	d.BeatProgress = 0
+	return d.findElectionRoles()[n.ID]
+}
+
 // flyingMessage is something that travels from one node to another.
 type flyingMessage struct {
 	from, to string

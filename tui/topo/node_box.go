@@ -176,6 +176,9 @@ func (d drawer) roleLabel(n view.NodeView) string {
 func (d drawer) headline(n view.NodeView, width int) string {
 	role, trouble, mark := d.roleLabel(n), d.abnormalState(n), cmp.Or(d.electionRoles[n.ID], d.failureFlag(n))
 	if n.Ended() || trouble != "" && mark != "" {
+		if mark != "" {
+			trouble = firstFitting(width-widget.Width(mark)-1, trouble, d.statusSymbol(n))
+		}
 		return justify(trouble, cmp.Or(mark, role), width)
 	}
 	last := cmp.Or(mark, trouble, d.keyCountLabel(n))
@@ -198,20 +201,32 @@ func (d drawer) detailLines(n view.NodeView, width int) []string {
 	if n.Role == view.Replica && n.Lag >= 0 {
 		offset = justify(offset, i18n.TopoLag.In(d.lang)+" "+strconv.FormatInt(n.Lag, 10), width)
 	}
-	relation := fmt.Sprintf("%s %d", i18n.TopoReplicas.In(d.lang), n.Replicas)
+	relation := d.replicaCountLabel(n, width)
 	switch {
 	case n.Role == view.Replica:
 		relation = fmt.Sprintf(i18n.DiagramReplicaOf.In(d.lang), cmp.Or(n.MasterID, n.MasterAddr))
-	case d.IsCluster:
-		relation = i18n.DiagramNoSlots.In(d.lang)
-		if slots := countSlots(claimedSlots(n)); slots > 0 {
-			relation = fmt.Sprintf(i18n.DiagramSlotCountFmt.In(d.lang), slots)
-		}
+	case n.Cluster != nil:
+		relation = d.slotCountLabel(claimedSlots(n))
 	}
 	if d.IsCluster || n.Role == view.Replica && n.MasterID == "" { // no arrow shows a master outside the lab
 		offset, relation = relation, offset
 	}
 	return append(lines, d.theme.Faint.Render(offset), d.theme.Faint.Render(relation))
+}
+
+// replicaCountLabel returns how many replicas are connected to a master. If more follow it, the number may change at any moment.
+func (d drawer) replicaCountLabel(n view.NodeView, width int) string {
+	name, followers := i18n.TopoReplicas.In(d.lang), 0
+	for _, o := range d.view.Nodes {
+		if o.MasterID == n.ID && !o.Ended() {
+			followers++
+		}
+	}
+	if followers <= n.Replicas {
+		return fmt.Sprintf("%s %d", name, n.Replicas)
+	}
+	connected := fmt.Sprintf(i18n.DiagramConnectedFmt.In(d.lang), n.Replicas, followers)
+	return firstFitting(width, name+i18n.Colon.In(d.lang)+connected, fmt.Sprintf("%s %d/%d", name, n.Replicas, followers))
 }
 
 // keyCountLabel returns how many keys a node has, and whether a reshard makes them more or fewer. For a large data set, it returns the size.
@@ -233,8 +248,22 @@ func (d drawer) keyCountLabel(n view.NodeView) string {
 	return text
 }
 
+// isReplaced reports whether a cluster's master still claims slots that another node of its shard has won since.
+func (d drawer) isReplaced(n view.NodeView) bool {
+	return isActiveMaster(n) && d.Evidence == nil && slices.ContainsFunc(d.view.Nodes, func(o view.NodeView) bool {
+		return d.shardByNode[o.ID] == d.shardByNode[n.ID] && slotsOverlap(claimedSlots(o), claimedSlots(n)) &&
+			o.Cluster.Me().Epoch > n.Cluster.Me().Epoch
+	})
+}
+
 // failureFlag returns how a cluster has flagged a node that is lost: fail once most nodes say so, and fail? before.
 func (d drawer) failureFlag(n view.NodeView) string {
+	if d.isReplaced(n) {
+		return d.theme.Bad.Render(i18n.DiagramReplaced.In(d.lang))
+	}
+	if flag := d.captionFlag(n); flag != "" {
+		return flag
+	}
 	text, others := map[view.Health]int{}, 0
 	for _, o := range d.view.Nodes {
 		if m := o.Cluster.Member(n.ID); m != nil && o.ID != n.ID && isRunning(o) {
@@ -243,7 +272,7 @@ func (d drawer) failureFlag(n view.NodeView) string {
 		}
 	}
 	switch suspect := text[view.HealthPFail] + text[view.HealthFail]; {
-	case d.showsElection() || d.abnormalState(n) == "" && len(d.view.Islands) == 0: // beliefs about a healthy node have a pane of their own
+	case d.showsElection() || d.abnormalState(n) == "" && len(d.view.Islands)+len(d.view.Faults) == 0: // beliefs about a healthy node have a pane of their own
 	case 2*text[view.HealthFail] > others:
 		return d.theme.Bad.Render("fail")
 	case 2*suspect > others || suspect > 0 && !isRunning(n):
@@ -260,6 +289,9 @@ func (d drawer) compactNode(n view.NodeView, width int) string {
 	}
 	rest := width - widget.Width(name) - 1
 	last := cmp.Or(d.electionRoles[n.ID], strings.TrimSpace(d.stateWord(n)+" "+d.failureFlag(n)))
+	if widget.Width(last) > rest { // the sign before the name shows the state too
+		last = cmp.Or(d.failureFlag(n), last)
+	}
 	switch k := d.linkStyleOf(n); {
 	case n.Sentinel != nil:
 		last = cmp.Or(last, d.masterLabel(n, rest))

@@ -92,7 +92,11 @@ func (d drawer) islandBox(i int, is view.Island, width, height int) widget.Box {
 	box := widget.Box{Title: fmt.Sprintf(i18n.TopoIslandFmt.In(d.lang), i+1), Note: i18n.TopoNoMaster.In(d.lang), Width: width, Height: height}
 	box.Title = cmp.Or(d.nameGroup(is.Nodes), box.Title)
 	if slices.ContainsFunc(d.islandView(is).Nodes, isActiveMaster) {
-		box.Note = d.theme.Warn.Bold(true).Render(fmt.Sprintf(i18n.TopoWritesTakenFmt.In(d.lang), is.Writes))
+		took := fmt.Sprintf(i18n.TopoWritesTakenFmt.In(d.lang), is.Writes)
+		if is.Writes == 1 {
+			took = i18n.DiagramOneWriteTaken.In(d.lang)
+		}
+		box.Note = d.theme.Warn.Bold(true).Render(took)
 	}
 	if widget.Width(box.Title+box.Note)+8 > width { // the writes matter more
 		box.Title = ""

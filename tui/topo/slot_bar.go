@@ -48,27 +48,35 @@ func (d drawer) slotBar(width int) string {
 		for to < width && d.slotOwner(slotAtCell(to, width)) == owner {
 			to++
 		}
-		bar.WriteString(d.drawSlotRange(owner, d.ownedRangeAround(slotAtCell(from, width)), to-from))
+		part := view.Slots{First: slotAtCell(from-1, width), Last: slotAtCell(to, width)}
+		bar.WriteString(d.drawSlotRange(owner, d.rangesIn(owner, part), to-from))
 		from = to
 	}
 	return bar.String()
 }
 
-// ownedRangeAround returns the slots that have the same owner as this one, without a gap.
-func (d drawer) ownedRangeAround(slot int) view.Slots {
-	first := slices.IndexFunc(d.ownedSlots, func(o view.Owned) bool { return o.Last >= slot })
-	last, node := first, d.ownedSlots[first].Node
-	for first > 0 && d.ownedSlots[first-1].Node == node {
-		first--
+// rangesIn returns an owner's ranges that reach into a part of the bar. There are several if a gap is too small for a cell.
+func (d drawer) rangesIn(owner string, part view.Slots) (ranges []view.Slots) {
+	for _, o := range d.ownedSlots {
+		switch last := len(ranges) - 1; {
+		case d.slotOwner(o.First) != owner:
+		case last >= 0 && ranges[last].Last+1 == o.First:
+			ranges[last].Last = o.Last
+		default:
+			ranges = append(ranges, o.Slots)
+		}
 	}
-	for last+1 < len(d.ownedSlots) && d.ownedSlots[last+1].Node == node {
-		last++
-	}
-	return view.Slots{First: d.ownedSlots[first].First, Last: d.ownedSlots[last].Last}
+	return slices.DeleteFunc(ranges, func(r view.Slots) bool { return r.Last < part.First || r.First > part.Last })
+}
+
+func (d drawer) slotCountLabel(slots []view.Slots) string {
+	n := countSlots(slots)
+	few := map[int]string{0: i18n.DiagramNoSlots.In(d.lang), 1: i18n.DiagramOneSlot.In(d.lang)}
+	return cmp.Or(few[n], fmt.Sprintf(i18n.DiagramSlotCountFmt.In(d.lang), n))
 }
 
 // drawSlotRange draws one owner's part of the bar.
-func (d drawer) drawSlotRange(owner string, slots view.Slots, width int) string {
+func (d drawer) drawSlotRange(owner string, slots []view.Slots, width int) string {
 	style, fill, name := d.shardColour(owner).Reverse(true), " ", cmp.Or(owner, i18n.DiagramSlotsUnowned.In(d.lang))
 	if d.theme.Plain {
 		fill = "░"
@@ -80,7 +88,11 @@ func (d drawer) drawSlotRange(owner string, slots view.Slots, width int) string 
 	case !isRunning(n):
 		style, fill = d.theme.Bad, "·"
 	}
-	label := firstFitting(width-2, " "+name+" "+slots.String()+" ", " "+name+" ", name[strings.LastIndexByte(name, '-')+1:], "")
+	full := " " + name + " " + view.FormatSlots(slots) + " "
+	if len(slots) > 1 {
+		full = firstFitting(width-2, full, " "+name+" "+d.slotCountLabel(slots)+" ")
+	}
+	label := firstFitting(width-2, full, " "+name+" ", name[strings.LastIndexByte(name, '-')+1:], "")
 	before := max(0, (width-widget.Width(label))/2-1)
 	after := max(0, width-1-before-widget.Width(label))
 	return style.Render(map[bool]string{true: "▏", false: fill}[d.theme.Plain] + strings.Repeat(fill, before) + label + strings.Repeat(fill, after))
@@ -89,7 +101,7 @@ func (d drawer) drawSlotRange(owner string, slots view.Slots, width int) string 
 // clusterWarningLines returns a line if nodes refuse commands or disagree about the slots.
 func (d drawer) clusterWarningLines() []string {
 	down, running := 0, 0
-	for _, n := range d.view.Nodes {
+	for _, n := range d.view.WithoutOutsiders().Nodes {
 		if n.Cluster != nil && isRunning(n) && len(n.Cluster.Members) > 1 { // nodes that have not joined don't count
 			if running++; !n.Cluster.OK {
 				down++
