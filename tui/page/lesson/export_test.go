@@ -14,6 +14,9 @@ func (m *Model) RecheckMsg() tea.Msg {
 // RequestView returns the command that takes a new view of the lab.
 func (m *Model) RequestView() tea.Cmd { return m.requestView(false) }
 
+// SkipReplay ends an election's slow motion, if there is one.
+func (m *Model) SkipReplay() { m.handleElectionKey("enter") }
+
 // Frame is what the panes say at one moment, whatever the layout.
 type Frame struct {
 	View                        lab.View

@@ -1,6 +1,7 @@
 package lesson_test
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -24,6 +25,11 @@ const (
 	ruleFailoverCount   = "count"      // the number of failovers is the number that took place
 	ruleSameWriteCounts = "failed"     // the picture and the Program pane count the same writes
 	ruleSameOutage      = "outage"     // all panes give the same length for an outage
+
+	ruleSlotRanges       = "ranges"     // the Program pane has a line for each shard, with the slots that its master has
+	ruleDeadShard        = "dead shard" // a shard without a running master is not shown as working
+	ruleCaptionInPicture = "caption"    // a master that the caption flags has that flag in the picture
+	ruleRejoinerNamed    = "rejoined"   // the lanes say which node has rejoined
 )
 
 // downAfter is the time after which the playground's nodes suspect each other.
@@ -36,14 +42,16 @@ type groundTruth struct {
 	checksByRule map[string]int  // how often each rule had something to check
 	brokenRules  map[string]bool // the rules that have failed, so that each is reported once
 
-	masters         map[string]bool      // the masters in office
-	masterByReplica map[string]string    // by replica, its master
-	epochs          map[uint64]bool      // the configurations that sentinels have made
-	failovers       int                  // that the nodes' state has shown
-	electionsWon    int                  // in a cluster, also those whose winner was a replica again before the next view
-	wasLost         map[string]bool      // the masters that a majority has missed at some time
-	elections       map[string]candidacy // by candidate
-	eventsRead      int                  // events
+	masters         map[string]bool       // the masters in office
+	masterByReplica map[string]string     // by replica, its master
+	epochs          map[uint64]bool       // the configurations that sentinels have made
+	failovers       int                   // that the nodes' state has shown
+	electionsWon    int                   // in a cluster, also those whose winner was a replica again before the next view
+	wasLost         map[string]bool       // the masters that a majority has missed at some time
+	elections       map[string]candidacy  // by candidate
+	eventsRead      int                   // events
+	shards          map[string]shardTruth // by slots
+	nodeByAddr      map[string]string     // also by former addresses
 }
 
 // candidacy is an election that is going on.
@@ -54,7 +62,8 @@ type candidacy struct {
 
 func newGroundTruth(t testing.TB, l *lab.Lab, checked map[string]int) groundTruth {
 	x := groundTruth{tb: t, lab: l, checksByRule: checked, brokenRules: map[string]bool{}, masters: map[string]bool{}, masterByReplica: map[string]string{},
-		epochs: map[uint64]bool{0: true}, wasLost: map[string]bool{}, elections: map[string]candidacy{}}
+		epochs: map[uint64]bool{0: true}, wasLost: map[string]bool{}, elections: map[string]candidacy{},
+		shards: map[string]shardTruth{}, nodeByAddr: map[string]string{}}
 	for _, n := range l.Nodes() {
 		if n.Spec().Role() == lab.Master {
 			x.masters[n.ID()] = true
@@ -87,6 +96,8 @@ func (x *groundTruth) check(f lesson.Frame) {
 	x.checkListed(f)
 	x.checkWhy(f)
 	x.checkFigures(f)
+	x.checkShards(f)
+	x.checkCaption(f)
 	count := max(x.failovers, x.electionsWon)
 	x.checkRule(f.Title == fmt.Sprint("Failovers ", count), ruleFailoverCount, f, "%d failovers took place", count)
 }
@@ -94,6 +105,7 @@ func (x *groundTruth) check(f lesson.Frame) {
 // readNodes counts failovers by the nodes' own state: a cluster's replica that has become a master, or a sentinel's new configuration.
 func (x *groundTruth) readNodes(v lab.View) {
 	for _, n := range v.Nodes {
+		x.nodeByAddr[n.Addr] = n.ID
 		if n.State != lab.StateUp {
 			continue
 		}
@@ -140,14 +152,7 @@ func (x *groundTruth) readEvents() {
 	x.eventsRead = len(events)
 }
 
-func (x *groundTruth) nodeAt(addr string) string {
-	for _, n := range x.lab.Nodes() {
-		if n.Addr() == addr {
-			return n.ID()
-		}
-	}
-	return addr
-}
+func (x *groundTruth) nodeAt(addr string) string { return cmp.Or(x.nodeByAddr[addr], addr) }
 
 func (x *groundTruth) isRunning(id string) bool { return x.lab.MustNode(id).State() == lab.StateUp }
 
@@ -212,7 +217,7 @@ func (x *groundTruth) checkListed(f lesson.Frame) {
 		about = x.nodeAt(e.Fields["addr"])
 	}
 	suspects := (e.Kind == event.ClusterPFail || e.Fields["name"] == "+sdown") && e.Fields["role"] == "master"
-	if suspects && e.At.Equal(f.View.At) && x.masters[about] && !x.isRunning(about) {
+	if suspects && f.View.At.Sub(e.At) <= frameDelay && x.masters[about] && !x.isRunning(about) {
 		x.checkRule(slices.Contains(masters, about), ruleFailoverListed, f, "%s has noticed that %s is down", e.Node, about)
 	}
 }

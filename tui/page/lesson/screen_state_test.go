@@ -26,7 +26,11 @@ import (
 func TestScreenMatchesLabState(t *testing.T) {
 	testset.All.Only(t)
 	checked := map[string]int{}
-	for seed := range uint64(200) {
+	seeds := uint64(110)
+	if testset.Release.Runs() {
+		seeds = 200
+	}
+	for seed := range seeds {
 		playSeed(t, seed, checked)
 	}
 	wantAllRules(t, checked)
@@ -35,7 +39,7 @@ func TestScreenMatchesLabState(t *testing.T) {
 // The same for a few seeds that together put every rule to work.
 func TestScreenMatchesLabStateShort(t *testing.T) {
 	checked := map[string]int{}
-	for _, seed := range []uint64{0, 1} {
+	for _, seed := range []uint64{0, 1, 8} {
 		playSeed(t, seed, checked)
 	}
 	wantAllRules(t, checked)
@@ -45,22 +49,32 @@ func TestScreenMatchesLabStateShort(t *testing.T) {
 func wantAllRules(t *testing.T, checked map[string]int) {
 	t.Helper()
 	t.Logf("checked: %v", checked)
-	for _, rule := range []string{ruleSameMoment, ruleNoFalseDown, ruleFailoverListed, ruleNoNeedlessWhy, ruleFailoverCount, ruleSameWriteCounts, ruleSameOutage} {
+	for _, rule := range []string{
+		ruleSameMoment, ruleNoFalseDown, ruleFailoverListed, ruleNoNeedlessWhy, ruleFailoverCount, ruleSameWriteCounts, ruleSameOutage,
+		ruleSlotRanges, ruleDeadShard, ruleCaptionInPicture, ruleRejoinerNamed,
+	} {
 		if checked[rule] == 0 {
 			t.Errorf("no frame had anything for the rule %q", rule)
 		}
 	}
 }
 
-// playSeed breaks a playground three times at random, repairs it, and checks every frame on the way.
+// playSeed breaks a playground three times at random, repairs it, and checks every frame on the way. Half of the clusters
+// are resharded first. A seed always goes the same way.
 func playSeed(t *testing.T, seed uint64, checked map[string]int) {
 	kind := []string{"sentinel", "cluster", "sentinel", "cluster", "one-to-many"}[seed%5]
+	deployment := []string{"", " zones=3", " ips=changing", " zones=3 ips=changing"}[seed/5%4]
 	t.Run(fmt.Sprint(kind, "-", seed), func(t *testing.T) {
-		inproc.Bubble(t, func(t *testing.T) {
-			p := newPlaygroundDriver(t, kind, seed, checked)
+		inproc.Repeat(t, seed+1, func(t *testing.T, b *inproc.Backend) {
+			p := newPlaygroundDriverOn(t, b, kind+deployment, checked)
 			random := rand.New(rand.NewPCG(seed, 0))
 			p.passTime(time.Second)
+			if seed%5 == 3 {
+				from := random.IntN(3)
+				p.watch(fmt.Sprintf("reshard %d node-%d node-%d over 1s", 1+random.IntN(40), 1+from, 1+(from+1+random.IntN(2))%3))
+			}
 			for range 3 {
+				p.m.SkipReplay() // so that the caption follows the next election too
 				p.do(p.randomFault(random))
 				p.passTime(time.Duration(300+random.IntN(9000)) * time.Millisecond)
 			}
@@ -68,6 +82,7 @@ func playSeed(t *testing.T, seed uint64, checked map[string]int) {
 				p.do(line)
 			}
 			p.passTime(4 * time.Second)
+			t.Logf("%d events, %d writes", len(p.lab.Events()), p.lab.WriteLoad().Done)
 		})
 	})
 }
@@ -81,7 +96,14 @@ type playgroundDriver struct {
 
 func newPlaygroundDriver(t *testing.T, kind string, seed uint64, checked map[string]int) *playgroundDriver {
 	t.Helper()
-	topology, err := lab.ParseTopology(strings.Replace(play.WithShortTimeout(kind), "=5000", fmt.Sprint("=", downAfter.Milliseconds()), 1))
+	return newPlaygroundDriverOn(t, inproc.Sim(inproc.Seed(seed+1)), kind, checked)
+}
+
+func newPlaygroundDriverOn(t *testing.T, b *inproc.Backend, name string, checked map[string]int) *playgroundDriver {
+	t.Helper()
+	kind, settings, _ := strings.Cut(name, " ")
+	name = strings.Replace(play.WithShortTimeout(kind), "=5000", fmt.Sprint("=", downAfter.Milliseconds()), 1)
+	topology, err := lab.ParseTopology(strings.TrimSpace(name + " " + settings))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,7 +111,7 @@ func newPlaygroundDriver(t *testing.T, kind string, seed uint64, checked map[str
 	c.SetSize(120, 40)
 	c.WrapWaitingCmd = func(tea.Cmd) tea.Cmd { return nil }
 	ex := play.On(topology, lab.Scenario{})
-	s := session.NewRegistry().Open(ex, inproc.Sim(inproc.Seed(seed+1)), kit.Do, kit.En)
+	s := session.NewRegistry().Open(ex, b, kit.Do, kit.En)
 	d := &driver{t: t, common: c, rec: &recorder{}}
 	d.m = lesson.New(c, ex, 0, func(kit.Exercise) (lesson.Session, error) { return s, nil }, d.rec)
 	t.Cleanup(func() {
@@ -113,13 +135,31 @@ func (p *playgroundDriver) do(line string) {
 	}
 }
 
+// watch is like do for a line that takes time, and checks the frames meanwhile.
+func (p *playgroundDriver) watch(line string) {
+	p.t.Log(line)
+	done := make(chan error, 1)
+	go func() { done <- p.lab.Do(p.t.Context(), line) }()
+	for len(done) == 0 {
+		p.passTime(100 * time.Millisecond)
+	}
+	if err := <-done; err != nil {
+		p.t.Fatalf("%s: %v", line, err)
+	}
+}
+
+// frameDelay keeps the driver's actions apart from the nodes' timers: Go runs timers of one instant in random order.
+const frameDelay = 7 * time.Nanosecond
+
 // passTime lets time pass. It checks a frame after each view, and another whenever events have arrived before the next view.
 func (p *playgroundDriver) passTime(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		select {
 		case <-time.After(min(400*time.Millisecond, time.Until(end))):
 		case <-p.newEvents:
-			synctest.Wait()
+		}
+		<-time.After(frameDelay)
+		if synctest.Wait(); p.eventsRead < len(p.lab.Events()) {
 			for len(p.newEvents) > 0 {
 				<-p.newEvents
 			}
@@ -151,6 +191,12 @@ func (p *playgroundDriver) randomFault(random *rand.Rand) string {
 		up = masters
 	}
 	node := up[random.IntN(len(up))]
+	if zone, _, ok := strings.Cut(p.lab.MustNode(node).Spec().Host, "/"); ok && random.IntN(2) == 0 {
+		return []string{"kill ", "isolate "}[random.IntN(2)] + zone
+	}
+	if strings.Contains(p.lab.Topology().Text, "ips=changing") && random.IntN(4) == 0 {
+		return "new-ip " + node
+	}
 	others := slices.DeleteFunc(all, func(id string) bool { return id == node })
 	random.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
 	with := random.IntN(len(others))

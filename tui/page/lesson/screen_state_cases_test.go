@@ -1,0 +1,61 @@
+package lesson_test
+
+import (
+	"redislab/lab/inproc"
+	"slices"
+	"testing"
+	"time"
+)
+
+// inPlayground runs a test on a playground of 80×24 cells that has been writing for some seconds.
+func inPlayground(t *testing.T, name string, test func(*testing.T, *playgroundDriver)) {
+	inproc.Repeat(t, 1, func(t *testing.T, b *inproc.Backend) {
+		p := newPlaygroundDriverOn(t, b, name, map[string]int{})
+		p.common.SetSize(80, 24)
+		p.passTime(3 * time.Second)
+		test(t, p)
+	})
+}
+
+func TestAZoneWithTwoMastersIsIsolated(t *testing.T) {
+	inPlayground(t, "cluster zones=3", func(t *testing.T, p *playgroundDriver) {
+		for _, line := range []string{"kill zone-a", "restart zone-a", "isolate zone-b"} {
+			clear(p.checksByRule)
+			p.m.SkipReplay()
+			p.do(line)
+			p.passTime(6 * time.Second)
+		}
+		if p.checksByRule[ruleCaptionInPicture] == 0 {
+			t.Errorf("no caption has flagged a master:\n%s", text(p.m.Frame().Picture))
+		}
+	})
+}
+
+// Real servers don't wait for the slow motion, and neither does simulated time.
+func TestTheLastStageOutlastsASlowReplay(t *testing.T) {
+	inPlayground(t, "sentinel", func(_ *testing.T, p *playgroundDriver) {
+		p.do("kill node-1")
+		p.passTime(22 * time.Second)
+		p.advanceTicks(300).wantText("✓client")
+	})
+}
+
+func TestAnOutageNeverGetsShorter(t *testing.T) {
+	for _, kind := range []string{"sentinel", "cluster"} {
+		inPlayground(t, kind, func(t *testing.T, p *playgroundDriver) {
+			p.common.SetSize(120, 40)
+			p.do("kill node-1")
+			var shown []float64
+			for range 20 {
+				p.passTime(300 * time.Millisecond)
+				for range 4 {
+					shown = append(shown, extractNumbers(clientOutagePattern, []string{p.m.View()})...)
+					p.advanceTicks(15)
+				}
+			}
+			if len(shown) == 0 || !slices.IsSorted(shown) {
+				t.Errorf("%s: outage = %v, want it to grow", kind, slices.Compact(shown))
+			}
+		})
+	}
+}
