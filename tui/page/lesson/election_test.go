@@ -16,7 +16,7 @@ import (
 
 var (
 	currentPhasePattern = regexp.MustCompile(`▶([a-z_?]+) `)
-	boxNamePattern      = regexp.MustCompile(`[═─╌▼╭╔┌] ((node|sentinel)-\d) [═─╌: ]`)
+	boxNamePattern      = regexp.MustCompile(`[═─╌▼╭╔┌┴╧] ((node|sentinel)-\d) [═─╌: ]`)
 )
 
 // boxPositions returns the line and the cell of each box.
