@@ -295,6 +295,7 @@ func (o *Observer) view(now time.Time, byAddr map[string]string) (v ClientView, 
 	}
 	if out := o.outages.LongestOpen(); out != nil {
 		v.Since, v.Tries, v.Slots = out.From, out.Failed, slots[out.Shard]
+		v.FirstFailing = ShardStatus{Slots: v.Slots, Without: out.Duration(now)}
 		if all, _ := o.outages.AllShardsDownTime(max(1, len(slots)), now); all > 0 { // no shard takes any
 			v.Since, v.Slots = now.Add(-all), ""
 		}

@@ -207,6 +207,9 @@ func (q *flow) reschedule(now rule.Effect) {
 			wasHeld := q.beat != 0 && c.effect.Cut // otherwise all links would deliver at the instant of a heal
 			c.effect = now
 			if due, lost := q.arrivalTime(now, c.size); due.Before(c.dueAt) || wasHeld {
+				if wasHeld { // a link's old and new connections share a beat, and so do data and the end behind it
+					due = due.Add(time.Duration(1 + c.dueAt.UnixNano()%97 + 100*int64(min(i, 99))))
+				}
 				c.dueAt, c.isLost = due, lost
 			}
 		}

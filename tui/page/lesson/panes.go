@@ -2,6 +2,7 @@ package lesson
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -48,6 +49,9 @@ func (m *Model) stepBody(w, h int) paneBody {
 	}
 	if m.awaitsFault() {
 		return scrollableBody(widget.WrapLines(i18n.LabBreaksSomethingFirst.In(m.common.Lang), w), h)
+	}
+	if graph := m.writesGraph(w, h); graph != nil {
+		return scrollableBody(slices.Concat(graph, m.proseLines(w), m.optionalCommands(w)), h)
 	}
 	about := m.introLines(w)
 	before := len(about)

@@ -50,7 +50,7 @@ func (m *Model) latestMeasures() []kit.Measure {
 		figures = append(figures, play.Figures(s, m.common.Lang)...)
 	}
 	last := slices.Clone(figures)
-	for _, x := range m.session.Measures() {
+	for _, x := range slices.DeleteFunc(slices.Clone(m.session.Measures()), play.IsShardFigure) {
 		if same := func(y kit.Measure) bool { return y.Name == x.Name }; !slices.ContainsFunc(figures, same) {
 			last = append(slices.DeleteFunc(last, same), x) // the program may have reported it in an earlier step, too
 		}
