@@ -17,8 +17,7 @@ const TourID = cluster.TourID
 // in order and ends with challenges. It asks none of the demonstration's questions again. The lessons belong to their chapters too.
 func Path() kit.Chapter {
 	path := kit.Chapter{ID: PathID, Title: kit.T("First path: one node to a cluster, about an hour", "入门路线：从单节点到集群，约一小时")}
-	all := All()
-	for _, id := range []string{
+	return withLessons(path,
 		"single/first-node",
 		"replication/first-write",
 		"replication/backup",
@@ -30,7 +29,27 @@ func Path() kit.Chapter {
 		TourID,
 		"trouble/no-quorum",
 		"trouble/lose-a-write",
-	} {
+	)
+}
+
+// BuildPathID is the ID of the path "Build it yourself".
+const BuildPathID = "build-it-yourself"
+
+// BuildPath returns the path on which the learner configures and starts the nodes, in the order of the first two source documents.
+// The lessons belong to their chapters too.
+func BuildPath() kit.Chapter {
+	title := kit.T("Build it yourself: replicas, sentinels, a cluster", "亲手搭建：主从、哨兵、集群")
+	return withLessons(kit.Chapter{ID: BuildPathID, Title: title},
+		"replication/start-all", "replication/read-only",
+		"sentinel/first-look", "sentinel/failover",
+		"cluster/settings", "cluster/create", "cluster/redirects",
+		"clusterwork/grow", "clusterwork/shrink",
+	)
+}
+
+func withLessons(path kit.Chapter, ids ...string) kit.Chapter {
+	all := All()
+	for _, id := range ids {
 		ex := all[slices.IndexFunc(all, func(ex kit.Exercise) bool { return ex.ID == id })]
 		ex.After = nil // what the path needs stands on it
 		path.Lessons = append(path.Lessons, ex)

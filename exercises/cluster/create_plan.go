@@ -2,7 +2,7 @@ package cluster
 
 import (
 	"context"
-	"slices"
+	"fmt"
 	"strings"
 
 	"redislab/exercises/kit"
@@ -10,40 +10,34 @@ import (
 	"redislab/lab"
 )
 
-// twoOnEachHostTopology returns six nodes that don't know each other, two on each host, listed by host.
-func twoOnEachHostTopology() lab.Topology {
-	nodes := lab.Cluster(6, 0).WithHosts("host-1", "host-1", "host-2", "host-2", "host-3", "host-3")
-	plan, err := nodes.Planned(1)
-	if err != nil {
-		return nodes // the lesson's checks would show the problem
-	}
-	return plan.Unassembled().WithPorts(firstClusterPort)
-}
+func sixNodeIDs() []string { return []string{node1, node2, node3, "node-4", "node-5", "node-6"} }
 
-func isPlanRefused(plan map[string]string) bool { return plan["refused"] != "" }
-
-// expectPlanRequested expects that the learner has asked the lab for a plan of this kind during the step.
-func expectPlanRequested(en, zh string, is func(fields map[string]string) bool) kit.Check {
-	before := kit.Key[int]("plans before: " + en)
-	c := expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
-		plans := requestedPlans(r)[before.Or(r, 0):]
-		for _, e := range slices.Backward(plans) {
-			if is(e.Fields) {
+// expectPlanRequested expects that the learner has asked redis-cli or the lab for a plan.
+// A plan changes no node, so only the lab's records show it.
+func expectPlanRequested() kit.Check {
+	return expect.That("you have asked for a plan", "已查看方案", func(_ context.Context, r *kit.Run) (string, error) {
+		for _, typed := range r.Lab.Scenario().Lines {
+			if strings.Contains(typed.Line, "--cluster create ") {
+				return "redis-cli --cluster create", nil
+			}
+		}
+		for _, e := range r.Lab.Events() {
+			if e.Kind == lab.EventPlan && e.Fields["refused"] == "" {
 				return e.Text, nil
 			}
 		}
-		return r.Say("%d plans", "%d 个方案", len(plans)), r.Errorf("none of them fits", "都不符合")
+		return "", r.Errorf("not done yet", "尚未执行")
 	})
-	c.Begin = func(_ context.Context, r *kit.Run) error {
-		before.Set(r, len(requestedPlans(r)))
-		return nil
-	}
-	return c
 }
 
-// requestedPlans lists the plans that the lab was asked for.
-func requestedPlans(r *kit.Run) []lab.Event {
-	return slices.DeleteFunc(slices.Clone(r.Lab.Events()), func(e lab.Event) bool { return e.Kind != lab.EventPlan })
+// expectBesideMaster plans six nodes on these hosts, and counts the replicas that share a host with their master.
+func expectBesideMaster(hosts string, want int) kit.Check {
+	return expect.Is(fmt.Sprintf("replicas beside their master in a plan for hosts %s: %d", hosts, want),
+		fmt.Sprintf("主机为 %s 时，方案中有 %d 个从节点与主节点同机", hosts, want), fmt.Sprint(want),
+		func(context.Context, *kit.Run) (string, error) {
+			made, err := lab.Cluster(6, 0).WithHosts(strings.Fields(hosts)...).Planned(1)
+			return fmt.Sprint(len(made.Beside())), err
+		})
 }
 
 // expectSlotRanges expects this distribution of the slots.
@@ -60,11 +54,6 @@ func expectSlotRanges(want string) kit.Check {
 			}
 			return got, nil
 		}).In(expect.GossipWithin)
-}
-
-func answerWhatFiveNodesMake(context.Context, *kit.Run) (string, error) {
-	_, err := lab.Cluster(5, 0).Planned(1)
-	return expect.Either(err != nil, "refused", "two"), nil
 }
 
 func answerWhichBecomeMasters(_ context.Context, r *kit.Run) (string, error) {

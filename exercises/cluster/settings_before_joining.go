@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -24,7 +25,16 @@ func nodeSettingsLesson() kit.Exercise {
 		Since:    version.Redis70,
 		After:    []string{"cluster/redirects"},
 		Topology: func() lab.Topology { return lab.Cluster(6, 0).Unassembled().WithPorts(firstClusterPort) },
+		Begin:    program.Unstarted("cluster-enabled", sixNodeIDs()...),
 		Steps: []kit.Step{
+			{
+				Name: "start",
+				Commands: []kit.Cmd{
+					program.Each(6, program.Append("node-$i/redis.conf", "cluster-enabled yes")), program.Each(6, program.Server("node-$i")),
+				},
+				Look:   []kit.Cmd{kit.AtLab("ls node-1"), kit.AtLab("cat node-1/redis.conf")},
+				Checks: []kit.Check{expectInClusterMode()},
+			},
 			{
 				Name:   "ports",
 				Answer: answerByCheck(expectListensOnBothPorts(node1), "two", "one"),
@@ -34,7 +44,7 @@ func nodeSettingsLesson() kit.Exercise {
 			{
 				Name:   "fresh",
 				Answer: answerWhetherItHasAnID,
-				Look:   []kit.Cmd{kit.At(node1, "CLUSTER MYID"), kit.At(node1, "CLUSTER NODES")},
+				Look:   []kit.Cmd{kit.AtLab("cat node-1/nodes.conf"), kit.At(node1, "CLUSTER MYID"), kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{expectFreshNodesConf(node1).For(130), expectFreshNodesConf(node2).For(130)},
 			},
 			{

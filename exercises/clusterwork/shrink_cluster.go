@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -20,6 +21,7 @@ func fourMastersTopology() lab.Topology {
 
 // removeMasterLesson: a master hands over its slots and leaves. Its replica stays and gets another master.
 func removeMasterLesson() kit.Exercise {
+	remove := program.DelNode(node3, node1)
 	return clusterkit.LessonWithoutFailures(kit.Exercise{
 		ID: "clusterwork/shrink", Items: []int{157, 158, 159, 160, 161, 162},
 		After:    []string{"clusterwork/grow"},
@@ -28,13 +30,15 @@ func removeMasterLesson() kit.Exercise {
 			{
 				Name:   "empty",
 				Answer: answerWhichMasterItFollows,
-				Do:     tryLabCommand("del-node " + node3),
-				Commands: []kit.Cmd{
-					kit.AtLab("reshard 2731 " + node3 + " " + node1), kit.AtLab("reshard 1365 " + node3 + " " + node7), kit.AtLab("reshard 1365 " + node3 + " " + node2),
-				},
-				Look: []kit.Cmd{kit.At(node4, "ROLE"), kit.At(node3, "ROLE")},
+				Do: expect.Sequence(program.Try(remove),
+					clusterkit.MoveInBulk(2731, node3, node1),
+					clusterkit.MoveInBulk(1365, node3, node7),
+					clusterkit.MoveInBulk(1265, node3, node2),
+				),
+				Commands: []kit.Cmd{program.Reshard(100, node3, node2)},
+				Look:     []kit.Cmd{kit.At(node4, "ROLE"), kit.At(node3, "ROLE")},
 				Checks: []kit.Check{
-					expectLabCommandRefused("del-node "+node3, "not empty").For(157),
+					program.NotEmpty(remove, node3).For(157),
 					expect.SlotCount(node3, 0).For(158, 159),
 					expect.SlotCount(node1, 5361+2731).For(158), expect.SlotCount(node7, 100+1365).For(158), expect.SlotCount(node2, 5462+1365).For(158),
 					expect.Follows(node4, node2).For(161),
@@ -48,15 +52,19 @@ func removeMasterLesson() kit.Exercise {
 			},
 			{
 				Name:     "leave",
-				Commands: []kit.Cmd{kit.AtLab("del-node " + node3)},
+				Commands: []kit.Cmd{remove},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node3, "CLUSTER NODES")},
 				Checks:   []kit.Check{clusterkit.KnownToOthers(node3, false).For(160), expect.ClusterInfo(node3, "cluster_known_nodes", "1").For(160)},
 			},
 			{
-				Name:     "stay",
-				Do:       kit.Lines(kit.At(node4, "CONFIG SET "+clusterkit.AllowMigrationDirective+" no"), kit.At(node7, "CONFIG SET "+clusterkit.AllowMigrationDirective+" no")),
+				Name: "stay",
+				Do: expect.Sequence(
+					kit.Lines(kit.At(node4, "CONFIG SET "+clusterkit.AllowMigrationDirective+" no")),
+					kit.Lines(kit.At(node7, "CONFIG SET "+clusterkit.AllowMigrationDirective+" no")),
+					clusterkit.MoveInBulk(1365, node7, node1),
+				),
 				Answer:   answerWhichMasterItFollows,
-				Commands: []kit.Cmd{kit.AtLab("reshard 1465 " + node7 + " " + node1)},
+				Commands: []kit.Cmd{program.Reshard(100, node7, node1)},
 				Look:     []kit.Cmd{kit.At(node4, "ROLE")},
 				Checks:   []kit.Check{expect.SlotCount(node7, 0).For(161), expect.SlotCount(node1, 5361+2731+1465).For(161), expect.Follows(node4, node7).For(161)},
 			},

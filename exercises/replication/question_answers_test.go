@@ -68,15 +68,16 @@ func TestAnswersFollowTheLab(t *testing.T) {
 		}
 	}
 	lines := kit.Lines
+	started := lines(slices.Concat(startAllLesson().Steps[0].Commands, startAllLesson().Steps[1].Commands)...)
 
 	rows := []struct {
 		lesson, step string
 		lab          expect.Action
 		want         string
 	}{
-		{"replication/start-all", "three", nothing, "one"},
-		{"replication/start-all", "three", alone(node2), ""},
-		{"replication/start-all", "three", alone(node2, node3), "three"},
+		{"replication/start-all", "three", started, "one"},
+		{"replication/start-all", "three", expect.Sequence(started, alone(node2)), ""},
+		{"replication/start-all", "three", expect.Sequence(started, alone(node2, node3)), "three"},
 		{"replication/first-write", "lag", nothing, ""},
 		{"replication/read-only", "refused", nothing, "refuses"},
 		{"replication/read-only", "refused", lines(kit.At(node2, "CONFIG SET replica-read-only no")), "stores"},

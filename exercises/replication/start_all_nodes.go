@@ -7,18 +7,35 @@ import (
 	"fmt"
 	"strings"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 )
 
-// startAllLesson: one master and two replicas start together and run in the background.
+// startAllLesson: the learner configures and starts one master and two replicas.
 func startAllLesson() kit.Exercise {
+	const replicaOf = "replicaof {host:node-1} {port:node-1}"
 	return kit.Exercise{
 		ID: "replication/start-all", Chapter: chapterID, Items: []int{2, 5, 8, 9},
 		After:    []string{"single/first-node"},
 		Topology: func() lab.Topology { return lab.OneToMany(2) },
+		Begin:    program.Unstarted("replicaof", node1, node2, node3),
 		Steps: []kit.Step{
+			{
+				Name:     "master",
+				Commands: []kit.Cmd{program.Server(node1)},
+				Look:     []kit.Cmd{kit.AtLab("ls node-1"), kit.AtLab("cat node-1/redis.conf"), kit.AtLab("redis-cli -p {port:node-1} ping")},
+				Checks:   []kit.Check{expect.Up(node1)},
+			},
+			{
+				Name: "replicas",
+				Commands: []kit.Cmd{
+					program.Append("node-2/redis.conf", replicaOf), program.Server(node2),
+					program.Append("node-3/redis.conf", replicaOf), program.Server(node3),
+				},
+				Checks: []kit.Check{expect.Follows(node2, node1), expect.Follows(node3, node1)},
+			},
 			{
 				Name:   "three",
 				Answer: answerHowManyMasters,
@@ -37,7 +54,7 @@ func startAllLesson() kit.Exercise {
 			},
 			{
 				Name:     "again",
-				Commands: []kit.Cmd{kit.AtLab("restart " + node3)},
+				Commands: []kit.Cmd{program.Server(node3)},
 				Checks: []kit.Check{
 					expectListeningNodeCount(3).For(9),
 					expectAllAnswer().For(8),

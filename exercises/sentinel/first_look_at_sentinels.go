@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -13,11 +14,25 @@ import (
 
 // firstLookLesson: which processes run, what a sentinel says about them, and what its file must contain.
 func firstLookLesson() kit.Exercise {
+	const monitor = "sentinel monitor mymaster {host:node-1} {port:node-1} 2"
 	ex := withLessonDefaults(kit.Exercise{
 		ID: "sentinel/first-look", Items: []int{30, 32, 33, 38, 284},
 		After:    []string{"replication/master-dies"},
 		Topology: fullFileAndShortFilesTopology,
+		Begin:    expect.Sequence(program.Unstarted("", sentinel1), program.Unstarted("sentinel monitor", sentinel2, sentinel3)),
 		Steps: []kit.Step{
+			{
+				Name: "start",
+				Commands: []kit.Cmd{
+					program.Append("sentinel-2/sentinel.conf", monitor), program.Append("sentinel-3/sentinel.conf", monitor),
+					program.Each(3, program.Sentinel("sentinel-$i")),
+				},
+				Look: []kit.Cmd{kit.AtLab("cat sentinel-1/sentinel.conf")},
+				Checks: []kit.Check{
+					expectWatchesTheMaster(sentinel1), expectWatchesTheMaster(sentinel2), expectWatchesTheMaster(sentinel3),
+					expectMasterField(sentinel2, "quorum", "2"), expectMasterField(sentinel3, "quorum", "2"),
+				},
+			},
 			{
 				Name: "listening",
 				Look: []kit.Cmd{kit.At(sentinel1, "SENTINEL MASTERS"), kit.At(sentinel2, "SENTINEL MASTERS"), kit.At(sentinel3, "SENTINEL MASTERS")},
@@ -42,10 +57,13 @@ func firstLookLesson() kit.Exercise {
 				Checks: expectDocumentedSettings(),
 			},
 			{
-				Name:     "shorten",
-				Answer:   answerWhoElseShortens,
-				Commands: []kit.Cmd{kit.At(sentinel1, "SENTINEL SET mymaster down-after-milliseconds 5000"), kit.AtLab("restart " + sentinel1)},
-				Look:     []kit.Cmd{kit.At(sentinel1, "SENTINEL MASTER mymaster"), kit.At(sentinel2, "SENTINEL MASTER mymaster")},
+				Name:   "shorten",
+				Answer: answerWhoElseShortens,
+				Commands: []kit.Cmd{
+					kit.At(sentinel1, "SENTINEL SET mymaster down-after-milliseconds 5000"),
+					kit.AtLab("stop " + sentinel1), program.Sentinel(sentinel1),
+				},
+				Look: []kit.Cmd{kit.At(sentinel1, "SENTINEL MASTER mymaster"), kit.At(sentinel2, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
 					expect.Restarted(sentinel1),
 					expectMasterField(sentinel1, "down-after-milliseconds", "5000").For(33),

@@ -174,7 +174,7 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		}
 		return m, m.saveSettings()
 	case page.SetMode:
-		if m.common.InScene { // the change lasts only as long as the scene
+		if m.common.InScene || m.common.OnBuildPath { // the change lasts only as long as the lesson
 			return m, nil
 		}
 		m.common.Mode, m.common.MustAskMode = msg.Mode, false

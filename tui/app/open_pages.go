@@ -22,6 +22,8 @@ func (m *Model) openLesson(msg page.OpenLesson) tea.Cmd {
 	switch {
 	case msg.ID == exercises.PathID:
 		msg.ID = m.lessonList.NextOnPath()
+	case msg.ID == "" && m.common.OnBuildPath:
+		msg.ID, msg.OnBuildPath = m.nextOnBuildPath(), true
 	case msg.ID == "" && m.lesson != nil:
 		msg.ID = m.nextLessonID()
 	}
@@ -30,7 +32,7 @@ func (m *Model) openLesson(msg page.OpenLesson) tea.Cmd {
 	switch {
 	case !ok:
 		return nil
-	case msg.AsScene && m.missingCapabilities(ex) != "":
+	case (msg.AsScene || msg.OnBuildPath) && m.missingCapabilities(ex) != "":
 		m.showNotice(m.missingCapabilities(ex))
 		return nil
 	case ex.Shown:
@@ -38,6 +40,9 @@ func (m *Model) openLesson(msg page.OpenLesson) tea.Cmd {
 	case msg.AsScene:
 		m.common.InScene = true
 		return m.openLessonAt(ex, max(0, stepIndex(ex, msg.Step)), partialRunRecorder{m.cfg.Store, ex})
+	case msg.OnBuildPath:
+		m.common.OnBuildPath, m.wasFinished = true, m.lessonList.Finished(ex.ID)
+		return m.openLessonAt(ex, m.lessonList.ResumeStepIndex(ex), m.cfg.Store)
 	case m.common.MustAskMode && !ex.Free && !ex.Challenge: // these are the same in every mode
 		m.modePrompt = welcome.NewModePrompt(m.common, msg)
 		return nil
@@ -89,12 +94,25 @@ func (m *Model) nextLessonID() string {
 	return id
 }
 
+// nextOnBuildPath is like nextLessonID for "Build it yourself". At the end, the path's menu says what is left.
+func (m *Model) nextOnBuildPath() string {
+	path := exercises.BuildPath().Lessons
+	at := slices.IndexFunc(path, func(ex kit.Exercise) bool { return ex.ID == m.lesson.LessonID() })
+	for _, ex := range path[at+1:] {
+		if m.lessonList.CanRun(ex) && (m.wasFinished || !m.lessonList.Finished(ex.ID)) {
+			return ex.ID
+		}
+	}
+	m.startScreen.ShowBuildMenu()
+	return ""
+}
+
 // closeLesson removes the lesson's page and the question before it.
 func (m *Model) closeLesson() {
 	if m.lesson != nil {
 		m.lesson.CancelBackgroundWork() // enter may arrive twice in one read, while the first lab is still starting
 	}
-	m.lesson, m.modePrompt, m.common.InScene = nil, nil, false
+	m.lesson, m.modePrompt, m.common.InScene, m.common.OnBuildPath = nil, nil, false, false
 }
 
 // openLessonAt opens the lesson page at a step.
@@ -129,8 +147,7 @@ func (m *Model) openStart() {
 }
 
 func (m *Model) openRecap() {
-	canRun := func(ex kit.Exercise) bool { return m.missingCapabilities(ex) == "" }
-	m.recap = recap.New(m.common, recap.Course{Path: m.lessonList.PathLessons(), Chapters: m.cfg.Chapters, Progress: m.cfg.Store, CanRun: canRun}, m.cfg.SaveSummary)
+	m.recap = recap.New(m.common, recap.Course{Path: m.lessonList.PathLessons(), Chapters: m.cfg.Chapters, Progress: m.cfg.Store, CanRun: m.lessonList.CanRun}, m.cfg.SaveSummary)
 }
 
 // partialRunRecorder records a lesson that may have begun at a later step, as a scene or to prove a claim. The last step then finishes the

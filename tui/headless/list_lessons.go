@@ -52,7 +52,8 @@ func PrintCurriculum(w io.Writer, chapters []kit.Chapter, l kit.Lang, asJSON boo
 			return err
 		}
 	}
-	return nil
+	_, err := fmt.Fprintf(w, "\n%s (%s)\n", exercises.BuildPath().Title.In(l), exercises.BuildPathID) // its lessons are listed above
+	return err
 }
 
 func listLessons(chapters []kit.Chapter, l kit.Lang) []ListedLesson {

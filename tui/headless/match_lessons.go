@@ -23,6 +23,9 @@ func MatchLessons(chapters []kit.Chapter, words []string) ([]kit.Exercise, error
 		if w == exercises.PathID && len(found) == 0 {
 			found = exercises.Path().Lessons
 		}
+		if w == exercises.BuildPathID && len(found) == 0 {
+			found = exercises.BuildPath().Lessons
+		}
 		if len(found) == 0 {
 			return nil, unknownNameError(chapters, w)
 		}
@@ -78,6 +81,7 @@ func unknownNameError(chapters []kit.Chapter, w string) error {
 		}
 		list = append(list, near{id, cost})
 	}
+	add(exercises.BuildPathID)
 	for _, ch := range chapters {
 		add(ch.ID)
 		for _, ex := range ch.Lessons {

@@ -40,6 +40,7 @@ type Common struct {
 	Mode           kit.Mode
 	MustAskMode    bool          // the learner has not chosen Mode yet
 	InScene        bool          // the open lesson is a scene: see OpenLesson
+	OnBuildPath    bool          // the open lesson is taken as a part of "Build it yourself": see OpenLesson
 	HasClassPlan   bool          // a teacher has chosen the lessons, so there is no start screen
 	Backend        string        // name, for the header
 	ServerVersion  string        // the real server: "Valkey 8.0.1"; "" for our nodes
@@ -86,11 +87,11 @@ func (c *Common) BackendLabel() string {
 // ModeName returns the current mode's name in the learner's language.
 func (c *Common) ModeName() string { return c.NameOfMode(c.Mode) }
 
-// ModeFor returns the mode in which to take a lesson. In a challenge the learner always acts, and in a
+// ModeFor returns the mode in which to take a lesson. In a challenge and on the build path the learner acts, and in a
 // demonstration or a scene the lab does.
 func (c *Common) ModeFor(ex kit.Exercise) kit.Mode {
 	switch {
-	case ex.Challenge:
+	case ex.Challenge || c.OnBuildPath:
 		return kit.Do
 	case ex.Shown || c.InScene:
 		return kit.Watch
@@ -135,6 +136,9 @@ type (
 		// AsScene makes the lab act, whatever the learner's mode, and begins at the first step if Step is empty. The learner's mode and
 		// last lesson stay as they are.
 		AsScene bool
+		// OnBuildPath makes the learner type, and leads on to the next lesson of exercises.BuildPath. Here too, the learner's mode and last
+		// lesson stay as they are.
+		OnBuildPath bool
 	}
 	// OpenPlayground opens the playground of a topology, which is given as for lab.ParseTopology.
 	OpenPlayground struct{ Topology string }

@@ -113,6 +113,9 @@ func (m Model) PathLessons() []kit.Exercise {
 // Finished reports whether a lesson was finished in any mode.
 func (m Model) Finished(id string) bool { return len(m.finishedModes(id)) > 0 }
 
+// CanRun reports whether the backend and the server have what a lesson needs.
+func (m Model) CanRun(ex kit.Exercise) bool { return m.missingCapabilities(ex) == "" }
+
 // NextOnPath returns the ID of the first path's next lesson that can run here, or of its first one if all are finished.
 func (m Model) NextOnPath() string {
 	lessons := m.PathLessons()

@@ -20,6 +20,7 @@ type Course interface {
 	Chapters() []kit.Chapter
 	PathLessons() []kit.Exercise
 	Finished(id string) bool
+	CanRun(kit.Exercise) bool
 	PathDone() bool
 	NextOnPath() string // the ID of the path's next lesson
 }
@@ -29,28 +30,29 @@ type StartScreen struct {
 	ResumeLesson *kit.Exercise // the lesson to continue with; nil if there is none
 	Notice       string        // shown until the next key
 
-	common        *page.Common
-	keys          page.KeyMap
-	course        Course
-	inClusterMenu bool   // the menus are those of the cluster
-	selectedKey   string // the key of the selected entry; "" for the first
-	card          *Model // shown instead of the menus; nil if there is none
+	common       *page.Common
+	keys         page.KeyMap
+	course       Course
+	buildLessons []kit.Exercise
+	submenu      submenu
+	selectedKey  string // the key of the selected entry; "" for the first
+	card         *Model // shown instead of the menus; nil if there is none
 }
 
 // NewStartScreen returns the start screen.
 func NewStartScreen(c *page.Common, course Course) *StartScreen {
-	return &StartScreen{common: c, keys: page.StartKeys(), course: course}
+	return &StartScreen{common: c, keys: page.StartKeys(), course: course, buildLessons: exercises.BuildPath().Lessons}
 }
 
 // SelectPath selects the path in the main menus.
-func (m *StartScreen) SelectPath() { m.inClusterMenu, m.selectedKey = false, "p" }
+func (m *StartScreen) SelectPath() { m.submenu, m.selectedKey = mainMenu, "p" }
 
 // menuEntry is a line of a menu.
 type menuEntry struct {
 	key, label, note string
 	description      string                  // Markdown
 	preview          func(w, h int) []string // may return fewer than h lines
-	msg              tea.Msg                 // sent to the root, unless it is openClusterMenuMsg or openExampleTestMsg
+	msg              tea.Msg                 // sent to the root, unless it is a submenu or openExampleTestMsg
 }
 
 type menu struct {
@@ -60,11 +62,16 @@ type menu struct {
 
 // The entries that the start screen opens itself.
 type (
-	openClusterMenuMsg struct{}
+	submenu            string // the key of its entry in the main menus
 	openExampleTestMsg struct{}
 )
 
+const mainMenu, clusterMenu, buildMenu submenu = "", "4", "b"
+
 func (m *StartScreen) menus() [2]menu {
+	if m.submenu == buildMenu {
+		return m.buildMenus()
+	}
 	lang := m.common.Lang
 	topology := func(key, name, label, about string, settings ...string) menuEntry {
 		name = strings.Join(append([]string{play.WithShortTimeout(name)}, settings...), " ")
@@ -75,7 +82,7 @@ func (m *StartScreen) menus() [2]menu {
 		return menuEntry{key, label, topologySymbols(t), about, m.topologyPreview(t), page.OpenPlayground{Topology: name}}
 	}
 	cluster := topology("4", "cluster", i18n.MenuCluster.In(lang), i18n.AboutCluster.In(lang))
-	if m.inClusterMenu {
+	if m.submenu == clusterMenu {
 		scene := func(key, step, label, about string) menuEntry {
 			return menuEntry{key, label, "", about, cluster.preview, page.OpenLesson{ID: exercises.TourID, Step: step, AsScene: true}}
 		}
@@ -91,7 +98,7 @@ func (m *StartScreen) menus() [2]menu {
 			}},
 		}
 	}
-	cluster.msg = openClusterMenuMsg{}
+	cluster.msg = clusterMenu
 	sentinel := topology("3", "sentinel", i18n.MenuSentinels.In(lang), i18n.AboutSentinel.In(lang))
 	return [2]menu{{i18n.MenuLearnTitle.In(lang), m.learnEntries(sentinel.preview)}, {i18n.MenuLaunchTitle.In(lang), []menuEntry{
 		topology("1", "single", i18n.MenuSingleNode.In(lang), i18n.AboutSingleNode.In(lang)),
@@ -128,6 +135,7 @@ func (m *StartScreen) learnEntries(demo func(w, h int) []string) (all []menuEntr
 	return append(all,
 		menuEntry{"d", i18n.MenuDemo.In(lang), demoNote, i18n.AboutDemo.In(lang), demo, page.OpenDemo{}},
 		path,
+		m.buildEntry(),
 		menuEntry{"a", i18n.MenuAllLessons.In(lang), fmt.Sprint(count), i18n.AboutAllLessons.In(lang), m.chapterList, page.OpenLessonList{}},
 		menuEntry{"t", i18n.MenuTestYourService.In(lang), "go test", i18n.AboutYourService.In(lang), func(w, _ int) []string { return exampleTestLines(m.common.Theme, w) }, openExampleTestMsg{}},
 	)
@@ -176,8 +184,8 @@ func (m *StartScreen) Update(msg tea.Msg) tea.Cmd {
 		if back || action == page.PrimaryAction {
 			m.card = nil
 		}
-	case back && m.inClusterMenu:
-		m.inClusterMenu, m.selectedKey = false, "4"
+	case back && m.submenu != mainMenu:
+		m.submenu, m.selectedKey = mainMenu, string(m.submenu)
 	case action == page.QuitProgram:
 		return page.Send(page.Quit{})
 	case action == page.ShowHelp:
@@ -197,9 +205,9 @@ func (m *StartScreen) Update(msg tea.Msg) tea.Cmd {
 
 func (m *StartScreen) openEntry(e menuEntry) tea.Cmd {
 	m.selectedKey = e.key
-	switch e.msg.(type) {
-	case openClusterMenuMsg:
-		m.inClusterMenu, m.selectedKey = true, ""
+	switch msg := e.msg.(type) {
+	case submenu:
+		m.submenu, m.selectedKey = msg, ""
 	case openExampleTestMsg:
 		m.card = &Model{common: m.common, keys: page.WelcomeKeys(), cardName: exampleCard}
 	default:

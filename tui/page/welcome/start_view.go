@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
@@ -143,9 +144,14 @@ func topologySymbols(t lab.Topology) string {
 }
 
 func (m *StartScreen) pathList(w, h int) []string {
-	t, next := m.common.Theme, m.course.NextOnPath()
+	return m.lessonList(m.course.PathLessons(), m.course.NextOnPath(), w, h)
+}
+
+// lessonList lists lessons, and marks the finished ones and the next.
+func (m *StartScreen) lessonList(lessons []kit.Exercise, next string, w, h int) []string {
+	t := m.common.Theme
 	var lines []string
-	for _, ex := range m.course.PathLessons() {
+	for _, ex := range lessons {
 		line := ex.Title.In(m.common.Lang)
 		switch {
 		case m.course.Finished(ex.ID):
@@ -181,7 +187,7 @@ func splitIntoColumns(lines []string, w, h int) []string {
 func (m *StartScreen) footer() string {
 	lang, k := m.common.Lang, m.keys
 	leave := k.FooterHint(lang, page.QuitProgram, "")
-	if m.inClusterMenu {
+	if m.submenu != mainMenu {
 		leave = k.FooterHint(lang, page.GoBack, "")
 	}
 	return m.common.Footer(k.FooterHint(lang, page.PrimaryAction, ""), widget.KeyHint("↑↓←→", i18n.MoveKeyLabel.In(lang)), k.FooterHint(lang, page.ToggleLang, ""), leave, k.FooterHint(lang, page.ShowHelp, ""))

@@ -28,9 +28,10 @@ type smallCourse struct{}
 func (f smallCourse) Chapters() []kit.Chapter {
 	return []kit.Chapter{{Title: kit.T("A single node", "单节点"), Lessons: f.PathLessons()}}
 }
-func (smallCourse) Finished(id string) bool { return id == "first" }
-func (smallCourse) PathDone() bool          { return false }
-func (smallCourse) NextOnPath() string      { return "second" }
+func (smallCourse) Finished(id string) bool     { return id == "first" }
+func (smallCourse) CanRun(ex kit.Exercise) bool { return ex.ID != "cluster/settings" }
+func (smallCourse) PathDone() bool              { return false }
+func (smallCourse) NextOnPath() string          { return "second" }
 func (smallCourse) PathLessons() []kit.Exercise {
 	return []kit.Exercise{{ID: "first", Title: kit.T("One node", "一个节点")}, {ID: "second", Title: kit.T("Two keys", "两个键")}}
 }
@@ -54,7 +55,7 @@ func press(m interface{ Update(tea.Msg) tea.Cmd }, keys ...string) (sent tea.Msg
 func TestScreens(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 40}, {200, 50}} {
 		for _, lang := range kit.Langs() {
-			for name, keys := range map[string]string{"start": "", "path": "down", "cluster": "4", "own": "t"} {
+			for name, keys := range map[string]string{"start": "", "path": "down", "cluster": "4", "own": "t", "build": "b"} {
 				m, _ := newPage(lang, size[0], size[1])
 				press(m, strings.Fields(keys)...)
 				golden.CompareScreen(t, fmt.Sprintf("%s-%s-%dx%d", name, lang, size[0], size[1]), m.View(), size[0], size[1])
@@ -66,11 +67,11 @@ func TestScreens(t *testing.T) {
 // On the smallest screen no label is cut, also with a lesson to continue and a notice, and with ASCII only.
 func TestMenusFit(t *testing.T) {
 	for _, lang := range kit.Langs() {
-		for _, keys := range []string{"", "4"} {
+		for _, keys := range []string{"", "4", "b"} {
 			m, c := newPage(lang, 80, 24)
 			c.Theme.ASCII, m.ResumeLesson = true, &exercises.Path().Lessons[0]
 			press(m, strings.Fields(keys)...)
-			for range 9 {
+			for range 12 {
 				m.Notice = "progress is not saved"
 				view := m.View()
 				menus := strings.Join(strings.Split(view, "\n")[:10], "\n")
@@ -87,22 +88,27 @@ func TestMenusFit(t *testing.T) {
 func TestMenuEntriesOpenPages(t *testing.T) {
 	scene := func(step string) tea.Msg { return page.OpenLesson{ID: exercises.TourID, Step: step, AsScene: true} }
 	for keys, want := range map[string]tea.Msg{
-		"enter":          page.OpenDemo{},
-		"p":              page.OpenLesson{ID: exercises.PathID},
-		"down enter":     page.OpenLesson{ID: exercises.PathID},
-		"a":              page.OpenLessonList{},
-		"1":              page.OpenPlayground{Topology: "single"},
-		"tab enter":      page.OpenPlayground{Topology: "single"},
-		"2":              page.OpenPlayground{Topology: "one-to-many"},
-		"3":              page.OpenPlayground{Topology: play.WithShortTimeout("sentinel")},
-		"4 f":            page.OpenPlayground{Topology: play.WithShortTimeout("cluster")},
-		"up enter enter": scene(""),
-		"4 1":            scene("tags"),
-		"4 2":            scene("kill"),
-		"4 3":            scene("reshard"),
-		"4 esc 1":        page.OpenPlayground{Topology: "single"},
-		"t 1":            nil,
-		"t q q":          page.Quit{},
+		"enter":                page.OpenDemo{},
+		"p":                    page.OpenLesson{ID: exercises.PathID},
+		"down enter":           page.OpenLesson{ID: exercises.PathID},
+		"a":                    page.OpenLessonList{},
+		"1":                    page.OpenPlayground{Topology: "single"},
+		"tab enter":            page.OpenPlayground{Topology: "single"},
+		"2":                    page.OpenPlayground{Topology: "one-to-many"},
+		"3":                    page.OpenPlayground{Topology: play.WithShortTimeout("sentinel")},
+		"4 f":                  page.OpenPlayground{Topology: play.WithShortTimeout("cluster")},
+		"up up up enter enter": scene(""),
+		"5":                    page.OpenPlayground{Topology: play.WithShortTimeout("sentinel") + " zones=3"},
+		"6":                    page.OpenPlayground{Topology: play.WithShortTimeout("sentinel") + " ips=changing"},
+		"b enter":              page.OpenLesson{ID: "replication/start-all", OnBuildPath: true},
+		"b 3":                  page.OpenLesson{ID: "cluster/create", OnBuildPath: true},
+		"b esc enter c":        page.OpenHandout{},
+		"4 1":                  scene("tags"),
+		"4 2":                  scene("kill"),
+		"4 3":                  scene("reshard"),
+		"4 esc 1":              page.OpenPlayground{Topology: "single"},
+		"t 1":                  nil,
+		"t q q":                page.Quit{},
 	} {
 		m, _ := newPage(kit.En, 80, 24)
 		if got := press(m, strings.Fields(keys)...); got != want {

@@ -1,0 +1,34 @@
+package program
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+)
+
+// Unstarted returns an Exercise.Begin that leaves nodes as if they had never run: stopped, and without the files that Redis wrote.
+// Their configuration lacks the directive that the learner is to write, unless that is "".
+func Unstarted(directive string, nodes ...string) expect.Action {
+	return func(ctx context.Context, r *kit.Run) error {
+		for _, id := range slices.Backward(nodes) { // a master that stops waits for its replicas
+			n := r.Lab.MustNode(id)
+			lines := slices.DeleteFunc(strings.SplitAfter(n.SavedConfig(), "\n"), func(l string) bool {
+				return strings.HasPrefix(l, directive+" ")
+			})
+			err := errors.Join(n.Stop(ctx), n.SaveConfig(strings.Join(lines, "")))
+			for _, name := range []string{filepath.Base(n.LogFile()), "dump.rdb", "nodes.conf"} {
+				err = errors.Join(err, os.RemoveAll(filepath.Join(n.Dir(), name)))
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
