@@ -10,6 +10,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -38,7 +39,7 @@ func clientMapLesson() kit.Exercise {
 			{
 				Name:     "outdated",
 				Answer:   expect.AnswerByValue(firstReadVal, func(first readResult) bool { return first.value == "here" }, "value", "nil"),
-				Commands: []kit.Cmd{kit.AtLab("reshard 100 " + node1 + " " + node2)},
+				Commands: []kit.Cmd{program.Reshard(100, node1, node2)},
 				Look:     []kit.Cmd{kit.At(node1, "GET {val:moved-key}"), kit.At(node2, "GET {val:moved-key}"), kit.At(node1, "CLUSTER SLOTS")},
 				Checks: []kit.Check{
 					expect.HasSlot(node2, 0),

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -41,7 +42,7 @@ func sharedAOFLesson() kit.Exercise {
 			{
 				Name:     "repair",
 				Do:       restoreAOF,
-				Commands: []kit.Cmd{kit.AtLab("restart " + node2), kit.At(node2, "CLUSTER SETSLOT 866 STABLE")},
+				Commands: []kit.Cmd{program.Server(node2), kit.At(node2, "CLUSTER SETSLOT 866 STABLE")},
 				Look:     []kit.Cmd{kit.At(node2, "KEYS *"), kit.At(node2, "GET foo")},
 				Checks: []kit.Check{
 					expect.Get(node2, "foo", "bar").In(expect.GossipWithin).For(126),

@@ -10,6 +10,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -53,7 +54,7 @@ func capacityLesson() kit.Exercise {
 				Name:     "full",
 				Answer:   expect.AnswerByValue(storedCountVal, func(stored int) bool { return stored == valueCount }, "masters", "replicas"),
 				Do:       fillFirstMaster,
-				Commands: []kit.Cmd{kit.AtLab("reshard 20 node-1 node-2"), kit.AtLab("reshard 20 node-1 node-3")},
+				Commands: []kit.Cmd{program.Reshard(20, node1, node2), program.Reshard(20, node1, node3)},
 				Look:     []kit.Cmd{kit.At(node1, "DBSIZE"), kit.At(node1, "INFO memory"), kit.At(node2, "DBSIZE")},
 				Checks:   []kit.Check{expectAllFit().For(62)},
 			},

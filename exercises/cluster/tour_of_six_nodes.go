@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -77,7 +78,7 @@ func tourRejoinStep() kit.Step {
 	return kit.Step{
 		Name:     "back",
 		Answer:   expect.AnswerWhen("master", "replica", clusterkit.IsMaster(node3)),
-		Commands: []kit.Cmd{kit.AtLab("restart " + node3)},
+		Commands: []kit.Cmd{program.Server(node3)},
 		Look:     []kit.Cmd{kit.At(node3, "ROLE")},
 		Checks:   []kit.Check{expect.Follows(node3, node4).In(clusterkit.ElectionTimeout), expect.HasSlot(node4, clusterkit.FirstSlot3)},
 	}
@@ -99,7 +100,8 @@ func tourAskRedirectStep() kit.Step {
 		),
 		Do: kit.Lines(
 			kit.At(node2, "MSET "+migratedCartKey+" 2 "+remainingCartKey+" 1"),
-			kit.AtLab(fmt.Sprint("open-slot ", clusterkit.FirstSlot2, " ", node1)),
+			kit.At(node1, fmt.Sprint("CLUSTER SETSLOT ", clusterkit.FirstSlot2, " IMPORTING {id:node-2}")),
+			kit.At(node2, fmt.Sprint("CLUSTER SETSLOT ", clusterkit.FirstSlot2, " MIGRATING {id:node-1}")),
 			kit.At(node2, "MIGRATE {host:node-1} {port:node-1} "+migratedCartKey+" 0 60000"),
 		),
 		Commands: []kit.Cmd{kit.At(node2, "GET "+migratedCartKey), kit.At(node1, "ASKING"), kit.At(node1, "GET "+migratedCartKey)},

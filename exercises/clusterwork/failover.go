@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -37,7 +38,7 @@ func failoverLesson() kit.Exercise {
 			{
 				Name:     "return",
 				Answer:   expect.AnswerWhen("master", "replica", clusterkit.IsMaster(node1)),
-				Commands: []kit.Cmd{kit.AtLab("restart " + node1)},
+				Commands: []kit.Cmd{program.Server(node1)},
 				Look:     []kit.Cmd{kit.At(node1, "ROLE"), kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{
 					expect.Follows(node1, node5).For(168).In(clusterkit.ElectionTimeout),

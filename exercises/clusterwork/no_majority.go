@@ -2,6 +2,7 @@ package clusterwork
 
 import (
 	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -31,7 +32,7 @@ func noMajorityLesson() kit.Exercise {
 			},
 			{
 				Name:     "one-back",
-				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
+				Commands: []kit.Cmd{program.Server(node2)},
 				Look:     []kit.Cmd{kit.At(node3, "CLUSTER NODES")},
 				Checks: []kit.Check{
 					clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5).For(105),

@@ -8,6 +8,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -24,7 +25,7 @@ func reshardLesson() kit.Exercise {
 				Name:     "move",
 				Answer:   answerWhatDidTheClientSee,
 				Do:       expect.Sequence(clusterkit.StartWriter, fillAndCount),
-				Commands: []kit.Cmd{kit.AtLab("reshard 1000 " + node1 + " " + node2)},
+				Commands: []kit.Cmd{program.Reshard(1000, node1, node2)},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE")},
 				Checks: []kit.Check{
 					expect.SlotCount(node1, 4461).For(154, 155), expect.SlotCount(node2, 6462).For(154, 155),

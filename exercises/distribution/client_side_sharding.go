@@ -7,6 +7,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -32,7 +33,7 @@ func clientSideShardingLesson() kit.Exercise {
 				Name:     "returns",
 				Answer:   expect.Answer("new", expect.If(expectReadsPrice("9"), "old")),
 				Do:       raisePrice,
-				Commands: []kit.Cmd{kit.AtLab("restart " + node3)},
+				Commands: []kit.Cmd{program.Server(node3)},
 				Checks:   []kit.Check{expect.Up(node3), expectReadsPrice("9").For(328)},
 			},
 		},

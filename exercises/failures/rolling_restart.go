@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -24,7 +25,7 @@ func rollingRestartLesson() kit.Exercise {
 				Name:     "plain",
 				Answer:   expect.AnswerWhen("some", "none", haveWritesFailed),
 				Do:       clusterkit.StartWriter,
-				Commands: []kit.Cmd{kit.AtLab("stop " + node1), kit.AtLab("restart " + node1)},
+				Commands: []kit.Cmd{kit.AtLab("stop " + node1), program.Server(node1)},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER INFO")},
 				Checks:   []kit.Check{expectRestarted(node1), expectSomeWritesFailed().For(325), expect.ClusterInfo(node1, "cluster_state", "ok").In(clusterkit.ElectionTimeout)},
 			},
@@ -33,8 +34,8 @@ func rollingRestartLesson() kit.Exercise {
 				Do:    clusterkit.IgnoreOutages,
 				Solve: rollingRestart,
 				Commands: []kit.Cmd{
-					kit.AtLab("stop " + node5), kit.AtLab("restart " + node5), kit.At(node5, "CLUSTER FAILOVER"),
-					kit.AtLab("stop " + node1), kit.AtLab("restart " + node1),
+					kit.AtLab("stop " + node5), program.Server(node5), kit.At(node5, "CLUSTER FAILOVER"),
+					kit.AtLab("stop " + node1), program.Server(node1),
 				},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES")},
 				Checks:   []kit.Check{expectRestarted(node1, node2, node3, node4, node5, node6).For(325), clusterkit.NoFailedWrites(stablePeriod).For(249, 325), clusterkit.NoWritesLost().For(325)},
@@ -47,7 +48,7 @@ func rollingRestartLesson() kit.Exercise {
 // restartCommands returns the commands that restart nodes in this order, whatever their roles are.
 func restartCommands(nodes ...string) (lines []kit.Cmd) {
 	for _, n := range nodes {
-		lines = append(lines, kit.AtLab("stop "+n), kit.AtLab("restart "+n))
+		lines = append(lines, kit.AtLab("stop "+n), program.Server(n))
 	}
 	return lines
 }

@@ -2,6 +2,7 @@ package failures
 
 import (
 	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -38,7 +39,7 @@ func twoMastersLesson() kit.Exercise {
 			},
 			{
 				Name:     "back",
-				Commands: []kit.Cmd{kit.AtLab("restart " + node1)},
+				Commands: []kit.Cmd{program.Server(node1)},
 				Checks: []kit.Check{
 					expect.ClusterInfo(node1, "cluster_state", "ok").In(clusterkit.ElectionTimeout),
 					expect.ClusterInfo(node2, "cluster_state", "ok").In(clusterkit.ElectionTimeout),
@@ -47,14 +48,17 @@ func twoMastersLesson() kit.Exercise {
 			},
 			{
 				Name:     "join",
-				Commands: []kit.Cmd{kit.AtLab("add-node " + thirdMaster)},
+				Commands: []kit.Cmd{program.AddNode(thirdMaster, node2)},
 				Look:     []kit.Cmd{kit.At(thirdMaster, "CLUSTER NODES")},
-				Checks:   []kit.Check{expect.ClusterInfo(node2, "cluster_known_nodes", "5"), expect.ClusterInfo(thirdMaster, "cluster_known_nodes", "5")},
+				Checks: []kit.Check{
+					expect.ClusterInfo(node2, "cluster_known_nodes", "5"), expect.ClusterInfo(thirdMaster, "cluster_known_nodes", "5"),
+					program.CheckPasses(thirdMaster),
+				},
 			},
 			{
 				Name:     "third",
 				Answer:   clusterkit.AnswerWhoIsElected,
-				Commands: []kit.Cmd{kit.AtLab("reshard 1 " + node2 + " " + thirdMaster), kit.AtLab("kill " + node1)},
+				Commands: []kit.Cmd{program.Reshard(1, node2, thirdMaster), kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES")},
 				Checks:   []kit.Check{expect.SlotCount(thirdMaster, 1).For(197), clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node1Successor).For(197)},
 				Pitfalls: []kit.Pitfall{{Name: "another-replica", Commands: []kit.Cmd{

@@ -1,6 +1,7 @@
 package incidents
 
 import (
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -8,7 +9,7 @@ import (
 
 // powerCut: the append-only file ends in zeros.
 func powerCut() kit.Exercise {
-	const node = "node-1"
+	const node, manifest = "node-1", "node-1/appendonlydir/appendonly.aof.manifest"
 	return kit.Exercise{
 		ID: "incidents/power-cut", Chapter: "incidents", Challenge: true, Needs: []lab.Capability{lab.CanPowerOff},
 		Topology: func() lab.Topology {
@@ -22,8 +23,8 @@ func powerCut() kit.Exercise {
 				kit.Lines(kit.At(node, "CONFIG SET appendfsync no"), kit.At(node, "SET order:3 paid")),
 				kit.Lines(kit.AtLab("power-off "+node+" torn"), kit.AtLab("power-on "+node)),
 			),
-			Look:     []kit.Cmd{kit.AtLab("check-aof " + node)},
-			Commands: []kit.Cmd{kit.AtLab("check-aof " + node + " --fix"), kit.AtLab("restart " + node)},
+			Look:     []kit.Cmd{kit.AtLab("redis-check-aof " + manifest)},
+			Commands: []kit.Cmd{program.Answering("y", kit.AtLab("redis-check-aof --fix "+manifest)), program.Server(node)},
 			Checks:   []kit.Check{expect.Keeps(node, "order:1"), expect.Get(node, "order:2", "paid")},
 			Pitfalls: []kit.Pitfall{{Name: "start-empty", Commands: []kit.Cmd{kit.AtLab("wipe " + node), kit.AtLab("restart " + node)}, Fatal: true}},
 		}},

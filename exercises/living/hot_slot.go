@@ -7,6 +7,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -34,8 +35,8 @@ func hotSlotLesson() kit.Exercise {
 			{
 				Name:     "move",
 				Answer:   answerWhoHasTheLoad,
-				Do:       expect.Sequence(writeWithOneTag, clusterkit.FillMasters),
-				Commands: []kit.Cmd{kit.AtLab("reshard 2730 " + node1 + " " + node2)},
+				Do:       expect.Sequence(writeWithOneTag, clusterkit.FillMasters, moveColdSlots(node2)),
+				Commands: []kit.Cmd{program.Reshard(100, node1, node2)},
 				Look: []kit.Cmd{
 					kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE"), kit.At(node1, "CLUSTER KEYSLOT {val:hot-tag}"),
 					kit.At(node1, fmt.Sprint("CLUSTER COUNTKEYSINSLOT ", hotSlotNumber)),
@@ -44,16 +45,16 @@ func hotSlotLesson() kit.Exercise {
 			},
 			{
 				Name:     "tags",
-				Do:       writeWithManyTags,
-				Commands: []kit.Cmd{kit.AtLab("reshard 2730 " + node2 + " " + node1)},
+				Do:       expect.Sequence(writeWithManyTags, moveColdSlots(node1)),
+				Commands: []kit.Cmd{program.Reshard(100, node2, node1)},
 				Look:     []kit.Cmd{kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE"), kit.At(node3, "DBSIZE")},
 				Checks:   []kit.Check{expect.SlotCount(node1, 5461), expectEvenKeys(hotKeyCount+clusterkit.FillKeyCount).For(318, 322)},
 				Pitfalls: []kit.Pitfall{
 					{Name: "one-tag-again", Commands: []kit.Cmd{
 						kit.At(node2, `EVAL "for i = 1, 5000 do redis.call('SET', KEYS[1] .. i, i) end" 1 {val:hot-tag}`),
-						kit.AtLab("reshard 2730 " + node2 + " " + node1),
+						program.Reshard(100, node2, node1),
 					}},
-					{Name: "deleted", Commands: []kit.Cmd{kit.At(node3, "FLUSHALL"), kit.AtLab("reshard 2730 " + node2 + " " + node1)}},
+					{Name: "deleted", Commands: []kit.Cmd{kit.At(node3, "FLUSHALL"), program.Reshard(100, node2, node1)}},
 				},
 			},
 		},
@@ -102,4 +103,9 @@ func answerWhoHasTheLoad(ctx context.Context, r *kit.Run) (string, error) {
 		return "stays", err
 	}
 	return "halved", err
+}
+
+// moveColdSlots moves half of node-1's original slots, except 100 with the hot one among them, which the learner moves.
+func moveColdSlots(to string) expect.Action {
+	return clusterkit.MoveInBulk(lab.Move{To: to, Slots: []lab.Slots{{First: 0, Last: 1999}, {First: 2100, Last: 2729}}})
 }

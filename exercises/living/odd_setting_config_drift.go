@@ -7,6 +7,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -44,7 +45,7 @@ func configDriftLesson() kit.Exercise {
 			},
 			{
 				Name:     "reload",
-				Commands: []kit.Cmd{kit.At(node2, "SAVE"), kit.AtLab("stop " + node2), kit.AtLab("restart " + node2)},
+				Commands: []kit.Cmd{kit.At(node2, "SAVE"), kit.AtLab("stop " + node2), program.Server(node2)},
 				Look:     []kit.Cmd{kit.At(node2, "MEMORY USAGE "+hashKeyIn(clusterkit.FirstSlot2))},
 				Checks:   []kit.Check{expectUsesMoreMemory(false).For(320)},
 				Pitfalls: []kit.Pitfall{{Name: "set-again", Commands: []kit.Cmd{kit.At(node2, "CONFIG SET "+listpackLimitDirective+" 512")}}},

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 )
@@ -19,7 +20,7 @@ func replaceNodeLesson() kit.Exercise {
 			{
 				Name:     "join",
 				Do:       clusterkit.StartWriter,
-				Commands: []kit.Cmd{kit.AtLab("add-node " + node7)},
+				Commands: []kit.Cmd{program.AddNode(node7, node1)},
 				Look:     []kit.Cmd{kit.At(node7, "CLUSTER NODES")},
 				Checks:   []kit.Check{clusterkit.KnownToOthers(node7, true).For(340), expect.ClusterInfo(node7, "cluster_known_nodes", "7")},
 			},
@@ -42,7 +43,7 @@ func replaceNodeLesson() kit.Exercise {
 			},
 			{
 				Name:     "leave",
-				Commands: []kit.Cmd{kit.AtLab("del-node " + node1)},
+				Commands: []kit.Cmd{program.DelNode(node1, node2)},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES")},
 				Checks:   []kit.Check{clusterkit.KnownToOthers(node1, false).For(340), clusterkit.NoFailedWrites(0).For(340), clusterkit.NoWritesLost().For(340)},
 			},

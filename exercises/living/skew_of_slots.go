@@ -29,7 +29,8 @@ func slotSkewLesson() kit.Exercise {
 			},
 			{
 				Name:     "even",
-				Commands: []kit.Cmd{kit.AtLab(fmt.Sprint("reshard ", skewedSlotCount, " ", node1, " ", node2))},
+				Do:       clusterkit.MoveInBulk(lab.Move{Count: skewedSlotCount - 200, From: node1, To: node2}),
+				Commands: []kit.Cmd{kit.AtLab("redis-cli --cluster rebalance {addr:node-1}")},
 				Look:     []kit.Cmd{kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE")},
 				Checks:   []kit.Check{expectEvenSlots().For(317), expectEvenKeys(clusterkit.FillKeyCount).For(317)},
 				Pitfalls: []kit.Pitfall{{Name: "another-replica", Commands: []kit.Cmd{kit.At(node6, "CLUSTER REPLICATE {id:node-1}")}}},

@@ -1,6 +1,7 @@
 package operations
 
 import (
+	"redislab/exercises/internal/program"
 	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
@@ -25,7 +26,7 @@ func emptyMasterLesson() kit.Exercise {
 					expect.If(expect.Reply(node2, "100", "DBSIZE"), "first").And(expect.Reply(node3, "0", "DBSIZE")),
 					expect.If(expect.Reply(node2, "100", "DBSIZE"), "both").And(expect.Reply(node3, "100", "DBSIZE"))),
 				Do:       replkit.WriteHundredKeys(),
-				Commands: []kit.Cmd{kit.AtLab("kill " + node1), kit.AtLab("restart " + node1)},
+				Commands: []kit.Cmd{kit.AtLab("kill " + node1), program.Server(node1)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1), expect.Follows(node3, node1),
 					expect.Reply(node1, "0", "DBSIZE").For(250),
@@ -36,7 +37,7 @@ func emptyMasterLesson() kit.Exercise {
 			},
 			{
 				Name:     "file",
-				Commands: []kit.Cmd{kit.AtLab("kill " + node1), kit.AtLab("kill " + node2), kit.AtLab("restart " + node2)},
+				Commands: []kit.Cmd{kit.AtLab("kill " + node1), kit.AtLab("kill " + node2), program.Server(node2)},
 				Checks: []kit.Check{
 					expect.Down(node1),
 					expect.LinkDown(node2),
@@ -50,7 +51,7 @@ func emptyMasterLesson() kit.Exercise {
 					kit.AtLab("kill " + node1),
 					kit.At(node2, "REPLICAOF NO ONE"),
 					replkit.ReplicaOf(node3, node2),
-					kit.AtLab("restart " + node1),
+					program.Server(node1),
 					replkit.ReplicaOf(node1, node2),
 				},
 				Pitfalls: []kit.Pitfall{

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
@@ -56,7 +57,7 @@ func manualFailoverLesson() kit.Exercise {
 			},
 			{
 				Name:     "old-master",
-				Commands: []kit.Cmd{kit.AtLab("restart " + node1), replkit.ReplicaOf(node1, node2), kit.At(node1, "CONFIG REWRITE")},
+				Commands: []kit.Cmd{program.Server(node1), replkit.ReplicaOf(node1, node2), kit.At(node1, "CONFIG REWRITE")},
 				Checks: []kit.Check{
 					expect.Follows(node1, node2).For(212),
 					expect.Get(node1, "era", "new").In(expect.SyncWithin).For(212),

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
@@ -45,7 +46,7 @@ func backupLesson() kit.Exercise {
 			{
 				Name: "rebuilt",
 				Commands: []kit.Cmd{
-					kit.AtLab("restart " + node1),
+					program.Server(node1),
 					replkit.ReplicaOf(node1, node2),
 				},
 				Pitfalls: []kit.Pitfall{

@@ -3,6 +3,7 @@ package replication
 import (
 	"context"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
@@ -35,7 +36,7 @@ func firstSyncLesson() kit.Exercise {
 			{
 				Name:     "forgotten",
 				Do:       expect.Sequence(replkit.MarkLatestPSync, replkit.Kill(node2), wipeData(node2)),
-				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
+				Commands: []kit.Cmd{program.Server(node2)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),
 					expectFullSyncRequested().For(174),

@@ -3,6 +3,7 @@ package replication
 import (
 	"context"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
@@ -70,7 +71,7 @@ func promotionLesson() kit.Exercise {
 				Name: "old-master",
 				Do:   expect.StoreSyncs(node2),
 				Commands: []kit.Cmd{
-					kit.AtLab("restart " + node1),
+					program.Server(node1),
 					replkit.ReplicaOf(node1, node2),
 				},
 				Checks: []kit.Check{

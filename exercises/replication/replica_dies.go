@@ -3,6 +3,7 @@ package replication
 import (
 	"context"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
@@ -29,7 +30,7 @@ func replicaDiesLesson() kit.Exercise {
 				Name:     "catches-up",
 				Do:       expect.Sequence(replkit.FillKeys(node1, "missed", 200, "news"), expect.StoreSyncs(node1)),
 				Answer:   answerFullOrPartial(node1),
-				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
+				Commands: []kit.Cmd{program.Server(node2)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1).For(21),
 					expect.SameData(node1, node2).In(expect.SyncWithin).For(21),
@@ -40,7 +41,7 @@ func replicaDiesLesson() kit.Exercise {
 				Name:     "new-disk",
 				Do:       expect.Sequence(replkit.Kill(node2), wipeData(node2), expect.StoreSyncs(node1)),
 				Answer:   answerFullOrPartial(node1),
-				Commands: []kit.Cmd{kit.AtLab("restart " + node2)},
+				Commands: []kit.Cmd{program.Server(node2)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1).For(21),
 					expect.SameData(node1, node2).In(expect.SyncWithin).For(21),

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
@@ -27,7 +28,7 @@ func restartsLesson() kit.Exercise {
 				Commands: []kit.Cmd{
 					kit.AtLab("stop " + node2),
 					kit.At(node1, "SET while away"),
-					kit.AtLab("restart " + node2),
+					program.Server(node2),
 				},
 				Checks: []kit.Check{
 					replkit.ValidRunID(node2).For(184),
@@ -41,7 +42,7 @@ func restartsLesson() kit.Exercise {
 				Do:   expect.Sequence(replkit.StoreRunAndReplID(node2), expect.StoreSyncs(node1)),
 				Commands: []kit.Cmd{
 					kit.AtLab("kill " + node2),
-					kit.AtLab("restart " + node2),
+					program.Server(node2),
 				},
 				Answer: answerFullOrPartial(node1),
 				Checks: []kit.Check{

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/node/version"
@@ -47,7 +48,7 @@ func noScalingLesson() kit.Exercise {
 			},
 			{
 				Name:     "reload",
-				Commands: []kit.Cmd{kit.At(node3, "SAVE"), kit.AtLab("kill " + node3), kit.AtLab("restart " + node3)},
+				Commands: []kit.Cmd{kit.At(node3, "SAVE"), kit.AtLab("kill " + node3), program.Server(node3)},
 				Look:     []kit.Cmd{kit.At(node3, "INFO persistence")},
 				Checks:   []kit.Check{expectReloadedMore().For(195), expect.Follows(node3, node1)},
 			},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -48,7 +49,7 @@ func oldMasterLesson() kit.Exercise {
 			{
 				Name:     "return",
 				Answer:   answerWhatComesBack,
-				Commands: []kit.Cmd{kit.AtLab("restart " + node1), kit.At(node1, "SET "+keyWrittenToOldMaster+" yes")},
+				Commands: []kit.Cmd{program.Server(node1), kit.At(node1, "SET "+keyWrittenToOldMaster+" yes")},
 				Look:     []kit.Cmd{kit.At(sentinel1, "SENTINEL REPLICAS mymaster"), kit.At(node1, "ROLE")},
 				Checks: []kit.Check{
 					expectEventReported("", "+convert-to-slave").In(demotionTimeout).For(225),

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -29,7 +30,7 @@ func oneSentinelLesson() kit.Exercise {
 			},
 			{
 				Name:     "back",
-				Commands: []kit.Cmd{kit.AtLab("restart " + node1), kit.AtLab("restart " + sentinel1)},
+				Commands: []kit.Cmd{program.Server(node1), program.Sentinel(sentinel1)},
 				Look:     []kit.Cmd{kit.At(sentinel1, "SENTINEL MASTER mymaster"), ckquorumCmd(sentinel1)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),

@@ -3,6 +3,7 @@ package single
 import (
 	"context"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -33,7 +34,7 @@ func appendOnlyLesson() kit.Exercise {
 					expect.If(expect.NoKey("blue", "order"), "neither").And(expect.NoKey("green", "order"))),
 				Commands: []kit.Cmd{
 					kit.At("blue", "SET order paid"), kit.At("green", "SET order paid"),
-					kit.AtLab("kill blue"), kit.AtLab("kill green"), kit.AtLab("restart blue"), kit.AtLab("restart green"),
+					kit.AtLab("kill blue"), kit.AtLab("kill green"), program.Server("blue"), program.Server("green"),
 				},
 				Look:   []kit.Cmd{kit.At("blue", "INFO persistence")},
 				Checks: []kit.Check{expect.Get("blue", "order", "paid").For(127), expect.Up("green"), expect.NoKey("green", "order")},
@@ -47,7 +48,7 @@ func appendOnlyLesson() kit.Exercise {
 			},
 			{
 				Name:     "still-there",
-				Commands: []kit.Cmd{kit.At("blue", "INCR visits"), kit.AtLab("kill blue"), kit.AtLab("restart blue")},
+				Commands: []kit.Cmd{kit.At("blue", "INCR visits"), kit.AtLab("kill blue"), program.Server("blue")},
 				Checks:   []kit.Check{expect.Get("blue", "visits", "501").For(127), expect.Get("blue", "order", "paid")},
 			},
 		},

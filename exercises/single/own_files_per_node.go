@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -44,7 +45,7 @@ func separateFilesLesson() kit.Exercise {
 					kit.At("green", `CONFIG SET dir "{dir:blue}" dbfilename dump-8001.rdb`),
 					kit.At("green", "SAVE"),
 					kit.AtLab("kill blue"),
-					kit.AtLab("restart blue"),
+					program.Server("blue"),
 				},
 				Checks: []kit.Check{expect.Get("blue", "owner", "green").For(3)},
 			},
@@ -56,7 +57,7 @@ func separateFilesLesson() kit.Exercise {
 					kit.At("blue", "SET owner blue"),
 					kit.At("blue", "SAVE"),
 					kit.AtLab("kill blue"),
-					kit.AtLab("restart blue"),
+					program.Server("blue"),
 				},
 				Checks: []kit.Check{
 					expect.Get("blue", "owner", "blue"),

@@ -6,6 +6,7 @@ import (
 	"os"
 	"strings"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -14,7 +15,7 @@ import (
 
 // waitAOFLesson: WAIT counts copies in memory, and WAITAOF copies on disk. Neither takes a write back.
 func waitAOFLesson() kit.Exercise {
-	restartBoth := []kit.Cmd{kit.AtLab("kill " + node1 + " " + node2), kit.AtLab("restart " + node1 + " " + node2)}
+	restartBoth := []kit.Cmd{kit.AtLab("kill " + node1 + " " + node2), program.Server(node1), program.Server(node2)}
 	ex := kit.Exercise{
 		ID: "versions/waitaof", Chapter: chapterID, Since: version.Redis72,
 		After: []string{"single/append-only", "sentinel/wait"},

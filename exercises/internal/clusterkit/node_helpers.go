@@ -116,13 +116,13 @@ func Pipeline(ctx context.Context, r *kit.Run, n int, command func(p redis.Pipel
 // RestoreCommand is the command that a node gets for each key when a slot moves to it.
 const RestoreCommand = "restore-asking"
 
-// MoveInBulk returns a Step.Do that moves a master's lowest slots. redis-cli moves slots one by one and can take a minute for thousands,
+// MoveInBulk returns a Step.Do that moves many slots quickly. redis-cli moves them one by one and can take a minute for thousands,
 // so lessons leave only the last ones to the learner.
-func MoveInBulk(count int, from, to string) expect.Action {
+func MoveInBulk(m lab.Move) expect.Action {
 	return func(ctx context.Context, r *kit.Run) error {
-		if _, err := r.Lab.MoveSlots(ctx, lab.Move{From: from, To: to, Count: count}); err != nil {
+		if _, err := r.Lab.MoveSlots(ctx, m); err != nil {
 			return err
 		}
-		return expect.Await(program.CheckPasses(to))(ctx, r)
+		return expect.Await(program.CheckPasses(m.To))(ctx, r)
 	}
 }
