@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 )
@@ -26,7 +27,7 @@ func clusterCheckLesson() kit.Exercise {
 				Name:     "disagree",
 				Answer:   answerByReply(node2, "GET hello", "MOVED", "node-1", "", "nobody"),
 				Commands: []kit.Cmd{kit.At(node1, "CLUSTER DELSLOTS 866")},
-				Look:     []kit.Cmd{kit.At(node1, "GET hello"), kit.At(node2, "GET hello"), kit.At(node2, "CLUSTER INFO")},
+				Look:     []kit.Cmd{program.Check(node1), kit.At(node1, "GET hello"), kit.At(node2, "GET hello"), kit.At(node2, "CLUSTER INFO")},
 				Checks: []kit.Check{
 					expect.Fails(node1, slotNotServedReply, "GET", "hello").For(140),
 					expectReadyConditionUnmet("nodes agree", "the nodes do not agree", "节点之间的记录不一致").For(140),
@@ -36,7 +37,7 @@ func clusterCheckLesson() kit.Exercise {
 				Name:     "missing",
 				Answer:   answerByReply(node1, "GET mykey1", clusterDownReply, "down", slotNotServedReply, "not-served", "", "value"),
 				Commands: []kit.Cmd{kit.At(node2, "CLUSTER DELSLOTS 866"), kit.At(node3, "CLUSTER DELSLOTS 866")},
-				Look:     []kit.Cmd{kit.At(node1, "GET hello"), kit.At(node1, "GET mykey1"), kit.At(node2, "GET foo")},
+				Look:     []kit.Cmd{program.Check(node1), kit.At(node1, "GET hello"), kit.At(node1, "GET mykey1"), kit.At(node2, "GET foo")},
 				Checks: []kit.Check{
 					expect.Fails(node2, slotNotServedReply, "GET", "hello").In(expect.GossipWithin).For(142),
 					expect.Fails(node1, clusterDownReply, "GET", "mykey1").In(expect.GossipWithin).For(142),
@@ -50,7 +51,7 @@ func clusterCheckLesson() kit.Exercise {
 					kit.At(node1, "CONFIG SET cluster-require-full-coverage no"), kit.At(node2, "CONFIG SET cluster-require-full-coverage no"),
 					kit.At(node3, "CONFIG SET cluster-require-full-coverage no"),
 				},
-				Look: []kit.Cmd{kit.At(node1, "GET hello"), kit.At(node1, "GET mykey1"), kit.At(node2, "GET foo")},
+				Look: []kit.Cmd{program.Check(node1), kit.At(node1, "GET hello"), kit.At(node1, "GET mykey1"), kit.At(node2, "GET foo")},
 				Checks: []kit.Check{
 					expect.Reply(node1, expect.Nil, "GET", "mykey1").In(expect.GossipWithin).For(142),
 					expect.Moved(node2, node3, "GET", "foo").In(expect.GossipWithin).For(142),
@@ -62,7 +63,7 @@ func clusterCheckLesson() kit.Exercise {
 				Answer:   answerWhatTheStateWas,
 				Do:       leaveSlotOpen,
 				Commands: []kit.Cmd{kit.At(node1, "CLUSTER SETSLOT 0 STABLE"), kit.At(node2, "CLUSTER SETSLOT 0 STABLE"), kit.At(node1, "CLUSTER ADDSLOTS 866")},
-				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node2, "CLUSTER NODES")},
+				Look:     []kit.Cmd{program.Check(node1), kit.At(node1, "CLUSTER NODES"), kit.At(node2, "CLUSTER NODES")},
 				Checks: []kit.Check{
 					expectReadyConditionMet("nodes agree", "所有节点的记录一致").For(140, 141),
 					expectReadyConditionMet("open slots", "没有未迁移完的槽").For(140),

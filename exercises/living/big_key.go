@@ -30,9 +30,12 @@ func bigKeyLesson() kit.Exercise {
 		Begin:    expect.Sequence(clusterkit.FillMasters, writeCart(wholeCartKey)),
 		Steps: []kit.Step{
 			{
-				Name:     "find",
-				Answer:   expect.AnswerWhen("double", "even", isBigKeyDominant),
-				Look:     []kit.Cmd{kit.At(node2, "DBSIZE"), kit.At(node2, "MEMORY USAGE "+cartKey()), kit.At(node2, "HLEN "+cartKey())},
+				Name:   "find",
+				Answer: expect.AnswerWhen("double", "even", isBigKeyDominant),
+				Look: []kit.Cmd{
+					kit.At(node2, "DBSIZE"), kit.At(node2, "MEMORY USAGE "+cartKey()), kit.At(node2, "HLEN "+cartKey()),
+					kit.AtLab("redis-cli -p {port:node-2} --bigkeys"),
+				},
 				Checks:   []kit.Check{expectEvenKeys(clusterkit.FillKeyCount).For(319), expectBigKeyOutweighsOthers().For(319)},
 				Pitfalls: []kit.Pitfall{{Name: "deleted", Commands: []kit.Cmd{kit.At(node2, "DEL "+cartKey())}}},
 			},

@@ -2,7 +2,6 @@ package operations
 
 import (
 	"context"
-	"os"
 	"slices"
 	"strings"
 
@@ -16,17 +15,6 @@ import (
 // restart returns an action that restarts a node.
 func restart(id string) expect.Action {
 	return replkit.OnNode(id, func(ctx context.Context, _ *kit.Run, n *lab.Node) error { return n.Restart(ctx) })
-}
-
-// editConfig returns an action that kills a node and changes its configuration.
-func editConfig(id string, edit func(r *kit.Run, text string) string) expect.Action {
-	return expect.Sequence(replkit.Kill(id), replkit.OnNode(id, func(_ context.Context, r *kit.Run, n *lab.Node) error {
-		text, err := os.ReadFile(n.ConfigFile())
-		if err != nil {
-			return err
-		}
-		return os.WriteFile(n.ConfigFile(), []byte(edit(r, string(text))), 0o644)
-	}))
 }
 
 // loadBeginsLogLine is what a replica logs after it has dropped its old data. Redis 8.8 and Valkey 9.1 log the first text before that.

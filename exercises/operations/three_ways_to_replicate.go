@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
@@ -53,8 +54,8 @@ func threeWaysToReplicateLesson() kit.Exercise {
 			{
 				Name:     "argument",
 				Was:      []kit.FormerStep{{Lesson: "replication/one-line", Step: "file"}},
-				Do:       editConfig(replicaByArgument, appendArgument),
-				Commands: []kit.Cmd{kit.AtLab("restart " + replicaByArgument)},
+				Do:       kit.Lines(kit.AtLab("kill " + replicaByArgument)),
+				Commands: []kit.Cmd{kit.AtLab(program.Server(replicaByArgument).Line + " --slaveof {host:node-1} {port:node-1}")},
 				Checks: []kit.Check{
 					expect.Follows(replicaByArgument, node1).For(7, 256),
 					expect.Get(replicaByArgument, "hello", "redis").For(256),
@@ -81,11 +82,6 @@ func threeWaysToReplicateLesson() kit.Exercise {
 			},
 		},
 	}
-}
-
-// appendArgument adds a line to a configuration, under its old name. That is what redis-server does with the argument "--slaveof host port".
-func appendArgument(r *kit.Run, text string) string {
-	return text + r.Expand("\nslaveof {host:node-1} {port:node-1}\n")
 }
 
 // expectObeyedSlaveof expects by-command to have executed SLAVEOF in this step, and not only REPLICAOF. Redis doesn't count unknown commands.
