@@ -32,7 +32,7 @@ func nodeSettingsLesson() kit.Exercise {
 				Commands: []kit.Cmd{
 					program.Each(6, program.Append("node-$i/redis.conf", "cluster-enabled yes")), program.Each(6, program.Server("node-$i")),
 				},
-				Look:   []kit.Cmd{kit.AtLab("ls node-1"), kit.AtLab("cat node-1/redis.conf")},
+				Look:   []kit.Cmd{kit.AtLab("cat node-1/redis.conf"), kit.AtLab("ls node-1")},
 				Checks: []kit.Check{expectInClusterMode()},
 			},
 			{

@@ -25,7 +25,7 @@ func startAllLesson() kit.Exercise {
 			{
 				Name:     "master",
 				Commands: []kit.Cmd{program.Server(node1)},
-				Look:     []kit.Cmd{kit.AtLab("ls node-1"), kit.AtLab("cat node-1/redis.conf"), kit.AtLab("redis-cli -p {port:node-1} ping")},
+				Look:     []kit.Cmd{kit.AtLab("cat node-1/redis.conf"), kit.AtLab("ls node-1"), kit.AtLab("redis-cli -p {port:node-1} ping")},
 				Checks:   []kit.Check{expect.Up(node1)},
 			},
 			{
