@@ -125,7 +125,7 @@ func expectClientSlotMapCorrect() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			v := r.Lab.View(ctx)
+			v := r.View(ctx)
 			for i := range readCount {
 				n, err := c.redis.MasterForKey(ctx, userKey(i))
 				if err != nil {

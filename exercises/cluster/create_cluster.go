@@ -140,7 +140,7 @@ func expectOneReplicaEach() kit.Check {
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			var seen []string
 			has := map[string]int{}
-			for _, n := range r.Lab.View(ctx).Nodes {
+			for _, n := range r.View(ctx).Nodes {
 				if n.Role == lab.Replica {
 					has[n.MasterID]++
 					seen = append(seen, n.ID+" → "+n.MasterID)

@@ -21,7 +21,7 @@ func expectPlanRequested() kit.Check {
 				return "redis-cli --cluster create", nil
 			}
 		}
-		for _, e := range r.Lab.Events() {
+		for _, e := range r.Events() {
 			if e.Kind == lab.EventPlan && e.Fields["refused"] == "" {
 				return e.Text, nil
 			}
@@ -45,7 +45,7 @@ func expectSlotRanges(want string) kit.Check {
 	return expect.That("the slots are "+want, "槽的分配是 "+want,
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			var seen []string
-			for _, o := range r.Lab.View(ctx).SlotMap() {
+			for _, o := range r.View(ctx).SlotMap() {
 				seen = append(seen, o.Slots.String()+" "+o.Node)
 			}
 			got := strings.Join(seen, ", ")

@@ -122,7 +122,7 @@ func readNodesConf(r *kit.Run, node string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	text, err := os.ReadFile(nodesConfPath(n))
+	text, err := r.ReadFile(nodesConfPath(n))
 	return string(text), err
 }
 

@@ -121,7 +121,7 @@ func expectEpochsAreDistinct() kit.Check {
 				return "", err
 			}
 			has := map[int64]string{}
-			for _, n := range r.Lab.View(ctx).Nodes {
+			for _, n := range r.View(ctx).Nodes {
 				epoch := all[n.ID]
 				switch {
 				case n.Role == lab.Replica && epoch != all[n.MasterID]:

@@ -99,7 +99,7 @@ func storeValues(ctx context.Context, r *kit.Run) (int, error) {
 		return 0, err
 	}
 	value := strings.Repeat("x", valueSize)
-	owners := r.Lab.View(ctx).SlotMap()
+	owners := r.View(ctx).SlotMap()
 	for slot, key := range keys {
 		i := slices.IndexFunc(owners, func(o lab.Owned) bool { return o.First <= slot && slot <= o.Last })
 		if i < 0 {

@@ -52,7 +52,7 @@ func versusSentinelLesson() kit.Exercise {
 
 // latestSentinelFailover returns the latest failover of the master that the sentinels watch.
 func latestSentinelFailover(r *kit.Run) (lab.Failover, error) {
-	all := lab.Failovers(r.Lab.Events(), lab.MyMaster)
+	all := lab.Failovers(r.Events(), lab.MyMaster)
 	if len(all) == 0 {
 		return lab.Failover{}, r.Errorf("no sentinel has noticed yet that %s is down", "还没有哨兵发现 %s 已下线", sentinelWatchedMaster)
 	}

@@ -78,7 +78,7 @@ func refailMasterIfNeeded(ctx context.Context, r *kit.Run) error {
 // failMarkPeriod returns when node-2 last marked node-1 as failed, and when it removed the mark. A time is zero if that has not happened.
 // Other nodes do the same slightly earlier or later.
 func failMarkPeriod(r *kit.Run) (from, to time.Time) {
-	for _, e := range r.Lab.Events() {
+	for _, e := range r.Events() {
 		switch {
 		case e.Fields["node"] != node1 || e.Node != node2:
 		case e.Kind == event.ClusterFail && (from.IsZero() || !to.IsZero()):

@@ -60,7 +60,7 @@ func slotOwnerSeenBy(ctx context.Context, r *kit.Run, observer string) (string, 
 	for _, row := range v.Items { // a row has the first slot, the last slot, the master, replicas …
 		if len(row.Items) > 2 && row.Items[0].Int <= clusterkit.FirstSlot1 && clusterkit.FirstSlot1 <= row.Items[1].Int && len(row.Items[2].Items) > 1 {
 			master := row.Items[2].Items
-			return r.Lab.View(ctx).NodeAt(net.JoinHostPort(master[0].Text, master[1].Raw())), nil
+			return r.View(ctx).NodeAt(net.JoinHostPort(master[0].Text, master[1].Raw())), nil
 		}
 	}
 	return "", r.Errorf("%s names no owner", "%s 没有给出槽的主节点", observer)

@@ -115,7 +115,7 @@ const sentinelDiscoveryTimeout = 45 * time.Second
 func expectWatchesOnly(sentinel, name string, want []string) kit.Check {
 	en, zh := sentinel+" watches "+name+" and knows only its own deployment", sentinel+" 监控 "+name+"，且只认识自己这套部署"
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		v := r.Lab.View(ctx).Node(sentinel).Sentinel
+		v := r.View(ctx).Node(sentinel).Sentinel
 		w := v.Master(name)
 		if w == nil || len(v.Masters) > 1 {
 			return "", r.Errorf("it should watch only %s", "它应该只监控 %s", name)

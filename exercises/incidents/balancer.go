@@ -70,7 +70,7 @@ func sendsToOldMaster(e lab.Event) bool {
 func expectHarmlessReturn() kit.Check {
 	return expect.That(oldMaster+" comes back, and is demoted without getting a connection", oldMaster+" 重新启动，直到被降级都没有收到连接", func(_ context.Context, r *kit.Run) (string, error) {
 		spared, harmless, demotion := false, false, ""
-		for _, e := range r.Lab.Events() {
+		for _, e := range r.Events() {
 			switch {
 			case e.Kind == lab.EventDiskLost:
 				spared = true
@@ -89,7 +89,7 @@ func expectHarmlessReturn() kit.Check {
 
 func expectEndpointAtNewMaster() kit.Check {
 	return expect.That("the endpoint leads to the new master", "入口指向新的主节点", func(ctx context.Context, r *kit.Run) (string, error) {
-		targets := r.Lab.View(ctx).Endpoint.Targets
+		targets := r.View(ctx).Endpoint.Targets
 		return strings.Join(targets, ", "), expect.ErrorIf(r, len(targets) != 1 || targets[0] == oldMaster, "not yet", "还没有")
 	})
 }

@@ -38,7 +38,7 @@ func expectSafeRollout() kit.Check {
 	return expect.That("an update replaces both nodes, and a synced replica takes over", "更新替换了两个节点，并由已同步的从节点接管", func(_ context.Context, r *kit.Run) (string, error) {
 		var replaced, synced, safe bool
 		why := r.Errorf("no such update yet", "还没有这样的更新")
-		for _, e := range r.Lab.Events() {
+		for _, e := range r.Events() {
 			switch {
 			case e.Kind == lab.EventRollout && e.Node == "node-2":
 				replaced, synced, safe, why = true, false, false, r.Errorf("the update is under way", "更新正在进行")

@@ -54,7 +54,7 @@ func overloadFirstMaster(ctx context.Context, r *kit.Run) error {
 // slotsPerMaster returns the number of slots of each master.
 func slotsPerMaster(ctx context.Context, r *kit.Run) expect.Counts {
 	count := expect.Counts{node1: 0, node2: 0, node3: 0}
-	for _, o := range r.Lab.View(ctx).SlotMap() {
+	for _, o := range r.View(ctx).SlotMap() {
 		count[o.Node] += o.Last - o.First + 1
 	}
 	return count

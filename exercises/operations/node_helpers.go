@@ -34,7 +34,7 @@ func lastLogLines(r *kit.Run, node string, parts ...string) (lines []string, err
 		}
 		return slices.ContainsFunc(strings.Split(part, "|"), func(text string) bool { return matches(line, text) })
 	}
-	for _, l := range n.Logs() {
+	for _, l := range r.Logs(n) {
 		if has(l, parts[0]) {
 			lines = nil
 		}

@@ -247,7 +247,7 @@ func expectAofRewritten(node string, does bool) kit.Check {
 	before := kit.Key[int64]("rewrites before: " + node)
 	count := func(ctx context.Context, r *kit.Run) (int64, error) {
 		n, err := expect.Number(ctx, r, node, "persistence", "aof_rewrites")
-		for _, line := range r.Lab.MustNode(node).Logs() {
+		for _, line := range r.Logs(r.Lab.MustNode(node)) {
 			if strings.Contains(line, "as AOF base file") { // Valkey 9.1 makes a new AOF from the snapshot that it has received
 				n++
 			}

@@ -2,7 +2,6 @@ package operations
 
 import (
 	"context"
-	"os"
 	"slices"
 	"strings"
 
@@ -93,7 +92,7 @@ func configLines(r *kit.Run, node string) (lines []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	text, err := os.ReadFile(n.ConfigFile())
+	text, err := r.ReadFile(n.ConfigFile())
 	for line := range strings.Lines(string(text)) {
 		line = strings.TrimSpace(line)
 		switch name, _, _ := strings.Cut(line, " "); name {

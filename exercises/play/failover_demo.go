@@ -77,7 +77,7 @@ func runAtSpeed(r *kit.Run, speed float64, f func() error) error {
 func expectFailovers(n int, stage string) kit.Check {
 	return expect.That(fmt.Sprintf("failover %d reaches the stage %s", n, stage), fmt.Sprintf("第 %d 次故障转移到达阶段 %s", n, stage),
 		func(_ context.Context, r *kit.Run) (string, error) {
-			all := lab.Failovers(r.Lab.Events(), lab.MyMaster)
+			all := lab.Failovers(r.Events(), lab.MyMaster)
 			if len(all) < n {
 				return "", r.Errorf("failovers so far: %d", "目前的故障转移次数：%d", len(all))
 			}

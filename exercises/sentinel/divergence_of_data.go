@@ -97,7 +97,7 @@ func expectDataDiffers(a, b string) kit.Check {
 // wait began.
 func lastSentinelAction(ctx context.Context, r *kit.Run) (action string, copies int64, err error) {
 	changes := []string{"+try-failover", "+switch-master", "+convert-to-slave", "+fix-slave-config", "+slave-reconf-sent", "+demote-old-slaves"}
-	for _, e := range r.Lab.Events() {
+	for _, e := range r.Events() {
 		if e.Kind == lab.EventSentinel && slices.Contains(changes, e.Fields["name"]) {
 			action = e.Node + ": " + e.Text
 		}

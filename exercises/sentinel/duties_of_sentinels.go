@@ -95,7 +95,7 @@ func expectDeniesScripts(sentinel string) kit.Check {
 func expectScriptCalled(event, about string) kit.Check {
 	return expect.That(sentinel1+" has called the script with "+event, sentinel1+" 用 "+event+" 调用了脚本",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			text, err := os.ReadFile(filepath.Join(r.Lab.MustNode(sentinel1).Dir(), notifyScriptLog))
+			text, err := r.ReadFile(filepath.Join(r.Lab.MustNode(sentinel1).Dir(), notifyScriptLog))
 			if err != nil && !os.IsNotExist(err) {
 				return "", err
 			}

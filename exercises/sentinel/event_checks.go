@@ -138,9 +138,9 @@ func probeBlockingRule(sentinel, rule string, only bool) probeFunc {
 		var all []string
 		for _, reason := range reasons {
 			if reason.Rule == rule && (!only || len(reasons) == 1) {
-				return reason.Text().In(r.Lang), nil
+				return r.In(reason.Text()), nil
 			}
-			all = append(all, reason.Text().In(r.Lang))
+			all = append(all, r.In(reason.Text()))
 		}
 		return strings.Join(all, "; "), r.Errorf("the reason should be %s", "原因应该是 %s", rule)
 	}
@@ -148,7 +148,7 @@ func probeBlockingRule(sentinel, rule string, only bool) probeFunc {
 
 // latestFailover returns the latest failover, according to the events.
 func latestFailover(r *kit.Run) (lab.Failover, error) {
-	all := lab.Failovers(r.Lab.Events(), lab.MyMaster)
+	all := lab.Failovers(r.Events(), lab.MyMaster)
 	if len(all) == 0 {
 		return lab.Failover{}, r.Errorf("no failover has begun", "还没有开始故障转移")
 	}
@@ -160,7 +160,7 @@ const eventTimeTolerance = time.Second
 
 // eventTimes returns when the events of the lab that match happened.
 func eventTimes(r *kit.Run, m expect.Match) (all []time.Time) {
-	for _, e := range r.Lab.Events() {
+	for _, e := range r.Events() {
 		if m(e) {
 			all = append(all, e.At)
 		}
@@ -180,7 +180,7 @@ func failoverWasDelayed(r *kit.Run, name string) (bool, error) {
 		return false, err
 	}
 	waited := false
-	for _, line := range n.Logs() {
+	for _, line := range r.Logs(n) {
 		switch {
 		case strings.Contains(line, "+odown master "+name+" "):
 			waited = false

@@ -96,7 +96,7 @@ func expectNotDownFor(sentinel string) kit.Check {
 	return expect.That(sentinel+" did not consider the master down when the others agreed", "其他哨兵达成一致时，在 "+sentinel+" 看来主节点并未下线",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			down, agreed := false, false // as of the last +odown
-			for _, e := range r.Lab.Events() {
+			for _, e := range r.Events() {
 				switch {
 				case matchMasterEvent(sentinel, "+sdown")(e):
 					down = true

@@ -111,7 +111,7 @@ func expectRoleTimeRestarts() kit.Check {
 
 // returnAndDemotionTimes returns when the old master came back, and when a sentinel told it to follow the new one.
 func returnAndDemotionTimes(r *kit.Run) (back, told time.Time) {
-	for _, e := range r.Lab.Events() {
+	for _, e := range r.Events() {
 		switch {
 		case e.Kind == lab.EventKilled && e.Node == node1:
 			back, told = time.Time{}, time.Time{}

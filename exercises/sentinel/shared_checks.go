@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -284,7 +283,7 @@ func expectEpochIncreased() kit.Check {
 			// Each failover has an epoch. So has each election without a majority, and each sentinel that stood for election before it heard
 			// about the new master.
 			epochs := map[string]bool{}
-			for _, e := range r.Lab.Events() {
+			for _, e := range r.Events() {
 				if e.Fields["name"] == "+new-epoch" {
 					epochs[e.Fields["payload"]] = true
 				}
@@ -315,7 +314,7 @@ func configLinesWithPrefix(r *kit.Run, node, words string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	text, err := os.ReadFile(n.ConfigFile())
+	text, err := r.ReadFile(n.ConfigFile())
 	if err != nil {
 		return nil, r.Errorf("the file of %s: %w", "%s 的文件：%w", node, err)
 	}

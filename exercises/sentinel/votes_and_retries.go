@@ -86,7 +86,7 @@ func expectVotesIn(epoch string, want int) kit.Check {
 		fmt.Sprintf("纪元 %s 中投给 sentinel-1 的票：%d", epoch, want),
 		func(_ context.Context, r *kit.Run) (string, error) {
 			var voters []string
-			for _, e := range r.Lab.Events() {
+			for _, e := range r.Events() {
 				if e.Fields["name"] == "+vote-for-leader" && strings.HasSuffix(e.Fields["payload"], " "+epoch) {
 					voters = append(voters, e.Node)
 				}

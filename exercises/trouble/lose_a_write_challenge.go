@@ -37,13 +37,13 @@ func expectLostByAFault() kit.Check {
 		if writes.Lost == 0 {
 			return seen, r.Errorf("all writes are there", "所有写入都还在")
 		}
-		broken := slices.ContainsFunc(r.Lab.Events(), func(e lab.Event) bool {
+		broken := slices.ContainsFunc(r.Events(), func(e lab.Event) bool {
 			return e.Kind == lab.EventKilled || e.Kind == lab.EventStopped || e.Kind == event.Sentinel && e.Fields["name"] == "+promoted-slave"
 		})
 		return seen, expect.ErrorIf(r, !broken, "they were deleted: no master has ended or been replaced", "它们是被删除的：没有主节点退出或被取代")
 	}).In(recoveryTimeout)
 	c.Lost = func(r *kit.Run) bool { // the writes were deleted, and any fault would now get the credit
-		return r.Lab.Ledger().Report().Lost > 0 && !slices.ContainsFunc(r.Lab.Events(), isFaultOrFailover)
+		return r.Lab.Ledger().Report().Lost > 0 && !slices.ContainsFunc(r.Events(), isFaultOrFailover)
 	}
 	return c
 }

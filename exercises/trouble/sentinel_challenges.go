@@ -113,7 +113,7 @@ func expectListsPorts(ports ...string) kit.Check {
 
 // watchedMasterView returns what a sentinel knows about the master that it watches.
 func watchedMasterView(ctx context.Context, r *kit.Run, sentinel string) (*lab.WatchView, error) {
-	for _, n := range r.Lab.View(ctx).Nodes {
+	for _, n := range r.View(ctx).Nodes {
 		if w := n.Sentinel.Master(lab.MyMaster); n.ID == sentinel && w != nil {
 			return w, nil
 		}

@@ -3,7 +3,6 @@ package versions
 import (
 	"context"
 	"fmt"
-	"os"
 	"strings"
 
 	"redislab/exercises/internal/program"
@@ -72,7 +71,7 @@ func expectAofInConfigFile(node string) kit.Check {
 			if err != nil {
 				return false, err
 			}
-			text, err := os.ReadFile(n.ConfigFile())
+			text, err := r.ReadFile(n.ConfigFile())
 			return strings.Contains(string(text), "appendonly yes"), err
 		})
 }

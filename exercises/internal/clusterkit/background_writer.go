@@ -145,7 +145,7 @@ func WriterOutages(r *kit.Run) (seen lab.Seen, found []lab.Outage, err error) {
 		return seen, nil, err
 	}
 	seen = program.Seen()
-	events, timeout := r.Lab.Events(), NodeTimeoutVal.Or(r, 0)
+	events, timeout := r.Events(), NodeTimeoutVal.Or(r, 0)
 	found = slices.DeleteFunc(slices.Clone(seen.Outages[IgnoredOutageCountVal.Or(r, 0):]), func(o lab.Outage) bool { return IsHandoverGap(events, o, timeout) })
 	return seen, found, nil
 }

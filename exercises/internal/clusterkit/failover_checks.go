@@ -48,7 +48,7 @@ func DisableFailover(node string) func(context.Context, *kit.Run) error {
 // AnswerWhoIsElected is a Step.Answer: how many replicas of failed masters were elected ("nobody", "one" or "both").
 func AnswerWhoIsElected(ctx context.Context, r *kit.Run) (string, error) {
 	elected := map[string]bool{}
-	for _, n := range r.Lab.View(ctx).Nodes { // don't use events here: the lab may read the log of a real server a moment later
+	for _, n := range r.View(ctx).Nodes { // don't use events here: the lab may read the log of a real server a moment later
 		if n.Role == lab.Master && r.Lab.MustNode(n.ID).Spec().Role() == lab.Replica {
 			elected[n.ID] = true
 		}
@@ -62,7 +62,7 @@ func AnswerWhoIsElected(ctx context.Context, r *kit.Run) (string, error) {
 
 // EventsOfKind returns the events of a kind, oldest first. If node is not "", they are the events about that node, whichever node reported them.
 func EventsOfKind(r *kit.Run, kind, node string) (list []lab.Event) {
-	for _, e := range r.Lab.Events() {
+	for _, e := range r.Events() {
 		if e.Kind == kind && (node == "" || node == cmp.Or(e.Fields["node"], e.Node)) {
 			list = append(list, e)
 		}
@@ -75,7 +75,7 @@ const TurnStartSeqVal kit.Key[uint64] = "turn"
 
 // MarkLearnerTurn is the Begin of checks that only look at events of the learner's turn.
 func MarkLearnerTurn(_ context.Context, r *kit.Run) error {
-	if all := r.Lab.Events(); len(all) > 0 {
+	if all := r.Events(); len(all) > 0 {
 		TurnStartSeqVal.Set(r, all[len(all)-1].Seq)
 	}
 	return nil
@@ -83,7 +83,7 @@ func MarkLearnerTurn(_ context.Context, r *kit.Run) error {
 
 // LatestFailover returns the latest failover of a master, according to the events.
 func LatestFailover(r *kit.Run, master string) (found lab.Failover, err error) {
-	for _, f := range lab.Elections(r.Lab.Events()) {
+	for _, f := range lab.Elections(r.Events()) {
 		if f.Master == master {
 			found = f
 		}
@@ -113,7 +113,7 @@ func SlotTakenOver(slot int, by string) kit.Check {
 // away by killing it or cutting the network.
 func NobodyElected(master string) kit.Check {
 	probe := func(r *kit.Run) (broken time.Time, elected string) {
-		for _, e := range r.Lab.Events() {
+		for _, e := range r.Events() {
 			switch {
 			case e.Seq <= TurnStartSeqVal.Or(r, 0):
 			case e.Kind == lab.EventKilled && e.Node == master, e.Kind == lab.EventFault:
@@ -155,9 +155,9 @@ func ElectionBlockedBy(observer, master, rule string) kit.Check {
 			var texts []string
 			for _, reason := range r.Lab.WhyNoElection(master)[observer] {
 				if reason.Rule == rule {
-					return reason.Text().In(r.Lang), nil
+					return r.In(reason.Text()), nil
 				}
-				texts = append(texts, reason.Text().In(r.Lang))
+				texts = append(texts, r.In(reason.Text()))
 			}
 			return strings.Join(texts, "; "), r.Errorf("%s does not give the reason %s", "%s 给出的原因不是 %s", observer, rule)
 		}).In(ElectionTimeout)

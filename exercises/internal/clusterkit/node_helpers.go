@@ -73,7 +73,7 @@ func KnownToOthers(node string, known bool) kit.Check {
 	}
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
 		var who []string
-		for _, n := range r.Lab.View(ctx).Nodes {
+		for _, n := range r.View(ctx).Nodes {
 			if n.ID != node && n.Cluster.Member(node) != nil {
 				who = append(who, n.ID)
 			}

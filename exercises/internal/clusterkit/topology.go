@@ -130,7 +130,7 @@ func StartUnjoined(ids ...string) func(context.Context, *kit.Run) error {
 				return err
 			}
 		}
-		r.Lab.View(ctx) // the view reads the nodes' IDs, which commands need
+		r.View(ctx) // the view reads the nodes' IDs, which commands need
 		return nil
 	}
 }
