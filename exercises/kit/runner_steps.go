@@ -76,7 +76,7 @@ func (r *Runner) Check(ctx context.Context) []Result {
 		return c.timeout()
 	}, func(res *Result) {
 		if !res.OK && !failed && undone != "" {
-			res.Trace.Seen = say.Textf("not done yet: @lab %s", "尚未执行：@lab %s", undone)
+			res.Trace.Seen = say.Textf("not done yet: %s", "尚未执行：%s", AtLab(undone).Input())
 			res.Seen = res.Trace.Seen.In(r.lang)
 		}
 		failed = failed || !res.OK

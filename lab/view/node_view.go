@@ -75,6 +75,7 @@ type NodeView struct {
 	FormerAddrs AddrList `json:"former_addrs,omitempty"` // that it has given up and no node has had since, oldest first
 	DataSet     int64    `json:"dataset,omitempty"`      // bytes that it stands for beside its keys
 	PoweredOff  bool     `json:"powered_off,omitempty"`  // its machine has no power
+	Unstarted   bool     `json:"-"`                      // for pictures: it is stopped, and waits for a learner to give it its first start
 
 	SyncedBytes   int64 `json:"synced_bytes,omitempty"`   // how much of its master's snapshot it has received, during a full sync
 	LoadedPercent int   `json:"loaded_percent,omitempty"` // how much of its data it has read, while it is loading; at least 1 then

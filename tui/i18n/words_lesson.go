@@ -85,6 +85,7 @@ var (
 
 // A lesson's panes, the playground and the search for lost writes.
 var (
+	TypeProgramsHeading      = text("Type in the console:", "请在控制台输入：")
 	TypeCommandsHeading      = text("Type, with the @name that says where it goes:", "请输入（开头的 @名字 表示发给谁）：")
 	LabTypesHeading          = text("The lab types:", "实验环境会输入：")
 	TryCommands              = text("Commands to try:", "可以试试：")

@@ -3,6 +3,7 @@ package i18n
 // What the diagram says about nodes and clients in special cases.
 var (
 	DiagramReplaced        = text("replaced", "已被取代")
+	DiagramUnstarted       = text("not started", "尚未启动")
 	DiagramOneSlot         = text("1 slot", "1 个槽")
 	DiagramOneWriteTaken   = text("took 1 write", "写入 1 次")
 	DiagramNotConnected    = text("not connected", "未连接")

@@ -14,6 +14,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"redislab/exercises/kit"
@@ -233,5 +234,19 @@ func (s *Session) Probe(ctx context.Context, node string, commands ...[]string) 
 	return n.Probe(ctx, commands...)
 }
 
-// View returns the current view of the lab.
-func (s *Session) View(ctx context.Context) lab.View { return s.journal.Look(ctx, s.Lab()) }
+// View returns the current view of the lab. A stopped node without a log has yet to be started, so it has no master.
+func (s *Session) View(ctx context.Context) lab.View {
+	v := s.journal.Look(ctx, s.Lab())
+	v.Nodes = slices.Clone(v.Nodes)
+	for i := range v.Nodes {
+		n := &v.Nodes[i]
+		node := s.Lab().Node(n.ID)
+		if n.State != lab.StateStopped || node == nil || s.Exercise().Free {
+			continue
+		}
+		if _, err := os.Stat(node.LogFile()); errors.Is(err, os.ErrNotExist) {
+			n.Unstarted, n.MasterID, n.MasterAddr = true, "", ""
+		}
+	}
+	return v
+}

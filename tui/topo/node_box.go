@@ -49,6 +49,8 @@ func (s Stage) ShardColour(t *widget.Theme, id string) lipgloss.Style {
 // boxBorder returns the corners and edges of a node's box, and their style. A master has a double frame, and a dead node a broken one.
 func (d drawer) boxBorder(n view.NodeView) ([]rune, lipgloss.Style) {
 	switch {
+	case n.Unstarted:
+		return []rune("┌┐└┘╌╎"), d.theme.Faint
 	case n.Ended():
 		return []rune("┌┐└┘╌╎"), d.theme.Bad.Bold(false)
 	case n.Silent && d.Evidence != nil:
@@ -136,6 +138,8 @@ func (d drawer) stateStyle(n view.NodeView) (glyph string, style lipgloss.Style,
 		return "⊘", t.Warn, i18n.TopoIsolated.In(d.lang)
 	case n.State == view.StateUp:
 		return "●", t.Good, word
+	case n.Unstarted:
+		return "■", t.Faint, i18n.DiagramUnstarted.In(d.lang)
 	case n.PoweredOff:
 		return "✗", t.Bad, i18n.DiagramNoPower.In(d.lang)
 	case n.State == view.StateKilled:
@@ -160,6 +164,8 @@ func (d drawer) abnormalState(n view.NodeView) string {
 // roleLabel returns a node's role. A master's is a badge.
 func (d drawer) roleLabel(n view.NodeView) string {
 	switch {
+	case n.Unstarted:
+		return ""
 	case slices.Contains(d.rivalMasters, n.ID):
 		return d.theme.Bad.Reverse(true).Render(" ⚠ " + i18n.DiagramMaster.In(d.lang) + " ")
 	case n.Role == view.Master && n.Ended(), d.Evidence != nil && d.Evidence.Former[n.ID]:

@@ -8,9 +8,12 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/lab/inproc"
 	"redislab/tui/golden"
+	"redislab/tui/page/lesson"
+	"redislab/tui/session"
 )
 
 func (d *driver) click(text string) {
@@ -64,5 +67,19 @@ func TestInspectorEditsTheConfiguration(t *testing.T) {
 		save()
 		p.mustShow("Saved.", "  replica-priority 7")
 		p.press("f", "r", "3").mustShow("slave_priority:7")
+	})
+}
+
+func TestUnstartedNodesHaveNoRole(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		ex := exercises.BuildPath().Lessons[0]
+		s := session.NewRegistry().Open(ex, inproc.Sim(), kit.Do, kit.En)
+		defer s.Close()
+		d := newDriver(t, kit.Do, kit.En, 120, 40)
+		d.m = lesson.New(d.common, ex, 0, func(kit.Exercise) (lesson.Session, error) { return s, nil }, d.rec)
+		defer d.m.CancelBackgroundWork()
+		if picture := text(d.start().m.Frame().Picture); strings.Count(picture, "not started") != 3 || strings.Contains(picture, "master") {
+			t.Errorf("want three nodes that are not started, and no master:\n%s", picture)
+		}
 	})
 }

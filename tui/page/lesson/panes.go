@@ -207,7 +207,10 @@ func (m *Model) commandLines(w int) []string {
 	}
 	head := i18n.LabTypesHeading.In(lang)
 	if m.hasLearnerTask() {
-		head = i18n.TypeCommandsHeading.In(lang)
+		head = i18n.TypeProgramsHeading.In(lang)
+		if slices.ContainsFunc(m.session.Commands(), func(c kit.Cmd) bool { return c.Input() != c.Line }) {
+			head = i18n.TypeCommandsHeading.In(lang)
+		}
 	}
 	lines := m.appendCommands(nil, head, m.session.Commands(), w)
 	if (m.phase == phaseLearnersTurn || m.phase == phaseFailed) && m.hasLearnerTask() && len(m.session.Commands()) == 0 {
