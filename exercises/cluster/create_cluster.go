@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/event"
 )
 
 // The first port of the cluster in the source documents.
@@ -42,7 +43,7 @@ func createClusterLesson() kit.Exercise {
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{
 					expectPlanRequested().For(135),
-					expect.ClusterInfo(node1, "cluster_known_nodes", "1").For(138),
+					expect.LostAfter(expect.ClusterInfo(node1, "cluster_known_nodes", "1"), expect.Kind(event.ClusterNode, node1)).For(138),
 				},
 			},
 			{

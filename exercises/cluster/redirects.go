@@ -42,7 +42,7 @@ func redirectsLesson() kit.Exercise {
 			{
 				Name:   "follow",
 				Answer: answerWhereTheKeyIs,
-				Look:   []kit.Cmd{kit.At(node1, "SET key:test:2 x"), kit.At(node3, "SET hello world"), kit.At(node1, "GET foo")},
+				Look:   []kit.Cmd{kit.AtLab("redis-cli -c -p {port:node-1} GET foo"), kit.AtLab("redis-cli -c -p {port:node-1} GET key:test:2")},
 				Checks: []kit.Check{
 					expectKeySlot(node1, "key:test:2", 9252).For(304),
 					expect.Moved(node1, node2, "GET", "key:test:2").For(304),

@@ -38,7 +38,7 @@ func nodeSettingsLesson() kit.Exercise {
 			{
 				Name:   "ports",
 				Answer: answerByCheck(expectListensOnBothPorts(node1), "two", "one"),
-				Look:   []kit.Cmd{kit.At(node1, "CONFIG GET port"), kit.At(node1, "CONFIG GET dir"), kit.At(node2, "CONFIG GET dir")},
+				Look:   []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node1, "CONFIG GET dir"), kit.At(node2, "CONFIG GET dir")},
 				Checks: []kit.Check{expect.EachNode(expectListensOnBothPorts).For(129), expectSeparateFiles().For(126)},
 			},
 			{
@@ -53,7 +53,7 @@ func nodeSettingsLesson() kit.Exercise {
 				Commands: []kit.Cmd{
 					kit.At(node1, "CONFIG SET cluster-enabled no"), kit.At(node1, "CONFIG SET cluster-node-timeout 5000"),
 				},
-				Look: []kit.Cmd{kit.At(node1, "CONFIG GET cluster-*"), kit.At(node2, "CONFIG GET cluster-node-timeout"), kit.At(node2, "CONFIG GET tcp-backlog")},
+				Look: []kit.Cmd{kit.At(node1, "CONFIG GET cluster-node-timeout"), kit.At(node2, "CONFIG GET cluster-node-timeout"), kit.At(node2, "CONFIG GET tcp-backlog")},
 				Checks: []kit.Check{
 					expect.Refused(node1, "ERR").For(118),
 					expect.Info(node1, "cluster", "cluster_enabled", "1").For(118),

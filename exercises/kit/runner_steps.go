@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"redislab/lab/say"
@@ -75,7 +76,7 @@ func (r *Runner) Check(ctx context.Context) []Result {
 		}
 		return c.timeout()
 	}, func(res *Result) {
-		if !res.OK && !failed && undone != "" {
+		if !res.OK && !failed && undone != "" && !strings.HasPrefix(undone, "for ") { // a loop may be half done
 			res.Trace.Seen = say.Textf("not done yet: %s", "尚未执行：%s", AtLab(undone).Input())
 			res.Seen = res.Trace.Seen.In(r.lang)
 		}

@@ -101,6 +101,19 @@ func (j *job) wait() tea.Msg {
 // watchedPattern matches the lines whose effect is in the picture, which a pager would cover.
 var watchedPattern = regexp.MustCompile(`redis-(server|sentinel) |--cluster +(create|add-node|del-node|reshard|rebalance|fix)`)
 
+// ChangesTopology reports whether the line was one that starts a node or changes a cluster.
+func (d DoneMsg) ChangesTopology() bool { return watchedPattern.MatchString(d.typed) }
+
+var purposePattern = regexp.MustCompile(`redis-(?:server|sentinel) +\S*?([\w$-]+)/\w+\.conf|--cluster +([\w-]+)`)
+
+// purposeOf returns the node that a line starts or its --cluster command, however the rest is spelled; "" for other lines.
+func purposeOf(line string) string {
+	if found := purposePattern.FindStringSubmatch(line); found != nil {
+		return found[1] + found[2]
+	}
+	return ""
+}
+
 // sendToLab starts a job for a line that was typed at the target with the index at.
 func (m Model) sendToLab(t Target, at int, line string) (Model, tea.Cmd) {
 	ctx, cancel := m.markBusy(t)

@@ -488,7 +488,14 @@ func (m Model) handleDone(msg DoneMsg) (Model, tea.Cmd) {
 	if line := m.labCommandHint(msg); line != "" {
 		m.Print(m.texts.ForLab + line)
 	}
-	m.dropSuggestion(msg.command)
+	isDone := func(s Suggestion) bool {
+		return msg.isPrinted && msg.ChangesTopology() && purposeOf(s.Line) != "" && purposeOf(s.Line) == purposeOf(msg.typed)
+	}
+	if i := slices.IndexFunc(m.suggestions, isDone); i >= 0 {
+		m.suggestions = slices.Delete(slices.Clone(m.suggestions), i, i+1)
+	} else {
+		m.dropSuggestion(msg.command)
+	}
 	if !msg.streaming {
 		return m.runQueued()
 	}

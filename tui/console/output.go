@@ -42,7 +42,8 @@ const maxPagerLines = 10 * maxOutputLines
 func (m Model) Overflow(msg DoneMsg) []string {
 	lines := strings.Split(strings.TrimSuffix(msg.Output, "\n"), "\n")
 	room := m.height - 2 // for the command and the prompt
-	if msg.streaming || msg.Redirect != nil && msg.followRedirects || watchedPattern.MatchString(msg.typed) {
+	isPlan := strings.HasPrefix(msg.typed, "echo no") // it leaves nothing to watch
+	if msg.streaming || msg.Redirect != nil && msg.followRedirects || msg.ChangesTopology() && !isPlan {
 		return nil
 	}
 	rows := 0

@@ -20,7 +20,7 @@ var (
 	AnswerKeyLabel      = text("answer", "回答")
 	ChooseKeyLabel      = text("choose", "选择")
 	ReadyInWatchMode    = text("Press enter, and the lab runs this step and checks the result.", "按 enter，实验环境会执行这一步并检查结果。")
-	ReadyToTryCommands  = text("Try the commands above, then press enter to check.", "先试试上面的命令，然后按 enter 检查。")
+	ReadyToTryCommands  = text("Press c, then → to try the step's commands. Press enter to check.", "按 c，再按 → 试试这一步的命令。按 enter 检查。")
 	ReadyInDoMode       = text("Press enter. The lab prepares the step, and then it's your turn.", "按 enter，实验环境准备好之后就轮到你。")
 	YourTurn            = text("Your turn: press c and type the commands above (→ fills them in).", "轮到你：按 c，输入上面的命令（按 → 自动填入）。")
 	YourTurnInConsole   = text("Your turn: type the step's commands (→ fills them in), then press enter.", "轮到你：输入这一步的命令（按 → 自动填入），然后按 enter 检查。")

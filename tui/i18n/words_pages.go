@@ -55,7 +55,7 @@ var (
 // The help page.
 var (
 	PrimaryActionHelp     = text("first action in the footer", "执行底栏的第一项")
-	ModeHelp              = text("mode: watch, do or goal only", "模式：观看、动手或只给目标")
+	ModeHelp              = text("mode: watch, do, goal", "模式：观看/动手/目标")
 	HelpTitle             = text("Help", "帮助")
 	HelpClose             = text("any key: close", "按任意键关闭")
 	HelpShowSymbolsHint   = text("?: what the signs mean · any other key: close", "?：图中符号的含义 · 按其他任意键关闭")

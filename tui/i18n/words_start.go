@@ -34,7 +34,7 @@ var (
 	MenuZones             = text("Three zones", "三个可用区")
 	AboutZones            = text("Each zone has a node and a sentinel. Kill or isolate a whole zone. Here too, a master counts as down after 5 s.", "每个可用区有一个节点和一个哨兵。试试杀死或隔离整个可用区。主节点同样在 5 秒后被判定下线。")
 	MenuChangingIPs       = text("Changing IPs", "会变的 IP")
-	AboutChangingIPs      = text("A node restarts under a new IP, as a pod does. See what the sentinels remember. Here too, a master counts as down after 5 s.", "节点像 Pod 一样，重启后换一个 IP。看看哨兵还记得什么。主节点同样在 5 秒后被判定下线。")
+	AboutChangingIPs      = text("A node restarts under a new IP, as a pod does. A replaced master rejoins only if you send it `REPLICAOF`. Here too, a master counts as down after 5 s.", "节点像 Pod 一样，重启后换一个 IP。被取代的主节点要执行 `REPLICAOF` 才能重新加入。主节点同样在 5 秒后被判定下线。")
 	MenuClusterTour       = text("The whole story", "完整演练")
 	AboutClusterTour      = text("Follow a key to its slot, use hash tags, kill a master, bring it back, and reshard under load. You predict, and the lab types.", "从键和槽讲起，然后使用哈希标签、杀死并恢复主节点、在写入的同时重新分片。你来预测，实验环境来操作。")
 	MenuFreePlay          = text("Free play", "自由试验")

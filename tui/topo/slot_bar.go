@@ -141,6 +141,7 @@ type reshardState struct {
 	lastMovedAt       time.Time      // when something last moved
 	moveCount         int            // counts the views in which something moved
 	slotCountByMaster map[string]int // of each master, in the last view
+	awaitsOtherSide   bool           // only one master has shown the first move so far
 }
 
 // reshardLingerTime is how long a reshard stays on the stage after its last slot.
@@ -170,8 +171,11 @@ func (s *Stage) trackReshard(v view.View) {
 		s.reshard.movedSlots, s.reshard.lastMovedAt, s.reshard.moveCount = s.reshard.movedSlots+moved, v.At, s.reshard.moveCount+min(1, moved)
 	case from != "" && to != "":
 		s.reshard = reshardState{from: from, to: to, movedSlots: moved, lastMovedAt: v.At}
+	case from+to != "" && !s.reshard.awaitsOtherSide: // it may answer a view later
+		s.reshard.awaitsOtherSide = true
+		return
 	}
-	s.reshard.slotCountByMaster = slots
+	s.reshard.slotCountByMaster, s.reshard.awaitsOtherSide = slots, false
 }
 
 // IsResharding reports whether slots are moving, or have just moved.

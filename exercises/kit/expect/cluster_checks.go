@@ -102,9 +102,9 @@ func EachNode(check func(node string) kit.Check) kit.Check {
 	c.Name.Zh = strings.Replace(check("每个节点").Name.Zh, "每个节点 ", "每个节点", 1) // only names of nodes need the space
 	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
 		nodes := r.Lab.Nodes()
-		for i, n := range nodes {
+		for _, n := range nodes {
 			if seen, err := check(n.ID()).Probe(ctx, r); err != nil {
-				return r.Say("%d of %d, then %s: %s", "%d 个节点符合（共 %d 个），%s：%s", i, len(nodes), n.ID(), seen), err
+				return r.Say("%s: %s", "%s：%s", n.ID(), seen), err
 			}
 		}
 		return r.Say("%d of %[1]d", "%d 个节点全部符合", len(nodes)), nil

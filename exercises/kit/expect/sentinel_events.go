@@ -65,18 +65,18 @@ func FirstEvent(r *kit.Run, m Match) (e lab.Event, found bool) {
 }
 
 // describeEvent describes an event and names its node. Only the texts of the sentinels' own events don't name it yet.
-func describeEvent(e lab.Event) string {
+func describeEvent(r *kit.Run, e lab.Event) string {
 	if e.Kind == lab.EventSentinel {
 		return e.Node + ": " + e.Text
 	}
-	return e.Text
+	return r.In(kit.T(e.Text, e.In(kit.Zh)))
 }
 
 // Event expects an event that matches since the learner's turn began.
 func Event(en, zh string, m Match) kit.Check {
 	return That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
 		if e, ok := FirstEvent(r, m); ok {
-			return describeEvent(e), nil
+			return describeEvent(r, e), nil
 		}
 		return "", r.Errorf("no such event in this step", "这一步还没有这个事件")
 	})
@@ -114,7 +114,7 @@ func NoEvent(en, zh string, long, short time.Duration, from, never Match) kit.Ch
 		began, bad := probe(r)
 		switch {
 		case bad != nil:
-			return describeEvent(*bad), r.Errorf("this should not have happened", "这不应该发生")
+			return describeEvent(r, *bad), r.Errorf("this should not have happened", "这不应该发生")
 		case began.IsZero():
 			return "", r.Errorf("the failure that this step waits for has not happened", "这一步要等的故障还没有发生")
 		}

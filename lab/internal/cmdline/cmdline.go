@@ -32,8 +32,9 @@ const maxLoopRuns = 100
 
 var (
 	promptPattern = regexp.MustCompile(`^\s*(?:(?:[\w.-]+@[\w.-]+: ?[^\s$#]*|\[[\w.-]+@[^\]]*\])[$#]\s*|[$#%]\s+)?`)
-	startPattern  = regexp.MustCompile(`^(\S*/\S+|redis-\S+|cat|ls|printf|for|sudo|cd|cp|mv|rm|mkdir|vim?|nano|ps|netstat|grep|tail|(ba)?sh)(\s|$)`)
-	loopPattern   = regexp.MustCompile(`^for\s+(\w+)\s+in\s+\{(\d{1,5})\.\.(\d{1,5})\}\s*;\s*do\s+(.*?)[;&]\s*done\s*(#.*)?$`)
+	startPattern  = regexp.MustCompile(`^(\S*/\S+|redis-\S+|cat|ls|printf|for|sudo|cd|cp|mv|rm|mkdir|vim?|nano|ps|netstat|ss|sed|less|head|pkill|systemctl|grep|tail|(ba)?sh)(\s|$)`)
+	loopPattern   = regexp.MustCompile(`^for\s+(\w+)\s+in\s+([\w{}.\s-]+);\s*do\s+(.*?)[;&]\s*done\s*(#.*)?$`)
+	rangePattern  = regexp.MustCompile(`^([^'"\\]*?)\{(\d{1,5})\.\.(\d{1,5})\}([^'"\\]*)$`)
 	partPattern   = regexp.MustCompile(`'[^']*'|"(?:\\.|[^"\\$\x60])*"|\\.|[^\s\pZ'"\\|&;<>()$\x60]+`)
 	tokenPattern  = regexp.MustCompile(`#.*|(?:` + partPattern.String() + `)+|>>|&&|\|\||[^\s\pZ]`)
 	plainPattern  = regexp.MustCompile(`^[\w./:,=@{}+-]+$`)
@@ -52,18 +53,23 @@ func Is(line string) bool {
 func Parse(line string) (calls []Call, err error) {
 	line = strings.TrimSpace(promptPattern.ReplaceAllString(line, ""))
 	loop := loopPattern.FindStringSubmatch(line)
+	if loop == nil && strings.HasPrefix(line, "for ") {
+		return nil, say.Errorf("write a loop as: for i in {1..3}; do COMMAND; done", "循环请写成：for i in {1..3}; do 命令; done")
+	}
 	if loop == nil {
 		c, err := parseCall(line)
 		return []Call{c}, err
 	}
-	first, _ := strconv.Atoi(loop[2]) // the pattern takes only digits
-	last, _ := strconv.Atoi(loop[3])
-	if last < first || last-first >= maxLoopRuns {
-		return nil, say.Errorf("a loop must count upwards, at most %d times", "循环必须从小到大，最多 %d 次", maxLoopRuns)
+	values, err := expandRanges(strings.Fields(loop[2]))
+	if err != nil {
+		return nil, err
+	}
+	if len(values) > maxLoopRuns {
+		return nil, errLongRange()
 	}
 	variable := regexp.MustCompile(`\$(\{` + loop[1] + `\}|` + loop[1] + `\b)`)
-	for i := first; i <= last; i++ {
-		c, err := parseCall(variable.ReplaceAllString(loop[4], strconv.Itoa(i)))
+	for _, value := range values {
+		c, err := parseCall(variable.ReplaceAllString(loop[3], value))
 		if err != nil {
 			return nil, err
 		}
@@ -72,9 +78,33 @@ func Parse(line string) (calls []Call, err error) {
 	return calls, nil
 }
 
+// expandRanges turns each unquoted word with a range, such as 700{1..3}, into one word for each number.
+func expandRanges(words []string) (out []string, err error) {
+	for _, word := range words {
+		found := rangePattern.FindStringSubmatch(word)
+		if found == nil {
+			out = append(out, word)
+			continue
+		}
+		first, _ := strconv.Atoi(found[2]) // the pattern takes only digits
+		last, _ := strconv.Atoi(found[3])
+		if last < first || len(out)+last-first >= maxLoopRuns {
+			return nil, errLongRange()
+		}
+		for i := first; i <= last; i++ {
+			out = append(out, found[1]+strconv.Itoa(i)+found[4])
+		}
+	}
+	return out, nil
+}
+
+func errLongRange() error {
+	return say.Errorf("a loop or range must count upwards, at most %d times", "循环或范围必须从小到大，最多 %d 次", maxLoopRuns)
+}
+
 func errNotAShell(what string) error {
-	return say.Errorf("this is not a shell, so %q doesn't work here. Type one of %s; you can add | grep WORD",
-		"这里不是 shell，不支持 %q。可以输入 %s，后面可加 | grep WORD", what, strings.Join(Programs(), ", "))
+	return say.Errorf("this is not a shell, so %q doesn't work here. Type one of %s; you can add | grep WORD. To edit a configuration, open its node",
+		"这里不是 shell，不支持 %q。可以输入 %s，后面可加 | grep WORD。要编辑配置，请打开对应的节点", what, strings.Join(Programs(), ", "))
 }
 
 func parseCall(line string) (c Call, err error) {
@@ -84,6 +114,9 @@ func parseCall(line string) (c Call, err error) {
 	}
 	if n := len(tokens); n > 2 && tokens[n-2][0] == '>' {
 		c.Redirect, c.File, tokens = tokens[n-2], unquote(tokens[n-1]), tokens[:n-2]
+	}
+	if tokens, err = expandRanges(tokens); err != nil {
+		return c, err
 	}
 	stages, err := splitPipeline(tokens)
 	if err != nil {
@@ -178,7 +211,7 @@ func (c Call) String() string {
 }
 
 func quote(word string) string {
-	if plainPattern.MatchString(word) {
+	if plainPattern.MatchString(word) && !rangePattern.MatchString(word) {
 		return word
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"

@@ -76,7 +76,8 @@ type stepState struct {
 	solvedByLab   bool                // by the lab, although it was the learner's turn
 	prose         map[kit.Lang]string // kept when the learner goes on, so that the step can be read again
 
-	setupDone bool // the lab has done its part before the learner's turn
+	ranProgram bool // the learner has started a node or changed the cluster, which the solution must not repeat
+	setupDone  bool // the lab has done its part before the learner's turn
 }
 
 // Model is the page.
@@ -295,6 +296,9 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		return m.handleKey(msg)
 	case console.DoneMsg:
 		m.recordCommand(msg)
+		if msg.ChangesTopology() {
+			m.currentStepState().ranProgram = true
+		}
 		if msg.Redirect != nil && m.session != nil { // the reply may come after the lab has closed
 			m.session.RecordRedirect(*msg.Redirect)
 		}

@@ -10,8 +10,10 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
+	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/tui/golden"
+	"redislab/tui/i18n"
 	"redislab/tui/page/lesson"
 	"redislab/tui/session"
 )
@@ -70,7 +72,7 @@ func TestInspectorEditsTheConfiguration(t *testing.T) {
 	})
 }
 
-func TestUnstartedNodesHaveNoRole(t *testing.T) {
+func TestFirstStartOfANode(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		ex := exercises.BuildPath().Lessons[0]
 		s := session.NewRegistry().Open(ex, inproc.Sim(), kit.Do, kit.En)
@@ -80,6 +82,16 @@ func TestUnstartedNodesHaveNoRole(t *testing.T) {
 		defer d.m.CancelBackgroundWork()
 		if picture := text(d.start().m.Frame().Picture); strings.Count(picture, "not started") != 3 || strings.Contains(picture, "master") {
 			t.Errorf("want three nodes that are not started, and no master:\n%s", picture)
+		}
+		d.press("c", "./redis-server ./node-1/redis.conf # my own spelling", "enter")
+		if strings.Contains(d.m.View(), i18n.YourTurnInConsole.En) {
+			t.Errorf("the console still asks for the command:\n%s", d.m.View())
+		}
+		first := s
+		s = session.NewRegistry().Open(ex, inproc.Sim(), kit.Do, kit.En)
+		defer s.Close()
+		if d.press("esc", "s", "s"); s.Lab() == nil || first.Lab().MustNode("node-1").State() == lab.StateUp {
+			t.Error("the solution ran on top of the learner's attempt, want a new lab")
 		}
 	})
 }

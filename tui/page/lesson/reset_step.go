@@ -97,7 +97,7 @@ func (m *Model) mustReset() bool {
 	case phaseLearnersTurn:
 		return m.isUnsolvable()
 	case phaseFailed:
-		return m.isUnsolvable() || !m.hasLearnerTask() || len(m.currentStepState().results) == 0
+		return m.isUnsolvable() || !m.hasLearnerTask() || len(m.currentStepState().results) == 0 && !m.checks.running()
 	}
 	return false
 }

@@ -232,7 +232,7 @@ func (m *Model) solve() tea.Cmd {
 	if m.busy() || !m.hasLearnerTask() || m.phase != phaseLearnersTurn && m.phase != phaseFailed {
 		return nil
 	}
-	if m.inTrouble() || m.phase == phaseFailed && len(m.currentStepState().results) == 0 {
+	if m.inTrouble() || m.currentStepState().ranProgram || m.phase == phaseFailed && len(m.currentStepState().results) == 0 {
 		m.solveAfterRestart = true
 		return m.resetStep()
 	}
@@ -488,6 +488,9 @@ func (m *Model) stepStatus() (text string, good, bad bool) {
 		}
 		return i18n.YourTurnNoCommands.In(lang), false, false
 	case phaseFailed:
+		if n == 0 && m.checks.running() {
+			return m.waitingLine("…"), false, false
+		}
 		if n == 0 { // the step failed before any check ran
 			return i18n.Cancelled.In(lang), false, true
 		}
