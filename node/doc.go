@@ -84,6 +84,7 @@
 //
 //	cmd/redislab-node  the server
 //	cli                redis-cli
+//	clusteradmin       creating a cluster and moving its slots, for redis-cli and the lab
 //	check              redis-check-aof and redis-check-rdb
 //	bench              benchmarks against a real redis-server
 //	command/gen        the generator of the command tables

@@ -117,7 +117,7 @@ func expectSeparateFiles() kit.Check {
 var freshNodesConfPattern = regexp.MustCompile(`^[0-9a-f]{40} \S+ myself,master - 0 0 0 connected\nvars currentEpoch 0 lastVoteEpoch 0\n$`)
 
 func expectFreshNodesConf(node string) kit.Check {
-	return expect.That("nodes.conf of "+node+" has one line: itself, a master without slots, in epoch 0", node+" 的 nodes.conf 只有它自己一行：没有槽的主节点，纪元为 0",
+	return expect.That("nodes.conf of "+node+" lists one node: itself, a master without slots, in epoch 0", node+" 的 nodes.conf 只列出它自己：没有槽的主节点，纪元为 0",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			text, err := readNodesConf(r, node)
 			if err == nil && !freshNodesConfPattern.MatchString(text) {

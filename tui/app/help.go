@@ -51,7 +51,7 @@ func (m *Model) helpView() []string {
 			left = append(left, strings.Repeat(" ", w+1))
 		}
 		lines = append(widget.JoinSideBySide(left, right), "")
-		lines = append(lines, widget.WrapLines(i18n.HelpAtNodeSyntax.In(lang), 68)...)
+		lines = append(lines, widget.WrapLines(i18n.HelpAtNodeSyntax.In(lang), 72)...)
 	}
 	lines = append(lines, "", c.Theme.Faint.Render(end))
 	if len(lines)+2 > c.Height {

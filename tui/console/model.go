@@ -529,7 +529,9 @@ func (m *Model) dropSuggestion(c command) {
 func matchesSuggestion(s Suggestion, c command) bool {
 	if lab.IsProgramLine(s.Line) {
 		words := lab.ProgramWords(s.Line)
-		return strings.Contains(c.typed, s.Line) || words != nil && slices.EqualFunc(words, lab.ProgramWords(c.typed), strings.EqualFold)
+		unquoted := strings.NewReplacer(`"`, "", "'", "").Replace
+		return strings.Contains(unquoted(c.typed), unquoted(s.Line)) ||
+			words != nil && slices.EqualFunc(words, lab.ProgramWords(c.typed), strings.EqualFold)
 	}
 	args, _ := resp.SplitArgs(s.Line)
 	return s.Target == c.targetID && slices.EqualFunc(args, c.args, strings.EqualFold)

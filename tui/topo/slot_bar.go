@@ -159,11 +159,15 @@ func (s *Stage) trackReshard(v view.View) {
 		case known && slots[n.ID] < before:
 			from = n.ID
 		case known && slots[n.ID] > before:
-			to, moved = n.ID, slots[n.ID]-before
+			to = n.ID
 		}
 	}
 	if open := v.Moving(); len(open) > 0 {
 		from, to = open[0].From, open[0].To
+	}
+	// Count at the source, since the target may have got another master's slots too. A source becomes a replica with its last slot.
+	if source := v.Node(cmp.Or(from, s.reshard.from)); isRunning(source) && source.Cluster != nil {
+		moved = max(0, s.reshard.slotCountByMaster[source.ID]-slots[source.ID])
 	}
 	same := s.IsResharding(v) && cmp.Or(from, s.reshard.from) == s.reshard.from && cmp.Or(to, s.reshard.to) == s.reshard.to // the two may answer at different times
 	switch {

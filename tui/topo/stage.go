@@ -30,7 +30,7 @@ func (s *Stage) updateShards(v view.View) {
 	before := s.shardByNode
 	s.shardByNode = map[string]int{} // copies of the Stage keep theirs
 	for _, n := range data {
-		if number, known := before[n.ID]; known {
+		if number, known := before[n.ID]; known && !n.Unstarted { // it has none of its planned master's data
 			s.shardByNode[n.ID] = number
 		}
 	}

@@ -181,3 +181,12 @@ func TestLargeClustersFold(t *testing.T) {
 		}
 	}
 }
+
+func TestReshardCountsOnlyTheNamedSource(t *testing.T) {
+	var s Stage
+	s.AddView(evenSlotsView())
+	v := clusterView([]view.Slots{{First: 0, Last: 5470}, {First: 10923, Last: 10952}},
+		[]view.Slots{{First: 5471, Last: 10922}}, []view.Slots{{First: 10953, Last: 16383}})
+	s.AddView(v)
+	wantText(t, drawToString(s, Scene{View: v}, 118, 14), "node-3 → node-1", "slots moved: 30")
+}

@@ -3,13 +3,13 @@ package program
 import (
 	"context"
 	"errors"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
+	"redislab/node/files"
 )
 
 // Unstarted returns an Exercise.Begin that leaves nodes as if they had never run: stopped, and without the files that Redis wrote.
@@ -23,7 +23,7 @@ func Unstarted(directive string, nodes ...string) expect.Action {
 			})
 			err := errors.Join(n.Stop(ctx), n.SaveConfig(strings.Join(lines, "")))
 			for _, name := range []string{filepath.Base(n.LogFile()), "dump.rdb", "nodes.conf"} {
-				err = errors.Join(err, os.RemoveAll(filepath.Join(n.Dir(), name)))
+				err = errors.Join(err, files.RemoveAll(filepath.Join(n.Dir(), name)))
 			}
 			if err != nil {
 				return err

@@ -90,9 +90,12 @@ func Follows(replica, master string) kit.Check {
 			if err != nil {
 				return "", err
 			}
+			if info["role"] == "master" {
+				return "role:master", r.Errorf("not attached to %s", "没有连到 %s", m.Addr())
+			}
 			addr := info["master_host"] + ":" + info["master_port"]
 			seen := r.Say("role %s, master %s, link %s", "角色 %s，主节点 %s，连接 %s", info["role"], addr, info["master_link_status"])
-			if info["role"] != "slave" || addr != m.Addr() || info["master_link_status"] != "up" {
+			if info["role"] != "slave" || strings.Replace(addr, "localhost:", "127.0.0.1:", 1) != m.Addr() || info["master_link_status"] != "up" {
 				return seen, r.Errorf("not attached to %s", "没有连到 %s", m.Addr())
 			}
 			return seen, nil

@@ -87,6 +87,9 @@ func TestFirstStartOfANode(t *testing.T) {
 		if strings.Contains(d.m.View(), i18n.YourTurnInConsole.En) {
 			t.Errorf("the console still asks for the command:\n%s", d.m.View())
 		}
+		if d.press("redis-server node-2/redis.conf", "enter"); strings.Contains(d.m.View(), "SPLIT BRAIN") {
+			t.Errorf("two unrelated masters count as a split brain:\n%s", d.m.View())
+		}
 		first := s
 		s = session.NewRegistry().Open(ex, inproc.Sim(), kit.Do, kit.En)
 		defer s.Close()

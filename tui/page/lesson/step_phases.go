@@ -218,6 +218,9 @@ func (m *Model) askToSolve() {
 	}
 	menu := widget.NewMenu(i18n.SolveConfirm.In(lang), []widget.MenuItem{{Key: "s", Label: i18n.SolveYes.In(lang)}, {Key: "n", Label: i18n.SolveNo.In(lang)}})
 	menu.Cursor = 1
+	if m.currentStepState().ranProgram {
+		menu.Items[0].Note = i18n.SolveResets.In(lang)
+	}
 	m.pushMenu(menu, func(i int) tea.Cmd {
 		m.menus = nil
 		if i == 0 {
