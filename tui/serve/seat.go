@@ -50,7 +50,9 @@ func themeFor(term string, w io.Writer) *widget.Theme {
 	if plain {
 		profile = termenv.Ascii
 	}
-	return widget.NewTheme(lipgloss.NewRenderer(w, termenv.WithProfile(profile)), true, plain)
+	r := lipgloss.NewRenderer(w)
+	r.SetColorProfile(profile) // otherwise it finds that w is no terminal, and drops all styles
+	return widget.NewTheme(r, true, plain)
 }
 
 func (s *seat) start(p Program, t *widget.Theme) {
