@@ -38,7 +38,7 @@ type tutorial struct {
 }
 
 func tutorials() map[string]tutorial {
-	const prompt, covered = "wangbojing@ubuntu:~/share/redis-cluster$ ", `\[OK\] All 16384 slots covered`
+	const prompt, covered = "user@ubuntu:~/share/redis-cluster$ ", `\[OK\] All 16384 slots covered`
 	areUp := func(first, last int) tutorialLine { // a person is slower than a daemon
 		return tutorialLine{0, fmt.Sprintf("for p in {%d..%d};do redis-cli -p $p ping;done", first, last), "", `^(PONG\s*)+$`, true}
 	}
