@@ -41,7 +41,7 @@ const maxPagerLines = 10 * maxOutputLines
 // Overflow returns the lines of a reply if the console is too low to show it together with its command. Otherwise it returns nil.
 func (m Model) Overflow(msg DoneMsg) []string {
 	lines := strings.Split(strings.TrimSuffix(msg.Output, "\n"), "\n")
-	room := m.height - 2 // for the command and the prompt
+	room := m.height - 2                              // for the command and the prompt
 	isPlan := strings.HasPrefix(msg.typed, "echo no") // it leaves nothing to watch
 	if msg.streaming || msg.Redirect != nil && msg.followRedirects || msg.ChangesTopology() && !isPlan {
 		return nil
