@@ -1,6 +1,7 @@
 package node
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -25,11 +26,22 @@ func eachVersionAndKind(t *testing.T, test func(t *testing.T, v version.Version,
 // checkReportsOffset checks whether the member tells the cluster an offset other than 0.
 func (m *clusterMember) checkReportsOffset(want bool) {
 	m.t.Helper()
-	_, own, found := strings.Cut(dialCompat(m.t, m.addr()).step(m.t, "cluster shards", nil), m.id)
-	_, offset, _ := strings.Cut(own, "replication-offset")
-	if !found || (strings.Fields(offset)[1] != "0") != want {
-		m.t.Errorf("%v reports the offset%.20s\nwant one above 0: %v", m, offset, want)
+	if err := m.seesOffset(m, want); err != nil {
+		m.t.Error(err)
 	}
+}
+
+// seesOffset returns an error unless the member knows of an offset other than 0 for a node exactly if want is true.
+func (m *clusterMember) seesOffset(of *clusterMember, want bool) error {
+	shards, err := m.c.ClusterShards(m.t.Context()).Result()
+	for _, shard := range shards {
+		for _, n := range shard.Nodes {
+			if n.ID == of.id && (n.ReplicationOffset != 0) == want {
+				return nil
+			}
+		}
+	}
+	return fmt.Errorf("%v reports %v, %v; want an offset above 0 for %v: %v", m, shards, err, of, want)
 }
 
 // A busy shard gives up its last slot, and the new master of its nodes dies before they have synced. In Redis, they keep the offsets of
@@ -69,6 +81,12 @@ func TestReplicasFromAnotherShardRankLast(t *testing.T) {
 		for _, m := range members {
 			m.awaitText(busy.id, "cluster", "replicas", master.id)
 			m.awaitText(busyReplica.id, "cluster", "replicas", master.id)
+		}
+		// A rank is only a head start of a second, which a stalled machine loses. So check the offsets that decide the ranks instead of
+		// letting the replicas race.
+		for _, m := range moved {
+			await(t, "both know who is ahead", func() error { return errors.Join(m.seesOffset(inSync, true), inSync.seesOffset(m, false)) })
+			m.do("config", "set", "cluster-replica-no-failover", "yes")
 		}
 		killMaster(master, inSync, members[:3])
 		inSync.awaitText("kept", "get", "b")
