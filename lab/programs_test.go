@@ -146,3 +146,16 @@ func TestProgramsReplayOnOtherPorts(t *testing.T) {
 		execAll(t, l, "wait-ready", "OK", "redis-cli -p 9104 role", "9101", "cat node-4/redis.conf", "# it's 100%，\\n\nhz 17")
 	})
 }
+
+func TestScenarioNoticesAFaultThatRedisCLICouldNotCause(t *testing.T) {
+	s, err := lab.ParseScenario("topology cluster\n1s redis-cli -p node-1 CLUSTER FAILOVER\n2s redis-cli -p node-4 SHUTDOWN\n3s end\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	inproc.Simulate(t, lab.Cluster(3, 1), func(t *testing.T, l *lab.Lab) {
+		err := s.Play(t.Context(), l)
+		if got := l.Refusals(); err != nil || len(got) != 1 || got[0].Number != 2 {
+			t.Errorf("refusals = %v, error = %v; want only line 2 refused", got, err)
+		}
+	})
+}

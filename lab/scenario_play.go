@@ -189,6 +189,12 @@ func (s Scenario) PlayLines(ctx context.Context, l *Lab, judge func(Expectation)
 					l.noteRefusal(Refusal{TypedLine: t, Number: s.lineNumber(i), Reply: err.Error()})
 				}
 			})
+		case t.Node == "" && isFaultyProgram(t.Line) && !movesSlotsPattern.MatchString(t.Line):
+			var out string
+			out, err = l.Exec(ctx, strings.Replace(t.Line, "redis-cli ", "redis-cli -e ", 1)) // without -e, an error reply exits with 0
+			if errors.As(err, new(*ExitError)) {
+				refused, err = []Refusal{{Reply: out}}, nil
+			}
 		case t.Node == "":
 			err = l.Do(ctx, t.Line)
 		default:
