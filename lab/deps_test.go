@@ -72,6 +72,8 @@ func importRules() []importRule {
 			reason: "what real Redis said is for tests, as are certificates made on the spot, and planted bugs"},
 		{from: []string{"node/cli", "node/clusteradmin", "node/dialog", "node/secure"}, forbidden: []string{"node", "node/data", "node/store", "node/host"},
 			reason: "redis-cli sees a server as any client does"},
+		{from: []string{"node/..."}, except: []string{"node", "node/internal/..."}, forbidden: []string{"node/internal/..."}, isDirectOnly: true,
+			reason: "only package node wires the parts together"},
 		{from: []string{"node/host"}, forbidden: []string{"node", "node/command", "node/config", "node/data", "node/store", "node/resp", "node/repl", "node/sentinel"},
 			reason: "every part of a node stands on the host, so it knows none of them"},
 		{from: []string{"node/metrics", "node/migrate", "node/process", "node/thread"}, forbidden: []string{"node", "node/command", "node/config", "node/data", "node/store"},

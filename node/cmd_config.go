@@ -6,6 +6,10 @@ import (
 
 	"redislab/node/command"
 	"redislab/node/config"
+	"redislab/node/internal/clients"
+	"redislab/node/internal/core"
+	"redislab/node/store"
+	"redislab/node/syserr"
 )
 
 func (n *Node) configHandlers() map[string]command.Handler {
@@ -16,17 +20,8 @@ func (n *Node) configHandlers() map[string]command.Handler {
 	}
 }
 
-// argStrings returns the arguments from i on as text.
-func argStrings(ctx *command.Ctx, i int) []string {
-	list := make([]string, 0, len(ctx.Argv)-i)
-	for _, a := range ctx.Argv[i:] {
-		list = append(list, string(a))
-	}
-	return list
-}
-
 func (n *Node) configGet(ctx *command.Ctx) {
-	pairs := n.directives.Get(argStrings(ctx, 2)...)
+	pairs := n.env.Directives.Get(core.ArgStrings(ctx, 2)...)
 	ctx.Map(len(pairs))
 	for _, p := range pairs {
 		ctx.BulkString(p.Name)
@@ -35,8 +30,8 @@ func (n *Node) configGet(ctx *command.Ctx) {
 }
 
 func (n *Node) configSet(ctx *command.Ctx) {
-	caller := config.Caller{Local: n.isLocal(ctx.Client.(*client).ip()), Loading: n.loading.Load != nil}
-	if err := n.directives.ApplyAs(caller, argStrings(ctx, 2), n.applyChangedDirectives); err != nil {
+	caller := config.Caller{Local: n.env.IsLocal(ctx.Client.(*clients.Client).IP()), Loading: n.disk.RunningLoad() != nil}
+	if err := n.env.Directives.ApplyAs(caller, core.ArgStrings(ctx, 2), n.applyChangedDirectives); err != nil {
 		ctx.Error(err.Error())
 		return
 	}
@@ -52,19 +47,31 @@ func (n *Node) applyChangedDirectives(changed []string) error {
 	}
 	var arg *config.ArgError
 	if !errors.As(err, &arg) {
-		reason := rootCause(err).Error()
+		reason := syserr.Plain(err).Error()
 		arg = &config.ArgError{Name: "dir", Reason: strings.ToUpper(reason[:1]) + reason[1:]}
 	}
-	n.warnf("Failed applying new configuration. Possibly related to new %s setting. Restoring previous settings.", arg.Name)
+	n.env.Warnf("Failed applying new configuration. Possibly related to new %s setting. Restoring previous settings.", arg.Name)
 	return arg
 }
 
 func (n *Node) configRewrite(ctx *command.Ctx) {
-	if err := n.directives.RewriteFile(); err != nil {
-		n.warnf("CONFIG REWRITE failed: %v", err)
+	if err := n.env.Directives.RewriteFile(); err != nil {
+		n.env.Warnf("CONFIG REWRITE failed: %v", err)
 		ctx.Error(err.Error())
 		return
 	}
-	n.noticef("CONFIG REWRITE executed with success.")
+	n.env.Noticef("CONFIG REWRITE executed with success.")
 	ctx.OK()
+}
+
+func (n *Node) resetStats() {
+	rates := n.env.Stats
+	n.env.Stats = core.Stats{OpsRate: rates.OpsRate, PeakMemory: rates.PeakMemory, Saves: rates.Saves}
+	n.env.Stats.OpsRate.Restart()
+	n.env.Keys.Stats = store.Stats{}
+	clear(n.env.CmdStats)
+	n.clients.ResetErrorCounts()
+	n.disk.AOF.ResetStats()
+	n.scripts.ResetStats()
+	n.cluster.ResetSlotUsage()
 }

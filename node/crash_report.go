@@ -12,28 +12,10 @@ import (
 
 	"redislab/node/event"
 	"redislab/node/host"
+	"redislab/node/internal/core"
 	"redislab/node/persist"
 	"redislab/node/version"
 )
-
-// Crash is the error of a node that was ended by a panic in its own code. Nothing was saved. Other nodes in the
-// process were not affected.
-type Crash struct {
-	Reason  string         // the value of the panic
-	Command string         // the command that was running, with its arguments; "" if there was none
-	Report  string         // reason, command, the last events and the stack
-	Signal  syscall.Signal // the signal that would have ended Redis, 0 for an exit with status 1: see use-exit-on-panic
-}
-
-func (c *Crash) Error() string {
-	if c.Command == "" {
-		return "crashed: " + c.Reason
-	}
-	return fmt.Sprintf("crashed by %s: %s", c.Command, c.Reason)
-}
-
-// errCrashed is the error that a script gets when its command has ended the node.
-const errCrashed = "the node has crashed"
 
 // Limits for what the report shows of a command and of the clients.
 const (
@@ -61,12 +43,12 @@ func (n *Node) handlePanic(panicValue any) {
 	if c.Signal == syscall.SIGSEGV {
 		headline = n.signalCrashHeadline(c.Signal) + " " + panicLocation()
 	}
-	n.logCrash(n.directives.Product(), headline, stack, func() { n.logCrashState(events) })
-	n.emitEvent(event.Crashed, "reason", c.Reason, "command", c.Command, "report", c.Report, "wanted", fmt.Sprint(n.debug.crashRequested))
-	if n.cfg.Crashed != nil {
-		n.cfg.Crashed(c)
+	n.logCrash(n.env.Directives.Product(), headline, stack, func() { n.logCrashState(events) })
+	n.env.EmitEvent(event.Crashed, "reason", c.Reason, "command", c.Command, "report", c.Report, "wanted", fmt.Sprint(n.env.Debug.CrashRequested))
+	if n.env.Config.Crashed != nil {
+		n.env.Config.Crashed(c)
 	}
-	n.host.End(c)
+	n.env.Host.End(c)
 }
 
 // stackOfPanic returns the stack of the calling goroutine from the panic on, without the frames that recovered from it.
@@ -84,7 +66,7 @@ func (n *Node) signalForPanic(panicValue any) syscall.Signal {
 	switch {
 	case ok && strings.Contains(err.Error(), "invalid memory address"):
 		return syscall.SIGSEGV
-	case n.directives.Bool("use-exit-on-panic"):
+	case n.env.Directives.Bool("use-exit-on-panic"):
 		return 0
 	}
 	return syscall.SIGABRT
@@ -120,22 +102,22 @@ func stringOrPanicNote(f func() string) (text string) {
 
 // currentCommand returns the command that is running, without passwords. With hide-user-data-from-log it returns only the name.
 func (n *Node) currentCommand() string {
-	c := n.currentClient
+	c := n.clients.Current
 	if c == nil {
 		return ""
 	}
 	text := ""
-	if c.lastCommand != nil {
-		text = c.lastCommand.FullName()
+	if c.LastCommand != nil {
+		text = c.LastCommand.FullName()
 	}
-	if n.hidesUserData() {
+	if n.env.HidesUserData() {
 		return text
 	}
-	if argv := c.ctx.Argv; argv != nil && c.ctx.Spec != nil {
-		text = formatCommand(redactPasswords(n.directives, c.ctx.Spec, argv))
+	if argv := c.Ctx.Argv; argv != nil && c.Ctx.Spec != nil {
+		text = formatCommand(core.RedactPasswords(n.env.Directives, c.Ctx.Spec, argv))
 	}
-	if s := n.scripts.client; n.scripts.currentRun != nil && s != nil && s.ctx.Argv != nil {
-		text += " (a script calls " + formatCommand(redactPasswords(n.directives, s.ctx.Spec, s.ctx.Argv)) + ")"
+	if call := n.scripts.LatestCall(); call != nil {
+		text += " (a script calls " + formatCommand(core.RedactPasswords(n.env.Directives, call.Spec, call.Argv)) + ")"
 	}
 	return text
 }
@@ -159,7 +141,7 @@ func formatCommand(argv [][]byte) string {
 
 func (n *Node) formatRecentEvents() string {
 	var b strings.Builder
-	for _, e := range n.host.RecentEvents() {
+	for _, e := range n.env.Host.RecentEvents() {
 		fmt.Fprintf(&b, "%s %s", e.At.Format("15:04:05.000"), e.Kind)
 		for _, name := range slices.Sorted(maps.Keys(e.Fields)) {
 			fmt.Fprintf(&b, " %s=%s", name, e.Fields[name])
@@ -172,9 +154,9 @@ func (n *Node) formatRecentEvents() string {
 // lastCommandPerClient lists the last command of each client, the most recent first. One of them started whatever ran in the background.
 func (n *Node) lastCommandPerClient() string {
 	var b strings.Builder
-	for i, c := range n.clients.sortedByActivity() {
-		if c.lastCommand != nil && i < maxCrashReportCommands {
-			fmt.Fprintf(&b, "%s %s (client %d, %s)\n", time.UnixMilli(c.lastActiveAt).Format("15:04:05.000"), c.lastCommand.FullName(), c.id, c.addr)
+	for i, c := range n.clients.Connected().SortedByActivity() {
+		if c.LastCommand != nil && i < maxCrashReportCommands {
+			fmt.Fprintf(&b, "%s %s (client %d, %s)\n", time.UnixMilli(c.LastActiveAt).Format("15:04:05.000"), c.LastCommand.FullName(), c.ID, c.Addr)
 		}
 	}
 	return b.String()
@@ -183,10 +165,10 @@ func (n *Node) lastCommandPerClient() string {
 // signalCrashHeadline returns the headline of a crash by a signal.
 func (n *Node) signalCrashHeadline(signal syscall.Signal) string {
 	name := "Redis"
-	if n.version.IsValkey() {
+	if n.env.Version.IsValkey() {
 		name = "valkey"
 	}
-	return fmt.Sprintf("%s %s crashed by signal: %d", name, n.version.Release(), signal)
+	return fmt.Sprintf("%s %s crashed by signal: %d", name, n.env.Version.Release(), signal)
 }
 
 // abortLockTimeout is how long Abort waits for the lock. A command may hold the lock forever; the stack then shows that command.
@@ -200,53 +182,53 @@ func (n *Node) Abort(signal syscall.Signal) {
 	headline := n.signalCrashHeadline(signal)
 	entered := make(chan func(), 1)
 	reported := make(chan struct{})
-	go n.host.Inspect(func() {
+	go n.env.Host.Inspect(func() {
 		entered <- func() { n.logCrashState(stringOrPanicNote(n.formatRecentEvents)) }
 		<-reported // keeps the lock, so that the state does not change
 	})
 	defer close(reported)
 	select {
 	case state := <-entered:
-		if n.directives.Bool("crash-log-enabled") {
-			n.logCrash(n.directives.Product(), headline, stacks, state)
+		if n.env.Directives.Bool("crash-log-enabled") {
+			n.logCrash(n.env.Directives.Product(), headline, stacks, state)
 		}
 	case <-time.After(abortLockTimeout):
-		n.logCrash(n.version.Product(), headline, stacks, func() {}) // the directives need the lock
+		n.logCrash(n.env.Version.Product(), headline, stacks, func() {}) // the directives need the lock
 	}
 }
 
 // logCrash writes the report of a crash in Redis's form, because other programs look for its headings. state writes
 // the parts that need the lock.
 func (n *Node) logCrash(product, headline, stack string, state func()) {
-	n.host.LogText(host.LevelWarning, "\n\n=== "+strings.ToUpper(product)+" BUG REPORT START: Cut & paste starting from here ===\n")
-	n.warnf("%s", headline)
+	n.env.Host.LogText(host.LevelWarning, "\n\n=== "+strings.ToUpper(product)+" BUG REPORT START: Cut & paste starting from here ===\n")
+	n.env.Warnf("%s", headline)
 	n.logCrashSection("STACK TRACE", stack)
 	state()
-	n.host.LogText(host.LevelWarning, "\n=== "+strings.ToUpper(product)+" BUG REPORT END. Make sure to include from START to END. ===\n\n")
+	n.env.Host.LogText(host.LevelWarning, "\n=== "+strings.ToUpper(product)+" BUG REPORT END. Make sure to include from START to END. ===\n\n")
 }
 
 func (n *Node) logCrashSection(title, text string) {
 	text = strings.ReplaceAll(strings.TrimRight(text, "\r\n"), "\r\n", "\n")
-	n.host.LogText(host.LevelWarning, fmt.Sprintf("\n------ %s ------\n%s\n", title, text))
+	n.env.Host.LogText(host.LevelWarning, fmt.Sprintf("\n------ %s ------\n%s\n", title, text))
 }
 
 func (n *Node) logCrashState(events string) {
 	n.logCrashSection("LAST EVENTS", events)
-	n.logCrashSection("INFO OUTPUT", stringOrPanicNote(func() string { return n.infoTextForSections([][]byte{[]byte("all")}) }))
+	n.logCrashSection("INFO OUTPUT", stringOrPanicNote(func() string { return n.info.Text([][]byte{[]byte("all")}) }))
 	n.logCrashSection("CLIENT LIST OUTPUT", stringOrPanicNote(func() string {
 		var b strings.Builder
-		for i, c := range n.clients.sortedByActivity() {
+		for i, c := range n.clients.Connected().SortedByActivity() {
 			if i < maxCrashReportClients {
-				b.WriteString(c.logLine() + "\n")
+				b.WriteString(c.LogLine() + "\n")
 			}
 		}
 		return b.String()
 	}))
-	if c := n.currentClient; c != nil {
+	if c := n.clients.Current; c != nil {
 		n.logCrashSection("CURRENT CLIENT INFO", stringOrPanicNote(func() string {
-			text := c.logLine()
-			if c.ctx.Spec != nil {
-				for i, a := range redactPasswords(n.directives, c.ctx.Spec, c.ctx.Argv) {
+			text := c.LogLine()
+			if c.Ctx.Spec != nil {
+				for i, a := range core.RedactPasswords(n.env.Directives, c.Ctx.Spec, c.Ctx.Argv) {
 					if i < maxCrashReportArgs {
 						text += fmt.Sprintf("\nargv[%d]: %s", i, n.crashReportArg(i, a))
 					}
@@ -260,10 +242,10 @@ func (n *Node) logCrashState(events string) {
 // crashReportArg returns word i of the command that was running, as the report shows it.
 func (n *Node) crashReportArg(i int, arg []byte) string {
 	switch {
-	case i == 0 || !n.hidesUserData():
+	case i == 0 || !n.env.HidesUserData():
 		return fmt.Sprintf("'%q'", arg[:min(len(arg), maxCrashReportArgBytes)])
-	case n.version.Behaves(version.Valkey80):
+	case n.env.Version.Behaves(version.Valkey80):
 		return fmt.Sprintf("%d bytes", len(arg))
 	}
-	return userDataPlaceholder
+	return core.UserDataPlaceholder
 }

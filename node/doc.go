@@ -8,15 +8,29 @@
 //
 // # Life of a command
 //
-// Every command takes the same path. Package transport reads the input and takes the execution lock of package host. client_input.go splits
-// the input into commands. For each one, command_dispatch.go looks up the Spec, checks that the command may run (command_refusals.go), calls the handler
-// (usually in package data) and propagates the changes to the append-only file and to replicas. A batch's replies are sent in one write,
-// after the append-only file has been written.
-//
-// File names in this package start with their subject: client_, cluster_, cmd_ (handlers that need the server), debug_, repl_, scripting_,
-// sentinel_ and aof.
+// Every command takes the same path. Package transport reads the input and takes the execution lock of package host. Package clients splits
+// the input into commands. For each one, package dispatch looks up the Spec, checks that the command may run, calls the handler (usually in
+// package data) and propagates the changes. A batch's replies are sent in one write, after the append-only file has been written.
 //
 // # Sub-packages
+//
+// The parts of a node. Each owns its state and lists what it uses of the others in a struct named Needs, which parts.go fills in:
+//
+//	option                what a program sets when it starts a node
+//	internal/core         what all parts share
+//	internal/clients      connections and what they wait for
+//	internal/propagation  changes on their way to the append-only file and replicas
+//	internal/storage      when to save and load
+//	internal/replication  links to the master and to replicas
+//	internal/clusterio    the bus, nodes.conf and routing
+//	internal/sentinelio   a sentinel's links, file and scripts
+//	internal/scripting    running scripts and functions
+//	internal/keyspace     expiry, eviction and flushes
+//	internal/migration    MIGRATE
+//	internal/shutdown     ending in good order
+//	internal/dispatch     the path of a command
+//	internal/info         INFO, MEMORY, LATENCY and SLOWLOG
+//	internal/debugcmd     DEBUG
 //
 // Formats and codecs:
 //
@@ -91,6 +105,7 @@
 //
 // Test tools:
 //
+//	internal/wiretest  the tests of whole nodes
 //	sim                a deterministic network simulator
 //	recording          recorded replies of real servers
 //	planted            deliberate bugs that tests must catch

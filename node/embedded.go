@@ -9,7 +9,8 @@ import (
 	"redislab/node/command"
 	"redislab/node/config"
 	"redislab/node/data"
-	"redislab/node/pubsub"
+	"redislab/node/internal/clients"
+	"redislab/node/internal/core"
 	"redislab/node/resp"
 	"redislab/node/transport"
 	"redislab/node/version"
@@ -33,14 +34,16 @@ type Commands struct {
 
 // NewCommands returns a table in which each command has the handler that wrap returns for it. wrap finds the usual one in the Spec.
 func NewCommands(wrap func(*command.Spec) command.Handler) (*Commands, error) {
-	byName := (&Node{pubsub: pubsub.New[*client]()}).serverHandlers() // for their names
+	var blank Node
+	blank.clients.Init()
+	byName := blank.serverHandlers() // for their names
 	for name := range byName {
 		byName[name] = func(ctx *command.Ctx) {
 			n := ctx.Server.(*Node)
-			if n.cfg.embedded.handlers == nil {
-				n.cfg.embedded.handlers = n.serverHandlers()
+			if n.embedded.handlers == nil {
+				n.embedded.handlers = n.serverHandlers()
 			}
-			n.cfg.embedded.handlers[name](ctx)
+			n.embedded.handlers[name](ctx)
 		}
 	}
 	table, err := command.NewTable(version.All, data.Handlers(), byName)
@@ -52,36 +55,35 @@ func NewCommands(wrap func(*command.Spec) command.Handler) (*Commands, error) {
 			spec.Handler = wrap(spec)
 		}
 	}
-	return &Commands{table, aclRuleIDs(table, command.Catalog(version.All, false))}, nil
+	return &Commands{table, clients.ACLRuleIDs(table, command.Catalog(version.All, false))}, nil
 }
 
-// Embed returns a node with the default directives; it ignores cfg.Args. keyTime returns the time by which keys expire, in milliseconds
+// Embed returns a node with the default directives; it ignores cfg.Args. KeyTime returns the time by which keys expire, in milliseconds
 // of Unix time; it must not call the node. Handlers get owner from [Owner].
 func Embed(cfg Config, commands *Commands, owner any, keyTime func() int64) (*Embedded, error) {
 	e := &Embedded{commands: commands, owner: owner, keyTime: keyTime}
-	cfg.embedded, cfg.Logger = e, slog.New(slog.DiscardHandler)
+	cfg.Logger = slog.New(slog.DiscardHandler)
 	set, err := config.Parse([]string{"--save", "", "--dir", os.DevNull}, nil, nil) // no file can be created there
 	if err != nil {
 		return nil, err
 	}
-	if e.node, err = newNode(cfg, set); err != nil {
+	if e.node, err = newNode(cfg, set, e); err != nil {
 		return nil, err
 	}
-	e.node.newFork = newNode
 	return e, nil
 }
 
 // Owner returns the owner of the embedded node that runs a command.
-func Owner(ctx *command.Ctx) any { return ctx.Server.(*Node).cfg.embedded.owner }
+func Owner(ctx *command.Ctx) any { return ctx.Server.(*Node).embedded.owner }
 
 // Spec returns the description of a command, or nil if the node does not have it.
 func (e *Embedded) Spec(name string) *command.Spec { return e.commands.table.Find(name) }
 
 // Seed makes the node's random choices repeatable.
 func (e *Embedded) Seed(seed uint64) {
-	if e.node.enter() {
-		defer e.node.leave()
-		*e.node.rand = *rand.New(rand.NewPCG(seed, seed))
+	if e.node.env.Enter() {
+		defer e.node.env.Leave()
+		*e.node.env.Rand = *rand.New(rand.NewPCG(seed, seed))
 	}
 }
 
@@ -92,119 +94,117 @@ type Hook func(argv [][]byte, known bool) func(proto int, clientName string) (ha
 
 // Session is a client of an embedded node.
 type Session struct {
-	client      *client
+	node        *Node
+	client      *clients.Client
 	stream      *transport.Stream // nil without a connection
 	hook        Hook
 	isAfterHook bool // the current command has passed the hook
-	hasLoggedIn bool
 }
 
 // Connect serves a connection until it is closed. A session without a hook is the owner's own: it needs no password, may use [Session.Do], and
 // needs no connection. Connect returns nil if a panic has ended the node.
 func (e *Embedded) Connect(conn net.Conn, hook Hook) *Session {
 	n := e.node
-	if !n.enter() {
+	if !n.env.Enter() {
 		return nil
 	}
-	defer n.leave()
-	s := &Session{hook: hook}
+	defer n.env.Leave()
+	s := &Session{node: n, hook: hook}
 	if conn == nil {
-		s.client = n.newClient(nil, "", "")
-		delete(n.clients, s.client.id) // CLIENT LIST and INFO show connections only
+		s.client = n.clients.NewClient(nil, "", "")
+		n.clients.Unlist(s.client) // CLIENT LIST and INFO show connections only
 	} else {
-		s.stream = transport.NewStream(n.host, conn)
-		s.client = n.newClient(s.stream, addrString(conn.RemoteAddr()), addrString(conn.LocalAddr()))
+		s.stream = transport.NewStream(n.env.Host, conn)
+		s.client = n.clients.NewClient(s.stream, core.AddrString(conn.RemoteAddr()), core.AddrString(conn.LocalAddr()))
 		s.stream.Serve(s.client)
 	}
 	if hook == nil {
-		s.client.user, s.client.authenticated, s.client.w.Full = nil, true, nil
+		s.client.User, s.client.Authenticated, s.client.W.Full = nil, true, nil
 	} else {
-		s.client.session = s
-		n.stats.connections++
+		s.client.Intercept = s.intercept
+		n.env.Stats.Connections++
 	}
 	return s
 }
 
 // intercept reports whether the client has to wait for its hook.
 func (s *Session) intercept(argv [][]byte, known bool) bool {
-	c, n := s.client, s.client.n
-	if !s.hasLoggedIn {
-		c.authenticated = !n.acl.authRequired // a new password applies to this connection too
-	}
-	if s.isAfterHook || c.delayedFault != nil {
+	c, n := s.client, s.node
+	c.FollowPassword()
+	if s.isAfterHook || c.DelayedFault != nil {
 		return false
 	}
 	run := s.hook(argv, known)
 	if run == nil {
 		return false
 	}
-	block, argv, proto, name := &blockState{awaitsExternalReply: true}, copyArgs(argv), c.w.Proto, c.name
-	c.block = block
+	block, argv, proto, name := &clients.Block{AwaitsExternalReply: true}, core.CopyArgs(argv), c.W.Proto, c.Name
+	c.Block = block
 	go func() { // not the node's goroutine: a panic is the owner's
 		handled := run(proto, name)
-		if !n.enter() {
+		if !n.env.Enter() {
 			return
 		}
-		defer n.leave()
-		if c.block != block {
+		defer n.env.Leave()
+		if c.Block != block {
 			return // the client has left
 		}
-		if c.block = nil; !handled {
+		if c.Block = nil; !handled {
 			s.isAfterHook = true
-			c.processCommand(argv)
+			n.dispatcher.ProcessCommand(c, argv)
 			s.isAfterHook = false
 		}
-		n.unblockedClients = append(n.unblockedClients, c)
+		n.clients.Resume(c)
 	}()
 	return true
 }
 
 // Do runs a command that does not block in a database, without the checks that the commands of clients pass, and returns the reply.
 func (s *Session) Do(db int, words ...string) resp.Value {
-	c, n := s.client, s.client.n
+	c, n := s.client, s.node
 	argv := make([][]byte, len(words))
 	for i, word := range words {
 		argv[i] = []byte(word)
 	}
-	if !n.enter() {
-		return resp.Value{Kind: resp.SimpleError, Text: "ERR " + errNodeEnded.Error()}
+	if !n.env.Enter() {
+		return resp.Value{Kind: resp.SimpleError, Text: "ERR " + core.ErrNodeEnded.Error()}
 	}
-	defer n.leave()
-	spec, outcome := n.commandTable.Lookup(argv)
+	defer n.env.Leave()
+	spec, outcome := n.env.Commands.Lookup(argv)
 	if outcome != command.Found {
 		return resp.Value{Kind: resp.SimpleError, Text: outcome.Error(spec, argv)}
 	}
-	if c.db = n.ks.DB(db); c.db == nil {
+	if c.DB = n.env.Keys.DB(db); c.DB == nil {
 		return resp.Value{Kind: resp.SimpleError, Text: command.ErrDBIndex}
 	}
-	mark := c.w.Mark()
-	n.call(c, spec, argv)
-	reply, _, _ := resp.Parse(c.w.Since(mark)) // the node has written it
-	c.w.Truncate(mark)
+	mark := c.W.Mark()
+	n.dispatcher.Call(c, spec, argv)
+	reply, _, _ := resp.Parse(c.W.Since(mark)) // the node has written it
+	c.W.Truncate(mark)
 	return reply
 }
 
 // Write sends bytes to the client, after the replies so far.
 func (s *Session) Write(p []byte) (int, error) {
-	c, n := s.client, s.client.n
-	if !n.enter() {
+	c, n := s.client, s.node
+	if !n.env.Enter() {
 		return 0, net.ErrClosed
 	}
-	defer n.leave()
-	if c.hasFlag(flagCloseNow) {
+	defer n.env.Leave()
+	if c.HasFlag(clients.FlagCloseNow) {
 		return 0, net.ErrClosed
 	}
-	c.w.Raw(p)
-	c.afterPush()
+	c.W.Raw(p)
+	c.AfterPush()
 	return len(p), nil
 }
 
 // Quit closes the connection when its output has been sent.
 func (s *Session) Quit() {
-	if c := s.client; c.n.enter() {
-		defer c.n.leave()
-		c.flags |= flagCloseAfterReply
-		c.markHasOutput()
+	if c := s.client; s.node.env.Enter() {
+		defer s.node.env.Leave()
+		c.Flags |= clients.FlagCloseAfterReply
+		c.MarkHasOutput()
 	}
 }
 

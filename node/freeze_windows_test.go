@@ -1,6 +1,0 @@
-package node
-
-import "errors"
-
-func pauseProcess(int) error  { return errors.ErrUnsupported }
-func resumeProcess(int) error { return errors.ErrUnsupported }

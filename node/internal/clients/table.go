@@ -1,0 +1,69 @@
+package clients
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+)
+
+// Table holds the connected clients by ID.
+type Table map[uint64]*Client
+
+// sortedByID returns all clients in the order in which they connected.
+func (t Table) sortedByID() []*Client {
+	return slices.SortedFunc(maps.Values(t), func(a, b *Client) int { return cmp.Compare(a.ID, b.ID) })
+}
+
+// SortedByActivity returns all clients, those first that were active last.
+func (t Table) SortedByActivity() []*Client {
+	return slices.SortedFunc(maps.Values(t), func(a, b *Client) int { return cmp.Compare(b.LastActiveAt, a.LastActiveAt) })
+}
+
+// inEvictionOrder returns the clients that maxmemory-clients applies to, the largest first.
+func (t Table) inEvictionOrder() (list []*Client) {
+	for _, c := range t {
+		if c.memoryAccount.bucket > 0 {
+			list = append(list, c)
+		}
+	}
+	slices.SortFunc(list, func(a, b *Client) int {
+		return cmp.Or(cmp.Compare(b.memoryAccount.bucket, a.memoryAccount.bucket), cmp.Compare(a.memoryAccount.moveNumber, b.memoryAccount.moveNumber))
+	})
+	return list
+}
+
+// countOfType returns the number of clients of a type, as ClientTypeName returns it.
+func (t Table) countOfType(kind string) (count int) {
+	for _, c := range t {
+		if c.ClientTypeName() == kind {
+			count++
+		}
+	}
+	return count
+}
+
+// countBlockedWithTimeout returns the number of clients that are blocked for a limited time.
+func (t Table) countBlockedWithTimeout() (count int) {
+	for _, c := range t {
+		if c.Block != nil && c.Block.timer != nil {
+			count++
+		}
+	}
+	return count
+}
+
+// countWatching returns the number of clients that watch keys.
+func (t Table) countWatching() (count int) {
+	for _, c := range t {
+		if len(c.watchedKeys) > 0 {
+			count++
+		}
+	}
+	return count
+}
+
+// Connected returns the clients, for reading.
+func (reg *Registry) Connected() Table { return reg.clients }
+
+// Unlist hides c from CLIENT LIST and INFO.
+func (reg *Registry) Unlist(c *Client) { delete(reg.clients, c.ID) }
