@@ -119,13 +119,13 @@ func firstPythonTest(t *testing.T) generatedSection {
 }
 
 func TestManualNamesEveryCommand(t *testing.T) {
-	page, err := os.ReadFile("LANGUAGES.md")
+	page, err := os.ReadFile("REFERENCE.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, usage := range lab.Usage() {
 		if want := "`" + strings.ReplaceAll(usage, "|", `\|`) + "`"; !strings.Contains(string(page), want) {
-			t.Errorf("LANGUAGES.md lacks the command %s, want it in a table", want)
+			t.Errorf("REFERENCE.md lacks the command %s, want it in a table", want)
 		}
 	}
 }
