@@ -52,8 +52,12 @@ func (p *programRun) redisCLI(ctx context.Context) (int, error) {
 		}
 	}
 	names := l.idsByClusterID()
+	var onFailure func(string)
+	if c := p.clusterCommand(); c == "" || c == "call" { // the others can succeed without some node, and their exit status is reliable
+		onFailure, _ = ctx.Value(failureKey{}).(func(string))
+	}
 	status := cli.Run(ctx, args, cli.Env{Stdin: p.stdin, Stdout: p.stdout, Stderr: p.stderr, Terminal: p.Filters == nil,
-		Dial: dial, ReadFile: p.readFile, DefaultAddr: server.Addr()})
+		Dial: dial, ReadFile: p.readFile, DefaultAddr: server.Addr(), OnFailure: onFailure})
 	if addr := foreign.Load(); addr != nil && (status != 0 || p.clusterCommand() == "") {
 		return status, l.errForeignAddr(*addr)
 	}

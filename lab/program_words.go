@@ -83,8 +83,6 @@ func isFaultyProgram(line string) bool {
 	calls, _ := cmdline.Parse(line) // a line that is wrong does nothing
 	return slices.ContainsFunc(calls, func(c cmdline.Call) bool {
 		return c.Program == "redis-cli" && (slices.Contains([]string{"reshard", "rebalance", "del-node"}, optionValue(c.Args, "--cluster")) ||
-			faultCommandPattern.MatchString(leadingOptionsPattern.ReplaceAllString(strings.Join(c.Args, " "), "")))
+			slices.ContainsFunc(cli.Commands(c.Args, c.Input), faultCommandPattern.MatchString))
 	})
 }
-
-var leadingOptionsPattern = regexp.MustCompile(`^((-[hpanu]|--user|--pass|--cluster call) \S+ |-\S+ )*`)

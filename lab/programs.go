@@ -23,6 +23,9 @@ type Terminal struct {
 
 type terminalKey struct{}
 
+// failureKey is the context key of a function that gets the failures of redis-cli's commands.
+type failureKey struct{}
+
 // WithTerminal returns a context with which [Lab.Exec] runs its command at a terminal.
 func WithTerminal(ctx context.Context, t Terminal) context.Context {
 	return context.WithValue(ctx, terminalKey{}, t)

@@ -159,3 +159,55 @@ func TestScenarioNoticesAFaultThatRedisCLICouldNotCause(t *testing.T) {
 		}
 	})
 }
+
+// redis-cli exits with 0 after most of these refusals.
+func TestScenarioNoticesRefusedFaultsHoweverTheyAreSent(t *testing.T) {
+	const wrongRole = "You should send CLUSTER FAILOVER to a replica"
+	cases := []struct{ line, refusal string }{
+		{"redis-cli --cluster call node-1 CLUSTER FAILOVER", wrongRole},
+		{"redis-cli --cluster call node-1 CLUSTER FAILOVER &", wrongRole},
+		{"redis-cli --cluster call node-1 --cluster-only-masters CLUSTER FAILOVER", wrongRole},
+		{"echo CLUSTER FAILOVER | redis-cli", wrongRole},
+		{`printf 'PING\n2 "cluster" failover\nPING\n' | redis-cli`, wrongRole},
+		{`printf 'MULTI\nCLUSTER FAILOVER\nEXEC\n' | redis-cli`, wrongRole},
+		{`printf 'MULTI\nCLUSTER FAILOVER\nEXEC\n' | redis-cli --pipe`, wrongRole},
+		{"echo -n FAILOVER | redis-cli -x CLUSTER", wrongRole},
+		{"redis-cli -r 1 -t 5 CLUSTER FAILOVER", wrongRole},
+		{"redis-cli\tCLUSTER FAILOVER | grep ERR", wrongRole},
+		{"for i in 1 2; do echo CLUSTER FAILOVER | redis-cli -p node-$i; done", wrongRole},
+		{"redis-cli --eval redis.conf", "Error compiling script"},
+		{`echo 'DEBUG SLEEP "1' | redis-cli`, "Invalid argument"},
+		{"echo 0 FLUSHALL | redis-cli", "Invalid redis-cli repeat"},
+		{"redis-cli --cluster call node-1 CONFIG SET hz 11", ""},
+		{"echo FLUSHALL | redis-cli", ""},
+		{"echo SHUTDOWN | redis-cli -p node-3", ""},
+		{"echo FLUSHALL | redis-cli -p node-3", "Could not connect"},
+		{"redis-cli --cluster call node-1 FLUSHALL", "Could not connect"},
+		{"restart node-3", ""},
+		{"redis-cli --cluster call node-1 SHUTDOWN", ""},
+	}
+	text := "topology cluster:3,0\n"
+	for i, c := range cases {
+		text += fmt.Sprintf("%ds %s\n", i+1, c.line)
+	}
+	s, err := lab.ParseScenario(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	inproc.Simulate(t, lab.Cluster(3, 0), func(t *testing.T, l *lab.Lab) {
+		if err := s.Play(t.Context(), l); err != nil {
+			t.Error(err)
+		}
+		replies := map[string]string{}
+		for _, r := range l.Refusals() {
+			if r.IsFault() && !r.Struck {
+				replies[r.Line] += r.Reply
+			}
+		}
+		for _, c := range cases {
+			if got := replies[c.line]; !strings.Contains(got, c.refusal) || c.refusal == "" && got != "" {
+				t.Errorf("%s: refusal = %q, want %q", c.line, got, c.refusal)
+			}
+		}
+	})
+}

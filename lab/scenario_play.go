@@ -185,18 +185,16 @@ func (s Scenario) PlayLines(ctx context.Context, l *Lab, judge func(Expectation)
 			judge(Expectation{Line: t.Line, At: t.At})
 		case t.Node == "" && strings.HasSuffix(t.Line, backgroundMark) && movesSlotsPattern.MatchString(t.Line):
 			background.Go(func() {
-				if err := l.Do(backgroundCtx, t.Line); err != nil {
-					l.noteRefusal(Refusal{TypedLine: t, Number: s.lineNumber(i), Reply: err.Error()})
+				refused, err := t.playAtLab(backgroundCtx, l)
+				if err != nil {
+					refused = []Refusal{{Reply: err.Error()}}
+				}
+				for _, r := range refused {
+					l.noteRefusal(Refusal{TypedLine: t, Number: s.lineNumber(i), Reply: r.Reply})
 				}
 			})
-		case t.Node == "" && isFaultyProgram(t.Line) && !movesSlotsPattern.MatchString(t.Line):
-			var out string
-			out, err = l.Exec(ctx, strings.Replace(t.Line, "redis-cli ", "redis-cli -e ", 1)) // without -e, an error reply exits with 0
-			if errors.As(err, new(*ExitError)) {
-				refused, err = []Refusal{{Reply: out}}, nil
-			}
 		case t.Node == "":
-			err = l.Do(ctx, t.Line)
+			refused, err = t.playAtLab(ctx, l)
 		default:
 			refused, err = typists.send(ctx, l, t)
 		}
@@ -211,6 +209,22 @@ func (s Scenario) PlayLines(ctx context.Context, l *Lab, judge func(Expectation)
 		}
 	}
 	return cmp.Or(l.sleepUntil(ctx, s.End+delay), malformedErr)
+}
+
+// playAtLab runs a line for the lab. If it sends a fault through redis-cli, whatever fails is a refusal, even with exit status 0.
+func (t TypedLine) playAtLab(ctx context.Context, l *Lab) (refused []Refusal, err error) {
+	if !isFaultyProgram(t.Line) {
+		return nil, l.Do(ctx, t.Line)
+	}
+	note := func(reason string) { refused = slices.Compact(append(refused, Refusal{Reply: reason})) }
+	out, err := l.Exec(context.WithValue(ctx, failureKey{}, note), t.Line)
+	if !errors.As(err, new(*ExitError)) || movesSlotsPattern.MatchString(t.Line) {
+		return refused, err
+	}
+	if refused == nil {
+		note(out)
+	}
+	return refused, nil
 }
 
 // maxLateness is how late a fault may strike without postponing the lines after it.

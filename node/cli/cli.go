@@ -17,6 +17,7 @@ import (
 	"strconv"
 
 	"redislab/node/dialog"
+	"redislab/node/resp"
 	"redislab/node/syserr"
 )
 
@@ -145,6 +146,17 @@ func (p *cliSession) print(text string) error {
 func (p *cliSession) printError(err error) {
 	if err != nil && p.ctx.Err() == nil && !errors.Is(err, errAlreadyReported) {
 		fmt.Fprintln(p.env.Stderr, err)
+		p.env.OnFailure(err.Error())
+	}
+}
+
+// noteErrors passes the errors in a reply to OnFailure. The reply to EXEC can have several.
+func (p *cliSession) noteErrors(reply resp.Value) {
+	if err := reply.Err(); err != nil {
+		p.env.OnFailure(err.Error())
+	}
+	for _, item := range reply.Items {
+		p.noteErrors(item)
 	}
 }
 

@@ -76,6 +76,9 @@ func (m *clusterManager) callAll() error {
 		text := []byte("Failed!")
 		if v, err := n.conn.do(args...); err == nil {
 			text = appendRaw(nil, v, m.delimiter)
+			m.noteErrors(v)
+		} else if !strings.EqualFold(args[0], "shutdown") || !closedByServer(err) {
+			m.env.OnFailure(err.Error())
 		}
 		m.printColored(colorPlain, "%s: %s", n.addr, text)
 	}
@@ -138,6 +141,7 @@ func (m *clusterManager) printColored(color, format string, args ...any) {
 // fail prints an error to stdout, where redis-cli has those of the manager.
 func (m *clusterManager) fail(format string, args ...any) error {
 	m.printColored(colorError, format, args...)
+	m.env.OnFailure(fmt.Sprintf(format, args...))
 	return errAlreadyReported
 }
 

@@ -23,6 +23,10 @@ type Env struct {
 
 	ReadFile    func(name string) ([]byte, error) // for --eval and TLS
 	DefaultAddr string                            // HOST:PORT, instead of 127.0.0.1:6379
+
+	// OnFailure gets each error reply to the user's commands, and each reason why one wasn't sent or answered. The exit status hides
+	// most of these.
+	OnFailure func(reason string)
 }
 
 func (e Env) withDefaults() Env {
@@ -31,6 +35,9 @@ func (e Env) withDefaults() Env {
 	e.DefaultAddr = cmp.Or(e.DefaultAddr, "127.0.0.1:6379")
 	if e.Getenv == nil {
 		e.Getenv = func(string) string { return "" }
+	}
+	if e.OnFailure == nil {
+		e.OnFailure = func(string) {}
 	}
 	if e.Dial == nil {
 		e.Dial = func(context.Context, string, string) (net.Conn, error) { return nil, syscall.EACCES }

@@ -34,7 +34,7 @@ func (p *cliSession) runStdinLines() error {
 		args, ok := resp.SplitArgs(line)
 		switch {
 		case !ok:
-			err = p.print("Invalid argument(s)\n")
+			err = p.rejectLine("Invalid argument(s)")
 		case len(args) == 0:
 			err = nil
 		case strings.EqualFold(args[0], "quit"), strings.EqualFold(args[0], "exit"):
@@ -49,6 +49,12 @@ func (p *cliSession) runStdinLines() error {
 			return nil
 		}
 	}
+}
+
+// rejectLine says why a line of input isn't sent.
+func (p *cliSession) rejectLine(reason string) error {
+	p.env.OnFailure(reason)
+	return p.print(reason + "\n")
 }
 
 func (p *cliSession) prompt() string {
@@ -80,7 +86,7 @@ func (p *cliSession) runLine(args []string) error {
 	times := 1
 	if n, err := strconv.Atoi(args[0]); err == nil && len(args) > 1 {
 		if n <= 0 {
-			return p.print("Invalid redis-cli repeat command option value.\n")
+			return p.rejectLine("Invalid redis-cli repeat command option value.")
 		}
 		times, args = n, args[1:]
 	}

@@ -98,6 +98,37 @@ func parseOptions(args []string, env Env) (options, error) {
 	return o, o.validateAndApplyEnv(getenv)
 }
 
+// Commands returns the user's commands in the arguments and the input of a run, without quotes. It doesn't check the options' values.
+func Commands(args []string, input string) (commands []string) {
+	var o options
+	var words []string
+	for i := 0; i < len(args); i++ {
+		if !strings.HasPrefix(args[i], "-") || words != nil && o.cluster.command == "" {
+			words = append(words, args[i])
+		} else if !o.setFlag(args[i]) && i+1 < len(args) {
+			_ = o.setValue(args[i], args[i+1])
+			i++
+		}
+	}
+	if o.lastFromStdin && words != nil {
+		words = append(words, strings.TrimSpace(input))
+	}
+	switch {
+	case o.cluster.command == "call" && words != nil:
+		return []string{strings.Join(words[1:], " ")}
+	case o.cluster.command != "":
+		return nil
+	case o.evalFile != "":
+		return []string{"EVAL"}
+	case words != nil:
+		return []string{strings.Join(words, " ")}
+	}
+	for line := range strings.Lines(strings.NewReplacer(`"`, "", "'", "").Replace(input)) {
+		commands = append(commands, strings.TrimLeft(strings.Join(strings.Fields(line), " "), "-0123456789 ")) // a number repeats the command
+	}
+	return commands
+}
+
 // setFlag sets an option that takes no value, and reports whether name is one.
 func (o *options) setFlag(name string) bool {
 	if f, ok := map[string]outputFormat{"--raw": formatRaw, "--no-raw": formatStandard, "--csv": formatCSV}[name]; ok {

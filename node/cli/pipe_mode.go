@@ -84,6 +84,8 @@ func (t *pipeTransfer) countReplies() (replies, failed int, err error) {
 		if v.Err() != nil {
 			failed++
 			t.withLock(func() { t.p.printError(v.Err()) })
+		} else {
+			t.p.noteErrors(v)
 		}
 	}
 }

@@ -63,6 +63,7 @@ func (p *cliSession) sendAndPrint(args []string) error {
 	if reply.Err() != nil && p.failOnError && !p.interactive {
 		return reply.Err()
 	}
+	p.noteErrors(reply)
 	if err := p.print(p.formatFor(args, reply)); err != nil {
 		return err
 	}
