@@ -14,15 +14,15 @@ import (
 )
 
 // openClockMenu opens the menu for the lab's clock.
-func (m *Model) openClockMenu() {
+func (m *menusModel) openClockMenu() {
 	lang := m.common.Lang
-	if m.session == nil {
-		m.setNotice(i18n.NotPossibleNow.In(lang))
+	if m.run.session == nil {
+		m.notice.say(i18n.NotPossibleNow)
 		return
 	}
-	clock, ok := m.session.Clock()
+	clock, ok := m.run.clock()
 	if !ok {
-		m.setNotice(i18n.ClockNotControllable.In(lang))
+		m.notice.say(i18n.ClockNotControllable)
 		return
 	}
 	pause := i18n.ClockPause.In(lang)
@@ -46,12 +46,11 @@ func (m *Model) openClockMenu() {
 	menu := widget.NewMenu(i18n.ClockMenuTitle.In(lang), items)
 	menu.Hint = i18n.ClockMenuHint.In(lang)
 	m.pushMenu(menu, func(i int) tea.Cmd {
-		m.menus = nil
+		m.closeAll()
 		label := items[i].Label
 		// A step of the clock fires timers and may take a moment, so it must not run in Update.
-		gen, act := m.sessionToken, acts[i]
-		m.setNotice(i18n.AppliedPrefix.In(lang) + " " + label)
-		return func() tea.Msg { act(); return sessionMsg{gen, nil} }
+		m.notice.set(i18n.AppliedPrefix.In(lang) + " " + label)
+		return m.run.tagWithSession(func() tea.Msg { acts[i](); return nil })
 	})
 }
 
@@ -64,24 +63,3 @@ func togglePause(c lab.ControlClock) {
 }
 
 func formatSpeed(x float64) string { return "×" + strconv.FormatFloat(x, 'g', -1, 64) }
-
-// clockLabel returns the clock's state for the header, or "" if the clock runs at normal speed.
-func (m *Model) clockLabel() string {
-	if m.session == nil {
-		return ""
-	}
-	clock, ok := m.session.Clock()
-	switch d := m.replay; {
-	case d.showsFrame && d.skipped:
-		return i18n.Replay.In(m.common.Lang)
-	case d.showsFrame && !d.paused:
-		return i18n.SlowMotion.In(m.common.Lang)
-	case !ok:
-		return ""
-	case clock.Paused():
-		return i18n.ClockPausedMark.In(m.common.Lang)
-	case clock.Speed() == 1:
-		return ""
-	}
-	return i18n.ClockKeyLabel.In(m.common.Lang) + " " + formatSpeed(clock.Speed())
-}

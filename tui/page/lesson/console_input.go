@@ -10,11 +10,38 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/say"
 	"redislab/node/resp"
 	"redislab/tui/console"
+	"redislab/tui/container"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
 )
+
+// consoleModel is the console, connected to the lab. It also notices commands that are typed while another pane has the focus.
+type consoleModel struct {
+	console.Model
+	common *page.Common
+	run    *labRun
+
+	strayLetters string    // keys pressed outside the console, as one text
+	lastLetterAt time.Time // when the last of the letters was pressed
+	keyUndos     []keyUndo // what the last letters changed
+	justOpened   bool      // c has opened the console, and nothing is typed yet
+}
+
+func (m *consoleModel) reset() { m.Model = console.New(m.run.dialNode, m.texts()) }
+
+// Update handles keys, replies and the names of commands.
+func (m *consoleModel) Update(msg tea.Msg) (cmd tea.Cmd) {
+	if names, ok := msg.(commandNamesMsg); ok {
+		s := m.run.session
+		m.Know(names, func(ctx context.Context, node, prefix string) []string { return scanKeys(ctx, s, node, prefix) })
+		return nil
+	}
+	m.Model, cmd = m.Model.Update(msg)
+	return m.run.tagWithSession(cmd)
+}
 
 // minPrefixLen is how many letters must match the beginning of a command. Keys that are pressed in quick succession hardly ever do.
 const minPrefixLen = 3
@@ -30,116 +57,82 @@ type keyUndo struct {
 	prevHintCount int      // the number of hints before the letter
 }
 
-// catchStrayTyping detects a command that is typed while letters are keys. It moves the command to the console and undoes what the first letters
-// did: it closes a menu that they opened, does not count a hint, and restores the language and the mode.
-func (m *Model) catchStrayTyping(msg tea.KeyMsg) (cmd tea.Cmd, taken bool) {
-	if msg.Type != tea.KeyRunes || len(msg.Runes) != 1 || m.phase == phaseClosing || m.Typing() && !m.watchingConsole() || m.session == nil {
-		m.strayLetters = ""
-		return nil, false
-	}
-	if m.strayLetters == "" || time.Since(m.lastLetterAt) > typingTimeout {
+// addStrayLetter takes a letter that was pressed outside the console, with the state before it. If the last letters begin a command,
+// it puts them on the prompt and returns how to undo what they did as keys.
+func (m *consoleModel) addStrayLetter(letter rune, before keyUndo) (undo keyUndo, isCommand bool) {
+	if !m.mayBeTyping() || letter == '@' {
 		m.strayLetters, m.keyUndos = "", nil
 	}
-	m.keyUndos = append(m.keyUndos, keyUndo{prevMode: m.mode, prevHintCount: m.currentStepState().effort.hintsAsked})
-	m.keyUndos = m.keyUndos[max(0, len(m.keyUndos)-minPrefixLen):] // earlier letters were meant as keys
+	letters := append([]rune(m.strayLetters), letter)
+	first := max(0, len(letters)-minPrefixLen) // earlier letters were meant as keys
+	m.strayLetters, m.keyUndos = string(letters[first:]), append(m.keyUndos, before)[first:]
 	m.lastLetterAt = time.Now()
-	m.strayLetters += string(msg.Runes)
-	last := m.strayLetters
-	if runes := []rune(last); len(runes) > minPrefixLen {
-		last = string(runes[len(runes)-minPrefixLen:])
+	if letter != '@' && (len(letters) < minPrefixLen || !m.IsCommand(m.strayLetters)) {
+		return keyUndo{}, false
 	}
-	if msg.Runes[0] != '@' && (len([]rune(last)) < minPrefixLen || !m.console.IsCommand(last)) {
-		return nil, false
+	m.SetLine(m.strayLetters)
+	m.forgetLetters()
+	undo = m.keyUndos[0]
+	for _, u := range m.keyUndos[1:] {
+		undo.switchedLang = undo.switchedLang != u.switchedLang
 	}
-	if msg.Runes[0] == '@' {
-		last, m.keyUndos = "@", m.keyUndos[len(m.keyUndos)-1:]
-	}
-	m.menus, m.strayLetters = nil, ""
-	m.setFocus(consolePane)
-	m.console.SetLine(last)
-	m.setNotice(i18n.TypeInConsole.In(m.common.Lang))
-	return m.applyUndo(), true
+	return undo, true
 }
 
-// applyUndo reverts what the first letters did.
-func (m *Model) applyUndo() tea.Cmd {
-	var cmds []tea.Cmd
-	before, lang := m.keyUndos[0], false
-	for _, u := range m.keyUndos {
-		lang = lang != u.switchedLang
+// mayBeTyping reports whether the last letters may still turn out to begin a command.
+func (m *consoleModel) mayBeTyping() bool {
+	return m.strayLetters != "" && time.Since(m.lastLetterAt) <= typingTimeout
+}
+
+// forgetLetters settles that the last letters were meant as keys.
+func (m *consoleModel) forgetLetters() { m.strayLetters = "" }
+
+// noteAction records what a key does, in case its letter belongs to a command.
+func (m *consoleModel) noteAction(a page.Action) {
+	switch n := len(m.keyUndos); {
+	case a == page.OpenConsole:
+		m.justOpened = m.Empty()
+	case a == page.ToggleLang && n > 0:
+		m.keyUndos[n-1].switchedLang = true
 	}
-	if lang {
-		cmds = append(cmds, page.Send(page.SwitchLang{}))
-	}
-	changed := m.currentStepState().effort.hintsAsked != before.prevHintCount
-	m.currentStepState().effort.hintsAsked = before.prevHintCount
-	if m.mode != before.prevMode && !m.busy() && m.phase != phaseLearnersTurn && m.phase != phaseFailed { // in these phases the learner's turn has already begun in the new mode
-		m.mode, m.keys, changed = before.prevMode, keysFor(m.common, m.ex, before.prevMode), true
-		cmds = append(cmds, page.Send(page.SetMode{Mode: m.mode}))
-	}
-	if changed && m.phase != phasePredicting {
-		m.suggestCommands()
-	}
-	return tea.Batch(cmds...)
 }
 
 // restoreFirstLetter restores the first letter of a command if that letter opened the console: "c", then "onfig".
-func (m *Model) restoreFirstLetter() {
-	line := m.console.Line()
+func (m *consoleModel) restoreFirstLetter() {
+	line := m.Line()
 	switch {
-	case !m.consoleJustOpened || len(line) < 2:
-	case !m.console.IsCommand(line) && m.console.IsCommand("c"+line):
-		m.console.SetLine("c" + line)
-		m.consoleJustOpened = false
-	case !m.console.IsCommand(line) || strings.Contains(line, " "):
-		m.consoleJustOpened = false
+	case !m.justOpened || len(line) < 2:
+	case !m.IsCommand(line) && m.IsCommand("c"+line):
+		m.SetLine("c" + line)
+		m.justOpened = false
+	case !m.IsCommand(line) || strings.Contains(line, " "):
+		m.justOpened = false
 	}
 }
 
-// Interrupt handles ctrl+c. In the console it cancels a command or clears the line. Elsewhere it asks whether to leave, and a second ctrl+c ends the program.
-func (m *Model) Interrupt() tea.Cmd {
-	m.notice = ""
-	switch {
-	case m.phase == phaseClosing || len(m.menus) > 0 && m.menus[len(m.menus)-1].asksToLeave:
-		return page.Send(page.Quit{})
-	case m.pager != nil:
-		m.pager = nil
-	case len(m.menus) > 0:
-		m.menus = nil
-	case m.inspector != nil:
-		return m.handleInspectorKey(tea.KeyMsg{Type: tea.KeyEsc})
-	case m.session == nil || m.phase == phaseFinished:
-		return m.leave()
-	case m.focus != consolePane || m.watchingConsole(): // it asks even where q does not, because the key may have been meant for something else
-		m.askToLeave()
-	case m.console.Cancel():
-	case m.console.Empty():
-		m.setNotice(i18n.EmptyLineHint.In(m.common.Lang))
-	default:
-		m.console.SetLine("")
+// setNodes makes the nodes and the lab the targets of commands. places are the names that commands for the lab may use.
+func (m *consoleModel) setNodes(nodes []lab.NodeView, places []string) {
+	targets := make([]console.Target, 0, len(nodes)+1)
+	for _, n := range nodes {
+		t := console.Target{ID: n.ID, Addr: n.Addr}
+		if n.State == lab.StateUp && !n.Silent { // a node that is down is shown with its last role
+			t.Role = string(n.Role)
+		}
+		targets = append(targets, t)
 	}
-	return nil
-}
-
-// labTarget returns the lab as a target of the console.
-func (m *Model) labTarget() console.Target {
-	t := console.Target{ID: kit.LabNode, Line: m.session.RunLabCommand, Names: m.topologySpec.Places()}
-	if s, ok := m.session.(interface{ Completions(_, _ string) []string }); ok {
+	t := console.Target{ID: kit.LabNode, Line: m.run.session.RunLabCommand, Names: places}
+	if s, ok := m.run.session.(interface{ Completions(_, _ string) []string }); ok {
 		t.Complete = s.Completions
 	}
-	return t
+	m.SetTargets(append(targets, t))
 }
 
 // commandNamesMsg lists the commands that the lab's nodes know.
 type commandNamesMsg []string
 
 // fetchCommandNames asks a node for its command names. They serve completion, and help to detect commands typed outside the console.
-func (m *Model) fetchCommandNames() tea.Cmd {
-	gen, s, life := m.sessionToken, m.session, m.ctx
-	nodes := m.topologySpec.Nodes
-	return func() tea.Msg {
-		ctx, cancel := context.WithTimeout(life, viewTimeout)
-		defer cancel()
+func (m *consoleModel) fetchCommandNames(nodes []lab.NodeSpec) tea.Cmd {
+	return m.run.query(func(ctx context.Context, s Session) tea.Msg {
 		for _, n := range nodes { // use the first node that is up and keeps data
 			if n.Sentinel {
 				continue
@@ -148,11 +141,11 @@ func (m *Model) fetchCommandNames() tea.Cmd {
 				if slices.ContainsFunc(nodes, func(n lab.NodeSpec) bool { return n.Sentinel }) {
 					names = append(names, "sentinel") // nodes with data don't list it
 				}
-				return sessionMsg{gen, commandNamesMsg(names)}
+				return commandNamesMsg(names)
 			}
 		}
 		return nil
-	}
+	})
 }
 
 // scanCount is how many keys SCAN examines to find matching ones.
@@ -184,4 +177,25 @@ func replyStrings(list []resp.Value) (out []string) {
 		out = append(out, v.Text)
 	}
 	return out
+}
+
+func (m *consoleModel) texts() console.Words {
+	lang := m.common.Lang
+	return console.Words{
+		Waiting: i18n.ConsoleWaiting.In(lang), Streaming: i18n.ConsoleStreaming.In(lang), Suggest: i18n.ConsoleSuggestionMark.In(lang),
+		NoNode: i18n.ConsoleNoNode.In(lang), SeveralNodes: i18n.ConsoleSeveralNodes.In(lang),
+		Error: func(err error) string { return say.In(lang, err) }, GivenUp: i18n.ConsoleStopped.In(lang), Placeholder: i18n.ConsolePlaceholder.In(lang),
+		Follows: i18n.ConsoleFollowsRedirects.In(lang), Shows: i18n.ConsoleRedirectsNotFollowed.In(lang),
+		Running: i18n.JobRunning.In(lang), Answer: i18n.JobAnswer.In(lang), InBackground: i18n.JobInBackground.In(lang), Lang: lang,
+		JobEnded: i18n.JobEnded.In(lang), TooManyJobs: i18n.TooManyJobs.In(lang), ExitStatus: i18n.JobExitStatus.In(lang),
+		ForLab: i18n.ConsoleLabCommandHint.In(lang), TooLong: i18n.ConsolePasteTooLong.In(lang),
+	}
+}
+
+// printContainerHint prints in the console how to reach the nodes from outside, if the program runs in a container.
+func (m *consoleModel) printContainerHint() {
+	if m.common.Container == "" {
+		return
+	}
+	m.Print(i18n.ContainerNodesHint.In(m.common.Lang) + "\n" + container.ExecCommandLine(m.common.Container, "redis-cli -p PORT"))
 }

@@ -12,7 +12,6 @@ import (
 	"redislab/lab/netfault"
 	"redislab/lab/say"
 	"redislab/tui/i18n"
-	"redislab/tui/topo"
 	"redislab/tui/widget"
 )
 
@@ -21,8 +20,8 @@ const endpointName = "endpoint"
 
 // deploymentFaults returns the faults of addresses, names, sizes, power, the orchestrator and the endpoint, as far as the topology and the
 // backend have them.
-func (m *Model) deploymentFaults() (items []faultMenuItem) {
-	lang, caps := m.common.Lang, m.session.Capabilities()
+func (m *menusModel) deploymentFaults() (items []faultMenuItem) {
+	lang, caps := m.common.Lang, m.run.session.Capabilities()
 	up, ended := []lab.NodeState{lab.StateUp}, []lab.NodeState{lab.StateKilled, lab.StateStopped}
 	add := func(fits bool, label, note say.Text, f faultMenuItem) {
 		if f.label, f.note = label.In(lang), note.In(lang); fits {
@@ -31,11 +30,11 @@ func (m *Model) deploymentFaults() (items []faultMenuItem) {
 	}
 	add(caps.Has(lab.CanChangeIP), i18n.FaultNewIP, i18n.FaultNewIPNote, faultMenuItem{key: "n", verb: "new-ip", target: onNode, takesAllNodes: true})
 	takeIP := faultMenuItem{key: "t", verb: "take-ip", target: onNode, takesOneNode: true, askMore: m.askWhoseIP}
-	if !slices.ContainsFunc(m.view.Nodes, hasFreeIP) {
+	if !slices.ContainsFunc(m.seen.view.Nodes, hasFreeIP) {
 		takeIP.disabledReason = i18n.FaultNeedsFreeIP.In(lang)
 	}
-	add(caps.Has(lab.CanChangeIP) && len(m.view.Nodes) > 1, i18n.FaultTakeIP, i18n.FaultTakeIPNote, takeIP)
-	add(caps.Has(lab.CanResolve) && m.usesSetting(backend.NamesSetting), i18n.FaultDNS, i18n.FaultDNSNote, faultMenuItem{
+	add(caps.Has(lab.CanChangeIP) && len(m.seen.view.Nodes) > 1, i18n.FaultTakeIP, i18n.FaultTakeIPNote, takeIP)
+	add(caps.Has(lab.CanResolve) && m.seen.usesSetting(backend.NamesSetting), i18n.FaultDNS, i18n.FaultDNSNote, faultMenuItem{
 		key: "d", verb: "dns", target: onNode, takesAllNodes: true, askMore: m.askLastWords(i18n.FaultAskDNS, []lastWords{
 			{"stale", i18n.FaultDNSStale}, {"missing", i18n.FaultDNSMissing}, {"slow 1s", i18n.FaultDNSSlow}, {"slow 5s", i18n.FaultDNSSlow}, {"ok", i18n.FaultDNSOK},
 		}),
@@ -47,7 +46,7 @@ func (m *Model) deploymentFaults() (items []faultMenuItem) {
 		key: "s", verb: "dataset", target: onNode, allowedStates: up, takesOneNode: true, skipsSentinels: true,
 		askMore: m.askLastWords(i18n.FaultAskDataSet, []lastWords{{words: "1gb"}, {words: "5gb"}, {words: "20gb"}, {words: "100gb"}, {words: "0"}}),
 	})
-	hasAOF := slices.ContainsFunc(m.topologySpec.Nodes, func(n lab.NodeSpec) bool { return n.Setting("appendonly") == "yes" })
+	hasAOF := slices.ContainsFunc(m.seen.topologySpec.Nodes, func(n lab.NodeSpec) bool { return n.Setting("appendonly") == "yes" })
 	powerOff := faultMenuItem{key: "p", verb: "power-off", target: onNode, allowedStates: []lab.NodeState{lab.StateUp, lab.StatePaused}, takesAllNodes: true}
 	if hasAOF {
 		powerOff.askMore = m.askLastWords(i18n.FaultAskTorn, []lastWords{{"", i18n.FaultFileCutShort}, {"torn", i18n.FaultFileTorn}})
@@ -58,8 +57,8 @@ func (m *Model) deploymentFaults() (items []faultMenuItem) {
 		key: "f", verb: "check-aof", target: onNode, allowedStates: ended, takesOneNode: true, skipsSentinels: true,
 		askMore: func(line string) tea.Cmd { return m.injectFault(line + " --fix") },
 	})
-	add(m.usesSetting(backend.OrchestratorSetting), i18n.DiagramRollout, i18n.FaultRolloutNote, faultMenuItem{key: "r", verb: "rollout"})
-	add(m.view.Endpoint != nil, i18n.DiagramEndpoint, i18n.FaultEndpointNote, faultMenuItem{
+	add(m.seen.usesSetting(backend.OrchestratorSetting), i18n.DiagramRollout, i18n.FaultRolloutNote, faultMenuItem{key: "r", verb: "rollout"})
+	add(m.seen.view.Endpoint != nil, i18n.DiagramEndpoint, i18n.FaultEndpointNote, faultMenuItem{
 		key: "e", verb: endpointName, askMore: m.askLastWords(i18n.DiagramEndpoint, []lastWords{
 			{"master", i18n.EndpointMaster}, {"any-master", i18n.EndpointAnyMaster}, {"delay=2s", i18n.EndpointDelay}, {"delay=30s", i18n.EndpointDelay},
 			{"connections=close", i18n.EndpointCloses}, {"connections=keep", i18n.EndpointKeeps},
@@ -69,7 +68,7 @@ func (m *Model) deploymentFaults() (items []faultMenuItem) {
 }
 
 // moreFaultsItem returns the line of the faults menu that leads to more faults.
-func (m *Model) moreFaultsItem(more []faultMenuItem) faultMenuItem {
+func (m *menusModel) moreFaultsItem(more []faultMenuItem) faultMenuItem {
 	const maxNoteWidth = 34 // as wide as the notes above it
 	var labels []string
 	for _, f := range more {
@@ -83,11 +82,6 @@ func (m *Model) moreFaultsItem(more []faultMenuItem) faultMenuItem {
 	}}
 }
 
-// usesSetting reports whether any node has a deployment setting.
-func (m *Model) usesSetting(name string) bool {
-	return slices.ContainsFunc(m.topologySpec.Nodes, func(n lab.NodeSpec) bool { return n.Uses(name) })
-}
-
 // lastWords are one way to end a command.
 type lastWords struct {
 	words   string
@@ -95,7 +89,7 @@ type lastWords struct {
 }
 
 // askLastWords returns a function that asks how a command ends, and then runs it.
-func (m *Model) askLastWords(title say.Text, choices []lastWords) func(line string) tea.Cmd {
+func (m *menusModel) askLastWords(title say.Text, choices []lastWords) func(line string) tea.Cmd {
 	return func(line string) tea.Cmd {
 		items := make([]widget.MenuItem, len(choices))
 		for i, c := range choices {
@@ -110,8 +104,8 @@ func (m *Model) askLastWords(title say.Text, choices []lastWords) func(line stri
 func hasFreeIP(n lab.NodeView) bool { return n.Ended() || len(n.FormerAddrs) > 0 }
 
 // askWhoseIP asks for the second node of "take-ip NODE".
-func (m *Model) askWhoseIP(line string) tea.Cmd {
-	lang, nodes := m.common.Lang, m.view.Nodes
+func (m *menusModel) askWhoseIP(line string) tea.Cmd {
+	lang, nodes := m.common.Lang, m.seen.view.Nodes
 	_, taker, _ := strings.Cut(line, " ")
 	items := make([]widget.MenuItem, len(nodes))
 	for i, n := range nodes {
@@ -129,28 +123,19 @@ func (m *Model) askWhoseIP(line string) tea.Cmd {
 	return nil
 }
 
-func (m *Model) zoneNames() (names []string) {
-	for _, p := range topo.Places(m.view) {
-		if p.IsZone {
-			names = append(names, p.Name)
-		}
-	}
-	return names
-}
-
 // deploymentLinks returns the links between zones, and those of the endpoint.
-func (m *Model) deploymentLinks() (links [][2]string) {
-	zones := m.zoneNames()
+func (m *menusModel) deploymentLinks() (links [][2]string) {
+	zones := m.seen.zoneNames()
 	for i, a := range zones {
 		for _, b := range zones[i+1:] {
 			links = append(links, [2]string{a, b})
 		}
 	}
-	if m.view.Endpoint == nil {
+	if m.seen.view.Endpoint == nil {
 		return links
 	}
 	links = append(links, [2]string{lab.ClientEnd, endpointName})
-	for _, n := range m.view.Nodes {
+	for _, n := range m.seen.view.Nodes {
 		if n.Role != lab.SentinelRole {
 			links = append(links, [2]string{endpointName, n.ID})
 		}

@@ -63,35 +63,35 @@ type replayDirector struct {
 }
 
 // updateReplay takes a new view: it adds frames for the election's new beats, and begins to show them. first is set for a lab's first view.
-func (m *Model) updateReplay(first bool) tea.Cmd {
-	d, present := &m.replay, replayFrame{view: m.view, results: slices.Clone(m.currentStepState().results)}
-	if n := len(m.timeline.events); n > 0 {
-		present.lastEventSeq = m.timeline.events[n-1].Seq
+func (m *stageModel) updateReplay(first bool) tea.Cmd {
+	d, present := &m.replay, replayFrame{view: m.seen.view, results: slices.Clone(m.step.results())}
+	if n := len(m.seen.timeline.events); n > 0 {
+		present.lastEventSeq = m.seen.timeline.events[n-1].Seq
 	}
 	f, ok := m.failoverToShow()
 	if ok {
 		if f.Master != d.master || !failoverStart(f).Equal(d.startedAt) {
-			again := len(d.frames) > 0 && d.step == m.stepIndex && !m.ex.Free // a step with many failovers would take too long
-			d.electionReplay = electionReplay{master: f.Master, startedAt: failoverStart(f), step: m.stepIndex, frameIndex: -1, skipped: first || again || m.isFastForwarding()}
-			if m.keyMarker = (keyMarker{}); first && m.stepIndex > 0 { // it belongs to a step that the lab has skipped
+			again := len(d.frames) > 0 && d.step == m.stepNow() && !m.step.isPlayground() // a step with many failovers would take too long
+			d.electionReplay = electionReplay{master: f.Master, startedAt: failoverStart(f), step: m.stepNow(), frameIndex: -1, skipped: first || again || m.run.isFastForwarding()}
+			if m.keyMarker = (keyMarker{}); first && m.stepNow() > 0 { // it belongs to a step that the lab has skipped
 				d.step = -1
 			}
 		}
-		d.latest = lanes.ElectionOf(f, m.view)
+		d.latest = lanes.ElectionOf(f, m.seen.view)
 	}
-	if !f.Replaced() && !promotedSince(d.prevView, m.view) { // the events and the nodes' answers may each be first to tell
+	if !f.Replaced() && !promotedSince(d.prevView, m.seen.view) { // the events and the nodes' answers may each be first to tell
 		d.beforePromotion = present
 	}
 	for i := len(d.frames); i < len(d.latest.Beats); i++ {
-		d.frames, d.shownAt = append(d.frames, m.frameOf(i, present)), m.view.At
+		d.frames, d.shownAt = append(d.frames, m.frameOf(i, present)), m.seen.view.At
 	}
 	if d.showsFrame {
-		d.shownAt = m.view.At
+		d.shownAt = m.seen.view.At
 	}
-	if d.prevView = m.view; d.latest.HasPromoted() {
+	if d.prevView = m.seen.view; d.latest.HasPromoted() {
 		d.beforePromotion = present
 	}
-	if _, waits := lanes.PendingElection(m.view); !waits {
+	if _, waits := lanes.PendingElection(m.seen.view); !waits {
 		d.timeoutFrames = nil
 	} else if len(d.timeoutFrames) < maxEvents {
 		d.timeoutFrames = append(d.timeoutFrames, present)
@@ -99,21 +99,18 @@ func (m *Model) updateReplay(first bool) tea.Cmd {
 	if d.frameIndex < 0 && d.latest.HasBeat(lanes.BeatSilence) { // it was shown as it happened
 		d.frameIndex = 0
 	}
-	if m.mustReset() && !d.skipped { // the learner needs to read why
+	if m.step.mustReset() && !d.skipped { // the learner needs to read why
 		d.showsFrame, d.paused, d.skipped = false, false, true
 	}
 	if !d.showsFrame && !d.skipped && d.frameIndex+1 < len(d.frames) {
 		d.frameIndex, d.ticks, d.showsFrame = d.frameIndex+1, 0, true
 	}
-	if m.electionInProgress() {
-		m.switchToChecks() // the lab has typed its line
-	}
 	return m.syncLabClock()
 }
 
 // failoverToShow returns the latest failover, or the one that is being shown.
-func (m *Model) failoverToShow() (f lab.Failover, ok bool) {
-	for _, f = range m.failovers() {
+func (m *stageModel) failoverToShow() (f lab.Failover, ok bool) {
+	for _, f = range m.seen.failovers() {
 		if ok = true; m.replay.showsFrame && f.Master == m.replay.master && failoverStart(f).Equal(m.replay.startedAt) {
 			break
 		}
@@ -129,7 +126,7 @@ func promotedSince(before, now lab.View) bool {
 }
 
 // frameOf returns the frame for a new beat.
-func (m *Model) frameOf(i int, present replayFrame) replayFrame {
+func (m *stageModel) frameOf(i int, present replayFrame) replayFrame {
 	d := &m.replay
 	e, f := d.latest, present
 	e.Beats = e.Beats[: i+1 : i+1]
@@ -150,16 +147,10 @@ func (m *Model) frameOf(i int, present replayFrame) replayFrame {
 	return f
 }
 
-// isFastForwarding reports whether somebody has made the lab's clock run fast, and so doesn't want to watch.
-func (m *Model) isFastForwarding() bool {
-	clock, ok := m.session.Clock()
-	return ok && clock.Speed() > 1
-}
-
 // advanceReplay moves on within the frame, and then to the next frame or to the present.
-func (m *Model) advanceReplay() tea.Cmd {
+func (m *stageModel) advanceReplay() tea.Cmd {
 	d := &m.replay
-	if d.ticking = false; m.session == nil {
+	if d.ticking = false; m.run.session == nil {
 		return nil
 	}
 	switch {
@@ -176,11 +167,11 @@ func (m *Model) advanceReplay() tea.Cmd {
 }
 
 // syncLabClock makes the lab follow the show. It leaves a speed or a pause that somebody else has set alone.
-func (m *Model) syncLabClock() tea.Cmd {
-	d, cmds := &m.replay, []tea.Cmd{}
+func (m *stageModel) syncLabClock() tea.Cmd {
+	d := &m.replay
 	holds := d.showsFrame && !d.skipped // in a replay the lab goes on
-	m.pacer.setHeld(holds)
-	if clock, ok := m.session.Clock(); ok {
+	m.run.pacer.setHeld(holds)
+	if clock, ok := m.run.clock(); ok {
 		switch {
 		case holds && clock.Speed() == 1:
 			clock.SetSpeed(replayClockSpeed)
@@ -199,25 +190,21 @@ func (m *Model) syncLabClock() tea.Cmd {
 		d.slowedClock = holds
 	}
 	if d.showsFrame && !d.ticking && (!d.paused || d.ticks < ticksPerBeat-1) {
-		gen := m.sessionToken
 		d.ticking = true
-		cmds = append(cmds, m.common.WrapWaitingCmd(tea.Tick(beatTickInterval, func(time.Time) tea.Msg { return sessionMsg{gen, beatTickMsg{}} })))
+		return m.run.sendAfter(beatTickInterval, beatTickMsg{})
 	}
-	for ; !holds && len(d.deferredVerdicts) > 0; d.deferredVerdicts = d.deferredVerdicts[1:] {
-		cmds = append(cmds, m.handle(d.deferredVerdicts[0]))
-	}
-	return tea.Batch(cmds...)
+	return nil
 }
 
 // endReplay ends the show without its verdicts, and gives the lab its clock back.
-func (m *Model) endReplay() {
-	if m.replay.electionReplay, m.replay.deferredVerdicts = (electionReplay{}), nil; m.session != nil {
+func (m *stageModel) endReplay() {
+	if m.replay.electionReplay, m.replay.deferredVerdicts = (electionReplay{}), nil; m.run.session != nil {
 		m.syncLabClock()
 	}
 }
 
 // deferVerdict keeps the verdict on a step back while its election is shown. It reports whether it has.
-func (m *Model) deferVerdict(msg tea.Msg) bool {
+func (m *stageModel) deferVerdict(msg tea.Msg) bool {
 	done, isDone := msg.(operationDoneMsg)
 	_, isChecked := msg.(checksDoneMsg)
 	d := &m.replay
@@ -228,31 +215,31 @@ func (m *Model) deferVerdict(msg tea.Msg) bool {
 	return true
 }
 
+// nextVerdict removes and returns the oldest verdict that was kept back. It returns nil while the election is shown.
+func (m *stageModel) nextVerdict() (msg tea.Msg) {
+	if d := &m.replay; len(d.deferredVerdicts) > 0 && (!d.showsFrame || d.skipped) {
+		msg, d.deferredVerdicts = d.deferredVerdicts[0], d.deferredVerdicts[1:]
+	}
+	return msg
+}
+
 // electionInProgress reports whether a master is being replaced, or the timeout for that runs.
-func (m *Model) electionInProgress() bool {
-	_, waits := lanes.PendingElection(m.view)
+func (m *stageModel) electionInProgress() bool {
+	_, waits := lanes.PendingElection(m.seen.view)
 	e := m.replay.latest
-	return waits || len(e.Beats) > 0 && !e.IsOver && len(e.WithoutStale(m.view).Beats) > 0
+	return waits || len(e.Beats) > 0 && !e.IsOver && len(e.WithoutStale(m.seen.view).Beats) > 0
 }
 
 // replayable reports whether the arrow keys step through an election.
-func (m *Model) replayable() bool {
-	return len(m.replay.frames) > 0 && m.replay.step == m.stepIndex && m.readingStep == m.stepIndex
+func (m *stageModel) replayable() bool {
+	return len(m.replay.frames) > 0 && m.replay.step == m.stepNow() && !m.step.showsEarlier()
 }
 
-// eventsViewTakesArrows reports whether the arrows to the left and right belong to the events pane.
-func (m *Model) eventsViewTakesArrows() bool {
-	return m.focus == eventsPane && (m.eventsView == eventList || m.eventsView == slotMap || m.eventsView == failoverLanes && m.failoverAxis.TimePerCell > 0)
-}
-
-// handleElectionKey handles the keys that pause an election, step through it, and return to the present.
-func (m *Model) handleElectionKey(pressed string) (tea.Cmd, bool) {
+// handleReplayKey handles the keys that pause an election, step through it, and return to the present.
+func (m *stageModel) handleReplayKey(pressed string, canPause bool) (tea.Cmd, bool) {
 	d := &m.replay
-	if m.session == nil || m.focus == consolePane && !m.console.Empty() || m.eventsViewTakesArrows() && !d.showsFrame && pressed != " " {
-		return nil, false
-	}
 	switch last := len(d.frames) - 1; {
-	case pressed == " " && (d.showsFrame || d.paused || m.electionInProgress() && !m.textIsCut()):
+	case pressed == " " && (d.showsFrame || d.paused || canPause):
 		d.paused = !d.paused
 	case pressed == "left" && !d.showsFrame && m.replayable():
 		d.frameIndex, d.ticks, d.showsFrame, d.paused, d.skipped = last, 0, true, true, d.skipped || d.latest.IsOver || !m.electionInProgress()
@@ -270,53 +257,65 @@ func (m *Model) handleElectionKey(pressed string) (tea.Cmd, bool) {
 }
 
 // electionHints returns the hints for these keys.
-func (m *Model) electionHints() []key.Binding {
+func (m *stageModel) electionHints(canPause, arrowsTaken bool) []key.Binding {
 	lang, d := m.common.Lang, &m.replay
 	pause := widget.KeyHint("space", map[bool]string{false: i18n.TypingPause.In(lang), true: i18n.TypingResume.In(lang)}[d.paused])
 	switch {
 	case d.showsFrame:
 		return []key.Binding{pause, widget.KeyHint("←→", i18n.ReplayStepThrough.In(lang)), widget.KeyHint("enter", map[bool]string{false: i18n.ReplaySkip.In(lang), true: i18n.ReplayBackToNow.In(lang)}[d.skipped])}
-	case d.paused || m.electionInProgress() && !m.textIsCut():
+	case d.paused || canPause:
 		return []key.Binding{pause}
-	case m.replayable() && !m.eventsViewTakesArrows():
+	case m.replayable() && !arrowsTaken:
 		return []key.Binding{widget.KeyHint("←", i18n.Replay.In(lang))}
 	}
 	return nil
 }
 
-// atHeldFrame returns the page as it was in the frame that is held, so that all panes show the same moment.
-func (m *Model) atHeldFrame() *Model {
-	d := &m.replay
-	if !d.showsFrame {
-		return m
-	}
-	then, f := *m, d.frames[d.frameIndex]
-	then.view = f.view
-	if i := slices.IndexFunc(m.timeline.events, func(e lab.Event) bool { return e.Seq > f.lastEventSeq }); i >= 0 {
-		then.timeline.events = m.timeline.events[:i]
-	}
-	if !d.skipped {
-		then.steps = slices.Clone(m.steps)
-		then.currentStepState().results, then.currentStepState().checkProgress = f.results, ""
-	}
-	return &then
-}
-
 // shownElection returns the election that the stage shows, and how far its last beat has got.
-func (m *Model) shownElection() (e lanes.Election, progress float64) {
+func (m *stageModel) shownElection() (e lanes.Election, progress float64) {
 	d := &m.replay
 	if d.showsFrame {
 		e = d.frames[d.frameIndex].election
 		e.ClientAffected = d.latest.ClientAffected
 		return e, float64(d.ticks) / ticksPerBeat
 	}
-	e = d.latest.WithoutStale(m.view)
-	if next, waits := lanes.PendingElection(m.view); waits && (len(e.Beats) == 0 || e.IsOver || e.OldMaster != next.OldMaster) {
+	e = d.latest.WithoutStale(m.seen.view)
+	if next, waits := lanes.PendingElection(m.seen.view); waits && (len(e.Beats) == 0 || e.IsOver || e.OldMaster != next.OldMaster) {
 		return next, 1
 	}
-	if e.IsOver && len(e.Beats) > 0 && (d.step != m.stepIndex || m.stage.IsResharding(m.view) || m.masterFailing() ||
-		m.ex.Free && m.view.At.Sub(d.shownAt) > captionDuration) {
+	if e.IsOver && len(e.Beats) > 0 && (d.step != m.stepNow() || m.seen.isResharding() || m.seen.masterFailing() ||
+		m.step.isPlayground() && m.seen.view.At.Sub(d.shownAt) > captionDuration) {
 		return lanes.Election{}, 1
 	}
 	return e, 1
+}
+
+// clockLabel returns the clock's state for the header, or "" if the clock runs at normal speed.
+func (m *stageModel) clockLabel() string {
+	clock, ok := m.run.clock()
+	switch d := m.replay; {
+	case d.showsFrame && d.skipped:
+		return i18n.Replay.In(m.common.Lang)
+	case d.showsFrame && !d.paused:
+		return i18n.SlowMotion.In(m.common.Lang)
+	case !ok:
+		return ""
+	case clock.Paused():
+		return i18n.ClockPausedMark.In(m.common.Lang)
+	case clock.Speed() == 1:
+		return ""
+	}
+	return i18n.ClockKeyLabel.In(m.common.Lang) + " " + formatSpeed(clock.Speed())
+}
+
+// electionStalledAfter is how long an election may make no progress before the page says why.
+const electionStalledAfter = 3 * time.Second
+
+// beginsToStall reports, once for each failed master, that its election makes no progress.
+func (m *stageModel) beginsToStall() bool {
+	d := m.replay
+	stalled := m.seen.masterFailing() && !d.showsFrame && len(d.frames) > 0 && !d.latest.HasPromoted() && m.seen.view.At.Sub(d.frames[len(d.frames)-1].view.At) > electionStalledAfter
+	begins := stalled && !m.wasStalled
+	m.wasStalled = stalled || m.wasStalled && m.seen.masterFailing()
+	return begins
 }

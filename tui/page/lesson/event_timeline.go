@@ -3,7 +3,7 @@ package lesson
 import (
 	"fmt"
 	"maps"
-	"sort"
+	"slices"
 	"strings"
 
 	"redislab/lab"
@@ -48,30 +48,14 @@ func (t *timeline) trim() int {
 	return n
 }
 
-// addEvents adds events to the timeline. If the learner has scrolled back, the visible lines stay in
-// place.
-func (m *Model) addEvents(events []lab.Event) {
-	for _, e := range events {
-		if !m.timeline.add(e) {
-			continue
-		}
-		if m.stage.AddEvent(e); m.startTime.IsZero() {
-			m.startTime = e.At
-		}
-	}
-	if n, at := m.timeline.trim(), &m.scrollOffsets[eventsPane]; *at != offsetAtEnd {
-		*at = max(0, *at-n)
-	}
-}
-
 // eventBody returns the list of events, normally one line each.
-func (m *Model) eventBody(w, h int) paneBody {
-	events := m.timeline.events
+func (m *eventsModel) eventBody(w, h int) paneBody {
+	events := m.seen.timeline.events
 	if len(events) == 0 {
 		return scrollableBody([]string{m.common.Theme.Faint.Render(i18n.NoEvents.In(m.common.Lang))}, h)
 	}
 	node := 3
-	for _, n := range m.view.Nodes {
+	for _, n := range m.seen.view.Nodes {
 		node = max(node, widget.Width(n.ID))
 	}
 	if m.showDetails {
@@ -85,28 +69,28 @@ func (m *Model) eventBody(w, h int) paneBody {
 }
 
 // eventDetails returns an event with all its fields, on as many lines as it needs.
-func (m *Model) eventDetails(e lab.Event, node, w int) []string {
+func (m *eventsModel) eventDetails(e lab.Event, node, w int) []string {
 	line := m.eventLine(e, node)
 	lines, more := widget.WrapLines(line, w), maps.Clone(e.Fields)
 	maps.DeleteFunc(more, func(_, value string) bool { return value == "" || strings.Contains(line, value) })
 	if len(more) == 0 {
 		return lines
 	}
-	for _, l := range widget.WrapLines(m.replaceRunIDs(formatFields(more)), max(1, w-4)) {
+	for _, l := range widget.WrapLines(m.seen.replaceRunIDs(formatFields(more)), max(1, w-4)) {
 		lines = append(lines, "    "+m.common.Theme.Faint.Render(l))
 	}
 	return lines
 }
 
 // toggleEventDetails switches between full events and one line each. It scrolls to the newest events.
-func (m *Model) toggleEventDetails(full bool) {
+func (m *eventsModel) toggleEventDetails(full bool) {
 	m.showDetails = full
-	m.scrollOffsets[eventsPane] = offsetAtEnd
+	m.panes.scrollTo(eventsPane, offsetAtEnd)
 }
 
-func (m *Model) eventLine(e lab.Event, node int) string {
+func (m *eventsModel) eventLine(e lab.Event, node int) string {
 	t := m.common.Theme
-	at := fmt.Sprintf("%+8.3fs", e.At.Sub(m.startTime).Seconds())
+	at := fmt.Sprintf("%+8.3fs", e.At.Sub(m.seen.startTime).Seconds())
 	kind, text := e.Kind, e.In(m.common.Lang)
 	if text == "" {
 		text = formatFields(e.Fields)
@@ -117,20 +101,15 @@ func (m *Model) eventLine(e lab.Event, node int) string {
 		}
 	}
 	if e.Kind == lab.EventSentinel { // the event's own name says more than its kind
-		kind, text = e.Fields["name"], m.replaceRunIDs(e.Fields["payload"])
+		kind, text = e.Fields["name"], m.seen.replaceRunIDs(e.Fields["payload"])
 	}
 	return t.Faint.Render(at) + " " + widget.FitWidth(e.Node, min(node, 14)) + " " + t.Accent.Render(kind) + " " + oneLine(text)
 }
 
 func formatFields(f map[string]string) string {
-	names := make([]string, 0, len(f))
-	for name := range f {
-		names = append(names, name)
-	}
-	sort.Strings(names)
-	parts := make([]string, len(names))
-	for i, name := range names {
-		parts[i] = name + "=" + f[name]
+	var parts []string
+	for _, name := range slices.Sorted(maps.Keys(f)) {
+		parts = append(parts, name+"="+f[name])
 	}
 	return strings.Join(parts, " ")
 }

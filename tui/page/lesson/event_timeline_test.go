@@ -18,7 +18,7 @@ import (
 // stay in place, even when the oldest ones are dropped.
 func TestTimelineForgetsTheOldest(t *testing.T) {
 	m := New(page.NewCommon(golden.PlainTheme(), kit.En), kit.Exercise{Topology: lab.Single, Steps: make([]kit.Step, 1)}, 0, nil, nil)
-	m.focus = eventsPane
+	m.panes.focus = eventsPane
 	seq := 0
 	come := func(n int) string {
 		var es []lab.Event
@@ -26,15 +26,15 @@ func TestTimelineForgetsTheOldest(t *testing.T) {
 			seq++
 			es = append(es, lab.Event{Seq: uint64(seq), Kind: "k", Text: fmt.Sprintf("event-%d.", seq)})
 		}
-		m.addEvents(append(es, es...)) // duplicates must not count twice
+		m.panes.keepEventsInPlace(m.seen.addEvents(append(es, es...))) // duplicates must not count twice
 		r := m.layout().paneSize(eventsPane)
 		lines, _ := m.paneContent(eventsPane, widget.Box{Width: r.w, Height: r.h})
 		return strings.Join(lines, "\n")
 	}
 	come(maxEvents)
-	if got := come(20); len(m.timeline.events) != maxEvents || !strings.Contains(got, "event-1020.") || !strings.Contains(got, "event-1016.") {
-		t.Errorf("%d events, shown:\n%s\nwant len(m.timeline.events) = %v, got to contain %q, got to contain %q",
-			len(m.timeline.events), got, maxEvents, "event-1020.", "event-1016.")
+	if got := come(20); len(m.seen.timeline.events) != maxEvents || !strings.Contains(got, "event-1020.") || !strings.Contains(got, "event-1016.") {
+		t.Errorf("%d events, shown:\n%s\nwant len(m.seen.timeline.events) = %v, got to contain %q, got to contain %q",
+			len(m.seen.timeline.events), got, maxEvents, "event-1020.", "event-1016.")
 	}
 	m.scrollBy(eventsPane, -8)
 	read := come(0)
@@ -59,7 +59,7 @@ func TestEventsInChinese(t *testing.T) {
 		}
 		var lines []string
 		for _, e := range l.Events() {
-			lines = append(lines, m.eventLine(e, 6))
+			lines = append(lines, m.events.eventLine(e, 6))
 		}
 		got := strings.Join(lines, "\n")
 		for _, want := range []string{"lab.started 已启动：", "repl.link-failed master link down", "lab.healed 所有链路已恢复", "lab.killed 已被杀死"} {
@@ -77,20 +77,20 @@ func TestOldFailoversStillCount(t *testing.T) {
 	for range maxEvents {
 		events = append(events, lab.Event{Seq: uint64(len(events) + 1), Kind: event.LinkFailed})
 	}
-	if m.addEvents(events); m.timeline.droppedCount != 2 || m.failoverCount() != 1 {
-		t.Errorf("after %d events were dropped, %d failovers count, want 2 and 1", m.timeline.droppedCount, m.failoverCount())
+	if m.seen.addEvents(events); m.seen.timeline.droppedCount != 2 || m.seen.failoverCount() != 1 {
+		t.Errorf("after %d events were dropped, %d failovers count, want 2 and 1", m.seen.timeline.droppedCount, m.seen.failoverCount())
 	}
 }
 
 // Views are taken side by side, so an older one may arrive last. The page must not go back to it.
 func TestStaleViewIsDropped(t *testing.T) {
 	m := New(page.NewCommon(golden.PlainTheme(), kit.En), kit.Exercise{Topology: lab.Single, Steps: make([]kit.Step, 1)}, 0, nil, nil)
-	m.session = textOnlySession{}
+	m.run.session = textOnlySession{}
 	events := []lab.Event{{Seq: 1}, {Seq: 2}, {Seq: 3}}
 	for _, v := range []lab.View{{Seq: 2}, {Seq: 1}} {
 		m.handleView(viewMsg{view: v, events: v.Reflected(events)})
 	}
-	if m.view.Seq != 2 || len(m.timeline.events) != 2 {
-		t.Errorf("the view reaches event %d and the list has %d, want 2 and 2", m.view.Seq, len(m.timeline.events))
+	if m.seen.view.Seq != 2 || len(m.seen.timeline.events) != 2 {
+		t.Errorf("the view reaches event %d and the list has %d, want 2 and 2", m.seen.view.Seq, len(m.seen.timeline.events))
 	}
 }

@@ -2,15 +2,16 @@ package lesson
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/charmbracelet/bubbles/key"
+	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/lab"
 	"redislab/tui/beliefs"
 	"redislab/tui/flow"
 	"redislab/tui/i18n"
+	"redislab/tui/lanes"
 	"redislab/tui/page"
+	"redislab/tui/slots"
 	"redislab/tui/widget"
 )
 
@@ -26,52 +27,55 @@ const (
 	replicationView // the flow of changes from masters to replicas
 )
 
-// toggleEventsView opens a view in the events pane, or closes it if it is visible. If the lesson has nothing to show in this view, it says why
-// instead.
-func (m *Model) toggleEventsView(f eventsView, possible bool, why string) {
-	if !possible {
-		m.setNotice(why)
-		return
-	}
-	if m.eventsView == f && !m.projectorMode && m.eventsViewVisible() {
-		if m.eventsView = noEventsView; m.focus == eventsPane {
-			m.setFocus(stepPane)
+// eventsModel is the events pane with all its views.
+type eventsModel struct {
+	common *page.Common
+	run    *labRun
+	seen   *labState
+	panes  *paneSet
+
+	showDetails  bool       // show events with all their fields, not one line each
+	failoverAxis lanes.Axis // of the latest failover
+	slots        slotPane
+}
+
+func (m *eventsModel) reset() { m.failoverAxis, m.slots = lanes.Axis{}, slotPane{Model: slots.New()} }
+
+// Update handles the polling of the slot map.
+func (m *eventsModel) Update(msg tea.Msg) tea.Cmd {
+	switch msg := msg.(type) {
+	case slotsMsg:
+		m.slots.SetResult(msg.answer)
+		if msg.pollAgain {
+			return m.run.sendAfter(slotsPollInterval, slotsPollMsg{})
 		}
-		return
+	case slotsPollMsg:
+		m.slots.pollCount++
+		return m.querySlots(m.slots.pollCount%pollsPerSlotRefresh == 0, true)
 	}
-	m.eventsView = f
-	m.showPane(eventsPane)
-	m.scrollOffsets[eventsPane] = offsetAtEnd
-	if f == beliefGrid || f == slotMap || f == replicationView {
-		m.scrollOffsets[eventsPane] = 0
-	}
-	m.SetSize()
+	return nil
 }
 
-// eventsViewVisible reports whether the events pane is on the screen. On most wide screens it shares its place with the console.
-func (m *Model) eventsViewVisible() bool {
-	return m.eventsView != noEventsView && (m.focus == eventsPane || m.consoleBesideEvents() || m.sideBySide() && m.focus != consolePane)
-}
-
-func (m *Model) eventsViewBody(w, h int) paneBody {
-	switch m.eventsView {
+// View returns the content of the pane for w × h cells.
+func (m *eventsModel) View(w, h int) paneBody {
+	switch m.panes.eventsView {
 	case failoverLanes:
 		return m.failoverBody(w, h)
 	case beliefGrid:
-		return scrollableBody(beliefs.Draw(m.view, m.common.Theme, m.common.Lang, w), h)
+		return scrollableBody(beliefs.Draw(m.seen.view, m.common.Theme, m.common.Lang, w), h)
 	case replicationView:
-		return scrollableBody(flow.Draw(m.view, m.traffic, m.common.Theme, m.common.Lang, w), h)
+		return scrollableBody(flow.Draw(m.seen.view, m.seen.traffic, m.common.Theme, m.common.Lang, w), h)
 	case slotMap:
 		return scrollableBody(m.slots.View(m.common.Theme, m.common.Lang), h)
 	}
 	return m.eventBody(w, h)
 }
 
-func (m *Model) eventsViewTitle() string {
+func (m *eventsModel) title() string {
 	lang := m.common.Lang
-	switch m.eventsView {
+	switch m.panes.eventsView {
 	case failoverLanes:
-		return fmt.Sprintf("%s %d", i18n.FailoversTitle.In(lang), m.failoverCount())
+		return fmt.Sprintf("%s %d", i18n.FailoversTitle.In(lang), m.seen.failoverCount())
 	case beliefGrid:
 		return i18n.BeliefsTitle.In(lang)
 	case slotMap:
@@ -79,49 +83,40 @@ func (m *Model) eventsViewTitle() string {
 	case replicationView:
 		return i18n.ReplicationTitle.In(lang)
 	}
-	return fmt.Sprintf("%s %d", i18n.EventsPaneTitle.In(lang), m.timeline.droppedCount+len(m.timeline.events))
+	return fmt.Sprintf("%s %d", i18n.EventsPaneTitle.In(lang), m.seen.timeline.droppedCount+len(m.seen.timeline.events))
 }
 
-// eventsViewHints returns the keys of the views that currently have something to show.
-func (m *Model) eventsViewHints() []key.Binding {
+// hints returns the keys of the views that currently have something to show.
+func (m *eventsModel) hints(k page.KeyMap) []key.Binding {
 	var hints []key.Binding
-	if m.focus == eventsPane && m.eventsView == eventList {
+	if m.panes.focus == eventsPane && m.panes.eventsView == eventList {
 		hints = append(hints, map[bool]key.Binding{false: widget.KeyHint("→", i18n.ShowDetails.In(m.common.Lang)), true: widget.KeyHint("←", i18n.HideDetails.In(m.common.Lang))}[m.showDetails])
 	}
 	hints = append(hints, m.axisHints()...)
 	add := func(a page.Action, f eventsView, matters bool, label string) {
-		if m.eventsView == f && m.eventsViewVisible() {
+		if m.panes.eventsView == f && m.panes.eventsViewVisible() {
 			label = i18n.CloseView.In(m.common.Lang)
 		}
 		if matters {
-			hints = append(hints, m.keys.FooterHint(m.common.Lang, a, label))
+			hints = append(hints, k.FooterHint(m.common.Lang, a, label))
 		}
 	}
-	add(page.ToggleEvents, eventList, m.eventsView == eventList, i18n.EventsHelp.In(m.common.Lang))
+	add(page.ToggleEvents, eventList, m.panes.eventsView == eventList, i18n.EventsHelp.In(m.common.Lang))
 	add(page.ToggleFailoverLanes, failoverLanes, m.hasFailoverToShow(), i18n.LanesKeyLabel.In(m.common.Lang))
-	add(page.ToggleBeliefs, beliefGrid, m.inCluster() && (m.focus == eventsPane || beliefs.HasDisagreement(m.view)), i18n.BeliefsKeyLabel.In(m.common.Lang))
-	add(page.ToggleReplicationView, replicationView, m.eventsView == replicationView, i18n.ReplicationKeyLabel.In(m.common.Lang))
+	add(page.ToggleBeliefs, beliefGrid, m.seen.inCluster() && (m.panes.focus == eventsPane || beliefs.HasDisagreement(m.seen.view)), i18n.BeliefsKeyLabel.In(m.common.Lang))
+	add(page.ToggleReplicationView, replicationView, m.panes.eventsView == replicationView, i18n.ReplicationKeyLabel.In(m.common.Lang))
 	return hints
 }
 
 // replicationHint returns the key that shows how far a replica has fallen behind its master.
-func (m *Model) replicationHint() []key.Binding {
-	if m.eventsView == replicationView || !m.hasDisconnectedReplica() {
+func (m *eventsModel) replicationHint(k page.KeyMap) []key.Binding {
+	if m.panes.eventsView == replicationView || !m.seen.hasDisconnectedReplica() {
 		return nil
 	}
-	return []key.Binding{m.keys.FooterHint(m.common.Lang, page.ToggleReplicationView, i18n.ReplicationKeyLabel.In(m.common.Lang))}
+	return []key.Binding{k.FooterHint(m.common.Lang, page.ToggleReplicationView, i18n.ReplicationKeyLabel.In(m.common.Lang))}
 }
 
-// hasReplicas reports whether any node of the lesson is a replica.
-func (m *Model) hasReplicas() bool {
-	follows := func(n lab.NodeSpec) bool { return n.Follows != "" }
-	return slices.ContainsFunc(m.topologySpec.Nodes, follows) || slices.ContainsFunc(m.view.Nodes, func(n lab.NodeView) bool { return n.MasterID != "" })
-}
-
-// hasDisconnectedReplica reports whether a replica has no link to its master although the master is up.
-func (m *Model) hasDisconnectedReplica() bool {
-	return slices.ContainsFunc(m.view.Nodes, func(n lab.NodeView) bool {
-		return n.Role == lab.Replica && n.State == lab.StateUp && n.LinkStatus == "down" &&
-			slices.ContainsFunc(m.view.Nodes, func(o lab.NodeView) bool { return o.ID == n.MasterID && o.State == lab.StateUp })
-	})
+// takesArrows reports whether the arrows to the left and right belong to the events pane.
+func (m *eventsModel) takesArrows() bool {
+	return m.panes.focus == eventsPane && (m.panes.eventsView == eventList || m.panes.eventsView == slotMap || m.panes.eventsView == failoverLanes && m.failoverAxis.TimePerCell > 0)
 }

@@ -8,11 +8,11 @@ import (
 
 // RecheckMsg returns the message that the page gets when it is time to repeat the checks.
 func (m *Model) RecheckMsg() tea.Msg {
-	return sessionMsg{m.sessionToken, checkAgainMsg{m.checks.round}}
+	return sessionMsg{m.run.sessionToken, checkAgainMsg{m.step.checks.round}}
 }
 
 // RequestView returns the command that takes a new view of the lab.
-func (m *Model) RequestView() tea.Cmd { return m.requestView(false) }
+func (m *Model) RequestView() tea.Cmd { return m.step.requestView(false) }
 
 // SkipReplay ends an election's slow motion, if there is one.
 func (m *Model) SkipReplay() { m.handleElectionKey("enter") }
@@ -29,21 +29,21 @@ type Frame struct {
 func (m *Model) Frame() Frame {
 	const w, h = 200, 60
 	now := *m
-	now.replay.showsFrame = false // the present, also during slow motion
+	now.stage.replay.showsFrame = false // the present, also during slow motion
 	m = &now
-	shown := *m
-	shown.eventsView = failoverLanes
-	f := Frame{View: m.view, Title: shown.eventsViewTitle(), Program: m.loadProgramLines(w), Picture: m.drawTopology(w, h)}
+	shown := m.events
+	shown.panes = &paneSet{eventsView: failoverLanes}
+	f := Frame{View: m.seen.view, Title: shown.title(), Program: m.program.View(w), Picture: m.stage.drawTopology(w, h)}
 	f.Status, _, _ = m.statusText()
-	b := m.failoverBody(w, h)
+	b := m.events.failoverBody(w, h)
 	for i := range b.lineCount {
 		f.Failovers = append(f.Failovers, b.lineAt(i))
 	}
-	if events := m.timeline.events; len(events) > 0 {
+	if events := m.seen.timeline.events; len(events) > 0 {
 		f.LastEvent = events[len(events)-1]
 	}
 	return f
 }
 
 // BeatTickMsg returns the message that the page gets when it is time for the next picture of an election.
-func (m *Model) BeatTickMsg() tea.Msg { return sessionMsg{m.sessionToken, beatTickMsg{}} }
+func (m *Model) BeatTickMsg() tea.Msg { return sessionMsg{m.run.sessionToken, beatTickMsg{}} }

@@ -69,9 +69,9 @@ func linkFaultItem(lang i18n.Lang, key string, kind netfault.Kind, need lab.Capa
 	return newFaultItem(key, words.Name.In(lang), words.Note.In(lang), string(kind), need, onLink, nil)
 }
 
-func (m *Model) openFaultMenu() {
-	if m.session == nil || m.busy() {
-		m.setNotice(i18n.NotPossibleNow.In(m.common.Lang))
+func (m *menusModel) openFaultMenu() {
+	if !m.run.isIdle() {
+		m.notice.say(i18n.NotPossibleNow)
 		return
 	}
 	all := faultMenuItems(m.common.Lang)
@@ -82,55 +82,31 @@ func (m *Model) openFaultMenu() {
 }
 
 // openFaults opens a menu of faults.
-func (m *Model) openFaults(all []faultMenuItem) {
-	lang, caps := m.common.Lang, m.session.Capabilities()
+func (m *menusModel) openFaults(all []faultMenuItem) {
+	lang, caps := m.common.Lang, m.run.session.Capabilities()
 	items := make([]widget.MenuItem, len(all))
 	for i, f := range all {
 		items[i] = widget.MenuItem{Key: f.key, Label: f.label, Note: f.note, DisabledReason: f.disabledReason}
 		switch {
 		case f.requiredCapability != "" && !caps.Has(f.requiredCapability):
 			items[i].DisabledReason = i18n.NotOnBackend.In(lang)
-		case (f.target == onNode || f.target == onIsolatedNode) && !slices.ContainsFunc(m.view.Nodes, f.canApply):
+		case (f.target == onNode || f.target == onIsolatedNode) && !slices.ContainsFunc(m.seen.view.Nodes, f.canApply):
 			items[i].DisabledReason = i18n.NotPossibleNow.In(lang)
-		case (f.target == onLink || f.target == onOneWayLink) && len(m.view.Nodes) == 0:
+		case (f.target == onLink || f.target == onOneWayLink) && len(m.seen.view.Nodes) == 0:
 			items[i].DisabledReason = i18n.NotPossibleNow.In(lang)
-		case f.target == onPartition && len(m.view.Nodes) < 2:
+		case f.target == onPartition && len(m.seen.view.Nodes) < 2:
 			items[i].DisabledReason = i18n.NotPossibleNow.In(lang)
 		}
 	}
 	m.pushMenu(widget.NewMenu(i18n.FaultsTitle.In(lang), items), func(i int) tea.Cmd { return m.askTarget(all[i]) })
 }
 
-func (m *Model) pushMenu(menu widget.Menu, pick func(i int) tea.Cmd) {
-	m.menus = append(m.menus, openMenu{Menu: menu, onPick: pick})
-}
-
-// menuShortcutKeys are the keys for the lines of a menu. They leave out q, which closes menus.
-const menuShortcutKeys = "123456789abcdefghijklmnoprstuvwxyz"
-
-// openChoiceMenu opens a menu.
-func (m *Model) openChoiceMenu(title string, labels []string, pick func(i int) tea.Cmd) {
-	items := make([]widget.MenuItem, len(labels))
-	for i, label := range labels {
-		items[i].Label = label
-	}
-	m.openNumberedMenu(title, items, pick)
-}
-
-// openNumberedMenu opens a menu whose lines have keys by their position.
-func (m *Model) openNumberedMenu(title string, items []widget.MenuItem, pick func(i int) tea.Cmd) {
-	for i := range items[:min(len(items), len(menuShortcutKeys))] {
-		items[i].Key = menuShortcutKeys[i : i+1]
-	}
-	m.pushMenu(widget.NewMenu(title, items), pick)
-}
-
 // askNode asks for the node of a fault. It lists all nodes, so that each keeps its key when another one is down. Zones and hosts follow,
 // but zones come first if the nodes would leave them no keys.
-func (m *Model) askNode(f faultMenuItem, pick func(name string) tea.Cmd) {
+func (m *menusModel) askNode(f faultMenuItem, pick func(name string) tea.Cmd) {
 	lang := m.common.Lang
 	var items, groups []widget.MenuItem
-	for _, n := range m.view.Nodes {
+	for _, n := range m.seen.view.Nodes {
 		if f.skipsSentinels && n.Role == lab.SentinelRole {
 			continue
 		}
@@ -139,7 +115,7 @@ func (m *Model) askNode(f faultMenuItem, pick func(name string) tea.Cmd) {
 			items[len(items)-1].DisabledReason = i18n.NodeStateNames[n.State].In(lang)
 		}
 	}
-	for _, p := range topo.Places(m.view) {
+	for _, p := range topo.Places(m.seen.view) {
 		if f.takesOneNode || !p.IsZone && len(p.Nodes) < 2 {
 			continue
 		}
@@ -153,7 +129,7 @@ func (m *Model) askNode(f faultMenuItem, pick func(name string) tea.Cmd) {
 	}
 	first := 0
 	if len(items) >= len(menuShortcutKeys) {
-		first = min(len(groups), len(m.zoneNames()))
+		first = min(len(groups), len(m.seen.zoneNames()))
 	}
 	items = slices.Concat(groups[:first], items, groups[first:])
 	m.openNumberedMenu(fmt.Sprintf(i18n.FaultAskNode.In(lang), f.label), items, func(i int) tea.Cmd { return pick(items[i].Label) })
@@ -171,10 +147,10 @@ func roleNote(n lab.NodeView, lang i18n.Lang) string {
 const maxNodesForLinkList = 20
 
 // askLinkEnds asks for the two ends of a link, one after the other.
-func (m *Model) askLinkEnds(f faultMenuItem) {
+func (m *menusModel) askLinkEnds(f faultMenuItem) {
 	m.askNode(f, func(from string) tea.Cmd {
-		ends := slices.Concat([]string{netfault.AnyNode, lab.ClientEnd}, m.zoneNames())
-		for _, n := range m.view.Nodes {
+		ends := slices.Concat([]string{netfault.AnyNode, lab.ClientEnd}, m.seen.zoneNames())
+		for _, n := range m.seen.view.Nodes {
 			ends = append(ends, n.ID)
 		}
 		ends = slices.DeleteFunc(ends, func(end string) bool { return end == from })
@@ -188,7 +164,7 @@ func (m *Model) askLinkEnds(f faultMenuItem) {
 }
 
 // askTarget asks for the target of the fault.
-func (m *Model) askTarget(f faultMenuItem) tea.Cmd {
+func (m *menusModel) askTarget(f faultMenuItem) tea.Cmd {
 	lang, finish := m.common.Lang, m.injectFault
 	if f.askMore != nil {
 		finish = f.askMore
@@ -202,7 +178,7 @@ func (m *Model) askTarget(f faultMenuItem) tea.Cmd {
 			return finish(f.verb + " " + id)
 		})
 	case onLink, onOneWayLink:
-		if len(m.view.Nodes) > maxNodesForLinkList {
+		if len(m.seen.view.Nodes) > maxNodesForLinkList {
 			m.askLinkEnds(f)
 			break
 		}
@@ -221,7 +197,7 @@ func (m *Model) askTarget(f faultMenuItem) tea.Cmd {
 }
 
 // askFaultSize asks for the size of a fault that has one.
-func (m *Model) askFaultSize(f faultMenuItem, l [2]string) tea.Cmd {
+func (m *menusModel) askFaultSize(f faultMenuItem, l [2]string) tea.Cmd {
 	lang := m.common.Lang
 	line := f.verb + " " + l[0] + " " + l[1]
 	sizes := netfault.Kind(f.verb).Choices()
@@ -238,7 +214,7 @@ func (m *Model) askFaultSize(f faultMenuItem, l [2]string) tea.Cmd {
 }
 
 // askTrafficClass asks which kind of traffic the fault affects, if there is more than one kind between its ends.
-func (m *Model) askTrafficClass(f faultMenuItem, ends [2]string, line string) tea.Cmd {
+func (m *menusModel) askTrafficClass(f faultMenuItem, ends [2]string, line string) tea.Cmd {
 	between := m.trafficClasses(ends)
 	if len(between) < 2 {
 		return m.injectFault(line)
@@ -262,33 +238,24 @@ func (m *Model) askTrafficClass(f faultMenuItem, ends [2]string, line string) te
 
 // trafficClasses lists the kinds of traffic between two ends. Any two nodes of a cluster may replicate each other, and all are on
 // its bus. With sentinels, a node that keeps data has links to replicas or its master, and to the sentinels.
-func (m *Model) trafficClasses(ends [2]string) []lab.Class {
+func (m *menusModel) trafficClasses(ends [2]string) []lab.Class {
 	switch {
 	case slices.Contains(ends[:], lab.ClientEnd) || slices.Contains(ends[:], endpointName):
 		return nil
-	case m.inCluster():
+	case m.seen.inCluster():
 		return []lab.Class{lab.ReplicationLink, lab.BusLink}
-	case m.hasSentinels() && slices.Contains(ends[:], netfault.AnyNode) && !slices.ContainsFunc(ends[:], m.isSentinel):
+	case m.seen.hasSentinels() && slices.Contains(ends[:], netfault.AnyNode) && !slices.ContainsFunc(ends[:], m.seen.isSentinel):
 		return []lab.Class{lab.ReplicationLink, lab.SentinelLink}
 	}
 	return nil
 }
 
-func (m *Model) isSentinel(id string) bool {
-	for _, n := range m.view.Nodes {
-		if n.ID == id {
-			return n.Role == lab.SentinelRole
-		}
-	}
-	return false
-}
-
 // askPartitionSides lets the learner choose the nodes on one side of a partition, one at a time. All others are on the other side.
-func (m *Model) askPartitionSides(f faultMenuItem, chosen map[string]bool, cursor int) {
+func (m *menusModel) askPartitionSides(f faultMenuItem, chosen map[string]bool, cursor int) {
 	lang := m.common.Lang
 	var here, there []string
 	items := []widget.MenuItem{{}}
-	for i, n := range m.view.Nodes {
+	for i, n := range m.seen.view.Nodes {
 		mark := "○ "
 		if chosen[n.ID] {
 			mark = "● "
@@ -310,17 +277,17 @@ func (m *Model) askPartitionSides(f faultMenuItem, chosen map[string]bool, curso
 		if i == 0 {
 			return m.injectFault(f.verb + " " + strings.Join(here, ",") + " " + strings.Join(there, ","))
 		}
-		id := m.view.Nodes[i-1].ID
+		id := m.seen.view.Nodes[i-1].ID
 		chosen[id] = !chosen[id]
-		m.menus = m.menus[:len(m.menus)-1]
+		m.closeTop()
 		m.askPartitionSides(f, chosen, i)
 		return nil
 	})
 }
 
-func (m *Model) injectFault(line string) tea.Cmd {
-	m.menus = nil
-	return m.runLabCommand(line)
+func (m *menusModel) injectFault(line string) tea.Cmd {
+	m.closeAll()
+	return m.runCommand(line)
 }
 
 // canApply reports whether the node's state allows the fault.
@@ -332,10 +299,10 @@ func (f faultMenuItem) canApply(n lab.NodeView) bool {
 // links too), then those of zones and the endpoint, then the other pairs, then each node's clients.
 // The order is that of the lesson's topology, and nodes that were added
 // come last, so that a link keeps its key after a failover.
-func (m *Model) linkEndpoints(f faultMenuItem) [][2]string {
+func (m *menusModel) linkEndpoints(f faultMenuItem) [][2]string {
 	var used, others, added [][2]string
-	nodes, master := m.view.Nodes, map[string]string{}
-	for _, n := range m.topologySpec.Nodes {
+	nodes, master := m.seen.view.Nodes, map[string]string{}
+	for _, n := range m.seen.topologySpec.Nodes {
 		master[n.ID] = n.Follows
 	}
 	add := func(list *[][2]string, a, b string) {
@@ -356,7 +323,7 @@ func (m *Model) linkEndpoints(f faultMenuItem) [][2]string {
 		}
 	}
 	for _, n := range nodes {
-		if m.hasAutoFailover() {
+		if m.seen.hasAutoFailover() {
 			add(&used, netfault.AnyNode, n.ID)
 		}
 		add(&others, lab.ClientEnd, n.ID)
@@ -372,7 +339,7 @@ func (m *Model) linkEndpoints(f faultMenuItem) [][2]string {
 	return both
 }
 
-func (m *Model) linkLabel(f faultMenuItem, l [2]string) string {
+func (m *menusModel) linkLabel(f faultMenuItem, l [2]string) string {
 	arrow := " ⇄ "
 	if f.target == onOneWayLink {
 		arrow = " → "
@@ -389,4 +356,30 @@ func (m *Model) linkLabel(f faultMenuItem, l [2]string) string {
 		return end
 	}
 	return name(l[0]) + arrow + name(l[1])
+}
+
+// openFaultsOf opens a menu of the faults that need no other target than this node.
+func (m *menusModel) openFaultsOf(n *lab.Node) {
+	lang := m.common.Lang
+	if m.run.busy() {
+		m.notice.say(i18n.NotPossibleNow)
+		return
+	}
+	faults := slices.DeleteFunc(faultMenuItems(lang), func(f faultMenuItem) bool { return f.target > onIsolatedNode })
+	for i := range faults {
+		f := &faults[i]
+		if f.target != onNothing {
+			f.verb, f.label, f.target = f.verb+" "+n.ID(), f.label+" "+n.ID(), onNothing
+		}
+		if !f.canApply(lab.NodeView{State: n.State()}) {
+			f.disabledReason = i18n.NodeStateNames[n.State()].In(lang)
+		}
+	}
+	m.openFaults(faults)
+}
+
+func (m *menusModel) askNodeToOpen(open func(id string) tea.Cmd) {
+	if len(m.seen.view.Nodes) > 0 {
+		m.askNode(faultMenuItem{label: i18n.OpenNodeTitle.In(m.common.Lang), takesOneNode: true}, open)
+	}
 }

@@ -27,35 +27,35 @@ type recordedEffort struct {
 }
 
 // commandsHidden reports whether the learner has to find out what to type.
-func (m *Model) commandsHidden() bool { return m.ex.Challenge || m.showsGoalOnly() }
+func (m *stepModel) commandsHidden() bool { return m.ex.Challenge || m.showsGoalOnly() }
 
 // showsGoalOnly reports whether the learner sees the goal instead of the step's text.
-func (m *Model) showsGoalOnly() bool {
+func (m *stepModel) showsGoalOnly() bool {
 	return m.mode == kit.Goal && !m.ex.Challenge && m.hasLearnerTask()
 }
 
 // solutionHidden reports whether the learner has still to find out what to type.
-func (m *Model) solutionHidden() bool {
-	return m.commandsHidden() && m.hintsShown() <= len(m.step().Hints)
+func (m *stepModel) solutionHidden() bool {
+	return m.commandsHidden() && m.hintsShown() <= len(m.current().Hints)
 }
 
 // hintsShown returns how many of the step's hints the learner has seen. In Goal mode the first hint is the step's text, which does not
 // count here.
-func (m *Model) hintsShown() int {
+func (m *stepModel) hintsShown() int {
 	if m.showsGoalOnly() {
-		return m.currentStepState().effort.hintsAsked - 1
+		return m.state().effort.hintsAsked - 1
 	}
-	return m.currentStepState().effort.hintsAsked
+	return m.state().effort.hintsAsked
 }
 
 // goalLines lists what will be checked. In Goal mode this replaces the step's text.
-func (m *Model) goalLines(w int) []string {
+func (m *stepModel) goalLines(w int) []string {
 	if m.phase == phasePredicting { // the checks would often give away the answer
 		return nil
 	}
 	lines := []string{"", m.common.Theme.Bold.Render(i18n.YourGoal.In(m.common.Lang))}
-	for _, c := range m.step().Checks {
-		for i, l := range widget.WrapLines(m.expandPlaceholders(c.Name.In(m.common.Lang)), w-4) {
+	for _, c := range m.current().Checks {
+		for i, l := range widget.WrapLines(m.run.expandPlaceholders(c.Name.In(m.common.Lang)), w-4) {
 			lines = append(lines, map[bool]string{true: "  ○ ", false: "    "}[i == 0]+l)
 		}
 	}
@@ -63,28 +63,28 @@ func (m *Model) goalLines(w int) []string {
 }
 
 // visibleCommands returns the commands that the learner may see.
-func (m *Model) visibleCommands() []kit.Cmd {
+func (m *stepModel) visibleCommands() []kit.Cmd {
 	if m.solutionHidden() {
 		return nil
 	}
-	return m.session.Commands()
+	return m.run.session.Commands()
 }
 
 // askHint shows the next hint.
-func (m *Model) askHint() {
-	if m.phase != phaseLearnersTurn && m.phase != phaseFailed || !m.solutionHidden() {
-		m.setNotice(i18n.NotPossibleNow.In(m.common.Lang))
+func (m *stepModel) askHint() {
+	if !m.isInProgress() || !m.solutionHidden() {
+		m.notice.say(i18n.NotPossibleNow)
 		return
 	}
-	m.currentStepState().effort.hintsAsked++
+	m.state().effort.hintsAsked++
 	m.suggestCommands()
-	m.showStepText(m.stepIndex)
-	m.scrollOffsets[stepPane] = offsetAtEnd
+	m.showStepText(m.index)
+	m.panes.scrollTo(stepPane, offsetAtEnd)
 }
 
 // hintLines returns the hints that the learner has asked for, and how to get more. After the last hint it shows the commands to type.
-func (m *Model) hintLines(w int) (lines []string) {
-	t, lang, hints, told := m.common.Theme, m.common.Lang, m.step().Hints, m.hintsShown()
+func (m *stepModel) hintLines(w int) (lines []string) {
+	t, lang, hints, told := m.common.Theme, m.common.Lang, m.current().Hints, m.hintsShown()
 	for i, h := range hints[:max(0, min(told, len(hints)))] {
 		lines = append(lines, t.Bold.Render(fmt.Sprintf(i18n.HintNOfMFmt.In(lang), i+1, len(hints))))
 		lines = append(lines, m.common.Markdown.Lines(h.In(m.common.Lang), w)...)
@@ -108,10 +108,10 @@ func (m *Model) hintLines(w int) (lines []string) {
 		}
 		return append(lines, widget.WrapLines(next, w)...)
 	}
-	if len(m.session.Commands()) == 0 { // commands alone do not solve the step
+	if len(m.run.session.Commands()) == 0 { // commands alone do not solve the step
 		return append(lines, widget.WrapLines(i18n.SolveHint.In(lang), w)...)
 	}
-	return m.appendCommands(lines, i18n.TypeCommandsHeading.In(lang), m.session.Commands(), w)
+	return m.appendCommands(lines, i18n.TypeCommandsHeading.In(lang), m.run.session.Commands(), w)
 }
 
 // The full score of a challenge and the deductions.
@@ -130,8 +130,8 @@ func (h stepEffort) points(took time.Duration) int {
 }
 
 // scoreLine says how the challenge went.
-func (m *Model) scoreLine() string {
-	st := m.currentStepState()
+func (m *stepModel) scoreLine() string {
+	st := m.state()
 	if st.solvedByLab {
 		return i18n.SolvedByLab.In(m.common.Lang)
 	}

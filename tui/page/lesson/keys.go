@@ -1,42 +1,37 @@
 package lesson
 
 import (
-	"slices"
-
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/tui/i18n"
 	"redislab/tui/page"
-	"redislab/tui/widget"
 )
 
 // handleKey handles one key. An open menu comes first, then the console, then the page.
 func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
-	m.notice = ""
-	if m.phase != phaseStartFailed && m.phase != phaseFailed { // these phases show the error; elsewhere a failed lab command caused it, and the learner has read it by now
-		m.err = nil
-	}
-	if m.inspector != nil && m.pager == nil && m.phase != phaseClosing {
+	m.notice.clear()
+	m.step.dismissError()
+	if m.inspector != nil && m.panes.pager == nil && m.step.phase != phaseClosing {
 		return m.handleInspectorKey(msg)
 	}
 	if cmd, taken := m.catchStrayTyping(msg); taken {
-		m.pager = nil // a letter of the command may have opened it
+		m.panes.closePager() // a letter of the command may have opened it
 		return cmd
 	}
-	m.keyPressedSinceCheck = m.keyPressedSinceCheck || !m.busy()
+	m.step.noteKeyPress()
 	switch {
-	case m.phase == phaseClosing:
+	case m.step.phase == phaseClosing:
 		return nil
-	case m.pager != nil:
+	case m.panes.pager != nil:
 		return m.handlePagerKey(msg)
-	case len(m.menus) > 0:
+	case m.menus.isOpen():
 		return m.handleMenuKey(msg)
 	}
 	if cmd, taken := m.handleElectionKey(msg.String()); taken {
 		return cmd
 	}
 	switch {
-	case (m.focus != consolePane || m.console.Empty()) && m.handlePaceKey(msg.String()):
+	case (m.panes.focus != consolePane || m.console.Empty()) && m.run.handlePaceKey(msg.String()):
 		return nil
 	case m.slotsFocused():
 		if cmd, taken := m.handleSlotKey(msg); taken {
@@ -46,53 +41,65 @@ func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	switch {
 	case msg.String() == "esc" && m.handleEscape():
 		return nil
-	case msg.String() == "esc" && (m.phase == phaseStarting || m.phase == phaseStartFailed):
+	case msg.String() == "esc" && (m.step.phase == phaseStarting || m.step.phase == phaseStartFailed):
 		return m.leave()
-	case m.focus == consolePane && (!m.watchingConsole() || msg.Paste || msg.Type != tea.KeyRunes && msg.Type != tea.KeySpace): // if the lab types there, the learner only watches, and letters are keys
+	case m.panes.focus == consolePane && (!m.panes.watchingConsole() || msg.Paste || msg.Type != tea.KeyRunes && msg.Type != tea.KeySpace): // if the lab types there, the learner only watches, and letters are keys
 		return m.handleConsoleKey(msg)
-	case m.phase == phasePredicting && !m.busy() && m.handleChoiceKey(msg.String()):
+	case m.step.phase == phasePredicting && !m.run.busy() && m.handleChoiceKey(msg.String()):
 		return nil
 	}
 	switch msg.String() {
 	case "h":
 		return m.handleLeftRight(tea.KeyMsg{Type: tea.KeyLeft})
 	case "l":
-		at := m.readingStep
+		at := m.step.reading
 		cmd := m.handleLeftRight(tea.KeyMsg{Type: tea.KeyRight})
-		if m.readingStep == at && m.focus != eventsPane {
-			m.setNotice(i18n.SwitchLanguageHint.In(m.common.Lang)) // l had this meaning in older versions
+		if m.step.reading == at && m.panes.focus != eventsPane {
+			m.notice.say(i18n.SwitchLanguageHint) // l had this meaning in older versions
 		}
 		return cmd
 	}
 	return m.handleLeftRight(msg)
 }
 
+// handleElectionKey offers a key to the stage, unless the focused pane needs it.
+func (m *Model) handleElectionKey(pressed string) (tea.Cmd, bool) {
+	if m.run.session == nil || m.panes.focus == consolePane && !m.console.Empty() || m.events.takesArrows() && !m.stage.replay.showsFrame && pressed != " " {
+		return nil, false
+	}
+	cmd, taken := m.stage.handleReplayKey(pressed, m.canPauseElection())
+	return tea.Batch(cmd, m.releaseVerdicts()), taken
+}
+
+// canPauseElection reports whether space pauses an election rather than scrolling the text.
+func (m *Model) canPauseElection() bool { return m.stage.electionInProgress() && !m.textIsCut() }
+
 // handleLeftRight handles the arrows to the left and right, which mean something else in some panes, and all other keys of the page.
 func (m *Model) handleLeftRight(msg tea.KeyMsg) tea.Cmd {
-	if key := msg.String(); m.focus == eventsPane && m.eventsView == eventList && (key == "right" || key == "left") {
-		m.toggleEventDetails(key == "right")
+	if key := msg.String(); m.panes.focus == eventsPane && m.panes.eventsView == eventList && (key == "right" || key == "left") {
+		m.events.toggleEventDetails(key == "right")
 		return nil
 	}
-	if m.handleAxisKey(msg.String()) {
+	if w, _ := m.applied.events.inner(); m.events.handleAxisKey(msg.String(), w) {
 		return nil
 	}
-	return m.handleAction(m.keys.Match(msg))
+	return m.handleAction(m.step.keys.Match(msg))
 }
 
 // handleEscape cancels the current operation, or else leaves the console or closes the view. It never leaves a running lesson, because one
 // press too many would then cost the lab. It returns false if there was nothing to end.
 func (m *Model) handleEscape() bool {
 	switch {
-	case m.focus == consolePane && m.console.Interrupt():
+	case m.panes.focus == consolePane && m.console.Interrupt():
 		return true
-	case m.busy() && m.op != opStart && m.cancelOp != nil:
-		m.cancelOp()
+	case m.run.busy() && m.run.op != opStart && m.run.cancelOp != nil:
+		m.run.cancelOp()
 		return true
-	case m.focus == consolePane:
-		m.setFocus(stepPane)
+	case m.panes.focus == consolePane:
+		m.panes.setFocus(stepPane)
 		return true
-	case m.focus == eventsPane && !m.projectorMode:
-		m.toggleEventsView(m.eventsView, true, "")
+	case m.panes.focus == eventsPane && !m.panes.projectorMode:
+		m.panes.toggleEventsView(m.panes.eventsView)
 		return true
 	}
 	return false
@@ -102,12 +109,12 @@ func (m *Model) handleConsoleKey(msg tea.KeyMsg) tea.Cmd {
 	switch msg.String() {
 	case "tab":
 		if !m.console.Empty() {
-			return m.tagWithSession(m.console.Complete())
+			return m.run.tagWithSession(m.console.Complete())
 		}
-		m.nextPane(1)
+		m.panes.nextPane(1)
 		return nil
 	case "shift+tab":
-		m.nextPane(-1)
+		m.panes.nextPane(-1)
 		return nil
 	case "f1":
 		return page.Send(page.ToggleHelp{})
@@ -115,21 +122,24 @@ func (m *Model) handleConsoleKey(msg tea.KeyMsg) tea.Cmd {
 		if m.console.Empty() && !m.console.Busy() {
 			return m.checkOnEmptyLine()
 		}
-		if m.rejectEarlyCommand(m.console.Addressed()) {
+		if m.step.rejectEarlyCommand(m.console.Addressed()) {
 			return nil // the line stays on the prompt until it is its turn
 		}
 	}
-	if m.session == nil {
+	if m.run.session == nil {
 		return nil
 	}
-	cmd := m.updateConsole(msg)
-	m.restoreFirstLetter()
+	cmd := m.console.Update(msg)
+	m.console.restoreFirstLetter()
+	if s := m.run.session; msg.Type == tea.KeyEnter && m.step.phase == phasePlayground && cmd != nil { // the learner may want to go back
+		return func() tea.Msg { s.SaveCheckpoint(); return cmd() }
+	}
 	return cmd
 }
 
 // checkOnEmptyLine is for an empty line in the console.
 func (m *Model) checkOnEmptyLine() tea.Cmd {
-	if m.phase == phasePlayground { // in a playground there is nothing to check
+	if m.step.phase == phasePlayground { // in a playground there is nothing to check
 		return nil
 	}
 	return m.primaryAction()
@@ -139,204 +149,98 @@ func (m *Model) checkOnEmptyLine() tea.Cmd {
 // it goes. A number also works from another pane while the choices are visible; there the arrows only scroll. It returns false for all
 // other keys, such as enter, which answers.
 func (m *Model) handleChoiceKey(key string) bool {
-	here := m.focus == stepPane
-	if !here && !m.sideBySide() || m.readingStep != m.stepIndex {
+	here := m.panes.focus == stepPane
+	if !here && !m.panes.sideBySide() || m.step.showsEarlier() {
 		return false
 	}
-	n := len(m.step().Question.Choices)
+	n := len(m.step.current().Question.Choices)
 	switch {
 	case here && (key == "up" || key == "k"):
-		if m.choiceCursor > 0 || !m.scrollText(-1) {
-			m.choiceCursor = (m.choiceCursor + n - 1) % n
+		if m.step.choiceCursor > 0 || !m.scrollText(-1) {
+			m.step.choose((m.step.choiceCursor + n - 1) % n)
 		}
 	case here && (key == "down" || key == "j"):
 		if !m.scrollText(1) {
-			m.choiceCursor = (m.choiceCursor + 1) % n
+			m.step.choose((m.step.choiceCursor + 1) % n)
 		}
 	default:
 		if len(key) != 1 || key[0] < '1' || int(key[0]-'1') >= n {
 			return false
 		}
-		m.choiceCursor = int(key[0] - '1')
+		m.step.choose(int(key[0] - '1'))
 	}
 	return true
 }
 
-func (m *Model) handleAction(a page.Action) tea.Cmd {
-	panes := []page.Action{page.NextPane, page.PrevPane, page.ToggleFailoverLanes, page.ToggleBeliefs, page.ToggleSlots, page.ToggleReplicationView, page.ToggleEvents}
-	if slices.Contains(panes, a) {
-		defer func() { m.projectorMode = false }() // the learner wants to see the pane
-	}
-	switch a {
-	case page.PrimaryAction:
-		return m.primaryAction()
-	case page.NextPane:
-		m.nextPane(1)
-	case page.PrevPane:
-		m.nextPane(-1)
-	case page.OpenConsole:
-		m.setFocus(consolePane)
-		m.consoleJustOpened = m.console.Empty()
-	case page.Up:
-		m.scrollBy(m.focus, -1)
-	case page.Down:
-		m.scrollBy(m.focus, 1)
-	case page.PageUp:
-		m.scrollPage(-1)
-	case page.PageDown:
-		m.scrollPage(1)
-	case page.EarlierStep:
-		m.showStepText(m.readingStep - 1)
-	case page.LaterStep:
-		m.showStepText(m.readingStep + 1)
-	case page.AskHint:
-		m.askHint()
-	case page.SolveStep:
-		m.askToSolve()
-	case page.OpenFaultMenu:
-		m.openFaultMenu()
-	case page.OpenNode:
-		return m.askNodeToOpen()
-	case page.OpenClockMenu:
-		m.openClockMenu()
-	case page.ToggleFailoverLanes:
-		m.toggleEventsView(failoverLanes, m.hasAutoFailover(), i18n.FailoversNeedSentinels.In(m.common.Lang))
-	case page.ToggleEvents:
-		m.toggleEventsView(eventList, true, "")
-	case page.ToggleBeliefs:
-		m.toggleEventsView(beliefGrid, m.inCluster(), i18n.BeliefsNeedCluster.In(m.common.Lang))
-	case page.ToggleSlots:
-		return m.toggleSlots()
-	case page.OpenLoadMenu:
-		m.openLoadMenu()
-	case page.ToggleReplicationView:
-		m.toggleEventsView(replicationView, m.hasReplicas(), i18n.ReplicationNoReplicas.In(m.common.Lang))
-	case page.ToggleProjector:
-		m.projectorMode = !m.projectorMode
-	case page.SearchFaults:
-		m.openSearchMenu()
-	case page.SaveScenario:
-		return m.saveScenario()
-	case page.ShowAssertions:
-		m.showAssertions()
-	case page.SaveTest:
-		m.saveTest()
-	case page.RestartLesson:
-		m.askWhatToRestart()
-	case page.ToggleMode:
-		return m.toggleMode()
-	case page.ToggleLang:
-		if n := len(m.keyUndos); n > 0 {
-			m.keyUndos[n-1].switchedLang = true
-		}
-		return page.Send(page.SwitchLang{})
-	case page.ShowHelp:
-		return page.Send(page.ToggleHelp{})
-	case page.GoBack:
-		return m.leave()
-	}
-	return nil
-}
-
-// visiblePaneCount returns how many panes there are. The last one exists only while it has a view.
-func (m *Model) visiblePaneCount() pane {
-	if m.eventsView == noEventsView {
-		return eventsPane
-	}
-	return paneCount
-}
-
-func (m *Model) nextPane(by pane) {
-	m.setFocus((m.focus + m.visiblePaneCount() + by) % m.visiblePaneCount())
-}
-
-func (m *Model) setFocus(p pane) {
-	m.focus, m.consoleAutoShown = p, false
-	defer m.SetSize() // a pane with the focus may be higher
-	if p == consolePane {
-		m.projectorMode = false // the learner wants to see what they type
-		m.console.Focus()
-	} else {
-		m.console.Blur()
-	}
-}
-
-// leave goes back at once if the learner would lose nothing. Otherwise it asks first.
-func (m *Model) leave() tea.Cmd {
-	begun := m.stepIndex > 0 || m.phase == phasePassed || m.phase == phasePlayground || m.ex.Challenge && (m.phase == phaseLearnersTurn || m.phase == phaseFailed) // a challenge has only one step, so its first step counts too
-	if m.ex.Shown || !begun || m.phase == phaseFinished || m.phase == phaseStarting || m.phase == phaseStartFailed {
-		return m.Close(page.LeavePage{})
-	}
-	m.askToLeave()
-	return nil
-}
-
-func (m *Model) askToLeave() {
-	lang := m.common.Lang
-	menu := m.common.ConfirmMenu(i18n.LeaveLessonConfirm.In(lang))
-	answers := []func() tea.Cmd{func() tea.Cmd { return m.Close(page.LeavePage{}) }, func() tea.Cmd { return nil }}
-	if m.ex.Free {
-		menu = m.common.ConfirmMenu(i18n.PlaygroundLeaveConfirm.In(lang))
-	}
-	if m.ex.Free && m.common.CanKeepRunning {
-		menu.Items = append(menu.Items, widget.MenuItem{Key: "k", Label: i18n.KeepRunningChoice.In(lang), Note: i18n.KeepRunningNote.In(lang)})
-		answers = append(answers, func() tea.Cmd { return page.Send(page.QuitKeepingLab{}) })
-	}
-	m.pushMenu(menu, func(i int) tea.Cmd {
-		m.menus = nil
-		return answers[i]()
-	})
-	m.menus[len(m.menus)-1].asksToLeave = true
-}
-
-// toggleMode changes who acts from here on. It refuses while a step is in progress. A step that is ready still begins with enter, so that
-// the learner can go on to the next mode.
-func (m *Model) toggleMode() tea.Cmd {
-	if m.busy() || m.phase == phaseLearnersTurn || m.phase == phaseFailed || m.phase == phasePlayground {
-		m.setNotice(i18n.ChangeModeAfterStep.In(m.common.Lang))
-		return nil
-	}
-	m.mode = m.mode.Next()
-	m.keys = keysFor(m.common, m.ex, m.mode)
-	cmd := page.Send(page.SetMode{Mode: m.mode})
-	if m.phase != phasePredicting { // the commands to type may give the answer away
-		m.suggestCommands()
+func (m *Model) handleMenuKey(msg tea.KeyMsg) tea.Cmd {
+	cmd, hasPicked := m.menus.Update(msg)
+	if hasPicked {
+		m.console.forgetLetters() // the letter was meant for the menu
 	}
 	return cmd
 }
 
-// openMenu is a menu with the function that runs the choice.
-type openMenu struct {
-	widget.Menu
-	onPick      func(i int) tea.Cmd
-	asksToLeave bool // it asks whether to leave the lesson
+// slotsFocused reports whether keys go to the slot map.
+func (m *Model) slotsFocused() bool {
+	return m.panes.eventsView == slotMap && m.panes.focus == eventsPane && !m.menus.isOpen()
 }
 
-func (m *Model) askConfirmation(question string, yes func() tea.Cmd) {
-	menu := m.common.ConfirmMenu(question)
-	m.pushMenu(menu, func(i int) tea.Cmd {
-		m.menus = nil
-		if i == 0 {
-			return yes()
-		}
-		return nil
-	})
-}
-
-func (m *Model) handleMenuKey(msg tea.KeyMsg) tea.Cmd {
-	top := &m.menus[len(m.menus)-1]
-	menu, picked := top.Update(msg)
-	top.Menu = menu
-	switch picked {
-	case widget.NothingPicked:
-		if msg.Type == tea.KeyRunes && !slices.ContainsFunc(menu.Items, func(it widget.MenuItem) bool { return it.Key == msg.String() }) {
-			m.menus = nil // the learner is typing a command, and its other letters must not choose anything
-		}
-		return nil
-	case widget.MenuClosed:
-		m.menus = m.menus[:len(m.menus)-1]
-		return nil
+// handleSlotKey passes a key to the slot map. It returns false if the key is for the page.
+func (m *Model) handleSlotKey(msg tea.KeyMsg) (tea.Cmd, bool) {
+	line, taken := m.events.slots.HandleKey(msg)
+	switch {
+	case !taken && msg.String() == "esc":
+		m.panes.setProjector(false)
+		return m.toggleSlots(), true
+	case !taken:
+		return nil, false
+	case line != "" && m.run.busy():
+		m.notice.say(i18n.NotPossibleNow)
+		return nil, true
+	case line != "":
+		return m.step.runLabCommand(line), true
 	}
-	m.strayLetters = "" // the letter was meant for the menu
-	return top.onPick(picked)
+	return m.events.querySlots(false, false), true
+}
+
+// catchStrayTyping detects a command that is typed while letters are keys. It moves the command to the console and undoes what the first letters
+// did: it closes a menu that they opened, does not count a hint, and restores the language and the mode.
+func (m *Model) catchStrayTyping(msg tea.KeyMsg) (cmd tea.Cmd, taken bool) {
+	if msg.Type != tea.KeyRunes || len(msg.Runes) != 1 || m.step.phase == phaseClosing || m.Typing() && !m.panes.watchingConsole() || m.run.session == nil {
+		m.console.forgetLetters()
+		return nil, false
+	}
+	undo, isCommand := m.console.addStrayLetter(msg.Runes[0], keyUndo{prevMode: m.step.mode, prevHintCount: m.step.state().effort.hintsAsked})
+	if !isCommand {
+		return nil, false
+	}
+	m.menus.closeAll()
+	m.panes.setFocus(consolePane)
+	m.notice.say(i18n.TypeInConsole)
+	return m.step.applyUndo(undo), true
+}
+
+// Interrupt handles ctrl+c. In the console it cancels a command or clears the line. Elsewhere it asks whether to leave, and a second ctrl+c ends the program.
+func (m *Model) Interrupt() tea.Cmd {
+	m.notice.clear()
+	switch {
+	case m.step.phase == phaseClosing || m.menus.asksToLeave():
+		return page.Send(page.Quit{})
+	case m.panes.pager != nil:
+		m.panes.closePager()
+	case m.menus.isOpen():
+		m.menus.closeAll()
+	case m.inspector != nil:
+		return m.handleInspectorKey(tea.KeyMsg{Type: tea.KeyEsc})
+	case m.run.session == nil || m.step.phase == phaseFinished:
+		return m.leave()
+	case m.panes.focus != consolePane || m.panes.watchingConsole(): // it asks even where q does not, because the key may have been meant for something else
+		m.menus.askToLeave(m.step.ex.Free, m.leaveNow)
+	case m.console.Cancel():
+	case m.console.Empty():
+		m.notice.say(i18n.EmptyLineHint)
+	default:
+		m.console.SetLine("")
+	}
+	return nil
 }

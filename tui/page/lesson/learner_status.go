@@ -11,17 +11,14 @@ import (
 
 // Status returns where the learner is.
 func (m *Model) Status() page.LearnerStatus {
-	s := page.LearnerStatus{Lesson: m.ex, Step: m.stepIndex, TyposInARow: m.currentStepState().typosInARow, LabBusy: m.busy(), StepUnsolvable: m.inTrouble()}
-	if m.phase == phaseStartFailed {
-		s.StartErr = m.err
+	s := page.LearnerStatus{Lesson: m.step.ex, Step: m.step.index, TyposInARow: m.step.state().typosInARow, LabBusy: m.run.busy(), StepUnsolvable: m.step.inTrouble()}
+	if m.step.phase == phaseStartFailed {
+		s.StartErr = m.step.err
 	}
-	if i := slices.IndexFunc(m.currentStepState().results, func(r kit.Result) bool { return !r.OK }); i >= 0 && i < len(m.step().Checks) {
-		s.FailedCheck = m.step().Checks[i].Name
+	if i := slices.IndexFunc(m.step.state().results, func(r kit.Result) bool { return !r.OK }); i >= 0 && i < len(m.step.current().Checks) {
+		s.FailedCheck = m.step.current().Checks[i].Name
 	}
-	if m.session != nil && m.phase != phaseClosing && !m.ex.Free {
-		clock, ok := m.session.Clock()
-		s.ClockPaused = ok && clock.Paused()
-	}
+	s.ClockPaused = !m.step.ex.Free && m.run.clockPaused()
 	return s
 }
 
@@ -29,10 +26,10 @@ func (m *Model) Status() page.LearnerStatus {
 var typoPattern = regexp.MustCompile(`^\(error\) ERR (unknown (sub)?command|wrong number of arguments|syntax error)`)
 
 // countTypos counts the commands in a row that were not understood.
-func (m *Model) countTypos(msg console.DoneMsg) {
+func (m *stepModel) countTypos(msg console.DoneMsg) {
 	if typoPattern.MatchString(msg.Output) {
-		m.currentStepState().typosInARow++
+		m.state().typosInARow++
 	} else {
-		m.currentStepState().typosInARow = 0
+		m.state().typosInARow = 0
 	}
 }

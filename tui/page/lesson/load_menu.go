@@ -14,10 +14,10 @@ import (
 var loadRates = []int{1, 20, 200, 1000, 0}
 
 // openLoadMenu opens the menu of the programs that use the playground.
-func (m *Model) openLoadMenu() {
+func (m *menusModel) openLoadMenu() {
 	lang := m.common.Lang
-	if m.session == nil || m.busy() {
-		m.setNotice(i18n.NotPossibleNow.In(lang))
+	if !m.run.isIdle() {
+		m.notice.say(i18n.NotPossibleNow)
 		return
 	}
 	kinds := []lab.LoadKind{lab.LoadWrites, lab.LoadReads, lab.LoadMessages, lab.LoadWrites}

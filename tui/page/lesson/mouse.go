@@ -27,15 +27,15 @@ func (m *Model) Point(p widget.Pointer) tea.Cmd {
 	}
 	switch target := p.Targets[len(p.Targets)-1].(type) {
 	case pane:
-		m.setFocus(target)
+		m.panes.setFocus(target)
 	case topo.NodeTarget:
 		return m.openNode(string(target))
 	case stageTarget: // a folded picture has names, but no boxes
 		return m.openNode(p.Word)
 	case choiceTarget:
-		if m.phase == phasePredicting && !m.busy() {
-			m.choiceCursor = int(target)
-			m.setFocus(stepPane)
+		if m.step.phase == phasePredicting && !m.run.busy() {
+			m.step.choose(int(target))
+			m.panes.setFocus(stepPane)
 			return m.Update(tea.KeyMsg{Type: tea.KeyEnter})
 		}
 	}
@@ -48,21 +48,21 @@ func (m *Model) turnWheel(p widget.Pointer) tea.Cmd {
 	if p.Scroll < 0 {
 		arrow.Type, pageKey.Type = tea.KeyUp, tea.KeyPgUp
 	}
-	under := m.focus
+	under := m.panes.focus
 	for _, target := range p.Targets {
 		if found, ok := target.(pane); ok {
 			under = found
 		}
 	}
 	switch {
-	case len(m.menus) > 0:
+	case m.menus.isOpen():
 		return m.handleKey(arrow)
-	case m.pager != nil || m.inspector != nil:
+	case m.panes.pager != nil || m.inspector != nil:
 		for range wheelLines {
 			m.handleKey(arrow)
 		}
 	case under == consolePane:
-		return m.updateConsole(pageKey)
+		return m.console.Update(pageKey)
 	default:
 		m.scrollBy(under, p.Scroll*wheelLines)
 	}

@@ -10,9 +10,12 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
+	"redislab/lab"
 	"redislab/lab/say"
 	"redislab/tui/console"
 	"redislab/tui/i18n"
+	"redislab/tui/internal/graph"
+	"redislab/tui/page"
 	"redislab/tui/widget"
 )
 
@@ -20,18 +23,27 @@ import (
 // doing, in place of checks.
 
 // hasLoadProgram reports whether the lesson has such a program.
-func (m *Model) hasLoadProgram() bool { return m.ex.Free || m.ex.Shown }
+func (m *stepModel) hasLoadProgram() bool { return m.ex.Free || m.ex.Shown }
 
-// loadProgramLines lists the program's figures.
-func (m *Model) loadProgramLines(w int) []string {
-	if m.session == nil {
+// programPane shows how that program is doing.
+type programPane struct {
+	common *page.Common
+	run    *labRun
+	seen   *labState
+
+	wasFailing bool
+}
+
+// View lists the program's figures.
+func (p *programPane) View(w int) []string {
+	if p.run.session == nil {
 		return nil
 	}
 	var lines []string
-	for _, x := range m.latestMeasures() {
-		name, style := x.Name.In(m.common.Lang), m.common.Theme.Bold
+	for _, x := range p.latestMeasures() {
+		name, style := x.Name.In(p.common.Lang), p.common.Theme.Bold
 		if x.Bad {
-			style = m.common.Theme.Bad
+			style = p.common.Theme.Bad
 		}
 		if widget.Width(name)+1+widget.Width(x.Value) > w { // the value goes below its name
 			lines, name = append(lines, widget.WrapLines(name, w)...), ""
@@ -44,13 +56,13 @@ func (m *Model) loadProgramLines(w int) []string {
 }
 
 // latestMeasures returns the latest value of each figure. The figures of programs come from the view, so that they agree with the picture.
-func (m *Model) latestMeasures() []kit.Measure {
+func (p *programPane) latestMeasures() []kit.Measure {
 	var figures []kit.Measure
-	for _, s := range m.view.Loads {
-		figures = append(figures, play.Figures(s, m.common.Lang)...)
+	for _, s := range p.seen.view.Loads {
+		figures = append(figures, play.Figures(s, p.common.Lang)...)
 	}
 	last := slices.Clone(figures)
-	for _, x := range slices.DeleteFunc(slices.Clone(m.session.Measures()), play.IsShardFigure) {
+	for _, x := range slices.DeleteFunc(slices.Clone(p.run.session.Measures()), play.IsShardFigure) {
 		if same := func(y kit.Measure) bool { return y.Name == x.Name }; !slices.ContainsFunc(figures, same) {
 			last = append(slices.DeleteFunc(last, same), x) // the program may have reported it in an earlier step, too
 		}
@@ -60,48 +72,56 @@ func (m *Model) latestMeasures() []kit.Measure {
 }
 
 // loadProblemSummary returns the program's current problems in one line, or "".
-func (m *Model) loadProblemSummary() string {
+func (p *programPane) loadProblemSummary() string {
 	var parts []string
 	var summed []kit.Measure // an outage of several shards has several figures, but one summary
-	for _, s := range m.view.Loads {
+	for _, s := range p.seen.view.Loads {
 		if s.Without > 0 {
-			parts, summed = append(parts, play.Summary(s, m.common.Lang)), append(summed, play.Figures(s, m.common.Lang)...)
+			parts, summed = append(parts, play.Summary(s, p.common.Lang)), append(summed, play.Figures(s, p.common.Lang)...)
 		}
 	}
-	for _, x := range m.latestMeasures() {
+	for _, x := range p.latestMeasures() {
 		if x.Bad && !slices.Contains(summed, x) {
-			parts = append(parts, fmt.Sprintf(i18n.MeasureFmt.In(m.common.Lang), x.Name.In(m.common.Lang), x.Value))
+			parts = append(parts, fmt.Sprintf(i18n.MeasureFmt.In(p.common.Lang), x.Name.In(p.common.Lang), x.Value))
 		}
 	}
 	return strings.Join(parts, " · ")
 }
 
-// updatePlayground updates the state of the playground after a new view.
-func (m *Model) updatePlayground() {
-	failing := m.loadProblemSummary() != ""
-	if failing && !m.loadFailing {
-		m.notice = "" // the program's problem is more important than the notice about its cause
+// beginsToFail reports whether the program has a problem, and had none at the last call.
+func (p *programPane) beginsToFail() bool {
+	before := p.wasFailing
+	p.wasFailing = p.loadProblemSummary() != ""
+	return p.wasFailing && !before
+}
+
+// writesGraph returns the graph that a playground shows above its instructions after the first action, or else nil.
+func (p *programPane) writesGraph(w, h int) []string {
+	i := slices.IndexFunc(p.seen.view.Loads, func(s lab.LoadStatus) bool { return s.Kind == lab.LoadWrites })
+	if i < 0 || len(p.run.session.Scenario().Lines) == 0 {
+		return nil
 	}
-	m.loadFailing = failing
+	events := slices.Concat(p.seen.timeline.oldFailoverEvents, p.seen.timeline.events)
+	return graph.Writes{Seconds: p.seen.view.Loads[i].Recent, Events: events, Now: p.seen.view.At}.Draw(p.common.Theme, p.common.Lang, w, h)
 }
 
 // recordCommand records a command that the console has sent to a node of a playground.
-func (m *Model) recordCommand(msg console.DoneMsg) {
+func (m *stepModel) recordCommand(msg console.DoneMsg) {
 	switch {
 	case m.phase != phasePlayground || msg.Target == kit.LabNode || msg.Redirect != nil: // a redirected command did nothing at this node
 	case msg.GivenUp:
-		m.session.RecordGivenUp(msg.Line())
+		m.run.session.RecordGivenUp(msg.Line())
 	default:
-		m.session.RecordCommand(msg.Target, msg.Line())
-		m.session.RecordReply(msg.Output)
+		m.run.session.RecordCommand(msg.Target, msg.Line())
+		m.run.session.RecordReply(msg.Output)
 	}
 }
 
 // saveScenario writes everything that was done to a file, in the background.
-func (m *Model) saveScenario() tea.Cmd {
+func (m *stepModel) saveScenario() tea.Cmd {
 	lang := m.common.Lang
 	if m.phase != phasePlayground {
-		m.setNotice(i18n.NotPossibleNow.In(lang))
+		m.notice.say(i18n.NotPossibleNow)
 		return nil
 	}
 	kept := i18n.ScenarioSaved.In(lang)

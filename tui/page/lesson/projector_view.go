@@ -13,11 +13,11 @@ import (
 // work; those for a pane bring the panes back.
 
 // projectorView draws the page in this view.
-func (m *Model) projectorView() []string {
+func (m *stageModel) projectorView() []string {
 	c := m.common
-	v, w, h := m.view, c.Width-2, c.Height-headerHeight-footerHeight
+	v, w, h := m.seen.view, c.Width-2, c.Height-headerHeight-footerHeight
 	if len(v.Nodes) == 0 {
-		v = m.topologySpec.View()
+		v = m.seen.topologySpec.View()
 	}
 	number, of := m.outageSeconds()
 	var below []string
@@ -28,7 +28,7 @@ func (m *Model) projectorView() []string {
 		}
 		below[len(below)-1] += "  " + c.Theme.Bold.Render(of)
 	}
-	if soon := lanes.DrawCountdown(m.view, c.Theme, c.Lang, w); soon != "" {
+	if soon := lanes.DrawCountdown(m.seen.view, c.Theme, c.Lang, w); soon != "" {
 		below = append(below, "", soon)
 	}
 	if e, _ := m.shownElection(); len(e.Beats) > 0 {
@@ -43,8 +43,8 @@ func (m *Model) projectorView() []string {
 }
 
 // outageSeconds returns for how many seconds clients could not write in the latest failover, and a text that says whether they can again.
-func (m *Model) outageSeconds() (number, of string) {
-	all := m.failovers()
+func (m *stageModel) outageSeconds() (number, of string) {
+	all := m.seen.failovers()
 	if len(all) == 0 {
 		return "", ""
 	}
@@ -52,7 +52,7 @@ func (m *Model) outageSeconds() (number, of string) {
 	if !failed {
 		return "", ""
 	}
-	end, of := m.view.At, i18n.ProjectorNoWrites.In(m.common.Lang)
+	end, of := m.seen.view.At, i18n.ProjectorNoWrites.In(m.common.Lang)
 	if !lasts {
 		end, of = back.At, i18n.ProjectorWritesResumed.In(m.common.Lang)
 	}

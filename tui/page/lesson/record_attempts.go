@@ -11,30 +11,30 @@ import (
 
 // recordIfChanged adds a line to the record if something has happened in the current step since its last line. Update calls it after every message, so
 // that a program that is killed loses nothing.
-func (m *Model) recordIfChanged() {
-	if h := m.currentStepState().effort; h.startedAt.IsZero() || m.phase == phaseClosing {
+func (m *stepModel) recordIfChanged() {
+	if h := m.state().effort; h.startedAt.IsZero() || m.phase == phaseClosing {
 		return
 	}
-	before, now := m.currentStepState().effort.recorded, m.currentAttempt()
+	before, now := m.state().effort.recorded, m.currentAttempt()
 	if now != before || before.at.IsZero() {
 		m.recordAttempt(false)
 	}
 }
 
 // currentAttempt returns what the record should contain about the current step by now.
-func (m *Model) currentAttempt() recordedEffort {
-	st := m.currentStepState()
+func (m *stepModel) currentAttempt() recordedEffort {
+	st := m.state()
 	now := st.effort.recorded
 	now.failedTries, now.guessed, now.solved = st.effort.failedTries, st.guess >= 0, now.solved || st.solvedByLab
-	if m.strayLetters == "" || time.Since(m.lastLetterAt) > typingTimeout { // until then, the key for hints may turn out to begin a command
+	if !m.console.mayBeTyping() { // until then, the key for hints may turn out to begin a command
 		now.hintsAsked = max(now.hintsAsked, st.effort.hintsAsked)
 	}
 	return now
 }
 
 // recordAttempt adds a line about the current step to the record.
-func (m *Model) recordAttempt(passed bool) {
-	st, step := m.currentStepState(), m.step()
+func (m *stepModel) recordAttempt(passed bool) {
+	st, step := m.state(), m.current()
 	before, now := st.effort.recorded, m.currentAttempt()
 	since := cmp.Or(before.at, st.effort.startedAt)
 	took := time.Since(since).Truncate(time.Second) // the rest counts for the next line
@@ -50,24 +50,24 @@ func (m *Model) recordAttempt(passed bool) {
 		a.Answer = st.outcome.Key
 	}
 	if q := step.Question; passed && st.outcome != nil && !st.outcome.Right && q != nil && kit.Unfilled(q.Explain.En) != "" {
-		a.Explained = kit.T(m.session.Expand(q.Explain.En), m.session.Expand(q.Explain.Zh))
+		a.Explained = kit.T(m.run.session.Expand(q.Explain.En), m.run.session.Expand(q.Explain.Zh))
 	}
 	if m.ex.Challenge && passed {
 		a.Points = st.effort.points(st.duration)
 	}
 	st.effort.recorded = now
 	if err := m.recorder.RecordAttempt(a); err != nil {
-		m.setNotice(m.errorLine(err))
+		m.notice.set(errorLine(m.common.Lang, err))
 	}
 }
 
 // priorHelpUsed returns the help that the learner has had with this step of a challenge before: what they know can't bring points any more.
-func (m *Model) priorHelpUsed() (h stepEffort) {
+func (m *stepModel) priorHelpUsed() (h stepEffort) {
 	if !m.ex.Challenge {
 		return h
 	}
 	for _, a := range m.recorder.Attempts(m.ex.ID) {
-		if a.Step == m.step().Name {
+		if a.Step == m.current().Name {
 			h.hintsAsked, h.failedTries, h.sawSolution = h.hintsAsked+a.Hints, h.failedTries+a.Failed, h.sawSolution || a.Solved
 		}
 	}
@@ -76,17 +76,17 @@ func (m *Model) priorHelpUsed() (h stepEffort) {
 }
 
 // recordLeaving records the rest of a step that the learner leaves.
-func (m *Model) recordLeaving() {
-	m.strayLetters = ""
+func (m *stepModel) recordLeaving() {
+	m.console.forgetLetters()
 	m.recordIfChanged()
-	if !m.currentStepState().effort.startedAt.IsZero() && slices.Contains([]stepPhase{phasePredicting, phaseReady, phaseLearnersTurn, phaseFailed}, m.phase) {
+	if !m.state().effort.startedAt.IsZero() && slices.Contains([]stepPhase{phasePredicting, phaseReady, phaseLearnersTurn, phaseFailed}, m.phase) {
 		m.recordAttempt(false) // for the time that it took
 	}
 }
 
 // excludeTime takes the last d out of the step's time, because the learner could not work. In a challenge, time costs points.
-func (m *Model) excludeTime(d time.Duration) {
-	h := &m.currentStepState().effort
+func (m *stepModel) excludeTime(d time.Duration) {
+	h := &m.state().effort
 	for _, t := range []*time.Time{&h.startedAt, &h.recorded.at} {
 		if !t.IsZero() {
 			*t = t.Add(min(d, time.Since(*t)))

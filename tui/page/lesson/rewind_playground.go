@@ -18,18 +18,18 @@ const maxRewindChoices = 6
 // that moment. If the backend can't keep states, it repeats everything that was done before.
 func (m *Model) openRewindMenu() {
 	lang := m.common.Lang
-	if m.session == nil || m.ex.Again == nil {
-		m.askConfirmation(i18n.PlaygroundRestartConfirm.In(lang), func() tea.Cmd {
+	if m.run.session == nil || m.step.ex.Again == nil {
+		m.menus.askConfirmation(m.common.ConfirmMenu(i18n.PlaygroundRestartConfirm.In(lang)), func() tea.Cmd {
 			again := restartMsg{wholeLesson: true}
 			if m.rewound { // the repeated actions may be the reason why the lab failed
-				ex := m.ex.Again(lab.Scenario{})
+				ex := m.step.ex.Again(lab.Scenario{})
 				again.ex = &ex
 			}
 			return m.Close(again)
 		})
 		return
 	}
-	done := m.session.Scenario()
+	done := m.run.session.Scenario()
 	labels, lines := []string{i18n.RewindToStart.In(lang)}, []int{0}
 	for i, typed := range slices.Backward(done.Lines) {
 		if len(lines) > maxRewindChoices {
@@ -38,16 +38,16 @@ func (m *Model) openRewindMenu() {
 		labels = append(labels, fmt.Sprintf(i18n.RewindBeforeAction.In(lang), displayLine(typed), (done.End-typed.At).Round(time.Second)))
 		lines = append(lines, i)
 	}
-	m.openChoiceMenu(i18n.RewindTitle.In(lang), labels, func(i int) tea.Cmd {
-		ex := m.ex.Again(lab.Scenario{})
+	m.menus.openChoiceMenu(i18n.RewindTitle.In(lang), labels, func(i int) tea.Cmd {
+		ex := m.step.ex.Again(lab.Scenario{})
 		if i > 0 {
-			if was := m.session.CheckpointBefore(lines[i]); was != nil {
-				ex = m.ex.Back(was)
+			if was := m.run.session.CheckpointBefore(lines[i]); was != nil {
+				ex = m.step.ex.Back(was)
 			} else {
-				ex = m.ex.Again(done.Before(done.Lines[lines[i]].At))
+				ex = m.step.ex.Again(done.Before(done.Lines[lines[i]].At))
 			}
 		}
-		m.menus = nil
+		m.menus.closeAll()
 		return m.Close(restartMsg{wholeLesson: true, ex: &ex})
 	})
 }

@@ -39,35 +39,35 @@ type (
 const recheckInterval = 2 * time.Second
 
 // checkOnRequest runs the checks because the learner asks for it.
-func (m *Model) checkOnRequest() tea.Cmd {
-	m.showPane(checksPane)
+func (m *stepModel) checkOnRequest() tea.Cmd {
+	m.panes.showPane(checksPane)
 	m.checks.userRequested, m.keyPressedSinceCheck, m.err = true, false, nil
 	if m.checks.running() { // the lab is looking already
 		return nil
 	}
-	m.currentStepState().results = nil
+	m.state().results = nil
 	return m.startChecks()
 }
 
 // checkAgain repeats the checks if they have failed and may hold by now.
-func (m *Model) checkAgain() tea.Cmd {
-	if !m.shouldRecheck() || m.checks.running() || m.busy() {
+func (m *stepModel) checkAgain() tea.Cmd {
+	if !m.shouldRecheck() || m.checks.running() || m.run.busy() {
 		return nil
 	}
 	return m.startChecks()
 }
 
 // shouldRecheck reports whether the lab repeats failed checks.
-func (m *Model) shouldRecheck() bool {
+func (m *stepModel) shouldRecheck() bool {
 	return m.phase == phaseFailed && m.hasLearnerTask() && !m.mustReset()
 }
 
-func (m *Model) startChecks() tea.Cmd {
-	ctx, cancel := context.WithCancel(m.ctx)
+func (m *stepModel) startChecks() tea.Cmd {
+	ctx, cancel := context.WithCancel(m.run.ctx)
 	ended := make(chan struct{})
 	m.checks = checkState{round: m.checks.round + 1, userRequested: m.checks.userRequested, cancel: cancel, roundDone: ended}
-	m.currentStepState().checkProgress = ""
-	gen, round, s := m.sessionToken, m.checks.round, m.session
+	m.state().checkProgress = ""
+	gen, round, s := m.run.sessionToken, m.checks.round, m.run.session
 	return func() tea.Msg {
 		defer close(ended)
 		defer cancel()
@@ -76,7 +76,7 @@ func (m *Model) startChecks() tea.Cmd {
 }
 
 // cancelChecks cancels the current round. The returned channel is closed when the session is free; it is nil if no round runs.
-func (m *Model) cancelChecks() <-chan struct{} {
+func (m *stepModel) cancelChecks() <-chan struct{} {
 	c := m.checks
 	m.checks = checkState{round: c.round + 1, stale: c.stale || c.running()}
 	if !c.running() {
@@ -87,8 +87,8 @@ func (m *Model) cancelChecks() <-chan struct{} {
 }
 
 // handleCheckUpdate takes what the checks report while they run. Results of an earlier round stay on the screen until they change.
-func (m *Model) handleCheckUpdate(p kit.Progress) {
-	st, i := m.currentStepState(), m.checks.resultCount
+func (m *stepModel) handleCheckUpdate(p kit.Progress) {
+	st, i := m.state(), m.checks.resultCount
 	switch {
 	case p.Kind == kit.Awaiting && i < len(st.results):
 		st.results[i].Seen = p.Seen
@@ -109,8 +109,7 @@ func (m *Model) handleCheckUpdate(p kit.Progress) {
 }
 
 // handleCheckResult takes the verdict of a round.
-func (m *Model) handleCheckResult(msg checksDoneMsg) tea.Cmd {
-	m.DrainInbox() // what the round has reported must not count for the next one
+func (m *stepModel) handleCheckResult(msg checksDoneMsg) tea.Cmd {
 	if msg.round != m.checks.round {
 		m.checks.stale = false
 		return nil
@@ -121,46 +120,74 @@ func (m *Model) handleCheckResult(msg checksDoneMsg) tea.Cmd {
 	if msg.done.err != nil || m.phase != phaseFailed { // otherwise the error is that of a command for the lab
 		m.err = msg.done.err
 	}
-	gen, round := m.sessionToken, m.checks.round
-	again := tea.Tick(recheckInterval, func(time.Time) tea.Msg { return sessionMsg{gen, checkAgainMsg{round}} })
 	if !m.shouldRecheck() {
-		again = nil
+		return m.requestView(false)
 	}
-	return tea.Batch(m.requestView(false), m.common.WrapWaitingCmd(again))
+	return tea.Batch(m.requestView(false), m.run.sendAfter(recheckInterval, checkAgainMsg{m.checks.round}))
 }
 
 // firstFailingCheck returns the name of the first check that does not hold.
-func (m *Model) firstFailingCheck() string {
-	results := m.currentStepState().results
-	for i, c := range m.step().Checks {
+func (m *stepModel) firstFailingCheck() string {
+	results := m.state().results
+	for i, c := range m.current().Checks {
 		if i >= len(results) || !results[i].OK {
-			return m.expandPlaceholders(c.Name.In(m.common.Lang))
+			return m.run.expandPlaceholders(c.Name.In(m.common.Lang))
 		}
 	}
 	return ""
 }
 
 // waitingLine returns the line that says what is missing, after a mark. It returns no mark while that is unknown.
-func (m *Model) waitingLine(mark string) string {
+func (m *stepModel) waitingLine(mark string) string {
 	what := m.firstFailingCheck()
-	if what == "" || m.phase == phaseLearnersTurn && m.currentStepState().checkProgress == "" { // most checks hold at once
-		return i18n.Checking.In(m.common.Lang) + m.clockPausedNote()
+	if what == "" || m.phase == phaseLearnersTurn && m.state().checkProgress == "" { // most checks hold at once
+		return i18n.Checking.In(m.common.Lang) + m.run.clockPausedNote()
 	}
-	return mark + " " + fmt.Sprintf(i18n.WaitingFor.In(m.common.Lang), what) + m.clockPausedNote()
+	return mark + " " + fmt.Sprintf(i18n.WaitingFor.In(m.common.Lang), what) + m.run.clockPausedNote()
 }
 
 // answerUnread reports whether the step was passed while the learner did something else, and its answer is still hidden.
-func (m *Model) answerUnread() bool {
-	return m.hasUnreadAnswer && m.focus != stepPane && !m.sideBySide()
+func (m *stepModel) answerUnread() bool {
+	return m.hasUnreadAnswer && m.panes.focus != stepPane && !m.panes.sideBySide()
 }
 
 // showAnswer shows the step's answer. It returns false if the learner has seen it.
-func (m *Model) showAnswer() bool {
+func (m *stepModel) showAnswer() bool {
 	unread := m.answerUnread()
 	m.hasUnreadAnswer = false
 	if unread {
-		m.setFocus(stepPane)
-		m.scrollOffsets[stepPane] = offsetAtEnd
+		m.panes.setFocus(stepPane)
+		m.panes.scrollTo(stepPane, offsetAtEnd)
 	}
 	return unread
+}
+
+// runChecks runs the checks and, if all hold, computes the answer to the question.
+func runChecks(ctx context.Context, s Session) operationDoneMsg {
+	done := operationDoneMsg{results: s.Check(ctx)}
+	if kit.AllOK(done.results) {
+		done.outcome, done.err = s.Answer(ctx)
+	}
+	return done
+}
+
+// checkCount returns how many checks hold: "2/3".
+func (m *stepModel) checkCount() string {
+	ok, mark := len(m.results())-countFailed(m.results()), ""
+	switch {
+	case m.phase == phaseFailed && len(m.state().results) > 0:
+		mark = " ✗"
+	case m.isPassed():
+		mark = " ✓"
+	}
+	return fmt.Sprintf("%d/%d%s", ok, len(m.current().Checks), mark)
+}
+
+func countFailed(results []kit.Result) (n int) {
+	for _, r := range results {
+		if !r.OK {
+			n++
+		}
+	}
+	return n
 }

@@ -1,5 +1,7 @@
 package lesson
 
+import "redislab/tui/page"
+
 const (
 	offsetAtEnd   = -1 // as an offset: show the last lines, even when more arrive; or show the last item from its beginning (see paneBody.lastItemStart)
 	offsetAtStart = -2 // as an offset: show everything or, if it doesn't fit, start with the part that matters (see paneBody.skippableLines)
@@ -60,49 +62,51 @@ func (b paneBody) visibleLines(offset int) (lines []string, note string) {
 
 // questionSeen reports whether the end of the question is visible.
 func (m *Model) questionSeen() bool {
-	if m.readingStep != m.stepIndex || m.focus != stepPane && !m.sideBySide() {
+	if m.step.showsEarlier() || m.panes.focus != stepPane && !m.panes.sideBySide() {
 		return false
 	}
-	w, h := m.layout().step.inner()
-	b := m.body(stepPane, w, h)
-	return b.pinnedLines != nil || b.firstVisible(m.scrollOffsets[stepPane]) >= b.firstVisible(offsetAtEnd)
+	b := m.visibleBody(stepPane)
+	return b.pinnedLines != nil || b.firstVisible(m.panes.scrollOffsets[stepPane]) >= b.firstVisible(offsetAtEnd)
 }
 
 // scrollBy scrolls a pane by n lines.
 func (m *Model) scrollBy(p pane, n int) {
-	w, h := m.layout().paneSize(p).inner()
-	b := m.body(p, w, h)
-	offset := min(max(0, b.firstVisible(m.scrollOffsets[p])+n), max(0, b.lineCount-b.visibleRows))
+	b := m.visibleBody(p)
+	offset := min(max(0, b.firstVisible(m.panes.scrollOffsets[p])+n), max(0, b.lineCount-b.visibleRows))
 	if p == eventsPane && offset+b.visibleRows >= b.lineCount {
 		offset = offsetAtEnd
 	}
-	m.scrollOffsets[p] = offset
+	m.panes.scrollTo(p, offset)
 }
 
 // maxPageScroll is the most that a page key scrolls.
 const maxPageScroll = 8
 
-// scrollPage scrolls the focused pane by almost the visible lines, so that no line is skipped.
-func (m *Model) scrollPage(direction int) {
-	w, h := m.layout().paneSize(m.focus).inner()
-	m.scrollBy(m.focus, direction*min(maxPageScroll, max(1, m.body(m.focus, w, h).visibleRows-1)))
+// scroll scrolls the focused pane by a line or a page. A page is almost the visible lines, so that no line is skipped.
+func (m *Model) scroll(a page.Action) {
+	n := 1
+	if a == page.PageUp || a == page.PageDown {
+		n = min(maxPageScroll, max(1, m.visibleBody(m.panes.focus).visibleRows-1))
+	}
+	if a == page.Up || a == page.PageUp {
+		n = -n
+	}
+	m.scrollBy(m.panes.focus, n)
 }
 
 // scrollText scrolls the step's text by n lines. It returns false if there is nothing more in that direction.
 func (m *Model) scrollText(n int) bool {
-	w, h := m.layout().step.inner()
-	b := m.body(stepPane, w, h)
-	from, last := b.firstVisible(m.scrollOffsets[stepPane]), max(0, b.lineCount-b.visibleRows)
+	b := m.visibleBody(stepPane)
+	from, last := b.firstVisible(m.panes.scrollOffsets[stepPane]), max(0, b.lineCount-b.visibleRows)
 	if n < 0 && from == 0 || n > 0 && from >= last {
 		return false
 	}
-	m.scrollOffsets[stepPane] = min(max(0, from+n), last)
+	m.panes.scrollTo(stepPane, min(max(0, from+n), last))
 	return true
 }
 
 // hasTextBelow reports whether the step's text goes on below the visible lines.
 func (m *Model) hasTextBelow() bool {
-	w, h := m.layout().step.inner()
-	b := m.body(stepPane, w, h)
-	return b.firstVisible(m.scrollOffsets[stepPane])+b.visibleRows < b.lineCount
+	b := m.visibleBody(stepPane)
+	return b.firstVisible(m.panes.scrollOffsets[stepPane])+b.visibleRows < b.lineCount
 }

@@ -3,9 +3,12 @@
 //
 // It drives a Session. In the real program, the Session is a kit.Runner on a lab; tests use a fake without nodes:
 //
-//	m := lesson.New(common, exercise, func(ex kit.Exercise) (lesson.Session, error) { return session.Open(…) }, store)
+//	m := lesson.New(common, exercise, 0, func(ex kit.Exercise) (lesson.Session, error) { return session.Open(…) }, store)
 //	cmd := m.Init()               // starts the lab in the background
 //	screen := m.View()
+//
+// Model only wires its parts: stageModel, stepModel, eventsModel, programPane, consoleModel, menusModel and the inspector. They share
+// the running lab (labRun), what was seen of it (labState), and the focus (paneSet).
 package lesson
 
 import (

@@ -57,16 +57,16 @@ func TestEveryStepIsVisible(t *testing.T) {
 			}
 			m := New(c, ex, 0, nil, nil)
 			for i, step := range ex.Steps {
-				m.session, m.stepIndex, m.readingStep = textOnlySession{page: map[kit.Lang]kit.Page{lang: prose}, step: step}, i, i
-				m.currentStepState().setupDone = true
+				m.run.session, m.step.index, m.step.reading = textOnlySession{page: map[kit.Lang]kit.Page{lang: prose}, step: step}, i, i
+				m.step.state().setupDone = true
 				for _, size := range [][2]int{{page.MinWidth, page.MinHeight}, {minWideWidth, minWideHeight}} {
 					c.SetSize(size[0], size[1])
-					for _, m.phase = range []stepPhase{phaseLearnersTurn, phasePredicting, phasePassed} {
-						if m.currentStepState().outcome = nil; m.phase != phaseLearnersTurn && step.Question == nil {
+					for _, m.step.phase = range []stepPhase{phaseLearnersTurn, phasePredicting, phasePassed} {
+						if m.step.state().outcome = nil; m.step.phase != phaseLearnersTurn && step.Question == nil {
 							continue
 						}
-						if m.scrollOffsets[stepPane] = offsetAtStart; m.phase == phasePassed {
-							m.currentStepState().outcome, m.scrollOffsets[stepPane] = &kit.Outcome{Correct: 1}, offsetAtEnd
+						if m.panes.scrollOffsets[stepPane] = offsetAtStart; m.step.phase == phasePassed {
+							m.step.state().outcome, m.panes.scrollOffsets[stepPane] = &kit.Outcome{Correct: 1}, offsetAtEnd
 						}
 						if missing := m.firstHiddenLine(); missing != "" {
 							t.Errorf("%v: %s, step %s: %q is not on the screen", size, kit.ProseFile(ex.ID, lang), step.Name, missing)
@@ -82,12 +82,12 @@ func TestEveryStepIsVisible(t *testing.T) {
 func (m *Model) firstHiddenLine() string {
 	screen := m.View()
 	w, _ := m.layout().step.inner()
-	lines := append(m.proseLines(w), m.taskLines(w)...)
-	if m.phase == phasePassed { // the text has been read
-		lines = m.taskLines(w)
+	lines := append(m.step.proseLines(w), m.step.taskLines(w)...)
+	if m.step.phase == phasePassed { // the text has been read
+		lines = m.step.taskLines(w)
 	}
-	if m.phase == phaseLearnersTurn && !m.solutionHidden() {
-		lines = append(lines, m.appendCommands(nil, "", m.session.Commands(), w)...)
+	if m.step.phase == phaseLearnersTurn && !m.step.solutionHidden() {
+		lines = append(lines, m.step.appendCommands(nil, "", m.run.session.Commands(), w)...)
 	}
 	for _, l := range lines {
 		if !strings.Contains(screen, strings.TrimSpace(l)) {
@@ -106,7 +106,7 @@ func TestALargerScreenShowsNoLess(t *testing.T) {
 		for _, size := range [][2]int{{100, 32}, {119, 50}, {120, 30}, {120, 40}, {140, 40}, {160, 45}, {200, 60}} {
 			for _, focus := range []pane{consolePane, eventsPane} {
 				for form := eventList; form <= replicationView; form++ {
-					m.focus, m.eventsView = focus, form
+					m.panes.focus, m.panes.eventsView = focus, form
 					c.SetSize(page.MinWidth, page.MinHeight)
 					small := m.layout()
 					c.SetSize(size[0], size[1])
@@ -125,8 +125,8 @@ func TestALargerScreenShowsNoLess(t *testing.T) {
 
 // countNamedNodes returns how many nodes a stage of this size names. A wider stage may need fewer lines for them.
 func (m *Model) countNamedNodes(size rect) (n int) {
-	picture := strings.Join(m.centredStage(size), "\n")
-	for _, node := range m.topologySpec.Nodes {
+	picture := strings.Join(m.stage.View(size), "\n")
+	for _, node := range m.seen.topologySpec.Nodes {
 		n += min(1, strings.Count(picture, node.ID))
 	}
 	return n

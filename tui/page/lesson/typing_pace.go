@@ -107,16 +107,16 @@ func (p *typingPacer) state() (next *kit.Cmd, paused bool) {
 }
 
 // handlePaceKey handles the keys that work while the lab types: enter types the next line at once, space pauses.
-func (m *Model) handlePaceKey(key string) bool {
-	next, _ := m.pacer.state()
+func (r *labRun) handlePaceKey(key string) bool {
+	next, _ := r.pacer.state()
 	if next == nil {
 		return false
 	}
 	switch key {
 	case "enter":
-		m.pacer.skip()
+		r.pacer.skip()
 	case " ":
-		m.pacer.togglePause()
+		r.pacer.togglePause()
 	default:
 		return false
 	}
@@ -124,27 +124,32 @@ func (m *Model) handlePaceKey(key string) bool {
 }
 
 // nextLineText says which line comes next, or returns "" if there is none.
-func (m *Model) nextLineText() string {
-	next, paused := m.pacer.state()
+func (r *labRun) nextLineText() string {
+	next, paused := r.pacer.state()
 	if next == nil {
 		return ""
 	}
 	text := next.Input()
 	if paused {
-		return i18n.PausedBeforePrefix.In(m.common.Lang) + text
+		return i18n.PausedBeforePrefix.In(r.common.Lang) + text
 	}
-	return i18n.NextLinePrefix.In(m.common.Lang) + text
+	return i18n.NextLinePrefix.In(r.common.Lang) + text
 }
 
-func (m *Model) paceHints() []key.Binding {
-	next, paused := m.pacer.state()
+func (r *labRun) paceHints() []key.Binding {
+	next, paused := r.pacer.state()
 	if next == nil {
 		return nil
 	}
-	lang := m.common.Lang
+	lang := r.common.Lang
 	pause := i18n.TypingPause.In(lang)
 	if paused {
 		pause = i18n.TypingResume.In(lang)
 	}
 	return []key.Binding{widget.KeyHint("enter", i18n.TypingRunNow.In(lang)), widget.KeyHint("space", pause)}
+}
+
+// busyHints returns the keys that matter while the lab works. They apply in the console too.
+func (r *labRun) busyHints() []key.Binding {
+	return append(r.paceHints(), widget.KeyHint("esc", i18n.Cancel.In(r.common.Lang)), widget.KeyHint("tab", i18n.NextPane.In(r.common.Lang)))
 }

@@ -2,60 +2,36 @@ package lesson
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/charmbracelet/lipgloss"
+
 	"redislab/exercises/kit"
 	"redislab/lab/say"
+	"redislab/tui/container"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
 
-// paneContent returns the content of a pane's frame and the note at its edge.
-func (m *Model) paneContent(p pane, box widget.Box) (lines []string, note string) {
-	if p == consolePane {
-		return m.console.View(m.common.Theme), ""
-	}
-	w, h := box.InnerSize()
-	lines, note = m.body(p, w, h).visibleLines(m.scrollOffsets[p])
-	switch {
-	case note == "":
-	case strings.Contains(note, "▼") && p == m.focus: // the arrow keys may have another use there
-		note += " " + i18n.MorePressSpace.In(m.common.Lang)
-	default:
-		note += " " + i18n.MoreBelow.In(m.common.Lang)
-	}
-	return lines, note
-}
-
-// body returns the content of any pane except the console, for w × h cells.
-func (m *Model) body(p pane, w, h int) paneBody {
-	switch {
-	case p == stepPane:
-		return m.stepBody(w, h)
-	case p == checksPane:
-		return scrollableBody(m.checkLines(w), h)
-	case p == eventsPane:
-		return m.eventsViewBody(w, h)
-	}
-	return paneBody{}
-}
-
-// stepBody returns what the lesson is about, the step's prose, and what there is to do.
-func (m *Model) stepBody(w, h int) paneBody {
+// View returns what the lesson is about, the step's prose, and what there is to do. A playground shows a graph above them.
+func (m *stepModel) View(w, h int, drawGraph func(w, h int) []string) paneBody {
 	if m.phase == phaseStartFailed {
 		return scrollableBody(m.startErrorLines(w), h)
 	}
 	if m.awaitsFault() {
 		return scrollableBody(widget.WrapLines(i18n.LabBreaksSomethingFirst.In(m.common.Lang), w), h)
 	}
-	if graph := m.writesGraph(w, h); graph != nil {
-		return scrollableBody(slices.Concat(graph, m.proseLines(w), m.optionalCommands(w)), h)
+	if m.phase == phasePlayground {
+		if graph := drawGraph(w, h); graph != nil {
+			return scrollableBody(slices.Concat(graph, m.proseLines(w), m.optionalCommands(w)), h)
+		}
 	}
 	about := m.introLines(w)
 	before := len(about)
-	if m.session == nil { // nothing else is there to show yet
+	if m.run.session == nil { // nothing else is there to show yet
 		before = 0
 	}
 	b := m.textAndTask(append(about, m.proseLines(w)...), before, w, h)
@@ -65,10 +41,10 @@ func (m *Model) stepBody(w, h int) paneBody {
 
 // textAndTask puts the prose above the task. The prose scrolls, and the task is always visible if there is enough room. before is the
 // number of lines at the top that may be hidden when there is not.
-func (m *Model) textAndTask(prose []string, before, w, h int) paneBody {
+func (m *stepModel) textAndTask(prose []string, before, w, h int) paneBody {
 	task, probe := m.taskLines(w), m.optionalCommands(w)
 	hidden := before
-	if m.scrollOffsets[stepPane] != offsetAtStart { // the learner reads these lines too
+	if m.panes.scrollOffsets[stepPane] != offsetAtStart { // the learner reads these lines too
 		hidden = 0
 	}
 	if len(probe) > 0 && len(prose)-hidden+len(task)+len(probe)+1 <= h {
@@ -105,46 +81,43 @@ func proseHeight(task []string, h int) int {
 }
 
 // showsOnlyAnswer reports whether to leave the step's text out, because the learner has read it and now looks for the answer below.
-func (m *Model) showsOnlyAnswer() bool {
-	return m.ex.Shown && (m.phase == phasePassed || m.phase == phaseFinished)
+func (m *stepModel) showsOnlyAnswer() bool {
+	return m.ex.Shown && m.isPassed()
 }
 
 // introLines returns what the lesson is about. It stands above the first step.
-func (m *Model) introLines(w int) []string {
+func (m *stepModel) introLines(w int) []string {
 	text := m.ex.Summary.In(m.common.Lang)
-	if m.readingStep > 0 || text == "" || m.showsOnlyAnswer() {
+	if m.reading > 0 || text == "" || m.showsOnlyAnswer() {
 		return nil
 	}
 	return append(m.common.Markdown.Lines(text, w), "")
 }
 
-func (m *Model) proseLines(w int) []string {
+func (m *stepModel) proseLines(w int) []string {
 	t, lang := m.common.Theme, m.common.Lang
-	step := m.ex.Steps[m.readingStep]
+	step := m.ex.Steps[m.reading]
 	title := step.Title.In(lang)
 	if title == "" {
 		title = step.Name
 	}
 	if !m.ex.Free {
-		title = fmt.Sprintf("%d. %s", m.readingStep+1, title)
+		title = fmt.Sprintf("%d. %s", m.reading+1, title)
 	}
-	lines := widget.WrapLines(title, w)
-	for i := range lines {
-		lines[i] = t.Title.Render(lines[i])
-	}
-	if m.session == nil || m.showsOnlyAnswer() {
+	lines := wrapStyled(t.Title, title, w)
+	if m.run.session == nil || m.showsOnlyAnswer() {
 		return lines
 	}
-	if m.showsGoalOnly() && m.readingStep == m.stepIndex && m.currentStepState().effort.hintsAsked == 0 && m.phase != phasePassed && m.phase != phaseFinished {
+	if m.showsGoalOnly() && !m.showsEarlier() && m.state().effort.hintsAsked == 0 && !m.isPassed() {
 		return append(lines, m.goalLines(w)...)
 	}
-	text := m.steps[m.readingStep].prose[lang]
+	text := m.steps[m.reading].prose[lang]
 	switch {
-	case m.readingStep == m.stepIndex:
-		text = m.session.Prose(lang)
+	case !m.showsEarlier():
+		text = m.run.session.Prose(lang)
 	case text == "": // the step was passed in an earlier session
 		if p, err := m.ex.Page(lang); err == nil {
-			text = m.session.Expand(p.Steps[step.Name].Body)
+			text = m.run.session.Expand(p.Steps[step.Name].Body)
 		}
 	}
 	lines = append(lines, "")
@@ -152,25 +125,25 @@ func (m *Model) proseLines(w int) []string {
 }
 
 // taskLines returns what there is to do in the step: the question or the lines to type, and finally the answer.
-func (m *Model) taskLines(w int) []string {
-	if m.session == nil {
+func (m *stepModel) taskLines(w int) []string {
+	if m.run.session == nil {
 		return nil
 	}
-	if m.readingStep != m.stepIndex {
-		return m.resultLines(m.readingStep, w)
+	if m.showsEarlier() {
+		return m.resultLines(m.reading, w)
 	}
 	if m.phase == phasePredicting {
 		return m.questionLines(w)
 	}
 	var lines []string
 	switch {
-	case m.phase == phasePassed || m.phase == phaseFinished:
+	case m.isPassed():
 	case m.isUnsolvable():
 		return m.unsolvableReason(w)
 	default:
 		lines = m.commandLines(w)
 	}
-	lines = append(lines, m.resultLines(m.stepIndex, w)...)
+	lines = append(lines, m.resultLines(m.index, w)...)
 	if m.phase == phaseFinished {
 		if end := m.summaryLines(w); len(end) > 0 && len(lines) > 0 {
 			lines = append(append(lines, ""), end...)
@@ -182,7 +155,7 @@ func (m *Model) taskLines(w int) []string {
 }
 
 // resultLines returns what a step showed: its measurements and the answer to its question.
-func (m *Model) resultLines(step, w int) []string {
+func (m *stepModel) resultLines(step, w int) []string {
 	var lines []string
 	if !m.hasLoadProgram() { // the figures of a program have a pane of their own
 		lines = m.measureLines(m.ex.Steps[step], w)
@@ -190,14 +163,14 @@ func (m *Model) resultLines(step, w int) []string {
 	if o := m.steps[step].outcome; o != nil {
 		lines = append(lines, m.predictionOutcome(*o, m.ex.Steps[step].Question, w)...)
 	}
-	if end := m.ex.Steps[step].Ending.In(m.common.Lang); end != "" && (step < m.stepIndex || m.phase == phasePassed || m.phase == phaseFinished) {
-		lines = append(lines, m.common.Markdown.Lines(m.withContainerNote(m.session.Expand(end)), w)...)
+	if end := m.ex.Steps[step].Ending.In(m.common.Lang); end != "" && (step < m.index || m.isPassed()) {
+		lines = append(lines, m.common.Markdown.Lines(m.withContainerNote(m.run.session.Expand(end)), w)...)
 	}
 	return lines
 }
 
 // commandLines returns the lines that the learner or the lab types in the step.
-func (m *Model) commandLines(w int) []string {
+func (m *stepModel) commandLines(w int) []string {
 	lang := m.common.Lang
 	if m.needsSetup() {
 		return nil
@@ -208,44 +181,41 @@ func (m *Model) commandLines(w int) []string {
 	head := i18n.LabTypesHeading.In(lang)
 	if m.hasLearnerTask() {
 		head = i18n.TypeProgramsHeading.In(lang)
-		if slices.ContainsFunc(m.session.Commands(), func(c kit.Cmd) bool { return c.Input() != c.Line }) {
+		if slices.ContainsFunc(m.run.session.Commands(), func(c kit.Cmd) bool { return c.Input() != c.Line }) {
 			head = i18n.TypeCommandsHeading.In(lang)
 		}
 	}
-	lines := m.appendCommands(nil, head, m.session.Commands(), w)
-	if (m.phase == phaseLearnersTurn || m.phase == phaseFailed) && m.hasLearnerTask() && len(m.session.Commands()) == 0 {
+	lines := m.appendCommands(nil, head, m.run.session.Commands(), w)
+	if m.isInProgress() && m.hasLearnerTask() && len(m.run.session.Commands()) == 0 {
 		lines = append(lines, widget.WrapLines(i18n.SolveHint.In(lang), w)...)
 	}
 	return lines
 }
 
 // unsolvableReason says which check can no longer hold.
-func (m *Model) unsolvableReason(w int) []string {
+func (m *stepModel) unsolvableReason(w int) []string {
 	lang := m.common.Lang
-	lines := widget.WrapLines(fmt.Sprintf(i18n.CheckCannotPass.In(lang), m.expandPlaceholders(m.trouble.Lost.In(lang))), w)
-	for i := range lines {
-		lines[i] = m.common.Theme.Warn.Render(lines[i])
-	}
+	lines := wrapStyled(m.common.Theme.Warn, fmt.Sprintf(i18n.CheckCannotPass.In(lang), m.run.expandPlaceholders(m.trouble.Lost.In(lang))), w)
 	return append(lines, widget.WrapLines(i18n.UnsolvableHint.In(lang), w)...)
 }
 
 // optionalCommands returns commands that only show something. They disappear when the step is passed, because then there are other things to
 // read.
-func (m *Model) optionalCommands(w int) []string {
-	if m.session == nil || m.readingStep != m.stepIndex || m.phase == phasePredicting || m.needsSetup() || m.phase == phasePassed || m.phase == phaseFinished {
+func (m *stepModel) optionalCommands(w int) []string {
+	if m.run.session == nil || m.showsEarlier() || m.phase == phasePredicting || m.needsSetup() || m.isPassed() {
 		return nil
 	}
-	if m.commandsHidden() && m.currentStepState().effort.hintsAsked == 0 { // where to look is a hint too
+	if m.commandsHidden() && m.state().effort.hintsAsked == 0 { // where to look is a hint too
 		return nil
 	}
 	head := i18n.TryCommands.In(m.common.Lang)
-	if len(m.session.Commands()) > 0 && !m.commandsHidden() {
+	if len(m.run.session.Commands()) > 0 && !m.commandsHidden() {
 		head = i18n.TryAfterwards.In(m.common.Lang)
 	}
-	return m.appendCommands(nil, head, m.session.Look(), w)
+	return m.appendCommands(nil, head, m.run.session.Look(), w)
 }
 
-func (m *Model) appendCommands(lines []string, head string, cmds []kit.Cmd, w int) []string {
+func (m *stepModel) appendCommands(lines []string, head string, cmds []kit.Cmd, w int) []string {
 	if len(cmds) == 0 {
 		return lines
 	}
@@ -268,12 +238,9 @@ func (m *Model) appendCommands(lines []string, head string, cmds []kit.Cmd, w in
 	return lines
 }
 
-func (m *Model) questionLines(w int) []string {
-	t, q := m.common.Theme, m.step().Question
-	lines := widget.WrapLines("? "+m.formatInline(q.Text), w)
-	for i := range lines {
-		lines[i] = t.Bold.Render(lines[i])
-	}
+func (m *stepModel) questionLines(w int) []string {
+	t, q := m.common.Theme, m.current().Question
+	lines := wrapStyled(t.Bold, "? "+m.formatInline(q.Text), w)
 	for i, choice := range q.Choices {
 		mark, style := "  ", t.Accent
 		if i == m.choiceCursor {
@@ -290,12 +257,12 @@ func (m *Model) questionLines(w int) []string {
 }
 
 // formatInline formats a question or a choice for the screen.
-func (m *Model) formatInline(text kit.Text) string {
-	return m.common.Markdown.Inline(m.session.Expand(text.In(m.common.Lang)))
+func (m *stepModel) formatInline(text kit.Text) string {
+	return m.common.Markdown.Inline(m.run.session.Expand(text.In(m.common.Lang)))
 }
 
 // predictionOutcome compares the prediction with the result of the run.
-func (m *Model) predictionOutcome(o kit.Outcome, q *kit.Question, w int) []string {
+func (m *stepModel) predictionOutcome(o kit.Outcome, q *kit.Question, w int) []string {
 	t, lang := m.common.Theme, m.common.Lang
 	verdict, style := i18n.NoPrediction.In(lang), t.Bold
 	switch {
@@ -304,22 +271,16 @@ func (m *Model) predictionOutcome(o kit.Outcome, q *kit.Question, w int) []strin
 	case o.Guess >= 0:
 		verdict, style = fmt.Sprintf(i18n.PredictionWrong.In(lang), m.formatInline(q.Choices[o.Guess].Text)), t.Warn
 	}
-	var text []string
-	for _, l := range widget.WrapLines("? "+m.formatInline(q.Text), w) {
-		text = append(text, t.Faint.Render(l))
-	}
-	for _, l := range widget.WrapLines(verdict, w) {
-		text = append(text, style.Render(l))
-	}
+	text := append(wrapStyled(t.Faint, "? "+m.formatInline(q.Text), w), wrapStyled(style, verdict, w)...)
 	if !o.Right {
 		text = append(text, widget.WrapLines(fmt.Sprintf(i18n.ActualOutcomeFmt.In(lang), m.formatInline(q.Choices[o.Correct].Text)), w)...)
 	}
-	return append(text, m.common.Markdown.Lines(m.withContainerNote(m.session.Expand(q.Explain.In(lang))), w)...)
+	return append(text, m.common.Markdown.Lines(m.withContainerNote(m.run.session.Expand(q.Explain.In(lang))), w)...)
 }
 
-func (m *Model) measureLines(step kit.Step, w int) []string {
+func (m *stepModel) measureLines(step kit.Step, w int) []string {
 	var lines []string
-	for _, x := range m.session.Measures() {
+	for _, x := range m.run.session.Measures() {
 		if x.Step == step.Name {
 			lines = append(lines, widget.WrapLines("  "+fmt.Sprintf(i18n.MeasureFmt.In(m.common.Lang), x.Name.In(m.common.Lang), x.Value), w)...)
 		}
@@ -330,7 +291,7 @@ func (m *Model) measureLines(step kit.Step, w int) []string {
 	return append([]string{m.common.Theme.Bold.Render(i18n.MeasuredHeading.In(m.common.Lang))}, lines...)
 }
 
-func (m *Model) summaryLines(w int) []string {
+func (m *stepModel) summaryLines(w int) []string {
 	lang := m.common.Lang
 	if m.ex.Shown {
 		return nil
@@ -338,7 +299,7 @@ func (m *Model) summaryLines(w int) []string {
 	lines := []string{m.common.Theme.Good.Render("✓ " + i18n.LessonDoneBody.In(lang))}
 	if m.ex.Challenge {
 		lines = append(lines, widget.WrapLines(m.scoreLine(), w)...)
-		if st := m.currentStepState(); st.effort.sawSolution && !st.solvedByLab {
+		if st := m.state(); st.effort.sawSolution && !st.solvedByLab {
 			lines = append(lines, widget.WrapLines(i18n.NoPointsSawSolution.In(lang), w)...)
 		}
 	}
@@ -348,29 +309,26 @@ func (m *Model) summaryLines(w int) []string {
 	return lines
 }
 
-func (m *Model) startErrorLines(w int) []string {
+func (m *stepModel) startErrorLines(w int) []string {
 	lines := []string{m.common.Theme.Bad.Render(i18n.StartFailed.In(m.common.Lang)), ""}
 	lines = append(lines, widget.WrapLines(say.In(m.common.Lang, m.err), w)...)
 	return append(append(lines, ""), widget.WrapLines(i18n.StartFailedHint.In(m.common.Lang), w)...)
 }
 
 // checkLines lists every check of the step with its state and, once it has run, what it saw.
-func (m *Model) checkLines(w int) []string {
+func (m *stepModel) checkLines(w int) []string {
 	t, lang := m.common.Theme, m.common.Lang
-	if m.hasLoadProgram() {
-		return m.loadProgramLines(w)
-	}
 	if m.phase == phasePredicting { // the checks would often give away the answer
 		return widget.WrapLines(t.Faint.Render(i18n.ChecksAfterPrediction.In(lang)), w)
 	}
 	var lines []string
-	results := m.currentStepState().results
-	for i, c := range m.step().Checks {
+	results := m.state().results
+	for i, c := range m.current().Checks {
 		mark, took := t.Faint.Render("○"), ""
 		var seen []string
-		if i == len(results) && (m.checks.running() || m.busy() && m.nextLineText() == "") {
+		if i == len(results) && (m.checks.running() || m.run.busy() && m.run.nextLineText() == "") {
 			mark = t.Warn.Render("…")
-			if now := m.currentStepState().checkProgress; now != "" {
+			if now := m.state().checkProgress; now != "" {
 				seen = append(seen, i18n.GotLabel.In(lang)+now)
 			}
 		}
@@ -383,14 +341,14 @@ func (m *Model) checkLines(w int) []string {
 			if !r.OK {
 				mark = t.Bad.Render("✗")
 				if await := c.Await.In(lang); await != "" {
-					seen = append(seen, i18n.ExpectedLabel.In(lang)+m.expandPlaceholders(await))
+					seen = append(seen, i18n.ExpectedLabel.In(lang)+m.run.expandPlaceholders(await))
 				}
 			}
 			if r.Seen != "" {
 				seen = append(seen, i18n.GotLabel.In(lang)+r.SeenIn(lang))
 			}
 		}
-		for j, l := range widget.WrapLines(m.expandPlaceholders(c.Name.In(lang)), w-2) {
+		for j, l := range widget.WrapLines(m.run.expandPlaceholders(c.Name.In(lang)), w-2) {
 			if j == 0 {
 				lines = append(lines, mark+" "+l)
 				continue
@@ -415,13 +373,6 @@ func (m *Model) checkLines(w int) []string {
 	return lines
 }
 
-func (m *Model) expandPlaceholders(s string) string {
-	if m.session == nil {
-		return s
-	}
-	return m.session.Expand(s)
-}
-
 // maxObservedLines is how many lines to show of what a check saw, which may be a long value.
 const maxObservedLines = 4
 
@@ -433,4 +384,53 @@ func truncateLines(lines []string, n int) []string {
 	return append(lines[:n-1:n-1], lines[n-1]+" …")
 }
 
+// wrapStyled wraps a text and renders each line in a style.
+func wrapStyled(style lipgloss.Style, text string, w int) []string {
+	lines := widget.WrapLines(text, w)
+	for i := range lines {
+		lines[i] = style.Render(lines[i])
+	}
+	return lines
+}
+
 func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
+
+// withContainerNote adds to a lesson's text how to run a shell command in it, if the command names a port that exists only inside the container.
+func (m *stepModel) withContainerNote(prose string) string {
+	if m.common.Container == "" || !regexp.MustCompile("`(redis-cli|nc) [^`]*[ :][0-9]{4,5}\\b").MatchString(prose) {
+		return prose
+	}
+	return prose + "\n\n" + fmt.Sprintf(i18n.ContainerShellHint.In(m.common.Lang), container.ExecCommandLine(m.common.Container, "redis-cli"))
+}
+
+// searchOfferPattern matches a line of a lesson's text that offers the search.
+var searchOfferPattern = regexp.MustCompile("(?m)^.*`x`.*\n?")
+
+// stripSearchOffer removes the offer to search from a text, if the learner may not search.
+func (m *stepModel) stripSearchOffer(text string) string {
+	if m.common.SearchFaults != nil || !m.ex.Free && !m.ex.Searchable {
+		return text
+	}
+	return searchOfferPattern.ReplaceAllString(text, "")
+}
+
+// textHeight returns the height with which the step's pane of a width shows what must be read now.
+func (m *stepModel) textHeight(width int) int {
+	w, _ := rect{width, 0}.inner()
+	if m.run.session == nil || m.awaitsFault() || m.phase == phaseStartFailed {
+		return 0
+	}
+	prose, task := m.proseLines(w), m.taskLines(w)
+	switch {
+	case len(task) == 0:
+		return len(prose) + 2
+	case m.isShownStepPassed() && !m.panes.sideBySide(): // the text has been read
+		return len(task) + 2
+	}
+	return len(prose) + 1 + len(task) + 2
+}
+
+// isShownStepPassed reports whether the step that is shown is passed.
+func (m *stepModel) isShownStepPassed() bool {
+	return !m.showsEarlier() && m.isPassed()
+}

@@ -1,0 +1,252 @@
+package lesson
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net"
+	"time"
+
+	"github.com/charmbracelet/bubbles/spinner"
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/exercises/kit"
+	"redislab/lab"
+	"redislab/tui/i18n"
+	"redislab/tui/page"
+)
+
+// sessionToken identifies a session. Each session has its own pointer.
+type sessionToken *byte
+
+// sessionMsg is a message that belongs to one session.
+type sessionMsg struct {
+	gen sessionToken
+	msg tea.Msg
+}
+
+// HandleOrphanedMsg handles a message whose page no longer exists. If a lab started too late, it closes the lab.
+func HandleOrphanedMsg(msg tea.Msg) tea.Cmd {
+	s, ok := msg.(sessionMsg)
+	if !ok {
+		return nil
+	}
+	if late, ok := s.msg.(startedMsg); ok && late.session != nil {
+		return func() tea.Msg { _ = late.session.Close(); return nil } // no page uses this lab any more
+	}
+	return nil
+}
+
+// operation is what currently runs in the background.
+type operation int
+
+const (
+	opNone operation = iota
+	opStart
+	opSetup   // the lab's part before the learner's turn
+	opRunStep // the whole step, by the lab
+	opSolve
+	opLabCommand // a fault or a node action
+	opClose
+)
+
+// labRun owns the session, from the start of its lab to the shutdown, and the one operation that may run on it in the background.
+type labRun struct {
+	common *page.Common
+
+	session      Session       // nil while no lab runs
+	sessionToken sessionToken  // identifies the session, so that messages of older ones can be dropped
+	startDone    chan struct{} // closed when the lab has started, or has failed and is cleaned up
+	ctx          context.Context
+	stopSession  context.CancelFunc
+	unsubscribe  func()
+	inbox        *inbox
+	pacer        *typingPacer
+
+	op       operation
+	opGen    int
+	cancelOp context.CancelFunc
+	spinner  spinner.Model
+}
+
+// reset prepares for a new session.
+func (r *labRun) reset() {
+	r.ctx, r.stopSession = context.WithCancel(context.Background())
+	r.sessionToken, r.op = new(byte), opNone
+	r.inbox, r.pacer, r.spinner = newInbox(), newTypingPacer(), newSpinner()
+}
+
+// start opens a session and takes its lab to a step. A startedMsg follows.
+func (r *labRun) start(open func(kit.Exercise) (Session, error), ex kit.Exercise, step int) tea.Cmd {
+	ctx, cancel := context.WithCancel(r.ctx)
+	done := make(chan struct{})
+	r.op, r.cancelOp, r.startDone = opStart, cancel, done
+	return r.withSpinner(func() tea.Msg {
+		defer close(done)
+		s, err := open(ex)
+		if err == nil {
+			err = startAtStep(ctx, s, step)
+		}
+		if err != nil {
+			return startedMsg{err: err}
+		}
+		return startedMsg{session: s}
+	})
+}
+
+// startAtStep starts the lab and takes it to the given step.
+func startAtStep(ctx context.Context, s Session, step int) error {
+	err := s.Start(ctx)
+	if err == nil {
+		err = s.SkipTo(ctx, step)
+	}
+	if err != nil {
+		return errors.Join(err, s.Close())
+	}
+	return nil
+}
+
+// setSession ends a start or a shutdown. s is nil if no lab runs now.
+func (r *labRun) setSession(s Session) {
+	r.session, r.unsubscribe, r.op = s, nil, opNone
+	if s == nil {
+		return
+	}
+	s.Observe(r.inbox.addProgress)
+	s.Pace(r.pacer.wait)
+	events, unsubscribe := s.Subscribe()
+	r.unsubscribe = unsubscribe
+	go r.inbox.watchEvents(events)
+}
+
+// stop shuts the lab down in the background. A closedMsg follows.
+func (r *labRun) stop() tea.Cmd {
+	r.op = opClose
+	r.opGen++ // the cancelled operation must not change the phase any more
+	r.stopSession()
+	s, unsubscribe, started := r.session, r.unsubscribe, r.startDone
+	return r.withSpinner(func() tea.Msg {
+		if s != nil {
+			unsubscribe()
+			_ = s.Close() // the page goes on either way
+		} else if started != nil { // startAtStep notices the cancelled context and closes the lab; the next lab must wait for that
+			<-started
+		}
+		return closedMsg{}
+	})
+}
+
+// beginOperation runs f in the background. If free is not nil, it first waits until free is closed.
+func (r *labRun) beginOperation(op operation, free <-chan struct{}, f func(context.Context, Session) operationDoneMsg) tea.Cmd {
+	ctx, cancel := context.WithCancel(r.ctx)
+	r.op, r.cancelOp = op, cancel
+	r.opGen++
+	r.pacer.setRunning(kit.Cmd{})
+	opGen, s := r.opGen, r.session
+	return r.withSpinner(func() tea.Msg {
+		defer cancel()
+		if free != nil {
+			<-free
+		}
+		done := f(ctx, s)
+		done.op, done.opGen, done.err = op, opGen, cmp.Or(ctx.Err(), done.err)
+		return done
+	})
+}
+
+func (r *labRun) endOperation() { r.op, r.cancelOp = opNone, nil }
+
+// isUp reports whether the lab has started and is not closing.
+func (r *labRun) isUp() bool { return r.session != nil && r.op != opClose }
+
+// isIdle reports whether the lab can take an operation.
+func (r *labRun) isIdle() bool { return r.session != nil && !r.busy() }
+
+// clock returns the lab's clock, if a lab runs and its clock can be controlled.
+func (r *labRun) clock() (lab.ControlClock, bool) {
+	if r.session == nil {
+		return nil, false
+	}
+	return r.session.Clock()
+}
+
+func (r *labRun) clockPaused() bool {
+	clock, ok := r.clock()
+	return ok && r.isUp() && clock.Paused()
+}
+
+// query returns a command that reads from the lab, for at most viewTimeout.
+func (r *labRun) query(read func(context.Context, Session) tea.Msg) tea.Cmd {
+	s, life := r.session, r.ctx
+	return r.tagWithSession(func() tea.Msg {
+		ctx, cancel := context.WithTimeout(life, viewTimeout)
+		defer cancel()
+		return read(ctx, s)
+	})
+}
+
+// sendAfter returns a command that sends a message of the current session after a delay.
+func (r *labRun) sendAfter(delay time.Duration, msg tea.Msg) tea.Cmd {
+	return r.common.WrapWaitingCmd(r.tagWithSession(tea.Tick(delay, func(time.Time) tea.Msg { return msg })))
+}
+
+// withSpinner runs an operation and starts the spinner, which stops on its own when no operation runs.
+func (r *labRun) withSpinner(op tea.Cmd) tea.Cmd {
+	return tea.Batch(r.common.WrapWaitingCmd(r.spinner.Tick), r.tagWithSession(op))
+}
+
+// newSpinner returns a spinner that is slow enough not to distract.
+func newSpinner() spinner.Model {
+	dots := spinner.MiniDot
+	dots.FPS = spinnerInterval
+	return spinner.New(spinner.WithSpinner(dots))
+}
+
+func (r *labRun) advanceSpinner(msg spinner.TickMsg) tea.Cmd {
+	if !r.busy() {
+		return nil
+	}
+	var cmd tea.Cmd
+	r.spinner, cmd = r.spinner.Update(msg)
+	return r.common.WrapWaitingCmd(cmd)
+}
+
+// busy reports whether a background operation runs. Enter must not start a second one.
+func (r *labRun) busy() bool { return r.op != opNone }
+
+// tagWithSession marks a command's message as one of the current session. Otherwise a late reply from an old lab would pass for one of the new lab.
+func (r *labRun) tagWithSession(cmd tea.Cmd) tea.Cmd {
+	if cmd == nil {
+		return nil
+	}
+	gen := r.sessionToken
+	return func() tea.Msg { return sessionMsg{gen, cmd()} }
+}
+
+func (r *labRun) dialNode(ctx context.Context, addr string) (net.Conn, error) {
+	if s := r.session; s != nil { // the console may follow a redirection after the lab has closed
+		return s.Dial(ctx, addr)
+	}
+	return nil, net.ErrClosed
+}
+
+func (r *labRun) expandPlaceholders(s string) string {
+	if r.session == nil {
+		return s
+	}
+	return r.session.Expand(s)
+}
+
+// clockPausedNote returns a note if the lab's clock is paused, because nothing that waits can finish then.
+func (r *labRun) clockPausedNote() string {
+	if !r.clockPaused() {
+		return ""
+	}
+	return " — " + i18n.ClockPausedMark.In(r.common.Lang) + " (t)"
+}
+
+// isFastForwarding reports whether somebody has made the lab's clock run fast, and so doesn't want to watch.
+func (r *labRun) isFastForwarding() bool {
+	clock, ok := r.clock()
+	return ok && clock.Speed() > 1
+}

@@ -1,0 +1,114 @@
+package lesson
+
+import (
+	"slices"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/tui/i18n"
+	"redislab/tui/page"
+	"redislab/tui/widget"
+)
+
+// menusModel is the stack of open menus. It builds the menus that act on the lab: faults, loads and the clock.
+type menusModel struct {
+	common     *page.Common
+	run        *labRun
+	seen       *labState
+	notice     *noticeLine
+	runCommand func(line string) tea.Cmd // runs the command for the lab that the learner has put together
+
+	stack []openMenu
+}
+
+func (m *menusModel) isOpen() bool { return len(m.stack) > 0 }
+
+func (m *menusModel) top() *openMenu { return &m.stack[len(m.stack)-1] }
+
+func (m *menusModel) closeTop() { m.stack = m.stack[:len(m.stack)-1] }
+
+func (m *menusModel) closeAll() { m.stack = nil }
+
+func (m *menusModel) asksToLeave() bool { return m.isOpen() && m.top().asksToLeave }
+
+// Update handles a key while a menu is open, and reports whether it picked a line.
+func (m *menusModel) Update(msg tea.KeyMsg) (cmd tea.Cmd, hasPicked bool) {
+	menu, picked := m.top().Update(msg)
+	m.top().Menu = menu
+	switch picked {
+	case widget.NothingPicked:
+		if msg.Type == tea.KeyRunes && !slices.ContainsFunc(menu.Items, func(it widget.MenuItem) bool { return it.Key == msg.String() }) {
+			m.closeAll() // the learner is typing a command, and its other letters must not choose anything
+		}
+	case widget.MenuClosed:
+		m.closeTop()
+	default:
+		return m.top().onPick(picked), true
+	}
+	return nil, false
+}
+
+// View draws the menu on top.
+func (m *menusModel) View() []string {
+	return m.top().View(m.common.Theme, m.common.Width-4, m.common.Height-4)
+}
+
+// openMenu is a menu with the function that runs the choice.
+type openMenu struct {
+	widget.Menu
+	onPick      func(i int) tea.Cmd
+	asksToLeave bool // it asks whether to leave the lesson
+}
+
+func (m *menusModel) pushMenu(menu widget.Menu, pick func(i int) tea.Cmd) {
+	m.stack = append(m.stack, openMenu{Menu: menu, onPick: pick})
+}
+
+// menuShortcutKeys are the keys for the lines of a menu. They leave out q, which closes menus.
+const menuShortcutKeys = "123456789abcdefghijklmnoprstuvwxyz"
+
+// openChoiceMenu opens a menu.
+func (m *menusModel) openChoiceMenu(title string, labels []string, pick func(i int) tea.Cmd) {
+	items := make([]widget.MenuItem, len(labels))
+	for i, label := range labels {
+		items[i].Label = label
+	}
+	m.openNumberedMenu(title, items, pick)
+}
+
+// openNumberedMenu opens a menu whose lines have keys by their position.
+func (m *menusModel) openNumberedMenu(title string, items []widget.MenuItem, pick func(i int) tea.Cmd) {
+	for i := range items[:min(len(items), len(menuShortcutKeys))] {
+		items[i].Key = menuShortcutKeys[i : i+1]
+	}
+	m.pushMenu(widget.NewMenu(title, items), pick)
+}
+
+// askConfirmation opens a menu whose first line means yes.
+func (m *menusModel) askConfirmation(menu widget.Menu, yes func() tea.Cmd) {
+	m.pushMenu(menu, func(i int) tea.Cmd {
+		m.closeAll()
+		if i == 0 {
+			return yes()
+		}
+		return nil
+	})
+}
+
+func (m *menusModel) askToLeave(isPlayground bool, leave func() tea.Cmd) {
+	lang := m.common.Lang
+	menu := m.common.ConfirmMenu(i18n.LeaveLessonConfirm.In(lang))
+	answers := []func() tea.Cmd{leave, func() tea.Cmd { return nil }}
+	if isPlayground {
+		menu = m.common.ConfirmMenu(i18n.PlaygroundLeaveConfirm.In(lang))
+	}
+	if isPlayground && m.common.CanKeepRunning {
+		menu.Items = append(menu.Items, widget.MenuItem{Key: "k", Label: i18n.KeepRunningChoice.In(lang), Note: i18n.KeepRunningNote.In(lang)})
+		answers = append(answers, func() tea.Cmd { return page.Send(page.QuitKeepingLab{}) })
+	}
+	m.pushMenu(menu, func(i int) tea.Cmd {
+		m.closeAll()
+		return answers[i]()
+	})
+	m.top().asksToLeave = true
+}
