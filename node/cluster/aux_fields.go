@@ -122,10 +122,10 @@ func (s *State) loadShards(list string) {
 }
 
 // auxFieldsOf returns what nodes.conf says about a node after its address.
-func (m *Machine) auxFieldsOf(n *node) Aux {
+func (rep *reporter) auxFieldsOf(n *node) Aux {
 	x := Aux{Shard: n.shardID, Name: n.name, OtherName: auxTLSPort, OtherPort: n.otherPort, ClientIPv4: n.clientIPv4, ClientIPv6: n.clientIPv6,
 		Zone: n.zone, ClientPort: n.clientPort, ClientTLSPort: n.clientTLSPort}
-	if m.options.TLS {
+	if rep.options.TLS {
 		x.OtherName = auxTCPPort
 	}
 	return x

@@ -16,17 +16,34 @@ type link struct {
 	readsExtensions bool // a packet on it had ExtData
 }
 
+// linkTable holds the connections of the bus, and counts their traffic.
+type linkTable struct {
+	*core
+	byConn     map[ConnID]*link
+	lastConnID ConnID
+	stats      busStats
+}
+
+func (t *linkTable) nextID() ConnID {
+	t.lastConnID++
+	return t.lastConnID
+}
+
+func (t *linkTable) accept(in Accepted) {
+	t.byConn[in.Conn] = &link{conn: in.Conn, inbound: true, up: true, createdAt: t.now, remoteIP: in.Remote, localIP: in.Local}
+}
+
 // dial connects to a node.
-func (m *Machine) dial(n *node) {
-	l := &link{conn: m.NewConn(), node: n, createdAt: m.now}
-	m.links[l.conn] = l
+func (t *linkTable) dial(n *node) {
+	l := &link{conn: t.nextID(), node: n, createdAt: t.now}
+	t.byConn[l.conn] = l
 	n.link = l
-	m.emit(Dial{Conn: l.conn, IP: n.ip, Port: n.busPort, Node: n.id})
+	t.emit(Dial{Conn: l.conn, IP: n.ip, Port: n.busPort, Node: n.id})
 }
 
 // onLinkUp begins a new connection with a PING, or with a MEET if the node doesn't know us yet.
 func (m *Machine) onLinkUp(in LinkUp) {
-	l := m.links[in.Conn]
+	l := m.links.byConn[in.Conn]
 	if l == nil || l.inbound {
 		return
 	}
@@ -47,12 +64,12 @@ func (m *Machine) onLinkUp(in LinkUp) {
 }
 
 // handshakeTimeout returns how long a handshake may take, in milliseconds.
-func (m *Machine) handshakeTimeout() int64 { return max(m.nodeTimeoutMs(), 1000) }
+func (t *linkTable) handshakeTimeout() int64 { return max(t.nodeTimeoutMs(), 1000) }
 
 // repeatMeet sends MEET to a node that does not connect to us. It may have given up its side of the handshake, and then doesn't know us.
 func (m *Machine) repeatMeet(n *node) {
 	if n.inboundLink != nil || n.link == nil || !n.link.up || !n.capabilities.isValkey9 || !m.version.Behaves(valkey9BusSince) ||
-		n.hasFlag(bus.InHandshake|bus.SendMeet|bus.PFail|bus.Failed) || m.now-max(n.createdAt, n.inboundLostAt, n.meetSentAt) <= m.handshakeTimeout() {
+		n.hasFlag(bus.InHandshake|bus.SendMeet|bus.PFail|bus.Failed) || m.now-max(n.createdAt, n.inboundLostAt, n.meetSentAt) <= m.links.handshakeTimeout() {
 		return
 	}
 	n.flags |= bus.SendMeet
@@ -61,61 +78,61 @@ func (m *Machine) repeatMeet(n *node) {
 }
 
 // acceptRepeatedMeet connects again to a known node that has sent MEET, because our connection does not reach it.
-func (m *Machine) acceptRepeatedMeet(n *node) {
-	if n.link != nil && m.now-n.createdAt > m.handshakeTimeout() && m.version.Behaves(valkey9BusSince) {
-		m.log(Notice, "Freeing outbound link to node %s after receiving a MEET packet from this known node", m.nodeLogName(n))
-		m.closeLink(n.link)
+func (t *linkTable) acceptRepeatedMeet(n *node) {
+	if n.link != nil && t.now-n.createdAt > t.handshakeTimeout() && t.version.Behaves(valkey9BusSince) {
+		t.log(Notice, "Freeing outbound link to node %s after receiving a MEET packet from this known node", t.nodeLogName(n))
+		t.close(n.link)
 	}
 }
 
 // onLinkDown forgets a connection that has ended. The next tick makes a new one.
-func (m *Machine) onLinkDown(in LinkDown) {
-	l := m.links[in.Conn]
+func (t *linkTable) onLinkDown(in LinkDown) {
+	l := t.byConn[in.Conn]
 	if l == nil {
 		return
 	}
 	if n := l.node; !l.up && n != nil {
-		m.log(Verbose, "Connection with Node %s at %s:%d failed: %s", n.id, n.ip, n.busPort, in.Err)
+		t.log(Verbose, "Connection with Node %s at %s:%d failed: %s", n.id, n.ip, n.busPort, in.Err)
 	}
-	m.dropLink(l)
+	t.drop(l)
 }
 
-// closeLink closes a connection. l may be nil.
-func (m *Machine) closeLink(l *link) {
+// close closes a connection. l may be nil.
+func (t *linkTable) close(l *link) {
 	if l != nil {
-		m.emit(Close{l.conn})
-		m.dropLink(l)
+		t.emit(Close{l.conn})
+		t.drop(l)
 	}
 }
 
-func (m *Machine) dropLink(l *link) {
-	delete(m.links, l.conn)
+func (t *linkTable) drop(l *link) {
+	delete(t.byConn, l.conn)
 	if n := l.node; n != nil {
 		if n.link == l {
 			n.link = nil
 		}
 		if n.inboundLink == l {
-			n.inboundLink, n.inboundLostAt = nil, m.now
+			n.inboundLink, n.inboundLostAt = nil, t.now
 		}
 	}
 }
 
 // enforceSendLimit closes a connection if too much data is waiting to be sent on it (cluster-link-sendbuf-limit).
-func (m *Machine) enforceSendLimit(l *link) {
+func (t *linkTable) enforceSendLimit(l *link) {
 	if l == nil {
 		return
 	}
-	used := m.data.Queued(l.conn)
-	if used <= m.options.LinkSendBufferLimit {
+	used := t.data.Queued(l.conn)
+	if used <= t.options.LinkSendBufferLimit {
 		return
 	}
 	direction := "to"
 	if l.inbound {
 		direction = "from"
 	}
-	m.log(Warning, "Freeing cluster link(%s node %s, used memory: %d) due to exceeding send buffer memory limit.", direction, l.node.id, used)
-	m.closeLink(l)
-	m.stats.linksOverLimit++
+	t.log(Warning, "Freeing cluster link(%s node %s, used memory: %d) due to exceeding send buffer memory limit.", direction, l.node.id, used)
+	t.close(l)
+	t.stats.linksOverLimit++
 }
 
 // KillLinks closes the connection that we made to a node, the one that it made to us, or both. It reports whether we know the node. DEBUG
@@ -126,10 +143,28 @@ func (m *Machine) KillLinks(id string, to, from bool) bool {
 		return false
 	}
 	if to {
-		m.closeLink(n.link)
+		m.links.close(n.link)
 	}
 	if from {
-		m.closeLink(n.inboundLink)
+		m.links.close(n.inboundLink)
 	}
 	return true
+}
+
+func (t *linkTable) send(l *link, p *bus.Packet) {
+	if l == nil {
+		return
+	}
+	t.stats.sent[p.Type]++
+	t.stats.bytesSent.add(p)
+	t.emit(Send{Conn: l.conn, Packet: p})
+}
+
+// broadcast sends a packet to all nodes that we are connected to.
+func (t *linkTable) broadcast(p *bus.Packet) {
+	for _, n := range t.nodes {
+		if n != t.me && !n.hasFlag(bus.InHandshake) {
+			t.send(n.link, p)
+		}
+	}
 }

@@ -2,6 +2,14 @@ package cluster
 
 import "redislab/node/cluster/bus"
 
+// busStats are the figures of CLUSTER INFO.
+type busStats struct {
+	sent, received [bus.PublishShard + 1]int64
+	linksOverLimit int64 // connections closed because too much data was waiting on them
+
+	bytesSent, bytesReceived busBytes
+}
+
 // busBytes counts the bytes of packets in one direction.
 type busBytes struct{ all, pubsub, module int64 }
 
@@ -29,6 +37,6 @@ func (s *busStats) writeBytes(line func(string, any)) {
 func (m *Machine) ResetStats() {
 	m.ResetUsage()
 	if m.version.Behaves(valkey9RepliesSince) {
-		m.stats = busStats{pfailNodes: m.stats.pfailNodes}
+		m.links.stats = busStats{}
 	}
 }

@@ -8,7 +8,6 @@ import (
 
 	"redislab/node/resp"
 	"redislab/node/slot"
-	"redislab/node/version"
 )
 
 // subcommand is a row in the table of CLUSTER's sub-commands.
@@ -16,48 +15,48 @@ type subcommand struct {
 	name    string
 	minArgs int // number of arguments after its name
 	maxArgs int // -1 for any number
-	run     func(m *Machine, a *replyBuilder, args []string)
+	run     func(a *replyBuilder, args []string)
 }
 
-// subcommands lists all sub-commands of a version except HELP, which the node answers itself.
-func subcommands(v version.Version) []subcommand {
+// listSubcommands lists all sub-commands of the machine's version except HELP, which the node answers itself.
+func (m *Machine) listSubcommands() []subcommand {
 	maxArgs := 1
-	if v.Offers(valkey9RepliesSince) {
+	if m.version.Offers(valkey9RepliesSince) {
 		maxArgs = -1
 	}
 	rows := []subcommand{
-		{"addslots", 1, -1, (*Machine).cmdAddSlots},
-		{"addslotsrange", 2, -1, (*Machine).cmdAddSlotsRange},
-		{"bumpepoch", 0, 0, (*Machine).cmdBumpEpoch},
-		{"count-failure-reports", 1, 1, (*Machine).cmdCountFailureReports},
-		{"countkeysinslot", 1, 1, (*Machine).cmdCountKeysInSlot},
-		{"delslots", 1, -1, (*Machine).cmdDelSlots},
-		{"delslotsrange", 2, -1, (*Machine).cmdDelSlotsRange},
-		{"failover", 0, maxArgs, (*Machine).cmdFailover},
-		{"flushslots", 0, 0, (*Machine).cmdFlushSlots},
-		{"forget", 1, 1, (*Machine).cmdForget},
-		{"getkeysinslot", 2, 2, (*Machine).cmdGetKeysInSlot},
-		{"info", 0, 0, (*Machine).cmdInfo},
-		{"keyslot", 1, 1, (*Machine).cmdKeySlot},
-		{"links", 0, 0, (*Machine).cmdLinks},
-		{"meet", 2, 3, (*Machine).cmdMeet},
-		{"myid", 0, 0, (*Machine).cmdMyID},
-		{"nodes", 0, 0, (*Machine).cmdNodes},
-		{"replicas", 1, 1, (*Machine).cmdReplicas},
-		{"replicate", 1, maxArgs, (*Machine).cmdReplicate},
-		{"reset", 0, 1, (*Machine).cmdReset},
-		{"saveconfig", 0, 0, (*Machine).cmdSaveConfig},
-		{"set-config-epoch", 1, 1, (*Machine).cmdSetConfigEpoch},
-		{"setslot", 2, -1, (*Machine).cmdSetSlot},
-		{"shards", 0, 0, (*Machine).cmdShards},
-		{"slaves", 1, 1, (*Machine).cmdReplicas},
-		{"slots", 0, 0, (*Machine).cmdSlots},
+		{"addslots", 1, -1, m.slots.cmdAddSlots},
+		{"addslotsrange", 2, -1, m.slots.cmdAddSlotsRange},
+		{"bumpepoch", 0, 0, m.cmdBumpEpoch},
+		{"count-failure-reports", 1, 1, m.failures.cmdCountFailureReports},
+		{"countkeysinslot", 1, 1, m.report.cmdCountKeysInSlot},
+		{"delslots", 1, -1, m.slots.cmdDelSlots},
+		{"delslotsrange", 2, -1, m.slots.cmdDelSlotsRange},
+		{"failover", 0, maxArgs, m.cmdFailover},
+		{"flushslots", 0, 0, m.slots.cmdFlushSlots},
+		{"forget", 1, 1, m.cmdForget},
+		{"getkeysinslot", 2, 2, m.report.cmdGetKeysInSlot},
+		{"info", 0, 0, m.cmdInfo},
+		{"keyslot", 1, 1, m.report.cmdKeySlot},
+		{"links", 0, 0, m.links.cmdLinks},
+		{"meet", 2, 3, m.members.cmdMeet},
+		{"myid", 0, 0, m.report.cmdMyID},
+		{"nodes", 0, 0, m.report.cmdNodes},
+		{"replicas", 1, 1, m.report.cmdReplicas},
+		{"replicate", 1, maxArgs, m.cmdReplicate},
+		{"reset", 0, 1, m.cmdReset},
+		{"saveconfig", 0, 0, m.cmdSaveConfig},
+		{"set-config-epoch", 1, 1, m.cmdSetConfigEpoch},
+		{"setslot", 2, -1, m.cmdSetSlot},
+		{"shards", 0, 0, m.report.cmdShards},
+		{"slaves", 1, 1, m.report.cmdReplicas},
+		{"slots", 0, 0, m.report.cmdSlots},
 	}
-	if v.Offers(shardIDsSince) {
-		rows = append(rows, subcommand{"myshardid", 0, 0, (*Machine).cmdMyShardID})
+	if m.version.Offers(shardIDsSince) {
+		rows = append(rows, subcommand{"myshardid", 0, 0, m.report.cmdMyShardID})
 	}
-	if v.Offers(slotStatsSince) {
-		rows = append(rows, subcommand{"slot-stats", 2, -1, (*Machine).cmdSlotStats})
+	if m.version.Offers(slotStatsSince) {
+		rows = append(rows, subcommand{"slot-stats", 2, -1, m.slots.cmdSlotStats})
 	}
 	return rows
 }
@@ -105,7 +104,7 @@ func (m *Machine) dispatch(a *replyBuilder, args []string) {
 	case len(rest) > rows[i].maxArgs && rows[i].maxArgs >= 0:
 		a.wrongSyntax()
 	default:
-		rows[i].run(m, a, rest)
+		rows[i].run(a, rest)
 	}
 }
 
@@ -142,17 +141,19 @@ func (a *replyBuilder) parseSlot(s string) (int, bool) {
 }
 
 // lookupNode returns the node with an ID. If there is none, it replies with an error and returns nil.
-func (m *Machine) lookupNode(a *replyBuilder, id string) *node {
-	n := m.byID[id]
+func (c *core) lookupNode(a *replyBuilder, id string) *node {
+	n := c.byID[id]
 	if n == nil {
 		a.err(unknownNodeFormat, id)
 	}
 	return n
 }
 
-func (m *Machine) cmdMyID(a *replyBuilder, _ []string) { a.BulkString(m.me.id) }
+func (rep *reporter) cmdMyID(a *replyBuilder, _ []string) { a.BulkString(rep.me.id) }
 
-func (m *Machine) cmdKeySlot(a *replyBuilder, args []string) { a.Int(int64(slot.Of([]byte(args[0])))) }
+func (rep *reporter) cmdKeySlot(a *replyBuilder, args []string) {
+	a.Int(int64(slot.Of([]byte(args[0]))))
+}
 
 func (m *Machine) cmdSaveConfig(a *replyBuilder, _ []string) {
 	m.scheduleSave(true)
@@ -186,24 +187,24 @@ func (m *Machine) cmdSetConfigEpoch(a *replyBuilder, args []string) {
 	}
 }
 
-func (m *Machine) cmdCountFailureReports(a *replyBuilder, args []string) {
-	if n := m.lookupNode(a, args[0]); n != nil {
-		a.Int(int64(m.countFailureReports(n)))
+func (d *failureDetector) cmdCountFailureReports(a *replyBuilder, args []string) {
+	if n := d.lookupNode(a, args[0]); n != nil {
+		a.Int(int64(d.countFailureReports(n)))
 	}
 }
 
-func (m *Machine) cmdCountKeysInSlot(a *replyBuilder, args []string) {
+func (rep *reporter) cmdCountKeysInSlot(a *replyBuilder, args []string) {
 	s, ok := a.parseInt(args[0])
 	switch {
 	case !ok:
 	case s < 0 || s >= slot.Count:
 		a.err("Invalid slot")
 	default:
-		a.Int(int64(m.data.KeysInSlot(int(s))))
+		a.Int(int64(rep.data.KeysInSlot(int(s))))
 	}
 }
 
-func (m *Machine) cmdGetKeysInSlot(a *replyBuilder, args []string) {
+func (rep *reporter) cmdGetKeysInSlot(a *replyBuilder, args []string) {
 	s, ok := a.parseInt(args[0])
 	if !ok {
 		return
@@ -216,9 +217,11 @@ func (m *Machine) cmdGetKeysInSlot(a *replyBuilder, args []string) {
 		a.err("Invalid slot or number of keys")
 		return
 	}
-	keys := m.data.Keys(int(s), int(min(limit, 1<<31-1)))
+	keys := rep.data.Keys(int(s), int(min(limit, 1<<31-1)))
 	a.Array(len(keys))
 	for _, k := range keys {
 		a.BulkString(k)
 	}
 }
+
+func (rep *reporter) cmdMyShardID(a *replyBuilder, _ []string) { a.BulkString(rep.me.shardID) }

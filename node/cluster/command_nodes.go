@@ -7,14 +7,14 @@ import (
 	"redislab/node/cluster/bus"
 )
 
-func (m *Machine) cmdMeet(a *replyBuilder, args []string) {
-	tcp := byVersion(m, bothPortsSince, "", "TCP ")
+func (ms *membership) cmdMeet(a *replyBuilder, args []string) {
+	tcp := byVersion(ms.version, bothPortsSince, "", "TCP ")
 	port, ok := parseStrictInt(args[1])
 	if !ok {
 		a.err("Invalid %sbase port specified: %s", tcp, args[1])
 		return
 	}
-	if (port <= 0 || port > 65535) && m.version.Behaves(valkey9RepliesSince) {
+	if (port <= 0 || port > 65535) && ms.version.Behaves(valkey9RepliesSince) {
 		a.err("Port number is out of range")
 		return
 	}
@@ -25,7 +25,7 @@ func (m *Machine) cmdMeet(a *replyBuilder, args []string) {
 			return
 		}
 	}
-	if (busPort <= 0 || busPort > 65535) && m.version.Behaves(valkey9RepliesSince) {
+	if (busPort <= 0 || busPort > 65535) && ms.version.Behaves(valkey9RepliesSince) {
 		a.err("Cluster bus port number is out of range")
 		return
 	}
@@ -34,26 +34,13 @@ func (m *Machine) cmdMeet(a *replyBuilder, args []string) {
 		a.err("Invalid node address specified: %s:%s", args[0], args[1])
 		return
 	}
-	m.startHandshake(ip.String(), int(port), int(busPort))
-	m.logValkey9(Notice, "Cluster meet %s:%d (user request from '%s').", args[0], port, a.client)
+	ms.startHandshake(ip.String(), int(port), int(busPort))
+	ms.logValkey9(Notice, "Cluster meet %s:%d (user request from '%s').", args[0], port, a.client)
 	a.OK()
 }
 
-// startHandshake adds a node with an ID that we make up. The node tells us its real ID when it answers. Nothing happens if a handshake with
-// this address is already under way.
-func (m *Machine) startHandshake(ip string, port, busPort int) {
-	for _, n := range m.nodes {
-		if n.hasFlag(bus.InHandshake) && strings.EqualFold(n.ip, ip) && n.port == port && n.busPort == busPort {
-			return
-		}
-	}
-	n := newNode(m.newID(), bus.InHandshake|bus.SendMeet)
-	n.createdAt, n.ip, n.port, n.busPort = m.now, ip, port, busPort
-	m.add(n)
-}
-
 func (m *Machine) cmdForget(a *replyBuilder, args []string) {
-	if m.version.Behaves(gossipForgetSince) && m.byID[args[0]] == nil && m.isBanned(args[0]) {
+	if m.version.Behaves(gossipForgetSince) && m.byID[args[0]] == nil && m.members.isBanned(args[0]) {
 		a.OK() // another node may have told us already
 		return
 	}
@@ -115,21 +102,21 @@ func (m *Machine) cmdReplicateNoOne(a *replyBuilder, args []string) {
 		m.logValkey9(Notice, "Stop replication and turning myself into empty primary (request from '%s').", a.client)
 		m.markAsMaster(m.me)
 		m.emit(Flush{})
-		m.cancelMigrations()
-		m.endManualFailover()
-		m.leaveShard()
+		m.slots.cancelMigrations()
+		m.manualFailover.end()
+		m.members.leaveShard()
 		m.broadcastPong()
 	}
 	a.OK()
 }
 
 // parseFailover returns "", "force" or "takeover". If ok is false, it has replied. A master that shuts down names its successor with REPLICAID.
-func (m *Machine) parseFailover(a *replyBuilder, args []string) (how string, ok bool) {
-	if len(args) > 1 && !a.fromMaster && !m.version.Behaves(valkey9RepliesSince) {
+func (f *manualFailover) parseFailover(a *replyBuilder, args []string) (how string, ok bool) {
+	if len(args) > 1 && !a.fromMaster && !f.version.Behaves(valkey9RepliesSince) {
 		a.wrongSyntax()
 		return "", false
 	}
-	successor := m.me.id
+	successor := f.me.id
 	for i := 0; i < len(args); i++ {
 		switch word := strings.ToLower(args[i]); {
 		case word == "takeover" || word == "force":
@@ -142,15 +129,15 @@ func (m *Machine) parseFailover(a *replyBuilder, args []string) (how string, ok 
 			return "", false
 		}
 	}
-	if successor != m.me.id {
+	if successor != f.me.id {
 		a.OK()
 	}
-	return how, successor == m.me.id
+	return how, successor == f.me.id
 }
 
 // cmdFailover makes this replica the master: in agreement with the master, without it (FORCE), or without asking anybody (TAKEOVER).
 func (m *Machine) cmdFailover(a *replyBuilder, args []string) {
-	how, ok := m.parseFailover(a, args)
+	how, ok := m.manualFailover.parseFailover(a, args)
 	if !ok {
 		return
 	}
@@ -166,28 +153,27 @@ func (m *Machine) cmdFailover(a *replyBuilder, args []string) {
 		a.err("Master is down or failed, please use CLUSTER FAILOVER FORCE")
 		return
 	}
-	m.endManualFailover()
-	m.manualFailover.deadline = m.now + m.manualFailoverTimeout()
+	m.manualFailover.begin(nil)
 	by := "user request"
 	if a.fromMaster {
 		by = "primary request"
 	}
-	request := by + byVersion(m, valkeyLogsSince, " from '"+a.client+"'", "")
-	from := byVersion(m, valkeyLogsSince, " ("+request+")", "")
+	request := by + byVersion(m.version, valkeyLogsSince, " from '"+a.client+"'", "")
+	from := byVersion(m.version, valkeyLogsSince, " ("+request+")", "")
 	switch how {
 	case "takeover":
 		m.logRoutine("Taking over the %s (%s).", m.masterWord(), request)
-		m.emitManualFailoverEvent("takeover", master)
+		m.manualFailover.emitState("takeover", master)
 		m.bumpEpoch()
 		m.replaceMaster()
 	case "force":
 		m.logRoutine("Forced failover %s accepted%s.", by, from)
-		m.emitManualFailoverEvent("forced", master)
-		m.allowManualElection()
+		m.manualFailover.emitState("forced", master)
+		m.election.allowManual()
 	default:
 		m.logRoutine("Manual failover user request accepted%s.", from)
-		m.emitManualFailoverEvent("accepted", master)
-		m.send(master.link, m.newPacket(bus.MFStart))
+		m.manualFailover.emitState("accepted", master)
+		m.links.send(master.link, m.newPacket(bus.MFStart))
 	}
 	a.OK()
 }
@@ -212,19 +198,19 @@ func (m *Machine) cmdReset(a *replyBuilder, args []string) {
 
 func (m *Machine) reset(hard bool) {
 	if m.version.Offers(valkey9BusSince) {
-		m.leaveShard() // Redis keeps the ID, so the node would be listed in its old shard if it joined again
+		m.members.leaveShard() // Redis keeps the ID, so the node would be listed in its old shard if it joined again
 	}
 	if m.version.Behaves(gossipForgetSince) {
-		clear(m.bannedUntil)
+		clear(m.members.bannedUntil)
 	}
 	if m.me.isReplica() {
 		m.markAsMaster(m.me)
 		m.emit(Flush{})
 	}
-	m.cancelMigrations()
-	m.endManualFailover()
-	for s := range m.slots {
-		m.unassignSlot(s)
+	m.slots.cancelMigrations()
+	m.manualFailover.end()
+	for s := range m.slots.owners {
+		m.slots.unassign(s)
 	}
 	for _, n := range append([]*node(nil), m.nodes...) {
 		if n != m.me {
@@ -238,6 +224,5 @@ func (m *Machine) reset(hard bool) {
 		m.rename(m.me, m.newID())
 		m.log(Notice, "Node hard reset, now I'm %s", m.me.id)
 	}
-	m.scheduleSave(true)
-	m.pending.updateHealth = true
+	m.configChanged(true)
 }

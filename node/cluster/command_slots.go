@@ -1,14 +1,12 @@
 package cluster
 
-import (
-	"redislab/node/slot"
-)
+import "redislab/node/slot"
 
-func (m *Machine) cmdAddSlots(a *replyBuilder, args []string) { m.addOrDeleteSlots(a, args, false) }
-func (m *Machine) cmdDelSlots(a *replyBuilder, args []string) { m.addOrDeleteSlots(a, args, true) }
+func (st *slotTable) cmdAddSlots(a *replyBuilder, args []string) { st.addOrDeleteSlots(a, args, false) }
+func (st *slotTable) cmdDelSlots(a *replyBuilder, args []string)   { st.addOrDeleteSlots(a, args, true) }
 
 // addOrDeleteSlots gives single slots to this node, or takes them from their owners. It changes either all of them or none.
-func (m *Machine) addOrDeleteSlots(a *replyBuilder, args []string, remove bool) {
+func (st *slotTable) addOrDeleteSlots(a *replyBuilder, args []string, remove bool) {
 	slots := make([]int, len(args))
 	for i, arg := range args {
 		var ok bool
@@ -18,23 +16,23 @@ func (m *Machine) addOrDeleteSlots(a *replyBuilder, args []string, remove bool) 
 	}
 	var chosen slot.Set
 	for _, s := range slots {
-		if !m.selectSlots(a, &chosen, s, s, remove) {
+		if !st.selectSlots(a, &chosen, s, s, remove) {
 			return
 		}
 	}
-	m.applySlots(a, &chosen, remove)
+	st.applySlots(a, &chosen, remove)
 }
 
-func (m *Machine) cmdAddSlotsRange(a *replyBuilder, args []string) {
-	m.addOrDeleteSlotRanges(a, "addslotsrange", args, false)
+func (st *slotTable) cmdAddSlotsRange(a *replyBuilder, args []string) {
+	st.addOrDeleteSlotRanges(a, "addslotsrange", args, false)
 }
 
-func (m *Machine) cmdDelSlotsRange(a *replyBuilder, args []string) {
-	m.addOrDeleteSlotRanges(a, "delslotsrange", args, true)
+func (st *slotTable) cmdDelSlotsRange(a *replyBuilder, args []string) {
+	st.addOrDeleteSlotRanges(a, "delslotsrange", args, true)
 }
 
 // addOrDeleteSlotRanges is addOrDeleteSlots for pairs of a first and a last slot.
-func (m *Machine) addOrDeleteSlotRanges(a *replyBuilder, name string, args []string, remove bool) {
+func (st *slotTable) addOrDeleteSlotRanges(a *replyBuilder, name string, args []string, remove bool) {
 	if len(args)%2 != 0 {
 		a.wrongArity(name)
 		return
@@ -53,21 +51,21 @@ func (m *Machine) addOrDeleteSlotRanges(a *replyBuilder, name string, args []str
 			a.err("start slot number %d is greater than end slot number %d", first, last)
 			return
 		}
-		if !m.selectSlots(a, &chosen, first, last, remove) {
+		if !st.selectSlots(a, &chosen, first, last, remove) {
 			return
 		}
 	}
-	m.applySlots(a, &chosen, remove)
+	st.applySlots(a, &chosen, remove)
 }
 
 // selectSlots adds slots to those that will change. If one of them can't, it replies with an error and returns false.
-func (m *Machine) selectSlots(a *replyBuilder, chosen *slot.Set, first, last int, remove bool) bool {
+func (st *slotTable) selectSlots(a *replyBuilder, chosen *slot.Set, first, last int, remove bool) bool {
 	for s := first; s <= last; s++ {
 		switch {
-		case remove && m.slots[s] == nil:
+		case remove && st.owners[s] == nil:
 			a.err("Slot %d is already unassigned", s)
 			return false
-		case !remove && m.slots[s] != nil:
+		case !remove && st.owners[s] != nil:
 			a.err("Slot %d is already busy", s)
 			return false
 		case chosen.Has(s):
@@ -79,38 +77,37 @@ func (m *Machine) selectSlots(a *replyBuilder, chosen *slot.Set, first, last int
 	return true
 }
 
-func (m *Machine) applySlots(a *replyBuilder, chosen *slot.Set, remove bool) {
+func (st *slotTable) applySlots(a *replyBuilder, chosen *slot.Set, remove bool) {
 	for s := range slot.Count {
 		if !chosen.Has(s) {
 			continue
 		}
-		delete(m.importing, s)
+		delete(st.importing, s)
 		if remove {
-			m.unassignSlot(s)
+			st.unassign(s)
 		} else {
-			m.assignSlot(s, m.me)
+			st.assign(s, st.me)
 		}
 	}
 	if !remove {
-		m.emitSlotsEvent(m.me, chosen)
+		st.emitMoved(st.me, chosen)
 	}
-	m.finishSlotCommand(a)
+	st.finishSlotCommand(a)
 }
 
 // finishSlotCommand ends a command that may have changed who owns which slot.
-func (m *Machine) finishSlotCommand(a *replyBuilder) {
-	m.pending.updateHealth = true
-	m.scheduleSave(false)
+func (st *slotTable) finishSlotCommand(a *replyBuilder) {
+	st.configChanged(false)
 	a.OK()
 }
 
-func (m *Machine) cmdFlushSlots(a *replyBuilder, _ []string) {
-	if !m.data.Empty() {
+func (st *slotTable) cmdFlushSlots(a *replyBuilder, _ []string) {
+	if !st.data.Empty() {
 		a.err("DB must be empty to perform CLUSTER FLUSHSLOTS.")
 		return
 	}
-	m.unassignAll(m.me)
-	m.finishSlotCommand(a)
+	st.unassignAll(st.me)
+	st.finishSlotCommand(a)
 }
 
 func singleSlot(s int) *slot.Set {

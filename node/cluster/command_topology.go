@@ -11,23 +11,29 @@ import (
 	"redislab/node/version"
 )
 
-func (m *Machine) cmdNodes(a *replyBuilder, _ []string) {
+// reporter describes the nodes and their slots, for clients and for nodes.conf. It decides nothing.
+type reporter struct {
+	*core
+	slots *slotTable
+}
+
+func (rep *reporter) cmdNodes(a *replyBuilder, _ []string) {
 	var b []byte
-	for _, n := range m.nodes {
-		b = append(m.appendNodeLine(b, n, a.clientConnInfo), '\n')
+	for _, n := range rep.nodes {
+		b = append(rep.appendNodeLine(b, n, a.clientConnInfo), '\n')
 	}
 	a.Verbatim("txt", string(b))
 }
 
 // appendNodeLine appends a node's line of CLUSTER NODES, without the newline.
-func (m *Machine) appendNodeLine(b []byte, n *node, r clientConnInfo) []byte {
-	s := m.nodeState(n)
-	s.IP, s.Port = n.ipFor(r), m.portFor(n, r)
+func (rep *reporter) appendNodeLine(b []byte, n *node, r clientConnInfo) []byte {
+	s := rep.nodeState(n)
+	s.IP, s.Port = n.ipFor(r), rep.portFor(n, r)
 	return s.appendStatus(s.appendAddress(b))
 }
 
-func (m *Machine) cmdReplicas(a *replyBuilder, args []string) {
-	n := m.lookupNode(a, args[0])
+func (rep *reporter) cmdReplicas(a *replyBuilder, args []string) {
+	n := rep.lookupNode(a, args[0])
 	if n == nil {
 		return
 	}
@@ -36,14 +42,14 @@ func (m *Machine) cmdReplicas(a *replyBuilder, args []string) {
 		return
 	}
 	a.Array(len(n.replicas))
-	for _, r := range m.listReplicas(n) {
-		a.Bulk(m.appendNodeLine(nil, r, a.clientConnInfo))
+	for _, r := range rep.listReplicas(n) {
+		a.Bulk(rep.appendNodeLine(nil, r, a.clientConnInfo))
 	}
 }
 
 // listReplicas returns a master's replicas in the order for replies. Redis promises none, so they are sorted by default too.
-func (m *Machine) listReplicas(master *node) []*node {
-	if !m.version.Offers(sortedReplicasSince) {
+func (rep *reporter) listReplicas(master *node) []*node {
+	if !rep.version.Offers(sortedReplicasSince) {
 		return master.replicas
 	}
 	return slices.SortedFunc(slices.Values(master.replicas), func(a, b *node) int { return strings.Compare(a.id, b.id) })
@@ -56,7 +62,7 @@ func (m *Machine) Info() string {
 	var b strings.Builder
 	line := func(name string, value any) { fmt.Fprintf(&b, "%s:%v\r\n", name, value) }
 	var assigned, ok, pfail, fail int
-	for _, n := range m.slots {
+	for _, n := range m.slots.owners {
 		switch {
 		case n == nil:
 			continue
@@ -79,18 +85,18 @@ func (m *Machine) Info() string {
 	line("cluster_slots_pfail", pfail)
 	line("cluster_slots_fail", fail)
 	if m.version.Behaves(valkey9RepliesSince) {
-		m.writeFailingNodes(line)
+		m.report.writeFailingNodes(line)
 	}
 	line("cluster_known_nodes", len(m.nodes))
 	line("cluster_size", m.health.mastersWithSlots)
 	line("cluster_current_epoch", m.currentEpoch)
 	line("cluster_my_epoch", epoch)
-	writeMessageCounts(line, "sent", m.stats.sent[:])
-	writeMessageCounts(line, "received", m.stats.received[:])
+	writeMessageCounts(line, "sent", m.links.stats.sent[:])
+	writeMessageCounts(line, "received", m.links.stats.received[:])
 	if m.version.Behaves(valkey9RepliesSince) {
-		m.stats.writeBytes(line)
+		m.links.stats.writeBytes(line)
 	}
-	line("total_cluster_links_buffer_limit_exceeded", m.stats.linksOverLimit)
+	line("total_cluster_links_buffer_limit_exceeded", m.links.stats.linksOverLimit)
 	if m.version.Behaves(version.Redis88) { // CLUSTER MIGRATION is refused, so nothing has run
 		for name := range strings.FieldsSeq("active_tasks active_trim_running active_trim_current_job_keys active_trim_current_job_trimmed " +
 			"stats_active_trim_started stats_active_trim_completed stats_active_trim_cancelled") {
@@ -100,9 +106,9 @@ func (m *Machine) Info() string {
 	return b.String()
 }
 
-func (m *Machine) writeFailingNodes(line func(string, any)) {
+func (rep *reporter) writeFailingNodes(line func(string, any)) {
 	count := func(flag bus.Flags, votersOnly bool) (count int) {
-		for _, n := range m.nodes {
+		for _, n := range rep.nodes {
 			if n.hasFlag(flag) && (!votersOnly || n.canVote()) {
 				count++
 			}
@@ -127,15 +133,15 @@ func writeMessageCounts(line func(string, any), direction string, counts []int64
 }
 
 // cmdSlots lists each range of slots with its master and those replicas that have data.
-func (m *Machine) cmdSlots(a *replyBuilder, _ []string) {
+func (rep *reporter) cmdSlots(a *replyBuilder, _ []string) {
 	count, mark := 0, a.Defer()
 	for first := 0; first < slot.Count; {
-		owner, last := m.slots[first], first
-		for last+1 < slot.Count && m.slots[last+1] == owner {
+		owner, last := rep.slots.owners[first], first
+		for last+1 < slot.Count && rep.slots.owners[last+1] == owner {
 			last++
 		}
 		if owner != nil {
-			m.writeSlotRange(a, first, last, owner)
+			rep.writeSlotRange(a, first, last, owner)
 			count++
 		}
 		first = last + 1
@@ -143,10 +149,10 @@ func (m *Machine) cmdSlots(a *replyBuilder, _ []string) {
 	a.PutArray(mark, count)
 }
 
-func (m *Machine) writeSlotRange(a *replyBuilder, first, last int, owner *node) {
+func (rep *reporter) writeSlotRange(a *replyBuilder, first, last int, owner *node) {
 	nodes := []*node{owner}
-	for _, r := range m.listReplicas(owner) {
-		if !r.hasFlag(bus.Failed) && m.offsetOf(r) != 0 {
+	for _, r := range rep.listReplicas(owner) {
+		if !r.hasFlag(bus.Failed) && rep.offsetOf(r) != 0 {
 			nodes = append(nodes, r)
 		}
 	}
@@ -154,32 +160,32 @@ func (m *Machine) writeSlotRange(a *replyBuilder, first, last int, owner *node) 
 	a.Int(int64(first))
 	a.Int(int64(last))
 	for _, n := range nodes {
-		m.writeAddress(a, n)
+		rep.writeAddress(a, n)
 	}
 }
 
 // offsetOf returns how far a node is in the replication stream, as it last said.
-func (m *Machine) offsetOf(n *node) uint64 {
-	if n == m.me {
-		return m.data.Offset()
+func (rep *reporter) offsetOf(n *node) uint64 {
+	if n == rep.me {
+		return rep.data.Offset()
 	}
 	return n.replOffset
 }
 
-func (m *Machine) writeAddress(a *replyBuilder, n *node) {
+func (rep *reporter) writeAddress(a *replyBuilder, n *node) {
 	a.Array(4)
-	if m.options.PreferredEndpoint == "unknown-endpoint" {
+	if rep.options.PreferredEndpoint == "unknown-endpoint" {
 		a.Null()
 	} else {
-		a.BulkString(m.endpoint(n, a.clientConnInfo))
+		a.BulkString(rep.endpoint(n, a.clientConnInfo))
 	}
-	a.Int(int64(m.portFor(n, a.clientConnInfo)))
+	a.Int(int64(rep.portFor(n, a.clientConnInfo)))
 	a.BulkString(n.id)
 	var more []string // other known addresses, besides the preferred endpoint
-	if m.options.PreferredEndpoint == "hostname" || m.options.PreferredEndpoint == "unknown-endpoint" {
+	if rep.options.PreferredEndpoint == "hostname" || rep.options.PreferredEndpoint == "unknown-endpoint" {
 		more = append(more, "ip", n.ipFor(a.clientConnInfo))
 	}
-	if m.options.PreferredEndpoint != "hostname" && n.hostname != "" {
+	if rep.options.PreferredEndpoint != "hostname" && n.hostname != "" {
 		more = append(more, "hostname", n.hostname)
 	}
 	if n.zone != "" {
@@ -192,13 +198,13 @@ func (m *Machine) writeAddress(a *replyBuilder, n *node) {
 }
 
 // cmdShards lists the shards with their slots and nodes.
-func (m *Machine) cmdShards(a *replyBuilder, _ []string) {
-	list := m.listShards()
-	a.Buf = slices.Grow(a.Buf, shardNodeSize*len(m.nodes))
+func (rep *reporter) cmdShards(a *replyBuilder, _ []string) {
+	list := rep.listShards()
+	a.Buf = slices.Grow(a.Buf, shardNodeSize*len(rep.nodes))
 	a.Array(len(list))
 	for _, e := range list {
 		ranges := e.owner.slots.Ranges()
-		a.Map(byVersion(m, valkey9RepliesSince, 3, 2))
+		a.Map(byVersion(rep.version, valkey9RepliesSince, 3, 2))
 		a.BulkString("slots")
 		a.Array(2 * len(ranges))
 		for _, r := range ranges {
@@ -208,9 +214,9 @@ func (m *Machine) cmdShards(a *replyBuilder, _ []string) {
 		a.BulkString("nodes")
 		a.Array(len(e.nodes))
 		for _, n := range e.nodes {
-			m.writeShardNode(a, n)
+			rep.writeShardNode(a, n)
 		}
-		if m.version.Behaves(valkey9RepliesSince) {
+		if rep.version.Behaves(valkey9RepliesSince) {
 			a.BulkString("id")
 			a.BulkString(e.owner.shardID)
 		}
@@ -220,8 +226,8 @@ func (m *Machine) cmdShards(a *replyBuilder, _ []string) {
 // shardNodeSize is about how many bytes a node takes in the reply of CLUSTER SHARDS.
 const shardNodeSize = 256
 
-func (m *Machine) writeShardNode(a *replyBuilder, n *node) {
-	role, health, offset := "master", "online", m.offsetOf(n)
+func (rep *reporter) writeShardNode(a *replyBuilder, n *node) {
+	role, health, offset := "master", "online", rep.offsetOf(n)
 	if n.isReplica() {
 		role = "replica"
 		if offset == 0 {
@@ -232,8 +238,8 @@ func (m *Machine) writeShardNode(a *replyBuilder, n *node) {
 		health = "fail"
 	}
 	fields := append(make([]any, 0, 20), "id", n.id)
-	port, secure := n.port, byVersion(m, bothPortsSince, n.otherPort, 0)
-	if m.options.TLS {
+	port, secure := n.port, byVersion(rep.version, bothPortsSince, n.otherPort, 0)
+	if rep.options.TLS {
 		port, secure = n.otherPort, n.port
 	}
 	if port != 0 {
@@ -242,7 +248,7 @@ func (m *Machine) writeShardNode(a *replyBuilder, n *node) {
 	if secure != 0 {
 		fields = append(fields, auxTLSPort, cmp.Or(n.clientTLSPort, secure))
 	}
-	fields = append(fields, "ip", n.ipFor(a.clientConnInfo), "endpoint", m.endpoint(n, a.clientConnInfo))
+	fields = append(fields, "ip", n.ipFor(a.clientConnInfo), "endpoint", rep.endpoint(n, a.clientConnInfo))
 	if n.hostname != "" {
 		fields = append(fields, "hostname", n.hostname)
 	}
@@ -267,15 +273,15 @@ func (a *replyBuilder) writeMap(list []any) {
 }
 
 // cmdLinks lists the connections of the bus.
-func (m *Machine) cmdLinks(a *replyBuilder, _ []string) {
+func (t *linkTable) cmdLinks(a *replyBuilder, _ []string) {
 	count, mark := 0, a.Defer()
-	for _, n := range m.nodes {
+	for _, n := range t.nodes {
 		for _, l := range []*link{n.link, n.inboundLink} {
 			if l == nil {
 				continue
 			}
 			count++
-			direction, events, queued := "to", "r", int(m.data.Queued(l.conn))
+			direction, events, queued := "to", "r", int(t.data.Queued(l.conn))
 			if l.inbound {
 				direction = "from"
 			}

@@ -25,4 +25,7 @@
 //
 // Route decides whether this node serves a command's keys. View returns what the node believes about every other node, and why no replica of a failed
 // master has been elected. version_differences.go lists the differences between the versions that a node can speak.
+//
+// A Machine has a part for each subject with its own state: members, slots, links, health, failures, the election and the manual failover.
+// core.go has what they share.
 package cluster

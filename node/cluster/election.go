@@ -7,7 +7,6 @@ import (
 
 	"redislab/node/cluster/bus"
 	"redislab/node/event"
-	"redislab/node/slot"
 	"redislab/node/why"
 )
 
@@ -19,6 +18,10 @@ const (
 
 // election is our own attempt to replace our master.
 type election struct {
+	*core
+	health         *clusterHealth
+	manualFailover *manualFailover
+
 	startAt        int64 // when we will ask for votes, or did ask
 	votesRequested bool
 	votes          int
@@ -40,52 +43,53 @@ const (
 	obstacleWaitingForVotes failoverObstacle = "Waiting for votes, but majority still not reached."
 )
 
-// electionTimeout returns how long we wait for votes. A new election may begin after twice that time.
-func (m *Machine) electionTimeout() int64 { return max(2*m.nodeTimeoutMs(), minElectionTimeout) }
+// timeout returns how long we wait for votes. A new election may begin after twice that time.
+func (e *election) timeout() int64 { return max(2*e.nodeTimeoutMs(), minElectionTimeout) }
 
 // shouldReplaceMaster reports whether we should replace our master.
-func (m *Machine) shouldReplaceMaster() bool {
-	master := m.me.master
-	return m.me.isReplica() && master != nil && (master.slotCount > 0 || m.version.Behaves(emptyShardsSince)) &&
-		(m.manualFailover.canStartElection || master.hasFlag(bus.Failed) && !m.options.ReplicaNoFailover)
+func (e *election) shouldReplaceMaster() bool {
+	master := e.me.master
+	return e.me.isReplica() && master != nil && (master.slotCount > 0 || e.version.Behaves(emptyShardsSince)) &&
+		(e.manualFailover.canStartElection || master.hasFlag(bus.Failed) && !e.options.ReplicaNoFailover)
 }
 
 // stepFailover takes the next step towards replacing our master, if the master has failed or the user asked for it.
 func (m *Machine) stepFailover() {
 	e := &m.election
-	if !m.shouldReplaceMaster() {
+	if !m.election.shouldReplaceMaster() {
 		e.lastObstacle = ""
 		return
 	}
-	if !m.manualFailover.canStartElection && m.whyDataTooOld().Code != "" {
-		m.logObstacle(obstacleDataTooOld)
+	if !m.manualFailover.canStartElection && m.election.whyDataTooOld().Code != "" {
+		m.election.logObstacle(obstacleDataTooOld)
 		return
 	}
-	if m.now-e.startAt > 2*m.electionTimeout() {
-		m.scheduleElection()
+	if m.now-e.startAt > 2*m.election.timeout() {
+		m.election.schedule()
+		m.pongSiblingReplicas()
 		return
 	}
-	m.updateRank()
+	m.election.updateRank()
 	switch {
 	case m.now < e.startAt:
-		m.logObstacle(obstacleWaitingForDelay)
-	case m.now-e.startAt > m.electionTimeout():
-		m.logObstacle(obstacleAttemptExpired)
+		m.election.logObstacle(obstacleWaitingForDelay)
+	case m.now-e.startAt > m.election.timeout():
+		m.election.logObstacle(obstacleAttemptExpired)
 	case !e.votesRequested:
 		m.askForVotes()
-	case e.votes < m.majority():
-		m.logObstacle(obstacleWaitingForVotes)
+	case e.votes < m.health.majority():
+		m.election.logObstacle(obstacleWaitingForVotes)
 	default:
 		m.winElection()
 	}
 }
 
 // whyDataTooOld returns the zero Phrase if our data is recent enough for us to replace our master. Like Redis, it counts whole seconds.
-func (m *Machine) whyDataTooOld() why.Phrase {
-	_, silent := m.data.MasterLink()
+func (e *election) whyDataTooOld() why.Phrase {
+	_, silent := e.data.MasterLink()
 	return why.ClusterReplica{
-		LinkDown: silent.Truncate(time.Second), NodeTimeout: time.Duration(m.nodeTimeoutMs()) * time.Millisecond,
-		PingPeriod: max(m.options.ReplPingPeriod, 1), ValidityFactor: m.options.ReplicaValidityFactor, // a period of 0 would mean unknown
+		LinkDown: silent.Truncate(time.Second), NodeTimeout: time.Duration(e.nodeTimeoutMs()) * time.Millisecond,
+		PingPeriod: max(e.options.ReplPingPeriod, 1), ValidityFactor: e.options.ReplicaValidityFactor, // a period of 0 would mean unknown
 	}.WhyNot()
 }
 
@@ -95,22 +99,21 @@ func (m *Machine) askForVotes() {
 	m.currentEpoch++
 	e.epoch, e.votesRequested = m.currentEpoch, true
 	m.logRoutine("Starting a failover election for epoch %d%s", m.currentEpoch,
-		byVersion(m, valkey9LogsSince, fmt.Sprintf(", node config epoch is %d", m.me.master.configEpoch), "."))
+		byVersion(m.version, valkey9LogsSince, fmt.Sprintf(", node config epoch is %d", m.me.master.configEpoch), "."))
 	m.emitEvent(event.ClusterElection, "epoch", strconv.FormatUint(e.epoch, 10))
 	p := m.newPacket(bus.AuthRequest)
-	if m.manualFailover.deadline != 0 || m.isBestReplica() { // the FAIL message may not have reached all masters yet
+	if m.manualFailover.deadline != 0 || m.election.isBestReplica() { // the FAIL message may not have reached all masters yet
 		p.MFlags |= bus.ForceAck
 	}
-	m.broadcast(p)
-	m.scheduleSave(true)
-	m.pending.updateHealth = true
+	m.links.broadcast(p)
+	m.configChanged(true)
 }
 
 // receiveVote counts a vote for us.
-func (m *Machine) receiveVote(sender *node, p *bus.Packet) {
-	if sender.canVote() && p.CurrentEpoch >= m.election.epoch {
-		m.election.votes++
-		m.pending.stepFailover = true
+func (e *election) receiveVote(sender *node, p *bus.Packet) {
+	if sender.canVote() && p.CurrentEpoch >= e.epoch {
+		e.votes++
+		e.pending.stepFailover = true
 	}
 }
 
@@ -133,27 +136,15 @@ func (m *Machine) replaceMaster() {
 	}
 	m.logValkey9(Notice, "Setting myself to primary in shard %s after failover; my old primary is %s", m.me.shardID, m.nodeLogName(old))
 	m.markAsMaster(m.me)
-	m.transferSlots(old, m.me)
-	m.updateHealth()
+	m.slots.transfer(old, m.me)
+	m.health.update()
 	m.scheduleSave(true)
 	m.broadcastPong()
-	m.endManualFailover()
+	m.manualFailover.end()
 	if m.version.Behaves(fastElectionSince) {
 		m.election.startAt = 0
 		m.DataLoaded(time.UnixMilli(m.now)) // deletes the keys of slots that our old master lost last
 	}
-}
-
-// transferSlots gives all of a master's slots to the node that has replaced it.
-func (m *Machine) transferSlots(old, heir *node) {
-	moved := *old.slots
-	for s := range slot.Count {
-		if moved.Has(s) {
-			m.unassignSlot(s)
-			m.assignSlot(s, heir)
-		}
-	}
-	m.emitSlotsEvent(heir, &moved)
 }
 
 // maybeGrantVote votes for a replica that wants to replace its master, unless a rule forbids it.
@@ -162,7 +153,7 @@ func (m *Machine) maybeGrantVote(candidate *node, p *bus.Packet) {
 		return
 	}
 	who := m.nodeLogName(candidate)
-	inEpoch := who + byVersion(m, valkeyLogsSince, fmt.Sprintf(" for epoch %d", p.CurrentEpoch), "")
+	inEpoch := who + byVersion(m.version, valkeyLogsSince, fmt.Sprintf(" for epoch %d", p.CurrentEpoch), "")
 	deny := func(who, format string, args ...any) {
 		reason := fmt.Sprintf(format, args...)
 		m.log(Warning, "Failover auth denied to %s: %s", who, m.reasonForLog(reason))
@@ -183,54 +174,43 @@ func (m *Machine) maybeGrantVote(candidate *node, p *bus.Packet) {
 	case !master.hasFlag(bus.Failed) && p.MFlags&bus.ForceAck == 0:
 		deny(inEpoch, "its master is up")
 	case m.now-master.votedAt < 2*m.nodeTimeoutMs():
-		who = candidate.id + byVersion(m, nodeNamesInLogSince, " "+candidate.name, "")
+		who = candidate.id + byVersion(m.version, nodeNamesInLogSince, " "+candidate.name, "")
 		deny(who, "can't vote about this master before %d milliseconds", 2*m.nodeTimeoutMs()-(m.now-master.votedAt))
 	default:
-		if s := m.slotWithNewerOwner(p); s >= 0 {
-			deny(who, "slot %d epoch (%d) > req%sEpoch (%d)", s, m.slots[s].configEpoch, byVersion(m, valkey9LogsSince, "Config", ""), p.ConfigEpoch)
-			m.sendUpdate(byVersion(m, fastElectionSince, candidate.link, nil), m.slots[s])
+		if s := m.slots.slotWithNewerOwner(p); s >= 0 {
+			deny(who, "slot %d epoch (%d) > req%sEpoch (%d)", s, m.slots.owners[s].configEpoch, byVersion(m.version, valkey9LogsSince, "Config", ""), p.ConfigEpoch)
+			m.sendUpdate(byVersion(m.version, fastElectionSince, candidate.link, nil), m.slots.owners[s])
 			return
 		}
 		m.lastVoteEpoch = m.currentEpoch
-		master.votedAt = byVersion(m, fastElectionSince, 0, m.now)
+		master.votedAt = byVersion(m.version, fastElectionSince, 0, m.now)
 		m.scheduleSave(true)
 		if candidate.link != nil {
-			m.send(candidate.link, m.newPacket(bus.AuthAck))
+			m.links.send(candidate.link, m.newPacket(bus.AuthAck))
 		}
 		m.logRoutine("Failover auth granted to %s for epoch %d", who, m.currentEpoch)
 		m.emitEvent(event.ClusterVote, "node", candidate.id, "epoch", strconv.FormatUint(m.currentEpoch, 10))
 	}
 }
 
-// slotWithNewerOwner returns a slot that the candidate's master has lost to a node with a newer epoch, or -1.
-func (m *Machine) slotWithNewerOwner(p *bus.Packet) int {
-	for s, owner := range m.slots {
-		if owner != nil && owner.configEpoch > p.ConfigEpoch && p.Slots.Has(s) && !m.unclaimed.Has(s) {
-			return s
-		}
-	}
-	return -1
-}
-
 // logObstacle logs why there is no failover. It doesn't repeat the same reason too often, and logs nothing while the failover may still
 // begin as usual.
-func (m *Machine) logObstacle(o failoverObstacle) {
-	e := &m.election
-	again := byVersion(m, valkeyLogsSince, 1000, byVersion[int64](m, nodeNamesInLogSince, 10_000, 300_000))
-	if o == obstacleDataTooOld && m.version.Behaves(valkey9LogsSince) {
+func (e *election) logObstacle(o failoverObstacle) {
+	again := byVersion(e.version, valkeyLogsSince, 1000, byVersion[int64](e.version, nodeNamesInLogSince, 10_000, 300_000))
+	if o == obstacleDataTooOld && e.version.Behaves(valkey9LogsSince) {
 		again *= 10
 	}
-	if o == e.lastObstacle && m.now-e.loggedAt < again {
+	if o == e.lastObstacle && e.now-e.loggedAt < again {
 		return
 	}
 	e.lastObstacle = o
-	if master := m.me.master; master.hasFlag(bus.Failed) && m.now-master.failedAt < m.nodeTimeoutMs()+obstacleLogDelay && !m.version.Behaves(valkeyLogsSince) {
+	if master := e.me.master; master.hasFlag(bus.Failed) && e.now-master.failedAt < e.nodeTimeoutMs()+obstacleLogDelay && !e.version.Behaves(valkeyLogsSince) {
 		return
 	}
-	e.loggedAt = m.now
-	m.logRoutine("Currently unable to failover: %s", m.reasonForLog(string(o)))
-	if (o == obstacleWaitingForVotes || o == obstacleAttemptExpired) && m.version.Behaves(nodeNamesInLogSince) {
-		m.log(Notice, "Needed quorum: %d. Number of votes received so far: %d", m.majority(), e.votes)
+	e.loggedAt = e.now
+	e.logRoutine("Currently unable to failover: %s", e.reasonForLog(string(o)))
+	if (o == obstacleWaitingForVotes || o == obstacleAttemptExpired) && e.version.Behaves(nodeNamesInLogSince) {
+		e.log(Notice, "Needed quorum: %d. Number of votes received so far: %d", e.health.majority(), e.votes)
 	}
-	m.emitEvent(event.ClusterStuck, "reason", string(o))
+	e.emitEvent(event.ClusterStuck, "reason", string(o))
 }

@@ -43,7 +43,7 @@ func (m *Machine) resolveEpochCollision(other *node) {
 	}
 	m.currentEpoch++
 	m.setEpoch(m.currentEpoch, "collision")
-	m.log(byVersion(m, valkeyLogsSince, Notice, Verbose), "%sconfigEpoch collision with node %s. configEpoch set to %d", byVersion(m, valkeyLogsSince, "", "WARNING: "),
+	m.log(byVersion(m.version, valkeyLogsSince, Notice, Verbose), "%sconfigEpoch collision with node %s. configEpoch set to %d", byVersion(m.version, valkeyLogsSince, "", "WARNING: "),
 		m.nodeLogName(other), m.me.configEpoch)
 	m.announceChange()
 }

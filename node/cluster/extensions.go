@@ -1,9 +1,7 @@
 package cluster
 
 import (
-	"maps"
 	"net/netip"
-	"slices"
 	"strings"
 
 	"redislab/node/cluster/bus"
@@ -46,7 +44,7 @@ func (m *Machine) addExtensions(p *bus.Packet, l *link) {
 	if !m.version.Offers(extensionsSince) || perPeer && !reads.sendsShard && !reads.isValkey {
 		return
 	}
-	p.Name, p.Forgotten = me.name, m.listForgotten()
+	p.Name, p.Forgotten = me.name, m.members.listForgotten()
 	if !perPeer || reads.isValkey {
 		p.ClientIPv4, p.ClientIPv6 = me.clientIPv4, me.clientIPv6
 	}
@@ -73,20 +71,8 @@ func (m *Machine) secret() string {
 func (m *Machine) ownNames() announcedNames {
 	o := &m.options
 	return announcedNames{hostname: o.AnnounceHostname, name: printableOrEmpty(o.AnnounceName), clientIPv4: ipOrEmpty(o.AnnounceClientIPv4),
-		clientIPv6: ipOrEmpty(o.AnnounceClientIPv6), zone: byVersion(m, valkey9BusSince, o.AvailabilityZone, ""),
+		clientIPv6: ipOrEmpty(o.AnnounceClientIPv6), zone: byVersion(m.version, valkey9BusSince, o.AvailabilityZone, ""),
 		clientPort: o.AnnounceClientPort, clientTLSPort: o.AnnounceClientTLSPort}
-}
-
-// listForgotten returns the nodes that gossip must not add again, in an order that does not depend on the map's.
-func (m *Machine) listForgotten() (list []bus.Forgotten) {
-	if len(m.bannedUntil) == 0 {
-		return nil
-	}
-	m.expireBans()
-	for _, id := range slices.Sorted(maps.Keys(m.bannedUntil)) {
-		list = append(list, bus.Forgotten{ID: id, Seconds: uint64(m.bannedUntil[id] - m.now/1000)})
-	}
-	return list
 }
 
 // applyExtensions adopts what a packet says after its gossip. That may remove any other node, even the sender.
@@ -104,7 +90,7 @@ func (m *Machine) applyExtensions(sender *node, p *bus.Packet) {
 		sender.clientIPv4, sender.clientIPv6 = ipOrEmpty(p.ClientIPv4), ipOrEmpty(p.ClientIPv6)
 	}
 	if m.version.Offers(valkey9BusSince) {
-		sender.clientPort, sender.clientTLSPort, sender.zone = int(p.ClientPort), int(p.ClientTLSPort), byVersion(m, valkey9BusSince, p.Zone, "")
+		sender.clientPort, sender.clientTLSPort, sender.zone = int(p.ClientPort), int(p.ClientTLSPort), byVersion(m.version, valkey9BusSince, p.Zone, "")
 	}
 	if p.Secret != "" {
 		m.me.secret = min(m.secret(), p.Secret)
@@ -112,7 +98,7 @@ func (m *Machine) applyExtensions(sender *node, p *bus.Packet) {
 	if sender.announcedNames != was {
 		m.scheduleSave(false)
 	}
-	m.updateShard(sender, p.Shard)
+	m.members.updateShard(sender, p.Shard)
 	m.warnUnknownExtensions(p)
 	for _, f := range p.Forgotten {
 		if n := m.byID[f.ID]; n != nil && n != m.me && n != m.me.master {
@@ -162,14 +148,14 @@ func ipOrEmpty(s string) string {
 }
 
 // receiveLightPublish processes a published message with a light header. Only the connection tells who sent it.
-func (m *Machine) receiveLightPublish(l *link, p *bus.Packet) {
+func (t *linkTable) receiveLightPublish(l *link, p *bus.Packet) {
 	if l.node == nil || l.node.hasFlag(bus.InHandshake) {
-		m.closeLink(l)
-		m.log(Notice, "Closing link for node that sent a lightweight message of type %d as its first message on the link", uint16(p.Type))
+		t.close(l)
+		t.log(Notice, "Closing link for node that sent a lightweight message of type %d as its first message on the link", uint16(p.Type))
 		return
 	}
-	l.node.dataReceivedAt = m.now
+	l.node.dataReceivedAt = t.now
 	if p.Type != bus.Module {
-		m.emit(Publish{Channel: p.Channel, Message: p.Message, Sharded: p.Type == bus.PublishShard})
+		t.emit(Publish{Channel: p.Channel, Message: p.Message, Sharded: p.Type == bus.PublishShard})
 	}
 }

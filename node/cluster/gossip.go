@@ -23,17 +23,17 @@ func (m *Machine) sendPing(l *link, kind bus.Type) {
 	p := m.newPacket(kind)
 	p.Gossip = m.chooseGossip()
 	m.addExtensions(p, l)
-	m.send(l, p)
+	m.links.send(l, p)
 }
 
 // chooseGossip chooses nodes at random, and adds all nodes that may be failing, because reports about them must spread fast.
 func (m *Machine) chooseGossip() []bus.Gossip {
 	fresh := len(m.nodes) - 2 // without us and the receiver
 	wanted := min(max(len(m.nodes)*cmp.Or(m.options.GossipPercent, 10)/100, minGossipEntries), fresh)
-	if wanted <= 0 && m.stats.pfailNodes == 0 {
+	if wanted <= 0 && m.failures.pfailNodes == 0 {
 		return nil
 	}
-	list := make([]bus.Gossip, 0, max(wanted, 0)+m.stats.pfailNodes)
+	list := make([]bus.Gossip, 0, max(wanted, 0)+m.failures.pfailNodes)
 	m.gossipPacketCount++
 	for tries := 3 * wanted; tries > 0 && fresh > 0 && len(list) < wanted; tries-- {
 		n := m.nodes[m.rand.IntN(len(m.nodes))]
@@ -47,7 +47,7 @@ func (m *Machine) chooseGossip() []bus.Gossip {
 			fresh--
 		}
 	}
-	for i, failing := 0, m.stats.pfailNodes; i < len(m.nodes) && failing > 0; i++ {
+	for i, failing := 0, m.failures.pfailNodes; i < len(m.nodes) && failing > 0; i++ {
 		if n := m.nodes[i]; n.hasFlag(bus.PFail) && !n.hasFlag(bus.InHandshake|bus.NoAddr) {
 			list = append(list, n.gossipEntry())
 			failing--
@@ -70,7 +70,7 @@ func (m *Machine) processGossip(sender *node, list []bus.Gossip) {
 			continue
 		}
 		// Only a node of our own cluster may introduce others: those that a stranger knows may belong to another cluster.
-		if sender == nil || g.Flags&bus.NoAddr != 0 || !validID(g.ID) || m.isBanned(g.ID) {
+		if sender == nil || g.Flags&bus.NoAddr != 0 || !validID(g.ID) || m.members.isBanned(g.ID) {
 			continue
 		}
 		n := newNode(g.ID, g.Flags&^bus.Myself)
@@ -84,20 +84,20 @@ func (m *Machine) processGossip(sender *node, list []bus.Gossip) {
 // processGossipEntry processes what another node says about a node that we know.
 func (m *Machine) processGossipEntry(sender, n *node, g *bus.Gossip) {
 	down := g.Flags&(bus.Failed|bus.PFail) != 0
-	if sender != nil && n != m.me && (m.countsAsReporter(sender) || m.version.Behaves(fastElectionSince)) {
-		m.recordFailureReport(sender, n, down)
+	if sender != nil && n != m.me && (m.failures.countsAsReporter(sender) || m.version.Behaves(fastElectionSince)) {
+		m.failures.recordFailureReport(sender, n, down)
 	}
 	if down {
 		return
 	}
-	if n.pingSentAt == 0 && m.countFailureReports(n) == 0 {
+	if n.pingSentAt == 0 && m.failures.countFailureReports(n) == 0 {
 		// It answered somebody else, so we need not ping it so soon. We don't believe a time in the future.
 		if pong := int64(g.PongTime) * 1000; pong <= m.now+500 && pong > n.pongReceivedAt {
 			n.pongReceivedAt = pong
 		}
 	}
 	if n.hasFlag(bus.Failed|bus.PFail) && g.Flags&bus.NoAddr == 0 && !n.hasAddress(g) {
-		m.closeLink(n.link)
+		m.links.close(n.link)
 		n.setAddress(g)
 		n.flags &^= bus.NoAddr
 		m.logValkeyOnly("Address updated for node %s, now %s:%d", m.nodeLogName(n), n.ip, n.port)

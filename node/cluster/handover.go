@@ -20,7 +20,7 @@ const staleClaimMs = 2000
 
 // Owner returns the ID of a slot's master, or "" if it has none.
 func (m *Machine) Owner(s int) string {
-	if n := m.slots[s]; n != nil {
+	if n := m.slots.owners[s]; n != nil {
 		return n.id
 	}
 	return ""
@@ -40,13 +40,15 @@ func (m *Machine) ClientAddr(id string, tls bool) (ip string, port int, ok bool)
 }
 
 // OpenSlots returns how many slots CLUSTER SETSLOT has marked.
-func (m *Machine) OpenSlots() (importing, migrating int) { return len(m.importing), len(m.migrating) }
+func (m *Machine) OpenSlots() (importing, migrating int) {
+	return len(m.slots.importing), len(m.slots.migrating)
+}
 
 // YieldSlots makes the machine accept a node's claim to the slots, whatever its epoch. An empty ID withdraws that.
 func (m *Machine) YieldSlots(slots *slot.Set, to string) {
-	m.yielded = slices.DeleteFunc(m.yielded, func(h *handover) bool { return h.slots == *slots })
+	m.slots.yielded = slices.DeleteFunc(m.slots.yielded, func(h *handover) bool { return h.slots == *slots })
 	if to != "" {
-		m.yielded = append(m.yielded, &handover{slots: *slots, peer: to})
+		m.slots.yielded = append(m.slots.yielded, &handover{slots: *slots, peer: to})
 	}
 }
 
@@ -56,31 +58,29 @@ func (m *Machine) TakeSlots(now time.Time, slots *slot.Set, from string) {
 	m.bumpEpoch()
 	for s := range slot.Count {
 		if slots.Has(s) {
-			m.unassignSlot(s)
-			m.assignSlot(s, m.me)
+			m.slots.move(s, m.me)
 		}
 	}
-	m.taken = append(slices.DeleteFunc(m.taken, func(h *handover) bool { return h.until < m.now }), &handover{*slots, from, m.now + staleClaimMs})
-	m.scheduleSave(true)
-	m.pending.updateHealth = true
-	m.emitSlotsEvent(m.me, slots)
+	m.slots.taken = append(slices.DeleteFunc(m.slots.taken, func(h *handover) bool { return h.until < m.now }), &handover{*slots, from, m.now + staleClaimMs})
+	m.configChanged(true)
+	m.slots.emitMoved(m.me, slots)
 	m.broadcastPong()
 	m.endStep()
 }
 
-func (m *Machine) hasYielded(s int, to *node) bool {
-	return slices.ContainsFunc(m.yielded, func(h *handover) bool { return h.peer == to.id && h.slots.Has(s) })
+func (st *slotTable) hasYielded(s int, to *node) bool {
+	return slices.ContainsFunc(st.yielded, func(h *handover) bool { return h.peer == to.id && h.slots.Has(s) })
 }
 
 // isStaleClaim reports whether a node claims a slot that it has just handed over to us. Accepting that would delete the keys on both nodes.
-func (m *Machine) isStaleClaim(s int, by *node) bool {
-	return m.slots[s] == m.me &&
-		slices.ContainsFunc(m.taken, func(h *handover) bool { return h.peer == by.id && m.now <= h.until && h.slots.Has(s) })
+func (st *slotTable) isStaleClaim(s int, by *node) bool {
+	return st.owners[s] == st.me &&
+		slices.ContainsFunc(st.taken, func(h *handover) bool { return h.peer == by.id && st.now <= h.until && h.slots.Has(s) })
 }
 
 // forgetTakenSlot must be called when a slot begins to move by CLUSTER SETSLOT, because it may go back to where it came from.
-func (m *Machine) forgetTakenSlot(s int) {
-	for _, h := range m.taken {
+func (st *slotTable) forgetTakenSlot(s int) {
+	for _, h := range st.taken {
 		h.slots.Remove(s)
 	}
 }

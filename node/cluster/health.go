@@ -4,6 +4,7 @@ import (
 	"redislab/node/cluster/bus"
 	"redislab/node/event"
 	"redislab/node/slot"
+	"redislab/node/why"
 )
 
 // Delays before a master serves again, in milliseconds. They are needed because the others may have given its slots away.
@@ -15,6 +16,7 @@ const (
 
 // clusterHealth says whether the cluster is up, as we see it.
 type clusterHealth struct {
+	*core
 	down             bool
 	settled          bool   // startupWritableDelay is over, or does not apply
 	downReason       string // as last logged
@@ -23,61 +25,60 @@ type clusterHealth struct {
 	lastInMinorityAt int64  // time when we last could not reach a majority of those masters
 }
 
-// updateHealth decides whether the cluster is up.
-func (m *Machine) updateHealth() {
-	m.pending.updateHealth = false
-	h := &m.health
+// update decides whether the cluster is up.
+func (h *clusterHealth) update() {
+	h.pending.updateHealth = false
 	if h.firstCheckAt == 0 {
-		h.firstCheckAt = m.now
+		h.firstCheckAt = h.now
 	}
-	if h.settled = !m.me.isMaster() || !h.down || m.now-h.firstCheckAt >= startupWritableDelay || m.cfg.AtOnce; !h.settled {
+	if h.settled = !h.me.isMaster() || !h.down || h.now-h.firstCheckAt >= startupWritableDelay || h.cfg.AtOnce; !h.settled {
 		return
 	}
-	down := m.options.RequireFullCoverage && !m.allSlotsCovered()
+	down := h.options.RequireFullCoverage && !h.allSlotsCovered()
 	var reachable int
-	h.mastersWithSlots, reachable = m.countReachableMasters()
-	if reachable < m.majority() {
+	h.mastersWithSlots, reachable = h.countReachableMasters()
+	if reachable < h.majority() {
 		down = true
-		if h.mastersWithSlots > 0 || !m.cfg.AtOnce { // without any master, nobody can have changed anything
-			h.lastInMinorityAt = m.now
+		if h.mastersWithSlots > 0 || !h.cfg.AtOnce { // without any master, nobody can have changed anything
+			h.lastInMinorityAt = h.now
 		}
 	}
 	if down == h.down {
-		m.logDownReason(down, reachable)
+		h.logDownReason(down, reachable)
 		return
 	}
-	delay := min(max(m.nodeTimeoutMs(), minRejoinDelay), maxRejoinDelay)
-	if !down && m.me.isMaster() && m.now-h.lastInMinorityAt < delay {
+	delay := min(max(h.nodeTimeoutMs(), minRejoinDelay), maxRejoinDelay)
+	if !down && h.me.isMaster() && h.now-h.lastInMinorityAt < delay {
 		return
 	}
 	h.down = down
 	level := Warning
 	if !down {
-		level = byVersion(m, nodeNamesInLogSince, Notice, Warning)
+		level = byVersion(h.version, nodeNamesInLogSince, Notice, Warning)
 	}
-	m.log(level, "Cluster state changed: %s", h)
-	m.logDownReason(down, reachable)
-	m.emitEvent(event.ClusterState, "state", h.String())
+	h.log(level, "Cluster state changed: %s", h)
+	h.logDownReason(down, reachable)
+	h.emitEvent(event.ClusterState, "state", h.String())
 }
 
 // logDownReason logs why the cluster is down, whenever the reason changes.
-func (m *Machine) logDownReason(down bool, reachable int) {
+func (h *clusterHealth) logDownReason(down bool, reachable int) {
 	reason := ""
 	switch {
-	case m.majority() > reachable:
+	case h.majority() > reachable:
 		reason = "I am part of a minority partition."
 	case down:
 		reason = "At least one hash slot is not served by any available node. Please check the 'cluster-require-full-coverage' configuration."
 	}
-	if reason != "" && reason != m.health.downReason {
-		m.logValkey9(Warning, "Cluster is currently down: %s", reason)
+	if reason != "" && reason != h.downReason {
+		h.logValkey9(Warning, "Cluster is currently down: %s", reason)
 	}
-	m.health.downReason = reason
+	h.downReason = reason
 }
 
 // countReachableMasters returns the number of masters with slots, and how many of them we can reach.
-func (m *Machine) countReachableMasters() (size, reachable int) {
-	for _, n := range m.nodes {
+func (h *clusterHealth) countReachableMasters() (size, reachable int) {
+	for _, n := range h.nodes {
 		if n.isMaster() && n.slotCount > 0 {
 			size++
 			if !n.hasFlag(bus.Failed | bus.PFail) {
@@ -97,12 +98,15 @@ func (h *clusterHealth) String() string {
 }
 
 // allSlotsCovered reports whether each slot has an owner that has not failed.
-func (m *Machine) allSlotsCovered() bool {
+func (h *clusterHealth) allSlotsCovered() bool {
 	served := 0
-	for _, n := range m.nodes {
+	for _, n := range h.nodes {
 		if !n.hasFlag(bus.Failed) {
 			served += n.slotCount
 		}
 	}
 	return served == slot.Count
 }
+
+// majority returns how many masters with slots must agree.
+func (h *clusterHealth) majority() int { return why.Majority(h.mastersWithSlots) }

@@ -2,15 +2,12 @@ package cluster
 
 import (
 	"cmp"
-	"encoding/hex"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
 
 	"redislab/node/cluster/bus"
 	"redislab/node/slot"
-	"redislab/node/version"
 )
 
 // TickEvery is the time between two ticks.
@@ -20,62 +17,41 @@ const TickEvery = 100 * time.Millisecond
 //
 // Times are in milliseconds of Unix time, as in nodes.conf and on the bus; 0 means never.
 type Machine struct {
-	cfg         Config
-	options     Options
-	version     version.Version
-	data        Data
-	rand        *rand.Rand
-	subcommands []subcommand
-	now         int64
-	started     bool
-	ticks       int
-
-	nodeTable
-	slotOwnership
-	links             map[ConnID]*link
-	lastConnID        ConnID
-	gossipPacketCount uint64 // number of packets with gossip so far
-
-	currentEpoch   uint64
-	lastVoteEpoch  uint64
+	core
+	members        membership
+	slots          slotTable
+	links          linkTable
 	health         clusterHealth
+	failures       failureDetector
 	election       election
 	manualFailover manualFailover
-	masterAddr     address // the master that the node was told to replicate
-	dropsHistory   bool    // we have changed shards, and the node still has the old shard's offset
-	chainedSince   int64   // since when our master has been a replica itself
+	report         reporter
 
-	pending   pendingWork
-	outputs   []Output
-	stats     busStats
-	slotUsage []Usage // by slot; nil until Options.SlotStats is set
-}
-
-// pendingWork is the work for the end of a step. It is done once for everything that happened in the step.
-type pendingWork struct {
-	saveConfig          bool // nodes.conf
-	syncConfig          bool // and sync it to disk
-	updateHealth        bool // check whether the cluster is up
-	stepFailover        bool // a vote has arrived, or a manual failover may begin
-	checkManualFailover bool // the master's offset has arrived
-}
-
-// busStats are the figures of CLUSTER INFO.
-type busStats struct {
-	sent, received [bus.PublishShard + 1]int64
-	linksOverLimit int64 // connections closed because too much data was waiting on them
-	pfailNodes     int   // nodes that we consider failing
-
-	bytesSent, bytesReceived busBytes
+	subcommands       []subcommand
+	started           bool
+	ticks             int
+	gossipPacketCount uint64 // number of packets with gossip so far
+	currentEpoch      uint64
+	lastVoteEpoch     uint64
+	masterAddr        address // the master that the node was told to replicate
+	dropsHistory      bool    // we have changed shards, and the node still has the old shard's offset
+	chainedSince      int64   // since when our master has been a replica itself
 }
 
 // New returns a machine with the state from nodes.conf. With an empty state, the node begins alone with a new ID. r chooses that ID, so it
 // must be well seeded.
 func New(cfg Config, state State, r *rand.Rand) *Machine {
-	m := &Machine{cfg: cfg, data: cfg.Data, rand: r, nodeTable: newNodeTable(), slotOwnership: newSlotOwnership(), links: map[ConnID]*link{}}
-	m.version, m.subcommands = cfg.Options.Speaks, subcommands(cfg.Options.Speaks)
-	m.health.down, m.health.mastersWithSlots = true, 1
-	m.manualFailover.masterOffset = unknownOffset
+	m := &Machine{core: core{cfg: cfg, version: cfg.Options.Speaks, data: cfg.Data, rand: r, nodeTable: nodeTable{byID: map[string]*node{}}}}
+	c := &m.core
+	m.members = membership{core: c, bannedUntil: map[string]int64{}}
+	m.slots.core, m.slots.migrating, m.slots.importing = c, map[int]*node{}, map[int]*node{}
+	m.links = linkTable{core: c, byConn: map[ConnID]*link{}}
+	m.health = clusterHealth{core: c, down: true, mastersWithSlots: 1}
+	m.failures = failureDetector{core: c, health: &m.health, tellAll: m.sendFail}
+	m.manualFailover = manualFailover{core: c, masterOffset: unknownOffset}
+	m.election = election{core: c, health: &m.health, manualFailover: &m.manualFailover}
+	m.report = reporter{core: c, slots: &m.slots}
+	m.subcommands = m.listSubcommands()
 	m.restore(state)
 	if m.me == nil {
 		m.me = newNode(m.newID(), bus.Myself|bus.Master)
@@ -89,19 +65,8 @@ func New(cfg Config, state State, r *rand.Rand) *Machine {
 	return m
 }
 
-func (m *Machine) newID() string {
-	var b [idLen / 2]byte
-	for i := range b {
-		b[i] = byte(m.rand.Uint32())
-	}
-	return hex.EncodeToString(b[:])
-}
-
 // NewConn returns an ID for a connection that another node has made.
-func (m *Machine) NewConn() ConnID {
-	m.lastConnID++
-	return m.lastConnID
-}
+func (m *Machine) NewConn() ConnID { return m.links.nextID() }
 
 // MyID returns the node's ID.
 func (m *Machine) MyID() string { return m.me.id }
@@ -128,13 +93,12 @@ func (m *Machine) SetOptions(o Options) {
 		o.AnnouncePort != was.AnnouncePort || o.AnnounceTLSPort != was.AnnounceTLSPort || o.AnnounceBusPort != was.AnnounceBusPort {
 		m.updateOwnPorts()
 	}
-	if o.SlotStats && m.slotUsage == nil {
-		m.slotUsage = make([]Usage, slot.Count)
+	if o.SlotStats && m.slots.usage == nil {
+		m.slots.usage = make([]Usage, slot.Count)
 	}
 	if m.me.hasFlag(bus.NoFailover) != o.ReplicaNoFailover {
 		m.me.flags ^= bus.NoFailover
-		m.scheduleSave(false)
-		m.pending.updateHealth = true
+		m.configChanged(false)
 	}
 }
 
@@ -161,11 +125,11 @@ func (m *Machine) announcedPorts() (port, other int) {
 	plain, secure := cmp.Or(o.AnnouncePort, m.cfg.Port), cmp.Or(o.AnnounceTLSPort, m.cfg.TLSPort)
 	switch {
 	case !o.TLS:
-		return plain, byVersion(m, bothPortsSince, secure, 0)
+		return plain, byVersion(m.version, bothPortsSince, secure, 0)
 	case m.version.Writes(bothPortsSince):
 		return secure, plain
 	case o.AnnounceTLSPort != 0:
-		return secure, byVersion(m, bothPortsSince, plain, o.AnnouncePort)
+		return secure, byVersion(m.version, bothPortsSince, plain, o.AnnouncePort)
 	}
 	return cmp.Or(o.AnnouncePort, m.cfg.TLSPort), m.cfg.Port // in Redis 7.0, cluster-announce-port may stand for the TLS port
 }
@@ -196,11 +160,11 @@ func (m *Machine) Step(now time.Time, in Input) {
 	m.beginStep(now)
 	switch in := in.(type) {
 	case Accepted:
-		m.links[in.Conn] = &link{conn: in.Conn, inbound: true, up: true, createdAt: m.now, remoteIP: in.Remote, localIP: in.Local}
+		m.links.accept(in)
 	case LinkUp:
 		m.onLinkUp(in)
 	case LinkDown:
-		m.onLinkDown(in)
+		m.links.onLinkDown(in)
 	case Received:
 		m.receive(in)
 	case Command:
@@ -223,7 +187,7 @@ func (m *Machine) endStep() {
 	if m.pending.checkManualFailover {
 		m.pending.checkManualFailover = false
 		if m.me.isReplica() {
-			m.checkManualFailoverOffset()
+			m.election.checkManualFailoverOffset()
 			m.pending.stepFailover = true
 		}
 	}
@@ -232,9 +196,9 @@ func (m *Machine) endStep() {
 		m.stepFailover()
 	}
 	if m.pending.updateHealth {
-		m.updateHealth()
+		m.health.update()
 	}
-	m.emitLostSlots()
+	m.slots.emitLost()
 }
 
 // Drain returns the outputs, to be carried out in order. A Save comes first: nothing else may happen before the state is on disk.
@@ -250,22 +214,6 @@ func (m *Machine) Drain() []Output {
 	return out
 }
 
-func (m *Machine) emit(out Output) { m.outputs = append(m.outputs, out) }
-
-func (m *Machine) scheduleSave(sync bool) {
-	m.pending.saveConfig = true
-	m.pending.syncConfig = m.pending.syncConfig || sync
-}
-
-func (m *Machine) log(level Level, format string, args ...any) {
-	m.emit(Log{Level: level, Text: fmt.Sprintf(format, args...)})
-}
-
-// emitEvent emits an event. fields alternates names and values.
-func (m *Machine) emitEvent(kind string, fields ...string) { m.emit(Event{Kind: kind, Fields: fields}) }
-
-func (m *Machine) nodeTimeoutMs() int64 { return m.options.NodeTimeout.Milliseconds() }
-
 // DataLoaded checks the slots that have keys, after the node has loaded its data. The node takes over slots that belong to nobody. It marks
 // the slots of other nodes as importing, so that their keys can still be moved; Valkey deletes these keys.
 func (m *Machine) DataLoaded(now time.Time) {
@@ -274,13 +222,13 @@ func (m *Machine) DataLoaded(now time.Time) {
 		return
 	}
 	for s := range slot.Count {
-		if m.slots[s] == m.me || m.importing[s] != nil || m.data.KeysInSlot(s) == 0 {
+		if m.slots.owners[s] == m.me || m.slots.importing[s] != nil || m.data.KeysInSlot(s) == 0 {
 			continue
 		}
 		m.scheduleSave(true)
-		if m.slots[s] == nil {
+		if m.slots.owners[s] == nil {
 			m.logRoutine("I have keys for unassigned slot %d. Taking responsibility for it.", s)
-			m.assignSlot(s, m.me)
+			m.slots.assign(s, m.me)
 			continue
 		}
 		if m.version.Behaves(replicatedMovesSince) {
@@ -289,6 +237,6 @@ func (m *Machine) DataLoaded(now time.Time) {
 			continue
 		}
 		m.logRoutine("I have keys for slot %d, but the slot is assigned to another node. Setting it to importing state.", s)
-		m.importing[s] = m.slots[s]
+		m.slots.importing[s] = m.slots.owners[s]
 	}
 }

@@ -43,7 +43,7 @@ func (r *fixture) deliverPacket(p *bus.Packet) []Output {
 // connectTo makes the machine connect to a node, successfully.
 func (r *fixture) connectTo(letter string) ConnID {
 	n := r.m.byID[nodeID(letter)]
-	r.m.dial(n)
+	r.m.links.dial(n)
 	conn := n.link.conn
 	r.m.Drain() // or the rig refuses the connection
 	r.step(LinkUp{Conn: conn, Local: "127.0.0.1"})
@@ -169,8 +169,8 @@ func TestDataLoaded(t *testing.T) {
 	r := steadyFixture(t)
 	r.names = []string{keyIn(unassignedSlot, 0), keyIn(foreignSlot, 0), keyIn(ownSlot, 0)}
 	r.m.DataLoaded(r.now)
-	if r.m.slots[unassignedSlot] != r.m.me || r.m.importing[foreignSlot] != r.m.byID[nodeID("b")] || len(r.m.importing) != 1 {
-		t.Errorf("got %v, want the unowned slot taken and only b's slot importing", r.m.nodeState(r.m.me))
+	if r.m.slots.owners[unassignedSlot] != r.m.me || r.m.slots.importing[foreignSlot] != r.m.byID[nodeID("b")] || len(r.m.slots.importing) != 1 {
+		t.Errorf("got %v, want the unowned slot taken and only b's slot importing", r.m.report.nodeState(r.m.me))
 	}
 	if got := outputKinds(r.m.Drain()); got != "save" {
 		t.Errorf("got %q, want %q", got, "save")
@@ -240,7 +240,7 @@ func FuzzPackets(f *testing.F) {
 				continue
 			}
 			saved := r.deliverPacket(p)
-			r.step(Received{Conn: r.m.lastConnID, Packet: p})
+			r.step(Received{Conn: r.m.links.lastConnID, Packet: p})
 			r.tick(TickEvery)
 			for _, out := range append(saved, r.takeOutputs()...) {
 				if s, is := out.(Save); is {

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"math"
 	"slices"
 	"unique"
 
@@ -132,14 +131,9 @@ func (n *node) countWorkingReplicas() int {
 
 // nodeTable holds the nodes that we know.
 type nodeTable struct {
-	me          *node
-	nodes       []*node // in the order they became known
-	byID        map[string]*node
-	bannedUntil map[string]int64 // nodes that gossip must not add again, and until when
-}
-
-func newNodeTable() nodeTable {
-	return nodeTable{byID: map[string]*node{}, bannedUntil: map[string]int64{}}
+	me    *node
+	nodes []*node // in the order they became known
+	byID  map[string]*node
 }
 
 func (t *nodeTable) add(n *node) {
@@ -165,51 +159,27 @@ func (t *nodeTable) rename(n *node, id string) {
 
 // removeNode forgets a node and everything that refers to it.
 func (m *Machine) removeNode(n *node) {
-	for s := range m.importing {
-		if m.importing[s] == n {
-			delete(m.importing, s)
-		}
-	}
-	for s := range m.migrating {
-		if m.migrating[s] == n {
-			delete(m.migrating, s)
-		}
-	}
-	m.unassignAll(n)
+	m.slots.replacePeer(n, nil)
+	m.slots.unassignAll(n)
 	for _, o := range m.nodes {
-		m.withdrawFailureReport(o, n)
+		o.withdrawFailureReport(n)
 	}
 	for _, r := range slices.Clone(n.replicas) {
 		r.master = nil
 	}
 	n.detachFromMaster()
-	m.closeLink(n.link)
-	m.closeLink(n.inboundLink)
+	m.links.close(n.link)
+	m.links.close(n.inboundLink)
 	delete(m.byID, n.id)
 	m.nodes = slices.DeleteFunc(m.nodes, func(o *node) bool { return o == n })
 }
 
 // forgetNode removes a node, and keeps gossip from adding it again for some seconds. In this time, all other nodes must forget it too.
 func (m *Machine) forgetNode(n *node, seconds uint64) {
-	m.bannedUntil[n.id] = m.now/1000 + int64(min(seconds, math.MaxInt64/2))
+	m.members.ban(n.id, seconds)
 	m.removeNode(n)
 	m.emitEvent(event.ClusterForget, "node", n.id)
-	m.pending.updateHealth = true
-	m.scheduleSave(false)
-}
-
-func (m *Machine) expireBans() {
-	for id, until := range m.bannedUntil {
-		if until < m.now/1000 {
-			delete(m.bannedUntil, id)
-		}
-	}
-}
-
-func (m *Machine) isBanned(id string) bool {
-	m.expireBans()
-	_, banned := m.bannedUntil[id]
-	return banned
+	m.configChanged(false)
 }
 
 // validID reports whether id has the form of a node's ID.

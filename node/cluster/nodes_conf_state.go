@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"slices"
 	"strconv"
 
 	"redislab/node/cluster/bus"
@@ -131,16 +130,16 @@ func (m *Machine) State() State {
 	s := State{Speaks: m.version, CurrentEpoch: m.currentEpoch, LastVoteEpoch: m.lastVoteEpoch, Nodes: make([]NodeState, 0, len(m.nodes))}
 	for _, n := range m.nodes {
 		if !n.hasFlag(bus.InHandshake) {
-			s.Nodes = append(s.Nodes, m.nodeState(n))
+			s.Nodes = append(s.Nodes, m.report.nodeState(n))
 		}
 	}
 	return s
 }
 
 // nodeState returns what a node's line says.
-func (m *Machine) nodeState(n *node) NodeState {
+func (rep *reporter) nodeState(n *node) NodeState {
 	s := NodeState{ID: n.id, IP: n.ip, Port: n.port, BusPort: n.busPort, Hostname: n.hostname, Flags: n.flags, PingSent: n.pingSentAt,
-		PongReceived: n.pongReceivedAt, ConfigEpoch: n.configEpoch, Connected: n.link != nil || n == m.me, Aux: m.auxFieldsOf(n)}
+		PongReceived: n.pongReceivedAt, ConfigEpoch: n.configEpoch, Connected: n.link != nil || n == rep.me, Aux: rep.auxFieldsOf(n)}
 	if n.master != nil {
 		s.Master = n.master.id
 		if n.isReplica() {
@@ -150,22 +149,10 @@ func (m *Machine) nodeState(n *node) NodeState {
 	if n.slotCount > 0 {
 		s.Slots = n.shareSlots()
 	}
-	if n == m.me {
-		s.Open = m.openSlots()
+	if n == rep.me {
+		s.Open = rep.slots.openSlots()
 	}
 	return s
-}
-
-// openSlots returns the slots that are being moved, lowest first.
-func (m *Machine) openSlots() (open []OpenSlot) {
-	for s, to := range m.migrating {
-		open = append(open, OpenSlot{Slot: s, Node: to.id})
-	}
-	for s, from := range m.importing {
-		open = append(open, OpenSlot{Slot: s, Importing: true, Node: from.id})
-	}
-	slices.SortFunc(open, func(a, b OpenSlot) int { return a.Slot - b.Slot })
-	return open
 }
 
 // restore adopts a saved state.
@@ -204,15 +191,15 @@ func (m *Machine) restoreNode(s *NodeState) {
 	if s.Slots != nil {
 		for _, r := range s.Slots.Ranges() {
 			for i := r.First; i <= r.Last; i++ {
-				m.assignSlot(i, n)
+				m.slots.assign(i, n)
 			}
 		}
 	}
 	for _, o := range s.Open {
 		if o.Importing {
-			m.importing[o.Slot] = m.find(o.Node)
+			m.slots.importing[o.Slot] = m.find(o.Node)
 		} else {
-			m.migrating[o.Slot] = m.find(o.Node)
+			m.slots.migrating[o.Slot] = m.find(o.Node)
 		}
 	}
 }

@@ -17,7 +17,7 @@ func (m *Machine) OpenSlotsAux() string {
 		return ""
 	}
 	var b strings.Builder
-	for _, o := range m.openSlots() {
+	for _, o := range m.slots.openSlots() {
 		direction := '>'
 		if o.Importing {
 			direction = '<'
@@ -33,9 +33,9 @@ func (m *Machine) AdoptOpenSlots(aux string) {
 		return
 	}
 	for entry := range strings.SplitSeq(aux, ",") {
-		marks, direction := m.migrating, ">"
+		marks, direction := m.slots.migrating, ">"
 		if strings.Contains(entry, "<") {
-			marks, direction = m.importing, "<"
+			marks, direction = m.slots.importing, "<"
 		}
 		number, id, _ := strings.Cut(entry, direction)
 		if s, ok := parseStrictInt(number); ok && s >= 0 && s < slot.Count && validID(id) {

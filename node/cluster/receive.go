@@ -12,25 +12,25 @@ import (
 
 // receive processes a packet.
 func (m *Machine) receive(in Received) {
-	l, p := m.links[in.Conn], in.Packet
-	if l == nil || int(p.Type) >= len(m.stats.received) {
+	l, p := m.links.byConn[in.Conn], in.Packet
+	if l == nil || int(p.Type) >= len(m.links.stats.received) {
 		return
 	}
-	m.stats.received[p.Type]++
+	m.links.stats.received[p.Type]++
 	if p.Ignored != "" {
 		if p.Loud() {
 			m.log(Warning, "%s", p.Ignored)
 		}
 		return
 	}
-	m.stats.bytesReceived.add(p)
+	m.links.stats.bytesReceived.add(p)
 	if p.Light {
-		m.receiveLightPublish(l, p)
+		m.links.receiveLightPublish(l, p)
 		return
 	}
 	sender := m.byID[p.Sender]
 	if sender != nil && l.node == nil {
-		m.closeLink(sender.inboundLink) // it has connected again: the other connection is most likely the older one
+		m.links.close(sender.inboundLink) // it has connected again: the other connection is most likely the older one
 		l.node, sender.inboundLink = sender, l
 	}
 	l.readsExtensions = l.readsExtensions || p.MFlags&bus.ExtData != 0
@@ -41,7 +41,7 @@ func (m *Machine) receive(in Received) {
 	case bus.Ping, bus.Pong, bus.Meet:
 		m.receivePing(l, sender, p)
 	case bus.Fail:
-		m.receiveFail(sender, p)
+		m.failures.receiveFail(sender, p)
 	}
 	if sender == nil {
 		return
@@ -52,7 +52,7 @@ func (m *Machine) receive(in Received) {
 	case bus.AuthRequest:
 		m.maybeGrantVote(sender, p)
 	case bus.AuthAck:
-		m.receiveVote(sender, p)
+		m.election.receiveVote(sender, p)
 	case bus.MFStart:
 		m.pauseForFailover(l, sender)
 	case bus.Update:
@@ -73,15 +73,11 @@ func (m *Machine) updateSender(sender *node, p *bus.Packet) {
 			m.scheduleSave(true)
 		}
 		if p.Master == "" {
-			m.restartLostElection(sender)
+			m.election.restartIfLost(sender)
 		}
 	}
 	sender.replOffset = p.Offset
-	if p.MFlags&bus.Paused != 0 && m.AwaitsOffset() && m.me.master == sender && m.manualFailover.masterOffset == unknownOffset {
-		m.manualFailover.masterOffset = int64(p.Offset)
-		m.pending.checkManualFailover = true
-		m.logRoutine("Received replication offset for paused %s manual failover: %d", m.masterWord(), p.Offset)
-	}
+	m.manualFailover.receiveOffset(sender, p)
 }
 
 // receivePing processes a PING, PONG or MEET.
@@ -94,11 +90,11 @@ func (m *Machine) receivePing(l *link, sender *node, p *bus.Packet) {
 		m.logValkeyOnly("Successfully completed handshake with %s", m.nodeLogName(sender))
 	}
 	if p.Type != bus.Pong {
-		m.learnOwnAddress(l, p)
+		m.links.learnOwnAddress(l, p)
 		if sender == nil && p.Type == bus.Meet {
 			m.acceptMeet(l, p)
 		} else if p.Type == bus.Meet && l.inbound {
-			m.acceptRepeatedMeet(sender)
+			m.links.acceptRepeatedMeet(sender)
 		}
 		m.sendPing(l, bus.Pong)
 	}
@@ -108,13 +104,12 @@ func (m *Machine) receivePing(l *link, sender *node, p *bus.Packet) {
 	if sender != nil {
 		sender.flags = sender.flags&^bus.NoFailover | p.Flags&bus.NoFailover
 		if p.Type == bus.Ping && !sender.hasFlag(bus.InHandshake) && m.updateAddress(sender, l, p) {
-			m.scheduleSave(false)
-			m.pending.updateHealth = true
+			m.configChanged(false)
 		}
 	}
 	if !l.inbound && p.Type == bus.Pong {
 		l.node.pongReceivedAt, l.node.pingSentAt = m.now, 0
-		m.clearFailure(l.node)
+		m.failures.clearFailure(l.node)
 	}
 	if sender == nil || m.isStalePacket(sender, p) {
 		return
@@ -140,13 +135,13 @@ func (m *Machine) isStalePacket(sender *node, p *bus.Packet) bool {
 }
 
 // learnOwnAddress finds out our own IP address: the one that others use to reach us.
-func (m *Machine) learnOwnAddress(l *link, p *bus.Packet) {
-	if m.options.AnnounceIP != "" || l.localIP == "" || l.localIP == m.me.ip || p.Type != bus.Meet && m.me.ip != "" {
+func (t *linkTable) learnOwnAddress(l *link, p *bus.Packet) {
+	if t.options.AnnounceIP != "" || l.localIP == "" || l.localIP == t.me.ip || p.Type != bus.Meet && t.me.ip != "" {
 		return
 	}
-	m.me.ip = l.localIP
-	m.logRoutine("IP address for this node updated to %s", m.me.ip)
-	m.scheduleSave(false)
+	t.me.ip = l.localIP
+	t.logRoutine("IP address for this node updated to %s", t.me.ip)
+	t.scheduleSave(false)
 }
 
 // acceptMeet begins a handshake with a node that wants us in its cluster. We learn its ID from its PONG.
@@ -173,19 +168,16 @@ func (m *Machine) identifyPeer(l *link, sender *node, p *bus.Packet) bool {
 		m.log(Debug, "PONG contains mismatching sender ID. About node %s added %d ms ago, having flags %d", n.id, m.now-n.createdAt, n.flags)
 		n.flags |= bus.NoAddr
 		n.ip, n.port, n.otherPort, n.busPort = "", 0, 0, 0
-		m.closeLink(l)
+		m.links.close(l)
 		m.scheduleSave(false)
 		if !n.hasFlag(bus.Failed) && m.version.Behaves(fastElectionSince) { // nobody pings it any more, so it would never fail
-			m.emitEvent(event.ClusterFail, "node", n.id)
-			m.markFailed(n)
-			m.sendFail(n)
+			m.failures.declareFailed(n)
 		}
 		return false
 	case sender != nil:
 		m.log(Verbose, "Handshake: we already know node %s, updating the address if needed.", m.nodeLogName(sender))
 		if m.updateAddress(sender, l, p) {
-			m.scheduleSave(false)
-			m.pending.updateHealth = true
+			m.configChanged(false)
 		}
 		m.removeNode(n)
 		return false
@@ -219,7 +211,7 @@ func (m *Machine) updateAddress(n *node, l *link, p *bus.Packet) bool {
 		return false
 	}
 	n.ip, n.port, n.otherPort, n.busPort = ip, int(p.Port), int(p.PlainPort), int(p.BusPort)
-	m.closeLink(n.link)
+	m.links.close(n.link)
 	n.flags &^= bus.NoAddr
 	m.logRoutine("Address updated for node %s, now %s:%d", m.nodeLogName(n), n.ip, n.port)
 	if m.me.isReplica() && m.me.master == n {
@@ -238,10 +230,9 @@ func (m *Machine) updateRole(n *node, p *bus.Packet) {
 	if n.isMaster() {
 		m.logDemotion(n, m.byID[masterID], p.ConfigEpoch)
 		m.inferFailover(n, m.byID[masterID], p.ConfigEpoch)
-		m.unassignAll(n)
+		m.slots.unassignAll(n)
 		n.flags = n.flags&^(bus.Master|bus.MigrateTo) | bus.Replica
-		m.scheduleSave(false)
-		m.pending.updateHealth = true
+		m.configChanged(false)
 		m.emitEvent(event.ClusterRole, "node", n.id, "role", "replica", "master", masterID)
 	}
 	if master := m.byID[masterID]; master != nil && n.master != master {
@@ -269,14 +260,8 @@ func (m *Machine) inferFailover(old, heir *node, epoch uint64) {
 	}
 	m.markAsMaster(heir)
 	heir.configEpoch = epoch
-	for _, marks := range []map[int]*node{m.importing, m.migrating} {
-		for s, peer := range marks {
-			if peer == old {
-				marks[s] = heir
-			}
-		}
-	}
-	m.transferSlots(old, heir)
+	m.slots.replacePeer(old, heir)
+	m.slots.transfer(old, heir)
 }
 
 // logDemotion logs that a master has become a replica. master is nil if we don't know its new master.
@@ -290,7 +275,7 @@ func (m *Machine) logDemotion(n, master *node, epoch uint64) {
 		}
 	case !m.version.Behaves(valkey9LogsSince):
 		m.log(Notice, "A failover occurred in shard %s; node %s %s to node %s with a config epoch of %d", n.shardID, m.nodeLogName(n),
-			byVersion(m, valkeyLogsSince, "failed over", fmt.Sprintf("lost %d slot(s)", n.slotCount)), m.nodeLogName(master), epoch)
+			byVersion(m.version, valkeyLogsSince, "failed over", fmt.Sprintf("lost %d slot(s)", n.slotCount)), m.nodeLogName(master), epoch)
 	}
 }
 
@@ -313,8 +298,7 @@ func (m *Machine) markAsMaster(n *node) {
 		m.masterAddr = address{}
 		m.emit(Promote{})
 	}
-	m.scheduleSave(false)
-	m.pending.updateHealth = true
+	m.configChanged(false)
 	m.emitEvent(event.ClusterRole, "node", n.id, "role", "master")
 }
 
@@ -329,25 +313,13 @@ func (m *Machine) updateSlots(sender *node, p *bus.Packet) {
 		m.processSlotClaim(sender, p.ConfigEpoch, p.Slots)
 	}
 	for s := range slot.Count {
-		o := m.slots[s]
-		if !p.Slots.Has(s) || o == nil || o == sender || m.unclaimed.Has(s) || o.configEpoch <= p.ConfigEpoch {
+		o := m.slots.owners[s]
+		if !p.Slots.Has(s) || o == nil || o == sender || m.slots.unclaimed.Has(s) || o.configEpoch <= p.ConfigEpoch {
 			continue
 		}
 		m.log(Verbose, "Node %s has old slots configuration, sending an UPDATE message about %s", sender.id, o.id)
 		m.sendUpdate(sender.link, o)
 		return
-	}
-}
-
-func (m *Machine) receiveFail(sender *node, p *bus.Packet) {
-	if sender == nil {
-		m.log(Notice, "Ignoring FAIL message from unknown node %s about %s", p.Sender, p.Subject)
-		return
-	}
-	if n := m.byID[p.Subject]; n != nil && !n.hasFlag(bus.Failed|bus.Myself) {
-		m.log(Notice, "FAIL message received from %s about %s", m.nodeLogName(sender), m.nodeLogName(n))
-		m.emitEvent(event.ClusterFail, "node", n.id, "by", sender.id)
-		m.markFailed(n)
 	}
 }
 

@@ -26,31 +26,21 @@ func (m *Machine) dropHistory() { m.dropsHistory = m.version.Behaves(dropHistory
 // becomeReplica is replicate without telling the node.
 func (m *Machine) becomeReplica(master *node) {
 	// After a failover, the shard continues its slot migrations.
-	if !m.tracksOpenSlots() || m.dropsHistory || master.shardID != m.me.shardID {
-		m.cancelMigrations()
+	if !m.slots.tracksOpenSlots() || m.dropsHistory || master.shardID != m.me.shardID {
+		m.slots.cancelMigrations()
 	}
 	if m.me.master != nil && m.me.master != master && m.version.Behaves(leaveChannelsSince) {
-		m.leaveMasterChannels()
+		m.slots.leaveMasterChannels()
 	}
 	m.me.flags = m.me.flags&^(bus.Master|bus.MigrateTo) | bus.Replica
 	m.me.follow(master)
 	if m.version.Behaves(replicatedMovesSince) {
 		m.election.startAt = 0 // an election for another master must not delay the next one
 	}
-	m.endManualFailover()
-	m.scheduleSave(true)
-	m.pending.updateHealth = true
+	m.manualFailover.end()
+	m.configChanged(true)
 	m.emitEvent(event.ClusterRole, "node", m.me.id, "role", "replica", "master", master.id)
 	m.announceChange()
-}
-
-// leaveMasterChannels ends the subscriptions to the shard channels of the master that we are leaving.
-func (m *Machine) leaveMasterChannels() {
-	for s, owner := range m.slots {
-		if owner == m.me.master {
-			m.lostSlots = append(m.lostSlots, s)
-		}
-	}
 }
 
 // isSubReplica reports whether our master is a replica itself. It ignores two nodes that replicate each other: the user must resolve that.
@@ -77,7 +67,7 @@ func (m *Machine) leaveReplicaChain() bool {
 	}
 	grandmaster := m.me.master.master
 	m.logRoutine("I'm a sub-replica! Reconfiguring myself as a replica of %s",
-		byVersion(m, valkeyLogsSince, grandmaster.id+" from "+m.me.master.id, "grandmaster "+m.nodeLogName(grandmaster)))
+		byVersion(m.version, valkeyLogsSince, grandmaster.id+" from "+m.me.master.id, "grandmaster "+m.nodeLogName(grandmaster)))
 	m.emitEvent(event.ClusterFollow, "node", grandmaster.id)
 	m.replicate(grandmaster)
 	return true
@@ -126,7 +116,7 @@ func (m *Machine) migrateToOrphanedMaster(limit int) {
 		}
 	}
 	if target != nil && candidate == m.me && m.now-target.orphanedAt > replicaMigrationDelay {
-		m.logRoutine("Migrating to orphaned %s %s", m.masterWord(), byVersion(m, valkeyLogsSince, m.labelWithShard(target), target.id))
+		m.logRoutine("Migrating to orphaned %s %s", m.masterWord(), byVersion(m.version, valkeyLogsSince, m.labelWithShard(target), target.id))
 		m.emitEvent(event.ClusterFollow, "node", target.id)
 		m.replicate(target)
 	}

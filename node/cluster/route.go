@@ -34,18 +34,18 @@ const (
 // Route returns why a command is not served here: the text of an error reply, such as "MOVED 866 127.0.0.1:7001". It returns "" if the
 // command may run. Don't call it for a command without keys, which is always served.
 func (m *Machine) Route(q Query) string {
-	owner := m.slots[q.Slot]
+	owner := m.slots.owners[q.Slot]
 	switch {
 	case q.Blocked && m.health.down:
 		return errClusterDown
-	case q.Blocked && m.importing[q.Slot] != nil && !m.me.isReplica():
+	case q.Blocked && m.slots.importing[q.Slot] != nil && !m.me.isReplica():
 		return ""
 	case owner == nil && !(q.CrossSlot && m.version.Behaves(crossSlotFirstSince)):
 		return errSlotNotServed
 	case q.CrossSlot:
 		return errCrossSlot
 	case m.health.down:
-		if refusal := m.clusterDownError(q); refusal != "" {
+		if refusal := m.health.clusterDownError(q); refusal != "" {
 			return refusal
 		}
 	}
@@ -57,15 +57,15 @@ func (m *Machine) Route(q Query) string {
 	if owner == m.me || (q.ReadOnly || q.PubSub) && !q.Write && m.me.isReplica() && m.me.master == owner {
 		return ""
 	}
-	return m.redirect("MOVED", q, owner)
+	return m.report.redirect("MOVED", q, owner)
 }
 
 // clusterDownError returns why a command is not served while the cluster is down, or "" if it is served.
-func (m *Machine) clusterDownError(q Query) string {
+func (h *clusterHealth) clusterDownError(q Query) string {
 	switch {
-	case q.PubSub && m.options.AllowPubSubWhenDown:
+	case q.PubSub && h.options.AllowPubSubWhenDown:
 		return ""
-	case q.PubSub || !m.options.AllowReadsWhenDown:
+	case q.PubSub || !h.options.AllowReadsWhenDown:
 		return errClusterDown
 	case q.Write:
 		return errClusterDownReadsOnly
@@ -88,7 +88,7 @@ func (m *Machine) routeMovingSlot(q Query, owner *node) (answer string, decided 
 	case migrating && missing > 0 && missing < q.Keys:
 		return errTryAgain, true
 	case migrating && missing > 0:
-		return m.redirect("ASK", q, m.migrating[q.Slot]), true
+		return m.report.redirect("ASK", q, m.slots.migrating[q.Slot]), true
 	case !migrating && q.Asking && q.Keys > 1 && missing > 0:
 		return errTryAgain, true
 	case !migrating && q.Asking:
@@ -97,9 +97,9 @@ func (m *Machine) routeMovingSlot(q Query, owner *node) (answer string, decided 
 	return "", false
 }
 
-func (m *Machine) redirect(kind string, q Query, to *node) string {
+func (rep *reporter) redirect(kind string, q Query, to *node) string {
 	r := clientConnInfo{q.Plain, q.IPv6}
-	return fmt.Sprintf("%s %d %s:%d", kind, q.Slot, m.endpoint(to, r), m.portFor(to, r))
+	return fmt.Sprintf("%s %d %s:%d", kind, q.Slot, rep.endpoint(to, r), rep.portFor(to, r))
 }
 
 // clientConnInfo is how a client is connected. It decides which of a node's addresses the client is told.
@@ -109,14 +109,14 @@ type clientConnInfo struct {
 }
 
 // portFor returns the port that a client should use for a node: one of the kind that it uses now, if we know one.
-func (m *Machine) portFor(n *node, r clientConnInfo) int {
+func (rep *reporter) portFor(n *node, r clientConnInfo) int {
 	switch {
 	case r.plaintext && n.clientPort != 0:
 		return n.clientPort
 	case !r.plaintext && n.clientTLSPort != 0:
 		return n.clientTLSPort
 	}
-	if r.plaintext == m.options.TLS && n.otherPort != 0 && (r.plaintext || m.version.Behaves(bothPortsSince)) {
+	if r.plaintext == rep.options.TLS && n.otherPort != 0 && (r.plaintext || rep.version.Behaves(bothPortsSince)) {
 		return n.otherPort
 	}
 	return n.port
@@ -130,8 +130,8 @@ func (n *node) ipFor(r clientConnInfo) string {
 }
 
 // endpoint returns the address that clients should use for a node (cluster-preferred-endpoint-type).
-func (m *Machine) endpoint(n *node, r clientConnInfo) string {
-	switch m.options.PreferredEndpoint {
+func (rep *reporter) endpoint(n *node, r clientConnInfo) string {
+	switch rep.options.PreferredEndpoint {
 	case "hostname":
 		if n.hostname == "" {
 			return "?"
@@ -145,25 +145,22 @@ func (m *Machine) endpoint(n *node, r clientConnInfo) string {
 
 // SlotMoving reports whether a slot is being moved from or to this node or its master. Routing then depends on which keys are here.
 func (m *Machine) SlotMoving(slot int) bool {
-	if len(m.migrating)+len(m.importing) == 0 {
+	if len(m.slots.migrating)+len(m.slots.importing) == 0 {
 		return false
 	}
 	if m.Owns(slot) {
-		return m.migrating[slot] != nil
+		return m.slots.migrating[slot] != nil
 	}
-	return m.importing[slot] != nil
+	return m.slots.importing[slot] != nil
 }
 
 // Owns reports whether the node, or the master that it replicates, serves a slot.
-func (m *Machine) Owns(slot int) bool {
-	owner := m.slots[slot]
-	return owner != nil && owner == m.me.masterOrSelf()
-}
+func (m *Machine) Owns(slot int) bool { return m.slots.isOurs(slot) }
 
 // RangeEnd returns the last of the consecutive slots that have the same owner as first.
 func (m *Machine) RangeEnd(first int) int {
 	last := first
-	for last+1 < len(m.slots) && m.slots[last+1] == m.slots[first] {
+	for last+1 < len(m.slots.owners) && m.slots.owners[last+1] == m.slots.owners[first] {
 		last++
 	}
 	return last

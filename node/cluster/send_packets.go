@@ -1,8 +1,6 @@
 package cluster
 
-import (
-	"redislab/node/cluster/bus"
-)
+import "redislab/node/cluster/bus"
 
 // newPacket returns a new packet with what every packet says about its sender. A replica sends its master's slots and epoch.
 func (m *Machine) newPacket(kind bus.Type) *bus.Packet {
@@ -34,24 +32,6 @@ func (m *Machine) newPacket(kind bus.Type) *bus.Packet {
 	return p
 }
 
-func (m *Machine) send(l *link, p *bus.Packet) {
-	if l == nil {
-		return
-	}
-	m.stats.sent[p.Type]++
-	m.stats.bytesSent.add(p)
-	m.emit(Send{Conn: l.conn, Packet: p})
-}
-
-// broadcast sends a packet to all nodes that we are connected to.
-func (m *Machine) broadcast(p *bus.Packet) {
-	for _, n := range m.nodes {
-		if n != m.me && !n.hasFlag(bus.InHandshake) {
-			m.send(n.link, p)
-		}
-	}
-}
-
 // broadcastPong immediately tells all nodes what has changed here.
 func (m *Machine) broadcastPong() {
 	for _, n := range m.nodes {
@@ -81,7 +61,7 @@ func (m *Machine) pongSiblingReplicas() {
 func (m *Machine) sendFail(n *node) {
 	p := m.newPacket(bus.Fail)
 	p.Subject = n.id
-	m.broadcast(p)
+	m.links.broadcast(p)
 }
 
 // sendUpdate tells a node who owns slots that it still believes to be another node's. It leaves out the slots that the owner no longer
@@ -91,12 +71,12 @@ func (m *Machine) sendUpdate(l *link, owner *node) {
 		return
 	}
 	slots := *owner.slots
-	for i, gone := range m.unclaimed {
+	for i, gone := range m.slots.unclaimed {
 		slots[i] &^= gone
 	}
 	p := m.newPacket(bus.Update)
 	p.Update = &bus.Ownership{ID: owner.id, ConfigEpoch: owner.configEpoch, Slots: &slots}
-	m.send(l, p)
+	m.links.send(l, p)
 }
 
 // Broadcast sends a message of PUBLISH to all nodes, and a message of SPUBLISH to the nodes of our shard.
@@ -123,9 +103,9 @@ func (m *Machine) Broadcast(channel, message []byte, sharded bool) {
 		switch {
 		case n == m.me || n.hasFlag(bus.InHandshake) || n.link == nil:
 		case light != nil && n.capabilities.isValkey && n.link.up: // the first packet on a connection must name its sender
-			m.send(n.link, light)
+			m.links.send(n.link, light)
 		default:
-			m.send(n.link, p)
+			m.links.send(n.link, p)
 		}
 	}
 }

@@ -30,26 +30,24 @@ func (n *node) joinShard(shard string) {
 }
 
 // updateShard adopts the shard that a node has announced. A replica stays in its master's: Redis refuses a nodes.conf in which they differ.
-func (m *Machine) updateShard(n *node, shard string) {
+func (ms *membership) updateShard(n *node, shard string) {
 	if n.master != nil || !validID(shard) {
 		return
 	}
 	n.shardKnown = true
 	if shard != n.shardID {
 		n.joinShard(shard)
-		m.scheduleSave(n == m.me.master)
+		ms.scheduleSave(n == ms.me.master)
 	}
 }
 
 // leaveShard gives us a shard of our own if we share ours.
-func (m *Machine) leaveShard() {
-	if slices.ContainsFunc(m.nodes, func(n *node) bool { return n != m.me && n.shardID == m.me.shardID }) {
-		m.me.shardID = initialShardID(m.me.shardID + m.me.id + strconv.FormatInt(m.now, 10))
-		m.logValkey9(Notice, "Moving myself to a new shard %s.", m.me.shardID)
+func (ms *membership) leaveShard() {
+	if slices.ContainsFunc(ms.nodes, func(n *node) bool { return n != ms.me && n.shardID == ms.me.shardID }) {
+		ms.me.shardID = initialShardID(ms.me.shardID + ms.me.id + strconv.FormatInt(ms.now, 10))
+		ms.logValkey9(Notice, "Moving myself to a new shard %s.", ms.me.shardID)
 	}
 }
-
-func (m *Machine) cmdMyShardID(a *replyBuilder, _ []string) { a.BulkString(m.me.shardID) }
 
 // shardEntry is an element of CLUSTER SHARDS.
 type shardEntry struct {
@@ -58,15 +56,15 @@ type shardEntry struct {
 }
 
 // listShards groups the nodes for CLUSTER SHARDS.
-func (m *Machine) listShards() (list []*shardEntry) {
+func (rep *reporter) listShards() (list []*shardEntry) {
 	byID := map[string]*shardEntry{}
-	for _, n := range m.nodes {
+	for _, n := range rep.nodes {
 		if !n.isMaster() { // a replica, or one that we have not met yet
 			continue
 		}
 		e := byID[n.shardID]
 		// Two masters with slots have the same shard after CLUSTER RESET SOFT of a replica. Clients need the slots of both.
-		if e == nil || !m.version.Behaves(shardIDsSince) || e.owner.slotCount > 0 && n.slotCount > 0 {
+		if e == nil || !rep.version.Behaves(shardIDsSince) || e.owner.slotCount > 0 && n.slotCount > 0 {
 			e = &shardEntry{owner: n}
 			byID[n.shardID], list = e, append(list, e)
 		}

@@ -15,14 +15,14 @@ type Usage struct {
 }
 
 // Usage returns the counters of a slot, for the node to add to. It may be called only while Options.SlotStats is set.
-func (m *Machine) Usage(slot int) *Usage { return &m.slotUsage[slot] }
+func (m *Machine) Usage(slot int) *Usage { return &m.slots.usage[slot] }
 
 // ResetUsage sets the counters of all slots to 0.
-func (m *Machine) ResetUsage() { clear(m.slotUsage) }
+func (m *Machine) ResetUsage() { clear(m.slots.usage) }
 
-func (m *Machine) resetUsageOf(slot int) {
-	if m.slotUsage != nil {
-		m.slotUsage[slot] = Usage{}
+func (st *slotTable) resetUsageOf(slot int) {
+	if st.usage != nil {
+		st.usage[slot] = Usage{}
 	}
 }
 
@@ -32,35 +32,35 @@ type slotMetric struct {
 	valueOf func(slot int) int64
 }
 
-func (m *Machine) slotMetrics() []slotMetric {
+func (st *slotTable) slotMetrics() []slotMetric {
 	all := []slotMetric{
-		{"key-count", func(s int) int64 { return int64(m.data.KeysInSlot(s)) }},
-		{"cpu-usec", func(s int) int64 { return m.slotUsage[s].Microseconds }},
-		{"network-bytes-in", func(s int) int64 { return m.slotUsage[s].BytesIn }},
-		{"network-bytes-out", func(s int) int64 { return m.slotUsage[s].BytesOut }},
+		{"key-count", func(s int) int64 { return int64(st.data.KeysInSlot(s)) }},
+		{"cpu-usec", func(s int) int64 { return st.usage[s].Microseconds }},
+		{"network-bytes-in", func(s int) int64 { return st.usage[s].BytesIn }},
+		{"network-bytes-out", func(s int) int64 { return st.usage[s].BytesOut }},
 	}
-	if !m.options.SlotStats {
+	if !st.options.SlotStats {
 		return all[:1]
 	}
 	return all
 }
 
 // cmdSlotStats lists figures for the slots of our shard: SLOTSRANGE first last, or ORDERBY metric [LIMIT count] [ASC|DESC].
-func (m *Machine) cmdSlotStats(a *replyBuilder, args []string) {
+func (st *slotTable) cmdSlotStats(a *replyBuilder, args []string) {
 	var slots []int
 	ok := false
 	switch how := strings.ToLower(args[0]); {
 	case how == "slotsrange" && len(args) == 3:
-		slots, ok = m.slotsInRange(a, args[1], args[2])
+		slots, ok = st.slotsInRange(a, args[1], args[2])
 	case how == "orderby":
-		slots, ok = m.slotsSortedByMetric(a, args[1], args[2:])
+		slots, ok = st.slotsSortedByMetric(a, args[1], args[2:])
 	default:
 		a.wrongSyntax()
 	}
 	if !ok {
 		return
 	}
-	metrics := m.slotMetrics()
+	metrics := st.slotMetrics()
 	a.Array(len(slots))
 	for _, s := range slots {
 		a.Array(2)
@@ -73,16 +73,16 @@ func (m *Machine) cmdSlotStats(a *replyBuilder, args []string) {
 	}
 }
 
-func (m *Machine) ownedSlots(first, last int) (slots []int) {
+func (st *slotTable) ownedSlots(first, last int) (slots []int) {
 	for s := first; s <= last; s++ {
-		if m.Owns(s) {
+		if st.isOurs(s) {
 			slots = append(slots, s)
 		}
 	}
 	return slots
 }
 
-func (m *Machine) slotsInRange(a *replyBuilder, from, to string) (slots []int, ok bool) {
+func (st *slotTable) slotsInRange(a *replyBuilder, from, to string) (slots []int, ok bool) {
 	first, ok := a.parseSlot(from)
 	if !ok {
 		return nil, false
@@ -95,12 +95,12 @@ func (m *Machine) slotsInRange(a *replyBuilder, from, to string) (slots []int, o
 		a.err("Start slot number %d is greater than end slot number %d", first, last)
 		return nil, false
 	}
-	return m.ownedSlots(first, last), true
+	return st.ownedSlots(first, last), true
 }
 
 // slotsSortedByMetric sorts by a metric. Of slots with the same figure, the lowest comes first in both directions.
-func (m *Machine) slotsSortedByMetric(a *replyBuilder, name string, options []string) (slots []int, ok bool) {
-	metrics := m.slotMetrics()
+func (st *slotTable) slotsSortedByMetric(a *replyBuilder, name string, options []string) (slots []int, ok bool) {
+	metrics := st.slotMetrics()
 	at := slices.IndexFunc(metrics, func(figure slotMetric) bool { return strings.EqualFold(figure.name, name) })
 	if at < 0 {
 		a.err("Unrecognized sort metric for ORDERBY.")
@@ -110,7 +110,7 @@ func (m *Machine) slotsSortedByMetric(a *replyBuilder, name string, options []st
 	if !ok {
 		return nil, false
 	}
-	slots, of := m.ownedSlots(0, slot.Count-1), metrics[at].valueOf
+	slots, of := st.ownedSlots(0, slot.Count-1), metrics[at].valueOf
 	slices.SortStableFunc(slots, func(s, t int) int { return sign * cmp.Compare(of(s), of(t)) })
 	return slots[:min(limit, len(slots))], true
 }

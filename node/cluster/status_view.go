@@ -55,18 +55,18 @@ func (m *Machine) View() View {
 // VisitView is View without Nodes, which take more than 2 kB each. It calls visit for each of the count nodes instead, and reuses n.
 func (m *Machine) VisitView(visit func(n *NodeView, count int)) View {
 	var nv NodeView
-	v := View{ID: m.me.id, Up: !m.health.down, CurrentEpoch: m.currentEpoch, VotedEpoch: m.lastVoteEpoch, Open: m.nodeState(m.me).Open}
-	v.Size, v.Reachable = m.countReachableMasters()
+	v := View{ID: m.me.id, Up: !m.health.down, CurrentEpoch: m.currentEpoch, VotedEpoch: m.lastVoteEpoch, Open: m.report.nodeState(m.me).Open}
+	v.Size, v.Reachable = m.health.countReachableMasters()
 	for _, n := range m.nodes {
-		s := m.nodeState(n)
+		s := m.report.nodeState(n)
 		nv = NodeView{ID: n.id, IP: n.ip, Hostname: n.hostname, Port: n.port, BusPort: n.busPort, Flags: strings.Split(n.flags.String(), ","), Master: s.Master,
-			ConfigEpoch: s.ConfigEpoch, Offset: m.offsetOf(n), Slots: *n.slots, SlotCount: n.slotCount, Connected: s.Connected,
+			ConfigEpoch: s.ConfigEpoch, Offset: m.report.offsetOf(n), Slots: *n.slots, SlotCount: n.slotCount, Connected: s.Connected,
 			PingSent: unixMilli(n.pingSentAt), PongReceived: unixMilli(n.pongReceivedAt), Why: m.whyNoFailover(n)}
-		nv.Shard = byVersion(m, shardIDsSince, n.shardID, "")
+		nv.Shard = byVersion(m.version, shardIDsSince, n.shardID, "")
 		for _, r := range n.replicas {
 			nv.Replicas = append(nv.Replicas, r.id)
 		}
-		m.countFailureReports(n)
+		m.failures.countFailureReports(n)
 		for _, r := range n.failureReports {
 			nv.Reports = append(nv.Reports, r.reporter.id)
 		}
@@ -88,7 +88,7 @@ func (m *Machine) whyNoFailover(n *node) []why.Reason {
 	case !n.isMaster() || n.slotCount == 0:
 		return nil
 	case !n.hasFlag(bus.PFail | bus.Failed):
-		return m.pfailDeadline(n)
+		return m.failures.pfailDeadline(n)
 	}
 	var list []why.Reason
 	add := func(rule string, until int64, first why.Phrase, particulars ...why.Phrase) *why.Reason {
@@ -96,12 +96,12 @@ func (m *Machine) whyNoFailover(n *node) []why.Reason {
 		return &list[len(list)-1]
 	}
 	if n.hasFlag(bus.PFail) {
-		if agree := m.countAgreeing(n); agree < m.majority() { // else it is FAIL with the next message
-			add(why.RuleNotAgreed, 0, why.Say(why.TooFewReport, agree, m.majority()))
+		if agree := m.failures.countAgreeing(n); agree < m.health.majority() { // else it is FAIL with the next message
+			add(why.RuleNotAgreed, 0, why.Say(why.TooFewReport, agree, m.health.majority()))
 		}
 	}
-	if size, reachable := m.countReachableMasters(); reachable < m.majority() {
-		add(why.RuleNoMajority, 0, why.Say(why.TooFewMasters, reachable, size, m.majority()))
+	if size, reachable := m.health.countReachableMasters(); reachable < m.health.majority() {
+		add(why.RuleNoMajority, 0, why.Say(why.TooFewMasters, reachable, size, m.health.majority()))
 	}
 	if ineligible := ineligibleReplicas(n); len(ineligible) == len(n.replicas) {
 		if len(ineligible) == 0 {
@@ -110,22 +110,22 @@ func (m *Machine) whyNoFailover(n *node) []why.Reason {
 		add(why.RuleNoReplica, 0, why.Say(why.NoReplica), ineligible...)
 	}
 	if until := n.votedAt + 2*m.nodeTimeoutMs(); n.votedAt != 0 && m.now < until {
-		add(why.RuleCooldown, until, m.selfPhrase(why.VotedForMaster, formatSeconds(until-m.now))).Since = unixMilli(n.votedAt)
+		add(why.RuleCooldown, until, m.election.selfPhrase(why.VotedForMaster, formatSeconds(until-m.now))).Since = unixMilli(n.votedAt)
 	}
 	if m.me.master == n && !m.options.ReplicaNoFailover {
-		m.whyNotPromoted(add)
+		m.election.whyNotPromoted(add)
 	}
 	return list
 }
 
 // pfailDeadline returns until when a node that hasn't answered is not considered failing yet.
-func (m *Machine) pfailDeadline(n *node) []why.Reason {
-	silence := m.now - n.pingSentAt
+func (d *failureDetector) pfailDeadline(n *node) []why.Reason {
+	silence := d.now - n.pingSentAt
 	if n.pingSentAt == 0 || silence <= why.Overdue.Milliseconds() {
 		return nil
 	}
-	return []why.Reason{{Rule: why.RuleNotDown, Parts: []why.Phrase{why.Say(why.OwesAnswer, formatSeconds(silence), formatSeconds(m.nodeTimeoutMs()))},
-		Since: unixMilli(n.pingSentAt), Until: unixMilli(n.pingSentAt + m.nodeTimeoutMs())}}
+	return []why.Reason{{Rule: why.RuleNotDown, Parts: []why.Phrase{why.Say(why.OwesAnswer, formatSeconds(silence), formatSeconds(d.nodeTimeoutMs()))},
+		Since: unixMilli(n.pingSentAt), Until: unixMilli(n.pingSentAt + d.nodeTimeoutMs())}}
 }
 
 // ineligibleReplicas returns a reason for each replica that can't be elected.
@@ -146,27 +146,27 @@ func ineligibleReplicas(n *node) []why.Phrase {
 }
 
 // whyNotPromoted adds the reason why we, a replica, have not replaced our master yet.
-func (m *Machine) whyNotPromoted(add func(rule string, until int64, first why.Phrase, more ...why.Phrase) *why.Reason) {
-	e, tooOld := &m.election, m.whyDataTooOld()
-	retry := e.startAt + 2*m.electionTimeout()
+func (e *election) whyNotPromoted(add func(rule string, until int64, first why.Phrase, more ...why.Phrase) *why.Reason) {
+	tooOld := e.whyDataTooOld()
+	retry := e.startAt + 2*e.timeout()
 	switch {
 	case tooOld.Code != "":
-		tooOld.Of = m.me.id
+		tooOld.Of = e.me.id
 		add(why.RuleOldData, 0, tooOld)
-	case m.now > retry: // an election is about to be planned
-	case m.now < e.startAt:
-		add(why.RuleElection, e.startAt, m.selfPhrase(why.ElectionSoon, formatSeconds(e.startAt-m.now), e.rank))
-	case m.now-e.startAt > m.electionTimeout():
-		add(why.RuleCooldown, retry, m.selfPhrase(why.ElectionLost, e.epoch, formatSeconds(retry-m.now))).Since = unixMilli(e.startAt + m.electionTimeout())
+	case e.now > retry: // an election is about to be planned
+	case e.now < e.startAt:
+		add(why.RuleElection, e.startAt, e.selfPhrase(why.ElectionSoon, formatSeconds(e.startAt-e.now), e.rank))
+	case e.now-e.startAt > e.timeout():
+		add(why.RuleCooldown, retry, e.selfPhrase(why.ElectionLost, e.epoch, formatSeconds(retry-e.now))).Since = unixMilli(e.startAt + e.timeout())
 	default:
-		add(why.RuleElection, e.startAt+m.electionTimeout(), m.selfPhrase(why.VotesMissing, e.votes, m.majority(), e.epoch)).Since = unixMilli(e.startAt)
+		add(why.RuleElection, e.startAt+e.timeout(), e.selfPhrase(why.VotesMissing, e.votes, e.health.majority(), e.epoch)).Since = unixMilli(e.startAt)
 	}
 }
 
 // selfPhrase returns a phrase about ourselves.
-func (m *Machine) selfPhrase(code why.Code, args ...any) why.Phrase {
+func (e *election) selfPhrase(code why.Code, args ...any) why.Phrase {
 	p := why.Say(code, args...)
-	p.Of = m.me.id
+	p.Of = e.me.id
 	return p
 }
 

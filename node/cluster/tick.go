@@ -24,10 +24,10 @@ func (m *Machine) tick() {
 	if m.me.isReplica() && m.me.master != nil && m.masterAddr == (address{}) && !m.me.master.hasFlag(bus.NoAddr) {
 		m.emitFollow(m.me.master)
 	}
-	m.checkManualFailoverTimeout()
+	m.manualFailover.checkTimeout()
 	if m.me.isReplica() {
 		m.checkReplicaChain()
-		m.checkManualFailoverOffset()
+		m.election.checkManualFailoverOffset()
 		m.stepFailover()
 		if shards.orphanedMasters > 0 && shards.maxReplicas >= 2 && shards.ourReplicas == shards.maxReplicas && m.options.AllowReplicaMigration {
 			m.migrateToOrphanedMaster(shards.maxReplicas)
@@ -40,27 +40,27 @@ func (m *Machine) tick() {
 
 // connectMissingLinks makes missing connections, and gives up handshakes that take too long.
 func (m *Machine) connectMissingLinks() {
-	m.stats.pfailNodes = 0
+	m.failures.pfailNodes = 0
 	var late []*node
 	for _, n := range m.nodes {
 		if m.options.LinkSendBufferLimit > 0 {
-			m.enforceSendLimit(n.link)
-			m.enforceSendLimit(n.inboundLink)
+			m.links.enforceSendLimit(n.link)
+			m.links.enforceSendLimit(n.inboundLink)
 		}
 		if n.hasFlag(bus.Myself | bus.NoAddr) {
 			continue
 		}
 		if n.hasFlag(bus.PFail) {
-			m.stats.pfailNodes++
+			m.failures.pfailNodes++
 		}
-		if n.hasFlag(bus.InHandshake) && m.now-n.createdAt > m.handshakeTimeout() {
+		if n.hasFlag(bus.InHandshake) && m.now-n.createdAt > m.links.handshakeTimeout() {
 			m.logValkey9(Warning, "Clusterbus handshake timeout %s:%d", n.ip, n.busPort)
 			late = append(late, n)
 			continue
 		}
 		m.repeatMeet(n)
 		if n.link == nil {
-			m.dial(n)
+			m.links.dial(n)
 		}
 	}
 	for _, n := range late {
@@ -123,13 +123,13 @@ func (m *Machine) checkNode(n *node) {
 	timeout := m.nodeTimeoutMs()
 	waited, silent := m.now-n.pingSentAt, m.now-n.dataReceivedAt
 	if l := n.link; l != nil && m.now-l.createdAt > timeout && n.pingSentAt != 0 && waited > timeout/2 && silent > timeout/2 {
-		m.closeLink(l) // perhaps only the connection is broken: the next tick makes a new one
+		m.links.close(l) // perhaps only the connection is broken: the next tick makes a new one
 	}
 	switch {
 	case n.link != nil && n.pingSentAt == 0 && m.now-n.pongReceivedAt > cmp.Or(m.options.PingInterval.Milliseconds(), timeout/2),
 		n.link != nil && m.manualFailover.deadline != 0 && m.me.isMaster() && m.manualFailover.replica == n:
 		m.sendPing(n.link, bus.Ping)
 	case n.pingSentAt != 0 && min(waited, silent) > timeout && !n.hasFlag(bus.PFail|bus.Failed):
-		m.markPFail(n)
+		m.failures.markPFail(n)
 	}
 }

@@ -40,56 +40,56 @@ const (
 )
 
 // logRoutine logs an ordinary step, which is a warning in Redis 7.0.
-func (m *Machine) logRoutine(format string, args ...any) {
-	m.log(byVersion(m, nodeNamesInLogSince, Notice, Warning), format, args...)
+func (c *core) logRoutine(format string, args ...any) {
+	c.log(byVersion(c.version, nodeNamesInLogSince, Notice, Warning), format, args...)
 }
 
 // logValkeyOnly logs what only Valkey logs.
-func (m *Machine) logValkeyOnly(format string, args ...any) {
-	if m.version.Behaves(valkeyLogsSince) {
-		m.log(Notice, format, args...)
+func (c *core) logValkeyOnly(format string, args ...any) {
+	if c.version.Behaves(valkeyLogsSince) {
+		c.log(Notice, format, args...)
 	}
 }
 
 // logValkey9 logs what only Valkey 9 logs.
-func (m *Machine) logValkey9(level Level, format string, args ...any) {
-	if m.version.Behaves(valkey9LogsSince) {
-		m.log(level, format, args...)
+func (c *core) logValkey9(level Level, format string, args ...any) {
+	if c.version.Behaves(valkey9LogsSince) {
+		c.log(level, format, args...)
 	}
 }
 
-// byVersion returns later if the machine has a change, and otherwise before.
-func byVersion[T any](m *Machine, change version.Version, later, before T) T {
-	if m.version.Behaves(change) {
+// byVersion returns later if a version has a change, and otherwise before.
+func byVersion[T any](v, change version.Version, later, before T) T {
+	if v.Behaves(change) {
 		return later
 	}
 	return before
 }
 
 // nodeLogName returns what the log calls a node.
-func (m *Machine) nodeLogName(n *node) string {
-	if n.name == "" && m.version.Behaves(valkey9LogsSince) {
+func (c *core) nodeLogName(n *node) string {
+	if n.name == "" && c.version.Behaves(valkey9LogsSince) {
 		host := n.ip
 		if strings.Contains(host, ":") {
 			host = "[" + host + "]"
 		}
 		return n.id + " (" + host + ":" + strconv.Itoa(n.port) + ")"
 	}
-	if m.version.Behaves(nodeNamesInLogSince) {
+	if c.version.Behaves(nodeNamesInLogSince) {
 		return n.id + " (" + n.name + ")"
 	}
 	return n.id
 }
 
 // labelWithShard is nodeLogName, followed by the node's shard in Valkey's log.
-func (m *Machine) labelWithShard(n *node) string {
-	return m.nodeLogName(n) + byVersion(m, valkeyLogsSince, " in shard "+n.shardID, "")
+func (c *core) labelWithShard(n *node) string {
+	return c.nodeLogName(n) + byVersion(c.version, valkeyLogsSince, " in shard "+n.shardID, "")
 }
 
 // masterWord returns what the log calls a master.
-func (m *Machine) masterWord() string { return byVersion(m, valkeyLogsSince, "primary", "master") }
+func (c *core) masterWord() string { return byVersion(c.version, valkeyLogsSince, "primary", "master") }
 
 // reasonForLog returns a reason for the log. Events have the same words in all versions.
-func (m *Machine) reasonForLog(reason string) string {
-	return strings.ReplaceAll(reason, "master", m.masterWord())
+func (c *core) reasonForLog(reason string) string {
+	return strings.ReplaceAll(reason, "master", c.masterWord())
 }

@@ -103,7 +103,7 @@ func TestShardOfAReplica(t *testing.T) {
 	if got := r.clusterCommand(2, "MYSHARDID"); !strings.Contains(got, nodeID("2")) {
 		t.Errorf("after a failover and a restart: %q; want shard %s", got, nodeID("2"))
 	}
-	if shards := r.m.listShards(); len(shards) != 3 || !slices.ContainsFunc(shards, func(e *shardEntry) bool { return e.owner == r.m.me && len(e.nodes) == 2 }) {
+	if shards := r.m.report.listShards(); len(shards) != 3 || !slices.ContainsFunc(shards, func(e *shardEntry) bool { return e.owner == r.m.me && len(e.nodes) == 2 }) {
 		t.Errorf("the old master is not in our shard: %s", r.clusterCommand(2, "SHARDS"))
 	}
 	rec := recording.Open(t)
@@ -242,7 +242,7 @@ func TestMoveOutlastsFailovers(t *testing.T) {
 		won.Master, won.Flags, won.ConfigEpoch, won.Slots = "", bus.Master, 9, &slots
 		r.deliverPacket(won)
 		r.clusterCommand(2, "FAILOVER", "TAKEOVER")
-		if got, want := r.m.openSlots(), []OpenSlot{{7, true, nodeID("e")}, {16001, false, nodeID("e")}}; !slices.Equal(got, want) {
+		if got, want := r.m.slots.openSlots(), []OpenSlot{{7, true, nodeID("e")}, {16001, false, nodeID("e")}}; !slices.Equal(got, want) {
 			t.Errorf("%v: got %+v, want %+v", v, got, want)
 		}
 	}
@@ -286,7 +286,7 @@ func TestSlotsKeepAnOwnerDuringAFailover(t *testing.T) {
 		p := r.packetFrom("b", bus.Ping)
 		p.Flags, p.Master, p.ConfigEpoch = bus.Replica, nodeID("a"), 9
 		r.deliverPacket(p)
-		if got := r.m.slots[16001] == r.m.byID[nodeID("a")]; got != want {
+		if got := r.m.slots.owners[16001] == r.m.byID[nodeID("a")]; got != want {
 			t.Errorf("%v: the replica owns the slots: %v, want %v", v, got, want)
 		}
 	}

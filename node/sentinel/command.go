@@ -234,7 +234,7 @@ func (m *Machine) cmdRemove(a *replyBuilder, args []string) {
 		return
 	}
 	m.emitEvent(Warning, "-monitor", g.instance, "")
-	g.eachInstance(m.releaseInstance)
+	g.eachInstance(m.conns.releaseInstance)
 	m.groups = slices.DeleteFunc(m.groups, func(o *masterGroup) bool { return o == g })
 	m.saveAndReplyOK(a)
 }

@@ -65,7 +65,7 @@ func (m *Machine) cmdGetMasterAddr(a *replyBuilder, args []string) {
 	}
 	addr := g.currentMasterAddr()
 	a.Array(2)
-	a.BulkString(m.announcedHost(addr))
+	a.BulkString(m.options.announcedHost(addr))
 	a.BulkInt(int64(addr.Port))
 }
 

@@ -96,7 +96,7 @@ func scriptSetter(errorText string, field func(*masterGroup) *string) func(*Mach
 func authSetter(field func(*masterGroup) *string) func(*Machine, *masterGroup, []string) string {
 	return func(m *Machine, g *masterGroup, args []string) string {
 		*field(g) = args[0]
-		m.dropConnections(g)
+		m.conns.dropConnections(g)
 		return ""
 	}
 }

@@ -51,14 +51,14 @@ func (m *Machine) requestHandover(g *masterGroup) {
 		return
 	}
 	to, ms := g.promotedReplica.addr, strconv.FormatInt(left.Milliseconds(), 10)
-	m.sendTransaction(g.instance, []string{"CLIENT", "PAUSE", ms, "WRITE"},
-		[]string{"FAILOVER", "TO", m.announcedHost(to), strconv.Itoa(to.Port), "TIMEOUT", ms})
+	m.conns.sendTransaction(g.instance, []string{"CLIENT", "PAUSE", ms, "WRITE"},
+		[]string{"FAILOVER", "TO", m.options.announcedHost(to), strconv.Itoa(to.Port), "TIMEOUT", ms})
 	m.awaitPromotion(g)
 }
 
 // releaseClients ends a handover on one of the two servers: it saves its new role, disconnects its clients, and ends the pause.
-func (m *Machine) releaseClients(inst *instance) {
-	m.sendTransaction(inst, append(roleChangedCommands(), []string{"CLIENT", "UNPAUSE"})...)
+func (t *connTable) releaseClients(inst *instance) {
+	t.sendTransaction(inst, append(roleChangedCommands(), []string{"CLIENT", "UNPAUSE"})...)
 }
 
 // abortStuckHandover makes a former master follow our master if its handover has not ended within failover-timeout.

@@ -54,11 +54,11 @@ func (m *Machine) closeStaleLinks(inst *instance) {
 	half := inst.downAfter / 2
 	if l.commandConn != nil && m.now.Sub(l.commandConn.openedAt) > m.timing.MinLinkReconnect &&
 		!l.pingPendingSince.IsZero() && m.now.Sub(l.pingPendingSince) > half && m.now.Sub(l.lastPongAt) > half {
-		m.closeConn(l.commandConn)
+		m.conns.close(l.commandConn)
 	}
 	if l.pubsubConn != nil && m.now.Sub(l.pubsubConn.openedAt) > m.timing.MinLinkReconnect &&
 		m.now.Sub(l.lastPubsubActivityAt) > 3*m.timing.PublishPeriod {
-		m.closeConn(l.pubsubConn)
+		m.conns.close(l.pubsubConn)
 	}
 }
 
@@ -111,7 +111,7 @@ func (m *Machine) askPeersIfMasterDown(g *masterGroup, force bool) {
 		if g.state != NoFailover {
 			candidate = m.myID
 		}
-		m.send(p, AskDown, "SENTINEL", "is-master-down-by-addr", m.announcedHost(g.addr), strconv.Itoa(g.addr.Port),
+		m.conns.send(p, AskDown, "SENTINEL", "is-master-down-by-addr", m.options.announcedHost(g.addr), strconv.Itoa(g.addr.Port),
 			strconv.FormatUint(m.epoch, 10), candidate)
 	}
 }

@@ -11,7 +11,7 @@ import (
 func (m *Machine) emitEvent(level Level, name string, inst *instance, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	if inst != nil {
-		text = m.describeInstance(inst) + text
+		text = m.options.describeInstance(inst) + text
 	}
 	m.publishEvent(level, name, inst, text)
 }
@@ -25,7 +25,7 @@ func (m *Machine) publishEvent(level Level, name string, inst *instance, payload
 	e := Event{Level: level, Name: name, Payload: payload}
 	if inst != nil {
 		e.Master, e.Role, e.Instance = inst.group.name, inst.role, inst.name
-		e.Addr = joinHostPort(m.announcedHost(inst.addr), inst.addr.Port)
+		e.Addr = joinHostPort(m.options.announcedHost(inst.addr), inst.addr.Port)
 	}
 	m.emit(e)
 	if level == Warning && inst != nil && inst.group.Notification != "" {
@@ -34,11 +34,11 @@ func (m *Machine) publishEvent(level Level, name string, inst *instance, payload
 }
 
 // describeInstance returns the description of an instance, as in Sentinel's events.
-func (m *Machine) describeInstance(inst *instance) string {
-	text := fmt.Sprintf("%s %s %s %d", inst.role, inst.name, m.announcedHost(inst.addr), inst.addr.Port)
+func (o *Options) describeInstance(inst *instance) string {
+	text := fmt.Sprintf("%s %s %s %d", inst.role, inst.name, o.announcedHost(inst.addr), inst.addr.Port)
 	if inst.role != Master {
 		g := inst.group
-		text += fmt.Sprintf(" @ %s %s %d", g.name, m.announcedHost(g.addr), g.addr.Port)
+		text += fmt.Sprintf(" @ %s %s %d", g.name, o.announcedHost(g.addr), g.addr.Port)
 	}
 	return text
 }

@@ -104,7 +104,7 @@ func (m *Machine) stepFailover(g *masterGroup) {
 func (m *Machine) awaitElection(g *masterGroup) {
 	leader := m.electedLeader(g, g.failover.epoch)
 	if !strings.EqualFold(leader, m.myID) && !g.force {
-		if m.now.Sub(g.startedAt) > m.electionTimeout(g) {
+		if m.now.Sub(g.startedAt) > m.timing.electionTimeoutFor(g) {
 			m.abortFailover(g, "-failover-abort-not-elected")
 		}
 		return
@@ -117,8 +117,8 @@ func (m *Machine) awaitElection(g *masterGroup) {
 	m.emitEvent(Warning, "+failover-state-select-slave", g.instance, "")
 }
 
-func (m *Machine) electionTimeout(g *masterGroup) time.Duration {
-	return min(m.timing.ElectionTimeout, g.FailoverTimeout)
+func (t *Timing) electionTimeoutFor(g *masterGroup) time.Duration {
+	return min(t.ElectionTimeout, g.FailoverTimeout)
 }
 
 func (m *Machine) selectReplica(g *masterGroup) {
@@ -170,8 +170,8 @@ func (m *Machine) handlePromotion(g *masterGroup, inst *instance) {
 		m.simulateCrash()
 	}
 	if g.coordinated {
-		m.releaseClients(g.instance)
-		m.releaseClients(inst)
+		m.conns.releaseClients(g.instance)
+		m.conns.releaseClients(inst)
 	}
 	m.emitEvent(Warning, "+failover-state-reconf-slaves", g.instance, "")
 	m.scheduleReconfigScript(g, "leader", g.addr, inst.addr)
@@ -249,14 +249,14 @@ func (m *Machine) switchToPromotedReplica(g *masterGroup) {
 	if g.promotedReplica != nil {
 		to = g.promotedReplica.addr
 	}
-	m.emitSwitchMaster(g, m.announcedHost(to), to.Port)
+	m.emitSwitchMaster(g, m.options.announcedHost(to), to.Port)
 	m.switchMaster(g, to.Host, to.Port)
 }
 
 // abortFailover gives up a failover. That is possible until the chosen replica has become a master.
 func (m *Machine) abortFailover(g *masterGroup, event string) {
 	m.emitEvent(Warning, event, g.instance, "")
-	g.lastAbort, g.abortedAt = Event{Level: Warning, Name: event, Payload: m.describeInstance(g.instance), Master: g.name}, m.now
+	g.lastAbort, g.abortedAt = Event{Level: Warning, Name: event, Payload: m.options.describeInstance(g.instance), Master: g.name}, m.now
 	g.inProgress, g.force, g.coordinated = false, false, false
 	m.setFailoverState(g, NoFailover)
 	if g.promotedReplica != nil {

@@ -111,7 +111,7 @@ func (m *Machine) updatePeerAddress(p *instance) {
 		if other == nil {
 			continue
 		}
-		m.closeLink(other.link)
+		m.conns.closeLink(other.link)
 		if other != p {
 			other.addr = p.addr
 			changed++
@@ -137,5 +137,5 @@ func (m *Machine) adoptConfig(g *masterGroup, p *instance, h helloMessage) {
 }
 
 func (m *Machine) emitSwitchMaster(g *masterGroup, host string, port int) {
-	m.emitEventText(Warning, "+switch-master", g.instance, "%s %s %d %s %d", g.name, m.announcedHost(g.addr), g.addr.Port, host, port)
+	m.emitEventText(Warning, "+switch-master", g.instance, "%s %s %d %s %d", g.name, m.options.announcedHost(g.addr), g.addr.Port, host, port)
 }

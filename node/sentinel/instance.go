@@ -137,7 +137,7 @@ func (m *Machine) addReplica(g *masterGroup, host string, port int) *instance {
 	if err != nil {
 		return nil
 	}
-	name := joinHostPort(m.announcedHost(addr), port)
+	name := joinHostPort(m.options.announcedHost(addr), port)
 	if g.replicaByName(name) != nil {
 		return nil
 	}
@@ -183,7 +183,7 @@ func (m *Machine) removePeer(g *masterGroup, runID string) bool {
 	if i < 0 {
 		return false
 	}
-	m.releaseInstance(g.peers[i])
+	m.conns.releaseInstance(g.peers[i])
 	g.peers = slices.Delete(g.peers, i, i+1)
 	return true
 }
@@ -235,16 +235,16 @@ func (inst *instance) noDownFor(now time.Time, d time.Duration) bool {
 // resetMaster forgets what we know about a master: its replicas, a failover in progress and, with peersToo, the other sentinels.
 func (m *Machine) resetMaster(g *masterGroup, peersToo bool) {
 	for _, r := range g.replicas {
-		m.releaseInstance(r)
+		m.conns.releaseInstance(r)
 	}
 	g.replicas = nil
 	if peersToo {
 		for _, p := range g.peers {
-			m.releaseInstance(p)
+			m.conns.releaseInstance(p)
 		}
 		g.peers = nil
 	}
-	m.closeLink(g.link)
+	m.conns.closeLink(g.link)
 	g.instanceFlags = instanceFlags{}
 	g.votedFor = ""
 	g.failover = failover{epoch: g.failover.epoch}

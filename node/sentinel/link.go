@@ -33,6 +33,13 @@ type conn struct {
 	pending   []pendingCommand
 }
 
+// connTable holds the open connections. It sends commands on them and closes them.
+type connTable struct {
+	byID   map[ConnID]*conn
+	lastID ConnID
+	emit   func(Output)
+}
+
 // pendingCommand is a command that has no reply yet.
 type pendingCommand struct {
 	purpose Purpose
@@ -67,17 +74,17 @@ func (l *link) pendingCount() int {
 	return n
 }
 
-func (m *Machine) closeConn(c *conn) {
+func (t *connTable) close(c *conn) {
 	if c == nil {
 		return
 	}
-	m.detachConn(c)
-	m.emit(Close{Conn: c.id})
+	t.detach(c)
+	t.emit(Close{Conn: c.id})
 }
 
-// detachConn removes a connection from its link.
-func (m *Machine) detachConn(c *conn) {
-	delete(m.conns, c.id)
+// detach removes a connection from its link.
+func (t *connTable) detach(c *conn) {
+	delete(t.byID, c.id)
 	if c.link.commandConn == c {
 		c.link.commandConn = nil
 	} else {
@@ -86,16 +93,16 @@ func (m *Machine) detachConn(c *conn) {
 	c.link.disconnected = true
 }
 
-func (m *Machine) closeLink(l *link) {
-	m.closeConn(l.commandConn)
-	m.closeConn(l.pubsubConn)
+func (t *connTable) closeLink(l *link) {
+	t.close(l.commandConn)
+	t.close(l.pubsubConn)
 }
 
 // releaseInstance gives up an instance. It closes the link if no other instance shares it.
-func (m *Machine) releaseInstance(inst *instance) {
+func (t *connTable) releaseInstance(inst *instance) {
 	inst.removed = true
 	if inst.link.refCount--; inst.link.refCount == 0 {
-		m.closeLink(inst.link)
+		t.closeLink(inst.link)
 	}
 	if g := inst.group; g.promotedReplica == inst {
 		g.promotedReplica = nil
@@ -112,7 +119,7 @@ func (m *Machine) shareLink(p *instance) {
 			continue
 		}
 		if other := g.peerByRunID(p.runID); other != nil {
-			m.closeLink(p.link)
+			m.conns.closeLink(p.link)
 			p.link = other.link
 			p.link.refCount++
 			return
@@ -142,28 +149,28 @@ func (m *Machine) reconnect(inst *instance) {
 	}
 	if l.pubsubConn == nil && inst.role != Peer {
 		l.pubsubConn, l.lastPubsubActivityAt = m.dial(inst, true), m.now
-		m.sendOn(l.pubsubConn, inst, Subscribe, "SUBSCRIBE", helloChannel)
+		m.conns.sendOn(l.pubsubConn, inst, Subscribe, "SUBSCRIBE", helloChannel)
 	}
 	l.disconnected = false
 }
 
 // dial requests a connection, and sends the commands that every connection begins with.
 func (m *Machine) dial(inst *instance, subscribe bool) *conn {
-	m.lastConnID++
-	c := &conn{id: m.lastConnID, link: inst.link, openedAt: m.now}
+	m.conns.lastID++
+	c := &conn{id: m.conns.lastID, link: inst.link, openedAt: m.now}
 	kind := "cmd"
 	if subscribe {
 		c.owner, kind = inst, "pubsub"
 	}
-	m.conns[c.id] = c
+	m.conns.byID[c.id] = c
 	m.emit(Dial{Conn: c.id, IP: inst.addr.IP, Port: inst.addr.Port, Subscribe: subscribe,
 		Role: inst.role, Master: inst.group.name, Instance: inst.name})
 	if user, pass := m.credentials(inst); pass != "" && user != "" {
-		m.sendOn(c, inst, Setup, "AUTH", user, pass)
+		m.conns.sendOn(c, inst, Setup, "AUTH", user, pass)
 	} else if pass != "" {
-		m.sendOn(c, inst, Setup, "AUTH", pass)
+		m.conns.sendOn(c, inst, Setup, "AUTH", pass)
 	}
-	m.sendOn(c, inst, Setup, "CLIENT", "SETNAME", "sentinel-"+m.myID[:min(8, len(m.myID))]+"-"+kind)
+	m.conns.sendOn(c, inst, Setup, "CLIENT", "SETNAME", "sentinel-"+m.myID[:min(8, len(m.myID))]+"-"+kind)
 	return c
 }
 
@@ -180,17 +187,17 @@ func (m *Machine) credentials(inst *instance) (user, pass string) {
 }
 
 // send sends a command on an instance's command connection. It returns false if there is none.
-func (m *Machine) send(inst *instance, purpose Purpose, command string, args ...string) bool {
+func (t *connTable) send(inst *instance, purpose Purpose, command string, args ...string) bool {
 	if inst.link.commandConn == nil {
 		return false
 	}
-	m.sendOn(inst.link.commandConn, inst, purpose, command, args...)
+	t.sendOn(inst.link.commandConn, inst, purpose, command, args...)
 	return true
 }
 
-func (m *Machine) sendOn(c *conn, inst *instance, purpose Purpose, command string, args ...string) {
+func (t *connTable) sendOn(c *conn, inst *instance, purpose Purpose, command string, args ...string) {
 	c.pending = append(c.pending, pendingCommand{purpose, inst})
-	m.emit(Send{Conn: c.id, Args: append([]string{inst.group.renamedCommand(command)}, args...), For: purpose})
+	t.emit(Send{Conn: c.id, Args: append([]string{inst.group.renamedCommand(command)}, args...), For: purpose})
 }
 
 // sendSlaveOf makes an instance follow a master, or makes it a master if master is nil. A transaction ensures that either all or nothing
@@ -199,14 +206,14 @@ func (m *Machine) sendOn(c *conn, inst *instance, purpose Purpose, command strin
 func (m *Machine) sendSlaveOf(inst *instance, master *Addr) bool {
 	host, port := "NO", "ONE"
 	if master != nil {
-		host, port = m.announcedHost(*master), strconv.Itoa(master.Port)
+		host, port = m.options.announcedHost(*master), strconv.Itoa(master.Port)
 	}
 	var commands [][]string
 	if inst.handover == handoverRunning {
 		commands = append(commands, []string{"FAILOVER", "ABORT"})
 	}
 	commands = append(commands, []string{"SLAVEOF", host, port})
-	return m.sendTransaction(inst, append(commands, roleChangedCommands()...)...)
+	return m.conns.sendTransaction(inst, append(commands, roleChangedCommands()...)...)
 }
 
 // roleChangedCommands returns the commands that make a server save its role and disconnect its clients.
@@ -215,29 +222,29 @@ func roleChangedCommands() [][]string {
 }
 
 // sendTransaction sends commands between MULTI and EXEC. It returns false if there is no connection.
-func (m *Machine) sendTransaction(inst *instance, commands ...[]string) bool {
-	m.send(inst, Reconfigure, "MULTI")
+func (t *connTable) sendTransaction(inst *instance, commands ...[]string) bool {
+	t.send(inst, Reconfigure, "MULTI")
 	for _, c := range commands {
-		m.send(inst, Reconfigure, c[0], c[1:]...)
+		t.send(inst, Reconfigure, c[0], c[1:]...)
 	}
-	return m.send(inst, Reconfigure, "EXEC")
+	return t.send(inst, Reconfigure, "EXEC")
 }
 
-func (m *Machine) onLinkUp(in LinkUp) {
-	if c := m.conns[in.Conn]; c != nil {
+func (t *connTable) onLinkUp(in LinkUp) {
+	if c := t.byID[in.Conn]; c != nil {
 		c.up, c.localAddr = true, in.Local
 	}
 }
 
-func (m *Machine) onLinkDown(in LinkDown) {
-	if c := m.conns[in.Conn]; c != nil {
-		m.detachConn(c)
+func (t *connTable) onLinkDown(in LinkDown) {
+	if c := t.byID[in.Conn]; c != nil {
+		t.detach(c)
 	}
 }
 
 // handleReply passes a value to whoever waits for it.
 func (m *Machine) handleReply(in Reply) {
-	c := m.conns[in.Conn]
+	c := m.conns.byID[in.Conn]
 	if c == nil {
 		return
 	}
@@ -266,7 +273,7 @@ func (m *Machine) handleReply(in Reply) {
 // handleMessage processes what arrives on a subscribing connection. Our own hellos come back too, which shows that the connection works.
 func (m *Machine) handleMessage(c *conn, v resp.Value) {
 	if v.Kind == resp.SimpleError { // SUBSCRIBE was refused for lack of a password: as in Redis, that ends the connection
-		m.closeConn(c)
+		m.conns.close(c)
 		return
 	}
 	c.pending = nil // SUBSCRIBE has been answered
@@ -280,10 +287,10 @@ func (m *Machine) handleMessage(c *conn, v resp.Value) {
 }
 
 // dropConnections closes the connections to a master and its replicas, so that they are made again with another password.
-func (m *Machine) dropConnections(g *masterGroup) {
-	m.closeLink(g.link)
+func (t *connTable) dropConnections(g *masterGroup) {
+	t.closeLink(g.link)
 	for _, r := range g.replicas {
-		m.closeLink(r.link)
+		t.closeLink(r.link)
 	}
 }
 
@@ -292,7 +299,7 @@ func (m *Machine) dropPeerConnections() {
 	for _, g := range m.groups {
 		for _, p := range g.peers {
 			if !p.link.disconnected {
-				m.closeLink(p.link)
+				m.conns.closeLink(p.link)
 			}
 		}
 	}

@@ -31,16 +31,16 @@ type Machine struct {
 	simulatedFailures simulatedFailures
 	scripts           scriptQueue
 
-	conns      map[ConnID]*conn
-	lastConnID ConnID
-	outputs    []Output
-	crashed    bool
+	conns   connTable
+	outputs []Output
+	crashed bool
 }
 
 // New returns a sentinel. r chooses the sentinel's ID if it has none, so it must be well seeded.
 func New(cfg Config, state State, r *rand.Rand) *Machine {
 	m := &Machine{cfg: cfg, subcommands: subcommands(cfg.Speaks), logLevel: cmp.Or(cfg.LogLevel, "notice"),
-		timing: cfg.timing(), rand: r, initialState: &state, conns: map[ConnID]*conn{}}
+		timing: cfg.timing(), rand: r, initialState: &state}
+	m.conns = connTable{byID: map[ConnID]*conn{}, emit: m.emit}
 	if cfg.Resolve != nil && cfg.Now != nil {
 		m.cfg.Resolve = func(host string) (string, error) {
 			defer func() { m.now = cfg.Now() }()
@@ -116,9 +116,9 @@ func (m *Machine) Step(now time.Time, in Input) {
 	m.beginStep(now)
 	switch in := in.(type) {
 	case LinkUp:
-		m.onLinkUp(in)
+		m.conns.onLinkUp(in)
 	case LinkDown:
-		m.onLinkDown(in)
+		m.conns.onLinkDown(in)
 	case Reply:
 		m.handleReply(in)
 	case Hello:
@@ -256,8 +256,8 @@ func (m *Machine) sameHost(a Addr, host string) bool {
 }
 
 // announcedHost returns the form of an address that we tell others.
-func (m *Machine) announcedHost(a Addr) string {
-	if m.options.AnnounceHostnames {
+func (o *Options) announcedHost(a Addr) string {
+	if o.AnnounceHostnames {
 		return a.Host
 	}
 	return a.IP
@@ -279,14 +279,14 @@ func (m *Machine) State() State {
 	}
 	s := State{MyID: m.myID, CurrentEpoch: m.epoch, Options: m.options}
 	for _, g := range m.groups {
-		s.Masters = append(s.Masters, m.masterState(g))
+		s.Masters = append(s.Masters, m.options.masterState(g))
 	}
 	return s
 }
 
-func (m *Machine) masterState(g *masterGroup) MasterState {
+func (o *Options) masterState(g *masterGroup) MasterState {
 	current := g.currentMasterAddr()
-	ms := MasterState{Name: g.name, Host: m.announcedHost(current), Port: current.Port, Settings: g.Settings,
+	ms := MasterState{Name: g.name, Host: o.announcedHost(current), Port: current.Port, Settings: g.Settings,
 		ConfigEpoch: g.configEpoch, LeaderEpoch: g.voteEpoch}
 	ms.Settings.Renames = slices.Clone(g.Renames)
 	for _, r := range g.replicas {
@@ -294,10 +294,10 @@ func (m *Machine) masterState(g *masterGroup) MasterState {
 		if a.same(current) { // already promoted: the old master takes its place
 			a = g.addr
 		}
-		ms.Replicas = append(ms.Replicas, HostPort{m.announcedHost(a), a.Port})
+		ms.Replicas = append(ms.Replicas, HostPort{o.announcedHost(a), a.Port})
 	}
 	for _, p := range g.peers {
-		ms.Sentinels = append(ms.Sentinels, KnownSentinel{HostPort{m.announcedHost(p.addr), p.addr.Port}, p.runID})
+		ms.Sentinels = append(ms.Sentinels, KnownSentinel{HostPort{o.announcedHost(p.addr), p.addr.Port}, p.runID})
 	}
 	return ms
 }

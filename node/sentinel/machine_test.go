@@ -209,7 +209,7 @@ func TestPingReplies(t *testing.T) {
 					killed = true
 				}
 			}
-			for _, e := range slices.Clone(r.m.conns[id].pending) {
+			for _, e := range slices.Clone(r.m.conns.byID[id].pending) {
 				v := resp.Value{Kind: resp.SimpleString, Text: "OK"}
 				if e.purpose == Ping {
 					v = c.reply
@@ -484,7 +484,7 @@ func TestRemovedMasterIsForgotten(t *testing.T) {
 	if out := r.takeOutputs(); len(out) != 0 {
 		t.Errorf("still busy: got %v, want no outputs", out)
 	}
-	if len(r.m.conns) != 0 || len(r.dials) != 0 {
-		t.Errorf("%d connections are left, want none", len(r.m.conns))
+	if len(r.m.conns.byID) != 0 || len(r.dials) != 0 {
+		t.Errorf("%d connections are left, want none", len(r.m.conns.byID))
 	}
 }

@@ -17,10 +17,10 @@ func (m *Machine) sendPeriodic(inst *instance) {
 	if l.disconnected || l.pendingCount() >= maxPendingCommands*l.refCount {
 		return
 	}
-	if inst.role != Peer && (inst.lastInfoAt.IsZero() || m.now.Sub(inst.lastInfoAt) > m.infoPeriod(inst)) {
-		m.send(inst, Info, "INFO")
+	if inst.role != Peer && (inst.lastInfoAt.IsZero() || m.now.Sub(inst.lastInfoAt) > m.timing.infoPeriodFor(inst)) {
+		m.conns.send(inst, Info, "INFO")
 	}
-	period := m.pingPeriod(inst)
+	period := m.timing.pingPeriodFor(inst)
 	if m.now.Sub(l.lastPongAt) > period && m.now.Sub(l.lastPingAt) > period/2 {
 		m.sendPing(inst)
 	}
@@ -29,21 +29,21 @@ func (m *Machine) sendPeriodic(inst *instance) {
 	}
 }
 
-// infoPeriod returns the time between two INFO commands. It is short for replicas while their master is down or being replaced, because any
+// infoPeriodFor returns the time between two INFO commands. It is short for replicas while their master is down or being replaced, because any
 // of them may become a master. It is also short while a replica has lost its master, to find out for how long.
-func (m *Machine) infoPeriod(inst *instance) time.Duration {
+func (t *Timing) infoPeriodFor(inst *instance) time.Duration {
 	if inst.role == Replica && (inst.group.odown || inst.group.inProgress || inst.masterLinkDownFor != 0) {
 		return fastInfoPeriod
 	}
-	return m.timing.InfoPeriod
+	return t.InfoPeriod
 }
 
-func (m *Machine) pingPeriod(inst *instance) time.Duration {
-	return min(inst.downAfter, m.timing.PingPeriod)
+func (t *Timing) pingPeriodFor(inst *instance) time.Duration {
+	return min(inst.downAfter, t.PingPeriod)
 }
 
 func (m *Machine) sendPing(inst *instance) {
-	if !m.send(inst, Ping, "PING") {
+	if !m.conns.send(inst, Ping, "PING") {
 		return
 	}
 	l := inst.link
@@ -67,7 +67,7 @@ func (m *Machine) handlePong(l *link, inst *instance, v resp.Value) {
 	case strings.HasPrefix(v.Text, "LOADING"), strings.HasPrefix(v.Text, "MASTERDOWN"):
 		l.lastValidReplyAt, l.pingPendingSince = heard, time.Time{}
 	case strings.HasPrefix(v.Text, "BUSY") && inst.sdown && !inst.scriptKillSent && !inst.removed:
-		inst.scriptKillSent = m.send(inst, KillScripts, "SCRIPT", "KILL")
+		inst.scriptKillSent = m.conns.send(inst, KillScripts, "SCRIPT", "KILL")
 	}
 }
 
@@ -92,8 +92,8 @@ func (m *Machine) sendHello(inst *instance) {
 	}
 	g := inst.group
 	master := g.currentMasterAddr()
-	m.send(inst, Publish, "PUBLISH", helloChannel, fmt.Sprintf("%s,%d,%s,%d,%s,%s,%d,%d",
-		ip, port, m.myID, m.epoch, g.name, m.announcedHost(master), master.Port, g.configEpoch))
+	m.conns.send(inst, Publish, "PUBLISH", helloChannel, fmt.Sprintf("%s,%d,%s,%d,%s,%s,%d,%d",
+		ip, port, m.myID, m.epoch, g.name, m.options.announcedHost(master), master.Port, g.configEpoch))
 }
 
 // forceHello makes the next tick send hellos to a master, its replicas and the other sentinels, because there is news.

@@ -75,7 +75,7 @@ func (m *Machine) scheduleReconfigScript(g *masterGroup, role string, from, to A
 		return
 	}
 	m.scheduleScript(g.ClientReconfig, g.name, role, "start",
-		m.announcedHost(from), strconv.Itoa(from.Port), m.announcedHost(to), strconv.Itoa(to.Port))
+		m.options.announcedHost(from), strconv.Itoa(from.Port), m.options.announcedHost(to), strconv.Itoa(to.Port))
 }
 
 // runScripts starts waiting scripts, as many as may run at the same time.

@@ -155,7 +155,7 @@ func (m *Machine) masterView(g *masterGroup) MasterView {
 
 func (m *Machine) instanceView(inst *instance) InstanceView {
 	l := inst.link
-	v := InstanceView{Role: inst.role, Name: inst.name, Host: m.announcedHost(inst.addr), Addr: inst.addr, RunID: inst.runID,
+	v := InstanceView{Role: inst.role, Name: inst.name, Host: m.options.announcedHost(inst.addr), Addr: inst.addr, RunID: inst.runID,
 		Flags: inst.flagNames(), Disconnected: l.disconnected, SDown: inst.sdown, ODown: inst.odown,
 		SDownSince: inst.sdownSince, ODownSince: inst.odownSince, DownAfter: inst.downAfter,
 		Reported: inst.reportedRole, RoleSince: inst.roleSince, LastPing: l.pingPendingSince, LastOK: l.lastValidReplyAt, LastPong: l.lastPongAt,

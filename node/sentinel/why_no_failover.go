@@ -21,7 +21,7 @@ func (m *Machine) whyNoFailover(g *masterGroup) []why.Reason {
 	}
 	switch {
 	case g.inProgress && g.state == WaitStart && !g.force:
-		until := g.startedAt.Add(m.electionTimeout(g))
+		until := g.startedAt.Add(m.timing.electionTimeoutFor(g))
 		add(why.RuleElection, until, why.Say(why.WaitingForVotes,
 			g.failover.epoch, m.countVotesForUs(g), g.voterCount(), g.votesNeeded(), g.majority(), g.Quorum)).Since = g.startedAt
 	case g.inProgress:
