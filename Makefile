@@ -50,7 +50,7 @@ PACKAGES = ./... ./.ci ./.ci/dist
 RACE_PACKAGES = ./exercises ./node/internal/wiretest ./node/host ./node/link ./node/transport ./node/persist ./lab/... \
 	./exercises/kit ./tui/session
 
-.PHONY: help lab test test-all test-release one-address picture screens check manifests race race-build bench compat lives explore fuzz mutants build image systems dist module release
+.PHONY: help lab test test-all test-release one-address picture screens check manifests race race-build bench compat lives explore fuzz mutants build image systems dist module export release
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -108,7 +108,7 @@ lives: ## run the soak test for LIVES (1h) with processes, then as long in simul
 	REDISLAB_TESTS=all $(TEST) -count=1 -v -timeout 0 $(TESTFLAGS) -run 'Lives$$' ./lab/lives -args -lives.for $(LIVES) $(ARGS)
 
 explore: export REDISLAB_TESTS = release
-explore: ## run the fault search at length, and measure the figures of lab/EXPLORE.md (SEED=1)
+explore: ## run the fault search at length, and measure the figures in lab/MEASUREMENTS.md (SEED=1)
 	$(TEST) -count=1 -v -timeout 0 -run Trial ./lab/explore
 	REDISLAB_SEED=$(SEED) $(TEST) -count=1 -v -run FlawsAreFound ./lab/explore
 	REDISLAB_SCHEDULES=10000 $(TEST) -count=1 -v -timeout 0 -run CorrectedServices ./lab/explore
@@ -152,6 +152,9 @@ dist: ## make archives and packages for all systems in bin/dist: make dist VERSI
 module: ## test the module that other projects add, with the oldest versions that it allows, and compare with miniredis
 	@.ci/harness/check $(TESTFLAGS)
 	cd lab/miniredis/compare && $(GO) test -vet=off $(TESTFLAGS) .
+
+export: ## write that module to a new folder: make export DIR=../shop/third_party/redislab
+	@.ci/harness/export "$(or $(DIR),$(error name a new folder: make export DIR=PATH))"
 
 release: ## tag that module, so that git can deliver it: make release VERSION=v0.3.0
 	@.ci/harness/export --tag $(VERSION)

@@ -53,10 +53,10 @@ func TestUseItFromYourModule(t *testing.T) {
 		testset.Peer(t, program)
 	}
 	blocks := codeBlocks(t, "Use it from your module")
-	if len(blocks) != 4 {
-		t.Fatalf("%d code blocks, want a test, the steps with a copy, a release, and the steps with that release", len(blocks))
+	if len(blocks) != 5 {
+		t.Fatalf("%d code blocks, want a test, the steps with a copy, a release, a local URL, and the steps with that release", len(blocks))
 	}
-	test, withCopy, release, withRelease := blocks[0], blocks[1], blocks[2], blocks[3]
+	test, withCopy, release, localURL, withRelease := blocks[0], blocks[1], blocks[2], blocks[3], blocks[4]
 	u := newFreshCloneUser(t)
 	shop := filepath.Join(u.home, "shop")
 	newShop := func() {
@@ -89,6 +89,12 @@ func TestUseItFromYourModule(t *testing.T) {
 	u.env = append(u.env, "GOMODCACHE="+filepath.Join(u.home, "modules")) // this release must not stay in the developer's cache
 	u.run(shop, withRelease)
 	checkShop("with a release")
+
+	u.run(u.home, "rm -r server modules/git.example.com modules/cache/download/git.example.com modules/cache/vcs")
+	u.run(filepath.Join(u.home, "redislab"), localURL)
+	newShop()
+	u.run(shop, withRelease)
+	checkShop("with a local URL")
 }
 
 // codeBlocks returns the code blocks of a section of the README.

@@ -16,7 +16,7 @@ import (
 	"redislab/node/testset"
 )
 
-// The trials take minutes. They give the figures of lab/EXPLORE.md: make explore.
+// The trials take minutes. They give the figures in lab/MEASUREMENTS.md: make explore.
 func skipUnlessRelease(t *testing.T) { testset.Release.Only(t) }
 
 func writeForAMinute(t *testing.T, l *lab.Lab) {

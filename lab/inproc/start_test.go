@@ -13,7 +13,7 @@ import (
 	"redislab/node/testset"
 )
 
-// BenchmarkStart and TestSimulatedStarts measure the start times in lab/README.md:
+// BenchmarkStart and TestSimulatedStarts measure the start times in lab/MEASUREMENTS.md:
 //
 //	REDISLAB_TESTS=all go test ./lab/inproc ./lab/proc -run - -bench Start -benchtime 100x
 //	REDISLAB_STARTS=100 go test ./lab/inproc -run TestSimulatedStarts -v
