@@ -8,7 +8,6 @@ import "redislab/node/version"
 var versionLayers = [...]versionLayer{
 	{version.Redis72, redis72Part1},
 	{version.Redis72, redis72Part2},
-	{version.Redis72, redis72Part3},
 	{version.Redis74, redis74Part1},
 	{version.Valkey80, valkey80Part1},
 	{version.Redis88, redis88Part1},

@@ -4,17 +4,13 @@ package command
 
 var redis74Part1 = []Spec{
 	{
-		Name: "kill", Parent: "client", fullName: "client|kill", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
-		ACL:   []string{"admin", "slow", "dangerous", "connection"},
-		Group: "connection", Since: "2.4.0", History: []string{"2.8.12", "2.8.12", "3.2.0", "5.0.0", "6.2.0", "7.4.0"}, Complexity: "O(N)",
-		Args: []Arg{{Name: "filter", Type: OneOf, Args: []Arg{{Name: "old-format", Type: StringArg, Display: "ip:port", Deprecated: "2.8.12"}, {Name: "new-format", Type: OneOf, Flags: Multiple, Args: []Arg{{Name: "client-id", Type: IntegerArg, Token: "ID", Since: "2.8.12", Flags: Optional}, {Name: "client-type", Type: OneOf, Token: "TYPE", Since: "2.8.12", Flags: Optional, Args: []Arg{{Name: "normal", Type: PureToken, Token: "NORMAL"}, {Name: "master", Type: PureToken, Token: "MASTER", Since: "3.2.0"}, {Name: "slave", Type: PureToken, Token: "SLAVE"}, {Name: "replica", Type: PureToken, Token: "REPLICA", Since: "5.0.0"}, {Name: "pubsub", Type: PureToken, Token: "PUBSUB"}}}, {Name: "username", Type: StringArg, Token: "USER", Flags: Optional}, {Name: "addr", Type: StringArg, Display: "ip:port", Token: "ADDR", Flags: Optional}, {Name: "laddr", Type: StringArg, Display: "ip:port", Token: "LADDR", Since: "6.2.0", Flags: Optional}, {Name: "skipme", Type: OneOf, Token: "SKIPME", Flags: Optional, Args: []Arg{{Name: "yes", Type: PureToken, Token: "YES"}, {Name: "no", Type: PureToken, Token: "NO"}}}, {Name: "maxage", Type: IntegerArg, Token: "MAXAGE", Since: "7.4.0", Flags: Optional}}}}}},
+		Name: "kill", Parent: "client", fullName: "client|kill",
+		History: []string{"2.8.12", "2.8.12", "3.2.0", "5.0.0", "6.2.0", "7.4.0"},
+		Args:    []Arg{{Name: "filter", Type: OneOf, Args: []Arg{{Name: "old-format", Type: StringArg, Display: "ip:port", Deprecated: "2.8.12"}, {Name: "new-format", Type: OneOf, Flags: Multiple, Args: []Arg{{Name: "client-id", Type: IntegerArg, Token: "ID", Since: "2.8.12", Flags: Optional}, {Name: "client-type", Type: OneOf, Token: "TYPE", Since: "2.8.12", Flags: Optional, Args: []Arg{{Name: "normal", Type: PureToken, Token: "NORMAL"}, {Name: "master", Type: PureToken, Token: "MASTER", Since: "3.2.0"}, {Name: "slave", Type: PureToken, Token: "SLAVE"}, {Name: "replica", Type: PureToken, Token: "REPLICA", Since: "5.0.0"}, {Name: "pubsub", Type: PureToken, Token: "PUBSUB"}}}, {Name: "username", Type: StringArg, Token: "USER", Flags: Optional}, {Name: "addr", Type: StringArg, Display: "ip:port", Token: "ADDR", Flags: Optional}, {Name: "laddr", Type: StringArg, Display: "ip:port", Token: "LADDR", Since: "6.2.0", Flags: Optional}, {Name: "skipme", Type: OneOf, Token: "SKIPME", Flags: Optional, Args: []Arg{{Name: "yes", Type: PureToken, Token: "YES"}, {Name: "no", Type: PureToken, Token: "NO"}}}, {Name: "maxage", Type: IntegerArg, Token: "MAXAGE", Since: "7.4.0", Flags: Optional}}}}}},
 	},
 	{
-		Name: "georadius_ro", Arity: -6, Flags: ReadOnly,
-		ACL:      []string{"read", "geo", "slow"},
-		FirstKey: 1, LastKey: 1, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "geo", Since: "3.2.10", History: []string{"6.2.0", "7.0.0"}, DocFlags: []string{"deprecated"}, Deprecated: "6.2.0", Complexity: "O(N+log(M))",
+		Name:    "georadius_ro",
+		History: []string{"6.2.0", "7.0.0"},
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "longitude", Type: DoubleArg},
@@ -29,15 +25,8 @@ var redis74Part1 = []Spec{
 		},
 	},
 	{
-		Name: "georadiusbymember", Arity: -5, Flags: DenyOOM | MovableKeys | Write,
-		ACL:      []string{"write", "geo", "slow"},
-		FirstKey: 1, LastKey: 1, Step: 1, GetKeys: georadiusKeys,
-		KeySpecs: []KeySpec{
-			{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
-			{Flags: KeyOW | KeyUpdate, Begin: Begin{Kind: AfterKeyword, Keyword: "STORE", StartFrom: 5}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
-			{Flags: KeyOW | KeyUpdate, Begin: Begin{Kind: AfterKeyword, Keyword: "STOREDIST", StartFrom: 5}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
-		},
-		Group: "geo", Since: "3.2.0", History: []string{"6.2.0", "7.0.0"}, DocFlags: []string{"deprecated"}, Deprecated: "6.2.0", Complexity: "O(N+log(M))",
+		Name:    "georadiusbymember",
+		History: []string{"6.2.0", "7.0.0"},
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "member", Type: StringArg},
@@ -52,11 +41,8 @@ var redis74Part1 = []Spec{
 		},
 	},
 	{
-		Name: "georadiusbymember_ro", Arity: -5, Flags: ReadOnly,
-		ACL:      []string{"read", "geo", "slow"},
-		FirstKey: 1, LastKey: 1, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "geo", Since: "3.2.10", History: []string{"6.2.0", "7.0.0"}, DocFlags: []string{"deprecated"}, Deprecated: "6.2.0", Complexity: "O(N+log(M))",
+		Name:    "georadiusbymember_ro",
+		History: []string{"6.2.0", "7.0.0"},
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "member", Type: StringArg},
@@ -166,11 +152,7 @@ var redis74Part1 = []Spec{
 		},
 	},
 	{
-		Name: "hscan", Arity: -3, Flags: ReadOnly,
-		ACL: []string{"read", "hash", "slow"}, Tips: []string{"nondeterministic_output"},
-		FirstKey: 1, LastKey: 1, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "hash", Since: "2.8.0", Complexity: "O(1)",
+		Name: "hscan",
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "cursor", Type: IntegerArg},
@@ -191,27 +173,16 @@ var redis74Part1 = []Spec{
 		},
 	},
 	{
-		Name: "sinterstore", Arity: -3, Flags: DenyOOM | Write,
-		ACL:      []string{"write", "set", "slow"},
-		FirstKey: 1, LastKey: -1, Step: 1,
+		Name: "sinterstore",
 		KeySpecs: []KeySpec{
 			{Flags: KeyOW | KeyUpdate, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
 			{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: -1, KeyStep: 1, Limit: 0}},
 		},
-		Group: "set", Since: "1.0.0", Complexity: "O(N*M)",
-		Args: []Arg{
-			{Name: "destination", Type: KeyArg, Key: 1},
-			{Name: "key", Type: KeyArg, Key: 2, Flags: Multiple},
-		},
 	},
 	{
-		Name: "wait", Arity: 3, Flags: Blocking,
-		ACL: []string{"slow", "blocking", "connection"}, Tips: []string{"request_policy:all_shards", "response_policy:agg_min"},
-		Group: "generic", Since: "3.0.0", Complexity: "O(1)",
-		Args: []Arg{
-			{Name: "numreplicas", Type: IntegerArg},
-			{Name: "timeout", Type: IntegerArg},
-		},
+		Name:  "wait",
+		Flags: Blocking,
+		ACL:   []string{"slow", "blocking", "connection"},
 	},
 	{
 		Name: "waitaof", Arity: 4, Flags: Blocking,
@@ -224,11 +195,7 @@ var redis74Part1 = []Spec{
 		},
 	},
 	{
-		Name: "create", Parent: "xgroup", fullName: "xgroup|create", Arity: -5, Flags: DenyOOM | Write,
-		ACL:      []string{"write", "stream", "slow"},
-		FirstKey: 2, LastKey: 2, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyInsert | KeyRW, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "stream", Since: "5.0.0", History: []string{"7.0.0"}, Complexity: "O(1)",
+		Name: "create", Parent: "xgroup", fullName: "xgroup|create",
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "group", Type: StringArg},

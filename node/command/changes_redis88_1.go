@@ -4,14 +4,7 @@ package command
 
 var redis88Part1 = []Spec{
 	{
-		Name: "bitop", Arity: -4, Flags: DenyOOM | Write,
-		ACL:      []string{"write", "bitmap", "slow"},
-		FirstKey: 2, LastKey: -1, Step: 1,
-		KeySpecs: []KeySpec{
-			{Flags: KeyOW | KeyUpdate, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
-			{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 3}, Find: Find{Kind: Range, LastKey: -1, KeyStep: 1, Limit: 0}},
-		},
-		Group: "bitmap", Since: "2.6.0", Complexity: "O(N)",
+		Name: "bitop",
 		Args: []Arg{
 			{Name: "operation", Type: OneOf, Args: []Arg{{Name: "and", Type: PureToken, Token: "AND"}, {Name: "or", Type: PureToken, Token: "OR"}, {Name: "xor", Type: PureToken, Token: "XOR"}, {Name: "not", Type: PureToken, Token: "NOT"}, {Name: "diff", Type: PureToken, Token: "DIFF"}, {Name: "diff1", Type: PureToken, Token: "DIFF1"}, {Name: "andor", Type: PureToken, Token: "ANDOR"}, {Name: "one", Type: PureToken, Token: "ONE"}}},
 			{Name: "destkey", Type: KeyArg, Key: 1},
@@ -19,40 +12,32 @@ var redis88Part1 = []Spec{
 		},
 	},
 	{
-		Name: "list", Parent: "client", fullName: "client|list", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
-		ACL: []string{"admin", "slow", "dangerous", "connection"}, Tips: []string{"nondeterministic_output"},
-		Group: "connection", Since: "2.4.0", History: []string{"2.8.12", "5.0.0", "6.0.0", "6.2.0", "7.0.0", "7.0.3", "7.2.0", "7.4.0", "8.0.0"}, Complexity: "O(N)",
+		Name: "list", Parent: "client", fullName: "client|list",
+		History: []string{"2.8.12", "5.0.0", "6.0.0", "6.2.0", "7.0.0", "7.0.3", "7.2.0", "7.4.0", "8.0.0"},
 		Args: []Arg{
 			{Name: "client-type", Type: OneOf, Token: "TYPE", Since: "5.0.0", Flags: Optional, Args: []Arg{{Name: "normal", Type: PureToken, Token: "NORMAL"}, {Name: "master", Type: PureToken, Token: "MASTER"}, {Name: "replica", Type: PureToken, Token: "REPLICA"}, {Name: "pubsub", Type: PureToken, Token: "PUBSUB"}}},
 			{Name: "client-id", Type: IntegerArg, Token: "ID", Since: "6.2.0", Flags: Multiple | Optional},
 		},
 	},
 	{
-		Name: "count-failure-reports", Parent: "cluster", fullName: "cluster|count-failure-reports", Arity: 3, Flags: Admin | Loading | Stale,
-		ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"nondeterministic_output"},
-		Group: "cluster", Since: "3.0.0", Complexity: "O(N)",
-		Args: []Arg{{Name: "node-id", Type: StringArg}},
+		Name: "count-failure-reports", Parent: "cluster", fullName: "cluster|count-failure-reports",
+		Flags: Admin | Loading | Stale,
 	},
 	{
-		Name: "info", Parent: "cluster", fullName: "cluster|info", Arity: 2, Flags: Loading | Stale,
-		ACL: []string{"slow"}, Tips: []string{"nondeterministic_output"},
-		Group: "cluster", Since: "3.0.0", Complexity: "O(1)",
+		Name: "info", Parent: "cluster", fullName: "cluster|info",
+		Flags: Loading | Stale,
 	},
 	{
-		Name: "keyslot", Parent: "cluster", fullName: "cluster|keyslot", Arity: 3, Flags: Loading | Stale,
-		ACL:   []string{"slow"},
-		Group: "cluster", Since: "3.0.0", Complexity: "O(N)",
-		Args: []Arg{{Name: "key", Type: StringArg}},
+		Name: "keyslot", Parent: "cluster", fullName: "cluster|keyslot",
+		Flags: Loading | Stale,
 	},
 	{
-		Name: "links", Parent: "cluster", fullName: "cluster|links", Arity: 2, Flags: Loading | Stale,
-		ACL: []string{"slow"}, Tips: []string{"nondeterministic_output"},
-		Group: "cluster", Since: "7.0.0", Complexity: "O(N)",
+		Name: "links", Parent: "cluster", fullName: "cluster|links",
+		Flags: Loading | Stale,
 	},
 	{
-		Name: "myid", Parent: "cluster", fullName: "cluster|myid", Arity: 2, Flags: Loading | Stale,
-		ACL:   []string{"slow"},
-		Group: "cluster", Since: "3.0.0", Complexity: "O(1)",
+		Name: "myid", Parent: "cluster", fullName: "cluster|myid",
+		Flags: Loading | Stale,
 	},
 	{
 		Name: "myshardid", Parent: "cluster", fullName: "cluster|myshardid", Arity: 2, Flags: Loading | Stale,
@@ -60,21 +45,18 @@ var redis88Part1 = []Spec{
 		Group: "cluster", Since: "7.2.0", Complexity: "O(1)",
 	},
 	{
-		Name: "nodes", Parent: "cluster", fullName: "cluster|nodes", Arity: 2, Flags: Loading | Stale,
-		ACL: []string{"slow"}, Tips: []string{"nondeterministic_output"},
-		Group: "cluster", Since: "3.0.0", Complexity: "O(N)",
+		Name: "nodes", Parent: "cluster", fullName: "cluster|nodes",
+		Flags: Loading | Stale,
 	},
 	{
-		Name: "replicas", Parent: "cluster", fullName: "cluster|replicas", Arity: 3, Flags: Admin | Loading | Stale,
-		ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"nondeterministic_output"},
-		Group: "cluster", Since: "5.0.0", Complexity: "O(N)",
-		Args: []Arg{{Name: "node-id", Type: StringArg}},
+		Name: "replicas", Parent: "cluster", fullName: "cluster|replicas",
+		Flags:      Admin | Loading | Stale,
+		Complexity: "O(N)",
 	},
 	{
-		Name: "slaves", Parent: "cluster", fullName: "cluster|slaves", Arity: 3, Flags: Admin | Loading | Stale,
-		ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"nondeterministic_output"},
-		Group: "cluster", Since: "3.0.0", DocFlags: []string{"deprecated"}, Deprecated: "5.0.0", Complexity: "O(N)",
-		Args: []Arg{{Name: "node-id", Type: StringArg}},
+		Name: "slaves", Parent: "cluster", fullName: "cluster|slaves",
+		Flags:      Admin | Loading | Stale,
+		Complexity: "O(N)",
 	},
 	{
 		Name: "slot-stats", Parent: "cluster", fullName: "cluster|slot-stats", Arity: -4, Flags: Loading | Stale,
@@ -225,17 +207,14 @@ var redis88Part1 = []Spec{
 		},
 	},
 	{
-		Name: "psubscribe", Arity: -2, Flags: DenyOOM | Loading | NoScript | PubSub | Stale,
-		ACL:   []string{"pubsub", "slow"},
-		Group: "pubsub", Since: "2.0.0", Complexity: "O(N)",
-		Args: []Arg{{Name: "pattern", Type: PatternArg, Flags: Multiple}},
+		Name:  "psubscribe",
+		Flags: DenyOOM | Loading | NoScript | PubSub | Stale,
+		Args:  []Arg{{Name: "pattern", Type: PatternArg, Flags: Multiple}},
 	},
 	{
-		Name: "set", Arity: -3, Flags: DenyOOM | Write,
-		ACL:      []string{"write", "string", "slow"},
-		FirstKey: 1, LastKey: 1, Step: 1, GetKeys: conditionalSetKeys,
-		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRW | KeyUpdate | KeyVariable, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "string", Since: "1.0.0", History: []string{"2.6.12", "6.0.0", "6.2.0", "7.0.0", "8.4.0"}, Complexity: "O(1)",
+		Name:    "set",
+		GetKeys: conditionalSetKeys,
+		History: []string{"2.6.12", "6.0.0", "6.2.0", "7.0.0", "8.4.0"},
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "value", Type: StringArg},
@@ -245,18 +224,12 @@ var redis88Part1 = []Spec{
 		},
 	},
 	{
-		Name: "ssubscribe", Arity: -2, Flags: DenyOOM | Loading | NoScript | PubSub | Stale,
-		ACL:      []string{"pubsub", "slow"},
-		FirstKey: 1, LastKey: -1, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyNotKey, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: -1, KeyStep: 1, Limit: 0}}},
-		Group:    "pubsub", Since: "7.0.0", Complexity: "O(N)",
-		Args: []Arg{{Name: "shardchannel", Type: StringArg, Flags: Multiple}},
+		Name:  "ssubscribe",
+		Flags: DenyOOM | Loading | NoScript | PubSub | Stale,
 	},
 	{
-		Name: "subscribe", Arity: -2, Flags: DenyOOM | Loading | NoScript | PubSub | Stale,
-		ACL:   []string{"pubsub", "slow"},
-		Group: "pubsub", Since: "2.0.0", Complexity: "O(N)",
-		Args: []Arg{{Name: "channel", Type: StringArg, Flags: Multiple}},
+		Name:  "subscribe",
+		Flags: DenyOOM | Loading | NoScript | PubSub | Stale,
 	},
 	{
 		Name: "xackdel", Arity: -6, Flags: Fast | Write,
@@ -272,11 +245,8 @@ var redis88Part1 = []Spec{
 		},
 	},
 	{
-		Name: "xadd", Arity: -5, Flags: DenyOOM | Fast | Write,
-		ACL: []string{"write", "stream", "fast"}, Tips: []string{"nondeterministic_output"},
-		FirstKey: 1, LastKey: 1, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyRW | KeyUpdate, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "stream", Since: "5.0.0", History: []string{"6.2.0", "7.0.0", "8.2.0"}, Complexity: "O(1)",
+		Name:    "xadd",
+		History: []string{"6.2.0", "7.0.0", "8.2.0"},
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "nomkstream", Type: PureToken, Token: "NOMKSTREAM", Since: "6.2.0", Flags: Optional},
@@ -300,22 +270,16 @@ var redis88Part1 = []Spec{
 		},
 	},
 	{
-		Name: "stream", Parent: "xinfo", fullName: "xinfo|stream", Arity: -3, Flags: ReadOnly,
-		ACL:      []string{"read", "stream", "slow"},
-		FirstKey: 2, LastKey: 2, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "stream", Since: "5.0.0", History: []string{"6.0.0", "7.0.0", "7.2.0", "8.6.0", "8.8.0"}, Complexity: "O(1)",
+		Name: "stream", Parent: "xinfo", fullName: "xinfo|stream",
+		History: []string{"6.0.0", "7.0.0", "7.2.0", "8.6.0", "8.8.0"},
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "full-block", Type: BlockArg, Flags: Optional, Args: []Arg{{Name: "full", Type: PureToken, Token: "FULL"}, {Name: "count", Type: IntegerArg, Token: "COUNT", Flags: Optional}}},
 		},
 	},
 	{
-		Name: "xreadgroup", Arity: -7, Flags: Blocking | MovableKeys | Write,
-		ACL:      []string{"write", "stream", "slow", "blocking"},
-		GetKeys:  xreadClaimKeys,
-		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AfterKeyword, Keyword: "STREAMS", StartFrom: 4}, Find: Find{Kind: Range, LastKey: -1, KeyStep: 1, Limit: 2}}},
-		Group:    "stream", Since: "5.0.0", Complexity: "O(M)",
+		Name:    "xreadgroup",
+		GetKeys: xreadClaimKeys,
 		Args: []Arg{
 			{Name: "group-block", Type: BlockArg, Token: "GROUP", Args: []Arg{{Name: "group", Type: StringArg}, {Name: "consumer", Type: StringArg}}},
 			{Name: "count", Type: IntegerArg, Token: "COUNT", Flags: Optional},
@@ -326,22 +290,16 @@ var redis88Part1 = []Spec{
 		},
 	},
 	{
-		Name: "xtrim", Arity: -4, Flags: Write,
-		ACL: []string{"write", "stream", "slow"}, Tips: []string{"nondeterministic_output"},
-		FirstKey: 1, LastKey: 1, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyDelete | KeyRW, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "stream", Since: "5.0.0", History: []string{"6.2.0", "8.2.0"}, Complexity: "O(N)",
+		Name:    "xtrim",
+		History: []string{"6.2.0", "8.2.0"},
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "trim", Type: BlockArg, Args: []Arg{{Name: "strategy", Type: OneOf, Args: []Arg{{Name: "maxlen", Type: PureToken, Token: "MAXLEN"}, {Name: "minid", Type: PureToken, Token: "MINID", Since: "6.2.0"}}}, {Name: "operator", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "equal", Type: PureToken, Token: "="}, {Name: "approximately", Type: PureToken, Token: "~"}}}, {Name: "threshold", Type: StringArg}, {Name: "count", Type: IntegerArg, Token: "LIMIT", Since: "6.2.0", Flags: Optional}, {Name: "condition", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "keepref", Type: PureToken, Token: "KEEPREF"}, {Name: "delref", Type: PureToken, Token: "DELREF"}, {Name: "acked", Type: PureToken, Token: "ACKED"}}}}},
 		},
 	},
 	{
-		Name: "zinter", Arity: -3, Flags: MovableKeys | ReadOnly,
-		ACL:      []string{"read", "sortedset", "slow"},
-		GetKeys:  numkeysAt1,
-		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: KeyNum, NumIndex: 0, FirstKey: 1, KeyStep: 1}}},
-		Group:    "sorted-set", Since: "6.2.0", History: []string{"8.8.0"}, Complexity: "O(N*K)+O(M*log(M))",
+		Name:    "zinter",
+		History: []string{"8.8.0"},
 		Args: []Arg{
 			{Name: "numkeys", Type: IntegerArg},
 			{Name: "key", Type: KeyArg, Key: 1, Flags: Multiple},
@@ -351,14 +309,8 @@ var redis88Part1 = []Spec{
 		},
 	},
 	{
-		Name: "zinterstore", Arity: -4, Flags: DenyOOM | MovableKeys | Write,
-		ACL:      []string{"write", "sortedset", "slow"},
-		FirstKey: 1, LastKey: 1, Step: 1, GetKeys: numkeysAfterStore,
-		KeySpecs: []KeySpec{
-			{Flags: KeyOW | KeyUpdate, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
-			{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: KeyNum, NumIndex: 0, FirstKey: 1, KeyStep: 1}},
-		},
-		Group: "sorted-set", Since: "2.0.0", History: []string{"8.8.0"}, Complexity: "O(N*K)+O(M*log(M))",
+		Name:    "zinterstore",
+		History: []string{"8.8.0"},
 		Args: []Arg{
 			{Name: "destination", Type: KeyArg, Key: 1},
 			{Name: "numkeys", Type: IntegerArg},
@@ -368,11 +320,8 @@ var redis88Part1 = []Spec{
 		},
 	},
 	{
-		Name: "zunion", Arity: -3, Flags: MovableKeys | ReadOnly,
-		ACL:      []string{"read", "sortedset", "slow"},
-		GetKeys:  numkeysAt1,
-		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: KeyNum, NumIndex: 0, FirstKey: 1, KeyStep: 1}}},
-		Group:    "sorted-set", Since: "6.2.0", History: []string{"8.8.0"}, Complexity: "O(N)+O(M*log(M))",
+		Name:    "zunion",
+		History: []string{"8.8.0"},
 		Args: []Arg{
 			{Name: "numkeys", Type: IntegerArg},
 			{Name: "key", Type: KeyArg, Key: 1, Flags: Multiple},
@@ -382,14 +331,8 @@ var redis88Part1 = []Spec{
 		},
 	},
 	{
-		Name: "zunionstore", Arity: -4, Flags: DenyOOM | MovableKeys | Write,
-		ACL:      []string{"write", "sortedset", "slow"},
-		FirstKey: 1, LastKey: 1, Step: 1, GetKeys: numkeysAfterStore,
-		KeySpecs: []KeySpec{
-			{Flags: KeyOW | KeyUpdate, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
-			{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: KeyNum, NumIndex: 0, FirstKey: 1, KeyStep: 1}},
-		},
-		Group: "sorted-set", Since: "2.0.0", History: []string{"8.8.0"}, Complexity: "O(N)+O(M log(M))",
+		Name:    "zunionstore",
+		History: []string{"8.8.0"},
 		Args: []Arg{
 			{Name: "destination", Type: KeyArg, Key: 1},
 			{Name: "numkeys", Type: IntegerArg},

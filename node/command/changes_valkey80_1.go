@@ -4,11 +4,8 @@ package command
 
 var valkey80Part1 = []Spec{
 	{
-		Name: "bitcount", Arity: -2, Flags: ReadOnly,
-		ACL:      []string{"read", "bitmap", "slow"},
-		FirstKey: 1, LastKey: 1, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "bitmap", Since: "2.6.0", History: []string{"7.0.0", "8.0.0"}, Complexity: "O(N)",
+		Name:    "bitcount",
+		History: []string{"7.0.0", "8.0.0"},
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "range", Type: BlockArg, Flags: Optional, Args: []Arg{{Name: "start", Type: IntegerArg}, {Name: "end-unit-block", Type: BlockArg, Flags: Optional, Args: []Arg{{Name: "end", Type: IntegerArg}, {Name: "unit", Type: OneOf, Since: "7.0.0", Flags: Optional, Args: []Arg{{Name: "byte", Type: PureToken, Token: "BYTE"}, {Name: "bit", Type: PureToken, Token: "BIT"}}}}}}},
@@ -21,29 +18,25 @@ var valkey80Part1 = []Spec{
 		Args: []Arg{{Name: "capability", Type: StringArg, Flags: Multiple}},
 	},
 	{
-		Name: "kill", Parent: "client", fullName: "client|kill", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
-		ACL:   []string{"admin", "slow", "dangerous", "connection"},
-		Group: "connection", Since: "2.4.0", History: []string{"2.8.12", "2.8.12", "3.2.0", "5.0.0", "6.2.0", "8.0.0", "8.0.0"}, Complexity: "O(N)",
-		Args: []Arg{{Name: "filter", Type: OneOf, Args: []Arg{{Name: "old-format", Type: StringArg, Display: "ip:port", Deprecated: "2.8.12"}, {Name: "new-format", Type: OneOf, Flags: Multiple, Args: []Arg{{Name: "client-id", Type: IntegerArg, Token: "ID", Since: "2.8.12", Flags: Optional}, {Name: "client-type", Type: OneOf, Token: "TYPE", Since: "2.8.12", Flags: Optional, Args: []Arg{{Name: "normal", Type: PureToken, Token: "NORMAL"}, {Name: "master", Type: PureToken, Token: "MASTER", Since: "3.2.0"}, {Name: "primary", Type: PureToken, Token: "PRIMARY", Since: "8.0.0"}, {Name: "slave", Type: PureToken, Token: "SLAVE"}, {Name: "replica", Type: PureToken, Token: "REPLICA", Since: "5.0.0"}, {Name: "pubsub", Type: PureToken, Token: "PUBSUB"}}}, {Name: "username", Type: StringArg, Token: "USER", Flags: Optional}, {Name: "addr", Type: StringArg, Display: "ip:port", Token: "ADDR", Flags: Optional}, {Name: "laddr", Type: StringArg, Display: "ip:port", Token: "LADDR", Since: "6.2.0", Flags: Optional}, {Name: "skipme", Type: OneOf, Token: "SKIPME", Flags: Optional, Args: []Arg{{Name: "yes", Type: PureToken, Token: "YES"}, {Name: "no", Type: PureToken, Token: "NO"}}}, {Name: "maxage", Type: IntegerArg, Token: "MAXAGE", Since: "8.0.0", Flags: Optional}}}}}},
+		Name: "kill", Parent: "client", fullName: "client|kill",
+		History: []string{"2.8.12", "2.8.12", "3.2.0", "5.0.0", "6.2.0", "8.0.0", "8.0.0"},
+		Args:    []Arg{{Name: "filter", Type: OneOf, Args: []Arg{{Name: "old-format", Type: StringArg, Display: "ip:port", Deprecated: "2.8.12"}, {Name: "new-format", Type: OneOf, Flags: Multiple, Args: []Arg{{Name: "client-id", Type: IntegerArg, Token: "ID", Since: "2.8.12", Flags: Optional}, {Name: "client-type", Type: OneOf, Token: "TYPE", Since: "2.8.12", Flags: Optional, Args: []Arg{{Name: "normal", Type: PureToken, Token: "NORMAL"}, {Name: "master", Type: PureToken, Token: "MASTER", Since: "3.2.0"}, {Name: "primary", Type: PureToken, Token: "PRIMARY", Since: "8.0.0"}, {Name: "slave", Type: PureToken, Token: "SLAVE"}, {Name: "replica", Type: PureToken, Token: "REPLICA", Since: "5.0.0"}, {Name: "pubsub", Type: PureToken, Token: "PUBSUB"}}}, {Name: "username", Type: StringArg, Token: "USER", Flags: Optional}, {Name: "addr", Type: StringArg, Display: "ip:port", Token: "ADDR", Flags: Optional}, {Name: "laddr", Type: StringArg, Display: "ip:port", Token: "LADDR", Since: "6.2.0", Flags: Optional}, {Name: "skipme", Type: OneOf, Token: "SKIPME", Flags: Optional, Args: []Arg{{Name: "yes", Type: PureToken, Token: "YES"}, {Name: "no", Type: PureToken, Token: "NO"}}}, {Name: "maxage", Type: IntegerArg, Token: "MAXAGE", Since: "8.0.0", Flags: Optional}}}}}},
 	},
 	{
-		Name: "list", Parent: "client", fullName: "client|list", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
-		ACL: []string{"admin", "slow", "dangerous", "connection"}, Tips: []string{"nondeterministic_output"},
-		Group: "connection", Since: "2.4.0", History: []string{"2.8.12", "5.0.0", "6.0.0", "6.2.0", "7.0.0", "7.0.3", "8.0.0"}, Complexity: "O(N)",
+		Name: "list", Parent: "client", fullName: "client|list",
+		History: []string{"2.8.12", "5.0.0", "6.0.0", "6.2.0", "7.0.0", "7.0.3", "8.0.0"},
 		Args: []Arg{
 			{Name: "client-type", Type: OneOf, Token: "TYPE", Since: "5.0.0", Flags: Optional, Args: []Arg{{Name: "normal", Type: PureToken, Token: "NORMAL"}, {Name: "master", Type: PureToken, Token: "MASTER"}, {Name: "replica", Type: PureToken, Token: "REPLICA"}, {Name: "pubsub", Type: PureToken, Token: "PUBSUB"}}},
 			{Name: "client-id", Type: IntegerArg, Token: "ID", Since: "6.2.0", Flags: Multiple | Optional},
 		},
 	},
 	{
-		Name: "info", Parent: "cluster", fullName: "cluster|info", Arity: 2, Flags: Loading | Stale,
-		ACL: []string{"slow"}, Tips: []string{"nondeterministic_output"},
-		Group: "cluster", Since: "3.0.0", Complexity: "O(1)",
+		Name: "info", Parent: "cluster", fullName: "cluster|info",
+		Flags: Loading | Stale,
 	},
 	{
-		Name: "myid", Parent: "cluster", fullName: "cluster|myid", Arity: 2, Flags: Loading | Stale,
-		ACL:   []string{"slow"},
-		Group: "cluster", Since: "3.0.0", Complexity: "O(1)",
+		Name: "myid", Parent: "cluster", fullName: "cluster|myid",
+		Flags: Loading | Stale,
 	},
 	{
 		Name: "myshardid", Parent: "cluster", fullName: "cluster|myshardid", Arity: 2, Flags: Loading | Stale,
@@ -51,14 +44,12 @@ var valkey80Part1 = []Spec{
 		Group: "cluster", Since: "7.2.0", Complexity: "O(1)",
 	},
 	{
-		Name: "nodes", Parent: "cluster", fullName: "cluster|nodes", Arity: 2, Flags: Loading | Stale,
-		ACL: []string{"slow"}, Tips: []string{"nondeterministic_output"},
-		Group: "cluster", Since: "3.0.0", Complexity: "O(N)",
+		Name: "nodes", Parent: "cluster", fullName: "cluster|nodes",
+		Flags: Loading | Stale,
 	},
 	{
-		Name: "setslot", Parent: "cluster", fullName: "cluster|setslot", Arity: -4, Flags: Admin | NoAsyncLoading | Stale,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "cluster", Since: "3.0.0", History: []string{"8.0.0"}, Complexity: "O(1)",
+		Name: "setslot", Parent: "cluster", fullName: "cluster|setslot",
+		History: []string{"8.0.0"},
 		Args: []Arg{
 			{Name: "slot", Type: IntegerArg},
 			{Name: "subcommand", Type: OneOf, Args: []Arg{{Name: "importing", Type: StringArg, Display: "node-id", Token: "IMPORTING"}, {Name: "migrating", Type: StringArg, Display: "node-id", Token: "MIGRATING"}, {Name: "node", Type: StringArg, Display: "node-id", Token: "NODE"}, {Name: "stable", Type: PureToken, Token: "STABLE"}}},
@@ -77,11 +68,8 @@ var valkey80Part1 = []Spec{
 		Group: "cluster", Since: "3.0.0", History: []string{"4.0.0", "7.0.0"}, Complexity: "O(N)",
 	},
 	{
-		Name: "georadius_ro", Arity: -6, Flags: ReadOnly,
-		ACL:      []string{"read", "geo", "slow"},
-		FirstKey: 1, LastKey: 1, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "geo", Since: "3.2.10", History: []string{"6.2.0", "7.0.0"}, DocFlags: []string{"deprecated"}, Deprecated: "6.2.0", Complexity: "O(N+log(M))",
+		Name:    "georadius_ro",
+		History: []string{"6.2.0", "7.0.0"},
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "longitude", Type: DoubleArg},
@@ -96,15 +84,8 @@ var valkey80Part1 = []Spec{
 		},
 	},
 	{
-		Name: "georadiusbymember", Arity: -5, Flags: DenyOOM | MovableKeys | Write,
-		ACL:      []string{"write", "geo", "slow"},
-		FirstKey: 1, LastKey: 1, Step: 1, GetKeys: georadiusKeys,
-		KeySpecs: []KeySpec{
-			{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
-			{Flags: KeyOW | KeyUpdate, Begin: Begin{Kind: AfterKeyword, Keyword: "STORE", StartFrom: 5}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
-			{Flags: KeyOW | KeyUpdate, Begin: Begin{Kind: AfterKeyword, Keyword: "STOREDIST", StartFrom: 5}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
-		},
-		Group: "geo", Since: "3.2.0", History: []string{"6.2.0", "7.0.0"}, DocFlags: []string{"deprecated"}, Deprecated: "6.2.0", Complexity: "O(N+log(M))",
+		Name:    "georadiusbymember",
+		History: []string{"6.2.0", "7.0.0"},
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "member", Type: StringArg},
@@ -119,11 +100,8 @@ var valkey80Part1 = []Spec{
 		},
 	},
 	{
-		Name: "georadiusbymember_ro", Arity: -5, Flags: ReadOnly,
-		ACL:      []string{"read", "geo", "slow"},
-		FirstKey: 1, LastKey: 1, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "geo", Since: "3.2.10", History: []string{"6.2.0", "7.0.0"}, DocFlags: []string{"deprecated"}, Deprecated: "6.2.0", Complexity: "O(N+log(M))",
+		Name:    "georadiusbymember_ro",
+		History: []string{"6.2.0", "7.0.0"},
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "member", Type: StringArg},
@@ -137,11 +115,7 @@ var valkey80Part1 = []Spec{
 		},
 	},
 	{
-		Name: "hscan", Arity: -3, Flags: ReadOnly,
-		ACL: []string{"read", "hash", "slow"}, Tips: []string{"nondeterministic_output"},
-		FirstKey: 1, LastKey: 1, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "hash", Since: "2.8.0", Complexity: "O(1)",
+		Name: "hscan",
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "cursor", Type: IntegerArg},
@@ -151,9 +125,8 @@ var valkey80Part1 = []Spec{
 		},
 	},
 	{
-		Name: "multi", Arity: 1, Flags: AllowBusy | Fast | Loading | NoMulti | NoScript | Stale,
-		ACL:   []string{"fast", "transaction"},
-		Group: "transactions", Since: "1.2.0", Complexity: "O(1)",
+		Name:  "multi",
+		Flags: AllowBusy | Fast | Loading | NoMulti | NoScript | Stale,
 	},
 	{
 		Name: "show", Parent: "script", fullName: "script|show", Arity: 3, Flags: NoScript,
@@ -162,33 +135,20 @@ var valkey80Part1 = []Spec{
 		Args: []Arg{{Name: "sha1", Type: StringArg}},
 	},
 	{
-		Name: "shutdown", Arity: -1, Flags: Admin | AllowBusy | Loading | NoMulti | NoScript | Stale,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "server", Since: "1.0.0", History: []string{"7.0.0"}, Complexity: "O(N)",
+		Name: "shutdown",
 		Args: []Arg{{Name: "abort-selector", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "save-selector-block", Type: BlockArg, Args: []Arg{{Name: "save-selector", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "nosave", Type: PureToken, Token: "NOSAVE"}, {Name: "save", Type: PureToken, Token: "SAVE"}}}, {Name: "now", Type: PureToken, Token: "NOW", Since: "7.0.0", Flags: Optional}, {Name: "force", Type: PureToken, Token: "FORCE", Since: "7.0.0", Flags: Optional}}}, {Name: "abort", Type: PureToken, Token: "ABORT", Since: "7.0.0"}}}},
 	},
 	{
-		Name: "sinterstore", Arity: -3, Flags: DenyOOM | Write,
-		ACL:      []string{"write", "set", "slow"},
-		FirstKey: 1, LastKey: -1, Step: 1,
+		Name: "sinterstore",
 		KeySpecs: []KeySpec{
 			{Flags: KeyOW | KeyUpdate, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
 			{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: -1, KeyStep: 1, Limit: 0}},
 		},
-		Group: "set", Since: "1.0.0", Complexity: "O(N*M)",
-		Args: []Arg{
-			{Name: "destination", Type: KeyArg, Key: 1},
-			{Name: "key", Type: KeyArg, Key: 2, Flags: Multiple},
-		},
 	},
 	{
-		Name: "wait", Arity: 3, Flags: Blocking,
-		ACL: []string{"slow", "blocking", "connection"}, Tips: []string{"request_policy:all_shards", "response_policy:agg_min"},
-		Group: "generic", Since: "3.0.0", Complexity: "O(1)",
-		Args: []Arg{
-			{Name: "numreplicas", Type: IntegerArg},
-			{Name: "timeout", Type: IntegerArg},
-		},
+		Name:  "wait",
+		Flags: Blocking,
+		ACL:   []string{"slow", "blocking", "connection"},
 	},
 	{
 		Name: "waitaof", Arity: 4, Flags: Blocking,
@@ -201,19 +161,11 @@ var valkey80Part1 = []Spec{
 		},
 	},
 	{
-		Name: "watch", Arity: -2, Flags: AllowBusy | Fast | Loading | NoMulti | NoScript | Stale,
-		ACL:      []string{"fast", "transaction"},
-		FirstKey: 1, LastKey: -1, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyRO, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: -1, KeyStep: 1, Limit: 0}}},
-		Group:    "transactions", Since: "2.2.0", Complexity: "O(1)",
-		Args: []Arg{{Name: "key", Type: KeyArg, Key: 1, Flags: Multiple}},
+		Name:  "watch",
+		Flags: AllowBusy | Fast | Loading | NoMulti | NoScript | Stale,
 	},
 	{
-		Name: "create", Parent: "xgroup", fullName: "xgroup|create", Arity: -5, Flags: DenyOOM | Write,
-		ACL:      []string{"write", "stream", "slow"},
-		FirstKey: 2, LastKey: 2, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyInsert | KeyRW, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "stream", Since: "5.0.0", History: []string{"7.0.0"}, Complexity: "O(1)",
+		Name: "create", Parent: "xgroup", fullName: "xgroup|create",
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "group", Type: StringArg},
@@ -223,11 +175,8 @@ var valkey80Part1 = []Spec{
 		},
 	},
 	{
-		Name: "zscan", Arity: -3, Flags: ReadOnly,
-		ACL: []string{"read", "sortedset", "slow"}, Tips: []string{"nondeterministic_output"},
-		FirstKey: 1, LastKey: 1, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "sorted-set", Since: "2.8.0", History: []string{"8.0.0"}, Complexity: "O(1)",
+		Name:    "zscan",
+		History: []string{"8.0.0"},
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "cursor", Type: IntegerArg},
@@ -237,22 +186,18 @@ var valkey80Part1 = []Spec{
 		},
 	},
 	{
-		Name: "ckquorum", Parent: "sentinel", fullName: "sentinel|ckquorum", Arity: 3, Flags: Admin,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "sentinel", Since: "2.8.4",
+		Name: "ckquorum", Parent: "sentinel", fullName: "sentinel|ckquorum",
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "failover", Parent: "sentinel", fullName: "sentinel|failover", Arity: 3, Flags: Admin,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "sentinel", Since: "2.8.4",
+		Name: "failover", Parent: "sentinel", fullName: "sentinel|failover",
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "get-master-addr-by-name", Parent: "sentinel", fullName: "sentinel|get-master-addr-by-name", Arity: 3, Flags: Admin,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "sentinel", Since: "2.8.4", DocFlags: []string{"deprecated"}, Deprecated: "8.0.0", Complexity: "O(1)",
-		Args: []Arg{{Name: "primary-name", Type: StringArg}},
+		Name: "get-master-addr-by-name", Parent: "sentinel", fullName: "sentinel|get-master-addr-by-name",
+		DocFlags:   []string{"deprecated"},
+		Deprecated: "8.0.0",
+		Args:       []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
 		Name: "get-primary-addr-by-name", Parent: "sentinel", fullName: "sentinel|get-primary-addr-by-name", Arity: 3, Flags: Admin,
@@ -261,15 +206,9 @@ var valkey80Part1 = []Spec{
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "is-master-down-by-addr", Parent: "sentinel", fullName: "sentinel|is-master-down-by-addr", Arity: 6, Flags: Admin,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "sentinel", Since: "2.8.4", DocFlags: []string{"deprecated"}, Deprecated: "8.0.0", Complexity: "O(1)",
-		Args: []Arg{
-			{Name: "ip", Type: StringArg},
-			{Name: "port", Type: IntegerArg},
-			{Name: "current-epoch", Type: IntegerArg},
-			{Name: "runid", Type: StringArg},
-		},
+		Name: "is-master-down-by-addr", Parent: "sentinel", fullName: "sentinel|is-master-down-by-addr",
+		DocFlags:   []string{"deprecated"},
+		Deprecated: "8.0.0",
 	},
 	{
 		Name: "is-primary-down-by-addr", Parent: "sentinel", fullName: "sentinel|is-primary-down-by-addr", Arity: 6, Flags: Admin,
@@ -283,15 +222,15 @@ var valkey80Part1 = []Spec{
 		},
 	},
 	{
-		Name: "master", Parent: "sentinel", fullName: "sentinel|master", Arity: 3, Flags: Admin,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "sentinel", Since: "2.8.4", DocFlags: []string{"deprecated"}, Deprecated: "8.0.0", Complexity: "O(1)",
-		Args: []Arg{{Name: "primary-name", Type: StringArg}},
+		Name: "master", Parent: "sentinel", fullName: "sentinel|master",
+		DocFlags:   []string{"deprecated"},
+		Deprecated: "8.0.0",
+		Args:       []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "masters", Parent: "sentinel", fullName: "sentinel|masters", Arity: 2, Flags: Admin,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "sentinel", Since: "2.8.4", DocFlags: []string{"deprecated"}, Deprecated: "8.0.0", Complexity: "O(N)",
+		Name: "masters", Parent: "sentinel", fullName: "sentinel|masters",
+		DocFlags:   []string{"deprecated"},
+		Deprecated: "8.0.0",
 	},
 	{
 		Name: "primaries", Parent: "sentinel", fullName: "sentinel|primaries", Arity: 2, Flags: Admin,
@@ -305,36 +244,26 @@ var valkey80Part1 = []Spec{
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "remove", Parent: "sentinel", fullName: "sentinel|remove", Arity: 3, Flags: Admin,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "sentinel", Since: "2.8.4", Complexity: "O(1)",
+		Name: "remove", Parent: "sentinel", fullName: "sentinel|remove",
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "replicas", Parent: "sentinel", fullName: "sentinel|replicas", Arity: 3, Flags: Admin,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "sentinel", Since: "5.0.0", Complexity: "O(N)",
+		Name: "replicas", Parent: "sentinel", fullName: "sentinel|replicas",
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "sentinels", Parent: "sentinel", fullName: "sentinel|sentinels", Arity: 3, Flags: Admin,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "sentinel", Since: "2.8.4", Complexity: "O(N)",
+		Name: "sentinels", Parent: "sentinel", fullName: "sentinel|sentinels",
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 	{
-		Name: "set", Parent: "sentinel", fullName: "sentinel|set", Arity: -5, Flags: Admin,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "sentinel", Since: "2.8.4", Complexity: "O(1)",
+		Name: "set", Parent: "sentinel", fullName: "sentinel|set",
 		Args: []Arg{
 			{Name: "primary-name", Type: StringArg},
 			{Name: "data", Type: BlockArg, Flags: Multiple, Args: []Arg{{Name: "option", Type: StringArg}, {Name: "value", Type: StringArg}}},
 		},
 	},
 	{
-		Name: "slaves", Parent: "sentinel", fullName: "sentinel|slaves", Arity: 3, Flags: Admin,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "sentinel", Since: "2.8.0", DocFlags: []string{"deprecated"}, Deprecated: "5.0.0", Complexity: "O(N)",
+		Name: "slaves", Parent: "sentinel", fullName: "sentinel|slaves",
 		Args: []Arg{{Name: "primary-name", Type: StringArg}},
 	},
 }

@@ -4,25 +4,18 @@ package command
 
 var valkey91Part1 = []Spec{
 	{
-		Name: "getuser", Parent: "acl", fullName: "acl|getuser", Arity: 3, Flags: Admin | Loading | NoScript | Stale,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "server", Since: "6.0.0", History: []string{"6.2.0", "7.0.0", "9.1.0"}, Complexity: "O(N)",
-		Args: []Arg{{Name: "username", Type: StringArg}},
+		Name: "getuser", Parent: "acl", fullName: "acl|getuser",
+		History: []string{"6.2.0", "7.0.0", "9.1.0"},
 	},
 	{
-		Name: "setuser", Parent: "acl", fullName: "acl|setuser", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
-		ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
-		Group: "server", Since: "6.0.0", History: []string{"6.2.0", "7.0.0", "9.1.0"}, Complexity: "O(N)",
-		Args: []Arg{
-			{Name: "username", Type: StringArg},
-			{Name: "rule", Type: StringArg, Flags: Multiple | Optional},
-		},
+		Name: "setuser", Parent: "acl", fullName: "acl|setuser",
+		Tips:    []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
+		History: []string{"6.2.0", "7.0.0", "9.1.0"},
 	},
 	{
-		Name: "bgsave", Arity: -1, Flags: Admin | NoAsyncLoading | NoScript,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "server", Since: "1.0.0", History: []string{"3.2.2", "8.1.0"}, Complexity: "O(1)",
-		Args: []Arg{{Name: "operation", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "schedule", Type: PureToken, Token: "SCHEDULE", Since: "3.2.2"}, {Name: "cancel", Type: PureToken, Token: "CANCEL", Since: "8.1.0"}}}},
+		Name:    "bgsave",
+		History: []string{"3.2.2", "8.1.0"},
+		Args:    []Arg{{Name: "operation", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "schedule", Type: PureToken, Token: "SCHEDULE", Since: "3.2.2"}, {Name: "cancel", Type: PureToken, Token: "CANCEL", Since: "8.1.0"}}}},
 	},
 	{
 		Name: "brpoplpush", Arity: 4, Flags: Blocking | DenyOOM | Write,
@@ -40,10 +33,8 @@ var valkey91Part1 = []Spec{
 		},
 	},
 	{
-		Name: "caching", Parent: "client", fullName: "client|caching", Arity: 3, Flags: AllowBusy | Loading | NoScript | Stale,
-		ACL:   []string{"slow", "connection"},
-		Group: "connection", Since: "6.0.0", Complexity: "O(1)",
-		Args: []Arg{{Name: "mode", Type: OneOf, Args: []Arg{{Name: "yes", Type: PureToken, Token: "YES"}, {Name: "no", Type: PureToken, Token: "NO"}}}},
+		Name: "caching", Parent: "client", fullName: "client|caching",
+		Flags: AllowBusy | Loading | NoScript | Stale,
 	},
 	{
 		Name: "capa", Parent: "client", fullName: "client|capa", Arity: -3, Flags: AllowBusy | Loading | NoScript | Stale,
@@ -52,30 +43,25 @@ var valkey91Part1 = []Spec{
 		Args: []Arg{{Name: "capability", Type: StringArg, Flags: Multiple}},
 	},
 	{
-		Name: "getname", Parent: "client", fullName: "client|getname", Arity: 2, Flags: AllowBusy | Loading | NoScript | Stale,
-		ACL:   []string{"slow", "connection"},
-		Group: "connection", Since: "2.6.9", Complexity: "O(1)",
+		Name: "getname", Parent: "client", fullName: "client|getname",
+		Flags: AllowBusy | Loading | NoScript | Stale,
 	},
 	{
-		Name: "getredir", Parent: "client", fullName: "client|getredir", Arity: 2, Flags: AllowBusy | Loading | NoScript | Stale,
-		ACL:   []string{"slow", "connection"},
-		Group: "connection", Since: "6.0.0", Complexity: "O(1)",
+		Name: "getredir", Parent: "client", fullName: "client|getredir",
+		Flags: AllowBusy | Loading | NoScript | Stale,
 	},
 	{
-		Name: "id", Parent: "client", fullName: "client|id", Arity: 2, Flags: AllowBusy | Loading | NoScript | Stale,
-		ACL:   []string{"slow", "connection"},
-		Group: "connection", Since: "5.0.0", Complexity: "O(1)",
+		Name: "id", Parent: "client", fullName: "client|id",
+		Flags: AllowBusy | Loading | NoScript | Stale,
 	},
 	{
-		Name: "kill", Parent: "client", fullName: "client|kill", Arity: -3, Flags: Admin | Loading | NoScript | Stale,
-		ACL:   []string{"admin", "slow", "dangerous", "connection"},
-		Group: "connection", Since: "2.4.0", History: []string{"2.8.12", "2.8.12", "3.2.0", "5.0.0", "6.2.0", "8.0.0", "8.0.0", "8.1.0", "9.0.0"}, Complexity: "O(N)",
-		Args: []Arg{{Name: "filter", Type: OneOf, Args: []Arg{{Name: "old-format", Type: StringArg, Display: "ip:port", Deprecated: "2.8.12"}, {Name: "new-format", Type: OneOf, Flags: Multiple, Args: []Arg{{Name: "client-id", Type: IntegerArg, Token: "ID", Since: "2.8.12", Flags: Multiple | Optional}, {Name: "client-type", Type: OneOf, Token: "TYPE", Since: "2.8.12", Flags: Optional, Args: []Arg{{Name: "normal", Type: PureToken, Token: "NORMAL"}, {Name: "master", Type: PureToken, Token: "MASTER", Since: "3.2.0"}, {Name: "primary", Type: PureToken, Token: "PRIMARY", Since: "8.0.0"}, {Name: "slave", Type: PureToken, Token: "SLAVE"}, {Name: "replica", Type: PureToken, Token: "REPLICA", Since: "5.0.0"}, {Name: "pubsub", Type: PureToken, Token: "PUBSUB"}}}, {Name: "username", Type: StringArg, Token: "USER", Flags: Optional}, {Name: "addr", Type: StringArg, Display: "ip:port", Token: "ADDR", Flags: Optional}, {Name: "laddr", Type: StringArg, Display: "ip:port", Token: "LADDR", Since: "6.2.0", Flags: Optional}, {Name: "skipme", Type: OneOf, Token: "SKIPME", Flags: Optional, Args: []Arg{{Name: "yes", Type: PureToken, Token: "YES"}, {Name: "no", Type: PureToken, Token: "NO"}}}, {Name: "maxage", Type: IntegerArg, Token: "MAXAGE", Since: "8.0.0", Flags: Optional}, {Name: "name", Type: StringArg, Token: "NAME", Since: "9.0.0", Flags: Optional}, {Name: "idle", Type: IntegerArg, Token: "IDLE", Since: "9.0.0", Flags: Optional}, {Name: "flags", Type: StringArg, Token: "FLAGS", Since: "9.0.0", Flags: Optional}, {Name: "lib-name", Type: StringArg, Token: "LIB-NAME", Since: "9.0.0", Flags: Optional}, {Name: "lib-ver", Type: StringArg, Token: "LIB-VER", Since: "9.0.0", Flags: Optional}, {Name: "db", Type: IntegerArg, Token: "DB", Since: "9.0.0", Flags: Optional}, {Name: "capa", Type: StringArg, Token: "CAPA", Since: "9.0.0", Flags: Optional}, {Name: "ip", Type: StringArg, Token: "IP", Since: "9.0.0", Flags: Optional}, {Name: "not-client-type", Type: OneOf, Token: "NOT-TYPE", Since: "9.0.0", Flags: Optional, Args: []Arg{{Name: "normal", Type: PureToken, Token: "NORMAL"}, {Name: "master", Type: PureToken, Token: "MASTER"}, {Name: "primary", Type: PureToken, Token: "PRIMARY"}, {Name: "slave", Type: PureToken, Token: "SLAVE"}, {Name: "replica", Type: PureToken, Token: "REPLICA"}, {Name: "pubsub", Type: PureToken, Token: "PUBSUB"}}}, {Name: "not-client-id", Type: IntegerArg, Token: "NOT-ID", Since: "9.0.0", Flags: Multiple | Optional}, {Name: "not-username", Type: StringArg, Token: "NOT-USER", Since: "9.0.0", Flags: Optional}, {Name: "not-addr", Type: StringArg, Display: "ip:port", Token: "NOT-ADDR", Since: "9.0.0", Flags: Optional}, {Name: "not-laddr", Type: StringArg, Display: "ip:port", Token: "NOT-LADDR", Since: "9.0.0", Flags: Optional}, {Name: "not-name", Type: StringArg, Token: "NOT-NAME", Since: "9.0.0", Flags: Optional}, {Name: "not-flags", Type: StringArg, Token: "NOT-FLAGS", Since: "9.0.0", Flags: Optional}, {Name: "not-lib-name", Type: StringArg, Token: "NOT-LIB-NAME", Since: "9.0.0", Flags: Optional}, {Name: "not-lib-ver", Type: StringArg, Token: "NOT-LIB-VER", Since: "9.0.0", Flags: Optional}, {Name: "not-db", Type: IntegerArg, Token: "NOT-DB", Since: "9.0.0", Flags: Optional}, {Name: "not-capa", Type: StringArg, Token: "NOT-CAPA", Since: "9.0.0", Flags: Optional}, {Name: "not-ip", Type: StringArg, Token: "NOT-IP", Since: "9.0.0", Flags: Optional}}}}}},
+		Name: "kill", Parent: "client", fullName: "client|kill",
+		History: []string{"2.8.12", "2.8.12", "3.2.0", "5.0.0", "6.2.0", "8.0.0", "8.0.0", "8.1.0", "9.0.0"},
+		Args:    []Arg{{Name: "filter", Type: OneOf, Args: []Arg{{Name: "old-format", Type: StringArg, Display: "ip:port", Deprecated: "2.8.12"}, {Name: "new-format", Type: OneOf, Flags: Multiple, Args: []Arg{{Name: "client-id", Type: IntegerArg, Token: "ID", Since: "2.8.12", Flags: Multiple | Optional}, {Name: "client-type", Type: OneOf, Token: "TYPE", Since: "2.8.12", Flags: Optional, Args: []Arg{{Name: "normal", Type: PureToken, Token: "NORMAL"}, {Name: "master", Type: PureToken, Token: "MASTER", Since: "3.2.0"}, {Name: "primary", Type: PureToken, Token: "PRIMARY", Since: "8.0.0"}, {Name: "slave", Type: PureToken, Token: "SLAVE"}, {Name: "replica", Type: PureToken, Token: "REPLICA", Since: "5.0.0"}, {Name: "pubsub", Type: PureToken, Token: "PUBSUB"}}}, {Name: "username", Type: StringArg, Token: "USER", Flags: Optional}, {Name: "addr", Type: StringArg, Display: "ip:port", Token: "ADDR", Flags: Optional}, {Name: "laddr", Type: StringArg, Display: "ip:port", Token: "LADDR", Since: "6.2.0", Flags: Optional}, {Name: "skipme", Type: OneOf, Token: "SKIPME", Flags: Optional, Args: []Arg{{Name: "yes", Type: PureToken, Token: "YES"}, {Name: "no", Type: PureToken, Token: "NO"}}}, {Name: "maxage", Type: IntegerArg, Token: "MAXAGE", Since: "8.0.0", Flags: Optional}, {Name: "name", Type: StringArg, Token: "NAME", Since: "9.0.0", Flags: Optional}, {Name: "idle", Type: IntegerArg, Token: "IDLE", Since: "9.0.0", Flags: Optional}, {Name: "flags", Type: StringArg, Token: "FLAGS", Since: "9.0.0", Flags: Optional}, {Name: "lib-name", Type: StringArg, Token: "LIB-NAME", Since: "9.0.0", Flags: Optional}, {Name: "lib-ver", Type: StringArg, Token: "LIB-VER", Since: "9.0.0", Flags: Optional}, {Name: "db", Type: IntegerArg, Token: "DB", Since: "9.0.0", Flags: Optional}, {Name: "capa", Type: StringArg, Token: "CAPA", Since: "9.0.0", Flags: Optional}, {Name: "ip", Type: StringArg, Token: "IP", Since: "9.0.0", Flags: Optional}, {Name: "not-client-type", Type: OneOf, Token: "NOT-TYPE", Since: "9.0.0", Flags: Optional, Args: []Arg{{Name: "normal", Type: PureToken, Token: "NORMAL"}, {Name: "master", Type: PureToken, Token: "MASTER"}, {Name: "primary", Type: PureToken, Token: "PRIMARY"}, {Name: "slave", Type: PureToken, Token: "SLAVE"}, {Name: "replica", Type: PureToken, Token: "REPLICA"}, {Name: "pubsub", Type: PureToken, Token: "PUBSUB"}}}, {Name: "not-client-id", Type: IntegerArg, Token: "NOT-ID", Since: "9.0.0", Flags: Multiple | Optional}, {Name: "not-username", Type: StringArg, Token: "NOT-USER", Since: "9.0.0", Flags: Optional}, {Name: "not-addr", Type: StringArg, Display: "ip:port", Token: "NOT-ADDR", Since: "9.0.0", Flags: Optional}, {Name: "not-laddr", Type: StringArg, Display: "ip:port", Token: "NOT-LADDR", Since: "9.0.0", Flags: Optional}, {Name: "not-name", Type: StringArg, Token: "NOT-NAME", Since: "9.0.0", Flags: Optional}, {Name: "not-flags", Type: StringArg, Token: "NOT-FLAGS", Since: "9.0.0", Flags: Optional}, {Name: "not-lib-name", Type: StringArg, Token: "NOT-LIB-NAME", Since: "9.0.0", Flags: Optional}, {Name: "not-lib-ver", Type: StringArg, Token: "NOT-LIB-VER", Since: "9.0.0", Flags: Optional}, {Name: "not-db", Type: IntegerArg, Token: "NOT-DB", Since: "9.0.0", Flags: Optional}, {Name: "not-capa", Type: StringArg, Token: "NOT-CAPA", Since: "9.0.0", Flags: Optional}, {Name: "not-ip", Type: StringArg, Token: "NOT-IP", Since: "9.0.0", Flags: Optional}}}}}},
 	},
 	{
-		Name: "list", Parent: "client", fullName: "client|list", Arity: -2, Flags: Admin | Loading | NoScript | Stale,
-		ACL: []string{"admin", "slow", "dangerous", "connection"}, Tips: []string{"nondeterministic_output"},
-		Group: "connection", Since: "2.4.0", History: []string{"2.8.12", "5.0.0", "6.0.0", "6.2.0", "7.0.0", "7.0.3", "8.0.0", "8.1.0", "9.0.0"}, Complexity: "O(N)",
+		Name: "list", Parent: "client", fullName: "client|list",
+		History: []string{"2.8.12", "5.0.0", "6.0.0", "6.2.0", "7.0.0", "7.0.3", "8.0.0", "8.1.0", "9.0.0"},
 		Args: []Arg{
 			{Name: "client-type", Type: OneOf, Token: "TYPE", Since: "5.0.0", Flags: Optional, Args: []Arg{{Name: "normal", Type: PureToken, Token: "NORMAL"}, {Name: "master", Type: PureToken, Token: "MASTER"}, {Name: "replica", Type: PureToken, Token: "REPLICA"}, {Name: "pubsub", Type: PureToken, Token: "PUBSUB"}}},
 			{Name: "client-id", Type: IntegerArg, Token: "ID", Since: "6.2.0", Flags: Multiple | Optional},
@@ -107,10 +93,8 @@ var valkey91Part1 = []Spec{
 		},
 	},
 	{
-		Name: "no-evict", Parent: "client", fullName: "client|no-evict", Arity: 3, Flags: Admin | AllowBusy | Loading | NoScript | Stale,
-		ACL:   []string{"admin", "slow", "dangerous", "connection"},
-		Group: "connection", Since: "7.0.0", Complexity: "O(1)",
-		Args: []Arg{{Name: "enabled", Type: OneOf, Args: []Arg{{Name: "on", Type: PureToken, Token: "ON"}, {Name: "off", Type: PureToken, Token: "OFF"}}}},
+		Name: "no-evict", Parent: "client", fullName: "client|no-evict",
+		Flags: Admin | AllowBusy | Loading | NoScript | Stale,
 	},
 	{
 		Name: "no-touch", Parent: "client", fullName: "client|no-touch", Arity: 3, Flags: AllowBusy | Loading | NoScript | Stale,
@@ -119,10 +103,9 @@ var valkey91Part1 = []Spec{
 		Args: []Arg{{Name: "enabled", Type: OneOf, Args: []Arg{{Name: "on", Type: PureToken, Token: "ON"}, {Name: "off", Type: PureToken, Token: "OFF"}}}},
 	},
 	{
-		Name: "reply", Parent: "client", fullName: "client|reply", Arity: 3, Flags: AllowBusy | Loading | NoMulti | NoScript | Stale,
-		ACL:   []string{"slow", "connection"},
-		Group: "connection", Since: "3.2.0", Complexity: "O(1)",
-		Args: []Arg{{Name: "action", Type: OneOf, Args: []Arg{{Name: "on", Type: PureToken, Token: "ON"}, {Name: "off", Type: PureToken, Token: "OFF"}, {Name: "skip", Type: PureToken, Token: "SKIP"}}}},
+		Name: "reply", Parent: "client", fullName: "client|reply",
+		Flags: AllowBusy | Loading | NoMulti | NoScript | Stale,
+		Args:  []Arg{{Name: "action", Type: OneOf, Args: []Arg{{Name: "on", Type: PureToken, Token: "ON"}, {Name: "off", Type: PureToken, Token: "OFF"}, {Name: "skip", Type: PureToken, Token: "SKIP"}}}},
 	},
 	{
 		Name: "setinfo", Parent: "client", fullName: "client|setinfo", Arity: 4, Flags: AllowBusy | Loading | NoScript | Stale,
@@ -131,10 +114,9 @@ var valkey91Part1 = []Spec{
 		Args: []Arg{{Name: "attr", Type: OneOf, Args: []Arg{{Name: "libname", Type: StringArg, Token: "LIB-NAME"}, {Name: "libver", Type: StringArg, Token: "LIB-VER"}}}},
 	},
 	{
-		Name: "setname", Parent: "client", fullName: "client|setname", Arity: 3, Flags: AllowBusy | Loading | NoScript | Stale,
-		ACL: []string{"slow", "connection"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
-		Group: "connection", Since: "2.6.9", Complexity: "O(1)",
-		Args: []Arg{{Name: "connection-name", Type: StringArg}},
+		Name: "setname", Parent: "client", fullName: "client|setname",
+		Flags: AllowBusy | Loading | NoScript | Stale,
+		Tips:  []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
 	},
 	{
 		Name: "cancelslotmigrations", Parent: "cluster", fullName: "cluster|cancelslotmigrations", Arity: 2, Flags: Admin | NoAsyncLoading | Stale,
@@ -142,10 +124,8 @@ var valkey91Part1 = []Spec{
 		Group: "cluster", Since: "9.0.0", Complexity: "O(N)",
 	},
 	{
-		Name: "count-failure-reports", Parent: "cluster", fullName: "cluster|count-failure-reports", Arity: 3, Flags: Admin | Stale,
-		ACL: []string{"admin", "slow", "dangerous"}, Tips: []string{"nondeterministic_output"},
-		Group: "cluster", Since: "3.0.0", History: []string{"9.0.0"}, Complexity: "O(N)",
-		Args: []Arg{{Name: "node-id", Type: StringArg}},
+		Name: "count-failure-reports", Parent: "cluster", fullName: "cluster|count-failure-reports",
+		History: []string{"9.0.0"},
 	},
 	{
 		Name: "flushslot", Parent: "cluster", fullName: "cluster|flushslot", Arity: -3, Flags: Admin | NoAsyncLoading | Write,
@@ -168,15 +148,15 @@ var valkey91Part1 = []Spec{
 		Args: []Arg{{Name: "migration-group", Type: BlockArg, Flags: Multiple, Args: []Arg{{Name: "slotsrange-token", Type: PureToken, Token: "SLOTSRANGE"}, {Name: "range", Type: BlockArg, Flags: Multiple, Args: []Arg{{Name: "start-slot", Type: IntegerArg}, {Name: "end-slot", Type: IntegerArg}}}, {Name: "node-token", Type: PureToken, Token: "NODE"}, {Name: "node-id", Type: StringArg}}}},
 	},
 	{
-		Name: "replicate", Parent: "cluster", fullName: "cluster|replicate", Arity: -3, Flags: Admin | NoAsyncLoading | Stale,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "cluster", Since: "3.0.0", History: []string{"9.0.0"}, Complexity: "O(1)",
-		Args: []Arg{{Name: "args", Type: OneOf, Args: []Arg{{Name: "node-id", Type: StringArg}, {Name: "no-one", Type: BlockArg, Since: "9.0.0", Args: []Arg{{Name: "no", Type: PureToken, Token: "NO"}, {Name: "one", Type: PureToken, Token: "ONE"}}}}}},
+		Name: "replicate", Parent: "cluster", fullName: "cluster|replicate",
+		Arity:   -3,
+		History: []string{"9.0.0"},
+		Args:    []Arg{{Name: "args", Type: OneOf, Args: []Arg{{Name: "node-id", Type: StringArg}, {Name: "no-one", Type: BlockArg, Since: "9.0.0", Args: []Arg{{Name: "no", Type: PureToken, Token: "NO"}, {Name: "one", Type: PureToken, Token: "ONE"}}}}}},
 	},
 	{
-		Name: "shards", Parent: "cluster", fullName: "cluster|shards", Arity: 2, Flags: Loading | Stale,
-		ACL: []string{"slow"}, Tips: []string{"nondeterministic_output"},
-		Group: "cluster", Since: "7.0.0", History: []string{"9.1.0"}, Complexity: "O(N)",
+		Name: "shards", Parent: "cluster", fullName: "cluster|shards",
+		Flags:   Loading | Stale,
+		History: []string{"9.1.0"},
 	},
 	{
 		Name: "slots", Parent: "cluster", fullName: "cluster|slots", Arity: 2, Flags: Loading | Stale,
@@ -298,11 +278,8 @@ var valkey91Part1 = []Spec{
 		},
 	},
 	{
-		Name: "geosearch", Arity: -7, Flags: ReadOnly,
-		ACL:      []string{"read", "geo", "slow"},
-		FirstKey: 1, LastKey: 1, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "geo", Since: "6.2.0", History: []string{"7.0.0", "9.0.0"}, Complexity: "O(N+log(M))",
+		Name:    "geosearch",
+		History: []string{"7.0.0", "9.0.0"},
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "from", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "member", Type: StringArg, Token: "FROMMEMBER"}, {Name: "fromlonlat", Type: BlockArg, Token: "FROMLONLAT", Args: []Arg{{Name: "longitude", Type: DoubleArg}, {Name: "latitude", Type: DoubleArg}}}}},
@@ -315,14 +292,8 @@ var valkey91Part1 = []Spec{
 		},
 	},
 	{
-		Name: "geosearchstore", Arity: -8, Flags: DenyOOM | Write,
-		ACL:      []string{"write", "geo", "slow"},
-		FirstKey: 1, LastKey: 2, Step: 1,
-		KeySpecs: []KeySpec{
-			{Flags: KeyOW | KeyUpdate, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
-			{Flags: KeyAccess | KeyRO, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
-		},
-		Group: "geo", Since: "6.2.0", History: []string{"7.0.0", "9.0.0"}, Complexity: "O(N+log(M))",
+		Name:    "geosearchstore",
+		History: []string{"7.0.0", "9.0.0"},
 		Args: []Arg{
 			{Name: "destination", Type: KeyArg, Key: 1},
 			{Name: "source", Type: KeyArg, Key: 2},
@@ -345,10 +316,9 @@ var valkey91Part1 = []Spec{
 		},
 	},
 	{
-		Name: "hello", Arity: -1, Flags: AllowBusy | Fast | Loading | NoAuth | NoScript | Stale,
-		ACL:   []string{"fast", "connection"},
-		Group: "connection", Since: "6.0.0", History: []string{"8.1.0", "6.2.0"}, Complexity: "O(1)",
-		Args: []Arg{{Name: "arguments", Type: BlockArg, Flags: Optional, Args: []Arg{{Name: "protover", Type: IntegerArg}, {Name: "auth", Type: BlockArg, Token: "AUTH", Flags: Optional, Args: []Arg{{Name: "username", Type: StringArg}, {Name: "password", Type: StringArg}}}, {Name: "clientname", Type: StringArg, Token: "SETNAME", Flags: Optional}}}},
+		Name:    "hello",
+		History: []string{"8.1.0", "6.2.0"},
+		Args:    []Arg{{Name: "arguments", Type: BlockArg, Flags: Optional, Args: []Arg{{Name: "protover", Type: IntegerArg}, {Name: "auth", Type: BlockArg, Token: "AUTH", Flags: Optional, Args: []Arg{{Name: "username", Type: StringArg}, {Name: "password", Type: StringArg}}}, {Name: "clientname", Type: StringArg, Token: "SETNAME", Flags: Optional}}}},
 	},
 	{
 		Name: "hexpire", Arity: -6, Flags: Fast | Write,
@@ -506,14 +476,12 @@ var valkey91Part1 = []Spec{
 		},
 	},
 	{
-		Name: "malloc-stats", Parent: "memory", fullName: "memory|malloc-stats", Arity: 2, Flags: Loading,
-		ACL: []string{"slow"}, Tips: []string{"nondeterministic_output", "request_policy:all_shards", "response_policy:special"},
-		Group: "server", Since: "4.0.0",
+		Name: "malloc-stats", Parent: "memory", fullName: "memory|malloc-stats",
+		Flags: Loading,
 	},
 	{
-		Name: "purge", Parent: "memory", fullName: "memory|purge", Arity: 2, Flags: Loading,
-		ACL: []string{"slow"}, Tips: []string{"request_policy:all_shards", "response_policy:all_succeeded"},
-		Group: "server", Since: "4.0.0",
+		Name: "purge", Parent: "memory", fullName: "memory|purge",
+		Flags: Loading,
 	},
 	{
 		Name: "msetex", Arity: -4, Flags: DenyOOM | MovableKeys | Write,
@@ -529,15 +497,46 @@ var valkey91Part1 = []Spec{
 		},
 	},
 	{
-		Name: "psetex", Arity: 4, Flags: DenyOOM | Write,
-		ACL:      []string{"write", "string", "slow"},
-		FirstKey: 1, LastKey: 1, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyOW | KeyUpdate, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "string", Since: "2.6.0", Complexity: "O(1)",
-		Args: []Arg{
-			{Name: "key", Type: KeyArg, Key: 1},
-			{Name: "milliseconds", Type: IntegerArg},
-			{Name: "value", Type: StringArg},
+		Name: "psetex",
+	},
+	{
+		Name: "quit",
+	},
+	{
+		Name: "rpoplpush", Arity: 3, Flags: DenyOOM | Write,
+		ACL:      []string{"write", "list", "slow"},
+		FirstKey: 1, LastKey: 2, Step: 1,
+		KeySpecs: []KeySpec{
+			{Flags: KeyAccess | KeyDelete | KeyRW, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
+			{Flags: KeyInsert | KeyRW, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
 		},
+		Group: "list", Since: "1.2.0", Complexity: "O(1)",
+		Args: []Arg{
+			{Name: "source", Type: KeyArg, Key: 1},
+			{Name: "destination", Type: KeyArg, Key: 2},
+		},
+	},
+	{
+		Name: "debug", Parent: "script", fullName: "script|debug",
+		Arity: -3,
+		Args: []Arg{
+			{Name: "mode", Type: OneOf, Args: []Arg{{Name: "yes", Type: PureToken, Token: "YES"}, {Name: "sync", Type: PureToken, Token: "SYNC"}, {Name: "no", Type: PureToken, Token: "NO"}}},
+			{Name: "engine", Type: StringArg, Since: "9.1.0", Flags: Optional},
+		},
+	},
+	{
+		Name: "exists", Parent: "script", fullName: "script|exists",
+		Flags: NoScript | Stale,
+	},
+	{
+		Name: "flush", Parent: "script", fullName: "script|flush",
+		Flags: NoScript | Stale,
+		Args:  []Arg{{Name: "flush-type", Type: OneOf, Since: "6.2.0", Flags: Optional, Args: []Arg{{Name: "async", Type: PureToken, Token: "ASYNC"}, {Name: "sync", Type: PureToken, Token: "SYNC"}}}},
+	},
+	{
+		Name: "show", Parent: "script", fullName: "script|show", Arity: 3, Flags: NoScript | Stale,
+		ACL:   []string{"slow", "scripting"},
+		Group: "scripting", Since: "8.0.0", Complexity: "O(1)",
+		Args: []Arg{{Name: "sha1", Type: StringArg}},
 	},
 }

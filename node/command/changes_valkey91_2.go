@@ -4,63 +4,12 @@ package command
 
 var valkey91Part2 = []Spec{
 	{
-		Name: "quit", Arity: -1, Flags: AllowBusy | Fast | Loading | NoAuth | NoScript | Stale,
-		ACL:   []string{"fast", "connection"},
-		Group: "connection", Since: "1.0.0", Complexity: "O(1)",
+		Name:  "select",
+		Flags: AllowBusy | Fast | Loading | Stale,
 	},
 	{
-		Name: "rpoplpush", Arity: 3, Flags: DenyOOM | Write,
-		ACL:      []string{"write", "list", "slow"},
-		FirstKey: 1, LastKey: 2, Step: 1,
-		KeySpecs: []KeySpec{
-			{Flags: KeyAccess | KeyDelete | KeyRW, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
-			{Flags: KeyInsert | KeyRW, Begin: Begin{Kind: AtIndex, Index: 2}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}},
-		},
-		Group: "list", Since: "1.2.0", Complexity: "O(1)",
-		Args: []Arg{
-			{Name: "source", Type: KeyArg, Key: 1},
-			{Name: "destination", Type: KeyArg, Key: 2},
-		},
-	},
-	{
-		Name: "debug", Parent: "script", fullName: "script|debug", Arity: -3, Flags: NoScript,
-		ACL:   []string{"slow", "scripting"},
-		Group: "scripting", Since: "3.2.0", Complexity: "O(1)",
-		Args: []Arg{
-			{Name: "mode", Type: OneOf, Args: []Arg{{Name: "yes", Type: PureToken, Token: "YES"}, {Name: "sync", Type: PureToken, Token: "SYNC"}, {Name: "no", Type: PureToken, Token: "NO"}}},
-			{Name: "engine", Type: StringArg, Since: "9.1.0", Flags: Optional},
-		},
-	},
-	{
-		Name: "exists", Parent: "script", fullName: "script|exists", Arity: -3, Flags: NoScript | Stale,
-		ACL: []string{"slow", "scripting"}, Tips: []string{"request_policy:all_shards", "response_policy:agg_logical_and"},
-		Group: "scripting", Since: "2.6.0", Complexity: "O(N)",
-		Args: []Arg{{Name: "sha1", Type: StringArg, Flags: Multiple}},
-	},
-	{
-		Name: "flush", Parent: "script", fullName: "script|flush", Arity: -2, Flags: NoScript | Stale,
-		ACL: []string{"slow", "scripting"}, Tips: []string{"request_policy:all_nodes", "response_policy:all_succeeded"},
-		Group: "scripting", Since: "2.6.0", History: []string{"6.2.0"}, Complexity: "O(N)",
-		Args: []Arg{{Name: "flush-type", Type: OneOf, Since: "6.2.0", Flags: Optional, Args: []Arg{{Name: "async", Type: PureToken, Token: "ASYNC"}, {Name: "sync", Type: PureToken, Token: "SYNC"}}}},
-	},
-	{
-		Name: "show", Parent: "script", fullName: "script|show", Arity: 3, Flags: NoScript | Stale,
-		ACL:   []string{"slow", "scripting"},
-		Group: "scripting", Since: "8.0.0", Complexity: "O(1)",
-		Args: []Arg{{Name: "sha1", Type: StringArg}},
-	},
-	{
-		Name: "select", Arity: 2, Flags: AllowBusy | Fast | Loading | Stale,
-		ACL:   []string{"fast", "connection"},
-		Group: "connection", Since: "1.0.0", Complexity: "O(1)",
-		Args: []Arg{{Name: "index", Type: IntegerArg}},
-	},
-	{
-		Name: "set", Arity: -3, Flags: DenyOOM | Write,
-		ACL:      []string{"write", "string", "slow"},
-		FirstKey: 1, LastKey: 1, Step: 1, GetKeys: setCommandKeys,
-		KeySpecs: []KeySpec{{Flags: KeyAccess | KeyRW | KeyUpdate | KeyVariable, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "string", Since: "1.0.0", History: []string{"2.6.12", "6.0.0", "6.2.0", "7.0.0", "8.1.0"}, Complexity: "O(1)",
+		Name:    "set",
+		History: []string{"2.6.12", "6.0.0", "6.2.0", "7.0.0", "8.1.0"},
 		Args: []Arg{
 			{Name: "key", Type: KeyArg, Key: 1},
 			{Name: "value", Type: StringArg},
@@ -70,33 +19,15 @@ var valkey91Part2 = []Spec{
 		},
 	},
 	{
-		Name: "setex", Arity: 4, Flags: DenyOOM | Write,
-		ACL:      []string{"write", "string", "slow"},
-		FirstKey: 1, LastKey: 1, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyOW | KeyUpdate, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "string", Since: "2.0.0", Complexity: "O(1)",
-		Args: []Arg{
-			{Name: "key", Type: KeyArg, Key: 1},
-			{Name: "seconds", Type: IntegerArg},
-			{Name: "value", Type: StringArg},
-		},
+		Name: "setex",
 	},
 	{
-		Name: "setnx", Arity: 3, Flags: DenyOOM | Fast | Write,
-		ACL:      []string{"write", "string", "fast"},
-		FirstKey: 1, LastKey: 1, Step: 1,
-		KeySpecs: []KeySpec{{Flags: KeyInsert | KeyOW, Begin: Begin{Kind: AtIndex, Index: 1}, Find: Find{Kind: Range, LastKey: 0, KeyStep: 1, Limit: 0}}},
-		Group:    "string", Since: "1.0.0", Complexity: "O(1)",
-		Args: []Arg{
-			{Name: "key", Type: KeyArg, Key: 1},
-			{Name: "value", Type: StringArg},
-		},
+		Name: "setnx",
 	},
 	{
-		Name: "shutdown", Arity: -1, Flags: Admin | AllowBusy | Loading | NoMulti | NoScript | Stale,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "server", Since: "1.0.0", History: []string{"7.0.0", "9.0.0"}, Complexity: "O(N)",
-		Args: []Arg{{Name: "abort-selector", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "save-selector-block", Type: BlockArg, Args: []Arg{{Name: "save-selector", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "nosave", Type: PureToken, Token: "NOSAVE"}, {Name: "save", Type: PureToken, Token: "SAVE"}}}, {Name: "now", Type: PureToken, Token: "NOW", Since: "7.0.0", Flags: Optional}, {Name: "force", Type: PureToken, Token: "FORCE", Since: "7.0.0", Flags: Optional}, {Name: "safe", Type: PureToken, Token: "SAFE", Since: "9.0.0", Flags: Optional}, {Name: "failover", Type: PureToken, Token: "FAILOVER", Since: "9.0.0", Flags: Optional}}}, {Name: "abort", Type: PureToken, Token: "ABORT", Since: "7.0.0"}}}},
+		Name:    "shutdown",
+		History: []string{"7.0.0", "9.0.0"},
+		Args:    []Arg{{Name: "abort-selector", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "save-selector-block", Type: BlockArg, Args: []Arg{{Name: "save-selector", Type: OneOf, Flags: Optional, Args: []Arg{{Name: "nosave", Type: PureToken, Token: "NOSAVE"}, {Name: "save", Type: PureToken, Token: "SAVE"}}}, {Name: "now", Type: PureToken, Token: "NOW", Since: "7.0.0", Flags: Optional}, {Name: "force", Type: PureToken, Token: "FORCE", Since: "7.0.0", Flags: Optional}, {Name: "safe", Type: PureToken, Token: "SAFE", Since: "9.0.0", Flags: Optional}, {Name: "failover", Type: PureToken, Token: "FAILOVER", Since: "9.0.0", Flags: Optional}}}, {Name: "abort", Type: PureToken, Token: "ABORT", Since: "7.0.0"}}}},
 	},
 	{
 		Name: "substr", Arity: 4, Flags: ReadOnly,
@@ -178,9 +109,9 @@ var valkey91Part2 = []Spec{
 		},
 	},
 	{
-		Name: "failover", Parent: "sentinel", fullName: "sentinel|failover", Arity: -3, Flags: Admin,
-		ACL:   []string{"admin", "slow", "dangerous"},
-		Group: "sentinel", Since: "2.8.4", History: []string{"9.0.0"},
+		Name: "failover", Parent: "sentinel", fullName: "sentinel|failover",
+		Arity:   -3,
+		History: []string{"9.0.0"},
 		Args: []Arg{
 			{Name: "primary-name", Type: StringArg},
 			{Name: "coordinated", Type: PureToken, Token: "COORDINATED", Since: "9.0.0", Flags: Optional},

@@ -10,6 +10,7 @@ import (
 )
 
 // A layer has the rows that a release added or changed. Its sub-commands stand alone, and its containers have no Subs.
+// A row without a Group has only the fields that differ from Redis 7.0.
 type versionLayer struct {
 	since version.Version
 	specs []Spec
@@ -35,9 +36,13 @@ func applyVersionLayers(v version.Version) []*Spec {
 			list.put(&group[i])
 		}
 	}
+	redis70 := specList{slices.Clone(list.rows), list.indexByName}
 	for _, l := range versionLayers {
 		for i := range l.specs {
 			row := &l.specs[i]
+			if row.Group == "" && (v == version.All || v.Behaves(l.since)) {
+				row = completeRow(*row, redis70.find(row))
+			}
 			switch old := list.find(row); {
 			case !v.Offers(row.Added()):
 			case old == nil || v.Behaves(l.since):
@@ -51,6 +56,28 @@ func applyVersionLayers(v version.Version) []*Spec {
 		}
 	}
 	return list.rows
+}
+
+// completeRow fills the fields that a layer's row leaves out with those of base.
+func completeRow(s Spec, base *Spec) *Spec {
+	s.Arity, s.Flags = cmp.Or(s.Arity, base.Arity), cmp.Or(s.Flags, base.Flags)
+	s.ACL, s.Tips = sliceOr(s.ACL, base.ACL), sliceOr(s.Tips, base.Tips)
+	s.FirstKey, s.LastKey, s.Step = cmp.Or(s.FirstKey, base.FirstKey), cmp.Or(s.LastKey, base.LastKey), cmp.Or(s.Step, base.Step)
+	s.KeySpecs, s.Args = sliceOr(s.KeySpecs, base.KeySpecs), sliceOr(s.Args, base.Args)
+	s.Group, s.Since, s.Complexity = base.Group, cmp.Or(s.Since, base.Since), cmp.Or(s.Complexity, base.Complexity)
+	s.History, s.DocFlags = sliceOr(s.History, base.History), sliceOr(s.DocFlags, base.DocFlags)
+	s.Deprecated = cmp.Or(s.Deprecated, base.Deprecated)
+	if s.GetKeys == nil {
+		s.GetKeys = base.GetKeys
+	}
+	return &s
+}
+
+func sliceOr[T any](own, base []T) []T {
+	if own == nil {
+		return base
+	}
+	return own
 }
 
 // specList is the commands of a version while they are being collected. It never changes a row that it was given.

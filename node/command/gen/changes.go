@@ -4,6 +4,9 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -50,7 +53,7 @@ func writeChanges(ctx context.Context, dir string, programs []string) error {
 	for _, r := range laterReleases {
 		if rows[r.is] != nil && rows[r.before] != nil {
 			changed := slices.DeleteFunc(slices.Clone(rows[r.is]), func(row string) bool { return slices.Contains(rows[r.before], row) })
-			if err := writeLayer(dir, strings.ToLower(r.name), r.is, changed); err != nil {
+			if err := writeLayer(dir, strings.ToLower(r.name), r.is, onlyChanges(changed, rows[version.Redis70])); err != nil {
 				return err
 			}
 		}
@@ -64,6 +67,46 @@ func writeChanges(ctx context.Context, dir string, programs []string) error {
 	}
 	all.WriteString("}\n")
 	return writeGo(filepath.Join(dir, "changes_all.go"), all.Bytes())
+}
+
+// onlyChanges removes from each row the fields that are as in Redis 7.0. A row stays whole if it is new, has another group, or has lost a field.
+func onlyChanges(rows, redis70 []string) (short []string) {
+	bases := map[string]map[string]string{}
+	for _, row := range redis70 {
+		_, values := parseRow(row)
+		bases[values["Parent"]+values["Name"]] = values
+	}
+	for _, row := range rows {
+		names, values := parseRow(row)
+		base := bases[values["Parent"]+values["Name"]]
+		hasLostField := slices.ContainsFunc(slices.Collect(maps.Keys(base)), func(name string) bool { return values[name] == "" })
+		if hasLostField || values["Group"] != base["Group"] {
+			short = append(short, row)
+			continue
+		}
+		var identity, changes string
+		for _, name := range names {
+			if text := name + ": " + values[name] + ","; name == "Name" || name == "Parent" || name == "fullName" {
+				identity += text
+			} else if values[name] != base[name] {
+				changes += text + "\n"
+			}
+		}
+		short = append(short, "{\n"+identity+"\n"+changes+"},\n")
+	}
+	return short
+}
+
+// parseRow returns the fields of a row in their order, and the Go text of each.
+func parseRow(row string) (names []string, values map[string]string) {
+	src := "Spec" + strings.TrimSuffix(row, ",\n")
+	literal, _ := parser.ParseExpr(src) // writeSpec has written it
+	values = map[string]string{}
+	for _, element := range literal.(*ast.CompositeLit).Elts {
+		name, value, _ := strings.Cut(src[element.Pos()-1:element.End()-1], ": ")
+		names, values[name] = append(names, name), value
+	}
+	return names, values
 }
 
 // writeLayer writes the rows of one release into as many files as they need.

@@ -4,9 +4,10 @@ import (
 	"bytes"
 	"fmt"
 	"go/format"
+	"maps"
 	"os"
 	"path/filepath"
-	"sort"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -24,11 +25,7 @@ func writeTables(dir string, commands []*command) error {
 		g := c.doc["group"].(string)
 		groups[g] = append(groups[g], c)
 	}
-	names := make([]string, 0, len(groups))
-	for g := range groups {
-		names = append(names, g)
-	}
-	sort.Strings(names)
+	names := slices.Sorted(maps.Keys(groups))
 	var all bytes.Buffer
 	all.WriteString(generatedHeader)
 	all.WriteString("// allGroups are the tables of all commands of Redis 7.0, group by group.\n")
@@ -103,11 +100,7 @@ func writeGo(path string, src []byte) error {
 // writeHelp writes the lines of the HELP replies that show how sub-commands are called, but for HELP itself. The lines
 // that explain them are written by hand, see docs.go.
 func writeHelp(dir string, help map[string][]string) error {
-	names := make([]string, 0, len(help))
-	for n := range help {
-		names = append(names, n)
-	}
-	sort.Strings(names)
+	names := slices.Sorted(maps.Keys(help))
 	e := sourceWriter{}
 	e.WriteString(generatedHeader)
 	e.WriteString("// helpSyntax is how HELP shows the sub-commands of each container command.\n")

@@ -115,11 +115,7 @@ func (s *server) commands(ctx context.Context) ([]*command, error) {
 	if err != nil {
 		return nil, err
 	}
-	all, err := joinRowsAndDocs(rows, docs.(map[any]any))
-	if err != nil {
-		return nil, err
-	}
-	return all, nil
+	return joinRowsAndDocs(rows, docs.(map[any]any))
 }
 
 func joinRowsAndDocs(rows []any, docs map[any]any) ([]*command, error) {
