@@ -1,6 +1,7 @@
 package data
 
 import (
+	"iter"
 	"math/rand/v2"
 
 	"redislab/node/command"
@@ -19,6 +20,45 @@ func pickDistinct(count int, pick func() []byte, keep func()) {
 		if _, again := seen[string(key)]; !again {
 			seen[string(key)] = struct{}{}
 			keep()
+		}
+	}
+}
+
+// pairSet is a hash or a sorted set.
+type pairSet[V any] interface {
+	Len() int
+	Random(*rand.Rand) ([]byte, V)
+	All() iter.Seq2[[]byte, V]
+}
+
+// replyRandomPairs replies to HRANDFIELD and ZRANDMEMBER with a count. A negative count allows repetitions.
+func replyRandomPairs[V any](c *command.Ctx, pairs pairSet[V], count int64, withValues bool, writeValue func(V)) {
+	var name []byte
+	var value V
+	write := func() {
+		writePairHeader(c, withValues)
+		if c.Bulk(name); withValues {
+			writeValue(value)
+		}
+	}
+	pick := func() []byte {
+		name, value = pairs.Random(c.Keys.Rand)
+		return name
+	}
+	switch {
+	case count < 0:
+		writePairsHeader(c, int(-count), withValues)
+		callNTimes(-count, func() { pick(); write() })
+	case count < int64(pairs.Len()/sparseSampleRatio):
+		writePairsHeader(c, int(count), withValues)
+		pickDistinct(int(count), pick, write)
+	default:
+		picked := newSampler(c.Keys.Rand, pairs.Len(), count)
+		writePairsHeader(c, picked.sampleSize, withValues)
+		for name, value = range pairs.All() {
+			if picked.pickNext() {
+				write()
+			}
 		}
 	}
 }

@@ -335,32 +335,5 @@ func hrandfieldCount(c *command.Ctx) {
 		replyEmptyArray(c)
 		return
 	}
-	h := hashOf(o)
-	var f, v []byte
-	write := func() {
-		writePairHeader(c, values)
-		if c.Bulk(f); values {
-			c.Bulk(v)
-		}
-	}
-	pick := func() []byte {
-		f, v = h.Random(c.Keys.Rand)
-		return f
-	}
-	switch {
-	case count < 0:
-		writePairsHeader(c, int(-count), values)
-		callNTimes(-count, func() { pick(); write() })
-	case count < int64(h.Len()/sparseSampleRatio):
-		writePairsHeader(c, int(count), values)
-		pickDistinct(int(count), pick, write)
-	default:
-		picked := newSampler(c.Keys.Rand, h.Len(), count)
-		writePairsHeader(c, picked.sampleSize, values)
-		for f, v = range h.All() {
-			if picked.pickNext() {
-				write()
-			}
-		}
-	}
+	replyRandomPairs(c, hashOf(o), count, values, c.Bulk)
 }

@@ -169,33 +169,5 @@ func zrandmemberCount(c *command.Ctx) {
 		replyEmptyArray(c)
 		return
 	}
-	z := zsetOf(o)
-	var m []byte
-	var s float64
-	write := func() {
-		writePairHeader(c, scores)
-		if c.Bulk(m); scores {
-			c.Double(s)
-		}
-	}
-	pick := func() []byte {
-		m, s = z.Random(c.Keys.Rand)
-		return m
-	}
-	switch {
-	case count < 0:
-		writePairsHeader(c, int(-count), scores)
-		callNTimes(-count, func() { pick(); write() })
-	case count < int64(z.Len()/sparseSampleRatio):
-		writePairsHeader(c, int(count), scores)
-		pickDistinct(int(count), pick, write)
-	default:
-		picked := newSampler(c.Keys.Rand, z.Len(), count)
-		writePairsHeader(c, picked.sampleSize, scores)
-		for m, s = range z.All() {
-			if picked.pickNext() {
-				write()
-			}
-		}
-	}
+	replyRandomPairs(c, zsetOf(o), count, scores, c.Double)
 }
