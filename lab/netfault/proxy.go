@@ -3,12 +3,11 @@ package netfault
 import (
 	"context"
 	"errors"
-	"io"
 	"net"
 	"net/netip"
-	"sync"
 	"time"
 
+	"redislab/lab/internal/forward"
 	"redislab/lab/say"
 	"redislab/node/resp"
 )
@@ -58,9 +57,6 @@ func (f *Fabric) ForwardLosingReplies(id, public, inner string, loses func(comma
 	return p, nil
 }
 
-// acceptBackoff is the pause after a failed accept.
-const acceptBackoff = 50 * time.Millisecond
-
 // Close closes the public address, and the connections that came through it.
 func (p *Proxy) Close() error {
 	p.cancel()
@@ -78,14 +74,7 @@ func (p *Proxy) accept(l net.Listener) {
 
 // acceptLoop serves each connection in a goroutine of work, until l is closed.
 func (f *Fabric) acceptLoop(ctx context.Context, l net.Listener, work *taskGroup, serve func(net.Conn)) {
-	for {
-		c, err := l.Accept()
-		if err == nil {
-			work.Go(func() { serve(c) })
-		} else if errors.Is(err, net.ErrClosed) || f.clock.Sleep(ctx, acceptBackoff) != nil { // other errors may pass, such as too many open files
-			return
-		}
-	}
+	forward.Accept(ctx, f.clock, l, func(c net.Conn) { work.Go(func() { serve(c) }) })
 }
 
 func (p *Proxy) serve(accepted *net.TCPConn, remote net.Addr) {
@@ -116,29 +105,14 @@ func (p *Proxy) serve(accepted *net.TCPConn, remote net.Addr) {
 	})
 	defer stop()
 	if p.losesReply != nil && IsClient(from) {
-		relayBothWays(client, &replyLoser{halfCloser: node, loses: p.losesReply, commands: resp.Reader{Limits: resp.DefaultLimits()}})
+		forward.Join(client, &replyLoser{halfCloser: node, loses: p.losesReply, commands: resp.Reader{Limits: resp.DefaultLimits()}})
 		return
 	}
-	relayBothWays(client, node)
+	forward.Join(client, node)
 }
 
 // halfCloser is a connection whose writing side can be closed separately.
 type halfCloser interface {
 	net.Conn
 	CloseWrite() error
-}
-
-// relayBothWays passes bytes in both directions until the server's side has ended.
-func relayBothWays(client, server halfCloser) {
-	var up sync.WaitGroup
-	up.Go(func() {
-		if _, err := io.Copy(server, client); err != nil {
-			_ = server.Close() // the client is gone, and the server must learn of it
-			return
-		}
-		_ = server.CloseWrite() // fails when the server is gone, which the other direction notices
-	})
-	_, _ = io.Copy(client, server) // ends when either is gone
-	_ = client.Close()
-	up.Wait()
 }

@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/netip"
 
+	"redislab/lab/internal/forward"
 	"redislab/lab/say"
 )
 
@@ -83,6 +84,6 @@ func (f *Fabric) forwardFromNodes(l net.Listener) {
 			return
 		}
 		defer server.Close()
-		relayBothWays(socketOf(c), server.(halfCloser))
+		forward.Join(socketOf(c), server)
 	})
 }

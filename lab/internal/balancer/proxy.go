@@ -2,11 +2,11 @@ package balancer
 
 import (
 	"context"
-	"errors"
-	"io"
 	"net"
 	"sync"
-	"time"
+
+	"redislab/lab/clock"
+	"redislab/lab/internal/forward"
 )
 
 // Proxy forwards connections to nodes.
@@ -23,24 +23,14 @@ type session struct {
 	end  context.CancelFunc
 }
 
-// acceptBackoff is the pause after a failed accept, as when too many files are open.
-const acceptBackoff = 50 * time.Millisecond
-
 // Serve forwards the connections of l. After ctx has ended and l is closed, it closes them and returns.
 func (p *Proxy) Serve(ctx context.Context, l net.Listener) {
 	var sessions sync.WaitGroup
 	defer sessions.Wait()
-	for {
-		switch c, err := l.Accept(); {
-		case err == nil:
-			ctx, s := p.begin(ctx) // here, so that the nodes take turns in the order of the connections
-			sessions.Go(func() { p.forward(ctx, s, c) })
-		case errors.Is(err, net.ErrClosed) || ctx.Err() != nil:
-			return
-		default:
-			time.Sleep(acceptBackoff)
-		}
-	}
+	forward.Accept(ctx, clock.Wall{}, l, func(c net.Conn) {
+		ctx, s := p.begin(ctx) // here, so that the nodes take turns in the order of the connections
+		sessions.Go(func() { p.forward(ctx, s, c) })
+	})
 }
 
 func (p *Proxy) begin(ctx context.Context) (context.Context, *session) {
@@ -70,18 +60,9 @@ func (p *Proxy) forward(ctx context.Context, s *session, client net.Conn) {
 	if err != nil {
 		return
 	}
-	closeBoth := func() { _, _ = client.Close(), node.Close() } // a second Close does no harm
-	defer context.AfterFunc(ctx, closeBoth)()
-	var requests sync.WaitGroup
-	requests.Go(func() {
-		_, err := io.Copy(node, client)
-		if half, ok := node.(interface{ CloseWrite() error }); err != nil || !ok || half.CloseWrite() != nil {
-			closeBoth()
-		}
-	})
-	_, _ = io.Copy(client, node) // ends when either side is gone
-	closeBoth()
-	requests.Wait()
+	defer node.Close()
+	defer context.AfterFunc(ctx, func() { _, _ = client.Close(), node.Close() })() // a second Close does no harm
+	forward.Join(client, node)
 }
 
 // CloseUnless closes the connections to the nodes that keep doesn't want.

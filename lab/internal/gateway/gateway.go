@@ -10,9 +10,9 @@ import (
 	"net"
 	"strconv"
 	"sync"
-	"time"
 
 	"redislab/lab/clock"
+	"redislab/lab/internal/forward"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -127,25 +127,14 @@ func (g *Gateway) Sync() (err error) {
 	return err
 }
 
-// acceptBackoff is the pause after a failed accept, as when too many files are open.
-const acceptBackoff = 50 * time.Millisecond
-
 func (g *Gateway) accept(l net.Listener, n Node) {
 	g.goroutines.Go(func() {
-		for {
-			c, err := l.Accept()
+		forward.Accept(context.Background(), clock.Wall{}, l, func(c net.Conn) {
 			g.mu.Lock()
-			ctx, current := g.connsCtx, g.listeners[n.ID] == l
+			ctx := g.connsCtx
 			g.mu.Unlock()
-			switch {
-			case err == nil:
-				g.goroutines.Go(func() { g.serve(ctx, c, n) })
-			case current:
-				time.Sleep(acceptBackoff)
-			default:
-				return
-			}
-		}
+			g.goroutines.Go(func() { g.serve(ctx, c, n) })
+		})
 	})
 }
 
