@@ -145,7 +145,7 @@ func checkNoHiddenState(t *testing.T, m modulePackages) {
 	for _, name := range m.names() {
 		p := m[name]
 		for _, use := range append(p.usesOfImport("math/rand/v2"), p.usesOfImport("math/rand")...) {
-			seedsOthers := name == "lab/inproc" && use.what == "Seed" // go-redis draws from the global source, and a replay must repeat that
+			seedsOthers := name == "lab/internal/simtime" && use.what == "Seed" // go-redis draws from the global source, and a replay must repeat that
 			if !slices.Contains(makers, use.what) && !seedsOthers {
 				t.Errorf("%s: rand.%s is the global source: draw from one with a seed of its own", use.where, use.what)
 			}

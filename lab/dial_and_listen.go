@@ -7,13 +7,12 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"runtime"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"redislab/lab/internal/adminconn"
+	"redislab/lab/internal/simtime"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -85,24 +84,16 @@ func (l *Lab) isCut(a, b string, class Class) bool {
 // sentinelRedialDelay is how long rueidis needs to reach a sentinel again in simulated time.
 const sentinelRedialDelay = 50 * time.Millisecond
 
-// keepTimeGoing adapts a dial to the libraries whose reconnects would stop simulated time. It recognizes them by the caller's stack.
+// keepTimeGoing adapts a dial to the libraries whose reconnects would stop simulated time.
 func (l *Lab) keepTimeGoing(ctx context.Context, end, addr string) (context.Context, error) {
-	var callers [64]uintptr
-	frames := runtime.CallersFrames(callers[:runtime.Callers(2, callers[:])])
-	for more := true; more; {
-		var f runtime.Frame
-		switch f, more = frames.Next(); {
-		case strings.Contains(f.Function, "/go-redis/") && strings.Contains(f.Function, ".(*channel).init"), // the goroutines of PubSub.Channel
-			strings.HasSuffix(f.Function, "/rueidis.(*sentinelClient)._switchTarget"):
-			// These hold a mutex that their other goroutines need, so they must not wait. They try again soon.
-			if l.IsSilent(end, addr) {
-				return ctx, os.ErrDeadlineExceeded
-			}
-			return netfault.WithoutWaiting(ctx), nil // a name may be stale, and a node may move in this very instant
-		case strings.HasSuffix(f.Function, "/rueidis.(*sentinelClient).refreshRetry"):
-			// While the master is unreachable, this asks one sentinel after the other without a pause.
-			return ctx, l.Clock().Sleep(ctx, sentinelRedialDelay)
+	switch simtime.CallingDialer() {
+	case simtime.HoldsMutex:
+		if l.IsSilent(end, addr) {
+			return ctx, os.ErrDeadlineExceeded
 		}
+		return netfault.WithoutWaiting(ctx), nil // a name may be stale, and a node may move in this very instant
+	case simtime.NeverPauses:
+		return ctx, l.Clock().Sleep(ctx, sentinelRedialDelay)
 	}
 	return ctx, nil
 }

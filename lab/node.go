@@ -12,7 +12,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/lab/internal/durable"
+	"redislab/lab/internal/simtime"
 	"redislab/node/version"
 )
 
@@ -27,7 +27,7 @@ type Node struct {
 	firstAddr    string      // where Reset puts it
 	hasUsedPlace atomic.Bool // it has been started at its present address
 
-	lifecycleMu durable.Mutex // held while the node is launched, killed, stopped, paused or resumed
+	lifecycleMu simtime.Mutex // held while the node is launched, killed, stopped, paused or resumed
 
 	mu              sync.Mutex
 	state           NodeState

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"redislab/lab/internal/durable"
 	"redislab/lab/internal/load"
+	"redislab/lab/internal/simtime"
 	"redislab/lab/say"
 )
 
@@ -64,7 +64,7 @@ func (l *Lab) Reset(ctx context.Context) error {
 
 // resetHistory keeps resets from hiding what a scenario's expectations are about.
 type resetHistory struct {
-	resetting durable.Mutex // held during Reset
+	resetting simtime.Mutex // held during Reset
 	scenarios atomic.Int32  // with expectations, that play now
 	evidence  atomic.Pointer[resetEvidence]
 }

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/faketime"
+	"redislab/lab/internal/simtime"
 )
 
 // A worker reads jobs from its standard input, one on each line. What it writes is the output of its test, with reports in between. A report is a line with
@@ -28,7 +28,7 @@ const helloLinePrefix = "\x00home:"
 const spentLine = "\x00spent\n"
 
 // StandsStill is in the output of a worker that ends because simulated time doesn't pass.
-const StandsStill = "simulated time stands still"
+const StandsStill = simtime.StandsStill
 
 // Serve is the main loop of a worker: it calls run for each job, until its pool is closed. run passes progress on to [NewRun], and also calls it with the
 // run's end before the lab writes its own account to the test's log.
@@ -47,7 +47,7 @@ func Serve(run func(job Job, progress func(Outcome)) Outcome) {
 		}
 		goroutines := runtime.NumGoroutine()
 		o := run(job, report)
-		if faketime.IsOn() && runtime.NumGoroutine() > goroutines {
+		if simtime.HasProcessClock() && runtime.NumGoroutine() > goroutines {
 			fmt.Print(spentLine)
 		}
 		report(o)
@@ -148,7 +148,7 @@ func (w *worker) runJob(job Job) (o Outcome, alive bool) {
 	_ = json.NewEncoder(w.stdin).Encode(job) // the output of a worker that has ended says why
 	var output, own string                   // own: what came before the lab's account
 	for {
-		line, err := faketime.ReadLine(w.stdout)
+		line, err := simtime.ReadLine(w.stdout)
 		if strings.HasSuffix(line, spentLine) {
 			w.isSpent = true
 			continue

@@ -15,6 +15,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/explore"
+	"redislab/lab/internal/simtime"
 	"redislab/lab/say"
 	"redislab/lab/textfile"
 	"redislab/lab/verdict"
@@ -193,9 +194,7 @@ func Replay(t *testing.T, file string, body func(t *testing.T, l *lab.Lab), opts
 		return
 	}
 	ports := holdRealPorts(t, s, func() { t.Error(forgottenDialer) })
-	if s.Topology = withPortsFrom(ports, s.Topology); s.Speed == 0 {
-		makeDeterministic(t, t.Setenv)
-	}
+	s.Topology = withPortsFrom(ports, s.Topology)
 	var story explore.Story
 	failed := t.Failed()
 	t.Cleanup(func() { // in real time, the story comes with a later clean-up
@@ -203,7 +202,7 @@ func Replay(t *testing.T, file string, body func(t *testing.T, l *lab.Lab), opts
 			fmt.Fprint(t.Output(), story.In(say.En))
 		}
 	})
-	playJob(t, s, job, defaultCheckInterval, body, func(o explore.Outcome) { story = o.Story })
+	playJob(t, s, job, simtime.Replay, body, func(o explore.Outcome) { story = o.Story })
 }
 
 // stalledReplayEnvVar is set for the rest of a test in which a replay has stalled. The workers of its later calls then skip replays.

@@ -2,13 +2,17 @@ package inproc
 
 import (
 	"context"
+	"fmt"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"redislab/lab/explore"
+	"redislab/lab/internal/simtime"
 )
 
 // Stalls are frequent from the third one on, if more than one job in twenty stalls.
@@ -98,6 +102,69 @@ func (f *stallFallback) play(ctx context.Context, job explore.Job) (first explor
 
 // stallReason returns what the watchdog has said about a run in a bubble, without its advice and its own stack.
 func stallReason(o explore.Outcome) string {
-	reason, _, _ := strings.Cut(o.Output[max(0, strings.Index(o.Output, explore.StandsStill)):], realTimeHint)
+	reason, _, _ := strings.Cut(o.Output[max(0, strings.Index(o.Output, explore.StandsStill)):], simtime.RealTimeHint)
 	return reason
+}
+
+const (
+	processTimeLimit     = time.Minute           // of wall time, for one job
+	maxProcessTimeStalls = 3                     // in a row, after which no more jobs are tried
+	requestLatency       = time.Millisecond      // also of dials, so that time passes in a loop that retries without sleeping
+	failedDialTime       = 20 * time.Millisecond // so that such a loop doesn't make ten thousand connections during one failover
+)
+
+// processTimePlayer returns a player that builds its workers at the first job. A job that they can't play has stalled.
+func processTimePlayer(ctx context.Context, t *testing.T, test string, workers int) (play explore.Player, stop func()) {
+	var program string
+	dir := simtime.SourceDir()
+	build := sync.OnceValue(func() error {
+		fmt.Fprintln(t.Output(), "building the test again for explore.InProcessTime, without the race detector; the first build can take a minute")
+		program = filepath.Join(t.TempDir(), "worker.test")
+		return simtime.Build(ctx, dir, program)
+	})
+	pool := explore.NewPool(workers, func() *exec.Cmd {
+		cmd := workerCommand(test, "")
+		simtime.UseBuild(cmd, program)
+		return cmd
+	})
+	limited := withWallLimit(pool.Do)
+	return func(ctx context.Context, job explore.Job) (explore.Outcome, error) {
+		if err := build(); err != nil {
+			return stalledInProcessTime(err.Error()), ctx.Err()
+		}
+		return limited(ctx, job)
+	}, pool.Close
+}
+
+// withWallLimit gives up jobs that take too long or never begin. A worker in process time has no clock with which to watch itself.
+func withWallLimit(play explore.Player) explore.Player {
+	var timeouts atomic.Int32
+	timedOut := stalledInProcessTime(fmt.Sprintf("a run has not ended in %s of wall time. "+
+		"A loop that never sleeps stops the clock, as do signal.Notify and a system call that blocks.", processTimeLimit))
+	return func(ctx context.Context, job explore.Job) (explore.Outcome, error) {
+		if timeouts.Load() >= maxProcessTimeStalls {
+			return timedOut, ctx.Err()
+		}
+		limited, cancel := context.WithTimeout(ctx, processTimeLimit)
+		defer cancel()
+		o, err := play(limited, job)
+		switch {
+		case ctx.Err() != nil:
+			return o, ctx.Err()
+		case limited.Err() != nil:
+			timeouts.Add(1)
+			return timedOut, nil
+		case err != nil:
+			return stalledInProcessTime(err.Error()), nil
+		case o.Verdict == explore.Failed && o.Folder == "" && o.Lasted == 0 && len(o.Lines) == 0:
+			return stalledInProcessTime("the worker has not reached the test's body:\n" + o.Output), nil
+		}
+		timeouts.Store(0)
+		return o, nil
+	}
+}
+
+func stalledInProcessTime(why string) explore.Outcome {
+	const advice = ", and explore.InProcessTime doesn't work here. Use the option explore.InRealTime(10).\nThe reason: "
+	return explore.Outcome{Verdict: explore.Stalled, Output: explore.StandsStill + advice + why + "\n"}
 }

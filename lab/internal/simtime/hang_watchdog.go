@@ -1,4 +1,4 @@
-package inproc
+package simtime
 
 import (
 	"fmt"
@@ -12,8 +12,6 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"redislab/lab/explore"
 )
 
 // A bubble in which somebody waits for a lock does not end: its time stands still, and with it everything that could release the lock.
@@ -34,8 +32,11 @@ func scheduleLimits() wallLimits {
 	return wallLimits{perSecond: 10 * time.Second, total: 2 * time.Minute}
 }
 
-// realTimeHint ends each message about a stall.
-const realTimeHint = "If you can't change that, give inproc.Explore or inproc.Replay the option explore.InProcessTime() or explore.InRealTime(10),\n" +
+// StandsStill begins each message about a stall.
+const StandsStill = "simulated time stands still"
+
+// RealTimeHint ends each message about a stall.
+const RealTimeHint = "If you can't change that, give inproc.Explore or inproc.Replay the option explore.InProcessTime() or explore.InRealTime(10),\n" +
 	"or use inproc.Run in place of inproc.Simulate."
 
 // checkInterval is the wall time between two checks of a watchdog. It begins to look when five times as long has gone by, in which not a second passed inside.
@@ -63,7 +64,7 @@ func startWatchdog(t *testing.T, interval checkInterval, limits wallLimits) (w *
 	go func() {
 		defer close(ended)
 		if hang := w.watch(); hang != "" {
-			panic(w.testName + " hangs: " + hang + "\n\n" + realTimeHint)
+			panic(w.testName + " hangs: " + hang + "\n\n" + RealTimeHint)
 		}
 	}()
 	return w, func() {
@@ -101,7 +102,7 @@ func (w *hangWatchdog) watch() string {
 		passed := min(time.Since(lastCheck), time.Duration(w.interval)+time.Second) // a stop in a debugger doesn't count
 		total, stoodFor, lastCheck = total+passed, stoodFor+passed, time.Now()
 		if w.limits.total > 0 && total > w.limits.total {
-			return fmt.Sprintf("%s, or nearly: only %d s have passed in %s of wall time.\n\n%s", explore.StandsStill, last, w.limits.total, w.findSpinners())
+			return fmt.Sprintf("%s, or nearly: only %d s have passed in %s of wall time.\n\n%s", StandsStill, last, w.limits.total, w.findSpinners())
 		}
 		if now := w.simulatedSeconds.Load(); now != last {
 			last, stoodFor, still = now, 0, 0
@@ -112,7 +113,7 @@ func (w *hangWatchdog) watch() string {
 		}
 		blockers, alive := w.findBlockers()
 		if alive && w.limits.perSecond > 0 && stoodFor > w.limits.perSecond {
-			return fmt.Sprintf("%s: not a second has passed in %s of wall time.\n\n%s", explore.StandsStill, w.limits.perSecond, w.findSpinners())
+			return fmt.Sprintf("%s: not a second has passed in %s of wall time.\n\n%s", StandsStill, w.limits.perSecond, w.findSpinners())
 		}
 		if alive && !warned && stoodFor > busyWarningDelay {
 			warned = true // it may be long work, so the test continues
@@ -125,7 +126,7 @@ func (w *hangWatchdog) watch() string {
 			continue
 		}
 		if still++; still == idleChecksUntilHang {
-			return fmt.Sprintf("%s, because a goroutine waits for something other than a timer, a channel or the lab's network.\n\n%s", explore.StandsStill, strings.Join(blockers, "\n"))
+			return fmt.Sprintf("%s, because a goroutine waits for something other than a timer, a channel or the lab's network.\n\n%s", StandsStill, strings.Join(blockers, "\n"))
 		}
 	}
 }
@@ -212,7 +213,7 @@ var bubblePattern = regexp.MustCompile(`synctest bubble \d+`)
 
 func bubbleNameIn(text string) string { return bubblePattern.FindString(text) }
 
-// brokenSimulationRule returns the rule in the package comment that is broken by a goroutine in this state.
+// brokenSimulationRule returns the rule in package inproc's comment that is broken by a goroutine in this state.
 func brokenSimulationRule(state, frames string) string {
 	isLock := strings.HasPrefix(state, "sync.") || strings.HasPrefix(state, "semacquire")
 	isSystem := strings.HasPrefix(state, "IO wait") || strings.HasPrefix(state, "syscall")

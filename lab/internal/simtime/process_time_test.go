@@ -1,4 +1,4 @@
-package faketime
+package simtime
 
 import (
 	"bufio"

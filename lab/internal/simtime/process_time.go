@@ -1,8 +1,4 @@
-// Package faketime builds the running test again with Go's undocumented build tag faketime. In such a program, the clock jumps to the
-// next timer when no goroutine can run, no system call is under way and no socket is ready.
-//
-//	err := faketime.Build(ctx, faketime.SourceDir(), program) // the program then calls SelfTest
-package faketime
+package simtime
 
 import (
 	"bufio"
@@ -33,7 +29,7 @@ func SourceDir() (dir string) {
 	}
 }
 
-// Build runs the go tool in dir, and writes the test to the file program.
+// Build runs the go tool in dir, and writes the running test, built with the tag faketime, to the file program.
 func Build(ctx context.Context, dir, program string) error {
 	info, ok := debug.ReadBuildInfo()
 	if !ok || runtime.GOOS != "linux" {
@@ -70,11 +66,11 @@ func buildArgs(info *debug.BuildInfo, program string) (args, env []string) {
 	return append(args, tags, pkg), append(env, "CGO_ENABLED=0")
 }
 
-// IsOn reports whether this process has the tag's clock, which starts in 2009. Call it outside of a synctest bubble.
-func IsOn() bool { return time.Now().Year() < 2020 }
+// HasProcessClock reports whether this process has the tag's clock, which starts in 2009. Call it outside of a synctest bubble.
+func HasProcessClock() bool { return time.Now().Year() < 2020 }
 
-// SelfTest checks that the clock waits for loopback TCP, and jumps while a socket is silent. It doesn't return if the clock never jumps.
-func SelfTest() error {
+// selfTest checks that the clock waits for loopback TCP, and jumps while a socket is silent. It doesn't return if the clock never jumps.
+func selfTest() error {
 	began := time.Now()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -86,7 +82,7 @@ func SelfTest() error {
 		return err
 	}
 	defer c.Close()
-	if !IsOn() || time.Since(began) != 0 {
+	if !HasProcessClock() || time.Since(began) != 0 {
 		return say.Errorf("the clock doesn't wait for loopback TCP", "时钟没有等待回环 TCP")
 	}
 	_ = c.SetReadDeadline(began.Add(time.Second)) // the socket is open
@@ -116,3 +112,15 @@ func ReadLine(r *bufio.Reader) (string, error) {
 		}
 	}
 }
+
+// processTimeEnvVar tells a worker that it was built for process time.
+const processTimeEnvVar = "REDISLAB_EXPLORE_PROCESS_TIME"
+
+// UseBuild makes cmd run the program from Build, as a worker in process time.
+func UseBuild(cmd *exec.Cmd, program string) {
+	cmd.Path, cmd.SysProcAttr = program, endWithParent()
+	cmd.Env = append(cmd.Env, processTimeEnvVar+"=1", "GOMAXPROCS=1")
+}
+
+// WantsProcessTime reports whether this process was started by a command from UseBuild.
+func WantsProcessTime() bool { return os.Getenv(processTimeEnvVar) != "" }

@@ -1,4 +1,4 @@
-package inproc
+package simtime
 
 import (
 	"net"
@@ -9,8 +9,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"redislab/lab/explore"
 )
 
 // A lock that is held outside of the bubble keeps time from passing, until the test releases it.
@@ -35,7 +33,7 @@ func TestWatchdogNamesBlockedGoroutine(t *testing.T) {
 		wait(&mu)
 		time.Sleep(time.Minute)
 	})
-	for _, want := range []string{"hang_watchdog_test.go:", "inproc.wait", "Another goroutine holds this lock"} {
+	for _, want := range []string{"hang_watchdog_test.go:", "simtime.wait", "Another goroutine holds this lock"} {
 		if text := <-found; !strings.Contains(text, want) {
 			t.Errorf("it does not say %q:\n%s", want, text)
 		} else {
@@ -88,7 +86,7 @@ func TestWatchdogNamesSpinningGoroutine(t *testing.T) {
 			library.Go(func() { spin(&stop) })
 			library.Wait()
 		}, func() { stop.Store(true) })
-		for _, want := range []string{want, explore.StandsStill, "inproc.spin at ", "must sleep"} {
+		for _, want := range []string{want, StandsStill, "simtime.spin at ", "must sleep"} {
 			if !strings.Contains(got, want) {
 				t.Errorf("got no %q in:\n%s", want, got)
 			}
