@@ -20,7 +20,7 @@ func (l *Lab) AddNode(ctx context.Context, s NodeSpec) (*Node, error) {
 	for i := range t.Nodes { // the other nodes may have other roles by now, and their first masters may have been removed
 		t.Nodes[i].Follows, t.Nodes[i].Slots, t.Nodes[i].Watches = "", nil, nil
 	}
-	s = t.withCommonVersion(s)
+	s = t.plan().WithCommonVersion(s)
 	t.Nodes = append(t.Nodes, s)
 	can := l.backend.Capabilities()
 	if err := errors.Join(t.Validate(), can.CheckVersions(s), can.CheckSettings(s)); err != nil {
@@ -38,7 +38,7 @@ func (l *Lab) AddNode(ctx context.Context, s NodeSpec) (*Node, error) {
 		l.unregisterNode(n)
 		return nil, err
 	}
-	n.startSupervisor()
+	l.orchestrator.Add(partNode{n})
 	if s.Cluster && !s.Alone {
 		return n, l.joinCluster(ctx, n)
 	}
@@ -251,7 +251,7 @@ func (n *Node) Replicate(ctx context.Context, master *Node) error {
 // retryWhileLoading repeats a request while the node refuses it because it is loading data.
 func (n *Node) retryWhileLoading(ctx context.Context, request func() error) error {
 	var err error
-	waited := n.lab.waitUntilMet(ctx, say.Textf("node %s is loading", "%s 正在加载数据", n.ID()), func() []say.Text {
+	waited := n.lab.life.WaitUntilMet(ctx, say.Textf("node %s is loading", "%s 正在加载数据", n.ID()), func() []say.Text {
 		if err = request(); goredis.ErrorKind(err) == "LOADING" {
 			return []say.Text{say.Textf("%s", "%s", err)}
 		}

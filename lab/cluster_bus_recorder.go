@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"redislab/lab/backend"
 	"redislab/lab/netfault"
 	"redislab/node/cluster/bus"
 )
@@ -47,7 +48,7 @@ func (l *Lab) RecordBus() (*BusRecorder, error) {
 	wire, ok := l.backend.Faults().(Wiretap)
 	switch {
 	case !l.backend.Capabilities().Record || !ok:
-		return nil, errMissingCapability(l.backend, CanRecord)
+		return nil, backend.Lacks(l.backend, CanRecord)
 	case !l.Topology().isCluster():
 		return nil, errNoCluster
 	}

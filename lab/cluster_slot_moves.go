@@ -85,9 +85,9 @@ func (l *Lab) MoveSlots(ctx context.Context, m Move) (Moved, error) {
 	for _, g := range groups {
 		done.Of += len(g.slots)
 	}
-	began, move := l.Clock().Now(), l.moveBatch
+	began, move := l.Clock().Now(), (*SlotMove).moveBatch
 	if m.Atomic {
-		move = l.moveAtomically
+		move = (*SlotMove).moveAtomically
 	}
 	for _, g := range groups {
 		for part := range slices.Chunk(g.slots, m.slotsAtOnce(done.Of)) {
@@ -95,7 +95,7 @@ func (l *Lab) MoveSlots(ctx context.Context, m Move) (Moved, error) {
 				return done, say.Errorf("moving slots: %d of %d are moved: %w", "迁移槽：已迁移 %d 个，共 %d 个：%w", done.Slots, done.Of, ctx.Err())
 			}
 			due := began.Add(m.Over / time.Duration(done.Of) * time.Duration(done.Slots+len(part)))
-			keys, err := move(ctx, &SlotMove{slots: part, From: g.from, To: to, lab: l, keysPerMigrate: m.Batch}, due)
+			keys, err := move(&SlotMove{slots: part, From: g.from, To: to, lab: l, keysPerMigrate: m.Batch}, ctx, due)
 			done.Keys += keys
 			if err != nil {
 				return done, say.Errorf("moving slots %s from %s to %s: %w", "把槽 %s 从 %s 迁到 %s：%w", admin.SlotRanges(part), g.from.ID(), to.ID(), err)
@@ -112,28 +112,28 @@ func (l *Lab) MoveSlots(ctx context.Context, m Move) (Moved, error) {
 }
 
 // moveBatch moves slots completely, even when ctx ends in the meantime. It leaves them open until they are due or ctx ends.
-func (l *Lab) moveBatch(ctx context.Context, m *SlotMove, due time.Time) (early int, err error) {
-	work, cancel := l.contextUntilClosed(context.WithoutCancel(ctx))
+func (m *SlotMove) moveBatch(ctx context.Context, due time.Time) (early int, err error) {
+	work, cancel := m.lab.life.UntilClosed(context.WithoutCancel(ctx))
 	defer cancel()
 	if err := m.migration().Open(work); err != nil {
 		return 0, err
 	}
-	if l.Clock().Now().Before(due) {
+	if m.lab.Clock().Now().Before(due) {
 		if early, err = m.Keys(work, admin.AllKeys); err != nil {
 			return early, err
 		}
-		l.waitUntilDue(ctx, due)
+		m.lab.life.SleepUntil(ctx, due)
 	}
 	rest, err := m.Finish(work)
 	return early + rest, err
 }
 
 // moveAtomically is moveBatch for an atomic move. It returns when the slots are due, and the source and the target agree on their owner.
-func (l *Lab) moveAtomically(ctx context.Context, m *SlotMove, due time.Time) (keys int, err error) {
-	work, cancel := l.contextUntilClosed(context.WithoutCancel(ctx))
+func (m *SlotMove) moveAtomically(ctx context.Context, due time.Time) (keys int, err error) {
+	work, cancel := m.lab.life.UntilClosed(context.WithoutCancel(ctx))
 	defer cancel()
 	for _, n := range []*Node{m.From, m.To} {
-		if err := clusteradmin.CheckAtomic(n, l.backend.Capabilities().RealRedis); err != nil {
+		if err := clusteradmin.CheckAtomic(n, m.lab.backend.Capabilities().RealRedis); err != nil {
 			return 0, err
 		}
 	}
@@ -148,7 +148,7 @@ func (l *Lab) moveAtomically(ctx context.Context, m *SlotMove, due time.Time) (k
 		return 0, err
 	}
 	var state string
-	if timeout := l.waitUntilMet(work, movingSlotsTitle(), func() []say.Text {
+	if timeout := m.lab.life.WaitUntilMet(work, movingSlotsTitle(), func() []say.Text {
 		if state, err = job.Poll(work); state == "" {
 			return nil
 		}
@@ -161,7 +161,7 @@ func (l *Lab) moveAtomically(ctx context.Context, m *SlotMove, due time.Time) (k
 		return 0, err
 	}
 	err = m.awaitOwner(work, m.From, m.To)
-	l.waitUntilDue(ctx, due)
+	m.lab.life.SleepUntil(ctx, due)
 	return job.Keys, err
 }
 
@@ -169,7 +169,7 @@ func movingSlotsTitle() say.Text { return say.Text{En: "moving slots", Zh: "迁�
 
 // awaitOwner waits until a node knows that owner has the slots. Slots that move atomically change hands together, so it checks the ends only.
 func (m *SlotMove) awaitOwner(ctx context.Context, at, owner *Node) error {
-	return m.lab.waitUntilMet(ctx, movingSlotsTitle(), func() []say.Text {
+	return m.lab.life.WaitUntilMet(ctx, movingSlotsTitle(), func() []say.Text {
 		//lint:ignore SA1019 CLUSTER SHARDS can omit the slots of a shard with a failed master
 		ranges, err := at.Client().ClusterSlots(ctx).Result()
 		for _, s := range []int{m.slots[0], m.slots[len(m.slots)-1]} {
@@ -181,15 +181,6 @@ func (m *SlotMove) awaitOwner(ctx context.Context, at, owner *Node) error {
 		}
 		return nil
 	})
-}
-
-// waitUntilDue waits until a time on the lab's clock, or until ctx ends.
-func (l *Lab) waitUntilDue(ctx context.Context, due time.Time) {
-	pause, stop := l.contextUntilClosed(ctx)
-	defer stop()
-	if left := due.Sub(l.Clock().Now()); left > 0 {
-		_ = l.Clock().Sleep(pause, left) // an interrupted pause only ends the move sooner
-	}
 }
 
 type slotsBySource struct {
@@ -315,7 +306,7 @@ func (m *SlotMove) Finish(ctx context.Context) (int, error) {
 
 // await calls check until it fails or has nothing left to wait for.
 func (m *SlotMove) await(ctx context.Context, check func(context.Context) ([]say.Text, error)) (err error) {
-	timeout := m.lab.waitUntilMet(ctx, movingSlotsTitle(), func() (missing []say.Text) {
+	timeout := m.lab.life.WaitUntilMet(ctx, movingSlotsTitle(), func() (missing []say.Text) {
 		if missing, err = check(ctx); err != nil {
 			return nil
 		}
@@ -347,7 +338,7 @@ func (m *SlotMove) awaitSourceEpoch(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return m.lab.waitUntilMet(ctx, movingSlotsTitle(), func() []say.Text {
+	return m.lab.life.WaitUntilMet(ctx, movingSlotsTitle(), func() []say.Text {
 		if known, err := clusteradmin.ClusterInfoNumber(ctx, m.To, "cluster_current_epoch", 0); err != nil || known < claimed {
 			return []say.Text{say.Textf("%s has not heard of the last move (%d of epoch %d, %v)",
 				"%s 还不知道上一次迁移（纪元 %d，应为 %d，%v）", m.To.ID(), known, claimed, err)}

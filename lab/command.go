@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/backend"
 	"redislab/lab/clock"
 	"redislab/lab/internal/load"
 	"redislab/lab/netfault"
@@ -73,7 +74,7 @@ func basicCommands() []commandSpec {
 		{"find", "NODE | master-of KEY", parseFind},
 		waitCommand("wait-failover", (*Lab).waitAnyFailover),
 		waitCommand("wait-ready", func(l *Lab, ctx context.Context, limit time.Duration) (string, error) {
-			ctx, cancel := l.withClockTimeout(ctx, limit)
+			ctx, cancel := l.life.WithClockTimeout(ctx, limit)
 			defer cancel()
 			return "OK", l.noteMastersUnless(l.WaitReady(ctx))
 		}),
@@ -414,7 +415,7 @@ func parseSpeed(args []string) (commandFunc, error) {
 		if c, ok := l.ControlClock(); ok && speed > 0 {
 			c.SetSpeed(speed)
 		} else if speed > 0 && speed != 1 {
-			return "", errMissingCapability(l.backend, CanClock)
+			return "", backend.Lacks(l.backend, CanClock)
 		}
 		return strconv.FormatFloat(l.Speed(), 'g', -1, 64), nil
 	}, nil

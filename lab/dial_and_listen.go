@@ -8,8 +8,11 @@ import (
 	"net"
 	"os"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
+
+	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/internal/adminconn"
 	"redislab/lab/internal/simtime"
@@ -65,10 +68,10 @@ func (l *Lab) IsSilent(end, addr string) bool {
 	nodes := l.Nodes()
 	i := slices.IndexFunc(nodes, func(n *Node) bool { return n.Addr() == addr || view.NamedAddr(n.ID(), n.Addr()) == addr })
 	if i < 0 {
-		return l.isVacant(addr)
+		return l.addresses.IsVacant(addr)
 	}
 	id := nodes[i].ID()
-	if nodes[i].Addr() != addr && l.names.fault(id).Slow > 0 || nodes[i].waitsForNames() {
+	if nodes[i].Addr() != addr && l.names.Fault(id).Slow > 0 || l.names.MayBlock(nodes[i].spec) {
 		return true
 	}
 	return nodes[i].State() == StatePaused || l.isCut(end, id, ClientLink)
@@ -101,7 +104,7 @@ func (l *Lab) keepTimeGoing(ctx context.Context, end, addr string) (context.Cont
 // dial connects to a node as the given end.
 func (l *Lab) dial(ctx context.Context, end, addr string) (net.Conn, error) {
 	l.clientNames.noteConnect(end)
-	addr, err := l.resolveAddr(ctx, addr)
+	addr, err := l.names.ResolveAddr(ctx, addr)
 	if err != nil {
 		return nil, err
 	}
@@ -187,4 +190,113 @@ func (c *clientNames) neverConnected() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(c.usedInFaults), func(name string) bool { return slices.Contains(c.connected, name) })
+}
+
+type dialFunc = func(ctx context.Context, network, addr string) (net.Conn, error)
+
+// dialerFollowing is like Dialer, but the present addresses of the nodes go on leading to them when they move, as the host names in a
+// program's configuration do.
+func (l *Lab) dialerFollowing(end string, nodes ...*Node) dialFunc {
+	dial, byAddr := l.Dialer(end), map[string]*Node{}
+	for _, n := range nodes {
+		byAddr[n.Addr()] = n
+	}
+	return func(ctx context.Context, network, addr string) (net.Conn, error) {
+		if n := byAddr[addr]; n != nil {
+			addr = n.Addr()
+		}
+		return dial(ctx, network, addr)
+	}
+}
+
+// clusterService returns a seed address that leads to any node that is up, like a Service of Kubernetes, and a dialer that knows it. A
+// cluster's client can't use dialerFollowing: its seeds are also in its slot map, where an old address must fail.
+func (l *Lab) clusterService(end string) (seeds []string, dial dialFunc) {
+	nodes, plain := l.seedNodes(), l.Dialer(end)
+	if len(nodes) == 0 || !nodes[0].spec.HasOwnIP() {
+		return nil, plain
+	}
+	service := "localhost:" + strconv.Itoa(nodes[0].Port()) // go-redis would put any other name in place of the loopback IPs in the slot map
+	return []string{service}, func(ctx context.Context, network, addr string) (net.Conn, error) {
+		if addr == service {
+			up := slices.IndexFunc(nodes, func(n *Node) bool { return n.State() == StateUp })
+			addr = nodes[max(up, 0)].Addr()
+		}
+		return plain(ctx, network, addr)
+	}
+}
+
+// dialTurns keeps simulated time going while a failover client waits for a sentinel that is paused or blocked. go-redis holds a mutex
+// during that wait, and simulated time stands still as soon as another dial or Close waits for the mutex. So these wait for a channel first.
+type dialTurns struct {
+	lab  *Lab
+	turn chan struct{} // full while somebody may hold the mutex
+}
+
+// endTurnKey is the context key of the function that ends a dial's turn.
+type endTurnKey struct{}
+
+// newFailoverClient returns a client with a hook. The lab closes it.
+func (l *Lab) newFailoverClient(o *redis.FailoverOptions, hook redis.Hook) *redis.Client {
+	t := dialTurns{l, make(chan struct{}, 1)}
+	inBubble := l.inBubble()
+	if inBubble {
+		o.Dialer = t.endingAtMaster(o.Dialer)
+	}
+	failoverClientDNSMu.Lock()
+	c := redis.NewFailoverClient(o)
+	failoverClientDNSMu.Unlock()
+	c.AddHook(hook)
+	if inBubble {
+		c.AddHook(t)
+	}
+	closeWithLab(l, closerInTurn{t, c})
+	return c
+}
+
+// DialHook implements redis.Hook.
+func (t dialTurns) DialHook(next redis.DialHook) redis.DialHook {
+	return func(ctx context.Context, network, addr string) (net.Conn, error) {
+		select {
+		case t.turn <- struct{}{}:
+		case <-ctx.Done():
+			return nil, &net.OpError{Op: "dial", Net: network, Err: ctx.Err()}
+		case <-t.lab.ctx.Done():
+			return nil, ErrClosed
+		}
+		end := sync.OnceFunc(func() { <-t.turn })
+		defer end()
+		return next(context.WithValue(ctx, endTurnKey{}, end), network, addr)
+	}
+}
+
+// endingAtMaster returns a dialer that ends the turn once the sentinels have answered, so that dials to the master don't wait for each other.
+func (t dialTurns) endingAtMaster(dial dialFunc) dialFunc {
+	return func(ctx context.Context, network, addr string) (net.Conn, error) {
+		end, hasTurn := ctx.Value(endTurnKey{}).(func())
+		if n := t.lab.Node(t.lab.addresses.NodeIDs()[addr]); hasTurn && n != nil && !n.spec.Sentinel {
+			end()
+		}
+		return dial(ctx, network, addr)
+	}
+}
+
+// ProcessHook implements redis.Hook.
+func (dialTurns) ProcessHook(next redis.ProcessHook) redis.ProcessHook { return next }
+
+// ProcessPipelineHook implements redis.Hook.
+func (dialTurns) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
+	return next
+}
+
+// closerInTurn closes a client when no dial has the turn.
+type closerInTurn struct {
+	dialTurns
+	client *redis.Client
+}
+
+func (c closerInTurn) Close() error {
+	c.turn <- struct{}{}
+	defer func() { <-c.turn }()
+	return c.client.Close()
 }

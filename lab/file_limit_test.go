@@ -3,6 +3,8 @@ package lab
 import (
 	"strings"
 	"testing"
+
+	"redislab/lab/internal/filelimit"
 )
 
 func TestClusterTooLargeForFileLimitIsRefused(t *testing.T) {
@@ -18,7 +20,7 @@ func TestClusterTooLargeForFileLimitIsRefused(t *testing.T) {
 		{name: "limit unknown", topology: Cluster(100, 1), unknown: true},
 		{name: "nodes that don't meet", topology: Cluster(11, 1).Unassembled()},
 	} {
-		err := checkFileLimit(c.topology, Capabilities{OwnPorts: c.inMemory}, func() (int64, bool) { return 1024, !c.unknown })
+		err := filelimit.Check(c.topology.Nodes, Capabilities{OwnPorts: c.inMemory}, func() (int64, bool) { return 1024, !c.unknown })
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: error = %v, want %q", c.name, err, c.want)
 		}

@@ -36,7 +36,7 @@ func (l *Lab) FindMaster(ctx context.Context) (*Node, error) {
 	defer cancel()
 	var masters []string
 	var others []say.Text
-	_ = l.waitUntilMet(ctx, say.Text{}, func() (silent []say.Text) { // if it gives up, others says why
+	_ = l.life.WaitUntilMet(ctx, say.Text{}, func() (silent []say.Text) { // if it gives up, others says why
 		l.pollAllNodes(ctx, refreshTimeout, true)
 		masters, others, silent = view.Roles(l.lastView())
 		if len(masters) > 0 {

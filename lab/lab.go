@@ -1,10 +1,12 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha1"
 	"crypto/tls"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
 	"os/exec"
@@ -14,12 +16,21 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"redislab/lab/internal/addresses"
+	"redislab/lab/internal/adminconn"
 	"redislab/lab/internal/answers"
+	"redislab/lab/internal/balancer"
 	"redislab/lab/internal/caller"
 	"redislab/lab/internal/eventlog"
+	"redislab/lab/internal/hostnames"
+	"redislab/lab/internal/lifetime"
 	"redislab/lab/internal/load"
+	"redislab/lab/internal/orchestrate"
+	"redislab/lab/internal/owner"
+	"redislab/lab/internal/poll"
 	"redislab/lab/say"
 	"redislab/lab/view"
+	"redislab/node/files"
 	"redislab/node/version"
 )
 
@@ -30,7 +41,8 @@ type Lab struct {
 	isTempDir        bool // made by Start, so removed by Close
 	events           eventlog.Stream
 	ledger           atomic.Pointer[Ledger]
-	poller           poller
+	poller           *poll.Poller
+	wasViewed        atomic.Bool // somebody has called View
 	redirects        view.RedirectLog
 	cannedAnswers    answers.Table
 	commandsWithKeys atomic.Pointer[map[string]bool] // see prepareLostReply
@@ -38,20 +50,19 @@ type Lab struct {
 	commandHandlers  commandHandlers
 	typedLines       typedLineLog
 	background       backgroundTasks
-	addresses        addressBook
-	names            nameService
-	orchestrator     orchestrator
-	endpoint         endpoint
+	addresses        *addresses.Book
+	names            *hostnames.Service[*Node]
+	orchestrator     *orchestrate.Orchestrator
+	endpoint         *balancer.Endpoint
 	startMoment      *Moment // where the lab begins; nil for the beginning
 	crashes          crashReports
 	test             testing.TB         // the test that the lab was started for; nil for none
 	password         string             // see WithPassword
 	clientTLS        *tls.Config        // how clients connect; nil without TLS
 	certHosts        []string           // see CertifiedAs
-	waitingTest      testing.TB         // the test that Run keeps waiting now, to be told why; nil for none
 	cancel           context.CancelFunc // ends what runs in the background
 	ctx              context.Context
-	goroutines       sync.WaitGroup
+	life             *lifetime.Scope
 	beforeResets     resetHistory
 	keyTimeOffset    atomic.Int64 // how far the keys' time is ahead of the clock, see Advance
 
@@ -66,6 +77,37 @@ type Lab struct {
 
 	observers []*Observer
 	closed    bool
+}
+
+// makeParts makes the parts of the lab that live in other packages, and connects them.
+func (l *Lab) makeParts() {
+	leases := func() []*addresses.Lease {
+		return mapEach(l.Nodes(), func(n *Node) *addresses.Lease { return n.lease })
+	}
+	l.life = lifetime.New(l.ctx, l.backend)
+	l.addresses = addresses.New(l.backend, leases, l.publishEvent)
+	l.poller = poll.New(l.life, &l.events, l.addresses.NodeIDs)
+	l.orchestrator = orchestrate.New(func() []orchestrate.Node { return mapEach(l.Nodes(), asOrchestrated) }, l.life, l.publishEvent)
+	l.names = hostnames.New(l, l.publishEvent, func(n *Node, asker string) bool { return l.orchestrator.HasRecord(partNode{n}, asker) })
+	l.endpoint = balancer.NewEndpoint(endpointHost{l}, l.life, l.publishEvent, cmp.Or(l.startMoment, &Moment{}).endpoint)
+}
+
+// partNode implements poll.Node and orchestrate.Node, whose methods are not for the lab's users.
+type partNode struct{ *Node }
+
+func asOrchestrated(n *Node) orchestrate.Node { return partNode{n} }
+
+func (n partNode) IsRunning() bool            { return n.isRunning() }
+func (n partNode) Instance() Instance         { return n.instance() }
+func (n partNode) AdminConn() *adminconn.Conn { return n.adminConn() }
+
+// mapEach returns what f returns for each node.
+func mapEach[T any](nodes []*Node, f func(*Node) T) []T {
+	all := make([]T, len(nodes))
+	for i, n := range nodes {
+		all[i] = f(n)
+	}
+	return all
 }
 
 // Topology returns what the lab was asked to run, with the changes by AddNode and RemoveNode.
@@ -137,25 +179,7 @@ func (l *Lab) failIfIgnoredFrom(method string, err error) error {
 	return l.failIfIgnored(err)
 }
 
-func (l *Lab) nodeIDs() []string {
-	var ids []string
-	for _, n := range l.Nodes() {
-		ids = append(ids, n.spec.ID)
-	}
-	return ids
-}
-
-// idsByAddr maps the addresses of the nodes, by IP and by name, to their IDs. An address that was given up stands for the node that had it last.
-func (l *Lab) idsByAddr() map[string]string {
-	ids := map[string]string{}
-	for _, f := range l.addresses.former() {
-		ids[f.addr] = f.nodeID
-	}
-	for _, n := range l.Nodes() {
-		ids[n.Addr()], ids[view.NamedAddr(n.spec.ID, n.Addr())] = n.spec.ID, n.spec.ID
-	}
-	return ids
-}
+func (l *Lab) nodeIDs() []string { return mapEach(l.Nodes(), (*Node).ID) }
 
 // clusterNodes returns the nodes in cluster mode.
 func (l *Lab) clusterNodes() []*Node {
@@ -185,12 +209,7 @@ func (l *Lab) ControlClock() (ControlClock, bool) {
 }
 
 // Speed returns how many seconds pass on the lab's clock in a second of package time.
-func (l *Lab) Speed() float64 {
-	if c, ok := l.ControlClock(); ok {
-		return c.Speed()
-	}
-	return 1
-}
+func (l *Lab) Speed() float64 { return l.life.Speed() }
 
 // Version returns the version of the first node. Where versions are mixed, use [Node.Version].
 func (l *Lab) Version() version.Version {
@@ -229,24 +248,9 @@ func (l *Lab) clusterOrSentinelID(id string) string {
 }
 
 // ErrClosed is the error for using a lab after Close.
-var ErrClosed = say.Errorf("lab is closed", "实验环境已关闭")
+var ErrClosed = lifetime.ErrClosed
 
-func errMissingCapability(b Backend, c Capability) error {
-	return say.Errorf("backend %s lacks %q: %w", "后端 %s 没有 %q：%w", b.Name(), c, ErrUnsupported)
-}
-
-var errNoCluster = say.Errorf("the lab has no nodes in cluster mode", "实验环境中没有集群模式的节点")
-
-// contextUntilClosed returns a copy of ctx that also ends with the lab, and a function that releases it. Close waits for whoever starts or stops a
-// node, so that must not go on after the lab's end.
-func (l *Lab) contextUntilClosed(ctx context.Context) (context.Context, func()) {
-	ctx, cancel := context.WithCancel(ctx)
-	stop := context.AfterFunc(l.ctx, cancel)
-	return ctx, func() {
-		stop()
-		cancel()
-	}
-}
+var errNoCluster = poll.ErrNoCluster
 
 // closeWithLab makes [Lab.Close] close c, and returns c.
 func closeWithLab[C io.Closer](l *Lab, c C) C {
@@ -271,3 +275,70 @@ func HasShell() bool {
 	_, err := exec.LookPath("/bin/sh")
 	return err == nil
 }
+
+// Close ends every node and leaves nothing behind: no process, port, goroutine or file, except in a folder that was given by the Dir
+// option. It may be called more than once.
+func (l *Lab) Close() error {
+	l.mu.Lock()
+	if l.closed {
+		l.mu.Unlock()
+		return nil
+	}
+	l.closed = true
+	nodes, clients := l.nodes, l.closers
+	l.mu.Unlock()
+
+	l.cancel()
+	if f := l.backend.Faults(); f != nil {
+		f.Heal() // so that whatever hangs on a cut link can end
+	}
+	for _, c := range clients {
+		_ = c.Close() // a client may have been closed by whoever asked for it
+	}
+	errs := l.shutDownAll(nodes)
+	if clock, ok := l.ControlClock(); ok {
+		clock.Resume() // for whoever still sleeps on it
+	}
+	l.poller.Close()
+	errs = append(errs, l.backend.Close())
+	l.life.Join()
+	l.events.Close()
+	if l.isTempDir {
+		if err := files.RemoveAll(l.dir); err != nil {
+			errs = append(errs, say.Errorf("removing the lab's folder: %w", "删除实验环境的目录：%w", err))
+		}
+	}
+	if err := errors.Join(errs...); err != nil {
+		return say.Errorf("closing lab: %w", "关闭实验环境：%w", err)
+	}
+	return nil
+}
+
+// shutDownAll ends the nodes of a lab that closes. They all end at once, or the others would keep dialing those that are gone. But nodes that save
+// their data end one by one, sentinels and replicas first, so that no failover begins.
+func (l *Lab) shutDownAll(nodes []*Node) []error {
+	l.pauseForClose()
+	l.skipDataSetDelays(true) // nobody waits for data that the nodes only stand for
+	errs := make([]error, len(nodes))
+	var ending sync.WaitGroup
+	for i, n := range slices.Backward(nodes) {
+		ending.Go(func() { errs[i] = n.shutDown() })
+		if !l.isTempDir {
+			ending.Wait()
+		}
+	}
+	ending.Wait()
+	return errs
+}
+
+// Owner returns a name for this process, made of letters, digits and hyphens. A lab uses it to mark whatever would outlive a killed
+// process, such as its folder or a container. Once [OwnerLives] returns false for the name, a later process can remove those things.
+func Owner() string { return owner.ProcessTag() }
+
+// OwnerLives reports whether the process with the given [Owner] name is still running. It returns true if it cannot tell, for example for
+// a process on another machine.
+func OwnerLives(name string) bool { return owner.IsAlive(name) }
+
+// RemoveLeftovers removes the temporary folders that a process's labs have in a folder such as [os.TempDir], and kills the processes that
+// run for them. Use it for a process that was killed, or that exits without closing its labs. name is the [Owner] of that process.
+func RemoveLeftovers(folder, name string) { owner.RemoveLeftovers(folder, name) }

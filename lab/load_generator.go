@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -13,6 +14,8 @@ import (
 	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/load"
 	"redislab/lab/internal/outage"
+	"redislab/lab/view"
+	"redislab/node/event"
 )
 
 // Load starts a program that uses the lab perSecond times a second, on the lab's clock. If a program of this kind is already there, Load
@@ -67,7 +70,7 @@ func (h loadHost) Clock() Clock { return h.observer.lab.Clock() }
 
 func (h loadHost) Speed() float64 { return h.observer.lab.Speed() }
 
-func (h loadHost) Go(f func()) { h.observer.lab.goroutines.Go(f) }
+func (h loadHost) Go(f func()) { h.observer.lab.life.Go(f) }
 
 func (h loadHost) Trim(key string, n int) bool { return h.ledger.trimHistory(key, n) }
 
@@ -143,7 +146,7 @@ func (h loadHost) Client(s load.Shard, reads bool) (c redis.UniversalClient) {
 	case i == 0 && l.EndpointAddr() != "":
 		c = o.EndpointClient(func(options *redis.Options) {
 			options.PoolSize, options.Dialer = simPoolSize, withStepTimeout(l.Dialer(o.clientName))
-			if l.endpoint.currentSettings().Setting(backend.EndpointSetting) == "any-master" {
+			if l.endpoint.Settings().Setting(backend.EndpointSetting) == "any-master" {
 				options.ConnMaxLifetime = balancedConnLifetime
 			}
 		})
@@ -235,3 +238,136 @@ func (h loadHost) clusterClient(reads bool) *redis.ClusterClient {
 
 // largeClusterSize is the number of nodes above which the clients of a load save memory: there is one for each master.
 const largeClusterSize = 30
+
+// dataGroup is a master outside of a cluster, with its replicas and sentinels.
+type dataGroup struct {
+	view.Group
+	shard load.Shard
+}
+
+// dataGroups returns the topology's groups. The first is the one that its first sentinel watches, to which an endpoint leads.
+func (t Topology) dataGroups() (groups []dataGroup) {
+	for _, n := range t.Nodes {
+		if n.Sentinel || n.Cluster || slices.ContainsFunc(t.Nodes, func(o NodeSpec) bool { return o.ID == n.Follows }) {
+			continue
+		}
+		g := dataGroup{view.Group{Nodes: []string{n.ID}}, load.Shard{Name: n.ID}}
+		for i := 0; i < len(g.Nodes); i++ {
+			for _, o := range t.Nodes {
+				if o.Follows == g.Nodes[i] {
+					g.Nodes = append(g.Nodes, o.ID)
+				}
+			}
+		}
+		groups = append(groups, g)
+	}
+	for _, s := range slices.Backward(t.Nodes) {
+		for _, w := range slices.Backward(s.Watches) {
+			if i := slices.IndexFunc(groups, func(g dataGroup) bool { return slices.Contains(g.Nodes, w.Master) }); i >= 0 {
+				g := groups[i]
+				g.Name, g.Sentinels = w.Name, slices.Insert(g.Sentinels, 0, s.ID)
+				groups = slices.Insert(slices.Delete(groups, i, i+1), 0, g)
+			}
+		}
+	}
+	if len(groups) > 0 && !t.isCluster() {
+		groups[0].shard.Name = ""
+	}
+	return groups
+}
+
+// Groups returns each master outside of a cluster, with its replicas and sentinels.
+func (t Topology) Groups() (groups []view.Group) {
+	for _, g := range t.dataGroups() {
+		groups = append(groups, g.Group)
+	}
+	return groups
+}
+
+// loadShards returns a shard for each master that serves data at the start.
+func (t Topology) loadShards() (shards []load.Shard) {
+	for _, n := range t.Nodes {
+		if len(n.Slots) > 0 {
+			shards = append(shards, load.Shard{Name: n.ID, Slots: n.Slots})
+		}
+	}
+	if i := slices.IndexFunc(t.Nodes, func(n NodeSpec) bool { return n.Cluster }); i >= 0 && len(shards) == 0 { // it has yet to be created
+		shards = []load.Shard{{Name: t.Nodes[i].ID, Slots: []Slots{{Last: SlotCount - 1}}}}
+	}
+	for _, g := range t.dataGroups() {
+		shards = append(shards, g.shard)
+	}
+	return shards
+}
+
+// masterOf returns the master of a load's key, or of the group that has the given node.
+func (l *Lab) masterOf(v View, key, node string) (view.Mastership, error) {
+	t := l.Topology()
+	groups := t.dataGroups()
+	i := slices.IndexFunc(groups, func(g dataGroup) bool { return g.shard.Key() == key || slices.Contains(g.Nodes, node) })
+	if i < 0 || len(groups) == 1 && !t.isCluster() {
+		return v.MasterOf(key)
+	}
+	return v.MasterIn(groups[i].Group)
+}
+
+// slotPollInterval is how often a load asks for the owners of slots without a reason: a server's log doesn't tell of every change.
+const slotPollInterval = time.Second
+
+// mayMoveSlots is false for the kinds of events of which a failure in a large cluster has thousands.
+func mayMoveSlots(kind string) bool {
+	return !strings.HasPrefix(kind, "repl.") && !strings.HasPrefix(kind, "client.") && !slices.Contains([]string{
+		event.ClusterPFail, event.ClusterFail, event.ClusterBack, event.ClusterDelay, event.ClusterElection, event.ClusterVote,
+		event.ClusterRefused, event.ClusterStuck}, kind)
+}
+
+func (h loadHost) WatchSlots() func(context.Context) []view.SlotOwner {
+	l := h.observer.lab
+	var seq uint64
+	var lines int
+	var askedAt time.Time
+	return func(ctx context.Context) []view.SlotOwner {
+		seqNow, linesNow := l.events.LastSeq(), len(l.Scenario().Lines)
+		if l.backend.Capabilities().SimulatedTime && seq > 0 && !l.events.HasAfter(seq, mayMoveSlots) {
+			seq = seqNow
+		}
+		if seq == seqNow && lines == linesNow && (l.backend.Capabilities().SimulatedTime || time.Since(askedAt) < slotPollInterval) {
+			return nil
+		}
+		seq, lines, askedAt = seqNow, linesNow, time.Now()
+		l.pollAllNodes(ctx, viewTimeout, false)
+		var v View
+		for _, n := range l.Nodes() {
+			v.Nodes = append(v.Nodes, l.nodeView(n, nil))
+		}
+		return v.SlotOwners()
+	}
+}
+
+// loadKeys returns the keys that a load has written.
+func (g *Ledger) loadKeys() []string {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(g.keyOrder), func(key string) bool { return !strings.HasPrefix(key, load.KeyPrefix) })
+}
+
+// unvisitedMaster returns a node that has become a master among sentinels while the load wrote, but that the load has never reached; "" for none. Of
+// two failovers at once, a client hears of only one, and other clients may lose their writes on the other master.
+func (l *Lab) unvisitedMaster() string {
+	l.mu.Lock()
+	observers := l.observers
+	l.mu.Unlock()
+	i := slices.IndexFunc(observers, func(o *Observer) bool { return o.loadKind == LoadWrites })
+	if i < 0 || len(l.Sentinels()) == 0 || l.EndpointAddr() != "" {
+		return ""
+	}
+	dials, ids := observers[i].Seen().Dials, l.addresses.NodeIDs()
+	for _, e := range l.Events() {
+		isPromotion := e.Kind == event.Role && e.Fields["role"] == string(Master)
+		reaches := func(d DialSeen) bool { return d.Error == "" && ids[d.Addr] == e.Node }
+		if isPromotion && len(dials) > 0 && e.At.After(dials[0].At) && !slices.ContainsFunc(dials, reaches) {
+			return e.Node
+		}
+	}
+	return ""
+}

@@ -12,7 +12,10 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/backend"
+	"redislab/lab/internal/addresses"
 	"redislab/lab/internal/load"
+	"redislab/lab/internal/orchestrate"
 	"redislab/lab/say"
 	"redislab/node/files"
 )
@@ -24,11 +27,10 @@ type Moment struct {
 	topology       Topology
 	password       string
 	nodes          map[string]nodeSnapshot
-	usedIPs        int64 // as in addressBook
-	formerAddrs    []formerAddr
+	addresses      addresses.Snapshot
 	faults         []Fault
 	dnsFaults      map[string]DNSFault
-	rollout        rollout
+	rollout        orchestrate.Rollout
 	endpoint       NodeSpec // its settings
 	loads          []load.State
 	ledger         *ledgerSnapshot
@@ -69,20 +71,20 @@ const (
 // Remember keeps the present state for [Lab.Moment]. It works only if the nodes run in this process and have little data.
 func (l *Lab) Remember() error {
 	if l.clientTLS != nil {
-		return errMissingCapability(l.backend, "moments")
+		return backend.Lacks(l.backend, "moments")
 	}
 	l.mu.Lock()
 	loads, nodes := slices.Clone(l.loadGenerators), slices.Clone(l.nodes)
 	m := &Moment{dir: l.dir, password: l.password, nodes: map[string]nodeSnapshot{}, topology: l.topology.clone()}
 	l.mu.Unlock()
-	m.at, m.rollout, m.endpoint = l.Clock().Now(), l.currentRollout(), l.endpoint.currentSettings()
+	m.at, m.rollout, m.endpoint = l.Clock().Now(), l.orchestrator.Rollout(), l.endpoint.Settings()
 	m.ledger = l.Ledger().snapshot() // first: then the nodes have all that it knows, and maybe more
 	for _, p := range loads {
 		m.loads = append(m.loads, p.State())
 	}
 	size := 0
 	for i, n := range nodes {
-		m.topology.Nodes[i].Port = int(netip.MustParseAddrPort(n.firstAddr).Port())
+		m.topology.Nodes[i].Port = int(netip.MustParseAddrPort(n.lease.First()).Port())
 		one, err := n.snapshot()
 		if err != nil {
 			return say.Errorf("node %s: copying it: %w", "%s：复制：%w", n.spec.ID, err)
@@ -94,8 +96,8 @@ func (l *Lab) Remember() error {
 			}
 		}
 	}
-	m.usedIPs, m.formerAddrs = l.addresses.usedIPs.Load(), l.addresses.former()
-	m.faults, m.dnsFaults, m.events = l.Faults(), l.names.snapshot(), l.Events()
+	m.addresses = l.addresses.Snapshot()
+	m.faults, m.dnsFaults, m.events = l.Faults(), l.names.Snapshot(), l.Events()
 	m.events = slices.Clone(m.events[max(0, len(m.events)-maxMomentEvents):])
 	s := l.Scenario()
 	m.typedLines, m.elapsed = s.Lines, m.at.Sub(l.typedLines.labStartedAt)
@@ -128,14 +130,14 @@ func (l *Lab) Moment(at time.Duration, lines int) *Moment {
 func (n *Node) snapshot() (m nodeSnapshot, err error) {
 	n.lifecycleMu.Lock()
 	defer n.lifecycleMu.Unlock()
-	m = nodeSnapshot{state: n.State(), isPoweredOff: n.IsPoweredOff(), addr: n.Addr(), firstAddr: n.firstAddr, clusterID: n.ClusterID(), diskFiles: map[string][]byte{}}
+	m = nodeSnapshot{state: n.State(), isPoweredOff: n.IsPoweredOff(), addr: n.Addr(), firstAddr: n.lease.First(), clusterID: n.ClusterID(), diskFiles: map[string][]byte{}}
 	n.mu.Lock()
 	m.diskFault, m.savedMaxMemory = n.activeDiskFault, n.savedMaxMemory
 	n.mu.Unlock()
 	if m.state == StateUp || m.state == StatePaused {
 		c, ok := n.lastInstance.(copyableInstance)
 		if !ok {
-			return m, errMissingCapability(n.lab.backend, "moments")
+			return m, backend.Lacks(n.lab.backend, "moments")
 		}
 		if m.startFiles, err = c.Copy(maxMomentBytes); err != nil {
 			return m, err
@@ -195,7 +197,7 @@ func addrsConsideredDown(inst Instance) (missing []string, refuses bool) {
 // restoreMoment starts the lab's nodes as they were at the moment from which the lab begins.
 func (l *Lab) restoreMoment(ctx context.Context) error {
 	m := l.startMoment
-	l.names.faultsByID = maps.Clone(m.dnsFaults)
+	l.names.Restore(m.dnsFaults)
 	if err := l.restoreNodes(ctx, m); err != nil {
 		return err
 	}
@@ -204,7 +206,7 @@ func (l *Lab) restoreMoment(ctx context.Context) error {
 			return err
 		}
 	}
-	order, err := m.topology.startOrder()
+	order, err := m.topology.plan().StartOrder()
 	if err != nil {
 		return err
 	}
@@ -222,7 +224,7 @@ func (l *Lab) restoreMoment(ctx context.Context) error {
 		n.mu.Lock()
 		if ended {
 			n.state = saved.state
-			n.hasUsedPlace.Store(true)
+			n.lease.MarkUsed()
 		}
 		if ended || saved.clusterDown {
 			n.launchCount = 1 // so the next one is not Fresh: others may have replaced the node, or it can't reach them
@@ -239,8 +241,7 @@ func (l *Lab) restoreMoment(ctx context.Context) error {
 		}
 		l.skipDataSetDelays(true) // the node had its data at that moment
 	}
-	l.orchestrator.rollout, l.endpoint.settings = m.rollout, m.endpoint
-	if err := cmp.Or(l.finishRestore(ctx), l.startDeployment(ctx)); err != nil {
+	if err := cmp.Or(l.finishRestore(ctx), l.startDeployment(ctx, m.rollout)); err != nil {
 		return err
 	}
 	l.ledger.Store(m.ledger.restore())
@@ -264,15 +265,13 @@ func (l *Lab) restoreNodes(ctx context.Context, m *Moment) error {
 			return err
 		}
 		saved := m.nodes[s.ID]
-		n.firstAddr = saved.firstAddr
 		n.setClusterID(saved.clusterID)
 		n.restorePower(saved.isPoweredOff)
 		if err := n.restoreFiles(saved.diskFiles, m.dir); err != nil {
 			return err
 		}
 	}
-	l.addresses.usedIPs.Store(m.usedIPs)
-	return l.restoreAddresses(func(n *Node) string { return m.nodes[n.ID()].addr }, m.formerAddrs)
+	return l.addresses.Restore(m.addresses, func(id string) (string, string) { return m.nodes[id].firstAddr, m.nodes[id].addr })
 }
 
 // finishRestore waits until the nodes have loaded their data and are linked again, as far as faults allow. Then it freezes those that were

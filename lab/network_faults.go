@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/backend"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -89,11 +90,11 @@ func (l *Lab) Apply(f Fault) error { return l.failIfIgnored(l.applyFault(f, nil)
 func (l *Lab) Heal() error {
 	plane := l.backend.Faults()
 	if plane == nil {
-		return errMissingCapability(l.backend, CanFault)
+		return backend.Lacks(l.backend, CanFault)
 	}
 	plane.Heal()
 	l.cannedAnswers.Clear()
-	l.repairNames()
+	l.names.Repair(l.Nodes()...)
 	l.publishEvent("", EventHealed, say.Textf("all links healed", "所有链路已恢复"), nil)
 	return nil
 }
@@ -102,7 +103,7 @@ func (l *Lab) Heal() error {
 func (l *Lab) HealLink(a, b string) error {
 	plane := l.backend.Faults()
 	if plane == nil {
-		return errMissingCapability(l.backend, CanFault)
+		return backend.Lacks(l.backend, CanFault)
 	}
 	a, b, links, err := l.resolveLinks(a, b)
 	if err != nil {
@@ -144,9 +145,9 @@ func (l *Lab) applyFaultToClass(f Fault) error {
 	f.From, f.To = from, to
 	l.clientNames.noteFault(from, to)
 	if need, ok := missingCapability(l.backend.Capabilities(), f); ok {
-		return errMissingCapability(l.backend, need)
+		return backend.Lacks(l.backend, need)
 	}
-	if f.Kind == netfault.Cut && l.poller.wasViewed.Load() && len(l.Faults()) == 0 {
+	if f.Kind == netfault.Cut && l.wasViewed.Load() && len(l.Faults()) == 0 {
 		l.View(l.ctx) // islands count their writes from the last View, so take one now
 	}
 	for _, ends := range links {

@@ -12,20 +12,17 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/lab/internal/addresses"
 	"redislab/lab/internal/simtime"
 	"redislab/node/version"
 )
 
 // Node is a handle on one node of a lab. It stays valid when the node ends and is started again.
 type Node struct {
-	lab  *Lab
-	spec NodeSpec
-	dir  string
-
-	placeMu      sync.Mutex
-	place        Place       // changes only while the node is down
-	firstAddr    string      // where Reset puts it
-	hasUsedPlace atomic.Bool // it has been started at its present address
+	lab   *Lab
+	spec  NodeSpec
+	dir   string
+	lease *addresses.Lease
 
 	lifecycleMu simtime.Mutex // held while the node is launched, killed, stopped, paused or resumed
 
@@ -62,20 +59,7 @@ func (n *Node) Spec() NodeSpec { return n.spec }
 
 // Addr returns the node's host:port for clients. A restart keeps it, unless the node has the setting ips=changing. [Node.NewIP] and
 // [Node.TakeIP] change it.
-func (n *Node) Addr() string { return n.currentPlace().Addr }
-
-func (n *Node) currentPlace() Place {
-	n.placeMu.Lock()
-	defer n.placeMu.Unlock()
-	return n.place
-}
-
-func (n *Node) setPlace(p Place) {
-	n.placeMu.Lock()
-	defer n.placeMu.Unlock()
-	n.place = p
-	n.hasUsedPlace.Store(false)
-}
+func (n *Node) Addr() string { return n.lease.Place().Addr }
 
 // Host returns the host part of Addr.
 func (n *Node) Host() string {

@@ -1,15 +1,15 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"net"
-	"net/netip"
+	"regexp"
 	"slices"
-	"sync"
-	"sync/atomic"
+	"strconv"
 
 	"redislab/lab/backend"
+	"redislab/lab/internal/addresses"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -17,18 +17,6 @@ import (
 
 // EventNewIP is the kind of the event that a node has another address.
 const EventNewIP = view.EventNewIP
-
-// addressBook keeps the addresses that nodes have had.
-type addressBook struct {
-	changeMu sync.Mutex   // held while an address is chosen and taken
-	usedIPs  atomic.Int64 // how many IPs of the pool have been handed out
-
-	mu      sync.Mutex
-	givenUp []formerAddr // oldest first; without those that a node has had since
-}
-
-// formerAddr is an address that a node has given up.
-type formerAddr struct{ nodeID, addr string }
 
 // NewIP restarts the node with its disk and identity under an IP address that is new to the lab, like a pod that is created again. If the
 // node still runs, NewIP stops it first. Dials to its old address hang from then on.
@@ -40,7 +28,7 @@ func (l *Lab) NewIPs(ctx context.Context, nodes ...*Node) error {
 }
 
 func (l *Lab) newIPs(ctx context.Context, nodes []*Node) error {
-	if _, err := l.ipChanger(); err != nil {
+	if err := l.addresses.CheckMovable(); err != nil {
 		return err
 	}
 	nodes = slices.DeleteFunc(l.Nodes(), func(n *Node) bool { return !slices.Contains(nodes, n) }) // each once, and in one order for the locks
@@ -54,7 +42,7 @@ func (l *Lab) newIPs(ctx context.Context, nodes []*Node) error {
 		}
 	}
 	for _, n := range nodes {
-		if err := n.moveToNewIP(); err != nil {
+		if err := n.moveTo(addresses.NewIP); err != nil {
 			return err
 		}
 	}
@@ -74,7 +62,7 @@ func (n *Node) TakeIP(ctx context.Context, other *Node) error {
 
 func (n *Node) takeIP(ctx context.Context, other *Node) error {
 	l := n.lab
-	if _, err := l.ipChanger(); err != nil {
+	if err := l.addresses.CheckMovable(); err != nil {
 		return err
 	}
 	if n.spec.HasOwnIP() != other.spec.HasOwnIP() || !n.spec.HasOwnIP() && n.spec.PortGroup() != other.spec.PortGroup() {
@@ -87,7 +75,7 @@ func (n *Node) takeIP(ctx context.Context, other *Node) error {
 			defer o.lifecycleMu.Unlock()
 		}
 	}
-	former, takesPresent := other.formerAddrs(), other != n && !other.isRunning()
+	former, takesPresent := l.addresses.GivenUpBy(other.ID()), other != n && !other.isRunning()
 	if len(former) == 0 && !takesPresent {
 		return say.Errorf("%s has given up no IP that is still free: first run kill %[1]s or new-ip %[1]s",
 			"%s 没有已放弃且仍空闲的 IP：请先执行 kill %[1]s 或 new-ip %[1]s", other.ID())
@@ -97,181 +85,30 @@ func (n *Node) takeIP(ctx context.Context, other *Node) error {
 	}
 	if takesPresent {
 		former = []string{other.Addr()}
-		if err := other.moveToNewIP(); err != nil {
+		if err := other.moveTo(addresses.NewIP); err != nil {
 			return err
 		}
 	}
-	l.addresses.changeMu.Lock()
-	err := n.moveTo(former[len(former)-1])
-	l.addresses.changeMu.Unlock()
-	if err != nil {
+	if err := n.moveTo(former[len(former)-1]); err != nil {
 		return err
 	}
 	return n.launchLocked(ctx)
 }
 
-func (l *Lab) ipChanger() (backend.IPChanger, error) {
-	if b, ok := l.backend.(backend.IPChanger); ok && b.Capabilities().ChangesIPs {
-		return b, nil
-	}
-	return nil, errMissingCapability(l.backend, CanChangeIP)
-}
-
-// findPlace returns the first place of a node.
-func (l *Lab) findPlace(ctx context.Context, s NodeSpec) (Place, error) {
-	if !s.HasOwnIP() {
-		return l.backend.Place(ctx, s)
-	}
-	l.addresses.changeMu.Lock()
-	defer l.addresses.changeMu.Unlock()
-	return l.placeAt(s, net.JoinHostPort(l.nextFreeIP(), "0"))
-}
-
-// placeAt reserves an address for a node. One with an IP of its own gets the usual port of its kind instead of the port in addr.
-func (l *Lab) placeAt(s NodeSpec, addr string) (Place, error) {
-	b, err := l.ipChanger()
-	if err != nil {
-		return Place{}, err
-	}
-	at := netip.MustParseAddrPort(addr)
-	if s.HasOwnIP() {
-		return b.PlaceAt(s, at.Addr().String(), 0)
-	}
-	return b.PlaceAt(s, at.Addr().String(), int(at.Port()))
-}
-
-// nextFreeIP returns the next IP of the pool that no node has. The pool is larger than any lab.
-func (l *Lab) nextFreeIP() string {
-	for nodes := l.Nodes(); ; {
-		ip := netfault.PoolIP(int(l.addresses.usedIPs.Add(1) - 1))
-		if !slices.ContainsFunc(nodes, func(n *Node) bool { return n.Host() == ip }) {
-			return ip
-		}
-	}
-}
-
 // renewIP is called before each start. With the setting ips=changing, and for a new pod on Kubernetes without ips=own, it keeps the node from starting
 // at the same address twice.
 func (n *Node) renewIP(isNewPod bool) error {
-	defer n.hasUsedPlace.Store(true)
-	if n.hasUsedPlace.Load() && (n.spec.Setting(backend.IPsSetting) == "changing" || isNewPod && n.isOnKubernetes() && !n.spec.Uses(backend.IPsSetting)) {
-		return n.moveToNewIP()
+	defer n.lease.MarkUsed()
+	if n.lease.WasUsed() && (n.spec.Setting(backend.IPsSetting) == "changing" || isNewPod && n.isOnKubernetes() && !n.spec.Uses(backend.IPsSetting)) {
+		return n.moveTo(addresses.NewIP)
 	}
 	return nil
 }
 
-// moveToNewIP gives a node that has ended the next free IP. The caller holds n.lifecycleMu.
-func (n *Node) moveToNewIP() error {
-	n.lab.addresses.changeMu.Lock()
-	defer n.lab.addresses.changeMu.Unlock()
-	_, port, _ := net.SplitHostPort(n.Addr())
-	return n.moveTo(net.JoinHostPort(n.lab.nextFreeIP(), port))
-}
-
-// moveTo gives a node that has ended another address, and updates its configuration file. The caller holds n.lifecycleMu and changeMu.
+// moveTo gives a node that has ended another address, and updates its configuration file. The caller holds n.lifecycleMu.
 func (n *Node) moveTo(addr string) error {
-	l, old, oldLines := n.lab, n.currentPlace(), n.addressDirectives()
-	if holder := l.nodeOn(addr); holder != nil {
-		return say.Errorf("%s has the address %s now", "地址 %[2]s 现在属于 %[1]s", holder.ID(), holder.Addr())
-	}
-	lastOwner := l.idsByAddr()[addr]
-	place, err := l.placeAt(n.spec, addr)
-	if err != nil {
-		return say.Errorf("node %s: finding an address: %w", "%s：分配地址：%w", n.ID(), err)
-	}
-	l.backend.(backend.IPChanger).Vacate(old)
-	n.setPlace(place)
-	l.addresses.noteMove(n.ID(), old.Addr, place.Addr)
-	if err := n.replaceDirectives(oldLines, n.addressDirectives()); err != nil {
-		return err
-	}
-	fields := map[string]string{"addr": place.Addr, "old": old.Addr}
-	text := say.Textf("%s moved from %s to %s", "%s 的地址从 %s 变为 %s", n.ID(), old.Addr, place.Addr)
-	if lastOwner != "" && lastOwner != n.ID() {
-		fields["from"] = lastOwner
-		text = say.Textf("%s, the former IP of %s", "%s（%s 原来的 IP）", text, lastOwner)
-	}
-	l.publishEvent(n.ID(), EventNewIP, text, fields)
-	return nil
-}
-
-// nodeOn returns the node whose present address keeps others from having addr; nil if there is none.
-func (l *Lab) nodeOn(addr string) *Node {
-	for _, n := range l.Nodes() {
-		if collide(n.Addr(), addr) {
-			return n
-		}
-	}
-	return nil
-}
-
-// collide reports whether two nodes can't have these addresses at the same time: they are equal, or on the same IP of the pool.
-func collide(a, b string) bool {
-	hostA, _, _ := net.SplitHostPort(a)
-	hostB, _, _ := net.SplitHostPort(b)
-	return a == b || hostA == hostB && netfault.InPool(hostA)
-}
-
-func (b *addressBook) noteMove(nodeID, from, to string) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.givenUp = append(slices.DeleteFunc(b.givenUp, func(f formerAddr) bool { return collide(f.addr, to) }), formerAddr{nodeID, from})
-}
-
-// former returns the addresses that nodes have given up and no node has had since, oldest first.
-func (b *addressBook) former() []formerAddr {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return slices.Clone(b.givenUp)
-}
-
-// formerAddrs returns the addresses that the node has given up and no node has had since, oldest first.
-func (n *Node) formerAddrs() (addrs []string) {
-	for _, f := range n.lab.addresses.former() {
-		if f.nodeID == n.ID() {
-			addrs = append(addrs, f.addr)
-		}
-	}
-	return addrs
-}
-
-// isVacant reports whether a dial to addr hangs because no node has the address.
-func (l *Lab) isVacant(addr string) bool {
-	network, ok := l.backend.Faults().(interface{ IsVacant(string) bool })
-	return ok && network.IsVacant(addr)
-}
-
-// restoreFirstAddresses gives all nodes the addresses with which they began, and releases all other addresses. The nodes must have
-// ended, and need new configuration files.
-func (l *Lab) restoreFirstAddresses() error {
-	if network, ok := l.backend.Faults().(interface{ ReleaseVacated() }); ok {
-		defer network.ReleaseVacated()
-	}
-	return l.restoreAddresses(func(n *Node) string { return n.firstAddr }, nil)
-}
-
-// restoreAddresses puts nodes that don't run at the given addresses, without an event and without a change to their files.
-func (l *Lab) restoreAddresses(addrOf func(*Node) string, givenUp []formerAddr) error {
-	l.addresses.changeMu.Lock()
-	defer l.addresses.changeMu.Unlock()
-	var moved []*Node
-	for _, n := range l.Nodes() {
-		if n.hasUsedPlace.Store(false); n.Addr() != addrOf(n) {
-			l.backend.(backend.IPChanger).Vacate(n.currentPlace()) // first all, since one may need the address of another
-			moved = append(moved, n)
-		}
-	}
-	for _, n := range moved {
-		place, err := l.placeAt(n.spec, addrOf(n))
-		if err != nil {
-			return say.Errorf("node %s: finding an address: %w", "%s：分配地址：%w", n.ID(), err)
-		}
-		n.setPlace(place)
-	}
-	l.addresses.mu.Lock()
-	defer l.addresses.mu.Unlock()
-	l.addresses.givenUp = slices.Clone(givenUp)
-	return nil
+	old := n.addressDirectives()
+	return n.lab.addresses.Move(n.lease, addr, func() error { return n.replaceDirectives(old, n.addressDirectives()) })
 }
 
 // addressCommands returns the commands that change addresses.
@@ -311,4 +148,33 @@ func parseTakeIP(names []string) (commandFunc, error) {
 		}
 		return n.takeIP(ctx, other)
 	}), nil
+}
+
+var addrPlaceholder = regexp.MustCompile(`\{(host|port|id):([^{}\s]+)\}`)
+
+// withAddresses replaces {host:node-2} and {port:node-2} by the parts of that node's present address.
+func (l *Lab) withAddresses(text string) string {
+	return addrPlaceholder.ReplaceAllStringFunc(text, func(found string) string {
+		m := addrPlaceholder.FindStringSubmatch(found)
+		switch n := l.Node(m[2]); {
+		case n == nil: // a hash tag
+			return found
+		case m[1] == "id":
+			return cmp.Or(n.ClusterID(), found)
+		case m[1] == "host":
+			return n.Host()
+		default:
+			return strconv.Itoa(n.Port())
+		}
+	})
+}
+
+// ipsToCertify returns the IPs that the topology's nodes may get, for clients that check the address in a certificate.
+func (t Topology) ipsToCertify() (ips []string) {
+	if slices.ContainsFunc(t.Nodes, NodeSpec.HasOwnIP) {
+		for i := range netfault.PoolSize {
+			ips = append(ips, netfault.PoolIP(i))
+		}
+	}
+	return ips
 }

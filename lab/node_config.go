@@ -2,7 +2,10 @@ package lab
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"os"
 	"path/filepath"
@@ -12,10 +15,12 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/internal/certs"
+	"redislab/lab/internal/topology"
 	"redislab/lab/output"
 	"redislab/lab/say"
 	"redislab/node/files"
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // checkConfigsAreOwn returns an error if a node's folder has a configuration file that no lab has written.
@@ -69,7 +74,7 @@ func (n *Node) configText(c startConfig) string {
 	if n.spec.HasOwnIP() {
 		line("protected-mode", "no") // as in the official image: it would refuse the other nodes
 	}
-	line("dir", quoteConfigValue(n.dir))
+	line("dir", topology.QuoteValue(n.dir))
 	line("logfile", filepath.Base(n.LogFile()))
 	if n.spec.Sentinel {
 		return n.finishSentinelConfig(&b, c)
@@ -87,7 +92,7 @@ func (n *Node) configText(c startConfig) string {
 
 // addressDirectives returns the directives that follow from the node's place. They come first in its file, so that its own override them.
 func (n *Node) addressDirectives() (list []Directive) {
-	place, port := n.currentPlace(), strconv.Itoa(n.Port())
+	place, port := n.lease.Place(), strconv.Itoa(n.Port())
 	add := func(name, value string) { list = append(list, Directive{Name: name, Value: value}) }
 	if listenPort := strconv.Itoa(cmp.Or(place.ListenPort, n.Port())); n.lab.clientTLS == nil {
 		add("port", listenPort)
@@ -154,14 +159,6 @@ func (n *Node) writeClusterDirectives(line func(name, value string)) {
 	}
 }
 
-// quoteConfigValue returns a value as redis.conf needs it: in quotes if it contains blanks, quotes or backslashes.
-func quoteConfigValue(s string) string {
-	if !strings.ContainsAny(s, " \t\"'\\") {
-		return s
-	}
-	return resp.Quote(s)
-}
-
 // writeDirectives writes the node's own directives, except those that a real server doesn't know and doesn't need.
 func (n *Node) writeDirectives(b *strings.Builder) {
 	c := n.lab.backend.Capabilities()
@@ -224,4 +221,227 @@ func (n *Node) isSelfAnnounced() bool {
 		}
 	}
 	return n.spec.Alone || n.spec.Setting(backend.NamesSetting) == "resolve-only"
+}
+
+// addrOf returns the address of another node as the node's configuration file needs it.
+func (n *Node) addrOf(other *Node) string {
+	_, port, _ := net.SplitHostPort(other.Addr()) // a backend has made it
+	if n.spec.Uses(backend.NamesSetting) {
+		return other.HostName() + " " + port
+	}
+	return other.Host() + " " + port
+}
+
+// nameDirectives returns the directives with which a node uses host names, as it does in a StatefulSet of Kubernetes.
+func (n *Node) nameDirectives() []Directive {
+	var list []Directive
+	if n.spec.Sentinel && n.spec.Uses(backend.NamesSetting) {
+		list = append(list, Set("sentinel", "resolve-hostnames yes"))
+	}
+	switch {
+	case n.spec.Setting(backend.NamesSetting) != "yes":
+		return list
+	case n.spec.Sentinel:
+		return slices.Concat(list, []Directive{Set("sentinel", "announce-hostnames yes"), Set("sentinel", "announce-ip "+n.HostName())})
+	case n.spec.Cluster: // the bus uses IP addresses in any case
+		return []Directive{Set("cluster-announce-hostname", n.HostName()), Set("cluster-preferred-endpoint-type", "hostname")}
+	}
+	return []Directive{Set("replica-announce-ip", n.HostName())}
+}
+
+// startConfig is the part of a node's configuration that may differ from one start to the next.
+type startConfig struct {
+	masters       map[string]string // "host port" of the present master, by the ID of the first one
+	sentinelLines []string
+}
+
+// prepareRestart acts on the settings disk and rejoin before any start of the node but its first. With a lost disk, only the log stays.
+// With the topology's configuration, a node has its first role, and a sentinel has a new ID and knows only its first master.
+func (n *Node) prepareRestart(ctx context.Context, isNewPod bool) error {
+	labHasStarted := n.lab.orchestrator.HasStarted()
+	disk := n.spec.Setting(backend.DiskSetting)
+	losesDisk := disk == "lost" || disk == "emptydir" && isNewPod
+	if life, _ := n.processStateLocked(); !labHasStarted || life == 0 || !losesDisk && !n.spec.Uses(backend.RejoinSetting) {
+		return nil
+	}
+	var config startConfig
+	text := say.Textf("%s gets an empty disk and its first configuration", "%s 换上了空磁盘和最初的配置", n.ID())
+	if n.spec.Setting(backend.RejoinSetting) == "sentinels" {
+		config = startConfig{n.askSentinels(ctx), n.sentinelIDLines()}
+		text = say.Textf("%s gets an empty disk", "%s 换上了空磁盘", n.ID())
+	}
+	if losesDisk {
+		if err := n.deleteFiles(); err != nil {
+			return err
+		}
+		n.setSelfMember(Member{})
+		n.lab.publishEvent(n.ID(), EventDiskLost, text, nil)
+	}
+	defer n.lab.syncNodeFiles()
+	return n.writeConfigWith(config)
+}
+
+// askSentinels returns [startConfig.masters]. For each master, the first sentinel that the node can reach decides.
+func (n *Node) askSentinels(ctx context.Context) map[string]string {
+	masters := map[string]string{}
+	for _, s := range n.lab.Sentinels() {
+		for _, w := range s.spec.Watches {
+			if masters[w.Master] != "" || !n.canAsk(s) {
+				continue
+			}
+			if replies, err := asOrchestrated(s).SendProbe(ctx, []string{"SENTINEL", "GET-MASTER-ADDR-BY-NAME", w.Name}); err == nil {
+				masters[w.Master] = strings.Join(replies[0].Strings(), " ")
+			}
+		}
+	}
+	return masters
+}
+
+// canAsk reports whether a script on the node's host reaches the sentinel.
+func (n *Node) canAsk(sentinel *Node) bool {
+	return sentinel.State() == StateUp && !n.lab.isCut(n.ID(), sentinel.ID(), SentinelLink)
+}
+
+// sentinelIDLines returns the line with the ID in a sentinel's configuration file, if there is one.
+func (n *Node) sentinelIDLines() []string {
+	text, _ := os.ReadFile(n.ConfigFile()) // without a file, the sentinel gets a new ID
+	for line := range strings.Lines(string(text)) {
+		if id, ok := strings.CutPrefix(line, "sentinel myid "); ok {
+			return []string{"myid " + strings.TrimSpace(id)}
+		}
+	}
+	return nil
+}
+
+// replicaOf returns the value of replicaof for a data node; "" for a master.
+func (c startConfig) replicaOf(n *Node) string {
+	addr := c.masters[n.firstMasterID()]
+	switch {
+	case n.spec.Cluster, n.hasAddr(addr): // in a cluster nodes.conf says it
+		return ""
+	case addr == "":
+		return n.addrOfID(n.spec.Follows)
+	}
+	return addr
+}
+
+// addrOfID is addrOf for an ID; "" if the lab has no such node.
+func (n *Node) addrOfID(id string) string {
+	if other := n.lab.Node(id); other != nil {
+		return n.addrOf(other)
+	}
+	return ""
+}
+
+// firstMasterID returns the master at the top of the node's chain in the topology, which may be the node itself.
+func (n *Node) firstMasterID() string {
+	id := n.ID()
+	for range n.lab.Nodes() { // nodes that were removed and added again may form a loop
+		if o := n.lab.Node(id); o != nil && o.spec.Follows != "" {
+			id = o.spec.Follows
+		}
+	}
+	return id
+}
+
+// hasAddr reports whether "host port" names the node.
+func (n *Node) hasAddr(addr string) bool {
+	host, port, _ := strings.Cut(addr, " ")
+	return port == strconv.Itoa(n.Port()) && slices.Contains([]string{n.Host(), n.HostName()}, host)
+}
+
+const nodesConfName = "nodes.conf"
+
+// writeNodesConfs writes a nodes.conf for each node of the cluster, so that it knows the others when it starts. A node that has one from an
+// earlier lab, in a reused folder, keeps it, with updated addresses.
+func (l *Lab) writeNodesConfs() error {
+	previous := map[string][]string{}
+	for _, n := range l.Nodes() {
+		text, err := os.ReadFile(filepath.Join(n.dir, nodesConfName))
+		if errors.Is(err, fs.ErrNotExist) || !n.spec.Cluster {
+			continue
+		}
+		if err != nil {
+			return say.Errorf("node %s: reading what it knows of the cluster: %w", "%s：读取它保存的集群信息：%w", n.spec.ID, err)
+		}
+		previous[n.spec.ID] = strings.Split(string(text), "\n")
+		for _, line := range previous[n.spec.ID] {
+			if f := strings.Fields(line); len(f) > 2 && slices.Contains(strings.Split(f[2], ","), "myself") {
+				n.setClusterID(f[0])
+			}
+		}
+	}
+	for _, n := range l.Nodes() {
+		lines := l.updateNodesConfAddrs(previous[n.spec.ID])
+		if lines == nil && n.spec.Cluster && !n.spec.Alone {
+			lines = l.nodesConfLines(n)
+		}
+		if lines == nil {
+			continue
+		}
+		if err := os.WriteFile(filepath.Join(n.dir, nodesConfName), []byte(strings.Join(lines, "\n")), 0o644); err != nil {
+			return say.Errorf("node %s: introducing it to the cluster: %w", "%s：写入集群信息：%w", n.spec.ID, err)
+		}
+	}
+	return nil
+}
+
+// updateNodesConfAddrs updates the addresses in the lines of a kept nodes.conf and returns them.
+func (l *Lab) updateNodesConfAddrs(lines []string) []string {
+	for i, line := range lines {
+		for _, n := range l.Nodes() {
+			if f := strings.SplitN(line, " ", 3); len(f) == 3 && f[0] == n.ClusterID() {
+				_, name, named := strings.Cut(f[1], ",")
+				if f[1] = n.busAddr(); named {
+					f[1] += "," + name
+				}
+				lines[i] = strings.Join(f, " ")
+			}
+		}
+	}
+	return lines
+}
+
+// nodesConfLines returns the lines of a nodes.conf with which a node knows the topology's whole cluster.
+func (l *Lab) nodesConfLines(n *Node) []string {
+	epoch := map[string]int{} // of masters, by ID
+	var lines []string
+	known := 0
+	// Without these IDs each node makes up its own, and Redis 7.2.6 may then save a file that it refuses at its next start.
+	withShards := n.Version().Writes(version.Redis72)
+	for _, o := range l.Nodes() {
+		if o.spec.Cluster && !o.spec.Alone && o.spec.Follows == "" {
+			epoch[o.spec.ID] = len(epoch) + 1
+		}
+	}
+	for _, o := range l.Nodes() {
+		if !o.spec.Cluster || o.spec.Alone {
+			continue
+		}
+		known++
+		flags, master, head := "master", "-", o.spec.ID
+		if o.spec.Follows != "" {
+			head = o.spec.Follows
+			flags, master = "slave", l.MustNode(head).ClusterID() // the file's word
+		}
+		if o == n {
+			flags = "myself," + flags
+		}
+		addr := o.busAddr()
+		if withShards {
+			addr += ",,shard-id=" + l.clusterOrSentinelID("shard of "+head)
+		}
+		line := fmt.Sprintf("%s %s %s %s 0 0 %d connected", o.ClusterID(), addr, flags, master, epoch[head])
+		for _, r := range o.spec.Slots {
+			line += " " + r.String()
+		}
+		lines = append(lines, line)
+	}
+	return append(lines, fmt.Sprintf("vars currentEpoch %d lastVoteEpoch 0", known), "")
+}
+
+// busAddr returns the node's address in the form that nodes.conf uses: host:port@busport.
+func (n *Node) busAddr() string {
+	_, bus, _ := net.SplitHostPort(n.lease.Place().Bus)
+	return n.Addr() + "@" + bus
 }

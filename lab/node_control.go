@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/backend"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -18,13 +19,13 @@ func (l *Lab) registerNode(ctx context.Context, s NodeSpec) (*Node, error) {
 		return nil, say.Errorf("node %s: %w", "%s：%w", s.ID, ErrClosed)
 	}
 	if s.Cluster && !l.backend.Capabilities().Cluster {
-		return nil, say.Errorf("node %s: %w", "%s：%w", s.ID, errMissingCapability(l.backend, CanCluster))
+		return nil, say.Errorf("node %s: %w", "%s：%w", s.ID, backend.Lacks(l.backend, CanCluster))
 	}
-	place, err := l.findPlace(ctx, s)
+	lease, err := l.addresses.Lease(ctx, s)
 	if err != nil {
-		return nil, say.Errorf("node %s: finding an address: %w", "%s：分配地址：%w", s.ID, err)
+		return nil, err
 	}
-	n := &Node{lab: l, spec: s, place: place, firstAddr: place.Addr, dir: filepath.Join(l.dir, s.ID), state: StateStopped, probeLock: make(chan struct{}, 1)}
+	n := &Node{lab: l, spec: s, lease: lease, dir: filepath.Join(l.dir, s.ID), state: StateStopped, probeLock: make(chan struct{}, 1)}
 	if s.Cluster {
 		n.clusterID = l.clusterOrSentinelID(s.ID)
 	}
@@ -83,13 +84,13 @@ func (n *Node) prepareAddress() (isNewPod bool, err error) {
 		return false, say.Errorf("node %s: it was removed from the lab", "%s：它已移出实验环境", n.spec.ID)
 	}
 	isNewPod = n.startsInNewPod()
-	n.lab.orchestrator.pods.markUnready(n)
+	n.lab.orchestrator.MarkUnready(partNode{n})
 	return isNewPod, n.renewIP(isNewPod)
 }
 
 // startInstance starts the node from its file and the options, and returns the backend's error. The caller holds lifecycleMu.
 func (n *Node) startInstance(ctx context.Context, options []string) error {
-	ctx, cancel := n.lab.contextUntilClosed(ctx)
+	ctx, cancel := n.lab.life.UntilClosed(ctx)
 	defer cancel()
 	n.mu.Lock()
 	n.launchCount++
@@ -100,7 +101,7 @@ func (n *Node) startInstance(ctx context.Context, options []string) error {
 	n.initialAge, n.failoverTimes = 0, nil
 	inst, err := n.lab.backend.Launch(ctx, LaunchSpec{
 		ID: n.spec.ID, Addr: n.Addr(), Dir: n.dir, ConfigFile: n.ConfigFile(), LogFile: n.LogFile(), Options: n.withLabOptions(options),
-		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.currentPlace().Bus, Fresh: fresh, Age: age, Tried: tried, TLS: n.lab.clientTLS, Observe: n.publishObservation, Answer: n.nextCannedAnswer, Disk: n.diskFault, Resolve: n.resolve, Own: n.lab.commandHandlers.find,
+		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.lease.Place().Bus, Fresh: fresh, Age: age, Tried: tried, TLS: n.lab.clientTLS, Observe: n.publishObservation, Answer: n.nextCannedAnswer, Disk: n.diskFault, Resolve: n.resolve, Own: n.lab.commandHandlers.find,
 	})
 	if err != nil {
 		return err
@@ -110,7 +111,7 @@ func (n *Node) startInstance(ctx context.Context, options []string) error {
 	n.mu.Unlock()
 	n.resetClients()
 	n.lab.publishEvent(n.spec.ID, EventStarted, say.Textf("%s started on %s", "%s 已启动：%s", n.spec.ID, n.Addr()), map[string]string{"addr": n.Addr()})
-	n.lab.goroutines.Go(func() { n.awaitExit(inst, generation) })
+	n.lab.life.Go(func() { n.awaitExit(inst, generation) })
 	return nil
 }
 
@@ -185,7 +186,7 @@ func (n *Node) Stop(ctx context.Context) error {
 }
 
 func (n *Node) stopLocked(ctx context.Context) error {
-	ctx, cancel := n.lab.contextUntilClosed(ctx)
+	ctx, cancel := n.lab.life.UntilClosed(ctx)
 	defer cancel()
 	if n.State() == StatePaused { // a frozen process cannot act on SIGTERM
 		if err := n.resumeLocked(); err != nil {
@@ -269,7 +270,7 @@ func (n *Node) resumeLocked() error {
 
 func (n *Node) setPaused(verb string, state NodeState, event string, do func(Instance) error) error {
 	if !n.lab.backend.Capabilities().Pause {
-		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, verb, errMissingCapability(n.lab.backend, CanPause))
+		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, verb, backend.Lacks(n.lab.backend, CanPause))
 	}
 	inst, err := n.requireInstance(verb)
 	if err != nil {

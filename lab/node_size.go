@@ -63,7 +63,7 @@ func (n *Node) SetDataSet(size int64) error {
 func (n *Node) setDataSet(size int64) error {
 	switch {
 	case !n.lab.backend.Capabilities().DataSets:
-		return say.Errorf("dataset works only on nodes in this process: %w", "dataset 只能用于本进程中的节点：%w", errMissingCapability(n.lab.backend, CanDataSet))
+		return say.Errorf("dataset works only on nodes in this process: %w", "dataset 只能用于本进程中的节点：%w", backend.Lacks(n.lab.backend, CanDataSet))
 	case n.spec.Sentinel:
 		return n.requireDataNode()
 	case size < 0 || size > bytesize.Max:
@@ -105,7 +105,7 @@ func (n *Node) DataSet() int64 {
 
 // waitUntilLoaded waits until no node is loading its data.
 func (l *Lab) waitUntilLoaded(ctx context.Context) error {
-	return l.waitUntilMet(ctx, say.Textf("the lab is not ready", "实验环境未就绪"), func() (loading []say.Text) {
+	return l.life.WaitUntilMet(ctx, say.Textf("the lab is not ready", "实验环境未就绪"), func() (loading []say.Text) {
 		for _, n := range l.freshView().Nodes {
 			if n.Answers() && n.LoadedPercent > 0 {
 				loading = append(loading, say.Textf("%s is loading its data", "%s 正在加载数据", n.ID))
@@ -143,9 +143,6 @@ func (l *Lab) applyDataSets(ctx context.Context) error {
 	return nil
 }
 
-// saveDataSetsAtOnce keeps a lab that closes from waiting for data that its nodes only stand for.
-func (l *Lab) saveDataSetsAtOnce() { l.skipDataSetDelays(true) }
-
 // skipDataSetDelays says whether the data that the running nodes stand for takes no time to save, send and load.
 func (l *Lab) skipDataSetDelays(skip bool) {
 	for _, n := range l.Nodes() {
@@ -169,7 +166,7 @@ func (l *Lab) applyBandwidths(nodes []NodeSpec) error {
 		}
 		plane, ok := l.backend.Faults().(interface{ SetBandwidth(string, int64) error })
 		if !ok {
-			return errMissingCapability(l.backend, CanDelay)
+			return backend.Lacks(l.backend, CanDelay)
 		}
 		if err := plane.SetBandwidth(s.ID, perSecond); err != nil {
 			return say.Errorf("node %s: %w", "%s：%w", s.ID, err)

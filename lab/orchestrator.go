@@ -3,117 +3,86 @@ package lab
 import (
 	"cmp"
 	"context"
-	"os"
-	"path/filepath"
 	"slices"
-	"strconv"
-	"sync"
-	"time"
+	"strings"
 
 	"redislab/lab/backend"
 	"redislab/lab/internal/orchestrate"
 	"redislab/lab/say"
-	"redislab/node/files"
 )
 
-// orchestrator carries out the decisions of package orchestrate for the nodes that have the setting orchestrator.
-type orchestrator struct {
-	mu      sync.Mutex
-	ctx     context.Context // of its goroutines; nil while the lab starts or is reset
-	cancel  context.CancelFunc
-	work    sync.WaitGroup
-	rollout rollout
-	pods    podReadiness
+// orchestratorCommands returns the commands for the orchestrator.
+func orchestratorCommands() []commandSpec {
+	return []commandSpec{{"rollout", "[NODE ...] [readiness=PROBE]", func(args []string) (commandFunc, error) {
+		_, _, err := parseRolloutArgs(args)
+		return commandReplyingOK(func(_ context.Context, l *Lab) error { return l.Rollout(args...) }), err
+	}}}
 }
 
-// startOrchestrator hands the nodes to the orchestrator, once they have all been started.
-func (l *Lab) startOrchestrator() {
-	o := &l.orchestrator
-	o.mu.Lock()
-	o.ctx, o.cancel = context.WithCancel(l.ctx)
-	if len(o.rollout.nodes) > 0 { // of the moment from which the lab begins
-		l.orchestrateLocked(l.runRollout)
+func parseRolloutArgs(args []string) (names []string, readiness string, err error) {
+	for _, word := range args {
+		switch name, value, isSetting := strings.Cut(word, "="); {
+		case !isSetting || strings.HasPrefix(word, "key:"):
+			names = append(names, word)
+		case name != backend.ReadinessSetting:
+			return nil, "", say.Errorf("a rolling update takes only the setting readiness, not %q", "滚动更新只接受设置 readiness，不接受 %q", name)
+		default:
+			readiness = value
+			err = cmp.Or(err, NodeSpec{Directives: []Directive{Set(name, value)}}.ValidateDeployment())
+		}
 	}
-	o.mu.Unlock()
-	for _, n := range l.Nodes() {
-		n.startSupervisor()
-	}
+	return names, readiness, err
 }
 
-// stopOrchestrator returns when the orchestrator has let go of all nodes. It forgets back-offs and a rolling update.
-func (l *Lab) stopOrchestrator() {
-	o := &l.orchestrator
-	o.mu.Lock()
-	if o.ctx != nil {
-		o.cancel()
+// Rollout begins a rolling update of the named nodes, zones or hosts, and returns at once. The default is the data nodes with an
+// orchestrator, or all data nodes if none has one. The update stops one pod after the other, and starts each again after its
+// restart-delay. Masters come last, but orchestrator=kubernetes goes from the highest ordinal down. Only prestop=failover asks for a
+// failover. Before each step, all nodes of the update must pass their readiness probes. [Lab.WaitReady] and [Lab.Settle] wait for the end.
+// A second Rollout takes the place of one that is under way. An argument like "readiness=synced" chooses the probe for this update.
+//
+//	l := inproc.Run(t, lab.Sentinel(3, 2).With(lab.Set("orchestrator", "yes"), lab.Set("readiness", "synced")))
+//	l.Rollout()
+//	l.Settle(t)
+func (l *Lab) Rollout(args ...string) error { return l.failIfIgnored(l.beginRollout(args)) }
+
+func (l *Lab) beginRollout(args []string) error {
+	names, readiness, err := parseRolloutArgs(args)
+	if err != nil {
+		return err
 	}
-	if len(o.rollout.nodes) > 0 && l.ctx.Err() == nil {
-		l.publishEvent("", EventRollout, say.Textf("the rolling update is cancelled", "滚动更新已取消"), map[string]string{"step": "end"})
+	var named []*Node
+	for _, name := range names {
+		nodes, err := l.FindNodes(l.ctx, name)
+		if err != nil {
+			return err
+		}
+		named = append(named, nodes...)
 	}
-	o.ctx, o.rollout = nil, rollout{}
-	o.mu.Unlock()
-	o.work.Wait()
+	if len(names) == 0 {
+		named = slices.DeleteFunc(l.Nodes(), func(n *Node) bool { return n.spec.Sentinel })
+		if slices.ContainsFunc(named, (*Node).isOrchestrated) {
+			named = slices.DeleteFunc(named, func(n *Node) bool { return !n.isOrchestrated() })
+		}
+	}
+	return l.orchestrator.BeginRollout(mapEach(named, asOrchestrated), readiness)
 }
 
-// orchestrateLocked runs f in the background until the orchestrator stops. The caller holds the orchestrator's lock.
-func (l *Lab) orchestrateLocked(f func(context.Context)) {
-	o := &l.orchestrator
-	if ctx := o.ctx; ctx != nil && ctx.Err() == nil {
-		o.work.Add(1)
-		l.goroutines.Go(func() {
-			defer o.work.Done()
-			f(ctx)
-		})
-	}
+// IsRollingOut reports whether a rolling update is under way. An update that waits for a node that never gets ready doesn't end.
+func (l *Lab) IsRollingOut() bool { return l.orchestrator.Rollout().IsUnderWay() }
+
+func (n *Node) isOnKubernetes() bool { return n.spec.IsOnKubernetes() }
+
+// startsInNewPod reports whether the node's next start replaces its pod, and not only its container. The caller holds n.lifecycleMu.
+func (n *Node) startsInNewPod() bool {
+	_, state := n.processStateLocked()
+	hasMoved := !n.lease.WasUsed()
+	return n.isOnKubernetes() && (state == orchestrate.Stopped || hasMoved) || n.lab.orchestrator.Rollout().IsReplacing(n.ID())
 }
 
 func (n *Node) isOrchestrated() bool { return n.spec.Uses(backend.OrchestratorSetting) }
 
-func (n *Node) startSupervisor() {
-	o := &n.lab.orchestrator
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if n.isOrchestrated() {
-		n.lab.orchestrateLocked(n.supervise)
-	}
-	if n.isOnKubernetes() && n.spec.Uses(backend.NamesSetting) && !n.spec.Uses(backend.UnreadyDNSSetting) {
-		o.pods.isReady.Store(n, true)
-		n.lab.orchestrateLocked(func(ctx context.Context) { o.pods.watch(ctx, n) })
-	}
-}
-
-const (
-	superviseInterval = 100 * time.Millisecond
-	// timerOffset keeps the orchestrator's timers apart from each other and from round times, so that simulated runs repeat.
-	timerOffset = 137 * time.Microsecond
-)
-
-// supervise restarts and probes the node for as long as it is in the lab.
-func (n *Node) supervise(ctx context.Context) {
-	l := n.lab
-	s := orchestrate.Supervisor{RestartDelay: n.spec.DurationSetting(backend.RestartDelaySetting), Liveness: n.spec.DurationSetting(backend.LivenessSetting)}
-	pause := time.Duration(2+slices.Index(l.Nodes(), n)) * timerOffset
-	for ; l.Clock().Sleep(ctx, pause) == nil && l.Node(n.ID()) == n; pause = superviseInterval {
-		life, state := n.processState()
-		switch action, delay := s.Step(l.Clock().Now(), life, state); action {
-		case orchestrate.Schedule:
-			text := say.Textf("the orchestrator will restart %s in %s", "编排器将在 %[2]s 后重启 %[1]s", n.ID(), delay)
-			if s.Deaths() > 1 {
-				text = say.Textf("%s (back-off: it has died %d times)", "%s（退避：它已退出 %d 次）", text, s.Deaths())
-			}
-			l.publishEvent(n.ID(), EventRestartDue, text, map[string]string{"delay": delay.String(), "deaths": strconv.Itoa(s.Deaths())})
-		case orchestrate.Restart:
-			n.restartAfterLife(ctx, life)
-		case orchestrate.Probe:
-			if _, err := n.sendProbe(ctx); s.Probed(l.Clock().Now(), err == nil) && ctx.Err() == nil {
-				n.killUnresponsive(ctx, life, err)
-			}
-		}
-	}
-}
-
-// processState returns the number of the node's last start, and what has become of it. It waits for a start or stop that is under way.
-func (n *Node) processState() (life int, state orchestrate.State) {
+// ProcessState returns the number of the node's last start, and what has become of it. It waits for a start or stop that is under way.
+func (n partNode) ProcessState() (life int, state orchestrate.State) {
 	n.lifecycleMu.Lock()
 	defer n.lifecycleMu.Unlock()
 	return n.processStateLocked()
@@ -132,8 +101,8 @@ func (n *Node) processStateLocked() (life int, state orchestrate.State) {
 	return n.launchCount, orchestrate.Dead
 }
 
-// restartAfterLife starts the node, unless somebody else has done so since the given life.
-func (n *Node) restartAfterLife(ctx context.Context, life int) {
+// RestartAfterLife starts the node, unless somebody else has done so since the given life.
+func (n partNode) RestartAfterLife(ctx context.Context, life int) {
 	n.lifecycleMu.Lock()
 	defer n.lifecycleMu.Unlock()
 	if now, _ := n.processStateLocked(); now != life || ctx.Err() != nil {
@@ -147,9 +116,9 @@ func (n *Node) restartAfterLife(ctx context.Context, life int) {
 	}
 }
 
-// killUnresponsive kills the node for its failed liveness probes, unless the given life has ended.
+// KillUnresponsive kills the node for its failed liveness probes, unless the given life has ended.
 // On Kubernetes, the node gets SIGTERM and the grace period first.
-func (n *Node) killUnresponsive(ctx context.Context, life int, probeErr error) {
+func (n partNode) KillUnresponsive(ctx context.Context, life int, probeErr error) {
 	n.lifecycleMu.Lock()
 	defer n.lifecycleMu.Unlock()
 	isAlive := func() bool {
@@ -161,11 +130,11 @@ func (n *Node) killUnresponsive(ctx context.Context, life int, probeErr error) {
 	}
 	text := say.Textf("%s has failed its liveness probe for %s: %s", "%s 的存活探针已失败 %s：%s", n.ID(), n.spec.DurationSetting(backend.LivenessSetting), probeErr)
 	n.lab.publishEvent(n.ID(), EventNotLive, text, map[string]string{"error": probeErr.Error()})
-	grace, cancel := n.lab.withClockTimeout(ctx, stopGracePeriod)
+	grace, cancel := n.lab.life.WithClockTimeout(ctx, orchestrate.StopGracePeriod)
 	defer cancel()
 	for n.isOnKubernetes() && n.State() == StatePaused && grace.Err() == nil { // SIGTERM stays pending until somebody resumes the node
 		n.lifecycleMu.Unlock()
-		_ = n.lab.Clock().Sleep(grace, superviseInterval)
+		_ = n.lab.Clock().Sleep(grace, orchestrate.SuperviseInterval)
 		n.lifecycleMu.Lock()
 	}
 	end := func(i Instance) error {
@@ -179,10 +148,10 @@ func (n *Node) killUnresponsive(ctx context.Context, life int, probeErr error) {
 	}
 }
 
-// sendProbe sends PING and the given commands on a new connection, and returns the replies to those commands. Any answer to PING but PONG
+// SendProbe sends PING and the given commands on a new connection, and returns the replies to those commands. Any answer to PING but PONG
 // is an error. Faults on links don't affect it, since an orchestrator probes a node from the node's own host.
-func (n *Node) sendProbe(ctx context.Context, commands ...[]string) ([]Reply, error) {
-	ctx, cancel := n.lab.withProbeTimeout(ctx, orchestrate.ProbePeriod)
+func (n partNode) SendProbe(ctx context.Context, commands ...[]string) ([]Reply, error) {
+	ctx, cancel := n.lab.life.WithProbeTimeout(ctx, orchestrate.ProbePeriod)
 	defer cancel()
 	conn := n.adminConn()
 	defer conn.Close()
@@ -193,22 +162,46 @@ func (n *Node) sendProbe(ctx context.Context, commands ...[]string) ([]Reply, er
 	return replies[1:], replies[0].Err()
 }
 
-// withProbeTimeout returns a context that ends after d on the lab's clock, but not sooner than a busy machine can answer.
-func (l *Lab) withProbeTimeout(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
-	const maxSpeedUp = 10
-	return context.WithTimeout(ctx, time.Duration(float64(d)/min(max(1, l.Speed()), maxSpeedUp)))
+// StopWithin stops the node for a rolling update, and kills it when grace ends.
+func (n partNode) StopWithin(ctx, grace context.Context) (life int, canStart bool) {
+	n.lifecycleMu.Lock()
+	defer n.lifecycleMu.Unlock()
+	if n.stopLocked(grace) != nil && ctx.Err() == nil && n.terminate("kill", StateStopped, Instance.Kill) == nil {
+		n.publishExitEvent(n.lab.Clock().Now(), EventStopped)
+	}
+	life, state := n.processStateLocked()
+	return life, state != orchestrate.Running && !n.IsPoweredOff()
 }
 
-// deleteFiles deletes everything in the folder of a node that has ended, except its log.
-func (n *Node) deleteFiles() error {
-	entries, err := os.ReadDir(n.Dir())
-	for _, e := range entries {
-		if path := filepath.Join(n.dir, e.Name()); path != n.LogFile() {
-			err = cmp.Or(err, files.RemoveAll(path))
+// PendingFailover returns a replica in a cluster, or else a sentinel that still has the node as its master. It prefers the sidecar.
+func (n partNode) PendingFailover(ctx context.Context, pod []orchestrate.Node) (at orchestrate.Node, request []string) {
+	if n.spec.Cluster {
+		return n.pendingClusterFailover()
+	}
+	for _, s := range slices.Concat(pod, mapEach(n.lab.Sentinels(), asOrchestrated)) {
+		for _, w := range s.Spec().Watches {
+			if !n.canAsk(s.(partNode).Node) {
+				break
+			}
+			// Unlike GET-MASTER-ADDR-BY-NAME, this names the old master until the sentinel has reconfigured the replicas.
+			replies, err := s.SendProbe(ctx, []string{"SENTINEL", "MASTER", w.Name})
+			if err != nil {
+				break
+			}
+			if f := replies[0].Strings(); len(f) > 5 && n.hasAddr(f[3]+" "+f[5]) { // name, ip and port come first
+				return s, []string{"SENTINEL", "FAILOVER", w.Name}
+			}
 		}
 	}
-	if err != nil {
-		return say.Errorf("deleting the data of %s: %w", "删除 %s 的数据：%w", n.ID(), err)
+	return nil, nil
+}
+
+// pendingClusterFailover returns a replica of the node, and the command that promotes it; nil if there is none.
+func (n *Node) pendingClusterFailover() (at orchestrate.Node, request []string) {
+	for _, r := range n.lab.freshView().Nodes {
+		if replica := n.lab.Node(r.ID); replica != nil && r.MasterID == n.ID() && r.LinkStatus == "up" && r.Answers() {
+			return partNode{replica}, []string{"CLUSTER", "FAILOVER"}
+		}
 	}
-	return nil
+	return nil, nil
 }

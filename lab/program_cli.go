@@ -34,7 +34,7 @@ func (p *programRun) redisCLI(ctx context.Context) (int, error) {
 	var foreign atomic.Pointer[string]
 	dial := func(ctx context.Context, network, addr string) (net.Conn, error) {
 		addr = strings.Replace(addr, "localhost:", "127.0.0.1:", 1)
-		if e := l.endpointView(); network == "unix" || l.idsByAddr()[addr] == "" && (e == nil || e.Addr != addr) {
+		if e := l.endpoint.View(); network == "unix" || l.addresses.NodeIDs()[addr] == "" && (e == nil || e.Addr != addr) {
 			foreign.Store(&addr)
 			return nil, syscall.ENETUNREACH
 		}

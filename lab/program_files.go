@@ -13,6 +13,7 @@ import (
 	"syscall"
 
 	"redislab/lab/internal/cmdline"
+	"redislab/lab/internal/topology"
 	"redislab/lab/say"
 	"redislab/node/check"
 	"redislab/node/files"
@@ -48,7 +49,7 @@ func (n *Node) editConfig(redirect, text string) error {
 	saved := string(old) + text
 	n.savedConfig.Store(&saved)
 	n.lab.syncNodeFiles()
-	text = n.lab.withPlaceholders(strings.NewReplacer(quoteConfigValue(n.dir), ".", n.dir, ".").Replace(text))
+	text = n.lab.withPlaceholders(strings.NewReplacer(topology.QuoteValue(n.dir), ".", n.dir, ".").Replace(text))
 	n.lab.Record("", cmdline.Call{Input: text, Redirect: redirect, File: n.configName()}.String())
 	return nil
 }

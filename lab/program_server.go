@@ -55,7 +55,7 @@ func (p *programRun) redisServer(ctx context.Context) (int, error) {
 // server, which would write to the files of the first.
 func (p *programRun) checkPort(n *Node, options []string) (int, error) {
 	name := map[bool]string{true: "port", false: "tls-port"}[p.lab.clientTLS == nil]
-	own, fallback := cmp.Or(n.currentPlace().ListenPort, n.Port()), map[bool]string{true: "26379", false: "6379"}[n.spec.Sentinel]
+	own, fallback := cmp.Or(n.lease.Place().ListenPort, n.Port()), map[bool]string{true: "26379", false: "6379"}[n.spec.Sentinel]
 	port, err := strconv.Atoi(cmp.Or(n.startSettings(options)[name], fallback))
 	hasPort := func(o *Node) bool {
 		return o.isRunning() && (o.Host() == n.Host() && o.Port() == port || o == n && port == own)

@@ -55,7 +55,7 @@ func ProgramWords(line string) []string {
 func parsePrograms(line string) (Command, error) {
 	calls, err := cmdline.Parse(line)
 	return Command{readOnly: true, run: func(ctx context.Context, l *Lab) (_ string, failure error) { // each call records itself
-		ctx, cancel := l.contextUntilClosed(ctx)
+		ctx, cancel := l.life.UntilClosed(ctx)
 		defer cancel()
 		terminal, _ := ctx.Value(terminalKey{}).(Terminal)
 		out := &programOutput{screen: cmp.Or(terminal.Out, io.Discard)}

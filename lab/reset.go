@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"redislab/lab/internal/load"
+	"redislab/lab/internal/orchestrate"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/say"
 )
@@ -25,7 +26,7 @@ func (l *Lab) Reset(ctx context.Context) error {
 	}
 	l.beforeResets.resetting.Lock()
 	defer l.beforeResets.resetting.Unlock()
-	l.stopOrchestrator()
+	l.orchestrator.Stop()
 	earlier := l.evidenceToKeep(ctx)
 	l.forgetLoadsAndMasters()
 	l.beforeResets.evidence.Store(&earlier)
@@ -37,26 +38,26 @@ func (l *Lab) Reset(ctx context.Context) error {
 	if l.cannedAnswers.Clear(); len(l.Faults()) > 0 {
 		errs = append(errs, l.Heal())
 	}
-	l.repairNames()
+	l.names.Repair(l.Nodes()...)
 	l.syncNodeFiles()
 	if b, ok := l.backend.(Advancer); ok { // a fast clock and Advance have put the keys' time ahead of the clients'
 		offset := time.Since(l.Clock().Now())
 		b.Advance(offset - time.Duration(l.keyTimeOffset.Swap(int64(offset))) - time.Millisecond)
 	}
-	order, err := l.Topology().startOrder()
-	if err = errors.Join(append(errs, err, l.restoreFirstAddresses(), l.writeNodesConfs())...); err != nil {
+	order, err := l.Topology().plan().StartOrder()
+	if err = errors.Join(append(errs, err, l.addresses.Reset(), l.writeNodesConfs())...); err != nil {
 		return err
 	}
 	if ports, ok := l.backend.Faults().(interface{ ReserveAgain(string) }); ok { // a node that is refused by a later one dials again only after a second
 		for _, n := range l.Nodes() {
 			ports.ReserveAgain(n.Addr())
-			ports.ReserveAgain(n.currentPlace().Bus)
+			ports.ReserveAgain(n.lease.Place().Bus)
 		}
 	}
 	if err := l.launchAll(ctx, order); err != nil {
 		return err
 	}
-	if err := l.startDeployment(ctx); err != nil {
+	if err := l.startDeployment(ctx, orchestrate.Rollout{}); err != nil {
 		return err
 	}
 	return l.WaitReady(ctx)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"redislab/lab/internal/expect"
+	"redislab/lab/internal/topology"
 	"redislab/lab/say"
 	"redislab/lab/secret"
 	"redislab/lab/textfile"
@@ -259,7 +260,7 @@ func (s *Scenario) parseTopologyLines(lines []string) (next int, err error) {
 
 // setTopology sets Name. Its error names the first line from which on the topology has its mistake.
 func (s *Scenario) setTopology(lines []string, numbers []int) error {
-	s.Name = strings.Join(topologyLines(strings.Join(lines, "\n")), "\n")
+	s.Name = strings.Join(topology.Lines(strings.Join(lines, "\n")), "\n")
 	_, err := s.Topology()
 	for i := 0; err != nil; i++ {
 		if _, early := ParseTopology(strings.Join(lines[:i+1], "\n")); i == len(lines)-1 || early != nil && early.Error() == err.Error() {

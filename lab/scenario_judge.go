@@ -58,7 +58,7 @@ func (l *Lab) Judge(ctx context.Context, e Expectation, count func(context.Conte
 	case rule.Subject == expect.Role:
 		v.Outcome, v.Seen = rule.JudgeRole(l.viewToJudge(ctx).Node(rule.Node))
 	case rule.Subject == expect.Restarts:
-		_, state := n.processState()
+		_, state := partNode{n}.ProcessState()
 		v.Outcome, v.Seen = rule.JudgeRestarts(n.restarts(), e.AtEnd && n.isOrchestrated() && state == orchestrate.Dead)
 	case rule.Subject == expect.Log:
 		v.Outcome, v.Seen = rule.JudgeLog(l.logsOf(rule.Node))
@@ -86,8 +86,7 @@ func (l *Lab) judgeOutage(ctx context.Context, rule expect.Rule, wait bool) (ver
 
 // checkPlayedOut returns an error if a fault has yet to have its effect, so that a calm lab proves nothing.
 func (l *Lab) checkPlayedOut(ctx context.Context, rule expect.Rule) error {
-	if r := l.currentRollout(); len(r.pending) > 0 || r.current != nil {
-		left := slices.Concat(r.current, r.pending)
+	if left := l.orchestrator.Rollout().Left(); len(left) > 0 {
 		return say.Errorf("the rolling update has yet to replace %s; add a wait-ready line, or a later end",
 			"滚动更新还没有替换 %s；请加一行 wait-ready，或推迟 end", strings.Join(left, ", "))
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/lab/backend"
 	"redislab/lab/internal/expect"
 	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/load"
@@ -146,7 +147,7 @@ func (s Scenario) CheckBackend(b Backend) error {
 		}
 		if _, ages := b.(Advancer); c.needs != "" && !b.Capabilities().Has(c.needs) && !(ages && strings.HasPrefix(t.Line, "advance")) {
 			return say.Errorf("scenario, line %d, at %s: %s: %w; remove the line, or use the backend inproc",
-				"场景第 %d 行（%s）：%s：%w；请删除这一行，或使用 inproc 后端", s.lineNumber(i), t.At, t.text(), errMissingCapability(b, c.needs))
+				"场景第 %d 行（%s）：%s：%w；请删除这一行，或使用 inproc 后端", s.lineNumber(i), t.At, t.text(), backend.Lacks(b, c.needs))
 		}
 	}
 	return nil

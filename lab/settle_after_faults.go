@@ -56,7 +56,7 @@ func (l *Lab) Meanwhile(f func(ctx context.Context) error) {
 	l.background.mu.Lock()
 	l.background.tasks = append(l.background.tasks, t)
 	l.background.mu.Unlock()
-	l.goroutines.Go(func() {
+	l.life.Go(func() {
 		defer close(t.done)
 		t.err = f(context.WithValue(l.ctx, inBackgroundKey{}, true))
 	})
@@ -91,7 +91,7 @@ func (l *Lab) waitRecovered(ctx context.Context, timeout time.Duration) error {
 	if err := l.background.wait(ctx); err != nil {
 		return err
 	}
-	ctx, cancel := l.withClockTimeout(ctx, timeout)
+	ctx, cancel := l.life.WithClockTimeout(ctx, timeout)
 	defer cancel()
 	return l.waitForRecovery(ctx, func(v View) []say.Text {
 		_, missing := v.Serving(l.Topology().Groups())
@@ -101,7 +101,7 @@ func (l *Lab) waitRecovered(ctx context.Context, timeout time.Duration) error {
 
 // waitForRecovery waits until check finds nothing missing. Giving up is a violation in the lab's history.
 func (l *Lab) waitForRecovery(ctx context.Context, check func(View) []say.Text) error {
-	err := l.waitUntilMet(ctx, say.Textf("the lab does not recover", "实验环境没有恢复"), func() []say.Text {
+	err := l.life.WaitUntilMet(ctx, say.Textf("the lab does not recover", "实验环境没有恢复"), func() []say.Text {
 		missing := check(l.freshView())
 		if len(missing) > 0 && l.backend.Capabilities().SimulatedTime {
 			_ = l.Clock().Sleep(ctx, time.Second) // looking is what takes time here; wait notices the end of ctx
@@ -123,7 +123,7 @@ func (l *Lab) settle(ctx context.Context, timeout time.Duration) error {
 	if err := l.repairAllFaults(ctx); err != nil {
 		return say.Errorf("repairing the lab: %w", "修复实验环境：%w", err)
 	}
-	ctx, cancel := l.withClockTimeout(ctx, timeout)
+	ctx, cancel := l.life.WithClockTimeout(ctx, timeout)
 	defer cancel()
 	err := l.waitForRecovery(ctx, func(v View) []say.Text {
 		return slices.Concat(view.Unmet(l.readyPredicates(v)), l.finishSlotMoves(ctx, v), view.FailingOver(v))

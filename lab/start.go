@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"redislab/lab/internal/certs"
+	"redislab/lab/internal/filelimit"
+	"redislab/lab/internal/orchestrate"
 	"redislab/lab/internal/owner"
 	"redislab/lab/say"
 	"redislab/lab/secret"
@@ -63,11 +65,12 @@ func Start(ctx context.Context, t Topology, b Backend, opts ...Option) (*Lab, er
 	for _, o := range opts {
 		o(l)
 	}
+	l.makeParts()
 	if l.startMoment != nil {
 		t, l.password = l.startMoment.topology, l.startMoment.password // which is in the topology already
 		l.topology = Topology{Name: t.Name, Text: t.Text}
 	} else if l.password != "" {
-		t = t.withPassword(l.password)
+		t = Topology(t.plan().WithPassword(l.password))
 	}
 	if err := l.start(ctx, t.clone()); err != nil {
 		err = secret.HideError(err, t.Text) // a node quotes the line that it refuses
@@ -81,7 +84,7 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 		return err
 	}
 	can := l.backend.Capabilities()
-	if err := cmp.Or(can.CheckVersions(t.Nodes...), can.CheckSettings(t.Nodes...), checkFileLimit(t, can, openFileLimit)); err != nil {
+	if err := cmp.Or(can.CheckVersions(t.Nodes...), can.CheckSettings(t.Nodes...), filelimit.Check(t.Nodes, can, filelimit.OfProcess)); err != nil {
 		return err
 	}
 	owner.SweepDeadLabs()
@@ -100,8 +103,11 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	if l.startMoment != nil {
 		return l.restoreMoment(ctx)
 	}
-	t = l.withLastMasters(t)
-	order, err := t.startOrder()
+	if !l.isTempDir {
+		configFile := func(s NodeSpec) string { return (&Node{lab: l, spec: s, dir: filepath.Join(l.dir, s.ID)}).ConfigFile() }
+		t = Topology(t.plan().WithLastMasters(configFile))
+	}
+	order, err := t.plan().StartOrder()
 	if err != nil {
 		return err
 	}
@@ -123,16 +129,16 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 		err = cmp.Or(err, ctx.Err())
 	}
 	if err == nil {
-		err = l.startDeployment(ctx)
+		err = l.startDeployment(ctx, orchestrate.Rollout{})
 	}
 	l.typedLines.labStartedAt = l.Clock().Now()
 	return err
 }
 
 // startDeployment starts what stands around the nodes, once they all run.
-func (l *Lab) startDeployment(ctx context.Context) error {
-	l.startOrchestrator()
-	return l.startEndpoint(ctx)
+func (l *Lab) startDeployment(ctx context.Context, rollout orchestrate.Rollout) error {
+	l.orchestrator.Start(rollout)
+	return l.endpoint.Start(ctx)
 }
 
 func (l *Lab) makeDir() error {

@@ -6,6 +6,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
+
+	"redislab/lab/internal/topology"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -85,7 +87,7 @@ func TestValidateErrors(t *testing.T) {
 }
 
 func TestStartOrderPutsMastersFirst(t *testing.T) {
-	order, err := Topology{Nodes: []NodeSpec{{ID: "c", Follows: "b"}, {ID: "b", Follows: "a"}, {ID: "a"}, {ID: "d"}}}.startOrder()
+	order, err := Topology{Nodes: []NodeSpec{{ID: "c", Follows: "b"}, {ID: "b", Follows: "a"}, {ID: "a"}, {ID: "d"}}}.plan().StartOrder()
 	if err != nil || describeNodes(order) != "a d b<a c<b" {
 		t.Errorf("got %s, %v; want %q, no error", describeNodes(order), err, "a d b<a c<b")
 	}
@@ -94,7 +96,7 @@ func TestStartOrderPutsMastersFirst(t *testing.T) {
 func TestPasswordOfDirective(t *testing.T) {
 	values := map[string]string{`'single \' quoted'`: "single ' quoted"}
 	for _, s := range []string{"plain", "with a blank", `back\slash`, `"quotes"`, "it's"} {
-		values[quoteConfigValue(s)] = s
+		values[topology.QuoteValue(s)] = s
 	}
 	for value, want := range values {
 		s := NodeSpec{Directives: []Directive{{Name: "requirepass", Value: value}}}

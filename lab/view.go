@@ -2,8 +2,19 @@ package lab
 
 import (
 	"context"
+	"maps"
+	"strings"
+	"time"
 
+	"redislab/lab/backend"
+	"redislab/lab/internal/poll"
 	"redislab/lab/view"
+)
+
+const (
+	viewTimeout    = 150 * time.Millisecond // how long View waits for nodes at most
+	maxViewTries   = 3                      // how often View asks the nodes at most, if events keep coming
+	refreshTimeout = 2 * poll.Timeout
 )
 
 // View returns the picture as it is now. It asks the nodes that are running and waits briefly for their answers. For a node that stays silent,
@@ -11,7 +22,7 @@ import (
 func (l *Lab) View(ctx context.Context) View {
 	ctx, cancel := context.WithTimeout(ctx, viewTimeout)
 	defer cancel()
-	l.poller.wasViewed.Store(true)
+	l.wasViewed.Store(true)
 	for tries := 1; ; tries++ { // after an event, the answers that came before it are out of date
 		seq := l.events.LastSeq()
 		l.pollAllNodes(ctx, viewTimeout, false)
@@ -22,16 +33,14 @@ func (l *Lab) View(ctx context.Context) View {
 }
 
 func (l *Lab) lastView() View {
-	v := View{Seq: l.events.LastSeq(), At: l.Clock().Now(), Faults: l.Faults(), Endpoint: l.endpointView()}
-	nodes, byAddr := l.Nodes(), l.idsByAddr()
+	v := View{Seq: l.events.LastSeq(), At: l.Clock().Now(), Faults: l.Faults(), Endpoint: l.endpoint.View()}
+	nodes, byAddr := l.Nodes(), l.addresses.NodeIDs()
 	for _, n := range nodes {
 		v.Nodes = append(v.Nodes, l.nodeView(n, byAddr))
 	}
 	v.Redirects, v.Clients, v.Loads = l.redirects.Recent(v.At, byAddr), l.clientViews(v.At, byAddr), l.loadStatus(v.At)
 	v.Derive(l.Events())
-	l.poller.mu.Lock()
-	v.Islands = l.poller.islands.Update(v)
-	l.poller.mu.Unlock()
+	v.Islands = l.poller.Islands(v)
 	return v
 }
 
@@ -85,3 +94,50 @@ func (l *Lab) clusterView(ctx context.Context) (View, error) {
 
 // maxClusterViewAttempts is how often clusterView asks when no node answers in time, which can happen on a busy machine.
 const maxClusterViewAttempts = 4
+
+// pollAllNodes asks all running nodes and waits for their answers, at most for the given time. It waits for nodes that were silent before only
+// if waitForSilent is set.
+func (l *Lab) pollAllNodes(ctx context.Context, limit time.Duration, waitForSilent bool) {
+	l.poller.Poll(ctx, mapEach(l.Nodes(), func(n *Node) poll.Node { return partNode{n} }), limit, waitForSilent)
+}
+
+// NameMembers replaces the cluster's IDs of nodes by the lab's and puts the members in the lab's order. It also remembers what the node
+// says about itself.
+func (n partNode) NameMembers(v *ClusterView) {
+	if me := v.Me(); me != nil {
+		v.MyID = me.ID
+		n.setClusterID(me.ID)
+	}
+	names := n.lab.addresses.NodeIDs()
+	maps.Copy(names, n.lab.idsByClusterID())
+	v.NameNodes(names, n.lab.nodeIDs())
+	if me := v.Me(); me != nil {
+		n.setSelfMember(*me)
+	}
+}
+
+func (l *Lab) nodeView(n *Node, byAddr map[string]string) NodeView {
+	v := NodeView{
+		ID: n.spec.ID, Addr: n.Addr(), Host: n.spec.Host, PID: n.PID(), State: n.State(),
+		Role: n.spec.Role(), MasterID: n.spec.Follows, LastIOSeconds: -1, ClusterMode: n.spec.Cluster, FormerAddrs: view.AddrList(strings.Join(l.addresses.GivenUpBy(n.ID()), " ")),
+		DNS:     l.names.Fault(n.spec.ID),
+		DataSet: n.DataSet(), PoweredOff: n.IsPoweredOff(),
+	}
+	if n.spec.Uses(backend.NamesSetting) {
+		v.HostName = n.HostName()
+	}
+	last := l.poller.Last(partNode{n})
+	v.Sentinel, v.Cluster, v.Silent = last.Sentinel, last.Cluster, last.IsSilent && v.State == StateUp
+	if last.Err != nil {
+		v.Error = last.Err.Error()
+	}
+	if n.spec.Sentinel {
+		v.RunID = last.Info["run_id"]
+	} else if last.Info != nil {
+		v.ReadInfo(last.Info, byAddr)
+	}
+	if me := v.Cluster.Me(); me != nil && me.Role == Replica && v.Role == Master {
+		v.Role, v.MasterID, v.LinkStatus = Replica, me.MasterID, "down" // it has not begun to follow yet
+	}
+	return v
+}

@@ -3,31 +3,13 @@ package lab
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
-	"testing"
 	"time"
 
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/why"
 )
-
-const (
-	refreshTimeout        = 2 * infoTimeout
-	defaultWaitTimeout    = 8 * time.Minute  // for a wait whose context has no deadline: longer than a failover's cooldown, shorter than go test's ten minutes
-	timeReservedForReport = 10 * time.Second // what a wait leaves of a test's time at most, so that the test can report why it failed
-)
-
-// pollInterval returns how long a wait pauses between two checks. The longer the wait has taken, the less a moment more matters. Pauses are longer
-// in simulated time: there, waiting costs nothing and looking is what takes time.
-func (l *Lab) pollInterval(waited time.Duration) time.Duration {
-	shortest := 2 * time.Millisecond
-	if l.backend.Capabilities().SimulatedTime {
-		shortest = 20 * time.Millisecond
-	}
-	return min(max(waited/16, shortest), 250*time.Millisecond)
-}
 
 // Ready returns the conditions for the lab to be ready, as they are now: every node answers; every replica has its link up, has loaded
 // its master's data, and counts as online at its master. With sentinels: they know each other and the replicas, and there are enough of
@@ -47,7 +29,7 @@ func (l *Lab) readyPredicates(v View) []Predicate {
 			watches[s.ID] = append(watches[s.ID], w.Name)
 		}
 	}
-	return append(ignorePriorities(l.withoutSpares(v), hasPriorityZero).Readiness(watches), l.rolloutPredicates()...)
+	return append(ignorePriorities(l.withoutSpares(v), hasPriorityZero).Readiness(watches), l.orchestrator.Predicates()...)
 }
 
 // ignorePriorities returns a view in which a master's replicas count as promotable if each has priority 0 on purpose, and no other fault.
@@ -75,7 +57,7 @@ func ignorePriorities(v View, isOnPurpose map[string]bool) View {
 func (l *Lab) WaitReady(ctx context.Context) error {
 	l.pollAllNodes(l.ctx, refreshTimeout, true) // a poll that is already under way may be older than this call, so it cannot set the goal
 	var goal View
-	return l.waitUntilMet(ctx, say.Text{En: "lab is not ready", Zh: "实验环境尚未就绪"}, func() []say.Text {
+	return l.life.WaitUntilMet(ctx, say.Text{En: "lab is not ready", Zh: "实验环境尚未就绪"}, func() []say.Text {
 		v := l.freshView()
 		if goal.Nodes == nil {
 			goal = v
@@ -84,89 +66,13 @@ func (l *Lab) WaitReady(ctx context.Context) error {
 	})
 }
 
-// waitUntilMet calls check repeatedly until nothing is missing. If it gives up, its error says what is missing.
-func (l *Lab) waitUntilMet(ctx context.Context, title say.Text, check func() []say.Text) error {
-	if _, bounded := ctx.Deadline(); !bounded {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, l.waitTimeout())
-		defer cancel()
-	}
-	began := time.Now()
-	t := time.NewTimer(0)
-	defer t.Stop()
-	for {
-		missing := check()
-		if len(missing) == 0 {
-			return nil
-		}
-		if l.waitingTest != nil && time.Since(began) > slowStartLogDelay {
-			l.waitingTest.Logf("%s after %s: %s", title.En, slowStartLogDelay, say.Join(missing, "; ", "；").En)
-			l.waitingTest = nil
-		}
-		t.Reset(l.pollInterval(time.Since(began)))
-		select {
-		case <-ctx.Done():
-			err := ctx.Err()
-			if cause := context.Cause(ctx); errors.Is(cause, errClockTimeout{}) {
-				err = cause
-			}
-			return say.Errorf("%s: %s: %w", "%s：%s：%w", title, say.Join(missing, "; ", "；"), err)
-		case <-l.ctx.Done():
-			return say.Errorf("%s: %w", "%s：%w", title, ErrClosed)
-		case <-t.C:
-		}
-	}
-}
-
-// errClockTimeout is the cause of a context from withClockTimeout.
-type errClockTimeout struct{}
-
-func (errClockTimeout) Error() string { return "timeout" }
-
-func (errClockTimeout) Unwrap() error { return context.DeadlineExceeded }
-
-// withClockTimeout returns a context that ends after d on the lab's clock.
-func (l *Lab) withClockTimeout(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
-	if l.backend.Capabilities().SimulatedTime {
-		return context.WithTimeout(ctx, d) // waitUntilMet sees this deadline, and adds no shorter one
-	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	t := l.Clock().AfterFunc(d, func() { cancel(say.Errorf("%w after %s", "%w（%s）", errClockTimeout{}, d)) })
-	return ctx, func() {
-		t.Stop()
-		cancel(nil)
-	}
-}
-
-// waitTimeout returns how long a wait may take if its context has no deadline.
-func (l *Lab) waitTimeout() time.Duration {
-	if l.test == nil || l.backend.Capabilities().SimulatedTime {
-		return defaultWaitTimeout
-	}
-	return limitToDeadline(l.test, defaultWaitTimeout)
-}
-
-// limitToDeadline returns limit, or less if the test ends before: it must still be able to report why it failed.
-func limitToDeadline(test testing.TB, limit time.Duration) time.Duration {
-	t, ok := test.(interface{ Deadline() (time.Time, bool) })
-	if !ok {
-		return limit
-	}
-	end, ok := t.Deadline()
-	if !ok {
-		return limit
-	}
-	left := time.Until(end)
-	return min(limit, left-min(left/10, timeReservedForReport))
-}
-
 // waitReplicasOnline waits for up to timeout until the masters count all started replicas as online, and reports whether they do. A sentinel asks
 // its master for the replicas when it starts, and learns about later ones only ten seconds later. Callers that need every replica use
 // WaitReady, whose error says what is missing.
 func (l *Lab) waitReplicasOnline(ctx context.Context, timeout time.Duration) bool {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	return l.waitUntilMet(ctx, say.Text{En: "replicas are not attached"}, func() []say.Text {
+	return l.life.WaitUntilMet(ctx, say.Text{En: "replicas are not attached"}, func() []say.Text {
 		v := l.freshView()
 		v.Nodes = slices.DeleteFunc(v.Nodes, func(n NodeView) bool { return n.State != StateUp })
 		return view.Unmet(v.ReplicaReadiness())
@@ -187,7 +93,7 @@ func (l *Lab) WaitFailover(ctx context.Context, name, before string) (*Node, err
 		before = old.Addr()
 	}
 	var id string
-	err := l.waitUntilMet(ctx, say.Textf("no failover of %s", "%s 没有发生故障转移", name), func() (why []say.Text) {
+	err := l.life.WaitUntilMet(ctx, say.Textf("no failover of %s", "%s 没有发生故障转移", name), func() (why []say.Text) {
 		id, why = view.NewMaster(l.freshView(), name, before)
 		return why
 	})
@@ -206,9 +112,9 @@ func (l *Lab) waitAnyFailover(ctx context.Context, timeout time.Duration) (id st
 		return "", say.Errorf("only sentinels and clusters replace a master: promote a replica with REPLICAOF NO ONE",
 			"只有哨兵和集群会替换主节点：请用 REPLICAOF NO ONE 提升从节点")
 	}
-	ctx, cancel := l.withClockTimeout(ctx, timeout)
+	ctx, cancel := l.life.WithClockTimeout(ctx, timeout)
 	defer cancel()
-	err = l.waitUntilMet(ctx, say.Textf("no failover", "没有发生故障转移"), func() (why []say.Text) {
+	err = l.life.WaitUntilMet(ctx, say.Textf("no failover", "没有发生故障转移"), func() (why []say.Text) {
 		id, why = view.Successor(l.freshView(), before)
 		return why
 	})
@@ -252,7 +158,7 @@ func (l *Lab) WaitMasterOf(ctx context.Context, key string, before *Node) (*Node
 		return nil, errNoCluster
 	}
 	var now *Node
-	err := l.waitUntilMet(ctx, say.Textf("no new master of %q", "%q 还没有新的主节点", key), func() []say.Text {
+	err := l.life.WaitUntilMet(ctx, say.Textf("no new master of %q", "%q 还没有新的主节点", key), func() []say.Text {
 		v := l.freshView()
 		n, err := l.slotOwnerInView(v, SlotOf(key))
 		switch {
@@ -275,7 +181,7 @@ func (l *Lab) WaitClusterConnected(ctx context.Context) error { return l.waitCon
 
 // waitConnected is WaitClusterConnected, but it also waits for answers from all nodes in must.
 func (l *Lab) waitConnected(ctx context.Context, must ...*Node) error {
-	return l.waitUntilMet(ctx, say.Text{En: "the nodes have not met", Zh: "节点还没有互相认识"}, func() []say.Text {
+	return l.life.WaitUntilMet(ctx, say.Text{En: "the nodes have not met", Zh: "节点还没有互相认识"}, func() []say.Text {
 		nodes := view.ClusterNodes(l.freshView())
 		var missing []say.Text
 		for _, n := range must {

@@ -85,3 +85,8 @@ func (c Capabilities) Missing(needs ...Capability) []Capability {
 
 // ErrUnsupported is wrapped in the errors for requests that the backend cannot fulfil.
 var ErrUnsupported = say.Errorf("not supported by this backend", "当前后端不支持")
+
+// Lacks returns the error for a request that needs a capability which b doesn't have. It wraps [ErrUnsupported].
+func Lacks(b Backend, c Capability) error {
+	return say.Errorf("backend %s lacks %q: %w", "后端 %s 没有 %q：%w", b.Name(), c, ErrUnsupported)
+}

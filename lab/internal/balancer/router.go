@@ -1,5 +1,5 @@
 // Package balancer is a TCP proxy in front of a master. A [Router] decides which nodes get new connections, without a clock or network
-// of its own, and a [Proxy] carries the bytes.
+// of its own, and a [Proxy] carries the bytes. An [Endpoint] runs both for a lab.
 //
 //	r := balancer.Router{Delay: 2 * time.Second}
 //	r.Follow(now, "node-1")

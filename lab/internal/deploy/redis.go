@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/internal/clusteradmin"
 	"redislab/lab/view"
+	"redislab/node/clusteradmin"
 	"redislab/node/resp"
 	"redislab/node/version"
 )

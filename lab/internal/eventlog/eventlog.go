@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"redislab/lab/say"
 	"redislab/lab/view"
 )
 
@@ -134,3 +135,6 @@ func (s *Stream) HasAfter(seq uint64, matches func(kind string) bool) bool {
 	}
 	return false
 }
+
+// PublishFunc adds an event that happens now to a lab's stream. node may be "".
+type PublishFunc func(node, kind string, text say.Text, fields map[string]string)

@@ -1,10 +1,17 @@
 package orchestrate
 
 import (
+	"cmp"
+	"context"
+	"slices"
 	"strconv"
 	"strings"
+	"time"
 
+	"redislab/lab/backend"
+	"redislab/lab/internal/lifetime"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // Readiness is a kind of readiness probe.
@@ -66,4 +73,197 @@ func Next(reports []Report, pending func(id string) bool) (pod []string, wait sa
 		}
 	}
 	return pod, say.Text{}
+}
+
+// Rollout is a rolling update. Without nodes, there is none. Its slices are replaced and never changed.
+type Rollout struct {
+	nodes     []string
+	pending   []string // the nodes that it has yet to stop
+	current   []string // the nodes of the pod that it is replacing
+	readiness string   // takes the place of the nodes' own setting; "" for none
+	wait      say.Text // what it waits for, if that is a readiness probe
+}
+
+// IsUnderWay reports whether there is a rolling update.
+func (r Rollout) IsUnderWay() bool { return len(r.nodes) > 0 }
+
+// Left returns the nodes that are being replaced, or have yet to be.
+func (r Rollout) Left() []string { return slices.Concat(r.current, r.pending) }
+
+// IsReplacing reports whether the node's pod is being replaced.
+func (r Rollout) IsReplacing(id string) bool { return slices.Contains(r.current, id) }
+
+// BeginRollout begins a rolling update of the pods of the named nodes, in place of one that is under way.
+func (o *Orchestrator) BeginRollout(named []Node, readiness string) error {
+	ids := o.rolloutOrder(named)
+	if len(ids) == 0 {
+		return say.Errorf("no node is named", "没有指定节点")
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.ctx == nil || o.ctx.Err() != nil {
+		return say.Errorf("the lab is closed or being reset", "实验环境已关闭或正在重置")
+	}
+	if len(o.rollout.nodes) == 0 {
+		o.goLocked(o.runRollout)
+	}
+	o.rollout.nodes, o.rollout.pending, o.rollout.readiness = ids, ids, readiness
+	o.publish("", view.EventRollout, say.Textf("a rolling update of %s begins", "开始滚动更新 %s", strings.Join(ids, ", ")), map[string]string{"step": "begin"})
+	return nil
+}
+
+// rolloutOrder returns the IDs of all nodes in the pods of the named ones.
+func (o *Orchestrator) rolloutOrder(named []Node) (ids []string) {
+	nodes := slices.DeleteFunc(o.nodes(), func(n Node) bool {
+		return !slices.ContainsFunc(o.pod(n), func(other Node) bool { return slices.Contains(named, other) })
+	})
+	if slices.ContainsFunc(nodes, func(n Node) bool { return n.Spec().IsOnKubernetes() }) {
+		ordinal := func(n Node) int { return Ordinal(cmp.Or(n.Spec().Setting(backend.PodSetting), n.ID())) }
+		slices.SortStableFunc(nodes, func(a, b Node) int { return cmp.Compare(ordinal(a), ordinal(b)) })
+		slices.Reverse(nodes)
+	}
+	for _, n := range nodes {
+		ids = append(ids, n.ID())
+	}
+	return ids
+}
+
+// Rollout returns the state of the rolling update.
+func (o *Orchestrator) Rollout() Rollout {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.rollout
+}
+
+func (o *Orchestrator) runRollout(ctx context.Context) {
+	for pause := lifetime.TimerOffset; o.life.Clock().Sleep(ctx, pause) == nil; pause = ProbePeriod {
+		r := o.Rollout()
+		if r.current == nil {
+			var done bool
+			if r, done = o.advanceRollout(ctx, r, o.probeInTurn(ctx, r)); done {
+				return
+			}
+		}
+		if r.current != nil {
+			o.replacePod(ctx, r.current[0])
+		}
+		o.mu.Lock()
+		o.rollout.current = nil
+		o.mu.Unlock()
+	}
+}
+
+// advanceRollout takes the next step of the rolling update, given the probes of its nodes.
+func (o *Orchestrator) advanceRollout(ctx context.Context, probed Rollout, reports []Report) (_ Rollout, done bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	r := &o.rollout
+	if ctx.Err() != nil || !slices.Equal(probed.nodes, r.nodes) || probed.readiness != r.readiness { // another update has taken its place
+		return Rollout{}, ctx.Err() != nil
+	}
+	pod, wait := Next(reports, func(id string) bool { return slices.Contains(r.pending, id) })
+	switch {
+	case pod != nil:
+		r.pending = slices.DeleteFunc(slices.Clone(r.pending), func(p string) bool { return slices.Contains(pod, p) })
+		text := say.Textf("the rolling update replaces %s", "滚动更新正在替换 %s", strings.Join(pod, ", "))
+		o.publish(pod[0], view.EventRollout, text, map[string]string{"step": "replace"})
+	case wait == say.Text{}:
+		*r = Rollout{}
+		o.publish("", view.EventRollout, say.Textf("the rolling update is finished", "滚动更新已完成"), map[string]string{"step": "end"})
+		return *r, true
+	case wait != r.wait:
+		o.publish("", view.EventRollout, say.Textf("the rolling update waits: %s", "滚动更新在等待：%s", wait), map[string]string{"step": "wait"})
+	}
+	r.current, r.wait = pod, wait
+	return *r, false
+}
+
+// probeInTurn probes the nodes in turn, up to the first one that isn't ready.
+func (o *Orchestrator) probeInTurn(ctx context.Context, update Rollout) (reports []Report) {
+	for _, id := range update.nodes {
+		n := o.node(id)
+		if n == nil {
+			continue // it was removed
+		}
+		r := o.probeReadiness(ctx, n, update.readiness)
+		if reports = append(reports, r); r.WhyNotReady() != (say.Text{}) {
+			break
+		}
+	}
+	return reports
+}
+
+// StopGracePeriod is how long a node may take to shut down before the orchestrator kills it, as in Kubernetes.
+const StopGracePeriod = 30 * time.Second
+
+// replacePod stops the pod of a node, and starts it again after that node's restart-delay.
+func (o *Orchestrator) replacePod(ctx context.Context, id string) {
+	first := o.node(id)
+	if first == nil {
+		return // it was removed
+	}
+	grace, cancel := o.life.WithClockTimeout(ctx, StopGracePeriod)
+	defer cancel()
+	pod := o.pod(first)
+	for _, n := range pod {
+		if !n.Spec().Sentinel && n.Spec().Uses(backend.PreStopSetting) {
+			o.failOverBeforeStop(grace, n)
+		}
+	}
+	endedLives := map[Node]int{}
+	for _, n := range slices.Backward(pod) { // sentinels first, since they end at once
+		if life, canStart := n.StopWithin(ctx, grace); canStart {
+			endedLives[n] = life
+		}
+	}
+	if o.life.Clock().Sleep(ctx, first.Spec().DurationSetting(backend.RestartDelaySetting)) != nil {
+		return
+	}
+	for _, n := range pod {
+		if life, ok := endedLives[n]; ok {
+			n.RestartAfterLife(ctx, life)
+		}
+	}
+}
+
+// preStopTimeout leaves ten seconds of the grace period for the shutdown, as the Bitnami chart does.
+const preStopTimeout = StopGracePeriod - 10*time.Second
+
+// failOverBeforeStop is the hook of prestop=failover. If the node is a master, it asks for a failover and waits for the end.
+func (o *Orchestrator) failOverBeforeStop(ctx context.Context, n Node) {
+	ctx, cancel := o.life.WithClockTimeout(ctx, preStopTimeout)
+	defer cancel()
+	for accepted, isFirst := false, true; ; isFirst = false {
+		at, request := n.PendingFailover(ctx, o.pod(n))
+		if at == nil {
+			return
+		}
+		if isFirst {
+			text := say.Textf("%s asks for a failover before it stops", "%s 在停止前请求故障转移", n.ID())
+			o.publish(n.ID(), view.EventRollout, text, map[string]string{"step": "wait"})
+		}
+		if isFirst && !n.Spec().Cluster { // CLUSTER FAILOVER pauses writes by itself
+			ms := strconv.FormatInt(StopGracePeriod.Milliseconds(), 10)
+			_, _ = n.SendProbe(ctx, []string{"CLIENT", "PAUSE", ms, "WRITE"}) // a hook goes on after an error
+		}
+		if !accepted {
+			replies, err := at.SendProbe(ctx, request)
+			accepted = err == nil && replies[0].Err() == nil
+		}
+		if o.life.Clock().Sleep(ctx, ProbePeriod) != nil {
+			return
+		}
+	}
+}
+
+// Predicates returns the unmet condition of readiness while a rolling update is under way.
+func (o *Orchestrator) Predicates() []view.Predicate {
+	r := o.Rollout()
+	if len(r.nodes) == 0 {
+		return nil
+	}
+	if r.wait == (say.Text{}) {
+		r.wait = say.Textf("%d of %d nodes to go", "还剩 %d 个节点，共 %d 个", len(r.pending), len(r.nodes))
+	}
+	return []view.Predicate{view.UnmetPredicate(say.Textf("rolling update finished", "滚动更新已完成"), r.wait)}
 }

@@ -1,5 +1,5 @@
-// Package orchestrate makes the decisions of a small orchestrator: when a node is restarted, when a liveness probe kills it, and in
-// which order a rolling update replaces nodes. It takes the time and what was observed, and has no clock or network of its own.
+// Package orchestrate is a small orchestrator: it restarts nodes, kills those that fail a liveness probe, and replaces pods in a rolling
+// update. [Supervisor] and [Next] decide, without a clock or network of their own, and an [Orchestrator] carries that out.
 //
 //	s := orchestrate.Supervisor{RestartDelay: 2 * time.Second}
 //	action, delay := s.Step(now, life, orchestrate.Dead) // Schedule, 2s

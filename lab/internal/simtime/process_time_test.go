@@ -31,7 +31,7 @@ func TestBuildKeepsTagsAndDropsCgo(t *testing.T) {
 }
 
 func TestSelfTestFailsWithoutTheTag(t *testing.T) {
-	if SelfTest() == nil {
+	if selfTest() == nil {
 		t.Error("got no error on the machine's clock")
 	}
 }

@@ -20,7 +20,6 @@ package simtime
 
 import (
 	"context"
-	"errors"
 	"math/rand"
 	"net"
 	"os"
@@ -31,6 +30,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"redislab/lab/say"
 	"redislab/node/files"
 )
 
@@ -115,7 +115,7 @@ var disableSimulatedDNS = sync.OnceFunc(func() {
 	}
 	net.DefaultResolver.Dial = func(ctx context.Context, network, server string) (net.Conn, error) {
 		if time.Now().Year() < 2020 { // in a synctest bubble, time begins on 1 January 2000
-			return nil, errors.New("there is no name server in simulated time")
+			return nil, say.Errorf("there is no name server in simulated time", "模拟时间中没有域名服务器")
 		}
 		return new(net.Dialer).DialContext(ctx, network, server)
 	}

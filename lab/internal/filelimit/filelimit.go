@@ -1,15 +1,19 @@
-package lab
+// Package filelimit finds out whether this process may open the files that a cluster needs.
+package filelimit
 
-import "redislab/lab/say"
+import (
+	"redislab/lab/backend"
+	"redislab/lab/say"
+)
 
 // filesPerNode is about how many files a lab keeps open for a node, apart from the cluster bus: listeners, logs, replication and clients.
 const filesPerNode = 12
 
-// checkFileLimit refuses a cluster on real sockets for which this process may not open enough files. Every node connects to every other one,
+// Check refuses a cluster on real sockets for which this process may not open enough files. Every node connects to every other one,
 // and each connection takes two sockets here: both ends, or both sides of a proxy.
-func checkFileLimit(t Topology, can Capabilities, fileLimit func() (int64, bool)) error {
+func Check(specs []backend.NodeSpec, can backend.Capabilities, fileLimit func() (int64, bool)) error {
 	var nodes int64
-	for _, s := range t.Nodes {
+	for _, s := range specs {
 		if s.Cluster && !s.Alone {
 			nodes++
 		}

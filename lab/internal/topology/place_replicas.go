@@ -1,4 +1,4 @@
-package clusteradmin
+package topology
 
 import (
 	"slices"
@@ -26,20 +26,17 @@ func PlanSlotsAndReplicas(all []backend.NodeSpec, replicas int) error {
 	}
 	plan := admin.NewPlan(nodes, replicas, func(s *backend.NodeSpec) string { return s.Host })
 	for i, m := range plan.Masters {
-		m.Slots = []view.Slots{SlotsOfMaster(i, count)}
+		m.Slots = []view.Slots{admin.SlotsOfMaster(i, count)}
 	}
 	for _, p := range plan.Replicas {
 		p.Replica.Follows = p.Master.ID
 	}
-	SpreadReplicas(all)
+	spreadReplicas(all)
 	return nil
 }
 
-// SlotsOfMaster returns the slots that a plan gives to master n, counted from 0.
-func SlotsOfMaster(n, masters int) view.Slots { return admin.SlotsOfMaster(n, masters) }
-
-// SpreadReplicas swaps the masters of a cluster's replicas until each replica is as far from its own master as possible.
-func SpreadReplicas(nodes []backend.NodeSpec) {
+// spreadReplicas swaps the masters of a cluster's replicas until each replica is as far from its own master as possible.
+func spreadReplicas(nodes []backend.NodeSpec) {
 	var pairs []admin.Pair[int]
 	for i, s := range nodes {
 		master := slices.IndexFunc(nodes, func(m backend.NodeSpec) bool { return m.ID == s.Follows })

@@ -1,4 +1,4 @@
-package lab
+package topology
 
 import (
 	"fmt"
@@ -7,16 +7,16 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/view"
+	"redislab/node/resp"
 )
 
-// Describe returns a text from which ParseTopology makes this topology, apart from its ports. It has a line for each node if one line is
-// not enough. If there is no such text, exact is false, and the text is for the most similar topology.
-func (t Topology) Describe() (text string, exact bool) {
+// Describe returns a text for Parse, and reports whether it yields exactly this topology.
+func (t Plan) Describe() (text string, exact bool) {
 	settings := t.commonSettings()
 	short := t.shapeText() + settings
 	// Methods that change a topology leave its Text alone, so that may be outdated.
 	for _, text := range []string{t.Text, short, short + t.nodeLines(settings, false), "nodes" + settings + t.nodeLines(settings, true)} {
-		other, err := ParseTopology(text)
+		other, err := Parse(text)
 		if err == nil && other.TLS == t.TLS && fmt.Sprint(other.WithFreePorts().Nodes) == fmt.Sprint(t.WithFreePorts().Nodes) {
 			return text, true
 		}
@@ -24,43 +24,43 @@ func (t Topology) Describe() (text string, exact bool) {
 	return short, false
 }
 
-func (t Topology) shapeText() string {
-	count := map[Role]int{}
+func (t Plan) shapeText() string {
+	count := map[view.Role]int{}
 	for _, n := range t.Nodes {
 		count[n.Role()]++
 	}
 	switch {
-	case t.isCluster():
-		return fmt.Sprintf("cluster:%d,%d", max(1, count[Master]), count[Replica]/max(1, count[Master]))
-	case count[SentinelRole] > 0:
-		return fmt.Sprintf("sentinel:%d,%d", count[SentinelRole], count[Replica])
-	case count[Replica] > 0:
-		return fmt.Sprintf("one-to-many:%d", count[Replica])
+	case t.IsCluster():
+		return fmt.Sprintf("cluster:%d,%d", max(1, count[view.Master]), count[view.Replica]/max(1, count[view.Master]))
+	case count[view.SentinelRole] > 0:
+		return fmt.Sprintf("sentinel:%d,%d", count[view.SentinelRole], count[view.Replica])
+	case count[view.Replica] > 0:
+		return fmt.Sprintf("one-to-many:%d", count[view.Replica])
 	}
 	return "single"
 }
 
 // settingWords returns the node's settings, each as " name=value".
-func (t Topology) settingWords(s NodeSpec) (words []string) {
-	var all []Directive
+func (t Plan) settingWords(s backend.NodeSpec) (words []string) {
+	var all []backend.Directive
 	if len(s.Watches) > 0 {
 		w := s.Watches[0]
 		if w.Quorum != majorityOf(t.watcherCount(w)) {
-			all = append(all, Set(backend.QuorumSetting, fmt.Sprint(w.Quorum)))
+			all = append(all, set(backend.QuorumSetting, fmt.Sprint(w.Quorum)))
 		}
 		all = append(all, w.Settings...)
 	}
 	for _, d := range append(all, s.Directives...) {
-		words = append(words, " "+d.Name+"="+quoteConfigValue(d.Value))
+		words = append(words, " "+d.Name+"="+QuoteValue(d.Value))
 	}
 	return words
 }
 
 // commonSettings returns the settings with which all sentinels begin, and those with which all other nodes begin.
-func (t Topology) commonSettings() (text string) {
+func (t Plan) commonSettings() (text string) {
 	for _, sentinels := range []bool{true, false} {
 		var common []string
-		for i, s := range slices.DeleteFunc(slices.Clone(t.Nodes), func(s NodeSpec) bool { return s.Sentinel != sentinels }) {
+		for i, s := range slices.DeleteFunc(slices.Clone(t.Nodes), func(s backend.NodeSpec) bool { return s.Sentinel != sentinels }) {
 			if sentinels {
 				s.Directives = nil // those in common are among the data nodes' too
 			}
@@ -78,7 +78,7 @@ func (t Topology) commonSettings() (text string) {
 }
 
 // nodeLines returns a line for each node that has more to say than the common settings, with its role if withRoles is set.
-func (t Topology) nodeLines(common string, withRoles bool) (text string) {
+func (t Plan) nodeLines(common string, withRoles bool) (text string) {
 	for _, s := range t.Nodes {
 		var line string
 		if withRoles {
@@ -103,7 +103,7 @@ func (t Topology) nodeLines(common string, withRoles bool) (text string) {
 	return text
 }
 
-func roleWords(s NodeSpec) (words string) {
+func roleWords(s backend.NodeSpec) (words string) {
 	switch {
 	case s.Sentinel:
 		for _, w := range s.Watches {
@@ -118,4 +118,12 @@ func roleWords(s NodeSpec) (words string) {
 		return " master slots=" + view.FormatSlots(s.Slots)
 	}
 	return " master"
+}
+
+// QuoteValue returns a value as redis.conf needs it: in quotes if it contains blanks, quotes or backslashes.
+func QuoteValue(s string) string {
+	if !strings.ContainsAny(s, " \t\"'\\") {
+		return s
+	}
+	return resp.Quote(s)
 }

@@ -1,12 +1,14 @@
-package lab
+package lifetime
 
 import (
 	"fmt"
-	"redislab/lab/say"
 	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"redislab/lab/backend"
+	"redislab/lab/say"
 )
 
 // testWithDeadline is a test with a deadline.
@@ -22,14 +24,14 @@ func (t testWithDeadline) Deadline() (time.Time, bool) {
 // realTimeBackend runs on the machine's time.
 type realTimeBackend struct{ Backend }
 
-func (realTimeBackend) Capabilities() Capabilities { return Capabilities{} }
+func (realTimeBackend) Capabilities() backend.Capabilities { return backend.Capabilities{} }
 
 // A wait ends before its test does, so that the test can report what was missing.
 func TestWaitLimit(t *testing.T) {
 	for left, want := range map[time.Duration]time.Duration{
 		0: defaultWaitTimeout, time.Hour: defaultWaitTimeout, 3 * time.Minute: 170 * time.Second, 10 * time.Second: 9 * time.Second,
 	} {
-		l := &Lab{backend: realTimeBackend{}, test: testWithDeadline{t, left}}
+		l := &Scope{backend: realTimeBackend{}, test: testWithDeadline{t, left}}
 		if got := l.waitTimeout().Round(time.Second); got != want {
 			t.Errorf("%v left: waits %v, want %v", left, got, want)
 		}
@@ -50,8 +52,8 @@ func (t *loggingTest) Logf(format string, args ...any) {
 func TestWaitLogsWhatIsMissing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		test, began := &loggingTest{}, time.Now()
-		l := &Lab{backend: realTimeBackend{}, waitingTest: test, ctx: t.Context()}
-		err := l.waitUntilMet(t.Context(), say.Text{En: "lab is not ready"}, func() []say.Text {
+		l := &Scope{backend: realTimeBackend{}, waitingTest: test, ctx: t.Context()}
+		err := l.WaitUntilMet(t.Context(), say.Text{En: "lab is not ready"}, func() []say.Text {
 			if time.Since(began) > time.Minute {
 				return nil
 			}

@@ -1,4 +1,4 @@
-package lab
+package topology
 
 import (
 	"cmp"
@@ -6,6 +6,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"redislab/lab/backend"
+	"redislab/lab/netfault"
+	"redislab/lab/view"
 )
 
 // errorList collects what is wrong with a topology.
@@ -18,12 +22,12 @@ func (e *errorList) addIf(wrong bool, format string, args ...any) {
 }
 
 // Validate returns everything that is wrong with the topology.
-func (t Topology) Validate() error {
+func (t Plan) Validate() error {
 	if len(t.Nodes) == 0 {
 		return errors.New("topology has no nodes: use lab.Single() or name some")
 	}
 	var errs errorList
-	ids, ports := map[string]bool{}, map[int]NodeSpec{}
+	ids, ports := map[string]bool{}, map[int]backend.NodeSpec{}
 	for _, s := range t.Nodes {
 		errs.addIf(ids[s.ID], "node %q: the ID is used twice", s.ID)
 		ids[s.ID] = true
@@ -41,11 +45,11 @@ func (t Topology) Validate() error {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	_, err := t.startOrder()
+	_, err := t.StartOrder()
 	return err
 }
 
-func validateNode(s NodeSpec) []error {
+func validateNode(s backend.NodeSpec) []error {
 	if err := deferredErrorOf(s); err != nil {
 		return []error{err}
 	}
@@ -68,7 +72,7 @@ func reservedDirectives() []string {
 }
 
 func validID(id string) bool {
-	if id == "" || len(id) > 64 || id == LabEnd || strings.HasPrefix(id, "client") {
+	if id == "" || len(id) > 64 || id == netfault.LabEnd || strings.HasPrefix(id, "client") {
 		return false
 	}
 	for i, r := range id {
@@ -82,16 +86,16 @@ func validID(id string) bool {
 }
 
 // validateLabSettings returns an error for the first bad version or setting of the deployment. One is enough: usually all nodes have the same.
-func (t Topology) validateLabSettings() (err error) {
+func (t Plan) validateLabSettings() (err error) {
 	for _, s := range t.Nodes {
 		err = cmp.Or(err, s.ValidateVersion(), s.ValidateDeployment())
 	}
 	return err
 }
 
-func (t Topology) validateWatches() []error {
+func (t Plan) validateWatches() []error {
 	var errs errorList
-	kind := map[string]Role{}
+	kind := map[string]view.Role{}
 	for _, s := range t.Nodes {
 		kind[s.ID] = s.Role()
 	}
@@ -99,7 +103,7 @@ func (t Topology) validateWatches() []error {
 		errs.addIf(!s.Sentinel && len(s.Watches) > 0, "node %q watches a master but is not a sentinel", s.ID)
 		errs.addIf(!s.Sentinel && s.ByName, "node %q is not a sentinel: only sentinels have ByName", s.ID)
 		errs.addIf(s.Sentinel && s.Follows != "", "sentinel %q follows %q: a sentinel has no data to replicate; use Watches", s.ID, s.Follows)
-		errs.addIf(kind[s.Follows] == SentinelRole, "node %q follows %q, which is a sentinel", s.ID, s.Follows)
+		errs.addIf(kind[s.Follows] == view.SentinelRole, "node %q follows %q, which is a sentinel", s.ID, s.Follows)
 		names := map[string]bool{}
 		for _, w := range s.Watches {
 			errs.addIf(names[w.Name], "sentinel %q: the name %q is used twice", s.ID, w.Name)
@@ -110,11 +114,11 @@ func (t Topology) validateWatches() []error {
 	return errs
 }
 
-func validateWatch(w Watch, sentinel string, kind Role) []error {
+func validateWatch(w backend.Watch, sentinel string, kind view.Role) []error {
 	var errs errorList
 	errs.addIf(w.Name == "" || strings.ContainsAny(w.Name, " \t\r\n\"'\x00"), "sentinel %q: %q is not a name for a master", sentinel, w.Name)
 	errs.addIf(w.Quorum < 1, "sentinel %q: the quorum for %q is %d, must be 1 or more", sentinel, w.Name, w.Quorum)
-	errs.addIf(kind != Master && kind != Replica, "sentinel %q watches %q, which is no data node of the topology", sentinel, w.Master)
+	errs.addIf(kind != view.Master && kind != view.Replica, "sentinel %q watches %q, which is no data node of the topology", sentinel, w.Master)
 	for _, d := range w.Settings {
 		errs.addIf(d.Name == "" || strings.ContainsAny(d.Name+d.Value, "\r\n\x00"),
 			"sentinel %q: setting %q %q of %q has no name, or a line break in it", sentinel, d.Name, d.Value, w.Name)
@@ -123,16 +127,16 @@ func validateWatch(w Watch, sentinel string, kind Role) []error {
 }
 
 // validateCluster returns what is wrong with the nodes of a cluster.
-func (t Topology) validateCluster() []error {
-	if !slices.ContainsFunc(t.Nodes, func(s NodeSpec) bool { return s.Cluster || len(s.Slots) > 0 }) {
+func (t Plan) validateCluster() []error {
+	if !slices.ContainsFunc(t.Nodes, func(s backend.NodeSpec) bool { return s.Cluster || len(s.Slots) > 0 }) {
 		return nil
 	}
 	var errs errorList
-	specs := map[string]NodeSpec{}
+	specs := map[string]backend.NodeSpec{}
 	for _, s := range t.Nodes {
 		specs[s.ID] = s
 	}
-	owner := make([]string, SlotCount) // a slice, since filling a map would take a tenth of a cluster's start
+	owner := make([]string, view.SlotCount) // a slice, since filling a map would take a tenth of a cluster's start
 	for _, s := range t.Nodes {
 		errs = append(errs, validateSlots(s, owner)...)
 		m, known := specs[s.Follows]
@@ -147,14 +151,14 @@ func (t Topology) validateCluster() []error {
 	return errs
 }
 
-func validateSlots(s NodeSpec, owner []string) []error {
+func validateSlots(s backend.NodeSpec, owner []string) []error {
 	var errs errorList
 	errs.addIf(s.Cluster && s.Sentinel, "sentinel %q has no cluster mode", s.ID)
-	errs.addIf(s.Cluster && s.Port+busPortOffset > 65535, "node %q: port %d leaves no room for its bus port, %d above it", s.ID, s.Port, busPortOffset)
+	errs.addIf(s.Cluster && s.Port+netfault.BusOffset > 65535, "node %q: port %d leaves no room for its bus port, %d above it", s.ID, s.Port, netfault.BusOffset)
 	errs.addIf(len(s.Slots) > 0 && (!s.Cluster || s.Follows != ""), "node %q: only a master in cluster mode has slots", s.ID)
 	for _, r := range s.Slots {
-		if r.First < 0 || r.Last < r.First || r.Last >= SlotCount {
-			errs = append(errs, fmt.Errorf("node %q: slots %d-%d are not between 0 and %d", s.ID, r.First, r.Last, SlotCount-1))
+		if r.First < 0 || r.Last < r.First || r.Last >= view.SlotCount {
+			errs = append(errs, fmt.Errorf("node %q: slots %d-%d are not between 0 and %d", s.ID, r.First, r.Last, view.SlotCount-1))
 			continue
 		}
 		for n := r.First; n <= r.Last; n++ {
@@ -168,9 +172,9 @@ func validateSlots(s NodeSpec, owner []string) []error {
 	return errs
 }
 
-// startOrder returns the nodes in an order in which each master comes before its replicas, and sentinels come last.
-func (t Topology) startOrder() ([]NodeSpec, error) {
-	var order, sentinels []NodeSpec
+// StartOrder returns the nodes in an order in which each master comes before its replicas, and sentinels come last.
+func (t Plan) StartOrder() ([]backend.NodeSpec, error) {
+	var order, sentinels []backend.NodeSpec
 	started := map[string]bool{}
 	for _, s := range t.Nodes {
 		if s.Sentinel {

@@ -1,25 +1,21 @@
-package lab
+package topology
 
 import (
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 
+	"redislab/lab/backend"
 	"redislab/lab/netfault"
 	"redislab/lab/view"
 )
 
-// withLastMasters returns the topology with the masters that the sentinels had chosen when the previous lab in this folder ended. If the lab began
+// WithLastMasters returns the topology with the masters that the sentinels had chosen when the previous lab with these files ended. If the lab began
 // with the original masters again, their older data would replace everything that was written since the failover.
-func (l *Lab) withLastMasters(t Topology) Topology {
-	if l.isTempDir {
-		return t
-	}
+func (t Plan) WithLastMasters(configFile func(backend.NodeSpec) string) Plan {
 	byAddr, chosen := map[string]string{}, map[string]sentinelMasterChoice{} // IDs of nodes by addrKey, and the latest choice by the name of a watched master
 	for _, s := range t.Nodes {
-		n := Node{lab: l, spec: s, dir: filepath.Join(l.dir, s.ID)}
-		text, err := os.ReadFile(n.ConfigFile())
+		text, err := os.ReadFile(configFile(s))
 		if err != nil {
 			continue // the node is new in this folder
 		}
@@ -77,7 +73,7 @@ func addrKey(host, port string) string {
 }
 
 // replaceMaster changes t so that master, a replica of old, is the master of the other nodes.
-func (t Topology) replaceMaster(old, master string) {
+func (t Plan) replaceMaster(old, master string) {
 	for i := range t.Nodes {
 		s := &t.Nodes[i]
 		switch {

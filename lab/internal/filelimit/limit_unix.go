@@ -1,14 +1,14 @@
 //go:build linux || darwin || netbsd || openbsd
 
-package lab
+package filelimit
 
 import (
 	"math"
 	"syscall"
 )
 
-// openFileLimit returns how many files the process may open; ok is false if that is unknown.
-func openFileLimit() (limit int64, ok bool) {
+// OfProcess returns how many files the process may open; ok is false if that is unknown.
+func OfProcess() (limit int64, ok bool) {
 	var now syscall.Rlimit
 	err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &now)
 	return int64(min(now.Cur, math.MaxInt64)), err == nil
