@@ -1,9 +1,8 @@
 package lab
 
 import (
-	"cmp"
 	"context"
-	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,8 +19,7 @@ import (
 // which means the node that is master when the command runs.
 type Command struct {
 	run      commandFunc
-	needs    Capability // of the backend; "" for nothing
-	readOnly bool       // Exec leaves it out of the Scenario
+	readOnly bool // Exec leaves it out of the Scenario
 }
 
 // commandFunc runs a command and returns its answer.
@@ -32,71 +30,47 @@ func commandReplyingOK(f func(ctx context.Context, l *Lab) error) commandFunc {
 	return func(ctx context.Context, l *Lab) (string, error) { return "OK", f(ctx, l) }
 }
 
-// commandSpec is the first word of a command, what may follow it, and a function that parses the other words.
-type commandSpec struct {
-	name, argsUsage string
-	parse           func(args []string) (commandFunc, error)
-}
+// commandParser parses the words after a command's name.
+type commandParser func(args []string) (commandFunc, error)
 
-// commandSpecs returns all commands except the rules of package netfault, which are commands too.
-func commandSpecs() []commandSpec {
-	return slices.Concat(basicCommands(), addressCommands(), nameCommands(), sizeCommands(), orchestratorCommands(), endpointCommands())
-}
-
-func basicCommands() []commandSpec {
-	return []commandSpec{
-		perNodeCommand("kill", func(_ context.Context, n *Node) error { return n.Kill() }),
-		perNodeCommand("stop", func(ctx context.Context, n *Node) error { return n.Stop(ctx) }),
-		perNodeCommand("restart", func(ctx context.Context, n *Node) error { return n.Restart(ctx) }),
-		perNodeCommand("pause", func(_ context.Context, n *Node) error { return n.Pause() }),
-		perNodeCommand("resume", func(_ context.Context, n *Node) error { return n.Resume() }),
-		perNodeCommand("wipe", func(_ context.Context, n *Node) error { return n.Wipe() }),
-		perNodeCommand("fill-memory", func(ctx context.Context, n *Node) error { return n.FillMemory(ctx) }),
-		perNodeCommand("fill-disk", func(_ context.Context, n *Node) error { return n.FillDisk() }),
-		{"slow-disk", "NODE DURATION", parseSlowDisk},
-		{"lose-reply", "NODE [COMMAND]", parseLoseReply},
-		durationCommand("advance", func(_ context.Context, l *Lab, d time.Duration) error { return l.Advance(d) }),
-		perNodeCommand("repair", func(ctx context.Context, n *Node) error { return n.Repair(ctx) }),
-		{"isolate", "NODE [CLASS]", parseIsolate},
-		{"partition", "NODE,NODE NODE,NODE", parsePartition},
-		{"heal", "[NODE NODE]", parseHeal},
-		{"write", "NODE BYTES", parseWrite},
-		{"load", "KIND PER-SECOND [SIZE]", parseLoad},
-		{"plan", "REPLICAS [HOST ...]", parsePlan},
-		{"create", "[REPLICAS]", parseCreate},
-		{"reshard", "SLOTS FROM TO [atomic] [over DURATION]", parseReshard},
-		slotCommand("open-slot", "NODE", openSlot),
-		slotCommand("move-keys", "COUNT", moveKeys),
-		slotCommand("close-slot", "NODE", closeSlot),
-		perNodeCommand("add-node", func(ctx context.Context, n *Node) error { return n.addToCluster(ctx) }),
-		perNodeCommand("del-node", func(ctx context.Context, n *Node) error { return n.removeFromCluster(ctx) }),
-		durationCommand("wait", func(ctx context.Context, l *Lab, d time.Duration) error { return l.Clock().Sleep(ctx, d) }),
-		{"find", "NODE | master-of KEY", parseFind},
-		waitCommand("wait-failover", (*Lab).waitAnyFailover),
-		waitCommand("wait-ready", func(l *Lab, ctx context.Context, limit time.Duration) (string, error) {
-			ctx, cancel := l.life.WithClockTimeout(ctx, limit)
-			defer cancel()
-			return "OK", l.noteMastersUnless(l.WaitReady(ctx))
-		}),
-		waitCommand("wait-recovered", func(l *Lab, ctx context.Context, limit time.Duration) (string, error) {
-			return "OK", l.waitRecovered(ctx, limit)
-		}),
-		waitCommand("settle", func(l *Lab, ctx context.Context, limit time.Duration) (string, error) {
-			return "OK", l.noteMastersUnless(l.settle(ctx, limit))
-		}),
-		{"speed", "[FACTOR]", parseSpeed},
-		plainCommand("reset", commandReplyingOK(func(ctx context.Context, l *Lab) error { return l.Reset(ctx) })),
-		plainCommand("help", help),
-	}
-}
+// releasedOrder is the order in which earlier releases list their commands. Newer commands follow, and need no place here.
+const releasedOrder = `cut cut-one-way delay delay-one-way drop drop-one-way bandwidth bandwidth-one-way kill stop restart pause resume wipe
+	fill-memory fill-disk slow-disk lose-reply advance repair isolate partition heal write load plan create reshard open-slot move-keys
+	close-slot add-node del-node wait find wait-failover wait-ready wait-recovered settle speed reset help new-ip take-ip dns dataset
+	power-off power-on check-aof rollout endpoint`
 
 // Usage lists the commands with their arguments.
 func Usage() []string {
-	usage := netfault.Usage()
-	for _, v := range commandSpecs() {
-		usage = append(usage, strings.TrimSpace(v.name+" "+v.argsUsage))
+	usage := strings.Fields(releasedOrder)
+	for _, c := range Commands() {
+		if i := slices.Index(usage, c.Name); i >= 0 {
+			usage[i] = c.Usage()
+		} else {
+			usage = append(usage, c.Usage())
+		}
 	}
 	return usage
+}
+
+// help answers "help": with groups and descriptions at a Terminal, and with one usage a line for programs.
+func help(ctx context.Context, _ *Lab) (string, error) {
+	terminal, ok := ctx.Value(terminalKey{}).(Terminal)
+	if !ok {
+		return strings.Join(Usage(), "\n"), nil
+	}
+	const width = 34
+	var b strings.Builder
+	for _, g := range slices.Insert(helpSections(), 0, programExamples()) {
+		fmt.Fprintf(&b, "\n%s\n", g.title.In(terminal.Lang))
+		for _, c := range g.commands {
+			usage := c.Usage()
+			if len(usage) > width {
+				usage += "\n  " + strings.Repeat(" ", width)
+			}
+			fmt.Fprintf(&b, "  %-*s %s\n", width, usage, c.Help.In(terminal.Lang))
+		}
+	}
+	return strings.TrimSpace(b.String()), nil
 }
 
 // commandNames lists the commands without their arguments, which "help" shows.
@@ -117,33 +91,42 @@ func ParseCommand(line string) (Command, error) {
 	if len(words) == 0 {
 		return Command{}, say.Errorf("empty line; try %s", "空行；可用的命令：%s", strings.Join(Usage(), ", "))
 	}
-	for _, v := range commandSpecs() {
-		if v.name != words[0] {
-			continue
-		}
-		do, err := v.parse(words[1:])
-		if err != nil {
-			return Command{}, say.Errorf("%q: %w; usage: %s %s", "%q：%w；用法：%s %s", line, err, v.name, v.argsUsage)
-		}
-		return Command{do, neededCapability(words), slices.Contains([]string{"help", "plan", "find", "speed", "wait", "wait-failover", "wait-ready", "wait-recovered"}, v.name)}, nil
-	}
-	rule, err := netfault.ParseRule(strings.TrimSuffix(line, backgroundMark))
-	if errors.Is(err, netfault.ErrUnknownKind) {
+	spec, args := LookupCommand(line)
+	switch {
+	case spec.Name == "":
 		return Command{}, say.Errorf("unknown lab command %q; try %s", "未知的 @lab 命令 %q；可用的命令：%s", words[0], strings.Join(commandNames(), ", "))
+	case spec.onNode != nil:
+		spec.parse = perNode(spec.Name, func(ctx context.Context, n *Node) error { return spec.onNode(n, ctx) })
+	case spec.parse == nil:
+		rule, err := netfault.ParseRule(strings.TrimSuffix(line, backgroundMark))
+		return Command{run: commandReplyingOK(func(_ context.Context, l *Lab) error { return l.Apply(rule) })}, err
 	}
-	needs, _ := missingCapability(Capabilities{Faults: true}, rule)
-	return Command{run: commandReplyingOK(func(_ context.Context, l *Lab) error { return l.Apply(rule) }), needs: cmp.Or(needs, CanFault)}, err
+	run, err := spec.parse(args)
+	if err != nil {
+		return Command{}, say.Errorf("%q: %w; usage: %s %s", "%q：%w；用法：%s %s", line, err, spec.Name, spec.Args)
+	}
+	return Command{run, spec.readOnly}, nil
 }
 
-// neededCapability returns what a backend needs for a command that is not a rule of package netfault.
-func neededCapability(words []string) Capability {
-	if words[0] == "speed" && len(words) > 1 && words[1] != "1" {
-		return CanClock
+func speedNeeds(_ Backend, args []string) Capability {
+	if len(args) == 0 || args[0] == "1" {
+		return ""
 	}
-	return map[string]Capability{
-		"pause": CanPause, "isolate": CanFault, "partition": CanFault, "lose-reply": CanLoseReply, "fill-disk": CanAnswer, "slow-disk": CanAnswer, "advance": CanAnswer,
-		"new-ip": CanChangeIP, "take-ip": CanChangeIP, "dns": CanResolve, "dataset": CanDataSet, "power-off": CanPowerOff, "check-aof": CanPowerOff,
-	}[words[0]]
+	return CanClock
+}
+
+func advanceNeeds(b Backend, _ []string) Capability {
+	if _, ok := b.(Advancer); ok {
+		return ""
+	}
+	return CanAnswer
+}
+
+func powerOffNeeds(b Backend, args []string) Capability {
+	if silencesMachines(b) && !slices.Contains(args, "torn") {
+		return CanFault // the rest depends on the node
+	}
+	return CanPowerOff
 }
 
 // Do runs a command:
@@ -172,20 +155,23 @@ func (l *Lab) Exec(ctx context.Context, line string) (answer string, err error) 
 	return answer, err
 }
 
-// perNodeCommand returns a command that does the same to every node that is named. In a zone or on a host, it leaves out the nodes that
-// would have to run for it, but don't. So it does with a node that its orchestrator may have taken down.
-func perNodeCommand(name string, f func(context.Context, *Node) error) commandSpec {
-	needsLife := slices.Contains([]string{"kill", "stop", "pause", "resume", "power-off"}, name)
-	return commandSpec{name, "NODE", func(names []string) (commandFunc, error) {
+func ignoringContext(f func(*Node) error) func(*Node, context.Context) error {
+	return func(n *Node, _ context.Context) error { return f(n) }
+}
+
+// perNode returns the parser of a command that does the same to every node that is named.
+func perNode(name string, f func(context.Context, *Node) error) commandParser {
+	return func(names []string) (commandFunc, error) {
 		if len(names) == 0 {
 			return nil, say.Errorf("no node is named", "没有指定节点")
 		}
 		return commandReplyingOK(func(ctx context.Context, l *Lab) error {
+			spec, _ := LookupCommand(name)
 			var done []string
 			for _, word := range names {
 				nodes, err := l.FindNodes(ctx, word)
 				for _, n := range nodes {
-					if err != nil || needsLife && (len(nodes) > 1 || n.isOrchestrated() && name != "stop") && n.PID() == 0 {
+					if err != nil || spec.skipsDead && (len(nodes) > 1 || n.isOrchestrated() && name != "stop") && n.PID() == 0 {
 						continue
 					}
 					if err = f(ctx, n); err == nil {
@@ -201,7 +187,7 @@ func perNodeCommand(name string, f func(context.Context, *Node) error) commandSp
 			}
 			return nil
 		}), nil
-	}}
+	}
 }
 
 func parseIsolate(args []string) (commandFunc, error) {
@@ -241,7 +227,7 @@ func parseWrite(args []string) (commandFunc, error) {
 	if err != nil || size < 1 {
 		return nil, say.Errorf("%q is not a number of bytes", "%q 不是字节数", args[1])
 	}
-	return perNodeCommand("write", func(ctx context.Context, n *Node) error { return n.WriteBytes(ctx, size) }).parse(args[:1])
+	return perNode("write", func(ctx context.Context, n *Node) error { return n.WriteBytes(ctx, size) })(args[:1])
 }
 
 func parseLoad(args []string) (commandFunc, error) {
@@ -270,7 +256,8 @@ func parsePlan(args []string) (commandFunc, error) {
 			nodes = Cluster(len(hosts), 0).WithHosts(hosts...)
 		}
 		plan, err := nodes.Planned(replicas)
-		l.publishPlanEvent(plan, err)
+		summary, fields := planEvent(plan, err)
+		l.publishEvent("", EventPlan, summary, fields)
 		if err != nil {
 			return "refused: " + err.Error(), nil // a refusal is an answer too
 		}
@@ -342,15 +329,15 @@ func parseReshard(args []string) (commandFunc, error) {
 	}), nil
 }
 
-// durationCommand returns a command whose only argument is a duration.
-func durationCommand(name string, f func(context.Context, *Lab, time.Duration) error) commandSpec {
-	return commandSpec{name, "DURATION", func(args []string) (commandFunc, error) {
+// withDuration returns the parser of a command whose only argument is a duration.
+func withDuration(f func(context.Context, *Lab, time.Duration) error) commandParser {
+	return func(args []string) (commandFunc, error) {
 		if len(args) != 1 {
 			return nil, say.Errorf("want a duration", "需要一个时长")
 		}
 		d, err := parseDuration(args[0])
 		return commandReplyingOK(func(ctx context.Context, l *Lab) error { return f(ctx, l, d) }), err
-	}}
+	}
 }
 
 func parseDuration(word string) (time.Duration, error) {
@@ -361,19 +348,19 @@ func parseDuration(word string) (time.Duration, error) {
 	return d, nil
 }
 
-// plainCommand returns a command without arguments.
-func plainCommand(name string, run commandFunc) commandSpec {
-	return commandSpec{name, "", func(args []string) (commandFunc, error) {
+// withoutArgs returns the parser of a command without arguments.
+func withoutArgs(run commandFunc) commandParser {
+	return func(args []string) (commandFunc, error) {
 		if len(args) > 0 {
 			return nil, say.Errorf("it takes nothing", "它没有参数")
 		}
 		return run, nil
-	}}
+	}
 }
 
-// waitCommand returns a command whose optional argument is a timeout on the lab's clock.
-func waitCommand(name string, wait func(*Lab, context.Context, time.Duration) (string, error)) commandSpec {
-	return commandSpec{name, "[TIMEOUT]", func(args []string) (_ commandFunc, err error) {
+// withTimeout returns the parser of a command whose optional argument is a timeout on the lab's clock.
+func withTimeout(wait func(*Lab, context.Context, time.Duration) (string, error)) commandParser {
+	return func(args []string) (_ commandFunc, err error) {
 		limit := settleTimeout
 		if len(args) > 0 {
 			if limit, err = parseDuration(strings.Join(args, " ")); err == nil && limit <= 0 {
@@ -381,7 +368,7 @@ func waitCommand(name string, wait func(*Lab, context.Context, time.Duration) (s
 			}
 		}
 		return func(ctx context.Context, l *Lab) (string, error) { return wait(l, ctx, limit) }, err
-	}}
+	}
 }
 
 // parseFind parses "find master" and "find master-of KEY", which answer with a node's ID.
@@ -429,7 +416,7 @@ func parseSlowDisk(args []string) (commandFunc, error) {
 	if err != nil {
 		return nil, err
 	}
-	return perNodeCommand("slow-disk", func(_ context.Context, n *Node) error { return n.SlowDisk(d) }).parse(args[:1])
+	return perNode("slow-disk", func(_ context.Context, n *Node) error { return n.SlowDisk(d) })(args[:1])
 }
 
 // parseLoseReply parses "lose-reply": the node runs the next command with a key, or the next one with the given name, and closes the connection
@@ -446,11 +433,10 @@ func parseLoseReply(args []string) (commandFunc, error) {
 	return commandReplyingOK(func(_ context.Context, l *Lab) error { return l.Answer(args[0], a) }), nil
 }
 
-// publishPlanEvent records an event for a plan that somebody asked for, or for its refusal. Lessons check these events.
-func (l *Lab) publishPlanEvent(plan Topology, err error) {
+// planEvent returns the text and fields of the event for a plan, or for its refusal. Lessons check these events.
+func planEvent(plan Topology, err error) (say.Text, map[string]string) {
 	if err != nil {
-		l.publishEvent("", EventPlan, say.Textf("no plan: %s", "无法规划：%s", err), map[string]string{"refused": err.Error()})
-		return
+		return say.Textf("no plan: %s", "无法规划：%s", err), map[string]string{"refused": err.Error()}
 	}
 	var masters []string
 	for _, s := range plan.Nodes {
@@ -459,13 +445,13 @@ func (l *Lab) publishPlanEvent(plan Topology, err error) {
 		}
 	}
 	beside := strings.Join(plan.Beside(), " ")
-	l.publishEvent("", EventPlan, say.Textf("a plan with %d masters", "有 %d 个主节点的方案", len(masters)),
-		map[string]string{"masters": strings.Join(masters, " "), "beside": beside})
+	return say.Textf("a plan with %d masters", "有 %d 个主节点的方案", len(masters)),
+		map[string]string{"masters": strings.Join(masters, " "), "beside": beside}
 }
 
-// slotCommand returns a command that does something to one slot.
-func slotCommand(name, what string, f func(ctx context.Context, l *Lab, slot int, arg string) error) commandSpec {
-	return commandSpec{name, "SLOT " + what, func(args []string) (commandFunc, error) {
+// withSlot returns the parser of a command that does something to one slot.
+func withSlot(f func(ctx context.Context, l *Lab, slot int, arg string) error) commandParser {
+	return func(args []string) (commandFunc, error) {
 		if len(args) != 2 {
 			return nil, say.Errorf("want two words", "需要两个参数")
 		}
@@ -474,7 +460,7 @@ func slotCommand(name, what string, f func(ctx context.Context, l *Lab, slot int
 			return nil, say.Errorf("%q is not a slot", "%q 不是槽的编号", args[0])
 		}
 		return commandReplyingOK(func(ctx context.Context, l *Lab) error { return f(ctx, l, slot, args[1]) }), nil
-	}}
+	}
 }
 
 // openSlot begins to move a slot to another master.

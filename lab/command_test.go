@@ -3,6 +3,8 @@ package lab_test
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -10,6 +12,8 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/netfault"
+	"redislab/lab/say"
 	"redislab/node/resp"
 )
 
@@ -213,4 +217,37 @@ func TestReshardOverTime(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestCommandTableIsConsistent(t *testing.T) {
+	if got, rules := lab.Usage(), netfault.Usage(); len(got) != len(lab.Commands()) || slices.ContainsFunc(rules, func(r string) bool { return !slices.Contains(got, r) }) {
+		t.Errorf("usage = %q, want one line for each entry, including %q", got, rules)
+	}
+	menuKeys := map[string]bool{}
+	for _, c := range lab.Commands() {
+		texts := []say.Text{c.Help, c.Menu.Label, c.Menu.Note, c.Menu.Question}
+		var lines []string
+		for _, choice := range c.Menu.Choices {
+			texts = append(texts, choice.Meaning)
+		}
+		if c.Help.En == "" || slices.ContainsFunc(texts, func(s say.Text) bool { return s.Incomplete() && s != say.Text{} }) {
+			t.Errorf("%s has the texts %#v, want both languages", c.Name, texts)
+		}
+		key := fmt.Sprint(c.Menu.Key, c.Menu.More)
+		if c.Menu.Key != "" && menuKeys[key] {
+			t.Errorf("%s: the menu key %q is taken", c.Name, c.Menu.Key)
+		}
+		menuKeys[key] = true
+		if c.Undo != "" {
+			lines = append(lines, c.UndoFor("node-1"))
+		}
+		for _, ending := range c.Search.Endings {
+			lines = append(lines, c.Name+" node-1 "+ending)
+		}
+		for _, line := range lines {
+			if _, err := lab.ParseCommand(line); err != nil {
+				t.Errorf("%s: %v", c.Name, err)
+			}
+		}
+	}
 }

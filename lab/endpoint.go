@@ -56,11 +56,6 @@ func (l *Lab) SetEndpoint(settings ...Directive) error {
 	return l.failIfIgnored(l.endpoint.Set(settings))
 }
 
-// endpointCommands returns the commands for the endpoint.
-func endpointCommands() []commandSpec {
-	return []commandSpec{{endpointName, "[master|any-master] [SETTING=VALUE ...]", parseEndpoint}}
-}
-
 // parseEndpoint parses "endpoint any-master delay=5s". The prefix "endpoint-" of a setting is optional. The answer is the endpoint's state.
 func parseEndpoint(args []string) (commandFunc, error) {
 	var settings []Directive

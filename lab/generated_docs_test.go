@@ -119,15 +119,15 @@ func firstPythonTest(t *testing.T) generatedSection {
 }
 
 func TestManualNamesEveryCommand(t *testing.T) {
-	page, err := os.ReadFile("REFERENCE.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, usage := range lab.Usage() {
-		if want := "`" + strings.ReplaceAll(usage, "|", `\|`) + "`"; !strings.Contains(string(page), want) {
-			t.Errorf("REFERENCE.md lacks the command %s, want it in a table", want)
+	table := "| command | effect | undo with |\n| --- | --- | --- |\n"
+	for _, c := range lab.Commands() {
+		undo := ""
+		if c.Undo != "" {
+			undo = "`" + c.Undo + "` "
 		}
+		table += fmt.Sprintf("| `%s` | %s | %s|\n", strings.ReplaceAll(c.Usage(), "|", `\|`), c.Help, undo)
 	}
+	generatedSection{"REFERENCE.md", "commands", table}.check(t)
 }
 
 func sectionMarker(name string) string { return "<!-- " + name + " -->\n" }

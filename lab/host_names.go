@@ -71,11 +71,6 @@ func (n *Node) changeDNS(change func(*DNSFault)) error {
 	return nil
 }
 
-// nameCommands returns the commands that disturb names.
-func nameCommands() []commandSpec {
-	return []commandSpec{{"dns", "NODE stale|missing|slow DURATION|ok", parseDNS}}
-}
-
 func parseDNS(args []string) (commandFunc, error) {
 	var do func(*Node) error
 	switch {
@@ -97,7 +92,7 @@ func parseDNS(args []string) (commandFunc, error) {
 	default:
 		return nil, say.Errorf("want a node or *, and what happens to its name", "需要一个节点或 *，以及它的域名出了什么问题")
 	}
-	return perNodeCommand("dns", func(_ context.Context, n *Node) error { return do(n) }).parse(args[:1])
+	return perNode("dns", func(_ context.Context, n *Node) error { return do(n) })(args[:1])
 }
 
 // resolve answers the node's own look-ups.

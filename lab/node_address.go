@@ -111,11 +111,6 @@ func (n *Node) moveTo(addr string) error {
 	return n.lab.addresses.Move(n.lease, addr, func() error { return n.replaceDirectives(old, n.addressDirectives()) })
 }
 
-// addressCommands returns the commands that change addresses.
-func addressCommands() []commandSpec {
-	return []commandSpec{{"new-ip", "NODE", parseNewIP}, {"take-ip", "NODE OTHER", parseTakeIP}}
-}
-
 func parseNewIP(names []string) (commandFunc, error) {
 	if len(names) == 0 {
 		return nil, say.Errorf("no node is named", "没有指定节点")

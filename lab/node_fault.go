@@ -176,19 +176,11 @@ func (n *Node) deleteFiles() error {
 // EventPowerOff is [view.EventPowerOff].
 const EventPowerOff = view.EventPowerOff
 
-func powerCommands() []commandSpec {
-	return []commandSpec{
-		{"power-off", "NODE [torn]", parsePowerOff},
-		perNodeCommand("power-on", func(ctx context.Context, n *Node) error { return n.PowerOn(ctx) }),
-		{"check-aof", "NODE [--fix]", parseCheckAOF},
-	}
-}
-
 func parsePowerOff(args []string) (commandFunc, error) {
 	if last := len(args) - 1; last > 0 && args[last] == "torn" {
-		return perNodeCommand("power-off", func(_ context.Context, n *Node) error { return n.PowerOffTorn() }).parse(args[:last])
+		return perNode("power-off", func(_ context.Context, n *Node) error { return n.PowerOffTorn() })(args[:last])
 	}
-	return perNodeCommand("power-off", func(_ context.Context, n *Node) error { return n.PowerOff() }).parse(args)
+	return perNode("power-off", func(_ context.Context, n *Node) error { return n.PowerOff() })(args)
 }
 
 func parseCheckAOF(args []string) (commandFunc, error) {

@@ -17,11 +17,6 @@ import (
 // EventDataSet is [view.EventDataSet].
 const EventDataSet = view.EventDataSet
 
-// sizeCommands returns the commands about data sets and power.
-func sizeCommands() []commandSpec {
-	return append([]commandSpec{{"dataset", "NODE SIZE", parseDataSet}}, powerCommands()...)
-}
-
 func parseDataSet(args []string) (commandFunc, error) {
 	if len(args) != 2 {
 		return nil, say.Errorf("want a node and a size", "需要一个节点和一个大小")

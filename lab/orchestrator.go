@@ -11,12 +11,9 @@ import (
 	"redislab/lab/say"
 )
 
-// orchestratorCommands returns the commands for the orchestrator.
-func orchestratorCommands() []commandSpec {
-	return []commandSpec{{"rollout", "[NODE ...] [readiness=PROBE]", func(args []string) (commandFunc, error) {
-		_, _, err := parseRolloutArgs(args)
-		return commandReplyingOK(func(_ context.Context, l *Lab) error { return l.Rollout(args...) }), err
-	}}}
+func parseRollout(args []string) (commandFunc, error) {
+	_, _, err := parseRolloutArgs(args)
+	return commandReplyingOK(func(_ context.Context, l *Lab) error { return l.Rollout(args...) }), err
 }
 
 func parseRolloutArgs(args []string) (names []string, readiness string, err error) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"redislab/lab/internal/cmdline"
+	"redislab/lab/internal/fault"
 	"redislab/node/cli"
 )
 
@@ -83,6 +84,6 @@ func isFaultyProgram(line string) bool {
 	calls, _ := cmdline.Parse(line) // a line that is wrong does nothing
 	return slices.ContainsFunc(calls, func(c cmdline.Call) bool {
 		return c.Program == "redis-cli" && (slices.Contains([]string{"reshard", "rebalance", "del-node"}, optionValue(c.Args, "--cluster")) ||
-			slices.ContainsFunc(cli.Commands(c.Args, c.Input), faultCommandPattern.MatchString))
+			slices.ContainsFunc(cli.Commands(c.Args, c.Input), fault.IsRedisCommand))
 	})
 }

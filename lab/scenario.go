@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"redislab/lab/internal/expect"
+	"redislab/lab/internal/fault"
 	"redislab/lab/internal/topology"
 	"redislab/lab/say"
 	"redislab/lab/secret"
@@ -126,25 +127,17 @@ func (s Scenario) Expectations() (all []Expectation) {
 
 func (t TypedLine) isExpectation() bool { return t.Node == "" && expect.Is(t.Line) }
 
-// The first words of the lab's commands that disturb nothing, and the Redis commands that disturb a node.
-var (
-	harmlessLinePattern = regexp.MustCompile(
-		`^(expect|load|write|heal|resume|repair|power-on|check-aof|settle|reset|wait\S*|find|plan|help|speed|dns \S+ ok)( |$)`)
-	faultCommandPattern = regexp.MustCompile(`(?i)^(shutdown|debug|replicaof|slaveof|failover|flushall|flushdb|swapdb|migrate|eval|exec|` +
-		`(bg)?save|bgrewriteaof|config +set|client +(kill|pause|unblock)|acl +(setuser|deluser|load)|(script|function) +(flush|kill)|` +
-		`sentinel +(failover|set|reset|remove|monitor|config +set|simulate-failure|debug)|` +
-		`cluster +(failover|reset|forget|meet|replicate|setslot|bumpepoch|migration|(add|del|flush|migrate)slots\w*))( |$)`)
-)
-
 // IsFault reports whether the line disturbs the lab, unlike a repair, a wait or a command that reads or writes a key.
 func (t TypedLine) IsFault() bool {
 	if t.Node != "" {
-		return faultCommandPattern.MatchString(t.Line)
+		return fault.IsRedisCommand(t.Line)
 	}
 	if IsProgramLine(t.Line) {
 		return isFaultyProgram(t.Line)
 	}
-	return !harmlessLinePattern.MatchString(t.Line)
+	spec, args := LookupCommand(t.Line)
+	isOwnUndo := len(args) > 0 && t.Line == spec.UndoFor(args[0]) // as in "dns node-1 ok"
+	return !spec.harmless && !spec.readOnly && !isOwnUndo && !t.isExpectation()
 }
 
 // String returns the line as a scenario has it.

@@ -109,16 +109,15 @@ func (l *Lab) CheckFaultsStruck() error {
 	}
 	replies := l.cannedAnswers.Given()
 	for _, t := range l.Scenario().Lines {
-		words := strings.Fields(t.Line)
-		if t.Node != "" || len(words) < 2 {
+		if t.Node != "" {
 			continue
 		}
-		fault, _ := netfault.ParseRule(t.Line) // other lines have no class
-		switch {
-		case words[0] == "lose-reply":
+		fault, _ := netfault.ParseRule(t.Line) // other lines have no ends
+		switch spec, args := LookupCommand(t.Line); {
+		case spec.awaitsClient:
 			replies--
-		case words[0] == "isolate" && len(words) == 3:
-			fault.Class = Class(words[2])
+		case len(args) > 0 && slices.Index(strings.Fields(spec.Args), "[CLASS]") == len(args)-1:
+			fault.Class = Class(args[len(args)-1])
 		}
 		hasClient := netfault.IsClient(fault.From) || netfault.IsClient(fault.To)
 		switch c := fault.Class; {

@@ -141,13 +141,13 @@ func (s Scenario) CheckBackend(b Backend) error {
 		if t.Node != "" || t.isExpectation() {
 			continue
 		}
-		c, _ := ParseCommand(t.Line) // a line that is wrong fails when it is played
-		if words := strings.Fields(t.Line); c.needs == CanPowerOff && words[0] == "power-off" && words[len(words)-1] != "torn" && silencesMachines(b) {
-			c.needs = CanFault // the rest depends on the node
+		c, args := LookupCommand(t.Line) // a line that is wrong fails when it is played
+		if c.needsOn != nil {
+			c.Needs = c.needsOn(b, args)
 		}
-		if _, ages := b.(Advancer); c.needs != "" && !b.Capabilities().Has(c.needs) && !(ages && strings.HasPrefix(t.Line, "advance")) {
+		if c.Needs != "" && !b.Capabilities().Has(c.Needs) {
 			return say.Errorf("scenario, line %d, at %s: %s: %w; remove the line, or use the backend inproc",
-				"场景第 %d 行（%s）：%s：%w；请删除这一行，或使用 inproc 后端", s.lineNumber(i), t.At, t.text(), backend.Lacks(b, c.needs))
+				"场景第 %d 行（%s）：%s：%w；请删除这一行，或使用 inproc 后端", s.lineNumber(i), t.At, t.text(), backend.Lacks(b, c.Needs))
 		}
 	}
 	return nil

@@ -2,21 +2,9 @@ package kit
 
 import (
 	"slices"
-	"strings"
 
 	"redislab/lab"
 )
-
-// eventsByLabCommand maps a command for the lab to the events that it leaves. Commands that a learner can do without are left out: redis-cli can
-// reshard too, for example.
-func eventsByLabCommand() map[string][]string {
-	ended := []string{lab.EventKilled, lab.EventStopped, lab.EventExited}
-	return map[string][]string{
-		"kill": ended, "stop": ended, "restart": {lab.EventStarted},
-		"pause": {lab.EventPaused}, "resume": {lab.EventResumed},
-		"cut": {lab.EventFault}, "partition": {lab.EventFault}, "heal": {lab.EventHealed},
-	}
-}
 
 // firstPendingLabCommand returns the first of the lines for the lab that nobody has carried out since the learner's turn began. There is no point in
 // waiting for the effect of such a line. It returns "" if there is none, or if the lab no longer has all events since then.
@@ -29,13 +17,13 @@ func (r *Run) firstPendingLabCommand(lines []Cmd) string {
 		return ""
 	}
 	for _, c := range lines {
-		words := strings.Fields(r.Lab.Equivalent(r.Expand(c.Line)))
-		if c.Node != LabNode || len(words) == 0 || eventsByLabCommand()[words[0]] == nil {
+		spec, args := lab.LookupCommand(r.Lab.Equivalent(r.Expand(c.Line)))
+		if c.Node != LabNode || spec.Events == nil {
 			continue
 		}
-		for _, name := range append(words[1:], "") {
+		for _, name := range append(args, "") {
 			if !slices.ContainsFunc(events, func(e lab.Event) bool {
-				return e.Seq > s.lastEventSeq && slices.Contains(eventsByLabCommand()[words[0]], e.Kind) &&
+				return e.Seq > s.lastEventSeq && slices.Contains(spec.Events, e.Kind) &&
 					(e.Node == name || e.Node == "" || r.Lab.Node(name) == nil) // events on links have no node, and "master" can be any node
 			}) {
 				return c.Line

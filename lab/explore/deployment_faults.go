@@ -7,6 +7,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/internal/fault"
 )
 
 // The faults of a deployment. A search has them if the topology has the setting that is named, or if [With] or [Only] asks for them.
@@ -25,7 +26,7 @@ const (
 )
 
 // DeploymentFaults returns the faults that a search doesn't have on every topology.
-func DeploymentFaults() []Fault { return namesOf(deploymentFaultKinds()) }
+func DeploymentFaults() []Fault { return namesOf(faultKinds()[len(basicFaultKinds()):]) }
 
 // With adds faults of [DeploymentFaults] that the topology doesn't bring.
 func With(faults ...Fault) Option {
@@ -47,17 +48,17 @@ func deploymentFaultKinds() []faultKind {
 	}
 	ownIPs, orchestrated, endpoint := uses(backend.IPsSetting, backend.NamesSetting), uses(backend.OrchestratorSetting), uses(backend.EndpointSetting)
 	return []faultKind{
-		{name: KillZone, weight: 4, needs: has(zoneOf), comesWith: names("zone"), isOneEvent: true, plan: planKillPlace(zoneOf)},
-		{name: IsolateZone, weight: 3, needs: has(zoneOf), comesWith: names("zone"), isOneEvent: true, plan: planIsolatePlace(zoneOf)},
-		{name: KillHost, weight: 4, needs: has(hostOf), comesWith: names("host"), isOneEvent: true, plan: planKillPlace(hostOf)},
-		{name: IsolateHost, weight: 3, needs: has(hostOf), comesWith: names("host"), isOneEvent: true, plan: planIsolatePlace(hostOf)},
-		{name: NewIP, weight: 6, comesWith: ownIPs, canHitSentinels: true, isExclusivePerNode: true, plan: planCommands("new-ip")},
-		{name: TakeIP, weight: 2, needs: func(s Settings) bool { return ownIPs(s) && s.Budget != OneNode }, comesWith: ownIPs, isExclusivePerNode: true, plan: planTakeIP},
-		{name: DNS, weight: 4, needs: uses(backend.NamesSetting), comesWith: uses(backend.NamesSetting), canHitSentinels: true, plan: planDNS},
-		{name: Bandwidth, weight: 2, needs: hasSeveralNodes, comesWith: uses(backend.BandwidthSetting, backend.DataSetSetting), plan: planLinkFault("bandwidth", "1kb", "100kb", "10mb")},
-		{name: Rollout, weight: 4, needs: orchestrated, comesWith: orchestrated, isOneEvent: true, plan: func(s planContext) Strike { return s.strikeTarget("rollout") }},
-		{name: CutEndpoint, weight: 2, needs: endpoint, comesWith: endpoint, plan: planCutEndpoint},
-		{name: PowerOff, weight: 4, canHitSentinels: true, isExclusivePerNode: true, plan: planCommands("power-off", "power-on")},
+		{name: KillZone, Search: fault.Search{Weight: 4}, needs: has(zoneOf), comesWith: names("zone"), isOneEvent: true, plan: planKillPlace(zoneOf)},
+		{name: IsolateZone, Search: fault.Search{Weight: 3}, needs: has(zoneOf), comesWith: names("zone"), isOneEvent: true, plan: planIsolatePlace(zoneOf)},
+		{name: KillHost, Search: fault.Search{Weight: 4}, needs: has(hostOf), comesWith: names("host"), isOneEvent: true, plan: planKillPlace(hostOf)},
+		{name: IsolateHost, Search: fault.Search{Weight: 3}, needs: has(hostOf), comesWith: names("host"), isOneEvent: true, plan: planIsolatePlace(hostOf)},
+		{name: NewIP, comesWith: ownIPs},
+		{name: TakeIP, needs: func(s Settings) bool { return ownIPs(s) && s.Budget != OneNode }, comesWith: ownIPs, plan: planTakeIP},
+		{name: DNS, needs: uses(backend.NamesSetting), comesWith: uses(backend.NamesSetting), plan: planDNS},
+		{name: Bandwidth, needs: hasSeveralNodes, comesWith: uses(backend.BandwidthSetting, backend.DataSetSetting)},
+		{name: Rollout, needs: orchestrated, comesWith: orchestrated, isOneEvent: true, plan: func(s planContext) Strike { return s.strikeTarget("rollout") }},
+		{name: CutEndpoint, Search: fault.Search{Weight: 2}, needs: endpoint, comesWith: endpoint, plan: planCutEndpoint},
+		{name: PowerOff},
 	}
 }
 
@@ -97,7 +98,7 @@ func planIsolatePlace(of func(string) string) func(planContext) Strike {
 }
 
 func planKill(s planContext) Strike {
-	return s.leaveRestartToOrchestrator(planCommands("kill", "restart")(s))
+	return s.leaveRestartToOrchestrator(s.strikeWith(Kill))
 }
 
 // leaveRestartToOrchestrator returns the strike without its end if an orchestrator will start all its nodes.
@@ -122,10 +123,9 @@ func planTakeIP(s planContext) Strike {
 }
 
 func planDNS(s planContext) Strike {
-	id := s.target.ID
-	strike := s.strikeTarget("dns "+id+" "+pickRandom(s.rand, "stale", "missing", "slow 500ms", "slow 3s"), "dns "+id+" ok")
+	strike := s.strikeWith(DNS)
 	if strings.HasSuffix(strike.Begin[0], "stale") { // harmless until the address changes
-		strike.Begin = append(strike.Begin, "new-ip "+id)
+		strike.Begin = append(strike.Begin, "new-ip "+s.target.ID)
 	}
 	return strike
 }
@@ -136,7 +136,7 @@ func planCutEndpoint(s planContext) Strike {
 
 // isTypical reports whether a single fault is one that the topology was described for. These are tried first.
 func (s Settings) isTypical(f Fault) bool {
-	return slices.Contains(DeploymentFaults(), f) || f == Kill && s.hasNode(func(n lab.NodeSpec) bool { return n.Uses(backend.OrchestratorSetting) })
+	return !slices.Contains(Faults(), f) || f == Kill && s.hasNode(func(n lab.NodeSpec) bool { return n.Uses(backend.OrchestratorSetting) })
 }
 
 // repeatedFaults returns schedules that kill a node in the same role again and again, with time to recover in between, and then the master.

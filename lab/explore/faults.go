@@ -10,6 +10,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/internal/fault"
 )
 
 // Fault is a kind of step in a schedule.
@@ -46,19 +47,36 @@ func namesOf(kinds []faultKind) (names []Fault) {
 	return names
 }
 
-// faultKind describes a fault. A new fault needs a constant and a row in kinds.
+// faultKind is a fault of the search. Most are a command of the same name in [lab.Commands]. The lists here add on which topologies they
+// are possible, and fix their order, on which a seed's schedules depend.
 type faultKind struct {
-	name               Fault
-	weight             int                      // how often it is drawn
-	needs              func(Settings) bool      // nil: it is always possible
-	comesWith          func(Settings) bool      // of a deployment's fault: the search has it without being asked
-	isOneEvent         bool                     // it fits any budget if nothing else is damaged, however many nodes it hits
-	canHitSentinels    bool                     // it can hit sentinels too
-	isExclusivePerNode bool                     // it changes the node itself, so a node has one such fault at a time
-	plan               func(planContext) Strike // sets Damages, Begin and End; without Begin the fault is not possible now
+	fault.Search // set here only for a fault that is not a command
+	name         Fault
+	needs        func(Settings) bool      // nil: it is always possible
+	comesWith    func(Settings) bool      // of a deployment's fault: the search has it without being asked
+	isOneEvent   bool                     // it fits any budget if nothing else is damaged, however many nodes it hits
+	plan         func(planContext) Strike // sets Damages, Begin and End; without Begin the fault is not possible now
 }
 
-func faultKinds() []faultKind { return append(basicFaultKinds(), deploymentFaultKinds()...) }
+// faultKinds completes the lists from the table of commands. A fault that only the table has comes last, and a search has it if asked.
+func faultKinds() []faultKind {
+	kinds := append(basicFaultKinds(), deploymentFaultKinds()...)
+	for _, c := range lab.Commands() {
+		if c.Search.Weight == 0 {
+			continue
+		}
+		name := Fault(c.Name)
+		i := slices.IndexFunc(kinds, func(k faultKind) bool { return k.name == name })
+		if i < 0 {
+			i, kinds = len(kinds), append(kinds, faultKind{name: name})
+		}
+		kinds[i].Search = c.Search
+		if kinds[i].plan == nil {
+			kinds[i].plan = func(s planContext) Strike { return s.strikeWith(name) }
+		}
+	}
+	return kinds
+}
 
 func hasSeveralNodes(s Settings) bool { return len(s.Topology.Nodes) > 1 }
 
@@ -68,23 +86,23 @@ func basicFaultKinds() []faultKind {
 		return s.hasNode(func(n lab.NodeSpec) bool { return strings.EqualFold(lastSettingValue(n, "appendonly"), "yes") })
 	}
 	return []faultKind{
-		{name: Kill, weight: 8, canHitSentinels: true, isExclusivePerNode: true, plan: planKill},
-		{name: Stop, weight: 2, canHitSentinels: true, isExclusivePerNode: true, plan: planCommands("stop", "restart")},
-		{name: Wipe, weight: 2, isExclusivePerNode: true, plan: planCommands("kill", "wipe", "restart")},
-		{name: Pause, weight: 4, canHitSentinels: true, isExclusivePerNode: true, plan: planCommands("pause", "resume")},
-		{name: Isolate, weight: 6, needs: several, canHitSentinels: true, plan: planIsolate},
-		{name: Cut, weight: 3, needs: several, canHitSentinels: true, plan: planCut},
-		{name: Partition, weight: 4, needs: several, canHitSentinels: true, plan: planPartition},
-		{name: Delay, weight: 2, needs: several, canHitSentinels: true, plan: planLinkFault("delay", "20ms", "200ms", "1s", "3s")},
-		{name: Drop, weight: 1, needs: several, canHitSentinels: true, plan: planLinkFault("drop", "0.1", "0.3", "0.6")},
-		{name: CutClient, weight: 3, canHitSentinels: true, plan: planCutClient},
-		{name: LoseReply, weight: 4, plan: planLoseReply},
-		{name: FillMemory, weight: 1, isExclusivePerNode: true, plan: planCommands("fill-memory", "repair")},
-		{name: FillDisk, weight: 1, isExclusivePerNode: true, plan: planCommands("fill-disk", "repair")},
-		{name: SlowDisk, weight: 1, needs: logs, isExclusivePerNode: true, plan: planSlowDisk},
-		{name: Failover, weight: 2, needs: Settings.canHandOver, plan: planFailover},
-		{name: Reshard, weight: 3, needs: Settings.isCluster, isOneEvent: true, plan: planReshard},
-		{name: ClockJump, weight: 1, needs: func(s Settings) bool { return s.Budget == Anything }, plan: planClockJump},
+		{name: Kill, plan: planKill},
+		{name: Stop},
+		{name: Wipe, plan: planWipe},
+		{name: Pause},
+		{name: Isolate, needs: several, plan: planIsolate},
+		{name: Cut, needs: several, plan: planCut},
+		{name: Partition, needs: several, plan: planPartition},
+		{name: Delay, needs: several},
+		{name: Drop, needs: several},
+		{name: CutClient, Search: fault.Search{Weight: 3, HitsSentinels: true}, plan: planCutClient},
+		{name: LoseReply, plan: planLoseReply},
+		{name: FillMemory},
+		{name: FillDisk},
+		{name: SlowDisk, needs: logs},
+		{name: Failover, Search: fault.Search{Weight: 2, OneOff: true}, needs: Settings.canHandOver, plan: planFailover},
+		{name: Reshard, needs: Settings.isCluster, isOneEvent: true, plan: planReshard},
+		{name: ClockJump, Search: fault.Search{Weight: 1, OneOff: true}, needs: func(s Settings) bool { return s.Budget == Anything }, plan: planClockJump},
 	}
 }
 
@@ -129,25 +147,25 @@ func (s planContext) strikeTarget(begin string, end ...string) Strike {
 	return Strike{Damages: []string{s.target.ID}, Begin: []string{begin}, End: end}
 }
 
-// planCommands plans a fault that one command begins and others end.
-func planCommands(begin string, end ...string) func(planContext) Strike {
-	return func(s planContext) Strike {
-		strike := s.strikeTarget(begin + " " + s.target.ID)
-		for _, verb := range end {
-			strike.End = append(strike.End, verb+" "+s.target.ID)
-		}
-		return strike
+// strikeWith returns a strike that applies a command to the target and undoes it, as the table of commands says.
+func (s planContext) strikeWith(command Fault) Strike {
+	c, _ := lab.LookupCommand(string(command))
+	line := c.Name + " " + s.target.ID
+	if c.Search.Endings != nil {
+		line += " " + pickRandom(s.rand, c.Search.Endings...)
 	}
+	if c.Undo == "" {
+		return s.strikeTarget(line)
+	}
+	return s.strikeTarget(line, c.UndoFor(s.target.ID))
 }
 
-func planLinkFault(verb string, sizes ...string) func(planContext) Strike {
-	return func(s planContext) Strike {
-		return s.strikeTarget(verb+" "+s.target.ID+" * "+pickRandom(s.rand, sizes...), "heal "+s.target.ID+" *")
-	}
+func planWipe(s planContext) Strike {
+	return s.strikeTarget("kill "+s.target.ID, "wipe "+s.target.ID, "restart "+s.target.ID)
 }
 
 func planIsolate(s planContext) Strike {
-	strike := s.strikeTarget("isolate "+s.target.ID, "heal "+s.target.ID+" *")
+	strike := s.strikeWith(Isolate)
 	if s.rand.IntN(4) == 0 {
 		strike.Begin = append(strike.Begin, "cut client "+s.target.ID)
 		strike.End = append(strike.End, "heal client "+s.target.ID)
@@ -186,10 +204,6 @@ func planCutClient(s planContext) Strike {
 
 func planLoseReply(s planContext) Strike {
 	return Strike{Begin: []string{"lose-reply " + s.target.ID + " " + pickRandom(s.rand, s.baseline.Commands...)}}
-}
-
-func planSlowDisk(s planContext) Strike {
-	return s.strikeTarget("slow-disk "+s.target.ID+" "+pickRandom(s.rand, "100ms", "1s", "4s"), "repair "+s.target.ID)
 }
 
 // canHandOver reports whether an operator can replace a master in a way that clients can follow.

@@ -33,7 +33,7 @@ func newScheduleGenerator(s Settings, baseline Outcome) *scheduleGenerator {
 		targets: []Target{targetTriggerNode, targetTriggerNode, targetMaster, targetMaster, targetMaster, targetReplica},
 	}
 	for _, k := range s.possibleFaultKinds() {
-		g.weightedKinds = append(g.weightedKinds, slices.Repeat([]faultKind{k}, k.weight)...)
+		g.weightedKinds = append(g.weightedKinds, slices.Repeat([]faultKind{k}, k.Weight)...)
 	}
 	if s.hasSentinels() {
 		g.targets = append(g.targets, targetSentinel)

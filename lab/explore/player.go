@@ -164,7 +164,7 @@ func (p *faultPlayer) planStrike(s Step, v lab.View, actor string) Strike {
 	s.Aim.Node, s.Aim.Key = cmp.Or(p.aimed.Node, s.Aim.Node), cmp.Or(p.aimed.Key, p.lastKey)
 	p.mu.Unlock()
 	eligible := slices.DeleteFunc(slices.Clone(v.Nodes), func(n lab.NodeView) bool {
-		return n.State != lab.StateUp || n.Role == lab.SentinelRole && !k.canHitSentinels || isStray(n, v)
+		return n.State != lab.StateUp || n.Role == lab.SentinelRole && !k.HitsSentinels || isStray(n, v)
 	})
 	targets := slices.DeleteFunc(slices.Clone(eligible), func(n lab.NodeView) bool {
 		return s.Target != targetAim && string(n.Role) != string(s.Target) && (s.Target != targetTriggerNode || n.ID != actor)
@@ -193,7 +193,7 @@ func (p *faultPlayer) beginFault(ctx context.Context, s Strike, v lab.View, isLa
 	if len(p.damage) > 0 && len(p.activeStrikes) == 0 && len(s.Damages) > 0 && hasRecovered(p.lab, v) {
 		p.damage = nil
 	}
-	taken := faultKindOf(s.Fault).isExclusivePerNode && slices.ContainsFunc(p.activeStrikes, func(o Strike) bool { return faultKindOf(o.Fault).isExclusivePerNode && o.Damages[0] == s.Damages[0] })
+	taken := faultKindOf(s.Fault).Exclusive && slices.ContainsFunc(p.activeStrikes, func(o Strike) bool { return faultKindOf(o.Fault).Exclusive && o.Damages[0] == s.Damages[0] })
 	if taken || !p.settings.Budget.allows(s, p.damage, v, p.settings.Topology) {
 		return false
 	}

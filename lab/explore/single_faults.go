@@ -62,7 +62,6 @@ func (r *Run) distinctMoments(lasts time.Duration) (moments []CommandMoment) {
 func (g *scheduleGenerator) singleFaultSteps(s Settings, moments []CommandMoment) (steps []Step) {
 	hasReplicas := s.hasNode(func(n lab.NodeSpec) bool { return n.Follows != "" })
 	for _, k := range s.possibleFaultKinds() {
-		isOneOff := slices.Contains([]Fault{LoseReply, Failover, Reshard, ClockJump, Rollout}, k.name)
 		for _, m := range moments {
 			add := func(target Target, length time.Duration) {
 				for _, offset := range offsetsOf(k.name, m, s) {
@@ -70,13 +69,13 @@ func (g *scheduleGenerator) singleFaultSteps(s Settings, moments []CommandMoment
 				}
 			}
 			add(targetMaster, g.outlastFailover())
-			if !isOneOff {
+			if !k.OneOff {
 				add(targetMaster, briefFaultTime)
 			}
-			if hasReplicas && (!isOneOff || k.name == LoseReply && s.nodeFollows(m.Node)) {
+			if hasReplicas && (!k.OneOff || k.name == LoseReply && s.nodeFollows(m.Node)) {
 				add(targetReplica, g.outlastFailover())
 			}
-			if s.hasSentinels() && k.canHitSentinels {
+			if s.hasSentinels() && k.HitsSentinels {
 				add(targetSentinel, g.outlastFailover())
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
+	"redislab/lab"
 	"redislab/tui/golden"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
@@ -34,7 +35,8 @@ func TestMouseOpensEntriesAndLessons(t *testing.T) {
 			t.Fatalf("the second click didn't open sentinel/old-master:\n%s", s.View())
 		}
 		s.press("f")
-		s.click(i18n.FaultKillNote.In(lang))
+		kill, _ := lab.LookupCommand("kill")
+		s.click(kill.Menu.Note.In(lang))
 		s.click(i18n.MasterMark.In(lang))
 		if calls := strings.Join(s.sessions[0].Calls(), "; "); !strings.Contains(calls, "kill node-1") {
 			t.Errorf("calls = %s, want kill node-1\n%s", calls, s.View())

@@ -73,11 +73,11 @@ func (l *LessonResult) addProgram(s play.Script, res play.Result, lang kit.Lang)
 func lastFaultAt(s lab.Scenario) (at time.Duration) {
 	isNodeDown := false
 	for _, line := range s.Lines {
-		verb, _, _ := strings.Cut(line.Line, " ")
-		if verb == "restart" && isNodeDown || !line.IsFault() {
+		spec, _ := lab.LookupCommand(line.Line)
+		if spec.Name == "restart" && isNodeDown || !line.IsFault() {
 			continue
 		}
-		at, isNodeDown = line.At, isNodeDown || slices.Contains([]string{"kill", "stop", "power-off"}, verb)
+		at, isNodeDown = line.At, isNodeDown || spec.EndsNode
 	}
 	return at
 }

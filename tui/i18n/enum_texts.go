@@ -14,14 +14,15 @@ type FaultTexts struct {
 	SizePrompt say.Text // asks for the fault's size; empty for a kind that has none
 }
 
-// FaultKindTexts holds the texts for each of netfault's kinds.
-var FaultKindTexts = map[netfault.Kind]FaultTexts{
-	netfault.Cut:   {Name: text("cut", "切断"), Note: text("a link; its connections stay open", "双向；连接不关闭")},
-	netfault.Delay: {text("delay", "延迟"), text("every byte arrives later", "每个字节都晚到"), text("How long is the delay?", "延迟多久？")},
-	netfault.Drop:  {text("drop", "丢包"), text("packets; TCP resends them", "TCP 需要重传"), text("What share of packets is lost?", "丢包率是多少？")},
-
-	netfault.Bandwidth: {text("bandwidth", "限速"), text("a link carries only so much a second", "限制链路每秒传输的字节数"), text("How much does the link carry?", "带宽是多少？")},
-}
+// FaultKindTexts holds the texts for each of netfault's kinds, from the table of commands.
+var FaultKindTexts = func() map[netfault.Kind]FaultTexts {
+	texts := map[netfault.Kind]FaultTexts{}
+	for _, kind := range netfault.Kinds() {
+		c, _ := lab.LookupCommand(string(kind))
+		texts[kind] = FaultTexts{c.Menu.Label, c.Menu.Note, c.Menu.Question}
+	}
+	return texts
+}()
 
 // CapabilityTexts completes "needs …" for each capability: "needs to freeze a node".
 var CapabilityTexts = map[lab.Capability]say.Text{

@@ -61,8 +61,8 @@ func EffectOf(rules []Rule, from, to string, class Class) Effect {
 }
 
 // kindSpec describes a kind of rule. A new kind needs a row at the end of kinds, and code for the effect of its condition: on bytes in
-// netfault/flow.go, and on new connections in netfault/fabric.go (handshake). It also needs its words in tui/i18n/enum_texts.go and its key in the faults menu,
-// tui/page/lesson/fault_menu.go. Links show the size of the fault, or a cut if it has none: see faultMark in tui/topo/link_faults.go.
+// netfault/flow.go, and on new connections in netfault/fabric.go (handshake). It also needs its entries in
+// lab/command_table.go. Links show the size of the fault, or a cut if it has none: see faultMark in tui/topo/link_faults.go.
 type kindSpec struct {
 	name               Kind
 	apply              func(*Effect, Rule) // to a link

@@ -15,13 +15,8 @@ import (
 
 // writeLabCommand writes a command for the lab: as a typed call if there is one, and otherwise in the lab's command language.
 func (w *writer) writeLabCommand(s step) {
-	words := strings.Fields(s.Line)
-	verb, args := words[0], words[1:]
-	method := map[string]string{
-		"kill": "Kill()", "stop": "Stop(ctx)", "restart": "Restart(ctx)", "pause": "Pause()", "resume": "Resume()", "wipe": "Wipe()",
-		"fill-memory": "FillMemory(ctx)", "fill-disk": "FillDisk()", "repair": "Repair(ctx)", "new-ip": "NewIP(ctx)",
-		"power-off": "PowerOff()", "power-on": "PowerOn(ctx)",
-	}[verb]
+	spec, args := lab.LookupCommand(s.Line)
+	verb, method := spec.Name, spec.Method
 	call := "l.Do(ctx, " + strconv.Quote(s.Line) + ")"
 	switch rule, _ := netfault.ParseRule(s.Line); {
 	case method != "" && len(args) == 1 && args[0] == "master":
@@ -50,7 +45,7 @@ func (w *writer) writeLabCommand(s step) {
 		call = fmt.Sprintf("l.Bandwidth(%q, %q, %d)", rule.From, rule.To, rule.Bandwidth)
 	}
 	w.code("must(t, %s)", call)
-	w.isChancy = w.isChancy || isOneOf(verb, "power-off lose-reply drop fill-memory")
+	w.isChancy = w.isChancy || spec.Chancy
 }
 
 func isOneOf(word, list string) bool {

@@ -1,6 +1,7 @@
 package lesson
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,14 +17,10 @@ import (
 
 // faultMenuItem is one line of the faults menu. It says what the fault affects and which command causes it.
 type faultMenuItem struct {
-	key, label, note   string
-	verb               string
-	requiredCapability lab.Capability // "" if it needs none
-	target             faultTarget
-	allowedStates      []lab.NodeState // the node must be in one of them; nil means any
-	disabledReason     string          // why it can't be picked now, apart from the states of nodes
-
-	takesOneNode, takesAllNodes, skipsSentinels bool // of a fault on nodes; it usually takes any node, zone or host
+	lab.CommandSpec
+	label          string
+	target         faultTarget
+	disabledReason string // why it can't be picked now, apart from the states of nodes
 
 	// askMore asks for the rest of the command, given its verb and target. Without it, the command is complete.
 	askMore func(line string) tea.Cmd
@@ -41,40 +38,49 @@ const (
 	onPartition // two groups of nodes
 )
 
-// faultMenuItems returns the menu, the most common faults first.
-func faultMenuItems(lang i18n.Lang) []faultMenuItem {
-	up, paused, ended := lab.StateUp, lab.StatePaused, []lab.NodeState{lab.StateKilled, lab.StateStopped}
-	return []faultMenuItem{
-		newFaultItem("k", i18n.FaultKill.In(lang), i18n.FaultKillNote.In(lang), "kill", "", onNode, []lab.NodeState{up, paused}),
-		newFaultItem("s", i18n.FaultStop.In(lang), i18n.FaultStopNote.In(lang), "stop", "", onNode, []lab.NodeState{up}),
-		newFaultItem("r", i18n.FaultRestart.In(lang), i18n.FaultRestartNote.In(lang), "restart", "", onNode, append(ended, up)),
-		newFaultItem("p", i18n.FaultPause.In(lang), i18n.FaultPauseNote.In(lang), "pause", lab.CanPause, onNode, []lab.NodeState{up}),
-		newFaultItem("u", i18n.FaultResume.In(lang), "", "resume", lab.CanPause, onNode, []lab.NodeState{paused}),
-		linkFaultItem(lang, "c", netfault.Cut, lab.CanFault),
-		newFaultItem("o", i18n.FaultOneWay.In(lang), i18n.FaultOneWayNote.In(lang), "cut-one-way", lab.CanOneWay, onOneWayLink, nil),
-		newFaultItem("i", i18n.FaultIsolate.In(lang), i18n.FaultIsolateNote.In(lang), "isolate", lab.CanFault, onIsolatedNode, nil),
-		newFaultItem("g", i18n.FaultPartition.In(lang), i18n.FaultPartitionNote.In(lang), "partition", lab.CanFault, onPartition, nil),
-		linkFaultItem(lang, "d", netfault.Delay, lab.CanDelay),
-		linkFaultItem(lang, "x", netfault.Drop, lab.CanDelay),
-		newFaultItem("h", i18n.FaultHeal.In(lang), i18n.FaultHealNote.In(lang), "heal", lab.CanFault, onNothing, nil),
+// targetOf returns what a command's arguments begin with.
+func targetOf(c lab.CommandSpec) faultTarget {
+	switch {
+	case strings.HasPrefix(c.Args, "NODE NODE"):
+		return onLink
+	case strings.HasPrefix(c.Args, "FROM TO"):
+		return onOneWayLink
+	case strings.HasPrefix(c.Args, "NODE,"):
+		return onPartition
+	case c.Args == "NODE [CLASS]":
+		return onIsolatedNode
+	case strings.HasPrefix(c.Args, "NODE"):
+		return onNode
 	}
+	return onNothing
 }
 
-func newFaultItem(key, label, note, verb string, need lab.Capability, target faultTarget, states []lab.NodeState) faultMenuItem {
-	return faultMenuItem{key: key, label: label, note: note, verb: verb, requiredCapability: need, target: target, allowedStates: states}
+// faultMenuItems returns the first or second page of the menu. The items with the given keys come first, in that order.
+func (m *menusModel) faultMenuItems(more bool, keys string) (items []faultMenuItem) {
+	for _, c := range lab.Commands() {
+		if c.Menu.Key == "" || c.Menu.More != more {
+			continue
+		}
+		c.Needs = cmp.Or(c.Needs, c.Menu.Needs)
+		f := faultMenuItem{CommandSpec: c, label: c.Menu.Label.In(m.common.Lang), target: targetOf(c)}
+		if c.Menu.Choices != nil {
+			f.askMore = m.askLastWords(c)
+		}
+		items, keys = append(items, f), keys+c.Menu.Key
+	}
+	slices.SortFunc(items, func(a, b faultMenuItem) int { return strings.Index(keys, a.Menu.Key) - strings.Index(keys, b.Menu.Key) })
+	return items
 }
 
-func linkFaultItem(lang i18n.Lang, key string, kind netfault.Kind, need lab.Capability) faultMenuItem {
-	words := i18n.FaultKindTexts[kind]
-	return newFaultItem(key, words.Name.In(lang), words.Note.In(lang), string(kind), need, onLink, nil)
-}
+// commonFaults returns the first page, the most common faults first.
+func (m *menusModel) commonFaults() []faultMenuItem { return m.faultMenuItems(false, "ksrpucoigdxh") }
 
 func (m *menusModel) openFaultMenu() {
 	if !m.run.isIdle() {
 		m.notice.say(i18n.NotPossibleNow)
 		return
 	}
-	all := faultMenuItems(m.common.Lang)
+	all := m.commonFaults()
 	if more := m.deploymentFaults(); len(more) > 0 {
 		all = append(all, m.moreFaultsItem(more))
 	}
@@ -86,9 +92,9 @@ func (m *menusModel) openFaults(all []faultMenuItem) {
 	lang, caps := m.common.Lang, m.run.session.Capabilities()
 	items := make([]widget.MenuItem, len(all))
 	for i, f := range all {
-		items[i] = widget.MenuItem{Key: f.key, Label: f.label, Note: f.note, DisabledReason: f.disabledReason}
+		items[i] = widget.MenuItem{Key: f.Menu.Key, Label: f.label, Note: f.Menu.Note.In(lang), DisabledReason: f.disabledReason}
 		switch {
-		case f.requiredCapability != "" && !caps.Has(f.requiredCapability):
+		case f.Needs != "" && !caps.Has(f.Needs):
 			items[i].DisabledReason = i18n.NotOnBackend.In(lang)
 		case (f.target == onNode || f.target == onIsolatedNode) && !slices.ContainsFunc(m.seen.view.Nodes, f.canApply):
 			items[i].DisabledReason = i18n.NotPossibleNow.In(lang)
@@ -107,7 +113,7 @@ func (m *menusModel) askNode(f faultMenuItem, pick func(name string) tea.Cmd) {
 	lang := m.common.Lang
 	var items, groups []widget.MenuItem
 	for _, n := range m.seen.view.Nodes {
-		if f.skipsSentinels && n.Role == lab.SentinelRole {
+		if f.Menu.SkipsSentinels && n.Role == lab.SentinelRole {
 			continue
 		}
 		items = append(items, widget.MenuItem{Label: n.ID, Note: roleNote(n, lang)})
@@ -116,7 +122,7 @@ func (m *menusModel) askNode(f faultMenuItem, pick func(name string) tea.Cmd) {
 		}
 	}
 	for _, p := range topo.Places(m.seen.view) {
-		if f.takesOneNode || !p.IsZone && len(p.Nodes) < 2 {
+		if f.Menu.OneNode || !p.IsZone && len(p.Nodes) < 2 {
 			continue
 		}
 		groups = append(groups, widget.MenuItem{Label: p.Name, Note: strings.Join(p.IDs(), ", ")})
@@ -124,7 +130,7 @@ func (m *menusModel) askNode(f faultMenuItem, pick func(name string) tea.Cmd) {
 			groups[len(groups)-1].DisabledReason = i18n.NotPossibleNow.In(lang)
 		}
 	}
-	if f.takesAllNodes && len(items) > 1 {
+	if f.Menu.AllNodes && len(items) > 1 {
 		groups = append(groups, widget.MenuItem{Label: netfault.AnyNode, Note: i18n.EveryNode.In(lang)})
 	}
 	first := 0
@@ -173,9 +179,9 @@ func (m *menusModel) askTarget(f faultMenuItem) tea.Cmd {
 	case onNode, onIsolatedNode:
 		m.askNode(f, func(id string) tea.Cmd {
 			if f.target == onIsolatedNode {
-				return m.askTrafficClass(f, [2]string{id, netfault.AnyNode}, f.verb+" "+id)
+				return m.askTrafficClass(f, [2]string{id, netfault.AnyNode}, f.Name+" "+id)
 			}
-			return finish(f.verb + " " + id)
+			return finish(f.Name + " " + id)
 		})
 	case onLink, onOneWayLink:
 		if len(m.seen.view.Nodes) > maxNodesForLinkList {
@@ -191,7 +197,7 @@ func (m *menusModel) askTarget(f faultMenuItem) tea.Cmd {
 	case onPartition:
 		m.askPartitionSides(f, map[string]bool{}, 0)
 	default:
-		return finish(f.verb)
+		return finish(f.Name)
 	}
 	return nil
 }
@@ -199,8 +205,8 @@ func (m *menusModel) askTarget(f faultMenuItem) tea.Cmd {
 // askFaultSize asks for the size of a fault that has one.
 func (m *menusModel) askFaultSize(f faultMenuItem, l [2]string) tea.Cmd {
 	lang := m.common.Lang
-	line := f.verb + " " + l[0] + " " + l[1]
-	sizes := netfault.Kind(f.verb).Choices()
+	line := f.Name + " " + l[0] + " " + l[1]
+	sizes := netfault.Kind(f.Name).Choices()
 	if len(sizes) == 0 {
 		return m.askTrafficClass(f, l, line)
 	}
@@ -209,7 +215,7 @@ func (m *menusModel) askFaultSize(f faultMenuItem, l [2]string) tea.Cmd {
 		rule, _ := netfault.ParseRule(line + " " + size) // netfault's own choices are always valid
 		labels[i] = rule.Size()
 	}
-	m.openChoiceMenu(i18n.FaultKindTexts[netfault.Kind(f.verb)].SizePrompt.In(lang), labels, func(i int) tea.Cmd { return m.askTrafficClass(f, l, line+" "+sizes[i]) })
+	m.openChoiceMenu(f.Menu.Question.In(lang), labels, func(i int) tea.Cmd { return m.askTrafficClass(f, l, line+" "+sizes[i]) })
 	return nil
 }
 
@@ -275,7 +281,7 @@ func (m *menusModel) askPartitionSides(f faultMenuItem, chosen map[string]bool, 
 	menu.Cursor = max(cursor, 1)
 	m.pushMenu(menu, func(i int) tea.Cmd {
 		if i == 0 {
-			return m.injectFault(f.verb + " " + strings.Join(here, ",") + " " + strings.Join(there, ","))
+			return m.injectFault(f.Name + " " + strings.Join(here, ",") + " " + strings.Join(there, ","))
 		}
 		id := m.seen.view.Nodes[i-1].ID
 		chosen[id] = !chosen[id]
@@ -292,7 +298,7 @@ func (m *menusModel) injectFault(line string) tea.Cmd {
 
 // canApply reports whether the node's state allows the fault.
 func (f faultMenuItem) canApply(n lab.NodeView) bool {
-	return f.allowedStates == nil || slices.Contains(f.allowedStates, n.State)
+	return f.Menu.States == nil || slices.Contains(f.Menu.States, n.State)
 }
 
 // linkEndpoints lists the pairs of ends. Links for replication come first, then all links of a node together (if nodes have other
@@ -365,11 +371,11 @@ func (m *menusModel) openFaultsOf(n *lab.Node) {
 		m.notice.say(i18n.NotPossibleNow)
 		return
 	}
-	faults := slices.DeleteFunc(faultMenuItems(lang), func(f faultMenuItem) bool { return f.target > onIsolatedNode })
+	faults := slices.DeleteFunc(m.commonFaults(), func(f faultMenuItem) bool { return f.target > onIsolatedNode })
 	for i := range faults {
 		f := &faults[i]
 		if f.target != onNothing {
-			f.verb, f.label, f.target = f.verb+" "+n.ID(), f.label+" "+n.ID(), onNothing
+			f.Name, f.label, f.target = f.Name+" "+n.ID(), f.label+" "+n.ID(), onNothing
 		}
 		if !f.canApply(lab.NodeView{State: n.State()}) {
 			f.disabledReason = i18n.NodeStateNames[n.State()].In(lang)
@@ -380,6 +386,8 @@ func (m *menusModel) openFaultsOf(n *lab.Node) {
 
 func (m *menusModel) askNodeToOpen(open func(id string) tea.Cmd) {
 	if len(m.seen.view.Nodes) > 0 {
-		m.askNode(faultMenuItem{label: i18n.OpenNodeTitle.In(m.common.Lang), takesOneNode: true}, open)
+		item := faultMenuItem{label: i18n.OpenNodeTitle.In(m.common.Lang)}
+		item.Menu.OneNode = true
+		m.askNode(item, open)
 	}
 }
