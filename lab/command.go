@@ -85,7 +85,7 @@ func commandNames() []string {
 // ParseCommand parses a line. Its error lists the commands that exist, or shows the usage of the one that was meant.
 func ParseCommand(line string) (Command, error) {
 	if IsProgramLine(line) {
-		return parsePrograms(line)
+		return parsePrograms(line, nil)
 	}
 	words := strings.Fields(strings.TrimSuffix(line, backgroundMark))
 	if len(words) == 0 {
@@ -149,9 +149,9 @@ func (l *Lab) Exec(ctx context.Context, line string) (answer string, err error) 
 	if c.readOnly {
 		return c.run(ctx, l)
 	}
-	typed := l.record("", line)
+	finish := l.typedLines.add(l.Clock(), "", line)
 	answer, err = c.run(ctx, l)
-	l.typedLines.finish(ctx, typed, line, err != nil && ctx.Err() == nil)
+	finish(ctx, line, err != nil && ctx.Err() == nil)
 	return answer, err
 }
 

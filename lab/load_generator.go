@@ -371,3 +371,15 @@ func (l *Lab) unvisitedMaster() string {
 	}
 	return ""
 }
+
+// WriteLoad returns how the load of writes is doing. Its Kind is "" if there is none.
+func (l *Lab) WriteLoad() LoadStatus { return l.loadOf(LoadWrites) }
+
+func (l *Lab) loadOf(kind LoadKind) LoadStatus {
+	for _, s := range l.Loads() {
+		if s.Kind == kind {
+			return s
+		}
+	}
+	return LoadStatus{}
+}

@@ -1,12 +1,9 @@
 package lab
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"regexp"
 	"slices"
-	"strconv"
 
 	"redislab/lab/backend"
 	"redislab/lab/internal/addresses"
@@ -143,25 +140,6 @@ func parseTakeIP(names []string) (commandFunc, error) {
 		}
 		return n.takeIP(ctx, other)
 	}), nil
-}
-
-var addrPlaceholder = regexp.MustCompile(`\{(host|port|id):([^{}\s]+)\}`)
-
-// withAddresses replaces {host:node-2} and {port:node-2} by the parts of that node's present address.
-func (l *Lab) withAddresses(text string) string {
-	return addrPlaceholder.ReplaceAllStringFunc(text, func(found string) string {
-		m := addrPlaceholder.FindStringSubmatch(found)
-		switch n := l.Node(m[2]); {
-		case n == nil: // a hash tag
-			return found
-		case m[1] == "id":
-			return cmp.Or(n.ClusterID(), found)
-		case m[1] == "host":
-			return n.Host()
-		default:
-			return strconv.Itoa(n.Port())
-		}
-	})
 }
 
 // ipsToCertify returns the IPs that the topology's nodes may get, for clients that check the address in a certificate.

@@ -4,12 +4,16 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
+	"net"
+	"os"
 	"slices"
+	"strconv"
 	"strings"
-	"sync"
 
 	"redislab/lab/internal/cmdline"
+	"redislab/lab/internal/program"
 	"redislab/lab/say"
 )
 
@@ -23,21 +27,16 @@ type Terminal struct {
 
 type terminalKey struct{}
 
-// failureKey is the context key of a function that gets the failures of redis-cli's commands.
-type failureKey struct{}
-
 // WithTerminal returns a context with which [Lab.Exec] runs its command at a terminal.
 func WithTerminal(ctx context.Context, t Terminal) context.Context {
 	return context.WithValue(ctx, terminalKey{}, t)
 }
 
-// ExitError is the error of a program that ran and ended with a status other than 0. [Lab.Exec] returns the output with it.
-type ExitError struct {
-	Status int
-	error
-}
+// ExitError is the error of a program that ran and ended with a Status other than 0. [Lab.Exec] returns the output with it.
+type ExitError = program.ExitError
 
-func (e *ExitError) Unwrap() error { return e.error }
+// Programs lists the programs that [Lab.Exec] runs.
+func Programs() []string { return cmdline.Programs() }
 
 // IsProgramLine reports whether a line is written as for a shell, such as "redis-server redis.conf". It needs no @lab in the console.
 func IsProgramLine(line string) bool { return cmdline.Is(line) }
@@ -51,147 +50,111 @@ func ProgramWords(line string) []string {
 	return append([]string{calls[0].Program}, calls[0].Args...)
 }
 
-// parsePrograms parses a line for which IsProgramLine is true. As in a shell, a loop goes on after a program fails.
-func parsePrograms(line string) (Command, error) {
+// Shell returns what runs the lab's [Programs]. A console can ask it for the Completions of a line, and for the lab's Equivalent command.
+func (l *Lab) Shell() *program.Shell { return program.NewShell(programHost{l}, l.dir) }
+
+// parsePrograms parses a line for which IsProgramLine is true. For onFailure, which may be nil, see [program.Terminal].
+func parsePrograms(line string, onFailure func(reason string)) (Command, error) {
 	calls, err := cmdline.Parse(line)
-	return Command{readOnly: true, run: func(ctx context.Context, l *Lab) (_ string, failure error) { // each call records itself
+	return Command{readOnly: true, run: func(ctx context.Context, l *Lab) (string, error) { // each call records itself
 		ctx, cancel := l.life.UntilClosed(ctx)
 		defer cancel()
-		terminal, _ := ctx.Value(terminalKey{}).(Terminal)
-		out := &programOutput{screen: cmp.Or(terminal.Out, io.Discard)}
-		home, err := l.FindNode(ctx, cmp.Or(append([]string{terminal.Node}, l.nodeIDs()...)...))
+		t, _ := ctx.Value(terminalKey{}).(Terminal)
+		home, err := l.FindNode(ctx, cmp.Or(append([]string{t.Node}, l.nodeIDs()...)...))
 		if err != nil {
 			return "", err
 		}
-		for _, c := range calls {
-			p := &programRun{Call: c, lab: l, home: home, ask: terminal.Ask, stdout: out, stderr: out}
-			err := p.run(ctx)
-			if err != nil && !errors.As(err, new(*ExitError)) {
-				return out.String(), err
-			}
-			failure = cmp.Or(failure, err)
-		}
-		return out.String(), failure
+		return l.Shell().Run(ctx, calls, program.Terminal{Home: home, Out: t.Out, Ask: t.Ask, OnFailure: onFailure})
 	}}, err
 }
 
-// programRun is one run of a program in a lab.
-type programRun struct {
-	cmdline.Call
-	lab    *Lab
-	home   *Node // see Terminal.Node
-	ask    func() (string, error)
-	stdin  *programInput
-	stdout io.Writer
-	stderr *programOutput
+// programHost implements [program.Host].
+type programHost struct{ lab *Lab }
 
-	recorded  cmdline.Call
-	typedLine TypedLine // in the scenario; zero if the program changes nothing
+func (h programHost) Nodes() (nodes []program.Node) {
+	for _, n := range h.lab.Nodes() {
+		nodes = append(nodes, n)
+	}
+	return nodes
 }
 
-func (p *programRun) run(ctx context.Context) error {
-	if p.home.spec.Cluster {
-		p.lab.pollAllNodes(ctx, refreshTimeout, false) // a node that has just started has chosen its own ID
+func (h programHost) Refresh(ctx context.Context) { h.lab.pollAllNodes(ctx, refreshTimeout, false) }
+
+func (h programHost) SyncFiles() { h.lab.syncNodeFiles() }
+
+func (h programHost) EditConfig(id, redirect, text string) error {
+	return h.lab.Node(id).editConfig(redirect, text)
+}
+
+func (h programHost) Record(line string) func(context.Context, string, bool) {
+	return h.lab.typedLines.add(h.lab.Clock(), "", line)
+}
+
+func (h programHost) Dial(ctx context.Context, network, addr string, ownTLS bool) (net.Conn, error) {
+	l := h.lab
+	if e := l.endpoint.View(); network == "unix" || l.addresses.NodeIDs()[addr] == "" && (e == nil || e.Addr != addr) {
+		return nil, program.ErrForeign
 	}
-	p.Args, p.Input = mapWords(p.Args, p.lab.withAddresses), p.lab.withAddresses(p.Input)
-	p.stdin = &programInput{run: p, piped: slices.Collect(strings.Lines(p.Input))}
-	filter := &cmdline.Filter{Greps: p.Filters, Out: p.stderr}
-	if p.Filters != nil {
-		p.stdout = filter
+	if ownTLS { // otherwise the lab does the handshake
+		return l.backend.Dial(ctx, ClientEnd, addr)
 	}
-	status, err := map[string]func(context.Context) (int, error){
-		"redis-cli": p.redisCLI, "redis-server": p.redisServer, "redis-sentinel": p.redisServer,
-		"redis-check-aof": p.checkFile, "redis-check-rdb": p.checkFile, "cat": p.cat, "ls": p.ls,
-	}[p.Program](ctx)
-	filter.Flush()
-	if p.typedLine.Line != "" {
-		line := "" // when played, a cancelled program might never end
-		if p.recorded.Input = p.stdin.history(); ctx.Err() == nil {
-			line = p.recorded.String()
+	return l.Dialer(ClientEnd)(ctx, network, addr)
+}
+
+func (h programHost) NoteMembers(command string, ids []string) {
+	for _, n := range h.lab.clusterNodes() {
+		switch isNamed := slices.Contains(ids, n.ID()); {
+		case command == "create":
+			n.isSpare.Store(!isNamed)
+		case command == "add-node" && isNamed:
+			n.isSpare.Store(false)
+			h.lab.publishEvent(n.ID(), EventJoin, say.Textf("%s has joined the cluster", "%s 已加入集群", n.ID()), nil)
+		case command == "del-node" && isNamed:
+			n.isSpare.Store(true)
+			h.lab.publishEvent(n.ID(), EventLeave, say.Textf("%s has left the cluster", "%s 已离开集群", n.ID()), nil)
 		}
-		p.lab.typedLines.finish(ctx, p.typedLine, line, err != nil || status != 0)
 	}
-	if p.Filters != nil && !filter.Matched {
-		status = 1
+}
+
+func (h programHost) StartServer(ctx context.Context, id string, options []string, stdout, stderr io.Writer) (int, error) {
+	n := h.lab.Node(id)
+	n.lifecycleMu.Lock()
+	defer n.lifecycleMu.Unlock()
+	if status, err := h.checkPort(n, options, stderr); status != 0 {
+		return status, err
 	}
-	if err = cmp.Or(ctx.Err(), err); err != nil || status == 0 {
-		return err
+	if _, err := n.prepareAddress(); err != nil {
+		return 1, err
 	}
-	tail := strings.Join(lastN(strings.Split(p.stderr.String(), "\n"), 5), "\n")
-	return &ExitError{status, say.Errorf("%s: exit status %d: %s", "%s：退出状态 %d：%s", p.Program, status, tail)}
+	before, _ := os.ReadFile(n.LogFile()) // there is none before the first start
+	err := n.startInstance(ctx, options)
+	log, _ := os.ReadFile(n.LogFile())
+	fmt.Fprint(stdout, strings.TrimPrefix(string(log), string(before)))
+	if err != nil {
+		fmt.Fprintln(stderr, cmp.Or(errors.Unwrap(err), err))
+		return 1, nil
+	}
+	return 0, nil
 }
 
-// record adds the run to the lab's scenario, with arguments that mean the same in another lab.
-func (p *programRun) record(args ...string) {
-	p.recorded = cmdline.Call{Program: p.Program, Args: args}
-	p.typedLine = p.lab.record("", p.recorded.String())
-}
-
-// mapWords applies f to all words at once, with a NUL between them.
-func mapWords(words []string, f func(string) string) []string {
-	return strings.Split(f(strings.Join(append([]string{""}, words...), "\x00")), "\x00")[1:]
-}
-
-// programInput is a program's standard input: what is piped to it, or else what the person answers.
-type programInput struct {
-	run     *programRun
-	piped   []string
-	pending strings.Reader
-
-	mu   sync.Mutex // a read may outlive a cancelled program
-	read []string
-}
-
-func (in *programInput) Read(dst []byte) (n int, err error) {
-	p, line := in.run, ""
+// checkPort fails if a node has the configured port already, or if the lab would not find n there. It doesn't leave that to a second
+// server, which would write to the files of the first.
+func (h programHost) checkPort(n *Node, options []string, stderr io.Writer) (int, error) {
+	name := map[bool]string{true: "port", false: "tls-port"}[h.lab.clientTLS == nil]
+	own, fallback := cmp.Or(n.lease.Place().ListenPort, n.Port()), map[bool]string{true: "26379", false: "6379"}[n.spec.Sentinel]
+	port, err := strconv.Atoi(cmp.Or(n.startSettings(options)[name], fallback))
+	hasPort := func(o *Node) bool {
+		return o.isRunning() && (o.Host() == n.Host() && o.Port() == port || o == n && port == own)
+	}
 	switch {
-	case in.pending.Len() > 0:
-		return in.pending.Read(dst)
-	case len(in.piped) > 0:
-		line, in.piped = in.piped[0], in.piped[1:]
-		if p.Filters == nil && (p.clusterCommand() != "" || p.Program != "redis-cli") {
-			_, _ = io.WriteString(p.stderr, line) // show the answer after its question
-		}
-	case p.Input != "" || p.ask == nil:
-		return 0, io.EOF
-	default:
-		if line, err = p.ask(); err != nil {
-			return 0, err
-		}
-		line += "\n"
+	case slices.ContainsFunc(h.lab.Nodes(), hasPort):
+		fmt.Fprintf(stderr, "# Warning: Could not create server TCP listening socket %s:%d: bind: Address already in use\n"+
+			"# Failed listening on port %[2]d (TCP), aborting.\n", n.Host(), port)
+		return 1, nil
+	case n.isRunning():
+		return 1, say.Errorf("%s is %s: kill or stop it first", "%s %s：请先 kill 或 stop", n.ID(), n.State())
+	case err == nil && port != own: // the server itself reports a port that is not a number
+		return 1, say.Errorf("in this lab, %s needs \"%s %d\", not %d", "在这个实验环境中，%s 需要 \"%s %d\"，而不是 %d", n.ID(), name, own, port)
 	}
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	in.read = append(in.read, p.lab.withPlaceholders(line))
-	if p.clusterCommand() != "" {
-		line = p.lab.withClusterIDs(line)
-	}
-	in.pending.Reset(line)
-	return in.pending.Read(dst)
-}
-
-func (in *programInput) history() string {
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	return strings.Join(in.read, "")
-}
-
-// maxProgramOutput is how much of the end of its output a program keeps at least.
-const maxProgramOutput = 1 << 20
-
-// programOutput passes output on to a screen, and keeps its end.
-type programOutput struct {
-	screen io.Writer
-	text   []byte
-}
-
-func (o *programOutput) Write(p []byte) (int, error) {
-	if o.text = append(o.text, p...); len(o.text) > 2*maxProgramOutput {
-		o.text = slices.Clone(lastN(o.text, maxProgramOutput))
-	}
-	return o.screen.Write(p)
-}
-
-func (o *programOutput) String() string {
-	return strings.TrimRight(strings.ReplaceAll(string(o.text), "\r\n", "\n"), "\n")
+	return 0, nil
 }

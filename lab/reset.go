@@ -148,3 +148,11 @@ func (l *Lab) RestartTimeline() {
 	defer l.typedLines.mu.Unlock()
 	l.typedLines.labStartedAt, l.typedLines.lines = l.Clock().Now(), nil
 }
+
+// restarts returns how often the node was started again, with or without success, other than by a reset.
+func (n *Node) restarts() int {
+	earlier := n.lab.beforeResets.get().restarts[n.ID()]
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return earlier + max(0, n.launchCount-n.launchesAtReset-1)
+}

@@ -11,11 +11,9 @@ import (
 
 	"redislab/lab/internal/expect"
 	"redislab/lab/internal/fault"
-	"redislab/lab/internal/topology"
-	"redislab/lab/say"
-	"redislab/lab/secret"
+	"redislab/lab/internal/program"
+	"redislab/lab/internal/scenario"
 	"redislab/lab/textfile"
-	"redislab/node/resp"
 )
 
 // Scenario says what is done to a lab, and when. It has a short text form, which people write and playgrounds save:
@@ -133,7 +131,7 @@ func (t TypedLine) IsFault() bool {
 		return fault.IsRedisCommand(t.Line)
 	}
 	if IsProgramLine(t.Line) {
-		return isFaultyProgram(t.Line)
+		return program.IsFault(t.Line)
 	}
 	spec, args := LookupCommand(t.Line)
 	isOwnUndo := len(args) > 0 && t.Line == spec.UndoFor(args[0]) // as in "dns node-1 ok"
@@ -143,24 +141,6 @@ func (t TypedLine) IsFault() bool {
 // String returns the line as a scenario has it.
 func (t TypedLine) String() string {
 	return fmt.Sprintf("%-8s %s", t.At.Round(time.Millisecond), t.text())
-}
-
-func (s Scenario) validateExpectation(line string) error {
-	rule, err := expect.Parse(line)
-	if err != nil || rule.Node == "" {
-		return err
-	}
-	t, err := s.Topology()
-	if err != nil {
-		return err
-	}
-	var nodes []string
-	for _, n := range t.Nodes {
-		if !n.Sentinel || rule.Subject != expect.Master {
-			nodes = append(nodes, n.ID)
-		}
-	}
-	return rule.Validate(nodes, t.isCluster())
 }
 
 // Topology returns the topology on which the scenario is played.
@@ -183,134 +163,29 @@ func (s Scenario) Before(at time.Duration) Scenario {
 //
 // The text may be a file's bytes in any encoding that [textfile.Decode] accepts. Keywords, times and names may be full-width, with any kind
 // of space between them. The arguments of Redis commands stay as written.
-func ParseScenario(text string) (s Scenario, err error) {
-	defer func() { err = secret.HideError(err, text) }()
-	if err := textfile.CheckSize(int64(len(text)), textfile.MaxLogSize); err != nil {
-		return s, say.Errorf("scenario: %w", "场景：%w", err)
+func ParseScenario(text string) (Scenario, error) {
+	f, err := scenario.Parse(text, scenarioLanguage{})
+	s := Scenario{Name: f.Topology, End: f.End, Expect: f.Expect}
+	for _, line := range f.Lines {
+		s.Lines = append(s.Lines, TypedLine(line))
 	}
-	decoded, encodingErr := textfile.Decode([]byte(text))
-	if encodingErr == nil {
-		return parseScenario(decoded)
+	if n := len(f.Numbers); n > 0 && f.Numbers[n-1] != s.lineNumber(n-1) { // otherwise it equals the scenario that String was called on
+		s.LineNumbers = f.Numbers
 	}
-	// Comments and Redis values can hold any bytes, so a file in GBK or Latin-1 may still be a valid scenario.
-	if s, err = parseScenario(text); err != nil {
-		return s, say.Errorf("scenario, %w", "场景%w", encodingErr)
-	}
-	return s, nil
+	return s, err
 }
 
-func parseScenario(text string) (s Scenario, err error) {
-	var numbers []int
-	lines := strings.Split(text, "\n")
-	start, err := s.parseTopologyLines(lines)
-	if err != nil {
-		return s, err
-	}
-	for i, line := range lines {
-		line = strings.TrimSpace(line)
-		if first, _ := textfile.CutWord(line); i < start || first == "" || first[0] == '#' {
-			continue
-		}
-		if err := s.parseLine(line); err != nil {
-			return s, say.Errorf("scenario, line %d: %w", "场景第 %d 行：%w", i+1, err)
-		}
-		if len(numbers) < len(s.Lines) {
-			numbers = append(numbers, i+1)
-		}
-	}
-	if n := len(numbers); n > 0 && numbers[n-1] != s.lineNumber(n-1) { // otherwise it equals the scenario that String was called on
-		s.LineNumbers = numbers
-	}
-	return s, nil
+// scenarioLanguage implements [scenario.Language].
+type scenarioLanguage struct{}
+
+func (scenarioLanguage) Nodes(topology string) ([]NodeSpec, error) {
+	t, err := ParseTopology(topology)
+	return t.Nodes, err
 }
 
-// parseTopologyLines takes the topology's line and the node lines from the start of a scenario, and returns the index of the next line.
-func (s *Scenario) parseTopologyLines(lines []string) (next int, err error) {
-	var own []string
-	var numbers []int
-	for ; next < len(lines); next++ {
-		line := strings.TrimSpace(lines[next])
-		first, rest := textfile.CutWord(line)
-		switch {
-		case first == "" || first[0] == '#':
-			continue
-		case first == "node", first == "nodes" && own == nil:
-			rest = first + " " + textfile.Command(rest)
-		case first == "topology" && own == nil:
-			rest = textfile.Command(rest)
-		case own == nil: // only the first word, since the file may be a redis.conf with a password
-			return 0, say.Errorf("scenario, line %d: expected \"topology NAME\", found %q", "场景第 %d 行：应为 \"topology NAME\"，实际是 %q", next+1, first)
-		default:
-			return next, s.setTopology(own, numbers)
-		}
-		own, numbers = append(own, textfile.CutComment(strings.TrimSpace(rest))), append(numbers, next+1)
-	}
-	if own == nil {
-		return 0, say.Errorf("scenario: it does not begin with \"topology NAME\"", "场景的第一行应为 \"topology NAME\"")
-	}
-	return next, s.setTopology(own, numbers)
-}
-
-// setTopology sets Name. Its error names the first line from which on the topology has its mistake.
-func (s *Scenario) setTopology(lines []string, numbers []int) error {
-	s.Name = strings.Join(topology.Lines(strings.Join(lines, "\n")), "\n")
-	_, err := s.Topology()
-	for i := 0; err != nil; i++ {
-		if _, early := ParseTopology(strings.Join(lines[:i+1], "\n")); i == len(lines)-1 || early != nil && early.Error() == err.Error() {
-			return say.Errorf("scenario, line %d: %w", "场景第 %d 行：%w", numbers[i], err)
-		}
-	}
-	return nil
-}
-
-func (s *Scenario) parseLine(line string) error {
-	first, rest := textfile.CutWord(line)
-	if first == "nodes" {
-		return say.Errorf("this line takes the place of the topology line: remove one of them", "这一行用来代替 topology 行：请删去其中一行")
-	}
-	if first == "node" {
-		return say.Errorf("lines about nodes belong right after the topology", "描述节点的行要紧跟在 topology 之后")
-	}
-	plain := textfile.CutComment(strings.TrimSpace(textfile.Plain(rest))) // commands for the lab have no data
-	if first == "expect" {
-		s.Expect = append(s.Expect, "expect "+plain)
-		return s.validateExpectation("expect " + plain)
-	}
-	at, err := time.ParseDuration(first)
-	if err != nil || at < 0 {
-		return say.Errorf("%q is not a time like 500ms or 2m", "%q 不是时间；例如 500ms 或 2m", first)
-	}
-	if last := len(s.Lines) - 1; s.End > 0 || last >= 0 && at < s.Lines[last].At {
-		return say.Errorf("%s is out of order: lines go by time, and nothing follows the end",
-			"%s 的位置不对：各行要按时间排列，end 之后不能再有内容", first)
-	}
-	if plain == "end" {
-		s.End = at
-		return nil
-	}
-	typed := TypedLine{At: at, Line: plain}
-	node, line := textfile.CutWord(rest)
-	if line = textfile.CutDataComment(textfile.Command(line)); line != "" && strings.HasPrefix(node, "@") {
-		typed.Node, typed.Line = node[1:], line
-	} else if IsProgramLine(plain) { // it may have data
-		typed.Line = strings.TrimSpace(rest)
-	}
-	s.Lines = append(s.Lines, typed)
-	if typed.isExpectation() {
-		return s.validateExpectation(typed.Line)
-	}
-	return typed.validate()
-}
-
-func (t TypedLine) validate() error {
-	if t.Node == "" {
-		_, err := ParseCommand(t.Line)
-		return err
-	}
-	if _, ok := resp.SplitArgs(t.Line); !ok {
-		return say.Errorf("%q has unbalanced quotes", "%q 的引号不成对", t.Line)
-	}
-	return nil
+func (scenarioLanguage) CheckCommand(line string) error {
+	_, err := ParseCommand(line)
+	return err
 }
 
 // String returns the scenario as text.
@@ -350,19 +225,20 @@ type typedLineLog struct {
 // In commands that name other nodes, placeholders take the place of ports and IDs.
 func (l *Lab) Record(node, line string) {
 	if node != "" && namesNodesPattern.MatchString(line) {
-		line = l.withPlaceholders(line)
+		line = l.Shell().WithPlaceholders(line)
 	}
-	l.record(node, line)
+	l.typedLines.add(l.Clock(), node, line)
 }
 
 var namesNodesPattern = regexp.MustCompile(`(?i)^(replicaof|slaveof|failover|migrate|cluster|sentinel) `)
 
-func (l *Lab) record(node, line string) TypedLine {
-	l.typedLines.mu.Lock()
-	defer l.typedLines.mu.Unlock()
-	typed := TypedLine{l.sinceStart(), node, line}
-	l.typedLines.lines = append(l.typedLines.lines, typed)
-	return typed
+// add records a line now. For the function that it returns, see finish.
+func (t *typedLineLog) add(c Clock, node, line string) func(ctx context.Context, text string, failed bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	typed := TypedLine{c.Now().Sub(t.labStartedAt), node, line}
+	t.lines = append(t.lines, typed)
+	return func(ctx context.Context, text string, failed bool) { t.finish(ctx, typed, text, failed) }
 }
 
 // backgroundMark ends a line for the lab that a scenario doesn't wait for.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -18,8 +19,12 @@ import (
 	"redislab/lab/internal/expect"
 	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/load"
+	"redislab/lab/internal/orchestrate"
+	"redislab/lab/internal/program"
+	"redislab/lab/netfault"
 	"redislab/lab/say"
 	"redislab/lab/secret"
+	"redislab/lab/verdict"
 	"redislab/lab/view"
 	"redislab/node/resp"
 )
@@ -53,14 +58,6 @@ func (l *Lab) Refusals() []Refusal {
 	l.typedLines.mu.Lock()
 	defer l.typedLines.mu.Unlock()
 	return slices.Clone(l.typedLines.refusals)
-}
-
-func (l *Lab) noteRefusal(r Refusal) {
-	r.Reply = secret.Hide(r.Reply, r.text())
-	l.typedLines.mu.Lock()
-	l.typedLines.refusals = append(l.typedLines.refusals, r)
-	l.typedLines.mu.Unlock()
-	l.publishEvent(r.Node, view.EventRefused, r.describe(), map[string]string{"line": strconv.Itoa(r.Number), "reply": r.Reply})
 }
 
 // ErrMalformed is wrapped in the error of [Scenario.Play] if a node has refused a line as malformed.
@@ -169,14 +166,14 @@ func (s Scenario) PlayLines(ctx context.Context, l *Lab, judge func(Expectation)
 	defer background.Wait()
 	backgroundCtx, cancel := context.WithCancel(WithTerminal(ctx, Terminal{}))
 	defer cancel()
-	typists := scenarioConns{}
+	p := scenarioPlayer{l, map[nodeGeneration]*redis.Client{}}
 	var malformedErr error
-	delay := s.startDelay(l.sinceStart())
+	delay := s.startDelay(p.sinceStart())
 	for i, t := range s.Lines {
-		if late := l.sinceStart() - t.At; t.IsFault() && late > delay+maxLateness { // otherwise its repair might follow at once
+		if late := p.sinceStart() - t.At; t.IsFault() && late > delay+maxLateness { // otherwise its repair might follow at once
 			delay = late
 		}
-		if err := l.sleepUntil(ctx, t.At+delay); err != nil {
+		if err := p.sleepUntil(ctx, t.At+delay); err != nil {
 			return err
 		}
 		var refused []Refusal
@@ -186,46 +183,30 @@ func (s Scenario) PlayLines(ctx context.Context, l *Lab, judge func(Expectation)
 			judge(Expectation{Line: t.Line, At: t.At})
 		case t.Node == "" && strings.HasSuffix(t.Line, backgroundMark) && movesSlotsPattern.MatchString(t.Line):
 			background.Go(func() {
-				refused, err := t.playAtLab(backgroundCtx, l)
+				refused, err := p.playAtLab(backgroundCtx, t)
 				if err != nil {
 					refused = []Refusal{{Reply: err.Error()}}
 				}
 				for _, r := range refused {
-					l.noteRefusal(Refusal{TypedLine: t, Number: s.lineNumber(i), Reply: r.Reply})
+					p.noteRefusal(Refusal{TypedLine: t, Number: s.lineNumber(i), Reply: r.Reply})
 				}
 			})
 		case t.Node == "":
-			refused, err = t.playAtLab(ctx, l)
+			refused, err = p.playAtLab(ctx, t)
 		default:
-			refused, err = typists.send(ctx, l, t)
+			refused, err = p.send(ctx, t)
 		}
 		if err != nil {
 			return say.Errorf("scenario, line %d, at %s: %s: %w", "场景第 %d 行（%s）：%s：%w", s.lineNumber(i), t.At, secret.Hide(t.text()), err)
 		}
 		for _, r := range refused {
 			r.TypedLine, r.Number = t, s.lineNumber(i)
-			if l.noteRefusal(r); malformedErr == nil && IsMalformed(r.Reply) {
+			if p.noteRefusal(r); malformedErr == nil && IsMalformed(r.Reply) {
 				malformedErr = say.Errorf("%w in the scenario, %s", "场景中的%w，%s", ErrMalformed, r)
 			}
 		}
 	}
-	return cmp.Or(l.sleepUntil(ctx, s.End+delay), malformedErr)
-}
-
-// playAtLab runs a line for the lab. If it sends a fault through redis-cli, whatever fails is a refusal, even with exit status 0.
-func (t TypedLine) playAtLab(ctx context.Context, l *Lab) (refused []Refusal, err error) {
-	if !isFaultyProgram(t.Line) {
-		return nil, l.Do(ctx, t.Line)
-	}
-	note := func(reason string) { refused = slices.Compact(append(refused, Refusal{Reply: reason})) }
-	out, err := l.Exec(context.WithValue(ctx, failureKey{}, note), t.Line)
-	if !errors.As(err, new(*ExitError)) || movesSlotsPattern.MatchString(t.Line) {
-		return refused, err
-	}
-	if refused == nil {
-		note(out)
-	}
-	return refused, nil
+	return cmp.Or(p.sleepUntil(ctx, s.End+delay), malformedErr)
 }
 
 // maxLateness is how late a fault may strike without postponing the lines after it.
@@ -240,20 +221,54 @@ func (s Scenario) startDelay(ready time.Duration) time.Duration {
 	return 0
 }
 
-func (l *Lab) sinceStart() time.Duration { return l.Clock().Now().Sub(l.typedLines.labStartedAt) }
-
-// scenarioConns has one connection for each life of a node, so that MULTI and SELECT affect the lines after them.
-type scenarioConns map[nodeGeneration]*redis.Client
+// scenarioPlayer types the lines of one scenario.
+type scenarioPlayer struct {
+	lab   *Lab
+	conns map[nodeGeneration]*redis.Client // one for each life of a node, so that MULTI and SELECT affect the lines after them
+}
 
 type nodeGeneration struct {
 	node       *Node
 	generation int
 }
 
+func (p scenarioPlayer) sinceStart() time.Duration {
+	return p.lab.Clock().Now().Sub(p.lab.typedLines.labStartedAt)
+}
+
+func (p scenarioPlayer) noteRefusal(r Refusal) {
+	r.Reply = secret.Hide(r.Reply, r.text())
+	p.lab.typedLines.mu.Lock()
+	p.lab.typedLines.refusals = append(p.lab.typedLines.refusals, r)
+	p.lab.typedLines.mu.Unlock()
+	p.lab.publishEvent(r.Node, view.EventRefused, r.describe(), map[string]string{"line": strconv.Itoa(r.Number), "reply": r.Reply})
+}
+
+// playAtLab runs a line for the lab. If it sends a fault through redis-cli, whatever fails is a refusal, even with exit status 0.
+func (p scenarioPlayer) playAtLab(ctx context.Context, t TypedLine) (refused []Refusal, err error) {
+	if !program.IsFault(t.Line) {
+		return nil, p.lab.Do(ctx, t.Line)
+	}
+	note := func(reason string) { refused = slices.Compact(append(refused, Refusal{Reply: reason})) }
+	c, err := parsePrograms(t.Line, note)
+	if err != nil {
+		return nil, err
+	}
+	out, err := c.run(ctx, p.lab)
+	if !errors.As(err, new(*ExitError)) || movesSlotsPattern.MatchString(t.Line) {
+		return refused, err
+	}
+	if refused == nil {
+		note(out)
+	}
+	return refused, nil
+}
+
 // send types a line at its node. It returns the errors in the reply, or why there was no reply.
-func (ts scenarioConns) send(ctx context.Context, l *Lab, t TypedLine) (refused []Refusal, err error) {
+func (p scenarioPlayer) send(ctx context.Context, t TypedLine) (refused []Refusal, err error) {
+	l := p.lab
 	n, err := l.FindNode(ctx, t.Node)
-	words, _ := resp.SplitArgs(l.withAddresses(t.Line))
+	words, _ := resp.SplitArgs(l.Shell().WithAddresses(t.Line))
 	if err != nil || len(words) == 0 || isStreamingCommand(words) {
 		return nil, err
 	}
@@ -264,10 +279,10 @@ func (ts scenarioConns) send(ctx context.Context, l *Lab, t TypedLine) (refused 
 	n.mu.Lock()
 	key := nodeGeneration{n, n.launchCount}
 	n.mu.Unlock()
-	if ts[key] == nil {
-		ts[key] = n.Client(func(o *redis.Options) { o.PoolSize = 1 })
+	if p.conns[key] == nil {
+		p.conns[key] = n.Client(func(o *redis.Options) { o.PoolSize = 1 })
 	}
-	c, wasReachable := ts[key], n.State() == StateUp && !l.IsSilent(ClientEnd, n.Addr())
+	c, wasReachable := p.conns[key], n.State() == StateUp && !l.IsSilent(ClientEnd, n.Addr())
 	defer context.AfterFunc(ctx, func() { _ = c.Close() })() // go-redis waits for a reply whether or not ctx is canceled
 	reply, err := c.Do(ctx, args...).Result()
 	l.Record(t.Node, t.Line)
@@ -308,9 +323,133 @@ func isStreamingCommand(words []string) bool {
 }
 
 // sleepUntil waits until the given time since the lab's start.
-func (l *Lab) sleepUntil(ctx context.Context, at time.Duration) error {
-	if left := at - l.sinceStart(); left > 0 {
-		return l.Clock().Sleep(ctx, left)
+func (p scenarioPlayer) sleepUntil(ctx context.Context, at time.Duration) error {
+	if left := at - p.sinceStart(); left > 0 {
+		return p.lab.Clock().Sleep(ctx, left)
 	}
 	return ctx.Err()
+}
+
+// Verdict says whether an expectation was met.
+type Verdict struct {
+	Expectation
+	OK      bool     // Outcome is verdict.Passed
+	Seen    say.Text // or why it can't be judged
+	Outcome verdict.Verdict
+}
+
+// WriteCount says what has become of acknowledged writes: how many there were (Acknowledged), how many are missing on the master (Lost),
+// and how many more a failover can still lose (AtRisk). If they could not be read back, Err says why.
+type WriteCount = expect.Writes
+
+const outagePollInterval = 100 * time.Millisecond
+
+// Judge judges an expectation now. For one at the end, it waits for an outage that may still end in time. Lost writes are those that count
+// returns, which is usually [Lab.CountWrites]. Outages and errors are those of [Lab.Loads].
+func (l *Lab) Judge(ctx context.Context, e Expectation, count func(context.Context) WriteCount) Verdict {
+	v := Verdict{Expectation: e}
+	rule, err := expect.Parse(l.Shell().WithAddresses(e.Line))
+	switch n := l.Node(rule.Node); {
+	case err != nil:
+		v.Seen = say.Textf("%s", "%s", err)
+	case rule.Subject == expect.LostWrites:
+		v.Outcome, v.Seen = rule.JudgeWrites(count(ctx))
+		if id := l.unvisitedMaster(); id != "" && v.Outcome == verdict.Passed && !rule.IsFinal() {
+			v.Outcome, v.Seen = verdict.NotJudged, say.Textf("%s, but the lab's client never reached %s, which has become a master",
+				"%s，但实验环境的客户端从未连上已成为主节点的 %s", v.Seen, id)
+		}
+	case rule.Subject == expect.Outage:
+		v.Outcome, v.Seen = l.judgeOutage(ctx, rule, e.AtEnd)
+	case rule.Subject == expect.Errors:
+		v.Outcome, v.Seen = rule.JudgeErrors(l.Loads())
+	case rule.Subject == expect.Master:
+		v.Outcome, v.Seen = rule.JudgeMaster(l.masterOf(l.viewToJudge(ctx), rule.Key, rule.Node))
+	case rule.Node != "" && n == nil:
+		v.Seen = say.Textf("no node %q in this lab", "实验环境中没有节点 %q", rule.Node)
+	case rule.Subject == expect.State:
+		v.Outcome, v.Seen = rule.JudgeState(NodeView{State: n.State()})
+	case rule.Subject == expect.Role:
+		v.Outcome, v.Seen = rule.JudgeRole(l.viewToJudge(ctx).Node(rule.Node))
+	case rule.Subject == expect.Restarts:
+		_, state := partNode{n}.ProcessState()
+		v.Outcome, v.Seen = rule.JudgeRestarts(n.restarts(), e.AtEnd && n.isOrchestrated() && state == orchestrate.Dead)
+	case rule.Subject == expect.Log:
+		v.Outcome, v.Seen = rule.JudgeLog(logsOf(l.Nodes(), rule.Node))
+	}
+	if v.Outcome == verdict.Passed && e.AtEnd && !rule.IsFinal() {
+		if err := l.checkPlayedOut(ctx, rule); err != nil {
+			v.Outcome, v.Seen = verdict.NotJudged, say.Textf("%s, but %s", "%s，但%s", v.Seen, err)
+		}
+	}
+	v.OK = v.Outcome == verdict.Passed
+	return v
+}
+
+func (l *Lab) judgeOutage(ctx context.Context, rule expect.Rule, wait bool) (verdict.Verdict, say.Text) {
+	load := l.loadOf(rule.Load)
+	for wait && rule.IsOpen(load) && l.Clock().Sleep(ctx, outagePollInterval) == nil {
+		load = l.loadOf(rule.Load)
+	}
+	outcome, seen := rule.JudgeOutage(load)
+	if outcome != verdict.Passed && load.Done > 0 && load.Without == 0 && l.Speed() > 1 {
+		seen = say.Textf("%s; a fast clock can lengthen outages, so confirm this at speed 1", "%s；时钟加快可能拉长中断，请用速度 1 确认", seen)
+	}
+	return outcome, seen
+}
+
+// checkPlayedOut returns an error if a fault has yet to have its effect, so that a calm lab proves nothing.
+func (l *Lab) checkPlayedOut(ctx context.Context, rule expect.Rule) error {
+	if left := l.orchestrator.Rollout().Left(); len(left) > 0 {
+		return say.Errorf("the rolling update has yet to replace %s; add a wait-ready line, or a later end",
+			"滚动更新还没有替换 %s；请加一行 wait-ready，或推迟 end", strings.Join(left, ", "))
+	}
+	if err := l.CheckFaultsStruck(); err != nil {
+		return err
+	}
+	if rule.Subject == expect.State || rule.Subject == expect.Restarts { // a failover changes neither
+		return nil
+	}
+	if master := l.viewToJudge(ctx).FailoverDue(); master != "" {
+		return say.Errorf("a failover may be about to replace %s; let the scenario run longer", "故障转移可能即将替换 %s；请让场景运行得更久", master)
+	}
+	return nil
+}
+
+// CheckFaultsStruck returns an error if the lab has accepted a fault that touched nothing, such as a cut of links that don't exist.
+func (l *Lab) CheckFaultsStruck() error {
+	if names := l.clientNames.neverConnected(); len(names) > 0 {
+		return say.Errorf("a fault names %s, which never connected", "故障针对的 %s 从未连接过", strings.Join(names, ", "))
+	}
+	replies := l.cannedAnswers.Given()
+	for _, t := range l.Scenario().Lines {
+		if t.Node != "" {
+			continue
+		}
+		fault, _ := netfault.ParseRule(t.Line) // other lines have no ends
+		switch spec, args := LookupCommand(t.Line); {
+		case spec.awaitsClient:
+			replies--
+		case len(args) > 0 && slices.Index(strings.Fields(spec.Args), "[CLASS]") == len(args)-1:
+			fault.Class = Class(args[len(args)-1])
+		}
+		hasClient := netfault.IsClient(fault.From) || netfault.IsClient(fault.To)
+		switch c := fault.Class; {
+		case replies < 0:
+			return say.Errorf("no client sent the command that a lose-reply line waits for", "没有客户端发送 lose-reply 所等待的命令")
+		case c == BusLink && !l.Topology().isCluster(), c == SentinelLink && len(l.Sentinels()) == 0, hasClient && c != "" && c != ClientLink:
+			return say.Errorf("%q names links that don't exist; leave out %s", "%q 指定的链路不存在；请去掉 %s", t.Line, c)
+		}
+	}
+	return nil
+}
+
+// logsOf returns the log of a node, or those of all nodes for "".
+func logsOf(nodes []*Node, id string) (logs []expect.NodeLog) {
+	for _, n := range nodes {
+		if id == "" || id == n.ID() {
+			text, _ := os.ReadFile(n.LogFile()) // nothing passes for the lack of a log
+			logs = append(logs, expect.NodeLog{Node: n.ID(), Text: string(text), IsSentinel: n.spec.Sentinel})
+		}
+	}
+	return logs
 }

@@ -141,3 +141,16 @@ func (l *Lab) nodeView(n *Node, byAddr map[string]string) NodeView {
 	}
 	return v
 }
+
+// viewToJudge returns a view in which no answer is older than the call. It asks again if a node is silent, as it may be on a busy machine.
+func (l *Lab) viewToJudge(ctx context.Context) (v View) {
+	l.pollAllNodes(ctx, refreshTimeout, true) // an answer under way may be older than this call
+	for range maxClusterViewAttempts {
+		l.pollAllNodes(ctx, refreshTimeout, true)
+		v = l.lastView()
+		if _, _, silent := view.Roles(v); len(silent) == 0 {
+			break
+		}
+	}
+	return v
+}

@@ -202,3 +202,14 @@ func (l *Lab) waitConnected(ctx context.Context, must ...*Node) error {
 		return missing
 	})
 }
+
+// withoutSpares returns the view without the nodes that were left out of the cluster on purpose and have not met it since.
+func (l *Lab) withoutSpares(v View) View {
+	all := v.Nodes
+	v.Nodes = slices.DeleteFunc(slices.Clone(all), func(s NodeView) bool {
+		n := l.Node(s.ID)
+		return n != nil && n.isSpare.Load() && (s.Cluster == nil || len(s.Cluster.Members) == 1) &&
+			!slices.ContainsFunc(all, func(o NodeView) bool { return o.ID != s.ID && o.Cluster != nil && o.Cluster.Member(s.ID) != nil })
+	})
+	return v
+}

@@ -17,7 +17,7 @@ func (r *Run) firstPendingLabCommand(lines []Cmd) string {
 		return ""
 	}
 	for _, c := range lines {
-		spec, args := lab.LookupCommand(r.Lab.Equivalent(r.Expand(c.Line)))
+		spec, args := lab.LookupCommand(r.Lab.Shell().Equivalent(r.Expand(c.Line)))
 		if c.Node != LabNode || spec.Events == nil {
 			continue
 		}

@@ -101,7 +101,7 @@ func (r *Run) expectedLabWords(lines []Cmd) (asked []string) {
 		words := strings.Fields(c.Line)
 		switch {
 		case c.Node == LabNode:
-			asked = append(asked, strings.Fields(r.Lab.Equivalent(r.Expand(c.Line)))...)
+			asked = append(asked, strings.Fields(r.Lab.Shell().Equivalent(r.Expand(c.Line)))...)
 		case len(words) > 0 && strings.EqualFold(words[0], "shutdown"):
 			asked = append(asked, c.Node)
 		}

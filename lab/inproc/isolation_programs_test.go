@@ -47,7 +47,7 @@ func TestProgramsStayInTheLab(t *testing.T) {
 				t.Errorf("%s: got %q, %v; want a refusal", line, out, err)
 			}
 		}
-		if found := fmt.Sprint(l.Completions("", fill("cat DIR/"))); strings.Contains(found, "hidden") {
+		if found := fmt.Sprint(l.Shell().Completions("", fill("cat DIR/"))); strings.Contains(found, "hidden") {
 			t.Errorf("completions are %s, want none from outside", found)
 		}
 	}

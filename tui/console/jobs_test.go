@@ -28,7 +28,7 @@ func newLabConsole(t *testing.T, l *lab.Lab) *labConsole {
 	for _, n := range l.Nodes() {
 		targets = append(targets, Target{ID: n.ID(), Addr: n.Addr()})
 	}
-	c.SetTargets(append(targets, Target{ID: "lab", Line: l.Exec, Complete: l.Completions}))
+	c.SetTargets(append(targets, Target{ID: "lab", Line: l.Exec, Complete: l.Shell().Completions}))
 	c.SetSize(200, 10)
 	c.Focus()
 	t.Cleanup(func() { c.Close(); synctest.Wait() })

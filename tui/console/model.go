@@ -22,7 +22,7 @@ type Target struct {
 	Line     func(ctx context.Context, line string) (string, error)
 	Names    []string // what a line for the lab may name beside nodes: zones and hosts
 
-	Complete func(node, line string) []string // see lab.Lab.Completions; may be nil
+	Complete func(node, line string) []string // see lab.Lab.Shell; may be nil
 }
 
 // Suggestion is a line worth typing next.

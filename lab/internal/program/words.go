@@ -1,6 +1,7 @@
-package lab
+package program
 
 import (
+	"context"
 	"path"
 	"regexp"
 	"slices"
@@ -12,12 +13,9 @@ import (
 	"redislab/node/cli"
 )
 
-// Programs lists the programs that [Lab.Exec] runs.
-func Programs() []string { return cmdline.Programs() }
-
 // Completions returns candidates for the last word of a program line that is typed at a node: options, addresses, IDs or files.
 // The caller picks those that begin with the word.
-func (l *Lab) Completions(node, line string) (found []string) {
+func (s *Shell) Completions(node, line string) (found []string) {
 	words := strings.Split(line, " ")
 	before, word := words[:len(words)-1], words[len(words)-1]
 	previous, isCLI := strings.Join(lastN(before, 1), ""), strings.Contains(line, "redis-cli ")
@@ -26,19 +24,19 @@ func (l *Lab) Completions(node, line string) (found []string) {
 		return strings.Fields("create check info fix reshard rebalance add-node del-node call help")
 	case isOption && isCLI:
 		var help strings.Builder
-		cli.Run(l.ctx, []string{"--help"}, cli.Env{Stdout: &help})
-		cli.Run(l.ctx, []string{"--cluster", "help"}, cli.Env{Stdout: &help, Stderr: &help})
+		cli.Run(context.Background(), []string{"--help"}, cli.Env{Stdout: &help})
+		cli.Run(context.Background(), []string{"--cluster", "help"}, cli.Env{Stdout: &help, Stderr: &help})
 		return regexp.MustCompile(`\B--?\w[\w-]*`).FindAllString(help.String(), -1)
 	case isOption && path.Base(previous) == "redis-check-aof":
 		return []string{"--fix", "--truncate-to-timestamp"}
 	case isOption:
 		return strings.Fields("--sentinel --port --replicaof --appendonly --save --maxmemory --cluster-enabled --loglevel")
 	}
-	for _, n := range l.Nodes() {
+	for _, n := range s.host.Nodes() {
 		switch dir, _ := path.Split(word); {
 		case !isCLI:
 			if found = append(found, n.ID()+"/"); n.ID() == node || node == "" && len(found) == 1 {
-				names, _ := (&programRun{lab: l, home: n}).listFolder(dir) // a wrong folder has no candidates
+				names, _ := (&process{shell: s, terminal: Terminal{Home: n}}).listFolder(dir) // a wrong folder has no candidates
 				for _, name := range names {
 					found = append(found, dir+name)
 				}
@@ -60,14 +58,14 @@ func (l *Lab) Completions(node, line string) (found []string) {
 
 // Equivalent returns the lab's own command for what a program line does to nodes: "restart node-1" for "redis-server node-1/redis.conf",
 // and "stop node-1" for "redis-cli -p node-1 shutdown". It is "" for other program lines. Any other line is returned as it is.
-func (l *Lab) Equivalent(line string) string {
+func (s *Shell) Equivalent(line string) string {
 	calls, err := cmdline.Parse(line)
-	if !cmdline.Is(line) || err != nil || len(l.Nodes()) == 0 {
+	if !cmdline.Is(line) || err != nil || len(s.host.Nodes()) == 0 {
 		return line
 	}
 	verb, names := "", ""
 	for _, c := range calls {
-		p := &programRun{Call: c, lab: l, home: l.Nodes()[0]}
+		p := &process{Call: c, shell: s, terminal: Terminal{Home: s.host.Nodes()[0]}}
 		for _, arg := range c.Args {
 			if n, err := p.configOwner(arg); err == nil && (c.Program == "redis-server" || c.Program == "redis-sentinel") {
 				verb, names = "restart", names+" "+n.ID()
@@ -79,8 +77,8 @@ func (l *Lab) Equivalent(line string) string {
 	return verb + names
 }
 
-// isFaultyProgram reports whether a program line moves slots, removes a node or sends a command that disturbs one.
-func isFaultyProgram(line string) bool {
+// IsFault reports whether a program line moves slots, removes a node or sends a command that disturbs one.
+func IsFault(line string) bool {
 	calls, _ := cmdline.Parse(line) // a line that is wrong does nothing
 	return slices.ContainsFunc(calls, func(c cmdline.Call) bool {
 		return c.Program == "redis-cli" && (slices.Contains([]string{"reshard", "rebalance", "del-node"}, optionValue(c.Args, "--cluster")) ||

@@ -1,0 +1,179 @@
+// Package scenario parses the text of a scenario, which lab.Scenario describes.
+//
+//	f, err := scenario.Parse("topology sentinel\n5s kill master\nexpect no lost writes", language)
+package scenario
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"redislab/lab/backend"
+	"redislab/lab/internal/cmdline"
+	"redislab/lab/internal/expect"
+	"redislab/lab/internal/topology"
+	"redislab/lab/say"
+	"redislab/lab/secret"
+	"redislab/lab/textfile"
+	"redislab/node/resp"
+)
+
+// Language knows the topologies and the commands of a lab.
+type Language interface {
+	Nodes(topology string) ([]backend.NodeSpec, error)
+	CheckCommand(line string) error
+}
+
+// File is a parsed scenario.
+type File struct {
+	Topology string
+	Lines    []Line
+	Numbers  []int // where each of Lines stood in the text
+	End      time.Duration
+	Expect   []string // the expect lines without a time
+
+	language Language
+	nodes    []backend.NodeSpec
+}
+
+// Line is a line with a time, for a node or, if Node is "", for the lab.
+type Line struct {
+	At         time.Duration
+	Node, Line string
+}
+
+// Parse parses a scenario. Its error names the line that is wrong, and has no passwords.
+func Parse(text string, language Language) (f File, err error) {
+	defer func() { err = secret.HideError(err, text) }()
+	if err := textfile.CheckSize(int64(len(text)), textfile.MaxLogSize); err != nil {
+		return f, say.Errorf("scenario: %w", "场景：%w", err)
+	}
+	decoded, encodingErr := textfile.Decode([]byte(text))
+	if encodingErr == nil {
+		return parse(decoded, language)
+	}
+	// Comments and Redis values can hold any bytes, so a file in GBK or Latin-1 may still be a valid scenario.
+	if f, err = parse(text, language); err != nil {
+		return f, say.Errorf("scenario, %w", "场景%w", encodingErr)
+	}
+	return f, nil
+}
+
+func parse(text string, language Language) (f File, err error) {
+	f.language = language
+	lines := strings.Split(text, "\n")
+	start, err := f.parseTopologyLines(lines)
+	if err != nil {
+		return f, err
+	}
+	for i, line := range lines {
+		line = strings.TrimSpace(line)
+		if first, _ := textfile.CutWord(line); i < start || first == "" || first[0] == '#' {
+			continue
+		}
+		if err := f.parseLine(line); err != nil {
+			return f, say.Errorf("scenario, line %d: %w", "场景第 %d 行：%w", i+1, err)
+		}
+		if len(f.Numbers) < len(f.Lines) {
+			f.Numbers = append(f.Numbers, i+1)
+		}
+	}
+	return f, nil
+}
+
+// parseTopologyLines takes the topology's line and the node lines from the start of a scenario, and returns the index of the next line.
+func (f *File) parseTopologyLines(lines []string) (next int, err error) {
+	var own []string
+	var numbers []int
+	for ; next < len(lines); next++ {
+		line := strings.TrimSpace(lines[next])
+		first, rest := textfile.CutWord(line)
+		switch {
+		case first == "" || first[0] == '#':
+			continue
+		case first == "node", first == "nodes" && own == nil:
+			rest = first + " " + textfile.Command(rest)
+		case first == "topology" && own == nil:
+			rest = textfile.Command(rest)
+		case own == nil: // only the first word, since the file may be a redis.conf with a password
+			return 0, say.Errorf("scenario, line %d: expected \"topology NAME\", found %q", "场景第 %d 行：应为 \"topology NAME\"，实际是 %q", next+1, first)
+		default:
+			return next, f.setTopology(own, numbers)
+		}
+		own, numbers = append(own, textfile.CutComment(strings.TrimSpace(rest))), append(numbers, next+1)
+	}
+	if own == nil {
+		return 0, say.Errorf("scenario: it does not begin with \"topology NAME\"", "场景的第一行应为 \"topology NAME\"")
+	}
+	return next, f.setTopology(own, numbers)
+}
+
+// setTopology sets Topology. Its error names the first line from which on the topology has its mistake.
+func (f *File) setTopology(lines []string, numbers []int) (err error) {
+	f.Topology = strings.Join(topology.Lines(strings.Join(lines, "\n")), "\n")
+	f.nodes, err = f.language.Nodes(f.Topology)
+	for i := 0; err != nil; i++ {
+		if _, early := f.language.Nodes(strings.Join(lines[:i+1], "\n")); i == len(lines)-1 || early != nil && early.Error() == err.Error() {
+			return say.Errorf("scenario, line %d: %w", "场景第 %d 行：%w", numbers[i], err)
+		}
+	}
+	return nil
+}
+
+func (f *File) parseLine(line string) error {
+	first, rest := textfile.CutWord(line)
+	if first == "nodes" {
+		return say.Errorf("this line takes the place of the topology line: remove one of them", "这一行用来代替 topology 行：请删去其中一行")
+	}
+	if first == "node" {
+		return say.Errorf("lines about nodes belong right after the topology", "描述节点的行要紧跟在 topology 之后")
+	}
+	plain := textfile.CutComment(strings.TrimSpace(textfile.Plain(rest))) // commands for the lab have no data
+	if first == "expect" {
+		f.Expect = append(f.Expect, "expect "+plain)
+		return f.validateExpectation("expect " + plain)
+	}
+	at, err := time.ParseDuration(first)
+	if err != nil || at < 0 {
+		return say.Errorf("%q is not a time like 500ms or 2m", "%q 不是时间；例如 500ms 或 2m", first)
+	}
+	if last := len(f.Lines) - 1; f.End > 0 || last >= 0 && at < f.Lines[last].At {
+		return say.Errorf("%s is out of order: lines go by time, and nothing follows the end",
+			"%s 的位置不对：各行要按时间排列，end 之后不能再有内容", first)
+	}
+	if plain == "end" {
+		f.End = at
+		return nil
+	}
+	typed := Line{At: at, Line: plain}
+	node, line := textfile.CutWord(rest)
+	if line = textfile.CutDataComment(textfile.Command(line)); line != "" && strings.HasPrefix(node, "@") {
+		typed.Node, typed.Line = node[1:], line
+	} else if cmdline.Is(plain) { // it may have data
+		typed.Line = strings.TrimSpace(rest)
+	}
+	f.Lines = append(f.Lines, typed)
+	switch _, balanced := resp.SplitArgs(typed.Line); {
+	case typed.Node == "" && expect.Is(typed.Line):
+		return f.validateExpectation(typed.Line)
+	case typed.Node == "":
+		return f.language.CheckCommand(typed.Line)
+	case !balanced:
+		return say.Errorf("%q has unbalanced quotes", "%q 的引号不成对", typed.Line)
+	}
+	return nil
+}
+
+func (f *File) validateExpectation(line string) error {
+	rule, err := expect.Parse(line)
+	if err != nil || rule.Node == "" {
+		return err
+	}
+	var ids []string
+	for _, n := range f.nodes {
+		if !n.Sentinel || rule.Subject != expect.Master {
+			ids = append(ids, n.ID)
+		}
+	}
+	return rule.Validate(ids, slices.ContainsFunc(f.nodes, func(n backend.NodeSpec) bool { return n.Cluster }))
+}
