@@ -30,25 +30,16 @@ const writerObserverVal kit.Key[*lab.Observer] = "writer"
 func startWriter(ctx context.Context, r *kit.Run) error {
 	seen := r.Lab.NewObserver()
 	client := seen.FailoverClient(lab.MyMaster)
-	push := func(ctx context.Context) error {
+	push := func(ctx context.Context, _ int) error {
 		_, err := r.Lab.Ledger().Push(ctx, client, writerListKey)
 		return err
 	}
-	if err := push(ctx); err != nil {
+	if err := push(ctx, 0); err != nil {
 		return err
 	}
 	writerObserverVal.Set(r, seen)
-	r.Background(func(ctx context.Context) { writeLoop(ctx, r, push) })
+	expect.WriteEvery(r, writeInterval, writeTimeout, push)
 	return nil
-}
-
-// writeLoop writes until life ends. The ledger and the observer record errors.
-func writeLoop(ctx context.Context, r *kit.Run, write func(context.Context) error) {
-	for r.Sleep(ctx, writeInterval) == nil {
-		one, cancel := context.WithTimeout(ctx, writeTimeout)
-		_ = write(one)
-		cancel()
-	}
 }
 
 // expectSentinelThenMaster expects a client to have connected only to sentinels before it connected to the master.
@@ -151,9 +142,9 @@ func startMinorityWriter(wait bool) func(context.Context, *kit.Run) error {
 		}
 		b := &minorityWriter{observer: r.Lab.NewObserver(masterSideClient), sendsWait: wait}
 		b.client = b.observer.Client(m)
-		write := func(ctx context.Context) error { return b.write(ctx, r) }
+		write := func(ctx context.Context, _ int) error { return b.write(ctx, r) }
 		err = r.Until(ctx, expect.SyncWithin, "a write", func(ctx context.Context) error {
-			err := write(ctx)
+			err := b.write(ctx, r)
 			if waited, _, _ := b.acked(); err == nil && wait && len(waited) == 0 {
 				err = r.Errorf("no replica has acknowledged a write", "从节点还没有确认过写入")
 			}
@@ -163,7 +154,7 @@ func startMinorityWriter(wait bool) func(context.Context, *kit.Run) error {
 			return err
 		}
 		minorityWriterVal.Set(r, b)
-		r.Background(func(ctx context.Context) { writeLoop(ctx, r, write) })
+		expect.WriteEvery(r, writeInterval, writeTimeout, write)
 		return nil
 	}
 }

@@ -25,12 +25,20 @@ func KeepWriting(ctx context.Context, r *kit.Run, seen *lab.Observer, client red
 		}
 	}
 	Program.Set(r, seen)
+	WriteEvery(r, writeInterval, limit, func(ctx context.Context, i int) error {
+		_, err := r.Lab.Ledger().Push(ctx, client, keys[i%len(keys)])
+		return err
+	})
+	return nil
+}
+
+// WriteEvery calls write with 0, 1, 2 … until the lesson is left. It pauses for interval on the lab's clock before each call.
+func WriteEvery(r *kit.Run, interval, limit time.Duration, write func(ctx context.Context, i int) error) {
 	r.Background(func(ctx context.Context) {
-		for i := 0; r.Sleep(ctx, writeInterval) == nil; i++ {
+		for i := 0; r.Sleep(ctx, interval) == nil; i++ {
 			one, cancel := context.WithTimeout(ctx, limit)
-			_, _ = r.Lab.Ledger().Push(one, client, keys[i%len(keys)]) // the ledger and the observer record errors
+			_ = write(one, i) // the ledger and the observer record errors
 			cancel()
 		}
 	})
-	return nil
 }
