@@ -58,7 +58,7 @@ func (l *Lab) RemoveNode(ctx context.Context, id string) error {
 			return say.Errorf("removing %s: %w", "移除 %s：%w", id, err)
 		}
 	}
-	if s := n.State(); s == StateUp || s == StatePaused {
+	if n.isRunning() {
 		if err := n.Stop(ctx); err != nil {
 			return err
 		}

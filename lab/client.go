@@ -67,8 +67,7 @@ func (n *Node) resetClients() {
 	n.client = nil
 	n.mu.Unlock()
 	if c != nil {
-		n.lab.removeCloser(c)
-		_ = c.Close() // its connections are dead anyway
+		n.lab.life.CloseEarly(c)
 	}
 	n.lab.poller.Reset(partNode{n})
 }
@@ -111,7 +110,7 @@ func (n *Node) SentinelClient() *redis.SentinelClient {
 func (l *Lab) SentinelAddrs() []string {
 	var addrs []string
 	for _, n := range l.Sentinels() {
-		if s := n.State(); s == StateUp || s == StatePaused {
+		if n.isRunning() {
 			addrs = append(addrs, n.Addr())
 		}
 	}

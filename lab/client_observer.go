@@ -33,6 +33,7 @@ type Observer struct {
 
 	loadKind  LoadKind        // of the program that it belongs to, if any: a load reports its own results, see loadHost.Record
 	generator *load.Generator // that program
+	stopLoad  context.CancelFunc
 
 	mu         sync.Mutex
 	seen       Seen
@@ -70,9 +71,7 @@ func (l *Lab) NewObserver(end ...string) *Observer {
 	if len(end) > 0 {
 		o.clientName = end[0]
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.observers = append(l.observers, o)
+	l.observers.add(o)
 	return o
 }
 
@@ -114,22 +113,18 @@ func (o *Observer) Unwritable() time.Duration {
 func (o *Observer) DialHook(next redis.DialHook) redis.DialHook {
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
 		c, err := next(ctx, network, addr)
-		o.recordDial(addr, err)
+		d := DialSeen{At: o.lab.Clock().Now(), Addr: addr}
+		if err != nil {
+			d.Error = err.Error()
+		}
+		o.mu.Lock()
+		defer o.mu.Unlock()
+		if len(o.seen.Dials) >= 2*maxRecordedDials { // a program that finds no master all day dials all day
+			o.seen.Dials = append([]DialSeen(nil), o.seen.Dials[maxRecordedDials:]...)
+		}
+		o.seen.Dials = append(o.seen.Dials, d)
 		return c, err
 	}
-}
-
-func (o *Observer) recordDial(addr string, err error) {
-	d := DialSeen{At: o.lab.Clock().Now(), Addr: addr}
-	if err != nil {
-		d.Error = err.Error()
-	}
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if len(o.seen.Dials) >= 2*maxRecordedDials { // a program that finds no master all day dials all day
-		o.seen.Dials = append([]DialSeen(nil), o.seen.Dials[maxRecordedDials:]...)
-	}
-	o.seen.Dials = append(o.seen.Dials, d)
 }
 
 // ProcessHook implements redis.Hook.
@@ -183,7 +178,7 @@ func (o *Observer) recordResult(cmd redis.Cmder, sent time.Time, err error) {
 	kind := goredis.ErrorKind(err)
 	failed := goredis.IsUnavailable(kind) || kind == "other" && strings.HasPrefix(err.Error(), "redis: cluster ") // go-redis knows no master for the slot
 	if failed || kind != "other" {
-		o.recordWrite(o.lab.shardOf(cmd.Args()), sent, err, failed)
+		o.recordWrite(o.shardOf(cmd.Args()), sent, err, failed)
 	}
 }
 
@@ -237,9 +232,9 @@ func (h resultHook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.Pr
 
 // shardOf returns the shard that a write belongs to: the ID of the node that had the key's slot when the lab began. The shard stays the
 // same when slots move, so that a failed write can be matched with the next one that works.
-func (l *Lab) shardOf(args []any) string {
+func (o *Observer) shardOf(args []any) string {
 
-	members := l.clusterNodes()
+	members := o.lab.clusterNodes()
 	if len(args) < 2 || len(members) == 0 {
 		return ""
 	}
@@ -254,20 +249,6 @@ func (l *Lab) shardOf(args []any) string {
 
 // idleClientTTL is how long a View keeps showing a client that has become quiet.
 const idleClientTTL = 3 * time.Second
-
-// clientViews returns the observed clients that are active.
-func (l *Lab) clientViews(now time.Time, byAddr map[string]string) []ClientView {
-	l.mu.Lock()
-	observers := slices.Clone(l.observers)
-	l.mu.Unlock()
-	var out []ClientView
-	for _, o := range observers {
-		if v, busy := o.view(now, byAddr); busy {
-			out = append(out, v)
-		}
-	}
-	return out
-}
 
 func (o *Observer) view(now time.Time, byAddr map[string]string) (v ClientView, busy bool) {
 	several, slots := len(o.lab.clusterNodes()) > 0, map[string]string{}
@@ -316,13 +297,8 @@ var failoverClientDNSMu sync.Mutex
 // that the client tries, including those of sentinels.
 func (o *Observer) FailoverClient(master string, opts ...func(*redis.FailoverOptions)) *redis.Client {
 	fo := withOptions(o.lab.FailoverOptions(o.clientName, master), opts)
-	dial := fo.Dialer
-	fo.Dialer = func(ctx context.Context, network, addr string) (net.Conn, error) {
-		c, err := dial(ctx, network, addr)
-		o.recordDial(addr, err)
-		return c, err
-	}
-	return o.lab.withCallHook(o.lab.newFailoverClient(fo, failoverHook{o}))
+	fo.Dialer = o.DialHook(fo.Dialer)
+	return o.lab.withCallHook(o.newFailoverClient(fo))
 }
 
 // failoverHook is an Observer that records no dials: when go-redis calls the hook, it doesn't know yet where it will connect to.
@@ -360,4 +336,66 @@ func (o *Observer) ClusterClient(opts ...func(*redis.ClusterOptions)) *redis.Clu
 // themselves.
 func (l *Lab) Redirected(r Redirect) {
 	l.redirects.Add(r, l.Clock().Now())
+}
+
+// observerSet keeps a lab's observers in the order of their start. Each load has one, which leads to its generator.
+type observerSet struct {
+	mu  sync.Mutex
+	all []*Observer
+}
+
+func (s *observerSet) add(o *Observer) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.all = append(s.all, o)
+}
+
+func (s *observerSet) list() []*Observer {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.all)
+}
+
+// views returns the observed clients that are active.
+func (s *observerSet) views(now time.Time, byAddr map[string]string) (active []ClientView) {
+	for _, o := range s.list() {
+		if v, busy := o.view(now, byAddr); busy {
+			active = append(active, v)
+		}
+	}
+	return active
+}
+
+func (s *observerSet) ofLoads() []*Observer {
+	return slices.DeleteFunc(s.list(), func(o *Observer) bool { return o.generator == nil })
+}
+
+// ofLoad returns nil if there is no such load.
+func (s *observerSet) ofLoad(kind LoadKind) *Observer {
+	for _, o := range s.list() {
+		if o.loadKind == kind {
+			return o
+		}
+	}
+	return nil
+}
+
+func (s *observerSet) loadStatus(now time.Time) []LoadStatus {
+	return mapEach(s.ofLoads(), func(o *Observer) LoadStatus { return o.generator.Status(now) })
+}
+
+func (s *observerSet) loadStates() []load.State {
+	return mapEach(s.ofLoads(), func(o *Observer) load.State { return o.generator.State() })
+}
+
+// endLoads stops all loads, and forgets them.
+func (s *observerSet) endLoads() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.all = slices.DeleteFunc(s.all, func(o *Observer) bool {
+		if o.generator != nil {
+			o.stopLoad()
+		}
+		return o.generator != nil
+	})
 }

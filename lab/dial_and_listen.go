@@ -236,21 +236,21 @@ type dialTurns struct {
 // endTurnKey is the context key of the function that ends a dial's turn.
 type endTurnKey struct{}
 
-// newFailoverClient returns a client with a hook. The lab closes it.
-func (l *Lab) newFailoverClient(o *redis.FailoverOptions, hook redis.Hook) *redis.Client {
-	t := dialTurns{l, make(chan struct{}, 1)}
-	inBubble := l.inBubble()
+// newFailoverClient returns an observed client. The lab closes it.
+func (o *Observer) newFailoverClient(fo *redis.FailoverOptions) *redis.Client {
+	t := dialTurns{o.lab, make(chan struct{}, 1)}
+	inBubble := o.lab.inBubble()
 	if inBubble {
-		o.Dialer = t.endingAtMaster(o.Dialer)
+		fo.Dialer = t.endingAtMaster(fo.Dialer)
 	}
 	failoverClientDNSMu.Lock()
-	c := redis.NewFailoverClient(o)
+	c := redis.NewFailoverClient(fo)
 	failoverClientDNSMu.Unlock()
-	c.AddHook(hook)
+	c.AddHook(failoverHook{o})
 	if inBubble {
 		c.AddHook(t)
 	}
-	closeWithLab(l, closerInTurn{t, c})
+	closeWithLab(o.lab, closerInTurn{t, c})
 	return c
 }
 

@@ -24,7 +24,6 @@ import (
 	"redislab/lab/internal/eventlog"
 	"redislab/lab/internal/hostnames"
 	"redislab/lab/internal/lifetime"
-	"redislab/lab/internal/load"
 	"redislab/lab/internal/orchestrate"
 	"redislab/lab/internal/owner"
 	"redislab/lab/internal/poll"
@@ -47,9 +46,9 @@ type Lab struct {
 	cannedAnswers    answers.Table
 	commandsWithKeys atomic.Pointer[map[string]bool] // see prepareLostReply
 	clientNames      clientNames
+	observers        observerSet
 	commandHandlers  commandHandlers
 	typedLines       typedLineLog
-	background       backgroundTasks
 	addresses        *addresses.Book
 	names            *hostnames.Service[*Node]
 	orchestrator     *orchestrate.Orchestrator
@@ -66,17 +65,12 @@ type Lab struct {
 	beforeResets     resetHistory
 	keyTimeOffset    atomic.Int64 // how far the keys' time is ahead of the clock, see Advance
 
-	mu             sync.Mutex
-	topology       Topology
-	nodes          []*Node
-	closers        []io.Closer
-	loadGenerators []*load.Generator
-	stopLoads      []context.CancelFunc
-	savedMoments   []*Moment        // see Remember
-	knownMasters   []view.Incumbent // what wait-failover compares with; nil for the topology's masters
-
-	observers []*Observer
-	closed    bool
+	mu           sync.Mutex
+	topology     Topology
+	nodes        []*Node
+	savedMoments []*Moment        // see Remember
+	knownMasters []view.Incumbent // what wait-failover compares with; nil for the topology's masters
+	closed       bool
 }
 
 // makeParts makes the parts of the lab that live in other packages, and connects them.
@@ -101,11 +95,11 @@ func (n partNode) IsRunning() bool            { return n.isRunning() }
 func (n partNode) Instance() Instance         { return n.instance() }
 func (n partNode) AdminConn() *adminconn.Conn { return n.adminConn() }
 
-// mapEach returns what f returns for each node.
-func mapEach[T any](nodes []*Node, f func(*Node) T) []T {
-	all := make([]T, len(nodes))
-	for i, n := range nodes {
-		all[i] = f(n)
+// mapEach returns what f returns for each element; nil for an empty list.
+func mapEach[E, T any](list []E, f func(E) T) []T {
+	all := slices.Grow([]T(nil), len(list))
+	for _, e := range list {
+		all = append(all, f(e))
 	}
 	return all
 }
@@ -254,20 +248,8 @@ var errNoCluster = poll.ErrNoCluster
 
 // closeWithLab makes [Lab.Close] close c, and returns c.
 func closeWithLab[C io.Closer](l *Lab, c C) C {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.closed {
-		_ = c.Close() // commands on it report that it is closed
-	} else {
-		l.closers = append(l.closers, c)
-	}
+	l.life.AddCloser(c)
 	return c
-}
-
-func (l *Lab) removeCloser(c io.Closer) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.closers = slices.DeleteFunc(slices.Clone(l.closers), func(o io.Closer) bool { return o == c })
 }
 
 // HasShell reports whether this machine has a shell. A container whose image was built from scratch has none.
@@ -285,16 +267,14 @@ func (l *Lab) Close() error {
 		return nil
 	}
 	l.closed = true
-	nodes, clients := l.nodes, l.closers
+	nodes := l.nodes
 	l.mu.Unlock()
 
 	l.cancel()
 	if f := l.backend.Faults(); f != nil {
 		f.Heal() // so that whatever hangs on a cut link can end
 	}
-	for _, c := range clients {
-		_ = c.Close() // a client may have been closed by whoever asked for it
-	}
+	l.life.CloseAll()
 	errs := l.shutDownAll(nodes)
 	if clock, ok := l.ControlClock(); ok {
 		clock.Resume() // for whoever still sleeps on it

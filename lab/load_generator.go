@@ -14,6 +14,7 @@ import (
 	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/load"
 	"redislab/lab/internal/outage"
+	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/event"
 )
@@ -36,27 +37,31 @@ func (l *Lab) Load(kind LoadKind, perSecond int) error {
 	if l.closed {
 		return ErrClosed
 	}
-	for _, p := range l.loadGenerators {
-		if p.Kind() == kind {
-			p.SetRate(perSecond)
-			return nil
-		}
+	if o := l.observers.ofLoad(kind); o != nil {
+		o.generator.SetRate(perSecond)
+	} else if perSecond > 0 {
+		l.startLoad(load.State{Kind: kind, Rate: perSecond})
 	}
-	if perSecond == 0 {
-		return nil // there is nothing to stop
-	}
-	l.startLoad(load.State{Kind: kind, Rate: perSecond})
 	return nil
 }
 
 // startLoad starts a load generator. The caller holds l.mu.
 func (l *Lab) startLoad(from load.State) {
-	o := &Observer{lab: l, clientName: ClientEnd, loadKind: from.Kind}
 	ctx, stop := context.WithCancel(l.ctx)
-	l.stopLoads = append(l.stopLoads, stop)
-	o.generator = load.Start(ctx, loadHost{o, l.Ledger(), ctx}, from, l.topology.loadShards(), len(l.loadGenerators))
-	l.loadGenerators = append(l.loadGenerators, o.generator)
-	l.observers = append(l.observers, o)
+	o := &Observer{lab: l, clientName: ClientEnd, loadKind: from.Kind, stopLoad: stop}
+	o.generator = load.Start(ctx, loadHost{o, l.Ledger(), ctx}, from, l.topology.loadShards(), len(l.observers.ofLoads()))
+	l.observers.add(o)
+}
+
+// resumeLoads starts loads again after a pause, as if no time had passed.
+func (l *Lab) resumeLoads(loads []load.State, pause time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, s := range loads {
+		if !l.closed {
+			l.startLoad(s.ShiftedInTime(pause))
+		}
+	}
 }
 
 // loadHost implements load.Host for the generator whose results the observer records.
@@ -107,18 +112,7 @@ func (h loadHost) WithOutages(f func(*outage.Log)) {
 }
 
 // Loads returns how the programs that [Lab.Load] started are doing, in the order of their start.
-func (l *Lab) Loads() []LoadStatus { return l.loadStatus(l.Clock().Now()) }
-
-func (l *Lab) loadStatus(now time.Time) []LoadStatus {
-	l.mu.Lock()
-	all := slices.Clone(l.loadGenerators)
-	l.mu.Unlock()
-	var out []LoadStatus
-	for _, p := range all {
-		out = append(out, p.Status(now))
-	}
-	return out
-}
+func (l *Lab) Loads() []LoadStatus { return l.observers.loadStatus(l.Clock().Now()) }
 
 // Record records the result of a request. Only writes cause events, because everything that shows outages is about writes.
 func (h loadHost) Record(write bool, shard string, sent time.Time, err error) {
@@ -354,14 +348,11 @@ func (g *Ledger) loadKeys() []string {
 // unvisitedMaster returns a node that has become a master among sentinels while the load wrote, but that the load has never reached; "" for none. Of
 // two failovers at once, a client hears of only one, and other clients may lose their writes on the other master.
 func (l *Lab) unvisitedMaster() string {
-	l.mu.Lock()
-	observers := l.observers
-	l.mu.Unlock()
-	i := slices.IndexFunc(observers, func(o *Observer) bool { return o.loadKind == LoadWrites })
-	if i < 0 || len(l.Sentinels()) == 0 || l.EndpointAddr() != "" {
+	writer := l.observers.ofLoad(LoadWrites)
+	if writer == nil || len(l.Sentinels()) == 0 || l.EndpointAddr() != "" {
 		return ""
 	}
-	dials, ids := observers[i].Seen().Dials, l.addresses.NodeIDs()
+	dials, ids := writer.Seen().Dials, l.addresses.NodeIDs()
 	for _, e := range l.Events() {
 		isPromotion := e.Kind == event.Role && e.Fields["role"] == string(Master)
 		reaches := func(d DialSeen) bool { return d.Error == "" && ids[d.Addr] == e.Node }
@@ -382,4 +373,36 @@ func (l *Lab) loadOf(kind LoadKind) LoadStatus {
 		}
 	}
 	return LoadStatus{}
+}
+
+// Limits of LoadLargeWrites, in bytes.
+const (
+	maxWriteSize              = 16 << 20
+	maxWritePerSecond         = 1 << 30
+	maxConfinedWritePerSecond = 10 << 20 // where several users share the machine
+)
+
+// LoadLargeWrites is Load(LoadWrites, perSecond) for a program whose writes each add size bytes to the replication stream, so that buffers
+// fill. The program overwrites one key, so the data set doesn't grow. The size stays when Load changes the rate.
+func (l *Lab) LoadLargeWrites(perSecond int, size int64) error {
+	if err := validateLargeWrites(perSecond, size); err != nil {
+		return err
+	}
+	if l.backend.Capabilities().Confined && size*int64(perSecond) > maxConfinedWritePerSecond {
+		return say.Errorf("this lab shares its machine: write at most 10mb a second", "这个实验环境与他人共用机器：每秒最多写入 10mb")
+	}
+	if err := l.Load(LoadWrites, perSecond); err != nil {
+		return err
+	}
+	if o := l.observers.ofLoad(LoadWrites); o != nil {
+		o.generator.SetWriteSize(int(size))
+	}
+	return nil
+}
+
+func validateLargeWrites(perSecond int, size int64) error {
+	if size < 0 || size > maxWriteSize || size*int64(perSecond) > maxWritePerSecond {
+		return say.Errorf("the writes are too large: want at most 16mb each, and 1gb a second", "写入过大：每次最多 16mb，每秒最多 1gb")
+	}
+	return load.ValidateKindAndRate(LoadWrites, perSecond)
 }

@@ -74,14 +74,12 @@ func (l *Lab) Remember() error {
 		return backend.Lacks(l.backend, "moments")
 	}
 	l.mu.Lock()
-	loads, nodes := slices.Clone(l.loadGenerators), slices.Clone(l.nodes)
+	nodes := slices.Clone(l.nodes)
 	m := &Moment{dir: l.dir, password: l.password, nodes: map[string]nodeSnapshot{}, topology: l.topology.clone()}
 	l.mu.Unlock()
 	m.at, m.rollout, m.endpoint = l.Clock().Now(), l.orchestrator.Rollout(), l.endpoint.Settings()
 	m.ledger = l.Ledger().snapshot() // first: then the nodes have all that it knows, and maybe more
-	for _, p := range loads {
-		m.loads = append(m.loads, p.State())
-	}
+	m.loads = l.observers.loadStates()
 	size := 0
 	for i, n := range nodes {
 		m.topology.Nodes[i].Port = int(netip.MustParseAddrPort(n.lease.First()).Port())
@@ -249,11 +247,7 @@ func (l *Lab) restoreMoment(ctx context.Context) error {
 	l.typedLines.labStartedAt, l.typedLines.lines = now.Add(-m.elapsed), slices.Clone(m.typedLines)
 	l.savedMoments = slices.Clone(m.earlierMoments)
 	l.events.Restore(m.events, now.Sub(m.at))
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, saved := range m.loads {
-		l.startLoad(saved.ShiftedInTime(now.Sub(m.at)))
-	}
+	l.resumeLoads(m.loads, now.Sub(m.at))
 	return nil
 }
 

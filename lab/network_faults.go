@@ -237,3 +237,26 @@ func validatePartitionSides(groups [][]string) error {
 	}
 	return nil
 }
+
+// Bandwidth limits the link between two ends to a number of bytes per second, in each direction. The connections of one class share that.
+func (l *Lab) Bandwidth(a, b string, perSecond int64, classes ...Class) error {
+	return l.failIfIgnored(l.applyFault(Fault{Kind: netfault.Bandwidth, From: a, To: b, Bandwidth: perSecond}, classes))
+}
+
+// applyBandwidths limits the healthy links of nodes as their settings say.
+func (l *Lab) applyBandwidths(nodes []NodeSpec) error {
+	for _, s := range nodes {
+		perSecond := s.SizeSetting(backend.BandwidthSetting)
+		if perSecond == 0 {
+			continue
+		}
+		plane, ok := l.backend.Faults().(interface{ SetBandwidth(string, int64) error })
+		if !ok {
+			return backend.Lacks(l.backend, CanDelay)
+		}
+		if err := plane.SetBandwidth(s.ID, perSecond); err != nil {
+			return say.Errorf("node %s: %w", "%s：%w", s.ID, err)
+		}
+	}
+	return nil
+}

@@ -56,6 +56,10 @@ func (n *Node) writeConfigWith(c startConfig) error {
 			return say.Errorf("node %s: copying its certificate: %w", "%s：复制证书：%w", n.spec.ID, err)
 		}
 	}
+	return n.storeConfig(path, text)
+}
+
+func (n *Node) storeConfig(path, text string) error {
 	n.savedConfig.Store(&text)
 	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
 		return say.Errorf("node %s: writing its configuration file: %w", "%s：写配置文件：%w", n.spec.ID, err)
@@ -144,12 +148,7 @@ func (n *Node) replaceDirectives(old, new []Directive) error {
 			b.WriteString(line)
 		}
 	}
-	edited := b.String()
-	n.savedConfig.Store(&edited)
-	if err := os.WriteFile(n.ConfigFile(), []byte(edited), 0o644); err != nil {
-		return say.Errorf("node %s: writing its configuration file: %w", "%s：写配置文件：%w", n.spec.ID, err)
-	}
-	return nil
+	return n.storeConfig(n.ConfigFile(), b.String())
 }
 
 // writeClusterDirectives adds the lines that only a node of a cluster needs.

@@ -210,8 +210,7 @@ func (n *Node) acquireProber(ctx context.Context) (*prober, error) {
 	n.mu.Unlock()
 	if n.cachedProber == nil || n.cachedProber.generation != life {
 		if n.cachedProber != nil {
-			n.lab.removeCloser(n.cachedProber)
-			_ = n.cachedProber.Close() // its node has ended
+			n.lab.life.CloseEarly(n.cachedProber)
 		}
 		n.cachedProber = &prober{conn: n.adminConn(), generation: life, probeCountsByStat: map[string]int64{}}
 		closeWithLab(n.lab, n.cachedProber)

@@ -8,8 +8,6 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/internal/bytesize"
-	"redislab/lab/internal/load"
-	"redislab/lab/netfault"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -145,65 +143,6 @@ func (l *Lab) skipDataSetDelays(skip bool) {
 			inst.SkipDataSetDelays(skip)
 		}
 	}
-}
-
-// Bandwidth limits the link between two ends to a number of bytes per second, in each direction. The connections of one class share that.
-func (l *Lab) Bandwidth(a, b string, perSecond int64, classes ...Class) error {
-	return l.failIfIgnored(l.applyFault(Fault{Kind: netfault.Bandwidth, From: a, To: b, Bandwidth: perSecond}, classes))
-}
-
-// applyBandwidths limits the healthy links of nodes as their settings say.
-func (l *Lab) applyBandwidths(nodes []NodeSpec) error {
-	for _, s := range nodes {
-		perSecond := s.SizeSetting(backend.BandwidthSetting)
-		if perSecond == 0 {
-			continue
-		}
-		plane, ok := l.backend.Faults().(interface{ SetBandwidth(string, int64) error })
-		if !ok {
-			return backend.Lacks(l.backend, CanDelay)
-		}
-		if err := plane.SetBandwidth(s.ID, perSecond); err != nil {
-			return say.Errorf("node %s: %w", "%s：%w", s.ID, err)
-		}
-	}
-	return nil
-}
-
-// Limits of LoadLargeWrites, in bytes.
-const (
-	maxWriteSize              = 16 << 20
-	maxWritePerSecond         = 1 << 30
-	maxConfinedWritePerSecond = 10 << 20 // where several users share the machine
-)
-
-// LoadLargeWrites is Load(LoadWrites, perSecond) for a program whose writes each add size bytes to the replication stream, so that buffers
-// fill. The program overwrites one key, so the data set doesn't grow. The size stays when Load changes the rate.
-func (l *Lab) LoadLargeWrites(perSecond int, size int64) error {
-	if err := validateLargeWrites(perSecond, size); err != nil {
-		return err
-	}
-	if l.backend.Capabilities().Confined && size*int64(perSecond) > maxConfinedWritePerSecond {
-		return say.Errorf("this lab shares its machine: write at most 10mb a second", "这个实验环境与他人共用机器：每秒最多写入 10mb")
-	}
-	if err := l.Load(LoadWrites, perSecond); err != nil {
-		return err
-	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, p := range l.loadGenerators {
-		if p.Kind() == LoadWrites {
-			p.SetWriteSize(int(size))
-		}
-	}
-	return nil
-}
-
-func validateLargeWrites(perSecond int, size int64) error {
-	if size < 0 || size > maxWriteSize || size*int64(perSecond) > maxWritePerSecond {
-		return say.Errorf("the writes are too large: want at most 16mb each, and 1gb a second", "写入过大：每次最多 16mb，每秒最多 1gb")
-	}
-	return load.ValidateKindAndRate(LoadWrites, perSecond)
 }
 
 // parseWriteLoad parses what follows "load writes": a rate, and perhaps a size.

@@ -30,7 +30,8 @@ func (l *Lab) Reset(ctx context.Context) error {
 	earlier := l.evidenceToKeep(ctx)
 	l.forgetLoadsAndMasters()
 	l.beforeResets.evidence.Store(&earlier)
-	defer l.resumeLoads(earlier.loads, l.Clock().Now())
+	stoppedAt := l.Clock().Now()
+	defer func() { l.resumeLoads(earlier.loads, l.Clock().Now().Sub(stoppedAt)) }()
 	var errs []error
 	for _, n := range slices.Backward(l.Nodes()) { // sentinels first, so that no failover begins
 		errs = append(errs, n.erase())
@@ -93,34 +94,15 @@ func (l *Lab) evidenceToKeep(ctx context.Context) (e resetEvidence) {
 	for _, n := range l.Nodes() {
 		e.restarts[n.ID()] = n.restarts()
 	}
-	l.mu.Lock()
-	generators := l.loadGenerators
-	l.mu.Unlock()
-	for _, g := range generators {
-		e.loads = append(e.loads, g.State())
-	}
+	e.loads = l.observers.loadStates()
 	return e
-}
-
-// resumeLoads starts loads again as if no time had passed since they stopped.
-func (l *Lab) resumeLoads(loads []load.State, stoppedAt time.Time) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, s := range loads {
-		if !l.closed {
-			l.startLoad(s.ShiftedInTime(l.Clock().Now().Sub(stoppedAt)))
-		}
-	}
 }
 
 func (l *Lab) forgetLoadsAndMasters() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, stop := range l.stopLoads {
-		stop()
-	}
-	l.loadGenerators, l.stopLoads, l.knownMasters = nil, nil, nil
-	l.observers = slices.DeleteFunc(slices.Clone(l.observers), func(o *Observer) bool { return o.loadKind != "" })
+	l.observers.endLoads()
+	l.knownMasters = nil
 	ledger := newLedger()
 	ledger.history = *l.Ledger().history.Branch() // a search goes on watching
 	l.ledger.Store(ledger)

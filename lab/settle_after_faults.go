@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 	"strconv"
-	"sync"
 	"testing"
 	"time"
 
@@ -14,53 +13,9 @@ import (
 	"redislab/lab/view"
 )
 
-// backgroundTasks keeps what runs beside a test, see [Lab.Meanwhile].
-type backgroundTasks struct {
-	mu    sync.Mutex
-	tasks []*backgroundTask
-}
-
-type backgroundTask struct {
-	done chan struct{}
-	err  error // set before done is closed
-}
-
-// inBackgroundKey marks the context of a background task.
-type inBackgroundKey struct{}
-
-// wait waits for all tasks and returns the first error. A task doesn't wait, since it would wait for itself.
-func (b *backgroundTasks) wait(ctx context.Context) error {
-	if ctx.Value(inBackgroundKey{}) != nil {
-		return nil
-	}
-	b.mu.Lock()
-	tasks := b.tasks
-	b.mu.Unlock()
-	for _, t := range tasks {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-t.done:
-		}
-		if t.err != nil {
-			return t.err
-		}
-	}
-	return nil
-}
-
 // Meanwhile runs f while the test continues: for example a scenario's Play. [Lab.Settle] waits for f, and fails the test if f returns an error. The context
 // ends with the lab.
-func (l *Lab) Meanwhile(f func(ctx context.Context) error) {
-	t := &backgroundTask{done: make(chan struct{})}
-	l.background.mu.Lock()
-	l.background.tasks = append(l.background.tasks, t)
-	l.background.mu.Unlock()
-	l.life.Go(func() {
-		defer close(t.done)
-		t.err = f(context.WithValue(l.ctx, inBackgroundKey{}, true))
-	})
-}
+func (l *Lab) Meanwhile(f func(ctx context.Context) error) { l.life.StartTask(f) }
 
 // settleTimeout is how long a lab may take to become ready after its repair. Sentinels whose failover was disturbed wait for twice the failover-timeout, six
 // minutes by default, and the next attempt may end without a winner.
@@ -88,7 +43,7 @@ func (l *Lab) WaitRecovered(t testing.TB) {
 
 func (l *Lab) waitRecovered(ctx context.Context, timeout time.Duration) error {
 	l.publishEvent("", view.EventAwaitingRecovery, say.Textf("the test waits until Redis serves again", "测试等待 Redis 恢复服务"), nil)
-	if err := l.background.wait(ctx); err != nil {
+	if err := l.life.WaitForTasks(ctx); err != nil {
 		return err
 	}
 	ctx, cancel := l.life.WithClockTimeout(ctx, timeout)
@@ -117,7 +72,7 @@ func (l *Lab) waitForRecovery(ctx context.Context, check func(View) []say.Text) 
 // settle implements Settle. The timeout begins after the repairs.
 func (l *Lab) settle(ctx context.Context, timeout time.Duration) error {
 	l.publishEvent("", EventSettling, say.Textf("the test waits until the lab has recovered", "测试等待实验环境恢复"), nil)
-	if err := l.background.wait(ctx); err != nil {
+	if err := l.life.WaitForTasks(ctx); err != nil {
 		return err
 	}
 	if err := l.repairAllFaults(ctx); err != nil {

@@ -38,7 +38,7 @@ func (l *Lab) lastView() View {
 	for _, n := range nodes {
 		v.Nodes = append(v.Nodes, l.nodeView(n, byAddr))
 	}
-	v.Redirects, v.Clients, v.Loads = l.redirects.Recent(v.At, byAddr), l.clientViews(v.At, byAddr), l.loadStatus(v.At)
+	v.Redirects, v.Clients, v.Loads = l.redirects.Recent(v.At, byAddr), l.observers.views(v.At, byAddr), l.observers.loadStatus(v.At)
 	v.Derive(l.Events())
 	v.Islands = l.poller.Islands(v)
 	return v

@@ -1,9 +1,11 @@
-// Package lifetime ties goroutines, waits and timeouts to the life and the clock of a lab.
+// Package lifetime ties goroutines, connections, waits and timeouts to the life and the clock of a lab.
 package lifetime
 
 import (
 	"context"
 	"errors"
+	"io"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -34,6 +36,10 @@ type Scope struct {
 	backend           Backend
 	goroutines        sync.WaitGroup
 	test, waitingTest testing.TB // nil for none
+
+	mu      sync.Mutex
+	closers []io.Closer
+	tasks   []*backgroundTask
 }
 
 // New returns a scope that ends with ctx.
@@ -53,6 +59,35 @@ func (s *Scope) Go(f func()) { s.goroutines.Go(f) }
 
 // Join waits for the goroutines.
 func (s *Scope) Join() { s.goroutines.Wait() }
+
+// AddCloser makes CloseAll close c. If the lab has ended, it closes c at once.
+func (s *Scope) AddCloser(c io.Closer) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.ctx.Err() != nil {
+		_ = c.Close() // commands on it report that it is closed
+	} else {
+		s.closers = append(s.closers, c)
+	}
+}
+
+// CloseEarly closes and forgets c, whose connections have ended with their node.
+func (s *Scope) CloseEarly(c io.Closer) {
+	s.mu.Lock()
+	s.closers = slices.DeleteFunc(slices.Clone(s.closers), func(o io.Closer) bool { return o == c })
+	s.mu.Unlock()
+	_ = c.Close() // it is dead anyway
+}
+
+// CloseAll closes what was added. Call it after the context has ended.
+func (s *Scope) CloseAll() {
+	s.mu.Lock()
+	closers := s.closers
+	s.mu.Unlock()
+	for _, c := range closers {
+		_ = c.Close() // a client may have been closed by whoever asked for it
+	}
+}
 
 // Clock returns the lab's clock.
 func (s *Scope) Clock() clock.Clock { return s.backend.Clock() }
@@ -179,3 +214,44 @@ func LimitToDeadline(test testing.TB, limit time.Duration) time.Duration {
 
 // TimerOffset keeps the timers of the orchestrator and the endpoint apart from each other and from round times, so that simulated runs repeat.
 const TimerOffset = 137 * time.Microsecond
+
+type backgroundTask struct {
+	done chan struct{}
+	err  error // set before done is closed
+}
+
+// inBackgroundKey marks the context of a background task.
+type inBackgroundKey struct{}
+
+// StartTask runs f beside the test.
+func (s *Scope) StartTask(f func(ctx context.Context) error) {
+	t := &backgroundTask{done: make(chan struct{})}
+	s.mu.Lock()
+	s.tasks = append(s.tasks, t)
+	s.mu.Unlock()
+	s.Go(func() {
+		defer close(t.done)
+		t.err = f(context.WithValue(s.ctx, inBackgroundKey{}, true))
+	})
+}
+
+// WaitForTasks waits for all tasks and returns the first error. A task doesn't wait, since it would wait for itself.
+func (s *Scope) WaitForTasks(ctx context.Context) error {
+	if ctx.Value(inBackgroundKey{}) != nil {
+		return nil
+	}
+	s.mu.Lock()
+	tasks := s.tasks
+	s.mu.Unlock()
+	for _, t := range tasks {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-t.done:
+		}
+		if t.err != nil {
+			return t.err
+		}
+	}
+	return nil
+}

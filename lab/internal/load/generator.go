@@ -139,9 +139,6 @@ func Start(ctx context.Context, h Host, from State, shards []Shard, earlier int)
 	return p
 }
 
-// Kind returns the kind of load.
-func (p *Generator) Kind() view.LoadKind { return p.kind }
-
 // State returns the current state.
 func (p *Generator) State() State {
 	gap := p.Status(p.host.Clock().Now()).LongestGap
