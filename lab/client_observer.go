@@ -18,6 +18,7 @@ import (
 	"redislab/lab/internal/outage"
 	"redislab/lab/say"
 	"redislab/lab/view"
+	"redislab/node/event"
 )
 
 // Observer records what go-redis clients experience: the addresses they try, the errors and redirections they get, and how long they find
@@ -384,6 +385,14 @@ func (s *observerSet) loadStatus(now time.Time) []LoadStatus {
 	return mapEach(s.ofLoads(), func(o *Observer) LoadStatus { return o.generator.Status(now) })
 }
 
+// statusOf returns the zero value if there is no such load.
+func (s *observerSet) statusOf(kind LoadKind) LoadStatus {
+	if o := s.ofLoad(kind); o != nil {
+		return o.generator.Status(o.lab.Clock().Now())
+	}
+	return LoadStatus{}
+}
+
 func (s *observerSet) loadStates() []load.State {
 	return mapEach(s.ofLoads(), func(o *Observer) load.State { return o.generator.State() })
 }
@@ -398,4 +407,22 @@ func (s *observerSet) endLoads() {
 		}
 		return o.generator != nil
 	})
+}
+
+// unvisitedMaster returns a node that has become a master among sentinels while the load wrote, but that the load has never reached; "" for none. Of
+// two failovers at once, a client hears of only one, and other clients may lose their writes on the other master.
+func (s *observerSet) unvisitedMaster() string {
+	o := s.ofLoad(LoadWrites)
+	if o == nil || len(o.lab.Sentinels()) == 0 || o.lab.EndpointAddr() != "" {
+		return ""
+	}
+	dials, ids := o.Seen().Dials, o.lab.addresses.NodeIDs()
+	for _, e := range o.lab.Events() {
+		isPromotion := e.Kind == event.Role && e.Fields["role"] == string(Master)
+		reaches := func(d DialSeen) bool { return d.Error == "" && ids[d.Addr] == e.Node }
+		if isPromotion && len(dials) > 0 && e.At.After(dials[0].At) && !slices.ContainsFunc(dials, reaches) {
+			return e.Node
+		}
+	}
+	return ""
 }

@@ -345,35 +345,8 @@ func (g *Ledger) loadKeys() []string {
 	return slices.DeleteFunc(slices.Clone(g.keyOrder), func(key string) bool { return !strings.HasPrefix(key, load.KeyPrefix) })
 }
 
-// unvisitedMaster returns a node that has become a master among sentinels while the load wrote, but that the load has never reached; "" for none. Of
-// two failovers at once, a client hears of only one, and other clients may lose their writes on the other master.
-func (l *Lab) unvisitedMaster() string {
-	writer := l.observers.ofLoad(LoadWrites)
-	if writer == nil || len(l.Sentinels()) == 0 || l.EndpointAddr() != "" {
-		return ""
-	}
-	dials, ids := writer.Seen().Dials, l.addresses.NodeIDs()
-	for _, e := range l.Events() {
-		isPromotion := e.Kind == event.Role && e.Fields["role"] == string(Master)
-		reaches := func(d DialSeen) bool { return d.Error == "" && ids[d.Addr] == e.Node }
-		if isPromotion && len(dials) > 0 && e.At.After(dials[0].At) && !slices.ContainsFunc(dials, reaches) {
-			return e.Node
-		}
-	}
-	return ""
-}
-
 // WriteLoad returns how the load of writes is doing. Its Kind is "" if there is none.
-func (l *Lab) WriteLoad() LoadStatus { return l.loadOf(LoadWrites) }
-
-func (l *Lab) loadOf(kind LoadKind) LoadStatus {
-	for _, s := range l.Loads() {
-		if s.Kind == kind {
-			return s
-		}
-	}
-	return LoadStatus{}
-}
+func (l *Lab) WriteLoad() LoadStatus { return l.observers.statusOf(LoadWrites) }
 
 // Limits of LoadLargeWrites, in bytes.
 const (

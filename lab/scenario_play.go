@@ -121,7 +121,7 @@ func (s Scenario) startLoads(l *Lab) error {
 		if rule.Subject != expect.Outage && rule.Subject != expect.Errors {
 			continue
 		}
-		rate := cmp.Or(l.loadOf(rule.Load).PerSecond, ScenarioWritesPerSecond)
+		rate := cmp.Or(l.observers.statusOf(rule.Load).PerSecond, ScenarioWritesPerSecond)
 		if rule.Limit > 0 {
 			rate = max(rate, int(min(load.MaxRate, requestsPerLimit*float64(len(l.Topology().loadShards()))/rule.Limit.Seconds())))
 		}
@@ -354,7 +354,7 @@ func (l *Lab) Judge(ctx context.Context, e Expectation, count func(context.Conte
 		v.Seen = say.Textf("%s", "%s", err)
 	case rule.Subject == expect.LostWrites:
 		v.Outcome, v.Seen = rule.JudgeWrites(count(ctx))
-		if id := l.unvisitedMaster(); id != "" && v.Outcome == verdict.Passed && !rule.IsFinal() {
+		if id := l.observers.unvisitedMaster(); id != "" && v.Outcome == verdict.Passed && !rule.IsFinal() {
 			v.Outcome, v.Seen = verdict.NotJudged, say.Textf("%s, but the lab's client never reached %s, which has become a master",
 				"%s，但实验环境的客户端从未连上已成为主节点的 %s", v.Seen, id)
 		}
@@ -386,9 +386,9 @@ func (l *Lab) Judge(ctx context.Context, e Expectation, count func(context.Conte
 }
 
 func (l *Lab) judgeOutage(ctx context.Context, rule expect.Rule, wait bool) (verdict.Verdict, say.Text) {
-	load := l.loadOf(rule.Load)
+	load := l.observers.statusOf(rule.Load)
 	for wait && rule.IsOpen(load) && l.Clock().Sleep(ctx, outagePollInterval) == nil {
-		load = l.loadOf(rule.Load)
+		load = l.observers.statusOf(rule.Load)
 	}
 	outcome, seen := rule.JudgeOutage(load)
 	if outcome != verdict.Passed && load.Done > 0 && load.Without == 0 && l.Speed() > 1 {

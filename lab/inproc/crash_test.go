@@ -7,11 +7,11 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/redis/go-redis/v9"
+
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/node/event"
-
-	"github.com/redis/go-redis/v9"
 )
 
 // panickingBackend is a backend with a node that has a bug: once armed, the node panics when it reports an event or looks up how to answer a
@@ -51,7 +51,7 @@ var crashCases = map[string]struct {
 	"in a handler":     {"node-1", "", "append", "APPEND k v", []string{"planted in append", "While carrying out: append", "node.ready"}},
 	"by a command":     {"node-1", "", "", "DEBUG PANIC", []string{"DEBUG PANIC called", "While carrying out: DEBUG PANIC", "debugcmd.go"}},
 	"in a transaction": {"node-1", "", "", "MULTI;SET k v;DEBUG SEGFAULT;EXEC", []string{"invalid memory address", "While carrying out: DEBUG SEGFAULT"}},
-	"in a snapshot":    {"node-1", event.SaveEnd, "", "BGSAVE", []string{"planted at save.end", " bgsave (client ", "onSaveEnded", "save.begin"}},
+	"in a snapshot":    {"node-1", event.SaveEnd, "", "BGSAVE", []string{"planted at save.end", " bgsave (client ", "OnSaveEnded", "save.begin"}},
 	"in a link":        {"node-2", event.LinkUp, "", "CLIENT KILL TYPE replica", []string{"planted at repl.link-up", "masterLink", "repl.psync-sent"}},
 }
 
