@@ -95,12 +95,10 @@ func slotMapSize(p lab.BusPacket) int {
 
 func expectSlotBitmap() kit.Check {
 	return expect.Stored(clusterkit.SamplePingVal, "a ping of node-1 has 2048 bytes for its slots, in which 5461 bits are set", "node-1 的 ping 用 2048 字节表示槽，其中 5461 位为 1",
-		func(r *kit.Run, p lab.BusPacket) (seen string, err error) {
+		func(r *kit.Run, p lab.BusPacket) (string, error) {
 			size, bits := slotMapSize(p), p.Slots.Len()
-			if size != slotBitmapBytes || bits != 5461 {
-				err = r.Errorf("not %d bytes and %d slots", "不是 %d 字节和 %d 个槽", slotBitmapBytes, 5461)
-			}
-			return r.Say("%d bytes, %d slots", "%d 字节，%d 个槽", size, bits), err
+			return r.Say("%d bytes, %d slots", "%d 字节，%d 个槽", size, bits),
+				expect.ErrorIf(r, size != slotBitmapBytes || bits != 5461, "not %d bytes and %d slots", "不是 %d 字节和 %d 个槽", slotBitmapBytes, 5461)
 		})
 }
 

@@ -69,21 +69,14 @@ func subscribeAtNode6(ctx context.Context, r *kit.Run) error {
 func expectMessageReceived() kit.Check {
 	return expect.That("the subscriber at node-6 gets the message", "node-6 上的订阅者收到消息", func(_ context.Context, r *kit.Run) (string, error) {
 		text := messageTextVal.Or(r, "")
-		if text == "" {
-			return "", r.Errorf("no message has arrived", "还没有收到消息")
-		}
-		return text, nil
+		return text, expect.ErrorIf(r, text == "", "no message has arrived", "还没有收到消息")
 	}).In(expect.GossipWithin)
 }
 
 func expectPublishBroadcast() kit.Check {
 	return expect.That("node-1 has sent it to all five others", "node-1 把它发给了其他五个节点", func(_ context.Context, r *kit.Run) (string, error) {
 		told := clusterkit.RecordedPackets(r, func(p lab.BusPacket) bool { return p.Type == bus.Publish && p.From == node1 })
-		var err error
-		if len(told) < 5 {
-			err = r.Errorf("fewer than 5", "不到 5 个")
-		}
-		return r.Say("%d nodes", "%d 个节点", len(told)), err
+		return r.Say("%d nodes", "%d 个节点", len(told)), expect.ErrorIf(r, len(told) < 5, "fewer than 5", "不到 5 个")
 	}).In(expect.GossipWithin)
 }
 

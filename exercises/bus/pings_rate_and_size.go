@@ -81,11 +81,8 @@ func countPings(ctx context.Context, r *kit.Run) error {
 
 // expectFewPings expects at most two pings a second. A busy machine can only reduce their number.
 func expectFewPings() kit.Check {
-	return expect.Stored(defaultPingRateVal, "node-1 sends two pings a second at most", "node-1 每秒最多发送两个 ping", func(r *kit.Run, often packetRate) (seen string, err error) {
-		if often > 2.5 {
-			err = r.Errorf("more than two a second", "每秒超过两个")
-		}
-		return often.String(), err
+	return expect.Stored(defaultPingRateVal, "node-1 sends two pings a second at most", "node-1 每秒最多发送两个 ping", func(r *kit.Run, often packetRate) (string, error) {
+		return often.String(), expect.ErrorIf(r, often > 2.5, "more than two a second", "每秒超过两个")
 	})
 }
 
@@ -104,11 +101,9 @@ func answerHowOftenItPings(_ context.Context, r *kit.Run) (string, error) {
 const gossipEntriesPerPing = 3
 
 func expectThreeGossipEntries() kit.Check {
-	return expect.Stored(clusterkit.SamplePingVal, "a ping mentions three of the five others", "一个 ping 提到其他五个节点中的三个", func(r *kit.Run, p lab.BusPacket) (seen string, err error) {
-		if len(p.Gossip) != gossipEntriesPerPing {
-			err = r.Errorf("not %d", "不是 %d 个", gossipEntriesPerPing)
-		}
-		return r.Say("%d nodes", "%d 个节点", len(p.Gossip)), err
+	return expect.Stored(clusterkit.SamplePingVal, "a ping mentions three of the five others", "一个 ping 提到其他五个节点中的三个", func(r *kit.Run, p lab.BusPacket) (string, error) {
+		return r.Say("%d nodes", "%d 个节点", len(p.Gossip)),
+			expect.ErrorIf(r, len(p.Gossip) != gossipEntriesPerPing, "not %d", "不是 %d 个", gossipEntriesPerPing)
 	})
 }
 
@@ -126,7 +121,7 @@ const (
 )
 
 func expectPingSize() kit.Check {
-	return expect.Stored(clusterkit.SamplePingVal, "it has 2256 bytes, 104 for each node that it mentions, and 48 for each extension, such as a shard ID", "它有 2256 字节，每提到一个节点再加 104 字节，每个扩展（如分片 ID）再加 48 字节", func(r *kit.Run, p lab.BusPacket) (seen string, err error) {
+	return expect.Stored(clusterkit.SamplePingVal, "it has 2256 bytes, 104 for each node that it mentions, and 48 for each extension, such as a shard ID", "它有 2256 字节，每提到一个节点再加 104 字节，每个扩展（如分片 ID）再加 48 字节", func(r *kit.Run, p lab.BusPacket) (string, error) {
 		want := headerBytes + gossipEntryBytes*len(p.Gossip)
 		if p.ExtensionsLen() > 0 {
 			want += shardIDExtensionBytes
@@ -134,10 +129,7 @@ func expectPingSize() kit.Check {
 		if r.Version().Behaves(version.Redis80) && p.Size > want {
 			want += redis8ExtensionBytes
 		}
-		if p.Size != want {
-			err = r.Errorf("not %d", "不是 %d 字节", want)
-		}
-		return r.Say("%d bytes", "%d 字节", p.Size), err
+		return r.Say("%d bytes", "%d 字节", p.Size), expect.ErrorIf(r, p.Size != want, "not %d", "不是 %d 字节", want)
 	})
 }
 

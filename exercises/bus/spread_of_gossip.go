@@ -108,14 +108,11 @@ func bumpEpochAndAwaitSpread(ctx context.Context, r *kit.Run, master string) (ti
 const maxBroadcastTime = 100 * time.Millisecond
 
 func expectSlowerThanBroadcast() kit.Check {
-	return expect.Stored(spreadTimeVal, "it took longer than one message to each node would, unless Valkey sent those", "比给每个节点各发一条消息要久，除非 Valkey 做了广播", func(r *kit.Run, took time.Duration) (seen string, err error) {
+	return expect.Stored(spreadTimeVal, "it took longer than one message to each node would, unless Valkey sent those", "比给每个节点各发一条消息要久，除非 Valkey 做了广播", func(r *kit.Run, took time.Duration) (string, error) {
 		if wasBroadcastVal.Or(r, false) {
 			return r.Say("%s, by a broadcast", "%s，通过广播", kit.Seconds(took)), nil
 		}
-		if took < maxBroadcastTime {
-			err = r.Errorf("sooner than %s", "早于 %s", kit.Seconds(maxBroadcastTime))
-		}
-		return kit.Seconds(took), err
+		return kit.Seconds(took), expect.ErrorIf(r, took < maxBroadcastTime, "sooner than %s", "早于 %s", kit.Seconds(maxBroadcastTime))
 	})
 }
 
@@ -152,11 +149,7 @@ func drawGossipRoundsChart(_ context.Context, r *kit.Run) error {
 func expectRoundsGrowSlowly() kit.Check {
 	return expect.That("a thousand times as many nodes need less than four times as many rounds", "节点是一千倍，轮数不到四倍", func(_ context.Context, r *kit.Run) (string, error) {
 		few, many := simulateGossipRounds(10), simulateGossipRounds(10_000)
-		var err error
-		if many >= 4*few {
-			err = r.Errorf("four times as many or more", "达到四倍或更多")
-		}
-		return fmt.Sprintf("%d, %d", few, many), err
+		return fmt.Sprintf("%d, %d", few, many), expect.ErrorIf(r, many >= 4*few, "four times as many or more", "达到四倍或更多")
 	})
 }
 

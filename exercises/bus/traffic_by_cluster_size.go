@@ -88,10 +88,7 @@ func recordTraffic(ctx context.Context, r *kit.Run, to kit.Key[busTraffic], enou
 			t.nodePairs[[2]string{p.From, p.To}] = true
 		}
 		to.Set(r, t)
-		if !enough(t) {
-			return r.Errorf("%s so far", "目前 %s", t.formatRate())
-		}
-		return nil
+		return expect.ErrorIf(r, !enough(t), "%s so far", "目前 %s", t.formatRate())
 	})
 }
 
@@ -174,11 +171,7 @@ func expectFewerPingsWithLongerTimeout() kit.Check {
 	return expect.That("the nodes with twice the timeout send clearly fewer pings", "超时加倍的节点发送的 ping 明显更少", func(_ context.Context, r *kit.Run) (string, error) {
 		t := longerTimeoutTrafficVal.Or(r, busTraffic{})
 		usual, doubled := t.pingsByTimeoutGroup()
-		var err error
-		if !t.longerTimeoutPingsLess() {
-			err = r.Errorf("not clearly fewer", "没有明显更少")
-		}
-		return fmt.Sprintf("%d, %d", usual, doubled), err
+		return fmt.Sprintf("%d, %d", usual, doubled), expect.ErrorIf(r, !t.longerTimeoutPingsLess(), "not clearly fewer", "没有明显更少")
 	})
 }
 

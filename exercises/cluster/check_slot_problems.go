@@ -11,10 +11,7 @@ import (
 	"redislab/exercises/kit/expect"
 )
 
-const (
-	slotNotServedReply = "CLUSTERDOWN Hash slot not served"
-	clusterDownReply   = "CLUSTERDOWN The cluster is down"
-)
+const clusterDownReply = "CLUSTERDOWN The cluster is down"
 
 // clusterCheckLesson: the three things that can be wrong with a cluster's slots. The learner causes and repairs each.
 func clusterCheckLesson() kit.Exercise {
@@ -29,17 +26,17 @@ func clusterCheckLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.At(node1, "CLUSTER DELSLOTS 866")},
 				Look:     []kit.Cmd{program.Check(node1), kit.At(node1, "GET hello"), kit.At(node2, "GET hello"), kit.At(node2, "CLUSTER INFO")},
 				Checks: []kit.Check{
-					expect.Fails(node1, slotNotServedReply, "GET", "hello").For(140),
+					expect.Fails(node1, clusterkit.SlotNotServedReply, "GET", "hello").For(140),
 					expectReadyConditionUnmet("nodes agree", "the nodes do not agree", "节点之间的记录不一致").For(140),
 				},
 			},
 			{
 				Name:     "missing",
-				Answer:   answerByReply(node1, "GET mykey1", clusterDownReply, "down", slotNotServedReply, "not-served", "", "value"),
+				Answer:   answerByReply(node1, "GET mykey1", clusterDownReply, "down", clusterkit.SlotNotServedReply, "not-served", "", "value"),
 				Commands: []kit.Cmd{kit.At(node2, "CLUSTER DELSLOTS 866"), kit.At(node3, "CLUSTER DELSLOTS 866")},
 				Look:     []kit.Cmd{program.Check(node1), kit.At(node1, "GET hello"), kit.At(node1, "GET mykey1"), kit.At(node2, "GET foo")},
 				Checks: []kit.Check{
-					expect.Fails(node2, slotNotServedReply, "GET", "hello").In(expect.GossipWithin).For(142),
+					expect.Fails(node2, clusterkit.SlotNotServedReply, "GET", "hello").In(expect.GossipWithin).For(142),
 					expect.Fails(node1, clusterDownReply, "GET", "mykey1").In(expect.GossipWithin).For(142),
 					expect.Fails(node2, clusterDownReply, "GET", "foo").In(expect.GossipWithin).For(142),
 					expectReadyConditionUnmet("slots served", "the check finds a slot without a master", "检查发现有一个槽没有主节点").For(140, 141),
@@ -55,7 +52,7 @@ func clusterCheckLesson() kit.Exercise {
 				Checks: []kit.Check{
 					expect.Reply(node1, expect.Nil, "GET", "mykey1").In(expect.GossipWithin).For(142),
 					expect.Moved(node2, node3, "GET", "foo").In(expect.GossipWithin).For(142),
-					expect.Fails(node1, slotNotServedReply, "GET", "hello").For(142),
+					expect.Fails(node1, clusterkit.SlotNotServedReply, "GET", "hello").For(142),
 				},
 			},
 			{

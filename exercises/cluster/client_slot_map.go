@@ -109,22 +109,16 @@ func readWithAndWithoutSlotMap(ctx context.Context, r *kit.Run) error {
 
 // expectRedirected expects a client to have been redirected this often.
 func expectRedirected(count kit.Key[int], minimum, maximum int, en, zh string) kit.Check {
-	return expect.Stored(count, en, zh, func(r *kit.Run, n int) (seen string, err error) {
-		if n < minimum || n > maximum {
-			err = r.Errorf("not %d to %d", "不在 %d 到 %d 之间", minimum, maximum)
-		}
-		return r.Say("%d of %d", "%d/%d", n, readCount), err
+	return expect.Stored(count, en, zh, func(r *kit.Run, n int) (string, error) {
+		return r.Say("%d of %d", "%d/%d", n, readCount),
+			expect.ErrorIf(r, n < minimum || n > maximum, "not %d to %d", "不在 %d 到 %d 之间", minimum, maximum)
 	})
 }
 
 // expectClientSlotMapCorrect expects the client's own map to have the right node for each key.
 func expectClientSlotMapCorrect() kit.Check {
 	return expect.That("the client's own map has the right node for each key", "客户端自己的槽映射里，每个键对应的节点都正确",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			c, err := mapClientVal.Get(r)
-			if err != nil {
-				return "", err
-			}
+		expect.Using(mapClientVal, func(ctx context.Context, r *kit.Run, c observedClient) (string, error) {
 			v := r.View(ctx)
 			for i := range readCount {
 				n, err := c.redis.MasterForKey(ctx, userKey(i))
@@ -137,18 +131,14 @@ func expectClientSlotMapCorrect() kit.Check {
 				}
 			}
 			return r.Say("%d keys", "%d 个键", readCount), nil
-		})
+		}))
 }
 
 // expectLearnsFromMoved expects the client to find a moved key through MOVED, and to know the new owner of its
 // neighbours afterwards.
 func expectLearnsFromMoved() kit.Check {
 	return expect.That("the client finds the moved key by MOVED, and then has a new map", "客户端靠 MOVED 找到迁走的键，并换上新的槽映射",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			c, err := mapClientVal.Get(r)
-			if err != nil {
-				return "", err
-			}
+		expect.Using(mapClientVal, func(ctx context.Context, r *kit.Run, c observedClient) (string, error) {
 			owner, err := r.Lab.FindOwner(ctx, 0)
 			if err != nil || owner.ID() != node2 {
 				return "", cmp.Or(err, r.Errorf("%s does not have the slots yet", "%s 还没有得到这些槽", node2))
@@ -174,7 +164,7 @@ func expectLearnsFromMoved() kit.Check {
 				err = r.Errorf("the second read was redirected too", "第二次读取也被重定向了")
 			}
 			return seen, err
-		}).In(expect.SyncWithin)
+		})).In(expect.SyncWithin)
 }
 
 // read reads a key and counts the redirections.

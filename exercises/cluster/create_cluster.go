@@ -13,9 +13,6 @@ import (
 	"redislab/node/event"
 )
 
-// The first port of the cluster in the source documents.
-const firstClusterPort = 7001
-
 // createClusterLesson: one command plans a cluster of six nodes, shows the plan and makes the cluster after a yes. It refuses nodes that are in use.
 func createClusterLesson() kit.Exercise {
 	create, five := program.Create(sixNodeIDs()...), program.Create(sixNodeIDs()[:5]...)
@@ -24,7 +21,7 @@ func createClusterLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/create", Chapter: chapterID, Items: []int{53, 58, 59, 60, 61, 134, 135, 136, 137, 138},
 		After:    []string{"cluster/by-hand", "cluster/replicas"},
-		Topology: func() lab.Topology { return lab.Cluster(3, 1).Unassembled().WithPorts(firstClusterPort) },
+		Topology: func() lab.Topology { return lab.Cluster(3, 1).Unassembled().WithPorts(clusterkit.FirstPort) },
 		Short:    clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
 			{
@@ -106,11 +103,8 @@ func answerByError(works, fails string) answerFunc {
 
 // expectFailedWith expects the last attempt to have failed for this reason.
 func expectFailedWith(why, en, zh string) kit.Check {
-	return expect.Stored(lastErrorVal, en, zh, func(r *kit.Run, text string) (seen string, err error) {
-		if !strings.Contains(text, why) {
-			err = r.Errorf("the reason is not %q", "原因不是 %q", why)
-		}
-		return text, err
+	return expect.Stored(lastErrorVal, en, zh, func(r *kit.Run, text string) (string, error) {
+		return text, expect.ErrorIf(r, !strings.Contains(text, why), "the reason is not %q", "原因不是 %q", why)
 	})
 }
 
@@ -147,10 +141,7 @@ func expectOneReplicaEach() kit.Check {
 					seen = append(seen, n.ID+" → "+n.MasterID)
 				}
 			}
-			var err error
-			if len(has) != 3 || len(seen) != 3 {
-				err = r.Errorf("%d masters have %d replicas, not 3 masters one each", "%d 个主节点共有 %d 个从节点，而不是 3 个主节点各有一个", len(has), len(seen))
-			}
-			return strings.Join(seen, ", "), err
+			return strings.Join(seen, ", "),
+				expect.ErrorIf(r, len(has) != 3 || len(seen) != 3, "%d masters have %d replicas, not 3 masters one each", "%d 个主节点共有 %d 个从节点，而不是 3 个主节点各有一个", len(has), len(seen))
 		}).In(expect.GossipWithin)
 }

@@ -42,17 +42,13 @@ func expectBesideMaster(hosts string, want int) kit.Check {
 
 // expectSlotRanges expects this distribution of the slots.
 func expectSlotRanges(want string) kit.Check {
-	return expect.That("the slots are "+want, "槽的分配是 "+want,
+	return expect.Is("the slots are "+want, "槽的分配是 "+want, want,
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			var seen []string
 			for _, o := range r.View(ctx).SlotMap() {
 				seen = append(seen, o.Slots.String()+" "+o.Node)
 			}
-			got := strings.Join(seen, ", ")
-			if got != want {
-				return got, r.Errorf("not %s", "不是 %s", want)
-			}
-			return got, nil
+			return strings.Join(seen, ", "), nil
 		}).In(expect.GossipWithin)
 }
 

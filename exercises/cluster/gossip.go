@@ -247,11 +247,8 @@ func expectPingsAreAnswered() kit.Check {
 		func(_ context.Context, r *kit.Run) (string, error) {
 			pings := clusterkit.RecordedPackets(r, func(p lab.BusPacket) bool { return p.Type == bus.Ping && p.From == node1 && p.To == node2 })
 			pongs := clusterkit.RecordedPackets(r, func(p lab.BusPacket) bool { return p.Type == bus.Pong && p.From == node2 && p.To == node1 })
-			var err error
-			if len(pongs) == 0 || 2*len(pongs) < len(pings) {
-				err = r.Errorf("most pings have no answer", "大多数 ping 没有得到响应")
-			}
-			return r.Say("%s → %s: %d pings, %d pongs came back", "%s → %s：%d 个 ping，收到 %d 个 pong", node1, node2, len(pings), len(pongs)), err
+			return r.Say("%s → %s: %d pings, %d pongs came back", "%s → %s：%d 个 ping，收到 %d 个 pong", node1, node2, len(pings), len(pongs)),
+				expect.ErrorIf(r, len(pongs) == 0 || 2*len(pongs) < len(pings), "most pings have no answer", "大多数 ping 没有得到响应")
 		})
 }
 

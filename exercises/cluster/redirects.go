@@ -79,7 +79,7 @@ func followMoved(ctx context.Context, r *kit.Run, node string, args ...string) (
 		}
 		to.From = node
 		r.Lab.Redirected(to)
-		node = nodeNameAt(r, to.To)
+		node = expect.NodeAt(r, to.To)
 	}
 	return v, path, r.Errorf("redirected five times", "被重定向了五次")
 }
@@ -176,10 +176,7 @@ func expectMillionKeysSpreadEvenly() kit.Check {
 				computedSlotVal.Set(r, each)
 				r.Measure("a million keys on five masters", "一百万个键在五个主节点上的分布", each)
 			}
-			if !isEvenlySpread(each, keys) {
-				return fmt.Sprint(each), r.Errorf("the keys are not spread evenly", "键的分布不均匀")
-			}
-			return fmt.Sprint(each), nil
+			return fmt.Sprint(each), expect.ErrorIf(r, !isEvenlySpread(each, keys), "the keys are not spread evenly", "键的分布不均匀")
 		})
 }
 

@@ -131,11 +131,9 @@ func countGetCalls(ctx context.Context, r *kit.Run) (n getCounts, err error) {
 
 // expectReadsServed expects the replica to have served this many of a client's reads.
 func expectReadsServed(client string, minimum, maximum int64, en, zh string) kit.Check {
-	return expect.Stored(kit.Key[getCounts](client), en, zh, func(r *kit.Run, n getCounts) (seen string, err error) {
-		if n[0]+n[1] != readCount || n[1] < minimum || n[1] > maximum {
-			err = r.Errorf("%s should have %d to %d of %d", "%s 应有 %d 到 %d 次（共 %d 次）", node2, minimum, maximum, readCount)
-		}
-		return r.Say("GETs: %s %d, %s %d", "GET：%s %d 次，%s %d 次", node1, n[0], node2, n[1]), err
+	return expect.Stored(kit.Key[getCounts](client), en, zh, func(r *kit.Run, n getCounts) (string, error) {
+		return r.Say("GETs: %s %d, %s %d", "GET：%s %d 次，%s %d 次", node1, n[0], node2, n[1]),
+			expect.ErrorIf(r, n[0]+n[1] != readCount || n[1] < minimum || n[1] > maximum, "%s should have %d to %d of %d", "%s 应有 %d 到 %d 次（共 %d 次）", node2, minimum, maximum, readCount)
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
@@ -24,7 +25,7 @@ func nodeSettingsLesson() kit.Exercise {
 		ID: "cluster/settings", Chapter: chapterID, Items: []int{57, 118, 128, 129, 130},
 		Since:    version.Redis70,
 		After:    []string{"cluster/redirects"},
-		Topology: func() lab.Topology { return lab.Cluster(6, 0).Unassembled().WithPorts(firstClusterPort) },
+		Topology: func() lab.Topology { return lab.Cluster(6, 0).Unassembled().WithPorts(clusterkit.FirstPort) },
 		Begin:    program.Unstarted("cluster-enabled", sixNodeIDs()...),
 		Steps: []kit.Step{
 			{

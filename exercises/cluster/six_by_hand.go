@@ -17,7 +17,7 @@ func manualSixNodesLesson() kit.Exercise {
 		ID: "cluster/six-by-hand", Chapter: chapterID, Items: []int{139, 295, 296, 297, 298, 299},
 		Since:    version.Redis70,
 		After:    []string{"cluster/by-hand", "cluster/replicas"},
-		Topology: func() lab.Topology { return lab.Cluster(3, 1).Unassembled().WithPorts(firstClusterPort) }, Short: clusterkit.WithGossipTimeout,
+		Topology: func() lab.Topology { return lab.Cluster(3, 1).Unassembled().WithPorts(clusterkit.FirstPort) }, Short: clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
 			{
 				Name:   "typos",

@@ -104,22 +104,11 @@ func slotCounts(ctx context.Context, r *kit.Run, node string) (map[string]int, s
 	count := map[string]int{}
 	var all []string
 	for _, s := range slots {
-		owner := nodeNameAt(r, s.Nodes[0].Addr)
+		owner := expect.NodeAt(r, s.Nodes[0].Addr)
 		count[owner] += s.End - s.Start + 1
 		all = append(all, fmt.Sprintf("%d–%d %s", s.Start, s.End, owner))
 	}
 	return count, strings.Join(all, ", "), err
-}
-
-// nodeNameAt returns the name of the node at an address. If the address is not in the lab, it returns
-// the address.
-func nodeNameAt(r *kit.Run, addr string) string {
-	for _, n := range r.Lab.Nodes() {
-		if n.Addr() == addr {
-			return n.ID()
-		}
-	}
-	return addr
 }
 
 // expectSlotsPerMaster expects the masters, in order, to have these numbers of slots.

@@ -60,10 +60,7 @@ func expectOneVoteEach() kit.Check {
 			}
 			votes = append(votes, vote)
 		}
-		if len(votes) == 0 {
-			return "", r.Errorf("no master has voted yet", "还没有主节点投票")
-		}
-		return strings.Join(votes, ", "), nil
+		return strings.Join(votes, ", "), expect.ErrorIf(r, len(votes) == 0, "no master has voted yet", "还没有主节点投票")
 	})
 }
 

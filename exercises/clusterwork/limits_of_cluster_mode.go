@@ -31,10 +31,7 @@ func clusterRestrictionsLesson() kit.Exercise {
 				Name: "transaction",
 				Answer: func(ctx context.Context, r *kit.Run) (string, error) {
 					v, err := expect.Ask(ctx, r, node1, "EXISTS", one)
-					if err != nil || v == "0" {
-						return "refused", err
-					}
-					return "works", nil
+					return expect.Either(v == "0", "refused", "works"), err
 				},
 				Commands: []kit.Cmd{kit.At(node1, "MULTI"), kit.At(node1, "SET "+one+" 1"), kit.At(node1, "SET "+other+" 2"), kit.At(node1, "EXEC")},
 				Checks:   []kit.Check{expect.Refused(node1, "CROSSSLOT").For(112, 294), expect.NoKey(node1, one).For(112)},

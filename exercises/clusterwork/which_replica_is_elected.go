@@ -59,11 +59,7 @@ func replicaRankLesson() kit.Exercise {
 func expectBothInSync() kit.Check {
 	return expect.That("node-1 lists two replicas as online, both at its own offset", "node-1 列出两个在线的从节点，偏移量都与自己相同",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			n, err := r.Node(node1)
-			if err != nil {
-				return "", err
-			}
-			info, err := n.Info(ctx, "replication")
+			info, err := expect.Section(ctx, r, node1, "replication")
 			if err != nil {
 				return "", err
 			}
@@ -114,10 +110,8 @@ func expectKnowsWhoIsAhead() kit.Check {
 				}
 			}
 			ahead, mine := at[r.Lab.Node(node5).ClusterID()], at[n.ClusterID()]
-			if ahead <= mine {
-				err = r.Errorf("%s does not know yet that %s is ahead", "%s 还不知道 %s 领先", node7, node5)
-			}
-			return r.Say("offsets in its CLUSTER SHARDS: %s %d, %s %d", "它的 CLUSTER SHARDS 中的偏移量：%s %d，%s %d", node5, ahead, node7, mine), err
+			return r.Say("offsets in its CLUSTER SHARDS: %s %d, %s %d", "它的 CLUSTER SHARDS 中的偏移量：%s %d，%s %d", node5, ahead, node7, mine),
+				expect.ErrorIf(r, ahead <= mine, "%s does not know yet that %s is ahead", "%s 还不知道 %s 领先", node7, node5)
 		})
 }
 

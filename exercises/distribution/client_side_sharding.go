@@ -94,30 +94,19 @@ func writeThroughRing(ctx context.Context, r *kit.Run) error {
 
 // expectReadsPrice expects a program that uses the ring to read this price.
 func expectReadsPrice(want string) kit.Check {
-	return expect.That("a program that reads the price gets "+want, "读取价格的程序得到 "+want,
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			ring, err := ringClientVal.Get(r)
-			if err != nil {
-				return "", err
-			}
+	return expect.Is("a program that reads the price gets "+want, "读取价格的程序得到 "+want, want,
+		expect.Using(ringClientVal, func(ctx context.Context, r *kit.Run, ring *redis.Ring) (string, error) {
 			got, err := ring.Get(ctx, priceKeyVal.Or(r, "")).Result()
 			if errors.Is(err, redis.Nil) {
 				got, err = expect.Nil, nil
 			}
-			if err == nil && got != want {
-				err = r.Errorf("not %s", "不是 %s", want)
-			}
 			return got, err
-		}).In(expect.GossipWithin)
+		})).In(expect.GossipWithin)
 }
 
 // expectTwoThirdsFound expects the ring to find about as many keys as the other two nodes have.
 func expectTwoThirdsFound() kit.Check {
-	return expect.That("about two thirds of the keys are still found", "约三分之二的键仍能找到", func(ctx context.Context, r *kit.Run) (string, error) {
-		ring, err := ringClientVal.Get(r)
-		if err != nil {
-			return "", err
-		}
+	return expect.That("about two thirds of the keys are still found", "约三分之二的键仍能找到", expect.Using(ringClientVal, func(ctx context.Context, r *kit.Run, ring *redis.Ring) (string, error) {
 		there := 0
 		for i := range ringKeyCount {
 			switch err := ring.Get(ctx, fmt.Sprint("user:", i)).Err(); {
@@ -129,7 +118,7 @@ func expectTwoThirdsFound() kit.Check {
 		}
 		r.Measure("keys still found", "仍能找到的键", fmt.Sprintf("%d / %d", there, ringKeyCount))
 		return r.Say("%d keys", "%d 个键", there), checkInRange(r, float64(there), ringKeyCount/2, ringKeyCount*8/10)
-	}).In(expect.GossipWithin)
+	})).In(expect.GossipWithin)
 }
 
 // raisePrice sets the price to 12 through the ring while node-3 is down.

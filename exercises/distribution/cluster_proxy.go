@@ -1,16 +1,15 @@
 package distribution
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"net"
-	"sync"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/exercises/kit/wire"
@@ -74,47 +73,25 @@ func startProxy(ctx context.Context, r *kit.Run) error {
 	_, port, _ := net.SplitHostPort(ln.Addr().String())
 	kit.Key[string]("proxy-port").Set(r, port)
 	r.Background(func(ctx context.Context) {
-		stop := context.AfterFunc(ctx, func() { _ = ln.Close() })
-		defer stop()
-		var open sync.WaitGroup
-		for {
-			c, err := ln.Accept()
-			if err != nil {
-				break
-			}
-			open.Go(func() { proxyConnection(ctx, c, cluster) })
-		}
-		open.Wait()
+		program.Serve(ctx, ln, func(words []string) []byte { return forwardCommand(ctx, cluster, words) })
 		_ = cluster.Close()
 	})
 	return nil
 }
 
-// proxyConnection forwards the commands of one client to the cluster and returns the replies.
-func proxyConnection(ctx context.Context, c net.Conn, cluster *redis.ClusterClient) {
-	stop := context.AfterFunc(ctx, func() { _ = c.Close() })
-	defer stop()
-	defer func() { _ = c.Close() }()
-	in := bufio.NewReader(c)
-	for {
-		command, err := resp.ReadValue(in)
-		if err != nil || len(command.Items) == 0 {
-			return
-		}
-		var args []any
-		for _, word := range command.Strings() {
-			args = append(args, word)
-		}
-		w := resp.Writer{Proto: 2}
-		if v, err := cluster.Do(ctx, args...).Result(); err == nil || errors.Is(err, redis.Nil) {
-			writeReply(&w, v)
-		} else {
-			w.Error(err.Error())
-		}
-		if _, err := c.Write(w.Buf); err != nil {
-			return
-		}
+// forwardCommand sends a client's command to the cluster and returns the reply.
+func forwardCommand(ctx context.Context, cluster *redis.ClusterClient, words []string) []byte {
+	var args []any
+	for _, word := range words {
+		args = append(args, word)
 	}
+	w := resp.Writer{Proto: 2}
+	if v, err := cluster.Do(ctx, args...).Result(); err == nil || errors.Is(err, redis.Nil) {
+		writeReply(&w, v)
+	} else {
+		w.Error(err.Error())
+	}
+	return w.Buf
 }
 
 // writeReply writes a reply in the form in which go-redis returned it.
@@ -204,10 +181,7 @@ func expectFourHops() kit.Check {
 	return expect.That("a read takes at least 10 ms from the master, and 20 ms through the proxy", "直接读取至少要 10 毫秒，经过代理至少要 20 毫秒", func(_ context.Context, r *kit.Run) (string, error) {
 		a, b := directLatencyVal.Or(r, 0), proxiedLatencyVal.Or(r, 0)
 		seen := fmt.Sprintf("%s, %s", a, b)
-		if a < 2*oneWayDelay || b < 4*oneWayDelay {
-			return seen, r.Errorf("faster than the network", "比网络还快")
-		}
-		return seen, nil
+		return seen, expect.ErrorIf(r, a < 2*oneWayDelay || b < 4*oneWayDelay, "faster than the network", "比网络还快")
 	})
 }
 

@@ -84,27 +84,17 @@ func expectAllWritten() kit.Check {
 			each = append(each, fmt.Sprint(n.ID(), ": ", size))
 		}
 		seen := strings.Join(each, ", ")
-		if sum != keyCount {
-			return seen, r.Errorf("%d keys together", "共 %d 个键", sum)
-		}
-		return seen, nil
+		return seen, expect.ErrorIf(r, sum != keyCount, "%d keys together", "共 %d 个键", sum)
 	})
 }
 
 // checkInRange returns an error if x is not in this range.
 func checkInRange(r *kit.Run, x, minimum, maximum float64) error {
-	if x < minimum || x > maximum {
-		return r.Errorf("%.5g is not between %.5g and %.5g", "%.5g 不在 %.5g 到 %.5g 之间", x, minimum, maximum)
-	}
-	return nil
+	return expect.ErrorIf(r, x < minimum || x > maximum, "%.5g is not between %.5g and %.5g", "%.5g 不在 %.5g 到 %.5g 之间", x, minimum, maximum)
 }
 
 func expectQuarterFound() kit.Check {
-	return expect.That("a program that divides by four finds a quarter of them", "按四台取模的程序只找到其中四分之一", func(_ context.Context, r *kit.Run) (string, error) {
-		n, err := foundCountVal.Get(r)
-		if err != nil {
-			return "", err
-		}
+	return expect.Stored(foundCountVal, "a program that divides by four finds a quarter of them", "按四台取模的程序只找到其中四分之一", func(r *kit.Run, n int64) (string, error) {
 		return r.Say("%d keys", "%d 个键", n), checkInRange(r, float64(n)/keyCount, 0.25-shareTolerance, 0.25+shareTolerance)
 	})
 }
@@ -148,8 +138,5 @@ func expectServersLoseKeys(en, zh string, c resize, servers int, minimum, maximu
 func answerIsItBetterWithMore(context.Context, *kit.Run) (string, error) {
 	few, _ := resizeModulo(3, 4).movedKeyShare()
 	more, _ := resizeModulo(5, 6).movedKeyShare()
-	if more > few {
-		return "more", nil
-	}
-	return "fewer", nil
+	return expect.Either(more > few, "more", "fewer"), nil
 }

@@ -1,6 +1,7 @@
 package distribution
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -111,10 +112,7 @@ func expectSlotsAreEven() kit.Check {
 			c := resizeSlots()
 			share, _ := c.movedKeyShare()
 			x := maxLoadFactor(4, c.after)
-			err := checkInRange(r, share, 0.25-shareTolerance, 0.25+shareTolerance)
-			if err == nil {
-				err = checkInRange(r, x, 1, 1.02)
-			}
+			err := cmp.Or(checkInRange(r, share, 0.25-shareTolerance, 0.25+shareTolerance), checkInRange(r, x, 1, 1.02))
 			return fmt.Sprintf("%s, × %.3f", formatPercent(share), x), err
 		})
 }
@@ -133,8 +131,5 @@ func answerRingPointsNeeded(context.Context, *kit.Run) (string, error) {
 func answerWhichMovesLeast(context.Context, *kit.Run) (string, error) {
 	many, _ := resizeRing(1000).movedKeyShare()
 	slots, _ := resizeSlots().movedKeyShare()
-	if math.Abs(many-slots) < 0.03 {
-		return "alike", nil
-	}
-	return "slots", nil
+	return expect.Either(math.Abs(many-slots) < 0.03, "alike", "slots"), nil
 }

@@ -2,7 +2,6 @@ package failures
 
 import (
 	"context"
-	"slices"
 	"strings"
 	"time"
 
@@ -108,17 +107,14 @@ func expectRestarted(nodes ...string) kit.Check {
 	c := expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
 		var missing []string
 		for _, n := range nodes {
-			if !slices.ContainsFunc(clusterkit.EventsOfKind(r, lab.EventStarted, n), func(e lab.Event) bool { return e.Seq > clusterkit.TurnStartSeqVal.Or(r, 0) }) {
+			if len(expect.Events(r, expect.Kind(lab.EventStarted, n))) == 0 {
 				missing = append(missing, n)
 			}
 		}
 		seen := r.Say("%d of %d nodes", "%d 个节点（共 %d 个）", len(nodes)-len(missing), len(nodes))
-		if len(missing) > 0 {
-			return seen, r.Errorf("not yet: %s", "还没有重启：%s", strings.Join(missing, ", "))
-		}
-		return seen, nil
+		return seen, expect.ErrorIf(r, len(missing) > 0, "not yet: %s", "还没有重启：%s", strings.Join(missing, ", "))
 	})
-	c.Begin = clusterkit.MarkLearnerTurn
+	c.Begin = expect.MarkTurn
 	return c
 }
 

@@ -36,7 +36,7 @@ func staleMapLesson() kit.Exercise {
 			},
 			{
 				Name:   "client",
-				Answer: expect.AnswerWhen("works", "fails", oldMasterAcceptedWrite),
+				Answer: expect.AnswerByValue(writeResultVal(node1), func(reply string) bool { return reply == "OK" }, "works", "fails"),
 				Do:     writeFromTwoSeedNodes,
 				Checks: []kit.Check{expectWriteResult(node1, "CLUSTERDOWN").For(333), expectWriteResult(node2, "OK").For(333)},
 			},
@@ -103,9 +103,4 @@ func writeFromTwoSeedNodes(ctx context.Context, r *kit.Run) error {
 func expectWriteResult(first, want string) kit.Check {
 	return expect.Is(fmt.Sprintf("the client that began at %s got %s", first, want), fmt.Sprintf("从 %s 开始的客户端得到 %s", first, want), want,
 		func(_ context.Context, r *kit.Run) (string, error) { return writeResultVal(first).Get(r) })
-}
-
-func oldMasterAcceptedWrite(_ context.Context, r *kit.Run) (bool, error) {
-	got, err := writeResultVal(node1).Get(r)
-	return got == "OK", err
 }

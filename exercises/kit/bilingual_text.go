@@ -1,6 +1,10 @@
 package kit
 
-import "redislab/lab/say"
+import (
+	"cmp"
+
+	"redislab/lab/say"
+)
 
 // Lang names a language that lessons are written in.
 type Lang = say.Lang
@@ -35,12 +39,7 @@ func singleLanguageText(l Lang, s string) (t Text) {
 
 // mergeText copies the languages that o has into t.
 func mergeText(t *Text, o Text) {
-	if o.En != "" {
-		t.En = o.En
-	}
-	if o.Zh != "" {
-		t.Zh = o.Zh
-	}
+	*t = T(cmp.Or(o.En, t.En), cmp.Or(o.Zh, t.Zh))
 }
 
 func setText(t *Text, l Lang, s string) {

@@ -1,6 +1,7 @@
 package kit
 
 import (
+	"cmp"
 	"context"
 	"io/fs"
 	"time"
@@ -167,8 +168,5 @@ func (c Check) timeout() time.Duration {
 }
 
 func (c Check) waitingText(l Lang) string {
-	if s := c.Await.In(l); s != "" {
-		return s
-	}
-	return c.Name.In(l)
+	return cmp.Or(c.Await.In(l), c.Name.In(l))
 }

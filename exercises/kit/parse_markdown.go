@@ -1,6 +1,7 @@
 package kit
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -333,10 +334,7 @@ func (r *Run) Expand(s string) string {
 		case "dir":
 			return n.Dir()
 		case "id":
-			if id := n.ClusterID(); id != "" {
-				return id
-			}
-			return m
+			return cmp.Or(n.ClusterID(), m)
 		}
 		return n.Addr()
 	})

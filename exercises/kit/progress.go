@@ -2,6 +2,7 @@ package kit
 
 import (
 	"cmp"
+	"slices"
 	"time"
 )
 
@@ -59,12 +60,7 @@ func (r Result) SeenIn(l Lang) string { return cmp.Or(r.Trace.Seen.In(l), r.Seen
 
 // AllOK reports whether every check held.
 func AllOK(rs []Result) bool {
-	for _, r := range rs {
-		if !r.OK {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(rs, func(r Result) bool { return !r.OK })
 }
 
 // Outcome compares the learner's prediction with the right answer.

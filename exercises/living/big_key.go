@@ -96,11 +96,9 @@ func expectBigKeyOutweighsOthers() kit.Check {
 }
 
 // compareByteCounts says two numbers of bytes. It returns an error unless the first is at least a thousand times the second.
-func compareByteCounts(r *kit.Run, big, small int64) (seen string, err error) {
-	if big < 1000*small {
-		err = r.Errorf("that is less than 1000 times as much", "不到 1000 倍")
-	}
-	return r.Say("%d bytes and %d bytes", "%d 字节和 %d 字节", big, small), err
+func compareByteCounts(r *kit.Run, big, small int64) (string, error) {
+	return r.Say("%d bytes and %d bytes", "%d 字节和 %d 字节", big, small),
+		expect.ErrorIf(r, big < 1000*small, "that is less than 1000 times as much", "不到 1000 倍")
 }
 
 func isBigKeyDominant(ctx context.Context, r *kit.Run) (bool, error) {

@@ -120,10 +120,7 @@ func expectMostReadsCached() kit.Check {
 	return expect.That("with the cache less than a tenth of the reads reach the master", "有缓存时，到达主节点的读取不到十分之一", func(_ context.Context, r *kit.Run) (string, error) {
 		a, b := readsWithoutCacheVal.Or(r, 0), readsWithCacheVal.Or(r, 0)
 		seen := r.Say("%d without the cache, %d with it", "没有缓存时 %d 次，有缓存时 %d 次", a, b)
-		if a != hotReadCount || b == 0 || b*10 > a {
-			return seen, r.Errorf("%d and at most %d are expected", "应为 %d 次和最多 %d 次", hotReadCount, hotReadCount/10)
-		}
-		return seen, nil
+		return seen, expect.ErrorIf(r, a != hotReadCount || b == 0 || b*10 > a, "%d and at most %d are expected", "应为 %d 次和最多 %d 次", hotReadCount, hotReadCount/10)
 	})
 }
 

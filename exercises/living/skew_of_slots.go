@@ -66,10 +66,7 @@ const rebalanceThresholdPercent = 2
 func expectEvenSlots() kit.Check {
 	return expect.That("no master has 2 % more than its share of the slots", "没有主节点的槽比平均值多出 2%", func(ctx context.Context, r *kit.Run) (string, error) {
 		count := slotsPerMaster(ctx, r)
-		if !count.Even(rebalanceThresholdPercent) {
-			return count.String(), r.Errorf("the slots are uneven", "槽分布不均匀")
-		}
-		return count.String(), nil
+		return count.String(), expect.ErrorIf(r, !count.Even(rebalanceThresholdPercent), "the slots are uneven", "槽分布不均匀")
 	})
 }
 

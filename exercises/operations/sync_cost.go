@@ -219,12 +219,9 @@ func readStageTimesFromLog(r *kit.Run, what string) (fullSyncStageTimes, error) 
 }
 
 func expectStagesAddUp() kit.Check {
-	return expect.That("four stages make up the time, and distance adds to it", "四个阶段合计就是总时间，网络距离会让它变长",
-		func(_ context.Context, r *kit.Run) (string, error) {
-			all, err := stageTimesVal.Get(r)
-			if err != nil {
-				return "", err
-			}
+	return expect.Stored(stageTimesVal, "four stages make up the time, and distance adds to it", "四个阶段合计就是总时间，网络距离会让它变长",
+		func(r *kit.Run, all []fullSyncStageTimes) (string, error) {
+			var err error
 			var seen []string
 			for _, s := range all {
 				if slices.Min(s.perStage[:]) < 0 {

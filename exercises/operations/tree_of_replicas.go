@@ -114,11 +114,9 @@ func measureLagByDepth(ctx context.Context, r *kit.Run) error {
 
 func expectLagGrowsPerLevel() kit.Check {
 	return expect.That("each level is later than the one above", "每一层都比上一层晚",
-		func(_ context.Context, r *kit.Run) (seen string, err error) {
+		func(_ context.Context, r *kit.Run) (string, error) {
 			a, b, c := lagVal(node2).Or(r, 0), lagVal(node3).Or(r, 0), lagVal(node4).Or(r, 0)
-			if a < treeLinkDelay/2 || b <= a || c <= b || c < 2*treeLinkDelay {
-				err = r.Errorf("each hop should add its delay", "每一跳都应该增加自己的延迟")
-			}
-			return fmt.Sprintf("%v, %v, %v", a.Round(time.Millisecond), b.Round(time.Millisecond), c.Round(time.Millisecond)), err
+			return fmt.Sprintf("%v, %v, %v", a.Round(time.Millisecond), b.Round(time.Millisecond), c.Round(time.Millisecond)),
+				expect.ErrorIf(r, a < treeLinkDelay/2 || b <= a || c <= b || c < 2*treeLinkDelay, "each hop should add its delay", "每一跳都应该增加自己的延迟")
 		})
 }

@@ -14,7 +14,8 @@ import (
 // Demo returns the lesson that newcomers see first: a failover in slow motion, then a split network that loses acknowledged writes. It
 // is a lesson like any other, but the lab acts in it.
 func Demo() kit.Exercise {
-	const often = "SENTINEL DEBUG INFO-PERIOD 1000" // sentinels find an old master sooner if they ask nodes for their roles every second
+	const often = "SENTINEL DEBUG INFO-PERIOD 1000"                                    // sentinels find an old master sooner if they ask nodes for their roles every second
+	awaitFailover := expect.Await(expectFailovers(2, lab.StageSwitch).In(demoTimeout)) // until the sentinels have chosen another master
 	return kit.Bind(lessonMarkdown, kit.Exercise{
 		ID: "play/demo", Chapter: "play", Shown: true,
 		Needs:    []lab.Capability{lab.CanFault},
@@ -95,19 +96,13 @@ func expectWritesRecovered() kit.Check {
 			longest := kit.Seconds(s.Longest)
 			outageVal.Set(r, longest)
 			seen := r.Say("no writes for %s", "%s 无法写入", longest)
-			if s.Longest == 0 || s.Without > 0 {
-				return seen, r.Errorf("the program cannot write yet", "程序仍然无法写入")
-			}
-			return seen, nil
+			return seen, expect.ErrorIf(r, s.Longest == 0 || s.Without > 0, "the program cannot write yet", "程序仍然无法写入")
 		}).In(demoTimeout)
 }
 
 // answerWhenWritesResume answers the question of when the program can write again. Most of the outage is the time for which the sentinels wait.
 func answerWhenWritesResume(_ context.Context, r *kit.Run) (string, error) {
-	if r.Lab.WriteLoad().Longest < time.Second {
-		return "at-once", nil
-	}
-	return "agreed", nil
+	return expect.Either(r.Lab.WriteLoad().Longest < time.Second, "at-once", "agreed"), nil
 }
 
 // storePartitionSides stores which node is master now, and which nodes will be on the other side of the network.
@@ -131,11 +126,6 @@ func storePartitionSides(ctx context.Context, r *kit.Run) error {
 	return nil
 }
 
-// awaitFailover waits until the sentinels have chosen another master.
-func awaitFailover(ctx context.Context, r *kit.Run) error {
-	return expect.Await(expectFailovers(2, lab.StageSwitch).In(demoTimeout))(ctx, r)
-}
-
 // awaitRejoin waits until the old master follows the new one.
 func awaitRejoin(ctx context.Context, r *kit.Run) error {
 	return runAtSpeed(r, demoFastSpeed, func() error { return expect.Await(expect.LinkUp(isolatedMasterVal.Or(r, "")).In(demoTimeout))(ctx, r) })
@@ -145,11 +135,7 @@ func awaitRejoin(ctx context.Context, r *kit.Run) error {
 // one's data.
 func expectAckedWritesLost() kit.Check {
 	return expect.That("writes that were answered with OK are on no node", "得到过 OK 的写入，在任何节点上都没有了",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			old, err := isolatedMasterVal.Get(r)
-			if err != nil {
-				return "", err
-			}
+		expect.Using(isolatedMasterVal, func(ctx context.Context, r *kit.Run, old string) (string, error) {
 			if _, err := expect.LinkUp(old).Probe(ctx, r); err != nil {
 				return "", err
 			}
@@ -162,9 +148,6 @@ func expectAckedWritesLost() kit.Check {
 			}
 			gone := r.Lab.Ledger().Report().Lost - earlierLostWritesVal.Or(r, 0)
 			lostWritesVal.Set(r, gone)
-			if gone == 0 {
-				err = r.Errorf("all writes are there", "所有写入都还在")
-			}
-			return fmt.Sprint(gone), err
-		}).In(expect.SyncWithin)
+			return fmt.Sprint(gone), expect.ErrorIf(r, gone == 0, "all writes are there", "所有写入都还在")
+		})).In(expect.SyncWithin)
 }

@@ -112,18 +112,14 @@ func overflowBacklog() expect.Action {
 
 func expectGapMatchesBacklog() kit.Check {
 	return expect.That("the limit is what the backlog really holds", "分界线就在积压缓冲区实际保留的长度处",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			kept, err := largestGapVal.Get(r)
-			if err != nil {
-				return "", err
-			}
+		expect.Using(largestGapVal, func(ctx context.Context, r *kit.Run, kept int64) (string, error) {
 			held, err := expect.Number(ctx, r, node1, "replication", "repl_backlog_histlen")
 			if err == nil && kept != held {
 				err = r.Errorf("the two numbers should be equal", "两个数应该相等")
 			}
 			return r.Say("CONTINUE up to a gap of %d bytes; the backlog holds %d",
 				"缺口不超过 %d 字节时得到 CONTINUE；积压缓冲区里有 %d 字节", kept, held), err
-		})
+		}))
 }
 
 func answerWhereIsTheEdge(_ context.Context, r *kit.Run) (string, error) {

@@ -120,11 +120,7 @@ func writeWithSilentReplica(ctx context.Context, r *kit.Run) error {
 	if _, err := expect.Ask(ctx, r, node1, "SET", "nobody", "confirms"); err != nil {
 		return err
 	}
-	n, err := r.Node(node1)
-	if err != nil {
-		return err
-	}
-	info, err := n.Info(ctx, "replication")
+	info, err := expect.Section(ctx, r, node1, "replication")
 	if err != nil {
 		return err
 	}
@@ -144,17 +140,13 @@ func writeWithSilentReplica(ctx context.Context, r *kit.Run) error {
 
 func expectLagMeasured() kit.Check {
 	return expect.That("40 writes were seen on the replica, each timed", "从节点上看到了 40 次写入，每次都计了时",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			median, err := lagMedianVal.Get(r)
-			if err != nil {
-				return "", err
-			}
+		expect.Using(lagMedianVal, func(ctx context.Context, r *kit.Run, median time.Duration) (string, error) {
 			v, err := expect.Ask(ctx, r, node2, "GET", "stamp")
 			if err == nil && v != "39" {
 				err = r.Errorf("node-2 does not have the last write", "node-2 上没有最后一次写入")
 			}
 			return r.Say("median %v, worst %v", "中位数 %v，最慢 %v", median, lagMaxVal.Or(r, 0)), err
-		})
+		}))
 }
 
 func answerHowMuchLag(_ context.Context, r *kit.Run) (string, error) {
@@ -167,8 +159,5 @@ func answerHowMuchLag(_ context.Context, r *kit.Run) (string, error) {
 	// Each round begins when the previous value has arrived. If a master sent its changes once a second, nearly every round would take
 	// nearly a second. A busy machine only slows some rounds, and not the fastest quarter.
 	best, err := lagFirstQuartileVal.Get(r)
-	if best < time.Second/2 {
-		return "milliseconds", err
-	}
-	return "second", err
+	return expect.Either(best < time.Second/2, "milliseconds", "second"), err
 }

@@ -119,10 +119,7 @@ func observeFullSyncStages(ctx context.Context, r *kit.Run) error {
 // answerWhereWasTheLateWrite is a Step.Answer. observeFullSyncStages has found the write in the stream, and perhaps in the snapshot before.
 func answerWhereWasTheLateWrite(_ context.Context, r *kit.Run) (string, error) {
 	early, err := lateWriteInSnapshotVal.Get(r)
-	if early {
-		return "snapshot", err
-	}
-	return "stream", err
+	return expect.Either(early, "snapshot", "stream"), err
 }
 
 func chineseStageName(name string) string {

@@ -92,10 +92,7 @@ func expectOffsetGrewBy(node string, want func(context.Context, *kit.Run) (int64
 			if err != nil {
 				return "", err
 			}
-			name := "master_repl_offset"
-			if node != node1 {
-				name = "slave_repl_offset"
-			}
+			name := expect.Either(node == node1, "master_repl_offset", "slave_repl_offset")
 			now, err := expect.Number(ctx, r, node, "replication", name)
 			if err != nil {
 				return "", err

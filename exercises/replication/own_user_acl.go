@@ -62,10 +62,7 @@ func expectLoggedInAs(user string) kit.Check {
 			}
 			for word := range strings.FieldsSeq(list) {
 				if name, ok := strings.CutPrefix(word, "user="); ok {
-					if name != user {
-						err = r.Errorf("the replica is logged in as another user", "从节点以另一个用户的身份登录")
-					}
-					return word, err
+					return word, expect.ErrorIf(r, name != user, "the replica is logged in as another user", "从节点以另一个用户的身份登录")
 				}
 			}
 			return "", r.Errorf("no replica is connected", "没有从节点连接")

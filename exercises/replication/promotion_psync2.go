@@ -90,10 +90,7 @@ func expectPSyncWithOwnID() kit.Check {
 	return replkit.PSyncMatches("it asked with an id of its own, not with ? -1", "它用自己的 ID 发起请求，而不是 ? -1",
 		func(r *kit.Run, id, offset, master string) error {
 			requestedIDVal.Set(r, "PSYNC "+id+" "+offset)
-			if !replkit.IDPattern.MatchString(id) || id == master {
-				return r.Errorf("this is not an id of its own", "这不是它自己的 ID")
-			}
-			return nil
+			return expect.ErrorIf(r, !replkit.IDPattern.MatchString(id) || id == master, "this is not an id of its own", "这不是它自己的 ID")
 		})
 }
 

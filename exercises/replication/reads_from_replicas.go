@@ -74,11 +74,9 @@ func spreadReadsOver(nodes ...string) expect.Action {
 func expectReadsServedBy(m, a, b int64) kit.Check {
 	return expect.That(fmt.Sprintf("of 120 reads the master served %d, node-2 %d, node-3 %d", m, a, b),
 		fmt.Sprintf("120 次读取中，主节点执行 %d 次，node-2 %d 次，node-3 %d 次", m, a, b),
-		func(_ context.Context, r *kit.Run) (seen string, err error) {
+		func(_ context.Context, r *kit.Run) (string, error) {
 			got := [3]int64{readsServedVal(node1).Or(r, -1), readsServedVal(node2).Or(r, -1), readsServedVal(node3).Or(r, -1)}
-			if got != [3]int64{m, a, b} {
-				err = r.Errorf("expected %d, %d, %d", "应为 %d, %d, %d", m, a, b)
-			}
-			return fmt.Sprintf("%d, %d, %d", got[0], got[1], got[2]), err
+			return fmt.Sprintf("%d, %d, %d", got[0], got[1], got[2]),
+				expect.ErrorIf(r, got != [3]int64{m, a, b}, "expected %d, %d, %d", "应为 %d, %d, %d", m, a, b)
 		})
 }

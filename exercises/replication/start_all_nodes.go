@@ -99,11 +99,8 @@ func expectListeningNodeCount(want int) kit.Check {
 				addrs[n.Addr()] = true
 				rows = append(rows, fmt.Sprint(n.Addr(), " ", role))
 			}
-			var err error
-			if len(addrs) != want {
-				err = r.Errorf("%d nodes are listening, not %d", "有 %d 个节点在监听，应为 %d 个", len(addrs), want)
-			}
-			return strings.Join(rows, ", "), err
+			return strings.Join(rows, ", "),
+				expect.ErrorIf(r, len(addrs) != want, "%d nodes are listening, not %d", "有 %d 个节点在监听，应为 %d 个", len(addrs), want)
 		})
 }
 

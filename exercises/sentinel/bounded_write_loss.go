@@ -29,7 +29,7 @@ func boundedLossLesson() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "stops",
-				Answer:   answerHowLongDoesItAccept,
+				Answer:   expect.Using(minorityWriterVal, answerHowLongDoesItAccept),
 				Do:       startMinorityWriter(true),
 				Commands: []kit.Cmd{partitionCommand(minReplicasTopology(), node1)},
 				Look:     []kit.Cmd{kit.At(node1, "INFO replication"), kit.At(node1, "SET k v")},
@@ -96,15 +96,13 @@ func expectOnlyUnconfirmedLost() kit.Check {
 		}))
 }
 
-func answerHowLongDoesItAccept(ctx context.Context, r *kit.Run) (string, error) {
-	return expect.Using(minorityWriterVal, func(_ context.Context, r *kit.Run, b *minorityWriter) (string, error) {
-		d, err := timeToLastAckedWrite(r, b)
-		switch {
-		case b.observer.Seen().Errors["NOREPLICAS"] == 0:
-			return "demoted", err
-		case d < time.Second:
-			return "none", err
-		}
-		return "seconds", err
-	})(ctx, r)
+func answerHowLongDoesItAccept(_ context.Context, r *kit.Run, b *minorityWriter) (string, error) {
+	d, err := timeToLastAckedWrite(r, b)
+	switch {
+	case b.observer.Seen().Errors["NOREPLICAS"] == 0:
+		return "demoted", err
+	case d < time.Second:
+		return "none", err
+	}
+	return "seconds", err
 }

@@ -303,9 +303,7 @@ func expectUnreplicatedDataLost() kit.Check {
 // answerIfPromoted returns a Step.Answer: yes if the step promoted the candidate at this place, and no otherwise.
 func answerIfPromoted(place int, yes, no string) func(context.Context, *kit.Run) (string, error) {
 	return func(_ context.Context, r *kit.Run) (string, error) {
-		if id, err := candidateAtRank(r, place); err != nil || chosenReplicaVal.Or(r, "") != id {
-			return no, err
-		}
-		return yes, nil
+		id, err := candidateAtRank(r, place)
+		return expect.Either(chosenReplicaVal.Or(r, "") == id, yes, no), err
 	}
 }

@@ -40,7 +40,7 @@ func failoverClientLesson() kit.Exercise {
 			},
 			{
 				Name:     "planned",
-				Answer:   answerIsAnythingLost,
+				Answer:   expect.AnswerByValue(lostInPlannedFailoverVal, func(lost int) bool { return lost == 0 }, "no", "yes"),
 				Do:       storeMaster,
 				Commands: []kit.Cmd{kit.At(sentinel1, "SENTINEL FAILOVER mymaster")},
 				Checks: []kit.Check{
@@ -206,11 +206,4 @@ func expectPlannedFailoverLoss() kit.Check {
 			return r.Say("%d acknowledged, %d of them lost by this failover", "已确认 %d 次，其中 %d 次因这次故障转移丢失", rep.Acknowledged, lost),
 				expect.ErrorIf(r, lost == 0, "no acknowledged write is lost", "已确认的写入都没有丢失")
 		})).In(newMasterTimeout)
-}
-
-func answerIsAnythingLost(_ context.Context, r *kit.Run) (string, error) {
-	if lost, err := lostInPlannedFailoverVal.Get(r); lost == 0 {
-		return "no", err
-	}
-	return "yes", nil
 }

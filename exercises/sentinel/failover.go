@@ -79,11 +79,7 @@ const pingPeriod = time.Second
 func expectOtherReplicaFollows() kit.Check {
 	return expect.That("the remaining replica follows the new master", "剩下的从节点复制新的主节点",
 		expect.Using(newMasterVal, func(ctx context.Context, r *kit.Run, to string) (string, error) {
-			other := node2
-			if to == node2 {
-				other = node3
-			}
-			return expect.Follows(other, to).Probe(ctx, r)
+			return expect.Follows(expect.Either(to == node2, node3, node2), to).Probe(ctx, r)
 		})).In(newMasterTimeout)
 }
 

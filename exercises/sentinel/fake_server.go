@@ -1,12 +1,10 @@
 package sentinel
 
 import (
-	"bufio"
 	"context"
-	"net"
 	"strings"
-	"sync"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/node/resp"
 )
@@ -22,43 +20,14 @@ func startFakeServer(r *kit.Run, id, reply string) (addr string, err error) {
 		return "", err
 	}
 	r.Background(func(ctx context.Context) {
-		stop := context.AfterFunc(ctx, func() { _ = ln.Close() })
-		defer stop()
-		var open sync.WaitGroup
-		defer open.Wait()
-		for {
-			c, err := ln.Accept()
-			if err != nil {
-				return
+		program.Serve(ctx, ln, func(args []string) []byte {
+			if strings.EqualFold(strings.Join(args, " "), "SCRIPT KILL") {
+				sentScriptKillVal.Set(r, id)
 			}
-			open.Go(func() {
-				serveFakeConnection(ctx, c, func(args []string) []byte {
-					if strings.EqualFold(strings.Join(args, " "), "SCRIPT KILL") {
-						sentScriptKillVal.Set(r, id)
-					}
-					return fakeReply(args, reply)
-				})
-			})
-		}
+			return fakeReply(args, reply)
+		})
 	})
 	return ln.Addr().String(), nil
-}
-
-// serveFakeConnection answers the commands of a connection until it ends.
-func serveFakeConnection(ctx context.Context, c net.Conn, answer func(args []string) []byte) {
-	stop := context.AfterFunc(ctx, func() { _ = c.Close() })
-	defer stop()
-	defer c.Close()
-	in := bufio.NewReader(c)
-	for {
-		command, err := resp.ReadValue(in)
-		if err != nil || len(command.Items) == 0 {
-			return
-		}
-		if _, err := c.Write(answer(command.Strings())); err != nil {
-			return
-		}
-	}
 }
 
 // fakeReply returns what a sentinel needs in order to accept the server as a master, and the fixed reply

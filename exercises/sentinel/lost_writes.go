@@ -32,7 +32,7 @@ func lostWritesLesson() kit.Exercise {
 			},
 			{
 				Name:     "heal",
-				Answer:   answerWhatBecomesOfThem,
+				Answer:   expect.AnswerByValue(lostCountVal, func(lost int) bool { return lost == 0 }, "merged", "thrown-away"),
 				Commands: []kit.Cmd{kit.AtLab("heal")},
 				Look:     []kit.Cmd{kit.At(node1, "ROLE"), kit.At(node1, "LLEN "+writerListKey), kit.At(sentinel1, "SENTINEL REPLICAS mymaster")},
 				Checks: []kit.Check{
@@ -78,11 +78,4 @@ func expectAckedWritesLost() kit.Check {
 			}
 			return seen, expect.ErrorIf(r, len(lost) == 0, "no acknowledged write is lost", "已确认的写入都没有丢失")
 		})).In(expect.SyncWithin)
-}
-
-func answerWhatBecomesOfThem(_ context.Context, r *kit.Run) (string, error) {
-	if lost, err := lostCountVal.Get(r); lost == 0 {
-		return "merged", err
-	}
-	return "thrown-away", nil
 }

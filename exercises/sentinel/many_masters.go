@@ -118,8 +118,5 @@ func expectSecondFailoverPrompt() kit.Check {
 
 func answerMustTheSecondWait(_ context.Context, r *kit.Run) (string, error) {
 	waited, _, err := wasSecondFailoverDelayed(r)
-	if waited {
-		return "after-wait", err
-	}
-	return "at-once", err
+	return expect.Either(waited, "after-wait", "at-once"), err
 }

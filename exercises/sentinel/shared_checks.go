@@ -119,12 +119,9 @@ func formatByNode[T any](of map[string]T) string {
 
 // expectReportsMaster expects a sentinel to give clients this node's address for the master with this name.
 func expectReportsMaster(sentinel, name, node string) kit.Check {
-	return expect.That(fmt.Sprintf("%s names %s as the master of %s", sentinel, node, name),
-		fmt.Sprintf("%s 说 %s 的主节点是 %s", sentinel, name, node),
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			got, err := reportedMaster(ctx, r, sentinel, name)
-			return got, cmp.Or(err, expect.ErrorIf(r, got != node, "not %s", "不是 %s", node))
-		}).In(newMasterTimeout)
+	return expect.Is(fmt.Sprintf("%s names %s as the master of %s", sentinel, node, name),
+		fmt.Sprintf("%s 说 %s 的主节点是 %s", sentinel, name, node), node,
+		func(ctx context.Context, r *kit.Run) (string, error) { return reportedMaster(ctx, r, sentinel, name) }).In(newMasterTimeout)
 }
 
 // expectAllReportMaster expects every running sentinel to name this node as the master.

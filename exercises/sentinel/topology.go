@@ -86,14 +86,7 @@ func watchedTopology(sentinels, replicas int) lab.Topology {
 func withLessonDefaults(ex kit.Exercise) kit.Exercise {
 	ex.Chapter, ex.Short = chapterID, shortenTimeouts
 	expect.MarkTurns(ex.Steps)
-	own := ex.Begin
-	ex.Begin = func(ctx context.Context, r *kit.Run) error {
-		storeTimeouts(r)
-		if own != nil {
-			return own(ctx, r)
-		}
-		return nil
-	}
+	ex.Begin = expect.Sequence(storeTimeouts, ex.Begin)
 	return ex
 }
 
@@ -105,7 +98,7 @@ const (
 	failoverTimeoutVal kit.Key[time.Duration] = "failover-timeout"
 )
 
-func storeTimeouts(r *kit.Run) {
+func storeTimeouts(_ context.Context, r *kit.Run) error {
 	found := map[string]time.Duration{"down-after-milliseconds": 30 * time.Second, "failover-timeout": 3 * time.Minute}
 	for _, n := range r.Lab.Topology().Nodes {
 		for _, w := range n.Watches {
@@ -119,4 +112,5 @@ func storeTimeouts(r *kit.Run) {
 	downAfterVal.Set(r, found["down-after-milliseconds"])
 	downAfterMillisVal.Set(r, found["down-after-milliseconds"].Milliseconds())
 	failoverTimeoutVal.Set(r, found["failover-timeout"])
+	return nil
 }

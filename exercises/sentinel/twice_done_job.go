@@ -63,11 +63,5 @@ func expectNothingPending(node string) kit.Check {
 
 func answerWhatBobGets(ctx context.Context, r *kit.Run) (string, error) {
 	pending, err := expect.Ask(ctx, r, node2, "XPENDING", jobStream, "workers")
-	switch {
-	case err != nil:
-		return "", err
-	case strings.Contains(pending, "bob"):
-		return "again", nil
-	}
-	return "nothing", nil
+	return expect.Either(strings.Contains(pending, "bob"), "again", "nothing"), err
 }

@@ -57,11 +57,5 @@ func twoLockHoldersLesson() kit.Exercise {
 
 func answerWhoHoldsIt(ctx context.Context, r *kit.Run) (string, error) {
 	there, err := expect.Ask(ctx, r, node2, "GET", lockKey)
-	if err != nil {
-		return "", err
-	}
-	if there == "bob" {
-		return "both", nil
-	}
-	return "alice", nil
+	return expect.Either(there == "bob", "both", "alice"), err
 }

@@ -179,8 +179,5 @@ func answerWhoLeads(_ context.Context, r *kit.Run) (string, error) {
 
 func answerWhatIsBobTold(ctx context.Context, r *kit.Run) (string, error) {
 	vote, err := lastVote(ctx, r, "0", "carol")
-	if strings.HasPrefix(vote, "bob ") {
-		return "bob", err
-	}
-	return "alice", err
+	return expect.Either(strings.HasPrefix(vote, "bob "), "bob", "alice"), err
 }

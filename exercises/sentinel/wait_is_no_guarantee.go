@@ -27,7 +27,7 @@ func waitIsNoPromiseLesson() kit.Exercise {
 			},
 			{
 				Name:     "wrong-side",
-				Answer:   answerAreTheySafe,
+				Answer:   expect.AnswerByValue(confirmedLostVal, func(lost int) bool { return lost > 0 }, "no", "yes"),
 				Do:       startMinorityWriter(true),
 				Commands: []kit.Cmd{partitionCommand(minReplicasTopology(), node1, node2)},
 				Look:     []kit.Cmd{kit.At(node1, "SET balance 0"), kit.At(node1, "WAIT 1 1000"), kit.At(sentinel1, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")},
@@ -55,12 +55,4 @@ func expectConfirmedAndLost() kit.Check {
 			return r.Say("%d writes with WAIT ≥ 1, %d of them missing", "WAIT ≥ 1 的写入 %d 次，其中丢失 %d 次", len(waited), n),
 				expect.ErrorIf(r, n == 0, "none of them is missing", "它们都没有丢失")
 		})).In(expect.SyncWithin)
-}
-
-func answerAreTheySafe(_ context.Context, r *kit.Run) (string, error) {
-	n, err := confirmedLostVal.Get(r)
-	if n > 0 {
-		return "no", err
-	}
-	return "yes", err
 }

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -31,10 +32,8 @@ func rdbCompressionLesson() kit.Exercise {
 		},
 		Steps: []kit.Step{
 			{
-				Name: "on",
-				Do: func(ctx context.Context, r *kit.Run) error {
-					return r.Fill(ctx, "node-1", "doc", 200, strings.Repeat(`{"city":"Paris","visits":17},`, 70))
-				},
+				Name:     "on",
+				Do:       replkit.FillKeys("node-1", "doc", 200, strings.Repeat(`{"city":"Paris","visits":17},`, 70)),
 				Commands: []kit.Cmd{kit.At("node-1", "SAVE")},
 				Look:     []kit.Cmd{kit.At("node-1", "CONFIG GET rdbcompression")},
 				Checks: []kit.Check{
@@ -104,11 +103,7 @@ func expectSnapshotExists() kit.Check {
 
 func expectSnapshotGrew() kit.Check {
 	return expect.That("the new snapshot is at least twice as big", "新快照至少是原来的两倍大",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			before, err := sizeCompressedVal.Get(r)
-			if err != nil {
-				return "", err
-			}
+		expect.Using(sizeCompressedVal, func(ctx context.Context, r *kit.Run, before int64) (string, error) {
 			n, err := rdbFileSize(ctx, r)
 			if err != nil {
 				return "", err
@@ -121,7 +116,7 @@ func expectSnapshotGrew() kit.Check {
 			sizeRatioVal.Set(r, fmt.Sprintf("%.1f", float64(n)/float64(before)))
 			r.Measure("RDB bytes, not compressed", "RDB 字节数（不压缩）", n)
 			return seen, nil
-		}).For(4)
+		})).For(4)
 }
 
 func answerHowMuchBigger(_ context.Context, r *kit.Run) (string, error) {
@@ -138,9 +133,7 @@ func answerHowMuchBigger(_ context.Context, r *kit.Run) (string, error) {
 
 // writeShortValues replaces the data with values that are too short to compress. It saves them without compression, for comparison.
 func writeShortValues(ctx context.Context, r *kit.Run) error {
-	fill := func(ctx context.Context, r *kit.Run) error {
-		return r.Fill(ctx, "node-1", "doc", 500, strings.Repeat("a", 20))
-	}
+	fill := replkit.FillKeys("node-1", "doc", 500, strings.Repeat("a", 20))
 	if err := expect.Sequence(kit.Lines(kit.At("node-1", "FLUSHALL")), fill, kit.Lines(kit.At("node-1", "SAVE")))(ctx, r); err != nil {
 		return err
 	}
@@ -156,18 +149,14 @@ func writeShortValues(ctx context.Context, r *kit.Run) error {
 
 func expectSnapshotSameSize() kit.Check {
 	return expect.That("the snapshot of short values is as big as before", "短值的快照和原来一样大",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			before, err := shortSizeUncompressedVal.Get(r)
-			if err != nil {
-				return "", err
-			}
+		expect.Using(shortSizeUncompressedVal, func(ctx context.Context, r *kit.Run, before int64) (string, error) {
 			n, err := rdbFileSize(ctx, r)
 			shortSizeCompressedVal.Set(r, n)
 			if err == nil && (n < before-before/20 || n > before+before/20) {
 				err = r.Errorf("the sizes differ by more than a twentieth", "两者相差超过二十分之一")
 			}
 			return r.Say("%d bytes without compression, %d with", "不压缩 %d 字节，压缩 %d", before, n), err
-		}).For(4)
+		})).For(4)
 }
 
 // answerHowMuchSaved compares the sizes that expectSnapshotSameSize has measured.

@@ -136,10 +136,8 @@ func expectBothReplicas(sentinel, en, zh string, ok func(lab.SeenNode) bool) kit
 				fine++
 			}
 		}
-		if fine != 2 || len(seen) != 2 {
-			err = r.Errorf("as expected: %d of %d replicas", "符合期望的从节点：%d 个，共 %d 个", fine, len(seen))
-		}
-		return strings.Join(seen, ", "), err
+		return strings.Join(seen, ", "),
+			expect.ErrorIf(r, fine != 2 || len(seen) != 2, "as expected: %d of %d replicas", "符合期望的从节点：%d 个，共 %d 个", fine, len(seen))
 	}).In(recoveryTimeout)
 }
 
@@ -169,9 +167,6 @@ func expectKnowsOneSentinel(sentinel, other string) kit.Check {
 			for _, s := range w.Sentinels {
 				seen = append(seen, s.NodeID)
 			}
-			if !slices.Equal(seen, []string{other}) {
-				err = r.Errorf("it should know only %s", "应该只认识 %s", other)
-			}
-			return strings.Join(seen, ", "), err
+			return strings.Join(seen, ", "), expect.ErrorIf(r, !slices.Equal(seen, []string{other}), "it should know only %s", "应该只认识 %s", other)
 		}).In(recoveryTimeout)
 }

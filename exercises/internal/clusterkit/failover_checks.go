@@ -70,17 +70,6 @@ func EventsOfKind(r *kit.Run, kind, node string) (list []lab.Event) {
 	return list
 }
 
-// TurnStartSeqVal is the number of the last event before the learner's turn.
-const TurnStartSeqVal kit.Key[uint64] = "turn"
-
-// MarkLearnerTurn is the Begin of checks that only look at events of the learner's turn.
-func MarkLearnerTurn(_ context.Context, r *kit.Run) error {
-	if all := r.Events(); len(all) > 0 {
-		TurnStartSeqVal.Set(r, all[len(all)-1].Seq)
-	}
-	return nil
-}
-
 // LatestFailover returns the latest failover of a master, according to the events.
 func LatestFailover(r *kit.Run, master string) (found lab.Failover, err error) {
 	for _, f := range lab.Elections(r.Events()) {
@@ -88,10 +77,7 @@ func LatestFailover(r *kit.Run, master string) (found lab.Failover, err error) {
 			found = f
 		}
 	}
-	if found.Master == "" {
-		return found, r.Errorf("no node has noticed yet that %s is down", "还没有节点发现 %s 已下线", master)
-	}
-	return found, nil
+	return found, expect.ErrorIf(r, found.Master == "", "no node has noticed yet that %s is down", "还没有节点发现 %s 已下线", master)
 }
 
 // SlotTakenOver expects that a slot has this new master according to most nodes, and that the node agrees.
@@ -113,9 +99,8 @@ func SlotTakenOver(slot int, by string) kit.Check {
 // away by killing it or cutting the network.
 func NobodyElected(master string) kit.Check {
 	probe := func(r *kit.Run) (broken time.Time, elected string) {
-		for _, e := range r.Events() {
+		for _, e := range expect.Events(r, func(lab.Event) bool { return true }) {
 			switch {
-			case e.Seq <= TurnStartSeqVal.Or(r, 0):
 			case e.Kind == lab.EventKilled && e.Node == master, e.Kind == lab.EventFault:
 				broken = e.At
 			case e.Kind == event.ClusterWon:
@@ -127,7 +112,7 @@ func NobodyElected(master string) kit.Check {
 	return kit.Check{
 		Name:   kit.T("no replica is elected within four times the node timeout", "在四倍的节点超时时间内，没有从节点当选"),
 		Within: ElectionTimeout,
-		Begin:  MarkLearnerTurn,
+		Begin:  expect.MarkTurn,
 		Probe: func(_ context.Context, r *kit.Run) (string, error) {
 			began, elected := probe(r)
 			if elected != "" {
@@ -138,10 +123,7 @@ func NobodyElected(master string) kit.Check {
 			}
 			saw, want := r.Lab.Clock().Now().Sub(began), 4*NodeTimeoutVal.Or(r, 0)
 			seen := r.Say("no election for %s", "%s 内没有从节点当选", kit.Seconds(saw))
-			if saw < want {
-				return seen, r.Errorf("the lab watches for %s", "实验环境要观察 %s", kit.Seconds(want))
-			}
-			return seen, nil
+			return seen, expect.ErrorIf(r, saw < want, "the lab watches for %s", "实验环境要观察 %s", kit.Seconds(want))
 		},
 		Lost: func(r *kit.Run) bool { _, elected := probe(r); return elected != "" },
 	}

@@ -98,18 +98,14 @@ func WithLessonDefaults(ex kit.Exercise) kit.Exercise {
 			s.Checks[i].Within = max(s.Checks[i].Within, expect.GossipWithin)
 		}
 	}
-	begin := ex.Begin
-	ex.Begin = func(ctx context.Context, r *kit.Run) error {
+	ex.Begin = expect.Sequence(func(_ context.Context, r *kit.Run) error {
 		for _, d := range r.Lab.Topology().Nodes[0].Directives {
 			if ms, err := strconv.Atoi(d.Value); err == nil && d.Name == NodeTimeoutDirective {
 				NodeTimeoutVal.Set(r, time.Duration(ms)*time.Millisecond)
 			}
 		}
-		if begin == nil {
-			return nil
-		}
-		return begin(ctx, r)
-	}
+		return nil
+	}, ex.Begin)
 	return ex
 }
 

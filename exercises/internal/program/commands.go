@@ -1,4 +1,5 @@
 // Package program writes the command lines of Redis's own programs for lessons, and prepares the nodes that a learner starts with them.
+// It also imitates a server.
 package program
 
 import (

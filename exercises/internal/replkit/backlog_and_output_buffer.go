@@ -74,11 +74,7 @@ func OutputBufferBytes(ctx context.Context, r *kit.Run) (sum int64, err error) {
 func OutputBufferDelivered() kit.Check {
 	return expect.That("the replica's output buffer held the writes, and every byte arrived",
 		"写入存放在该从节点的输出缓冲区里，每个字节都送到了",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			got, err := ReceivedBytesVal.Get(r)
-			if err != nil {
-				return "", err
-			}
+		expect.Using(ReceivedBytesVal, func(ctx context.Context, r *kit.Run, got int64) (string, error) {
 			size, err := expect.Number(ctx, r, node1, "replication", "repl_backlog_size")
 			held := BufferedBytesVal.Or(r, 0)
 			if err == nil && (got < 200_000 || held < 150_000 || size != MinBacklogBytes) {
@@ -86,5 +82,5 @@ func OutputBufferDelivered() kit.Check {
 			}
 			return r.Say("%d bytes waited, %d arrived; the backlog is set to %d",
 				"%d 字节在等待，%d 字节到达；积压缓冲区设为 %d", held, got, size), err
-		})
+		}))
 }

@@ -59,10 +59,7 @@ func PSyncMatches(en, zh string, fits func(r *kit.Run, id, offset, master string
 // PSyncHasMasterID expects a replica to have asked with the master's replication ID, which it had stored.
 func PSyncHasMasterID() kit.Check {
 	return PSyncMatches("this time it asked with the stored id", "这次它用保存的 ID 发起请求", func(r *kit.Run, id, _, master string) error {
-		if id != master {
-			return r.Errorf("the master's id is %s", "主节点的 ID 是 %s", master)
-		}
-		return nil
+		return expect.ErrorIf(r, id != master, "the master's id is %s", "主节点的 ID 是 %s", master)
 	})
 }
 
@@ -71,10 +68,7 @@ func WasFullResyncVal(attempt string) kit.Key[bool] { return kit.Key[bool]("full
 
 // PSyncReplyWord returns the first word of the reply to PSYNC.
 func PSyncReplyWord(full bool) string {
-	if full {
-		return "FULLRESYNC"
-	}
-	return "CONTINUE"
+	return expect.Either(full, "FULLRESYNC", "CONTINUE")
 }
 
 // PSyncAnswered expects the stored reply to an attempt to be FULLRESYNC if full is set, and CONTINUE otherwise.

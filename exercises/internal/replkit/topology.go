@@ -1,4 +1,4 @@
-// Package replkit holds the directives, actions and checks that the chapters "replication" and "operations" share. Unless a
+// Package replkit holds the directives, actions and checks that the chapters without sentinels or clusters share. Unless a
 // function takes a node, it assumes that node-1 is the master.
 //
 //	step := kit.Step{Do: replkit.MarkLatestPSync, Checks: []kit.Check{replkit.PSyncHasMasterID()}}

@@ -13,10 +13,13 @@ import (
 // Action is something that the lab does, as in Step.Do.
 type Action = func(ctx context.Context, r *kit.Run) error
 
-// Sequence returns an action that runs others in order. It stops at the first error.
+// Sequence returns an action that runs others in order, and skips those that are nil. It stops at the first error.
 func Sequence(actions ...Action) Action {
 	return func(ctx context.Context, r *kit.Run) error {
 		for _, do := range actions {
+			if do == nil {
+				continue
+			}
 			if err := do(ctx, r); err != nil {
 				return err
 			}
@@ -99,10 +102,7 @@ func firstMatchingCase(ctx context.Context, r *kit.Run, cases []Case) (key strin
 func AnswerWhen(yes, no string, fact func(ctx context.Context, r *kit.Run) (bool, error)) func(context.Context, *kit.Run) (string, error) {
 	return func(ctx context.Context, r *kit.Run) (string, error) {
 		is, err := fact(ctx, r)
-		if is {
-			return yes, err
-		}
-		return no, err
+		return Either(is, yes, no), err
 	}
 }
 

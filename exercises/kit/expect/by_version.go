@@ -22,12 +22,7 @@ func ByVersion(change version.Version, earlier, later kit.Check) kit.Check {
 	c.Within = max(earlier.Within, later.Within)
 	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) { return pick(r).Probe(ctx, r) }
 	if earlier.Begin != nil || later.Begin != nil {
-		c.Begin = func(ctx context.Context, r *kit.Run) error {
-			if begin := pick(r).Begin; begin != nil {
-				return begin(ctx, r)
-			}
-			return nil
-		}
+		c.Begin = func(ctx context.Context, r *kit.Run) error { return Sequence(pick(r).Begin)(ctx, r) }
 	}
 	if earlier.Lost != nil || later.Lost != nil {
 		c.Lost = func(r *kit.Run) bool { return pick(r).Lost != nil && pick(r).Lost(r) }

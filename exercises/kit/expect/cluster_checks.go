@@ -65,10 +65,7 @@ func Considers(observer, about string, want lab.Health) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			if m.Health != want {
-				err = r.Errorf("not %s", "不是 %s", want)
-			}
-			return strings.Join(m.Flags, ","), err
+			return strings.Join(m.Flags, ","), ErrorIf(r, m.Health != want, "not %s", "不是 %s", want)
 		}).In(GossipWithin)
 }
 
@@ -84,10 +81,7 @@ func HasSlot(node string, slot int) kit.Check {
 			}
 			o := all[i]
 			seen := r.Say("%d of %d nodes say %s", "%[2]d 个节点中有 %[1]d 个认为是 %[3]s", o.Agree, o.Of, o.Node)
-			if o.Node != node || o.Agree != o.Of {
-				return seen, r.Errorf("not all say %s", "不是都认为是 %s", node)
-			}
-			return seen, nil
+			return seen, ErrorIf(r, o.Node != node || o.Agree != o.Of, "not all say %s", "不是都认为是 %s", node)
 		}).In(GossipWithin)
 }
 

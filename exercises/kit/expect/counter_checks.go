@@ -12,36 +12,13 @@ import (
 // fallen, it was reset, so the check compares with zero. Other numbers, such as the number of
 // replicas, can simply fall.
 func increasedBy(name kit.Text, by int64, counter bool, read func(context.Context, *kit.Run) (int64, error)) kit.Check {
-	base := kit.Key[int64]("base:" + name.En)
-	return kit.Check{
-		Name:   name,
-		Within: SyncWithin,
-		Begin: func(ctx context.Context, r *kit.Run) error {
-			v, err := read(ctx, r)
-			if err == nil {
-				base.Set(r, v)
-			}
-			return err
-		},
-		Probe: func(ctx context.Context, r *kit.Run) (string, error) {
-			from, err := base.Get(r)
-			if err != nil {
-				return "", err
-			}
-			now, err := read(ctx, r)
-			if err != nil {
-				return "", err
-			}
-			if counter && now < from {
-				from = 0
-			}
-			seen := r.Say("%+d (from %d to %d)", "%+d（从 %d 到 %d）", now-from, from, now)
-			if now-from < by {
-				return seen, r.Errorf("+%d is needed", "需要 +%d", by)
-			}
-			return seen, nil
-		},
-	}
+	return compareWith(kit.Key[int64]("base:"+name.En), name, read, func(r *kit.Run, from, now int64) (string, error) {
+		if counter && now < from {
+			from = 0
+		}
+		seen := r.Say("%+d (from %d to %d)", "%+d（从 %d 到 %d）", now-from, from, now)
+		return seen, ErrorIf(r, now-from < by, "+%d is needed", "需要 +%d", by)
+	}).In(SyncWithin)
 }
 
 // Rises expects a number in INFO to grow by at least by during the step.

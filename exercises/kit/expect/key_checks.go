@@ -25,10 +25,7 @@ func Is[T comparable](en, zh string, want T, read func(ctx context.Context, r *k
 		if err != nil {
 			return "", err
 		}
-		if got != want {
-			err = r.Errorf("not %v", "不是 %v", want)
-		}
-		return fmt.Sprint(got), err
+		return fmt.Sprint(got), ErrorIf(r, got != want, "not %v", "不是 %v", want)
 	})
 }
 
@@ -58,15 +55,9 @@ func Ask(ctx context.Context, r *kit.Run, node string, args ...string) (string, 
 // Reply expects a node to answer a command with want.
 func Reply(node, want string, args ...string) kit.Check {
 	line := strings.Join(args, " ")
-	return That(fmt.Sprintf("%s answers %q with %s", node, line, want),
-		fmt.Sprintf("%s 对 %q 的回复是 %s", node, line, want),
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			got, err := Ask(ctx, r, node, args...)
-			if err == nil && got != want {
-				err = r.Errorf("not %s", "不是 %s", want)
-			}
-			return got, err
-		})
+	return Is(fmt.Sprintf("%s answers %q with %s", node, line, want),
+		fmt.Sprintf("%s 对 %q 的回复是 %s", node, line, want), want,
+		func(ctx context.Context, r *kit.Run) (string, error) { return Ask(ctx, r, node, args...) })
 }
 
 // Get expects the value of a key.
@@ -144,10 +135,7 @@ func SameData(a, b string) kit.Check {
 				return "", err
 			}
 			seen := r.Say("digests %.8s… and %.8s…", "摘要 %.8s… 和 %.8s…", da, db)
-			if da != db {
-				return seen, r.Errorf("the data differs", "数据不同")
-			}
-			return seen, nil
+			return seen, ErrorIf(r, da != db, "the data differs", "数据不同")
 		})
 }
 

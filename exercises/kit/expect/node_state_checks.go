@@ -14,13 +14,18 @@ import (
 // SyncWithin is how long replicas may take to attach: real replicas look for their master once a second.
 const SyncWithin = 8 * time.Second
 
-// Field reads one field of INFO.
-func Field(ctx context.Context, r *kit.Run, node, section, field string) (string, error) {
+// Section reads all fields of a section of INFO.
+func Section(ctx context.Context, r *kit.Run, node, section string) (map[string]string, error) {
 	n, err := r.Node(node)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	info, err := n.Info(ctx, section)
+	return n.Info(ctx, section)
+}
+
+// Field reads one field of INFO.
+func Field(ctx context.Context, r *kit.Run, node, section, field string) (string, error) {
+	info, err := Section(ctx, r, node, section)
 	if err != nil {
 		return "", err
 	}
@@ -82,11 +87,7 @@ func Follows(replica, master string) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			n, err := r.Node(replica)
-			if err != nil {
-				return "", err
-			}
-			info, err := n.Info(ctx, "replication")
+			info, err := Section(ctx, r, replica, "replication")
 			if err != nil {
 				return "", err
 			}

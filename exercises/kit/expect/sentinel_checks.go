@@ -23,8 +23,12 @@ func Using[T any](key kit.Key[T], probe func(ctx context.Context, r *kit.Run, v 
 
 // Compare builds a check that compares a value with what it was just before the learner's turn.
 func Compare[T any](en, zh string, read func(context.Context, *kit.Run) (T, error), judge func(r *kit.Run, before, now T) (string, error)) kit.Check {
-	base := kit.Key[T]("before:" + en)
-	c := That(en, zh, Using(base, func(ctx context.Context, r *kit.Run, before T) (string, error) {
+	return compareWith(kit.Key[T]("before:"+en), kit.T(en, zh), read, judge)
+}
+
+// compareWith is like Compare, and keeps the earlier value under base.
+func compareWith[T any](base kit.Key[T], name kit.Text, read func(context.Context, *kit.Run) (T, error), judge func(r *kit.Run, before, now T) (string, error)) kit.Check {
+	c := That(name.En, name.Zh, Using(base, func(ctx context.Context, r *kit.Run, before T) (string, error) {
 		now, err := read(ctx, r)
 		if err != nil {
 			return "", err

@@ -28,21 +28,18 @@ const turnStartVal kit.Key[uint64] = "turn-began"
 // NoEvent need it.
 func MarkTurns(steps []kit.Step) {
 	for _, step := range steps {
-		if len(step.Checks) == 0 {
-			continue
-		}
-		first := &step.Checks[0]
-		own := first.Begin
-		first.Begin = func(ctx context.Context, r *kit.Run) error {
-			if all := r.Events(); len(all) > 0 {
-				turnStartVal.Set(r, all[len(all)-1].Seq)
-			}
-			if own == nil {
-				return nil
-			}
-			return own(ctx, r)
+		if len(step.Checks) > 0 {
+			step.Checks[0].Begin = Sequence(MarkTurn, step.Checks[0].Begin)
 		}
 	}
+}
+
+// MarkTurn is the Begin that MarkTurns adds, for use in a single check.
+func MarkTurn(_ context.Context, r *kit.Run) error {
+	if all := r.Events(); len(all) > 0 {
+		turnStartVal.Set(r, all[len(all)-1].Seq)
+	}
+	return nil
 }
 
 // Events lists the events that match since the learner's turn began.
