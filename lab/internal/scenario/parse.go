@@ -44,10 +44,10 @@ type Line struct {
 
 // Parse parses a scenario. Its error names the line that is wrong, and has no passwords.
 func Parse(text string, language Language) (f File, err error) {
-	defer func() { err = secret.HideError(err, text) }()
 	if err := textfile.CheckSize(int64(len(text)), textfile.MaxLogSize); err != nil {
 		return f, say.Errorf("scenario: %w", "场景：%w", err)
 	}
+	defer func() { err = secret.HideError(err, text) }()
 	decoded, encodingErr := textfile.Decode([]byte(text))
 	if encodingErr == nil {
 		return parse(decoded, language)
