@@ -29,7 +29,7 @@ func dialError(network, addr string, err error) error {
 
 // ioError returns the error of a read or write in the form that package net uses. The end of a stream stays io.EOF.
 func ioError(op string, c net.Conn, err error) error {
-	if _, isKnown := errors.AsType[*net.OpError](err); err == nil || isKnown || errors.Is(err, io.EOF) {
+	if err == nil || errors.As(err, new(*net.OpError)) || errors.Is(err, io.EOF) {
 		return err
 	}
 	if errors.Is(err, os.ErrClosed) {

@@ -221,7 +221,7 @@ func (f *File) advise(op string, err error) error {
 	if err == nil {
 		return nil
 	}
-	if inner, ok := errors.AsType[*fs.PathError](err); ok {
+	if inner := (*fs.PathError)(nil); errors.As(err, &inner) {
 		err = inner.Err
 	}
 	return say.Errorf("%w; name a place that you can write to", "%w；请指定可写的位置", &fs.PathError{Op: op, Path: f.name, Err: err})
