@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"regexp"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -240,13 +241,13 @@ type stackFrame struct{ function, file string }
 
 // framesOutsideStdlib returns the calls of a goroutine that are not in Go's own packages, the innermost first.
 func framesOutsideStdlib(frames string) (calls []stackFrame) {
-	lines, std := strings.Split(strings.TrimSpace(frames), "\n"), stdlibDir()
+	lines := strings.Split(strings.TrimSpace(frames), "\n")
 	for i := 0; i+1 < len(lines); i += 2 {
 		function, _, _ := strings.Cut(lines[i], " in goroutine ")
 		if strings.HasSuffix(function, ")") {
 			function = function[:strings.LastIndexByte(function, '(')]
 		}
-		if file, _, _ := strings.Cut(strings.TrimSpace(lines[i+1]), " +0x"); !strings.HasPrefix(file, std) {
+		if file, _, _ := strings.Cut(strings.TrimSpace(lines[i+1]), " +0x"); !isInStdlib(file, stdlibDir()) {
 			calls = append(calls, stackFrame{function, file})
 		}
 	}
@@ -275,6 +276,16 @@ func userStackFrames(frames string) string {
 		return strings.Join(lines[max(0, len(lines)-4):], "\n  ")
 	}
 	return strings.Join(own[:min(len(own), 3)], "\n  ")
+}
+
+// isInStdlib reports whether a file of a stack trace belongs to Go. With -trimpath, dir is empty, and other files begin with their module.
+func isInStdlib(file, dir string) bool {
+	if dir != "" {
+		return strings.HasPrefix(file, dir)
+	}
+	first, _, _ := strings.Cut(file, "/")
+	info, ok := debug.ReadBuildInfo()
+	return first != "" && !strings.Contains(first, ".") && !strings.Contains(file, "@") && !(ok && strings.HasPrefix(file, info.Main.Path+"/"))
 }
 
 // stdlibDir returns the folder of Go's own packages, as stack traces show it.

@@ -134,3 +134,14 @@ func TestLockIsBlamedOnItsLibrary(t *testing.T) {
 		}
 	}
 }
+
+func TestStdlibIsKnownWithTrimmedPaths(t *testing.T) {
+	for file, want := range map[string]bool{
+		"sync/mutex.go": true, "net/http/server.go": true,
+		"redislab/lab/lab.go": false, "shop@v0.0.0/cart.go": false, "example.com/shop/cart.go": false,
+	} {
+		if got := isInStdlib(file, ""); got != want {
+			t.Errorf("isInStdlib(%q) = %t, want %t", file, got, want)
+		}
+	}
+}
