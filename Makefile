@@ -22,11 +22,14 @@ BASE ?=
 # Systems other than Linux that the code is made for.
 SYSTEMS ?= windows darwin
 
-# Nothing here needs C or debug information, and every target shares one build cache. Since 9.23, go-redis has a generic field that makes the
-# compiler write its 2,600 methods again for each package that sees a client. Without inlining in go-redis, that takes half the time.
+# Nothing here needs C or debug information, and every target shares one build cache. Packages are compiled side by side, so each gets one
+# thread. Inlining takes a third of the compiler's time, so only the packages in HOT get it: they serve commands, simulate and draw.
+# Keep go-redis out: since 9.23, its generic fields make the compiler write 2,900 methods again for each package that sees a client.
+HOT = std golang.org/x/crypto/... github.com/yuin/gopher-lua/... github.com/zeebo/... github.com/charmbracelet/x/ansi/... \
+	github.com/clipperhouse/... github.com/rivo/... redislab/node/... redislab/lab/... redislab/tui/widget
 export CGO_ENABLED ?= 0
 ifeq ($(MAKELEVEL),0)
-export GOFLAGS := -gcflags=all=-dwarf=false '-gcflags=github.com/redis/go-redis/v9=-dwarf=false -l' $(shell $(GO) env GOFLAGS)
+export GOFLAGS := '-gcflags=all=-dwarf=false -c=1 -l' $(foreach p,$(HOT),'-gcflags=$p=-dwarf=false -c=1') $(shell $(GO) env GOFLAGS)
 endif
 # The compiler and most tests are short-lived, and need not collect garbage often.
 FEWER_COLLECTIONS = GOGC=400
