@@ -160,6 +160,75 @@ func checkNoHiddenState(t *testing.T, m modulePackages) {
 	}
 }
 
+// TestNothingOutgrowsItsParts fails when a folder or type needs splitting: give the new state a type or an internal package of its own.
+func TestNothingOutgrowsItsParts(t *testing.T) {
+	const maxNodeFiles, maxLabSources, maxMethods = 30, 40, 150
+	m := readModule(t)
+	if files, err := filepath.Glob("../node/*.go"); err != nil || len(files) > maxNodeFiles {
+		t.Errorf("node has %d Go files (%v), want at most %d", len(files), err, maxNodeFiles)
+	}
+	if got := len(m["lab"].files); got > maxLabSources {
+		t.Errorf("lab has %d source files, want at most %d", got, maxLabSources)
+	}
+	for name, count := range m.methodCounts(releasedNames(t)) {
+		if count > maxMethods {
+			t.Errorf("%s has %d methods, want at most %d", name, count, maxMethods)
+		}
+	}
+}
+
+// releasedNames returns the text of all lists in testdata/released.
+func releasedNames(t *testing.T) (text string) {
+	files, _ := filepath.Glob("testdata/released/*.txt") // the pattern is valid
+	for _, file := range files {
+		list, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text += "\n" + string(list)
+	}
+	return text
+}
+
+// methodCounts returns the number of methods of each type, without the released ones that only forward.
+func (m modulePackages) methodCounts(released string) map[string]int {
+	counts := map[string]int{}
+	for dir, p := range m {
+		for _, f := range p.files {
+			for _, d := range f.Decls {
+				fn, ok := d.(*ast.FuncDecl)
+				if !ok || fn.Recv == nil {
+					continue
+				}
+				if !onlyForwards(fn) || !strings.Contains(released, "\n"+dir+" func (*"+typeOf(fn)+") "+fn.Name.Name+"(") {
+					counts[dir+"."+typeOf(fn)]++
+				}
+			}
+		}
+	}
+	return counts
+}
+
+// onlyForwards reports whether a function's body is one call, without a function literal among its arguments.
+func onlyForwards(fn *ast.FuncDecl) bool {
+	if fn.Body == nil || len(fn.Body.List) != 1 {
+		return false
+	}
+	var call *ast.CallExpr
+	switch s := fn.Body.List[0].(type) {
+	case *ast.ExprStmt:
+		call, _ = s.X.(*ast.CallExpr)
+	case *ast.ReturnStmt:
+		if len(s.Results) == 1 {
+			call, _ = s.Results[0].(*ast.CallExpr)
+		}
+	}
+	return call != nil && !slices.ContainsFunc(call.Args, func(arg ast.Expr) bool {
+		_, isLiteral := arg.(*ast.FuncLit)
+		return isLiteral
+	})
+}
+
 func TestImportChainsAreFound(t *testing.T) {
 	m := modulePackages{
 		"a": {imports: []string{"b"}}, "b": {imports: []string{"c/d", "os"}}, "c/d": {}, "e": {},

@@ -192,11 +192,10 @@ func addrsConsideredDown(inst Instance) (missing []string, refuses bool) {
 	return missing, refuses
 }
 
-// restoreMoment starts the lab's nodes as they were at the moment from which the lab begins.
-func (l *Lab) restoreMoment(ctx context.Context) error {
-	m := l.startMoment
+// restore starts the lab's nodes as they were at the moment from which the lab begins.
+func (m *Moment) restore(ctx context.Context, l *Lab) error {
 	l.names.Restore(m.dnsFaults)
-	if err := l.restoreNodes(ctx, m); err != nil {
+	if err := m.restoreNodes(ctx, l); err != nil {
 		return err
 	}
 	for _, f := range m.faults {
@@ -239,7 +238,7 @@ func (l *Lab) restoreMoment(ctx context.Context) error {
 		}
 		l.skipDataSetDelays(true) // the node had its data at that moment
 	}
-	if err := cmp.Or(l.finishRestore(ctx), l.startDeployment(ctx, m.rollout)); err != nil {
+	if err := cmp.Or(m.finishRestore(ctx, l), l.startDeployment(ctx, m.rollout)); err != nil {
 		return err
 	}
 	l.ledger.Store(m.ledger.restore())
@@ -252,7 +251,7 @@ func (l *Lab) restoreMoment(ctx context.Context) error {
 }
 
 // restoreNodes registers the nodes of a moment, with their addresses and files.
-func (l *Lab) restoreNodes(ctx context.Context, m *Moment) error {
+func (m *Moment) restoreNodes(ctx context.Context, l *Lab) error {
 	for _, s := range m.topology.Nodes {
 		n, err := l.registerNode(ctx, s)
 		if err != nil {
@@ -270,11 +269,11 @@ func (l *Lab) restoreNodes(ctx context.Context, m *Moment) error {
 
 // finishRestore waits until the nodes have loaded their data and are linked again, as far as faults allow. Then it freezes those that were
 // frozen, and gives all of them the files that they had on disk: what they saved only to start is not theirs.
-func (l *Lab) finishRestore(ctx context.Context) error {
+func (m *Moment) finishRestore(ctx context.Context, l *Lab) error {
 	l.waitReplicasOnline(ctx, reattachTimeout)
 	l.skipDataSetDelays(false)
 	for _, n := range l.Nodes() {
-		saved := l.startMoment.nodes[n.spec.ID]
+		saved := m.nodes[n.spec.ID]
 		n.mu.Lock()
 		n.activeDiskFault, n.savedMaxMemory = saved.diskFault, saved.savedMaxMemory
 		n.mu.Unlock()
@@ -291,7 +290,7 @@ func (l *Lab) finishRestore(ctx context.Context) error {
 			}
 			old := maps.Clone(saved.diskFiles)
 			maps.DeleteFunc(old, func(name string, _ []byte) bool { return saved.startFiles[name] == nil })
-			if err := n.restoreFiles(old, l.startMoment.dir); err != nil {
+			if err := n.restoreFiles(old, m.dir); err != nil {
 				return err
 			}
 		}
@@ -301,15 +300,15 @@ func (l *Lab) finishRestore(ctx context.Context) error {
 			}
 		}
 	}
-	return l.waitSuspicionsRestored(ctx)
+	return m.waitSuspicionsRestored(ctx, l)
 }
 
 // waitSuspicionsRestored waits until the nodes again consider the same masters down as at the moment from which the lab begins. Until then, a cluster
 // without a majority would take writes. The wait is as long as their timeouts, but the clock runs fast if it can.
-func (l *Lab) waitSuspicionsRestored(ctx context.Context) error {
+func (m *Moment) waitSuspicionsRestored(ctx context.Context, l *Lab) error {
 	left := map[*Node][]string{}
 	for _, n := range l.Nodes() {
-		if saved := l.startMoment.nodes[n.spec.ID]; saved.state == StateUp && len(saved.downAddrs) > 0 {
+		if saved := m.nodes[n.spec.ID]; saved.state == StateUp && len(saved.downAddrs) > 0 {
 			left[n] = slices.Clone(saved.downAddrs)
 		}
 	}

@@ -375,7 +375,7 @@ func (l *Lab) writeNodesConfs() error {
 	for _, n := range l.Nodes() {
 		lines := l.updateNodesConfAddrs(previous[n.spec.ID])
 		if lines == nil && n.spec.Cluster && !n.spec.Alone {
-			lines = l.nodesConfLines(n)
+			lines = n.nodesConfLines()
 		}
 		if lines == nil {
 			continue
@@ -404,18 +404,18 @@ func (l *Lab) updateNodesConfAddrs(lines []string) []string {
 }
 
 // nodesConfLines returns the lines of a nodes.conf with which a node knows the topology's whole cluster.
-func (l *Lab) nodesConfLines(n *Node) []string {
+func (n *Node) nodesConfLines() []string {
 	epoch := map[string]int{} // of masters, by ID
 	var lines []string
 	known := 0
 	// Without these IDs each node makes up its own, and Redis 7.2.6 may then save a file that it refuses at its next start.
 	withShards := n.Version().Writes(version.Redis72)
-	for _, o := range l.Nodes() {
+	for _, o := range n.lab.Nodes() {
 		if o.spec.Cluster && !o.spec.Alone && o.spec.Follows == "" {
 			epoch[o.spec.ID] = len(epoch) + 1
 		}
 	}
-	for _, o := range l.Nodes() {
+	for _, o := range n.lab.Nodes() {
 		if !o.spec.Cluster || o.spec.Alone {
 			continue
 		}
@@ -423,14 +423,14 @@ func (l *Lab) nodesConfLines(n *Node) []string {
 		flags, master, head := "master", "-", o.spec.ID
 		if o.spec.Follows != "" {
 			head = o.spec.Follows
-			flags, master = "slave", l.MustNode(head).ClusterID() // the file's word
+			flags, master = "slave", n.lab.MustNode(head).ClusterID() // the file's word
 		}
 		if o == n {
 			flags = "myself," + flags
 		}
 		addr := o.busAddr()
 		if withShards {
-			addr += ",,shard-id=" + l.clusterOrSentinelID("shard of "+head)
+			addr += ",,shard-id=" + n.lab.clusterOrSentinelID("shard of "+head)
 		}
 		line := fmt.Sprintf("%s %s %s %s 0 0 %d connected", o.ClusterID(), addr, flags, master, epoch[head])
 		for _, r := range o.spec.Slots {

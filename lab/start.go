@@ -101,7 +101,7 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 		return err
 	}
 	if l.startMoment != nil {
-		return l.restoreMoment(ctx)
+		return l.startMoment.restore(ctx, l)
 	}
 	if !l.isTempDir {
 		configFile := func(s NodeSpec) string { return (&Node{lab: l, spec: s, dir: filepath.Join(l.dir, s.ID)}).ConfigFile() }

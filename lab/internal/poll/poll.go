@@ -172,7 +172,6 @@ func (p *Poller) pollNode(n Node, status *nodePollState) {
 // fetchSentinelView returns what a sentinel knows. A sentinel that runs in this process shows its whole state. Other sentinels are asked with
 // commands, and their events supply what commands don't return.
 func (p *Poller) fetchSentinelView(ctx context.Context, n Node, a *adminconn.Conn, info map[string]string) (*view.SentinelView, error) {
-
 	var v view.SentinelView
 	if s, ok := n.Instance().(backend.SentinelInstance); ok {
 		if v, ok = s.SentinelView(); !ok {
@@ -195,7 +194,6 @@ var errLoading = say.Errorf("it is loading its data", "它正在加载数据")
 // fetchClusterView returns what a node of the cluster believes. A node that runs in this process shows its whole state. Other nodes are asked
 // with commands, and their events supply what commands don't return.
 func (p *Poller) fetchClusterView(ctx context.Context, n Node, a *adminconn.Conn, info map[string]string) (*view.ClusterView, error) {
-
 	if c, ok := n.Instance().(backend.ClusterInstance); ok {
 		if info["loading"] == "1" {
 			return nil, errLoading
