@@ -13,10 +13,10 @@ import (
 
 func (n *Node) logBanner() {
 	product := n.env.Version.Product()
-	n.env.LogLifecycle("oO0OoO0OoO0Oo %s is starting oO0OoO0OoO0Oo", product)
-	n.env.LogLifecycle("%s version=%s, bits=64, commit=00000000, modified=0, pid=%d, just started", product, n.env.Version.Release(), os.Getpid())
+	n.env.LogRoutine("oO0OoO0OoO0Oo %s is starting oO0OoO0OoO0Oo", product)
+	n.env.LogRoutine("%s version=%s, bits=64, commit=00000000, modified=0, pid=%d, just started", product, n.env.Version.Release(), os.Getpid())
 	if n.env.Directives.File() != "" || len(n.env.Config.Args) > 0 && n.env.Version.Behaves(version.Redis72) {
-		n.env.LogLifecycle("Configuration loaded")
+		n.env.LogRoutine("Configuration loaded")
 	} else {
 		n.env.Warnf("Warning: no config file specified, using the default config. In order to specify a config file use %[1]s-server /path/to/%[1]s.conf", strings.ToLower(product))
 	}
@@ -56,7 +56,7 @@ func (n *Node) logLogoOrStartLine() {
 		n.env.Noticef("Running mode=%s, port=%d.", mode, port)
 	}
 	if !n.env.Directives.Sentinel() {
-		n.env.LogLifecycle("Server initialized")
+		n.env.LogRoutine("Server initialized")
 	}
 }
 

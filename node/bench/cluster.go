@@ -19,10 +19,8 @@ func (s *server) await(ctx context.Context, what string, is func(*serverConn) (b
 		if ok, err := is(l); ok || err != nil {
 			return err
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("waiting until %s on %s: %w", what, s.kind, ctx.Err())
-		case <-time.After(5 * time.Millisecond):
+		if err := sleepUnlessCanceled(ctx, 5*time.Millisecond); err != nil {
+			return fmt.Errorf("waiting until %s on %s: %w", what, s.kind, err)
 		}
 	}
 }

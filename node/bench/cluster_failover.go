@@ -101,18 +101,15 @@ func keyInShard(master int) string {
 
 // killMaster kills the first master, and returns for how long its slots accepted no writes.
 func (c *testCluster) killMaster(ctx context.Context) (time.Duration, error) {
-	w := &clusterWriter{killedMasterAddr: c.nodes[0].addr(), key: keyInShard(0)}
-	defer w.close()
-	for _, s := range c.nodes[1:] {
-		l, err := dial(ctx, s)
-		if err != nil {
-			return 0, err
-		}
-		w.links = append(w.links, l)
+	links, err := dialAll(ctx, c.nodes[1:])
+	if err != nil {
+		return 0, err
 	}
+	defer closeAll(links)
+	w := &clusterWriter{links: links, killedMasterAddr: c.nodes[0].addr(), key: keyInShard(0)}
 	began := time.Now()
 	c.nodes[0].kill()
-	err := w.retryUntilWritten(ctx)
+	err = w.retryUntilWritten(ctx)
 	return time.Since(began), err
 }
 
@@ -121,12 +118,6 @@ type clusterWriter struct {
 	links            []*serverConn
 	killedMasterAddr string // address of the master that dies
 	key              string
-}
-
-func (w *clusterWriter) close() {
-	for _, l := range w.links {
-		l.close()
-	}
 }
 
 func (w *clusterWriter) retryUntilWritten(ctx context.Context) error {

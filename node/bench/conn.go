@@ -32,6 +32,25 @@ func dial(ctx context.Context, s *server) (*serverConn, error) {
 	return newServerConn(c), nil
 }
 
+// dialAll connects to each of the servers, or to none.
+func dialAll(ctx context.Context, servers []*server) (links []*serverConn, err error) {
+	for _, s := range servers {
+		l, err := dial(ctx, s)
+		if err != nil {
+			closeAll(links)
+			return nil, err
+		}
+		links = append(links, l)
+	}
+	return links, nil
+}
+
+func closeAll(links []*serverConn) {
+	for _, l := range links {
+		l.close()
+	}
+}
+
 func (l *serverConn) close() { _ = l.conn.Close() }
 
 // replyTimeout is the longest wait for a single reply.
@@ -138,10 +157,8 @@ func (l *serverConn) awaitInfo(ctx context.Context, section, field, want string)
 		if err != nil || got == want {
 			return err
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("waiting for %s to become %q, it is %q: %w", field, want, got, ctx.Err())
-		case <-time.After(2 * time.Millisecond):
+		if err := sleepUnlessCanceled(ctx, 2*time.Millisecond); err != nil {
+			return fmt.Errorf("waiting for %s to become %q, it is %q: %w", field, want, got, err)
 		}
 	}
 }

@@ -90,21 +90,18 @@ func (b *bench) failoverRound(ctx context.Context, downAfter time.Duration, orde
 	if err := sleepUnlessCanceled(ctx, time.Second+time.Duration(phase*float64(time.Second))); err != nil {
 		return err
 	}
-	return killMasters(ctx, all, got)
+	return killMasters(ctx, all, order, got)
 }
 
 // killMasters kills all masters and times each topology separately.
-func killMasters(ctx context.Context, all []*sentinelTopology, got map[serverKind][]float64) error {
-	kinds := make([]serverKind, len(all))
-	for i, t := range all {
-		kinds[i] = t.kind
-	}
+func killMasters(ctx context.Context, all []*sentinelTopology, kinds []serverKind, got map[serverKind][]float64) error {
 	return measureConcurrently(ctx, kinds, got, func(ctx context.Context, i int) (time.Duration, error) {
-		w, err := all[i].newClient(ctx)
+		links, err := dialAll(ctx, all[i].sentinels)
 		if err != nil {
 			return 0, err
 		}
-		defer w.close()
+		defer closeAll(links)
+		w := &failoverClient{links: links, killedMasterAddr: all[i].nodes[0].addr()}
 		began := time.Now()
 		all[i].nodes[0].kill()
 		err = w.awaitWritableMaster(ctx)
@@ -236,25 +233,6 @@ func (l *serverConn) awaitFields(ctx context.Context, want map[string]string, wo
 type failoverClient struct {
 	links            []*serverConn
 	killedMasterAddr string // address of the master that dies
-}
-
-func (t *sentinelTopology) newClient(ctx context.Context) (*failoverClient, error) {
-	w := &failoverClient{killedMasterAddr: t.nodes[0].addr()}
-	for _, s := range t.sentinels {
-		l, err := dial(ctx, s)
-		if err != nil {
-			w.close()
-			return nil, err
-		}
-		w.links = append(w.links, l)
-	}
-	return w, nil
-}
-
-func (w *failoverClient) close() {
-	for _, l := range w.links {
-		l.close()
-	}
 }
 
 // pollInterval is the time between two questions.

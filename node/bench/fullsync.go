@@ -92,8 +92,7 @@ const probeInterval = time.Millisecond
 func probeGetLatency(ctx context.Context, s *server, keys int) (p probeResult) {
 	l, err := dial(ctx, s)
 	if err != nil {
-		p.err = err
-		return p
+		return probeResult{err: err}
 	}
 	defer l.close()
 	random := rand.New(rand.NewPCG(3, 4))

@@ -32,10 +32,10 @@ type measurement struct {
 func measurements() []measurement {
 	return []measurement{
 		{"start", "process start to the first PONG", measureStart},
-		{"throughput", "GET and SET, 50 clients, -P 1 and -P 16: rate, CPU time, write calls", measureThroughput},
-		{"scripts", "EVAL with one command and with a thousand", measureScripts},
-		{"streams", "XADD, and what a consumer group does for each entry: XREADGROUP and XACK", measureStreams},
-		{"types", "GEOSEARCH among 10 000 places, and PFADD", measureTypes},
+		{"throughput", "GET and SET, 50 clients, -P 1 and -P 16: rate, CPU time, write calls", throughputOf(loads())},
+		{"scripts", "EVAL with one command and with a thousand", throughputOf(scriptLoads())},
+		{"streams", "XADD, and what a consumer group does for each entry: XREADGROUP and XACK", throughputOf(streamLoads())},
+		{"types", "GEOSEARCH among 10 000 places, and PFADD", throughputOf(otherTypeLoads())},
 		{"memory", "bytes per key", measureMemory},
 		{"cluster", "GET, SET and bytes per key of a node in cluster mode", measureCluster},
 		{"reshard", "1000 slots of the data set moved by redis-cli --cluster reshard, while a client writes and reads", measureReshard},
@@ -193,9 +193,7 @@ func (b *bench) buildNode(ctx context.Context) error {
 }
 
 func (b *bench) close() error {
-	for _, s := range b.servers {
-		s.kill()
-	}
+	killAll(b.servers)
 	return os.RemoveAll(b.dir)
 }
 

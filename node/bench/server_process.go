@@ -55,10 +55,6 @@ func (b *bench) startIn(ctx context.Context, k serverKind, dir string, directive
 	if err != nil {
 		return nil, err
 	}
-	return b.startAt(ctx, k, dir, port, directives...)
-}
-
-func (b *bench) startAt(ctx context.Context, k serverKind, dir string, port int, directives ...string) (*server, error) {
 	return b.launch(ctx, k, dir, port, serverArgs(dir, port, directives...)...)
 }
 

@@ -41,7 +41,8 @@ func (b *bench) startCluster(ctx context.Context, k serverKind, shares []int, re
 		if err := os.WriteFile(filepath.Join(dir, "nodes.conf"), []byte(nodesConf(places, shares, i)), 0o600); err != nil {
 			return nil, fmt.Errorf("introducing a node to its cluster: %w", err)
 		}
-		s, err := b.startAt(ctx, k, dir, p.port, append([]string{"--cluster-enabled", "yes", "--cluster-port", strconv.Itoa(p.bus)}, directives...)...)
+		args := serverArgs(dir, p.port, "--cluster-enabled", "yes", "--cluster-port", strconv.Itoa(p.bus))
+		s, err := b.launch(ctx, k, dir, p.port, append(args, directives...)...)
 		if err != nil {
 			return nil, err
 		}

@@ -32,12 +32,13 @@ func loads() []benchmarkLoad {
 	}
 }
 
+// throughputOf returns the measurement that runs the loads.
+func throughputOf(all []benchmarkLoad) func(context.Context, *bench) ([]resultRow, error) {
+	return func(ctx context.Context, b *bench) ([]resultRow, error) { return b.measureLoads(ctx, all) }
+}
+
 // loadSamples are the figures of one server under one load, round by round.
 type loadSamples struct{ rate, cpu, writes []float64 }
-
-func measureThroughput(ctx context.Context, b *bench) ([]resultRow, error) {
-	return b.measureLoads(ctx, loads())
-}
 
 // measureLoads runs the loads one after the other on the same servers.
 func (b *bench) measureLoads(ctx context.Context, all []benchmarkLoad) ([]resultRow, error) {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"math/rand/v2"
 	"strconv"
 )
@@ -9,23 +8,23 @@ import (
 // streamLoads returns what a producer and a consumer group do for each entry. Entries have the IDs 0-1, 0-2 and so on, so that
 // redis-benchmark can hit one at random: two out of three XACKs meet a pending entry.
 func streamLoads() []benchmarkLoad {
-	var all []benchmarkLoad
-	for _, l := range []benchmarkLoad{
+	return withBothPipelines(300_000, []benchmarkLoad{
 		{test: "XADD", command: "XADD stream * field value", prepare: dropStream},
 		{test: "XREADGROUP", command: "XREADGROUP GROUP group consumer COUNT 1 STREAMS stream >", prepare: fillStream},
 		{test: "XACK", command: "XACK stream group 0-__rand_int__", prepare: fillPendingStream},
-	} {
+	})
+}
+
+// withBothPipelines returns each load twice: without a pipeline, and with pipelinedCount commands in pipelines of 16.
+func withBothPipelines(pipelinedCount int, loads []benchmarkLoad) (all []benchmarkLoad) {
+	for _, l := range loads {
 		l.rateLimit = limit{ratioAtLeast, 0.9}
 		l.pipeline, l.commandCount = 1, 60_000
 		all = append(all, l)
-		l.pipeline, l.commandCount = 16, 300_000
+		l.pipeline, l.commandCount = 16, pipelinedCount
 		all = append(all, l)
 	}
 	return all
-}
-
-func measureStreams(ctx context.Context, b *bench) ([]resultRow, error) {
-	return b.measureLoads(ctx, streamLoads())
 }
 
 func dropStream(l *serverConn, _ int) error {
@@ -68,31 +67,15 @@ func scriptLoads() []benchmarkLoad {
 	return []benchmarkLoad{with(one, 1, 60_000, 0.9), with(one, 16, 400_000, 0.7), with(loop, 1, 3_000, 0.9), with(loop, 16, 3_000, 0.9)}
 }
 
-func measureScripts(ctx context.Context, b *bench) ([]resultRow, error) {
-	return b.measureLoads(ctx, scriptLoads())
-}
-
 // geoPointCount is the number of points that GEOSEARCH searches, in and around a large town.
 const geoPointCount = 10_000
 
 // otherTypeLoads returns loads for types that are not measured elsewhere.
 func otherTypeLoads() []benchmarkLoad {
-	var all []benchmarkLoad
-	for _, l := range []benchmarkLoad{
+	return withBothPipelines(200_000, []benchmarkLoad{
 		{test: "GEOSEARCH", command: "GEOSEARCH places FROMLONLAT 13.4 52.5 BYRADIUS 2 km COUNT 10", prepare: fillGeoPoints},
 		{test: "PFADD", command: "PFADD visitors __rand_int__"},
-	} {
-		l.rateLimit = limit{ratioAtLeast, 0.9}
-		l.pipeline, l.commandCount = 1, 60_000
-		all = append(all, l)
-		l.pipeline, l.commandCount = 16, 200_000
-		all = append(all, l)
-	}
-	return all
-}
-
-func measureTypes(ctx context.Context, b *bench) ([]resultRow, error) {
-	return b.measureLoads(ctx, otherTypeLoads())
+	})
 }
 
 // fillGeoPoints scatters places over half a degree around the point that is searched.

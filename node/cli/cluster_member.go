@@ -142,13 +142,8 @@ func agreeOnSlotOwners(nodes []*clusterMember) bool {
 	return !slices.ContainsFunc(nodes[1:], func(n *clusterMember) bool { return n.slotOwners() != first })
 }
 
-func countReplicas(nodes []*clusterMember, master *clusterMember) (count int) {
-	for _, n := range nodes {
-		if n.MasterID == master.ID {
-			count++
-		}
-	}
-	return count
+func countReplicas(nodes []*clusterMember, master *clusterMember) int {
+	return len(filter(nodes, func(n *clusterMember) bool { return n.MasterID == master.ID }))
 }
 
 // printMembers prints each node's role, address, slots and number of replicas.

@@ -218,10 +218,7 @@ func (rep *reporter) cmdGetKeysInSlot(a *replyBuilder, args []string) {
 		return
 	}
 	keys := rep.data.Keys(int(s), int(min(limit, 1<<31-1)))
-	a.Array(len(keys))
-	for _, k := range keys {
-		a.BulkString(k)
-	}
+	a.StringArray(keys)
 }
 
 func (rep *reporter) cmdMyShardID(a *replyBuilder, _ []string) { a.BulkString(rep.me.shardID) }

@@ -75,10 +75,7 @@ func (m *Machine) Info() string {
 		}
 		assigned++
 	}
-	epoch := m.me.configEpoch
-	if m.me.master != nil {
-		epoch = m.me.master.configEpoch
-	}
+	epoch := cmp.Or(m.me.master, m.me).configEpoch
 	line("cluster_state", &m.health)
 	line("cluster_slots_assigned", assigned)
 	line("cluster_slots_ok", ok)
@@ -217,8 +214,7 @@ func (rep *reporter) cmdShards(a *replyBuilder, _ []string) {
 			rep.writeShardNode(a, n)
 		}
 		if rep.version.Behaves(valkey9RepliesSince) {
-			a.BulkString("id")
-			a.BulkString(e.owner.shardID)
+			a.StringField("id", e.owner.shardID)
 		}
 	}
 }

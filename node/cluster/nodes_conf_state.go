@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"strconv"
 
 	"redislab/node/cluster/bus"
@@ -84,10 +85,7 @@ func (n *NodeState) appendStatus(b []byte) []byte {
 	b = append(b, ' ')
 	b = append(b, n.Flags.String()...)
 	b = append(b, ' ')
-	if n.Master == "" {
-		b = append(b, '-')
-	}
-	b = append(b, n.Master...)
+	b = append(b, cmp.Or(n.Master, "-")...)
 	for _, t := range [...]int64{n.PingSent, n.PongReceived} {
 		b = strconv.AppendInt(append(b, ' '), t, 10)
 	}

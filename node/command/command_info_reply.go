@@ -25,10 +25,7 @@ func writeInfo(w *resp.Writer, s *Spec, v version.Version) {
 	for _, category := range s.ACL {
 		w.Simple("@" + category)
 	}
-	w.Set(len(s.Tips))
-	for _, tip := range s.Tips {
-		w.BulkString(tip)
-	}
+	w.StringSet(s.Tips)
 	w.Set(len(s.KeySpecs))
 	notes := s.doc().keyNotes
 	for i := range s.KeySpecs {
@@ -71,7 +68,7 @@ func writeKeySpec(w *resp.Writer, k *KeySpec, note string) {
 	}
 	w.Map(fields)
 	if note != "" {
-		writePair(w, "notes", note)
+		w.StringField("notes", note)
 	}
 	w.BulkString("flags")
 	writeFlags(w, uint32(k.Flags), keyFlagNames[:])
@@ -81,11 +78,11 @@ func writeKeySpec(w *resp.Writer, k *KeySpec, note string) {
 		writeKeySearch(w, "index", intField{"index", b.Index})
 	case AfterKeyword:
 		w.Map(2)
-		writePair(w, "type", "keyword")
+		w.StringField("type", "keyword")
 		w.BulkString("spec")
 		w.Map(2)
-		writePair(w, "keyword", b.Keyword)
-		intField{"startfrom", b.StartFrom}.write(w)
+		w.StringField("keyword", b.Keyword)
+		w.IntField("startfrom", int64(b.StartFrom))
 	default:
 		writeKeySearch(w, "unknown")
 	}
@@ -105,24 +102,14 @@ type intField struct {
 	value int
 }
 
-func (f intField) write(w *resp.Writer) {
-	w.BulkString(f.name)
-	w.Int(int64(f.value))
-}
-
 func writeKeySearch(w *resp.Writer, kind string, fields ...intField) {
 	w.Map(2)
-	writePair(w, "type", kind)
+	w.StringField("type", kind)
 	w.BulkString("spec")
 	w.Map(len(fields))
 	for _, f := range fields {
-		f.write(w)
+		w.IntField(f.name, int64(f.value))
 	}
-}
-
-func writePair(w *resp.Writer, name, value string) {
-	w.BulkString(name)
-	w.BulkString(value)
 }
 
 // writeDocs writes a command's entry of COMMAND DOCS.
@@ -178,7 +165,7 @@ func writeOptionalPair(w *resp.Writer, name, value string) int {
 	if value == "" {
 		return 0
 	}
-	writePair(w, name, value)
+	w.StringField(name, value)
 	return 1
 }
 
@@ -191,19 +178,19 @@ func writeArgs(w *resp.Writer, args []Arg, v version.Version) {
 
 func writeArg(w *resp.Writer, a *Arg, v version.Version) {
 	mark, n := w.Defer(), 2
-	writePair(w, "name", a.Name)
-	writePair(w, "type", a.Type.String())
+	w.StringField("name", a.Name)
+	w.StringField("type", a.Type.String())
 	if v.Behaves(version.Redis72) && len(a.Args) == 0 {
 		n++
-		writePair(w, "display_text", cmp.Or(a.Display, a.Name))
+		w.StringField("display_text", cmp.Or(a.Display, a.Name))
 	}
 	if a.Key != 0 {
 		n++
-		intField{"key_spec_index", a.Key - 1}.write(w)
+		w.IntField("key_spec_index", int64(a.Key-1))
 	}
 	if a.Token != "" || a.Name == "empty_string" || a.Name == "empty-string" { // MIGRATE's "" is a token
 		n++
-		writePair(w, "token", a.Token)
+		w.StringField("token", a.Token)
 	}
 	if a.Name == "comparison-value" { // the only argument with a summary, in Valkey's SET
 		n += writeOptionalPair(w, "summary", "Sets the key only if it has this value.")

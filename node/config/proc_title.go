@@ -23,10 +23,7 @@ func (s *Set) ProcTitle(program string) string {
 			}
 			return "", true
 		case "config-file":
-			if s.File() == "" {
-				return "-", true
-			}
-			return s.File(), true
+			return cmp.Or(s.File(), "-"), true
 		}
 		return s.String(variable), true // port, tls-port, unixsocket
 	})

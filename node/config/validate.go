@@ -53,11 +53,8 @@ func checkHostName(s string) string {
 	if len(s) >= 256 {
 		return "Hostnames must be less than 256 characters"
 	}
-	for _, c := range []byte(s) {
-		c = lowerASCIIByte(c)
-		if !('a' <= c && c <= 'z' || '0' <= c && c <= '9' || c == '-' || c == '.') {
-			return "Hostnames may only contain alphanumeric characters, hyphens or dots"
-		}
+	if strings.Trim(lowerASCII(s), "abcdefghijklmnopqrstuvwxyz0123456789-.") != "" {
+		return "Hostnames may only contain alphanumeric characters, hyphens or dots"
 	}
 	return ""
 }

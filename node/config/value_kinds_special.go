@@ -86,10 +86,8 @@ func (bufferLimitsKind) parse(old value, args []string) (value, string) {
 
 func parseClientClass(name string) int {
 	for class, names := range clientClassNames() {
-		for _, n := range names {
-			if equalFold(name, n) {
-				return class
-			}
+		if slices.Contains(names, lowerASCII(cutAtNUL(name))) {
+			return class
 		}
 	}
 	return -1

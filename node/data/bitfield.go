@@ -42,9 +42,7 @@ func runBitfield(c *command.Ctx, readOnly bool) {
 		if !ok {
 			return
 		}
-		if o != nil {
-			b = o.Bytes()
-		}
+		b = bytesOrNil(o)
 	} else {
 		if readOnly {
 			c.Error("ERR BITFIELD_RO only supports the GET subcommand")

@@ -84,13 +84,8 @@ func getbit(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	o, ok := lookupRead(c, c.Argv[1], store.KindString)
-	switch {
-	case !ok:
-	case o == nil:
-		c.Int(0)
-	default:
-		c.Int(int64(bitAt(o.Bytes(), at)))
+	if o, ok := lookupRead(c, c.Argv[1], store.KindString); ok {
+		c.Int(int64(bitAt(bytesOrNil(o), at)))
 	}
 }
 
@@ -203,12 +198,8 @@ func countBits(b []byte, r bitRange) (n int64) {
 }
 
 func bitpos(c *command.Ctx) {
-	bit, ok := intArg(c, 2)
+	bit, ok := boundedIntArg(c, 2, 0, 1, "ERR The bit argument must be 1 or 0.")
 	if !ok {
-		return
-	}
-	if bit != 0 && bit != 1 {
-		c.Error("ERR The bit argument must be 1 or 0.")
 		return
 	}
 	span, o, ok := lookupWithSpan(c, bitposSpan)

@@ -30,10 +30,7 @@ func bitop(c *command.Ctx) {
 		if !ok {
 			return
 		}
-		var b []byte
-		if o != nil {
-			b = o.Bytes()
-		}
+		b := bytesOrNil(o)
 		sources = append(sources, b)
 		size = max(size, len(b))
 	}

@@ -117,25 +117,6 @@ func blockingPop(c *command.Ctx, e listEnd) {
 	}
 }
 
-func blmpop(c *command.Ctx) {
-	m, ok := parseMpop(c, 2, "left", "right")
-	if !ok {
-		return
-	}
-	timeout, ok := timeoutArg(c, 1)
-	if !ok {
-		return
-	}
-	key, o, ok := firstExistingKey(c, m.keys, store.KindList)
-	switch {
-	case !ok:
-	case o == nil:
-		blockOnKeys(c, m.keys, store.KindList, timeout, replyNullArray)
-	default:
-		replyPopWithKey(c, key, listOf(o), m)
-	}
-}
-
 func blmove(c *command.Ctx) {
 	from, to, ok := listEndsArg(c, 3)
 	if !ok {

@@ -2,24 +2,12 @@ package data
 
 import (
 	"fmt"
-	"maps"
 	"math"
 	"strings"
 
 	"redislab/node/command"
 	"redislab/node/store"
 )
-
-// collectionHandlers returns the handlers for lists, hashes, sets and sorted sets.
-func collectionHandlers() map[string]command.Handler {
-	all := map[string]command.Handler{}
-	for _, table := range []map[string]command.Handler{
-		listHandlers(), hashHandlers(), setHandlers(), zsetHandlers(),
-	} {
-		maps.Copy(all, table)
-	}
-	return all
-}
 
 // afterRemoval records that n elements were removed from the collection at key, and deletes the key if none is left.
 func afterRemoval(c *command.Ctx, class byte, event string, key []byte, v store.Value, n int) {
@@ -42,6 +30,15 @@ func storeResult(c *command.Ctx, key []byte, v store.Value, class byte, event st
 		c.Changed('g', "del", key)
 	}
 	c.Int(int64(n))
+}
+
+// lengthHandler returns the handler that replies with the number of elements in a value of the given kind.
+func lengthHandler(kind store.Kind) command.Handler {
+	return func(c *command.Ctx) {
+		if o, ok := lookupRead(c, c.Argv[1], kind); ok {
+			c.Int(int64(collectionLen(o)))
+		}
+	}
 }
 
 // replyArityError replies that the number of arguments is wrong, for cases that the command table cannot express.
@@ -68,6 +65,15 @@ func intArgInRange(c *command.Ctx, i int, lo, hi int64, text string) (n int64, o
 // nonNegativeArg reads argument i as an integer that is not negative. text is as in between.
 func nonNegativeArg(c *command.Ctx, i int, text string) (n int64, ok bool) {
 	return intArgInRange(c, i, 0, math.MaxInt64, text)
+}
+
+// boundedIntArg is intArg for a number from lo to hi. text is the error for an integer outside that range.
+func boundedIntArg(c *command.Ctx, i int, lo, hi int64, text string) (n int64, ok bool) {
+	if n, ok = intArg(c, i); ok && (n < lo || n > hi) {
+		c.Error(text)
+		return 0, false
+	}
+	return n, ok
 }
 
 // signedCountArg reads the count of a command that replies with random elements. The smallest integer is refused because it has no
@@ -99,6 +105,3 @@ func normalizeRankRange(start, stop int64, length int) (from, to int, ok bool) {
 	}
 	return int(start), int(min(stop, n-1)) + 1, true
 }
-
-// replyEmptyArray replies for a collection that does not exist.
-func replyEmptyArray(c *command.Ctx) { c.Array(0) }

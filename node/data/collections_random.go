@@ -48,7 +48,10 @@ func replyRandomPairs[V any](c *command.Ctx, pairs pairSet[V], count int64, with
 	switch {
 	case count < 0:
 		writePairsHeader(c, int(-count), withValues)
-		callNTimes(-count, func() { pick(); write() })
+		for range -count {
+			pick()
+			write()
+		}
 	case count < int64(pairs.Len()/sparseSampleRatio):
 		writePairsHeader(c, int(count), withValues)
 		pickDistinct(int(count), pick, write)
@@ -87,13 +90,6 @@ func (s *sampler) pickNext() bool {
 	return pick
 }
 
-// callNTimes calls one n times.
-func callNTimes(n int64, one func()) {
-	for range n {
-		one()
-	}
-}
-
 // writePairsHeader begins an array of n pairs, nested in RESP3 and flat in RESP2. Without extra (the values or scores) the array has
 // single elements.
 func writePairsHeader(c *command.Ctx, n int, extra bool) {
@@ -111,7 +107,11 @@ func writePairHeader(c *command.Ctx, extra bool) {
 }
 
 // randomCountArg reads the count of HRANDFIELD and ZRANDMEMBER, and the optional word after it (WITHVALUES, WITHSCORES).
+// A missing count is 1.
 func randomCountArg(c *command.Ctx, word string) (count int64, extra, ok bool) {
+	if len(c.Argv) == 2 {
+		return 1, false, true
+	}
 	if count, ok = signedCountArg(c, 2); !ok {
 		return 0, false, false
 	}

@@ -41,9 +41,7 @@ func scanCollection(c *command.Ctx, kind store.Kind, width int, walk scanFunc) {
 		return
 	}
 	if o == nil {
-		c.Array(2)
-		c.BulkInt(0)
-		c.Array(0)
+		replyScan(c, "0", nil)
 		return
 	}
 	opt, ok := parseScan(c, 3, false)

@@ -3,6 +3,7 @@ package data
 import (
 	"encoding/binary"
 	"errors"
+	"math"
 	"strconv"
 
 	"redislab/node/command"
@@ -72,12 +73,8 @@ func restore(c *command.Ctx) {
 		c.Error(command.ErrBusyKey)
 		return
 	}
-	at, ok := intArg(c, 2)
+	at, ok := boundedIntArg(c, 2, 0, math.MaxInt64, command.ErrBadTTL)
 	if !ok {
-		return
-	}
-	if at < 0 {
-		c.Error(command.ErrBadTTL)
 		return
 	}
 	o, ok := decodePayload(c, c.Argv[3])
@@ -97,7 +94,7 @@ func restore(c *command.Ctx) {
 	if at != 0 && alreadyExpired(c, at) {
 		if deleted {
 			c.Changed('g', "del", key)
-			c.PropagateStrings(restoreReplaceDelCommand(c), string(key))
+			c.PropagateStrings(serverDelCommand(c), string(key))
 		}
 		return
 	}
@@ -135,8 +132,9 @@ func propagateRestore(c *command.Ctx, o *store.Object, at int64, absolute bool) 
 	c.Propagate(argv...)
 }
 
-// restoreReplaceDelCommand returns the command that tells replicas of a key that RESTORE has deleted to replace it.
-func restoreReplaceDelCommand(c *command.Ctx) string {
+// serverDelCommand returns the command that tells replicas of a key that RESTORE or SPOP has deleted. It follows
+// lazyfree-lazy-server-del since Redis 7.2.
+func serverDelCommand(c *command.Ctx) string {
 	if c.Speaks.Behaves(version.Redis72) && c.Server.ConfigBool("lazyfree-lazy-server-del") {
 		return "UNLINK"
 	}
@@ -154,20 +152,12 @@ func parseRestore(c *command.Ctx) (opt restoreOptions, ok bool) {
 			opt.absTTL = true
 		case isWord(a, "idletime") && more && opt.freq == -1:
 			i++
-			if opt.idle, ok = intArg(c, i); !ok {
-				return opt, false
-			}
-			if opt.idle < 0 {
-				c.Error(command.ErrBadIdleTime)
+			if opt.idle, ok = boundedIntArg(c, i, 0, math.MaxInt64, command.ErrBadIdleTime); !ok {
 				return opt, false
 			}
 		case isWord(a, "freq") && more && opt.idle == -1:
 			i++
-			if opt.freq, ok = intArg(c, i); !ok {
-				return opt, false
-			}
-			if opt.freq < 0 || opt.freq > 255 {
-				c.Error(command.ErrBadFreq)
+			if opt.freq, ok = boundedIntArg(c, i, 0, 255, command.ErrBadFreq); !ok {
 				return opt, false
 			}
 		default:

@@ -193,7 +193,8 @@ func (q *geoQuery) parseOption(c *command.Ctx, o *store.Object, i int) (used int
 	case isWord(a, "desc"):
 		q.order = reverse
 	case isWord(a, "count") && left >= 1:
-		return 2, q.parseCountArg(c, i+1)
+		q.count, ok = boundedIntArg(c, i+1, 1, math.MaxInt64, command.ErrCountPositive)
+		return 2, ok
 	case q.mayStore && (isWord(a, "store") || isWord(a, "storedist")) && left >= 1:
 		q.storeKey, q.storeDist = c.Argv[i+1], isWord(a, "storedist")
 		return 2, true
@@ -214,14 +215,6 @@ func (q *geoQuery) parseOption(c *command.Ctx, o *store.Object, i int) (used int
 		return 0, true
 	}
 	return 1, true
-}
-
-func (q *geoQuery) parseCountArg(c *command.Ctx, i int) (ok bool) {
-	if q.count, ok = intArg(c, i); ok && q.count <= 0 {
-		c.Error(command.ErrCountPositive)
-		return false
-	}
-	return ok
 }
 
 // validate checks whether the options go together.
@@ -270,9 +263,6 @@ func (q *geoQuery) search(z *store.ZSet) []geoMatch {
 	}
 	if q.order != anyOrder {
 		return q.sorted(all)
-	}
-	if q.count > 0 {
-		all = all[:min(int64(len(all)), q.count)]
 	}
 	return all
 }
@@ -349,9 +339,7 @@ func (q *geoQuery) storeMatches(c *command.Ctx, all []geoMatch) {
 		event = "georadiusstore"
 	}
 	storeResult(c, q.storeKey, result, 'z', event)
-	if len(all) > 0 {
-		c.Dirty += len(all) - 1
-	}
+	c.Dirty += max(len(all)-1, 0)
 }
 
 func (q *geoQuery) reply(c *command.Ctx, all []geoMatch) {

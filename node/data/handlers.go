@@ -12,7 +12,7 @@ func Handlers() map[string]command.Handler {
 	for _, table := range []map[string]command.Handler{
 		stringHandlers(), keyHandlers(), expireHandlers(), objectHandlers(),
 		bitmapHandlers(), hyperloglogHandlers(), geoHandlers(), dumpHandlers(), sortHandlers(),
-		collectionHandlers(), streamHandlers(),
+		listHandlers(), hashHandlers(), fieldExpiryHandlers(), setHandlers(), zsetHandlers(), streamHandlers(),
 	} {
 		maps.Copy(all, table)
 	}

@@ -1,7 +1,6 @@
 package data
 
 import (
-	"maps"
 	"strconv"
 
 	"redislab/node/command"
@@ -10,7 +9,7 @@ import (
 )
 
 func hashHandlers() map[string]command.Handler {
-	all := map[string]command.Handler{
+	return map[string]command.Handler{
 		"hset":         func(c *command.Ctx) { hset(c, false) },
 		"hmset":        func(c *command.Ctx) { hset(c, true) },
 		"hsetnx":       hsetnx,
@@ -20,7 +19,7 @@ func hashHandlers() map[string]command.Handler {
 		"hkeys":        func(c *command.Ctx) { hgetallHandler(c, true, false) },
 		"hvals":        func(c *command.Ctx) { hgetallHandler(c, false, true) },
 		"hdel":         hdel,
-		"hlen":         hlen,
+		"hlen":         lengthHandler(store.KindHash),
 		"hstrlen":      hstrlen,
 		"hexists":      hexists,
 		"hincrby":      hincrby,
@@ -28,8 +27,6 @@ func hashHandlers() map[string]command.Handler {
 		"hrandfield":   hrandfield,
 		"hscan":        hscan,
 	}
-	maps.Copy(all, fieldExpiryHandlers())
-	return all
 }
 
 // hashOf returns the hash in an object that lookupRead has found.
@@ -214,12 +211,6 @@ func hdel(c *command.Ctx) {
 	c.Int(int64(removed))
 }
 
-func hlen(c *command.Ctx) {
-	if o, ok := lookupRead(c, c.Argv[1], store.KindHash); ok {
-		c.Int(int64(collectionLen(o)))
-	}
-}
-
 // replyFieldNumber replies with a number about a field's value, or 0 if the hash or the field does not exist.
 func replyFieldNumber(c *command.Ctx, number func(value []byte) int64) {
 	o, ok := lookupRead(c, c.Argv[1], store.KindHash)
@@ -306,34 +297,21 @@ func hincrbyfloat(c *command.Ctx) {
 }
 
 func hrandfield(c *command.Ctx) {
-	if len(c.Argv) > 2 {
-		hrandfieldCount(c)
-		return
-	}
-	o, ok := lookupLiveHash(c)
-	if !ok {
-		return
-	}
-	if o == nil {
-		c.Null()
-		return
-	}
-	f, _ := hashOf(o).Random(c.Keys.Rand)
-	c.Bulk(f)
-}
-
-func hrandfieldCount(c *command.Ctx) {
 	count, values, ok := randomCountArg(c, "withvalues")
 	if !ok {
 		return
 	}
 	o, ok := lookupLiveHash(c)
-	if !ok {
-		return
+	switch single := len(c.Argv) == 2; {
+	case !ok:
+	case single && o == nil:
+		c.Null()
+	case single:
+		f, _ := hashOf(o).Random(c.Keys.Rand)
+		c.Bulk(f)
+	case o == nil || count == 0:
+		c.Array(0)
+	default:
+		replyRandomPairs(c, hashOf(o), count, values, c.Bulk)
 	}
-	if o == nil || count == 0 {
-		replyEmptyArray(c)
-		return
-	}
-	replyRandomPairs(c, hashOf(o), count, values, c.Bulk)
 }

@@ -22,7 +22,7 @@ func listHandlers() map[string]command.Handler {
 		"rpushx":     func(c *command.Ctx) { push(c, listTail, true) },
 		"lpop":       func(c *command.Ctx) { listPop(c, listHead) },
 		"rpop":       func(c *command.Ctx) { listPop(c, listTail) },
-		"llen":       llen,
+		"llen":       lengthHandler(store.KindList),
 		"lindex":     lindex,
 		"lset":       lset,
 		"lrange":     lrange,
@@ -32,12 +32,12 @@ func listHandlers() map[string]command.Handler {
 		"lpos":       lpos,
 		"lmove":      lmove,
 		"rpoplpush":  rpoplpush,
-		"lmpop":      lmpop,
+		"lmpop":      func(c *command.Ctx) { mpop(c, store.KindList, false) },
 		"blpop":      func(c *command.Ctx) { blockingPop(c, listHead) },
 		"brpop":      func(c *command.Ctx) { blockingPop(c, listTail) },
 		"blmove":     blmove,
 		"brpoplpush": brpoplpush,
-		"blmpop":     blmpop,
+		"blmpop":     func(c *command.Ctx) { mpop(c, store.KindList, true) },
 	}
 }
 
@@ -147,13 +147,6 @@ func popAndReply(c *command.Ctx, key []byte, l *store.List, e listEnd, count int
 	return n
 }
 
-func llen(c *command.Ctx) {
-	o, ok := lookupRead(c, c.Argv[1], store.KindList)
-	if ok {
-		c.Int(int64(collectionLen(o)))
-	}
-}
-
 // collectionLen returns the number of elements of a collection, 0 if o is nil.
 func collectionLen(o *store.Object) int {
 	if o == nil {
@@ -217,12 +210,8 @@ func lset(c *command.Ctx) {
 }
 
 func lrange(c *command.Ctx) {
-	start, ok1 := intArg(c, 2)
-	if !ok1 {
-		return
-	}
-	stop, ok2 := intArg(c, 3)
-	if !ok2 {
+	start, stop, ok := intPairArg(c, 2)
+	if !ok {
 		return
 	}
 	o, ok := lookupRead(c, c.Argv[1], store.KindList)
@@ -231,7 +220,7 @@ func lrange(c *command.Ctx) {
 	}
 	from, to, ok := normalizeRankRange(start, stop, collectionLen(o))
 	if !ok {
-		replyEmptyArray(c)
+		c.Array(0)
 		return
 	}
 	c.Array(to - from)
@@ -241,12 +230,8 @@ func lrange(c *command.Ctx) {
 }
 
 func ltrim(c *command.Ctx) {
-	start, ok1 := intArg(c, 2)
-	if !ok1 {
-		return
-	}
-	stop, ok2 := intArg(c, 3)
-	if !ok2 {
+	start, stop, ok := intPairArg(c, 2)
+	if !ok {
 		return
 	}
 	o, ok := lookupWrite(c, c.Argv[1], store.KindList)

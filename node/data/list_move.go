@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"math"
 	"strconv"
+	"time"
 
 	"redislab/node/command"
 	"redislab/node/store"
@@ -128,16 +129,32 @@ func parseMpop(c *command.Ctx, i int, first, last string) (m mpopArgs, ok bool) 
 	return m, false
 }
 
-func lmpop(c *command.Ctx) {
-	m, ok := parseMpop(c, 1, "left", "right")
+// mpop runs LMPOP or ZMPOP, or their blocking forms, whose first argument is a timeout.
+func mpop(c *command.Ctx, kind store.Kind, blocking bool) {
+	numkeys, first, last := 1, "left", "right"
+	if blocking {
+		numkeys = 2
+	}
+	if kind == store.KindZSet {
+		first, last = "min", "max"
+	}
+	m, ok := parseMpop(c, numkeys, first, last)
+	var timeout time.Duration
+	if ok && blocking {
+		timeout, ok = timeoutArg(c, 1)
+	}
 	if !ok {
 		return
 	}
-	key, o, ok := firstExistingKey(c, m.keys, store.KindList)
+	key, o, ok := firstExistingKey(c, m.keys, kind)
 	switch {
 	case !ok:
+	case o == nil && blocking:
+		blockOnKeys(c, m.keys, kind, timeout, replyNullArray)
 	case o == nil:
 		c.NullArray()
+	case kind == store.KindZSet:
+		replyZpopWithKey(c, key, zsetOf(o), m)
 	default:
 		replyPopWithKey(c, key, listOf(o), m)
 	}

@@ -29,9 +29,25 @@ func lookupWrite(c *command.Ctx, key []byte, kind store.Kind) (o *store.Object, 
 	return o, true
 }
 
+// bytesOrNil returns the bytes of a string, or nil for a key that doesn't exist.
+func bytesOrNil(o *store.Object) []byte {
+	if o == nil {
+		return nil
+	}
+	return o.Bytes()
+}
+
 // intArg reads argument i as a 64-bit integer. ok is false if intArg has replied with an error.
 func intArg(c *command.Ctx, i int) (n int64, ok bool) {
 	return intArgWithError(c, i, command.ErrNotInteger)
+}
+
+// intPairArg is intArg for the arguments i and i+1.
+func intPairArg(c *command.Ctx, i int) (first, second int64, ok bool) {
+	if first, ok = intArg(c, i); ok {
+		second, ok = intArg(c, i+1)
+	}
+	return first, second, ok
 }
 
 // intArgWithError is intArg with the command's own error text.

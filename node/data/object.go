@@ -1,6 +1,7 @@
 package data
 
 import (
+	"math"
 	"strings"
 
 	"redislab/node/command"
@@ -117,12 +118,7 @@ func memoryUsage(c *command.Ctx) {
 			c.Error(command.ErrSyntax)
 			return
 		}
-		n, ok := intArg(c, i+1)
-		if !ok {
-			return
-		}
-		if n < 0 {
-			c.Error(command.ErrSyntax)
+		if _, ok := boundedIntArg(c, i+1, 0, math.MaxInt64, command.ErrSyntax); !ok {
 			return
 		}
 	}

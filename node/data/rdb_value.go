@@ -113,6 +113,7 @@ func appendList(dst []byte, s *rdb.Serializer, l *store.List) []byte {
 // repeated, it returns an error, as Redis does.
 func ObjectFromRDB(v *rdb.Value, lim *store.Limits) (store.Object, error) {
 	var made store.Value
+	var err error
 	switch v.Type {
 	case rdb.TypeHashListpack, rdb.TypeHashZiplist, rdb.TypeHashListpackExpiry, rdb.TypeHashListpackExpiryPreGA,
 		rdb.TypeZSetListpack, rdb.TypeZSetZiplist, rdb.TypeSetListpack:
@@ -129,17 +130,9 @@ func ObjectFromRDB(v *rdb.Value, lim *store.Limits) (store.Object, error) {
 		l.PushAll(v.Elems)
 		made = l
 	case rdb.Set:
-		set, err := setFromRDB(v, lim)
-		if err != nil {
-			return store.Object{}, err
-		}
-		made = set
+		made, err = setFromRDB(v, lim)
 	case rdb.Hash:
-		h, err := hashFromRDB(v, lim)
-		if err != nil {
-			return store.Object{}, err
-		}
-		made = h
+		made, err = hashFromRDB(v, lim)
 	case rdb.ZSet:
 		z := store.NewZSet(lim, 0)
 		z.Expect(lim, v.Elems)
@@ -150,13 +143,12 @@ func ObjectFromRDB(v *rdb.Value, lim *store.Limits) (store.Object, error) {
 		}
 		made = z
 	case rdb.StreamKind:
-		s, err := streamFromRDB(v)
-		if err != nil {
-			return store.Object{}, err
-		}
-		made = s
+		made, err = streamFromRDB(v)
 	default:
 		return store.Object{}, fmt.Errorf("a value of type %d is not supported", v.Type)
+	}
+	if err != nil {
+		return store.Object{}, err
 	}
 	return store.NewValue(made), nil
 }

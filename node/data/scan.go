@@ -40,12 +40,8 @@ func parseScan(c *command.Ctx, i int, keys bool) (opt scanOptions, ok bool) {
 		a, more := c.Argv[i], i+1 < len(c.Argv)
 		switch {
 		case more && isWord(a, "count"):
-			n, ok := intArg(c, i+1)
+			n, ok := boundedIntArg(c, i+1, 1, math.MaxInt64, command.ErrSyntax)
 			if !ok {
-				return opt, false
-			}
-			if n < 1 {
-				c.Error(command.ErrSyntax)
 				return opt, false
 			}
 			opt.count = int(min(n, math.MaxInt32))
@@ -154,10 +150,7 @@ func scanKeys(c *command.Ctx, opt *scanOptions, cursor uint64, lastSlot int) (ui
 func replyScan(c *command.Ctx, cursor string, keys []string) {
 	c.Array(2)
 	c.BulkString(cursor)
-	c.Array(len(keys))
-	for _, key := range keys {
-		c.BulkString(key)
-	}
+	c.StringArray(keys)
 }
 
 func scanTypeMatches(c *command.Ctx, opt *scanOptions, key string) bool {

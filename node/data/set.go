@@ -12,7 +12,7 @@ func setHandlers() map[string]command.Handler {
 		"sadd":        sadd,
 		"srem":        srem,
 		"smove":       smove,
-		"scard":       scard,
+		"scard":       lengthHandler(store.KindSet),
 		"sismember":   sismember,
 		"smismember":  smismember,
 		"smembers":    smembers,
@@ -129,12 +129,6 @@ func replyZeroOrOne(c *command.Ctx, is bool) {
 		return
 	}
 	c.Int(0)
-}
-
-func scard(c *command.Ctx) {
-	if o, ok := lookupRead(c, c.Argv[1], store.KindSet); ok {
-		c.Int(int64(collectionLen(o)))
-	}
 }
 
 func sismember(c *command.Ctx) {

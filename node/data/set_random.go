@@ -12,8 +12,6 @@ const (
 	// batchedPopsSince is the release since which one SREM propagates up to popBatchSize members that SPOP has taken.
 	batchedPopsSince = version.Redis72
 	popBatchSize     = 1024
-	// unlinkedPopsSince is the release since which the SPOP of a whole set follows lazyfree-lazy-server-del.
-	unlinkedPopsSince = version.Redis72
 	// If SPOP takes spopRebuildRatio times as many members as it leaves, Redis moves the rest to a new set.
 	spopRebuildRatio = 5
 )
@@ -119,11 +117,7 @@ func spopAll(c *command.Ctx, s *store.Set) {
 	c.Dirty += s.Len() - 1
 	c.DB.Delete(key)
 	c.Notify('g', "del", key)
-	name := "DEL"
-	if c.Speaks.Behaves(unlinkedPopsSince) && c.Server.ConfigBool("lazyfree-lazy-server-del") {
-		name = "UNLINK"
-	}
-	c.Propagate([]byte(name), key)
+	c.Propagate([]byte(serverDelCommand(c)), key)
 }
 
 func srandmember(c *command.Ctx) {
@@ -157,14 +151,16 @@ func srandmemberCount(c *command.Ctx) {
 		return
 	}
 	if o == nil || count == 0 {
-		replyEmptyArray(c)
+		c.Array(0)
 		return
 	}
 	s := setOf(o)
 	var tmp [20]byte
 	if count < 0 {
 		c.Array(int(-count))
-		callNTimes(-count, func() { c.Bulk(s.Random(c.Keys.Rand, tmp[:])) })
+		for range -count {
+			c.Bulk(s.Random(c.Keys.Rand, tmp[:]))
+		}
 		return
 	}
 	if count < int64(s.Len()/sparseSampleRatio) && s.Encoding() != "listpack" {

@@ -87,10 +87,7 @@ func parseSort(c *command.Ctx, readOnly bool) (opt *sortOptions, ok bool) {
 		case isWord(a, "alpha"):
 			opt.alpha = true
 		case isWord(a, "limit") && left >= 2:
-			if opt.start, ok = intArg(c, i+1); !ok {
-				return nil, false
-			}
-			if opt.count, ok = intArg(c, i+2); !ok {
+			if opt.start, opt.count, ok = intPairArg(c, i+1); !ok {
 				return nil, false
 			}
 			i += 2
@@ -292,23 +289,12 @@ func storeSorted(c *command.Ctx, items []sortItem, opt *sortOptions) {
 			list.PushBack(it.elem)
 		}
 		for _, pattern := range opt.getPatterns {
-			if o := lookupPattern(c, pattern, it.elem); o != nil {
-				list.PushBack(o.Bytes())
-			} else {
-				list.PushBack(nil)
-			}
+			list.PushBack(bytesOrNil(lookupPattern(c, pattern, it.elem)))
 		}
 	}
 	list.Compact(&c.Keys.Limits)
-	n := list.Len()
-	if n > 0 {
-		c.DB.Put(opt.storeKey, store.NewValue(list))
-		c.Changed('l', "sortstore", opt.storeKey)
-		c.Dirty += n - 1
-	} else if c.DB.Delete(opt.storeKey) {
-		c.Changed('g', "del", opt.storeKey)
-	}
-	c.Int(int64(n))
+	storeResult(c, opt.storeKey, list, 'l', "sortstore")
+	c.Dirty += max(list.Len()-1, 0)
 }
 
 // lookupPattern finds the string that a BY or GET pattern names for an element: "#" is the element itself, otherwise the element

@@ -1,6 +1,8 @@
 package data
 
 import (
+	"math"
+
 	"redislab/node/command"
 	"redislab/node/store"
 	"redislab/node/stream"
@@ -14,7 +16,7 @@ func streamHandlers() map[string]command.Handler {
 		"xdel":                  xdel,
 		"xdelex":                xdelex,
 		"xackdel":               xackdel,
-		"xlen":                  xlen,
+		"xlen":                  lengthHandler(store.KindStream),
 		"xsetid":                xsetid,
 		"xrange":                func(c *command.Ctx) { xrange(c, false) },
 		"xrevrange":             func(c *command.Ctx) { xrange(c, true) },
@@ -59,12 +61,6 @@ func replyID(c *command.Ctx, id stream.ID) {
 	c.Bulk(id.Append(text[:0]))
 }
 
-func xlen(c *command.Ctx) {
-	if o, ok := lookupRead(c, c.Argv[1], store.KindStream); ok {
-		c.Int(int64(collectionLen(o)))
-	}
-}
-
 func xdel(c *command.Ctx) {
 	o, ok := lookupWrite(c, c.Argv[1], store.KindStream)
 	switch {
@@ -101,11 +97,7 @@ func xsetid(c *command.Ctx) {
 		more := i+1 < len(c.Argv)
 		switch {
 		case more && isWord(c.Argv[i], "entriesadded"):
-			if added, ok = intArg(c, i+1); !ok {
-				return
-			}
-			if added < 0 {
-				c.Error(command.ErrSetIDAdded)
+			if added, ok = boundedIntArg(c, i+1, 0, math.MaxInt64, command.ErrSetIDAdded); !ok {
 				return
 			}
 		case more && isWord(c.Argv[i], "maxdeletedid"):

@@ -2,6 +2,7 @@ package data
 
 import (
 	"errors"
+	"math"
 	"slices"
 	"strconv"
 
@@ -41,11 +42,7 @@ parse:
 			}
 		case more && isWord(a, "limit"):
 			i++
-			if opt.trim.Limit, ok = intArg(c, i); !ok {
-				return opt, false
-			}
-			if opt.trim.Limit < 0 {
-				c.Error(command.ErrTrimLimit)
+			if opt.trim.Limit, ok = boundedIntArg(c, i, 0, math.MaxInt64, command.ErrTrimLimit); !ok {
 				return opt, false
 			}
 			limited = true
@@ -108,11 +105,7 @@ func (o *xaddOptions) parseThreshold(c *command.Ctx, i int) (last int, ok bool) 
 		o.trim.MinID, ok = streamIDArg(c, c.Argv[i])
 		return i, ok
 	}
-	n, ok := intArg(c, i)
-	if ok && n < 0 {
-		c.Error(command.ErrTrimMaxLen)
-		return i, false
-	}
+	n, ok := boundedIntArg(c, i, 0, math.MaxInt64, command.ErrTrimMaxLen)
 	o.trim.MaxLen = uint64(n)
 	return i, ok
 }
@@ -137,12 +130,10 @@ func (o *xaddOptions) resolveTrimLimit(c *command.Ctx, add, given bool) string {
 // defaultTrimLimit returns the number of entries in a hundred blocks, within bounds.
 func defaultTrimLimit(entries int64) int64 {
 	const most, without = 1_000_000, 10_000
-	switch limit := 100 * entries; {
-	case limit <= 0:
-		return without
-	default:
+	if limit := 100 * entries; limit > 0 {
 		return min(limit, most)
 	}
+	return without
 }
 
 func xadd(c *command.Ctx) {

@@ -66,11 +66,10 @@ func (cl *streamClaim) claimEntry(id stream.ID, text []byte) (taken, forgotten b
 	if cl.consumer == nil {
 		cl.consumer, _ = touchConsumer(c, cl.key, g, cl.consumerName)
 	}
-	if p == nil {
-		p = g.Assign(id, cl.consumer)
+	isNew := p == nil
+	p = g.Assign(id, cl.consumer)
+	if isNew {
 		p.Count = 1
-	} else {
-		p = g.Assign(id, cl.consumer)
 	}
 	p.Time, cl.consumer.Active = cl.deliveredAt, c.Now
 	if cl.deliveryCount >= 0 {

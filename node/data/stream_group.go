@@ -1,6 +1,7 @@
 package data
 
 import (
+	"math"
 	"strconv"
 
 	"redislab/node/command"
@@ -23,11 +24,7 @@ func parseXgroupOptions(c *command.Ctx, create bool) (opt xgroupOptions, ok bool
 			opt.mkStream = true
 		case i+1 < len(c.Argv) && isWord(c.Argv[i], "entriesread"):
 			i++
-			if opt.entriesRead, ok = intArg(c, i); !ok {
-				return opt, false
-			}
-			if opt.entriesRead < 0 && opt.entriesRead != stream.Unknown {
-				c.Error(command.ErrGroupRead)
+			if opt.entriesRead, ok = boundedIntArg(c, i, stream.Unknown, math.MaxInt64, command.ErrGroupRead); !ok {
 				return opt, false
 			}
 		default:
@@ -46,30 +43,34 @@ func (o xgroupOptions) entriesReadIn(c *command.Ctx, s store.Stream) int64 {
 	return o.entriesRead
 }
 
-// lookupGroupStream finds the stream of an XGROUP sub-command. found is false if lookupGroupStream has replied with an error.
-func lookupGroupStream(c *command.Ctx) (s store.Stream, found bool) {
-	o, ok := lookupWrite(c, c.Argv[2], store.KindStream)
+// subcommandStream finds the stream of an XGROUP or XINFO sub-command. found is false if it has replied with an error.
+func subcommandStream(c *command.Ctx) (s store.Stream, found bool) {
+	lookup, missing := lookupWrite, command.ErrGroupNoKey
+	if c.Spec.Parent == "xinfo" {
+		lookup, missing = lookupRead, command.ErrNoKey
+	}
+	o, ok := lookup(c, c.Argv[2], store.KindStream)
 	if !ok {
 		return s, false
 	}
 	if o == nil {
-		c.Error(command.ErrGroupNoKey)
+		c.Error(missing)
 		return s, false
 	}
 	return streamOf(o), true
 }
 
-// groupArg finds the group of an XGROUP sub-command. It returns nil if it has replied with an error.
-func groupArg(c *command.Ctx) *stream.Group {
-	s, found := lookupGroupStream(c)
+// groupArg finds the stream and the group of an XGROUP or XINFO sub-command. The group is nil if it has replied with an error.
+func groupArg(c *command.Ctx) (store.Stream, *stream.Group) {
+	s, found := subcommandStream(c)
 	if !found {
-		return nil
+		return s, nil
 	}
 	g := s.Group(c.Argv[3])
 	if g == nil {
 		c.Error(command.NoGroupForKey(c.Argv[3], c.Argv[2]))
 	}
-	return g
+	return s, g
 }
 
 func xgroupCreate(c *command.Ctx) {
@@ -117,13 +118,8 @@ func xgroupSetID(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	s, found := lookupGroupStream(c)
-	if !found {
-		return
-	}
-	g := s.Group(c.Argv[3])
+	s, g := groupArg(c)
 	if g == nil {
-		c.Error(command.NoGroupForKey(c.Argv[3], c.Argv[2]))
 		return
 	}
 	if len(c.Argv) > 7 {
@@ -143,7 +139,7 @@ func xgroupSetID(c *command.Ctx) {
 }
 
 func xgroupDestroy(c *command.Ctx) {
-	s, found := lookupGroupStream(c)
+	s, found := subcommandStream(c)
 	if !found {
 		return
 	}
@@ -160,7 +156,7 @@ func xgroupDestroy(c *command.Ctx) {
 }
 
 func xgroupCreateConsumer(c *command.Ctx) {
-	g := groupArg(c)
+	_, g := groupArg(c)
 	switch {
 	case g == nil:
 	case g.Consumer(c.Argv[4]) != nil:
@@ -172,7 +168,7 @@ func xgroupCreateConsumer(c *command.Ctx) {
 }
 
 func xgroupDelConsumer(c *command.Ctx) {
-	g := groupArg(c)
+	_, g := groupArg(c)
 	if g == nil {
 		return
 	}

@@ -7,38 +7,17 @@ import (
 	"redislab/node/version"
 )
 
-// lookupInfoStream finds the stream of an XINFO sub-command. found is false if lookupInfoStream has replied with an error.
-func lookupInfoStream(c *command.Ctx) (s store.Stream, found bool) {
-	o, ok := lookupRead(c, c.Argv[2], store.KindStream)
-	if !ok {
-		return s, false
-	}
-	if o == nil {
-		c.Error(command.ErrNoKey)
-		return s, false
-	}
-	return streamOf(o), true
-}
-
 func xinfoConsumers(c *command.Ctx) {
-	s, found := lookupInfoStream(c)
-	if !found {
-		return
-	}
-	g := s.Group(c.Argv[3])
+	_, g := groupArg(c)
 	if g == nil {
-		c.Error(command.NoGroupForKey(c.Argv[3], c.Argv[2]))
 		return
 	}
 	c.Array(len(g.Consumers()))
 	for _, m := range g.Consumers() {
 		active := beginConsumerReply(c, 3)
-		c.BulkString("name")
-		c.BulkString(m.Name)
-		c.BulkString("pending")
-		c.Int(int64(m.Pending()))
-		c.BulkString("idle")
-		c.Int(max(c.Now-m.Seen, 0))
+		c.StringField("name", m.Name)
+		c.IntField("pending", int64(m.Pending()))
+		c.IntField("idle", max(c.Now-m.Seen, 0))
 		if !active {
 			continue
 		}
@@ -61,19 +40,16 @@ func beginConsumerReply(c *command.Ctx, fields int) (active bool) {
 }
 
 func xinfoGroups(c *command.Ctx) {
-	s, found := lookupInfoStream(c)
+	s, found := subcommandStream(c)
 	if !found {
 		return
 	}
 	c.Array(len(s.Groups()))
 	for _, g := range s.Groups() {
 		c.Map(6)
-		c.BulkString("name")
-		c.BulkString(g.Name)
-		c.BulkString("consumers")
-		c.Int(int64(len(g.Consumers())))
-		c.BulkString("pending")
-		c.Int(int64(g.Pending()))
+		c.StringField("name", g.Name)
+		c.IntField("consumers", int64(len(g.Consumers())))
+		c.IntField("pending", int64(g.Pending()))
 		replyGroupProgress(c, g)
 	}
 }
@@ -98,7 +74,7 @@ func replyIntOrNull(c *command.Ctx, n int64, ok bool) {
 }
 
 func xinfoStream(c *command.Ctx) {
-	s, found := lookupInfoStream(c)
+	s, found := subcommandStream(c)
 	if !found {
 		return
 	}
@@ -133,36 +109,29 @@ func replyInfoHeader(c *command.Ctx, s store.Stream, fields int) {
 		fields += 6
 	}
 	c.Map(fields)
-	c.BulkString("length")
-	c.Int(int64(s.Len()))
-	c.BulkString("radix-tree-keys")
-	c.Int(int64(s.Blocks()))
-	c.BulkString("radix-tree-nodes")
-	c.Int(int64(s.RadixNodes()))
+	c.IntField("length", int64(s.Len()))
+	c.IntField("radix-tree-keys", int64(s.Blocks()))
+	c.IntField("radix-tree-nodes", int64(s.RadixNodes()))
 	c.BulkString("last-generated-id")
 	replyID(c, s.Last)
 	c.BulkString("max-deleted-entry-id")
 	replyID(c, s.MaxDeleted)
-	c.BulkString("entries-added")
-	c.Int(int64(s.Added))
+	c.IntField("entries-added", int64(s.Added))
 	c.BulkString("recorded-first-entry-id")
 	replyID(c, s.First())
 	if !producers {
 		return
 	}
 	for _, limit := range [...]string{"idmp-duration", "idmp-maxsize"} {
-		c.BulkString(limit)
-		c.Int(c.Server.ConfigInt("stream-" + limit))
+		c.IntField(limit, c.Server.ConfigInt("stream-"+limit))
 	}
 	for _, counter := range [...]string{"pids-tracked", "iids-tracked", "iids-added", "iids-duplicates"} {
-		c.BulkString(counter)
-		c.Int(0) // XADD refuses idempotent producers
+		c.IntField(counter, 0) // XADD refuses idempotent producers
 	}
 }
 
 func replyFirstAndLast(c *command.Ctx, s store.Stream) {
-	c.BulkString("groups")
-	c.Int(int64(len(s.Groups())))
+	c.IntField("groups", int64(len(s.Groups())))
 	c.BulkString("first-entry")
 	first := s.Range(stream.ID{}, stream.MaxID)
 	replyEntryOrNull(c, &first)
@@ -191,21 +160,17 @@ func replyInfoFull(c *command.Ctx, s store.Stream, count int64) {
 		} else {
 			c.Map(7)
 		}
-		c.BulkString("name")
-		c.BulkString(g.Name)
+		c.StringField("name", g.Name)
 		replyGroupProgress(c, g)
 		replyPendingList(c, g.Pending(), count, g.Between, true)
 		c.BulkString("consumers")
 		c.Array(len(g.Consumers()))
 		for _, m := range g.Consumers() {
 			active := beginConsumerReply(c, 4)
-			c.BulkString("name")
-			c.BulkString(m.Name)
-			c.BulkString("seen-time")
-			c.Int(m.Seen)
+			c.StringField("name", m.Name)
+			c.IntField("seen-time", m.Seen)
 			if active {
-				c.BulkString("active-time")
-				c.Int(m.Active)
+				c.IntField("active-time", m.Active)
 			}
 			replyPendingList(c, m.Pending(), count, g.Of(m), false)
 		}
@@ -214,11 +179,9 @@ func replyInfoFull(c *command.Ctx, s store.Stream, count int64) {
 
 // replyPendingList replies with the number of pending entries and up to count of them, with their consumers if owner is set.
 func replyPendingList(c *command.Ctx, total int, count int64, walk stream.Walk, owner bool) {
-	c.BulkString("pel-count")
-	c.Int(int64(total))
+	c.IntField("pel-count", int64(total))
 	if owner && c.Speaks.Behaves(version.Redis88) {
-		c.BulkString("nacked-count")
-		c.Int(0) // there is no XNACK
+		c.IntField("nacked-count", 0) // there is no XNACK
 	}
 	c.BulkString("pending")
 	mark, n := c.Defer(), int64(0)

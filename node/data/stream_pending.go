@@ -101,7 +101,7 @@ func (o *xpendingOptions) replyList(c *command.Ctx, g *stream.Group) {
 	if o.consumer != nil {
 		m := g.Consumer(o.consumer)
 		if m == nil {
-			replyEmptyArray(c)
+			c.Array(0)
 			return
 		}
 		walk = g.Of(m)

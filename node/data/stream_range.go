@@ -35,7 +35,7 @@ func xrange(c *command.Ctx, back bool) {
 	switch {
 	case !ok:
 	case o == nil:
-		replyEmptyArray(c)
+		c.Array(0)
 	case count == 0:
 		c.NullArray()
 	case back:

@@ -106,12 +106,7 @@ func putStrings(c *command.Ctx) {
 }
 
 func strlen(c *command.Ctx) {
-	o, ok := lookupRead(c, c.Argv[1], store.KindString)
-	switch {
-	case !ok:
-	case o == nil:
-		c.Int(0)
-	default:
-		c.Int(int64(len(o.Bytes())))
+	if o, ok := lookupRead(c, c.Argv[1], store.KindString); ok {
+		c.Int(int64(len(bytesOrNil(o))))
 	}
 }

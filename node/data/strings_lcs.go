@@ -17,13 +17,7 @@ func lcs(c *command.Ctx) {
 		c.Error("ERR The specified keys must contain string values")
 		return
 	}
-	var a, b []byte
-	if x != nil {
-		a = x.Bytes()
-	}
-	if y != nil {
-		b = y.Bytes()
-	}
+	a, b := bytesOrNil(x), bytesOrNil(y)
 	opt, ok := parseLCS(c)
 	if !ok {
 		return
@@ -49,8 +43,7 @@ func lcs(c *command.Ctx) {
 			}
 		})
 		c.PutArray(mark, n)
-		c.BulkString("len")
-		c.Int(int64(t.at(len(a), len(b))))
+		c.IntField("len", int64(t.at(len(a), len(b))))
 	case opt.len:
 		c.Int(int64(t.at(len(a), len(b))))
 	default:
@@ -141,16 +134,11 @@ func (t *lcsTable) backtrack(emit func(lcsMatch)) []byte {
 		if t.a[i-1] == t.b[j-1] {
 			at--
 			result[at] = t.a[i-1]
-			switch {
-			case !open:
-				run, open = lcsMatch{i - 1, i - 1, j - 1, j - 1}, true
-			case run.aFrom == i && run.bFrom == j:
-				run.aFrom--
-				run.bFrom--
-			default:
-				end = true
+			if !open {
+				run, open = lcsMatch{aTo: i - 1, bTo: j - 1}, true
 			}
-			end = end || run.aFrom == 0 || run.bFrom == 0
+			run.aFrom, run.bFrom = i-1, j-1
+			end = run.aFrom == 0 || run.bFrom == 0
 			i--
 			j--
 		} else {

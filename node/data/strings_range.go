@@ -1,6 +1,8 @@
 package data
 
 import (
+	"math"
+
 	"redislab/node/command"
 	"redislab/node/store"
 )
@@ -41,12 +43,8 @@ func appendCommand(c *command.Ctx) {
 
 func setrange(c *command.Ctx) {
 	key, piece := c.Argv[1], c.Argv[3]
-	offset, ok := intArg(c, 2)
+	offset, ok := boundedIntArg(c, 2, 0, math.MaxInt64, command.ErrOffsetRange)
 	if !ok {
-		return
-	}
-	if offset < 0 {
-		c.Error(command.ErrOffsetRange)
 		return
 	}
 	o, ok := lookupWrite(c, key, store.KindString)
@@ -54,11 +52,7 @@ func setrange(c *command.Ctx) {
 		return
 	}
 	if len(piece) == 0 {
-		size := 0
-		if o != nil {
-			size = len(o.Bytes())
-		}
-		c.Int(int64(size))
+		c.Int(int64(len(bytesOrNil(o))))
 		return
 	}
 	if !checkStringLength(c, offset, int64(len(piece))) {
@@ -79,21 +73,11 @@ func padWithZeros(b []byte, n int) []byte {
 	if n <= len(b) {
 		return b
 	}
-	if n <= cap(b) {
-		old := len(b)
-		b = b[:n]
-		clear(b[old:])
-		return b
-	}
 	return append(b, make([]byte, n-len(b))...)
 }
 
 func getrange(c *command.Ctx) {
-	start, ok := intArg(c, 2)
-	if !ok {
-		return
-	}
-	end, ok := intArg(c, 3)
+	start, end, ok := intPairArg(c, 2)
 	if !ok {
 		return
 	}
@@ -101,10 +85,7 @@ func getrange(c *command.Ctx) {
 	if !ok {
 		return
 	}
-	var b []byte
-	if o != nil {
-		b = o.Bytes()
-	}
+	b := bytesOrNil(o)
 	if start < 0 && end < 0 && start > end {
 		b = nil
 	}

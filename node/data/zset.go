@@ -10,7 +10,7 @@ func zsetHandlers() map[string]command.Handler {
 		"zadd":             func(c *command.Ctx) { zadd(c, zaddOptions{}) },
 		"zincrby":          func(c *command.Ctx) { zadd(c, zaddOptions{incr: true}) },
 		"zrem":             zrem,
-		"zcard":            zcard,
+		"zcard":            lengthHandler(store.KindZSet),
 		"zscore":           zscore,
 		"zmscore":          zmscore,
 		"zrank":            func(c *command.Ctx) { zrank(c, false) },
@@ -31,8 +31,8 @@ func zsetHandlers() map[string]command.Handler {
 		"zpopmax":          func(c *command.Ctx) { zpop(c, true) },
 		"bzpopmin":         func(c *command.Ctx) { blockingZpop(c, false) },
 		"bzpopmax":         func(c *command.Ctx) { blockingZpop(c, true) },
-		"zmpop":            zmpop,
-		"bzmpop":           bzmpop,
+		"zmpop":            func(c *command.Ctx) { mpop(c, store.KindZSet, false) },
+		"bzmpop":           func(c *command.Ctx) { mpop(c, store.KindZSet, true) },
 		"zunion":           func(c *command.Ctx) { zsetOpHandler(c, zsetOp{kind: zUnion}) },
 		"zinter":           func(c *command.Ctx) { zsetOpHandler(c, zsetOp{kind: zInter}) },
 		"zdiff":            func(c *command.Ctx) { zsetOpHandler(c, zsetOp{kind: zDiff}) },
@@ -68,12 +68,6 @@ func zrem(c *command.Ctx) {
 		}
 	}
 	c.Int(int64(removed))
-}
-
-func zcard(c *command.Ctx) {
-	if o, ok := lookupRead(c, c.Argv[1], store.KindZSet); ok {
-		c.Int(int64(collectionLen(o)))
-	}
 }
 
 // replyScore replies with a member's score, or null if the set or the member does not exist.
@@ -140,34 +134,21 @@ func zrank(c *command.Ctx, backward bool) {
 }
 
 func zrandmember(c *command.Ctx) {
-	if len(c.Argv) > 2 {
-		zrandmemberCount(c)
-		return
-	}
-	o, ok := lookupRead(c, c.Argv[1], store.KindZSet)
-	if !ok {
-		return
-	}
-	if o == nil {
-		c.Null()
-		return
-	}
-	m, _ := zsetOf(o).Random(c.Keys.Rand)
-	c.Bulk(m)
-}
-
-func zrandmemberCount(c *command.Ctx) {
 	count, scores, ok := randomCountArg(c, "withscores")
 	if !ok {
 		return
 	}
 	o, ok := lookupRead(c, c.Argv[1], store.KindZSet)
-	if !ok {
-		return
+	switch single := len(c.Argv) == 2; {
+	case !ok:
+	case single && o == nil:
+		c.Null()
+	case single:
+		m, _ := zsetOf(o).Random(c.Keys.Rand)
+		c.Bulk(m)
+	case o == nil || count == 0:
+		c.Array(0)
+	default:
+		replyRandomPairs(c, zsetOf(o), count, scores, c.Double)
 	}
-	if o == nil || count == 0 {
-		replyEmptyArray(c)
-		return
-	}
-	replyRandomPairs(c, zsetOf(o), count, scores, c.Double)
 }

@@ -25,7 +25,7 @@ func zpop(c *command.Ctx, last bool) {
 		return
 	}
 	if o == nil || count == 0 {
-		replyEmptyArray(c)
+		c.Array(0)
 		return
 	}
 	z := zsetOf(o)
@@ -90,40 +90,6 @@ func blockingZpop(c *command.Ctx, last bool) {
 		c.Bulk(key)
 		popFromEnd(c, key, zsetOf(o), last, 1, false)
 		c.PropagateStrings(zpopName(last), string(key))
-	}
-}
-
-func zmpop(c *command.Ctx) {
-	m, ok := parseMpop(c, 1, "min", "max")
-	if !ok {
-		return
-	}
-	key, o, ok := firstExistingKey(c, m.keys, store.KindZSet)
-	switch {
-	case !ok:
-	case o == nil:
-		c.NullArray()
-	default:
-		replyZpopWithKey(c, key, zsetOf(o), m)
-	}
-}
-
-func bzmpop(c *command.Ctx) {
-	m, ok := parseMpop(c, 2, "min", "max")
-	if !ok {
-		return
-	}
-	timeout, ok := timeoutArg(c, 1)
-	if !ok {
-		return
-	}
-	key, o, ok := firstExistingKey(c, m.keys, store.KindZSet)
-	switch {
-	case !ok:
-	case o == nil:
-		blockOnKeys(c, m.keys, store.KindZSet, timeout, replyNullArray)
-	default:
-		replyZpopWithKey(c, key, zsetOf(o), m)
 	}
 }
 

@@ -109,25 +109,20 @@ const (
 // parse reads the options from argument i on.
 func (f *zrangeOptions) parse(c *command.Ctx, i int) (ok bool) {
 	f.limit = -1
-	anyBy := f.by == byAny
-	anyOrdered := f.order == anyOrder
 	for ; i < len(c.Argv); i++ {
 		switch a := c.Argv[i]; {
 		case !f.store && isWord(a, "withscores"):
 			f.withScores = true
 		case isWord(a, "limit") && i+2 < len(c.Argv):
-			if f.offset, ok = intArg(c, i+1); !ok {
-				return false
-			}
-			if f.limit, ok = intArg(c, i+2); !ok {
+			if f.offset, f.limit, ok = intPairArg(c, i+1); !ok {
 				return false
 			}
 			i += 2
-		case anyOrdered && f.order == anyOrder && isWord(a, "rev"):
+		case f.order == anyOrder && isWord(a, "rev"):
 			f.order = reverse
-		case anyBy && f.by == byAny && isWord(a, "bylex"):
+		case f.by == byAny && isWord(a, "bylex"):
 			f.by = byLex
-		case anyBy && f.by == byAny && isWord(a, "byscore"):
+		case f.by == byAny && isWord(a, "byscore"):
 			f.by = byScore
 		default:
 			c.Error(command.ErrSyntax)
@@ -197,12 +192,9 @@ const negativeOffsetSince = version.Redis74 | version.Valkey80
 
 // applyLimit returns where the range begins, in its order, and how many members of it LIMIT leaves.
 func (f *zrangeOptions) applyLimit(z *store.ZSet, find rangeFinder, fromEnd bool) (start, n int) {
-	var span store.Span
+	span := find(z)
 	if f.order == reverse && f.by == byRank {
-		back := find(z)
-		span = store.Span{First: z.Len() - back.End, End: z.Len() - back.First}
-	} else {
-		span = find(z)
+		span = store.Span{First: z.Len() - span.End, End: z.Len() - span.First}
 	}
 	n = span.Len()
 	offset := f.offset

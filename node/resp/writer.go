@@ -134,6 +134,34 @@ func (w *Writer) Map(n int) { w.writeHeader(w.mapHeader(n)) }
 // Set starts a set of n elements (an array in RESP2).
 func (w *Writer) Set(n int) { w.writeHeader(w.setHeader(n)) }
 
+// StringArray writes an array of bulk strings.
+func (w *Writer) StringArray(list []string) {
+	w.Array(len(list))
+	for _, s := range list {
+		w.BulkString(s)
+	}
+}
+
+// StringSet writes a set of bulk strings.
+func (w *Writer) StringSet(list []string) {
+	w.Set(len(list))
+	for _, s := range list {
+		w.BulkString(s)
+	}
+}
+
+// StringField writes one pair of a map, with a bulk string as its value.
+func (w *Writer) StringField(name, value string) {
+	w.BulkString(name)
+	w.BulkString(value)
+}
+
+// IntField writes one pair of a map, with an integer as its value.
+func (w *Writer) IntField(name string, value int64) {
+	w.BulkString(name)
+	w.Int(value)
+}
+
 func (w *Writer) mapHeader(n int) (kind byte, size int64) {
 	if w.Proto >= 3 {
 		return '%', int64(n)

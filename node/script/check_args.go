@@ -118,6 +118,14 @@ func optionalInt(L *lua.LState, n, def int) int {
 	return checkInt(L, n)
 }
 
+// lastIndexArg is optionalInt with the length of t as the default.
+func lastIndexArg(L *lua.LState, n int, t *lua.LTable) int {
+	if L.Get(n) == lua.LNil {
+		return t.Len()
+	}
+	return checkInt(L, n)
+}
+
 func optionalLong(L *lua.LState, n, def int) int {
 	if L.Get(n) == lua.LNil {
 		return def
@@ -186,10 +194,8 @@ func toCLong(f float64) int64 {
 
 // cutAtNUL returns a text up to its first zero byte, where it would end in C.
 func cutAtNUL(s string) string {
-	if end := strings.IndexByte(s, 0); end >= 0 {
-		return s[:end]
-	}
-	return s
+	before, _, _ := strings.Cut(s, "\x00")
+	return before
 }
 
 func oneLine(s string) string { return strings.NewReplacer("\r", " ", "\n", " ").Replace(s) }

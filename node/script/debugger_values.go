@@ -109,7 +109,7 @@ func appendReply(to, reply []byte) (text, rest []byte) {
 		return append(to, "NULL"...), rest
 	}
 	switch kind {
-	case ':':
+	case ':', '(':
 		return append(to, head...), rest
 	case '+', '-':
 		return resp.AppendQuoted(to, reply[:end]), rest
@@ -122,8 +122,6 @@ func appendReply(to, reply []byte) (text, rest []byte) {
 		return append(to, map[byte]string{'t': "#true", 'f': "#false"}[head[0]]...), rest
 	case ',':
 		return append(append(to, "(double) "...), head...), rest
-	case '(':
-		return append(to, head...), rest
 	}
 	return appendReplies(to, kind, int(parseInt(head)), rest)
 }

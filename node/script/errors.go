@@ -51,7 +51,7 @@ func errorValue(err *lua.ApiError) lua.LValue {
 // replyFailure writes the error reply of a script that has ended with an error. It reports whether a command has already counted the error.
 func (e *Engine) replyFailure(c Call, err *lua.ApiError) (counted bool) {
 	text, counted := failureText(err)
-	switch stopped := e.guard.finish(); {
+	switch stopped := e.guard.Err(); {
 	case stopped == errOutOfMemory, err.Object == lua.LString(errOutOfMemory.Error()):
 		e.replyOutOfMemory(c)
 		return false

@@ -111,7 +111,7 @@ func (e *Engine) runLibraryBody(l *Library, text string, timeout time.Duration) 
 	L.SetTop(0)
 	if err != nil {
 		text, _ := failureText(err.(*lua.ApiError))
-		if stopped := e.guard.finish(); stopped != nil {
+		if stopped := e.guard.Err(); stopped != nil {
 			text = "ERR " + stopped.Error()
 		}
 		return fmt.Errorf("Error registering functions: %s", text)

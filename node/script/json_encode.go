@@ -181,10 +181,8 @@ func (enc *jsonEncoder) encodeValue(v lua.LValue, depth int) {
 		} else {
 			enc.encodeObject(t, depth)
 		}
-	case *lua.LNilType:
-		enc.out = append(enc.out, "null"...)
 	default:
-		if v != enc.null {
+		if v != lua.LNil && v != enc.null {
 			enc.raiseUnserializable(v, "type not supported")
 		}
 		enc.out = append(enc.out, "null"...)

@@ -321,12 +321,7 @@ const maxUnpackResults = 7_999
 
 func (e *Engine) unpack(L *lua.LState) int {
 	t := e.backingTable(checkTable(L, 1))
-	from, to := optionalInt(L, 2, 1), 0
-	if L.Get(3) == lua.LNil {
-		to = t.Len()
-	} else {
-		to = checkInt(L, 3)
-	}
+	from, to := optionalInt(L, 2, 1), lastIndexArg(L, 3, t)
 	if from > to {
 		return 0
 	}

@@ -2,6 +2,7 @@ package script
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 
 	lua "github.com/yuin/gopher-lua"
@@ -88,11 +89,8 @@ func (e *Engine) stringRep(L *lua.LState) int {
 }
 
 func stringReverse(L *lua.LState) int {
-	s := checkString(L, 1)
-	text := make([]byte, len(s))
-	for i := range text {
-		text[i] = s[len(s)-1-i]
-	}
+	text := []byte(checkString(L, 1))
+	slices.Reverse(text)
 	L.Push(lua.LString(text))
 	return 1
 }

@@ -16,12 +16,7 @@ func (e *Engine) tableFunctions() map[string]lua.LGFunction {
 func (e *Engine) tableConcat(L *lua.LState) int {
 	t := e.backingTable(checkTable(L, 1))
 	separator := optionalString(L, 2, "")
-	from, to := optionalInt(L, 3, 1), 0
-	if L.Get(4) == lua.LNil {
-		to = t.Len()
-	} else {
-		to = checkInt(L, 4)
-	}
+	from, to := optionalInt(L, 3, 1), lastIndexArg(L, 4, t)
 	var b strings.Builder
 	for i := from; i <= to; i++ {
 		v := t.RawGet(lua.LNumber(i))

@@ -66,9 +66,6 @@ func (g *resourceGuard) Value(any) any { return nil }
 
 var _ context.Context = (*resourceGuard)(nil)
 
-// finish returns why the script was ended, or nil if it was not.
-func (g *resourceGuard) finish() error { return g.err }
-
 // step must be called by functions of the libraries for each step of a loop that may be long, so that the script can be ended there as
 // well.
 func (g *resourceGuard) step(L *lua.LState) {

@@ -1,6 +1,7 @@
 package sentinel
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -136,16 +137,13 @@ func (m *Machine) cmdIsMasterDown(a *replyBuilder, args []string) {
 	if g != nil && args[3] != "*" && isValidName(args[3]) {
 		leader, leaderEpoch = m.castVote(g, uint64(epoch), args[3])
 	}
-	if leader == "" {
-		leader = "*"
-	}
 	a.Array(3)
 	if g != nil && g.sdown && !m.tiltActive {
 		a.Int(1)
 	} else {
 		a.Int(0)
 	}
-	a.BulkString(leader)
+	a.BulkString(cmp.Or(leader, "*"))
 	a.Int(int64(leaderEpoch))
 }
 
@@ -264,9 +262,7 @@ func (m *Machine) cmdSimulateFailure(a *replyBuilder, args []string) {
 			m.simulatedFailures.afterPromotion = true
 			m.log(Warning, "Failure simulation: this Sentinel will crash after promoting the selected replica to master")
 		case "help":
-			a.Array(2)
-			a.BulkString("crash-after-election")
-			a.BulkString("crash-after-promotion")
+			a.StringArray([]string{"crash-after-election", "crash-after-promotion"})
 			return
 		default:
 			a.Error("ERR Unknown failure simulation specified")

@@ -106,8 +106,7 @@ func (m *Machine) configGet(a *replyBuilder, patterns []string) {
 	}
 	a.Map(len(found))
 	for _, o := range found {
-		a.BulkString(o.name)
-		a.BulkString(o.get(&globalOptions{m.options, m.logLevel}))
+		a.StringField(o.name, o.get(&globalOptions{m.options, m.logLevel}))
 	}
 }
 

@@ -1,8 +1,8 @@
 package sentinel
 
 import (
+	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -52,8 +52,7 @@ func (m *Machine) writeInstance(a *replyBuilder, inst *instance) {
 	}
 	a.Map(len(fields))
 	for _, f := range fields {
-		a.BulkString(f.Name)
-		a.BulkString(f.Value)
+		a.StringField(f.Name, f.Value)
 	}
 }
 
@@ -94,9 +93,7 @@ func (m *Machine) cmdCkQuorum(a *replyBuilder, args []string) {
 		lacks = append(lacks, "Not enough available Sentinels to reach the majority and authorize a failover")
 	}
 	if len(lacks) == 0 {
-		a.RawString("+OK ")
-		a.RawString(strconv.Itoa(usable))
-		a.RawString(" usable Sentinels. Quorum and failover authorization can be reached\r\n")
+		a.Simple(fmt.Sprintf("OK %d usable Sentinels. Quorum and failover authorization can be reached", usable))
 		return
 	}
 	a.err("NOQUORUM %d usable Sentinels. %s", usable, strings.Join(lacks, ". "))
@@ -138,12 +135,8 @@ func (m *Machine) cmdPendingScripts(a *replyBuilder, _ []string) {
 		}
 		a.Map(5)
 		a.BulkString("argv")
-		a.Array(len(s.argv))
-		for _, arg := range s.argv {
-			a.BulkString(arg)
-		}
-		a.BulkString("flags")
-		a.BulkString(flags)
+		a.StringArray(s.argv)
+		a.StringField("flags", flags)
 		a.BulkString("pid")
 		a.BulkInt(int64(s.pid))
 		a.BulkString(clock)

@@ -1,6 +1,7 @@
 package sentinel
 
 import (
+	"cmp"
 	"errors"
 	"math"
 	"net/netip"
@@ -36,10 +37,7 @@ type Config struct {
 }
 
 func (c *Config) timing() Timing {
-	if c.Timing == (Timing{}) {
-		return DefaultTiming()
-	}
-	return c.Timing
+	return cmp.Or(c.Timing, DefaultTiming())
 }
 
 func (c *Config) isExecutable(path string) bool { return c.Executable == nil || c.Executable(path) }

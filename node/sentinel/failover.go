@@ -1,6 +1,7 @@
 package sentinel
 
 import (
+	"slices"
 	"strings"
 	"time"
 )
@@ -137,9 +138,7 @@ func (m *Machine) selectReplica(g *masterGroup) {
 // sendReplicaOfNoOne waits for a connection to the chosen replica, and then tells it to become a master.
 func (m *Machine) sendReplicaOfNoOne(g *masterGroup) {
 	if g.promotedReplica.link.disconnected {
-		if m.now.Sub(g.stateSince) > g.FailoverTimeout {
-			m.abortFailover(g, "-failover-abort-slave-timeout")
-		}
+		m.checkPromotionTimeout(g)
 		return
 	}
 	if m.sendSlaveOf(g.promotedReplica, nil) {
@@ -214,17 +213,12 @@ func (m *Machine) checkFailoverEnd(g *masterGroup) {
 	if g.promotedReplica == nil || g.promotedReplica.sdown {
 		return
 	}
-	left := 0
-	for _, r := range g.replicas {
-		if !r.promoted && !r.reconfDone && !r.sdown {
-			left++
-		}
-	}
+	waiting := slices.ContainsFunc(g.replicas, func(r *instance) bool { return !r.promoted && !r.reconfDone && !r.sdown })
 	timeout := m.now.Sub(g.stateSince) > g.FailoverTimeout
 	if timeout {
 		m.emitEvent(Warning, "+failover-end-for-timeout", g.instance, "")
 	}
-	if left > 0 && !timeout {
+	if waiting && !timeout {
 		return
 	}
 	m.emitEvent(Warning, "+failover-end", g.instance, "")

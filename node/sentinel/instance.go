@@ -138,7 +138,7 @@ func (m *Machine) addReplica(g *masterGroup, host string, port int) *instance {
 		return nil
 	}
 	name := joinHostPort(m.options.announcedHost(addr), port)
-	if g.replicaByName(name) != nil {
+	if slices.ContainsFunc(g.replicas, func(r *instance) bool { return r.name == name }) {
 		return nil
 	}
 	r := m.newInstance(Replica, name, addr, g)
@@ -157,15 +157,6 @@ func (m *Machine) addPeer(g *masterGroup, host string, port int, runID string) *
 	g.peers = append(g.peers, p)
 	m.shareLink(p)
 	return p
-}
-
-func (g *masterGroup) replicaByName(name string) *instance {
-	for _, r := range g.replicas {
-		if r.name == name {
-			return r
-		}
-	}
-	return nil
 }
 
 func (g *masterGroup) peerByRunID(runID string) *instance {

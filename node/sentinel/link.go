@@ -27,7 +27,6 @@ type conn struct {
 	id        ConnID
 	link      *link
 	owner     *instance // of a subscribing connection: the instance whose messages arrive
-	up        bool
 	localAddr string
 	openedAt  time.Time
 	pending   []pendingCommand
@@ -232,7 +231,7 @@ func (t *connTable) sendTransaction(inst *instance, commands ...[]string) bool {
 
 func (t *connTable) onLinkUp(in LinkUp) {
 	if c := t.byID[in.Conn]; c != nil {
-		c.up, c.localAddr = true, in.Local
+		c.localAddr = in.Local
 	}
 }
 

@@ -75,12 +75,8 @@ func (m *Machine) start() {
 func (m *Machine) restore(ms MasterState) {
 	s := ms.Settings
 	s.Renames = slices.Clone(s.Renames)
-	if s.DownAfter == 0 {
-		s.DownAfter = m.timing.DefaultDownAfter
-	}
-	if s.FailoverTimeout == 0 {
-		s.FailoverTimeout = m.timing.DefaultFailoverTimeout
-	}
+	s.DownAfter = cmp.Or(s.DownAfter, m.timing.DefaultDownAfter)
+	s.FailoverTimeout = cmp.Or(s.FailoverTimeout, m.timing.DefaultFailoverTimeout)
 	g, why := m.addGroup(ms.Name, ms.Host, ms.Port, s)
 	if why != "" {
 		m.log(Warning, "Master %s is not monitored: %s", ms.Name, why)

@@ -1,6 +1,7 @@
 package sentinel
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -80,15 +81,9 @@ func (m *Machine) sendHello(inst *instance) {
 	if l.disconnected || l.commandConn == nil {
 		return
 	}
-	ip, port := m.options.AnnounceIP, m.options.AnnouncePort
-	if ip == "" {
-		ip = l.commandConn.localAddr
-	}
+	ip, port := cmp.Or(m.options.AnnounceIP, l.commandConn.localAddr), cmp.Or(m.options.AnnouncePort, m.cfg.Port)
 	if ip == "" {
 		return // the connection is not up yet
-	}
-	if port == 0 {
-		port = m.cfg.Port
 	}
 	g := inst.group
 	master := g.currentMasterAddr()

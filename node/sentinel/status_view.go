@@ -1,6 +1,7 @@
 package sentinel
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -250,12 +251,9 @@ func masterFields(g *masterGroup) []Field {
 }
 
 func replicaFields(r *instance) []Field {
-	status, host, announced := "err", r.masterHost, 0
+	status, host, announced := "err", cmp.Or(r.masterHost, "?"), 0
 	if r.masterLinkUp {
 		status = "ok"
-	}
-	if host == "" {
-		host = "?"
 	}
 	if r.announced {
 		announced = 1
@@ -266,10 +264,7 @@ func replicaFields(r *instance) []Field {
 }
 
 func peerFields(now time.Time, p *instance) []Field {
-	voted := p.votedFor
-	if voted == "" {
-		voted = "?"
-	}
+	voted := cmp.Or(p.votedFor, "?")
 	return []Field{numberField("last-hello-message", ageMillis(now, p.lastHelloAt)), textField("voted-leader", voted),
 		textField("voted-leader-epoch", strconv.FormatUint(p.voteEpoch, 10))}
 }

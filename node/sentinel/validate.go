@@ -11,12 +11,7 @@ const (
 )
 
 func consistsOf(s, allowed string) bool {
-	for i := range len(s) {
-		if strings.IndexByte(allowed, s[i]) < 0 {
-			return false
-		}
-	}
-	return s != ""
+	return s != "" && strings.Trim(s, allowed) == ""
 }
 
 // isValidRunID reports whether s can be the ID of a server: 40 hexadecimal digits.

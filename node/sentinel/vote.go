@@ -1,6 +1,7 @@
 package sentinel
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -31,16 +32,12 @@ func (m *Machine) randomDelay() time.Duration {
 
 // voteTally is an election as one sentinel sees it.
 type voteTally struct {
-	votes      map[string]int
-	candidates []string // candidates in the order of their first vote
-	winner     string
-	maxVotes   int
+	votes    map[string]int
+	winner   string
+	maxVotes int
 }
 
 func (t *voteTally) add(candidate string) {
-	if t.votes[candidate] == 0 {
-		t.candidates = append(t.candidates, candidate)
-	}
 	t.votes[candidate]++
 	if t.votes[candidate] > t.maxVotes {
 		t.winner, t.maxVotes = candidate, t.votes[candidate]
@@ -63,10 +60,7 @@ func (m *Machine) countVotes(g *masterGroup) *voteTally {
 // far, or for ourselves if there is none.
 func (m *Machine) electedLeader(g *masterGroup, epoch uint64) string {
 	t := m.countVotes(g)
-	candidate := t.winner
-	if candidate == "" {
-		candidate = m.myID
-	}
+	candidate := cmp.Or(t.winner, m.myID)
 	if ourVote, at := m.castVote(g, epoch, candidate); ourVote != "" && at == epoch {
 		t.add(ourVote)
 	}

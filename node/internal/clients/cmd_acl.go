@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"encoding/hex"
 	"fmt"
+	"slices"
 	"strings"
 
 	"redislab/node/acl"
@@ -17,16 +18,9 @@ func (reg *Registry) ACLHandlers() map[string]command.Handler {
 		"acl|cat": reg.aclCat, "acl|deluser": reg.aclDelUser, "acl|dryrun": reg.aclDryRun, "acl|genpass": aclGenPass,
 		"acl|getuser": reg.acl.cmdGetUser, "acl|help": command.ReplyHelp, "acl|load": reg.aclLoad, "acl|log": reg.aclLog, "acl|save": reg.aclSave,
 		"acl|setuser": reg.aclSetUser,
-		"acl|list":    func(ctx *command.Ctx) { replyStrings(ctx, reg.acl.users.Lines()) },
-		"acl|users":   func(ctx *command.Ctx) { replyStrings(ctx, reg.acl.users.Names()) },
+		"acl|list":    func(ctx *command.Ctx) { ctx.StringArray(reg.acl.users.Lines()) },
+		"acl|users":   func(ctx *command.Ctx) { ctx.StringArray(reg.acl.users.Names()) },
 		"acl|whoami":  func(ctx *command.Ctx) { ctx.BulkString(ctx.Client.(*Client).userName()) },
-	}
-}
-
-func replyStrings(ctx *command.Ctx, list []string) {
-	ctx.Array(len(list))
-	for _, s := range list {
-		ctx.BulkString(s)
 	}
 }
 
@@ -34,20 +28,14 @@ func replyStrings(ctx *command.Ctx, list []string) {
 func (reg *Registry) aclCat(ctx *command.Ctx) {
 	switch len(ctx.Argv) {
 	case 2:
-		replyStrings(ctx, acl.Categories())
+		ctx.StringArray(acl.Categories())
 	case 3:
 		names, ok := reg.acl.users.Catalog().In(ctx.Arg(2))
 		if !ok {
 			ctx.Error(fmt.Sprintf(command.ErrCategoryF, command.Shown(ctx.Argv[2][:min(len(ctx.Argv[2]), 128)])))
 			return
 		}
-		var served []string
-		for _, name := range names {
-			if reg.Commands.Find(name) != nil {
-				served = append(served, name)
-			}
-		}
-		replyStrings(ctx, served)
+		ctx.StringArray(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return reg.Commands.Find(name) == nil }))
 	default:
 		ctx.Error(command.UnknownSubcommandOrArgs(ctx.Argv))
 	}
@@ -91,11 +79,9 @@ func (reg *Registry) mayKeepSubscriptions(c *Client) bool {
 
 func (reg *Registry) aclDelUser(ctx *command.Ctx) {
 	names, deleted := core.ArgStrings(ctx, 2), 0
-	for _, name := range names {
-		if name == acl.Default {
-			ctx.Error(command.ErrDefaultUser)
-			return
-		}
+	if slices.Contains(names, acl.Default) {
+		ctx.Error(command.ErrDefaultUser)
+		return
 	}
 	for _, name := range names {
 		if u := reg.acl.users.Delete(name); u != nil {
@@ -131,13 +117,9 @@ func (a *aclState) cmdGetUser(ctx *command.Ctx) {
 	rules := users.Rules(u)
 	ctx.Map(6)
 	ctx.BulkString("flags")
-	flags := u.Flags()
-	ctx.Set(len(flags))
-	for _, f := range flags {
-		ctx.BulkString(f)
-	}
+	ctx.StringSet(u.Flags())
 	ctx.BulkString("passwords")
-	replyStrings(ctx, u.Passwords())
+	ctx.StringArray(u.Passwords())
 	replyRules(ctx, rules[0])
 	ctx.BulkString("selectors")
 	ctx.Array(len(rules) - 1)
@@ -148,10 +130,9 @@ func (a *aclState) cmdGetUser(ctx *command.Ctx) {
 }
 
 func replyRules(ctx *command.Ctx, r acl.Rules) {
-	for _, pair := range [...][2]string{{"commands", r.Commands}, {"keys", r.Keys}, {"channels", r.Channels}} {
-		ctx.BulkString(pair[0])
-		ctx.BulkString(pair[1])
-	}
+	ctx.StringField("commands", r.Commands)
+	ctx.StringField("keys", r.Keys)
+	ctx.StringField("channels", r.Channels)
 }
 
 func (reg *Registry) noACLFileError() string {
@@ -219,27 +200,22 @@ func (reg *Registry) aclLog(ctx *command.Ctx) {
 		}
 		ctx.Map(10)
 		reg.replyACLLogEntry(ctx, &e)
-		ctx.BulkString("entry-id")
-		ctx.Int(e.ID)
-		ctx.BulkString("timestamp-created")
-		ctx.Int(e.Created)
-		ctx.BulkString("timestamp-last-updated")
-		ctx.Int(e.At)
+		ctx.IntField("entry-id", e.ID)
+		ctx.IntField("timestamp-created", e.Created)
+		ctx.IntField("timestamp-last-updated", e.At)
 	}
 }
 
 // replyACLLogEntry writes the fields of ACL LOG that all versions have.
 func (reg *Registry) replyACLLogEntry(ctx *command.Ctx, e *acl.Event) {
-	ctx.BulkString("count")
-	ctx.Int(int64(e.Count))
-	for _, pair := range [...][2]string{{"reason", e.Reason.String()}, {"context", e.Context}, {"object", e.Object}, {"username", e.User}} {
-		ctx.BulkString(pair[0])
-		ctx.BulkString(pair[1])
-	}
+	ctx.IntField("count", int64(e.Count))
+	ctx.StringField("reason", e.Reason.String())
+	ctx.StringField("context", e.Context)
+	ctx.StringField("object", e.Object)
+	ctx.StringField("username", e.User)
 	ctx.BulkString("age-seconds")
 	ctx.Double(float64(reg.NowMs-e.At) / 1000)
-	ctx.BulkString("client-info")
-	ctx.BulkString(e.Client)
+	ctx.StringField("client-info", e.Client)
 }
 
 // aclDryRun replies with a string, not with an error, if the user may not run the command.

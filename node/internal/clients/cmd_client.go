@@ -26,18 +26,13 @@ func (reg *Registry) ClientHandlers() map[string]command.Handler {
 		"client|unblock":  reg.clientUnblock,
 		"client|help":     command.ReplyHelp,
 		"client|setinfo":  clientSetInfo,
-		"client|no-touch": clientNoTouch,
+		"client|no-touch": func(ctx *command.Ctx) { switchFlag(ctx, flagNoTouch) },
 		"client|capa":     cmdClientCapa,
 	}
 }
 
 func validClientName(name string) bool {
-	for i := range len(name) {
-		if name[i] < '!' || name[i] > '~' {
-			return false
-		}
-	}
-	return true
+	return !strings.ContainsFunc(name, func(r rune) bool { return r < '!' || r > '~' })
 }
 
 func clientGetName(ctx *command.Ctx) {
@@ -209,18 +204,25 @@ func cmdClientReply(ctx *command.Ctx) {
 }
 
 func clientNoEvict(ctx *command.Ctx) {
+	if switchFlag(ctx, flagNoEvict) {
+		ctx.Client.(*Client).memoryAccount.bucket = 0 // but its bytes still count
+	}
+}
+
+// switchFlag runs a sub-command that turns a flag of the client ON or OFF, and reports whether it has turned it on.
+func switchFlag(ctx *command.Ctx, flag Flags) bool {
 	c := ctx.Client.(*Client)
 	switch strings.ToLower(ctx.Arg(2)) {
 	case "on":
-		c.Flags |= flagNoEvict
-		c.memoryAccount.bucket = 0 // but its bytes still count
+		c.Flags |= flag
 	case "off":
-		c.Flags &^= flagNoEvict
+		c.Flags &^= flag
 	default:
 		ctx.Error(command.ErrSyntax)
-		return
+		return false
 	}
 	ctx.OK()
+	return c.HasFlag(flag)
 }
 
 func (reg *Registry) clientUnblock(ctx *command.Ctx) {
@@ -287,20 +289,6 @@ func clientSetInfo(ctx *command.Ctx) {
 		return
 	}
 	*attribute = ctx.Arg(3)
-	ctx.OK()
-}
-
-func clientNoTouch(ctx *command.Ctx) {
-	c := ctx.Client.(*Client)
-	switch strings.ToLower(ctx.Arg(2)) {
-	case "on":
-		c.Flags |= flagNoTouch
-	case "off":
-		c.Flags &^= flagNoTouch
-	default:
-		ctx.Error(command.ErrSyntax)
-		return
-	}
 	ctx.OK()
 }
 

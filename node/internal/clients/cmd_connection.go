@@ -171,16 +171,11 @@ func (reg *Registry) replyHello(ctx *command.Ctx, c *Client) {
 		server, release = "valkey", ctx.Speaks.Release()
 	}
 	ctx.Map(fields)
-	ctx.BulkString("server")
-	ctx.BulkString(server)
-	ctx.BulkString("version")
-	ctx.BulkString(release)
-	ctx.BulkString("proto")
-	ctx.Int(int64(c.W.Proto))
-	ctx.BulkString("id")
-	ctx.Int(int64(c.ID))
-	ctx.BulkString("mode")
-	ctx.BulkString(reg.ModeName())
+	ctx.StringField("server", server)
+	ctx.StringField("version", release)
+	ctx.IntField("proto", int64(c.W.Proto))
+	ctx.IntField("id", int64(c.ID))
+	ctx.StringField("mode", reg.ModeName())
 	if !reg.Directives.Sentinel() {
 		ctx.BulkString("role")
 		if reg.Replication.IsReplica() {

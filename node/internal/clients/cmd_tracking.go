@@ -141,12 +141,8 @@ func clientTrackingInfo(ctx *command.Ctx) {
 	}
 	ctx.Map(3)
 	ctx.BulkString("flags")
-	ctx.Set(len(flags))
-	for _, word := range flags {
-		ctx.BulkString(word)
-	}
-	ctx.BulkString("redirect")
-	ctx.Int(c.trackingRedirectID())
+	ctx.StringSet(flags)
+	ctx.IntField("redirect", c.trackingRedirectID())
 	ctx.BulkString("prefixes")
 	ctx.Array(prefixes.Len())
 	for prefix := range prefixes.All() {

@@ -18,9 +18,9 @@ func (reg *Registry) WriteInfo(t *core.InfoText) {
 	t.AddLine("tracking_clients", reg.tracking.clientCount)
 	if reg.Version.Behaves(watchCountsSince) {
 		t.AddLine("pubsub_clients", reg.clients.countOfType("pubsub"))
-		t.AddLine("watching_clients", reg.clients.countWatching())
+		t.AddLine("watching_clients", reg.clients.count(func(c *Client) bool { return len(c.watchedKeys) > 0 }))
 	}
-	t.AddLine("clients_in_timeout_table", reg.clients.countBlockedWithTimeout())
+	t.AddLine("clients_in_timeout_table", reg.clients.count(func(c *Client) bool { return c.Block != nil && c.Block.timer != nil }))
 	if reg.Version.Behaves(watchCountsSince) {
 		t.AddLine("total_watched_keys", len(reg.watchers))
 	}

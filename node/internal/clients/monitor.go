@@ -2,6 +2,7 @@ package clients
 
 import (
 	"fmt"
+	"strings"
 
 	"redislab/node/command"
 	"redislab/node/internal/core"
@@ -37,7 +38,7 @@ func (reg *Registry) FeedMonitors(c *Client, spec *command.Spec, argv [][]byte) 
 	switch {
 	case c.HasFlag(FlagScriptClient):
 		from = "lua"
-	case isUnixAddr(from):
+	case strings.HasSuffix(from, ":0"): // a Unix socket, see AddrString
 		from = "unix:" + c.IP()
 	}
 	line := fmt.Appendf(nil, "%d.%06d [%d %s]", now.Unix(), now.Nanosecond()/1000, c.DB.ID, from)
@@ -51,11 +52,6 @@ func (reg *Registry) FeedMonitors(c *Client, spec *command.Spec, argv [][]byte) 
 		m.W.Simple(string(line))
 		m.AfterPush()
 	}
-}
-
-// isUnixAddr reports whether AddrString made addr from the address of a Unix socket.
-func isUnixAddr(addr string) bool {
-	return len(addr) > 1 && addr[len(addr)-2:] == ":0"
 }
 
 // HasMonitors reports whether a client has sent MONITOR.

@@ -50,9 +50,7 @@ func (c *Client) QueueInTransaction(spec *command.Spec, argv [][]byte, flags com
 	c.Multi.Queue = append(c.Multi.Queue, queuedCommand{spec, own})
 	c.Multi.CombinedFlags |= flags
 	c.Multi.MissingFlags |= ^flags
-	for _, a := range own {
-		c.Multi.argBytes += len(a)
-	}
+	c.Multi.argBytes += core.ArgvBytes(own)
 }
 
 // RefusesQueueOnOOM reports whether a command is refused over maxmemory just because the queue of a transaction takes memory too.
@@ -189,10 +187,8 @@ func (reg *Registry) cmdUnwatch(ctx *command.Ctx) {
 type watcherTable map[watchKey][]*Client
 
 func (reg *Registry) watch(c *Client, k watchKey) {
-	for _, have := range c.watchedKeys {
-		if have.watchKey == k {
-			return
-		}
+	if slices.ContainsFunc(c.watchedKeys, func(w watchedKey) bool { return w.watchKey == k }) {
+		return
 	}
 	c.watchedKeys = append(c.watchedKeys, watchedKey{k, reg.Keys.DB(k.db).Expired(k.key)})
 	reg.watchers[k] = append(reg.watchers[k], c)
@@ -203,11 +199,8 @@ func (t watcherTable) remove(c *Client) {
 	for _, w := range c.watchedKeys {
 		k := w.watchKey
 		list := t[k]
-		for i, w := range list {
-			if w == c {
-				list = append(list[:i], list[i+1:]...)
-				break
-			}
+		if i := slices.Index(list, c); i >= 0 {
+			list = slices.Delete(list, i, i+1)
 		}
 		if len(list) == 0 {
 			delete(t, k)

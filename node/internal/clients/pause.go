@@ -54,14 +54,13 @@ func (p *Pause) Postpone(c *Client, argv [][]byte) {
 
 // PauseClients starts or extends a pause. As in Redis, the later end and the stricter kind win.
 func (reg *Registry) PauseClients(all bool, until int64) {
-	active := reg.Pause.HasClientPause()
+	if reg.Pause.HasClientPause() {
+		until = max(until, reg.Pause.endsAt)
+	}
 	if all {
 		reg.Pause.pausesAll = true
 	} else {
 		reg.Pause.pausesWrites = true
-	}
-	if active && until < reg.Pause.endsAt {
-		until = reg.Pause.endsAt
 	}
 	reg.Pause.endsAt = until
 	reg.Pause.timer.Stop()

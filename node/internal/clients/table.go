@@ -33,33 +33,17 @@ func (t Table) inEvictionOrder() (list []*Client) {
 }
 
 // countOfType returns the number of clients of a type, as ClientTypeName returns it.
-func (t Table) countOfType(kind string) (count int) {
-	for _, c := range t {
-		if c.ClientTypeName() == kind {
-			count++
-		}
-	}
-	return count
+func (t Table) countOfType(kind string) int {
+	return t.count(func(c *Client) bool { return c.ClientTypeName() == kind })
 }
 
-// countBlockedWithTimeout returns the number of clients that are blocked for a limited time.
-func (t Table) countBlockedWithTimeout() (count int) {
+func (t Table) count(matches func(*Client) bool) (n int) {
 	for _, c := range t {
-		if c.Block != nil && c.Block.timer != nil {
-			count++
+		if matches(c) {
+			n++
 		}
 	}
-	return count
-}
-
-// countWatching returns the number of clients that watch keys.
-func (t Table) countWatching() (count int) {
-	for _, c := range t {
-		if len(c.watchedKeys) > 0 {
-			count++
-		}
-	}
-	return count
+	return n
 }
 
 // Connected returns the clients, for reading.

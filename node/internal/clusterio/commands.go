@@ -18,17 +18,22 @@ func (sh *Shell) Handlers() map[string]command.Handler {
 	for _, name := range []string{"migrateslots", "getslotmigrations", "cancelslotmigrations", "syncslots"} {
 		all["cluster|"+name] = sh.cmdSlotSync
 	}
-	all["cluster|help"] = sh.cmdClusterHelp
+	all["cluster|help"] = command.ReplyHelp
 	all["cluster|flushslot"] = sh.cmdClusterFlushSlot
+	for name, handler := range all {
+		all[name] = func(ctx *command.Ctx) {
+			if !sh.ClusterOpen {
+				ctx.Error(command.ErrNoCluster)
+				return
+			}
+			handler(ctx)
+		}
+	}
 	return all
 }
 
 // cmdCluster lets the machine reply to the command.
 func (sh *Shell) cmdCluster(ctx *command.Ctx) {
-	if !sh.ClusterOpen {
-		ctx.Error(command.ErrNoCluster)
-		return
-	}
 	c := ctx.Client.(*clients.Client)
 	in := cluster.Command{Proto: ctx.Proto, Plain: c.IsPlaintext(), IPv6: c.IsIPv6(), FromMaster: c.HasFlag(clients.FlagMaster), Args: core.ArgStrings(ctx, 1)}
 	switch ctx.Spec.Name {
@@ -57,14 +62,6 @@ func (sh *Shell) runClusterCommand(in cluster.Command) []byte {
 	answer := sh.repliesByCommandID[in.ID]
 	delete(sh.repliesByCommandID, in.ID)
 	return answer
-}
-
-func (sh *Shell) cmdClusterHelp(ctx *command.Ctx) {
-	if !sh.ClusterOpen {
-		ctx.Error(command.ErrNoCluster)
-		return
-	}
-	command.ReplyHelp(ctx)
 }
 
 // DebugDropPackets makes the node ignore one type of packet on the bus.
@@ -116,9 +113,5 @@ func (sh *Shell) QueuedBusBytes() int64 {
 }
 
 func (sh *Shell) cmdClusterScan(ctx *command.Ctx) {
-	if !sh.ClusterOpen {
-		ctx.Error(command.ErrNoCluster)
-		return
-	}
 	data.ClusterScan(ctx, sh.RunID[:6], sh.machine.RangeEnd)
 }

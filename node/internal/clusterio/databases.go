@@ -29,8 +29,6 @@ func (sh *Shell) eachKeyInSlot(at int, f func(db *store.DB, key string)) {
 func (sh *Shell) cmdClusterFlushSlot(ctx *command.Ctx) {
 	at, ok := core.IntArg(ctx, 2)
 	switch {
-	case !sh.ClusterOpen:
-		ctx.Error(command.ErrNoCluster)
 	case len(ctx.Argv) > 4:
 		ctx.Error(command.UnknownSubcommandOrArgs(ctx.Argv))
 	case !ok || at < 0 || at >= slot.Count:

@@ -111,10 +111,6 @@ func (sh *Shell) runSlotSyncOutput(out slotsync.Output) {
 // cmdSlotSync lets the machine reply to the command.
 func (sh *Shell) cmdSlotSync(ctx *command.Ctx) {
 	c := ctx.Client.(*clients.Client)
-	if !sh.ClusterOpen {
-		ctx.Error(command.ErrNoCluster)
-		return
-	}
 	if c.HasFlag(clients.FlagSlotImport) && len(ctx.Argv) > 2 && core.ArgEqualsFold(ctx.Argv[2], "snapshot-eof") {
 		c.DB = sh.Keys.DB(0) // Valkey 9.1.0 sends the writes to database 0 that follow without a SELECT
 	}

@@ -43,11 +43,7 @@ func ArgvBytes(argv [][]byte) (size int) {
 
 // CopyArgs copies arguments into one block of memory.
 func CopyArgs(argv [][]byte) [][]byte {
-	size := 0
-	for _, a := range argv {
-		size += len(a)
-	}
-	block := make([]byte, 0, size)
+	block := make([]byte, 0, ArgvBytes(argv))
 	own := make([][]byte, len(argv))
 	for i, a := range argv {
 		at := len(block)

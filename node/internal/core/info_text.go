@@ -49,14 +49,11 @@ func FormatHumanBytes(bytes int64) string {
 	if bytes < 1024 {
 		return fmt.Sprintf("%dB", bytes)
 	}
-	value, units := float64(bytes), "KMGTP"
-	for i := range len(units) {
-		value /= 1024
-		if value < 1024 || i == len(units)-1 {
-			return fmt.Sprintf("%.2f%c", value, units[i])
-		}
+	value, units := float64(bytes)/1024, "KMGTP"
+	for value >= 1024 && len(units) > 1 {
+		value, units = value/1024, units[1:]
 	}
-	return ""
+	return fmt.Sprintf("%.2f%c", value, units[0])
 }
 
 func RoundedRatio(a, b int64) float64 {

@@ -58,8 +58,8 @@ var debugSubcommands = []debugSubcommand{
 	{"leak", 3, 3, (*Handler).debugLeak},
 	{"reload", 2, 0, func(dbg *Handler, ctx *command.Ctx) { dbg.Disk.DebugReload(ctx) }},
 	{"loadaof", 2, 2, func(dbg *Handler, ctx *command.Ctx) { dbg.Disk.DebugLoadAOF(ctx) }},
-	{"object", 3, 3, (*Handler).debugObject},
-	{"sdslen", 3, 3, (*Handler).debugSdslen},
+	{"object", 3, 3, keySubcommand((*Handler).debugObject)},
+	{"sdslen", 3, 3, keySubcommand((*Handler).debugSdslen)},
 	{"populate", 3, 5, (*Handler).debugPopulate},
 	{"digest", 2, 2, (*Handler).debugDigest},
 	{"digest-value", 2, 0, (*Handler).debugDigestValue},
@@ -69,7 +69,7 @@ var debugSubcommands = []debugSubcommand{
 	{"replicate", 3, 0, func(dbg *Handler, ctx *command.Ctx) { dbg.Replication.DebugReplicate(ctx) }},
 	{"error", 3, 3, (*Handler).debugError},
 	{"htstats", 3, 3, (*Handler).debugHTStats},
-	{"htstats-key", 3, 3, (*Handler).debugHTStatsKey},
+	{"htstats-key", 3, 3, keySubcommand((*Handler).debugHTStatsKey)},
 	{"change-repl-id", 2, 2, func(dbg *Handler, ctx *command.Ctx) { dbg.Replication.DebugChangeReplID(ctx) }},
 	{"pause-cron", 3, 3, (*Handler).debugPauseCron},
 	{"drop-cluster-packet-filter", 3, 3, func(dbg *Handler, ctx *command.Ctx) { dbg.Cluster.DebugDropPackets(ctx) }},
@@ -80,8 +80,8 @@ var debugSubcommands = []debugSubcommand{
 	{"config-rewrite-force-all", 2, 2, (*Handler).debugRewriteWhole},
 	{"quicklist-packed-threshold", 3, 3, (*Handler).debugPackedThreshold},
 	{"stringmatch-test", 2, 2, (*Handler).debugStringMatch},
-	{"listpack", 3, 3, (*Handler).debugListpack},
-	{"quicklist", 3, 4, (*Handler).debugQuicklist},
+	{"listpack", 3, 3, keySubcommand((*Handler).debugListpack)},
+	{"quicklist", 3, 4, keySubcommand((*Handler).debugQuicklist)},
 	{"client-eviction", 2, 2, func(dbg *Handler, ctx *command.Ctx) { dbg.Clients.DebugClientEviction(ctx) }},
 	{"replybuffer", 4, 4, func(dbg *Handler, ctx *command.Ctx) { dbg.Clients.DebugReplyBuffer(ctx) }},
 	{"structsize", 2, 2, unsupportedDebugSubcommand("This server is written in Go and has none of Redis's C structures. Try MEMORY USAGE or DEBUG OBJECT.")},
@@ -127,6 +127,17 @@ func panickingSubcommand(reason string) func(*Handler, *command.Ctx) {
 	return func(dbg *Handler, _ *command.Ctx) {
 		dbg.Debug.CrashRequested = true
 		panic(reason)
+	}
+}
+
+// keySubcommand returns a sub-command that inspects the value of the key in its first argument, which must exist.
+func keySubcommand(inspect func(*Handler, *command.Ctx, *store.Object)) func(*Handler, *command.Ctx) {
+	return func(dbg *Handler, ctx *command.Ctx) {
+		if o := ctx.DB.Peek(ctx.Argv[2]); o != nil {
+			inspect(dbg, ctx, o)
+		} else {
+			ctx.Error(command.ErrNoKey)
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package debugcmd
 
 import (
 	"crypto/sha1"
+	"crypto/subtle"
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
@@ -21,9 +22,7 @@ type datasetDigest [sha1.Size]byte
 // xor combines d with the SHA-1 sum of b. The order of calls does not matter.
 func (d *datasetDigest) xor(b []byte) {
 	sum := sha1.Sum(b)
-	for i := range d {
-		d[i] ^= sum[i]
-	}
+	subtle.XORBytes(d[:], d[:], sum[:])
 }
 
 // mix combines d with b. The order of calls matters.

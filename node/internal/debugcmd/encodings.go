@@ -58,13 +58,8 @@ func (dbg *Handler) logEncoding(s *encodingDump) {
 	}
 }
 
-func (dbg *Handler) debugListpack(ctx *command.Ctx) {
-	o := ctx.DB.Peek(ctx.Argv[2])
-	switch {
-	case o == nil:
-		ctx.Error(command.ErrNoKey)
-		return
-	case o.Encoding() != "listpack" && o.Encoding() != "listpackex":
+func (dbg *Handler) debugListpack(ctx *command.Ctx, o *store.Object) {
+	if o.Encoding() != "listpack" && o.Encoding() != "listpackex" {
 		ctx.Error("ERR Not a listpack encoded object.")
 		return
 	}
@@ -99,12 +94,7 @@ func describeListpack(key []byte, o *store.Object) *encodingDump {
 	return s
 }
 
-func (dbg *Handler) debugQuicklist(ctx *command.Ctx) {
-	o := ctx.DB.Peek(ctx.Argv[2])
-	if o == nil {
-		ctx.Error(command.ErrNoKey)
-		return
-	}
+func (dbg *Handler) debugQuicklist(ctx *command.Ctx, o *store.Object) {
 	list, ok := o.Value().(*store.List)
 	if !ok || list.Encoding() != "quicklist" {
 		ctx.Error("ERR Not a quicklist encoded object.")

@@ -14,12 +14,7 @@ import (
 )
 
 // debugObject reports how a value is stored. The address changes when the value is replaced, as in Redis.
-func (dbg *Handler) debugObject(ctx *command.Ctx) {
-	o := ctx.DB.Peek(ctx.Argv[2])
-	if o == nil {
-		ctx.Error(command.ErrNoKey)
-		return
-	}
+func (dbg *Handler) debugObject(ctx *command.Ctx, o *store.Object) {
 	serialized := data.AppendValue(nil, rdb.NewSerializer(dbg.Directives.Bool("rdbcompression")), data.PayloadRDBVersion(o, dbg.Version), o)
 	idle := dbg.Keys.Idle(o)
 	clock := (dbg.Keys.Now/1000 - idle) & (1<<24 - 1)
@@ -46,13 +41,8 @@ func quicklistStats(dbg *Handler, o *store.Object) string {
 }
 
 // debugSdslen reports how long a key and its string are, and how much room they have left.
-func (dbg *Handler) debugSdslen(ctx *command.Ctx) {
-	o := ctx.DB.Peek(ctx.Argv[2])
-	switch {
-	case o == nil:
-		ctx.Error(command.ErrNoKey)
-		return
-	case o.Kind() != store.KindString || o.Encoding() == "int":
+func (dbg *Handler) debugSdslen(ctx *command.Ctx, o *store.Object) {
+	if o.Kind() != store.KindString || o.Encoding() == "int" {
 		ctx.Error("ERR Not an sds encoded string.")
 		return
 	}
@@ -116,12 +106,7 @@ func (dbg *Handler) debugHTStats(ctx *command.Ctx) {
 	ctx.Verbatim("txt", "[Dictionary HT]\n"+htStatsForVersion(ctx, keys)+"[Expires HT]\n"+htStatsForVersion(ctx, expires))
 }
 
-func (dbg *Handler) debugHTStatsKey(ctx *command.Ctx) {
-	o := ctx.DB.Peek(ctx.Argv[2])
-	if o == nil {
-		ctx.Error(command.ErrNoKey)
-		return
-	}
+func (dbg *Handler) debugHTStatsKey(ctx *command.Ctx, o *store.Object) {
 	tables, ok := o.Tables()
 	if !ok {
 		ctx.Error("ERR The value stored at the specified key is not represented using an hash table")

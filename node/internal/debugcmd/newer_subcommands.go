@@ -18,11 +18,11 @@ var post70DebugSubcommands = []struct {
 	debugSubcommand
 }{
 	{version.Redis72, debugSubcommand{"htstats", 4, 0, (*Handler).debugHTStats}},
-	{version.Redis72, debugSubcommand{"htstats-key", 4, 0, (*Handler).debugHTStatsKey}},
+	{version.Redis72, debugSubcommand{"htstats-key", 4, 0, keySubcommand((*Handler).debugHTStatsKey)}},
 	{version.Redis74, debugSubcommand{"script", 3, 3, func(dbg *Handler, ctx *command.Ctx) { dbg.Scripts.DebugScript(ctx) }}},
 	{version.Redis74 | version.Valkey80, debugSubcommand{"dict-resizing", 3, 3, unsupportedDebugSubcommand("This server can't keep its hash tables from resizing.")}},
 	{clusterio.AtomicMigrationSince, debugSubcommand{"slotmigration", 4, 4, func(dbg *Handler, ctx *command.Ctx) { dbg.Cluster.DebugSlotMigration(ctx) }}},
-	{version.Valkey80, debugSubcommand{"object", 4, 4, (*Handler).debugObject}},
+	{version.Valkey80, debugSubcommand{"object", 4, 4, keySubcommand((*Handler).debugObject)}},
 	{version.Valkey80, debugSubcommand{"pause-after-fork", 3, 3, unsupportedDebugSubcommand("This server takes snapshots without a fork. Try CONFIG SET rdb-key-save-delay.")}},
 	{version.Valkey80, debugSubcommand{"delay-rdb-client-free-seconds", 3, 3, unsupportedDebugSubcommand("This server has no dual-channel replication.")}},
 	{version.Valkey80, debugSubcommand{"close-cluster-link-on-packet-drop", 3, 3, unsupportedDebugSubcommand("This server keeps the link when it drops a packet. Try DEBUG CLUSTERLINK KILL.")}},

@@ -97,9 +97,6 @@ func (dbg *Handler) debugStringMatch(ctx *command.Ctx) {
 	for range 10_000 {
 		glob.Match(word(), word(), false)
 	}
-	who := "Redis"
-	if ctx.Speaks.IsValkey() {
-		who = "the server"
-	}
+	who := dbg.RedisOrValkeyText("Redis", "the server")
 	ctx.Simple("Apparently " + who + " did not crash: test passed")
 }

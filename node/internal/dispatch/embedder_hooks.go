@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"slices"
 	"strings"
 
 	"redislab/node/command"
@@ -20,12 +21,7 @@ func (d *Dispatcher) injectedFault(c *clients.Client, spec *command.Spec, argv [
 	}
 	return d.Config.Trouble(c.Name, spec.FullName(), func(pattern string) bool {
 		refs, _ := spec.Keys(argv) // wrong arguments get their error anyway
-		for _, ref := range refs {
-			if glob.Match(pattern, string(argv[ref.Pos]), false) {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(refs, func(ref command.KeyRef) bool { return glob.Match(pattern, string(argv[ref.Pos]), false) })
 	})
 }
 

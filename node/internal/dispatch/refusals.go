@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -127,10 +128,7 @@ func allowedInPubSub(spec *command.Spec) bool {
 
 // allowsProtectedCommand applies enable-debug-command and the other enable-*-command directives.
 func (d *Dispatcher) allowsProtectedCommand(c *clients.Client, spec *command.Spec) bool {
-	name := spec.Name
-	if spec.Parent != "" {
-		name = spec.Parent
-	}
+	name := cmp.Or(spec.Parent, spec.Name)
 	switch d.Directives.String("enable-" + name + "-command") {
 	case "yes":
 		return true

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"redislab/node/command"
+	"redislab/node/internal/core"
 	"redislab/node/metrics"
 	"redislab/node/version"
 )
@@ -50,11 +51,7 @@ func (r *Reporter) latencyHistory(ctx *command.Ctx) {
 
 // latencyReset deletes the named events, or all of them, and replies with how many it deleted.
 func (r *Reporter) latencyReset(ctx *command.Ctx) {
-	var names []string
-	for _, name := range ctx.Argv[2:] {
-		names = append(names, string(name))
-	}
-	ctx.Int(int64(r.Latency.Reset(names...)))
+	ctx.Int(int64(r.Latency.Reset(core.ArgStrings(ctx, 2)...)))
 }
 
 func (r *Reporter) latencyGraph(ctx *command.Ctx) {
@@ -101,8 +98,7 @@ func (r *Reporter) latencyHistogram(ctx *command.Ctx) {
 
 func replyHistogram(ctx *command.Ctx, hist *metrics.Histogram) {
 	ctx.Map(2)
-	ctx.BulkString("calls")
-	ctx.Int(hist.Total())
+	ctx.IntField("calls", hist.Total())
 	ctx.BulkString("histogram_usec")
 	steps := hist.CumulativeBuckets()
 	ctx.Map(len(steps))

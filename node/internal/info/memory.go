@@ -73,13 +73,10 @@ func (d databaseStat) reply(ctx *command.Ctx) {
 	} else {
 		ctx.Map(2)
 	}
-	ctx.BulkString("overhead.hashtable.main")
-	ctx.Int(d.main)
-	ctx.BulkString("overhead.hashtable.expires")
-	ctx.Int(d.expires)
+	ctx.IntField("overhead.hashtable.main", d.main)
+	ctx.IntField("overhead.hashtable.expires", d.expires)
 	if slots {
-		ctx.BulkString("overhead.hashtable.slot-to-keys")
-		ctx.Int(d.slots)
+		ctx.IntField("overhead.hashtable.slot-to-keys", d.slots)
 	}
 }
 

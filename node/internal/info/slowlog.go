@@ -35,10 +35,7 @@ func (r *Reporter) slowlogGet(ctx *command.Ctx) {
 		ctx.Int(e.ID)
 		ctx.Int(e.At)
 		ctx.Int(e.Microseconds)
-		ctx.Array(len(e.Argv))
-		for _, word := range e.Argv {
-			ctx.BulkString(word)
-		}
+		ctx.StringArray(e.Argv)
 		ctx.BulkString(e.Client)
 		ctx.BulkString(e.Name)
 	}

@@ -154,11 +154,8 @@ func (mig *Migrator) buildRestoreCommands(ctx *command.Ctx, m *migration) {
 	if mig.ClusterOpen {
 		restore = []byte("RESTORE-ASKING") // the target is importing the slot
 	}
-	asked, size := m.Keys, 0
-	for _, key := range asked {
-		size += len(key)
-	}
-	names := make([]byte, 0, size) // copies, because the client reads its next command into argv's memory
+	asked := m.Keys
+	names := make([]byte, 0, core.ArgvBytes(asked)) // copies, because the client reads its next command into argv's memory
 	m.Keys = make([][]byte, 0, len(asked))
 	m.Request = mig.migrateBuffers.request[:0]
 	for _, key := range asked {

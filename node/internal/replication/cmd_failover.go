@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -57,41 +58,14 @@ func (rep *Shell) cmdFailover(ctx *command.Ctx) {
 		return
 	}
 	a, problem := parseFailover(ctx)
-	if problem != "" {
+	if problem = cmp.Or(problem, rep.failoverRefusal(a)); problem != "" {
 		ctx.Error(problem)
 		return
 	}
-	running := rep.replica.FailoverState() != repl.FailoverNone
-	switch {
-	case a.abort && !running:
-		ctx.Error(command.ErrNoFailover)
-		return
-	case a.abort:
+	if a.abort {
 		rep.Step(repl.AbortFailover{Reason: "Failover manually aborted"})
 		ctx.OK()
 		return
-	case running:
-		ctx.Error(command.ErrFailoverRunning)
-		return
-	case rep.IsReplica():
-		ctx.Error(command.ErrFailoverOnReplica)
-		return
-	case len(rep.master.replicaLinks) == 0:
-		ctx.Error(command.ErrFailoverNoReplicas)
-		return
-	case a.force && (a.timeout == 0 || a.host == ""):
-		ctx.Error(command.ErrFailoverForce)
-		return
-	}
-	if a.host != "" {
-		switch l := rep.replicaAt(a.host, int(a.port)); {
-		case l == nil:
-			ctx.Error(command.ErrFailoverNotReplica)
-			return
-		case l.state != replicaOnline:
-			ctx.Error(command.ErrFailoverNotOnline)
-			return
-		}
 	}
 	// No GETACK: it would move the offset that the replica has to reach.
 	timeout := time.Duration(a.timeout) * time.Millisecond
@@ -100,6 +74,29 @@ func (rep *Shell) cmdFailover(ctx *command.Ctx) {
 		rep.Host.AfterFunc(timeout, rep.onReplicasChanged)
 	}
 	ctx.OK()
+}
+
+// failoverRefusal returns the error for a FAILOVER that the node's state doesn't allow, or "".
+func (rep *Shell) failoverRefusal(a failoverArgs) string {
+	running := rep.replica.FailoverState() != repl.FailoverNone
+	switch target := rep.replicaAt(a.host, int(a.port)); {
+	case a.abort && !running:
+		return command.ErrNoFailover
+	case a.abort:
+	case running:
+		return command.ErrFailoverRunning
+	case rep.IsReplica():
+		return command.ErrFailoverOnReplica
+	case len(rep.master.replicaLinks) == 0:
+		return command.ErrFailoverNoReplicas
+	case a.force && (a.timeout == 0 || a.host == ""):
+		return command.ErrFailoverForce
+	case a.host != "" && target == nil:
+		return command.ErrFailoverNotReplica
+	case a.host != "" && target.state != replicaOnline:
+		return command.ErrFailoverNotOnline
+	}
+	return ""
 }
 
 // replicaAt returns the replica that announced this address, nil if there is none.
@@ -118,7 +115,7 @@ func (rep *Shell) acceptFailover(ctx *command.Ctx) bool {
 	if !strings.EqualFold(ctx.Arg(3), "failover") {
 		return true
 	}
-	rep.LogReplEvent("Failover request received for replid %s.", ctx.Arg(1))
+	rep.LogRoutine("Failover request received for replid %s.", ctx.Arg(1))
 	if !rep.IsReplica() {
 		ctx.Error(command.ErrPsyncFailoverMaster)
 		return false

@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -89,10 +90,7 @@ func (rep *Shell) cmdRole(ctx *command.Ctx) {
 
 // address returns the address that the replica announced, or else the one that it comes from.
 func (l *replicaLink) address() string {
-	if l.ip != "" {
-		return l.ip
-	}
-	return l.c.IP()
+	return cmp.Or(l.ip, l.c.IP())
 }
 
 // ReplStateToSave reports whether an RDB file should contain our place in the replication history, and which

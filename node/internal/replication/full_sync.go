@@ -82,7 +82,7 @@ func (rep *Shell) joinRunningSync(l *replicaLink) bool {
 // add adds a replica to the sync. greet announces the sync to it later.
 func (s *outgoingSync) add(l *replicaLink) {
 	rep := s.rep
-	l.state, l.snapshotOffset = waitBgsaveEnd, s.offset
+	l.state = waitBgsaveEnd
 	if !l.rdbOnly {
 		l.nextOffset = s.offset + 1
 	}

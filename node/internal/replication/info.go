@@ -23,10 +23,7 @@ func (rep *Shell) WriteInfo(t *core.InfoText) {
 		t.AddLine("min_slaves_good_slaves", rep.CountGoodReplicas())
 	}
 	for i, l := range rep.master.replicaLinks {
-		lag := int64(0)
-		if l.state == replicaOnline {
-			lag = rep.replicaLagSeconds(l)
-		}
+		lag := rep.replicaLagSeconds(l)
 		text := fmt.Sprintf("ip=%s,port=%d,state=%s,offset=%d,lag=%d", l.address(), l.port, l.state, l.ackOffset, lag)
 		if rep.Version.Behaves(dualChannelSince) {
 			text += ",type=replica"

@@ -58,13 +58,12 @@ type replicaLink struct {
 
 	fsyncedOffset int64 // what it has reported as synced to its append-only file
 
-	ackOffset      int64
-	lastAckAt      int64 // ms
-	snapshotOffset int64 // replication offset of its snapshot
-	streamOn       bool  // the stream begins with the first ACK
-	nextOffset     int64 // stream offset to send next, 0 while it gets no stream
-	conn           net.Conn
-	waitingSince   int64 // when it began to wait for its snapshot (ms)
+	ackOffset    int64
+	lastAckAt    int64 // ms
+	streamOn     bool  // the stream begins with the first ACK
+	nextOffset   int64 // stream offset to send next, 0 while it gets no stream
+	conn         net.Conn
+	waitingSince int64 // when it began to wait for its snapshot (ms)
 
 	writeMu         sync.Mutex   // guards writes to conn before the stream begins
 	fullResyncReply string       // +FULLRESYNC, not sent yet
@@ -188,7 +187,7 @@ func (rep *Shell) cmdSync(ctx *command.Ctx) {
 		return
 	}
 	rep.Noticef("Replica %s asks for synchronization", l.name())
-	rep.EmitEvent(event.PSync, "replica", l.name(), "request", parsePsync(ctx))
+	rep.EmitEvent(event.PSync, "replica", l.name(), "request", strings.Join(core.ArgStrings(ctx, 0), " "))
 	if psync {
 		id := ctx.Arg(1)
 		offset, ok := core.IntArg(ctx, 2)
@@ -212,14 +211,6 @@ func (rep *Shell) cmdSync(ctx *command.Ctx) {
 	}
 	rep.Stats.SyncFull++
 	rep.beginFullSync(l)
-}
-
-func parsePsync(ctx *command.Ctx) string {
-	words := make([]string, len(ctx.Argv))
-	for i, a := range ctx.Argv {
-		words[i] = string(a)
-	}
-	return strings.Join(words, " ")
 }
 
 // name returns the name of a replica in the log and the events: its address.
@@ -298,7 +289,7 @@ func (rep *Shell) RemoveReplica(c *clients.Client) {
 	if len(rep.master.replicaLinks) == 0 {
 		rep.master.noReplicasSince = rep.NowMs
 	}
-	rep.LogReplEvent("Connection with replica %s lost.", l.name())
+	rep.LogRoutine("Connection with replica %s lost.", l.name())
 	rep.EmitEvent(event.ReplicaGone, "replica", l.name())
 	if rep.master.runningSync != nil {
 		rep.master.runningSync.removeReplica(l)
@@ -336,8 +327,13 @@ func (rep *Shell) CountGoodReplicas() (good int) {
 	return good
 }
 
-// replicaLagSeconds returns the number of seconds since the replica's last acknowledgement.
-func (rep *Shell) replicaLagSeconds(l *replicaLink) int64 { return rep.NowMs/1000 - l.lastAckAt/1000 }
+// replicaLagSeconds returns the number of seconds since the replica's last acknowledgement, or 0 if it isn't online.
+func (rep *Shell) replicaLagSeconds(l *replicaLink) int64 {
+	if !l.Online() {
+		return 0
+	}
+	return rep.NowMs/1000 - l.lastAckAt/1000
+}
 
 func (l *replicaLink) Online() bool { return l.state == replicaOnline }
 

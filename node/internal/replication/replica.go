@@ -2,6 +2,7 @@ package replication
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -55,10 +56,7 @@ func (d replicaMachineHost) Timeout() time.Duration {
 // Introduction implements repl.Node.
 func (d replicaMachineHost) Introduction() repl.Handshake {
 	s := d.rep.Directives
-	port := int(s.Int("replica-announce-port"))
-	if port == 0 {
-		port = d.rep.ReplicationPort()
-	}
+	port := cmp.Or(int(s.Int("replica-announce-port")), d.rep.ReplicationPort())
 	h := repl.Handshake{Port: port, IP: s.String("replica-announce-ip"), User: s.String("masteruser"), Password: s.String("masterauth")}
 	if d.rep.ClusterOpen && d.rep.Version.Behaves(ShutdownFailoverSince) {
 		h.NodeID = d.rep.Cluster.Machine().MyID()

@@ -20,11 +20,8 @@ func (rep *Shell) LogReplicaLag() {
 			continue
 		}
 		behind++
-		lag := int64(0)
-		if l.state == replicaOnline {
-			lag = rep.replicaLagSeconds(l)
-		}
-		rep.LogLifecycle("Lagging replica %s reported offset %d behind master, lag=%d, state=%s.", l.name(), rep.history.Offset-l.ackOffset, lag, l.state)
+		lag := rep.replicaLagSeconds(l)
+		rep.LogRoutine("Lagging replica %s reported offset %d behind master, lag=%d, state=%s.", l.name(), rep.history.Offset-l.ackOffset, lag, l.state)
 	}
 	if all > 0 {
 		rep.Noticef("%d of %d replicas are in sync when shutting down.", all-behind, all)

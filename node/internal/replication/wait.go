@@ -22,11 +22,7 @@ const WaitAOFSince = version.Redis72
 // cmdWait blocks the client until enough replicas have acknowledged its last write.
 func (rep *Shell) cmdWait(ctx *command.Ctx) {
 	if rep.IsReplica() {
-		if rep.Version.Behaves(version.Valkey80) {
-			ctx.Error(command.ErrWaitOnReplicaValkey)
-		} else {
-			ctx.Error(command.ErrWaitOnReplica)
-		}
+		ctx.Error(rep.RedisOrValkeyText(command.ErrWaitOnReplica, command.ErrWaitOnReplicaValkey))
 		return
 	}
 	replicas, ok := core.IntArg(ctx, 1)

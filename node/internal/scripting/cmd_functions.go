@@ -171,25 +171,21 @@ func replyLibrary(ctx *command.Ctx, l *script.Library, withCode bool) {
 	} else {
 		ctx.Map(3)
 	}
-	ctx.BulkString("library_name")
-	ctx.BulkString(l.Name)
-	ctx.BulkString("engine")
-	ctx.BulkString("LUA")
+	ctx.StringField("library_name", l.Name)
+	ctx.StringField("engine", "LUA")
 	ctx.BulkString("functions")
 	ctx.Array(len(l.Functions))
 	for _, f := range l.Functions {
 		replyFunction(ctx, f)
 	}
 	if withCode {
-		ctx.BulkString("library_code")
-		ctx.BulkString(l.Code)
+		ctx.StringField("library_code", l.Code)
 	}
 }
 
 func replyFunction(ctx *command.Ctx, f *script.Function) {
 	ctx.Map(3)
-	ctx.BulkString("name")
-	ctx.BulkString(f.SHA)
+	ctx.StringField("name", f.SHA)
 	ctx.BulkString("description")
 	if f.HasDescription {
 		ctx.BulkString(f.Description)
@@ -216,24 +212,20 @@ func (rt *Runtime) functionStats(ctx *command.Ctx) {
 		ctx.Null()
 	} else {
 		ctx.Map(3)
-		ctx.BulkString("name")
-		ctx.BulkString(run.script.SHA)
+		ctx.StringField("name", run.script.SHA)
 		ctx.BulkString("command")
 		argv := run.caller.Ctx.Argv
 		ctx.Array(len(argv))
 		for _, word := range argv {
 			ctx.Bulk(word)
 		}
-		ctx.BulkString("duration_ms")
-		ctx.Int((rt.Host.Since(rt.StartedAt) - run.startedAt).Milliseconds())
+		ctx.IntField("duration_ms", (rt.Host.Since(rt.StartedAt) - run.startedAt).Milliseconds())
 	}
 	libraries, functions := rt.functions.set.Count()
 	ctx.BulkString("engines")
 	ctx.Map(1)
 	ctx.BulkString("LUA")
 	ctx.Map(2)
-	ctx.BulkString("libraries_count")
-	ctx.Int(int64(libraries))
-	ctx.BulkString("functions_count")
-	ctx.Int(int64(functions))
+	ctx.IntField("libraries_count", int64(libraries))
+	ctx.IntField("functions_count", int64(functions))
 }

@@ -198,7 +198,6 @@ func (rt *Runtime) cmdFlush(ctx *command.Ctx) {
 
 // DebugScript writes the text of one loaded script to the log, or those of all.
 func (rt *Runtime) DebugScript(ctx *command.Ctx) {
-	const digits = 40
 	var texts map[string]string
 	if rt.engine != nil {
 		texts = rt.engine.Texts()
@@ -206,7 +205,7 @@ func (rt *Runtime) DebugScript(ctx *command.Ctx) {
 	shown := slices.Sorted(maps.Keys(texts))
 	switch sha := strings.ToLower(ctx.Arg(2)); {
 	case sha == "list":
-	case len(sha) != digits:
+	case len(sha) != sha1HexLen:
 		ctx.Error(command.UnknownSubcommandOrArgs(ctx.Argv))
 		return
 	case !slices.Contains(shown, sha):

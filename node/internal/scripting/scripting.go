@@ -3,6 +3,7 @@
 package scripting
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -454,10 +455,7 @@ const errCrashed = "the node has crashed"
 // allowsInScript reports whether DEBUG lets scripts call a command that is normally forbidden to them. Commands about the connection
 // stay forbidden, because a script has none.
 func (rt *Runtime) allowsInScript(spec *command.Spec) bool {
-	name := spec.Name
-	if spec.Parent != "" {
-		name = spec.Parent
-	}
+	name := cmp.Or(spec.Parent, spec.Name)
 	return rt.Debug.AllowAllInScripts && slices.Contains([]string{"acl", "bgrewriteaof", "bgsave", "config", "latency", "save", "slowlog"}, name)
 }
 

@@ -130,9 +130,9 @@ func (seq *Sequence) Begin(c *clients.Client, o Options) string {
 	wait := time.Duration(seq.Directives.Int("shutdown-timeout")) * time.Second
 	seq.EmitEvent(event.Stopping)
 	if c != nil && seq.Version.Behaves(version.Valkey80) {
-		seq.LogLifecycle("User requested shutdown... (user request from '%s')", c.LogLine())
+		seq.LogRoutine("User requested shutdown... (user request from '%s')", c.LogLine())
 	} else {
-		seq.LogLifecycle("User requested shutdown...")
+		seq.LogRoutine("User requested shutdown...")
 	}
 	seq.NotifySupervisor("STOPPING=1")
 	if !o.Now && wait > 0 && seq.Replication.HasLaggingReplicas() {

@@ -129,21 +129,18 @@ func (disk *Disk) startAOF() error {
 	r := disk.runningSnapshot
 	switch {
 	case r != nil && r.Purpose != persist.ForRewrite:
-		disk.LogReplEvent("AOF was enabled but there is already another background operation. An AOF background was scheduled to start when possible.")
+		disk.LogRoutine("AOF was enabled but there is already another background operation. An AOF background was scheduled to start when possible.")
 		return nil
 	case disk.InExec:
-		disk.LogReplEvent("AOF was enabled during a transaction. An AOF background was scheduled to start when possible.")
+		disk.LogRoutine("AOF was enabled during a transaction. An AOF background was scheduled to start when possible.")
 		return nil
 	case r != nil:
-		disk.LogReplEvent("AOF was enabled but there is already an AOF rewriting in background. Stopping background AOF and starting a rewrite now.")
+		disk.LogRoutine("AOF was enabled but there is already an AOF rewriting in background. Stopping background AOF and starting a rewrite now.")
 		disk.AbortAOFRewrite()
 	}
 	if err := disk.rewriteAOF(); err != nil {
 		disk.AOF.Switch(false)
-		who := "Redis"
-		if disk.Version.IsValkey() {
-			who = "The server"
-		}
+		who := disk.RedisOrValkeyText("Redis", "The server")
 		disk.Warnf("%s needs to enable the AOF but can't trigger a background AOF rewrite operation. Check the above logs for more info about the error.", who)
 		return err
 	}

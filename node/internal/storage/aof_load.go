@@ -224,6 +224,6 @@ func (disk *Disk) DebugLoadAOF(ctx *command.Ctx) {
 		return
 	}
 	disk.dirty = 0
-	disk.LogReplEvent("Append Only File loaded by DEBUG LOADAOF")
+	disk.LogRoutine("Append Only File loaded by DEBUG LOADAOF")
 	ctx.OK()
 }

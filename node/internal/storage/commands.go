@@ -59,7 +59,7 @@ func (disk *Disk) CmdBgsave(ctx *command.Ctx) {
 	case disk.Snapshot() != nil || disk.InExec:
 		disk.bgsaveScheduled = true
 		ctx.Simple("Background saving scheduled")
-	case disk.bgsave(nil) != nil:
+	case disk.bgsave() != nil:
 		ctx.Error(errSaveFailed)
 	default:
 		ctx.Simple("Background saving started")

@@ -155,9 +155,8 @@ func SaveFileAtomically(dir, name string, write func(io.Writer) error, place fun
 	return nil
 }
 
-// bgsave starts a save in the background. The caller holds the lock. then, which may be nil, runs under the lock when the save is
-// over; it does not run if the node has ended.
-func (disk *Disk) bgsave(then func(error)) error {
+// bgsave starts a save in the background. The caller holds the lock.
+func (disk *Disk) bgsave() error {
 	if disk.runningSnapshot != nil {
 		return errors.New(command.ErrSaveRunning)
 	}
@@ -177,9 +176,6 @@ func (disk *Disk) bgsave(then func(error)) error {
 		}
 		disk.EndSnapshot(r)
 		disk.OnSaveEnded(r, err)
-		if then != nil {
-			then(err)
-		}
 		disk.Leave()
 	})
 	return nil
@@ -260,13 +256,13 @@ func (disk *Disk) SaveCron() {
 	now := disk.Now.Unix()
 	if disk.bgsaveScheduled && (now-disk.lastAttemptAt > bgsaveRetrySeconds || disk.lastSaveOK) {
 		disk.bgsaveScheduled = false
-		_ = disk.bgsave(nil)
+		_ = disk.bgsave()
 		return
 	}
 	for _, sp := range disk.Settings.SavePoints {
 		if disk.dirty >= sp.Changes && now-disk.lastSaveAt > sp.Seconds && (now-disk.lastAttemptAt > bgsaveRetrySeconds || disk.lastSaveOK) {
 			disk.Noticef("%d changes in %d seconds. Saving...", sp.Changes, sp.Seconds)
-			_ = disk.bgsave(nil)
+			_ = disk.bgsave()
 			return
 		}
 	}

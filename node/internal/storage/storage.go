@@ -3,6 +3,7 @@
 package storage
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -137,8 +138,5 @@ func (disk *Disk) ListenAndLoad(ctx context.Context, listen func() error) error 
 		return disk.loadFromDisk(f)
 	}
 	disk.Leave()
-	if err == nil {
-		err = unreadable // nil when there is no file
-	}
-	return err
+	return cmp.Or(err, unreadable) // unreadable is nil when there is no file
 }
