@@ -202,9 +202,9 @@ func (known passwords) hideIn(v reflect.Value) {
 		}
 		v.Set(fresh)
 	case reflect.Struct:
-		for field, value := range v.Fields() {
-			if !slices.Contains([]string{"ID", "File", "Node", "Status", "Verdict"}, field.Name) {
-				known.hideIn(value)
+		for i := range v.NumField() {
+			if !slices.Contains([]string{"ID", "File", "Node", "Status", "Verdict"}, v.Type().Field(i).Name) {
+				known.hideIn(v.Field(i))
 			}
 		}
 	}
