@@ -233,17 +233,18 @@ func (m *Model) forwardToPage(msg tea.Msg) tea.Cmd {
 	if cmd = lesson.HandleOrphanedMsg(msg); cmd != nil {
 		return cmd
 	}
-	switch {
+	switch key, isKey := msg.(tea.KeyMsg); {
+	case !isKey: // the other pages take only keys
 	case m.modePrompt != nil:
-		cmd = m.modePrompt.Update(msg)
+		cmd = m.modePrompt.Update(key)
 	case m.recap != nil:
-		cmd = m.recap.Update(msg)
+		cmd = m.recap.Update(key)
 	case m.handout != nil:
-		*m.handout, cmd = m.handout.Update(msg)
+		*m.handout, cmd = m.handout.Update(key)
 	case m.startScreen != nil:
-		cmd = m.startScreen.Update(msg)
+		cmd = m.startScreen.Update(key)
 	default:
-		m.lessonList, cmd = m.lessonList.Update(msg)
+		m.lessonList, cmd = m.lessonList.Update(key)
 	}
 	return cmd
 }
@@ -269,17 +270,10 @@ func (m *Model) showNotice(text string) {
 // splitKeys splits keys that arrived in one read: a terminal may deliver several letters as one message.
 func (m *Model) splitKeys(msg tea.KeyMsg) tea.Cmd {
 	typing := m.lesson != nil && m.lesson.Typing() || m.lesson == nil && m.shownList().Searching()
-	switch {
-	case msg.Paste && !typing:
+	if msg.Paste && !typing {
 		return nil // a paste is text and must not act as a series of keys
-	case msg.Paste || msg.Type != tea.KeyRunes || len(msg.Runes) < 2:
-		return m.handleKey(msg)
 	}
-	var cmds []tea.Cmd
-	for _, r := range msg.Runes {
-		cmds = append(cmds, m.handleKey(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune{r}, Alt: msg.Alt}))
-	}
-	return tea.Batch(cmds...)
+	return m.press(widget.SplitRunes(msg))
 }
 
 func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
@@ -290,14 +284,14 @@ func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	case msg.String() == "ctrl+c" && m.showHelp:
 		m.showHelp, m.showSymbols = false, false
 		return nil
-	case msg.String() == "ctrl+c" && m.lesson != nil && !m.tooSmall():
+	case msg.String() == "ctrl+c" && m.lesson != nil && !m.common.TooSmall():
 		return m.lesson.Interrupt()
 	case msg.String() == "ctrl+c" && m.lesson == nil && m.shownList().Searching():
 		m.shownList().EndSearch()
 		return nil
 	case msg.String() == "ctrl+c":
 		return m.quit()
-	case m.tooSmall():
+	case m.common.TooSmall():
 		if msg.String() == "q" && (m.lesson == nil || !m.lesson.Typing()) { // q may be part of what the learner types
 			return m.quit()
 		}
@@ -347,22 +341,15 @@ func (m *Model) saveSettings() tea.Cmd {
 	return nil
 }
 
-func (m *Model) tooSmall() bool {
-	return m.common.Width < page.MinWidth || m.common.Height < page.MinHeight
-}
-
 // View draws the current page, with the help over it if that is open.
 func (m *Model) View() string {
-	if m.common.Theme.ASCII {
-		return widget.ToASCII(m.view())
-	}
-	return m.view()
+	return m.common.Theme.Finish(m.view())
 }
 
 func (m *Model) view() string {
 	c := m.common
-	if m.tooSmall() {
-		return m.smallView()
+	if m.common.TooSmall() {
+		return c.TooSmallView()
 	}
 	view := ""
 	switch {
@@ -383,13 +370,4 @@ func (m *Model) view() string {
 		return m.withMouseHint(view)
 	}
 	return strings.Join(widget.Overlay(strings.Split(view, "\n"), m.helpView(), c.Width), "\n")
-}
-
-func (m *Model) smallView() string {
-	c, lang := m.common, m.common.Lang
-	var lines []string
-	for _, text := range []string{fmt.Sprintf(i18n.TerminalTooSmall.In(lang), c.Width, c.Height), fmt.Sprintf(i18n.TerminalTooSmallHint.In(lang), page.MinWidth, page.MinHeight)} {
-		lines = append(lines, widget.WrapLines(text, max(1, c.Width))...)
-	}
-	return strings.Join(widget.FitBlock(lines, c.Width, max(1, c.Height)), "\n")
 }

@@ -12,7 +12,7 @@ func (m *Model) Status() (s page.LearnerStatus) {
 	if m.lesson != nil {
 		s = m.lesson.Status()
 	}
-	s.Lang, s.WindowTooSmall = m.common.Lang, m.tooSmall()
+	s.Lang, s.WindowTooSmall = m.common.Lang, m.common.TooSmall()
 	s.PlanDone = m.isPlanDone() && (m.lesson == nil || s.Lesson.Free || m.lessonList.Finished(s.Lesson.ID)) // a student can get stuck in a further lesson too
 	return s
 }

@@ -40,16 +40,7 @@ func (m *Model) helpView() []string {
 		if room := c.Height - 4; len(left) > room { // the keys go on in the right column
 			left, right = left[:room], slices.Concat(left[room:], right)
 		}
-		w := 0
-		for _, l := range left {
-			w = max(w, widget.Width(l))
-		}
-		for i := range left {
-			left[i] = widget.FitWidth(left[i], w+1)
-		}
-		for len(left) < len(right) {
-			left = append(left, strings.Repeat(" ", w+1))
-		}
+		left = widget.FitBlock(left, widget.MaxWidth(left)+1, max(len(left), len(right)))
 		lines = append(widget.JoinSideBySide(left, right), "")
 		lines = append(lines, widget.WrapLines(i18n.HelpAtNodeSyntax.In(lang), 72)...)
 	}
@@ -57,11 +48,7 @@ func (m *Model) helpView() []string {
 	if len(lines)+2 > c.Height {
 		lines = slices.DeleteFunc(lines, func(l string) bool { return l == "" })
 	}
-	w := 0
-	for _, l := range lines {
-		w = max(w, widget.Width(l))
-	}
-	box := widget.Box{Title: i18n.HelpTitle.In(lang), Width: min(w+4, c.Width), Height: min(len(lines)+2, c.Height), Focused: true}
+	box := widget.Box{Title: i18n.HelpTitle.In(lang), Width: min(widget.MaxWidth(lines)+4, c.Width), Height: min(len(lines)+2, c.Height), Focused: true}
 	return box.Render(c.Theme, lines)
 }
 

@@ -18,7 +18,7 @@ func (m *Model) handleMouse(msg tea.MouseMsg) tea.Cmd {
 	if msg.Action != tea.MouseActionRelease {
 		m.hasDragged = msg.Action == tea.MouseActionMotion
 	}
-	if !known || msg.Action != tea.MouseActionPress || m.tooSmall() {
+	if !known || msg.Action != tea.MouseActionPress || m.common.TooSmall() {
 		return nil
 	}
 	if m.showHelp {

@@ -31,9 +31,7 @@ func Draw(v view.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 	for _, x := range d.disputes {
 		lines = append(lines, d.disputeLines(x)...)
 	}
-	for _, l := range widget.WrapLines(i18n.BeliefLegend.In(lang), width) {
-		lines = append(lines, t.Faint.Render(l))
-	}
+	lines = append(lines, widget.WrapStyled(t.Faint, i18n.BeliefLegend.In(lang), width)...)
 	return lines
 }
 
@@ -60,7 +58,7 @@ func (d drawer) grid() []string {
 	var lines []string
 	for level := range detailLevelCount {
 		lines = alignColumns(d.rows(level), level)
-		if slices.IndexFunc(lines, func(l string) bool { return widget.Width(l) > d.width }) < 0 {
+		if widget.MaxWidth(lines) <= d.width {
 			break
 		}
 	}
@@ -78,21 +76,16 @@ func alignColumns(rows [][]string, level int) []string {
 	}
 	widths := make([]int, len(rows[0]))
 	for _, row := range rows {
-		for i, c := range row {
-			if i < len(row)-1 { // the last column needs no fixed width
-				widths[i] = max(widths[i], widget.Width(c))
-			}
+		for i, c := range row[:len(row)-1] { // the last column needs no fixed width
+			widths[i] = max(widths[i], widget.Width(c))
 		}
 	}
 	lines := make([]string, len(rows))
 	for y, row := range rows {
-		for i, c := range row {
-			if i < len(row)-1 {
-				c = widget.FitWidth(c, widths[i]) + gap
-			}
-			lines[y] += c
+		for i, c := range row[:len(row)-1] {
+			lines[y] += widget.FitWidth(c, widths[i]) + gap
 		}
-		lines[y] = strings.TrimRight(lines[y], " ")
+		lines[y] = strings.TrimRight(lines[y]+row[len(row)-1], " ")
 	}
 	return lines
 }
@@ -202,11 +195,7 @@ func (d drawer) disputeLines(x dispute) []string {
 		}
 		texts[i] = d.describeClaim(h.claim, x.claims) + " (" + by + ")"
 	}
-	lines := widget.WrapLines(x.subjectNode+": "+strings.Join(texts, " ≠ "), d.width)
-	for i := range lines {
-		lines[i] = d.theme.Warn.Render(lines[i])
-	}
-	return lines
+	return widget.WrapStyled(d.theme.Warn, x.subjectNode+": "+strings.Join(texts, " ≠ "), d.width)
 }
 
 // describeClaim describes what a node is said to be. For masters it names only what differs between the claims.

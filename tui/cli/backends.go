@@ -66,16 +66,14 @@ func findBackend(s settings, live bool) (backend, error) {
 	}
 	var names []string
 	for _, b := range backends() {
-		if live && b.simulated {
-			if b.name == name {
-				return b, asUsageError(fmt.Errorf("backend %s runs in simulated time: use it with run or grade", name))
-			}
-			continue
-		}
-		if b.name == name {
+		switch usable := !live || !b.simulated; {
+		case b.name == name && usable:
 			return b, nil
+		case b.name == name:
+			return b, asUsageError(fmt.Errorf("backend %s runs in simulated time: use it with run or grade", name))
+		case usable:
+			names = append(names, b.name)
 		}
-		names = append(names, b.name)
 	}
 	return backend{}, asUsageError(fmt.Errorf("unknown backend %q: use %s", name, strings.Join(names, ", ")))
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"redislab/exercises/kit"
 	"redislab/lab/collect"
 	"redislab/lab/say"
 	"redislab/lab/secret"
@@ -41,11 +42,7 @@ func collectCommand(root *settings) *cobra.Command {
 			"CLIENT INFO to recognize a port-forward, and PUBSUB NUMSUB and SUBSCRIBE for the sentinels' channel.\n\n" +
 			"The exit status is 0 if all nodes answered, 1 if some didn't, and 2 if no reply was saved.",
 		Example: "  redislab collect redis://10.0.0.5:26379 --out prod\n  redislab explain prod",
-		RunE: func(cmd *cobra.Command, args []string) error {
-			lang, err := root.language()
-			if err != nil {
-				return err
-			}
+		RunE: root.withLanguage(func(cmd *cobra.Command, args []string, lang kit.Lang) error {
 			o, err := f.options(args)
 			if err != nil {
 				return asUsageError(err)
@@ -58,7 +55,7 @@ func collectCommand(root *settings) *cobra.Command {
 			}
 			printCollected(cmd.OutOrStdout(), result, dir, lang)
 			return exitStatus(min(len(result.Missing), exitFailed))
-		},
+		}),
 	}
 	flags := cmd.Flags()
 	flags.StringVarP(&f.dir, "out", "o", "", "write to `DIR`, which must be new or empty (default: redis-DATE-TIME)")

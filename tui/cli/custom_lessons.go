@@ -83,13 +83,9 @@ func lintCommand(root *settings) *cobra.Command {
 			}
 			return nil
 		},
-		RunE: func(cmd *cobra.Command, args []string) error {
-			lang, err := root.language()
-			if err != nil {
-				return err
-			}
+		RunE: root.withLanguage(func(cmd *cobra.Command, args []string, lang kit.Lang) error {
 			return lint(cmd, lang, args[0], timeout)
-		},
+		}),
 	}
 	addTimeoutFlag(cmd, &timeout)
 	english := cmd.HelpFunc()

@@ -11,6 +11,7 @@ import (
 	"github.com/mattn/go-isatty"
 	"github.com/spf13/cobra"
 
+	"redislab/exercises/kit"
 	"redislab/lab/evidence"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
@@ -38,11 +39,7 @@ func explainCommand(root *settings) *cobra.Command {
 			"The exit status is 0 if the verdict is passed, 1 if it is failed or can't tell, and 2 for unusable input.\n" +
 			"A finding in a log gives 1 even if it is over, unless you add --allow-over.",
 		Example: "  redislab explain logs/ nodes.txt\n  redislab explain --step logs/\n  docker compose logs | redislab explain\n  redislab explain --anonymize --html incident.html logs/",
-		RunE: func(cmd *cobra.Command, paths []string) error {
-			lang, err := root.language()
-			if err != nil {
-				return err
-			}
+		RunE: root.withLanguage(func(cmd *cobra.Command, paths []string, lang kit.Lang) error {
 			if isTerminalFile(cmd.InOrStdin()) && len(paths) == 0 {
 				return asUsageError(say.Errorf("name the files or folders to explain, or pipe logs into this command", "请给出要分析的文件或文件夹，或用管道把日志传给这条命令"))
 			}
@@ -55,7 +52,7 @@ func explainCommand(root *settings) *cobra.Command {
 				return exitStatus(exitFailed)
 			}
 			return nil
-		},
+		}),
 	}
 	f.addTo(cmd)
 	cmd.Flags().BoolVar(&f.all, "all", false, "print the whole timeline and every failover, not only the latest")

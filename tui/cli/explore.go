@@ -201,7 +201,8 @@ func (s searchFlags) settings() (explore.Settings, error) {
 func (s searchFlags) run(ctx context.Context, settings explore.Settings, lang say.Lang, progress func(explore.Report)) (explore.Report, error) {
 	if s.program != nil {
 		defer delayExit(ctx)() // until the programs are killed
-		r, err := explore.Search(ctx, settings, programPlayer(settings, s.program, lang), progress)
+		backend := func(run *explore.Run) lab.Backend { return inproc.New(inproc.Recording(run)) }
+		r, err := explore.Search(ctx, settings, explore.ProgramPlayer(settings, backend, userProgram(s.program, lang)), progress)
 		if f := r.Failure; f != nil && len(f.Scenario.Lines) == 0 {
 			return r, say.Errorf("the program fails without any fault:\n%s", "即使没有故障，程序也会失败：\n%s", s.hide(f.Output))
 		}

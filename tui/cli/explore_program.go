@@ -9,15 +9,8 @@ import (
 	"redislab/lab"
 	"redislab/lab/control"
 	"redislab/lab/explore"
-	"redislab/lab/inproc"
 	"redislab/lab/say"
 )
-
-// programPlayer returns the player that runs the user's program.
-func programPlayer(settings explore.Settings, program []string, lang say.Lang) explore.Player {
-	backend := func(run *explore.Run) lab.Backend { return inproc.New(inproc.Recording(run)) }
-	return explore.ProgramPlayer(settings, backend, userProgram(program, lang))
-}
 
 // userProgram runs a command with the control API. A run fails by the command's exit status, or by a ready-made check.
 func userProgram(program []string, lang say.Lang) explore.Program {

@@ -78,8 +78,7 @@ func execute(ctx context.Context, args []string, out, errOut io.Writer) int {
 	}
 	err = secret.HideError(err, secret.Args(args))
 	name, _ := root.PersistentFlags().GetString("lang")
-	known, _ := settings{lang: name}.language()
-	lang := known
+	lang, _ := settings{lang: name}.language()
 	if errors.As(err, &wrong) || errors.Is(err, output.ErrRefused) || strings.HasPrefix(err.Error(), "unknown command") {
 		hint := say.Sprintf(lang, "Run redislab --help for usage.", "运行 redislab --help 查看用法。")
 		if program := programWithoutDashes(args); program != "" {
@@ -116,7 +115,7 @@ func Command() *cobra.Command {
 		Short: "Learn how Redis fails over, on live nodes",
 		Long: "Redis Lab teaches replication, Sentinel and Cluster on live nodes, in English and Chinese.\n\n" +
 			"Run it without arguments for the start screen, or name a lesson to open it.\nOf the commands, only demo, tour and play need a terminal.",
-		Args:          func(cmd *cobra.Command, args []string) error { return s.acceptLessonArg(cmd, args) },
+		Args:          s.acceptLessonArg,
 		SilenceErrors: true, SilenceUsage: true,
 		RunE: func(cmd *cobra.Command, _ []string) error { return openTUI(cmd.Context(), s) },
 	}
@@ -131,18 +130,8 @@ func Command() *cobra.Command {
 	addOpenFlags(root, &s)
 	root.AddCommand(demoCommand(&s), tourCommand(&s), playCommand(&s), exploreCommand(&s), drillCommand(&s), explainCommand(&s), whatIfCommand(&s), collectCommand(&s),
 		listCommand(&s), runCommand(&s), gradeCommand(&s), upCommand(&s), ctlCommand(), lintCommand(&s), serveCommand(&s),
-		withProgress(reportCommand(&s), &s, say.Textf("reading the records", "正在读取学习记录")), versionCommand())
+		reportCommand(&s), versionCommand())
 	return root
-}
-
-// withProgress makes a command say what it is doing while that takes long.
-func withProgress(cmd *cobra.Command, s *settings, activity say.Text) *cobra.Command {
-	run := cmd.RunE
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		defer s.showProgress(cmd.ErrOrStderr(), activity)()
-		return run(cmd, args)
-	}
-	return cmd
 }
 
 // showProgress is headless.StartProgress for a text that doesn't change.
@@ -190,14 +179,10 @@ func noArgs(cmd *cobra.Command, args []string) error {
 	if cmd.HasParent() {
 		return asUsageError(fmt.Errorf("%s takes no arguments, not %q", cmd.Name(), args[0]))
 	}
-	return asUsageError(fmt.Errorf("unknown command %q%s", args[0], suggestCommand(cmd, args[0])))
-}
-
-func suggestCommand(cmd *cobra.Command, word string) string {
-	if near := cmd.SuggestionsFor(word); len(near) > 0 {
-		return "; did you mean " + strings.Join(near, " or ") + "?"
+	if near := cmd.SuggestionsFor(args[0]); len(near) > 0 {
+		return asUsageError(fmt.Errorf("unknown command %q; did you mean %s?", args[0], strings.Join(near, " or ")))
 	}
-	return ""
+	return asUsageError(fmt.Errorf("unknown command %q", args[0]))
 }
 
 // language returns the language from the flag or, without one, from the environment.
@@ -207,4 +192,15 @@ func (s settings) language() (kit.Lang, error) {
 	}
 	l, err := i18n.Parse(s.lang)
 	return l, asUsageError(err)
+}
+
+// withLanguage returns a RunE that passes the chosen language to run, or fails if that language is unknown.
+func (s *settings) withLanguage(run func(*cobra.Command, []string, kit.Lang) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		lang, err := s.language()
+		if err != nil {
+			return err
+		}
+		return run(cmd, args, lang)
+	}
 }

@@ -28,6 +28,7 @@ func reportCommand(root *settings) *cobra.Command {
 			"Students on other machines can send you their record.jsonl. Name each file after its student, and put them in one folder.",
 		Example: "  redislab report\n  redislab report --format html --out class.html ~/.local/state/redislab\n  redislab report anna.jsonl ben.jsonl",
 		RunE: func(cmd *cobra.Command, dirs []string) error {
+			defer root.showProgress(cmd.ErrOrStderr(), say.Textf("reading the records", "正在读取学习记录"))()
 			if ext := strings.TrimPrefix(filepath.Ext(out), "."); !cmd.Flags().Changed("format") && slices.Contains(report.Formats(), ext) {
 				format = ext
 			}

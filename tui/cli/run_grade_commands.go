@@ -27,17 +27,13 @@ func listCommand(s *settings) *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use: "list", Short: "List the lessons", Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			l, err := s.language()
-			if err != nil {
-				return err
-			}
+		RunE: s.withLanguage(func(cmd *cobra.Command, _ []string, l kit.Lang) error {
 			all, err := s.curriculum()
 			if err != nil {
 				return err
 			}
 			return headless.PrintCurriculum(cmd.OutOrStdout(), all, l, asJSON)
-		},
+		}),
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -22,9 +23,7 @@ func saveSummary(markdown string, folders ...string) (file string, first error) 
 		if err == nil {
 			return filepath.Abs(file)
 		}
-		if first == nil {
-			first = err
-		}
+		first = cmp.Or(first, err)
 	}
 	return "", first
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/evidence"
 	"redislab/lab/inproc"
@@ -49,11 +50,7 @@ func whatIfCommand(root *settings) *cobra.Command {
 			"loses the data set, if a limit is passed, or if it can't tell. With --set, it is about the changed twin.",
 		Example: "  redislab whatif compose.yaml --max-outage 10s\n" +
 			"  redislab whatif conf/ --zones zones.txt\n  redislab whatif conf/ --set down-after-milliseconds=5000 --set sentinel-2.host=spare",
-		RunE: func(cmd *cobra.Command, paths []string) error {
-			lang, err := root.language()
-			if err != nil {
-				return err
-			}
+		RunE: root.withLanguage(func(cmd *cobra.Command, paths []string, lang kit.Lang) error {
 			switch {
 			case f.isWorker:
 				return serveTrials(cmd)
@@ -78,7 +75,7 @@ func whatIfCommand(root *settings) *cobra.Command {
 				return exitStatus(exitFailed)
 			}
 			return nil
-		},
+		}),
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.zonesFile, "zones", "", "read the zones and hosts from `FILE`")

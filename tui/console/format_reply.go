@@ -12,11 +12,7 @@ func FormatFor(args []string, r resp.Value) string {
 	if !dialog.IsText(args) {
 		return formatReply(r)
 	}
-	s := r.Raw()
-	if !strings.HasSuffix(s, "\n") {
-		s += "\n"
-	}
-	return s
+	return strings.TrimSuffix(r.Raw(), "\n") + "\n"
 }
 
 // formatReply formats a reply as redis-cli does. It cuts long texts to what the screen shows, because a quoted text can need four times its

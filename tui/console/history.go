@@ -14,9 +14,7 @@ func (h *History) Add(line string) {
 	if n := len(h.lines); n == 0 || h.lines[n-1] != line {
 		h.lines = append(h.lines, line)
 	}
-	if len(h.lines) > maxHistory {
-		h.lines = h.lines[len(h.lines)-maxHistory:]
-	}
+	h.lines = h.lines[max(0, len(h.lines)-maxHistory):]
 	h.cursor = len(h.lines)
 }
 
@@ -25,9 +23,7 @@ func (h *History) Back(current string) string {
 	if h.cursor == len(h.lines) {
 		h.draft = current
 	}
-	if h.cursor > 0 {
-		h.cursor--
-	}
+	h.cursor = max(0, h.cursor-1)
 	return h.line()
 }
 

@@ -23,8 +23,8 @@ func newInput() textinput.Model {
 	return in
 }
 
-// setInput replaces the typed text and puts the cursor at its end.
-func (m *Model) setInput(line string) {
+// SetLine replaces the typed text and puts the cursor at its end.
+func (m *Model) SetLine(line string) {
 	m.input.SetValue(line)
 	m.input.CursorEnd()
 }

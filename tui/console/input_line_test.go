@@ -53,7 +53,7 @@ func TestClipboardIsNotRead(t *testing.T) {
 func TestCursorIsSeen(t *testing.T) {
 	m := testModel(fakeNode{})
 	defer m.Close()
-	m.setInput(strings.Repeat("长x", 40))
+	m.SetLine(strings.Repeat("长x", 40))
 	for at := range 81 {
 		m.input.SetCursor(at)
 		for _, width := range []int{5, 20, 21} {

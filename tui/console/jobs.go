@@ -13,6 +13,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/lab"
+	"redislab/lab/say"
 )
 
 const (
@@ -76,7 +77,7 @@ func (j *job) run(ctx context.Context, t Target, node string, words Words) {
 	case errors.As(err, &exit):
 		msg.Output = fmt.Sprintf(words.ExitStatus, exit.Status)
 	case err != nil:
-		msg.Output = "(error) " + words.errorText(err)
+		msg.Output = "(error) " + say.In(words.Lang, err)
 	default:
 		msg.isPrinted = lab.IsProgramLine(j.line)
 	}

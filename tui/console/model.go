@@ -38,23 +38,6 @@ type Words struct {
 	Running, Answer, InBackground, JobEnded, TooManyJobs string // about commands for the lab
 	ExitStatus                                           string // a format with %d
 	Lang                                                 say.Lang
-
-	Error func(error) string // returns the text of the lab's errors; nil for the English one
-	// Said translates that text.
-	//
-	// Deprecated: use Error.
-	Said func(string) string
-}
-
-// errorText returns the text of an error of the lab.
-func (w Words) errorText(err error) string {
-	switch {
-	case w.Error != nil:
-		return w.Error(err)
-	case w.Said != nil:
-		return w.Said(err.Error())
-	}
-	return err.Error()
 }
 
 // Model is the console: a prompt at one of several targets, with the output above it.
@@ -144,9 +127,6 @@ func (m *Model) Focus() { m.focused = true }
 // Blur makes the console ignore keys.
 func (m *Model) Blur() { m.focused = false }
 
-// Focused reports whether the console accepts keys.
-func (m Model) Focused() bool { return m.focused }
-
 // Empty reports whether the input line is empty.
 func (m Model) Empty() bool { return m.input.Value() == "" }
 
@@ -171,9 +151,6 @@ func (m Model) Addressed() (target, line string) {
 	return target, strings.TrimSpace(line)
 }
 
-// SetLine replaces the text in the input line.
-func (m *Model) SetLine(line string) { m.setInput(line) }
-
 // Busy reports whether a command is running or a stream is being read.
 func (m Model) Busy() bool { return m.busyTargetID != "" }
 
@@ -183,8 +160,7 @@ func (m *Model) SetTargets(ts []Target) {
 	current := m.Target().ID
 	for _, t := range ts {
 		if c := m.clients[t.ID]; c != nil && c.addr != t.Addr {
-			c.Close()
-			delete(m.clients, t.ID)
+			m.disconnect(t.ID)
 		}
 	}
 	m.targets, m.targetIndex = ts, 0
@@ -255,11 +231,8 @@ func (m Model) Next() (Suggestion, bool) {
 // Suggested returns the line that the prompt offers now: the next one to type or, if there is none, one that is worth a
 // look.
 func (m Model) Suggested() (Suggestion, bool) {
-	if s, ok := m.Next(); ok {
-		return s, true
-	}
-	if len(m.optionalSuggestions) == 0 {
-		return Suggestion{}, false
+	if s, ok := m.Next(); ok || len(m.optionalSuggestions) == 0 {
+		return s, ok
 	}
 	return m.optionalSuggestions[0], true
 }
@@ -290,12 +263,10 @@ func (m Model) Update(msg tea.Msg) (next Model, _ tea.Cmd) {
 		return m.handleStream(msg)
 	case completionMsg:
 		m.applyCompletion(msg)
-		return m, nil
 	case tea.KeyMsg:
 		if m.focused {
 			return m.handleKey(msg)
 		}
-		return m, nil
 	}
 	return m, nil
 }
@@ -312,9 +283,9 @@ func (m Model) handleKey(msg tea.KeyMsg) (Model, tea.Cmd) {
 	case "enter":
 		return m.submit()
 	case "up":
-		m.setInput(m.history.Back(m.input.Value()))
+		m.SetLine(m.history.Back(m.input.Value()))
 	case "down":
-		m.setInput(m.history.Forward(m.input.Value()))
+		m.SetLine(m.history.Forward(m.input.Value()))
 	case "pgup":
 		m.output.HalfPageUp()
 	case "pgdown":
@@ -361,7 +332,7 @@ func (m Model) paste(text string) (Model, tea.Cmd) {
 // acceptSuggestion puts the suggested line on the prompt.
 func (m *Model) acceptSuggestion() {
 	if s, ok := m.Suggested(); ok && m.indexOfTarget(s.Target) >= 0 {
-		m.setInput(m.suggestionInput(s))
+		m.SetLine(m.suggestionInput(s))
 	}
 }
 
@@ -382,7 +353,7 @@ func (m Model) submit() (Model, tea.Cmd) {
 		return m, nil
 	}
 	m.queuedLines = append(slices.Clone(m.queuedLines), strings.TrimSpace(m.input.Value()))
-	m.setInput("")
+	m.SetLine("")
 	return m.runQueued()
 }
 

@@ -97,14 +97,7 @@ func (s *Stepper) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	case tea.WindowSizeMsg:
 		s.common.SetSize(msg.Width, msg.Height)
 	case tea.KeyMsg:
-		keys := []tea.KeyMsg{msg}
-		if len(msg.Runes) > 1 && !msg.Paste { // a key that is held down arrives several times in one message
-			keys = nil
-			for _, r := range msg.Runes {
-				keys = append(keys, tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune{r}})
-			}
-		}
-		if slices.ContainsFunc(keys, s.press) {
+		if slices.ContainsFunc(widget.SplitRunes(msg), s.press) {
 			return s, tea.Quit
 		}
 	}

@@ -32,9 +32,8 @@ func (s *Stepper) View() string {
 	c := s.common
 	var lines []string
 	switch {
-	case c.Width < page.MinWidth || c.Height < page.MinHeight:
-		lines = widget.WrapLines(fmt.Sprintf(i18n.TerminalTooSmall.In(c.Lang), c.Width, c.Height)+"\n"+
-			fmt.Sprintf(i18n.TerminalTooSmallHint.In(c.Lang), page.MinWidth, page.MinHeight), max(1, c.Width))
+	case c.TooSmall():
+		return c.Theme.Finish(c.TooSmallView())
 	case s.pager != nil:
 		footer := c.Footer(widget.KeyHint("↑↓", i18n.ScrollKeys.In(c.Lang)), widget.KeyHint("q", i18n.BackKeyLabel.In(c.Lang)))
 		lines = slices.Concat([]string{s.header(0)}, s.pager.View(c.Theme), []string{footer})
@@ -43,11 +42,7 @@ func (s *Stepper) View() string {
 		lower := s.lowerPanes(c.Height - 2 - eventHeight - len(picture))
 		lines = slices.Concat([]string{s.header(drawn)}, picture, s.eventPane(), lower, []string{s.footer()})
 	}
-	screen := strings.Join(widget.FitBlock(lines, c.Width, max(1, c.Height)), "\n")
-	if c.Theme.ASCII {
-		return widget.ToASCII(screen)
-	}
-	return screen
+	return c.Theme.Finish(c.Screen(lines))
 }
 
 // header names the event, and how many nodes are drawn if those aren't all.
@@ -103,10 +98,7 @@ func (s *Stepper) picture(room int) (lines []string, drawn int) {
 	if i := slices.IndexFunc(heights, func(h int) bool { return h <= room }); i >= 0 && drawn == len(ranked) {
 		room = heights[i]
 	}
-	for _, line := range widget.FitBlock(s.stage.Draw(scene, c.Theme, c.Lang, width, room), width, room) {
-		lines = append(lines, " "+line)
-	}
-	return lines, drawn
+	return widget.Indent(" ", widget.FitBlock(s.stage.Draw(scene, c.Theme, c.Lang, width, room), width, room)), drawn
 }
 
 // maxDrawnInSteps is the most nodes in the picture of an event.

@@ -348,10 +348,7 @@ func (w *textWriter) wrap(prefix, text string, style lipgloss.Style) {
 	if text == "" {
 		return
 	}
-	for _, line := range widget.WrapLines(text, w.width-len(prefix)) {
-		w.lines(prefix, style.Render(line))
-		prefix = strings.Repeat(" ", len(prefix))
-	}
+	w.lines("", widget.Indent(prefix, widget.WrapStyled(style, text, w.width-len(prefix)))...)
 }
 
 func (w *textWriter) quotes(quotes []evidence.Quote) {

@@ -77,10 +77,8 @@ func needsFullResync(v view.View, n view.NodeView) bool {
 
 // bytesBehind returns how many bytes of its master's stream a replica lacks. It relies on the last state that both reported.
 func bytesBehind(v view.View, n view.NodeView) int64 {
-	for _, m := range v.Nodes {
-		if m.ID == n.MasterID {
-			return max(0, m.Offset-n.Offset)
-		}
+	if master := v.Node(n.MasterID); master.ID != "" {
+		return max(0, master.Offset-n.Offset)
 	}
 	return 0
 }

@@ -2,6 +2,7 @@ package flow
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -137,12 +138,7 @@ func (d drawer) drawLink(r view.NodeView, s sparklineWidths) string {
 
 // outsideBacklog reports whether a replica needs data that the master no longer keeps. The drawing then needs room beside the backlog.
 func outsideBacklog(replicas []view.NodeView, master view.NodeView) bool {
-	for _, r := range replicas {
-		if r.Offset+1 < master.Backlog.First {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(replicas, func(r view.NodeView) bool { return r.Offset+1 < master.Backlog.First })
 }
 
 // drawTrack draws the stream from left to right with the replica in it. The bar is what the backlog keeps. Dots stand for what it has

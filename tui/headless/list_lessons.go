@@ -37,7 +37,7 @@ type ListedStep struct {
 // PrintCurriculum prints the curriculum.
 func PrintCurriculum(w io.Writer, chapters []kit.Chapter, l kit.Lang, asJSON bool) error {
 	if asJSON {
-		return printJSON(w, listLessons(chapters, l))
+		return PrintJSON(w, listLessons(chapters, l))
 	}
 	for i, ch := range exercises.PathFirst(chapters) {
 		if i > 0 {
@@ -75,7 +75,8 @@ func listLessons(chapters []kit.Chapter, l kit.Lang) []ListedLesson {
 	return out
 }
 
-func printJSON(w io.Writer, v any) error {
+// PrintJSON prints a value, such as a Summary, as indented JSON.
+func PrintJSON(w io.Writer, v any) error {
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
 	enc.SetEscapeHTML(false)

@@ -16,9 +16,7 @@ func MatchLessons(chapters []kit.Chapter, words []string) ([]kit.Exercise, error
 	var out []kit.Exercise
 	seen := map[string]bool{}
 	for _, w := range words {
-		if now, _, _ := exercises.Current(w, "", ""); now != w { // the lesson is part of another one
-			w = now
-		}
+		w, _, _ = exercises.Current(w, "", "") // the lesson is part of another one
 		found := matchWord(chapters, w)
 		if w == exercises.PathID && len(found) == 0 {
 			found = exercises.Path().Lessons

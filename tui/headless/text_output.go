@@ -74,22 +74,21 @@ func stepText(b *strings.Builder, s StepResult, lang i18n.Lang) {
 }
 
 // PrintSummary prints the last line of a run.
-func PrintSummary(w io.Writer, s Summary, l kit.Lang) {
-	lang := l
+func PrintSummary(w io.Writer, s Summary, lang kit.Lang) {
 	word := i18n.RunOK.In(lang)
 	hasScenarios := slices.ContainsFunc(s.Lessons, func(l LessonResult) bool { return l.File != "" })
 	if !s.OK && hasScenarios && s.Verdict == verdict.NotJudged {
-		word = say.Sprintf(l, "NOT JUDGED", "无法判定")
+		word = say.Sprintf(lang, "NOT JUDGED", "无法判定")
 	} else if !s.OK {
 		word = i18n.RunNotOK.In(lang)
 	} else if slices.ContainsFunc(s.Lessons, LessonResult.missedScenario) {
-		word = say.Sprintf(l, "finished, but the command ended before the scenario", "已完成，但命令比场景先结束")
+		word = say.Sprintf(lang, "finished, but the command ended before the scenario", "已完成，但命令比场景先结束")
 	} else if s.Refused > 0 {
-		word = say.Sprintf(l, "finished with refused commands (%d)", "已完成，但有 %d 条命令被拒绝", s.Refused)
+		word = say.Sprintf(lang, "finished with refused commands (%d)", "已完成，但有 %d 条命令被拒绝", s.Refused)
 	} else if !slices.ContainsFunc(s.Lessons, func(l LessonResult) bool { return !l.checkedNothing() }) {
-		word = say.Sprintf(l, "finished, but nothing was checked", "已完成，但没有检查任何内容")
+		word = say.Sprintf(lang, "finished, but nothing was checked", "已完成，但没有检查任何内容")
 	} else if s.Verdict != verdict.Passed {
-		word = say.Sprintf(l, "finished, but not everything was judged", "已完成，但有内容无法判定")
+		word = say.Sprintf(lang, "finished, but not everything was judged", "已完成，但有内容无法判定")
 	}
 	where := s.Backend
 	if s.Server != "" {
@@ -103,7 +102,7 @@ func PrintSummary(w io.Writer, s Summary, l kit.Lang) {
 		for _, series := range s.Series {
 			fmt.Fprintln(w, series.text(lang))
 		}
-		fmt.Fprintln(w, say.Sprintf(l, "%s: on %s: %d passed, %d failed, %d not judged; checks %d/%d; %.1fs",
+		fmt.Fprintln(w, say.Sprintf(lang, "%s: on %s: %d passed, %d failed, %d not judged; checks %d/%d; %.1fs",
 			"%s：后端 %s，%d 个通过，%d 个未通过，%d 个无法判定；检查 %d/%d；%.1f 秒",
 			word, where, counts[verdict.Passed], counts[verdict.Failed], counts[verdict.NotJudged], s.Score.Passed, s.Score.Total, s.Seconds))
 		return
@@ -111,6 +110,3 @@ func PrintSummary(w io.Writer, s Summary, l kit.Lang) {
 	fmt.Fprintf(w, i18n.RunSummary.In(lang)+"\n",
 		word, s.Mode, where, s.Passed, s.Failed, s.Skipped, s.Score.Passed, s.Score.Total, s.Seconds)
 }
-
-// PrintJSON prints the whole summary.
-func PrintJSON(w io.Writer, s Summary) error { return printJSON(w, s) }

@@ -72,7 +72,10 @@ func StartTopology(ctx context.Context, progress io.Writer, t lab.Topology, b la
 		if ctx.Err() != nil { // what is missing may fill a screen
 			err = say.Errorf("interrupted before the nodes were ready", "节点尚未就绪，已中断")
 		}
-		return nil, closeAfterError(l, err)
+		if cerr := l.Close(); cerr != nil {
+			err = say.Errorf("%w; then: %w", "%w；然后：%w", err, cerr)
+		}
+		return nil, err
 	}
 	return l, nil
 }
@@ -97,7 +100,7 @@ func startStatus(l *lab.Lab, nodes int) say.Text {
 // PrintNodesJSON prints the addresses of a lab's nodes as up --json does.
 func PrintNodesJSON(w io.Writer, l *lab.Lab) error {
 	b := l.Backend()
-	return printJSON(w, struct {
+	return PrintJSON(w, struct {
 		Topology  string   `json:"topology"`
 		Backend   string   `json:"backend"`
 		Server    string   `json:"server,omitempty"`    // the real server: "Valkey 8.0.1"
@@ -118,14 +121,6 @@ func KeepRunning(ctx context.Context, w io.Writer, l *lab.Lab, lang kit.Lang) er
 	}
 	<-ctx.Done()
 	return nil
-}
-
-// closeAfterError closes the lab after an error and returns the error, with that of closing if there is one.
-func closeAfterError(l *lab.Lab, err error) error {
-	if cerr := l.Close(); cerr != nil {
-		return say.Errorf("%w; then: %w", "%w；然后：%w", err, cerr)
-	}
-	return err
 }
 
 // cliCommand returns the command for the client that belongs to a backend's server: its name if PATH leads to it, otherwise its path.

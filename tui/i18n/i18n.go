@@ -6,6 +6,7 @@
 package i18n
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -31,26 +32,17 @@ func Parse(name string) (Lang, error) {
 // FromEnv returns the language of the environment: Chinese if the locale is Chinese, otherwise
 // English.
 func FromEnv(getenv func(string) string) Lang {
-	for _, name := range []string{"LC_ALL", "LC_MESSAGES", "LANG"} {
-		if v := getenv(name); v != "" {
-			if strings.HasPrefix(strings.ToLower(v), "zh") {
-				return kit.Zh
-			}
-			return kit.En
-		}
+	if locale := cmp.Or(getenv("LC_ALL"), getenv("LC_MESSAGES"), getenv("LANG")); strings.HasPrefix(strings.ToLower(locale), "zh") {
+		return kit.Zh
 	}
 	return kit.En
 }
 
 // LocaleHasUTF8 reports whether the environment's locale has UTF-8, or none says that it has another character set.
 func LocaleHasUTF8(getenv func(string) string) bool {
-	for _, name := range []string{"LC_ALL", "LC_CTYPE", "LANG"} {
-		if v := getenv(name); v != "" {
-			_, charset, named := strings.Cut(strings.ToLower(v), ".")
-			return !named || strings.HasPrefix(charset, "utf-8") || strings.HasPrefix(charset, "utf8")
-		}
-	}
-	return true
+	locale := cmp.Or(getenv("LC_ALL"), getenv("LC_CTYPE"), getenv("LANG"))
+	_, charset, named := strings.Cut(strings.ToLower(locale), ".")
+	return !named || strings.HasPrefix(charset, "utf-8") || strings.HasPrefix(charset, "utf8")
 }
 
 // OtherLang returns the other language.

@@ -11,10 +11,10 @@ func electionColumns() []column {
 	return []column{
 		{view.StagePFail, func(i18n.Lang) string { return "fail?" }, own, false},
 		{view.StageFail, func(i18n.Lang) string { return "fail" }, own, false},
-		{view.StageTry, func(lang i18n.Lang) string { return i18n.LaneAskForVotes.In(lang) }, own, true},
-		{view.StageVote, func(lang i18n.Lang) string { return i18n.LaneVote.In(lang) }, own, true},
-		{view.StageElected, func(lang i18n.Lang) string { return i18n.LaneElected.In(lang) }, own, true},
-		{view.StageWrites, func(lang i18n.Lang) string { return i18n.LaneWritesResumed.In(lang) }, own, true},
+		{view.StageTry, i18n.LaneAskForVotes.In, own, true},
+		{view.StageVote, i18n.LaneVote.In, own, true},
+		{view.StageElected, i18n.LaneElected.In, own, true},
+		{view.StageWrites, i18n.LaneWritesResumed.In, own, true},
 	}
 }
 

@@ -27,12 +27,12 @@ func sentinelColumns() []column {
 	return []column{
 		{view.StageSDown, func(i18n.Lang) string { return "s_down" }, own, false},
 		{view.StageODown, func(i18n.Lang) string { return "o_down" }, own, false},
-		{view.StageVote, func(lang i18n.Lang) string { return i18n.LaneVote.In(lang) }, own, true},
-		{view.StageElected, func(lang i18n.Lang) string { return i18n.LaneElected.In(lang) }, own, true},
-		{view.StageSelected, func(lang i18n.Lang) string { return i18n.LaneSelected.In(lang) }, replica, true},
-		{view.StagePromoted, func(lang i18n.Lang) string { return i18n.LanePromoted.In(lang) }, replica, true},
-		{view.StageSwitch, func(lang i18n.Lang) string { return i18n.LaneSwitchMaster.In(lang) }, own, false},
-		{view.StageWrites, func(lang i18n.Lang) string { return i18n.LaneWritesResumed.In(lang) }, own, true},
+		{view.StageVote, i18n.LaneVote.In, own, true},
+		{view.StageElected, i18n.LaneElected.In, own, true},
+		{view.StageSelected, i18n.LaneSelected.In, replica, true},
+		{view.StagePromoted, i18n.LanePromoted.In, replica, true},
+		{view.StageSwitch, i18n.LaneSwitchMaster.In, own, false},
+		{view.StageWrites, i18n.LaneWritesResumed.In, own, true},
 	}
 }
 

@@ -1,6 +1,7 @@
 package lanes
 
 import (
+	"cmp"
 	"net"
 	"slices"
 	"strings"
@@ -29,20 +30,14 @@ func failoverModels(fs []view.Failover, v view.View) (all []failoverModel) {
 	return all
 }
 
-// masterSuspicion returns the state of the master in the view; false if all is well with it, or the failover is an earlier one.
-func (s failoverModel) masterSuspicion() (view.Suspect, bool) {
-	for _, x := range s.view.Suspects() {
-		if s.isLatest && (x.Name == s.Master || x.Node == s.Master) {
-			return x, true
-		}
-	}
-	return view.Suspect{}, false
-}
-
 // inProgress reports whether a node works on the failover now. Events cannot tell: a candidate that dies reports nothing.
 func (s failoverModel) inProgress() bool {
-	x, _ := s.masterSuspicion()
-	return x.Replacing()
+	for _, x := range s.view.Suspects() {
+		if s.isLatest && (x.Name == s.Master || x.Node == s.Master) {
+			return x.Replacing()
+		}
+	}
+	return false
 }
 
 // lastStage returns the latest stage with the given name; false if there is none.
@@ -86,17 +81,6 @@ func (s failoverModel) eventSubject(text string) string {
 		return ""
 	}
 	return s.view.NodeAt(net.JoinHostPort(words[3], words[4]))
-}
-
-// sentinels lists the sentinels that watch the master.
-func (s failoverModel) sentinels() []string {
-	var ids []string
-	for _, n := range s.view.Nodes {
-		if n.Sentinel.Master(s.Master) != nil {
-			ids = append(ids, n.ID)
-		}
-	}
-	return ids
 }
 
 // timeouts returns the configured timeouts, from the first sentinel that reports them.
@@ -144,14 +128,13 @@ func (s failoverModel) lanes(lang i18n.Lang) []lane {
 	if s.oldMaster != "" {
 		row(s.oldMaster)
 	}
-	for _, id := range s.sentinels() {
-		row(id)
+	for _, n := range s.view.Nodes {
+		if n.Sentinel.Master(s.Master) != nil {
+			row(n.ID)
+		}
 	}
 	if fault, ok := s.First(view.StageFault); ok {
-		id := fault.Node
-		if id == "" {
-			id = s.oldMaster
-		}
+		id := cmp.Or(fault.Node, s.oldMaster)
 		row(id).text = "✗ " + strings.TrimPrefix(describeFault(fault.Text, lang), id+" ")
 	}
 	for i, c := range s.columns {

@@ -76,7 +76,7 @@ func (d drawer) explainSuspicions(all []view.Suspect) (sections [][]string) {
 
 // explainWaiting returns a heading, and below it what the given nodes wait for; nil stands for all nodes that have a say.
 func (d drawer) explainWaiting(head string, s view.Suspect, only []string) []string {
-	var nodes, texts, lines []string
+	var nodes, texts []string
 	inCluster := d.view.WhyNoElection(s.Node)
 	for _, n := range d.view.Nodes {
 		reasons, w := inCluster[n.ID], n.Sentinel.Master(s.Name)
@@ -87,18 +87,13 @@ func (d drawer) explainWaiting(head string, s view.Suspect, only []string) []str
 			nodes, texts = append(nodes, n.ID), append(texts, d.describeBlocker(n, reasons))
 		}
 	}
-	for _, l := range widget.WrapLines(strings.TrimSpace(head), d.width) {
-		lines = append(lines, d.theme.Warn.Render(l))
-	}
+	lines := widget.WrapStyled(d.theme.Warn, strings.TrimSpace(head), d.width)
 	return append(lines, d.labelLines(nodes, texts)...)
 }
 
 // labelLines writes each text beside the name of its node.
 func (d drawer) labelLines(nodes, texts []string) []string {
-	width := 0
-	for _, id := range nodes {
-		width = max(width, widget.Width(id))
-	}
+	width := widget.MaxWidth(nodes)
 	var lines []string
 	for i, text := range texts {
 		head := d.theme.Bold.Render(widget.FitWidth(nodes[i], width)) + "  "

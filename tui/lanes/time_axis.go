@@ -28,11 +28,8 @@ var zoomLevels = []time.Duration{
 func (a Axis) ZoomIn(f view.Failover, v view.View, width int) Axis {
 	s := newFailoverModel(f, v)
 	if a.TimePerCell == 0 {
-		for _, st := range s.Stages {
-			if st.Name == view.StageSDown || st.Name == view.StagePFail {
-				a.Centre = st.After
-				break
-			}
+		if i := slices.IndexFunc(s.Stages, func(st view.Stage) bool { return st.Name == view.StageSDown || st.Name == view.StagePFail }); i >= 0 {
+			a.Centre = s.Stages[i].After
 		}
 		a.TimePerCell = zoomLevels[len(zoomLevels)-1]
 		for _, c := range slices.Backward(zoomLevels) {

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"fmt"
 
 	"redislab/tui/widget"
@@ -53,14 +54,8 @@ func (l List[R]) Selected() (r R) {
 	return r
 }
 
-// VisibleRange returns the range of rows that fits into height. The cursor is in the middle of it where possible.
-func (l List[R]) VisibleRange(height int) (from, to int) {
-	from = max(0, min(l.Cursor-height/2, len(l.Rows)-height))
-	return from, min(from+height, len(l.Rows))
-}
-
-// RangeLabel describes which of the rows that can be chosen are shown: "3–14/156".
-func (l List[R]) RangeLabel(from, to int) string {
+// rangeLabel describes which of the rows that can be chosen are shown: "3–14/156".
+func (l List[R]) rangeLabel(from, to int) string {
 	count := func(rows []R) (n int) {
 		for _, r := range rows {
 			if !r.Heading() {
@@ -84,12 +79,8 @@ func (l *List[R]) move(step int) {
 }
 
 func (l *List[R]) jump(n int) {
-	step := 1
-	if n < 0 {
-		step, n = -1, -n
-	}
-	for range n {
-		l.move(step)
+	for range max(n, -n) {
+		l.move(cmp.Compare(n, 0))
 	}
 }
 
@@ -104,8 +95,8 @@ func (l *List[R]) jumpToSection(step int) {
 	}
 }
 
-// ClickKeys returns the keys for a click on a row. The first click selects the row, and the second opens it.
-func (l List[R]) ClickKeys(row int) widget.Keys {
+// clickKeys returns the keys for a click on a row. The first click selects the row, and the second opens it.
+func (l List[R]) clickKeys(row int) widget.Keys {
 	switch {
 	case l.Rows[row].Heading():
 		return nil
@@ -113,4 +104,50 @@ func (l List[R]) ClickKeys(row int) widget.Keys {
 		return widget.Press("enter")
 	}
 	return widget.Arrows(l.Cursor, row, func(i int) bool { return !l.Rows[i].Heading() })
+}
+
+// Draw draws the rows around the cursor in a box, or ifEmpty if there are none.
+func (l List[R]) Draw(t *widget.Theme, box widget.Box, ifEmpty string, drawRow func(i, width int) string) []string {
+	w, h := box.InnerSize()
+	from := max(0, min(l.Cursor-h/2, len(l.Rows)-h))
+	to := min(from+h, len(l.Rows))
+	var lines []string
+	if to == 0 {
+		lines = []string{ifEmpty}
+	}
+	for i := from; i < to; i++ {
+		lines = append(lines, t.Target(drawRow(i, w), l.clickKeys(i)))
+	}
+	if len(l.Rows) > h {
+		box.Note = l.rangeLabel(from, to)
+	}
+	return box.Render(t, lines)
+}
+
+// ListHeight returns the height of a list whose details are beside it on a wide screen, and otherwise below it.
+func (c *Common) ListHeight(detailHeight int) int {
+	if c.IsWide() {
+		return c.Height - 3
+	}
+	return c.Height - 3 - detailHeight
+}
+
+// ListWithDetails lays out a list and the details of its selected row.
+func (c *Common) ListWithDetails(list, details func(width, height int) []string, detailHeight int) []string {
+	height, left := c.ListHeight(detailHeight), c.Width*55/100
+	if c.IsWide() {
+		return widget.JoinSideBySide(list(left, height), details(c.Width-left, height))
+	}
+	return append(list(c.Width, height), details(c.Width, detailHeight)...)
+}
+
+// ListStatus draws the line below a list: the notice, or else the search, or else the hint.
+func (c *Common) ListStatus(notice string, search SearchQuery, hint string) string {
+	text, style := hint, c.Theme.Faint
+	if notice != "" {
+		text, style = notice, c.Theme.Warn
+	} else if search.Active() {
+		text, style = search.View(), c.Theme.Bold
+	}
+	return " " + style.Render(widget.Truncate(text, c.Width-2))
 }

@@ -4,28 +4,28 @@ import "redislab/tui/i18n"
 
 // StartKeys are the keys of the start screen. Each entry of its menus has a key of its own too.
 func StartKeys() KeyMap {
-	move := func(lang i18n.Lang) string { return i18n.MoveKeyLabel.In(lang) }
+	move := i18n.MoveKeyLabel.In
 	return KeyMap{
-		bind(PrimaryAction, "enter", func(lang i18n.Lang) string { return i18n.MenuOpenLabel.In(lang) }, "enter"),
+		bind(PrimaryAction, "enter", i18n.MenuOpenLabel.In, "enter"),
 		bind(Up, "↑", move, "up", "k"),
 		bind(Down, "↓", move, "down", "j"),
-		bind(EarlierStep, "←", func(lang i18n.Lang) string { return i18n.MenuSwitchLabel.In(lang) }, "left"),
-		bind(LaterStep, "→", func(lang i18n.Lang) string { return i18n.MenuSwitchLabel.In(lang) }, "right", "tab"),
-		bind(GoBack, "esc", func(lang i18n.Lang) string { return i18n.BackKeyLabel.In(lang) }, "esc"),
-		bind(QuitProgram, "q", func(lang i18n.Lang) string { return i18n.QuitKeyLabel.In(lang) }, "q"),
-		bind(ToggleLang, "L", func(lang i18n.Lang) string { return i18n.OtherLanguageName.In(lang) }, "L", "l"),
-		bind(ShowHelp, "?", func(lang i18n.Lang) string { return i18n.HelpKeyLabel.In(lang) }, "?", "f1"),
+		bind(EarlierStep, "←", i18n.MenuSwitchLabel.In, "left"),
+		bind(LaterStep, "→", i18n.MenuSwitchLabel.In, "right", "tab"),
+		bind(GoBack, "esc", i18n.BackKeyLabel.In, "esc"),
+		bind(QuitProgram, "q", i18n.QuitKeyLabel.In, "q"),
+		bind(ToggleLang, "L", i18n.OtherLanguageName.In, "L", "l"),
+		bind(ShowHelp, "?", i18n.HelpKeyLabel.In, "?", "f1"),
 	}
 }
 
 // RecapKeys are the keys of the page at the end of the path.
 func RecapKeys() KeyMap {
-	scroll := func(lang i18n.Lang) string { return i18n.ScrollKeys.In(lang) }
-	part := func(lang i18n.Lang) string { return i18n.RecapSwitchTab.In(lang) }
+	scroll := i18n.ScrollKeys.In
+	part := i18n.RecapSwitchTab.In
 	return KeyMap{
-		bind(PrimaryAction, "enter", func(lang i18n.Lang) string { return i18n.RecapReadOn.In(lang) }, "enter", " "),
-		bind(SaveRecap, "w", func(lang i18n.Lang) string { return i18n.RecapSave.In(lang) }, "w"),
-		bind(RetryQuestions, "a", func(lang i18n.Lang) string { return i18n.RecapRetryQuestions.In(lang) }, "a"),
+		bind(PrimaryAction, "enter", i18n.RecapReadOn.In, "enter", " "),
+		bind(SaveRecap, "w", i18n.RecapSave.In, "w"),
+		bind(RetryQuestions, "a", i18n.RecapRetryQuestions.In, "a"),
 		bind(EarlierStep, "←", part, "left", "shift+tab"),
 		bind(LaterStep, "→", part, "right", "tab"),
 		bind(Up, "↑", scroll, "up"),
@@ -34,9 +34,9 @@ func RecapKeys() KeyMap {
 		bind(PageDown, "pgdn", scroll, "pgdown"),
 		bind(Up, "k", scroll, "k"),
 		bind(Down, "j", scroll, "j"),
-		bind(GoBack, "q", func(lang i18n.Lang) string { return i18n.BackKeyLabel.In(lang) }, "q", "esc"),
-		bind(ToggleLang, "L", func(lang i18n.Lang) string { return i18n.OtherLanguageName.In(lang) }, "L"),
-		bind(ShowHelp, "?", func(lang i18n.Lang) string { return i18n.HelpKeyLabel.In(lang) }, "?", "f1"),
+		bind(GoBack, "q", i18n.BackKeyLabel.In, "q", "esc"),
+		bind(ToggleLang, "L", i18n.OtherLanguageName.In, "L"),
+		bind(ShowHelp, "?", i18n.HelpKeyLabel.In, "?", "f1"),
 	}
 }
 

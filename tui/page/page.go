@@ -8,6 +8,7 @@ package page
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -71,6 +72,20 @@ func (c *Common) SetLang(l i18n.Lang) { c.Lang = l }
 // IsWide reports whether panes stand side by side.
 func (c *Common) IsWide() bool { return c.Width >= MinWideWidth }
 
+// TooSmall reports whether the terminal is below the minimum size.
+func (c *Common) TooSmall() bool { return c.Width < MinWidth || c.Height < MinHeight }
+
+// TooSmallView asks for a larger terminal.
+func (c *Common) TooSmallView() string {
+	text := fmt.Sprintf(i18n.TerminalTooSmall.In(c.Lang), c.Width, c.Height) + "\n" + fmt.Sprintf(i18n.TerminalTooSmallHint.In(c.Lang), MinWidth, MinHeight)
+	return strings.Join(widget.FitBlock(widget.WrapLines(text, c.Width), c.Width, max(1, c.Height)), "\n")
+}
+
+// Screen fits lines to the terminal and joins them.
+func (c *Common) Screen(lines []string) string {
+	return strings.Join(widget.FitBlock(lines, c.Width, c.Height), "\n")
+}
+
 // BackendLabel returns the name of the backend and its real server for the header, or "" for the default backend.
 func (c *Common) BackendLabel() string {
 	switch {
@@ -83,9 +98,6 @@ func (c *Common) BackendLabel() string {
 	}
 	return c.Backend
 }
-
-// ModeName returns the current mode's name in the learner's language.
-func (c *Common) ModeName() string { return c.NameOfMode(c.Mode) }
 
 // ModeFor returns the mode in which to take a lesson. In a challenge and on the build path the learner acts, and in a
 // demonstration or a scene the lab does.
@@ -108,10 +120,7 @@ func (c *Common) NameOfMode(m kit.Mode) string {
 func (c *Common) Header(crumbs []string, facts ...string) string {
 	facts = slices.DeleteFunc(facts, func(s string) bool { return s == "" })
 	right := strings.Join(facts, " · ") + " "
-	left := " Redis Lab"
-	for _, s := range crumbs {
-		left += " › " + s
-	}
+	left := strings.Join(append([]string{" Redis Lab"}, crumbs...), " › ")
 	room := c.Width - widget.Width(right) - 2
 	left = widget.Truncate(left, max(10, room))
 	gap := max(1, c.Width-widget.Width(left)-widget.Width(right))
@@ -172,3 +181,15 @@ type (
 
 // Send returns a command that sends msg.
 func Send(msg tea.Msg) tea.Cmd { return func() tea.Msg { return msg } }
+
+// Cmd returns the command for an action that the app handles for any page, or nil for other actions.
+func (a Action) Cmd() tea.Cmd {
+	msg, ok := map[Action]tea.Msg{
+		ToggleLang: SwitchLang{}, ShowHelp: ToggleHelp{}, GoBack: LeavePage{}, QuitProgram: Quit{},
+		ShowHandout: OpenHandout{}, ShowStart: OpenStartScreen{}, ShowRecap: OpenRecap{}, ShowDemo: OpenDemo{},
+	}[a]
+	if !ok {
+		return nil
+	}
+	return Send(msg)
+}

@@ -42,7 +42,7 @@ func TestMergedLessonsLoseNothing(t *testing.T) {
 		if err := os.WriteFile(file, []byte(record.String()), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		students, err := ReadStudents(file)
+		students, _, err := Read(file)
 		if err != nil {
 			t.Fatal(err)
 		}

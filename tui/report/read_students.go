@@ -17,14 +17,9 @@ type Student struct {
 	Attempts []state.Attempt
 }
 
-// ReadStudents reads the students' records at each path. A path may be a student's state folder, or a record file from one under any
+// Read reads the students' records at each path. A path may be a student's state folder, or a record file from one under any
 // name. It may also be a folder with several of these, or the state folder of a teacher who ran redislab serve.
-func ReadStudents(paths ...string) ([]Student, error) {
-	all, _, err := Read(paths...)
-	return all, err
-}
-
-// Read is like ReadStudents, and also says which lines of the records it could not read.
+// It also says which lines of the records it could not read.
 func Read(paths ...string) (all []Student, warnings []error, err error) {
 	for _, path := range paths {
 		if class := filepath.Dir(state.StudentDir(path, "any")); exists(class) { // path belongs to redislab serve

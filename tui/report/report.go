@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -164,7 +165,7 @@ func (r builder) predictionTable(steps []*stepStats) Table {
 	t := Table{Title: i18n.ReportWrongPredictionsTitle.In(r.lang), Header: []string{i18n.ReportWrongCount.In(r.lang),
 		i18n.ReportQuestion.In(r.lang), i18n.ReportUsualMistake.In(r.lang), i18n.ReportRightAnswer.In(r.lang), i18n.ReportLesson.In(r.lang)}}
 	for _, s := range topSteps(steps, func(s *stepStats) int { return s.wrongCount }) {
-		guess := slices.MaxFunc(keys(s.wrongGuessCounts), func(a, b string) int { return cmp.Or(s.wrongGuessCounts[a]-s.wrongGuessCounts[b], cmp.Compare(b, a)) })
+		guess := slices.MaxFunc(slices.Collect(maps.Keys(s.wrongGuessCounts)), func(a, b string) int { return cmp.Or(s.wrongGuessCounts[a]-s.wrongGuessCounts[b], cmp.Compare(b, a)) })
 		question, choice := r.question(s)
 		t.Rows = append(t.Rows, []string{fmt.Sprintf(i18n.ReportRatioFmt.In(r.lang), s.wrongCount, s.guessCount), question, choice(guess), choice(s.correctAnswer), s.lesson})
 	}
@@ -190,13 +191,6 @@ func topSteps(steps []*stepStats, count func(*stepStats) int) []*stepStats {
 		return cmp.Or(count(b)-count(a), cmp.Compare(a.lesson, b.lesson), cmp.Compare(a.step, b.step))
 	})
 	return steps[:min(len(steps), maxRows)]
-}
-
-func keys(m map[string]int) (all []string) {
-	for k := range m {
-		all = append(all, k)
-	}
-	return all
 }
 
 // findStep returns the step in the curriculum, or nil if it is not there, for example because the

@@ -44,7 +44,7 @@ func chapters() []kit.Chapter {
 }
 
 func TestReport(t *testing.T) {
-	students, err := ReadStudents(classFolder(t))
+	students, _, err := Read(classFolder(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,7 +93,7 @@ func TestStudentsAreFound(t *testing.T) {
 		{[]string{sent}, "anna 王芳"},
 		{[]string{filepath.Join(sent, "王芳.jsonl"), state.StudentDir(dir, "anna")}, "王芳 anna"},
 	} {
-		students, err := ReadStudents(tt.paths...)
+		students, _, err := Read(tt.paths...)
 		var names []string
 		for _, s := range students {
 			if names = append(names, s.Name); len(s.Attempts) == 0 {
@@ -107,10 +107,10 @@ func TestStudentsAreFound(t *testing.T) {
 	if err := os.Rename(filepath.Join(sent, "anna.jsonl"), filepath.Join(sent, state.RecordFile)); err != nil { // she has not renamed her file
 		t.Fatal(err)
 	}
-	if students, err := ReadStudents(sent); err != nil || len(students) != 2 {
+	if students, _, err := Read(sent); err != nil || len(students) != 2 {
 		t.Errorf("got %v, %v; want no error, len(students) = 2", students, err)
 	}
-	if _, err := ReadStudents(t.TempDir()); err == nil || !strings.Contains(err.Error(), "nobody has taken a lesson in") {
+	if _, _, err := Read(t.TempDir()); err == nil || !strings.Contains(err.Error(), "nobody has taken a lesson in") {
 		t.Errorf("an empty folder: %v; want an error containing %q", err, "nobody has taken a lesson in")
 	}
 }
@@ -148,7 +148,7 @@ func TestStudentsWhoPassedNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	students, err := ReadStudents(dir)
+	students, _, err := Read(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -129,9 +129,7 @@ func (d *Desk) View() string {
 		mark := widget.Truncate(" ● "+i18n.StudentScreenWatched.In(lang)+" ", d.width)
 		lines[0] = widget.FitWidth(lines[0], d.width-widget.Width(mark)) + t.Primary.Render(mark)
 	}
-	if view = strings.Join(lines, "\n"); t.ASCII {
-		view = widget.ToASCII(view)
-	}
+	view = t.Finish(strings.Join(lines, "\n"))
 	r := d.roster
 	r.mu.Lock()
 	defer r.mu.Unlock()

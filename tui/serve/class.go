@@ -22,6 +22,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 	"github.com/charmbracelet/ssh"
 	"github.com/charmbracelet/wish"
+	gossh "golang.org/x/crypto/ssh"
 
 	"redislab/lab/say"
 	"redislab/tui/i18n"
@@ -92,7 +93,9 @@ func New(cfg Config) (*Class, error) {
 }
 
 // Fingerprint returns the fingerprint of the host's key. Students see it when they connect for the first time.
-func (c *Class) Fingerprint() string { return fingerprint(c.server.HostSigners[0]) }
+func (c *Class) Fingerprint() string {
+	return gossh.FingerprintSHA256(c.server.HostSigners[0].PublicKey())
+}
 
 // Serve accepts students until ctx ends. It returns when all programs have ended.
 func (c *Class) Serve(ctx context.Context, l net.Listener) error {

@@ -140,5 +140,3 @@ func (c *Class) reportRejected(user string, conn net.Conn, why say.Text) {
 	}
 	c.warnTeacher(say.Textf("Rejected %s from %v: %s", "已拒绝 %s（%v）：%s", widget.StripControls(user), addressOf(conn), why))
 }
-
-func fingerprint(host ssh.Signer) string { return gossh.FingerprintSHA256(host.PublicKey()) }

@@ -1,6 +1,7 @@
 package serve
 
 import (
+	"maps"
 	"net"
 	"net/netip"
 	"slices"
@@ -138,11 +139,7 @@ func (d *loginLimiter) takeToken(from netip.Addr, now time.Time) bool {
 		return false
 	}
 	if len(d.bucketByAddr) > 1000 { // forget addresses that have all their tries again
-		for a := range d.bucketByAddr {
-			if d.tokensAt(a, now) >= float64(d.limit) {
-				delete(d.bucketByAddr, a)
-			}
-		}
+		maps.DeleteFunc(d.bucketByAddr, func(a netip.Addr, _ tokenBucket) bool { return d.tokensAt(a, now) >= float64(d.limit) })
 	}
 	d.bucketByAddr[from] = tokenBucket{left - 1, now}
 	return true

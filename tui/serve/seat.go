@@ -1,6 +1,7 @@
 package serve
 
 import (
+	"cmp"
 	"io"
 	"sync"
 	"time"
@@ -92,9 +93,7 @@ func (s *seat) run(p Program) (report func()) {
 	s.mu.Unlock()
 	s.desk.Close()
 	_ = s.inputReader.Close() // so that a goroutine that passes on typed text gets an error
-	if cerr := closeWithTimeout(p); err == nil {
-		err = cerr
-	}
+	err = cmp.Or(err, closeWithTimeout(p))
 	switch {
 	case why != "" && s.cfg.WriteQueue.Err() == nil:
 		why += i18n.ClassProgressSaved.In(s.cfg.Lang)

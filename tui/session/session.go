@@ -11,6 +11,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"os"
 	"path/filepath"
@@ -65,10 +66,7 @@ func (r *Registry) Open(ex kit.Exercise, b lab.Backend, mode kit.Mode, l kit.Lan
 // CloseAll closes all labs that still run.
 func (r *Registry) CloseAll() error {
 	r.mu.Lock()
-	var left []*Session
-	for s := range r.sessions {
-		left = append(left, s)
-	}
+	left := slices.Collect(maps.Keys(r.sessions))
 	r.mu.Unlock()
 	var errs []error
 	for _, s := range left {

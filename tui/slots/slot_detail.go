@@ -2,6 +2,7 @@ package slots
 
 import (
 	"fmt"
+	"strings"
 	"unicode"
 
 	"redislab/node/resp"
@@ -85,10 +86,8 @@ func (d drawer) rowLabel(r replyRow) string {
 
 // displayKey returns a key in readable form. It quotes a key with unprintable bytes.
 func displayKey(name string) string {
-	for _, r := range name {
-		if !unicode.IsPrint(r) || r == unicode.ReplacementChar {
-			return resp.Quote(name)
-		}
+	if strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) || r == unicode.ReplacementChar }) {
+		return resp.Quote(name)
 	}
 	return name
 }

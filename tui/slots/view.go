@@ -1,6 +1,7 @@
 package slots
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -75,10 +76,7 @@ func (d drawer) legend() string {
 	}
 	var parts []string
 	for _, owner := range slices.SortedFunc(maps.Keys(count), func(a, b string) int { return strings.Compare(d.masterLetter(a), d.masterLetter(b)) }) {
-		name := owner
-		if owner == "" {
-			name = i18n.SlotsNoOwner.In(d.lang)
-		}
+		name := cmp.Or(owner, i18n.SlotsNoOwner.In(d.lang))
 		parts = append(parts, d.ownerStyle(owner).Reverse(true).Render(d.masterLetter(owner))+" "+name+fmt.Sprintf(" %d", count[owner]))
 	}
 	parts = append(parts, d.theme.Faint.Render(i18n.SlotsLegend.In(d.lang)))
@@ -161,10 +159,7 @@ func (d drawer) describeSlots(of view.Slots) string {
 
 // describeShare describes a master's part of some slots. It says so if not all nodes agree.
 func (d drawer) describeShare(part, of view.Slots, o view.Owned) string {
-	text := o.Node
-	if text == "" {
-		text = i18n.SlotsNoOwner.In(d.lang)
-	}
+	text := cmp.Or(o.Node, i18n.SlotsNoOwner.In(d.lang))
 	if part != of {
 		text += " " + part.String()
 	}

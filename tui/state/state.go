@@ -7,6 +7,7 @@
 package state
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -187,9 +188,6 @@ func (d *progressFile) creditMergedLessons() {
 	}
 }
 
-// Path returns the name of the progress file.
-func (s *Store) Path() string { return s.path }
-
 // Settings returns the saved settings.
 func (s *Store) Settings() Settings { return s.doc.Settings }
 
@@ -248,11 +246,8 @@ func (d *progressFile) markPassed(lesson, mode, step string) {
 }
 
 func (d *progressFile) lesson(id string) *LessonProgress {
-	l := d.Lessons[id]
-	if l == nil {
-		l = &LessonProgress{}
-		d.Lessons[id] = l
-	}
+	l := cmp.Or(d.Lessons[id], &LessonProgress{})
+	d.Lessons[id] = l
 	if l.Steps == nil {
 		l.Steps = map[string][]string{}
 	}

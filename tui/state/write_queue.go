@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -71,10 +72,7 @@ func (b *WriteQueue) add(path string, change func(*pendingWrite)) error {
 
 // pendingFor returns what a file lacks. The caller holds mu.
 func (b *WriteQueue) pendingFor(path string) pendingWrite {
-	if u := b.pendingByPath[path]; u != nil {
-		return *u
-	}
-	return pendingWrite{}
+	return *cmp.Or(b.pendingByPath[path], &pendingWrite{})
 }
 
 // notifyChange calls OnErrorChange if the first file has begun to wait, or the last one was written. The caller holds mu.

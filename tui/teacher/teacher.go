@@ -89,12 +89,8 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	case tea.WindowSizeMsg:
 		m.common.SetSize(msg.Width, msg.Height)
 	case tea.KeyMsg:
-		if msg.Type != tea.KeyRunes || msg.Paste {
-			cmds = append(cmds, m.handleKey(msg))
-			break
-		}
-		for _, r := range msg.Runes { // letters that arrive in one read are one message
-			cmds = append(cmds, m.handleKey(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune{r}, Alt: msg.Alt}))
+		for _, key := range widget.SplitRunes(msg) {
+			cmds = append(cmds, m.handleKey(key))
 		}
 	}
 	m.overview = m.cfg.Roster.Overview(m.common.Lang)

@@ -30,11 +30,7 @@ func (m *Model) View() string {
 		lines = widget.Overlay(lines, m.confirmMenu.View(c.Theme, c.Width, c.Height), c.Width)
 	}
 	lines = slices.Concat(m.headerLines(), lines, m.statusLines(), []string{c.Footer(m.hints(wider > 0 || higher > 0)...)})
-	view := strings.Join(widget.FitBlock(lines, c.Width, c.Height), "\n")
-	if c.Theme.ASCII {
-		return widget.ToASCII(view)
-	}
-	return view
+	return c.Theme.Finish(c.Screen(lines))
 }
 
 // headerLines returns the header and the alert. A student's screen has its own header, and needs the room.
@@ -74,10 +70,7 @@ func (m *Model) bodyHeight() int {
 
 // overflow returns by how much a body is larger than its room.
 func (m *Model) overflow(body []string) (wider, higher int) {
-	for _, line := range body {
-		wider = max(wider, widget.Width(line)-m.common.Width)
-	}
-	return wider, max(0, len(body)-m.bodyHeight())
+	return max(0, widget.MaxWidth(body)-m.common.Width), max(0, len(body)-m.bodyHeight())
 }
 
 func (m *Model) hints(scrolls bool) (hints []key.Binding) {
@@ -133,12 +126,7 @@ func (m *Model) body() []string {
 
 // wrapTexts wraps texts to the screen.
 func (m *Model) wrapTexts(texts ...string) (lines []string) {
-	for line := range strings.SplitSeq(strings.Join(texts, "\n"), "\n") {
-		for _, part := range widget.WrapLines(line, max(1, m.common.Width-2)) {
-			lines = append(lines, " "+part)
-		}
-	}
-	return lines
+	return widget.Indent(" ", widget.WrapLines(strings.Join(texts, "\n"), m.common.Width-2))
 }
 
 func (m *Model) studentScreenLines() (lines []string) {

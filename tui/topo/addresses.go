@@ -59,7 +59,7 @@ func (d drawer) isOldAddr(id, addr string) bool {
 	if !ok {
 		return false
 	}
-	n := d.nodeByID(id)
+	n := d.view.Node(id)
 	return addr != n.Addr && (addr == move.Fields["old"] || n.FormerAddrs.Has(addr))
 }
 
@@ -70,7 +70,7 @@ func (d drawer) findOldAddrUsers() (users []string, sought map[string]bool) {
 	}
 	sought = map[string]bool{}
 	for _, n := range d.view.Nodes {
-		if !isRunning(n) {
+		if !n.Answers() {
 			continue
 		}
 		uses := false

@@ -1,7 +1,9 @@
 package topo
 
 import (
+	"cmp"
 	"image"
+	"slices"
 	"strings"
 
 	"github.com/charmbracelet/lipgloss"
@@ -28,10 +30,7 @@ const (
 func newCanvas(width, height int) canvas {
 	c := make(canvas, height)
 	for y := range c {
-		c[y] = make([]cell, width)
-		for x := range c[y] {
-			c[y][x].text = " "
-		}
+		c[y] = slices.Repeat([]cell{{text: " "}}, width)
 	}
 	return c
 }
@@ -58,7 +57,7 @@ func (c canvas) drawWire(style *lipgloss.Style, broken bool, corners ...image.Po
 	path := corners[:1:1]
 	for _, to := range corners[1:] {
 		for at := path[len(path)-1]; at != to; path = append(path, at) {
-			at = at.Add(image.Pt(signum(to.X-at.X), signum(to.Y-at.Y)))
+			at = at.Add(image.Pt(cmp.Compare(to.X, at.X), cmp.Compare(to.Y, at.Y)))
 		}
 	}
 	symbols := []rune(" │││─╯╮┤─╰╭├─┴┬┼")
@@ -83,8 +82,6 @@ func (c canvas) drawPulse(wire []image.Point, share float64, style *lipgloss.Sty
 		c[at.Y][at.X].text, c[at.Y][at.X].style = string(pulseSymbol), style
 	}
 }
-
-func signum(n int) int { return max(-1, min(1, n)) }
 
 func direction(from, to image.Point) int {
 	return map[image.Point]int{{0, -1}: wireUp, {0, 1}: wireDown, {-1, 0}: wireLeft, {1, 0}: wireRight}[to.Sub(from)]

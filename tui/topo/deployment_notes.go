@@ -113,11 +113,11 @@ func (d drawer) endpointLines(width int) []string {
 	}
 	arrow, targets := d.theme.Good.Render("────▶"), slices.Clone(e.Targets)
 	for i, id := range targets {
-		if n := d.nodeByID(id); !isActiveMaster(n) {
+		if n := d.view.Node(id); !isActiveMaster(n) {
 			trouble := d.stateWord(n)
-			if n.LoadedPercent > 0 && isRunning(n) {
+			if n.LoadedPercent > 0 && n.Answers() {
 				trouble = d.keyCountLabel(n)
-			} else if isRunning(n) {
+			} else if n.Answers() {
 				trouble = d.theme.Warn.Render(i18n.TopoReplica.In(d.lang))
 			}
 			arrow, targets[i] = d.theme.Warn.Render("────▶"), id+" ("+trouble+")"
@@ -136,7 +136,7 @@ func (d drawer) endpointLines(width int) []string {
 
 // syncProgress returns how much of its master's snapshot a replica has received, if that stands for a large data set; or else "".
 func (d drawer) syncProgress(n view.NodeView) string {
-	if size := d.nodeByID(n.MasterID).DataSet; size > 0 {
+	if size := d.view.Node(n.MasterID).DataSet; size > 0 {
 		return fmt.Sprintf("%d%%", min(100, 100*n.SyncedBytes/size))
 	}
 	return ""

@@ -10,6 +10,8 @@
 package topo
 
 import (
+	"slices"
+
 	"redislab/lab/netfault/rule"
 	"redislab/lab/view"
 	"redislab/tui/i18n"
@@ -56,20 +58,14 @@ func linkStateOf(n view.NodeView) linkState {
 	return linkDown
 }
 
-// isRunning reports whether the node is up and answers.
-func isRunning(n view.NodeView) bool { return n.State == view.StateUp && !n.Silent }
-
 // isIsolated reports whether a node is cut off from all others. For a sentinel it is enough to be cut off from all that sentinels
 // talk to.
 func (d drawer) isIsolated(n view.NodeView) bool {
-	for _, f := range d.view.Faults {
+	return slices.ContainsFunc(d.view.Faults, func(f view.Fault) bool {
 		of := f.From == n.ID && f.To == rule.AnyNode || f.To == n.ID && f.From == rule.AnyNode
 		all := f.Class == view.AnyClass || n.Role == view.SentinelRole && f.Class == view.SentinelLink
-		if f.Kind == rule.Cut && !f.OneWay && of && all {
-			return true
-		}
-	}
-	return false
+		return f.Kind == rule.Cut && !f.OneWay && of && all
+	})
 }
 
 // countVotes counts the votes for a sentinel in its own election. A sentinel in another process doesn't report its votes, so they are

@@ -1,6 +1,7 @@
 package topo
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -160,7 +161,8 @@ func (d drawer) footer(width, room int) []string {
 		lines = append(lines, center(d.theme.Faint.Render(i18n.StepSlotsAsLastSeen.In(d.lang)), width))
 	}
 	if len(d.rivalMasters) > 0 {
-		lines = append(lines, center(d.theme.Bad.Reverse(true).Render(" ⚠ "+d.splitBrainWarning()+" "), width))
+		warning := fmt.Sprintf(i18n.DiagramSplitBrainFmt.In(d.lang), strings.Join(d.rivalMasters, " + "))
+		lines = append(lines, center(d.theme.Bad.Reverse(true).Render(" ⚠ "+warning+" "), width))
 	}
 	faults, endpoint, warnings := d.faultLines(width), d.endpointLines(width), append(d.clusterWarningLines(), d.redirectLines()...)
 	below := len(endpoint) + min(1, len(d.view.Clients)) + min(1, len(faults))

@@ -17,14 +17,6 @@ import (
 // the beats then say what the nodes believe.
 func (d drawer) showsElection() bool { return len(d.Election.Beats) > 0 && d.BeatProgress < 1 }
 
-// nodeByID returns the node with an ID, or the zero value.
-func (d drawer) nodeByID(id string) (n view.NodeView) {
-	if i := slices.IndexFunc(d.view.Nodes, func(n view.NodeView) bool { return n.ID == id }); i >= 0 {
-		n = d.view.Nodes[i]
-	}
-	return n
-}
-
 func (d drawer) currentBeat() lanes.ElectionBeat { return d.Election.Beats[len(d.Election.Beats)-1] }
 
 // findElectionRoles returns each node's part in the election so far.
@@ -45,7 +37,7 @@ func (d drawer) findElectionRoles() map[string]string {
 		case view.StageFail, view.StageODown:
 			marks = map[string]string{e.OldMaster: t.Bad.Render(b.Name)}
 			for _, id := range b.SuspectedBy {
-				if !e.InCluster || len(claimedSlots(d.nodeByID(id))) > 0 { // in a cluster, only masters count
+				if !e.InCluster || len(claimedSlots(d.view.Node(id))) > 0 { // in a cluster, only masters count
 					marks[id] = t.Warn.Render(i18n.DiagramAgreesDown.In(lang))
 				}
 			}
@@ -111,7 +103,7 @@ func (d drawer) messagesInFlight() (list []flyingMessage) {
 		case d.Election.IsForced():
 		case b.Name == view.StageVote && n.ID == b.To:
 			list = append(list, flyingMessage{b.Node, n.ID, share})
-		case (b.Name == view.StageTry || b.Name == lanes.BeatSlotsMoved) && votes && isRunning(n) && n.ID != b.Node && n.ID != d.Election.OldMaster:
+		case (b.Name == view.StageTry || b.Name == lanes.BeatSlotsMoved) && votes && n.Answers() && n.ID != b.Node && n.ID != d.Election.OldMaster:
 			list = append(list, flyingMessage{b.Node, n.ID, share})
 		}
 	}

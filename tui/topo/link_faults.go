@@ -87,11 +87,7 @@ func (d drawer) faultLines(width int) []string {
 		return nil
 	}
 	text := "⚠ " + i18n.TopoFaults.In(d.lang) + i18n.Colon.In(d.lang) + strings.Join(parts, " · ")
-	lines := widget.WrapLines(text, width)
-	for i := range lines {
-		lines[i] = d.theme.Warn.Render(lines[i])
-	}
-	return lines
+	return widget.WrapStyled(d.theme.Warn, text, width)
 }
 
 // faultGroup is a group of faults of one kind, between each end in from and each end in to. A partition consists of many
@@ -137,10 +133,8 @@ func (d drawer) describeFaultGroup(f faultGroup) string {
 		arrow = "→"
 	}
 	names := func(ends []string) string {
-		for _, end := range ends {
-			if end == rule.AnyNode {
-				return i18n.TopoAllNodes.In(d.lang)
-			}
+		if slices.Contains(ends, rule.AnyNode) {
+			return i18n.TopoAllNodes.In(d.lang)
 		}
 		return d.nameEnds(ends)
 	}

@@ -154,7 +154,7 @@ func (d drawer) stateStyle(n view.NodeView) (glyph string, style lipgloss.Style,
 
 // abnormalState returns a node's state if it is not simply running, or else "".
 func (d drawer) abnormalState(n view.NodeView) string {
-	if n.State == view.StatePlanned || isRunning(n) && !d.isIsolated(n) {
+	if n.State == view.StatePlanned || n.Answers() && !d.isIsolated(n) {
 		return ""
 	}
 	glyph, style, word := d.stateStyle(n)
@@ -272,7 +272,7 @@ func (d drawer) failureFlag(n view.NodeView) string {
 	}
 	text, others := map[view.Health]int{}, 0
 	for _, o := range d.view.Nodes {
-		if m := o.Cluster.Member(n.ID); m != nil && o.ID != n.ID && isRunning(o) {
+		if m := o.Cluster.Member(n.ID); m != nil && o.ID != n.ID && o.Answers() {
 			text[m.Health]++
 			others++
 		}
@@ -281,7 +281,7 @@ func (d drawer) failureFlag(n view.NodeView) string {
 	case d.showsElection() || d.abnormalState(n) == "" && len(d.view.Islands)+len(d.view.Faults) == 0: // beliefs about a healthy node have a pane of their own
 	case 2*text[view.HealthFail] > others:
 		return d.theme.Bad.Render("fail")
-	case 2*suspect > others || suspect > 0 && !isRunning(n):
+	case 2*suspect > others || suspect > 0 && !n.Answers():
 		return d.theme.Warn.Render("fail?")
 	}
 	return ""
@@ -354,8 +354,4 @@ func (d drawer) stateWord(n view.NodeView) string {
 		return style.Render(word)
 	}
 	return ""
-}
-
-func (d drawer) splitBrainWarning() string {
-	return fmt.Sprintf(i18n.DiagramSplitBrainFmt.In(d.lang), strings.Join(d.rivalMasters, " + "))
 }

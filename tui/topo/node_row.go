@@ -118,9 +118,6 @@ func (d drawer) listLayout(nodes []view.NodeView, width, sideBySide int) layout 
 
 // packedListLayout is like listLayout with as many nodes in a line as fit.
 func (d drawer) packedListLayout(nodes []view.NodeView, width int) layout {
-	widest := 0
-	for _, n := range nodes {
-		widest = max(widest, widget.Width(n.ID))
-	}
+	widest := widget.MaxWidth(idsOf(nodes))
 	return d.listLayout(nodes, width, max(1, min(len(nodes), (width+3)/(widest+13))))
 }

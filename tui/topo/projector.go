@@ -48,10 +48,10 @@ const (
 // drawLargeBox draws a node's box. A running master has a heavy frame.
 func (d drawer) drawLargeBox(n view.NodeView, width, height int) []string {
 	glyph, style, word := d.stateStyle(n)
-	box := widget.Box{Title: n.ID, Width: width, Height: height, Focused: n.Role == view.Master && isRunning(n)}
+	box := widget.Box{Title: n.ID, Width: width, Height: height, Focused: n.Role == view.Master && n.Answers()}
 	w, h := box.InnerSize()
 	text := []string{d.roleLabel(n)}
-	if !isRunning(n) || d.isIsolated(n) {
+	if !n.Answers() || d.isIsolated(n) {
 		text = []string{style.Render(glyph + " " + strings.ToUpper(word))}
 	} else if linkStateOf(n) != linkUp && n.Role == view.Replica {
 		text = append(text, d.theme.Warn.Render(d.linkStyleOf(n).label))
@@ -69,7 +69,7 @@ func (d drawer) sentinelOpinions(sentinels []view.NodeView) string {
 	text, down := i18n.TopoSentinels.In(d.lang), 0
 	for _, n := range sentinels {
 		glyph, style, _ := d.stateStyle(n)
-		if n.Sentinel != nil && isRunning(n) && slices.ContainsFunc(n.Sentinel.Masters, func(w view.WatchView) bool { return w.SDown }) {
+		if n.Sentinel != nil && n.Answers() && slices.ContainsFunc(n.Sentinel.Masters, func(w view.WatchView) bool { return w.SDown }) {
 			glyph, style = "✗", d.theme.Bad
 			down++
 		}

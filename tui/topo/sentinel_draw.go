@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"image"
+	"slices"
 	"strings"
 
 	"github.com/charmbracelet/lipgloss"
@@ -77,7 +78,7 @@ func (d drawer) sentinelBoxes(nodes []view.NodeView, width, tall int) layout {
 
 // sentinelBoxLines returns the lines in a sentinel's box: what it thinks of the master, and its part in a failover.
 func (d drawer) sentinelBoxLines(n view.NodeView, width int) []string {
-	if !isRunning(n) && n.State != view.StatePlanned || n.Sentinel == nil || len(n.Sentinel.Masters) == 0 {
+	if !n.Answers() && n.State != view.StatePlanned || n.Sentinel == nil || len(n.Sentinel.Masters) == 0 {
 		if d.Evidence != nil {
 			return []string{cmp.Or(d.abnormalState(n), d.sentinelProblems(n, "", d.theme.Warn, fullDetail), "?")}
 		}
@@ -151,13 +152,8 @@ func (d drawer) watchedMastersText(width int) string {
 func (d drawer) quorumText(k view.Watched) string {
 	lowest := k.Quorum
 	for _, n := range d.view.Nodes {
-		if n.Sentinel == nil {
-			continue
-		}
-		for _, w := range n.Sentinel.Masters {
-			if w.Name == k.Name && w.Quorum > 0 {
-				lowest = min(lowest, w.Quorum)
-			}
+		if w := n.Sentinel.Master(k.Name); w != nil && w.Quorum > 0 {
+			lowest = min(lowest, w.Quorum)
 		}
 	}
 	if lowest < k.Quorum && k.Voters == 0 {
@@ -202,8 +198,7 @@ func (d drawer) sentinelRows(nodes []view.NodeView, sideBySide, width int) (rows
 			}
 		}
 	}
-	for i := 0; i < len(table); i += sideBySide {
-		row := table[i:min(i+sideBySide, len(table))]
+	for row := range slices.Chunk(table, sideBySide) {
 		for j := range row[:len(row)-1] {
 			row[j] = widget.FitWidth(row[j], cell)
 		}
@@ -214,20 +209,13 @@ func (d drawer) sentinelRows(nodes []view.NodeView, sideBySide, width int) (rows
 
 // sentinelTable returns one line per sentinel with aligned columns, and the width of the widest line.
 func (d drawer) sentinelTable(nodes []view.NodeView, level int) (lines []string, width int) {
-	agreed := map[string]string{}
 	list := d.view.Watched()
-	for _, k := range list {
-		agreed[k.Name] = k.Agreed()
-	}
 	var rows [][]string
-	var widths []int
+	widths := map[int]int{}
 	for _, n := range nodes {
-		row := d.sentinelCells(n, level, list, agreed)
+		row := d.sentinelCells(n, level, list)
 		rows = append(rows, row)
 		for i, c := range row {
-			if i == len(widths) {
-				widths = append(widths, 0)
-			}
 			widths[i] = max(widths[i], widget.Width(c))
 		}
 	}
@@ -250,7 +238,7 @@ func (d drawer) sentinelTable(nodes []view.NodeView, level int) (lines []string,
 
 // sentinelCells returns the cells of a sentinel's row: its name and epoch; then for each watched master which node it names, whether that is
 // down, and what the sentinel does about it; and finally problems of the sentinel itself.
-func (d drawer) sentinelCells(n view.NodeView, level int, list []view.Watched, agreed map[string]string) []string {
+func (d drawer) sentinelCells(n view.NodeView, level int, list []view.Watched) []string {
 	_, style, word := d.stateStyle(n)
 	addr, epoch := n.Addr, ""
 	if level >= shortAddrs {
@@ -271,12 +259,7 @@ func (d drawer) sentinelCells(n view.NodeView, level int, list []view.Watched, a
 	}
 	row := []string{name, d.styleAddr(n, addr), epoch}
 	for _, k := range list {
-		var w view.WatchView
-		for _, x := range knows.Masters {
-			if x.Name == k.Name {
-				w = x
-			}
-		}
+		w := *cmp.Or(knows.Master(k.Name), &view.WatchView{})
 		name := ""
 		if len(list) > 1 && w.Name != "" {
 			name = d.theme.Faint.Render(w.Name + ":")
@@ -285,7 +268,7 @@ func (d drawer) sentinelCells(n view.NodeView, level int, list []view.Watched, a
 			row = append(row, d.electionRoles[n.ID])
 			continue
 		}
-		row = append(row, name, d.masterOpinion(n, w, level, agreed[k.Name]), d.failoverRole(n, w, level, knows.Epoch))
+		row = append(row, name, d.masterOpinion(n, w, level, k.Agreed()), d.failoverRole(n, w, level, knows.Epoch))
 	}
 	return append(row, d.sentinelProblems(n, word, style, level))
 }
@@ -380,7 +363,7 @@ func (d drawer) failoverRole(n view.NodeView, w view.WatchView, level int, epoch
 // sentinelProblems returns the sentinel's own problems: its state, tilt mode, and faults on its links.
 func (d drawer) sentinelProblems(n view.NodeView, word string, style lipgloss.Style, level int) string {
 	var parts []string
-	if !isRunning(n) && n.State != view.StatePlanned || d.isIsolated(n) {
+	if !n.Answers() && n.State != view.StatePlanned || d.isIsolated(n) {
 		parts = append(parts, style.Render(word))
 	}
 	if n.Sentinel != nil && n.Sentinel.Tilt && !n.Ended() {

@@ -60,11 +60,7 @@ func (d drawer) fitName(line, name string, width int) string {
 		if label, _, hasDots := strings.Cut(name, "."); hasDots && strings.Trim(label, "0123456789") != "" {
 			short = widget.Truncate(name, widget.Width(name)-cut)
 		}
-		var names []string
-		for _, n := range d.view.Nodes {
-			names = append(names, n.ID)
-		}
-		return strings.Replace(line, name, widget.KeepDistinct(name, short, names), 1)
+		return strings.Replace(line, name, widget.KeepDistinct(name, short, idsOf(d.view.Nodes)), 1)
 	}
 	return line
 }

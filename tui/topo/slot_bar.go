@@ -81,11 +81,11 @@ func (d drawer) drawSlotRange(owner string, slots []view.Slots, width int) strin
 	if d.theme.Plain {
 		fill = "░"
 	}
-	switch n := d.nodeByID(owner); {
+	switch n := d.view.Node(owner); {
 	case d.Evidence != nil && owner == "":
 		style, fill, name = d.theme.Faint, " ", "?"
 	case d.Evidence != nil && !n.Silent && !n.Ended(): // it may be a node that the picture leaves out
-	case !isRunning(n):
+	case !n.Answers():
 		style, fill = d.theme.Bad, "·"
 	}
 	full := " " + name + " " + view.FormatSlots(slots) + " "
@@ -102,7 +102,7 @@ func (d drawer) drawSlotRange(owner string, slots []view.Slots, width int) strin
 func (d drawer) clusterWarningLines() []string {
 	down, running := 0, 0
 	for _, n := range d.view.WithoutOutsiders().Nodes {
-		if n.Cluster != nil && isRunning(n) && len(n.Cluster.Members) > 1 { // nodes that have not joined don't count
+		if n.Cluster != nil && n.Answers() && len(n.Cluster.Members) > 1 { // nodes that have not joined don't count
 			if running++; !n.Cluster.OK {
 				down++
 			}
@@ -166,7 +166,7 @@ func (s *Stage) trackReshard(v view.View) {
 		from, to = open[0].From, open[0].To
 	}
 	// Count at the source, since the target may have got another master's slots too. A source becomes a replica with its last slot.
-	if source := v.Node(cmp.Or(from, s.reshard.from)); isRunning(source) && source.Cluster != nil {
+	if source := v.Node(cmp.Or(from, s.reshard.from)); source.Answers() && source.Cluster != nil {
 		moved = max(0, s.reshard.slotCountByMaster[source.ID]-slots[source.ID])
 	}
 	same := s.IsResharding(v) && cmp.Or(from, s.reshard.from) == s.reshard.from && cmp.Or(to, s.reshard.to) == s.reshard.to // the two may answer at different times

@@ -42,7 +42,7 @@ func (s *Stage) updateShards(v view.View) {
 	for range data { // once for each link of a chain
 		for _, n := range data {
 			_, known := s.shardByNode[n.ID]
-			if number, ok := s.shardByNode[n.MasterID]; ok && (!known || isRunning(n)) {
+			if number, ok := s.shardByNode[n.MasterID]; ok && (!known || n.Answers()) {
 				s.shardByNode[n.ID] = number
 			}
 		}
@@ -56,9 +56,9 @@ func (s *Stage) updateShards(v view.View) {
 
 // hasLeftShard reports whether a master of a cluster no longer belongs to its shard: another one has the shard's slots, and it claims none of them.
 func (s *Stage) hasLeftShard(n view.NodeView, nodes []view.NodeView) bool {
-	return n.Cluster != nil && n.Role == view.Master && isRunning(n) && slices.ContainsFunc(nodes, func(o view.NodeView) bool {
+	return n.Cluster != nil && n.Role == view.Master && n.Answers() && slices.ContainsFunc(nodes, func(o view.NodeView) bool {
 		number, known := s.shardByNode[o.ID]
-		return known && number == s.shardByNode[n.ID] && o.ID != n.ID && isRunning(o) && len(claimedSlots(o)) > 0 && !slotsOverlap(claimedSlots(o), claimedSlots(n))
+		return known && number == s.shardByNode[n.ID] && o.ID != n.ID && o.Answers() && len(claimedSlots(o)) > 0 && !slotsOverlap(claimedSlots(o), claimedSlots(n))
 	})
 }
 
@@ -98,7 +98,7 @@ func (s Stage) rivalMasters(v view.View) (ids []string) {
 }
 
 func isActiveMaster(n view.NodeView) bool {
-	return n.Role == view.Master && isRunning(n) && n.LoadedPercent == 0
+	return n.Role == view.Master && n.Answers() && n.LoadedPercent == 0
 }
 
 // claimedSlots returns the slots that a node of a cluster says it owns.

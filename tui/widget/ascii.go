@@ -33,3 +33,11 @@ func ToASCII(view string) string {
 		return r
 	}, view)
 }
+
+// Finish returns a view as the terminal gets it: in ASCII, if the theme asks for that.
+func (t *Theme) Finish(view string) string {
+	if t.ASCII {
+		return ToASCII(view)
+	}
+	return view
+}

@@ -85,12 +85,10 @@ func styleFor(t *Theme) ansi.StyleConfig {
 			s.Code.Color = new(string(accent))
 		}
 	}
-	none := uint(0)
-	two := uint(2)
-	s.Document.Margin = &none
+	s.Document.Margin = new(uint(0))
 	s.Document.Color = nil // use the terminal's own
 	s.Document.BlockPrefix, s.Document.BlockSuffix = "", ""
-	s.CodeBlock.Margin = &two
+	s.CodeBlock.Margin = new(uint(2))
 	s.Enumeration.BlockPrefix = ". "
 	return s
 }

@@ -91,7 +91,8 @@ func (m Menu) View(t *Theme, width, height int) []string {
 	note := ""
 	if room := max(1, height-3); len(rows) > room {
 		note = fmt.Sprintf("%d/%d", m.Cursor+1, len(rows))
-		rows = visibleRows(rows, m.Cursor, room)
+		from := min(max(0, m.Cursor-room/2), len(rows)-room)
+		rows = rows[from : from+room]
 		inner = min(max(inner, Width(m.Title)+Width(note)+7), width-4) // so that there is room for the note
 	}
 	if m.Hint != "" {
@@ -116,11 +117,14 @@ func (m Menu) row(t *Theme, i int, it MenuItem, label int) string {
 	return strings.TrimRight(row, " ")
 }
 
-// visibleRows returns the rows around cursor that fit into height.
-func visibleRows(rows []string, cursor, height int) []string {
-	if len(rows) <= height {
-		return rows
+// ChoiceLines draws the answer with index i of a question, with its number. A click on it yields target.
+func ChoiceLines(t *Theme, i, cursor int, text string, width int, target tea.Msg) (lines []string) {
+	mark, style := "  ", t.Accent
+	if i == cursor {
+		mark, style = "▸ ", t.Selected
 	}
-	from := min(max(0, cursor-height/2), len(rows)-height)
-	return rows[from : from+height]
+	for _, line := range Indent(mark, WrapLines(fmt.Sprintf("%d. %s", i+1, text), width-2)) {
+		lines = append(lines, t.Target(style.Render(line), target))
+	}
+	return lines
 }

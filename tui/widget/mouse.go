@@ -30,6 +30,17 @@ type Pointer struct {
 // Keys is the target of a click that stands for these keys.
 type Keys []tea.KeyMsg
 
+// SplitRunes returns one key for each letter, since letters that are typed quickly arrive as one message. A paste stays whole.
+func SplitRunes(msg tea.KeyMsg) (keys Keys) {
+	if msg.Paste || msg.Type != tea.KeyRunes || len(msg.Runes) < 2 {
+		return Keys{msg}
+	}
+	for _, r := range msg.Runes {
+		keys = append(keys, tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune{r}, Alt: msg.Alt})
+	}
+	return keys
+}
+
 // Press returns the keys with these names. It leaves out names such as "↑↓", which stand for several keys.
 func Press(names ...string) (keys Keys) {
 	special := map[string]tea.KeyType{"enter": tea.KeyEnter, "esc": tea.KeyEsc, "tab": tea.KeyTab, "space": tea.KeySpace, "f1": tea.KeyF1,

@@ -13,10 +13,7 @@ func Overlay(back, front []string, width int) []string {
 
 // OverlayAt puts the lines of front over back from line y on, centred in the width.
 func OverlayAt(back, front []string, width, y int) []string {
-	fw := 0
-	for _, l := range front {
-		fw = max(fw, Width(l))
-	}
+	fw := MaxWidth(front)
 	x := max(0, (width-fw)/2)
 	y = max(0, y)
 	out := append([]string(nil), back...)
@@ -43,15 +40,10 @@ func overlayLine(back, front string, x, fw, width int) string {
 
 // JoinSideBySide joins two blocks of lines side by side. All lines of left must have the same width.
 func JoinSideBySide(left, right []string) []string {
-	n := max(len(left), len(right))
-	out := make([]string, n)
-	for i := range out {
-		if i < len(left) {
-			out[i] = left[i]
-		}
-		if i < len(right) {
-			out[i] += right[i]
-		}
+	out := make([]string, max(len(left), len(right)))
+	copy(out, left)
+	for i, line := range right {
+		out[i] += line
 	}
 	return out
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/charmbracelet/lipgloss"
 	"github.com/charmbracelet/x/ansi"
 )
 
@@ -20,18 +21,41 @@ const openingPunctuation = "（《「『【“‘(["
 // characters. The wrapped lines of a list item keep its indent. Escape sequences are kept and have no
 // width.
 func Wrap(s string, width int) string {
-	if width < 1 {
-		width = 1
-	}
 	var out []string
 	for _, line := range strings.Split(s, "\n") {
-		out = append(out, wrapLine(line, width)...)
+		out = append(out, wrapLine(line, max(1, width))...)
 	}
 	return strings.Join(out, "\n")
 }
 
 // WrapLines is like Wrap but returns a slice of lines.
 func WrapLines(s string, width int) []string { return strings.Split(Wrap(s, width), "\n") }
+
+// WrapStyled is like WrapLines, and renders each line in a style.
+func WrapStyled(style lipgloss.Style, s string, width int) []string {
+	lines := WrapLines(s, width)
+	for i := range lines {
+		lines[i] = style.Render(lines[i])
+	}
+	return lines
+}
+
+// Indent puts prefix before the first line, and spaces of the same width before the others.
+func Indent(prefix string, lines []string) (indented []string) {
+	for _, line := range lines {
+		indented = append(indented, prefix+line)
+		prefix = strings.Repeat(" ", Width(prefix))
+	}
+	return indented
+}
+
+// MaxWidth returns the width of the widest line.
+func MaxWidth(lines []string) (width int) {
+	for _, line := range lines {
+		width = max(width, Width(line))
+	}
+	return width
+}
 
 func wrapLine(line string, width int) []string {
 	if Width(line) <= width {
@@ -116,15 +140,13 @@ func (w *lineWrapper) add(seq string, cells int) {
 	case seq == " ":
 		w.commitWord()
 		w.addSpace(seq, cells)
-		w.lastWide = false
-	case cells > 1 && !joined, w.lastWide && !joined:
+	case (cells > 1 || w.lastWide) && !joined:
 		w.commitWord()
 		w.appendToWord(seq, cells)
-		w.lastWide = cells > 1
 	default:
 		w.appendToWord(seq, cells)
-		w.lastWide = cells > 1
 	}
+	w.lastWide = cells > 1
 }
 
 func (w *lineWrapper) appendToWord(seq string, cells int) {
@@ -189,12 +211,9 @@ func Truncate(s string, width int) string {
 // FitBlock makes a block of exactly width × height cells.
 func FitBlock(lines []string, width, height int) []string {
 	out := make([]string, height)
-	for i := range out {
-		if i < len(lines) {
-			out[i] = FitWidth(lines[i], width)
-		} else {
-			out[i] = strings.Repeat(" ", max(0, width))
-		}
+	copy(out, lines)
+	for i, line := range out {
+		out[i] = FitWidth(line, width)
 	}
 	return out
 }

@@ -56,7 +56,7 @@ type Model struct {
 func New(c *page.Common, chapters []kit.Chapter, p Progress, missing func(kit.Exercise) string) Model {
 	m := Model{common: c, keys: page.CurriculumKeys(), chapters: chapters, progress: p, progressBar: newProgressBar(), missingCapabilities: missing}
 	if c.HasClassPlan {
-		m.keys = slices.DeleteFunc(m.keys, func(b page.Binding) bool { return b.Action == page.ShowStart })
+		m.keys = m.keys.Without(page.ShowStart)
 	}
 	m.filter()
 	return m
@@ -159,12 +159,7 @@ func (m Model) ResumeStepIndex(ex kit.Exercise) int {
 	passed := func(step string) bool {
 		return slices.ContainsFunc(modes, func(mode kit.Mode) bool { return m.progress.Passed(ex.ID, string(mode), step) })
 	}
-	for i, st := range ex.Steps {
-		if !passed(st.Name) {
-			return i
-		}
-	}
-	return 0
+	return max(0, slices.IndexFunc(ex.Steps, func(st kit.Step) bool { return !passed(st.Name) }))
 }
 
 // SetNotice shows a line until the next key.
@@ -184,11 +179,7 @@ func (m Model) finishedModes(id string) (names []string) {
 }
 
 // Update handles keys.
-func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
-	key, ok := msg.(tea.KeyMsg)
-	if !ok {
-		return m, nil
-	}
+func (m Model) Update(key tea.KeyMsg) (Model, tea.Cmd) {
 	m.notice = ""
 	if m.resetPrompt != nil {
 		return m.answerConfirm(key)
@@ -198,7 +189,7 @@ func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
 		return m, nil
 	}
 	action := m.keys.Match(key)
-	if m.lessons.HandleAction(action, m.listHeight()) {
+	if m.lessons.HandleAction(action, m.common.ListHeight(detailHeight)) {
 		m.notice = map[string]string{"l": i18n.SwitchLanguageHint.In(m.common.Lang), "h": i18n.OpenClaimsHint.In(m.common.Lang)}[key.String()] // these keys had other meanings in older versions
 		return m, nil
 	}
@@ -207,28 +198,14 @@ func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
 		m.search.Typing = true
 	case page.PrimaryAction:
 		return m.openSelected()
-	case page.ShowHandout:
-		return m, page.Send(page.OpenHandout{})
-	case page.ShowStart:
-		return m, page.Send(page.OpenStartScreen{})
-	case page.ShowRecap:
-		return m, page.Send(page.OpenRecap{})
-	case page.ShowDemo:
-		return m, page.Send(page.OpenDemo{})
 	case page.ToggleMode:
 		return m, page.Send(page.SetMode{Mode: m.common.Mode.Next()})
-	case page.ToggleLang:
-		return m, page.Send(page.SwitchLang{})
-	case page.ShowHelp:
-		return m, page.Send(page.ToggleHelp{})
 	case page.ResetProgress:
 		c := m.common.ConfirmMenu(i18n.ResetProgressConfirm.In(m.common.Lang))
 		c.Cursor = 1 // a stray enter must not delete the progress
 		m.resetPrompt = &c
-	case page.QuitProgram:
-		return m, page.Send(page.Quit{})
 	}
-	return m, nil
+	return m, action.Cmd()
 }
 
 func (m Model) openSelected() (Model, tea.Cmd) {

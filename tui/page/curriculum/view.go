@@ -1,6 +1,7 @@
 package curriculum
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -23,25 +24,12 @@ const detailHeight = 7
 func (m Model) View() string {
 	c := m.common
 	lines := []string{m.header()}
-	if c.IsWide() {
-		left := c.Width * 55 / 100
-		lines = append(lines, widget.JoinSideBySide(m.drawList(left, c.Height-3), m.drawDetails(c.Width-left, c.Height-3))...)
-	} else {
-		lines = append(lines, m.drawList(c.Width, m.listHeight())...)
-		lines = append(lines, m.drawDetails(c.Width, detailHeight)...)
-	}
+	lines = append(lines, c.ListWithDetails(m.drawList, m.drawDetails, detailHeight)...)
 	if m.resetPrompt != nil {
 		lines = widget.Overlay(lines, m.resetPrompt.View(c.Theme, c.Width-8, c.Height-4), c.Width)
 	}
 	lines = append(lines, m.statusLine(), m.footer())
-	return strings.Join(widget.FitBlock(lines, c.Width, c.Height), "\n")
-}
-
-func (m Model) listHeight() int {
-	if m.common.IsWide() {
-		return m.common.Height - 3
-	}
-	return m.common.Height - 3 - detailHeight
+	return c.Screen(lines)
 }
 
 func (m Model) header() string {
@@ -58,7 +46,7 @@ func (m Model) header() string {
 			}
 		}
 	}
-	mode := i18n.ModeKeyLabel.In(c.Lang) + i18n.Colon.In(c.Lang) + c.ModeName()
+	mode := i18n.ModeKeyLabel.In(c.Lang) + i18n.Colon.In(c.Lang) + c.NameOfMode(c.Mode)
 	if c.MustAskMode {
 		mode = ""
 	}
@@ -67,12 +55,6 @@ func (m Model) header() string {
 
 func (m Model) statusLine() string {
 	c := m.common
-	if m.notice != "" {
-		return " " + c.Theme.Warn.Render(widget.Truncate(m.notice, c.Width-2))
-	}
-	if m.Searching() {
-		return " " + c.Theme.Bold.Render(widget.Truncate(m.search.View(), c.Width-2))
-	}
 	hint := map[kit.Mode]string{kit.Watch: i18n.WatchModeHint.In(c.Lang), kit.Do: i18n.DoModeHint.In(c.Lang), kit.Goal: i18n.GoalModeHint.In(c.Lang)}[c.Mode]
 	if c.MustAskMode {
 		hint = ""
@@ -80,7 +62,7 @@ func (m Model) statusLine() string {
 	if ex := m.Selected(); ex != nil && ex.Challenge { // challenges are the same in every mode
 		hint = i18n.ChallengeHint.In(c.Lang)
 	}
-	return " " + c.Theme.Faint.Render(widget.Truncate(hint, c.Width-2))
+	return c.ListStatus(m.notice, m.search, hint)
 }
 
 func (m Model) footer() string {
@@ -124,19 +106,7 @@ func (m Model) drawList(width, height int) []string {
 	if m.showsClosestMatches && m.Selected() != nil {
 		box.Title = i18n.ClosestMatches.In(m.common.Lang)
 	}
-	w, h := box.InnerSize()
-	from, to := m.lessons.VisibleRange(h)
-	var lines []string
-	if to == 0 {
-		lines = []string{i18n.NoLessonMatches.In(m.common.Lang)}
-	}
-	for i := from; i < to; i++ {
-		lines = append(lines, m.common.Theme.Target(m.drawRow(i, w), m.lessons.ClickKeys(i)))
-	}
-	if len(m.lessons.Rows) > h {
-		box.Note = m.lessons.RangeLabel(from, to)
-	}
-	return box.Render(m.common.Theme, lines)
+	return m.lessons.Draw(m.common.Theme, box, i18n.NoLessonMatches.In(m.common.Lang), m.drawRow)
 }
 
 func (m Model) drawRow(i, width int) string {
@@ -204,10 +174,7 @@ func newProgressBar() progress.Model {
 
 // progressFraction returns done/all in whole tenths, rounded down, so that the bar is only full when everything is done.
 func progressFraction(done, all int) float64 {
-	if all == 0 {
-		return 0
-	}
-	return float64(done*10/all) / 10
+	return float64(done*10/max(1, all)) / 10
 }
 
 // drawDetails describes the lesson under the cursor. It shows more where there is more room.
@@ -226,10 +193,8 @@ func (m Model) drawDetails(width, height int) []string {
 		if room := h - len(facts); len(lines) > room {
 			lines = append(lines[:max(0, room-1)], widget.Truncate(lines[max(0, room-1)]+" …", w))
 		}
-		for len(lines)+len(facts) < h {
-			lines = append(lines, "")
-		}
-		return box.Render(m.common.Theme, append(lines, facts...))
+		gap := make([]string, max(0, h-len(lines)-len(facts)))
+		return box.Render(m.common.Theme, slices.Concat(lines, gap, facts))
 	}
 	lines = append(lines, "")
 	lines = append(lines, facts...)
@@ -309,10 +274,7 @@ func (m Model) stepLines(ex kit.Exercise) []string {
 		if m.isStepPassed(ex, st.Name) {
 			mark = m.common.Theme.Good.Render("✓")
 		}
-		title := st.Title.In(m.common.Lang)
-		if title == "" {
-			title = st.Name
-		}
+		title := cmp.Or(st.Title.In(m.common.Lang), st.Name)
 		lines = append(lines, fmt.Sprintf("%s %2d. %s", mark, i+1, title))
 	}
 	return lines

@@ -110,18 +110,14 @@ func (m *Model) filter() {
 func (m Model) selectedClaim() *exercises.Item { return m.claimList.Selected().claim }
 
 // Update handles keys.
-func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
-	key, ok := msg.(tea.KeyMsg)
-	if !ok {
-		return m, nil
-	}
+func (m Model) Update(key tea.KeyMsg) (Model, tea.Cmd) {
 	m.notice = ""
 	if m.search.HandleKey(key) {
 		m.filter()
 		return m, nil
 	}
 	action := m.keys.Match(key)
-	if m.claimList.HandleAction(action, m.listHeight()) {
+	if m.claimList.HandleAction(action, m.common.ListHeight(detailHeight)) {
 		return m, nil
 	}
 	switch action {
@@ -133,14 +129,8 @@ func (m Model) Update(msg tea.Msg) (Model, tea.Cmd) {
 	case page.ToggleDoubtfulClaims:
 		m.onlyDoubtful = !m.onlyDoubtful
 		m.filter()
-	case page.ToggleLang:
-		return m, page.Send(page.SwitchLang{})
-	case page.ShowHelp:
-		return m, page.Send(page.ToggleHelp{})
-	case page.GoBack:
-		return m, page.Send(page.LeavePage{})
 	}
-	return m, nil
+	return m, action.Cmd()
 }
 
 // openProof opens the lesson at the step that proves the selected claim.

@@ -2,7 +2,6 @@ package handout
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/charmbracelet/lipgloss"
 
@@ -18,12 +17,12 @@ var verdictStyles = map[exercises.Verdict]struct {
 	style  func(*widget.Theme) lipgloss.Style
 	words  func(i18n.Lang) string
 }{
-	exercises.True:        {"✓", goodStyle, func(lang i18n.Lang) string { return i18n.ClaimTrue.In(lang) }},
-	exercises.False:       {"✗", badStyle, func(lang i18n.Lang) string { return i18n.ClaimFalse.In(lang) }},
-	exercises.Dated:       {"↻", warnStyle, func(lang i18n.Lang) string { return i18n.ClaimOutdated.In(lang) }},
-	exercises.Vague:       {"≈", warnStyle, func(lang i18n.Lang) string { return i18n.ClaimIncomplete.In(lang) }},
-	exercises.Calculation: {"·", faintStyle, func(lang i18n.Lang) string { return i18n.ClaimIsMeasurement.In(lang) }},
-	exercises.SetUp:       {"·", faintStyle, func(lang i18n.Lang) string { return i18n.ClaimIsInstruction.In(lang) }},
+	exercises.True:        {"✓", goodStyle, i18n.ClaimTrue.In},
+	exercises.False:       {"✗", badStyle, i18n.ClaimFalse.In},
+	exercises.Dated:       {"↻", warnStyle, i18n.ClaimOutdated.In},
+	exercises.Vague:       {"≈", warnStyle, i18n.ClaimIncomplete.In},
+	exercises.Calculation: {"·", faintStyle, i18n.ClaimIsMeasurement.In},
+	exercises.SetUp:       {"·", faintStyle, i18n.ClaimIsInstruction.In},
 }
 
 func goodStyle(t *widget.Theme) lipgloss.Style  { return t.Good }
@@ -35,13 +34,6 @@ func faintStyle(t *widget.Theme) lipgloss.Style { return t.Faint }
 // lines.
 const detailHeight = 8
 
-func (m Model) listHeight() int {
-	if m.common.IsWide() {
-		return m.common.Height - 3
-	}
-	return m.common.Height - 3 - detailHeight
-}
-
 // View draws the page: Height lines of Width cells.
 func (m Model) View() string {
 	c := m.common
@@ -52,26 +44,9 @@ func (m Model) View() string {
 		}
 	}
 	lines := []string{c.Header([]string{i18n.CheckHandoutLabel.In(c.Lang)}, fmt.Sprintf(i18n.ClaimsCount.In(c.Lang), len(m.claims), doubtful), i18n.LangName.In(c.Lang))}
-	if c.IsWide() {
-		left := c.Width * 55 / 100
-		lines = append(lines, widget.JoinSideBySide(m.drawList(left, m.listHeight()), m.drawDetails(c.Width-left, c.Height-3))...)
-	} else {
-		lines = append(lines, m.drawList(c.Width, m.listHeight())...)
-		lines = append(lines, m.drawDetails(c.Width, detailHeight)...)
-	}
-	lines = append(lines, m.statusLine(), m.footer())
-	return strings.Join(widget.FitBlock(lines, c.Width, c.Height), "\n")
-}
-
-func (m Model) statusLine() string {
-	c := m.common
-	if m.notice != "" {
-		return " " + c.Theme.Warn.Render(widget.Truncate(m.notice, c.Width-2))
-	}
-	if m.Searching() {
-		return " " + c.Theme.Bold.Render(widget.Truncate(m.search.View(), c.Width-2))
-	}
-	return " " + c.Theme.Faint.Render(widget.Truncate(i18n.ClaimsLegend.In(c.Lang), c.Width-2))
+	lines = append(lines, c.ListWithDetails(m.drawList, m.drawDetails, detailHeight)...)
+	lines = append(lines, c.ListStatus(m.notice, m.search, i18n.ClaimsLegend.In(c.Lang)), m.footer())
+	return c.Screen(lines)
 }
 
 func (m Model) footer() string {
@@ -99,31 +74,21 @@ func (m Model) footer() string {
 // drawList draws the list of claims in a frame, scrolled so that the rows around the cursor are
 // visible.
 func (m Model) drawList(width, height int) []string {
-	t, l := m.common.Theme, m.common.Lang
 	box := widget.Box{Title: i18n.HelpHandoutHeading.In(m.common.Lang), Width: width, Height: height, Focused: true}
-	w, h := box.InnerSize()
-	from, to := m.claimList.VisibleRange(h)
-	var lines []string
-	if to == 0 {
-		lines = []string{i18n.NoClaimMatches.In(m.common.Lang)}
+	return m.claimList.Draw(m.common.Theme, box, i18n.NoClaimMatches.In(m.common.Lang), m.drawRow)
+}
+
+func (m Model) drawRow(i, width int) string {
+	t, lang, r := m.common.Theme, m.common.Lang, m.claimList.Rows[i]
+	if r.claim == nil {
+		return t.Bold.Render(widget.FitWidth(r.title.In(lang), width))
 	}
-	for i := from; i < to; i++ {
-		r := m.claimList.Rows[i]
-		if r.claim == nil {
-			lines = append(lines, t.Bold.Render(widget.FitWidth(r.title.In(l), w)))
-			continue
-		}
-		v := verdictStyles[r.claim.Verdict]
-		arrow, text := "  ", widget.FitWidth(r.claim.Claim.In(l), w-4)
-		if i == m.claimList.Cursor {
-			arrow, text = t.Selected.Render("▸ "), t.Selected.Render(text)
-		}
-		lines = append(lines, t.Target(arrow+v.style(t).Render(v.symbol)+" "+text, m.claimList.ClickKeys(i)))
+	v := verdictStyles[r.claim.Verdict]
+	arrow, text := "  ", widget.FitWidth(r.claim.Claim.In(lang), width-4)
+	if i == m.claimList.Cursor {
+		arrow, text = t.Selected.Render("▸ "), t.Selected.Render(text)
 	}
-	if len(m.claimList.Rows) > h {
-		box.Note = m.claimList.RangeLabel(from, to)
-	}
-	return box.Render(t, lines)
+	return arrow + v.style(t).Render(v.symbol) + " " + text
 }
 
 // drawDetails draws the selected claim with its verdict, the correct statement and the step that proves
@@ -145,9 +110,7 @@ func (m Model) drawDetails(width, height int) []string {
 	if p, ok := m.proofByClaim[it.Number]; ok {
 		step := p.lesson.Steps[p.step]
 		where := fmt.Sprintf(i18n.ClaimProvedInStep.In(lang), p.lesson.Title.In(l), p.step+1, step.Title.In(l))
-		for _, line := range widget.WrapLines(where, w) {
-			lines = append(lines, t.Faint.Render(line))
-		}
+		lines = append(lines, widget.WrapStyled(t.Faint, where, w)...)
 	}
 	return box.Render(t, lines)
 }

@@ -26,10 +26,8 @@ func (m *Model) handleAction(a page.Action) tea.Cmd {
 		m.panes.setFocus(consolePane)
 	case page.ToggleProjector:
 		m.panes.setProjector(!m.panes.projectorMode)
-	case page.ToggleLang:
-		return page.Send(page.SwitchLang{})
-	case page.ShowHelp:
-		return page.Send(page.ToggleHelp{})
+	case page.ToggleLang, page.ShowHelp:
+		return a.Cmd()
 	case page.GoBack:
 		return m.leave()
 	default:
@@ -118,6 +116,9 @@ func (m *Model) primaryAction() tea.Cmd {
 	if m.step.mustReset() {
 		return m.resetStep()
 	}
+	if m.step.isPassed() && m.step.showAnswer() {
+		return nil
+	}
 	switch m.step.phase {
 	case phaseStartFailed:
 		return m.restart(restartMsg{})
@@ -136,14 +137,8 @@ func (m *Model) primaryAction() tea.Cmd {
 	case phaseLearnersTurn, phaseFailed:
 		return m.step.checkOnRequest()
 	case phasePassed:
-		if m.step.showAnswer() {
-			return nil
-		}
 		return m.step.nextStep()
 	case phaseFinished:
-		if m.step.showAnswer() {
-			return nil
-		}
 		if m.step.ex.Shown {
 			return m.Close(page.ContinueAfterDemo{})
 		}

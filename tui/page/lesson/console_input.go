@@ -10,7 +10,6 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
-	"redislab/lab/say"
 	"redislab/node/resp"
 	"redislab/tui/console"
 	"redislab/tui/container"
@@ -137,7 +136,7 @@ func (m *consoleModel) fetchCommandNames(nodes []lab.NodeSpec) tea.Cmd {
 			if n.Sentinel {
 				continue
 			}
-			if names := replyStrings(listReply(ctx, s, n.ID, "COMMAND", "LIST")); len(names) > 0 {
+			if names := listReply(ctx, s, n.ID, "COMMAND", "LIST").Strings(); len(names) > 0 {
 				if slices.ContainsFunc(nodes, func(n lab.NodeSpec) bool { return n.Sentinel }) {
 					names = append(names, "sentinel") // nodes with data don't list it
 				}
@@ -156,27 +155,20 @@ func scanKeys(ctx context.Context, s Session, node, prefix string) []string {
 	ctx, cancel := context.WithTimeout(ctx, viewTimeout)
 	defer cancel()
 	literal := strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`).Replace(prefix)
-	found := listReply(ctx, s, node, "SCAN", "0", "MATCH", literal+"*", "COUNT", scanCount)
+	found := listReply(ctx, s, node, "SCAN", "0", "MATCH", literal+"*", "COUNT", scanCount).Items
 	if len(found) != 2 { // a cursor and the keys
 		return nil
 	}
-	return replyStrings(found[1].Items)
+	return found[1].Strings()
 }
 
-// listReply returns the items of a node's reply, or nil if the reply is not a list.
-func listReply(ctx context.Context, s Session, node string, command ...string) []resp.Value {
+// listReply returns a node's reply to a command that lists something. After a failure, it has no items.
+func listReply(ctx context.Context, s Session, node string, command ...string) resp.Value {
 	replies, err := s.Probe(ctx, node, command)
 	if err != nil || len(replies) != 1 {
-		return nil
+		return resp.Value{}
 	}
-	return replies[0].Items
-}
-
-func replyStrings(list []resp.Value) (out []string) {
-	for _, v := range list {
-		out = append(out, v.Text)
-	}
-	return out
+	return replies[0]
 }
 
 func (m *consoleModel) texts() console.Words {
@@ -184,7 +176,7 @@ func (m *consoleModel) texts() console.Words {
 	return console.Words{
 		Waiting: i18n.ConsoleWaiting.In(lang), Streaming: i18n.ConsoleStreaming.In(lang), Suggest: i18n.ConsoleSuggestionMark.In(lang),
 		NoNode: i18n.ConsoleNoNode.In(lang), SeveralNodes: i18n.ConsoleSeveralNodes.In(lang),
-		Error: func(err error) string { return say.In(lang, err) }, GivenUp: i18n.ConsoleStopped.In(lang), Placeholder: i18n.ConsolePlaceholder.In(lang),
+		GivenUp: i18n.ConsoleStopped.In(lang), Placeholder: i18n.ConsolePlaceholder.In(lang),
 		Follows: i18n.ConsoleFollowsRedirects.In(lang), Shows: i18n.ConsoleRedirectsNotFollowed.In(lang),
 		Running: i18n.JobRunning.In(lang), Answer: i18n.JobAnswer.In(lang), InBackground: i18n.JobInBackground.In(lang), Lang: lang,
 		JobEnded: i18n.JobEnded.In(lang), TooManyJobs: i18n.TooManyJobs.In(lang), ExitStatus: i18n.JobExitStatus.In(lang),

@@ -76,10 +76,7 @@ func (m *eventsModel) eventDetails(e lab.Event, node, w int) []string {
 	if len(more) == 0 {
 		return lines
 	}
-	for _, l := range widget.WrapLines(m.seen.replaceRunIDs(formatFields(more)), max(1, w-4)) {
-		lines = append(lines, "    "+m.common.Theme.Faint.Render(l))
-	}
-	return lines
+	return append(lines, widget.Indent("    ", widget.WrapStyled(m.common.Theme.Faint, m.seen.replaceRunIDs(formatFields(more)), max(1, w-4)))...)
 }
 
 // toggleEventDetails switches between full events and one line each. It scrolls to the newest events.

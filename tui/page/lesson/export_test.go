@@ -34,7 +34,7 @@ func (m *Model) Frame() Frame {
 	shown := m.events
 	shown.panes = &paneSet{eventsView: failoverLanes}
 	f := Frame{View: m.seen.view, Title: shown.title(), Program: m.program.View(w), Picture: m.stage.drawTopology(w, h)}
-	f.Status, _, _ = m.statusText()
+	f.Status, _ = m.statusText()
 	b := m.events.failoverBody(w, h)
 	for i := range b.lineCount {
 		f.Failovers = append(f.Failovers, b.lineAt(i))

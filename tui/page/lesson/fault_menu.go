@@ -96,11 +96,9 @@ func (m *menusModel) openFaults(all []faultMenuItem) {
 		switch {
 		case f.Needs != "" && !caps.Has(f.Needs):
 			items[i].DisabledReason = i18n.NotOnBackend.In(lang)
-		case (f.target == onNode || f.target == onIsolatedNode) && !slices.ContainsFunc(m.seen.view.Nodes, f.canApply):
-			items[i].DisabledReason = i18n.NotPossibleNow.In(lang)
-		case (f.target == onLink || f.target == onOneWayLink) && len(m.seen.view.Nodes) == 0:
-			items[i].DisabledReason = i18n.NotPossibleNow.In(lang)
-		case f.target == onPartition && len(m.seen.view.Nodes) < 2:
+		case (f.target == onNode || f.target == onIsolatedNode) && !slices.ContainsFunc(m.seen.view.Nodes, f.canApply),
+			(f.target == onLink || f.target == onOneWayLink) && len(m.seen.view.Nodes) == 0,
+			f.target == onPartition && len(m.seen.view.Nodes) < 2:
 			items[i].DisabledReason = i18n.NotPossibleNow.In(lang)
 		}
 	}

@@ -106,11 +106,7 @@ func (s *paneSet) setFocus(p pane) {
 // showPane brings a pane to the front on a narrow screen. On a wide screen all panes are visible, so it only moves the
 // focus, and never away from the console.
 func (s *paneSet) showPane(p pane) {
-	if !s.sideBySide() {
-		s.setFocus(p)
-		return
-	}
-	if s.focus != consolePane {
+	if !s.sideBySide() || s.focus != consolePane {
 		s.setFocus(p)
 	}
 }

@@ -55,9 +55,7 @@ func (m *stepModel) goalLines(w int) []string {
 	}
 	lines := []string{"", m.common.Theme.Bold.Render(i18n.YourGoal.In(m.common.Lang))}
 	for _, c := range m.current().Checks {
-		for i, l := range widget.WrapLines(m.run.expandPlaceholders(c.Name.In(m.common.Lang)), w-4) {
-			lines = append(lines, map[bool]string{true: "  ○ ", false: "    "}[i == 0]+l)
-		}
+		lines = append(lines, widget.Indent("  ○ ", widget.WrapLines(m.run.expandPlaceholders(c.Name.In(m.common.Lang)), w-4))...)
 	}
 	return lines
 }

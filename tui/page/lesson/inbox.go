@@ -26,22 +26,20 @@ type inbox struct {
 func newInbox() *inbox { return &inbox{signal: make(chan struct{}, 1)} }
 
 func (b *inbox) addProgress(p kit.Progress) {
-	b.mu.Lock()
-	b.batch.progress = append(b.batch.progress, p)
-	b.mu.Unlock()
-	b.wake()
+	b.update(func() { b.batch.progress = append(b.batch.progress, p) })
 }
 
 func (b *inbox) watchEvents(events <-chan lab.Event) {
 	for range events {
-		b.mu.Lock()
-		b.batch.hasEvents = true
-		b.mu.Unlock()
-		b.wake()
+		b.update(func() { b.batch.hasEvents = true })
 	}
 }
 
-func (b *inbox) wake() {
+// update changes the batch and wakes its reader.
+func (b *inbox) update(change func()) {
+	b.mu.Lock()
+	change()
+	b.mu.Unlock()
 	select {
 	case b.signal <- struct{}{}:
 	default:

@@ -27,10 +27,7 @@ type sessionMsg struct {
 
 // HandleOrphanedMsg handles a message whose page no longer exists. If a lab started too late, it closes the lab.
 func HandleOrphanedMsg(msg tea.Msg) tea.Cmd {
-	s, ok := msg.(sessionMsg)
-	if !ok {
-		return nil
-	}
+	s, _ := msg.(sessionMsg)
 	if late, ok := s.msg.(startedMsg); ok && late.session != nil {
 		return func() tea.Msg { _ = late.session.Close(); return nil } // no page uses this lab any more
 	}

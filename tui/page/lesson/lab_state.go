@@ -67,13 +67,7 @@ func (s *labState) addEvents(events []lab.Event) int {
 func keepLastKnown(v, before lab.View) lab.View {
 	for i := range v.Nodes {
 		n := &v.Nodes[i]
-		if !n.Ended() {
-			continue
-		}
-		for _, old := range before.Nodes {
-			if old.ID != n.ID {
-				continue
-			}
+		if old := before.Node(n.ID); n.Ended() && old.ID != "" {
 			n.Role, n.MasterID, n.MasterAddr = old.Role, old.MasterID, old.MasterAddr
 			n.Offset, n.ReplID, n.Backlog = old.Offset, old.ReplID, old.Backlog
 			if n.Sentinel == nil {
@@ -106,8 +100,7 @@ func (s *labState) hasReplicas() bool {
 // hasDisconnectedReplica reports whether a replica has no link to its master although the master is up.
 func (s *labState) hasDisconnectedReplica() bool {
 	return slices.ContainsFunc(s.view.Nodes, func(n lab.NodeView) bool {
-		return n.Role == lab.Replica && n.State == lab.StateUp && n.LinkStatus == "down" &&
-			slices.ContainsFunc(s.view.Nodes, func(o lab.NodeView) bool { return o.ID == n.MasterID && o.State == lab.StateUp })
+		return n.Role == lab.Replica && n.State == lab.StateUp && n.LinkStatus == "down" && s.view.Node(n.MasterID).State == lab.StateUp
 	})
 }
 
@@ -117,7 +110,7 @@ func (s *labState) usesSetting(name string) bool {
 }
 
 func (s *labState) isSentinel(id string) bool {
-	return slices.ContainsFunc(s.view.Nodes, func(n lab.NodeView) bool { return n.ID == id && n.Role == lab.SentinelRole })
+	return s.view.Node(id).Role == lab.SentinelRole
 }
 
 func (s *labState) zoneNames() (names []string) {

@@ -35,11 +35,7 @@ func (m *stageModel) projectorView() []string {
 		below = append(below, "", c.Theme.Title.Render(e.Caption(c.Lang)))
 	}
 	lines := append([]string{""}, topo.DrawProjector(v, c.Theme, c.Lang, w, h-len(below)-1)...)
-	lines = widget.FitBlock(append(lines, below...), w, h)
-	for i := range lines {
-		lines[i] = " " + lines[i]
-	}
-	return lines
+	return widget.Indent(" ", widget.FitBlock(append(lines, below...), w, h))
 }
 
 // outageSeconds returns for how many seconds clients could not write in the latest failover, and a text that says whether they can again.

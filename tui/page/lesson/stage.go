@@ -103,7 +103,7 @@ func (m *stageModel) markKeysOnSlotBar(node, line, reply string) tea.Cmd {
 		if len(words) == 3 && strings.EqualFold(words[0]+" "+words[1], "CLUSTER KEYSLOT") {
 			next.Keys = words[2:]
 		} else {
-			next.Keys = replyStrings(listReply(ctx, s, node, append([]string{"COMMAND", "GETKEYS"}, words...)...))
+			next.Keys = listReply(ctx, s, node, append([]string{"COMMAND", "GETKEYS"}, words...)...).Strings()
 		}
 		return next
 	})

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/charmbracelet/lipgloss"
+
 	"redislab/exercises/kit"
 	"redislab/lab/say"
 	"redislab/tui/i18n"
@@ -24,111 +26,102 @@ func (n *noticeLine) clear()            { n.text = "" }
 
 func (m *Model) statusLine() string {
 	t := m.common.Theme
-	text, good, bad := m.statusText()
+	text, style := m.statusText()
 	if m.inspector != nil && m.notice.text == "" && m.step.err == nil {
-		text, good, bad = m.inspector.Status(), false, false
+		text, style = m.inspector.Status(), t.Bold
 	}
-	text = widget.Truncate(text, m.common.Width-2)
-	switch {
-	case good:
-		text = t.Good.Render(text)
-	case bad:
-		text = t.Bad.Render(text)
-	default:
-		text = t.Bold.Render(text)
-	}
-	return " " + text
+	return " " + style.Render(widget.Truncate(text, m.common.Width-2))
 }
 
 // statusText returns the line that says what is going on and what to do now.
-func (m *Model) statusText() (text string, good, bad bool) {
-	lang := m.common.Lang
+func (m *Model) statusText() (text string, style lipgloss.Style) {
+	t, lang := m.common.Theme, m.common.Lang
 	switch {
 	case m.notice.text != "":
-		return m.notice.text, false, false
+		return m.notice.text, t.Bold
 	case m.panes.pager != nil: // enter belongs to the pager now
-		return "", false, false
+		return "", t.Bold
 	case m.searchProgress != nil:
-		return m.searchStatus(), false, false
+		return m.searchStatus(), t.Bold
 	case m.run.busy():
-		return m.busyText(), false, false
+		return m.busyText(), t.Bold
 	case m.menus.isOpen() && m.step.phase != phasePlayground: // enter belongs to the menu now
-		return "", false, false
+		return "", t.Bold
 	case m.step.phase == phaseStartFailed:
-		return i18n.StartFailed.In(lang), false, true
+		return i18n.StartFailed.In(lang), t.Bad
 	case m.step.showsEarlier() && !m.slotsFocused():
-		return fmt.Sprintf(i18n.EarlierStepStatus.In(lang), m.step.index+1), false, false
+		return fmt.Sprintf(i18n.EarlierStepStatus.In(lang), m.step.index+1), t.Bold
 	case m.step.err != nil:
-		return fmt.Sprintf(i18n.OperationFailedFmt.In(lang), errorLine(m.common.Lang, m.step.err)), false, true
+		return fmt.Sprintf(i18n.OperationFailedFmt.In(lang), errorLine(m.common.Lang, m.step.err)), t.Bad
 	case m.step.inTrouble():
-		return m.step.troubleStatus(), false, true
+		return m.step.troubleStatus(), t.Bad
 	case m.slotsFocused():
-		return m.events.slots.Status(lang), false, false
+		return m.events.slots.Status(lang), t.Bold
 	case m.step.phase == phasePredicting:
 		if !m.questionSeen() {
-			return i18n.PredictGoToQuestion.In(lang), false, false
+			return i18n.PredictGoToQuestion.In(lang), t.Bold
 		}
 		if m.panes.focus == stepPane && m.hasTextBelow() {
-			return fmt.Sprintf(i18n.PredictReadOn.In(lang), len(m.step.current().Question.Choices)), false, false
+			return fmt.Sprintf(i18n.PredictReadOn.In(lang), len(m.step.current().Question.Choices)), t.Bold
 		}
-		return fmt.Sprintf(i18n.PredictPrompt.In(lang), len(m.step.current().Question.Choices)), false, false
+		return fmt.Sprintf(i18n.PredictPrompt.In(lang), len(m.step.current().Question.Choices)), t.Bold
 	case m.step.phase == phasePlayground:
 		if bad := m.program.loadProblemSummary(); bad != "" {
-			return bad, false, true
+			return bad, t.Bad
 		}
-		return i18n.PlaygroundStatus.In(lang), false, false
+		return i18n.PlaygroundStatus.In(lang), t.Bold
 	}
 	return m.step.status()
 }
 
 // status returns what to do next in the step.
-func (m *stepModel) status() (text string, good, bad bool) {
-	lang, n := m.common.Lang, len(m.state().results)
+func (m *stepModel) status() (text string, style lipgloss.Style) {
+	t, lang, n := m.common.Theme, m.common.Lang, len(m.state().results)
 	if m.isPassed() && !m.ex.Shown && m.answerUnread() {
-		return fmt.Sprintf(i18n.ChecksPassedReadOn.In(lang), n), true, false
+		return fmt.Sprintf(i18n.ChecksPassedReadOn.In(lang), n), t.Good
 	}
 	switch m.phase {
 	case phaseReady:
 		if m.hasLearnerTask() {
-			return i18n.ReadyInDoMode.In(lang), false, false
+			return i18n.ReadyInDoMode.In(lang), t.Bold
 		}
 		if m.isReadOnlyStep() {
-			return i18n.ReadyToTryCommands.In(lang), false, false
+			return i18n.ReadyToTryCommands.In(lang), t.Bold
 		}
-		return i18n.ReadyInWatchMode.In(lang), false, false
+		return i18n.ReadyInWatchMode.In(lang), t.Bold
 	case phaseLearnersTurn:
 		if m.checks.running() {
-			return m.waitingLine("…"), false, false
+			return m.waitingLine("…"), t.Bold
 		}
 		if _, more := m.console.Next(); more && m.panes.focus == consolePane {
-			return i18n.YourTurnInConsole.In(lang), false, false
+			return i18n.YourTurnInConsole.In(lang), t.Bold
 		} else if more {
-			return i18n.YourTurn.In(lang), false, false
+			return i18n.YourTurn.In(lang), t.Bold
 		}
-		return i18n.YourTurnNoCommands.In(lang), false, false
+		return i18n.YourTurnNoCommands.In(lang), t.Bold
 	case phaseFailed:
 		if n == 0 && m.checks.running() {
-			return m.waitingLine("…"), false, false
+			return m.waitingLine("…"), t.Bold
 		}
 		if n == 0 { // the step failed before any check ran
-			return i18n.Cancelled.In(lang), false, true
+			return i18n.Cancelled.In(lang), t.Bad
 		}
 		if !m.hasLearnerTask() {
-			return fmt.Sprintf(i18n.ChecksFailed.In(lang), countFailed(m.state().results), n), false, true
+			return fmt.Sprintf(i18n.ChecksFailed.In(lang), countFailed(m.state().results), n), t.Bad
 		}
-		return m.waitingLine("✗"), false, true
+		return m.waitingLine("✗"), t.Bad
 	case phasePassed:
 		if m.ex.Shown {
-			return i18n.DemoContinue.In(lang), true, false
+			return i18n.DemoContinue.In(lang), t.Good
 		}
-		return fmt.Sprintf(i18n.AllChecksPassedFmt.In(lang), n), true, false
+		return fmt.Sprintf(i18n.AllChecksPassedFmt.In(lang), n), t.Good
 	case phaseFinished:
 		if m.ex.Shown {
-			return i18n.DemoDone.In(lang), true, false
+			return i18n.DemoDone.In(lang), t.Good
 		}
-		return i18n.LessonDone.In(lang), true, false
+		return i18n.LessonDone.In(lang), t.Good
 	}
-	return "", false, false
+	return "", t.Bold
 }
 
 func (m *Model) busyText() string {

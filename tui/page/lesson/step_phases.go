@@ -183,11 +183,10 @@ func (m *stepModel) runLabCommand(text string) tea.Cmd {
 	if m.rejectEarlyCommand(kit.LabNode, text) {
 		return nil
 	}
-	said := func(err error) string { return say.In(m.common.Lang, err) }
 	return m.startOperation(opLabCommand, func(ctx context.Context, s Session) operationDoneMsg {
 		out, err := s.RunLabCommand(ctx, text)
 		if err != nil {
-			out = "(error) " + said(err)
+			out = "(error) " + say.In(m.common.Lang, err)
 		}
 		return operationDoneMsg{commandOutput: kit.LabNode + "> " + text + "\n" + out, err: err}
 	})

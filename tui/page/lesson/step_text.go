@@ -1,13 +1,12 @@
 package lesson
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/charmbracelet/lipgloss"
 
 	"redislab/exercises/kit"
 	"redislab/lab/say"
@@ -97,14 +96,11 @@ func (m *stepModel) introLines(w int) []string {
 func (m *stepModel) proseLines(w int) []string {
 	t, lang := m.common.Theme, m.common.Lang
 	step := m.ex.Steps[m.reading]
-	title := step.Title.In(lang)
-	if title == "" {
-		title = step.Name
-	}
+	title := cmp.Or(step.Title.In(lang), step.Name)
 	if !m.ex.Free {
 		title = fmt.Sprintf("%d. %s", m.reading+1, title)
 	}
-	lines := wrapStyled(t.Title, title, w)
+	lines := widget.WrapStyled(t.Title, title, w)
 	if m.run.session == nil || m.showsOnlyAnswer() {
 		return lines
 	}
@@ -195,7 +191,7 @@ func (m *stepModel) commandLines(w int) []string {
 // unsolvableReason says which check can no longer hold.
 func (m *stepModel) unsolvableReason(w int) []string {
 	lang := m.common.Lang
-	lines := wrapStyled(m.common.Theme.Warn, fmt.Sprintf(i18n.CheckCannotPass.In(lang), m.run.expandPlaceholders(m.trouble.Lost.In(lang))), w)
+	lines := widget.WrapStyled(m.common.Theme.Warn, fmt.Sprintf(i18n.CheckCannotPass.In(lang), m.run.expandPlaceholders(m.trouble.Lost.In(lang))), w)
 	return append(lines, widget.WrapLines(i18n.UnsolvableHint.In(lang), w)...)
 }
 
@@ -240,18 +236,9 @@ func (m *stepModel) appendCommands(lines []string, head string, cmds []kit.Cmd, 
 
 func (m *stepModel) questionLines(w int) []string {
 	t, q := m.common.Theme, m.current().Question
-	lines := wrapStyled(t.Bold, "? "+m.formatInline(q.Text), w)
+	lines := widget.WrapStyled(t.Bold, "? "+m.formatInline(q.Text), w)
 	for i, choice := range q.Choices {
-		mark, style := "  ", t.Accent
-		if i == m.choiceCursor {
-			mark, style = "▸ ", t.Selected
-		}
-		for j, l := range widget.WrapLines(fmt.Sprintf("%d. %s", i+1, m.formatInline(choice.Text)), w-2) {
-			if j > 0 {
-				mark = "  "
-			}
-			lines = append(lines, t.Target(style.Render(mark+l), choiceTarget(i)))
-		}
+		lines = append(lines, widget.ChoiceLines(t, i, m.choiceCursor, m.formatInline(choice.Text), w, choiceTarget(i))...)
 	}
 	return lines
 }
@@ -271,7 +258,7 @@ func (m *stepModel) predictionOutcome(o kit.Outcome, q *kit.Question, w int) []s
 	case o.Guess >= 0:
 		verdict, style = fmt.Sprintf(i18n.PredictionWrong.In(lang), m.formatInline(q.Choices[o.Guess].Text)), t.Warn
 	}
-	text := append(wrapStyled(t.Faint, "? "+m.formatInline(q.Text), w), wrapStyled(style, verdict, w)...)
+	text := append(widget.WrapStyled(t.Faint, "? "+m.formatInline(q.Text), w), widget.WrapStyled(style, verdict, w)...)
 	if !o.Right {
 		text = append(text, widget.WrapLines(fmt.Sprintf(i18n.ActualOutcomeFmt.In(lang), m.formatInline(q.Choices[o.Correct].Text)), w)...)
 	}
@@ -348,13 +335,7 @@ func (m *stepModel) checkLines(w int) []string {
 				seen = append(seen, i18n.GotLabel.In(lang)+r.SeenIn(lang))
 			}
 		}
-		for j, l := range widget.WrapLines(m.run.expandPlaceholders(c.Name.In(lang)), w-2) {
-			if j == 0 {
-				lines = append(lines, mark+" "+l)
-				continue
-			}
-			lines = append(lines, "  "+l)
-		}
+		lines = append(lines, widget.Indent(mark+" ", widget.WrapLines(m.run.expandPlaceholders(c.Name.In(lang)), w-2))...)
 		if n := len(lines) - 1; widget.Width(lines[n])+widget.Width(took) <= w {
 			lines[n] += took
 		}
@@ -382,15 +363,6 @@ func truncateLines(lines []string, n int) []string {
 		return lines
 	}
 	return append(lines[:n-1:n-1], lines[n-1]+" …")
-}
-
-// wrapStyled wraps a text and renders each line in a style.
-func wrapStyled(style lipgloss.Style, text string, w int) []string {
-	lines := widget.WrapLines(text, w)
-	for i := range lines {
-		lines[i] = style.Render(lines[i])
-	}
-	return lines
 }
 
 func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }

@@ -109,13 +109,10 @@ func (p *typingPacer) state() (next *kit.Cmd, paused bool) {
 // handlePaceKey handles the keys that work while the lab types: enter types the next line at once, space pauses.
 func (r *labRun) handlePaceKey(key string) bool {
 	next, _ := r.pacer.state()
-	if next == nil {
-		return false
-	}
-	switch key {
-	case "enter":
+	switch {
+	case next != nil && key == "enter":
 		r.pacer.skip()
-	case " ":
+	case next != nil && key == " ":
 		r.pacer.togglePause()
 	default:
 		return false

@@ -38,7 +38,7 @@ func (m *Model) View() string {
 		}
 	}
 	lines = append(lines, m.statusLine(), m.footer())
-	return strings.Join(widget.FitBlock(lines, c.Width, c.Height), "\n")
+	return c.Screen(lines)
 }
 
 func (m *Model) drawNarrow(r layout) []string {
@@ -98,10 +98,9 @@ func (m *Model) tabBar(width int, note string) string {
 		name := " " + m.paneTitle(p) + " "
 		if p == m.panes.focus {
 			line += t.Focus.Render("━") + t.Selected.Render("["+m.paneTitle(p)+"]")
-			cells += widget.Width(name) + 1
-			continue
+		} else {
+			line += t.Focus.Render("━") + t.Target(t.Faint.Render(name), p)
 		}
-		line += t.Focus.Render("━") + t.Target(t.Faint.Render(name), p)
 		cells += widget.Width(name) + 1
 	}
 	if note != "" && cells+widget.Width(note)+5 <= width {
@@ -117,10 +116,7 @@ func (m *Model) header() string {
 	if !m.step.ex.Free {
 		facts = append(facts, fmt.Sprintf(i18n.StepNOfMFmt.In(lang), m.step.index+1, len(m.step.ex.Steps)), m.common.NameOfMode(m.step.mode))
 	}
-	if mark := m.stage.clockLabel(); mark != "" {
-		facts = append(facts, mark)
-	}
-	return c.Header([]string{m.step.ex.Title.In(c.Lang)}, append(facts, c.BackendLabel())...)
+	return c.Header([]string{m.step.ex.Title.In(c.Lang)}, append(facts, m.stage.clockLabel(), c.BackendLabel())...)
 }
 
 // footer shows the keys that matter now, the most important first.
@@ -245,6 +241,9 @@ func (m *Model) primaryLabel() string {
 	if m.step.mustReset() {
 		return i18n.RestartStep.In(lang)
 	}
+	if m.step.isPassed() && m.step.answerUnread() {
+		return i18n.SeeAnswer.In(lang)
+	}
 	switch m.step.phase {
 	case phaseStartFailed:
 		return i18n.Retry.In(lang)
@@ -263,14 +262,8 @@ func (m *Model) primaryLabel() string {
 	case phaseFailed:
 		return i18n.CheckAgain.In(lang)
 	case phasePassed:
-		if m.step.answerUnread() {
-			return i18n.SeeAnswer.In(lang)
-		}
 		return i18n.NextStep.In(lang)
 	case phaseFinished:
-		if m.step.answerUnread() {
-			return i18n.SeeAnswer.In(lang)
-		}
 		if m.step.ex.Shown {
 			return i18n.DemoWhatNext.In(lang)
 		}

@@ -40,13 +40,11 @@ type prediction struct {
 	corrected            bool     // the learner has answered correctly on this page
 }
 
-func (p *prediction) isWrong() bool { return p.guess != p.correctAnswer }
-
 // wrongPredictions lists the wrong predictions in some lessons.
 func wrongPredictions(lessons ...lessonProgress) (all []*prediction) {
 	for _, l := range lessons {
 		for _, p := range l.predictions {
-			if p.isWrong() {
+			if p.guess != p.correctAnswer {
 				all = append(all, p)
 			}
 		}

@@ -82,13 +82,7 @@ func (m *Model) quizLines(w int) []string {
 		return slices.Concat(lines, []string{result}, m.drawSection(section{items: m.verdictItems(p, q.cursor)}, w))
 	}
 	for i := range p.question.Choices {
-		mark, style := "  ", c.Theme.Accent
-		if i == q.cursor {
-			mark, style = "▸ ", c.Theme.Selected
-		}
-		for _, l := range widget.WrapLines(fmt.Sprintf("%d. %s", i+1, c.Markdown.Inline(m.choiceText(p, i))), w-2) {
-			lines, mark = append(lines, c.Theme.Target(style.Render(mark+l), widget.Press(fmt.Sprint(i+1), "enter"))), "  "
-		}
+		lines = append(lines, widget.ChoiceLines(c.Theme, i, q.cursor, c.Markdown.Inline(m.choiceText(p, i)), w, widget.Press(fmt.Sprint(i+1), "enter"))...)
 	}
 	return lines
 }

@@ -47,11 +47,7 @@ func New(c *page.Common, course Course, save func(markdown string) (file string,
 }
 
 // Update handles keys.
-func (m *Model) Update(msg tea.Msg) tea.Cmd {
-	key, ok := msg.(tea.KeyMsg)
-	if !ok {
-		return nil
-	}
+func (m *Model) Update(key tea.KeyMsg) tea.Cmd {
 	m.notice, m.noticeIsError = "", false
 	action := m.keys.Match(key)
 	number, _ := strconv.Atoi(key.String()) // 0 for other keys
@@ -66,12 +62,8 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		m.saveFile()
 	case page.RetryQuestions:
 		m.startQuiz()
-	case page.ToggleLang:
-		return page.Send(page.SwitchLang{})
-	case page.ShowHelp:
-		return page.Send(page.ToggleHelp{})
-	case page.GoBack:
-		return page.Send(page.LeavePage{})
+	case page.ToggleLang, page.ShowHelp, page.GoBack:
+		return action.Cmd()
 	default:
 		m.move(action)
 	}

@@ -34,7 +34,7 @@ func (m *Model) View() string {
 	body := slices.Concat([]string{m.tabBar()}, box.Render(c.Theme, lines[first:]), m.noticeLines())
 	out := []string{c.Header([]string{i18n.RecapTitle.In(c.Lang)}, m.scoreLine())}
 	out = append(out, widget.Overlay(make([]string, c.Height-2), body, c.Width)...)
-	return strings.Join(widget.FitBlock(append(out, m.footer(first+h >= len(lines))), c.Width, c.Height), "\n")
+	return c.Screen(append(out, m.footer(first+h >= len(lines))))
 }
 
 func (m *Model) tabBar() string {
@@ -58,10 +58,7 @@ func (m *Model) noticeLines() (lines []string) {
 	if m.noticeIsError {
 		style = m.common.Theme.Bad
 	}
-	for _, l := range widget.WrapLines(widget.Truncate(m.notice, 400), min(m.common.Width, maxWidth)-2) {
-		lines = append(lines, " "+style.Render(l))
-	}
-	return lines
+	return widget.Indent(" ", widget.WrapStyled(style, widget.Truncate(m.notice, 400), min(m.common.Width, maxWidth)-2))
 }
 
 func (m *Model) lines(w int) (lines []string) {
@@ -84,9 +81,7 @@ func (m *Model) drawSection(b section, w int) (lines []string) {
 	}
 	for _, it := range b.items {
 		mark := map[string]string{bullet: t.Faint.Render("• "), arrow: t.Good.Render("  → "), rightMark: t.Good.Render("✓ "), wrongMark: t.Bad.Render("✗ ")}[it.mark]
-		for _, l := range m.common.Markdown.Lines(it.text, w-widget.Width(mark)) {
-			lines, mark = append(lines, mark+l), strings.Repeat(" ", widget.Width(mark))
-		}
+		lines = append(lines, widget.Indent(mark, m.common.Markdown.Lines(it.text, w-widget.Width(mark)))...)
 	}
 	return lines
 }

@@ -166,11 +166,7 @@ func findEntry(menus [2]menu, key string) (side, row int, ok bool) {
 }
 
 // Update handles keys. An entry's own key opens the entry at once.
-func (m *StartScreen) Update(msg tea.Msg) tea.Cmd {
-	key, ok := msg.(tea.KeyMsg)
-	if !ok {
-		return nil
-	}
+func (m *StartScreen) Update(key tea.KeyMsg) tea.Cmd {
 	m.Notice = ""
 	menus, action := m.menus(), m.keys.Match(key)
 	if side, row, ok := findEntry(menus, key.String()); ok && m.card == nil {
@@ -186,10 +182,8 @@ func (m *StartScreen) Update(msg tea.Msg) tea.Cmd {
 		}
 	case back && m.submenu != mainMenu:
 		m.submenu, m.selectedKey = mainMenu, string(m.submenu)
-	case action == page.QuitProgram:
-		return page.Send(page.Quit{})
-	case action == page.ShowHelp:
-		return page.Send(page.ToggleHelp{})
+	case action == page.QuitProgram || action == page.ShowHelp:
+		return action.Cmd()
 	case action == page.PrimaryAction:
 		return m.openEntry(menus[side].entries[row])
 	case action == page.EarlierStep || action == page.LaterStep:

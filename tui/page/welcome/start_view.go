@@ -69,7 +69,7 @@ func (m *StartScreen) View() string {
 	}
 	lines = slices.Concat(lines, m.drawPreview(menus[side].entries[row], w, min(h-len(lines)-len(notice), 22)), notice)
 	out := append(widget.Overlay(make([]string, c.Height-1), lines, c.Width), m.footer())
-	return strings.Join(widget.FitBlock(out, c.Width, c.Height), "\n")
+	return c.Screen(out)
 }
 
 // banner draws the name and what the program is for, as large as the screen allows.

@@ -30,7 +30,7 @@ func (m *Model) View() string {
 	out := []string{c.Header([]string{i18n.StartScreenTitle.In(lang)}, i18n.LangName.In(c.Lang))}
 	out = append(out, widget.Overlay(make([]string, c.Height-3), box.Render(c.Theme, lines), c.Width)...)
 	out = append(out, "", m.footer())
-	return strings.Join(widget.FitBlock(out, c.Width, c.Height), "\n")
+	return c.Screen(out)
 }
 
 func (m *Model) lines(w int) []string {
@@ -46,20 +46,9 @@ func (m *Model) lines(w int) []string {
 	if len(lines) > 0 {
 		lines = append(lines, "")
 	}
-	for _, l := range widget.WrapLines(c.Markdown.Inline(q.In(c.Lang)), w) {
-		lines = append(lines, c.Theme.Bold.Render(l))
-	}
+	lines = append(lines, widget.WrapStyled(c.Theme.Bold, c.Markdown.Inline(q.In(c.Lang)), w)...)
 	for i, choice := range q.Choices {
-		mark, style := "  ", c.Theme.Accent
-		if i == m.cursor {
-			mark, style = "▸ ", c.Theme.Selected
-		}
-		for j, l := range widget.WrapLines(fmt.Sprintf("%d. %s", i+1, c.Markdown.Inline(choice.In(c.Lang))), w-2) {
-			if j > 0 {
-				mark = "  "
-			}
-			lines = append(lines, c.Theme.Target(style.Render(mark+l), widget.Press(fmt.Sprint(i+1), "enter")))
-		}
+		lines = append(lines, widget.ChoiceLines(c.Theme, i, m.cursor, c.Markdown.Inline(choice.In(c.Lang)), w, widget.Press(fmt.Sprint(i+1), "enter"))...)
 	}
 	return append(append(lines, ""), c.Markdown.Lines(q.Explain.In(c.Lang), w)...)
 }

@@ -57,18 +57,15 @@ func CardContent(name string, l kit.Lang) kit.Section {
 }
 
 // Update handles the keys of a card with a question.
-func (m *Model) Update(msg tea.Msg) tea.Cmd {
-	key, ok := msg.(tea.KeyMsg)
-	if !ok {
-		return nil
-	}
+func (m *Model) Update(key tea.KeyMsg) tea.Cmd {
 	choices := m.section().Question.Choices
 	n := len(choices)
 	if i := strings.Index("123456789", key.String()); len(key.String()) == 1 && i >= 0 && i < n {
 		m.cursor = i
 		return nil
 	}
-	switch m.keys.Match(key) {
+	action := m.keys.Match(key)
+	switch action {
 	case page.Up:
 		m.cursor = max(0, m.cursor-1)
 	case page.Down:
@@ -76,10 +73,6 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	case page.PrimaryAction:
 		m.pendingLesson.Mode = kit.Mode(choices[m.cursor].Key)
 		return page.Send(m.pendingLesson)
-	case page.ToggleLang:
-		return page.Send(page.SwitchLang{})
-	case page.GoBack:
-		return page.Send(page.LeavePage{})
 	}
-	return nil
+	return action.Cmd()
 }

@@ -37,7 +37,7 @@ func (smallCourse) PathLessons() []kit.Exercise {
 }
 
 // press presses keys and returns the message that the last one sent.
-func press(m interface{ Update(tea.Msg) tea.Cmd }, keys ...string) (sent tea.Msg) {
+func press(m interface{ Update(tea.KeyMsg) tea.Cmd }, keys ...string) (sent tea.Msg) {
 	named := map[string]tea.KeyType{"enter": tea.KeyEnter, "esc": tea.KeyEsc, "down": tea.KeyDown, "up": tea.KeyUp, "tab": tea.KeyTab}
 	for _, k := range keys {
 		msg := tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(k)}

@@ -390,10 +390,7 @@ func (c *Clock) Paused() bool {
 func (c *Clock) Speed() float64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.speed == 0 {
-		return 1
-	}
-	return c.speed
+	return cmp.Or(c.speed, 1)
 }
 
 // TotalStepped returns by how much the clock was stepped.
