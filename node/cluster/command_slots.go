@@ -3,7 +3,7 @@ package cluster
 import "redislab/node/slot"
 
 func (st *slotTable) cmdAddSlots(a *replyBuilder, args []string) { st.addOrDeleteSlots(a, args, false) }
-func (st *slotTable) cmdDelSlots(a *replyBuilder, args []string)   { st.addOrDeleteSlots(a, args, true) }
+func (st *slotTable) cmdDelSlots(a *replyBuilder, args []string) { st.addOrDeleteSlots(a, args, true) }
 
 // addOrDeleteSlots gives single slots to this node, or takes them from their owners. It changes either all of them or none.
 func (st *slotTable) addOrDeleteSlots(a *replyBuilder, args []string, remove bool) {
