@@ -75,7 +75,7 @@ func (reg *Registry) recordUnblockedCall(c *Client, b *Block, endedByError bool)
 		st.Failed++
 	}
 	reg.Stats.Commands++
-	reg.recordCallTime(c, b.Spec, b.Argv, b.runTime)
+	reg.recordCallTime(c, b.Spec, b.Argv, b.runTime, reg.Disk.IsLoading())
 }
 
 // recheckDelayWhilePaused is how long a recheck is put off while writes are paused.

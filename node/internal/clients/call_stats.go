@@ -15,11 +15,8 @@ const (
 
 // RecordCommandStats counts a command that was run, and its time. A command that blocks counts as a call at once; its time counts when it is
 // served.
-func (reg *Registry) RecordCommandStats(c *Client, spec *command.Spec, argv [][]byte, took time.Duration, failed bool) {
-	if reg.Propagation.UnitDepth() == 1 { // EXEC and scripts include the time of their commands
-		reg.Stats.Loop.CommandTime += took
-	}
-	if !reg.Disk.IsLoading() {
+func (reg *Registry) RecordCommandStats(c *Client, spec *command.Spec, argv [][]byte, took time.Duration, failed, loading bool) {
+	if !loading {
 		st := &reg.CmdStats[spec.ID]
 		st.Usec += took.Microseconds()
 		if !c.Ctx.Retry {
@@ -38,16 +35,16 @@ func (reg *Registry) RecordCommandStats(c *Client, spec *command.Spec, argv [][]
 	case b != nil:
 		took += b.runTime
 	}
-	reg.recordCallTime(c, spec, argv, took)
+	reg.recordCallTime(c, spec, argv, took, loading)
 }
 
-func (reg *Registry) recordCallTime(c *Client, spec *command.Spec, argv [][]byte, took time.Duration) {
+func (reg *Registry) recordCallTime(c *Client, spec *command.Spec, argv [][]byte, took time.Duration, loading bool) {
 	if c.HasFlag(FlagScriptClient) && reg.Current != nil {
 		reg.Current.commandCount++
 	}
 	c.commandCount++
 	usec := took.Microseconds()
-	if st := &reg.CmdStats[spec.ID]; reg.Settings.LatencyTracking && !reg.Disk.IsLoading() {
+	if st := &reg.CmdStats[spec.ID]; reg.Settings.LatencyTracking && !loading {
 		if st.Hist == nil {
 			st.Hist = &metrics.Histogram{}
 		}

@@ -167,7 +167,7 @@ func (d *Dispatcher) Call(c *clients.Client, spec *command.Spec, argv [][]byte) 
 	ctx.Writer, ctx.Spec, ctx.Argv, ctx.DB, ctx.Now, ctx.Ahead = &c.W, spec, argv, c.DB, d.Keys.Now, d.KeyClockOffsetMs
 	ctx.Dirty, ctx.Replaced, ctx.NoPropagate, ctx.Blocked = 0, nil, false, nil
 	ctx.CanBlock, ctx.Scripted = !d.InExec && !c.HasFlag(clients.FlagMaster|clients.FlagScriptClient|clients.FlagSlotImport), c.HasFlag(clients.FlagScriptClient)
-	ctx.Unheard = !d.Propagation.HasAudience()
+	ctx.Unheard = !d.Disk.AOF.Appends() && !d.Replication.HasReplicationStream() && !d.Cluster.IsExporting() // HasAudience, but inlined
 	if d.Propagation.UnitDepth() > 1 && !d.Version.Behaves(core.FrozenTimeSince) {
 		ctx.Now = d.CommandTime(ctx).UnixMilli()
 	}
@@ -185,11 +185,16 @@ func (d *Dispatcher) Call(c *clients.Client, spec *command.Spec, argv [][]byte) 
 	took := d.LastCommandEnd - start + d.Debug.TotalSleep - slept
 	ctx.Spec, ctx.Argv = spec, argv // EXEC has run other commands with the same Ctx
 	d.Keys.Settle()
-	d.Replication.RecordLocalExpiry()
+	if d.Replication.HasLocalWrites() {
+		d.Replication.RecordLocalExpiry()
+	}
 	_, failed := c.ErrorReplyAt(mark)
 	failed = failed || d.Stats.ErrorReplies != d.Stats.ErrorsAttributed // or another client got an error for it
 	if waits := c.Block != nil || ctx.Blocked != nil; !waits || !d.Clients.RecordBlockedCall(c, spec, argv, took, failed) {
-		d.Clients.RecordCommandStats(c, spec, argv, took, failed)
+		d.Clients.RecordCommandStats(c, spec, argv, took, failed, d.Disk.IsLoading())
+		if d.Propagation.UnitDepth() == 1 { // EXEC and scripts include the time of their commands
+			d.Stats.Loop.CommandTime += took
+		}
 		if !retry {
 			d.Stats.Commands++
 		}

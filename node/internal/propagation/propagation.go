@@ -77,11 +77,15 @@ type propagatedCommand struct {
 // or the command of a blocked client that is served.
 func (q *Queue) BeginUnit() { q.depth++ }
 
+// EndUnit ends a unit of execution. The outermost one passes its changes on. c is the client that made them, or nil.
 func (q *Queue) EndUnit(c *clients.Client) {
 	q.depth--
-	if q.depth > 0 || len(q.pending) == 0 {
-		return
+	if q.depth == 0 && len(q.pending) > 0 {
+		q.flush(c)
 	}
+}
+
+func (q *Queue) flush(c *clients.Client) {
 	several := len(q.pending) > 1 && (c == nil || !mayTouchAnyKey(c.Ctx.Spec))
 	if several {
 		q.propagate(&propagatedCommand{q.dbForPropagatedMulti(), MultiArgv, true, true})

@@ -52,3 +52,6 @@ func (rep *Shell) ExpireReplicaLocalKeys() {
 
 // LocalExpiries returns the number of keys that a writable replica expires itself.
 func (rep *Shell) LocalExpiries() int { return len(rep.replica.localExpiry) }
+
+// HasLocalWrites reports whether RecordLocalExpiry has anything to do.
+func (rep *Shell) HasLocalWrites() bool { return len(rep.replica.writtenKeys) > 0 }
