@@ -89,9 +89,9 @@ func AppendInt(dst []byte, n int64) []byte {
 	return append(binary.LittleEndian.AppendUint64(append(dst, encInt64), u), 9)
 }
 
-// backlenSize returns the number of bytes for the length n of an element. The limits are Redis's; from the second on they are one less than
+// BacklenSize returns the number of bytes for the length n of an element. The limits are Redis's; from the second on they are one less than
 // they could be.
-func backlenSize(n int) int {
+func BacklenSize(n int) int {
 	switch {
 	case n <= 127:
 		return 1
@@ -108,7 +108,7 @@ func backlenSize(n int) int {
 // appendBacklen appends n in groups of seven bits, the highest first. All groups but the first are marked, so that a reader from the end
 // knows where to stop.
 func appendBacklen(dst []byte, n int) []byte {
-	size := backlenSize(n)
+	size := BacklenSize(n)
 	for i := size - 1; i >= 0; i-- {
 		b := byte(n>>(7*i)) & 0x7f
 		if i != size-1 {

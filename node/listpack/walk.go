@@ -21,7 +21,7 @@ func At(p []byte, at int) (e Elem, next int) {
 		return Elem{Text: p[at+1 : end : end]}, end + 1
 	}
 	e, size, _ := decode(p[at:])
-	return e, at + size + backlenSize(size)
+	return e, at + size + BacklenSize(size)
 }
 
 // Skip returns the position n elements further on.
@@ -33,7 +33,7 @@ func Skip(p []byte, at, n int) int {
 			at += 2 + int(c&0x3f)
 		} else {
 			size := encodedSize(p[at:])
-			at += size + backlenSize(size)
+			at += size + BacklenSize(size)
 		}
 	}
 	return at

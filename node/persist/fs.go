@@ -1,6 +1,7 @@
 package persist
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"io/fs"
@@ -124,10 +125,7 @@ func createWithPeriodicSync(fsys FS, name string, write func(io.Writer) error, e
 	if err == nil {
 		err = f.Sync()
 	}
-	if closeErr := f.Close(); err == nil {
-		err = closeErr
-	}
-	if err != nil {
+	if err = cmp.Or(err, f.Close()); err != nil {
 		_ = fsys.Remove(name)
 	}
 	return err

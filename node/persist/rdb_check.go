@@ -2,6 +2,7 @@ package persist
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -53,8 +54,5 @@ func NewCheck(h rdb.Handler) *Check {
 // is wrong with the RDB file.
 func (c *Check) End(err error) error {
 	c.CloseWithError(err) // nil means the end of the file
-	if verdict := rethrowIfPanic(<-c.verdict); err == nil {
-		return verdict
-	}
-	return err
+	return cmp.Or(err, rethrowIfPanic(<-c.verdict))
 }

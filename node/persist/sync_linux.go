@@ -1,6 +1,7 @@
 package persist
 
 import (
+	"cmp"
 	"os"
 	"syscall"
 )
@@ -16,8 +17,5 @@ func datasync(f *os.File) error {
 			err = syscall.Fdatasync(int(fd))
 		}
 	})
-	if failed != nil {
-		return failed
-	}
-	return os.NewSyscallError("fdatasync", err)
+	return cmp.Or(failed, os.NewSyscallError("fdatasync", err))
 }

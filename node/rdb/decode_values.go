@@ -19,7 +19,7 @@ var loaderByType = [...]func(*reader, *Value) error{
 	TypeZSet:          func(r *reader, v *Value) error { return r.readScoredMembers(v, (*reader).readTextScore) },
 	TypeHash:          (*reader).readPlainPairs,
 	TypeZSet2:         func(r *reader, v *Value) error { return r.readScoredMembers(v, (*reader).readBinaryScore) },
-	TypeHashZipmap:    func(r *reader, v *Value) error { return r.readPacked(v, unpackZipmap) },
+	TypeHashZipmap:    func(r *reader, v *Value) error { return r.readPacked(v, zipmapElems) },
 	TypeListZiplist:   func(r *reader, v *Value) error { return r.readPacked(v, ziplistElems) },
 	TypeSetIntset:     func(r *reader, v *Value) error { return r.readPacked(v, intsetElems) },
 	TypeZSetZiplist:   func(r *reader, v *Value) error { return r.readPackedScoredMembers(v, ziplistElems) },
@@ -43,10 +43,6 @@ var loaderByType = [...]func(*reader, *Value) error{
 
 // unpackFunc checks a packed structure and appends its elements.
 type unpackFunc func(dst [][]byte, mem *arena, blob []byte) ([][]byte, error)
-
-func unpackZipmap(dst [][]byte, _ *arena, blob []byte) ([][]byte, error) {
-	return zipmapElems(dst, blob)
-}
 
 // checkType returns an error for a type that does not exist up to the newest version.
 func (d *decoder) checkType(t Type) error {
@@ -201,11 +197,7 @@ func (r *reader) readPackedScoredMembers(v *Value, un unpackFunc) error {
 }
 
 func (r *reader) readQuicklist(v *Value) error {
-	n, err := r.readLength()
-	for ; err == nil && n > 0; n-- {
-		err = r.readListNode(v)
-	}
-	return err
+	return r.repeatCounted(func() error { return r.readListNode(v) })
 }
 
 // readListNode reads one node of a quicklist.

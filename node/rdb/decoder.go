@@ -216,12 +216,8 @@ func (d *decoder) selectDB() error {
 }
 
 func (d *decoder) resizeDB() error {
-	keys, err := d.readLength()
-	if err != nil {
-		return err
-	}
-	expires, err := d.readLength()
-	if err != nil || d.h.Resize == nil {
+	var keys, expires uint64
+	if err := d.readLengths(&keys, &expires); err != nil || d.h.Resize == nil {
 		return err
 	}
 	return d.h.Resize(d.entry.DB, keys, expires)

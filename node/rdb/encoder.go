@@ -58,9 +58,7 @@ func (e *Encoder) SelectDB(db int) error {
 
 // ResizeDB writes how many keys the reader should make room for, and how many of them expire.
 func (e *Encoder) ResizeDB(keys, expires uint64) error {
-	return e.Append(func(dst []byte, _ *Serializer) []byte {
-		return AppendLen(AppendLen(append(dst, opResizeDB), keys), expires)
-	})
+	return e.Append(func(dst []byte, _ *Serializer) []byte { return AppendResizeDB(dst, keys, expires) })
 }
 
 // Append calls fn to append to the Encoder's buffer, with the Encoder's Serializer:

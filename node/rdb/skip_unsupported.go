@@ -24,9 +24,7 @@ func (d *decoder) skipOpcode(op byte) error {
 		return d.reportUnsupported(u, errUnknownLength)
 	case opModuleAux:
 		u.What = "module data"
-		if u.Name, err = d.readModuleName(); err == nil {
-			err = d.skipModule()
-		}
+		u.Name, err = d.skipNamedModule()
 	}
 	return d.reportUnsupported(u, err)
 }
@@ -40,9 +38,7 @@ func (d *decoder) skipValue(t Type) error {
 	var err error
 	switch t {
 	case TypeModule2:
-		if u.Name, err = d.readModuleName(); err == nil {
-			err = d.skipModule()
-		}
+		u.Name, err = d.skipNamedModule()
 	case TypeArray:
 		u.What, err = "value of type array", errUnknownLength
 	case TypeModulePreGA:
@@ -58,20 +54,17 @@ var errUnknownLength = corruptError("its layout is not known")
 
 // reportUnsupported reports u, unless skipping the data has failed for another reason.
 func (d *decoder) reportUnsupported(u *UnsupportedError, err error) error {
-	if err == errUnknownLength {
+	if err == errUnknownLength || err == nil && d.h.Unsupported == nil {
 		return u
 	}
 	if err != nil {
 		return err
 	}
-	if d.h.Unsupported == nil {
-		return u
-	}
 	return d.h.Unsupported(u)
 }
 
-// readModuleName reads a module's ID, which is nine characters of six bits and ten bits of version, and returns its name.
-func (d *decoder) readModuleName() (string, error) {
+// skipNamedModule reads a module's ID, which is nine characters of six bits and ten bits of version, skips its data, and returns its name.
+func (d *decoder) skipNamedModule() (string, error) {
 	const set = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"
 	id, err := d.readLength()
 	if err != nil {
@@ -81,7 +74,7 @@ func (d *decoder) readModuleName() (string, error) {
 	for i := range name {
 		name[i] = set[id>>(58-6*i)&0x3f]
 	}
-	return string(name[:]), nil
+	return string(name[:]), d.skipModule()
 }
 
 func (d *decoder) skipModule() error {

@@ -12,7 +12,7 @@ const (
 )
 
 // zipmapElems checks a zipmap and appends its fields and values to dst. They point into blob.
-func zipmapElems(dst [][]byte, blob []byte) ([][]byte, error) {
+func zipmapElems(dst [][]byte, _ *arena, blob []byte) ([][]byte, error) {
 	if len(blob) < 2 || blob[len(blob)-1] != zipmapEnd {
 		return dst, corruptError("malformed zipmap: no end mark")
 	}

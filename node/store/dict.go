@@ -137,12 +137,8 @@ func (d *Dict[V]) Expect(n int) {
 	if d.Len() > 0 {
 		return
 	}
-	size := minTableSize
-	for size < n {
-		size *= 2
-	}
 	*d = Dict[V]{rehashPauses: d.rehashPauses}
-	d.tables[0].buckets = make([]*Entry[V], size)
+	d.tables[0].buckets = make([]*Entry[V], tableSizeFor(n))
 }
 
 // PrefetchKeys is how many keys Prefetch takes. It ignores the others.
@@ -246,9 +242,6 @@ func (d *Dict[V]) DeleteString(key string) *Entry[V] {
 	}
 	return nil
 }
-
-// Clear removes all entries.
-func (d *Dict[V]) Clear() { *d = Dict[V]{} }
 
 // Each calls fn for every entry until it returns false. fn must not change the Dict.
 func (d *Dict[V]) Each(fn func(*Entry[V]) bool) {
@@ -389,12 +382,11 @@ func (d *Dict[V]) shrinkIfNeeded() {
 	if d.isRehashing() || d.rehashPauses > 0 || size <= minTableSize || d.tables[0].used*10 >= size {
 		return
 	}
-	want := minTableSize
-	for want < d.tables[0].used {
-		want *= 2
-	}
-	d.resize(want)
+	d.resize(tableSizeFor(d.tables[0].used))
 }
+
+// tableSizeFor returns the smallest table size, a power of two, for n entries.
+func tableSizeFor(n int) int { return 1 << bits.Len(uint(max(n, minTableSize)-1)) }
 
 func (d *Dict[V]) resize(size int) {
 	d.tables[1].buckets = make([]*Entry[V], size)

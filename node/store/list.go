@@ -179,10 +179,7 @@ func (l *List) appendSlot(c *listNode) {
 // addSlot inserts a chunk before chunk i.
 func (l *List) addSlot(i int, c *listNode) {
 	if i > 0 {
-		at := l.firstSlot + i
-		l.chunkSlots = append(l.chunkSlots, nil)
-		copy(l.chunkSlots[at+1:], l.chunkSlots[at:])
-		l.chunkSlots[at] = c
+		l.chunkSlots = slices.Insert(l.chunkSlots, l.firstSlot+i, c)
 		return
 	}
 	if l.firstSlot == 0 {
@@ -207,10 +204,7 @@ func (l *List) dropSlots(from, to int) {
 		l.firstSlot += to
 		return
 	}
-	at := l.firstSlot + from
-	rest := append(l.chunkSlots[:at], l.chunkSlots[l.firstSlot+to:]...)
-	clear(l.chunkSlots[len(rest):])
-	l.chunkSlots = rest
+	l.chunkSlots = slices.Delete(l.chunkSlots, l.firstSlot+from, l.firstSlot+to)
 }
 
 // PopFront removes the head element and reports whether there was one. fn gets the element, which is valid only during the call.

@@ -1,17 +1,17 @@
 package store
 
-import "bytes"
+import (
+	"bytes"
+
+	"redislab/node/listpack"
+)
 
 // listpackSize returns the number of bytes an element takes in a Redis listpack.
 func listpackSize(b []byte) int {
 	n := 0
-	if len(b) <= 20 {
-		if v, ok := ParseInt(b); ok {
-			n = listpackInt(v)
-		}
-	}
-	switch {
-	case n > 0:
+	switch v, isInt := ParseInt(b); {
+	case isInt:
+		n = listpackInt(v)
 	case len(b) < 1<<6:
 		n = 1 + len(b)
 	case len(b) < 1<<12:
@@ -19,17 +19,7 @@ func listpackSize(b []byte) int {
 	default:
 		n = 5 + len(b)
 	}
-	switch {
-	case n <= 127:
-		return n + 1
-	case n < 16383:
-		return n + 2
-	case n < 2097151:
-		return n + 3
-	case n < 268435455:
-		return n + 4
-	}
-	return n + 5
+	return n + listpack.BacklenSize(n)
 }
 
 func listpackInt(v int64) int {

@@ -66,10 +66,7 @@ func (l *List) Grow(lim *Limits, elems ...[]byte) {
 	if !l.isListpack {
 		return
 	}
-	size := l.firstChunkSize()
-	for _, b := range elems {
-		size += len(b)
-	}
+	size := l.firstChunkSize() + totalLen(elems)
 	if !chunkFits(lim.ListSize, size, l.n+len(elems)) {
 		l.isListpack, l.maxListpackSize, l.compressDepth, l.plainThreshold = false, lim.ListSize, lim.ListDepth, lim.ListPlain
 	}

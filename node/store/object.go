@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"unsafe"
+
+	"redislab/node/listpack"
 )
 
 // Kind is the type of a value as TYPE names it.
@@ -249,27 +251,4 @@ func (o *Object) Clone() Object {
 }
 
 // ParseInt parses a 64 bit integer in the only form that Redis accepts: no blanks, no plus sign, no leading zeros.
-func ParseInt(b []byte) (int64, bool) {
-	if len(b) == 0 || len(b) > 20 {
-		return 0, false
-	}
-	i, neg := 0, b[0] == '-'
-	if neg {
-		i++
-	}
-	if i == len(b) || b[i] == '0' && len(b) > 1 {
-		return 0, false
-	}
-	var n uint64
-	for ; i < len(b); i++ {
-		c := b[i] - '0'
-		if c > 9 || n > (1<<64-1-uint64(c))/10 {
-			return 0, false
-		}
-		n = n*10 + uint64(c)
-	}
-	if neg {
-		return int64(-n), n <= 1<<63
-	}
-	return int64(n), n < 1<<63
-}
+func ParseInt(b []byte) (int64, bool) { return listpack.ParseInt(b) }

@@ -28,6 +28,13 @@ func varintLen(n int) int {
 
 func entrySize(n int) int { return n + 2*varintLen(n) }
 
+func totalLen(parts [][]byte) (n int) {
+	for _, b := range parts {
+		n += len(b)
+	}
+	return n
+}
+
 // size returns the memory of the block.
 func (p *packedList) size() int { return cap(p.buf) }
 
@@ -93,10 +100,7 @@ func (p *packedList) seek(i int) int {
 
 // put writes an entry at pos, where there must be room for it.
 func (p *packedList) put(pos int, parts ...[]byte) {
-	n := 0
-	for _, b := range parts {
-		n += len(b)
-	}
+	n := totalLen(parts)
 	end := pos + entrySize(n)
 	for rest := n; ; rest >>= 7 {
 		c := byte(rest & 0x7f)
@@ -157,10 +161,7 @@ func packedSize(entries [][]byte, more int) (size int) {
 
 // pushBack adds an entry at the end. Its content is parts joined together.
 func (p *packedList) pushBack(parts ...[]byte) {
-	n := 0
-	for _, b := range parts {
-		n += len(b)
-	}
+	n := totalLen(parts)
 	pos := len(p.buf)
 	if pos == p.headroom && p.headroom > 0 {
 		p.buf, p.headroom, pos = p.buf[:0], 0, 0
@@ -185,10 +186,7 @@ func (p *packedList) pushFront(b []byte) {
 
 // insert inserts an entry before the one at pos.
 func (p *packedList) insert(pos int, parts ...[]byte) {
-	n := 0
-	for _, b := range parts {
-		n += len(b)
-	}
+	n := totalLen(parts)
 	old, end, size := p.headroom, len(p.buf), entrySize(n)
 	p.extend(size)
 	pos, end = pos-old+p.headroom, end-old+p.headroom

@@ -193,9 +193,7 @@ func (db *DB) SlotKeys(slot, limit int) []string {
 	d := db.keys.slots.table(slot)
 	keys := make([]string, 0, min(limit, d.Len()))
 	d.Each(func(n *Entry[Object]) bool {
-		if len(keys) < limit {
-			keys = append(keys, n.Key())
-		}
+		keys = append(keys, n.Key())
 		return len(keys) < limit
 	})
 	return keys

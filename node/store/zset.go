@@ -86,9 +86,7 @@ func (z *ZSet) Expect(lim *Limits, members [][]byte) {
 		z.packed.reserve(packedSize(members, scoreSize))
 		return
 	}
-	if z.skiplist == nil {
-		z.convertToSkiplist()
-	}
+	z.Grow()
 	z.dict.Expect(len(members))
 }
 

@@ -1,5 +1,7 @@
 package store
 
+import "strings"
+
 // ScoreRange is an interval of scores. MinEx and MaxEx exclude the bounds.
 type ScoreRange struct {
 	Min, Max     float64
@@ -28,15 +30,10 @@ type LexBound struct {
 
 // compare compares a member with the bound, as strings.Compare does.
 func (b *LexBound) compare(member string) int {
-	switch {
-	case b.Inf != 0:
+	if b.Inf != 0 {
 		return -b.Inf
-	case member < b.Text:
-		return -1
-	case member > b.Text:
-		return 1
 	}
-	return 0
+	return strings.Compare(member, b.Text)
 }
 
 // LexRange is an interval of members.

@@ -84,10 +84,15 @@ func newPlan(args []string, dial func(addr string) (*client, error)) (clusterPla
 func (p clusterPlan) create(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, createTimeout)
 	defer cancel()
+	return retry(ctx, p.reconcile)
+}
+
+// retry calls try until it succeeds or ctx ends, and returns its last error.
+func retry(ctx context.Context, try func() error) error {
 	pause := time.NewTicker(50 * time.Millisecond)
 	defer pause.Stop()
 	for {
-		err := p.reconcile()
+		err := try()
 		if err == nil {
 			return nil
 		}

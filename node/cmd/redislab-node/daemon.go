@@ -20,15 +20,9 @@ func daemonize(set *config.Set, args []string, stdin []byte) error {
 	if err != nil {
 		return fmt.Errorf("daemonize: %w", err)
 	}
-	null, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
-	if err != nil {
-		return fmt.Errorf("daemonize: %w", err)
-	}
-	defer null.Close()
-	cmd := exec.Command(exe, args...)
+	cmd := exec.Command(exe, args...) // its standard files are the null device
 	cmd.Args[0] = filepath.Base(os.Args[0])
 	cmd.Env = append(os.Environ(), daemonEnv+"=1")
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = null, null, null
 	if len(stdin) > 0 {
 		cmd.Stdin = strings.NewReader(string(stdin))
 	}

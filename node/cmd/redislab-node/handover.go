@@ -68,18 +68,14 @@ func (h *handover) run(ctx context.Context) (outcome string, err error) {
 		return outcome, err
 	}
 	defer h.yieldTurn()
-	pause := time.NewTicker(50 * time.Millisecond)
-	defer pause.Stop()
-	for {
-		if outcome, err = h.step(time.Now()); err == nil {
-			return outcome, nil
-		}
-		select {
-		case <-ctx.Done():
-			return "", fmt.Errorf("gave up: %w", err)
-		case <-pause.C:
-		}
+	err = retry(ctx, func() (err error) {
+		outcome, err = h.step(time.Now())
+		return err
+	})
+	if err != nil {
+		return "", fmt.Errorf("gave up: %w", err)
 	}
+	return outcome, nil
 }
 
 func nothingToHandOver(why string) string { return "Nothing to do: " + why + "." }

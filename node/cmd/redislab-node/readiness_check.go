@@ -173,11 +173,7 @@ func querySentinelInstances(c *client, words ...string) (all []sentinelInstance,
 		return nil, err
 	}
 	for _, fields := range reply.Items {
-		one := sentinelInstance{}
-		for pair := range slices.Chunk(fields.Strings(), 2) {
-			one[pair[0]] = pair[len(pair)-1]
-		}
-		all = append(all, one)
+		all = append(all, fields.Fields())
 	}
 	return all, nil
 }
