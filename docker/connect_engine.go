@@ -1,6 +1,7 @@
 package docker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -123,10 +124,7 @@ func engineHosts(chosen *properties.Properties) []string {
 
 // mirroredImageName returns the name under which an image of Docker Hub is pulled from the user's mirror, if there is one.
 func mirroredImageName(image string, chosen *properties.Properties) string {
-	prefix := os.Getenv(registryMirrorEnvVar)
-	if prefix == "" {
-		prefix = chosen.GetString("hub.image.name.prefix", "")
-	}
+	prefix := cmp.Or(os.Getenv(registryMirrorEnvVar), chosen.GetString("hub.image.name.prefix", ""))
 	first, _, nested := strings.Cut(image, "/")
 	if prefix == "" || nested && (strings.ContainsAny(first, ".:") || first == "localhost") {
 		return image

@@ -10,6 +10,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/internal/goredis"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -108,13 +109,7 @@ func (n *Node) SentinelClient() *redis.SentinelClient {
 //
 //	shop := Open(redis.NewFailoverClient(&redis.FailoverOptions{MasterName: lab.MyMaster, SentinelAddrs: l.SentinelAddrs()}))
 func (l *Lab) SentinelAddrs() []string {
-	var addrs []string
-	for _, n := range l.Sentinels() {
-		if n.isRunning() {
-			addrs = append(addrs, n.Addr())
-		}
-	}
-	return addrs
+	return lists.Map(lists.Filter(l.Sentinels(), (*Node).isRunning), (*Node).Addr)
 }
 
 // FailoverOptions returns options for a go-redis FailoverClient with the given name on the lab's network. The client is told only the

@@ -14,6 +14,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/internal/goredis"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/load"
 	"redislab/lab/internal/outage"
 	"redislab/lab/say"
@@ -240,10 +241,8 @@ func (o *Observer) shardOf(args []any) string {
 		return ""
 	}
 	slot := SlotOf(fmt.Sprint(args[1]))
-	for _, n := range members {
-		if view.HasSlot(n.spec.Slots, slot) {
-			return n.spec.ID
-		}
+	if n := lists.First(members, func(n *Node) bool { return view.HasSlot(n.spec.Slots, slot) }); n != nil {
+		return n.spec.ID
 	}
 	return ""
 }
@@ -373,16 +372,11 @@ func (s *observerSet) ofLoads() []*Observer {
 
 // ofLoad returns nil if there is no such load.
 func (s *observerSet) ofLoad(kind LoadKind) *Observer {
-	for _, o := range s.list() {
-		if o.loadKind == kind {
-			return o
-		}
-	}
-	return nil
+	return lists.First(s.list(), func(o *Observer) bool { return o.loadKind == kind })
 }
 
 func (s *observerSet) loadStatus(now time.Time) []LoadStatus {
-	return mapEach(s.ofLoads(), func(o *Observer) LoadStatus { return o.generator.Status(now) })
+	return lists.Map(s.ofLoads(), func(o *Observer) LoadStatus { return o.generator.Status(now) })
 }
 
 // statusOf returns the zero value if there is no such load.
@@ -394,7 +388,7 @@ func (s *observerSet) statusOf(kind LoadKind) LoadStatus {
 }
 
 func (s *observerSet) loadStates() []load.State {
-	return mapEach(s.ofLoads(), func(o *Observer) load.State { return o.generator.State() })
+	return lists.Map(s.ofLoads(), func(o *Observer) load.State { return o.generator.State() })
 }
 
 // endLoads stops all loads, and forgets them.

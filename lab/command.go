@@ -10,6 +10,7 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/clock"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/load"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
@@ -75,11 +76,7 @@ func help(ctx context.Context, _ *Lab) (string, error) {
 
 // commandNames lists the commands without their arguments, which "help" shows.
 func commandNames() []string {
-	names := Usage()
-	for i, usage := range names {
-		names[i], _, _ = strings.Cut(usage, " ")
-	}
-	return names
+	return lists.Map(Usage(), func(usage string) string { return strings.Fields(usage)[0] })
 }
 
 // ParseCommand parses a line. Its error lists the commands that exist, or shows the usage of the one that was meant.
@@ -202,10 +199,7 @@ func parseIsolate(args []string) (commandFunc, error) {
 }
 
 func parsePartition(args []string) (commandFunc, error) {
-	var groups [][]string
-	for _, g := range args {
-		groups = append(groups, strings.Split(g, ","))
-	}
+	groups := lists.Map(args, func(g string) []string { return strings.Split(g, ",") })
 	return commandReplyingOK(func(_ context.Context, l *Lab) error { return l.Partition(groups...) }), validatePartitionSides(groups)
 }
 

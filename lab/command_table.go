@@ -53,11 +53,9 @@ func Commands() (all []CommandSpec) {
 // LookupCommand returns the entry for a line's first word, and the other words. The entry is zero if there is no such command.
 func LookupCommand(line string) (spec CommandSpec, args []string) {
 	words := strings.Fields(strings.TrimSuffix(line, backgroundMark))
-	for _, g := range helpSections() {
-		for _, c := range g.commands {
-			if len(words) > 0 && c.Name == words[0] {
-				return c, words[1:]
-			}
+	for _, c := range Commands() {
+		if len(words) > 0 && c.Name == words[0] {
+			return c, words[1:]
 		}
 	}
 	return CommandSpec{}, nil

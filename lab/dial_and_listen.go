@@ -15,6 +15,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/internal/adminconn"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
@@ -180,9 +181,7 @@ func (c *clientNames) noteFault(ends ...string) {
 func (c *clientNames) add(list *[]string, name string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !slices.Contains(*list, name) {
-		*list = append(*list, name)
-	}
+	*list = lists.AppendNew(*list, name)
 }
 
 // neverConnected lists the names that only faults have used.

@@ -13,6 +13,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/internal/adminconn"
 	"redislab/lab/internal/balancer"
+	"redislab/lab/internal/lists"
 	"redislab/lab/view"
 )
 
@@ -92,7 +93,7 @@ func (h endpointHost) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	return h.lab.backend.Dial(ctx, view.EndpointEnd, addr)
 }
 
-func (h endpointHost) Nodes() []NodeSpec { return mapEach(h.lab.endpointNodes(), (*Node).Spec) }
+func (h endpointHost) Nodes() []NodeSpec { return lists.Map(h.lab.endpointNodes(), (*Node).Spec) }
 
 // TrueMaster returns the one of the nodes that their sentinels have chosen last, or else their only master. It returns "" if that node
 // doesn't answer as a master. No fault affects it.

@@ -24,6 +24,7 @@ import (
 	"redislab/lab/internal/eventlog"
 	"redislab/lab/internal/hostnames"
 	"redislab/lab/internal/lifetime"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/orchestrate"
 	"redislab/lab/internal/owner"
 	"redislab/lab/internal/poll"
@@ -76,12 +77,12 @@ type Lab struct {
 // makeParts makes the parts of the lab that live in other packages, and connects them.
 func (l *Lab) makeParts() {
 	leases := func() []*addresses.Lease {
-		return mapEach(l.Nodes(), func(n *Node) *addresses.Lease { return n.lease })
+		return lists.Map(l.Nodes(), func(n *Node) *addresses.Lease { return n.lease })
 	}
 	l.life = lifetime.New(l.ctx, l.backend)
 	l.addresses = addresses.New(l.backend, leases, l.publishEvent)
 	l.poller = poll.New(l.life, &l.events, l.addresses.NodeIDs)
-	l.orchestrator = orchestrate.New(func() []orchestrate.Node { return mapEach(l.Nodes(), asOrchestrated) }, l.life, l.publishEvent)
+	l.orchestrator = orchestrate.New(func() []orchestrate.Node { return lists.Map(l.Nodes(), asOrchestrated) }, l.life, l.publishEvent)
 	l.names = hostnames.New(l, l.publishEvent, func(n *Node, asker string) bool { return l.orchestrator.HasRecord(partNode{n}, asker) })
 	l.endpoint = balancer.NewEndpoint(endpointHost{l}, l.life, l.publishEvent, cmp.Or(l.startMoment, &Moment{}).endpoint)
 }
@@ -94,15 +95,6 @@ func asOrchestrated(n *Node) orchestrate.Node { return partNode{n} }
 func (n partNode) IsRunning() bool            { return n.isRunning() }
 func (n partNode) Instance() Instance         { return n.instance() }
 func (n partNode) AdminConn() *adminconn.Conn { return n.adminConn() }
-
-// mapEach returns what f returns for each element; nil for an empty list.
-func mapEach[E, T any](list []E, f func(E) T) []T {
-	all := slices.Grow([]T(nil), len(list))
-	for _, e := range list {
-		all = append(all, f(e))
-	}
-	return all
-}
 
 // Topology returns what the lab was asked to run, with the changes by AddNode and RemoveNode.
 func (l *Lab) Topology() Topology {
@@ -120,12 +112,7 @@ func (l *Lab) Nodes() []*Node {
 
 // Node returns the node with the given ID, or nil if there is none.
 func (l *Lab) Node(id string) *Node {
-	for _, n := range l.Nodes() {
-		if n.spec.ID == id {
-			return n
-		}
-	}
-	return nil
+	return lists.First(l.Nodes(), func(n *Node) bool { return n.spec.ID == id })
 }
 
 // MustNode returns a node that the caller knows to exist. If there is no such node, the test that [Run] started the lab for fails at
@@ -173,7 +160,7 @@ func (l *Lab) failIfIgnoredFrom(method string, err error) error {
 	return l.failIfIgnored(err)
 }
 
-func (l *Lab) nodeIDs() []string { return mapEach(l.Nodes(), (*Node).ID) }
+func (l *Lab) nodeIDs() []string { return lists.Map(l.Nodes(), (*Node).ID) }
 
 // clusterNodes returns the nodes in cluster mode.
 func (l *Lab) clusterNodes() []*Node {

@@ -12,6 +12,7 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/internal/goredis"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/load"
 	"redislab/lab/internal/outage"
 	"redislab/lab/say"
@@ -186,11 +187,8 @@ func (h loadHost) sentinelClient(g dataGroup, reads bool) *redis.Client {
 	sentinels := slices.DeleteFunc(l.Sentinels(), func(n *Node) bool { return !slices.Contains(g.Sentinels, n.ID()) })
 	if !l.backend.Capabilities().SimulatedTime {
 		return o.FailoverClient(g.Name, func(fo *redis.FailoverOptions) {
-			fo.ReplicaOnly, fo.ReadTimeout, fo.Password, fo.SentinelAddrs = reads, load.RequestTimeout, master.spec.Password(), nil
+			fo.ReplicaOnly, fo.ReadTimeout, fo.Password, fo.SentinelAddrs = reads, load.RequestTimeout, master.spec.Password(), lists.Map(sentinels, (*Node).Addr)
 			fo.PoolSize = simPoolSize // after that many failed dials, go-redis dials only once per real second
-			for _, s := range sentinels {
-				fo.SentinelAddrs = append(fo.SentinelAddrs, s.Addr())
-			}
 		})
 	}
 	d := &goredis.SentinelDialer{
@@ -272,10 +270,7 @@ func (t Topology) dataGroups() (groups []dataGroup) {
 
 // Groups returns each master outside of a cluster, with its replicas and sentinels.
 func (t Topology) Groups() (groups []view.Group) {
-	for _, g := range t.dataGroups() {
-		groups = append(groups, g.Group)
-	}
-	return groups
+	return lists.Map(t.dataGroups(), func(g dataGroup) view.Group { return g.Group })
 }
 
 // loadShards returns a shard for each master that serves data at the start.
@@ -330,10 +325,7 @@ func (h loadHost) WatchSlots() func(context.Context) []view.SlotOwner {
 		}
 		seq, lines, askedAt = seqNow, linesNow, time.Now()
 		l.pollAllNodes(ctx, viewTimeout, false)
-		var v View
-		for _, n := range l.Nodes() {
-			v.Nodes = append(v.Nodes, l.nodeView(n, nil))
-		}
+		v := View{Nodes: lists.Map(l.Nodes(), func(n *Node) NodeView { return l.nodeView(n, nil) })}
 		return v.SlotOwners()
 	}
 }

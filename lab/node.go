@@ -13,6 +13,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/internal/addresses"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/simtime"
 	"redislab/node/version"
 )
@@ -222,7 +223,5 @@ func Tail(path string, n int) []string {
 	if len(lines) == 1 && lines[0] == "" {
 		return nil
 	}
-	return lines[max(0, len(lines)-n):]
+	return lists.Tail(lines, n)
 }
-
-func lastN[T any](list []T, n int) []T { return list[max(0, len(list)-n):] }

@@ -7,6 +7,7 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/internal/addresses"
+	"redislab/lab/internal/lists"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -43,11 +44,7 @@ func (l *Lab) newIPs(ctx context.Context, nodes []*Node) error {
 			return err
 		}
 	}
-	var errs []error
-	for _, n := range nodes {
-		errs = append(errs, n.launchLocked(ctx))
-	}
-	return errors.Join(errs...)
+	return errors.Join(lists.Map(nodes, func(n *Node) error { return n.launchLocked(ctx) })...)
 }
 
 // TakeIP restarts the node under an IP address of another node, which may belong to another deployment. If other is down, the node takes

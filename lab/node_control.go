@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"redislab/lab/backend"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -129,7 +130,7 @@ func logTail(logs []string) say.Text {
 			break
 		}
 	}
-	return say.Textf("; its log ends:\n  %s", "；日志的最后几行：\n  %s", strings.Join(lastN(logs, 5), "\n  "))
+	return say.Textf("; its log ends:\n  %s", "；日志的最后几行：\n  %s", strings.Join(lists.Tail(logs, 5), "\n  "))
 }
 
 // awaitExit waits until the node ends. If the lab has not ended it, the cause is SHUTDOWN, a crash or somebody's kill, and awaitExit

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"redislab/lab/backend"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/orchestrate"
 	"redislab/lab/say"
 )
@@ -61,7 +62,7 @@ func (l *Lab) beginRollout(args []string) error {
 			named = slices.DeleteFunc(named, func(n *Node) bool { return !n.isOrchestrated() })
 		}
 	}
-	return l.orchestrator.BeginRollout(mapEach(named, asOrchestrated), readiness)
+	return l.orchestrator.BeginRollout(lists.Map(named, asOrchestrated), readiness)
 }
 
 // IsRollingOut reports whether a rolling update is under way. An update that waits for a node that never gets ready doesn't end.
@@ -175,7 +176,7 @@ func (n partNode) PendingFailover(ctx context.Context, pod []orchestrate.Node) (
 	if n.spec.Cluster {
 		return n.pendingClusterFailover()
 	}
-	for _, s := range slices.Concat(pod, mapEach(n.lab.Sentinels(), asOrchestrated)) {
+	for _, s := range slices.Concat(pod, lists.Map(n.lab.Sentinels(), asOrchestrated)) {
 		for _, w := range s.Spec().Watches {
 			if !n.canAsk(s.(partNode).Node) {
 				break

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"redislab/lab/internal/cmdline"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/program"
 	"redislab/lab/say"
 )
@@ -72,10 +73,7 @@ func parsePrograms(line string, onFailure func(reason string)) (Command, error) 
 type programHost struct{ lab *Lab }
 
 func (h programHost) Nodes() (nodes []program.Node) {
-	for _, n := range h.lab.Nodes() {
-		nodes = append(nodes, n)
-	}
-	return nodes
+	return lists.Map(h.lab.Nodes(), func(n *Node) program.Node { return n })
 }
 
 func (h programHost) Refresh(ctx context.Context) { h.lab.pollAllNodes(ctx, refreshTimeout, false) }

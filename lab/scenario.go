@@ -11,6 +11,7 @@ import (
 
 	"redislab/lab/internal/expect"
 	"redislab/lab/internal/fault"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/program"
 	"redislab/lab/internal/scenario"
 	"redislab/lab/textfile"
@@ -166,9 +167,7 @@ func (s Scenario) Before(at time.Duration) Scenario {
 func ParseScenario(text string) (Scenario, error) {
 	f, err := scenario.Parse(text, scenarioLanguage{})
 	s := Scenario{Name: f.Topology, End: f.End, Expect: f.Expect}
-	for _, line := range f.Lines {
-		s.Lines = append(s.Lines, TypedLine(line))
-	}
+	s.Lines = lists.Map(f.Lines, func(line scenario.Line) TypedLine { return TypedLine(line) })
 	if n := len(f.Numbers); n > 0 && f.Numbers[n-1] != s.lineNumber(n-1) { // otherwise it equals the scenario that String was called on
 		s.LineNumbers = f.Numbers
 	}

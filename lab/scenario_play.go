@@ -18,6 +18,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/internal/expect"
 	"redislab/lab/internal/goredis"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/load"
 	"redislab/lab/internal/orchestrate"
 	"redislab/lab/internal/program"
@@ -272,10 +273,6 @@ func (p scenarioPlayer) send(ctx context.Context, t TypedLine) (refused []Refusa
 	if err != nil || len(words) == 0 || isStreamingCommand(words) {
 		return nil, err
 	}
-	args := make([]any, len(words))
-	for i, w := range words {
-		args[i] = w
-	}
 	n.mu.Lock()
 	key := nodeGeneration{n, n.launchCount}
 	n.mu.Unlock()
@@ -284,7 +281,7 @@ func (p scenarioPlayer) send(ctx context.Context, t TypedLine) (refused []Refusa
 	}
 	c, wasReachable := p.conns[key], n.State() == StateUp && !l.IsSilent(ClientEnd, n.Addr())
 	defer context.AfterFunc(ctx, func() { _ = c.Close() })() // go-redis waits for a reply whether or not ctx is canceled
-	reply, err := c.Do(ctx, args...).Result()
+	reply, err := c.Do(ctx, lists.Map(words, func(w string) any { return w })...).Result()
 	l.Record(t.Node, t.Line)
 	var fromNode redis.Error
 	switch {

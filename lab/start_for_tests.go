@@ -15,6 +15,8 @@ import (
 
 	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/lifetime"
+	"redislab/lab/internal/lists"
+	"redislab/lab/say"
 	"redislab/lab/view"
 )
 
@@ -123,10 +125,7 @@ func (l *Lab) failureReport(clients []string) string {
 	list("the lab's last events", summarizeEvents(l.Events(), v))
 	list("go-redis wrote", clients)
 	for _, n := range l.Nodes() {
-		var lines []string
-		for _, line := range lastN(n.Logs(), maxReportLogLines) {
-			lines = append(lines, truncateLine(line))
-		}
+		lines := lists.Map(lists.Tail(n.Logs(), maxReportLogLines), truncateLine)
 		list(fmt.Sprintf("%s (%s, %s) wrote", n.ID(), n.Addr(), n.State()), lines)
 	}
 	for _, n := range v.Nodes {
@@ -144,10 +143,7 @@ func (l *Lab) failureReport(clients []string) string {
 
 // problems returns what is wrong in the lab: conditions that don't hold, faults in force, and why nobody replaces a missing master.
 func (l *Lab) problems(v View) []string {
-	var list []string
-	for _, missing := range view.Unmet(l.readyPredicates(v)) {
-		list = append(list, missing.En)
-	}
+	list := lists.Map(view.Unmet(l.readyPredicates(v)), func(missing say.Text) string { return missing.En })
 	for _, f := range v.Faults {
 		list = append(list, "in force: "+f.String())
 	}
@@ -163,10 +159,7 @@ func (l *Lab) problems(v View) []string {
 			list = append(list, "no replica takes the place of "+n.ID+view.WhyNoSuccessor(v, n.ID).En)
 		}
 	}
-	for i := range list {
-		list[i] = v.WithNames(list[i])
-	}
-	return list
+	return lists.Map(list, v.WithNames)
 }
 
 // summarizeEvents describes the latest events, oldest first. An event that was repeated appears once, at its latest time: otherwise a node that

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab/backend"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/poll"
 	"redislab/lab/view"
 )
@@ -35,9 +36,7 @@ func (l *Lab) View(ctx context.Context) View {
 func (l *Lab) lastView() View {
 	v := View{Seq: l.events.LastSeq(), At: l.Clock().Now(), Faults: l.Faults(), Endpoint: l.endpoint.View()}
 	nodes, byAddr := l.Nodes(), l.addresses.NodeIDs()
-	for _, n := range nodes {
-		v.Nodes = append(v.Nodes, l.nodeView(n, byAddr))
-	}
+	v.Nodes = lists.Map(nodes, func(n *Node) NodeView { return l.nodeView(n, byAddr) })
 	v.Redirects, v.Clients, v.Loads = l.redirects.Recent(v.At, byAddr), l.observers.views(v.At, byAddr), l.observers.loadStatus(v.At)
 	v.Derive(l.Events())
 	v.Islands = l.poller.Islands(v)
@@ -98,7 +97,7 @@ const maxClusterViewAttempts = 4
 // pollAllNodes asks all running nodes and waits for their answers, at most for the given time. It waits for nodes that were silent before only
 // if waitForSilent is set.
 func (l *Lab) pollAllNodes(ctx context.Context, limit time.Duration, waitForSilent bool) {
-	l.poller.Poll(ctx, mapEach(l.Nodes(), func(n *Node) poll.Node { return partNode{n} }), limit, waitForSilent)
+	l.poller.Poll(ctx, lists.Map(l.Nodes(), func(n *Node) poll.Node { return partNode{n} }), limit, waitForSilent)
 }
 
 // NameMembers replaces the cluster's IDs of nodes by the lab's and puts the members in the lab's order. It also remembers what the node

@@ -8,6 +8,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/internal/history"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/node/event"
 )
@@ -123,12 +124,7 @@ func (r runRecord) lastLinkFaultBefore(at time.Duration, a, b string) (since tim
 }
 
 func (r runRecord) nodeSpec(id string) lab.NodeSpec {
-	for _, n := range r.topology.Nodes {
-		if n.ID == id {
-			return n
-		}
-	}
-	return lab.NodeSpec{}
+	return lists.First(r.topology.Nodes, func(n lab.NodeSpec) bool { return n.ID == id })
 }
 
 // findLostInRestart finds writes that were not on the disk of a master when it started again, still as the master.
@@ -317,9 +313,7 @@ func (r runRecord) findOutage(commandFilter) *finding {
 	}
 	var kinds []string
 	for _, t := range clientErrors {
-		if !slices.Contains(kinds, t.kind) {
-			kinds = append(kinds, t.kind)
-		}
+		kinds = lists.AppendNew(kinds, t.kind)
 	}
 	first, last := clientErrors[0], clientErrors[len(clientErrors)-1]
 	f := &finding{

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/traffic"
 	"redislab/lab/netfault"
 	"redislab/lab/view"
@@ -91,9 +92,7 @@ func (r *Run) Served(c Command) {
 	}
 	k := &recordedCommand{at: r.elapsed(), node: c.Node, client: conn.name, key: r.lastKey, isWrite: c.Wrote, replID: c.ReplID, offset: c.Offset}
 	k.kind, _ = traffic.Classify(c.Argv)
-	for _, word := range c.Argv {
-		k.words = append(k.words, string(word))
-	}
+	k.words = lists.Map(c.Argv, func(word []byte) string { return string(word) })
 	r.commands = append(r.commands, k)
 	if k.isAnswered = conn.Conn == nil; !k.isAnswered { // nobody sees the replies to a client that dials the nodes itself
 		conn.unanswered = append(conn.unanswered, k)
@@ -214,11 +213,4 @@ func (c *clientConn) Read(p []byte) (int, error) {
 }
 
 // SyscallConn lets go-redis see whether a connection in its pool has ended.
-func (c *clientConn) SyscallConn() (syscall.RawConn, error) { return syscallConnOf(c.Conn) }
-
-func syscallConnOf(c net.Conn) (syscall.RawConn, error) {
-	if conn, ok := c.(syscall.Conn); ok {
-		return conn.SyscallConn()
-	}
-	return nil, errors.ErrUnsupported
-}
+func (c *clientConn) SyscallConn() (syscall.RawConn, error) { return traffic.SyscallConn(c.Conn) }

@@ -11,6 +11,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/clock"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/traffic"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
@@ -59,9 +60,7 @@ type drillStrike struct {
 
 // Names returns the names of the drill's failures. Its error says what is wrong with the drill.
 func (d Drill) Names() (names []string, err error) {
-	for _, f := range d.Settings.drillFaults(d.Outage) {
-		names = append(names, f.name)
-	}
+	names = lists.Map(d.Settings.drillFaults(d.Outage), func(f drillFault) string { return f.name })
 	for _, name := range d.Only {
 		if !slices.Contains(names[1:], name) {
 			return nil, say.Errorf("this topology has no failure %q: use one of %v", "这个拓扑没有故障 %q：可用 %v", name, names[1:])

@@ -43,8 +43,6 @@ func (r *Run) buildRecord(events []lab.Event) runRecord {
 	rec.traffic, rec.origin = r.watch.traffic, r.labStartedAt
 	for _, e := range events {
 		rec.events = append(rec.events, timedEvent{e, e.At.Sub(r.labStartedAt)})
-	}
-	for _, e := range events {
 		if e.Kind == lab.EventNewIP {
 			rec.nodeIDsByAddr[e.Fields["old"]] = e.Node
 		}

@@ -53,14 +53,12 @@ func (b Budget) allows(s Strike, there damagedNodes, v lab.View, t lab.Topology)
 		return len(after) <= 1
 	}
 	size, hit := map[string]int{}, map[string]int{}
-	count := func(group string, damaged bool) {
+	for _, n := range t.Nodes {
+		role, damaged := after[n.ID]
+		group := redundancyGroupOf(n, t)
 		if size[group]++; damaged {
 			hit[group]++
 		}
-	}
-	for _, n := range t.Nodes {
-		role, damaged := after[n.ID]
-		count(redundancyGroupOf(n, t), damaged)
 		if n.Cluster && n.Follows == "" {
 			size["masters"]++
 		}

@@ -11,6 +11,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/internal/fault"
+	"redislab/lab/internal/lists"
 )
 
 // Fault is a kind of step in a schedule.
@@ -41,10 +42,7 @@ const (
 func Faults() []Fault { return namesOf(basicFaultKinds()) }
 
 func namesOf(kinds []faultKind) (names []Fault) {
-	for _, k := range kinds {
-		names = append(names, k.name)
-	}
-	return names
+	return lists.Map(kinds, func(k faultKind) Fault { return k.name })
 }
 
 // faultKind is a fault of the search. Most are a command of the same name in [lab.Commands]. The lists here add on which topologies they
@@ -107,12 +105,7 @@ func basicFaultKinds() []faultKind {
 }
 
 func faultKindOf(f Fault) faultKind {
-	for _, k := range faultKinds() {
-		if k.name == f {
-			return k
-		}
-	}
-	return faultKind{}
+	return lists.First(faultKinds(), func(k faultKind) bool { return k.name == f })
 }
 
 // planContext is the lab at the moment when a step strikes.
@@ -130,12 +123,7 @@ func pickRandom[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from)
 
 // nodeIDsWhere returns the IDs of the nodes for which is returns true.
 func (s planContext) nodeIDsWhere(is func(lab.NodeView) bool) (ids []string) {
-	for _, n := range s.view.Nodes {
-		if is(n) {
-			ids = append(ids, n.ID)
-		}
-	}
-	return ids
+	return lists.Map(lists.Filter(s.view.Nodes, is), func(n lab.NodeView) string { return n.ID })
 }
 
 func (s planContext) otherNodeIDs() []string {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/secret"
 	"redislab/lab/verdict"
@@ -168,22 +169,14 @@ func (f *Failure) In(l say.Lang) string {
 
 // In returns the timeline, the causes and the advice in a language.
 func (s Story) In(l say.Lang) string {
-	points := func(all []say.Text) (lines []string) {
-		for _, t := range all {
-			lines = append(lines, "- "+t.In(l))
-		}
-		return lines
-	}
-	var timeline []string
-	for _, e := range s.Timeline {
-		timeline = append(timeline, fmt.Sprintf("%10s  %s", formatOffset(e.At), e.Text.In(l)))
-	}
+	point := func(t say.Text) string { return "- " + t.In(l) }
+	timeline := lists.Map(s.Timeline, func(e Entry) string { return fmt.Sprintf("%10s  %s", formatOffset(e.At), e.Text.In(l)) })
 	if len(s.Causes) == 0 && len(timeline) > 0 {
 		s.Causes = []say.Text{say.Textf("No rule explains this failure. The timeline shows what happened.", "没有规则能解释这次失败。请查看时间线。")}
 	}
 	return formatSection(say.Textf("The timeline:", "时间线：").In(l), timeline) +
-		formatSection(say.Textf("What happened to the program's commands:", "程序的命令遇到了什么：").In(l), points(s.Causes)) +
-		formatSection(say.Textf("What would have helped:", "可以怎样避免：").In(l), points(s.Advice))
+		formatSection(say.Textf("What happened to the program's commands:", "程序的命令遇到了什么：").In(l), lists.Map(s.Causes, point)) +
+		formatSection(say.Textf("What would have helped:", "可以怎样避免：").In(l), lists.Map(s.Advice, point))
 }
 
 func formatSection(title string, lines []string) string {

@@ -7,6 +7,7 @@ import (
 	"syscall"
 
 	"redislab/lab"
+	"redislab/lab/internal/traffic"
 	"redislab/node/syserr"
 )
 
@@ -46,7 +47,7 @@ func (c sentinelConn) Write(p []byte) (int, error) {
 }
 
 // SyscallConn lets go-redis see whether a connection in its pool has ended.
-func (c sentinelConn) SyscallConn() (syscall.RawConn, error) { return syscallConnOf(c.Conn) }
+func (c sentinelConn) SyscallConn() (syscall.RawConn, error) { return traffic.SyscallConn(c.Conn) }
 
 // unreachableConn stands for a dial that has failed.
 type unreachableConn struct{ net.Conn }

@@ -6,6 +6,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/internal/history"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/traffic"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -65,9 +66,7 @@ func explainHabits(stuck []traffic.Habit) (codes []string, reasons, advice []say
 			return o.Why.Code == h.Why.Code && o.Client == h.Client && o.Node == h.Node
 		}
 		for _, a := range h.Why.Advice {
-			if !slices.Contains(advice, a) {
-				advice = append(advice, a)
-			}
+			advice = lists.AppendNew(advice, a)
 		}
 		if slices.ContainsFunc(stuck[:i], isAlike) {
 			continue

@@ -1,6 +1,7 @@
 package inproc
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"hash/fnv"
@@ -68,11 +69,7 @@ func New(opts ...Option) *Backend {
 	if b.memoryLimit > 0 {
 		network = netfault.NewMemory
 	}
-	seed := b.seed
-	if seed == 0 {
-		seed = uint64(os.Getpid())
-	}
-	b.fabric = network(b.clock, seed)
+	b.fabric = network(b.clock, cmp.Or(b.seed, uint64(os.Getpid())))
 	return b
 }
 

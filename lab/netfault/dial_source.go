@@ -15,10 +15,7 @@ const (
 // HasHosts reports whether this machine has more loopback addresses than 127.0.0.1. Linux has them all, macOS only that one.
 func HasHosts() bool {
 	l, err := net.Listen("tcp", remoteHost+":0")
-	if err != nil {
-		return false
-	}
-	return l.Close() == nil
+	return err == nil && l.Close() == nil
 }
 
 // SetDialSource sets the loopback address from which the node dials, as bind-source-addr does. Any other text means the usual address:

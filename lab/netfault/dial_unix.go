@@ -3,6 +3,7 @@
 package netfault
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"net/netip"
@@ -23,10 +24,7 @@ func (f *Fabric) dialAs(ctx context.Context, from string, ap netip.AddrPort) (*n
 				f.mu.Unlock()
 			}
 		})
-		if err != nil {
-			return err
-		}
-		return named
+		return cmp.Or(err, named)
 	}}
 	c, err := d.DialContext(ctx, "tcp", ap.String())
 	if err != nil {

@@ -199,10 +199,7 @@ func (b *Backend) Listen(id string) (net.Listener, error) { return b.fabric.Serv
 func (b *Backend) innerAddr(public string) string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if own, ok := b.innerAddrByPublic[public]; ok {
-		return own
-	}
-	return public
+	return cmp.Or(b.innerAddrByPublic[public], public)
 }
 
 // Launch implements lab.Backend.

@@ -12,6 +12,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/evidence"
 	"redislab/lab/internal/deploy"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -84,7 +85,7 @@ func (b *builder) build() (*Twin, error) {
 func isSentinel(n *original) bool { return n.Role == view.SentinelRole }
 
 func (b *builder) find(name string) *original {
-	return first(b.all, func(n *original) bool { return n.Name == name })
+	return lists.First(b.all, func(n *original) bool { return n.Name == name })
 }
 
 // checkCounts returns an error if the input evidently lacks nodes.
@@ -116,7 +117,7 @@ func (b *builder) checkCounts() error {
 }
 
 func (b *builder) findClusterMembers() error {
-	b.members = filter(b.all, func(n *original) bool { return n.Role == view.Master && len(n.IDs) > 0 && !n.IsDown })
+	b.members = lists.Filter(b.all, func(n *original) bool { return n.Role == view.Master && len(n.IDs) > 0 && !n.IsDown })
 	unserved := lab.SlotCount
 	for _, n := range b.members {
 		for _, s := range n.Slots {
@@ -127,7 +128,7 @@ func (b *builder) findClusterMembers() error {
 		return say.Errorf("the input shows no running master for %d of the slots: see redislab explain",
 			"输入显示有 %d 个槽没有在运行的主节点：请查看 redislab explain", unserved)
 	}
-	b.members = append(b.members, filter(b.all, func(n *original) bool {
+	b.members = append(b.members, lists.Filter(b.all, func(n *original) bool {
 		return n.Role == view.Replica && len(n.IDs) > 0 && slices.Contains(b.members, b.find(n.Master))
 	})...)
 	return nil
@@ -140,16 +141,16 @@ func (b *builder) findMembers() error {
 		return err
 	}
 	master.Role, master.Master = view.Master, ""
-	for _, s := range filter(b.all, func(s *original) bool { return len(s.Masters) == 1 && s.Masters[b.watched] != nil }) {
-		for _, n := range filter(b.all, func(n *original) bool { return n.IsDown && n.Role == "" && s.SeesDown[n.Name] }) {
+	for _, s := range lists.Filter(b.all, func(s *original) bool { return len(s.Masters) == 1 && s.Masters[b.watched] != nil }) {
+		for _, n := range lists.Filter(b.all, func(n *original) bool { return n.IsDown && n.Role == "" && s.SeesDown[n.Name] }) {
 			n.Role, n.Master = view.Replica, master.Name // as the sentinel lists it
 		}
 	}
 	b.members = []*original{master}
 	for i := 0; i < len(b.members); i++ {
-		b.members = append(b.members, filter(b.all, func(n *original) bool { return !isSentinel(n) && n.Master == b.members[i].Name })...)
+		b.members = append(b.members, lists.Filter(b.all, func(n *original) bool { return !isSentinel(n) && n.Master == b.members[i].Name })...)
 	}
-	b.members = append(b.members, filter(b.all, func(n *original) bool {
+	b.members = append(b.members, lists.Filter(b.all, func(n *original) bool {
 		return isSentinel(n) && b.watched != "" && (len(n.Watches) == 0 || slices.ContainsFunc(n.Watches, func(w evidence.Watch) bool {
 			return w.Name == b.watched
 		}))
@@ -175,7 +176,7 @@ func (b *builder) chooseMaster() (*original, error) {
 		}
 	}
 	isWatched := len(votes) > 0
-	servers := filter(b.all, func(n *original) bool { return !isSentinel(n) })
+	servers := lists.Filter(b.all, func(n *original) bool { return !isSentinel(n) })
 	for _, n := range servers {
 		if slices.ContainsFunc(n.Settings, func(d evidence.Setting) bool { return d.Name == "cluster-enabled" && d.Args[0] == "yes" }) && !isWatched {
 			return nil, say.Errorf("a cluster's twin needs its slots: add nodes.conf or the output of CLUSTER NODES, and name no master",
@@ -200,7 +201,9 @@ func (b *builder) chooseMaster() (*original, error) {
 	case isWatched:
 		b.watched = name
 	}
-	count := func(name string, in []string) int { return len(filter(in, func(o string) bool { return o == name })) }
+	count := func(name string, in []string) int {
+		return len(lists.Filter(in, func(o string) bool { return o == name }))
+	}
 	master := b.find(slices.MaxFunc(votes[name], func(x, y string) int { return count(x, votes[name]) - count(y, votes[name]) }))
 	master = cmp.Or(b.find(master.Master), master) // a sentinel's file may be older than a failover
 	if master.IsDown || isSentinel(master) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"redislab/lab/evidence"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 )
 
@@ -41,7 +42,7 @@ func (o observation) causes() []evidence.Finding {
 
 // denials returns the commands and channels that ACLs have refused. Neither side logs them.
 func (r *run) denials() (found []evidence.Finding) {
-	for _, n := range filter(r.Twin.Nodes, func(n *Node) bool { return n.Settings["user"] != "" }) {
+	for _, n := range lists.Filter(r.Twin.Nodes, func(n *Node) bool { return n.Settings["user"] != "" }) {
 		var denied []string
 		for _, reply := range r.ask(n.ID, []string{"ACL", "LOG"}) {
 			for _, entry := range reply.Items {
@@ -61,12 +62,12 @@ func (r *run) denials() (found []evidence.Finding) {
 
 // withOwnCauses adds to the causes of a harmful failure what the twin knows of itself, and no log shows.
 func (t *Twin) withOwnCauses(f Failure) []evidence.Finding {
-	causes := filter(t.original.Findings, func(c evidence.Finding) bool { return c.Kind == deploymentFlaw && !f.IsBack })
+	causes := lists.Filter(t.original.Findings, func(c evidence.Finding) bool { return c.Kind == deploymentFlaw && !f.IsBack })
 	causes = causes[:min(1, len(causes))]
 	add := func(kind string, has func(*Node) bool, en, zh string, args ...any) {
-		if nodes := filter(running(t.Nodes), has); len(nodes) > 0 {
+		if nodes := lists.Filter(running(t.Nodes), has); len(nodes) > 0 {
 			causes = append(causes, evidence.Finding{Kind: kind, Text: evidence.Text(say.Textf(en, zh, append(args, listOf(nodes))...))})
-			f.Causes = filter(f.Causes, func(c evidence.Finding) bool { return c.Kind != kind && c.Kind != "unknown" && c.Kind != "lost-writes" })
+			f.Causes = lists.Filter(f.Causes, func(c evidence.Finding) bool { return c.Kind != kind && c.Kind != "unknown" && c.Kind != "lost-writes" })
 		}
 	}
 	isHit := func(n *Node) bool { return slices.Contains(f.Nodes, n.ID) }
@@ -92,11 +93,11 @@ func (t *Twin) withOwnCauses(f Failure) []evidence.Finding {
 		"Much has changed on %s since its last snapshot. It returns with that, and its replicas copy it.", "%s 上次快照之后已有大量改动。它会带着旧快照回来，从节点随之同步。")
 	add("empty-restart", func(n *Node) bool { return isEmptied(n) && cmp.Or(n.Settings["disk"], "kept") != "kept" },
 		"%s has no persistent volume.", "%s 没有持久卷。")
-	if n := first(t.servers(), func(n *Node) bool { return isHit(n) && len(n.State.Changed) > 0 }); n != nil && f.Kind != Death && f.Kind != Isolation {
+	if n := lists.First(t.servers(), func(n *Node) bool { return isHit(n) && len(n.State.Changed) > 0 }); n != nil && f.Kind != Death && f.Kind != Isolation {
 		add("not-rewritten", func(o *Node) bool { return o == n }, "A restart sets %s on %s as its file says.", "重启后，%[2]s 的 %[1]s 会变成配置文件里的值。",
 			strings.Join(slices.Sorted(maps.Keys(n.State.Changed)), ", "))
 	}
-	return append(causes, filter(f.Causes, func(c evidence.Finding) bool { return len(causes) == 0 || !c.IsOpen })...)
+	return append(causes, lists.Filter(f.Causes, func(c evidence.Finding) bool { return len(causes) == 0 || !c.IsOpen })...)
 }
 
 // hasSnapshot reports whether a node relies on snapshots, and has saved one.

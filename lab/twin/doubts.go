@@ -14,20 +14,17 @@ import (
 	"redislab/lab/evidence"
 	"redislab/lab/internal/bytesize"
 	"redislab/lab/internal/carry"
+	"redislab/lab/internal/lists"
 )
 
 // doubt records something in the input that the twin lacks, and that could change a verdict.
 func (b *builder) doubt(text evidence.Text) {
-	if !slices.Contains(b.original.doubts, text) {
-		b.original.doubts = append(b.original.doubts, text)
-	}
+	b.original.doubts = lists.AppendNew(b.original.doubts, text)
 }
 
 // unseen records something that the input can't show.
 func (b *builder) unseen(en, zh string, args ...any) {
-	if text := textf(en, zh, args...); !slices.Contains(b.Unseen, text) {
-		b.Unseen = append(b.Unseen, text)
-	}
+	b.Unseen = lists.AppendNew(b.Unseen, textf(en, zh, args...))
 }
 
 func (b *builder) listUnseen() {

@@ -10,6 +10,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/evidence"
+	"redislab/lab/internal/lists"
 	"redislab/lab/verdict"
 )
 
@@ -149,7 +150,7 @@ func (n *Node) place(unit string) string {
 
 // beside returns the running nodes that fail together with n.
 func (t *Twin) beside(n *Node, unit string) []*Node {
-	return filter(running(t.Nodes), func(o *Node) bool { return o == n || n.place(unit) != "" && o.place(unit) == n.place(unit) })
+	return lists.Filter(running(t.Nodes), func(o *Node) bool { return o == n || n.place(unit) != "" && o.place(unit) == n.place(unit) })
 }
 
 // secondFailovers returns for each master the widest death that it survives, to be repeated. In a cluster that is the node's: after a
@@ -170,7 +171,7 @@ func (t *Twin) secondFailovers(played []Failure) (all []Failure) {
 func (t *Twin) crowdedPlaces() (places []string) {
 	for _, n := range running(t.Nodes) {
 		for _, unit := range []string{"host", "zone"} {
-			there := filter(t.beside(n, unit), t.servesWrites)
+			there := lists.Filter(t.beside(n, unit), t.servesWrites)
 			isNew := n.Master != "" && !slices.Contains(idsOf(there), n.Master) && !slices.Contains(places, n.place(unit))
 			if t.IsCluster && isNew && len(there) > 0 && 2*(len(there)+1) >= len(t.masters()) {
 				places = append(places, n.place(unit))
@@ -190,10 +191,10 @@ func (t *Twin) heirs(f Failure) [][]string {
 			continue
 		}
 		byTraits := map[string]string{}
-		for _, n := range filter(t.replicasOf(m), func(n *Node) bool { return !slices.Contains(f.Nodes, n.ID) }) {
+		for _, n := range lists.Filter(t.replicasOf(m), func(n *Node) bool { return !slices.Contains(f.Nodes, n.ID) }) {
 			traits := fmt.Sprint(n.traits(), len(t.replicasOf(n)))
 			if f.Kind == SecondFailover {
-				traits += fmt.Sprint(len(t.beside(n, f.Unit)), len(filter(t.beside(n, f.Unit), (*Node).isSentinel)))
+				traits += fmt.Sprint(len(t.beside(n, f.Unit)), len(lists.Filter(t.beside(n, f.Unit), (*Node).isSentinel)))
 			}
 			byTraits[traits] = cmp.Or(byTraits[traits], n.ID)
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"redislab/lab/evidence"
+	"redislab/lab/internal/lists"
 	"redislab/lab/view"
 )
 
@@ -17,14 +18,14 @@ func hasNoAddress(n *original) bool { return len(n.Addrs)+len(n.IDs) == 0 }
 // joinFiles joins files that lack their node's address with a member that has one. Otherwise the twin would have that node twice.
 func (b *builder) joinFiles() {
 	for _, fits := range []func(file, member *original) bool{isNamedAfter, b.hasSameRole} {
-		for _, file := range filter(b.all, hasNoAddress) {
-			member := first(b.members, func(n *original) bool { return mayBeSame(file, n) && fits(file, n) })
+		for _, file := range lists.Filter(b.all, hasNoAddress) {
+			member := lists.First(b.members, func(n *original) bool { return mayBeSame(file, n) && fits(file, n) })
 			if member != nil {
 				b.join(file, member)
 			}
 		}
 	}
-	b.members = filter(b.members, func(n *original) bool { return !hasNoAddress(n) || n.HasReplied || !b.areAllListed(n) })
+	b.members = lists.Filter(b.members, func(n *original) bool { return !hasNoAddress(n) || n.HasReplied || !b.areAllListed(n) })
 }
 
 func mayBeSame(file, n *original) bool {
@@ -70,16 +71,16 @@ func (b *builder) join(file, n *original) {
 	n.File, n.Live, n.HasFile = slices.Concat(n.File, file.File), slices.Concat(n.Live, file.Live), n.HasFile || file.HasFile
 	n.FileSettings, n.LiveSettings = slices.Concat(n.FileSettings, file.FileSettings), slices.Concat(n.LiveSettings, file.LiveSettings)
 	n.Files, n.Settings, n.Version = slices.Concat(n.Files, file.Files), slices.Concat(file.Settings, n.Settings), cmp.Or(n.Version, file.Version)
-	for _, o := range filter(b.all, func(o *original) bool { return o.Master == file.Name }) {
+	for _, o := range lists.Filter(b.all, func(o *original) bool { return o.Master == file.Name }) {
 		o.Master = n.Name
 	}
 	isOther := func(o *original) bool { return o != file }
-	b.members, b.all = filter(b.members, isOther), filter(b.all, isOther)
+	b.members, b.all = lists.Filter(b.members, isOther), lists.Filter(b.all, isOther)
 }
 
 // areAllListed reports whether a reply counts the nodes in n's role, and each of them is a member with an address.
 func (b *builder) areAllListed(n *original) bool {
-	peers := filter(b.members, func(o *original) bool {
+	peers := lists.Filter(b.members, func(o *original) bool {
 		return o.Role == n.Role && o.Master == n.Master && (!hasNoAddress(o) || o.HasReplied)
 	})
 	return slices.ContainsFunc(b.members, func(o *original) bool {

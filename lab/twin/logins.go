@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"redislab/lab/internal/lists"
 )
 
 // loginSettings decide who may log in where.
@@ -49,7 +51,7 @@ func dropLogins(n *Node) {
 
 // keepLines filters the values of a directive that may be repeated.
 func keepLines(n *Node, name string, keep func(string) bool) {
-	if n.Settings[name] = strings.Join(filter(strings.Split(n.Settings[name], "\n"), keep), "\n"); n.Settings[name] == "" {
+	if n.Settings[name] = strings.Join(lists.Filter(strings.Split(n.Settings[name], "\n"), keep), "\n"); n.Settings[name] == "" {
 		delete(n.Settings, name)
 	}
 }
@@ -63,7 +65,7 @@ func admitLab(n *Node) {
 		if len(rules) == 0 || rules[0] != "default" {
 			continue
 		}
-		password := first(rules, func(rule string) bool { return rule[0] == '>' })
+		password := lists.First(rules, func(rule string) bool { return rule[0] == '>' })
 		switch {
 		case !slices.Contains(rules, "on"), password == "" && !slices.Contains(rules, "nopass"):
 			users[i], password = "default on >lab-only ~* &* +@all", ">lab-only"

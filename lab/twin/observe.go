@@ -17,6 +17,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/evidence"
 	"redislab/lab/internal/carry"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 )
 
@@ -79,7 +80,7 @@ func isHarmless(f evidence.Finding) bool {
 }
 
 func findingsOf(r *evidence.Report) []evidence.Finding {
-	return slices.Concat(r.Findings, filter(r.Unknowns, func(f evidence.Finding) bool { return f.IsOpen }))
+	return slices.Concat(r.Findings, lists.Filter(r.Unknowns, func(f evidence.Finding) bool { return f.IsOpen }))
 }
 
 func (b *builder) observeOriginal() {
@@ -94,7 +95,7 @@ func (b *builder) observeOriginal() {
 			}
 		}
 	}
-	b.original.Claims = claimsOf(filter(b.members, func(n *original) bool { return !n.IsDown }), ids, b.watched)
+	b.original.Claims = claimsOf(lists.Filter(b.members, func(n *original) bool { return !n.IsDown }), ids, b.watched)
 	if b.report == nil {
 		b.original.hasOwnFixes = len(b.deployment.Flaws) > 0
 		for _, text := range b.deployment.Flaws {
@@ -105,7 +106,7 @@ func (b *builder) observeOriginal() {
 	isMasterUp := b.members[0].HasReplied || slices.ContainsFunc(b.sentinels(), func(s *Node) bool {
 		return b.original.Claims[claim{s.ID, peerField, b.Nodes[0].ID}] == "up"
 	})
-	for _, f := range filter(findingsOf(b.report), func(f evidence.Finding) bool { return !isHarmless(f) }) {
+	for _, f := range lists.Filter(findingsOf(b.report), func(f evidence.Finding) bool { return !isHarmless(f) }) {
 		if f.Kind == "master-down" && !b.IsCluster && isMasterUp { // it is about a dead node of unknown role
 			continue
 		}
@@ -194,7 +195,7 @@ func (t *Twin) differing(seen observation) []claim {
 	claims := slices.SortedFunc(maps.Keys(t.original.Claims), func(x, y claim) int {
 		return cmp.Or(cmp.Compare(x.Node, y.Node), cmp.Compare(x.Field, y.Field), cmp.Compare(x.Peer, y.Peer))
 	})
-	return filter(claims, func(c claim) bool {
+	return lists.Filter(claims, func(c claim) bool {
 		isDying := c.Peer != "" && t.node(c.Peer) != nil && t.node(c.Peer).IsDown // not all have noticed yet
 		return t.node(c.Node) != nil && !isDying && t.original.Claims[c] != seen.Claims[c]
 	})

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab/evidence"
+	"redislab/lab/internal/lists"
 )
 
 // Proposal is a change that has helped on the twin, and that has stopped writes after no other failure that was played.
@@ -46,7 +47,7 @@ func (e *examiner) propose(r *Report) error {
 		{func(f Failure) bool { return isRestart(f) && f.IsBack && (f.Lost > 0 || f.DataLost > 0) }, restartRemedies()},
 		{func(f Failure) bool { return f.Kind == Isolation && f.Lost > 0 }, isolationRemedies()},
 	} {
-		if err := e.proposeFor(r, filter(r.Failures, c.isFor), c.remedies); err != nil {
+		if err := e.proposeFor(r, lists.Filter(r.Failures, c.isFor), c.remedies); err != nil {
 			return err
 		}
 	}
@@ -56,10 +57,7 @@ func (e *examiner) propose(r *Report) error {
 // proposeFor begins with all remedies, and drops each one without which just as many of the failures get better. It adds what is left
 // to the report, if that also holds with the other kinds of failure.
 func (e *examiner) proposeFor(r *Report, failures []Failure, remedies []remedy) error {
-	var kinds []Kind
-	for _, f := range failures {
-		kinds = slices.Compact(append(kinds, f.Kind))
-	}
+	kinds := slices.Compact(lists.Map(failures, func(f Failure) Kind { return f.Kind }))
 	if len(kinds) == 0 {
 		return nil
 	}
@@ -69,7 +67,7 @@ func (e *examiner) proposeFor(r *Report, failures []Failure, remedies []remedy) 
 	all := kinds
 	if len(r.Twin.Nodes) <= largeTwin {
 		isForRestarts := kinds[0] == Restart && !e.needsRepair(failures[0]) // more persistence can't harm a node that returns
-		all = filter(Kinds(), func(k Kind) bool { return !isForRestarts || k == Death || k == Isolation || slices.Contains(kinds, k) })
+		all = lists.Filter(Kinds(), func(k Kind) bool { return !isForRestarts || k == Death || k == Isolation || slices.Contains(kinds, k) })
 		if isForRestarts { // it nearly always helps, and one batch keeps all workers busy
 			kinds = all
 		}
@@ -106,7 +104,7 @@ func (e *examiner) try(today *Report, targets []Failure, kinds []Kind, remedies 
 			p.Steps, p.Price = append(p.Steps, steps...), slices.Compact(append(p.Price, remedy.price))
 		}
 	}
-	p.Nodes = idsOf(filter(p.Twin.Nodes, func(n *Node) bool { return !reflect.DeepEqual(n, today.Twin.node(n.ID)) }))
+	p.Nodes = idsOf(lists.Filter(p.Twin.Nodes, func(n *Node) bool { return !reflect.DeepEqual(n, today.Twin.node(n.ID)) }))
 	if _, invalid := p.Twin.Topology(); invalid != nil || len(p.Steps) == 0 {
 		return tried{}, nil
 	}

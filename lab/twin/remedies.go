@@ -12,6 +12,7 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/evidence"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -59,7 +60,7 @@ func isolationRemedies() []remedy {
 
 // change applies a change to the nodes that need it, and returns a step whose last argument is their list.
 func change(nodes []*Node, needs func(*Node) bool, apply func(*Node), en, zh string, args ...any) []evidence.Text {
-	if nodes = filter(nodes, needs); len(nodes) == 0 {
+	if nodes = lists.Filter(nodes, needs); len(nodes) == 0 {
 		return nil
 	}
 	for _, n := range nodes {
@@ -206,7 +207,7 @@ func lowerQuorum(t *Twin) []evidence.Text {
 
 func forgetDeadSentinels(t *Twin) []evidence.Text {
 	count := len(t.Nodes)
-	if t.Nodes = filter(t.Nodes, func(n *Node) bool { return !n.isSentinel() || !n.IsDown }); len(t.Nodes) == count {
+	if t.Nodes = lists.Filter(t.Nodes, func(n *Node) bool { return !n.isSentinel() || !n.IsDown }); len(t.Nodes) == count {
 		return nil
 	}
 	return []evidence.Text{textf("Make each sentinel forget the dead ones, with SENTINEL RESET.", "用 SENTINEL RESET 让每个哨兵忘掉已下线的哨兵。")}
@@ -240,7 +241,7 @@ func sameZone(a, b *Node) bool { return a.Zone != "" && a.Zone == b.Zone }
 // farthest returns the replicas in other zones than their master, or else those on other hosts, or else all.
 func farthest(m *Node, replicas []*Node) []*Node {
 	for _, shares := range []func(a, b *Node) bool{sameZone, sameHost} {
-		if far := filter(replicas, func(n *Node) bool { return !shares(m, n) && !sameHost(m, n) }); len(far) > 0 {
+		if far := lists.Filter(replicas, func(n *Node) bool { return !shares(m, n) && !sameHost(m, n) }); len(far) > 0 {
 			return far
 		}
 	}
@@ -292,7 +293,7 @@ func spreadVoters(t *Twin) (steps []evidence.Text) {
 	for _, m := range t.masters() {
 		for i, shares := range []func(a, b *Node) bool{sameZone, sameHost} {
 			for _, n := range slices.Backward(voters) {
-				there := filter(voters, func(o *Node) bool { return shares(m, o) })
+				there := lists.Filter(voters, func(o *Node) bool { return shares(m, o) })
 				if len(voters) < 3 || n == m || !shares(m, n) || 2*len(there) < len(voters) {
 					continue
 				}
@@ -309,7 +310,7 @@ func spreadVoters(t *Twin) (steps []evidence.Text) {
 // spreadShards moves a replica away from each master that shares its host or zone with all its replicas.
 func spreadShards(t *Twin) (steps []evidence.Text) {
 	for _, m := range t.masters() {
-		replicas := filter(t.replicasOf(m), func(n *Node) bool { return n.value(priority) != "0" && n.value(noFailover) != "yes" })
+		replicas := lists.Filter(t.replicasOf(m), func(n *Node) bool { return n.value(priority) != "0" && n.value(noFailover) != "yes" })
 		if len(replicas) > 0 && !slices.ContainsFunc(replicas, func(n *Node) bool { return !sameHost(m, n) && !sameZone(m, n) }) {
 			n := replicas[0]
 			n.Host, n.Zone = "", t.emptiestZone([]*Node{m}, 2)
@@ -321,7 +322,7 @@ func spreadShards(t *Twin) (steps []evidence.Text) {
 
 // finishMove takes the rest of its pod along with a node that has got a host of its own, and returns the step.
 func (t *Twin) finishMove(n *Node) evidence.Text {
-	pod := filter(t.Nodes, func(o *Node) bool { return o == n || n.Settings["pod"] != "" && o.Settings["pod"] == n.Settings["pod"] })
+	pod := lists.Filter(t.Nodes, func(o *Node) bool { return o == n || n.Settings["pod"] != "" && o.Settings["pod"] == n.Settings["pod"] })
 	if host := t.freeName("new-host"); len(pod) > 1 {
 		for _, o := range pod {
 			o.Host, o.Zone = host, n.Zone
@@ -344,7 +345,7 @@ func (t *Twin) emptiestZone(nodes []*Node, needed int) string {
 	if len(zones) < needed {
 		zones = append(zones, t.freeName("new-zone"))
 	}
-	count := func(zone string) int { return len(filter(nodes, func(n *Node) bool { return n.Zone == zone })) }
+	count := func(zone string) int { return len(lists.Filter(nodes, func(n *Node) bool { return n.Zone == zone })) }
 	return slices.MinFunc(zones, func(x, y string) int { return cmp.Compare(count(x), count(y)) })
 }
 

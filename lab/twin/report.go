@@ -6,6 +6,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/evidence"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 )
@@ -36,7 +37,7 @@ type Report struct {
 
 // Findings returns the failures after which writes don't come back.
 func (r *Report) Findings() []Failure {
-	return filter(r.Failures, func(f Failure) bool { return !f.IsBack })
+	return lists.Filter(r.Failures, func(f Failure) bool { return !f.IsBack })
 }
 
 // Find returns the report's failure of the same kind and target as f.
@@ -49,7 +50,7 @@ func (r *Report) Find(f Failure) (Failure, bool) {
 
 // Failed returns the failures that end writes, lose old data or pass a limit, the worst first.
 func (r *Report) Failed() []Failure {
-	failed := filter(r.Failures, func(f Failure) bool { return f.Verdict == verdict.Failed })
+	failed := lists.Filter(r.Failures, func(f Failure) bool { return f.Verdict == verdict.Failed })
 	slices.SortStableFunc(failed, func(x, y Failure) int { return y.harm() - x.harm() })
 	return failed
 }

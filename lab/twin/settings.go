@@ -13,6 +13,7 @@ import (
 	"redislab/lab/evidence"
 	"redislab/lab/internal/bytesize"
 	"redislab/lab/internal/carry"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/node/version"
 )
@@ -60,7 +61,7 @@ func (n *Node) takes(name string) bool {
 }
 
 func (n *Node) version() version.Version {
-	return first(version.Spoken(), func(v version.Version) bool { return v.String() == n.Settings[speaks] })
+	return lists.First(version.Spoken(), func(v version.Version) bool { return v.String() == n.Settings[speaks] })
 }
 
 func (n *Node) defaultOf(name string) string {
@@ -201,11 +202,11 @@ func hasConfig(n *original) bool {
 
 // borrowSettings returns the settings of a file that belongs to no node, or else those of another node of the same kind.
 func (b *builder) borrowSettings(n *Node) map[string]string {
-	lenders := filter(b.all, func(o *original) bool { return hasConfig(o) && isSentinel(o) == n.isSentinel() })
+	lenders := lists.Filter(b.all, func(o *original) bool { return hasConfig(o) && isSentinel(o) == n.isSentinel() })
 	if len(lenders) == 0 {
 		return map[string]string{}
 	}
-	b.sharedConfig = cmp.Or(first(lenders, func(o *original) bool { return b.IsCluster && hasNoAddress(o) }), lenders[0])
+	b.sharedConfig = cmp.Or(lists.First(lenders, func(o *original) bool { return b.IsCluster && hasNoAddress(o) }), lenders[0])
 	settings := b.readSettings(n, b.sharedConfig.File)
 	maps.Copy(settings, b.readSettings(n, b.sharedConfig.Live))
 	if slices.Contains(b.members, b.sharedConfig) { // in one node's own file, these set that node apart
@@ -289,7 +290,7 @@ func (b *builder) takeQuorum(n *Node, from *original) {
 			}
 		}
 	}
-	count = cmp.Or(count, len(filter(b.members, isSentinel))/2+1)
+	count = cmp.Or(count, len(lists.Filter(b.members, isSentinel))/2+1)
 	if n.Settings[quorum] = strconv.Itoa(count); !slices.ContainsFunc(from.Watches, func(w evidence.Watch) bool {
 		return w.Name == b.watched && w.Quorum > 0
 	}) {
@@ -338,7 +339,7 @@ func (t *Twin) With(changes ...string) (*Twin, error) {
 		name, value, hasValue := strings.Cut(change, "=")
 		nodes := t.Nodes
 		if i := strings.LastIndexByte(name, '.'); i >= 0 {
-			if nodes = filter(nodes, func(n *Node) bool { return n.ID == name[:i] }); len(nodes) == 0 {
+			if nodes = lists.Filter(nodes, func(n *Node) bool { return n.ID == name[:i] }); len(nodes) == 0 {
 				return nil, say.Errorf("the twin has no node %q; it has %s", "孪生环境里没有节点 %q；现有：%s", name[:i], strings.Join(idsOf(t.Nodes), ", "))
 			}
 			if name = name[i+1:]; name == "host" || name == "zone" {
@@ -349,7 +350,7 @@ func (t *Twin) With(changes ...string) (*Twin, error) {
 			}
 		}
 		name, value = carry.Name(name), strings.ToLower(strings.Trim(value, `"`))
-		nodes = filter(nodes, func(n *Node) bool { return n.takes(name) && !slices.Contains(loginSettings, name) })
+		nodes = lists.Filter(nodes, func(n *Node) bool { return n.takes(name) && !slices.Contains(loginSettings, name) })
 		if len(nodes) == 0 || !hasValue || !carry.IsPlainValue(value) {
 			return nil, say.Errorf("cannot set %q: write ID.host=HOST, ID.zone=ZONE, or [ID.]NAME=VALUE with a setting of these nodes that is not a path, address or password",
 				"无法设置 %q：请写 ID.host=HOST、ID.zone=ZONE 或 [ID.]NAME=VALUE；NAME 应是这些节点的设置，不能是路径、地址或密码", name)
@@ -375,7 +376,7 @@ func (t *Twin) move(n *Node, kind, label string) error {
 		n.Zone, n.Host = label, ""
 		return nil
 	}
-	if there := filter(t.Nodes, func(o *Node) bool { return o.Host == label }); len(there) > 0 {
+	if there := lists.Filter(t.Nodes, func(o *Node) bool { return o.Host == label }); len(there) > 0 {
 		n.Zone = there[0].Zone
 	}
 	n.Host = label

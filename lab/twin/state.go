@@ -10,6 +10,7 @@ import (
 
 	"redislab/lab/internal/bytesize"
 	"redislab/lab/internal/carry"
+	"redislab/lab/internal/lists"
 	"redislab/lab/view"
 )
 
@@ -56,7 +57,7 @@ const smallDataSet = 16 << 20
 func (b *builder) takeSizes() {
 	for _, m := range b.masters() {
 		shard := b.shardOf(m)
-		from := first(b.members, func(n *original) bool { return n.Info["used_memory"] != "" && slices.Contains(shard, b.twinOf(n)) })
+		from := lists.First(b.members, func(n *original) bool { return n.Info["used_memory"] != "" && slices.Contains(shard, b.twinOf(n)) })
 		if from == nil {
 			b.unseen("the size of the data, which slows restarts and fills maxmemory (add INFO, or --set dataset=20gb)",
 				"数据量，它会拖慢重启、占满 maxmemory（请补上 INFO，或使用 --set dataset=20gb）")

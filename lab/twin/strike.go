@@ -8,11 +8,12 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/internal/lists"
 )
 
 // end applies a command to those of the nodes that haven't ended by themselves.
 func (r *run) end(verb string, ids ...string) {
-	if ids = filter(ids, func(id string) bool { return r.lab.Node(id).State() == lab.StateUp }); len(ids) > 0 {
+	if ids = lists.Filter(ids, func(id string) bool { return r.lab.Node(id).State() == lab.StateUp }); len(ids) > 0 {
 		r.do(verb + " " + strings.Join(ids, " "))
 	}
 }
@@ -78,7 +79,7 @@ func (r *run) heal() { r.do(append([]string{"heal"}, r.Twin.cuts()...)...) }
 
 // putAhead makes the other replicas miss the master's last writes, so that the heir is chosen among equals.
 func (r *run) putAhead(heir, master string, shard []*Node) {
-	others := filter(shard, func(n *Node) bool { return n.ID != heir && n.ID != master })
+	others := lists.Filter(shard, func(n *Node) bool { return n.ID != heir && n.ID != master })
 	for _, n := range others {
 		r.do("cut " + master + " " + n.ID + " replication")
 	}
@@ -92,13 +93,13 @@ func (r *run) putAhead(heir, master string, shard []*Node) {
 
 // masterOf returns the node that has taken a master's place, which may be that master, or nil.
 func (r *run) masterOf(m *Node) *Node {
-	masters := filter(r.Twin.shardOf(m), func(n *Node) bool { return r.info(n)["role"] == "master" })
+	masters := lists.Filter(r.Twin.shardOf(m), func(n *Node) bool { return r.info(n)["role"] == "master" })
 	if len(masters) == 0 && r.Twin.IsCluster { // a replica may have come over from another master
 		if owner, err := r.lab.FindOwner(context.Background(), m.Slots[0].First); err == nil {
 			return r.Twin.node(owner.ID())
 		}
 	}
-	return cmp.Or(first(masters, func(n *Node) bool { return n != m }), first(masters, func(*Node) bool { return true }))
+	return cmp.Or(lists.First(masters, func(n *Node) bool { return n != m }), lists.First(masters, func(*Node) bool { return true }))
 }
 
 // awaitSync waits until a shard has one master and its replicas are in sync, and records those that aren't.
@@ -106,7 +107,7 @@ func (r *run) awaitSync(m *Node) {
 	var unsynced []*Node
 	r.waitUntil(r.timing.rejoin, func() bool {
 		master := r.masterOf(m)
-		unsynced = filter(r.Twin.shardOf(m), func(n *Node) bool {
+		unsynced = lists.Filter(r.Twin.shardOf(m), func(n *Node) bool {
 			info := r.info(n)
 			isGivenUp := n.State.IsUnlinked || slices.Contains(r.result.Unsynced, n.ID)
 			return !isGivenUp && (info["loading"] != "0" || n != master && info[linkField] != "up")

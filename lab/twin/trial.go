@@ -12,6 +12,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/evidence"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/resp"
@@ -152,7 +153,7 @@ func (r *run) prepare() {
 		}
 	}
 	r.do(t.stateLines()...)
-	r.kill(idsOf(filter(t.Nodes, func(n *Node) bool { return n.IsDown })))
+	r.kill(idsOf(lists.Filter(t.Nodes, func(n *Node) bool { return n.IsDown })))
 	r.sleep(r.timing.ready - r.now())
 	if r.Kind == "" { // without writes, as the original may have been: a replica that can't save ends at the first
 		r.sleep(WarmUp + t.longest(downAfter, time.Millisecond)) // until sentinels have given up on nodes that refuse them

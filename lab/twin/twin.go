@@ -17,6 +17,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/evidence"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -95,20 +96,16 @@ func (t *Twin) servesWrites(n *Node) bool {
 	return n.Role == view.Master && (!t.IsCluster || len(n.Slots) > 0)
 }
 
-func filter[T any](all []T, keep func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(all), func(x T) bool { return !keep(x) })
-}
-
-func (t *Twin) masters() []*Node   { return filter(t.Nodes, t.servesWrites) }
-func (t *Twin) sentinels() []*Node { return filter(t.Nodes, (*Node).isSentinel) }
-func running(all []*Node) []*Node  { return filter(all, func(n *Node) bool { return !n.IsDown }) }
+func (t *Twin) masters() []*Node   { return lists.Filter(t.Nodes, t.servesWrites) }
+func (t *Twin) sentinels() []*Node { return lists.Filter(t.Nodes, (*Node).isSentinel) }
+func running(all []*Node) []*Node  { return lists.Filter(all, func(n *Node) bool { return !n.IsDown }) }
 
 func (t *Twin) replicasOf(m *Node) []*Node {
-	return filter(t.Nodes, func(n *Node) bool { return n.Master == m.ID && !n.IsDown })
+	return lists.Filter(t.Nodes, func(n *Node) bool { return n.Master == m.ID && !n.IsDown })
 }
 
 func (t *Twin) servers() []*Node {
-	return filter(t.Nodes, func(n *Node) bool { return !n.isSentinel() })
+	return lists.Filter(t.Nodes, func(n *Node) bool { return !n.isSentinel() })
 }
 
 // shardOf returns a master, and then the running servers that have its data.
@@ -121,22 +118,14 @@ func (t *Twin) shardOf(m *Node) []*Node {
 }
 
 // node returns nil for an unknown ID.
-func (t *Twin) node(id string) *Node { return first(t.Nodes, func(n *Node) bool { return n.ID == id }) }
-
-func first[T any](all []T, matches func(T) bool) (found T) {
-	if i := slices.IndexFunc(all, matches); i >= 0 {
-		return all[i]
-	}
-	return found
+func (t *Twin) node(id string) *Node {
+	return lists.First(t.Nodes, func(n *Node) bool { return n.ID == id })
 }
 
 func listOf(nodes []*Node) string { return strings.Join(idsOf(nodes), ", ") }
 
 func idsOf(nodes []*Node) (ids []string) {
-	for _, n := range nodes {
-		ids = append(ids, n.ID)
-	}
-	return ids
+	return lists.Map(nodes, func(n *Node) string { return n.ID })
 }
 
 // Topology returns the twin for a lab, or an error for a setting that no lab takes. Nodes that are down in the evidence start like the others.

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"redislab/lab/internal/lists"
 	"redislab/lab/netfault"
 	"redislab/lab/view"
 	"redislab/node/resp"
@@ -34,10 +35,7 @@ type Conn struct {
 // closed, info tries once more on a new one: sentinels close a node's connections when its role changes, which doesn't mean that the node
 // is silent.
 func (a *Conn) Info(ctx context.Context, sections ...string) (map[string]string, error) {
-	var commands [][]string
-	for _, section := range sections {
-		commands = append(commands, []string{"INFO", section})
-	}
+	commands := lists.Map(sections, func(section string) []string { return []string{"INFO", section} })
 	used := a.currentConn() != nil
 	replies, err := a.Do(ctx, commands...)
 	if err != nil && used && !errors.Is(err, os.ErrDeadlineExceeded) {
@@ -115,11 +113,8 @@ func (a *Conn) roundTrip(ctx context.Context, c net.Conn, commands [][]string) (
 
 // applyDeadline makes the connection obey ctx until the returned function is called.
 func applyDeadline(ctx context.Context, c net.Conn) func() {
-	if t, ok := ctx.Deadline(); ok {
-		_ = c.SetDeadline(t) // fails on a closed connection only, and then so does the exchange
-	} else {
-		_ = c.SetDeadline(time.Time{})
-	}
+	t, _ := ctx.Deadline() // the zero time means none
+	_ = c.SetDeadline(t)   // fails on a closed connection only, and then so does the exchange
 	stop := context.AfterFunc(ctx, func() { _ = c.SetDeadline(time.Unix(1, 0)) })
 	return func() { stop() }
 }

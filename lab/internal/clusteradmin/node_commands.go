@@ -8,6 +8,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/backend"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	admin "redislab/node/clusteradmin"
@@ -69,20 +70,13 @@ func send(ctx context.Context, n Node, commands [][]string) (replies []resp.Valu
 		p, commands = n.Client().TxPipeline(), commands[1:len(commands)-1]
 	}
 	for _, words := range commands {
-		args := make([]any, len(words))
-		for i, word := range words {
-			args[i] = word
-		}
-		p.Do(ctx, args...)
+		p.Do(ctx, lists.Map(words, func(w string) any { return w })...)
 	}
 	results, err := p.Exec(ctx)
 	if err != nil {
 		return nil, nodeError(n, err)
 	}
-	for _, r := range results {
-		replies = append(replies, toValue(r.(*redis.Cmd).Val()))
-	}
-	return replies, nil
+	return lists.Map(results, func(r redis.Cmder) resp.Value { return toValue(r.(*redis.Cmd).Val()) }), nil
 }
 
 func toValue(reply any) resp.Value {
@@ -90,11 +84,7 @@ func toValue(reply any) resp.Value {
 	case int64:
 		return resp.Value{Kind: resp.Integer, Int: reply}
 	case []any:
-		v := resp.Value{Kind: resp.Array}
-		for _, item := range reply {
-			v.Items = append(v.Items, toValue(item))
-		}
-		return v
+		return resp.Value{Kind: resp.Array, Items: lists.Map(reply, toValue)}
 	}
 	return resp.Value{Kind: resp.BulkString, Text: fmt.Sprint(reply)}
 }

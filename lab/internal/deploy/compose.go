@@ -16,6 +16,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/template"
 	"github.com/compose-spec/compose-go/v2/types"
 
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 )
 
@@ -271,7 +272,7 @@ func (p *project) active(services types.Services) (active []types.ServiceConfig)
 				running++
 			}
 		case isRedis:
-			off = appendNew(off, s.Profiles[0])
+			off = lists.AppendNew(off, s.Profiles[0])
 		}
 	}
 	switch list := strings.Join(off, ", "); {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/node/version"
 )
@@ -69,7 +70,7 @@ var (
 // flaw records what is wrong with the service, and the fix.
 func (c *container) flaw(en, zh string, args ...any) {
 	text := say.Textf(en, zh, args...)
-	c.Flaws, c.flawed[text] = appendNew(c.Flaws, text), appendNew(c.flawed[text], c.service.Name)
+	c.Flaws, c.flawed[text] = lists.AppendNew(c.Flaws, text), lists.AppendNew(c.flawed[text], c.service.Name)
 }
 
 // fail records why the process certainly can't start or join the others, and the fix. The first reason stays.

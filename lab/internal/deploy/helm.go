@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"redislab/lab/internal/lists"
 )
 
 // release is an installation of a chart while it is read.
@@ -68,11 +70,8 @@ func flatten(into object, prefix string, tree object) object {
 
 // readCharts returns the releases in the YAML files. Named files are merged as by helm -f.
 func (s *survey) readCharts() (found []*reading) {
-	var groups [][]string
 	named := slices.DeleteFunc(slices.Clone(s.yamlFiles), func(file string) bool { return !slices.Contains(s.named, file) })
-	for _, file := range s.yamlFiles {
-		groups = append(groups, []string{file})
-	}
+	groups := lists.Map(s.yamlFiles, func(file string) []string { return []string{file} })
 	if len(named) > 0 {
 		groups = [][]string{named}
 	}
@@ -314,10 +313,7 @@ func (r *release) list(key string, fallback ...string) (texts []string) {
 	if !isList && value != nil {
 		items = []any{value}
 	}
-	for _, item := range items {
-		texts = append(texts, fmt.Sprint(item))
-	}
-	return texts
+	return lists.Map(items, func(item any) string { return fmt.Sprint(item) })
 }
 
 func (r *release) flag(key string, fallback bool) bool {

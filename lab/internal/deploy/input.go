@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"redislab/lab/internal/lists"
 	"redislab/lab/textfile"
 )
 
@@ -25,7 +26,7 @@ func (in *input) add(path string) error {
 	}
 	dir := path
 	if info.Mode().IsRegular() {
-		dir, in.named, in.files = filepath.Dir(path), appendNew(in.named, path), appendNew(in.files, path)
+		dir, in.named, in.files = filepath.Dir(path), lists.AppendNew(in.named, path), lists.AppendNew(in.files, path)
 	} else if !info.IsDir() {
 		return nil // a pipe can be read only once, and the caller needs it
 	}

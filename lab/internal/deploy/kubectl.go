@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"redislab/lab/internal/lists"
 )
 
 var (
@@ -38,7 +40,7 @@ func (s *survey) readTables(text string) (found bool) {
 		}
 		switch {
 		case slices.Contains(header, "NODE") && strings.Contains(cell("READY"), "/"):
-			s.pods, found = appendNew(s.pods, Pod{Name: name, IP: cell("IP"), Host: cell("NODE")}), true
+			s.pods, found = lists.AppendNew(s.pods, Pod{Name: name, IP: cell("IP"), Host: cell("NODE")}), true
 		case slices.Contains(header, "ROLES") && strings.Contains(cell("STATUS"), "Ready"):
 			found = true
 			if label := zoneLabel.FindStringSubmatch(line); label != nil {

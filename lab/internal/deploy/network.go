@@ -11,6 +11,7 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
+	"redislab/lab/internal/lists"
 	"redislab/node/version"
 )
 
@@ -139,7 +140,7 @@ func (c *container) resolve(host, port string) *container {
 		if isViaHost && !found[0].isOnHost() && !c.IsSentinel { // a sentinel announces the local address of its socket
 			c.seenAs = dockerHost
 		}
-		found[0].Addrs = appendNew(found[0].Addrs, addr)
+		found[0].Addrs = lists.AppendNew(found[0].Addrs, addr)
 		return found[0]
 	case len(found) > 1:
 		c.refuse("%s leads to several containers", "%s 指向多个容器", addr)
@@ -183,7 +184,7 @@ func (p *project) connect() {
 		}
 		for _, name := range c.namesFor(c) {
 			if found, _ := c.dial(name, c.port(), (*container).port); len(found) == 1 {
-				c.Addrs = appendNew(c.Addrs, net.JoinHostPort(name, c.port()))
+				c.Addrs = lists.AppendNew(c.Addrs, net.JoinHostPort(name, c.port()))
 			}
 		}
 		if host, port, _ := strings.Cut(c.get("replicaof|slaveof"), " "); host != "" && host != "no" {
@@ -327,7 +328,7 @@ func (c *container) checkOwnState() {
 	files := c.stateFiles()
 	for _, o := range c.containers[:slices.Index(c.containers, c)] {
 		if id := c.get("sentinel myid"); id != "" && id == o.get("sentinel myid") {
-			c.Unreached = appendNew(c.Unreached, o.Name)
+			c.Unreached = lists.AppendNew(c.Unreached, o.Name)
 			c.flaw("another sentinel has the same `sentinel myid`, so they ignore each other; remove that line",
 				"另一个哨兵的 `sentinel myid` 与它相同，两者会互相忽略；请删除这一行")
 		}
@@ -376,7 +377,7 @@ func (c *container) turnAway(en, zh string, args ...any) {
 	}
 	for _, peer := range c.containers {
 		if peer.follows(c) || peer.discovers(c) {
-			peer.Unreached = appendNew(peer.Unreached, c.Name)
+			peer.Unreached = lists.AppendNew(peer.Unreached, c.Name)
 		}
 	}
 }
@@ -458,6 +459,6 @@ func (c *container) checkRoute(peer *container, host, port string, portOf func(*
 			"哨兵得知它的地址是 %s，却无法由此访问它；请通告哨兵能访问的 IP 和端口", addr)
 	}
 	if !peer.follows(c) { // a sentinel has its first master's address from its own file
-		peer.Unreached = appendNew(peer.Unreached, c.Name)
+		peer.Unreached = lists.AppendNew(peer.Unreached, c.Name)
 	}
 }

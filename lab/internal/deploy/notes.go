@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"redislab/lab/internal/lists"
 )
 
 var (
@@ -61,7 +63,7 @@ func (p *project) findCreation() {
 			}
 			p.hostIP, p.Assumptions = hostIP, assumptions // a command that isn't used says nothing about the Docker host
 			if len(names) == len(nodes) && len(names) == len(create.addrs) && create.replicas >= 0 {
-				p.creations, source, layouts = []creation{create}, file, appendNew(layouts, fmt.Sprint(names, create.replicas))
+				p.creations, source, layouts = []creation{create}, file, lists.AppendNew(layouts, fmt.Sprint(names, create.replicas))
 			} else if isScriptName(file) {
 				script = file
 			}

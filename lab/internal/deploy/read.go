@@ -12,6 +12,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 )
 
@@ -199,7 +200,7 @@ func (r *reading) usesFileIn(command string) bool {
 func fileList(readings []*reading) string {
 	var files []string
 	for _, r := range readings {
-		files = appendNew(files, r.Files[0])
+		files = lists.AppendNew(files, r.Files[0])
 	}
 	return strings.Join(files, ", ")
 }
@@ -231,7 +232,7 @@ func (r *reading) unsupported(name string) {
 }
 
 func (r *reading) assume(en, zh string, args ...any) {
-	r.Assumptions = appendNew(r.Assumptions, say.Textf(en, zh, args...))
+	r.Assumptions = lists.AppendNew(r.Assumptions, say.Textf(en, zh, args...))
 }
 
 // need returns the text of a file that the deployment depends on.
@@ -295,13 +296,6 @@ func at[T any](value any, path string) T {
 func oneOf(word, words string) bool { return slices.Contains(strings.Fields(words), word) }
 
 func sortedKeys[M ~map[string]V, V any](m M) []string { return slices.Sorted(maps.Keys(m)) }
-
-func appendNew[T comparable](list []T, item T) []T {
-	if slices.Contains(list, item) {
-		return list
-	}
-	return append(list, item)
-}
 
 // number returns -1 for what is not a number.
 func number(text string) int {

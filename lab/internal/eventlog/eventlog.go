@@ -3,9 +3,11 @@ package eventlog
 
 import (
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -81,11 +83,7 @@ func (s *Stream) LastSeq() uint64 {
 func (s *Stream) Events() []view.Event {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	kept := s.history
-	if len(kept) > maxEvents {
-		kept = kept[len(kept)-maxEvents:]
-	}
-	return kept[:len(kept):len(kept)] // later events are appended behind this part, or to another array, so callers need no copy
+	return slices.Clip(lists.Tail(s.history, maxEvents)) // later events are appended behind this part, or to another array, so callers need no copy
 }
 
 // Subscribe returns a channel for all later events, and a function that closes it.

@@ -13,6 +13,7 @@ import (
 
 	"redislab/lab/clock"
 	"redislab/lab/internal/goredis"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/outage"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -155,12 +156,7 @@ func (p *Generator) State() State {
 func (p *Generator) Shards() (shards []Shard) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, part := range p.parts {
-		if part.isActive() {
-			shards = append(shards, part.Shard)
-		}
-	}
-	return shards
+	return lists.Map(lists.Filter(p.parts, part.isActive), func(active part) Shard { return active.Shard })
 }
 
 // SetRate sets the number of requests per second. 0 stops the generator.
@@ -268,9 +264,7 @@ func (p *Generator) Status(now time.Time) view.LoadStatus {
 			s.Keys, s.LongestGap = s.Keys+1, max(s.LongestGap, now.Sub(part.workedAt))
 		}
 	}
-	for _, second := range p.recent {
-		s.Recent = append(s.Recent, second.WritesInSecond)
-	}
+	s.Recent = lists.Map(p.recent, func(second writesInSecond) view.WritesInSecond { return second.WritesInSecond })
 	p.host.WithOutages(func(out *outage.Log) { p.addOutages(&s, out, now) })
 	return s
 }

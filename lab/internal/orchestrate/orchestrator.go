@@ -12,6 +12,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/internal/eventlog"
 	"redislab/lab/internal/lifetime"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/resp"
@@ -118,12 +119,7 @@ func (o *Orchestrator) Add(n Node) {
 
 // node returns nil if the node was removed.
 func (o *Orchestrator) node(id string) Node {
-	for _, n := range o.nodes() {
-		if n.ID() == id {
-			return n
-		}
-	}
-	return nil
+	return lists.First(o.nodes(), func(n Node) bool { return n.ID() == id })
 }
 
 // SuperviseInterval is the time between two looks at a node's process.
@@ -208,9 +204,7 @@ func (o *Orchestrator) probeReadiness(ctx context.Context, n Node, probe string)
 	_, state := n.ProcessState()
 	readiness := Readiness(cmp.Or(probe, n.Spec().Setting(backend.ReadinessSetting)))
 	r := Report{ID: n.ID(), InOrder: n.Spec().IsOnKubernetes(), Readiness: readiness, Running: state == Running, Info: map[string]string{}}
-	for _, other := range o.pod(n) {
-		r.Pod = append(r.Pod, other.ID())
-	}
+	r.Pod = lists.Map(o.pod(n), Node.ID)
 	commands := [][]string{{"INFO", "replication"}}
 	if n.Spec().Cluster {
 		commands = append(commands, []string{"CLUSTER", "INFO"})

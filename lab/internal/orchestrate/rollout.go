@@ -10,6 +10,7 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/internal/lifetime"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -122,10 +123,7 @@ func (o *Orchestrator) rolloutOrder(named []Node) (ids []string) {
 		slices.SortStableFunc(nodes, func(a, b Node) int { return cmp.Compare(ordinal(a), ordinal(b)) })
 		slices.Reverse(nodes)
 	}
-	for _, n := range nodes {
-		ids = append(ids, n.ID())
-	}
-	return ids
+	return lists.Map(nodes, Node.ID)
 }
 
 // Rollout returns the state of the rolling update.

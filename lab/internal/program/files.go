@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/node/check"
 	"redislab/node/syserr"
@@ -96,10 +97,7 @@ func (p *process) cat(ctx context.Context) (int, error) {
 
 // ls lists a folder, or the folders of the nodes.
 func (p *process) ls(context.Context) (_ int, err error) {
-	var names []string
-	for _, n := range p.shell.host.Nodes() {
-		names = append(names, n.ID())
-	}
+	names := lists.Map(p.shell.host.Nodes(), Node.ID)
 	if len(p.Args) > 1 || strings.HasPrefix(cmp.Or(p.Args...), "-") {
 		return 1, say.Errorf("ls takes one folder and no options here", "这里的 ls 只接受一个文件夹，不支持选项")
 	}

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"redislab/lab/internal/cmdline"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 )
 
@@ -61,7 +62,7 @@ func (p *process) run(ctx context.Context) error {
 	if err = cmp.Or(ctx.Err(), err); err != nil || status == 0 {
 		return err
 	}
-	tail := strings.Join(lastN(strings.Split(p.stderr.String(), "\n"), 5), "\n")
+	tail := strings.Join(lists.Tail(strings.Split(p.stderr.String(), "\n"), 5), "\n")
 	return &ExitError{status, say.Errorf("%s: exit status %d: %s", "%s：退出状态 %d：%s", p.Program, status, tail)}
 }
 
@@ -131,7 +132,7 @@ type output struct {
 
 func (o *output) Write(p []byte) (int, error) {
 	if o.text = append(o.text, p...); len(o.text) > 2*maxOutput {
-		o.text = slices.Clone(lastN(o.text, maxOutput))
+		o.text = slices.Clone(lists.Tail(o.text, maxOutput))
 	}
 	return o.screen.Write(p)
 }
@@ -139,5 +140,3 @@ func (o *output) Write(p []byte) (int, error) {
 func (o *output) String() string {
 	return strings.TrimRight(strings.ReplaceAll(string(o.text), "\r\n", "\n"), "\n")
 }
-
-func lastN[T any](list []T, n int) []T { return list[max(0, len(list)-n):] }

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"syscall"
 
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/node/cli"
 )
@@ -77,10 +78,7 @@ func (p *process) defaultServer() Node {
 }
 
 func (s *Shell) errForeignAddr(addr string) error {
-	var own []string
-	for _, n := range s.host.Nodes() {
-		own = append(own, n.Addr()+" ("+n.ID()+")")
-	}
+	own := lists.Map(s.host.Nodes(), func(n Node) string { return n.Addr() + " (" + n.ID() + ")" })
 	return say.Errorf("%s is not in this lab. Use a node's address or name: %s", "%s 不在这个实验环境中。请使用节点的地址或名称：%s",
 		addr, strings.Join(own, ", "))
 }

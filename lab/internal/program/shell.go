@@ -13,6 +13,7 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/internal/cmdline"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 )
 
@@ -79,10 +80,5 @@ func (s *Shell) Run(ctx context.Context, calls []cmdline.Call, t Terminal) (_ st
 
 // node returns the node with an ID, or nil.
 func (s *Shell) node(id string) Node {
-	for _, n := range s.host.Nodes() {
-		if n.ID() == id {
-			return n
-		}
-	}
-	return nil
+	return lists.First(s.host.Nodes(), func(n Node) bool { return n.ID() == id })
 }

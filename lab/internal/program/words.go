@@ -10,6 +10,7 @@ import (
 
 	"redislab/lab/internal/cmdline"
 	"redislab/lab/internal/fault"
+	"redislab/lab/internal/lists"
 	"redislab/node/cli"
 )
 
@@ -18,7 +19,7 @@ import (
 func (s *Shell) Completions(node, line string) (found []string) {
 	words := strings.Split(line, " ")
 	before, word := words[:len(words)-1], words[len(words)-1]
-	previous, isCLI := strings.Join(lastN(before, 1), ""), strings.Contains(line, "redis-cli ")
+	previous, isCLI := strings.Join(lists.Tail(before, 1), ""), strings.Contains(line, "redis-cli ")
 	switch isOption := strings.HasPrefix(word, "-"); {
 	case previous == "--cluster":
 		return strings.Fields("create check info fix reshard rebalance add-node del-node call help")

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"redislab/lab/backend"
+	"redislab/lab/internal/lists"
 	"redislab/lab/view"
 	"redislab/node/resp"
 )
@@ -50,10 +51,7 @@ func (t Plan) settingWords(s backend.NodeSpec) (words []string) {
 		}
 		all = append(all, w.Settings...)
 	}
-	for _, d := range append(all, s.Directives...) {
-		words = append(words, " "+d.Name+"="+QuoteValue(d.Value))
-	}
-	return words
+	return lists.Map(append(all, s.Directives...), func(d backend.Directive) string { return " " + d.Name + "=" + QuoteValue(d.Value) })
 }
 
 // commonSettings returns the settings with which all sentinels begin, and those with which all other nodes begin.

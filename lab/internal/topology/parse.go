@@ -144,7 +144,7 @@ func (t Plan) spreadOver(hosts, zones int) Plan {
 
 // applySetting gives a setting to the nodes that it is for. A setting of sentinels goes to each master that they watch.
 func (t Plan) applySetting(s nodeSetting) error {
-	isOfWatch := slices.Contains(backend.SentinelSettings(), strings.ToLower(s.Name)) && t.sentinelCount() > 0
+	isOfWatch := slices.Contains(backend.SentinelSettings(), strings.ToLower(s.Name)) && len(t.sentinels()) > 0
 	if s.id != "" && !slices.ContainsFunc(t.Nodes, func(n backend.NodeSpec) bool { return n.ID == s.id }) {
 		return say.Errorf("%s.%s: the topology has no node %s", "%s.%s：拓扑中没有节点 %s", s.id, s.Name, s.id)
 	}
@@ -155,7 +155,7 @@ func (t Plan) applySetting(s nodeSetting) error {
 			for j := range n.Watches {
 				w := &n.Watches[j]
 				w.Settings = append(slices.Clip(w.Settings), s.Directive)
-				if err := extractQuorumSetting(w, t.sentinelCount()); err != nil {
+				if err := extractQuorumSetting(w, len(t.sentinels())); err != nil {
 					return err
 				}
 			}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"redislab/lab/backend"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/clusteradmin"
@@ -146,10 +147,10 @@ func (t Plan) WithSentinels(n int, watches ...backend.Watch) Plan {
 	watches = slices.Clone(watches)
 	var errs []error
 	for i := range watches {
-		errs = append(errs, extractQuorumSetting(&watches[i], t.sentinelCount()+n))
+		errs = append(errs, extractQuorumSetting(&watches[i], len(t.sentinels())+n))
 	}
 	for range n {
-		t.Nodes = append(t.Nodes, t.WithCommonVersion(backend.NodeSpec{ID: fmt.Sprintf("sentinel-%d", t.sentinelCount()+1), Sentinel: true, Watches: watches}))
+		t.Nodes = append(t.Nodes, t.WithCommonVersion(backend.NodeSpec{ID: fmt.Sprintf("sentinel-%d", len(t.sentinels())+1), Sentinel: true, Watches: watches}))
 	}
 	if err := cmp.Or(errs...); err != nil {
 		t.Nodes = append(t.Nodes, backend.NodeSpec{ID: errorNodeIDPrefix + err.Error() + errorChineseSeparator + say.In(say.Zh, err)})
@@ -172,15 +173,6 @@ func extractQuorumSetting(w *backend.Watch, sentinels int) (err error) {
 		return true
 	})
 	return err
-}
-
-func (t Plan) sentinelCount() (n int) {
-	for _, s := range t.Nodes {
-		if s.Sentinel {
-			n++
-		}
-	}
-	return n
 }
 
 // With adds directives to the nodes that understand them.
@@ -261,4 +253,8 @@ func (t Plan) Places() []string {
 		}
 	}
 	return append(zones, hosts...)
+}
+
+func (t Plan) sentinels() []backend.NodeSpec {
+	return lists.Filter(t.Nodes, func(s backend.NodeSpec) bool { return s.Sentinel })
 }

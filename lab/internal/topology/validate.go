@@ -174,13 +174,8 @@ func validateSlots(s backend.NodeSpec, owner []string) []error {
 
 // StartOrder returns the nodes in an order in which each master comes before its replicas, and sentinels come last.
 func (t Plan) StartOrder() ([]backend.NodeSpec, error) {
-	var order, sentinels []backend.NodeSpec
-	started := map[string]bool{}
-	for _, s := range t.Nodes {
-		if s.Sentinel {
-			sentinels = append(sentinels, s)
-		}
-	}
+	var order []backend.NodeSpec
+	sentinels, started := t.sentinels(), map[string]bool{}
 	for len(order)+len(sentinels) < len(t.Nodes) {
 		before := len(order)
 		for _, s := range t.Nodes {

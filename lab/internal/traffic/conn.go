@@ -74,8 +74,11 @@ func (c *conn) Close() error {
 }
 
 // SyscallConn lets go-redis see whether a connection in its pool has ended.
-func (c *conn) SyscallConn() (syscall.RawConn, error) {
-	if inner, ok := c.Conn.(syscall.Conn); ok {
+func (c *conn) SyscallConn() (syscall.RawConn, error) { return SyscallConn(c.Conn) }
+
+// SyscallConn returns the socket of c, for a type that wraps c.
+func SyscallConn(c net.Conn) (syscall.RawConn, error) {
+	if inner, ok := c.(syscall.Conn); ok {
 		return inner.SyscallConn()
 	}
 	return nil, errors.ErrUnsupported

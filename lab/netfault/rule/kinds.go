@@ -76,7 +76,7 @@ type strengthSpec struct {
 	example          say.Text // "a duration like 200ms"
 	parse            func(r *Rule, word string) error
 	format           func(Rule) string // as read takes it
-	formatForDisplay func(Rule) string // for people; nil: as written
+	formatForDisplay func(Rule) string // for people
 	validate         func(Rule) error
 }
 
@@ -169,13 +169,10 @@ func (k Kind) Choices() []string {
 // Size returns the strength of the fault, for people: "200ms", "10%"; "" for a kind that has no size.
 func (r Rule) Size() string {
 	row, _ := r.Kind.spec()
-	switch {
-	case row.strength == nil:
+	if row.strength == nil {
 		return ""
-	case row.strength.formatForDisplay != nil:
-		return row.strength.formatForDisplay(r)
 	}
-	return row.strength.format(r)
+	return row.strength.formatForDisplay(r)
 }
 
 // Usage returns how rules of each kind are written, for both directions and for one.

@@ -2,6 +2,7 @@
 package rule
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -75,10 +76,7 @@ func (r Rule) String() string {
 
 // Validate returns an error if the rule cannot be applied.
 func (r Rule) Validate() error {
-	if err := validateEnd(r.From); err != nil {
-		return err
-	}
-	if err := validateEnd(r.To); err != nil {
+	if err := cmp.Or(validateEnd(r.From), validateEnd(r.To)); err != nil {
 		return err
 	}
 	if r.From == r.To && r.From != AnyNode {
