@@ -14,9 +14,9 @@ func (n *Node) serverHandlers() map[string]command.Handler {
 	all := make(map[string]command.Handler, 220) // room for all: growing it would slow each start
 	for _, group := range []map[string]command.Handler{
 		n.clients.ConnectionHandlers(), n.clients.ClientHandlers(), n.clients.CachingHandlers(), n.clients.PubsubHandlers(),
-		n.clients.TransactionHandlers(), n.clients.MonitorHandlers(), n.clients.ACLHandlers(),
+		n.clients.TransactionHandlers(), n.clients.ACLHandlers(),
 		n.serverCommandHandlers(), n.configHandlers(), n.info.SlowlogHandlers(), n.info.LatencyHandlers(),
-		n.info.MemoryHandlers(), n.debugCommand.Handlers(), n.replication.Handlers(), n.cluster.Handlers(), n.cluster.RoutingHandlers(),
+		n.info.MemoryHandlers(), n.replication.Handlers(), n.cluster.Handlers(), n.cluster.RoutingHandlers(),
 		n.scripts.ScriptHandlers(), n.scripts.FunctionHandlers(), n.moduleHandlers(),
 	} {
 		maps.Copy(all, group)
@@ -26,7 +26,7 @@ func (n *Node) serverHandlers() map[string]command.Handler {
 
 func (n *Node) serverCommandHandlers() map[string]command.Handler {
 	return map[string]command.Handler{
-		"migrate": n.migrator.CmdMigrate, "info": n.info.CmdInfo,
+		"migrate": n.migrator.CmdMigrate, "info": n.info.CmdInfo, "debug": n.debugCommand.CmdDebug, "monitor": n.clients.CmdMonitor,
 		"flushdb": n.keyspace.CmdFlushDB, "flushall": n.keyspace.CmdFlushAll, "swapdb": n.keyspace.CmdSwapDB,
 		"time": n.cmdTime, "lastsave": n.disk.CmdLastSave,
 		"save": n.disk.CmdSave, "bgsave": n.disk.CmdBgsave, "bgrewriteaof": n.disk.CmdBgrewriteaof, "shutdown": n.shutdown.CmdShutdown, "lolwut": cmdLolwut,

@@ -164,10 +164,7 @@ func (n *Node) lastCommandPerClient() string {
 
 // signalCrashHeadline returns the headline of a crash by a signal.
 func (n *Node) signalCrashHeadline(signal syscall.Signal) string {
-	name := "Redis"
-	if n.env.Version.IsValkey() {
-		name = "valkey"
-	}
+	name := n.env.RedisOrValkeyText("Redis", "valkey")
 	return fmt.Sprintf("%s %s crashed by signal: %d", name, n.env.Version.Release(), signal)
 }
 

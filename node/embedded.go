@@ -162,10 +162,7 @@ func (s *Session) intercept(argv [][]byte, known bool) bool {
 // Do runs a command that does not block in a database, without the checks that the commands of clients pass, and returns the reply.
 func (s *Session) Do(db int, words ...string) resp.Value {
 	c, n := s.client, s.node
-	argv := make([][]byte, len(words))
-	for i, word := range words {
-		argv[i] = []byte(word)
-	}
+	argv := resp.ConvertWords[[]byte](words)
 	if !n.env.Enter() {
 		return resp.Value{Kind: resp.SimpleError, Text: "ERR " + core.ErrNodeEnded.Error()}
 	}

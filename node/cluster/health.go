@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"cmp"
+
 	"redislab/node/cluster/bus"
 	"redislab/node/event"
 	"redislab/node/slot"
@@ -28,9 +30,7 @@ type clusterHealth struct {
 // update decides whether the cluster is up.
 func (h *clusterHealth) update() {
 	h.pending.updateHealth = false
-	if h.firstCheckAt == 0 {
-		h.firstCheckAt = h.now
-	}
+	h.firstCheckAt = cmp.Or(h.firstCheckAt, h.now)
 	if h.settled = !h.me.isMaster() || !h.down || h.now-h.firstCheckAt >= startupWritableDelay || h.cfg.AtOnce; !h.settled {
 		return
 	}

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 
@@ -149,9 +150,7 @@ func (m *Machine) acceptMeet(l *link, p *bus.Packet) {
 	n := newNode(m.newID(), bus.InHandshake)
 	n.createdAt = m.now
 	n.ip, n.port, n.otherPort, n.busPort = sanitizeForNodesConf(p.IP), int(p.Port), int(p.PlainPort), int(p.BusPort)
-	if n.ip == "" {
-		n.ip = l.remoteIP
-	}
+	n.ip = cmp.Or(n.ip, l.remoteIP)
 	m.add(n)
 	m.scheduleSave(false)
 	m.processGossip(nil, p.Gossip)
@@ -201,9 +200,7 @@ func (m *Machine) updateAddress(n *node, l *link, p *bus.Packet) bool {
 		return false
 	}
 	ip := sanitizeForNodesConf(p.IP)
-	if ip == "" {
-		ip = l.remoteIP
-	}
+	ip = cmp.Or(ip, l.remoteIP)
 	if ip == "" { // we made this connection ourselves
 		ip = l.node.ip
 	}

@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"cmp"
+
 	"redislab/node/cluster/bus"
 	"redislab/node/event"
 )
@@ -102,9 +104,7 @@ func (m *Machine) migrateToOrphanedMaster(limit int) {
 			if target == nil && n.slotCount > 0 {
 				target = n
 			}
-			if n.orphanedAt == 0 {
-				n.orphanedAt = m.now
-			}
+			n.orphanedAt = cmp.Or(n.orphanedAt, m.now)
 		}
 		if working != limit {
 			continue

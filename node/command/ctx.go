@@ -131,10 +131,7 @@ func (c *Ctx) PropagateStrings(argv ...string) {
 	if c.Unheard {
 		return
 	}
-	own := make([][]byte, len(argv))
-	for i, a := range argv {
-		own[i] = []byte(a)
-	}
+	own := resp.ConvertWords[[]byte](argv)
 	c.Replaced = append(c.Replaced, own)
 }
 

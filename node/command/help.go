@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -26,9 +27,7 @@ func ReplyHelp(c *Ctx) {
 // helpLines returns the reply to HELP of a container command or of one of its sub-commands; nil when there is none.
 func helpLines(s *Spec, v version.Version) []string {
 	name := s.Parent
-	if name == "" {
-		name = s.Name
-	}
+	name = cmp.Or(name, s.Name)
 	for i := range helpSyntax {
 		if helpSyntax[i].container == name {
 			lines := []string{strings.ToUpper(name) + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:"}

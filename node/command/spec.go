@@ -1,6 +1,9 @@
 package command
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Flags are the properties of a command that COMMAND INFO lists.
 type Flags uint32
@@ -94,12 +97,7 @@ func (s *Spec) IsContainer() bool { return len(s.Subs) != 0 }
 
 // InCategory reports whether the command is in an ACL category, given without @ and in upper or lower case.
 func (s *Spec) InCategory(category string) bool {
-	for _, c := range s.ACL {
-		if strings.EqualFold(c, category) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.ACL, func(c string) bool { return strings.EqualFold(c, category) })
 }
 
 // Arg documents one argument (COMMAND DOCS).

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"redislab/node/command"
+	"redislab/node/resp"
 	"redislab/node/store"
 	"redislab/node/version"
 )
@@ -85,10 +86,7 @@ func blockOnKeys(c *command.Ctx, keys [][]byte, kind store.Kind, timeout time.Du
 		refuse(c)
 		return
 	}
-	names := make([]string, len(keys))
-	for i, k := range keys {
-		names[i] = string(k)
-	}
+	names := resp.ConvertWords[string](keys)
 	c.Wait(command.Block{Keys: names, Kind: kind, Timeout: timeout, OnExpiry: replyNullArray})
 }
 

@@ -318,3 +318,12 @@ func AppendCommand[S string | []byte](dst []byte, args ...S) []byte {
 	}
 	return w.Buf
 }
+
+// ConvertWords returns the words of a command as strings instead of bytes, or the reverse.
+func ConvertWords[To, From string | []byte](words []From) []To {
+	converted := make([]To, len(words))
+	for i, word := range words {
+		converted[i] = To(word)
+	}
+	return converted
+}

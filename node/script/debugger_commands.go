@@ -9,6 +9,7 @@ import (
 
 	lua "github.com/yuin/gopher-lua"
 
+	"redislab/node/resp"
 	"redislab/node/script/syntax"
 )
 
@@ -207,10 +208,7 @@ func functionName(call string) string {
 // cmdRedis runs a command as redis.call does.
 func (d *Debugger) cmdRedis(args []string) {
 	d.stepping = true
-	argv := make([][]byte, len(args))
-	for i, arg := range args {
-		argv[i] = []byte(arg)
-	}
+	argv := resp.ConvertWords[[]byte](args)
 	d.showCommand(argv)
 	d.showReply(d.engine.host.Call(argv, d.engine.resp3))
 	d.stepping = false

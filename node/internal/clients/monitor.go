@@ -9,13 +9,9 @@ import (
 	"redislab/node/resp"
 )
 
-func (reg *Registry) MonitorHandlers() map[string]command.Handler {
-	return map[string]command.Handler{"monitor": reg.cmdMonitor}
-}
-
-// cmdMonitor makes the connection a monitor. Redis treats monitors as replicas, which is why a monitor may not read keys any
+// CmdMonitor makes the connection a monitor. Redis treats monitors as replicas, which is why a monitor may not read keys any
 // more. A connection that is a monitor already gets no reply.
-func (reg *Registry) cmdMonitor(ctx *command.Ctx) {
+func (reg *Registry) CmdMonitor(ctx *command.Ctx) {
 	c := ctx.Client.(*Client)
 	switch {
 	case reg.InExec:

@@ -88,41 +88,38 @@ func (sh *Shell) CloseListeners() {
 	}
 }
 
-// clusterInputs tells the machine what happens on the connections of the bus.
-type clusterInputs struct{ sh *Shell }
-
 func (sh *Shell) newClusterLinks() *link.Links[cluster.ConnID, *bus.Packet] {
 	parse := bus.ParseFullInPlace
 	if sh.Version.Offers(version.Valkey80) { // light headers
 		parse = bus.ParseInPlace
 	}
-	links := link.New(sh.Host, clusterInputs{sh}, func() link.Parser[*bus.Packet] { return parse })
+	links := link.New(sh.Host, sh, func() link.Parser[*bus.Packet] { return parse })
 	links.Connect, links.ShareReader = sh.DialCluster, true
 	return links
 }
 
 // LinkUp implements link.Machine.
-func (c clusterInputs) LinkUp(id cluster.ConnID, local net.Addr) {
-	c.sh.clusterStep(cluster.LinkUp{Conn: id, Local: core.HostOfAddr(core.AddrString(local))})
+func (sh *Shell) LinkUp(id cluster.ConnID, local net.Addr) {
+	sh.clusterStep(cluster.LinkUp{Conn: id, Local: core.HostOfAddr(core.AddrString(local))})
 }
 
 // Receive implements link.Machine.
-func (c clusterInputs) Receive(id cluster.ConnID, p *bus.Packet) {
-	if p.Ignored == "" && int(p.Type) == c.sh.dropPacketType {
+func (sh *Shell) Receive(id cluster.ConnID, p *bus.Packet) {
+	if p.Ignored == "" && int(p.Type) == sh.dropPacketType {
 		p.Ignored = "Dropping packet that matches debug drop filter" // the machine counts and logs it
 	}
-	c.sh.clusterStep(cluster.Received{Conn: id, Packet: p})
+	sh.clusterStep(cluster.Received{Conn: id, Packet: p})
 }
 
 // LinkDown implements link.Machine.
-func (c clusterInputs) LinkDown(id cluster.ConnID, err error) {
+func (sh *Shell) LinkDown(id cluster.ConnID, err error) {
 	switch {
-	case errors.Is(err, bus.ErrNoBus) && c.sh.Version.Behaves(version.Redis72):
-		c.sh.Warnf("Bad message length or signature received on the Cluster bus.")
+	case errors.Is(err, bus.ErrNoBus) && sh.Version.Behaves(version.Redis72):
+		sh.Warnf("Bad message length or signature received on the Cluster bus.")
 	case errors.Is(err, bus.ErrNoBus):
-		c.sh.Warnf("%v.", bus.ErrNoBus)
+		sh.Warnf("%v.", bus.ErrNoBus)
 	}
-	c.sh.clusterStep(cluster.LinkDown{Conn: id, Err: syserr.Plain(err).Error()})
+	sh.clusterStep(cluster.LinkDown{Conn: id, Err: syserr.Plain(err).Error()})
 }
 
 // Broadcast sends a published message to the other nodes.

@@ -159,7 +159,7 @@ func (sh *Shell) runClusterOutput(out cluster.Output) {
 	case cluster.SlotsMoved:
 		sh.onSlotsMoved(out)
 	case cluster.Flush:
-		sh.flushForCluster()
+		sh.Disk.AddChanges(sh.Keyspace.FlushAll())
 	case cluster.Pause:
 		sh.pauseForCluster(time.Duration(out.Ms) * time.Millisecond)
 	case cluster.Resume:

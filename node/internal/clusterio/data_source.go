@@ -49,9 +49,6 @@ func (d clusterData) MasterLink() (up bool, silent time.Duration) {
 // Queued implements cluster.Data.
 func (d clusterData) Queued(id cluster.ConnID) int64 { return int64(d.sh.links.QueuedBytes(id)) }
 
-// flushForCluster deletes all keys of a replica that leaves its master.
-func (sh *Shell) flushForCluster() { sh.Disk.AddChanges(sh.Keyspace.FlushAll()) }
-
 // pauseForCluster pauses writes until a replica has taken over, but no longer than limit.
 func (sh *Shell) pauseForCluster(limit time.Duration) {
 	sh.Clients.Pause.BeginFailover()

@@ -96,7 +96,9 @@ func (sh *Shell) runSlotSyncOutput(out slotsync.Output) {
 	case slotsync.Delete:
 		sh.deleteKeysInSlots(out.Slots)
 	case slotsync.Propagate:
-		sh.Propagation.AddWords(out.Words)
+		sh.Propagation.BeginUnit()
+		sh.Propagation.Add(-1, resp.ConvertWords[[]byte](out.Words))
+		sh.Propagation.EndUnit(nil)
 	case slotsync.Log:
 		if out.Warning {
 			sh.Warnf("%s", out.Text)

@@ -5,16 +5,13 @@ import (
 	"strings"
 
 	"redislab/node/command"
+	"redislab/node/resp"
 	"redislab/node/store"
 )
 
 // ArgStrings returns the arguments from i on as text.
 func ArgStrings(ctx *command.Ctx, i int) []string {
-	list := make([]string, 0, len(ctx.Argv)-i)
-	for _, a := range ctx.Argv[i:] {
-		list = append(list, string(a))
-	}
-	return list
+	return resp.ConvertWords[string](ctx.Argv[i:])
 }
 
 // IntArg reads argument i as Redis reads integers: no blanks, plus sign or leading zeros.

@@ -57,8 +57,5 @@ func FormatHumanBytes(bytes int64) string {
 }
 
 func RoundedRatio(a, b int64) float64 {
-	if b == 0 {
-		return 0
-	}
-	return math.Round(float64(a)*100/float64(b)) / 100
+	return math.Round(DivideOrZero(a*100, b)) / 100
 }

@@ -89,11 +89,7 @@ var debugSubcommands = []debugSubcommand{
 	{"mallctl-str", 3, 0, unsupportedDebugSubcommand("This server does not use jemalloc, which MALLCTL-STR reads and sets. Try MEMORY STATS.")},
 }
 
-func (dbg *Handler) Handlers() map[string]command.Handler {
-	return map[string]command.Handler{"debug": dbg.cmdDebug}
-}
-
-func (dbg *Handler) cmdDebug(ctx *command.Ctx) {
+func (dbg *Handler) CmdDebug(ctx *command.Ctx) {
 	d := findDebugCommand(ctx.Speaks, ctx.Argv)
 	if d == nil {
 		ctx.Error(command.UnknownSubcommandOrArgs(ctx.Argv))

@@ -11,6 +11,7 @@ import (
 	"redislab/node/glob"
 	"redislab/node/internal/core"
 	"redislab/node/rdb"
+	"redislab/node/resp"
 )
 
 // Test suites prepare a server with these sub-commands of DEBUG.
@@ -27,10 +28,7 @@ func (dbg *Handler) FixPayloadChecksums(table *command.Table) {
 		words   []string
 		payload int
 	}{{[]string{"restore", "k", "0", ""}, 3}, {[]string{"restore-asking", "k", "0", ""}, 3}, {[]string{"function", "restore", ""}, 2}} {
-		argv := make([][]byte, len(c.words))
-		for i, w := range c.words {
-			argv[i] = []byte(w)
-		}
+		argv := resp.ConvertWords[[]byte](c.words)
 		spec, outcome := table.Lookup(argv)
 		if outcome != command.Found {
 			continue // a sentinel does not have these commands

@@ -9,6 +9,7 @@ import (
 	"redislab/node/internal/clients"
 	"redislab/node/internal/core"
 	"redislab/node/option"
+	"redislab/node/resp"
 )
 
 // injectedFault asks Config.Trouble what should go wrong with a client's command. It asks only once about a command that is delayed.
@@ -74,10 +75,7 @@ func (d *Dispatcher) runCustomCommand(c *clients.Client, argv [][]byte) bool {
 	case c.Multi != nil:
 		return c.Reject(nil, argv, errCustomInMulti)
 	}
-	words := make([]string, len(argv))
-	for i, word := range argv {
-		words[i] = string(word)
-	}
+	words := resp.ConvertWords[string](argv)
 	block := &clients.Block{AwaitsExternalReply: true}
 	c.Block = block
 	d.Host.Go(func() {

@@ -22,7 +22,6 @@ import (
 	"redislab/node/internal/shutdown"
 	"redislab/node/internal/storage"
 	"redislab/node/process"
-	"redislab/node/store"
 	"redislab/node/version"
 )
 
@@ -192,10 +191,7 @@ func residentBytes(fallback int64) int64 {
 }
 
 func formatPercent(part, whole int64) string {
-	if whole == 0 {
-		return "0.00%"
-	}
-	return fmt.Sprintf("%.2f%%", float64(part)*100/float64(whole))
+	return fmt.Sprintf("%.2f%%", core.DivideOrZero(part*100, whole))
 }
 
 func (r *Reporter) writeMemoryInfo(t *core.InfoText) {
@@ -306,20 +302,15 @@ func (r *Reporter) writeKeyspaceInfo(t *core.InfoText) {
 		if db.Len() == 0 && db.Expires() == 0 {
 			continue
 		}
-		text := fmt.Sprintf("keys=%d,expires=%d,avg_ttl=%d", db.Len(), db.Expires(), db.AvgTTL) + r.subexpiryInfoSuffix(db)
+		text := fmt.Sprintf("keys=%d,expires=%d,avg_ttl=%d", db.Len(), db.Expires(), db.AvgTTL)
+		if r.Version.Behaves(version.Redis74) {
+			text += fmt.Sprintf(",subexpiry=%d", db.ExpiringHashes())
+		}
 		if r.Version.Behaves(version.Valkey90) {
 			text += fmt.Sprintf(",keys_with_volatile_items=%d", db.ExpiringHashes())
 		}
 		t.AddLine(fmt.Sprintf("db%d", i), text)
 	}
-}
-
-// subexpiryInfoSuffix returns the end of a database's line in INFO keyspace.
-func (r *Reporter) subexpiryInfoSuffix(db *store.DB) string {
-	if !r.Version.Behaves(version.Redis74) {
-		return ""
-	}
-	return fmt.Sprintf(",subexpiry=%d", db.ExpiringHashes())
 }
 
 // sentinelSectionNames are the ordinary sections of INFO that sentinel mode has too. All are shown by default.

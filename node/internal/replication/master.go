@@ -104,6 +104,9 @@ func (rep *Shell) PropagateNow(db int, argv [][]byte) {
 // to end.
 func (rep *Shell) feedStream(p []byte) {
 	rep.history.Offset += int64(len(p))
+	if rep.master.backlog == nil {
+		return
+	}
 	rep.master.backlog.Append(p)
 	for _, l := range rep.master.replicaLinks {
 		if l.nextOffset > 0 && !l.c.HasFlag(clients.FlagCloseNow) {

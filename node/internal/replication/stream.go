@@ -40,7 +40,7 @@ func (rep *Shell) ApplyMasterStream(c *clients.Client, data []byte) {
 			rep.applyStreamCommand(c, argv)
 		}
 		if c.Multi == nil && f.masterClient == c {
-			rep.forwardToReplicas(f.unapplied)
+			rep.feedStream(f.unapplied)
 			if f.unapplied = f.unapplied[:0]; cap(f.unapplied) > 1<<20 {
 				f.unapplied = nil // one huge command must not pin its memory
 			}
@@ -91,15 +91,6 @@ func (rep *Shell) applyStreamCommand(c *clients.Client, argv [][]byte) {
 		}
 	}
 	c.UnmuteReplies()
-}
-
-// forwardToReplicas advances the offset and passes applied bytes on to our replicas.
-func (rep *Shell) forwardToReplicas(p []byte) {
-	if rep.master.backlog == nil {
-		rep.history.Offset += int64(len(p))
-		return
-	}
-	rep.feedStream(p)
 }
 
 // sendAck sends our offset to the master, and how much of that is in the append-only file on disk. Older masters ignore the latter.

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"os"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 
 	"redislab/node/config"
 	"redislab/node/event"
+	"redislab/node/host"
 	"redislab/node/internal/clients"
 	"redislab/node/internal/core"
 	"redislab/node/link"
@@ -181,11 +183,8 @@ func (sh *Shell) runSentinelOutput(out sentinel.Output) {
 	}
 }
 
-// sentinelInputs tells the sentinel's state machine what happens on its connections.
-type sentinelInputs struct{ sh *Shell }
-
 func (sh *Shell) newSentinelLinks() *link.Links[sentinel.ConnID, resp.Value] {
-	links := link.New(sh.Host, sentinelInputs{sh}, func() link.Parser[resp.Value] {
+	links := link.New(sh.Host, sh, func() link.Parser[resp.Value] {
 		p := resp.Parser{Max: 64 << 20} // INFO is by far the largest reply
 		return p.Next
 	})
@@ -194,19 +193,60 @@ func (sh *Shell) newSentinelLinks() *link.Links[sentinel.ConnID, resp.Value] {
 }
 
 // LinkUp implements link.Machine.
-func (s sentinelInputs) LinkUp(id sentinel.ConnID, local net.Addr) {
-	s.sh.sentinelStep(sentinel.LinkUp{Conn: id, Local: core.HostOfAddr(core.AddrString(local))})
+func (sh *Shell) LinkUp(id sentinel.ConnID, local net.Addr) {
+	sh.sentinelStep(sentinel.LinkUp{Conn: id, Local: core.HostOfAddr(core.AddrString(local))})
 }
 
 // Receive implements link.Machine.
-func (s sentinelInputs) Receive(id sentinel.ConnID, reply resp.Value) {
-	s.sh.sentinelStep(sentinel.Reply{Conn: id, Value: reply})
+func (sh *Shell) Receive(id sentinel.ConnID, reply resp.Value) {
+	sh.sentinelStep(sentinel.Reply{Conn: id, Value: reply})
 }
 
 // LinkDown implements link.Machine.
-func (s sentinelInputs) LinkDown(id sentinel.ConnID, err error) {
-	s.sh.sentinelStep(sentinel.LinkDown{Conn: id, Err: syserr.Plain(err).Error()})
+func (sh *Shell) LinkDown(id sentinel.ConnID, err error) {
+	sh.sentinelStep(sentinel.LinkDown{Conn: id, Err: syserr.Plain(err).Error()})
 }
 
 // Machine returns the state machine for reading; nil unless the node runs as a sentinel.
 func (sh *Shell) Machine() *sentinel.Machine { return sh.machine }
+
+// saveSentinelConfig writes the sentinel's state to the configuration file. If that fails, the sentinel continues, as in Redis.
+func (sh *Shell) saveSentinelConfig(out sentinel.Save) {
+	lines := make([]config.SentinelLine, len(out.Lines))
+	for i, l := range out.Lines {
+		lines[i] = config.SentinelLine(l)
+	}
+	err := sh.Directives.RewriteSentinel(lines, sentinel.Owned())
+	sh.saveFailed = err != nil
+	if err != nil {
+		sh.Warnf("WARNING: Sentinel was not able to save the new configuration on disk!!!: %v", err)
+		return
+	}
+	sh.Noticef("Sentinel new configuration saved on disk")
+}
+
+// emitSentinelEvent sends an event to the log, the subscribers and the observer.
+func (sh *Shell) emitSentinelEvent(e sentinel.Event) {
+	sh.Logf(sentinelLogLevel(e.Level), "%s %s", e.Name, e.Payload)
+	if e.Level != sentinel.Debug {
+		sh.Clients.Publish(e.Name, e.Payload)
+	}
+	role := ""
+	if e.Role != 0 {
+		role = e.Role.String()
+	}
+	sh.EmitEvent(event.Sentinel, "name", e.Name, "payload", e.Payload, "level", sentinelLogLevels[e.Level].name,
+		"master", e.Master, "role", role, "instance", e.Instance, "addr", e.Addr)
+}
+
+var sentinelLogLevels = [...]struct {
+	name  string
+	level slog.Level
+}{
+	sentinel.Debug:   {"debug", slog.LevelDebug},
+	sentinel.Verbose: {"verbose", host.LevelVerbose},
+	sentinel.Notice:  {"notice", host.LevelNotice},
+	sentinel.Warning: {"warning", slog.LevelWarn},
+}
+
+func sentinelLogLevel(l sentinel.Level) slog.Level { return sentinelLogLevels[l].level }

@@ -140,9 +140,7 @@ func SaveFileAtomically(dir, name string, write func(io.Writer) error, place fun
 	if err == nil {
 		err = f.Sync()
 	}
-	if closeErr := f.Close(); err == nil {
-		err = closeErr
-	}
+	err = cmp.Or(err, f.Close())
 	if err == nil {
 		path := filepath.Join(dir, name)
 		defer files.Hold(path)()
