@@ -111,7 +111,7 @@ var plantedBugs = []struct {
 	found    string
 }{
 	{
-		planted.Bug{Name: "a master serves keys that have moved", File: "node/cluster/route.go", Right: `m.redirect("ASK", q, m.migrating[q.Slot])`, Wrong: `""`},
+		planted.Bug{Name: "a master serves keys that have moved", File: "node/cluster/route.go", Right: `m.report.redirect("ASK", q, m.slots.migrating[q.Slot])`, Wrong: `""`},
 		lab.Cluster(3, 1), checkNoWriteLost, []explore.Fault{explore.Reshard, explore.Failover, explore.LoseReply, explore.CutClient}, "open-slot",
 	},
 	{
@@ -119,7 +119,7 @@ var plantedBugs = []struct {
 		sentinelTopology(), func(t *testing.T, l *lab.Lab) { sessionService(t, l, true) }, explore.Faults(), "the lab does not recover",
 	},
 	{
-		planted.Bug{Name: "a master without a majority goes on", File: "node/cluster/health.go", Right: "reachable < m.majority()", Wrong: "false"},
+		planted.Bug{Name: "a master without a majority goes on", File: "node/cluster/health.go", Right: "reachable < h.majority()", Wrong: "false"},
 		lab.Cluster(3, 1, lab.Set("cluster-node-timeout", "2000"), lab.Set("cluster-require-full-coverage", "no")), checkLossIsBounded,
 		[]explore.Fault{explore.Isolate, explore.Pause, explore.Failover, explore.Reshard}, "are lost",
 	},

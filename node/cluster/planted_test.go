@@ -16,7 +16,7 @@ var plantedBugs = []struct {
 	{"a vote is not remembered", "election.go", "m.lastVoteEpoch = m.currentEpoch", "", "voted twice", 280},
 	{"two masters keep the same epoch", "epoch.go", "other.id <= m.me.id", "other.id != m.me.id", "after 3m0s", 0},
 	{"old claims to slots win", "ownership.go", "owner.configEpoch >= epoch", "owner.configEpoch > epoch+9", "after 3m0s", 0},
-	{"one vote is enough", "election.go", "e.votes < m.majority()", "e.votes < 1", "elected", 0},
+	{"one vote is enough", "election.go", "e.votes < m.health.majority()", "e.votes < 1", "elected", 0},
 }
 
 func TestPlantedBugsAreFound(t *testing.T) {

@@ -2,7 +2,7 @@
 // and each run enables one of them. The module's source files are not modified.
 //
 //	tests := planted.Build(t, []planted.Bug{{
-//		Name: "one vote is enough", File: "node/cluster/election.go", Right: "e.votes < m.majority()", Wrong: "e.votes < 1",
+//		Name: "one vote is enough", File: "node/cluster/election.go", Right: "e.votes < m.health.majority()", Wrong: "e.votes < 1",
 //	}})
 //	passed, out := tests.Run(t, "one vote is enough", "-test.run", "^TestChaos$")
 //
