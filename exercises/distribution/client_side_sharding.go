@@ -107,9 +107,13 @@ func expectReadsPrice(want string) kit.Check {
 // expectTwoThirdsFound expects the ring to find about as many keys as the other two nodes have.
 func expectTwoThirdsFound() kit.Check {
 	return expect.That("about two thirds of the keys are still found", "约三分之二的键仍能找到", expect.Using(ringClientVal, func(ctx context.Context, r *kit.Run, ring *redis.Ring) (string, error) {
-		there := 0
+		there, pipe := 0, ring.Pipeline() // one by one, the reads would outlast a probe on a busy machine
 		for i := range ringKeyCount {
-			switch err := ring.Get(ctx, fmt.Sprint("user:", i)).Err(); {
+			pipe.Get(ctx, fmt.Sprint("user:", i))
+		}
+		replies, _ := pipe.Exec(ctx) // each reply has its own error
+		for _, reply := range replies {
+			switch err := reply.Err(); {
 			case err == nil:
 				there++
 			case !errors.Is(err, redis.Nil): // the client has not noticed the dead server yet
