@@ -300,7 +300,7 @@ func (l *Lab) masterOf(v View, key, node string) (view.Mastership, error) {
 	return v.MasterIn(groups[i].Group)
 }
 
-// slotPollInterval is how often a load asks for the owners of slots without a reason: a server's log doesn't tell of every change.
+// slotPollInterval is how often a load asks for the owners of slots unprompted, since servers don't log every change.
 const slotPollInterval = time.Second
 
 // mayMoveSlots is false for the kinds of events of which a failure in a large cluster has thousands.

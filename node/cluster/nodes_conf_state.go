@@ -41,7 +41,7 @@ type NodeState struct {
 type OpenSlot struct {
 	Slot      int
 	Importing bool   // otherwise it is migrating
-	Node      string // the node that it comes from or goes to
+	Node      string // the source or the target
 }
 
 // Text returns the content of nodes.conf.

@@ -88,7 +88,7 @@ func (rep *Shell) cmdRole(ctx *command.Ctx) {
 	ctx.PutArray(m, count)
 }
 
-// address returns the address that the replica announced, or else the one that it comes from.
+// address returns the address that the replica announced, or else its connection's.
 func (l *replicaLink) address() string {
 	return cmp.Or(l.ip, l.c.IP())
 }
