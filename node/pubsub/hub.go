@@ -2,8 +2,8 @@ package pubsub
 
 import (
 	"iter"
+	"maps"
 	"slices"
-	"sort"
 )
 
 // Hub holds all subscriptions of a node. S identifies a subscriber.
@@ -83,14 +83,7 @@ func (t *Topics[S]) Remove(name string, s S) bool {
 }
 
 // NamesOf returns the names s is subscribed to, sorted.
-func (t *Topics[S]) NamesOf(s S) []string {
-	names := make([]string, 0, len(t.bySubscriber[s]))
-	for name := range t.bySubscriber[s] {
-		names = append(names, name)
-	}
-	sort.Strings(names)
-	return names
-}
+func (t *Topics[S]) NamesOf(s S) []string { return slices.Sorted(maps.Keys(t.bySubscriber[s])) }
 
 // Count returns the number of subscriptions of s.
 func (t *Topics[S]) Count(s S) int {
@@ -103,13 +96,8 @@ func (t *Topics[S]) Count(s S) int {
 // Names returns all names with at least one subscriber, sorted. The caller must not change the slice: it is kept, because each published
 // message needs the names of the patterns.
 func (t *Topics[S]) Names() []string {
-	if t.cachedNames == nil {
-		names := make([]string, 0, len(t.byName))
-		for name := range t.byName {
-			names = append(names, name)
-		}
-		sort.Strings(names)
-		t.cachedNames = names
+	if t.cachedNames == nil && len(t.byName) > 0 {
+		t.cachedNames = slices.Sorted(maps.Keys(t.byName))
 	}
 	return t.cachedNames
 }
