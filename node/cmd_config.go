@@ -8,6 +8,7 @@ import (
 	"redislab/node/config"
 	"redislab/node/internal/clients"
 	"redislab/node/internal/core"
+	"redislab/node/internal/replication"
 	"redislab/node/store"
 	"redislab/node/syserr"
 )
@@ -69,6 +70,7 @@ func (n *Node) resetStats() {
 	n.env.Stats = core.Stats{OpsRate: rates.OpsRate, PeakMemory: rates.PeakMemory, Saves: rates.Saves}
 	n.env.Stats.OpsRate.Restart()
 	n.env.Keys.Stats = store.Stats{}
+	n.replication.Counters = replication.Counters{}
 	clear(n.env.CmdStats)
 	n.clients.ResetErrorCounts()
 	n.disk.AOF.ResetStats()

@@ -7,28 +7,27 @@ import (
 	"redislab/node/version"
 )
 
-// Stats are the counters of INFO that CONFIG RESETSTAT clears.
+// Stats are the node-wide counters of INFO that CONFIG RESETSTAT clears. Replication and scripting keep their own.
 type Stats struct {
-	Commands, Connections, RejectedConns      int64
-	InputBytes, OutputBytes                   int64
-	InputReplBytes, OutputReplBytes           int64
-	ErrorReplies                              int64
-	ErrorsAttributed                          int64 // those of ErrorReplies that no longer make the current command count as failed
-	OutputLimitDisconnects                    int64
-	QueryLimitDisconnects                     int64
-	SyncFull, SyncPartialOK, SyncPartialError int64
-	EvictedClients                            int64
-	Reads, Writes                             int64
-	TotalForks                                int64
-	ExpireCPU                                 time.Duration
-	UnexpectedErrors                          int64
-	Saves                                     int64
-	EvictExceededMs, EvictionStartedAt        int64
-	PeakMemory                                int64
-	Loop                                      eventLoopStats
-	OpsRate                                   metrics.Rate
-	InputRate, OutputRate                     metrics.Rate
-	ReplInputRate, ReplOutputRate             metrics.Rate
+	Commands, Connections, RejectedConns int64
+	InputBytes, OutputBytes              int64
+	InputReplBytes, OutputReplBytes      int64
+	ErrorReplies                         int64
+	ErrorsAttributed                     int64 // those of ErrorReplies that no longer make the current command count as failed
+	OutputLimitDisconnects               int64
+	QueryLimitDisconnects                int64
+	EvictedClients                       int64
+	Reads, Writes                        int64
+	TotalForks                           int64
+	ExpireCPU                            time.Duration
+	UnexpectedErrors                     int64
+	Saves                                int64
+	EvictExceededMs, EvictionStartedAt   int64
+	PeakMemory                           int64
+	Loop                                 eventLoopStats
+	OpsRate                              metrics.Rate
+	InputRate, OutputRate                metrics.Rate
+	ReplInputRate, ReplOutputRate        metrics.Rate
 }
 
 // CmdStat holds what INFO commandstats and latencystats print for one command.

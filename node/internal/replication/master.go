@@ -207,12 +207,12 @@ func (rep *Shell) cmdSync(ctx *command.Ctx) {
 			rep.Noticef("Full resync requested by replica %s", l.name())
 		} else {
 			rep.Noticef("Partial resynchronization not accepted: %s", why)
-			rep.Stats.SyncPartialError++
+			rep.Counters.SyncPartialError++
 		}
 	} else {
 		c.Flags |= clients.FlagLegacySync
 	}
-	rep.Stats.SyncFull++
+	rep.Counters.SyncFull++
 	rep.beginFullSync(l)
 }
 
@@ -261,7 +261,7 @@ func (rep *Shell) acceptPartialSync(l *replicaLink, offset int64) {
 		l.c.CloseAsync()
 		return
 	}
-	rep.Stats.SyncPartialOK++
+	rep.Counters.SyncPartialOK++
 	rep.Noticef("Partial resynchronization request from %s accepted. Sending %d bytes of backlog starting from offset %d.", l.name(), missed, offset)
 	rep.EmitEvent(event.Continue, "replica", l.name(), "bytes", strconv.FormatInt(missed, 10), "offset", strconv.FormatInt(offset, 10))
 	rep.EmitEvent(event.ReplicaOnline, "replica", l.name())

@@ -21,11 +21,17 @@ import (
 // Shell holds both sides of replication, since a replica may have replicas of its own.
 type Shell struct {
 	Needs
+	Counters Counters
 
 	lastPropagatedDB int // database of the last propagated command, -1 unknown
 	history          repl.History
 	master           masterState
 	replica          replicaRoleState
+}
+
+// Counters are replication's figures in INFO. CONFIG RESETSTAT clears them.
+type Counters struct {
+	SyncFull, SyncPartialOK, SyncPartialError int64
 }
 
 // Needs is what a Shell uses of the node's other parts.

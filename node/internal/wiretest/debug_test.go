@@ -181,6 +181,12 @@ func TestDebugReloadKeepsTheNodeItself(t *testing.T) {
 	if full := info(t, mc, "stats")["sync_full"]; full != "1" {
 		t.Errorf("sync_full is %s: the replica had to start anew; want %q", full, "1")
 	}
+	if err := mc.ConfigResetStat(t.Context()).Err(); err != nil {
+		t.Fatal(err)
+	}
+	if full := info(t, mc, "stats")["sync_full"]; full != "0" {
+		t.Errorf("sync_full = %s after CONFIG RESETSTAT, want 0", full)
+	}
 }
 
 // Nobody may see the data set while it is being reloaded.
