@@ -32,7 +32,7 @@ func TestFullClass(t *testing.T) {
 	lasting, _ := time.ParseDuration(os.Getenv("REDISLAB_CLASS"))
 	if lasting <= 0 {
 		testset.Release.Only(t)
-		lasting = time.Minute
+		lasting = 3 * time.Minute
 	}
 	teacher, server, addr, dir := startTeacherScreen(t, "single\nreplication\nsentinel\ncluster\nclusterwork")
 	enter := func(name, mode, lesson string) *student {
