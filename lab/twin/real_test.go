@@ -1,6 +1,7 @@
 package twin_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -26,6 +27,10 @@ func TestAgreesWithRealRedis(t *testing.T) {
 		"a replica beside its master":        clusterFiles(3, func(h int) int { return h }),
 		"a cluster of two masters":           clusterFiles(2, func(h int) int { return 3 - h }),
 	} {
+		// A restart takes 2 s, and the last ping may be 1 s old. With a timeout of 3 s, a real server's start would race with a failover.
+		for file, text := range input {
+			input[file] = strings.ReplaceAll(text, " 3000\n", " 5000\n")
+		}
 		tw, err := build(input, twin.Options{})
 		check(t, err)
 		r, err := tw.WhatIf(t.Context(), simulator(t), "speaks=7.0")
