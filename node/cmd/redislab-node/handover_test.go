@@ -401,7 +401,8 @@ func (p *pods) replace(cluster clusterPlan, name, sibling string, hook bool) err
 	if err := p.start(name); err != nil {
 		return err
 	}
-	return awaitShard(cluster, name, sibling)
+	// A master that returns before a failover gives its sibling a full sync.
+	return errors.Join(awaitShard(cluster, name, sibling), awaitShard(cluster, sibling, name))
 }
 
 // awaitShard waits until the cluster is ok for a node, and its shard is a master and a replica in sync. It also waits for the

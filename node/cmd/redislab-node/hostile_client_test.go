@@ -56,12 +56,14 @@ var nodeStates = []string{
 	"AUTH secret|CONFIG SET list-max-listpack-size 3",
 }
 
-// sentinelStates are the same for a sentinel.
-var sentinelStates = []string{
-	"", "AUTH secret", "AUTH secret", "AUTH secret", "HELLO 3 AUTH default secret", "AUTH secret|SUBSCRIBE +monitor -monitor +set",
-	"AUTH secret|SENTINEL MONITOR mymaster 127.0.0.1 " + freeport.Unused(1) + " 1",
-	"AUTH secret|SENTINEL SET mymaster quorum 4294967298 parallel-syncs 3", "AUTH secret|SENTINEL SET mymaster quorum 1 parallel-syncs 4294967297",
-	"AUTH secret|CLIENT REPLY OFF", "AUTH secret|CLIENT SETNAME sentinel-01234567-cmd",
+// sentinelStates returns the same for a sentinel. As a variable, it would make every server that the tests start claim a range of ports.
+func sentinelStates() []string {
+	return []string{
+		"", "AUTH secret", "AUTH secret", "AUTH secret", "HELLO 3 AUTH default secret", "AUTH secret|SUBSCRIBE +monitor -monitor +set",
+		"AUTH secret|SENTINEL MONITOR mymaster 127.0.0.1 " + freeport.Unused(1) + " 1",
+		"AUTH secret|SENTINEL SET mymaster quorum 4294967298 parallel-syncs 3", "AUTH secret|SENTINEL SET mymaster quorum 1 parallel-syncs 4294967297",
+		"AUTH secret|CLIENT REPLY OFF", "AUTH secret|CLIENT SETNAME sentinel-01234567-cmd",
+	}
 }
 
 // malformedInputs are bytes that are not a valid command.
@@ -270,7 +272,7 @@ func TestHostilePeer(t *testing.T) {
 	sides := startSides(t, sentinelArgs)
 	author := newCommandGenerator(t, *hostileSeed, sides[0].ask(t, "COMMAND", "LIST").Strings(), table.NewSentinelTable)
 	author.posesAsSentinel, author.avoidsOddWords = true, true
-	h := &hostileClient{&serverComparison{t: t, sides: sides}, author, sentinelStates}
+	h := &hostileClient{&serverComparison{t: t, sides: sides}, author, sentinelStates()}
 	begun := time.Now()
 	h.play([]string{"PING"}, func() {
 		if time.Since(begun) > 10*time.Second { // before a master that the client has added can count as down

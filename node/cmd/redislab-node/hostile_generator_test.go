@@ -185,6 +185,8 @@ func (a *commandGenerator) argValue(arg table.Arg) string {
 		return group + strconv.Itoa(a.r.IntN(6))
 	case valuesByArgName[a.group+" "+arg.Name] != "":
 		return pick(a, strings.Fields(valuesByArgName[a.group+" "+arg.Name]))
+	case arg.Name == "port":
+		return pick(a, append(unusedPorts(1, 2, 3, 7), "0", "65536", "-1", "x"))
 	case valuesByArgName[arg.Name] != "":
 		return pick(a, strings.Fields(valuesByArgName[arg.Name]))
 	}
@@ -205,7 +207,7 @@ var valuesByArgName = map[string]string{
 	"channel": "c1 c2 __sentinel__:hello", "shardchannel": "c1 c2", "host": "127.0.0.1", "ip": "127.0.0.1",
 	"numreplicas": "0 1 2 -1",                     // Redis keeps 32 bits of it
 	"client-id":   "1 2 -1 x 9223372036854775807", // others belong to a client
-	"port":        strings.Join(unusedPorts(1, 2, 3, 7), " ") + " 0 65536 -1 x", "quorum": "1 2 3 0 -1 x", "current-epoch": "0 1 2 3 x", "runid": "* * " + someID, "name": "m1 m2 m3 mymaster",
+	"quorum":      "1 2 3 0 -1 x", "current-epoch": "0 1 2 3 x", "runid": "* * " + someID, "name": "m1 m2 m3 mymaster",
 	"option":      "failover-timeout auth-pass auth-user notification-script client-reconfig-script rename-command foo",
 	"parameter":   "announce-ip announce-port announce-hostnames sentinel-user sentinel-pass * foo",
 	"master-name": "mymaster mymaster m1 m2 m3",
