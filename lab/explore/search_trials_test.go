@@ -87,19 +87,30 @@ func checkNoWriteLost(t *testing.T, l *lab.Lab) {
 	}
 }
 
-// checkLossIsBounded relies on a cluster's promise: a master that is cut off stops within the node timeout, so the writes of a limited time are lost at most.
+// checkLossIsBounded relies on a cluster's promise: a master that is cut off stops soon after the node timeout. That limits the loss of
+// each isolation, and a schedule may have several, so it counts the writes that are lost in a row.
 func checkLossIsBounded(t *testing.T, l *lab.Lab) {
 	c, ctx := l.ClusterClient(), t.Context()
-	var acked int64
-	for range 150 {
-		if c.Incr(ctx, "visits").Err() == nil {
-			acked++
-		}
+	acked := make([]bool, 150)
+	for i := range acked {
+		acked[i] = c.SAdd(ctx, "visits", i).Err() == nil
 		time.Sleep(roundInterval)
 	}
 	l.Settle(t)
-	if lost := time.Duration(acked-getNumber(ctx, c, "visits")) * roundInterval; lost > 5*time.Second {
-		t.Errorf("the writes of %s are lost", lost)
+	kept, err := c.SMembersMap(ctx, "visits").Result()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var lost, longest time.Duration
+	for i, isAcked := range acked {
+		lost += roundInterval
+		if _, isKept := kept[fmt.Sprint(i)]; isKept || !isAcked {
+			lost = 0
+		}
+		longest = max(longest, lost)
+	}
+	if longest > 5*time.Second {
+		t.Errorf("the writes of %s are lost", longest)
 	}
 }
 
