@@ -113,7 +113,7 @@ lives: ## run the soak test for LIVES (1h) with processes, then as long in simul
 explore: export REDISLAB_TESTS = release
 explore: ## run the fault search at length, and measure the figures in lab/MEASUREMENTS.md (SEED=1)
 	$(TEST) -count=1 -v -timeout 0 -run Trial ./lab/explore
-	REDISLAB_SEED=$(SEED) $(TEST) -count=1 -v -run FlawsAreFound ./lab/explore
+	REDISLAB_SEED=$(SEED) $(TEST) -count=1 -v -run TestFlawsAreFound ./lab/explore
 	REDISLAB_SCHEDULES=10000 $(TEST) -count=1 -v -timeout 0 -run CorrectedServices ./lab/explore
 	cd lab/explore/libraries && $(GO) test -count=1 -v .
 
