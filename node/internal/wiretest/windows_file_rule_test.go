@@ -140,7 +140,7 @@ func strictFullSync(t *testing.T) {
 // strictSaveDuringSync replaces dump.rdb while a replica that doesn't read is being sent that file.
 func strictSaveDuringSync(t *testing.T) {
 	network := &pipeNet{conns: make(chan net.Conn)}
-	startNodeOnNet(t, network, "--protected-mode", "no", "--repl-diskless-sync", "no")
+	startNodeOnNet(t, network, "--protected-mode", "no", "--repl-diskless-sync", "no", "--dir", t.TempDir())
 	dial := func() *rawConn {
 		ours, theirs := net.Pipe()
 		network.conns <- theirs
