@@ -139,7 +139,7 @@ func startTourWriter(ctx context.Context, r *kit.Run) error {
 	for i := range along {
 		slots = append(slots, clusterkit.FirstSlot2+tourMovedSlotCount*(2*i+1)/(2*along))
 	}
-	return clusterkit.KeepWriting(ctx, r, slots...)
+	return clusterkit.KeepWriting(ctx, r, slots)
 }
 
 // expectWritesRecovered expects that the program's writes have failed and now work again.

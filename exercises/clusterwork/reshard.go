@@ -24,7 +24,7 @@ func reshardLesson() kit.Exercise {
 			{
 				Name:     "move",
 				Answer:   answerWhatDidTheClientSee,
-				Do:       expect.Sequence(clusterkit.StartWriter, fillAndCount),
+				Do:       expect.Sequence(clusterkit.StartRedirectedWriter, fillAndCount),
 				Commands: []kit.Cmd{program.Reshard(1000, node1, node2)},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE")},
 				Checks: []kit.Check{

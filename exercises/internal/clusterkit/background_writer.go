@@ -41,19 +41,25 @@ func IgnoreOutages(ctx context.Context, r *kit.Run) error {
 
 // StartWriter starts a program that writes to all three masters all the time.
 func StartWriter(ctx context.Context, r *kit.Run) error {
-	return KeepWriting(ctx, r, FirstSlot1, FirstSlot2, FirstSlot3)
+	return KeepWriting(ctx, r, []int{FirstSlot1, FirstSlot2, FirstSlot3})
+}
+
+// StartRedirectedWriter is like StartWriter, but the program learns that a slot has moved only from a redirection. Other programs reload
+// their slot map every second, to get past a dead master, and so may never be redirected.
+func StartRedirectedWriter(ctx context.Context, r *kit.Run) error {
+	return KeepWriting(ctx, r, []int{FirstSlot1, FirstSlot2, FirstSlot3}, func(o *redis.ClusterOptions) { o.ClusterStateReloadInterval = time.Hour })
 }
 
 // KeepWriting starts a program that writes to one key in each of these slots, in turn.
-func KeepWriting(ctx context.Context, r *kit.Run, slots ...int) error {
+func KeepWriting(ctx context.Context, r *kit.Run, slots []int, opts ...func(*redis.ClusterOptions)) error {
 	var keys []string
 	for _, slot := range slots {
 		keys = append(keys, lab.KeyIn(slot))
 	}
 	seen := r.Lab.NewObserver()
-	client := seen.ClusterClient(func(o *redis.ClusterOptions) {
+	client := seen.ClusterClient(append(opts, func(o *redis.ClusterOptions) {
 		o.ConnMaxIdleTime = time.Second // drop idle connections, because their node may have restarted; go-redis only notices that on its own connections, not on the lab's
-	})
+	})...)
 	const limit = 20 * time.Second // each master either answers or is dead, so only a busy machine is slow
 	return expect.KeepWriting(ctx, r, seen, client, limit, keys...)
 }
