@@ -305,7 +305,7 @@ func checkConf(t *testing.T, sides []*comparedServer) {
 	}
 	for _, s := range sides {
 		startSide(t, s.program, t.TempDir(), func(dir, port string) []string {
-			own := strings.ReplaceAll(strings.ReplaceAll(string(text), sides[0].port, port), sides[0].dir, dir)
+			own := strings.ReplaceAll(strings.ReplaceAll(string(text), "port "+sides[0].port, "port "+port), sides[0].dir, dir)
 			if err := os.WriteFile(filepath.Join(dir, "sentinel.conf"), []byte(own), 0o644); err != nil {
 				t.Fatal(err)
 			}
@@ -326,7 +326,7 @@ func checkSameConf(t *testing.T, sides []*comparedServer) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		lines := strings.Split(strings.ReplaceAll(string(text), s.port, "PORT"), "\n")
+		lines := strings.Split(strings.ReplaceAll(string(text), "port "+s.port, "port PORT"), "\n")
 		lines = slices.DeleteFunc(lines, func(line string) bool {
 			return strings.HasPrefix(line, "dir ") || strings.HasPrefix(line, "sentinel myid ")
 		})

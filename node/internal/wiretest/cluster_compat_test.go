@@ -3,6 +3,7 @@ package wiretest
 import (
 	"fmt"
 	"net"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -88,7 +89,27 @@ func (p *clusterPair) expandIDs(text string) string {
 }
 
 func (p *clusterPair) hideIDs(text string) string {
-	return strings.NewReplacer(p.nodeIDs[0], "$1", p.nodeIDs[1], "$2", p.port(0), "$port1", p.port(1), "$port2").Replace(text)
+	text = strings.NewReplacer(p.nodeIDs[0], "$1", p.nodeIDs[1], "$2").Replace(text)
+	return hidePort(hidePort(text, p.port(0), "$port1"), p.port(1), "$port2")
+}
+
+// hidePort replaces a port with a name, except where its digits are part of a longer number.
+func hidePort(text, port, name string) string {
+	return digitRun.ReplaceAllStringFunc(text, func(number string) string {
+		if number == port {
+			return name
+		}
+		return number
+	})
+}
+
+var digitRun = regexp.MustCompile(`\d+`)
+
+func TestPortIsNotHiddenInsideValues(t *testing.T) {
+	p := clusterPair{addrs: [2]string{"127.0.0.1:34567", "127.0.0.1:45678"}, nodeIDs: [2]string{"aaaa", "bbbb"}}
+	if got, want := p.hideIDs("0123456789 aaaa 127.0.0.1:34567 45678"), "0123456789 $1 127.0.0.1:$port1 $port2"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }
 
 // repeatUntil repeats a command until the reply contains text.

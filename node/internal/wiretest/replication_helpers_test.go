@@ -218,9 +218,9 @@ func (p *scenarioRun) normalize(text string) string {
 	})
 	for _, a := range p.actors {
 		_, port, _ := net.SplitHostPort(a.addr)
-		text = strings.ReplaceAll(text, port, "<"+a.name+">")
+		text = hidePort(text, port, "<"+a.name+">")
 	}
-	text = strings.ReplaceAll(text, unusedPort(), "<nobody>")
+	text = hidePort(text, unusedPort(), "<nobody>")
 	return timingFieldsPattern.ReplaceAllString(text, "${1}${2}n")
 }
 
