@@ -53,6 +53,9 @@ const (
 	processDrainTime = 10 * time.Second
 )
 
+// socketCheckInterval is how far process time may run ahead of bytes that the kernel delays. Each check takes a system call per open file.
+const socketCheckInterval = 250 * time.Millisecond
+
 // Run runs body in the given mode. seed is for the global source of math/rand; Bubble and Worker ignore it.
 func Run(t *testing.T, mode Mode, seed int64, body func(t *testing.T)) {
 	t.Helper()
@@ -75,6 +78,11 @@ func Run(t *testing.T, mode Mode, seed int64, body func(t *testing.T)) {
 	case ProcessJob:
 		runtime.GC() // see runWorker
 		t.Cleanup(func() { time.Sleep(processDrainTime) })
+		go func(ctx context.Context) {
+			for ; ctx.Err() == nil; time.Sleep(socketCheckInterval) {
+				awaitSockets()
+			}
+		}(t.Context())
 		body(t)
 	}
 }
