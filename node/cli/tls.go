@@ -7,6 +7,7 @@ import (
 	"encoding/pem"
 	"errors"
 
+	"redislab/node/secure"
 	"redislab/node/syserr"
 )
 
@@ -37,7 +38,7 @@ func (o tlsOptions) config(readFile func(string) ([]byte, error), systemRoots bo
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &own, nil },
 	}
 	if !o.insecure {
-		config.VerifyConnection = func(s tls.ConnectionState) error { return verifyCertificate(s.PeerCertificates, roots) }
+		config.VerifyConnection = func(s tls.ConnectionState) error { return secure.VerifyServer(s.PeerCertificates, roots, nil) }
 	}
 	return config, nil
 }
@@ -57,15 +58,4 @@ func (o tlsOptions) certificate(readFile func(string) ([]byte, error)) (tls.Cert
 		return own, syserr.Say(err, "Invalid private key")
 	}
 	return own, nil
-}
-
-func verifyCertificate(chain []*x509.Certificate, roots *x509.CertPool) error {
-	opts := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool()}
-	for _, c := range chain[1:] {
-		opts.Intermediates.AddCert(c)
-	}
-	if _, err := chain[0].Verify(opts); err != nil {
-		return &tls.CertificateVerificationError{UnverifiedCertificates: chain, Err: err}
-	}
-	return nil
 }

@@ -63,8 +63,6 @@ func truncateCString(b []byte, n int) string {
 
 // Shown returns an argument as error replies have it: up to the first zero byte, as C prints it.
 func Shown(b []byte) string {
-	if i := bytes.IndexByte(b, 0); i >= 0 {
-		b = b[:i]
-	}
+	b, _, _ = bytes.Cut(b, []byte{0})
 	return string(b)
 }

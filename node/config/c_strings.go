@@ -74,9 +74,7 @@ func parseLeadingDigits(s string, base uint64) (u uint64, rest string, over bool
 
 // cutAtNUL cuts s at the first NUL, where Redis's C strings end.
 func cutAtNUL(s string) string {
-	if i := strings.IndexByte(s, 0); i >= 0 {
-		return s[:i]
-	}
+	s, _, _ = strings.Cut(s, "\x00")
 	return s
 }
 

@@ -39,9 +39,7 @@ func refusesForm(v version.Version, b []byte) bool {
 // parseScoreBound reads a number as the ends of score intervals are read, like C's strtod: leading blanks are allowed, "" is 0, and
 // the text ends at a zero byte.
 func parseScoreBound(v version.Version, b []byte) (f float64, ok bool) {
-	if at := bytes.IndexByte(b, 0); at >= 0 {
-		b = b[:at]
-	}
+	b, _, _ = bytes.Cut(b, []byte{0})
 	if len(b) == 0 {
 		return 0, true
 	}

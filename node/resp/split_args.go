@@ -9,9 +9,7 @@ import "strings"
 //	words, ok := resp.SplitArgs(`SET "my key" 1`)
 func SplitArgs[S string | []byte](line S) (words []S, ok bool) {
 	s := string(line)
-	if end := strings.IndexByte(s, 0); end >= 0 { // the end of a C string
-		s = s[:end]
-	}
+	s, _, _ = strings.Cut(s, "\x00") // the end of a C string
 	for {
 		s = strings.TrimLeft(s, whitespace)
 		if s == "" {

@@ -138,16 +138,16 @@ func (l *loader) clientConfig(base *tls.Config) *tls.Config {
 		if !l.policy.allows(state) {
 			return errNoSharedCipher
 		}
-		return l.verifyServer(state.PeerCertificates)
+		return VerifyServer(state.PeerCertificates, l.trustedCAs, l.Now)
 	}
 	return c
 }
 
-// verifyServer checks a server's certificate.
-func (l *loader) verifyServer(chain []*x509.Certificate) error {
-	opts := x509.VerifyOptions{Roots: l.trustedCAs, Intermediates: x509.NewCertPool()}
-	if l.Now != nil {
-		opts.CurrentTime = l.Now()
+// VerifyServer checks who signed a server's certificate, but not the name in it. nil stands for the system's roots or clock.
+func VerifyServer(chain []*x509.Certificate, roots *x509.CertPool, now func() time.Time) error {
+	opts := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool()}
+	if now != nil {
+		opts.CurrentTime = now()
 	}
 	for _, c := range chain[1:] {
 		opts.Intermediates.AddCert(c)

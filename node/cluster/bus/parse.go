@@ -170,8 +170,6 @@ func (p *Packet) readMessage(body []byte) {
 
 // cString returns the content of a field, up to the first zero byte.
 func cString(field []byte) string {
-	if end := bytes.IndexByte(field, 0); end >= 0 {
-		field = field[:end]
-	}
+	field, _, _ = bytes.Cut(field, []byte{0})
 	return string(field)
 }

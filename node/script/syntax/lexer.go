@@ -22,9 +22,7 @@ type lexer struct {
 func (l *lexer) fail(message, near string) {
 	text := fmt.Sprintf("%s:%d: %s", l.name, l.line, message)
 	if near != "" {
-		if end := strings.IndexByte(near, 0); end >= 0 {
-			near = near[:end]
-		}
+		near, _, _ = strings.Cut(near, "\x00")
 		text += " near '" + near + "'"
 	}
 	panic(&Error{text})
