@@ -47,7 +47,7 @@ func (l *Lab) AddNode(ctx context.Context, s NodeSpec) (*Node, error) {
 
 // RemoveNode stops a node and takes it out of the lab. If it is a master of the cluster, it first gives its slots to the other masters,
 // and its replicas follow them. The other nodes forget it. A node that does not answer but still has slots is not removed, since the
-// slots would be lost.
+// slots would be lost. Nor is a master whose slot is half moved.
 func (l *Lab) RemoveNode(ctx context.Context, id string) error {
 	n := l.Node(id)
 	if n == nil {
@@ -107,6 +107,14 @@ func (l *Lab) drainMaster(ctx context.Context, n *Node) error {
 	if len(own) > 0 && n.State() != StateUp {
 		return say.Errorf("it is %s and still has slots %v: restart it, or have a replica take its place",
 			"它%s，但仍有槽 %v：请重启它，或让从节点接替它", n.State(), admin.SlotRanges(own))
+	}
+	for _, open := range v.Moving() {
+		if open.To != n.ID() && open.From != n.ID() {
+			continue
+		}
+		if err := l.checkNoImportedKeys(ctx, v, open.To, admin.SlotNumbers([]Slots{open.Slots})); err != nil {
+			return err
+		}
 	}
 	takers := v.MastersExcept(n.ID())
 	if len(takers) == 0 {

@@ -29,7 +29,7 @@ type Move struct {
 	Over time.Duration
 	// Atomic lets the servers move the slots by themselves, in the background. No slot is ever open, so clients get no ASK, and Batch
 	// is ignored. It needs Valkey 9, a real Redis 8.4 or later, or our node with speaks valkey-9.1. Moved.Keys then counts the keys that
-	// the slots had in database 0 when their move began.
+	// the slots had when their move began.
 	Atomic bool
 }
 
@@ -57,8 +57,8 @@ func (m Move) slotsAtOnce(of int) int {
 	return int(min(max(time.Duration(of)*batchInterval/m.Over, 1), time.Duration(limit)))
 }
 
-// MoveSlots moves slots and their keys to another master, while clients keep working. When ctx ends, the slots that are already moving
-// still arrive and the others stay where they are. So no slot is left open, unless nodes fail.
+// MoveSlots moves slots and their keys in all databases to another master, while clients keep working. When ctx ends, the slots that are
+// already moving still arrive and the others stay where they are. So no slot is left open, unless nodes fail.
 //
 //	moved, err := l.MoveSlots(ctx, lab.Move{To: "node-7", From: "node-1", Count: 1000})
 func (l *Lab) MoveSlots(ctx context.Context, m Move) (Moved, error) {
@@ -83,6 +83,9 @@ func (l *Lab) MoveSlots(ctx context.Context, m Move) (Moved, error) {
 	}
 	var done Moved
 	for _, g := range groups {
+		if err := l.checkNotHalfMoved(ctx, v, g.slots, m.To); err != nil {
+			return Moved{}, say.Errorf("moving slots: %w", "迁移槽：%w", err)
+		}
 		done.Of += len(g.slots)
 	}
 	began, move := l.Clock().Now(), (*SlotMove).moveBatch
@@ -109,6 +112,37 @@ func (l *Lab) MoveSlots(ctx context.Context, m Move) (Moved, error) {
 	l.publishEvent("", EventMoved, say.Textf("%d slots with %d keys moved to %s", "%d 个槽和其中 %d 个键已迁到 %s", done.Slots, done.Keys, to.ID()),
 		map[string]string{"slots": strconv.Itoa(done.Slots), "keys": strconv.Itoa(done.Keys), "to": to.ID()})
 	return done, nil
+}
+
+// checkNotHalfMoved fails if one of the slots is about to go to the node to, but has keys at another master that was importing it. Those keys
+// would stay behind.
+func (l *Lab) checkNotHalfMoved(ctx context.Context, v View, slots []int, to string) error {
+	for _, open := range v.Moving() {
+		shared := slices.DeleteFunc(slices.Clone(slots), func(s int) bool { return s < open.First || s > open.Last })
+		if len(shared) == 0 || open.To == to {
+			continue
+		}
+		if err := l.checkNoImportedKeys(ctx, v, open.To, shared); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkNoImportedKeys fails if a running master has keys in those of the open slots that it doesn't own yet.
+func (l *Lab) checkNoImportedKeys(ctx context.Context, v View, id string, open []int) error {
+	own := admin.SlotNumbers(v.SlotsOf(id))
+	open = slices.DeleteFunc(open, func(s int) bool { return slices.Contains(own, s) })
+	n := l.Node(id)
+	if len(open) == 0 || n == nil || !v.Node(id).Answers() || v.Node(id).Role != Master {
+		return nil
+	}
+	keys, err := adminNode(n).CountKeys(ctx, open...)
+	if err != nil || keys == 0 {
+		return err
+	}
+	return say.Errorf("slots %v are half moved, and %s has %d of their keys: finish or undo that move first, with close-slot",
+		"槽 %v 迁移到一半，%s 上已有其中 %d 个键：请先用 close-slot 完成或撤销那次迁移", admin.SlotRanges(open), id, keys)
 }
 
 // moveBatch moves slots completely, even when ctx ends in the meantime. It leaves them open until they are due or ctx ends.
@@ -245,13 +279,20 @@ func adminNode(n *Node) admin.Node {
 //	m.Keys(ctx, 1)  // half-migrated: one key is there, the others are here
 //	m.Finish(ctx)   // or m.Undo(ctx)
 func (l *Lab) OpenSlot(ctx context.Context, number int, to string) (*SlotMove, error) {
-	from, err := l.FindOwner(ctx, number)
+	v, err := l.clusterView(ctx)
+	if err != nil {
+		return nil, err
+	}
+	from, err := l.slotOwnerInView(v, number)
 	if err != nil {
 		return nil, err
 	}
 	target := l.Node(to)
 	if target == nil || target == from {
 		return nil, say.Errorf("slot %d cannot move from %s to %q", "槽 %d 不能从 %s 迁到 %q", number, from.ID(), to)
+	}
+	if err := l.checkNotHalfMoved(ctx, v, []int{number}, to); err != nil {
+		return nil, err
 	}
 	m := &SlotMove{slots: []int{number}, From: from, To: target, lab: l}
 	return m, m.migration().Open(ctx)

@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"cmp"
+	"strings"
 
 	"redislab/lab/internal/runbook"
 	"redislab/lab/view"
@@ -147,7 +148,7 @@ func (n *Node) forRunbook() *runbook.Node {
 	host, port := splitAddr(addr)
 	return &runbook.Node{
 		Name: cmp.Or(addr, n.Name), Host: host, Port: port, ID: lastOf(n.IDs), Dir: s.value("dir"),
-		Priority: s.value("replica-priority", "slave-priority"), Keys: n.keys(),
+		Priority: s.value("replica-priority", "slave-priority"), Keys: n.keys(), Databases: s.clusterDatabases(),
 		IsMaster: n.Role == view.Master, IsDown: state.isGone(), HasSlots: len(n.Slots) > 0,
 
 		HasReplied:    state.reply != nil,
@@ -160,4 +161,21 @@ func (n *Node) forRunbook() *runbook.Node {
 		CantAppend:    s.info["aof_last_write_status"] == "err" || s.info["aof_last_bgrewrite_status"] == "err",
 		IsHandingOver: cmp.Or(s.info["master_failover_state"], "no-failover") != "no-failover",
 	}
+}
+
+// clusterDatabases returns how many databases the node has at least in a cluster, or 0 if it may have several but nothing shows that.
+func (s serverReply) clusterDatabases() int {
+	count := max(0, int(number([]byte(s.value("cluster-databases")))))
+	for name := range s.info {
+		if db, ok := strings.CutPrefix(name, "db"); ok && number([]byte(db)) > 0 {
+			count = max(count, int(number([]byte(db)))+1)
+		}
+	}
+	// Valkey's INFO also has a redis_version, which is all that an excerpt may show.
+	v := s.node.Version
+	isOlder := strings.HasPrefix(v, "Valkey 7.") || strings.HasPrefix(v, "Valkey 8.") || strings.HasPrefix(v, "Redis ") && v != "Redis 7.2.4"
+	if count == 0 && isOlder {
+		return 1
+	}
+	return count
 }

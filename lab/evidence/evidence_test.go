@@ -152,6 +152,32 @@ func TestPresentState(t *testing.T) {
 	})
 }
 
+func TestFixOfOpenSlotKeepsOtherDatabases(t *testing.T) {
+	const ours, real, warning = "redislab-node --cluster fix", "redis-cli --cluster fix", "other than db0"
+	for _, c := range []struct {
+		info, want string
+		warns      bool
+	}{
+		{"", real, true},
+		{"redis_version:7.0.15", real, false},
+		{"redis_version:7.2.4", real, true},
+		{"redis_version:7.2.4\nvalkey_version:8.0.1", real, false},
+		{"redis_version:7.2.4\nvalkey_version:9.1.0", real, true},
+		{"valkey_version:9.1.0\ndb3:keys=1,expires=0", ours, false},
+		{"valkey_version:9.1.0\n10.0.0.1:7000> CONFIG GET cluster-databases\n1) \"cluster-databases\"\n2) \"16\"", ours, false},
+		{"valkey_version:9.1.0\n10.0.0.1:7000> CONFIG GET cluster-databases\n1) \"cluster-databases\"\n2) \"1\"", real, false},
+	} {
+		text := "10.0.0.1:7000> CLUSTER NODES" + cluster("0-5000", "0-5000 [7->-<b>]") + "\n10.0.0.1:7000> INFO\nrole:master\n" + c.info + "\n"
+		var got string
+		for _, f := range explain(t, files{"n": text}).Findings {
+			got += fmt.Sprint(f.Steps)
+		}
+		if !strings.Contains(got, c.want) || strings.Contains(got, warning) != c.warns {
+			t.Errorf("%q: steps = %s, want %q; with a warning: %t", c.info, got, c.want, c.warns)
+		}
+	}
+}
+
 func TestCluster(t *testing.T) {
 	checkDiagnoses(t, map[string]diagnosis{
 		"healthy cluster":    {files{"n": healthyCluster}, ""},

@@ -1,9 +1,12 @@
 package proc_test
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
 	"redislab/lab/proc"
@@ -39,4 +42,51 @@ func TestAtomicMoveOnRealServers(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestMovesKeepAllDatabasesOnRealValkey(t *testing.T) {
+	b, err := proc.RedisAt(recording.RequireServerOf(t, version.Valkey91))
+	if err != nil {
+		t.Fatal(err)
+	}
+	databases := lab.Set("cluster-databases", "16")
+	l, ctx := lab.Run(t, lab.Cluster(3, 1, databases), b), t.Context()
+	each := func(do func(c *redis.Client, key, value string)) {
+		owner := l.MasterOf(t, lab.KeyIn(0))
+		for _, db := range []int{0, 3, 15} {
+			c := owner.Client(func(o *redis.Options) { o.DB = db })
+			for i := range 25 {
+				do(c, fmt.Sprint(lab.KeyIn(0), i), fmt.Sprint(db, "/", i))
+			}
+		}
+	}
+	each(func(c *redis.Client, key, value string) { c.Set(ctx, key, value, 0) })
+	check := func(after string) {
+		each(func(c *redis.Client, key, value string) {
+			if got, err := c.Get(ctx, key).Result(); got != value {
+				t.Fatalf("after %s: %s = %q, %v; want %s", after, key, got, err, value)
+			}
+		})
+	}
+	for _, lines := range []string{
+		"reshard 2 node-1 node-2", "reshard 2 node-2 node-1 atomic", "reshard 1 node-1 node-3 over 100ms",
+		"open-slot 0 node-1; move-keys 0 30; close-slot 0 node-3", "open-slot 0 node-1; move-keys 0 30; settle",
+	} {
+		for line := range strings.SplitSeq(lines, "; ") {
+			if err := l.Do(ctx, line); err != nil {
+				t.Fatalf("%s: %v", line, err)
+			}
+		}
+		if err := l.WaitReady(ctx); err != nil {
+			t.Fatalf("%s: %v", lines, err)
+		}
+		check(lines)
+	}
+	if _, err := l.AddNode(ctx, lab.NodeSpec{ID: "node-7", Cluster: true, Directives: []lab.Directive{databases}}); err != nil {
+		t.Fatal(err)
+	}
+	if err := cmp.Or(l.WaitReady(ctx), l.Do(ctx, "reshard 1 node-1 node-7"), l.RemoveNode(ctx, "node-7"), l.WaitReady(ctx)); err != nil {
+		t.Fatal(err)
+	}
+	check("RemoveNode")
 }

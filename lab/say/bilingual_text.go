@@ -81,6 +81,9 @@ func In(l Lang, err error) string {
 	if p, ok := err.(*bilingualError); ok {
 		return p.zh
 	}
+	if p, ok := err.(interface{ In(Lang) string }); ok {
+		return p.In(l)
+	}
 	var inner []error
 	switch err := err.(type) {
 	case interface{ Unwrap() error }:

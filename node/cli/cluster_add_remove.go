@@ -106,6 +106,15 @@ func (m *clusterManager) deleteNode() error {
 	if n.Slots.Len() > 0 {
 		return m.fail("[ERR] Node %s is not empty! Reshard data away and try again.", n.addr)
 	}
+	if n.MasterID == "" { // an interrupted move leaves keys on a master without slots
+		keys, err := m.countKeys(n)
+		if err != nil {
+			return err
+		}
+		if keys > 0 {
+			return m.fail("[ERR] Node %s has no slots, but %d keys. If a slot is half moved, run --cluster fix first.", n.addr, keys)
+		}
+	}
 	m.printColored(colorHeading, ">>> Sending CLUSTER FORGET messages to the cluster...")
 	masters := without(m.masters(), n)
 	for _, o := range filter(m.nodes, func(o *clusterMember) bool { return o.MasterID == n.ID }) {

@@ -51,12 +51,12 @@ func (m *clusterManager) discoverNodes(at address) error {
 func (m *clusterManager) printKeyCounts() error {
 	var masters, keys int64
 	for _, n := range m.masters() {
-		size, err := m.call(n, "DBSIZE")
+		size, err := m.countKeys(n)
 		if err != nil {
 			return err
 		}
-		m.printColored(colorPlain, "%s (%.8s...) -> %d keys | %d slots | %d slaves.", n.addr, n.ID, size.Int, n.Slots.Len(), countReplicas(m.nodes, n))
-		masters, keys = masters+1, keys+size.Int
+		m.printColored(colorPlain, "%s (%.8s...) -> %d keys | %d slots | %d slaves.", n.addr, n.ID, size, n.Slots.Len(), countReplicas(m.nodes, n))
+		masters, keys = masters+1, keys+size
 	}
 	m.printColored(colorOK, "[OK] %d keys in %d masters.", keys, masters)
 	m.printColored(colorPlain, "%.2f keys per slot on average.", float64(keys)/slot.Count)

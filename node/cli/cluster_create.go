@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -83,8 +84,9 @@ func (m *clusterManager) openEmpty(at address) (*clusterMember, error) {
 	}
 	others, keys, err := n.admin.Contents(m.ctx)
 	if others > 0 || keys > 0 {
+		db := cmp.Or(n.databases...).Number
 		return nil, m.fail("[ERR] Node %s is not empty. Either the node already knows other nodes (check with CLUSTER NODES) "+
-			"or contains some key in database 0.", at)
+			"or contains some key in database %d.", at, db)
 	}
 	return n, err
 }

@@ -22,11 +22,11 @@ func (m *clusterManager) inspectSlot(number int) (slotState, error) {
 			"Start them or fail over, or accept the data loss with --cluster-fix-with-unreachable-masters.", m.unreachableMasters)
 	}
 	for _, n := range masters {
-		counts, err := n.admin.CountKeys(m.ctx, number)
+		keys, err := n.admin.CountKeys(m.ctx, number)
 		if err != nil {
 			return s, err
 		}
-		if s.keys[n] = counts[0]; counts[0] > 0 || n.Slots.Has(number) {
+		if s.keys[n] = keys; keys > 0 || n.Slots.Has(number) {
 			s.owners = append(s.owners, n)
 		}
 	}
@@ -76,6 +76,11 @@ func (m *clusterManager) fixOpenSlot(number int) error {
 // settleSlot leaves a slot closed, with all its keys at s.owner.
 func (m *clusterManager) settleSlot(s slotState) (err error) {
 	others := without(m.masters(), s.owner)
+	for _, n := range filter(others, func(n *clusterMember) bool { return s.keys[n] > 0 }) {
+		if err := m.migration(s.slot, n, s.owner).Check(m.ctx); err != nil {
+			return err
+		}
+	}
 	rivals := filter(others, func(n *clusterMember) bool { return n.Slots.Has(s.slot) })
 	if len(rivals) == 1 && !s.owner.Slots.Has(s.slot) {
 		err = m.moveAndPrint(s.slot, rivals[0], s.owner, m.moveSlot)
@@ -89,13 +94,15 @@ func (m *clusterManager) settleSlot(s slotState) (err error) {
 			err = n.admin.SetSlots(m.ctx, []int{s.slot}, state...)
 		}
 	}
+	// Clients may have been sent to an importing master since the keys were counted.
+	holders := filter(others, func(n *clusterMember) bool { return s.keys[n] > 0 || n.Importing[s.slot] != "" })
+	for _, n := range holders { // MIGRATE needs the mark, and so does the next fix if this one is interrupted
+		set(n, "IMPORTING", s.owner.ID)
+	}
 	set(s.owner, "STABLE")
 	for _, n := range others {
-		if s.keys[n] > 0 || n.Importing[s.slot] != "" { // clients may have been sent there since the keys were counted
-			set(n, "IMPORTING", s.owner.ID) // or MIGRATE would be redirected
-			if err == nil {
-				err = m.moveAndPrint(s.slot, n, s.owner, m.moveKeys)
-			}
+		if err == nil && slices.Contains(holders, n) {
+			err = m.moveAndPrint(s.slot, n, s.owner, m.moveKeys)
 		}
 		set(n, "STABLE")
 	}

@@ -22,6 +22,7 @@ type clusterMember struct {
 	conn                *conn
 	admin               clusteradmin.Node
 	knownNodes          clusteradmin.Members
+	databases           []clusteradmin.Database // that had keys when it was reached
 }
 
 func (n *clusterMember) knows(o *clusterMember) bool {
@@ -84,7 +85,19 @@ func (m *clusterManager) open(at address) (*clusterMember, error) {
 		return nil, m.fail("[ERR] Node %s is not configured as a cluster node.", at)
 	}
 	n.admin.Version, _ = version.Of(info.Text) // an unknown server is taken for a recent one
+	n.databases = clusteradmin.ParseDatabases(info.Text)
 	return n, m.refreshView(n)
+}
+
+// countKeys returns how many keys a node has in all databases.
+func (m *clusterManager) countKeys(n *clusterMember) (int64, error) {
+	size, err := m.call(n, "DBSIZE")
+	for _, db := range n.databases {
+		if db.Number != 0 {
+			size.Int += db.Keys
+		}
+	}
+	return size.Int, err
 }
 
 // call sends a command to a node. An error reply is an error.

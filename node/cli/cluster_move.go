@@ -18,7 +18,7 @@ func (m *clusterManager) migration(s int, from, to *clusterMember) clusteradmin.
 		KeysPerMigrate: m.cluster.pipeline, Timeout: time.Duration(m.cluster.timeoutMillis) * time.Millisecond}
 	move.To.Host, move.To.Port = to.addr.host, to.addr.port
 	if !m.cluster.replace {
-		move.BeforeReplace = func(keys []string) error { return m.requireEqualValues(from, to, keys) }
+		move.BeforeReplace = func(db int, keys []string) error { return m.requireEqualValues(from, to, db, keys) }
 	}
 	return move
 }
@@ -59,17 +59,21 @@ func (m *clusterManager) awaitCondition(ctx context.Context, check clusteradmin.
 }
 
 // requireEqualValues fails unless replacing the target's keys loses nothing.
-func (m *clusterManager) requireEqualValues(from, to *clusterMember, keys []string) error {
+func (m *clusterManager) requireEqualValues(from, to *clusterMember, db int, keys []string) error {
 	const advice = "Delete the wrong copy and run --cluster fix, or add --cluster-replace to overwrite the target's keys."
 	m.printColored(colorWarning, "\n*** Target key exists\n*** Checking key values on both nodes...")
 	for _, key := range keys {
-		a, err1 := m.call(from, "DEBUG", "DIGEST-VALUE", key)
-		b, err2 := m.call(to, "DEBUG", "DIGEST-VALUE", key)
+		a, err1 := from.admin.In(db).Do(m.ctx, "DEBUG", "DIGEST-VALUE", key)
+		b, err2 := to.admin.In(db).Do(m.ctx, "DEBUG", "DIGEST-VALUE", key)
 		if err := cmp.Or(err1, err2); err != nil {
 			return m.fail("*** Value check failed!\n%s\n%s", err, advice)
 		}
 		if a.Raw() != b.Raw() && strings.Trim(a.Raw(), "0") != "" { // zeros: the key has just moved
-			return m.fail("*** The key %s has different values on %s and %s.\n%s", resp.Quote(key), from.addr, to.addr, advice)
+			name := resp.Quote(key)
+			if db != 0 {
+				name += fmt.Sprint(" in database ", db)
+			}
+			return m.fail("*** The key %s has different values on %s and %s.\n%s", name, from.addr, to.addr, advice)
 		}
 	}
 	m.printColored(colorWarning, "*** Replacing target keys...")

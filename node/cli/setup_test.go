@@ -42,6 +42,7 @@ type testEnv struct {
 	t            *testing.T
 	placeholders []string // each name followed by its value
 	realServers  bool     // startNode starts redis-server
+	realProgram  string   // or this program
 }
 
 // newTestEnv returns a world with the port {dead}, on which nobody listens, and the folder {dir}.

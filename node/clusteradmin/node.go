@@ -64,13 +64,16 @@ func (n Node) run(ctx context.Context, commands ...[]string) (err error) {
 
 func cluster(words ...string) []string { return append([]string{"CLUSTER"}, words...) }
 
-// Contents returns how many other nodes the node knows, and how many keys it has. Both must be 0 before it joins a cluster.
+// Contents returns how many other nodes the node knows, and how many keys its databases have. Both must be 0 before it joins a cluster.
 func (n Node) Contents(ctx context.Context) (others, keys int64, err error) {
-	replies, err := n.Send(ctx, cluster("INFO"), []string{"DBSIZE"})
+	replies, err := n.Send(ctx, cluster("INFO"), infoKeyspace())
 	if err != nil {
 		return 0, 0, err
 	}
-	return infoNumber(replies[0], "cluster_known_nodes") - 1, replies[1].Int, nil
+	for _, db := range ParseDatabases(replies[1].Text) {
+		keys += db.Keys
+	}
+	return infoNumber(replies[0], "cluster_known_nodes") - 1, keys, nil
 }
 
 // infoNumber returns a field of CLUSTER INFO, or 0.

@@ -21,7 +21,7 @@ type Migration struct {
 	Timeout        time.Duration // of one MIGRATE; 0 means a minute, as in redis-cli
 
 	// BeforeReplace is called if the target has one of the keys already, and may refuse with an error. If nil, such keys are replaced.
-	BeforeReplace func(keys []string) error
+	BeforeReplace func(db int, keys []string) error
 }
 
 // AllKeys makes Migrate move all keys.
@@ -48,41 +48,31 @@ func (n Node) SetSlots(ctx context.Context, slots []int, state ...string) error 
 	return nil
 }
 
-// Open marks the slots as importing on the target and migrating on the source.
+// Open marks the slots as importing on the target and migrating on the source, unless Check fails.
 func (m Migration) Open(ctx context.Context) error {
+	if err := m.Check(ctx); err != nil {
+		return err
+	}
 	if err := m.To.SetSlots(ctx, m.Slots, "IMPORTING", m.From.ID); err != nil {
 		return err
 	}
 	return m.From.SetSlots(ctx, m.Slots, "MIGRATING", m.To.ID)
 }
 
-// CountKeys returns how many keys the node has in each of the slots.
-func (n Node) CountKeys(ctx context.Context, slots ...int) (counts []int, err error) {
-	var commands [][]string
-	for _, s := range slots {
-		commands = append(commands, cluster("COUNTKEYSINSLOT", strconv.Itoa(s)))
-	}
-	replies, err := n.Send(ctx, commands...)
-	for _, v := range replies {
-		counts = append(counts, int(v.Int))
-	}
-	return counts, err
-}
-
-// Migrate moves up to count keys and returns how many it moved.
+// Migrate moves up to count keys, database by database, and returns how many it moved.
 func (m Migration) Migrate(ctx context.Context, count int) (int, error) {
-	counted, err := m.From.CountKeys(ctx, m.Slots...)
+	found, err := m.movableKeys(ctx)
 	if err != nil {
 		return 0, err
 	}
 	moved := 0
-	for i, s := range m.Slots {
-		for counted[i] > 0 && (count == AllKeys || moved < count) {
+	for _, k := range found {
+		for count == AllKeys || moved < count {
 			size := cmp.Or(m.KeysPerMigrate, 10)
 			if count != AllKeys {
 				size = min(size, count-moved)
 			}
-			n, err := m.migrateKeys(ctx, s, size)
+			n, err := m.migrateKeys(ctx, k.slot, k.db, size)
 			if moved += n; err != nil {
 				return moved, err
 			}
@@ -94,21 +84,23 @@ func (m Migration) Migrate(ctx context.Context, count int) (int, error) {
 	return moved, nil
 }
 
-// migrateKeys moves up to size keys of a slot and returns how many it moved.
-func (m Migration) migrateKeys(ctx context.Context, number, size int) (int, error) {
-	found, err := m.From.Do(ctx, cluster("GETKEYSINSLOT", strconv.Itoa(number), strconv.Itoa(size))...)
+// migrateKeys moves up to size keys that a slot has in a database, and returns how many it moved.
+func (m Migration) migrateKeys(ctx context.Context, number, db, size int) (int, error) {
+	from := m.From.In(db)
+	found, err := from.Do(ctx, cluster("GETKEYSINSLOT", strconv.Itoa(number), strconv.Itoa(size))...)
 	keys := found.Strings()
 	if err != nil || len(keys) == 0 {
 		return 0, err
 	}
 	migrate := func(options ...string) error {
-		command := []string{"MIGRATE", m.To.Host, strconv.Itoa(m.To.Port), "", "0", fmt.Sprint(cmp.Or(m.Timeout, time.Minute).Milliseconds())}
-		return m.From.run(ctx, slices.Concat(command, options, m.To.Auth, []string{"KEYS"}, keys))
+		timeout := fmt.Sprint(cmp.Or(m.Timeout, time.Minute).Milliseconds())
+		command := []string{"MIGRATE", m.To.Host, strconv.Itoa(m.To.Port), "", strconv.Itoa(db), timeout}
+		return from.run(ctx, slices.Concat(command, options, m.To.Auth, []string{"KEYS"}, keys))
 	}
 	if m.BeforeReplace == nil {
 		err = migrate("REPLACE")
 	} else if err = migrate(); Refused(err, "BUSYKEY") {
-		if err = m.BeforeReplace(keys); err == nil {
+		if err = m.BeforeReplace(db, keys); err == nil {
 			err = migrate("REPLACE")
 		}
 	}
@@ -130,6 +122,13 @@ func (m Migration) Finish(ctx context.Context, await func(context.Context, Condi
 	}
 	if err := await(ctx, m.epochRisks); err != nil {
 		return moved, err
+	}
+	// The source deletes whatever it still has, and a command that copies between databases can add keys to a migrating slot.
+	for late := -1; late != 0; {
+		late, err = m.Migrate(ctx, AllKeys)
+		if moved += late; err != nil {
+			return moved, err
+		}
 	}
 	// Tell the target first. Otherwise the source would send clients to a master that doesn't know yet that it owns the slot.
 	if err := m.assignToTarget(ctx); err != nil {

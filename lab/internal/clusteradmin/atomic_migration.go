@@ -25,7 +25,7 @@ func CheckAtomic(n Node, realServer bool) error {
 // IMPORT on Redis's target.
 type AtomicMigration struct {
 	From, To Node
-	Keys     int // that the slots had in database 0 at the start
+	Keys     int // that the slots had at the start
 
 	ranges string // as Valkey lists them
 	taskID string // Redis's; "" for Valkey
@@ -33,14 +33,15 @@ type AtomicMigration struct {
 
 // StartAtomic starts an atomic move of the slots.
 func StartAtomic(ctx context.Context, from, to Node, slots []int) (*AtomicMigration, error) {
-	counted, err := Admin(from).CountKeys(ctx, slots...)
+	move := admin.Migration{From: Admin(from), To: Admin(to), Slots: slots}
+	if err := move.Check(ctx); err != nil {
+		return nil, err
+	}
+	keys, err := move.From.CountKeys(ctx, slots...)
 	if err != nil {
 		return nil, err
 	}
-	a := &AtomicMigration{From: from, To: to}
-	for _, c := range counted {
-		a.Keys += c
-	}
+	a := &AtomicMigration{From: from, To: to, Keys: keys}
 	var bounds []any
 	for _, r := range admin.SlotRanges(slots) {
 		bounds = append(bounds, r.First, r.Last)

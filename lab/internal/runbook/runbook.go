@@ -24,6 +24,9 @@ type Node struct {
 	Priority   string // replica-priority; "" if unknown
 	Keys       int64  // negative if unknown
 
+	// Databases is how many databases it has in a cluster: 1, more, or 0 if unknown. More than 1 may be a lower bound.
+	Databases int
+
 	IsMaster, IsDown, HasSlots bool
 
 	HasReplied           bool // the fields below are known

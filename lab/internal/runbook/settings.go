@@ -161,9 +161,20 @@ func (p *plan) fixSlots() {
 			"If a running master had the slots that %s misses, set OWNER to its HOST:PORT, give it the slots FIRST to LAST, and stop here.",
 			"如果 %s 缺少的槽原本属于某个运行中的主节点，请把 OWNER 设为它的 HOST:PORT，把 FIRST 到 LAST 的槽还给它，然后到此为止。")
 	}
-	p.add(n, "redis-cli --cluster fix "+quote(n.host()+":"+n.port()),
-		"Unless a reshard is running or a master is missing, repair the slots through %s.",
-		"如果没有正在进行的迁移，也不缺主节点，请通过 %s 修复这些槽。").
+	// redis-cli moves only database 0. valkey-cli moves all, but picks a half-moved slot's owner first, by database 0 alone.
+	program, en, zh := "redis-cli", "", ""
+	switch {
+	case slices.ContainsFunc(p.Cluster, func(o *Node) bool { return o.Databases > 1 }):
+		program = "redislab-node"
+		en = " This cluster has several databases: don't use redis-cli or valkey-cli, whose fix can erase keys outside database 0."
+		zh = "这个集群有多个数据库：不要使用 redis-cli 或 valkey-cli，它们的 fix 可能抹掉 0 号数据库以外的键。"
+	case !slices.ContainsFunc(p.Cluster, func(o *Node) bool { return o.Databases == 1 }):
+		en = " If `INFO keyspace` on any master lists a database other than db0, run redislab-node instead of redis-cli, which erases those keys."
+		zh = "如果任何主节点的 `INFO keyspace` 列出了 db0 以外的数据库，请把 redis-cli 换成 redislab-node，否则那些键会被抹掉。"
+	}
+	p.add(n, program+" --cluster fix "+quote(n.host()+":"+n.port()),
+		"Unless a reshard is running or a master is missing, repair the slots through %s."+en,
+		"如果没有正在进行的迁移，也不缺主节点，请通过 %s 修复这些槽。"+zh).
 		erases("The keys of a slot without an owner, unless its new owner has them.", "无主槽里的键，除非新的属主正好有它们。")
 }
 
@@ -187,6 +198,6 @@ func (p *plan) meet() {
 	p.add(n, `echo "${NODES:?}" | xargs -n 2 `+n.cli("CLUSTER MEET"),
 		"If so, set the shell variable NODES to `IP PORT IP PORT …` with their new addresses, and have %s meet them.",
 		"如果是，请把 shell 变量 NODES 设为它们的新地址（`IP PORT IP PORT …`），让 %s 与它们握手。").
-		erases("Whatever replicas have that their masters lack: compare `DBSIZE` first.",
-			"从节点上有而主节点上没有的数据：请先比较 `DBSIZE`。")
+		erases("Whatever replicas have that their masters lack: compare `INFO keyspace` first.",
+			"从节点上有而主节点上没有的数据：请先比较 `INFO keyspace`。")
 }

@@ -26,7 +26,7 @@ const elfMagic = "\x7fELF"
 func runTool(program string, args []string) (status int, done bool) {
 	name := strings.TrimSuffix(filepath.Base(program), ".exe")
 	switch {
-	case name == "redis-cli":
+	case name == "redis-cli", name == "redislab-node" && len(args) > 0 && args[0] == "--cluster":
 		return cli.Main(args, os.Stdin, os.Stdout, os.Stderr, os.Getenv), true
 	case name == "redis-check-aof":
 		return check.AOF(args, os.Stdin, os.Stdout), true

@@ -111,3 +111,9 @@ func TestNeedsInit(t *testing.T) {
 		}
 	}
 }
+
+func TestClusterOptionRunsRedisCLI(t *testing.T) {
+	if status, done := runTool("redislab-node", []string{"--cluster", "fix"}); status != 1 || !done {
+		t.Errorf("status = %d, done = %t; want redis-cli's status 1 for the missing address", status, done)
+	}
+}

@@ -9,7 +9,8 @@
 //
 // Under the names valkey-server and valkey-sentinel, it speaks valkey-8.0 unless it is told another version.
 //
-// Under the names redis-cli, redis-check-aof and redis-check-rdb, it acts as these programs.
+// Under the names redis-cli, redis-check-aof and redis-check-rdb, it acts as these programs. "redislab-node --cluster" is
+// "redis-cli --cluster", for machines that also have the real one.
 //
 // Containers need more. An environment variable sets a directive, as in REDISLAB_CONF_MAXMEMORY=100mb. REDISLAB_CONF is
 // the text of a configuration file that does not exist yet. --health checks the server that was started with the arguments after it.
@@ -223,6 +224,9 @@ Examples:
 
 Sentinel mode:
        ./redislab-node /etc/sentinel.conf --sentinel
+
+Cluster administration:
+       ./redislab-node --cluster help (as redis-cli --cluster, but slots move with the keys of all databases)
 
 In containers:
        REDISLAB_CONF_MAXMEMORY=128mb ./redislab-node (any directive; arguments win)
