@@ -48,8 +48,8 @@ func TestReleasedNamesStay(t *testing.T) {
 		now[line], now[tree.canonicalAPILine(line)] = true, true
 	}
 	files, err := filepath.Glob("testdata/released/*.txt")
-	if err != nil || len(files) < 3 {
-		t.Fatalf("lists of released names = %v, %v; want at least 3", files, err)
+	if err != nil || len(files) < 4 {
+		t.Fatalf("lists of released names = %v, %v; want at least 4", files, err)
 	}
 	for _, file := range files {
 		released, err := os.ReadFile(file)

@@ -16,7 +16,8 @@ import (
 )
 
 // The files in testdata/released were written by or for the releases, as their users do. Everything that users stored with them must
-// still open, complete.
+// still open, complete. To add a release, store its list of steps, and an example of each kind of file that is new in it. Package session runs
+// the Go tests in saved-tests.
 
 // copyReleasedDir returns a copy of a stored folder, which the test may change.
 func copyReleasedDir(t *testing.T, name string) (dir string) {
@@ -53,9 +54,13 @@ func TestReleasedProgressOpens(t *testing.T) {
 
 // TestReleasedStepsExist checks that every step that a learner may have passed still exists, perhaps in a merged lesson: the progress stores names.
 func TestReleasedStepsExist(t *testing.T) {
-	text, err := os.ReadFile("testdata/released/steps.txt")
-	if err != nil {
-		t.Fatal(err)
+	var text []byte
+	for _, name := range []string{"steps.txt", "steps-ac3955e3.txt"} {
+		steps, err := os.ReadFile("testdata/released/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text = append(text, steps...)
 	}
 	now := map[string]bool{}
 	for _, ex := range exercises.All() {
@@ -81,6 +86,31 @@ func TestReleasedTextsRun(t *testing.T) {
 		if code, out, errOut := runProgram(t, programCmd(t, args...)); code != 0 {
 			t.Errorf("%v: status %d\n%s%s\nwant 0", args, code, out, errOut)
 		}
+	}
+}
+
+// TestReleasedScenariosWithProgramsPlay plays them in Go, because run goes on after a line that failed.
+func TestReleasedScenariosWithProgramsPlay(t *testing.T) {
+	for _, name := range []string{"cluster.txt", "files.txt", "playground.txt"} {
+		t.Run(name, func(t *testing.T) {
+			text, err := os.ReadFile("testdata/released/programs/" + name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			scenario, err := lab.ParseScenario(string(text))
+			if err != nil {
+				t.Fatal(err)
+			}
+			topology, err := scenario.Topology()
+			if err != nil {
+				t.Fatal(err)
+			}
+			inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
+				if err := scenario.Play(t.Context(), l); err != nil || len(l.Refusals()) > 0 {
+					t.Errorf("error = %v, refusals = %v; want neither", err, l.Refusals())
+				}
+			})
+		})
 	}
 }
 

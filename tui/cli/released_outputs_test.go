@@ -136,6 +136,8 @@ func TestReleasedJSONStays(t *testing.T) {
 		runInSim+"--lang zh loads.txt loads-cluster.txt",
 		runInSim+"expect.txt expect-cluster.txt",
 		runInSim+"unmet.txt",
+		runInSim+"--strict idle.txt",
+		runInSim+"programs/cluster.txt programs/files.txt",
 		runInSim+"whatif/death-east.scenario whatif/isolation-node-1.scenario whatif/restart-a.scenario",
 		"up single -- SELF ctl --json find master",
 		"explain --json collected",

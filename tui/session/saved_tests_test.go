@@ -242,6 +242,33 @@ func TestSavedTestsPassAndNeedTheirFaults(t *testing.T) {
 	}
 }
 
+// TestReleasedSavedTestsPass runs tests that a release has saved, with the go.mod and go.sum that it wrote.
+func TestReleasedSavedTestsPass(t *testing.T) {
+	testset.All.Only(t)
+	files, _ := filepath.Glob("../cli/testdata/released/saved-tests/*.txt")
+	module, tests := t.TempDir(), 0
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		name := strings.TrimSuffix(filepath.Base(file), ".txt")
+		if suffix, ok := strings.CutSuffix(name, ".go"); ok {
+			addTest(t, module, suffix, string(text))
+			tests++
+			continue
+		}
+		withClone := strings.Replace(string(text), savedtest.ClonePlaceholder, fmt.Sprintf("%q", savedtest.FindClone()), 1)
+		if err := os.WriteFile(filepath.Join(module, name), []byte(withClone), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	out, err := runIn(module, "go test -v")
+	if passed := strings.Count(out, "--- PASS: TestSaved"); err != nil || passed != tests || tests == 0 {
+		t.Errorf("%d of %d saved tests pass: %v\n%s", passed, tests, err, out)
+	}
+}
+
 // addTest adds a saved test to a module, with a suffix on the names of its functions.
 func addTest(t *testing.T, module, suffix, source string) {
 	source = regexp.MustCompile(`\b(TestSaved|must|waitUntil|staysTrue|has|follows)\(`).ReplaceAllString(source, "${1}"+suffix+"(")
