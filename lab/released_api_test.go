@@ -30,7 +30,8 @@ import (
 // Programs were written against each commit in testdata/released, where a file lists its exported names, their types, and which types can be
 // compared with ==. These programs must keep working: add better names, and keep the old ones as deprecated.
 //
-// To add a release, check it out in a folder named after the commit, and run this test with REDISLAB_RELEASED=FOLDER.
+// To add a release, check it out in a folder named after the commit, and run this test with REDISLAB_RELEASED=FOLDER. A file named
+// COMMIT-parts.txt has lines of that commit that this test didn't list yet when the commit was recorded.
 func TestReleasedNamesStay(t *testing.T) {
 	if root := os.Getenv("REDISLAB_RELEASED"); root != "" {
 		lines, _ := exportedIn(t, root)
@@ -43,6 +44,9 @@ func TestReleasedNamesStay(t *testing.T) {
 	lines, tree := exportedIn(t, "..")
 	now := map[string]bool{
 		"node/acl func (*Users) Load(string, string) ([]*User, error)": true, // later releases have another result, and Go allows only one
+		"node/stream comparable Trim":                                  true, // later releases have a function in it
+		// Only a parameter's name has changed.
+		"node/store func (*ZSet) Change(*Limits, []byte, func(old float64, there bool) (score float64, set bool)) ()": true,
 	}
 	for _, line := range lines {
 		now[line], now[tree.canonicalAPILine(line)] = true, true
@@ -72,7 +76,7 @@ type parsedCheckout struct {
 }
 
 // exportedIn lists what docker, node, exercises and all packages in lab and exercises/kit export, a line each: "lab func (*Node) Addr()
-// (string)". It adds the fields and methods of all other types that these lines lead to. It also returns the parsed source.
+// (string)". It adds the fields and methods of all other types that these lines lead to, and of their parts. It also returns the parsed source.
 func exportedIn(t *testing.T, root string) (lines []string, s *parsedCheckout) {
 	s = &parsedCheckout{t, root, map[string][]*ast.File{}}
 	seen := map[string]bool{}
@@ -86,6 +90,11 @@ func exportedIn(t *testing.T, root string) (lines []string, s *parsedCheckout) {
 			for _, n := range declarations(f) {
 				if onlyType != "" && typeOf(n) != onlyType {
 					continue
+				}
+				if spec, ok := n.(*ast.TypeSpec); ok && onlyType != "" && !strings.Contains(dir, "/internal") {
+					for _, part := range s.partsOf(dir, spec) {
+						add(dir, part)
+					}
 				}
 				described := s.describeAPI(dir, f, n)
 				for _, line := range described {
@@ -106,6 +115,43 @@ func exportedIn(t *testing.T, root string) (lines []string, s *parsedCheckout) {
 		add(dir, "")
 	}
 	return lines, s
+}
+
+// partsOf returns the types of the same package that come with a type although no signature names them: those that a struct is made of, as
+// store.DB is of store.Dict, and those that a caller gets from an interface by a type assertion, as store.Hash from store.Value.
+func (s *parsedCheckout) partsOf(dir string, spec *ast.TypeSpec) (parts []string) {
+	switch t := spec.Type.(type) {
+	case *ast.StructType:
+		for _, field := range t.Fields.List {
+			parts = append(parts, typeNamePattern.FindAllString(types.ExprString(field.Type), -1)...)
+		}
+	case *ast.InterfaceType:
+		parts = s.implementers(dir, exportedMembers(t))
+	}
+	return parts
+}
+
+// implementers returns the package's types that have all the methods. A struct that has some may get the others from an embedded field.
+func (s *parsedCheckout) implementers(dir string, methods []string) (names []string) {
+	count, embeds := map[string]int{}, map[string]bool{}
+	for _, f := range s.parse(dir) {
+		for _, n := range declarations(f) {
+			switch n := n.(type) {
+			case *ast.FuncDecl:
+				if n.Recv != nil && slices.Contains(methods, n.Name.Name+signature(n.Type)) {
+					count[typeOf(n)]++
+				}
+			case *ast.TypeSpec:
+				embeds[n.Name.Name] = slices.ContainsFunc(exportedMembers(n.Type), func(m string) bool { return strings.HasPrefix(m, "embedded ") })
+			}
+		}
+	}
+	for name := range count {
+		if count[name] == len(methods) || embeds[name] {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 func promisedPackages(t *testing.T, root string) []string {
@@ -306,6 +352,7 @@ func (s *parsedCheckout) describeAPI(dir string, f *ast.File, n ast.Node) (lines
 // foreignTypes has the types of other modules that ours contain by value.
 var foreignTypes = map[string]reflect.Type{
 	"atomic.Int64":       reflect.TypeFor[atomic.Int64](),
+	"atomic.Pointer":     reflect.TypeFor[atomic.Pointer[int]](),
 	"context.CancelFunc": reflect.TypeFor[context.CancelFunc](),
 	"context.Context":    reflect.TypeFor[context.Context](),
 	"io.Writer":          reflect.TypeFor[io.Writer](),
