@@ -203,6 +203,9 @@ func (m *Machine) reset(hard bool) {
 	if m.version.Behaves(gossipForgetSince) {
 		clear(m.members.bannedUntil)
 	}
+	if m.me.master != nil && m.version.Behaves(resetChannelsSince) {
+		m.slots.leaveMasterChannels()
+	}
 	if m.me.isReplica() {
 		m.markAsMaster(m.me)
 		m.emit(Flush{})

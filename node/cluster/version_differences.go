@@ -16,6 +16,7 @@ const (
 	gossipForgetSince     = version.Redis72                    // CLUSTER FORGET reaches all nodes, and can be repeated
 	nodeNamesInLogSince   = version.Redis72                    // the log has a node's name after its ID, and fewer warnings
 	soleMasterFailSince   = version.Redis72                    // the only master with slots needs no reports to mark a node as failed
+	resetChannelsSince    = version.Redis72                    // a replica that is reset ends the subscriptions to its master's shard channels
 	valkeyBusSince        = version.Valkey80                   // extensions are negotiated; addresses for clients; light headers
 	replicatedMovesSince  = version.Valkey80                   // replicas know which slots their master moves, so a move outlasts a failover
 	valkeyLogsSince       = version.Valkey80                   // the log says primary, and tells more about shards

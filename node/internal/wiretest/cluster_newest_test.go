@@ -149,6 +149,27 @@ func TestMovedReplicaEndsShardSubscriptions(t *testing.T) {
 	}
 }
 
+func TestResetReplicaEndsShardSubscriptions(t *testing.T) {
+	testset.All.Only(t)
+	t.Parallel()
+	for _, v := range append(recording.AllLater(), version.Redis70) {
+		want := "sunsubscribe"
+		if v == version.Redis70 {
+			want = "pong"
+		}
+		eachKind(t, v, func(t *testing.T, start func() *clusterMember) {
+			master, replica := start(), start()
+			formShards(t, []*clusterMember{master, replica}, 1, master)
+			subscriber := dialCompat(t, replica.addr())
+			subscriber.step(t, "ssubscribe b", nil)
+			replica.do("cluster", "reset")
+			if got := subscriber.step(t, "ping", nil); !strings.Contains(got, want) {
+				t.Errorf("the subscriber gets %q, want %s", got, want)
+			}
+		})
+	}
+}
+
 func TestValkeySortsReplicas(t *testing.T) {
 	testset.All.Only(t)
 	t.Parallel()
