@@ -24,6 +24,10 @@ type keySizes struct {
 
 // runBigKeys prints the biggest key of each type, and the types' average sizes.
 func (p *cliSession) runBigKeys() error {
+	// A cluster's replica would redirect the commands that measure keys. Other servers may refuse READONLY, which does no harm.
+	if _, err := p.conn.do("READONLY"); err != nil {
+		return err
+	}
 	size, err := p.conn.do("DBSIZE")
 	if err = cmp.Or(err, size.Err()); err != nil {
 		return fmt.Errorf("Couldn't determine DBSIZE: %w", err)

@@ -36,3 +36,14 @@ func TestBigKeysAsRealCLI(t *testing.T) {
 		}
 	}
 }
+
+func TestBigKeysOnClusterReplica(t *testing.T) {
+	w := newTestEnv(t)
+	w.startMocks(map[string]map[string]string{"replica": {
+		"readonly": "+OK\r\n", "readonly; dbsize": ":1\r\n", "scan 0": "*2\r\n$1\r\n0\r\n*1\r\n$1\r\na\r\n",
+		"type a": "+string\r\n", "strlen a": ":5\r\n",
+	}})
+	if got := w.run(cliCall{line: "--bigkeys -p {replica}"}); got.status != 0 || !strings.Contains(got.stdout, "Sampled 1 keys") {
+		t.Errorf("got %v, want status 0 and one key", got)
+	}
+}
