@@ -108,13 +108,8 @@ func (l *Lab) drainMaster(ctx context.Context, n *Node) error {
 		return say.Errorf("it is %s and still has slots %v: restart it, or have a replica take its place",
 			"它%s，但仍有槽 %v：请重启它，或让从节点接替它", n.State(), admin.SlotRanges(own))
 	}
-	for _, open := range v.Moving() {
-		if open.To != n.ID() && open.From != n.ID() {
-			continue
-		}
-		if err := l.checkNoImportedKeys(ctx, v, open.To, admin.SlotNumbers([]Slots{open.Slots})); err != nil {
-			return err
-		}
+	if err := l.checkNoMoveUnderWay(ctx, v, n); err != nil {
+		return err
 	}
 	takers := v.MastersExcept(n.ID())
 	if len(takers) == 0 {
@@ -139,6 +134,19 @@ func (l *Lab) drainMaster(ctx context.Context, n *Node) error {
 		slices.SortStableFunc(takers, func(a, b NodeView) int { return a.Replicas - b.Replicas })
 		takers[0].Replicas++
 		if err := l.MustNode(o.ID).Replicate(ctx, l.MustNode(takers[0].ID)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkNoMoveUnderWay fails if some keys of an open slot have already moved to or from the node.
+func (l *Lab) checkNoMoveUnderWay(ctx context.Context, v View, n *Node) error {
+	for _, open := range v.Moving() {
+		if open.To != n.ID() && open.From != n.ID() {
+			continue
+		}
+		if err := l.checkNoImportedKeys(ctx, v, open.To, admin.SlotNumbers([]Slots{open.Slots})); err != nil {
 			return err
 		}
 	}
@@ -184,6 +192,9 @@ func (n *Node) removeFromCluster(ctx context.Context) error {
 			return say.Errorf("removing node %s: it is not empty: move its slots first (%s and maybe more)",
 				"移除节点 %s：它不是空的，请先迁走它的槽（%s，可能还有更多）", n.ID(), o.Slots)
 		}
+	}
+	if err := n.lab.checkNoMoveUnderWay(ctx, v, n); err != nil {
+		return say.Errorf("removing node %s: %w", "移除节点 %s：%w", n.ID(), err)
 	}
 	var others []admin.Node
 	for _, o := range view.ClusterNodes(v) {

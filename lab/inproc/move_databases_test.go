@@ -54,6 +54,20 @@ func TestHalfMovedSlotKeepsItsKeys(t *testing.T) {
 	})
 }
 
+func TestDelNodeRefusesMasterWithImportedKeys(t *testing.T) {
+	simulateAtomicMove(t, func(m *atomicMove) {
+		ctx := m.t.Context()
+		_, err := m.l.AddNode(ctx, lab.NodeSpec{ID: "node-7", Cluster: true, Directives: m.source.Spec().Directives})
+		m.must(err)
+		m.must(m.l.WaitReady(ctx))
+		m.must(m.l.Do(ctx, "open-slot 3300 node-7"))
+		m.must(m.l.Do(ctx, "move-keys 3300 1"))
+		if err := m.l.Do(ctx, "del-node node-7"); err == nil || !strings.Contains(err.Error(), "half moved") {
+			m.t.Errorf("error = %v, want a refusal before the others forget the node", err)
+		}
+	})
+}
+
 func TestMoveRefusesTargetWithoutTheDatabase(t *testing.T) {
 	simulateAtomicMove(t, func(m *atomicMove) {
 		m.do(m.target, "ACL", "SETUSER", "default", "-select")
