@@ -3,8 +3,8 @@
 //	secret.Hide("CONFIG SET masterauth sesame")                // CONFIG SET masterauth (hidden)
 //	secret.Hide("login sesame failed", "requirepass=sesame") // login (hidden) failed
 //
-// A password is recognized by its place in a URL, a setting, a flag or a Redis command. Sources are what the user has written, such as
-// a scenario: the passwords that are recognized there are also hidden wherever else they appear.
+// A password is recognized by its place in a URL, a setting, a flag or a Redis command, also if echo, printf or sed has it.
+// Sources are what the user has written, such as a scenario: the passwords that are recognized there are also hidden wherever else they appear.
 package secret
 
 import (
@@ -37,11 +37,25 @@ var rules = sync.OnceValue(func() (all []rule) {
 		name    = `(?:` + Directives + `|password|passwd|[-_]pass|_auth|secret|token)`
 		command = `(?:^ *|@\S+ +|> +|["']|(?:-cli|ctl) (?:.* )?)` // what stands before a Redis command
 		setting = `(?:sentinel +auth-pass +\S+|` + Directives + `)["']? +(` + word + `)`
+
+		// Within the text of an echo or printf, a plain word ends at the closing quote, or at an escape such as \n.
+		plainInText = `(?:[^\s'"\\：]|\\[^\snr"])+`
+		wordInText  = `(?:'\\+''.*?'\\+''|\\+".*?\\+"|"[^"\n]*"|'[^'\n]*'|` + plainInText + `)`
+		printed     = `\b(?:echo|printf) +`
+		pipeToCLI   = ` *\| *\S*(?:redis|valkey)-cli\b`
 	)
 	compile := func(pattern string) *regexp.Regexp { // a space also stands for tabs and wide spaces
 		return regexp.MustCompile(`(?im)` + strings.ReplaceAll(pattern, " +", `[\t\p{Zs}]+`))
 	}
 	for _, r := range [][2]string{
+		{`\bsed +.+`, `(?:` + Directives + `) +((?:"[^"\n]*"|[^'"\n])+)`},                                                            // to the end of the script, which may have the old password too
+		{printed + `.+`, `(?:sentinel +auth-pass +\S+|(?:` + Directives + `|requ\w*pas\w*|masterau\w*)['"]?) +(` + wordInText + `)`}, // also mistyped
+		{printed + `.+\|`, `(?:['"]|\\n|` + printed + `(?:-e +)?)auth +(` + wordInText + `)(?: +(` + wordInText + `))?`},
+		{`(?:(?:\bsed +|` + printed + `).*user|--user|@\S+ +user) +.+`,
+			` +(?:\\*"[<>#!]([^"\n]+?)\\*"|'(?:\\+'')?[<>#!]([^'\n]+)'|\\?[<>#!](` + plainInText + `))`},
+		{printed + `.+` + pipeToCLI + `.* (?:--askpass|-x +(?:.* )?(?:auth2?|setuser|\S*(?:` + Directives + `)))\b`,
+			`^` + printed + `(?:-[ne]+ +)*(?:\\?['"]%s\S* +)?(?:\\?['"])?(?:\\?[<>])?(.+?)(?:\\+n)?(?:\\?['"])?` + pipeToCLI},
+		{`@\S+ +(?:` + Directives + `) +.+`, setting}, // a directive that was typed as a command
 		{`\w:/+[^\s,]*(?:,[^\s,/]*)*@`, `^\w:/+[^:/]*:(.+)@`},
 		{`(?:redis|valkey)s?://[^\s:]+@`, `//(.+)@`},
 		{`(?:^|[\s"'=])[\w.-]*:[^\s/]+@[\w.-]+:\d`, `:(.+)@`},
@@ -62,8 +76,8 @@ var rules = sync.OnceValue(func() (all []rule) {
 	return all
 })
 
-// notPassword matches what follows AUTH in error messages, and what is hidden already.
-var notPassword = regexp.MustCompile(`^(failed:|<password>|#$|\\?["']?\(hidden\)|\\?"\\?"$|''$)`)
+// notPassword matches what follows AUTH in error messages, the pipes and redirections of a shell, and what is hidden already.
+var notPassword = regexp.MustCompile(`^(failed:|<password>|[#>|]$|>?\S+\.(conf|acl)$|\\?["']?\(hidden\)|\\?"\\?"$|''$)`)
 
 // replace replaces each password in text with what f returns for it. isLast is false for a word that may be the user's name.
 func replace(text string, f func(password string, isLast bool) string) string {
@@ -75,7 +89,7 @@ func replace(text string, f func(password string, isLast bool) string) string {
 				groups := slices.DeleteFunc(m[2:], func(at int) bool { return at < 0 })
 				for ; len(groups) > 0 && !notPassword.MatchString(scope[groups[0]:groups[1]]); groups = groups[2:] {
 					password, endsCommand := strings.CutSuffix(scope[groups[0]:groups[1]], ":") // as in "COMMAND: REPLY"
-					b.WriteString(scope[done:groups[0]] + f(password, endsCommand || len(groups) == 2))
+					b.WriteString(scope[done:groups[0]] + f(password, endsCommand || len(groups) == 2 || scope[groups[2]] == '|'))
 					if done = groups[0] + len(password); endsCommand {
 						break
 					}

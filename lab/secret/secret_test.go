@@ -19,6 +19,13 @@ func TestPasswordsAreFoundByTheirPlace(t *testing.T) {
 		"config\tset maxmemory 1 masterauth PW requirepass PW", "@node-1 CONFG SET masterauth PW", "ACL SETUSER ann on >PW ~* <PW",
 		"SENTINEL SET shop auth-pass PW quorum 2", "SENTINEL CONFIG SET sentinel-pass PW", "sentinel auth-pass shop PW",
 		`MIGRATE h 1 "" 0 5 AUTH PW KEYS a`, "MIGRATE h 1 k 0 5 AUTH2 ann PW", `"single requirepass PW" is wrong`, "CONFIG SET requirepas PW",
+		"1s echo 'requirepass PW' >> node-1/redis.conf", "echo masterauth PW >> redis.conf", `echo "sentinel auth-pass shop PW" >>a.conf`,
+		`printf 'port 1\nrequirepass PW\nmasterauth PW\n' > redis.conf`, "echo 'user ann on >PW ~* <PW' >> redis.conf",
+		`echo user ann on '>PW' \<PW >redis.conf`, `printf 'port 1\nuser ann on >PW\n' >> redis.conf`, "redis-server --user ann on '>PW'",
+		"echo PW | redis-cli -x AUTH", "echo -n 'PW' | redis-cli -p node-1 -x CONFIG SET requirepass", "echo PW|redis-cli --askpass ping",
+		`printf 'PW\n' | redis-cli -x SENTINEL SET shop auth-pass`, "printf '>PW' | redis-cli -x ACL SETUSER ann", "@node-1 masterauth PW",
+		`printf '%s' "PW" | valkey-cli -X tag ACL SETUSER ann tag`, `printf 'PING\nAUTH PW\nPING\n' | redis-cli`,
+		"echo AUTH PW | redis-cli", "echo requirepas PW >> redis.conf", `printf 'CONFIG SET masterauth PW\nPING' | redis-cli`,
 	} {
 		for _, password := range []string{"sesame", "S3$a@me", "芝麻"} {
 			text, want := strings.ReplaceAll(form, "PW", password), strings.ReplaceAll(form, "PW", Hidden)
@@ -35,7 +42,11 @@ func TestPasswordsAreFoundByTheirPlace(t *testing.T) {
 func TestQuotedPasswords(t *testing.T) {
 	for _, text := range []string{
 		`single requirepass="open sesame"`, `AUTH ann 'open sesame'`, `ACL SETUSER a ">open sesame"`, `single "requirepass=open sesame"`,
-		`CONFIG SET masterauth "open sesame`, `single requirepass='open sesame`,
+		`CONFIG SET masterauth "open sesame`, `single requirepass='open sesame`, `echo 'requirepass "open sesame"' >> a.conf`,
+		`echo "requirepass 'open sesame'" >> a.conf`, `echo "masterauth \"open sesame\"" >> a.conf`, `echo 'open sesame' | redis-cli -x AUTH`,
+		`printf 'requirepass '\''open sesame'\''\n' >> a.conf`, `echo 'user a ">open sesame"' >> a.conf`,
+		`printf 'requirepass open\\nsesame\n' >> a.conf`,
+		`sed -i 's/^requirepass open/requirepass sesame/' a.conf`, `sed -i "s|# masterauth.*|masterauth sesame|" a.conf`,
 	} {
 		if got := Hide(text) + Hide(fmt.Sprintf("%q is wrong", text), text); strings.Contains(got, "open") || strings.Contains(got, "sesame") {
 			t.Errorf("%s: got %s, want no part of the password", text, got)
@@ -47,6 +58,8 @@ func TestOtherTextStays(t *testing.T) {
 	for _, text := range []string{
 		"NOAUTH Authentication required.", "AUTH failed: WRONGPASS", "ERR AUTH <password> called without any password", "redis://db:6379",
 		"set requirepass there", "10.0.0.1:7000@17000", "Give --password-file FILE", `CONFIG SET requirepass ""`, "1 passed on node-1",
+		"echo 'user ann on nopass' >> node-1/redis.conf", "echo 100mb | redis-cli --no-auth-warning -x CONFIG SET maxmemory",
+		`echo 'requirepass ""' > redis.conf`,
 	} {
 		if got := Hide(text, "requirepass=pass masterauth=1", "AUTH there node"); got != text {
 			t.Errorf("Hide(%q) = %q, want it unchanged", text, got)
