@@ -3,6 +3,7 @@ package deploy
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"path/filepath"
@@ -32,7 +33,7 @@ type project struct {
 	hostIP     string                // the address that was taken for the Docker host's
 	usesNames  bool
 	isSwarm    bool
-	steps      int // commands and includes so far
+	steps      int // containers, commands and includes so far
 }
 
 // The keys of a service. Any other key on a Redis service is refused.
@@ -100,7 +101,7 @@ func (p *project) readFiles(files []string) bool {
 	services := p.load(files)
 	if p.Refusal != nil {
 		return slices.ContainsFunc(files, func(file string) bool {
-			text, ok := p.read(file)
+			text, ok := p.input.read(file)
 			return !ok || serverName.MatchString(text)
 		})
 	}
@@ -115,7 +116,7 @@ func (p *project) readFiles(files []string) bool {
 		if s.GetScale()+len(p.containers) > maxProcesses {
 			p.unsupported("replicas")
 		}
-		for i := 0; i < s.GetScale() && p.Refusal == nil; i++ {
+		for i := 0; i < s.GetScale() && p.step(); i++ {
 			p.start(s, i+1)
 		}
 	}
@@ -150,8 +151,17 @@ func (p *project) hostPath(name string) string {
 }
 
 func (p *project) readEnv(name string) types.Mapping {
-	env, err := dotenv.UnmarshalWithLookup(p.need(p.hostPath(name)), p.variables.Resolve)
-	if err != nil {
+	env, text := types.Mapping{}, p.need(p.hostPath(name))
+	lookup := func(variable string) (string, bool) { // the parser would take the file's own variables from env, without a limit
+		value, ok := p.variables[variable]
+		if !ok {
+			value, ok = env[variable]
+		}
+		return p.expanded(value), ok
+	}
+	defer func(where say.Text) { p.where = where }(p.where)
+	p.where = say.Textf("%s, %s", "%s，%s", p.where, name)
+	if !p.maySubstitute(text) || dotenv.ParseWithFormat(strings.NewReader(text), name, env, lookup, dotenv.DotEnv) != nil {
 		p.refuse("%s is not a valid file of variables", "%s 不是有效的变量文件", name)
 		return types.Mapping{}
 	}
@@ -159,14 +169,20 @@ func (p *project) readEnv(name string) types.Mapping {
 }
 
 // substitute replaces variables as Compose does, but an unset one by a placeholder: the user's shell may well set it.
-func substitute(text string, lookup template.Mapping) (string, error) {
+func (r *reading) substitute(text string, lookup template.Mapping) (string, error) {
+	if !r.maySubstitute(text) {
+		return "", nil
+	}
 	return template.Substitute(variableUse.ReplaceAllStringFunc(text, func(use string) string {
 		name := variableUse.ReplaceAllString(use, "$1$2")
 		if _, ok := lookup(name); ok || name == "" {
 			return use
 		}
 		return placeholder(name)
-	}), lookup)
+	}), func(name string) (string, bool) {
+		value, ok := lookup(name)
+		return r.expanded(value), ok
+	})
 }
 
 func (p *project) requireSet(text string) {
@@ -209,6 +225,9 @@ func (p *project) load(files []string) (services types.Services) {
 	for _, file := range files {
 		details.ConfigFiles = append(details.ConfigFiles, types.ConfigFile{Filename: file, Content: []byte("{}"), Config: p.parse(file)})
 	}
+	if p.Refusal != nil {
+		return nil
+	}
 	var err error
 	p.model, err = loader.LoadModelWithContext(context.Background(), details, func(o *loader.Options) {
 		o.SetProjectName("input", true)
@@ -225,12 +244,16 @@ func (p *project) load(files []string) (services types.Services) {
 // parse returns a file in today's format, with its variables replaced.
 func (p *project) parse(file string) object {
 	text := p.need(file)
-	docs, ok := documents(text)
-	if !ok || len(docs) != 1 {
+	docs, err := documents(text)
+	if err != nil && !errors.Is(err, errNotYAML) {
+		p.where = say.Textf("%s", "%s", file)
+		p.refuseFor(err)
+	}
+	if err != nil || len(docs) != 1 {
 		p.invalid()
 		return object{}
 	}
-	doc, err := interpolation.Interpolate(docs[0], interpolation.Options{LookupValue: p.variables.Resolve, Substitute: substitute})
+	doc, err := interpolation.Interpolate(docs[0], interpolation.Options{LookupValue: p.variables.Resolve, Substitute: p.substitute})
 	switch {
 	case err != nil:
 		p.invalid()
@@ -255,6 +278,8 @@ func (p *project) parse(file string) object {
 			service["ports"] = slices.DeleteFunc(ports, func(port any) bool { return unsetVariable.MatchString(fmt.Sprint(port)) })
 		}
 	}
+	p.checkServices(at[object](doc, "services"))
+	p.checkServices(at[object](doc, "jobs"))
 	return doc
 }
 

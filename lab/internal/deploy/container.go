@@ -88,6 +88,7 @@ func (p *project) start(s types.ServiceConfig, n int) {
 		c.Name = fmt.Sprintf("%s-%d", s.Name, n)
 	}
 	c.instance = c.Name
+	c.spend(len(fmt.Sprint(p.declared("services", s.Name))))
 	dockerfile := c.build()
 	if s.Entrypoint != nil {
 		c.entrypoint, c.command = s.Entrypoint, nil
@@ -153,7 +154,7 @@ func (c *container) checkBystander(dockerfile string) {
 	command := strings.Join(slices.Concat(c.entrypoint, c.command), " ")
 	for _, word := range strings.Fields(command) {
 		m, source := c.mountOf(c.abs(word))
-		if text, _ := c.read(source); m.kind == bindMount && configuresRedis.MatchString(text) {
+		if text, _ := c.read(source); m.kind == bindMount && configuresRedis.MatchString(c.expanded(text)) {
 			if path.Ext(word) == ".conf" {
 				c.refuseImage()
 			}
@@ -162,14 +163,16 @@ func (c *container) checkBystander(dockerfile string) {
 	}
 	hasName := looksLikeServer(c.Name) && !toolName.MatchString(c.image.ref)
 	if hasName && plainImage.MatchString(path.Base(c.image.ref)) {
+		scripts := []string{command}
 		for _, word := range strings.Fields(strings.ReplaceAll(dockerfile+" "+command, `"`, " ")) {
 			_, source := c.mountOf(c.abs(word))
 			if source == "" && c.service.Build != nil {
 				source = filepath.Join(c.hostPath(c.service.Build.Context), word)
 			}
 			text, _ := c.read(source)
-			command += "\n" + text
+			scripts = append(scripts, c.expanded(text))
 		}
+		command = strings.Join(scripts, "\n")
 		hasName = installsRedis.MatchString(command+"\n"+dockerfile) || configuresRedis.MatchString(command)
 		c.assume("%s starts no server and is left out.", "%s 不启动服务器，不予模拟。", c.Name)
 	}
@@ -207,7 +210,7 @@ func (c *container) readEnvironment() {
 		}
 	}
 	for name, value := range c.service.Environment {
-		c.env[name], _ = substitute("${"+name+"}", c.variables.Resolve)
+		c.env[name], _ = c.substitute("${"+name+"}", c.variables.Resolve)
 		if value != nil {
 			c.env[name] = *value
 		}
@@ -297,11 +300,11 @@ func (c *container) exists(name string) bool {
 
 func (c *container) readFile(name string) string {
 	if file, ok := c.written[c.abs(name)]; ok {
-		return file.text
+		return c.reread(file.text)
 	}
 	switch m, source := c.mountOf(c.abs(name)); m.kind {
 	case inline:
-		return m.source
+		return c.reread(m.source)
 	case bindMount, copied:
 		return c.need(filepath.FromSlash(source))
 	default:
@@ -385,17 +388,20 @@ func (c *container) flagSecondMonitor() {
 }
 
 func (c *container) include(name string) {
+	if len(c.Directives) > maxDirectives {
+		c.refuse("its includes don't end within the limit of %d directives", "其 include 在 %d 个配置项的上限内没有结束", maxDirectives)
+	}
 	if c.step() {
 		c.apply(c.parseConf(cmp.Or(c.sharedPath(c.abs(name)), name), c.readFile(name)))
 	}
 }
 
 // step reports whether reading may go on. It ends includes and loops that never would.
-func (c *container) step() bool {
-	if c.steps++; c.steps > 5000 || len(c.Directives) > 20000 {
-		c.refuse("its commands or includes don't end", "其命令或 include 不会结束")
+func (p *project) step() bool {
+	if p.steps++; p.steps > maxSteps {
+		p.refuse("its containers, commands or includes don't end within the limit of %d", "其容器、命令或 include 在 %d 个的上限内没有结束", maxSteps)
 	}
-	return c.Refusal == nil
+	return p.Refusal == nil
 }
 
 func (c *container) apply(directives [][]string) {

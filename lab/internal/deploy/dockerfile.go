@@ -33,13 +33,19 @@ func (c *container) build() string {
 	if _, ok := c.read(file); text == "" && (ok || looksLikeServer(c.Name+" "+b.Context) || roleName.MatchString(c.Name)) {
 		text = c.need(file)
 	}
-	text = continuedLine.ReplaceAllString(commentLine.ReplaceAllString(text, ""), "")
+	text = continuedLine.ReplaceAllString(commentLine.ReplaceAllString(c.expanded(text), ""), "")
 	c.image = image{}
 	args := types.Mapping{}
+	lookup := func(name string) (string, bool) {
+		if value, ok := c.env[name]; ok {
+			return value, true
+		}
+		return args.Resolve(name)
+	}
 	for _, m := range instruction.FindAllStringSubmatch(text, -1) {
 		verb, flags, rest := strings.ToUpper(m[1]), m[2], m[3]
 		if !oneOf(verb, "RUN CMD ENTRYPOINT") {
-			rest, _ = substitute(rest, c.env.Clone().Merge(args).Resolve)
+			rest, _ = c.substitute(rest, lookup)
 		}
 		switch {
 		case verb == "ARG":

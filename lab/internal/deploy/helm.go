@@ -2,6 +2,7 @@ package deploy
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"path"
@@ -96,9 +97,12 @@ func (s *survey) readCharts() (found []*reading) {
 		for _, file := range files {
 			text, _ := s.read(file)
 			hints += filepath.Base(file) + "\n" + text
-			docs, ok := documents(text)
-			if !ok && isValues && (mentionsRedis.MatchString(hints) || len(files) > 1) {
+			docs, err := documents(text)
+			if err != nil && isValues && (mentionsRedis.MatchString(hints) || len(files) > 1) {
 				r := s.newReading(file)
+				if !errors.Is(err, errNotYAML) {
+					r.refuseFor(err)
+				}
 				r.refuse("this is an unrendered template, or not valid YAML", "这是未渲染的模板，或不是有效的 YAML")
 				found = append(found, r)
 			}
@@ -137,14 +141,14 @@ func embeddedRelease(doc object) (chart string, values object) {
 	}
 	source, values := at[object](doc, "spec.source"), object{}
 	helm := at[object](source, "helm")
-	docs, ok := documents(at[string](helm, "values"))
+	docs, err := documents(at[string](helm, "values"))
 	if inner := at[object](helm, "valuesObject"); inner != nil {
 		docs = []object{inner}
 	}
 	for _, inner := range docs {
 		flatten(values, "", inner)
 	}
-	values["valueFiles"], values["parameters"], values["helm.values"] = helm["valueFiles"], helm["parameters"], !ok
+	values["valueFiles"], values["parameters"], values["helm.values"] = helm["valueFiles"], helm["parameters"], err != nil
 	return publishedChart(at[string](source, "chart"), source["repoURL"]), values
 }
 

@@ -1,6 +1,7 @@
 package deploy
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"strings"
 
 	"redislab/lab/internal/lists"
+	"redislab/lab/textfile"
 )
 
 var (
@@ -18,6 +20,7 @@ var (
 	helmCommand   = regexp.MustCompile(`helm3? [^\n\x60]*(install|upgrade.* -i)\b[^\n\x60]*`)
 	helmFlag      = regexp.MustCompile(`\s(-f|--values|--version|--set[\w-]*|--post-renderer)[ =]+([^\s;]+)`)
 	constant      = regexp.MustCompile(`(?m)^(\w+) *[:?]?= *(\S+) *$`)
+	constantUse   = regexp.MustCompile(`\$(\(\w+\)|\{\w+\}|\w+ )`)
 	unquote       = strings.NewReplacer(`"`, "", "'", "")
 	wrappedLine   = regexp.MustCompile(`(?:[\\^]| \x60)[ \t]*\n|\n[ \t]*(--\w|[\w.-]+:\d+\b)`)
 )
@@ -95,12 +98,18 @@ func (in *input) installations() map[string][]installation {
 	found := map[string][]installation{}
 	for _, file := range in.files {
 		text := unquote.Replace(in.commandsIn(file))
-		var pairs []string
-		for _, m := range constant.FindAllStringSubmatch(text, -1) {
-			pairs = append(pairs, "$("+m[1]+")", m[2], "${"+m[1]+"}", m[2], "$"+m[1]+" ", m[2]+" ")
+		constants := map[string]string{}
+		for _, m := range slices.Backward(constant.FindAllStringSubmatch(text, -1)) { // the first one counts
+			constants["$("+m[1]+")"], constants["${"+m[1]+"}"], constants["$"+m[1]+" "] = m[2], m[2], m[2]+" "
 		}
+		left := textfile.MaxSize // beyond that, a variable stays as it is written, like one that isn't set
 		for _, line := range helmCommand.FindAllString(text, -1) {
-			line = strings.NewReplacer(pairs...).Replace(line + " ")
+			line = constantUse.ReplaceAllStringFunc(line+" ", func(use string) string {
+				if left -= len(constants[use]); left < 0 {
+					return use
+				}
+				return cmp.Or(constants[use], use)
+			})
 			command := installation{file: file, flags: helmFlag.FindAllStringSubmatch(line, -1)}
 			if m := chartMention.FindStringSubmatch(helmFlag.ReplaceAllString(line, "")); m != nil {
 				command.chart = m[1]

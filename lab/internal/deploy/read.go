@@ -2,15 +2,13 @@ package deploy
 
 import (
 	"cmp"
-	"io"
+	"errors"
 	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-
-	"go.yaml.in/yaml/v4"
 
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
@@ -45,6 +43,9 @@ func Read(paths ...string) (*Deployment, error) {
 	for _, file := range slices.Concat(s.composeFiles, s.yamlFiles) {
 		if text, _ := s.read(file); d.Unknown == nil && mentionsRedis.MatchString(filepath.Base(file)+text) {
 			r := s.newReading(file)
+			if _, err := documents(text); err != nil && !errors.Is(err, errNotYAML) {
+				r.refuseFor(err)
+			}
 			r.refuse("it mentions Redis, but neither as a Compose service nor in a known chart's values; if these are values, name the chart in a comment, such as # bitnami/redis",
 				"它提到了 Redis，但既不是 Compose 服务，也不是已知 chart 的 values；如果是 values，请在注释里写明 chart，例如 # bitnami/redis")
 			d.Unknown = r.Refusal
@@ -211,6 +212,7 @@ type reading struct {
 	Deployment
 	where   say.Text // the file and service that are being read
 	missing string   // the file that Refusal is about, if the input lacks it
+	usage   usage
 }
 
 func (in *input) newReading(files ...string) *reading {
@@ -250,38 +252,6 @@ func (r *reading) need(file string) string {
 }
 
 type object = map[string]any
-
-// documents returns the mappings in a YAML text, and reports whether that is all of it.
-func documents(text string) (docs []object, ok bool) {
-	for decoder := yaml.NewDecoder(strings.NewReader(text)); ; {
-		var tree yaml.Node
-		if err := decoder.Decode(&tree); err != nil {
-			return docs, err == io.EOF
-		}
-		var doc object
-		if keepLastKeys(&tree); tree.Decode(&doc) != nil {
-			return docs, false
-		}
-		if doc != nil {
-			docs = append(docs, doc)
-		}
-	}
-}
-
-// keepLastKeys drops the keys of a mapping that a later one repeats, as Helm and the first Compose do.
-func keepLastKeys(n *yaml.Node) {
-	isSeen := map[string]bool{}
-	for i := len(n.Content) - 2; i >= 0 && n.Kind == yaml.MappingNode; i -= 2 {
-		key := n.Content[i].Value
-		if isSeen[key] && key != "<<" {
-			n.Content = slices.Delete(n.Content, i, i+2)
-		}
-		isSeen[key] = true
-	}
-	for _, child := range n.Content {
-		keepLastKeys(child)
-	}
-}
 
 // at returns the value under a dotted path, or the zero value if there is none of that type.
 func at[T any](value any, path string) T {

@@ -105,6 +105,9 @@ func (r *reading) parseConf(name, text string) (directives [][]string) {
 		if line == "" || line[0] == '#' {
 			continue
 		}
+		if !r.spend(len(line)) {
+			return nil
+		}
 		words, _ := resp.SplitArgs(line)
 		if len(words) > 1 {
 			words[0] = strings.ToLower(words[0])

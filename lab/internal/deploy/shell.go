@@ -12,6 +12,7 @@ import (
 	"mvdan.cc/sh/v3/expand"
 	"mvdan.cc/sh/v3/syntax"
 
+	"redislab/lab/internal/lists"
 	"redislab/lab/textfile"
 )
 
@@ -51,7 +52,7 @@ func (s shell) Get(name string) expand.Variable {
 	if user, isHome := strings.CutPrefix(name, "HOME "); isHome {
 		value, ok = "~"+user, true
 	}
-	if !ok {
+	if !s.spend(len(value)) || !ok {
 		return expand.Variable{}
 	}
 	return expand.Variable{Set: true, Kind: expand.String, Str: value}
@@ -74,7 +75,14 @@ func (s shell) checked(text string, err error) string {
 	if unset, ok := err.(expand.UnsetParameterError); ok {
 		s.refuse("its command uses $%s, which the container doesn't have", "其命令用到 $%s，而容器中没有该变量", unset.Node.Param.Value)
 	}
-	if err != nil || len(text) > textfile.MaxSize {
+	if len(text) > textfile.MaxSize {
+		s.refuse("its shell command yields a text beyond the limit of %d MB", "其 shell 命令产生的文本超过了 %d MB 的上限", textfile.MaxSize>>20)
+		return ""
+	}
+	if err != nil && strings.Contains(err.Error(), "would exceed") { // the library's own limits are higher, and its errors have no types
+		s.refuseFor(errExpanded)
+	}
+	if err != nil {
 		s.refuse("its shell command is invalid or too complex to follow; check its quotes and line breaks",
 			"其 shell 命令无效或过于复杂，请检查引号和换行")
 		return ""
@@ -83,15 +91,20 @@ func (s shell) checked(text string, err error) string {
 }
 
 func (s shell) fields(words ...*syntax.Word) []string {
-	fields, err := expand.Fields(s.config(), words...)
-	s.checked("", err)
+	var fields []string
+	for field, err := range expand.FieldsSeq(s.config(), words...) {
+		if s.checked("", err); err != nil || !s.spend(len(field)) {
+			return nil
+		}
+		fields = append(fields, field)
+	}
 	return fields
 }
 
 func (s shell) list(stmts []*syntax.Stmt) (out string, status outcome) {
 	for _, stmt := range stmts {
 		text, last := s.statement(stmt)
-		out, status = s.checked(out+text, nil), last
+		out, status = s.checked(out+s.expanded(text), nil), last
 	}
 	return out, status
 }
@@ -109,7 +122,7 @@ func (s shell) statement(stmt *syntax.Stmt) (string, outcome) {
 		case r.Hdoc != nil && (r.Word.Lit() == "" || r.Word.Lit()[0] == '\\'):
 			s.stdin = r.Hdoc.Lit()
 		case r.Hdoc != nil:
-			s.stdin = s.checked(expand.Document(s.config(), r.Hdoc))
+			s.stdin = s.expanded(s.checked(expand.Document(s.config(), r.Hdoc)))
 		case r.Op == syntax.RdrIn:
 			s.stdin = s.readFile(strings.Join(s.fields(r.Word), " "))
 		case r.Op == syntax.DplOut || r.Word.Lit() == "/dev/null" || r.N != nil && r.N.Value == "2":
@@ -180,6 +193,9 @@ func (s shell) compound(command syntax.Command) (out string, status outcome) {
 			return s.branch(unknown, true, c.Do...)
 		}
 		for _, item := range s.fields(loop.Items...) {
+			if s.Refusal != nil {
+				break
+			}
 			s.env[loop.Name.Value] = item
 			more, _ := s.list(c.Do)
 			out = s.checked(out+more, nil)
@@ -197,8 +213,8 @@ func (s shell) assign(assigns []*syntax.Assign) {
 		if a.Naked {
 			continue
 		}
-		name, value := a.Name.Value, s.checked(expand.Literal(s.config(), a.Value))
-		if strings.Contains(strings.Join(slices.Concat(s.entrypoint, s.command), " "), placeholder(name)) {
+		name, value := a.Name.Value, s.expanded(s.checked(expand.Literal(s.config(), a.Value)))
+		if s.Refusal == nil && strings.Contains(s.reread(strings.Join(slices.Concat(s.entrypoint, s.command), " ")), placeholder(name)) {
 			s.refuse("Compose replaces $%s before the shell sets it; write $$ instead of $",
 				"Compose 会在 shell 赋值之前替换 $%s，请把 $ 写成 $$", name)
 		}
@@ -220,7 +236,7 @@ func (s shell) write(name, text string, isAppended bool) {
 		if !file.isRenewed && !s.isOnce && strings.Contains(text, "sentinel monitor") {
 			s.flagSecondMonitor()
 		}
-		file.isRenewed = file.isRenewed || !s.isOnce && configuresRedis.MatchString(text)
+		file.isRenewed = file.isRenewed || !s.isOnce && configuresRedis.MatchString(s.expanded(text))
 		if s.exists(name) {
 			file.text = s.checked(s.readFile(name)+text, nil)
 		}
@@ -289,12 +305,34 @@ func (s shell) script(name string, args []string) (string, outcome) {
 			s.refuseScript(first)
 		}
 	}
-	file, err := syntax.NewParser().Parse(strings.NewReader(text), "")
+	file, err := syntax.NewParser().Parse(strings.NewReader(s.expanded(text)), "")
+	if err == nil && depthOf(file) > maxDepth || err != nil && strings.Contains(err.Error(), "nesting is deeper") {
+		s.refuseFor(errDepth)
+	}
 	if err != nil {
 		return s.checked("", err), unknown
 	}
 	s.stdin, s.isDash, s.hasExited = "", name == "sh" && !strings.Contains(s.image.tag, "alpine"), new(false)
 	return s.list(file.Stmts)
+}
+
+// depthOf returns how deeply a script's substitutions and blocks are nested. A long chain of commands is not deep.
+func depthOf(file *syntax.File) (deepest int) {
+	depths := []int{0}
+	syntax.Walk(file, func(n syntax.Node) bool {
+		depth := depths[len(depths)-1]
+		switch n.(type) {
+		case nil:
+			depths = depths[:len(depths)-1]
+			return true
+		case *syntax.ParamExp, *syntax.CmdSubst, *syntax.ArithmExp, *syntax.ParenArithm, *syntax.Block, *syntax.Subshell,
+			*syntax.IfClause, *syntax.ForClause, *syntax.WhileClause:
+			depth++
+		}
+		depths, deepest = append(depths, depth), max(deepest, depth)
+		return true
+	})
+	return deepest
 }
 
 func (s shell) test(args []string) outcome {
@@ -322,10 +360,12 @@ func (s shell) utility(name string, args []string) (out string) {
 		}
 		return s.utility("printf", []string{`%b\n`, line})
 	case name == "printf" && len(args) > 0:
+		var parts []string
 		for rest := args[1:]; ; {
 			text, used, err := expand.Format(s.config(), args[0], rest)
-			if out, rest = out+s.checked(text, err), rest[used:]; used == 0 || len(rest) == 0 {
-				return out
+			parts, rest = append(parts, s.expanded(s.checked(text, err))), rest[used:]
+			if used == 0 || len(rest) == 0 || !s.spend(len(args[0])) || s.Refusal != nil {
+				return strings.Join(parts, "")
 			}
 		}
 	case name == "yes":
@@ -333,9 +373,7 @@ func (s shell) utility(name string, args []string) (out string) {
 	case name == "cat" && len(args) == 0:
 		return s.stdin
 	case name == "cat":
-		for _, file := range args {
-			out += s.readFile(file)
-		}
+		return s.checked(strings.Join(lists.Map(args, s.readFile), ""), nil)
 	case name == "cp" && len(operands) == 2:
 		if isFolder(operands[1]) {
 			operands[1] += "/" + path.Base(operands[0])
@@ -382,9 +420,13 @@ func (s shell) sed(scripts []string, file string, args []string) string {
 			s.unsupported("sed")
 			return ""
 		}
+		old := strings.TrimPrefix(parts[1], `\`)
+		if text = s.reread(text); !s.spend(strings.Count(text, old) * len(parts[2])) {
+			return ""
+		}
 		lines := strings.Split(text, "\n")
 		for i, line := range lines {
-			lines[i] = strings.Replace(line, strings.TrimPrefix(parts[1], `\`), parts[2], map[string]int{"": 1, "g": -1}[parts[3]])
+			lines[i] = strings.Replace(line, old, parts[2], map[string]int{"": 1, "g": -1}[parts[3]])
 		}
 		text = s.checked(strings.Join(lines, "\n"), nil)
 	}
