@@ -105,15 +105,20 @@ func (n *Node) SentinelClient() *redis.SentinelClient {
 	return closeWithLab(n.lab, c)
 }
 
-// SentinelAddrs returns the addresses of the sentinels that are running, for the configuration of a program.
+// AllSentinelAddrs returns the addresses of all sentinels, dead ones too, as the configuration of a service has them.
 //
-//	shop := Open(redis.NewFailoverClient(&redis.FailoverOptions{MasterName: lab.MyMaster, SentinelAddrs: l.SentinelAddrs()}))
+//	shop := Open(redis.NewFailoverClient(&redis.FailoverOptions{MasterName: lab.MyMaster, SentinelAddrs: l.AllSentinelAddrs()}))
+func (l *Lab) AllSentinelAddrs() []string { return lists.Map(l.Sentinels(), (*Node).Addr) }
+
+// SentinelAddrs returns the addresses of the sentinels that are running. Give a service [Lab.AllSentinelAddrs] instead, or it never meets
+// a dead sentinel when it starts.
 func (l *Lab) SentinelAddrs() []string {
 	return lists.Map(lists.Filter(l.Sentinels(), (*Node).isRunning), (*Node).Addr)
 }
 
 // FailoverOptions returns options for a go-redis FailoverClient with the given name on the lab's network. The client is told only the
-// sentinels that are running. It doesn't retry, so its first answer counts, as with ClientOptions.
+// sentinels that are running. It doesn't retry, so its first answer counts, as with ClientOptions. To start as a service would, set
+// SentinelAddrs to [Lab.AllSentinelAddrs].
 func (l *Lab) FailoverOptions(end, master string) *redis.FailoverOptions {
 	addrs, password := l.SentinelAddrs(), ""
 	for _, n := range l.Sentinels() {
@@ -152,7 +157,8 @@ func (l *Lab) MasterAddr(ctx context.Context, name string) (string, error) {
 
 // ClusterOptions returns options for a go-redis ClusterClient with the given name on the lab's network. The client is told the nodes that
 // are up. It follows redirections and retries like any go-redis client: three times. It reloads the slot map every second: with
-// go-redis's own minute, it might keep using a dead master for that long.
+// go-redis's own minute, it might keep using a dead master for that long. To start as a service would, set Addrs to the
+// [Node.Addr] of fixed nodes, whether they are up or not.
 func (l *Lab) ClusterOptions(end string) *redis.ClusterOptions {
 	o := goredis.WithMinimalOptions(&redis.ClusterOptions{ContextTimeoutEnabled: true, PoolSize: l.poolSize()})
 	service, dial := l.clusterService(end)

@@ -97,12 +97,7 @@ func expectWritesWithoutSentinels() kit.Check {
 func expectNewClientFindsNoSentinel() kit.Check {
 	return expect.That("a client that connects only now finds no sentinel to ask", "现在才来连接的客户端找不到可以询问的哨兵",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			c := r.Lab.FailoverClient(lab.MyMaster, func(o *redis.FailoverOptions) {
-				o.SentinelAddrs = nil // also those that are dead
-				for _, s := range r.Lab.Sentinels() {
-					o.SentinelAddrs = append(o.SentinelAddrs, s.Addr())
-				}
-			})
+			c := r.Lab.FailoverClient(lab.MyMaster, func(o *redis.FailoverOptions) { o.SentinelAddrs = r.Lab.AllSentinelAddrs() })
 			defer func() { _ = c.Close() }() // the lab closes the client again, which does no harm
 			err := c.Ping(ctx).Err()
 			if err == nil {

@@ -58,7 +58,7 @@ func TestReadsGoOnWithoutTheMaster(t *testing.T) {
 func TestOrdersAfterAFailover(t *testing.T) {
 	// Three sentinels, two replicas. By default sentinels wait for 30 s before they replace a master.
 	l := inproc.Run(t, lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "1500"), lab.Set("failover-timeout", "5000")))
-	s := shop{redis.NewFailoverClient(&redis.FailoverOptions{MasterName: lab.MyMaster, SentinelAddrs: l.SentinelAddrs()})}
+	s := shop{redis.NewFailoverClient(&redis.FailoverOptions{MasterName: lab.MyMaster, SentinelAddrs: l.AllSentinelAddrs()})}
 	defer s.Close()
 
 	old := l.Master(t)

@@ -17,7 +17,7 @@ func TestAServiceOutlivesItsMaster(t *testing.T) {
 	t.Parallel()
 	l := inproc.Run(t, lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "1500"), lab.Set("failover-timeout", "5000")))
 	old := l.Master(t)
-	shop := redis.NewFailoverClient(&redis.FailoverOptions{MasterName: lab.MyMaster, SentinelAddrs: l.SentinelAddrs()})
+	shop := redis.NewFailoverClient(&redis.FailoverOptions{MasterName: lab.MyMaster, SentinelAddrs: l.AllSentinelAddrs()})
 	defer func() { _ = shop.Close() }()
 	order := func(id string) {
 		t.Helper()
@@ -52,4 +52,20 @@ func TestAServiceOutlivesItsMaster(t *testing.T) {
 	if err != nil || !slices.Equal(lost, []string{"late"}) {
 		t.Errorf("lost: %q, %v; want [late]", lost, err)
 	}
+}
+
+func TestServiceStartsWhileASentinelIsDown(t *testing.T) {
+	inproc.Simulate(t, lab.Sentinel(3, 1), func(t *testing.T, l *lab.Lab) {
+		dead := l.Sentinels()[0]
+		if err := dead.Kill(); err != nil {
+			t.Fatal(err)
+		}
+		if all, running := l.AllSentinelAddrs(), l.SentinelAddrs(); len(all) != 3 || all[0] != dead.Addr() || len(running) != 2 {
+			t.Errorf("AllSentinelAddrs = %v and SentinelAddrs = %v, want %s only in the first", all, running, dead.Addr())
+		}
+		c := l.FailoverClient(lab.MyMaster, func(o *redis.FailoverOptions) { o.SentinelAddrs = l.AllSentinelAddrs() })
+		if err := c.Ping(t.Context()).Err(); err != nil {
+			t.Error(err)
+		}
+	})
 }

@@ -17,7 +17,7 @@ import (
 func newGoRedis(t *testing.T, l *lab.Lab, name string) (c redis.UniversalClient) {
 	switch first := l.Nodes()[0]; {
 	case len(l.Sentinels()) > 0:
-		c = redis.NewFailoverClient(&redis.FailoverOptions{MasterName: lab.MyMaster, SentinelAddrs: l.SentinelAddrs(), Dialer: l.Dialer(name)})
+		c = redis.NewFailoverClient(&redis.FailoverOptions{MasterName: lab.MyMaster, SentinelAddrs: l.AllSentinelAddrs(), Dialer: l.Dialer(name)})
 	case first.Spec().Cluster:
 		c = redis.NewClusterClient(&redis.ClusterOptions{Addrs: nodeAddrs(l), Dialer: l.Dialer(name)})
 	default:

@@ -30,7 +30,7 @@ func rueidisOptions(l *lab.Lab, name string) rueidis.ClientOption {
 		},
 	}
 	if len(l.Sentinels()) > 0 {
-		o.InitAddress, o.Sentinel.MasterSet = l.SentinelAddrs(), lab.MyMaster
+		o.InitAddress, o.Sentinel.MasterSet = l.AllSentinelAddrs(), lab.MyMaster
 	}
 	return o
 }
