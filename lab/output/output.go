@@ -28,10 +28,11 @@ var ErrRefused = say.Errorf("won't replace", "不会覆盖")
 
 // File is a checked place for a result. Clearing or writing a nil File does nothing.
 type File struct {
-	perm     uint32 // of the earlier result; 0 leaves the mode to the umask
-	name     string // as the user gave it
-	path     string // after symbolic links
-	kind     *regexp.Regexp
+	perm     uint32                 // of the earlier result; 0 leaves the mode to the umask
+	name     string                 // as the user gave it
+	path     string                 // after symbolic links
+	isResult func(text []byte) bool // of up to maxRead bytes
+	maxRead  int64
 	isStream bool     // a device, a pipe or an inherited descriptor, which is only appended to
 	standard *os.File // standard output or error, if name leads there
 }
@@ -40,10 +41,22 @@ type File struct {
 //
 // The file must be writable and not among inputs. If it has content, kind must match its first 4 KB; a nil kind matches nothing.
 func Check(name string, kind *regexp.Regexp, inputs ...string) (*File, error) {
+	return check(name, func(head []byte) bool { return kind != nil && kind.Match(head) }, 4<<10, inputs)
+}
+
+// maxResultSize is the size above which CheckWhole takes no file for a result.
+const maxResultSize = 256 << 20
+
+// CheckWhole is like Check, but isResult gets the whole content, so that it can refuse an earlier result that somebody has added to.
+func CheckWhole(name string, isResult func(text string) bool, inputs ...string) (*File, error) {
+	return check(name, func(text []byte) bool { return len(text) < maxResultSize && isResult(string(text)) }, maxResultSize, inputs)
+}
+
+func check(name string, isResult func([]byte) bool, maxRead int64, inputs []string) (*File, error) {
 	if name == "" {
 		return nil, nil
 	}
-	f := &File{name: name, path: followLinks(name), kind: kind}
+	f := &File{name: name, path: followLinks(name), isResult: isResult, maxRead: maxRead}
 	info, err := os.Stat(name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -111,13 +124,13 @@ func (f *File) checkContent() (isEmpty bool, err error) {
 		return false, f.advise("open", err)
 	}
 	defer old.Close()
-	head, err := io.ReadAll(io.LimitReader(old, 4<<10))
+	head, err := io.ReadAll(io.LimitReader(old, f.maxRead))
 	isEmpty = len(head) == 0 && !slices.Contains([]string{".log", ".conf", ".aof"}, filepath.Ext(f.path)) // a server may be about to fill those
-	if err != nil || isEmpty || f.kind != nil && f.kind.Match(head) {
+	if err != nil || isEmpty || f.isResult(head) {
 		return isEmpty, f.advise("read", err)
 	}
-	return false, say.Errorf("%w %s, which is not an earlier result of this command: name another place for the result, or remove the file",
-		"%w %s：它不是这条命令先前的结果，请为结果指定其他位置，或先删除该文件", ErrRefused, f.name)
+	return false, say.Errorf("%w %s, which is not an earlier result of this command, or was edited: name another place for the result, or remove the file",
+		"%w %s：它不是这条命令先前的结果，或已被修改，请为结果指定其他位置，或先删除该文件", ErrRefused, f.name)
 }
 
 // MakePrivate lets only the user read the new file.

@@ -123,7 +123,7 @@ func (b watchedServers) Dial(ctx context.Context, from, addr string) (net.Conn, 
 }
 
 func (f *drillFlags) run(cmd *cobra.Command, args []string) error {
-	junit, err := verdictFile("--junit", f.junitFile, junitKind, args)
+	junit, err := verdictFile("--junit", f.junitFile, isJUnit, args)
 	if err != nil {
 		return err
 	}

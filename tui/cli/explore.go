@@ -22,7 +22,6 @@ import (
 	"redislab/lab/control"
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
-	"redislab/lab/output"
 	"redislab/lab/say"
 	"redislab/lab/secret"
 	"redislab/lab/verdict"
@@ -71,7 +70,7 @@ func exploreCommand(root *settings) *cobra.Command {
 		Example: "  redislab explore sentinel:3,2\n  redislab explore sentinel appendonly=yes min-replicas-to-write=1\n" +
 			"  redislab explore sentinel ips=changing --accept-loss\n  redislab explore cluster --budget minority --without kill,wipe\n  redislab explore sentinel --speed 10 -- python orders.py",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			junit, err := verdictFile("--junit", junitFile, junitKind, args)
+			junit, err := verdictFile("--junit", junitFile, isJUnit, args)
 			if err != nil {
 				return err
 			}
@@ -96,7 +95,7 @@ func exploreCommand(root *settings) *cobra.Command {
 				}
 				return runAsTest([]string{"-test.v"}, func(t *testing.T) { inproc.Work(t, settings, program) })
 			}
-			earlier, err := output.Check(file, foundKind, args...)
+			earlier, err := root.checkEditable(file, isFinding, args...)
 			if err != nil {
 				return fmt.Errorf("--out: %w", err)
 			}
@@ -109,7 +108,7 @@ func exploreCommand(root *settings) *cobra.Command {
 			if err != nil && !errors.Is(err, context.Canceled) { // after ctrl-c, the result says how far the search got
 				return err
 			}
-			return cmp.Or(junitErr, s.printResult(cmd.OutOrStdout(), lang, r, file))
+			return cmp.Or(junitErr, s.printResult(cmd.OutOrStdout(), root, lang, r, file))
 		},
 	}
 	f := cmd.Flags()

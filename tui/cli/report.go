@@ -2,7 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"redislab/exercises/play"
-	"redislab/lab/output"
 	"redislab/lab/say"
 	"redislab/tui/report"
 	"redislab/tui/state"
@@ -44,20 +42,20 @@ func reportCommand(root *settings) *cobra.Command {
 			if format == "csv" && table == "" {
 				tables, names = report.TableNames(), tableFiles(out)
 			}
-			files := make([]*output.File, len(names))
+			files := make([]editableFile, len(names))
 			for i, name := range names {
 				var err error
-				if files[i], err = output.Check(name, classKind, dirs...); err != nil {
+				if files[i], err = root.checkEditable(name, report.IsReport, dirs...); err != nil {
 					return fmt.Errorf("--out: %w", err)
 				}
 			}
 			r, err := root.buildReport(dirs, tell)
 			for i := 0; i < len(files) && err == nil; i++ {
-				write := func(w io.Writer) error { return r.OnlyTable(tables[i]).Write(w, format) }
+				var text strings.Builder
 				if out == "" {
-					err = write(cmd.OutOrStdout())
-				} else {
-					err = files[i].Write(write)
+					err = r.OnlyTable(tables[i]).Write(cmd.OutOrStdout(), format)
+				} else if err = r.OnlyTable(tables[i]).Write(&text, format); err == nil {
+					err = files[i].save(text.String())
 				}
 			}
 			switch {

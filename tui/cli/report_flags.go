@@ -35,7 +35,7 @@ func (f *reportFlags) checkPage(paths []string, otherInputs ...string) (_ []stri
 	if info, err := os.Stat(f.htmlFile); err == nil && info.Size() > 0 && len(others) > 0 {
 		paths = others // unless it is a page, it is refused for its content
 	}
-	f.page, err = verdictFile("--html", f.htmlFile, pageKind, slices.Concat(paths, otherInputs))
+	f.page, err = verdictFile("--html", f.htmlFile, isPage, slices.Concat(paths, otherInputs))
 	return paths, err
 }
 

@@ -98,3 +98,28 @@ func TestPasswordsAreNotEchoed(t *testing.T) {
 		}
 	}
 }
+
+func TestEditedResultsStay(t *testing.T) {
+	dir, run := userFolder(t)
+	for _, c := range []struct{ args, file, old, new string }{
+		{"report ann.jsonl --out", "a.csv", "\n", ",grade\n"},
+		{"report ann.jsonl --out", "b.csv", "ann,", "ann (was ill),"}, // only the checksum shows this
+		{"report ann.jsonl --out", "c.html", "</body>", "<p>well done</p></body>"},
+		{"explore single --seed 1 --out", "e.txt", "topology single", "topology single maxmemory=1gb"},
+		{"run --backend sim a.scn --junit", "r.xml", "</testsuites>", "</testsuites>\nmy notes"},
+		{"grade --backend sim single/first-node --out", "s.json", "\n}", "\n}\nmy notes"},
+		{"explain c --html", "p.html", "</html>", "</html>\nmy notes"},
+	} {
+		run(c.args + " " + c.file + " --state-dir state")
+		path := filepath.Join(dir, c.file)
+		text, _ := os.ReadFile(path)
+		edited := strings.ReplaceAll(string(text), c.old, c.new)
+		if err := os.WriteFile(path, []byte(edited), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		status, out := run(c.args + " " + c.file + " --state-dir state")
+		if now, _ := os.ReadFile(path); status != exitUsage || string(now) != edited {
+			t.Errorf("%s %s after an edit: status %d and %q, want a refusal", c.args, c.file, status, out)
+		}
+	}
+}
