@@ -16,6 +16,7 @@ import (
 	"redislab/lab/internal/load"
 	"redislab/lab/internal/outage"
 	"redislab/lab/say"
+	"redislab/lab/secret"
 	"redislab/lab/view"
 	"redislab/node/event"
 )
@@ -339,6 +340,39 @@ func (g *Ledger) loadKeys() []string {
 
 // WriteLoad returns how the load of writes is doing. Its Kind is "" if there is none.
 func (l *Lab) WriteLoad() LoadStatus { return l.observers.statusOf(LoadWrites) }
+
+// missedByWriteLoad returns a fault, or a later effect of one, that came while the load of writes was stopped.
+func missedByWriteLoad(l *Lab) (what say.Text, ok bool) {
+	o := l.observers.ofLoad(LoadWrites)
+	if o == nil {
+		return what, false
+	}
+	l.typedLines.mu.Lock()
+	start := l.typedLines.labStartedAt
+	l.typedLines.mu.Unlock()
+	for _, stop := range o.generator.Stops() {
+		struck, _ := l.typedLines.faults()
+		isNodeDown := false
+		for _, t := range struck {
+			spec, _ := LookupCommand(t.Line)
+			isRepair, isPreparation := spec.Name == "restart" && isNodeDown, t.isSetting() && !stop.To.IsZero()
+			if stop.Has(start.Add(t.At)) && !isRepair && !isPreparation {
+				return say.Textf("%q", "%q", secret.Hide(t.text())), true
+			}
+			isNodeDown = isNodeDown || spec.EndsNode && t.Node == ""
+		}
+		for _, e := range l.Events() {
+			switch {
+			case !stop.Has(e.At) || e.At.Before(start) || len(struck) == 0:
+			case e.Kind == EventRollout && e.Fields["step"] != "end":
+				return say.Textf("the rolling update", "滚动更新"), true
+			case e.Kind == event.Role && e.Fields["role"] == string(Master) && !isNodeDown: // a dead master takes no more writes
+				return say.Textf("the failover to %s", "向 %s 的故障转移", e.Node), true
+			}
+		}
+	}
+	return what, false
+}
 
 // Limits of LoadLargeWrites, in bytes.
 const (

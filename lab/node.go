@@ -13,6 +13,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/internal/addresses"
+	"redislab/lab/internal/expect"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/simtime"
 	"redislab/node/version"
@@ -38,6 +39,7 @@ type Node struct {
 	savedMaxMemory  string // its own maxmemory while FillMemory has replaced it; "" otherwise
 
 	savedConfig atomic.Pointer[string] // see SavedConfig
+	logLevel    expect.HighestLevel
 
 	sentinelKnownLines []string             // lines for a sentinel's configuration file about nodes that it knows from the start
 	initialAge         time.Duration        // LaunchSpec.Age for its first life

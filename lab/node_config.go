@@ -500,6 +500,14 @@ func (n *Node) startSettings(options []string) map[string]string {
 	return settings
 }
 
+// logLevelIn returns the level at which a node with these settings writes to the log file that the lab reads.
+func logLevelIn(settings map[string]string, logFile string) string {
+	if own := settings["logfile"]; own != "" && filepath.Base(own) != filepath.Base(logFile) {
+		return "nothing"
+	}
+	return cmp.Or(settings["loglevel"], "notice")
+}
+
 // withLabOptions adds the options that keep a node with an edited file in the lab: at its address, in its folder, with a log,
 // and not as a daemon.
 func (n *Node) withLabOptions(options []string) []string {

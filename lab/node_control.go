@@ -98,6 +98,7 @@ func (n *Node) startInstance(ctx context.Context, options []string) error {
 	generation, fresh := n.launchCount, n.launchCount == n.launchesAtReset+1
 	n.endedByLab = false
 	n.mu.Unlock()
+	n.logLevel.Note(logLevelIn(n.startSettings(options), n.LogFile()))
 	age, tried := n.initialAge, n.failoverTimes
 	n.initialAge, n.failoverTimes = 0, nil
 	inst, err := n.lab.backend.Launch(ctx, LaunchSpec{

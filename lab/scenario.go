@@ -14,6 +14,8 @@ import (
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/program"
 	"redislab/lab/internal/scenario"
+	"redislab/lab/say"
+	"redislab/lab/secret"
 	"redislab/lab/textfile"
 )
 
@@ -85,7 +87,7 @@ type TypedLine struct {
 //	expect master-of KEY [not] node-4
 //
 // In place of a node whose log is meant, "any" stands for all nodes together. What can't be known is not judged, and counts as unmet:
-// an outage or a rolling update that isn't over, writes that only a cut-off master has, or no acknowledged write at all.
+// an outage or a rolling update that isn't over, writes that only a cut-off master has, no write at risk, or a line that loglevel hides.
 type Expectation struct {
 	Line  string        // without the time
 	At    time.Duration // since the lab started
@@ -217,7 +219,8 @@ type typedLineLog struct {
 	labStartedAt time.Time // the start of the lab
 	lines        []TypedLine
 
-	refusals []Refusal // by nodes, while scenarios played
+	refusals []Refusal   // by nodes, while scenarios played
+	idle     []TypedLine // those of lines that scenarios have sent as faults, but that changed nothing
 }
 
 // Record adds a command that somebody sent to a node to [Lab.Scenario]. Do and Exec record their commands themselves.
@@ -272,4 +275,63 @@ func (l *Lab) Scenario() Scenario {
 	l.typedLines.mu.Lock()
 	defer l.typedLines.mu.Unlock()
 	return Scenario{Name: l.topology.Text, Lines: append([]TypedLine(nil), l.typedLines.lines...), End: l.Clock().Now().Sub(l.typedLines.labStartedAt)}
+}
+
+// redisCommandsOf returns the Redis commands of a line, by connection.
+func redisCommandsOf(t TypedLine) [][]string {
+	if t.Node == "" {
+		return program.Commands(t.Line)
+	}
+	return [][]string{{t.Line}}
+}
+
+func (t *typedLineLog) count() int {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.lines)
+}
+
+// markIdle records that the Redis commands for a node, from the line with the index first on, have changed nothing.
+func (t *typedLineLog) markIdle(first int, node string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, line := range t.lines[min(first, len(t.lines)):] {
+		if line.Node == node && len(redisCommandsOf(line)) > 0 {
+			t.idle = append(t.idle, line)
+		}
+	}
+}
+
+// faults returns the faults that have struck, and the commands that have changed nothing.
+func (t *typedLineLog) faults() (struck, idle []TypedLine) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	unmatched := slices.Clone(t.idle) // in simulated time, a line and its idle repetition can be equal
+	for _, line := range lists.Filter(t.lines, TypedLine.IsFault) {
+		if i := slices.Index(unmatched, line); i >= 0 {
+			idle, unmatched = append(idle, line), slices.Delete(unmatched, i, i+1)
+		} else {
+			struck = append(struck, line)
+		}
+	}
+	return struck, idle
+}
+
+// isSetting reports whether the only faults of a line are commands that set options.
+func (t TypedLine) isSetting() bool {
+	commands := lists.Filter(slices.Concat(redisCommandsOf(t)...), fault.IsRedisCommand)
+	return len(commands) > 0 && len(lists.Filter(commands, fault.IsSetting)) == len(commands)
+}
+
+// checkCommandsStruck returns an error if commands have changed nothing, and no other fault makes up for them. A setting makes up only
+// for another setting, since it may just prepare the fault that has missed.
+func (t *typedLineLog) checkCommandsStruck() error {
+	struck, idle := t.faults()
+	for _, line := range idle {
+		if !slices.ContainsFunc(struck, func(other TypedLine) bool { return line.isSetting() || !other.isSetting() }) {
+			return say.Errorf("%q changed nothing, so no fault was tried; correct that line", "%q 没有改变任何东西，因此没有测试到故障；请修改这一行",
+				secret.Hide(line.text()))
+		}
+	}
+	return nil
 }

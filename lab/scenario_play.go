@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"regexp"
@@ -17,6 +18,7 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/internal/expect"
+	"redislab/lab/internal/fault"
 	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/load"
@@ -44,6 +46,9 @@ func (r Refusal) In(l say.Lang) string { return r.describe().In(l) }
 func (r Refusal) describe() say.Text {
 	return secret.HideText(say.Textf("line %d: %s: %s", "第 %d 行：%s：%s", r.Number, r.text(), r.Reply), r.text())
 }
+
+// IsFault reports whether the refused line is a fault, or the EXEC of a transaction that may have one.
+func (r Refusal) IsFault() bool { return r.TypedLine.IsFault() || strings.EqualFold(r.Line, "exec") }
 
 func (r Refusal) String() string { return r.In(say.En) }
 
@@ -198,7 +203,8 @@ func (s Scenario) PlayLines(ctx context.Context, l *Lab, judge func(Expectation)
 			refused, err = p.send(ctx, t)
 		}
 		if err != nil {
-			return say.Errorf("scenario, line %d, at %s: %s: %w", "场景第 %d 行（%s）：%s：%w", s.lineNumber(i), t.At, secret.Hide(t.text()), err)
+			return say.Errorf("scenario, line %d, at %s: %s: %w", "场景第 %d 行（%s）：%s：%w", s.lineNumber(i), t.At, secret.Hide(t.text()),
+				secret.HideError(err, s.String()))
 		}
 		for _, r := range refused {
 			r.TypedLine, r.Number = t, s.lineNumber(i)
@@ -255,7 +261,9 @@ func (p scenarioPlayer) playAtLab(ctx context.Context, t TypedLine) (refused []R
 	if err != nil {
 		return nil, err
 	}
+	noteEffect := p.watchEffect(ctx, t, p.lab.Nodes()...)
 	out, err := c.run(ctx, p.lab)
+	noteEffect(out, err == nil && refused == nil)
 	if !errors.As(err, new(*ExitError)) || movesSlotsPattern.MatchString(t.Line) {
 		return refused, err
 	}
@@ -281,8 +289,10 @@ func (p scenarioPlayer) send(ctx context.Context, t TypedLine) (refused []Refusa
 	}
 	c, wasReachable := p.conns[key], n.State() == StateUp && !l.IsSilent(ClientEnd, n.Addr())
 	defer context.AfterFunc(ctx, func() { _ = c.Close() })() // go-redis waits for a reply whether or not ctx is canceled
+	noteEffect := p.watchEffect(ctx, t, n)
 	reply, err := c.Do(ctx, lists.Map(words, func(w string) any { return w })...).Result()
 	l.Record(t.Node, t.Line)
+	noteEffect(fmt.Sprint(reply), err == nil)
 	var fromNode redis.Error
 	switch {
 	case err == nil:
@@ -295,6 +305,28 @@ func (p scenarioPlayer) send(ctx context.Context, t TypedLine) (refused []Refusa
 		return []Refusal{{Reply: strings.TrimSpace(err.Error())}}, nil
 	}
 	return []Refusal{{Reply: "no reply: " + err.Error(), Struck: wasReachable && slices.Contains(blockingCommands, strings.ToLower(words[0]))}}, nil
+}
+
+// watchEffect finds out what the Redis commands of a line change on some nodes. Call it just before the line is sent, and its result
+// when the line has been recorded.
+func (p scenarioPlayer) watchEffect(ctx context.Context, t TypedLine, nodes ...*Node) func(reply string, succeeded bool) {
+	l, servers := p.lab, lists.Map(nodes, asFaultServer)
+	t.Line = l.Shell().WithAddresses(t.Line)
+	first, watch := l.typedLines.count(), fault.Watch(ctx, redisCommandsOf(t), servers)
+	return func(reply string, succeeded bool) {
+		if succeeded && watch.ChangedNothing(ctx, reply) {
+			l.typedLines.markIdle(first, t.Node)
+		}
+		if strings.Contains(strings.ToLower(t.Line), "loglevel") || strings.EqualFold(t.Line, "exec") {
+			for i, n := range nodes {
+				n.logLevel.Note(servers[i].LogLevel(ctx))
+			}
+		}
+	}
+}
+
+func asFaultServer(n *Node) fault.Server {
+	return fault.Server{IsSentinel: n.spec.Sentinel, IsUp: n.State() == StateUp, Connect: n.adminConn}
 }
 
 // blockingCommands can keep a node from answering, or end it.
@@ -355,6 +387,9 @@ func (l *Lab) Judge(ctx context.Context, e Expectation, count func(context.Conte
 			v.Outcome, v.Seen = verdict.NotJudged, say.Textf("%s, but the lab's client never reached %s, which has become a master",
 				"%s，但实验环境的客户端从未连上已成为主节点的 %s", v.Seen, id)
 		}
+		if what, ok := missedByWriteLoad(l); ok {
+			v.Outcome, v.Seen = rule.Unwatched(v.Outcome, v.Seen, what)
+		}
 	case rule.Subject == expect.Outage:
 		v.Outcome, v.Seen = l.judgeOutage(ctx, rule, e.AtEnd)
 	case rule.Subject == expect.Errors:
@@ -371,7 +406,7 @@ func (l *Lab) Judge(ctx context.Context, e Expectation, count func(context.Conte
 		_, state := partNode{n}.ProcessState()
 		v.Outcome, v.Seen = rule.JudgeRestarts(n.restarts(), e.AtEnd && n.isOrchestrated() && state == orchestrate.Dead)
 	case rule.Subject == expect.Log:
-		v.Outcome, v.Seen = rule.JudgeLog(logsOf(l.Nodes(), rule.Node))
+		v.Outcome, v.Seen = rule.JudgeLog(logsOf(ctx, l.Nodes(), rule.Node))
 	}
 	if v.Outcome == verdict.Passed && e.AtEnd && !rule.IsFinal() {
 		if err := l.checkPlayedOut(ctx, rule); err != nil {
@@ -412,7 +447,8 @@ func (l *Lab) checkPlayedOut(ctx context.Context, rule expect.Rule) error {
 	return nil
 }
 
-// CheckFaultsStruck returns an error if the lab has accepted a fault that touched nothing, such as a cut of links that don't exist.
+// CheckFaultsStruck returns an error if the lab has accepted a fault that touched nothing, such as a cut of links that don't exist, or
+// if a scenario's only faults were Redis commands that changed nothing.
 func (l *Lab) CheckFaultsStruck() error {
 	if names := l.clientNames.neverConnected(); len(names) > 0 {
 		return say.Errorf("a fault names %s, which never connected", "故障针对的 %s 从未连接过", strings.Join(names, ", "))
@@ -437,15 +473,16 @@ func (l *Lab) CheckFaultsStruck() error {
 			return say.Errorf("%q names links that don't exist; leave out %s", "%q 指定的链路不存在；请去掉 %s", t.Line, c)
 		}
 	}
-	return nil
+	return l.typedLines.checkCommandsStruck()
 }
 
 // logsOf returns the log of a node, or those of all nodes for "".
-func logsOf(nodes []*Node, id string) (logs []expect.NodeLog) {
+func logsOf(ctx context.Context, nodes []*Node, id string) (logs []expect.NodeLog) {
 	for _, n := range nodes {
 		if id == "" || id == n.ID() {
-			text, _ := os.ReadFile(n.LogFile()) // nothing passes for the lack of a log
-			logs = append(logs, expect.NodeLog{Node: n.ID(), Text: string(text), IsSentinel: n.spec.Sentinel})
+			text, _ := os.ReadFile(n.LogFile())             // nothing passes for the lack of a log
+			n.logLevel.Note(asFaultServer(n).LogLevel(ctx)) // a program may have changed it
+			logs = append(logs, expect.NodeLog{Node: n.ID(), Text: string(text), IsSentinel: n.spec.Sentinel, Level: n.logLevel.Get()})
 		}
 	}
 	return logs

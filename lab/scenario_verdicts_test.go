@@ -101,6 +101,7 @@ func TestPassMustBeEarned(t *testing.T) {
 	const (
 		growing = "cluster:3,0 cluster-require-full-coverage=no\nnode new slots=none\n"
 		two     = "sentinel:3,1 down-after-milliseconds=1000\nnode b master\nnode b2 replica-of=b\nnode s watches=second:b\n"
+		quick   = "sentinel:3,1 down-after-milliseconds=1000\n"
 		rollout = "sentinel orchestrator=yes\n1s rollout\n"
 		restart = "single\n1s kill node-1\n2s restart node-1\n"
 	)
@@ -150,6 +151,45 @@ func TestPassMustBeEarned(t *testing.T) {
 		{"sentinel\nexpect any never logs monitor.*quorum", "not judged: .*pattern"},
 		{"sentinel\nexpect node-1 never logs +switch-master", "not judged: only a sentinel"},
 		{"single\nexpect any logs ''", "not judged: .*empty"},
+
+		{quick + "1s load writes 0\n2s isolate master\n5s heal\nexpect no lost writes", "not judged: .*stopped during .isolate"},
+		{quick + "2s isolate master\n2s load writes 0\n5s heal\nexpect at most 5 lost writes", "not judged: .*stopped"},
+		{quick + "1s load writes 0\n2s isolate master\n5s heal\n6s load writes 20\nexpect lost writes", "not judged: .*stopped"},
+		{quick + "1s cut node-1 * sentinel\n1.2s load writes 0\n5s heal\nexpect no lost writes", "not judged: .*failover to node-2"},
+		{quick + "1s kill master\n1.5s load writes 0\n5s restart node-1\nexpect no lost writes", "passed"},
+		{"single\n1s load writes 0\n2s @node-1 CONFIG SET hz 20\n3s load writes 20\n4s pause node-1\n5s resume node-1\nexpect no lost writes", "passed"},
+		{"single\n1s load writes 0\nexpect no lost writes", "passed"},
+		{"single\n1s load writes 0\n2s @node-1 FLUSHALL\nexpect no lost writes", "failed"},
+
+		{"single loglevel=warning\nexpect node-1 never logs DB saved", "not judged: .*loglevel=notice"},
+		{"single\n1s @node-1 CONFIG SET loglevel warning\n2s @node-1 CONFIG SET loglevel notice\nexpect any never logs DB saved", "not judged: .*loglevel"},
+		{"single\n1s redis-cli config set loglevel nothing\n2s restart node-1\nexpect any never logs Saving the final", "not judged: .*loglevel"},
+		{"single\n1s echo loglevel warning >> redis.conf\n2s restart node-1\nexpect any logs Loading RDB", "not judged: .*loglevel"},
+		{"single\n1s echo logfile other.log >> redis.conf\n2s restart node-1\nexpect any never logs Loading RDB", "not judged: .*logfile"},
+		{"sentinel\n1s @sentinel-1 SENTINEL CONFIG SET loglevel warning\nexpect any never logs +slave-reconf-done", "not judged: .*sentinel-1"},
+		{"single\nexpect node-1 never logs Closing idle client", "not judged: .*loglevel=verbose"},
+		{"single loglevel=verbose\nexpect node-1 never logs Closing idle client", "passed"},
+		{"sentinel loglevel=warning\nexpect any never logs +switch-master", "passed"},
+		{"one-to-one\n1s @node-1 CONFIG SET loglevel warning\nexpect node-2 never logs Connection with master lost", "passed"},
+		{"single\n1s @node-1 CONFIG SET loglevel warning\nexpect node-1 never logs ready to accept", "failed"},
+
+		{"single\n1s @node-1 CONFIG SET maxmemory 0mb\nexpect no errors", "not judged: .*changed nothing"},
+		{"single\n1s redis-cli replicaof no one\nexpect no errors", "not judged: .*changed nothing"},
+		{"one-to-one\n1s @node-2 REPLICAOF {host:node-1} {port:node-1}\nexpect no errors", "not judged: .*changed nothing"},
+		{"single\n1s @node-1 CONFIG SET hz 20\n2s @node-1 CLIENT KILL TYPE pubsub\nexpect no errors", "not judged: .*KILL.*changed nothing"},
+		{"cluster:3,0\n1s redis-cli --cluster call node-1 CLIENT KILL TYPE pubsub\nexpect no errors", "not judged: .*changed nothing"},
+		{"cluster:3,0\n1s @node-1 CLUSTER SETSLOT 1 STABLE\nexpect no errors", "not judged: .*changed nothing"},
+		{"single\n1s @node-1 CLIENT PAUSE 0\nexpect no errors", "not judged: .*changed nothing"},
+		{"single\n1s @node-1 ACL SETUSER default on\nexpect no errors", "not judged: .*changed nothing"},
+		{quick + "1s @sentinel-1 SENTINEL SET mymaster down-after-milliseconds 1000\nexpect no errors", "not judged: .*changed nothing"},
+		{quick + "1s @sentinel-1 SENTINEL RESET typo\nexpect no errors", "not judged: .*changed nothing"},
+		{quick + "1s @sentinel-1 SENTINEL SET mymaster down-after-milliseconds 2000\nexpect no errors", "passed"},
+		{"single\n1s @node-1 CONFIG SET hz 20\n1s @node-1 CONFIG SET hz 20\nexpect no errors", "passed"},
+		{"single\n1s @node-1 MULTI\n1s @node-1 CONFIG SET hz 20\n1s @node-1 EXEC\nexpect no errors", "passed"},
+		{"single\n1s @node-1 EVAL 'return 1' 0\nexpect no errors", "passed"},
+		{"one-to-one\n1s redis-cli -p node-2 replicaof no one\nexpect no errors", "passed"},
+		{"one-to-one\n1s @node-1 CLIENT KILL TYPE replica\n1s @node-1 CLIENT KILL TYPE pubsub\nexpect no errors", "passed"},
+		{"one-to-one\n1s @node-1 CONFIG SET maxmemory 0\n2s kill node-2\nexpect no errors", "passed"},
 	} {
 		t.Run("", func(t *testing.T) {
 			v := verdictsOf(t, 1, c.text)[0]
@@ -157,6 +197,17 @@ func TestPassMustBeEarned(t *testing.T) {
 				t.Errorf("%s\nverdict = %s, want %s", c.text, got, c.want)
 			}
 		})
+	}
+}
+
+func TestReadsAreNotFaults(t *testing.T) {
+	for line, want := range map[string]bool{
+		"DEBUG OBJECT k": false, "EXEC": false, `EVAL "return redis.call('get', 'k')" 0`: false, "EVAL 'return 1' 0": false,
+		"DEBUG SLEEP 1": true, `EVAL "redis.call('flushall')" 0`: true, "EVAL 'while true do end' 0": true, "EVAL 'redis.call(ARGV[1])' 0 x": true,
+	} {
+		if got := (lab.TypedLine{Node: "node-1", Line: line}).IsFault(); got != want {
+			t.Errorf("IsFault(%s) = %v, want %v", line, got, want)
+		}
 	}
 }
 

@@ -2,12 +2,16 @@ package control
 
 import (
 	"context"
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"redislab/lab"
+	"redislab/lab/internal/adminconn"
+	"redislab/lab/internal/fault"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/spelling"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
@@ -152,15 +156,19 @@ func (s *Server) sendToNode(ctx context.Context, name string, command []string) 
 	}
 	conn := adminConn(s.lab, n) // not shared, since SELECT or SUBSCRIBE would change it
 	defer conn.Close()
+	line := strings.Join(lists.Map(command, resp.Word), " ")
+	server := fault.Server{IsSentinel: n.Spec().Sentinel, IsUp: n.State() == lab.StateUp, Connect: func() *adminconn.Conn { return adminConn(s.lab, n) }}
+	effect := fault.Watch(ctx, [][]string{{line}}, []fault.Server{server})
 	replies, err := conn.Do(ctx, command)
 	if err != nil {
 		return nil, say.Errorf("%s gives no reply: %w", "%s 没有回复：%w", n.ID(), err)
 	}
-	for i, word := range command {
-		command[i] = resp.Word(word)
+	answer, err := jsonValue(replies[0]), replies[0].Err()
+	hasMissed := fault.IsRedisCommand(line) && (err != nil || effect.ChangedNothing(ctx, fmt.Sprint(answer)))
+	if !hasMissed { // otherwise it would count as a fault that the program has met
+		s.lab.Record(n.ID(), line)
 	}
-	s.lab.Record(n.ID(), strings.Join(command, " "))
-	return jsonValue(replies[0]), replies[0].Err()
+	return answer, err
 }
 
 func jsonValue(v resp.Value) any {

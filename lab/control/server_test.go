@@ -266,3 +266,13 @@ func TestRecoveryRepairsNothingAndNeedsProof(t *testing.T) {
 		t.Errorf("check: error = %q, want one about mail", r.Error)
 	}
 }
+
+func TestCommandsThatMissAreNotFaults(t *testing.T) {
+	a := serve(t, "single", control.Options{})
+	for _, line := range []string{"@node-1 CLIENT KILL TYPE pubsub", "@node-1 CLUSTER FAILOVER", "@node-1 CONFIG SET hz 20"} {
+		a.post(line)
+	}
+	if got := a.lab.Scenario().Lines; len(got) != 1 || got[0].Line != "CONFIG SET hz 20" {
+		t.Errorf("recorded lines = %v, want only the one that changed something", got)
+	}
+}

@@ -56,6 +56,15 @@ func loadWasStopped() say.Text {
 		"负载曾被停止，那段时间无人观察；请给这一行加上停止之前的时间")
 }
 
+// Unwatched returns the verdict on lost writes if the load wasn't writing during something that can lose them.
+func (r Rule) Unwatched(outcome verdict.Verdict, seen, what say.Text) (verdict.Verdict, say.Text) {
+	if outcome == verdict.NotJudged || r.IsFinal() == (outcome == verdict.Passed) { // more lost writes would change nothing
+		return outcome, seen
+	}
+	return verdict.NotJudged, say.Textf("%s, but the load was stopped during %s, so no write was at risk; stop it later, or not at all",
+		"%s，但 %s 发生时负载已停止，没有写入面临风险；请推迟停止负载，或不要停止", seen, what)
+}
+
 // JudgeOutage judges a rule about outages by its load. The true outage is at least as long as requests failed or waited, and at most as
 // long as the gap between two that worked. A limit in between can't be judged, nor one that a lasting outage may still reach.
 func (r Rule) JudgeOutage(s view.LoadStatus) (verdict.Verdict, say.Text) {
@@ -168,6 +177,7 @@ func (r Rule) JudgeRestarts(count int, isDue bool) (verdict.Verdict, say.Text) {
 type NodeLog struct {
 	Node, Text string
 	IsSentinel bool
+	Level      LogLevel // the highest that the node has had
 }
 
 var (
@@ -187,9 +197,16 @@ func (r Rule) JudgeLog(logs []NodeLog) (verdict.Verdict, say.Text) {
 			}
 		}
 	}
-	switch empty := slices.IndexFunc(logs, func(log NodeLog) bool { return log.Text == "" }); {
+	quiet := slices.IndexFunc(logs, func(log NodeLog) bool {
+		return log.Level > levelOf(r.text) && (log.IsSentinel || !sentinelEventPattern.MatchString(r.text))
+	})
+	// At the level warning, a healthy node may have logged nothing.
+	switch empty := slices.IndexFunc(logs, func(log NodeLog) bool { return log.Text == "" && log.Level != Warning }); {
 	case strings.TrimSpace(r.text) == "":
 		return verdict.NotJudged, say.Textf("the text is empty; # begins a comment", "文本为空；# 之后是注释")
+	case quiet >= 0 && count <= r.count.max && !(r.IsFinal() && r.count.has(count)):
+		return verdict.NotJudged, say.Textf("the loglevel or logfile of %s may have hidden that line; keep loglevel=%s from the start",
+			"%s 的 loglevel 或 logfile 可能隐藏了这样的行；请从启动起一直使用 loglevel=%s", logs[quiet].Node, min(levelOf(r.text), Notice))
 	case count > 0:
 		return verdict.Of(r.count.has(count)), say.Textf("%d×, first: %s", "%d 次，第一次：%s", count, first)
 	case empty >= 0:

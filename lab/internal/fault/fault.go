@@ -4,6 +4,8 @@ package fault
 
 import (
 	"regexp"
+	"slices"
+	"strings"
 
 	"redislab/lab/backend"
 	"redislab/lab/say"
@@ -42,10 +44,25 @@ type Search struct {
 	Endings       []string // one of them follows the node
 }
 
-var redisCommandPattern = regexp.MustCompile(`(?i)^(shutdown|debug|replicaof|slaveof|failover|flushall|flushdb|swapdb|migrate|eval|exec|` +
+var redisCommandPattern = regexp.MustCompile(`(?i)^(shutdown|debug|replicaof|slaveof|failover|flushall|flushdb|swapdb|migrate|` +
 	`(bg)?save|bgrewriteaof|config +set|client +(kill|pause|unblock)|acl +(setuser|deluser|load)|(script|function) +(flush|kill)|` +
 	`sentinel +(failover|set|reset|remove|monitor|config +set|simulate-failure|debug)|` +
 	`cluster +(failover|reset|forget|meet|replicate|setslot|bumpepoch|migration|(add|del|flush|migrate)slots\w*))( |$)`)
 
-// IsRedisCommand reports whether a line is a Redis command that disturbs a node.
-func IsRedisCommand(line string) bool { return redisCommandPattern.MatchString(line) }
+var (
+	debugReadPattern = regexp.MustCompile(`(?i)^debug +(help|object|digest\S*|jmap|log|sdslen|listpack|quicklist|htstats\S*|stringmatch-len|protocol)( |$)`)
+	// scriptFaultPattern finds a loop, which can block the node, and a call of any command that is not a literal.
+	scriptFaultPattern = regexp.MustCompile(`\b(while|for|repeat|function)\b|\.p?call\b\s*($|[^(\s]|\(\s*[^\s'"\\])`)
+	scriptCallPattern  = regexp.MustCompile(`\.p?call\s*\(\s*\\?['"](\w*)`)
+	readPattern        = regexp.MustCompile(`(?i)^(ping|echo|time|info|dbsize|exists|type|p?ttl|[mh]?get|hmget|hgetall|\w+len|[sz]card|[lz]range|smembers|keys|scan)$`)
+)
+
+// IsRedisCommand reports whether a line is a Redis command that can disturb a node. An [Effect] tells whether it did.
+func IsRedisCommand(line string) bool {
+	if name, script, _ := strings.Cut(line, " "); strings.EqualFold(name, "eval") {
+		// There is no script if redis-cli takes it from a file.
+		mayWrite := func(call []string) bool { return !readPattern.MatchString(call[1]) }
+		return script == "" || scriptFaultPattern.MatchString(script) || slices.ContainsFunc(scriptCallPattern.FindAllStringSubmatch(script, -1), mayWrite)
+	}
+	return redisCommandPattern.MatchString(line) && !debugReadPattern.MatchString(line)
+}

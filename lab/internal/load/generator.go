@@ -80,8 +80,17 @@ type counts struct {
 	done, wrong         int
 	errorsByKind        map[string]int
 	slowest, longestGap time.Duration
-	wasStopped          bool
+	stops               []Stop
 }
+
+// Stop is a time in which a generator's rate was 0.
+type Stop struct {
+	From time.Time // since when some shard has got no request
+	To   time.Time // zero while the stop lasts
+}
+
+// Has reports whether a time is within the stop.
+func (s Stop) Has(t time.Time) bool { return !t.Before(s.From) && (s.To.IsZero() || t.Before(s.To)) }
 
 // ShiftedInTime returns a copy of the state in which all times are later by d.
 func (s State) ShiftedInTime(d time.Duration) State {
@@ -165,11 +174,31 @@ func (p *Generator) SetRate(perSecond int) {
 	defer p.mu.Unlock()
 	if perSecond == 0 { // a generator that has stopped misses nothing
 		p.host.WithOutages(func(o *outage.Log) { o.EndAll(p.host.Clock().Now()) })
-		p.counts.wasStopped = true
 	}
+	stops := slices.Clone(p.counts.stops) // a State may share them
+	switch {
+	case perSecond == 0 && p.requestsPerSecond > 0:
+		stop := Stop{From: p.host.Clock().Now()}
+		for _, part := range p.parts {
+			if part.isActive() && part.sentAt.Before(stop.From) {
+				stop.From = part.sentAt
+			}
+		}
+		stops = append(stops, stop)
+	case perSecond > 0 && p.requestsPerSecond == 0 && len(stops) > 0:
+		stops[len(stops)-1].To = p.host.Clock().Now()
+	}
+	p.counts.stops = stops
 	p.requestsPerSecond = perSecond
 	close(p.rateChanged)
 	p.rateChanged = make(chan struct{})
+}
+
+// Stops returns the times in which the rate was 0, in order. The caller must not change them.
+func (p *Generator) Stops() []Stop {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.counts.stops
 }
 
 // SetWriteSize makes each write also set a value of size bytes; 0 for none.
@@ -189,11 +218,14 @@ func (p *Generator) runPart(life context.Context, i int) {
 	for goesOn := true; goesOn; goesOn = p.waitForNextRequest(life, i) {
 		p.mu.Lock()
 		key, isDue := p.parts[i].nextKey(), p.parts[i].isActive() && p.requestsPerSecond > 0
+		sent := p.host.Clock().Now()
+		if isDue {
+			p.parts[i].sentAt = sent
+		}
 		p.mu.Unlock()
 		if !isDue {
 			continue
 		}
-		sent := p.host.Clock().Now()
 		one, cancel := context.WithTimeout(life, time.Duration(float64(RequestTimeout)/min(max(1, p.host.Speed()), maxTimeoutSpeedUp)))
 		err := use(one, key)
 		cancel()
@@ -257,7 +289,7 @@ func (p *Generator) Status(now time.Time) view.LoadStatus {
 	c := p.counts
 	s := view.LoadStatus{
 		Kind: p.kind, PerSecond: p.requestsPerSecond, Done: c.done, Errors: maps.Clone(c.errorsByKind), Wrong: c.wrong,
-		Slowest: c.slowest, LongestGap: c.longestGap, WasStopped: c.wasStopped,
+		Slowest: c.slowest, LongestGap: c.longestGap, WasStopped: len(c.stops) > 0,
 	}
 	for _, part := range p.parts {
 		if part.isActive() {

@@ -39,6 +39,7 @@ type part struct {
 	isGone    bool     // other parts have all its slots now
 	keys      []string // all that it has used, the present one last
 	isFailing bool
+	sentAt    time.Time // when its last request began
 	workedAt  time.Time // when a request last worked, or when the part's watch began
 }
 

@@ -78,6 +78,13 @@ func (s *Shell) Equivalent(line string) string {
 	return verb + names
 }
 
+// Commands returns, for each redis-cli of a program line, the Redis commands that it sends.
+func Commands(line string) [][]string {
+	calls, _ := cmdline.Parse(line) // a line that is wrong does nothing
+	return lists.Map(lists.Filter(calls, func(c cmdline.Call) bool { return c.Program == "redis-cli" }),
+		func(c cmdline.Call) []string { return cli.Commands(c.Args, c.Input) })
+}
+
 // IsFault reports whether a program line moves slots, removes a node or sends a command that disturbs one.
 func IsFault(line string) bool {
 	calls, _ := cmdline.Parse(line) // a line that is wrong does nothing
