@@ -62,6 +62,36 @@ func WithRepeatableRouting(o *redis.ClusterOptions, nodes Servers) {
 		turn.Add(1)
 		return slots, c.Close()
 	}
+	if dropsLoopbackIPs() {
+		hideIPs(o)
+	}
+}
+
+// dropsLoopbackIPs reports whether go-redis may remove loopback IPs from the slot map of the option ClusterSlots, as versions before
+// 9.24.1 do. Nodes with IPs of their own then all have the same address.
+func dropsLoopbackIPs() bool {
+	v := make([]int, 3)
+	_, err := fmt.Sscanf(redis.Version(), "%d.%d.%d", &v[0], &v[1], &v[2])
+	return err != nil || slices.Compare(v, []int{9, 24, 1}) < 0
+}
+
+// hideIPs makes the addresses in the slot map look like host names, and gives each node's client the real address.
+func hideIPs(o *redis.ClusterOptions) {
+	const prefix = "hidden-ip-"
+	loadSlots := o.ClusterSlots
+	o.ClusterSlots = func(ctx context.Context) ([]redis.ClusterSlot, error) {
+		slots, err := loadSlots(ctx)
+		for _, s := range slots {
+			for i := range s.Nodes {
+				s.Nodes[i].Addr = prefix + s.Nodes[i].Addr
+			}
+		}
+		return slots, err
+	}
+	o.NewClient = func(node *redis.Options) *redis.Client {
+		node.Addr = strings.TrimPrefix(node.Addr, prefix)
+		return redis.NewClient(node)
+	}
 }
 
 // retryBackoff is about the mean of go-redis's random pauses, and not a round time at which other timers are due.
