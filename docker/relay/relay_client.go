@@ -64,8 +64,11 @@ func (w *Way) dialAndRequest(ctx context.Context, words ...string) (*net.TCPConn
 	}
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
 	answer, err := sendRequest(conn, words)
-	if !stop() && err == nil {
-		err = ctx.Err()
+	if !stop() { // err only says that the connection was closed
+		err = context.Cause(ctx)
+		if errors.Is(err, context.DeadlineExceeded) {
+			err = &net.OpError{Op: "dial", Net: "tcp", Addr: conn.RemoteAddr(), Err: timeoutError{}}
+		}
 	}
 	if err != nil {
 		conn.Close()
@@ -73,6 +76,13 @@ func (w *Way) dialAndRequest(ctx context.Context, words ...string) (*net.TCPConn
 	}
 	return conn.(*net.TCPConn), answer, nil
 }
+
+// timeoutError is context.DeadlineExceeded in plain words.
+type timeoutError struct{}
+
+func (timeoutError) Error() string { return "timed out waiting for the relay" }
+func (timeoutError) Timeout() bool { return true }
+func (timeoutError) Unwrap() error { return context.DeadlineExceeded }
 
 func sendRequest(conn net.Conn, words []string) (string, error) {
 	if _, err := fmt.Fprintln(conn, strings.Join(words, " ")); err != nil {

@@ -161,3 +161,29 @@ func TestRefused(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// A relay that doesn't answer must be reported with the reason why the dial gave up.
+func TestDialThatTimesOutSaysSo(t *testing.T) {
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer silent.Close()
+	ctx, expire := context.WithCancelCause(t.Context())
+	defer expire(nil)
+	go func() {
+		c, err := silent.Accept()
+		if err != nil {
+			return
+		}
+		defer c.Close()
+		_, _ = readLine(c)
+		expire(context.DeadlineExceeded)
+		_, _ = io.Copy(io.Discard, c) // until the dial has given up
+	}()
+	w := &Way{addr: silent.Addr().String()}
+	_, err = w.Dial(ctx, netip.MustParseAddr("127.0.0.1"), "127.0.0.1:1")
+	if timeout, ok := err.(net.Error); !ok || !timeout.Timeout() || !strings.Contains(err.Error(), "timed out") {
+		t.Errorf("error = %v, want a net.Error that says that it timed out", err)
+	}
+}
