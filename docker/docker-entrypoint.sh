@@ -23,12 +23,26 @@ is_for_redis() {
 	return 1
 }
 
-# take_over gives the folder $1 to user redis, unless it holds other people's files: it may be a project or a home folder.
+# is_from_image reports whether nobody has mounted the path $1 or a folder above it. With -r, nothing may be mounted below it either.
+# An anonymous volume, whose name has 64 digits, is only a copy of the image's folder.
+is_from_image() {
+	case $1 in *[[:space:]\\]*) return 1 ;; esac # mountinfo escapes these
+	while read -r _ _ _ source mount _; do
+		volume=${source##*/volumes/}
+		case $volume in */_data) volume=${volume%/_data} ;; *) volume= ;; esac
+		case ${#volume}:$volume in 64:*[!0-9a-f]*) ;; 64:*) continue ;; esac
+		case $1/ in "$mount"/*) return 1 ;; esac
+		case $2$mount in "-r$1"/*) return 1 ;; esac
+	done </proc/self/mountinfo
+}
+
+# take_over gives the folder $1 to user redis, with the files that come from the image or are Redis's. A mounted folder keeps its owner
+# if it holds other people's files: it may be a project or a home folder.
 take_over() {
 	for file in "$1"/* "$1"/.[!.]* "$1"/..?*; do
-		if is_for_redis "$file"; then
+		if is_for_redis "$file" || is_from_image "$file" -r; then
 			set -- "$@" "$file"
-		elif owner=$(stat -c %U "$file" 2>/dev/null) && [ "$owner" != redis ]; then
+		elif ! is_from_image "$1" && owner=$(stat -c %U "$file" 2>/dev/null) && [ "$owner" != redis ]; then
 			echo "# $1 keeps its owner, because $file is not a file of Redis. Mount a folder for Redis alone, or use --user" >&2
 			return
 		fi

@@ -128,6 +128,7 @@ func TestImage(t *testing.T) {
 		"folder of root": func(t *testing.T) { testRootOwnedFolder(t, images[0], images[1]) },
 		"other users":    func(t *testing.T) { testVolumesOfOtherUsers(t, images[0], images[1]) },
 		"start scripts":  func(t *testing.T) { testStartScripts(t, images[1]) },
+		"own folders":    func(t *testing.T) { testFoldersOfTheImage(t, images[1]) },
 		"memory limit":   func(t *testing.T) { testMemoryLimit(t, name+"-memory", images[0]) },
 		"official":       func(t *testing.T) { testOfficialExamples(t, images) },
 	} {

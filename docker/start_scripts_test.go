@@ -68,3 +68,39 @@ func testStartScripts(t *testing.T, image string) {
 		t.Errorf("a server behind a shell did not save when the container was stopped: %q, want 1", out)
 	}
 }
+
+// sentinelStartScript starts a sentinel with the file in its working directory, has it save that file, and prints the owners of its arguments.
+const sentinelStartScript = `#!/bin/sh
+docker-entrypoint.sh redis-server sentinel.conf --sentinel >/tmp/log &
+until [ "$(redis-cli -p 26379 ping 2>&1)" = PONG ]; do kill -0 $! || exec cat /tmp/log; done
+echo $(redis-cli -p 26379 sentinel flushconfig) $(stat -c %U "$@"); redis-cli -p 26379 shutdown; wait
+`
+
+// testFoldersOfTheImage builds on the image. Its own folders go to user redis with all their files, but what is mounted there doesn't.
+func testFoldersOfTheImage(t *testing.T, base string) {
+	image, files := base+"-sentinel", t.TempDir()
+	for name, text := range map[string]string{
+		"start.sh": sentinelStartScript, "sentinel.conf": "port 26379\n",
+		"Dockerfile": "FROM " + base + "\nCOPY . /data/\nWORKDIR /sentinel\nCOPY . ./\nENTRYPOINT [\"sh\", \"start.sh\"]\n",
+	} {
+		writeTestFile(t, filepath.Join(files, name), text)
+	}
+	t.Cleanup(func() { _, _ = runDockerCLI(context.Background(), "rmi", image) }) // the build may have failed
+	mustDocker(t, "build", "--force-rm", "--tag", image, files)
+	run := volumeRunner(t, image)
+	mounted := strings.ReplaceAll(image, ":", "-") // the volume at /data, which gets the image's files
+	for _, c := range []struct{ args, want string }{
+		{"IMAGE . start.sh", "OK redis redis"},
+		{"--volume " + mounted + ":/sentinel/project IMAGE . project/start.sh /data/start.sh", "OK redis root root"},
+		{"--volume " + mounted + ":/sentinel/a/project IMAGE . a/project/start.sh", "OK redis root"},
+		{"--volume " + mounted + ":/sentinel IMAGE .", "/sentinel keeps its owner"},
+	} {
+		if out := run(strings.Fields(strings.Replace(c.args, "IMAGE", image, 1))...); !strings.Contains(out, c.want) {
+			t.Errorf("docker run %s:\n%s\nwant %q", c.args, out, c.want)
+		}
+	}
+	// Without a mount, /data is an anonymous volume: a copy of the image's folder.
+	if out, _ := runDockerCLI(t.Context(), "run", "--rm", "--network", "none", "--workdir", "/data", image, "sentinel.conf"); out != "OK redis" {
+		t.Errorf("in /data: %q, want OK redis", out)
+	}
+}
