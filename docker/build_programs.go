@@ -3,7 +3,6 @@ package docker
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"hash/crc32"
 	"os"
@@ -13,6 +12,8 @@ import (
 	"reflect"
 	"regexp"
 	"runtime"
+
+	"redislab/lab/say"
 )
 
 // The lab's own programs that containers need, named by the folders in this module that contain their code.
@@ -27,25 +28,25 @@ const (
 	relayPathInImage = "/redislab-relay"
 )
 
-// findProgram returns the path of one of the lab's own programs. It looks next to this program and on PATH, or else has the Go compiler
-// build the program from this module. On systems other than Linux, programs for this machine don't run in containers: those that do are in the
-// folder linux next to this program. For an engine with another kind of processor, arch, the program is always built.
+// findProgram returns the path of one of the lab's own programs for an engine with the processor arch. It looks next to this program and on
+// PATH, or else has the Go compiler build the program from this module. Where programs for this machine don't run in containers, those
+// that do are in a folder next to this program: linux in our archives, and linux_ARCH after go install.
 func findProgram(ctx context.Context, folder, arch string) (string, error) {
-	if arch != runtime.GOARCH {
-		return buildProgram(ctx, folder, arch)
-	}
 	name, beside := path.Base(folder), ""
 	if self, err := os.Executable(); err == nil {
 		beside = filepath.Dir(self)
 	}
-	if runtime.GOOS != "linux" {
-		beside = filepath.Join(beside, "linux")
-	}
-	if file := filepath.Join(beside, name); isFile(file) {
+	if runtime.GOOS == "linux" && arch == runtime.GOARCH {
+		if file := filepath.Join(beside, name); isFile(file) {
+			return file, nil
+		}
+		if found, err := exec.LookPath(name); err == nil {
+			return found, nil
+		}
+	} else if file := filepath.Join(beside, "linux", name); arch == runtime.GOARCH && isFile(file) {
 		return file, nil
-	}
-	if found, err := exec.LookPath(name); err == nil && runtime.GOOS == "linux" {
-		return found, nil
+	} else if file := filepath.Join(beside, "linux_"+arch, name); isFile(file) {
+		return file, nil
 	}
 	return buildProgram(ctx, folder, arch)
 }
@@ -66,12 +67,17 @@ func buildProgram(ctx context.Context, folder, arch string) (string, error) {
 	out := filepath.Join(cache, "redislab", fmt.Sprintf("%s-%08x", arch, crc32.ChecksumIEEE([]byte(source))), path.Base(folder))
 	cmd := exec.CommandContext(ctx, "go", "build", "-ldflags", "-s -w", "-o", out, path.Join(module, folder))
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch)
-	if text, err := cmd.CombinedOutput(); errors.Is(err, exec.ErrNotFound) {
-		return "", fmt.Errorf("%s is neither beside this program nor on PATH, and there is no Go compiler to make it: see make build", path.Base(folder))
-	} else if err != nil {
+	text, err := cmd.CombinedOutput()
+	if err == nil {
+		return out, nil
+	}
+	if exec.CommandContext(ctx, "go", "list", "-m", module).Run() == nil || ctx.Err() != nil {
 		return "", fmt.Errorf("building %s: %w\n%s", path.Base(folder), err, text)
 	}
-	return out, nil
+	// There is no Go compiler, or the working directory is in no module that has the lab.
+	install := fmt.Sprintf("CGO_ENABLED=0 GOOS=linux GOARCH=%s go install -mod=mod %s %s", arch, path.Join(module, nodePackagePath), path.Join(module, relayPackagePath))
+	return "", say.Errorf("containers need %s beside this program or on PATH. Copy it from bin after make build, or run this in the folder where you ran go install:\n  %s",
+		"容器需要本程序旁边或 PATH 中有 %s。请在 make build 之后从 bin 复制，或在当初执行 go install 的目录中运行：\n  %s", path.Base(folder), install)
 }
 
 // programWithLibraries returns the files that an image needs for a program of this machine: the program, at the path there, and all libraries

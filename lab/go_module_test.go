@@ -52,7 +52,7 @@ func TestUseItFromYourModule(t *testing.T) {
 	for _, program := range []string{"git", "bash", "make"} {
 		testset.Peer(t, program)
 	}
-	blocks := codeBlocks(t, "Use it from your module")
+	blocks := codeBlocks(t, "README.md", "Use it from your module")
 	if len(blocks) != 5 {
 		t.Fatalf("%d code blocks, want a test, the steps with a copy, a release, a local URL, and the steps with that release", len(blocks))
 	}
@@ -97,9 +97,25 @@ func TestUseItFromYourModule(t *testing.T) {
 	checkShop("with a local URL")
 }
 
-// codeBlocks returns the code blocks of a section of the README.
-func codeBlocks(t *testing.T, heading string) (blocks []string) {
-	text, err := os.ReadFile("README.md")
+// TestInstallWithGo follows the manual's go install. Processes and containers must then work in a folder without Go code.
+func TestInstallWithGo(t *testing.T) {
+	testset.Release.Only(t) // it compiles everything once more
+	for _, program := range []string{"git", "bash", "docker"} {
+		testset.Peer(t, program)
+	}
+	testset.Uses(t, "docker", exec.CommandContext(t.Context(), "docker", "info").Run())
+	u := newFreshCloneUser(t)
+	u.env = append(u.env, "GOMODCACHE="+filepath.Join(u.home, "modules"), "GOPATH="+filepath.Join(u.home, "go"), "GOBIN=", "XDG_STATE_HOME="+u.home)
+	u.run(u.home, "git -C server/tools/redislab.git update-ref refs/heads/main HEAD")
+	u.run(t.TempDir(), strings.Join(codeBlocks(t, "../tui/README.md", "Install it"), ""))
+	for _, backend := range []string{"proc", "docker"} {
+		u.run(u.home, "go/bin/redislab run --backend "+backend+" single/first-node")
+	}
+}
+
+// codeBlocks returns the code blocks of a section of a page.
+func codeBlocks(t *testing.T, page, heading string) (blocks []string) {
+	text, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -92,7 +92,9 @@ func openProcBackend(s settings) (lab.Backend, error) {
 	}
 	path, err := exec.LookPath(nodeProgramName)
 	if err != nil {
-		return nil, fmt.Errorf("backend proc needs %s beside this program or on PATH: build it with make build, or name it with --node", nodeProgramName)
+		return nil, say.Errorf("backend proc needs %s beside this program or on PATH: build it with make build, name it with --node, or run this in the folder where you ran go install:\n  %s",
+			"后端 proc 需要本程序旁边或 PATH 中有 %s：请用 make build 构建，或用 --node 指定，或在当初执行 go install 的目录中运行：\n  %s",
+			nodeProgramName, "go install -mod=mod redislab/node/cmd/redislab-node")
 	}
 	return proc.NodeAt(path)
 }
