@@ -38,5 +38,6 @@
 //
 // testcontainers-go has a reaper that removes the containers of a killed test. If the reaper's image is missing, this package turns the
 // reaper off for the whole process, also for the containers of other modules. Set TESTCONTAINERS_RYUK_DISABLED=false to keep the reaper;
-// its image is then pulled.
+// its image is then pulled. The reaper can only be turned off before the first call of testcontainers-go, so create networks with
+// [NewNetwork].
 package docker

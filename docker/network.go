@@ -19,6 +19,17 @@ import (
 // loopback is the host of a node's address on this machine.
 const loopback = "127.0.0.1"
 
+// NewNetwork creates a Docker network for [WithNetwork], as network.New of testcontainers-go does. It also works where the reaper's image
+// can't be pulled: testcontainers-go reads its settings only once, so this package must turn the reaper off before any other call.
+func NewNetwork(ctx context.Context, opts ...network.NetworkCustomizer) (*testcontainers.DockerNetwork, error) {
+	engine, err := openEngine(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer engine.Close()
+	return network.New(ctx, opts...)
+}
+
 // userNetwork is the user's Docker network. The relay is in it, and opens the nodes' ports at its address there, which is what nodes tell
 // their clients. Each alias is a small container that passes the usual port on to the relay. So all connections still go through the lab.
 type userNetwork struct {

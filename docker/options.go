@@ -66,7 +66,7 @@ func Image(name string) Option { return func(s *settings) { s.realRedis, s.image
 func WithNetwork(nw *testcontainers.DockerNetwork) Option {
 	return func(s *settings) {
 		if s.network = nw; nw == nil {
-			s.err = errors.New("WithNetwork: the network is nil; check the error of network.New")
+			s.err = errors.New("WithNetwork: the network is nil; check the error of docker.NewNetwork or network.New")
 		}
 	}
 }

@@ -115,7 +115,7 @@ type service struct {
 
 func newService(t *testing.T, program string) *service {
 	s := &service{image: must(docker.BuildImage(t.Context(), "scratch", map[string]string{"/service": program}))(t)}
-	s.network = must(network.New(t.Context()))(t)
+	s.network = must(docker.NewNetwork(t.Context()))(t)
 	t.Cleanup(func() {
 		if err := s.network.Remove(context.Background()); err != nil { // it fails if a container of the deployment is left
 			t.Error(err)
