@@ -135,6 +135,11 @@ func deployStack(t *testing.T, file, name string) {
 	if mustDocker(t, "info", "--format", "{{.Swarm.ControlAvailable}}") != "true" {
 		t.Skip("the engine is in no swarm: docker swarm init")
 	}
+	removeStackAfterTest(t, name)
+	mustDocker(t, "stack", "deploy", "--resolve-image", "never", "--compose-file", file, name)
+}
+
+func removeStackAfterTest(t *testing.T, name string) {
 	t.Cleanup(func() {
 		_, _ = runDockerCLI(context.Background(), "stack", "rm", name) // what it leaves is found below
 		eventually(t, 2*testTimeout, func() string {
@@ -145,5 +150,4 @@ func deployStack(t *testing.T, file, name string) {
 			return volumes
 		})
 	})
-	mustDocker(t, "stack", "deploy", "--resolve-image", "never", "--compose-file", file, name)
 }

@@ -22,16 +22,12 @@ import (
 	"github.com/testcontainers/testcontainers-go/wait"
 
 	"redislab/lab/control"
-	"redislab/node/testset"
 )
 
 // TestOneContainer runs a whole topology in the image of make image, behind random ports. A client on the host must follow a failover.
 func TestOneContainer(t *testing.T) {
-	testset.Release.Only(t)
 	skipWithoutEngine(t)
-	if _, err := runDockerCLI(t.Context(), "image", "inspect", "redislab"); err != nil { // or testcontainers would pull somebody else's
-		t.Fatalf("run make image first: %v", err)
-	}
+	needImages(t)
 	t.Setenv("TESTCONTAINERS_RYUK_DISABLED", "true") // nothing is pulled
 	for _, topology := range []string{"sentinel", "cluster", "sentinel requirepass=sesame tls=yes", "cluster requirepass=sesame tls=yes"} {
 		t.Run(topology, func(t *testing.T) {

@@ -2,6 +2,7 @@
 #
 #   make image                                                              # on each machine, or REDISLAB_IMAGE from a registry
 #   docker stack deploy --resolve-image never -c docker/stack.yml redislab
+#   docker service ls                                                       # the cluster is ready when the keeper has 1/1
 #   docker run -it --rm --network redislab_default redislab-node redis-cli -c -h shard-1-1
 #
 # The two nodes of a shard are one service: the swarm puts them on different machines as long as it has several.
