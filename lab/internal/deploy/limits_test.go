@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"redislab/node/testset"
 )
 
 // chain returns n lines of a format in which %[1]d is a line's number, from 1, and %[2]d is the number before it.
@@ -19,6 +21,7 @@ func nested(open, inner, end string, depth int) string {
 }
 
 func TestExpansionIsLimited(t *testing.T) {
+	testset.All.Only(t)
 	const size, depth, values = "refused.*limit of [18] MB", "refused.*limit of 100 ", "refused.*limit of 50000 values"
 	aliases := "\nx-0: &a0 [x]" + chain("\nx-%[1]d: &a%[1]d [*a%[2]d, *a%[2]d, *a%[2]d]", 30)
 	long := strings.Repeat("x", 10_000)
