@@ -163,6 +163,9 @@ func (b *Backend) Dial(ctx context.Context, from, addr string) (net.Conn, error)
 	return withRemoteAddr(c, addr), nil
 }
 
+// Ping makes a round trip to the containers' network. The lab measures its duration for [lab.Lab.Overload].
+func (b *Backend) Ping(ctx context.Context) { b.pod.pingRelay(ctx) }
+
 // CopyFiles implements lab.FileCopier.
 func (b *Backend) CopyFiles() { b.pod.folder.sync() }
 

@@ -113,6 +113,18 @@ func (p *pod) connectToRelay(ctx context.Context, c *testcontainers.DockerContai
 	return tunnel.Connect(ctx, published)
 }
 
+// pingRelay makes a round trip to the relay, unless that has yet to start.
+func (p *pod) pingRelay(ctx context.Context) {
+	if !p.relayStartMu.TryLock() {
+		return
+	}
+	way := p.relayClient
+	p.relayStartMu.Unlock()
+	if way != nil {
+		_ = way.Ping(ctx) // only its duration matters
+	}
+}
+
 // stopRelay ends the relay, and with it all other containers.
 func (p *pod) stopRelay() error {
 	p.relayStartMu.Lock()

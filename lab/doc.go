@@ -56,7 +56,7 @@
 //
 // [Failovers] returns the stages of each failover with their times, and [Lab.WhyNoFailover] the rules that prevent one. For a cluster, use
 // [Elections] and [Lab.WhyNoElection]. [view.View.Suspects] separates masters that are really lost from those that are only suspected. The
-// log of a failed test shows the lab's last events and the end of each node's log.
+// log of a failed test shows the lab's last events and the end of each node's log, and says if an [Overload] may be the cause.
 //
 // A closed lab leaves nothing behind. If its process is killed, folders may remain, and on Linux processes too; the next lab to start removes
 // them (see [Owner]). Run closes the lab in a test cleanup. To check for leaked goroutines, call t.Cleanup(func() { goleak.VerifyNone(t) })

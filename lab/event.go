@@ -51,6 +51,9 @@ func (l *Lab) publishEvent(node, kind string, text say.Text, fields map[string]s
 }
 
 func (n *Node) publishObservation(o Observation) {
+	if n.lab.starting.hold.Caused(n.spec.ID, o) {
+		return
+	}
 	if o.At.IsZero() {
 		o.At = n.lab.Clock().Now()
 	}
@@ -134,7 +137,7 @@ func (l *Lab) CheckEvents(ctx context.Context) error {
 }
 
 func (n *Node) checkSyncEvents(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, poll.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, n.lab.life.Overload.Extend(poll.Timeout))
 	defer cancel()
 	conn := n.adminConn()
 	defer conn.Close()

@@ -54,6 +54,7 @@ type Lab struct {
 	names            *hostnames.Service[*Node]
 	orchestrator     *orchestrate.Orchestrator
 	endpoint         *balancer.Endpoint
+	starting         startState
 	startMoment      *Moment // where the lab begins; nil for the beginning
 	crashes          crashReports
 	test             testing.TB         // the test that the lab was started for; nil for none

@@ -387,7 +387,8 @@ func (l *Lab) writeNodesConfs() error {
 	return nil
 }
 
-// updateNodesConfAddrs updates the addresses in the lines of a kept nodes.conf and returns them.
+// updateNodesConfAddrs updates the addresses in the lines of a kept nodes.conf and returns them. It also removes the marks of failure: all
+// nodes start again, and a replica would replace a master that is marked.
 func (l *Lab) updateNodesConfAddrs(lines []string) []string {
 	for i, line := range lines {
 		for _, n := range l.Nodes() {
@@ -396,6 +397,8 @@ func (l *Lab) updateNodesConfAddrs(lines []string) []string {
 				if f[1] = n.busAddr(); named {
 					f[1] += "," + name
 				}
+				flags, rest, _ := strings.Cut(f[2], " ")
+				f[2] = strings.NewReplacer(",fail?", "", ",fail", "").Replace(flags) + " " + rest
 				lines[i] = strings.Join(f, " ")
 			}
 		}

@@ -55,12 +55,19 @@ func (l *Lab) Reset(ctx context.Context) error {
 			ports.ReserveAgain(n.lease.Place().Bus)
 		}
 	}
+	defer func() {
+		l.starting.awaitsReady.Store(false)
+		if l.starting.hold.IsHeld() { // the reset has failed, but the lab may still be used
+			l.life.Go(func() { _ = detectFailures(l.ctx, l) })
+		}
+	}()
 	if err := l.launchAll(ctx, order); err != nil {
 		return err
 	}
 	if err := l.startDeployment(ctx, orchestrate.Rollout{}); err != nil {
 		return err
 	}
+	l.starting.awaitsReady.Store(true)
 	return l.WaitReady(ctx)
 }
 

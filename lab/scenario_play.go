@@ -17,6 +17,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/backend"
+	"redislab/lab/clock"
 	"redislab/lab/internal/expect"
 	"redislab/lab/internal/fault"
 	"redislab/lab/internal/goredis"
@@ -112,9 +113,11 @@ func (s Scenario) Play(ctx context.Context, l *Lab) error {
 	case len(unmet) == 0:
 		return err
 	case err != nil:
-		return say.Errorf("%w\n%w:\n%s", "%w\n%w：\n%s", err, ErrUnmet, say.Join(unmet, "\n", "\n"))
+		err = say.Errorf("%w\n%w:\n%s", "%w\n%w：\n%s", err, ErrUnmet, say.Join(unmet, "\n", "\n"))
+	default:
+		err = say.Errorf("%w:\n%s", "%w：\n%s", ErrUnmet, say.Join(unmet, "\n", "\n"))
 	}
-	return say.Errorf("%w:\n%s", "%w：\n%s", ErrUnmet, say.Join(unmet, "\n", "\n"))
+	return l.Overload().explain(err)
 }
 
 // requestsPerLimit is how many requests a shard gets at least in the time that an outage may last.
@@ -326,7 +329,7 @@ func (p scenarioPlayer) watchEffect(ctx context.Context, t TypedLine, nodes ...*
 }
 
 func asFaultServer(n *Node) fault.Server {
-	return fault.Server{IsSentinel: n.spec.Sentinel, IsUp: n.State() == StateUp, Connect: n.adminConn}
+	return fault.Server{IsSentinel: n.spec.Sentinel, IsUp: n.State() == StateUp, Connect: n.adminConn, ExtraTime: n.lab.life.Overload.Extend(0)}
 }
 
 // blockingCommands can keep a node from answering, or end it.
@@ -376,6 +379,14 @@ const outagePollInterval = 100 * time.Millisecond
 // Judge judges an expectation now. For one at the end, it waits for an outage that may still end in time. Lost writes are those that count
 // returns, which is usually [Lab.CountWrites]. Outages and errors are those of [Lab.Loads].
 func (l *Lab) Judge(ctx context.Context, e Expectation, count func(context.Context) WriteCount) Verdict {
+	v := judge(ctx, l, e, count)
+	if err := clock.ContextErr(ctx); err != nil { // whatever was asked with ctx has failed, or is out of date
+		return Verdict{Expectation: e, Seen: say.Textf("the run was stopped: %s", "运行已中止：%s", err)}
+	}
+	return v
+}
+
+func judge(ctx context.Context, l *Lab, e Expectation, count func(context.Context) WriteCount) Verdict {
 	v := Verdict{Expectation: e}
 	rule, err := expect.Parse(l.Shell().WithAddresses(e.Line))
 	switch n := l.Node(rule.Node); {
@@ -452,6 +463,9 @@ func (l *Lab) checkPlayedOut(ctx context.Context, rule expect.Rule) error {
 func (l *Lab) CheckFaultsStruck() error {
 	if names := l.clientNames.neverConnected(); len(names) > 0 {
 		return say.Errorf("a fault names %s, which never connected", "故障针对的 %s 从未连接过", strings.Join(names, ", "))
+	}
+	if err := checkCalmBeforeFaults(l); err != nil {
+		return err
 	}
 	replies := l.cannedAnswers.Given()
 	for _, t := range l.Scenario().Lines {

@@ -8,14 +8,18 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"redislab/lab/internal/certs"
 	"redislab/lab/internal/filelimit"
 	"redislab/lab/internal/orchestrate"
 	"redislab/lab/internal/owner"
+	"redislab/lab/internal/startup"
 	"redislab/lab/say"
 	"redislab/lab/secret"
+	"redislab/lab/view"
 )
 
 // Option adjusts a lab.
@@ -51,8 +55,15 @@ func CertifiedAs(hosts ...string) Option {
 // From makes the lab begin at a moment of another lab, which must be closed. The lab's topology is then that of the other.
 func From(m *Moment) Option { return func(l *Lab) { l.startMoment = m } }
 
+// HoldFailoversUntilReady makes the lab's start last until [Lab.WaitReady] first succeeds, instead of until [Start] returns. Call WaitReady
+// before any fault. It then also checks that the masters are those of the topology. [Run] does all this by itself.
+func HoldFailoversUntilReady() Option { return func(l *Lab) { l.starting.untilReady = true } }
+
 // Start launches every node of the topology, masters first, and returns when all of them accept connections. From here on, the backend
 // belongs to the lab. If Start fails, it closes the backend.
+//
+// However slow the start is, it causes no failover. In real time, sentinels and the nodes of a cluster begin with a long failure timeout,
+// and the lab sets the configured one when they all run. It can't do that for a node with rename-command, aclfile, include or "user default".
 func Start(ctx context.Context, t Topology, b Backend, opts ...Option) (*Lab, error) {
 	if b == nil {
 		return nil, fmt.Errorf("starting lab %q: there is no backend to run it on", t.Name)
@@ -72,7 +83,11 @@ func Start(ctx context.Context, t Topology, b Backend, opts ...Option) (*Lab, er
 	} else if l.password != "" {
 		t = Topology(t.plan().WithPassword(l.password))
 	}
+	measureOverload(l)
 	if err := l.start(ctx, t.clone()); err != nil {
+		if ctx.Err() != nil { // other errors don't depend on time
+			err = l.Overload().explain(err)
+		}
 		err = secret.HideError(err, t.Text) // a node quotes the line that it refuses
 		return nil, errors.Join(say.Errorf("starting lab %q on %s: %w", "启动实验环境 %q（%s）：%w", t.Name, b.Name(), err), l.Close())
 	}
@@ -128,6 +143,12 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	if err = l.launchAll(ctx, order); !stop() {
 		err = cmp.Or(err, ctx.Err())
 	}
+	if err == nil && !l.starting.untilReady {
+		if err = detectFailures(ctx, l); err == nil {
+			l.starting.first.Do(l.life.Overload.Restart)
+		}
+	}
+	l.starting.awaitsReady.Store(l.starting.untilReady)
 	if err == nil {
 		err = l.startDeployment(ctx, orchestrate.Rollout{})
 	}
@@ -161,8 +182,17 @@ func (l *Lab) makeDir() error {
 	return nil
 }
 
-// launchAll starts the nodes in the given order.
+// startState is how far a start or a reset has got.
+type startState struct {
+	untilReady  bool // see HoldFailoversUntilReady
+	hold        startup.Hold
+	awaitsReady atomic.Bool // the next WaitReady completes the start
+	first       sync.Once   // delays of the first start explain no later result
+}
+
+// launchAll starts the nodes in the given order. In real time, they detect no failure until detectFailures.
 func (l *Lab) launchAll(ctx context.Context, order []NodeSpec) error {
+	isRealTime := !l.backend.Capabilities().SimulatedTime
 	inSync, sentinels := true, 0
 	for i, s := range order {
 		if err := ctx.Err(); err != nil {
@@ -181,7 +211,13 @@ func (l *Lab) launchAll(ctx context.Context, order []NodeSpec) error {
 		if err := n.writeConfig(); err != nil {
 			return err
 		}
-		if err := n.launch(ctx); err != nil {
+		var err error
+		if isRealTime {
+			err = l.starting.hold.Launch(partNode{n}, func() error { return n.launch(ctx) })
+		} else {
+			err = n.launch(ctx)
+		}
+		if err != nil {
 			return err
 		}
 		if !l.isTempDir {
@@ -189,6 +225,34 @@ func (l *Lab) launchAll(ctx context.Context, order []NodeSpec) error {
 		}
 	}
 	return l.applyDataSets(ctx)
+}
+
+// suspicionEndTimeout is how long the end of a start waits for the answers that masters owe other nodes. In a topology that is broken on
+// purpose, they never come.
+const suspicionEndTimeout = 5 * time.Second
+
+// detectFailures gives the nodes their failure timeouts. It first waits until the masters answer, since the time for which they have been
+// silent counts.
+func detectFailures(ctx context.Context, l *Lab) error {
+	if !l.starting.hold.IsHeld() {
+		return nil
+	}
+	title, lastSilence := say.Textf("the start is not complete", "启动尚未完成"), time.Now()
+	err := l.life.WaitUntilMet(ctx, title, func() (missing []say.Text) {
+		for _, s := range l.freshView().Suspects() {
+			if s.Condition == view.ConditionSilent {
+				lastSilence = time.Now()
+			}
+			if time.Since(lastSilence) < suspicionEndTimeout {
+				missing = append(missing, say.Textf("%s does not answer", "%s 没有响应", s.Node))
+			}
+		}
+		return missing
+	})
+	if err != nil {
+		return err
+	}
+	return l.life.WaitUntilMet(ctx, title, func() []say.Text { return l.starting.hold.Release(ctx) })
 }
 
 // previousReplicaSyncTimeout is how long the start of a replica waits for the one before it. More would be useless: a replica that comes too early asks

@@ -44,7 +44,8 @@ func warnOnce(text string) {
 // If a node panics, only that node ends, as if it were killed, and the test fails with the node's report. After DEBUG SEGFAULT and the
 // like, which ask for a crash, the test continues.
 //
-// Run warns on standard error if a real server is newer than any that the lab knows, and if [Lab.CheckEvents] fails at the end.
+// Run warns on standard error if a real server is newer than any that the lab knows, and if [Lab.CheckEvents] fails at the end. If the
+// test's result may be due to an [Overload], it says so: in the log of a test that failed, and otherwise on standard error.
 //
 // Package inproc has the same function with its backend already chosen: inproc.Run(t, lab.OneToMany(2)).
 func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
@@ -55,7 +56,7 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
-	l, err := Start(ctx, topology, b, opts...)
+	l, err := Start(ctx, topology, b, append(slices.Clip(opts), HoldFailoversUntilReady())...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,6 +82,11 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 		}
 		if clients := stopCapture(); t.Failed() {
 			t.Log(l.failureReport(clients))
+		}
+		if note := l.Overload().Note(!t.Failed()).En; note != "" && t.Failed() {
+			t.Log(note)
+		} else if note != "" {
+			warnOnce(t.Name() + ": " + note)
 		}
 		if err := l.Close(); err != nil {
 			t.Error(err)

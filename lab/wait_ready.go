@@ -3,6 +3,7 @@ package lab
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -55,6 +56,43 @@ func ignorePriorities(v View, isOnPurpose map[string]bool) View {
 // written before the call can be read from the replicas after it. Its error lists what is missing. If ctx has no deadline, it gives up
 // after eight minutes at most.
 func (l *Lab) WaitReady(ctx context.Context) error {
+	err := waitReady(ctx, l)
+	if err == nil && l.starting.awaitsReady.Load() {
+		err = completeStart(ctx, l)
+	}
+	if errors.Is(err, context.Canceled) || errors.Is(err, ErrClosed) {
+		return err
+	}
+	return l.Overload().explain(err)
+}
+
+// completeStart ends the start of a lab that has become ready. It fails unless the lab is still ready then, with the masters that it began with.
+func completeStart(ctx context.Context, l *Lab) error {
+	masters := l.Topology().incumbents()
+	if !l.isTempDir && l.Topology().isCluster() { // the kept nodes.conf files name them
+		masters = view.Incumbents(l.lastView())
+	}
+	if l.starting.hold.IsHeld() {
+		if err := detectFailures(ctx, l); err != nil {
+			return err
+		}
+		if err := waitReady(ctx, l); err != nil {
+			return err
+		}
+	}
+	l.starting.awaitsReady.Store(false)
+	v := l.lastView()
+	for _, m := range masters {
+		if n := v.Node(m.ID); n.Role == Replica && !slices.Contains(view.Incumbents(v), m) {
+			return say.Errorf("%s has replaced the master %s while the lab started, probably because the machine is overloaded: try again, or raise the failure timeout",
+				"实验环境启动期间，%s 取代了主节点 %s，原因可能是机器过载：请重试，或调大故障超时", n.MasterID, m.ID)
+		}
+	}
+	l.starting.first.Do(l.life.Overload.Restart)
+	return nil
+}
+
+func waitReady(ctx context.Context, l *Lab) error {
 	l.pollAllNodes(l.ctx, refreshTimeout, true) // a poll that is already under way may be older than this call, so it cannot set the goal
 	var goal View
 	return l.life.WaitUntilMet(ctx, say.Text{En: "lab is not ready", Zh: "实验环境尚未就绪"}, func() []say.Text {

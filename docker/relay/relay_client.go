@@ -95,6 +95,15 @@ func sendRequest(conn net.Conn, words []string) (string, error) {
 	return answer, err
 }
 
+// Ping makes one round trip to the relay.
+func (w *Way) Ping(ctx context.Context) error {
+	conn, _, err := w.dialAndRequest(ctx, requestPing)
+	if err != nil {
+		return err
+	}
+	return conn.Close()
+}
+
 // Dial connects to an address in the relay's network. The connection comes from source, another address there.
 func (w *Way) Dial(ctx context.Context, source netip.Addr, addr string) (*net.TCPConn, error) {
 	conn, _, err := w.dialAndRequest(ctx, requestDial, addr, source.String())

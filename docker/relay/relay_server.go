@@ -18,6 +18,7 @@ const (
 	requestListen = "listen" // ADDR: the port is open for as long as this connection is
 	requestAccept = "accept" // ADDR: answers with the address of the next client that connects there; the client's bytes follow
 	requestDial   = "dial"   // ADDR SOURCE: connects from SOURCE to ADDR; the bytes from there follow the answer
+	requestPing   = "ping"   // answers at once
 	answerOK      = "ok"
 	answerError   = "error " // begins the answer to a request that has failed
 )
@@ -78,6 +79,8 @@ func (s *server) handleRequest(c *net.TCPConn, idleTimer *time.Timer) error {
 			return errors.New("the relay is held already")
 		}
 		defer s.cancel(errReleased)
+		return replyOKAndAwaitClose(c)
+	case len(words) == 1 && words[0] == requestPing:
 		return replyOKAndAwaitClose(c)
 	case len(words) == 2 && words[0] == requestListen:
 		return s.listen(c, words[1])

@@ -142,7 +142,7 @@ func (r *Runner) Start(ctx context.Context) error {
 	if r.adjustTopology != nil {
 		topo = r.adjustTopology(topo)
 	}
-	var opts []lab.Option
+	opts := []lab.Option{lab.HoldFailoversUntilReady()}
 	if r.exercise.From != nil {
 		opts = append(opts, lab.From(r.exercise.From))
 	}

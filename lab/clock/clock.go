@@ -56,6 +56,15 @@ func (Wall) AfterFunc(d time.Duration, f func()) Timer { return time.AfterFunc(d
 // Sleep implements Clock.
 func (w Wall) Sleep(ctx context.Context, d time.Duration) error { return sleep(ctx, w, d) }
 
+// ContextErr is ctx.Err, but it also knows of a deadline that has only just passed. A connection that has the same deadline may time out a
+// moment before ctx ends.
+func ContextErr(ctx context.Context) error {
+	if end, ok := ctx.Deadline(); ok && !time.Now().Before(end) {
+		<-ctx.Done()
+	}
+	return ctx.Err()
+}
+
 func sleep(ctx context.Context, c Clock, d time.Duration) error {
 	if err := ctx.Err(); err != nil || d <= 0 {
 		return err

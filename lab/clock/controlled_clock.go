@@ -38,12 +38,13 @@ type Controlled struct {
 	timerSeq     uint64
 	latest       time.Time // the latest time that the clock has told above speed 1
 	work         work
+	controlledAt time.Time // the wall time at which it was last paused, resumed, stepped or given a speed
 }
 
 // NewControlled returns a clock that runs like the wall clock until it is controlled.
 func NewControlled() *Controlled {
 	now := time.Now()
-	return &Controlled{baseTime: now, baseWallTime: now, speed: 1}
+	return &Controlled{baseTime: now, baseWallTime: now, controlledAt: now, speed: 1}
 }
 
 // Now implements Clock.
@@ -73,6 +74,7 @@ func (c *Controlled) nominalTime(wall time.Time) time.Time {
 
 // rebase makes the present moment the one from which time is counted. It must be called before speed or paused changes.
 func (c *Controlled) rebase() {
+	c.controlledAt = time.Now()
 	c.baseTime = c.now()
 	c.baseWallTime, c.latest = time.Now(), c.baseTime
 }

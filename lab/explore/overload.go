@@ -13,22 +13,16 @@ import (
 )
 
 const (
-	delayProbePeriod = 500 * time.Millisecond // on the lab's clock
-	maxLabDelay      = time.Second            // by which the machine may be late, on the lab's clock
-	minOverloadDelay = 100 * time.Millisecond // a delay that even an idle machine has now and then
-	overloadPause    = 500 * time.Millisecond // how long after a run with a delay no other run starts
+	maxLabDelay   = time.Second            // by which the machine may be late, on the lab's clock
+	overloadPause = 500 * time.Millisecond // how long after a run with a delay no other run starts
 )
 
-// watchDelays returns, when ctx ends, the most by which the lab's timers were late; 0 if that never mattered.
-func watchDelays(ctx context.Context, l *lab.Lab) (longest time.Duration) {
-	for ctx.Err() == nil {
-		due := time.Now().Add(time.Duration(float64(delayProbePeriod) / l.Speed()))
-		_ = l.Clock().Sleep(ctx, delayProbePeriod) // a delay counts even if the program has ended during it
-		if late := time.Since(due); late > max(minOverloadDelay, time.Duration(float64(maxLabDelay)/l.Speed())) {
-			longest = max(longest, late)
-		}
+// harmfulDelay returns the machine's longest delay, or 0 if that was too short to matter at the given speed.
+func harmfulDelay(o lab.Overload, speed float64) time.Duration {
+	if o.MayExplainFailure() && float64(o.Delay)*speed > float64(maxLabDelay) {
+		return o.Delay
 	}
-	return longest
+	return 0
 }
 
 // overloadGuard plays jobs in real time, and keeps a late machine from being taken for a faulty program.

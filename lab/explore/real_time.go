@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -29,7 +30,7 @@ func (s Settings) RealTimeLimit() time.Duration {
 type realTimeState struct {
 	onCommand func()               // called for each of the program's own commands
 	onStart   func()               // called at the first of them; may be nil
-	stop      func() time.Duration // ends the watch for delays, and returns its result
+	stop      func() time.Duration // keeps the faults from beginning, and returns the result of harmfulDelay
 	labAddrs  map[string]bool      // from which the lab itself connects; guarded by the run's lock
 }
 
@@ -50,13 +51,9 @@ func (r *Run) startAtFirstCommand(l *lab.Lab, start func()) {
 			start()
 		})
 	}
-	ctx, cancel := context.WithCancel(context.Background())
-	delay := make(chan time.Duration, 1)
-	go func() { delay <- watchDelays(ctx, l) }()
 	r.realTime.stop = sync.OnceValue(func() time.Duration {
-		first.Do(func() {}) // the faults must not begin any more
-		cancel()
-		return <-delay
+		first.Do(func() {})
+		return harmfulDelay(l.Overload(), r.settings.Speed)
 	})
 	r.attach(l)
 }
@@ -104,7 +101,7 @@ func programPlayer(s Settings, open func(*Run) (lab.Backend, error), program Pro
 		if err != nil {
 			return o, err
 		}
-		l, err := lab.Start(ctx, job.Topology(s), b, s.Lab...)
+		l, err := lab.Start(ctx, job.Topology(s), b, append(slices.Clip(s.Lab), lab.HoldFailoversUntilReady())...)
 		if err != nil {
 			return o, err
 		}

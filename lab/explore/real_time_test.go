@@ -62,10 +62,11 @@ func TestRealTimeDoesNotBlameTheProgramForTheMachine(t *testing.T) {
 		var runs atomic.Int32
 		return func(ctx context.Context, l *lab.Lab) string {
 			l.MustNode("node-1").Client().Get(ctx, "k")
-			if clock, _ := l.ControlClock(); isLate(runs.Add(1)) {
-				clock.Pause()
+			if isLate(runs.Add(1)) {
+				for range 50 { // a second of work that the fast clock waits for
+					l.Clock().AfterFunc(time.Millisecond, func() { time.Sleep(20 * time.Millisecond) })
+				}
 				time.Sleep(time.Second)
-				clock.Resume()
 				return "timeout"
 			}
 			return ""

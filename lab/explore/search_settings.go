@@ -12,6 +12,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/clock"
+	"redislab/lab/internal/topology"
 	"redislab/lab/say"
 )
 
@@ -175,17 +176,6 @@ func lastSettingValue(n lab.NodeSpec, name string) (value string) {
 
 // failureTimeout returns how long a master must be gone until the others consider it down. Faults that are shorter and longer than this end differently.
 func (s Settings) failureTimeout() time.Duration {
-	name, d := "", 5*time.Second
-	switch {
-	case s.hasSentinels():
-		name, d = "down-after-milliseconds", 30*time.Second
-	case s.isCluster():
-		name, d = "cluster-node-timeout", 15*time.Second
-	}
-	for _, n := range s.Topology.Nodes {
-		if ms, err := strconv.Atoi(lastSettingValue(n, name)); err == nil && ms > 0 {
-			return time.Duration(ms) * time.Millisecond
-		}
-	}
-	return d
+	_, d := topology.Plan(s.Topology).FailureTimeout()
+	return cmp.Or(d, 5*time.Second)
 }

@@ -64,7 +64,7 @@ type WatchedMaster struct {
 func StartTopology(ctx context.Context, progress io.Writer, t lab.Topology, b lab.Backend, lang kit.Lang, opts ...lab.Option) (*lab.Lab, error) {
 	var starting atomic.Pointer[lab.Lab]
 	defer StartProgress(progress, func() string { return startStatus(starting.Load(), len(t.Nodes)).In(lang) })()
-	l, err := lab.Start(ctx, t, b, append(opts, starting.Store)...)
+	l, err := lab.Start(ctx, t, b, append(opts, starting.Store, lab.HoldFailoversUntilReady())...)
 	if err != nil {
 		return nil, ports.WithPortAdvice(err)
 	}

@@ -26,6 +26,7 @@ func IsSetting(command string) bool { return settingPattern.MatchString(command)
 type Server struct {
 	IsSentinel, IsUp bool
 	Connect          func() *adminconn.Conn
+	ExtraTime        time.Duration // that an answer may take, because the machine is overloaded
 }
 
 // askTimeout is how long a blocked server can delay a scenario.
@@ -34,7 +35,7 @@ const askTimeout = 500 * time.Millisecond
 func (s Server) ask(ctx context.Context, commands ...[]string) ([]resp.Value, error) {
 	conn := s.Connect()
 	defer conn.Close()
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	ctx, cancel := context.WithTimeout(ctx, askTimeout+s.ExtraTime)
 	defer cancel()
 	return conn.Do(ctx, commands...)
 }

@@ -12,6 +12,7 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/clock"
+	"redislab/lab/internal/overload"
 	"redislab/lab/say"
 )
 
@@ -32,6 +33,8 @@ type Backend interface {
 
 // Scope is the life of one lab.
 type Scope struct {
+	Overload overload.Meter
+
 	ctx               context.Context
 	backend           Backend
 	goroutines        sync.WaitGroup

@@ -17,7 +17,7 @@ import (
 	"redislab/lab/view"
 )
 
-// Timeout is how long one poll of a node may take.
+// Timeout is how long one poll of a node may take on a machine that keeps up.
 const Timeout = 250 * time.Millisecond
 
 // ErrNoCluster is the error for asking about a cluster where there is none.
@@ -100,9 +100,10 @@ func (p *Poller) Close() {
 	}
 }
 
-// Poll asks the nodes that are up, and waits at most for limit. It waits for nodes that were silent before only if waitForSilent is set.
+// Poll asks the nodes that are up, and waits at most for limit, or longer on an overloaded machine. It waits for nodes that were silent before
+// only if waitForSilent is set.
 func (p *Poller) Poll(ctx context.Context, nodes []Node, limit time.Duration, waitForSilent bool) {
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, p.life.Overload.Extend(limit))
 	defer cancel()
 	var waits []<-chan struct{}
 	for _, n := range nodes {
@@ -143,7 +144,7 @@ func (p *Poller) startPoll(n Node) (done <-chan struct{}, wasSilent bool) {
 }
 
 func (p *Poller) pollNode(n Node, status *nodePollState) {
-	ctx, cancel := context.WithTimeout(p.life.Context(), Timeout)
+	ctx, cancel := context.WithTimeout(p.life.Context(), p.life.Overload.Extend(Timeout))
 	defer cancel()
 	var sentinel *view.SentinelView
 	var cluster *view.ClusterView
