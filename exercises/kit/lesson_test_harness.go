@@ -215,6 +215,9 @@ func reportLessonResult(t *testing.T, ex Exercise, rep Report, typed []string, e
 	for _, m := range rep.Measures {
 		t.Logf("%s: %s = %s", m.Step, m.Name.En, m.Value)
 	}
+	if note := rep.Overload.Note(err == nil); note.En != "" {
+		t.Log(note.En)
+	}
 	if err != nil {
 		t.Errorf("%v\ntyped:\n%s", err, strings.Join(typed, "\n"))
 	}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"redislab/lab"
 )
 
 // ProgressKind says what a Progress reports.
@@ -53,6 +55,8 @@ type Result struct {
 	Awaited, Seen string
 	Took          time.Duration // of the lab's clock
 	Trace         Trace         `json:"-"`
+	Stopped       bool          `json:",omitempty"` // the context ended before the check held or gave up
+	Overload      lab.Overload  `json:"-"`          // until then, for a check that does not hold
 }
 
 // SeenIn returns Seen in a language.

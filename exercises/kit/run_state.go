@@ -11,6 +11,7 @@ import (
 
 	"redislab/exercises/kit/wire"
 	"redislab/lab"
+	labclock "redislab/lab/clock"
 	"redislab/node/resp"
 )
 
@@ -124,12 +125,18 @@ func (r *Run) awaitCheck(ctx context.Context, c Check, d time.Duration) (string,
 		minimum = minQuickProbes
 	}
 	from, wall, spent := clock.Now(), time.Now(), time.Duration(0)
+	var lastSeen string
+	var lastErr error
 	for looks := 1; ; looks++ {
 		began := clock.Now()
 		seen, err := r.probeCheck(ctx, c)
-		if err == nil || ctx.Err() != nil {
-			return seen, errors.Join(err, ctx.Err())
+		if stopped := labclock.ContextErr(ctx); stopped != nil { // this look was cut short, and says nothing about the nodes
+			return lastSeen, errors.Join(lastErr, stopped)
 		}
+		if err == nil {
+			return seen, nil
+		}
+		lastSeen, lastErr = seen, err
 		if c.Lost != nil && c.Lost(r) {
 			return seen, err
 		}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab"
+	"redislab/lab/clock"
 	"redislab/lab/say"
 )
 
@@ -76,7 +78,7 @@ func (r *Runner) Check(ctx context.Context) []Result {
 		}
 		return c.timeout()
 	}, func(res *Result) {
-		if !res.OK && !failed && undone != "" && !strings.HasPrefix(undone, "for ") { // a loop may be half done
+		if !res.OK && !res.Stopped && !failed && undone != "" && !strings.HasPrefix(undone, "for ") { // a loop may be half done
 			res.Trace.Seen = say.Textf("not done yet: %s", "尚未执行：%s", AtLab(undone).Input())
 			res.Seen = res.Trace.Seen.In(r.lang)
 		}
@@ -102,13 +104,21 @@ func (r *Runner) runChecks(ctx context.Context, within func(Check) time.Duration
 	for _, c := range step.Checks {
 		from := run.Lab.Clock().Now()
 		var trace Trace
-		_, err := run.awaitCheck(ctx, r.withProgress(c, step.Name, from, &trace), within(c))
-		if err != nil && ctx.Err() != nil {
-			trace.Seen = say.Textf("%s (%s)", "%s (%s)", trace.Seen, ctx.Err())
+		err := clock.ContextErr(ctx)
+		if err == nil {
+			_, err = run.awaitCheck(ctx, r.withProgress(ctx, c, step.Name, from, &trace), within(c))
+		}
+		stopped := err != nil && ctx.Err() != nil
+		if stopped {
+			trace.Seen = stoppedText(ctx.Err(), trace.Seen)
 		}
 		res := Result{
 			Step: step.Name, Check: run.Expand(c.Name.In(r.lang)), Items: c.Items, OK: err == nil,
 			Awaited: run.Expand(c.waitingText(r.lang)), Seen: trace.Seen.In(r.lang), Took: run.Lab.Clock().Now().Sub(from), Trace: trace,
+			Stopped: stopped,
+		}
+		if err != nil {
+			res.Overload = run.Lab.Overload()
 		}
 		after(&res)
 		r.notifyProgress(Progress{Kind: Checked, Step: step.Name, Result: &res})
@@ -117,15 +127,30 @@ func (r *Runner) runChecks(ctx context.Context, within func(Check) time.Duration
 	return out
 }
 
+// stoppedText says why a check has no result, and what it saw last, if anything.
+func stoppedText(err error, lastSeen say.Text) say.Text {
+	text := say.Textf("the run was interrupted", "运行已中断")
+	if errors.Is(err, context.DeadlineExceeded) {
+		text = say.Textf("the time was up", "时间已用完")
+	}
+	if lastSeen.En == "" {
+		return text
+	}
+	return say.Textf("%s; last seen: %s", "%s；最后看到：%s", text, lastSeen)
+}
+
 // progressReportDelay is how long the lab waits for a check before it reports what the check sees. Most checks hold at once.
 const progressReportDelay = time.Second
 
 // withProgress returns a copy of c that reports what it sees while it does not hold: first after progressReportDelay, then whenever that changes.
-// Each attempt overwrites latest, which has what the check saw.
-func (r *Runner) withProgress(c Check, step string, from time.Time, latest *Trace) Check {
+// Each attempt that ends before outer does overwrites latest, which has what the check saw.
+func (r *Runner) withProgress(outer context.Context, c Check, step string, from time.Time, latest *Trace) Check {
 	plain, last := c, ""
 	c.Probe = func(ctx context.Context, run *Run) (string, error) {
 		trace, err := run.traceProbe(ctx, plain)
+		if clock.ContextErr(outer) != nil {
+			return "", err
+		}
 		*latest = trace
 		if err == nil || ctx.Err() != nil || run.Lab.Clock().Now().Sub(from) < progressReportDelay {
 			return "", err
@@ -190,6 +215,7 @@ type Report struct {
 	Steps    []StepReport
 	Measures []Measure
 	Took     time.Duration // real time, not the lab's
+	Overload lab.Overload  `json:"-"` // since the lab was ready; an error of the start has its own note
 }
 
 // ErrUnsolved is wrapped when the checks of a step hold before it is solved, and so prove nothing.
@@ -213,7 +239,7 @@ func (r *Runner) RunAll(ctx context.Context) (rep Report, err error) {
 	}
 	for {
 		sr, err := r.takeStep(ctx, r.mode == Do)
-		rep.Steps = append(rep.Steps, sr)
+		rep.Steps, rep.Overload = append(rep.Steps, sr), r.Lab().Overload()
 		if err != nil {
 			return rep, err
 		}
@@ -241,6 +267,9 @@ func (r *Runner) takeStep(ctx context.Context, prove bool) (StepReport, error) {
 	}
 	sr.Results = r.Check(ctx)
 	for _, res := range sr.Results {
+		if res.Stopped {
+			return sr, fmt.Errorf("%s: step %s: awaited %q: %w", r.exercise.ID, step.Name, res.Awaited, ctx.Err())
+		}
 		if !res.OK {
 			return sr, fmt.Errorf("%s: step %s: %w: awaited %q, saw %q", r.exercise.ID, step.Name, ErrChecks, res.Awaited, res.Seen)
 		}

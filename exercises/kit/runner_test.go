@@ -272,3 +272,22 @@ func TestTypingAtNoNodeEndsTheRun(t *testing.T) {
 		}
 	})
 }
+
+func TestTimeoutIsReportedAsSuch(t *testing.T) {
+	never, other := expectValue("a", "2"), expectValue("a", "1")
+	never.Within = time.Hour
+	ex := lessonWithSteps(Step{Name: "wait", Commands: []Cmd{{"node-1", "SET a 1"}}, Checks: []Check{never, other}})
+	inproc.Bubble(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		rep, err := New(ex, inproc.Sim(), Watch, En).RunAll(ctx)
+		if !errors.Is(err, context.DeadlineExceeded) || errors.Is(err, ErrChecks) {
+			t.Errorf("RunAll = %v, want a timeout", err)
+		}
+		for i, want := range []string{"the time was up; last seen: 1 (not 2)", "the time was up"} {
+			if res := rep.Steps[0].Results[i]; res.OK || !res.Stopped || res.Seen != want {
+				t.Errorf("check %d: OK %v, stopped %v, seen %q; want it stopped with %q", i, res.OK, res.Stopped, res.Seen, want)
+			}
+		}
+	})
+}

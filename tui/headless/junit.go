@@ -153,9 +153,12 @@ func junitCases(l LessonResult, lang kit.Lang) (cases []junitCase) {
 	return append(cases, whole)
 }
 
-// background returns what helps to understand a scenario's checks: its faults and the command's last lines. CI servers show only the
-// text of the test case that failed.
+// background returns what helps to understand the checks: an overload, a scenario's faults and the command's last lines. CI servers show
+// only the text of the test case that failed.
 func (l LessonResult) background(lang kit.Lang) (text string) {
+	if l.Overload != nil {
+		text += "\n" + l.Overload.Note
+	}
 	if len(l.Played) > 0 {
 		text += say.Sprintf(lang, "\nplayed:\n  %s", "\n已执行：\n  %s", strings.Join(l.Played, "\n  "))
 	}

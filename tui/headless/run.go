@@ -86,13 +86,20 @@ type LessonResult struct {
 	Load     *LoadFigures      `json:"load,omitempty"`    // of a scenario
 	Command  *CommandResult    `json:"command,omitempty"` // that ran beside a scenario
 	Refused  []ErrorReply      `json:"refused,omitempty"`
-	Seconds  float64           `json:"took_s"` // real time
-	Stopped  bool              `json:"-"`      // by a signal or the timeout
+	Overload *OverloadFigures  `json:"overload,omitempty"` // if it may explain the result
+	Seconds  float64           `json:"took_s"`             // real time
+	Stopped  bool              `json:"-"`                  // by a signal or the timeout
 
 	timedOut bool
 	run      int // its number among several runs of a scenario; 0 for a single one
 
 	measureLabels []string // the keys of Measures that people see, sorted
+}
+
+// OverloadFigures say how far the machine fell behind.
+type OverloadFigures struct {
+	DelayMillis int64  `json:"delay_ms"` // the longest delay
+	Note        string `json:"note"`     // for people, with what to change
 }
 
 // Summary is the result of a run.
@@ -152,6 +159,9 @@ func Run(ctx context.Context, o Options) Summary {
 		if s := scenarios[i]; s != nil {
 			s.addTo(&l, o)
 			l = withoutSecrets(l, s.Script)
+		}
+		if note := took.report.Overload.Note(l.Verdict == verdict.Passed || l.checkedNothing()).In(o.Lang); note != "" {
+			l.Overload = &OverloadFigures{took.report.Overload.Delay.Milliseconds(), note}
 		}
 		l.Seconds, sum.Abandoned = time.Since(began).Seconds(), took.abandoned
 		sum.add(l)
@@ -295,6 +305,9 @@ func (s *StepResult) copyReport(rep kit.StepReport) {
 		c := CheckResult{Name: r.Check, OK: r.OK, Verdict: verdict.Of(r.OK), Seen: r.Seen, Millis: r.Took.Milliseconds()}
 		if !r.OK {
 			c.Awaited = r.Awaited
+		}
+		if r.Stopped {
+			c.Verdict = verdict.NotJudged
 		}
 		s.Checks = append(s.Checks, c)
 	}

@@ -36,6 +36,9 @@ func lessonText(l LessonResult, lang kit.Lang) string {
 	for _, note := range l.scenarioNotes(lang) {
 		fmt.Fprintf(&b, "  ! %s\n", note)
 	}
+	if l.Overload != nil {
+		fmt.Fprintf(&b, "  ! %s\n", l.Overload.Note)
+	}
 	if l.Error != "" {
 		fmt.Fprintf(&b, "  %s%s\n", i18n.RunError.In(lang), strings.ReplaceAll(l.Error, "\n", "\n    "))
 	}

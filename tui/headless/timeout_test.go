@@ -106,3 +106,33 @@ func TestErrorRepliesAreReported(t *testing.T) {
 		}
 	}
 }
+
+// lateBackend runs in real time as far as the lab knows, and a round trip to its nodes takes 600 ms.
+type lateBackend struct{ *inproc.Backend }
+
+func (lateBackend) Ping(context.Context) { time.Sleep(600 * time.Millisecond) } // in a bubble
+
+func TestOverloadIsNamedAndChangesNoVerdict(t *testing.T) {
+	for expectation, passes := range map[string]bool{"node-1 up": true, "node-1 down": false} {
+		s, err := lab.ParseScenario("topology single\n3s end\nexpect " + expectation)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var text, junit bytes.Buffer
+		o := simulatedOptions(t)
+		o.Scenarios, o.ResultOut = []play.Script{{File: "s.txt", Topology: lab.Single(), Scenario: s}}, &text
+		o.OpenBackend = func() (lab.Backend, error) { return lateBackend{inproc.New(inproc.Apart(64 << 20))}, nil }
+		sum := Run(t.Context(), o)
+		if err := PrintJUnit(&junit, sum, kit.En); err != nil {
+			t.Fatal(err)
+		}
+		if figures := sum.Lessons[0].Overload; sum.OK != passes || (figures == nil) != passes || !passes && figures.DelayMillis != 600 {
+			t.Errorf("expect %s: OK = %v with overload %+v; want %v, and 600 ms only for the failure", expectation, sum.OK, figures, passes)
+		}
+		for _, output := range []string{text.String(), junit.String()} {
+			if strings.Contains(output, "overload: the machine was up to 600ms late") == passes {
+				t.Errorf("expect %s: want the note only on the failure, got:\n%s", expectation, output)
+			}
+		}
+	}
+}

@@ -348,10 +348,25 @@ func (m *stepModel) checkLines(w int) []string {
 	if len(lines) == 0 {
 		return []string{t.Faint.Render(i18n.NoChecks.In(lang))}
 	}
+	if note := m.overloadNote(); note != "" {
+		lines = append(append(lines, ""), widget.WrapLines(t.Warn.Render(note), w)...)
+	}
 	if m.phase == phaseFailed && m.shouldRecheck() {
 		lines = append(append(lines, ""), widget.WrapLines(t.Faint.Render(i18n.KeepsChecking.In(lang)), w)...)
 	}
 	return lines
+}
+
+// overloadNote says that a failed check may be due to overload; "" if it isn't. While the learner has a task, the likelier reason is that it
+// isn't done yet, so only a delay that can cause a failover is worth the note.
+func (m *stepModel) overloadNote() string {
+	for _, r := range m.state().results {
+		if o := r.Overload; !r.OK && (o.MayCauseFailover() || o.MayExplainFailure() && !m.hasLearnerTask()) {
+			return say.Sprintf(m.common.Lang, "This machine was up to %s late, which may be the reason. Stop other work, and restart the step.",
+				"这台机器最多延迟了 %s，这可能就是原因。请停止其他任务，然后重新开始这一步。", o.Delay.Round(10*time.Millisecond))
+		}
+	}
+	return ""
 }
 
 // maxObservedLines is how many lines to show of what a check saw, which may be a long value.
