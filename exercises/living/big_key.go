@@ -162,16 +162,17 @@ func expectPartsAreSpread() kit.Check {
 		c := r.Lab.ClusterClient()
 		defer func() { _ = c.Close() }()
 		each := expect.Counts{node1: 0, node2: 0, node3: 0}
+		v := r.Lab.View(ctx) // one for each key would outlast a probe on a busy machine
 		for i := range cartPartCount {
 			n, err := c.HLen(ctx, cartPartKey(i)).Result()
 			if err != nil {
 				return "", err
 			}
-			owner, err := r.Lab.FindOwner(ctx, lab.SlotOf(cartPartKey(i)))
-			if err != nil {
-				return "", err
+			for _, o := range v.SlotMap() {
+				if slot := lab.SlotOf(cartPartKey(i)); o.First <= slot && slot <= o.Last {
+					each[o.Node] += int(n)
+				}
 			}
-			each[owner.ID()] += int(n)
 		}
 		switch {
 		case each.Sum() != cartFieldCount:
