@@ -3,7 +3,6 @@ package docker
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"net/url"
 	"testing"
@@ -72,7 +71,7 @@ func runDeployment(ctx context.Context, opts []Option, topology func(settings) l
 		}
 		s.labOpts = append(s.labOpts, lab.CertifiedAs(hosts...))
 	}
-	l, err := lab.Start(ctx, t, b, s.labOpts...)
+	l, err := lab.Start(ctx, t, b, append(s.labOpts, lab.HoldFailoversUntilReady())...)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +86,8 @@ func runDeployment(ctx context.Context, opts []Option, topology func(settings) l
 }
 
 // ConnectionString returns a URL for go-redis: for redis.ParseURL, with sentinels for redis.ParseFailoverURL, and with a cluster for
-// redis.ParseClusterURL. If the topology has an endpoint, the URL leads there, and is for redis.ParseURL.
+// redis.ParseClusterURL. If the topology has an endpoint, the URL leads there, and is for redis.ParseURL. Like a service's configuration, it
+// also lists nodes that are down.
 func (d *Deployment) ConnectionString(context.Context) (string, error) {
 	return d.connectionURL(d.backend.pod.userNetwork.toLocalAddr)
 }
@@ -114,20 +114,19 @@ func (d *Deployment) connectionURL(rename func(addr string) string) (string, err
 		addrs, password = []string{d.EndpointAddr()}, nodes[0].Spec().Password()
 	case len(d.Sentinels()) > 0:
 		o := d.FailoverOptions(lab.ClientEnd, lab.MyMaster)
-		addrs = o.SentinelAddrs
+		addrs = d.AllSentinelAddrs()
 		query.Set("master_name", lab.MyMaster)
 		if o.Password != "" {
 			query.Set("password", o.Password) // a password before the host would be that of the sentinels
 		}
 	case nodes[0].Spec().Cluster:
-		o := d.ClusterOptions(lab.ClientEnd)
-		addrs, password = o.Addrs, o.Password
+		password = d.ClusterOptions(lab.ClientEnd).Password
+		for _, n := range nodes {
+			addrs = append(addrs, n.Addr())
+		}
 	default:
 		o := nodes[0].ClientOptions(lab.ClientEnd)
 		addrs, password = []string{o.Addr}, o.Password
-	}
-	if len(addrs) == 0 {
-		return "", fmt.Errorf("no node of %s runs", d.Topology().Name)
 	}
 	for _, addr := range addrs[1:] {
 		query.Add("addr", rename(addr))

@@ -86,6 +86,18 @@ func TestRunCluster(t *testing.T) {
 	}
 	checkSurvivesMasterKill(t, d, d.MasterOf(t, "k"))
 	t.Run("another container reaches the nodes at the same addresses", func(t *testing.T) { checkContainerJoinsNetwork(t, d) })
+	checkURLKeepsDeadNode(t, d, d.Nodes()[len(d.Nodes())-2])
+}
+
+func checkURLKeepsDeadNode(t *testing.T, d *docker.Deployment, n *lab.Node) {
+	t.Helper()
+	before := must(d.ConnectionString(t.Context()))(t)
+	if err := n.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	if after := must(d.ConnectionString(t.Context()))(t); after != before {
+		t.Errorf("after a kill of %s, the connection string is %s, want %s", n.ID(), after, before)
+	}
 }
 
 func TestRunSentinelOfRealRedis(t *testing.T) {
@@ -98,6 +110,7 @@ func TestRunSentinelOfRealRedis(t *testing.T) {
 		t.Fatal(err)
 	}
 	checkSurvivesMasterKill(t, d, d.Master(t))
+	checkURLKeepsDeadNode(t, d, d.Sentinels()[0])
 }
 
 // checkContainerJoinsNetwork runs a container in the deployment's network, as a user might. Its program asks a node for its health.
