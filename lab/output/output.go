@@ -26,13 +26,18 @@ import (
 // ErrRefused is wrapped in the error for a file that a result must not replace.
 var ErrRefused = say.Errorf("won't replace", "不会覆盖")
 
+// resultKind recognizes an earlier result by its first maxRead bytes.
+type resultKind struct {
+	matches func(text []byte) bool
+	maxRead int64
+}
+
 // File is a checked place for a result. Clearing or writing a nil File does nothing.
 type File struct {
-	perm     uint32                 // of the earlier result; 0 leaves the mode to the umask
-	name     string                 // as the user gave it
-	path     string                 // after symbolic links
-	isResult func(text []byte) bool // of up to maxRead bytes
-	maxRead  int64
+	perm     uint32 // of the earlier result; 0 leaves the mode to the umask
+	name     string // as the user gave it
+	path     string // after symbolic links
+	kind     *resultKind
 	isStream bool     // a device, a pipe or an inherited descriptor, which is only appended to
 	standard *os.File // standard output or error, if name leads there
 }
@@ -56,7 +61,7 @@ func check(name string, isResult func([]byte) bool, maxRead int64, inputs []stri
 	if name == "" {
 		return nil, nil
 	}
-	f := &File{name: name, path: followLinks(name), isResult: isResult, maxRead: maxRead}
+	f := &File{name: name, path: followLinks(name), kind: &resultKind{isResult, maxRead}}
 	info, err := os.Stat(name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -124,9 +129,9 @@ func (f *File) checkContent() (isEmpty bool, err error) {
 		return false, f.advise("open", err)
 	}
 	defer old.Close()
-	head, err := io.ReadAll(io.LimitReader(old, f.maxRead))
+	head, err := io.ReadAll(io.LimitReader(old, f.kind.maxRead))
 	isEmpty = len(head) == 0 && !slices.Contains([]string{".log", ".conf", ".aof"}, filepath.Ext(f.path)) // a server may be about to fill those
-	if err != nil || isEmpty || f.isResult(head) {
+	if err != nil || isEmpty || f.kind.matches(head) {
 		return isEmpty, f.advise("read", err)
 	}
 	return false, say.Errorf("%w %s, which is not an earlier result of this command, or was edited: name another place for the result, or remove the file",
