@@ -182,7 +182,7 @@ func TestDialThatTimesOutSaysSo(t *testing.T) {
 		_, _ = io.Copy(io.Discard, c) // until the dial has given up
 	}()
 	w := &Way{addr: silent.Addr().String()}
-	_, err = w.Dial(ctx, netip.MustParseAddr("127.0.0.1"), "127.0.0.1:1")
+	_, err = w.Dial(ctx, netip.MustParseAddr("127.0.0.1"), w.addr)
 	if timeout, ok := err.(net.Error); !ok || !timeout.Timeout() || !strings.Contains(err.Error(), "timed out") {
 		t.Errorf("error = %v, want a net.Error that says that it timed out", err)
 	}
