@@ -98,6 +98,7 @@ type (
 	LoadKind      = view.LoadKind
 	LoadStatus    = view.LoadStatus
 	ShardStatus   = view.ShardStatus
+	Overload      = view.Overload
 
 	Fault = view.Fault // most tests call Cut, Delay and Drop instead
 	Class = view.Class // the kind of traffic on a link

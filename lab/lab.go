@@ -193,6 +193,30 @@ func (l *Lab) ControlClock() (ControlClock, bool) {
 // Speed returns how many seconds pass on the lab's clock in a second of package time.
 func (l *Lab) Speed() float64 { return l.life.Speed() }
 
+// Overload returns how far the machine has fallen behind since the lab's start was complete. Before that, it covers the start.
+func (l *Lab) Overload() Overload {
+	o := Overload{Delay: l.life.Overload.Longest()}
+	o.Setting, o.FailureTimeout = l.Topology().plan().FailureTimeout()
+	return o
+}
+
+// remoteBackend is a Backend whose nodes this process reaches through other programs.
+type remoteBackend interface {
+	// Ping makes a round trip to the nodes' network that involves no node.
+	Ping(ctx context.Context)
+}
+
+// measureOverload starts the measurement, which ends with the lab.
+func measureOverload(l *Lab) {
+	if l.backend.Capabilities().SimulatedTime {
+		return
+	}
+	l.life.Go(func() { l.life.Overload.WatchClock(l.ctx, l.Clock(), l.Speed) })
+	if b, ok := l.backend.(remoteBackend); ok {
+		l.life.Go(func() { l.life.Overload.WatchNetwork(l.ctx, b.Ping) })
+	}
+}
+
 // Version returns the version of the first node. Where versions are mixed, use [Node.Version].
 func (l *Lab) Version() version.Version {
 	if nodes := l.Nodes(); len(nodes) > 0 {

@@ -30,6 +30,7 @@ import (
 	"redislab/lab/secret"
 	"redislab/lab/verdict"
 	"redislab/lab/view"
+	"redislab/node/event"
 	"redislab/node/resp"
 )
 
@@ -117,7 +118,7 @@ func (s Scenario) Play(ctx context.Context, l *Lab) error {
 	default:
 		err = say.Errorf("%w:\n%s", "%w：\n%s", ErrUnmet, say.Join(unmet, "\n", "\n"))
 	}
-	return l.Overload().explain(err)
+	return l.Overload().Explain(err)
 }
 
 // requestsPerLimit is how many requests a shard gets at least in the time that an outage may last.
@@ -488,6 +489,25 @@ func (l *Lab) CheckFaultsStruck() error {
 		}
 	}
 	return l.typedLines.checkCommandsStruck()
+}
+
+// checkCalmBeforeFaults returns an error if nodes had agreed that a master was down before the first fault. That fault may then have
+// struck a replica instead of the master that its author meant.
+func checkCalmBeforeFaults(l *Lab) error {
+	lines := l.Scenario().Lines
+	first := slices.IndexFunc(lines, TypedLine.IsFault)
+	if first < 0 || l.backend.Capabilities().SimulatedTime {
+		return nil
+	}
+	from := l.typedLines.labStartedAt
+	for _, e := range l.Events() {
+		isAgreed := e.Fields["name"] == "+odown" || e.Kind == event.ClusterFail && e.Fields["role"] == string(Master)
+		if at := e.At.Sub(from); isAgreed && at > 0 && at < lines[first].At {
+			return say.Errorf("%s considered a master down before the first fault, probably because the machine is overloaded; try again, or raise the failure timeout",
+				"在第一个故障之前，%s 就认为主节点已下线，原因可能是机器过载；请重试，或调大故障超时", e.Node)
+		}
+	}
+	return nil
 }
 
 // logsOf returns the log of a node, or those of all nodes for "".

@@ -86,7 +86,7 @@ func Start(ctx context.Context, t Topology, b Backend, opts ...Option) (*Lab, er
 	measureOverload(l)
 	if err := l.start(ctx, t.clone()); err != nil {
 		if ctx.Err() != nil { // other errors don't depend on time
-			err = l.Overload().explain(err)
+			err = l.Overload().Explain(err)
 		}
 		err = secret.HideError(err, t.Text) // a node quotes the line that it refuses
 		return nil, errors.Join(say.Errorf("starting lab %q on %s: %w", "启动实验环境 %q（%s）：%w", t.Name, b.Name(), err), l.Close())

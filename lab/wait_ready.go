@@ -63,7 +63,7 @@ func (l *Lab) WaitReady(ctx context.Context) error {
 	if errors.Is(err, context.Canceled) || errors.Is(err, ErrClosed) {
 		return err
 	}
-	return l.Overload().explain(err)
+	return l.Overload().Explain(err)
 }
 
 // completeStart ends the start of a lab that has become ready. It fails unless the lab is still ready then, with the masters that it began with.

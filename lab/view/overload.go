@@ -1,12 +1,9 @@
-package lab
+package view
 
 import (
-	"context"
-	"slices"
 	"time"
 
 	"redislab/lab/say"
-	"redislab/node/event"
 )
 
 // Overload says how far the machine has fallen behind a lab. The lab measures how late its own timers are and, with containers, how long
@@ -49,53 +46,10 @@ func (o Overload) Note(passed bool) say.Text {
 	return say.Text{}
 }
 
-// explain returns err with the note on a failure, if there is one.
-func (o Overload) explain(err error) error {
+// Explain returns err with the note on a failure, if there is one.
+func (o Overload) Explain(err error) error {
 	if note := o.Note(false); err != nil && note.En != "" {
 		return say.Errorf("%w\n%s", "%w\n%s", err, note)
 	}
 	return err
-}
-
-// Overload returns how far the machine has fallen behind since the lab's start was complete. Before that, it covers the start.
-func (l *Lab) Overload() Overload {
-	o := Overload{Delay: l.life.Overload.Longest()}
-	o.Setting, o.FailureTimeout = l.Topology().plan().FailureTimeout()
-	return o
-}
-
-// remoteBackend is a Backend whose nodes this process reaches through other programs.
-type remoteBackend interface {
-	// Ping makes a round trip to the nodes' network that involves no node.
-	Ping(ctx context.Context)
-}
-
-// measureOverload starts the measurement, which ends with the lab.
-func measureOverload(l *Lab) {
-	if l.backend.Capabilities().SimulatedTime {
-		return
-	}
-	l.life.Go(func() { l.life.Overload.WatchClock(l.ctx, l.Clock(), l.Speed) })
-	if b, ok := l.backend.(remoteBackend); ok {
-		l.life.Go(func() { l.life.Overload.WatchNetwork(l.ctx, b.Ping) })
-	}
-}
-
-// checkCalmBeforeFaults returns an error if nodes had agreed that a master was down before the first fault. That fault may then have
-// struck a replica instead of the master that its author meant.
-func checkCalmBeforeFaults(l *Lab) error {
-	lines := l.Scenario().Lines
-	first := slices.IndexFunc(lines, TypedLine.IsFault)
-	if first < 0 || l.backend.Capabilities().SimulatedTime {
-		return nil
-	}
-	from := l.typedLines.labStartedAt
-	for _, e := range l.Events() {
-		isAgreed := e.Fields["name"] == "+odown" || e.Kind == event.ClusterFail && e.Fields["role"] == string(Master)
-		if at := e.At.Sub(from); isAgreed && at > 0 && at < lines[first].At {
-			return say.Errorf("%s considered a master down before the first fault, probably because the machine is overloaded; try again, or raise the failure timeout",
-				"在第一个故障之前，%s 就认为主节点已下线，原因可能是机器过载；请重试，或调大故障超时", e.Node)
-		}
-	}
-	return nil
 }
