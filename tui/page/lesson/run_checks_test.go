@@ -4,10 +4,12 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"time"
 
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
+	"redislab/lab"
 	"redislab/tui/page/lesson/fake"
 )
 
@@ -183,5 +185,16 @@ func TestFocusedChecksHaveRoom(t *testing.T) {
 		d := newDriver(t, kit.Do, kit.En, size[0], size[1]).start().press("2", "enter")
 		d.s.FailCheck(0, "sentinel-1: node-1, sentinel-2: node-1, sentinel-3: node-1")
 		d.press("enter").wantText("the key exists nowhere", "The lab keeps checking,")
+	}
+}
+
+func TestFailedCheckNamesOverload(t *testing.T) {
+	for delay, isNamed := range map[time.Duration]bool{200 * time.Millisecond: false, 2 * time.Second: true} {
+		d := newDriver(t, kit.Do, kit.En, 120, 40).start().press("2", "enter")
+		d.s.Overload = lab.Overload{Delay: delay, FailureTimeout: 3 * time.Second}
+		d.s.FailCheck(0, "node-2")
+		if screen := d.press("enter").m.View(); strings.Contains(screen, "This machine was up to") != isNamed {
+			t.Errorf("after a delay of %s, want the note: %v; got:\n%s", delay, isNamed, screen)
+		}
 	}
 }

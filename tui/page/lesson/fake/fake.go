@@ -46,6 +46,7 @@ type Session struct {
 	InitialEvents    []lab.Event          // events that exist from the start
 	MeasuresByStep   map[string][]Measure // by step
 	RecordedScenario lab.Scenario         // everything that was done
+	Overload         lab.Overload         // what the results of checks report
 
 	mu             sync.Mutex
 	stepIndex      int
@@ -235,7 +236,7 @@ func (s *Session) Check(ctx context.Context) []kit.Result {
 		if !bad {
 			seen = "as wanted"
 		}
-		out = append(out, kit.Result{Step: step.Name, Check: c.Name.En, OK: !bad, Seen: seen, Took: time.Duration(i+1) * 3 * time.Millisecond})
+		out = append(out, kit.Result{Step: step.Name, Check: c.Name.En, OK: !bad, Seen: seen, Overload: s.Overload, Took: time.Duration(i+1) * 3 * time.Millisecond})
 	}
 	return out
 }
