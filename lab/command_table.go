@@ -75,7 +75,7 @@ func helpSections() []helpSection {
 		{text("Memory and disk", "内存与磁盘"), storageCommands()},
 		{text("Network: CLASS is client, replication, bus or sentinel", "网络：CLASS 是 client、replication、bus 或 sentinel"), append(linkCommands(), addressCommands()...)},
 		{text("Load", "负载"), loadCommands()},
-		{text("Cluster: at work, use redis-cli --cluster", "集群：工作中请用 redis-cli --cluster"), clusterCommands()},
+		{text("Cluster: what redis-cli --cluster does", "集群：相当于 redis-cli --cluster"), clusterCommands()},
 		{text("Time and the lab", "时间与实验环境"), timeCommands()},
 	}
 }
