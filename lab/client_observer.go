@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -342,6 +343,8 @@ func (l *Lab) Redirected(r Redirect) {
 type observerSet struct {
 	mu  sync.Mutex
 	all []*Observer
+
+	onLoadCall atomic.Pointer[CallFunc] // see Lab.WatchLoadCalls
 }
 
 func (s *observerSet) add(o *Observer) {

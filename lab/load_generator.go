@@ -116,6 +116,18 @@ func (h loadHost) WithOutages(f func(*outage.Log)) {
 // Loads returns how the programs that [Lab.Load] started are doing, in the order of their start.
 func (l *Lab) Loads() []LoadStatus { return l.observers.loadStatus(l.Clock().Now()) }
 
+// WatchLoadCalls reports the go-redis calls of all loads to f from now on, as [WithCalls] does for a context. f replaces the function of an
+// earlier call, and may run in several goroutines at once. nil ends the reports.
+func (l *Lab) WatchLoadCalls(f CallFunc) { l.observers.onLoadCall.Store(&f) }
+
+// Traced implements load.Host.
+func (h loadHost) Traced(ctx context.Context) context.Context {
+	if f := h.observer.lab.observers.onLoadCall.Load(); f != nil {
+		return WithCalls(ctx, *f)
+	}
+	return ctx
+}
+
 // Record records the result of a request. Only writes cause events, because everything that shows outages is about writes.
 func (h loadHost) Record(write bool, shard string, sent time.Time, err error) {
 	switch {
@@ -202,6 +214,7 @@ func (h loadHost) sentinelClient(g dataGroup, reads bool) *redis.Client {
 	options.Dialer, options.ReadTimeout = d.Dial, load.RequestTimeout
 	c := redis.NewClient(options)
 	c.AddHook(failoverHook{o})
+	c.AddHook(callHook{l, "FailoverClient"})
 	return closeWithLab(l, c)
 }
 

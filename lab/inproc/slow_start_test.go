@@ -64,7 +64,7 @@ func quickSentinels() lab.Topology {
 
 func quickCluster() lab.Topology { return lab.Cluster(3, 1, lab.Set("cluster-node-timeout", "2000")) }
 
-// wantFirstMasterAndItsTimeout checks that node-1 is still a master, that no event tells of the start's delay, and that a kill of node-1 leads
+// wantFirstMasterAndItsTimeout checks that node-1 is still a master, that no event reports the start's delay, and that a kill of node-1 leads
 // to a failover within the configured time.
 func wantFirstMasterAndItsTimeout(t *testing.T, l *lab.Lab) {
 	t.Helper()

@@ -30,6 +30,9 @@ type Host interface {
 	Record(write bool, shard string, sent time.Time, err error) // adds the result of a request to the outages
 	WithOutages(func(*outage.Log))                              // calls a function with the outages locked
 
+	// Traced returns the context for one request, under which the lab can report its go-redis calls.
+	Traced(context.Context) context.Context
+
 	// WatchSlots returns a function that returns the masters of the cluster, or nil if they can't have changed since its last call.
 	WatchSlots() func(context.Context) []view.SlotOwner
 }
@@ -227,7 +230,7 @@ func (p *Generator) runPart(life context.Context, i int) {
 			continue
 		}
 		one, cancel := context.WithTimeout(life, time.Duration(float64(RequestTimeout)/min(max(1, p.host.Speed()), maxTimeoutSpeedUp)))
-		err := use(one, key)
+		err := use(p.host.Traced(one), key)
 		cancel()
 		if life.Err() == nil {
 			p.recordResult(i, sent, err)
