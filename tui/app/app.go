@@ -83,7 +83,7 @@ type Model struct {
 	mouseState
 	wasFinished    bool // the lesson was already finished when it was opened
 	showHelp       bool
-	showSymbols    bool // the help explains signs instead of keys
+	legendPage     int // the help shows this page of the legend instead of the keys; 0 for none
 	quitting       bool
 	keepLabRunning bool // the lab keeps running when the screen closes
 }
@@ -183,7 +183,7 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		m.showNotice(msg.Text)
 		return m, nil
 	case page.ToggleHelp:
-		m.showHelp, m.showSymbols = !m.showHelp, false
+		m.showHelp, m.legendPage = !m.showHelp, 0
 		return m, nil
 	}
 	return m, m.navigate(msg)
@@ -269,8 +269,7 @@ func (m *Model) showNotice(text string) {
 
 // splitKeys splits keys that arrived in one read: a terminal may deliver several letters as one message.
 func (m *Model) splitKeys(msg tea.KeyMsg) tea.Cmd {
-	typing := m.lesson != nil && m.lesson.Typing() || m.lesson == nil && m.shownList().Searching()
-	if msg.Paste && !typing {
+	if msg.Paste && m.lesson == nil && !m.shownList().Searching() {
 		return nil // a paste is text and must not act as a series of keys
 	}
 	return m.press(widget.SplitRunes(msg))
@@ -282,7 +281,7 @@ func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	case msg.Type == tea.KeyF2:
 		return m.toggleMouse()
 	case msg.String() == "ctrl+c" && m.showHelp:
-		m.showHelp, m.showSymbols = false, false
+		m.showHelp, m.legendPage = false, 0
 		return nil
 	case msg.String() == "ctrl+c" && m.lesson != nil && !m.common.TooSmall():
 		return m.lesson.Interrupt()
@@ -296,11 +295,11 @@ func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 			return m.quit()
 		}
 		return nil
-	case m.showHelp && m.lesson != nil && !m.showSymbols && msg.String() == "?":
-		m.showSymbols = true
+	case m.showHelp && m.lesson != nil && m.legendPage < len(i18n.Legend()) && msg.String() == "?":
+		m.legendPage++
 		return nil
 	case m.showHelp:
-		m.showHelp, m.showSymbols = false, false
+		m.showHelp, m.legendPage = false, 0
 		return nil
 	}
 	return m.forwardToPage(msg)

@@ -163,16 +163,18 @@ func TestHelpExplainsSigns(t *testing.T) {
 	for _, lang := range kit.Langs() {
 		_, m := newFakeApp()
 		m.common.SetLang(lang)
-		for _, k := range []tea.KeyMsg{enter, runesKey("?"), runesKey("?")} {
-			sendMsg(m, k)
-		}
-		for _, line := range strings.Split(i18n.HelpSymbols.In(m.common.Lang), "\n") {
-			if !strings.Contains(m.View(), line) {
-				t.Errorf("%s: %q is not in\n%s", lang, line, m.View())
+		sendMsg(m, enter)
+		sendMsg(m, runesKey("?"))
+		for _, legend := range i18n.Legend() {
+			sendMsg(m, runesKey("?"))
+			for line := range strings.SplitSeq(legend.In(lang), "\n") {
+				if !strings.Contains(m.View(), line) {
+					t.Errorf("%s: %q is not in\n%s", lang, line, m.View())
+				}
 			}
 		}
-		if sendMsg(m, runesKey("?")); strings.Contains(m.View(), "pfail") {
-			t.Errorf("%s: it stays:\n%s\nwant it not to contain %q", lang, m.View(), "pfail")
+		if sendMsg(m, runesKey("?")); strings.Contains(m.View(), "s_down") {
+			t.Errorf("%s: the legend stays after its last page:\n%s", lang, m.View())
 		}
 	}
 }

@@ -13,15 +13,18 @@ import (
 	"redislab/tui/widget"
 )
 
-// helpView draws the help. It is made from the key maps, so it lists exactly the keys that work. In a lesson a second page
-// explains the signs in the pictures.
+// helpView draws the help. It is made from the key maps, so it lists exactly the keys that work. In a lesson, further pages
+// explain the signs in the pictures.
 func (m *Model) helpView() []string {
 	c, lang := m.common, m.common.Lang
 	var lines []string
 	end := i18n.HelpClose.In(lang)
 	switch {
-	case m.showSymbols:
-		for _, l := range strings.Split(i18n.HelpSymbols.In(lang), "\n") {
+	case m.legendPage > 0:
+		if m.legendPage < len(i18n.Legend()) {
+			end = i18n.HelpMoreSymbolsHint.In(lang)
+		}
+		for _, l := range strings.Split(i18n.Legend()[m.legendPage-1].In(lang), "\n") {
 			symbol, meaning, _ := strings.Cut(l, "  ")
 			lines = append(lines, c.Theme.Key.Render(symbol)+"  "+meaning)
 		}

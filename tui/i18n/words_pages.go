@@ -59,50 +59,8 @@ var (
 	HelpTitle             = text("Help", "帮助")
 	HelpClose             = text("any key: close", "按任意键关闭")
 	HelpShowSymbolsHint   = text("?: what the signs mean · any other key: close", "?：图中符号的含义 · 按其他任意键关闭")
-	HelpSymbols           = text(symbolsEn, symbolsZh)
 	HelpCurriculumHeading = text("In the curriculum", "在课程列表")
 	HelpLessonHeading     = text("In a lesson", "在课程中")
 	HelpConsoleHeading    = text("In the console", "在控制台")
 	HelpAtNodeSyntax      = text("@NODE CMD runs one command there. @NODE switches to it. See @lab help.", "“@节点 命令”在该节点执行一次，“@节点”切换节点，另见 @lab help。")
-)
-
-// The symbols in the diagrams, one per line: the symbol, at least two spaces, and its meaning. The smallest screen has room for 20 lines of
-// 76 cells.
-const (
-	symbolsEn = `╔═╗ ★          a master: it accepts writes. Red with ⚠: one of two masters
-╭─╮ ○          a replica, which copies its master; or a sentinel
-✗ ■ ‖ ? ⊘      killed; stopped; paused; no answer; cut off from all others
-offset         how many bytes of the replication stream a node has
-lag            how many bytes a replica is behind (INFO gives seconds)
-─◆─▶           a command, a change or a vote on its way
-╳              a cut link: both nodes run, but can't reach each other
-mymaster       the sentinels' name for whichever node is the master
-quorum 2 of 3  how many sentinels must agree that the master is down
-s_down         this sentinel has had no reply from the master for too long
-o_down         enough sentinels agree that the master is down
-epoch, config  number of the latest election; of the one the master won
-votes 1/2      a candidate has one vote and needs two
-+3.15→2        a vote for sentinel-2, 3.15 seconds after the fault
-the bar        a cluster's 16384 slots, in the colours of their shards
-fail?, fail    one node suspects this node; most masters agree
-╰ zone-a ╯     the node's zone or host; red if all nodes there are down
-↪ old IP       a node has moved; this one still dials its old address`
-	symbolsZh = `╔═╗ ★        主节点，接受写入。红色并带 ⚠：同时有两个主节点
-╭─╮ ○        从节点（复制主节点的数据），或者哨兵
-✗ ■ ‖ ? ⊘    被杀死；已停止；已暂停；没有响应；与其他所有节点断开
-偏移量       节点已有多少字节的复制流
-落后         从节点比主节点少多少字节（INFO 里的 lag 是秒数）
-─◆─▶         传输中的命令、变更或投票
-╳            被切断的链路：两边都在运行，但互相连不上
-mymaster     哨兵对主节点的称呼；等号后面是现在的主节点
-quorum 2     判定主节点下线需要几个哨兵同意
-s_down       这个哨兵太久没有收到主节点的响应
-o_down       认为主节点已下线的哨兵足够多
-纪元、配置   最近一次选举的编号；选出当前主节点的那次的编号
-得票 1/2     候选者已得一票，需要两票
-+3.15→2      故障后 3.15 秒投票给 sentinel-2
-槽位条       集群的 16384 个槽，颜色与所属的分片相同
-fail?、fail  某个节点怀疑它已下线；多数主节点已确认
-╰ zone-a ╯   节点所在的可用区或主机；那里的节点全部宕机时显示为红色
-↪ 旧 IP      有节点更换了地址；这个节点仍在连接它的旧地址`
 )

@@ -212,7 +212,8 @@ func LessonKeys() KeyMap {
 func PlaygroundKeys() KeyMap {
 	keep := bind(SaveScenario, "w", i18n.SaveScenarioLabel.In, "w")
 	programs := bind(OpenLoadMenu, "u", i18n.ProgramsKeyLabel.In, "u")
-	return append(KeyMap{programs, keep, saveTestKey(), FaultSearchKey()}, LessonKeys().Without(SolveStep, ShowAssertions, EarlierStep, LaterStep, ToggleMode)...)
+	calls := bind(ShowAssertions, "a", i18n.ProgramCallsKeyLabel.In, "a")
+	return append(KeyMap{programs, calls, keep, saveTestKey(), FaultSearchKey()}, LessonKeys().Without(SolveStep, ShowAssertions, EarlierStep, LaterStep, ToggleMode)...)
 }
 
 func saveTestKey() Binding { return bind(SaveTest, "T", i18n.SaveTestLabel.In, "T") }

@@ -20,6 +20,7 @@ type Scene struct {
 	IsCluster    bool // the nodes are in cluster mode, even if none has said so yet
 	HideSolution bool // leave out the settings, old addresses and DNS faults that would solve a challenge
 
+	NeedsFooter   bool // rather draw smaller nodes than leave no line for faults and captions
 	HasOwnHosts   bool // somebody has chosen the hosts; those that every cluster has are not worth showing
 	HasDeployment bool // the topology has zones, changing addresses or the like, whose notes need room
 
@@ -41,21 +42,42 @@ func (s Stage) Draw(scene Scene, t *widget.Theme, lang i18n.Lang, width, height 
 		return nil
 	}
 	d := s.drawer(scene, t, lang)
-	forms := d.layouts(width)
-	f := forms[len(forms)-1]
-	if i := slices.IndexFunc(forms, func(f layout) bool { return f.height+f.footerHeight <= height }); i >= 0 {
-		f = forms[i]
-	}
+	f := layoutWithin(d.layouts(width), height)
 	lines, split := d.drawIslands(width, min(height, max(f.height, height-2, 5)))
 	if !split {
 		lines = f.draw()
 	}
 	lines = lines[:min(len(lines), height)]
-	lines = append(lines, d.footer(width, height-len(lines))...)
+	lines = append(lines, d.footerWithFaults(width, height-len(lines), split)...)
 	for i := range lines {
 		lines[i] = widget.Truncate(lines[i], width)
 	}
 	return lines
+}
+
+// HeightFor returns a height of at most limit that suits a planned topology for as long as it runs, with a line for faults.
+func HeightFor(plan Scene, t *widget.Theme, lang i18n.Lang, width, limit int) int {
+	d := Stage{}.drawer(plan, t, lang)
+	if d.IsCluster && len(plan.View.Nodes) > 3 { // its nodes may still join and pair up
+		return min(limit, tallestClusterLayout)
+	}
+	forms := d.layouts(width)
+	if _, sentinels := splitSentinels(plan.View); d.IsCluster || plan.HasDeployment || len(sentinels) > 0 { // captions and notes can use the lines that the nodes leave
+		return min(limit, forms[0].height+forms[0].footerHeight)
+	}
+	f := layoutWithin(forms, limit)
+	return min(limit, f.height+f.footerHeight)
+}
+
+// tallestClusterLayout is the height of pairs in the largest boxes, with the slot bar and the footer.
+const tallestClusterLayout = 20
+
+// layoutWithin returns the largest layout that fits in a height, or else the smallest.
+func layoutWithin(forms []layout, height int) layout {
+	if i := slices.IndexFunc(forms, func(f layout) bool { return f.height+f.footerHeight <= height }); i >= 0 {
+		return forms[i]
+	}
+	return forms[len(forms)-1]
 }
 
 // LayoutHeights returns the heights at which the picture has another layout, the largest first.
@@ -134,6 +156,9 @@ func (d drawer) layouts(width int) []layout {
 			all[i].footerHeight = min(1, f.footerHeight, len(d.ownedSlots))
 		}
 	}
+	if hasFooter := func(f layout) bool { return f.footerHeight > 0 }; d.NeedsFooter && slices.ContainsFunc(all, hasFooter) {
+		all = slices.DeleteFunc(all, func(f layout) bool { return !hasFooter(f) })
+	}
 	forms := all[:1:1]
 	for _, f := range all[1:] {
 		if last := forms[len(forms)-1]; f.height+f.footerHeight < last.height+last.footerHeight {
@@ -152,6 +177,20 @@ func (d drawer) boxSizes(all [][3]int) [][3]int {
 		return slices.DeleteFunc(all, func(size [3]int) bool { return size[0] > 4 })
 	}
 	return all
+}
+
+// footerWithFaults is like footer, but gives the faults the last line if nothing else would show them. split means that the nodes are drawn
+// on islands.
+func (d drawer) footerWithFaults(width, room int, split bool) []string {
+	lines := d.footer(width, room)
+	if split {
+		d.view.Faults = slices.DeleteFunc(slices.Clone(d.view.Faults), d.isBetweenIslands)
+	}
+	faults := d.faultLines(width)
+	if room < 1 || len(faults) == 0 || slices.ContainsFunc(lines, d.isFaultLine) {
+		return lines
+	}
+	return append(d.footer(width, room-1), strings.Join(faults, " "))
 }
 
 // footer returns the lines below the nodes, at most room. The most urgent come first.

@@ -86,9 +86,12 @@ func (d drawer) faultLines(width int) []string {
 	if parts = append(parts, d.dnsFaultTexts()...); len(parts) == 0 {
 		return nil
 	}
-	text := "⚠ " + i18n.TopoFaults.In(d.lang) + i18n.Colon.In(d.lang) + strings.Join(parts, " · ")
-	return widget.WrapStyled(d.theme.Warn, text, width)
+	return widget.WrapStyled(d.theme.Warn, d.faultsHeading()+i18n.Colon.In(d.lang)+strings.Join(parts, " · "), width)
 }
+
+func (d drawer) faultsHeading() string { return "⚠ " + i18n.TopoFaults.In(d.lang) }
+
+func (d drawer) isFaultLine(line string) bool { return strings.Contains(line, d.faultsHeading()) }
 
 // faultGroup is a group of faults of one kind, between each end in from and each end in to. A partition consists of many
 // faults.

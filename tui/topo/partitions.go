@@ -56,6 +56,13 @@ func (d drawer) drawIslands(width, height int) (lines []string, ok bool) {
 	return nil, false
 }
 
+// isBetweenIslands reports whether the islands show a fault: it is a cut, and its ends are not on one island.
+func (d drawer) isBetweenIslands(f view.Fault) bool {
+	return f.Kind == rule.Cut && f.Class == view.AnyClass && !f.OneWay && !slices.ContainsFunc(d.view.Islands, func(is view.Island) bool {
+		return slices.Contains(is.Nodes, f.From) && slices.Contains(is.Nodes, f.To)
+	})
+}
+
 // islandWidths shares a width among the islands, by how many boxes stand side by side on each. Each gets at least minIslandWidth if there is room.
 func (d drawer) islandWidths(width int) []int {
 	list := d.view.Islands

@@ -18,7 +18,8 @@ var (
 // Box is a pane with a frame. The top edge has the title on the left and the note on the right.
 type Box struct {
 	Title, Note   string
-	Width, Height int // including the frame
+	Foot          string // stands in the bottom edge
+	Width, Height int    // including the frame
 	Focused       bool
 }
 
@@ -37,7 +38,18 @@ func (b Box) Render(t *Theme, lines []string) []string {
 	for _, line := range FitBlock(lines, w, h) {
 		out = append(out, style.Render(f.v)+" "+line+" "+style.Render(f.v))
 	}
-	return append(out, style.Render(f.bl+strings.Repeat(f.h, max(0, b.Width-2))+f.br))
+	return append(out, b.bottomEdge(f, style))
+}
+
+// FootWidth returns the room for Foot.
+func (b Box) FootWidth() int { return max(0, b.Width-4) }
+
+func (b Box) bottomEdge(f frame, style lipgloss.Style) string {
+	if b.Foot != "" {
+		foot := " " + Truncate(b.Foot, b.FootWidth()) + " "
+		return style.Render(f.bl) + foot + style.Render(strings.Repeat(f.h, max(0, b.Width-2-Width(foot)))+f.br)
+	}
+	return style.Render(f.bl + strings.Repeat(f.h, max(0, b.Width-2)) + f.br)
 }
 
 func (b Box) topEdge(f frame, style, titleStyle lipgloss.Style) string {

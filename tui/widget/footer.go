@@ -38,6 +38,28 @@ func Footer(t *Theme, hints []key.Binding, width int) string {
 	return FitWidth(line, width)
 }
 
+// TwoPartFooter draws the hints in lasting at the right edge, where they keep their places. On the left it draws those of now that fit, the
+// primary action first.
+func TwoPartFooter(t *Theme, now, lasting []key.Binding, width int) string {
+	separator := t.Faint.Render(" · ")
+	var right []string
+	for _, h := range lasting {
+		right = append(right, t.Target(renderHint(t, h, false), Press(h.Help().Key)))
+	}
+	end := strings.Join(right, separator) + " "
+	line, room := " ", width-Width(end)
+	for i, h := range now {
+		text := t.Target(renderHint(t, h, i == 0), Press(h.Help().Key))
+		if i > 0 {
+			text = separator + text
+		}
+		if i == 0 || Width(line+text)+2 <= room {
+			line += text
+		}
+	}
+	return FitWidth(FitWidth(line, max(0, room))+end, width)
+}
+
 func hintText(b key.Binding) string { return b.Help().Key + " " + b.Help().Desc }
 
 func renderHint(t *Theme, b key.Binding, primary bool) string {

@@ -1,17 +1,14 @@
 // Package assertions describes what a check really did: its go-redis calls as Go code, their replies, and what else it read.
 //
 //	lines := assertions.Lines(theme, lang, name, expected, result)
+//	proof, ok := assertions.ProofOf(result) // node-3 ClusterKeySlot("{user}a") → 5474
 package assertions
 
 import (
-	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 	"unicode"
-
-	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/kit"
 	"redislab/tui/i18n"
@@ -65,72 +62,6 @@ func Lines(t *widget.Theme, lang kit.Lang, name, expected string, r kit.Result) 
 // oneLine shortens a node's text and keeps its control characters away from the terminal.
 func oneLine(s string) string {
 	return widget.Truncate(strings.Join(strings.FieldsFunc(strings.ToValidUTF8(s, "·"), unicode.IsControl), " "), maxLineWidth)
-}
-
-// plainMethods are methods of go-redis whose parameters are their command's arguments.
-const plainMethods = "ClientList ClusterCountKeysInSlot ClusterInfo ClusterKeySlot ClusterNodes ClusterShards ClusterSlots ConfigGet " +
-	"ConfigSet DBSize Del Exists Get HGet HGetAll Incr Info Keys LLen LRange MGet Ping Publish RPush StrLen TTL Type"
-
-// goCall returns a call as Go code. A hook sees only the command, so other methods appear as the Do that sends the same.
-func goCall(c kit.Call) string {
-	method, args := "Do", c.Cmd.Args()
-	if _, isDo := c.Cmd.(*redis.Cmd); !isDo {
-		method, args = typedMethod(args)
-	}
-	var words []string
-	for _, a := range args {
-		if b, ok := a.([]byte); ok {
-			a = string(b)
-		}
-		if s, ok := a.(string); ok {
-			a = fmt.Sprintf("%q", widget.Truncate(s, maxArgWidth))
-		}
-		words = append(words, fmt.Sprint(a))
-	}
-	if c.Raw {
-		return "conn.Do(" + strings.Join(words, ", ") + ")"
-	}
-	return "rdb." + method + "(" + strings.Join(slices.Insert(words, 0, "ctx"), ", ") + ")"
-}
-
-func typedMethod(args []any) (method string, params []any) {
-	if len(args) == 3 && args[0] == "set" {
-		return "Set", []any{args[1], args[2], 0}
-	}
-	for n := 1; n <= min(2, len(args)); n++ {
-		for m := range strings.FieldsSeq(plainMethods) {
-			if strings.EqualFold(m, fmt.Sprint(args[:n]...)) {
-				return m, args[n:]
-			}
-		}
-	}
-	return "Do", args
-}
-
-// replyLines returns at least one line.
-func replyLines(c kit.Call) []string {
-	val := reflect.ValueOf(c.Cmd).MethodByName("Val") // each type of command has its own
-	switch {
-	case errors.Is(c.Err, redis.Nil):
-		return []string{"redis.Nil"}
-	case c.Err != nil:
-		return []string{"err: " + c.Err.Error()}
-	case !val.IsValid():
-		return []string{c.Cmd.String()}
-	}
-	reply := val.Call(nil)[0].Interface()
-	if s, ok := reply.(string); ok && !c.Raw && !strings.Contains(s, "\n") {
-		return []string{fmt.Sprintf("%q", s)}
-	}
-	if fields, ok := reply.(map[any]any); ok && len(fields) > maxReplyLines { // such as SENTINEL MASTER
-		var lines []string
-		for name, value := range fields {
-			lines = append(lines, fmt.Sprintf("%v: %v", name, value))
-		}
-		slices.Sort(lines)
-		return lines
-	}
-	return strings.Split(strings.TrimSpace(fmt.Sprint(reply)), "\n")
 }
 
 // shorten cuts a long reply. It keeps the "field:value" lines that the check's texts mention, and fills up with the first lines.

@@ -26,6 +26,8 @@ func (m *Model) handleAction(a page.Action) tea.Cmd {
 		m.panes.setFocus(consolePane)
 	case page.ToggleProjector:
 		m.panes.setProjector(!m.panes.projectorMode)
+	case page.ShowAssertions:
+		m.showCalls()
 	case page.ToggleLang, page.ShowHelp:
 		return a.Cmd()
 	case page.GoBack:
@@ -119,13 +121,16 @@ func (m *Model) primaryAction() tea.Cmd {
 	if m.step.isPassed() && m.step.showAnswer() {
 		return nil
 	}
+	if m.hasUnreadText() {
+		m.readOn()
+		return nil
+	}
 	switch m.step.phase {
 	case phaseStartFailed:
 		return m.restart(restartMsg{})
 	case phasePredicting:
 		if !m.questionSeen() { // nobody can answer a question that is not visible
 			m.step.showStepText(m.step.index)
-			m.panes.scrollTo(stepPane, offsetAtEnd)
 			return nil
 		}
 		return m.step.submitPrediction(m.step.choiceCursor)

@@ -14,6 +14,17 @@ import (
 	"redislab/tui/page"
 )
 
+// showCalls shows the go-redis calls of the checks or, in a playground, those of the program.
+func (m *Model) showCalls() {
+	if !m.step.ex.Free {
+		m.step.showAssertions()
+	} else if lines := m.program.callLines(); len(lines) > 0 {
+		m.panes.showText(i18n.ProgramCallsTitle.In(m.common.Lang), lines, nil)
+	} else {
+		m.notice.say(i18n.NoProgramCalls)
+	}
+}
+
 // showAssertions shows what the checks of the step on the screen really did.
 func (m *stepModel) showAssertions() {
 	lang, checks, results := m.common.Lang, m.ex.Steps[m.reading].Checks, m.steps[m.reading].results

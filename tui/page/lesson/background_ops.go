@@ -57,6 +57,9 @@ func (m *Model) handleStarted(msg startedMsg) tea.Cmd {
 		m.step.failToStart(msg.err)
 		return nil
 	}
+	if m.step.ex.Free {
+		m.program.recordCalls()
+	}
 	m.console.printContainerHint()
 	if m.seen.inCluster() {
 		m.console.Print(i18n.ConsoleRedirectsNotFollowed.In(m.common.Lang))
@@ -164,10 +167,12 @@ func (m *Model) handleClosed() tea.Cmd {
 }
 
 // switchToFailover shows the lanes when a master is down and its failover has stalled, because they say why. It does not interrupt a
-// learner who types, chooses or answers, and it does not replace another view of the pane. The first view never counts. In a challenge, the learner
+// learner who types, chooses or reads, and it does not replace another view of the pane. The first view never counts. In a challenge, the learner
 // finds out why nothing happens.
 func (m *Model) switchToFailover(first bool) {
-	if !m.stage.beginsToStall() || first || m.step.ex.Challenge || m.panes.focus == consolePane && !m.panes.watchingConsole() || m.menus.isOpen() || m.step.phase == phasePredicting || m.step.showsEarlier() {
+	isTyping := m.panes.focus == consolePane && !m.panes.watchingConsole()
+	isReading := m.step.phase == phasePredicting || m.step.showsEarlier() || m.step.isPassed()
+	if !m.stage.beginsToStall() || first || m.step.ex.Challenge || isTyping || isReading || m.menus.isOpen() {
 		return
 	}
 	if m.panes.eventsView == noEventsView || m.panes.eventsView == failoverLanes && !m.panes.eventsViewVisible() {

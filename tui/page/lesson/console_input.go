@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"time"
 
 	tea "github.com/charmbracelet/bubbletea"
 
@@ -23,10 +22,8 @@ type consoleModel struct {
 	common *page.Common
 	run    *labRun
 
-	strayLetters string    // keys pressed outside the console, as one text
-	lastLetterAt time.Time // when the last of the letters was pressed
-	keyUndos     []keyUndo // what the last letters changed
-	justOpened   bool      // c has opened the console, and nothing is typed yet
+	stray      strayLetters
+	justOpened bool // c has opened the console, and nothing is typed yet
 }
 
 func (m *consoleModel) reset() { m.Model = console.New(m.run.dialNode, m.texts()) }
@@ -42,58 +39,29 @@ func (m *consoleModel) Update(msg tea.Msg) (cmd tea.Cmd) {
 	return m.run.tagWithSession(cmd)
 }
 
-// minPrefixLen is how many letters must match the beginning of a command. Keys that are pressed in quick succession hardly ever do.
-const minPrefixLen = 3
-
-// typingTimeout is the pause after which letters no longer belong together. Otherwise p, f and c, each meant as a key, would read like
-// PFCOUNT.
-const typingTimeout = 2 * time.Second
-
-// keyUndo records what a letter may change before it turns out to belong to a command.
-type keyUndo struct {
-	switchedLang  bool     // the letter has switched the language
-	prevMode      kit.Mode // the mode before the letter
-	prevHintCount int      // the number of hints before the letter
-}
-
-// addStrayLetter takes a letter that was pressed outside the console, with the state before it. If the last letters begin a command,
-// it puts them on the prompt and returns how to undo what they did as keys.
-func (m *consoleModel) addStrayLetter(letter rune, before keyUndo) (undo keyUndo, isCommand bool) {
-	if !m.mayBeTyping() || letter == '@' {
-		m.strayLetters, m.keyUndos = "", nil
-	}
-	letters := append([]rune(m.strayLetters), letter)
-	first := max(0, len(letters)-minPrefixLen) // earlier letters were meant as keys
-	m.strayLetters, m.keyUndos = string(letters[first:]), append(m.keyUndos, before)[first:]
-	m.lastLetterAt = time.Now()
-	if letter != '@' && (len(letters) < minPrefixLen || !m.IsCommand(m.strayLetters)) {
-		return keyUndo{}, false
-	}
-	m.SetLine(m.strayLetters)
-	m.forgetLetters()
-	undo = m.keyUndos[0]
-	for _, u := range m.keyUndos[1:] {
-		undo.switchedLang = undo.switchedLang != u.switchedLang
-	}
-	return undo, true
-}
-
-// mayBeTyping reports whether the last letters may still turn out to begin a command.
-func (m *consoleModel) mayBeTyping() bool {
-	return m.strayLetters != "" && time.Since(m.lastLetterAt) <= typingTimeout
-}
-
-// forgetLetters settles that the last letters were meant as keys.
-func (m *consoleModel) forgetLetters() { m.strayLetters = "" }
-
 // noteAction records what a key does, in case its letter belongs to a command.
 func (m *consoleModel) noteAction(a page.Action) {
-	switch n := len(m.keyUndos); {
+	switch n := len(m.stray.undos); {
 	case a == page.OpenConsole:
 		m.justOpened = m.Empty()
 	case a == page.ToggleLang && n > 0:
-		m.keyUndos[n-1].switchedLang = true
+		m.stray.undos[n-1].switchedLang = true
 	}
+}
+
+func (m *consoleModel) mayBeTyping() bool { return m.stray.mayGoOn() }
+
+// forgetLetters settles that the last letters were meant as keys.
+func (m *consoleModel) forgetLetters() { m.stray.letters = nil }
+
+// otherFirstWords begin lines that people copy from tutorials. The console says what to do instead.
+var otherFirstWords = []string{"cd", "cp", "ps", "rm", "vi", "vim", "mkdir", "netstat", "tail", "touch", "sudo", "for", "exit", "./", "127.0.0.1"}
+
+// beginsLine reports whether letters are the beginning of a line for the console, and whether they are its whole first word.
+func (m *consoleModel) beginsLine(letters string) (begins, isWord bool) {
+	words := append(lab.Programs(), otherFirstWords...)
+	begins = m.IsCommand(letters) || slices.ContainsFunc(words, func(w string) bool { return strings.HasPrefix(w, letters) })
+	return begins, slices.Contains(words, letters)
 }
 
 // restoreFirstLetter restores the first letter of a command if that letter opened the console: "c", then "onfig".

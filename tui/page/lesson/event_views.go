@@ -2,6 +2,7 @@ package lesson
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
@@ -88,21 +89,23 @@ func (m *eventsModel) title() string {
 
 // hints returns the keys of the views that currently have something to show.
 func (m *eventsModel) hints(k page.KeyMap) []key.Binding {
-	var hints []key.Binding
-	if m.panes.focus == eventsPane && m.panes.eventsView == eventList {
-		hints = append(hints, map[bool]key.Binding{false: widget.KeyHint("→", i18n.ShowDetails.In(m.common.Lang)), true: widget.KeyHint("←", i18n.HideDetails.In(m.common.Lang))}[m.showDetails])
+	hints := m.axisHints()
+	switch {
+	case m.panes.focus != eventsPane || m.panes.eventsView != eventList:
+	case m.showDetails:
+		hints = append(hints, widget.KeyHint("←", i18n.HideDetails.In(m.common.Lang)))
+	default:
+		hints = append(hints, widget.KeyHint("→", i18n.ShowDetails.In(m.common.Lang)))
 	}
-	hints = append(hints, m.axisHints()...)
 	add := func(a page.Action, f eventsView, matters bool, label string) {
-		if m.panes.eventsView == f && m.panes.eventsViewVisible() {
-			label = i18n.CloseView.In(m.common.Lang)
-		}
-		if matters {
+		if m.panes.eventsView == f && m.panes.eventsViewVisible() { // first, since a narrow footer drops the last hints
+			hints = slices.Insert(hints, 0, k.FooterHint(m.common.Lang, a, i18n.CloseView.In(m.common.Lang)))
+		} else if matters {
 			hints = append(hints, k.FooterHint(m.common.Lang, a, label))
 		}
 	}
-	add(page.ToggleEvents, eventList, m.panes.eventsView == eventList, i18n.EventsHelp.In(m.common.Lang))
 	add(page.ToggleFailoverLanes, failoverLanes, m.hasFailoverToShow(), i18n.LanesKeyLabel.In(m.common.Lang))
+	add(page.ToggleEvents, eventList, m.panes.eventsView == eventList, i18n.EventsHelp.In(m.common.Lang))
 	add(page.ToggleBeliefs, beliefGrid, m.seen.inCluster() && (m.panes.focus == eventsPane || beliefs.HasDisagreement(m.seen.view)), i18n.BeliefsKeyLabel.In(m.common.Lang))
 	add(page.ToggleReplicationView, replicationView, m.panes.eventsView == replicationView, i18n.ReplicationKeyLabel.In(m.common.Lang))
 	return hints

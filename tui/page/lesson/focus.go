@@ -20,7 +20,7 @@ type paneSet struct {
 	console focusable
 
 	focus            pane
-	scrollOffsets    [paneCount]int // the first line shown, offsetAtStart or offsetAtEnd; the console scrolls itself
+	scrollOffsets    [paneCount]int // the first line shown, or offsetAtEnd; the console scrolls itself
 	eventsView       eventsView     // what the events pane shows
 	consoleAutoShown bool           // the console is shown because the lab types there
 	projectorMode    bool           // the view for a wall is on
@@ -37,7 +37,7 @@ type focusable interface {
 
 func (s *paneSet) reset() {
 	s.focus, s.pager = stepPane, nil
-	s.scrollOffsets = [paneCount]int{stepPane: offsetAtStart, eventsPane: offsetAtEnd}
+	s.scrollOffsets = [paneCount]int{eventsPane: offsetAtEnd}
 }
 
 func (s *paneSet) setProjector(on bool) { s.projectorMode = on }
@@ -127,6 +127,8 @@ func (s *paneSet) toggleEventsView(f eventsView) {
 		s.scrollTo(eventsPane, 0)
 	}
 }
+
+func (s *paneSet) restoreEventsView(v eventsView) { s.eventsView = v }
 
 // eventsViewVisible reports whether the events pane is on the screen. On most wide screens it shares its place with the console.
 func (s *paneSet) eventsViewVisible() bool {

@@ -7,16 +7,20 @@ import (
 	"redislab/tui/page"
 )
 
-// handleKey handles one key. An open menu comes first, then the console, then the page.
+// handleKey handles one key, or pasted text.
 func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	m.notice.clear()
 	m.step.dismissError()
+	if cmd, taken := m.catchStrayTyping(msg); taken {
+		return cmd
+	}
+	return tea.Batch(m.releaseHeldKeys(), m.dispatchKey(msg))
+}
+
+// dispatchKey passes a key to the part that it is for. An open menu comes first, then the console, then the page.
+func (m *Model) dispatchKey(msg tea.KeyMsg) tea.Cmd {
 	if m.inspector != nil && m.panes.pager == nil && m.step.phase != phaseClosing {
 		return m.handleInspectorKey(msg)
-	}
-	if cmd, taken := m.catchStrayTyping(msg); taken {
-		m.panes.closePager() // a letter of the command may have opened it
-		return cmd
 	}
 	m.step.noteKeyPress()
 	switch {
@@ -72,7 +76,9 @@ func (m *Model) handleElectionKey(pressed string) (tea.Cmd, bool) {
 }
 
 // canPauseElection reports whether space pauses an election rather than scrolling the text.
-func (m *Model) canPauseElection() bool { return m.stage.electionInProgress() && !m.textIsCut() }
+func (m *Model) canPauseElection() bool {
+	return m.stage.electionInProgress() && (m.run.busy() || m.step.ex.Free || !m.hasUnreadText())
+}
 
 // handleLeftRight handles the arrows to the left and right, which mean something else in some panes, and all other keys of the page.
 func (m *Model) handleLeftRight(msg tea.KeyMsg) tea.Cmd {
@@ -122,6 +128,10 @@ func (m *Model) handleConsoleKey(msg tea.KeyMsg) tea.Cmd {
 		if m.console.Empty() && !m.console.Busy() {
 			return m.checkOnEmptyLine()
 		}
+		if b, ok := m.pageKeyOnPrompt(); ok {
+			m.console.SetLine("")
+			return m.handleAction(b.Action)
+		}
 		if m.step.rejectEarlyCommand(m.console.Addressed()) {
 			return nil // the line stays on the prompt until it is its turn
 		}
@@ -135,6 +145,21 @@ func (m *Model) handleConsoleKey(msg tea.KeyMsg) tea.Cmd {
 		return func() tea.Msg { s.SaveCheckpoint(); return cmd() }
 	}
 	return cmd
+}
+
+// pageKeyOnPrompt returns the page's key whose letter is all that stands on the prompt. Enter then uses that key, so that a text can say
+// "press o" wherever the focus is.
+func (m *Model) pageKeyOnPrompt() (b page.Binding, ok bool) {
+	line := m.console.Line()
+	if m.panes.focus != consolePane || len(line) != 1 || m.console.Busy() || m.menus.isOpen() {
+		return b, false
+	}
+	for _, b := range m.step.keys.Without(page.OpenConsole) {
+		if b.Help().Key == line {
+			return b, true
+		}
+	}
+	return b, false
 }
 
 // checkOnEmptyLine is for an empty line in the console.
@@ -168,6 +193,7 @@ func (m *Model) handleChoiceKey(key string) bool {
 			return false
 		}
 		m.step.choose(int(key[0] - '1'))
+		m.panes.scrollTo(stepPane, offsetAtEnd)
 	}
 	return true
 }
@@ -201,23 +227,6 @@ func (m *Model) handleSlotKey(msg tea.KeyMsg) (tea.Cmd, bool) {
 		return m.step.runLabCommand(line), true
 	}
 	return m.events.querySlots(false, false), true
-}
-
-// catchStrayTyping detects a command that is typed while letters are keys. It moves the command to the console and undoes what the first letters
-// did: it closes a menu that they opened, does not count a hint, and restores the language and the mode.
-func (m *Model) catchStrayTyping(msg tea.KeyMsg) (cmd tea.Cmd, taken bool) {
-	if msg.Type != tea.KeyRunes || len(msg.Runes) != 1 || m.step.phase == phaseClosing || m.Typing() && !m.panes.watchingConsole() || m.run.session == nil {
-		m.console.forgetLetters()
-		return nil, false
-	}
-	undo, isCommand := m.console.addStrayLetter(msg.Runes[0], keyUndo{prevMode: m.step.mode, prevHintCount: m.step.state().effort.hintsAsked})
-	if !isCommand {
-		return nil, false
-	}
-	m.menus.closeAll()
-	m.panes.setFocus(consolePane)
-	m.notice.say(i18n.TypeInConsole)
-	return m.step.applyUndo(undo), true
 }
 
 // Interrupt handles ctrl+c. In the console it cancels a command or clears the line. Elsewhere it asks whether to leave, and a second ctrl+c ends the program.

@@ -61,8 +61,8 @@ func exercise() kit.Exercise {
 }
 
 const proseEn = "A replica copies its master. By default it refuses every write of a client with the error `READONLY`, so that there is " +
-	"**one** place where data changes.\n\n- the master takes writes\n- replicas take reads\n\nTry it."
-const proseZh = "副本复制它的 master。默认情况下，它用错误 `READONLY` 拒绝客户端的所有写入，因此数据只在**一个**地方改变。\n\n- master 接受写入\n- 副本接受读取\n\n试一试。"
+	"**one** place where data changes. Try it."
+const proseZh = "副本复制它的 master。默认情况下，它用错误 `READONLY` 拒绝客户端的所有写入，因此数据只在**一个**地方改变。试一试。"
 
 func sampleView() lab.View {
 	return lab.View{Nodes: []lab.NodeView{
@@ -173,10 +173,22 @@ func (d *driver) run(cmd tea.Cmd) {
 	}
 }
 
+// press presses keys. Before enter, it reads on to the end of the step's text.
 func (d *driver) press(keys ...string) *driver {
 	d.t.Helper()
 	for _, k := range keys {
+		if k == "enter" {
+			d.readOn()
+		}
 		d.run(d.m.Update(keyMsg(k)))
+	}
+	return d
+}
+
+// readOn presses enter until the end of the step's text is visible.
+func (d *driver) readOn() *driver {
+	for d.m.EnterReadsOn() {
+		d.run(d.m.Update(keyMsg("enter")))
 	}
 	return d
 }

@@ -209,6 +209,8 @@ func (m *Model) handle(msg tea.Msg) tea.Cmd {
 		return tea.Batch(m.step.requestView(true), m.run.tagWithSession(m.inspector.Refresh(m.run.ctx)))
 	case slotsMsg, slotsPollMsg:
 		return m.events.Update(msg)
+	case heldKeysDueMsg:
+		return m.handleHeldKeysDue(msg)
 	case closedMsg:
 		return m.handleClosed()
 	case nil:

@@ -14,6 +14,7 @@ import (
 	"redislab/lab/say"
 	"redislab/tui/console"
 	"redislab/tui/i18n"
+	"redislab/tui/internal/assertions"
 	"redislab/tui/internal/graph"
 	"redislab/tui/page"
 	"redislab/tui/widget"
@@ -32,6 +33,23 @@ type programPane struct {
 	seen   *labState
 
 	wasFailing bool
+	calls      *assertions.CallLog // of the current lab's programs
+}
+
+// recordCalls begins to keep the go-redis calls of the lab's programs.
+func (p *programPane) recordCalls() {
+	p.calls = new(assertions.CallLog)
+	if s, ok := p.run.session.(interface{ Lab() *lab.Lab }); ok {
+		s.Lab().WatchLoadCalls(p.calls.Add)
+	}
+}
+
+// callLines returns these calls, or nil if there are none.
+func (p *programPane) callLines() []string {
+	if p.calls == nil {
+		return nil
+	}
+	return p.calls.Lines(p.common.Theme, p.common.Lang)
 }
 
 // View lists the program's figures.

@@ -101,7 +101,7 @@ func TestSolvingEndsTheChecks(t *testing.T) {
 func TestNothingToTypeBeforeTheStepBegins(t *testing.T) {
 	ex := exercise()
 	ex.Steps[0].Do = func(context.Context, *kit.Run) error { return nil }
-	d := newDriverOf(t, ex, kit.Do, kit.En, 140, 40, func(s *fake.Session) { s.LabView = sampleView() }).start()
+	d := newDriverOf(t, ex, kit.Do, kit.En, 140, 40, func(s *fake.Session) { s.LabView = sampleView() }).start().readOn()
 	d.s.BlockRunDo = make(chan struct{})
 	cmd, result := d.m.Update(keyMsg("enter")), make(chan tea.Msg, 1)
 	go func() { result <- firstOfBatch(cmd) }()
@@ -126,20 +126,19 @@ func firstOfBatch(cmd tea.Cmd) tea.Msg {
 	return msg
 }
 
-// A lesson opens with what it is about, unless the step's text needs the room. The arrows then scroll up to it.
+// A lesson opens with what it is about. The arrows scroll to the question, and then choose.
 func TestTheIntroductionComesFirst(t *testing.T) {
 	const about = "Writes go to the master; what happens"
 	newDriver(t, kit.Watch, kit.En, 100, 32).start().wantText(about, "Try it.", "▸ 1. OK")
-	d := newDriver(t, kit.Watch, kit.En, 80, 24).start()
-	d.wantText("Try it.", "▸ 1. OK", "Predict first: choose")
+	d := newDriver(t, kit.Watch, kit.En, 80, 24)
+	d.s.ProseByLang[kit.En] += "\n\nA text that is longer.\n\nLonger than its pane."
+	d.start().wantText(about, "The text goes on")
+	for d.m.EnterReadsOn() {
+		d.press("down")
+	}
+	d.wantText("▸ 1. OK", "Predict first: choose")
 	d.press("down").wantText("▸ 2. an error")
 	d.press("up").wantText("▸ 1. OK")
-	for range 20 {
-		if !strings.Contains(d.m.View(), about) {
-			d.press("up").wantText("▸ 1. OK")
-		}
-	}
-	d.wantText(about)
 }
 
 // A step's text may name a line before the question is answered. Nobody has to undo it: the line waits on the prompt.

@@ -2,20 +2,16 @@ package lesson
 
 import "redislab/tui/page"
 
-const (
-	offsetAtEnd   = -1 // as an offset: show the last lines, even when more arrive; or show the last item from its beginning (see paneBody.lastItemStart)
-	offsetAtStart = -2 // as an offset: show everything or, if it doesn't fit, start with the part that matters (see paneBody.skippableLines)
-)
+// offsetAtEnd is an offset that shows the last lines, even when more arrive; or the last item from its beginning (see paneBody.lastItemStart).
+const offsetAtEnd = -1
 
-// paneBody is the content of a pane: lines that scroll, and below them lines that are always visible.
+// paneBody is the content of a pane, which scrolls.
 type paneBody struct {
-	lineCount   int                // number of lines that scroll
-	lineAt      func(i int) string // returns one of them; only the visible ones are drawn
-	visibleRows int                // height of the part that scrolls
-	pinnedLines []string
+	lineCount   int
+	lineAt      func(i int) string // returns one line; only the visible ones are drawn
+	visibleRows int
 
-	extraTailLines int // lines at the end that are not part of the text
-	skippableLines int // lines at the top that may be hidden at first
+	extraTailLines int // lines at the end that the learner need not read to go on
 	lastItemStart  int // where the last item begins, such as an answer; 0 if the last lines are all alike
 }
 
@@ -23,19 +19,17 @@ func scrollableBody(lines []string, rows int) paneBody {
 	return paneBody{lineCount: len(lines), lineAt: func(i int) string { return lines[i] }, visibleRows: max(0, rows)}
 }
 
+// lastPage returns the offset at which the last line to read is visible.
+func (b paneBody) lastPage() int { return max(0, b.lineCount-b.extraTailLines-b.visibleRows) }
+
 // firstVisible returns the index of the first visible line for a scroll offset.
 func (b paneBody) firstVisible(offset int) int {
 	last := max(0, b.lineCount-b.visibleRows)
-	if offset == offsetAtEnd && b.pinnedLines != nil { // the end is always visible
-		offset = offsetAtStart
-	}
 	switch {
 	case offset == offsetAtEnd && b.lastItemStart > 0:
 		return min(last, b.lastItemStart)
 	case offset == offsetAtEnd:
 		return last
-	case offset == offsetAtStart && last > 0:
-		return b.skippableLines
 	}
 	return min(max(0, offset), last)
 }
@@ -50,23 +44,35 @@ func (b paneBody) visibleLines(offset int) (lines []string, note string) {
 	if from > 0 && b.visibleRows > 0 {
 		note = "▲"
 	}
-	lines = append(lines, b.pinnedLines...)
 	if to < b.lineCount && b.visibleRows > 0 {
 		note += "▼"
-		if b.pinnedLines != nil && to < b.lineCount-b.extraTailLines { // the blank line above the fixed part shows that the text goes on, possibly in the middle of a sentence
-			lines[to-from] = "…"
-		}
 	}
 	return lines, note
 }
 
-// questionSeen reports whether the end of the question is visible.
-func (m *Model) questionSeen() bool {
-	if m.step.showsEarlier() || m.panes.focus != stepPane && !m.panes.sideBySide() {
+// showsStepPane reports whether the step's pane is on the screen.
+func (m *Model) showsStepPane() bool {
+	return (m.panes.focus == stepPane || m.panes.sideBySide()) && (!m.panes.projectorMode || m.step.phase == phasePredicting)
+}
+
+// hasUnreadText reports whether the step's pane is on the screen and goes on with something that the learner should read before going on.
+func (m *Model) hasUnreadText() bool {
+	if !m.showsStepPane() || m.step.ex.Free || m.run.session == nil || m.step.showsEarlier() || m.step.mustReset() {
 		return false
 	}
 	b := m.visibleBody(stepPane)
-	return b.pinnedLines != nil || b.firstVisible(m.panes.scrollOffsets[stepPane]) >= b.firstVisible(offsetAtEnd)
+	return b.firstVisible(m.panes.scrollOffsets[stepPane]) < b.lastPage()
+}
+
+// readOn shows the next page of the step's text. Its first line is the last one of the page before.
+func (m *Model) readOn() {
+	b := m.visibleBody(stepPane)
+	m.panes.scrollTo(stepPane, min(b.firstVisible(m.panes.scrollOffsets[stepPane])+max(1, b.visibleRows-1), b.lastPage()))
+}
+
+// questionSeen reports whether the end of the question is visible.
+func (m *Model) questionSeen() bool {
+	return m.showsStepPane() && !m.step.showsEarlier() && !m.hasUnreadText()
 }
 
 // scrollBy scrolls a pane by n lines.
@@ -103,10 +109,4 @@ func (m *Model) scrollText(n int) bool {
 	}
 	m.panes.scrollTo(stepPane, min(max(0, from+n), last))
 	return true
-}
-
-// hasTextBelow reports whether the step's text goes on below the visible lines.
-func (m *Model) hasTextBelow() bool {
-	b := m.visibleBody(stepPane)
-	return b.firstVisible(m.panes.scrollOffsets[stepPane])+b.visibleRows < b.lineCount
 }

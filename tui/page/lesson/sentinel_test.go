@@ -234,7 +234,7 @@ func TestDeadSentinelKeepsItsName(t *testing.T) {
 	gone := midFailoverView()
 	gone.Nodes[3].State, gone.Nodes[3].Sentinel = lab.StateKilled, nil
 	d.s.LabView = gone
-	d.press("enter", "v").wantText("sentinel-2  +30.08          +30.18→1")
+	d.press("enter", "v", "pgup").wantText("sentinel-2  +30.08          +30.18→1")
 }
 
 // If a promoted replica dies, the page still shows it as a master, although the lesson planned it as a replica.

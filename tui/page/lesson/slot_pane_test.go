@@ -16,7 +16,7 @@ func TestSlotsKeys(t *testing.T) {
 	d.press("right", "o").wantText("Done: open-slot 0 node-3")
 	d.press("n").wantText("[o] start moving it") // this key only works on open slots
 	d.press("/", "q", "u", "i", "t", "enter").wantText("new: quit")
-	d.press("v").wantText("[Failovers 0]", "z slot map")
+	d.press("v").wantText("[Failovers 0]", "v close")
 	d.press("z", "esc", "esc").wantText("[Slots]")
 	d.press("esc").wantText("[Step]", "━ Console ━━")
 	if calls := d.s.Calls(); calls[len(calls)-1] != "line open-slot 0 node-3" {

@@ -60,13 +60,20 @@ func (m *stageModel) Update(msg tea.Msg) tea.Cmd {
 
 func (m *stageModel) stepNow() int { return m.step.currentPosition().stepIndex }
 
-// currentScene returns what the picture shows.
-func (m *stageModel) currentScene() topo.Scene {
-	s := topo.Scene{View: m.seen.view, Keys: m.keyMarker.TypedKeys, IsCluster: m.seen.inCluster(), HideSolution: m.step.isOpenChallenge()}
+// sceneOf returns the scene of a view, with what the lesson's topology says about it.
+func (m *stageModel) sceneOf(v lab.View) topo.Scene {
+	s := topo.Scene{View: v, IsCluster: m.seen.inCluster(), NeedsFooter: true}
 	s.HasOwnHosts = strings.Contains(m.seen.topologySpec.Text, " host")
 	s.HasDeployment = s.HasOwnHosts || slices.ContainsFunc(m.seen.topologySpec.Nodes, func(n lab.NodeSpec) bool {
 		return n.Host != "" && !n.Cluster || strings.Contains(n.Host, "/") || slices.ContainsFunc(n.Directives, lab.Directive.IsDeploymentSetting)
 	})
+	return s
+}
+
+// currentScene returns what the picture shows.
+func (m *stageModel) currentScene() topo.Scene {
+	s := m.sceneOf(m.seen.view)
+	s.Keys, s.HideSolution = m.keyMarker.TypedKeys, m.step.isOpenChallenge()
 	if len(s.View.Nodes) == 0 {
 		s.View = m.seen.topologySpec.View()
 	}
@@ -130,9 +137,7 @@ func (m *stageModel) View(r rect) (lines []string) {
 	return lines
 }
 
-func (m *stageModel) heights(w int) []int {
-	return m.seen.picture.LayoutHeights(m.currentScene(), m.common.Theme, m.common.Lang, stageWidth(w))
+// heightWithin returns the stage's height for the whole lesson, at most limit.
+func (m *stageModel) heightWithin(w, limit int) int {
+	return topo.HeightFor(m.sceneOf(m.seen.topologySpec.View()), m.common.Theme, m.common.Lang, stageWidth(w), limit)
 }
-
-// minHeight returns how many lines the stage keeps beside a lesson's introduction. A cluster says little without its boxes.
-func (m *stageModel) minHeight() int { return map[bool]int{false: 2, true: 8}[m.seen.inCluster()] }

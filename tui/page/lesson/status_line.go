@@ -36,11 +36,14 @@ func (m *Model) statusLine() string {
 // statusText returns the line that says what is going on and what to do now.
 func (m *Model) statusText() (text string, style lipgloss.Style) {
 	t, lang := m.common.Theme, m.common.Lang
+	pageKey, isPageKey := m.pageKeyOnPrompt()
 	switch {
 	case m.notice.text != "":
 		return m.notice.text, t.Bold
 	case m.panes.pager != nil: // enter belongs to the pager now
 		return "", t.Bold
+	case isPageKey:
+		return fmt.Sprintf(i18n.PageKeyOnPrompt.In(lang), pageKey.Help().Key, pageKey.Label(lang)), t.Bold
 	case m.searchProgress != nil:
 		return m.searchStatus(), t.Bold
 	case m.run.busy():
@@ -57,12 +60,13 @@ func (m *Model) statusText() (text string, style lipgloss.Style) {
 		return m.step.troubleStatus(), t.Bad
 	case m.slotsFocused():
 		return m.events.slots.Status(lang), t.Bold
+	case m.hasUnreadText() && m.step.isPassed():
+		return fmt.Sprintf(i18n.ChecksPassedReadOn.In(lang), len(m.step.results())), t.Good
+	case m.hasUnreadText() && m.step.phase != phaseFailed:
+		return i18n.ReadOn.In(lang), t.Bold
 	case m.step.phase == phasePredicting:
 		if !m.questionSeen() {
 			return i18n.PredictGoToQuestion.In(lang), t.Bold
-		}
-		if m.panes.focus == stepPane && m.hasTextBelow() {
-			return fmt.Sprintf(i18n.PredictReadOn.In(lang), len(m.step.current().Question.Choices)), t.Bold
 		}
 		return fmt.Sprintf(i18n.PredictPrompt.In(lang), len(m.step.current().Question.Choices)), t.Bold
 	case m.step.phase == phasePlayground:

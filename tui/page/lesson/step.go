@@ -34,6 +34,7 @@ type stepState struct {
 	outcome       *kit.Outcome
 	results       []kit.Result
 	checkProgress string // what the current check sees while it waits
+	replies       lastReplies
 	effort        stepEffort
 	typosInARow   int                 // commands in a row that were not understood
 	duration      time.Duration       // how long the step took
@@ -114,6 +115,7 @@ func (m *stepModel) Update(msg tea.Msg) tea.Cmd {
 		}
 	case console.DoneMsg:
 		m.recordCommand(msg)
+		m.state().replies.add(kit.Typed{Cmd: kit.At(msg.Target, msg.Line()), Reply: msg.Output})
 		m.countTypos(msg)
 		if msg.ChangesTopology() {
 			m.state().ranProgram = true
@@ -133,8 +135,6 @@ func (m *stepModel) handleAction(a page.Action) tea.Cmd {
 		m.showStepText(m.reading + 1)
 	case page.AskHint:
 		m.askHint()
-	case page.ShowAssertions:
-		m.showAssertions()
 	case page.SaveTest:
 		m.saveTest()
 	case page.SaveScenario:

@@ -18,7 +18,7 @@ import (
 
 // enterStep begins the current step.
 func (m *stepModel) enterStep() tea.Cmd {
-	m.panes.scrollTo(stepPane, offsetAtStart)
+	m.panes.scrollTo(stepPane, 0)
 	m.panes.scrollTo(checksPane, 0)
 	m.choiceCursor, m.reading = 0, m.index
 	m.err, m.trouble = nil, kit.Trouble{}
@@ -70,10 +70,10 @@ func (m *stepModel) suggestCommands() {
 		return out
 	}
 	var typed []console.Suggestion
-	if m.mode != kit.Watch {
+	if m.mode != kit.Watch && !m.isPassed() {
 		typed = lines(m.visibleCommands())
 	}
-	if m.solutionHidden() || m.needsSetup() {
+	if m.solutionHidden() && !m.isPassed() || m.needsSetup() {
 		m.console.Suggest(nil, nil)
 		return
 	}
@@ -124,7 +124,7 @@ func (m *stepModel) submitPrediction(choice int) tea.Cmd {
 		return nil
 	}
 	m.state().guess = choice
-	m.panes.scrollTo(stepPane, offsetAtStart)
+	m.panes.scrollTo(stepPane, offsetAtEnd) // the text has been read, and the task takes the question's place
 	return m.afterPrediction()
 }
 
@@ -262,7 +262,7 @@ func (m *stepModel) evaluateStep(msg operationDoneMsg, asked bool) {
 	st.outcome = msg.outcome
 	m.phase = phasePassed
 	m.notice.clear()
-	m.console.Suggest(nil, nil)
+	m.suggestCommands()
 	m.reading = m.index
 	// If the learner is doing something else by now, the page leaves them there: the rest of a typed line must not act as keys, and its
 	// enter must not open the next lesson.
@@ -273,13 +273,11 @@ func (m *stepModel) evaluateStep(msg operationDoneMsg, asked bool) {
 			m.panes.setFocus(stepPane) // out of the console, so that q works as a key again
 		}
 	}
-	if st.outcome != nil || m.phase == phaseFinished {
-		if !elsewhere {
-			m.panes.showPane(stepPane)
-		}
-		m.hasUnreadAnswer = elsewhere
-		m.panes.scrollTo(stepPane, offsetAtEnd) // the answer is at the end
+	if !elsewhere {
+		m.panes.showPane(stepPane)
 	}
+	m.hasUnreadAnswer = elsewhere && (st.outcome != nil || m.phase == phaseFinished)
+	m.panes.scrollTo(stepPane, offsetAtEnd) // the result is at the end
 	st.duration = time.Since(st.effort.startedAt)
 	m.console.forgetLetters() // the hints are final now
 	m.recordAttempt(true)
@@ -309,7 +307,7 @@ func (m *stepModel) showStepText(step int) {
 	m.panes.showPane(stepPane)
 	if step >= 0 && step <= m.index && step != m.reading {
 		m.reading = step
-		m.panes.scrollTo(stepPane, offsetAtStart)
+		m.panes.scrollTo(stepPane, 0)
 	}
 }
 
@@ -355,6 +353,9 @@ func (m *stepModel) handleProgress(p kit.Progress) {
 	case p.Typed != nil:
 		m.run.pacer.setRunning(kit.Cmd{})
 		m.console.Print(p.Typed.Cmd.Echo() + "\n" + p.Typed.Reply)
+		if p.Step == m.current().Name {
+			m.state().replies.add(*p.Typed)
+		}
 		if r, ok := lab.ParseRedirect(strings.TrimPrefix(p.Typed.Reply, "(error) ")); ok && m.run.session != nil {
 			r.From = p.Typed.Cmd.Node
 			m.run.session.RecordRedirect(r)

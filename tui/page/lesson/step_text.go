@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"redislab/exercises/kit"
 	"redislab/lab/say"
@@ -28,55 +27,19 @@ func (m *stepModel) View(w, h int, drawGraph func(w, h int) []string) paneBody {
 			return scrollableBody(slices.Concat(graph, m.proseLines(w), m.optionalCommands(w)), h)
 		}
 	}
-	about := m.introLines(w)
-	before := len(about)
-	if m.run.session == nil { // nothing else is there to show yet
-		before = 0
+	text := append(m.introLines(w), m.proseLines(w)...)
+	task, optional := m.taskLines(w), m.optionalCommands(w)
+	if len(task)+len(optional) == 0 {
+		return scrollableBody(text, h)
 	}
-	b := m.textAndTask(append(about, m.proseLines(w)...), before, w, h)
-	b.skippableLines = before
+	b := scrollableBody(slices.Concat(text, []string{""}, task, optional), h)
+	if m.isPassed() || !m.commandsHidden() { // of hints, the last one is the new one
+		b.lastItemStart = len(text) + 1
+	}
+	if !m.isPassed() && len(task) > 0 {
+		b.extraTailLines = len(optional)
+	}
 	return b
-}
-
-// textAndTask puts the prose above the task. The prose scrolls, and the task is always visible if there is enough room. before is the
-// number of lines at the top that may be hidden when there is not.
-func (m *stepModel) textAndTask(prose []string, before, w, h int) paneBody {
-	task, probe := m.taskLines(w), m.optionalCommands(w)
-	hidden := before
-	if m.panes.scrollOffsets[stepPane] != offsetAtStart { // the learner reads these lines too
-		hidden = 0
-	}
-	if len(probe) > 0 && len(prose)-hidden+len(task)+len(probe)+1 <= h {
-		task, probe = append(task, probe...), nil
-	}
-	text := len(prose)
-	if len(probe) > 0 { // these lines are useful, but prose and task come first
-		prose = append(prose, "")
-		if len(prose)-before == proseHeight(task, h)-1 { // a heading must not stand alone at the bottom
-			prose = append(prose, "")
-		}
-		prose = append(append(prose, m.common.Theme.Bold.Render(i18n.TryCommands.In(m.common.Lang))), probe[1:]...) // above the task, "afterwards" would mislead
-	}
-	if len(task) == 0 {
-		return scrollableBody(prose, h)
-	}
-	if room := proseHeight(task, h); text-hidden <= room && room > 0 || room >= 3 && !m.isShownStepPassed() {
-		b := scrollableBody(prose, room)
-		b.extraTailLines = len(prose) - text
-		b.pinnedLines = append([]string{""}, task...)
-		return b
-	}
-	b := scrollableBody(append(append(prose, ""), task...), h)
-	b.lastItemStart = len(prose) + 1
-	return b
-}
-
-// proseHeight returns how many lines the prose can have above the task and a blank line.
-func proseHeight(task []string, h int) int {
-	if len(task) == 0 {
-		return h
-	}
-	return h - len(task) - 1
 }
 
 // showsOnlyAnswer reports whether to leave the step's text out, because the learner has read it and now looks for the answer below.
@@ -116,7 +79,6 @@ func (m *stepModel) proseLines(w int) []string {
 			text = m.run.session.Expand(p.Steps[step.Name].Body)
 		}
 	}
-	lines = append(lines, "")
 	return append(lines, m.common.Markdown.Lines(m.withContainerNote(m.stripSearchOffer(text)), w)...)
 }
 
@@ -134,6 +96,7 @@ func (m *stepModel) taskLines(w int) []string {
 	var lines []string
 	switch {
 	case m.isPassed():
+		lines = m.proofLines(w)
 	case m.isUnsolvable():
 		return m.unsolvableReason(w)
 	default:
@@ -195,17 +158,16 @@ func (m *stepModel) unsolvableReason(w int) []string {
 	return append(lines, widget.WrapLines(i18n.UnsolvableHint.In(lang), w)...)
 }
 
-// optionalCommands returns commands that only show something. They disappear when the step is passed, because then there are other things to
-// read.
+// optionalCommands returns commands that only show something.
 func (m *stepModel) optionalCommands(w int) []string {
-	if m.run.session == nil || m.showsEarlier() || m.phase == phasePredicting || m.needsSetup() || m.isPassed() {
+	if m.run.session == nil || m.showsEarlier() || m.phase == phasePredicting || m.needsSetup() {
 		return nil
 	}
-	if m.commandsHidden() && m.state().effort.hintsAsked == 0 { // where to look is a hint too
+	if m.commandsHidden() && m.state().effort.hintsAsked == 0 && !m.isPassed() { // where to look is a hint too
 		return nil
 	}
 	head := i18n.TryCommands.In(m.common.Lang)
-	if len(m.run.session.Commands()) > 0 && !m.commandsHidden() {
+	if len(m.run.session.Commands()) > 0 && !m.commandsHidden() && !m.isPassed() {
 		head = i18n.TryAfterwards.In(m.common.Lang)
 	}
 	return m.appendCommands(nil, head, m.run.session.Look(), w)
@@ -302,84 +264,6 @@ func (m *stepModel) startErrorLines(w int) []string {
 	return append(append(lines, ""), widget.WrapLines(i18n.StartFailedHint.In(m.common.Lang), w)...)
 }
 
-// checkLines lists every check of the step with its state and, once it has run, what it saw.
-func (m *stepModel) checkLines(w int) []string {
-	t, lang := m.common.Theme, m.common.Lang
-	if m.phase == phasePredicting { // the checks would often give away the answer
-		return widget.WrapLines(t.Faint.Render(i18n.ChecksAfterPrediction.In(lang)), w)
-	}
-	var lines []string
-	results := m.state().results
-	for i, c := range m.current().Checks {
-		mark, took := t.Faint.Render("○"), ""
-		var seen []string
-		if i == len(results) && (m.checks.running() || m.run.busy() && m.run.nextLineText() == "") {
-			mark = t.Warn.Render("…")
-			if now := m.state().checkProgress; now != "" {
-				seen = append(seen, i18n.GotLabel.In(lang)+now)
-			}
-		}
-		if i < len(results) {
-			r := results[i]
-			mark = t.Good.Render("✓")
-			if r.Took >= time.Millisecond {
-				took = " " + t.Faint.Render("("+r.Took.Round(time.Millisecond).String()+")")
-			}
-			if !r.OK {
-				mark = t.Bad.Render("✗")
-				if await := c.Await.In(lang); await != "" {
-					seen = append(seen, i18n.ExpectedLabel.In(lang)+m.run.expandPlaceholders(await))
-				}
-			}
-			if r.Seen != "" {
-				seen = append(seen, i18n.GotLabel.In(lang)+r.SeenIn(lang))
-			}
-		}
-		lines = append(lines, widget.Indent(mark+" ", widget.WrapLines(m.run.expandPlaceholders(c.Name.In(lang)), w-2))...)
-		if n := len(lines) - 1; widget.Width(lines[n])+widget.Width(took) <= w {
-			lines[n] += took
-		}
-		for _, text := range seen {
-			for _, l := range truncateLines(widget.WrapLines(oneLine(text), w-4), maxObservedLines) {
-				lines = append(lines, "    "+t.Faint.Render(l))
-			}
-		}
-	}
-	if len(lines) == 0 {
-		return []string{t.Faint.Render(i18n.NoChecks.In(lang))}
-	}
-	if note := m.overloadNote(); note != "" {
-		lines = append(append(lines, ""), widget.WrapLines(t.Warn.Render(note), w)...)
-	}
-	if m.phase == phaseFailed && m.shouldRecheck() {
-		lines = append(append(lines, ""), widget.WrapLines(t.Faint.Render(i18n.KeepsChecking.In(lang)), w)...)
-	}
-	return lines
-}
-
-// overloadNote says that a failed check may be due to overload; "" if it isn't. While the learner has a task, the likelier reason is that it
-// isn't done yet, so only a delay that can cause a failover is worth the note.
-func (m *stepModel) overloadNote() string {
-	for _, r := range m.state().results {
-		if o := r.Overload; !r.OK && (o.MayCauseFailover() || o.MayExplainFailure() && !m.hasLearnerTask()) {
-			return say.Sprintf(m.common.Lang, "This machine was up to %s late, which may be the reason. Stop other work, and restart the step.",
-				"这台机器最多延迟了 %s，这可能就是原因。请停止其他任务，然后重新开始这一步。", o.Delay.Round(10*time.Millisecond))
-		}
-	}
-	return ""
-}
-
-// maxObservedLines is how many lines to show of what a check saw, which may be a long value.
-const maxObservedLines = 4
-
-// truncateLines returns the first n lines and marks the last one if there were more.
-func truncateLines(lines []string, n int) []string {
-	if len(lines) <= n {
-		return lines
-	}
-	return append(lines[:n-1:n-1], lines[n-1]+" …")
-}
-
 func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
 
 // withContainerNote adds to a lesson's text how to run a shell command in it, if the command names a port that exists only inside the container.
@@ -399,25 +283,4 @@ func (m *stepModel) stripSearchOffer(text string) string {
 		return text
 	}
 	return searchOfferPattern.ReplaceAllString(text, "")
-}
-
-// textHeight returns the height with which the step's pane of a width shows what must be read now.
-func (m *stepModel) textHeight(width int) int {
-	w, _ := rect{width, 0}.inner()
-	if m.run.session == nil || m.awaitsFault() || m.phase == phaseStartFailed {
-		return 0
-	}
-	prose, task := m.proseLines(w), m.taskLines(w)
-	switch {
-	case len(task) == 0:
-		return len(prose) + 2
-	case m.isShownStepPassed() && !m.panes.sideBySide(): // the text has been read
-		return len(task) + 2
-	}
-	return len(prose) + 1 + len(task) + 2
-}
-
-// isShownStepPassed reports whether the step that is shown is passed.
-func (m *stepModel) isShownStepPassed() bool {
-	return !m.showsEarlier() && m.isPassed()
 }

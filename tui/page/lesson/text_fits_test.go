@@ -2,6 +2,7 @@ package lesson
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -45,7 +46,7 @@ func (r textOnlySession) Expand(text string) string {
 	})
 }
 
-// Every step shows its whole text, together with its question or with all commands to type, and then its whole answer.
+// Enter leads through every line of a step's text, question, commands and answer. A question is then on the screen with all its choices.
 func TestEveryStepIsVisible(t *testing.T) {
 	for _, lang := range kit.Langs() {
 		c := page.NewCommon(golden.PlainTheme(), lang)
@@ -65,7 +66,7 @@ func TestEveryStepIsVisible(t *testing.T) {
 						if m.step.state().outcome = nil; m.step.phase != phaseLearnersTurn && step.Question == nil {
 							continue
 						}
-						if m.panes.scrollOffsets[stepPane] = offsetAtStart; m.step.phase == phasePassed {
+						if m.panes.scrollOffsets[stepPane] = 0; m.step.phase == phasePassed {
 							m.step.state().outcome, m.panes.scrollOffsets[stepPane] = &kit.Outcome{Correct: 1}, offsetAtEnd
 						}
 						if missing := m.firstHiddenLine(); missing != "" {
@@ -78,19 +79,29 @@ func TestEveryStepIsVisible(t *testing.T) {
 	}
 }
 
-// firstHiddenLine returns a line of the step's text, question or commands that the screen lacks, or "".
+// maxPagesPerStep keeps the texts short: on the smallest screen, enter reaches the task after two presses.
+const maxPagesPerStep = 3
+
+// firstHiddenLine reads on to the end of the step. It returns a line of its text, question or commands that no page had, or "".
 func (m *Model) firstHiddenLine() string {
-	screen := m.View()
-	w, _ := m.layout().step.inner()
-	lines := append(m.step.proseLines(w), m.step.taskLines(w)...)
-	if m.step.phase == phasePassed { // the text has been read
-		lines = m.step.taskLines(w)
+	w, h := m.layout().step.inner()
+	readPage := func() string {
+		lines, _ := m.body(stepPane, w, h).visibleLines(m.panes.scrollOffsets[stepPane])
+		return strings.Join(lines, "\n")
 	}
-	if m.step.phase == phaseLearnersTurn && !m.step.solutionHidden() {
-		lines = append(lines, m.step.appendCommands(nil, "", m.run.session.Commands(), w)...)
+	screens := readPage()
+	for n := 1; n < maxPagesPerStep && m.hasUnreadText(); n++ {
+		m.primaryAction()
+		screens += readPage()
+	}
+	lines := m.step.taskLines(w)
+	if m.step.phase == phasePredicting {
+		screens = readPage()
+	} else if m.step.phase == phaseLearnersTurn {
+		lines = slices.Concat(m.step.introLines(w), m.step.proseLines(w), lines)
 	}
 	for _, l := range lines {
-		if !strings.Contains(screen, strings.TrimSpace(l)) {
+		if !strings.Contains(screens, l) {
 			return l
 		}
 	}

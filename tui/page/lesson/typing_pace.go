@@ -146,7 +146,7 @@ func (r *labRun) paceHints() []key.Binding {
 	return []key.Binding{widget.KeyHint("enter", i18n.TypingRunNow.In(lang)), widget.KeyHint("space", pause)}
 }
 
-// busyHints returns the keys that matter while the lab works. They apply in the console too.
+// busyHints returns the keys that matter while the lab works.
 func (r *labRun) busyHints() []key.Binding {
-	return append(r.paceHints(), widget.KeyHint("esc", i18n.Cancel.In(r.common.Lang)), widget.KeyHint("tab", i18n.NextPane.In(r.common.Lang)))
+	return append(r.paceHints(), widget.KeyHint("esc", i18n.Cancel.In(r.common.Lang)))
 }

@@ -159,6 +159,6 @@ func TestKeysOfTheConsoleWhileTheLabIsAtWork(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 140, 40).start().press("2", "enter", "c")
 	d.s.BlockRunDo = make(chan struct{})
 	d.m.Update(keyMsg("enter"))
-	d.wantText("The lab is working", "[esc] cancel")
+	d.wantText("The lab is working", "esc cancel")
 	close(d.s.BlockRunDo)
 }

@@ -1,0 +1,43 @@
+package assertions_test
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/exercises/kit"
+	"redislab/tui/golden"
+	"redislab/tui/internal/assertions"
+)
+
+func TestProofIsTheDecisiveCallAndLine(t *testing.T) {
+	ctx := t.Context()
+	slot := redis.NewIntCmd(ctx, "cluster", "keyslot", "{user}a")
+	slot.SetVal(5474)
+	info := redis.NewStringCmd(ctx, "info", "all")
+	info.SetVal("# Replication\r\nrole:slave\r\nmaster_link_status:up\r\nslave_read_only:1\r\nerrorstat_MOVED:count=1\r\n")
+	master := redis.NewMapStringStringCmd(ctx, "sentinel", "master", "mymaster")
+	master.SetVal(map[string]string{"flags": "s_down,master", "port": "9001", "quorum": "2"})
+	for _, c := range []struct {
+		cmd              redis.Cmder
+		err              error
+		name, seen, want string
+	}{
+		{slot, nil, "", "", `node-3 ClusterKeySlot("{user}a") → 5474`},
+		{slot, errors.New("EOF"), "", "", `node-3 ClusterKeySlot("{user}a") → err: EOF`},
+		{info, nil, "the link is up", "up", `node-3 Info("all") → master_link_status:up`},
+		{info, nil, "it refuses with MOVED", "1", `node-3 Info("all") → errorstat_MOVED:count=1`},
+		{info, nil, "something else", "1", `node-3 Info("all") → [5]…`},
+		{master, nil, "the master is down", "flags s_down,master", `node-3 Master("mymaster") → flags: s_down,master`},
+	} {
+		calls := []kit.Call{{Node: "node-1", Cmd: info}, {Node: "node-3", Cmd: c.cmd, Err: c.err}, {Node: "node-2", Cmd: info, Raw: true}}
+		p, _ := assertions.ProofOf(kit.Result{Check: c.name, Trace: kit.Trace{Calls: calls, Seen: kit.T(c.seen, c.seen)}})
+		if got := p.Line(golden.PlainTheme(), 76); got != c.want {
+			t.Errorf("proof = %q, want %q", got, c.want)
+		}
+	}
+	if p, ok := assertions.ProofOf(kit.Result{Trace: kit.Trace{Calls: []kit.Call{{Cmd: info, Raw: true}}}}); ok {
+		t.Errorf("proof of a raw call = %v, want none", p)
+	}
+}

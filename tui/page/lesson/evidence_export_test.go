@@ -1,0 +1,24 @@
+package lesson
+
+import "redislab/exercises/kit"
+
+// StageHeight returns how many lines below the header belong to the picture.
+func (m *Model) StageHeight() int { return m.layout().topo.h }
+
+// ConsoleTop returns the line at which the console begins on a wide screen.
+func (m *Model) ConsoleTop() int { return m.common.Height - footerHeight - m.layout().console.h }
+
+// EnterReadsOn reports whether enter shows more of the step's text.
+func (m *Model) EnterReadsOn() bool {
+	isCovered := m.menus.isOpen() || m.panes.pager != nil || m.inspector != nil || m.stage.replay.showsFrame || m.slotsFocused()
+	isTyping := m.panes.focus == consolePane && (!m.console.Empty() || m.console.Busy())
+	return m.hasUnreadText() && !isCovered && !isTyping && !m.run.busy() && m.step.phase != phaseClosing
+}
+
+// Passed returns the results of the current step, or nil if it isn't passed.
+func (m *Model) Passed() []kit.Result {
+	if !m.step.isPassed() {
+		return nil
+	}
+	return m.step.results()
+}

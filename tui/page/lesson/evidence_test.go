@@ -1,0 +1,231 @@
+package lesson_test
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"unicode"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/exercises"
+	"redislab/exercises/kit"
+	"redislab/exercises/play"
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/node/testset"
+	"redislab/tui/golden"
+	"redislab/tui/i18n"
+	"redislab/tui/internal/assertions"
+	"redislab/tui/page"
+	"redislab/tui/page/lesson"
+	"redislab/tui/session"
+)
+
+// Every lesson opens at its first line, and keeps its evidence on the screen when a step has passed: at both sizes, in both languages.
+func TestLessonsKeepTheirEvidence(t *testing.T) {
+	quick := []string{"sentinel/wait", "replication/read-only", "clusterwork/old-data"}
+	for _, ex := range append(exercises.All(), play.Demo()) {
+		if !testset.All.Runs() && !slices.Contains(quick, ex.ID) {
+			continue
+		}
+		t.Run(ex.ID, func(t *testing.T) {
+			inproc.Bubble(t, func(t *testing.T) {
+				r := startLessonReader(t, ex)
+				r.onEachScreen(r.wantFirstLine, r.wantSamePlaces, r.wantSignsInLegend)
+				for i := range ex.Steps {
+					r.takeStep(i)
+					r.onEachScreen(r.wantFaults, r.wantLastReply, r.wantProofs, r.wantSamePlaces, r.wantSignsInLegend)
+				}
+			})
+		})
+	}
+}
+
+// lessonReader takes a real lesson on the real page, in simulated time.
+type lessonReader struct {
+	*driver
+	ex        kit.Exercise
+	session   *session.Session
+	lastTyped kit.Typed         // in the current step
+	places    map[string]string // by size and language: where the frames and the lasting keys are
+}
+
+func startLessonReader(t *testing.T, ex kit.Exercise) *lessonReader {
+	b := inproc.Sim()
+	if len(kit.Missing(ex, b)) > 0 {
+		t.Skip("the lesson doesn't run in simulated time")
+	}
+	c := page.NewCommon(golden.PlainTheme(), kit.En)
+	c.Mode, c.WrapWaitingCmd = kit.Do, func(tea.Cmd) tea.Cmd { return nil }
+	r := &lessonReader{driver: &driver{t: t, common: c, rec: &recorder{}}, ex: ex, places: map[string]string{}}
+	r.session = session.NewRegistry().Open(ex, b, kit.Do, kit.En)
+	r.session.Observe(func(p kit.Progress) {
+		if x := p.Typed; x != nil && x.Reply != "" && (x.Cmd.Node != kit.LabNode || lab.IsProgramLine(x.Cmd.Line)) {
+			r.lastTyped = *x
+		}
+	})
+	r.m = lesson.New(c, ex, 0, func(kit.Exercise) (lesson.Session, error) { return r.session, nil }, r.rec)
+	t.Cleanup(func() {
+		r.m.CancelBackgroundWork()
+		if err := r.session.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	r.start()
+	return r
+}
+
+// takeStep presses enter until the step with this index has passed, and lets the lab solve it.
+func (r *lessonReader) takeStep(index int) {
+	const maxKeys = 20
+	r.lastTyped = kit.Typed{}
+	r.resize(page.MinWidth, page.MinHeight, kit.En)
+	for range maxKeys {
+		r.m.SkipReplay()
+		switch screen := r.m.View(); {
+		case r.m.Passed() != nil && r.session.At() == index:
+			return
+		case strings.Contains(screen, "[enter] check"):
+			r.press("s", "s")
+			if r.m.Passed() == nil { // there was nothing to solve
+				r.press("enter")
+			}
+		default:
+			r.press("enter")
+		}
+	}
+	r.t.Fatalf("step %d doesn't pass:\n%s", index+1, r.m.View())
+}
+
+func (r *lessonReader) resize(w, h int, lang kit.Lang) {
+	r.common.SetSize(w, h)
+	r.common.SetLang(lang)
+	r.m.SetLang()
+}
+
+// onEachScreen applies rules, which return what is wrong, to the screen at both sizes and in both languages.
+func (r *lessonReader) onEachScreen(rules ...func(screen []string) error) {
+	for _, size := range [][2]int{{80, 24}, {120, 40}} {
+		for _, lang := range kit.Langs() {
+			r.resize(size[0], size[1], lang)
+			screen := r.m.View()
+			for _, rule := range rules {
+				if err := rule(strings.Split(screen, "\n")); err != nil {
+					r.t.Errorf("step %s, %v, %s: %v\n%s", r.session.Step().Name, size, lang, err, screen)
+				}
+			}
+		}
+	}
+}
+
+func (r *lessonReader) picture(screen []string) string {
+	return strings.Join(screen[1:1+r.m.StageHeight()], "\n")
+}
+
+// compact removes what wrapping and Markdown change.
+func compact(s ...string) string {
+	return strings.Map(func(c rune) rune {
+		if unicode.IsSpace(c) || strings.ContainsRune("`*│┃", c) {
+			return -1
+		}
+		return c
+	}, strings.Join(s, ""))
+}
+
+// beginning returns enough of a text to recognize it.
+func beginning(s string) string {
+	runes := []rune(compact(s))
+	return string(runes[:min(len(runes), 12)])
+}
+
+func (r *lessonReader) wantFirstLine(screen []string) error {
+	want := beginning(r.ex.Summary.In(r.common.Lang))
+	if first := screen[2+r.m.StageHeight()]; want == "" || !strings.HasPrefix(compact(first), want) {
+		return fmt.Errorf("the first line is %q, want the introduction", first)
+	}
+	return nil
+}
+
+// wantSamePlaces compares the rows of the frames, and the keys at the end of the footer, with those of the lesson's first screen.
+func (r *lessonReader) wantSamePlaces(screen []string) error {
+	var rows []int
+	for y, line := range screen {
+		if y > r.m.StageHeight() && strings.ContainsAny(line, "┏┌┗└") {
+			rows = append(rows, y)
+		}
+	}
+	footer := []rune(screen[len(screen)-1])
+	got, size := fmt.Sprint(rows, string(footer[len(footer)-18:])), fmt.Sprint(r.common.Width, r.common.Lang)
+	if want, ok := r.places[size]; ok && got != want {
+		return fmt.Errorf("frames and keys are at %s, want %s", got, want)
+	}
+	r.places[size] = got
+	return nil
+}
+
+func (r *lessonReader) wantFaults(screen []string) error {
+	picture, l := r.picture(screen), r.session.Lab()
+	for _, n := range l.Nodes() {
+		sign, isDown := map[lab.NodeState]string{lab.StateKilled: "✗", lab.StatePaused: "‖", lab.StateStopped: "■"}[n.State()]
+		if isDown && (!strings.Contains(picture, sign) || !strings.Contains(picture, n.ID())) {
+			return fmt.Errorf("the picture doesn't show that %s is %s", n.ID(), n.State())
+		}
+	}
+	hasIslands := strings.Contains(picture, "┐ ╳ ┌")
+	if len(l.Faults()) > 0 && !hasIslands && !strings.Contains(picture, "⚠ "+i18n.TopoFaults.In(r.common.Lang)) {
+		return fmt.Errorf("the picture has none of the faults %v", l.Faults())
+	}
+	return nil
+}
+
+// wantLastReply looks for the reply's first line or, since the console shows the end of a long reply, for its last one.
+func (r *lessonReader) wantLastReply(screen []string) error {
+	lines := strings.Split(strings.TrimSpace(strings.TrimPrefix(r.lastTyped.Reply, "(error) ")), "\n")
+	lines = slices.DeleteFunc(lines, func(l string) bool { return strings.HasPrefix(l, "# ") })
+	place := screen[len(screen)-3 : len(screen)-2] // the edge of the pane
+	if r.common.Width > page.MinWidth {
+		place = screen[r.m.ConsoleTop() : len(screen)-2]
+	}
+	if text := compact(place...); len(lines) > 0 && !strings.Contains(text, beginning(lines[0])) && !strings.Contains(text, beginning(lines[len(lines)-1])) {
+		return fmt.Errorf("the reply to %q is not on the screen", r.lastTyped.Cmd.Line)
+	}
+	return nil
+}
+
+// wantProofs looks for the decisive call of the first check that has one.
+func (r *lessonReader) wantProofs(screen []string) error {
+	for _, result := range r.m.Passed() {
+		if p, ok := assertions.ProofOf(result); ok && !strings.Contains(compact(screen...), compact(p.Node)+beginning(p.Call)) {
+			return fmt.Errorf("the call %v is not on the screen", p)
+		} else if ok {
+			break
+		}
+	}
+	return nil
+}
+
+var (
+	// notSigns are frames, wires and the punctuation of the picture's sentences.
+	notSigns   = "─│╭╮╰╯├┤┬┴┼╤╧═║╔╗╚╝╌╎┌┐└┘" + `.,:;'"()[]{}<>/-_+=%#*|` + "–，。：；（）、“”"
+	shortEpoch = regexp.MustCompile(`\be[0-9]+\b`)
+)
+
+func (r *lessonReader) wantSignsInLegend(screen []string) error {
+	var signs string
+	for _, legend := range i18n.Legend() {
+		signs += legend.In(r.common.Lang)
+	}
+	picture := r.picture(screen)
+	for _, c := range picture {
+		if !unicode.IsLetter(c) && !unicode.IsDigit(c) && !unicode.IsSpace(c) && !strings.ContainsRune(notSigns+signs, c) {
+			return fmt.Errorf("the legend lacks %q", c)
+		}
+	}
+	if shortEpoch.MatchString(picture) && !shortEpoch.MatchString(signs) {
+		return fmt.Errorf("the legend lacks %q", shortEpoch.FindString(picture))
+	}
+	return nil
+}
