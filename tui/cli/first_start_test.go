@@ -32,11 +32,22 @@ type newcomer struct {
 	cues   []cue
 	passed func() bool
 	unseen []string // since the last key
+	keys   int      // pressed so far
 }
+
+// readOn is the cue that a newcomer follows whenever a text goes on.
+var readOn = cue{"[enter] " + i18n.SeeAnswer.In(kit.En), "enter"}
 
 func (n *newcomer) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	_, cmd := n.Model.Update(msg)
-	for len(n.cues) > 0 && strings.Contains(n.View(), n.cues[0].wantText) {
+	for len(n.cues) > 0 {
+		if !strings.Contains(n.View(), n.cues[0].wantText) {
+			if !strings.Contains(n.View(), readOn.wantText) {
+				break
+			}
+			n.cues = slices.Insert(n.cues, 0, readOn)
+		}
+		n.keys++
 		key := tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(n.cues[0].key)}
 		if n.cues[0].key == "enter" {
 			key = tea.KeyMsg{Type: tea.KeyEnter}
@@ -75,16 +86,17 @@ func TestNewcomerReachesFirstStep(t *testing.T) {
 		{"reshard", exercises.TourID, "reshard", []string{"node-2 → node-1", "slots moved: "}, scene(i18n.SceneReshard.In(lang), "3"), 6},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if len(c.cues) > c.maxKeys {
-				t.Errorf("%d keys, want at most %d", len(c.cues), c.maxKeys)
-			}
-			inproc.Bubble(t, func(t *testing.T) { followCues(t, c.cues, c.lesson, c.step, c.shows) })
+			inproc.Bubble(t, func(t *testing.T) {
+				if keys := followCues(t, c.cues, c.lesson, c.step, c.shows); keys > c.maxKeys {
+					t.Errorf("%d keys, want at most %d", keys, c.maxKeys)
+				}
+			})
 		})
 	}
 }
 
-// followCues runs the program in simulated time until a step is passed and the screen has shown some texts.
-func followCues(t *testing.T, cues []cue, lesson, step string, shows []string) {
+// followCues runs the program in simulated time until a step is passed and the screen has shown some texts. It returns the number of keys.
+func followCues(t *testing.T, cues []cue, lesson, step string, shows []string) (keys int) {
 	sim := backend{name: "sim", open: func(settings) (lab.Backend, error) { return inproc.Sim(), nil }}
 	cfg, reg, err := newAppConfigOn(sim, settings{backend: "inproc", ports: "free", lang: "en", stateDir: t.TempDir()})
 	if err != nil {
@@ -103,6 +115,7 @@ func followCues(t *testing.T, cues []cue, lesson, step string, shows []string) {
 	if err := reg.CloseAll(); err != nil {
 		t.Error(err)
 	}
+	return n.keys
 }
 
 func TestSummaryNeverOverwrites(t *testing.T) {

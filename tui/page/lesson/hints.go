@@ -53,7 +53,7 @@ func (m *stepModel) goalLines(w int) []string {
 	if m.phase == phasePredicting { // the checks would often give away the answer
 		return nil
 	}
-	lines := []string{"", m.common.Theme.Bold.Render(i18n.YourGoal.In(m.common.Lang))}
+	lines := []string{m.common.Theme.Bold.Render(i18n.YourGoal.In(m.common.Lang))}
 	for _, c := range m.current().Checks {
 		lines = append(lines, widget.Indent("  ○ ", widget.WrapLines(m.run.expandPlaceholders(c.Name.In(m.common.Lang)), w-4))...)
 	}

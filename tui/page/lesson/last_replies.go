@@ -15,7 +15,10 @@ type lastReplies struct {
 	refusal kit.Typed // the latest error before last, such as a MOVED, which is often what the step is about
 }
 
-const errorReplyPrefix = "(error) "
+const (
+	errorReplyPrefix = "(error) "
+	arrow            = " → "
+)
 
 func (r *lastReplies) add(t kit.Typed) {
 	if t.Cmd.Node == kit.LabNode && t.Cmd.Input() != t.Cmd.Line || strings.TrimSpace(t.Reply) == "" { // the picture shows the lab's own commands
@@ -27,27 +30,23 @@ func (r *lastReplies) add(t kit.Typed) {
 	r.last = t
 }
 
-// The least room for a command, and for a reply beside another one.
-const (
-	minEchoWidth  = 24
-	minReplyWidth = 20
-)
+// minEchoWidth is the least room for a command.
+const minEchoWidth = 20
 
-// line returns the last command and its reply in at most width cells, after the refusal if there is room. It returns "" if there was no reply.
+// line returns the last command and its reply in at most width cells, after the refusal if both fit. It returns "" if there was no reply.
 func (r lastReplies) line(t *widget.Theme, width int) string {
-	const separator = " · "
-	if r.last.Reply == "" {
+	const separator, maxShortReply = " · ", 8
+	switch {
+	case r.last.Reply == "":
 		return ""
+	case r.refusal.Reply == "" || widget.Width(r.last.Reply) > maxShortReply:
+		return exchangeLine(t, r.last, width)
 	}
-	last := exchangeLine(t, r.last, width)
-	if room := width - widget.Width(last+separator); r.refusal.Reply != "" && room >= minEchoWidth+minReplyWidth {
-		return exchangeLine(t, r.refusal, room) + separator + last
-	}
-	return last
+	last := exchangeLine(t, r.last, minEchoWidth+widget.Width(arrow)+maxShortReply)
+	return exchangeLine(t, r.refusal, width-widget.Width(last+separator)) + separator + last
 }
 
 func exchangeLine(t *widget.Theme, x kit.Typed, width int) string {
-	const arrow = " → "
 	reply, isError := strings.CutPrefix(x.Reply[:min(len(x.Reply), 4*width)], errorReplyPrefix)
 	lines := strings.FieldsFunc(strings.ToValidUTF8(reply, "·"), unicode.IsControl)
 	if len(lines) > 1 {

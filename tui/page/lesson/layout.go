@@ -30,7 +30,7 @@ const (
 const (
 	minWideWidth, minWideHeight = 120, 40 // from this size on, several panes are visible
 	maxTextWidth                = 100     // of the step's pane: longer lines are hard to read
-	minPaneHeight               = 11      // of the only pane, and of the console
+	minPaneHeight               = 10      // of the console on a wide screen
 	minWideTextHeight           = 14      // of the step's pane on a wide screen
 )
 
@@ -43,11 +43,8 @@ func (m *Model) layout() layout {
 }
 
 func (m *Model) narrowLayout(w, h int) layout {
-	limit := min(h-minPaneHeight, h/2)
-	switch {
-	case m.step.hasLoadProgram(): // the picture is what the learner came for, and it has a line for the program
-		limit = min(h-minPaneHeight+1, h*3/5)
-	case !m.seen.hasAutoFailover(): // there is no election to caption
+	limit := (h + 1) / 2
+	if !m.seen.hasAutoFailover() && !m.step.hasLoadProgram() { // there is no election to caption, and no program to show
 		limit = h / 3
 	}
 	top := m.stage.heightWithin(w, limit)

@@ -131,7 +131,7 @@ func TestTheIntroductionComesFirst(t *testing.T) {
 	const about = "Writes go to the master; what happens"
 	newDriver(t, kit.Watch, kit.En, 100, 32).start().wantText(about, "Try it.", "▸ 1. OK")
 	d := newDriver(t, kit.Watch, kit.En, 80, 24)
-	d.s.ProseByLang[kit.En] += "\n\nA text that is longer.\n\nLonger than its pane."
+	d.s.ProseByLang[kit.En] += "\n\nA text that is longer.\n\nLonger than its pane.\n\nMuch longer.\n\nReally.\n\nTruly."
 	d.start().wantText(about, "The text goes on")
 	for d.m.EnterReadsOn() {
 		d.press("down")

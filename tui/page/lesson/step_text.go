@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"redislab/exercises/kit"
 	"redislab/lab/say"
 	"redislab/tui/container"
@@ -32,7 +34,12 @@ func (m *stepModel) View(w, h int, drawGraph func(w, h int) []string) paneBody {
 	if len(task)+len(optional) == 0 {
 		return scrollableBody(text, h)
 	}
-	b := scrollableBody(slices.Concat(text, []string{""}, task, optional), h)
+	lines := slices.Concat(text, []string{""}, task, optional)
+	isBlank := func(line string) bool { return strings.TrimSpace(ansi.Strip(line)) == "" }
+	if dense := slices.DeleteFunc(slices.Clone(lines), isBlank); len(lines) > h && len(dense) <= h { // one page is better than two
+		return scrollableBody(dense, h)
+	}
+	b := scrollableBody(lines, h)
 	if m.isPassed() || !m.commandsHidden() { // of hints, the last one is the new one
 		b.lastItemStart = len(text) + 1
 	}

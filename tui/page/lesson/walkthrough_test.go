@@ -61,7 +61,7 @@ func TestDoModeToTheEnd(t *testing.T) {
 // Enter pages through a text that doesn't fit, and nothing is answered before its choices were on the screen.
 func TestEnterReadsOn(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24)
-	d.s.ProseByLang[kit.En] += "\n\nA text that is longer.\n\nLonger than its pane."
+	d.s.ProseByLang[kit.En] += "\n\nA text that is longer.\n\nLonger than its pane.\n\nMuch longer.\n\nReally.\n\nTruly."
 	d.start().wantText("Writes go to the master", "▼ more (enter)", "[enter] read on")
 	d.run(d.m.Update(keyMsg("enter")))
 	d.wantText("? You send", "3. OK, but only the replica has it", "[enter] answer")
