@@ -42,6 +42,9 @@ func Programs() []string { return cmdline.Programs() }
 // IsProgramLine reports whether a line is written as for a shell, such as "redis-server redis.conf". It needs no @lab in the console.
 func IsProgramLine(line string) bool { return cmdline.Is(line) }
 
+// CutShellPrompt returns a line without a shell's prompt at its start, such as "$ " or "[root@host dir]# ", and reports whether it had one.
+func CutShellPrompt(line string) (rest string, found bool) { return cmdline.CutPrompt(line) }
+
 // ProgramWords returns the program and arguments of a line that runs one program without pipes. Otherwise it returns nil.
 func ProgramWords(line string) []string {
 	calls, err := cmdline.Parse(line)
@@ -77,6 +80,8 @@ func (h programHost) Nodes() (nodes []program.Node) {
 }
 
 func (h programHost) Refresh(ctx context.Context) { h.lab.pollAllNodes(ctx, refreshTimeout, false) }
+
+func (h programHost) RealServer() string { return h.lab.backend.Capabilities().Server }
 
 func (h programHost) SyncFiles() { h.lab.syncNodeFiles() }
 

@@ -32,13 +32,20 @@ const maxLoopRuns = 100
 
 var (
 	promptPattern = regexp.MustCompile(`^\s*(?:(?:[\w.-]+@[\w.-]+: ?[^\s$#]*|\[[\w.-]+@[^\]]*\])[$#]\s*|[$#%]\s+)?`)
-	startPattern  = regexp.MustCompile(`^(\S*/\S+|redis-\S+|cat|ls|printf|for|sudo|cd|cp|mv|rm|mkdir|vim?|nano|ps|netstat|ss|sed|less|head|pkill|systemctl|grep|tail|(ba)?sh)(\s|$)`)
+	startPattern  = regexp.MustCompile(`^(\S*/\S+|redis-\S+|cat|ls|printf|for|sudo|cd|cp|mv|rm|mkdir|vim?|nano|ps|netstat|ss|sed|less|head|pkill|killall|systemctl|grep|tail|(ba)?sh)(\s|$)`)
 	loopPattern   = regexp.MustCompile(`^for\s+(\w+)\s+in\s+([\w{}.\s-]+);\s*do\s+(.*?)[;&]\s*done\s*(#.*)?$`)
 	rangePattern  = regexp.MustCompile(`^([^'"\\]*?)\{(\d{1,5})\.\.(\d{1,5})\}([^'"\\]*)$`)
 	partPattern   = regexp.MustCompile(`'[^']*'|"(?:\\.|[^"\\$\x60])*"|\\.|[^\s\pZ'"\\|&;<>()$\x60]+`)
 	tokenPattern  = regexp.MustCompile(`#.*|(?:` + partPattern.String() + `)+|>>|&&|\|\||[^\s\pZ]`)
 	plainPattern  = regexp.MustCompile(`^[\w./:,=@{}+-]+$`)
 )
+
+// CutPrompt returns a line without the shell's prompt at its start, and reports whether it had one.
+func CutPrompt(line string) (rest string, found bool) {
+	line += " " // a bare "$" is a prompt too
+	prompt := promptPattern.FindString(line)
+	return strings.TrimSpace(line[len(prompt):]), strings.TrimSpace(prompt) != ""
+}
 
 // Is reports whether a line is meant for a shell. An echo without a pipe or a file is Redis's ECHO.
 func Is(line string) bool {
@@ -103,8 +110,28 @@ func errLongRange() error {
 }
 
 func errNotAShell(what string) error {
+	if advice := adviceFor(path.Base(what)); !advice.Incomplete() {
+		return say.Errorf("this is not a shell, so %q doesn't work here. %s", "这里不是 shell，不支持 %q。%s", what, advice)
+	}
 	return say.Errorf("this is not a shell, so %q doesn't work here. Type one of %s; you can add | grep WORD. To edit a configuration, open its node",
 		"这里不是 shell，不支持 %q。可以输入 %s，后面可加 | grep WORD。要编辑配置，请打开对应的节点", what, strings.Join(Programs(), ", "))
+}
+
+// adviceFor returns what replaces a program that tutorials use, or an empty text.
+func adviceFor(program string) say.Text {
+	switch program {
+	case "cd", "mkdir", "cp", "mv":
+		return say.Textf("Each node has its folder already, and the programs need no copying. Type: ls", "每个节点已有自己的文件夹，程序也不用复制。请输入：ls")
+	case "ps", "netstat", "ss":
+		return say.Textf("The diagram shows which nodes run. To ask one, type: redis-cli -p node-1 ping", "图中可以看到哪些节点在运行。要检查某个节点，请输入：redis-cli -p node-1 ping")
+	case "pkill", "killall":
+		return say.Textf("Name the node instead: @lab kill node-1", "请改用节点名：@lab kill node-1")
+	case "redis-trib.rb":
+		return say.Textf("Since Redis 5, redis-cli does its work. Type: redis-cli --cluster help", "从 Redis 5 起，它的功能已并入 redis-cli。请输入：redis-cli --cluster help")
+	case "start-all.sh":
+		return say.Textf("Use a loop: for i in {1..3}; do redis-server node-$i/redis.conf; done", "请改用循环：for i in {1..3}; do redis-server node-$i/redis.conf; done")
+	}
+	return say.Text{}
 }
 
 func parseCall(line string) (c Call, err error) {

@@ -7,12 +7,15 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/node/check"
 	"redislab/node/syserr"
 )
@@ -20,12 +23,18 @@ import (
 // ConfigName returns the path of a node's configuration file from the lab's folder.
 func ConfigName(n Node) string { return n.ID() + "/" + filepath.Base(n.ConfigFile()) }
 
+var portInNamePattern = regexp.MustCompile(`^(?:redis|sentinel|redis-sentinel)-(\d+)\.conf$`)
+
 // locate returns a file's path from the lab's folder, and the node that has it. A relative name that starts with no node is in the folder
 // of the terminal's node. As in many tutorials, redis-PORT.conf in any folder is the configuration of the node with that port.
 func (p *process) locate(name string) (string, Node, error) {
-	for _, n := range p.shell.host.Nodes() {
-		if base := filepath.Base(name); base == fmt.Sprintf("redis-%d.conf", n.Port()) || base == fmt.Sprintf("sentinel-%d.conf", n.Port()) {
+	if found := portInNamePattern.FindStringSubmatch(filepath.Base(name)); found != nil {
+		if n := lists.First(p.shell.host.Nodes(), func(n Node) bool { return strconv.Itoa(n.Port()) == found[1] }); n != nil {
 			return ConfigName(n), n, nil
+		}
+		if n := p.shell.node(view.TutorialNode(found[1])); n != nil {
+			return "", nil, say.Errorf("no node has port %s in this lab. %s has port %d, and its file is %s", "这个实验环境中没有节点使用端口 %s。%s 的端口是 %d，配置文件是 %s",
+				found[1], n.ID(), n.Port(), ConfigName(n))
 		}
 	}
 	given := strings.TrimPrefix(name, p.shell.dir+string(filepath.Separator))

@@ -3,6 +3,7 @@ package program
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"slices"
@@ -29,6 +30,13 @@ func optionValue(args []string, name string) string {
 // redisCLI runs redis-cli as a client that can reach only the lab's addresses and files.
 func (p *process) redisCLI(ctx context.Context) (int, error) {
 	s, server, args := p.shell, p.defaultServer(), p.shell.resolveNodeNames(p.Args)
+	if asksVersion(args) {
+		fmt.Fprintln(p.stdout, "redis-cli", server.Version().RedisRelease())
+		return 0, nil
+	}
+	if err := p.checkPeers(possibleCommands(args, p.Input)); err != nil {
+		return 1, err
+	}
 	if !slices.Contains([]string{"check", "info", "help"}, p.clusterCommand()) {
 		p.record(s.withNodeNames(args, server)...)
 	}
@@ -66,6 +74,17 @@ func (p *process) redisCLI(ctx context.Context) (int, error) {
 	return status, nil
 }
 
+// possibleCommands returns the lines of the input and each tail of the arguments, one of which is the command.
+func possibleCommands(args []string, input string) (commands [][]string) {
+	for i := range args {
+		commands = append(commands, args[i:])
+	}
+	for line := range strings.Lines(input) {
+		commands = append(commands, strings.Fields(line))
+	}
+	return commands
+}
+
 // defaultServer returns the node that -h or -p names, or else the terminal's.
 func (p *process) defaultServer() Node {
 	host, port := optionValue(p.Args, "-h"), optionValue(p.Args, "-p")
@@ -78,6 +97,10 @@ func (p *process) defaultServer() Node {
 }
 
 func (s *Shell) errForeignAddr(addr string) error {
+	host, port, _ := net.SplitHostPort(addr) // the path of a socket has neither
+	if n := s.node(s.addrs().MeantBy(host, port)); n != nil {
+		return say.Errorf("%s is not in this lab. For %s, use %s or its name", "%s 不在这个实验环境中。要连接 %s，请使用 %s 或节点名", addr, n.ID(), n.Addr())
+	}
 	own := lists.Map(s.host.Nodes(), func(n Node) string { return n.Addr() + " (" + n.ID() + ")" })
 	return say.Errorf("%s is not in this lab. Use a node's address or name: %s", "%s 不在这个实验环境中。请使用节点的地址或名称：%s",
 		addr, strings.Join(own, ", "))

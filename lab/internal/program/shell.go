@@ -15,6 +15,8 @@ import (
 	"redislab/lab/internal/cmdline"
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
+	"redislab/lab/view"
+	"redislab/node/version"
 )
 
 // Node is what programs know of a node.
@@ -27,6 +29,8 @@ type Node interface {
 	Port() int
 	ClusterID() string
 	ConfigFile() string
+	PID() int
+	Version() version.Version
 }
 
 // Host is the lab in which programs run.
@@ -34,6 +38,7 @@ type Host interface {
 	Nodes() []Node
 	Refresh(context.Context) // asks the nodes for their cluster IDs
 	SyncFiles()              // brings the lab's folder up to date
+	RealServer() string      // its name and release: "Valkey 8.0.1"; "" for our nodes
 	EditConfig(id, redirect, text string) error
 	StartServer(ctx context.Context, id string, options []string, stdout, stderr io.Writer) (status int, err error)
 	// Dial connects as a client, or returns ErrForeign. With ownTLS, the caller does the handshake.
@@ -81,4 +86,12 @@ func (s *Shell) Run(ctx context.Context, calls []cmdline.Call, t Terminal) (_ st
 // node returns the node with an ID, or nil.
 func (s *Shell) node(id string) Node {
 	return lists.First(s.host.Nodes(), func(n Node) bool { return n.ID() == id })
+}
+
+func (s *Shell) addrs() view.Addrs {
+	addrs := view.Addrs{}
+	for _, n := range s.host.Nodes() {
+		addrs[n.ID()] = n.Addr()
+	}
+	return addrs
 }
