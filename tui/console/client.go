@@ -34,6 +34,7 @@ type Client struct {
 	r           *bufio.Reader
 	promptState dialog.State
 	repliesOff  bool // after CLIENT REPLY OFF
+	unreachable bool // the last command got no connection
 	Streaming   bool // after SUBSCRIBE or MONITOR: replies arrive without a command
 
 	Asking   bool          // send ASKING before the next command, because its slot is moving to this node
@@ -65,7 +66,7 @@ func (c *Client) currentConn() net.Conn {
 // Do sends a command and returns what redis-cli would print. If the connection has gone stale since the last
 // command, Do reconnects once.
 func (c *Client) Do(ctx context.Context, args []string) string {
-	c.Redirect = nil
+	c.Redirect, c.unreachable = nil, false
 	defer func() { c.Asking = false }()
 	switch strings.ToLower(args[0]) {
 	case "sync": // SYNC has no reply: the data set follows at once
@@ -87,6 +88,7 @@ func (c *Client) Do(ctx context.Context, args []string) string {
 	case ctx.Err() != nil:
 		return out + "(given up)\n"
 	case errors.Is(err, errConnect):
+		c.unreachable = true
 		return fmt.Sprintf("Could not connect to Redis at %s: %s\n", c.addr, rootCause(err))
 	case strings.EqualFold(args[0], "shutdown") && isStaleConnError(err):
 		return out

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,6 +26,7 @@ const (
 // job is a line that the lab is working on.
 type job struct {
 	target, line string
+	node         string // at which it was typed; "" for the lab
 	cancel       context.CancelFunc
 	news         chan struct{} // has a value if there is output or a question
 	answers      chan string
@@ -58,7 +60,7 @@ func (j *job) report(change func()) {
 	}
 }
 
-func (j *job) run(ctx context.Context, t Target, node string, words Words) {
+func (j *job) run(ctx context.Context, t Target, words Words) {
 	defer j.cancel()
 	ask := func() (string, error) {
 		j.report(func() { j.asks = true })
@@ -69,7 +71,7 @@ func (j *job) run(ctx context.Context, t Target, node string, words Words) {
 			return "", ctx.Err()
 		}
 	}
-	out, err := t.Line(lab.WithTerminal(ctx, lab.Terminal{Node: node, Lang: words.Lang, Out: j, Ask: ask}), j.line)
+	out, err := t.Line(lab.WithTerminal(ctx, lab.Terminal{Node: j.node, Lang: words.Lang, Out: j, Ask: ask}), j.line)
 	msg := DoneMsg{Target: t.ID, Output: out, job: j, command: command{targetID: t.ID, args: strings.Fields(j.line), typed: j.line}}
 	switch exit := new(lab.ExitError); {
 	case ctx.Err() != nil:
@@ -105,12 +107,13 @@ var watchedPattern = regexp.MustCompile(`redis-(server|sentinel) |--cluster +(cr
 // ChangesTopology reports whether the line was one that starts a node or changes a cluster.
 func (d DoneMsg) ChangesTopology() bool { return watchedPattern.MatchString(d.typed) }
 
-var purposePattern = regexp.MustCompile(`redis-(?:server|sentinel) +\S*?([\w$-]+)/\w+\.conf|--cluster +([\w-]+)`)
+var purposePattern = regexp.MustCompile(`redis-(?:server|sentinel) +(?:(?:\./)?|\S*?([\w$-]+)/)\w+\.conf|--cluster +([\w-]+)`)
 
 // purposeOf returns the node that a line starts or its --cluster command, however the rest is spelled; "" for other lines.
-func purposeOf(line string) string {
+// A file without a folder belongs to the node at which the line was typed.
+func purposeOf(line, typedAt string) string {
 	if found := purposePattern.FindStringSubmatch(line); found != nil {
-		return found[1] + found[2]
+		return cmp.Or(found[1], found[2], typedAt)
 	}
 	return ""
 }
@@ -119,16 +122,15 @@ func purposeOf(line string) string {
 func (m Model) sendToLab(t Target, at int, line string) (Model, tea.Cmd) {
 	ctx, cancel := m.markBusy(t)
 	j := &job{target: t.ID, line: line, cancel: cancel, news: make(chan struct{}, 1), answers: make(chan string, 1), done: make(chan DoneMsg, 1)}
-	node := m.targets[at].ID
-	if m.foreground = j; node == t.ID {
-		node = ""
+	if m.foreground = j; m.targets[at].ID != t.ID {
+		j.node = m.targets[at].ID
 	}
 	if strings.HasSuffix(line, "&") && !strings.Contains(line, "redis-se") && len(m.queuedLines) == 0 { // a server's start is short
 		m.detach()
 	}
 	words := m.texts
 	return m, func() tea.Msg {
-		go j.run(ctx, t, node, words)
+		go j.run(ctx, t, words)
 		return j.wait()
 	}
 }

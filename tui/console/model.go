@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -58,7 +59,8 @@ type Model struct {
 	foreground          *job     // the job that has the prompt; nil if none
 	background          []*job
 	streaming           bool
-	followRedirects     bool // follow MOVED and ASK, as redis-cli -c does
+	followRedirects     bool        // follow MOVED and ASK, as redis-cli -c does
+	attached            *attachment // nil unless a redis-cli line has moved the prompt
 	cancel              context.CancelFunc
 	knownCommands       []string
 	listKeys            Keys
@@ -75,6 +77,7 @@ type DoneMsg struct {
 	Redirect       *lab.Redirect // where the reply redirects the client, or nil
 	GivenUp        bool          // the learner has cancelled the command
 	streaming      bool
+	unreachable    bool // the node refused the connection
 	job            *job // nil for a command at a node
 	isPrinted      bool // Output was printed as it came
 	command
@@ -136,9 +139,10 @@ func (m Model) Line() string { return m.input.Value() }
 // Addressed returns the ID of the target for which the input line is, and the line without the target's name. The ID is "" if there is no
 // such target.
 func (m Model) Addressed() (target, line string) {
-	line = strings.TrimSpace(m.Line())
+	in := m.readLine(strings.TrimSpace(m.Line()))
+	line, m.targetIndex = in.text, in.at
 	rest, named := strings.CutPrefix(line, "@")
-	if at := m.labIndex(); at >= 0 && lab.IsProgramLine(line) && watchedPattern.MatchString(line) {
+	if at := m.labIndex(); at >= 0 && (lab.IsProgramLine(line) && watchedPattern.MatchString(line) || killPattern.MatchString(line)) {
 		return m.targets[at].ID, line
 	}
 	if !named {
@@ -376,7 +380,19 @@ func (m Model) runQueued() (Model, tea.Cmd) {
 // execLine runs a line. "@node-2 GET k" sends one command there, and the prompt stays where it is. "@node-2" alone moves the prompt.
 func (m Model) execLine(line string) (Model, tea.Cmd) {
 	m.history.Add(line)
+	in := m.readLine(line)
+	if in.text == "" && strings.HasPrefix(line, "#") {
+		m.Print(m.Prompt() + line)
+		return m, nil
+	}
+	m.targetIndex, line = in.at, in.text
 	m.Print(m.Prompt() + line)
+	switch {
+	case line == "":
+		return m, nil
+	case isExit(line):
+		return m.exit(in.inCLI)
+	}
 	rest, named := strings.CutPrefix(line, "@")
 	if !named {
 		return m.startLine(m.targetIndex, line, false)
@@ -400,13 +416,14 @@ func (m Model) startLine(at int, line string, once bool) (Model, tea.Cmd) {
 	c := command{args: args, keepsPrompt: once, followRedirects: m.followRedirects}
 	switch to, cli, isPlainCLI := m.parseRedisCLI(at, line); {
 	case isPlainCLI && len(cli.args) == 0:
+		m.attached = cmp.Or(m.attached, &attachment{m.Target().ID, m.followRedirects})
 		m.targetIndex, m.followRedirects = to, cli.followRedirects
 		m.Print(map[bool]string{true: m.texts.Follows, false: m.texts.Shows}[cli.followRedirects])
 		m.dropSuggestion(cli)
 		return m, nil
 	case isPlainCLI:
 		at, c = to, cli
-	case m.targets[at].Line != nil, lab.IsProgramLine(line) && m.labIndex() >= 0:
+	case m.targets[at].Line != nil, isForLab(line) && m.labIndex() >= 0:
 		return m.sendToLab(m.targets[m.labIndex()], at, line)
 	case !ok || len(args) == 0:
 		m.Print("Invalid argument(s)")
@@ -414,6 +431,10 @@ func (m Model) startLine(at int, line string, once bool) (Model, tea.Cmd) {
 	}
 	if strings.EqualFold(c.args[0], "clear") {
 		m.clear()
+		return m, nil
+	}
+	if err := m.addrs().CheckPeer(c.args); err != nil {
+		m.Print("(error) " + say.In(m.texts.Lang, err))
 		return m, nil
 	}
 	c.targetID = m.targets[at].ID
@@ -428,7 +449,8 @@ func (m Model) sendToNode(t Target, c command, asking bool) (Model, tea.Cmd) {
 		defer cancel()
 		client.Asking = asking
 		out := client.Do(ctx, c.args)
-		return DoneMsg{Target: t.ID, Output: out, Redirect: client.Redirect, GivenUp: ctx.Err() != nil, streaming: client.Streaming, command: c}
+		return DoneMsg{Target: t.ID, Output: out, Redirect: client.Redirect, GivenUp: ctx.Err() != nil, streaming: client.Streaming,
+			unreachable: client.unreachable, command: c}
 	}
 }
 
@@ -456,11 +478,12 @@ func (m Model) handleDone(msg DoneMsg) (Model, tea.Cmd) {
 	if msg.Output != "" && !msg.isPrinted {
 		m.Print(msg.Output)
 	}
-	if line := m.labCommandHint(msg); line != "" {
-		m.Print(m.texts.ForLab + line)
+	if advice := m.adviceFor(msg); advice != "" {
+		m.Print(advice)
 	}
 	isDone := func(s Suggestion) bool {
-		return msg.isPrinted && msg.ChangesTopology() && purposeOf(s.Line) != "" && purposeOf(s.Line) == purposeOf(msg.typed)
+		purpose := purposeOf(s.Line, "")
+		return msg.isPrinted && msg.ChangesTopology() && purpose != "" && purpose == purposeOf(msg.typed, msg.job.node)
 	}
 	if i := slices.IndexFunc(m.suggestions, isDone); i >= 0 {
 		m.suggestions = slices.Delete(slices.Clone(m.suggestions), i, i+1)
@@ -475,16 +498,6 @@ func (m Model) handleDone(msg DoneMsg) (Model, tea.Cmd) {
 	ctx, cancel := context.WithCancel(context.Background())
 	m.busyTargetID, m.cancel, m.streaming = msg.Target, cancel, true
 	return m, m.readStreamCmd(ctx, msg.Target)
-}
-
-// labCommandHint returns the line to type if a node did not know a command that the lab knows, or "".
-func (m *Model) labCommandHint(msg DoneMsg) string {
-	at := m.labIndex()
-	verb, _, _ := strings.Cut(msg.Line(), " ")
-	if at < 0 || !strings.HasPrefix(msg.Output, "(error) ERR unknown command") || !slices.Contains(m.labCompletions(nil, nil), verb) {
-		return ""
-	}
-	return "@" + m.targets[at].ID + " " + msg.Line()
 }
 
 // dropSuggestion moves on to the next suggestion if the command was the current one.
