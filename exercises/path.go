@@ -47,6 +47,22 @@ func BuildPath() kit.Chapter {
 	)
 }
 
+// DocumentPorts returns the port that the source documents give to the first node of a lesson of [BuildPath], followed by any second
+// choice. Sentinels listen 10000 above that port. It returns nil for other lessons.
+func DocumentPorts(lessonID string) []int {
+	switch lessonID {
+	case "replication/start-all", "replication/read-only":
+		return []int{8001}
+	case "sentinel/first-look", "sentinel/failover":
+		return []int{9001}
+	case "cluster/settings", "cluster/create":
+		return []int{7001}
+	case "cluster/redirects", "clusterwork/grow", "clusterwork/shrink": // these follow the second document, whose port is often taken
+		return []int{6379, 7001}
+	}
+	return nil
+}
+
 func withLessons(path kit.Chapter, ids ...string) kit.Chapter {
 	all := All()
 	for _, id := range ids {

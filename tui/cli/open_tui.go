@@ -196,17 +196,15 @@ func newAppConfigOn(chosen backend, s settings) (app.Config, *session.Registry, 
 	cfg.CheckServerVersion = func(ex kit.Exercise) error { return kit.WrongVersion(ex, caps) }
 	reg := session.NewRegistry()
 	cfg.SaveSummary = func(markdown string) (string, error) { return saveSummary(markdown, ".", dir) }
+	chooser := ports.NewChooser(at, strings.HasPrefix(chosen.name, "docker") || caps.OwnPorts) // containers have addresses of their own
 	cfg.OpenSession = func(ex kit.Exercise, mode kit.Mode, l i18n.Lang) (lesson.Session, error) {
 		b, err := chosen.open(s)
 		if err != nil {
 			return nil, err
 		}
-		if strings.HasPrefix(chosen.name, "docker") || caps.OwnPorts { // containers have addresses of their own, so no other program can use their ports
-			return reg.Open(ex, b, mode, l, kit.WithTopology(at.Apply)), nil
-		}
 		var opened *session.Session
 		opened = reg.Open(ex, b, mode, l, kit.WithTopology(func(t lab.Topology) lab.Topology {
-			t, opened.BusyPorts = ports.AvoidBusyPorts(at.Apply(t))
+			t, opened.BusyPorts = chooser.Choose(ex.ID, t)
 			return t
 		}))
 		return opened, nil

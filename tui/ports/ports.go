@@ -38,8 +38,9 @@ const (
 
 // Ports is a choice of ports.
 type Ports struct {
-	apply     func(lab.Topology) lab.Topology
-	firstPort int // the first port, if the flag is a number; otherwise 0
+	apply          func(lab.Topology) lab.Topology
+	firstPort      int  // the first port, if the flag is a number; otherwise 0
+	leavesToLesson bool // the flag is UseLessonPorts
 }
 
 // Usage describes the flag's values, for help texts.
@@ -58,7 +59,7 @@ func Parse(text string) (Ports, error) {
 		UseHandoutPorts: withHandoutPorts,
 	}
 	if apply := named[text]; apply != nil {
-		return Ports{apply: apply}, nil
+		return Ports{apply: apply, leavesToLesson: text == UseLessonPorts}, nil
 	}
 	base, err := strconv.Atoi(text)
 	if err != nil || base < 1 || base > maxPort {
@@ -89,8 +90,8 @@ func (p Ports) Apply(t lab.Topology) lab.Topology {
 	return p.apply(t)
 }
 
-// AvoidBusyPorts moves nodes to free ports if other programs use theirs. It returns the ports that were taken.
-func AvoidBusyPorts(t lab.Topology) (moved lab.Topology, taken []int) {
+// avoidBusyPorts moves nodes to free ports if other programs use theirs. It returns the ports that were taken.
+func avoidBusyPorts(t lab.Topology, isFree func(port int) bool) (moved lab.Topology, taken []int) {
 	t.Nodes = slices.Clone(t.Nodes)
 	for i := range t.Nodes {
 		n := &t.Nodes[i]

@@ -88,7 +88,7 @@ func TestAvoidBusyPorts(t *testing.T) {
 	defer func() { _ = busy.Close() }()
 	asked := lab.OneToOne()
 	asked.Nodes[0].Port = busy.Addr().(*net.TCPAddr).Port
-	got, taken := AvoidBusyPorts(asked)
+	got, taken := avoidBusyPorts(asked, isFree)
 	if len(taken) != 1 || taken[0] != asked.Nodes[0].Port || got.Nodes[0].Port != 0 || asked.Nodes[0].Port == 0 {
 		t.Errorf("taken %v, nodes %+v; want len(taken) = 1, taken[0] = asked.Nodes[0].Port, got.Nodes[0].Port = 0, asked.Nodes[0].Port > 0",
 			taken, got.Nodes)
