@@ -21,7 +21,7 @@ func (c *classroom) loginInstructions(lang kit.Lang) []string {
 // welcomeLines tells the teacher how the class is set up. It names no password.
 func (c *classroom) welcomeLines(lang kit.Lang) (lines []string) {
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
-	add(i18n.ClassReady.In(lang), c.maxStudents)
+	add(i18n.ClassReady.For(c.maxStudents).In(lang), c.maxStudents)
 	lines = append(append(lines, ""), c.loginInstructions(lang)...)
 	lines = append(lines, c.connectionHints(lang)...)
 	if c.login.Password != "" {

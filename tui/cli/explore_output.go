@@ -33,7 +33,7 @@ func (s searchFlags) printProgress(out io.Writer, lang say.Lang) (progress func(
 	return func(r explore.Report) {
 		text := r.Summary()
 		if r.IsReducing {
-			text = say.Textf("schedule %d has failed; reducing and replaying it: %d runs so far, usually 10 to 40", "第 %d 个故障计划失败；正在精简并重放：已运行 %d 次，通常需要 10 到 40 次", r.Tried, r.Reruns)
+			text = say.Textf("schedule %d has failed; reducing and replaying it: run %d of usually 10 to 40", "第 %d 个故障计划失败；正在精简并重放：已运行 %d 次，通常需要 10 到 40 次", r.Tried, r.Reruns)
 		} else if s.keepsGoing {
 			text = say.Textf("%s; distinct failures: %d", "%s；不同的失败：%d", text, len(r.Failures()))
 		} else if f := r.Failure; f != nil {

@@ -164,7 +164,7 @@ func TestCustomLessons(t *testing.T) {
 	}{
 		{[]string{"lint", dir}, 0, "Lessons checked: 2, all good"},
 		{[]string{"list", "--lessons", dir}, 0, "my-course/copy"},
-		{[]string{"run", "--lessons", dir, "--backend", "sim", "--mode", "do", "my-course/copy"}, 0, "1 lessons passed"},
+		{[]string{"run", "--lessons", dir, "--backend", "sim", "--mode", "do", "my-course/copy"}, 0, "1 lesson passed"},
 		{[]string{"grade", "--lessons", dir, "--backend", "sim", "copy"}, 0, `"id": "my-course/copy"`},
 	} {
 		if code, out, errOut := runProgram(t, programCmd(t, c.args...)); code != c.code || !strings.Contains(out, c.says) {

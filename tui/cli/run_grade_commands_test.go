@@ -38,8 +38,8 @@ func TestRunWithACommand(t *testing.T) {
 		{"single/first-node -- true", 2, "exactly one scenario file"},
 		{"--backend sim a.txt -- true", 2, "simulated time"},
 		{"--junit " + filepath.Join("a.txt", "x") + " a.txt", 1, "--junit: open"},
-		{"-- single/first-node", 0, "1 lessons passed"},
-		{"single/first-node -- single/first-node", 0, "1 lessons passed"},
+		{"-- single/first-node", 0, "1 lesson passed"},
+		{"single/first-node -- single/first-node", 0, "1 lesson passed"},
 	} {
 		if code, out, errOut := run(strings.Fields(c.args)...); code != c.code || !strings.Contains(out+errOut, c.says) {
 			t.Errorf("run %s: exit status %d, want %d and %q in\n%s%s", c.args, code, c.code, c.says, out, errOut)

@@ -165,6 +165,8 @@ func (l LessonResult) scenarioNotes(lang kit.Lang) (notes []string) {
 	case w == nil:
 	case w.Unverified != "":
 		notes = append(notes, say.Sprintf(lang, "more writes may be lost, since they can't be read back: %s", "可能还有写入丢失，因为无法读回数据：%s", w.Unverified))
+	case w.AtRisk == 1:
+		notes = append(notes, say.Sprintf(lang, "a failover can still lose 1 acknowledged write", "故障转移还可能丢失 1 次已确认的写入"))
 	case w.AtRisk > 0:
 		notes = append(notes, say.Sprintf(lang, "a failover can still lose %d acknowledged writes", "故障转移还可能丢失 %d 次已确认的写入", w.AtRisk))
 	}

@@ -42,7 +42,7 @@ func lessonText(l LessonResult, lang kit.Lang) string {
 	if l.Error != "" {
 		fmt.Fprintf(&b, "  %s%s\n", i18n.RunError.In(lang), strings.ReplaceAll(l.Error, "\n", "\n    "))
 	}
-	fmt.Fprintf(&b, "  "+i18n.RunLessonResultFmt.In(lang)+"\n", l.Verdict.In(lang), l.Passed, l.Checks, l.Seconds)
+	fmt.Fprintf(&b, "  "+i18n.RunLessonResultFmt.For(l.Checks).In(lang)+"\n", l.Verdict.In(lang), l.Passed, l.Checks, l.Seconds)
 	return b.String()
 }
 
@@ -110,6 +110,6 @@ func PrintSummary(w io.Writer, s Summary, lang kit.Lang) {
 			word, where, counts[verdict.Passed], counts[verdict.Failed], counts[verdict.NotJudged], s.Score.Passed, s.Score.Total, s.Seconds))
 		return
 	}
-	fmt.Fprintf(w, i18n.RunSummary.In(lang)+"\n",
+	fmt.Fprintf(w, i18n.RunSummary.For(s.Passed).In(lang)+"\n",
 		word, s.Mode, where, s.Passed, s.Failed, s.Skipped, s.Score.Passed, s.Score.Total, s.Seconds)
 }

@@ -19,6 +19,19 @@ type Lang = say.Lang
 
 func text(en, zh string) say.Text { return say.Text{En: en, Zh: zh} }
 
+// Plural is a text whose English form depends on a number.
+type Plural struct{ one, other say.Text }
+
+func plural(one, other, zh string) Plural { return Plural{text(one, zh), text(other, zh)} }
+
+// For returns the form for the number n.
+func (p Plural) For(n int) say.Text {
+	if n == 1 {
+		return p.one
+	}
+	return p.other
+}
+
 // Parse returns the language that a flag names.
 func Parse(name string) (Lang, error) {
 	for _, l := range kit.Langs() {

@@ -34,6 +34,33 @@ func TestEveryTextHasBothLanguages(t *testing.T) {
 	}
 }
 
+// otherForm ends the name of a Plural's form for numbers other than 1.
+const otherForm = ".other"
+
+// A number before a plural noun needs a singular form, unless it is never 1.
+func TestCountsHaveASingular(t *testing.T) {
+	neverOne := map[string]string{
+		"DiagramNodeCountFmt": "one node is named", "DiagramKeyCountFmt": "has a text for one", "DiagramSlotCountFmt": "has a text for one",
+		"TopoWritesTakenFmt": "has a text for one", "DiagramKeysInOneSlot": "from two", "CaptionNoQuorumFmt": "from two",
+		"CaptionNoMajorityFmt": "from two", "StuckTypos": "from three", "SlotsPerCellFmt": "no screen has 16384 cells",
+		"FaultSearchProgress": "every schedule has faults", "FaultSearchFoundNothing": "it tries many",
+		"CaptionLeaderCandidateFmt": "a lone sentinel has its vote at once",
+	}
+	count := regexp.MustCompile(`(of |of the |/)?%d (?:acknowledged |more )?([a-z]{2,}s)\b`)
+	for name, text := range declaredTexts(t) {
+		for _, found := range count.FindAllStringSubmatch(text.En, -1) {
+			if isRatio := found[1] != ""; !isRatio && found[2] != "has" && !strings.HasSuffix(name, otherForm) && neverOne[name] == "" {
+				t.Errorf("%s says %q for 1 too: declare it with plural", name, found[0])
+			}
+		}
+	}
+	for n, want := range []string{"%d points", "%d point", "%d points"} {
+		if got := PointsFmt.For(n).En; got != want {
+			t.Errorf("For(%d) = %q, want %q", n, got, want)
+		}
+	}
+}
+
 // declaredTexts returns the variables of the files words_*.go by name.
 func declaredTexts(t *testing.T) map[string]say.Text {
 	files, err := filepath.Glob("words_*.go")
@@ -44,7 +71,10 @@ func declaredTexts(t *testing.T) map[string]say.Text {
 	for _, file := range files {
 		for name, value := range declarations(t, file) {
 			if call, ok := value.(*ast.CallExpr); ok {
-				texts[name] = text(stringValue(t, call.Args[0]), stringValue(t, call.Args[1]))
+				zh := stringValue(t, call.Args[len(call.Args)-1])
+				if texts[name] = text(stringValue(t, call.Args[0]), zh); len(call.Args) == 3 {
+					texts[name+otherForm] = text(stringValue(t, call.Args[1]), zh)
+				}
 			}
 		}
 	}

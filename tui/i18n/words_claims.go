@@ -7,7 +7,7 @@ var (
 	ProveClaimLabel    = text("prove it", "去验证")
 	OnlyDoubtfulClaims = text("doubtful claims only", "只看有问题的")
 	AllClaims          = text("all claims", "全部说法")
-	ClaimsCount        = text("%d claims, %d in doubt", "%d 条说法，%d 条有问题")
+	ClaimsCount        = plural("%d claim, %d in doubt", "%d claims, %d in doubt", "%d 条说法，%d 条有问题")
 	ClaimsLegend       = text("✓ true  ✗ false  ↻ not always true  ≈ incomplete  · to do, to measure", "✓ 正确  ✗ 不对  ↻ 不总是对  ≈ 说得不全  · 步骤、计算")
 	NoClaimMatches     = text("No claim matches these words.", "没有说法包含这些词。")
 	HelpHandoutHeading = text("Claims", "说法")

@@ -2,7 +2,8 @@ package i18n
 
 // What redislab serve prints for the teacher, and for students as they log in and out.
 var (
-	ClassReady            = text("The class is open: up to %d students at once, each with their own lab.", "课堂已开放：最多同时 %d 名学生，每人有自己的实验环境。")
+	ClassReady = plural("The class is open for %d student at a time.",
+		"The class is open: up to %d students at once, each with their own lab.", "课堂已开放：最多同时 %d 名学生，每人有自己的实验环境。")
 	ClassLoginCommand     = text("Each student types this, with their own name instead of NAME:", "学生输入下面的命令，把 NAME 换成自己的名字：")
 	ClassPasswordFile     = text("The password is the first line of %s.", "密码是 %s 的第一行。")
 	ClassStudentsWithKeys = text("Students with a key: %s.", "有密钥的学生：%s。")
@@ -24,8 +25,9 @@ var (
 	ClassClosedForIdling   = text("No key was pressed for a long time, so your lab was closed. Log in again to continue.", "很久没有按键，你的实验环境已关闭。重新登录即可继续。")
 	ClassLoggedInElsewhere = text("You logged in from another terminal: your screen is there now. If that wasn't you, log in again and tell your teacher.",
 		"你在另一个终端登录了，画面已转到那里。如果不是你本人，请重新登录并告诉老师。")
-	ClassLogInAgain      = text("Your last program has just ended. Please log in again.", "上一个程序刚刚结束，请重新登录。")
-	ClassFull            = text("All %d places are taken. Please try again in a few minutes, or ask your teacher to add one.", "已满 %d 人。请过几分钟再试，或者请老师提高上限。")
+	ClassLogInAgain = text("Your last program has just ended. Please log in again.", "上一个程序刚刚结束，请重新登录。")
+	ClassFull       = plural("The class has %d place, and it is taken. Please try again in a few minutes, or ask your teacher to add one.",
+		"All %d places are taken. Please try again in a few minutes, or ask your teacher to add one.", "已满 %d 人。请过几分钟再试，或者请老师提高上限。")
 	ClassInvalidName     = text("%q is not a valid name. Use only letters, digits and -_. and start with a letter or digit: ssh anna@…", "这里不能用 %q 作名字。只能用字母、数字和 -_.，并以字母或数字开头：ssh anna@…")
 	ClassNoTerminal      = text("You can only use the lab's terminal program here. Log in without a command, or with ssh -t.", "这里只有一个终端程序。登录时不要带命令，或者使用 ssh -t。")
 	ClassTooManyNames    = text("Your computer has reached its limit of names: %s. Log in with one of them, or ask your teacher.", "你的电脑已用完可用的名额：%s。请用已有的名字登录，或者联系老师。")

@@ -12,7 +12,7 @@ var (
 	DoModeHint           = text("Do mode: you type the commands, and the lab checks. Press m for goals only.", "动手模式：你来输入命令，实验环境负责检查。按 m 改为只给目标。")
 	ChallengeHint        = text("Challenge: the lab breaks something, and you find the cause and fix it.", "挑战：实验环境制造一个故障，你来找出原因并修复。")
 	GoalModeHint         = text("Goal mode: you work out the commands yourself. Press m to let the lab type.", "只给目标模式：命令由你自己想。按 m 改为由实验环境操作。")
-	LessonsDone          = text("%d/%d lessons done", "已完成 %d/%d 课")
+	LessonsDone          = plural("%d/%d lesson done", "%d/%d lessons done", "已完成 %d/%d 课")
 	StepsCount           = text("steps: %d", "步骤：%d")
 	NodesCount           = text("nodes: %d", "节点：%d")
 	BuildsOn             = text("builds on", "建议先学")

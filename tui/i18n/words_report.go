@@ -26,6 +26,6 @@ var (
 	ReportLesson                = text("lesson", "课程")
 	ProgressSummary             = text("failed tries: %d, hints: %d, time: %d min", "失败 %d 次，提示 %d 次，用时 %d 分钟")
 	ProgressPredictions         = text("%s, predictions right: %d of %d", "%s，预测正确 %d/%d")
-	PointsFmt                   = text("%d points", "%d 分")
+	PointsFmt                   = plural("%d point", "%d points", "%d 分")
 	GradeNote                   = text("This grades the lab's own solutions, to show whether the lessons work here. For students' results, run redislab report.", "这里评分的是实验环境自己的解答，用来确认课程能在本机运行。学生的成绩请用 redislab report 查看。")
 )

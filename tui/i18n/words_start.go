@@ -53,7 +53,7 @@ var (
 	RecapTitle               = text("Your summary", "学习总结")
 	RecapKeyLabel            = text("summary", "总结")
 	HelpRecapHeading         = text("In the summary", "在学习总结")
-	RecapScore               = text("%d/%d predictions right", "预测正确 %d/%d")
+	RecapScore               = plural("%d/%d prediction right", "%d/%d predictions right", "预测正确 %d/%d")
 	RecapWhatYouSawTab       = text("What you saw", "学习回顾")
 	RecapWrongPredictionsTab = text("Wrong predictions", "错题")
 	RecapIncidentTab         = text("In an incident", "排障命令")

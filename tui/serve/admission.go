@@ -140,7 +140,8 @@ const maxSeatsPerName = 3
 func (c *Class) checkCapacity(v *terminalConn) error {
 	lang := c.cfg.Lang
 	if len(c.seats) >= c.cfg.MaxStudents {
-		return refusal{fmt.Sprintf(i18n.ClassFull.In(lang), c.cfg.MaxStudents), say.Textf("the class is full (--students %d)", "课堂已满（--students %d）", c.cfg.MaxStudents)}
+		text := fmt.Sprintf(i18n.ClassFull.For(c.cfg.MaxStudents).In(lang), c.cfg.MaxStudents)
+		return refusal{text, say.Textf("the class is full (--students %d)", "课堂已满（--students %d）", c.cfg.MaxStudents)}
 	}
 	if v.key != nil { // a key has one student, and so one place
 		return nil

@@ -283,7 +283,7 @@ func TestFullClass(t *testing.T) {
 	anna := r.openTerminal("anna")
 	anna.waitForText("anna typed []")
 	bo := r.openTerminal("bo")
-	bo.waitForText("All 1 places are taken. Please try again")
+	bo.waitForText("The class has 1 place, and it is taken. Please try again")
 	<-bo.ended
 	anna.press("q")
 	<-anna.ended

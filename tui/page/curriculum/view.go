@@ -50,7 +50,7 @@ func (m Model) header() string {
 	if c.MustAskMode {
 		mode = ""
 	}
-	return c.Header([]string{i18n.CurriculumTitle.In(c.Lang)}, fmt.Sprintf(i18n.LessonsDone.In(c.Lang), done, all), mode, c.BackendLabel(), i18n.LangName.In(c.Lang))
+	return c.Header([]string{i18n.CurriculumTitle.In(c.Lang)}, fmt.Sprintf(i18n.LessonsDone.For(all).In(c.Lang), done, all), mode, c.BackendLabel(), i18n.LangName.In(c.Lang))
 }
 
 func (m Model) statusLine() string {
@@ -159,7 +159,7 @@ func (m Model) statusMark(ex kit.Exercise) string {
 // number of passed steps.
 func (m Model) progressText(ex kit.Exercise) string {
 	if points := m.progress.Points(ex.ID); points > 0 {
-		return fmt.Sprintf(i18n.PointsFmt.In(m.common.Lang), points)
+		return fmt.Sprintf(i18n.PointsFmt.For(points).In(m.common.Lang), points)
 	}
 	if modes := m.finishedModes(ex.ID); len(modes) > 0 || ex.Free {
 		return strings.Join(modes, " · ")

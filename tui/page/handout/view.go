@@ -43,7 +43,8 @@ func (m Model) View() string {
 			doubtful++
 		}
 	}
-	lines := []string{c.Header([]string{i18n.CheckHandoutLabel.In(c.Lang)}, fmt.Sprintf(i18n.ClaimsCount.In(c.Lang), len(m.claims), doubtful), i18n.LangName.In(c.Lang))}
+	count := fmt.Sprintf(i18n.ClaimsCount.For(len(m.claims)).In(c.Lang), len(m.claims), doubtful)
+	lines := []string{c.Header([]string{i18n.CheckHandoutLabel.In(c.Lang)}, count, i18n.LangName.In(c.Lang))}
 	lines = append(lines, c.ListWithDetails(m.drawList, m.drawDetails, detailHeight)...)
 	lines = append(lines, c.ListStatus(m.notice, m.search, i18n.ClaimsLegend.In(c.Lang)), m.footer())
 	return c.Screen(lines)

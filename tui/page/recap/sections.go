@@ -55,9 +55,9 @@ func (m *Model) scoreLine() string {
 			finished++
 		}
 	}
-	text := fmt.Sprintf(i18n.LessonsDone.In(m.common.Lang), finished, len(m.lessons))
+	text := fmt.Sprintf(i18n.LessonsDone.For(len(m.lessons)).In(m.common.Lang), finished, len(m.lessons))
 	if predicted > 0 {
-		text += " · " + fmt.Sprintf(i18n.RecapScore.In(m.common.Lang), predicted-len(wrongPredictions(m.lessons...)), predicted)
+		text += " · " + fmt.Sprintf(i18n.RecapScore.For(predicted).In(m.common.Lang), predicted-len(wrongPredictions(m.lessons...)), predicted)
 	}
 	return text
 }
