@@ -117,12 +117,21 @@ func LessonWithoutFailures(ex kit.Exercise) kit.Exercise {
 	return ex
 }
 
-// StartUnjoined returns an Exercise.Begin that starts nodes which have not joined the cluster yet.
+// StartUnjoined returns an Exercise.Begin that starts nodes which have not joined the cluster yet. After fixed ports, they get
+// the next ones.
 func StartUnjoined(ids ...string) func(context.Context, *kit.Run) error {
 	return func(ctx context.Context, r *kit.Run) error {
 		for _, id := range ids {
 			spec := lab.NodeSpec{ID: id, Cluster: true, Alone: true, Directives: r.Lab.Topology().Nodes[0].Directives}
-			if _, err := r.Lab.AddNode(ctx, spec); err != nil {
+			if nodes := r.Lab.Topology().Nodes; nodes[len(nodes)-1].Port != 0 {
+				spec.Port = nodes[len(nodes)-1].Port + 1
+			}
+			_, err := r.Lab.AddNode(ctx, spec)
+			if err != nil && spec.Port != 0 { // another program may have the port
+				spec.Port = 0
+				_, err = r.Lab.AddNode(ctx, spec)
+			}
+			if err != nil {
 				return err
 			}
 		}
