@@ -1,6 +1,6 @@
 package i18n
 
-// The texts about a check's calls, and about saved tests.
+// The texts about a check's calls.
 var (
 	AssertionsKeyLabel   = text("assertions", "断言")
 	AssertionsTitle      = text("Assertions: what each check did in its last attempt", "断言：每项检查最后一次尝试做了什么")
@@ -18,11 +18,4 @@ var (
 	ReadsWire            = text("Uses a raw connection, not go-redis.", "使用原始连接，不经过 go-redis。")
 	ReadsRecords         = text("Sends no go-redis command: uses the lab's data, earlier results or a connection of its own.",
 		"不发送 go-redis 命令：使用实验环境的数据、先前的结果或自己的连接。")
-
-	SaveTestLabel     = text("save as test", "存为测试")
-	TestSaved         = text("Saved as %s", "已保存为 %s")
-	TestRunHint       = text("Run it from the folder in which you started the lab:", "在启动本程序的目录中运行：")
-	TestNeedsClone    = text("The test needs Redis Lab's source: put your clone in place of %s.", "测试需要 Redis Lab 的源码：请把 %s 换成你克隆的目录。")
-	TestSavedOnServer = text("The test is on the server: ask your teacher for its folder. Next to the folder, run:",
-		"测试保存在服务器上：请向老师索取它的目录，然后在其上级目录运行：")
 )

@@ -2,15 +2,11 @@ package lesson
 
 import (
 	"cmp"
-	"fmt"
-	"strings"
 
 	"github.com/charmbracelet/bubbles/key"
 
-	"redislab/lab/say"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/assertions"
-	"redislab/tui/internal/savedtest"
 	"redislab/tui/page"
 )
 
@@ -39,32 +35,6 @@ func (m *stepModel) showAssertions() {
 		return
 	}
 	m.panes.showText(i18n.AssertionsTitle.In(lang), lines[1:], nil)
-}
-
-// saveTest saves everything that was done as a Go test. It shows the test below the command that runs it.
-func (m *stepModel) saveTest() {
-	lang := m.common.Lang
-	if !m.run.isIdle() {
-		m.notice.say(i18n.NotPossibleNow)
-		return
-	}
-	saved, err := m.run.session.SaveTest(m.run.ctx, lang, m.common.IsGuest)
-	if err != nil {
-		m.notice.set(say.In(lang, err))
-		return
-	}
-	title, lines := fmt.Sprintf(i18n.TestSaved.In(lang), saved.File), []string{i18n.TestRunHint.In(lang)}
-	if m.common.IsGuest {
-		lines[0] = i18n.TestSavedOnServer.In(lang)
-	}
-	for _, command := range saved.Commands {
-		lines = append(lines, "  "+m.common.Theme.Accent.Render(command))
-	}
-	if saved.NeedsClone {
-		lines = append(lines, fmt.Sprintf(i18n.TestNeedsClone.In(lang), savedtest.ClonePlaceholder))
-	}
-	m.console.Print(title + "\n" + strings.Join(saved.Commands, "\n"))
-	m.panes.showText(title, append(lines, strings.Split("\n"+strings.ReplaceAll(saved.Source, "\t", "  "), "\n")...), nil)
 }
 
 // testHints returns the keys that lead from a lesson to a test, once they have something to show.
