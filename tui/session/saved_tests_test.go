@@ -26,24 +26,25 @@ import (
 // user acts in a session as the lesson's page does, in simulated time.
 type user struct {
 	*session.Session
-	t *testing.T
+	t      *testing.T
+	states *stateRecorder // nil for none
 }
 
-// saveSession returns the test that a user gets after acting in an exercise.
+// saveSession returns the test that a user gets after acting in an exercise. The user is a guest, whose folder gets no copy of the lab.
 func saveSession(t *testing.T, dir string, ex kit.Exercise, lang kit.Lang, act func(user)) (saved savedtest.Saved) {
 	inproc.Bubble(t, func(t *testing.T) {
 		reg := session.NewRegistry()
 		reg.ScenarioDir = dir
 		defer func() { _ = reg.CloseAll() }()
-		u := user{reg.Open(ex, inproc.Sim(), kit.Watch, lang), t}
+		u := user{Session: reg.Open(ex, inproc.Sim(), kit.Watch, lang), t: t}
 		u.must(u.Start(t.Context()))
-		if _, err := u.SaveTest(t.Context(), lang, false); err == nil {
+		if _, err := u.SaveTest(t.Context(), lang, true); err == nil {
 			t.Error("a test without steps was saved")
 		}
 		time.Sleep(2 * time.Second)
 		act(u)
 		var err error
-		saved, err = u.SaveTest(t.Context(), lang, false)
+		saved, err = u.SaveTest(t.Context(), lang, true)
 		u.must(err)
 	})
 	return saved
@@ -67,7 +68,27 @@ func (u user) takeTour() {
 
 // enter types a line, as "@node-1 GET k" or "kill node-1", and then watches for a while.
 func (u user) enter(line string, watch time.Duration) {
-	defer time.Sleep(watch)
+	defer u.watch(watch)
+	if u.states != nil {
+		u.states.sample(u.t)
+	}
+	ctx, cancel := context.WithCancel(u.t.Context())
+	defer cancel()
+	if strings.HasPrefix(line, "@") {
+		defer time.AfterFunc(time.Second, cancel).Stop()
+	}
+	u.send(ctx, line)
+}
+
+// watch looks at the screen for a while.
+func (u user) watch(d time.Duration) {
+	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(min(time.Second, time.Until(end))) {
+		u.View(u.t.Context())
+	}
+}
+
+// send runs a line until it ends or ctx does.
+func (u user) send(ctx context.Context, line string) {
 	words := strings.Fields(line)
 	id, isForNode := strings.CutPrefix(words[0], "@")
 	if id == "luck" { // unknown to the session, this decides the next election
@@ -75,12 +96,10 @@ func (u user) enter(line string, watch time.Duration) {
 		return
 	}
 	if !isForNode {
-		_, _ = u.RunLabCommand(u.t.Context(), line) // a refused line stays out of the test
+		_, _ = u.RunLabCommand(ctx, line) // a refused line stays out of the test
 		return
 	}
 	u.SaveCheckpoint()
-	ctx, cancel := context.WithTimeout(u.t.Context(), time.Second)
-	defer cancel()
 	c := console.NewClient(u.Lab().MustNode(id).Addr(), u.Dial)
 	defer c.Close()
 	if reply := c.Do(ctx, words[1:]); ctx.Err() != nil {
@@ -136,7 +155,9 @@ func TestSavedTourIsShortAndOverwritesNothing(t *testing.T) {
 	if lines := strings.Count(first.Source, "\n"); lines > 80 {
 		t.Errorf("the test has %d lines, want at most 80:\n%s", lines, first.Source)
 	}
-	for _, want := range []string{`l.MustNode("node-1").Kill()`, "l.Partition(", "err != redis.Nil", "YOUR CODE HERE"} {
+	for _, want := range []string{
+		`l.MustNode("node-1").Kill()`, "l.Partition(", `"split-brain").Err() == redis.Nil`, "Failing > 0", "Wrong > 0", "YOUR CODE HERE",
+	} {
 		if !strings.Contains(first.Source, want) {
 			t.Errorf("the test lacks %s:\n%s", want, first.Source)
 		}
@@ -148,7 +169,7 @@ func TestSavedTestRemembersWhatWasSeenBeforeGoingBack(t *testing.T) {
 	reg.ScenarioDir = t.TempDir()
 	defer func() { _ = reg.CloseAll() }()
 	inproc.Bubble(t, func(t *testing.T) {
-		u := user{reg.Open(ex, inproc.Sim(), kit.Watch, kit.En), t}
+		u := user{Session: reg.Open(ex, inproc.Sim(), kit.Watch, kit.En), t: t}
 		u.must(u.Start(t.Context()))
 		u.enter("@node-1 INCRBY n 7", time.Second)
 		u.enter("kill node-1", time.Second)
@@ -185,24 +206,22 @@ var effectiveFault = regexp.MustCompile(`(?m)^\t\tmust\(t, l\.(.*\.(Kill|Stop|Pa
 func withoutFaults(source string) (mutants []string) {
 	for i, at := range effectiveFault.FindAllStringSubmatchIndex(source, -1) {
 		step, _, _ := strings.Cut(source[at[1]-1:], "\n\n")
-		isOfNode := at[4] >= 0
-		if isOfNode && strings.Contains(step, ".Ping(") || strings.Contains(step, "split-brain") || i == 0 && strings.Contains(step, "waitUntil") {
+		hasEndedNode := at[4] >= 0 && (strings.Contains(step, ".Ping(") || strings.Contains(step, "isSilent("))
+		if hasEndedNode || strings.Contains(step, "split-brain") || i == 0 && strings.Contains(step, "waitUntil") {
 			mutants = append(mutants, source[:at[0]]+source[at[1]:])
 		}
 	}
 	return mutants
 }
 
-// TestSavedTestsPassAndNeedTheirFaults puts all saved tests into the tour's module, so that they are compiled once.
 func TestSavedTestsPassAndNeedTheirFaults(t *testing.T) {
 	testset.All.Only(t)
-	seeds, count, scripts := 3, "-count=1", scriptedSessions()[:1]
+	seeds, count, scripts := 3, 1, scriptedSessions()[:1]
 	if testset.Release.Runs() {
-		seeds, count, scripts = 30, "-count=10", scriptedSessions()
+		seeds, count, scripts = 30, 10, scriptedSessions()
 	}
-	dir := t.ArtifactDir() // -artifacts keeps the tests
-	tour := saveSession(t, dir, play.Demo(), kit.En, user.takeTour)
-	sources := map[string]string{"Tour": tour.Source}
+	dir, m := t.TempDir(), newSavedModule(t)
+	sources := map[string]string{"Tour": saveSession(t, dir, play.Demo(), kit.En, user.takeTour).Source}
 	for seed := range seeds {
 		act := func(u user) { u.playAtRandom(rand.New(rand.NewPCG(uint64(seed), 0))) }
 		sources[fmt.Sprint("Seed", seed)] = saveSession(t, dir, play.Chapter().Lessons[seed%3], kit.Langs()[seed%2], act).Source
@@ -214,32 +233,19 @@ func TestSavedTestsPassAndNeedTheirFaults(t *testing.T) {
 			}
 		}).Source
 	}
-	module := filepath.Join(dir, filepath.Dir(tour.File))
-	var mutants []string
 	for name, source := range sources {
-		addTest(t, module, "Whole"+name, source)
-		for i, mutant := range withoutFaults(source) {
-			if testset.Release.Runs() || name == "Tour" {
-				mutants = append(mutants, fmt.Sprint("Without", name, "Fault", i))
-				addTest(t, module, mutants[len(mutants)-1], strings.Replace(mutant, "20 * time.Minute", "2 * time.Minute", 1))
-			}
+		var mutants []string
+		if testset.Release.Runs() || name == "Tour" {
+			mutants = withoutFaults(source)
 		}
+		m.add(name, source, mutants)
 	}
-	if out, err := runIn(module, "go vet"); err != nil {
-		t.Fatalf("go vet: %v\n%s", err, out)
-	}
-	if out, err := runIn(dir, tour.Commands[0]+" -v=false -o saved.test -run=Whole "+count); err != nil {
-		t.Errorf("the saved tests fail: %v\n%s", err, out)
-	}
-	out, _ := runIn(module, "./saved.test -test.run=Without")
-	for _, name := range mutants {
-		if !strings.Contains(out, "--- FAIL: TestSaved"+name+" ") {
-			t.Errorf("%s doesn't fail", name)
-		}
-	}
-	if t.Logf("%d tests, %d faults removed", len(sources), len(mutants)); len(mutants) < 2 {
+	if len(m.mutants) < 2 {
 		t.Error("want at least the tour's two faults removed")
 	}
+	m.addOverlappingRuns(3)
+	m.addUnusualOverlaps()
+	m.run(count)
 }
 
 // TestReleasedSavedTestsPass runs tests that a release has saved, with the go.mod and go.sum that it wrote.
@@ -271,7 +277,7 @@ func TestReleasedSavedTestsPass(t *testing.T) {
 
 // addTest adds a saved test to a module, with a suffix on the names of its functions.
 func addTest(t *testing.T, module, suffix, source string) {
-	source = regexp.MustCompile(`\b(TestSaved|must|waitUntil|staysTrue|has|follows)\(`).ReplaceAllString(source, "${1}"+suffix+"(")
+	source = regexp.MustCompile(`\b(TestSaved|must|waitUntil|staysTrue|isSilent|has|follows)\(`).ReplaceAllString(source, "${1}"+suffix+"(")
 	if err := os.WriteFile(filepath.Join(module, suffix+"_test.go"), []byte(source), 0o644); err != nil {
 		t.Fatal(err)
 	}

@@ -152,14 +152,17 @@ func (s *Session) Clock() (lab.ControlClock, bool) { return s.Lab().ControlClock
 
 // RunLabCommand runs a command for the lab.
 func (s *Session) RunLabCommand(ctx context.Context, line string) (string, error) {
-	s.SaveCheckpoint()
-	return s.Lab().Exec(ctx, line)
+	if !s.Exercise().Free {
+		return s.Lab().Exec(ctx, line)
+	}
+	_ = s.Lab().Remember()
+	return s.journal.Exec(ctx, s.Lab(), line)
 }
 
 // SaveCheckpoint keeps the current state of a playground, because something is about to be done. Not every backend can do that: CheckpointBefore says so.
 func (s *Session) SaveCheckpoint() {
 	if s.Exercise().Free {
-		s.journal.BeforeAction(s.ctx, s.Lab())
+		s.journal.BeforeSending(s.ctx, s.Lab())
 		_ = s.Lab().Remember()
 	}
 }
@@ -179,9 +182,9 @@ func (s *Session) RecordReply(reply string) { s.journal.Reply(s.Lab(), reply) }
 func (s *Session) RecordGivenUp(line string) { s.journal.GivenUp(s.Lab(), line) }
 
 // SaveTest writes everything that was done so far as a Go test, to a new folder in the registry's. A guest runs the test on
-// another machine, so it gets no path of this one.
+// another machine, so it gets no path of this one, and no copy of the lab.
 func (s *Session) SaveTest(ctx context.Context, lang kit.Lang, isGuest bool) (savedtest.Saved, error) {
-	source, err := s.journal.Source(ctx, s.Lab(), lang)
+	test, err := s.journal.Test(ctx, s.Lab(), lang)
 	if err != nil {
 		return savedtest.Saved{}, err
 	}
@@ -189,7 +192,7 @@ func (s *Session) SaveTest(ctx context.Context, lang kit.Lang, isGuest bool) (sa
 	if !isGuest {
 		clone = savedtest.FindClone()
 	}
-	return savedtest.Save(s.reg.ScenarioDir, clone, source)
+	return savedtest.Save(ctx, s.reg.ScenarioDir, clone, test)
 }
 
 // Scenario returns everything that was done so far.

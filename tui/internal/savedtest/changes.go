@@ -8,30 +8,41 @@ import (
 	"redislab/lab/view"
 )
 
-// writeChanges makes the test wait for what has changed in a step. It leaves out states that pass by themselves.
-func (w *writer) writeChanges(s step) {
+// writeReachability makes the test wait until the nodes that went away in a step are gone, and those that came back answer.
+func (w *writer) writeReachability(s step) {
 	for _, n := range s.after.Nodes {
-		switch was, is := isReachable(s.before, n.ID), isReachable(s.after, n.ID); {
-		case was && !is:
+		switch was, is := isReachable(s.before.View, n.ID), isReachable(s.after.View, n.ID); {
+		case was && n.Ended() && !n.PoweredOff:
 			w.waitUntil(w.say("%s doesn't answer", "%s 没有响应", n.ID), "rdb(%q).Ping(ctx).Err() != nil", n.ID)
+		case was && !is:
+			w.awaitSilence(n.ID)
 		case is && !was && n.Answers():
 			w.waitUntil(w.say("%s answers", "%s 有响应", n.ID), "rdb(%q).Info(ctx).Err() == nil", n.ID)
 		}
 	}
+}
+
+// awaitSilence doesn't wait for go-redis's timeout, in which a failover could begin that the user didn't see.
+func (w *writer) awaitSilence(id string) {
+	w.waitUntil(w.say("%s doesn't answer", "%s 没有响应", id), "isSilent(ctx, rdb(%q))", id)
+}
+
+// writeChanges makes the test wait for the roles, links and slots that have changed in a step. It leaves out states that pass by themselves.
+func (w *writer) writeChanges(s step) {
 	for _, id := range s.promotions() {
 		if !w.promoted[id] {
-			w.awaitPromotion(id, s.after)
+			w.awaitPromotion(id, s.after.View)
 		}
 	}
 	clear(w.promoted)
 	for _, n := range s.after.Nodes {
-		if isReachable(s.after, n.ID) && n.Answers() {
+		if isReachable(s.after.View, n.ID) && n.Answers() {
 			w.writeLink(s, n)
 			w.writeSlots(s, n)
 		}
 	}
 	w.writeBlockedFailovers(s)
-	if hasFailover(s.after) && w.serves(s.after) && (!w.serves(s.before) || len(s.promotions()) > 0) {
+	if hasFailover(s.after.View) && w.serves(s.after.View) && (!w.serves(s.before.View) || len(s.promotions()) > 0) {
 		w.code("l.WaitRecovered(t)")
 	}
 }
@@ -57,18 +68,16 @@ func isCut(v lab.View, a, b string, class lab.Class) bool {
 func (w *writer) writeLink(s step, n lab.NodeView) {
 	was := s.before.Node(n.ID)
 	wasLinked := was.LinkStatus == "up" && was.MasterID == n.MasterID && !was.Ended()
-	isCutOff := isCut(s.after, n.ID, n.MasterID, lab.ReplicationLink)
+	isCutOff := isCut(s.after.View, n.ID, n.MasterID, lab.ReplicationLink)
 	switch {
 	case n.Role != lab.Replica || n.MasterID == "":
 	case n.LinkStatus == "up" && !wasLinked && !isCutOff && s.after.Node(n.MasterID).Answers():
 		w.waitUntil(w.say("%s replicates %s", "%s 复制 %s", n.ID, n.MasterID), "follows(ctx, rdb(%q), l.MustNode(%q))", n.ID, n.MasterID)
 		if key := w.doomedKeys[n.ID]; key != "" {
 			delete(w.doomedKeys, n.ID)
-			w.code("if got, err := rdb(%q).Get(ctx, %q).Result(); err != redis.Nil { // %s", n.MasterID, key,
-				w.say("the acknowledged write is lost", "已确认的写入丢失了"))
-			w.code("t.Fatalf(\"got %%q, %%v; want redis.Nil\", got, err)\n}")
+			w.waitUntil(w.say("the cut-off master's write is gone", "被隔离主节点上的写入已丢失"), "rdb(%q).Get(ctx, %q).Err() == redis.Nil", n.MasterID, key)
 		}
-	case n.LinkStatus == "down" && wasLinked && (isCutOff || s.after.Node(n.MasterID).State != lab.StateUp && !hasFailover(s.after)):
+	case n.LinkStatus == "down" && wasLinked && (isCutOff || s.after.Node(n.MasterID).State != lab.StateUp && !hasFailover(s.after.View)):
 		w.waitUntil(w.say("%s has lost its master", "%s 与主节点断开", n.ID), `has(rdb(%q).Info(ctx), "master_link_status:down")`, n.ID)
 	}
 }
@@ -79,10 +88,10 @@ func (w *writer) writeSlots(s step, n lab.NodeView) {
 	if n.Cluster == nil || was.Cluster == nil || !n.Cluster.OK || n.Role != lab.Master || was.Role != lab.Master {
 		return
 	}
-	if (!was.Cluster.OK || was.Ended()) && !w.serves(s.after) {
+	if (!was.Cluster.OK || was.Ended()) && !w.serves(s.after.View) {
 		w.waitUntil(w.say("%s serves again", "%s 恢复服务", n.ID), `has(rdb(%q).ClusterInfo(ctx), "cluster_state:ok")`, n.ID)
 	}
-	if was.Cluster.Me() == nil || n.Cluster.Me() == nil {
+	if !w.canAssertSlots() || was.Cluster.Me() == nil || n.Cluster.Me() == nil {
 		return
 	}
 	for _, r := range n.Cluster.Me().Slots {

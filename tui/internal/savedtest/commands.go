@@ -17,7 +17,7 @@ import (
 func (w *writer) writeLabCommand(s step) {
 	spec, args := lab.LookupCommand(s.Line)
 	verb, method := spec.Name, spec.Method
-	call := "l.Do(ctx, " + strconv.Quote(s.Line) + ")"
+	call := "l.Do(ctx, " + strconv.Quote(s.text()) + ")"
 	switch rule, _ := netfault.ParseRule(s.Line); {
 	case method != "" && len(args) == 1 && args[0] == "master":
 		call = "l.Master(t)." + method
@@ -85,20 +85,64 @@ const (
 		"lpush rpush lpop rpop sadd srem zadd zrem"
 )
 
-// writeRedisCommand writes a command for a node. It asserts the reply if that is the same in every run.
+// writeRedisCommand writes a command for a node.
 func (w *writer) writeRedisCommand(s step) {
 	words, _ := resp.SplitArgs(s.Line)
 	refusal, isRefused := strings.CutPrefix(s.reply, "(error) ")
 	kind, _, _ := strings.Cut(refusal, " ")
-	if len(words) == 0 || isOneOf(words[0], "monitor subscribe psubscribe ssubscribe sync psync hello quit") ||
-		isRefused && !isOneOf(kind, "err readonly wrongtype crossslot noperm") {
-		w.comment("Left out, since a test can't repeat the reply: %s %q", "已略去（测试无法重现其回复）：%s %q", s.Node, s.Line)
+	fault, blocks := timedFault(s.Line)
+	if s.outcome == cancelled && (!blocks || s.Node == anyNode) {
+		w.markUncertain(words)
+		w.gap("Left out, since you didn't wait for the reply: `%s`", "已略去（你没有等待其回复）：`%s`", s.Line)
 		return
 	}
-	call := fmt.Sprintf("rdb(%q).Do(ctx, %s)", s.Node, strings.Join(wordsCode(s.before, words), ", "))
-	if s.Node == "master" {
-		call = strings.Replace(call, `rdb("master")`, "l.Master(t).Client()", 1)
+	if len(words) == 0 || isOneOf(words[0], "monitor subscribe psubscribe ssubscribe sync psync hello quit") ||
+		isRefused && !isOneOf(kind, "err readonly wrongtype crossslot noperm") {
+		w.gap("Left out, since a test can't repeat the reply: `%s`", "已略去（测试无法重现其回复）：`%s`", s.text())
+		return
 	}
+	client := fmt.Sprintf("rdb(%q)", s.Node)
+	if s.Node == "master" {
+		client = "l.Master(t).Client()"
+	}
+	if took := s.endedAt - s.sentAt; took >= time.Second && !blocks {
+		client += fmt.Sprintf(".WithTimeout(%s)", durationCode(took.Round(time.Second)+slowReplyMargin))
+	}
+	call := fmt.Sprintf("%s.Do(ctx, %s)", client, strings.Join(wordsCode(s.before.View, words), ", "))
+	switch {
+	case isRefused && fault > 0:
+		fault = 0
+		w.assertReply(s, words, call)
+	case blocks:
+		w.code("go %s", call)
+	case s.endedAt > s.until:
+		w.markUncertain(words)
+		w.startTask(task{step: s}, "reply", call+".Err()")
+	default:
+		w.assertReply(s, words, call)
+	}
+	if fault > 0 {
+		w.startTimedFault(s, fault, blocks)
+	}
+	if fault >= time.Second && blocks && s.Node != "master" {
+		w.awaitSilence(s.Node)
+	}
+}
+
+// slowReplyMargin is how much longer than the user a test waits for a slow reply. It may have sent the command earlier in a fault.
+const slowReplyMargin = time.Minute
+
+// markUncertain records that a command may have changed the keys among its arguments at any time.
+func (w *writer) markUncertain(words []string) {
+	for _, word := range words[min(1, len(words)):] {
+		w.uncertain[word] = true
+	}
+}
+
+// assertReply writes the call of a command for a node. It asserts the reply if that is the same in every run.
+func (w *writer) assertReply(s step, words []string, call string) {
+	refusal, isRefused := strings.CutPrefix(s.reply, "(error) ")
+	kind, _, _ := strings.Cut(refusal, " ")
 	isRead, isWrite := isOneOf(words[0], repeatableReads), isOneOf(words[0], repeatableWrites)
 	want, node := valueCode(s.reply), s.before.Node(s.Node)
 	dependsOnTime := w.dependsOnTime(words)

@@ -13,9 +13,11 @@ import (
 )
 
 // promotions returns the replicas that became masters in the step.
-func (s step) promotions() (ids []string) {
-	for _, n := range s.after.Nodes {
-		if was := s.before.Node(n.ID); was.Role == lab.Replica && !was.Ended() && n.Role == lab.Master && n.Answers() {
+func (s step) promotions() []string { return promotions(s.before.View, s.after.View) }
+
+func promotions(before, after lab.View) (ids []string) {
+	for _, n := range after.Nodes {
+		if was := before.Node(n.ID); was.Role == lab.Replica && !was.Ended() && n.Role == lab.Master && n.Answers() {
 			ids = append(ids, n.ID)
 		}
 	}
@@ -34,7 +36,7 @@ func (w *writer) promotionsAfter(i int) []string {
 func (s step) begunPromotions() []string {
 	return slices.DeleteFunc(s.promotions(), func(id string) bool {
 		return !slices.ContainsFunc(s.before.Suspects(), func(old view.Suspect) bool {
-			return old.Node == s.before.Node(id).MasterID && old.Replacing() && blockedWitness(s.before, old) == ""
+			return old.Node == s.before.Node(id).MasterID && old.Replacing() && blockedWitness(s.before.View, old) == ""
 		})
 	})
 }
@@ -42,7 +44,7 @@ func (s step) begunPromotions() []string {
 // finishElections waits for the elections that the next command came too late to stop. In the test it would come early enough.
 func (w *writer) finishElections(next step) {
 	for _, id := range next.begunPromotions() {
-		w.awaitPromotion(id, next.before)
+		w.awaitPromotion(id, next.before.View)
 		w.promoted[id] = true
 	}
 }
@@ -67,7 +69,7 @@ func (w *writer) pinWinner(id string, v lab.View) {
 	switch {
 	case v.IsCluster():
 		for _, n := range append(rivals, v.Node(id)) {
-			if barred := n.ID != id; barred != w.barred[n.ID] && isReachable(v, n.ID) {
+			if barred := n.ID != id; barred != w.barred[n.ID] && isReachable(v, n.ID) && !n.Silent {
 				w.barred[n.ID] = barred
 				value := map[bool]string{true: "yes", false: "no"}[barred]
 				w.code(`must(t, rdb(%q).ConfigSet(ctx, "cluster-replica-no-failover", %q).Err()) // %s`, n.ID, value, note)
@@ -121,8 +123,8 @@ func blockedWitness(v lab.View, s view.Suspect) (witness string) {
 // writeBlockedFailovers asserts that nobody replaces a lost master, if a rule prevents it and not just bad luck.
 func (w *writer) writeBlockedFailovers(s step) {
 	for _, old := range s.after.Suspects() {
-		witness := blockedWitness(s.after, old)
-		if witness == "" || old.Condition == view.ConditionRunning || blockedWitness(s.before, old) != "" {
+		witness := blockedWitness(s.after.View, old)
+		if witness == "" || old.Condition == view.ConditionRunning || blockedWitness(s.before.View, old) != "" {
 			continue
 		}
 		condition := fmt.Sprintf(`has(rdb(%q).ClusterInfo(ctx), "cluster_state:fail")`, witness)
@@ -138,12 +140,12 @@ func (w *writer) writeBlockedFailovers(s step) {
 // writeLink asserts the loss when the master returns as a replica.
 func (w *writer) writeDoomedKeys(i int) {
 	s := w.steps[i]
-	if !w.serves(s.before) || w.isChancy || lostWrites(w.steps[len(w.steps)-1].after) <= lostWrites(s.before) {
+	if !w.serves(s.before.View) || w.isChancy || writesIn(w.steps[len(w.steps)-1].after.View).Wrong <= writesIn(s.before.View).Wrong {
 		return
 	}
 	for _, id := range s.promotions() {
 		old, key := s.before.Node(id).MasterID, "split-brain"
-		if !isReachable(s.after, old) || len(s.before.Faults) > 0 || !isCut(s.after, old, id, lab.ReplicationLink) {
+		if !isReachable(s.after.View, old) || len(s.before.Faults) > 0 || !isCut(s.after.View, old, id, lab.ReplicationLink) {
 			continue
 		}
 		if slots := s.before.SlotsOf(old); len(slots) > 0 {
@@ -152,13 +154,4 @@ func (w *writer) writeDoomedKeys(i int) {
 		w.doomedKeys[old] = key
 		w.code(`must(t, rdb(%q).Set(ctx, %q, 1, 0).Err()) // %s`, old, key, w.say("the cut-off master still says OK", "被隔离的主节点仍回复 OK"))
 	}
-}
-
-func lostWrites(v lab.View) int {
-	for _, load := range v.Loads {
-		if load.Kind == lab.LoadWrites {
-			return load.Wrong
-		}
-	}
-	return 0
 }

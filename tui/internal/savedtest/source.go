@@ -1,11 +1,13 @@
 package savedtest
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
 	"go/format"
 	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"text/scanner"
@@ -16,7 +18,7 @@ import (
 
 // writer writes the body of a test.
 type writer struct {
-	body     strings.Builder
+	body     bytes.Buffer
 	lang     say.Lang
 	topology lab.Topology
 	steps    []step
@@ -28,9 +30,33 @@ type writer struct {
 	doomedKeys map[string]string // by node: a key that it has acknowledged and will lose
 	uncertain  map[string]bool   // keys whose values may differ from run to run
 	isChancy   bool              // a fault has left the data to chance
+
+	tasks          []task         // still running
+	names          map[string]int // how many variables have each name, followed by a number
+	slotsMayDiffer bool           // a move of slots has ended halfway
+	loss           lossRecord
+	lostNothing    bool // see isLossless
+	gaps           []string
 }
 
 func (w *writer) code(format string, args ...any) { fmt.Fprintf(&w.body, format+"\n", args...) }
+
+// insert is like code for an earlier place in the body.
+func (w *writer) insert(at int, format string, args ...any) {
+	rest := string(w.body.Bytes()[at:])
+	w.body.Truncate(at)
+	w.code(format, args...)
+	w.body.WriteString(rest)
+}
+
+// gap says what the test can't repeat, both there and on the screen.
+func (w *writer) gap(en, zh string, args ...any) {
+	text := strings.Join(strings.Fields(w.say(en, zh, args...)), " ")
+	w.code("// %s", text)
+	if !slices.Contains(w.gaps, text) {
+		w.gaps = append(w.gaps, text)
+	}
+}
 
 func (w *writer) say(en, zh string, args ...any) string { return say.Sprintf(w.lang, en, zh, args...) }
 
@@ -40,22 +66,28 @@ func (w *writer) waitUntil(what, condition string, args ...any) {
 	w.code("waitUntil(t, %q, func() bool { return %s })", what, fmt.Sprintf(condition, args...))
 }
 
-// Source returns a formatted test file that repeats what was done to l. Its comments are in lang.
-func (j *Journal) Source(ctx context.Context, l *lab.Lab, lang say.Lang) ([]byte, error) {
+// Test is a Go test that repeats a session.
+type Test struct {
+	Source string   // a formatted file
+	Gaps   []string // what it can't repeat, as its comments say too
+}
+
+// Test returns a test that repeats what was done to l. Its comments are in lang.
+func (j *Journal) Test(ctx context.Context, l *lab.Lab, lang say.Lang) (Test, error) {
 	w := writer{
-		lang: lang, topology: l.Topology(), steps: j.steps(l.Scenario(), l.Topology().View(), l.View(ctx)),
+		lang: lang, topology: l.Topology(), steps: j.steps(ctx, l),
 		promoted: map[string]bool{}, priorities: map[string]int{}, barred: map[string]bool{},
-		doomedKeys: map[string]string{}, uncertain: map[string]bool{},
+		doomedKeys: map[string]string{}, uncertain: map[string]bool{}, names: map[string]int{},
 	}
 	if len(w.steps) == 0 {
-		return nil, say.Errorf("nothing to save yet: cause a fault or send a command first", "还没有可保存的内容：请先制造故障或发送命令")
+		return Test{}, say.Errorf("nothing to save yet: cause a fault or send a command first", "还没有可保存的内容：请先制造故障或发送命令")
 	}
+	w.lostNothing = w.isLossless(ctx, l)
+	w.startWrites()
 	for i := range w.steps {
-		for _, key := range j.entry(i).givenUp {
-			w.uncertain[key] = true
-		}
 		w.writeStep(i)
 	}
+	w.assertNoHarm()
 	w.writeOwnPlace()
 	steps := w.body.String()
 	w.body.Reset()
@@ -66,7 +98,8 @@ func (j *Journal) Source(ctx context.Context, l *lab.Lab, lang say.Lang) ([]byte
 	w.code("inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {\nctx := t.Context()")
 	w.code("rdb := func(node string) *redis.Client { return l.MustNode(node).Client() }\n%s})\n}", steps)
 	w.writeHelpers()
-	return withImports(w.body.String())
+	source, err := withImports(w.body.String())
+	return Test{string(source), w.gaps}, err
 }
 
 func (w *writer) writeStep(i int) {
@@ -74,21 +107,37 @@ func (w *writer) writeStep(i int) {
 	w.code("")
 	maps.DeleteFunc(w.barred, func(id string, _ bool) bool { return s.before.Node(id).Ended() }) // a restart undoes CONFIG SET
 	for _, id := range w.promotionsAfter(i) {
-		w.pinWinner(id, s.before)
+		w.pinWinner(id, s.before.View)
 	}
-	if s.Node == "" {
+	if s.Node != "" {
+		w.writeRedisCommand(s)
+	} else if !w.writeInBackground(i) {
 		w.writeLabCommand(s)
 		w.writeDoomedKeys(i)
-	} else {
-		w.writeRedisCommand(s)
 	}
-	if ms := s.unwatched.Milliseconds(); ms > 0 {
-		w.code("time.Sleep(%d * time.Millisecond) // %s", ms, w.say("the screen didn't show this time", "屏幕没有显示这段时间"))
+	if w.isOpaque(s) {
+		w.code("time.Sleep(%s)", durationCode(s.until-s.sentAt))
+		if i+1 < len(w.steps) {
+			w.steps[i+1].before = s.before
+		}
+		return
 	}
+	if s.unwatched && s.until > s.sentAt {
+		w.code("time.Sleep(%s) // %s", durationCode(s.until-s.sentAt), w.say("the screen didn't show this time", "屏幕没有显示这段时间"))
+	}
+	w.writeReachability(s)
+	isFailing := w.awaitOutage(s)
+	w.finishTasks(s)
 	w.writeChanges(s)
+	if isFailing {
+		w.awaitEndOfOutage(s)
+	}
+	w.awaitLoss(s)
+	w.keepWriting(i)
 	if i+1 < len(w.steps) {
 		w.finishElections(w.steps[i+1])
 	}
+	w.awaitProgress(s)
 }
 
 func (w *writer) writeTopology() {
@@ -97,12 +146,16 @@ func (w *writer) writeTopology() {
 		text = cmp.Or(w.topology.Text, text)
 	}
 	w.code("topology, err := lab.ParseTopology(%q)\nmust(t, err)", text)
+	if len(w.preferred) > 0 {
+		w.comment("Sentinels choose among equal replicas by run ID, which is random. This makes them choose as you saw.",
+			"从节点条件相同时，哨兵按随机的 run ID 选择。下面的设置让结果与你看到的一致。")
+	}
+	var settings []string
 	for i, id := range w.preferred {
-		if i == 0 {
-			w.comment("Sentinels choose among equal replicas by run ID, which is random. This makes them choose as you saw.",
-				"从节点条件相同时，哨兵按随机的 run ID 选择。下面的设置让结果与你看到的一致。")
-		}
-		w.code(`topology = topology.WithNode(%q, lab.Set("replica-priority", "%d"))`, id, firstPriority+i)
+		settings = append(settings, fmt.Sprintf(`WithNode(%q, lab.Set("replica-priority", "%d"))`, id, firstPriority+i))
+	}
+	for line := range slices.Chunk(settings, 2) {
+		w.code("topology = topology.%s", strings.Join(line, "."))
 	}
 }
 
@@ -149,6 +202,10 @@ func (w *writer) writeHelpers() {
 				if !ok() { t.Fatal("no longer true:", what) }
 			}
 			t.Log(what)`},
+		{"isSilent", "reports whether a node doesn't answer at once.", "判断节点是否没有立即响应。", `(ctx context.Context, node *redis.Client) bool {
+			ctx, cancel := context.WithTimeout(ctx, 100*time.Millisecond)
+			defer cancel()
+			return node.Ping(ctx).Err() != nil`},
 		{"has", "reports whether a reply contains a text.", "判断回复是否包含某段文本。", `(reply *redis.StringCmd, text string) bool {
 			return strings.Contains(reply.Val(), text)`},
 		{"follows", "reports whether a replica has a working link to master.", "判断从节点与 master 的复制连接是否正常。",

@@ -9,7 +9,7 @@ import (
 	"redislab/tui/internal/savedtest"
 )
 
-// saveTest saves everything that was done as a Go test. It shows the test below the command that runs it.
+// saveTest saves everything that was done as a Go test. It shows the test below the commands that run it, and below what it can't repeat.
 func (m *stepModel) saveTest() {
 	lang := m.common.Lang
 	if !m.run.isIdle() {
@@ -25,12 +25,23 @@ func (m *stepModel) saveTest() {
 	if m.common.IsGuest {
 		lines[0] = i18n.TestSavedOnServer.In(lang)
 	}
-	for _, command := range saved.Commands {
-		lines = append(lines, "  "+m.common.Theme.Accent.Render(command))
+	addCommands := func(commands []string) {
+		for _, command := range commands {
+			lines = append(lines, "  "+m.common.Theme.Accent.Render(command))
+		}
 	}
+	addCommands(saved.Commands)
 	if saved.NeedsClone {
 		lines = append(lines, fmt.Sprintf(i18n.TestNeedsClone.In(lang), savedtest.ClonePlaceholder))
 	}
+	if len(saved.Gaps) > 0 {
+		lines = append(lines, "", i18n.TestGaps.In(lang))
+	}
+	for _, gap := range saved.Gaps {
+		lines = append(lines, "- "+gap)
+	}
+	lines = append(lines, "", i18n.TestAdoptHint.In(lang))
+	addCommands(saved.Adopt)
 	m.console.Print(title + "\n" + strings.Join(saved.Commands, "\n"))
 	m.panes.showText(title, append(lines, strings.Split("\n"+strings.ReplaceAll(saved.Source, "\t", "  "), "\n")...), nil)
 }

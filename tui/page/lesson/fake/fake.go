@@ -173,7 +173,8 @@ func (s *Session) RecordGivenUp(string) {}
 
 // SaveTest implements lesson.TestSaver.
 func (s *Session) SaveTest(_ context.Context, _ kit.Lang, isGuest bool) (savedtest.Saved, error) {
-	return savedtest.Saved{File: "saved_test.go", Source: "package saved", Commands: []string{"go test"}, NeedsClone: isGuest}, nil
+	test := savedtest.Test{Source: "package saved", Gaps: []string{"Left out: MONITOR"}}
+	return savedtest.Saved{Test: test, File: "saved_test.go", Commands: []string{"go test"}, Adopt: []string{"go mod tidy"}, NeedsClone: isGuest}, nil
 }
 
 // TakenPorts implements lesson.Lab.
