@@ -3,6 +3,7 @@ package i18n
 // The texts about saved tests.
 var (
 	SaveTestLabel  = text("save as test", "存为测试")
+	TestSaving     = text("Saving the test…", "正在保存测试…")
 	TestSaved      = text("Saved as %s", "已保存为 %s")
 	TestRunHint    = text("Run it from the folder in which you started the lab:", "在启动本程序的目录中运行：")
 	TestNeedsClone = text("The test needs Redis Lab's source, which this program doesn't have. Clone it, and put that folder in place of %s.",

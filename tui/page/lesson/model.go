@@ -195,6 +195,9 @@ func (m *Model) handle(msg tea.Msg) tea.Cmd {
 		return m.step.Update(msg)
 	case checkAgainMsg:
 		return m.step.Update(msg)
+	case testSavedMsg:
+		m.step.showSavedTest(msg)
+		return nil
 	case viewMsg:
 		return m.handleView(msg)
 	case beatTickMsg, keyMarker:

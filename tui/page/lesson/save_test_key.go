@@ -4,23 +4,41 @@ import (
 	"fmt"
 	"strings"
 
+	tea "github.com/charmbracelet/bubbletea"
+
 	"redislab/lab/say"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/savedtest"
 )
 
-// saveTest saves everything that was done as a Go test. It shows the test below the commands that run it, and below what it can't repeat.
-func (m *stepModel) saveTest() {
-	lang := m.common.Lang
+// testSavedMsg is the result of saveTest.
+type testSavedMsg struct {
+	saved savedtest.Saved
+	err   error
+}
+
+// saveTest saves everything that was done as a Go test. It works in the background, since copying the lab takes a second or more.
+func (m *stepModel) saveTest() tea.Cmd {
 	if !m.run.isIdle() {
 		m.notice.say(i18n.NotPossibleNow)
+		return nil
+	}
+	m.notice.say(i18n.TestSaving)
+	ctx, session, lang, isGuest := m.run.ctx, m.run.session, m.common.Lang, m.common.IsGuest
+	return m.run.tagWithSession(func() tea.Msg {
+		saved, err := session.SaveTest(ctx, lang, isGuest)
+		return testSavedMsg{saved, err}
+	})
+}
+
+// showSavedTest shows a test below the commands that run it, and below what it can't repeat.
+func (m *stepModel) showSavedTest(msg testSavedMsg) {
+	lang, saved := m.common.Lang, msg.saved
+	if msg.err != nil {
+		m.notice.set(say.In(lang, msg.err))
 		return
 	}
-	saved, err := m.run.session.SaveTest(m.run.ctx, lang, m.common.IsGuest)
-	if err != nil {
-		m.notice.set(say.In(lang, err))
-		return
-	}
+	m.notice.clear()
 	title, lines := fmt.Sprintf(i18n.TestSaved.In(lang), saved.File), []string{i18n.TestRunHint.In(lang)}
 	if m.common.IsGuest {
 		lines[0] = i18n.TestSavedOnServer.In(lang)

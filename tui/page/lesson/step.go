@@ -136,7 +136,7 @@ func (m *stepModel) handleAction(a page.Action) tea.Cmd {
 	case page.AskHint:
 		m.askHint()
 	case page.SaveTest:
-		m.saveTest()
+		return m.saveTest()
 	case page.SaveScenario:
 		return m.saveScenario()
 	case page.ToggleMode:
