@@ -69,7 +69,7 @@ var (
 	Cancelled                 = text("Cancelled.", "已取消。")
 	OperationFailedFmt        = text("Failed: %s", "执行失败：%s")
 	AllChecksPassedFmt        = text("✓ All checks passed (%d). Press enter for the next step.", "✓ 检查通过（共 %d 项）。按 enter 进入下一步。")
-	ChecksFailed              = text("✗ %d of %d checks failed. The Checks pane says why.", "✗ %d 项检查未通过（共 %d 项），原因见检查面板。")
+	ChecksFailed              = text("✗ Failed checks: %d of %d. The Checks pane says why.", "✗ %d 项检查未通过（共 %d 项），原因见检查面板。")
 	WaitingFor                = text("Waiting for: %s", "尚未满足：%s")
 	KeepsChecking             = text("The lab keeps checking, and this turns green when it passes.", "实验环境会继续检查，通过后自动变绿。")
 	ChecksPassedReadOn        = text("✓ All checks passed (%d). Press enter to read on.", "✓ %d 项检查全部通过。按 enter 继续阅读。")
@@ -82,7 +82,7 @@ var (
 	LessonDone                = text("✓ Lesson complete. Press enter to continue, or q to go back.", "✓ 本课完成。按 enter 继续，按 q 返回。")
 	LessonDoneBody            = text("Lesson complete.", "本课完成。")
 	NoPointsSawSolution       = text("You get no points, because you have seen the lab's solution.", "你看过实验环境的解法，所以不得分。")
-	PredictionScoreFmt        = text("You got %d of %d predictions right.", "预测正确：%d/%d。")
+	PredictionScoreFmt        = text("Right predictions: %d of %d.", "预测正确：%d/%d。")
 )
 
 // A lesson's panes, the playground and the search for lost writes.

@@ -88,5 +88,5 @@ func (d drawer) evidenceRelation(n view.NodeView) string {
 	if len(owned) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(i18n.DiagramSlotCountFmt.In(d.lang), countSlots(owned))
+	return d.slotCountLabel(owned)
 }

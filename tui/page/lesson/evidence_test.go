@@ -44,6 +44,18 @@ func TestLessonsKeepTheirEvidence(t *testing.T) {
 	}
 }
 
+func TestPictureDoesNotAnswerTheQuestion(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		r := startLessonReader(t, exercises.Path().Lessons[0])
+		r.takeStep(0)
+		r.takeStep(1)
+		if screen := r.press("enter").m.View(); !strings.Contains(screen, "Which role does it report?") || strings.Contains(screen, "MASTER") {
+			t.Errorf("want the question about the role, and no role in the picture:\n%s", screen)
+		}
+		r.press("enter").wantText("MASTER")
+	})
+}
+
 // lessonReader takes a real lesson on the real page, in simulated time.
 type lessonReader struct {
 	*driver

@@ -168,6 +168,9 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		return tea.Batch(cmd, m.stage.Update(msg), m.step.Update(msg))
 	case page.Resumed:
 		return m.step.Update(msg)
+	case console.LeaveMsg:
+		m.panes.setFocus(stepPane)
+		return nil
 	case console.EmptyMsg:
 		return m.checkOnEmptyLine()
 	case spinner.TickMsg:

@@ -34,6 +34,7 @@ type stagedStep interface {
 	results() []kit.Result
 	isPlayground() bool
 	isOpenChallenge() bool
+	offersChoice(key string) bool
 	showsEarlier() bool
 	mustReset() bool
 }
@@ -76,6 +77,10 @@ func (m *stageModel) currentScene() topo.Scene {
 	s.Keys, s.HideSolution = m.keyMarker.TypedKeys, m.step.isOpenChallenge()
 	if len(s.View.Nodes) == 0 {
 		s.View = m.seen.topologySpec.View()
+	}
+	if nodes := s.View.Nodes; len(nodes) == 1 && m.step.offersChoice(string(nodes[0].Role)) { // the picture must not answer the question
+		s.View.Nodes = slices.Clone(nodes)
+		s.View.Nodes[0].Role = ""
 	}
 	s.Election, s.BeatProgress = m.shownElection()
 	if m.replay.showsFrame || m.electionInProgress() || m.keyMarker.step != m.stepNow() || m.seen.isResharding() && !m.keyMarker.wasResharding {

@@ -176,6 +176,11 @@ func (m *stepModel) isPlayground() bool { return m.ex.Free }
 
 func (m *stepModel) isOpenChallenge() bool { return m.ex.Challenge && !m.isPassed() }
 
+// offersChoice reports whether a question is open, and has a choice with this key.
+func (m *stepModel) offersChoice(key string) bool {
+	return m.phase == phasePredicting && m.current().Question.Index(key) >= 0
+}
+
 // showsEarlier reports whether the learner is reading an earlier step.
 func (m *stepModel) showsEarlier() bool { return m.reading != m.index }
 

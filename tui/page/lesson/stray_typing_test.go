@@ -101,3 +101,10 @@ func TestPageKeyWorksInTheConsole(t *testing.T) {
 		p.press("enter").wantText("[enter] select", "sentinel-3")
 	})
 }
+
+func TestExitLeavesTheConsole(t *testing.T) {
+	withTypist(t, func(p *typist) {
+		p.typeLetters("exit")
+		p.press("enter").wantText("[Playground]")
+	})
+}
