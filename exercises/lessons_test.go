@@ -31,12 +31,16 @@ const answersFile = "testdata/answers.json"
 func simulatedBackend(testing.TB) lab.Backend { return inproc.Sim() }
 func realTimeBackend(testing.TB) lab.Backend  { return inproc.New() }
 
-// TestLessons lets the learner act in every lesson, in simulated time.
+// TestLessons lets the learner act in every lesson, in simulated time. It also judges the checks of each step.
 func TestLessons(t *testing.T) {
 	if !testset.All.Runs() {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a second core adds a third to the processor time and is no faster
 	}
-	checkAnswers(t, kit.TestSimIn(t, simulatedBackend, sampledLessons(lessonsUnderTest()), kit.Do))
+	judge := kit.Judge(func(t *testing.T, ex kit.Exercise, rep kit.Report) {
+		judgeAssertions(t, ex, rep)
+		judgeWording(t, ex, rep)
+	})
+	checkAnswers(t, judge.TestSimIn(t, simulatedBackend, sampledLessons(lessonsUnderTest()), kit.Do))
 }
 
 // TestOneLessonPerTopology is the smoke test in real time, over loopback TCP.
@@ -76,7 +80,7 @@ func TestLessonsOnRealRedis(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	answers := kit.Test(t, func(t testing.TB) lab.Backend {
+	answers := kit.Judge(judgeAssertions).Test(t, func(t testing.TB) lab.Backend {
 		b, err := proc.Redis()
 		if err != nil {
 			t.Fatal(err)

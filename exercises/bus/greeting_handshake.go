@@ -27,7 +27,7 @@ func meetHandshakeLesson() kit.Exercise {
 				Answer:   answerWhatComesThird,
 				Commands: []kit.Cmd{kit.At(node1, "CLUSTER MEET {host:node-4} {port:node-4}")},
 				Look:     []kit.Cmd{kit.At(node4, "CLUSTER NODES")},
-				Checks:   []kit.Check{expectHandshake().For(226)},
+				Checks:   []kit.Check{expectHandshake().For(226), expect.Knows(node4, node1)},
 			},
 			{
 				Name:   "slots",

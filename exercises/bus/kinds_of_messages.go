@@ -27,7 +27,9 @@ func messageTypesLesson() kit.Exercise {
 				Do:       subscribeAtNode6,
 				Commands: []kit.Cmd{kit.At(node1, "PUBLISH news hello")},
 				Look:     []kit.Cmd{kit.At(node6, "PUBSUB CHANNELS"), kit.At(node1, "CLUSTER INFO")},
-				Checks:   []kit.Check{expectMessageReceived().For(248), expectPublishBroadcast().For(248)},
+				Checks: []kit.Check{
+					expectMessageReceived().For(248), expectPublishBroadcast().For(248), expect.BusMessagesRise(node6, "publish_received"),
+				},
 				Pitfalls: []kit.Pitfall{{Name: "sharded", Commands: []kit.Cmd{kit.At(node1, "SPUBLISH {1bz}news hello"), kit.At(node1, "PUBLISH new hello")}}},
 			},
 			{
@@ -35,7 +37,10 @@ func messageTypesLesson() kit.Exercise {
 				Answer:   answerHowManyTypes,
 				Commands: []kit.Cmd{kit.At(node5, "CLUSTER FAILOVER")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER INFO")},
-				Checks:   []kit.Check{expectSixMessageTypes(bus.MFStart, bus.AuthRequest, bus.AuthAck, bus.Publish, bus.Ping, bus.Pong).For(243)},
+				Checks: []kit.Check{
+					clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5),
+					expectSixMessageTypes(bus.MFStart, bus.AuthRequest, bus.AuthAck, bus.Publish, bus.Ping, bus.Pong).For(243),
+				},
 			},
 		},
 	}
@@ -76,7 +81,7 @@ func expectMessageReceived() kit.Check {
 func expectPublishBroadcast() kit.Check {
 	return expect.That("node-1 has sent it to all five others", "node-1 把它发给了其他五个节点", func(_ context.Context, r *kit.Run) (string, error) {
 		told := clusterkit.RecordedPackets(r, func(p lab.BusPacket) bool { return p.Type == bus.Publish && p.From == node1 })
-		return r.Say("%d nodes", "%d 个节点", len(told)), expect.ErrorIf(r, len(told) < 5, "fewer than 5", "不到 5 个")
+		return r.Say("%s", "%s 个节点", kit.Count(len(told), "node", "nodes")), expect.ErrorIf(r, len(told) < 5, "fewer than 5", "不到 5 个")
 	}).In(expect.GossipWithin)
 }
 

@@ -102,7 +102,7 @@ const gossipEntriesPerPing = 3
 
 func expectThreeGossipEntries() kit.Check {
 	return expect.Stored(clusterkit.SamplePingVal, "a ping mentions three of the five others", "一个 ping 提到其他五个节点中的三个", func(r *kit.Run, p lab.BusPacket) (string, error) {
-		return r.Say("%d nodes", "%d 个节点", len(p.Gossip)),
+		return r.Say("%s", "%s 个节点", kit.Count(len(p.Gossip), "node", "nodes")),
 			expect.ErrorIf(r, len(p.Gossip) != gossipEntriesPerPing, "not %d", "不是 %d 个", gossipEntriesPerPing)
 	})
 }

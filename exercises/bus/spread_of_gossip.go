@@ -33,7 +33,7 @@ func gossipSpreadLesson() kit.Exercise {
 				Answer: answerWhenNodesAgree,
 				Do:     measureEpochSpread,
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node2, "CLUSTER NODES")},
-				Checks: []kit.Check{expectSlowerThanBroadcast().For(83)},
+				Checks: []kit.Check{expectSlowerThanBroadcast().For(83), expectEpochsAgree()},
 			},
 			{
 				Name:   "thousands",
@@ -68,6 +68,29 @@ func measureEpochSpread(ctx context.Context, r *kit.Run) (err error) {
 	spreadTimeVal.Set(r, took.Round(10*time.Millisecond))
 	r.Measure("until all nodes know", "所有节点都知道，用了", took)
 	return err
+}
+
+// expectEpochsAgree expects every node to know the highest config epoch of a master.
+func expectEpochsAgree() kit.Check {
+	return expect.That("all nodes know the new config epoch", "所有节点都知道了新的配置纪元", func(ctx context.Context, r *kit.Run) (string, error) {
+		v, err := expect.ClusterNodes(ctx, r)
+		if err != nil {
+			return "", err
+		}
+		var newest lab.Member
+		for _, n := range v.Nodes {
+			if me := n.Cluster.Me(); me.Role == lab.Master && me.Epoch > newest.Epoch {
+				newest = *me
+			}
+		}
+		seen := r.Say("%s has epoch %d", "%s 的纪元是 %d", newest.Addr, newest.Epoch)
+		for _, n := range v.Nodes {
+			if m := n.Cluster.Member(newest.NodeID); m == nil || m.Epoch != newest.Epoch {
+				return seen, r.Errorf("%s doesn't know that yet", "%s 还不知道", n.ID)
+			}
+		}
+		return seen, nil
+	}).In(expect.GossipWithin)
 }
 
 // unaskedPongs returns how many more pongs a node has sent than it has received pings. Only a broadcast raises that number.

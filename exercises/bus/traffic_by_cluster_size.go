@@ -32,13 +32,15 @@ func trafficLesson() kit.Exercise {
 				Name:   "twice",
 				Answer: answerHowMuchMoreTraffic,
 				Do:     measureBothSizes,
-				Checks: []kit.Check{expectTrafficMoreThanDoubled().For(315)},
+				Checks: []kit.Check{
+					expectTrafficMoreThanDoubled().For(315), expect.ClusterInfo(node1, "cluster_known_nodes", fmt.Sprint(largeClusterSize)),
+				},
 			},
 			{
 				Name:   "longer",
 				Answer: answerDoesTimeoutHelp,
 				Do:     measureLongerTimeout,
-				Checks: []kit.Check{expectFewerPingsWithLongerTimeout().For(315, 316)},
+				Checks: []kit.Check{expectFewerPingsWithLongerTimeout().For(315, 316), expectTimeoutDoubled()},
 			},
 		},
 	}
@@ -165,6 +167,14 @@ func measureLongerTimeout(ctx context.Context, r *kit.Run) error {
 	r.Measure("pings of 8 nodes", "8 个节点的 ping", usual)
 	r.Measure("pings of 8 nodes with twice the timeout", "8 个超时加倍的节点的 ping", doubled)
 	return err
+}
+
+func expectTimeoutDoubled() kit.Check {
+	node := fmt.Sprint("node-", largeClusterSize)
+	return expect.That(node+" has twice the timeout", node+" 的超时已加倍",
+		expect.Using(clusterkit.NodeTimeoutVal, func(ctx context.Context, r *kit.Run, usual time.Duration) (string, error) {
+			return expect.Config(node, clusterkit.NodeTimeoutDirective, fmt.Sprint(2*usual.Milliseconds())).Probe(ctx, r)
+		}))
 }
 
 func expectFewerPingsWithLongerTimeout() kit.Check {

@@ -65,6 +65,7 @@ func clusterCheckLesson() kit.Exercise {
 					expectReadyConditionMet("nodes agree", "所有节点的记录一致").For(140, 141),
 					expectReadyConditionMet("open slots", "没有未迁移完的槽").For(140),
 					expectReadyConditionMet("slots served", "16384 个槽都有主节点服务").For(140, 141),
+					expect.HasSlot(node1, 866),
 				},
 			},
 		},

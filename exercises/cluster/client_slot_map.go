@@ -119,14 +119,17 @@ func expectRedirected(count kit.Key[int], minimum, maximum int, en, zh string) k
 func expectClientSlotMapCorrect() kit.Check {
 	return expect.That("the client's own map has the right node for each key", "客户端自己的槽映射里，每个键对应的节点都正确",
 		expect.Using(mapClientVal, func(ctx context.Context, r *kit.Run, c observedClient) (string, error) {
-			v := r.View(ctx)
+			v, err := expect.ClusterNodes(ctx, r)
+			if err != nil {
+				return "", err
+			}
 			for i := range readCount {
 				n, err := c.redis.MasterForKey(ctx, userKey(i))
 				if err != nil {
 					return "", err
 				}
 				slot := lab.SlotOf(userKey(i))
-				if owner := v.Nodes[0].Cluster.Owner(slot); owner == nil || owner.Addr != n.Options().Addr {
+				if owner := v.Node(node1).Cluster.Owner(slot); owner == nil || owner.Addr != n.Options().Addr {
 					return r.Say("slot %d: %s", "槽 %d：%s", slot, n.Options().Addr), r.Errorf("another node has this slot", "这个槽在另一个节点上")
 				}
 			}

@@ -30,7 +30,7 @@ func createClusterLesson() kit.Exercise {
 				Answer: answerByCheck(tooFew, "refused", "two"),
 				Do:     program.Try(five),
 				Look:   []kit.Cmd{five},
-				Checks: []kit.Check{tooFew.For(60, 61)},
+				Checks: []kit.Check{tooFew.For(60, 61), expect.ClusterInfo(node1, "cluster_slots_assigned", "0")},
 			},
 			{
 				Name:     "roles",
@@ -133,15 +133,19 @@ func expectInClusterMode() kit.Check {
 func expectOneReplicaEach() kit.Check {
 	return expect.That("each master has one replica", "每个主节点有一个从节点",
 		func(ctx context.Context, r *kit.Run) (string, error) {
+			v, err := expect.ClusterNodes(ctx, r)
+			if err != nil {
+				return "", err
+			}
 			var seen []string
 			has := map[string]int{}
-			for _, n := range r.View(ctx).Nodes {
+			for _, n := range v.Nodes {
 				if n.Role == lab.Replica {
 					has[n.MasterID]++
 					seen = append(seen, n.ID+" → "+n.MasterID)
 				}
 			}
 			return strings.Join(seen, ", "),
-				expect.ErrorIf(r, len(has) != 3 || len(seen) != 3, "%d masters have %d replicas, not 3 masters one each", "%d 个主节点共有 %d 个从节点，而不是 3 个主节点各有一个", len(has), len(seen))
+				expect.ErrorIf(r, len(has) != 3 || len(seen) != 3, "expected 3 masters with one replica each", "应为 3 个主节点各有一个从节点")
 		}).In(expect.GossipWithin)
 }

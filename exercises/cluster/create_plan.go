@@ -44,8 +44,12 @@ func expectBesideMaster(hosts string, want int) kit.Check {
 func expectSlotRanges(want string) kit.Check {
 	return expect.Is("the slots are "+want, "槽的分配是 "+want, want,
 		func(ctx context.Context, r *kit.Run) (string, error) {
+			v, err := expect.ClusterNodes(ctx, r)
+			if err != nil {
+				return "", err
+			}
 			var seen []string
-			for _, o := range r.View(ctx).SlotMap() {
+			for _, o := range v.SlotMap() {
 				seen = append(seen, o.Slots.String()+" "+o.Node)
 			}
 			return strings.Join(seen, ", "), nil

@@ -42,6 +42,7 @@ func gossipLesson() kit.Exercise {
 						"ping 没有响应，过了节点超时的一半，node-1 重新连接 node-3").For(163),
 					expectAfterTimeoutFraction(suspicionDelayVal, 1, "after the whole node timeout, node-1 marks node-3 as fail?", "过完整个超时，node-1 给 node-3 标上 fail?").For(100),
 					expectMentionsSuspicion().For(86),
+					expect.Considers(node1, node3, lab.HealthPFail),
 				},
 			},
 			{
@@ -60,7 +61,7 @@ func gossipLesson() kit.Exercise {
 				Answer: answerHowANewMasterBegins,
 				Do:     awaitPromotion,
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node1, "CLUSTER INFO")},
-				Checks: []kit.Check{expectStartsWithPongs().For(90, 242), expectPingsAreAnswered().For(90)},
+				Checks: []kit.Check{expectStartsWithPongs().For(90, 242), expectPingsAreAnswered().For(90), expectPromotedIsMaster()},
 			},
 		},
 	}
@@ -71,6 +72,13 @@ const (
 	suspicionDelayVal  kit.Key[time.Duration] = "suspected"
 	promotedReplicaVal kit.Key[string]        = "promoted"
 )
+
+func expectPromotedIsMaster() kit.Check {
+	return expect.That("the replica of node-3 is a master now", "node-3 的从节点已成为主节点",
+		expect.Using(promotedReplicaVal, func(ctx context.Context, r *kit.Run, id string) (string, error) {
+			return expect.Role(id, "master").Probe(ctx, r)
+		}))
+}
 
 func expectHasSections(want ...string) kit.Check {
 	list := strings.Join(want, ", ")
@@ -236,7 +244,7 @@ func expectStartsWithPongs() kit.Check {
 					return fmt.Sprint(first), r.Errorf("the first one to %s was no PONG", "发给 %s 的第一条不是 PONG", id)
 				}
 			}
-			return r.Say("%s → %d nodes", "%s → %d 个节点", promotedReplicaVal.Or(r, ""), len(first)), nil
+			return r.Say("%s → %s", "%s → %s 个节点", promotedReplicaVal.Or(r, ""), kit.Count(len(first), "node", "nodes")), nil
 		}).In(expect.SyncWithin)
 }
 
@@ -247,7 +255,8 @@ func expectPingsAreAnswered() kit.Check {
 		func(_ context.Context, r *kit.Run) (string, error) {
 			pings := clusterkit.RecordedPackets(r, func(p lab.BusPacket) bool { return p.Type == bus.Ping && p.From == node1 && p.To == node2 })
 			pongs := clusterkit.RecordedPackets(r, func(p lab.BusPacket) bool { return p.Type == bus.Pong && p.From == node2 && p.To == node1 })
-			return r.Say("%s → %s: %d pings, %d pongs came back", "%s → %s：%d 个 ping，收到 %d 个 pong", node1, node2, len(pings), len(pongs)),
+			return r.Say("%s → %s: %s, %s came back", "%s → %s：%s 个 ping，收到 %s 个 pong",
+					node1, node2, kit.Count(len(pings), "ping", "pings"), kit.Count(len(pongs), "pong", "pongs")),
 				expect.ErrorIf(r, len(pongs) == 0 || 2*len(pongs) < len(pings), "most pings have no answer", "大多数 ping 没有得到响应")
 		})
 }

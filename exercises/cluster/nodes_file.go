@@ -41,7 +41,7 @@ func nodesFileLesson() kit.Exercise {
 				Look:   []kit.Cmd{kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{
 					expectRefusedOrDuplicate().For(55),
-					expect.Up(node1).For(55),
+					expect.HasSlot(node1, 0).For(55),
 				},
 			},
 			{
@@ -61,7 +61,7 @@ func nodesFileLesson() kit.Exercise {
 				Do:       softReset,
 				Commands: []kit.Cmd{kit.At(node2, "CLUSTER RESET HARD")},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER MYID"), kit.At(node2, "CLUSTER NODES")},
-				Checks:   []kit.Check{expectIDChanged(clusterIDVal, true, node2+" has another ID in the cluster", node2+" 在集群里的 ID 变了").For(132)},
+				Checks:   []kit.Check{expectIDChanged(clusterIDVal, true, node2+" has another node ID", node2+" 的节点 ID 变了").For(132)},
 			},
 		},
 	}
@@ -108,7 +108,7 @@ func expectIDChanged(id kit.Key[string], changed bool, en, zh string) kit.Check 
 }
 
 func expectSameClusterID() kit.Check {
-	return expectIDChanged(clusterIDVal, false, node2+" has the same ID in the cluster", node2+" 在集群里的 ID 没有变")
+	return expectIDChanged(clusterIDVal, false, node2+" has the same node ID", node2+" 的节点 ID 没有变")
 }
 
 func answerWhatStaysTheSame(ctx context.Context, r *kit.Run) (string, error) {

@@ -72,7 +72,7 @@ func redirectsLesson() kit.Exercise {
 func followMoved(ctx context.Context, r *kit.Run, node string, args ...string) (v resp.Value, path []string, err error) {
 	for range 5 {
 		path = append(path, node)
-		v, err = r.Ask(ctx, node, args...)
+		v, err = expect.Send(ctx, r, node, args...)
 		to, moved := lab.ParseRedirect(v.Text)
 		if err != nil || v.Err() == nil || !moved {
 			return v, path, err
@@ -86,12 +86,12 @@ func followMoved(ctx context.Context, r *kit.Run, node string, args ...string) (
 
 // expectReadAfterRedirect expects that a client which starts at a node reads this value after exactly this many redirections.
 func expectReadAfterRedirect(node, key, want string, redirections int) kit.Check {
-	return expect.That(fmt.Sprintf("from %s to %s=%s: redirections: %d", node, key, want, redirections),
+	return expect.That(fmt.Sprintf("from %s to %s=%s: %s", node, key, want, kit.Count(redirections, "redirection", "redirections")),
 		fmt.Sprintf("从 %s 出发读到 %s=%s：重定向 %d 次", node, key, want, redirections),
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			v, path, err := followMoved(ctx, r, node, "GET", key)
 			if err == nil && (v.Text != want || len(path)-1 != redirections) {
-				err = r.Errorf("not %s with %d redirections", "不是重定向 %[2]d 次后得到 %[1]s", want, redirections)
+				err = r.Errorf("not %s with %s", "不是重定向 %[2]s 次后得到 %[1]s", want, kit.Count(redirections, "redirection", "redirections"))
 			}
 			return strings.Join(path, " → ") + ": " + v.String(), err
 		})
@@ -183,7 +183,7 @@ func expectMillionKeysSpreadEvenly() kit.Check {
 const computedSlotVal kit.Key[[]int] = "million-on-five"
 
 func answerWhatTheWrongNodeDoes(ctx context.Context, r *kit.Run) (string, error) {
-	v, err := r.Ask(ctx, node1, "SET", "foo", "bar")
+	v, err := expect.Send(ctx, r, node1, "SET", "foo", "bar")
 	if err != nil || strings.HasPrefix(v.Text, "MOVED") {
 		return "names", err
 	}

@@ -52,7 +52,8 @@ func suspicionLesson() kit.Exercise {
 
 // expectFailureReports expects node-2 to keep this many reports from others that node-3 does not answer.
 func expectFailureReports(want int) kit.Check {
-	return expect.That(fmt.Sprintf("node-2 keeps %d reports that node-3 is silent", want), fmt.Sprintf("node-2 上有 %d 份“node-3 没有响应”的报告", want),
+	return expect.That(fmt.Sprintf("node-2 keeps %s that node-3 is silent", kit.Count(want, "report", "reports")),
+		fmt.Sprintf("node-2 上有 %d 份“node-3 没有响应”的报告", want),
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			n, err := expect.Ask(ctx, r, node2, "CLUSTER", "COUNT-FAILURE-REPORTS", r.Expand("{id:node-3}"))
 			if err == nil && n != strconv.Itoa(want) {

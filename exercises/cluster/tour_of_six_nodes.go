@@ -70,7 +70,10 @@ func tourKillMasterStep() kit.Step {
 		Do:       expect.Sequence(expect.Await(expect.Follows(node4, node3)), startTourWriter),
 		Commands: []kit.Cmd{kit.AtLab("kill " + node3)},
 		Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node4, "GET foo")},
-		Checks:   []kit.Check{clusterkit.SlotTakenOver(clusterkit.FirstSlot3, node4), clusterkit.MastersVoted(node3), expectWritesRecovered()},
+		Checks: []kit.Check{
+			clusterkit.SlotTakenOver(clusterkit.FirstSlot3, node4), clusterkit.MastersVoted(node3),
+			expect.Both(expectWritesRecovered(), expect.ClusterInfo(node4, "cluster_state", "ok")),
+		},
 	}
 }
 
@@ -126,7 +129,9 @@ func tourReshardStep() kit.Step {
 		Checks: []kit.Check{
 			expect.HasSlot(node1, clusterkit.FirstSlot2+tourMovedSlotCount-1).In(clusterkit.ElectionTimeout).
 				Named("the last of the 3000 slots has arrived on node-1", "3000 个槽中的最后一个已迁到 node-1"),
-			clusterkit.NoFailedWrites(0), clusterkit.NoWritesLost(),
+			expect.Both(clusterkit.NoFailedWrites(0), expect.Get(node1, remainingCartKey, "1")).
+				Named("no write failed, and node-1 serves a moved key", "没有写入失败，node-1 能读到迁来的键"),
+			clusterkit.NoWritesLost(),
 		},
 	}
 }

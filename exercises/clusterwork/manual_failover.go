@@ -77,7 +77,7 @@ func expectElectedByVotes(node string, some bool) kit.Check {
 	}
 	return expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
 		votes := len(clusterkit.EventsOfKind(r, event.ClusterVote, node))
-		seen := r.Say("%d votes", "%d 票", votes)
+		seen := r.Say("%s", "%s 票", kit.Count(votes, "vote", "votes"))
 		switch {
 		case some && votes < 2:
 			return seen, r.Errorf("two votes are needed", "需要两票")

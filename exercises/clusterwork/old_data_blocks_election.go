@@ -2,6 +2,7 @@ package clusterwork
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"redislab/exercises/internal/clusterkit"
@@ -30,7 +31,11 @@ func replicaValidityLesson() kit.Exercise {
 				Name:     "allowed",
 				Answer:   expect.AnswerWhen("elected", "too-old", clusterkit.IsMaster(node5)),
 				Commands: []kit.Cmd{kit.At(node5, "CONFIG SET "+clusterkit.NoFailoverDirective+" no")},
-				Checks:   []kit.Check{clusterkit.ElectionBlockedBy(node5, node1, lab.RuleOldData).For(102, 121)},
+				Checks: []kit.Check{
+					expect.Config(node5, clusterkit.NoFailoverDirective, "no"),
+					clusterkit.ElectionBlockedBy(node5, node1, lab.RuleOldData).For(102, 121),
+					expect.Role(node5, "slave"),
+				},
 			},
 			{
 				Name:     "anyway",
@@ -53,6 +58,6 @@ func expectDisconnectedTooLong() kit.Check {
 			if need := 2*clusterkit.NodeTimeoutVal.Or(r, 0) + 3*time.Second; time.Duration(alone)*time.Second < need {
 				err = r.Errorf("it must be %s", "要达到 %s", need)
 			}
-			return r.Say("%d s", "%d 秒", alone), err
+			return fmt.Sprint("master_link_down_since_seconds:", alone), err
 		}).In(clusterkit.ElectionTimeout)
 }

@@ -39,7 +39,10 @@ func reshardLesson() kit.Exercise {
 				Answer: expect.AnswerWhen("keys", "alike", fullSlotCostsMore),
 				Do:     moveSlotEmptyAndFull,
 				Look:   []kit.Cmd{kit.At(node1, fmt.Sprint("CLUSTER COUNTKEYSINSLOT ", measuredSlot)), kit.At(node2, "INFO commandstats")},
-				Checks: []kit.Check{expectEachKeyIsSent().For(71)},
+				Checks: []kit.Check{
+					expectEachKeyIsSent().For(71),
+					expect.Reply(node1, fmt.Sprint(keysInSlot), "CLUSTER", "COUNTKEYSINSLOT", fmt.Sprint(measuredSlot)),
+				},
 			},
 		},
 	})

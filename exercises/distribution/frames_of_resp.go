@@ -30,14 +30,14 @@ func respFramesLesson() kit.Exercise {
 				Answer: expect.Answer("empty", expect.If(expectAnswered(missing), "minus-one")),
 				Do:     showExchanges("frames", plain...),
 				Look:   []kit.Cmd{kit.At(node1, "PING"), kit.At(node1, "GET hello")},
-				Checks: expectAllAnswered(plain...),
+				Checks: append(expectAllAnswered(plain...), expect.Get(node1, "hello", "world")),
 			},
 			{
 				Name:   "moved",
 				Answer: expect.Answer("own", expect.If(expectAnswered(rawExchange{moved.request, "-"}), "error")),
 				Do:     showExchanges("moved-frame", moved),
 				Look:   []kit.Cmd{kit.At(node1, "GET foo")},
-				Checks: expectAllAnswered(moved),
+				Checks: append(expectAllAnswered(moved), expect.Moved(node1, node3, "GET", "foo")),
 			},
 		},
 	}

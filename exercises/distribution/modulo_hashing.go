@@ -129,7 +129,7 @@ func expectServersLoseKeys(en, zh string, c resize, servers int, minimum, maximu
 			seen += fmt.Sprintf(", node-%d: %d", n+1, lost[n])
 		}
 		if len(lost) != servers {
-			return seen, r.Errorf("from %d servers, not %d", "来自 %d 台服务器，应为 %d 台", len(lost), servers)
+			return seen, r.Errorf("from %s, not %d", "来自 %s 台服务器，应为 %d 台", kit.Count(len(lost), "server", "servers"), servers)
 		}
 		return seen, checkInRange(r, share, minimum, maximum)
 	})

@@ -9,7 +9,6 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
 )
 
 // rollingRestartLesson: all nodes are restarted, one after the other, and a program that writes all the time notices nothing.
@@ -92,7 +91,7 @@ func awaitWritesEverywhere(ctx context.Context, r *kit.Run) error {
 	before := r.Lab.Ledger().Report().Acknowledged
 	return r.Until(ctx, clusterkit.ElectionTimeout, r.Say("the program writes to the new master", "程序写入新的主节点"), func(context.Context) error {
 		if n := r.Lab.Ledger().Report().Acknowledged - before; n <= len(clusterkit.Masters()) {
-			return r.Errorf("%d writes so far", "目前写入 %d 次", n)
+			return r.Errorf("%s so far", "目前写入 %s 次", kit.Count(n, "write", "writes"))
 		}
 		return nil
 	})
@@ -100,22 +99,25 @@ func awaitWritesEverywhere(ctx context.Context, r *kit.Run) error {
 
 // expectRestarted expects that these nodes were started during this step.
 func expectRestarted(nodes ...string) kit.Check {
-	en, zh := "all nodes were restarted", "所有节点都重启过"
+	c := expect.Restarted(nodes[0])
+	c.Begin = expect.Sequence(expect.MarkTurn, c.Begin)
 	if len(nodes) == 1 {
-		en, zh = nodes[0]+" was restarted", nodes[0]+" 重启过"
+		return c
 	}
-	c := expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
+	for _, n := range nodes[1:] {
+		c.Begin = expect.Sequence(c.Begin, expect.Restarted(n).Begin)
+	}
+	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
 		var missing []string
 		for _, n := range nodes {
-			if len(expect.Events(r, expect.Kind(lab.EventStarted, n))) == 0 {
+			if _, err := expect.Restarted(n).Probe(ctx, r); err != nil {
 				missing = append(missing, n)
 			}
 		}
-		seen := r.Say("%d of %d nodes", "%d 个节点（共 %d 个）", len(nodes)-len(missing), len(nodes))
+		seen := r.Say("a new run_id on %d of %d nodes", "%d 个节点有新的 run_id（共 %d 个）", len(nodes)-len(missing), len(nodes))
 		return seen, expect.ErrorIf(r, len(missing) > 0, "not yet: %s", "还没有重启：%s", strings.Join(missing, ", "))
-	})
-	c.Begin = expect.MarkTurn
-	return c
+	}
+	return c.Named("all nodes were restarted", "所有节点都重启过")
 }
 
 const writeOutageVal kit.Key[string] = "writes-failed-for"

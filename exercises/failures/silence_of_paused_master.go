@@ -26,7 +26,10 @@ func pausedMasterLesson() kit.Exercise {
 				Do:       clusterkit.DisableFailover(node5),
 				Commands: []kit.Cmd{kit.AtLab("pause " + node1), kit.AtLab("wait 1s"), kit.AtLab("resume " + node1)},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES")},
-				Checks:   []kit.Check{expectWasPaused(), clusterkit.NeverMarkedFailing(node1, event.ClusterFail).For(201, 337)},
+				Checks: []kit.Check{
+					expectWasPaused(),
+					expect.Both(clusterkit.NeverMarkedFailing(node1, event.ClusterFail), expect.Considers(node2, node1, lab.HealthOK)).For(201, 337),
+				},
 			},
 			{
 				Name:     "too-long",

@@ -2,9 +2,7 @@ package failures
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -38,7 +36,10 @@ func staleMapLesson() kit.Exercise {
 				Name:   "client",
 				Answer: expect.AnswerByValue(writeResultVal(node1), func(reply string) bool { return reply == "OK" }, "works", "fails"),
 				Do:     writeFromTwoSeedNodes,
-				Checks: []kit.Check{expectWriteResult(node1, "CLUSTERDOWN").For(333), expectWriteResult(node2, "OK").For(333)},
+				Checks: []kit.Check{
+					expectWriteResult(node1, "CLUSTERDOWN").For(333), expectWriteResult(node2, "OK").For(333),
+					expect.Get(node5, lab.KeyIn(clusterkit.FirstSlot1), "v"),
+				},
 			},
 			{
 				Name:     "heal",
@@ -53,14 +54,18 @@ func staleMapLesson() kit.Exercise {
 
 // slotOwnerSeenBy returns the owner of slot 0 according to one node.
 func slotOwnerSeenBy(ctx context.Context, r *kit.Run, observer string) (string, error) {
-	v, err := r.Ask(ctx, observer, "CLUSTER", "SLOTS")
-	if err = errors.Join(err, v.Err()); err != nil {
+	n, err := r.Node(observer)
+	if err != nil {
 		return "", err
 	}
-	for _, row := range v.Items { // a row has the first slot, the last slot, the master, replicas …
-		if len(row.Items) > 2 && row.Items[0].Int <= clusterkit.FirstSlot1 && clusterkit.FirstSlot1 <= row.Items[1].Int && len(row.Items[2].Items) > 1 {
-			master := row.Items[2].Items
-			return r.View(ctx).NodeAt(net.JoinHostPort(master[0].Text, master[1].Raw())), nil
+	//lint:ignore SA1019 clients use this command, and the lesson is about it
+	rows, err := n.Client().ClusterSlots(ctx).Result()
+	if err != nil {
+		return "", err
+	}
+	for _, row := range rows {
+		if row.Start <= clusterkit.FirstSlot1 && clusterkit.FirstSlot1 <= row.End && len(row.Nodes) > 0 {
+			return expect.NodeAt(r, row.Nodes[0].Addr), nil
 		}
 	}
 	return "", r.Errorf("%s names no owner", "%s 没有给出槽的主节点", observer)

@@ -2,6 +2,7 @@ package incidents
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -115,7 +116,11 @@ const sentinelDiscoveryTimeout = 45 * time.Second
 func expectWatchesOnly(sentinel, name string, want []string) kit.Check {
 	en, zh := sentinel+" watches "+name+" and knows only its own deployment", sentinel+" 监控 "+name+"，且只认识自己这套部署"
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		v := r.View(ctx).Node(sentinel).Sentinel
+		f, err := expect.SentinelMaster(ctx, r, sentinel, name)
+		if err != nil {
+			return "", err
+		}
+		v := r.View(ctx).Node(sentinel).Sentinel // only the lab can tell which node had a former address
 		w := v.Master(name)
 		if w == nil || len(v.Masters) > 1 {
 			return "", r.Errorf("it should watch only %s", "它应该只监控 %s", name)
@@ -126,7 +131,9 @@ func expectWatchesOnly(sentinel, name string, want []string) kit.Check {
 		}
 		slices.Sort(known)
 		known = slices.Compact(known) // a node may also be known by a former address
-		return strings.Join(known, ", "), expect.ErrorIf(r, !slices.Equal(known, slices.Sorted(slices.Values(want))),
+		seen := r.Say("%s; num-other-sentinels %s", "%s；num-other-sentinels %s", strings.Join(known, ", "), f["num-other-sentinels"])
+		others := slices.DeleteFunc(slices.Clone(want), func(id string) bool { return id == sentinel || !r.Lab.MustNode(id).Spec().Sentinel })
+		return seen, expect.ErrorIf(r, !slices.Equal(known, slices.Sorted(slices.Values(want))) || f["num-other-sentinels"] != fmt.Sprint(len(others)),
 			"it should know %s", "它应该认识 %s", strings.Join(want, ", "))
 	}).In(sentinelDiscoveryTimeout)
 }

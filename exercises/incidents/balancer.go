@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // oldMaster is the node whose pod the balancer's incident creates again and again. It starts as a master each time.
@@ -30,7 +31,7 @@ func balancer() kit.Exercise {
 		),
 		Look:     []kit.Cmd{kit.AtLab("endpoint"), kit.At(oldMaster, "INFO replication")},
 		Commands: []kit.Cmd{kit.AtLab("endpoint init-state=fully-down")},
-		Checks:   []kit.Check{expectHarmlessReturn().In(timeout), expectEndpointAtNewMaster().In(timeout)},
+		Checks:   []kit.Check{expectHarmlessReturn().In(timeout), expect.Both(expectEndpointAtNewMaster(), expectMasterBehindEndpoint()).In(timeout)},
 		Pitfalls: []kit.Pitfall{{Name: "more-checks", Commands: []kit.Cmd{kit.AtLab("endpoint delay=1m")}}},
 	}}
 	return kit.Exercise{
@@ -91,5 +92,18 @@ func expectEndpointAtNewMaster() kit.Check {
 	return expect.That("the endpoint leads to the new master", "入口指向新的主节点", func(ctx context.Context, r *kit.Run) (string, error) {
 		targets := r.View(ctx).Endpoint.Targets
 		return strings.Join(targets, ", "), expect.ErrorIf(r, len(targets) != 1 || targets[0] == oldMaster, "not yet", "还没有")
+	})
+}
+
+func expectMasterBehindEndpoint() kit.Check {
+	return expect.That("a client of the endpoint reaches a master", "入口的客户端连到的是主节点", func(ctx context.Context, r *kit.Run) (string, error) {
+		c := r.Lab.EndpointClient()
+		defer func() { _ = c.Close() }()
+		text, err := c.Info(ctx, "replication").Result()
+		if err != nil {
+			return "", err
+		}
+		role := view.ParseInfo(text)["role"]
+		return "role:" + role, expect.ErrorIf(r, role != "master", "not %s", "不是 %s", "master")
 	})
 }

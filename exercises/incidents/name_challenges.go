@@ -76,7 +76,7 @@ func slowDNS() kit.Exercise {
 	)
 	return nameChallenge("slow-dns", "yes", fault, kit.Step{
 		Commands: []kit.Cmd{kit.AtLab("dns node-1 ok")},
-		Checks:   []kit.Check{expect.Logged("sentinel-1", "+switch-master").In(nameChallengeTimeout)},
+		Checks:   []kit.Check{expect.Logged("sentinel-1", "+switch-master").In(nameChallengeTimeout), expect.OneIsMaster("node-2", "node-3")},
 		Pitfalls: []kit.Pitfall{{Name: "restart-sentinels", Commands: []kit.Cmd{
 			kit.AtLab("kill sentinel-1 sentinel-2 sentinel-3"), kit.AtLab("restart sentinel-1 sentinel-2 sentinel-3"),
 		}}},

@@ -27,7 +27,7 @@ func rollingUpdate() kit.Exercise {
 			Do:       expect.Sequence(kit.Lines(kit.AtLab("rollout")), expect.Await(expect.Event("a failover aborts", "故障转移中止", aborted).In(timeout))),
 			Look:     []kit.Cmd{kit.At("sentinel-1", "SENTINEL REPLICAS "+lab.MyMaster), kit.At("node-2", "INFO replication")},
 			Commands: []kit.Cmd{kit.AtLab("reset"), kit.AtLab("rollout readiness=synced")},
-			Checks:   []kit.Check{expectSafeRollout().In(timeout)},
+			Checks:   []kit.Check{expectSafeRollout().In(timeout), expect.Role("node-2", "master").In(timeout)},
 			Pitfalls: []kit.Pitfall{{Name: "ping", Commands: []kit.Cmd{kit.AtLab("reset"), kit.AtLab("rollout readiness=ping")}}},
 		}},
 	}

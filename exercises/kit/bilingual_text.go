@@ -2,6 +2,7 @@ package kit
 
 import (
 	"cmp"
+	"fmt"
 
 	"redislab/lab/say"
 )
@@ -29,6 +30,16 @@ func (r *Run) Say(en, zh string, args ...any) string {
 // Errorf returns an error in both languages, like fmt.Errorf. The learner reads it in one of them.
 func (r *Run) Errorf(en, zh string, args ...any) error {
 	return say.Errorf(en, zh, args...)
+}
+
+// Count returns a number with its English noun, such as "1 key" or "2 keys". The Chinese text is only the number.
+//
+//	r.Say("%s missing", "缺少 %s 个键", kit.Count(n, "key", "keys"))
+func Count[N int | int64](n N, one, many string) Text {
+	if n == 1 {
+		return T("1 "+one, "1")
+	}
+	return T(fmt.Sprint(n, " ", many), fmt.Sprint(n))
 }
 
 // singleLanguageText returns a text that exists in one language so far.

@@ -47,8 +47,8 @@
 //		return "stores", nil
 //	}
 //
-// {host:ID}, {port:ID}, {addr:ID} and {dir:ID} stand for a node's address and folder, {id:ID} for its cluster ID, and {val:NAME} for
-// a value that a Key has stored. {port:nobody}, {port:nobody-2} and so on are reserved ports that nothing listens on. The run expands them
+// {host:ID}, {port:ID}, {addr:ID} and {dir:ID} stand for a node's address and folder, {id:ID} for its node ID in a cluster, and {val:NAME}
+// for a value that a Key has stored. {port:nobody}, {port:nobody-2} and so on are reserved ports that nothing listens on. The run expands them
 // in commands and in all prose below the summary.
 //
 // Learners also read what a check saw and why it does not pass yet. Run.Say and Run.Errorf take these texts in both languages:
@@ -57,6 +57,10 @@
 //
 // Every check has a name that learners read. Package expect has the common checks, and expect.That builds one that only your lesson
 // needs. Named changes a check's name.
+//
+// A step that changes something needs a check that asks a node about the outcome through go-redis: who is master, what a key holds, who
+// owns a slot. Learners see the check's last call, so make the deciding call last, and name the deciding field in what the check saw.
+// Use events only for what no command can show, such as the order of votes.
 //
 // Lessons can be written without Go too: see package own, which reads the same Markdown.
 //

@@ -35,6 +35,9 @@ const bubbleDrainTime = 5 * time.Minute
 // backend.
 type Answers map[string]string
 
+// Judge tests the report of an exercise whose steps have all passed.
+type Judge func(t *testing.T, ex Exercise, rep Report)
+
 // Test takes every exercise in Do mode on a backend, one subtest each. It skips mode Watch, which proves less and which
 // TestSim covers at little cost. A lesson that needs more than the backend has is skipped with the reason.
 func Test(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercise) Answers {
@@ -43,6 +46,15 @@ func Test(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercise) 
 
 // TestAtMost is like Test, but takes at most n lessons at a time, for a backend whose nodes cost more than processes do.
 func TestAtMost(t *testing.T, n int, backend func(t testing.TB) lab.Backend, exs []Exercise) Answers {
+	return Judge(nil).testAtMost(t, n, backend, exs)
+}
+
+// Test is like the function Test, and also judges each report.
+func (j Judge) Test(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercise) Answers {
+	return j.testAtMost(t, maxParallelLessons, backend, exs)
+}
+
+func (j Judge) testAtMost(t *testing.T, n int, backend func(t testing.TB) lab.Backend, exs []Exercise) Answers {
 	all := Answers{}
 	var mu sync.Mutex
 	atOnce := make(chan struct{}, n)
@@ -54,7 +66,7 @@ func TestAtMost(t *testing.T, n int, backend func(t testing.TB) lab.Backend, exs
 			t.Run(ex.ID+"/"+string(Do), func(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), lessonTestTimeout)
 				defer cancel()
-				answers := runAndReport(ctx, t, ex, func() *Runner {
+				answers := j.runAndReport(ctx, t, ex, func() *Runner {
 					return New(ex, backend(t), Do, En, WithPorts(reservePorts(t)))
 				})
 				mu.Lock()
@@ -78,6 +90,11 @@ func TestSim(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercis
 
 // TestSimIn is like TestSim for the given modes.
 func TestSimIn(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercise, modes ...Mode) Answers {
+	return Judge(nil).TestSimIn(t, backend, exs, modes...)
+}
+
+// TestSimIn is like the function TestSimIn, and also judges each report.
+func (j Judge) TestSimIn(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercise, modes ...Mode) Answers {
 	all := Answers{}
 	for _, ex := range exs {
 		for _, m := range modes {
@@ -85,7 +102,7 @@ func TestSimIn(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exerc
 				synctest.Test(t, func(t *testing.T) {
 					ctx, cancel := context.WithCancel(t.Context())
 					defer cancel()
-					maps.Copy(all, runAndReport(ctx, t, ex, func() *Runner { return New(ex, backend(t), m, En) }))
+					maps.Copy(all, j.runAndReport(ctx, t, ex, func() *Runner { return New(ex, backend(t), m, En) }))
 					time.Sleep(bubbleDrainTime)
 				})
 			})
@@ -162,7 +179,7 @@ func arePortsFree(from, to int) bool {
 
 // runAndReport runs a lesson and reports its result. If another program took one of its ports in the meantime, it tries again on
 // other ports: that is not the lesson's fault.
-func runAndReport(ctx context.Context, t *testing.T, ex Exercise, fresh func() *Runner) Answers {
+func (j Judge) runAndReport(ctx context.Context, t *testing.T, ex Exercise, fresh func() *Runner) Answers {
 	t.Helper()
 	rep, typed, err := runOnce(ctx, t, fresh())
 	for range 2 {
@@ -170,6 +187,9 @@ func runAndReport(ctx context.Context, t *testing.T, ex Exercise, fresh func() *
 			break
 		}
 		rep, typed, err = runOnce(ctx, t, fresh())
+	}
+	if j != nil && err == nil {
+		j(t, ex, rep)
 	}
 	return reportLessonResult(t, ex, rep, typed, err)
 }

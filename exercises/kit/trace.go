@@ -115,7 +115,7 @@ func (r *Run) traceProbe(ctx context.Context, c Check) (Trace, error) {
 	return trace, err
 }
 
-// describeCheck returns what a check saw and, if it does not hold, why.
+// describeCheck returns what a check saw and, if it does not hold, why. The reason is in parentheses, unless they would meet others.
 func describeCheck(lang Lang, seen string, err error) string {
 	switch {
 	case err == nil:
@@ -123,7 +123,11 @@ func describeCheck(lang Lang, seen string, err error) string {
 	case seen == "":
 		return say.In(lang, err)
 	}
-	return seen + " (" + say.In(lang, err) + ")"
+	why := say.In(lang, err)
+	if strings.HasSuffix(seen, ")") || strings.HasSuffix(seen, "）") || strings.ContainsAny(why, "(（") {
+		return seen + T(", ", "，").In(lang) + why
+	}
+	return seen + " (" + why + ")"
 }
 
 // In returns a text in the learner's language. If a check reports the text as seen, its Trace has the other language too.

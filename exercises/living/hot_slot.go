@@ -83,9 +83,9 @@ func expectTaggedKeysInOneSlot() kit.Check {
 		if err != nil {
 			return "", err
 		}
-		seen := r.Say("%d keys", "%d 个键", n)
+		seen := r.Say("%s", "%s 个键", kit.Count(n, "key", "keys"))
 		if n < hotKeyCount {
-			return seen, r.Errorf("%d keys are missing", "还缺 %d 个键", hotKeyCount-n)
+			return seen, r.Errorf("%s missing", "还缺 %s 个键", kit.Count(hotKeyCount-n, "key is", "keys are"))
 		}
 		if each, err := expect.Keys(ctx, r, clusterkit.Masters()...); err == nil {
 			r.Measure("keys on node-1, node-2 and node-3", "node-1、node-2 和 node-3 的键数", fmt.Sprintf("%d, %d, %d", each[node1], each[node2], each[node3]))

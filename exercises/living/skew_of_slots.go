@@ -52,12 +52,13 @@ func overloadFirstMaster(ctx context.Context, r *kit.Run) error {
 }
 
 // slotsPerMaster returns the number of slots of each master.
-func slotsPerMaster(ctx context.Context, r *kit.Run) expect.Counts {
+func slotsPerMaster(ctx context.Context, r *kit.Run) (expect.Counts, error) {
+	v, err := expect.ClusterNodes(ctx, r)
 	count := expect.Counts{node1: 0, node2: 0, node3: 0}
-	for _, o := range r.View(ctx).SlotMap() {
+	for _, o := range v.SlotMap() {
 		count[o.Node] += o.Last - o.First + 1
 	}
-	return count
+	return count, err
 }
 
 // rebalanceThresholdPercent is how many percent above its share a master may be before redis-cli --cluster rebalance moves slots.
@@ -65,7 +66,10 @@ const rebalanceThresholdPercent = 2
 
 func expectEvenSlots() kit.Check {
 	return expect.That("no master has 2 % more than its share of the slots", "没有主节点的槽比平均值多出 2%", func(ctx context.Context, r *kit.Run) (string, error) {
-		count := slotsPerMaster(ctx, r)
+		count, err := slotsPerMaster(ctx, r)
+		if err != nil {
+			return "", err
+		}
 		return count.String(), expect.ErrorIf(r, !count.Even(rebalanceThresholdPercent), "the slots are uneven", "槽分布不均匀")
 	})
 }
@@ -80,7 +84,7 @@ func expectEvenKeys(want int) kit.Check {
 			case err != nil:
 				return "", err
 			case keys.Sum() < want:
-				err = r.Errorf("%d keys are missing", "还缺 %d 个键", want-keys.Sum())
+				err = r.Errorf("%s missing", "还缺 %s 个键", kit.Count(want-keys.Sum(), "key is", "keys are"))
 			case !keys.Even(25):
 				err = r.Errorf("the keys are uneven", "键分布不均匀")
 			}
@@ -89,5 +93,6 @@ func expectEvenKeys(want int) kit.Check {
 }
 
 func slotsStayUneven(ctx context.Context, r *kit.Run) (bool, error) {
-	return slotsPerMaster(ctx, r)[node1] == 5461+skewedSlotCount, nil
+	count, err := slotsPerMaster(ctx, r)
+	return count[node1] == 5461+skewedSlotCount, err
 }

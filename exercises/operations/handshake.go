@@ -59,7 +59,7 @@ func handshakeLesson() kit.Exercise {
 			{
 				Name:   "order",
 				Do:     writeAndReadBackAsReplica,
-				Checks: []kit.Check{expectOrderPreserved().For(205)},
+				Checks: []kit.Check{expectOrderPreserved().For(205), expect.Get(node2, "seq", "500").In(expect.SyncWithin)},
 			},
 			{
 				Name:     "reconnect",

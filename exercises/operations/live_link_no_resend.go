@@ -34,8 +34,10 @@ func noResendLesson() kit.Exercise {
 			{
 				Name:   "short-count",
 				Answer: expect.Shown(expect.If(expectNothingSentAgain(), "nothing"), expect.If(expectMissingSentAgain(), "resends")),
-				Do:     ackLessThanReceived,
-				Checks: []kit.Check{expectNothingSentAgain().For(208), expectResentAfterReconnect().For(208)},
+				Do:     expect.Sequence(expect.StoreSyncs(node1), ackLessThanReceived),
+				Checks: []kit.Check{
+					expectNothingSentAgain().For(208), expect.Both(expectResentAfterReconnect(), expect.Resynced(node1, 1, 1)).For(208),
+				},
 			},
 			{
 				Name: "stall",

@@ -29,8 +29,11 @@ func slowCommandsLesson() kit.Exercise {
 					expect.If(expectWriteWaited(node1, true), "master").And(expectWriteWaited(node2, false)),
 					expect.If(expectWriteWaited(node1, true), "replica").And(expectWriteWaited(node2, true)),
 					expect.If(expectWriteWaited(node1, false), "never").And(expectWriteWaited(node2, false))),
-				Do:     expect.Sequence(measureWriteWhileBusy(node1, true), measureWriteWhileBusy(node2, false)),
-				Checks: []kit.Check{expectWriteWaited(node1, true).For(251), expectWriteWaited(node2, false).For(251)},
+				Do: expect.Sequence(measureWriteWhileBusy(node1, true), measureWriteWhileBusy(node2, false)),
+				Checks: []kit.Check{
+					expectWriteWaited(node1, true).For(251), expectWriteWaited(node2, false).For(251),
+					expect.Get(node2, "quick", "write").In(expect.SyncWithin),
+				},
 			},
 			{
 				Name: "keys",

@@ -40,7 +40,8 @@ func staleReadsLesson() kit.Exercise {
 				Answer: answerHowManyAreCurrent,
 				Do:     measureStaleness,
 				Checks: []kit.Check{
-					expectFreshReads("tcp-nodelay", 0).For(210), expectFreshReads("nagle", 0).For(210), expectLagMeasured().For(210),
+					expectFreshReads("tcp-nodelay", 0).For(210), expectFreshReads("nagle", 0).For(210),
+					expect.Both(expectLagMeasured(), expectLastRoundArrived("nagle")).For(210),
 				},
 			},
 			{
@@ -48,7 +49,8 @@ func staleReadsLesson() kit.Exercise {
 				Answer: answerWhichReadsSeeTheWrite,
 				Do:     tryReadYourWritesPolicies,
 				Checks: []kit.Check{
-					expectFreshReads("replica", 0).For(211), expectFreshReads("master", readRounds).For(211), expectFreshReads("after-WAIT", readRounds).For(211),
+					expectFreshReads("replica", 0).For(211), expectFreshReads("master", readRounds).For(211),
+					expect.Both(expectFreshReads("after-WAIT", readRounds), expectLastRoundArrived("after-WAIT")).For(211),
 				},
 			},
 			{
@@ -187,6 +189,11 @@ func expectFreshReads(way string, want int) kit.Check {
 			}
 			return fmt.Sprint(n), err
 		})
+}
+
+// expectLastRoundArrived expects the replica to have the last value that a measurement wrote.
+func expectLastRoundArrived(way string) kit.Check {
+	return expect.Get(node2, way, fmt.Sprint(readRounds-1)).In(expect.SyncWithin)
 }
 
 func answerHowManyAreCurrent(_ context.Context, r *kit.Run) (string, error) {

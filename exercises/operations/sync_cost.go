@@ -72,8 +72,10 @@ func syncCostLesson() kit.Exercise {
 			},
 			{
 				Name:     "disk",
+				Do:       expect.StoreSyncs(node1),
 				Commands: []kit.Cmd{kit.At(node1, "CONFIG SET repl-diskless-sync no"), kit.At(node2, "REPLICAOF NO ONE"), replkit.ReplicaOf(node2, node1)},
 				Checks: []kit.Check{
+					expect.Resynced(node1, 1, 0),
 					expect.Follows(node2, node1),
 					expect.Logged(node1, diskSyncLogLine).For(274),
 					expectDumpFile(true).For(274),
@@ -82,7 +84,7 @@ func syncCostLesson() kit.Exercise {
 			{
 				Name:   "stages",
 				Do:     measureFullSyncStages,
-				Checks: []kit.Check{expectStagesAddUp().For(269)},
+				Checks: []kit.Check{expectStagesAddUp().For(269), expect.Reply(node2, "35000", "DBSIZE")},
 			},
 			{
 				Name: "aof",
@@ -150,7 +152,7 @@ func expectDumpFile(there bool) kit.Check {
 		if err == nil && (len(found) > 0) != there {
 			err = r.Errorf("the opposite is expected", "情况应该相反")
 		}
-		return r.Say("%d RDB files in %s", "%[2]s 中有 %[1]d 个 RDB 文件", len(found), m.Dir()), err
+		return r.Say("%s in %s", "%[2]s 中有 %[1]s 个 RDB 文件", kit.Count(len(found), "RDB file", "RDB files"), m.Dir()), err
 	}).In(expect.SyncWithin)
 }
 

@@ -33,7 +33,7 @@ func replicaTreeLesson() kit.Exercise {
 				Name:   "star",
 				Answer: expect.Shown(expect.If(expectCopiesSent(starBytesSentVal, 3), "each"), expect.If(expectCopiesSent(starBytesSentVal, 1), "once")),
 				Do:     measureBytesSent(starBytesSentVal),
-				Checks: []kit.Check{expectCopiesSent(starBytesSentVal, 3).For(252)},
+				Checks: []kit.Check{expectCopiesSent(starBytesSentVal, 3).For(252), expect.InSync(node4, node1)},
 			},
 			{
 				Name:     "chain",
@@ -47,12 +47,12 @@ func replicaTreeLesson() kit.Exercise {
 			{
 				Name:   "relief",
 				Do:     measureBytesSent(chainBytesSentVal),
-				Checks: []kit.Check{expectCopiesSent(chainBytesSentVal, 1).For(252, 253)},
+				Checks: []kit.Check{expectCopiesSent(chainBytesSentVal, 1).For(252, 253), expect.InSync(node4, node1)},
 			},
 			{
 				Name:   "lag",
 				Do:     measureLagByDepth,
-				Checks: []kit.Check{expectLagGrowsPerLevel().For(254)},
+				Checks: []kit.Check{expectLagGrowsPerLevel().For(254), expect.Get(node4, "deep", "water")},
 			},
 			{
 				Name:     "starve",
@@ -79,7 +79,7 @@ func measureBytesSent(into kit.Key[int64]) expect.Action {
 }
 
 func expectCopiesSent(key kit.Key[int64], times int64) kit.Check {
-	return expect.That(fmt.Sprintf("the master sent the 100 000 bytes %d times", times),
+	return expect.That(fmt.Sprintf("the master sent the 100 000 bytes %s", kit.Count(times, "time", "times")),
 		fmt.Sprintf("主节点把这 100000 字节发送了 %d 次", times),
 		func(_ context.Context, r *kit.Run) (string, error) {
 			n, err := key.Get(r)

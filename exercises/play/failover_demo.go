@@ -32,7 +32,7 @@ func Demo() kit.Exercise {
 					storePartitionSides, pauseToWatch,
 				),
 				Answer: answerWhenWritesResume,
-				Checks: []kit.Check{expect.Down("node-1"), expectWritesRecovered()},
+				Checks: []kit.Check{expect.Down("node-1"), expectWritesGoToNewMaster()},
 			},
 			{
 				Name:     "split",
@@ -98,6 +98,11 @@ func expectWritesRecovered() kit.Check {
 			seen := r.Say("no writes for %s", "%s 无法写入", longest)
 			return seen, expect.ErrorIf(r, s.Longest == 0 || s.Without > 0, "the program cannot write yet", "程序仍然无法写入")
 		}).In(demoTimeout)
+}
+
+func expectWritesGoToNewMaster() kit.Check {
+	writes := expectWritesRecovered()
+	return expect.Both(expect.OneIsMaster("node-2", "node-3"), writes).Named(writes.Name.En, writes.Name.Zh)
 }
 
 // answerWhenWritesResume answers the question of when the program can write again. Most of the outage is the time for which the sentinels wait.

@@ -38,8 +38,11 @@ func replicaCostsLesson() kit.Exercise {
 					expect.If(expectWritesExecuted(countedWriteCount, 0, 0), "master-only"),
 					expect.If(expectWritesExecuted(countedWriteCount/3, countedWriteCount/3, countedWriteCount/3), "shared")),
 				Do: countWrites,
-				Checks: []kit.Check{expectWritesExecuted(countedWriteCount, countedWriteCount, countedWriteCount).For(173).Named(
-					"each of the three nodes executed all 300 writes", "三个节点各自执行了全部 300 次写入")},
+				Checks: []kit.Check{
+					expectWritesExecuted(countedWriteCount, countedWriteCount, countedWriteCount).For(173).Named(
+						"each of the three nodes executed all 300 writes", "三个节点各自执行了全部 300 次写入"),
+					expect.Reply(node3, fmt.Sprint(countedWriteCount), "DBSIZE"),
+				},
 			},
 			{
 				Name: "sync",
@@ -142,8 +145,8 @@ func expectStallMeasured() kit.Check {
 			last, err := expect.Ask(ctx, r, node4, "GET", "probe")
 			sent := syncBytesVal.Or(r, 0)
 			if err == nil && (s.Full < 1 || last != "299" || sent < 300_000) {
-				err = r.Errorf("%d full copies, and node-4 has write %s of 299; the whole data set should have arrived",
-					"全量同步 %d 次，node-4 收到第 %s 次写入，共 299 次；完整数据应该已经到达", s.Full, last)
+				err = r.Errorf("%s, and node-4 has write %s of 299; the whole data set should have arrived",
+					"全量同步 %s 次，node-4 收到第 %s 次写入，共 299 次；完整数据应该已经到达", kit.Count(s.Full, "full copy", "full copies"), last)
 			}
 			return r.Say("slowest SET %v normally, %v during the copy of %d bytes", "最慢的 SET：平时 %v，复制 %[3]d 字节期间 %[2]v",
 				idleLatencyVal.Or(r, 0), latencyDuringSyncVal.Or(r, 0), sent), err

@@ -34,9 +34,10 @@ func fullSyncLesson() kit.Exercise {
 			{
 				Name:   "stages",
 				Answer: answerWhereWasTheLateWrite,
-				Do:     observeFullSyncStages,
+				Do:     expect.Sequence(expect.StoreSyncs(node1), observeFullSyncStages),
 				Checks: []kit.Check{
-					expectStage("link").For(186), expectStage("request").For(186), expectStage("snapshot").For(186),
+					expectStage("link").For(186), expect.Both(expectStage("request"), expect.Resynced(node1, 1, 0)).For(186),
+					expectStage("snapshot").For(186),
 					expectStage("late write").For(186), expectStage("stream").For(186),
 				},
 			},

@@ -72,7 +72,7 @@ func expectReplicaReplies(en, zh string, refuses bool, commands ...string) kit.C
 		var names []string
 		for _, c := range commands {
 			words := strings.Fields(c)
-			v, err := r.Ask(ctx, node2, words...)
+			v, err := expect.Send(ctx, r, node2, words...)
 			switch {
 			case err != nil:
 				return "", err

@@ -23,7 +23,7 @@ func replicaReadsLesson() kit.Exercise {
 					expect.If(expectReadsServedBy(40, 40, 40), "some"), expect.If(expectReadsServedBy(0, 60, 60), "all")),
 				Do: expect.Sequence(kit.Lines(kit.At(node1, "SET page home")),
 					expect.CaughtUp(node1, node2, node3), spreadReadsOver(node1)),
-				Checks: []kit.Check{expectReadsServedBy(120, 0, 0).For(171)},
+				Checks: []kit.Check{expectReadsServedBy(120, 0, 0).For(171), expect.Get(node2, "page", "home")},
 			},
 			{
 				Name:     "ask",
@@ -36,7 +36,7 @@ func replicaReadsLesson() kit.Exercise {
 			{
 				Name:   "spread",
 				Do:     spreadReadsOver(node1, node2, node3),
-				Checks: []kit.Check{expectReadsServedBy(40, 40, 40).For(14)},
+				Checks: []kit.Check{expectReadsServedBy(40, 40, 40).For(14), expect.Get(node3, "page", "home")},
 			},
 			{
 				Name:     "third",

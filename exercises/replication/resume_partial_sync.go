@@ -39,8 +39,8 @@ func partialResyncLesson() kit.Exercise {
 			{
 				Name:   "only-the-rest",
 				Answer: expect.Shown(expect.If(expectOnlyMissedBytesSent(), "missed")),
-				Do:     missAndResume,
-				Checks: []kit.Check{expectOnlyMissedBytesSent().For(190)},
+				Do:     expect.Sequence(expect.StoreSyncs(node1), missAndResume),
+				Checks: []kit.Check{expectOnlyMissedBytesSent().For(190), expect.Resynced(node1, 1, 1)},
 			},
 			{
 				Name: "while-away",

@@ -26,7 +26,7 @@ func startAllLesson() kit.Exercise {
 				Name:     "master",
 				Commands: []kit.Cmd{program.Server(node1)},
 				Look:     []kit.Cmd{kit.AtLab("cat node-1/redis.conf"), kit.AtLab("ls node-1"), kit.AtLab("redis-cli -p {port:node-1} ping")},
-				Checks:   []kit.Check{expect.Up(node1)},
+				Checks:   []kit.Check{expect.Role(node1, "master").Named("node-1 is running as a master", "node-1 已作为主节点运行")},
 			},
 			{
 				Name: "replicas",
@@ -89,7 +89,7 @@ func expectListeningNodeCount(want int) kit.Check {
 			addrs := map[string]bool{}
 			var rows []string
 			for _, n := range r.Lab.Nodes() {
-				if _, err := r.Ask(ctx, n.ID(), "PING"); err != nil {
+				if _, err := expect.Send(ctx, r, n.ID(), "PING"); err != nil {
 					continue
 				}
 				role, err := n.Role(ctx)
@@ -100,7 +100,8 @@ func expectListeningNodeCount(want int) kit.Check {
 				rows = append(rows, fmt.Sprint(n.Addr(), " ", role))
 			}
 			return strings.Join(rows, ", "),
-				expect.ErrorIf(r, len(addrs) != want, "%d nodes are listening, not %d", "有 %d 个节点在监听，应为 %d 个", len(addrs), want)
+				expect.ErrorIf(r, len(addrs) != want, "%s listening, not %d", "有 %s 个节点在监听，应为 %d 个",
+					kit.Count(len(addrs), "node is", "nodes are"), want)
 		})
 }
 

@@ -60,7 +60,8 @@ func answerFullOrPartial(node string) func(context.Context, *kit.Run) (string, e
 		case err != nil:
 			return "", err
 		case s.Full > 0 && s.Partial > 0:
-			return "", r.Errorf("%d full and %d partial resyncs", "全量同步 %d 次，增量同步 %d 次", s.Full, s.Partial)
+			return "", r.Errorf("%d full and %s", "全量同步 %d 次，增量同步 %s 次",
+				s.Full, kit.Count(s.Partial, "partial resync", "partial resyncs"))
 		case s.Full > 0:
 			return "full", nil
 		case s.Partial > 0:

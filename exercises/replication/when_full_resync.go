@@ -23,23 +23,29 @@ func fullResyncReasonsLesson() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name: "wrong-id",
-				Do: expect.Sequence(kit.Lines(kit.At(node1, "SET some history")),
+				Do: expect.Sequence(kit.Lines(kit.At(node1, "SET some history")), expect.StoreSyncs(node1),
 					tryPSync("stranger", strings.Repeat("c0ffee12", 5), offsetPastEnd(1))),
 				Answer: replkit.AnswerByPSyncReply("stranger", "fullresync", "continue"),
-				Checks: []kit.Check{replkit.PSyncAnswered("stranger", true).For(188)},
+				Checks: []kit.Check{replkit.PSyncAnswered("stranger", true).For(188), expect.Resynced(node1, 1, 0)},
 			},
 			{
 				Name: "too-old",
-				Do: expect.Sequence(overflowBacklog(),
+				Do: expect.Sequence(overflowBacklog(), expect.StoreSyncs(node1),
 					tryPSync("old", "", func(int64) int64 { return 1 }), tryPSync("fresh", "", offsetPastEnd(-999))),
 				Answer: replkit.AnswerByPSyncReply("old", "fullresync", "continue"),
-				Checks: []kit.Check{replkit.PSyncAnswered("old", true).For(188), replkit.PSyncAnswered("fresh", false).For(188)},
+				Checks: []kit.Check{
+					replkit.PSyncAnswered("old", true).For(188), replkit.PSyncAnswered("fresh", false).For(188),
+					expect.Resynced(node1, 1, 1),
+				},
 			},
 			{
 				Name:   "from-the-future",
-				Do:     expect.Sequence(tryPSync("next", "", offsetPastEnd(1)), tryPSync("future", "", offsetPastEnd(100))),
+				Do:     expect.Sequence(expect.StoreSyncs(node1), tryPSync("next", "", offsetPastEnd(1)), tryPSync("future", "", offsetPastEnd(100))),
 				Answer: replkit.AnswerByPSyncReply("future", "fullresync", "continue"),
-				Checks: []kit.Check{replkit.PSyncAnswered("next", false).For(188), replkit.PSyncAnswered("future", true).For(188)},
+				Checks: []kit.Check{
+					replkit.PSyncAnswered("next", false).For(188), replkit.PSyncAnswered("future", true).For(188),
+					expect.Resynced(node1, 1, 1),
+				},
 			},
 			{
 				Name:     "new-history",

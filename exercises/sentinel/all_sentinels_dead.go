@@ -35,7 +35,7 @@ func allSentinelsDeadLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(node2, "ROLE"), kit.At(node2, "GET city"), kit.At(node3, "SET city Rome")},
 				Checks: []kit.Check{
-					expect.Down(node1),
+					expect.Down(node1), expect.LinkDown(node2),
 					expectRoleUnchanged(node2, "slave", node1).For(281),
 					expectRoleUnchanged(node3, "slave", node1).For(281),
 					expect.Fails(node2, "READONLY", "SET", "city", "Rome").For(281),

@@ -69,25 +69,28 @@ func expectWritesContinue() kit.Check {
 		})).In(newMasterTimeout)
 }
 
-// expectWritesWithoutSentinels expects the writer to go on without an outage when all sentinels are dead.
+// expectWritesWithoutSentinels expects the writer to go on without an outage when all sentinels are dead, and its list on node-1 to grow.
 func expectWritesWithoutSentinels() kit.Check {
 	const more = 20
-	const writtenBefore kit.Key[int] = "written-when-all-were-dead"
+	const writtenBefore kit.Key[int64] = "written-when-all-were-dead"
 	failed := func(r *kit.Run) bool { return len(writerObserverVal.Or(r, &lab.Observer{}).Seen().Outages) > 0 }
 	c := expect.That("the connected client keeps writing without a gap", "已连接的客户端继续写入，没有中断",
-		func(_ context.Context, r *kit.Run) (string, error) {
+		func(ctx context.Context, r *kit.Run) (string, error) {
 			if failed(r) {
 				return "", r.Errorf("some writes failed", "有写入失败了")
+			}
+			all, err := r.Lab.MustNode(node1).Client().LLen(ctx, writerListKey).Result()
+			if err != nil {
+				return "", err
 			}
 			for _, s := range r.Lab.Sentinels() {
 				if s.State() == lab.StateUp {
 					return "", r.Errorf("%s is still running", "%s 仍在运行", s.ID())
 				}
 			}
-			all := r.Lab.Ledger().Report().Acknowledged
 			before := writtenBefore.Or(r, all)
 			writtenBefore.Set(r, before)
-			return r.Say("%d writes since all sentinels are dead", "哨兵全部宕机后写入 %d 次", all-before),
+			return r.Say("%s since all sentinels are dead", "哨兵全部宕机后写入 %s 次", kit.Count(all-before, "write", "writes")),
 				expect.ErrorIf(r, all-before < more, "%d writes are needed", "需要写入 %d 次", more)
 		}).In(10 * time.Second)
 	c.Lost = failed

@@ -193,7 +193,7 @@ const laggingBytes = 4000 // bytes that the laggard lacks
 // makeOneCandidateLag cuts the candidate with the smallest run ID off from the master. Then it writes data until the sentinel sees that this
 // candidate has less.
 func makeOneCandidateLag(ctx context.Context, r *kit.Run) error {
-	id, err := reportedMaster(ctx, r, sentinel1, lab.MyMaster)
+	id, err := expect.ReportedMaster(ctx, r, sentinel1, lab.MyMaster)
 	if err != nil {
 		return err
 	}
@@ -255,14 +255,14 @@ func candidateAtRank(r *kit.Run, place int) (string, error) {
 	}
 	list, err := candidateRankingVal.Get(r)
 	if err != nil || place >= len(list) {
-		return "", cmp.Or(err, r.Errorf("there are only %d candidates", "只有 %d 个候选从节点", len(list)))
+		return "", cmp.Or(err, r.Errorf("the sentinel has only %s", "只有 %s 个候选从节点", kit.Count(len(list), "candidate", "candidates")))
 	}
 	return list[place].id, nil
 }
 
-// expectPromotes expects the sentinel to have chosen the candidate at this place.
+// expectPromotes expects the sentinel to have chosen the candidate at this place, and that candidate to be a master.
 func expectPromotes(en, zh string, place int) kit.Check {
-	return expect.That(en, zh, expect.Using(candidateRankingVal, func(_ context.Context, r *kit.Run, list []candidateInfo) (string, error) {
+	return expect.That(en, zh, expect.Using(candidateRankingVal, func(ctx context.Context, r *kit.Run, list []candidateInfo) (string, error) {
 		want, err := candidateAtRank(r, place)
 		if err != nil {
 			return "", err
@@ -279,7 +279,9 @@ func expectPromotes(en, zh string, place int) kit.Check {
 		if left := slices.DeleteFunc(slices.Clone(list), func(k candidateInfo) bool { return k.id == got }); place != preferredRank && len(left) > 0 {
 			laggingReplicaVal.Set(r, left[0].id) // the lab cuts this replica off in the next step
 		}
-		return r.Say("promoted: %q, of %s", "提升的是 %q，候选从节点：%s", got, strings.Join(all, ", ")), expect.ErrorIf(r, got != want, "it should be %s", "应该是 %s", want)
+		role, err := expect.Role(want, "master").Probe(ctx, r)
+		seen := r.Say("%s has %s; promoted: %q, of %s", "%s 显示 %s；提升的是 %q，候选从节点：%s", want, role, got, strings.Join(all, ", "))
+		return seen, cmp.Or(expect.ErrorIf(r, got != want, "it should be %s", "应该是 %s", want), err)
 	})).In(newMasterTimeout)
 }
 

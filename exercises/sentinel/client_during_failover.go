@@ -98,7 +98,8 @@ func expectConnectsToNewMaster() kit.Check {
 					reached = id
 				}
 			}
-			seen := r.Say("%d attempts at %s failed, the last connection is to %s", "连接 %[2]s 失败 %[1]d 次，最后连上的是 %[3]s", refused, node1, reached)
+			seen := r.Say("%s at %s failed, the last connection is to %s", "连接 %[2]s 失败 %[1]s 次，最后连上的是 %[3]s",
+				kit.Count(refused, "attempt", "attempts"), node1, reached)
 			return seen, expect.ErrorIf(r, refused == 0 || reached != newMasterVal.Or(r, ""), "it should be the new master", "应该连上新的主节点")
 		}))
 }
@@ -187,7 +188,7 @@ func expectNoStaleConnection() kit.Check {
 				return "", err
 			}
 			left := strings.Count(list, "cmd=rpush")
-			return r.Say("%s has %d connections that write", "%s 上有 %d 个写入的连接", from, left),
+			return r.Say("%s has %s", "%s 上有 %s 个写入的连接", from, kit.Count(left, "connection that writes", "connections that write")),
 				expect.ErrorIf(r, left > 0, "the client still writes there", "客户端仍在那里写入")
 		})).In(newMasterTimeout)
 }

@@ -54,6 +54,8 @@ func detectionLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill " + threeSentinelMaster), kit.AtLab("kill " + fiveSentinelMaster)},
 				Checks: []kit.Check{
 					expectDetectedDown(threeSentinelMaster).For(282), expectDetectedDown(fiveSentinelMaster).For(282),
+					expect.Both(expectMasterFlag(sentinel1, threeSentinelMaster, "o_down", ""), expectMasterFlag(sentinel1, fiveSentinelMaster, "o_down", "")).
+						Named("sentinel-1 flags both masters o_down", "sentinel-1 给两个主节点都打上 o_down 标记"),
 				},
 			},
 		},

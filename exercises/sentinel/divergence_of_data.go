@@ -113,7 +113,8 @@ func expectNoSentinelAction() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			return r.Say("%d full copies; changes by sentinels: %q", "全量同步 %d 次；哨兵所做的改动：%q", copies, action),
+			return r.Say("%s; changes by sentinels: %q", "全量同步 %s 次；哨兵所做的改动：%q",
+					kit.Count(copies, "full copy", "full copies"), action),
 				expect.ErrorIf(r, action != "" || copies != 0, "there should be none", "不应该有")
 		})
 }

@@ -32,6 +32,7 @@ func sentinelRolesLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.At(sentinel1, "SENTINEL SET mymaster notification-script {dir:sentinel-1}/"+notifyScriptName)},
 				Look:     []kit.Cmd{kit.At(sentinel2, "SENTINEL SET mymaster notification-script {dir:sentinel-1}/"+notifyScriptName)},
 				Checks: []kit.Check{
+					expectHasScript(sentinel1).For(44),
 					expectConfigFileHas(sentinel1, "sentinel notification-script "+lab.MyMaster, true).For(44),
 					expectDeniesScripts(sentinel2).For(44),
 				},
@@ -41,6 +42,7 @@ func sentinelRolesLesson() kit.Exercise {
 				Do:       subscribeToSentinelEvents,
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Checks: []kit.Check{
+					expectConsidersDown(sentinel1, node1).For(42),
 					expectScriptCalled("+sdown", "master "+lab.MyMaster).For(42, 44),
 					expectSubscriberReceived("+sdown", "master "+lab.MyMaster).For(42, 44),
 				},
@@ -81,10 +83,35 @@ func expectPingsSeen() kit.Check {
 	return expect.Called(node1, "ping", 3).Named("the sentinels ping the master, each of them once a second", "每个哨兵每秒 PING 主节点一次")
 }
 
+func expectHasScript(sentinel string) kit.Check {
+	return expect.That("SENTINEL MASTER on "+sentinel+" names the script", sentinel+" 的 SENTINEL MASTER 显示了脚本",
+		probeMasterFields(sentinel, lab.MyMaster, func(r *kit.Run, f map[string]string) (string, error) {
+			if f["notification-script"] == "" {
+				return "", r.Errorf("it has no notification-script", "没有 notification-script")
+			}
+			return "notification-script " + filepath.Base(f["notification-script"]), nil
+		}))
+}
+
+// expectConsidersDown expects a sentinel to flag a node s_down, as its master or, after a failover, as a replica.
+func expectConsidersDown(sentinel, node string) kit.Check {
+	return expect.That(sentinel+" flags "+node+" s_down", sentinel+" 给 "+node+" 打上 s_down 标记",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			f, err := sentinelMasterFields(ctx, r, sentinel)
+			if err != nil {
+				return "", err
+			}
+			if expect.NodeAt(r, f["ip"]+":"+f["port"]) != node {
+				return expectListsReplica(sentinel, node, "s_down").Probe(ctx, r)
+			}
+			return "flags " + f["flags"], expect.ErrorIf(r, !expect.HasFlag(f, "s_down"), "the flag %s is missing", "缺少标记 %s", "s_down")
+		}).In(downDetectionTimeout)
+}
+
 func expectDeniesScripts(sentinel string) kit.Check {
 	return expect.That(sentinel+" refuses to set a script by command, as by default", sentinel+" 按默认设置拒绝用命令设置脚本",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			v, err := r.Ask(ctx, sentinel, "SENTINEL", "SET", lab.MyMaster, "notification-script", "/bin/true")
+			v, err := expect.Send(ctx, r, sentinel, "SENTINEL", "SET", lab.MyMaster, "notification-script", "/bin/true")
 			if err != nil {
 				return "", err
 			}
@@ -110,7 +137,7 @@ func findLineWithPrefix(r *kit.Run, lines []string, prefix string) (string, erro
 			return l, nil
 		}
 	}
-	return "", r.Errorf("none of %d lines begins with %s", "%d 行中没有一行以 %s 开头", len(lines), prefix)
+	return "", r.Errorf("no line begins with %s", "没有以 %s 开头的行", prefix)
 }
 
 // receivedMessagesVal lists the channel and payload of each message that the subscriber has received.

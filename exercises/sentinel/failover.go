@@ -48,7 +48,7 @@ func expectOtherRunID() kit.Check {
 	}
 	return expect.Compare("the watched master has a different run id", "被监控主节点的 run id 与之前不同", runID,
 		func(r *kit.Run, before, now string) (string, error) {
-			return r.Say("%.8s… before, %.8s… now", "之前 %.8s…，现在 %.8s…", before, now),
+			return r.Say("runid %.8s… before, %.8s… now", "runid 之前 %.8s…，现在 %.8s…", before, now),
 				expect.ErrorIf(r, len(now) != 40 || now == before, "it is not a new one", "不是新的")
 		}).In(newMasterTimeout)
 }

@@ -24,10 +24,12 @@ func blockedPromotionLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(sentinel1, "SENTINEL MASTER mymaster"), kit.At(node2, "SLAVEOF NO ONE")},
 				Checks: []kit.Check{
+					expectMasterFlagged(sentinel1, "o_down"),
 					expectEventReported(sentinel1, "+failover-state-wait-promotion").For(292),
 					expectEventReported(sentinel1, "-failover-abort-slave-timeout").In(electionRetryTimeout).For(292),
 					expectAbortedAfterTimeout().For(292),
 					expectFailoverBlockedBy(sentinel1, lab.RuleCooldown).For(292),
+					expect.Role(node2, "slave"),
 				},
 			},
 			{

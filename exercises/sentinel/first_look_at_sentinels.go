@@ -112,7 +112,7 @@ func expectAllListen(servers, sentinels int) kit.Check {
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			var up []string
 			for _, n := range r.Lab.Nodes() {
-				if _, err := r.Ask(ctx, n.ID(), "PING"); err != nil {
+				if _, err := expect.Send(ctx, r, n.ID(), "PING"); err != nil {
 					return strings.Join(up, " "), err
 				}
 				if !slices.Contains(up, n.Addr()) {

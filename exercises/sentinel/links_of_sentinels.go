@@ -101,7 +101,7 @@ func checkOneLinkPerSentinel(r *kit.Run, node string, links map[string][]link) (
 		n := len(links[s.ID()])
 		counts[s.ID()] = n
 		if (n == 1) != (s.ID() != node) {
-			err = r.Errorf("%s has %d connections", "%s 有 %d 条连接", s.ID(), n)
+			err = r.Errorf("%s has %s", "%s 有 %s 条连接", s.ID(), kit.Count(n, "connection", "connections"))
 		}
 	}
 	return formatByNode(counts), err
@@ -178,7 +178,8 @@ func probeMedianInterval(what string, maximum time.Duration) probeFunc {
 		for _, id := range []string{sentinel1, sentinel2, sentinel3} {
 			all := h.intervals(what, id)
 			if len(all) < minIntervalSamples {
-				return "", r.Errorf("%s was heard only %d times", "只收到 %s 的消息 %d 次", id, len(h.messageTimes[what][id]))
+				return "", r.Errorf("%s was heard only %s", "只收到 %s 的消息 %s 次",
+					id, kit.Count(len(h.messageTimes[what][id]), "time", "times"))
 			}
 			usual[id] = all[len(all)/2].Round(time.Millisecond)
 			if usual[id] < minimum || !r.AtMost(usual[id], maximum) {

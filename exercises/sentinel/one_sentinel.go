@@ -23,7 +23,7 @@ func oneSentinelLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill " + sentinel1), kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(node2, "ROLE"), kit.At(node2, "SET k v")},
 				Checks: []kit.Check{
-					expect.Down(sentinel1), expect.Down(node1),
+					expect.Down(sentinel1), expect.Down(node1), expect.LinkDown(node2),
 					expectRoleUnchanged(node2, "slave", node1).For(47),
 					expect.Fails(node2, "READONLY", "SET", "k", "v").For(47),
 				},

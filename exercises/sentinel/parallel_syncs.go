@@ -24,6 +24,7 @@ func parallelSyncsLesson() kit.Exercise {
 				Checks: []kit.Check{
 					expectEventReported(sentinel1, "+switch-master").For(291),
 					expectParallelResyncs(1, 1).For(291),
+					expectNewMasterAgreed(node1),
 				},
 			},
 			{
@@ -81,7 +82,8 @@ func expectParallelResyncs(minimum, maximum int) kit.Check {
 		kit.Key[int]("at-once").Set(r, got.maxParallel)
 		r.Measure("replicas that resynced at once", "同时重新同步的从节点数", got.maxParallel)
 		r.Measure("from the first order until the last replica follows", "从第一条命令到最后一个从节点改为复制新主节点", got.took)
-		seen := r.Say("%d replicas, %d at once, in %s", "%d 个从节点，同时 %d 个，用时 %s", got.replicaCount, got.maxParallel, kit.Seconds(got.took))
+		seen := r.Say("%s, %d at once, in %s", "%s 个从节点，同时 %d 个，用时 %s",
+			kit.Count(got.replicaCount, "replica", "replicas"), got.maxParallel, kit.Seconds(got.took))
 		if got.replicaCount < 3 {
 			return seen, r.Errorf("at least 3 replicas have to resync", "至少要有 3 个从节点重新同步")
 		}

@@ -74,22 +74,12 @@ func expectMasterFlag(sentinel, name, has, lacks string) kit.Check {
 	return expect.That(fmt.Sprintf("%s flags %s %s and not %s", sentinel, name, has, lacks),
 		fmt.Sprintf("%s 给 %s 打上 %s 标记，而没有 %s", sentinel, name, has, lacks),
 		probeMasterFields(sentinel, name, func(r *kit.Run, f map[string]string) (string, error) {
-			seen := r.Say("flags %s", "标记 %s", f["flags"])
+			seen := "flags " + f["flags"]
 			if has != "" && !expect.HasFlag(f, has) {
 				return seen, r.Errorf("the flag %s is missing", "缺少标记 %s", has)
 			}
 			return seen, expect.ErrorIf(r, expect.HasFlag(f, lacks), "it has the flag %s", "带有标记 %s", lacks)
 		})).In(downDetectionTimeout)
-}
-
-// reportedMaster returns the node that a sentinel names to clients as the master with this name.
-func reportedMaster(ctx context.Context, r *kit.Run, sentinel, name string) (string, error) {
-	v, err := expect.AskSentinel(ctx, r, sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)
-	addr := v.Strings()
-	if err != nil || len(addr) != 2 {
-		return "", cmp.Or(err, r.Errorf("%s does not know %s", "%s 不认识 %s", sentinel, name))
-	}
-	return expect.NodeAt(r, addr[0]+":"+addr[1]), nil
 }
 
 // mastersBySentinel returns which node each running sentinel names as the master, by sentinel.
@@ -99,7 +89,7 @@ func mastersBySentinel(ctx context.Context, r *kit.Run) (map[string]string, erro
 		if s.State() != lab.StateUp {
 			continue
 		}
-		id, err := reportedMaster(ctx, r, s.ID(), lab.MyMaster)
+		id, err := expect.ReportedMaster(ctx, r, s.ID(), lab.MyMaster)
 		if err != nil {
 			return nil, err
 		}
@@ -121,7 +111,9 @@ func formatByNode[T any](of map[string]T) string {
 func expectReportsMaster(sentinel, name, node string) kit.Check {
 	return expect.Is(fmt.Sprintf("%s names %s as the master of %s", sentinel, node, name),
 		fmt.Sprintf("%s 说 %s 的主节点是 %s", sentinel, name, node), node,
-		func(ctx context.Context, r *kit.Run) (string, error) { return reportedMaster(ctx, r, sentinel, name) }).In(newMasterTimeout)
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			return expect.ReportedMaster(ctx, r, sentinel, name)
+		}).In(newMasterTimeout)
 }
 
 // expectAllReportMaster expects every running sentinel to name this node as the master.
@@ -162,7 +154,7 @@ func expectNewMasterAgreed(from string) kit.Check {
 				return formatByNode(all), cmp.Or(err, r.Errorf("%s is still %s", "%s 仍是 %s", to, role))
 			}
 			newMasterVal.Set(r, to)
-			return formatByNode(all), nil
+			return r.Say("all name %s, which has role:master", "都返回 %s，它显示 role:master", to), nil
 		}).In(newMasterTimeout)
 }
 
@@ -188,7 +180,7 @@ func expectFailoverFinished(old string) kit.Check {
 					return formatByNode(all), r.Errorf("%s watches %s, flags %s", "%s 监控的是 %s，标记 %s", id, watches, f["flags"])
 				}
 			}
-			return formatByNode(all), nil
+			return r.Say("%s; flags master", "%s；flags master", formatByNode(all)), nil
 		}).In(newMasterTimeout)
 }
 

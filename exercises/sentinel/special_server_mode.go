@@ -47,7 +47,7 @@ func sentinelModeLesson() kit.Exercise {
 				Do:     writeBulkData,
 				Checks: []kit.Check{
 					expectSentinelThenMaster(bulkClientVal).For(193),
-					expectBulkWentTo(node1, true).For(193),
+					expect.Both(expectBulkWentTo(node1, true), expect.Reply(node1, fmt.Sprint(bulkValueBytes), "STRLEN", "bulk:0")).For(193),
 					expectBulkWentTo(sentinel1, false).For(193), expectBulkWentTo(sentinel2, false).For(193), expectBulkWentTo(sentinel3, false).For(193),
 				},
 			},

@@ -94,7 +94,8 @@ func expectVotesIn(epoch string, want int) kit.Check {
 			return r.Say("%d: %s", "%d 票：%s", len(voters), strings.Join(voters, ", ")),
 				expect.ErrorIf(r, len(voters) < want || want == 1 && len(voters) > 1, "it should be %d", "应该是 %d 票", want)
 		}).In(expect.SyncWithin)
-	c.Await = kit.T(fmt.Sprintf("%d votes in epoch %s (or more from the second on)", want, epoch), fmt.Sprintf("纪元 %s 有 %d 票（第二轮起可更多）", epoch, want))
+	c.Await = kit.T(fmt.Sprintf("%s in epoch %s (or more from the second on)", kit.Count(want, "vote", "votes"), epoch),
+		fmt.Sprintf("纪元 %s 有 %d 票（第二轮起可更多）", epoch, want))
 	return c
 }
 
@@ -113,7 +114,7 @@ func expectTriedAgainLater() kit.Check {
 func timeBetweenAttempts(r *kit.Run) (time.Duration, error) {
 	tries := eventTimes(r, matchEvent(sentinel1, "+try-failover"))
 	if len(tries) < 2 {
-		return 0, r.Errorf("%s has tried %d times so far", "%s 目前尝试了 %d 次", sentinel1, len(tries))
+		return 0, r.Errorf("%s has tried %s so far", "%s 目前尝试了 %s 次", sentinel1, kit.Count(len(tries), "time", "times"))
 	}
 	return tries[1].Sub(tries[0]), nil
 }

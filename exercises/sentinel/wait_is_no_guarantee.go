@@ -52,7 +52,8 @@ func expectConfirmedAndLost() kit.Check {
 			n := countCommonStamps(waited, lost)
 			confirmedLostVal.Set(r, n)
 			r.Measure("lost, with WAIT 1", "丢失的写入（WAIT 返回 1）", n)
-			return r.Say("%d writes with WAIT ≥ 1, %d of them missing", "WAIT ≥ 1 的写入 %d 次，其中丢失 %d 次", len(waited), n),
+			return r.Say("%s with WAIT ≥ 1, %d of them missing", "WAIT ≥ 1 的写入 %s 次，其中丢失 %d 次",
+					kit.Count(len(waited), "write", "writes"), n),
 				expect.ErrorIf(r, n == 0, "none of them is missing", "它们都没有丢失")
 		})).In(expect.SyncWithin)
 }

@@ -32,6 +32,7 @@ func separateFilesLesson() kit.Exercise {
 				},
 				Look: []kit.Cmd{kit.At("blue", "CONFIG GET dbfilename"), kit.At("green", "CONFIG GET dir")},
 				Checks: []kit.Check{
+					expect.Get("blue", "owner", "blue"), expect.Get("green", "owner", "green"),
 					expectFilesDiffer().For(3),
 					expectHasFile("blue", "dump-8001.rdb"),
 					expectHasFile("green", "dump-8002.rdb"),

@@ -42,7 +42,7 @@ func expectBothKeys() kit.Check {
 	return expect.That("one command reads both keys", "一条命令能读出两个键", func(ctx context.Context, r *kit.Run) (string, error) {
 		var seen []string
 		for _, n := range []string{node1, node2} {
-			v, err := r.Ask(ctx, n, "MGET", migratedKey, remainingKey)
+			v, err := expect.Send(ctx, r, n, "MGET", migratedKey, remainingKey)
 			if err != nil {
 				return "", err
 			}
@@ -145,7 +145,7 @@ func forgottenClusterChallenge() kit.Exercise {
 func deadRedirectChallenge() kit.Exercise {
 	const port = "{port:nobody}"
 	mistaken := expect.That("node-2 redirects clients to the announced port", "node-2 把客户端重定向到通告的端口", func(ctx context.Context, r *kit.Run) (string, error) {
-		v, err := r.Ask(ctx, node2, "GET", migratedKey)
+		v, err := expect.Send(ctx, r, node2, "GET", migratedKey)
 		if err == nil && !strings.HasSuffix(v.Text, ":"+r.Expand(port)) {
 			err = r.Errorf("it answers %s", "它返回的是 %s", v.Text)
 		}

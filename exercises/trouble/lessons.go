@@ -91,7 +91,7 @@ func expectAcceptsWrites(nodes ...string) kit.Check {
 	return expect.That("a master takes writes", "有主节点接受写入", func(ctx context.Context, r *kit.Run) (string, error) {
 		var seen []string
 		for _, n := range nodes {
-			v, err := r.Ask(ctx, n, "SET", "probe", "1")
+			v, err := expect.Send(ctx, r, n, "SET", "probe", "1")
 			if err == nil {
 				err = v.Err()
 			}

@@ -29,9 +29,17 @@ func expectWritesAcknowledged() kit.Check {
 	})
 }
 
-// expectLostByAFault expects that acknowledged writes are gone after a failover or a restart. The program looks for its writes by itself.
+// expectLostByAFault expects that acknowledged writes are gone after a failover or a restart. The program looks for its writes by itself,
+// and the check confirms a loss on the master.
 func expectLostByAFault() kit.Check {
-	c := expect.That("a fault has lost an acknowledged write", "故障导致已确认的写入丢失", func(_ context.Context, r *kit.Run) (string, error) {
+	c := expect.That("a fault has lost an acknowledged write", "故障导致已确认的写入丢失", func(ctx context.Context, r *kit.Run) (string, error) {
+		master, err := currentMaster(ctx, r)
+		if err == nil && r.Lab.Ledger().Report().Lost > 0 { // not earlier: during a failover, the sentinels may name a node that only lags
+			err = r.Lab.Ledger().Verify(ctx, master.Client())
+		}
+		if err != nil {
+			return "", err
+		}
 		writes := r.Lab.Ledger().Report()
 		seen := r.Say("%d acknowledged, %d lost", "已确认 %d 次，丢失 %d 次", writes.Acknowledged, writes.Lost)
 		if writes.Lost == 0 {
@@ -46,6 +54,23 @@ func expectLostByAFault() kit.Check {
 		return r.Lab.Ledger().Report().Lost > 0 && !slices.ContainsFunc(r.Events(), isFaultOrFailover)
 	}
 	return c
+}
+
+// currentMaster returns the node that most of the sentinels name as the master. If no sentinel answers, it returns the only master.
+func currentMaster(ctx context.Context, r *kit.Run) (*lab.Node, error) {
+	votes, best := map[string]int{}, "master"
+	for _, s := range r.Lab.Sentinels() {
+		if r.Lab.IsSilent(lab.ClientEnd, s.Addr()) {
+			continue
+		}
+		if id, err := expect.ReportedMaster(ctx, r, s.ID(), lab.MyMaster); err == nil {
+			votes[id]++
+			if votes[id] > votes[best] {
+				best = id
+			}
+		}
+	}
+	return r.Lab.FindNode(ctx, best)
 }
 
 // isFaultOrFailover reports whether an event is a fault or the beginning of a failover.

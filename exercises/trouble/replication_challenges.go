@@ -2,6 +2,7 @@ package trouble
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -238,6 +239,7 @@ func idleClientsChallenge() kit.Exercise {
 // idleConn is a connection and the time of its last command.
 type idleConn struct {
 	conn          *wire.Conn
+	id            string // in CLIENT LIST
 	lastCommandAt time.Time
 }
 
@@ -254,16 +256,27 @@ func expectConnectionSurvives() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			c = &idleConn{conn, now}
+			id, err := conn.Do("CLIENT", "ID")
+			if err != nil {
+				return "", errors.Join(err, conn.Close())
+			}
+			c = &idleConn{conn, id.Raw(), now}
 			current.Set(r, c)
+		}
+		listed, err := expect.Send(ctx, r, node1, "CLIENT", "LIST", "ID", c.id)
+		if err != nil {
+			return "", err
 		}
 		if now.Sub(c.lastCommandAt) < pause {
 			return "", r.Errorf("the 4 seconds are not over yet", "还不到 4 秒")
 		}
 		current.Set(r, nil)
 		defer func() { _ = c.conn.Close() }()
-		v, err := c.conn.Do("PING")
-		return v.String(), err
+		if listed.Text == "" {
+			return "", r.Errorf("%s has closed the connection", "%s 关闭了连接", node1)
+		}
+		_, err = c.conn.Do("PING")
+		return "id=" + c.id, err
 	}).In(5 * pause)
 }
 
@@ -271,13 +284,10 @@ func expectConnectionSurvives() kit.Check {
 func noAnswerChallenge() kit.Exercise {
 	const timeout = 2500 * time.Millisecond // shorter than the time limit of one look
 	check := expect.That("a write is answered", "写入得到响应", func(ctx context.Context, r *kit.Run) (string, error) {
-		c, err := r.Wire(ctx, node1)
-		if err != nil {
-			return "", err
-		}
-		defer func() { _ = c.Close() }()
-		v, err := c.DoWithin(timeout, "SET", "order:10", "paid")
-		return v.String(), err
+		ctx, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+		v, err := expect.Send(ctx, r, node1, "SET", "order:10", "paid")
+		return v.Text, err
 	})
 	return newChallenge("no-answer", lab.Single(), kit.Lines(kit.At(node1, "CLIENT PAUSE 86400000 WRITE")), kit.Step{
 		Look:     []kit.Cmd{kit.At(node1, "GET order:9"), kit.At(node1, "CLIENT LIST"), kit.At(node1, "INFO commandstats")},

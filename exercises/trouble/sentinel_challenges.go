@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/node/resp"
 )
 
 func sentinelTopology(count, replicas int) lab.Topology {
@@ -111,33 +112,37 @@ func expectListsPorts(ports ...string) kit.Check {
 	})
 }
 
-// watchedMasterView returns what a sentinel knows about the master that it watches.
-func watchedMasterView(ctx context.Context, r *kit.Run, sentinel string) (*lab.WatchView, error) {
-	for _, n := range r.View(ctx).Nodes {
-		if w := n.Sentinel.Master(lab.MyMaster); n.ID == sentinel && w != nil {
-			return w, nil
+// listedPeers returns the nodes that a sentinel lists in its reply to SENTINEL REPLICAS or SENTINEL SENTINELS.
+func listedPeers(ctx context.Context, r *kit.Run, sentinel, subcommand string) ([]lab.SeenNode, error) {
+	list, err := expect.AskSentinel(ctx, r, sentinel, "SENTINEL", subcommand, lab.MyMaster)
+	var w lab.WatchView
+	w.ReadPeers(list, resp.Value{}) // a sentinel has the fields of a replica that are needed here
+	for i, n := range w.Replicas {
+		if id := expect.NodeAt(r, n.Addr); id != n.Addr {
+			w.Replicas[i].NodeID = id
 		}
 	}
-	return nil, r.Errorf("%s watches no master", "%s 没有监控任何主节点", sentinel)
+	return w.Replicas, err
 }
 
 // expectBothReplicas expects a sentinel to know exactly two replicas, for which ok is true. The texts say what the sentinel then does.
 func expectBothReplicas(sentinel, en, zh string, ok func(lab.SeenNode) bool) kit.Check {
 	return expect.That(sentinel+" "+en, sentinel+" "+zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		w, err := watchedMasterView(ctx, r, sentinel)
+		replicas, err := listedPeers(ctx, r, sentinel, "REPLICAS")
 		if err != nil {
 			return "", err
 		}
 		var seen []string
 		fine := 0
-		for _, n := range w.Replicas {
+		for _, n := range replicas {
 			seen = append(seen, n.Name+" "+strings.Join(n.Flags, ","))
 			if ok(n) {
 				fine++
 			}
 		}
 		return strings.Join(seen, ", "),
-			expect.ErrorIf(r, fine != 2 || len(seen) != 2, "as expected: %d of %d replicas", "符合期望的从节点：%d 个，共 %d 个", fine, len(seen))
+			expect.ErrorIf(r, fine != 2 || len(seen) != 2, "as expected: %d of %s", "符合期望的从节点：%d 个，共 %s 个",
+				fine, kit.Count(len(seen), "replica", "replicas"))
 	}).In(recoveryTimeout)
 }
 
@@ -159,12 +164,12 @@ func staleSentinelsChallenge() kit.Exercise {
 func expectKnowsOneSentinel(sentinel, other string) kit.Check {
 	return expect.That(sentinel+" knows "+other+", and no other sentinel", sentinel+" 只认识 "+other+" 这一个哨兵",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			w, err := watchedMasterView(ctx, r, sentinel)
+			others, err := listedPeers(ctx, r, sentinel, "SENTINELS")
 			if err != nil {
 				return "", err
 			}
 			var seen []string
-			for _, s := range w.Sentinels {
+			for _, s := range others {
 				seen = append(seen, s.NodeID)
 			}
 			return strings.Join(seen, ", "), expect.ErrorIf(r, !slices.Equal(seen, []string{other}), "it should know only %s", "应该只认识 %s", other)

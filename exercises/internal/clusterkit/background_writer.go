@@ -90,7 +90,7 @@ func NoWritesLost() kit.Check {
 	return expect.That("no acknowledged write is lost", "已确认的写入一条也没有丢", func(ctx context.Context, r *kit.Run) (string, error) {
 		n, seen, err := CountLostWrites(ctx, r)
 		if err == nil && n > 0 {
-			err = r.Errorf("the cluster lacks %d acknowledged writes", "集群中缺少 %d 条已确认的写入", n)
+			err = r.Errorf("the cluster lacks %s", "集群中缺少 %s 条已确认的写入", kit.Count(n, "acknowledged write", "acknowledged writes"))
 		}
 		return seen, err
 	})
@@ -168,7 +168,8 @@ func NoFailedWrites(settle time.Duration) kit.Check {
 		} else if starts := EventsOfKind(r, lab.EventStarted, ""); len(starts) > 0 && r.Lab.Clock().Now().Sub(starts[len(starts)-1].At) < settle {
 			err = r.Errorf("writes must work for %s after the last restart", "最后一次重启之后，写入要保持正常 %s", kit.Seconds(settle))
 		}
-		return r.Say("%d redirections, %d outages", "重定向 %d 次，中断 %d 次", seen.Redirects, len(found)), err
+		return r.Say("%s, %s", "重定向 %s 次，中断 %s 次",
+			kit.Count(seen.Redirects, "redirection", "redirections"), kit.Count(len(found), "outage", "outages")), err
 	})
 	c.Lost = func(r *kit.Run) bool {
 		_, found, err := WriterOutages(r)

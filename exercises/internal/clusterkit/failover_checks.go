@@ -84,12 +84,15 @@ func LatestFailover(r *kit.Run, master string) (found lab.Failover, err error) {
 func SlotTakenOver(slot int, by string) kit.Check {
 	return expect.That(fmt.Sprintf("%s is the master of slot %d", by, slot), fmt.Sprintf("%s 成为槽 %d 的主节点", by, slot),
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			n, err := r.Lab.FindOwner(ctx, slot)
+			o, err := expect.SlotOwner(ctx, r, slot)
 			if err != nil {
 				return "", err
 			}
-			if n.ID() != by {
-				return "", r.Errorf("the master is %s", "主节点是 %s", n.ID())
+			if o.Node == "" {
+				return "", r.Errorf("the slot has no master", "这个槽没有主节点")
+			}
+			if o.Node != by {
+				return "", r.Errorf("the master is %s", "主节点是 %s", o.Node)
 			}
 			return expect.Role(by, "master").Probe(ctx, r)
 		}).In(ElectionTimeout)

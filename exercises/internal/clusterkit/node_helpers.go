@@ -72,8 +72,12 @@ func KnownToOthers(node string, known bool) kit.Check {
 		en, zh = "six other nodes know "+node, "另外六个节点都认识 "+node
 	}
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
+		v, err := expect.ClusterNodes(ctx, r)
+		if err != nil {
+			return "", err
+		}
 		var who []string
-		for _, n := range r.View(ctx).Nodes {
+		for _, n := range v.Nodes {
 			if n.ID != node && n.Cluster.Member(node) != nil {
 				who = append(who, n.ID)
 			}
@@ -81,9 +85,15 @@ func KnownToOthers(node string, known bool) kit.Check {
 		seen := strings.Join(who, ", ")
 		switch {
 		case known && len(who) < 6:
-			return seen, r.Errorf("only %d nodes know %s", "只有 %d 个节点认识 %s", len(who), node)
+			return seen, r.Errorf("only %s %s", "只有 %s 个节点认识 %s", kit.Count(len(who), "node knows", "nodes know"), node)
 		case !known && len(who) > 0:
 			return seen, r.Errorf("%s still knows %s", "%s 仍然认识 %s", who[0], node)
+		case known: // the last node that was asked may be an outsider
+			m, err := expect.Member(ctx, r, who[0], node)
+			if err != nil {
+				return seen, err
+			}
+			return r.Say("%s know %s", "%s 认识 %s", seen, m.Addr), nil
 		}
 		return seen, nil
 	})

@@ -3,6 +3,8 @@ package replkit
 import (
 	"context"
 
+	"github.com/redis/go-redis/v9"
+
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -55,11 +57,10 @@ func StoreAndShow[T any](r *kit.Run, key kit.Key[T], en, zh string, value T) {
 func AcceptsWrites(node string) kit.Check {
 	return expect.That(node+" takes writes", node+" 接受写入",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			v, err := r.Ask(ctx, node, "SET", ProbeKey, node)
-			if err == nil {
-				err = v.Err()
+			if err := r.Call(node, func(c *redis.Client) redis.Cmder { return c.Set(ctx, ProbeKey, node, 0) }); err != nil {
+				return "", err
 			}
-			return v.String(), err
+			return "OK", nil
 		})
 }
 

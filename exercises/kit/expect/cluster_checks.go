@@ -1,14 +1,17 @@
 package expect
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
+	"github.com/redis/go-redis/v9"
+
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // GossipWithin is how long the nodes of a cluster may take to hear about a change. Each packet mentions a few random nodes. Most
@@ -44,16 +47,70 @@ func ClusterInfo(node, field, want string) kit.Check {
 
 // Member returns what one node says about another in CLUSTER NODES.
 func Member(ctx context.Context, r *kit.Run, observer, about string) (*lab.Member, error) {
-	for _, n := range r.View(ctx).Nodes {
-		if n.ID != observer {
+	n, err := r.Node(observer)
+	if err != nil {
+		return nil, err
+	}
+	v, err := clusterNodes(ctx, r, n)
+	if err != nil {
+		return nil, err
+	}
+	if m := v.Member(about); m != nil {
+		return m, nil
+	}
+	return nil, r.Errorf("%s does not know %s", "%s 不认识 %s", observer, about)
+}
+
+// clusterNodes returns a node's reply to CLUSTER NODES. If no client can reach the node, it returns what the node last told the lab.
+func clusterNodes(ctx context.Context, r *kit.Run, n *lab.Node) (*lab.ClusterView, error) {
+	if n.State() != lab.StateUp || r.Lab.IsSilent(lab.ClientEnd, n.Addr()) {
+		return r.View(ctx).Node(n.ID()).Cluster, nil
+	}
+	text, err := Ask(ctx, r, n.ID(), "CLUSTER", "NODES")
+	if err != nil {
+		return nil, err
+	}
+	names, order := map[string]string{}, []string(nil)
+	for _, n := range r.Lab.Nodes() {
+		names[n.Addr()], order = n.ID(), append(order, n.ID())
+		if id := n.ClusterID(); id != "" && names[id] == "" { // a node that was started on another's file has the same ID
+			names[id] = n.ID()
+		}
+	}
+	v := view.ParseCluster("", text)
+	v.NameNodes(names, order)
+	return v, nil
+}
+
+// ClusterNodes asks every running node of the cluster for CLUSTER NODES. The View has only these nodes, with their roles and their members.
+func ClusterNodes(ctx context.Context, r *kit.Run) (all lab.View, err error) {
+	for _, n := range r.Lab.Nodes() {
+		if n.State() != lab.StateUp || n.Spec().Sentinel {
 			continue
 		}
-		if m := n.Cluster.Member(about); m != nil {
-			return m, nil
+		v, err := clusterNodes(ctx, r, n)
+		if err != nil && !redis.HasErrorPrefix(err, "This instance has cluster support disabled") {
+			return lab.View{}, err
 		}
-		return nil, r.Errorf("%s does not know %s", "%s 不认识 %s", observer, about)
+		if me := v.Me(); me != nil {
+			all.Nodes = append(all.Nodes, lab.NodeView{ID: n.ID(), Addr: n.Addr(), State: lab.StateUp, Role: me.Role, MasterID: me.MasterID, Cluster: v})
+		}
 	}
-	return nil, r.Errorf("there is no node %s", "没有节点 %s", observer)
+	return all, nil
+}
+
+// SlotOwner returns the master of a slot according to most of the running nodes, and how many of them say so.
+func SlotOwner(ctx context.Context, r *kit.Run, slot int) (lab.Owned, error) {
+	v, err := ClusterNodes(ctx, r)
+	if err != nil {
+		return lab.Owned{}, err
+	}
+	for _, o := range v.SlotMap() {
+		if o.First <= slot && slot <= o.Last {
+			return o, nil
+		}
+	}
+	return lab.Owned{}, r.Errorf("no node answers", "没有节点响应")
 }
 
 // Considers expects a node to see another in this state: lab.HealthPFail is "fail?" in CLUSTER NODES.
@@ -65,7 +122,7 @@ func Considers(observer, about string, want lab.Health) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			return strings.Join(m.Flags, ","), ErrorIf(r, m.Health != want, "not %s", "不是 %s", want)
+			return m.Addr + " " + strings.Join(m.Flags, ","), ErrorIf(r, m.Health != want, "not %s", "不是 %s", want)
 		}).In(GossipWithin)
 }
 
@@ -74,13 +131,12 @@ func HasSlot(node string, slot int) kit.Check {
 	return That(fmt.Sprintf("every node that answers has %s as the master of slot %d", node, slot),
 		fmt.Sprintf("每个在线节点都认为槽 %d 属于 %s", slot, node),
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			all := r.View(ctx).SlotMap()
-			i := slices.IndexFunc(all, func(o lab.Owned) bool { return o.First <= slot && slot <= o.Last })
-			if i < 0 {
-				return "", r.Errorf("no node answers", "没有节点响应")
+			o, err := SlotOwner(ctx, r, slot)
+			if err != nil {
+				return "", err
 			}
-			o := all[i]
-			seen := r.Say("%d of %d nodes say %s", "%[2]d 个节点中有 %[1]d 个认为是 %[3]s", o.Agree, o.Of, o.Node)
+			seen := r.Say("%s has %s according to %d of %s", "%[4]s 个节点中有 %[3]d 个认为 %[1]s 负责 %[2]s",
+				cmp.Or(o.Node, r.Say("nobody", "没有节点")), o.Slots, o.Agree, kit.Count(o.Of, "node", "nodes"))
 			return seen, ErrorIf(r, o.Node != node || o.Agree != o.Of, "not all say %s", "不是都认为是 %s", node)
 		}).In(GossipWithin)
 }
@@ -95,13 +151,15 @@ func EachNode(check func(node string) kit.Check) kit.Check {
 	c := check("each node")
 	c.Name.Zh = strings.Replace(check("每个节点").Name.Zh, "每个节点 ", "每个节点", 1) // only names of nodes need the space
 	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
-		nodes := r.Lab.Nodes()
+		nodes, last := r.Lab.Nodes(), ""
 		for _, n := range nodes {
-			if seen, err := check(n.ID()).Probe(ctx, r); err != nil {
-				return r.Say("%s: %s", "%s：%s", n.ID(), seen), err
+			seen, err := check(n.ID()).Probe(ctx, r)
+			last = r.Say("%s: %s", "%s：%s", n.ID(), seen)
+			if err != nil {
+				return last, err
 			}
 		}
-		return r.Say("%d of %[1]d", "%d 个节点全部符合", len(nodes)), nil
+		return r.Say("%d of %[1]d; %s", "%d 个节点全部符合；%s", len(nodes), last), nil
 	}
 	return c
 }
@@ -117,7 +175,7 @@ func Moved(node, owner string, args ...string) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			v, err := r.Ask(ctx, node, args...)
+			v, err := Send(ctx, r, node, args...)
 			if want := fmt.Sprintf("MOVED %d %s", lab.SlotOf(args[1]), to.Addr()); err == nil && v.Text != want {
 				err = r.Errorf("not %s", "不是 %s", want)
 			}

@@ -8,16 +8,19 @@ import (
 	"redislab/exercises/kit"
 )
 
-// increasedBy builds a check that a number has risen by at least by since the baseline. If a counter has
+// increasedBy builds a check that the number in a field has risen by at least by since the baseline. If a counter has
 // fallen, it was reset, so the check compares with zero. Other numbers, such as the number of
 // replicas, can simply fall.
-func increasedBy(name kit.Text, by int64, counter bool, read func(context.Context, *kit.Run) (int64, error)) kit.Check {
+func increasedBy(name kit.Text, field string, by int64, counter bool, read func(context.Context, *kit.Run) (int64, error)) kit.Check {
 	return compareWith(kit.Key[int64]("base:"+name.En), name, read, func(r *kit.Run, from, now int64) (string, error) {
 		if counter && now < from {
 			from = 0
 		}
-		seen := r.Say("%+d (from %d to %d)", "%+d（从 %d 到 %d）", now-from, from, now)
-		return seen, ErrorIf(r, now-from < by, "+%d is needed", "需要 +%d", by)
+		seen := r.Say("%s went from %d to %d", "%s 从 %d 变为 %d", field, from, now)
+		if now == from {
+			seen = r.Say("%s is still %d", "%s 仍是 %d", field, now)
+		}
+		return seen, ErrorIf(r, now-from < by, "expected at least %d", "至少应为 %d", from+by)
 	}).In(SyncWithin)
 }
 
@@ -26,7 +29,7 @@ func Rises(node, section, field string, by int64) kit.Check {
 	return increasedBy(kit.T(
 		fmt.Sprintf("%s on %s rises by %d", field, node, by),
 		fmt.Sprintf("%s 的 %s 增加 %d", node, field, by)),
-		by, section == "stats" || strings.HasSuffix(field, "_offset"), func(ctx context.Context, r *kit.Run) (int64, error) {
+		field, by, section == "stats" || strings.HasSuffix(field, "_offset"), func(ctx context.Context, r *kit.Run) (int64, error) {
 			return Number(ctx, r, node, section, field)
 		})
 }
@@ -45,7 +48,7 @@ func RefusedTimes(node, prefix string, n int64) kit.Check {
 			fmt.Sprintf("%s has refused %d of your commands with %s", node, n, prefix),
 			fmt.Sprintf("%s 用 %s 拒绝了你的 %d 条命令", node, prefix, n))
 	}
-	return increasedBy(name, n, true, func(ctx context.Context, r *kit.Run) (int64, error) {
+	return increasedBy(name, "errorstat_"+prefix, n, true, func(ctx context.Context, r *kit.Run) (int64, error) {
 		n, err := r.Node(node)
 		if err != nil {
 			return 0, err
@@ -76,7 +79,9 @@ func Called(node, command string, n int64) kit.Check {
 	if n > 1 {
 		name = kit.T(fmt.Sprintf("%s at least %d times", name.En, n), fmt.Sprintf("%s（至少 %d 次）", name.Zh, n))
 	}
-	return increasedBy(name, n, true, func(ctx context.Context, r *kit.Run) (int64, error) { return Calls(ctx, r, node, command) })
+	return increasedBy(name, "cmdstat_"+strings.ToLower(command), n, true, func(ctx context.Context, r *kit.Run) (int64, error) {
+		return Calls(ctx, r, node, command)
+	})
 }
 
 // Calls returns how often a command ran on a node since its start.

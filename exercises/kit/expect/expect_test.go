@@ -31,6 +31,9 @@ func TestChecksFailThenHold(t *testing.T) {
 		{"link down", []kit.Cmd{kit.At(kit.LabNode, "kill master")}, expect.LinkDown("node-2")},
 		{"replicas", []kit.Cmd{kit.At(kit.LabNode, "kill node-2")}, expect.Replicas("node-1", 0)},
 		{"down", []kit.Cmd{kit.At(kit.LabNode, "kill node-2")}, expect.Down("node-2")},
+		{"restarted", []kit.Cmd{kit.AtLab("kill node-2"), kit.AtLab("restart node-2")}, expect.Both(expect.Restarted("node-2"), expect.Up("node-2"))},
+		{"one is master", []kit.Cmd{kit.At("node-2", "REPLICAOF NO ONE")}, expect.OneIsMaster("node-2", "node-2")},
+		{"both", []kit.Cmd{kit.At("node-1", "SET a 1")}, expect.Both(expect.InSync("node-2", "node-1"), expect.Get("node-2", "a", "1"))},
 		{"stranger", []kit.Cmd{kit.At("node-1", "CONFIG SET requirepass x")}, expect.Stranger("node-1", "NOAUTH", "GET", "a")},
 		{"logged", []kit.Cmd{kit.At("node-2", "REPLICAOF NO ONE")}, expect.Logged("node-2", "MASTER MODE enabled")},
 		{"follows", []kit.Cmd{kit.At("node-1", "REPLICAOF {host:node-2} {port:node-2}"), kit.At("node-2", "REPLICAOF NO ONE")},
@@ -133,6 +136,28 @@ func runStepOnTopology(t *testing.T, topology func() lab.Topology, step kit.Step
 		ex := kit.Exercise{ID: "t/x", Chapter: "t", Steps: []kit.Step{step}, Topology: topology}
 		if _, err := kit.New(ex, inproc.Sim(), kit.Do, kit.En).RunAll(t.Context()); err != nil {
 			t.Error(err)
+		}
+	})
+}
+
+// What a check saw reads as a sentence, whatever the values are.
+func TestWordsOfUnsolvedChecks(t *testing.T) {
+	want := []string{
+		"x (expected no value)", "(nil), not 1", "x, not (y)", "errorstat_READONLY is still 0 (expected at least 1)",
+	}
+	step := kit.Step{Name: "s", Do: kit.Lines(kit.At("node-1", "SET old x")), Commands: []kit.Cmd{kit.At("node-1", "PING")}, Checks: []kit.Check{
+		expect.NoKey("node-1", "old"), expect.Get("node-1", "a", "1"), expect.Get("node-1", "old", "(y)"), expect.Refused("node-1", "READONLY"),
+	}}
+	inproc.Bubble(t, func(t *testing.T) {
+		ex := kit.Exercise{ID: "t/x", Chapter: "t", Steps: []kit.Step{step}, Topology: lab.Single}
+		rep, err := kit.New(ex, inproc.Sim(), kit.Do, kit.En).RunAll(t.Context())
+		if !errors.Is(err, kit.ErrChecks) {
+			t.Fatalf("got %v, want %v", err, kit.ErrChecks)
+		}
+		for i, res := range rep.Steps[0].Unsolved {
+			if res.Seen != want[i] {
+				t.Errorf("%s: saw %q, want %q", res.Check, res.Seen, want[i])
+			}
 		}
 	})
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/kit"
-	"redislab/exercises/kit/wire"
 )
 
 // That returns a check of your own. probe looks once; it returns what it saw, and an error as long as the check does not
@@ -25,31 +24,32 @@ func Is[T comparable](en, zh string, want T, read func(ctx context.Context, r *k
 		if err != nil {
 			return "", err
 		}
+		if any(want) == Nil {
+			return fmt.Sprint(got), ErrorIf(r, got != want, "expected no value", "应该没有值")
+		}
 		return fmt.Sprint(got), ErrorIf(r, got != want, "not %v", "不是 %v", want)
 	})
 }
 
-// Nil is how redis-cli prints a missing value.
-const Nil = "(nil)"
-
-// Ask sends a command through go-redis and returns the reply as text. A missing value is Nil.
-func Ask(ctx context.Context, r *kit.Run, node string, args ...string) (string, error) {
-	n, err := r.Node(node)
-	if err != nil {
-		return "", err
+// Both returns one check that holds when two checks do, and has the name of the first. It looks at the second only when the first holds.
+func Both(first, second kit.Check) kit.Check {
+	c := first.For(second.Items...).In(max(first.Within, second.Within))
+	c.Begin = Sequence(first.Begin, second.Begin)
+	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
+		seen, err := first.Probe(ctx, r)
+		if err != nil {
+			return seen, err
+		}
+		also, err := second.Probe(ctx, r)
+		if seen == "" || also == "" {
+			return seen + also, err
+		}
+		return r.Say("%s; %s", "%s；%s", seen, also), err
 	}
-	words := make([]any, len(args))
-	for i, a := range args {
-		words[i] = a
+	c.Lost = func(r *kit.Run) bool {
+		return first.Lost != nil && first.Lost(r) || second.Lost != nil && second.Lost(r)
 	}
-	v, err := n.Client().WithTimeout(wire.DefaultTimeout).Do(ctx, words...).Result() // a busy machine may need longer than go-redis waits
-	if errors.Is(err, redis.Nil) {
-		return Nil, nil
-	}
-	if err != nil {
-		return "", fmt.Errorf("%s: %w", node, err)
-	}
-	return fmt.Sprint(v), nil
+	return c
 }
 
 // Reply expects a node to answer a command with want.
@@ -96,7 +96,7 @@ func Fails(node, prefix string, args ...string) kit.Check {
 	return That(fmt.Sprintf("%s refuses %q with %s", node, line, prefix),
 		fmt.Sprintf("%s 以 %s 拒绝 %q", node, prefix, line),
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			got, err := Ask(ctx, r, node, args...)
+			got, err := askWith(ctx, r, node, args, do) // an error may quote the command, which a method would send in lower case
 			if err == nil {
 				return got, r.Errorf("%s did not refuse it", "%s 没有拒绝", node)
 			}
@@ -114,7 +114,7 @@ func Stranger(node, prefix string, args ...string) kit.Check {
 	return That(fmt.Sprintf("without a password, %q on %s returns %s", line, node, prefix),
 		fmt.Sprintf("不带密码时，在 %s 上执行 %q 得到 %s", node, line, prefix),
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			v, err := r.Ask(ctx, node, args...)
+			v, err := send(ctx, r, node, args, func(o *redis.Options) { o.Password = "" })
 			if err == nil && !strings.HasPrefix(v.Text, prefix) {
 				err = r.Errorf("not %s", "不是 %s", prefix)
 			}

@@ -2,10 +2,13 @@ package expect
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/kit"
 	"redislab/lab"
@@ -67,6 +70,18 @@ func Role(node, want string) kit.Check {
 	return Info(node, "replication", "role", want)
 }
 
+// OneIsMaster expects one of two nodes to report the role of a master, as after a failover that may promote either.
+func OneIsMaster(a, b string) kit.Check {
+	return That(a+" or "+b+" is a master", a+" 或 "+b+" 是主节点", func(ctx context.Context, r *kit.Run) (string, error) {
+		for _, node := range []string{a, b} {
+			if seen, err := Role(node, "master").Probe(ctx, r); err == nil {
+				return r.Say("%s has %s", "%s 显示 %s", node, seen), nil
+			}
+		}
+		return "", r.Errorf("neither %s nor %s is a master", "%s 和 %s 都不是主节点", a, b)
+	}).In(SyncWithin)
+}
+
 // LinkUp expects a replica to be in sync with its master.
 func LinkUp(node string) kit.Check { return Info(node, "replication", "master_link_status", "up") }
 
@@ -95,7 +110,7 @@ func Follows(replica, master string) kit.Check {
 				return "role:master", r.Errorf("not attached to %s", "没有连到 %s", m.Addr())
 			}
 			addr := info["master_host"] + ":" + info["master_port"]
-			seen := r.Say("role %s, master %s, link %s", "角色 %s，主节点 %s，连接 %s", info["role"], addr, info["master_link_status"])
+			seen := r.Say("master_link_status:%s, to %s", "master_link_status:%s，主节点 %s", info["master_link_status"], addr)
 			if info["role"] != "slave" || strings.Replace(addr, "localhost:", "127.0.0.1:", 1) != m.Addr() || info["master_link_status"] != "up" {
 				return seen, r.Errorf("not attached to %s", "没有连到 %s", m.Addr())
 			}
@@ -139,9 +154,20 @@ func ConfigValue(ctx context.Context, r *kit.Run, node, name string) (string, er
 func Up(node string) kit.Check {
 	return That(node+" answers PING", node+" 能响应 PING",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			v, err := r.Ask(ctx, node, "PING")
-			return v.String(), err
+			return ping(ctx, r, node)
 		})
+}
+
+// ping returns a node's reply to PING on a new connection, which may be an error reply.
+func ping(ctx context.Context, r *kit.Run, node string) (string, error) {
+	err := r.Call(node, func(c *redis.Client) redis.Cmder { return c.Ping(ctx) })
+	if reply := redis.Error(nil); errors.As(err, &reply) {
+		return reply.Error(), nil
+	}
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", node, err)
+	}
+	return "PONG", nil
 }
 
 // Down expects a node to accept no connections. A paused node does not answer either, but it is not down.
@@ -155,8 +181,8 @@ func Down(node string) kit.Check {
 			if n.State() == lab.StatePaused {
 				return "", r.Errorf("%s is paused, not down", "%s 只是暂停，并没有停止", n.ID())
 			}
-			if v, err := r.Ask(ctx, node, "PING"); err == nil {
-				return v.String(), r.Errorf("%s still answers", "%s 仍在响应", node)
+			if reply, err := ping(ctx, r, node); err == nil {
+				return reply, r.Errorf("%s still answers", "%s 仍在响应", node)
 			}
 			return r.Say("no answer from %s", "%s 没有响应", n.Addr()), nil
 		})
@@ -176,6 +202,6 @@ func Logged(node, part string) kit.Check {
 					return logs[i], nil
 				}
 			}
-			return "", r.Errorf("none of %d lines has it", "%d 行日志里都没有", len(logs))
+			return "", r.Errorf("not found in %s", "%s 行日志里都没有", kit.Count(len(logs), "line", "lines"))
 		}).In(SyncWithin)
 }

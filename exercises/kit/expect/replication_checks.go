@@ -28,24 +28,28 @@ const catchUpTimeout = 60 * time.Second
 func CaughtUp(master string, replicas ...string) Action {
 	var all []Action
 	for _, id := range replicas {
-		all = append(all, Await(That(id+" has caught up with "+master, id+" 已追上 "+master,
-			func(ctx context.Context, r *kit.Run) (string, error) {
-				sent, err := Number(ctx, r, master, "replication", "master_repl_offset")
-				if err != nil {
-					return "", err
-				}
-				link, err := Field(ctx, r, id, "replication", "master_link_status")
-				if err != nil {
-					return "", err
-				}
-				applied, err := Number(ctx, r, id, "replication", "slave_repl_offset")
-				if err == nil && (link != "up" || sent != applied) {
-					err = r.Errorf("link %s, offset %d of %d", "连接 %s，偏移量 %d，主节点为 %d", link, applied, sent)
-				}
-				return "", err
-			}).In(catchUpTimeout)))
+		all = append(all, Await(InSync(id, master).In(catchUpTimeout)))
 	}
 	return Sequence(all...)
+}
+
+// InSync expects a replica to have applied everything that a master has sent.
+func InSync(replica, master string) kit.Check {
+	return That(replica+" has caught up with "+master, replica+" 已追上 "+master, func(ctx context.Context, r *kit.Run) (string, error) {
+		sent, err := Number(ctx, r, master, "replication", "master_repl_offset")
+		if err != nil {
+			return "", err
+		}
+		link, err := Field(ctx, r, replica, "replication", "master_link_status")
+		if err != nil {
+			return "", err
+		}
+		applied, err := Number(ctx, r, replica, "replication", "slave_repl_offset")
+		if err == nil && (link != "up" || sent != applied) {
+			err = r.Errorf("link %s, offset %d of %d", "连接 %s，偏移量 %d，主节点为 %d", link, applied, sent)
+		}
+		return fmt.Sprint("slave_repl_offset:", applied), err
+	}).In(SyncWithin)
 }
 
 // Syncs has a master's counters of full and partial resynchronisations.
@@ -80,7 +84,7 @@ func SyncsSince(ctx context.Context, r *kit.Run, master string) (Syncs, error) {
 // Resynced expects these numbers of full and partial resynchronisations since StoreSyncs. A number above zero may also be exceeded,
 // because the learner may try twice.
 func Resynced(master string, full, partial int64) kit.Check {
-	return That(fmt.Sprintf("%s has served %d full and %d partial resyncs", master, full, partial),
+	return That(fmt.Sprintf("%s has served %d full and %s", master, full, kit.Count(partial, "partial resync", "partial resyncs")),
 		fmt.Sprintf("%s 完成了 %d 次全量同步和 %d 次增量同步", master, full, partial),
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			s, err := SyncsSince(ctx, r, master)
@@ -88,6 +92,9 @@ func Resynced(master string, full, partial int64) kit.Check {
 			if err == nil && !(enough(s.Full, full) && enough(s.Partial, partial)) {
 				err = r.Errorf("expected %d full and %d partial", "应为全量 %d 次，增量 %d 次", full, partial)
 			}
-			return r.Say("%d full, %d partial", "全量 %d 次，增量 %d 次", s.Full, s.Partial), err
+			if full == 0 && s.Full == 0 {
+				return fmt.Sprintf("sync_partial_ok %+d", s.Partial), err
+			}
+			return fmt.Sprintf("sync_full %+d, sync_partial_ok %+d", s.Full, s.Partial), err
 		}).In(SyncWithin)
 }

@@ -2,9 +2,12 @@ package expect
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/kit"
 	"redislab/node/resp"
@@ -56,7 +59,7 @@ func ErrorIf(r *kit.Run, bad bool, en, zh string, args ...any) error {
 // AskSentinel sends a command to a sentinel and returns an error reply as an error. Use resp.Value.Fields for replies of names and
 // values.
 func AskSentinel(ctx context.Context, r *kit.Run, sentinel string, args ...string) (resp.Value, error) {
-	v, err := r.Ask(ctx, sentinel, args...)
+	v, err := Send(ctx, r, sentinel, args...)
 	if err == nil {
 		err = v.Err()
 	}
@@ -68,17 +71,46 @@ func AskSentinel(ctx context.Context, r *kit.Run, sentinel string, args ...strin
 
 // SentinelMaster returns what a sentinel knows about the master with this name: the fields of SENTINEL MASTER.
 func SentinelMaster(ctx context.Context, r *kit.Run, sentinel, name string) (map[string]string, error) {
-	v, err := AskSentinel(ctx, r, sentinel, "SENTINEL", "MASTER", name)
-	return v.Fields(), err
+	return callSentinel(r, sentinel, func(c *redis.SentinelClient) *redis.MapStringStringCmd { return c.Master(ctx, name) })
+}
+
+// ReportedMaster returns the node that a sentinel names to clients as the master with this name.
+func ReportedMaster(ctx context.Context, r *kit.Run, sentinel, name string) (string, error) {
+	addr, err := callSentinel(r, sentinel, func(c *redis.SentinelClient) *redis.StringSliceCmd { return c.GetMasterAddrByName(ctx, name) })
+	if err != nil && !errors.Is(err, redis.Nil) {
+		return "", err
+	}
+	if len(addr) != 2 {
+		return "", r.Errorf("%s does not know %s", "%s 不认识 %s", sentinel, name)
+	}
+	return NodeAt(r, addr[0]+":"+addr[1]), nil
+}
+
+// typedCmd is a go-redis command with a reply of type T.
+type typedCmd[T any] interface {
+	redis.Cmder
+	Val() T
+}
+
+// callSentinel returns the reply to one call on a new SentinelClient.
+func callSentinel[T any, C typedCmd[T]](r *kit.Run, sentinel string, call func(*redis.SentinelClient) C) (reply T, err error) {
+	err = r.CallSentinel(sentinel, func(c *redis.SentinelClient) redis.Cmder {
+		cmd := call(c)
+		reply = cmd.Val()
+		return cmd
+	})
+	if err != nil {
+		return reply, fmt.Errorf("%s: %w", sentinel, err)
+	}
+	return reply, nil
 }
 
 // SentinelReplicas returns what a sentinel knows about the replicas of the master with this name. The fields of SENTINEL REPLICAS are
 // listed by node ID.
 func SentinelReplicas(ctx context.Context, r *kit.Run, sentinel, name string) (map[string]map[string]string, error) {
-	v, err := AskSentinel(ctx, r, sentinel, "SENTINEL", "REPLICAS", name)
+	list, err := callSentinel(r, sentinel, func(c *redis.SentinelClient) *redis.MapStringStringSliceCmd { return c.Replicas(ctx, name) })
 	all := map[string]map[string]string{}
-	for _, item := range v.Items {
-		f := item.Fields()
+	for _, f := range list {
 		all[NodeAt(r, f["ip"]+":"+f["port"])] = f
 	}
 	return all, err

@@ -2,7 +2,11 @@ package expect
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"time"
+
+	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/kit"
 	"redislab/lab"
@@ -86,9 +90,41 @@ func LostAfter(c kit.Check, m Match) kit.Check {
 	return c
 }
 
-// Restarted expects a node to have been restarted since the learner's turn began.
+// Restarted expects a node to have been restarted since the learner's turn began. If the node answers, it must report another run_id.
 func Restarted(node string) kit.Check {
-	return Event(node+" was restarted", node+" 已重启", Kind(lab.EventStarted, node))
+	before := kit.Key[string]("run_id before: " + node)
+	runID := func(ctx context.Context, r *kit.Run) (string, error) {
+		n, err := r.Node(node)
+		if err != nil || n.State() != lab.StateUp || r.Lab.IsSilent(lab.ClientEnd, n.Addr()) {
+			return "", err
+		}
+		id, err := Field(ctx, r, node, "server", "run_id")
+		if refusal := redis.Error(nil); errors.As(err, &refusal) { // it may have another password now
+			return "", nil
+		}
+		return id, err
+	}
+	c := Event(node+" was restarted", node+" 已重启", Kind(lab.EventStarted, node))
+	started := c.Probe
+	c.Begin = func(ctx context.Context, r *kit.Run) error {
+		id, err := runID(ctx, r)
+		before.Set(r, id)
+		return err
+	}
+	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
+		id, err := runID(ctx, r)
+		switch {
+		case err != nil:
+			return "", err
+		case id == "":
+			return started(ctx, r)
+		case id == before.Or(r, ""):
+			return fmt.Sprintf("run_id:%.8s…", id), r.Errorf("the same as before", "与之前相同")
+		}
+		_, err = started(ctx, r)
+		return r.Say("new run_id:%.8s…", "新的 run_id:%.8s…", id), err
+	}
+	return c
 }
 
 // NoEvent expects that an event never happens for some time after another event of the learner's turn: for long where time is simulated

@@ -25,23 +25,24 @@ func CallsDuring(ctx context.Context, r *kit.Run, node, command string, do func(
 
 // SlotCount expects a master to report this number of slots.
 func SlotCount(node string, want int) kit.Check {
-	return Is(fmt.Sprintf("slots of %s: %d", node, want), fmt.Sprintf("%s 有 %d 个槽", node, want), want,
-		func(ctx context.Context, r *kit.Run) (n int, err error) {
+	return That(fmt.Sprintf("slots of %s: %d", node, want), fmt.Sprintf("%s 有 %d 个槽", node, want),
+		func(ctx context.Context, r *kit.Run) (string, error) {
 			m, err := Member(ctx, r, node, node)
 			if err != nil {
-				return 0, err
+				return "", err
 			}
+			n := 0
 			for _, s := range m.Slots {
 				n += s.Last - s.First + 1
 			}
-			return n, nil
+			return r.Say("%s has %s", "%s 有 %s 个槽", m.Addr, kit.Count(n, "slot", "slots")), ErrorIf(r, n != want, "not %d", "不是 %d", want)
 		})
 }
 
 // KnowsMaster expects a node to know the master of a replica.
 func KnowsMaster(observer, replica, master string) kit.Check {
-	return Is(fmt.Sprintf("%s considers %s a replica of %s", observer, replica, master),
-		fmt.Sprintf("%s 认为 %s 是 %s 的从节点", observer, replica, master), master,
+	return That(fmt.Sprintf("%s considers %s a replica of %s", observer, replica, master),
+		fmt.Sprintf("%s 认为 %s 是 %s 的从节点", observer, replica, master),
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			m, err := Member(ctx, r, observer, replica)
 			if err != nil {
@@ -50,7 +51,7 @@ func KnowsMaster(observer, replica, master string) kit.Check {
 			if m.MasterID == "" {
 				return "", r.Errorf("%s is a master", "%s 是主节点", replica)
 			}
-			return m.MasterID, nil
+			return r.Say("%s replicates %s", "%s 复制 %s", m.Addr, m.MasterID), ErrorIf(r, m.MasterID != master, "not %s", "不是 %s", master)
 		})
 }
 

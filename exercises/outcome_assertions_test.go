@@ -1,0 +1,177 @@
+package exercises_test
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/exercises"
+	"redislab/exercises/kit"
+	"redislab/exercises/play"
+)
+
+// gap is what a step that changes something lacks.
+type gap string
+
+const (
+	noGap         gap = ""
+	noAssertion   gap = "no check asks a node about the outcome through go-redis"
+	holdsUnsolved gap = "no go-redis assertion fails while the step is unsolved"
+)
+
+// exception is why a step may have a gap.
+type exception struct {
+	gap    gap
+	reason string
+}
+
+const maxExceptions = 25
+
+// exceptions lists the steps that may have a gap, as "lesson/step".
+var exceptions = map[string]exception{
+	"distribution/modulo/others":    {noAssertion, "the lab only computes where keys would go, and sends no command"},
+	"distribution/ring/one-point":   {noAssertion, "the lab only computes a ring, and sends no command"},
+	"distribution/ring/many-points": {noAssertion, "the lab only computes rings, and sends no command"},
+	"distribution/ring/slots":       {noAssertion, "the lab only computes three placements, and sends no command"},
+	"bus/spread/thousands":          {noAssertion, "the thousands of nodes are a model, not servers"},
+	"bus/pings/often":               {noAssertion, "the lab only counts the packets on the bus"},
+	"bus/pings/about":               {noAssertion, "the lab only records a packet on the bus, and no command shows its gossip"},
+	"cluster/gossip/ping":           {noAssertion, "the lab only records a packet on the bus, and no command shows its parts"},
+	"sentinel/links/rhythm":         {noAssertion, "the lab only records when the sentinels send their messages"},
+	"cluster/replicas/client":       {noAssertion, "the lab only reads, and another read would change the counts that the learner looks at"},
+	"distribution/proxy/hop":        {noAssertion, "the lab only times reads"},
+	"living/big-key/fields":         {noAssertion, "the lab only reads, and counts bytes on the wire, which go-redis hides"},
+
+	"operations/health/reload":      {holdsUnsolved, "the step shows that DEBUG RELOAD leaves the run ID and the replica's link as they were"},
+	"cluster/bus/blocked":           {holdsUnsolved, "the step shows that CLUSTER MEET has no effect without the bus"},
+	"failures/silence/moment":       {holdsUnsolved, "the step shows that a short pause leaves no trace"},
+	"failures/forced/politely":      {holdsUnsolved, "the step shows that the failover is abandoned, and the roles stay"},
+	"versions/coordinated/majority": {holdsUnsolved, "the step shows that the failover is abandoned, and the roles stay"},
+	"incidents/balancer/cure":       {holdsUnsolved, "the fault lasts seconds and then heals, so only events show that it no longer comes"},
+}
+
+// TestExceptionsAreFew also keeps exceptions away from the lessons that newcomers take.
+func TestExceptionsAreFew(t *testing.T) {
+	if len(exceptions) > maxExceptions {
+		t.Errorf("%d exceptions, want at most %d", len(exceptions), maxExceptions)
+	}
+	first := changingSteps(slices.Concat(exercises.Path().Lessons, exercises.BuildPath().Lessons, []kit.Exercise{play.Demo()}))
+	all := changingSteps(lessonsUnderTest())
+	for id, e := range exceptions {
+		switch {
+		case !slices.Contains(all, id):
+			t.Errorf("%s: no such step changes anything: remove the exception", id)
+		case slices.Contains(first, id):
+			t.Errorf("%s: the demonstration, the tour and the paths may have no exception", id)
+		case e.gap == noGap || e.reason == "":
+			t.Errorf("%s: the exception needs a gap and a reason", id)
+		}
+	}
+	t.Logf("%d steps change something, %d of them are exceptions", len(all), len(exceptions))
+}
+
+func changingSteps(lessons []kit.Exercise) (ids []string) {
+	for _, ex := range lessons {
+		for _, s := range ex.Steps {
+			if changes(s) {
+				ids = append(ids, ex.ID+"/"+s.Name)
+			}
+		}
+	}
+	return ids
+}
+
+// judgeAssertions requires a go-redis assertion on the outcome of each step that changes something. The report must be of mode Do.
+func judgeAssertions(t *testing.T, ex kit.Exercise, rep kit.Report) {
+	t.Helper()
+	for i, s := range ex.Steps {
+		got, allowed := gapOf(s, rep.Steps[i]), exceptions[ex.ID+"/"+s.Name].gap
+		switch {
+		case got == allowed:
+		case got == noGap:
+			t.Errorf("%s: the step has its assertion: remove the exception", s.Name)
+		default:
+			t.Errorf("%s: the step changes something, but %s", s.Name, got)
+		}
+	}
+}
+
+func gapOf(s kit.Step, rep kit.StepReport) gap {
+	switch {
+	case !changes(s):
+		return noGap
+	case !slices.ContainsFunc(rep.Results, asksAboutOutcome):
+		return noAssertion
+	case !solutionChanges(s): // the outcome is there before the learner's turn
+		return noGap
+	}
+	for i, before := range rep.Unsolved {
+		if !before.OK && asksAboutOutcome(before) && asksAboutOutcome(rep.Results[i]) {
+			return noGap
+		}
+	}
+	return holdsUnsolved
+}
+
+// asksAboutOutcome reports whether a check made a go-redis call that can show an outcome. PING only shows that a node is there, and
+// INFO commandstats only that a command was typed.
+func asksAboutOutcome(r kit.Result) bool {
+	return slices.ContainsFunc(r.Trace.Calls, func(c kit.Call) bool {
+		command := strings.ToLower(fmt.Sprint(c.Cmd.Args()))
+		return !c.Raw && command != "[ping]" && command != "[info commandstats]"
+	})
+}
+
+// changes reports whether a step may change something. Go code always counts as a change.
+func changes(s kit.Step) bool { return s.Do != nil || solutionChanges(s) }
+
+func solutionChanges(s kit.Step) bool {
+	return s.Solve != nil || slices.ContainsFunc(s.Commands, func(c kit.Cmd) bool {
+		if c.Node == kit.LabNode {
+			return !harmlessLabLine.MatchString(c.Line)
+		}
+		return !readOnlyCommand.MatchString(c.Line)
+	})
+}
+
+// Every line that these don't match counts as a change.
+var (
+	harmlessLabLine = regexp.MustCompile(`^(wait \S+$|echo no \| redis-cli --cluster )`) // the second declines the plan
+	readOnlyCommand = regexp.MustCompile(`^(GET|MGET|STRLEN|KEYS|SORT_RO|ASKING|READONLY|` +
+		`CLUSTER (INFO|MYID|MYSHARDID|REPLICAS|GETKEYSINSLOT)|SENTINEL GET-MASTER-ADDR-BY-NAME)( |$)`)
+)
+
+func TestGapOf(t *testing.T) {
+	result := func(ok, raw bool, args ...any) []kit.Result {
+		return []kit.Result{{OK: ok, Trace: kit.Trace{Calls: []kit.Call{{Cmd: redis.NewCmd(t.Context(), args...), Raw: raw}}}}}
+	}
+	typing := func(c kit.Cmd) kit.Step { return kit.Step{Commands: []kit.Cmd{c}} }
+	set, kill := typing(kit.At("node-1", "SET k v")), typing(kit.AtLab("kill node-1"))
+	holds, fails := result(true, false, "get", "k"), result(false, false, "get", "k")
+	for _, tt := range []struct {
+		name             string
+		step             kit.Step
+		unsolved, solved []kit.Result
+		want             gap
+	}{
+		{"asserted", set, fails, holds, noGap},
+		{"a read", typing(kit.At("node-1", "GET k")), nil, nil, noGap},
+		{"waiting", typing(kit.AtLab("wait 2s")), nil, nil, noGap},
+		{"the lab acts", kit.Step{Do: kit.Lines()}, nil, holds, noGap},
+		{"the lab acts unchecked", kit.Step{Do: kit.Lines()}, nil, nil, noAssertion},
+		{"GETDEL is a write", typing(kit.At("node-1", "GETDEL k")), nil, nil, noAssertion},
+		{"a raw connection", set, fails, result(true, true, "get", "k"), noAssertion},
+		{"PING", kill, fails, result(true, false, "PING"), noAssertion},
+		{"a count of commands", set, fails, result(true, false, "info", "commandstats"), noAssertion},
+		{"holds too early", set, holds, holds, holdsUnsolved},
+		{"fails without a call", set, []kit.Result{{}}, holds, holdsUnsolved},
+	} {
+		if got := gapOf(tt.step, kit.StepReport{Unsolved: tt.unsolved, Results: tt.solved}); got != tt.want {
+			t.Errorf("%s: gap = %q, want %q", tt.name, got, tt.want)
+		}
+	}
+}
