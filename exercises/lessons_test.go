@@ -38,6 +38,7 @@ func TestLessons(t *testing.T) {
 	}
 	judge := kit.Judge(func(t *testing.T, ex kit.Exercise, rep kit.Report) {
 		judgeAssertions(t, ex, rep)
+		judgeExceptions(t, ex, rep)
 		judgeWording(t, ex, rep)
 	})
 	checkAnswers(t, judge.TestSimIn(t, simulatedBackend, sampledLessons(lessonsUnderTest()), kit.Do))

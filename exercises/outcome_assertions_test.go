@@ -89,13 +89,18 @@ func changingSteps(lessons []kit.Exercise) (ids []string) {
 func judgeAssertions(t *testing.T, ex kit.Exercise, rep kit.Report) {
 	t.Helper()
 	for i, s := range ex.Steps {
-		got, allowed := gapOf(s, rep.Steps[i]), exceptions[ex.ID+"/"+s.Name].gap
-		switch {
-		case got == allowed:
-		case got == noGap:
-			t.Errorf("%s: the step has its assertion: remove the exception", s.Name)
-		default:
+		if got := gapOf(s, rep.Steps[i]); got != noGap && got != exceptions[ex.ID+"/"+s.Name].gap {
 			t.Errorf("%s: the step changes something, but %s", s.Name, got)
+		}
+	}
+}
+
+// judgeExceptions finds stale exceptions. It is for simulated time, where no check fails by chance.
+func judgeExceptions(t *testing.T, ex kit.Exercise, rep kit.Report) {
+	t.Helper()
+	for i, s := range ex.Steps {
+		if _, listed := exceptions[ex.ID+"/"+s.Name]; listed && gapOf(s, rep.Steps[i]) == noGap {
+			t.Errorf("%s: the step has its assertion: remove the exception", s.Name)
 		}
 	}
 }

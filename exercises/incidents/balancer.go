@@ -96,14 +96,15 @@ func expectEndpointAtNewMaster() kit.Check {
 }
 
 func expectMasterBehindEndpoint() kit.Check {
-	return expect.That("a client of the endpoint reaches a master", "入口的客户端连到的是主节点", func(ctx context.Context, r *kit.Run) (string, error) {
-		c := r.Lab.EndpointClient()
-		defer func() { _ = c.Close() }()
-		text, err := c.Info(ctx, "replication").Result()
-		if err != nil {
-			return "", err
-		}
-		role := view.ParseInfo(text)["role"]
-		return "role:" + role, expect.ErrorIf(r, role != "master", "not %s", "不是 %s", "master")
-	})
+	return expect.That("a client of the endpoint reaches a master", "入口的客户端连到的是主节点",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			c := r.Lab.EndpointClient()
+			defer func() { _ = c.Close() }()
+			text, err := c.Info(ctx, "replication").Result()
+			if err != nil {
+				return "", err
+			}
+			role := view.ParseInfo(text)["role"]
+			return "role:" + role, expect.ErrorIf(r, role != "master", "not %s", "不是 %s", "master")
+		})
 }

@@ -146,7 +146,8 @@ func expectStallMeasured() kit.Check {
 			sent := syncBytesVal.Or(r, 0)
 			if err == nil && (s.Full < 1 || last != "299" || sent < 300_000) {
 				err = r.Errorf("%s, and node-4 has write %s of 299; the whole data set should have arrived",
-					"全量同步 %s 次，node-4 收到第 %s 次写入，共 299 次；完整数据应该已经到达", kit.Count(s.Full, "full copy", "full copies"), last)
+					"全量同步 %s 次，node-4 收到第 %s 次写入，共 299 次；完整数据应该已经到达",
+					kit.Count(s.Full, "full copy", "full copies"), last)
 			}
 			return r.Say("slowest SET %v normally, %v during the copy of %d bytes", "最慢的 SET：平时 %v，复制 %[3]d 字节期间 %[2]v",
 				idleLatencyVal.Or(r, 0), latencyDuringSyncVal.Or(r, 0), sent), err
