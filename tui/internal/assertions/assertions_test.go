@@ -24,7 +24,7 @@ func TestLinesShowTheDecidingAttempt(t *testing.T) {
 		want, absent string
 	}{
 		{expect.Reply("node-1", "3", "INCR", "n"), "name\n  node-1  rdb.Do(ctx, \"INCR\", \"n\")\n    → 3\n", "→ 2"},
-		{expect.Get("node-2", "k", "v"), "→ redis.Nil\n  期望：wish\n  实际：(nil) (不是 v)", "✓"},
+		{expect.Get("node-2", "k", "v"), "→ redis.Nil\n  期望：wish\n  实际：(nil)，不是 v", "✓"},
 		{expect.LinkUp("node-2"), `node-2  rdb.Info(ctx, "replication")`, "hello"},
 		{probing(func(_ context.Context, r *kit.Run) string { return r.Events()[0].Kind }), "l.Events()", "rdb"},
 		{probing(func(_ context.Context, r *kit.Run) string { return r.Say("a %s", "甲%s", r.Say("b", "乙")) }), "实际：甲乙", "rdb"},

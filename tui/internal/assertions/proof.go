@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/redis/go-redis/v9"
+
 	"redislab/exercises/kit"
 	"redislab/tui/widget"
 )
@@ -13,40 +15,57 @@ import (
 // Proof is the go-redis call that decided a check, and the part of its reply that did.
 type Proof struct{ Node, Call, Reply string }
 
-// ProofOf returns the proof of a result, which is its last go-redis call. ok is false if the check made none.
+// ProofOf returns the proof of a result: its last go-redis call, or the last one before a PING. ok is false if the check made none.
 func ProofOf(r kit.Result) (p Proof, ok bool) {
 	for _, c := range slices.Backward(r.Trace.Calls) {
-		if !c.Raw {
+		switch {
+		case c.Raw:
+		case c.Cmd.Name() != "ping":
 			return proofOf(c, r), true
+		case !ok:
+			p, ok = proofOf(c, r), true
 		}
 	}
-	return Proof{}, false
+	return p, ok
 }
 
 func proofOf(c kit.Call, r kit.Result) Proof {
 	method, params := methodOf(c)
-	reply := decisiveLine(replyLines(c), r.Trace.Seen.En, r.Check+" "+r.Awaited)
+	reply, ok := decisiveLine(replyLines(c), r.Trace.Seen.En, r.Check+" "+r.Awaited)
+	if !ok { // rather than a line that decided nothing
+		reply = "… " + r.Seen
+	}
+	if list, isList := c.Cmd.(*redis.StringSliceCmd); isList && len(list.Val()) > maxListItems {
+		reply = fmt.Sprintf("len %d: %s", len(list.Val()), reply)
+	}
+	reply = clusterNodePattern.ReplaceAllString(reply, "$1 $2$3$4")
 	return Proof{c.Node, shortenIDs(oneLine(method + "(" + strings.Join(params, ", ") + ")")), shortenIDs(oneLine(reply))}
 }
 
-var idPattern = regexp.MustCompile(`\b([0-9a-f]{8})[0-9a-f]{32}\b`)
+// maxListItems is the longest list whose length a reader sees at a glance.
+const maxListItems = 8
+
+var (
+	idPattern = regexp.MustCompile(`\b([0-9a-f]{8})[0-9a-f]{32}\b`)
+	// clusterNodePattern matches a line of CLUSTER NODES. Its groups are the address, the flags, any master, and the slots.
+	clusterNodePattern = regexp.MustCompile(`^[0-9a-f]{40} (\S*)@\S+ (\S+)(?: -|( [0-9a-f]{40})) \d+ \d+ \d+ \w+(.*)$`)
+)
 
 func shortenIDs(s string) string { return idPattern.ReplaceAllString(s, "$1…") }
 
-// decisiveLine returns the line of a reply that has the most in common with what the check saw, and with its name. If they mention no line, it
-// returns the size of the reply rather than a line that decided nothing.
-func decisiveLine(lines []string, seen, name string) string {
+// decisiveLine returns the line of a reply that has the most in common with what the check saw, and with its name. ok is false if they
+// mention none.
+func decisiveLine(lines []string, seen, name string) (best string, ok bool) {
 	if len(lines) == 1 {
-		return lines[0]
+		return lines[0], true
 	}
-	best, bestScore := fmt.Sprintf("[%d]…", len(lines)), 0
-	seenWords, nameWords := wordsOf(seen), wordsOf(name)
+	bestScore, seenWords, nameWords := 0, wordsOf(seen), wordsOf(name)
 	for _, line := range lines {
 		if score := 2*overlap(line, seenWords) + overlap(line, nameWords); score > bestScore && !strings.HasPrefix(line, "#") {
 			best, bestScore = strings.TrimSpace(line), score
 		}
 	}
-	return best
+	return best, bestScore > 0
 }
 
 var wordPattern = regexp.MustCompile(`[a-z0-9]+(?:[-_.][a-z0-9]+)*`)
@@ -58,11 +77,7 @@ func wordsOf(s string) []string { return wordPattern.FindAllString(strings.ToLow
 func overlap(line string, words []string) (score int) {
 	for i, w := range wordsOf(line) {
 		switch {
-		case i == 0 && !slices.Contains(words, w): // such as errorstat_moved for MOVED
-			if _, last, ok := strings.Cut(w, "_"); ok && len(last) > 2 && slices.Contains(words, last) {
-				score += 2
-			}
-		case !slices.Contains(words, w):
+		case !slices.Contains(words, w) || w == "127.0.0.1": // every node has that address
 		case i == 0:
 			score += 3
 		case score > 0 || len(w) > 2 || w == "up" || w == "ok":

@@ -2,6 +2,7 @@ package assertions_test
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/redis/go-redis/v9"
@@ -19,6 +20,10 @@ func TestProofIsTheDecisiveCallAndLine(t *testing.T) {
 	info.SetVal("# Replication\r\nrole:slave\r\nmaster_link_status:up\r\nslave_read_only:1\r\nerrorstat_MOVED:count=1\r\n")
 	master := redis.NewMapStringStringCmd(ctx, "sentinel", "master", "mymaster")
 	master.SetVal(map[string]string{"flags": "s_down,master", "port": "9001", "quorum": "2"})
+	id, nodes := strings.Repeat("a", 40), redis.NewStringCmd(ctx, "cluster", "nodes")
+	nodes.SetVal(id + " 127.0.0.1:7001@17001 slave " + id + " 0 0 1 connected\n" + id + " 127.0.0.1:7002@17002 master - 0 0 1 connected 0-9\n")
+	list := redis.NewStringSliceCmd(ctx, "lrange", "k", 0, -1)
+	list.SetVal(strings.Split("abcdefghi", ""))
 	for _, c := range []struct {
 		cmd              redis.Cmder
 		err              error
@@ -27,12 +32,15 @@ func TestProofIsTheDecisiveCallAndLine(t *testing.T) {
 		{slot, nil, "", "", `node-3 ClusterKeySlot("{user}a") → 5474`},
 		{slot, errors.New("EOF"), "", "", `node-3 ClusterKeySlot("{user}a") → err: EOF`},
 		{info, nil, "the link is up", "up", `node-3 Info("all") → master_link_status:up`},
-		{info, nil, "it refuses with MOVED", "1", `node-3 Info("all") → errorstat_MOVED:count=1`},
-		{info, nil, "something else", "1", `node-3 Info("all") → [5]…`},
+		{info, nil, "it refuses with MOVED", "errorstat_MOVED went from 0 to 1", `node-3 Info("all") → errorstat_MOVED:count=1`},
+		{info, nil, "something else", "1", `node-3 Info("all") → … 1`},
+		{nodes, nil, "", "127.0.0.1:7002 has 10 slots", `node-3 ClusterNodes() → 127.0.0.1:7002 master 0-9`},
+		{list, nil, "", "", `node-3 LRange("k", 0, -1) → len 9: [a b c d e f g h i]`},
+		{redis.NewStatusCmd(ctx, "ping"), nil, "", "role", `node-1 Info("all") → role:slave`},
 		{master, nil, "the master is down", "flags s_down,master", `node-3 Master("mymaster") → flags: s_down,master`},
 	} {
 		calls := []kit.Call{{Node: "node-1", Cmd: info}, {Node: "node-3", Cmd: c.cmd, Err: c.err}, {Node: "node-2", Cmd: info, Raw: true}}
-		p, _ := assertions.ProofOf(kit.Result{Check: c.name, Trace: kit.Trace{Calls: calls, Seen: kit.T(c.seen, c.seen)}})
+		p, _ := assertions.ProofOf(kit.Result{Check: c.name, Seen: c.seen, Trace: kit.Trace{Calls: calls, Seen: kit.T(c.seen, c.seen)}})
 		if got := p.Line(golden.PlainTheme(), 76); got != c.want {
 			t.Errorf("proof = %q, want %q", got, c.want)
 		}
