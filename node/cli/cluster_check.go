@@ -77,13 +77,19 @@ func (m *clusterManager) check() (result error) {
 	}
 	if open := m.findOpenSlots(); len(open) > 0 {
 		result = m.fail("[WARNING] The following slots are open: %s.", joinInts(open))
+		if fix {
+			if err := m.announceOwners(open); err != nil {
+				return err
+			}
+		}
 		for i := 0; fix && i < len(open); i++ {
 			if result = m.fixOpenSlot(open[i]); result != nil {
 				return result
 			}
 		}
 	}
-	if uncovered := m.findUncoveredSlots(); len(uncovered) == 0 {
+	m.printColored(colorHeading, ">>> Check slots coverage...")
+	if uncovered := m.uncoveredSlots(); len(uncovered) == 0 {
 		m.printColored(colorOK, "[OK] All %d slots covered.", slot.Count)
 	} else if result = m.fail("[ERR] Not all %d slots are covered by nodes.\n", slot.Count); fix {
 		return m.fixCoverage(uncovered)
@@ -107,8 +113,7 @@ func (m *clusterManager) findOpenSlots() (open []int) {
 	return slices.Compact(open)
 }
 
-func (m *clusterManager) findUncoveredSlots() (uncovered []int) {
-	m.printColored(colorHeading, ">>> Check slots coverage...")
+func (m *clusterManager) uncoveredSlots() (uncovered []int) {
 	for s := range slot.Count {
 		if !slices.ContainsFunc(m.nodes, func(n *clusterMember) bool { return n.Slots.Has(s) }) {
 			uncovered = append(uncovered, s)

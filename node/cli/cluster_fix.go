@@ -3,6 +3,8 @@ package cli
 import (
 	"fmt"
 	"slices"
+	"strings"
+	"time"
 
 	"redislab/node/slot"
 )
@@ -15,11 +17,55 @@ type slotState struct {
 	owner  *clusterMember   // the only one of those, or else the master with the most keys
 }
 
+// checkUnreachable refuses to fix slots without all masters. Like redis-cli, it also counts a dead master that has been replaced.
+func (m *clusterManager) checkUnreachable() error {
+	switch {
+	case (m.unreachableMasters == 0 || m.cluster.fixUnreachable) && len(m.masters()) > 0:
+		return nil
+	case len(m.uncoveredSlots()) == 0:
+		return m.fail("*** Unreachable masters: %d. The other masters own all slots, as after a failover. "+
+			"Repeat the command with --cluster-fix-with-unreachable-masters. Keys that only an unreachable master has are then lost.", m.unreachableMasters)
+	}
+	return m.fail("*** Fixing slots with %d unreachable masters is dangerous: their slots would go to other masters, without the keys. "+
+		"Start them or fail over, or accept the data loss with --cluster-fix-with-unreachable-masters.", m.unreachableMasters)
+}
+
+// announceOwners tells importing masters who owns the open slots. Such a master ignores the claims of a replica that has replaced the source.
+// It then answers CLUSTERDOWN, even to MIGRATE, until it knows a working owner for each of the slots. Redis's own redis-cli fails there.
+func (m *clusterManager) announceOwners(open []int) error {
+	if err := m.checkUnreachable(); err != nil {
+		return err
+	}
+	for _, n := range m.masters() {
+		told := false
+		for _, s := range open {
+			owners := filter(m.masters(), func(o *clusterMember) bool { return o.Slots.Has(s) })
+			if n.Importing[s] == "" || len(owners) != 1 || n.knownNodes.Find(owners[0].ID).Slots.Has(s) {
+				continue
+			}
+			m.printColored(colorHeading, ">>> Telling %s that %s owns slot %d", n.addr, owners[0].addr, s)
+			if err := n.admin.SetSlots(m.ctx, []int{s}, "NODE", owners[0].ID); err != nil {
+				return err
+			}
+			told = true
+		}
+		if told { // if it stays down for another reason, the next command says so
+			m.poll(clusterUpTimeout, func() bool {
+				info, err := m.call(n, "CLUSTER", "INFO")
+				return err != nil || strings.Contains(info.Text, "cluster_state:ok")
+			})
+		}
+	}
+	return nil
+}
+
+// clusterUpTimeout is a little more than the longest that a master waits before it serves again.
+const clusterUpTimeout = 6 * time.Second
+
 func (m *clusterManager) inspectSlot(number int) (slotState, error) {
 	s, masters := slotState{slot: number, keys: map[*clusterMember]int{}}, m.masters()
-	if m.unreachableMasters > 0 && !m.cluster.fixUnreachable || len(masters) == 0 {
-		return s, m.fail("*** Fixing slots with %d unreachable masters is dangerous: their slots would go to other masters, without the keys. "+
-			"Start them or fail over, or accept the data loss with --cluster-fix-with-unreachable-masters.", m.unreachableMasters)
+	if err := m.checkUnreachable(); err != nil {
+		return s, err
 	}
 	for _, n := range masters {
 		keys, err := n.admin.CountKeys(m.ctx, number)
