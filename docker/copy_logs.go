@@ -18,11 +18,12 @@ const logPollInterval = 100 * time.Millisecond
 // copyLogs copies the lines of the nodes' logs to w. The function that it returns copies the last lines and stops.
 func copyLogs(l *lab.Lab, w io.Writer) (stop func()) {
 	stopping, stopped := make(chan struct{}), make(chan struct{})
-	copied := map[string]int64{} // bytes, by node
+	copied := map[string]int64{} // bytes, by file
 	look := func() {
 		for _, n := range l.Nodes() {
-			for line := range bytes.Lines(readLinesFromOffset(n.LogFile(), copied[n.ID()])) {
-				copied[n.ID()] += int64(len(line))
+			file := n.LogFile()
+			for line := range bytes.Lines(readLinesFromOffset(file, copied[file])) {
+				copied[file] += int64(len(line))
 				fmt.Fprintf(w, "%s | %s", n.ID(), line)
 			}
 		}

@@ -15,6 +15,7 @@ import (
 	"redislab/lab/internal/addresses"
 	"redislab/lab/internal/expect"
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/logfile"
 	"redislab/lab/internal/simtime"
 	"redislab/node/version"
 )
@@ -40,6 +41,7 @@ type Node struct {
 
 	savedConfig atomic.Pointer[string] // see SavedConfig
 	logLevel    expect.HighestLevel
+	logFiles    logfile.History
 
 	sentinelKnownLines []string             // lines for a sentinel's configuration file about nodes that it knows from the start
 	initialAge         time.Duration        // LaunchSpec.Age for its first life
@@ -107,7 +109,13 @@ func (n *Node) PID() int {
 }
 
 // Logs returns the last lines of the node's log, at most 500. The log covers all starts of the node.
-func (n *Node) Logs() []string { return Tail(n.LogFile(), 500) }
+func (n *Node) Logs() (lines []string) {
+	const maxLines = 500
+	for _, path := range n.logFiles.All(n.defaultLogFile()) {
+		lines = append(lines, Tail(path, maxLines)...)
+	}
+	return lists.Tail(lines, maxLines)
+}
 
 // instance returns the node's current or last instance.
 func (n *Node) instance() Instance {
@@ -172,8 +180,10 @@ func (n *Node) ConfigFile() string {
 	return filepath.Join(n.Dir(), configFileName)
 }
 
-// LogFile returns the path of the node's log.
-func (n *Node) LogFile() string {
+// LogFile returns the path of the node's log. That is the file which `logfile` named at its last start, if it lies in the lab's folder.
+func (n *Node) LogFile() string { return n.logFiles.Latest(n.defaultLogFile()) }
+
+func (n *Node) defaultLogFile() string {
 	if n.spec.Sentinel {
 		return filepath.Join(n.Dir(), sentinelLogName)
 	}

@@ -81,7 +81,7 @@ func (n *Node) configText(c startConfig) string {
 		line("protected-mode", "no") // as in the official image: it would refuse the other nodes
 	}
 	line("dir", topology.QuoteValue(n.dir))
-	line("logfile", filepath.Base(n.LogFile()))
+	line("logfile", filepath.Base(n.defaultLogFile()))
 	if n.spec.Sentinel {
 		return n.finishSentinelConfig(&b, c)
 	}
@@ -503,7 +503,7 @@ func (n *Node) startSettings(options []string) map[string]string {
 	return settings
 }
 
-// logLevelIn returns the level at which a node with these settings writes to the log file that the lab reads.
+// logLevelIn returns the level at which a node with these settings writes to the log file that expect lines read.
 func logLevelIn(settings map[string]string, logFile string) string {
 	if own := settings["logfile"]; own != "" && filepath.Base(own) != filepath.Base(logFile) {
 		return "nothing"
@@ -522,7 +522,7 @@ func (n *Node) withLabOptions(options []string) []string {
 		options = append(options, "--dir", filepath.Join(n.dir, dir))
 	}
 	if settings["logfile"] == "" {
-		options = append(options, "--logfile", n.LogFile())
+		options = append(options, "--logfile", n.defaultLogFile())
 	}
 	for _, d := range n.addressDirectives() {
 		if settings["bind"] == "" && (settings[d.Name] == "" || d.Name == "sentinel") {

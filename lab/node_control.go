@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/logfile"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -98,7 +100,9 @@ func (n *Node) startInstance(ctx context.Context, options []string) error {
 	generation, fresh := n.launchCount, n.launchCount == n.launchesAtReset+1
 	n.endedByLab = false
 	n.mu.Unlock()
-	n.logLevel.Note(logLevelIn(n.startSettings(options), n.LogFile()))
+	settings := n.startSettings(options)
+	n.logLevel.Note(logLevelIn(settings, n.defaultLogFile()))
+	n.logFiles.Add(cmp.Or(logfile.Resolve(n.lab.dir, n.dir, settings["dir"], settings["logfile"]), n.defaultLogFile()))
 	age, tried := n.initialAge, n.failoverTimes
 	n.initialAge, n.failoverTimes = 0, nil
 	inst, err := n.lab.backend.Launch(ctx, LaunchSpec{

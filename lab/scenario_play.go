@@ -514,7 +514,7 @@ func checkCalmBeforeFaults(l *Lab) error {
 func logsOf(ctx context.Context, nodes []*Node, id string) (logs []expect.NodeLog) {
 	for _, n := range nodes {
 		if id == "" || id == n.ID() {
-			text, _ := os.ReadFile(n.LogFile())             // nothing passes for the lack of a log
+			text, _ := os.ReadFile(n.defaultLogFile())      // nothing passes for the lack of a log
 			n.logLevel.Note(asFaultServer(n).LogLevel(ctx)) // a program may have changed it
 			logs = append(logs, expect.NodeLog{Node: n.ID(), Text: string(text), IsSentinel: n.spec.Sentinel, Level: n.logLevel.Get()})
 		}

@@ -44,7 +44,7 @@ func (s subject) read(ctx context.Context, l *lab.Lab, lang say.Lang) Snapshot {
 	var command string
 	switch s.tab {
 	case logTab:
-		shot.lines, command = explainLog(n.Logs(), l.Nodes(), lang), "tail -f "+n.ID()+"/"+filepath.Base(n.LogFile())
+		shot.lines, command = explainLog(n.Logs(), l.Nodes(), lang), "tail -f "+pathInLab(n, n.LogFile())
 	case configTab:
 		text, _ := os.ReadFile(n.ConfigFile()) // a missing file shows as empty
 		shot.lines, command = markRewrites(n.SavedConfig(), string(text)), "cat "+n.ID()+"/"+filepath.Base(n.ConfigFile())
@@ -61,6 +61,12 @@ func (s subject) read(ctx context.Context, l *lab.Lab, lang say.Lang) Snapshot {
 		shot.lines = []line{{i18n.InspectEmpty.In(lang), faint}}
 	}
 	return shot
+}
+
+// pathInLab returns a path as seen from the folder that holds the folders of all nodes.
+func pathInLab(n *lab.Node, path string) string {
+	inNode, _ := filepath.Rel(n.Dir(), path) // both are in the lab's folder
+	return filepath.ToSlash(filepath.Join(n.ID(), inNode))
 }
 
 func splitLines(text string) []string {
