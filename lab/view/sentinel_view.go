@@ -105,7 +105,7 @@ func (w WatchView) Candidate() bool { return w.Failover == failoverStateWaitStar
 // DownIn returns how long it takes until the sentinel considers the master down, if the master still doesn't answer. It returns false
 // when the master is answering.
 func (w WatchView) DownIn(now time.Time) (left time.Duration, ok bool) {
-	i := slices.IndexFunc(w.Why, func(r Reason) bool { return r.Rule == RuleNotDown && !r.Until.IsZero() })
+	i := slices.IndexFunc(w.Why, isCountdown)
 	if i < 0 {
 		return 0, false
 	}
