@@ -59,6 +59,7 @@ func (m Move) slotsAtOnce(of int) int {
 
 // MoveSlots moves slots and their keys in all databases to another master, while clients keep working. When ctx ends, the slots that are
 // already moving still arrive and the others stay where they are. So no slot is left open, unless nodes fail.
+// Then the error says which slots are open, and the command fix-slots closes them.
 //
 //	moved, err := l.MoveSlots(ctx, lab.Move{To: "node-7", From: "node-1", Count: 1000})
 func (l *Lab) MoveSlots(ctx context.Context, m Move) (Moved, error) {
@@ -94,14 +95,16 @@ func (l *Lab) MoveSlots(ctx context.Context, m Move) (Moved, error) {
 	}
 	for _, g := range groups {
 		for part := range slices.Chunk(g.slots, m.slotsAtOnce(done.Of)) {
+			batch := &SlotMove{slots: part, From: g.from, To: to, lab: l, keysPerMigrate: m.Batch}
 			if ctx.Err() != nil {
+				batch.publishStop(done, nil)
 				return done, say.Errorf("moving slots: %d of %d are moved: %w", "迁移槽：已迁移 %d 个，共 %d 个：%w", done.Slots, done.Of, ctx.Err())
 			}
 			due := began.Add(m.Over / time.Duration(done.Of) * time.Duration(done.Slots+len(part)))
-			keys, err := move(&SlotMove{slots: part, From: g.from, To: to, lab: l, keysPerMigrate: m.Batch}, ctx, due)
+			keys, err := move(batch, ctx, due)
 			done.Keys += keys
 			if err != nil {
-				return done, say.Errorf("moving slots %s from %s to %s: %w", "把槽 %s 从 %s 迁到 %s：%w", admin.SlotRanges(part), g.from.ID(), to.ID(), err)
+				return batch.stop(ctx, done, err)
 			}
 			done.Slots += len(part)
 			if m.Progress != nil {
@@ -109,9 +112,68 @@ func (l *Lab) MoveSlots(ctx context.Context, m Move) (Moved, error) {
 			}
 		}
 	}
-	l.publishEvent("", EventMoved, say.Textf("%d slots with %d keys moved to %s", "%d 个槽和其中 %d 个键已迁到 %s", done.Slots, done.Keys, to.ID()),
-		map[string]string{"slots": strconv.Itoa(done.Slots), "keys": strconv.Itoa(done.Keys), "to": to.ID()})
+	publishMoved(to, done)
 	return done, nil
+}
+
+func publishMoved(to *Node, done Moved) {
+	to.lab.publishEvent("", EventMoved, say.Textf("%d slots with %d keys moved to %s", "%d 个槽和其中 %d 个键已迁到 %s", done.Slots, done.Keys, to.ID()),
+		map[string]string{"slots": strconv.Itoa(done.Slots), "keys": strconv.Itoa(done.Keys), "to": to.ID()})
+}
+
+// stop ends a Move whose batch m has failed. It asks the nodes how far the batch got, since a node can fail after the target took the slots.
+func (m *SlotMove) stop(ctx context.Context, done Moved, cause error) (Moved, error) {
+	v := m.lab.viewToJudge(context.WithoutCancel(ctx))
+	arrived, moving := v.SlotsOf(m.To.ID()), v.Moving()
+	bothGone := !v.Node(m.From.ID()).Answers() && !v.Node(m.To.ID()).Answers() // then nobody can say
+	var open []int
+	for _, s := range m.slots {
+		if view.HasSlot(arrived, s) {
+			done.Slots++
+		}
+		if bothGone || slices.ContainsFunc(moving, func(o view.Moving) bool { return o.First <= s && s <= o.Last }) {
+			open = append(open, s)
+		}
+	}
+	text := m.publishStop(done, open)
+	if len(open) > 0 {
+		command := "fix-slots"
+		if t, _ := ctx.Value(terminalKey{}).(Terminal); t.Ask != nil { // the console
+			command = "@lab " + command
+		}
+		text = say.Textf("%s. To close them, run `%s`", "%s。运行 `%s` 可以完成这些槽的迁移", text, command)
+	}
+	return done, say.Errorf("%s. Cause: %w", "%s。原因：%w", text, cause)
+}
+
+// publishStop publishes that a Move has ended early, and returns the event's text.
+func (m *SlotMove) publishStop(done Moved, open []int) say.Text {
+	text := say.Textf("the move from %s to %s stopped after %d of %d slots", "从 %s 到 %s 的迁移已中断：已迁移 %d 个槽，共 %d 个",
+		m.From.ID(), m.To.ID(), done.Slots, done.Of)
+	fields := map[string]string{"slots": strconv.Itoa(done.Slots), "of": strconv.Itoa(done.Of), "from": m.From.ID(), "to": m.To.ID()}
+	if len(open) > 0 {
+		text = say.Textf("%s, with open slots: %s", "%s，未迁完的槽：%s", text, view.FormatSlots(admin.SlotRanges(open)))
+		fields["first"], fields["last"] = strconv.Itoa(open[0]), strconv.Itoa(open[len(open)-1])
+	}
+	m.lab.publishEvent("", EventMoveStopped, text, fields)
+	return text
+}
+
+// checkEnds fails if the source or the target has ended, or is cut off from the cluster. Waiting for such a node would take minutes.
+func (m *SlotMove) checkEnds(ctx context.Context) error {
+	var cutOff []string
+	if len(m.lab.Faults()) > 0 {
+		cutOff = clusteradmin.CutOff(m.lab.View(ctx))
+	}
+	for _, n := range []*Node{m.From, m.To} {
+		if !n.isRunning() {
+			return say.Errorf("%s is %s", "%s %s", n.ID(), n.State())
+		}
+		if slices.Contains(cutOff, n.ID()) {
+			return say.Errorf("%s is cut off from the other masters", "%s 与其他主节点失去了联系", n.ID())
+		}
+	}
+	return nil
 }
 
 // checkNotHalfMoved fails if one of the slots is about to go to the node to, but has keys at another master that was importing it. Those keys
@@ -156,7 +218,12 @@ func (m *SlotMove) moveBatch(ctx context.Context, due time.Time) (early int, err
 		if early, err = m.Keys(work, admin.AllKeys); err != nil {
 			return early, err
 		}
-		m.lab.life.SleepUntil(ctx, due)
+	}
+	for clock := m.lab.Clock(); clock.Now().Before(due) && ctx.Err() == nil && work.Err() == nil; {
+		m.lab.life.SleepUntil(ctx, clock.Now().Add(min(due.Sub(clock.Now()), batchInterval)))
+		if err := m.checkEnds(work); err != nil {
+			return early, err
+		}
 	}
 	rest, err := m.Finish(work)
 	return early + rest, err
@@ -203,17 +270,17 @@ func movingSlotsTitle() say.Text { return say.Text{En: "moving slots", Zh: "迁�
 
 // awaitOwner waits until a node knows that owner has the slots. Slots that move atomically change hands together, so it checks the ends only.
 func (m *SlotMove) awaitOwner(ctx context.Context, at, owner *Node) error {
-	return m.lab.life.WaitUntilMet(ctx, movingSlotsTitle(), func() []say.Text {
+	return m.await(ctx, func(ctx context.Context) ([]say.Text, error) {
 		//lint:ignore SA1019 CLUSTER SHARDS can omit the slots of a shard with a failed master
 		ranges, err := at.Client().ClusterSlots(ctx).Result()
 		for _, s := range []int{m.slots[0], m.slots[len(m.slots)-1]} {
 			if !slices.ContainsFunc(ranges, func(r redis.ClusterSlot) bool {
 				return r.Start <= s && s <= r.End && len(r.Nodes) > 0 && r.Nodes[0].ID == owner.ClusterID()
 			}) {
-				return []say.Text{say.Textf("%s does not know yet that %s has slot %d (%v)", "%s 还不知道 %s 拥有槽 %d（%v）", at.ID(), owner.ID(), s, err)}
+				return []say.Text{say.Textf("%s does not know yet that %s has slot %d (%v)", "%s 还不知道 %s 拥有槽 %d（%v）", at.ID(), owner.ID(), s, err)}, nil
 			}
 		}
-		return nil
+		return nil, nil
 	})
 }
 
@@ -348,7 +415,10 @@ func (m *SlotMove) Finish(ctx context.Context) (int, error) {
 // await calls check until it fails or has nothing left to wait for.
 func (m *SlotMove) await(ctx context.Context, check func(context.Context) ([]say.Text, error)) (err error) {
 	timeout := m.lab.life.WaitUntilMet(ctx, movingSlotsTitle(), func() (missing []say.Text) {
-		if missing, err = check(ctx); err != nil {
+		if missing, err = check(ctx); err == nil && len(missing) > 0 {
+			err = m.checkEnds(ctx)
+		}
+		if err != nil {
 			return nil
 		}
 		return missing
@@ -379,22 +449,22 @@ func (m *SlotMove) awaitSourceEpoch(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return m.lab.life.WaitUntilMet(ctx, movingSlotsTitle(), func() []say.Text {
+	return m.await(ctx, func(ctx context.Context) ([]say.Text, error) {
 		if known, err := clusteradmin.ClusterInfoNumber(ctx, m.To, "cluster_current_epoch", 0); err != nil || known < claimed {
 			return []say.Text{say.Textf("%s has not heard of the last move (%d of epoch %d, %v)",
-				"%s 还不知道上一次迁移（纪元 %d，应为 %d，%v）", m.To.ID(), known, claimed, err)}
+				"%s 还不知道上一次迁移（纪元 %d，应为 %d，%v）", m.To.ID(), known, claimed, err)}, nil
 		}
-		return nil
+		return nil, nil
 	})
 }
 
-// otherMasters returns the running masters that know the target, except the source and the target themselves. They would learn the new
+// otherMasters returns the working masters that know the target, except the source and the target themselves. They would learn the new
 // owner of a slot anyway, but a little later.
 func (m *SlotMove) otherMasters(ctx context.Context) []admin.Node {
 	var found []admin.Node
-	for _, n := range view.ClusterNodes(m.lab.View(ctx)) {
+	for _, n := range clusteradmin.WorkingMasters(m.lab.View(ctx)) {
 		o := m.lab.Node(n.ID)
-		if n.Role == Master && o != nil && o != m.From && o != m.To && n.Cluster.Member(m.To.ID()) != nil {
+		if o != nil && o != m.From && o != m.To && n.Cluster.Member(m.To.ID()) != nil {
 			found = append(found, adminNode(o))
 		}
 	}

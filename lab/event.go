@@ -32,6 +32,8 @@ const (
 	EventDiskLost, EventEndpoint        = view.EventDiskLost, view.EventEndpoint
 	EventNotLive, EventRollout          = view.EventNotLive, view.EventRollout
 	EventRestartDue, EventRestartFailed = view.EventRestartDue, view.EventRestartFailed
+
+	EventMoveStopped = view.EventMoveStopped
 )
 
 // Events returns the latest ten thousand events, oldest first. They are for reading only.

@@ -67,6 +67,10 @@ const (
 	EventJoin  = "lab.join"  // a node was taken into the cluster
 	EventLeave = "lab.leave" // a node was taken out of the cluster
 
+	// EventMoveStopped says that a move of slots has ended early. Its fields are slots (moved), of, from, to and, if it has left slots open,
+	// first and last.
+	EventMoveStopped = "lab.move-stopped"
+
 	// Events of the clients of Lab.NewObserver.
 	EventOutage  = "client.outage" // a write failed because there was no master; fields error, shard, waited (how long it had had no answer)
 	EventWriting = "client.writes" // a write worked again; fields after (how long writes had failed) and shard

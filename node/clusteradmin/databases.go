@@ -96,6 +96,22 @@ func (n Node) CountKeys(ctx context.Context, slots ...int) (keys int, err error)
 	return keys, err
 }
 
+// SlotsWithKeys returns those of the slots in which the node has keys, in any database.
+func (n Node) SlotsWithKeys(ctx context.Context, slots []int) (used []int, err error) {
+	const atOnce = 2048 // a pipeline has one time limit for all its commands
+	for some := range slices.Chunk(slots, atOnce) {
+		found, err := n.findKeys(ctx, some)
+		if err != nil {
+			return nil, err
+		}
+		for _, k := range found {
+			used = append(used, k.slot)
+		}
+	}
+	slices.Sort(used)
+	return slices.Compact(used), nil
+}
+
 // Check fails if the slots have keys in a database that the source or the target refuses. It changes nothing.
 func (m Migration) Check(ctx context.Context) error {
 	_, err := m.movableKeys(ctx)

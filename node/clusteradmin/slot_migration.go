@@ -137,11 +137,16 @@ func (m Migration) Finish(ctx context.Context, await func(context.Context, Condi
 	for _, n := range append([]Node{m.From}, otherMasters()...) {
 		err := n.SetSlots(ctx, m.Slots, "NODE", m.To.ID)
 		// A master that has lost its last slot already knows, and now replicates the target.
-		if err != nil && !Refused(err, "LOADING") && !Refused(err, "SETSLOT only with masters") {
+		if err != nil && !IsReplicaNow(err) {
 			return moved, err
 		}
 	}
 	return moved, await(ctx, m.confirm)
+}
+
+// IsReplicaNow reports whether a node has refused SETSLOT because it has become a replica.
+func IsReplicaNow(err error) bool {
+	return Refused(err, "LOADING") || Refused(err, "SETSLOT only with masters")
 }
 
 // assignToTarget makes the target the master of all the slots at the same moment. A master tells every node when it takes over a slot that it was
