@@ -26,6 +26,8 @@ type deployment struct {
 // AddEvent takes the next event of the lab.
 func (s *Stage) AddEvent(e view.Event) {
 	switch e.Kind {
+	case view.EventMoved, view.EventMoveStopped:
+		s.reshard.addEnd(e)
 	case view.EventNewIP:
 		s.lastMoves = withEntry(s.lastMoves, e.Node, e)
 	case view.EventRestartDue:

@@ -20,8 +20,8 @@ type Stage struct {
 // AddView takes the next view of the lab.
 func (s *Stage) AddView(v view.View) {
 	s.traffic.add(v)
+	s.trackReshard(v) // first, because a source that gives its last slot away joins the target's shard
 	s.updateShards(v)
-	s.trackReshard(v)
 }
 
 // updateShards updates the shards.
