@@ -11,5 +11,6 @@ var (
 	GraphStarted      = text("started", "已启动")
 	GraphHealed       = text("healed", "链路已恢复")
 	GraphPartition    = text("partition", "网络分区")
+	GraphMoveStopped  = text("reshard stopped", "迁移中断")
 	GraphSlotsMoved   = text("slots moved", "槽已迁移")
 )

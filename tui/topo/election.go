@@ -91,7 +91,7 @@ func (d drawer) messagesInFlight() (list []flyingMessage) {
 		return list
 	}
 	if !d.showsElection() {
-		if m := d.reshard; d.IsResharding(d.view) && m.movedSlots > 0 {
+		if m := d.reshard; d.slotsFlow(d.view) {
 			list = append(list, flyingMessage{m.from, m.to, float64(m.moveCount%6) / 6})
 		}
 		return list

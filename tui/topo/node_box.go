@@ -55,6 +55,8 @@ func (d drawer) boxBorder(n view.NodeView) ([]rune, lipgloss.Style) {
 		return []rune("┌┐└┘╌╎"), d.theme.Bad.Bold(false)
 	case n.Silent && d.Evidence != nil:
 		return []rune("┌┐└┘╌╎"), d.theme.Warn
+	case d.isOutsider(n):
+		return []rune("╭╮╰╯─│"), d.theme.Faint
 	case slices.Contains(d.rivalMasters, n.ID):
 		return []rune("╔╗╚╝═║"), d.theme.Bad
 	case n.Role == view.Master:
@@ -161,11 +163,34 @@ func (d drawer) abnormalState(n view.NodeView) string {
 	return style.Render(glyph + " " + word)
 }
 
+// isOutsider reports whether a node has yet to join its cluster, or has left it. Redis calls it a master, but it is the master of nothing.
+func (d drawer) isOutsider(n view.NodeView) bool {
+	if d.Evidence != nil || n.Role != view.Master || n.Cluster == nil && !n.ClusterMode || len(claimedSlots(n)) > 0 {
+		return false
+	}
+	if n.Cluster != nil && len(n.Cluster.Members) == 1 {
+		return true
+	}
+	hasCluster := false
+	for _, o := range d.view.Nodes {
+		if o.ID == n.ID || o.Cluster == nil {
+			continue
+		}
+		if o.Cluster.Member(n.ID) != nil && !o.Ended() {
+			return false
+		}
+		hasCluster = hasCluster || o.Answers() && len(o.Cluster.Members) > 1 && o.Cluster.Owner(0) != nil
+	}
+	return hasCluster
+}
+
 // roleLabel returns a node's role. A master's is a badge.
 func (d drawer) roleLabel(n view.NodeView) string {
 	switch {
 	case n.Unstarted:
 		return ""
+	case d.isOutsider(n):
+		return d.theme.Faint.Render(i18n.DiagramNotInCluster.In(d.lang))
 	case slices.Contains(d.rivalMasters, n.ID):
 		return d.theme.Bad.Reverse(true).Render(" ⚠ " + i18n.DiagramMaster.In(d.lang) + " ")
 	case n.Role == view.Master && n.Ended(), d.Evidence != nil && d.Evidence.Former[n.ID]:
@@ -187,6 +212,9 @@ func (d drawer) headline(n view.NodeView, width int) string {
 		}
 		return justify(trouble, cmp.Or(mark, role), width)
 	}
+	if mark+trouble == "" && n.Keys == 0 && d.isOutsider(n) {
+		return role
+	}
 	last := cmp.Or(mark, trouble, d.keyCountLabel(n))
 	if widget.Width(role+last) >= width { // the frame shows the role too
 		role = firstFitting(width-widget.Width(last)-1, d.statusSymbol(n), "")
@@ -200,7 +228,7 @@ func (d drawer) detailLines(n view.NodeView, width int) []string {
 	if d.Evidence != nil {
 		return append(lines, d.theme.Faint.Render(d.fitName(d.evidenceRelation(n), n.MasterID, width)))
 	}
-	if n.Ended() || n.State == view.StatePlanned {
+	if n.Ended() || n.State == view.StatePlanned || d.isOutsider(n) {
 		return lines
 	}
 	offset := i18n.TopoOffset.In(d.lang) + " " + strconv.FormatInt(n.Offset, 10)
@@ -248,7 +276,7 @@ func (d drawer) keyCountLabel(n view.NodeView) string {
 	case n.Keys == 1:
 		text = i18n.DiagramOneKey.In(d.lang)
 	}
-	if m := d.reshard; d.IsResharding(d.view) && m.movedSlots > 0 && (n.ID == m.from || n.ID == m.to) {
+	if m := d.reshard; (n.ID == m.from || n.ID == m.to) && d.slotsFlow(d.view) {
 		return d.theme.Bold.Render(map[bool]string{true: "▼", false: "▲"}[n.ID == m.from] + text)
 	}
 	return text
@@ -269,6 +297,9 @@ func (d drawer) failureFlag(n view.NodeView) string {
 	}
 	if flag := d.captionFlag(n); flag != "" {
 		return flag
+	}
+	if d.isDownForOpenSlots(n) && !d.showsElection() {
+		return d.theme.Bad.Render("CLUSTERDOWN")
 	}
 	text, others := map[view.Health]int{}, 0
 	for _, o := range d.view.Nodes {
@@ -301,6 +332,8 @@ func (d drawer) compactNode(n view.NodeView, width int) string {
 	switch k := d.linkStyleOf(n); {
 	case n.Sentinel != nil:
 		last = cmp.Or(last, d.masterLabel(n, rest))
+	case last == "" && d.isOutsider(n):
+		return justify(name, firstFitting(rest, d.roleLabel(n), d.theme.Faint.Render(i18n.DiagramOutside.In(d.lang))), width)
 	case last == "" && n.LoadedPercent > 0:
 		last = d.keyCountLabel(n)
 	case last == "" && n.Role == view.Replica && k.label != "" && (d.Evidence == nil || n.LinkStatus != ""):
@@ -329,6 +362,8 @@ func (d drawer) statusSymbol(n view.NodeView) string {
 		return d.theme.Bad.Render("⚠")
 	case d.abnormalState(n) != "":
 		return style.Render(glyph)
+	case d.isOutsider(n):
+		return d.theme.Faint.Render("□")
 	case n.Role == view.Master:
 		return d.shardColour(n.ID).Bold(true).Render("★")
 	case n.Role == "" && d.Evidence != nil:

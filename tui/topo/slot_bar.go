@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"redislab/lab/view"
 	"redislab/tui/i18n"
@@ -98,8 +97,15 @@ func (d drawer) drawSlotRange(owner string, slots []view.Slots, width int) strin
 	return style.Render(map[bool]string{true: "▏", false: fill}[d.theme.Plain] + strings.Repeat(fill, before) + label + strings.Repeat(fill, after))
 }
 
-// clusterWarningLines returns a line if nodes refuse commands or disagree about the slots.
+// clusterWarningLines returns lines if slots are left open, or nodes refuse commands or disagree about the slots.
 func (d drawer) clusterWarningLines() []string {
+	if lines := d.leftOpenLines(); len(lines) > 0 {
+		return lines
+	}
+	return d.clusterStateLines()
+}
+
+func (d drawer) clusterStateLines() []string {
 	down, running := 0, 0
 	for _, n := range d.view.WithoutOutsiders().Nodes {
 		if n.Cluster != nil && n.Answers() && len(n.Cluster.Members) > 1 { // nodes that have not joined don't count
@@ -132,83 +138,6 @@ func (d drawer) redirectLines() (lines []string) {
 		lines = append(lines, fmt.Sprintf("%s %-5d ", badge, r.Slot)+fmt.Sprintf(says, r.From, r.To))
 	}
 	return lines
-}
-
-// reshardState is a reshard as the views have shown it so far.
-type reshardState struct {
-	from, to          string
-	movedSlots        int            // slots
-	lastMovedAt       time.Time      // when something last moved
-	moveCount         int            // counts the views in which something moved
-	slotCountByMaster map[string]int // of each master, in the last view
-	awaitsOtherSide   bool           // only one master has shown the first move so far
-}
-
-// reshardLingerTime is how long a reshard stays on the stage after its last slot.
-const reshardLingerTime = 3 * time.Second
-
-// trackReshard looks for slots that are open, or have gone from one shard to another since the last view.
-func (s *Stage) trackReshard(v view.View) {
-	slots, from, to, moved := map[string]int{}, "", "", 0
-	for _, n := range v.Nodes {
-		if !isActiveMaster(n) || n.Cluster == nil {
-			continue
-		}
-		slots[n.ID] = countSlots(claimedSlots(n))
-		switch before, known := s.reshard.slotCountByMaster[n.ID]; {
-		case known && slots[n.ID] < before:
-			from = n.ID
-		case known && slots[n.ID] > before:
-			to = n.ID
-		}
-	}
-	if open := v.Moving(); len(open) > 0 {
-		from, to = open[0].From, open[0].To
-	}
-	// Count at the source, since the target may have got another master's slots too. A source becomes a replica with its last slot.
-	if source := v.Node(cmp.Or(from, s.reshard.from)); source.Answers() && source.Cluster != nil {
-		moved = max(0, s.reshard.slotCountByMaster[source.ID]-slots[source.ID])
-	}
-	same := s.IsResharding(v) && cmp.Or(from, s.reshard.from) == s.reshard.from && cmp.Or(to, s.reshard.to) == s.reshard.to // the two may answer at different times
-	switch {
-	case same && from+to != "":
-		s.reshard.movedSlots, s.reshard.lastMovedAt, s.reshard.moveCount = s.reshard.movedSlots+moved, v.At, s.reshard.moveCount+min(1, moved)
-	case from != "" && to != "":
-		s.reshard = reshardState{from: from, to: to, movedSlots: moved, lastMovedAt: v.At}
-	case from+to != "" && !s.reshard.awaitsOtherSide: // it may answer a view later
-		s.reshard.awaitsOtherSide = true
-		return
-	}
-	s.reshard.slotCountByMaster, s.reshard.awaitsOtherSide = slots, false
-}
-
-// IsResharding reports whether slots are moving, or have just moved.
-func (s Stage) IsResharding(v view.View) bool {
-	return s.reshard.to != "" && !v.At.Before(s.reshard.lastMovedAt) && v.At.Sub(s.reshard.lastMovedAt) < reshardLingerTime
-}
-
-// reshardLines returns a line that points at the moving boundary of the slot bar.
-func (d drawer) reshardLines(width int) []string {
-	if !d.IsResharding(d.view) {
-		return nil
-	}
-	m, at := d.reshard, -1
-	parts := []string{d.shardColour(m.from).Render(m.from) + " → " + d.shardColour(m.to).Render(m.to)}
-	for i := 1; i < len(d.ownedSlots) && at < 0; i++ {
-		if pair := []string{d.ownedSlots[i-1].Node, d.ownedSlots[i].Node}; slices.Contains(pair, m.from) && slices.Contains(pair, m.to) {
-			at = d.ownedSlots[i].First
-		}
-	}
-	if m.movedSlots > 0 {
-		parts = append(parts, d.theme.Bold.Render(fmt.Sprintf(i18n.DiagramSlotsMovedFmt.In(d.lang), m.movedSlots)))
-	}
-	if open := d.view.Moving(); len(open) > 0 && m.movedSlots == 0 {
-		at, parts = open[0].First, append(parts, d.theme.Warn.Render(fmt.Sprintf(i18n.DiagramMovingSlotFmt.In(d.lang), open[0].Slots)))
-	}
-	if at < 0 {
-		return []string{center(strings.Join(parts, " · "), width)}
-	}
-	return []string{pointAt(barCellOf(at, width), d.theme.Bold.Render("▲"), strings.Join(parts, " · "), width)}
 }
 
 // pointAt returns a line with a mark at cell x, and a text on the side of the mark that has room.

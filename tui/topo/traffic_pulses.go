@@ -31,7 +31,7 @@ func (t *traffic) add(v view.View) {
 		next[clientLinkKey(i, c)] = t.pulseByLink[clientLinkKey(i, c)].withCount(int64(c.Sent-c.Failed), v.At)
 	}
 	for _, n := range v.Nodes {
-		if linkStateOf(n) == linkUp {
+		if master := v.Node(n.MasterID); linkStateOf(n) == linkUp && n.Answers() && (master.ID == "" || master.Answers()) {
 			next[n.ID] = t.pulseByLink[n.ID].withCount(n.Changes, v.At)
 		}
 	}

@@ -46,6 +46,8 @@ func (d drawer) describe(e view.Event) (string, lipgloss.Style) {
 		return e.Node + " " + i18n.GraphStarted.In(d.lang), d.theme.Accent
 	case view.EventHealed:
 		return i18n.GraphHealed.In(d.lang), d.theme.Accent
+	case view.EventMoveStopped:
+		return i18n.GraphMoveStopped.In(d.lang), d.theme.Bad
 	case view.EventMoved:
 		return i18n.GraphSlotsMoved.In(d.lang), d.theme.Accent
 	}

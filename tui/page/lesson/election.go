@@ -284,6 +284,7 @@ func (m *stageModel) shownElection() (e lanes.Election, progress float64) {
 		return next, 1
 	}
 	if e.IsOver && len(e.Beats) > 0 && (d.step != m.stepNow() || m.seen.isResharding() || m.seen.masterFailing() ||
+		m.seen.picture.HasSlotsLeftOpen(m.seen.view) ||
 		m.step.isPlayground() && m.seen.view.At.Sub(d.shownAt) > captionDuration) {
 		return lanes.Election{}, 1
 	}
