@@ -3,6 +3,7 @@ package lesson_test
 import (
 	"redislab/lab/inproc"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -58,4 +59,46 @@ func TestAnOutageNeverGetsShorter(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestARemovedNodeIsNotDrawnAsAMaster(t *testing.T) {
+	inPlayground(t, "cluster", func(t *testing.T, p *playgroundDriver) {
+		p.do("del-node node-6")
+		p.run(p.m.RequestView())
+		picture := text(p.m.Frame().Picture)
+		if strings.Count(picture, "MASTER") != 3 || !strings.Contains(picture, "not in cluster") || strings.Contains(picture, "no slots") {
+			t.Errorf("want three masters, and node-6 outside:\n%s", picture)
+		}
+		if screen := p.m.View(); !strings.Contains(screen, "not in cluster") && !strings.Contains(screen, "□ node-6") {
+			t.Errorf("want node-6 outside:\n%s", screen)
+		}
+	})
+}
+
+func TestTheLogTabFollowsLogfile(t *testing.T) {
+	inPlayground(t, "one-to-many", func(_ *testing.T, p *playgroundDriver) {
+		p.common.SetSize(120, 40)
+		for _, line := range []string{"stop node-1", `echo 'logfile "8002.log"' >> redis.conf`, "restart node-1"} {
+			p.do(line)
+		}
+		p.press("o", "1").mustShow("Ready to accept", "tail -f node-1/8002.log")
+	})
+}
+
+// The lab still reaches an isolated target, which takes slots that its replica never hears of.
+func TestSlotsWithoutAMasterLeadToTheRepair(t *testing.T) {
+	inPlayground(t, "cluster", func(t *testing.T, p *playgroundDriver) {
+		for _, line := range []string{"open-slot 5461 node-1", "isolate node-1", "close-slot 5461 node-1", "wait 8s"} {
+			p.do(line)
+		}
+		for _, wantsHint := range []bool{true, false} {
+			p.run(p.m.RequestView())
+			picture := text(p.m.Frame().Picture)
+			if strings.Contains(picture, "Slots without a master: 5461. Run @lab fix-slots") != wantsHint {
+				t.Errorf("want the hint: %v\n%s", wantsHint, picture)
+			}
+			p.do("fix-slots")
+			p.do("wait 2s")
+		}
+	})
 }

@@ -30,6 +30,12 @@ const (
 	ruleDeadShard        = "dead shard" // a shard without a running master is not shown as working
 	ruleCaptionInPicture = "caption"    // a master that the caption flags has that flag in the picture
 	ruleRejoinerNamed    = "rejoined"   // the lanes say which node has rejoined
+
+	ruleMovedCount       = "moved"       // the picture names the masters of a reshard, and the number of slots that have moved
+	ruleOpenSlots        = "open"        // it names the slots that are left open, and their repair
+	ruleClusterDown      = "clusterdown" // it says so if a node refuses commands
+	ruleAnimationEnds    = "animation"   // keys flow only while a reshard runs, and pulses only while writes do
+	ruleNoFalseCountdown = "countdown"   // no timeout runs for a node that is fine
 )
 
 // downAfter is the time after which the playground's nodes suspect each other.
@@ -52,6 +58,10 @@ type groundTruth struct {
 	eventsRead      int                   // events
 	shards          map[string]shardTruth // by slots
 	nodeByAddr      map[string]string     // also by former addresses
+
+	reshard     *reshardTruth
+	writesDone  int
+	lastWriteAt time.Time // when writesDone last grew
 }
 
 // candidacy is an election that is going on.
@@ -63,7 +73,7 @@ type candidacy struct {
 func newGroundTruth(t testing.TB, l *lab.Lab, checked map[string]int) groundTruth {
 	x := groundTruth{tb: t, lab: l, checksByRule: checked, brokenRules: map[string]bool{}, masters: map[string]bool{}, masterByReplica: map[string]string{},
 		epochs: map[uint64]bool{0: true}, wasLost: map[string]bool{}, elections: map[string]candidacy{},
-		shards: map[string]shardTruth{}, nodeByAddr: map[string]string{}}
+		shards: map[string]shardTruth{}, nodeByAddr: map[string]string{}, reshard: &reshardTruth{}}
 	for _, n := range l.Nodes() {
 		if n.Spec().Role() == lab.Master {
 			x.masters[n.ID()] = true
@@ -91,6 +101,7 @@ func text(lines []string) string {
 func (x *groundTruth) check(f lesson.Frame) {
 	x.readNodes(f.View)
 	x.readEvents()
+	x.reshard.read(f.View)
 	x.checkMoment(f)
 	x.checkDown(f)
 	x.checkListed(f)
@@ -98,6 +109,9 @@ func (x *groundTruth) check(f lesson.Frame) {
 	x.checkFigures(f)
 	x.checkShards(f)
 	x.checkCaption(f)
+	x.checkReshard(f)
+	x.checkPulses(f)
+	x.checkCountdowns(f)
 	count := max(x.failovers, x.electionsWon)
 	x.checkRule(f.Title == fmt.Sprint("Failovers ", count), ruleFailoverCount, f, "%d failovers took place", count)
 }
@@ -230,7 +244,7 @@ func (x *groundTruth) checkWhy(f lesson.Frame) {
 			x.checkRule(!running, ruleNoNeedlessWhy, f, "%s stands for election", id)
 		}
 		if f.View.IsCluster() {
-			x.checkRule(x.masters[master] || !x.successorRuns(master), ruleNoNeedlessWhy, f, "%s has been replaced", master)
+			x.checkRule(x.masters[master] || !x.successorRuns(master) || x.reshard.hasOrphans, ruleNoNeedlessWhy, f, "%s has been replaced", master)
 			continue
 		}
 		said := underWayPattern.FindString(text(f.Failovers) + text(f.Picture))

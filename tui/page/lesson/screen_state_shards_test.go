@@ -53,6 +53,9 @@ func (x *groundTruth) checkShards(f lesson.Frame) {
 	x.readShards(f.View)
 	isRecent := func(at time.Time, d time.Duration) bool { return at.IsZero() || f.View.At.Sub(at) <= d }
 	lines := shardLinePattern.FindAllStringSubmatch(text(f.Program), -1)
+	if x.reshard.hasOrphans {
+		return
+	}
 	x.checkRule(len(lines) == 3, ruleSlotRanges, f, "the cluster has 3 shards")
 	for _, m := range lines {
 		s, known := x.shards[m[1]]

@@ -33,6 +33,9 @@ func TestScreenMatchesLabState(t *testing.T) {
 	for seed := range seeds {
 		playSeed(t, seed, checked)
 	}
+	for seed := range seeds / 4 {
+		playBrokenReshard(t, seed, checked)
+	}
 	wantAllRules(t, checked)
 }
 
@@ -42,6 +45,7 @@ func TestScreenMatchesLabStateShort(t *testing.T) {
 	for _, seed := range []uint64{0, 1, 8} {
 		playSeed(t, seed, checked)
 	}
+	playBrokenReshard(t, 0, checked)
 	wantAllRules(t, checked)
 }
 
@@ -52,6 +56,7 @@ func wantAllRules(t *testing.T, checked map[string]int) {
 	for _, rule := range []string{
 		ruleSameMoment, ruleNoFalseDown, ruleFailoverListed, ruleNoNeedlessWhy, ruleFailoverCount, ruleSameWriteCounts, ruleSameOutage,
 		ruleSlotRanges, ruleDeadShard, ruleCaptionInPicture, ruleRejoinerNamed,
+		ruleMovedCount, ruleOpenSlots, ruleClusterDown, ruleAnimationEnds, ruleNoFalseCountdown,
 	} {
 		if checked[rule] == 0 {
 			t.Errorf("no frame had anything for the rule %q", rule)
@@ -135,11 +140,9 @@ func (p *playgroundDriver) do(line string) {
 	}
 }
 
-// watch is like do for a line that takes time, and checks the frames meanwhile.
+// watch is like do for a line that moves slots, and checks the frames meanwhile.
 func (p *playgroundDriver) watch(line string) {
-	p.t.Log(line)
-	done := make(chan error, 1)
-	go func() { done <- p.lab.Do(p.t.Context(), line) }()
+	done := p.startMove(line)
 	for len(done) == 0 {
 		p.passTime(100 * time.Millisecond)
 	}
