@@ -31,7 +31,7 @@ func TestThePictureStatesOnlyFacts(t *testing.T) {
 		"node that has not joined": {func(v *view.View) {
 			v.Nodes = append(v.Nodes, outsider)
 			v.Nodes[6].Cluster = &view.ClusterView{Members: []view.Member{{NodeID: "node-7", Me: true}}}
-		}, "no slots", "nodes agree"},
+		}, "not in cluster", "nodes agree"},
 		"node without cluster mode": {func(v *view.View) { v.Nodes = append(v.Nodes, outsider) }, "replicas 0", "no slots"},
 		"one write": {func(v *view.View) {
 			v.Islands = []view.Island{{Nodes: []string{"node-1"}, Writes: 1}, {Nodes: []string{"node-2"}}}
