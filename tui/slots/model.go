@@ -149,6 +149,9 @@ func (m *Model) handleSlotKey(name string) (line string, taken bool) {
 		if !mv.inProgress() {
 			return "", true
 		}
+		if name == "a" && m.stage.HasSlotsLeftOpen(m.view) && !(mv.migrating && mv.importing) { // close-slot needs both masters
+			return "fix-slots", true
+		}
 		return map[string]string{
 			"n": fmt.Sprintf("move-keys %d 1", m.cursorSlot),
 			"a": fmt.Sprintf("close-slot %d %s", m.cursorSlot, mv.to),
