@@ -8,6 +8,7 @@ var (
 ╭─╮ ○          a replica, which copies its master; or a sentinel
 ┌╌┐ ✗ ■        a node that doesn't run: killed; stopped or not started
 ‖ ? ⊘          paused; no answer; cut off from all others
+□              a node that is not in the cluster
 offset         how many bytes of the replication stream a node has
 lag            how many bytes a replica is behind (INFO gives seconds)
 ─▶ ◀ ▲ ▼       a link from a master to its replica
@@ -23,6 +24,7 @@ lag            how many bytes a replica is behind (INFO gives seconds)
 ╭─╮ ○        从节点（复制主节点的数据），或者哨兵
 ┌╌┐ ✗ ■      没有运行的节点：被杀死；已停止或尚未启动
 ‖ ? ⊘        已暂停；没有响应；与其他所有节点断开
+□            不在集群中的节点
 偏移量       节点已有多少字节的复制流
 落后         从节点比主节点少多少字节（INFO 里的 lag 是秒数）
 ─▶ ◀ ▲ ▼     从主节点到从节点的复制链路
