@@ -13,7 +13,7 @@ import (
 // readingPause is how long some people read or talk between two steps.
 const readingPause = 3 * time.Minute
 
-// A lesson waits for its learner: no step may fail because of the time since the previous one.
+// A lesson waits for its learner: no step may fail because of the time since the previous one, or since the lab did its part.
 func TestSlowReaders(t *testing.T) {
 	testset.All.Only(t)
 	for _, ex := range sampledLessons(lessonsUnderTest()) {
@@ -39,6 +39,9 @@ func runWithReadingPauses(t *testing.T, ex kit.Exercise) {
 		time.Sleep(readingPause)
 		if err := r.RunDo(t.Context()); err != nil {
 			t.Fatalf("step %s: %v", r.Step().Name, err)
+		}
+		if r.Step().Do != nil && r.Step().Solvable() {
+			time.Sleep(readingPause)
 		}
 		if err := r.Solve(t.Context()); err != nil {
 			t.Fatalf("step %s: %v", r.Step().Name, err)

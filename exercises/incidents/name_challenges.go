@@ -73,6 +73,9 @@ func slowDNS() kit.Exercise {
 		kit.Lines(atEachSentinel("SENTINEL DEBUG TILT-PERIOD 10000")...),
 		kit.Lines(kit.AtLab("dns node-1 missing"), kit.AtLab("dns node-1 slow 3s"), kit.AtLab("kill node-1")),
 		expect.Await(expect.Logged("sentinel-1", "+tilt").In(nameChallengeTimeout)),
+		// Sentinels never promote a replica that lost its link long before they noticed the failure, and in TILT mode they notice nothing.
+		// A restarted replica has had no link to lose, so the learner may take any time.
+		kit.Lines(kit.AtLab("kill node-2 node-3"), kit.AtLab("restart node-2 node-3")),
 	)
 	return nameChallenge("slow-dns", "yes", fault, kit.Step{
 		Commands: []kit.Cmd{kit.AtLab("dns node-1 ok")},
