@@ -249,7 +249,7 @@ func clusterCommands() []CommandSpec {
 		{Name: "open-slot", Args: "SLOT NODE", Help: text("start moving one slot", "开始迁移一个槽"), parse: withSlot(openSlot)},
 		{Name: "move-keys", Args: "SLOT COUNT", Help: text("move some keys of an open slot", "迁移该槽的部分键"), parse: withSlot(moveKeys)},
 		{Name: "close-slot", Args: "SLOT NODE", Help: text("finish or undo the move", "完成或撤销迁移"), parse: withSlot(closeSlot)},
-		{Name: "fix-slots", Help: text("finish interrupted moves", "完成被中断的迁移"), harmless: true, parse: withoutArgs(commandReplyingOK(fixSlots))},
+		{Name: "fix-slots", Help: text("finish interrupted moves", "完成被中断的迁移"), harmless: true, parse: withoutArgs(fixSlots)},
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -122,14 +123,19 @@ func finishSlotMoves(ctx context.Context, l *Lab, v View) []say.Text {
 
 // fixSlots is the command fix-slots. It waits for a failover that is still to come. It looks for keys in all slots, because a replica that
 // has replaced the target of a move has that node's keys, but not its marks.
-func fixSlots(ctx context.Context, l *Lab) error {
+func fixSlots(ctx context.Context, l *Lab) (answer string, err error) {
 	if !l.Topology().isCluster() {
-		return errNoCluster
+		return "", errNoCluster
+	}
+	answer = "OK"
+	for _, o := range l.viewToJudge(ctx).Moving() {
+		if closed := "closed " + o.Slots.String(); !strings.Contains(answer+",", closed+",") { // each of the two masters may list it
+			answer += ", " + closed
+		}
 	}
 	_, nodeTimeout := l.Topology().plan().FailureTimeout()
 	waiting, cancel := l.life.WithClockTimeout(ctx, 3*nodeTimeout+10*time.Second)
 	defer cancel()
-	var err error
 	timeout := l.life.WaitUntilMet(waiting, say.Textf("closing open slots", "完成槽的迁移"), func() (missing []say.Text) {
 		v := l.viewToJudge(ctx)
 		if missing, err = (slotFixer{l, v}).fix(ctx, []Slots{{First: 0, Last: SlotCount - 1}}); err != nil {
@@ -140,7 +146,7 @@ func fixSlots(ctx context.Context, l *Lab) error {
 		}
 		return missing
 	})
-	return cmp.Or(err, timeout)
+	return answer, cmp.Or(err, timeout)
 }
 
 // slotFixer closes the slots that are open in a view. Unlike redis-cli --cluster fix, it always finishes the move from the present owner.

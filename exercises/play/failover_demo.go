@@ -153,6 +153,7 @@ func expectAckedWritesLost() kit.Check {
 			}
 			gone := r.Lab.Ledger().Report().Lost - earlierLostWritesVal.Or(r, 0)
 			lostWritesVal.Set(r, gone)
-			return fmt.Sprint(gone), expect.ErrorIf(r, gone == 0, "all writes are there", "所有写入都还在")
+			seen := r.Say("it lacks %s", "缺少 %s 次已确认的写入", kit.Count(gone, "acknowledged write", "acknowledged writes"))
+			return seen, expect.ErrorIf(r, gone == 0, "all writes are there", "所有写入都还在")
 		})).In(expect.SyncWithin)
 }

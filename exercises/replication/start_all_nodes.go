@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"redislab/exercises/internal/program"
@@ -34,7 +35,7 @@ func startAllLesson() kit.Exercise {
 					program.Append("node-2/redis.conf", replicaOf), program.Server(node2),
 					program.Append("node-3/redis.conf", replicaOf), program.Server(node3),
 				},
-				Checks: []kit.Check{expect.Follows(node2, node1), expect.Follows(node3, node1)},
+				Checks: []kit.Check{expect.Follows(node2, node1), expect.Follows(node3, node1), expectReplicaOfInFiles(node2, node3)},
 			},
 			{
 				Name:   "three",
@@ -80,6 +81,20 @@ func answerHowManyMasters(ctx context.Context, r *kit.Run) (string, error) {
 		return key, nil
 	}
 	return "", r.Errorf("%d nodes call themselves master", "%d 个节点自称主节点", n)
+}
+
+var replicaOfLine = regexp.MustCompile(`(?im)^\s*(replicaof|slaveof)\s`)
+
+// expectReplicaOfInFiles expects that nodes will be replicas after a restart too, which the command REPLICAOF doesn't achieve.
+func expectReplicaOfInFiles(ids ...string) kit.Check {
+	return expect.That("both files have a replicaof line", "两个配置文件里都有 replicaof 行", func(_ context.Context, r *kit.Run) (string, error) {
+		for _, id := range ids {
+			if !replicaOfLine.MatchString(r.Lab.MustNode(id).SavedConfig()) {
+				return "", r.Errorf("%s/redis.conf has none, so a restart would make it a master", "%s/redis.conf 里没有，节点重启后会变成主节点", id)
+			}
+		}
+		return "", nil
+	})
 }
 
 // expectListeningNodeCount counts the nodes that accept connections, and shows their addresses and process IDs.

@@ -320,6 +320,7 @@ func (m Model) paste(text string) (Model, tea.Cmd) {
 		m.Print(m.texts.TooLong)
 		return m, nil
 	}
+	lines = withoutReplies(lines)
 	var cmds []tea.Cmd
 	for i, line := range lines {
 		var cmd tea.Cmd

@@ -70,6 +70,23 @@ func (m Model) readLine(line string) inputLine {
 	return in
 }
 
+// withoutReplies returns the lines with a prompt if the first line has one of redis-cli. Such a text is a transcript, and its other lines
+// are replies. An empty line at the end enters the last command.
+func withoutReplies(lines []string) []string {
+	if len(lines) < 2 || !cliPromptPattern.MatchString(lines[0]) {
+		return lines
+	}
+	hasPrompt := func(line string) bool {
+		_, hasShellPrompt := lab.CutShellPrompt(line)
+		return cliPromptPattern.MatchString(line) || hasShellPrompt && !strings.HasPrefix(line, "#") // INFO has such headings
+	}
+	commands := slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return !hasPrompt(line) })
+	if !hasPrompt(lines[len(lines)-1]) {
+		commands = append(commands, "")
+	}
+	return commands
+}
+
 // indexOfAddr returns the index of the node with this address or, failing that, of the only node with this port; otherwise -1.
 func (m Model) indexOfAddr(host, port string) int {
 	if at := slices.IndexFunc(m.targets, func(t Target) bool { return t.Line == nil && t.isAt(net.JoinHostPort(host, port)) }); at >= 0 {

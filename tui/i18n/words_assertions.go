@@ -8,7 +8,7 @@ var (
 	ProgramCallsTitle    = text("The program's go-redis calls, oldest first", "程序的 go-redis 调用，从早到晚")
 	ProgramCallsKeyLabel = text("calls", "调用")
 	NoProgramCalls       = text("No program of the lab has made a call yet. Press u to start one.", "实验环境的程序还没有发出调用。按 u 启动一个程序。")
-	LastOfCalls          = text("last of %d alike", "%d 次同类调用中的最后一次")
+	FirstOfCalls         = text("first of %d alike", "%d 次同类调用中的第一次")
 	MoreChecks           = text("… and %d more in the Checks pane", "… 另有 %d 项，见“检查”面板")
 	MoreCalls            = text("… calls not shown: %d", "… 另有 %d 次调用")
 	MoreReplyLines       = text("… lines not shown: %d", "… 另有 %d 行")

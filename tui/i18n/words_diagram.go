@@ -26,7 +26,7 @@ var (
 	DiagramFixSlots         = text(" Run @lab fix-slots", "请运行 @lab fix-slots")
 	DiagramNotInCluster     = text("not in cluster", "不在集群中")
 	DiagramOutside          = text("outside", "集群外")
-	DiagramTimedOut         = text("timed out", "已超时")
+	DiagramTimedOut         = text("suspects", "怀疑")
 	DiagramAgreesDown       = text("agrees", "同意")
 	DiagramWasMaster        = text("was master", "原主节点")
 	DiagramWatchesFmt       = text("watches %s", "监控 %s")

@@ -3,7 +3,7 @@ package i18n
 // The timeline of a failover, and why there is none.
 var (
 	FailoversTitle          = text("Failovers", "故障转移")
-	LanesKeyLabel           = text("failover lanes", "故障转移视图")
+	LanesKeyLabel           = text("failover", "故障转移")
 	CloseView               = text("close", "关闭")
 	LanesHelp               = text("failover lanes", "故障转移视图")
 	NoFailoverYet           = text("No failover yet. One starts when a master stops responding.", "还没有故障转移。主节点不再响应时才会开始。")

@@ -13,7 +13,7 @@ offset         how many bytes of the replication stream a node has
 lag            how many bytes a replica is behind (INFO gives seconds)
 ─▶ ◀ ▲ ▼       a link from a master to its replica
 ─◆─▶           a command, a change or a vote on its way
-╳              a cut link: both nodes run, but can't reach each other
+╳              a link that is cut, or down because a node doesn't answer
 ╳→ ←╳          a link that is cut in one direction
 …              a full resync, or a timeout that is running
 ⚠ faults       all faults on links: ⇄ in both directions, → in one
@@ -29,7 +29,7 @@ lag            how many bytes a replica is behind (INFO gives seconds)
 落后         从节点比主节点少多少字节（INFO 里的 lag 是秒数）
 ─▶ ◀ ▲ ▼     从主节点到从节点的复制链路
 ─◆─▶         传输中的命令、变更或投票
-╳            被切断的链路：两边都在运行，但互相连不上
+╳            被切断的链路，或者因节点没有响应而断开的链路
 ╳→ ←╳        只切断了一个方向的链路
 …            正在全量同步，或者正在等待超时
 ⚠ 故障       链路上的所有故障：⇄ 表示双向，→ 表示单向
@@ -43,6 +43,7 @@ quorum 2 of 3  how many sentinels must agree that the master is down
 ok             this sentinel gets replies from the master
 s_down         this sentinel has had no reply from the master for too long
 o_down         enough sentinels agree that the master is down
+TILT           this sentinel distrusts its clock, and starts no failover
 epoch 1, e1    the number of the latest election
 config 1       the number of the election that the master won
 votes 1/2      a candidate has one vote and needs two
@@ -50,7 +51,8 @@ votes 1/2      a candidate has one vote and needs two
 +3.15→2        a vote for sentinel-2, 3.15 seconds after the fault
 ✓ ▶ ○          a failover's stages: done; running; still to come
 ⚠×3            three of this sentinel's links have a fault
-≠              a node disagrees with most others
+≠ node-2       unlike others, this sentinel takes node-2 for the master
+≠ slots        the nodes disagree about who owns these slots
 the bar ▏░     a cluster's 16384 slots, in the colours of their shards
 ····           slots that no running master serves
 ▲ 12182        the slot of a key, or the slot that is moving
@@ -60,6 +62,7 @@ quorum 2     判定主节点下线需要几个哨兵同意
 ok           这个哨兵能收到主节点的响应
 s_down       这个哨兵太久没有收到主节点的响应
 o_down       认为主节点已下线的哨兵足够多
+TILT         这个哨兵不再信任自己的计时，不会发起故障转移
 纪元 1、e1   最近一次选举的编号
 配置 1       选出当前主节点的那次选举的编号
 得票 1/2     候选者已得一票，需要两票
@@ -67,7 +70,8 @@ o_down       认为主节点已下线的哨兵足够多
 +3.15→2      故障后 3.15 秒投票给 sentinel-2
 ✓ ▶ ○        故障转移的阶段：已完成；进行中；未开始
 ⚠×3          这个哨兵有三条链路出现故障
-≠            某个节点与多数节点的看法不同
+≠ node-2     这个哨兵认为 node-2 是主节点，与其他哨兵不同
+≠ 槽         各节点对这些槽的归属看法不一致
 槽位条 ▏░    集群的 16384 个槽，颜色与所属的分片相同
 ····         没有运行中的主节点负责的槽
 ▲ 12182      键所在的槽，或者正在迁移的槽

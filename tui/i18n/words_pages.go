@@ -32,7 +32,7 @@ var (
 	DemoKeyLabel         = text("demo", "演示")
 	DemoContinue         = text("That was a failover. Press enter to see how one can lose data.", "这就是故障转移。按 enter，看看它为什么会丢数据。")
 	DemoWhatNext         = text("what next?", "接下来")
-	DemoDone             = text("✓ Tour done. Next: T saves it as a Go test, and enter leads to the lessons.", "✓ 演示完成。接下来：按 T 存为 Go 测试，按 enter 开始学习课程。")
+	DemoDone             = text("✓ Demo done. Next: T saves it as a Go test, and enter leads to the lessons.", "✓ 演示完成。接下来：按 T 存为 Go 测试，按 enter 开始学习课程。")
 	StartScreenTitle     = text("Welcome", "欢迎")
 	FirstPathDone        = text("You have finished the first path. Choose a topic, or press p for your summary.", "你已学完入门路线。可以另选一个主题，或按 p 查看学习总结。")
 	SwitchLanguageHint   = text("To switch the language, press L.", "切换语言请按 L。")

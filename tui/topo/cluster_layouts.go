@@ -24,7 +24,11 @@ func (d drawer) clusterLayouts(width int) (forms []layout) {
 			}
 			height := deepest*tall + (deepest-1)*lane
 			boxes := layout{height: height, draw: func() []string { return d.shardBoxes(shards, width, height, tall, lane) }}
-			forms = append(forms, boxes.stackAbove(bar, size[2]))
+			spare := 0
+			if d.NeedsFooter && d.deepestShard > max(2, deepest) { // boxes that have given way to lines don't come back
+				spare = max(0, d.deepestShard*tall-height)
+			}
+			forms = append(forms, boxes.stackAbove(bar, size[2]+spare))
 		}
 	}
 	sideBySide := max(1, min(len(shards), (width+boxGap)/(minBoxWidth+boxGap)))

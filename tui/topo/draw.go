@@ -20,7 +20,7 @@ type Scene struct {
 	IsCluster    bool // the nodes are in cluster mode, even if none has said so yet
 	HideSolution bool // leave out the settings, old addresses and DNS faults that would solve a challenge
 
-	NeedsFooter   bool // rather draw smaller nodes than leave no line for faults and captions
+	NeedsFooter   bool // the height is fixed: rather draw smaller nodes than leave no line for faults and captions
 	HasOwnHosts   bool // somebody has chosen the hosts; those that every cluster has are not worth showing
 	HasDeployment bool // the topology has zones, changing addresses or the like, whose notes need room
 

@@ -52,7 +52,7 @@ func (s *Stage) trackReshard(v view.View) {
 	if len(owners) == 0 {
 		return
 	}
-	if from, to, count := s.slotsMovedSince(owners); count > 0 {
+	if from, to, count := s.slotsMovedSince(owners, v.At.Sub(r.activeAt) < reshardLingerTime); count > 0 {
 		isLate := r.hasEnded && r.movedSlots < r.finalCount // most nodes have only now heard of its last slots
 		if !isLate || !s.isSameReshard(from, to) || !s.IsResharding(v) {
 			s.continueReshard(v, from, to)
@@ -93,12 +93,13 @@ func (s *Stage) isSameReshard(from, to string) bool {
 }
 
 // slotsMovedSince compares the slots' owners with those of the last view, and returns the last pair of masters between which slots have moved.
-// A failover moves none, since the slots stay in their shard.
-func (s *Stage) slotsMovedSince(owners []view.Owned) (from, to string, count int) {
+// A failover moves none, since the slots stay in their shard. isActive means that the latest reshard has just moved some.
+func (s *Stage) slotsMovedSince(owners []view.Owned, isActive bool) (from, to string, count int) {
 	counts := map[[2]string]int{}
 	for before, now := s.reshard.owners, owners; len(before) > 0 && len(now) > 0; {
 		a, b := before[0], now[0]
-		if a.Node != "" && b.Node != "" && s.shardByNode[a.Node] != s.shardByNode[b.Node] {
+		isLastBatch := isActive && s.isSameReshard(a.Node, b.Node) // the source may join the target's shard before most nodes hear why
+		if a.Node != "" && b.Node != "" && (s.shardByNode[a.Node] != s.shardByNode[b.Node] || isLastBatch) {
 			from, to = a.Node, b.Node
 			counts[[2]string{from, to}] += min(a.Last, b.Last) - max(a.First, b.First) + 1
 		}

@@ -12,8 +12,9 @@ type Stage struct {
 	traffic traffic
 	// shardByNode numbers the groups of nodes that hold the same data. A node keeps its number when its master dies or it becomes one, so the
 	// number decides its place and its colour.
-	shardByNode map[string]int
-	reshard     reshardState
+	shardByNode  map[string]int
+	reshard      reshardState
+	deepestShard int // the most nodes that a shard has had
 	deployment
 }
 
@@ -22,6 +23,7 @@ func (s *Stage) AddView(v view.View) {
 	s.traffic.add(v)
 	s.trackReshard(v) // first, because a source that gives its last slot away joins the target's shard
 	s.updateShards(v)
+	s.deepestShard = max(s.deepestShard, maxShardSize(s.shards(v)))
 }
 
 // updateShards updates the shards.

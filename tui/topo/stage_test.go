@@ -190,3 +190,15 @@ func TestReshardCountsOnlyTheNamedSource(t *testing.T) {
 	s.AddView(v)
 	wantText(t, drawToString(s, Scene{View: v}, 118, 14), "node-3 → node-1", "slots moved: 30")
 }
+
+func TestBoxesDoNotComeBack(t *testing.T) {
+	var s Stage
+	pairs := runningClusterView(3, 1)
+	for i, v := range []view.View{pairs, runningClusterView(3, 3), pairs} {
+		s.AddView(v)
+		picture := drawToString(s, Scene{View: v, NeedsFooter: true}, 78, 11)
+		if hasBoxes := strings.Contains(picture, "╔"); hasBoxes != (i == 0) {
+			t.Errorf("view %d: boxes = %v, want them only in the first:\n%s", i, hasBoxes, picture)
+		}
+	}
+}

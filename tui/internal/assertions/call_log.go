@@ -18,7 +18,7 @@ import (
 const maxSeries = 40
 
 // CallLog keeps the go-redis calls of a program that runs all the time. Calls of one command on one key that end alike are a series, of
-// which it keeps the latest call. The zero value is ready to use, also by several goroutines.
+// which it keeps the first call. The zero value is ready to use, also by several goroutines.
 type CallLog struct {
 	mu     sync.Mutex
 	series []callSeries // in the order of their first calls
@@ -27,12 +27,15 @@ type CallLog struct {
 type callSeries struct {
 	subject string // the command and its key
 	outcome string // the node and the kind of reply
-	latest  kit.Call
+	first   kit.Call
 	count   int
 }
 
 // Add is a lab.CallFunc.
 func (l *CallLog) Add(node string, cmd redis.Cmder, err error) {
+	if cmd.Name() == "cluster" || cmd.Name() == "command" { // go-redis sends these by itself
+		return
+	}
 	args := cmd.Args()
 	next := callSeries{fmt.Sprint(args[:min(2, len(args))]), node + " " + kindOfError(err), kit.Call{Node: node, Cmd: cmd, Err: err}, 1}
 	l.mu.Lock()
@@ -42,7 +45,7 @@ func (l *CallLog) Add(node string, cmd redis.Cmder, err error) {
 			continue
 		}
 		if s.outcome == next.outcome {
-			l.series[i].latest, l.series[i].count = next.latest, s.count+1
+			l.series[i].count++
 			return
 		}
 		break
@@ -69,14 +72,14 @@ func (l *CallLog) Lines(t *widget.Theme, lang kit.Lang) (lines []string) {
 	defer l.mu.Unlock()
 	for _, s := range l.series {
 		mark, count := t.Good.Render("✓"), ""
-		if kindOfError(s.latest.Err) != "" {
+		if kindOfError(s.first.Err) != "" {
 			mark = t.Bad.Render("✗")
 		}
 		if s.count > 1 {
-			count = "  " + t.Faint.Render(fmt.Sprintf(i18n.LastOfCalls.In(lang), s.count))
+			count = "  " + t.Faint.Render(fmt.Sprintf(i18n.FirstOfCalls.In(lang), s.count))
 		}
-		lines = append(lines, mark+" "+s.latest.Node+"  "+t.Accent.Render(oneLine(goCall(s.latest)))+count)
-		lines = append(lines, "    → "+oneLine(strings.Join(replyLines(s.latest), " ")))
+		lines = append(lines, mark+" "+s.first.Node+"  "+t.Accent.Render(oneLine(goCall(s.first)))+count)
+		lines = append(lines, "    → "+oneLine(strings.Join(replyLines(s.first), " ")))
 	}
 	return lines
 }

@@ -1,11 +1,13 @@
 package assertions
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/charmbracelet/x/ansi"
 	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/kit"
@@ -33,16 +35,16 @@ func proofOf(c kit.Call, r kit.Result) Proof {
 	method, params := methodOf(c)
 	reply, ok := decisiveLine(replyLines(c), r.Trace.Seen.En, r.Check+" "+r.Awaited)
 	if !ok { // rather than a line that decided nothing
-		reply = "… " + r.Seen
+		reply = "… " + cmp.Or(r.Seen, r.Check)
 	}
-	if list, isList := c.Cmd.(*redis.StringSliceCmd); isList && len(list.Val()) > maxListItems {
-		reply = fmt.Sprintf("len %d: %s", len(list.Val()), reply)
+	if list, isList := c.Cmd.(*redis.StringSliceCmd); isList && len(list.Val()) > maxListItems { // its beginning would prove nothing
+		reply = fmt.Sprintf("len %d … %s", len(list.Val()), r.Seen)
 	}
 	reply = clusterNodePattern.ReplaceAllString(reply, "$1 $2$3$4")
 	return Proof{c.Node, shortenIDs(oneLine(method + "(" + strings.Join(params, ", ") + ")")), shortenIDs(oneLine(reply))}
 }
 
-// maxListItems is the longest list whose length a reader sees at a glance.
+// maxListItems is the longest list that a reader can check at a glance.
 const maxListItems = 8
 
 var (
@@ -91,7 +93,7 @@ func overlap(line string, words []string) (score int) {
 func (p Proof) Line(t *widget.Theme, width int) string {
 	const arrow = " → "
 	room := width - widget.Width(p.Node+" "+arrow)
-	call := widget.Truncate(p.Call, max(1, room*3/5, room-widget.Width(p.Reply)))
+	call := shortenCall(p.Call, max(1, room*3/5, room-widget.Width(p.Reply)))
 	return p.Node + " " + t.Accent.Render(call) + arrow + t.Bold.Render(widget.Truncate(p.Reply, max(1, room-widget.Width(call))))
 }
 
@@ -100,5 +102,14 @@ func (p Proof) Lines(t *widget.Theme, width int) []string {
 	if widget.Width(p.Node+" "+p.Call+" → "+p.Reply) <= width {
 		return []string{p.Line(t, width)}
 	}
-	return []string{widget.Truncate(p.Node+" "+t.Accent.Render(p.Call), width), widget.Truncate("→ "+t.Bold.Render(p.Reply), width)}
+	return []string{p.Node + " " + t.Accent.Render(shortenCall(p.Call, width-widget.Width(p.Node)-1)), widget.Truncate("→ "+t.Bold.Render(p.Reply), width)}
+}
+
+// shortenCall cuts the middle out of a call that is wider than width, since its last arguments often matter.
+func shortenCall(call string, width int) string {
+	if widget.Width(call) <= width {
+		return call
+	}
+	end := ansi.TruncateLeft(call, widget.Width(call)-width/3, "")
+	return widget.Truncate(call, width-widget.Width(end)) + end
 }

@@ -195,7 +195,7 @@ func (w *writer) finishSlotMove(t task, s step) {
 		w.awaitSlots(t, s)
 		w.code("%sCancel()\n<-%[1]s", t.name)
 	case t.outcome == failed && isBroken:
-		w.code("if err := <-%s; err == nil {\nt.Fatal(%q)\n}", t.name, w.say("the reshard has outlived its node", "节点已停止，槽迁移却成功了"))
+		w.code("if err := <-%s; err == nil {\nt.Fatal(%q)\n}", t.name, w.say("the reshard succeeded although one of its nodes was down", "节点已停止，槽迁移却成功了"))
 	default:
 		w.gap("Whether `%s` survives the faults depends on timing, so the test doesn't assert that.",
 			"`%s` 能否在故障中完成取决于时机，因此测试不做断言。", t.text())

@@ -117,6 +117,9 @@ func (m *Model) handleView(msg viewMsg) tea.Cmd {
 	}
 	m.switchToFailover(first)
 	m.console.setNodes(m.seen.view.Nodes, m.seen.topologySpec.Places())
+	if m.step.ex.Challenge && m.step.state().replies.last.Reply == "" && m.panes.focus != consolePane { // the lab may have killed it
+		m.console.leaveDeadNode(m.seen.view)
+	}
 	if !msg.pollAgain { // something was done that may have changed what nodes answer
 		return tea.Batch(show, m.events.querySlots(true, false))
 	}

@@ -23,13 +23,11 @@ func (m *stepModel) checkLines(w, h int) []string {
 	if len(m.current().Checks) == 0 {
 		return []string{t.Faint.Render(i18n.NoChecks.In(lang))}
 	}
-	var lines []string
-	for detail := fullCheck; detail <= oneLineCheck && (lines == nil || len(lines) > h); detail++ {
-		lines = nil
-		for i := range m.current().Checks {
-			lines = append(lines, m.linesOfCheck(i, w, detail)...)
-		}
+	all := make([]int, len(m.current().Checks))
+	for i := range all {
+		all[i] = i
 	}
+	lines := m.fitChecks(all, w, h)
 	if note := m.overloadNote(); note != "" {
 		lines = append(append(lines, ""), widget.WrapLines(t.Warn.Render(note), w)...)
 	}
@@ -43,30 +41,36 @@ func (m *stepModel) checkLines(w, h int) []string {
 type checkDetail int
 
 const (
-	fullCheck    checkDetail = iota // its name, its decisive call and what it saw
-	briefCheck                      // without what it saw
-	twoLineCheck                    // a line each for the name and the call
-	oneLineCheck                    // the call, or the name if there is none
+	fullCheck  checkDetail = iota // its name, its decisive call and what it saw
+	briefCheck                    // its name, and the call or else what it saw
+	shortCheck                    // a line for the name, and one for the call
 )
+
+// fitChecks returns the checks with these indices in the most detail that fits into h lines, or else in the least.
+func (m *stepModel) fitChecks(indices []int, w, h int) (lines []string) {
+	for detail := fullCheck; detail <= shortCheck && (lines == nil || len(lines) > h); detail++ {
+		lines = nil
+		for _, i := range indices {
+			lines = append(lines, m.linesOfCheck(i, w, detail)...)
+		}
+	}
+	return lines
+}
 
 // linesOfCheck returns the check with this index.
 func (m *stepModel) linesOfCheck(i, w int, detail checkDetail) []string {
 	name, proof, seen := m.checkParts(i, w)
-	if i >= len(m.results()) || !m.results()[i].OK || detail == fullCheck {
-		return slices.Concat(name, proof, seen)
-	}
-	mark := m.common.Theme.Good.Render("✓ ")
-	shortName := mark + widget.Truncate(m.checkName(m.current().Checks[i]), w-2)
-	p, hasProof := assertions.ProofOf(m.results()[i])
 	switch {
+	case i >= len(m.results()) || !m.results()[i].OK || detail == fullCheck || detail == briefCheck && proof == nil:
+		return slices.Concat(name, proof, seen)
 	case detail == briefCheck:
 		return slices.Concat(name, proof)
-	case !hasProof:
-		return []string{shortName}
-	case detail == twoLineCheck:
-		return []string{shortName, "  " + p.Line(m.common.Theme, w-2)}
 	}
-	return []string{mark + p.Line(m.common.Theme, w-2)}
+	lines := []string{m.common.Theme.Good.Render("✓ ") + widget.Truncate(m.checkName(m.current().Checks[i]), w-2)}
+	if p, ok := assertions.ProofOf(m.results()[i]); ok && !m.panes.sideBySide() { // the checks' own pane is too narrow to cut more
+		proof = []string{"  " + p.Line(m.common.Theme, w-2)}
+	}
+	return append(lines, proof...)
 }
 
 // checkParts returns the lines of the check with this index: its state and name, its decisive call if it has passed, and what it saw.
@@ -114,32 +118,30 @@ func (m *stepModel) checkParts(i, w int) (name, proof, seen []string) {
 // minShownDuration is the shortest wait for a check that is worth showing.
 const minShownDuration = 100 * time.Millisecond
 
-// maxProofLines is how many lines the checks may take above a step's answer.
-const maxProofLines = 4
+// maxProofLines is how many lines the checks may take above a step's answer. The smallest pane has one more.
+const maxProofLines = 7
 
-// proofLines repeats the checks of a passed step in its text, unless their own pane is on the screen. Above an answer, each check gets one
-// line: its decisive call, or else its name.
+// proofLines repeats the checks of a passed step in its text, unless their own pane is on the screen. If they are too many, it prefers those
+// with a go-redis call.
 func (m *stepModel) proofLines(w int) []string {
-	t, lang := m.common.Theme, m.common.Lang
-	if m.panes.sideBySide() && !m.hasLoadProgram() || len(m.results()) == 0 {
+	if m.panes.sideBySide() && !m.hasLoadProgram() {
 		return nil
 	}
-	if m.state().outcome == nil && len(m.results()) <= maxProofLines {
-		return m.checkLines(w, 2*maxProofLines)
-	}
-	var calls, names []string
+	var withCall, others []int
 	for i, r := range m.results() {
 		if _, ok := assertions.ProofOf(r); ok {
-			calls = append(calls, m.linesOfCheck(i, w, oneLineCheck)...)
+			withCall = append(withCall, i)
 		} else {
-			names = append(names, m.linesOfCheck(i, w, oneLineCheck)...)
+			others = append(others, i)
 		}
 	}
-	lines := append(calls, names...)
-	if more := len(lines) - maxProofLines + 1; more > 1 {
-		lines = append(lines[:maxProofLines-1], t.Faint.Render(fmt.Sprintf(i18n.MoreChecks.In(lang), more)))
+	all := slices.Concat(withCall, others)
+	if lines := m.fitChecks(slices.Sorted(slices.Values(all)), w, maxProofLines); len(lines) <= maxProofLines {
+		return lines
 	}
-	return lines
+	const shown = maxProofLines / 2
+	more := fmt.Sprintf(i18n.MoreChecks.In(m.common.Lang), len(all)-shown)
+	return append(m.fitChecks(all[:shown], w, maxProofLines-1), m.common.Theme.Faint.Render(more))
 }
 
 func (m *stepModel) checkName(c kit.Check) string {

@@ -66,7 +66,7 @@ func TestClusterScreens(t *testing.T) {
 func TestBeliefsKey(t *testing.T) {
 	d := newClusterDriver(t, kit.En, 80, 24, deadMasterView()).start()
 	d.wantText("b beliefs")
-	d.press("b").wantText("[Who believes what]", "b close", "v failover lanes")
+	d.press("b").wantText("[Who believes what]", "b close", "v failover")
 	d.press("v").wantText("[Failovers 0]", "b beliefs", "v close")
 	d.press("b", "b").wantText("[Step]", "b beliefs")
 	newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter", "b").wantText("This lesson has no cluster")

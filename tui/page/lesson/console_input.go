@@ -94,6 +94,13 @@ func (m *consoleModel) setNodes(nodes []lab.NodeView, places []string) {
 	m.SetTargets(append(targets, t))
 }
 
+// leaveDeadNode moves the prompt to the first node that answers, if its own node has ended.
+func (m *consoleModel) leaveDeadNode(v lab.View) {
+	if i := slices.IndexFunc(v.Nodes, lab.NodeView.Answers); i >= 0 && v.Node(m.Target().ID).Ended() {
+		m.Select(v.Nodes[i].ID)
+	}
+}
+
 // commandNamesMsg lists the commands that the lab's nodes know.
 type commandNamesMsg []string
 

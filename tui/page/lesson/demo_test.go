@@ -71,7 +71,8 @@ func TestDemoScreens(t *testing.T) {
 // The learner only answers questions. The end leads to the page with the ways to continue.
 func TestDemoAdvancesAutomatically(t *testing.T) {
 	d := newDemoDriver(t, kit.En, 80, 24).start().press("m").press("2", "enter")
-	d.wantText("✓ Correct.", "how one can lose data")
+	d.wantText("✓ Correct.")
+	d.readOn().wantText("how one can lose data")
 	d.press("enter", "enter").wantText("86 acknowledged writes are gone")
 	if d.press("enter"); !slices.Equal(d.sentToRoot, []tea.Msg{page.ContinueAfterDemo{}}) {
 		t.Errorf("the end sent %#v, want []tea.Msg{page.Doors{}}", d.sentToRoot)

@@ -197,6 +197,9 @@ func (r *lessonReader) wantFaults(screen []string) error {
 func (r *lessonReader) wantLastReply(screen []string) error {
 	lines := strings.Split(strings.TrimSpace(strings.TrimPrefix(r.lastTyped.Reply, "(error) ")), "\n")
 	lines = slices.DeleteFunc(lines, func(l string) bool { return strings.HasPrefix(l, "# ") })
+	for i := range lines { // without the time of a log line
+		lines[i] = regexp.MustCompile(`^\d+:[A-Z] .*?\.\d{3} . `).ReplaceAllString(lines[i], "")
+	}
 	place := screen[len(screen)-3 : len(screen)-2] // the edge of the pane
 	if r.common.Width > page.MinWidth {
 		place = screen[r.m.ConsoleTop() : len(screen)-2]

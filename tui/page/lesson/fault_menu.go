@@ -115,8 +115,11 @@ func (m *menusModel) askNode(f faultMenuItem, pick func(name string) tea.Cmd) {
 			continue
 		}
 		items = append(items, widget.MenuItem{Label: n.ID, Note: roleNote(n, lang)})
-		if !f.canApply(n) {
-			items[len(items)-1].DisabledReason = i18n.NodeStateNames[n.State].In(lang)
+		switch item, state := &items[len(items)-1], i18n.NodeStateNames[n.State].In(lang); {
+		case !f.canApply(n):
+			item.DisabledReason = state
+		case n.State != lab.StateUp:
+			item.Note = state
 		}
 	}
 	for _, p := range topo.Places(m.seen.view) {
@@ -137,6 +140,10 @@ func (m *menusModel) askNode(f faultMenuItem, pick func(name string) tea.Cmd) {
 	}
 	items = slices.Concat(groups[:first], items, groups[first:])
 	m.openNumberedMenu(fmt.Sprintf(i18n.FaultAskNode.In(lang), f.label), items, func(i int) tea.Cmd { return pick(items[i].Label) })
+	isDown := func(it widget.MenuItem) bool { return it.DisabledReason == "" && m.seen.view.Node(it.Label).Ended() }
+	if i := slices.IndexFunc(items, isDown); i >= 0 && f.Name == "restart" { // enter must not restart a healthy master
+		m.top().Cursor = i
+	}
 }
 
 // roleNote marks a node that is a master now.

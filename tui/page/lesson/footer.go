@@ -6,6 +6,7 @@ import (
 
 	"github.com/charmbracelet/bubbles/key"
 
+	"redislab/exercises/kit"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/widget"
@@ -91,7 +92,9 @@ func (m *Model) stepHints(election []key.Binding) (hints []key.Binding) {
 	if step.ex.Shown {
 		return slices.Concat(hints, step.testHints(), election)
 	}
-	return slices.Concat(hints, step.testHints(), election, m.events.hints(k), m.events.openSlotsHint(k), m.events.replicationHint(k))
+	hints = slices.Concat(hints, step.testHints(), election, m.events.hints(k), m.events.openSlotsHint(k), m.events.replicationHint(k))
+	addIf(step.phase == phaseReady && step.mode == kit.Watch && step.current().Solvable(), page.ToggleMode, i18n.TypeItMyself.In(lang))
+	return hints
 }
 
 // consoleFooter is the footer while letters are text.
@@ -100,6 +103,8 @@ func (m *Model) consoleFooter(election []key.Binding) string {
 	escape := keys.FooterHint(lang, page.GoBack, "")
 	var now []key.Binding
 	switch {
+	case m.console.Asking():
+		now, escape = []key.Binding{keys.FooterHint(lang, page.PrimaryAction, "")}, widget.KeyHint("esc", i18n.Cancel.In(lang))
 	case m.console.CanDetach():
 		now, escape = []key.Binding{widget.KeyHint("ctrl+c", i18n.Cancel.In(lang))}, widget.KeyHint("esc", i18n.JobToBackground.In(lang))
 	case m.console.Busy():

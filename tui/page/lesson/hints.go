@@ -2,6 +2,7 @@ package lesson
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"redislab/exercises/kit"
@@ -80,11 +81,23 @@ func (m *stepModel) askHint() {
 	m.panes.scrollTo(stepPane, offsetAtEnd)
 }
 
+func (m *stepModel) hintHeading(number int) string {
+	return m.common.Theme.Bold.Render(fmt.Sprintf(i18n.HintNOfMFmt.In(m.common.Lang), number, len(m.current().Hints)))
+}
+
+// newestHintStart returns where in hintLines the latest hint begins. After the last hint, the commands at the end are the news.
+func (m *stepModel) newestHintStart(lines []string) int {
+	if !m.solutionHidden() {
+		return len(lines)
+	}
+	return max(0, slices.Index(lines, m.hintHeading(m.hintsShown())))
+}
+
 // hintLines returns the hints that the learner has asked for, and how to get more. After the last hint it shows the commands to type.
 func (m *stepModel) hintLines(w int) (lines []string) {
-	t, lang, hints, told := m.common.Theme, m.common.Lang, m.current().Hints, m.hintsShown()
+	lang, hints, told := m.common.Lang, m.current().Hints, m.hintsShown()
 	for i, h := range hints[:max(0, min(told, len(hints)))] {
-		lines = append(lines, t.Bold.Render(fmt.Sprintf(i18n.HintNOfMFmt.In(lang), i+1, len(hints))))
+		lines = append(lines, m.hintHeading(i+1))
 		lines = append(lines, m.common.Markdown.Lines(h.In(m.common.Lang), w)...)
 	}
 	if m.solutionHidden() {

@@ -63,6 +63,10 @@ func (m *Model) dispatchKey(msg tea.KeyMsg) tea.Cmd {
 		}
 		return cmd
 	}
+	if _, ok := m.console.Next(); ok && msg.Type == tea.KeyRight && !m.step.showsEarlier() && m.panes.focus != eventsPane {
+		m.panes.setFocus(consolePane) // the status line says that this key fills in the command
+		return m.handleConsoleKey(msg)
+	}
 	return m.handleLeftRight(msg)
 }
 
@@ -102,6 +106,9 @@ func (m *Model) handleEscape() bool {
 		m.run.cancelOp()
 		return true
 	case m.panes.focus == consolePane:
+		if _, ok := m.pageKeyOnPrompt(); ok { // it was meant as a key
+			m.console.SetLine("")
+		}
 		m.panes.setFocus(stepPane)
 		return true
 	case m.panes.focus == eventsPane && !m.panes.projectorMode:

@@ -1,6 +1,7 @@
 package lesson
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -20,14 +21,30 @@ const (
 	arrow            = " → "
 )
 
+// logPrefixPattern matches the process, the time and the level in a line of a server's log.
+var logPrefixPattern = regexp.MustCompile(`^\d+:[A-Z] .{24} [.*#-] `)
+
 func (r *lastReplies) add(t kit.Typed) {
 	if t.Cmd.Node == kit.LabNode && t.Cmd.Input() != t.Cmd.Line || strings.TrimSpace(t.Reply) == "" { // the picture shows the lab's own commands
 		return
+	}
+	if t.Cmd.Node == kit.LabNode { // a program prints its result last
+		output := strings.TrimSpace(t.Reply)
+		t.Reply = logPrefixPattern.ReplaceAllString(output[strings.LastIndexByte(output, '\n')+1:], "")
 	}
 	if strings.HasPrefix(r.last.Reply, errorReplyPrefix) {
 		r.refusal = r.last
 	}
 	r.last = t
+}
+
+// repliesLine returns the step's last replies in at most width cells.
+func (m *stepModel) repliesLine(width int) string {
+	r := m.state().replies
+	if m.ex.Challenge { // an earlier error is the symptom, which may be cured by now
+		r.refusal = kit.Typed{}
+	}
+	return r.line(m.common.Theme, width)
 }
 
 // minEchoWidth is the least room for a command.

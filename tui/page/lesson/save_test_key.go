@@ -45,7 +45,9 @@ func (m *stepModel) showSavedTest(msg testSavedMsg) {
 	}
 	addCommands := func(commands []string) {
 		for _, command := range commands {
-			lines = append(lines, "  "+m.common.Theme.Accent.Render(command))
+			for line := range strings.Lines(strings.Replace(command, " DIR=", " \\\n  DIR=", 1)) { // a wrapped line would look like two commands
+				lines = append(lines, "  "+m.common.Theme.Accent.Render(strings.TrimSuffix(line, "\n")))
+			}
 		}
 	}
 	addCommands(saved.Commands)

@@ -221,9 +221,9 @@ func TestSentinelScreens(t *testing.T) {
 func TestLanesKey(t *testing.T) {
 	d := newSentinelDriver(t, kit.En, 80, 24, midFailoverView(), midFailoverEventLog).start()
 	d.press("v").wantText("[Failovers 0]", "v close")
-	d.press("v").wantText("[Step]", "v failover lanes")
+	d.press("v").wantText("[Step]", "v failover")
 	d.press("e").wantText("[Events 17]", "e close", "+selected-slave slave")
-	d.press("tab").wantText("v failover lanes") // from every pane, while there is a failover to see
+	d.press("tab").wantText("v failover") // from every pane, while there is a failover to see
 	newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter", "v").wantText("Failovers need sentinels or a cluster")
 }
 

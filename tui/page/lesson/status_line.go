@@ -48,8 +48,19 @@ func (m *Model) statusText() (text string, style lipgloss.Style) {
 		return m.searchStatus(), t.Bold
 	case m.run.busy():
 		return m.busyText(), t.Bold
-	case m.menus.isOpen() && m.step.phase != phasePlayground: // enter belongs to the menu now
+	case m.step.phase == phasePlayground:
+	case m.menus.isOpen() || m.panes.focus == consolePane && m.console.Busy(): // enter belongs to the menu now, or has to wait
 		return "", t.Bold
+	case m.stage.replay.showsFrame: // enter skips it
+		return i18n.SlowMotionStatus.In(lang), t.Bold
+	}
+	return m.idleStatus()
+}
+
+// idleStatus is statusText while nothing else has the learner's attention.
+func (m *Model) idleStatus() (text string, style lipgloss.Style) {
+	t, lang := m.common.Theme, m.common.Lang
+	switch {
 	case m.step.phase == phaseStartFailed:
 		return i18n.StartFailed.In(lang), t.Bad
 	case m.step.showsEarlier() && !m.slotsFocused():
@@ -88,6 +99,9 @@ func (m *stepModel) status() (text string, style lipgloss.Style) {
 	case phaseReady:
 		if m.hasLearnerTask() {
 			return i18n.ReadyInDoMode.In(lang), t.Bold
+		}
+		if m.isReadOnlyStep() && m.panes.focus == consolePane {
+			return i18n.ReadyToTryInConsole.In(lang), t.Bold
 		}
 		if m.isReadOnlyStep() {
 			return i18n.ReadyToTryCommands.In(lang), t.Bold

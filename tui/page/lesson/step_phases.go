@@ -135,7 +135,7 @@ func (m *stepModel) runSetup() tea.Cmd {
 
 // runWholeStep lets the lab do the whole step.
 func (m *stepModel) runWholeStep() tea.Cmd {
-	m.state().results = nil
+	m.state().results, m.state().replies = nil, lastReplies{}
 	m.panes.showPane(checksPane)
 	switch {
 	case m.panes.sideBySide():
@@ -276,7 +276,7 @@ func (m *stepModel) evaluateStep(msg operationDoneMsg, asked bool) {
 	if !elsewhere {
 		m.panes.showPane(stepPane)
 	}
-	m.hasUnreadAnswer = elsewhere && (st.outcome != nil || m.phase == phaseFinished)
+	m.hasUnreadAnswer = elsewhere
 	m.panes.scrollTo(stepPane, offsetAtEnd) // the result is at the end
 	st.duration = time.Since(st.effort.startedAt)
 	m.console.forgetLetters() // the hints are final now

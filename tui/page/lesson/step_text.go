@@ -40,8 +40,9 @@ func (m *stepModel) View(w, h int, drawGraph func(w, h int) []string) paneBody {
 		return scrollableBody(dense, h)
 	}
 	b := scrollableBody(lines, h)
-	if m.isPassed() || !m.commandsHidden() { // of hints, the last one is the new one
-		b.lastItemStart = len(text) + 1
+	b.lastItemStart = len(text) + 1
+	if m.commandsHidden() && !m.isPassed() {
+		b.lastItemStart += m.newestHintStart(task)
 	}
 	if !m.isPassed() && len(task) > 0 {
 		b.extraTailLines = len(optional)
@@ -197,7 +198,7 @@ func (m *stepModel) appendCommands(lines []string, head string, cmds []kit.Cmd, 
 		}
 		for _, l := range widget.WrapLines(c.Line, max(1, w-indent)) {
 			lines = append(lines, m.common.Theme.Accent.Render(widget.FitWidth(name, indent)+l))
-			name = ""
+			name = strings.Repeat(" ", max(0, indent-2)) + "↪" // the command goes on
 		}
 	}
 	return lines

@@ -78,6 +78,7 @@ func (m *Model) catchStrayTyping(msg tea.KeyMsg) (cmd tea.Cmd, taken bool) {
 	case msg.Paste:
 		s.letters, s.held = nil, nil
 		m.moveToConsole()
+		m.console.SetLine("") // a line that was left there would spoil the pasted one
 		return m.dispatchKey(msg), true
 	case msg.Type != tea.KeyRunes || len(msg.Runes) != 1:
 		_, isWord := m.console.beginsLine(string(s.letters))

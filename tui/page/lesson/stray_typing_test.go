@@ -78,7 +78,7 @@ func TestCommandsLandInTheConsole(t *testing.T) {
 
 func TestPasteLandsInTheConsole(t *testing.T) {
 	withTypist(t, func(p *typist) {
-		p.press("f")
+		p.press("c", "x", "y", "esc", "f")
 		p.run(p.m.Update(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("T k"), Paste: true}))
 		p.wantOnPrompt("T k")
 	})

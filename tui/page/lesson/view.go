@@ -42,7 +42,7 @@ func (m *Model) drawNarrow(r layout) []string {
 	box := widget.Box{Width: size.w, Height: size.h, Focused: true}
 	body, note := m.paneContent(m.panes.focus, box)
 	if m.panes.focus != consolePane {
-		box.Foot = m.step.state().replies.line(m.common.Theme, box.FootWidth())
+		box.Foot = m.step.repliesLine(box.FootWidth())
 	}
 	drawn := box.Render(m.common.Theme, body)
 	drawn[0] = m.tabBar(size.w, note)
@@ -55,7 +55,7 @@ func (m *Model) drawWide(r layout) []string {
 		body, note := m.paneContent(p, box)
 		box.Note = note
 		if p == eventsPane && !m.panes.consoleBesideEvents() { // it hides the console
-			box.Foot = m.step.state().replies.line(m.common.Theme, box.FootWidth())
+			box.Foot = m.step.repliesLine(box.FootWidth())
 		}
 		lines := box.Render(m.common.Theme, body)
 		for i := range lines {
