@@ -311,7 +311,7 @@ func (r *Run) Expand(s string) string {
 		sub := placeholderPattern.FindStringSubmatch(m)
 		if sub[1] == "val" {
 			if v, ok := r.Values.get(sub[2]); ok {
-				return fmt.Sprint(v)
+				return formatValue(v)
 			}
 			return m
 		}

@@ -222,11 +222,16 @@ func (r *Run) Measure(en, zh string, value any) {
 func (r *Run) Show(en, zh string, value any, bad bool) { r.recordMeasure(en, zh, value, bad) }
 
 func (r *Run) recordMeasure(en, zh string, value any, bad bool) (m Measure, news bool) {
-	m = Measure{Step: r.stepName(), Name: T(en, zh), Value: fmt.Sprint(value), Bad: bad}
-	if d, ok := value.(time.Duration); ok {
-		m.Value = d.Round(displayPrecision(d)).String()
-	}
+	m = Measure{Step: r.stepName(), Name: T(en, zh), Value: formatValue(value), Bad: bad}
 	return m, r.Values.storeMeasure(m)
+}
+
+// formatValue returns a measured or stored value as learners read it.
+func formatValue(value any) string {
+	if d, ok := value.(time.Duration); ok {
+		value = d.Round(displayPrecision(d))
+	}
+	return fmt.Sprint(value)
 }
 
 // displayPrecision returns the precision at which to show a duration: nobody needs the microseconds of a second.

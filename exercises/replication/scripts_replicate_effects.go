@@ -47,7 +47,10 @@ func scriptsLesson() kit.Exercise {
 					expect.If(expect.Reply(node2, "[1]", "SCRIPT", "EXISTS", hash), "known")),
 				Commands: []kit.Cmd{kit.At(node1, `SCRIPT LOAD "`+stampLengthScript+`"`)},
 				Look:     []kit.Cmd{kit.At(node1, "EVALSHA "+hash+" 1 "+stampKey), kit.At(node2, "EVALSHA "+hash+" 1 "+stampKey)},
-				Checks:   []kit.Check{expect.Called(node1, "script|load", 1), expect.Reply(node1, "[1]", "SCRIPT", "EXISTS", hash)},
+				Checks: []kit.Check{
+					expect.Called(node1, "script|load", 1), expect.Reply(node1, "[1]", "SCRIPT", "EXISTS", hash),
+					expect.Reply(node2, "[0]", "SCRIPT", "EXISTS", hash),
+				},
 			},
 		},
 	}

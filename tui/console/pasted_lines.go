@@ -10,8 +10,6 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/config"
-	"redislab/node/version"
 	"redislab/tui/i18n"
 )
 
@@ -168,7 +166,12 @@ func (m *Model) workingLabLine(spec lab.CommandSpec, args []string, node string)
 	return line
 }
 
+// oneWordDirectives are the common directives without a hyphen in their name.
+const oneWordDirectives = "aclfile activedefrag activerehashing appenddirname appendfilename appendfsync appendonly bind daemonize databases " +
+	"dbfilename dir hz include logfile loglevel masterauth masteruser maxclients maxmemory pidfile port rdbchecksum rdbcompression " +
+	"requirepass supervised timeout unixsocket"
+
+// isDirective reports whether a word looks like a directive of redis.conf. No node may be running that could say for sure.
 func isDirective(name string) bool {
-	name = strings.ToLower(name)
-	return slices.ContainsFunc(config.Table(version.All), func(d config.Info) bool { return d.Name == name || slices.Contains(d.Aliases, name) })
+	return strings.Contains(strings.Trim(name, "-"), "-") || slices.Contains(strings.Fields(oneWordDirectives), strings.ToLower(name))
 }

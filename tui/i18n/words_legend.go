@@ -17,6 +17,8 @@ lag            how many bytes a replica is behind (INFO gives seconds)
 ╳→ ←╳          a link that is cut in one direction
 …              a full resync, or a timeout that is running
 ⚠ faults       all faults on links: ⇄ in both directions, → in one
+island 1       a part of a split network, and the writes that it has taken
+replaced       a master that doesn't know yet that another has its slots
 [client]       a program, and the node that it uses
 ╰ zone-a ╯     the node's zone or host; red if all nodes there are down
 ↪ old IP       a node has moved; this one still dials its old address
@@ -33,6 +35,8 @@ lag            how many bytes a replica is behind (INFO gives seconds)
 ╳→ ←╳        只切断了一个方向的链路
 …            正在全量同步，或者正在等待超时
 ⚠ 故障       链路上的所有故障：⇄ 表示双向，→ 表示单向
+孤岛 1       网络分区后的一部分，以及它接受的写入次数
+已被取代     这个主节点还不知道自己的槽已被别的节点接管
 [client]     一个程序，以及它正在使用的节点
 ╰ zone-a ╯   节点所在的可用区或主机；那里的节点全部宕机时显示为红色
 ↪ 旧 IP      有节点更换了地址；这个节点仍在连接它的旧地址
@@ -57,7 +61,7 @@ the bar ▏░     a cluster's 16384 slots, in the colours of their shards
 ····           slots that no running master serves
 ▲ 12182        the slot of a key, or the slot that is moving
 ▲ ▼ keys       a master gains or loses keys in a reshard
-fail?, fail    one node suspects this node; most masters agree`, `mymaster     哨兵对主节点的称呼；等号后面是现在的主节点
+fail?, fail    one node suspects this node (pfail); most masters agree`, `mymaster     哨兵对主节点的称呼；等号后面是现在的主节点
 quorum 2     判定主节点下线需要几个哨兵同意
 ok           这个哨兵能收到主节点的响应
 s_down       这个哨兵太久没有收到主节点的响应
@@ -76,7 +80,7 @@ TILT         这个哨兵不再信任自己的计时，不会发起故障转移
 ····         没有运行中的主节点负责的槽
 ▲ 12182      键所在的槽，或者正在迁移的槽
 ▲ ▼ 个键     重新分片时，主节点的键在增加或减少
-fail?、fail  某个节点怀疑它已下线；多数主节点已确认`)
+fail?、fail  某个节点怀疑它已下线（pfail）；多数主节点已确认`)
 
 	HelpMoreSymbolsHint = text("?: the signs of sentinels and clusters · any other key: close", "?：哨兵和集群的符号 · 按其他任意键关闭")
 )

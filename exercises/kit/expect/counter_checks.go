@@ -75,7 +75,8 @@ func RefusedAgain(node, prefix string, args ...string) kit.Check {
 // Called expects the node to have received a command at least n times during the step. Other checks
 // of the step must not use this command.
 func Called(node, command string, n int64) kit.Check {
-	name := kit.T(node+" has been sent "+strings.ToUpper(command), node+" 收到了 "+strings.ToUpper(command))
+	typed := strings.ToUpper(strings.ReplaceAll(command, "|", " ")) // INFO joins a command and its subcommand with a bar
+	name := kit.T(node+" has been sent "+typed, node+" 收到了 "+typed)
 	if n > 1 {
 		name = kit.T(fmt.Sprintf("%s at least %d times", name.En, n), fmt.Sprintf("%s（至少 %d 次）", name.Zh, n))
 	}

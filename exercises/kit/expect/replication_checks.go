@@ -84,8 +84,8 @@ func SyncsSince(ctx context.Context, r *kit.Run, master string) (Syncs, error) {
 // Resynced expects these numbers of full and partial resynchronisations since StoreSyncs. A number above zero may also be exceeded,
 // because the learner may try twice.
 func Resynced(master string, full, partial int64) kit.Check {
-	return That(fmt.Sprintf("%s has served %d full and %s", master, full, kit.Count(partial, "partial resync", "partial resyncs")),
-		fmt.Sprintf("%s 完成了 %d 次全量同步和 %d 次增量同步", master, full, partial),
+	return That(fmt.Sprintf("%s has served another %d full and %s", master, full, kit.Count(partial, "partial resync", "partial resyncs")),
+		fmt.Sprintf("%s 新增了 %d 次全量同步和 %d 次增量同步", master, full, partial),
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			s, err := SyncsSince(ctx, r, master)
 			enough := func(got, want int64) bool { return got == want || want > 0 && got > want }

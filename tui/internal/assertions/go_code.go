@@ -16,7 +16,7 @@ import (
 // plainMethods are methods of go-redis whose parameters are their command's arguments.
 const plainMethods = "ClientList ClusterCountKeysInSlot ClusterGetKeysInSlot ClusterInfo ClusterKeySlot ClusterMyID ClusterNodes ClusterShards " +
 	"ClusterSlots ConfigGet ConfigSet DBSize Del Exists Get HGet HGetAll HLen Incr Info Keys LastSave LIndex LLen LRange MGet Ping Publish RPush " +
-	"SCard StrLen TTL Type"
+	"SCard SlowLogGet StrLen TTL Type"
 
 // sentinelMethods are the methods of go-redis's SentinelClient, by their subcommand.
 var sentinelMethods = map[string]string{
@@ -85,6 +85,13 @@ func replyLines(c kit.Call) []string {
 	reply := val.Call(nil)[0].Interface()
 	if s, ok := reply.(string); ok && !c.Raw && !strings.Contains(s, "\n") {
 		return []string{fmt.Sprintf("%q", s)}
+	}
+	if log, ok := reply.([]redis.SlowLog); ok && len(log) > 0 { // lessons use it to see what a node was sent
+		var lines []string
+		for _, entry := range log {
+			lines = append(lines, strings.Join(entry.Args, " "))
+		}
+		return lines
 	}
 	if lines := entryLines(reflect.ValueOf(reply)); len(lines) > 0 {
 		return lines

@@ -1,7 +1,6 @@
 package assertions
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -15,33 +14,45 @@ import (
 )
 
 // Proof is the go-redis call that decided a check, and the part of its reply that did.
-type Proof struct{ Node, Call, Reply string }
+type Proof struct {
+	Node, Call, Reply string
+	Note              string // what the check made of the reply, if no part of it says that
 
-// ProofOf returns the proof of a result: its last go-redis call, or the last one before a PING. ok is false if the check made none.
+	relevance int // how much the reply's line has in common with the check
+}
+
+// ProofOf returns the proof of a result. That is its last go-redis call other than PING, unless that has a long reply and an earlier long
+// reply has more to do with the check. ok is false if the check made no call.
 func ProofOf(r kit.Result) (p Proof, ok bool) {
-	for _, c := range slices.Backward(r.Trace.Calls) {
+	calls := slices.DeleteFunc(slices.Clone(r.Trace.Calls), func(c kit.Call) bool { return c.Raw })
+	if others := slices.DeleteFunc(slices.Clone(calls), func(c kit.Call) bool { return c.Cmd.Name() == "ping" }); len(others) > 0 {
+		calls = others
+	}
+	for _, c := range slices.Backward(calls) {
+		lines := replyLines(c)
 		switch {
-		case c.Raw:
-		case c.Cmd.Name() != "ping":
-			return proofOf(c, r), true
-		case !ok:
-			p, ok = proofOf(c, r), true
+		case len(lines) == 1 && !ok:
+			return proofOf(c, lines, r), true
+		case len(lines) > 1:
+			if earlier := proofOf(c, lines, r); !ok || earlier.relevance > p.relevance {
+				p, ok = earlier, true
+			}
 		}
 	}
 	return p, ok
 }
 
-func proofOf(c kit.Call, r kit.Result) Proof {
+func proofOf(c kit.Call, lines []string, r kit.Result) Proof {
 	method, params := methodOf(c)
-	reply, ok := decisiveLine(replyLines(c), r.Trace.Seen.En, r.Check+" "+r.Awaited)
-	if !ok { // rather than a line that decided nothing
-		reply = "… " + cmp.Or(r.Seen, r.Check)
-	}
+	p := Proof{Node: c.Node, Call: shortenIDs(oneLine(method + "(" + strings.Join(params, ", ") + ")"))}
+	p.Reply, p.relevance = decisiveLine(lines, r.Trace.Seen.En, r.Check+" "+r.Awaited)
 	if list, isList := c.Cmd.(*redis.StringSliceCmd); isList && len(list.Val()) > maxListItems { // its beginning would prove nothing
-		reply = fmt.Sprintf("len %d … %s", len(list.Val()), r.Seen)
+		p.Reply, p.Note = fmt.Sprint("len ", len(list.Val())), r.Seen
+	} else if p.Reply == "" && len(lines) > 1 { // rather than a line that decided nothing
+		p.Reply, p.Note = "…", r.Seen
 	}
-	reply = clusterNodePattern.ReplaceAllString(reply, "$1 $2$3$4")
-	return Proof{c.Node, shortenIDs(oneLine(method + "(" + strings.Join(params, ", ") + ")")), shortenIDs(oneLine(reply))}
+	p.Reply, p.Note = shortenIDs(oneLine(clusterNodePattern.ReplaceAllString(p.Reply, "$1 $2$3$4"))), shortenIDs(oneLine(p.Note))
+	return p
 }
 
 // maxListItems is the longest list that a reader can check at a glance.
@@ -55,19 +66,19 @@ var (
 
 func shortenIDs(s string) string { return idPattern.ReplaceAllString(s, "$1…") }
 
-// decisiveLine returns the line of a reply that has the most in common with what the check saw, and with its name. ok is false if they
-// mention none.
-func decisiveLine(lines []string, seen, name string) (best string, ok bool) {
+// decisiveLine returns the line of a reply that has the most in common with what the check saw and with its name, and how much that is. Of
+// several lines, it returns none if they mention none.
+func decisiveLine(lines []string, seen, name string) (best string, bestScore int) {
 	if len(lines) == 1 {
-		return lines[0], true
+		return lines[0], 0
 	}
-	bestScore, seenWords, nameWords := 0, wordsOf(seen), wordsOf(name)
+	seenWords, nameWords := wordsOf(seen), wordsOf(name)
 	for _, line := range lines {
 		if score := 2*overlap(line, seenWords) + overlap(line, nameWords); score > bestScore && !strings.HasPrefix(line, "#") {
 			best, bestScore = strings.TrimSpace(line), score
 		}
 	}
-	return best, bestScore > 0
+	return best, bestScore
 }
 
 var wordPattern = regexp.MustCompile(`[a-z0-9]+(?:[-_.][a-z0-9]+)*`)
@@ -92,17 +103,25 @@ func overlap(line string, words []string) (score int) {
 // Line returns the proof in one line of at most width cells. If it is longer, the call and the reply share the room.
 func (p Proof) Line(t *widget.Theme, width int) string {
 	const arrow = " → "
-	room := width - widget.Width(p.Node+" "+arrow)
-	call := shortenCall(p.Call, max(1, room*3/5, room-widget.Width(p.Reply)))
-	return p.Node + " " + t.Accent.Render(call) + arrow + t.Bold.Render(widget.Truncate(p.Reply, max(1, room-widget.Width(call))))
+	room, result := width-widget.Width(p.Node+" "+arrow), p.result(t)
+	call := shortenCall(p.Call, max(1, room*2/3, room-widget.Width(result)))
+	return widget.Truncate(p.Node+" "+t.Accent.Render(call)+arrow+result, width)
 }
 
 // Lines is like Line, but moves the reply to a second line rather than shorten it.
 func (p Proof) Lines(t *widget.Theme, width int) []string {
-	if widget.Width(p.Node+" "+p.Call+" → "+p.Reply) <= width {
+	if widget.Width(p.Node+" "+p.Call+" → "+p.result(t)) <= width {
 		return []string{p.Line(t, width)}
 	}
-	return []string{p.Node + " " + t.Accent.Render(shortenCall(p.Call, width-widget.Width(p.Node)-1)), widget.Truncate("→ "+t.Bold.Render(p.Reply), width)}
+	return []string{p.Node + " " + t.Accent.Render(shortenCall(p.Call, width-widget.Width(p.Node)-1)), widget.Truncate("→ "+p.result(t), width)}
+}
+
+// result returns the reply, and the note as a comment, so that nobody takes it for Redis's words.
+func (p Proof) result(t *widget.Theme) string {
+	if p.Note == "" {
+		return t.Bold.Render(p.Reply)
+	}
+	return t.Bold.Render(p.Reply) + t.Faint.Render(" // "+p.Note)
 }
 
 // shortenCall cuts the middle out of a call that is wider than width, since its last arguments often matter.

@@ -33,12 +33,13 @@ func TestProofIsTheDecisiveCallAndLine(t *testing.T) {
 	}{
 		{slot, nil, "", "", `node-3 ClusterKeySlot("{user}a") → 5474`},
 		{long, nil, "", "", `node-3 Do("SENTINEL", "IS-MASTER-DOWN-BY-ADDR", …, "9001", "7", "bob") → "a"`},
+		{master, nil, "", "master_link_status:up", `node-1 Info("all") → master_link_status:up`},
 		{slot, errors.New("EOF"), "", "", `node-3 ClusterKeySlot("{user}a") → err: EOF`},
 		{info, nil, "the link is up", "up", `node-3 Info("all") → master_link_status:up`},
 		{info, nil, "it refuses with MOVED", "errorstat_MOVED went from 0 to 1", `node-3 Info("all") → errorstat_MOVED:count=1`},
-		{info, nil, "something else", "1", `node-3 Info("all") → … 1`},
+		{info, nil, "something else", "1", `node-3 Info("all") → … // 1`},
 		{nodes, nil, "", "127.0.0.1:7002 has 10 slots", `node-3 ClusterNodes() → 127.0.0.1:7002 master 0-9`},
-		{list, nil, "", "1 of 10 lost", `node-3 LRange("k", 0, -1) → len 9 … 1 of 10 lost`},
+		{list, nil, "", "1 of 10 lost", `node-3 LRange("k", 0, -1) → len 9 // 1 of 10 lost`},
 		{redis.NewStatusCmd(ctx, "ping"), nil, "", "role", `node-1 Info("all") → role:slave`},
 		{master, nil, "the master is down", "flags s_down,master", `node-3 Master("mymaster") → flags: s_down,master`},
 	} {

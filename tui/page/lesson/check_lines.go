@@ -94,7 +94,7 @@ func (m *stepModel) checkParts(i, w int) (name, proof, seen []string) {
 		if r.OK && hasProof {
 			proof = widget.Indent("  ", p.Lines(t, w-2))
 		}
-		if r.Seen != "" && (proof == nil || !strings.Contains(p.Reply, r.Seen)) {
+		if r.Seen != "" && (proof == nil || p.Note == "" && !strings.Contains(p.Reply, r.Seen)) {
 			texts = append(texts, i18n.GotLabel.In(lang)+r.SeenIn(lang))
 		}
 	case i == len(results) && (m.checks.running() || m.run.busy() && m.run.nextLineText() == ""):

@@ -74,6 +74,6 @@ func exchangeLine(t *widget.Theme, x kit.Typed, width int) string {
 		style = t.Warn
 	}
 	echo := strings.Join(strings.FieldsFunc(x.Cmd.Echo(), unicode.IsControl), " ")
-	echo = widget.Truncate(echo, max(minEchoWidth, width-widget.Width(arrow+reply)))
+	echo = widget.Truncate(echo, max(minEchoWidth, width*2/5, width-widget.Width(arrow+reply)))
 	return echo + arrow + style.Render(widget.Truncate(reply, width-widget.Width(echo+arrow)))
 }

@@ -165,6 +165,9 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		}
 		cmd := m.console.Update(msg)
 		m.openPager(msg)
+		if msg.ChangesTopology() && !m.console.IsCommand("") { // no node was running when the lesson began
+			cmd = tea.Batch(cmd, m.console.fetchCommandNames(m.seen.topologySpec.Nodes))
+		}
 		return tea.Batch(cmd, m.stage.Update(msg), m.step.Update(msg))
 	case page.Resumed:
 		return m.step.Update(msg)

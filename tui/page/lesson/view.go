@@ -136,7 +136,7 @@ func (m *Model) paneContent(p pane, box widget.Box) (lines []string, note string
 	case note == "":
 	case p == stepPane && m.hasUnreadText() && !m.run.busy():
 		note = m.common.Theme.Selected.Render(note + " " + i18n.MorePressEnter.In(m.common.Lang))
-	case strings.Contains(note, "▼") && p == m.panes.focus: // the arrow keys may have another use there
+	case strings.Contains(note, "▼") && p == m.panes.focus && !m.canPauseElection(): // the arrow keys may have another use there
 		note += " " + i18n.MorePressSpace.In(m.common.Lang)
 	default:
 		note += " " + i18n.MoreBelow.In(m.common.Lang)
