@@ -188,7 +188,7 @@ func (w *autoViewer) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 	screen, lang := w.Model.View(), w.lang
 	w.shots = append(w.shots, golden.Shot{Screen: screen, Duration: shotInterval})
 	offers := func(labels ...string) bool {
-		return slices.ContainsFunc(labels, func(l string) bool { return strings.Contains(ansi.Strip(screen), "[enter] "+l) })
+		return slices.ContainsFunc(labels, func(l string) bool { return strings.Contains(ansi.Strip(screen), "[enter] "+l+" ") })
 	}
 	if w.promptShots++; !offers(i18n.AnswerKeyLabel.In(lang), i18n.RunStep.In(lang), i18n.NextStep.In(lang), i18n.SeeAnswer.In(lang), i18n.NextLesson.In(lang), i18n.DemoWhatNext.In(lang)) {
 		w.promptShots = 0
