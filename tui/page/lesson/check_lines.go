@@ -118,11 +118,11 @@ func (m *stepModel) checkParts(i, w int) (name, proof, seen []string) {
 // minShownDuration is the shortest wait for a check that is worth showing.
 const minShownDuration = 100 * time.Millisecond
 
-// maxProofLines is how many lines the checks may take above a step's answer. The smallest pane has one more.
-const maxProofLines = 7
+// maxProofLines is how many lines the checks may take above a step's answer: one page of the smallest pane.
+const maxProofLines = 8
 
 // proofLines repeats the checks of a passed step in its text, unless their own pane is on the screen. If they are too many, it prefers those
-// with a go-redis call.
+// with a go-redis call, and the later ones, which tend to be the step's conclusion.
 func (m *stepModel) proofLines(w int) []string {
 	if m.panes.sideBySide() && !m.hasLoadProgram() {
 		return nil
@@ -135,13 +135,13 @@ func (m *stepModel) proofLines(w int) []string {
 			others = append(others, i)
 		}
 	}
-	all := slices.Concat(withCall, others)
+	all := slices.Concat(others, withCall)
 	if lines := m.fitChecks(slices.Sorted(slices.Values(all)), w, maxProofLines); len(lines) <= maxProofLines {
 		return lines
 	}
-	const shown = maxProofLines / 2
+	const shown = (maxProofLines - 1) / 2
 	more := fmt.Sprintf(i18n.MoreChecks.In(m.common.Lang), len(all)-shown)
-	return append(m.fitChecks(all[:shown], w, maxProofLines-1), m.common.Theme.Faint.Render(more))
+	return append(m.fitChecks(all[len(all)-shown:], w, maxProofLines-1), m.common.Theme.Faint.Render(more))
 }
 
 func (m *stepModel) checkName(c kit.Check) string {

@@ -210,14 +210,21 @@ func (r *lessonReader) wantLastReply(screen []string) error {
 	return nil
 }
 
-// wantProofs looks for the decisive call of the first check that has one.
+// wantProofs looks for the decisive call of a check: the last one that has a call, or the first one in the checks' own pane.
 func (r *lessonReader) wantProofs(screen []string) error {
-	for _, result := range r.m.Passed() {
-		if p, ok := assertions.ProofOf(result); ok && !strings.Contains(compact(screen...), compact(p.Node)+beginning(p.Call)) {
-			return fmt.Errorf("the call %v is not on the screen", p)
-		} else if ok {
-			break
+	results := slices.Clone(r.m.Passed())
+	if r.common.Width == page.MinWidth {
+		slices.Reverse(results)
+	}
+	for _, result := range results {
+		p, ok := assertions.ProofOf(result)
+		if !ok {
+			continue
 		}
+		if !strings.Contains(compact(screen...), compact(p.Node)+beginning(p.Call)) {
+			return fmt.Errorf("the call %v is not on the screen", p)
+		}
+		break
 	}
 	return nil
 }
