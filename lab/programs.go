@@ -11,7 +11,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
+	"redislab/lab/clock"
 	"redislab/lab/internal/cmdline"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/program"
@@ -123,7 +125,7 @@ func (h programHost) StartServer(ctx context.Context, id string, options []strin
 	n := h.lab.Node(id)
 	n.lifecycleMu.Lock()
 	defer n.lifecycleMu.Unlock()
-	if status, err := h.checkPort(n, options, stderr); status != 0 {
+	if status, err := h.checkPort(ctx, n, options, stderr); status != 0 {
 		return status, err
 	}
 	if _, err := n.prepareAddress(); err != nil {
@@ -142,22 +144,42 @@ func (h programHost) StartServer(ctx context.Context, id string, options []strin
 
 // checkPort fails if a node has the configured port already, or if the lab would not find n there. It doesn't leave that to a second
 // server, which would write to the files of the first.
-func (h programHost) checkPort(n *Node, options []string, stderr io.Writer) (int, error) {
+func (h programHost) checkPort(ctx context.Context, n *Node, options []string, stderr io.Writer) (int, error) {
 	name := map[bool]string{true: "port", false: "tls-port"}[h.lab.clientTLS == nil]
 	own, fallback := cmp.Or(n.lease.Place().ListenPort, n.Port()), map[bool]string{true: "26379", false: "6379"}[n.spec.Sentinel]
 	port, err := strconv.Atoi(cmp.Or(n.startSettings(options)[name], fallback))
 	hasPort := func(o *Node) bool {
-		return o.isRunning() && (o.Host() == n.Host() && o.Port() == port || o == n && port == own)
+		return (o.Host() == n.Host() && o.Port() == port || o == n && port == own) && keepsRunning(ctx, o)
 	}
 	switch {
 	case slices.ContainsFunc(h.lab.Nodes(), hasPort):
 		fmt.Fprintf(stderr, "# Warning: Could not create server TCP listening socket %s:%d: bind: Address already in use\n"+
 			"# Failed listening on port %[2]d (TCP), aborting.\n", n.Host(), port)
 		return 1, nil
-	case n.isRunning():
+	case keepsRunning(ctx, n):
 		return 1, say.Errorf("%s is %s: kill or stop it first", "%s %s：请先 kill 或 stop", n.ID(), n.State())
 	case err == nil && port != own: // the server itself reports a port that is not a number
 		return 1, say.Errorf("in this lab, %s needs \"%s %d\", not %d", "在这个实验环境中，%s 需要 \"%s %d\"，而不是 %d", n.ID(), name, own, port)
 	}
 	return 0, nil
+}
+
+// keepsRunning reports whether a node runs and is not on its way out. After SHUTDOWN, a client sees its connection close before the lab
+// learns of the node's end. So if the node takes no more connections, keepsRunning waits for that news.
+func keepsRunning(ctx context.Context, n *Node) bool {
+	if n.State() != StateUp {
+		return n.isRunning()
+	}
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
+	conn := n.adminConn()
+	defer conn.Close()
+	_, err := conn.Do(ctx, []string{"PING"})
+	isClosed := slices.Contains([]string{"refused", "closed"}, ErrorKind(err))
+	for isClosed && n.isRunning() {
+		if (clock.Wall{}).Sleep(ctx, 10*time.Millisecond) != nil {
+			break
+		}
+	}
+	return n.isRunning()
 }
