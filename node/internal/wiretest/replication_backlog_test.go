@@ -143,14 +143,29 @@ func TestPromotionLikeRedis(t *testing.T) {
 func TestWaitLikeRedis(t *testing.T) {
 	compareScenario(t, func(p *scenarioRun) {
 		m, r := p.start("m"), p.start("r")
+		// A WAIT that blocks asks for acknowledgements in the stream. Whether one blocks after a write depends on when the replica's
+		// regular acknowledgement comes, so the whole offset can't be compared.
+		observer := &scenarioServer{p: p, name: "m", c: testClient(p.t, m.addr)} // INFO on m's connection would change what WAIT waits for
+		waitAndRecordGrowth := func(replicas, timeout string) {
+			offset := func() int {
+				n, err := strconv.Atoi(observer.info("replication")["master_repl_offset"])
+				if err != nil {
+					p.t.Fatal(err)
+				}
+				return n
+			}
+			before := offset()
+			m.do("WAIT", replicas, timeout)
+			p.recordf("the stream grew by %d", offset()-before)
+		}
 		m.do("WAIT", "0", "0")
 		m.do("WAIT", "1", "20")
 		r.replicateFrom(m)
 		m.awaitReplicasSynced(r)
 		m.do("SET", "k", "v")
 		m.do("WAIT", "1", "0")
-		m.do("WAIT", "2", "20")
-		m.do("WAIT", "-1", "20")
+		waitAndRecordGrowth("2", "20")
+		waitAndRecordGrowth("-1", "20")
 		// In a transaction nothing is waited for: what counts is what was acknowledged before it began.
 		m.awaitReplicasSynced(r)
 		conn := m.connectFakeReplica()
@@ -164,19 +179,15 @@ func TestWaitLikeRedis(t *testing.T) {
 		}
 		// What counts is the offset after the client's own last command.
 		m.awaitReplicasSynced(r)
-		before := m.info("replication")["master_repl_offset"]
 		m.do("GET", "k")
-		m.do("WAIT", "1", "0")
-		p.recordf("the stream did not grow: %v", before == m.info("replication")["master_repl_offset"])
+		waitAndRecordGrowth("1", "0")
 		m.do("SET", "k", "v")
 		m.do("WAIT", "1", "0")
-		m.recordInfoFields("replication", "master_repl_offset")
 		r.do("WAIT", "1", "0")
 		// Without replicas the request for acknowledgements goes into the stream all the same.
 		r.do("REPLICAOF", "NO", "ONE")
 		m.awaitField("replication", "connected_slaves", "0")
-		m.do("WAIT", "1", "20")
-		m.recordInfoFields("replication", "master_repl_offset")
+		waitAndRecordGrowth("1", "20")
 	})
 }
 
