@@ -1,4 +1,4 @@
-package kit
+package kit_test
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"redislab/exercises/kit"
 	"redislab/lab"
 )
 
@@ -29,7 +30,7 @@ func TestSplitLine(t *testing.T) {
 		{line: `   `, bad: true},
 	}
 	for _, tt := range tests {
-		got, err := SplitLine(tt.line)
+		got, err := kit.SplitLine(tt.line)
 		if (err != nil) != tt.bad {
 			t.Errorf("SplitLine(%q): error %v, want one: %v", tt.line, err, tt.bad)
 		}
@@ -67,18 +68,18 @@ It says OK.
 `
 
 func TestParsePage(t *testing.T) {
-	p, err := ParsePage(pageText, En)
+	p, err := kit.ParsePage(pageText, kit.En)
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := Page{
+	want := kit.Page{
 		Title: "The title", Summary: "What it is about.\n\nTwo paragraphs.", Order: []string{"one", "two"},
-		Steps: map[string]Section{
+		Steps: map[string]kit.Section{
 			"one": {Line: 7, Title: "First step", Body: "Text with a fence:\n\n```\n## not a heading\n```"},
-			"two": {Line: 15, Title: "Second: with a colon", Body: "Body.", Question: &Question{
-				Text:    T("What will it say?", ""),
-				Choices: []Choice{{"ok", T("OK: it is fine", "")}, {"error", T("an error", "")}},
-				Explain: T("It says OK.\n\n- Always.", ""),
+			"two": {Line: 15, Title: "Second: with a colon", Body: "Body.", Question: &kit.Question{
+				Text:    kit.T("What will it say?", ""),
+				Choices: []kit.Choice{{"ok", kit.T("OK: it is fine", "")}, {"error", kit.T("an error", "")}},
+				Explain: kit.T("It says OK.\n\n- Always.", ""),
 			}},
 		},
 	}
@@ -90,20 +91,20 @@ func TestParsePage(t *testing.T) {
 // Editors and keyboards write some marks in their own way. The lesson must still mean the same.
 func TestParsePageAcceptsLooseMarkup(t *testing.T) {
 	plain := "# t\n\nAbout.\n\n## a: A\n\nText.\n\n> One more.\n\n> Two.\n\nEnd.\n\n### Q?\n\n- [x] X and X\n- [y] Y\n\nSo.\n"
-	want, err := ParsePage(plain, En)
+	want, err := kit.ParsePage(plain, kit.En)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, change := range [][2]string{
 		{"# t", "\ufeff# t"}, {"a: A", "a：A"}, {"\n\n> Two", "\n>\n> Two"}, {"> One", ">One"}, {"One more", "One\nmore"}, {"X and", "X\n  and"},
 	} {
-		got, err := ParsePage(strings.Replace(plain, change[0], change[1], 1), En)
+		got, err := kit.ParsePage(strings.Replace(plain, change[0], change[1], 1), kit.En)
 		if d := cmp.Diff(want, got); d != "" || err != nil {
 			t.Errorf("%q: %v\n%s\nwant d = %q, no error", change, err, d, "")
 		}
 	}
 	steps := "# t\n\n## a: A\n\n- Do:\n\n  ```lab\n  check up node-1\n```\n\n## b: B\n\nText.\n"
-	if p, err := ParsePage(steps, En); err != nil || len(p.Order) != 2 || len(p.Steps["a"].Lab) != 1 {
+	if p, err := kit.ParsePage(steps, kit.En); err != nil || len(p.Order) != 2 || len(p.Steps["a"].Lab) != 1 {
 		t.Errorf("a block that is moved in: %+v, %v; want no error, len(p.Order) = 2, len(p.Steps[\"a\"].Lab) = 1", p, err)
 	}
 }
@@ -119,7 +120,7 @@ func TestParsePageSaysWhatIsWrong(t *testing.T) {
 		"# t\n## a: A\n### Q?\n- [x] X\n\nSo.\n### R?\n":     "step a: a step can have only one question",
 		"# t\n## a: A\n### Q?\n- [x] X\n- [y] Y\n\nSo.\n> H": "step a: hints must come before the question",
 	} {
-		if _, err := ParsePage(text, En); err == nil || !strings.Contains(err.Error(), says) {
+		if _, err := kit.ParsePage(text, kit.En); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("ParsePage(%q): error %v, want %q", text, err, says)
 		}
 	}
@@ -131,81 +132,81 @@ const (
 )
 
 // validLesson is a lesson without mistakes.
-func validLesson() Exercise {
+func validLesson() kit.Exercise {
 	prose := fstest.MapFS{
 		"a_b.en.md": {Data: []byte("# T\n\nSum.\n\n## s: S\n\nText.\n" + questionEn)},
 		"a_b.zh.md": {Data: []byte("# 题\n\n简介。\n\n## s: 步\n\n正文。\n" + questionZh)},
 	}
-	ex := Exercise{
+	ex := kit.Exercise{
 		ID: "ch/a-b", Chapter: "ch", Topology: lab.Single, Items: []int{1},
-		Steps: []Step{{
-			Name: "s", Commands: []Cmd{{"node-1", "PING"}},
-			Answer: func(context.Context, *Run) (string, error) { return "a", nil },
-			Checks: []Check{{Name: T("c", "查"), Items: []int{1}, Probe: alwaysHolds}},
+		Steps: []kit.Step{{
+			Name: "s", Commands: []kit.Cmd{{"node-1", "PING"}},
+			Answer: func(context.Context, *kit.Run) (string, error) { return "a", nil },
+			Checks: []kit.Check{{Name: kit.T("c", "查"), Items: []int{1}, Probe: alwaysHolds}},
 		}},
 	}
-	return Bind(prose, ex)[0]
+	return kit.Bind(prose, ex)[0]
 }
 
 func TestValidateAcceptsAValidLesson(t *testing.T) {
 	ex := validLesson()
-	for _, err := range Validate([]Exercise{ex}) {
+	for _, err := range kit.Validate([]kit.Exercise{ex}) {
 		t.Error(err)
 	}
-	if ex.Title != T("T", "题") || ex.Steps[0].Title != T("S", "步") || ex.Summary.Zh != "简介。" {
+	if ex.Title != kit.T("T", "题") || ex.Steps[0].Title != kit.T("S", "步") || ex.Summary.Zh != "简介。" {
 		t.Errorf("Bind filled in %+v, %+v, %+v; want ex.Title = T(\"T\", \"题\"), ex.Steps[0].Title = T(\"S\", \"步\"), ex.Summary.Zh = %q",
 			ex.Title, ex.Summary, ex.Steps[0].Title, "简介。")
 	}
-	want := &Question{Text: T("Q?", "问？"), Choices: []Choice{{"a", T("A", "甲")}, {"b", T("B", "乙")}}, Explain: T("Because.", "因为。")}
+	want := &kit.Question{Text: kit.T("Q?", "问？"), Choices: []kit.Choice{{"a", kit.T("A", "甲")}, {"b", kit.T("B", "乙")}}, Explain: kit.T("Because.", "因为。")}
 	if d := cmp.Diff(want, ex.Steps[0].Question); d != "" {
 		t.Errorf("got %v, want %q", d, "")
 	}
 }
 
 func TestValidateFindsMistakes(t *testing.T) {
-	step := func(change func(*Step)) func(*Exercise) {
-		return func(ex *Exercise) { change(&ex.Steps[0]) }
+	step := func(change func(*kit.Step)) func(*kit.Exercise) {
+		return func(ex *kit.Exercise) { change(&ex.Steps[0]) }
 	}
 	// prose gives the step another text in one language.
-	prose := func(lang, text string) func(*Exercise) {
-		return func(ex *Exercise) {
+	prose := func(lang, text string) func(*kit.Exercise) {
+		return func(ex *kit.Exercise) {
 			files := maps.Clone(ex.Prose.(fstest.MapFS))
 			files["a_b."+lang+".md"] = &fstest.MapFile{Data: []byte("# T\n\nSum.\n\n## s: S\n\n" + text)}
-			*ex = Bind(files, *ex)[0]
+			*ex = kit.Bind(files, *ex)[0]
 		}
 	}
 	tests := []struct {
 		name   string
-		change func(*Exercise)
+		change func(*kit.Exercise)
 		says   string
 	}{
-		{"chapter", func(ex *Exercise) { ex.Chapter = "other" }, "the ID must be the chapter"},
-		{"topology", func(ex *Exercise) { ex.Topology = nil }, "no topology"},
-		{"bad topology", func(ex *Exercise) { ex.Topology = func() lab.Topology { return lab.Topology{} } }, "topology:"},
-		{"unproved item", func(ex *Exercise) { ex.Items = []int{1, 2} }, "item 2 is proved by no check"},
-		{"unknown item", step(func(s *Step) { s.Checks[0].Items = []int{1, 999} }), "names item 999"},
-		{"prerequisite", func(ex *Exercise) { ex.After = []string{"ch/later"} }, "not an earlier lesson"},
-		{"no check", step(func(s *Step) { s.Checks = nil }), "has no check"},
-		{"one language", step(func(s *Step) { s.Checks[0].Name = T("c", "") }), "both languages"},
-		{"no probe", step(func(s *Step) { s.Checks[0].Probe = nil }), "a probe"},
-		{"half a command", step(func(s *Step) { s.Commands[0].Node = "" }), "incomplete"},
-		{"quotes", step(func(s *Step) { s.Commands[0].Line = `SET k "v` }), "unbalanced quotes"},
-		{"lab verb", step(func(s *Step) { s.Commands[0] = Cmd{LabNode, "kil master"} }), `unknown lab command "kil"`},
-		{"lab usage", step(func(s *Step) { s.Commands[0] = Cmd{LabNode, "cut master"} }), "cut takes two ends"},
-		{"no answer", step(func(s *Step) { s.Answer = nil }), "a_b.en.md: step s: it asks a question and has no Answer in Go"},
+		{"chapter", func(ex *kit.Exercise) { ex.Chapter = "other" }, "the ID must be the chapter"},
+		{"topology", func(ex *kit.Exercise) { ex.Topology = nil }, "no topology"},
+		{"bad topology", func(ex *kit.Exercise) { ex.Topology = func() lab.Topology { return lab.Topology{} } }, "topology:"},
+		{"unproved item", func(ex *kit.Exercise) { ex.Items = []int{1, 2} }, "item 2 is proved by no check"},
+		{"unknown item", step(func(s *kit.Step) { s.Checks[0].Items = []int{1, 999} }), "names item 999"},
+		{"prerequisite", func(ex *kit.Exercise) { ex.After = []string{"ch/later"} }, "not an earlier lesson"},
+		{"no check", step(func(s *kit.Step) { s.Checks = nil }), "has no check"},
+		{"one language", step(func(s *kit.Step) { s.Checks[0].Name = kit.T("c", "") }), "both languages"},
+		{"no probe", step(func(s *kit.Step) { s.Checks[0].Probe = nil }), "a probe"},
+		{"half a command", step(func(s *kit.Step) { s.Commands[0].Node = "" }), "incomplete"},
+		{"quotes", step(func(s *kit.Step) { s.Commands[0].Line = `SET k "v` }), "unbalanced quotes"},
+		{"lab verb", step(func(s *kit.Step) { s.Commands[0] = kit.Cmd{kit.LabNode, "kil master"} }), `unknown lab command "kil"`},
+		{"lab usage", step(func(s *kit.Step) { s.Commands[0] = kit.Cmd{kit.LabNode, "cut master"} }), "cut takes two ends"},
+		{"no answer", step(func(s *kit.Step) { s.Answer = nil }), "a_b.en.md: step s: it asks a question and has no Answer in Go"},
 		{"no question", prose("en", "Text.\n"), "a_b.en.md: step s: it has an Answer in Go and no question"},
 		{"choice in one language", prose("zh", "正文。\n\n### 问？\n\n- [a] 甲\n- [c] 丙\n\n因为。\n"), "a_b.zh.md: step s: choice [b] is missing"},
-		{"step without prose", step(func(s *Step) { s.Name = "t" }), "needs \"## t: Title\""},
-		{"summary of a run", func(ex *Exercise) {
+		{"step without prose", step(func(s *kit.Step) { s.Name = "t" }), "needs \"## t: Title\""},
+		{"summary of a run", func(ex *kit.Exercise) {
 			ex.Prose = fstest.MapFS{"a_b.en.md": {Data: []byte("# T\n\nAfter {val:x}.\n\n## s: S\n\nText.\n")}}
 		}, "the summary is read before"},
-		{"no prose", func(ex *Exercise) { ex.Prose = fstest.MapFS{} }, "prose:"},
+		{"no prose", func(ex *kit.Exercise) { ex.Prose = fstest.MapFS{} }, "prose:"},
 	}
 	for _, tt := range tests {
 		ex := validLesson()
 		tt.change(&ex)
 		var text []string
-		for _, err := range Validate([]Exercise{ex}) {
+		for _, err := range kit.Validate([]kit.Exercise{ex}) {
 			text = append(text, err.Error())
 		}
 		if !strings.Contains(strings.Join(text, "\n"), tt.says) {
@@ -215,7 +216,7 @@ func TestValidateFindsMistakes(t *testing.T) {
 }
 
 func TestValidateFindsDuplicates(t *testing.T) {
-	errs := Validate([]Exercise{validLesson(), validLesson()})
+	errs := kit.Validate([]kit.Exercise{validLesson(), validLesson()})
 	var text []string
 	for _, err := range errs {
 		text = append(text, err.Error())
@@ -226,7 +227,7 @@ func TestValidateFindsDuplicates(t *testing.T) {
 			t.Errorf("want %q, got %q", want, all)
 		}
 	}
-	if got := Uncovered([]Exercise{validLesson()}, 1, 3); !cmp.Equal(got, []int{2, 3}) {
+	if got := kit.Uncovered([]kit.Exercise{validLesson()}, 1, 3); !cmp.Equal(got, []int{2, 3}) {
 		t.Errorf("Uncovered = %v, want [2 3]", got)
 	}
 }

@@ -1,4 +1,4 @@
-package kit
+package kit_test
 
 import (
 	"context"
@@ -8,14 +8,15 @@ import (
 	"testing"
 	"time"
 
+	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/inproc"
 )
 
 // In this lesson the learner must kill one node and must not kill another.
 func TestTroubleListsUnexpectedChanges(t *testing.T) {
-	kill := Step{Name: "kill", Commands: []Cmd{AtLab("kill node-2")}, Checks: []Check{{Name: T("c", "c"), Probe: alwaysHolds,
-		Lost: func(r *Run) bool { return r.Lab.MustNode("node-1").State() == lab.StateKilled }}}}
+	kill := kit.Step{Name: "kill", Commands: []kit.Cmd{kit.AtLab("kill node-2")}, Checks: []kit.Check{{Name: kit.T("c", "c"), Probe: alwaysHolds,
+		Lost: func(r *kit.Run) bool { return r.Lab.MustNode("node-1").State() == lab.StateKilled }}}}
 	ex := lessonWithSteps(writeStep("a", "1"), kill, writeStep("b", "2"))
 	ex.Topology = func() lab.Topology { return lab.OneToMany(2) }
 	for _, c := range []struct {
@@ -33,7 +34,7 @@ func TestTroubleListsUnexpectedChanges(t *testing.T) {
 		{"", "kill node-2 node-3", "check", "{{ } [{node-3 killed}] []}"}, // the next step may need node-3
 	} {
 		inproc.Bubble(t, func(t *testing.T) {
-			r := New(ex, inproc.Sim(), Do, En)
+			r := kit.New(ex, inproc.Sim(), kit.Do, kit.En)
 			must := func(err error) {
 				t.Helper()
 				if err != nil {
@@ -69,7 +70,7 @@ func TestTroubleListsUnexpectedChanges(t *testing.T) {
 
 // A node that the step ends with SHUTDOWN is no trouble. Otherwise the next step would restart for ever.
 func TestRequestedShutdownIsExpected(t *testing.T) {
-	end := Step{Name: "end", Commands: []Cmd{At("node-2", "SHUTDOWN NOSAVE")}, Checks: []Check{{Name: T("c", "c"), Probe: func(_ context.Context, r *Run) (string, error) {
+	end := kit.Step{Name: "end", Commands: []kit.Cmd{kit.At("node-2", "SHUTDOWN NOSAVE")}, Checks: []kit.Check{{Name: kit.T("c", "c"), Probe: func(_ context.Context, r *kit.Run) (string, error) {
 		if r.Lab.MustNode("node-2").State() == lab.StateUp {
 			return "", errors.New("it is up")
 		}
@@ -78,7 +79,7 @@ func TestRequestedShutdownIsExpected(t *testing.T) {
 	ex := lessonWithSteps(end, writeStep("b", "2"))
 	ex.Topology = lab.OneToOne
 	inproc.Bubble(t, func(t *testing.T) {
-		r := New(ex, inproc.Sim(), Do, En)
+		r := kit.New(ex, inproc.Sim(), kit.Do, kit.En)
 		if err := errors.Join(r.Start(t.Context()), r.SkipTo(t.Context(), 1)); err != nil {
 			t.Fatal(err)
 		}
@@ -91,7 +92,7 @@ func TestRequestedShutdownIsExpected(t *testing.T) {
 
 // If the master was not killed yet, Check says so at once instead of waiting for the effects of the kill.
 func TestChecksDoNotWaitForPendingCommands(t *testing.T) {
-	never := Check{Name: T("c", "c"), Within: time.Minute, Probe: func(context.Context, *Run) (string, error) { return "", errors.New("no") }}
+	never := kit.Check{Name: kit.T("c", "c"), Within: time.Minute, Probe: func(context.Context, *kit.Run) (string, error) { return "", errors.New("no") }}
 	for _, c := range []struct{ asked, done, seen string }{
 		{"kill node-1", "", "not done yet: @lab kill node-1"},
 		{"kill node-1 node-2", "kill node-1", "not done yet: @lab kill node-1 node-2"},
@@ -102,10 +103,10 @@ func TestChecksDoNotWaitForPendingCommands(t *testing.T) {
 		{"heal", "", "not done yet: @lab heal"},
 		{"heal", "heal node-1 node-2", "no"},
 	} {
-		ex := lessonWithSteps(Step{Name: "s", Commands: []Cmd{AtLab(c.asked)}, Checks: []Check{never}})
+		ex := lessonWithSteps(kit.Step{Name: "s", Commands: []kit.Cmd{kit.AtLab(c.asked)}, Checks: []kit.Check{never}})
 		ex.Topology = lab.OneToOne
 		inproc.Bubble(t, func(t *testing.T) {
-			r := New(ex, inproc.Sim(), Do, En)
+			r := kit.New(ex, inproc.Sim(), kit.Do, kit.En)
 			if err := errors.Join(r.Start(t.Context()), r.RunDo(t.Context())); err != nil {
 				t.Fatal(err)
 			}

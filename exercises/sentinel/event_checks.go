@@ -63,7 +63,7 @@ func expectODownReached(sentinel, master, end string) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			attempt := odownEventsAtLastAttempt(expect.Events(r, func(lab.Event) bool { return true }), n.Addr())
+			attempt := OdownEventsAtLastAttempt(expect.Events(r, func(lab.Event) bool { return true }), n.Addr())
 			if attempt == nil {
 				return "", r.Errorf("no sentinel has tried to replace %s in this step", "这一步里还没有哨兵尝试替换 %s", n.ID())
 			}
@@ -79,9 +79,9 @@ func expectODownReached(sentinel, master, end string) kit.Check {
 		}).In(newMasterTimeout)
 }
 
-// odownEventsAtLastAttempt returns the +odown of each sentinel that considered the master at this address down when the latest attempt to replace it
+// OdownEventsAtLastAttempt returns the +odown of each sentinel that considered the master at this address down when the latest attempt to replace it
 // began, or later. It returns nil if nobody has tried.
-func odownEventsAtLastAttempt(events []lab.Event, addr string) (attempt map[string]lab.Event) {
+func OdownEventsAtLastAttempt(events []lab.Event, addr string) (attempt map[string]lab.Event) {
 	down := map[string]lab.Event{}
 	for _, e := range events {
 		if e.Kind != lab.EventSentinel || e.Fields["role"] != "master" || e.Fields["addr"] != addr {

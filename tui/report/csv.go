@@ -24,7 +24,7 @@ func (r Report) writeCSV(w io.Writer) error {
 		for _, row := range t.Rows {
 			var cells []string
 			for _, text := range row {
-				cells = append(cells, escapeCell(text))
+				cells = append(cells, EscapeCell(text))
 			}
 			lines = append(lines, cells)
 		}
@@ -39,8 +39,8 @@ var (
 	smallNumberPattern = regexp.MustCompile(`^(0|[1-9]\d{0,10})$`)
 )
 
-// escapeCell returns a text in a form that a spreadsheet neither converts nor runs.
-func escapeCell(text string) string {
+// EscapeCell returns a text in a form that a spreadsheet neither converts nor runs.
+func EscapeCell(text string) string {
 	switch {
 	case strings.ContainsAny(text[:min(1, len(text))], "=+-@\t\r"): // a student may choose a formula as a name
 		return "'" + text

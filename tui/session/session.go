@@ -75,6 +75,13 @@ func (r *Registry) CloseAll() error {
 	return errors.Join(errs...)
 }
 
+// Len returns the number of open sessions.
+func (r *Registry) Len() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.sessions)
+}
+
 // Labs lists the running labs.
 func (r *Registry) Labs() (all []*lab.Lab) {
 	r.mu.Lock()

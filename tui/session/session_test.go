@@ -1,4 +1,4 @@
-package session
+package session_test
 
 import (
 	"bufio"
@@ -15,13 +15,14 @@ import (
 	"redislab/lab"
 	"redislab/lab/proc"
 	"redislab/node/testset"
+	"redislab/tui/session"
 )
 
 func lessonOn(topology lab.Topology, needs ...lab.Capability) kit.Exercise {
 	return kit.Exercise{ID: "test/lesson", Topology: func() lab.Topology { return topology }, Needs: needs, Steps: []kit.Step{{Name: "one"}}}
 }
 
-func openSession(t *testing.T, reg *Registry, ex kit.Exercise) *Session {
+func openSession(t *testing.T, reg *session.Registry, ex kit.Exercise) *session.Session {
 	t.Helper()
 	testset.All.Only(t)
 	b, err := proc.Redis()
@@ -32,7 +33,7 @@ func openSession(t *testing.T, reg *Registry, ex kit.Exercise) *Session {
 // A complete session on real nodes: the view, commands and the console. After CloseAll nothing is
 // left.
 func TestSessionOnRealNodes(t *testing.T) {
-	reg := NewRegistry()
+	reg := session.NewRegistry()
 	reg.ScenarioDir = t.TempDir()
 	topology, err := lab.ParseTopology("one-to-one")
 	if err != nil {
@@ -93,7 +94,7 @@ func TestSessionOnRealNodes(t *testing.T) {
 func TestCloseWhileStarting(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)
-	reg := NewRegistry()
+	reg := session.NewRegistry()
 	s := openSession(t, reg, lessonOn(lab.OneToMany(3)))
 	ended := make(chan error, 1)
 	go func() { ended <- s.Start(t.Context()) }()
@@ -119,7 +120,7 @@ func TestCloseWhileStarting(t *testing.T) {
 }
 
 func TestSkippedLessonLeavesNothing(t *testing.T) {
-	reg := NewRegistry()
+	reg := session.NewRegistry()
 	s := openSession(t, reg, lessonOn(lab.Single(), lab.CanSim))
 	err := s.Start(context.Background())
 	if err == nil || !strings.Contains(err.Error(), "needs [sim]") {
@@ -128,7 +129,7 @@ func TestSkippedLessonLeavesNothing(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Error(err)
 	}
-	if len(reg.sessions) != 0 {
-		t.Errorf("%d sessions are still open", len(reg.sessions))
+	if reg.Len() != 0 {
+		t.Errorf("%d sessions are still open", reg.Len())
 	}
 }

@@ -1,19 +1,20 @@
-package deploy
+package deploy_test
 
 import (
 	"regexp"
 	"strings"
 	"testing"
 
+	"redislab/lab/internal/deploy"
 	"redislab/lab/say"
 )
 
 func TestComposeChanges(t *testing.T) {
-	on := func(c Change, names ...string) []Change {
+	on := func(c deploy.Change, names ...string) []deploy.Change {
 		c.On = names
-		return []Change{c}
+		return []deploy.Change{c}
 	}
-	aof, fixedIPs := setting("appendonly", "yes"), []Change{{Kind: UseFixedIPs}}
+	aof, fixedIPs := setting("appendonly", "yes"), []deploy.Change{{Kind: deploy.UseFixedIPs}}
 	downAfter := on(setting("sentinel down-after-milliseconds", "900"), "b")
 	const (
 		slower  = `\[sentinel down-after-milliseconds m 900\]`
@@ -28,8 +29,8 @@ func TestComposeChanges(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name, files string
-		changes     []Change // nil for the fixes of the flaws
-		want        string   // as in testCase, for the steps and the changed deployment
+		changes     []deploy.Change // nil for the fixes of the flaws
+		want        string          // as in testCase, for the steps and the changed deployment
 	}{
 		{"no command", server(""), on(aof, "b"), "under b, set `command: redis-server --appendonly yes`\n^b: .*appendonly yes\n!^a: .*appendonly"},
 		{"flag", server("command: [redis-server, --appendonly, 'no']"), on(aof, "b"), "change `appendonly`\n^b: .*appendonly yes\n!appendonly no"},
@@ -50,23 +51,23 @@ func TestComposeChanges(t *testing.T) {
 			on(setting("sentinel quorum", "1"), "b"), "In s.conf, change\n{m a 1}"},
 		{"Bitnami's variable", bitnami, downAfter, "REDIS_SENTINEL_DOWN_AFTER_MILLISECONDS=900\nmymaster 900"},
 		{"Bitnami's flags", bitnami, on(setting("hz", "5"), "a"), "REDIS_EXTRA_FLAGS\n^a: .*hz 5"},
-		{"Bitnami's password", bitnami, []Change{{Kind: MatchPasswords}}, "REDIS_MASTER_PASSWORD=PASSWORD\nauth-pass mymaster hunter2"},
+		{"Bitnami's password", bitnami, []deploy.Change{{Kind: deploy.MatchPasswords}}, "REDIS_MASTER_PASSWORD=PASSWORD\nauth-pass mymaster hunter2"},
 		{"Bitnami's IP", bitnami, fixedIPs, "REDIS_MASTER_HOST=172.30.0.101\n{mymaster a 2}\n!names:"},
 		{"fixed IPs", watchedPair("", ""), fixedIPs, "subnet: 172.30.0.0/24\nIn c/s.conf\nreplicaof 172.30.0.101 6379\n{m a 2}\n!names:"},
-		{"passwords", watchedPair("command: --requirepass hunter2", ""), []Change{{Kind: MatchPasswords}},
+		{"passwords", watchedPair("command: --requirepass hunter2", ""), []deploy.Change{{Kind: deploy.MatchPasswords}},
 			"^a: .*masterauth hunter2\n^b: .*requirepass hunter2.*masterauth hunter2\nauth-pass m hunter2"},
 		{"replica and sentinels", "-- compose.yml\nservices:\n  a: {image: 'redis:7.2', command: --requirepass hunter2}",
-			[]Change{{Kind: AddReplicas, Count: 1}, {Kind: AddSentinels, Count: 3}},
+			[]deploy.Change{{Kind: deploy.AddReplicas, Count: 1}, {Kind: deploy.AddSentinels, Count: 3}},
 			"^5 proc\n^replica-1: .*master=a.*masterauth hunter2\n^sentinel-3: .*{mymaster a 2}.*rejoin:file.*auth-pass mymaster hunter2\n!names:"},
 		{"cluster's replicas", three("image: 'redis:7.2', command: --cluster-enabled yes, volumes: ['d#:/data'], ports: ['700#:6379']") +
 			"\n  init: {image: redis, command: redis-cli --cluster create n0:6379 n1:6379 n2:6379 --cluster-replicas 0 --cluster-yes}",
-			[]Change{{Kind: AddReplicas, Count: 1}}, "^6 proc\n^n0-replica: .*master=n"},
+			[]deploy.Change{{Kind: deploy.AddReplicas, Count: 1}}, "^6 proc\n^n0-replica: .*master=n"},
 		{"Bitnami's cluster", three("image: bitnami/redis-cluster, environment: [REDIS_PASSWORD=hunter2, REDIS_NODES=n0 n1 n2, "+
 			"REDIS_CLUSTER_REPLICAS=0, 'REDIS_CLUSTER_CREATOR=${C#:-no}']") + "\n-- .env\nC2=yes",
-			[]Change{{Kind: AddReplicas, Count: 1}}, "^6 proc\n^n0-replica: .*master=n"},
+			[]deploy.Change{{Kind: deploy.AddReplicas, Count: 1}}, "^6 proc\n^n0-replica: .*master=n"},
 		{"external network", strings.Replace(watchedPair("", ""), "services:", "networks: {default: {external: true, name: x}}\nservices:", 1), fixedIPs,
 			"docker network create --subnet 172.30.0.0/24 x\n!names:"},
-		{"volume", server("tmpfs: [/data]"), on(Change{Kind: KeepData}, "b"), "b-data:/data\n^b: .*disk:kept"},
+		{"volume", server("tmpfs: [/data]"), on(deploy.Change{Kind: deploy.KeepData}, "b"), "b-data:/data\n^b: .*disk:kept"},
 		{"two flaws", sentinels("./s.conf:/c/s.conf:ro", "sentinel monitor m a 6379 2"), nil, "^3 proc\n^b-2: .*rejoin:file"},
 		{"same ID", sentinels("./s.conf:/c/s.conf", monitor+"\nsentinel myid abc"), nil, "remove `sentinel myid`\n!myid abc"},
 		{"master can't start", server("command: --daemonize yes"), nil, "^2 proc"},
@@ -74,7 +75,7 @@ func TestComposeChanges(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			writeFiles(t, c.files)
-			d, err := Read(".")
+			d, err := deploy.Read(".")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -99,4 +100,8 @@ func TestComposeChanges(t *testing.T) {
 			}
 		})
 	}
+}
+
+func setting(directive, value string) deploy.Change {
+	return deploy.Change{Kind: deploy.SetDirective, Directive: directive, Value: value}
 }

@@ -1,4 +1,4 @@
-package deploy
+package deploy_test
 
 import (
 	"fmt"
@@ -6,8 +6,11 @@ import (
 	"strings"
 	"testing"
 
+	"redislab/lab/internal/deploy"
 	"redislab/lab/say"
 )
+
+const restarts = deploy.Restart | deploy.RollingRestart
 
 const (
 	bitnamiValues  = "-- values.yaml\n# bitnami/redis\n"
@@ -97,10 +100,10 @@ func TestParentCharts(t *testing.T) {
 	check(t, "prod.yaml", []testCase{{"named overlay", parent + "-- prod.yaml\nredis: {architecture: replication}", "^4 proc\nmaster-0: .*emptydir"}})
 }
 
-func mustReadValues(t *testing.T, files string) *Deployment {
+func mustReadValues(t *testing.T, files string) *deploy.Deployment {
 	t.Helper()
 	writeFiles(t, files)
-	d, err := Read(".")
+	d, err := deploy.Read(".")
 	if err != nil || d.Refusal != nil {
 		t.Fatalf("Read: %v, %v", err, d.Refusal)
 	}
@@ -108,7 +111,7 @@ func mustReadValues(t *testing.T, files string) *Deployment {
 }
 
 func TestValuesThatAreNotModelled(t *testing.T) {
-	type bearing = map[string]Failures
+	type bearing = map[string]deploy.Failures
 	for _, c := range []struct {
 		files string
 		want  bearing
@@ -116,26 +119,26 @@ func TestValuesThatAreNotModelled(t *testing.T) {
 		{sentinelValues + "replica: {command: [], kind: StatefulSet, terminationGracePeriodSeconds: 60, extraEnvVars: [{name: TZ}], " +
 			"podLabels: {a: b}, externalMaster: {enabled: false, host: h}}\ntls: {enabled: true}\nextraDeploy: [{kind: Secret}]", bearing{}},
 		{sentinelValues + "replica: {command: [hunter2], terminationGracePeriodSeconds: 5}",
-			bearing{"replica.command": AnyFailure, "replica.terminationGracePeriodSeconds": RollingRestart}},
+			bearing{"replica.command": deploy.AnyFailure, "replica.terminationGracePeriodSeconds": deploy.RollingRestart}},
 		{sentinelValues + "replica: {lifecycleHooks: {preStop: {exec: {command: [a]}}}, initContainers: [a], configuration: dir /tmp}",
-			bearing{"replica.lifecycleHooks": RollingRestart, "replica.initContainers": restarts, "replica.configuration": restarts}},
-		{sentinelValues + "replica: {nodeSelector: {kubernetes.io/hostname: h}}", bearing{"replica.nodeSelector.kubernetes.io/hostname": Death | Restart}},
-		{sentinelValues + "commonConfiguration: {hz: 5}", bearing{"commonConfiguration.hz": AnyFailure}},
-		{bitnamiValues + "sentinel: {enabled: true, image: {repository: bitnami/redis}}", bearing{"sentinel.image.repository": AnyFailure}},
-		{bitnamiValues + "sentinel: {enabled: true, redisShutdownWaitFailover: false}", bearing{"sentinel.redisShutdownWaitFailover": RollingRestart}},
-		{bitnamiValues + "existingConfigmap: c", bearing{"existingConfigmap": Isolation | restarts}},
-		{haValues + "haproxy: {enabled: true, replicas: 1}", bearing{"haproxy.replicas": Death | Restart}},
+			bearing{"replica.lifecycleHooks": deploy.RollingRestart, "replica.initContainers": restarts, "replica.configuration": restarts}},
+		{sentinelValues + "replica: {nodeSelector: {kubernetes.io/hostname: h}}", bearing{"replica.nodeSelector.kubernetes.io/hostname": deploy.Death | deploy.Restart}},
+		{sentinelValues + "commonConfiguration: {hz: 5}", bearing{"commonConfiguration.hz": deploy.AnyFailure}},
+		{bitnamiValues + "sentinel: {enabled: true, image: {repository: bitnami/redis}}", bearing{"sentinel.image.repository": deploy.AnyFailure}},
+		{bitnamiValues + "sentinel: {enabled: true, redisShutdownWaitFailover: false}", bearing{"sentinel.redisShutdownWaitFailover": deploy.RollingRestart}},
+		{bitnamiValues + "existingConfigmap: c", bearing{"existingConfigmap": deploy.Isolation | restarts}},
+		{haValues + "haproxy: {enabled: true, replicas: 1}", bearing{"haproxy.replicas": deploy.Death | deploy.Restart}},
 		{haValues + "haproxy: {replicas: 1}", bearing{}},
 		{"-- Chart.yaml\napiVersion: v2\nname: redis-ha\nhome: dandy\n-- values.yaml\nmine: 1\ntypo: 1\n-- templates/a.tpl\n{{ .Values.mine }}",
-			bearing{"mine": AnyFailure}},
-		{parentChart + "-- values.yaml\nreplica: {replicaCount: 1}", bearing{"redis": AnyFailure}},
-		{clusterValues + "cluster: {init: false}", bearing{"cluster.init": AnyFailure}},
+			bearing{"mine": deploy.AnyFailure}},
+		{parentChart + "-- values.yaml\nreplica: {replicaCount: 1}", bearing{"redis": deploy.AnyFailure}},
+		{clusterValues + "cluster: {init: false}", bearing{"cluster.init": deploy.AnyFailure}},
 		{"-- values.yaml\nredis-ha: {replicas: 3}", bearing{"redis-ha.persistentVolume.enabled": restarts, "redis-ha.redis.config.save": restarts}},
-		{parentChart + "-- values.yaml\nredis: {sentinel: {enabled: true}, existingConfigmap: c}", bearing{"redis.existingConfigmap": AnyFailure}},
+		{parentChart + "-- values.yaml\nredis: {sentinel: {enabled: true}, existingConfigmap: c}", bearing{"redis.existingConfigmap": deploy.AnyFailure}},
 	} {
 		got := bearing{}
 		for _, u := range mustReadValues(t, c.files).Unmodelled {
-			if u.BearsOn != OnlyStart {
+			if u.BearsOn != deploy.OnlyStart {
 				got[u.Key] = u.BearsOn
 			}
 		}
@@ -146,17 +149,19 @@ func TestValuesThatAreNotModelled(t *testing.T) {
 }
 
 func TestChangesAreWrittenAsValues(t *testing.T) {
-	set := func(name, value string) Change { return Change{Kind: SetDirective, Directive: name, Value: value} }
-	sentinels := Change{Kind: AddSentinels, Count: 3}
+	set := func(name, value string) deploy.Change {
+		return deploy.Change{Kind: deploy.SetDirective, Directive: name, Value: value}
+	}
+	sentinels := deploy.Change{Kind: deploy.AddSentinels, Count: 3}
 	for _, c := range []struct {
 		files       string
-		change      Change
+		change      deploy.Change
 		steps, want string // patterns; no steps if the values can't express the change
 	}{
 		{bitnamiValues + "replica: {replicaCount: 2}", sentinels, "`sentinel.enabled` to `true`.*`replica.replicaCount` to `3`", "^6 proc"},
 		{parentChart + "-- values.yaml\nredis: {architecture: standalone}", sentinels, "`redis.architecture` to `replication`", "^6 proc"},
 		{sentinelValues + "replica: {replicaCount: 2}" + podTables, sentinels, "replicaCount` to `3`", "node-1: .*west/h2(?s:.*)node-2: .*at=/ "},
-		{sentinelValues + "replica: {replicaCount: 2}" + strings.ReplaceAll(podTables, ".2   h2", ".2   h1"), Change{Kind: SpreadOverHosts},
+		{sentinelValues + "replica: {replicaCount: 2}" + strings.ReplaceAll(podTables, ".2   h2", ".2   h1"), deploy.Change{Kind: deploy.SpreadOverHosts},
 			"replica.podAntiAffinityPreset", "node-1: .*at=/ "},
 		{sentinelValues + "-- up.sh\nhelm install x bitnami/redis -f values.yaml --set replica.replicaCount=2", sentinels, "In up.sh", "^6 proc"},
 		{sentinelValues, sentinels, "", ""},
@@ -167,17 +172,17 @@ func TestChangesAreWrittenAsValues(t *testing.T) {
 		{sentinelValues + "replica: {extraFlags: [--appendonly, 'no', --hz, 5]}", set("appendonly", "yes"), "extraFlags", `\[hz 5\] \[appendonly yes\]\]`},
 		{bitnamiValues + "master: {configuration: \"requirepass hunter2\\nappendonly no\"}", set("appendonly", "yes"),
 			"replace `appendonly` in `master.configuration`", `master-0: .*hunter2\] \[appendonly yes`},
-		{bitnamiValues + "master: {persistence: {enabled: false}}", Change{Kind: KeepData}, "`master.persistence.enabled` to `true`.$",
+		{bitnamiValues + "master: {persistence: {enabled: false}}", deploy.Change{Kind: deploy.KeepData}, "`master.persistence.enabled` to `true`.$",
 			"master-0: .*disk:kept"},
-		{bitnamiValues + "cluster: {enabled: true, slaveCount: 1}", Change{Kind: AddReplicas, Count: 2}, "`cluster.slaveCount` to `2`", "^3 proc"},
+		{bitnamiValues + "cluster: {enabled: true, slaveCount: 1}", deploy.Change{Kind: deploy.AddReplicas, Count: 2}, "`cluster.slaveCount` to `2`", "^3 proc"},
 		{"-- requirements.yaml\ndependencies: [{name: redis, version: 10.2.1, repository: '@bitnami'}]\n-- Chart.yaml\nname: a\n" +
 			"-- values.yaml\nredis: {password: hunter2, slave: {persistence: {enabled: false}}}", sentinels,
 			"^Upgrade.*rename `redis.slave` to `redis.replica`", "^6 proc(?s:.*)node-0: .*emptydir"},
-		{clusterValues + "cluster: {nodes: 3, replicas: 0}", Change{Kind: AddReplicas, Count: 1}, "`cluster.nodes` to `6`.*addNodes", "^6 proc"},
+		{clusterValues + "cluster: {nodes: 3, replicas: 0}", deploy.Change{Kind: deploy.AddReplicas, Count: 1}, "`cluster.nodes` to `6`.*addNodes", "^6 proc"},
 		{"-- values.yaml\nrepoServer: {}\nredis-ha: {enabled: true}", set("appendonly", "yes"),
 			"`redis-ha.redis.config.appendonly` to `\"yes\"`", "appendonly yes"},
-		{haValues + "redis: {config: {appendonly: yes}}", Change{Kind: FixFlaw, Value: "redis.config.appendonly"}, `"yes"`, "^6 proc(?s:.*)appendonly yes"},
-		{haValues + "sentinel: {config: {logfile: x}}", Change{Kind: RemoveDirective, Directive: "sentinel logfile"},
+		{haValues + "redis: {config: {appendonly: yes}}", deploy.Change{Kind: deploy.FixFlaw, Value: "redis.config.appendonly"}, `"yes"`, "^6 proc(?s:.*)appendonly yes"},
+		{haValues + "sentinel: {config: {logfile: x}}", deploy.Change{Kind: deploy.RemoveDirective, Directive: "sentinel logfile"},
 			"remove `sentinel.config.logfile`", "^6 proc"},
 		{"-- r.yaml\napiVersion: v1\nspec: {source: {chart: redis-ha, repoURL: dandy, helm: {values: 'replicas: 5'}}}", set("hz", "5"),
 			"In r.yaml", "^10 proc(?s:.*)hz 5"},

@@ -1,4 +1,4 @@
-package deploy
+package deploy_test
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"redislab/lab/internal/deploy"
 	"redislab/lab/say"
 )
 
@@ -15,13 +16,13 @@ import (
 // In files, a line "-- NAME" begins a file, and "-- NAME TARGET" is a link. Every password is hunter2.
 type testCase struct{ name, files, want string }
 
-func describe(d *Deployment) string {
+func describe(d *deploy.Deployment) string {
 	text := fmt.Sprintf("%d processes, files %v, pods %v\n%v\n", len(d.Processes), d.Files, d.Pods, d.Assumptions)
 	for _, flaw := range d.Flaws {
 		text += "flaw " + flaw.Text.En + "\n"
 	}
 	for _, u := range d.Unmodelled {
-		if u.BearsOn == OnlyStart {
+		if u.BearsOn == deploy.OnlyStart {
 			text += fmt.Sprintln("start", u.Key, u.Why.En)
 		} else {
 			text += fmt.Sprintln("unmodelled", u.Key, u.BearsOn, u.On)
@@ -64,7 +65,7 @@ func check(t *testing.T, paths string, cases []testCase) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			writeFiles(t, c.files)
-			d, err := Read(strings.Fields(paths)...)
+			d, err := deploy.Read(strings.Fields(paths)...)
 			if err != nil {
 				t.Fatal(err)
 			}
