@@ -26,10 +26,14 @@ SYSTEMS ?= windows darwin
 # thread. Inlining takes a third of the compiler's time, so only the packages in HOT get it: they serve commands, simulate and draw.
 # Keep go-redis out: since 9.23, its generic fields make the compiler write 2,900 methods again for each package that sees a client.
 HOT = std golang.org/x/crypto/... github.com/yuin/gopher-lua/... github.com/zeebo/... github.com/charmbracelet/x/ansi/... \
-	github.com/clipperhouse/... github.com/rivo/... redislab/node/... redislab/lab/... redislab/tui/widget
+	github.com/clipperhouse/... github.com/rivo/... github.com/mattn/go-runewidth redislab/node/... redislab/lab/... redislab/tui/widget
+# These are within HOT, but only direct or test the others.
+COLD = redislab/lab/twin/... redislab/lab/internal/deploy redislab/lab/control/... redislab/lab/labtest redislab/lab/lives \
+	redislab/lab/proc redislab/node/internal/wiretest redislab/node/command/gen
 export CGO_ENABLED ?= 0
 ifeq ($(MAKELEVEL),0)
-export GOFLAGS := '-gcflags=all=-dwarf=false -c=1 -l' $(foreach p,$(HOT),'-gcflags=$p=-dwarf=false -c=1') $(shell $(GO) env GOFLAGS)
+export GOFLAGS := '-gcflags=all=-dwarf=false -c=1 -l' $(foreach p,$(HOT),'-gcflags=$p=-dwarf=false -c=1') \
+	$(foreach p,$(COLD),'-gcflags=$p=-dwarf=false -c=1 -l') $(shell $(GO) env GOFLAGS)
 endif
 # The compiler and most tests are short-lived, and need not collect garbage often.
 FEWER_COLLECTIONS = GOGC=400
@@ -48,31 +52,37 @@ ARGS ?=
 CODE = $(wildcard lab node exercises tui docker .ci)
 PACKAGES = ./... ./.ci ./.ci/dist
 
+# The packages that the test targets take instead of all: make test PKG=./node/slot. Plain go test works too, but it lacks the flags above,
+# and so compiles everything again.
+PKG ?=
+TESTED = $(or $(PKG),$(PACKAGES))
+
 # What runs more than one goroutine on the same data. Short runs do without real Redis, in which no race can be found, and
 # take a part of the lessons, in simulated time only.
 RACE_PACKAGES = ./exercises ./node/internal/wiretest ./node/host ./node/link ./node/transport ./node/persist ./lab/... \
 	./exercises/kit ./tui/session
 
-.PHONY: help lab test test-all test-release one-address picture screens check manifests race race-build bench compat lives explore fuzz mutants build image systems dist module export release
+.PHONY: help lab test test-all test-release one-address picture screens check manifests race race-build bench compat lives explore fuzz mutants program build image systems dist module export release
 .DEFAULT_GOAL := help
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' Makefile
 
-lab: build ## open the lab in the terminal
+# Other backends start further programs.
+lab: $(if $(findstring --backend,$(ARGS))$(findstring programs,$(ARGS)),build,program) ## build bin/redislab and open the lab in the terminal
 	@./bin/redislab $(ARGS)
 
 # `go doc ./node/testset` says how a test names its set.
-test: ## run the tests that need only Go, with every lesson in simulated time (TESTFLAGS=-v)
-	REDISLAB_TESTS= $(TEST) $(TESTFLAGS) $(PACKAGES)
+test: ## run the tests that need only Go, with every lesson in simulated time (PKG=./lab TESTFLAGS=-v)
+	REDISLAB_TESTS= $(TEST) $(TESTED) $(TESTFLAGS)
 
 test-all: ## also the long tests, and those with real Redis, Chromium and Docker
-	REDISLAB_TESTS=all $(GOTESTSUM) '$(PACKAGES)' $(TESTLIMITS) $(TESTFLAGS)
-	@$(MAKE) --no-print-directory -j3 one-address module manifests
+	REDISLAB_TESTS=all $(GOTESTSUM) '$(TESTED)' $(TESTLIMITS) $(TESTFLAGS)
+	@$(if $(PKG),,$(MAKE) --no-print-directory -j3 one-address module manifests)
 
 test-release: image ## also every lesson in containers, Windows under Wine, and the long searches (hours)
-	REDISLAB_TESTS=release $(GOTESTSUM) '$(PACKAGES)' $(TESTLIMITS) -timeout 4h $(TESTFLAGS)
-	@$(MAKE) --no-print-directory one-address module manifests systems explore lives LIVES=5m
+	REDISLAB_TESTS=release $(GOTESTSUM) '$(TESTED)' $(TESTLIMITS) -timeout 4h $(TESTFLAGS)
+	@$(if $(PKG),,$(MAKE) --no-print-directory one-address module manifests systems explore lives LIVES=5m)
 
 one-address: build ## take the first path on a machine that has only the loopback address 127.0.0.1, as macOS does
 	@.ci/one-address bin/redislab run --mode do --backend inproc first-path
@@ -127,8 +137,10 @@ fuzz: ## run every fuzz target for FUZZTIME (5s)
 mutants: ## run every fuzz target on damaged copies of the inputs it begins with, MUTANTS (100000) of each: ten times as fast
 	REDISLAB_TESTS=all $(GO) test -run '^Fuzz' -timeout 0 -v $(sort $(dir $(shell grep -rl --include='*_test.go' 'mutate[.]Fuzz' $(CODE) | sed 's|^|./|'))) -args -mutants $(MUTANTS)
 
-build: ## build bin/redislab, bin/redislab-node, and for containers bin/redislab-relay
-	CGO_ENABLED=0 $(FEWER_COLLECTIONS) $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab ./tui/redislab
+program: # bin/redislab alone
+	@CGO_ENABLED=0 $(FEWER_COLLECTIONS) GO='$(GO)' .ci/build-program ./tui/redislab -ldflags '$(LDFLAGS)' -o bin/redislab
+
+build: program ## build bin/redislab, bin/redislab-node, and for containers bin/redislab-relay
 	CGO_ENABLED=0 $(FEWER_COLLECTIONS) $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-node ./node/cmd/redislab-node
 	CGO_ENABLED=0 GOOS=linux $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-relay ./docker/relay/redislab-relay
 	cp docker/docker-entrypoint.sh bin/
