@@ -6,7 +6,6 @@ import (
 	"flag"
 	"maps"
 	"os"
-	"runtime"
 	"slices"
 	"sync"
 	"testing"
@@ -33,9 +32,6 @@ func realTimeBackend(testing.TB) lab.Backend  { return inproc.New() }
 
 // TestLessons lets the learner act in every lesson, in simulated time. It also judges the checks of each step.
 func TestLessons(t *testing.T) {
-	if !testset.All.Runs() {
-		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a second core adds a third to the processor time and is no faster
-	}
 	judge := kit.Judge(func(t *testing.T, ex kit.Exercise, rep kit.Report) {
 		judgeAssertions(t, ex, rep)
 		judgeExceptions(t, ex, rep)

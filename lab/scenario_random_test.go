@@ -23,10 +23,11 @@ import (
 	"redislab/lab/verdict"
 	"redislab/lab/view"
 	"redislab/node/event"
+	"redislab/node/testset"
 )
 
 var (
-	scenarioCount = flag.Int("scenarios", 36, "how many scenarios TestRandomScenarios plays")
+	scenarioCount = flag.Int("scenarios", testset.Count(6, 36), "how many scenarios TestRandomScenarios plays")
 	firstScenario = flag.Int("first-scenario", 1, "the seed of the first")
 )
 

@@ -46,12 +46,12 @@ func TestEveryExpectationCanPassAndFail(t *testing.T) {
 		crash = "1s kill *\n3s restart *" // nothing is saved
 		death = "1s kill *"
 	)
-	for _, topology := range []struct{ name, handover string }{
+	for _, topology := range testset.Variants(3, []struct{ name, handover string }{
 		{"single\nnode node-2 replica-of=node-1", ""}, // node lines
-		{"single", ""}, {"one-to-one", ""}, {"one-to-many", ""}, {"tree", ""},
 		{"sentinel:3,1", "1s @sentinel-1 SENTINEL FAILOVER mymaster\n25s end"},
 		{"cluster", "1s @HEIR CLUSTER FAILOVER"},
-	} {
+		{"single", ""}, {"one-to-one", ""}, {"one-to-many", ""}, {"tree", ""},
+	}) {
 		t.Run(topology.name, func(t *testing.T) {
 			parsed, _ := lab.ParseTopology(topology.name)
 			master, replica := "master", ""
@@ -219,13 +219,16 @@ func TestSeededScenariosRepeat(t *testing.T) {
 	for d := 250 * time.Millisecond; d < 8*time.Second; d += 500 * time.Millisecond {
 		limits += fmt.Sprint("\nexpect outage under ", d)
 	}
-	for _, topology := range []string{"sentinel zones=3 down-after-milliseconds=2000", "cluster zones=3 cluster-node-timeout=2000"} {
-		for _, faults := range []string{
+	for i, topology := range []string{"sentinel zones=3 down-after-milliseconds=2000", "cluster zones=3 cluster-node-timeout=2000"} {
+		for j, faults := range []string{
 			"\n2s kill node-1", "\n2s kill node-1\n3s restart node-1", "\n2s pause node-1\n8s resume node-1", "\n2s isolate node-1\n8s heal",
 			"\n2s kill zone-a", " appendonly=yes\n2s power-off node-1\n7s power-on node-1", " ips=own\n2s new-ip node-1",
 			" orchestrator=yes\n1s rollout", " names=yes\n2s dns node-1 slow 3s\n2s stop node-1", "\n1s drop node-2 * 0.2\n2s kill node-1",
 		} {
 			t.Run("", func(t *testing.T) {
+				if i != j%2 { // the quick set plays each fault on one of the topologies
+					testset.All.Only(t)
+				}
 				first := verdictsOf(t, 1, topology+faults+limits)
 				for run := 2; run <= *repeatCount; run++ {
 					for i, v := range verdictsOf(t, 1, topology+faults+limits) {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -18,6 +19,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/verdict"
 	"redislab/lab/view"
+	"redislab/node/testset"
 )
 
 // collectFiles returns the text of each file by the node's address, or by collect.MissingFile.
@@ -208,9 +210,10 @@ func TestCutFileNeverPasses(t *testing.T) {
 		if !passes(whole) || !passes(whole+whole) {
 			t.Fatalf("the whole file doesn't pass:\n%s", whole)
 		}
-		cut := ""
-		for line := range strings.Lines(whole) {
-			if passes(cut) || strings.Contains(cut, "> INFO") && passes(cut+whole) {
+		cut, every := "", testset.Count(16, 1)
+		for i, line := range slices.Collect(strings.Lines(whole)) {
+			isTried := i%every == 0 || strings.Contains(line, "> ") // a prompt begins the next reply
+			if isTried && (passes(cut) || strings.Contains(cut, "> INFO") && passes(cut+whole)) {
 				t.Errorf("the file passes if it is cut before line %d, %q", strings.Count(cut, "\n")+1, line)
 			}
 			cut += line

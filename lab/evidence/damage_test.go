@@ -13,9 +13,10 @@ import (
 
 	"redislab/lab/evidence"
 	"redislab/lab/verdict"
+	"redislab/node/testset"
 )
 
-var damageSeeds = flag.Int("damage-seeds", 8, "how often TestDamageNeverClears damages each input")
+var damageSeeds = flag.Int("damage-seeds", testset.Count(2, 8), "how often TestDamageNeverClears damages each input")
 
 // damages are what happens to evidence on its way into a ticket.
 var damages = []func(text string, random *rand.Rand) string{wrap, addPrefix, duplicate, redact}

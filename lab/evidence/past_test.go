@@ -13,9 +13,10 @@ import (
 
 	"redislab/lab/evidence"
 	"redislab/lab/twin"
+	"redislab/node/testset"
 )
 
-var pastSeeds = flag.Int("past-seeds", 12, "how many pasts TestAPastChangesNothing gives each input")
+var pastSeeds = flag.Int("past-seeds", testset.Count(3, 12), "how many pasts TestAPastChangesNothing gives each input")
 
 // episode is trouble that has ended, as lines of a log. @M stands for the master.
 type episode struct {

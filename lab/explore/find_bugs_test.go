@@ -35,7 +35,7 @@ func services() []service {
 }
 
 func TestFlawsAreFound(t *testing.T) {
-	for _, s := range services() {
+	for _, s := range testset.Variants(1, services()) {
 		t.Run(s.name, func(t *testing.T) {
 			r := inproc.Search(t, sentinelTopology(), func(t *testing.T, l *lab.Lab) { s.run(t, l, false) }, explore.Seed(1), explore.Schedules(2000))
 			f := r.Failure
@@ -52,7 +52,7 @@ func TestFlawsAreFound(t *testing.T) {
 }
 
 func TestCorrectedServicesSurvive(t *testing.T) {
-	for _, s := range services() {
+	for _, s := range testset.Variants(1, services()) {
 		t.Run(s.name, func(t *testing.T) {
 			inproc.Explore(t, sentinelTopology(), func(t *testing.T, l *lab.Lab) { s.run(t, l, true) }, explore.Seed(1), explore.Schedules(20))
 		})

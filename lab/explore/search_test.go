@@ -67,6 +67,36 @@ func TestSeedDeterminesSchedules(t *testing.T) {
 	}
 }
 
+// A search of a few schedules must not miss the failures that every deployment meets.
+func TestFirstSchedulesAreTheStandardFailures(t *testing.T) {
+	var mu sync.Mutex
+	var played []string
+	play := fakePlayer(func(string) bool { return false })
+	_, err := Search(t.Context(), settingsFor(t, lab.Cluster(3, 1), Seed(1), Schedules(12), Without(Reshard)), func(ctx context.Context, job Job) (Outcome, error) {
+		var faults []string
+		for _, s := range job.Steps {
+			faults = append(faults, fmt.Sprint(s.Fault, " ", s.Target, " lasting=", s.IsLasting))
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		played = append(played, strings.Join(faults, ", "))
+		o, err := play(ctx, job)
+		o.Moments = []CommandMoment{{Node: "node-1", Client: "client", Command: "set", IsWrite: true}}
+		return o, err
+	}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{
+		"kill master lasting=true", "power-off master lasting=true", "pause master lasting=true", "kill replica lasting=true",
+		"failover master lasting=false, kill master lasting=true",
+	} {
+		if !slices.Contains(played, want) {
+			t.Errorf("the first schedules lack %q:\n%s", want, strings.Join(played, "\n"))
+		}
+	}
+}
+
 func TestFailureIsMinimized(t *testing.T) {
 	needs := func(lines string) bool {
 		return strings.Contains(lines, "#pause") && strings.Contains(lines, "#drop") && strings.Contains(lines, "#stop")

@@ -177,6 +177,7 @@ func TestKeepGoingListsDistinctFailures(t *testing.T) {
 }
 
 func TestSearchPlaysTheStandardFailuresFirst(t *testing.T) {
+	testset.All.Only(t)                                                       // TestFirstSchedulesAreTheStandardFailures checks the order without a lab
 	r := inproc.Search(t, lab.Cluster(3, 1), func(t *testing.T, l *lab.Lab) { // like redis/rueidis#658, it follows only one failover
 		var masters []*lab.Node
 		write := func() error {

@@ -21,6 +21,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
+	testset.OneThread()
 	if err := labtest.SideBySide(); err != nil {
 		panic(err)
 	}

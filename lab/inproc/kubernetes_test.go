@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/node/testset"
 )
 
 // threePods is a server and a sentinel in each of three pods, after the settings of a first line.
@@ -106,6 +107,9 @@ func TestKubernetesRolloutUnderLoad(t *testing.T) {
 		"cluster by IP":            "cluster orchestrator=kubernetes appendonly=yes",
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "sentinel" && name != "cluster with a hook" {
+				testset.All.Only(t)
+			}
 			simulateText(t, text, func(t *testing.T, l *lab.Lab) {
 				mustDo(t, l, "load writes 20", "wait 2s", "rollout *", "wait-ready 2m")
 				if strings.Contains(text, "prestop") {

@@ -36,7 +36,7 @@ func TestChaosOfLaterVersions(t *testing.T) {
 func playChaos(t *testing.T, seeds int, speaks ...version.Version) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // many small objects, none of which lives long
 	if !testset.Full() {
-		seeds = seeds * 3 / 10
+		seeds = max(2, seeds*3/20)
 	}
 	if *seedCount > 0 {
 		seeds = *seedCount

@@ -22,7 +22,7 @@ func TestChaos(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // many small objects, none of which lives long
 	seeds := 200
 	if !testset.Full() {
-		seeds = 40
+		seeds = 20
 	}
 	for seed := range seeds {
 		c := newChaos(uint64(seed))

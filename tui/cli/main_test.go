@@ -29,6 +29,7 @@ func TestMain(m *testing.M) {
 		Main()
 	}
 	logging.Disable() // as Main does
+	testset.OneThread()
 	os.Exit(m.Run())
 }
 

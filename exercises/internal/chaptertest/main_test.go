@@ -7,9 +7,11 @@ import (
 	"github.com/redis/go-redis/v9/logging"
 
 	"redislab/exercises/kit"
+	"redislab/node/testset"
 )
 
 func TestMain(m *testing.M) {
+	testset.OneThread()
 	logging.Disable() // the tests break connections on purpose
 	m.Run()
 }

@@ -61,14 +61,12 @@ func (p *clientGroup) step(line string) string {
 	c := p.conns[who]
 	switch {
 	case strings.HasPrefix(line, "gone "):
-		for p.control.step(p.t, "exists "+line[5:], nil) != ": 0\n" {
-		}
+		p.control.repeatUntil(p.t, "exists "+line[5:], ": 0\n")
 	case strings.HasPrefix(line, "close "):
 		p.conns[line[6]].Close()
 		delete(p.conns, line[6])
 		left := fmt.Sprintf("connected_clients:%d\r", len(p.conns)+1)
-		for !strings.Contains(p.control.step(p.t, "info clients", nil), left) {
-		}
+		p.control.repeatUntil(p.t, "info clients", left)
 	default:
 		p.waiting[who] = line[1] == '>'
 		var pipeline []byte

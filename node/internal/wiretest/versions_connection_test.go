@@ -223,8 +223,7 @@ func TestRedirectWaitsForTheFailover(t *testing.T) {
 	_, port = core.SplitAddr(replica.Addr().String())
 	replica.Pause()
 	admin.step(t, fmt.Sprintf("failover to 127.0.0.1 %d timeout 1 force", port), nil)
-	for !strings.Contains(admin.step(t, "info replication", nil), "failover-in-progress") {
-	}
+	admin.repeatUntil(t, "info replication", "failover-in-progress")
 	c.step(t, "> get a", nil)
 	waitBlocked(t, addr, "1")
 	replica.Resume()
