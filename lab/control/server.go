@@ -1,11 +1,3 @@
-// Package control serves a lab's command language over HTTP, for tests and services in any language, and runs such programs with the lab's
-// addresses in their environment:
-//
-//	s, err := control.Serve(l, control.Options{})
-//	defer s.Close()
-//	status, err := s.Run(ctx, control.Program{Args: []string{"pytest"}, Stdout: os.Stdout, Stderr: os.Stderr})
-//
-// The program then posts commands such as "kill master" to $REDISLAB_URL. The manual is lab/LANGUAGES.md.
 package control
 
 import (

@@ -1,18 +1,3 @@
-// Package evidence explains a Redis deployment that no lab runs, from its logs, its configuration files and pasted replies.
-//
-//	var in evidence.Input
-//	err := in.AddPaths("logs", "nodes.txt")
-//	report, err := in.Explain()
-//	for _, f := range report.Findings {
-//		fmt.Println(f.Text.En, f.Evidence[0])
-//	}
-//
-// It concludes only from lines that it can quote. It opens only the paths that the caller names, and it never dials or starts a process.
-// A Report contains no passwords and no control characters.
-//
-// Readers cut the input into sources: one process's log, one configuration file, or one node's replies. They work out which sources and
-// addresses are the same node, and put the logs on one clock. One reducer makes the state of that, and the table in rules.go judges
-// the state.
 package evidence
 
 import (

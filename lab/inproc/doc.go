@@ -44,4 +44,95 @@
 //   - The clock starts at midnight of 1 January 2000, UTC.
 //
 // [Explore] and [Replay] also run code that breaks the rules on dialers, servers and locks: see [explore.InProcessTime].
+//
+// With go-redis 9.7, clients in simulated time must not open their first connections at the same moment.
+//
+// # On a busy machine
+//
+// This section applies to every backend that runs in real time. [lab.Run] and a reset return with the masters that the topology
+// asks for, or fail and say why. To get the same with [lab.Start], pass [lab.HoldFailoversUntilReady] and call WaitReady.
+//
+// To prevent an early failover, the lab starts sentinels and cluster nodes with a failure timeout of ten minutes. It sets the
+// topology's timeout when the start is complete, so a sentinel's log has a +set line. A node with rename-command, aclfile,
+// include or "user default" might refuse that command, so it has the topology's timeout from the beginning.
+//
+// The lab measures how late its timers are and, with containers, how long a round trip into their network takes. A failure gets a
+// note about overload after a delay of over 100 ms. A pass gets that note if the delay also reached half the failure timeout.
+// [lab.Lab.Overload] returns the figures. The measure misses a stall of one node alone, such as a wait for a slow disk.
+//
+// # Deployment settings
+//
+// lab/DEPLOYMENTS.md introduces these settings, and leaves out the following details.
+//
+// Hosts and addresses:
+//
+//   - A cluster has one host for each master by default. In Go, [lab.Topology.WithHosts] sets the hosts.
+//   - With ips=own, protected mode is off.
+//   - new-ip and take-ip also work without the setting ips. A moved node then announces its IP address, and take-ip takes the
+//     port too. If the other node is down, take-ip takes its present address.
+//   - Dials to a vacant address hang. For programs outside the lab, they hang only on Linux.
+//   - A master that has moved and was replaced stays an unwatched master. settle and wait-ready accept that.
+//   - A cluster node lists itself at its old address until it receives a MEET, unless it has cluster-announce-ip.
+//   - A Redis replica that learns its master's new address only by gossip keeps dialling the old one. Valkey 9.1 follows the
+//     gossip. So does the lab's valkey-8.0, which wasn't compared with the real one.
+//
+// Host names:
+//
+//   - A name resolves even while its node is down. A fault from dns lasts until "dns NODE ok", heal, repair or settle.
+//   - Replicas and MIGRATE look up a name for each connection. Sentinels also look it up whenever a message names it. The cluster
+//     bus never does.
+//   - A sentinel enters TILT mode if its look-ups add up to more than 2 s between two ticks.
+//
+// Large data sets and slow links:
+//
+//   - The size from dataset is saved if the node persists, travels in full syncs, and is lost with the keys. It doesn't move with
+//     slots.
+//   - It counts in used_memory. Only the allkeys-* policies evict it, before real keys and without telling replicas. The time to
+//     free old data isn't modelled.
+//   - A node logs too early that it has loaded its append-only base file. With aof-use-rdb-preamble no, that file doesn't keep
+//     the size.
+//   - A replica that is down when the command dataset runs stays small until its next full sync.
+//   - Rewinding a playground into a sync, or into the loading of a file, finishes it at once.
+//   - The setting bandwidth applies to each direction and class of link, and heal leaves it in place.
+//
+// The orchestrator:
+//
+//   - restart-delay starts over after a node has run for 10 minutes. A rollout also waits that long before it starts a node.
+//   - With disk=lost, a node restarts with the topology's configuration. That gives a server its first role, and a sentinel a new
+//     ID. With rejoin=sentinels, sentinels keep their IDs.
+//   - A cluster node that has lost its disk is no longer a member, so settle fails until you add it again.
+//   - readiness=synced needs master_link_status:up and cluster_state:ok. Link faults don't affect probes.
+//   - prestop=failover gives a master 20 s to hand over.
+//   - With prestop=request, the master asks the sentinel in its own pod, and doesn't pause writes. That sentinel has already
+//     stopped, unless it has prestop=wait. The new pod waits for a failover, and forces one after 15 s.
+//   - Nodes in one pod keep separate IP addresses.
+//   - kill, pause, resume and power-off skip an orchestrated node that is down.
+//   - With orchestrator=kubernetes, a failed liveness probe sends SIGTERM 30 s before SIGKILL. A pod is unready after three
+//     failed probes. new-ip also replaces the pod, and so does a start after stop or power-off.
+//
+// The endpoint:
+//
+//   - It passes TLS through. The nodes know it as client-endpoint.
+//   - With endpoint=master and no sentinels, it leads to the only master. No fault hides a failover from it. It keeps using the
+//     old master for the length of endpoint-delay.
+//   - With endpoint=any-master, it checks a new master for the length of endpoint-delay. The lab's own client reconnects twice a
+//     second.
+//   - The command "endpoint any-master delay=15s" changes it in a running lab.
+//
+// Power loss:
+//
+//   - Peers get neither FIN nor RST, and new connections hang even after heal.
+//   - On other systems than Linux, or behind a proxy, connect and TCP keepalive succeed, but nothing answers. Keepalive never
+//     fails with [lab.Lab.Dialer].
+//   - repair and settle also fix a torn append-only file.
+//   - Snapshots and configuration files stay whole, because they are synced before they get their names.
+//
+// Large clusters:
+//
+//   - TLS needs more memory, and a load needs up to 1,000 more open files.
+//   - Above 30 nodes, a load reloads its slot map only after failures and once a minute.
+//   - Partitions of hundreds of nodes are slow.
+//
+// These settings report the events lab.new-ip, lab.dns, endpoint.changed, orchestrator.restart-due, orchestrator.restart-failed,
+// orchestrator.not-live, orchestrator.disk-lost and orchestrator.rollout.
 package inproc

@@ -1,11 +1,3 @@
-// Package twin builds a lab's topology from the files of a real deployment, and finds out which single failures it survives.
-//
-//	tw, err := twin.Load(twin.Options{}, "conf")
-//	topology, err := tw.Topology()
-//	inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) { … })
-//
-// A twin takes roles, places, slots, versions, faults and every setting that our node acts on. Scripts and paths never reach it,
-// passwords become stand-ins, and an address is at most the label of a host.
 package twin
 
 import (
