@@ -169,6 +169,7 @@ func (tr transcript) run(t *testing.T, files map[string]string) (outputs []strin
 		script += s.command + "\nstatus_=$?; printf '\\036%d\\036' $status_; (exit $status_)\n"
 	}
 	if tr.lab != "" { // what the lab itself prints isn't part of the transcript
+		testset.Uses(t, "redislab up", nil)
 		sh.env = append(sh.env, "TRANSCRIPT=exec >&3 2>&3\n"+script)
 		script = `redislab up ` + tr.lab + ` -- sh -c "$TRANSCRIPT" 3>&1 >"$HOME/lab.log" 2>&1 || cat "$HOME/lab.log"`
 	}
@@ -221,7 +222,7 @@ func newReaderShell(t *testing.T, files map[string]string) *readerShell {
 	return &readerShell{repository: repository, home: home, dir: dir, env: []string{
 		"REDISLAB_AS_PROGRAM=1", "HOME=" + home, "TMPDIR=" + os.TempDir(), "SHELL=/bin/sh", "LC_ALL=C.UTF-8", "TZ=UTC",
 		"PATH=" + bin + ":/usr/bin:" + os.Getenv("PATH"), // only Debian's programs see Debian's modules
-		"NODE_PATH=/usr/share/nodejs", "PYTHONDONTWRITEBYTECODE=1",
+		"NODE_PATH=/usr/share/nodejs", "PYTHONDONTWRITEBYTECODE=1", "PYTEST_ADDOPTS=-p no:cacheprovider",
 	}}
 }
 
