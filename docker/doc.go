@@ -39,5 +39,42 @@
 // testcontainers-go has a reaper that removes the containers of a killed test. If the reaper's image is missing, this package turns the
 // reaper off for the whole process, also for the containers of other modules. Set TESTCONTAINERS_RYUK_DISABLED=false to keep the reaper;
 // its image is then pulled. The reaper can only be turned off before the first call of testcontainers-go, so create networks with
-// [NewNetwork].
+// [NewNetwork], or set the variable to true.
+//
+// If a running node must see a file at once, call its Dir method after writing the file. [Deployment.Container] returns a node's container.
+// A killed process can leave containers that hadn't started yet. They have the label redislab-lab.owner, and the next lab removes them.
+// [Image] honours TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX, and skips the image's entrypoint, which would change the owner of the lab's files.
+//
+// # The folder
+//
+// Sub-packages:
+//
+//	relay                 carries connections into and out of the containers' network
+//	relay/redislab-relay  the helper program that does so inside the containers
+//	mirror                copies a folder to and from a container that can't mount it
+//	kubernetes            the manifests, and their tests in a module of their own
+//
+// Other files:
+//
+//	Dockerfile            the three images of make image
+//	docker-entrypoint.sh  the entrypoint of redislab-redis
+//	base-image            chooses or builds the base image
+//	up                    starts the Compose file in single, replicated, sentinel or cluster
+//	stack*.yml            the files for a swarm
+//
+// # Details of the images
+//
+// README.md explains the ordinary use. The licence texts are in the images' root folder. make image BASE=IMAGE replaces Debian's image.
+// That base needs a shell, coreutils and setpriv, and gets gosu, nc and procps only if it has apt.
+//
+// The health checks find the server's port, password and TLS settings in /dev/shm. --ready takes --replicas N and --sentinels N.
+// "redis-server FILE" honours protected-mode in the file, but "redislab-node FILE" ignores it. The nodes of a Compose file keep their data if
+// you change REDISLAB_NET after docker-compose down.
+//
+// redislab-redis gives /data and the working directory to user 999, and runs with umask 0077. A mounted folder or named volume keeps its
+// owner if it holds another user's files, unless their names or the server's arguments show that they belong to Redis. You can replace
+// /usr/local/bin/docker-entrypoint.sh. A shell as PID 1 ignores docker stop, so our entrypoints pass SIGTERM to a server that sh -c started.
+//
+// The images' redis-cli has no history, and refuses options that it lacks, such as --hotkeys. redis-check-aof doesn't check the line ending
+// after each argument, and redis-check-rdb doesn't check the data of modules.
 package docker

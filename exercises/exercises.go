@@ -1,8 +1,3 @@
-// Package exercises is the curriculum: it lists every lesson in the recommended order.
-//
-//	for _, ex := range exercises.All() {
-//		fmt.Println(ex.ID, ex.Title.In(kit.En), ex.Items)
-//	}
 package exercises
 
 import (

@@ -64,7 +64,100 @@
 //
 // # Compatibility
 //
-// The names that a test needs keep their meaning, here and in lab/inproc, lab/proc and docker: topologies, nodes, clients, faults, waits,
-// the ledger and views. So do lab/check and the options of lab/explore. Structs may gain fields, so use field names in struct literals.
-// Anything else may change in any version: the backend contract, the texts of events, logs and errors, and all other packages of the module.
+// A program that was written against an earlier release keeps working. "What stays compatible" in tui/UPGRADING.md, in Redis Lab's
+// repository, states that promise and its exceptions.
+//
+// # Sub-packages
+//
+// For your tests:
+//
+//	inproc                 runs nodes in this process, in real or simulated time
+//	proc                   runs nodes as child processes, ours or real Redis
+//	explore                the fault search and the drill
+//	check                  checks for lost writes, repeated jobs, locks and stale reads
+//	check/linear           checks that a history is linearizable
+//	control                the lab's commands over HTTP
+//	miniredis              miniredis's API on our node
+//	miniredis/server       its hooks for commands
+//
+// For deployments that no lab runs:
+//
+//	collect                saves the state of live nodes
+//	evidence               explains logs, files and replies
+//	twin                   builds a simulated copy of a deployment, and tries failures on it
+//
+// What a lab is made of:
+//
+//	backend                the contract between a lab and the place where its nodes run
+//	view                   views and events, as plain data and pure functions
+//	netfault               the network between nodes and clients
+//	netfault/rule          faults on links, as plain data
+//	clock                  time that pauses, steps and speeds up
+//	verdict                passed, failed or not judged
+//	say                    texts and errors in English and Chinese
+//	secret                 hides passwords
+//	textfile               reads hand-written files in any common encoding
+//	output                 writes result files safely
+//
+// The machinery for starting and observing nodes:
+//
+//	internal/topology      builds, parses and validates topologies
+//	internal/nodeconf      the text of the nodes' configuration files
+//	internal/startup       keeps a slow start from causing a failover
+//	internal/certs         TLS certificates
+//	internal/filelimit     the limit on open files
+//	internal/adminconn     the lab's own connection to a node
+//	internal/poll          asks nodes for their state
+//	internal/eventlog      keeps and delivers events
+//	internal/logfile       finds a node's log
+//	internal/dump          a node's data as text
+//	internal/overload      measures how late the machine is
+//	internal/simtime       simulated time
+//	internal/lifetime      ties goroutines and waits to a lab
+//	internal/owner         cleans up after a killed process
+//
+// The machinery for commands, faults and scenarios:
+//
+//	internal/fault         what the menu and the search know of a command
+//	internal/answers       injected error replies
+//	internal/addresses     IP addresses that change
+//	internal/hostnames     DNS
+//	internal/orchestrate   restarts, probes and rolling updates
+//	internal/balancer      the load balancer in front of a master
+//	internal/clusteradmin  creates and reshards clusters
+//	internal/cmdline       parses pasted command lines
+//	internal/program       runs redis-cli and Redis's other programs inside a lab
+//	internal/scenario      parses scenarios
+//	internal/expect        judges their expect lines
+//
+// The machinery for clients:
+//
+//	internal/goredis       adapts go-redis
+//	internal/load          generates steady traffic
+//	internal/outage        records when requests failed
+//	internal/history       records what a program believes, for the ledger and the checks
+//	internal/gateway       gives an outside program addresses of its own
+//	internal/forward       what the proxies share
+//	internal/traffic       tells from connections what a program does
+//
+// The machinery for other people's deployments:
+//
+//	internal/deploy        reads Compose files and Helm values
+//	internal/carry         decides which directives reach a twin
+//	internal/clienterror   recognizes the errors of clients
+//	internal/runbook       repair procedures
+//
+// Small helpers:
+//
+//	internal/bytesize      sizes in the units of redis.conf
+//	internal/caller        finds the line of the test that called the lab
+//	internal/lists         functions on slices
+//	internal/spelling      suggests the name that was meant
+//
+// Tests:
+//
+//	labtest                the suite that every backend must pass
+//	lives                  the soak test
+//	explore/libraries      the search on public Go libraries
+//	miniredis/compare      the comparison with miniredis itself
 package lab

@@ -1,4 +1,3 @@
-// Command tui is the program redislab, for `go run ./tui`. See redislab/tui/redislab.
 package main
 
 import "redislab/tui/cli"

@@ -72,7 +72,7 @@ func laterRewrites(v version.Version) []rewriteCase {
 	return all
 }
 
-// knownToDiffer reports whether a directive with its value is one that VERSIONS.md lists as a difference.
+// knownToDiffer reports whether a directive with its value is one that the comment of redislab-node lists as a difference.
 func knownToDiffer(v version.Version, line string) bool {
 	pattern := map[version.Version]string{
 		version.Redis88: `(?i)activedefrag yes|maxmemory-policy (lru|x)|cluster-slot-stats-enabled yes|tls-port -1|` +

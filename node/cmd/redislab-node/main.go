@@ -1,26 +1,3 @@
-// Command redislab-node is a Redis-compatible server with redis-server's command line:
-//
-//	redislab-node [/path/to/redis.conf] [-] [--directive value …]
-//	redislab-node --port 7000 --save "" --replicaof 127.0.0.1 7001
-//
-// With --sentinel, or under the name redis-sentinel, it is a Redis Sentinel:
-//
-//	redislab-node /path/to/sentinel.conf --sentinel
-//
-// Under the names valkey-server and valkey-sentinel, it speaks valkey-8.0 unless it is told another version.
-//
-// Under the names redis-cli, redis-check-aof and redis-check-rdb, or their valkey-* forms, it acts as these programs.
-// "redislab-node --cluster" is "redis-cli --cluster", for machines that also have the real one.
-//
-// Containers need more. An environment variable sets a directive, as in REDISLAB_CONF_MAXMEMORY=100mb. REDISLAB_CONF is
-// the text of a configuration file that does not exist yet. --health checks the server that was started with the arguments after it.
-// --ready also waits until that server could play its part in a failover. --create-cluster makes a cluster of nodes. --keep-cluster also
-// maintains the cluster afterwards: nodes that come back at other addresses, or without their data, are found by their names and
-// added again:
-//
-//	redislab-node --health --port 7000
-//	redislab-node --create-cluster 1 10.0.0.1:6379 10.0.0.2:6379 …
-//	redislab-node --keep-cluster 1 node-1:6379 node-2:6379 …
 package main
 
 import (

@@ -1,0 +1,57 @@
+// Package exercises is the curriculum: it lists every lesson in the recommended order.
+//
+//	for _, ex := range exercises.All() {
+//		fmt.Println(ex.ID, ex.Title.In(kit.En), ex.Items)
+//	}
+//
+// # Life of a lesson
+//
+// A chapter's package describes a lesson as a topology and steps, with its text in Markdown files beside the code. A [kit.Runner] starts
+// the topology on any backend. For each step, the learner or the runner acts, and the step's checks then ask the nodes through go-redis.
+// The terminal program, redislab run and go test all use that runner. path.go lists the lessons of the two courses.
+//
+// # Sub-packages
+//
+// What lessons are made of:
+//
+//	kit                  lessons, steps, checks and their runner
+//	kit/expect           the checks that most lessons need
+//	kit/wire             the Redis protocol by hand
+//	own                  lessons that are written in Markdown alone
+//	play                 playgrounds and the demo
+//	internal/replkit     helpers for the chapters on replication
+//	internal/clusterkit  helpers for the chapters on the cluster
+//	internal/program     command lines of Redis's own programs
+//
+// The chapters, in order:
+//
+//	single               a single node
+//	replication          a master and its replicas
+//	operations           replication in operation
+//	sentinel             Sentinel
+//	cluster              setting up a cluster, and the tour
+//	distribution         where a key lives
+//	clusterwork          failovers and resharding in a cluster
+//	failures             which failures a cluster survives
+//	bus                  the cluster bus
+//	living               uneven load, and replacing nodes
+//	versions             what has changed since Redis 7.0
+//	trouble              challenges
+//	incidents            challenges from public reports
+//
+// # Rarer cases in writing a lesson
+//
+// README.md has the main rules.
+//
+// If the text warns of a mistake that makes the step unsolvable, detect that mistake with a check's Lost function. List it in Pitfalls with
+// Fatal: true, so that TestPitfalls tries it.
+//
+// A lesson in Go names the versions that it supports with Since and Before. For a minor difference between versions, use expect.ByVersion
+// and describe both behaviours. In "check logged", the word master also matches Valkey's word primary.
+//
+// In a Markdown lesson, full-width characters work in markup, keywords and node names. Keys and values keep them as written. If a no-break
+// or full-width space follows a command's name, such spaces separate all its arguments.
+//
+// Some mistakes fail redislab lint although the lesson still loads: such spaces elsewhere, curly quotes around several words, and unknown
+// placeholders, commands or settings. An unknown command is allowed if the step checks for ERR or EXECABORT.
+package exercises

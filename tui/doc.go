@@ -1,0 +1,69 @@
+// Command tui is the program redislab, for `go run ./tui`. The same program is in tui/redislab, whose comment is written for its users.
+//
+// # Life of a key press
+//
+// Package cli reads the flags, chooses a backend and starts package app, which owns the pages. The lesson's page turns a key into an
+// action, and asks its session to carry that out on a lab. The page gets views and events back, and package topo draws them.
+// Only package cli names backends.
+//
+// # Sub-packages
+//
+// The program:
+//
+//	redislab             the main package that go install names correctly
+//	cli                  commands and flags
+//	headless             list, run, grade and up, without a terminal
+//	explain              the reports of explain and whatif, as text or HTML
+//	manual               the generator of man pages and shell completions
+//	ports                the flag --ports
+//	container            what differs inside the Docker image
+//	quiet                keeps Bubble Tea from querying the terminal at the start
+//	internal/programs    redislab programs
+//
+// Pages:
+//
+//	app                  the root model, which owns the pages
+//	page                 what all pages share: size, theme, language and keys
+//	page/welcome         the start screen
+//	page/curriculum      the list of lessons
+//	page/lesson          a lesson or playground
+//	page/handout         the tutorials' claims, with our verdicts
+//	page/recap           the summary of the first path
+//	page/follow          redislab watch
+//
+// Behind the pages:
+//
+//	session              connects the lesson's page to a running lab
+//	console              the built-in redis-cli
+//	state                a learner's progress and records
+//	i18n                 the program's texts, in English and Chinese
+//	widget               frames, menus, Markdown and word wrap; it knows nothing of Redis
+//	internal/watch       the source of views for redislab watch
+//	internal/savedtest   turns a learner's actions into a Go test
+//
+// Pictures and panes:
+//
+//	topo                 the diagram of the nodes
+//	lanes                the stages of a failover
+//	flow                 the replication stream and its backlog
+//	slots                the slot map
+//	beliefs              what cluster nodes believe about each other
+//	internal/graph       a client's writes over time
+//	internal/inspect     one node's log, configuration, INFO and files
+//	internal/assertions  the go-redis calls of a check
+//
+// A class:
+//
+//	serve                logins over SSH
+//	plan                 the lessons of a class
+//	roster               what each student is doing, and who is stuck
+//	teacher              the teacher's screen
+//	web                  the same overview as a web page
+//	report               the results
+//
+// Test tools:
+//
+//	golden               compares screens with files, and draws them as SVG
+//	page/lesson/fake     a lesson's session without nodes
+//	roster/rostertest    a class without labs
+package main

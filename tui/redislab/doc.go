@@ -1,0 +1,92 @@
+// Command redislab is a lab for Redis. It teaches lessons on live nodes in the terminal, and can also run the same
+// lessons headless.
+//
+//	redislab                                   opens the terminal program
+//	redislab demo                              shows a failover and lost writes in two minutes
+//	redislab play sentinel                     opens a playground
+//	redislab list                              shows the lessons
+//	redislab run --mode do --backend inproc all
+//	redislab report                            shows what a learner or a class did
+//	redislab up one-to-many:2                  runs nodes for redis-cli until ctrl-c
+//	redislab serve --password-file FILE        lets a class log in by SSH
+//
+// tui/README.md and tui/CLASS.md explain the ordinary use. The sections below cover the rarer cases.
+//
+// # Lessons
+//
+// If you edit a node's configuration, keep its port. The diagram doesn't follow an edited requirepass or cluster-enabled. The key o shows
+// the last 500 lines of a log.
+//
+// The lab's clock slows down while the diagram replays an election. Processes and containers keep their speed, so with those backends the
+// diagram lags by a few seconds. A lesson slows only the first election of each step.
+//
+// "Build it yourself" uses the ports of its tutorials. If one of them is taken, it moves to 8101 or above. The first path's summary is saved
+// in the current folder, or in the state folder if that fails.
+//
+// # The console
+//
+// A command that you type or paste anywhere on the page lands in the console. To use a key such as o from there, type it alone and press
+// enter. The command exit ends redis-cli, or leaves the console. A command that you cancel is left out of saved scenarios.
+//
+// Placeholders such as {port:node-1} work anywhere in a line. A pasted prompt such as 127.0.0.1:8002> selects that node. Paths start at the
+// lab's folder, or else at the current node's. redis-7001.conf means the file of the node on port 7001. Options after "redis-server FILE"
+// last for that start only. "kill PID" needs a process ID that only one node has.
+//
+// The console accepts this shell syntax, and refuses all other:
+//
+//	$ ./redis-cli ping  # comment           a prompt sign, a folder before the program, and a comment
+//	COMMAND &                               a final ampersand
+//	COMMAND | grep [-ivE] PATTERN           a filter
+//	echo yes | COMMAND                      answers to a program's questions; printf works too
+//	echo LINE > node-1/redis.conf           replaces a configuration; >> adds to it
+//	700{1..6}                               a range
+//	for port in {7001..7006};do ...;done    a loop
+//
+// # The playground
+//
+// The faults menu offers only what the topology and the backend support. An outage lasts from the first failed write to the next
+// acknowledged one, and is measured for each shard. The key a shows the client's go-redis calls.
+//
+// A saved test overlaps actions as you did, and keeps the order of states and the winners of elections. It says what it can't repeat. It
+// logs arrays and replies that depend on time, instead of asserting them. Its folder has a copy of the lab from your clone, so you can move it.
+//
+// # Commands without a terminal
+//
+// up uses fixed ports, unless you give it a command, --fixture or --listen. With --dir, it replaces only configurations and certificates
+// that a lab wrote.
+//
+// --timeout counts real time, even on the backend sim. After a signal or timeout, a command cleans up within two seconds. It can take longer
+// if it waits for your program, removes containers or saves data.
+//
+// --junit, --html and --out write each file whole or not at all, and append to pipes and devices. They refuse to replace an input, an empty
+// .log, .conf or .aof file, or an earlier result to which something was added. report and explore notice every edit, by checksums in the
+// state folder. Stale results are removed first, so a failed run leaves no old verdict.
+//
+// Errors, events and results show (hidden) for a password in a URL, setting, flag, Redis command or echo line. A password of four or more
+// characters is also hidden wherever else it appears. The live output of your own command is not changed.
+//
+// # In a container
+//
+// up --json marks addresses that work only inside the container with the field container.
+//
+// To keep your progress in a folder of your own, create it and add -v "$PWD/progress:/data" --user "$(id -u):$(id -g)" to docker run.
+// --read-only works too. With both options, the nodes' files go to /dev/shm, which holds 64 MB unless you add --shm-size.
+//
+// # A class
+//
+// A student is also marked as stuck if their lab didn't start. The same happens after 20 s with a broken lab, a stopped clock, a window
+// under 80×24 or no connection.
+//
+// If several SSH keys have the same name in their comments, later students are asked who they are. The answers are kept in key_owners.json
+// in the state folder. To correct an answer, change that key's comment.
+//
+// In a report, X stands for a value that changes between runs. CSV files write 0023 as ="0023", so that spreadsheets keep the zeros.
+//
+// Each node counts as at least 3 MB of --total-memory, which defaults to 4 GB outside Linux. The last quarter of the total is kept for new
+// labs. One command can exceed the limits, and a replica accepts all its master's data. The limits don't cover screens or running scripts.
+//
+// The limits do cover what Lua retains between calls, though 1 MB is always allowed. A call that retains too much gets OOM but keeps its
+// writes, and the node then flushes its scripts or reloads its libraries.
+//
+// Outside a class, the program handles a full disk as tui/CLASS.md describes.
+package main
