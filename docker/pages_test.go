@@ -29,6 +29,7 @@ func pageExamples() []pageExample {
 	const sameSteps = "; TestOneContainer takes the same steps in Go"
 	return []pageExample{
 		{page: "README.md", name: "compose", mark: "docker/up sentinel", run: runComposeExample},
+		composeOutput(),
 		{page: "README.md", name: "one container", mark: "docker run", run: runOneContainerExample},
 		{page: "README.md", name: "Python", mark: "DockerContainer(", whyNot: "Debian lacks Testcontainers for Python" + sameSteps},
 		{page: "README.md", name: "Java", mark: "GenericContainer<>(", whyNot: "Debian lacks Testcontainers for Java" + sameSteps},
@@ -38,6 +39,11 @@ func pageExamples() []pageExample {
 		{page: "HOSTS.md", name: "swarm", mark: "docker stack deploy", run: runSwarmExample},
 		{page: "kubernetes/README.md", name: "kubectl", mark: "kubectl apply", whyNot: "it needs a Kubernetes cluster; make manifests checks the files"},
 	}
+}
+
+// composeOutput is what the compose example prints.
+func composeOutput() pageExample {
+	return pageExample{page: "README.md", name: "compose output", mark: "node-1 10.77.2.11", whyNot: "it is output, which the example compose checks"}
 }
 
 // codeBlocks returns the code blocks of a page.
@@ -199,6 +205,9 @@ func runComposeExample(t *testing.T, block string) {
 		"docker-compose exec", "docker-compose exec -T")) // there is no terminal
 	if !regexp.MustCompile(`(?m)^10\.77\.110\.1[23]\n6379$`).MatchString(out) {
 		t.Errorf("the sentinel doesn't name a replica as the new master:\n%s", out)
+	}
+	if want := adapt(t, composeOutput().block(t), "10.77.2", "10.77.110"); !strings.Contains(out, want) {
+		t.Errorf("the output lacks what the page shows:\n%s\nwant:\n%s", out, want)
 	}
 }
 
