@@ -66,4 +66,6 @@
 //	golden               compares screens with files, and draws them as SVG
 //	page/lesson/fake     a lesson's session without nodes
 //	roster/rostertest    a class without labs
+//	internal/screentest  the tests of pictures, widgets and most pages
+//	internal/classtest   the tests of a class's parts
 package main

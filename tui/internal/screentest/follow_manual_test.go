@@ -1,4 +1,4 @@
-package follow_test
+package screentest
 
 import (
 	"os"
@@ -23,19 +23,19 @@ func TestManualShowsWatch(t *testing.T) {
 	}
 	inproc.Simulate(t, lab.OneToMany(2).WithPorts(8001), func(t *testing.T, l *lab.Lab) {
 		replica := l.MustNode("node-3")
-		check(t, replica.Do(t.Context(), "CONFIG", "SET", "masterauth", "").Err())
-		check(t, replica.Do(t.Context(), "CLIENT", "KILL", "TYPE", "master").Err())
+		checkErr(t, replica.Do(t.Context(), "CONFIG", "SET", "masterauth", "").Err())
+		checkErr(t, replica.Do(t.Context(), "CLIENT", "KILL", "TYPE", "master").Err())
 		var scan watch.Scan
 		for i, n := range l.Nodes() {
 			scan.Servers = append(scan.Servers, watch.Process{PID: 4711 + i, Addr: n.Addr()})
 			// On the simulated clock, the file would seem to have been edited after the node's start.
-			check(t, os.Chtimes(filepath.Join(n.Dir(), "redis.conf"), time.Time{}, time.Now().Add(-time.Hour)))
+			checkErr(t, os.Chtimes(filepath.Join(n.Dir(), "redis.conf"), time.Time{}, time.Now().Add(-time.Hour)))
 			scan.Folders = append(scan.Folders, n.Dir())
 		}
-		s := open(t, l, "", func(_ *screen, o *watch.Options) {
+		s := openWatch(t, l, "", func(_ *watchScreen, o *watch.Options) {
 			o.Scan = func() (watch.Scan, error) { return scan, nil }
 		})
 		defer s.end()
 		s.reads(want...)
-	}, lab.WithPassword(password))
+	}, lab.WithPassword(watchedPassword))
 }
