@@ -61,7 +61,7 @@ func (u *slotsDriver) text(lang kit.Lang) string {
 // compareScreen compares the pane with its golden file, at its size on a small terminal.
 func (u *slotsDriver) compareScreen(name string) {
 	u.Helper()
-	golden.CompareScreen(u.T, name, u.text(kit.En), 76, 11)
+	golden.CompareScreen(u.T, "slots/"+name, u.text(kit.En), 76, 11)
 }
 
 // compareAllScreens compares the pane in all languages, at its sizes on a small and on a large terminal.
@@ -71,7 +71,7 @@ func (u *slotsDriver) compareAllScreens(name string) {
 		u.m.SetSize(size[0], size[1])
 		u.refresh()
 		for _, lang := range kit.Langs() {
-			golden.CompareScreen(u.T, fmt.Sprintf("%s-%s-%dx%d", name, lang, size[0], size[1]), u.text(lang), size[0], size[1])
+			golden.CompareScreen(u.T, fmt.Sprintf("slots/%s-%s-%dx%d", name, lang, size[0], size[1]), u.text(lang), size[0], size[1])
 		}
 	}
 }
