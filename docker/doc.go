@@ -67,6 +67,9 @@
 // README.md explains the ordinary use. The licence texts are in the images' root folder. make image BASE=IMAGE replaces Debian's image.
 // That base needs a shell, coreutils and setpriv, and gets gosu, nc and procps only if it has apt.
 //
+// If Docker can't pull debian:bookworm-slim, make image builds a base image with mmdebstrap. The preStop hook of the Helm chart redis-ha
+// fails on every Debian-based image, including ours, because it uses [[ under /bin/sh.
+//
 // The health checks find the server's port, password and TLS settings in /dev/shm. --ready takes --replicas N and --sentinels N.
 // "redis-server FILE" honours protected-mode in the file, but "redislab-node FILE" ignores it. The nodes of a Compose file keep their data if
 // you change REDISLAB_NET after docker-compose down.

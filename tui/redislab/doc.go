@@ -23,6 +23,9 @@
 // "Build it yourself" uses the ports of its tutorials. If one of them is taken, it moves to 8101 or above. The first path's summary is saved
 // in the current folder, or in the state folder if that fails.
 //
+// On Windows, the lessons cluster/nodes-file and cluster/own-log need Developer Mode, because they use symbolic links.
+// The lesson versions/upgrade runs only on the lab's own nodes, and versions/two-connections only on a real Redis 8.
+//
 // # The console
 //
 // A command that you type or paste anywhere on the page lands in the console. To use a key such as o from there, type it alone and press
@@ -47,8 +50,9 @@
 // The faults menu offers only what the topology and the backend support. An outage lasts from the first failed write to the next
 // acknowledged one, and is measured for each shard. The key a shows the client's go-redis calls.
 //
-// A saved test overlaps actions as you did, and keeps the order of states and the winners of elections. It says what it can't repeat. It
-// logs arrays and replies that depend on time, instead of asserting them. Its folder has a copy of the lab from your clone, so you can move it.
+// A saved test leaves out your pauses. It overlaps actions as you did, and keeps the order of states and the winners of elections. It says
+// what it can't repeat. It logs arrays and replies that depend on time, instead of asserting them. Its folder has a copy of the lab from
+// your clone, so you can move it.
 //
 // # Commands without a terminal
 //
@@ -58,12 +62,25 @@
 // --timeout counts real time, even on the backend sim. After a signal or timeout, a command cleans up within two seconds. It can take longer
 // if it waits for your program, removes containers or saves data.
 //
-// --junit, --html and --out write each file whole or not at all, and append to pipes and devices. They refuse to replace an input, an empty
-// .log, .conf or .aof file, or an earlier result to which something was added. report and explore notice every edit, by checksums in the
-// state folder. Stale results are removed first, so a failed run leaves no old verdict.
+// --junit, --html and --out overwrite only an earlier result that nobody has edited. If the file has any other content, the command exits
+// with status 2. These flags write each file whole or not at all, and append to pipes and devices. They refuse to replace an input, an
+// empty .log, .conf or .aof file, or an earlier result to which something was added. report and explore notice every edit, by checksums in
+// the state folder. Outdated results are removed first, so a failed run leaves no old verdict.
 //
 // Errors, events and results show (hidden) for a password in a URL, setting, flag, Redis command or echo line. A password of four or more
-// characters is also hidden wherever else it appears. The live output of your own command is not changed.
+// characters is also hidden wherever else it appears. Passwords remain visible in saved scenarios, Redis's replies, the output of
+// up --fixture, and the live output of your own command.
+//
+// # Size limits
+//
+// A scenario, class record or progress file can be up to 16 MB. A lesson, class plan, SSH key file or password file can be up to 1 MB.
+// A folder of lessons can hold 1,000 files and 16 MB.
+//
+// # Watch
+//
+// Don't run strip on the programs that "redislab programs" writes, because the version is stored at the end of each file.
+//
+// If a node listens on all addresses, the diagram labels it 127.0.0.1. Findings use the address that the other nodes dial.
 //
 // # In a container
 //
@@ -88,5 +105,14 @@
 // The limits do cover what Lua retains between calls, though 1 MB is always allowed. A call that retains too much gets OOM but keeps its
 // writes, and the node then flushes its scripts or reloads its libraries.
 //
-// Outside a class, the program handles a full disk as tui/CLASS.md describes.
+// Each SSH key admits one student. To admit only one password login per IP address, add --places 1, unless students share an address.
+// A student can paste at most 256 kB.
+//
+// A report can grade the predictions for a step only after some student has passed that step.
+//
+// # A full disk
+//
+// If the disk is still full when the program ends, in a class or not, it exits with status 1 and names a folder unsaved-redislab-….
+// Copy that folder's contents into the state folder. In a container, or if it can't write that folder either, the program prints the
+// unsaved files to the terminal.
 package main

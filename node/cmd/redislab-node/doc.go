@@ -44,12 +44,14 @@
 //
 //   - reshard takes piped answers, and exits with 1 if they end early.
 //   - rebalance refuses negative weights, weights that are all 0, and ambiguous prefixes of IDs.
-//   - Key counts cover all databases.
+//   - Key counts cover all databases. If a node refuses one of the databases in which a slot has keys, the slot doesn't move.
+//   - If the new node isn't usable after 10 s, add-node warns and exits with 0.
 //   - fix prints fewer steps, and warns if slots stay uncovered. It also works when a failover of the source has left the target CLUSTERDOWN.
 //
 // With TLS:
 //
-//   - If a client offers a TLS 1.3 suite that tls-ciphersuites excludes, the connection falls back to TLS 1.2.
+//   - Go's library chooses the TLS 1.3 cipher suite. If a client offers a suite that tls-ciphersuites excludes, the connection falls back
+//     to TLS 1.2.
 //   - Sessions resume only with tickets. tls-ca-cert-dir is read only when it is set.
 //   - Only a CA can have an RSA-PSS key, with a salt as long as the hash.
 //   - To accept negative serial numbers, a Go program that embeds the server needs "godebug x509negativeserial=1" in its go.mod.
@@ -112,8 +114,11 @@
 // Set cluster-port if you will change port at run time. Otherwise the node announces a new bus port but listens on the old one, as real
 // servers do. Only valkey-9.1 shows the new port in its own line of CLUSTER NODES.
 //
-// The cursor of CLUSTERSCAN is routed like a key. With several databases, a slot is moved database by database. During the move, MOVE and
-// COPY to another database get TRYAGAIN. SWAPDB is refused.
+// The cursor of CLUSTERSCAN is routed like a key. After a failover, CLUSTERSCAN scans the current slot again. It can miss the keys of a slot
+// that is moving.
+//
+// With several databases, a slot is moved database by database. During the move, MOVE and COPY to another database get TRYAGAIN. SWAPDB is
+// refused.
 //
 // # Differences from newer versions
 //
