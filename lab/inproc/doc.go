@@ -60,6 +60,45 @@
 // note about overload after a delay of over 100 ms. A pass gets that note if the delay also reached half the failure timeout.
 // [lab.Lab.Overload] returns the figures. The measure misses a stall of one node alone, such as a wait for a slow disk.
 //
+// # Commands and scenarios
+//
+// This section applies to every backend. It has the details that lab/REFERENCE.md leaves out.
+//
+// Commands:
+//
+//   - settle and wait-recovered first wait for any faults that are still scheduled.
+//   - If a node refuses to start after power-on, the lab reports an event instead of an error.
+//   - fix-slots first waits for any pending failover, and works even if the replaced master stays down. If two masters have the
+//     same key, fix-slots keeps the copy of the slot's owner.
+//   - On Valkey, an atomic reshard is much faster than an ordinary one.
+//
+// Scenario files:
+//
+//   - A file can be UTF-8 or UTF-16, up to 16 MB. Full-width characters are read as ASCII, except in keys and values.
+//   - In a Redis command, # starts a comment only between spaces. SORT's GET # needs no quotes.
+//
+// The lab's client in a scenario:
+//
+//   - It writes only to masters that serve data. To judge a short outage limit, it writes up to 1,000 times a second.
+//   - Under sentinels, a load of reads uses the replicas. It uses the master while the sentinels know no healthy replica.
+//   - Outages and lost writes from before a reset still count.
+//
+// An expect line is not judged in these cases:
+//
+//   - A rolling update, a failover or an outage isn't over, or some writes are only on a cut-off master. Add wait-ready, or a
+//     later end.
+//   - No write was acknowledged, no master answers at the end, or the client never reached the new master. Repair the fault
+//     before the end.
+//   - A fault had no effect, such as a lose-reply whose command was never sent. Correct that fault's line.
+//   - The client was stopped during a fault, so no write was at risk. Stop the load later.
+//   - The client wrote too rarely to measure the outage or see the errors. Raise the rate: "0s load writes 1000".
+//   - The log is empty, or the expected text looks like a pattern. Write the words as they are logged.
+//   - The node's loglevel may have hidden the expected text. Set loglevel in the topology; most texts need notice.
+//   - The run reached its --timeout before the line was checked.
+//
+// In real time, a whole scenario is not judged if the nodes agreed that a master was down before the first fault. That fault may
+// then have struck a replica instead.
+//
 // # Deployment settings
 //
 // lab/DEPLOYMENTS.md introduces these settings, and leaves out the following details.
@@ -117,6 +156,8 @@
 //     old master for the length of endpoint-delay.
 //   - With endpoint=any-master, it checks a new master for the length of endpoint-delay. The lab's own client reconnects twice a
 //     second.
+//   - With endpoint=any-master and endpoint-init-state=fully-down, a node whose name resolves again must first pass the health
+//     checks. The default is up.
 //   - The command "endpoint any-master delay=15s" changes it in a running lab.
 //
 // Power loss:

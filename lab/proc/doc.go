@@ -30,4 +30,14 @@
 //   - Real Redis dials from 127.0.0.1 for MIGRATE, so client faults affect that command.
 //
 // Programs can also run somewhere else: [On] takes a [Machine] that starts them. Package docker provides one.
+//
+// # Limits of real servers
+//
+// lab/REFERENCE.md has the main limits, and leaves out these:
+//
+//   - The lab checks settings in advance only for Redis 7.0. Other versions check their own settings when they start.
+//   - The lab warns if the events from a server's log contradict INFO. [lab.Lab.CheckEvents] returns that as an error.
+//   - The lab also warns if the server is unknown, a development build, or newer than Redis 8.8 or Valkey 9.1. go test -v shows
+//     these warnings.
+//   - A full sync over two connections counts as one sync. Faults on replication links affect both connections.
 package proc
