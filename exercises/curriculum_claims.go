@@ -7,7 +7,7 @@ import (
 )
 
 // Verdict is our finding about a claim of the source documents: handouts on Redis like those that learners check with the
-// key h.
+// key c.
 type Verdict string
 
 // The verdicts.
