@@ -44,6 +44,8 @@
 //
 // README.md has the main rules.
 //
+// When you merge lessons, list the old steps in the field Was, so that saved progress still counts.
+//
 // If the text warns of a mistake that makes the step unsolvable, detect that mistake with a check's Lost function. List it in Pitfalls with
 // Fatal: true, so that TestPitfalls tries it.
 //

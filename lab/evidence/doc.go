@@ -33,20 +33,7 @@
 // # Kinds of finding
 //
 // A failover that ends as blocked or unknown is a finding, and so is a rule that would block a future failover. The manual lists
-// those rules. These are the other main values of a finding's kind:
-//
-//   - Lost data: empty-restart, old-snapshot, emptied, stale-promotion, lost-writes, flushed, aof-truncated.
-//   - Risks for the next failure: empty-replica, too-few-replicas, few-sentinels, no-persistence, wrong-password,
-//     missing-permission, users-differ, replica-differs, file-differs.
-//   - Refused writes: master-down, no-master, save-failed, aof-failed, out-of-memory, min-replicas, paused, busy-script,
-//     client-*.
-//   - The server: crash, bad-aof, bad-rdb, rdb-version, bad-nodes-file, bad-config, slow-disk, intruder.
-//   - A first setup: protected-mode, loopback-bind, never-reached, sentinel-auth, two-addresses.
-//   - Replication: link-down, link-flaps, resync-loop, buffer-limit, backlog, sync-timeout, replica-auth, two-masters.
-//   - Sentinel: dead-sentinels, copied-id, sentinels-disagree, reconfig-loop, shared-address, loopback-address, renamed-command,
-//     unresolved-name, config-not-saved.
-//   - A cluster: cluster-down, failed-node, handshake, silent-bus, open-slot, unassigned-slots, slots-disagree, few-masters,
-//     unprotected-master, shared-host.
+// those rules, and the other main values of a finding's kind.
 //
 // # Limits
 //

@@ -99,6 +99,9 @@
 // In real time, a whole scenario is not judged if the nodes agreed that a master was down before the first fault. That fault may
 // then have struck a replica instead.
 //
+// If a slow line of a scenario delays a fault, the lab delays the later lines too. With --speed on the backend inproc, outages can look
+// longer, because the lab's client doesn't retry any faster.
+//
 // # Deployment settings
 //
 // lab/DEPLOYMENTS.md introduces these settings, and leaves out the following details.

@@ -82,6 +82,8 @@
 //
 // If a node listens on all addresses, the diagram labels it 127.0.0.1. Findings use the address that the other nodes dial.
 //
+// watch measures a failover's duration only to about a second. In a group of 60 nodes, a finding can take a minute to appear.
+//
 // # In a container
 //
 // up --json marks addresses that work only inside the container with the field container.
