@@ -2,6 +2,7 @@ package lab
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -284,15 +285,23 @@ func timeCommands() []CommandSpec {
 	}
 }
 
-// programExamples returns the help's section about programs, which are not commands of the table.
-func programExamples() helpSection {
-	return helpSection{text("Programs need no @lab; node names work as addresses and IDs", "程序：不用加 @lab。节点名可以代替地址或 ID"), []CommandSpec{
-		{Name: "redis-cli ... [| grep WORD]", Help: text("send a command, or manage a --cluster", "发送命令，或用 --cluster 管理集群")},
-		{Name: "redis-server NODE/redis.conf", Help: text("start a stopped node", "启动已停止的节点")},
-		{Name: "redis-sentinel NODE/sentinel.conf", Help: text("start a stopped sentinel", "启动已停止的哨兵")},
-		{Name: "redis-check-aof [--fix] FILE", Help: text("check or repair an append-only file", "检查或修复 AOF 文件")},
-		{Name: "redis-check-rdb FILE", Help: text("check a snapshot", "检查快照")},
-		{Name: "ls NODE, cat FILE", Help: text("list or show a node's files", "列出或显示节点的文件")},
-		{Name: `echo "LINE" >> NODE/redis.conf`, Help: text("add a line to a configuration", "向配置追加一行")},
-	}}
+func speedNeeds(_ Backend, args []string) Capability {
+	if len(args) == 0 || args[0] == "1" {
+		return ""
+	}
+	return CanClock
+}
+
+func advanceNeeds(b Backend, _ []string) Capability {
+	if _, ok := b.(Advancer); ok {
+		return ""
+	}
+	return CanAnswer
+}
+
+func powerOffNeeds(b Backend, args []string) Capability {
+	if silencesMachines(b) && !slices.Contains(args, "torn") {
+		return CanFault // the rest depends on the node
+	}
+	return CanPowerOff
 }

@@ -14,7 +14,6 @@ import (
 
 	"redislab/lab/internal/addresses"
 	"redislab/lab/internal/expect"
-	"redislab/lab/internal/lists"
 	"redislab/lab/internal/logfile"
 	"redislab/lab/internal/simtime"
 	"redislab/node/version"
@@ -108,15 +107,6 @@ func (n *Node) PID() int {
 	return n.lastInstance.PID()
 }
 
-// Logs returns the last lines of the node's log, at most 500. The log covers all starts of the node.
-func (n *Node) Logs() (lines []string) {
-	const maxLines = 500
-	for _, path := range n.logFiles.All(n.defaultLogFile()) {
-		lines = append(lines, Tail(path, maxLines)...)
-	}
-	return lists.Tail(lines, maxLines)
-}
-
 // instance returns the node's current or last instance.
 func (n *Node) instance() Instance {
 	n.mu.Lock()
@@ -180,16 +170,6 @@ func (n *Node) ConfigFile() string {
 	return filepath.Join(n.Dir(), configFileName)
 }
 
-// LogFile returns the path of the node's log. That is the file which `logfile` named at its last start, if it lies in the lab's folder.
-func (n *Node) LogFile() string { return n.logFiles.Latest(n.defaultLogFile()) }
-
-func (n *Node) defaultLogFile() string {
-	if n.spec.Sentinel {
-		return filepath.Join(n.Dir(), sentinelLogName)
-	}
-	return filepath.Join(n.Dir(), logFileName)
-}
-
 // Version returns the version of the node's server, which is [version.All] for our own node unless it is limited to one. Ask the result
 // what the server Offers and how it Behaves.
 func (n *Node) Version() version.Version {
@@ -211,29 +191,4 @@ func (n *Node) Version() version.Version {
 		return v
 	}
 	return c.Version
-}
-
-// Tail returns the last lines of a file, at most n; none when the file cannot be read.
-func Tail(path string, n int) []string {
-	const maxBytes = 256 << 10
-	f, err := os.Open(path)
-	if err != nil {
-		return nil
-	}
-	defer f.Close()
-	st, err := f.Stat()
-	if err != nil {
-		return nil
-	}
-	from := max(0, st.Size()-maxBytes)
-	buf := make([]byte, st.Size()-from)
-	got, _ := f.ReadAt(buf, from)
-	lines := strings.Split(strings.TrimRight(string(buf[:got]), "\n"), "\n")
-	if from > 0 && len(lines) > 1 {
-		lines = lines[1:] // the first line may be incomplete
-	}
-	if len(lines) == 1 && lines[0] == "" {
-		return nil
-	}
-	return lists.Tail(lines, n)
 }

@@ -6,11 +6,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/lists"
 	"redislab/lab/internal/logfile"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -119,23 +117,6 @@ func (n *Node) startInstance(ctx context.Context, options []string) error {
 	n.lab.publishEvent(n.spec.ID, EventStarted, say.Textf("%s started on %s", "%s 已启动：%s", n.spec.ID, n.Addr()), map[string]string{"addr": n.Addr()})
 	n.lab.life.Go(func() { n.awaitExit(inst, generation) })
 	return nil
-}
-
-// logTail returns the end of a node's log, up to the reason of a crash, for an error about it.
-func logTail(logs []string) say.Text {
-	if len(logs) == 0 {
-		return say.Text{}
-	}
-	for i, line := range slices.Backward(logs) { // a crash report has a hundred lines after the reason
-		if strings.Contains(line, "Guru Meditation:") {
-			logs = logs[:i+1]
-			break
-		}
-		if strings.Contains(line, " is starting ") {
-			break
-		}
-	}
-	return say.Textf("; its log ends:\n  %s", "；日志的最后几行：\n  %s", strings.Join(lists.Tail(logs, 5), "\n  "))
 }
 
 // awaitExit waits until the node ends. If the lab has not ended it, the cause is SHUTDOWN, a crash or somebody's kill, and awaitExit
@@ -318,11 +299,4 @@ func (n *Node) shutDown() error {
 		return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, err)
 	}
 	return nil
-}
-
-// pauseForClose stops the timers of nodes that are about to be killed: those of a large cluster keep all cores busy.
-func (l *Lab) pauseForClose() {
-	if clock, ok := l.ControlClock(); ok && l.isTempDir {
-		clock.Pause()
-	}
 }

@@ -4,12 +4,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
 
-	"redislab/lab/internal/adminconn"
 	"redislab/lab/internal/dump"
 	"redislab/lab/say"
 	"redislab/node/resp"
@@ -111,140 +109,4 @@ func (n *Node) WriteBytes(ctx context.Context, bytes int) error {
 		left -= size(value)
 	}
 	return nil
-}
-
-// prober is a connection that shows what clients get. It counts its own commands and errors, so that they can be subtracted from the
-// node's statistics.
-type prober struct {
-	conn              *adminconn.Conn
-	generation        int              // of the node
-	probeCountsByStat map[string]int64 // by the name of the line in INFO: "errorstat_MOVED", "cmdstat_get"
-}
-
-// Close implements io.Closer.
-func (p *prober) Close() error { p.conn.Close(); return nil }
-
-// Reply is a node's reply to a command.
-type Reply = resp.Value
-
-// Probe sends commands to the node in one pipeline, to show what clients get now. No fault affects it, and neither [Node.Errors] nor
-// [Node.Calls] counts it. An error reply is a value, not an error.
-func (n *Node) Probe(ctx context.Context, commands ...[]string) ([]Reply, error) {
-	if s := n.State(); s != StateUp {
-		return nil, say.Errorf("node %s is %s", "节点 %s %s", n.ID(), s)
-	}
-	p, err := n.acquireProber(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer n.releaseProber()
-	replies, err := p.conn.Do(ctx, commands...)
-	if err != nil {
-		return nil, say.Errorf("node %s: %w", "%s：%w", n.ID(), err)
-	}
-	for i, r := range replies {
-		kind, _, _ := strings.Cut(r.Text, " ")
-		if r.Err() != nil {
-			p.probeCountsByStat["errorstat_"+kind]++
-		}
-		if r.Err() == nil || kind == "WRONGTYPE" { // with any other error, the command has not run
-			p.probeCountsByStat["cmdstat_"+commandStatName(commands[i])]++
-		}
-	}
-	return replies, nil
-}
-
-// commandStatName returns the name that INFO has for a command: "get", "cluster|getkeysinslot".
-func commandStatName(command []string) string {
-	name := strings.ToLower(command[0])
-	if name == "cluster" && len(command) > 1 {
-		name += "|" + strings.ToLower(command[1])
-	}
-	return name
-}
-
-// Errors returns how many error replies with a prefix like "MOVED" the node has sent since its start, not counting those to the lab's own
-// probes.
-func (n *Node) Errors(ctx context.Context, prefix string) (int64, error) {
-	return n.readInfoCounter(ctx, "errorstats", "errorstat_"+prefix, "count=")
-}
-
-// Calls returns how often a command like "get" or "cluster|meet" has run on the node since its start, not counting the lab's own probes.
-func (n *Node) Calls(ctx context.Context, command string) (int64, error) {
-	return n.readInfoCounter(ctx, "commandstats", "cmdstat_"+strings.ToLower(command), "calls=")
-}
-
-// readInfoCounter returns a number from a line of INFO, without the share of the lab's own probes; 0 when there is no such line.
-func (n *Node) readInfoCounter(ctx context.Context, section, line, part string) (int64, error) {
-	p, err := n.acquireProber(ctx)
-	if err != nil {
-		return 0, err
-	}
-	defer n.releaseProber()
-	info, err := n.Info(ctx, section)
-	if err != nil {
-		return 0, err
-	}
-	for f := range strings.SplitSeq(info[line], ",") {
-		if text, ok := strings.CutPrefix(f, part); ok {
-			all, err := strconv.ParseInt(text, 10, 64)
-			if all < p.probeCountsByStat[line] { // after CONFIG RESETSTAT
-				delete(p.probeCountsByStat, line)
-			}
-			return all - p.probeCountsByStat[line], err
-		}
-	}
-	return 0, nil
-}
-
-// acquireProber returns the node's prober as soon as nobody else uses it: what the node counts and what the prober counts must match. The
-// caller must call releaseProber.
-func (n *Node) acquireProber(ctx context.Context) (*prober, error) {
-	select {
-	case n.probeLock <- struct{}{}:
-	case <-ctx.Done():
-		return nil, say.Errorf("node %s: %w", "%s：%w", n.ID(), ctx.Err())
-	}
-	n.mu.Lock()
-	life := n.launchCount
-	n.mu.Unlock()
-	if n.cachedProber == nil || n.cachedProber.generation != life {
-		if n.cachedProber != nil {
-			n.lab.life.CloseEarly(n.cachedProber)
-		}
-		n.cachedProber = &prober{conn: n.adminConn(), generation: life, probeCountsByStat: map[string]int64{}}
-		closeWithLab(n.lab, n.cachedProber)
-	}
-	return n.cachedProber, nil
-}
-
-func (n *Node) releaseProber() { <-n.probeLock }
-
-// queryTimeout is how long a node may take to answer.
-const queryTimeout = 10 * time.Second
-
-func (n *Node) query(command ...string) (resp.Value, error) {
-	ctx, cancel := context.WithTimeout(n.lab.ctx, queryTimeout)
-	defer cancel()
-	replies, err := n.Probe(ctx, command)
-	if err != nil {
-		return resp.Value{}, err
-	}
-	return replies[0], replies[0].Err()
-}
-
-// probeWithRetry is Probe for commands that must not fail, and that may be sent twice.
-func (n *Node) probeWithRetry(ctx context.Context, commands ...[]string) ([]Reply, error) {
-	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
-	defer cancel()
-	replies, err := n.Probe(ctx, commands...)
-	if err != nil { // a sentinel closes a node's connections when it changes its role
-		replies, err = n.Probe(ctx, commands...)
-	}
-	for i, r := range replies {
-		if r.Err() != nil {
-			return nil, fmt.Errorf("%s: %s: %w", n.ID(), strings.Join(commands[i], " "), r.Err())
-		}
-	}
-	return replies, err
 }

@@ -144,16 +144,3 @@ func (l *Lab) skipDataSetDelays(skip bool) {
 		}
 	}
 }
-
-// parseWriteLoad parses what follows "load writes": a rate, and perhaps a size.
-func parseWriteLoad(args []string) (commandFunc, error) {
-	size := int64(0)
-	perSecond, err := strconv.Atoi(args[0])
-	if err == nil && len(args) > 1 {
-		size, err = bytesize.Parse(args[1])
-	}
-	if err == nil {
-		err = validateLargeWrites(perSecond, size)
-	}
-	return commandReplyingOK(func(_ context.Context, l *Lab) error { return l.LoadLargeWrites(perSecond, size) }), err
-}

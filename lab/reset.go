@@ -130,14 +130,6 @@ func (n *Node) erase() error {
 	return n.deleteFiles()
 }
 
-// RestartTimeline makes the present the moment from which scenarios count their times, for a program that begins long after the lab.
-// Call it before a scenario plays.
-func (l *Lab) RestartTimeline() {
-	l.typedLines.mu.Lock()
-	defer l.typedLines.mu.Unlock()
-	l.typedLines.labStartedAt, l.typedLines.lines = l.Clock().Now(), nil
-}
-
 // restarts returns how often the node was started again, with or without success, other than by a reset.
 func (n *Node) restarts() int {
 	earlier := n.lab.beforeResets.get().restarts[n.ID()]

@@ -1,0 +1,64 @@
+package lab
+
+import (
+	"redislab/lab/backend"
+	"redislab/lab/clock"
+	"redislab/lab/netfault"
+)
+
+// The parts of a topology, and what can go wrong with a node. Package [backend] documents these types.
+type (
+	NodeSpec  = backend.NodeSpec  // one node of a topology
+	Directive = backend.Directive // one line of its configuration file
+	Watch     = backend.Watch     // a master that a sentinel monitors
+	Answer    = backend.Answer    // see Lab.Answer; its fields are To, Key, Error, Cut, Late and Times
+	DiskFault = backend.DiskFault
+)
+
+// The contract that backends implement. Package [backend] documents it.
+type (
+	Backend          = backend.Backend
+	Advancer         = backend.Advancer
+	FileCopier       = backend.FileCopier
+	Listener         = backend.Listener
+	Capability       = backend.Capability
+	Capabilities     = backend.Capabilities
+	Place            = backend.Place
+	LaunchSpec       = backend.LaunchSpec
+	Instance         = backend.Instance
+	SentinelInstance = backend.SentinelInstance
+	ClusterInstance  = backend.ClusterInstance
+	FaultPlane       = backend.FaultPlane
+	Wiretap          = backend.Wiretap
+)
+
+// The capabilities of backends.
+const (
+	CanAnswer, CanClock      = backend.CanAnswer, backend.CanClock
+	CanCluster, CanDelay     = backend.CanCluster, backend.CanDelay
+	CanEvents, CanFault      = backend.CanEvents, backend.CanFault
+	CanHosts, CanOneWay      = backend.CanHosts, backend.CanOneWay
+	CanPause, CanRealRedis   = backend.CanPause, backend.CanRealRedis
+	CanRecord, CanShareFiles = backend.CanRecord, backend.CanShareFiles
+	CanLoseReply             = backend.CanLoseReply
+	CanShell, CanSim         = backend.CanShell, backend.CanSim
+	CanChangeIP, CanResolve  = backend.CanChangeIP, backend.CanResolve
+	CanDataSet, CanPowerOff  = backend.CanDataSet, backend.CanPowerOff
+)
+
+// ErrUnsupported is wrapped in the errors for requests that the backend cannot fulfil.
+var ErrUnsupported = backend.ErrUnsupported
+
+// Time in a lab. Package [clock] documents these types.
+type (
+	Clock        = clock.Clock
+	Timer        = clock.Timer
+	ControlClock = clock.Control // a clock with the methods Pause, Resume, Step(d) and SetSpeed(x)
+)
+
+// The ends of links that are not nodes.
+const (
+	ClientEnd = netfault.ClientEnd // every client: programs, redis-cli and the lab's own, with or without a name
+	RemoteEnd = netfault.RemoteEnd // a client that Redis before 7.2 takes for one on another machine
+	LabEnd    = netfault.LabEnd    // the lab itself, which no fault affects
+)

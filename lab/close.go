@@ -1,0 +1,81 @@
+package lab
+
+import (
+	"errors"
+	"io"
+	"slices"
+	"sync"
+
+	"redislab/lab/internal/lifetime"
+	"redislab/lab/say"
+	"redislab/node/files"
+)
+
+// ErrClosed is the error for using a lab after Close.
+var ErrClosed = lifetime.ErrClosed
+
+// closeWithLab makes [Lab.Close] close c, and returns c.
+func closeWithLab[C io.Closer](l *Lab, c C) C {
+	l.life.AddCloser(c)
+	return c
+}
+
+// Close ends every node and leaves nothing behind: no process, port, goroutine or file, except in a folder that was given by the Dir
+// option. It may be called more than once.
+func (l *Lab) Close() error {
+	l.mu.Lock()
+	if l.closed {
+		l.mu.Unlock()
+		return nil
+	}
+	l.closed = true
+	nodes := l.nodes
+	l.mu.Unlock()
+
+	l.cancel()
+	if f := l.backend.Faults(); f != nil {
+		f.Heal() // so that whatever hangs on a cut link can end
+	}
+	l.life.CloseAll()
+	errs := l.shutDownAll(nodes)
+	if clock, ok := l.ControlClock(); ok {
+		clock.Resume() // for whoever still sleeps on it
+	}
+	l.poller.Close()
+	errs = append(errs, l.backend.Close())
+	l.life.Join()
+	l.events.Close()
+	if l.isTempDir {
+		if err := files.RemoveAll(l.dir); err != nil {
+			errs = append(errs, say.Errorf("removing the lab's folder: %w", "删除实验环境的目录：%w", err))
+		}
+	}
+	if err := errors.Join(errs...); err != nil {
+		return say.Errorf("closing lab: %w", "关闭实验环境：%w", err)
+	}
+	return nil
+}
+
+// shutDownAll ends the nodes of a lab that closes. They all end at once, or the others would keep dialing those that are gone. But nodes that save
+// their data end one by one, sentinels and replicas first, so that no failover begins.
+func (l *Lab) shutDownAll(nodes []*Node) []error {
+	l.pauseForClose()
+	l.skipDataSetDelays(true) // nobody waits for data that the nodes only stand for
+	errs := make([]error, len(nodes))
+	var ending sync.WaitGroup
+	for i, n := range slices.Backward(nodes) {
+		ending.Go(func() { errs[i] = n.shutDown() })
+		if !l.isTempDir {
+			ending.Wait()
+		}
+	}
+	ending.Wait()
+	return errs
+}
+
+// pauseForClose stops the timers of nodes that are about to be killed: those of a large cluster keep all cores busy.
+func (l *Lab) pauseForClose() {
+	if clock, ok := l.ControlClock(); ok && l.isTempDir {
+		clock.Pause()
+	}
+}

@@ -1,0 +1,163 @@
+package lab
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"redislab/lab/internal/clusteradmin"
+	"redislab/lab/say"
+	"redislab/lab/view"
+	admin "redislab/node/clusteradmin"
+)
+
+// SlotMove is an open slot: it is moving from one master to another. The target serves the keys that have arrived, after ASKING; the
+// source serves the others.
+type SlotMove struct {
+	From, To *Node
+
+	lab            *Lab
+	slots          []int
+	keysPerMigrate int
+}
+
+func (m *SlotMove) migration() admin.Migration {
+	return admin.Migration{From: adminNode(m.From), To: adminNode(m.To), Slots: m.slots, KeysPerMigrate: m.keysPerMigrate}
+}
+
+func adminNode(n *Node) admin.Node {
+	a := clusteradmin.Admin(n)
+	a.Concurrent = !n.lab.backend.Capabilities().SimulatedTime
+	return a
+}
+
+// OpenSlot begins to move a slot to another master and leaves it open, with all keys still at the source.
+//
+//	m, err := l.OpenSlot(ctx, lab.SlotOf("{user:7}"), "node-2")
+//	m.Keys(ctx, 1)  // half-migrated: one key is there, the others are here
+//	m.Finish(ctx)   // or m.Undo(ctx)
+func (l *Lab) OpenSlot(ctx context.Context, number int, to string) (*SlotMove, error) {
+	v, err := l.clusterView(ctx)
+	if err != nil {
+		return nil, err
+	}
+	from, err := l.slotOwnerInView(v, number)
+	if err != nil {
+		return nil, err
+	}
+	target := l.Node(to)
+	if target == nil || target == from {
+		return nil, say.Errorf("slot %d cannot move from %s to %q", "槽 %d 不能从 %s 迁到 %q", number, from.ID(), to)
+	}
+	if err := l.checkNotHalfMoved(ctx, v, []int{number}, to); err != nil {
+		return nil, err
+	}
+	m := &SlotMove{slots: []int{number}, From: from, To: target, lab: l}
+	return m, m.migration().Open(ctx)
+}
+
+// FindMove returns the move of an open slot, whoever began it. Both masters must know about the move: a source that does not would answer
+// that keys which have already left don't exist.
+func (l *Lab) FindMove(ctx context.Context, number int) (*SlotMove, error) {
+	v, err := l.clusterView(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var open OpenSlot
+	knows := map[string]bool{}
+	for _, n := range view.ClusterNodes(v) {
+		for _, o := range n.Cluster.Open {
+			if o.Slot == number {
+				open, knows[n.ID] = o, true
+			}
+		}
+	}
+	from, to := l.Node(open.From), l.Node(open.To)
+	switch {
+	case len(knows) == 0:
+		return nil, say.Errorf("slot %d is not open", "槽 %d 不在迁移中", number)
+	case from == nil || to == nil:
+		return nil, say.Errorf("slot %d moves between nodes that are not both the lab's", "槽 %d 正在迁移，但两端不都是实验环境的节点", number)
+	case !knows[open.From]:
+		return nil, say.Errorf("slot %d is importing at %s, but not migrating at %s yet",
+			"槽 %d 在 %s 上已开始导入，但在 %s 上还没有开始迁出", number, open.To, open.From)
+	case !knows[open.To]:
+		return nil, say.Errorf("slot %d is migrating at %s, but not importing at %s yet",
+			"槽 %d 在 %s 上已开始迁出，但在 %s 上还没有开始导入", number, open.From, open.To)
+	}
+	return &SlotMove{slots: []int{number}, From: from, To: to, lab: l}, nil
+}
+
+// Keys moves up to count more keys and returns how many it moved.
+func (m *SlotMove) Keys(ctx context.Context, count int) (int, error) {
+	return m.migration().Migrate(ctx, count)
+}
+
+// Finish moves the remaining keys and assigns the slot to the target. It returns how many keys it moved. It waits while the source's
+// config epoch could overtake the target's, and fails if the target doesn't keep the slot.
+func (m *SlotMove) Finish(ctx context.Context) (int, error) {
+	moved, err := m.migration().Finish(ctx, m.await, func() []admin.Node { return m.otherMasters(ctx) })
+	if lost := (admin.LostSlotsError{}); errors.As(err, &lost) {
+		return moved, say.Errorf("%s", "%s", lost.Text)
+	}
+	return moved, err
+}
+
+// await calls check until it fails or has nothing left to wait for.
+func (m *SlotMove) await(ctx context.Context, check func(context.Context) ([]say.Text, error)) (err error) {
+	timeout := m.lab.life.WaitUntilMet(ctx, movingSlotsTitle(), func() (missing []say.Text) {
+		if missing, err = check(ctx); err == nil && len(missing) > 0 {
+			err = m.checkEnds(ctx)
+		}
+		if err != nil {
+			return nil
+		}
+		return missing
+	})
+	return cmp.Or(err, timeout)
+}
+
+// Undo puts the slot back where it was. It finishes the move and then moves the slot back, so that clients miss no key in the meantime.
+func (m *SlotMove) Undo(ctx context.Context) error {
+	if _, err := m.Finish(ctx); err != nil {
+		return err
+	}
+	back := &SlotMove{From: m.To, To: m.From, lab: m.lab, slots: m.slots, keysPerMigrate: m.keysPerMigrate}
+	if err := back.awaitSourceEpoch(ctx); err != nil {
+		return err
+	}
+	if err := back.migration().Open(ctx); err != nil {
+		return err
+	}
+	_, err := back.Finish(ctx)
+	return err
+}
+
+// awaitSourceEpoch waits until the target knows the epoch with which the source claims its slots. Before that, the target would claim them with
+// an older epoch, and lose.
+func (m *SlotMove) awaitSourceEpoch(ctx context.Context) error {
+	claimed, err := clusteradmin.ClusterInfoNumber(ctx, m.From, "cluster_my_epoch", 0)
+	if err != nil {
+		return err
+	}
+	return m.await(ctx, func(ctx context.Context) ([]say.Text, error) {
+		if known, err := clusteradmin.ClusterInfoNumber(ctx, m.To, "cluster_current_epoch", 0); err != nil || known < claimed {
+			return []say.Text{say.Textf("%s has not heard of the last move (%d of epoch %d, %v)",
+				"%s 还不知道上一次迁移（纪元 %d，应为 %d，%v）", m.To.ID(), known, claimed, err)}, nil
+		}
+		return nil, nil
+	})
+}
+
+// otherMasters returns the working masters that know the target, except the source and the target themselves. They would learn the new
+// owner of a slot anyway, but a little later.
+func (m *SlotMove) otherMasters(ctx context.Context) []admin.Node {
+	var found []admin.Node
+	for _, n := range clusteradmin.WorkingMasters(m.lab.View(ctx)) {
+		o := m.lab.Node(n.ID)
+		if o != nil && o != m.From && o != m.To && n.Cluster.Member(m.To.ID()) != nil {
+			found = append(found, adminNode(o))
+		}
+	}
+	return found
+}

@@ -1,0 +1,112 @@
+package lab
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"redislab/lab/internal/lists"
+	"redislab/lab/say"
+	"redislab/lab/view"
+)
+
+// How much of each kind, the latest first, goes into the log of a failed test.
+const (
+	maxReportEvents    = 40
+	maxReportLogLines  = 8 // lines of each node
+	maxReportKeys      = 20
+	maxReportLineWidth = 200 // characters of a line
+)
+
+// failureReport describes the lab at the end of a test: first what is wrong in it, since that is often the cause, then the latest events, what
+// go-redis logged, and the end of each node's log.
+func (l *Lab) failureReport(clients []string) string {
+	v := l.freshView()
+	var b strings.Builder
+	list := func(title string, lines []string) {
+		if len(lines) > 0 {
+			b.WriteString(title + ":\n  " + strings.Join(lines, "\n  ") + "\n")
+		}
+	}
+	list("problems in the lab when the test ended", l.problems(v))
+	for i := range v.Nodes { // events name a sentinel by its run ID, which a dead one no longer tells
+		if n := &v.Nodes[i]; n.Role == SentinelRole && n.Sentinel == nil {
+			n.Sentinel = &SentinelView{MyID: l.clusterOrSentinelID(n.ID)}
+		}
+	}
+	list("the lab's last events", summarizeEvents(l.Events(), v))
+	list("go-redis wrote", clients)
+	for _, n := range l.Nodes() {
+		lines := lists.Map(lists.Tail(n.Logs(), maxReportLogLines), truncateLine)
+		list(fmt.Sprintf("%s (%s, %s) wrote", n.ID(), n.Addr(), n.State()), lines)
+	}
+	for _, n := range v.Nodes {
+		if n.Role != Master || !n.Answers() {
+			continue
+		}
+		var lines []string
+		for line := range strings.Lines(l.Node(n.ID).dumpUpTo(maxReportKeys)) {
+			lines = append(lines, truncateLine(strings.TrimSpace(line)))
+		}
+		list("data of "+n.ID, lines)
+	}
+	return b.String()
+}
+
+// problems returns what is wrong in the lab: conditions that don't hold, faults in force, and why nobody replaces a missing master.
+func (l *Lab) problems(v View) []string {
+	list := lists.Map(view.Unmet(l.readyPredicates(v)), func(missing say.Text) string { return missing.En })
+	for _, f := range v.Faults {
+		list = append(list, "in force: "+f.String())
+	}
+	for _, k := range v.Watched() {
+		for _, n := range v.Nodes {
+			if w := n.Sentinel.Master(k.Name); w != nil && v.Missed(k) && n.State == StateUp && len(w.Why) > 0 {
+				list = append(list, fmt.Sprintf("%s does not replace %s: %s", n.ID, k.Name, w.Why[0]))
+			}
+		}
+	}
+	for _, n := range v.Nodes {
+		if len(v.WhyNoElection(n.ID)) > 0 {
+			list = append(list, "no replica takes the place of "+n.ID+view.WhyNoSuccessor(v, n.ID).En)
+		}
+	}
+	return lists.Map(list, v.WithNames)
+}
+
+// summarizeEvents describes the latest events, oldest first. An event that was repeated appears once, at its latest time: otherwise a node that
+// dials a dead master every second would hide everything else.
+func summarizeEvents(events []Event, v View) []string {
+	var texts []string // the latest first
+	at, times := map[string]Event{}, map[string]int{}
+	for _, e := range slices.Backward(events) {
+		text := cmp.Or(e.Text, e.Kind)
+		if !strings.HasPrefix(text, e.Node) { // a sentinel's own words do not name it
+			text = e.Node + " " + text
+		}
+		if times[text]++; times[text] > 1 {
+			continue
+		}
+		if len(texts) == maxReportEvents {
+			break
+		}
+		texts, at[text] = append(texts, text), e
+	}
+	slices.Reverse(texts)
+	for i, text := range texts {
+		texts[i] = at[text].At.Format("15:04:05.000 ") + truncateLine(v.WithNames(text))
+		if n := times[text]; n > 1 {
+			texts[i] += fmt.Sprintf(" (%d times)", n)
+		}
+	}
+	return texts
+}
+
+func truncateLine(line string) string {
+	if utf8.RuneCountInString(line) <= maxReportLineWidth {
+		return line
+	}
+	return string([]rune(line)[:maxReportLineWidth]) + " …"
+}

@@ -1,0 +1,120 @@
+package lab
+
+import (
+	"context"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/lab/backend"
+	"redislab/lab/internal/goredis"
+	"redislab/lab/internal/lists"
+	"redislab/lab/internal/load"
+)
+
+// balancedConnLifetime is how long a load keeps a connection to a balancer, which spreads connections and not commands. One lasting
+// connection would hide what the many connections of a real application meet.
+const balancedConnLifetime = 500 * time.Millisecond
+
+// Client returns a new client of the type that suits the shard, and closes it with the generator. If reads is set, the client asks replicas.
+func (h loadHost) Client(s load.Shard, reads bool) (c redis.UniversalClient) {
+	o, l := h.observer, h.observer.lab
+	groups := l.Topology().dataGroups()
+	switch i := slices.IndexFunc(groups, func(g dataGroup) bool { return g.shard.Name == s.Name }); {
+	case i < 0:
+		c = h.clusterClient(reads)
+	case i == 0 && l.EndpointAddr() != "":
+		c = o.EndpointClient(func(options *redis.Options) {
+			options.PoolSize, options.Dialer = simPoolSize, withStepTimeout(l.Dialer(o.clientName))
+			if l.endpoint.Settings().Setting(backend.EndpointSetting) == "any-master" {
+				options.ConnMaxLifetime = balancedConnLifetime
+			}
+		})
+	case groups[i].Name != "":
+		c = h.sentinelClient(groups[i], reads)
+	default:
+		nodes := groups[i].Nodes
+		if reads {
+			slices.Reverse(nodes)
+		}
+		c = o.Client(l.Node(nodes[0]), func(options *redis.Options) { options.PoolSize = simPoolSize }) // see sentinelClient
+	}
+	context.AfterFunc(h.life, func() { _ = c.Close() }) // the lab may have closed it
+	return c
+}
+
+// stepTimeout limits a load's dials and look-ups: otherwise an outage would last longer for it than for others. It ends just after the
+// request that it serves, so that the two never expire at the same instant.
+const stepTimeout = load.RequestTimeout + time.Millisecond
+
+func withStepTimeout(dial dialFunc) dialFunc {
+	return func(ctx context.Context, network, addr string) (net.Conn, error) {
+		ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+		defer cancel()
+		return dial(ctx, network, addr)
+	}
+}
+
+func (h loadHost) servers(nodes []*Node) goredis.Servers {
+	return func() (all []*redis.Options) {
+		for _, n := range nodes {
+			o := n.ClientOptions(h.observer.clientName)
+			o.ReadTimeout, o.Dialer = stepTimeout, withStepTimeout(o.Dialer)
+			all = append(all, o)
+		}
+		return all
+	}
+}
+
+func (h loadHost) sentinelClient(g dataGroup, reads bool) *redis.Client {
+	o, l := h.observer, h.observer.lab
+	master := l.Node(g.Nodes[0])
+	sentinels := slices.DeleteFunc(l.Sentinels(), func(n *Node) bool { return !slices.Contains(g.Sentinels, n.ID()) })
+	if !l.backend.Capabilities().SimulatedTime {
+		return o.FailoverClient(g.Name, func(fo *redis.FailoverOptions) {
+			fo.ReplicaOnly, fo.ReadTimeout, fo.Password, fo.SentinelAddrs = reads, load.RequestTimeout, master.spec.Password(), lists.Map(sentinels, (*Node).Addr)
+			fo.PoolSize = simPoolSize // after that many failed dials, go-redis dials only once per real second
+		})
+	}
+	d := &goredis.SentinelDialer{
+		Sentinels: h.servers(sentinels), Name: g.Name, Replicas: reads, DialNode: o.DialHook(l.Dialer(o.clientName)),
+	}
+	if !reads {
+		h.Go(func() { d.Watch(h.life) })
+	}
+	options := master.ClientOptions(o.clientName)
+	options.Dialer, options.ReadTimeout = d.Dial, load.RequestTimeout
+	c := redis.NewClient(options)
+	c.AddHook(failoverHook{o})
+	c.AddHook(callHook{l, "FailoverClient"})
+	return closeWithLab(l, c)
+}
+
+func (h loadHost) clusterClient(reads bool) *redis.ClusterClient {
+	l := h.observer.lab
+	isLarge := len(l.Nodes()) > largeClusterSize
+	c := h.observer.ClusterClient(func(co *redis.ClusterOptions) {
+		co.ReadOnly, co.RouteRandomly, co.ReadTimeout, co.Dialer = reads, reads, load.RequestTimeout, withStepTimeout(co.Dialer)
+		if co.PoolSize = simPoolSize; isLarge {
+			goredis.WithSmallPools(co)
+			goredis.WithRareReloads(co)
+		}
+		if l.backend.Capabilities().SimulatedTime {
+			goredis.WithRepeatableRouting(co, h.servers(l.seedNodes()))
+		}
+		if len(co.Addrs) == 0 {
+			for _, m := range l.seedNodes() {
+				co.Addrs, co.Password = append(co.Addrs, m.Addr()), m.spec.Password()
+			}
+		}
+	})
+	if isLarge || slices.ContainsFunc(l.Nodes(), (*Node).isOnKubernetes) { // go-redis 9.7 would keep dialling a replaced pod
+		goredis.ReloadAfterFailures(c)
+	}
+	return c
+}
+
+// largeClusterSize is the number of nodes above which the clients of a load save memory: there is one for each master.
+const largeClusterSize = 30

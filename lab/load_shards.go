@@ -1,0 +1,112 @@
+package lab
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"redislab/lab/internal/lists"
+	"redislab/lab/internal/load"
+	"redislab/lab/view"
+	"redislab/node/event"
+)
+
+// dataGroup is a master outside of a cluster, with its replicas and sentinels.
+type dataGroup struct {
+	view.Group
+	shard load.Shard
+}
+
+// dataGroups returns the topology's groups. The first is the one that its first sentinel watches, to which an endpoint leads.
+func (t Topology) dataGroups() (groups []dataGroup) {
+	for _, n := range t.Nodes {
+		if n.Sentinel || n.Cluster || slices.ContainsFunc(t.Nodes, func(o NodeSpec) bool { return o.ID == n.Follows }) {
+			continue
+		}
+		g := dataGroup{view.Group{Nodes: []string{n.ID}}, load.Shard{Name: n.ID}}
+		for i := 0; i < len(g.Nodes); i++ {
+			for _, o := range t.Nodes {
+				if o.Follows == g.Nodes[i] {
+					g.Nodes = append(g.Nodes, o.ID)
+				}
+			}
+		}
+		groups = append(groups, g)
+	}
+	for _, s := range slices.Backward(t.Nodes) {
+		for _, w := range slices.Backward(s.Watches) {
+			if i := slices.IndexFunc(groups, func(g dataGroup) bool { return slices.Contains(g.Nodes, w.Master) }); i >= 0 {
+				g := groups[i]
+				g.Name, g.Sentinels = w.Name, slices.Insert(g.Sentinels, 0, s.ID)
+				groups = slices.Insert(slices.Delete(groups, i, i+1), 0, g)
+			}
+		}
+	}
+	if len(groups) > 0 && !t.isCluster() {
+		groups[0].shard.Name = ""
+	}
+	return groups
+}
+
+// Groups returns each master outside of a cluster, with its replicas and sentinels.
+func (t Topology) Groups() (groups []view.Group) {
+	return lists.Map(t.dataGroups(), func(g dataGroup) view.Group { return g.Group })
+}
+
+// loadShards returns a shard for each master that serves data at the start.
+func (t Topology) loadShards() (shards []load.Shard) {
+	for _, n := range t.Nodes {
+		if len(n.Slots) > 0 {
+			shards = append(shards, load.Shard{Name: n.ID, Slots: n.Slots})
+		}
+	}
+	if i := slices.IndexFunc(t.Nodes, func(n NodeSpec) bool { return n.Cluster }); i >= 0 && len(shards) == 0 { // it has yet to be created
+		shards = []load.Shard{{Name: t.Nodes[i].ID, Slots: []Slots{{Last: SlotCount - 1}}}}
+	}
+	for _, g := range t.dataGroups() {
+		shards = append(shards, g.shard)
+	}
+	return shards
+}
+
+// masterOf returns the master of a load's key, or of the group that has the given node.
+func (l *Lab) masterOf(v View, key, node string) (view.Mastership, error) {
+	t := l.Topology()
+	groups := t.dataGroups()
+	i := slices.IndexFunc(groups, func(g dataGroup) bool { return g.shard.Key() == key || slices.Contains(g.Nodes, node) })
+	if i < 0 || len(groups) == 1 && !t.isCluster() {
+		return v.MasterOf(key)
+	}
+	return v.MasterIn(groups[i].Group)
+}
+
+// slotPollInterval is how often a load asks for the owners of slots unprompted, since servers don't log every change.
+const slotPollInterval = time.Second
+
+// mayMoveSlots is false for the kinds of events of which a failure in a large cluster has thousands.
+func mayMoveSlots(kind string) bool {
+	return !strings.HasPrefix(kind, "repl.") && !strings.HasPrefix(kind, "client.") && !slices.Contains([]string{
+		event.ClusterPFail, event.ClusterFail, event.ClusterBack, event.ClusterDelay, event.ClusterElection, event.ClusterVote,
+		event.ClusterRefused, event.ClusterStuck}, kind)
+}
+
+func (h loadHost) WatchSlots() func(context.Context) []view.SlotOwner {
+	l := h.observer.lab
+	var seq uint64
+	var lines int
+	var askedAt time.Time
+	return func(ctx context.Context) []view.SlotOwner {
+		seqNow, linesNow := l.events.LastSeq(), len(l.Scenario().Lines)
+		if l.backend.Capabilities().SimulatedTime && seq > 0 && !l.events.HasAfter(seq, mayMoveSlots) {
+			seq = seqNow
+		}
+		if seq == seqNow && lines == linesNow && (l.backend.Capabilities().SimulatedTime || time.Since(askedAt) < slotPollInterval) {
+			return nil
+		}
+		seq, lines, askedAt = seqNow, linesNow, time.Now()
+		l.pollAllNodes(ctx, viewTimeout, false)
+		v := View{Nodes: lists.Map(l.Nodes(), func(n *Node) NodeView { return l.nodeView(n, nil) })}
+		return v.SlotOwners()
+	}
+}

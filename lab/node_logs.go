@@ -1,0 +1,72 @@
+package lab
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"redislab/lab/internal/lists"
+	"redislab/lab/say"
+)
+
+// Logs returns the last lines of the node's log, at most 500. The log covers all starts of the node.
+func (n *Node) Logs() (lines []string) {
+	const maxLines = 500
+	for _, path := range n.logFiles.All(n.defaultLogFile()) {
+		lines = append(lines, Tail(path, maxLines)...)
+	}
+	return lists.Tail(lines, maxLines)
+}
+
+// LogFile returns the path of the node's log. That is the file which `logfile` named at its last start, if it lies in the lab's folder.
+func (n *Node) LogFile() string { return n.logFiles.Latest(n.defaultLogFile()) }
+
+func (n *Node) defaultLogFile() string {
+	if n.spec.Sentinel {
+		return filepath.Join(n.Dir(), sentinelLogName)
+	}
+	return filepath.Join(n.Dir(), logFileName)
+}
+
+// Tail returns the last lines of a file, at most n; none when the file cannot be read.
+func Tail(path string, n int) []string {
+	const maxBytes = 256 << 10
+	f, err := os.Open(path)
+	if err != nil {
+		return nil
+	}
+	defer f.Close()
+	st, err := f.Stat()
+	if err != nil {
+		return nil
+	}
+	from := max(0, st.Size()-maxBytes)
+	buf := make([]byte, st.Size()-from)
+	got, _ := f.ReadAt(buf, from)
+	lines := strings.Split(strings.TrimRight(string(buf[:got]), "\n"), "\n")
+	if from > 0 && len(lines) > 1 {
+		lines = lines[1:] // the first line may be incomplete
+	}
+	if len(lines) == 1 && lines[0] == "" {
+		return nil
+	}
+	return lists.Tail(lines, n)
+}
+
+// logTail returns the end of a node's log, up to the reason of a crash, for an error about it.
+func logTail(logs []string) say.Text {
+	if len(logs) == 0 {
+		return say.Text{}
+	}
+	for i, line := range slices.Backward(logs) { // a crash report has a hundred lines after the reason
+		if strings.Contains(line, "Guru Meditation:") {
+			logs = logs[:i+1]
+			break
+		}
+		if strings.Contains(line, " is starting ") {
+			break
+		}
+	}
+	return say.Textf("; its log ends:\n  %s", "；日志的最后几行：\n  %s", strings.Join(lists.Tail(logs, 5), "\n  "))
+}

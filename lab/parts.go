@@ -1,0 +1,36 @@
+package lab
+
+import (
+	"cmp"
+
+	"redislab/lab/internal/addresses"
+	"redislab/lab/internal/adminconn"
+	"redislab/lab/internal/balancer"
+	"redislab/lab/internal/hostnames"
+	"redislab/lab/internal/lifetime"
+	"redislab/lab/internal/lists"
+	"redislab/lab/internal/orchestrate"
+	"redislab/lab/internal/poll"
+)
+
+// makeParts makes the parts of the lab that live in other packages, and connects them.
+func (l *Lab) makeParts() {
+	leases := func() []*addresses.Lease {
+		return lists.Map(l.Nodes(), func(n *Node) *addresses.Lease { return n.lease })
+	}
+	l.life = lifetime.New(l.ctx, l.backend)
+	l.addresses = addresses.New(l.backend, leases, l.publishEvent)
+	l.poller = poll.New(l.life, &l.events, l.addresses.NodeIDs)
+	l.orchestrator = orchestrate.New(func() []orchestrate.Node { return lists.Map(l.Nodes(), asOrchestrated) }, l.life, l.publishEvent)
+	l.names = hostnames.New(l, l.publishEvent, func(n *Node, asker string) bool { return l.orchestrator.HasRecord(partNode{n}, asker) })
+	l.endpoint = balancer.NewEndpoint(endpointHost{l}, l.life, l.publishEvent, cmp.Or(l.startMoment, &Moment{}).endpoint)
+}
+
+// partNode implements poll.Node and orchestrate.Node, whose methods are not for the lab's users.
+type partNode struct{ *Node }
+
+func asOrchestrated(n *Node) orchestrate.Node { return partNode{n} }
+
+func (n partNode) IsRunning() bool            { return n.isRunning() }
+func (n partNode) Instance() Instance         { return n.instance() }
+func (n partNode) AdminConn() *adminconn.Conn { return n.adminConn() }

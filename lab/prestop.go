@@ -1,0 +1,42 @@
+package lab
+
+import (
+	"context"
+	"slices"
+
+	"redislab/lab/internal/lists"
+	"redislab/lab/internal/orchestrate"
+)
+
+// PendingFailover returns a replica in a cluster, or else a sentinel that still has the node as its master. It prefers the sidecar.
+func (n partNode) PendingFailover(ctx context.Context, pod []orchestrate.Node) (at orchestrate.Node, request []string) {
+	if n.spec.Cluster {
+		return n.pendingClusterFailover()
+	}
+	for _, s := range slices.Concat(pod, lists.Map(n.lab.Sentinels(), asOrchestrated)) {
+		for _, w := range s.Spec().Watches {
+			if !n.canAsk(s.(partNode).Node) {
+				break
+			}
+			// Unlike GET-MASTER-ADDR-BY-NAME, this names the old master until the sentinel has reconfigured the replicas.
+			replies, err := s.SendProbe(ctx, []string{"SENTINEL", "MASTER", w.Name})
+			if err != nil {
+				break
+			}
+			if f := replies[0].Strings(); len(f) > 5 && n.hasAddr(f[3]+" "+f[5]) { // name, ip and port come first
+				return s, []string{"SENTINEL", "FAILOVER", w.Name}
+			}
+		}
+	}
+	return nil, nil
+}
+
+// pendingClusterFailover returns a replica of the node, and the command that promotes it; nil if there is none.
+func (n *Node) pendingClusterFailover() (at orchestrate.Node, request []string) {
+	for _, r := range n.lab.freshView().Nodes {
+		if replica := n.lab.Node(r.ID); replica != nil && r.MasterID == n.ID() && r.LinkStatus == "up" && r.Answers() {
+			return partNode{replica}, []string{"CLUSTER", "FAILOVER"}
+		}
+	}
+	return nil, nil
+}

@@ -1,0 +1,210 @@
+package lab
+
+import (
+	"context"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"redislab/lab/clock"
+	"redislab/lab/internal/expect"
+	"redislab/lab/internal/orchestrate"
+	"redislab/lab/netfault"
+	"redislab/lab/say"
+	"redislab/lab/secret"
+	"redislab/lab/verdict"
+	"redislab/node/event"
+)
+
+// Verdict says whether an expectation was met.
+type Verdict struct {
+	Expectation
+	OK      bool     // Outcome is verdict.Passed
+	Seen    say.Text // or why it can't be judged
+	Outcome verdict.Verdict
+}
+
+// WriteCount says what has become of acknowledged writes: how many there were (Acknowledged), how many are missing on the master (Lost),
+// and how many more a failover can still lose (AtRisk). If they could not be read back, Err says why.
+type WriteCount = expect.Writes
+
+const outagePollInterval = 100 * time.Millisecond
+
+// Judge judges an expectation now. For one at the end, it waits for an outage that may still end in time. Lost writes are those that count
+// returns, which is usually [Lab.CountWrites]. Outages and errors are those of [Lab.Loads].
+func (l *Lab) Judge(ctx context.Context, e Expectation, count func(context.Context) WriteCount) Verdict {
+	v := judge(ctx, l, e, count)
+	if err := clock.ContextErr(ctx); err != nil { // whatever was asked with ctx has failed, or is out of date
+		return Verdict{Expectation: e, Seen: say.Textf("the run was stopped: %s", "运行已中止：%s", err)}
+	}
+	return v
+}
+
+func judge(ctx context.Context, l *Lab, e Expectation, count func(context.Context) WriteCount) Verdict {
+	v := Verdict{Expectation: e}
+	rule, err := expect.Parse(l.Shell().WithAddresses(e.Line))
+	switch n := l.Node(rule.Node); {
+	case err != nil:
+		v.Seen = say.Textf("%s", "%s", err)
+	case rule.Subject == expect.LostWrites:
+		v.Outcome, v.Seen = rule.JudgeWrites(count(ctx))
+		if id := l.observers.unvisitedMaster(); id != "" && v.Outcome == verdict.Passed && !rule.IsFinal() {
+			v.Outcome, v.Seen = verdict.NotJudged, say.Textf("%s, but the lab's client never reached %s, which has become a master",
+				"%s，但实验环境的客户端从未连上已成为主节点的 %s", v.Seen, id)
+		}
+		if what, ok := missedByWriteLoad(l); ok {
+			v.Outcome, v.Seen = rule.Unwatched(v.Outcome, v.Seen, what)
+		}
+	case rule.Subject == expect.Outage:
+		v.Outcome, v.Seen = l.judgeOutage(ctx, rule, e.AtEnd)
+	case rule.Subject == expect.Errors:
+		v.Outcome, v.Seen = rule.JudgeErrors(l.Loads())
+	case rule.Subject == expect.Master:
+		v.Outcome, v.Seen = rule.JudgeMaster(l.masterOf(l.viewToJudge(ctx), rule.Key, rule.Node))
+	case rule.Node != "" && n == nil:
+		v.Seen = say.Textf("no node %q in this lab", "实验环境中没有节点 %q", rule.Node)
+	case rule.Subject == expect.State:
+		v.Outcome, v.Seen = rule.JudgeState(NodeView{State: n.State()})
+	case rule.Subject == expect.Role:
+		v.Outcome, v.Seen = rule.JudgeRole(l.viewToJudge(ctx).Node(rule.Node))
+	case rule.Subject == expect.Restarts:
+		_, state := partNode{n}.ProcessState()
+		v.Outcome, v.Seen = rule.JudgeRestarts(n.restarts(), e.AtEnd && n.isOrchestrated() && state == orchestrate.Dead)
+	case rule.Subject == expect.Log:
+		v.Outcome, v.Seen = rule.JudgeLog(logsOf(ctx, l.Nodes(), rule.Node))
+	}
+	if v.Outcome == verdict.Passed && e.AtEnd && !rule.IsFinal() {
+		if err := l.checkPlayedOut(ctx, rule); err != nil {
+			v.Outcome, v.Seen = verdict.NotJudged, say.Textf("%s, but %s", "%s，但%s", v.Seen, err)
+		}
+	}
+	v.OK = v.Outcome == verdict.Passed
+	return v
+}
+
+func (l *Lab) judgeOutage(ctx context.Context, rule expect.Rule, wait bool) (verdict.Verdict, say.Text) {
+	load := l.observers.statusOf(rule.Load)
+	for wait && rule.IsOpen(load) && l.Clock().Sleep(ctx, outagePollInterval) == nil {
+		load = l.observers.statusOf(rule.Load)
+	}
+	outcome, seen := rule.JudgeOutage(load)
+	if outcome != verdict.Passed && load.Done > 0 && load.Without == 0 && l.Speed() > 1 {
+		seen = say.Textf("%s; a fast clock can lengthen outages, so confirm this at speed 1", "%s；时钟加快可能拉长中断，请用速度 1 确认", seen)
+	}
+	return outcome, seen
+}
+
+// checkPlayedOut returns an error if a fault has yet to have its effect, so that a calm lab proves nothing.
+func (l *Lab) checkPlayedOut(ctx context.Context, rule expect.Rule) error {
+	if left := l.orchestrator.Rollout().Left(); len(left) > 0 {
+		return say.Errorf("the rolling update has yet to replace %s; add a wait-ready line, or a later end",
+			"滚动更新还没有替换 %s；请加一行 wait-ready，或推迟 end", strings.Join(left, ", "))
+	}
+	if err := l.CheckFaultsStruck(); err != nil {
+		return err
+	}
+	if rule.Subject == expect.State || rule.Subject == expect.Restarts { // a failover changes neither
+		return nil
+	}
+	if master := l.viewToJudge(ctx).FailoverDue(); master != "" {
+		return say.Errorf("a failover may be about to replace %s; let the scenario run longer", "故障转移可能即将替换 %s；请让场景运行得更久", master)
+	}
+	return nil
+}
+
+// CheckFaultsStruck returns an error if the lab has accepted a fault that touched nothing, such as a cut of links that don't exist, or
+// if a scenario's only faults were Redis commands that changed nothing.
+func (l *Lab) CheckFaultsStruck() error {
+	if names := l.clientNames.neverConnected(); len(names) > 0 {
+		return say.Errorf("a fault names %s, which never connected", "故障针对的 %s 从未连接过", strings.Join(names, ", "))
+	}
+	if err := checkCalmBeforeFaults(l); err != nil {
+		return err
+	}
+	replies := l.cannedAnswers.Given()
+	for _, t := range l.Scenario().Lines {
+		if t.Node != "" {
+			continue
+		}
+		fault, _ := netfault.ParseRule(t.Line) // other lines have no ends
+		switch spec, args := LookupCommand(t.Line); {
+		case spec.awaitsClient:
+			replies--
+		case len(args) > 0 && slices.Index(strings.Fields(spec.Args), "[CLASS]") == len(args)-1:
+			fault.Class = Class(args[len(args)-1])
+		}
+		hasClient := netfault.IsClient(fault.From) || netfault.IsClient(fault.To)
+		switch c := fault.Class; {
+		case replies < 0:
+			return say.Errorf("no client sent the command that a lose-reply line waits for", "没有客户端发送 lose-reply 所等待的命令")
+		case c == BusLink && !l.Topology().isCluster(), c == SentinelLink && len(l.Sentinels()) == 0, hasClient && c != "" && c != ClientLink:
+			return say.Errorf("%q names links that don't exist; leave out %s", "%q 指定的链路不存在；请去掉 %s", t.Line, c)
+		}
+	}
+	return l.typedLines.checkCommandsStruck()
+}
+
+// checkCalmBeforeFaults returns an error if nodes had agreed that a master was down before the first fault. That fault may then have
+// struck a replica instead of the master that its author meant.
+func checkCalmBeforeFaults(l *Lab) error {
+	lines := l.Scenario().Lines
+	first := slices.IndexFunc(lines, TypedLine.IsFault)
+	if first < 0 || l.backend.Capabilities().SimulatedTime {
+		return nil
+	}
+	from := l.typedLines.labStartedAt
+	for _, e := range l.Events() {
+		isAgreed := e.Fields["name"] == "+odown" || e.Kind == event.ClusterFail && e.Fields["role"] == string(Master)
+		if at := e.At.Sub(from); isAgreed && at > 0 && at < lines[first].At {
+			return say.Errorf("%s considered a master down before the first fault, probably because the machine is overloaded; try again, or raise the failure timeout",
+				"在第一个故障之前，%s 就认为主节点已下线，原因可能是机器过载；请重试，或调大故障超时", e.Node)
+		}
+	}
+	return nil
+}
+
+// logsOf returns the log of a node, or those of all nodes for "".
+func logsOf(ctx context.Context, nodes []*Node, id string) (logs []expect.NodeLog) {
+	for _, n := range nodes {
+		if id == "" || id == n.ID() {
+			text, _ := os.ReadFile(n.defaultLogFile())      // nothing passes for the lack of a log
+			n.logLevel.Note(asFaultServer(n).LogLevel(ctx)) // a program may have changed it
+			logs = append(logs, expect.NodeLog{Node: n.ID(), Text: string(text), IsSentinel: n.spec.Sentinel, Level: n.logLevel.Get()})
+		}
+	}
+	return logs
+}
+
+// missedByWriteLoad returns a fault, or a later effect of one, that came while the load of writes was stopped.
+func missedByWriteLoad(l *Lab) (what say.Text, ok bool) {
+	o := l.observers.ofLoad(LoadWrites)
+	if o == nil {
+		return what, false
+	}
+	l.typedLines.mu.Lock()
+	start := l.typedLines.labStartedAt
+	l.typedLines.mu.Unlock()
+	for _, stop := range o.generator.Stops() {
+		struck, _ := l.typedLines.faults()
+		isNodeDown := false
+		for _, t := range struck {
+			spec, _ := LookupCommand(t.Line)
+			isRepair, isPreparation := spec.Name == "restart" && isNodeDown, t.isSetting() && !stop.To.IsZero()
+			if stop.Has(start.Add(t.At)) && !isRepair && !isPreparation {
+				return say.Textf("%q", "%q", secret.Hide(t.text())), true
+			}
+			isNodeDown = isNodeDown || spec.EndsNode && t.Node == ""
+		}
+		for _, e := range l.Events() {
+			switch {
+			case !stop.Has(e.At) || e.At.Before(start) || len(struck) == 0:
+			case e.Kind == EventRollout && e.Fields["step"] != "end":
+				return say.Textf("the rolling update", "滚动更新"), true
+			case e.Kind == event.Role && e.Fields["role"] == string(Master) && !isNodeDown: // a dead master takes no more writes
+				return say.Textf("the failover to %s", "向 %s 的故障转移", e.Node), true
+			}
+		}
+	}
+	return what, false
+}

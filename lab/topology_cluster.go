@@ -1,0 +1,99 @@
+package lab
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"redislab/lab/internal/topology"
+)
+
+// Cluster returns a topology of masters that share the slots equally, each with the given number of replicas. The nodes are "node-1" …,
+// the masters first, and know each other from the start. They stand on hosts "host-1" …, no replica on the same host as its master. The
+// directives are for every node.
+//
+//	l := inproc.Run(t, lab.Cluster(3, 1, lab.Set("cluster-node-timeout", "1000")))
+//	l.MasterOf(t, "user:7").Kill()
+//
+// With [Topology.Unassembled] it is up to the test, or the learner, to make a cluster of the nodes.
+func Cluster(masters, replicas int, directives ...Directive) Topology {
+	return Topology(topology.Cluster(masters, replicas, directives...))
+}
+
+// Unassembled returns the topology with nodes that start without knowing each other. Those of a cluster have no slots either: make a
+// cluster of them with [Lab.CreateCluster], with CLUSTER MEET, ADDSLOTS and REPLICATE, or with redis-cli --cluster create. Sentinels
+// discover the replicas and each other within seconds, through the master that they watch.
+func (t Topology) Unassembled() Topology {
+	t = t.clone()
+	for i := range t.Nodes {
+		t.Nodes[i].Alone = t.Nodes[i].Cluster || t.Nodes[i].Sentinel
+	}
+	return t
+}
+
+// Beside returns the IDs of the replicas on the same host as their master: one power cut takes both.
+func (t Topology) Beside() []string {
+	host := map[string]string{}
+	for _, s := range t.Nodes {
+		host[s.ID] = s.Host
+	}
+	var found []string
+	for _, s := range t.Nodes {
+		if s.Follows != "" && s.Host != "" && s.Host == host[s.Follows] {
+			found = append(found, s.ID)
+		}
+	}
+	return found
+}
+
+// OnHost returns the IDs of the nodes on a host, or in a rack or zone. Commands take these names in place of a node's: "kill zone-a".
+func (t Topology) OnHost(label string) []string {
+	var ids []string
+	for _, s := range t.Nodes {
+		if s.Host == label || strings.HasPrefix(s.Host, label+"/") || strings.HasSuffix(s.Host, "/"+label) {
+			ids = append(ids, s.ID)
+		}
+	}
+	return ids
+}
+
+// Places returns the names of the topology's zones, and then those of its hosts.
+func (t Topology) Places() []string { return t.plan().Places() }
+
+// WithHosts returns the topology with its nodes spread over the given hosts, in turn. A label may name a rack or zone before the host:
+// "rack-1/host-1". The replicas of a cluster swap masters until each is as far from its own master as possible.
+func (t Topology) WithHosts(hosts ...string) Topology { return Topology(t.plan().WithHosts(hosts...)) }
+
+// Planned returns the topology with the masters, slots and replicas that redis-cli --cluster create would choose for its nodes. replicas
+// is the number for each master. Masters are spread over as many hosts as possible, and replicas are on other hosts than their masters;
+// [Topology.Beside] lists the replicas for which there is no such host. Like redis-cli, Planned refuses fewer than 3 masters, though
+// servers accept them.
+//
+//	plan, err := lab.Cluster(6, 0).WithHosts("a", "a", "b", "b", "c", "c").Planned(1)
+func (t Topology) Planned(replicas int) (Topology, error) {
+	t = t.clone()
+	if err := topology.PlanSlotsAndReplicas(t.Nodes, replicas); err != nil {
+		return Topology{}, err
+	}
+	return t, nil
+}
+
+// planText describes the plan for people: one line for each node, masters first.
+func (t Topology) planText() string {
+	var masters, replicas strings.Builder
+	for _, s := range t.Nodes {
+		host := cmp.Or(s.Host, "-")
+		switch {
+		case s.Follows != "":
+			fmt.Fprintf(&replicas, "%s on %s: replica of %s\n", s.ID, host, s.Follows)
+		case len(s.Slots) > 0:
+			first, last := s.Slots[0].First, s.Slots[0].Last
+			fmt.Fprintf(&masters, "%s on %s: master of slots %d-%d (%d)\n", s.ID, host, first, last, last-first+1)
+		}
+	}
+	text := masters.String() + replicas.String()
+	if beside := t.Beside(); len(beside) > 0 {
+		text += "Warning: on the same host as its master: " + strings.Join(beside, ", ") + "\n"
+	}
+	return strings.TrimSuffix(text, "\n")
+}
