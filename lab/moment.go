@@ -15,6 +15,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/internal/addresses"
 	"redislab/lab/internal/load"
+	"redislab/lab/internal/nodeconf"
 	"redislab/lab/internal/orchestrate"
 	"redislab/lab/say"
 	"redislab/node/files"
@@ -343,7 +344,7 @@ const reattachTimeout = 2 * time.Second
 func (n *Node) restoreFiles(files map[string][]byte, oldDir string) error {
 	for name, data := range files {
 		path := filepath.Join(n.dir, name)
-		if name == configFileName || name == sentinelConfigName {
+		if name == nodeconf.ConfigName || name == nodeconf.SentinelConfigName {
 			data = []byte(strings.ReplaceAll(string(data), oldDir, n.lab.dir))
 		}
 		err := os.MkdirAll(filepath.Dir(path), 0o755)

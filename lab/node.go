@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"redislab/lab/internal/addresses"
 	"redislab/lab/internal/expect"
 	"redislab/lab/internal/logfile"
+	"redislab/lab/internal/nodeconf"
 	"redislab/lab/internal/simtime"
 	"redislab/node/version"
 )
@@ -155,20 +155,8 @@ func (n *Node) setSelfMember(m Member) {
 	n.lastSelfMember = m
 }
 
-const (
-	configFileName     = "redis.conf"
-	logFileName        = "redis.log"
-	sentinelConfigName = "sentinel.conf"
-	sentinelLogName    = "sentinel.log"
-)
-
 // ConfigFile returns the path of the node's configuration file.
-func (n *Node) ConfigFile() string {
-	if n.spec.Sentinel {
-		return filepath.Join(n.Dir(), sentinelConfigName)
-	}
-	return filepath.Join(n.Dir(), configFileName)
-}
+func (n *Node) ConfigFile() string { return filepath.Join(n.Dir(), nodeconf.FileName(n.spec)) }
 
 // Version returns the version of the node's server, which is [version.All] for our own node unless it is limited to one. Ask the result
 // what the server Offers and how it Behaves.
@@ -177,17 +165,11 @@ func (n *Node) Version() version.Version {
 	if c.RealRedis {
 		return c.Version
 	}
-	// The file decides, since it may have been edited to upgrade the node.
-	s := n.spec
-	if text, err := os.ReadFile(n.ConfigFile()); err == nil {
-		s.Directives = nil
-		for line := range strings.Lines(string(text)) {
-			if f := strings.Fields(line); len(f) == 2 {
-				s.Directives = append(s.Directives, Set(f[0], f[1]))
-			}
-		}
+	v, named := n.spec.Speaks()
+	if text, err := os.ReadFile(n.ConfigFile()); err == nil { // the file decides, since it may have been edited to upgrade the node
+		v, named = nodeconf.Speaks(string(text))
 	}
-	if v, named := s.Speaks(); named {
+	if named {
 		return v
 	}
 	return c.Version

@@ -101,8 +101,8 @@ func (n *Node) renewIP(isNewPod bool) error {
 
 // moveTo gives a node that has ended another address, and updates its configuration file. The caller holds n.lifecycleMu.
 func (n *Node) moveTo(addr string) error {
-	old := n.addressDirectives()
-	return n.lab.addresses.Move(n.lease, addr, func() error { return n.replaceDirectives(old, n.addressDirectives()) })
+	old := n.conf().AddressDirectives()
+	return n.lab.addresses.Move(n.lease, addr, func() error { return n.replaceDirectives(old, n.conf().AddressDirectives()) })
 }
 
 func parseNewIP(names []string) (commandFunc, error) {

@@ -1,18 +1,16 @@
 package lab
 
 import (
-	"cmp"
 	"errors"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"redislab/lab/internal/cmdline"
+	"redislab/lab/internal/nodeconf"
 	"redislab/lab/internal/program"
 	"redislab/lab/internal/topology"
 	"redislab/lab/say"
 	"redislab/node/files"
-	"redislab/node/resp"
 )
 
 const maxConfigBytes = 256 << 10
@@ -49,61 +47,12 @@ func (n *Node) editConfig(redirect, text string) error {
 	return nil
 }
 
-// startSettings returns the first argument of each directive in the node's file and in the options. The last line wins.
-func (n *Node) startSettings(options []string) map[string]string {
-	data, _ := os.ReadFile(n.ConfigFile()) // the server reports a missing file
-	text, settings := string(data), map[string]string{}
-	for _, o := range options {
-		if name, ok := strings.CutPrefix(o, "--"); ok {
-			text += "\n" + name
-		} else {
-			text += " " + resp.Quote(o)
-		}
-	}
-	for line := range strings.Lines(text) {
-		if words, _ := resp.SplitArgs(line); len(words) > 1 {
-			settings[strings.ToLower(words[0])] = words[1]
-		}
-	}
-	return settings
-}
-
-// logLevelIn returns the level at which a node with these settings writes to the log file that expect lines read.
-func logLevelIn(settings map[string]string, logFile string) string {
-	if own := settings["logfile"]; own != "" && filepath.Base(own) != filepath.Base(logFile) {
-		return "nothing"
-	}
-	return cmp.Or(settings["loglevel"], "notice")
-}
-
-// withLabOptions adds the options that keep a node with an edited file in the lab: at its address, in its folder, with a log,
-// and not as a daemon.
-func (n *Node) withLabOptions(options []string) []string {
-	settings := n.startSettings(options)
-	if strings.EqualFold(settings["daemonize"], "yes") {
-		options = append(options, "--daemonize", "no")
-	}
-	if dir := settings["dir"]; !filepath.IsAbs(dir) { // a node in this process would start from the process's folder
-		options = append(options, "--dir", filepath.Join(n.dir, dir))
-	}
-	if settings["logfile"] == "" {
-		options = append(options, "--logfile", n.defaultLogFile())
-	}
-	for _, d := range n.addressDirectives() {
-		if settings["bind"] == "" && (settings[d.Name] == "" || d.Name == "sentinel") {
-			options = append(options, "--"+d.Name+" "+d.Value)
-		}
-	}
-	return options
+// startSettings returns the settings with which the node would start from its file and the options.
+func (n *Node) startSettings(options []string) nodeconf.Settings {
+	return nodeconf.ParseSettings(n.readConfig(), options)
 }
 
 // directiveValue returns the value that the node's configuration file has for a directive with one value.
 func (n *Node) directiveValue(name, fallback string) string {
-	text, _ := os.ReadFile(n.ConfigFile()) // without a file, it has none
-	for line := range strings.Lines(string(text)) {
-		if words, _ := resp.SplitArgs(line); len(words) == 2 && strings.EqualFold(words[0], name) {
-			fallback = words[1]
-		}
-	}
-	return fallback
+	return nodeconf.Value(n.readConfig(), name, fallback)
 }

@@ -98,13 +98,13 @@ func (n *Node) startInstance(ctx context.Context, options []string) error {
 	generation, fresh := n.launchCount, n.launchCount == n.launchesAtReset+1
 	n.endedByLab = false
 	n.mu.Unlock()
-	settings := n.startSettings(options)
-	n.logLevel.Note(logLevelIn(settings, n.defaultLogFile()))
+	conf, settings := n.conf(), n.startSettings(options)
+	n.logLevel.Note(conf.LogLevel(settings))
 	n.logFiles.Add(cmp.Or(logfile.Resolve(n.lab.dir, n.dir, settings["dir"], settings["logfile"]), n.defaultLogFile()))
 	age, tried := n.initialAge, n.failoverTimes
 	n.initialAge, n.failoverTimes = 0, nil
 	inst, err := n.lab.backend.Launch(ctx, LaunchSpec{
-		ID: n.spec.ID, Addr: n.Addr(), Dir: n.dir, ConfigFile: n.ConfigFile(), LogFile: n.LogFile(), Options: n.withLabOptions(options),
+		ID: n.spec.ID, Addr: n.Addr(), Dir: n.dir, ConfigFile: n.ConfigFile(), LogFile: n.LogFile(), Options: append(options, conf.LabOptions(settings)...),
 		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.lease.Place().Bus, Fresh: fresh, Age: age, Tried: tried, TLS: n.lab.clientTLS, Observe: n.publishObservation, Answer: n.nextCannedAnswer, Disk: n.diskFault, Resolve: n.resolve, Own: n.lab.commandHandlers.find,
 	})
 	if err != nil {

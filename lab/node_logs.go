@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/nodeconf"
 	"redislab/lab/say"
 )
 
@@ -22,12 +23,7 @@ func (n *Node) Logs() (lines []string) {
 // LogFile returns the path of the node's log. That is the file which `logfile` named at its last start, if it lies in the lab's folder.
 func (n *Node) LogFile() string { return n.logFiles.Latest(n.defaultLogFile()) }
 
-func (n *Node) defaultLogFile() string {
-	if n.spec.Sentinel {
-		return filepath.Join(n.Dir(), sentinelLogName)
-	}
-	return filepath.Join(n.Dir(), logFileName)
-}
+func (n *Node) defaultLogFile() string { return filepath.Join(n.Dir(), nodeconf.LogName(n.spec)) }
 
 // Tail returns the last lines of a file, at most n; none when the file cannot be read.
 func Tail(path string, n int) []string {

@@ -23,7 +23,7 @@ func (n partNode) PendingFailover(ctx context.Context, pod []orchestrate.Node) (
 			if err != nil {
 				break
 			}
-			if f := replies[0].Strings(); len(f) > 5 && n.hasAddr(f[3]+" "+f[5]) { // name, ip and port come first
+			if f := replies[0].Strings(); len(f) > 5 && n.conf().HasAddr(f[3]+" "+f[5]) { // name, ip and port come first
 				return s, []string{"SENTINEL", "FAILOVER", w.Name}
 			}
 		}
