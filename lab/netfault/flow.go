@@ -1,7 +1,6 @@
 package netfault
 
 import (
-	"bytes"
 	"os"
 	"sync"
 	"syscall"
@@ -9,6 +8,7 @@ import (
 
 	"redislab/lab/clock"
 	"redislab/lab/netfault/rule"
+	"redislab/node/sparse"
 )
 
 // How Linux handles losses: it sends a segment again after 200 ms, 400 ms … at most 2 minutes apart, and gives up the connection after 15
@@ -32,7 +32,7 @@ type flow struct {
 	mu             sync.Mutex
 	changed        signal // readers and writers wait here, also for their deadline and for the connection's end
 	chunks         []chunk
-	queued         bytes.Buffer // the bytes of all chunks
+	queued         sparse.Queue // the bytes of all chunks
 	idleBuffers    *bufferPool  // where queued goes while it is empty; nil to keep it
 	lastDueAt      time.Time    // when the latest chunk is due; no later one may overtake it
 	writeErr       error        // the error for writers when the reader is gone or the connection was lost
@@ -161,7 +161,11 @@ func (q *flow) enqueue(data []byte, end error, delay time.Duration) {
 	q.lastDueAt = c.dueAt
 	q.chunks = append(q.chunks, c)
 	q.idleBuffers.lend(&q.queued)
-	q.queued.Write(data)
+	if q.link.class == rule.Bus && !c.isReady {
+		q.queued.WriteSparse(data)
+	} else {
+		q.queued.WritePlain(data)
+	}
 	if cond.Cut {
 		q.link.watch(q) // so that PowerOn finds these bytes
 	}
@@ -240,7 +244,7 @@ func (q *flow) closeReader(err error) bool {
 	if q.writeErr == nil {
 		q.writeErr, q.dropsNextWrite = err, !left
 	}
-	q.chunks, q.queued = nil, bytes.Buffer{}
+	q.chunks, q.queued = nil, sparse.Queue{}
 	q.link.unwatch(q)
 	q.changed.Broadcast()
 	return left
@@ -308,7 +312,7 @@ func (q *flow) takeArrived(p []byte) (n int, err error) {
 		if err != nil || n == len(p) {
 			break
 		}
-		size := copy(p[n:], q.queued.Next(min(head.size, len(p)-n)))
+		size := q.queued.Take(p[n:min(n+head.size, len(p))])
 		n, head.size = n+size, head.size-size
 		if head.size == 0 && len(q.chunks) == 1 {
 			q.chunks = q.chunks[:0] // which keeps the room for the next one
@@ -322,7 +326,7 @@ func (q *flow) takeArrived(p []byte) (n int, err error) {
 	if q.isWriteWaiting {
 		q.changed.Broadcast()
 	} else if q.queued.Len() == 0 && q.queued.Cap() > maxIdleBuffer {
-		q.queued = bytes.Buffer{}
+		q.queued = sparse.Queue{}
 	}
 	return n, nil
 }

@@ -1,10 +1,11 @@
 package netfault
 
 import (
-	"bytes"
 	"net"
 	"slices"
 	"sync"
+
+	"redislab/node/sparse"
 )
 
 // signal wakes those who wait for a flow: goroutines, and a reader that has none of its own.
@@ -61,14 +62,14 @@ func (q *flow) appendArrived(p []byte) ([]byte, error) {
 // bufferPool keeps the buffers of empty flows for other flows. A nil pool lends nothing.
 type bufferPool struct {
 	mu   sync.Mutex
-	idle []bytes.Buffer
+	idle []sparse.Queue
 }
 
 // maxPooledBuffers keeps a pool from growing to the size of a burst, such as the first pings of a cluster.
 const maxPooledBuffers = 1000
 
 // lend gives b a buffer if it has none.
-func (p *bufferPool) lend(b *bytes.Buffer) {
+func (p *bufferPool) lend(b *sparse.Queue) {
 	if p == nil || b.Cap() > 0 {
 		return
 	}
@@ -81,14 +82,14 @@ func (p *bufferPool) lend(b *bytes.Buffer) {
 }
 
 // takeBack takes the buffer of b, which is empty.
-func (p *bufferPool) takeBack(b *bytes.Buffer) {
+func (p *bufferPool) takeBack(b *sparse.Queue) {
 	if b.Cap() == 0 {
 		return
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if b.Reset(); len(p.idle) < maxPooledBuffers {
+	if len(p.idle) < maxPooledBuffers {
 		p.idle = append(p.idle, *b)
 	}
-	*b = bytes.Buffer{}
+	*b = sparse.Queue{}
 }

@@ -1,11 +1,12 @@
 package netfault
 
 import (
-	"bytes"
 	"maps"
 	"slices"
 	"syscall"
 	"time"
+
+	"redislab/node/sparse"
 )
 
 // PowerOff silences a node's machine: nothing leaves it, not even the end of a connection, and dials to it hang. Heal doesn't change that,
@@ -99,6 +100,6 @@ func (f *Fabric) PowerOn(id string) {
 func (q *flow) replaceByReset() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.chunks, q.queued, q.lastDueAt, q.isWriterClosed = nil, bytes.Buffer{}, q.clock.Now(), true
+	q.chunks, q.queued, q.lastDueAt, q.isWriterClosed = nil, sparse.Queue{}, q.clock.Now(), true
 	q.enqueue(nil, syscall.ECONNRESET, 0)
 }

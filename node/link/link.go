@@ -19,6 +19,7 @@ import (
 	"slices"
 
 	"redislab/node/host"
+	"redislab/node/sparse"
 )
 
 // Machine is told what happens on its connections. ID identifies a connection, M is the type of its messages. All methods are called
@@ -42,6 +43,7 @@ type Links[ID comparable, M any] struct {
 	newParser func() Parser[M]
 	byID      map[ID]*link[ID, M]
 	readLoop  *readLoop[ID, M] // nil until a connection uses it
+	scratch   []byte           // reused by attach
 
 	// ShareReader makes one goroutine read all connections that are a host.NotifyingReader. Set it if there may be hundreds of connections.
 	ShareReader bool
@@ -95,7 +97,14 @@ func (s *Links[ID, M]) add(id ID) *link[ID, M] {
 // Send queues a message. It does nothing if the connection is closed.
 func (s *Links[ID, M]) Send(id ID, message []byte) {
 	l := s.byID[id]
-	if l == nil || l.direct != nil && !s.host.Frozen() && len(l.unsent)+l.bytesInFlight == 0 && l.direct.TryWrite(message) {
+	if l == nil || l.direct != nil && !s.host.Frozen() && l.queuedBytes() == 0 && l.direct.TryWrite(message) {
+		return
+	}
+	if l.conn == nil {
+		if l.early == nil {
+			l.early = new(sparse.Queue)
+		}
+		l.early.WriteSparse(message)
 		return
 	}
 	l.unsent = append(l.unsent, message...)
@@ -105,7 +114,7 @@ func (s *Links[ID, M]) Send(id ID, message []byte) {
 // QueuedBytes returns the number of bytes that are queued or being written.
 func (s *Links[ID, M]) QueuedBytes(id ID) int {
 	if l := s.byID[id]; l != nil {
-		return len(l.unsent) + l.bytesInFlight
+		return l.queuedBytes()
 	}
 	return 0
 }
@@ -113,7 +122,7 @@ func (s *Links[ID, M]) QueuedBytes(id ID) int {
 // TotalQueuedBytes is QueuedBytes for all connections together.
 func (s *Links[ID, M]) TotalQueuedBytes() (size int) {
 	for _, l := range s.byID {
-		size += len(l.unsent) + l.bytesInFlight
+		size += l.queuedBytes()
 	}
 	return size
 }
@@ -135,6 +144,7 @@ type link[ID comparable, M any] struct {
 	cancel        context.CancelFunc
 	direct        host.TryWriter // the connection, if Send can write to it
 	wake          chan struct{}  // there is something to write; nil until the writer runs
+	early         *sparse.Queue  // what was sent before the connection was up; nil for nothing
 	unsent        []byte         // not written yet
 	bytesInFlight int            // bytes that are being written
 
@@ -143,6 +153,13 @@ type link[ID comparable, M any] struct {
 	shared   host.NotifyingReader // the connection, if the read loop reads it
 	unparsed []byte               // the read loop's: the beginning of a message
 	isReady  bool                 // it is in the read loop's queue; guarded by the loop's lock
+}
+
+func (l *link[ID, M]) queuedBytes() int {
+	if l.early != nil {
+		return l.early.Len()
+	}
+	return len(l.unsent) + l.bytesInFlight
 }
 
 // context returns a context that ends with the connection. It is called inside.
@@ -172,9 +189,13 @@ func (l *link[ID, M]) attach(conn net.Conn) bool {
 		l.cancel()
 		l.ctx, l.cancel = nil, nil
 	}
-	if early := l.unsent; len(early) > 0 {
-		l.unsent = nil
-		l.links.Send(l.id, early)
+	if s, early := l.links, l.early; early != nil {
+		l.early = nil
+		buf := slices.Grow(s.scratch[:0], early.Len())[:early.Len()]
+		s.Send(l.id, buf[:early.Take(buf)])
+		if cap(buf) <= maxRetainedBuffer {
+			s.scratch = buf
+		}
 	}
 	return isShared
 }
@@ -204,11 +225,8 @@ func (l *link[ID, M]) enter() bool {
 
 func (l *link[ID, M]) isCurrent() bool { return !l.links.host.Ended() && l.links.byID[l.id] == l }
 
-// wakeWriter has the queued bytes written as soon as the connection is up. It is called inside.
+// wakeWriter has the queued bytes written. It is called inside.
 func (l *link[ID, M]) wakeWriter() {
-	if l.conn == nil {
-		return
-	}
 	if l.wake == nil {
 		l.wake = make(chan struct{}, 1)
 		ctx := l.context()
