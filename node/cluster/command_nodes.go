@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"redislab/node/cluster/bus"
+	"redislab/node/slot"
 )
 
 func (ms *membership) cmdMeet(a *replyBuilder, args []string) {
@@ -212,7 +213,7 @@ func (m *Machine) reset(hard bool) {
 	}
 	m.slots.cancelMigrations()
 	m.manualFailover.end()
-	for s := range m.slots.owners {
+	for s := range slot.Count {
 		m.slots.unassign(s)
 	}
 	for _, n := range append([]*node(nil), m.nodes...) {

@@ -62,10 +62,10 @@ func (st *slotTable) addOrDeleteSlotRanges(a *replyBuilder, name string, args []
 func (st *slotTable) selectSlots(a *replyBuilder, chosen *slot.Set, first, last int, remove bool) bool {
 	for s := first; s <= last; s++ {
 		switch {
-		case remove && st.owners[s] == nil:
+		case remove && st.owners.of(s) == nil:
 			a.err("Slot %d is already unassigned", s)
 			return false
-		case !remove && st.owners[s] != nil:
+		case !remove && st.owners.of(s) != nil:
 			a.err("Slot %d is already busy", s)
 			return false
 		case chosen.Has(s):

@@ -62,8 +62,8 @@ func (m *Machine) Info() string {
 	var b strings.Builder
 	line := func(name string, value any) { fmt.Fprintf(&b, "%s:%v\r\n", name, value) }
 	var assigned, ok, pfail, fail int
-	for _, n := range m.slots.owners {
-		switch {
+	for s := range slot.Count {
+		switch n := m.slots.owners.of(s); {
 		case n == nil:
 			continue
 		case n.hasFlag(bus.Failed):
@@ -133,8 +133,8 @@ func writeMessageCounts(line func(string, any), direction string, counts []int64
 func (rep *reporter) cmdSlots(a *replyBuilder, _ []string) {
 	count, mark := 0, a.Defer()
 	for first := 0; first < slot.Count; {
-		owner, last := rep.slots.owners[first], first
-		for last+1 < slot.Count && rep.slots.owners[last+1] == owner {
+		owner, last := rep.slots.owners.of(first), first
+		for last+1 < slot.Count && rep.slots.owners.of(last+1) == owner {
 			last++
 		}
 		if owner != nil {

@@ -178,8 +178,8 @@ func (m *Machine) maybeGrantVote(candidate *node, p *bus.Packet) {
 		deny(who, "can't vote about this master before %d milliseconds", 2*m.nodeTimeoutMs()-(m.now-master.votedAt))
 	default:
 		if s := m.slots.slotWithNewerOwner(p); s >= 0 {
-			deny(who, "slot %d epoch (%d) > req%sEpoch (%d)", s, m.slots.owners[s].configEpoch, byVersion(m.version, valkey9LogsSince, "Config", ""), p.ConfigEpoch)
-			m.sendUpdate(byVersion(m.version, fastElectionSince, candidate.link, nil), m.slots.owners[s])
+			deny(who, "slot %d epoch (%d) > req%sEpoch (%d)", s, m.slots.owners.of(s).configEpoch, byVersion(m.version, valkey9LogsSince, "Config", ""), p.ConfigEpoch)
+			m.sendUpdate(byVersion(m.version, fastElectionSince, candidate.link, nil), m.slots.owners.of(s))
 			return
 		}
 		m.lastVoteEpoch = m.currentEpoch

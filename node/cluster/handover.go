@@ -20,7 +20,7 @@ const staleClaimMs = 2000
 
 // Owner returns the ID of a slot's master, or "" if it has none.
 func (m *Machine) Owner(s int) string {
-	if n := m.slots.owners[s]; n != nil {
+	if n := m.slots.owners.of(s); n != nil {
 		return n.id
 	}
 	return ""
@@ -74,7 +74,7 @@ func (st *slotTable) hasYielded(s int, to *node) bool {
 
 // isStaleClaim reports whether a node claims a slot that it has just handed over to us. Accepting that would delete the keys on both nodes.
 func (st *slotTable) isStaleClaim(s int, by *node) bool {
-	return st.owners[s] == st.me &&
+	return st.owners.of(s) == st.me &&
 		slices.ContainsFunc(st.taken, func(h *handover) bool { return h.peer == by.id && st.now <= h.until && h.slots.Has(s) })
 }
 

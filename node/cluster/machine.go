@@ -45,6 +45,7 @@ func New(cfg Config, state State, r *rand.Rand) *Machine {
 	c := &m.core
 	m.members = membership{core: c, bannedUntil: map[string]int64{}}
 	m.slots.core, m.slots.migrating, m.slots.importing = c, map[int]*node{}, map[int]*node{}
+	m.slots.owners.byNumber = []*node{nil}
 	m.links = linkTable{core: c, byConn: map[ConnID]*link{}}
 	m.health = clusterHealth{core: c, down: true, mastersWithSlots: 1}
 	m.failures = failureDetector{core: c, health: &m.health, tellAll: m.sendFail}
@@ -222,11 +223,11 @@ func (m *Machine) DataLoaded(now time.Time) {
 		return
 	}
 	for s := range slot.Count {
-		if m.slots.owners[s] == m.me || m.slots.importing[s] != nil || m.data.KeysInSlot(s) == 0 {
+		if m.slots.owners.of(s) == m.me || m.slots.importing[s] != nil || m.data.KeysInSlot(s) == 0 {
 			continue
 		}
 		m.scheduleSave(true)
-		if m.slots.owners[s] == nil {
+		if m.slots.owners.of(s) == nil {
 			m.logRoutine("I have keys for unassigned slot %d. Taking responsibility for it.", s)
 			m.slots.assign(s, m.me)
 			continue
@@ -237,6 +238,6 @@ func (m *Machine) DataLoaded(now time.Time) {
 			continue
 		}
 		m.logRoutine("I have keys for slot %d, but the slot is assigned to another node. Setting it to importing state.", s)
-		m.slots.importing[s] = m.slots.owners[s]
+		m.slots.importing[s] = m.slots.owners.of(s)
 	}
 }

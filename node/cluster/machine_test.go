@@ -169,7 +169,7 @@ func TestDataLoaded(t *testing.T) {
 	r := steadyFixture(t)
 	r.names = []string{keyIn(unassignedSlot, 0), keyIn(foreignSlot, 0), keyIn(ownSlot, 0)}
 	r.m.DataLoaded(r.now)
-	if r.m.slots.owners[unassignedSlot] != r.m.me || r.m.slots.importing[foreignSlot] != r.m.byID[nodeID("b")] || len(r.m.slots.importing) != 1 {
+	if r.m.slots.owners.of(unassignedSlot) != r.m.me || r.m.slots.importing[foreignSlot] != r.m.byID[nodeID("b")] || len(r.m.slots.importing) != 1 {
 		t.Errorf("got %v, want the unowned slot taken and only b's slot importing", r.m.report.nodeState(r.m.me))
 	}
 	if got := outputKinds(r.m.Drain()); got != "save" {

@@ -41,8 +41,9 @@ type node struct {
 	configEpoch uint64
 	replOffset  uint64 // of replication, as it last said
 	slots       *slot.Set
-	slotsShared bool  // others refer to slots too: copy them before a change
-	master      *node // nil for a master, and while a replica's master is unknown
+	ownerNumber uint16 // in the ownerTable, while it has slots
+	slotsShared bool   // others refer to slots too: copy them before a change
+	master      *node  // nil for a master, and while a replica's master is unknown
 	replicas    []*node
 
 	failedAt         int64

@@ -64,7 +64,7 @@ func (m *Machine) assignClaimedSlots(by *node, epoch uint64, slots *slot.Set) (c
 	was, tracked := m.me.masterOrSelf(), m.slots.tracksOpenSlots() && len(m.slots.migrating)+len(m.slots.importing) > 0
 	var run migratedRun
 	for s := range slot.Count {
-		owner := m.slots.owners[s]
+		owner := m.slots.owners.of(s)
 		if !slots.Has(s) {
 			if owner == by {
 				m.slots.unclaimed.Add(s, s)

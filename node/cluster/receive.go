@@ -310,7 +310,7 @@ func (m *Machine) updateSlots(sender *node, p *bus.Packet) {
 		m.processSlotClaim(sender, p.ConfigEpoch, p.Slots)
 	}
 	for s := range slot.Count {
-		o := m.slots.owners[s]
+		o := m.slots.owners.of(s)
 		if !p.Slots.Has(s) || o == nil || o == sender || m.slots.unclaimed.Has(s) || o.configEpoch <= p.ConfigEpoch {
 			continue
 		}

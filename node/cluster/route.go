@@ -3,6 +3,8 @@ package cluster
 import (
 	"cmp"
 	"fmt"
+
+	"redislab/node/slot"
 )
 
 // Query describes a client's command, as far as routing depends on it. For a transaction, it describes the whole queue.
@@ -34,7 +36,7 @@ const (
 // Route returns why a command is not served here: the text of an error reply, such as "MOVED 866 127.0.0.1:7001". It returns "" if the
 // command may run. Don't call it for a command without keys, which is always served.
 func (m *Machine) Route(q Query) string {
-	owner := m.slots.owners[q.Slot]
+	owner := m.slots.owners.of(q.Slot)
 	switch {
 	case q.Blocked && m.health.down:
 		return errClusterDown
@@ -160,7 +162,7 @@ func (m *Machine) Owns(slot int) bool { return m.slots.isOurs(slot) }
 // RangeEnd returns the last of the consecutive slots that have the same owner as first.
 func (m *Machine) RangeEnd(first int) int {
 	last := first
-	for last+1 < len(m.slots.owners) && m.slots.owners[last+1] == m.slots.owners[first] {
+	for last+1 < slot.Count && m.slots.owners.of(last+1) == m.slots.owners.of(first) {
 		last++
 	}
 	return last

@@ -94,7 +94,7 @@ func (st *slotTable) parseTimeout(a *replyBuilder, words []string) (ms int64, ok
 
 // migrationPeer returns the master that a slot moves to or from. If it can't move, migrationPeer replies with an error and returns nil.
 func (st *slotTable) migrationPeer(a *replyBuilder, c setSlotRequest, id string) *node {
-	n, mine := st.byID[id], st.owners[c.slot] == st.me
+	n, mine := st.byID[id], st.owners.of(c.slot) == st.me
 	switch {
 	case c.action == "migrating" && !mine && !st.me.isReplica():
 		a.err("I'm not the owner of hash slot %d", c.slot)
@@ -151,7 +151,7 @@ func (st *slotTable) emitOpenSlotEvent(s int, state string, n *node) {
 // setSlotOwner gives a slot to a node. This is the last step of a migration, on both sides.
 func (m *Machine) setSlotOwner(s int, n *node) {
 	owner := m.me.masterOrSelf()
-	ours := owner != nil && m.slots.owners[s] == owner
+	ours := owner != nil && m.slots.owners.of(s) == owner
 	if m.data.KeysInSlot(s) == 0 {
 		delete(m.slots.migrating, s)
 	}
@@ -234,7 +234,7 @@ func (m *Machine) updateOpenSlotOnUnclaim(s int, by *node, epoch uint64) {
 	m.logValkeyOnly("Slot %d is no longer being imported from node %s; Clear my importing source for the slot.", s, m.labelWithShard(by))
 	delete(m.slots.importing, s)
 	m.scheduleSave(true)
-	if m.slots.owners[s] != m.me {
+	if m.slots.owners.of(s) != m.me {
 		m.slots.move(s, m.me)
 		m.bumpEpoch()
 		m.pending.updateHealth = true

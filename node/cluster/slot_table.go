@@ -12,7 +12,7 @@ import (
 // slotTable says who owns which slot, as far as we know.
 type slotTable struct {
 	*core
-	owners         [slot.Count]*node
+	owners         ownerTable
 	unclaimed      slot.Set // the owner no longer claims these, but keeps them until another node does
 	migrating      map[int]*node
 	importing      map[int]*node
@@ -23,14 +23,13 @@ type slotTable struct {
 
 // assign gives a slot to a node, unless the slot already has an owner.
 func (st *slotTable) assign(s int, n *node) {
-	if st.owners[s] != nil {
+	if st.owners.of(s) != nil {
 		return
 	}
 	st.unclaimed.Remove(s)
 	st.resetUsageOf(s)
-	st.owners[s] = n
+	st.owners.give(s, n)
 	n.mutableSlots().Add(s, s)
-	n.slotCount++
 	if n.slotCount == 1 && st.replicasExist() {
 		n.flags |= bus.MigrateTo // a new master in a cluster with replicas gets one by migration
 	}
@@ -38,7 +37,7 @@ func (st *slotTable) assign(s int, n *node) {
 
 // unassign takes a slot from its owner, if it has one.
 func (st *slotTable) unassign(s int) {
-	n := st.owners[s]
+	n := st.owners.of(s)
 	if n == nil {
 		return
 	}
@@ -47,9 +46,8 @@ func (st *slotTable) unassign(s int) {
 	}
 	st.unclaimed.Remove(s)
 	st.resetUsageOf(s)
-	st.owners[s] = nil
+	st.owners.take(s, n)
 	n.mutableSlots().Remove(s)
-	n.slotCount--
 }
 
 // move gives a slot to a node, whoever owns it now.
@@ -60,7 +58,7 @@ func (st *slotTable) move(s int, to *node) {
 
 // isOurs reports whether we, or the master that we replicate, serve a slot.
 func (st *slotTable) isOurs(s int) bool {
-	return st.owners[s] != nil && st.owners[s] == st.me.masterOrSelf()
+	return st.owners.of(s) != nil && st.owners.of(s) == st.me.masterOrSelf()
 }
 
 // mutableSlots returns the slots of a node, ready to be changed. Packets that were sent with them keep the old ones.
@@ -83,7 +81,7 @@ func (st *slotTable) unassignAll(n *node) {
 		return
 	}
 	for s := range slot.Count {
-		if st.owners[s] == n {
+		if st.owners.of(s) == n {
 			st.unassign(s)
 		}
 	}
@@ -137,8 +135,8 @@ func (st *slotTable) replicasExist() bool {
 
 // slotWithNewerOwner returns a slot that the candidate's master has lost to a node with a newer epoch, or -1.
 func (st *slotTable) slotWithNewerOwner(p *bus.Packet) int {
-	for s, owner := range st.owners {
-		if owner != nil && owner.configEpoch > p.ConfigEpoch && p.Slots.Has(s) && !st.unclaimed.Has(s) {
+	for s := range slot.Count {
+		if owner := st.owners.of(s); owner != nil && owner.configEpoch > p.ConfigEpoch && p.Slots.Has(s) && !st.unclaimed.Has(s) {
 			return s
 		}
 	}
@@ -147,8 +145,8 @@ func (st *slotTable) slotWithNewerOwner(p *bus.Packet) int {
 
 // leaveMasterChannels ends the subscriptions to the shard channels of the master that we are leaving.
 func (st *slotTable) leaveMasterChannels() {
-	for s, owner := range st.owners {
-		if owner == st.me.master {
+	for s := range slot.Count {
+		if st.owners.of(s) == st.me.master {
 			st.lostSlots = append(st.lostSlots, s)
 		}
 	}

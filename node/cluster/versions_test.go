@@ -286,7 +286,7 @@ func TestSlotsKeepAnOwnerDuringAFailover(t *testing.T) {
 		p := r.packetFrom("b", bus.Ping)
 		p.Flags, p.Master, p.ConfigEpoch = bus.Replica, nodeID("a"), 9
 		r.deliverPacket(p)
-		if got := r.m.slots.owners[16001] == r.m.byID[nodeID("a")]; got != want {
+		if got := r.m.slots.owners.of(16001) == r.m.byID[nodeID("a")]; got != want {
 			t.Errorf("%v: the replica owns the slots: %v, want %v", v, got, want)
 		}
 	}
