@@ -3,12 +3,10 @@ package node
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"strings"
 
 	"redislab/node/command"
 	"redislab/node/config"
-	"redislab/node/data"
 	"redislab/node/host"
 	"redislab/node/internal/clients"
 	"redislab/node/internal/clusterio"
@@ -47,7 +45,8 @@ type Node struct {
 	info         info.Reporter
 	debugCommand debugcmd.Handler
 
-	embedded        *Embedded // nil unless Embed has made the node
+	handlersByID    []command.Handler // its serverHandlers, if it shares its command table
+	embedded        *Embedded         // nil unless Embed has made the node
 	gc              process.GC
 	memoryLimit     int64 // bytes that the process could use when it started, 0 for no limit
 	findMemoryLimit func() process.Limit
@@ -159,39 +158,6 @@ func (n *Node) initFromDirectives() error {
 		return err
 	}
 	return n.applySettings(nil)
-}
-
-func (n *Node) initCommandTable() (err error) {
-	if e := n.embedded; e != nil {
-		n.env.Commands, n.env.KeyTime = e.commands.table, e.keyTime
-		n.clients.ShareRuleIDs(e.commands.ruleIDs)
-		return nil
-	}
-	if n.env.Commands, err = n.newCommandTable(); err != nil {
-		return fmt.Errorf("building the command table: %w", err)
-	}
-	n.debugCommand.FixPayloadChecksums(n.env.Commands)
-	return renameCommands(n.env.Commands, n.env.Directives)
-}
-
-// newCommandTable returns the table of the commands that the node's mode serves.
-func (n *Node) newCommandTable() (*command.Table, error) {
-	if n.env.Directives.Sentinel() {
-		own := n.serverHandlers()
-		maps.Copy(own, n.sentinel.Handlers())
-		return command.NewSentinelTable(n.env.Version, own)
-	}
-	return command.NewTable(n.env.Version, data.Handlers(), n.serverHandlers())
-}
-
-// renameCommands applies the rename-command directives.
-func renameCommands(table *command.Table, set *config.Set) error {
-	for _, line := range set.RenamedCommands() {
-		if err := table.Rename(line.Args[0], line.Args[1]); err != nil {
-			return line.Fatal(err.Error())
-		}
-	}
-	return nil
 }
 
 // newEmptyFork copies the node without its data, for the script debugger.

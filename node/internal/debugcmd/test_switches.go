@@ -23,7 +23,7 @@ func (dbg *Handler) debugSkipChecksums(ctx *command.Ctx) {
 
 // FixPayloadChecksums makes the commands that take a payload of DUMP accept any checksum while DEBUG has switched the check off. They get the
 // payload with the right checksum.
-func (dbg *Handler) FixPayloadChecksums(table *command.Table) {
+func FixPayloadChecksums(table *command.Table, isCheckOff func(*command.Ctx) bool) {
 	for _, c := range []struct {
 		words   []string
 		payload int
@@ -31,11 +31,11 @@ func (dbg *Handler) FixPayloadChecksums(table *command.Table) {
 		argv := resp.ConvertWords[[]byte](c.words)
 		spec, outcome := table.Lookup(argv)
 		if outcome != command.Found {
-			continue // a sentinel does not have these commands
+			continue
 		}
 		handler := spec.Handler
 		spec.Handler = func(ctx *command.Ctx) {
-			if dbg.Debug.SkipChecksums {
+			if isCheckOff(ctx) {
 				ctx.Argv = slices.Clone(ctx.Argv)
 				ctx.Argv[c.payload] = withValidChecksum(ctx.Argv[c.payload])
 			}
