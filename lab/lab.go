@@ -84,7 +84,9 @@ func (l *Lab) Nodes() []*Node {
 
 // Node returns the node with the given ID, or nil if there is none.
 func (l *Lab) Node(id string) *Node {
-	return lists.First(l.Nodes(), func(n *Node) bool { return n.spec.ID == id })
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return lists.First(l.nodes, func(n *Node) bool { return n.spec.ID == id })
 }
 
 // MustNode returns a node that the caller knows to exist. If there is no such node, the test that [Run] started the lab for fails at
