@@ -27,7 +27,7 @@ func parsePlan(args []string) (commandFunc, error) {
 		if err != nil {
 			return "refused: " + err.Error(), nil // a refusal is an answer too
 		}
-		return plan.planText(), nil
+		return plan.plan().PlanText(), nil
 	}, err
 }
 

@@ -70,7 +70,7 @@ func (h loadHost) Speed() float64 { return h.observer.lab.Speed() }
 
 func (h loadHost) Go(f func()) { h.observer.lab.life.Go(f) }
 
-func (h loadHost) Trim(key string, n int) bool { return h.ledger.trimHistory(key, n) }
+func (h loadHost) Trim(key string, n int) bool { return h.ledger.account.Trim(key, n) }
 
 func (h loadHost) Lost() (int, map[uint64]bool) {
 	r, stamps := h.ledger.Report(), map[uint64]bool{}

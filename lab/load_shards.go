@@ -18,31 +18,9 @@ type dataGroup struct {
 	shard load.Shard
 }
 
-// dataGroups returns the topology's groups. The first is the one that its first sentinel watches, to which an endpoint leads.
-func (t Topology) dataGroups() (groups []dataGroup) {
-	for _, n := range t.Nodes {
-		if n.Sentinel || n.Cluster || slices.ContainsFunc(t.Nodes, func(o NodeSpec) bool { return o.ID == n.Follows }) {
-			continue
-		}
-		g := dataGroup{view.Group{Nodes: []string{n.ID}}, load.Shard{Name: n.ID}}
-		for i := 0; i < len(g.Nodes); i++ {
-			for _, o := range t.Nodes {
-				if o.Follows == g.Nodes[i] {
-					g.Nodes = append(g.Nodes, o.ID)
-				}
-			}
-		}
-		groups = append(groups, g)
-	}
-	for _, s := range slices.Backward(t.Nodes) {
-		for _, w := range slices.Backward(s.Watches) {
-			if i := slices.IndexFunc(groups, func(g dataGroup) bool { return slices.Contains(g.Nodes, w.Master) }); i >= 0 {
-				g := groups[i]
-				g.Name, g.Sentinels = w.Name, slices.Insert(g.Sentinels, 0, s.ID)
-				groups = slices.Insert(slices.Delete(groups, i, i+1), 0, g)
-			}
-		}
-	}
+// dataGroups returns the topology's Groups with their shards.
+func (t Topology) dataGroups() []dataGroup {
+	groups := lists.Map(t.Groups(), func(g view.Group) dataGroup { return dataGroup{g, load.Shard{Name: g.Nodes[0]}} })
 	if len(groups) > 0 && !t.isCluster() {
 		groups[0].shard.Name = ""
 	}
@@ -50,9 +28,7 @@ func (t Topology) dataGroups() (groups []dataGroup) {
 }
 
 // Groups returns each master outside of a cluster, with its replicas and sentinels.
-func (t Topology) Groups() (groups []view.Group) {
-	return lists.Map(t.dataGroups(), func(g dataGroup) view.Group { return g.Group })
-}
+func (t Topology) Groups() (groups []view.Group) { return t.plan().Groups() }
 
 // loadShards returns a shard for each master that serves data at the start.
 func (t Topology) loadShards() (shards []load.Shard) {

@@ -8,7 +8,6 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/internal/addresses"
 	"redislab/lab/internal/lists"
-	"redislab/lab/netfault"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -137,14 +136,4 @@ func parseTakeIP(names []string) (commandFunc, error) {
 		}
 		return n.takeIP(ctx, other)
 	}), nil
-}
-
-// ipsToCertify returns the IPs that the topology's nodes may get, for clients that check the address in a certificate.
-func (t Topology) ipsToCertify() (ips []string) {
-	if slices.ContainsFunc(t.Nodes, NodeSpec.HasOwnIP) {
-		for i := range netfault.PoolSize {
-			ips = append(ips, netfault.PoolIP(i))
-		}
-	}
-	return ips
 }

@@ -71,7 +71,7 @@ func (n *Node) launchLocked(ctx context.Context) error {
 		if settingErr := n.spec.ExplainRefusal(err, n.Logs()); settingErr != nil {
 			return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, settingErr)
 		}
-		return say.Errorf("node %s: starting: %w%s", "%s：启动失败：%w%s", n.spec.ID, err, logTail(n.Logs()))
+		return say.Errorf("node %s: starting: %w%s", "%s：启动失败：%w%s", n.spec.ID, err, logfile.Ending(n.Logs()))
 	}
 	return nil
 }

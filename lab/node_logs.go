@@ -1,14 +1,11 @@
 package lab
 
 import (
-	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/logfile"
 	"redislab/lab/internal/nodeconf"
-	"redislab/lab/say"
 )
 
 // Logs returns the last lines of the node's log, at most 500. The log covers all starts of the node.
@@ -26,43 +23,4 @@ func (n *Node) LogFile() string { return n.logFiles.Latest(n.defaultLogFile()) }
 func (n *Node) defaultLogFile() string { return filepath.Join(n.Dir(), nodeconf.LogName(n.spec)) }
 
 // Tail returns the last lines of a file, at most n; none when the file cannot be read.
-func Tail(path string, n int) []string {
-	const maxBytes = 256 << 10
-	f, err := os.Open(path)
-	if err != nil {
-		return nil
-	}
-	defer f.Close()
-	st, err := f.Stat()
-	if err != nil {
-		return nil
-	}
-	from := max(0, st.Size()-maxBytes)
-	buf := make([]byte, st.Size()-from)
-	got, _ := f.ReadAt(buf, from)
-	lines := strings.Split(strings.TrimRight(string(buf[:got]), "\n"), "\n")
-	if from > 0 && len(lines) > 1 {
-		lines = lines[1:] // the first line may be incomplete
-	}
-	if len(lines) == 1 && lines[0] == "" {
-		return nil
-	}
-	return lists.Tail(lines, n)
-}
-
-// logTail returns the end of a node's log, up to the reason of a crash, for an error about it.
-func logTail(logs []string) say.Text {
-	if len(logs) == 0 {
-		return say.Text{}
-	}
-	for i, line := range slices.Backward(logs) { // a crash report has a hundred lines after the reason
-		if strings.Contains(line, "Guru Meditation:") {
-			logs = logs[:i+1]
-			break
-		}
-		if strings.Contains(line, " is starting ") {
-			break
-		}
-	}
-	return say.Textf("; its log ends:\n  %s", "；日志的最后几行：\n  %s", strings.Join(lists.Tail(logs, 5), "\n  "))
-}
+func Tail(path string, n int) []string { return logfile.Tail(path, n) }

@@ -9,6 +9,7 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/logfile"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -165,7 +166,7 @@ func (n *Node) PowerOn(ctx context.Context) error {
 	if err == nil || ctx.Err() != nil || slices.Equal(logs, before) { // without a log line, the node has not even tried
 		return err
 	}
-	n.lab.publishEvent(n.ID(), EventExited, say.Textf("%s refuses to start%s", "%s 拒绝启动%s", n.ID(), logTail(lists.Tail(logs, 1))), nil)
+	n.lab.publishEvent(n.ID(), EventExited, say.Textf("%s refuses to start%s", "%s 拒绝启动%s", n.ID(), logfile.Ending(lists.Tail(logs, 1))), nil)
 	return nil
 }
 

@@ -110,7 +110,7 @@ func (l *Lab) forgetLoadsAndMasters() {
 	defer l.mu.Unlock()
 	l.observers.endLoads()
 	l.knownMasters = nil
-	ledger := newLedger()
+	ledger := new(Ledger)
 	ledger.history = *l.Ledger().history.Branch() // a search goes on watching
 	l.ledger.Store(ledger)
 }

@@ -72,7 +72,7 @@ func Start(ctx context.Context, t Topology, b Backend, opts ...Option) (*Lab, er
 	l := &Lab{
 		backend: b, topology: Topology{Name: t.Name, Text: t.Text, TLS: t.TLS}, ctx: life, cancel: stop,
 	}
-	l.ledger.Store(newLedger())
+	l.ledger.Store(new(Ledger))
 	for _, o := range opts {
 		o(l)
 	}
@@ -108,7 +108,7 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	}
 	if l.topology.TLS {
 		var err error
-		if l.clientTLS, err = certs.Create(l.dir, append(t.ipsToCertify(), l.certHosts...)); err != nil {
+		if l.clientTLS, err = certs.Create(l.dir, append(t.plan().IPsToCertify(), l.certHosts...)); err != nil {
 			return say.Errorf("making certificates: %w", "创建证书：%w", err)
 		}
 	}
@@ -126,7 +126,7 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	if err != nil {
 		return err
 	}
-	t = t.withAvailablePorts(func(port int) bool { return can.OwnPorts || portIsFree(port) })
+	t = Topology(t.plan().WithAvailablePorts(func(port int) bool { return can.OwnPorts || portIsFree(port) }))
 	for _, s := range t.Nodes { // all have an address before any is started
 		if _, err := l.registerNode(ctx, s); err != nil {
 			return err

@@ -58,26 +58,7 @@ func (t Topology) WithNode(id string, directives ...Directive) Topology {
 }
 
 // View returns a picture of the topology before it runs.
-func (t Topology) View() View {
-	watchers := map[string]int{}
-	for _, s := range t.Nodes {
-		for _, w := range s.Watches {
-			watchers[w.Name]++
-		}
-	}
-	var v View
-	for _, s := range t.Nodes {
-		n := NodeView{ID: s.ID, Role: s.Role(), Host: s.Host, State: StatePlanned, MasterID: s.Follows, Lag: -1}
-		if s.Sentinel {
-			n.Sentinel = &SentinelView{}
-		}
-		for _, w := range s.Watches {
-			n.Sentinel.Masters = append(n.Sentinel.Masters, WatchView{Name: w.Name, NodeID: w.Master, Quorum: w.Quorum, Voters: watchers[w.Name]})
-		}
-		v.Nodes = append(v.Nodes, n)
-	}
-	return v
-}
+func (t Topology) View() View { return t.plan().View() }
 
 // Speaks returns the directive that limits a node to one version: "7.0", "7.2", "7.4", "8.0", "8.8", "valkey-8.0" or "valkey-9.1". Unlike other directives, it
 // also reaches the sentinels, and nodes that are added later if all others speak the same.

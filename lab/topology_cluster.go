@@ -1,12 +1,6 @@
 package lab
 
-import (
-	"cmp"
-	"fmt"
-	"strings"
-
-	"redislab/lab/internal/topology"
-)
+import "redislab/lab/internal/topology"
 
 // Cluster returns a topology of masters that share the slots equally, each with the given number of replicas. The nodes are "node-1" …,
 // the masters first, and know each other from the start. They stand on hosts "host-1" …, no replica on the same host as its master. The
@@ -32,30 +26,10 @@ func (t Topology) Unassembled() Topology {
 }
 
 // Beside returns the IDs of the replicas on the same host as their master: one power cut takes both.
-func (t Topology) Beside() []string {
-	host := map[string]string{}
-	for _, s := range t.Nodes {
-		host[s.ID] = s.Host
-	}
-	var found []string
-	for _, s := range t.Nodes {
-		if s.Follows != "" && s.Host != "" && s.Host == host[s.Follows] {
-			found = append(found, s.ID)
-		}
-	}
-	return found
-}
+func (t Topology) Beside() []string { return t.plan().Beside() }
 
 // OnHost returns the IDs of the nodes on a host, or in a rack or zone. Commands take these names in place of a node's: "kill zone-a".
-func (t Topology) OnHost(label string) []string {
-	var ids []string
-	for _, s := range t.Nodes {
-		if s.Host == label || strings.HasPrefix(s.Host, label+"/") || strings.HasSuffix(s.Host, "/"+label) {
-			ids = append(ids, s.ID)
-		}
-	}
-	return ids
-}
+func (t Topology) OnHost(label string) []string { return t.plan().OnHost(label) }
 
 // Places returns the names of the topology's zones, and then those of its hosts.
 func (t Topology) Places() []string { return t.plan().Places() }
@@ -76,24 +50,4 @@ func (t Topology) Planned(replicas int) (Topology, error) {
 		return Topology{}, err
 	}
 	return t, nil
-}
-
-// planText describes the plan for people: one line for each node, masters first.
-func (t Topology) planText() string {
-	var masters, replicas strings.Builder
-	for _, s := range t.Nodes {
-		host := cmp.Or(s.Host, "-")
-		switch {
-		case s.Follows != "":
-			fmt.Fprintf(&replicas, "%s on %s: replica of %s\n", s.ID, host, s.Follows)
-		case len(s.Slots) > 0:
-			first, last := s.Slots[0].First, s.Slots[0].Last
-			fmt.Fprintf(&masters, "%s on %s: master of slots %d-%d (%d)\n", s.ID, host, first, last, last-first+1)
-		}
-	}
-	text := masters.String() + replicas.String()
-	if beside := t.Beside(); len(beside) > 0 {
-		text += "Warning: on the same host as its master: " + strings.Join(beside, ", ") + "\n"
-	}
-	return strings.TrimSuffix(text, "\n")
 }

@@ -2,7 +2,6 @@ package lab
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"redislab/lab/say"
@@ -36,7 +35,7 @@ func (l *Lab) waitAnyFailover(ctx context.Context, timeout time.Duration) (id st
 	before := l.knownMasters
 	l.mu.Unlock()
 	if before == nil {
-		before = l.Topology().incumbents()
+		before = l.Topology().plan().Incumbents()
 	}
 	if len(before) == 0 {
 		return "", say.Errorf("only sentinels and clusters replace a master: promote a replica with REPLICAOF NO ONE",
@@ -60,21 +59,6 @@ func (l *Lab) noteMastersUnless(err error) error {
 		l.mu.Unlock()
 	}
 	return err
-}
-
-// incumbents returns the masters with which the topology starts, as far as a failover can replace them.
-func (t Topology) incumbents() (all []view.Incumbent) {
-	for _, n := range t.Nodes {
-		if len(n.Slots) > 0 {
-			all = append(all, view.Incumbent{ID: n.ID})
-		}
-		for _, w := range n.Watches {
-			if m := (view.Incumbent{ID: w.Master, Name: w.Name}); !slices.Contains(all, m) {
-				all = append(all, m)
-			}
-		}
-	}
-	return all
 }
 
 // WaitMasterOf waits until a key has another master than before and every running node knows it, so that each sends clients there. It doesn't

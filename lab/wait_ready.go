@@ -1,7 +1,6 @@
 package lab
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -9,7 +8,6 @@ import (
 
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/why"
 )
 
 // Ready returns the conditions for the lab to be ready, as they are now: every node answers; every replica has its link up, has loaded
@@ -20,36 +18,7 @@ func (l *Lab) Ready() []Predicate {
 }
 
 func (l *Lab) readyPredicates(v View) []Predicate {
-	watches, hasPriorityZero := view.Watches{}, map[string]bool{}
-	for _, s := range l.Topology().Nodes {
-		hasPriorityZero[s.ID] = cmp.Or(s.Setting("replica-priority"), s.Setting("slave-priority")) == "0"
-		if s.Sentinel {
-			watches[s.ID] = nil
-		}
-		for _, w := range s.Watches {
-			watches[s.ID] = append(watches[s.ID], w.Name)
-		}
-	}
-	return append(ignorePriorities(l.withoutSpares(v), hasPriorityZero).Readiness(watches), l.orchestrator.Predicates()...)
-}
-
-// ignorePriorities returns a view in which a master's replicas count as promotable if each has priority 0 on purpose, and no other fault.
-func ignorePriorities(v View, isOnPurpose map[string]bool) View {
-	v.Nodes = slices.Clone(v.Nodes)
-	for i, n := range v.Nodes {
-		if n.Sentinel == nil {
-			continue
-		}
-		own := *n.Sentinel
-		own.Masters, v.Nodes[i].Sentinel = slices.Clone(own.Masters), &own
-		for j, w := range own.Masters {
-			if len(w.Replicas) > 0 && !slices.ContainsFunc(w.Replicas, func(r view.SeenNode) bool { return !isOnPurpose[r.NodeID] || r.WhyNot.Code != why.PriorityZero }) {
-				own.Masters[j].Replicas = slices.Clone(w.Replicas)
-				own.Masters[j].Replicas[0].WhyNot = why.Phrase{}
-			}
-		}
-	}
-	return v
+	return append(l.Topology().plan().Readiness(l.withoutSpares(v)), l.orchestrator.Predicates()...)
 }
 
 // WaitReady waits until all conditions of [Lab.Ready] hold and every replica has what its master had when the wait began. So whatever was
@@ -68,7 +37,7 @@ func (l *Lab) WaitReady(ctx context.Context) error {
 
 // completeStart ends the start of a lab that has become ready. It fails unless the lab is still ready then, with the masters that it began with.
 func completeStart(ctx context.Context, l *Lab) error {
-	masters := l.Topology().incumbents()
+	masters := l.Topology().plan().Incumbents()
 	if !l.isTempDir && l.Topology().isCluster() { // the kept nodes.conf files name them
 		masters = view.Incumbents(l.lastView())
 	}

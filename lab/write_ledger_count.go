@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"redislab/lab/internal/ledger"
 	"redislab/lab/say"
 )
 
@@ -14,10 +15,7 @@ import (
 // Nor does a reset while a scenario with expectations plays.
 func (l *Lab) CountWrites(ctx context.Context) WriteCount {
 	g := l.Ledger()
-	g.mu.Lock()
-	g.logicalTime++
-	now, keys, lostEarlier := g.logicalTime, slices.Clone(g.keyOrder), g.untrackedCounts.Lost
-	g.mu.Unlock()
+	now, keys, lostEarlier := g.account.Now(), g.account.Keys(), g.account.LostBeforeTrim()
 	w := l.beforeResets.get().writes
 	w.Acknowledged, w.Lost = w.Acknowledged+g.Report().Acknowledged, w.Lost+lostEarlier
 	v := l.viewToJudge(ctx)
@@ -40,10 +38,8 @@ func (l *Lab) CountWrites(ctx context.Context) WriteCount {
 }
 
 // countMissingWrites returns how many writes to a key of the ledger the node lacks, of those acknowledged before the logical time now.
-func (n *Node) countMissingWrites(ctx context.Context, g *Ledger, key string, now uint64) (int, error) {
-	g.mu.Lock()
-	isList := g.historyByKey[key].isList
-	g.mu.Unlock()
+func (n *Node) countMissingWrites(ctx context.Context, g *Ledger, key string, now ledger.Time) (int, error) {
+	isList, _ := g.account.Lookup(key)
 	commands := [][]string{{"GET", key}}
 	if isList {
 		commands = [][]string{{"LRANGE", key, "0", "-1"}}
@@ -64,11 +60,8 @@ func (n *Node) countMissingWrites(ctx context.Context, g *Ledger, key string, no
 	}
 	reply := replies[len(replies)-1]
 	if isList {
-		lost, _ := g.findLostAndRepeated(key, reply.Strings(), now)
-		return len(lost), nil
+		return len(g.account.CompareList(key, reply.Strings(), now).Lost), nil
 	}
 	stamp, _ := strconv.ParseUint(reply.Text, 10, 64) // 0 for no value, and for one that isn't the ledger's
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return len(g.missedWrites(key, Stamp(stamp), now)), nil
+	return len(g.account.Missed(key, stamp, now)), nil
 }
