@@ -68,6 +68,9 @@ type bufferPool struct {
 // maxPooledBuffers keeps a pool from growing to the size of a burst, such as the first pings of a cluster.
 const maxPooledBuffers = 1000
 
+// minPooledBuffer saves most buffers from growing: it holds the first two packets of a link in a cluster of 100 nodes.
+const minPooledBuffer = 2 << 10
+
 // lend gives b a buffer if it has none.
 func (p *bufferPool) lend(b *sparse.Queue) {
 	if p == nil || b.Cap() > 0 {
@@ -78,6 +81,8 @@ func (p *bufferPool) lend(b *sparse.Queue) {
 	if last := len(p.idle) - 1; last >= 0 {
 		*b = p.idle[last]
 		p.idle = slices.Delete(p.idle, last, last+1)
+	} else {
+		b.Grow(minPooledBuffer)
 	}
 }
 

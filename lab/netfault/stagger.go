@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"time"
+
+	"redislab/lab/netfault/rule"
 )
 
 // Stagger makes a network in memory repeatable in simulated time. Go runs the goroutines of one instant in an order that depends on the
@@ -25,6 +27,27 @@ func (f *Fabric) beatOf(l *link, use string) beat {
 	}
 	sum := sha256.Sum256(fmt.Append(nil, f.memory.staggerSeed, l.linkKey, use))
 	return beat(binary.BigEndian.Uint64(sum[:]))
+}
+
+// PostponeDial reports whether a dial to a node's cluster bus would only wait for its beat. If so, it calls start just before that
+// instant, and a dial that begins then ends at the same time as one that begins now. All nodes of a cluster start at one instant, so
+// otherwise each link would have a goroutine at once: 40 MB of stacks for 100 nodes.
+func (n Net) PostponeDial(address string, start func()) bool {
+	f := n.fabric
+	if f.memory == nil || f.memory.staggerSeed == 0 {
+		return false
+	}
+	to := f.ownerOf(address)
+	if to.nodeID == "" || f.classOf(to, n.nodeID) != rule.Bus {
+		return false
+	}
+	there, back, now := f.link(n.nodeID, to.nodeID, rule.Bus), f.link(to.nodeID, n.nodeID, rule.Bus), f.clock.Now()
+	wait := f.beatOf(there, "dial").after(now).Sub(now) - time.Nanosecond
+	if wait <= 0 || !there.isHealthy.Load() || !back.isHealthy.Load() {
+		return false
+	}
+	f.clock.AfterFunc(wait, start)
+	return true
 }
 
 // after returns the next instant after t.

@@ -37,6 +37,27 @@ func (h *Host) Dial(ctx context.Context, address string) (net.Conn, error) {
 	return h.net.Dial(ctx, "tcp", address)
 }
 
+// dialPostponer is a Net on which a dial may have to wait before anything happens.
+type dialPostponer interface {
+	// PostponeDial reports whether a dial to address would wait. If so, it calls start when the wait is over, on another goroutine.
+	PostponeDial(address string, start func()) bool
+}
+
+// GoDial is Go for a function that begins with a Dial to address. While the network would only let the dial wait, fn has no goroutine.
+// If the node ends in that time, fn is not called.
+func (h *Host) GoDial(address string, fn func()) {
+	start := func() {
+		h.Inspect(func() {
+			if !h.ended {
+				h.Go(fn)
+			}
+		})
+	}
+	if n, ok := h.net.(dialPostponer); !ok || !n.PostponeDial(address, start) {
+		h.Go(fn)
+	}
+}
+
 // SetDialSource sets the local address that Dial connects from, "" for any. It does nothing if the network offers no choice.
 func (h *Host) SetDialSource(ip string) {
 	if n, ok := h.net.(interface{ SetDialSource(ip string) }); ok {

@@ -61,7 +61,7 @@ func New[ID comparable, M any](h *host.Host, m Machine[ID, M], parser func() Par
 func (s *Links[ID, M]) Dial(id ID, addr string) {
 	l := s.add(id)
 	ctx := l.context()
-	s.host.Go(func() {
+	s.host.GoDial(addr, func() {
 		conn, err := s.Connect(ctx, addr)
 		if err != nil {
 			l.reportClosed(err)

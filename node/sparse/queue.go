@@ -30,6 +30,9 @@ func (q *Queue) Len() int { return q.size }
 // Cap returns the number of bytes of memory that the queue holds.
 func (q *Queue) Cap() int { return q.records.Cap() }
 
+// Grow makes room for n more bytes of memory.
+func (q *Queue) Grow(n int) { q.records.Grow(n) }
+
 // WritePlain adds p to the queue as it is.
 func (q *Queue) WritePlain(p []byte) {
 	q.records.Grow(len(p) + headerSize*(len(p)/maxRecord+1))
