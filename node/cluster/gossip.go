@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"redislab/node/cluster/bus"
@@ -21,19 +22,20 @@ func (m *Machine) sendPing(l *link, kind bus.Type) {
 		l.node.meetSentAt = m.now
 	}
 	p := m.newPacket(kind)
-	p.Gossip = m.chooseGossip()
+	p.Gossip = m.chooseGossip(p.Gossip)
 	m.addExtensions(p, l)
 	m.links.send(l, p)
 }
 
 // chooseGossip chooses nodes at random, and adds all nodes that may be failing, because reports about them must spread fast.
-func (m *Machine) chooseGossip() []bus.Gossip {
+// It uses the room of spare.
+func (m *Machine) chooseGossip(spare []bus.Gossip) []bus.Gossip {
 	fresh := len(m.nodes) - 2 // without us and the receiver
 	wanted := min(max(len(m.nodes)*cmp.Or(m.options.GossipPercent, 10)/100, minGossipEntries), fresh)
 	if wanted <= 0 && m.failures.pfailNodes == 0 {
 		return nil
 	}
-	list := make([]bus.Gossip, 0, max(wanted, 0)+m.failures.pfailNodes)
+	list := slices.Grow(spare[:0], max(wanted, 0)+m.failures.pfailNodes)
 	m.gossipPacketCount++
 	for tries := 3 * wanted; tries > 0 && fresh > 0 && len(list) < wanted; tries-- {
 		n := m.nodes[m.rand.IntN(len(m.nodes))]

@@ -27,6 +27,7 @@ type Machine struct {
 	manualFailover manualFailover
 	report         reporter
 
+	spares            bus.Spares // see Recycle
 	subcommands       []subcommand
 	started           bool
 	ticks             int

@@ -31,7 +31,7 @@ type LinkDown struct {
 // Received is a packet that has arrived on a connection.
 type Received struct {
 	Conn   ConnID
-	Packet *bus.Packet // the machine doesn't use its Slots after the step
+	Packet *bus.Packet // the machine doesn't use it after the step
 }
 
 // Command is a client's CLUSTER command. The machine answers each one with one Answer that has the same ID.

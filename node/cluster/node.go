@@ -41,9 +41,10 @@ type node struct {
 	configEpoch uint64
 	replOffset  uint64 // of replication, as it last said
 	slots       *slot.Set
-	ownerNumber uint16 // in the ownerTable, while it has slots
-	slotsShared bool   // others refer to slots too: copy them before a change
-	master      *node  // nil for a master, and while a replica's master is unknown
+	savedSlots  unique.Handle[string] // lets other machines find the same set: see slotTable.restore
+	ownerNumber uint16                // in the ownerTable, while it has slots
+	slotsShared bool                  // others refer to slots too: copy them before a change
+	master      *node                 // nil for a master, and while a replica's master is unknown
 	replicas    []*node
 
 	failedAt         int64

@@ -159,13 +159,14 @@ func (m *Machine) restore(s State) {
 	for _, name := range s.unknownVars {
 		m.logRoutine("Skipping unknown cluster config variable '%s'", name)
 	}
+	scratch := new(slot.Set)
 	for i := range s.Nodes {
-		m.restoreNode(&s.Nodes[i])
+		m.restoreNode(&s.Nodes[i], scratch)
 	}
 	m.currentEpoch = m.maxEpoch() // in case somebody has edited the file
 }
 
-func (m *Machine) restoreNode(s *NodeState) {
+func (m *Machine) restoreNode(s *NodeState, scratch *slot.Set) {
 	n := m.find(s.ID)
 	n.ip, n.port, n.busPort, n.hostname = s.IP, s.Port, s.BusPort, s.Hostname
 	n.flags |= s.Flags
@@ -187,11 +188,7 @@ func (m *Machine) restoreNode(s *NodeState) {
 		n.configEpoch = s.ConfigEpoch
 	}
 	if s.Slots != nil {
-		for _, r := range s.Slots.Ranges() {
-			for i := r.First; i <= r.Last; i++ {
-				m.slots.assign(i, n)
-			}
-		}
+		m.slots.restore(n, s.Slots, scratch)
 	}
 	for _, o := range s.Open {
 		if o.Importing {

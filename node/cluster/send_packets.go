@@ -7,7 +7,8 @@ func (m *Machine) newPacket(kind bus.Type) *bus.Packet {
 	me := m.me
 	owner := me
 	port, otherPort := m.announcedPorts()
-	p := &bus.Packet{Type: kind, Sender: me.id, IP: m.options.AnnounceIP, Port: uint16(port), PlainPort: uint16(otherPort),
+	p := m.spares.Get()
+	*p = bus.Packet{Type: kind, Gossip: p.Gossip, Sender: me.id, IP: m.options.AnnounceIP, Port: uint16(port), PlainPort: uint16(otherPort),
 		BusPort: uint16(m.announcedBusPort()), Flags: me.flags, Down: m.health.down, CurrentEpoch: m.currentEpoch, Offset: m.data.Offset()}
 	if m.dropsHistory {
 		p.Offset = 0
@@ -108,4 +109,13 @@ func (m *Machine) Broadcast(channel, message []byte, sharded bool) {
 			m.links.send(n.link, p)
 		}
 	}
+}
+
+// Recycle takes back the packet of a [Send] that has been carried out, and reports whether it will reuse it. Calling it is optional.
+func (m *Machine) Recycle(p *bus.Packet) bool {
+	if len(p.Gossip) == 0 { // it may be in other Sends too
+		return false
+	}
+	m.spares.Put(p)
+	return true
 }

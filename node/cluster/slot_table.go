@@ -3,6 +3,8 @@ package cluster
 import (
 	"slices"
 	"strconv"
+	"unique"
+	"unsafe"
 
 	"redislab/node/cluster/bus"
 	"redislab/node/event"
@@ -68,6 +70,21 @@ func (n *node) mutableSlots() *slot.Set {
 		n.slots, n.slotsShared = &c, false
 	}
 	return n.slots
+}
+
+// restore gives a node its saved slots. Until they change, all machines of the process share one set for them: a set takes 2 KB, and
+// each machine has one for each master. restore uses the room of scratch.
+func (st *slotTable) restore(n *node, saved, scratch *slot.Set) {
+	*scratch = *n.slots
+	n.slots, n.slotsShared = scratch, false
+	for _, r := range saved.Ranges() {
+		for s := r.First; s <= r.Last; s++ {
+			st.assign(s, n)
+		}
+	}
+	n.savedSlots = unique.Make(string(scratch[:]))
+	// Package unique gives out no pointers, except to the bytes of a string. Nobody writes to a shared set.
+	n.slots, n.slotsShared = (*slot.Set)(unsafe.Pointer(unsafe.StringData(n.savedSlots.Value()))), true
 }
 
 // shareSlots returns the slots of a node for a packet, which may keep them.

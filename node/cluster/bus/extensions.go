@@ -131,7 +131,7 @@ func (p *Packet) readExtensions(in []byte, count int) {
 			}
 		case shardExt:
 			if len(body) >= idLen {
-				p.Shard = cString(body[:idLen])
+				p.Shard = sharedCString(body[:idLen])
 			}
 		case ClientIPv4Ext:
 			if text := cString(body); len(text) == idLen {

@@ -18,15 +18,18 @@ const (
 func Parse(in []byte) (p *Packet, used int, err error) { return withOwnSlots(ParseInPlace(in)) }
 
 // ParseInPlace is Parse for a caller that is done with the packet before in changes: the packet's Slots are a part of in.
-func ParseInPlace(in []byte) (p *Packet, used int, err error) {
+func ParseInPlace(in []byte) (p *Packet, used int, err error) { return (*Spares)(nil).ParseInPlace(in) }
+
+// ParseInPlace is like the function of that name, but reuses a spare packet.
+func (s *Spares) ParseInPlace(in []byte) (p *Packet, used int, err error) {
 	be := binary.BigEndian
 	switch {
 	case len(in) < versionOffset || string(in[:lengthOffset]) != signature || be.Uint32(in[lengthOffset:]) < lightHeaderLen:
-		return ParseFullInPlace(in)
+		return s.ParseFullInPlace(in)
 	case len(in) < lightHeaderLen:
 		return nil, 0, nil
 	case !slices.Contains([]Type{Publish, PublishShard, Module}, Type(be.Uint16(in[typeOffset:])^lightTypeBit)):
-		return ParseFullInPlace(in)
+		return s.ParseFullInPlace(in)
 	case uint64(len(in)) < uint64(be.Uint32(in[lengthOffset:])):
 		return nil, 0, nil
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"unique"
 
 	"redislab/node/slot"
 )
@@ -30,6 +31,11 @@ func withOwnSlots(p *Packet, used int, err error) (*Packet, int, error) {
 
 // ParseFullInPlace is ParseInPlace for a server that does not know Valkey's light header.
 func ParseFullInPlace(in []byte) (p *Packet, used int, err error) {
+	return (*Spares)(nil).ParseFullInPlace(in)
+}
+
+// ParseFullInPlace is like the function of that name, but reuses a spare packet.
+func (s *Spares) ParseFullInPlace(in []byte) (p *Packet, used int, err error) {
 	if len(in) < versionOffset {
 		return nil, 0, nil
 	}
@@ -41,7 +47,8 @@ func ParseFullInPlace(in []byte) (p *Packet, used int, err error) {
 		return nil, 0, nil
 	}
 	in = in[:total]
-	p = &Packet{Type: Type(binary.BigEndian.Uint16(in[typeOffset:]))}
+	p = s.Get()
+	p.Type = Type(binary.BigEndian.Uint16(in[typeOffset:]))
 	if binary.BigEndian.Uint16(in[versionOffset:]) != version {
 		p.Ignored = wrongVersionReason
 	} else if want, reason := expectedLen(p.Type, in); reason != "" {
@@ -120,9 +127,9 @@ func (p *Packet) readHeader(in []byte) {
 	p.CurrentEpoch = be.Uint64(in[currentEpochOffset:])
 	p.ConfigEpoch = be.Uint64(in[configEpochOffset:])
 	p.Offset = be.Uint64(in[replOffsetOffset:])
-	p.Sender = cString(in[senderOffset:slotsOffset])
+	p.Sender = sharedCString(in[senderOffset:slotsOffset])
 	p.Slots = (*slot.Set)(in[slotsOffset:masterOffset])
-	p.Master = cString(in[masterOffset:ipOffset])
+	p.Master = sharedCString(in[masterOffset:ipOffset])
 	p.IP = cString(in[ipOffset:extensionCountOffset])
 	p.PlainPort = be.Uint16(in[plainPortOffset:])
 	p.BusPort = be.Uint16(in[busPortOffset:])
@@ -136,9 +143,12 @@ func (p *Packet) readBody(in []byte) {
 	be, body := binary.BigEndian, in[headerLen:]
 	switch {
 	case p.Type.hasGossip():
-		p.Gossip = make([]Gossip, be.Uint16(in[countOffset:]))
-		for i := range p.Gossip {
-			p.Gossip[i] = readGossip(body[i*gossipEntryLen:])
+		count := int(be.Uint16(in[countOffset:]))
+		if p.Gossip == nil || cap(p.Gossip) < count {
+			p.Gossip = make([]Gossip, 0, count)
+		}
+		for i := range count {
+			p.Gossip = append(p.Gossip, readGossip(body[i*gossipEntryLen:]))
 		}
 		if p.MFlags&ExtData != 0 {
 			p.readExtensions(body[len(p.Gossip)*gossipEntryLen:], int(be.Uint16(in[extensionCountOffset:])))
@@ -156,8 +166,8 @@ func (p *Packet) readBody(in []byte) {
 func readGossip(in []byte) Gossip {
 	be, rest := binary.BigEndian, in[idLen+8+ipLen:]
 	return Gossip{
-		ID: cString(in[:idLen]), PingSent: be.Uint32(in[idLen:]), PongTime: be.Uint32(in[idLen+4:]),
-		IP:   cString(in[idLen+8 : idLen+8+ipLen]),
+		ID: sharedCString(in[:idLen]), PingSent: be.Uint32(in[idLen:]), PongTime: be.Uint32(in[idLen+4:]),
+		IP:   sharedCString(in[idLen+8 : idLen+8+ipLen]),
 		Port: be.Uint16(rest), BusPort: be.Uint16(rest[2:]), Flags: Flags(be.Uint16(rest[4:])), PlainPort: be.Uint16(rest[6:]),
 	}
 }
@@ -172,4 +182,10 @@ func (p *Packet) readMessage(body []byte) {
 func cString(field []byte) string {
 	field, _, _ = bytes.Cut(field, []byte{0})
 	return string(field)
+}
+
+// sharedCString is cString for the IDs and addresses that packet after packet repeats. It allocates only for a new one.
+func sharedCString(field []byte) string {
+	field, _, _ = bytes.Cut(field, []byte{0})
+	return unique.Make(string(field)).Value()
 }

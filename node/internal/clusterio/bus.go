@@ -79,6 +79,9 @@ func (sh *Shell) clusterSend(out cluster.Send) {
 		sh.lastPacketBytes, sh.lastPacket = bus.Append(sh.lastPacketBytes[:0], out.Packet), out.Packet
 	}
 	sh.links.Send(out.Conn, sh.lastPacketBytes)
+	if sh.machine.Recycle(out.Packet) {
+		sh.lastPacket = nil
+	}
 }
 
 // CloseListeners closes the bus port.
@@ -89,9 +92,14 @@ func (sh *Shell) CloseListeners() {
 }
 
 func (sh *Shell) newClusterLinks() *link.Links[cluster.ConnID, *bus.Packet] {
-	parse := bus.ParseFullInPlace
+	parseInPlace := sh.spares.ParseFullInPlace
 	if sh.Version.Offers(version.Valkey80) { // light headers
-		parse = bus.ParseInPlace
+		parseInPlace = sh.spares.ParseInPlace
+	}
+	parse := func(in []byte) (*bus.Packet, int, error) {
+		sh.sparesMu.Lock()
+		defer sh.sparesMu.Unlock()
+		return parseInPlace(in)
 	}
 	links := link.New(sh.Host, sh, func() link.Parser[*bus.Packet] { return parse })
 	links.Connect, links.ShareReader = sh.DialCluster, true
@@ -109,6 +117,9 @@ func (sh *Shell) Receive(id cluster.ConnID, p *bus.Packet) {
 		p.Ignored = "Dropping packet that matches debug drop filter" // the machine counts and logs it
 	}
 	sh.clusterStep(cluster.Received{Conn: id, Packet: p})
+	sh.sparesMu.Lock()
+	defer sh.sparesMu.Unlock()
+	sh.spares.Put(p)
 }
 
 // LinkDown implements link.Machine.

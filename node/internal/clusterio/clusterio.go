@@ -9,6 +9,7 @@ import (
 	"net"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"redislab/node/cluster"
@@ -46,6 +47,9 @@ type Shell struct {
 	sync               slotSyncShell
 	slotStatsEnabled   bool // cluster-slot-stats-enabled
 	execSlot           int  // of the transaction that runs, while counting
+
+	sparesMu sync.Mutex // packets are parsed outside
+	spares   bus.Spares // received packets that the machine has handled
 }
 
 // Needs is what a Shell uses of the node's other parts.
