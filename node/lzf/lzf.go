@@ -7,6 +7,7 @@
 package lzf
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -45,6 +46,21 @@ type Packer struct {
 	out       []byte
 }
 
+// isShortAndUnique reports whether in is short and repeats too little to get smaller: each repetition of three bytes saves one byte at
+// most. So the snapshot of an empty node, whose longest string is a replication ID, needs no table of 256 KB.
+func isShortAndUnique(in []byte) bool {
+	if len(in) > 64 {
+		return false
+	}
+	repeats := 0
+	for i := 1; i+3 <= len(in); i++ {
+		if bytes.Contains(in[:i+2], in[i:i+3]) {
+			repeats++
+		}
+	}
+	return repeats < 4
+}
+
 // prepareTable makes the table ready for an input of n bytes.
 func (z *Packer) prepareTable(n int) {
 	if z.hashTable == nil {
@@ -61,7 +77,7 @@ func (z *Packer) prepareTable(n int) {
 // least for which Redis compresses.
 func (z *Packer) Pack(in []byte) []byte {
 	limit := len(in) - 4
-	if limit <= 0 || len(in) > maxInput {
+	if limit <= 0 || len(in) > maxInput || z.hashTable == nil && isShortAndUnique(in) {
 		return nil
 	}
 	out := z.out

@@ -17,6 +17,7 @@ type Backlog struct {
 // backlogBlock is a piece of the stream. Its bytes never change, but more may be appended.
 type backlogBlock struct {
 	first int64 // offset of its first byte
+	size  int   // bytes when it is full
 	data  []byte
 }
 
@@ -34,16 +35,20 @@ func (b *Backlog) Append(p []byte) {
 	b.histLen = min(b.histLen+len(p), b.size)
 	for len(p) > 0 {
 		last := len(b.blocks) - 1
-		if last < 0 || len(b.blocks[last].data) == cap(b.blocks[last].data) {
+		if last < 0 || len(b.blocks[last].data) == b.blocks[last].size {
 			if last > 0 && bytes.Equal(b.blocks[last].data, b.blocks[last-1].data) {
 				b.blocks[last].data = b.blocks[last-1].data // so a lab can fill a large buffer with little memory
 			}
 			size := min(max(b.size/16, 1<<10), blockSize)
-			b.blocks = append(b.blocks, backlogBlock{b.nextOffset - int64(len(p)), make([]byte, 0, size)})
+			block := backlogBlock{first: b.nextOffset - int64(len(p)), size: size}
+			if last >= 0 { // the first block grows with its bytes, since most nodes of a lab get few
+				block.data = make([]byte, 0, size)
+			}
+			b.blocks = append(b.blocks, block)
 			last++
 		}
 		data := &b.blocks[last].data
-		n := min(len(p), cap(*data)-len(*data))
+		n := min(len(p), b.blocks[last].size-len(*data))
 		*data = append(*data, p[:n]...)
 		p = p[n:]
 	}
