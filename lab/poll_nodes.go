@@ -3,6 +3,7 @@ package lab
 import (
 	"context"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -25,8 +26,10 @@ func (n partNode) NameMembers(v *ClusterView) {
 		v.MyID = me.ID
 		n.setClusterID(me.ID)
 	}
-	names := n.lab.addresses.NodeIDs()
-	maps.Copy(names, n.lab.idsByClusterID())
+	names := n.lab.idsByClusterID()
+	if slices.ContainsFunc(v.Members, func(m Member) bool { return names[m.ID] == "" || len(m.Why) > 0 }) { // otherwise no address is looked up
+		maps.Copy(names, n.lab.addresses.NodeIDs())
+	}
 	v.NameNodes(names, n.lab.nodeIDs())
 	if me := v.Me(); me != nil {
 		n.setSelfMember(*me)

@@ -210,9 +210,9 @@ func (m *Member) ReadFlags() {
 // ClusterNodes returns the nodes of the cluster that answer.
 func ClusterNodes(v View) []NodeView {
 	var out []NodeView
-	for _, n := range v.Nodes {
+	for i, n := range v.Nodes {
 		if n.Cluster != nil && n.Answers() {
-			out = append(out, n)
+			out = append(slices.Grow(out, len(v.Nodes)-i), n) // it grows only once
 		}
 	}
 	return out

@@ -6,9 +6,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"net"
 	"os"
+	"strings"
 	"sync"
 	"time"
 
@@ -44,16 +44,16 @@ func (a *Conn) Info(ctx context.Context, sections ...string) (map[string]string,
 	if err != nil {
 		return nil, err
 	}
-	out := map[string]string{}
+	var texts []string
 	var refused error
 	for _, r := range replies {
 		if err := r.Err(); err != nil {
 			refused = err
 			continue
 		}
-		maps.Copy(out, view.ParseInfo(r.Text))
+		texts = append(texts, r.Text)
 	}
-	return out, refused
+	return view.ParseInfo(strings.Join(texts, "\n")), refused
 }
 
 // Do sends commands in one pipeline and returns the replies. An error reply is a value, not an error.
