@@ -1,4 +1,4 @@
-package lab
+package lab_test
 
 import (
 	"fmt"
@@ -7,6 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"redislab/lab"
+	"redislab/lab/internal/topology"
 	"redislab/lab/view"
 )
 
@@ -21,7 +23,7 @@ func TestClusterTopology(t *testing.T) {
 		{2, 0, "node-1 0-8191 host-1, node-2 8192-16383 host-2"},
 		{7, 0, "node-1 0-2340 host-1, node-2 2341-4680 host-2, node-3 4681-7021 host-3, node-4 7022-9361 host-4, node-5 9362-11702 host-5, node-6 11703-14042 host-6, node-7 14043-16383 host-7"},
 	} {
-		topology := Cluster(c.masters, c.replicas)
+		topology := lab.Cluster(c.masters, c.replicas)
 		var got []string
 		for _, s := range topology.Nodes {
 			is := s.Follows
@@ -39,7 +41,7 @@ func TestClusterTopology(t *testing.T) {
 	}
 	for masters := 1; masters < 12; masters++ {
 		for replicas := range 5 {
-			if beside := Cluster(masters, replicas).Beside(); len(beside) != 0 {
+			if beside := lab.Cluster(masters, replicas).Beside(); len(beside) != 0 {
 				t.Errorf("%d masters with %d replicas: %v stand beside their master, want none", masters, replicas, beside)
 			}
 		}
@@ -56,7 +58,7 @@ func TestReplicasAvoidTheirMastersHost(t *testing.T) {
 		{[]string{"a"}, 3},
 		{[]string{"r1/a", "r1/b", "r2/c", "r2/d"}, 0},
 	} {
-		topology := Cluster(3, 1).WithHosts(c.hosts...)
+		topology := lab.Cluster(3, 1).WithHosts(c.hosts...)
 		if got := topology.Beside(); len(got) != c.beside {
 			t.Errorf("on %v: %v stand beside their master, want %d of them", c.hosts, got, c.beside)
 		}
@@ -76,7 +78,7 @@ func TestPlanMatchesRedisCLI(t *testing.T) {
 		{"a a a a b b c c", "1 0-4095, 2 12288-16383, 5 4096-8191, 7 8192-12287", "3→5 4→7 6→2 8→1", ""},
 	} {
 		hosts := strings.Fields(c.hosts)
-		plan, err := Cluster(len(hosts), 0).WithHosts(hosts...).Planned(1)
+		plan, err := lab.Cluster(len(hosts), 0).WithHosts(hosts...).Planned(1)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -104,7 +106,7 @@ func TestPlanMatchesRedisCLI(t *testing.T) {
 
 func TestPlanNeedsThreeMasters(t *testing.T) {
 	for _, c := range []struct{ nodes, replicas, least int }{{5, 1, 6}, {4, 1, 6}, {2, 0, 3}, {8, 2, 9}} {
-		_, err := Cluster(c.nodes, 0).Planned(c.replicas)
+		_, err := lab.Cluster(c.nodes, 0).Planned(c.replicas)
 		if want := fmt.Sprintf("are %d nodes", c.least); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%d nodes with %d replicas each: want %q, got %v", c.nodes, c.replicas, want, err)
 		}
@@ -112,28 +114,28 @@ func TestPlanNeedsThreeMasters(t *testing.T) {
 }
 
 func TestOnHost(t *testing.T) {
-	topology := Cluster(3, 1).WithHosts("r1/a", "r1/b", "r2/a")
+	topology := lab.Cluster(3, 1).WithHosts("r1/a", "r1/b", "r2/a")
 	if got := fmt.Sprint(topology.OnHost("r1"), topology.OnHost("r2/a"), topology.OnHost("r")); got != "[node-1 node-2 node-4 node-5] [node-3 node-6] []" {
 		t.Errorf("got %v, want %q", got, "[node-1 node-2 node-4 node-5] [node-3 node-6] []")
 	}
 }
 
 func TestClusterIsValidated(t *testing.T) {
-	edit := func(f func(nodes []NodeSpec)) Topology {
-		topology := Cluster(3, 1)
+	edit := func(f func(nodes []lab.NodeSpec)) lab.Topology {
+		topology := lab.Cluster(3, 1)
 		f(topology.Nodes)
 		return topology
 	}
-	for want, topology := range map[string]Topology{
-		`slot 5460 is already node "node-1"'s`:           edit(func(n []NodeSpec) { n[1].Slots[0].First = 5460 }),
-		"slots 0-16384 are not between 0 and 16383":      edit(func(n []NodeSpec) { n[0].Slots[0].Last = SlotCount }),
-		"only a master in cluster mode has slots":        edit(func(n []NodeSpec) { n[3].Slots = []Slots{{First: 1, Last: 1}} }),
-		`"node-4" follows "node-5", which is a replica`:  edit(func(n []NodeSpec) { n[3].Follows = "node-5" }),
-		"both must be in cluster mode, or neither":       edit(func(n []NodeSpec) { n[3].Cluster = false }),
-		"port 60000 leaves no room for its bus port":     Cluster(1, 0).WithPorts(60000),
-		`the lab sets "cluster-enabled" itself`:          Cluster(1, 0, Set("cluster-enabled", "no")),
-		`sentinel "node-1" has no cluster mode`:          edit(func(n []NodeSpec) { n[0].Sentinel = true }),
-		`node "node-1": slots 7-3 are not between 0 and`: edit(func(n []NodeSpec) { n[0].Slots[0] = Slots{First: 7, Last: 3} }),
+	for want, topology := range map[string]lab.Topology{
+		`slot 5460 is already node "node-1"'s`:           edit(func(n []lab.NodeSpec) { n[1].Slots[0].First = 5460 }),
+		"slots 0-16384 are not between 0 and 16383":      edit(func(n []lab.NodeSpec) { n[0].Slots[0].Last = lab.SlotCount }),
+		"only a master in cluster mode has slots":        edit(func(n []lab.NodeSpec) { n[3].Slots = []lab.Slots{{First: 1, Last: 1}} }),
+		`"node-4" follows "node-5", which is a replica`:  edit(func(n []lab.NodeSpec) { n[3].Follows = "node-5" }),
+		"both must be in cluster mode, or neither":       edit(func(n []lab.NodeSpec) { n[3].Cluster = false }),
+		"port 60000 leaves no room for its bus port":     lab.Cluster(1, 0).WithPorts(60000),
+		`the lab sets "cluster-enabled" itself`:          lab.Cluster(1, 0, lab.Set("cluster-enabled", "no")),
+		`sentinel "node-1" has no cluster mode`:          edit(func(n []lab.NodeSpec) { n[0].Sentinel = true }),
+		`node "node-1": slots 7-3 are not between 0 and`: edit(func(n []lab.NodeSpec) { n[0].Slots[0] = lab.Slots{First: 7, Last: 3} }),
 	} {
 		if err := topology.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q, got %v", want, err)
@@ -148,10 +150,10 @@ func TestPortsFromPicksFreeBase(t *testing.T) {
 	}{
 		{nil, 7001}, {[]int{7006}, 6379}, {[]int{17001}, 6379}, {[]int{7003, 16384}, 0},
 	} {
-		topology := Cluster(3, 1).WithPortsFrom(7001, 6379).withAvailablePorts(func(port int) bool {
+		plan := topology.Plan(lab.Cluster(3, 1).WithPortsFrom(7001, 6379)).WithAvailablePorts(func(port int) bool {
 			return !strings.Contains(fmt.Sprint(c.taken), fmt.Sprint(port))
 		})
-		if got := topology.Nodes[0].Port; got != c.want {
+		if got := plan.Nodes[0].Port; got != c.want {
 			t.Errorf("with %v taken: %d, want %d", c.taken, got, c.want)
 		}
 	}
@@ -159,8 +161,8 @@ func TestPortsFromPicksFreeBase(t *testing.T) {
 
 func TestKeyIn(t *testing.T) {
 	for _, slot := range []int{0, 1, 5461, 12182, 16383} {
-		if key := view.KeyIn(slot); SlotOf(key) != slot || SlotOf(key+"more") != slot {
-			t.Errorf("%s is in slot %d, want %d", key, SlotOf(key), slot)
+		if key := view.KeyIn(slot); lab.SlotOf(key) != slot || lab.SlotOf(key+"more") != slot {
+			t.Errorf("%s is in slot %d, want %d", key, lab.SlotOf(key), slot)
 		}
 	}
 }

@@ -1,16 +1,17 @@
-package lab
+package lab_test
 
 import (
 	"errors"
 	"strings"
 	"testing"
 
+	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/say"
 	"redislab/node/version"
 )
 
-func nodeVersions(t Topology) string {
+func nodeVersions(t lab.Topology) string {
 	var names []string
 	for _, s := range t.Nodes {
 		v, _ := s.Speaks()
@@ -20,22 +21,22 @@ func nodeVersions(t Topology) string {
 }
 
 func TestSpeaksReachesEveryNode(t *testing.T) {
-	parsed, err := ParseTopology("sentinel:1,1 speaks=valkey-8.0 failover-timeout=5000")
+	parsed, err := lab.ParseTopology("sentinel:1,1 speaks=valkey-8.0 failover-timeout=5000")
 	if err != nil {
 		t.Fatal(err)
 	}
-	watch := Watch{Name: MyMaster, Master: "node-1", Quorum: 1}
+	watch := lab.Watch{Name: lab.MyMaster, Master: "node-1", Quorum: 1}
 	for i, c := range []struct {
-		topology Topology
+		topology lab.Topology
 		want     string
 	}{
-		{Sentinel(1, 1), "all all all"},
-		{Sentinel(1, 1, Speaks("7.2")), "7.2 7.2 7.2"},
-		{Sentinel(1, 1).With(Set("appendonly", "yes"), Speaks("7.2")), "7.2 7.2 7.2"},
-		{Sentinel(1, 1, Speaks("7.0")).WithNode("sentinel-1", Speaks("7.4")), "7.0 7.0 7.4"},
-		{OneToOne().With(Speaks("7.2")).WithSentinels(1, watch), "7.2 7.2 7.2"},
-		{OneToOne().WithNode("node-1", Speaks("7.2")).WithSentinels(1, watch), "7.2 all all"},
-		{Cluster(2, 0, Speaks("8.0")), "8.0 8.0"},
+		{lab.Sentinel(1, 1), "all all all"},
+		{lab.Sentinel(1, 1, lab.Speaks("7.2")), "7.2 7.2 7.2"},
+		{lab.Sentinel(1, 1).With(lab.Set("appendonly", "yes"), lab.Speaks("7.2")), "7.2 7.2 7.2"},
+		{lab.Sentinel(1, 1, lab.Speaks("7.0")).WithNode("sentinel-1", lab.Speaks("7.4")), "7.0 7.0 7.4"},
+		{lab.OneToOne().With(lab.Speaks("7.2")).WithSentinels(1, watch), "7.2 7.2 7.2"},
+		{lab.OneToOne().WithNode("node-1", lab.Speaks("7.2")).WithSentinels(1, watch), "7.2 all all"},
+		{lab.Cluster(2, 0, lab.Speaks("8.0")), "8.0 8.0"},
 		{parsed, "valkey-8.0 valkey-8.0 valkey-8.0"},
 	} {
 		if got := nodeVersions(c.topology); got != c.want || c.topology.Validate() != nil {
@@ -54,8 +55,8 @@ func TestSpeaksReachesEveryNode(t *testing.T) {
 
 func TestSpeaksWithABadName(t *testing.T) {
 	const want = `a node can't speak "7.3": use one of all, 7.0, 7.2, 7.4, 8.0, 8.8, valkey-8.0, valkey-9.1`
-	_, parsed := ParseTopology("cluster speaks=7.3")
-	for _, err := range []error{parsed, Sentinel(3, 2, Speaks("7.3")).Validate()} {
+	_, parsed := lab.ParseTopology("cluster speaks=7.3")
+	for _, err := range []error{parsed, lab.Sentinel(3, 2, lab.Speaks("7.3")).Validate()} {
 		if err == nil || err.Error() != want || !strings.Contains(say.In(say.Zh, err), "不支持版本") {
 			t.Errorf("error: %v; want %q, also in Chinese", err, want)
 		}
@@ -63,16 +64,16 @@ func TestSpeaksWithABadName(t *testing.T) {
 }
 
 func TestARealServerSpeaksItsOwnVersionOnly(t *testing.T) {
-	real := Capabilities{RealRedis: true, Version: version.Redis72, Server: "Redis 7.2.6"}
-	if err := real.CheckVersions(Sentinel(1, 1, Speaks("7.2")).WithNode("node-2", Speaks("all")).Nodes...); err != nil {
+	real := lab.Capabilities{RealRedis: true, Version: version.Redis72, Server: "Redis 7.2.6"}
+	if err := real.CheckVersions(lab.Sentinel(1, 1, lab.Speaks("7.2")).WithNode("node-2", lab.Speaks("all")).Nodes...); err != nil {
 		t.Error(err)
 	}
-	mixed := OneToOne().WithNode("node-2", Speaks("7.4")).Nodes
+	mixed := lab.OneToOne().WithNode("node-2", lab.Speaks("7.4")).Nodes
 	err := real.CheckVersions(mixed...)
-	if !errors.Is(err, ErrUnsupported) || !strings.Contains(err.Error(), "node-2 is to speak Redis 7.4, but the real server is Redis 7.2.6") {
-		t.Errorf("error: %v; want %v, an error containing %q", err, ErrUnsupported, "node-2 is to speak Redis 7.4, but the real server is Redis 7.2.6")
+	if !errors.Is(err, lab.ErrUnsupported) || !strings.Contains(err.Error(), "node-2 is to speak Redis 7.4, but the real server is Redis 7.2.6") {
+		t.Errorf("error: %v; want %v, an error containing %q", err, lab.ErrUnsupported, "node-2 is to speak Redis 7.4, but the real server is Redis 7.2.6")
 	}
-	if err := (Capabilities{Version: version.Redis70}).CheckVersions(mixed...); err != nil {
+	if err := (lab.Capabilities{Version: version.Redis70}).CheckVersions(mixed...); err != nil {
 		t.Errorf("our nodes: %v", err)
 	}
 }

@@ -1,14 +1,18 @@
-package lab
+package lab_test
 
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"slices"
-	"strconv"
 	"testing"
+	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"redislab/lab"
+	"redislab/lab/internal/ledger"
 )
 
 // fakeStore plays the part of the server for a ledger. The test decides what it does with a write.
@@ -16,23 +20,34 @@ type fakeStore struct {
 	redis.Cmdable
 	values     map[string]string
 	lists      map[string][]string
-	replyErr   error // answered instead of OK …
-	applyCount int   // … though the write takes effect that many times
+	replyErr   error  // answered instead of OK …
+	applyCount int    // … though the write takes effect that many times
+	meanwhile  func() // runs during the next write, unless nil
 }
 
 func newFakeStore() *fakeStore {
 	return &fakeStore{values: map[string]string{}, lists: map[string][]string{}, applyCount: 1}
 }
 
-// writeFunc returns a function that runs a write, as Ledger.write needs it.
-func (s *fakeStore) writeFunc(key string) func(Stamp) error {
-	return func(n Stamp) error {
-		for range s.applyCount {
-			s.values[key] = strconv.FormatUint(uint64(n), 10)
-			s.lists[key] = append(s.lists[key], s.values[key])
-		}
-		return s.replyErr
+// write runs SET or RPUSH.
+func (s *fakeStore) write(key string, value any) error {
+	if f := s.meanwhile; f != nil {
+		s.meanwhile = nil
+		f()
 	}
+	for range s.applyCount {
+		s.values[key] = fmt.Sprint(value)
+		s.lists[key] = append(s.lists[key], s.values[key])
+	}
+	return s.replyErr
+}
+
+func (s *fakeStore) Set(_ context.Context, key string, value any, _ time.Duration) *redis.StatusCmd {
+	return redis.NewStatusResult("OK", s.write(key, value))
+}
+
+func (s *fakeStore) RPush(_ context.Context, key string, values ...any) *redis.IntCmd {
+	return redis.NewIntResult(1, s.write(key, values[0]))
 }
 
 func (s *fakeStore) Get(ctx context.Context, key string) *redis.StringCmd {
@@ -47,7 +62,7 @@ func (s *fakeStore) LRange(ctx context.Context, key string, _, _ int64) *redis.S
 }
 
 func TestLedgerCountsAnswers(t *testing.T) {
-	g, s := newLedger(), newFakeStore()
+	g, s := new(lab.Ledger), newFakeStore()
 	for _, c := range []struct {
 		fail  error
 		apply int
@@ -55,7 +70,7 @@ func TestLedgerCountsAnswers(t *testing.T) {
 		{nil, 1}, {redis.Nil, 0}, {errors.New("connection lost"), 1}, {nil, 1},
 	} {
 		s.replyErr, s.applyCount = c.fail, c.apply
-		_, err := g.write("k", false, s.writeFunc("k"))
+		_, err := g.Write(t.Context(), s, "k")
 		if (err == nil) != (c.fail == nil) || c.fail != nil && !errors.Is(err, c.fail) {
 			t.Errorf("answer %v gives %v, want the same error", c.fail, err)
 		}
@@ -77,14 +92,14 @@ func TestLedgerFindsLostWritesOfARegister(t *testing.T) {
 		"all there": {"3", 0}, "one lost": {"2", 1}, "two lost": {"1", 2}, "key gone": {"", 3}, "unanswered one survives": {"4", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			g, s := newLedger(), newFakeStore()
+			g, s := new(lab.Ledger), newFakeStore()
 			for range 3 {
-				if _, err := g.write("k", false, s.writeFunc("k")); err != nil {
+				if _, err := g.Write(t.Context(), s, "k"); err != nil {
 					t.Fatal(err)
 				}
 			}
 			s.replyErr = errors.New("connection lost")
-			_, _ = g.write("k", false, s.writeFunc("k"))
+			_, _ = g.Write(t.Context(), s, "k")
 			s.values["k"] = c.left
 			if c.left == "" {
 				delete(s.values, "k")
@@ -100,10 +115,10 @@ func TestLedgerFindsLostWritesOfARegister(t *testing.T) {
 }
 
 func TestLedgerFindsWritesOfAListAppliedTwice(t *testing.T) {
-	g, s := newLedger(), newFakeStore()
+	g, s := new(lab.Ledger), newFakeStore()
 	for _, times := range []int{1, 2, 0, 3} {
 		s.applyCount = times
-		if _, err := g.write("l", true, s.writeFunc("l")); err != nil {
+		if _, err := g.Push(t.Context(), s, "l"); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -118,28 +133,29 @@ func TestLedgerFindsWritesOfAListAppliedTwice(t *testing.T) {
 
 // Of a key that is written all day, the ledger tracks only the last writes, but it still counts the others.
 func TestLedgerTracksOnlyLatestWrites(t *testing.T) {
-	g, s := newLedger(), newFakeStore()
+	var a ledger.Account
+	var list []string
 	for _, times := range []int{0, 1, 1, 0, 1, 2} {
-		s.applyCount = times
-		if _, err := g.write("l", true, s.writeFunc("l")); err != nil {
-			t.Fatal(err)
+		w, ok := a.Begin("l", true)
+		if !ok {
+			t.Fatal("the write was refused")
 		}
+		list = append(list, slices.Repeat([]string{fmt.Sprint(w.Stamp)}, times)...)
+		a.End(w, ledger.Acknowledged)
 	}
 	for _, kept := range []bool{true, false} { // the second time there are too few
-		if err := g.Verify(t.Context(), s); err != nil {
-			t.Fatal(err)
-		}
-		if g.trimHistory("l", 3) != kept {
+		a.Record(map[string]ledger.Finding{"l": a.CompareList("l", list, a.Now())})
+		if a.Trim("l", 3) != kept {
 			t.Error("cut too early or not at all")
 		}
-		if r := g.Report(); r.Written != 6 || r.Acknowledged != 6 || r.Lost != 2 || r.Duplicated != 1 || len(r.LostStamps) > 2 {
-			t.Errorf("got %+v; want Written = 6, Acknowledged = 6, Lost = 2, Duplicated = 1, len(LostStamps) at most 2", r)
+		if c, f := a.Report(); c.Written != 6 || c.Acknowledged != 6 || c.Lost != 2 || c.Duplicated != 1 || len(f.Lost) > 2 {
+			t.Errorf("got %+v, %+v; want Written = 6, Acknowledged = 6, Lost = 2, Duplicated = 1, at most 2 lost stamps", c, f)
 		}
 	}
-	if len(g.writesByStamp) != 3 {
-		t.Errorf("%d writes are kept, want len(entries) = 3", len(g.writesByStamp))
+	if got := a.Tracked(); got != 3 {
+		t.Errorf("%d writes are kept, want 3", got)
 	}
-	if missed := g.missedWrites("l", 2, g.logicalTime+1); len(missed) != 3 {
+	if missed := a.Missed("l", 2, a.Now()); len(missed) != 3 {
 		t.Errorf("who still reads an older write has missed %v, want 3 writes", missed)
 	}
 }
@@ -147,14 +163,14 @@ func TestLedgerTracksOnlyLatestWrites(t *testing.T) {
 // Two writes at the same time may take effect in either order, so neither is lost when the other is read.
 func TestLedgerAllowsEitherOrderOfConcurrentWrites(t *testing.T) {
 	for left, lost := range map[string]int{"1": 0, "2": 0, "": 2} {
-		g, s := newLedger(), newFakeStore()
-		_, err := g.write("k", false, func(Stamp) error {
-			_, err := g.write("k", false, func(Stamp) error { return nil })
-			return err
-		})
-		if err != nil {
-			t.Fatal(err)
+		g, s := new(lab.Ledger), newFakeStore()
+		write := func() {
+			if _, err := g.Write(t.Context(), s, "k"); err != nil {
+				t.Fatal(err)
+			}
 		}
+		s.applyCount, s.meanwhile = 0, write
+		write()
 		if left != "" {
 			s.values["k"] = left
 		}
@@ -168,7 +184,7 @@ func TestLedgerAllowsEitherOrderOfConcurrentWrites(t *testing.T) {
 }
 
 func TestLedgerStaleReads(t *testing.T) {
-	g, s := newLedger(), newFakeStore()
+	g, s := new(lab.Ledger), newFakeStore()
 	for i, c := range []struct {
 		write bool
 		seen  string
@@ -177,7 +193,7 @@ func TestLedgerStaleReads(t *testing.T) {
 		{false, "", 0}, {true, "1", 0}, {true, "1", 1}, {false, "2", 1}, {false, "1", 2}, {true, "3", 2},
 	} {
 		if c.write {
-			if _, err := g.write("k", false, s.writeFunc("k")); err != nil {
+			if _, err := g.Write(t.Context(), s, "k"); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -195,11 +211,11 @@ func TestLedgerStaleReads(t *testing.T) {
 }
 
 func TestLedgerRefusesMixedUseAndForeignValues(t *testing.T) {
-	g, s := newLedger(), newFakeStore()
-	if _, err := g.write("k", false, s.writeFunc("k")); err != nil {
+	g, s := new(lab.Ledger), newFakeStore()
+	if _, err := g.Write(t.Context(), s, "k"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := g.write("k", true, s.writeFunc("k")); err == nil {
+	if _, err := g.Push(t.Context(), s, "k"); err == nil {
 		t.Error("one key as value and as list: no error")
 	}
 	s.values["k"] = "somebody else's"
@@ -209,7 +225,7 @@ func TestLedgerRefusesMixedUseAndForeignValues(t *testing.T) {
 }
 
 func TestLedgerKnowsTheProgramsOwnWrites(t *testing.T) {
-	g := newLedger()
+	g := new(lab.Ledger)
 	g.Acked("a", "b")
 	g.Acked("c")
 	missing, err := g.Missing(func(name string) (bool, error) { return name == "b", nil })
