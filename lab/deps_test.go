@@ -309,7 +309,11 @@ func (m modulePackages) add(root, module, name string) error {
 		p = &goPackage{fset: token.NewFileSet()}
 		m[dir] = p
 	}
-	f, err := parser.ParseFile(p.fset, name, nil, parser.SkipObjectResolution)
+	mode := parser.SkipObjectResolution
+	if strings.HasSuffix(name, "_test.go") {
+		mode |= parser.ImportsOnly
+	}
+	f, err := parser.ParseFile(p.fset, name, nil, mode)
 	if err != nil {
 		return err
 	}

@@ -109,7 +109,7 @@
 //	internal/adminconn     the lab's own connection to a node
 //	internal/poll          asks nodes for their state
 //	internal/eventlog      keeps and delivers events
-//	internal/logfile       finds a node's log
+//	internal/logfile       finds a node's log, and reads its end
 //	internal/dump          a node's data as text
 //	internal/overload      measures how late the machine is
 //	internal/simtime       simulated time
@@ -135,6 +135,7 @@
 //	internal/goredis       adapts go-redis
 //	internal/load          generates steady traffic
 //	internal/outage        records when requests failed
+//	internal/ledger        the bookkeeping of acknowledged writes
 //	internal/history       records what a program believes, for the ledger and the checks
 //	internal/gateway       gives an outside program addresses of its own
 //	internal/forward       what the proxies share

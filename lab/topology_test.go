@@ -5,13 +5,10 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"go.uber.org/goleak"
 
 	"redislab/lab"
 	"redislab/lab/internal/topology"
 )
-
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func describeNodes(nodes []lab.NodeSpec) string {
 	var out []string

@@ -40,6 +40,7 @@
 //	cluster/bus        cluster bus packets
 //	listpack           the compact encoding of small collections and streams
 //	lzf                compression
+//	sparse             a queue of bytes that doesn't store runs of zeros
 //	hll                HyperLogLog
 //	geo                geohashes and distances
 //	slot               hash slots
