@@ -48,4 +48,7 @@
 //     terminal.
 //   - On macOS: a process that has left the process group. Under up or run in a terminal, the rule for Windows applies.
 //   - On Windows: any child process, and the program itself if the lab is killed.
+//
+// If the redislab process crashes or gets kill -9, the servers of the backends proc and redis die with it on Linux. On macOS, end
+// those servers yourself. The lab's temporary folder remains, and the next lab deletes it.
 package control

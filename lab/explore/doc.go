@@ -41,6 +41,10 @@
 //   - A search holds the nodes' real ports, so a client without the lab's dialer reaches no other server. Ports that the topology
 //     names aren't held.
 //
+// # Limits of the report
+//
+// The report can't explain stale reads from a client-side cache. It explains a lost reply only if the client uses the lab's dialer.
+//
 // # A search on a busy machine
 //
 // In real time, a run may fail while the machine is more than a second late on the lab's clock. The search then repeats that run
