@@ -67,12 +67,17 @@
 // README.md explains the ordinary use. The licence texts are in the images' root folder. make image BASE=IMAGE replaces Debian's image.
 // That base needs a shell, coreutils and setpriv, and gets gosu, nc and procps only if it has apt.
 //
+// make image tags each image twice: as latest, and with VERSION or else the commit. IMAGE_PREFIX=registry.example.com/team/ puts a
+// registry before the images' names.
+//
 // If Docker can't pull debian:bookworm-slim, make image builds a base image with mmdebstrap. The preStop hook of the Helm chart redis-ha
 // fails on every Debian-based image, including ours, because it uses [[ under /bin/sh.
 //
 // The health checks find the server's port, password and TLS settings in /dev/shm. --ready takes --replicas N and --sentinels N.
-// "redis-server FILE" honours protected-mode in the file, but "redislab-node FILE" ignores it. The nodes of a Compose file keep their data if
-// you change REDISLAB_NET after docker-compose down.
+// "redis-server FILE" honours protected-mode in the file, but "redislab-node FILE" ignores it.
+//
+// To give a Compose file another subnet, put REDISLAB_NET=10.99.2 in the file .env beside it. The nodes keep their data if you change
+// REDISLAB_NET after docker-compose down.
 //
 // redislab-redis gives /data and the working directory to user 999, and runs with umask 0077. A mounted folder or named volume keeps its
 // owner if it holds another user's files, unless their names or the server's arguments show that they belong to Redis. You can replace
