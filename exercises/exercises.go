@@ -1,6 +1,9 @@
 package exercises
 
 import (
+	"slices"
+	"sync"
+
 	"redislab/exercises/bus"
 	"redislab/exercises/cluster"
 	"redislab/exercises/clusterwork"
@@ -18,7 +21,19 @@ import (
 )
 
 // Chapters lists the chapters in order.
+// The caller may change the result.
 func Chapters() []kit.Chapter {
+	chapters := slices.Clone(builtChapters())
+	for i := range chapters {
+		chapters[i].Lessons = cloneEach(chapters[i].Lessons, cloneLesson)
+	}
+	return chapters
+}
+
+// builtChapters is never changed. Building it parses all Markdown files, which takes a tenth of a second.
+var builtChapters = sync.OnceValue(buildChapters)
+
+func buildChapters() []kit.Chapter {
 	return []kit.Chapter{
 		{ID: "single", Title: kit.T("A single node", "单节点"), Lessons: single.Lessons()},
 		{ID: "replication", Title: kit.T("Master and replicas", "主从复制"), Lessons: replication.Lessons()},

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
+	"sync"
 
 	"redislab/lab"
 )
@@ -54,14 +55,17 @@ func placeByRing(nodes, points int) placementFunc {
 		at   uint64
 		node int
 	}
-	var all []point
-	for n := range nodes {
-		for p := range points {
-			all = append(all, point{md5Prefix(fmt.Sprintf("node-%d#%d", n+1, p)), n})
+	ring := sync.OnceValue(func() (all []point) { // not yet when the lessons are only listed
+		for n := range nodes {
+			for p := range points {
+				all = append(all, point{md5Prefix(fmt.Sprintf("node-%d#%d", n+1, p)), n})
+			}
 		}
-	}
-	slices.SortFunc(all, func(a, b point) int { return cmp.Compare(a.at, b.at) })
+		slices.SortFunc(all, func(a, b point) int { return cmp.Compare(a.at, b.at) })
+		return all
+	})
 	return func(key string) int {
+		all := ring()
 		i, _ := slices.BinarySearchFunc(all, md5Prefix(key), func(p point, h uint64) int { return cmp.Compare(p.at, h) })
 		return all[i%len(all)].node
 	}

@@ -1,0 +1,46 @@
+package exercises
+
+import (
+	"maps"
+	"slices"
+
+	"redislab/exercises/kit"
+)
+
+// cloneLesson returns a lesson that shares nothing changeable with ex.
+func cloneLesson(ex kit.Exercise) kit.Exercise {
+	ex.Needs, ex.Items, ex.After = slices.Clone(ex.Needs), slices.Clone(ex.Items), slices.Clone(ex.After)
+	ex.Steps = cloneEach(ex.Steps, cloneStep)
+	return ex
+}
+
+func cloneStep(s kit.Step) kit.Step {
+	if s.Question != nil {
+		q := *s.Question
+		q.Choices = slices.Clone(q.Choices)
+		s.Question = &q
+	}
+	s.Commands, s.Look = slices.Clone(s.Commands), slices.Clone(s.Look)
+	s.Hints = slices.Clone(s.Hints)
+	s.Pitfalls = cloneEach(s.Pitfalls, func(p kit.Pitfall) kit.Pitfall {
+		p.Commands = slices.Clone(p.Commands)
+		return p
+	})
+	s.Checks = cloneEach(s.Checks, func(c kit.Check) kit.Check {
+		c.Items = slices.Clone(c.Items)
+		return c
+	})
+	s.Was = cloneEach(s.Was, func(was kit.FormerStep) kit.FormerStep {
+		was.Choices = maps.Clone(was.Choices)
+		return was
+	})
+	return s
+}
+
+func cloneEach[T any](all []T, clone func(T) T) []T {
+	all = slices.Clone(all)
+	for i := range all {
+		all[i] = clone(all[i])
+	}
+	return all
+}
