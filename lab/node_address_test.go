@@ -11,6 +11,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/node/testset"
 )
 
 func topologyOf(t *testing.T, text string) lab.Topology {
@@ -70,7 +71,7 @@ func TestNodesWithOwnIPsSharePortsAndSeeEachOthersIP(t *testing.T) {
 
 // The configuration files have been rewritten by then, and the sentinels remember addresses that no node has.
 func TestDeploymentsRecoverFromOneNewIPAtATime(t *testing.T) {
-	for _, text := range []string{"sentinel", "sentinel ips=changing", "cluster ips=changing"} {
+	for _, text := range testset.Variants(2, []string{"sentinel ips=changing", "cluster ips=changing", "sentinel"}) {
 		t.Run(text, func(t *testing.T) {
 			inproc.Simulate(t, topologyOf(t, text), func(t *testing.T, l *lab.Lab) {
 				doAll(t, l, "kill node-1")

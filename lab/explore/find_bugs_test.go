@@ -54,7 +54,7 @@ func TestFlawsAreFound(t *testing.T) {
 func TestCorrectedServicesSurvive(t *testing.T) {
 	for _, s := range testset.Variants(1, services()) {
 		t.Run(s.name, func(t *testing.T) {
-			inproc.Explore(t, sentinelTopology(), func(t *testing.T, l *lab.Lab) { s.run(t, l, true) }, explore.Seed(1), explore.Schedules(20))
+			inproc.Explore(t, sentinelTopology(), func(t *testing.T, l *lab.Lab) { s.run(t, l, true) }, explore.Seed(1), explore.Schedules(testset.Count(5, 20)))
 		})
 	}
 }

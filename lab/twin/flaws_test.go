@@ -122,11 +122,12 @@ func TestTwinHasTheFlaws(t *testing.T) {
 }
 
 func TestANodeLeftBehindRulesOutAPass(t *testing.T) {
-	input := sentinelFiles([]int{2, 3}, []int{4, 5, 6}, 2, "appendonly yes\nrequirepass a\n")
+	sentinels := testset.Variants(1, []int{4, 5, 6})
+	input := sentinelFiles([]int{2, 3}, sentinels, len(sentinels)/2+1, "appendonly yes\nrequirepass a\n")
 	for i := range 2 {
 		input[fmt.Sprintf("redis-%d.conf", i+1)] += "masterauth a\n"
 	}
-	for i := range 3 {
+	for i := range sentinels {
 		input[fmt.Sprintf("sentinel-%d.conf", i+1)] += "sentinel auth-pass shop a\n"
 	}
 	if r := try(t, input, twin.Plan{Changes: []string{"hz=10"}}); r.Verdict != verdict.Failed || r.IsAccepted() || len(r.Failed()) > 0 {

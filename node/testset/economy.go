@@ -20,19 +20,27 @@ func Variants[T any](quick int, all []T) []T {
 }
 
 // OneThread is for the TestMain of a package whose tests run in simulated time. Simulated nodes take turns, so a second thread only spins.
-// In the set Quick, it gives this process and its children one thread and fewer garbage collections. The larger sets and the race
-// detector keep real parallelism.
+// In the set Quick, it gives this process and its children one thread, and calls [KeepMemory]. The larger sets and the race detector keep
+// real parallelism, and so does a process whose environment sets GOMAXPROCS.
 func OneThread() {
-	if All.Runs() {
+	if All.Runs() || os.Getenv("GOMAXPROCS") != "" {
 		return
 	}
-	// The names are valid, so Setenv can't fail. What the environment says already stays.
-	if os.Getenv("GOMAXPROCS") == "" {
-		runtime.GOMAXPROCS(1)
-		_ = os.Setenv("GOMAXPROCS", "1")
-	}
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(400)
-		_ = os.Setenv("GOGC", "400")
+	runtime.GOMAXPROCS(1)
+	_ = os.Setenv("GOMAXPROCS", "1") // the names are valid
+	_ = os.Setenv("GOGC", "400")
+	KeepMemory()
+}
+
+// KeepMemory is for the TestMain of a package whose tests start many nodes. In the set Quick, it keeps Go from returning each test's memory
+// to the system and fetching it again, which takes a seventh of their time.
+func KeepMemory() {
+	if !All.Runs() {
+		ballast = make([]byte, 256<<20)
+		debug.SetGCPercent(30) // of the ballast: a collection for every 80 MB
+		runtime.KeepAlive(ballast)
 	}
 }
+
+// ballast is never touched, so it takes addresses only. Go keeps free memory in proportion to the live heap, of which this is a part.
+var ballast []byte

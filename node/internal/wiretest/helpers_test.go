@@ -24,6 +24,7 @@ import (
 	"redislab/node"
 	"redislab/node/freeport"
 	"redislab/node/recording"
+	"redislab/node/testset"
 	"redislab/node/version"
 )
 
@@ -38,6 +39,7 @@ func TestMain(m *testing.M) {
 			panic(err)
 		}
 	}
+	testset.KeepMemory()
 	os.Setenv(version.Variable, "7.0") // the real server in most comparisons; other tests say --speaks
 	goleak.VerifyTestMain(m)
 }
@@ -189,16 +191,17 @@ func isExpectedServerReady(ctx context.Context, c *redis.Client, pid int) bool {
 // eventually waits until check gives no error, asking again and again.
 func eventually(t testing.TB, what string, check func() error) {
 	t.Helper()
-	deadline := time.Now().Add(testTimeout)
+	start := time.Now()
 	for {
 		err := check()
 		if err == nil {
 			return
 		}
-		if time.Now().After(deadline) {
+		waited := time.Since(start)
+		if waited > testTimeout {
 			t.Fatalf("%s: %v", what, err)
 		}
-		<-time.After(pollInterval) // leave the processor to those we wait for
+		<-time.After(min(max(pollInterval, waited/16), 5*pollInterval)) // leave the processor to those we wait for
 	}
 }
 

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"redislab/node/testset"
 )
 
 // TestEvictionWhileAReplicaAcknowledges: the deletions that a replica's own command makes are sent to it, and are no reply.
@@ -345,7 +347,7 @@ func TestLazyExpiryPropagatesUnlink(t *testing.T) {
 
 func TestEvictionIsPropagated(t *testing.T) {
 	t.Parallel()
-	for _, policy := range []string{"allkeys-lru", "allkeys-random", "volatile-ttl", "volatile-lfu", "noeviction"} {
+	for _, policy := range testset.Variants(2, []string{"volatile-ttl", "noeviction", "allkeys-lru", "allkeys-random", "volatile-lfu"}) {
 		t.Run(policy, func(t *testing.T) {
 			compareScenario(t, func(p *scenarioRun) {
 				m, r := p.start("m", "--maxmemory-policy", policy), p.start("r")

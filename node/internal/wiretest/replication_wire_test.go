@@ -62,18 +62,18 @@ func (c *fakeReplica) takeRDB() []byte {
 	c.t.Helper()
 	head := c.readLine()
 	if mark, ok := strings.CutPrefix(head, "$EOF:"); ok {
-		var all []byte
+		var all bytes.Buffer // which doubles, where append would copy a large snapshot many times
 		buf := make([]byte, 64<<10)
-		for !bytes.HasSuffix(all, []byte(mark)) { // nothing follows before the acknowledgement
+		for !bytes.HasSuffix(all.Bytes(), []byte(mark)) { // nothing follows before the acknowledgement
 			n, err := c.r.Read(buf)
 			if err != nil {
 				c.t.Fatalf("reading the RDB: %v", err)
 			}
-			all = append(all, buf[:n]...)
+			all.Write(buf[:n])
 		}
 		c.p.recordf("an RDB with a mark")
 		c.waiting = true
-		return all[:len(all)-len(mark)]
+		return all.Bytes()[:all.Len()-len(mark)]
 	}
 	size, err := strconv.Atoi(strings.TrimPrefix(head, "$"))
 	if err != nil {

@@ -1,11 +1,13 @@
 package lesson_test
 
 import (
-	"redislab/lab/inproc"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"redislab/lab/inproc"
+	"redislab/node/testset"
 )
 
 // inPlayground runs a test on a playground of 80×24 cells that has been writing for some seconds.
@@ -42,7 +44,7 @@ func TestTheLastStageOutlastsASlowReplay(t *testing.T) {
 }
 
 func TestAnOutageNeverGetsShorter(t *testing.T) {
-	for _, kind := range []string{"sentinel", "cluster"} {
+	for _, kind := range testset.Variants(1, []string{"sentinel", "cluster"}) {
 		inPlayground(t, kind, func(t *testing.T, p *playgroundDriver) {
 			p.common.SetSize(120, 40)
 			p.do("kill node-1")
