@@ -67,5 +67,5 @@
 //	page/lesson/fake     a lesson's session without nodes
 //	roster/rostertest    a class without labs
 //	internal/screentest  the tests of pictures, widgets and most pages
-//	internal/classtest   the tests of a class's parts
+//	internal/parttest    the tests of sessions, headless commands and a class's parts
 package main

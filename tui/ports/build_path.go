@@ -29,8 +29,13 @@ type Chooser struct {
 // NewChooser returns a chooser that follows the flag. With ownNetwork, no other program can have the nodes' ports.
 func NewChooser(flag Ports, ownNetwork bool) *Chooser {
 	if ownNetwork {
-		return &Chooser{flag: flag, isFree: func(int) bool { return true }}
+		return NewChooserWith(flag, func(int) bool { return true })
 	}
+	return NewChooserWith(flag, isFree)
+}
+
+// NewChooserWith returns a chooser that asks isFree whether a port is free.
+func NewChooserWith(flag Ports, isFree func(port int) bool) *Chooser {
 	return &Chooser{flag: flag, isFree: isFree}
 }
 

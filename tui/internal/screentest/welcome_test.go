@@ -1,7 +1,10 @@
 package screentest
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -149,5 +152,16 @@ func TestCardsMatchInBothLanguages(t *testing.T) {
 		if en, zh := keys(name, kit.En), keys(name, kit.Zh); !slices.Equal(en, zh) {
 			t.Errorf("%s: %v in English, %v in Chinese, want %v", name, en, zh, zh)
 		}
+	}
+}
+
+func TestWelcomeShowsATestThatRuns(t *testing.T) {
+	shown, errShown := os.ReadFile("../../page/welcome/my_service.txt")
+	run, errRun := os.ReadFile("welcome_my_service_test.go")
+	if err := errors.Join(errShown, errRun); err != nil {
+		t.Fatal(err)
+	}
+	if !bytes.HasPrefix(shown, []byte("func Test")) || !bytes.HasSuffix(run, shown) {
+		t.Errorf("the page shows\n%s\nbut the test is\n%s", shown, run)
 	}
 }

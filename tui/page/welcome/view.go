@@ -11,9 +11,9 @@ import (
 	"redislab/tui/widget"
 )
 
-// exampleTestSource is the source of a working test that learners can copy.
+// exampleTestSource is the source of a working test that learners can copy. Package screentest runs the same text.
 //
-//go:embed my_service_test.go
+//go:embed my_service.txt
 var exampleTestSource string
 
 // maxCardWidth is the widest that text is still easy to read.
@@ -53,9 +53,9 @@ func (m *Model) lines(w int) []string {
 	return append(append(lines, ""), c.Markdown.Lines(q.Explain.In(c.Lang), w)...)
 }
 
-// exampleTestLines draws the test function without the lines above it in the file.
+// exampleTestLines draws the test function.
 func exampleTestLines(t *widget.Theme, w int) (lines []string) {
-	text := strings.TrimSpace(exampleTestSource[strings.Index(exampleTestSource, "func Test"):])
+	text := strings.TrimSpace(exampleTestSource)
 	for l := range strings.SplitSeq(strings.ReplaceAll(text, "\t", "    "), "\n") {
 		lines = append(lines, t.Accent.Render(widget.Truncate(l, w)))
 	}

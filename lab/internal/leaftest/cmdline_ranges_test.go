@@ -1,0 +1,24 @@
+package leaftest
+
+import (
+	"fmt"
+	"testing"
+
+	"redislab/lab/internal/cmdline"
+)
+
+func TestRangesAndLists(t *testing.T) {
+	for line, want := range map[string]string{
+		"cat a{1..3}b '{1..2}'":             "[cat a1b a2b a3b '{1..2}']",
+		"for i in 1 {4..5}; do ls $i; done": "[ls 1 ls 4 ls 5]",
+	} {
+		if calls, err := cmdline.Parse(line); err != nil || fmt.Sprint(calls) != want {
+			t.Errorf("Parse(%q) = %v, %v; want %s", line, calls, err, want)
+		}
+	}
+	for _, line := range []string{"cat {1..9999}", "for i in $(seq 3); do ls; done"} {
+		if _, err := cmdline.Parse(line); err == nil {
+			t.Errorf("Parse(%q) succeeded, want an error", line)
+		}
+	}
+}
