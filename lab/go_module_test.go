@@ -46,13 +46,13 @@ func requiredVersion(t *testing.T, file, module string) []int {
 	return v
 }
 
-// TestUseItFromYourModule runs the code blocks of that section of the README as they are written. They get a clone of their own, and
+// TestUseItFromYourModule runs the README's code blocks about modules as they are written. They get a clone of their own, and
 // a folder stands in for the git server.
 func TestUseItFromYourModule(t *testing.T) {
 	for _, program := range []string{"git", "bash", "make"} {
 		testset.Peer(t, program)
 	}
-	blocks := codeBlocks(t, "README.md", "Use it from your module")
+	blocks := append(codeBlocks(t, "README.md", "Use it from your module"), codeBlocks(t, "README.md", "Share one release between modules")...)
 	if len(blocks) != 5 {
 		t.Fatalf("%d code blocks, want a test, the steps with a copy, a release, a local URL, and the steps with that release", len(blocks))
 	}
