@@ -132,11 +132,11 @@ func withoutOverlappingFaults(source string) (mutants []string) {
 
 // addOverlappingRuns adds the tests of random runs with overlapping actions.
 func (m *savedModule) addOverlappingRuns(seeds int) {
-	recorder, err := os.ReadFile("state_recorder_test.go")
+	recorder, err := os.ReadFile("session_state_recorder_test.go")
 	if err != nil {
 		m.t.Fatal(err)
 	}
-	m.write("recorder_test.go", strings.Replace(string(recorder), "package session_test", "package saved", 1))
+	m.write("recorder_test.go", strings.Replace(string(recorder), "package parttest", "package saved", 1))
 	topologies := []string{"cluster cluster-node-timeout=5000", "single", "sentinel down-after-milliseconds=5000 failover-timeout=5000",
 		"cluster cluster-node-timeout=5000", "one-to-many"}
 	for seed := range seeds {
