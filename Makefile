@@ -26,7 +26,7 @@ SYSTEMS ?= windows darwin
 # thread. Inlining takes a third of the compiler's time, so only the packages in HOT get it: they serve commands, simulate and draw.
 # Keep go-redis out: since 9.23, its generic fields make the compiler write 2,900 methods again for each package that sees a client.
 HOT = std golang.org/x/crypto/... github.com/yuin/gopher-lua/... github.com/zeebo/... github.com/charmbracelet/x/ansi/... \
-	github.com/clipperhouse/... github.com/rivo/... redislab/node/... redislab/lab/... redislab/tui/widget
+	github.com/clipperhouse/... github.com/rivo/... github.com/mattn/go-runewidth redislab/node/... redislab/lab/... redislab/tui/widget
 # These are within HOT, but only direct or test the others.
 COLD = redislab/lab/twin/... redislab/lab/internal/deploy redislab/lab/control/... redislab/lab/labtest redislab/lab/lives \
 	redislab/lab/proc redislab/node/internal/wiretest redislab/node/command/gen
