@@ -1,6 +1,7 @@
 package leaftest
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 
@@ -18,7 +19,12 @@ func TestCapabilities(t *testing.T) {
 	if diff := cmp.Diff([]backend.Capability{backend.CanClock, "nonsense"}, c.Missing(backend.CanPause, backend.CanClock, "nonsense")); diff != "" {
 		t.Error(diff)
 	}
-	all := backend.Capabilities{true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, 0, "", true, true, true, true}
+	var all backend.Capabilities
+	for _, field := range reflect.ValueOf(&all).Elem().Fields() { // so that a new field can't be forgotten
+		if field.Kind() == reflect.Bool {
+			field.SetBool(true)
+		}
+	}
 	if n := len(all.List()); n != 17 {
 		t.Errorf("%d capabilities, want 17", n)
 	}

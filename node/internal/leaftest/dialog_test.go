@@ -32,8 +32,11 @@ func TestPrompt(t *testing.T) {
 
 func TestReadRedirect(t *testing.T) {
 	for text, want := range map[string]dialog.Redirect{
-		"MOVED 7 b:2": {7, "b:2", false}, "ASK 7 b:2": {7, "b:2", true}, "MOVED 7 :2": {7, "a:2", false}, "MOVED 7 ::1:2": {7, "::1:2", false},
-		"MOVED x b:2": {}, "ERR 7 b:2": {}, "MOVED 7": {},
+		"MOVED 7 b:2":   {Slot: 7, To: "b:2"},
+		"ASK 7 b:2":     {Slot: 7, To: "b:2", Ask: true},
+		"MOVED 7 :2":    {Slot: 7, To: "a:2"},
+		"MOVED 7 ::1:2": {Slot: 7, To: "::1:2"},
+		"MOVED x b:2":   {}, "ERR 7 b:2": {}, "MOVED 7": {},
 	} {
 		got, ok := dialog.ReadRedirect(resp.Value{Kind: resp.SimpleError, Text: text}, "a:1")
 		if ok != (want != dialog.Redirect{}) || ok && got != want {

@@ -10,8 +10,16 @@ import (
 
 func TestVoters(t *testing.T) {
 	for v, want := range map[why.Voters]string{
-		{}: "", {3, 2, 2}: "", {5, 0, 2}: "", {0, 2, 2}: "", {0, 0, 2}: "",
-		{2, 0, 3}: why.RuleNoQuorum, {3, 1, 2}: why.RuleNotAgreed, {0, 1, 2}: why.RuleNotAgreed, {4, 2, 2}: why.RuleNoMajority, {2, 1, 0}: why.RuleNoMajority,
+		{}:                                "",
+		{Known: 3, Reached: 2, Quorum: 2}: "",
+		{Known: 5, Reached: 0, Quorum: 2}: "",
+		{Known: 0, Reached: 2, Quorum: 2}: "",
+		{Known: 0, Reached: 0, Quorum: 2}: "",
+		{Known: 2, Reached: 0, Quorum: 3}: why.RuleNoQuorum,
+		{Known: 3, Reached: 1, Quorum: 2}: why.RuleNotAgreed,
+		{Known: 0, Reached: 1, Quorum: 2}: why.RuleNotAgreed,
+		{Known: 4, Reached: 2, Quorum: 2}: why.RuleNoMajority,
+		{Known: 2, Reached: 1, Quorum: 0}: why.RuleNoMajority,
 	} {
 		if got := v.Blocker(); got != want {
 			t.Errorf("%+v: %q, want %q", v, got, want)
@@ -28,8 +36,12 @@ func TestUnknownIsNoReason(t *testing.T) {
 func TestDataAge(t *testing.T) {
 	const s = time.Second
 	for r, want := range map[why.ClusterReplica]why.Code{
-		{66 * s, 5 * s, 10 * s, 10}: why.DataTooOld, {65 * s, 5 * s, 10 * s, 10}: "",
-		{66 * s, 0, 10 * s, 10}: "", {66 * s, 5 * s, 0, 10}: "", {66 * s, 5 * s, 10 * s, 0}: "", {66 * s, 5 * s, 10 * s, math.MaxInt32}: "",
+		{LinkDown: 66 * s, NodeTimeout: 5 * s, PingPeriod: 10 * s, ValidityFactor: 10}:            why.DataTooOld,
+		{LinkDown: 65 * s, NodeTimeout: 5 * s, PingPeriod: 10 * s, ValidityFactor: 10}:            "",
+		{LinkDown: 66 * s, NodeTimeout: 0, PingPeriod: 10 * s, ValidityFactor: 10}:                "",
+		{LinkDown: 66 * s, NodeTimeout: 5 * s, PingPeriod: 0, ValidityFactor: 10}:                 "",
+		{LinkDown: 66 * s, NodeTimeout: 5 * s, PingPeriod: 10 * s, ValidityFactor: 0}:             "",
+		{LinkDown: 66 * s, NodeTimeout: 5 * s, PingPeriod: 10 * s, ValidityFactor: math.MaxInt32}: "",
 	} {
 		if got := r.WhyNot().Code; got != want {
 			t.Errorf("%+v: %q, want %q", r, got, want)

@@ -100,7 +100,7 @@ func wantJUnit(t *testing.T, sum headless.Summary, want ...string) {
 func TestUnmetExpectationFailsTheRun(t *testing.T) {
 	sum, out := runScenario(t, losingScenario+"expect no lost writes\nexpect outage under 5s")
 	l := sum.Lessons[0]
-	if sum.OK || sum.Score != (headless.Score{1, 2, 50}) || l.File != "a.txt" {
+	if sum.OK || sum.Score != (headless.Score{Passed: 1, Total: 2, Percent: 50}) || l.File != "a.txt" {
 		t.Errorf("summary = %+v; want a failure of a.txt with 1 of 2 checks", sum)
 	}
 	if l.Writes.Lost < 10 || l.Writes.Acknowledged <= l.Writes.Lost || l.Load.LongestOutageMillis < 900 || len(l.Load.Errors) == 0 {

@@ -90,7 +90,7 @@ func runHeadless(t *testing.T, lessons ...kit.Exercise) (headless.Summary, strin
 
 func TestRunPasses(t *testing.T) {
 	sum, out := runHeadless(t, headlessLesson("a/good", false), headlessLesson("a/skipped", false, lab.CanRealRedis))
-	if !sum.OK || sum.ExitCode() != 0 || sum.Passed != 1 || sum.Skipped != 1 || sum.Score != (headless.Score{3, 3, 100}) {
+	if !sum.OK || sum.ExitCode() != 0 || sum.Passed != 1 || sum.Skipped != 1 || sum.Score != (headless.Score{Passed: 3, Total: 3, Percent: 100}) {
 		t.Errorf("got %+v; want sum.OK = true, sum.ExitCode() = 0, sum.Passed = 1, sum.Skipped = 1, sum.Score = (Score{3, 3, 100})", sum)
 	}
 	for _, want := range []string{"unsolved: 0/1", "node-1> SET k v", "✓ k is v — saw: v", "passed: 3 of 3 checks", "skipped: a/skipped needs [real]"} {
@@ -120,7 +120,7 @@ func TestRunInChinese(t *testing.T) {
 // Checks of steps that were not reached count as failed.
 func TestRunFails(t *testing.T) {
 	sum, out := runHeadless(t, headlessLesson("a/bad", true), headlessLesson("a/good", false))
-	if sum.OK || sum.ExitCode() != 1 || sum.Failed != 1 || sum.Passed != 1 || sum.Score != (headless.Score{3, 6, 50}) {
+	if sum.OK || sum.ExitCode() != 1 || sum.Failed != 1 || sum.Passed != 1 || sum.Score != (headless.Score{Passed: 3, Total: 6, Percent: 50}) {
 		t.Errorf("got %+v; want sum.OK = false, sum.ExitCode() = 1, sum.Failed = 1, sum.Passed = 1, sum.Score = (Score{3, 6, 50})", sum)
 	}
 	if l := sum.Lessons[0]; l.Status != "failed" || l.Steps[0].OK || l.Steps[1].Reached || !strings.Contains(l.Error, "not today") {

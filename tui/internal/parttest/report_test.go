@@ -117,7 +117,7 @@ func TestStudentsAreFound(t *testing.T) {
 }
 
 func TestRecordsCannotInjectEscapes(t *testing.T) {
-	sent := report.Student{"eve\x1b]0;mine\a", []state.Attempt{{Lesson: "x\x1b[2J", Step: "a\nb", Failed: 1}}}
+	sent := report.Student{Name: "eve\x1b]0;mine\a", Attempts: []state.Attempt{{Lesson: "x\x1b[2J", Step: "a\nb", Failed: 1}}}
 	var b strings.Builder
 	if err := report.New([]report.Student{sent}, chapters(), kit.En).Write(&b, "text"); err != nil {
 		t.Fatal(err)
@@ -166,8 +166,8 @@ func TestStudentsWhoPassedNothing(t *testing.T) {
 
 func TestPredictionsOfStuckStudentsCount(t *testing.T) {
 	r := report.New([]report.Student{
-		{"stuck", []state.Attempt{{Lesson: "c/copy", Step: "write", Guess: "master"}}},
-		{"done", []state.Attempt{{Lesson: "c/copy", Step: "write", Guess: "both", Answer: "both", Passed: true}}},
+		{Name: "stuck", Attempts: []state.Attempt{{Lesson: "c/copy", Step: "write", Guess: "master"}}},
+		{Name: "done", Attempts: []state.Attempt{{Lesson: "c/copy", Step: "write", Guess: "both", Answer: "both", Passed: true}}},
 	}, chapters(), kit.En)
 	if wrong := r.Tables[1].Rows; r.Tables[0].Rows[0][2] != "0 of 1" || len(wrong) != 1 || wrong[0][0] != "1 of 2" {
 		t.Errorf("got %v; want r.Tables[0].Rows[0][2] = %q, len(wrong) = 1, wrong[0][0] = %q", r.Tables, "0 of 1", "1 of 2")
