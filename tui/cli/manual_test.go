@@ -223,6 +223,7 @@ func newReaderShell(t *testing.T, files map[string]string) *readerShell {
 		"REDISLAB_AS_PROGRAM=1", "HOME=" + home, "TMPDIR=" + os.TempDir(), "SHELL=/bin/sh", "LC_ALL=C.UTF-8", "TZ=UTC",
 		"PATH=" + bin + ":/usr/bin:" + os.Getenv("PATH"), // only Debian's programs see Debian's modules
 		"NODE_PATH=/usr/share/nodejs", "PYTHONDONTWRITEBYTECODE=1", "PYTEST_ADDOPTS=-p no:cacheprovider",
+		"GOCOVERDIR=" + os.Getenv("GOCOVERDIR"), // without it, the program prints a warning under go test -cover
 	}}
 }
 
