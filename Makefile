@@ -35,7 +35,7 @@ ifeq ($(MAKELEVEL),0)
 export GOFLAGS := '-gcflags=all=-dwarf=false -c=1 -l' $(foreach p,$(HOT),'-gcflags=$p=-dwarf=false -c=1') \
 	$(foreach p,$(COLD),'-gcflags=$p=-dwarf=false -c=1 -l') $(shell $(GO) env GOFLAGS)
 endif
-# The compiler and most tests are short-lived, and need not collect garbage often. With a higher value, fetching memory costs more than it saves.
+# The compiler and most tests are short-lived, and need not collect garbage often.
 FEWER_COLLECTIONS = GOGC=200
 
 # Tests of several packages run side by side, since many of them wait for servers. The time limit is far above what all take on a
