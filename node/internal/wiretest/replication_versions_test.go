@@ -300,6 +300,13 @@ func TestWireOfLaterVersions(t *testing.T) {
 				_, _ = c.r.Discard(size) // the next read fails too
 			}
 		}
+		// Valkey 9.1 pings a replica that comes online, but only if nothing has been written yet.
+		eventually(p.t, "the replica is online", func() error {
+			if line := m.info("replication")["slave0"]; !strings.Contains(line, "state=online") {
+				return fmt.Errorf("the master says %q", line)
+			}
+			return nil
+		})
 		m.do("EVAL", "redis.call('select', 5) redis.call('incr', 'n') redis.call('select', 6) redis.call('incr', 'n')", 0)
 		p.recordf("%s", c.step(p.t, "< 6", nil))
 	})
