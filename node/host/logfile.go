@@ -24,8 +24,8 @@ func (l *logFile) write(line string) {
 // open makes sure that f is the file with that name, and returns its size.
 func (l *logFile) open() (size int64, err error) {
 	if l.f != nil {
-		if now, err := os.Stat(l.name); err == nil && os.SameFile(now, l.info) {
-			return now.Size(), nil
+		if size, same := sizeIfSame(l.name, l.info); same {
+			return size, nil
 		}
 		l.close()
 	}

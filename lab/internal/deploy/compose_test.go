@@ -43,7 +43,7 @@ func TestCompose(t *testing.T) {
 		{"profile", server("profiles: [ha]"), "2 processes\nprofile ha is on"},
 		{"unset", server("command: --replicaof $HOST_IP 7000 --masterauth $PW"), "master=a\nPW is set\nHOST_IP is the Docker"},
 		{"include", server("command: /c/b.conf, volumes: ['.:/c']") + "\n-- b.conf\ninclude /c/i\n-- i\nhz 5", "^b: .*rejoin:file.*hz 5"},
-		{"include loop", server("command: /c/b.conf, volumes: ['.:/c']") + "\n-- b.conf\ninclude /c/b.conf", "refused.*don't end"},
+		{"include loop", script("echo include /b.conf >/b.conf; redis-server /b.conf"), "refused.*don't end"},
 		{"config", server("command: /b.conf, configs: [b.conf]") + "\nconfigs: {b.conf: {content: hz 5}}", "hz 5"},
 		{"Swarm", server("deploy: {placement: {constraints: [node.hostname == h]}}"), "^b: .*at=/h restarted=true.*disk:lost"},
 		{"stack", master + "\n  b: {image: redis/redis-stack, environment: [REDIS_ARGS=--replicaof a 6379]}", "b: Redis 7.4 master=a"},

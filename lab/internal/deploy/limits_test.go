@@ -43,6 +43,7 @@ func TestExpansionIsLimited(t *testing.T) {
 		{"copies by extends", master + "\n  s0: {command: [" + strings.Repeat("x,", 1000) + "]}" +
 			chain("\n  s%[1]d: {extends: {service: s%[2]d}}", 60), values},
 		{"ranges of ports", server("ports: [1-65535, 2-65535, 3-65535]"), size},
+		{"includes of a mounted file", server("command: /c/b.conf, volumes: ['.:/c']") + "\n-- b.conf\ninclude /c/b.conf", "refused.*don't end"},
 		{"shell variables", script("a=x; for i in {1..40}; do a=$a$a; done"), size},
 		{"shell words", script("a=" + long + "; for i in {1..999}; do : $a; done"), size},
 		{"printf", script("printf %999999s {1..999} > /a"), size},
