@@ -41,6 +41,8 @@ FEWER_COLLECTIONS = GOGC=200
 # Tests of several packages run side by side, since many of them wait for servers. The time limit is far above what all take on a
 # busy machine: it is there for a test that hangs. make check runs go vet.
 TESTLIMITS = -p 5 -timeout 40m -vet=off
+# The tests of make test seldom wait. On two cores, five packages at once only take turns, which costs a tenth more CPU time than three.
+FEWER_PACKAGES = $(if $(filter 1 2,$(shell getconf _NPROCESSORS_ONLN 2>/dev/null)),-p 3)
 TEST = $(FEWER_COLLECTIONS) $(GO) test $(TESTLIMITS)
 GOTESTSUM = $(FEWER_COLLECTIONS) GO='$(GO)' .ci/gotestsum
 
@@ -74,7 +76,7 @@ lab: $(if $(findstring --backend,$(ARGS))$(findstring programs,$(ARGS)),build,pr
 
 # `go doc ./node/testset` says how a test names its set.
 test: ## run the tests that need only Go, with every lesson in simulated time (PKG=./lab TESTFLAGS=-v)
-	REDISLAB_TESTS= $(TEST) $(TESTED) $(TESTFLAGS)
+	REDISLAB_TESTS= $(TEST) $(FEWER_PACKAGES) $(TESTED) $(TESTFLAGS)
 
 test-all: ## also the long tests, and those with real Redis, Chromium and Docker
 	REDISLAB_TESTS=all $(GOTESTSUM) '$(TESTED)' $(TESTLIMITS) $(TESTFLAGS)

@@ -112,8 +112,8 @@ func TestPassMustBeEarned(t *testing.T) {
 		{growing + "1s reshard 50 node-1 new\nexpect outage under 1s", "passed"},
 		{growing + "1s reshard 50 node-1 new\n1s kill new\nexpect outage under 2s", "failed"},
 		{growing + "1s reshard 50 node-1 new\n3s kill new\n3s restart new\nexpect no lost writes", "failed"},
-		{growing + "1s reshard 5460 node-1 new\n3s kill node-1\nexpect outage under 2s", "failed"},
-		{growing + "1s reshard 5461 node-1 node-2\n3s kill node-1\nexpect outage under 2s", "passed"},
+		{growing + "1s reshard 50 node-1 new\n2s reshard 49 new node-2\n4s kill new\nexpect outage under 2s", "failed"},
+		{growing + "1s reshard 50 node-1 new\n2s reshard 50 new node-2\n4s kill new\nexpect outage under 2s", "passed"},
 		{growing + "1s @node-1 CLUSTER DELSLOTS 7\nexpect outage under 2s", "failed"},
 		{two + "expect no lost writes", "passed"},
 		{two + "1s kill b b2\nexpect outage under 5s", "failed"},
@@ -197,6 +197,17 @@ func TestPassMustBeEarned(t *testing.T) {
 				t.Errorf("%s\nverdict = %s, want %s", c.text, got, c.want)
 			}
 		})
+	}
+}
+
+// A master that has given away all but one of its slots still counts. These cases move a third of all slots, which takes long.
+func TestPassMustBeEarnedOnAMastersLastSlot(t *testing.T) {
+	testset.All.Only(t)
+	const growing = "cluster:3,0 cluster-require-full-coverage=no\nnode new slots=none\n"
+	for move, want := range map[string]verdict.Verdict{"5460 node-1 new": verdict.Failed, "5461 node-1 node-2": verdict.Passed} {
+		if v := verdictsOf(t, 1, growing+"1s reshard "+move+"\n3s kill node-1\nexpect outage under 2s")[0]; v.Outcome != want {
+			t.Errorf("reshard %s: %s (%s), want %s", move, v.Outcome, v.Seen, want)
+		}
 	}
 }
 

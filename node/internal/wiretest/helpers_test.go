@@ -201,7 +201,7 @@ func eventually(t testing.TB, what string, check func() error) {
 		if waited > testTimeout {
 			t.Fatalf("%s: %v", what, err)
 		}
-		<-time.After(min(max(pollInterval, waited/16), 5*pollInterval)) // leave the processor to those we wait for
+		<-time.After(min(max(pollInterval, waited/16), 15*pollInterval)) // leave the processor to those we wait for
 	}
 }
 
