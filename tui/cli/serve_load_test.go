@@ -25,7 +25,7 @@ import (
 // TestFullClass measures what a class of forty needs, and how soon the teacher's screen names the six who get stuck after a minute.
 // REDISLAB_CLASS says for how long, at least three minutes:
 //
-//	REDISLAB_CLASS=10m go test ./tui/cli -run TestFullClass -timeout 0 -v
+//	REDISLAB_TESTS=all REDISLAB_CLASS=10m go test ./tui/cli -run TestFullClass -timeout 0 -v
 //
 // The students sleep as people would, so this is a measurement and no part of make test.
 func TestFullClass(t *testing.T) {
