@@ -48,6 +48,8 @@ func importRules() []importRule {
 		{from: []string{"lab/view"}, forbidden: []string{"lab", "lab/backend", "lab/clock", "lab/netfault", "lab/internal/...", "net", "net/...", "crypto/tls", "os", "os/...", goRedisModule + "/..."},
 			allowed: []string{"lab/internal/bytesize"},
 			reason:  "a view is plain data and pure functions, so it also describes deployments that no lab runs"},
+		{from: []string{"lab/internal/configcheck"}, forbidden: []string{"lab/backend", "net", "net/http", "os/exec"},
+			reason: "explain uses it, and must be unable to dial or to start a process"},
 		{from: []string{"lab/backend", "lab/internal/..."}, forbidden: []string{"lab"},
 			reason: "the contract and the machinery are below the lab, and declare what they need from it"},
 		{from: []string{"lab/...", "node/..."}, except: []string{"lab/internal/deploy", "lab/twin/..."},

@@ -145,6 +145,7 @@
 //
 //	internal/deploy        reads Compose files and Helm values
 //	internal/carry         decides which directives reach a twin
+//	internal/configcheck   finds the lines that keep a server from starting
 //	internal/clienterror   recognizes the errors of clients
 //	internal/runbook       repair procedures
 //

@@ -1,6 +1,9 @@
 package backend
 
-import "redislab/node/version"
+import (
+	"redislab/lab/view"
+	"redislab/node/version"
+)
 
 // ConfigChecker is a Backend that can tell which lines of a configuration its servers refuse, without starting one.
 type ConfigChecker interface {
@@ -11,7 +14,4 @@ type ConfigChecker interface {
 }
 
 // ConfigError is a line of a configuration that a server refuses.
-type ConfigError struct {
-	Line   int    // counted from 1; 0 if no single line is to blame
-	Reason string // as Redis words it. It may quote a password
-}
+type ConfigError = view.ConfigError

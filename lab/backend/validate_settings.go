@@ -11,6 +11,7 @@ import (
 	"redislab/lab/internal/spelling"
 	"redislab/lab/say"
 	"redislab/lab/textfile"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
@@ -24,10 +25,7 @@ const QuorumSetting = "quorum"
 var directiveNames string
 
 // SentinelSettings returns the settings that a sentinel has for each master.
-func SentinelSettings() []string {
-	return []string{QuorumSetting, "down-after-milliseconds", "failover-timeout", "parallel-syncs", "notification-script", "client-reconfig-script",
-		"auth-pass", "auth-user", "master-reboot-down-after-period", "primary-reboot-down-after-period"}
-}
+func SentinelSettings() []string { return view.SentinelSettings() }
 
 // sentinelDirectiveNames returns the names of all lines about a master that a sentinel's file may have.
 func sentinelDirectiveNames() []string {

@@ -42,6 +42,8 @@
 //   - When a frozen master rejoins, the sentinels' queued messages look like lost writes. The verdict is then "can't tell".
 //   - With one sample of INFO, a counter's errors count as current only if the reply also shows their cause.
 //   - Passwords and users are compared only between configuration files.
+//   - Misspelled directives and invalid values are found only with [Input.Checker], and only in a file that has nothing but a
+//     configuration. If the server's version is unknown, an unknown directive gives "can't tell".
 //   - A switch by REPLICAOF or FAILOVER isn't in the list of failovers.
 //   - If a cluster's log is cut between two simultaneous failures, a replica can be listed as a failed master.
 //   - A failover that TILT mode has delayed shows that delay only after the mode has ended.

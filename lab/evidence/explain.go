@@ -25,13 +25,14 @@ func (in *Input) state() (*state, error) {
 		j.statedZone = time.Duration(*in.zone) * time.Minute
 	}
 	in.attachUsers()
-	unusable := in.checkUsable()
+	unusable, checker, configs := in.checkUsable(), in.Checker, in.wholeConfigs
 	*in = Input{}
 	if unusable != nil {
 		return nil, unusable
 	}
 	j.join()
 	reduce(j.state)
+	j.refused = j.findRefusedLines(checker, configs)
 	return j.state, nil
 }
 

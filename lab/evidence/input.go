@@ -45,19 +45,24 @@ type Input struct {
 	// finding has a short cure in place of a procedure that protects data.
 	IsPractice bool
 
-	aclFiles    []*source
-	filter      carry.Filter
-	files       []File
-	sources     []*source
-	bytes       int64
-	entries     int
-	pastedBytes int
-	warnings    warnings
-	errors      seenErrors
-	unanswered  []Quote   // "ADDR: reason", of the nodes that collect didn't reach
-	template    Quote     // the first line with a placeholder in place of a value
-	zone        *int      // the first that a line states, in minutes east of UTC
-	yearless    time.Time // of the last line without a year
+	// Checker, if set, finds the lines of configuration files that keep a server from starting.
+	// Without it, a report can miss a misspelled directive or an invalid value.
+	Checker ConfigChecker
+
+	aclFiles     []*source
+	wholeConfigs []wholeConfig
+	filter       carry.Filter
+	files        []File
+	sources      []*source
+	bytes        int64
+	entries      int
+	pastedBytes  int
+	warnings     warnings
+	errors       seenErrors
+	unanswered   []Quote   // "ADDR: reason", of the nodes that collect didn't reach
+	template     Quote     // the first line with a placeholder in place of a value
+	zone         *int      // the first that a line states, in minutes east of UTC
+	yearless     time.Time // of the last line without a year
 
 	hostZone *time.Duration // that follows LogHeader
 }
@@ -171,6 +176,7 @@ func readError(name string, err error) error {
 // If the file is damaged, Add keeps what precedes the damage and sets File.Error.
 func (in *Input) Add(name string, r io.Reader) error {
 	f := fileReader{in: in, file: File{Name: stripControls(name)}, logs: map[logKey]*source{}, latest: map[string]*source{}}
+	f.text.isDropped = in.Checker == nil
 	err := f.read(r)
 	f.readLine(f.held)
 	f.endReply()
@@ -190,6 +196,7 @@ func (in *Input) Add(name string, r io.Reader) error {
 	if len(f.directives) > 0 && f.directives[0].Name == "user" {
 		in.aclFiles = append(in.aclFiles, &source{file: f.file.Name, directives: f.directives})
 	}
+	f.keepWholeConfig()
 	in.files = append(in.files, f.file)
 	return nil
 }
@@ -227,6 +234,7 @@ func (f *fileReader) read(r io.Reader) (err error) {
 	for isRest := false; ; {
 		line, err := lines.ReadSlice('\n')
 		isCut := err == bufio.ErrBufferFull
+		f.text.add(line)
 		if len(line) > 0 && !isRest {
 			f.file.Lines++
 			f.pushLine(line, isCut)
@@ -241,6 +249,7 @@ func (f *fileReader) read(r io.Reader) (err error) {
 type fileReader struct {
 	in   *Input
 	file File
+	text fileText
 
 	line        int          // the number of the line that is being read
 	held        physicalLine // the line that the next one may continue

@@ -71,24 +71,34 @@ var driftRules = []rule{{
 	advice: advice{lesson: "single/append-only", text: Text{"Make the file agree with the running server before any restart, and the template too if the file is generated.",
 		"重启之前，请让配置文件与运行中的服务器一致。如果文件是生成的，模板也要修改。"}},
 }, {
-	kind: "bad-config", standing: question, tense: Latent,
+	kind: kindBadConfig, tense: Latent, unless: found(kindBadConfig),
+	test: refusedLines(true), words: Text{"%s", "%s"},
+	advice: advice{text: Text{"Correct the file before the next restart, and the template too if the file is generated.",
+		"请在下次重启之前改正该文件。如果文件是生成的，模板也要修改。"}},
+}, {
+	kind: kindBadConfig, standing: question, tense: Latent,
+	test: refusedLines(false), words: Text{"%s", "%s"}, advice: spellingAdvice,
+}, {
+	kind: kindBadConfig, standing: question, tense: Latent,
 	test: inEach(func(_ *state, n *Node) (match, bool) {
 		own := n.fileDirectives()
 		i := slices.IndexFunc(own, func(d carry.Directive) bool { return d.Name != "" && d.Args == nil && !carry.IsKnown(d.Name) })
-		if i < 0 || n.now().reply == nil {
+		if i < 0 || n.now().reply == nil || slices.ContainsFunc(n.sources, func(s *source) bool { return s.isWholeConfig }) {
 			return match{}, false
 		}
 		return saying(n, own[i].Name).quoting(n.now().reply.infoQuotes["config_file"]), true
 	}),
 	words: Text{"The file of %s has the unknown directive %s. If its server doesn't know that either, it can't restart.",
 		"%s 的配置里有未知的指令 %s。如果它的服务器也不认识，就无法重启。"},
-	advice: advice{text: Text{"Check the spelling against the manual of the server's version.", "请对照服务器所用版本的手册检查拼写。"}},
+	advice: spellingAdvice,
 }, {
 	kind: "shared-files", tense: Latent, effect: risksData,
 	test:   inState(sharedDataFiles),
 	words:  Text{"%s and %s have the same dir and %s, so each may overwrite the other's data.", "%s 和 %s 的 dir 与 %s 相同，可能互相覆盖数据。"},
 	advice: advice{text: Text{"Give each server on a host its own `dir`.", "请为同一台主机上的每台服务器设置各自的 `dir`。"}},
 }}
+
+var spellingAdvice = advice{text: Text{"Check the spelling against the manual of the server's version.", "请对照服务器所用版本的手册检查拼写。"}}
 
 var sameSettingsAdvice = advice{text: Text{"Give all servers of a shard the same settings, in their files and while they run: roles change.",
 	"角色会变，请让同一分片的所有服务器在配置文件里和运行时都使用相同的设置。"}}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"redislab/lab/internal/carry"
+	"redislab/lab/internal/lists"
 )
 
 // loginRules are about the logins that nodes need at each other after a restart or a failover. An open connection hides a wrong one.
@@ -44,6 +45,12 @@ var loginRules = []rule{{
 		return m, ok && !n.isSentinel && len(n.fileDirectives()) > 0
 	}),
 	words: permissionWords, advice: permissionAdvice, explains: "link-down",
+}, {
+	kind: "wrong-password", standing: question, tense: Latent, unless: found("wrong-password"),
+	test: inState(wrongLoginsAtLikelyMasters),
+	words: Text{"If %s is the master %s, then %s can't log in there: by their files, the passwords don't match.",
+		"如果 %s 就是主节点 %s，那么 %s 无法登录它：按配置文件，两边的密码不一致。"},
+	advice: samePasswordAdvice,
 }, {
 	kind: "no-password", standing: question, tense: Latent, unless: found("wrong-password"),
 	test: inEach(func(st *state, n *Node) (match, bool) {
@@ -135,6 +142,39 @@ func wrongReplicaLogins(st *state) (all []match) {
 		}
 	}
 	return all
+}
+
+// wrongLoginsAtLikelyMasters finds replicas and sentinels whose login fits no file that may be their master's. Most files don't state
+// their host, so only the port connects such a file with the master's address.
+func wrongLoginsAtLikelyMasters(st *state) (all []match) {
+	try := func(n, master *Node, l carry.Login, directive string) {
+		files := st.likelyFilesOf(master)
+		if l.Password != "" && len(files) > 0 && !slices.ContainsFunc(files, func(o *Node) bool { return !o.refuses(l) }) {
+			auth, _ := n.fileSetting(directive)
+			all = append(all, saying(files[0], master, n).about(n).quoting(files[0].accessQuote(), auth.Quote))
+		}
+	}
+	for _, n := range st.members() {
+		if s := n.now(); s.master != nil && s.status != linkUp {
+			try(n, s.master, carry.Login{User: n.secret("masteruser"), Password: n.secret("masterauth")}, "masterauth")
+		}
+		for _, w := range n.sortedWatches() {
+			l := carry.Login{User: n.secret("sentinel auth-user", w.name), Password: n.secret("sentinel auth-pass", w.name)}
+			try(n, w.master, l, "sentinel auth-pass")
+		}
+	}
+	return all
+}
+
+// likelyFilesOf returns the servers that are known only from a file, and that may be a master whose own file is missing.
+func (st *state) likelyFilesOf(master *Node) []*Node {
+	if master == nil || len(master.Addrs) == 0 || len(master.fileDirectives()) > 0 {
+		return nil
+	}
+	_, port := splitAddr(master.Addrs[0])
+	return lists.Filter(st.Nodes, func(n *Node) bool {
+		return !n.isSentinel && len(n.Addrs) == 0 && len(n.fileDirectives()) > 0 && n.now().master == nil && cmp.Or(n.port, "6379") == port
+	})
 }
 
 // forbidden finds the first server whose file denies a user one of some commands. who says whose user that is.

@@ -68,6 +68,7 @@ type source struct {
 	cluster        *view.ClusterView
 	instances      []instance
 	hasOwnPrompt   bool
+	isWholeConfig  bool            // Input.Checker gets its file
 	dialed         string          // the address at which collect asked, if that may be a tunnel's
 	promptRun      int             // the same for replies in a row at one prompt of a file
 	seen           map[string]bool // what a node says only once, such as its port

@@ -15,6 +15,7 @@ type state struct {
 	snapshots  []*source // of a cluster, the most recent first
 	unanswered []Quote   // as in Input
 	errors     []*seenError
+	refused    []refusedLine
 	unknown    []*warningGroup // behind Report.Warnings
 	managed    Quote           // the line that shows a managed service
 	service    string          // that service's name

@@ -117,7 +117,7 @@ func (e *examiner) checked(t *Twin) (*Twin, error) {
 	if err != nil {
 		return nil, err
 	}
-	certain := lists.Filter(found, func(bad badLine) bool { return bad.isCertain })
+	certain := lists.Filter(found, func(bad badLine) bool { return bad.IsCertain })
 	if t.origin.deployment != nil && len(certain) > 0 {
 		if t, err = t.without(certain); err != nil {
 			return nil, err
@@ -127,7 +127,7 @@ func (e *examiner) checked(t *Twin) (*Twin, error) {
 	t = t.clone()
 	t.origin.configs, t.origin.unchecked = nil, nil
 	for _, bad := range found {
-		if bad.isCertain {
+		if bad.IsCertain {
 			t.origin.flaws = append(slices.Clip(t.origin.flaws), Flaw{Text: bad.text(), CannotStart: bad.ids})
 		} else {
 			t.origin.doubts = append(slices.Clip(t.origin.doubts), bad.text())

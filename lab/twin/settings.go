@@ -12,6 +12,7 @@ import (
 	"redislab/lab/evidence"
 	"redislab/lab/internal/bytesize"
 	"redislab/lab/internal/carry"
+	"redislab/lab/internal/configcheck"
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/node/version"
@@ -304,10 +305,10 @@ func (b *builder) takeVersion(n *Node, from *original) {
 	for _, o := range b.members {
 		title = cmp.Or(title, o.Version)
 	}
-	product, release := parseRelease(title)
+	product, release := configcheck.ParseRelease(title)
 	chosen, isExact, isFirst := version.Redis74, false, true
 	for _, v := range version.Spoken() {
-		if p, r := parseRelease(v.Title()); v != version.All && p == product && (isFirst || r <= release) {
+		if p, r := configcheck.ParseRelease(v.Title()); v != version.All && p == product && (isFirst || r <= release) {
 			chosen, isExact, isFirst = v, r == release, false
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/evidence"
+	"redislab/lab/internal/configcheck"
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -29,7 +30,7 @@ type trial struct {
 	HasLimits   bool     // so that any loss may need a cause
 	HasSlowDNS  bool     // looking up a dead node's name takes SlowLookup
 
-	Configs []config // if there are any, the trial only checks them
+	Configs []configcheck.Config // if there are any, the trial only checks them
 }
 
 // result is how a trial ended. It crosses from a worker process, so its error is text.

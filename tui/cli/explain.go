@@ -15,6 +15,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab/evidence"
+	"redislab/lab/inproc"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 	"redislab/tui/explain"
@@ -90,7 +91,7 @@ func (f explainFlags) hints(r *evidence.Report, isTerminal bool) (hints []say.Te
 
 func readEvidence(paths []string, stdin io.Reader) (*evidence.Report, error) {
 	defer debug.SetGCPercent(debug.SetGCPercent(50)) // nearly all that a long log allocates stays, so more room would only cost memory
-	in := evidence.Input{Today: time.Now()}
+	in := evidence.Input{Today: time.Now(), Checker: new(inproc.Backend)}
 	err := in.AddPaths(slices.DeleteFunc(slices.Clone(paths), func(path string) bool { return path == "-" })...)
 	if err == nil && (len(paths) == 0 || slices.Contains(paths, "-")) {
 		err = in.Add("stdin", stdin)

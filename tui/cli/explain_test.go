@@ -22,6 +22,7 @@ func TestExplainStatus(t *testing.T) {
 		{head + "Something odd has happened", "--all", "Verdict:  can't tell", exitFailed},
 		{over, "--all", "Over: ", exitFailed},
 		{over, "--allow-over", "Over: ", exitOK},
+		{"port 6379\nappendfsync sometimes\n", "--all", "input:2: appendfsync sometimes", exitFailed},
 		{"Dear diary", "--lang=zh", "输入里没有可以分析的 Redis 内容", exitUsage},
 	} {
 		file := filepath.Join(t.TempDir(), "input")

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"redislab/lab/textfile"
 	"redislab/node/version"
 )
 
@@ -51,6 +52,17 @@ func Name(name string) string {
 // IsKnown reports whether some version has a directive.
 func IsKnown(name string) bool {
 	return table()[name].Names != nil || slices.Contains(notCarried, name)
+}
+
+// IsMisspelt reports whether a word is one letter away from the name of a directive. Short words often are by chance, and don't count.
+func IsMisspelt(word string) bool {
+	const minLength = 8
+	for name := range table() {
+		if len(word) >= minLength && textfile.Distance(word, name) == 1 {
+			return true
+		}
+	}
+	return false
 }
 
 // Lacks reports whether a version doesn't know the name of another version's directive.

@@ -1,4 +1,4 @@
-package twin
+package configcheck
 
 import (
 	"regexp"
@@ -16,8 +16,8 @@ var (
 	firstWord    = regexp.MustCompile(`^\s*\S*`)
 )
 
-// masked returns the configuration for a worker, which is another process and must get no password. The parser judges both alike.
-func (c config) masked() config {
+// Masked returns the configuration without its passwords, for a worker process or to be kept in memory. The parser judges both alike.
+func (c Config) Masked() Config {
 	c.Lines = lists.Map(c.Lines, maskLine)
 	return c
 }
