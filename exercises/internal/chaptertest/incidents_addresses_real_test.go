@@ -2,7 +2,6 @@ package chaptertest
 
 import (
 	"os"
-	"strings"
 	"testing"
 
 	"redislab/lab"
@@ -41,7 +40,7 @@ func playFile(t *testing.T, file string, b lab.Backend) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := lab.ParseScenario(judgedInTime(file, string(text)))
+	s, err := lab.ParseScenario(string(text))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,14 +51,4 @@ func playFile(t *testing.T, file string, b lab.Backend) {
 	if err := s.Play(t.Context(), lab.Run(t, topology, b)); err != nil {
 		t.Error(err)
 	}
-}
-
-// judgedInTime gives the expectation that slow DNS prevents a failover the time of the scenario's end. Without a time, the lab also asks
-// the sentinels whether a failover is still due. Real ones answer only between two look-ups, so that verdict would depend on the moment.
-func judgedInTime(file, text string) string {
-	if file != "slow-dns.scenario" {
-		return text
-	}
-	const noFailover, end = "expect sentinel-1 never logs +switch-master\n", "25s  end\n"
-	return strings.NewReplacer(noFailover, "", end, "25s  "+noFailover+end).Replace(text)
 }
