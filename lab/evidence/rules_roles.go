@@ -30,6 +30,10 @@ var roleRules = []rule{{
 	test: inEach(func(st *state, n *Node) (match, bool) {
 		m := saying(n).about(n).quoting(n.now().downBy)
 		m.effect = stopsWrites
+		if m.sparesWrites = n.now().role == "" && len(n.sources)+len(n.replicas)+len(n.Slots) == 0; m.sparesWrites { // only its address is known
+			m.detail = textf("Its role is unknown. If it is a sentinel or a replica, writes may still work: collect from another node.",
+				"它的角色未知。如果它是哨兵或从节点，写入可能仍然正常：请从另一个节点收集。")
+		}
 		return m, st.isMissedMaster(n) && n.now().ended == "" && !n.neverStarted()
 	}),
 	words:  Text{"%s doesn't answer, and nothing shows that another node took over.", "%s 没有应答，也没有迹象表明其他节点接替了它。"},

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"redislab/lab/verdict"
 )
 
 func TestRulesThatSpanTwoFailures(t *testing.T) {
@@ -92,5 +94,17 @@ func TestTimeZoneIsNoOutage(t *testing.T) {
 		if len(r.Failovers) != 1 || r.Failovers[0].NoMaster != want {
 			t.Errorf("%s: failovers = %+v, want one with no master for %v", text, r.Failovers, want)
 		}
+	}
+}
+
+func TestOneSilentAddressDoesNotShowThatWritesFail(t *testing.T) {
+	input := files{"prod/missing.txt": "# 10.0.0.1:7001: cannot connect: connection refused"}
+	r := explain(t, input)
+	if r.Verdict != verdict.Failed || !strings.HasPrefix(r.Summary.Writes.En, "Unknown") || !strings.Contains(r.Summary.Happened.En, "another node.") {
+		t.Errorf("got %v and %v, want a failure that leaves the writes open, since the node may be a sentinel", r.Verdict, r.Summary)
+	}
+	input["replica.conf"] = "port 6380\nreplicaof 10.0.0.1 7001\n"
+	if r = explain(t, input); !strings.HasPrefix(r.Summary.Writes.En, "They fail") {
+		t.Errorf("got %v, want failing writes, since the node is a replica's master", r.Summary)
 	}
 }
