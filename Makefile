@@ -119,7 +119,7 @@ bench: ## measure against redis-server in one interleaved run (ARGS=--help)
 compat: ## compare the server with real Redis; no test may be skipped because Redis is missing
 	REDISLAB_TESTS=all CI=true $(GOTESTSUM) './node/... ./lab/proc ./lab/lives ./tui/console' $(TESTLIMITS) -count=1 $(TESTFLAGS)
 
-lives: ## run the soak test for LIVES (1h) with processes, then as long in simulated time (ARGS='-lives.seed 100')
+lives: ## run three soak tests, each for LIVES (1h): with processes, in simulated time, and on clusters (ARGS='-lives.seed 100')
 	REDISLAB_TESTS=all $(TEST) -count=1 -v -timeout 0 $(TESTFLAGS) -run 'Lives$$' ./lab/lives -args -lives.for $(LIVES) $(ARGS)
 
 explore: export REDISLAB_TESTS = release
