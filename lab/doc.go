@@ -155,7 +155,6 @@
 //	internal/caller        finds the line of the test that called the lab
 //	internal/lists         functions on slices
 //	internal/spelling      suggests the name that was meant
-//	internal/leaftest      the tests of small packages
 //
 // Tests:
 //

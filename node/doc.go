@@ -107,7 +107,6 @@
 // Test tools:
 //
 //	internal/wiretest  the tests of whole nodes
-//	internal/leaftest  the tests of small packages
 //	sim                a deterministic network simulator
 //	recording          recorded replies of real servers
 //	planted            deliberate bugs that tests must catch

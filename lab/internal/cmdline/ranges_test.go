@@ -1,4 +1,4 @@
-package leaftest
+package cmdline_test
 
 import (
 	"fmt"

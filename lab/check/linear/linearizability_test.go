@@ -1,4 +1,4 @@
-package leaftest
+package linear_test
 
 import (
 	"fmt"

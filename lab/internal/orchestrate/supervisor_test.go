@@ -1,4 +1,4 @@
-package leaftest
+package orchestrate_test
 
 import (
 	"slices"

@@ -1,4 +1,4 @@
-package leaftest
+package check_test
 
 import (
 	"errors"

@@ -1,4 +1,4 @@
-package leaftest
+package dialog_test
 
 import (
 	"strings"

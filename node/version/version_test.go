@@ -1,4 +1,4 @@
-package leaftest
+package version_test
 
 import (
 	"strings"

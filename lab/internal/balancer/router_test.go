@@ -1,4 +1,4 @@
-package leaftest
+package balancer_test
 
 import (
 	"strings"

@@ -1,4 +1,4 @@
-package leaftest
+package backend_test
 
 import (
 	"reflect"

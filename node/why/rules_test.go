@@ -1,4 +1,4 @@
-package leaftest
+package why_test
 
 import (
 	"math"

@@ -1,4 +1,4 @@
-package leaftest
+package secret_test
 
 import (
 	"errors"

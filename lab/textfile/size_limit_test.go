@@ -1,4 +1,4 @@
-package leaftest
+package textfile_test
 
 import (
 	"io/fs"

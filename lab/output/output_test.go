@@ -1,6 +1,6 @@
 //go:build unix
 
-package leaftest
+package output_test
 
 import (
 	"errors"

@@ -1,6 +1,6 @@
 //go:build unix
 
-package leaftest
+package say_test
 
 import (
 	"testing"

@@ -1,4 +1,4 @@
-package leaftest
+package program_test
 
 import (
 	"strings"

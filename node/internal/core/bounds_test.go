@@ -1,4 +1,4 @@
-package leaftest
+package core_test
 
 import (
 	"testing"

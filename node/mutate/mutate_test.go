@@ -1,4 +1,4 @@
-package leaftest
+package mutate_test
 
 import (
 	"math/rand/v2"

@@ -1,4 +1,4 @@
-package leaftest
+package say_test
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package leaftest
+package pubsub_test
 
 import (
 	"runtime"

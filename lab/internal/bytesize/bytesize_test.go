@@ -1,4 +1,4 @@
-package leaftest
+package bytesize_test
 
 import (
 	"testing"
