@@ -22,7 +22,6 @@
 //	internal/replkit     helpers for the chapters on replication
 //	internal/clusterkit  helpers for the chapters on the cluster
 //	internal/program     command lines of Redis's own programs
-//	internal/chaptertest the tests of single chapters, and of kit/expect
 //
 // The chapters, in order:
 //

@@ -1,7 +1,8 @@
-package chaptertest
+package single_test
 
 import (
 	"context"
+	"slices"
 	"testing"
 
 	"redislab/exercises/kit"
@@ -65,7 +66,7 @@ func TestSingleAnswersFollowTheLab(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		all := single.Lessons()
 		for i, row := range rows {
-			ex := lessonByID(all, row.lesson)
+			ex := all[slices.IndexFunc(all, func(ex kit.Exercise) bool { return ex.ID == row.lesson })]
 			if got, err := kit.AnswerAfter(t, ex, inproc.Sim(), row.step, row.lab); got != row.want {
 				t.Errorf("row %d, %s, %s: the answer is %q, not %q: %v", i+1, row.lesson, row.step, got, row.want, err)
 			}

@@ -1,4 +1,4 @@
-package chaptertest
+package play_test
 
 import (
 	"cmp"

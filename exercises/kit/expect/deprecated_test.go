@@ -1,4 +1,4 @@
-package chaptertest
+package expect_test
 
 import (
 	"context"

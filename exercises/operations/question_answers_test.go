@@ -1,7 +1,8 @@
-package chaptertest
+package operations_test
 
 import (
 	"context"
+	"slices"
 	"testing"
 
 	"redislab/exercises/internal/replkit"
@@ -120,10 +121,12 @@ func TestOperationsAnswersFollowTheLab(t *testing.T) {
 	settle := func(ctx context.Context, r *kit.Run) error { return r.Sleep(ctx, expect.SyncWithin) } // simulated time for the replicas
 	inproc.Bubble(t, func(t *testing.T) {
 		for i, row := range rows {
-			ex := lessonByID(all, row.lesson)
+			ex := all[slices.IndexFunc(all, func(ex kit.Exercise) bool { return ex.ID == row.lesson })]
 			if got, err := kit.AnswerAfter(t, ex, inproc.Sim(), row.step, expect.Sequence(row.lab, settle)); got != row.want {
 				t.Errorf("row %d, %s, %s: answer = %q, want %q (error: %v)", i+1, row.lesson, row.step, got, row.want, err)
 			}
 		}
 	})
 }
+
+const node1, node2, node3 = "node-1", "node-2", "node-3"

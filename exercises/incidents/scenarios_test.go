@@ -1,4 +1,4 @@
-package chaptertest
+package incidents_test
 
 import (
 	"os"
@@ -15,7 +15,7 @@ func TestScenariosShowSymptomAndFix(t *testing.T) {
 		for _, suffix := range []string{".scenario", ".fixed.scenario"} {
 			file := strings.TrimPrefix(ex.ID, "incidents/") + suffix
 			t.Run(file, func(t *testing.T) {
-				text, err := os.ReadFile("../../incidents/" + file)
+				text, err := os.ReadFile(file)
 				if err != nil {
 					t.Fatal(err)
 				}

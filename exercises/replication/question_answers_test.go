@@ -1,4 +1,4 @@
-package chaptertest
+package replication_test
 
 import (
 	"context"
@@ -155,4 +155,10 @@ func TestReplicationAnswersFollowTheLab(t *testing.T) {
 			}
 		}
 	})
+}
+
+const node1, node2, node3 = "node-1", "node-2", "node-3"
+
+func lessonByID(all []kit.Exercise, id string) kit.Exercise {
+	return all[slices.IndexFunc(all, func(ex kit.Exercise) bool { return ex.ID == id })]
 }

@@ -1,4 +1,4 @@
-package chaptertest
+package sentinel_test
 
 import (
 	"slices"

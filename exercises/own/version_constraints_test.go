@@ -1,4 +1,4 @@
-package chaptertest
+package own_test
 
 import (
 	"strings"

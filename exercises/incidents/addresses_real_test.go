@@ -1,4 +1,4 @@
-package chaptertest
+package incidents_test
 
 import (
 	"os"
@@ -36,7 +36,7 @@ func playOnRealRedisWithOwnIPs(t *testing.T, files ...string) {
 }
 
 func playFile(t *testing.T, file string, b lab.Backend) {
-	text, err := os.ReadFile("../../incidents/" + file)
+	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package chaptertest
+package own_test
 
 import (
 	"go/ast"
@@ -169,7 +169,7 @@ func checksInHelp(t *testing.T) (usages [][]string) {
 // lessons in Go use have no word.
 func TestVocabularyBuildsChecks(t *testing.T) {
 	checks := map[string]bool{}
-	files, _ := filepath.Glob("../../kit/expect/*.go")
+	files, _ := filepath.Glob("../kit/expect/*.go")
 	capital := regexp.MustCompile(`\B[A-Z]`)
 	for _, name := range files {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)

@@ -1,4 +1,4 @@
-package chaptertest
+package incidents_test
 
 import (
 	"os"
