@@ -66,6 +66,4 @@
 //	golden               compares screens with files, and draws them as SVG
 //	page/lesson/fake     a lesson's session without nodes
 //	roster/rostertest    a class without labs
-//	internal/screentest  the tests of pictures, widgets and most pages
-//	internal/parttest    the tests of sessions, headless commands and a class's parts
 package main

@@ -35,7 +35,7 @@ var neverDialled = map[string]string{
 	"node/internal/wiretest/sentinel_compat_test.go":      "recording.ReservePorts",
 	"node/internal/wiretest/sentinel_mode_test.go":        "refused file",
 	"tui/cli/watch_test.go":                               "a network namespace of its own",
-	"tui/internal/screentest/follow_test.go":              "simulated network",
+	"tui/page/follow/follow_test.go":                      "simulated network",
 }
 
 // Somebody else's server may listen on any port that a test or lesson has not reserved.

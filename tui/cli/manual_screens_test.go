@@ -34,9 +34,9 @@ func TestManualShowsStartScreen(t *testing.T) {
 	checkManualScreen(t, "../README.md", "start", m.View())
 }
 
-// Package screentest keeps that golden file current.
+// Package teacher keeps that golden file current.
 func TestManualShowsTeachersScreen(t *testing.T) {
-	screen, err := os.ReadFile("../internal/screentest/testdata/teacher/class-80x24.txt")
+	screen, err := os.ReadFile("../teacher/testdata/class-80x24.txt")
 	if err != nil {
 		t.Fatal(err)
 	}

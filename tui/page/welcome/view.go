@@ -11,7 +11,7 @@ import (
 	"redislab/tui/widget"
 )
 
-// exampleTestSource is the source of a working test that learners can copy. Package screentest runs the same text.
+// exampleTestSource is the source of a working test that learners can copy. my_service_test.go runs the same text.
 //
 //go:embed my_service.txt
 var exampleTestSource string

@@ -1,0 +1,171 @@
+package headless_test
+
+import (
+	"bytes"
+	"encoding/xml"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/play"
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/lab/verdict"
+	"redislab/tui/headless"
+)
+
+// losingScenario loses the writes of its first second.
+const losingScenario = "topology single\n1s kill node-1\n2s restart node-1\n"
+
+// runScenario runs a scenario in simulated time, and returns its summary and its output.
+func runScenario(t *testing.T, text string, changes ...func(*headless.Options)) (sum headless.Summary, output string) {
+	t.Helper()
+	s, err := lab.ParseScenario(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	topology, _ := s.Topology()
+	var out bytes.Buffer
+	o := headless.Options{
+		Scenarios: []play.Script{{File: "a.txt", Topology: topology, Scenario: s}}, Mode: kit.Watch, Lang: kit.En, ResultOut: &out, Seed: 1,
+		Repeat: func(seed uint64, f func(lab.Backend)) error {
+			inproc.Repeat(t, seed, func(_ *testing.T, b *inproc.Backend) { f(b) })
+			return nil
+		},
+	}
+	for _, change := range changes {
+		change(&o)
+	}
+	sum = headless.Run(t.Context(), o)
+	headless.PrintSummary(&out, sum, kit.En)
+	return sum, out.String()
+}
+
+func wantInOutput(t *testing.T, out string, wants ...string) {
+	t.Helper()
+	for _, want := range wants {
+		if !strings.Contains(out, want) {
+			t.Errorf("%q is missing in\n%s", want, out)
+		}
+	}
+}
+
+// wantJUnit compares the test cases of a summary, each as "suite/name outcome".
+func wantJUnit(t *testing.T, sum headless.Summary, want ...string) {
+	t.Helper()
+	var text bytes.Buffer
+	type reason struct {
+		Message string `xml:"message,attr"`
+	}
+	var report struct {
+		XMLName  xml.Name `xml:"testsuites"`
+		Tests    int      `xml:"tests,attr"`
+		Failures int      `xml:"failures,attr"`
+		Suites   []struct {
+			Name  string `xml:"name,attr"`
+			Cases []struct {
+				Name    string `xml:"name,attr"`
+				Failure reason `xml:"failure"`
+				Error   reason `xml:"error"`
+				Skipped reason `xml:"skipped"`
+			} `xml:"testcase"`
+		} `xml:"testsuite"`
+	}
+	if err := headless.PrintJUnit(&text, sum, kit.En); err != nil {
+		t.Fatal(err)
+	}
+	if err := xml.Unmarshal(text.Bytes(), &report); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, suite := range report.Suites {
+		for _, c := range suite.Cases {
+			line := suite.Name + "/" + c.Name
+			for outcome, why := range map[string]reason{" failure": c.Failure, " error": c.Error, " skipped": c.Skipped} {
+				if why.Message != "" {
+					line += outcome
+				}
+			}
+			got = append(got, line)
+		}
+	}
+	if !slices.Equal(got, want) || report.Tests != len(want) || report.Failures != strings.Count(fmt.Sprint(want), " failure") {
+		t.Errorf("test cases = %q, %d tests, %d failures; want %q", got, report.Tests, report.Failures, want)
+	}
+}
+
+func TestUnmetExpectationFailsTheRun(t *testing.T) {
+	sum, out := runScenario(t, losingScenario+"expect no lost writes\nexpect outage under 5s")
+	l := sum.Lessons[0]
+	if sum.OK || sum.Score != (headless.Score{Passed: 1, Total: 2, Percent: 50}) || l.File != "a.txt" {
+		t.Errorf("summary = %+v; want a failure of a.txt with 1 of 2 checks", sum)
+	}
+	if l.Writes.Lost < 10 || l.Writes.Acknowledged <= l.Writes.Lost || l.Load.LongestOutageMillis < 900 || len(l.Load.Errors) == 0 {
+		t.Errorf("writes = %+v, load = %+v; want a second of lost writes and a second of errors", l.Writes, l.Load)
+	}
+	lost := strconv.Itoa(l.Writes.Lost)
+	wantInOutput(t, out, "✗ expect no lost writes — saw: "+lost+" of", "✓ expect outage under 5s", "now missing: "+lost)
+	wantJUnit(t, sum, "a.txt/expect no lost writes failure", "a.txt/expect outage under 5s")
+}
+
+func TestScenarioWithoutExpectationsSaysSo(t *testing.T) {
+	sum, out := runScenario(t, losingScenario)
+	if !sum.OK {
+		t.Errorf("summary = %+v, want OK", sum)
+	}
+	wantInOutput(t, out, "now missing: "+strconv.Itoa(sum.Lessons[0].Writes.Lost), `add a line such as "expect no lost writes"`, "finished, but nothing was checked")
+	wantJUnit(t, sum, "a.txt/run skipped")
+}
+
+func TestExpectationsOfAStoppedScenarioFail(t *testing.T) {
+	sum, out := runScenario(t, "topology single\n1s expect master node-1\n1s kill node-7\nexpect master node-1")
+	wantInOutput(t, out, "? expect master node-1 — not judged: the scenario did not get that far")
+	wantJUnit(t, sum, "a.txt/1s expect master node-1", "a.txt/expect master node-1 failure", "a.txt/run error")
+}
+
+func TestJUnitOfLessons(t *testing.T) {
+	sum, _ := runHeadless(t, headlessLesson("bad", true), headlessLesson("real", false, lab.CanRealRedis))
+	wantJUnit(t, sum, "bad/set: k is v failure", "bad/rest: k is v skipped", "bad/rest: k is v skipped", "real/run skipped")
+}
+
+func TestStrictFailsWhatIsNotJudged(t *testing.T) {
+	for lines, want := range map[string]verdict.Verdict{
+		"1s kill node-2": verdict.NotJudged,
+		"1s @sentinel-1 SENTINEL FAILOVER typo\nexpect no lost writes": verdict.NotJudged,
+		"1s @node-2 SET k v\nexpect no lost writes":                    verdict.Passed,
+		"1s @node-2 DEBUG SLEEP 6\nexpect no lost writes":              verdict.Passed,
+	} {
+		for _, strict := range []bool{false, true} {
+			sum, out := runScenario(t, "topology sentinel enable-debug-command=yes\n"+lines, func(o *headless.Options) { o.Strict = strict })
+			var report bytes.Buffer
+			err := headless.PrintJUnit(&report, sum, kit.En)
+			wantOK := !strict || want == verdict.Passed
+			if err != nil || sum.Verdict != want || sum.OK != wantOK || strings.Contains(report.String(), "<failure") == wantOK {
+				t.Errorf("strict %v: verdict = %s, OK = %v, %v; want %s, %v:\n%s%s", strict, sum.Verdict, sum.OK, err, want, wantOK, out, &report)
+			}
+		}
+	}
+}
+
+func TestSeriesNamesTheFailingSeeds(t *testing.T) {
+	const text = "topology cluster cluster-node-timeout=2000\n1s kill node-1\n5s end\nexpect outage under 3700ms"
+	sum, out := runScenario(t, text, func(o *headless.Options) { o.Runs, o.Seed = 10, 3 })
+	s := sum.Series[0]
+	if sum.OK || s.Runs != 10 || s.Passed == 0 || len(s.FailingSeeds) != 10-s.Passed || s.OutageMillis.Min > 3700 || s.OutageMillis.Max < 3700 {
+		t.Fatalf("series = %+v; want runs on both sides of the limit:\n%s", s, out)
+	}
+	if again, out := runScenario(t, text, func(o *headless.Options) { o.Seed = s.FailingSeeds[0] }); again.OK || strings.Contains(out, "lesson") {
+		t.Errorf("seed %d alone:\n%s\nwant a scenario that fails", s.FailingSeeds[0], out)
+	}
+}
+
+func TestFiguresFollowSlots(t *testing.T) {
+	_, out := runScenario(t, "topology cluster:3,0\nnode new slots=none\n1s reshard 50 node-1 new\n2s kill new")
+	wantInOutput(t, out, "Slots 0-49: no writes for", "Slots 50-5460: ok")
+	if strings.Contains(out, "Slots 0-5460") {
+		t.Errorf("the figure from before the reshard is still there:\n%s", out)
+	}
+}

@@ -1,0 +1,207 @@
+package i18n_test
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"redislab/exercises/kit"
+	"redislab/lab"
+	"redislab/lab/netfault"
+	"redislab/lab/say"
+	"redislab/node/why"
+	"redislab/tui/i18n"
+)
+
+// Every text exists in both languages, and a format has the same verbs in both.
+func TestEveryTextHasBothLanguages(t *testing.T) {
+	texts := declaredTexts(t)
+	if len(texts) < 700 {
+		t.Errorf("found %d texts, want at least 700", len(texts))
+	}
+	for name, text := range texts {
+		a, b := text.En, text.Zh
+		if a == "" || b == "" {
+			t.Errorf("%s is missing in a language: %q, %q", name, a, b)
+		}
+		if x, y := formatVerbs(a), formatVerbs(b); x != y {
+			t.Errorf("%s takes %q in English and %q in Chinese", name, x, y)
+		}
+	}
+}
+
+// otherForm ends the name of a Plural's form for numbers other than 1.
+const otherForm = ".other"
+
+// A number before a plural noun needs a singular form, unless it is never 1.
+func TestCountsHaveASingular(t *testing.T) {
+	neverOne := map[string]string{
+		"DiagramNodeCountFmt": "one node is named", "DiagramKeyCountFmt": "has a text for one", "DiagramSlotCountFmt": "has a text for one",
+		"TopoWritesTakenFmt": "has a text for one", "DiagramKeysInOneSlot": "from two", "CaptionNoQuorumFmt": "from two",
+		"CaptionNoMajorityFmt": "from two", "StuckTypos": "from three", "SlotsPerCellFmt": "no screen has 16384 cells",
+		"FaultSearchProgress": "every schedule has faults", "FaultSearchFoundNothing": "it tries many",
+		"CaptionLeaderCandidateFmt": "a lone sentinel has its vote at once",
+	}
+	count := regexp.MustCompile(`(of |of the |/)?%d (?:acknowledged |more )?([a-z]{2,}s)\b`)
+	for name, text := range declaredTexts(t) {
+		for _, found := range count.FindAllStringSubmatch(text.En, -1) {
+			if isRatio := found[1] != ""; !isRatio && found[2] != "has" && !strings.HasSuffix(name, otherForm) && neverOne[name] == "" {
+				t.Errorf("%s says %q for 1 too: declare it with plural", name, found[0])
+			}
+		}
+	}
+	for n, want := range []string{"%d points", "%d point", "%d points"} {
+		if got := i18n.PointsFmt.For(n).En; got != want {
+			t.Errorf("For(%d) = %q, want %q", n, got, want)
+		}
+	}
+}
+
+// declaredTexts returns the variables of the files words_*.go by name.
+func declaredTexts(t *testing.T) map[string]say.Text {
+	files, err := filepath.Glob("words_*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	texts := map[string]say.Text{}
+	for _, file := range files {
+		for name, value := range declarations(t, file) {
+			if call, ok := value.(*ast.CallExpr); ok {
+				zh := stringValue(t, call.Args[len(call.Args)-1])
+				if texts[name] = bilingualText(stringValue(t, call.Args[0]), zh); len(call.Args) == 3 {
+					texts[name+otherForm] = bilingualText(stringValue(t, call.Args[1]), zh)
+				}
+			}
+		}
+	}
+	return texts
+}
+
+// stringValue evaluates a string literal, a constant of the same file, or a concatenation of these.
+func stringValue(t *testing.T, e ast.Expr) string {
+	switch e := e.(type) {
+	case *ast.BinaryExpr:
+		return stringValue(t, e.X) + stringValue(t, e.Y)
+	case *ast.Ident:
+		return stringValue(t, e.Obj.Decl.(*ast.ValueSpec).Values[0])
+	}
+	s, err := strconv.Unquote(e.(*ast.BasicLit).Value)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+// formatVerbs returns the verbs of a format without their argument numbers. Chinese may need those: %[2]s.
+func formatVerbs(s string) string {
+	s = regexp.MustCompile(`\[\d\]`).ReplaceAllString(s, "")
+	var b strings.Builder
+	for i := 0; i+1 < len(s); i++ {
+		if s[i] == '%' {
+			b.WriteByte(s[i+1])
+		}
+	}
+	return b.String()
+}
+
+// Everything that has a name in the code needs a word in both languages. This test finds new names
+// without one.
+func TestEveryEnumValueHasText(t *testing.T) {
+	for _, k := range netfault.Kinds() {
+		if w := i18n.FaultKindTexts[k]; w.Name.Incomplete() || w.Note.Incomplete() || w.SizePrompt.Incomplete() != (k.Choices() == nil) {
+			t.Errorf("fault %s has %#v, want a name, a note and, if it has sizes, a question", k, w)
+		}
+	}
+	for _, c := range netfault.Classes() {
+		if i18n.TrafficClassNames[c].Incomplete() {
+			t.Errorf("class %s has %#v, want both languages", c, i18n.TrafficClassNames[c])
+		}
+	}
+	for _, state := range []lab.NodeState{lab.StateUp, lab.StateKilled, lab.StateStopped, lab.StatePaused} {
+		if i18n.NodeStateNames[state].Incomplete() {
+			t.Errorf("state %s has %#v, want both languages", state, i18n.NodeStateNames[state])
+		}
+	}
+	for name, value := range declarations(t, "../../node/why/why.go") {
+		if strings.HasPrefix(name, "Rule") && i18n.FailoverRuleNames[stringValue(t, value)].Incomplete() {
+			t.Errorf("rule %s has %#v, want both languages", name, i18n.FailoverRuleNames[stringValue(t, value)])
+		}
+	}
+	codes, en, zh := declarations(t, "../../node/why/codes.go"), why.English().Formats, why.Chinese().Formats
+	delete(codes, "formatByCode")
+	for name, value := range codes {
+		code := why.Code(stringValue(t, value))
+		if en[code] == "" || en[code] == zh[code] || strings.Count(zh[code], "%") != strings.Count(en[code], "%") {
+			t.Errorf("%s is %q and %q, want two formats with as many arguments", name, en[code], zh[code])
+		}
+	}
+	if len(codes) < 20 || len(en) != len(codes) {
+		t.Errorf("%d codes and %d formats, want a format for each of at least 20 codes", len(codes), len(en))
+	}
+}
+
+func TestReasonTextHasBothLanguages(t *testing.T) {
+	reason := why.Reason{Rule: why.RuleNotAgreed, Parts: []why.Phrase{why.Say(why.MasterAnswers)}}
+	if got, want := reason.Text(), bilingualText(why.English().Formats[why.MasterAnswers], why.Chinese().Formats[why.MasterAnswers]); got != want {
+		t.Errorf("Text() = %#v, want %#v", got, want)
+	}
+}
+
+// declarations returns the values of a file's constants and variables by name.
+func declarations(t *testing.T, file string) map[string]ast.Expr {
+	t.Helper()
+	f, err := parser.ParseFile(token.NewFileSet(), file, nil, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	out := map[string]ast.Expr{}
+	ast.Inspect(f, func(n ast.Node) bool {
+		if spec, ok := n.(*ast.ValueSpec); ok && len(spec.Values) == 1 {
+			out[spec.Names[0].Name] = spec.Values[0]
+		}
+		return true
+	})
+	return out
+}
+
+func TestParseLang(t *testing.T) {
+	for in, want := range map[string]i18n.Lang{"en": kit.En, "ZH": kit.Zh} {
+		if got, err := i18n.Parse(in); got != want || err != nil {
+			t.Errorf("%q: %v, %v; want got = %v, no error", in, got, err, want)
+		}
+	}
+	if _, err := i18n.Parse("fr"); err == nil || !strings.Contains(err.Error(), "use en or zh") {
+		t.Errorf("an unknown language: %v; want an error containing %q", err, "use en or zh")
+	}
+}
+
+func TestLangFromEnv(t *testing.T) {
+	for _, c := range []struct {
+		env  map[string]string
+		want i18n.Lang
+	}{
+		{nil, kit.En},
+		{map[string]string{"LANG": "zh_CN.UTF-8"}, kit.Zh},
+		{map[string]string{"LANG": "zh_CN.UTF-8", "LC_ALL": "C.UTF-8"}, kit.En},
+		{map[string]string{"LC_MESSAGES": "zh_TW", "LANG": "en_US"}, kit.Zh},
+	} {
+		if got := i18n.FromEnv(func(k string) string { return c.env[k] }); got != c.want {
+			t.Errorf("%v: %v, want %v", c.env, got, c.want)
+		}
+	}
+}
+
+func TestLocaleHasUTF8(t *testing.T) {
+	for locale, want := range map[string]bool{"": true, "C": true, "en_US.UTF-8": true, "zh_CN.utf8": true, "en_US.ISO-8859-1": false, "zh_CN.GBK": false} {
+		if got := i18n.LocaleHasUTF8(func(name string) string { return map[string]string{"LANG": locale}[name] }); got != want {
+			t.Errorf("%q: %v, want %v", locale, got, want)
+		}
+	}
+}
+
+func bilingualText(en, zh string) say.Text { return say.Text{En: en, Zh: zh} }

@@ -1,0 +1,87 @@
+package handout_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/exercises"
+	"redislab/exercises/kit"
+	"redislab/tui/golden"
+	"redislab/tui/page"
+	"redislab/tui/page/handout"
+)
+
+var missingCapability string // what missing returns for every lesson
+
+func newHandout(w, h int, lang kit.Lang) handout.Model {
+	c := page.NewCommon(golden.PlainTheme(), lang)
+	c.SetSize(w, h)
+	return handout.New(c, exercises.Items(), exercises.Chapters(), func(kit.Exercise) string { return missingCapability })
+}
+
+// pressInHandout presses keys. "enter" and the like are single keys; any other text is typed.
+func pressInHandout(m handout.Model, keys ...string) (handout.Model, tea.Msg) {
+	named := map[string]tea.KeyType{"enter": tea.KeyEnter, "esc": tea.KeyEsc, "down": tea.KeyDown, "end": tea.KeyEnd}
+	var cmd tea.Cmd
+	for _, k := range keys {
+		msg := tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(k)}
+		if kind, ok := named[k]; ok {
+			msg = tea.KeyMsg{Type: kind}
+		}
+		m, cmd = m.Update(msg)
+	}
+	if cmd == nil {
+		return m, nil
+	}
+	return m, cmd()
+}
+
+func TestHandoutScreens(t *testing.T) {
+	for _, size := range [][2]int{{80, 24}, {100, 32}, {160, 45}} {
+		for _, lang := range kit.Langs() {
+			for name, keys := range map[string][]string{
+				"first":    nil,
+				"doubtful": {"f", "down", "down"},
+				"search":   {"/", map[kit.Lang]string{kit.En: "sentinel majority", kit.Zh: "哨兵 多数"}[lang]},
+				"nothing":  {"/", "mongodb"},
+			} {
+				m, _ := pressInHandout(newHandout(size[0], size[1], lang), keys...)
+				golden.CompareScreen(t, fmt.Sprintf("%s-%s-%dx%d", name, lang, size[0], size[1]), m.View(), size[0], size[1])
+			}
+		}
+	}
+}
+
+func TestProofIsOneKeyAway(t *testing.T) {
+	_, msg := pressInHandout(newHandout(80, 24, kit.En), "/", "slaveof", "enter")
+	open, ok := msg.(page.OpenLesson)
+	if !ok || open.ID == "" || open.Step == "" {
+		t.Fatalf("enter sent %#v; want a lesson to open, with an ID other than %q and a step other than %q", msg, "", "")
+	}
+	if _, msg := pressInHandout(newHandout(80, 24, kit.En), "/", "mongodb", "enter"); msg != nil {
+		t.Errorf("enter on nothing sent %#v, want nil", msg)
+	}
+	missingCapability = "it needs a shell"
+	defer func() { missingCapability = "" }()
+	if m, msg := pressInHandout(newHandout(80, 24, kit.En), "/", "slaveof", "enter"); msg != nil || !strings.Contains(m.View(), missingCapability) {
+		t.Errorf("a lesson that cannot be taken here: enter sent %#v", msg)
+	}
+	if _, msg := pressInHandout(newHandout(80, 24, kit.En), "/", "x", "esc", "esc"); msg != (page.LeavePage{}) {
+		t.Errorf("the second esc sent %#v, want (page.Leave{})", msg)
+	}
+}
+
+// Every listed claim has a step that proves it.
+func TestEveryClaimHasAProvingStep(t *testing.T) {
+	c := page.NewCommon(golden.PlainTheme(), kit.En)
+	chapters := exercises.Chapters()
+	for _, it := range exercises.Items() {
+		m := handout.New(c, []exercises.Item{it}, chapters, func(kit.Exercise) string { return "" })
+		if _, msg := pressInHandout(m, "enter"); msg == nil {
+			t.Errorf("claim %d, %q, is proved by no step", it.Number, it.Claim.En)
+		}
+	}
+}

@@ -1,0 +1,167 @@
+package welcome_test
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/exercises"
+	"redislab/exercises/kit"
+	"redislab/exercises/play"
+	"redislab/tui/golden"
+	"redislab/tui/page"
+	"redislab/tui/page/welcome"
+)
+
+func newWelcome(lang kit.Lang, w, h int) (*welcome.StartScreen, *page.Common) {
+	c := page.NewCommon(golden.PlainTheme(), lang)
+	c.SetSize(w, h)
+	return welcome.NewStartScreen(c, smallCourse{}), c
+}
+
+// smallCourse is a small curriculum, so that screens don't change with the lessons.
+type smallCourse struct{}
+
+func (f smallCourse) Chapters() []kit.Chapter {
+	return []kit.Chapter{{Title: kit.T("A single node", "单节点"), Lessons: f.PathLessons()}}
+}
+func (smallCourse) Finished(id string) bool     { return id == "first" }
+func (smallCourse) CanRun(ex kit.Exercise) bool { return ex.ID != "cluster/settings" }
+func (smallCourse) PathDone() bool              { return false }
+func (smallCourse) NextOnPath() string          { return "second" }
+func (smallCourse) PathLessons() []kit.Exercise {
+	return []kit.Exercise{{ID: "first", Title: kit.T("One node", "一个节点")}, {ID: "second", Title: kit.T("Two keys", "两个键")}}
+}
+
+// pressInWelcome presses keys and returns the message that the last one sent.
+func pressInWelcome(m interface{ Update(tea.KeyMsg) tea.Cmd }, keys ...string) (sent tea.Msg) {
+	named := map[string]tea.KeyType{"enter": tea.KeyEnter, "esc": tea.KeyEsc, "down": tea.KeyDown, "up": tea.KeyUp, "tab": tea.KeyTab}
+	for _, k := range keys {
+		msg := tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(k)}
+		if t, ok := named[k]; ok {
+			msg = tea.KeyMsg{Type: t}
+		}
+		sent = nil
+		if cmd := m.Update(msg); cmd != nil {
+			sent = cmd()
+		}
+	}
+	return sent
+}
+
+func TestWelcomeScreens(t *testing.T) {
+	for _, size := range [][2]int{{80, 24}, {120, 40}, {200, 50}} {
+		for _, lang := range kit.Langs() {
+			for name, keys := range map[string]string{"start": "", "path": "down", "cluster": "4", "own": "t", "build": "b"} {
+				m, _ := newWelcome(lang, size[0], size[1])
+				pressInWelcome(m, strings.Fields(keys)...)
+				golden.CompareScreen(t, fmt.Sprintf("%s-%s-%dx%d", name, lang, size[0], size[1]), m.View(), size[0], size[1])
+			}
+		}
+	}
+}
+
+// On the smallest screen no label is cut, also with a lesson to continue and a notice, and with ASCII only.
+func TestMenusFit(t *testing.T) {
+	for _, lang := range kit.Langs() {
+		for _, keys := range []string{"", "4", "b"} {
+			m, c := newWelcome(lang, 80, 24)
+			c.Theme.ASCII, m.ResumeLesson = true, &exercises.Path().Lessons[0]
+			pressInWelcome(m, strings.Fields(keys)...)
+			for range 12 {
+				m.Notice = "progress is not saved"
+				view := m.View()
+				menus := strings.Join(strings.Split(view, "\n")[:10], "\n")
+				if strings.ContainsAny(menus, "…▀▄") || !strings.Contains(view, m.Notice) {
+					t.Errorf("%s: a label or the notice is cut, or a sign has no ASCII form:\n%s", lang, view)
+				}
+				pressInWelcome(m, "down")
+			}
+		}
+	}
+}
+
+// Each entry leads to the page that its text names, by its own key and by the arrows.
+func TestMenuEntriesOpenPages(t *testing.T) {
+	scene := func(step string) tea.Msg { return page.OpenLesson{ID: exercises.TourID, Step: step, AsScene: true} }
+	for keys, want := range map[string]tea.Msg{
+		"enter":                page.OpenDemo{},
+		"p":                    page.OpenLesson{ID: exercises.PathID},
+		"down enter":           page.OpenLesson{ID: exercises.PathID},
+		"a":                    page.OpenLessonList{},
+		"1":                    page.OpenPlayground{Topology: "single"},
+		"tab enter":            page.OpenPlayground{Topology: "single"},
+		"2":                    page.OpenPlayground{Topology: "one-to-many"},
+		"3":                    page.OpenPlayground{Topology: play.WithShortTimeout("sentinel")},
+		"4 f":                  page.OpenPlayground{Topology: play.WithShortTimeout("cluster")},
+		"up up up enter enter": scene(""),
+		"5":                    page.OpenPlayground{Topology: play.WithShortTimeout("sentinel") + " zones=3"},
+		"6":                    page.OpenPlayground{Topology: play.WithShortTimeout("sentinel") + " ips=changing"},
+		"b enter":              page.OpenLesson{ID: "replication/start-all", OnBuildPath: true},
+		"b 3":                  page.OpenLesson{ID: "cluster/create", OnBuildPath: true},
+		"b esc enter c":        page.OpenHandout{},
+		"4 1":                  scene("tags"),
+		"4 2":                  scene("kill"),
+		"4 3":                  scene("reshard"),
+		"4 esc 1":              page.OpenPlayground{Topology: "single"},
+		"t 1":                  nil,
+		"t q q":                page.Quit{},
+	} {
+		m, _ := newWelcome(kit.En, 80, 24)
+		if got := pressInWelcome(m, strings.Fields(keys)...); got != want {
+			t.Errorf("%s sent %#v, want %#v\n%s", keys, got, want, m.View())
+		}
+	}
+}
+
+// The answer to the question how to take lessons opens the lesson that was asked for.
+func TestAsksForTheMode(t *testing.T) {
+	next := page.OpenLesson{ID: "single/password", Step: "open"}
+	for keys, want := range map[string]kit.Mode{"enter": kit.Do, "2 enter": kit.Watch} {
+		_, c := newWelcome(kit.En, 80, 24)
+		m := welcome.NewModePrompt(c, next)
+		golden.CompareScreen(t, "how-80x24", m.View(), 80, 24)
+		if got := pressInWelcome(m, strings.Fields(keys)...); got != (page.OpenLesson{ID: next.ID, Step: next.Step, Mode: want}) {
+			t.Errorf("%s sent %#v, want (page.OpenLesson{ID: next.ID, Step: next.Step, Mode: want})", keys, got)
+		}
+	}
+}
+
+// Both languages have the same cards with the same choices in the same order, so that a key means the same
+// in both.
+func TestCardsMatchInBothLanguages(t *testing.T) {
+	keys := func(name string, l kit.Lang) (out []string) {
+		card := welcome.CardContent(name, l)
+		if card.Title == "" {
+			t.Errorf("%s has no card %s", l, name)
+		}
+		if card.Question != nil {
+			for _, c := range card.Question.Choices {
+				out = append(out, c.Key)
+			}
+		}
+		return out
+	}
+	for _, name := range []string{"how", "own"} {
+		if en, zh := keys(name, kit.En), keys(name, kit.Zh); !slices.Equal(en, zh) {
+			t.Errorf("%s: %v in English, %v in Chinese, want %v", name, en, zh, zh)
+		}
+	}
+}
+
+func TestWelcomeShowsATestThatRuns(t *testing.T) {
+	shown, errShown := os.ReadFile("my_service.txt")
+	run, errRun := os.ReadFile("my_service_test.go")
+	if err := errors.Join(errShown, errRun); err != nil {
+		t.Fatal(err)
+	}
+	if !bytes.HasPrefix(shown, []byte("func Test")) || !bytes.HasSuffix(run, shown) {
+		t.Errorf("the page shows\n%s\nbut the test is\n%s", shown, run)
+	}
+}

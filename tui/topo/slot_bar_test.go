@@ -1,0 +1,61 @@
+package topo_test
+
+import (
+	"fmt"
+	"testing"
+
+	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
+)
+
+// clusterView returns a view with three masters and one replica each. owned has the slots of each master, on
+// which all nodes agree.
+func clusterView(owned ...[]view.Slots) view.View {
+	var v view.View
+	for i := range 6 {
+		n := masterView()
+		n.ID, n.Addr = fmt.Sprintf("node-%d", i+1), fmt.Sprintf("127.0.0.1:%d", 7001+i)
+		if i >= 3 {
+			n = replicaView(n.ID, fmt.Sprintf("node-%d", i-2), 7001+i)
+		}
+		n.Cluster = &view.ClusterView{OK: true}
+		for j := range 6 {
+			m := view.Member{NodeID: fmt.Sprintf("node-%d", j+1), Me: i == j}
+			if j < len(owned) {
+				m.Slots = owned[j]
+			}
+			n.Cluster.Members = append(n.Cluster.Members, m)
+		}
+		v.Nodes = append(v.Nodes, n)
+	}
+	return v
+}
+
+func TestSlotMap(t *testing.T) {
+	first, second, third := view.Slots{First: 0, Last: 5460}, view.Slots{First: 5461, Last: 10922}, view.Slots{First: 10923, Last: 16383}
+	whole := clusterView([]view.Slots{first}, []view.Slots{second}, []view.Slots{third})
+	moving := clusterView([]view.Slots{{First: 0, Last: 6460}}, []view.Slots{{First: 6461, Last: 10922}}, []view.Slots{third})
+	for _, i := range []int{0, 1} { // both nodes report the open slot, but it is shown once
+		moving.Nodes[i].Cluster.Open = []view.OpenSlot{{Slot: 6461, From: "node-2", To: "node-1"}}
+	}
+	moving.Nodes[5].Cluster = whole.Nodes[5].Cluster // this node has not heard about it
+	sending := clusterView([]view.Slots{first}, []view.Slots{second}, []view.Slots{third})
+	sending.Redirects = []view.Redirect{{Slot: 12182, From: "node-1", To: "node-3", Count: 1}, {Slot: 99, Ask: true, From: "node-1", To: "node-2", Count: 12}}
+	parted := clusterView([]view.Slots{first}, []view.Slots{second}, []view.Slots{third})
+	parted.Redirects = sending.Redirects[:1]
+	for _, n := range parted.Nodes[1:] {
+		parted.Faults = append(parted.Faults, view.Fault{Kind: rule.Cut, From: "node-1", To: n.ID, Class: view.BusLink})
+	}
+	down := clusterView([]view.Slots{first}, []view.Slots{second}, []view.Slots{third})
+	down.Nodes[0].State, down.Nodes[1].State = view.StateKilled, view.StateKilled
+	for _, n := range down.Nodes {
+		n.Cluster.OK = false
+	}
+	for name, v := range map[string]view.View{
+		"cluster down":    down,
+		"cluster sending": sending, "cluster parted": parted,
+		"cluster": whole, "cluster moving": moving, "cluster with a gap": clusterView([]view.Slots{first}, nil, []view.Slots{third}),
+	} {
+		compareTopoGolden(t, name, v, [][2]int{{78, 12}, {78, 6}, {118, 16}, {40, 8}})
+	}
+}
