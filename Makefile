@@ -61,8 +61,8 @@ TESTED = $(or $(PKG),$(PACKAGES))
 
 # What runs more than one goroutine on the same data. Short runs do without real Redis, in which no race can be found, and
 # take a part of the lessons, in simulated time only.
-RACE_PACKAGES = ./exercises ./node/internal/wiretest ./node/host ./node/link ./node/transport ./node/persist ./lab/... \
-	./exercises/kit ./tui/session ./tui/headless ./tui/roster ./tui/web ./tui/internal/savedtest ./tui/internal/assertions
+RACE_PACKAGES = ./exercises/... ./node/internal/wiretest ./node/host ./node/link ./node/transport ./node/persist ./lab/... \
+	./tui/session ./tui/headless ./tui/roster ./tui/web ./tui/internal/savedtest ./tui/internal/assertions
 
 .PHONY: help lab test test-all test-release one-address picture screens check manifests race race-build bench compat lives explore fuzz mutants program build image systems dist module export release
 .DEFAULT_GOAL := help

@@ -14,6 +14,9 @@ import (
 // A lesson's ID says where to find it. A package can only embed files of its own folder, so the lesson's Go code is there too.
 func TestLessonsLiveInTheirChaptersFolder(t *testing.T) {
 	for _, ch := range exercises.Chapters() {
+		if _, err := os.Stat(filepath.Join(ch.ID, "lessons_test.go")); err != nil {
+			t.Errorf("no test takes the lessons of chapter %s; see package lessontest: %v", ch.ID, err)
+		}
 		listed := map[string]bool{}
 		for _, ex := range ch.Lessons {
 			if !strings.HasPrefix(ex.ID, ch.ID+"/") {

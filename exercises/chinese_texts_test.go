@@ -17,6 +17,7 @@ func TestChecksHaveChineseTexts(t *testing.T) {
 	both := 0
 	for _, text := range learnerTextsIn(t, "*/*.go", "kit/*/*.go", "internal/*/*.go") {
 		switch {
+		case strings.Contains(text.file, "lessontest"): // no learner reads the messages of tests
 		case text.hasChinese:
 			both++
 		case english.MatchString(text.text):

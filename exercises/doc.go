@@ -22,6 +22,7 @@
 //	internal/replkit     helpers for the chapters on replication
 //	internal/clusterkit  helpers for the chapters on the cluster
 //	internal/program     command lines of Redis's own programs
+//	internal/lessontest  takes a chapter's lessons in its tests
 //
 // The chapters, in order:
 //

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"redislab/exercises"
+	"redislab/exercises/internal/lessontest"
 	"redislab/exercises/kit"
 	"redislab/node/testset"
 )
@@ -28,5 +29,5 @@ func TestLabSpellingsStillPass(t *testing.T) {
 			lessons = append(lessons, ex)
 		}
 	}
-	checkAnswers(t, kit.TestSimIn(t, simulatedBackend, lessons, kit.Do))
+	lessontest.CheckAnswers(t, kit.TestSimIn(t, simulatedBackend, lessons, kit.Do))
 }

@@ -1,12 +1,14 @@
 package exercises_test
 
 import (
+	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"redislab/exercises"
+	"redislab/exercises/internal/lessontest"
 	"redislab/node/planted"
 )
 
@@ -57,7 +59,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 	tests := planted.Build(t, bugs)
 	take := func(t *testing.T, bug, chapter, lesson string) (passed bool, out string) {
 		t.Parallel()
-		return tests.Run(t, bug, "-test.timeout", "15m", "-test.v", "-test.run", "^TestLessons$/^("+chapter+")$/^("+lesson+")$/^do$")
+		return tests.Run(t, bug, "-test.timeout", "15m", "-test.v", "-test.run", "^TestOnPlantedNodes$/^("+chapter+")$/^("+lesson+")$/^do$")
 	}
 	for _, bug := range plantedBugs {
 		t.Run(bug.lesson, func(t *testing.T) {
@@ -75,4 +77,12 @@ func TestPlantedBugsAreFound(t *testing.T) {
 			t.Errorf("without a bug not all lessons pass:\n%.4000s", out)
 		}
 	})
+}
+
+// TestOnPlantedNodes is the part of TestPlantedBugsAreFound that runs in the program with the bugs.
+func TestOnPlantedNodes(t *testing.T) {
+	if _, ok := os.LookupEnv("PLANTED"); !ok {
+		t.Skip("TestPlantedBugsAreFound runs it")
+	}
+	lessontest.Run(t, exercises.All())
 }

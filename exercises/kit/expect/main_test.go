@@ -3,13 +3,7 @@ package expect_test
 import (
 	"testing"
 
-	"github.com/redis/go-redis/v9/logging"
-
-	"redislab/node/testset"
+	"redislab/exercises/internal/lessontest"
 )
 
-func TestMain(m *testing.M) {
-	testset.OneThread()
-	logging.Disable() // the tests break connections on purpose
-	m.Run()
-}
+func TestMain(m *testing.M) { lessontest.Main(m) }

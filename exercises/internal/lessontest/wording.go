@@ -1,4 +1,4 @@
-package exercises_test
+package lessontest
 
 import (
 	"regexp"

@@ -1,4 +1,4 @@
-package exercises_test
+package cluster_test
 
 import (
 	"context"
@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"redislab/exercises"
+	"redislab/exercises/cluster"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -19,8 +19,8 @@ func TestTourReshardRedirectsTheProgram(t *testing.T) {
 	testset.All.Only(t)
 	inproc.Bubble(t, func(t *testing.T) {
 		var program *lab.Observer
-		all := exercises.All()
-		ex := all[slices.IndexFunc(all, func(ex kit.Exercise) bool { return ex.ID == exercises.TourID })]
+		all := cluster.Lessons()
+		ex := all[slices.IndexFunc(all, func(ex kit.Exercise) bool { return ex.ID == cluster.TourID })]
 		last := &ex.Steps[len(ex.Steps)-1]
 		last.Do = expect.Sequence(last.Do, func(_ context.Context, r *kit.Run) (err error) {
 			program, err = expect.Program.Get(r)

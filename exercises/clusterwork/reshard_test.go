@@ -1,4 +1,4 @@
-package exercises_test
+package clusterwork_test
 
 import (
 	"context"
@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"redislab/exercises"
+	"redislab/exercises/clusterwork"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab/inproc"
@@ -20,7 +20,7 @@ func TestReshardRedirectsTheProgramAtAnyMoment(t *testing.T) {
 	testset.All.Only(t)
 	for pause := 900 * time.Millisecond; pause < 1200*time.Millisecond; pause += 15 * time.Millisecond {
 		inproc.Bubble(t, func(t *testing.T) {
-			all := exercises.All()
+			all := clusterwork.Lessons()
 			ex := all[slices.IndexFunc(all, func(ex kit.Exercise) bool { return ex.ID == "clusterwork/reshard" })]
 			move := ex.Steps[0]
 			move.Do = expect.Sequence(move.Do, func(ctx context.Context, r *kit.Run) error { return r.Sleep(ctx, pause) })

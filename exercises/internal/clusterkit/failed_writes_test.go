@@ -1,4 +1,4 @@
-package exercises_test
+package clusterkit_test
 
 import (
 	"context"

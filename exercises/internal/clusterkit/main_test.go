@@ -1,0 +1,9 @@
+package clusterkit_test
+
+import (
+	"testing"
+
+	"redislab/exercises/internal/lessontest"
+)
+
+func TestMain(m *testing.M) { lessontest.Main(m) }

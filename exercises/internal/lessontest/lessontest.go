@@ -1,0 +1,53 @@
+// Package lessontest takes lessons in simulated time, and judges their checks and answers. Only tests import it.
+// Each chapter has these two functions:
+//
+//	func TestMain(m *testing.M)    { lessontest.Main(m) }
+//	func TestLessons(t *testing.T) { lessontest.Run(t, single.Lessons()) }
+//
+// Package exercises takes the same lessons in real time and on real Redis.
+package lessontest
+
+import (
+	"net"
+	"testing"
+
+	"github.com/redis/go-redis/v9/logging"
+	"go.uber.org/goleak"
+
+	"redislab/exercises/kit"
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/node/testset"
+)
+
+// Main runs a package's tests, and fails if a lesson leaves a goroutine behind.
+func Main(m *testing.M) {
+	testset.OneThread()
+	logging.Disable() // lessons break connections on purpose
+	// Otherwise a simulated lesson creates a channel in Go's resolver, and the next lesson crashes on it.
+	_, _ = net.LookupHost("localhost")
+	goleak.VerifyTestMain(m)
+}
+
+// Run lets the learner act in each lesson. It also judges the checks of each step.
+func Run(t *testing.T, lessons []kit.Exercise) {
+	judge := kit.Judge(func(t *testing.T, ex kit.Exercise, rep kit.Report) {
+		JudgeAssertions(t, ex, rep)
+		judgeExceptions(t, ex, rep)
+		judgeWording(t, ex, rep)
+	})
+	simulated := func(testing.TB) lab.Backend { return inproc.Sim() }
+	CheckAnswers(t, judge.TestSimIn(t, simulated, Sample(lessons), kit.Do))
+}
+
+// Sample returns all lessons, or every eighth with -short. A short run looks for data races, and lessons share most of their
+// code.
+func Sample(all []kit.Exercise) (some []kit.Exercise) {
+	if !testing.Short() {
+		return all
+	}
+	for i := 0; i < len(all); i += 8 {
+		some = append(some, all[i])
+	}
+	return some
+}
