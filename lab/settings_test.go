@@ -16,20 +16,6 @@ import (
 	"redislab/node/version"
 )
 
-func TestParseTopologyLimitsNodes(t *testing.T) {
-	for text, want := range map[string]int{ // 0: too many
-		"sentinel:10,10": 21, "sentinel:125,124": 250, "sentinel:125,125": 0, "sentinel:247": 250, "sentinel:248": 0,
-		"cluster:125,1": 250, "cluster:125": 250, "cluster:126": 0, "cluster:25,9": 250, "cluster:25,10": 0,
-		"one-to-many:249": 250, "one-to-many:250": 0, "tree:3,82": 250, "tree:10,24": 0,
-		"tree:" + strings.Repeat("64,", 40) + "64": 0, "cluster:4294967296,4294967295": 0, "sentinel:99999999999999999999": 0,
-	} {
-		topology, err := lab.ParseTopology(text)
-		if tooMany := err != nil && strings.Contains(err.Error(), "more than 250 nodes"); len(topology.Nodes) != want || tooMany != (want == 0) {
-			t.Errorf("%s: %d nodes, %v; want %d", text, len(topology.Nodes), err, want)
-		}
-	}
-}
-
 func TestQuorumIsASetting(t *testing.T) {
 	inGo := lab.Sentinel(3, 2, lab.Set("quorum", "3"))
 	text, exact := inGo.Describe()

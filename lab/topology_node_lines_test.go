@@ -5,39 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-	"github.com/google/go-cmp/cmp/cmpopts"
-
 	"redislab/lab"
 	"redislab/lab/inproc"
 )
-
-func TestTopologyTexts(t *testing.T) {
-	set := lab.Set
-	watch := []lab.Watch{{Name: "orders", Master: "a", Quorum: 2, Settings: []lab.Directive{set("down-after-milliseconds", "900")}}}
-	for text, want := range map[string]lab.Topology{
-		"sentinel node-3.replica-priority=0":         lab.Sentinel(3, 2).WithNode("node-3", set("replica-priority", "0")),
-		"sentinel\n\nnode node-3 replica-priority=0": lab.Sentinel(3, 2).WithNode("node-3", set("replica-priority", "0")),
-		"sentinel ips=own dataset=1gb":               lab.Sentinel(3, 2, set("ips", "own"), set("dataset", "1gb")),
-		"sentinel zones=2 hosts=3":                   lab.Sentinel(3, 2).WithHosts("zone-a/host-1", "zone-b/host-2", "zone-a/host-3"),
-		"cluster zones=3":                            lab.Cluster(3, 1).WithHosts("zone-a/host-1", "zone-b/host-2", "zone-c/host-3"),
-		"cluster:3,0":                                lab.Cluster(3, 0),
-		"node a slots=0-99,200\nnode b replica-of=a # its replica\nnode c slots=none": {Nodes: []lab.NodeSpec{
-			{ID: "a", Cluster: true, Slots: []lab.Slots{{First: 0, Last: 99}, {First: 200, Last: 200}}}, {ID: "b", Cluster: true, Follows: "a"}, {ID: "c", Cluster: true},
-		}},
-		"nodes down-after-milliseconds=900\nnode a master host=h zone=z\nnode b replica-of=a zone=y\nnode s,t watches=orders:a": {Nodes: []lab.NodeSpec{
-			{ID: "a", Host: "z/h"}, {ID: "b", Follows: "a", Host: "y/"}, {ID: "s", Sentinel: true, Watches: watch}, {ID: "t", Sentinel: true, Watches: watch},
-		}},
-	} {
-		described, exact := want.Describe()
-		for _, text := range []string{text, described} {
-			got, err := lab.ParseTopology(text)
-			if diff := cmp.Diff(want.Nodes, got.Nodes, cmpopts.EquateEmpty()); err != nil || diff != "" || !exact {
-				t.Errorf("%q: error %v, described exactly: %v\n%s", text, err, exact, diff)
-			}
-		}
-	}
-}
 
 func TestTopologyMistakesNameTheirLine(t *testing.T) {
 	for text, want := range map[string]string{

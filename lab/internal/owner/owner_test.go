@@ -1,4 +1,4 @@
-package lab_test
+package owner
 
 import (
 	"fmt"
@@ -7,12 +7,10 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"redislab/lab"
 )
 
 func TestOwner(t *testing.T) {
-	own := lab.Owner()
+	own := ProcessTag()
 	part := strings.Split(own, "-")
 	for name, c := range map[string]struct {
 		owner string
@@ -24,7 +22,7 @@ func TestOwner(t *testing.T) {
 		"no owner":                                   {"bench", true},
 		"nothing":                                    {"", true},
 	} {
-		if lab.OwnerLives(c.owner) != c.lives {
+		if IsAlive(c.owner) != c.lives {
 			t.Errorf("%s, %q: lives is %v; want %v", name, c.owner, !c.lives, c.lives)
 		}
 	}
@@ -40,20 +38,20 @@ func TestOwnerEnds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	place := lab.Owner()[strings.LastIndexByte(lab.Owner(), '-'):]
+	place := ProcessTag()[strings.LastIndexByte(ProcessTag(), '-'):]
 	owner := fmt.Sprintf("%d-0%s", other.Process.Pid, place) // 0 is a start that was not known
-	if !lab.OwnerLives(owner) {
-		t.Errorf("OwnerLives(%s) = false, want true", owner)
+	if !IsAlive(owner) {
+		t.Errorf("IsAlive(%s) = false, want true", owner)
 	}
 	if err := in.Close(); err != nil {
 		t.Error(err)
 	}
-	for stuck := time.Now().Add(time.Minute); runtime.GOOS == "linux" && lab.OwnerLives(owner); <-time.After(time.Millisecond) {
+	for stuck := time.Now().Add(time.Minute); runtime.GOOS == "linux" && IsAlive(owner); <-time.After(time.Millisecond) {
 		if time.Now().After(stuck) {
-			t.Fatalf("OwnerLives(%s) stays true, want false", owner)
+			t.Fatalf("IsAlive(%s) stays true, want false", owner)
 		}
 	}
-	if err := other.Wait(); err != nil || lab.OwnerLives(owner) {
-		t.Errorf("%v; lives: %v, want no error and false", err, lab.OwnerLives(owner))
+	if err := other.Wait(); err != nil || IsAlive(owner) {
+		t.Errorf("%v; lives: %v, want no error and false", err, IsAlive(owner))
 	}
 }
