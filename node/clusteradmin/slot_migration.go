@@ -29,6 +29,38 @@ const AllKeys = -1
 
 // SetSlots sends CLUSTER SETSLOT for each of the slots.
 func (n Node) SetSlots(ctx context.Context, slots []int, state ...string) error {
+	err := n.sendSetSlots(ctx, slots, state)
+	isAssignment := len(state) == 2 && state[0] == "NODE"
+	if !isAssignment || !isUnconfirmed(err) {
+		return err
+	}
+	// When a shard loses its last slot, its nodes may follow the new owner before they confirm the command.
+	if n.hasAssigned(ctx, slots, state[1]) {
+		return nil
+	}
+	return n.sendSetSlots(ctx, slots, state) // it doesn't wait for replicas that have left
+}
+
+// isUnconfirmed reports whether Valkey has stopped waiting for its replicas to confirm a SETSLOT.
+func isUnconfirmed(err error) bool { return Refused(err, "NOREPLICAS") || Refused(err, "UNBLOCKED") }
+
+// hasAssigned reports whether the node says that the slots are closed, and belong to a certain master.
+func (n Node) hasAssigned(ctx context.Context, slots []int, ownerID string) bool {
+	view, err := askOpinion(ctx, n)
+	if err != nil {
+		return false
+	}
+	owner := view.Members.Find(ownerID)
+	for _, s := range slots {
+		isOpen := view.me.Migrating[s] != "" || view.me.Importing[s] != ""
+		if isOpen || !owner.Slots.Has(s) {
+			return false
+		}
+	}
+	return true
+}
+
+func (n Node) sendSetSlots(ctx context.Context, slots []int, state []string) error {
 	var commands [][]string
 	for _, s := range slots {
 		commands = append(commands, setSlot(s, state...))
@@ -146,7 +178,7 @@ func (m Migration) Finish(ctx context.Context, await func(context.Context, Condi
 
 // IsReplicaNow reports whether a node has refused SETSLOT because it has become a replica.
 func IsReplicaNow(err error) bool {
-	return Refused(err, "LOADING") || Refused(err, "SETSLOT only with masters")
+	return Refused(err, "LOADING") || Refused(err, "use SETSLOT only with")
 }
 
 // assignToTarget makes the target the master of all the slots at the same moment. A master tells every node when it takes over a slot that it was
