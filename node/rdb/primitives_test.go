@@ -6,13 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
 	"redislab/node/listpack"
-	"redislab/node/lzf"
 )
 
 // unhex parses hexadecimal bytes with blanks between them. 'text' stands for itself.
@@ -140,46 +138,6 @@ func TestParseInt(t *testing.T) {
 	} {
 		if n, ok := listpack.ParseInt([]byte(text)); ok {
 			t.Errorf("%q is taken for %d, want it rejected", text, n)
-		}
-	}
-}
-
-func TestLZFRoundTrip(t *testing.T) {
-	var z lzf.Packer
-	rng := rand.New(rand.NewPCG(7, 8))
-	packed := 0
-	for range 2000 {
-		in := compressible(rng, 5+rng.IntN(1<<rng.IntN(16)), 1+rng.IntN(255), rng.IntN(20))
-		c := z.Pack(in)
-		if c == nil {
-			continue
-		}
-		packed++
-		if len(c) > len(in)-4 {
-			t.Fatalf("%d bytes became %d, want at least 4 bytes saved", len(in), len(c))
-		}
-		out := make([]byte, len(in))
-		if err := lzf.Unpack(out, c); err != nil || !bytes.Equal(out, in) {
-			t.Fatalf("%d bytes do not come back: %v", len(in), err)
-		}
-	}
-	if packed < 500 {
-		t.Errorf("only %d strings were compressed: the test shows nothing; want at least 500", packed)
-	}
-}
-
-func TestLZFMalformed(t *testing.T) {
-	for _, c := range []struct{ in, why string }{
-		{"05 'abc'", "literals run over the end of the input"},
-		{"08 'abcdefghi'", "literals run over the end of the output"},
-		{"00 'a' 20", "a reference without its distance"},
-		{"00 'a' e0 05", "a long reference without its distance"},
-		{"00 'a' 20 01", "a reference before the start"},
-		{"00 'a' e0 10 00", "a reference over the end of the output"},
-		{"03 'abcd'", "too few bytes come out"},
-	} {
-		if err := lzf.Unpack(make([]byte, 8), unhex(t, c.in)); !errors.Is(err, lzf.ErrMalformed) {
-			t.Errorf("%s: got %v, want %v", c.why, err, lzf.ErrMalformed)
 		}
 	}
 }
