@@ -7,6 +7,9 @@ LIVES ?= 1h
 SEED ?= 1
 # ST1005 is about how Go words errors: ours are often Redis's own words.
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2 -checks inherit,-ST1005
+GOLANGCI = github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+# golangci-lint reports only lines that have changed since the commit that added its settings.
+LINTED_SINCE = $(shell git log -1 --format=%H --diff-filter=A -- .golangci.yml 2>/dev/null)
 
 # The programs say their version: make build VERSION=v0.3.0. The commit is part of it.
 VERSION ?=
@@ -64,7 +67,7 @@ TESTED = $(or $(PKG),$(PACKAGES))
 RACE_PACKAGES = ./exercises/... ./node/internal/wiretest ./node/host ./node/link ./node/transport ./node/persist ./lab/... \
 	./tui/session ./tui/headless ./tui/roster ./tui/web ./tui/internal/savedtest ./tui/internal/assertions
 
-.PHONY: help lab test test-all test-release one-address picture screens check manifests race race-build bench compat lives explore fuzz mutants program build image systems dist module export release
+.PHONY: help lab test test-all test-release one-address picture screens lint check manifests race race-build bench compat lives explore fuzz mutants program build image systems dist module export release
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -89,7 +92,11 @@ test-release: image ## also every lesson in containers, Windows under Wine, and 
 one-address: build ## take the first path on a machine that has only the loopback address 127.0.0.1, as macOS does
 	@.ci/one-address bin/redislab run --mode do --backend inproc first-path
 
-check: ## gofmt, go vet, staticcheck, go mod tidy: nothing to complain about
+lint: # golangci-lint alone
+	$(if $(LINTED_SINCE),$(GO) run $(GOLANGCI) run --new-from-rev $(LINTED_SINCE) $(TESTED), \
+		@echo "SKIPPED: golangci-lint needs a git clone to tell new code from old")
+
+check: lint ## gofmt, go vet, staticcheck, go mod tidy, and golangci-lint for new code
 	@bad=$$(gofmt -l $(CODE)); test -z "$$bad" || { echo "gofmt -w needed:"; echo "$$bad"; exit 1; }
 	$(GO) vet $(PACKAGES)
 	$(GO) run $(STATICCHECK) $(PACKAGES)

@@ -1,0 +1,13 @@
+# make check applies these linters to the code that is newer than this file. Older code keeps its form.
+version: "2"
+linters:
+  enable: [lll]
+  settings:
+    lll:
+      line-length: 120
+    staticcheck:
+      # The default checks, without ST1005 on how Go words errors: ours are often Redis's own words.
+      checks: [all, -ST1000, -ST1003, -ST1016, -ST1020, -ST1021, -ST1022, -ST1005]
+issues:
+  max-issues-per-linter: 0
+  max-same-issues: 0
