@@ -73,8 +73,7 @@ RACE_PACKAGES = ./exercises/... ./node/internal/wiretest ./node/host ./node/link
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' Makefile
 
-# Other backends start further programs.
-lab: $(if $(findstring --backend,$(ARGS))$(findstring programs,$(ARGS)),build,program) ## build bin/redislab and open the lab in the terminal
+lab: build ## build the programs in bin, and open the lab in the terminal
 	@./bin/redislab $(ARGS)
 
 # `go doc ./node/testset` says how a test names its set.
@@ -150,9 +149,9 @@ program: # bin/redislab alone
 	@CGO_ENABLED=0 $(FEWER_COLLECTIONS) GO='$(GO)' .ci/build-program ./tui/redislab -ldflags '$(LDFLAGS)' -o bin/redislab
 
 build: program ## build bin/redislab, bin/redislab-node, and for containers bin/redislab-relay
-	CGO_ENABLED=0 $(FEWER_COLLECTIONS) $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-node ./node/cmd/redislab-node
-	CGO_ENABLED=0 GOOS=linux $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-relay ./docker/relay/redislab-relay
-	cp docker/docker-entrypoint.sh bin/
+	@CGO_ENABLED=0 $(FEWER_COLLECTIONS) $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-node ./node/cmd/redislab-node
+	@CGO_ENABLED=0 GOOS=linux $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-relay ./docker/relay/redislab-relay
+	@cp docker/docker-entrypoint.sh bin/
 
 # $(call build-image,STAGE,NAME)
 build-image = docker build --target $1 -t $(IMAGE_PREFIX)$2 -t $(IMAGE_PREFIX)$2:$(IMAGE_TAG) -f docker/Dockerfile --build-arg BASE=$$base \
