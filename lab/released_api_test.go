@@ -52,8 +52,8 @@ func TestReleasedNamesStay(t *testing.T) {
 		now[line], now[tree.canonicalAPILine(line)] = true, true
 	}
 	files, err := filepath.Glob("testdata/released/*.txt")
-	if err != nil || len(files) < 4 {
-		t.Fatalf("lists of released names = %v, %v; want at least 4", files, err)
+	if err != nil || len(files) < 5 {
+		t.Fatalf("lists of released names = %v, %v; want at least 5", files, err)
 	}
 	for _, file := range files {
 		released, err := os.ReadFile(file)

@@ -4,20 +4,22 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"redislab/exercises"
 	"redislab/lab"
+	"redislab/lab/evidence"
 	"redislab/lab/inproc"
 	"redislab/lab/twin"
 	"redislab/tui/state"
 )
 
 // The files in testdata/released were written by or for the releases, as their users do. Everything that users stored with them must
-// still open, complete. To add a release, store its list of steps, and an example of each kind of file that is new in it. Package session runs
-// the Go tests in saved-tests.
+// still open, complete. To add a release, store its list of steps if that has changed, and an example of each kind of
+// file that is new in it. Package savedtest runs the Go tests in saved-tests.
 
 // copyReleasedDir returns a copy of a stored folder, which the test may change.
 func copyReleasedDir(t *testing.T, name string) (dir string) {
@@ -146,6 +148,36 @@ func TestReleasedTopologiesOpen(t *testing.T) {
 	}
 	topology, err := tw.Topology()
 	check("collected", topology, err, twinNodes)
+}
+
+// TestReleasedEvidenceOpens reads a folder of watch with logs, and one of collect in which a counter of errors grew.
+func TestReleasedEvidenceOpens(t *testing.T) {
+	for _, c := range []struct {
+		folder  string
+		files   int
+		wantOOM bool
+	}{{"watched", 4, false}, {"two-samples", 2, true}} {
+		dir := "testdata/released/" + c.folder
+		var in evidence.Input
+		if err := in.AddPaths(dir); err != nil {
+			t.Fatal(err)
+		}
+		report, err := in.Explain()
+		if err != nil {
+			t.Fatal(err)
+		}
+		hasUnread := slices.ContainsFunc(report.Files, func(f evidence.File) bool { return f.NotUnderstood > 0 })
+		if hasUnread || len(report.Files) != c.files || len(report.Nodes) != 2 {
+			t.Errorf("%s: %d nodes in %+v, want 2 in %d whole files", dir, len(report.Nodes), report.Files, c.files)
+		}
+		isOOM := func(f evidence.Finding) bool { return f.Kind == "client-oom" && f.Tense == evidence.Now }
+		if got := slices.ContainsFunc(report.Findings, isOOM); got != c.wantOOM {
+			t.Errorf("%s: clients get OOM now = %t, want %t", dir, got, c.wantOOM)
+		}
+		if _, err := twin.Load(twin.Options{}, dir); err != nil {
+			t.Errorf("%s: whatif can't load it: %v", dir, err)
+		}
+	}
 }
 
 // TestReleasedLabsOpen starts kept labs. In two of them, a replica had become the master.

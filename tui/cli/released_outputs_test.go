@@ -15,6 +15,8 @@ import (
 	"strings"
 	"testing"
 
+	"redislab/lab"
+	"redislab/lab/inproc"
 	"redislab/node/testset"
 )
 
@@ -142,6 +144,8 @@ func TestReleasedJSONStays(t *testing.T) {
 		"up single -- SELF ctl --json find master",
 		"explain --json collected",
 		"explain --json logs",
+		"explain --json watched",
+		"explain --json two-samples",
 	)
 }
 
@@ -239,6 +243,22 @@ func TestReleasedUpAndControlAPIStay(t *testing.T) {
 			facts.check(t, line)
 		})
 	}
+}
+
+func TestReleasedWatchLinesStay(t *testing.T) {
+	l := inproc.Run(t, lab.OneToOne())
+	lines := json.NewDecoder(startReleased(t, "watch --json "+l.Master(t).Addr(), ""))
+	facts := outputFacts{}
+	for !facts["milestone{}"] {
+		var change map[string]any
+		if err := lines.Decode(&change); err != nil {
+			t.Fatal(err)
+		}
+		if change["type"] == "node" || change["type"] == "milestone" { // the others depend on the moment
+			facts.addValue(fmt.Sprint(change["type"]), change, 1)
+		}
+	}
+	facts.check(t, "watch --json")
 }
 
 func TestReleasedClassPageStays(t *testing.T) {

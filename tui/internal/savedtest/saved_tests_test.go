@@ -269,6 +269,7 @@ func TestReleasedSavedTestsPass(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	mustRun(t, module, "go mod tidy") // as Go asks their user to, once the lab needs a newer dependency
 	out, err := runIn(module, "go test -v")
 	if passed := strings.Count(out, "--- PASS: TestSaved"); err != nil || passed != tests || tests == 0 {
 		t.Errorf("%d of %d saved tests pass: %v\n%s", passed, tests, err, out)
