@@ -32,15 +32,11 @@ func OneThread() {
 	KeepMemory()
 }
 
-// KeepMemory is for the TestMain of a package whose tests start many nodes. In the set Quick, it keeps Go from returning each test's memory
-// to the system and fetching it again, which takes a seventh of their time.
+// KeepMemory is for the TestMain of a package whose tests start many nodes. Their live heap is small, so Go would
+// collect garbage hundreds of times a second. In the set Quick, KeepMemory lets the heap grow to 64 MB or more first.
 func KeepMemory() {
 	if !All.Runs() {
-		ballast = make([]byte, 256<<20)
-		debug.SetGCPercent(30) // of the ballast: a collection for every 80 MB
-		runtime.KeepAlive(ballast)
+		debug.SetGCPercent(1600)      // Go's smallest heap is 4 MB per 100 percent
+		debug.SetMemoryLimit(1 << 30) // for the few tests with a large heap
 	}
 }
-
-// ballast is never touched, so it takes addresses only. Go keeps free memory in proportion to the live heap, of which this is a part.
-var ballast []byte
