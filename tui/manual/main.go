@@ -1,4 +1,6 @@
 // Command manual writes the man pages for redislab and completion scripts for four shells: go run ./tui/manual DIR
+//
+// This package is only wiring; the tests of .ci/dist cover it.
 package main
 
 import (

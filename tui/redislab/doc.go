@@ -117,4 +117,8 @@
 // If the disk is still full when the program ends, in a class or not, it exits with status 1 and names a folder unsaved-redislab-….
 // Copy that folder's contents into the state folder. In a container, or if it can't write that folder either, the program prints the
 // unsaved files to the terminal.
+//
+// # Tests
+//
+// This package is only wiring; the tests of package cli cover it.
 package main

@@ -13,6 +13,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/inproc"
 	"redislab/lab/proc"
 	"redislab/node/testset"
 	"redislab/tui/session"
@@ -22,9 +23,12 @@ func lessonOn(topology lab.Topology, needs ...lab.Capability) kit.Exercise {
 	return kit.Exercise{ID: "test/lesson", Topology: func() lab.Topology { return topology }, Needs: needs, Steps: []kit.Step{{Name: "one"}}}
 }
 
+// openSession uses real Redis in make test-all, and our own nodes otherwise.
 func openSession(t *testing.T, reg *session.Registry, ex kit.Exercise) *session.Session {
 	t.Helper()
-	testset.All.Only(t)
+	if !testset.Full() {
+		return reg.Open(ex, inproc.New(), kit.Watch, kit.En)
+	}
 	b, err := proc.Redis()
 	testset.Uses(t, "redis-server", err)
 	return reg.Open(ex, b, kit.Watch, kit.En)

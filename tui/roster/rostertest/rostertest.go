@@ -3,6 +3,8 @@
 //	r := rostertest.New()
 //	anna := rostertest.Join(r, "anna")
 //	anna.RecordAttempt(state.Attempt{Failed: 3})
+//
+// This package is only wiring; the tests of packages roster, teacher and web cover it.
 package rostertest
 
 import (

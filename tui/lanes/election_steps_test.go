@@ -1,0 +1,58 @@
+package lanes_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"redislab/lab/view"
+	"redislab/node/why"
+	"redislab/tui/golden"
+	"redislab/tui/lanes"
+)
+
+func TestCountdownToTheFirstTimeout(t *testing.T) {
+	timeout := func(left time.Duration) view.Reason {
+		return view.Reason{Rule: view.RuleNotDown, Since: lanesStart.Add(-time.Second), Until: lanesStart.Add(left),
+			Parts: []why.Phrase{{}}}
+	}
+	v := sixNodeView(timeout(5*time.Second), timeout(3*time.Second), timeout(0))
+	golden.Find(t, lanes.DrawCountdown(v, golden.PlainTheme(), lanesEnglish, 80), "3.0")
+	if e, ok := lanes.PendingElection(v); !ok || e.OldMaster != "node-1" || !e.InCluster {
+		t.Errorf("pending election = %+v, %t; want one for node-1 in a cluster", e, ok)
+	}
+	if got := lanes.DrawCountdown(sixNodeView(), golden.PlainTheme(), lanesEnglish, 80); got != "" {
+		t.Errorf("countdown without a timeout = %q, want none", got)
+	}
+}
+
+func TestCaptionsAndPhasesOfElections(t *testing.T) {
+	var told strings.Builder
+	for _, e := range []lanes.Election{
+		{ClientAffected: true}, {IsManual: true},
+		{InCluster: true, ClientAffected: true}, {InCluster: true, IsManual: true},
+	} {
+		e.OldMaster, e.NewMaster = "OLD", "NEW"
+		for _, phase := range e.Phases(lanesEnglish) {
+			stage := view.Stage{Name: phase.BeatNames[0], Node: "ACTOR"}
+			e.Beats = append(e.Beats, lanes.ElectionBeat{Stage: stage, To: "OTHER", Votes: 1, VotesNeeded: 2})
+			fmt.Fprintf(&told, "%s: %s\n", phase.Label, e.Caption(lanesEnglish))
+		}
+		told.WriteString("\n")
+	}
+	golden.CompareText(t, "captions", told.String())
+}
+
+func TestAbandonedAttemptIsNoLongerShown(t *testing.T) {
+	f := view.Failover{Master: "node-1", Stages: []view.Stage{
+		{Name: view.StagePFail, Node: "node-2"}, {Name: view.StageTry, Node: "node-4"},
+	}}
+	e := lanes.ElectionOf(f, sixNodeView())
+	if got := e.WithoutStale(sixNodeView()).Beats; len(got) != 2 || len(got[1].SuspectedBy) != 5 {
+		t.Errorf("beats = %+v, want the silence and five nodes' suspicion", got)
+	}
+	if got := e.WithoutStale(golden.ClusterView()).Beats; got != nil {
+		t.Errorf("beats in a healthy cluster = %+v, want none", got)
+	}
+}
