@@ -154,6 +154,7 @@
 //	internal/bytesize      sizes in the units of redis.conf
 //	internal/caller        finds the line of the test that called the lab
 //	internal/lists         functions on slices
+//	internal/testkit       comparisons and a scripted server for tests
 //	internal/spelling      suggests the name that was meant
 //
 // Tests:
