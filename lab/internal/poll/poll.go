@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"maps"
-	"strconv"
 	"sync"
 	"time"
 
@@ -242,7 +241,7 @@ func (p *Poller) addElectionBlockers(ctx context.Context, n Node, a *adminconn.C
 	maps.Copy(config, replies[1].Fields())
 	rules := v.ElectionRules(n.Spec().ID, info, config, p.events.Events(), p.life.Clock().Now())
 	for i, m := range overdue {
-		reports, _ := strconv.Atoi(replies[2+i].Text) // an error reply counts as none
+		reports := int(replies[2+i].Int) // an error reply counts as none
 		m.Why = rules.Blockers(m, reports)
 	}
 	return nil
