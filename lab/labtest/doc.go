@@ -5,4 +5,6 @@
 //	}
 //
 // A case is skipped if the backend lacks a capability that it needs.
+//
+// This package is only wiring; the tests of package inproc cover it.
 package labtest

@@ -2,6 +2,8 @@
 //
 //	redislab drill sentinel -- ./goredis [--fixed]
 //	redislab drill cluster -- ./goredis --cluster [--fixed]
+//
+// This package is only wiring; it is an example, and no test runs it.
 package main
 
 import (
