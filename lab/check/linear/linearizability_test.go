@@ -23,6 +23,7 @@ func TestRegisters(t *testing.T) {
 		"k: k=1 k:1 m: k=2 k! k:2": "",
 		"k=1 k?2 k:1 k:2":          "",
 		"k=1 k?2 k=3 k:2":          "",
+		"k=1 m=2 k:1 m:2":          "",
 		"k=1 k=2 k:1 k=3 k:3":      `linear.Get{Key:"k"} return "1"`,
 		"k=1 k?2 k:2 k:1":          `linear.Get{Key:"k"} return "1"`,
 		"k=1 m=1 k:1 m:":           `linear.Get{Key:"m"} return ""`,

@@ -1,0 +1,32 @@
+package check_test
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"redislab/lab/check"
+	"redislab/lab/internal/testkit"
+)
+
+func TestRecoversWithin(t *testing.T) {
+	const late = "the program has not worked again within 5s"
+	for want, results := range map[string][]error{
+		"":                             {io.EOF, nil},
+		late:                           {io.EOF, io.EOF, nil},
+		late + "; the last error: EOF": {io.EOF, io.EOF, io.EOF},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			test := &errorRecorder{TB: t}
+			calls := 0
+			check.New(test).RecoversWithin(5*time.Second, func() error {
+				time.Sleep(2 * time.Second)
+				calls++
+				return results[calls-1]
+			})
+			testkit.Equal(t, "failures", strings.Join(test.errors, "\n"), want)
+		})
+	}
+}

@@ -1,0 +1,55 @@
+package cmdline_test
+
+import (
+	"cmp"
+	"strings"
+	"testing"
+
+	"redislab/lab/internal/cmdline"
+	"redislab/lab/internal/testkit"
+)
+
+func TestParse(t *testing.T) {
+	for line, want := range map[string]string{
+		`me@host:~$ ./redis-cli set "a \"b\"" c\ d & # why`: `[redis-cli set 'a "b"' 'c d']`,
+
+		`echo a b >> f`:         `[printf 'a b\n' >> f]`,
+		`echo -n a | redis-cli`: `[printf a | redis-cli]`,
+		`echo -e 'a\nb' > f`:    `[printf 'a\nb\n' > f]`,
+		`printf '1%%\n' > f`:    `[printf '1%%\n' > f]`,
+		`printf %s a`:           "printf takes one text…",
+		`cat "a`:                "close each quote…",
+		`ls; ls`:                `this is not a shell, so ";" doesn't work here. Type one of…`,
+		`ls > f`:                `…"ls >" doesn't work…`,
+		`ls | wc`:               `…"| wc" doesn't work…`,
+		`ls | grep -c a`:        "grep takes -i, -v, -E…",
+		`cd a`:                  "…Each node has its folder already…",
+	} {
+		calls, err := cmdline.Parse(line)
+		testkit.Match(t, line, cmp.Or[any](err, calls), want)
+	}
+}
+
+func TestIs(t *testing.T) {
+	for line, want := range map[string]bool{
+		"redis-cli ping": true, "$ anything": true, "echo a > f": true, "echo 'a > f'": false, "GET a/b": false,
+	} {
+		testkit.Equal(t, line, cmdline.Is(line), want)
+	}
+	testkit.Equal(t, "CutPrompt", testkit.List(cmdline.CutPrompt("[me@host ~]# ls")), "ls, true")
+}
+
+func TestGrep(t *testing.T) {
+	for args, want := range map[string]string{
+		"a": "a+\nab\n", "a+": "a+\n", "-E 'B|b'": "B\nab\n", "-i b | grep -v a": "B\n", "x": "",
+	} {
+		calls, err := cmdline.Parse("ls | grep " + args)
+		testkit.Must(t, err)
+		var out strings.Builder
+		f := cmdline.Filter{Greps: calls[0].Filters, Out: &out}
+		_, _ = f.Write([]byte("a+\nB\na"))
+		_, _ = f.Write([]byte("b"))
+		f.Flush()
+		testkit.Equal(t, "grep "+args, testkit.List(out.String(), f.Matched), testkit.List(want, want != ""))
+	}
+}
