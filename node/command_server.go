@@ -33,5 +33,5 @@ func (n *Node) Notify(class byte, event string, db int, key string) {
 // ReadsEverything reports whether the user who runs the command may read all keys with it.
 func (n *Node) ReadsEverything(ctx *command.Ctx) bool {
 	c, _ := ctx.Client.(*clients.Client)
-	return c == nil || c.User.Unlimited() || c.User.ReadsEverything(n.clients.NewACLCall(c.User, ctx.Spec, ctx.Argv))
+	return c == nil || c.User.Unlimited() || c.User.ReadsEverything(c.NewACLCall(c.User, ctx.Spec, ctx.Argv))
 }

@@ -17,7 +17,9 @@ type Loaded struct {
 func (us *Users) Load(name, text string) (done Loaded, err error) {
 	f := aclFileParser{ruleApplier: us.ruleApplier(), name: name, users: map[string]*User{}}
 	for i, line := range strings.Split(text, "\n") {
-		if line = strings.Trim(line, " \t\r\n"); line != "" {
+		line = strings.Trim(line, " \t\r\n")
+		isComment := strings.HasPrefix(line, "#") && us.catalog.version.Offers(fileCommentsSince)
+		if line != "" && !isComment {
 			f.parseLine(i+1, strings.Split(line, " "))
 		}
 	}

@@ -7,6 +7,8 @@ type Call struct {
 	Args    [][]byte
 	Keys    []Key // may be left out if User.NeedsKeys is false
 
+	Databases []Database // may be left out if User.NeedsDatabases is false
+
 	// FirstChannel and LastChannel are the positions of the arguments that are channels, 0 for none. Patterns reports whether they are
 	// patterns.
 	FirstChannel, LastChannel int
@@ -22,18 +24,27 @@ type Key struct {
 // Reason says what was refused.
 type Reason uint8
 
-// The reasons, the more specific ones last. If several selectors refuse a command, the last of their reasons is reported.
+// The reasons. If several selectors refuse a command, the most specific of their reasons is reported.
 const (
 	Allowed Reason = iota
 	DeniedCommand
 	DeniedKey
 	DeniedAuth
 	DeniedChannel
+	DeniedDatabase
 )
+
+// specificity orders the reasons: DeniedDatabase comes first, then the others as they are declared.
+func (r Reason) specificity() int {
+	if r == DeniedDatabase {
+		return 0
+	}
+	return int(r)
+}
 
 // String returns the name of the reason in ACL LOG.
 func (r Reason) String() string {
-	return [...]string{"allowed", "command", "key", "auth", "channel"}[r]
+	return [...]string{"allowed", "command", "key", "auth", "channel", "database"}[r]
 }
 
 // Denial says why a command may not run. At is the position of the refused argument. The zero value means that the command may run.
@@ -57,13 +68,13 @@ func (u *User) Check(call *Call) Denial {
 	if u.Unlimited() {
 		return Denial{}
 	}
-	worst := Denial{Reason: DeniedCommand}
+	worst := Denial{Reason: DeniedDatabase}
 	for i := range u.selectors {
 		d := u.selectors[i].check(call)
 		if d.Reason == Allowed {
 			return d
 		}
-		if d.Reason > worst.Reason || d.Reason == worst.Reason && d.At > worst.At {
+		if d.Reason.specificity() > worst.Reason.specificity() || d.Reason == worst.Reason && d.At > worst.At {
 			worst = d
 		}
 	}
@@ -71,6 +82,11 @@ func (u *User) Check(call *Call) Denial {
 }
 
 func (s *selector) check(call *Call) Denial {
+	for _, db := range call.Databases {
+		if !s.databases.has(db.Number) {
+			return Denial{DeniedDatabase, db.At}
+		}
+	}
 	if !call.Public && !s.commands.has(call.Command) && (len(call.Args) < 2 || !s.allowsFirstArg(call.Command, string(call.Args[1]))) {
 		return Denial{Reason: DeniedCommand}
 	}

@@ -2,6 +2,7 @@ package acl
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"redislab/node/version"
@@ -14,6 +15,8 @@ const (
 	noNestedParenSince     = version.Redis72                    // a "(" inside a selector is an error
 	loadKeepsUsersSince    = version.Redis74 | version.Valkey80 // ACL LOAD changes users instead of replacing them
 	emptyLogSkipsIDsSince  = version.Redis74 | version.Valkey80 // a log without room uses up no IDs
+	arrayCategorySince     = version.Redis88                    // rules can name @array
+	fileCommentsSince      = version.Redis88                    // the ACL file may have comments
 )
 
 // Command is something that rules can name: a command, or a sub-command by its full name ("config|get").
@@ -81,6 +84,9 @@ func (c *Catalog) ID(name string) int {
 	}
 	return -1
 }
+
+// Names returns the full names of all commands and sub-commands.
+func (c *Catalog) Names() []string { return slices.Clone(c.names) }
 
 // In returns the names of the commands and sub-commands in a category. ok is false if there is no such category.
 func (c *Catalog) In(name string) (commands []string, ok bool) {

@@ -1,6 +1,7 @@
 package acl
 
 import (
+	"cmp"
 	"math"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 // Rules are the rights of one selector, as ACL GETUSER shows them.
 type Rules struct {
 	Commands, Keys, Channels string
+	Databases                string // see [Users.ShowsDatabases]
 }
 
 // Flags returns the rules about the user itself.
@@ -35,7 +37,7 @@ func (us *Users) Rules(u *User) []Rules {
 	list := make([]Rules, len(u.selectors))
 	for i := range u.selectors {
 		s := &u.selectors[i]
-		list[i] = Rules{s.describeCommands(us.catalog), s.describeKeys(), s.describeChannels()}
+		list[i] = Rules{s.describeCommands(us.catalog), s.describeKeys(), s.describeChannels(), s.databases.describe()}
 	}
 	return list
 }
@@ -52,7 +54,11 @@ func (us *Users) Describe(u *User) string {
 		if !u.selectors[i].allChannels {
 			text += "resetchannels "
 		}
-		text += strings.TrimLeft(r.Channels+" ", " ") + r.Commands
+		text += strings.TrimLeft(r.Channels+" ", " ")
+		if us.ShowsDatabases(u) {
+			text += cmp.Or(r.Databases, "resetdbs") + " "
+		}
+		text += r.Commands
 		if i > 0 {
 			text = "(" + quoteWords(text) + ")"
 		}

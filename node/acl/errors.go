@@ -17,6 +17,7 @@ var (
 	errNoSuchPassword          = errors.New("The password you are trying to remove from the user does not exist")
 	errBadPasswordHash         = errors.New("The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters")
 	errFirstArgOfSubcommand    = errors.New("Allowing first-arg of a subcommand is not supported")
+	errDatabaseRange           = errors.New("The provided database ID is out of range")
 	errBadUserName             = errors.New("Usernames can't contain spaces or null characters")
 
 	// ErrDuplicate means that a configuration defines a user twice.

@@ -18,6 +18,7 @@ type selector struct {
 	keys        []keyPattern
 	allChannels bool
 	channels    []string
+	databases   databaseSet
 }
 
 type keyPattern struct {
@@ -46,7 +47,11 @@ func (s *selector) clone() selector {
 
 // apply applies one rule to the rights.
 func (s *selector) apply(c *Catalog, rule string) error {
-	switch toLowerASCII(rule) {
+	word := toLowerASCII(rule)
+	if isDatabaseRule(word) && c.version.Offers(databaseRulesSince) {
+		return s.databases.apply(word)
+	}
+	switch word {
 	case "":
 		return errSyntax
 	case "allkeys", "~*":
@@ -152,6 +157,9 @@ func (s *selector) addChannels(pattern string) error {
 }
 
 func (s *selector) changeCategory(c *Catalog, name string, allow bool) error {
+	if toLowerASCII(name) == "array" && c.version.Offers(arrayCategorySince) {
+		return nil // the server has none of its commands
+	}
 	at := categoryID(name)
 	if at < 0 {
 		return ErrUnknown

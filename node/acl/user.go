@@ -146,7 +146,10 @@ func (r ruleApplier) addSelector(u *User, rules string) error {
 // updateUnrestricted must be called after each change.
 func (u *User) updateUnrestricted() {
 	all := allCommands()
-	u.unrestricted = slices.ContainsFunc(u.selectors, func(s selector) bool { return s.allKeys && s.allChannels && s.commands == all })
+	u.unrestricted = slices.ContainsFunc(u.selectors, func(s selector) bool {
+		reachesAllData := s.allKeys && s.allChannels && !s.databases.isLimited
+		return reachesAllData && s.commands == all
+	})
 }
 
 // joinSelectors joins each "(…)" that is spread over several words into one rule.

@@ -312,7 +312,7 @@ func (o *oracle) rewrite(t *testing.T, c rewriteCase, pass string) string {
 
 // rewrittenFile returns a rewritten file in the form that is compared.
 func (o *oracle) rewrittenFile(content, old string) string {
-	return o.hideDir(sortAppended(strings.ReplaceAll(content, " alldbs", ""), old)) // our users have no rules about databases
+	return o.hideDir(sortAppended(content, old))
 }
 
 // sortAppended sorts the lines after the last one that stems from the old file.

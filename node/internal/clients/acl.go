@@ -27,7 +27,7 @@ type aclState struct {
 	ruleIDs      []int // by Spec.ID: the command's ID in the ACL rules
 	authRequired bool  // connections have to authenticate first
 
-	denialsByReason [acl.DeniedChannel + 1]int64 // refusals by their reason, for INFO; CONFIG RESETSTAT leaves them
+	denialsByReason [acl.DeniedDatabase + 1]int64 // refusals by their reason, for INFO; CONFIG RESETSTAT leaves them
 
 	keyRefsScratch []command.KeyRef // NewACLCall's memory for the keys of one command
 	keysScratch    []acl.Key
@@ -135,12 +135,12 @@ func (c *Client) CheckACL(spec *command.Spec, argv [][]byte) acl.Reason {
 	if c.User.Unlimited() {
 		return acl.Allowed
 	}
-	denial := c.User.Check(c.reg.NewACLCall(c.User, spec, argv))
+	denial := c.User.Check(c.NewACLCall(c.User, spec, argv))
 	if denial.Reason == acl.Allowed {
 		return acl.Allowed
 	}
 	object := spec.FullName()
-	if denial.Reason != acl.DeniedCommand {
+	if denial.At > 0 {
 		object = string(argv[denial.At])
 	}
 	c.logDenial(denial.Reason, c.User.Name, object)
@@ -170,15 +170,16 @@ func (reg *Registry) WriteACLDenialInfo(t *core.InfoText) {
 	t.AddLine("acl_access_denied_key", reg.acl.denialsByReason[acl.DeniedKey])
 	t.AddLine("acl_access_denied_channel", reg.acl.denialsByReason[acl.DeniedChannel])
 	if reg.Version.Behaves(version.Redis88 | version.Valkey91) {
-		t.AddLine("acl_access_denied_tls_cert", 0) // neither certificates nor databases decide about access here
+		t.AddLine("acl_access_denied_tls_cert", 0) // certificates don't decide about access here
 	}
 	if reg.Version.Behaves(version.Valkey91) {
-		t.AddLine("acl_access_denied_db", 0)
+		t.AddLine("acl_access_denied_db", reg.acl.denialsByReason[acl.DeniedDatabase])
 	}
 }
 
-// NewACLCall describes a command for package acl. The result is valid until the next call.
-func (reg *Registry) NewACLCall(u *acl.User, spec *command.Spec, argv [][]byte) *acl.Call {
+// NewACLCall describes a command of this client for package acl. The result is valid until the next call.
+func (c *Client) NewACLCall(u *acl.User, spec *command.Spec, argv [][]byte) *acl.Call {
+	reg := c.reg
 	call := &acl.Call{Command: reg.acl.ruleIDs[spec.ID], Public: spec.Flags&command.NoAuth != 0, Args: argv}
 	if spec.HasKeys() && u.NeedsKeys() {
 		a := &reg.acl
@@ -188,6 +189,9 @@ func (reg *Registry) NewACLCall(u *acl.User, spec *command.Spec, argv [][]byte) 
 			a.keysScratch = append(a.keysScratch, acl.Key{At: ref.Pos, Access: requiredAccess(ref.Flags)})
 		}
 		call.Keys = a.keysScratch
+	}
+	if u.NeedsDatabases() {
+		call.Databases = c.databasesUsedBy(spec, argv)
 	}
 	if spec.Parent == "" {
 		switch spec.Name {
@@ -230,6 +234,9 @@ func (c *Client) DenialReply(reason acl.Reason, spec *command.Spec) string {
 func (c *Client) DenialReason(reason acl.Reason, spec *command.Spec) string {
 	if reason == acl.DeniedCommand {
 		return fmt.Sprintf(command.DeniedCommandF, c.User.Name, spec.FullName())
+	}
+	if reason == acl.DeniedDatabase {
+		return deniedDatabase
 	}
 	return fmt.Sprintf(command.DeniedUnnamedF, reason)
 }

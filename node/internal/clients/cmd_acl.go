@@ -115,24 +115,32 @@ func (a *aclState) cmdGetUser(ctx *command.Ctx) {
 		return
 	}
 	rules := users.Rules(u)
-	ctx.Map(6)
+	withDatabases := users.ShowsDatabases(u)
+	ruleFields := 3
+	if withDatabases {
+		ruleFields++
+	}
+	ctx.Map(ruleFields + 3) // with flags, passwords and selectors
 	ctx.BulkString("flags")
 	ctx.StringSet(u.Flags())
 	ctx.BulkString("passwords")
 	ctx.StringArray(u.Passwords())
-	replyRules(ctx, rules[0])
+	replyRules(ctx, rules[0], withDatabases)
 	ctx.BulkString("selectors")
 	ctx.Array(len(rules) - 1)
 	for _, r := range rules[1:] {
-		ctx.Map(3)
-		replyRules(ctx, r)
+		ctx.Map(ruleFields)
+		replyRules(ctx, r, withDatabases)
 	}
 }
 
-func replyRules(ctx *command.Ctx, r acl.Rules) {
+func replyRules(ctx *command.Ctx, r acl.Rules, withDatabases bool) {
 	ctx.StringField("commands", r.Commands)
 	ctx.StringField("keys", r.Keys)
 	ctx.StringField("channels", r.Channels)
+	if withDatabases {
+		ctx.StringField("databases", r.Databases)
+	}
 }
 
 func (reg *Registry) noACLFileError() string {
@@ -234,11 +242,15 @@ func (reg *Registry) aclDryRun(ctx *command.Ctx) {
 		ctx.Error(outcome.Error(spec, argv))
 		return
 	}
-	switch denial, named := u.Check(reg.NewACLCall(u, spec, argv)), reg.Version.Behaves(DenialNamesUserSince); {
+	denial := u.Check(ctx.Client.(*Client).NewACLCall(u, spec, argv))
+	named := reg.Version.Behaves(DenialNamesUserSince)
+	switch {
 	case denial.Reason == acl.Allowed:
 		ctx.OK()
 	case denial.Reason == acl.DeniedCommand && named:
 		ctx.BulkString(fmt.Sprintf(command.DeniedCommandF, u.Name, spec.FullName()))
+	case denial.Reason == acl.DeniedDatabase:
+		ctx.BulkString(fmt.Sprintf(deniedNamedDatabaseF, u.Name, argv[denial.At]))
 	case named:
 		ctx.BulkString(fmt.Sprintf(command.DeniedNamedF, u.Name, argv[denial.At], denial.Reason))
 	case denial.Reason == acl.DeniedCommand:

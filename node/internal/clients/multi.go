@@ -23,6 +23,8 @@ type transaction struct {
 	CombinedFlags command.Flags // of all queued commands together
 	MissingFlags  command.Flags // flags that at least one of them lacks
 	argBytes      int           // bytes of arguments
+	hasSelect     bool          // the queue has a valid SELECT
+	selected      int           // the database of the last one
 }
 
 type queuedCommand struct {
@@ -51,6 +53,9 @@ func (c *Client) QueueInTransaction(spec *command.Spec, argv [][]byte, flags com
 	c.Multi.CombinedFlags |= flags
 	c.Multi.MissingFlags |= ^flags
 	c.Multi.argBytes += core.ArgvBytes(own)
+	if spec.Name == "select" {
+		c.noteQueuedSelect(argv)
+	}
 }
 
 // RefusesQueueOnOOM reports whether a command is refused over maxmemory just because the queue of a transaction takes memory too.
@@ -154,6 +159,8 @@ func (reg *Registry) callIfStillAllowed(c *Client, q queuedCommand) {
 		return
 	case acl.DeniedCommand:
 		why = "no permission to execute the command or subcommand"
+	case acl.DeniedDatabase:
+		why = "no permission"
 	case acl.DeniedKey:
 		why = "no permission to touch the specified keys"
 	case acl.DeniedChannel:

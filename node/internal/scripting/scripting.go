@@ -365,7 +365,7 @@ func (h scriptHost) Allows(argv [][]byte) (allowed, known bool) {
 		return false, false
 	}
 	u := h.rt.currentRun.caller.User
-	return u.Unlimited() || u.Check(h.rt.Clients.NewACLCall(u, spec, argv)).Reason == acl.Allowed, true
+	return u.Unlimited() || u.Check(h.rt.client.NewACLCall(u, spec, argv)).Reason == acl.Allowed, true
 }
 
 // ArityOK reports whether a known command has the right number of arguments.

@@ -21,9 +21,11 @@ const (
 
 var (
 	missingInfoField = regexp.MustCompile(`^` + missingInfoNames + `$`)
-	missingText      = regexp.MustCompile(`(?m)^` + missingInfoNames + `:.*\n|(\r\n)# ` + missingSections + `\r\n(\w.*\n)*|^# ` + missingSections + `\r\n(\w.*\n)*(\r\n)?| alldbs\b|` +
+	missingText      = regexp.MustCompile(`(?m)^` + missingInfoNames + `:.*\n|(\r\n)# ` + missingSections +
+		`\r\n(\w.*\n)*|^# ` + missingSections + `\r\n(\w.*\n)*(\r\n)?|` +
 		` read-events=.*-cnt=\d+|,slowlog_count=.*_max=[\d.]+`)
-	missingMapKeys = []string{"databases", "cluster.slot_import", "cluster.slot_export", "clients.normal.shared", "clients.normal.unshared", "script.VMs"}
+	missingMapKeys = []string{"cluster.slot_import", "cluster.slot_export",
+		"clients.normal.shared", "clients.normal.unshared", "script.VMs"}
 )
 
 // hideMissingFeatures removes those parts from a reply, and gives the development build of Redis its release's number.
@@ -49,7 +51,7 @@ func hideMissingFeatures(argv []string, r *reply) {
 
 // differingCases matches the conversations, as "Test/case", in which a real server is known to differ.
 var differingCases = map[version.Version]*regexp.Regexp{
-	version.Redis88: regexp.MustCompile(differingInBoth + `|^Test(Users.*/transactions|UserFiles.*/$|Config.*/(get and set|hits)$)`),
+	version.Redis88: regexp.MustCompile(differingInBoth + `|^Test(Users.*/transactions|Config.*/hits$)`),
 	version.Valkey91: regexp.MustCompile(differingInBoth + `|^Test(Users.*/single rules|Protocol.*/blanks in an inline|ConnectionCommands.*/client$|` +
 		`Libraries.*/logging|OtherCommands.*/identity|Memory.*/replies|Debug.*/object$|InfoOfLater.*/disconnections)`),
 }
