@@ -277,7 +277,11 @@ func compareRewrite(t *testing.T, v version.Version, said *recording.Recording) 
 		if err != nil {
 			t.Fatalf("%q rewritten cannot be read again: %v", c.conf, err)
 		}
-		if diff := cmp.Diff(asMap(s.Get("*")), asMap(again.Get("*"))); diff != "" {
+		before := asMap(s.Get("*"))
+		if strings.HasPrefix(c.conf, "include ") && !v.IsValkey() {
+			before["save"] = "60 10000" // Redis appends a line for each save point, and then reads only the last
+		}
+		if diff := cmp.Diff(before, asMap(again.Get("*"))); diff != "" {
 			t.Errorf("%q rewritten and read again (-before +after):\n%s", c.conf, diff)
 		}
 	}

@@ -40,7 +40,11 @@ func loadInclude(l *loader, _ string, line Line) error {
 	if l.includeDepth++; l.includeDepth > maxIncludeDepth {
 		return line.Fatal("includes are nested too deeply: does a file include itself?")
 	}
-	defer func() { l.includeDepth-- }()
+	l.afterInclude = false
+	defer func() {
+		l.includeDepth--
+		l.afterInclude = true
+	}()
 	path := cutAtNUL(line.Args[0])
 	paths := []string{path}
 	if strings.ContainsAny(path, "*?[") {

@@ -147,6 +147,7 @@ type loader struct {
 	glob         func(string) ([]string, error)
 	includeDepth int  // of includes
 	sawSaveLine  bool // a save line has replaced the default save points
+	afterInclude bool // the current text has had an include, so each save line replaces the earlier ones
 
 	continueOnError bool  // a wrong line of the main text doesn't end the reading: a later one may name the version
 	firstErr        error // what was wrong with the first such line
@@ -187,6 +188,9 @@ func (l *loader) load(content string) error {
 
 func (l *loader) loadLine(line Line) error {
 	words, ok := resp.SplitArgs(line.Text)
+	if !ok && l.set.version.Behaves(version.Valkey91) {
+		words, ok = splitJoinedWords(line.Text)
+	}
 	if !ok {
 		return line.Fatal("Unbalanced quotes in configuration line")
 	}
@@ -226,10 +230,10 @@ func (l *loader) setTableDirective(row int, line Line) error {
 		args, _ = resp.SplitArgs(args[0]) // all arguments may stand in one pair of quotes
 	}
 	if d.name == "save" {
-		if !l.sawSaveLine {
+		if l.afterInclude || !l.sawSaveLine {
 			old = value{}
 		}
-		l.sawSaveLine = true
+		l.sawSaveLine = l.sawSaveLine || !l.afterInclude // real servers don't count a line after an include
 	}
 	v, reason := d.kind.parse(old, args)
 	if reason != "" {

@@ -235,7 +235,8 @@ func (s *Set) Bind() []string { return append([]string(nil), s.values[s.row("bin
 // NotifyFlags returns the letters of all enabled classes of keyspace events. CONFIG GET, and so String, abbreviates them to A,
 // which hides n.
 func (s *Set) NotifyFlags() string {
-	return eventClassesKind{}.letters(s.Int("notify-keyspace-events"))
+	row := s.row("notify-keyspace-events")
+	return s.directives[row].kind.(eventClassesKind).letters(s.values[row].n)
 }
 
 // Percentiles returns the value of "latency-tracking-info-percentiles".

@@ -41,6 +41,8 @@ func (d directive) inRedis88() directive {
 	switch d.name {
 	case "loading-process-events-interval-bytes":
 		d.defaultText = "524288"
+	case "notify-keyspace-events":
+		d.kind = eventClassesRedis88
 	case "prefetch-batch-max-size":
 		d.flags |= hidden
 	case "tls-auth-clients-user":

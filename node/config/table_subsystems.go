@@ -2,7 +2,7 @@ package config
 
 func monitoringDirectives() []directive {
 	return []directive{
-		{"notify-keyspace-events", "", eventClassesKind{}, "", Live, 0},
+		{"notify-keyspace-events", "", eventClasses, "", Live, 0},
 		{"slowlog-log-slower-than", "", numberKind{min: -1, max: maxInt64}, "10000", Live, 0},
 		{"slowlog-max-len", "", numberUpTo(maxInt64), "128", Live, 0},
 		{"latency-monitor-threshold", "", numberUpTo(maxInt64), "0", Live, 0},

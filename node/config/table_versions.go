@@ -77,6 +77,11 @@ func (d directive) inVersion(v version.Version) directive {
 		d.kind = stringKind{emptyIsUnset: true, check: checkNodeName(forbiddenNameChars + ": ,\t\r\n\"'")}
 	case d.name == "repl-diskless-load" && v == version.All:
 		d.kind = enumOf("disabled", "on-empty-db", "swapdb", "flushdb", "flush-before-load")
+	case d.name == "maxmemory-policy" && v.Offers(version.Redis88):
+		d.kind = enumOf("volatile-lru", "volatile-lfu", "volatile-random", "volatile-ttl", "volatile-lrm",
+			"allkeys-lru", "allkeys-lfu", "allkeys-random", "allkeys-lrm", "noeviction")
+	case d.name == "activedefrag" && v.Offers(version.Redis88|version.Valkey91): // as their builds with jemalloc
+		d.kind = yesNoKind{}
 	case v.Behaves(version.Redis88):
 		return d.inRedis88()
 	case v.Behaves(version.Valkey91):

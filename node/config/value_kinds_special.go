@@ -11,7 +11,7 @@ import (
 	"redislab/node/resp"
 )
 
-// savePointsKind is the kind of "save": pairs of seconds and changes. Several lines of a file add up.
+// savePointsKind is the kind of "save": pairs of seconds and changes. A file's lines add up until an include.
 type savePointsKind struct{}
 
 func (savePointsKind) parse(old value, args []string) (value, string) {
@@ -278,23 +278,29 @@ func (directoryKind) rewrite(name string, v, _ value) []rewriteLine {
 
 func (directoryKind) describe(i *Info) { i.Kind = "directory" }
 
-// eventClassesKind is the kind of "notify-keyspace-events": a set of letters, with "A" short for all of the first ten.
-type eventClassesKind struct{}
+// eventClassesKind is the kind of "notify-keyspace-events": a set of letters, with "A" short for all before n.
+type eventClassesKind struct {
+	all  string // in the order in which CONFIG GET shows them; bit i of the value is letter i
+	hint string // as the error lists them
+}
 
-const (
-	eventLetters    = "g$lshzxetdnKEm" // in the order in which CONFIG GET shows them; bit i of the value is letter i
-	eventClassAMask = 1<<10 - 1        // what A stands for: everything but n, K, E and m
+var (
+	eventClasses        = eventClassesKind{all: "g$lshzxetdnKEm", hint: "Ag$lshzxeKEtmdn"}
+	eventClassesRedis88 = eventClassesKind{all: "g$lshzxetdanocKEmSTIV", hint: "Ag$lshzxeKEtmdnocaSTIV"}
 )
 
-func (eventClassesKind) parse(_ value, args []string) (value, string) {
+// before returns the classes that come before a letter.
+func (k eventClassesKind) before(letter byte) int64 { return 1<<strings.IndexByte(k.all, letter) - 1 }
+
+func (k eventClassesKind) parse(_ value, args []string) (value, string) {
 	var n int64
 	for _, c := range []byte(cutAtNUL(args[0])) {
-		at := strings.IndexByte(eventLetters, c)
+		at := strings.IndexByte(k.all, c)
 		switch {
 		case c == 'A':
-			n |= eventClassAMask
+			n |= k.before('n')
 		case at < 0:
-			return value{}, "Invalid event class character. Use 'Ag$lshzxeKEtmdn'."
+			return value{}, "Invalid event class character. Use '" + k.hint + "'."
 		default:
 			n |= 1 << at
 		}
@@ -302,20 +308,20 @@ func (eventClassesKind) parse(_ value, args []string) (value, string) {
 	return value{n: n}, ""
 }
 
-// show abbreviates as Redis does, which hides n behind A.
+// show abbreviates as Redis does, which hides n, o and c behind A.
 func (k eventClassesKind) show(v value) string {
-	if v.n&eventClassAMask == eventClassAMask {
-		return "A" + k.letters(v.n&^(eventClassAMask|1<<strings.IndexByte(eventLetters, 'n')))
+	if v.n&k.before('n') == k.before('n') {
+		return "A" + k.letters(v.n&^k.before('K'))
 	}
 	return k.letters(v.n)
 }
 
 // letters returns the letters of all classes in n.
-func (eventClassesKind) letters(n int64) string {
+func (k eventClassesKind) letters(n int64) string {
 	var b strings.Builder
-	for i := range len(eventLetters) {
+	for i := range len(k.all) {
 		if n&(1<<i) != 0 {
-			b.WriteByte(eventLetters[i])
+			b.WriteByte(k.all[i])
 		}
 	}
 	return b.String()

@@ -73,11 +73,11 @@ func laterRewrites(v version.Version) []rewriteCase {
 }
 
 // knownToDiffer reports whether a directive with its value is one that the comment of redislab-node lists as a difference.
+// Whether a real server takes activedefrag depends on its allocator.
 func knownToDiffer(v version.Version, line string) bool {
 	pattern := map[version.Version]string{
-		version.Redis88: `(?i)activedefrag yes|maxmemory-policy (lru|x)|cluster-slot-stats-enabled yes|tls-port -1|` +
-			`notify-keyspace-events ("K"|.*Q|ka|.*lsh|.*txzeshlg)`,
-		version.Valkey91: `(?i)activedefrag yes|maxmemory 18446744073709551616|percentiles .*0x|port .1.2`,
+		version.Redis88:  `(?i)activedefrag yes|cluster-slot-stats-enabled yes|tls-port -1`,
+		version.Valkey91: `(?i)activedefrag yes|maxmemory 18446744073709551616|percentiles .*0x`,
 	}[v]
 	return pattern != "" && regexp.MustCompile(pattern).MatchString(line)
 }

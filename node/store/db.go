@@ -73,7 +73,9 @@ func (db *DB) Get(key []byte) *Object {
 		return nil
 	}
 	db.ks.Stats.Hits++
-	db.ks.touch(&n.Val)
+	if !db.ks.Policy.LRM {
+		db.ks.touch(&n.Val)
+	}
 	return &n.Val
 }
 
@@ -295,6 +297,9 @@ func (db *DB) SetExpire(key []byte, at int64) {
 		return
 	}
 	db.ks.beforeWrite(db, n)
+	if db.ks.Policy.LRM {
+		db.ks.touch(&n.Val)
+	}
 	e, added := db.expiryTable().Insert(n.Key())
 	if added {
 		db.usedBytes += expiryOverhead

@@ -76,6 +76,7 @@ type Stats struct {
 // Policy says what the 24 bits of usage data in each object mean.
 type Policy struct {
 	LFU          bool
+	LRM          bool // least recently modified: reading a key doesn't count as using it
 	LFULogFactor int
 	LFUDecayTime int
 }

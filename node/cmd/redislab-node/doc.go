@@ -150,7 +150,7 @@
 //
 //   - AUTH doesn't accept Redis's internal secret.
 //   - Our replica stops reporting its master's failure when that master returns. Valkey's keeps reporting it.
-//   - Our replica leaves a shard up to 100 ms after the shard's last slot, so SETSLOT normally avoids NOREPLICAS.
+//   - Our replica leaves a shard up to 100 ms after the shard's last slot, so SETSLOT gets NOREPLICAS less often.
 //
 // Three more differences come from reading Valkey's source, and may not show in practice:
 //
@@ -161,15 +161,17 @@
 //
 // Configuration:
 //
-//   - Our node refuses "activedefrag yes", the -lrm policies, and the event classes ocaSTIV. The class A doesn't include a.
+//   - Our node takes "activedefrag yes", but never defragments.
+//   - With speaks 8.8, it takes the event classes ocaSTIV, but publishes no such events.
 //   - It refuses unknown directives, which Redis takes for a module's.
-//   - It refuses text directly after a closing quote, also in inline commands.
+//   - Unlike Valkey, it refuses text directly after a closing quote in an inline command.
 //   - It accepts hexadecimal percentiles, memory amounts beyond 64 bits, and an array-sparse-kmin above array-sparse-kmax.
 //   - cluster-slot-stats-enabled can be turned on at run time, and takes cpu, net and mem as yes.
 //
 // Users and clients:
 //
-//   - ACL has no category array, and no db=, alldbs or resetdbs. One error of ACL LOAD has other words.
+//   - ACL rules may name @array and the commands that our node lacks, but ACL CAT doesn't list them.
+//   - MOVE and COPY need a user's right to both databases. Valkey 9.1.0 checks at most the target.
 //   - After a change of ACL rules, EXEC refuses some queued commands that Redis 8.8 runs.
 //   - Unlike in Valkey, multi is -1 outside a transaction, and CLIENT PAUSE and UNBLOCK refuse surplus arguments.
 //   - Unlike in Valkey, one large reply counts against the output buffer limit.

@@ -97,6 +97,7 @@ func (env *Env) CacheSettings() {
 	env.applyTLS()
 	env.Keys.Policy = store.Policy{
 		LFU:          strings.HasSuffix(env.Settings.MaxmemoryPolicy, "lfu"),
+		LRM:          strings.HasSuffix(env.Settings.MaxmemoryPolicy, "lrm"),
 		LFULogFactor: int(s.Int("lfu-log-factor")), LFUDecayTime: int(s.Int("lfu-decay-time")),
 	}
 }
