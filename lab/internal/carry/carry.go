@@ -84,8 +84,10 @@ func (f *Filter) clean(words []string) (Directive, bool) {
 }
 
 // rules returns a user's rules without selectors. The patterns for an application's keys and channels become stand-ins.
+// A limit on databases comes last.
 func (f *Filter) rules(all []string) (kept []string) {
 	isInSelector := false
+	var databases []string
 	for _, rule := range all {
 		switch {
 		case isInSelector || strings.HasPrefix(rule, "("):
@@ -94,6 +96,10 @@ func (f *Filter) rules(all []string) (kept []string) {
 			kept = append(kept, ">"+f.standIn(rule[1:]))
 		case strings.HasPrefix(rule, "#"):
 			kept = append(kept, ">"+f.standInForHash(rule[1:]))
+		case databaseRule.MatchString(rule):
+			databases = databaseLimit(rule)
+		case strings.EqualFold(rule, "reset"):
+			kept, databases = append(kept, "reset"), nil
 		case plainRule.MatchString(strings.ToLower(rule)):
 			kept = append(kept, strings.ToLower(rule))
 		case strings.HasPrefix(rule, "&"):
@@ -102,7 +108,7 @@ func (f *Filter) rules(all []string) (kept []string) {
 			kept = append(kept, "~"+f.standIn(rule))
 		}
 	}
-	return kept
+	return append(kept, databases...)
 }
 
 func (f *Filter) standIn(secret string) string {

@@ -2,6 +2,7 @@ package carry
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -31,6 +32,30 @@ var ruleSpellings = strings.NewReplacer("allkeys", "~*", "allchannels", "&*", "a
 // rulesOf is equal for a directive as typed and as CONFIG REWRITE spells it.
 func rulesOf(d Directive) []string {
 	return slices.Sorted(strings.FieldsSeq(ruleSpellings.Replace(strings.Join(d.Args, " "))))
+}
+
+var (
+	databaseRule   = regexp.MustCompile(`^(?i:alldbs|resetdbs|db=[\d,]+)$`)
+	moduleCategory = regexp.MustCompile(`^[+-]@(json|search|timeseries|bloom|cuckoo|cms|topk|tdigest)$`)
+)
+
+// databaseLimit returns a rule about databases in one spelling, or nothing if the rule allows all.
+func databaseLimit(rule string) []string {
+	rule = strings.ToLower(rule)
+	if rule == "alldbs" {
+		return nil
+	}
+	if list, ok := strings.CutPrefix(rule, "db="); ok {
+		numbers := slices.Sorted(strings.SplitSeq(list, ","))
+		rule = "db=" + strings.Join(slices.Compact(numbers), ",")
+	}
+	return []string{rule}
+}
+
+// BearsOnFailover reports whether a twin needs a user's rule. Replicas and sentinels use no module, and rules about
+// databases don't apply to their commands.
+func BearsOnFailover(rule string) bool {
+	return !databaseRule.MatchString(rule) && !moduleCategory.MatchString(rule)
 }
 
 // Login is a user and a password, as stand-ins. The user may be "" for the default one.
