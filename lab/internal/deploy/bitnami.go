@@ -182,7 +182,7 @@ func (b bitnami) sentinel() {
 		b.Platform["rejoin"] = "first"
 	}
 	if b.exists(b.confFile) {
-		b.include(b.confFile)
+		b.load(b.confFile)
 		return
 	}
 	b.vars["MASTER_SET"] = cmp.Or(b.vars["MASTER_SET"], "my"+masterWord(b.image.product))
@@ -210,7 +210,7 @@ func (b bitnami) server() {
 			b.unsupported(file)
 		}
 		b.workdir, b.Platform["rejoin"] = "/", "first"
-		b.include(file)
+		b.load(file)
 		return
 	}
 	b.render("protected-mode no\ndir /bitnami/" + b.image.product + "/data\n" + bitnamiServer)

@@ -49,7 +49,7 @@ type editor func(Change) (edit, bool)
 func (d *Deployment) Apply(c Change) ([]say.Text, *Deployment) {
 	var e edit
 	var ok bool
-	_, err := read(d.paths, d.edited, func(again *Deployment) {
+	_, err := read(d.paths, &input{overlay: d.edited}, func(again *Deployment) {
 		if again.editor != nil && again.Refusal == nil {
 			e, ok = again.editor(c)
 		}
@@ -62,7 +62,7 @@ func (d *Deployment) Apply(c Change) ([]say.Text, *Deployment) {
 	for path, text := range e.files {
 		edited[absolute(path)] = text
 	}
-	changed, err := read(d.paths, edited, func(*Deployment) {})
+	changed, err := read(d.paths, &input{overlay: edited}, func(*Deployment) {})
 	if err != nil || changed.Refusal != nil || len(changed.Processes) == 0 {
 		return nil, d
 	}

@@ -58,7 +58,7 @@ func (r *release) bitnamiServer(section, password string) *Process {
 	}
 	flags := section + ".extraFlags"
 	r.checkRendered(flags, true)
-	r.configure(p, flags, r.parseFlags(r.list(flags)))
+	r.configure(p, flags, p.flagsAfterInclude(r.parseFlags(r.list(flags))))
 	return p
 }
 

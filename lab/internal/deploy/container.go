@@ -14,6 +14,7 @@ import (
 
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
+	"redislab/node/version"
 )
 
 // container is one instance of a service, and the server that it starts.
@@ -32,6 +33,7 @@ type container struct {
 	sources             []string // the user's files that it has read
 	probes              int      // how often its commands have asked the network
 	doubts              []Unmodelled
+	saves               saveLines
 	confFile            string
 	instance            string     // the container's name, which its processes share
 	background          *container // the process that it started before this one
@@ -116,7 +118,7 @@ func (c *container) fail(fix Change, en, zh string, args ...any) {
 	c.failure, c.fixes = cmp.Or(c.failure, say.Textf(en, zh, args...)), append(c.fixes, fix)
 }
 
-func (c *container) hasFailed() bool { return c.failure != say.Text{} }
+func (c *container) hasFailed() bool { return !c.keepsFailed && c.failure != say.Text{} }
 
 // start adds the processes of the nth container of a service.
 func (p *project) start(s types.ServiceConfig, n int) {
@@ -430,6 +432,7 @@ func (c *container) serve(args []string) {
 		first.Host, first.isKeptAlive = c.Name, true
 		c.Process = Process{Name: c.Name, Host: c.Name, Platform: map[string]string{}}
 		c.background, c.confFile, c.failure, c.fixes = &first, "", say.Text{}, nil
+		c.saves = saveLines{}
 		c.assume("A container with a server and a sentinel counts as a host. When its main process dies, that whole host fails.",
 			"同时运行服务器和哨兵的容器算作一台主机。其主进程退出，就是整台主机故障。")
 	}
@@ -439,7 +442,7 @@ func (c *container) serve(args []string) {
 	}
 	if len(args) > 0 && !strings.HasPrefix(args[0], "-") {
 		c.confFile, args = c.abs(args[0]), args[1:]
-		c.include(c.confFile)
+		c.load(c.confFile)
 	}
 	flags := &Process{Directives: c.parseFlags(args)}
 	c.apply(flags.Directives)
@@ -460,7 +463,15 @@ func (c *container) flagSecondMonitor() {
 		"每次启动都会再添加 `sentinel monitor`，哨兵因此无法重启；请只把这一行写入配置文件一次")
 }
 
+// include applies a file that an `include` line names.
 func (c *container) include(name string) {
+	c.saves.afterInclude = false
+	c.load(name)
+	c.saves.afterInclude = !c.isBefore(version.Redis70)
+}
+
+// load applies the directives of a file.
+func (c *container) load(name string) {
 	if len(c.Directives) > maxDirectives {
 		c.refuse("its includes don't end within the limit of %d directives", "其 include 在 %d 个配置项的上限内没有结束", maxDirectives)
 	}
@@ -479,10 +490,13 @@ func (p *project) step() bool {
 
 func (c *container) apply(directives [][]string) {
 	for _, words := range directives {
-		if oneOf(words[0], "include aclfile") && words[1] != "" { // the lines of an ACL file are directives too
+		switch {
+		case words[0] == "include" && words[1] != "":
 			c.include(words[1])
-		} else {
-			c.Directives = append(c.Directives, lists.Map(words, c.withHosts))
+		case words[0] == "aclfile" && words[1] != "": // the lines of an ACL file are directives too
+			c.load(words[1])
+		default:
+			c.Directives = append(c.Directives, c.saves.flatten(lists.Map(words, c.withHosts))...)
 		}
 	}
 }

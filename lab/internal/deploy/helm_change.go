@@ -41,7 +41,7 @@ func (r *release) dropBroken() {
 	for _, i := range r.broken {
 		r.Flaws[i].CannotStart = lists.Map(r.Processes, func(p *Process) string { return p.Name })
 	}
-	if len(r.broken) > 0 {
+	if len(r.broken) > 0 && !r.keepsFailed {
 		r.Processes = nil
 	}
 }

@@ -18,6 +18,8 @@ type input struct {
 	files []string // those, and the files in the named folders
 
 	overlay map[string]string // texts that replace those on the disk, by absolute path
+
+	keepsFailed bool // see Deployment.AsIntended
 }
 
 func (in *input) add(path string) error {

@@ -300,7 +300,7 @@ func (p *project) checkProcesses() {
 			names, p.usesNames = "yes", true
 		}
 	}
-	if p.isBroken {
+	if p.isBroken && !p.keepsFailed {
 		return
 	}
 	for _, c := range p.containers {

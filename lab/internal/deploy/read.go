@@ -17,11 +17,16 @@ import (
 const maxProcesses = 250 // as in a lab
 
 // Read finds the deployment files among files and folders. It returns an error only for a path that doesn't exist.
-func Read(paths ...string) (*Deployment, error) { return read(paths, nil, func(*Deployment) {}) }
+func Read(paths ...string) (*Deployment, error) { return read(paths, &input{}, func(*Deployment) {}) }
 
-// read is Read with other texts for some files. It calls use before it closes the input.
-func read(paths []string, edited map[string]string, use func(*Deployment)) (*Deployment, error) {
-	s := &survey{input: &input{overlay: edited}, zones: map[string]string{}}
+// AsIntended reads the files again, and keeps the processes that flaws would leave out.
+func (d *Deployment) AsIntended() (*Deployment, error) {
+	return read(d.paths, &input{overlay: d.edited, keepsFailed: true}, func(*Deployment) {})
+}
+
+// read is Read with the options of an empty input. It calls use before it closes the input.
+func read(paths []string, in *input, use func(*Deployment)) (*Deployment, error) {
+	s := &survey{input: in, zones: map[string]string{}}
 	defer s.close()
 	for _, path := range paths {
 		if path == "-" {
@@ -62,7 +67,7 @@ func read(paths []string, edited map[string]string, use func(*Deployment)) (*Dep
 	if d.Refusal != nil {
 		d.Processes, d.Assumptions, d.Flaws, d.Unmodelled = nil, nil, nil, nil
 	}
-	d.paths, d.edited = paths, edited
+	d.paths, d.edited = paths, in.overlay
 	use(&d)
 	return &d, nil
 }
