@@ -36,6 +36,7 @@ type origin struct {
 	doubts     []evidence.Text // that this check has left
 	flaws      []Flaw
 	unmodelled []Unmodelled
+	intended   *Twin // if the master can't start: the twin that the files aim at, or nil if that is unclear
 }
 
 // twinOfFiles returns the twin of deployment files. It has no nodes if flaws keep a master from starting.
@@ -70,13 +71,31 @@ func (b *builder) buildFromFiles() (*Twin, error) {
 		}
 	}
 	if lacksMaster || len(b.all) == 0 {
-		return empty, nil
+		return empty.withIntended(), nil
 	}
 	t, err := b.build()
 	if err != nil && len(stopped) > 0 { // such as a cluster without some of its slots
-		return empty, nil
+		return empty.withIntended(), nil
 	}
 	return t, err
+}
+
+// withIntended completes the twin of deployment files that can't start.
+func (t *Twin) withIntended() *Twin {
+	d, err := t.origin.deployment.AsIntended()
+	if err != nil || len(d.Processes) == 0 {
+		return t
+	}
+	b := newBuilder(t.origin.options)
+	b.deployment = *d
+	b.all = b.deployed()
+	intended, err := b.build()
+	if err != nil { // the flaws already say what is wrong
+		return t
+	}
+	t.MasterName, t.IsCluster = intended.MasterName, intended.IsCluster
+	t.origin.intended = intended
+	return t
 }
 
 // errNoNodes is the error of a twin whose master can't start.

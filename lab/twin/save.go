@@ -1,6 +1,7 @@
 package twin
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -82,6 +83,7 @@ func (t *Twin) CheckDir(dir string) error {
 }
 
 // Save writes the twin, each failure's scenario and each proposal's twin into a folder, and notes the files' names in the report.
+// If the master can't start, it writes the twin that the files would give without that flaw.
 // It removes the files of an earlier report, and never replaces any other. After an error, none of its files are left.
 func (r *Report) Save(dir string) error {
 	if err := ClearDir(dir); err != nil {
@@ -94,7 +96,8 @@ func (r *Report) Save(dir string) error {
 }
 
 func (r *Report) save(dir string) error {
-	if r.Twin.cannotStart() && len(r.Proposals) == 0 {
+	saved := cmp.Or(r.Twin.origin.intended, r.Twin)
+	if saved.cannotStart() && len(r.Proposals) == 0 {
 		return nil
 	}
 	err := os.MkdirAll(dir, 0o755)
@@ -104,8 +107,8 @@ func (r *Report) save(dir string) error {
 		}
 		return name
 	}
-	if !r.Twin.cannotStart() {
-		r.File = write(twinFile, r.Twin.String()+"\n")
+	if !saved.cannotStart() {
+		r.File = write(twinFile, saved.String()+"\n")
 	}
 	for i, f := range r.Failures {
 		r.Failures[i].File = write(f.fileName(), fmt.Sprintf("# %s of %s %s: %s\n%s", f.Kind, f.Unit, f.Target, f.Text(), f.Scenario))
