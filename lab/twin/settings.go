@@ -131,7 +131,12 @@ func (t *Twin) longest(name string, unit time.Duration) (d time.Duration) {
 // readSettings returns the settings that some directives give a node.
 func (b *builder) readSettings(n *Node, directives []carry.Directive) map[string]string {
 	lines := map[string][]string{}
+	afterInclude := false
 	for _, d := range directives {
+		afterInclude = afterInclude || d.Name == "include"
+		if afterInclude && d.Name == "save" && !b.isBeforeRedis7(n) { // it replaces the earlier save points
+			delete(lines, "save")
+		}
 		name, isOfSentinel := strings.CutPrefix(d.Name, "sentinel ")
 		args := d.Args
 		switch {
@@ -139,6 +144,8 @@ func (b *builder) readSettings(n *Node, directives []carry.Directive) map[string
 			continue
 		case args == nil, isOfSentinel && (!n.isSentinel() || len(args) > 1 && args[0] != b.watched):
 			continue
+		case name == "user":
+			args = b.userRules(n, args)
 		case isOfSentinel && name == "rename-command":
 			name, args = "sentinel", append([]string{name, b.MasterName}, args[1:]...)
 		case isOfSentinel && len(args) == 1:
@@ -172,6 +179,7 @@ func (b *builder) normalize(n *Node, settings map[string]string, name string, li
 	value, ok := carry.Value(name, lines...)
 	_, isOfVersion := carry.Default(n.version(), name)
 	if settings[name] = value; ok && isOfVersion {
+		settings[name] = b.nearestValue(n, name, value)
 		return
 	}
 	delete(settings, name)
