@@ -75,7 +75,7 @@ func (e *Engine) LoadForDebugger(d *Debugger, body []byte) (*Script, error) {
 		return nil, err
 	}
 	s := &Script{SHA: kept.SHA, Flags: kept.Flags, body: kept.body, lruElement: kept.lruElement}
-	first, _ := s.readShebang()
+	first, _ := s.readShebang(e.version)
 	e.debugger = d
 	defer func() { e.debugger = nil }()
 	if err := e.compile(s, s.body[first:]); err != nil {

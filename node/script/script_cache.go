@@ -119,7 +119,7 @@ func (e *Engine) LoadPinned(body []byte) (*Script, error) {
 func (e *Engine) addText(body []byte) (*Script, error) {
 	began := e.beginLuaWork()
 	s := &Script{SHA: SHA1(body), body: string(body)}
-	first, err := s.readShebang()
+	first, err := s.readShebang(e.version)
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"redislab/node/resp"
+	"redislab/node/version"
 )
 
 // Flags are what the first line of a script says about it.
@@ -41,12 +42,12 @@ func ReadFlags(body []byte) (flags Flags, ok bool) {
 		return Legacy, true
 	}
 	s := Script{body: string(body)}
-	_, err := s.readShebang()
+	_, err := s.readShebang(version.All)
 	return s.Flags, err == nil
 }
 
 // readShebang parses "#!lua flags=…" and returns where the rest of the text begins.
-func (s *Script) readShebang() (length int, err error) {
+func (s *Script) readShebang(speaks version.Version) (length int, err error) {
 	if !strings.HasPrefix(s.body, "#!") {
 		s.Flags = Legacy
 		return 0, nil
@@ -60,6 +61,9 @@ func (s *Script) readShebang() (length int, err error) {
 		return 0, fmt.Errorf("Invalid engine in script shebang")
 	}
 	if words[0] != "#!lua" {
+		if speaks.Behaves(engineLookupSince) {
+			return 0, fmt.Errorf("Could not find scripting engine '%s'", strings.TrimPrefix(words[0], "#!"))
+		}
 		return 0, fmt.Errorf("Unexpected engine in script shebang: %s", words[0])
 	}
 	for _, word := range words[1:] {

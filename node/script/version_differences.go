@@ -21,6 +21,7 @@ const (
 	unnamedFailureSince  = version.Valkey91 // the error of a script doesn't name the script
 	serverHandlerSince   = version.Valkey91 // the error handler has a second name
 	lateNameCheckSince   = version.Valkey91 // the names of functions are checked after their library has run
+	engineLookupSince    = version.Valkey91 // a shebang with an unknown engine gets another error
 	arityCheckSince      = version.Redis88  // redis.acl_check_cmd checks the number of arguments
 	markedArraysSince    = version.Redis88  // cjson can tell an empty array from an empty object
 )
