@@ -14,6 +14,8 @@ import (
 )
 
 // TestScriptsLikeRedis runs the scripts of testdata/lua, one a line. A line in brackets is a whole command.
+// A reply that is nested too deeply for resp leaves its connection unreadable, so such a script names one of its own,
+// as in "b| ".
 func TestScriptsLikeRedis(t *testing.T) {
 	files, err := filepath.Glob("testdata/lua/*.txt")
 	if err != nil || len(files) == 0 {
@@ -27,6 +29,10 @@ func TestScriptsLikeRedis(t *testing.T) {
 		}
 		var script strings.Builder
 		for line := range strings.Lines(string(text)) {
+			if conn, rest, ok := strings.Cut(line, "| "); ok && len(conn) == 1 {
+				script.WriteString(conn + "| ")
+				line = rest
+			}
 			words := []string{"eval", strings.TrimSuffix(line, "\n"), "0"}
 			if strings.HasPrefix(line, `["`) {
 				words = nil
