@@ -107,6 +107,7 @@
 // Test tools:
 //
 //	internal/wiretest  the tests of whole nodes
+//	internal/nodetest  transcripts, with which each part of a node is tested
 //	sim                a deterministic network simulator
 //	recording          recorded replies of real servers
 //	planted            deliberate bugs that tests must catch
