@@ -1,0 +1,9 @@
+package info_test
+
+import (
+	"testing"
+
+	"redislab/node/internal/nodetest"
+)
+
+func TestTranscripts(t *testing.T) { nodetest.Run(t, nil) }
