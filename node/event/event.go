@@ -6,6 +6,8 @@
 //			fmt.Println(e.Fields["replica"], "has all data")
 //		}
 //	}
+//
+// This package is only wiring; the tests of package inproc cover it.
 package event
 
 // The kinds of events.

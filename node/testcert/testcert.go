@@ -4,6 +4,8 @@
 //	server := ca.Issue("server")
 //	args := []string{"--tls-ca-cert-file", ca.File, "--tls-cert-file", server.Cert, "--tls-key-file", server.Key}
 //	client := redis.NewClient(&redis.Options{Addr: addr, TLSConfig: ca.Issue("client").Config()})
+//
+// This package is only wiring; the tests of package secure cover it.
 package testcert
 
 import (
