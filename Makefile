@@ -32,7 +32,7 @@ HOT = std golang.org/x/crypto/... github.com/yuin/gopher-lua/... github.com/zeeb
 	github.com/clipperhouse/... github.com/rivo/... github.com/mattn/go-runewidth redislab/node/... redislab/lab/... redislab/tui/widget
 # These are within HOT, but only direct or test the others.
 COLD = redislab/lab/twin/... redislab/lab/internal/deploy redislab/lab/control/... redislab/lab/labtest redislab/lab/lives \
-	redislab/lab/proc redislab/node/internal/wiretest redislab/node/command/gen
+	redislab/lab/proc redislab/node/internal/wiretest redislab/node/internal/nodetest redislab/node/command/gen
 export CGO_ENABLED ?= 0
 ifeq ($(MAKELEVEL),0)
 export GOFLAGS := '-gcflags=all=-dwarf=false -c=1 -l' $(foreach p,$(HOT),'-gcflags=$p=-dwarf=false -c=1') \

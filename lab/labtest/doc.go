@@ -6,5 +6,5 @@
 //
 // A case is skipped if the backend lacks a capability that it needs.
 //
-// This package is only wiring; the tests of package inproc cover it.
+// This package has no tests because it is a test suite. The tests of package inproc run it.
 package labtest
