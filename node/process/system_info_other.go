@@ -2,13 +2,7 @@
 
 package process
 
-import (
-	"runtime"
-	"time"
-)
+import "runtime"
 
+// OSName returns Go's names for the system and its architecture.
 func OSName() string { return runtime.GOOS + " " + runtime.GOARCH }
-
-func TotalMemory() int64 { return 0 }
-
-func Times() (sys, user time.Duration) { return 0, 0 }
