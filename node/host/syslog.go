@@ -12,7 +12,7 @@ import (
 type Syslog struct {
 	Facility string // "user", or "local0" to "local7"
 	Ident    string
-	Path     string // of the socket, "" for /dev/log
+	Path     string // of the socket, "" for the system's
 }
 
 // syslogFacilities by name, as RFC 3164 numbers them.
@@ -36,11 +36,7 @@ func (s *syslogWriter) send(at time.Time, level slog.Level, text string) {
 	line := fmt.Sprintf("<%d>%s %s[%d]: %s", syslogFacilities[s.Facility]*8+syslogSeverities[level], at.Format(time.Stamp), s.Ident, os.Getpid(), text)
 	for range 2 { // the system's log may have restarted since the last line
 		if s.conn == nil {
-			path := s.Path
-			if path == "" {
-				path = "/dev/log"
-			}
-			conn, err := net.Dial("unixgram", path)
+			conn, err := s.dial()
 			if err != nil {
 				return
 			}
@@ -51,6 +47,23 @@ func (s *syslogWriter) send(at time.Time, level slog.Level, text string) {
 		}
 		s.close()
 	}
+}
+
+// syslogSockets are where the system log listens on Linux, macOS and the BSDs.
+var syslogSockets = []string{"/dev/log", "/var/run/syslog", "/var/run/log"}
+
+func (s *syslogWriter) dial() (conn net.Conn, err error) {
+	paths := syslogSockets
+	if s.Path != "" {
+		paths = []string{s.Path}
+	}
+	for _, path := range paths {
+		conn, err = net.Dial("unixgram", path)
+		if err == nil {
+			break
+		}
+	}
+	return conn, err
 }
 
 func (s *syslogWriter) close() {
