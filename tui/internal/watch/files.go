@@ -26,7 +26,9 @@ const (
 )
 
 // usualFolders are where tutorials put configuration files by their full path.
-var usualFolders = []string{"/etc/redis", "/etc/valkey", "/usr/local/redis", "/usr/local/etc", "/opt/redis", "/data/redis"}
+var usualFolders = []string{
+	"/etc/redis", "/etc/valkey", "/usr/local/redis", "/usr/local/etc", "/opt/homebrew/etc", "/opt/redis", "/data/redis",
+}
 
 // localNode is what the reader of files must know about one of the user's processes.
 type localNode struct {

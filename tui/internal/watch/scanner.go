@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	sockets "github.com/shirou/gopsutil/v4/net"
@@ -144,19 +145,31 @@ func findAddrs(all []*scanned) error {
 	if len(all) == 0 {
 		return nil
 	}
-	open, err := sockets.ConnectionsWithoutUids("tcp")
+	open, err := tcpSockets()
 	for _, p := range all {
 		var own []netip.AddrPort
 		for _, c := range open {
 			if int(c.Pid) == p.PID && c.Status == "LISTEN" {
-				ip, _ := netip.ParseAddr(c.Laddr.IP) // lsof says * for any address
-				own = append(own, netip.AddrPortFrom(ip, uint16(c.Laddr.Port)))
+				own = append(own, listenerAddr(c))
 			}
 		}
 		title, _ := (&process.Process{Pid: int32(p.PID)}).Cmdline()
 		p.Addr = clientAddr(own, title)
 	}
 	return err
+}
+
+// listenerAddr returns a socket's own address. lsof says * for any address, in both IPv4 and IPv6.
+func listenerAddr(c sockets.ConnectionStat) netip.AddrPort {
+	ip, err := netip.ParseAddr(c.Laddr.IP)
+	switch {
+	case err == nil:
+	case c.Family == syscall.AF_INET6:
+		ip = netip.IPv6Unspecified()
+	default:
+		ip = netip.IPv4Unspecified()
+	}
+	return netip.AddrPortFrom(ip, uint16(c.Laddr.Port))
 }
 
 // clientAddr chooses among a process's listeners. Its title, such as "redis-server *:7001 [cluster]", tells the port for clients from
@@ -178,7 +191,7 @@ func clientAddr(listeners []netip.AddrPort, title string) string {
 		case l.Port() != port:
 		case ip == netip.IPv6Unspecified():
 			ips = append(ips, netip.IPv6Loopback())
-		case !ip.IsValid() || ip.IsUnspecified():
+		case ip.IsUnspecified():
 			ips = append(ips, netip.AddrFrom4([4]byte{127, 0, 0, 1}))
 		default:
 			ips = append(ips, ip)
