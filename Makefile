@@ -169,7 +169,7 @@ systems: ## run go vet for Windows and macOS
 	@for system in $(SYSTEMS); do echo "go vet for $$system"; GOOS=$$system $(GO) vet ./... || exit 1; done
 
 dist: ## make archives and packages for all systems in bin/dist: make dist VERSION=v0.3.0
-	$(GO) run ./.ci/dist -version $(or $(VERSION),$(shell git describe --always --dirty --exclude '*')) -ldflags '$(LDFLAGS)' $(DISTFLAGS) bin/dist
+	$(GO) run ./.ci/dist -version $(or $(VERSION),$(COMMIT),devel) -ldflags '$(LDFLAGS)' $(DISTFLAGS) bin/dist
 	@ls -l bin/dist
 
 module: ## test the module that other projects add, with the oldest versions that it allows, and compare with miniredis

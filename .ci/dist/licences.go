@@ -39,28 +39,41 @@ func thirdParty(t target) ([]byte, error) {
 	}
 	modules = append(modules, inside...)
 	slices.Sort(modules)
+	goItself := "Go and its standard library\t" + goLicenceFolder(root)
 	var b bytes.Buffer
 	fmt.Fprintln(&b, "The programs contain these works, each under its own licence.")
-	for _, line := range append([]string{"Go and its standard library " + root}, slices.Compact(modules)...) {
-		at := strings.LastIndexByte(line, ' ')
-		if at < 0 {
+	for _, line := range append([]string{goItself}, slices.Compact(modules)...) {
+		name, folder, ok := strings.Cut(line, "\t")
+		if !ok {
 			continue
 		}
-		texts, err := licencesIn(line[at+1:])
+		texts, err := licencesIn(folder)
 		if err != nil {
 			return nil, err
 		}
 		if len(texts) == 0 {
-			return nil, fmt.Errorf("%s has no licence", line[:at])
+			return nil, fmt.Errorf("%s has no licence", name)
 		}
-		fmt.Fprintf(&b, "\n%s\n%s\n\n%s", strings.Repeat("=", 80), line[:at], bytes.Join(texts, []byte("\n")))
+		fmt.Fprintf(&b, "\n%s\n%s\n\n%s", strings.Repeat("=", 80), name, bytes.Join(texts, []byte("\n")))
 	}
 	return b.Bytes(), nil
 }
 
-// modules lists the modules that are compiled into programs, each with its version and folder.
+// goLicenceFolder returns the folder with Go's licence. Homebrew moves that file to the folder above GOROOT.
+func goLicenceFolder(root string) string {
+	if _, err := os.Stat(filepath.Join(root, "LICENSE")); err == nil {
+		return root
+	}
+	if resolved, err := filepath.EvalSymlinks(root); err == nil {
+		root = resolved
+	}
+	return filepath.Dir(root)
+}
+
+// modules lists the modules that are compiled into programs, each with its version and, after a tab, its folder.
 func (t target) modules(programs ...string) ([]string, error) {
-	list, err := t.output("go", append([]string{"list", "-deps", "-f", "{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}} {{.Dir}}{{end}}{{end}}"}, programs...)...)
+	const format = "{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}}\t{{.Dir}}{{end}}{{end}}"
+	list, err := t.output("go", append([]string{"list", "-deps", "-f", format}, programs...)...)
 	return strings.Split(list, "\n"), err
 }
 

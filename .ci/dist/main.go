@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -58,16 +59,29 @@ func main() {
 	}
 }
 
-func run(r release, only string) error {
-	seconds, err := output("git", "log", "-1", "--format=%ct")
+// sourceTime returns the time of the commit. Without git's history, it returns that of go.mod, which git archive sets
+// to the same.
+func sourceTime() (time.Time, error) {
+	if _, err := os.Stat(".git"); err != nil {
+		info, err := os.Stat("go.mod")
+		if err != nil {
+			return time.Time{}, err
+		}
+		return info.ModTime().Truncate(time.Second).UTC(), nil
+	}
+	text, err := output("git", "log", "-1", "--format=%ct")
+	if err != nil {
+		return time.Time{}, err
+	}
+	seconds, err := strconv.ParseInt(text, 10, 64)
+	return time.Unix(seconds, 0).UTC(), err
+}
+
+func run(r release, only string) (err error) {
+	r.made, err = sourceTime()
 	if err != nil {
 		return err
 	}
-	made, err := time.ParseDuration(seconds + "s")
-	if err != nil {
-		return err
-	}
-	r.made = time.Unix(int64(made.Seconds()), 0).UTC()
 	if err := os.RemoveAll(r.out); err != nil {
 		return err
 	}
