@@ -215,7 +215,8 @@ func runOneContainerExample(t *testing.T, block string) {
 	needImages(t)
 	name, port := fmt.Sprint("redislab-page-", os.Getpid()), freePorts(t, 7)
 	t.Cleanup(func() { _, _ = runDockerCLI(context.Background(), "rm", "--force", "--volumes", name) }) // it may not have started
-	runShell(t, adapt(t, block, "docker run", "docker run --detach --name "+name, "7000", fmt.Sprint(port), "7006", fmt.Sprint(port+6)))
+	block = adapt(t, block, "7400", fmt.Sprint(port), "7406", fmt.Sprint(port+6))
+	runShell(t, adapt(t, block, "docker run", "docker run --detach --name "+name))
 	var urls []string
 	eventually(t, 3*testTimeout, func() string {
 		out := mustDocker(t, "logs", name)

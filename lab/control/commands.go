@@ -208,7 +208,9 @@ func (s *Server) addClient(_ context.Context, args []string) (Reply, error) {
 // announcePorts records where clients find the server's ports when these are mapped, as by docker run -P.
 func (s *Server) announcePorts(_ context.Context, args []string) (Reply, error) {
 	if !s.isExposed() {
-		return Reply{}, say.Errorf("only ports that other machines can reach can be mapped: start the lab with --listen :7000", "只有其他机器能访问的端口才能映射：请在启动时加上 --listen :7000")
+		return Reply{}, say.Errorf(
+			"only ports that other machines can reach can be mapped: start the lab with --listen :7400",
+			"只有其他机器能访问的端口才能映射：请在启动时加上 --listen :7400")
 	}
 	if !regexp.MustCompile(`^[A-Za-z0-9_.:-]+$`).MatchString(args[0]) {
 		return Reply{}, badCommand(say.Errorf("%q is not a host name or an IP address", "%q 不是主机名或 IP 地址", args[0]))

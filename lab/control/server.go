@@ -70,7 +70,8 @@ func Serve(l *lab.Lab, o Options) (*Server, error) {
 	}
 	listener, err := net.Listen("tcp", o.Listen)
 	if err != nil {
-		return nil, say.Errorf("opening the control API: %w; give a free HOST:PORT, such as 127.0.0.1:7000", "打开控制接口：%w；请给出空闲的 HOST:PORT，例如 127.0.0.1:7000", err)
+		return nil, say.Errorf("opening the control API: %w; give a free HOST:PORT, such as 127.0.0.1:7400",
+			"打开控制接口：%w；请给出空闲的 HOST:PORT，例如 127.0.0.1:7400", err)
 	}
 	s := &Server{
 		lab: l, opts: o, addr: listener.Addr().(*net.TCPAddr), firstCommand: make(chan struct{}),

@@ -70,7 +70,9 @@ func upCommand(root *settings) *cobra.Command {
 	flags.StringVar(&f.dir, "dir", "", "keep the nodes' data in this folder (default: a temporary folder, removed at exit)")
 	flags.BoolVar(&f.asJSON, "json", false, "print the addresses as JSON, without starting the control API")
 	flags.BoolVar(&f.asFixture, "fixture", false, "print one line of JSON when the lab is ready, and end with the parent process")
-	flags.StringVar(&f.control.Listen, "listen", "", "`HOST:PORT` of the control API (default: a free port on loopback).\nWith :7000, other machines reach the API there, and the nodes from port 7001")
+	flags.StringVar(&f.control.Listen, "listen", "",
+		"`HOST:PORT` of the control API (default: a free port on loopback).\n"+
+			"With :7400, other machines reach the API there, and the nodes from port 7401")
 	flags.StringSliceVar(&f.control.Hosts, "host", nil, "`NAME` by which clients reach this machine, for redirects and certificates")
 	return cmd
 }
