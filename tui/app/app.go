@@ -51,6 +51,7 @@ type Config struct {
 	Demo            kit.Exercise     // the demonstration, which is in no chapter
 	ShowStartScreen bool             // begin at the start screen instead of the list
 	Store           Store
+	WhyUnsaved      error  // set if Store saves nothing; the first page then says so
 	StartupNotice   string // shown at the start
 	LastLessonID    string // the ID of the lesson that was taken last
 	OpenLessonID    string // the ID of the lesson to open at once; "" for the list
@@ -88,6 +89,7 @@ type Model struct {
 
 	mouseState
 	wasFinished    bool // the lesson was already finished when it was opened
+	warnsUnsaved   bool // until the first key or click
 	showHelp       bool
 	legendPage     int // the help shows this page of the legend instead of the keys; 0 for none
 	quitting       bool
@@ -114,7 +116,7 @@ func New(cfg Config) *Model {
 	c.Mode, c.Backend, c.CanKeepRunning, c.IsGuest = cmp.Or(cfg.Mode, c.Mode), cfg.Backend, cfg.CanKeepRunning, cfg.IsGuest
 	c.MustAskMode, c.Container, c.ServerVersion, c.SearchFaults = cfg.Mode == "", cfg.Container, cfg.ServerVersion, cfg.SearchFaults
 	c.HasClassPlan, c.CanWatch = cfg.HasClassPlan, cfg.StartWatching != nil && !cfg.IsGuest
-	m := &Model{cfg: cfg, common: c}
+	m := &Model{cfg: cfg, common: c, warnsUnsaved: cfg.WhyUnsaved != nil}
 	m.lessonList = curriculum.New(c, cfg.Chapters, cfg.Store, m.missingCapabilities)
 	m.lessonList.SelectNext(cfg.LastLessonID)
 	if cfg.ShowStartScreen {
@@ -292,6 +294,7 @@ func (m *Model) splitKeys(msg tea.KeyMsg) tea.Cmd {
 
 func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	m.hasDragged = false
+	m.warnsUnsaved = false
 	switch {
 	case msg.Type == tea.KeyF2:
 		return m.toggleMouse()
@@ -382,6 +385,9 @@ func (m *Model) view() string {
 		view = m.startScreen.View()
 	default:
 		view = m.lessonList.View()
+	}
+	if m.warnsUnsaved {
+		view = m.withHeader(view, i18n.NothingSaved.In(c.Lang))
 	}
 	if !m.showHelp {
 		return m.withMouseHint(view)

@@ -21,6 +21,7 @@ func (m *Model) handleMouse(msg tea.MouseMsg) tea.Cmd {
 	if !known || msg.Action != tea.MouseActionPress || m.common.TooSmall() {
 		return nil
 	}
+	m.warnsUnsaved = false
 	if m.showHelp {
 		return m.press(widget.Press("esc"))
 	}
@@ -66,6 +67,11 @@ func (m *Model) withMouseHint(view string) string {
 	if m.selectsText {
 		hint = i18n.MouseOff
 	}
+	return m.withHeader(view, hint.In(m.common.Lang))
+}
+
+// withHeader replaces the first line of a view.
+func (m *Model) withHeader(view, text string) string {
 	_, rest, _ := strings.Cut(view, "\n")
-	return m.common.Theme.Primary.Render(widget.FitWidth(" "+hint.In(m.common.Lang), m.common.Width)) + "\n" + rest
+	return m.common.Theme.Primary.Render(widget.FitWidth(" "+text, m.common.Width)) + "\n" + rest
 }

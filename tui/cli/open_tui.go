@@ -69,7 +69,10 @@ func openTUI(ctx context.Context, s settings) (err error) {
 	if !isTerminal() {
 		return errors.New("this is not a terminal: without one, use redislab list, redislab run or redislab up (see redislab --help)")
 	}
-	dir, _ := state.Dir(s.stateDir, os.Getenv) // configure has checked it
+	if cfg.WhyUnsaved != nil { // the screen has room for only one line, but this text is still there afterwards
+		fmt.Fprintln(os.Stderr, say.Sprintf(cfg.Lang, "redislab: warning: %v", "redislab: 警告：%v", cfg.WhyUnsaved))
+	}
+	dir, _ := state.Dir(s.stateDir, os.Getenv) // without a folder, the queue stays empty
 	finishSaving := retrySaves(s.writeQueue, dir, os.Stdout)
 	forcedExiterFromContext(ctx).exitCode.Store(exitOK) // from now on a signal is a normal end
 	defer func() {
@@ -165,14 +168,7 @@ func newAppConfigOn(chosen backend, s settings) (app.Config, *session.Registry, 
 	if err != nil {
 		return cfg, nil, err
 	}
-	dir, err := state.Dir(s.stateDir, os.Getenv)
-	if err != nil {
-		return cfg, nil, err
-	}
-	if err := makeStateDir(dir); err != nil {
-		return cfg, nil, err
-	}
-	store, notice, err := cmp.Or(s.writeQueue, new(state.WriteQueue)).OpenStore(dir)
+	store, err := s.openStore()
 	if err != nil {
 		return cfg, nil, err
 	}
@@ -187,22 +183,26 @@ func newAppConfigOn(chosen backend, s settings) (app.Config, *session.Registry, 
 	if err != nil {
 		return cfg, nil, err
 	}
-	cfg = app.Config{Lang: lang, Backend: s.backend, ServerVersion: caps.Server, Chapters: exercises.PathFirst(all), Claims: exercises.Items(), Store: learnerStore{store}}
+	cfg = app.Config{
+		Lang: lang, Backend: s.backend, ServerVersion: caps.Server,
+		Chapters: exercises.PathFirst(all), Claims: exercises.Items(), Store: learnerStore{store.Store},
+	}
 	cfg.Demo, cfg.ShowStartScreen = play.Demo(), s.openLessonID == "" || s.openAsScene
+	cfg.WhyUnsaved = store.whyUnsaved
 	kept := store.Settings()
 	cfg.LastLessonID, _, _ = exercises.Current(kept.Lesson, "", "")
 	cfg.OpenLessonID, cfg.OpenAsScene = s.openLessonID, s.openAsScene
 	if l, err := i18n.Parse(kept.Lang); err == nil && (s.lang == "" || s.preferSavedLang) {
 		cfg.Lang = l
 	}
-	cfg.StartupNotice = strings.TrimSpace(notice + " " + caps.Warning().In(cfg.Lang))
+	cfg.StartupNotice = strings.TrimSpace(store.notice + " " + caps.Warning().In(cfg.Lang))
 	if mode := kit.Mode(kept.Mode); slices.Contains(kit.Modes(), mode) {
 		cfg.Mode = mode
 	}
 	cfg.MissingCapabilities = func(ex kit.Exercise) []lab.Capability { return caps.Missing(ex.Needs...) }
 	cfg.CheckServerVersion = func(ex kit.Exercise) error { return kit.WrongVersion(ex, caps) }
 	reg := session.NewRegistry()
-	cfg.SaveSummary = func(markdown string) (string, error) { return saveSummary(markdown, ".", dir) }
+	cfg.SaveSummary = func(markdown string) (string, error) { return saveSummary(markdown, ".", store.dir) }
 	chooser := ports.NewChooser(at, strings.HasPrefix(chosen.name, "docker") || caps.OwnPorts) // containers have addresses of their own
 	cfg.OpenSession = func(ex kit.Exercise, mode kit.Mode, l i18n.Lang) (lesson.Session, error) {
 		b, err := chosen.open(s)
@@ -217,6 +217,30 @@ func newAppConfigOn(chosen backend, s settings) (app.Config, *session.Registry, 
 		return opened, nil
 	}
 	return cfg, reg, nil
+}
+
+// openedStore is a learner's store, and what the learner must know about it.
+type openedStore struct {
+	*state.Store
+	dir        string
+	notice     string // about a damaged file
+	whyUnsaved error  // nil unless the store is only in memory
+}
+
+// openStore falls back to memory if the default state folder can't be written. A folder that somebody named must work.
+func (s settings) openStore() (openedStore, error) {
+	dir, err := state.Dir(s.stateDir, os.Getenv)
+	if err == nil {
+		err = makeStateDir(dir)
+	}
+	if err != nil && s.stateDir != "" {
+		return openedStore{}, err
+	}
+	if err != nil {
+		return openedStore{Store: state.OpenInMemory(dir), dir: dir, whyUnsaved: err}, nil
+	}
+	store, notice, err := cmp.Or(s.writeQueue, new(state.WriteQueue)).OpenStore(dir)
+	return openedStore{Store: store, dir: dir, notice: notice}, err
 }
 
 // chapters returns the playgrounds and the curriculum. A playground from the command line replaces the built-in one of the same

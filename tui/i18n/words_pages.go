@@ -50,6 +50,8 @@ var (
 	UnavailableInClass   = text("not available in a class: it needs %s", "课堂上不支持：需要%s")
 	UnavailableOnBackend = text("not available with --backend %s: it needs %s", "--backend %s 不支持：需要%s")
 	ProgressNotSaved     = text("progress was not saved: %v", "进度没有保存：%v")
+	NothingSaved         = text("Nothing will be saved: the state folder isn't writable. Try --state-dir DIR.",
+		"状态目录不可写，进度和设置都不会保存。可以用 --state-dir 另选目录。")
 )
 
 // The help page.

@@ -44,7 +44,10 @@ type Attempt struct {
 // RecordAttempt appends an attempt to the record and saves the lesson's best points.
 func (s *Store) RecordAttempt(a Attempt) error {
 	s.attempts = append(s.attempts, a)
-	err := s.queue.add(s.recordPath(), func(u *pendingWrite) { u.attempts = append(u.attempts, a) })
+	var err error
+	if s.queue != nil {
+		err = s.queue.add(s.recordPath(), func(u *pendingWrite) { u.attempts = append(u.attempts, a) })
+	}
 	if a.Points <= s.Points(a.Lesson) {
 		return err
 	}

@@ -51,7 +51,7 @@ type progressFile struct {
 
 // Store gives access to both files.
 type Store struct {
-	queue    *WriteQueue
+	queue    *WriteQueue // nil if nothing is saved
 	path     string
 	doc      progressFile
 	attempts []Attempt
@@ -68,6 +68,9 @@ func Dir(asked string, getenv func(string) string) (string, error) {
 	}
 	if home := getenv("HOME"); home != "" {
 		return filepath.Join(home, ".local", "state", "redislab"), nil
+	}
+	if base := getenv("LOCALAPPDATA"); base != "" { // cmd and PowerShell don't set HOME
+		return filepath.Join(base, "redislab"), nil
 	}
 	return "", errors.New("no folder for the progress: neither HOME nor XDG_STATE_HOME is set; name one with --state-dir")
 }
@@ -98,8 +101,7 @@ func (b *WriteQueue) OpenStore(dir string) (s *Store, notice string, err error) 
 	s.attempts = append(s.attempts, b.pendingFor(s.recordPath()).attempts...)
 	doc, err := b.pendingFor(s.path).updatedProgress(s.path)
 	if err == nil {
-		s.doc = doc
-		s.attempts = slices.DeleteFunc(s.attempts, func(a Attempt) bool { return !a.At.After(doc.Reset) })
+		s.startFrom(doc)
 		return s, "", nil
 	}
 	if !errors.Is(err, errDamaged) {
@@ -110,6 +112,23 @@ func (b *WriteQueue) OpenStore(dir string) (s *Store, notice string, err error) 
 		return nil, "", fmt.Errorf("progress: %w", err)
 	}
 	return s, fmt.Sprintf("%v: put aside as %s", err, filepath.Base(aside)), nil
+}
+
+// OpenInMemory returns a store that never writes. It starts with whatever can be read in dir, which may be "".
+func OpenInMemory(dir string) *Store {
+	s := &Store{path: filepath.Join(dir, progressFileName), doc: emptyProgress()}
+	if dir != "" {
+		s.attempts, _ = ReadRecord(s.recordPath()) // both results are empty after an error
+		doc, _ := readProgress(s.path)
+		s.startFrom(doc)
+	}
+	return s
+}
+
+// startFrom takes the saved progress, and hides the attempts from before its last reset.
+func (s *Store) startFrom(doc progressFile) {
+	s.doc = doc
+	s.attempts = slices.DeleteFunc(s.attempts, func(a Attempt) bool { return !a.At.After(doc.Reset) })
 }
 
 func emptyProgress() progressFile {
@@ -259,6 +278,10 @@ func (d *progressFile) lesson(id string) *LessonProgress {
 
 // update applies f to the progress and saves it.
 func (s *Store) update(f func(*progressFile)) error {
+	if s.queue == nil {
+		f(&s.doc)
+		return nil
+	}
 	return s.queue.add(s.path, func(u *pendingWrite) {
 		u.changes = append(u.changes, f)
 		doc, err := u.updatedProgress(s.path)

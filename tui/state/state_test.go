@@ -141,6 +141,8 @@ func TestDir(t *testing.T) {
 		{"", map[string]string{"XDG_STATE_HOME": "/s", "HOME": "/h"}, "/s/redislab"},
 		{"", map[string]string{"XDG_STATE_HOME": "relative", "HOME": "/h"}, "/h/.local/state/redislab"},
 		{"", map[string]string{"HOME": "/h"}, "/h/.local/state/redislab"},
+		{"", map[string]string{"HOME": "/h", "LOCALAPPDATA": "/l"}, "/h/.local/state/redislab"},
+		{"", map[string]string{"LOCALAPPDATA": "/l"}, "/l/redislab"},
 		{"", nil, ""},
 	} {
 		got, err := Dir(c.asked, func(k string) string { return c.env[k] })
