@@ -26,18 +26,29 @@ func Text(err error) string {
 	case err == nil:
 		return "Success"
 	case errors.As(err, &errno):
-		return capitalize(posixErrno(runtime.GOOS, errno).Error())
+		return errnoText(posixErrno(runtime.GOOS, errno))
 	case errors.As(err, &dns) && dns.IsNotFound:
 		return "Name or service not known" // the text of gai_strerror(3)
 	case errors.As(err, &dns):
 		return "Temporary failure in name resolution"
 	case errors.Is(err, os.ErrDeadlineExceeded), errors.Is(err, context.DeadlineExceeded):
-		return capitalize(syscall.ETIMEDOUT.Error())
+		return errnoText(syscall.ETIMEDOUT)
 	}
 	for next := err; next != nil; next = errors.Unwrap(next) {
 		err = next
 	}
 	return capitalize(err.Error())
+}
+
+// errnoText uses Linux's words for the network errors that macOS words differently, so that logs are the same on both.
+func errnoText(errno syscall.Errno) string {
+	switch errno {
+	case syscall.ETIMEDOUT:
+		return "Connection timed out"
+	case syscall.EADDRNOTAVAIL:
+		return "Cannot assign requested address"
+	}
+	return capitalize(errno.Error())
 }
 
 // Call returns Text after the name of the system call that failed, if Go reports it: "bind: Address already in use".
