@@ -17,6 +17,7 @@ import (
 	"redislab/lab/internal/orchestrate"
 	"redislab/lab/internal/owner"
 	"redislab/lab/internal/startup"
+	"redislab/lab/netfault"
 	"redislab/lab/say"
 	"redislab/lab/secret"
 	"redislab/lab/view"
@@ -126,7 +127,8 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	if err != nil {
 		return err
 	}
-	t = Topology(t.plan().WithAvailablePorts(func(port int) bool { return can.OwnPorts || portIsFree(port) }))
+	isFree := func(port int) bool { return can.OwnPorts || netfault.PortIsFree(port) }
+	t = Topology(t.plan().WithAvailablePorts(isFree))
 	for _, s := range t.Nodes { // all have an address before any is started
 		if _, err := l.registerNode(ctx, s); err != nil {
 			return err

@@ -1,10 +1,6 @@
 package lab
 
-import (
-	"net"
-	"slices"
-	"strconv"
-)
+import "slices"
 
 // WithPorts returns the topology on fixed ports: base, base+1 … in display order.
 func (t Topology) WithPorts(base int) Topology { return Topology(t.plan().WithPorts(base)) }
@@ -15,11 +11,6 @@ func (t Topology) WithPortsFrom(bases ...int) Topology {
 	t = t.WithFreePorts()
 	t.PortBases = slices.Clone(bases)
 	return t
-}
-
-func portIsFree(port int) bool {
-	l, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
-	return err == nil && l.Close() == nil
 }
 
 // WithSplitPorts returns the topology on fixed ports: data nodes from one base upwards and sentinels from another, for example 8001 and

@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync"
@@ -202,6 +203,10 @@ func listenTCP(addr string, rest func(time.Duration)) (net.Listener, error) {
 // listenOnce opens a listening socket for plain TCP. Go's default is Multipath TCP, whose sockets can't be relied on to keep their port
 // when they stop listening.
 func listenOnce(addr string) (net.Listener, error) {
+	// Other systems let us bind 127.0.0.1:6379 while the user's own Redis has *:6379, and then give us its clients.
+	if runtime.GOOS != "linux" && acceptsConnections(addr) {
+		return nil, &net.OpError{Op: "listen", Net: "tcp", Err: os.NewSyscallError("bind", syscall.EADDRINUSE)}
+	}
 	var c net.ListenConfig
 	c.SetMultipathTCP(false)
 	l, err := c.Listen(context.Background(), "tcp", addr)
@@ -209,4 +214,18 @@ func listenOnce(addr string) (net.Listener, error) {
 		call.Err = syscall.EADDRINUSE // Windows has another number and other words
 	}
 	return l, err
+}
+
+// probeTimeout limits a dial to this machine. On macOS, a dial hangs if the port is bound but nobody listens there.
+const probeTimeout = 200 * time.Millisecond
+
+func acceptsConnections(addr string) bool {
+	c, err := net.DialTimeout("tcp", addr, probeTimeout)
+	return err == nil && c.Close() == nil
+}
+
+// PortIsFree reports whether a node could have a port on 127.0.0.1 without taking another program's clients.
+func PortIsFree(port int) bool {
+	l, err := listenOnce(net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
+	return err == nil && l.Close() == nil
 }

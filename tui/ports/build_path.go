@@ -31,7 +31,7 @@ func NewChooser(flag Ports, ownNetwork bool) *Chooser {
 	if ownNetwork {
 		return NewChooserWith(flag, func(int) bool { return true })
 	}
-	return NewChooserWith(flag, isFree)
+	return NewChooserWith(flag, netfault.PortIsFree)
 }
 
 // NewChooserWith returns a chooser that asks isFree whether a port is free.

@@ -8,7 +8,6 @@ package ports
 
 import (
 	"fmt"
-	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -102,11 +101,6 @@ func avoidBusyPorts(t lab.Topology, isFree func(port int) bool) (moved lab.Topol
 		n.Port = 0
 	}
 	return t, taken
-}
-
-func isFree(port int) bool {
-	l, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
-	return err == nil && l.Close() == nil
 }
 
 // CheckRange returns an error if there are not enough ports from the first one upwards for this many nodes.
