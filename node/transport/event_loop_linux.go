@@ -3,7 +3,6 @@ package transport
 import (
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"os"
 	"runtime"
@@ -399,17 +398,6 @@ func (l *eventLoop) shutdown() {
 func (l *eventLoop) closeFDs() {
 	unix.Close(l.epfd)
 	unix.Close(l.wakefd)
-}
-
-// hangUp ends a connection, or frees a listener's port, at once. Close alone is not enough: while another part of the program starts a
-// child process, the child holds copies of all descriptors until it calls exec.
-func hangUp(c io.Closer) {
-	if s, ok := c.(syscall.Conn); ok {
-		if raw, err := s.SyscallConn(); err == nil {
-			_ = raw.Control(func(fd uintptr) { _ = unix.Shutdown(int(fd), unix.SHUT_RDWR) })
-		}
-	}
-	_ = c.Close()
 }
 
 func (lc *loopConn) hangUp() {

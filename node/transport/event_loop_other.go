@@ -4,7 +4,6 @@ package transport
 
 import (
 	"errors"
-	"io"
 	"net"
 )
 
@@ -23,5 +22,3 @@ func (*eventLoop) poll(Client, func())    {}
 func (*eventLoop) whileUnlocked(f func()) { f() }
 
 func lockLowLatencyThread() {}
-
-func hangUp(c io.Closer) { _ = c.Close() }

@@ -257,7 +257,27 @@ func (k *fdKeepingNet) Listen(network, address string) (net.Listener, error) {
 	return ln, err
 }
 
+// needListenerShutdown skips the test if the kernel shuts down only connected sockets, as that of macOS does.
+func needListenerShutdown(t *testing.T) {
+	t.Helper()
+	k := &fdKeepingNet{}
+	l, err := k.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _, _ = l.Close(), k.copies[0].Close() }()
+	socket, err := net.FileConn(k.copies[0])
+	if err == nil {
+		err = socket.(*net.TCPConn).CloseRead()
+		_ = socket.Close()
+	}
+	if err != nil {
+		t.Skip("this system can't shut down a listener:", err)
+	}
+}
+
 func TestEndFreesThePortAtOnce(t *testing.T) {
+	needListenerShutdown(t)
 	k := &fdKeepingNet{}
 	address := "127.0.0.1:0"
 	for range 2 {
