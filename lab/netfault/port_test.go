@@ -63,6 +63,12 @@ func copiedListener(t *testing.T) (net.Listener, *os.File) {
 	return l, copied
 }
 
+// canHoldPorts reports whether this system can keep a port without listening there.
+func canHoldPorts() bool {
+	_, err := new(heldPort).listen()
+	return !errors.Is(err, errors.ErrUnsupported)
+}
+
 // The port of a node that has ended refuses connections. Nobody else can have it until the node is back or the lab ends.
 func TestPortsOfDeadNodesAreHeld(t *testing.T) {
 	f := New(clock.Wall{}, 1)
@@ -82,6 +88,9 @@ func TestPortsOfDeadNodesAreHeld(t *testing.T) {
 		if _, err := net.Dial("tcp", addr); !errors.Is(err, syscall.ECONNREFUSED) {
 			t.Errorf("dialling it: %v, want %v", err, syscall.ECONNREFUSED)
 		}
+		if !canHoldPorts() {
+			continue
+		}
 		if _, err := net.Listen("tcp", addr); !errors.Is(err, syscall.EADDRINUSE) {
 			t.Errorf("another listens there: %v, want %v", err, syscall.EADDRINUSE)
 		}
@@ -99,6 +108,9 @@ func TestPortsOfDeadNodesAreHeld(t *testing.T) {
 // A program that is started while a node ends has a copy of the node's listener for a moment. That must neither keep the port open, nor
 // keep the lab from holding it, nor keep the node from coming back.
 func TestPortsAreHeldWhileAProgramStarts(t *testing.T) {
+	if !canHoldPorts() {
+		t.Skip("this system can't hold a port without listening there")
+	}
 	f := New(clock.Wall{}, 1)
 	defer f.Close()
 	addr, err := f.Reserve("m", 0)

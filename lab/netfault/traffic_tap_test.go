@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"redislab/lab/clock"
+	"redislab/node/testset"
 )
 
 // recordTap records what a tap hears, one line for each stream.
@@ -70,6 +71,7 @@ func TestTapSeesTraffic(t *testing.T) {
 }
 
 func TestTapSeesProxiedTraffic(t *testing.T) {
+	testset.NeedAddress(t, "127.0.0.9")
 	f := New(clock.Wall{}, 1)
 	p, inner, public := startProxy(t, f)
 	f.Register("m", public, Bus)
@@ -79,7 +81,7 @@ func TestTapSeesProxiedTraffic(t *testing.T) {
 	process := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 9)}}
 	near, err := process.DialContext(t.Context(), "tcp", public)
 	if err != nil {
-		t.Skip("this machine has one loopback address: ", err)
+		t.Fatal(err)
 	}
 	far, err := inner.Accept()
 	if err != nil {

@@ -5,11 +5,14 @@ import (
 	"errors"
 	"net"
 	"testing"
+
+	"redislab/node/testset"
 )
 
 // Other nodes know a node by the address that it dials from. It must use that address even if nobody answers, and may use another one only
 // if the machine does not have it.
 func TestDialSource(t *testing.T) {
+	testset.NeedAddress(t, "127.0.0.2")
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -95,9 +95,9 @@ func TestCommandStatsLikeRedis(t *testing.T) {
 			blpop q 0.01
 			wait 1 1
 			client setname a
-			b| ping
-			b| > blpop q 0
-			blocked 1
+			# The PONG shows that b is blocked. Polling with INFO would change the counts.
+			b| ! "ping\r\nblpop q 0\r\n"
+			b| < 1
 			info commandstats
 			info latencystats
 			slowlog get 100
@@ -106,20 +106,20 @@ func TestCommandStatsLikeRedis(t *testing.T) {
 			info commandstats
 			info latencystats
 			slowlog get 100
-			b| > blmove q s left left 0
-			blocked 1
+			b| ! "ping\r\nblmove q s left left 0\r\n"
+			b| < 1
 			rpush q x
 			b| < 1
-			b| > brpop r 0
-			blocked 1
+			b| ! "ping\r\nbrpop r 0\r\n"
+			b| < 1
 			replicaof 127.0.0.1 <nobody>
 			b| < 1
 			slowlog get 100
 			info latencystats` + look},
 		{name: "a wait that is ended", hideRules: stats, script: `
 			config resetstat
-			b| > blpop q 0
-			blocked 1
+			b| ! "ping\r\nblpop q 0\r\n"
+			b| < 1
 			client kill type normal skipme yes
 			b| < 1
 			` + look},

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"path/filepath"
@@ -19,6 +20,7 @@ import (
 	"redislab/node/freeport"
 	"redislab/node/recording"
 	"redislab/node/resp"
+	"redislab/node/testset"
 	"redislab/node/version"
 )
 
@@ -112,7 +114,7 @@ func (c *compatCase) compareWith(t *testing.T, v version.Version, said *recordin
 // makeDir makes a folder with the files of the case.
 func (c *compatCase) makeDir(t *testing.T) string {
 	t.Helper()
-	dir := t.TempDir()
+	dir := testset.SocketDir(t)
 	for name, text := range c.files {
 		path := filepath.Join(dir, name)
 		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(text), 0o644)); err != nil {
@@ -190,7 +192,7 @@ func hideUnusedPort(argv []string, r *reply) { hideMatch(`^`+unusedPort()+`$`, "
 func waitBlocked(t *testing.T, addr, count string) {
 	t.Helper()
 	c := dialCompat(t, addr)
-	defer c.Close()
+	defer c.closeAndWait()
 	for {
 		info := c.step(t, "info clients", nil)
 		if strings.Contains(info, "blocked_clients:"+count+"\r") {
@@ -217,6 +219,13 @@ func dialCompat(t testing.TB, addr string) *compatConn {
 	t.Cleanup(func() { conn.Close() })
 	conn = readDeadlineConn{conn}
 	return &compatConn{Conn: conn, r: bufio.NewReader(conn)}
+}
+
+// closeAndWait closes a connection of dialCompat, and returns when the server has dropped the client.
+func (c *compatConn) closeAndWait() {
+	_ = c.Conn.(readDeadlineConn).Conn.(*net.TCPConn).CloseWrite()
+	_, _ = io.Copy(io.Discard, c.r)
+	_ = c.Close()
 }
 
 // readDeadlineConn applies the time limit of the tests to each read. A limit for the whole connection would end long

@@ -12,6 +12,7 @@ import (
 
 	"redislab/node"
 	"redislab/node/freeport"
+	"redislab/node/testset"
 )
 
 // askAddr sends one inline command to an address and returns the first line of the reply.
@@ -30,6 +31,7 @@ func askAddr(addr, line string) (string, error) {
 }
 
 func TestConfigSetBindOpensAndClosesListeners(t *testing.T) {
+	testset.NeedAddress(t, "127.0.0.2")
 	port := strconv.Itoa(freeport.For(t))
 	n, err := node.Start(t.Context(), node.Config{
 		Args: []string{"--port", port, "--bind", "127.0.0.1", "--save", "", "--logfile", t.TempDir() + "/log"}, WorkDir: t.TempDir(),
@@ -58,6 +60,7 @@ func TestConfigSetBindOpensAndClosesListeners(t *testing.T) {
 
 // TestBindLikeRedis changes where a server listens, on a connection that stays, and then tries to connect to each address.
 func TestBindLikeRedis(t *testing.T) {
+	testset.NeedAddress(t, "127.0.0.2")
 	for name, steps := range map[string][]string{
 		"IPv4": {
 			"127.0.0.1", "*", "127.0.0.1", "*", "127.0.0.2 127.0.0.1", "0.0.0.0", "127.0.0.1 10.255.255.1", "127.0.0.1 -10.255.255.1",

@@ -222,6 +222,9 @@ var evictionScenarios = []struct {
 func TestClientEvictionLikeRedis(t *testing.T) {
 	for _, e := range evictionScenarios {
 		t.Run(e.name, func(t *testing.T) {
+			if e.buffered && !hasEventLoop(t) {
+				t.Skip("this system lacks epoll, which the event loop needs")
+			}
 			args := []string{"--repl-diskless-sync-delay", "0", "--save", ""}
 			want := recording.Open(t).Answer("outcome", func() string { return e.run(newEvictionFixture(t, redisPeer(t, t.TempDir(), args...))) })
 			if got := e.run(newEvictionFixture(t, testNode(t).Addr().String())); !recording.Equal(want, got) {
@@ -235,6 +238,12 @@ func TestClientEvictionLikeRedis(t *testing.T) {
 			}
 		})
 	}
+}
+
+func hasEventLoop(t *testing.T) bool {
+	t.Helper()
+	info := dialCompat(t, testNode(t).Addr().String()).step(t, "info server", nil)
+	return strings.Contains(info, "multiplexing_api:epoll")
 }
 
 // nodeWithoutEventLoop returns a node that serves its clients without the event loop.

@@ -5,6 +5,8 @@ import (
 	"net"
 	"testing"
 	"time"
+
+	"redislab/node/testset"
 )
 
 // pingFromAddr sends PING and QUIT from a loopback address of this machine, and returns all that comes back.
@@ -24,6 +26,7 @@ func pingFromAddr(t *testing.T, host, addr string) string {
 
 // Local is who comes from 127.0.0.1, and nobody else, though other loopback addresses are of this machine as well.
 func TestProtectedModeLikeRedis(t *testing.T) {
+	testset.NeedAddress(t, "127.0.0.2")
 	talk := func(addr string) (log []exchange) {
 		admin := dialCompat(t, addr)
 		for _, line := range []string{

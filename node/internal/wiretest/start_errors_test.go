@@ -16,6 +16,7 @@ import (
 	"redislab/node"
 	"redislab/node/host"
 	"redislab/node/syserr"
+	"redislab/node/testset"
 )
 
 // listenRefusingNet is the network of a machine that lets nobody listen.
@@ -100,7 +101,7 @@ func TestStartErrors(t *testing.T) {
 			want: "Fatal error, can't open config file 'DIR/no.conf': No such file or directory"},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			dir := t.TempDir()
+			dir := testset.SocketDir(t)
 			if x.folder != "" {
 				err = os.MkdirAll(filepath.Join(dir, x.folder), 0o755)
 			}

@@ -15,6 +15,7 @@ import (
 	"redislab/node/internal/clients"
 	"redislab/node/internal/core"
 	"redislab/node/recording"
+	"redislab/node/testset"
 	"redislab/node/version"
 )
 
@@ -253,6 +254,7 @@ func inLaterVersions(t *testing.T, name string, talk func(t *testing.T, addr str
 }
 
 func TestProtectedModeOfLaterVersions(t *testing.T) {
+	testset.NeedAddress(t, "127.0.0.2")
 	inLaterVersions(t, "loopback", func(t *testing.T, addr string) []exchange {
 		return []exchange{{"ping and quit from 127.0.0.2", pingFromAddr(t, "127.0.0.2", addr)}}
 	})
