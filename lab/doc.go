@@ -155,6 +155,7 @@
 //	internal/caller        finds the line of the test that called the lab
 //	internal/lists         functions on slices
 //	internal/testkit       comparisons and a scripted server for tests
+//	internal/seal          shows whether a generated file was edited
 //	internal/spelling      suggests the name that was meant
 //
 // Tests:

@@ -7,6 +7,7 @@ import (
 	"redislab/lab/internal/certs"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/nodeconf"
+	"redislab/lab/internal/seal"
 	"redislab/lab/output"
 	"redislab/lab/say"
 	"redislab/node/files"
@@ -49,11 +50,17 @@ func (n *Node) writeConfigWith(start nodeconf.Start) error {
 	if _, err := os.Stat(path); err == nil && !n.lab.isTempDir {
 		// A reused folder is the node's disk, and its data stays. But the configuration must be written again, since addresses may have
 		// changed.
+		if err := seal.BackUp(path); err != nil {
+			return say.Errorf("node %s: backing up its configuration file: %w", "%s：备份配置文件：%w", n.spec.ID, err)
+		}
 		if err := files.Remove(path); err != nil {
 			return say.Errorf("node %s: replacing its configuration file: %w", "%s：替换配置文件：%w", n.spec.ID, err)
 		}
 	}
 	text := n.lab.conf().Config(n.conf(), start)
+	if !n.lab.isTempDir {
+		text = seal.Add(text)
+	}
 	if n.lab.clientTLS != nil {
 		if err := certs.CopyFiles(n.lab.dir, n.dir); err != nil {
 			return say.Errorf("node %s: copying its certificate: %w", "%s：复制证书：%w", n.spec.ID, err)

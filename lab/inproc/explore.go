@@ -15,6 +15,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/explore"
+	"redislab/lab/internal/seal"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/say"
 	"redislab/lab/textfile"
@@ -52,17 +53,24 @@ func Explore(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab
 	}
 }
 
+// writeScenario saves a scenario. If an earlier search has found the same one, the user's edits to it get a backup.
+func writeScenario(path, text string) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	if err := seal.BackUp(path); err != nil {
+		return err
+	}
+	return os.WriteFile(path, []byte(seal.Add(text)), 0o644)
+}
+
 // saveScenario writes the scenario of a failure to a file, and says what can be done with it.
 func saveScenario(t *testing.T, r explore.Report) string {
 	sum := sha256.Sum256([]byte(r.Failure.Scenario.String()))
 	name := regexp.MustCompile(`[^\pL\pN_-]+`).ReplaceAllString(t.Name(), "-")
 	file := fmt.Sprintf("testdata/explore/%s-%x.txt", name[:min(len(name), 100)], sum[:3])
 	again := fmt.Sprintf("To search the same way again: REDISLAB_SEED=%d go test -run %s", r.Seed, say.ShellWords(exactTestPattern(t.Name())))
-	err := os.MkdirAll(filepath.Dir(file), 0o755)
-	if err == nil {
-		err = os.WriteFile(file, []byte(r.File()), 0o644)
-	}
-	if err != nil {
+	if err := writeScenario(file, r.File()); err != nil {
 		return fmt.Sprintf("Copy the scenario to a file yourself: %v\n%s", err, again)
 	}
 	args := "body"

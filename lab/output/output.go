@@ -19,6 +19,7 @@ import (
 	"strings"
 	"syscall"
 
+	"redislab/lab/internal/seal"
 	"redislab/lab/say"
 	"redislab/node/files"
 )
@@ -38,6 +39,7 @@ type File struct {
 	name     string // as the user gave it
 	path     string // after symbolic links
 	kind     *resultKind
+	isSealed bool     // see CheckSealed
 	isStream bool     // a device, a pipe or an inherited descriptor, which is only appended to
 	standard *os.File // standard output or error, if name leads there
 }
@@ -55,6 +57,18 @@ const maxResultSize = 256 << 20
 // CheckWhole is like Check, but isResult gets the whole content, so that it can refuse an earlier result that somebody has added to.
 func CheckWhole(name string, isResult func(text string) bool, inputs ...string) (*File, error) {
 	return check(name, func(text []byte) bool { return len(text) < maxResultSize && isResult(string(text)) }, maxResultSize, inputs)
+}
+
+// CheckSealed is like CheckWhole for XML, HTML, a JSON object, or a text with # comments. The file gets a checksum, in
+// a comment or field, and is refused after any edit. An earlier result without a checksum may have been edited, so it
+// is copied to NAME.1.bak, or the next free number, before it is cleared or replaced.
+func CheckSealed(name string, isResult func(text string) bool, inputs ...string) (*File, error) {
+	mayReplace := func(text string) bool { return isResult(text) && seal.Check(text) != seal.Broken }
+	f, err := CheckWhole(name, mayReplace, inputs...)
+	if f != nil {
+		f.isSealed = true
+	}
+	return f, err
 }
 
 func check(name string, isResult func([]byte) bool, maxRead int64, inputs []string) (*File, error) {
@@ -134,8 +148,18 @@ func (f *File) checkContent() (isEmpty bool, err error) {
 	if err != nil || isEmpty || f.kind.matches(head) {
 		return isEmpty, f.advise("read", err)
 	}
-	return false, say.Errorf("%w %s, which is not an earlier result of this command, or was edited: name another place for the result, or remove the file",
-		"%w %s：它不是这条命令先前的结果，或已被修改，请为结果指定其他位置，或先删除该文件", ErrRefused, f.name)
+	return false, say.Errorf("%w %s, which is not an earlier result of this command, or may have been edited: "+
+		"name another place for the result, or remove the file",
+		"%w %s：它不是这条命令先前的结果，或可能已被修改，请为结果指定其他位置，或先删除该文件", ErrRefused, f.name)
+}
+
+// prepareToReplace is like checkContent, and also makes the backup that CheckSealed promises.
+func (f *File) prepareToReplace() (isEmpty bool, err error) {
+	isEmpty, err = f.checkContent()
+	if err != nil || !f.isSealed {
+		return isEmpty, err
+	}
+	return isEmpty, f.advise("back up", seal.BackUp(f.path))
 }
 
 // MakePrivate lets only the user read the new file.
@@ -146,7 +170,7 @@ func (f *File) Clear() error {
 	if f == nil || f.isStream {
 		return nil
 	}
-	if isEmpty, err := f.checkContent(); err != nil || isEmpty {
+	if isEmpty, err := f.prepareToReplace(); err != nil || isEmpty {
 		return err
 	}
 	if err := files.Remove(f.path); err == nil || errors.Is(err, fs.ErrNotExist) {
@@ -182,9 +206,12 @@ func (f *File) WriteString(text string) error {
 		}
 		return f.advise("write", err)
 	}
-	isEmpty, err := f.checkContent() // again, since the work may have put something there
+	isEmpty, err := f.prepareToReplace() // again, since the work may have put something there
 	if err != nil {
 		return err
+	}
+	if f.isSealed {
+		text = seal.Add(text)
 	}
 	if !isEmpty { // whoever has created an empty file may still have it open, and wouldn't see a new one
 		err = f.replace(text)

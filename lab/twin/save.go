@@ -31,9 +31,24 @@ func savedKind(path string) *regexp.Regexp {
 	return regexp.MustCompile(`^nodes.*\nnode `)
 }
 
+// checkSaved returns the place for one of Save's files. It refuses a file that the user has written or edited.
+func checkSaved(path string, inputs ...string) (*output.File, error) {
+	kind := savedKind(path)
+	return output.CheckSealed(path, func(text string) bool { return kind != nil && kind.MatchString(text) }, inputs...)
+}
+
+func writeSaved(path, text string) error {
+	file, err := checkSaved(path)
+	if err != nil {
+		return err
+	}
+	return file.WriteString(text)
+}
+
 func (f Failure) fileName() string { return fmt.Sprintf("%s-%s.scenario", f.Kind, f.Target) }
 
 // ClearDir removes what [Report.Save] has written to dir, and nothing else. It refuses if one of those files is among inputs.
+// Edited files stay, and files without a checksum get a backup: see [output.CheckSealed].
 func ClearDir(dir string, inputs ...string) error {
 	var saved []*output.File
 	changed := filepath.Join(dir, changedDir)
@@ -41,14 +56,13 @@ func ClearDir(dir string, inputs ...string) error {
 		entries, _ := os.ReadDir(dir) // Save reports a folder that is of no use
 		for _, e := range entries {
 			path := filepath.Join(dir, e.Name())
-			kind := savedKind(path)
-			if kind == nil || !e.Type().IsRegular() {
+			if savedKind(path) == nil || !e.Type().IsRegular() {
 				continue
 			}
-			if _, err := output.Check(path, kind); errors.Is(err, output.ErrRefused) {
+			if _, err := checkSaved(path); errors.Is(err, output.ErrRefused) {
 				continue
 			}
-			file, err := output.Check(path, kind, inputs...)
+			file, err := checkSaved(path, inputs...)
 			if err != nil {
 				return err
 			}
@@ -75,7 +89,7 @@ func (t *Twin) CheckDir(dir string) error {
 		}
 	}
 	for _, path := range paths {
-		if _, err := output.Check(path, savedKind(path)); errors.Is(err, output.ErrRefused) {
+		if _, err := checkSaved(path); errors.Is(err, output.ErrRefused) {
 			return err
 		}
 	}
@@ -103,7 +117,7 @@ func (r *Report) save(dir string) error {
 	err := os.MkdirAll(dir, 0o755)
 	write := func(name, text string) string {
 		if name = filepath.Join(dir, name); err == nil {
-			err = output.Save(name, savedKind(name), text)
+			err = writeSaved(name, text)
 		}
 		return name
 	}

@@ -2,6 +2,7 @@
 package certs
 
 import (
+	"bytes"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
@@ -9,6 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"redislab/lab/internal/seal"
 	"redislab/lab/output"
 	"redislab/lab/say"
 	"redislab/node/cert"
@@ -69,13 +71,22 @@ func Create(dir string, hosts []string) (*tls.Config, error) {
 }
 
 // CopyFiles copies the files that a node's configuration names from one folder to another.
+// A different file that is already there gets a backup.
 func CopyFiles(from, to string) error {
 	for _, name := range []string{CAFile, certFile, keyFile} {
 		text, err := os.ReadFile(filepath.Join(from, name))
 		if err != nil {
 			return err
 		}
-		if err := os.WriteFile(filepath.Join(to, name), text, 0o600); err != nil {
+		path := filepath.Join(to, name)
+		old, _ := os.ReadFile(path) // BackUp reports an unreadable file
+		if bytes.Equal(old, text) {
+			continue
+		}
+		if err := seal.BackUp(path); err != nil {
+			return err
+		}
+		if err := os.WriteFile(path, text, 0o600); err != nil {
 			return err
 		}
 	}

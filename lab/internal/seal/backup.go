@@ -1,0 +1,48 @@
+package seal
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+
+	"redislab/node/files"
+)
+
+// BackUp copies a file to PATH.1.bak, or the next free number, unless it is missing, empty or [Intact]. Call it before
+// replacing the file. It never saves the same content twice. Only the user can read a copy, which may hold passwords.
+func BackUp(path string) error {
+	content, err := os.ReadFile(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil
+	case err != nil:
+		return err
+	case len(content) == 0 || Check(string(content)) == Intact:
+		return nil
+	}
+	for n := 1; ; n++ {
+		backup := fmt.Sprintf("%s.%d.bak", path, n)
+		if err := create(backup, content); !errors.Is(err, fs.ErrExist) {
+			return err
+		}
+		earlier, _ := os.ReadFile(backup) // an unreadable file counts as different
+		if bytes.Equal(earlier, content) {
+			return nil
+		}
+	}
+}
+
+// create writes a whole new file, or none.
+func create(path string, content []byte) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(content)
+	if err = errors.Join(err, file.Close()); err != nil {
+		return errors.Join(err, files.Remove(path))
+	}
+	return nil
+}
