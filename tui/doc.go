@@ -20,6 +20,7 @@
 //	container            what differs inside the Docker image
 //	quiet                keeps Bubble Tea from querying the terminal at the start
 //	internal/programs    redislab programs
+//	internal/checksums   shows whether a class report was edited
 //
 // Pages:
 //

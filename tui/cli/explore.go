@@ -22,6 +22,7 @@ import (
 	"redislab/lab/control"
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
+	"redislab/lab/output"
 	"redislab/lab/say"
 	"redislab/lab/secret"
 	"redislab/lab/verdict"
@@ -95,7 +96,7 @@ func exploreCommand(root *settings) *cobra.Command {
 				}
 				return runAsTest([]string{"-test.v"}, func(t *testing.T) { inproc.Work(t, settings, program) })
 			}
-			earlier, err := root.checkEditable(file, isFinding, args...)
+			earlier, err := output.CheckSealed(file, isFinding, args...)
 			if err != nil {
 				return fmt.Errorf("--out: %w", err)
 			}
@@ -108,7 +109,7 @@ func exploreCommand(root *settings) *cobra.Command {
 			if err != nil && !errors.Is(err, context.Canceled) { // after ctrl-c, the result says how far the search got
 				return err
 			}
-			return cmp.Or(junitErr, s.printResult(cmd.OutOrStdout(), root, lang, r, file))
+			return cmp.Or(junitErr, s.printResult(cmd.OutOrStdout(), lang, r, file))
 		},
 	}
 	f := cmd.Flags()

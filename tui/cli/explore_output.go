@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"redislab/lab/explore"
+	"redislab/lab/output"
 	"redislab/lab/say"
 	"redislab/lab/secret"
 	"redislab/lab/verdict"
@@ -44,7 +45,7 @@ func (s searchFlags) printProgress(out io.Writer, lang say.Lang) (progress func(
 	}, headless.StartProgress(out, func() string { return status.Load().(string) })
 }
 
-func (s searchFlags) printResult(out io.Writer, root *settings, lang say.Lang, r explore.Report, file string) error {
+func (s searchFlags) printResult(out io.Writer, lang say.Lang, r explore.Report, file string) error {
 	if r.Retried > 0 {
 		fmt.Fprintln(out, say.Sprintf(lang, "Schedules that failed while this machine was overloaded, and passed when run alone: %d. Lower --parallel or --speed to avoid that.",
 			"有 %d 个故障计划在机器过载时失败，单独运行时通过。降低 --parallel 或 --speed 可以避免。", r.Retried))
@@ -74,7 +75,7 @@ func (s searchFlags) printResult(out io.Writer, root *settings, lang say.Lang, r
 			name = fmt.Sprintf("%s-%d%s", strings.TrimSuffix(file, ext), i+1, ext)
 		}
 		r.Failure = f
-		if err := s.printFailure(out, root, lang, r, name); err != nil {
+		if err := s.printFailure(out, lang, r, name); err != nil {
 			return err
 		}
 	}
@@ -100,12 +101,12 @@ func (s searchFlags) cases(r explore.Report, err error, lang say.Lang) (cases []
 }
 
 // printFailure prints the report's failure, and saves its scenario.
-func (s searchFlags) printFailure(out io.Writer, root *settings, lang say.Lang, r explore.Report, file string) error {
+func (s searchFlags) printFailure(out io.Writer, lang say.Lang, r explore.Report, file string) error {
 	fmt.Fprintln(out, s.hide(r.Failure.In(lang)))
 	file = cmp.Or(file, freeName("explore-%d.txt"))
-	place, err := root.checkEditable(file, isFinding)
+	place, err := output.CheckSealed(file, isFinding)
 	if err == nil {
-		err = place.save(r.File())
+		err = place.WriteString(r.File())
 	}
 	if err != nil {
 		return say.Errorf("--out: %w. You can also copy the scenario from above", "--out：%w。也可以复制上面的场景", err)

@@ -10,7 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"redislab/exercises/play"
+	"redislab/lab/output"
 	"redislab/lab/say"
+	"redislab/tui/internal/checksums"
 	"redislab/tui/report"
 	"redislab/tui/state"
 	"redislab/tui/widget"
@@ -42,21 +44,14 @@ func reportCommand(root *settings) *cobra.Command {
 			if format == "csv" && table == "" {
 				tables, names = report.TableNames(), tableFiles(out)
 			}
-			files := make([]editableFile, len(names))
-			for i, name := range names {
-				var err error
-				if files[i], err = root.checkEditable(name, report.IsReport, dirs...); err != nil {
-					return fmt.Errorf("--out: %w", err)
-				}
-			}
 			r, err := root.buildReport(dirs, tell)
-			for i := 0; i < len(files) && err == nil; i++ {
-				var text strings.Builder
-				if out == "" {
-					err = r.OnlyTable(tables[i]).Write(cmd.OutOrStdout(), format)
-				} else if err = r.OnlyTable(tables[i]).Write(&text, format); err == nil {
-					err = files[i].save(text.String())
-				}
+			if err != nil {
+				return err
+			}
+			if out == "" {
+				err = r.OnlyTable(tables[0]).Write(cmd.OutOrStdout(), format)
+			} else {
+				err = root.saveReport(r, format, tables, names, dirs)
 			}
 			switch {
 			case err != nil:
@@ -73,6 +68,35 @@ func reportCommand(root *settings) *cobra.Command {
 	cmd.Flags().StringVar(&out, "out", "", "write to this file instead of standard output")
 	cmd.Flags().StringVar(&table, "table", "", "class, predictions, steps or all (default: all)\ncsv defaults to the class table; with --out, each other table gets its own file")
 	return cmd
+}
+
+// saveReport writes tables[i] to the file names[i]. Teachers edit reports, and an edit can keep a report's form. So
+// unless every existing file is shown to be unedited, saveReport writes nothing.
+func (s *settings) saveReport(r report.Report, format string, tables, names, inputs []string) error {
+	stateDir, _ := state.Dir(s.stateDir, os.Getenv) // the store works without one
+	sums := checksums.Store{StateDir: stateDir}
+	files := make([]*output.File, len(names))
+	texts := make([]string, len(names))
+	for i, name := range names {
+		var text strings.Builder
+		err := r.OnlyTable(tables[i]).Write(&text, format)
+		if err != nil {
+			return err
+		}
+		texts[i] = text.String()
+		isUnedited := func(old string) bool { return old == texts[i] || sums.IsUnedited(name, old) }
+		files[i], err = output.CheckWhole(name, isUnedited, inputs...)
+		if err != nil {
+			return fmt.Errorf("--out: %w", err)
+		}
+	}
+	for i, file := range files {
+		if err := file.WriteString(texts[i]); err != nil {
+			return err
+		}
+		sums.Record(names[i], texts[i])
+	}
+	return nil
 }
 
 // tableFiles returns out and, if that is a file, one beside it for each further table: a spreadsheet expects one table in a file.

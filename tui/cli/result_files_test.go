@@ -108,6 +108,9 @@ func TestEditedResultsStay(t *testing.T) {
 		{"explore single --seed 1 --out", "e.txt", "topology single", "topology single maxmemory=1gb"},
 		{"run --backend sim a.scn --junit", "r.xml", "</testsuites>", "</testsuites>\nmy notes"},
 		{"grade --backend sim single/first-node --out", "s.json", "\n}", "\n}\nmy notes"},
+		{"run --backend sim a.scn --junit", "inside.xml", "a.scn", "my name"},
+		{"grade --backend sim single/first-node --out", "inside.json", "true", "false"},
+		{"explain c --html", "inside.html", "</html>", "<p>my notes</p></html>"},
 		{"explain c --html", "p.html", "</html>", "</html>\nmy notes"},
 	} {
 		run(c.args + " " + c.file + " --state-dir state")
