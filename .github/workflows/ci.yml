@@ -44,3 +44,23 @@ jobs:
               apt-get update -q
               apt-get install -q -y --no-install-recommends docker-compose
               exec .ci/run'
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+
+      - run: make test
+
+      - name: Take the first path, and start a copy of the signed server
+        run: |
+          make build
+          bin/redislab run --mode do --backend inproc first-path
+          bin/redislab programs "$RUNNER_TEMP/redis"
