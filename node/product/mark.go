@@ -11,6 +11,9 @@ import (
 
 // Mark is the last line of a copy of redislab-node that `redislab programs` wrote. Systems ignore what follows a program's code, and cp
 // keeps it, so the copy needs no other file and no environment variable.
+//
+// The signature that Go gives a program for macOS covers only the bytes before it, so its hashes stay valid. The strict
+// validation of codesign refuses trailing bytes, though: a copy can't be signed again.
 type Mark struct {
 	Name   string // the program that the copy stands in for, such as "redis-cli"
 	Speaks string // the name of a version, such as "7.2"
