@@ -16,6 +16,7 @@ import (
 	"unicode"
 
 	"redislab/lab/internal/carry"
+	"redislab/lab/internal/seal"
 	"redislab/lab/say"
 	"redislab/lab/secret"
 	"redislab/lab/textfile"
@@ -86,6 +87,7 @@ func (in *Input) AddPaths(paths ...string) error {
 			case d.IsDir() && name != root && d.Name() == ".git":
 				return filepath.SkipDir
 			case d.IsDir() || isListed[name] || in.Skip != nil && in.Skip(name):
+			case seal.IsBackup(name) && !slices.Equal(paths, []string{name}): // an old report would look like a log
 			case len(names)+len(in.files) >= MaxFiles:
 				return say.Errorf("more than %d files: name only the folders with Redis's files", "文件超过 %d 个：请只给出存放 Redis 文件的文件夹", MaxFiles)
 			case ext == ".rdb" || ext == ".aof" || strings.HasSuffix(name, ".aof.manifest") || name != root && !d.Type().IsRegular():

@@ -24,7 +24,7 @@ func checkBacksUpOnlyEdits(t *testing.T, path string, write func() error) {
 	if err := write(); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := os.ReadFile(path + ".1.bak"); string(got) != edited {
+	if got, err := os.ReadFile(path + ".redislab-1.bak"); string(got) != edited {
 		t.Errorf("first backup = %q, %v; want %q", got, err, edited)
 	}
 }

@@ -61,7 +61,7 @@ func CheckWhole(name string, isResult func(text string) bool, inputs ...string) 
 
 // CheckSealed is like CheckWhole for XML, HTML, a JSON object, or a text with # comments. The file gets a checksum, in
 // a comment or field, and is refused after any edit. An earlier result without a checksum may have been edited, so it
-// is copied to NAME.1.bak, or the next free number, before it is cleared or replaced.
+// is copied to NAME.redislab-1.bak, or the next free number, before it is cleared or replaced.
 func CheckSealed(name string, isResult func(text string) bool, inputs ...string) (*File, error) {
 	mayReplace := func(text string) bool { return isResult(text) && seal.Check(text) != seal.Broken }
 	f, err := CheckWhole(name, mayReplace, inputs...)

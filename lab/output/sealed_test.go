@@ -33,7 +33,7 @@ func TestSealedResultsAreNeverLost(t *testing.T) {
 			if err == nil {
 				err = act(file)
 			}
-			backup, _ := os.ReadFile(path + ".1.bak")
+			backup, _ := os.ReadFile(path + ".redislab-1.bak")
 			if !errors.Is(err, c.err) || string(backup) != c.backup {
 				t.Errorf("%s %q: error %v and backup %q, want %v and %q", name, c.old, err, backup, c.err, c.backup)
 			}

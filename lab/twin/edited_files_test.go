@@ -26,7 +26,7 @@ func TestClearDirLosesNoEdit(t *testing.T) {
 		t.Fatal(err)
 	}
 	got, _ := filepath.Glob(filepath.Join(dir, "*"))
-	want := []string{filepath.Join(dir, "death-a.scenario"), filepath.Join(dir, "proposal-1.txt.1.bak")}
+	want := []string{filepath.Join(dir, "death-a.scenario"), filepath.Join(dir, "proposal-1.txt.redislab-1.bak")}
 	if !slices.Equal(got, want) {
 		t.Errorf("files = %q, want %q", got, want)
 	}

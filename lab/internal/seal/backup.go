@@ -6,12 +6,18 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"regexp"
 
 	"redislab/node/files"
 )
 
-// BackUp copies a file to PATH.1.bak, or the next free number, unless it is missing, empty or [Intact]. Call it before
-// replacing the file. It never saves the same content twice. Only the user can read a copy, which may hold passwords.
+var backupName = regexp.MustCompile(`\.redislab-\d+\.bak$`)
+
+// IsBackup reports whether a file has a name that BackUp gives.
+func IsBackup(path string) bool { return backupName.MatchString(path) }
+
+// BackUp copies a file to PATH.redislab-1.bak, or the next free number, unless it is missing, empty or [Intact].
+// It never saves the same content twice. Only the user can read a copy, which may hold passwords.
 func BackUp(path string) error {
 	content, err := os.ReadFile(path)
 	switch {
@@ -23,7 +29,7 @@ func BackUp(path string) error {
 		return nil
 	}
 	for n := 1; ; n++ {
-		backup := fmt.Sprintf("%s.%d.bak", path, n)
+		backup := fmt.Sprintf("%s.redislab-%d.bak", path, n)
 		if err := create(backup, content); !errors.Is(err, fs.ErrExist) {
 			return err
 		}
