@@ -343,6 +343,7 @@ func TestBlockedClientsLikeRedis(t *testing.T) {
 			< 1
 			> xread block 0 streams s 5-1
 			c| > xreadgroup group g c block 0 streams s >
+			blocked 2
 			d| > xreadgroup group g d block 0 streams s >
 			blocked 3
 			b| xadd s 3-1 a b
