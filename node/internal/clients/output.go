@@ -228,8 +228,5 @@ func (c *Client) dropOutput() {
 	c.updateUnreadOutput()
 }
 
-// HasOutput reports whether replies are waiting or being written.
-func (c *Client) HasOutput() bool { return c.W.Len() > 0 || c.out.size > 0 }
-
 // UnreadBytes returns how much output the clients other than replicas have not read yet.
 func (reg *Registry) UnreadBytes() int64 { return reg.unreadOutput }

@@ -52,7 +52,7 @@ func (rt *Runtime) scriptDebug(ctx *command.Ctx) {
 		ctx.Error(errNoDebugger)
 		return
 	}
-	if mode != 0 && c.HasOutput() {
+	if mode != 0 && c.W.Len() > 0 { // the client may already have read what the transport has taken
 		ctx.Error(command.ErrScriptDebug)
 		return
 	}
