@@ -1,5 +1,7 @@
 # make check applies these linters to the code that is newer than this file. Older code keeps its form.
 version: "2"
+run:
+  allow-parallel-runners: true
 linters:
   enable: [lll]
   settings:

@@ -1,6 +1,6 @@
 // Command manual writes the man pages for redislab and completion scripts for four shells: go run ./tui/manual DIR
 //
-// This package is only wiring; the tests of .ci/dist cover it.
+// This package is only wiring; make dist runs it, and the tests of package cli cover the commands.
 package main
 
 import (

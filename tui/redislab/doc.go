@@ -64,8 +64,8 @@
 //
 // --junit, --html and --out overwrite only an earlier result that nobody has edited. If the file has any other content, the command exits
 // with status 2. These flags write each file whole or not at all, and append to pipes and devices. They refuse to replace an input, an
-// empty .log, .conf or .aof file, or an earlier result to which something was added. report and explore notice every edit, by checksums in
-// the state folder. Outdated results are removed first, so a failed run leaves no old verdict.
+// empty .log, .conf or .aof file, or an earlier result to which something was added. Checksums show every edit.
+// Outdated results are removed first, so a failed run leaves no old verdict.
 //
 // Errors, events and results show (hidden) for a password in a URL, setting, flag, Redis command or echo line. A password of four or more
 // characters is also hidden wherever else it appears. Passwords remain visible in saved scenarios, Redis's replies, the output of
