@@ -40,6 +40,8 @@ export GOFLAGS := '-gcflags=all=-dwarf=false -c=1 -l' $(foreach p,$(HOT),'-gcfla
 endif
 # The compiler and most tests are short-lived, and need not collect garbage often.
 FEWER_COLLECTIONS = GOGC=200
+# Linux takes freed memory back only when it needs it, so the next test gets that memory without page faults.
+KEEP_PAGES = GODEBUG=madvdontneed=0,$(GODEBUG)
 
 # Tests of several packages run side by side, since many of them wait for servers. The time limit is far above what all take on a
 # busy machine: it is there for a test that hangs. make check runs go vet.
@@ -78,7 +80,7 @@ lab: build ## build the programs in bin, and open the lab in the terminal
 
 # `go doc ./node/testset` says how a test names its set.
 test: ## run the tests that need only Go, with every lesson in simulated time (PKG=./lab TESTFLAGS=-v)
-	REDISLAB_TESTS= $(TEST) $(FEWER_PACKAGES) $(TESTED) $(TESTFLAGS)
+	REDISLAB_TESTS= $(KEEP_PAGES) $(TEST) $(FEWER_PACKAGES) $(TESTED) $(TESTFLAGS)
 
 test-all: ## also the long tests, and those with real Redis, Chromium and Docker
 	REDISLAB_TESTS=all $(GOTESTSUM) '$(TESTED)' $(TESTLIMITS) $(TESTFLAGS)

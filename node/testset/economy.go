@@ -32,11 +32,10 @@ func OneThread() {
 	KeepMemory()
 }
 
-// KeepMemory is for the TestMain of a package whose tests start many nodes. Their live heap is small, so Go would
-// collect garbage hundreds of times a second. In the set Quick, KeepMemory lets the heap grow to 64 MB or more first.
+// KeepMemory is for the TestMain of a package whose tests start many nodes. In the set Quick, it makes Go collect
+// garbage less often. A higher percentage costs more in page faults than it saves.
 func KeepMemory() {
 	if !All.Runs() {
-		debug.SetGCPercent(1600)      // Go's smallest heap is 4 MB per 100 percent
-		debug.SetMemoryLimit(1 << 30) // for the few tests with a large heap
+		debug.SetGCPercent(400)
 	}
 }
