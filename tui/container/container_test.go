@@ -24,3 +24,11 @@ func TestContainerName(t *testing.T) {
 		}
 	}
 }
+
+func TestExecCommandLine(t *testing.T) {
+	for name, want := range map[string]string{"": "redis-cli", "lab": "docker exec -it lab redis-cli"} {
+		if got := ExecCommandLine(name, "redis-cli"); got != want {
+			t.Errorf("ExecCommandLine(%q) = %q, want %q", name, got, want)
+		}
+	}
+}

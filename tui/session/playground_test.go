@@ -24,12 +24,17 @@ func TestOnlyPlaygroundsGoBackAndOnlyLessonsHaveUnstartedNodes(t *testing.T) {
 			if replies, err := s.Probe(ctx, "node-1", []string{"PING"}); err != nil || replies[0].Text != "PONG" {
 				t.Errorf("Probe = %v, %v; want PONG", replies, err)
 			}
+			s.SaveCheckpoint()
+			s.RecordCommand("node-1", "PING")
+			s.RecordReply("PONG")
 			_, err := s.RunLabCommand(ctx, "stop node-2")
 			if err := errors.Join(err, os.Remove(s.Lab().MustNode("node-2").LogFile())); err != nil {
 				t.Fatal(err)
 			}
-			if got := s.CheckpointBefore(0) != nil; got != isPlayground {
-				t.Errorf("can go back = %t, want %t", got, isPlayground)
+			for line := range 2 {
+				if got := s.CheckpointBefore(line) != nil; got != isPlayground {
+					t.Errorf("can go back to line %d = %t, want %t", line, got, isPlayground)
+				}
 			}
 			if got := s.View(ctx).Nodes[1].Unstarted; got == isPlayground {
 				t.Errorf("Unstarted = %t, want %t", got, !isPlayground)
