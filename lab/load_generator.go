@@ -7,6 +7,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/lab/internal/ledger"
 	"redislab/lab/internal/load"
 	"redislab/lab/internal/outage"
 	"redislab/lab/say"
@@ -90,8 +91,13 @@ func (h loadHost) Read(ctx context.Context, c redis.Cmdable, key string) (stale 
 	return stale, err
 }
 
-func (h loadHost) Verify(ctx context.Context, c redis.Cmdable, key string) error {
-	return h.ledger.verify(ctx, c, key)
+func (h loadHost) Verify(ctx context.Context, keys []string) {
+	fates, _ := h.observer.lab.readBack(ctx, h.ledger, keys) // a key that can't be read now keeps its last finding
+	for _, key := range keys {
+		if fate, ok := fates[key]; ok {
+			h.ledger.record(map[string]ledger.Finding{key: fate.Finding})
+		}
+	}
 }
 
 func (h loadHost) Subscriber(s load.Shard) redis.UniversalClient {

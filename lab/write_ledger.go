@@ -123,21 +123,15 @@ func readStamp(ctx context.Context, c redis.Cmdable, key string, list bool) (Sta
 
 // Verify reads every key back to find the writes that were lost or applied twice. The report changes only when all keys could be read.
 func (g *Ledger) Verify(ctx context.Context, c redis.Cmdable) error {
-	return g.verify(ctx, c, g.account.Keys()...)
-}
-
-// verify is like Verify for some keys. It leaves out keys that nobody has written yet.
-func (g *Ledger) verify(ctx context.Context, c redis.Cmdable, keys ...string) error {
 	now, found := g.account.Now(), map[string]ledger.Finding{}
-	for _, key := range keys {
-		switch isList, ok := g.account.Lookup(key); {
-		case isList:
+	for _, key := range g.account.Keys() {
+		if isList, _ := g.account.Lookup(key); isList {
 			values, err := c.LRange(ctx, key, 0, -1).Result()
 			if err != nil {
 				return fmt.Errorf("ledger: verifying %q: %w", key, err)
 			}
 			found[key] = g.account.CompareList(key, values, now)
-		case ok:
+		} else {
 			seen, err := readStamp(ctx, c, key, false)
 			if err != nil {
 				return fmt.Errorf("ledger: verifying %q: %w", key, err)
@@ -145,6 +139,12 @@ func (g *Ledger) verify(ctx context.Context, c redis.Cmdable, keys ...string) er
 			found[key] = ledger.Finding{Lost: g.account.Missed(key, ledger.Stamp(seen), now)}
 		}
 	}
+	g.record(found)
+	return nil
+}
+
+// record puts the findings about some keys into the report.
+func (g *Ledger) record(found map[string]ledger.Finding) {
 	g.account.Record(found)
 	for key, f := range found {
 		if len(f.Lost) > 0 {
@@ -153,7 +153,6 @@ func (g *Ledger) verify(ctx context.Context, c redis.Cmdable, keys ...string) er
 			g.note(history.RanTwice, fmt.Sprint(key, " ", f.Duplicated[0]))
 		}
 	}
-	return nil
 }
 
 // Acked records that writes of the program under test were acknowledged. Each has a name, such as its key, by which [Ledger.Missing] can

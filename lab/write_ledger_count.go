@@ -15,36 +15,67 @@ import (
 // Nor does a reset while a scenario with expectations plays.
 func (l *Lab) CountWrites(ctx context.Context) WriteCount {
 	g := l.Ledger()
-	now, keys, lostEarlier := g.account.Now(), g.account.Keys(), g.account.LostBeforeTrim()
 	w := l.beforeResets.get().writes
-	w.Acknowledged, w.Lost = w.Acknowledged+g.Report().Acknowledged, w.Lost+lostEarlier
-	v := l.viewToJudge(ctx)
-	for _, key := range keys {
-		m, err := l.masterOf(v, key, "")
-		var missing []int // on the master, and on each successor
-		for _, id := range append([]string{m.Node}, m.Successors...) {
-			if n := 0; err == nil {
-				n, err = l.Node(id).countMissingWrites(ctx, g, key, now)
-				missing = append(missing, n)
-			}
-		}
-		if err != nil {
-			w.Err = cmp.Or(w.Err, err)
-			continue
-		}
-		w.Lost, w.AtRisk = w.Lost+missing[0], w.AtRisk+slices.Max(missing)-missing[0]
+	w.Acknowledged += g.Report().Acknowledged
+	w.Lost += g.account.LostBeforeTrim()
+	fates, err := l.readBack(ctx, g, g.account.Keys())
+	w.Err = cmp.Or(w.Err, err)
+	for _, fate := range fates {
+		w.Lost += len(fate.Lost)
+		w.AtRisk += fate.AtRisk
 	}
 	return w
 }
 
-// countMissingWrites returns how many writes to a key of the ledger the node lacks, of those acknowledged before the logical time now.
-func (n *Node) countMissingWrites(ctx context.Context, g *Ledger, key string, now ledger.Time) (int, error) {
+// readBack returns what has become of the writes to some keys of the ledger. Both CountWrites and the load of writes
+// count this way. It leaves out the keys that can't be read now, and returns the first such error.
+func (l *Lab) readBack(ctx context.Context, g *Ledger, keys []string) (map[string]ledger.Fate, error) {
+	// The view must be newer than the writes. Otherwise they may have gone to a master that the view doesn't know.
+	now := g.account.Now()
+	v := l.viewToJudge(ctx)
+	fates := map[string]ledger.Fate{}
+	var firstErr error
+	for _, key := range keys {
+		if _, isWritten := g.account.Lookup(key); !isWritten {
+			continue
+		}
+		fate, err := l.readBackKey(ctx, g, v, key, now)
+		if err != nil {
+			firstErr = cmp.Or(firstErr, err)
+			continue
+		}
+		fates[key] = fate
+	}
+	return fates, firstErr
+}
+
+func (l *Lab) readBackKey(ctx context.Context, g *Ledger, v View, key string, now ledger.Time) (ledger.Fate, error) {
+	m, err := l.masterOf(v, key, "")
+	if err != nil {
+		return ledger.Fate{}, err
+	}
+	var findings []ledger.Finding
+	for _, id := range append([]string{m.Node}, m.Successors...) {
+		f, err := l.Node(id).compareWrites(ctx, g, key, now, id != m.Node)
+		if err != nil {
+			return ledger.Fate{}, err
+		}
+		findings = append(findings, f)
+	}
+	return ledger.FateOf(findings[0], findings[1:]...), nil
+}
+
+// compareWrites compares the node's value of a key with the writes that were acknowledged before the logical time now.
+func (n *Node) compareWrites(
+	ctx context.Context, g *Ledger, key string, now ledger.Time, asReplica bool,
+) (ledger.Finding, error) {
 	isList, _ := g.account.Lookup(key)
 	commands := [][]string{{"GET", key}}
 	if isList {
 		commands = [][]string{{"LRANGE", key, "0", "-1"}}
 	}
-	if n.spec.Cluster {
+	// A master that has just given away its last slot may be a replica without the key. It must reply MOVED.
+	if n.spec.Cluster && asReplica {
 		commands = slices.Insert(commands, 0, []string{"READONLY"})
 	}
 	conn := n.adminConn() // not the prober's, which READONLY would change
@@ -56,12 +87,12 @@ func (n *Node) countMissingWrites(ctx context.Context, g *Ledger, key string, no
 		err = replies[len(replies)-1].Err()
 	}
 	if err != nil {
-		return 0, say.Errorf("node %s: %w", "%s：%w", n.ID(), err)
+		return ledger.Finding{}, say.Errorf("node %s: %w", "%s：%w", n.ID(), err)
 	}
 	reply := replies[len(replies)-1]
 	if isList {
-		return len(g.account.CompareList(key, reply.Strings(), now).Lost), nil
+		return g.account.CompareList(key, reply.Strings(), now), nil
 	}
 	stamp, _ := strconv.ParseUint(reply.Text, 10, 64) // 0 for no value, and for one that isn't the ledger's
-	return len(g.account.Missed(key, stamp, now)), nil
+	return ledger.Finding{Lost: g.account.Missed(key, stamp, now)}, nil
 }

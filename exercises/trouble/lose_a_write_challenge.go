@@ -33,9 +33,9 @@ func expectWritesAcknowledged() kit.Check {
 // and the check confirms a loss on the master.
 func expectLostByAFault() kit.Check {
 	c := expect.That("a fault has lost an acknowledged write", "故障导致已确认的写入丢失", func(ctx context.Context, r *kit.Run) (string, error) {
-		master, err := currentMaster(ctx, r)
-		if err == nil && r.Lab.Ledger().Report().Lost > 0 { // not earlier: during a failover, the sentinels may name a node that only lags
-			err = r.Lab.Ledger().Verify(ctx, master.Client())
+		chosen, err := r.View(ctx).MasterOf("")
+		if err == nil && !r.Lab.IsSilent(lab.ClientEnd, r.Lab.MustNode(chosen.Node).Addr()) {
+			err = r.Lab.Ledger().Verify(ctx, r.Lab.MustNode(chosen.Node).Client())
 		}
 		if err != nil {
 			return "", err
@@ -54,23 +54,6 @@ func expectLostByAFault() kit.Check {
 		return r.Lab.Ledger().Report().Lost > 0 && !slices.ContainsFunc(r.Events(), isFaultOrFailover)
 	}
 	return c
-}
-
-// currentMaster returns the node that most of the sentinels name as the master. If no sentinel answers, it returns the only master.
-func currentMaster(ctx context.Context, r *kit.Run) (*lab.Node, error) {
-	votes, best := map[string]int{}, "master"
-	for _, s := range r.Lab.Sentinels() {
-		if r.Lab.IsSilent(lab.ClientEnd, s.Addr()) {
-			continue
-		}
-		if id, err := expect.ReportedMaster(ctx, r, s.ID(), lab.MyMaster); err == nil {
-			votes[id]++
-			if votes[id] > votes[best] {
-				best = id
-			}
-		}
-	}
-	return r.Lab.FindNode(ctx, best)
 }
 
 // isFaultOrFailover reports whether an event is a fault or the beginning of a failover.

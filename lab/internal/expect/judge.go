@@ -18,7 +18,7 @@ import (
 type Writes struct {
 	Acknowledged int
 	Lost         int   // missing on the master
-	AtRisk       int   // on a master that a failover may replace, but missing on a node that may take its place
+	AtRisk       int   // lost or kept, depending on which node a failover makes the master
 	Err          error // why the writes could not be read back; Lost is then not reliable
 }
 

@@ -56,7 +56,7 @@ type keyHistory struct {
 	Finding
 }
 
-// Finding is what is wrong with the value of a key.
+// Finding is what is wrong with the value of a key. The stamps are in ascending order.
 type Finding struct{ Lost, Duplicated []Stamp }
 
 // Counts says how many writes and reads have had each fate.

@@ -41,7 +41,8 @@ type Host interface {
 type Ledger interface {
 	Push(ctx context.Context, c redis.Cmdable, key string) (stamp uint64, err error)
 	Read(ctx context.Context, c redis.Cmdable, key string) (stale bool, err error)
-	Verify(ctx context.Context, c redis.Cmdable, key string) error
+	// Verify looks for the writes on the keys' true masters. A client may be sent to one that has been replaced.
+	Verify(ctx context.Context, keys []string)
 	Trim(key string, n int) bool // stops tracking all but the last n writes once there are 2n, and reports whether it did
 	Lost() (count int, trackedStamps map[uint64]bool)
 }

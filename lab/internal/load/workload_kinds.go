@@ -2,7 +2,6 @@ package load
 
 import (
 	"context"
-	"slices"
 	"strconv"
 	"time"
 
@@ -22,33 +21,19 @@ var startFuncsByKind = map[view.LoadKind]func(life context.Context, p *Generator
 // verifyInterval is the time between two checks whether acknowledged writes are still there.
 const verifyInterval = 2 * time.Second
 
-// verifyTimeout is how long such a check may take. It reads one key after the other, maybe over slow links.
-const verifyTimeout = 10 * RequestTimeout
-
 // maxTrackedWrites is how many writes of a key the ledger keeps track of.
 const maxTrackedWrites = 20_000
 
 // verifyWrites keeps looking whether the acknowledged writes are still there, until life ends.
 func (p *Generator) verifyWrites(life context.Context) {
-	clients := map[string]redis.UniversalClient{}
 	for p.host.Clock().Sleep(life, verifyInterval+timerOffset/2) == nil {
+		var keys []string
 		p.mu.Lock()
-		parts := slices.Clone(p.parts)
-		p.mu.Unlock()
-		for _, part := range parts {
-			if len(part.Slots) > 0 {
-				part.Shard = parts[0].Shard // one client is enough for a cluster
-			}
-			if clients[part.Name] == nil {
-				clients[part.Name] = p.host.Client(part.Shard, false)
-			}
-			for _, key := range part.keys {
-				// A key that can't be read now may still be there: look again later. Other keys can be read in the meantime.
-				ctx, cancel := context.WithTimeout(life, verifyTimeout)
-				_ = p.host.Verify(ctx, clients[part.Name], key)
-				cancel()
-			}
+		for _, part := range p.parts {
+			keys = append(keys, part.keys...)
 		}
+		p.mu.Unlock()
+		p.host.Verify(life, keys)
 		lost, stamps := p.host.Lost()
 		p.mu.Lock()
 		p.counts.wrong = lost

@@ -107,6 +107,8 @@ func (x *groundTruth) check(f lesson.Frame) {
 	x.checkListed(f)
 	x.checkWhy(f)
 	x.checkFigures(f)
+	x.checkLostWrites(f)
+	x.checkNodeNumbers(f)
 	x.checkShards(f)
 	x.checkCaption(f)
 	x.checkReshard(f)
