@@ -40,6 +40,7 @@ func emptyMasterLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1), kit.AtLab("kill " + node2), program.Server(node2)},
 				Checks: []kit.Check{
 					expect.Down(node1),
+					expect.Restarted(node2),
 					expect.LinkDown(node2),
 					expect.Reply(node2, "0", "DBSIZE").For(250),
 				},

@@ -21,8 +21,12 @@ func failoverClientLesson() kit.Exercise {
 			{
 				Name: "ask",
 				Do:   startWriter,
-				Look: []kit.Cmd{kit.At(sentinel1, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster"), kit.At(sentinel1, "CLIENT LIST")},
+				Commands: []kit.Cmd{
+					kit.At(sentinel1, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster"), kit.At(node1, "SET found yes"),
+				},
+				Look: []kit.Cmd{kit.At(sentinel1, "CLIENT LIST")},
 				Checks: []kit.Check{
+					expect.Get(node1, "found", "yes"),
 					expectSentinelThenMaster(writerObserverVal).For(46),
 					expectListensAtASentinel().For(46),
 				},
