@@ -88,6 +88,9 @@ func (s *observerSet) unvisitedMaster() string {
 	dials, ids := o.Seen().Dials, o.lab.addresses.NodeIDs()
 	for _, e := range o.lab.Events() {
 		isPromotion := e.Kind == event.Role && e.Fields["role"] == string(Master)
+		if slices.ContainsFunc(o.generator.Stops(), func(s load.Stop) bool { return s.Has(e.At) }) {
+			continue
+		}
 		reaches := func(d DialSeen) bool { return d.Error == "" && ids[d.Addr] == e.Node }
 		if isPromotion && len(dials) > 0 && e.At.After(dials[0].At) && !slices.ContainsFunc(dials, reaches) {
 			return e.Node
