@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -54,6 +55,22 @@ func ProgramWords(line string) []string {
 		return nil
 	}
 	return append([]string{calls[0].Program}, calls[0].Args...)
+}
+
+// CutGrep splits a command for Redis at its first unquoted "| grep". filter returns the lines of a reply that the
+// greps select. It is nil if the line has none.
+func CutGrep(line string) (command string, filter func(reply string) string, err error) {
+	command, greps, err := cmdline.CutGreps(line)
+	if err != nil || greps == nil {
+		return command, nil, err
+	}
+	return command, func(reply string) string {
+		var selected strings.Builder
+		f := cmdline.Filter{Greps: greps, Out: &selected}
+		_, _ = io.WriteString(&f, reply) // a Filter never fails
+		f.Flush()
+		return strings.TrimSuffix(selected.String(), "\n")
+	}, nil
 }
 
 // Shell returns what runs the lab's [Programs]. A console can ask it for the Completions of a line, and for the lab's Equivalent command.
@@ -121,6 +138,10 @@ func (h programHost) NoteMembers(command string, ids []string) {
 	}
 }
 
+// bannerPattern matches the lines that a server logs at every start. They would push the others off a small console.
+var bannerPattern = regexp.MustCompile(`(?m)^.* [*#] (oO0OoO0OoO0Oo |\w+ version=|Configuration loaded|` +
+	`monotonic clock:|Running mode=|Server initialized).*\n`)
+
 func (h programHost) StartServer(ctx context.Context, id string, options []string, stdout, stderr io.Writer) (int, error) {
 	n := h.lab.Node(id)
 	n.lifecycleMu.Lock()
@@ -134,7 +155,8 @@ func (h programHost) StartServer(ctx context.Context, id string, options []strin
 	before, _ := os.ReadFile(n.LogFile()) // there is none before the first start
 	err := n.startInstance(ctx, options)
 	log, _ := os.ReadFile(n.LogFile())
-	fmt.Fprint(stdout, strings.TrimPrefix(string(log), string(before)))
+	added := strings.TrimPrefix(string(log), string(before))
+	_, _ = io.WriteString(stdout, bannerPattern.ReplaceAllString(added, "")) // a screen that is gone cancels the program
 	if err != nil {
 		fmt.Fprintln(stderr, cmp.Or(errors.Unwrap(err), err))
 		return 1, nil

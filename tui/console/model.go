@@ -99,6 +99,7 @@ func (d DoneMsg) Line() string {
 type command struct {
 	targetID        string // ID of the target for which it was typed
 	args            []string
+	filter          replyFilter
 	typed           string // the whole line, without a target
 	keepsPrompt     bool   // the line named its target, so the prompt stays where it is
 	followRedirects bool   // follow MOVED and ASK
@@ -108,6 +109,7 @@ type command struct {
 type streamMsg struct {
 	target, output string
 	err            error
+	filter         replyFilter
 }
 
 // New returns a console that connects with dial.
@@ -413,8 +415,7 @@ func (m Model) execLine(line string) (Model, tea.Cmd) {
 
 // startLine runs a line for the target with this index in the background. once means that the line named the target.
 func (m Model) startLine(at int, line string, once bool) (Model, tea.Cmd) {
-	args, ok := resp.SplitArgs(line)
-	c := command{args: args, keepsPrompt: once, followRedirects: m.followRedirects}
+	c := command{keepsPrompt: once, followRedirects: m.followRedirects}
 	switch to, cli, isPlainCLI := m.parseRedisCLI(at, line); {
 	case isPlainCLI && len(cli.args) == 0:
 		m.attached = cmp.Or(m.attached, &attachment{m.Target().ID, m.followRedirects})
@@ -426,9 +427,11 @@ func (m Model) startLine(at int, line string, once bool) (Model, tea.Cmd) {
 		at, c = to, cli
 	case m.targets[at].Line != nil, isForLab(line) && m.labIndex() >= 0:
 		return m.sendToLab(m.targets[m.labIndex()], at, line)
-	case !ok || len(args) == 0:
-		m.Print("Invalid argument(s)")
-		return m, nil
+	default:
+		if err := c.parse(line); err != nil {
+			m.Print(say.In(m.texts.Lang, err))
+			return m, nil
+		}
 	}
 	if strings.EqualFold(c.args[0], "clear") {
 		m.clear()
@@ -476,8 +479,9 @@ func (m Model) handleDone(msg DoneMsg) (Model, tea.Cmd) {
 	if msg.Redirect != nil && msg.followRedirects {
 		return m.followRedirect(msg)
 	}
-	if msg.Output != "" && !msg.isPrinted {
-		m.Print(msg.Output)
+	output := msg.shownOutput()
+	if output != "" && !msg.isPrinted {
+		m.Print(output)
 	}
 	if advice := m.adviceFor(msg); advice != "" {
 		m.Print(advice)
@@ -498,7 +502,15 @@ func (m Model) handleDone(msg DoneMsg) (Model, tea.Cmd) {
 	m.Print(m.texts.Streaming)
 	ctx, cancel := context.WithCancel(context.Background())
 	m.busyTargetID, m.cancel, m.streaming = msg.Target, cancel, true
-	return m, m.readStreamCmd(ctx, msg.Target)
+	return m, m.readStreamCmd(ctx, msg.Target, msg.filter)
+}
+
+// NextRequired returns the next line that the step asks for. Unlike Next, it leaves out the optional ones.
+func (m Model) NextRequired() (Suggestion, bool) {
+	if len(m.suggestions) == 0 {
+		return Suggestion{}, false
+	}
+	return m.suggestions[0], true
 }
 
 // dropSuggestion moves on to the next suggestion if the command was the current one.
@@ -522,17 +534,18 @@ func matchesSuggestion(s Suggestion, c command) bool {
 	return s.Target == c.targetID && slices.EqualFunc(args, c.args, strings.EqualFold)
 }
 
-func (m Model) readStreamCmd(ctx context.Context, target string) tea.Cmd {
+func (m Model) readStreamCmd(ctx context.Context, target string, filter replyFilter) tea.Cmd {
 	c := m.clients[target]
 	return func() tea.Msg {
 		out, err := c.Next(ctx)
-		return streamMsg{target, out, err}
+		return streamMsg{target, out, err, filter}
 	}
 }
 
 func (m Model) handleStream(msg streamMsg) (Model, tea.Cmd) {
-	if msg.output != "" {
-		m.Print(msg.output)
+	output := msg.filter.apply(msg.output)
+	if output != "" {
+		m.Print(output)
 	}
 	if msg.err != nil || m.clients[msg.target] == nil {
 		m.busyTargetID, m.streaming = "", false
@@ -541,7 +554,7 @@ func (m Model) handleStream(msg streamMsg) (Model, tea.Cmd) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	m.cancel = cancel
-	return m, m.readStreamCmd(ctx, msg.target)
+	return m, m.readStreamCmd(ctx, msg.target, msg.filter)
 }
 
 // Prompt returns the text before the input, which shows where the next line goes: the node's ID and the prompt of redis-cli.

@@ -222,10 +222,10 @@ func TestLongReplyOverflows(t *testing.T) {
 		msg  DoneMsg
 		want int
 	}{
-		{DoneMsg{Output: lines(6)}, 0},
-		{DoneMsg{Output: lines(7)}, 7},
-		{DoneMsg{Output: strings.Repeat("x", 60*6)}, 0},
-		{DoneMsg{Output: strings.Repeat("x", 60*6+1)}, 1},
+		{DoneMsg{Output: lines(7)}, 0},
+		{DoneMsg{Output: lines(8)}, 8},
+		{DoneMsg{Output: strings.Repeat("x", 60*7)}, 0},
+		{DoneMsg{Output: strings.Repeat("x", 60*7+1)}, 1},
 		{DoneMsg{Output: lines(80), streaming: true}, 0},
 		{DoneMsg{Output: lines(3 * maxPagerLines)}, maxPagerLines},
 	} {

@@ -38,10 +38,10 @@ func sanitized(lines []string) []string {
 // maxPagerLines limits the lines that Overflow returns.
 const maxPagerLines = 10 * maxOutputLines
 
-// Overflow returns the lines of a reply if the console is too low to show it together with its command. Otherwise it returns nil.
+// Overflow returns the lines of a reply if the console is too low to show it. Otherwise it returns nil.
 func (m Model) Overflow(msg DoneMsg) []string {
-	lines := strings.Split(strings.TrimSuffix(msg.Output, "\n"), "\n")
-	room := m.height - 2                              // for the command and the prompt
+	lines := strings.Split(strings.TrimSuffix(msg.shownOutput(), "\n"), "\n")
+	room := m.height - 1                              // one line is for the prompt
 	isPlan := strings.HasPrefix(msg.typed, "echo no") // it leaves nothing to watch
 	if msg.streaming || msg.Redirect != nil && msg.followRedirects || msg.ChangesTopology() && !isPlan {
 		return nil

@@ -71,3 +71,16 @@ func (f *Filter) Flush() {
 	}
 	f.line = f.line[:0]
 }
+
+// CutGreps splits a command for Redis at its first unquoted "| grep". greps is nil if there is none.
+func CutGreps(line string) (command string, greps []Grep, err error) {
+	spans := tokenPattern.FindAllStringIndex(line, -1)
+	token := func(i int) string { return line[spans[i][0]:spans[i][1]] }
+	for i := 1; i+1 < len(spans); i++ {
+		if token(i) == "|" && token(i+1) == "grep" {
+			piped, err := parseCall("cat " + line[spans[i][0]:])
+			return strings.TrimSpace(line[:spans[i][0]]), piped.Filters, err
+		}
+	}
+	return line, nil, nil
+}
