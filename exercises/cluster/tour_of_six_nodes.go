@@ -153,6 +153,7 @@ func expectWritesRecovered() kit.Check {
 		if err := clusterkit.WritesRecovered(r); err != nil {
 			return "", err
 		}
+		expect.CiteLastWrite(r, lab.KeyIn(clusterkit.FirstSlot3))
 		return r.Say("the outage is over", "中断已结束"), nil
 	}).In(clusterkit.ElectionTimeout)
 }

@@ -20,6 +20,8 @@ type Trace struct {
 	Omitted int      // how many calls are missing before the last
 	Sources []Source // what else it read through its Run
 	Seen    Text     // Result.Seen in both languages
+
+	Citations []Citation // the calls that the check names as its proof; see Run.Cite
 }
 
 // Call is a command that a check sent.

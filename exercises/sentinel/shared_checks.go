@@ -93,6 +93,7 @@ func mastersBySentinel(ctx context.Context, r *kit.Run) (map[string]string, erro
 		if err != nil {
 			return nil, err
 		}
+		r.Cite("", id)
 		out[s.ID()] = id
 	}
 	return out, nil

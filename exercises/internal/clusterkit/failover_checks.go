@@ -94,7 +94,11 @@ func SlotTakenOver(slot int, by string) kit.Check {
 			if o.Node != by {
 				return "", r.Errorf("the master is %s", "主节点是 %s", o.Node)
 			}
-			return expect.Role(by, "master").Probe(ctx, r)
+			seen, err := expect.Role(by, "master").Probe(ctx, r)
+			if err == nil {
+				expect.CiteSlotOwner(ctx, r, slot, by)
+			}
+			return seen, err
 		}).In(ElectionTimeout)
 }
 

@@ -26,7 +26,7 @@ func KeepWriting(ctx context.Context, r *kit.Run, seen *lab.Observer, client red
 	}
 	Program.Set(r, seen)
 	WriteEvery(r, writeInterval, limit, func(ctx context.Context, i int) error {
-		_, err := r.Lab.Ledger().Push(ctx, client, keys[i%len(keys)])
+		_, err := r.Lab.Ledger().Push(lab.WithCalls(ctx, recordWrites(r)), client, keys[i%len(keys)])
 		return err
 	})
 	return nil

@@ -137,7 +137,11 @@ func HasSlot(node string, slot int) kit.Check {
 			}
 			seen := r.Say("%s has %s according to %d of %s", "%[4]s 个节点中有 %[3]d 个认为 %[1]s 负责 %[2]s",
 				cmp.Or(o.Node, r.Say("nobody", "没有节点")), o.Slots, o.Agree, kit.Count(o.Of, "node", "nodes"))
-			return seen, ErrorIf(r, o.Node != node || o.Agree != o.Of, "not all say %s", "不是都认为是 %s", node)
+			if o.Node != node || o.Agree != o.Of {
+				return seen, r.Errorf("not all say %s", "不是都认为是 %s", node)
+			}
+			CiteSlotOwner(ctx, r, slot, node)
+			return seen, nil
 		}).In(GossipWithin)
 }
 

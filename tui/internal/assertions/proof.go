@@ -1,6 +1,7 @@
 package assertions
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -21,8 +22,40 @@ type Proof struct {
 	relevance int // how much the reply's line has in common with the check
 }
 
-// ProofOf returns the proof of a result. That is its last go-redis call other than PING, unless that has a long reply and an earlier long
-// reply has more to do with the check. ok is false if the check made no call.
+// maxProofs is how many different citations of a check are shown.
+const maxProofs = 3
+
+// ProofsOf returns the calls that a check cites. The same call with the same reply is listed once, for all its nodes.
+// For a check that cites none, it returns the guess of ProofOf, if there is one.
+func ProofsOf(r kit.Result) (proofs []Proof) {
+	for _, c := range r.Trace.Citations {
+		p := proofOf(c.Call, replyLines(c.Call), r)
+		p.Reply, p.Note = cmp.Or(ShortenIDs(oneLine(c.Part)), p.Reply), c.Meaning
+		same := slices.IndexFunc(proofs, func(o Proof) bool { return o.Call == p.Call && o.Reply == p.Reply })
+		if same < 0 {
+			proofs = append(proofs, p)
+		} else {
+			proofs[same].Node = joinNodes(proofs[same].Node, p.Node)
+		}
+	}
+	if guess, ok := ProofOf(r); ok && proofs == nil {
+		return []Proof{guess}
+	}
+	return proofs[max(0, len(proofs)-maxProofs):]
+}
+
+// joinNodes adds a node to a list of nodes, without repeating what their names share: "sentinel-1,2,3".
+func joinNodes(list, node string) string {
+	kind := node[:strings.LastIndex(node, "-")+1]
+	if strings.HasPrefix(list, kind) {
+		node = strings.TrimPrefix(node, kind)
+	}
+	return list + "," + node
+}
+
+// ProofOf guesses the proof of a result. That is its last go-redis call other than PING, unless that has a long
+// reply and an earlier long reply has more to do with the check.
+// ok is false if the check made no call.
 func ProofOf(r kit.Result) (p Proof, ok bool) {
 	calls := slices.DeleteFunc(slices.Clone(r.Trace.Calls), func(c kit.Call) bool { return c.Raw })
 	if others := slices.DeleteFunc(slices.Clone(calls), func(c kit.Call) bool { return c.Cmd.Name() == "ping" }); len(others) > 0 {
@@ -44,14 +77,15 @@ func ProofOf(r kit.Result) (p Proof, ok bool) {
 
 func proofOf(c kit.Call, lines []string, r kit.Result) Proof {
 	method, params := methodOf(c)
-	p := Proof{Node: c.Node, Call: shortenIDs(oneLine(method + "(" + strings.Join(params, ", ") + ")"))}
+	p := Proof{Node: c.Node, Call: ShortenIDs(oneLine(method + "(" + strings.Join(params, ", ") + ")"))}
 	p.Reply, p.relevance = decisiveLine(lines, r.Trace.Seen.En, r.Check+" "+r.Awaited)
 	if list, isList := c.Cmd.(*redis.StringSliceCmd); isList && len(list.Val()) > maxListItems { // its beginning would prove nothing
 		p.Reply, p.Note = fmt.Sprint("len ", len(list.Val())), r.Seen
 	} else if p.Reply == "" && len(lines) > 1 { // rather than a line that decided nothing
 		p.Reply, p.Note = "…", r.Seen
 	}
-	p.Reply, p.Note = shortenIDs(oneLine(clusterNodePattern.ReplaceAllString(p.Reply, "$1 $2$3$4"))), shortenIDs(oneLine(p.Note))
+	p.Reply = ShortenIDs(oneLine(clusterNodePattern.ReplaceAllString(p.Reply, "$1 $2$3$4")))
+	p.Note = ShortenIDs(oneLine(p.Note))
 	return p
 }
 
@@ -64,7 +98,8 @@ var (
 	clusterNodePattern = regexp.MustCompile(`^[0-9a-f]{40} (\S*)@\S+ (\S+)(?: -|( [0-9a-f]{40})) \d+ \d+ \d+ \w+(.*)$`)
 )
 
-func shortenIDs(s string) string { return idPattern.ReplaceAllString(s, "$1…") }
+// ShortenIDs cuts the node IDs and run IDs in a text to their first eight digits.
+func ShortenIDs(s string) string { return idPattern.ReplaceAllString(s, "$1…") }
 
 // decisiveLine returns the line of a reply that has the most in common with what the check saw and with its name, and how much that is. Of
 // several lines, it returns none if they mention none.
