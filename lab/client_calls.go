@@ -39,6 +39,9 @@ func (callHook) DialHook(next redis.DialHook) redis.DialHook { return next }
 // ProcessHook implements redis.Hook.
 func (h callHook) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 	return func(ctx context.Context, cmd redis.Cmder) error {
+		if err := checkCalls(ctx, cmd); err != nil {
+			return err
+		}
 		report, _ := ctx.Value(callFuncKey{}).(CallFunc)
 		if report == nil {
 			return next(ctx, cmd)
@@ -52,6 +55,9 @@ func (h callHook) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 // ProcessPipelineHook implements redis.Hook.
 func (h callHook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
 	return func(ctx context.Context, cmds []redis.Cmder) error {
+		if err := checkCalls(ctx, cmds...); err != nil {
+			return err
+		}
 		report, _ := ctx.Value(callFuncKey{}).(CallFunc)
 		if report == nil {
 			return next(ctx, cmds)

@@ -65,6 +65,11 @@ func (l *Lab) Do(ctx context.Context, line string) error {
 //
 //	out, err := l.Exec(ctx, "echo yes | redis-cli --cluster create node-1 node-2 node-3")
 func (l *Lab) Exec(ctx context.Context, line string) (answer string, err error) {
+	if g := guardOf(ctx); g != nil {
+		if err := g(strings.Fields(line)); err != nil {
+			return "", err
+		}
+	}
 	if line, err = l.Shell().ResolveKill(line); err != nil {
 		return "", err
 	}

@@ -184,6 +184,9 @@ func (r *Run) Wire(ctx context.Context, id string) (*wire.Conn, error) {
 
 // WireAddr opens a raw connection to an address on the lab's network.
 func (r *Run) WireAddr(ctx context.Context, addr string) (*wire.Conn, error) {
+	if err := refuseWhilePeeking(ctx); err != nil {
+		return nil, err
+	}
 	r.tracer.Load().addSource(FromWire)
 	return wire.Dial(ctx, r.dial, addr)
 }
