@@ -36,6 +36,7 @@ func clusterCheckLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.At(node2, "CLUSTER DELSLOTS 866"), kit.At(node3, "CLUSTER DELSLOTS 866")},
 				Look:     []kit.Cmd{program.Check(node1), kit.At(node1, "GET hello"), kit.At(node1, "GET mykey1"), kit.At(node2, "GET foo")},
 				Checks: []kit.Check{
+					expect.Fails(node3, clusterkit.SlotNotServedReply, "GET", "hello").In(expect.GossipWithin),
 					expect.Fails(node2, clusterkit.SlotNotServedReply, "GET", "hello").In(expect.GossipWithin).For(142),
 					expect.Fails(node1, clusterDownReply, "GET", "mykey1").In(expect.GossipWithin).For(142),
 					expect.Fails(node2, clusterDownReply, "GET", "foo").In(expect.GossipWithin).For(142),
@@ -50,6 +51,7 @@ func clusterCheckLesson() kit.Exercise {
 				},
 				Look: []kit.Cmd{program.Check(node1), kit.At(node1, "GET hello"), kit.At(node1, "GET mykey1"), kit.At(node2, "GET foo")},
 				Checks: []kit.Check{
+					expect.Config(node3, "cluster-require-full-coverage", "no"),
 					expect.Reply(node1, expect.Nil, "GET", "mykey1").In(expect.GossipWithin).For(142),
 					expect.Moved(node2, node3, "GET", "foo").In(expect.GossipWithin).For(142),
 					expect.Fails(node1, clusterkit.SlotNotServedReply, "GET", "hello").For(142),

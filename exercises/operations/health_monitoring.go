@@ -25,7 +25,10 @@ func healthLesson() kit.Exercise {
 				Name:     "alert",
 				Commands: []kit.Cmd{kit.AtLab("cut " + node1 + " " + node2), kit.AtLab("write " + node1 + " 50000")},
 				Look:     []kit.Cmd{kit.At(node1, "INFO replication")},
-				Checks:   []kit.Check{expectLagAlert(true).For(263)},
+				Checks: []kit.Check{
+					expectLinkWasCut(),
+					expectLagAlert(true).For(263),
+				},
 			},
 			{
 				Name:     "calm",

@@ -46,6 +46,7 @@ func noResendLesson() kit.Exercise {
 					kit.AtLab("cut " + node1 + " " + node2), kit.At(node1, "SET during stall"), kit.AtLab("heal"),
 				},
 				Checks: []kit.Check{
+					expectLinkWasCut(),
 					expect.Get(node2, "during", "stall").In(expect.SyncWithin).For(208),
 					expect.Resynced(node1, 0, 0).For(208),
 				},
@@ -158,4 +159,9 @@ func expectResentAfterReconnect() kit.Check {
 			n, err := bytesAfterResendVal.Get(r)
 			return r.Say("%d bytes", "%d 字节", n), err
 		})
+}
+
+// expectLinkWasCut expects a fault on a link since the learner's turn began.
+func expectLinkWasCut() kit.Check {
+	return expect.Event("you have cut the link", "你切断了连接", func(e lab.Event) bool { return e.Kind == lab.EventFault })
 }

@@ -50,6 +50,7 @@ func manualFailoverLesson() kit.Exercise {
 					kit.AtLab("restart " + node2), kit.AtLab("restart " + node3),
 				},
 				Checks: []kit.Check{
+					expect.Restarted(node2), expect.Restarted(node3),
 					expect.Role(node2, "master").For(212),
 					expect.Follows(node3, node2).For(212),
 					expect.Get(node3, "era", "new").For(212),

@@ -49,6 +49,7 @@ func minReplicasLesson() kit.Exercise {
 				Name:     "resume",
 				Commands: []kit.Cmd{kit.AtLab("resume " + node2), kit.AtLab("wait 1500ms"), kit.At(node1, "SET name queen")},
 				Checks: []kit.Check{
+					expect.Get(node1, "name", "queen"),
 					replkit.AcceptsWrites(node1).In(expect.SyncWithin).For(209, 276),
 					expect.Follows(node2, node1),
 				},

@@ -57,6 +57,7 @@ func staleReadsLesson() kit.Exercise {
 				Name:     "availability",
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1), kit.At(node2, "REPLICAOF NO ONE")},
 				Checks: []kit.Check{
+					expect.Down(node1),
 					expect.Role(node2, "master").For(211),
 					expect.Get(node2, "after-WAIT", fmt.Sprint(readRounds-1)).For(211),
 				},

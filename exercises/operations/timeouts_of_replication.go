@@ -38,7 +38,10 @@ func replicationTimeoutsLesson() kit.Exercise {
 				Answer:   expect.Shown(expect.If(expect.Resynced(node1, 0, 1), "breaks"), expect.If(expect.Resynced(node1, 0, 0), "nothing")),
 				Do:       expect.Sequence(kit.Lines(kit.At(node1, "CONFIG SET repl-ping-replica-period 10")), expect.StoreSyncs(node1)),
 				Commands: []kit.Cmd{kit.At(node2, "CONFIG SET repl-timeout 1"), kit.AtLab("wait 3s")},
-				Checks:   []kit.Check{expect.Resynced(node1, 0, 1).For(272)},
+				Checks: []kit.Check{
+					expect.Config(node2, "repl-timeout", "1"),
+					expect.Resynced(node1, 0, 1).For(272),
+				},
 			},
 			{
 				Name:     "right",

@@ -46,10 +46,29 @@ func replicationUserLesson() kit.Exercise {
 				Name:     "locked-out",
 				Commands: []kit.Cmd{kit.At(node1, "ACL SETUSER "+replicaUser+" off"), kit.At(node1, "CLIENT KILL TYPE replica")},
 				Look:     []kit.Cmd{kit.At(node2, "INFO replication")},
-				Checks:   []kit.Check{expect.LinkDown(node2).In(expect.SyncWithin), expect.Get(node2, planKey, "B")},
+				Checks: []kit.Check{
+					expectUserOff(replicaUser), expect.LinkDown(node2).In(expect.SyncWithin), expect.Get(node2, planKey, "B"),
+				},
 			},
 		},
 	}
+}
+
+// expectUserOff expects that the master lets a user log in no more.
+func expectUserOff(user string) kit.Check {
+	return expect.That("the user "+user+" is switched off", "用户 "+user+" 已禁用",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			users, err := expect.Ask(ctx, r, node1, "ACL", "LIST")
+			if err != nil {
+				return "", err
+			}
+			off := "user " + user + " off"
+			if !strings.Contains(users, off) {
+				return "", r.Errorf("the user is still on", "该用户仍处于启用状态")
+			}
+			r.Cite(off, "")
+			return off, nil
+		})
 }
 
 // expectLoggedInAs expects the replica's connection to belong to this user.

@@ -52,6 +52,7 @@ func quorumVersusMajorityLesson() kit.Exercise {
 				Pitfalls: []kit.Pitfall{{Name: "master-first", Fatal: true, Commands: []kit.Cmd{kit.AtLab("kill {val:new-master}"), waitForFailover()}}},
 				Look:     []kit.Cmd{ckquorumCmd(sentinel1), kit.At(sentinel1, "SENTINEL MASTER mymaster")},
 				Checks: []kit.Check{
+					expectMasterField(sentinel2, "quorum", "2"),
 					expectODownReached(sentinel1, "{val:new-master}", "#quorum 2/2").For(223),
 					expectEventReported("", "+try-failover").For(223),
 					expectNoFailover(2*time.Minute, 2500*time.Millisecond, matchEvent("", "+try-failover")).For(223),

@@ -28,7 +28,10 @@ func upgradeLesson() kit.Exercise {
 				Answer:   expect.Answer("no", expect.If(expect.Follows(node1, node2), "yes")),
 				Do:       expect.StoreSyncs(node2),
 				Commands: []kit.Cmd{kit.At(node2, "REPLICAOF NO ONE"), followNew},
-				Checks:   []kit.Check{expect.Follows(node1, node2), expect.Resynced(node2, 0, 1)},
+				Checks: []kit.Check{
+					expect.Role(node2, "master"),
+					expect.Follows(node1, node2), expect.Resynced(node2, 0, 1),
+				},
 			},
 			{
 				Name:     "new-command",

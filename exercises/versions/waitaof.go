@@ -50,7 +50,10 @@ func waitAOFLesson() kit.Exercise {
 				Name:     "no-undo",
 				Answer:   answerKeySurvives("order:3"),
 				Commands: []kit.Cmd{kit.AtLab("kill " + node2), kit.At(node1, "SET order:3 paid"), kit.At(node1, "WAITAOF 1 1 2000")},
-				Checks:   []kit.Check{expect.Down(node2), expect.Get(node1, "order:3", "paid"), expectWriteFsynced(0)},
+				Checks: []kit.Check{
+					expect.Called(node1, "waitaof", 1),
+					expect.Down(node2), expect.Get(node1, "order:3", "paid"), expectWriteFsynced(0),
+				},
 			},
 		},
 	}
