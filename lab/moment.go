@@ -129,7 +129,8 @@ func (l *Lab) Moment(at time.Duration, lines int) *Moment {
 func (n *Node) snapshot() (m nodeSnapshot, err error) {
 	n.lifecycleMu.Lock()
 	defer n.lifecycleMu.Unlock()
-	m = nodeSnapshot{state: n.State(), isPoweredOff: n.IsPoweredOff(), addr: n.Addr(), firstAddr: n.lease.First(), clusterID: n.ClusterID(), diskFiles: map[string][]byte{}}
+	m = nodeSnapshot{state: n.State(), isPoweredOff: n.IsPoweredOff(), clusterID: n.ClusterID()}
+	m.addr, m.firstAddr = n.Addr(), n.lease.First()
 	n.mu.Lock()
 	m.diskFault, m.savedMaxMemory = n.activeDiskFault, n.savedMaxMemory
 	n.mu.Unlock()
@@ -152,8 +153,14 @@ func (n *Node) snapshot() (m nodeSnapshot, err error) {
 			}
 		}
 	}
-	size := int64(0)
-	err = fs.WalkDir(os.DirFS(n.dir), ".", func(path string, d fs.DirEntry, err error) error {
+	m.diskFiles, err = n.readFolder()
+	return m, err
+}
+
+// readFolder returns the node's files, except for its log.
+func (n *Node) readFolder() (map[string][]byte, error) {
+	found, size := map[string][]byte{}, int64(0)
+	err := fs.WalkDir(os.DirFS(n.dir), ".", func(path string, d fs.DirEntry, err error) error {
 		if err != nil || !d.Type().IsRegular() || path == filepath.Base(n.LogFile()) || strings.HasPrefix(path, "temp-") {
 			return nil // a file may disappear at any time
 		}
@@ -163,11 +170,11 @@ func (n *Node) snapshot() (m nodeSnapshot, err error) {
 			}
 		}
 		if data, err := os.ReadFile(filepath.Join(n.dir, path)); err == nil {
-			m.diskFiles[path] = data
+			found[path] = data
 		}
 		return nil
 	})
-	return m, err
+	return found, err
 }
 
 // addrsConsideredDown returns the addresses of the masters, in a cluster of all nodes, that a node considers down. refuses reports whether

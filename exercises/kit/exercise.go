@@ -50,6 +50,8 @@ type Exercise struct {
 	// Back returns a playground that begins at a moment of this one. Only playgrounds have it.
 	Back func(*lab.Moment) Exercise
 	From *lab.Moment // where the lab begins; nil for the beginning
+	// FromStep is the index of the step that the lesson has reached at that moment.
+	FromStep int
 	// Challenge means that the learner is only told the symptoms. The last hint says what to type.
 	Challenge bool
 	// Searchable means that the learner may have the lab search for faults that lose a write, as in every playground.

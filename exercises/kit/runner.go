@@ -81,7 +81,7 @@ func WithPorts(base int) Option {
 
 // New returns a runner. Its Start method starts the lab on b, and the runner closes that lab in Close.
 func New(ex Exercise, b lab.Backend, mode Mode, l Lang, opts ...Option) *Runner {
-	r := &Runner{exercise: ex, backend: b, mode: mode, lang: l, guessesByStep: map[int]int{}}
+	r := &Runner{exercise: ex, backend: b, mode: mode, lang: l, stepIndex: ex.FromStep, guessesByStep: map[int]int{}}
 	for _, o := range opts {
 		o(r)
 	}
