@@ -17,6 +17,7 @@
 //	kit                  lessons, steps, checks and their runner
 //	kit/expect           the checks that most lessons need
 //	kit/wire             the Redis protocol by hand
+//	walkthrough          the steps in the order of the source documents
 //	own                  lessons that are written in Markdown alone
 //	play                 playgrounds and the demo
 //	internal/replkit     helpers for the chapters on replication
@@ -36,6 +37,7 @@
 //	failures             which failures a cluster survives
 //	bus                  the cluster bus
 //	living               uneven load, and replacing nodes
+//	documents            the hands-on parts of the walkthroughs
 //	versions             what has changed since Redis 7.0
 //	trouble              challenges
 //	incidents            challenges from public reports

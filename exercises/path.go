@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"redislab/exercises/cluster"
+	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 )
 
@@ -47,16 +48,18 @@ func BuildPath() kit.Chapter {
 	)
 }
 
-// DocumentPorts returns the port that the source documents give to the first node of a lesson of [BuildPath], followed by any second
-// choice. Sentinels listen 10000 above that port. It returns nil for other lessons.
+// DocumentPorts returns the port that the source documents give to the first node of a hands-on lesson, followed
+// by any second choice. Sentinels listen 10000 above that port. It returns nil for other lessons.
 func DocumentPorts(lessonID string) []int {
 	switch lessonID {
-	case "replication/start-all", "replication/read-only":
+	case "replication/start-all", "replication/read-only", documents.ReplicasID:
 		return []int{8001}
-	case "sentinel/first-look", "sentinel/failover":
+	case "sentinel/first-look", "sentinel/failover", documents.SentinelsID:
 		return []int{9001}
-	case "cluster/settings", "cluster/create":
+	case "cluster/settings", "cluster/create", documents.ClusterID:
 		return []int{7001}
+	case documents.SingleID, documents.ResizeID:
+		return []int{6379, 7001}
 	case "cluster/redirects", "clusterwork/grow", "clusterwork/shrink": // these follow the second document, whose port is often taken
 		return []int{6379, 7001}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
+	"redislab/exercises/walkthrough"
 	"redislab/lab"
 )
 
@@ -53,6 +54,11 @@ func PrintCurriculum(w io.Writer, chapters []kit.Chapter, l kit.Lang, asJSON boo
 		}
 	}
 	_, err := fmt.Fprintf(w, "\n%s (%s)\n", exercises.BuildPath().Title.In(l), exercises.BuildPathID) // its lessons are listed above
+	for _, d := range walkthrough.Documents() {
+		if err == nil {
+			_, err = fmt.Fprintf(w, "%s (%s)\n", d.Title.In(l), d.ID)
+		}
+	}
 	return err
 }
 

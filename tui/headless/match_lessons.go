@@ -7,11 +7,12 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
+	"redislab/exercises/walkthrough"
 	"redislab/lab/textfile"
 )
 
-// MatchLessons returns the lessons that words name. A word is "all", a chapter, a lesson's ID, or the last part of an
-// ID if that is unique. Each lesson appears once, in the order of the words.
+// MatchLessons returns the lessons that words name. A word is "all", a chapter, a course, a document, a lesson's ID,
+// or the last part of an ID if that is unique. Each lesson appears once, in the order of the words.
 func MatchLessons(chapters []kit.Chapter, words []string) ([]kit.Exercise, error) {
 	var out []kit.Exercise
 	seen := map[string]bool{}
@@ -23,6 +24,9 @@ func MatchLessons(chapters []kit.Chapter, words []string) ([]kit.Exercise, error
 		}
 		if w == exercises.BuildPathID && len(found) == 0 {
 			found = exercises.BuildPath().Lessons
+		}
+		if d, ok := walkthrough.Find(w); ok && len(found) == 0 {
+			found = d.Lessons()
 		}
 		if len(found) == 0 {
 			return nil, unknownNameError(chapters, w)
@@ -80,6 +84,9 @@ func unknownNameError(chapters []kit.Chapter, w string) error {
 		list = append(list, near{id, cost})
 	}
 	add(exercises.BuildPathID)
+	for _, d := range walkthrough.Documents() {
+		add(d.ID)
+	}
 	for _, ch := range chapters {
 		add(ch.ID)
 		for _, ex := range ch.Lessons {

@@ -108,7 +108,8 @@ func solutionChanges(s kit.Step) bool {
 
 // Every line that these don't match counts as a change.
 var (
-	harmlessLabLine = regexp.MustCompile(`^(wait \S+$|echo no \| redis-cli --cluster )`) // the second declines the plan
+	harmlessLabLine = regexp.MustCompile(`^(wait \S+$|redis-cli -c -p \S+ get |` +
+		`echo no \| redis-cli --cluster )`) // it declines the plan
 	readOnlyCommand = regexp.MustCompile(`^(GET|MGET|STRLEN|KEYS|SORT_RO|ASKING|READONLY|` +
 		`CLUSTER (INFO|MYID|MYSHARDID|REPLICAS|GETKEYSINSLOT)|SENTINEL GET-MASTER-ADDR-BY-NAME)( |$)`)
 )

@@ -43,8 +43,12 @@ func AddNode(node, member string) kit.Cmd {
 func DelNode(node, member string) kit.Cmd { return cluster("del-node {addr:%s} {id:%s}", member, node) }
 
 // Reshard moves the lowest slots of a master to another master.
-func Reshard(slots int, from, to string) kit.Cmd {
-	return cluster("reshard {addr:%s} --cluster-from {id:%s} --cluster-to {id:%s} --cluster-slots %d --cluster-yes", to, from, to, slots)
+func Reshard(slots int, from, to string) kit.Cmd { return ReshardVia(to, slots, from, to) }
+
+// ReshardVia is like Reshard, and enters the cluster through member.
+func ReshardVia(member string, slots int, from, to string) kit.Cmd {
+	return cluster("reshard {addr:%s} --cluster-from {id:%s} --cluster-to {id:%s} --cluster-slots %d --cluster-yes",
+		member, from, to, slots)
 }
 
 func cluster(format string, args ...any) kit.Cmd {

@@ -1,0 +1,49 @@
+// Package documents is the chapter "Build and keep". It has the hands-on parts of the first two source documents,
+// with their commands, keys and ports. Package walkthrough puts the steps into the documents' sections.
+//
+// A learner may leave at any step, and come back to the same nodes. So no step uses the values or events of an earlier
+// one, and each Do may run twice.
+//
+//	for _, ex := range documents.Lessons() { … }
+package documents
+
+import (
+	"embed"
+
+	"redislab/exercises/kit"
+)
+
+//go:embed *.md
+var lessonMarkdown embed.FS
+
+// ChapterID is the ID of this chapter.
+const ChapterID = "documents"
+
+// The IDs of the lessons. The first four follow the first document, and ResizeID follows the second.
+const (
+	SingleID    = ChapterID + "/build-single"
+	ReplicasID  = ChapterID + "/build-replicas"
+	SentinelsID = ChapterID + "/build-sentinels"
+	ClusterID   = ChapterID + "/build-cluster"
+	ResizeID    = ChapterID + "/grow-and-shrink"
+)
+
+const (
+	node1, node2, node3, node4 = "node-1", "node-2", "node-3", "node-4"
+	node5, node6, node7, node8 = "node-5", "node-6", "node-7", "node-8"
+)
+
+// Lessons returns the chapter's lessons in order.
+func Lessons() []kit.Exercise {
+	return kit.Bind(lessonMarkdown, singleLesson(), replicasLesson(), sentinelsLesson(), clusterLesson(), resizeLesson())
+}
+
+// cli returns a command for a node, written for a shell as in the documents.
+func cli(node, command string) kit.Cmd {
+	return kit.AtLab("redis-cli -p {port:" + node + "} " + command)
+}
+
+// clusterCLI is like cli, but redis-cli follows redirections.
+func clusterCLI(node, command string) kit.Cmd {
+	return kit.AtLab("redis-cli -c -p {port:" + node + "} " + command)
+}

@@ -1,0 +1,91 @@
+package walkthrough
+
+import (
+	"slices"
+
+	"redislab/exercises/documents"
+	"redislab/exercises/kit"
+)
+
+// Position is a step of a document: the index of its section, and its index in that section's Steps.
+type Position struct{ Section, Step int }
+
+// At returns the step at a position.
+func (d Document) At(p Position) Step { return d.Sections[p.Section].Steps[p.Step] }
+
+// Leg returns the positions from p on that one lab can take without a break: consecutive steps of one lesson. A leg
+// may cross several sections.
+func (d Document) Leg(p Position) (leg []Position) {
+	first := d.At(p)
+	for ok := true; ok && d.At(p) == (Step{first.Lesson, first.Index + len(leg)}); p, ok = d.After(p) {
+		leg = append(leg, p)
+	}
+	return leg
+}
+
+// After returns the position after p. ok is false at the document's end.
+func (d Document) After(p Position) (next Position, ok bool) {
+	if p.Step+1 < len(d.Sections[p.Section].Steps) {
+		return Position{p.Section, p.Step + 1}, true
+	}
+	return Position{Section: p.Section + 1}, p.Section+1 < len(d.Sections)
+}
+
+// Learner is how far somebody has got, on their backend.
+type Learner interface {
+	HasPassed(lesson, step string) bool // in any mode
+	CanRun(kit.Exercise) bool
+}
+
+// Progress returns how many of the section's steps the learner has passed, of those that can run.
+func (s Section) Progress(l Learner) (passed, runnable int) {
+	for _, step := range s.Steps {
+		if !l.CanRun(*step.Lesson) {
+			continue
+		}
+		runnable++
+		if l.HasPassed(step.Lesson.ID, step.Name()) {
+			passed++
+		}
+	}
+	return passed, runnable
+}
+
+// IsDone reports whether the learner has passed all the steps that can run, and there are any.
+func (s Section) IsDone(l Learner) bool {
+	passed, runnable := s.Progress(l)
+	return runnable > 0 && passed == runnable
+}
+
+// StepToTake returns the index of the first step that can run and isn't passed. If all are passed, the section begins
+// again. ok is false if no step can run.
+func (s Section) StepToTake(l Learner) (index int, ok bool) {
+	isDone := s.IsDone(l)
+	index = slices.IndexFunc(s.Steps, func(step Step) bool {
+		return l.CanRun(*step.Lesson) && (isDone || !l.HasPassed(step.Lesson.ID, step.Name()))
+	})
+	return index, index >= 0
+}
+
+// SectionToTake returns the index of the section to go on with: the first one with steps left, from the last hands-on
+// one that the learner has begun. So skipped sections come last.
+// It returns 0 if no steps are left.
+func (d Document) SectionToTake(l Learner) int {
+	lastBegun := 0
+	for i, s := range d.Sections {
+		if passed, _ := s.Progress(l); passed > 0 && s.isOwn() {
+			lastBegun = i
+		}
+	}
+	for i := range d.Sections {
+		at := (lastBegun + i) % len(d.Sections)
+		if passed, runnable := d.Sections[at].Progress(l); passed < runnable {
+			return at
+		}
+	}
+	return 0
+}
+
+// isOwn reports whether the section begins with a hands-on lesson. Learners pass the steps of other lessons in other
+// courses too, so those don't show where they are in a document.
+func (s Section) isOwn() bool { return s.Steps[0].Lesson.Chapter == documents.ChapterID }

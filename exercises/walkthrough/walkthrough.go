@@ -1,0 +1,170 @@
+// Package walkthrough arranges the lessons' steps in the order of the five source documents, section by section.
+//
+//	for _, s := range walkthrough.Documents()[1].Sections {
+//		fmt.Println(s.Number, s.Title.En, s.Steps)
+//	}
+package walkthrough
+
+import (
+	"embed"
+	"slices"
+	"strings"
+	"sync"
+
+	"redislab/exercises"
+	"redislab/exercises/kit"
+)
+
+// sectionMarkdown has the titles and summaries, in the format of a lesson whose steps are the sections.
+//
+//go:embed *.md
+var sectionMarkdown embed.FS
+
+// Document is the walkthrough of a source document.
+type Document struct {
+	ID             string // "document-2"; redislab run and a class's plan take it like a chapter's
+	Title, Summary kit.Text
+	IsHandsOn      bool // the learner types the commands, whatever their mode
+	Sections       []Section
+}
+
+// Section is a section of a source document.
+type Section struct {
+	Number         string // the document's own, if it numbers its sections
+	Title, Summary kit.Text
+	Claims         []int // the numbers of its exercises.Item
+	Steps          []Step
+}
+
+// Step is a step of a lesson.
+type Step struct {
+	Lesson *kit.Exercise
+	Index  int // in the lesson's Steps
+}
+
+// Name returns the step's name in its lesson.
+func (s Step) Name() string { return s.Lesson.Steps[s.Index].Name }
+
+// Documents returns the walkthroughs in order. All callers share the result, and must not change it.
+func Documents() []Document { return builtDocuments() }
+
+var builtDocuments = sync.OnceValue(func() (all []Document) {
+	lessons := exercises.All()
+	for _, o := range outlines() {
+		all = append(all, o.build(lessons))
+	}
+	return all
+})
+
+// Find returns the walkthrough with an ID.
+func Find(id string) (Document, bool) {
+	at := slices.IndexFunc(Documents(), func(d Document) bool { return d.ID == id })
+	if at < 0 {
+		return Document{}, false
+	}
+	return Documents()[at], true
+}
+
+// Lessons returns the lessons that the walkthrough has steps of, in the order of their first step.
+func (d Document) Lessons() (lessons []kit.Exercise) {
+	var seen []string
+	for _, section := range d.Sections {
+		for _, step := range section.Steps {
+			if !slices.Contains(seen, step.Lesson.ID) {
+				seen = append(seen, step.Lesson.ID)
+				lessons = append(lessons, *step.Lesson)
+			}
+		}
+	}
+	return lessons
+}
+
+// outline is a document as the table in outlines.go describes it.
+type outline struct {
+	id        string
+	isHandsOn bool
+	sections  []sectionOutline
+}
+
+// sectionOutline is a section. Without stretches, it takes the steps that prove its claims.
+type sectionOutline struct {
+	number                string
+	firstClaim, lastClaim int
+	stretches             []stretch
+}
+
+// stretch is a lesson up to one of its steps. It begins where the document last left that lesson, so a learner reads
+// each lesson from its first step on.
+type stretch struct{ lesson, lastStep string }
+
+func (o outline) build(lessons []kit.Exercise) Document {
+	texts := kit.Exercise{ID: o.id}
+	for _, s := range o.sections {
+		texts.Steps = append(texts.Steps, kit.Step{Name: s.number})
+	}
+	texts = kit.Bind(sectionMarkdown, texts)[0]
+	en, _ := texts.Page(kit.En) // a test checks that no text is missing
+	zh, _ := texts.Page(kit.Zh)
+
+	d := Document{ID: o.id, Title: texts.Title, Summary: texts.Summary, IsHandsOn: o.isHandsOn}
+	stepsTaken := map[string]int{} // by lesson
+	for i, s := range o.sections {
+		section := Section{Number: s.number, Title: texts.Steps[i].Title}
+		section.Summary = kit.T(en.Steps[s.number].Body, zh.Steps[s.number].Body)
+		for claim := s.firstClaim; claim <= s.lastClaim; claim++ {
+			section.Claims = append(section.Claims, claim)
+		}
+		for _, last := range s.lastSteps(lessons) {
+			for ; stepsTaken[last.Lesson.ID] <= last.Index; stepsTaken[last.Lesson.ID]++ {
+				section.Steps = append(section.Steps, Step{last.Lesson, stepsTaken[last.Lesson.ID]})
+			}
+		}
+		d.Sections = append(d.Sections, section)
+	}
+	return d
+}
+
+// lastSteps returns the last step of each lesson that the section takes.
+func (s sectionOutline) lastSteps(lessons []kit.Exercise) (last []Step) {
+	for _, part := range s.stretches {
+		lesson := &lessons[slices.IndexFunc(lessons, func(ex kit.Exercise) bool { return ex.ID == part.lesson })]
+		index := slices.IndexFunc(lesson.Steps, func(st kit.Step) bool { return st.Name == part.lastStep })
+		last = append(last, Step{lesson, index})
+	}
+	if len(s.stretches) > 0 {
+		return last
+	}
+	for claim := s.firstClaim; claim <= s.lastClaim; claim++ {
+		proof, _ := ProofOf(claim, lessons) // every claim has one
+		at := slices.IndexFunc(last, func(st Step) bool { return st.Lesson == proof.Lesson })
+		if at < 0 {
+			last = append(last, proof)
+		} else {
+			last[at].Index = max(last[at].Index, proof.Index)
+		}
+	}
+	return last
+}
+
+// ProofOf returns the step whose checks prove or disprove a claim, in the lesson that lists the claim among its Items.
+// Of several such steps it returns the first that asks for a prediction, or else the first.
+func ProofOf(claim int, lessons []kit.Exercise) (proof Step, ok bool) {
+	home := slices.IndexFunc(lessons, func(ex kit.Exercise) bool { return slices.Contains(ex.Items, claim) })
+	if home < 0 {
+		return Step{}, false
+	}
+	provesClaim := func(c kit.Check) bool { return slices.Contains(c.Items, claim) }
+	for i, step := range lessons[home].Steps {
+		switch {
+		case !slices.ContainsFunc(step.Checks, provesClaim):
+		case step.Question != nil:
+			return Step{&lessons[home], i}, true
+		case !ok:
+			proof, ok = Step{&lessons[home], i}, true
+		}
+	}
+	return proof, ok
+}
+
+// Heading returns the section's number and title.
+func (s Section) Heading(l kit.Lang) string { return strings.TrimSpace(s.Number + " " + s.Title.In(l)) }
