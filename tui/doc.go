@@ -29,7 +29,7 @@
 //	page/welcome         the start screen
 //	page/curriculum      the list of lessons
 //	page/lesson          a lesson or playground
-//	page/handout         the tutorials' claims, with our verdicts
+//	page/handout         the documents' sections, and their claims with our verdicts
 //	page/recap           the summary of the first path
 //	page/follow          redislab watch
 //
@@ -41,6 +41,7 @@
 //	i18n                 the program's texts, in English and Chinese
 //	widget               frames, menus, Markdown and word wrap; it knows nothing of Redis
 //	internal/watch       the source of views for redislab watch
+//	internal/kept        stores the nodes of the hands-on lessons
 //	internal/savedtest   turns a learner's actions into a Go test
 //
 // Pictures and panes:

@@ -8,7 +8,6 @@ package app
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	tea "github.com/charmbracelet/bubbletea"
@@ -18,6 +17,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/say"
 	"redislab/tui/i18n"
+	"redislab/tui/internal/kept"
 	"redislab/tui/page"
 	"redislab/tui/page/curriculum"
 	"redislab/tui/page/follow"
@@ -51,11 +51,12 @@ type Config struct {
 	Demo            kit.Exercise     // the demonstration, which is in no chapter
 	ShowStartScreen bool             // begin at the start screen instead of the list
 	Store           Store
-	WhyUnsaved      error  // set if Store saves nothing; the first page then says so
-	StartupNotice   string // shown at the start
-	LastLessonID    string // the ID of the lesson that was taken last
-	OpenLessonID    string // the ID of the lesson to open at once; "" for the list
-	OpenAsScene     bool   // open OpenLessonID as a scene: see page.OpenLesson
+	KeptLabs        *kept.Labs // nil if the hands-on lessons keep no nodes
+	WhyUnsaved      error      // set if Store saves nothing; the first page then says so
+	StartupNotice   string     // shown at the start
+	LastLessonID    string     // the ID of the lesson that was taken last
+	OpenLessonID    string     // the ID of the lesson to open at once; "" for the list
+	OpenAsScene     bool       // open OpenLessonID as a scene: see page.OpenLesson
 	// SaveSummary writes the summary of the path to a new file, and returns the name of the file.
 	SaveSummary         func(markdown string) (file string, err error)
 	OpenSession         func(ex kit.Exercise, mode kit.Mode, l i18n.Lang) (lesson.Session, error)
@@ -186,7 +187,7 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		}
 		return m, m.saveSettings()
 	case page.SetMode:
-		if m.common.InScene || m.common.OnBuildPath { // the change lasts only as long as the lesson
+		if m.common.InScene || m.common.IsHandsOn() { // the change lasts only as long as the lesson
 			return m, nil
 		}
 		m.common.Mode, m.common.MustAskMode = msg.Mode, false
@@ -216,8 +217,12 @@ func (m *Model) navigate(msg tea.Msg) tea.Cmd {
 	case page.OpenWatch:
 		return m.openWatch()
 	case page.OpenHandout:
-		h := handout.New(m.common, m.cfg.Claims, slices.Concat(m.cfg.Chapters, m.cfg.HiddenChapters), m.missingCapabilities)
-		m.handout = &h
+		m.openHandout()
+	case page.OpenDocument:
+		m.openHandout()
+		m.handout.ShowDocument(msg.ID)
+	case page.OpenSection:
+		return m.openSection(msg)
 	case page.OpenRecap:
 		m.openRecap()
 	case page.OpenStartScreen:
@@ -270,13 +275,23 @@ func (m *Model) closePage(at string) {
 	if m.lesson == nil && m.modePrompt == nil {
 		m.handout, m.recap = nil, nil
 	}
+	if m.common.Walk != nil {
+		m.selectOpenSection()
+	}
 	m.closeWatch()
 	m.closeLesson()
 	m.lessonList.Select(at)
+	if err := m.cfg.KeptLabs.TakeError(); err != nil {
+		m.showNotice(say.In(m.common.Lang, err))
+	}
 }
 
-// showNotice shows a line on the start screen or in the list, until the next key.
+// showNotice shows a line on the page below the lesson, until the next key.
 func (m *Model) showNotice(text string) {
+	if m.handout != nil {
+		m.handout.Notice = text
+		return
+	}
 	if m.startScreen != nil {
 		m.startScreen.Notice = text
 		return

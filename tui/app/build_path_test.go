@@ -18,8 +18,9 @@ func TestBuildPath(t *testing.T) {
 	if err := s.diskStore.Pass(path[1].ID, "do", path[1].Steps[0].Name); err != nil {
 		t.Fatal(err)
 	}
+	s.press("b")
 	s.wantText("2/9")
-	if s.press("b enter"); s.Status().Step != 1 {
+	if s.press("b"); s.Status().Step != 1 {
 		t.Errorf("resumed at step %d, want 1", s.Status().Step)
 	}
 	for _, ex := range slices.Concat(path[1:2], path[3:]) {
@@ -28,7 +29,7 @@ func TestBuildPath(t *testing.T) {
 		}
 		s.finishLesson()
 	}
-	s.wantText("You have built it all", "9/9")
+	s.wantText("9/9")
 	if got := s.diskStore.Settings(); got != (state.Settings{Lang: "en"}) {
 		t.Errorf("settings = %+v, want no mode and no lesson", got)
 	}

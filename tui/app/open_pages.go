@@ -23,6 +23,8 @@ func (m *Model) openLesson(msg page.OpenLesson) tea.Cmd {
 	switch {
 	case msg.ID == exercises.PathID:
 		msg.ID = m.lessonList.NextOnPath()
+	case msg.ID == "" && m.common.Walk != nil:
+		return m.walkOn()
 	case msg.ID == "" && m.common.OnBuildPath:
 		msg.ID, msg.OnBuildPath = m.nextOnBuildPath(), true
 	case msg.ID == "" && m.lesson != nil:
@@ -39,8 +41,7 @@ func (m *Model) openLesson(msg page.OpenLesson) tea.Cmd {
 	case ex.Shown:
 		return m.openLessonAt(ex, 0, m.cfg.Store)
 	case msg.AsScene:
-		m.common.InScene = true
-		return m.openLessonAt(ex, max(0, stepIndex(ex, msg.Step)), partialRunRecorder{m.cfg.Store, ex})
+		return m.openScene(ex, msg.Step)
 	case msg.OnBuildPath:
 		m.common.OnBuildPath, m.wasFinished = true, m.lessonList.Finished(ex.ID)
 		return m.openLessonAt(ex, m.lessonList.ResumeStepIndex(ex), m.cfg.Store)
@@ -59,9 +60,19 @@ func (m *Model) openLesson(msg page.OpenLesson) tea.Cmd {
 	case from < 0:
 		from = next
 	case from > next:
-		record = partialRunRecorder{m.cfg.Store, ex}
+		record, m.common.CannotResume = partialRunRecorder{m.cfg.Store, ex}, true
 	}
 	return m.openLessonAt(ex, from, record)
+}
+
+// openScene opens a lesson as a scene. Without a step's name, an unfinished lesson goes on where it was left.
+func (m *Model) openScene(ex kit.Exercise, step string) tea.Cmd {
+	from, isFinished := stepIndex(ex, step), m.lessonList.Finished(ex.ID)
+	m.common.InScene, m.common.CannotResume = true, from >= 0 || isFinished
+	if !m.common.CannotResume {
+		from = m.lessonList.ResumeStepIndex(ex)
+	}
+	return m.openLessonAt(ex, max(0, from), partialRunRecorder{m.cfg.Store, ex})
 }
 
 func stepIndex(ex kit.Exercise, name string) int {
@@ -104,7 +115,7 @@ func (m *Model) nextOnBuildPath() string {
 			return ex.ID
 		}
 	}
-	m.startScreen.ShowBuildMenu()
+	m.startScreen.ShowDocumentsMenu()
 	return ""
 }
 
@@ -114,12 +125,12 @@ func (m *Model) closeLesson() {
 		m.lesson.CancelBackgroundWork() // enter may arrive twice in one read, while the first lab is still starting
 	}
 	m.lesson, m.modePrompt, m.common.InScene, m.common.OnBuildPath = nil, nil, false, false
+	m.common.Walk, m.common.CannotResume = nil, false
 }
 
 // openLessonAt opens the lesson page at a step.
 func (m *Model) openLessonAt(ex kit.Exercise, step int, record lesson.ProgressRecorder) tea.Cmd {
-	open, mode, lang := m.cfg.OpenSession, m.common.ModeFor(ex), m.common.Lang
-	m.lesson = lesson.New(m.common, ex, step, func(ex kit.Exercise) (lesson.Session, error) { return open(ex, mode, lang) }, record)
+	m.lesson = lesson.New(m.common, ex, step, m.sessionOpener(step, m.common.ModeFor(ex)), record)
 	return tea.Batch(m.lesson.Init(), m.saveSettings())
 }
 

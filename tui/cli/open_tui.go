@@ -26,6 +26,7 @@ import (
 	"redislab/tui/container"
 	"redislab/tui/headless"
 	"redislab/tui/i18n"
+	"redislab/tui/internal/kept"
 	"redislab/tui/internal/watch"
 	"redislab/tui/page"
 	"redislab/tui/page/follow"
@@ -55,6 +56,14 @@ func (l learnerStore) SaveSettings(lang i18n.Lang, mode kit.Mode, lesson string)
 	return l.SetSettings(state.Settings{Lang: string(lang), Mode: string(mode), Lesson: lesson})
 }
 
+// storeWithLabs is a store that also deletes the kept labs when the progress is reset.
+type storeWithLabs struct {
+	app.Store
+	labs *kept.Labs
+}
+
+func (s storeWithLabs) Reset() error { return errors.Join(s.Store.Reset(), s.labs.Forget()) }
+
 // openTUI runs the terminal program. However the program ends, no lab is left running.
 func openTUI(ctx context.Context, s settings) (err error) {
 	s.writeQueue = new(state.WriteQueue)
@@ -73,6 +82,10 @@ func openTUI(ctx context.Context, s settings) (err error) {
 		fmt.Fprintln(os.Stderr, say.Sprintf(cfg.Lang, "redislab: warning: %v", "redislab: 警告：%v", cfg.WhyUnsaved))
 	}
 	dir, _ := state.Dir(s.stateDir, os.Getenv) // without a folder, the queue stays empty
+	if cfg.WhyUnsaved == nil { // a class keeps no labs, since its students share one disk
+		cfg.KeptLabs = kept.In(dir, s.backend)
+		cfg.Store, reg.Keep = storeWithLabs{cfg.Store, cfg.KeptLabs}, cfg.KeptLabs.Save
+	}
 	finishSaving := retrySaves(s.writeQueue, dir, os.Stdout)
 	forcedExiterFromContext(ctx).exitCode.Store(exitOK) // from now on a signal is a normal end
 	defer func() {
@@ -82,7 +95,7 @@ func openTUI(ctx context.Context, s settings) (err error) {
 		if err == nil && unsaved == nil {
 			forcedExiterFromContext(ctx).triggerShutdown() // on the screen, ctrl-c is a key
 		}
-		err = errors.Join(unsaved, cmp.Or(err, reg.CloseAll()))
+		err = errors.Join(unsaved, cmp.Or(err, reg.CloseAll()), cfg.KeptLabs.TakeError())
 	}()
 	cfg.Theme, cfg.CanKeepRunning, cfg.Container = terminalTheme(), true, container.Name()
 	cfg.Theme.ASCII, cfg.SearchFaults = s.asciiOnly, searchFromScreen
@@ -189,14 +202,14 @@ func newAppConfigOn(chosen backend, s settings) (app.Config, *session.Registry, 
 	}
 	cfg.Demo, cfg.ShowStartScreen = play.Demo(), s.openLessonID == "" || s.openAsScene
 	cfg.WhyUnsaved = store.whyUnsaved
-	kept := store.Settings()
-	cfg.LastLessonID, _, _ = exercises.Current(kept.Lesson, "", "")
+	saved := store.Settings()
+	cfg.LastLessonID, _, _ = exercises.Current(saved.Lesson, "", "")
 	cfg.OpenLessonID, cfg.OpenAsScene = s.openLessonID, s.openAsScene
-	if l, err := i18n.Parse(kept.Lang); err == nil && (s.lang == "" || s.preferSavedLang) {
+	if l, err := i18n.Parse(saved.Lang); err == nil && (s.lang == "" || s.preferSavedLang) {
 		cfg.Lang = l
 	}
 	cfg.StartupNotice = strings.TrimSpace(store.notice + " " + caps.Warning().In(cfg.Lang))
-	if mode := kit.Mode(kept.Mode); slices.Contains(kit.Modes(), mode) {
+	if mode := kit.Mode(saved.Mode); slices.Contains(kit.Modes(), mode) {
 		cfg.Mode = mode
 	}
 	cfg.MissingCapabilities = func(ex kit.Exercise) []lab.Capability { return caps.Missing(ex.Needs...) }

@@ -26,7 +26,8 @@ var (
 	ReadyToTryInConsole = text("Press → to try the step's commands. Press enter on an empty line to check.", "按 → 试试这一步的命令。在空行上按 enter 检查。")
 	ReadyInDoMode       = text("Press enter. The lab prepares the step, and then it's your turn.", "按 enter，实验环境准备好之后就轮到你。")
 	YourTurn            = text("Your turn: press c and type the commands above (→ fills them in).", "轮到你：按 c，输入上面的命令（按 → 自动填入）。")
-	YourTurnInConsole   = text("Your turn: type the step's commands (→ fills them in), then press enter.", "轮到你：输入这一步的命令（按 → 自动填入），然后按 enter 检查。")
+	YourTurnInConsole   = text("Your turn: type the step's commands (→ fills them in).", "轮到你：输入这一步的命令（按 → 自动填入）。")
+	ConfirmChoice       = text("That was the last page. Choose 1–%d, and then press enter.", "已经是最后一页。请选择 1–%d，再按 enter。")
 	YourTurnNoCommands  = text("Your turn. When you are done, press enter to check.", "轮到你。完成后按 enter 检查。")
 )
 

@@ -173,7 +173,8 @@ func CurriculumKeys() KeyMap {
 // HandoutKeys are the keys of the list of claims: those of the curriculum without the ones about lessons and progress.
 func HandoutKeys() KeyMap {
 	own := KeyMap{
-		bind(PrimaryAction, "enter", i18n.ProveClaimLabel.In, "enter"),
+		bind(PrimaryAction, "enter", i18n.OpenSectionOrProof.In, "enter"),
+		bind(ShowHandout, "c", i18n.SectionsOrClaims.In, "c"),
 		bind(ToggleDoubtfulClaims, "f", i18n.OnlyDoubtfulClaims.In, "f"),
 		bind(GoBack, "q", i18n.BackKeyLabel.In, "q", "esc"),
 	}

@@ -42,6 +42,8 @@ type Common struct {
 	MustAskMode    bool          // the learner has not chosen Mode yet
 	InScene        bool          // the open lesson is a scene: see OpenLesson
 	OnBuildPath    bool          // the open lesson is taken as a part of "Build it yourself": see OpenLesson
+	Walk           *Walk         // the part of a document that the open lesson takes; nil for none
+	CannotResume   bool          // the open lesson will not go on at the step where the learner leaves it
 	HasClassPlan   bool          // a teacher has chosen the lessons, so there is no start screen
 	Backend        string        // name, for the header
 	ServerVersion  string        // the real server: "Valkey 8.0.1"; "" for our nodes
@@ -100,17 +102,20 @@ func (c *Common) BackendLabel() string {
 	return c.Backend
 }
 
-// ModeFor returns the mode in which to take a lesson. In a challenge and on the build path the learner acts, and in a
-// demonstration or a scene the lab does.
+// ModeFor returns the mode in which to take a lesson. In a challenge and in a hands-on course the learner acts,
+// and in a demonstration or a scene the lab does.
 func (c *Common) ModeFor(ex kit.Exercise) kit.Mode {
 	switch {
-	case ex.Challenge || c.OnBuildPath:
+	case ex.Challenge || c.IsHandsOn():
 		return kit.Do
 	case ex.Shown || c.InScene:
 		return kit.Watch
 	}
 	return c.Mode
 }
+
+// IsHandsOn reports whether the open lesson is part of a course in which the learner types.
+func (c *Common) IsHandsOn() bool { return c.OnBuildPath || c.Walk != nil && c.Walk.Document.IsHandsOn }
 
 // NameOfMode returns a mode's name in the learner's language.
 func (c *Common) NameOfMode(m kit.Mode) string {
@@ -143,8 +148,7 @@ type (
 	OpenLesson struct {
 		ID, Step string
 		Mode     kit.Mode
-		// AsScene makes the lab act, whatever the learner's mode, and begins at the first step if Step is empty. The learner's mode and
-		// last lesson stay as they are.
+		// AsScene makes the lab act, whatever the learner's mode. The learner's mode and last lesson stay as they are.
 		AsScene bool
 		// OnBuildPath makes the learner type, and leads on to the next lesson of exercises.BuildPath. Here too, the learner's mode and last
 		// lesson stay as they are.
@@ -160,6 +164,13 @@ type (
 	OpenRecap struct{}
 	// OpenHandout opens the list of the documents' claims.
 	OpenHandout struct{}
+	// OpenDocument opens the list of a document's sections.
+	OpenDocument struct{ ID string }
+	// OpenSection begins or continues the section of a document that has this index.
+	OpenSection struct {
+		DocumentID string
+		Index      int
+	}
 	// OpenWatch opens the page that follows the user's own nodes.
 	OpenWatch struct{}
 	// OpenDemo starts the demonstration.

@@ -20,8 +20,8 @@
 // The lab's clock slows down while the diagram replays an election. Processes and containers keep their speed, so with those backends the
 // diagram lags by a few seconds. A lesson slows only the first election of each step.
 //
-// "Build it yourself" uses the ports of its tutorials. If one of them is taken, it moves to 8101 or above. The first path's summary is saved
-// in the current folder, or in the state folder if that fails.
+// The hands-on lessons use the ports of their guides. If one of them is taken, they move to 8101 or above.
+// The first path's summary is saved in the current folder, or in the state folder if that fails.
 //
 // On Windows, the lessons cluster/nodes-file and cluster/own-log need Developer Mode, because they use symbolic links.
 // The lesson versions/upgrade runs only on the lab's own nodes, and versions/two-connections only on a real Redis 8.

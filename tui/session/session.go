@@ -21,6 +21,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/node/resp"
+	"redislab/tui/internal/kept"
 	"redislab/tui/internal/savedtest"
 	"redislab/tui/ports"
 )
@@ -35,6 +36,7 @@ type Session struct {
 	closeOnce sync.Once
 	closeErr  error
 	journal   *savedtest.Journal
+	resume    resumePoint
 
 	startMu sync.Mutex // held while the lab starts
 	ctx     context.Context
@@ -44,6 +46,8 @@ type Session struct {
 // Registry knows all open sessions.
 type Registry struct {
 	ScenarioDir string // where to keep scenarios; "" means the working directory
+	// Keep gets each lab before it closes, with the index of the step at which its lesson would go on. It may be nil.
+	Keep func(l *lab.Lab, lessonID string, step int)
 
 	mu          sync.Mutex
 	sessions    map[*Session]bool
@@ -105,11 +109,15 @@ func (s *Session) Start(ctx context.Context) error {
 		return err
 	}
 	if err := s.Runner.Start(ctx); err != nil {
+		if ex := s.Exercise(); ex.From != nil && !ex.Free {
+			return kept.CannotResume(err)
+		}
 		return ports.WithPortAdvice(err)
 	}
+	s.resume.isValid.Store(true)
 	s.reg.mu.Lock()
 	defer s.reg.mu.Unlock()
-	if s.Exercise().From != nil && s.reg.lastJournal != nil {
+	if s.Exercise().Free && s.Exercise().From != nil && s.reg.lastJournal != nil {
 		s.journal.Continue(s.reg.lastJournal, s.Lab())
 	}
 	s.reg.lastJournal = s.journal
@@ -123,6 +131,7 @@ func (s *Session) Close() error {
 	s.closeOnce.Do(func() {
 		s.startMu.Lock()
 		defer s.startMu.Unlock()
+		s.keep()
 		s.closeErr = s.Runner.Close()
 		if s.Lab() == nil {
 			s.closeErr = errors.Join(s.closeErr, s.backend.Close())

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -135,5 +136,32 @@ func TestSkippedLessonLeavesNothing(t *testing.T) {
 	}
 	if reg.Len() != 0 {
 		t.Errorf("%d sessions are still open", reg.Len())
+	}
+}
+
+// A lab is kept at the step where its lesson goes on, unless a replay has left it within a step.
+func TestKeep(t *testing.T) {
+	failing := kit.Step{Name: "two", Do: func(context.Context, *kit.Run) error { return errors.New("stopped") }}
+	for name, c := range map[string]struct {
+		act  func(*session.Session)
+		want []int
+	}{
+		"at a step":      {func(s *session.Session) { _ = s.SkipTo(t.Context(), 1) }, []int{1}},
+		"after a pass":   {func(s *session.Session) { s.Check(t.Context()) }, []int{1}},
+		"nothing done":   {func(*session.Session) {}, []int{0}},
+		"replay stopped": {func(s *session.Session) { _ = s.SkipTo(t.Context(), 2) }, nil},
+	} {
+		var got []int
+		reg, ex := session.NewRegistry(), lessonOn(lab.Single())
+		reg.Keep = func(_ *lab.Lab, _ string, step int) { got = append(got, step) }
+		ex.Steps = append(ex.Steps, failing, kit.Step{Name: "three"})
+		s := reg.Open(ex, inproc.New(), kit.Do, kit.En)
+		if err := s.Start(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		c.act(s)
+		if err := s.Close(); err != nil || !slices.Equal(got, c.want) {
+			t.Errorf("%s: kept at the steps %v, error %v; want %v", name, got, err, c.want)
+		}
 	}
 }

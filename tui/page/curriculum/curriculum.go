@@ -116,6 +116,15 @@ func (m Model) Finished(id string) bool { return len(m.finishedModes(id)) > 0 }
 // CanRun reports whether the backend and the server have what a lesson needs.
 func (m Model) CanRun(ex kit.Exercise) bool { return m.missingCapabilities(ex) == "" }
 
+// WhyNot says why a lesson can't run here. It returns "" if it can.
+func (m Model) WhyNot(ex kit.Exercise) string { return m.missingCapabilities(ex) }
+
+// HasPassed reports whether a step was passed in any mode.
+func (m Model) HasPassed(lesson, step string) bool {
+	isPassed := func(mode kit.Mode) bool { return m.progress.Passed(lesson, string(mode), step) }
+	return slices.ContainsFunc(kit.Modes(), isPassed)
+}
+
 // NextOnPath returns the ID of the first path's next lesson that can run here, or of its first one if all are finished.
 func (m Model) NextOnPath() string {
 	lessons := m.PathLessons()

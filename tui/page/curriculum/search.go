@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"redislab/exercises/kit"
+	"redislab/exercises/walkthrough"
 	"redislab/tui/page"
 )
 
@@ -22,6 +23,10 @@ func (m *Model) EndSearch() {
 func (m *Model) filter() {
 	selected := m.Selected()
 	matches := func(ex kit.Exercise) bool { return m.search.Matches(searchableTexts(ex)...) }
+	if !m.anyLessonMatches(matches) {
+		ids := m.lessonsOfMatchingSections()
+		matches = func(ex kit.Exercise) bool { return ids[ex.ID] }
+	}
 	if m.showsClosestMatches = !m.anyLessonMatches(matches); m.showsClosestMatches {
 		fewest := 1000
 		for _, ch := range m.chapters {
@@ -51,6 +56,22 @@ func (m *Model) filter() {
 	if selected != nil {
 		m.Select(selected.ID)
 	}
+}
+
+// lessonsOfMatchingSections returns the IDs of the lessons in the documents' sections whose titles match the search.
+func (m *Model) lessonsOfMatchingSections() map[string]bool {
+	ids := map[string]bool{}
+	for _, d := range walkthrough.Documents() {
+		for _, s := range d.Sections {
+			if !m.search.Matches(s.Title.En, s.Title.Zh) {
+				continue
+			}
+			for _, step := range s.Steps {
+				ids[step.Lesson.ID] = true
+			}
+		}
+	}
+	return ids
 }
 
 func (m *Model) anyLessonMatches(matches func(kit.Exercise) bool) bool {

@@ -1,8 +1,9 @@
-// Package handout is the page on which learners check what their documents say. It lists each claim with our verdict. A single key opens the
-// lesson step that tests the claim.
+// Package handout is the page of the source documents. It lists a document's sections with the learner's progress, or
+// the claims of those sections with our verdicts. Enter opens a section, or the step that tests a claim.
 //
-//	h := handout.New(common, exercises.Items(), exercises.Chapters(), missing)
-//	h, cmd := h.Update(msg)       // enter returns page.OpenLesson, q page.LeavePage
+//	h := handout.New(common, exercises.Items(), exercises.Chapters(), learner)
+//	h.ShowDocument("document-2")
+//	h, cmd := h.Update(msg) // enter returns page.OpenSection or page.OpenLesson, q page.LeavePage
 package handout
 
 import (
@@ -12,112 +13,77 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
+	"redislab/exercises/walkthrough"
 	"redislab/tui/page"
 )
 
-// provingStep is the step whose checks prove or disprove a claim.
-type provingStep struct {
-	lesson *kit.Exercise
-	step   int
+// Learner is the learner's progress, and what their backend can run.
+type Learner interface {
+	walkthrough.Learner
+	WhyNot(kit.Exercise) string // why a lesson can't run; "" if it can
 }
-
-// row is a line of the list: a document's title, or a claim.
-type row struct {
-	title kit.Text
-	claim *exercises.Item
-}
-
-// Heading reports whether the row is a document's title.
-func (r row) Heading() bool { return r.claim == nil }
 
 // Model is the page.
 type Model struct {
-	common              *page.Common
-	keys                page.KeyMap
-	claims              []exercises.Item
-	proofByClaim        map[int]provingStep
-	claimList           page.List[row]
-	search              page.SearchQuery
-	onlyDoubtful        bool // list only claims that are wrong or vague
-	missingCapabilities func(kit.Exercise) string
-	notice              string
+	Notice string // shown until the next key
+
+	common  *page.Common
+	keys    page.KeyMap
+	learner Learner
+	claims  map[int]exercises.Item
+	lessons []kit.Exercise
+
+	list         page.List[row]
+	search       page.SearchQuery
+	documentID   string // the document to list; "" for all. A search always covers all
+	showsClaims  bool   // in place of the sections
+	onlyDoubtful bool   // only the claims that are wrong or vague
 }
 
-// New returns the page. chapters has the lessons that prove the claims. missing says what a lesson needs that this backend lacks, or "" if
-// nothing.
-func New(c *page.Common, claims []exercises.Item, chapters []kit.Chapter, missing func(kit.Exercise) string) Model {
-	claims = slices.SortedFunc(slices.Values(claims), func(a, b exercises.Item) int { return a.Number - b.Number })
-	m := Model{common: c, keys: page.HandoutKeys(), claims: claims, proofByClaim: findProofs(chapters), missingCapabilities: missing}
+// New returns the page, with the claims of all documents. chapters has the lessons that prove the claims.
+func New(c *page.Common, claims []exercises.Item, chapters []kit.Chapter, learner Learner) Model {
+	m := Model{common: c, keys: page.HandoutKeys(), learner: learner, claims: map[int]exercises.Item{}, showsClaims: true}
+	for _, it := range claims {
+		m.claims[it.Number] = it
+	}
+	for _, ch := range chapters {
+		m.lessons = append(m.lessons, ch.Lessons...)
+	}
 	m.filter()
 	return m
 }
 
-// findProofs finds the step that proves each claim. It only looks at the lesson that lists the claim among its Items, because that lesson
-// first asks the learner.
-func findProofs(chapters []kit.Chapter) map[int]provingStep {
-	found := map[int]provingStep{}
-	for _, ch := range chapters {
-		for i := range ch.Lessons {
-			ex := &ch.Lessons[i]
-			for at, step := range ex.Steps {
-				for _, check := range step.Checks {
-					for _, n := range check.Items {
-						if _, known := found[n]; !known && slices.Contains(ex.Items, n) {
-							found[n] = provingStep{ex, at}
-						}
-					}
-				}
-			}
-		}
-	}
-	return found
+// ShowDocument lists the sections of one document, and selects the one to go on with.
+func (m *Model) ShowDocument(id string) {
+	d, _ := walkthrough.Find(id)
+	m.ShowSection(page.OpenSection{DocumentID: id, Index: d.SectionToTake(m.learner)})
+}
+
+// ShowSection lists the sections of a section's document, and selects that section.
+func (m *Model) ShowSection(s page.OpenSection) {
+	m.documentID, m.showsClaims, m.onlyDoubtful, m.search = s.DocumentID, false, false, page.SearchQuery{}
+	m.filter()
+	m.list.Cursor = slices.IndexFunc(m.list.Rows, func(r row) bool { return r.open == s })
 }
 
 // Searching reports whether a search is active.
 func (m Model) Searching() bool { return m.search.Active() }
 
-// EndSearch lists all claims again.
+// EndSearch lists everything again.
 func (m *Model) EndSearch() {
 	m.search = page.SearchQuery{}
 	m.filter()
 }
 
-// filter lists the claims that match the search, below the titles of their documents. The cursor stays on its claim if that is still
-// listed.
-func (m *Model) filter() {
-	selected := m.selectedClaim()
-	m.claimList = page.List[row]{Cursor: -1}
-	last := exercises.Document{}
-	for i := range m.claims {
-		it := &m.claims[i]
-		truth := it.Truth()
-		if m.onlyDoubtful && truth.Incomplete() || !m.search.Matches(it.Claim.En, it.Claim.Zh, truth.En, truth.Zh) {
-			continue
-		}
-		if d, ok := it.Document(); ok && d != last {
-			m.claimList.Rows, last = append(m.claimList.Rows, row{title: d.Title}), d
-		}
-		if it == selected {
-			m.claimList.Cursor = len(m.claimList.Rows)
-		}
-		m.claimList.Rows = append(m.claimList.Rows, row{claim: it})
-	}
-	if m.claimList.Cursor < 0 {
-		m.claimList.SelectFirst()
-	}
-}
-
-func (m Model) selectedClaim() *exercises.Item { return m.claimList.Selected().claim }
-
 // Update handles keys.
 func (m Model) Update(key tea.KeyMsg) (Model, tea.Cmd) {
-	m.notice = ""
+	m.Notice = ""
 	if m.search.HandleKey(key) {
 		m.filter()
 		return m, nil
 	}
 	action := m.keys.Match(key)
-	if m.claimList.HandleAction(action, m.common.ListHeight(detailHeight)) {
+	if m.list.HandleAction(action, m.common.ListHeight(detailHeight)) {
 		return m, nil
 	}
 	switch action {
@@ -125,26 +91,38 @@ func (m Model) Update(key tea.KeyMsg) (Model, tea.Cmd) {
 		m.search.Typing = true
 	case page.PrimaryAction:
 		m.search.Typing = false // so that letters are keys again when the learner comes back
-		return m.openProof()
+		return m.openSelected()
+	case page.ShowHandout:
+		m.showsClaims, m.onlyDoubtful = !m.showsClaims, false
+		m.filter()
+		return m, nil
 	case page.ToggleDoubtfulClaims:
-		m.onlyDoubtful = !m.onlyDoubtful
+		m.showsClaims, m.onlyDoubtful = true, !m.onlyDoubtful
 		m.filter()
 	}
 	return m, action.Cmd()
 }
 
-// openProof opens the lesson at the step that proves the selected claim.
-func (m Model) openProof() (Model, tea.Cmd) {
-	it := m.selectedClaim()
-	if it == nil {
+// openSelected opens the selected section, or the step that proves the selected claim.
+func (m Model) openSelected() (Model, tea.Cmd) {
+	r := m.list.Selected()
+	if r.Heading() {
 		return m, nil
 	}
-	p, ok := m.proofByClaim[it.Number]
+	if r.claim == 0 {
+		if _, canRun := r.section.StepToTake(m.learner); canRun {
+			return m, page.Send(r.open)
+		}
+		m.Notice = m.learner.WhyNot(*r.section.Steps[0].Lesson)
+		return m, nil
+	}
+	proof, ok := walkthrough.ProofOf(r.claim, m.lessons)
 	if !ok {
 		return m, nil
 	}
-	if m.notice = m.missingCapabilities(*p.lesson); m.notice != "" {
+	m.Notice = m.learner.WhyNot(*proof.Lesson)
+	if m.Notice != "" {
 		return m, nil
 	}
-	return m, page.Send(page.OpenLesson{ID: p.lesson.ID, Step: p.lesson.Steps[p.step].Name})
+	return m, page.Send(page.OpenLesson{ID: proof.Lesson.ID, Step: proof.Name()})
 }

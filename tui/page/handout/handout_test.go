@@ -8,6 +8,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises"
+	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/tui/golden"
 	"redislab/tui/page"
@@ -16,10 +17,19 @@ import (
 
 var missingCapability string // what missing returns for every lesson
 
+// learner has passed the first two steps of the second document's own cluster.
+type learner struct{}
+
+func (learner) WhyNot(kit.Exercise) string { return missingCapability }
+func (learner) CanRun(kit.Exercise) bool   { return missingCapability == "" }
+func (learner) HasPassed(lesson, step string) bool {
+	return lesson == documents.ResizeID && (step == "start" || step == "create")
+}
+
 func newHandout(w, h int, lang kit.Lang) handout.Model {
 	c := page.NewCommon(golden.PlainTheme(), lang)
 	c.SetSize(w, h)
-	return handout.New(c, exercises.Items(), exercises.Chapters(), func(kit.Exercise) string { return missingCapability })
+	return handout.New(c, exercises.Items(), exercises.Chapters(), learner{})
 }
 
 // pressInHandout presses keys. "enter" and the like are single keys; any other text is typed.
@@ -79,9 +89,46 @@ func TestEveryClaimHasAProvingStep(t *testing.T) {
 	c := page.NewCommon(golden.PlainTheme(), kit.En)
 	chapters := exercises.Chapters()
 	for _, it := range exercises.Items() {
-		m := handout.New(c, []exercises.Item{it}, chapters, func(kit.Exercise) string { return "" })
+		m := handout.New(c, []exercises.Item{it}, chapters, learner{})
 		if _, msg := pressInHandout(m, "enter"); msg == nil {
 			t.Errorf("claim %d, %q, is proved by no step", it.Number, it.Claim.En)
 		}
+	}
+}
+
+func TestSections(t *testing.T) {
+	open := func(document, index int) page.OpenSection {
+		return page.OpenSection{DocumentID: fmt.Sprint("document-", document), Index: index}
+	}
+	for keys, want := range map[string]tea.Msg{
+		"enter":        open(2, 4), // 3.3, after the steps that are passed
+		"down enter":   open(2, 5),
+		"c c enter":    open(2, 4),
+		"c enter":      page.OpenLesson{ID: "cluster/create", Step: "create"}, // the first claim of 3.3
+		"/ 主从模式 enter": open(1, 1),
+		"/ 哨兵模式 enter": open(1, 5),
+		"/ 集群伸缩 enter": open(2, 8),
+		"/ 故障发现 enter": open(2, 10),
+	} {
+		m := newHandout(80, 24, kit.En)
+		m.ShowDocument("document-2")
+		if _, got := pressInHandout(m, strings.Fields(keys)...); got != want {
+			t.Errorf("%s sent %#v, want %#v", keys, got, want)
+		}
+	}
+	for _, lang := range kit.Langs() {
+		m := newHandout(80, 24, lang)
+		m.ShowDocument("document-2")
+		golden.CompareScreen(t, fmt.Sprintf("sections-%s-80x24", lang), m.View(), 80, 24)
+	}
+}
+
+func TestASectionThatCannotRunSaysWhy(t *testing.T) {
+	missingCapability = "it needs a shell"
+	defer func() { missingCapability = "" }()
+	m := newHandout(80, 24, kit.En)
+	m.ShowDocument("document-1")
+	if m, msg := pressInHandout(m, "enter"); msg != nil || m.Notice != missingCapability {
+		t.Errorf("enter sent %#v with the notice %q, want nothing and the reason", msg, m.Notice)
 	}
 }

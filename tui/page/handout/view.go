@@ -2,10 +2,14 @@ package handout
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
+	"github.com/charmbracelet/bubbles/key"
 	"github.com/charmbracelet/lipgloss"
 
 	"redislab/exercises"
+	"redislab/exercises/walkthrough"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/widget"
@@ -37,81 +41,138 @@ const detailHeight = 8
 // View draws the page: Height lines of Width cells.
 func (m Model) View() string {
 	c := m.common
-	doubtful := 0
-	for _, it := range m.claims {
-		if !it.Truth().Incomplete() {
-			doubtful++
-		}
+	title, count, hint := i18n.MenuDocuments.In(c.Lang), "", i18n.SectionsLegend.In(c.Lang)
+	if m.showsClaims {
+		count, hint = m.claimCount(), i18n.ClaimsLegend.In(c.Lang)
 	}
-	count := fmt.Sprintf(i18n.ClaimsCount.For(len(m.claims)).In(c.Lang), len(m.claims), doubtful)
-	lines := []string{c.Header([]string{i18n.CheckHandoutLabel.In(c.Lang)}, count, i18n.LangName.In(c.Lang))}
+	lines := []string{c.Header([]string{title}, count, i18n.LangName.In(c.Lang))}
 	lines = append(lines, c.ListWithDetails(m.drawList, m.drawDetails, detailHeight)...)
-	lines = append(lines, c.ListStatus(m.notice, m.search, i18n.ClaimsLegend.In(c.Lang)), m.footer())
+	lines = append(lines, c.ListStatus(m.Notice, m.search, hint), m.footer())
 	return c.Screen(lines)
 }
 
-func (m Model) footer() string {
-	c, lang := m.common, m.common.Lang
-	if m.Searching() && m.selectedClaim() == nil { // no claim matches, so there is nothing to prove
-		return c.Footer(widget.KeyHint("esc", i18n.AllClaims.In(lang)))
+// claimCount says how many claims the chosen documents make, and how many of them are in doubt.
+func (m Model) claimCount() string {
+	m.search, m.onlyDoubtful = page.SearchQuery{}, false
+	m.filter()
+	all, doubtful := 0, 0
+	for _, r := range m.list.Rows {
+		if r.claim == 0 {
+			continue
+		}
+		all++
+		if !m.claims[r.claim].Truth().Incomplete() {
+			doubtful++
+		}
 	}
-	if m.Searching() {
-		return c.Footer(m.keys.FooterHint(lang, page.PrimaryAction, ""), widget.KeyHint("↑↓", i18n.SelectKeyLabel.In(lang)), widget.KeyHint("esc", i18n.AllClaims.In(lang)))
-	}
-	which := ""
-	if m.onlyDoubtful {
-		which = i18n.AllClaims.In(lang)
-	}
-	return c.Footer(
-		m.keys.FooterHint(lang, page.PrimaryAction, ""),
-		m.keys.FooterHint(lang, page.Search, ""),
-		m.keys.FooterHint(lang, page.ToggleDoubtfulClaims, which),
-		m.keys.FooterHint(lang, page.GoBack, ""),
-		m.keys.FooterHint(lang, page.ToggleLang, ""),
-		m.keys.FooterHint(lang, page.ShowHelp, ""),
-	)
+	return fmt.Sprintf(i18n.ClaimsCount.For(all).In(m.common.Lang), all, doubtful)
 }
 
-// drawList draws the list of claims in a frame, scrolled so that the rows around the cursor are
-// visible.
+func (m Model) footer() string {
+	c, lang, selected := m.common, m.common.Lang, m.list.Selected()
+	open := m.keys.FooterHint(lang, page.PrimaryAction, i18n.TakeSectionLabel.In(lang))
+	if selected.claim != 0 {
+		open = m.keys.FooterHint(lang, page.PrimaryAction, i18n.ProveClaimLabel.In(lang))
+	}
+	endSearch := widget.KeyHint("esc", i18n.EndSearchLabel.In(lang))
+	if m.Searching() && selected.Heading() { // nothing matches
+		return c.Footer(endSearch)
+	}
+	if m.Searching() {
+		return c.Footer(open, widget.KeyHint("↑↓", i18n.SelectKeyLabel.In(lang)), endSearch)
+	}
+	hints := []key.Binding{open, m.keys.FooterHint(lang, page.Search, "")}
+	switch {
+	case !m.showsClaims:
+		hints = append(hints, m.keys.FooterHint(lang, page.ShowHandout, i18n.ClaimsLabel.In(lang)))
+	case m.onlyDoubtful:
+		hints = append(hints, m.keys.FooterHint(lang, page.ToggleDoubtfulClaims, i18n.AllClaims.In(lang)))
+	default:
+		hints = append(hints, m.keys.FooterHint(lang, page.ShowHandout, i18n.SectionsLabel.In(lang)),
+			m.keys.FooterHint(lang, page.ToggleDoubtfulClaims, i18n.DoubtfulLabel.In(lang)))
+	}
+	for _, a := range []page.Action{page.GoBack, page.ToggleLang, page.ShowHelp} {
+		hints = append(hints, m.keys.FooterHint(lang, a, ""))
+	}
+	return c.Footer(hints...)
+}
+
+// drawList draws the list in a frame, scrolled so that the rows around the cursor are visible.
 func (m Model) drawList(width, height int) []string {
-	box := widget.Box{Title: i18n.HelpHandoutHeading.In(m.common.Lang), Width: width, Height: height, Focused: true}
-	return m.claimList.Draw(m.common.Theme, box, i18n.NoClaimMatches.In(m.common.Lang), m.drawRow)
+	title := i18n.SectionsHeading
+	if m.showsClaims {
+		title = i18n.ClaimsHeading
+	}
+	box := widget.Box{Title: title.In(m.common.Lang), Width: width, Height: height, Focused: true}
+	return m.list.Draw(m.common.Theme, box, i18n.NoClaimMatches.In(m.common.Lang), m.drawRow)
 }
 
 func (m Model) drawRow(i, width int) string {
-	t, lang, r := m.common.Theme, m.common.Lang, m.claimList.Rows[i]
-	if r.claim == nil {
+	t, lang, r := m.common.Theme, m.common.Lang, m.list.Rows[i]
+	if r.Heading() {
 		return t.Bold.Render(widget.FitWidth(r.title.In(lang), width))
 	}
-	v := verdictStyles[r.claim.Verdict]
-	arrow, text := "  ", widget.FitWidth(r.claim.Claim.In(lang), width-4)
-	if i == m.claimList.Cursor {
+	var mark, text, note string
+	if r.claim != 0 {
+		v := verdictStyles[m.claims[r.claim].Verdict]
+		mark, text = v.style(t).Render(v.symbol), m.claims[r.claim].Claim.In(lang)
+	} else {
+		passed, runnable := r.section.Progress(m.learner)
+		mark, text, note = t.Faint.Render("○"), r.section.Heading(lang), fmt.Sprintf(" %d/%d", passed, runnable)
+		if r.section.IsDone(m.learner) {
+			mark = t.Good.Render("✓")
+		}
+	}
+	arrow, text := "  ", widget.FitWidth(text, width-4-widget.Width(note))
+	if i == m.list.Cursor {
 		arrow, text = t.Selected.Render("▸ "), t.Selected.Render(text)
 	}
-	return arrow + v.style(t).Render(v.symbol) + " " + text
+	return arrow + mark + " " + text + t.Faint.Render(note)
 }
 
-// drawDetails draws the selected claim with its verdict, the correct statement and the step that proves
-// it.
+// drawDetails describes the selected row.
 func (m Model) drawDetails(width, height int) []string {
-	t, lang, l := m.common.Theme, m.common.Lang, m.common.Lang
 	box := widget.Box{Width: width, Height: height}
 	w, _ := box.InnerSize()
-	it := m.selectedClaim()
-	if it == nil {
-		return box.Render(t, nil)
+	var lines []string
+	switch r := m.list.Selected(); {
+	case r.claim != 0:
+		lines = m.claimLines(m.claims[r.claim], w)
+	case r.section != nil:
+		lines = m.sectionLines(*r.section, w)
 	}
-	v := verdictStyles[it.Verdict]
-	lines := widget.WrapLines("“"+it.Claim.In(l)+"”", w)
+	return box.Render(m.common.Theme, lines)
+}
+
+// claimLines returns a claim with its verdict, the correct statement and the step that proves it.
+func (m Model) claimLines(it exercises.Item, w int) []string {
+	t, lang, v := m.common.Theme, m.common.Lang, verdictStyles[it.Verdict]
+	lines := widget.WrapLines("“"+it.Claim.In(lang)+"”", w)
 	lines = append(lines, v.style(t).Render(v.symbol+" "+v.words(lang)))
 	if truth := it.Truth(); !truth.Incomplete() {
-		lines = append(lines, widget.WrapLines(truth.In(l), w)...)
+		lines = append(lines, widget.WrapLines(truth.In(lang), w)...)
 	}
-	if p, ok := m.proofByClaim[it.Number]; ok {
-		step := p.lesson.Steps[p.step]
-		where := fmt.Sprintf(i18n.ClaimProvedInStep.In(lang), p.lesson.Title.In(l), p.step+1, step.Title.In(l))
+	if p, ok := walkthrough.ProofOf(it.Number, m.lessons); ok {
+		step := p.Lesson.Steps[p.Index].Title.In(lang)
+		where := fmt.Sprintf(i18n.ClaimProvedInStep.In(lang), p.Lesson.Title.In(lang), p.Index+1, step)
 		lines = append(lines, widget.WrapStyled(t.Faint, where, w)...)
 	}
-	return box.Render(t, lines)
+	return lines
+}
+
+// sectionLines returns a section's summary, why any of its lessons can't run, and the titles of its steps.
+func (m Model) sectionLines(s walkthrough.Section, w int) []string {
+	t, lang := m.common.Theme, m.common.Lang
+	lines := slices.Clone(m.common.Markdown.Lines(s.Summary.In(lang), w))
+	var titles []string
+	for i, step := range s.Steps {
+		switch why := m.learner.WhyNot(*step.Lesson); {
+		case why == "":
+			titles = append(titles, step.Lesson.Steps[step.Index].Title.In(lang))
+		case i == 0 || s.Steps[i-1].Lesson != step.Lesson:
+			skipped := fmt.Sprintf(i18n.LessonSkipped.In(lang), step.Lesson.Title.In(lang), why)
+			lines = append(lines, widget.WrapStyled(t.Warn, skipped, w)...)
+		}
+	}
+	return append(lines, widget.WrapStyled(t.Faint, strings.ReplaceAll(strings.Join(titles, " · "), "`", ""), w)...)
 }

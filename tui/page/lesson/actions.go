@@ -1,6 +1,8 @@
 package lesson
 
 import (
+	"fmt"
+
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/lab/say"
@@ -123,6 +125,7 @@ func (m *Model) primaryAction() tea.Cmd {
 	}
 	if m.hasUnreadText() {
 		m.readOn()
+		m.step.mustConfirmChoice = m.step.phase == phasePredicting
 		return nil
 	}
 	switch m.step.phase {
@@ -131,6 +134,11 @@ func (m *Model) primaryAction() tea.Cmd {
 	case phasePredicting:
 		if !m.questionSeen() { // nobody can answer a question that is not visible
 			m.step.showStepText(m.step.index)
+			return nil
+		}
+		if m.step.mustConfirmChoice {
+			m.step.mustConfirmChoice = false
+			m.notice.set(fmt.Sprintf(i18n.ConfirmChoice.In(m.common.Lang), len(m.step.current().Question.Choices)))
 			return nil
 		}
 		return m.step.submitPrediction(m.step.choiceCursor)

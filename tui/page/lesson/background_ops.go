@@ -71,10 +71,13 @@ func (m *Model) handleStarted(msg startedMsg) tea.Cmd {
 
 // showOpeningNotice tells the learner if the lesson continues at a later step, or if its ports are taken.
 func (m *Model) showOpeningNotice() {
-	if m.isResumed {
-		m.isResumed = false
+	switch {
+	case m.run.hasKeptNodes():
+		m.notice.say(i18n.NodesKept)
+	case m.isResumed && m.common.Walk == nil: // a document often enters a lesson at a later step
 		m.notice.set(fmt.Sprintf(i18n.WelcomeBack.In(m.common.Lang), m.step.index+1))
 	}
+	m.isResumed = false
 	if taken := m.run.session.TakenPorts(); len(taken) > 0 {
 		text := fmt.Sprintf(i18n.PortsTaken.In(m.common.Lang), strings.Trim(fmt.Sprint(taken), "[]"))
 		m.console.Print(text)    // the line at the bottom disappears at the next key

@@ -67,10 +67,13 @@ func (m *stepModel) linesOfCheck(i, w int, detail checkDetail) []string {
 		return slices.Concat(name, proof)
 	}
 	lines := []string{m.common.Theme.Good.Render("✓ ") + widget.Truncate(m.checkName(m.current().Checks[i]), w-2)}
-	if p, ok := assertions.ProofOf(m.results()[i]); ok && !m.panes.sideBySide() { // the checks' own pane is too narrow to cut more
-		proof = []string{"  " + p.Line(m.common.Theme, w-2)}
+	if m.panes.sideBySide() { // the checks' own pane is too narrow to cut more
+		return append(lines, proof...)
 	}
-	return append(lines, proof...)
+	for _, p := range assertions.ProofsOf(m.results()[i]) {
+		lines = append(lines, "  "+p.Line(m.common.Theme, w-2))
+	}
+	return lines
 }
 
 // checkParts returns the lines of the check with this index: its state and name, its decisive call if it has passed, and what it saw.
@@ -85,19 +88,24 @@ func (m *stepModel) checkParts(i, w int) (name, proof, seen []string) {
 		if r.Took >= minShownDuration {
 			took = " " + t.Faint.Render("("+r.Took.Round(time.Millisecond).String()+")")
 		}
-		p, hasProof := assertions.ProofOf(r)
 		if r.OK {
 			mark = t.Good.Render("✓")
 		} else if await := c.Await.In(lang); await != "" {
 			texts = append(texts, i18n.ExpectedLabel.In(lang)+m.run.expandPlaceholders(await))
 		}
-		if r.OK && hasProof {
-			proof = widget.Indent("  ", p.Lines(t, w-2))
+		isShown := false // what the check saw
+		if r.OK {
+			for _, p := range assertions.ProofsOf(r) {
+				proof = append(proof, widget.Indent("  ", p.Lines(t, w-2))...)
+				isShown = isShown || p.Note != "" || strings.Contains(p.Reply, r.Seen)
+			}
 		}
-		if r.Seen != "" && (proof == nil || p.Note == "" && !strings.Contains(p.Reply, r.Seen)) {
+		if r.Seen != "" && !isShown {
 			texts = append(texts, i18n.GotLabel.In(lang)+r.SeenIn(lang))
 		}
-	case i == len(results) && (m.checks.running() || m.run.busy() && m.run.nextLineText() == ""):
+	case len(results) == 0 && i < m.state().holding:
+		mark = t.Good.Render("✓")
+	case i == len(results) && (m.checks.isShownRunning() || m.run.busy() && m.run.nextLineText() == ""):
 		mark = t.Warn.Render("…")
 		if now := m.state().checkProgress; now != "" {
 			texts = append(texts, i18n.GotLabel.In(lang)+now)
@@ -129,7 +137,7 @@ func (m *stepModel) proofLines(w int) []string {
 	}
 	var withCall, others []int
 	for i, r := range m.results() {
-		if _, ok := assertions.ProofOf(r); ok {
+		if len(assertions.ProofsOf(r)) > 0 {
 			withCall = append(withCall, i)
 		} else {
 			others = append(others, i)

@@ -67,12 +67,14 @@ func (m *consoleModel) beginsLine(letters string) (begins, isWord bool) {
 // restoreFirstLetter restores the first letter of a command if that letter opened the console: "c", then "onfig".
 func (m *consoleModel) restoreFirstLetter() {
 	line := m.Line()
+	begins, _ := m.beginsLine(line)
+	beginsWithC, _ := m.beginsLine("c" + line)
 	switch {
 	case !m.justOpened || len(line) < 2:
-	case !m.IsCommand(line) && m.IsCommand("c"+line):
+	case !begins && beginsWithC:
 		m.SetLine("c" + line)
 		m.justOpened = false
-	case !m.IsCommand(line) || strings.Contains(line, " "):
+	case !begins || strings.Contains(line, " "):
 		m.justOpened = false
 	}
 }

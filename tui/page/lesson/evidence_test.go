@@ -217,10 +217,11 @@ func (r *lessonReader) wantProofs(screen []string) error {
 		slices.Reverse(results)
 	}
 	for _, result := range results {
-		p, ok := assertions.ProofOf(result)
-		if !ok {
+		proofs := assertions.ProofsOf(result)
+		if len(proofs) == 0 {
 			continue
 		}
+		p := proofs[0]
 		if !strings.Contains(compact(screen...), compact(p.Node)+beginning(p.Call)) {
 			return fmt.Errorf("the call %v is not on the screen", p)
 		}

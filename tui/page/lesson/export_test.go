@@ -47,3 +47,8 @@ func (m *Model) Frame() Frame {
 
 // BeatTickMsg returns the message that the page gets when it is time for the next picture of an election.
 func (m *Model) BeatTickMsg() tea.Msg { return sessionMsg{m.run.sessionToken, beatTickMsg{}} }
+
+// PeekDueMsg returns the message that the page gets when it is time to peek at the checks.
+func (m *Model) PeekDueMsg() tea.Msg {
+	return sessionMsg{m.run.sessionToken, peekDueMsg{m.step.checks.round}}
+}

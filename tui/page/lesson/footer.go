@@ -163,6 +163,9 @@ func (m *Model) primaryLabel() string {
 	case phasePassed:
 		return i18n.NextStep.In(lang)
 	case phaseFinished:
+		if m.common.Walk != nil {
+			return i18n.WalkOnKeyLabel.In(lang)
+		}
 		if m.step.ex.Shown {
 			return i18n.DemoWhatNext.In(lang)
 		}

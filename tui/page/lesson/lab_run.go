@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"sync/atomic"
 	"time"
 
 	"github.com/charmbracelet/bubbles/spinner"
@@ -59,6 +60,7 @@ type labRun struct {
 	unsubscribe  func()
 	inbox        *inbox
 	pacer        *typingPacer
+	replaying    *atomic.Int64 // the number of the step that the start repeats now; 0 for none
 
 	op       operation
 	opGen    int
@@ -69,7 +71,7 @@ type labRun struct {
 // reset prepares for a new session.
 func (r *labRun) reset() {
 	r.ctx, r.stopSession = context.WithCancel(context.Background())
-	r.sessionToken, r.op = new(byte), opNone
+	r.sessionToken, r.op, r.replaying = new(byte), opNone, new(atomic.Int64)
 	r.inbox, r.pacer, r.spinner = newInbox(), newTypingPacer(), newSpinner()
 }
 
@@ -78,11 +80,12 @@ func (r *labRun) start(open func(kit.Exercise) (Session, error), ex kit.Exercise
 	ctx, cancel := context.WithCancel(r.ctx)
 	done := make(chan struct{})
 	r.op, r.cancelOp, r.startDone = opStart, cancel, done
+	replaying := r.replaying
 	return r.withSpinner(func() tea.Msg {
 		defer close(done)
 		s, err := open(ex)
 		if err == nil {
-			err = startAtStep(ctx, s, step)
+			err = startAtStep(ctx, s, step, replaying)
 		}
 		if err != nil {
 			return startedMsg{err: err}
@@ -92,10 +95,11 @@ func (r *labRun) start(open func(kit.Exercise) (Session, error), ex kit.Exercise
 }
 
 // startAtStep starts the lab and takes it to the given step.
-func startAtStep(ctx context.Context, s Session, step int) error {
+func startAtStep(ctx context.Context, s Session, step int, replaying *atomic.Int64) error {
 	err := s.Start(ctx)
-	if err == nil {
-		err = s.SkipTo(ctx, step)
+	for next := 1; err == nil && next <= step; next++ {
+		replaying.Store(int64(next))
+		err = s.SkipTo(ctx, next)
 	}
 	if err != nil {
 		return errors.Join(err, s.Close())
@@ -152,6 +156,12 @@ func (r *labRun) beginOperation(op operation, free <-chan struct{}, f func(conte
 }
 
 func (r *labRun) endOperation() { r.op, r.cancelOp = opNone, nil }
+
+// hasKeptNodes reports whether the lab goes on with the nodes that the learner left at this step.
+func (r *labRun) hasKeptNodes() bool {
+	s, ok := r.session.(interface{ Exercise() kit.Exercise })
+	return ok && s.Exercise().From != nil && !s.Exercise().Free
+}
 
 // isUp reports whether the lab has started and is not closing.
 func (r *labRun) isUp() bool { return r.session != nil && r.op != opClose }

@@ -98,6 +98,9 @@ func (m *menusModel) askConfirmation(menu widget.Menu, yes func() tea.Cmd) {
 func (m *menusModel) askToLeave(isPlayground bool, leave func() tea.Cmd) {
 	lang := m.common.Lang
 	menu := m.common.ConfirmMenu(i18n.LeaveLessonConfirm.In(lang))
+	if m.common.CannotResume {
+		menu = m.common.ConfirmMenu(i18n.LeaveForGoodConfirm.In(lang))
+	}
 	answers := []func() tea.Cmd{leave, func() tea.Cmd { return nil }}
 	if isPlayground {
 		menu = m.common.ConfirmMenu(i18n.PlaygroundLeaveConfirm.In(lang))

@@ -45,7 +45,7 @@ type Model struct {
 // New returns the page. Init then starts the lab at the given step of the lesson.
 func New(c *page.Common, ex kit.Exercise, step int, open func(kit.Exercise) (Session, error), r ProgressRecorder) *Model {
 	run, seen, notice, mode := &labRun{common: c}, &labState{}, &noticeLine{common: c}, c.ModeFor(ex)
-	m := &Model{common: c, openSession: open, run: run, seen: seen, notice: notice, isResumed: step > 0 && !c.InScene}
+	m := &Model{common: c, openSession: open, run: run, seen: seen, notice: notice, isResumed: step > 0 && !c.CannotResume}
 	m.console = &consoleModel{common: c, run: run}
 	m.panes = &paneSet{common: c, run: run, console: m.console}
 	m.step = &stepModel{common: c, run: run, panes: m.panes, notice: notice, console: m.console, recorder: r, mode: mode, keys: keysFor(c, ex, mode)}
@@ -111,6 +111,9 @@ type paneSizes struct {
 // resizePanes tells the panes that keep their own size if it has changed.
 func (m *Model) resizePanes() {
 	r := m.layout()
+	if m.step.needsReminder() {
+		r.console.h -= reminderHeight
+	}
 	if now := (paneSizes{r.console, r.events, m.panes.switches}); now != m.applied {
 		m.applied = now
 		m.console.SetSize(r.console.inner())
@@ -199,7 +202,7 @@ func (m *Model) handle(msg tea.Msg) tea.Cmd {
 	case checksDoneMsg:
 		m.DrainInbox() // what the round has reported must not count for the next one
 		return m.step.Update(msg)
-	case checkAgainMsg:
+	case checkAgainMsg, peekDueMsg, peekDoneMsg:
 		return m.step.Update(msg)
 	case testSavedMsg:
 		m.step.showSavedTest(msg)

@@ -21,10 +21,14 @@ type checkState struct {
 	userRequested bool
 	cancel        context.CancelFunc // nil if no round runs
 	roundDone     chan struct{}      // closed when the round no longer uses the session
+	isPeek        bool               // the round only peeks: see auto_checks.go
 	stale         bool               // a cancelled round may still report results
 }
 
 func (c *checkState) running() bool { return c.cancel != nil }
+
+// isShownRunning reports whether a round runs that the learner should know about.
+func (c *checkState) isShownRunning() bool { return c.running() && (!c.isPeek || c.userRequested) }
 
 type (
 	// checksDoneMsg ends a round.
@@ -40,7 +44,11 @@ const recheckInterval = 2 * time.Second
 
 // checkOnRequest runs the checks because the learner asks for it.
 func (m *stepModel) checkOnRequest() tea.Cmd {
-	m.panes.showPane(checksPane)
+	if m.hasLearnerTask() { // the instructions stay, and say which check fails
+		m.panes.scrollTo(stepPane, offsetAtEnd)
+	} else {
+		m.panes.showPane(checksPane)
+	}
 	m.checks.userRequested, m.keyPressedSinceCheck, m.err = true, false, nil
 	if m.checks.running() { // the lab is looking already
 		return nil
@@ -63,22 +71,28 @@ func (m *stepModel) shouldRecheck() bool {
 }
 
 func (m *stepModel) startChecks() tea.Cmd {
+	s := m.run.session
+	return m.startRound(func(ctx context.Context, round int) tea.Msg { return checksDoneMsg{round, runChecks(ctx, s)} })
+}
+
+// startRound runs a round of the checks in the background.
+func (m *stepModel) startRound(run func(ctx context.Context, round int) tea.Msg) tea.Cmd {
 	ctx, cancel := context.WithCancel(m.run.ctx)
 	ended := make(chan struct{})
 	m.checks = checkState{round: m.checks.round + 1, userRequested: m.checks.userRequested, cancel: cancel, roundDone: ended}
 	m.state().checkProgress = ""
-	gen, round, s := m.run.sessionToken, m.checks.round, m.run.session
+	gen, round := m.run.sessionToken, m.checks.round
 	return func() tea.Msg {
 		defer close(ended)
 		defer cancel()
-		return sessionMsg{gen, checksDoneMsg{round, runChecks(ctx, s)}}
+		return sessionMsg{gen, run(ctx, round)}
 	}
 }
 
 // cancelChecks cancels the current round. The returned channel is closed when the session is free; it is nil if no round runs.
 func (m *stepModel) cancelChecks() <-chan struct{} {
 	c := m.checks
-	m.checks = checkState{round: c.round + 1, stale: c.stale || c.running()}
+	m.checks = checkState{round: c.round + 1, stale: c.stale || c.running() && !c.isPeek}
 	if !c.running() {
 		return nil
 	}
@@ -148,7 +162,7 @@ func (m *stepModel) waitingLine(mark string) string {
 
 // answerUnread reports whether the step was passed while the learner did something else, and its answer is still hidden.
 func (m *stepModel) answerUnread() bool {
-	return m.hasUnreadAnswer && m.panes.focus != stepPane && !m.panes.sideBySide()
+	return m.hasUnreadAnswer && m.panes.focus != stepPane
 }
 
 // showAnswer shows the step's answer. It returns false if the learner has seen it.
@@ -174,6 +188,9 @@ func runChecks(ctx context.Context, s Session) operationDoneMsg {
 // checkCount returns how many checks hold: "2/3".
 func (m *stepModel) checkCount() string {
 	ok, mark := len(m.results())-countFailed(m.results()), ""
+	if len(m.results()) == 0 {
+		ok = m.state().holding
+	}
 	switch {
 	case m.phase == phaseFailed && len(m.state().results) > 0:
 		mark = " ✗"

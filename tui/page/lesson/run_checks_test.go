@@ -54,7 +54,7 @@ func TestTheStepTurnsGreenByItself(t *testing.T) {
 		}
 		return nil
 	}
-	d.press("enter").wantText("✗ Waiting for: node-2 refuses", "got: no error yet", "The lab keeps checking,")
+	d.press("enter").wantText("✗ Waiting for: node-2 refuses", "got: no error yet", "SET city Paris")
 	if waits != 1 {
 		t.Errorf("%d commands wait for the next look, want 1", waits)
 	}
@@ -183,7 +183,7 @@ func TestFocusedChecksHaveRoom(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 40}} {
 		d := newDriver(t, kit.Do, kit.En, size[0], size[1]).start().press("2", "enter")
 		d.s.FailCheck(0, "sentinel-1: node-1, sentinel-2: node-1, sentinel-3: node-1")
-		d.press("enter").wantText("the key exists nowhere", "The lab keeps checking,")
+		d.press("enter", "tab").wantText("the key exists nowhere", "The lab keeps checking,")
 	}
 }
 

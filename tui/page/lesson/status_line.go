@@ -108,7 +108,7 @@ func (m *stepModel) status() (text string, style lipgloss.Style) {
 		}
 		return i18n.ReadyInWatchMode.In(lang), t.Bold
 	case phaseLearnersTurn:
-		if m.checks.running() {
+		if m.checks.isShownRunning() {
 			return m.waitingLine("…"), t.Bold
 		}
 		if _, more := m.console.Next(); more && m.panes.focus == consolePane {
@@ -118,7 +118,7 @@ func (m *stepModel) status() (text string, style lipgloss.Style) {
 		}
 		return i18n.YourTurnNoCommands.In(lang), t.Bold
 	case phaseFailed:
-		if n == 0 && m.checks.running() {
+		if n == 0 && m.checks.isShownRunning() {
 			return m.waitingLine("…"), t.Bold
 		}
 		if n == 0 { // the step failed before any check ran
@@ -137,6 +137,9 @@ func (m *stepModel) status() (text string, style lipgloss.Style) {
 		if m.ex.Shown {
 			return i18n.DemoDone.In(lang), t.Good
 		}
+		if m.common.Walk != nil {
+			return fmt.Sprintf(i18n.AllChecksPassedFmt.In(lang), n), t.Good
+		}
 		return i18n.LessonDone.In(lang), t.Good
 	}
 	return "", t.Bold
@@ -147,6 +150,9 @@ func (m *Model) busyText() string {
 	starts := fmt.Sprintf(i18n.StartingNodesFmt.In(lang), len(m.seen.topologySpec.Nodes))
 	if m.step.index > 0 {
 		starts = fmt.Sprintf(i18n.RestartingAtStep.In(lang), m.step.index+1)
+	}
+	if n := int(m.run.replaying.Load()); m.run.op == opStart && n > 0 {
+		starts = fmt.Sprintf(i18n.ReplayingStep.In(lang), n, m.step.index, m.step.ex.Steps[n-1].Title.In(lang))
 	}
 	text := map[operation]string{
 		opStart: starts, opSetup: i18n.LabWorking.In(lang), opRunStep: i18n.LabWorking.In(lang),

@@ -33,6 +33,7 @@ type stepState struct {
 	guess         int // -1 if there is none
 	outcome       *kit.Outcome
 	results       []kit.Result
+	holding       int    // how many checks held at the last peek
 	checkProgress string // what the current check sees while it waits
 	replies       lastReplies
 	effort        stepEffort
@@ -66,6 +67,7 @@ type stepModel struct {
 	trouble              kit.Trouble // what keeps the step from succeeding
 	checks               checkState
 	choiceCursor         int  // in the choices of a prediction
+	mustConfirmChoice    bool // enter has just turned a page, so the next enter is not yet an answer
 	keyPressedSinceCheck bool // a key was pressed since the learner asked for the checks
 	hasUnreadAnswer      bool // the step is passed, and its answer has not been on the screen yet
 	solveAfterRestart    bool // the step is restarted so that the lab can solve it
@@ -75,6 +77,8 @@ type stepModel struct {
 type stepConsole interface {
 	Suggest(typed, looks []console.Suggestion)
 	Next() (console.Suggestion, bool)
+	NextRequired() (console.Suggestion, bool)
+	Busy() bool
 	Print(text string)
 	Empty() bool
 	mayBeTyping() bool
@@ -113,6 +117,10 @@ func (m *stepModel) Update(msg tea.Msg) tea.Cmd {
 		if msg.round == m.checks.round {
 			return m.checkAgain()
 		}
+	case peekDueMsg:
+		return m.handlePeekDue(msg)
+	case peekDoneMsg:
+		return m.handlePeekDone(msg)
 	case console.DoneMsg:
 		m.recordCommand(msg)
 		m.state().replies.add(kit.Typed{Cmd: kit.At(msg.Target, msg.Line()), Reply: msg.Output})
@@ -154,7 +162,7 @@ func (m *stepModel) dismissError() {
 
 func (m *stepModel) noteKeyPress() { m.keyPressedSinceCheck = m.keyPressedSinceCheck || !m.run.busy() }
 
-func (m *stepModel) choose(choice int) { m.choiceCursor = choice }
+func (m *stepModel) choose(choice int) { m.choiceCursor, m.mustConfirmChoice = choice, false }
 
 func (m *stepModel) results() []kit.Result { return m.state().results }
 

@@ -20,7 +20,8 @@ import (
 func (m *stepModel) enterStep() tea.Cmd {
 	m.panes.scrollTo(stepPane, 0)
 	m.panes.scrollTo(checksPane, 0)
-	m.choiceCursor, m.reading = 0, m.index
+	m.choose(0)
+	m.reading = m.index
 	m.err, m.trouble = nil, kit.Trouble{}
 	m.console.Suggest(nil, nil)
 	if m.state().effort.startedAt.IsZero() {
@@ -207,7 +208,7 @@ func (m *stepModel) handleDone(msg operationDoneMsg) (cmd tea.Cmd, needsRestart 
 		case opRunStep, opSetup: // nobody knows how far the lab got
 			m.phase = phaseFailed
 		}
-		return m.requestView(false), false
+		return tea.Batch(m.requestView(false), m.schedulePeek()), false
 	}
 	m.err = msg.err
 	if msg.searchReport != nil {
@@ -229,6 +230,7 @@ func (m *stepModel) handleDone(msg operationDoneMsg) (cmd tea.Cmd, needsRestart 
 		if m.solveAfterRestart {
 			return m.solve()
 		}
+		return tea.Batch(m.requestView(false), m.schedulePeek()), false
 	case opSolve:
 		if msg.err != nil && !m.solveAfterRestart { // the learner's own attempts stand in the way, so restart the step and solve it then
 			m.solveAfterRestart = true
@@ -254,7 +256,7 @@ func (m *stepModel) evaluateStep(msg operationDoneMsg, asked bool) {
 			return
 		}
 		m.state().effort.failedTries++
-		if len(msg.results) > 0 && m.panes.focus == stepPane {
+		if len(msg.results) > 0 && m.panes.focus == stepPane && !m.hasLearnerTask() {
 			m.panes.showPane(checksPane)
 		}
 		return

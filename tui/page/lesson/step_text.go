@@ -55,10 +55,16 @@ func (m *stepModel) showsOnlyAnswer() bool {
 	return m.ex.Shown && m.isPassed()
 }
 
-// introLines returns what the lesson is about. It stands above the first step.
+// introLines returns what the lesson is about. It stands above the first step. In a document, the summary of a
+// section stands above the section's first step instead.
 func (m *stepModel) introLines(w int) []string {
-	text := m.ex.Summary.In(m.common.Lang)
-	if m.reading > 0 || text == "" || m.showsOnlyAnswer() {
+	text := ""
+	if section, begins, _ := m.common.Walk.SectionOf(m.reading); begins {
+		text = section.Summary.In(m.common.Lang)
+	} else if m.reading == 0 {
+		text = m.ex.Summary.In(m.common.Lang)
+	}
+	if text == "" || m.showsOnlyAnswer() {
 		return nil
 	}
 	return append(m.common.Markdown.Lines(text, w), "")
@@ -108,7 +114,7 @@ func (m *stepModel) taskLines(w int) []string {
 	case m.isUnsolvable():
 		return m.unsolvableReason(w)
 	default:
-		lines = m.commandLines(w)
+		lines = append(m.commandLines(w), m.failingCheckLines(w)...)
 	}
 	lines = append(lines, m.resultLines(m.index, w)...)
 	if m.phase == phaseFinished {
@@ -168,14 +174,14 @@ func (m *stepModel) unsolvableReason(w int) []string {
 
 // optionalCommands returns commands that only show something.
 func (m *stepModel) optionalCommands(w int) []string {
-	if m.run.session == nil || m.showsEarlier() || m.phase == phasePredicting || m.needsSetup() {
+	if m.run.session == nil || m.showsEarlier() || m.phase == phasePredicting || m.needsSetup() || m.isPassed() {
 		return nil
 	}
-	if m.commandsHidden() && m.state().effort.hintsAsked == 0 && !m.isPassed() { // where to look is a hint too
+	if m.commandsHidden() && m.state().effort.hintsAsked == 0 { // where to look is a hint too
 		return nil
 	}
 	head := i18n.TryCommands.In(m.common.Lang)
-	if len(m.run.session.Commands()) > 0 && !m.commandsHidden() && !m.isPassed() {
+	if len(m.run.session.Commands()) > 0 && !m.commandsHidden() {
 		head = i18n.TryAfterwards.In(m.common.Lang)
 	}
 	return m.appendCommands(nil, head, m.run.session.Look(), w)
@@ -250,7 +256,7 @@ func (m *stepModel) measureLines(step kit.Step, w int) []string {
 
 func (m *stepModel) summaryLines(w int) []string {
 	lang := m.common.Lang
-	if m.ex.Shown {
+	if m.ex.Shown || m.common.Walk != nil { // a document goes on after the lesson
 		return nil
 	}
 	lines := []string{m.common.Theme.Good.Render("✓ " + i18n.LessonDoneBody.In(lang))}

@@ -43,7 +43,7 @@ func (m *stepModel) mustReset() bool {
 	case phaseLearnersTurn:
 		return m.isUnsolvable()
 	case phaseFailed:
-		return m.isUnsolvable() || !m.hasLearnerTask() || len(m.state().results) == 0 && !m.checks.running()
+		return m.isUnsolvable() || !m.hasLearnerTask() || len(m.state().results) == 0 && !m.checks.isShownRunning()
 	}
 	return false
 }

@@ -115,7 +115,8 @@ func (m *Model) mustHold(msg tea.KeyMsg) bool {
 		return isSecond && slices.ContainsFunc(m.menus.top().Items, func(it widget.MenuItem) bool { return it.Key == msg.String() })
 	}
 	a := m.step.keys.Match(msg)
-	return a == page.SaveTest || a == page.SaveScenario || isSecond && (len(s.held) > 0 || m.inspector != nil)
+	mayBeLs := isSecond && a == page.SolveStep
+	return a == page.SaveTest || a == page.SaveScenario || mayBeLs || isSecond && (len(s.held) > 0 || m.inspector != nil)
 }
 
 // typeStrayLetters puts the letters on the prompt, and undoes what they did as keys.

@@ -122,15 +122,19 @@ func (m *Model) header() string {
 	if !m.step.ex.Free {
 		facts = append(facts, fmt.Sprintf(i18n.StepNOfMFmt.In(lang), m.step.index+1, len(m.step.ex.Steps)), m.common.NameOfMode(m.step.mode))
 	}
-	return c.Header([]string{m.step.ex.Title.In(c.Lang)}, append(facts, m.stage.clockLabel(), c.BackendLabel())...)
+	title := m.step.ex.Title.In(lang)
+	if section, _, ok := c.Walk.SectionOf(m.step.index); ok {
+		title = section.Heading(lang)
+	}
+	return c.Header([]string{title}, append(facts, m.stage.clockLabel(), c.BackendLabel())...)
 }
 
 // paneContent returns the content of a pane's frame and the note at its edge.
 func (m *Model) paneContent(p pane, box widget.Box) (lines []string, note string) {
-	if p == consolePane {
-		return m.console.View(m.common.Theme), ""
-	}
 	w, h := box.InnerSize()
+	if p == consolePane {
+		return append(m.step.reminderLines(w), m.console.View(m.common.Theme)...), ""
+	}
 	lines, note = m.body(p, w, h).visibleLines(m.panes.scrollOffsets[p])
 	switch {
 	case note == "":

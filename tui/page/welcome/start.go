@@ -21,6 +21,7 @@ type Course interface {
 	PathLessons() []kit.Exercise
 	Finished(id string) bool
 	CanRun(kit.Exercise) bool
+	HasPassed(lesson, step string) bool
 	PathDone() bool
 	NextOnPath() string // the ID of the path's next lesson
 }
@@ -66,11 +67,11 @@ type (
 	openExampleTestMsg struct{}
 )
 
-const mainMenu, clusterMenu, buildMenu submenu = "", "4", "b"
+const mainMenu, clusterMenu, documentsMenu submenu = "", "4", "b"
 
 func (m *StartScreen) menus() [2]menu {
-	if m.submenu == buildMenu {
-		return m.buildMenus()
+	if m.submenu == documentsMenu {
+		return m.documentMenus()
 	}
 	lang := m.common.Lang
 	topology := func(key, name, label, about string, settings ...string) menuEntry {
@@ -132,7 +133,8 @@ func (m *StartScreen) learnEntries(demo func(w, h int) []string) (all []menuEntr
 	for _, ch := range m.chapters() {
 		count += len(ch.Lessons)
 	}
-	all = append(all, menuEntry{"d", i18n.MenuDemo.In(lang), demoNote, i18n.AboutDemo.In(lang), demo, page.OpenDemo{}}, path, m.buildEntry())
+	all = append(all, menuEntry{"d", i18n.MenuDemo.In(lang), demoNote, i18n.AboutDemo.In(lang), demo, page.OpenDemo{}})
+	all = append(all, path, m.documentsEntry())
 	if m.common.CanWatch {
 		all = append(all, menuEntry{"f", i18n.MenuFollowTutorial.In(lang), i18n.MenuOwnShellNote.In(lang), i18n.AboutFollowing.In(lang), demo, page.OpenWatch{}})
 	}

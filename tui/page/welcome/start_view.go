@@ -149,21 +149,23 @@ func (m *StartScreen) pathList(w, h int) []string {
 
 // lessonList lists lessons, and marks the finished ones and the next.
 func (m *StartScreen) lessonList(lessons []kit.Exercise, next string, w, h int) []string {
-	t := m.common.Theme
 	var lines []string
 	for _, ex := range lessons {
-		line := ex.Title.In(m.common.Lang)
-		switch {
-		case m.course.Finished(ex.ID):
-			line = t.Good.Render("✓") + " " + line
-		case ex.ID == next:
-			line = t.Accent.Render("● " + line)
-		default:
-			line = t.Faint.Render("○") + " " + line
-		}
-		lines = append(lines, line)
+		lines = append(lines, m.marked(ex.Title.In(m.common.Lang), m.course.Finished(ex.ID), ex.ID == next))
 	}
 	return splitIntoColumns(lines, w, h)
+}
+
+// marked returns a title after the sign for done, next or left.
+func (m *StartScreen) marked(title string, isDone, isNext bool) string {
+	t := m.common.Theme
+	switch {
+	case isDone:
+		return t.Good.Render("✓") + " " + title
+	case isNext:
+		return t.Accent.Render("● " + title)
+	}
+	return t.Faint.Render("○") + " " + title
 }
 
 func (m *StartScreen) chapterList(w, h int) []string {

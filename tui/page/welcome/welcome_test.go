@@ -31,10 +31,11 @@ type smallCourse struct{}
 func (f smallCourse) Chapters() []kit.Chapter {
 	return []kit.Chapter{{Title: kit.T("A single node", "单节点"), Lessons: f.PathLessons()}}
 }
-func (smallCourse) Finished(id string) bool     { return id == "first" }
-func (smallCourse) CanRun(ex kit.Exercise) bool { return ex.ID != "cluster/settings" }
-func (smallCourse) PathDone() bool              { return false }
-func (smallCourse) NextOnPath() string          { return "second" }
+func (smallCourse) Finished(id string) bool         { return id == "first" }
+func (smallCourse) CanRun(ex kit.Exercise) bool     { return ex.ID != "cluster/settings" }
+func (smallCourse) HasPassed(lesson, _ string) bool { return lesson == "documents/build-single" }
+func (smallCourse) PathDone() bool                  { return false }
+func (smallCourse) NextOnPath() string              { return "second" }
 func (smallCourse) PathLessons() []kit.Exercise {
 	return []kit.Exercise{{ID: "first", Title: kit.T("One node", "一个节点")}, {ID: "second", Title: kit.T("Two keys", "两个键")}}
 }
@@ -103,8 +104,9 @@ func TestMenuEntriesOpenPages(t *testing.T) {
 		"up up up enter enter": scene(""),
 		"5":                    page.OpenPlayground{Topology: play.WithShortTimeout("sentinel") + " zones=3"},
 		"6":                    page.OpenPlayground{Topology: play.WithShortTimeout("sentinel") + " ips=changing"},
-		"b enter":              page.OpenLesson{ID: "replication/start-all", OnBuildPath: true},
-		"b 3":                  page.OpenLesson{ID: "cluster/create", OnBuildPath: true},
+		"b enter":              page.OpenDocument{ID: "document-1"},
+		"b b":                  page.OpenLesson{ID: "replication/start-all", OnBuildPath: true},
+		"b 3":                  page.OpenDocument{ID: "document-3"},
 		"b esc enter c":        page.OpenHandout{},
 		"4 1":                  scene("tags"),
 		"4 2":                  scene("kill"),

@@ -1,0 +1,72 @@
+package app
+
+import (
+	"slices"
+	"testing"
+
+	"redislab/exercises"
+	"redislab/exercises/documents"
+	"redislab/exercises/kit"
+	"redislab/exercises/walkthrough"
+	"redislab/lab"
+)
+
+// Enter alone leads through every section of a document, in order.
+func TestWalkThroughADocument(t *testing.T) {
+	s, d := newAppDriver(t, t.TempDir()), walkthrough.Documents()[0]
+	s.press("b 1 enter")
+	var sections []string
+	for presses := 0; s.lesson != nil && presses < 1000; presses++ {
+		section, _, _ := s.common.Walk.SectionOf(s.Status().Step)
+		sections = append(sections, section.Number)
+		s.press("enter")
+	}
+	var want []string
+	for _, section := range d.Sections {
+		want = append(want, section.Number)
+	}
+	if got := slices.Compact(sections); !slices.Equal(got, want) {
+		t.Errorf("sections = %v, want %v", got, want)
+	}
+	if slices.ContainsFunc(s.modes, func(m kit.Mode) bool { return m != kit.Do }) {
+		t.Errorf("modes = %v, want only do", s.modes)
+	}
+	s.wantText("last section")
+	s.press("q")
+	s.wantText("15/15")
+}
+
+func TestADocumentGoesOnWhereItWasLeft(t *testing.T) {
+	s := newAppDriver(t, t.TempDir())
+	if err := s.diskStore.Pass(documents.ResizeID, "do", "start"); err != nil {
+		t.Fatal(err)
+	}
+	s.press("b 2 enter")
+	s.wantText("3.2 Create the cluster", "step 2/20")
+	s.press("q y")
+	s.wantText("▸ ○ 3.2")
+}
+
+func TestAWalkStopsBeforeALessonThatCannotRun(t *testing.T) {
+	s := newAppDriver(t, t.TempDir())
+	s.cfg.MissingCapabilities = func(ex kit.Exercise) []lab.Capability {
+		if ex.ID == documents.ReplicasID {
+			return []lab.Capability{lab.CanFault}
+		}
+		return nil
+	}
+	s.press("b 1 enter")
+	s.finishLesson()
+	s.wantText("Left out: Build a master with two replicas", "▸ ○ 2.3")
+}
+
+func TestTheTourGoesOnWhereItWasLeft(t *testing.T) {
+	s := newAppDriver(t, t.TempDir())
+	if err := s.diskStore.Pass(exercises.TourID, "watch", "slot"); err != nil {
+		t.Fatal(err)
+	}
+	s.press("4 s q")
+	s.wantText("step 2/6", "continue at this step")
+	s.press("y 2 q") // a scene always begins at its own step
+	s.wantText("step 3/6", "Leave? The lab stops.")
+}

@@ -1,0 +1,37 @@
+package i18n
+
+// The walkthroughs of the source documents.
+var (
+	MenuDocuments  = text("Walk through a document", "按讲义逐节学习")
+	AboutDocuments = text(
+		"Follow one of five guides to Redis from its first section to its last. In the first two, you type the real "+
+			"commands, and keep what you build.",
+		"五份 Redis 讲义，任选一份，从第一节学到最后一节。前两份要亲手输入真实的命令，搭好的节点会保留。")
+	MenuBesides = text("Also", "其他")
+	MenuClaims  = text("The documents' claims", "讲义中的说法")
+	AboutClaims = text("See which claims of the five documents hold, and open the step that tests each.",
+		"看看五份讲义的说法哪些成立，并打开验证它的那一步。")
+	MenuBuild  = text("Build it yourself", "亲手搭建")
+	AboutBuild = text("A short course on the same ground as the first two documents. Each lesson gets its own nodes.",
+		"一条较短的路线，内容与前两份讲义相同。每一课使用各自的节点。")
+
+	SectionsHeading    = text("Sections", "章节")
+	ClaimsHeading      = text("Claims", "说法")
+	SectionsLabel      = text("sections", "章节")
+	DoubtfulLabel      = text("doubtful", "只看有问题的")
+	ClaimsLabel        = text("claims", "说法")
+	SectionsOrClaims   = text("list the sections or their claims", "列出章节或其中的说法")
+	OpenSectionOrProof = text("take the section, or prove the claim", "学习这一节，或验证这条说法")
+	TakeSectionLabel   = text("take it", "开始")
+	EndSearchLabel     = text("end search", "结束搜索")
+	WalkOnKeyLabel     = text("go on", "继续")
+	SectionsLegend     = text("Begin at any section: the lab repeats the steps that it needs.",
+		"可以从任意一节开始：实验环境会先重做所需的步骤。")
+
+	LessonSkipped = text("Left out: %s. %s", "已略过“%s”。%s")
+	DocumentEnd   = text("✓ That was the document's last section.", "✓ 这是讲义的最后一节。")
+	NodesKept     = text("Your nodes and keys are as you left them.", "你的节点和键都和离开时一样。")
+	ReplayingStep = text("Repeating step %d of %d: %s", "正在重做第 %d 步（共 %d 步）：%s")
+
+	LeaveForGoodConfirm = text("Leave? The lab stops.", "离开吗？实验环境会关闭。")
+)

@@ -1,0 +1,63 @@
+package lesson
+
+import (
+	"context"
+	"time"
+
+	tea "github.com/charmbracelet/bubbletea"
+)
+
+// During the learner's turn, the page peeks at the checks. Once the commands are typed and all checks hold, the step
+// passes without a key press.
+
+// peeker is a Session that can look at the checks without changing the lab: see kit.Runner.Peek.
+type peeker interface {
+	Peek(ctx context.Context) (holding int)
+}
+
+// peekInterval is the time between two peeks.
+const peekInterval = 500 * time.Millisecond
+
+// The messages carry the round of the checks, so that any other round ends the peeks.
+type (
+	peekDueMsg  struct{ round int }
+	peekDoneMsg struct{ round, holding int }
+)
+
+// schedulePeek returns the command that leads to the next peek.
+func (m *stepModel) schedulePeek() tea.Cmd {
+	if _, canPeek := m.run.session.(peeker); !canPeek || m.phase != phaseLearnersTurn {
+		return nil
+	}
+	return m.run.sendAfter(peekInterval, peekDueMsg{m.checks.round})
+}
+
+func (m *stepModel) handlePeekDue(msg peekDueMsg) tea.Cmd {
+	switch {
+	case msg.round != m.checks.round || m.phase != phaseLearnersTurn || m.checks.running():
+		return nil
+	case m.run.busy() || m.console.Busy() || m.inTrouble():
+		return m.schedulePeek()
+	}
+	s := m.run.session.(peeker)
+	cmd := m.startRound(func(ctx context.Context, round int) tea.Msg { return peekDoneMsg{round, s.Peek(ctx)} })
+	m.checks.isPeek = true
+	return cmd
+}
+
+func (m *stepModel) handlePeekDone(msg peekDoneMsg) tea.Cmd {
+	if msg.round != m.checks.round {
+		return nil
+	}
+	m.checks.cancel, m.checks.isPeek = nil, false
+	m.state().holding = msg.holding
+	if m.checks.userRequested { // enter came during the peek
+		return m.startChecks()
+	}
+	_, hasMoreToType := m.console.NextRequired()
+	if msg.holding < len(m.current().Checks) || hasMoreToType {
+		return m.schedulePeek()
+	}
+	m.keyPressedSinceCheck = true // the learner stays in the console, to read the last reply
+	return m.startChecks()
+}

@@ -1,0 +1,83 @@
+package welcome
+
+import (
+	"cmp"
+	"fmt"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/walkthrough"
+	"redislab/tui/i18n"
+	"redislab/tui/page"
+	"redislab/tui/widget"
+)
+
+// ShowDocumentsMenu shows the menus of "Walk through a document", with the first entry selected.
+func (m *StartScreen) ShowDocumentsMenu() { m.submenu, m.selectedKey = documentsMenu, "" }
+
+// documentsEntry returns the entry of "Walk through a document" in the main menu.
+func (m *StartScreen) documentsEntry() menuEntry {
+	lang := m.common.Lang
+	var lines []string
+	for _, e := range m.documentEntries() {
+		lines = append(lines, m.common.Theme.Faint.Render(widget.FitWidth(e.note, 6))+e.label)
+	}
+	preview := func(int, int) []string { return lines }
+	label, about := i18n.MenuDocuments.In(lang), i18n.AboutDocuments.In(lang)
+	return menuEntry{string(documentsMenu), label, "", about, preview, documentsMenu}
+}
+
+func (m *StartScreen) documentMenus() [2]menu {
+	lang := m.common.Lang
+	short := m.shortCourseEntry()
+	claims := menuEntry{
+		key: "c", label: i18n.MenuClaims.In(lang), description: i18n.AboutClaims.In(lang),
+		preview: m.documentsEntry().preview, msg: page.OpenHandout{},
+	}
+	return [2]menu{
+		{i18n.MenuDocuments.In(lang), m.documentEntries()},
+		{i18n.MenuBesides.In(lang), []menuEntry{claims, short}},
+	}
+}
+
+// documentEntries returns an entry for each document, with the number of its sections that are done.
+func (m *StartScreen) documentEntries() (entries []menuEntry) {
+	lang := m.common.Lang
+	for i, d := range walkthrough.Documents() {
+		var lines []string
+		done, next := 0, d.SectionToTake(m.course)
+		for j, s := range d.Sections {
+			isDone := s.IsDone(m.course)
+			if isDone {
+				done++
+			}
+			lines = append(lines, m.marked(s.Heading(lang), isDone, j == next))
+		}
+		entries = append(entries, menuEntry{
+			key: fmt.Sprint(i + 1), label: d.Title.In(lang), note: fmt.Sprintf("%d/%d", done, len(d.Sections)),
+			description: d.Summary.In(lang), msg: page.OpenDocument{ID: d.ID},
+			preview: func(w, h int) []string { return splitIntoColumns(lines, w, h) },
+		})
+	}
+	return entries
+}
+
+// shortCourseEntry returns the entry of "Build it yourself", which opens the next lesson or else the first.
+func (m *StartScreen) shortCourseEntry() menuEntry {
+	lang, lessons := m.common.Lang, m.buildLessons
+	next := m.firstToTake(lessons)
+	return menuEntry{
+		key: "b", label: i18n.MenuBuild.In(lang), note: fmt.Sprintf("%d/%d", m.countFinished(lessons), len(lessons)),
+		description: i18n.AboutBuild.In(lang), msg: page.OpenLesson{ID: cmp.Or(next, lessons[0].ID), OnBuildPath: true},
+		preview: func(w, h int) []string { return m.lessonList(lessons, next, w, h) },
+	}
+}
+
+// firstToTake returns the ID of the first unfinished lesson that can run here, or "".
+func (m *StartScreen) firstToTake(lessons []kit.Exercise) string {
+	for _, ex := range lessons {
+		if !m.course.Finished(ex.ID) && m.course.CanRun(ex) {
+			return ex.ID
+		}
+	}
+	return ""
+}
