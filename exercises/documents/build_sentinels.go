@@ -20,8 +20,9 @@ func sentinelsLesson() kit.Exercise {
 	const file = "sentinel-$i/sentinel.conf"
 	return kit.Exercise{
 		ID: SentinelsID, Chapter: ChapterID,
-		Topology: sentinelsWithDefaults,
-		Begin:    program.Unstarted("sentinel", sentinel1, sentinel2, sentinel3),
+		Topology:  sentinelsWithDefaults,
+		ExtraTime: failoverWithin,
+		Begin:     program.Unstarted("sentinel", sentinel1, sentinel2, sentinel3),
 		Steps: []kit.Step{
 			{
 				Name: "start",

@@ -3,6 +3,7 @@ package documents
 import (
 	"context"
 	"slices"
+	"time"
 
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/internal/program"
@@ -20,10 +21,13 @@ const slotsToGrow, largePart, smallPart = 1000, 2731, 1365
 // resizeLesson: one cluster is created, checked, written to, grown, shrunk and failed over.
 func resizeLesson() kit.Exercise {
 	ex := clusterkit.LessonWithoutFailures(kit.Exercise{ // its node timeout is the document's on every backend
-		ID: ResizeID,
+		ID:        ResizeID,
+		ExtraTime: 10 * time.Minute, // redis-cli moves 6461 slots one by one, and each node syncs its file for each
 		Topology: func() lab.Topology {
 			timeout := lab.Set(clusterkit.NodeTimeoutDirective, clusterkit.DefaultNodeTimeoutMs)
-			return lab.Cluster(6, 0, lab.Set("appendonly", "yes"), timeout).Unassembled()
+			// Otherwise node-7 lends a replica while node-1 is dead, and the last steps need both.
+			barrier := lab.Set(clusterkit.MigrationBarrierDirective, "2")
+			return lab.Cluster(6, 0, lab.Set("appendonly", "yes"), timeout, barrier).Unassembled()
 		},
 		Steps: slices.Concat(setUpSteps(), keySteps(), growSteps(), shrinkSteps(), failoverSteps()),
 	})

@@ -44,7 +44,9 @@ type Exercise struct {
 	Items         []int    // curriculum items that this lesson covers
 	After         []string // lessons worth taking first
 	Steps         []Step
-	Free          bool // a playground: one step without an end, in which nothing is asked or checked
+	// ExtraTime is added to the default limit on a lesson's real time, for one that is much longer than the others.
+	ExtraTime time.Duration
+	Free      bool // a playground: one step without an end, in which nothing is asked or checked
 	// Again returns a playground that first repeats what was done in this one. Only playgrounds have it.
 	Again func(done lab.Scenario) Exercise
 	// Back returns a playground that begins at a moment of this one. Only playgrounds have it.

@@ -64,7 +64,7 @@ func (j Judge) testAtMost(t *testing.T, n int, backend func(t testing.TB) lab.Ba
 		group.Go(func() {
 			defer func() { <-atOnce }()
 			t.Run(ex.ID+"/"+string(Do), func(t *testing.T) {
-				ctx, cancel := context.WithTimeout(t.Context(), lessonTestTimeout)
+				ctx, cancel := context.WithTimeout(t.Context(), lessonTestTimeout+ex.ExtraTime)
 				defer cancel()
 				answers := j.runAndReport(ctx, t, ex, func() *Runner {
 					return New(ex, backend(t), Do, En, WithPorts(reservePorts(t)))

@@ -66,6 +66,7 @@ func TestManualShowsTour(t *testing.T) {
 			Model: app.New(cfg),
 			cues: []cue{
 				{"[enter] " + i18n.AnswerKeyLabel.In(kit.En), "enter"},
+				{"That was the last page", "enter"},
 				{"[enter] " + i18n.RunStep.In(kit.En), "enter"},
 			},
 			unseen: golden.ManualScreen(t, "../README.md", "tour"),

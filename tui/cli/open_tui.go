@@ -82,7 +82,7 @@ func openTUI(ctx context.Context, s settings) (err error) {
 		fmt.Fprintln(os.Stderr, say.Sprintf(cfg.Lang, "redislab: warning: %v", "redislab: 警告：%v", cfg.WhyUnsaved))
 	}
 	dir, _ := state.Dir(s.stateDir, os.Getenv) // without a folder, the queue stays empty
-	if cfg.WhyUnsaved == nil { // a class keeps no labs, since its students share one disk
+	if cfg.WhyUnsaved == nil {                 // a class keeps no labs, since its students share one disk
 		cfg.KeptLabs = kept.In(dir, s.backend)
 		cfg.Store, reg.Keep = storeWithLabs{cfg.Store, cfg.KeptLabs}, cfg.KeptLabs.Save
 	}

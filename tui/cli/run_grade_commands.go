@@ -244,7 +244,8 @@ func (f *runFlags) addTo(cmd *cobra.Command, mode kit.Mode) {
 }
 
 func addTimeoutFlag(cmd *cobra.Command, timeout *time.Duration) {
-	cmd.Flags().DurationVar(timeout, "timeout", 2*time.Minute, "real-time limit for each lesson or scenario; 0 for none")
+	cmd.Flags().DurationVar(timeout, "timeout", defaultLessonTimeout,
+		"real-time limit for each lesson or scenario; 0 for none. By default, the longest lessons get more")
 }
 
 func requireLessonArgs(_ *cobra.Command, args []string) error {
@@ -257,6 +258,7 @@ func requireLessonArgs(_ *cobra.Command, args []string) error {
 func (f *runFlags) options(root *settings, words []string) (headless.Options, error) {
 	f.lang = root.lang
 	o := headless.Options{Mode: kit.Mode(f.mode), LessonTimeout: f.timeout, Backend: f.backend}
+	o.AllowsExtraTime = f.timeout == defaultLessonTimeout
 	if o.Mode != kit.Watch && o.Mode != kit.Do {
 		return o, asUsageError(fmt.Errorf("unknown mode %q: use watch or do", f.mode))
 	}
@@ -292,3 +294,5 @@ func versionCommand() *cobra.Command {
 func versionText() string {
 	return fmt.Sprintf("redislab %s (%s, %s, %s/%s)", product.Version(), version.All.Like().Title(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 }
+
+const defaultLessonTimeout = 2 * time.Minute

@@ -25,8 +25,10 @@ type Options struct {
 	Mode          kit.Mode
 	Lang          kit.Lang
 	LessonTimeout time.Duration // for each lesson, in real time; 0 means none
-	Backend       string        // the backend's name, for the report
-	ServerVersion string        // the real server's name and release, for the report; "" for none
+	// AllowsExtraTime means that LessonTimeout is only the default, to which a lesson may add its ExtraTime.
+	AllowsExtraTime bool
+	Backend         string // the backend's name, for the report
+	ServerVersion   string // the real server's name and release, for the report; "" for none
 	// OpenBackend returns a new backend, which the lesson then owns and closes.
 	OpenBackend func() (lab.Backend, error)
 	// WrapRun runs f where the backend needs it, for example in a bubble of simulated time. nil means that f is called
@@ -154,8 +156,12 @@ func Run(ctx context.Context, o Options) Summary {
 			grace = 0
 		}
 		began := time.Now()
-		took := runWithTimeout(ctx, scenarios[i].options(o), o.Lessons[i], &at, grace)
-		l := took.result(o, o.Lessons[i])
+		own := scenarios[i].options(o)
+		if o.AllowsExtraTime {
+			own.LessonTimeout += o.Lessons[i].ExtraTime
+		}
+		took := runWithTimeout(ctx, own, o.Lessons[i], &at, grace)
+		l := took.result(own, o.Lessons[i])
 		if s := scenarios[i]; s != nil {
 			s.addTo(&l, o)
 			l = withoutSecrets(l, s.Script)

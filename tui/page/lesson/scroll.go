@@ -60,6 +60,9 @@ func (m *Model) hasUnreadText() bool {
 	if !m.showsStepPane() || m.step.ex.Free || m.run.session == nil || m.step.showsEarlier() || m.step.mustReset() {
 		return false
 	}
+	if m.step.showsFailingCheck() { // the text has been read, and enter checks again
+		return false
+	}
 	b := m.visibleBody(stepPane)
 	return b.firstVisible(m.panes.scrollOffsets[stepPane]) < b.lastPage()
 }

@@ -52,12 +52,16 @@ func (m *stepModel) firstOpenCheck() int {
 	return i
 }
 
-// failingCheckLines returns the first check that has failed or that the lab waits for, for below the commands.
-func (m *stepModel) failingCheckLines(w int) []string {
-	i := m.firstOpenCheck()
+// showsFailingCheck reports whether the text ends with a check that has failed, or that the lab waits for.
+func (m *stepModel) showsFailingCheck() bool {
 	wasChecked := m.phase == phaseFailed || m.checks.isShownRunning()
-	if !m.needsReminder() || !wasChecked || i < 0 {
+	return wasChecked && m.needsReminder() && m.firstOpenCheck() >= 0
+}
+
+// failingCheckLines returns that check, for below the commands.
+func (m *stepModel) failingCheckLines(w int) []string {
+	if !m.showsFailingCheck() {
 		return nil
 	}
-	return m.linesOfCheck(i, w, fullCheck)
+	return m.linesOfCheck(m.firstOpenCheck(), w, fullCheck)
 }
