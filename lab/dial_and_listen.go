@@ -100,7 +100,9 @@ func (l *Lab) keepTimeGoing(ctx context.Context, end, addr string) (context.Cont
 // dial connects to a node as the given end.
 func (l *Lab) dial(ctx context.Context, end, addr string) (net.Conn, error) {
 	l.clientNames.noteConnect(end)
-	addr, err := l.names.ResolveAddr(ctx, addr)
+	lookup, endLookup := l.life.UntilClosed(ctx) // a slow answer must not outlast the lab
+	addr, err := l.names.ResolveAddr(lookup, addr)
+	endLookup()
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -179,5 +180,25 @@ func TestClusterRedirectsToNames(t *testing.T) {
 			t.Fatal(err)
 		}
 		l.MustNode("node-3").Check(t, "foo", "v")
+	})
+}
+
+// go-redis dials in the background, so such a look-up would outlive the lab.
+func TestCloseEndsADialThatWaitsForSlowDNS(t *testing.T) {
+	inproc.Simulate(t, topologyOf(t, "single names=yes"), func(t *testing.T, l *lab.Lab) {
+		doAll(t, l, "dns * slow 30s")
+		ended := make(chan error, 1)
+		go func() {
+			_, err := l.Dial(t.Context(), lab.ClientEnd, "node-1.lab:6379")
+			ended <- err
+		}()
+		synctest.Wait()
+		began := time.Now()
+		if err := l.Close(); err != nil {
+			t.Fatal(err)
+		}
+		if err := <-ended; err == nil || time.Since(began) > time.Second {
+			t.Errorf("the dial ended with %v after %s, want an error at once", err, time.Since(began))
+		}
 	})
 }
