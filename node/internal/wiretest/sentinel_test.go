@@ -132,7 +132,7 @@ func startSentinel(t testing.TB, kind rune, master string, quorum int, more ...s
 	v := map[rune]version.Version{'o': version.Redis70, 'r': version.Redis70, 'a': version.All, '2': version.Redis72, '4': version.Redis74, 'v': version.Valkey80,
 		'n': version.Valkey91, '9': version.Valkey91, '8': version.Redis88}[kind]
 	if kind == 'o' || kind == 'a' || kind == 'n' {
-		w.file = sentinelFile(t, 0, master, quorum, more...)
+		w.file = sentinelFile(t, freeport.For(t), master, quorum, more...)
 		w.addr = ourSentinel(t, w.file, "--speaks", v.String()).Addr().String()
 	} else {
 		port := freeport.For(t)
@@ -186,7 +186,12 @@ func (w testSentinel) checkReady(sentinels, replicas int) error {
 func startMasterWithReplicas(t testing.TB, kind serverKind) (addrs []string) {
 	t.Helper()
 	for i := range 3 {
-		addrs = append(addrs, kind.start(t, t.TempDir()))
+		// The kernel might pick the port of another test's dead master, whose replicas and sentinels would then join ours.
+		var ownPort []string
+		if kind.name == ourServer.name { // real servers get such a port anyway
+			ownPort = []string{"--port", strconv.Itoa(freeport.For(t))}
+		}
+		addrs = append(addrs, kind.start(t, t.TempDir(), ownPort...))
 		if i > 0 {
 			replicaOf(t, testClient(t, addrs[i]), addrs[0])
 		}
