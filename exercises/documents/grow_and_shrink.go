@@ -179,6 +179,7 @@ func failoverSteps() []kit.Step {
 			Look:     []kit.Cmd{cli(node4, "info replication")},
 			Checks: []kit.Check{
 				clusterkit.SlotTakenOver(lab.SlotOf("hello"), node4), expect.Follows(node7, node4), expect.Follows(node8, node4),
+				program.CheckPasses(node1), // a node that has heard only from the old master knows no owner of the slots
 			},
 		},
 		{
