@@ -16,7 +16,8 @@ type observerSet struct {
 	mu  sync.Mutex
 	all []*Observer
 
-	onLoadCall atomic.Pointer[CallFunc] // see Lab.WatchLoadCalls
+	onLoadCall    atomic.Pointer[CallFunc] // see Lab.WatchLoadCalls
+	lastLoadWrite atomic.Pointer[loadWrite]
 }
 
 func (s *observerSet) add(o *Observer) {

@@ -117,12 +117,32 @@ func (l *Lab) Loads() []LoadStatus { return l.observers.loadStatus(l.Clock().Now
 // earlier call, and may run in several goroutines at once. nil ends the reports.
 func (l *Lab) WatchLoadCalls(f CallFunc) { l.observers.onLoadCall.Store(&f) }
 
+// loadWrite is a write that a load got acknowledged.
+type loadWrite struct {
+	node string
+	cmd  redis.Cmder
+}
+
+// LastLoadWrite returns the latest write that the load of writes got acknowledged, and its node as in [CallFunc]. cmd is
+// nil before the first.
+func (l *Lab) LastLoadWrite() (node string, cmd redis.Cmder) {
+	if w := l.observers.lastLoadWrite.Load(); w != nil {
+		return w.node, w.cmd
+	}
+	return "", nil
+}
+
 // Traced implements load.Host.
 func (h loadHost) Traced(ctx context.Context) context.Context {
-	if f := h.observer.lab.observers.onLoadCall.Load(); f != nil {
-		return WithCalls(ctx, *f)
-	}
-	return ctx
+	o := &h.observer.lab.observers
+	return WithCalls(ctx, func(node string, cmd redis.Cmder, err error) {
+		if err == nil && cmd.Name() == "rpush" {
+			o.lastLoadWrite.Store(&loadWrite{node, cmd})
+		}
+		if f := o.onLoadCall.Load(); f != nil && *f != nil {
+			(*f)(node, cmd, err)
+		}
+	})
 }
 
 // Record records the result of a request. Only writes cause events, because everything that shows outages is about writes.

@@ -129,7 +129,9 @@ func expectPingSize() kit.Check {
 		if r.Version().Behaves(version.Redis80) && p.Size > want {
 			want += redis8ExtensionBytes
 		}
-		return r.Say("%d bytes", "%d 字节", p.Size), expect.ErrorIf(r, p.Size != want, "not %d", "不是 %d 字节", want)
+		seen := r.Say("%d bytes = %d + %d × %d + %d of extensions", "%d 字节 = %d + %d × %d + 扩展 %d",
+			p.Size, headerBytes, len(p.Gossip), gossipEntryBytes, p.Size-headerBytes-gossipEntryBytes*len(p.Gossip))
+		return seen, expect.ErrorIf(r, p.Size != want, "not %d", "不是 %d 字节", want)
 	})
 }
 

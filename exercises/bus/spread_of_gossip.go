@@ -135,7 +135,9 @@ func expectSlowerThanBroadcast() kit.Check {
 		if wasBroadcastVal.Or(r, false) {
 			return r.Say("%s, by a broadcast", "%s，通过广播", kit.Seconds(took)), nil
 		}
-		return kit.Seconds(took), expect.ErrorIf(r, took < maxBroadcastTime, "sooner than %s", "早于 %s", kit.Seconds(maxBroadcastTime))
+		seen := r.Say("%s; direct messages take under %s", "%s；直接发送消息用不了 %s",
+			kit.Seconds(took), kit.Seconds(maxBroadcastTime))
+		return seen, expect.ErrorIf(r, took < maxBroadcastTime, "sooner than %s", "早于 %s", kit.Seconds(maxBroadcastTime))
 	})
 }
 

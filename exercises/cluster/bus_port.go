@@ -103,6 +103,7 @@ func expectHasLinks(node string, want int) kit.Check {
 			if err == nil && len(all) != want {
 				err = r.Errorf("not %d", "不是 %d 条", want)
 			}
+			r.Cite(ctx, fmt.Sprint("len ", len(all)), "")
 			return strconv.Itoa(len(all)), err
 		}).In(expect.GossipWithin)
 }

@@ -133,7 +133,8 @@ func expectClientSlotMapCorrect() kit.Check {
 					return r.Say("slot %d: %s", "槽 %d：%s", slot, n.Options().Addr), r.Errorf("another node has this slot", "这个槽在另一个节点上")
 				}
 			}
-			return r.Say("%d keys", "%d 个键", readCount), nil
+			return r.Say("MasterForKey names the same node for %d of %[1]d keys",
+				"对 %d 个键，MasterForKey 都给出同一个节点", readCount), nil
 		}))
 }
 

@@ -90,7 +90,8 @@ func expectHasSections(want ...string) kit.Check {
 					return seen, r.Errorf("no part %s", "没有 %s 部分", name)
 				}
 			}
-			return strings.ReplaceAll(seen, "\n", "; "), nil
+			return r.Say("%s, with slots %s and %s", "%s，带有槽 %s 和 %s 条 gossip",
+				p, p.Slots, kit.Count(len(p.Gossip), "gossip entry", "gossip entries")), nil
 		})
 }
 
@@ -173,7 +174,7 @@ func expectMentionsSuspicion() kit.Check {
 			if len(told) == 0 {
 				return "", r.Errorf("%s has not mentioned it", "%s 还没有提到", node1)
 			}
-			return told[0].String(), nil
+			return r.Say("%s, with gossip: node-3 fail?", "%s，gossip 中有 node-3 fail?", told[0]), nil
 		}).In(expect.GossipWithin)
 }
 
@@ -244,7 +245,8 @@ func expectStartsWithPongs() kit.Check {
 					return fmt.Sprint(first), r.Errorf("the first one to %s was no PONG", "发给 %s 的第一条不是 PONG", id)
 				}
 			}
-			return r.Say("%s → %s", "%s → %s 个节点", promotedReplicaVal.Or(r, ""), kit.Count(len(first), "node", "nodes")), nil
+			return r.Say("%s began with a PONG to all %d others", "%s 向其他 %d 个节点都先发了 PONG",
+				promotedReplicaVal.Or(r, ""), len(first)), nil
 		}).In(expect.SyncWithin)
 }
 

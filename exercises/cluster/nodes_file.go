@@ -83,11 +83,10 @@ func readRunOrClusterID(ctx context.Context, r *kit.Run, id kit.Key[string]) (st
 
 func storeIDs(ctx context.Context, r *kit.Run) error {
 	for _, id := range []kit.Key[string]{runIDVal, clusterIDVal} {
-		now, err := readRunOrClusterID(ctx, r, id)
-		if err != nil {
+		read := func(ctx context.Context, r *kit.Run) (string, error) { return readRunOrClusterID(ctx, r, id) }
+		if err := expect.StoreBaseline(id, read)(ctx, r); err != nil {
 			return err
 		}
-		id.Set(r, now)
 	}
 	return nil
 }
@@ -95,8 +94,12 @@ func storeIDs(ctx context.Context, r *kit.Run) error {
 // expectIDChanged expects an ID to be different now, or still the same.
 func expectIDChanged(id kit.Key[string], changed bool, en, zh string) kit.Check {
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
+		before, err := expect.Baseline(r, id)
+		if err != nil {
+			return "", err
+		}
 		now, err := readRunOrClusterID(ctx, r, id)
-		same := now == id.Or(r, "")
+		same := now == before
 		switch {
 		case err == nil && changed && same:
 			err = r.Errorf("the ID is still the same", "ID 没有变")

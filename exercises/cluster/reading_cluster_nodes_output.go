@@ -95,7 +95,9 @@ func expectNodeLineHas(at, about, flags, master, slots string) kit.Check {
 		if l.flags != flags || l.masterID != id || l.slots != slots || l.linkState != "connected" {
 			err = r.Errorf("not %s %s … connected %s", "不是 %s %s … connected %s", flags, id, slots)
 		}
-		return fmt.Sprintf("%s %s … %d %s %s", l.flags, l.masterID, l.epoch, l.linkState, l.slots), err
+		seen := fmt.Sprintf("%s %s … %d %s %s", l.flags, l.masterID, l.epoch, l.linkState, l.slots)
+		r.Cite(ctx, seen, about)
+		return seen, err
 	}).In(expect.GossipWithin)
 }
 
@@ -155,6 +157,7 @@ func expectMyEpochMatches(node string) kit.Check {
 			if err != nil {
 				return "", err
 			}
+			r.Cite(ctx, fmt.Sprintf("%s … %d %s", l.flags, l.epoch, l.linkState), "")
 			return expect.ClusterInfo(node, "cluster_my_epoch", strconv.FormatInt(l.epoch, 10)).Probe(ctx, r)
 		})
 }

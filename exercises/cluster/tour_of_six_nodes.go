@@ -58,7 +58,8 @@ func tourHashTagsStep() kit.Step {
 		Look: []kit.Cmd{kit.At(node2, "CLUSTER KEYSLOT {user:48}:cart")},
 		Checks: []kit.Check{
 			expect.Refused(node2, "CROSSSLOT"),
-			expect.Get(node2, "{user:48}:name", "Ann"), expect.Get(node2, "{user:48}:city", "Oslo"),
+			expect.Reply(node2, "[Ann Oslo]", "MGET", "{user:48}:name", "{user:48}:city").
+				Named("node-2 has both keys with the hash tag", "node-2 上有这两个带哈希标签的键"),
 		},
 	}
 }
@@ -72,7 +73,7 @@ func tourKillMasterStep() kit.Step {
 		Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node4, "GET foo")},
 		Checks: []kit.Check{
 			clusterkit.SlotTakenOver(clusterkit.FirstSlot3, node4), clusterkit.MastersVoted(node3),
-			expect.Both(expectWritesRecovered(), expect.ClusterInfo(node4, "cluster_state", "ok")),
+			expectWritesRecovered(),
 		},
 	}
 }
@@ -129,8 +130,7 @@ func tourReshardStep() kit.Step {
 		Checks: []kit.Check{
 			expect.HasSlot(node1, clusterkit.FirstSlot2+tourMovedSlotCount-1).In(clusterkit.ElectionTimeout).
 				Named("the last of the 3000 slots has arrived on node-1", "3000 个槽中的最后一个已迁到 node-1"),
-			expect.Both(clusterkit.NoFailedWrites(0), expect.Get(node1, remainingCartKey, "1")).
-				Named("no write failed, and node-1 serves a moved key", "没有写入失败，node-1 能读到迁来的键"),
+			clusterkit.NoFailedWrites(0),
 			clusterkit.NoWritesLost(),
 		},
 	}
@@ -153,8 +153,10 @@ func expectWritesRecovered() kit.Check {
 		if err := clusterkit.WritesRecovered(r); err != nil {
 			return "", err
 		}
-		expect.CiteLastWrite(r, lab.KeyIn(clusterkit.FirstSlot3))
-		return r.Say("the outage is over", "中断已结束"), nil
+		if expect.CiteLastWrite(r, lab.KeyIn(clusterkit.FirstSlot3)) != node4 {
+			return "", r.Errorf("it has not written to %s yet", "程序还没有写入 %s", node4)
+		}
+		return r.Say("a write to %s", "一次写入到达 %s", node4), nil
 	}).In(clusterkit.ElectionTimeout)
 }
 

@@ -54,7 +54,7 @@ func expectOneVoteEach() kit.Check {
 	return expect.That("each master has one vote in each epoch", "每个主节点在每个纪元只有一票", func(_ context.Context, r *kit.Run) (string, error) {
 		var votes []string
 		for _, e := range clusterkit.EventsOfKind(r, event.ClusterVote, "") {
-			vote := e.Node + ": " + e.Fields["epoch"]
+			vote := r.Say("%s in epoch %s", "%s（纪元 %s）", e.Node, e.Fields["epoch"])
 			if slices.Contains(votes, vote) {
 				return vote, r.Errorf("%s voted twice in epoch %s", "%s 在纪元 %s 投了两次票", e.Node, e.Fields["epoch"])
 			}
@@ -87,14 +87,19 @@ func timeToElection() clusterkit.MeasuredInterval {
 func expectHigherEpoch() kit.Check {
 	return expect.That(node5+" has the highest config epoch", node5+" 的配置纪元最高",
 		func(ctx context.Context, r *kit.Run) (string, error) {
+			v, err := expect.ClusterNodes(ctx, r)
+			if err != nil {
+				return "", err
+			}
 			epochs := expect.Counts{}
 			for _, id := range []string{node1, node2, node3, node5} {
-				m, err := expect.Member(ctx, r, node2, id)
-				if err != nil {
-					return "", err
+				m := v.Node(node2).Cluster.Member(id)
+				if m == nil {
+					return "", r.Errorf("%s does not know %s", "%s 不认识 %s", node2, id)
 				}
 				epochs[id] = int(m.Epoch)
 			}
+			r.CiteFrom(ctx, node2, "…", r.Say("epochs of %s", "纪元：%s", epochs))
 			for id, e := range epochs {
 				if id != node5 && e >= epochs[node5] {
 					return epochs.String(), r.Errorf("the epoch of %s is not lower", "%s 的纪元并不更低", id)

@@ -103,7 +103,7 @@ func sendOnOneConnection(ctx context.Context, r *kit.Run, node string, commands 
 	}
 	defer func() { _ = c.Close() }()
 	for _, args := range commands {
-		if v, err = c.Do(args...); err != nil {
+		if v, err = r.AskOn(ctx, c, node, args...); err != nil {
 			return v, err
 		}
 	}

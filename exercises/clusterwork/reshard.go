@@ -117,7 +117,8 @@ func expectEachKeyIsSent() kit.Check {
 	return expect.That("node-2 was sent no key for the empty slot, and 2000 for the full one", "迁移空槽时 node-2 没有收到键，槽里有键时收到 2000 个",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			empty, full := emptySlotCostVal.Or(r, slotMoveCost{}), fullSlotCostVal.Or(r, slotMoveCost{})
-			return r.Say("%d keys in %s, %d keys in %s", "%d 个键用时 %s，%d 个键用时 %s", empty.keys, empty, full.keys, full),
+			return r.Say("keys received: %d for the empty slot, %d for the full one", "收到的键：空槽 %d 个，满槽 %d 个",
+					empty.keys, full.keys),
 				expect.ErrorIf(r, empty.keys != 0 || full.keys != keysInSlot, "0 and %d keys are expected", "应为 0 个和 %d 个键", keysInSlot)
 		})
 }

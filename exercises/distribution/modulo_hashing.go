@@ -95,7 +95,8 @@ func checkInRange(r *kit.Run, x, minimum, maximum float64) error {
 
 func expectQuarterFound() kit.Check {
 	return expect.Stored(foundCountVal, "a program that divides by four finds a quarter of them", "按四台取模的程序只找到其中四分之一", func(r *kit.Run, n int64) (string, error) {
-		return r.Say("%d keys", "%d 个键", n), checkInRange(r, float64(n)/keyCount, 0.25-shareTolerance, 0.25+shareTolerance)
+		seen := r.Say("%d of %d keys", "%[2]d 个键中的 %[1]d 个", n, keyCount)
+		return seen, checkInRange(r, float64(n)/keyCount, 0.25-shareTolerance, 0.25+shareTolerance)
 	})
 }
 

@@ -78,7 +78,7 @@ func onEverySentinel(field, want string) kit.Check {
 				if fields[field] != r.Expand(want) {
 					return seen, r.Errorf("%s reports another value", "%s 报告的值不同", s.ID())
 				}
-				r.Cite(seen, "")
+				r.Cite(ctx, seen, "")
 			}
 			return seen, nil
 		}).In(expect.GossipWithin)
@@ -95,7 +95,6 @@ func expectSentinelsNameSuccessor() kit.Check {
 				if named == node1 || master != "" && named != master {
 					return "", r.Errorf("%s names %s", "%s 给出的是 %s", s.ID(), named)
 				}
-				r.Cite("", named)
 				master = named
 			}
 			return master, nil

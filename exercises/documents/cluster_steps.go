@@ -85,6 +85,7 @@ func expectStored(key, want string) kit.Check {
 		if err != nil {
 			return "", err
 		}
+		expect.CiteSlotOwner(ctx, r, lab.SlotOf(key), owner.Node)
 		return expect.Reply(owner.Node, "["+want+"]", "MGET", key).Probe(ctx, r)
 	}).In(expect.GossipWithin)
 }

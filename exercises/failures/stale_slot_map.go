@@ -65,7 +65,9 @@ func slotOwnerSeenBy(ctx context.Context, r *kit.Run, observer string) (string, 
 	}
 	for _, row := range rows {
 		if row.Start <= clusterkit.FirstSlot1 && clusterkit.FirstSlot1 <= row.End && len(row.Nodes) > 0 {
-			return expect.NodeAt(r, row.Nodes[0].Addr), nil
+			owner := expect.NodeAt(r, row.Nodes[0].Addr)
+			r.Cite(ctx, fmt.Sprintf("%d-%d %s", row.Start, row.End, row.Nodes[0].Addr), owner)
+			return owner, nil
 		}
 	}
 	return "", r.Errorf("%s names no owner", "%s 没有给出槽的主节点", observer)

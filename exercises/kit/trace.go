@@ -37,10 +37,14 @@ type Source int
 
 // The sources.
 const (
-	FromEvents Source = iota // Run.Events
-	FromView                 // Run.View
-	FromFiles                // Run.Logs and Run.ReadFile
-	FromWire                 // Run.Wire, Run.WireAddr and Run.Ask
+	FromEvents  Source = iota // Run.Events
+	FromView                  // Run.View
+	FromFiles                 // Run.Logs and Run.ReadFile
+	FromWire                  // Run.Wire, Run.WireAddr and Run.Ask
+	FromRecords               // what the lab has recorded or computed
+	FromBus                   // packets that the lab has recorded on the cluster bus
+	FromProgram               // what the lesson's program got for its calls
+	FromOutput                // what redis-cli or another of Redis's programs has printed
 )
 
 // maxTracedCalls is enough for two calls to each node of a six-node cluster.
@@ -51,7 +55,11 @@ type tracer struct {
 	mu    sync.Mutex
 	trace Trace
 	said  []Text // the texts from which the check may have built what it saw
+
+	latestByNode map[string]Call // under "", the latest of all
 }
+
+type tracerKey struct{}
 
 func (t *tracer) record(change func()) {
 	if t != nil {
@@ -68,6 +76,7 @@ func (t *tracer) addCall(c Call) {
 			t.trace.Omitted++
 		}
 		t.trace.Calls = append(t.trace.Calls, c)
+		t.latestByNode[""], t.latestByNode[c.Node] = c, c
 	})
 }
 
@@ -97,9 +106,10 @@ func (t *tracer) addSource(s Source) {
 
 // traceProbe runs one attempt of a check.
 func (r *Run) traceProbe(ctx context.Context, c Check) (Trace, error) {
-	t := new(tracer)
+	t := &tracer{latestByNode: map[string]Call{}}
 	r.tracer.Store(t)
 	defer r.tracer.Store(nil)
+	ctx = context.WithValue(ctx, tracerKey{}, t)
 	ctx = lab.WithCalls(ctx, func(node string, cmd redis.Cmder, err error) { t.addCall(Call{Node: node, Cmd: cmd, Err: err}) })
 	seen, err := c.Probe(ctx, r)
 
@@ -108,13 +118,21 @@ func (r *Run) traceProbe(ctx context.Context, c Check) (Trace, error) {
 	trace := t.trace
 	t.trace = Trace{} // a goroutine of the check may still report calls
 	for _, lang := range Langs() {
-		text := describeCheck(lang, seen, err)
-		for _, part := range slices.Backward(t.said) { // a later text may contain an earlier one
-			text = strings.Replace(text, part.In(r.Lang), part.In(lang), 1)
+		setText(&trace.Seen, lang, t.translate(describeCheck(lang, seen, err), r.Lang, lang))
+		for i := range trace.Citations {
+			meaning := &trace.Citations[i].Meaning
+			setText(meaning, lang, t.translate(meaning.In(lang), r.Lang, lang))
 		}
-		setText(&trace.Seen, lang, text)
 	}
 	return trace, err
+}
+
+// translate replaces the parts of a text that the check has said in one language. The caller holds t.mu.
+func (t *tracer) translate(text string, from, to Lang) string {
+	for _, part := range slices.Backward(t.said) { // a later text may contain an earlier one
+		text = strings.Replace(text, part.In(from), part.In(to), 1)
+	}
+	return text
 }
 
 // describeCheck returns what a check saw and, if it does not hold, why. The reason is in parentheses, unless they would meet others.

@@ -106,6 +106,7 @@ func expectHandshakeCommands(node string, words ...string) kit.Check {
 			}) {
 				err = r.Errorf("these are other commands", "这些是别的命令")
 			}
+			r.Cite(ctx, strings.Join(got, ", "), "")
 			return strings.Join(got, ", "), err
 		}).In(expect.SyncWithin)
 }

@@ -110,9 +110,7 @@ func syncCostLesson() kit.Exercise {
 }
 
 func storeBytesSent(ctx context.Context, r *kit.Run) error {
-	n, err := replkit.ReadBytesSent(ctx, r)
-	bytesSentAtStartVal.Set(r, n)
-	return err
+	return expect.StoreBaseline(bytesSentAtStartVal, replkit.ReadBytesSent)(ctx, r)
 }
 
 // expectBytesSent checks the number of bytes sent. A full copy sends the data set, and a partial one sends very little.
@@ -122,8 +120,9 @@ func expectBytesSent(full bool) kit.Check {
 		en, zh = "a full copy sent the data set", "全量同步发送了整个数据集"
 	}
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
+		before, _ := expect.Baseline(r, bytesSentAtStartVal) // without one, all bytes count
 		now, err := replkit.ReadBytesSent(ctx, r)
-		n := now.Since(bytesSentAtStartVal.Or(r, replkit.BytesSent{}))
+		n := now.Since(before)
 		switch {
 		case err != nil:
 		case full && n < 50_000:

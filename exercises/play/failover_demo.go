@@ -102,7 +102,19 @@ func expectWritesRecovered() kit.Check {
 
 func expectWritesGoToNewMaster() kit.Check {
 	writes := expectWritesRecovered()
-	return expect.Both(expect.OneIsMaster("node-2", "node-3"), writes).Named(writes.Name.En, writes.Name.Zh)
+	return expect.That(writes.Name.En, writes.Name.Zh, func(ctx context.Context, r *kit.Run) (string, error) {
+		seen, err := expect.OneIsMaster("node-2", "node-3").Probe(ctx, r)
+		if err != nil {
+			return seen, err
+		}
+		if seen, err := writes.Probe(ctx, r); err != nil {
+			return seen, err
+		}
+		if node, write := r.Lab.LastLoadWrite(); write != nil {
+			expect.CiteProgramWrite(r, kit.Call{Node: node, Cmd: write})
+		}
+		return seen, nil
+	}).In(demoTimeout)
 }
 
 // answerWhenWritesResume answers the question of when the program can write again. Most of the outage is the time for which the sentinels wait.
@@ -139,13 +151,14 @@ func awaitRejoin(ctx context.Context, r *kit.Run) error {
 // expectAckedWritesLost expects that some acknowledged writes are on no node any more. By then the old master is a replica with the new
 // one's data.
 func expectAckedWritesLost() kit.Check {
-	return expect.That("writes that were answered with OK are on no node", "得到过 OK 的写入，在任何节点上都没有了",
+	return expect.That("the old master copies the new one, which lacks acknowledged writes",
+		"旧主节点改为复制新主节点，而新主节点缺少已确认的写入",
 		expect.Using(isolatedMasterVal, func(ctx context.Context, r *kit.Run, old string) (string, error) {
-			if _, err := expect.LinkUp(old).Probe(ctx, r); err != nil {
-				return "", err
-			}
 			master, err := r.Lab.FindMaster(ctx) // replicas may lack the latest writes for a moment
 			if err != nil {
+				return "", err
+			}
+			if _, err := expect.Follows(old, master.ID()).Probe(ctx, r); err != nil {
 				return "", err
 			}
 			if err := r.Lab.Ledger().Verify(ctx, master.Client()); err != nil {
@@ -154,6 +167,7 @@ func expectAckedWritesLost() kit.Check {
 			gone := r.Lab.Ledger().Report().Lost - earlierLostWritesVal.Or(r, 0)
 			lostWritesVal.Set(r, gone)
 			seen := r.Say("it lacks %s", "缺少 %s 次已确认的写入", kit.Count(gone, "acknowledged write", "acknowledged writes"))
+			r.Cite(ctx, "", seen)
 			return seen, expect.ErrorIf(r, gone == 0, "all writes are there", "所有写入都还在")
 		})).In(expect.SyncWithin)
 }

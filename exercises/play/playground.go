@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/say"
@@ -72,6 +73,16 @@ func (s Script) rewindTo(m *lab.Moment) kit.Exercise {
 	return ex
 }
 
+// startOwnProgram starts the lab's own writer. A cluster without a scenario first gets keys, so that a reshard has
+// something to move.
+func (s Script) startOwnProgram(ctx context.Context, r *kit.Run) error {
+	isBlank := s.File == "" && len(s.Scenario.Lines) == 0
+	if isBlank && topologyKindOf(s.Topology) == "cluster" {
+		_ = clusterkit.FillMasters(ctx, r) // a cluster that refuses writes is still a playground
+	}
+	return startProgram(ctx, r)
+}
+
 // restartProgram starts the user's program, if there is one, on a lab that is past the scenario.
 func (s Script) restartProgram(ctx context.Context, r *kit.Run) error {
 	if s.Program == nil {
@@ -88,7 +99,7 @@ const rewindClockSpeed = 20
 func (s Script) withReplay(done lab.Scenario) kit.Exercise {
 	return s.newPlayground(func(ctx context.Context, r *kit.Run) error {
 		if s.Program == nil {
-			if err := startProgram(ctx, r); err != nil {
+			if err := s.startOwnProgram(ctx, r); err != nil {
 				return err
 			}
 		}

@@ -63,7 +63,7 @@ func (s Script) begin(ctx context.Context, r *kit.Run) error {
 		if play = p.play; s.Slow {
 			startSlowMotion(r, s.Scenario)
 		}
-		if err := startProgram(ctx, r); err != nil {
+		if err := s.startOwnProgram(ctx, r); err != nil {
 			return err
 		}
 	}

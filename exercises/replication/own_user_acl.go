@@ -66,7 +66,7 @@ func expectUserOff(user string) kit.Check {
 			if !strings.Contains(users, off) {
 				return "", r.Errorf("the user is still on", "该用户仍处于启用状态")
 			}
-			r.Cite(off, "")
+			r.Cite(ctx, off, "")
 			return off, nil
 		})
 }
@@ -81,6 +81,7 @@ func expectLoggedInAs(user string) kit.Check {
 			}
 			for word := range strings.FieldsSeq(list) {
 				if name, ok := strings.CutPrefix(word, "user="); ok {
+					r.Cite(ctx, word, "")
 					return word, expect.ErrorIf(r, name != user, "the replica is logged in as another user", "从节点以另一个用户的身份登录")
 				}
 			}

@@ -85,15 +85,16 @@ func expectLogin(en, zh, node, password, part string, args ...string) kit.Check 
 			return "", err
 		}
 		defer func() { _ = c.Close() }()
-		v, err := c.Do("AUTH", password)
+		v, err := r.AskOn(ctx, c, node, "AUTH", password)
 		if err == nil && v.Err() == nil {
-			v, err = c.Do(args...)
+			v, err = r.AskOn(ctx, c, node, args...)
 		}
 		if err != nil {
 			return "", err
 		}
 		for line := range strings.Lines(v.Raw()) {
 			if strings.Contains(line, part) {
+				r.Cite(ctx, strings.TrimSpace(line), "")
 				return strings.TrimSpace(line), nil
 			}
 		}

@@ -85,6 +85,7 @@ func expectFullResyncLine() kit.Check {
 		"PSYNC ? -1 的回复是 FULLRESYNC，带有主节点的复制 ID 和偏移量",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			id, offset, err := replkit.ReplIDAndOffset(ctx, r, node1)
+			r.CiteSource(kit.FromWire)
 			line := fullResyncReplyVal.Or(r, "")
 			if want := fmt.Sprintf("+FULLRESYNC %s %d", id, offset); err == nil && line != want {
 				err = r.Errorf("expected %s", "应为 %s", want)
@@ -118,6 +119,7 @@ func expectContinueLines(psync2, bare bool) kit.Check {
 	return expect.That("PSYNC with id and offset + 1 is answered by CONTINUE", "带 ID 和偏移量+1 的 PSYNC 得到 CONTINUE",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			id, _, err := replkit.ReplIDAndOffset(ctx, r, node1)
+			r.CiteSource(kit.FromWire)
 			a, b := continueReplyVal.Or(r, ""), bareContinueReplyVal.Or(r, "")
 			line := map[bool]string{true: "+CONTINUE " + id, false: "+CONTINUE"}
 			if err == nil && (a != line[psync2] || b != line[bare]) {

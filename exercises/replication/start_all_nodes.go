@@ -88,12 +88,13 @@ var replicaOfLine = regexp.MustCompile(`(?im)^\s*(replicaof|slaveof)\s`)
 // expectReplicaOfInFiles expects that nodes will be replicas after a restart too, which the command REPLICAOF doesn't achieve.
 func expectReplicaOfInFiles(ids ...string) kit.Check {
 	return expect.That("both files have a replicaof line", "两个配置文件里都有 replicaof 行", func(_ context.Context, r *kit.Run) (string, error) {
+		r.CiteSource(kit.FromFiles)
 		for _, id := range ids {
 			if !replicaOfLine.MatchString(r.Lab.MustNode(id).SavedConfig()) {
 				return "", r.Errorf("%s/redis.conf has none, so a restart would make it a master", "%s/redis.conf 里没有，节点重启后会变成主节点", id)
 			}
 		}
-		return "", nil
+		return replicaOfLine.FindString(r.Lab.MustNode(ids[0]).SavedConfig()), nil
 	})
 }
 

@@ -72,6 +72,7 @@ func expectListensAtASentinel() kit.Check {
 					return "", err
 				}
 				if sub := subscriberPattern.FindString(v.Raw()); sub != "" {
+					r.Cite(ctx, strings.TrimSpace(sub), "")
 					return s.ID() + ": CLIENT LIST …" + sub, nil
 				}
 			}

@@ -10,6 +10,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
+	"redislab/lab"
 )
 
 // sentinelLinksLesson: which connections sentinels keep open, and how often they send what.
@@ -75,7 +76,7 @@ func linksTo(ctx context.Context, r *kit.Run, node, kind string) (map[string][]l
 	}
 	out := map[string][]link{}
 	for _, s := range r.Lab.Sentinels() {
-		id, err := expect.Ask(ctx, r, s.ID(), "SENTINEL", "MYID")
+		id, err := expect.Ask(lab.WithCalls(ctx, nil), r, s.ID(), "SENTINEL", "MYID") // only the list is evidence
 		if err != nil {
 			return nil, err
 		}

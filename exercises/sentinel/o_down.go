@@ -82,6 +82,7 @@ func expectReplicaDownOnly() kit.Check {
 				}
 				f := all[node2]
 				flags[s.ID()] = f["flags"]
+				r.Cite(ctx, "flags: "+f["flags"], node2)
 				if !expect.HasFlag(f, "s_down") || expect.HasFlag(f, "o_down") {
 					wrong = r.Errorf("%s flags it %s", "%s 给它的标记是 %s", s.ID(), f["flags"])
 				}

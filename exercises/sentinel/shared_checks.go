@@ -93,7 +93,6 @@ func mastersBySentinel(ctx context.Context, r *kit.Run) (map[string]string, erro
 		if err != nil {
 			return nil, err
 		}
-		r.Cite("", id)
 		out[s.ID()] = id
 	}
 	return out, nil
@@ -207,6 +206,7 @@ func expectWatchedMasters(en, zh, sentinel string, fields []string, want ...stri
 		}
 		slices.Sort(list)
 		seen, all := strings.Join(list, ", "), r.Expand(strings.Join(want, ", "))
+		r.Cite(ctx, seen, strings.Join(fields, ", "))
 		return seen, cmp.Or(err, expect.ErrorIf(r, seen != all, "it should be %s", "应该是 %s", all))
 	})
 }
@@ -221,6 +221,7 @@ func expectListsReplica(sentinel, node, flag string) kit.Check {
 			for id, f := range all {
 				list[id] = f["flags"]
 			}
+			r.Cite(ctx, "flags: "+list[node], node)
 			return formatByNode(list), cmp.Or(err, expect.ErrorIf(r, !strings.Contains(list[node], flag), "%s is not listed as %s", "%s 没有标记 %s", node, flag))
 		}).In(downDetectionTimeout)
 }
@@ -292,6 +293,9 @@ func measureDuration(r *kit.Run, key, en, zh string, took, minimum, maximum time
 	r.Measure(en, zh, took)
 	seen := kit.Seconds(took)
 	kit.Key[string](key).Set(r, seen)
+	if took >= minimum && minimum > 0 {
+		seen = r.Say("%s, and at least %s is expected", "%s，至少应为 %s", seen, kit.Seconds(minimum))
+	}
 	if took < minimum {
 		return seen, r.Errorf("sooner than %s", "早于 %s", minimum)
 	}

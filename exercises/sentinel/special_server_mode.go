@@ -140,10 +140,10 @@ func expectBulkWentTo(node string, all bool) kit.Check {
 	if !all {
 		en, zh = node+" was sent none of it", node+" 没有收到这些数据"
 	}
-	return expect.That(en, zh, expect.Using(bytesReceivedVal(node), func(_ context.Context, r *kit.Run, got int64) (string, error) {
+	return expect.Stored(bytesReceivedVal(node), en, zh, func(r *kit.Run, got int64) (string, error) {
 		return r.Say("%d bytes", "%d 字节", got),
 			expect.ErrorIf(r, all && got < bulkBytes || !all && got > bulkBytes/4, "%d bytes were written", "共写入 %d 字节", bulkBytes)
-	}))
+	})
 }
 
 func answerWhoCarriesTheData(_ context.Context, r *kit.Run) (string, error) {

@@ -78,6 +78,7 @@ func rdbFileSize(ctx context.Context, r *kit.Run) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
+	r.CiteSource(kit.FromFiles)
 	st, err := os.Stat(filepath.Join(n.Dir(), name))
 	if errors.Is(err, os.ErrNotExist) {
 		return 0, r.Errorf("there is no file %s", "没有文件 %s", name)

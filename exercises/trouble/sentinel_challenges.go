@@ -140,6 +140,7 @@ func expectBothReplicas(sentinel, en, zh string, ok func(lab.SeenNode) bool) kit
 				fine++
 			}
 		}
+		r.Cite(ctx, strings.Join(seen, ", "), "")
 		return strings.Join(seen, ", "),
 			expect.ErrorIf(r, fine != 2 || len(seen) != 2, "as expected: %d of %s", "符合期望的从节点：%d 个，共 %s 个",
 				fine, kit.Count(len(seen), "replica", "replicas"))

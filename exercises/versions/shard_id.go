@@ -19,11 +19,9 @@ func shardIDLesson() kit.Exercise {
 		ID: "versions/shard-id", Chapter: chapterID, Since: version.Redis72,
 		After:    []string{"clusterwork/manual-failover"},
 		Topology: func() lab.Topology { return lab.Cluster(3, 1, lab.Set("cluster-allow-replica-migration", "no")) },
-		Begin: func(ctx context.Context, r *kit.Run) error {
-			id, err := shardIDOf(ctx, r, node1)
-			initialShardIDVal.Set(r, id)
-			return err
-		},
+		Begin: expect.StoreBaseline(initialShardIDVal, func(ctx context.Context, r *kit.Run) (string, error) {
+			return shardIDOf(ctx, r, node1)
+		}),
 		Steps: []kit.Step{
 			{
 				Name:     "ask",
@@ -60,13 +58,17 @@ func expectInFirstShard(node string, want bool) kit.Check {
 		en, zh = "%s has another shard ID", "%s 的分片 ID 不同"
 	}
 	return expect.That(fmt.Sprintf(en, node), fmt.Sprintf(zh, node),
-		expect.Using(initialShardIDVal, func(ctx context.Context, r *kit.Run, first string) (string, error) {
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			first, err := expect.Baseline(r, initialShardIDVal)
+			if err != nil {
+				return "", err
+			}
 			id, err := shardIDOf(ctx, r, node)
 			if err != nil {
 				return "", err
 			}
 			return id, expect.ErrorIf(r, (id == first) != want, "node-1 began with %s", "node-1 最初是 %s", first)
-		})).In(expect.GossipWithin)
+		}).In(expect.GossipWithin)
 }
 
 func expectSameShard(a, b string) kit.Check {

@@ -19,3 +19,23 @@ var (
 	ReadsRecords         = text("Sends no go-redis command: uses the lab's data, earlier results or a connection of its own.",
 		"不发送 go-redis 命令：使用实验环境的数据、先前的结果或自己的连接。")
 )
+
+// What a check rests on besides its own calls.
+var (
+	ReadsStoredValues = text("Uses what the lab has recorded earlier.", "使用实验环境先前记录的数据。")
+	ReadsOutput       = text("Reads what one of Redis's programs has printed.", "读取 Redis 自带程序的输出。")
+	SourceEvents      = text("the lab's events", "实验环境的事件")
+	SourceView        = text("the lab's view", "实验环境的视图")
+	SourceFiles       = text("the node's log or file", "节点的日志或文件")
+	SourceWire        = text("a raw connection", "原始连接")
+	SourceRecords     = text("the lab's records", "实验环境的记录")
+	SourceOutput      = text("the command's output", "命令的输出")
+	SourceBus         = text("recorded bus packets", "记录的总线数据包")
+	ReadsBus          = text("Reads packets that the lab has recorded on the cluster bus.", "读取实验环境在集群总线上记录的数据包。")
+	SourceProgram     = text("the program's calls", "程序的调用")
+	ReadsProgram      = text("Counts what the lesson's program got for its go-redis calls.", "统计课程中的程序从 go-redis 调用得到的结果。")
+	AndMoreCallsFmt   = text("+%d more", "另有 %d 次调用")
+	SourceSeparator   = text(", ", "、")
+	BeforeTheStep     = text("earlier", "之前")
+	WasBeforeFmt      = text("was %s", "之前为 %s")
+)

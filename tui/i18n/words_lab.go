@@ -89,3 +89,12 @@ var (
 	TopoWritesTakenFmt   = text("took %d writes", "写入 %d 次")
 	TopoNoMaster         = text("no master", "没有主节点")
 )
+
+// The reshard in the faults menu.
+var (
+	FaultReshard        = text("reshard", "迁移槽")
+	FaultReshardNote    = text("move slots to another master", "把槽迁到另一个主节点")
+	ReshardAskSource    = text("Move slots from which master?", "从哪个主节点迁出槽？")
+	ReshardAskTargetFmt = text("Which master gets %d of the slots?", "把其中 %d 个槽迁到哪个主节点？")
+	ReshardSlotCountFmt = text("slots: %d", "%d 个槽")
+)

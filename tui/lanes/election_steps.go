@@ -58,7 +58,8 @@ func ElectionOf(f view.Failover, v view.View) Election {
 			b.Votes, b.VotesNeeded = votes[st.Node], s.votesNeeded(st.Node)
 		case view.StageVote:
 			b.To = s.votedFor(st, e)
-			if b.VotesNeeded = s.votesNeeded(b.To); b.To == "" || b.To == st.Node || votes[b.To] >= b.VotesNeeded || e.hasWinner() {
+			b.VotesNeeded = s.votesNeeded(b.To)
+			if b.To == "" || b.To == st.Node || e.hasWinner() {
 				continue
 			}
 			votes[b.To]++
@@ -275,6 +276,9 @@ func (e Election) Caption(lang i18n.Lang) string {
 		if caption[view.StageWrites] = say(i18n.CaptionClientReloadsMapFmt.In(lang), e.NewMaster); b.To != "" {
 			caption[view.StageWrites] = say(i18n.CaptionClientFollowsMovedFmt.In(lang), b.To, e.NewMaster)
 		}
+	}
+	if b.Votes > b.VotesNeeded {
+		caption[view.StageVote] = say(i18n.CaptionSpareVoteFmt.In(lang), b.Node, b.To, b.Votes, b.VotesNeeded)
 	}
 	if e.IsForced() {
 		caption[view.StageTry] = say(i18n.CaptionForcedFailoverFmt.In(lang), b.Node)

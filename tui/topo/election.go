@@ -26,8 +26,12 @@ func (d drawer) findElectionRoles() map[string]string {
 		return marks
 	}
 	votes := func(b lanes.ElectionBeat) string {
+		if b.Votes > b.VotesNeeded {
+			return t.Selected.Render(fmt.Sprintf(i18n.DiagramSpareVotesFmt.In(lang), b.Votes))
+		}
 		return t.Selected.Render(fmt.Sprintf(i18n.DiagramVotesFmt.In(lang), b.Votes, b.VotesNeeded))
 	}
+	agreed := map[string]string{} // the marks that outlast an attempt: nobody takes back that the master is down
 	for _, b := range e.Beats {
 		switch b.Name {
 		case view.StagePFail:
@@ -41,8 +45,8 @@ func (d drawer) findElectionRoles() map[string]string {
 					marks[id] = t.Warn.Render(i18n.DiagramAgreesDown.In(lang))
 				}
 			}
+			agreed = maps.Clone(marks)
 		case view.StageTry:
-			maps.DeleteFunc(marks, func(_, mark string) bool { return mark == t.Warn.Render(i18n.DiagramAgreesDown.In(lang)) })
 			if marks[b.Node] = votes(b); e.IsForced() {
 				marks[b.Node] = t.Selected.Render(i18n.TopoLeader.In(lang))
 			}
@@ -52,13 +56,23 @@ func (d drawer) findElectionRoles() map[string]string {
 				marks[b.Node] = t.Accent.Render(fmt.Sprintf(i18n.DiagramVotedForFmt.In(lang), b.To))
 			}
 		case view.StageElected:
-			marks = map[string]string{e.OldMaster: marks[e.OldMaster], b.Node: t.Selected.Render(i18n.TopoLeader.In(lang))}
+			marks[b.Node] = t.Selected.Render(i18n.TopoLeader.In(lang))
+			if e.InCluster { // the win ends the election
+				marks = map[string]string{e.OldMaster: marks[e.OldMaster]}
+			}
+		case view.StageSwitch: // from now on, the sentinels watch the new master
+			maps.DeleteFunc(marks, func(id, mark string) bool {
+				isLeader := mark == t.Selected.Render(i18n.TopoLeader.In(lang))
+				return id != e.OldMaster && id != e.NewMaster && !isLeader
+			})
 		case view.StageSelected:
 			marks[e.NewMaster] = t.Selected.Render(i18n.DiagramReplicaChosen.In(lang))
 		case view.StageAbort:
 			marks = map[string]string{e.OldMaster: marks[e.OldMaster]}
+			maps.Copy(marks, agreed)
 		case view.StageBack:
 			clear(marks)
+			clear(agreed)
 		}
 		if e.PromotesInLastBeat(b) {
 			marks[e.NewMaster] = t.Good.Bold(true).Render(i18n.DiagramPromoted.In(lang))

@@ -76,7 +76,9 @@ func CountLostWrites(ctx context.Context, r *kit.Run) (n int, seen string, err e
 	}
 	now, before := r.Lab.Ledger().Report(), IgnoredWritesVal.Or(r, lab.Report{})
 	n = now.Lost - before.Lost
-	return n, r.Say("%d of %d writes lost", "写入丢失 %d 次，共 %d 次", n, now.Acknowledged-before.Acknowledged), nil
+	seen = r.Say("%d of %d writes lost", "写入丢失 %d 次，共 %d 次", n, now.Acknowledged-before.Acknowledged)
+	r.Cite(ctx, "", seen)
+	return n, seen, nil
 }
 
 // IsAnythingLost reports whether the cluster lacks acknowledged writes.
@@ -151,7 +153,8 @@ func WriterOutages(r *kit.Run) (seen lab.Seen, found []lab.Outage, err error) {
 		return seen, nil, err
 	}
 	seen = program.Seen()
-	events, timeout := r.Events(), NodeTimeoutVal.Or(r, 0)
+	r.CiteSource(kit.FromProgram)
+	events, timeout := r.Lab.Events(), NodeTimeoutVal.Or(r, 0)
 	found = slices.DeleteFunc(slices.Clone(seen.Outages[IgnoredOutageCountVal.Or(r, 0):]), func(o lab.Outage) bool { return IsHandoverGap(events, o, timeout) })
 	return seen, found, nil
 }
@@ -165,7 +168,7 @@ func NoFailedWrites(settle time.Duration) kit.Check {
 		}
 		if len(found) > 0 {
 			err = r.Errorf("writes failed, first with %s", "写入失败，第一个错误：%s", found[0].First)
-		} else if starts := EventsOfKind(r, lab.EventStarted, ""); len(starts) > 0 && r.Lab.Clock().Now().Sub(starts[len(starts)-1].At) < settle {
+		} else if settle > 0 && wasStartedWithin(r, settle) {
 			err = r.Errorf("writes must work for %s after the last restart", "最后一次重启之后，写入要保持正常 %s", kit.Seconds(settle))
 		}
 		return r.Say("%s, %s", "重定向 %s 次，中断 %s 次",
@@ -180,4 +183,10 @@ func NoFailedWrites(settle time.Duration) kit.Check {
 		})
 	}
 	return c
+}
+
+// wasStartedWithin reports whether a node was started less than d ago.
+func wasStartedWithin(r *kit.Run, d time.Duration) bool {
+	starts := EventsOfKind(r, lab.EventStarted, "")
+	return len(starts) > 0 && r.Lab.Clock().Now().Sub(starts[len(starts)-1].At) < d
 }

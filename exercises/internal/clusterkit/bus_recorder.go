@@ -43,6 +43,7 @@ func StoreNodeTimeout(ctx context.Context, r *kit.Run) error {
 
 // RecordedPackets lists the recorded packets for which is returns true.
 func RecordedPackets(r *kit.Run, is func(lab.BusPacket) bool) []lab.BusPacket {
+	r.CiteSource(kit.FromBus)
 	return slices.DeleteFunc(BusRecorderVal.Or(r, nil).Packets(), func(p lab.BusPacket) bool { return !is(p) })
 }
 

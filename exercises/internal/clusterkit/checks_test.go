@@ -36,7 +36,7 @@ func TestChecksOfAnElection(t *testing.T) {
 		b.Answers(clusterkit.AnswerWhoIsElected, "nobody")
 
 		b.At("node-5", "CONFIG SET cluster-replica-no-failover no")
-		b.Holds(takenOver, "role:master")
+		b.Holds(takenOver, "node-5")
 		b.Holds(voted, "node-2, node-3")
 		b.Fails(nobody, "node-5 was elected")
 		b.Lost(nobody, true)
@@ -77,7 +77,7 @@ func TestChecksOfANewNode(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		b.Holds(known, ":7007")
+		b.Holds(known, "node-5, node-6")
 		b.Fails(unknown, "node-1 still knows")
 	})
 }

@@ -94,11 +94,15 @@ func SlotTakenOver(slot int, by string) kit.Check {
 			if o.Node != by {
 				return "", r.Errorf("the master is %s", "主节点是 %s", o.Node)
 			}
-			seen, err := expect.Role(by, "master").Probe(ctx, r)
-			if err == nil {
-				expect.CiteSlotOwner(ctx, r, slot, by)
+			info, err := expect.Section(ctx, r, by, "replication")
+			if err != nil {
+				return "", err
 			}
-			return seen, err
+			if info["role"] != "master" {
+				return "role:" + info["role"], r.Errorf("not master", "不是 master")
+			}
+			expect.CiteSlotOwner(ctx, r, slot, by)
+			return by, nil
 		}).In(ElectionTimeout)
 }
 
@@ -207,8 +211,9 @@ func (p MeasuredInterval) Check(en, zh string) kit.Check {
 		p.Key.Set(r, kit.Seconds(took))
 		r.Measure(p.Name.En, p.Name.Zh, took)
 		if long, _ := p.IsLongEnough(ctx, r); !long {
-			err = r.Errorf("that is too short for a node timeout of %s", "节点超时是 %s，这个时间太短", NodeTimeoutVal.Or(r, 0))
+			err = r.Errorf("too short", "时间太短")
 		}
-		return kit.Seconds(took), err
+		timeout := kit.Seconds(NodeTimeoutVal.Or(r, 0))
+		return r.Say("%s; the node timeout is %s", "%s；节点超时是 %s", kit.Seconds(took), timeout), err
 	}).In(ElectionTimeout)
 }

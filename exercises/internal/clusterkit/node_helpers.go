@@ -43,9 +43,11 @@ func FormatByNode[N int | int64](byNode map[string]N) string {
 // VerifySlot returns the slot that node-1 gives for a key, and an error if it is not the CRC16 of text.
 func VerifySlot(ctx context.Context, r *kit.Run, key, text string) (string, error) {
 	got, err := expect.Ask(ctx, r, node1, "CLUSTER", "KEYSLOT", key)
-	if want := int(CRC16(text)) % lab.SlotCount; err == nil && got != strconv.Itoa(want) {
+	want := int(CRC16(text)) % lab.SlotCount
+	if err == nil && got != strconv.Itoa(want) {
 		err = r.Errorf("computed: %d", "计算得 %d", want)
 	}
+	r.Cite(ctx, "", fmt.Sprintf("CRC16(%q) %% 16384 = %d", text, want))
 	return got, err
 }
 
@@ -78,8 +80,13 @@ func KnownToOthers(node string, known bool) kit.Check {
 		}
 		var who []string
 		for _, n := range v.Nodes {
-			if n.ID != node && n.Cluster.Member(node) != nil {
+			switch m := n.Cluster.Member(node); {
+			case n.ID == node:
+			case m != nil:
 				who = append(who, n.ID)
+				expect.CiteMember(ctx, r, n.ID, m)
+			case !known:
+				r.CiteFrom(ctx, n.ID, "…", r.Say("no line for %s", "没有 %s 这一行", node))
 			}
 		}
 		seen := strings.Join(who, ", ")
@@ -88,12 +95,6 @@ func KnownToOthers(node string, known bool) kit.Check {
 			return seen, r.Errorf("only %s %s", "只有 %s 个节点认识 %s", kit.Count(len(who), "node knows", "nodes know"), node)
 		case !known && len(who) > 0:
 			return seen, r.Errorf("%s still knows %s", "%s 仍然认识 %s", who[0], node)
-		case known: // the last node that was asked may be an outsider
-			m, err := expect.Member(ctx, r, who[0], node)
-			if err != nil {
-				return seen, err
-			}
-			return r.Say("%s know %s", "%s 认识 %s", seen, m.Addr), nil
 		}
 		return seen, nil
 	})

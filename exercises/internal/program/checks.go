@@ -26,7 +26,12 @@ func NotEmpty(c kit.Cmd, node string) kit.Check {
 
 // Printed expects a text in the output of the last Try of a command.
 func Printed(c kit.Cmd, text string) kit.Check {
-	return expect.Stored(kit.Key[string](c.Line), "the output says: "+text, "输出中有："+text, func(r *kit.Run, output string) (string, error) {
+	return expect.That("the output says: "+text, "输出中有："+text, func(_ context.Context, r *kit.Run) (string, error) {
+		r.CiteSource(kit.FromOutput)
+		output, err := kit.Key[string](c.Line).Get(r)
+		if err != nil {
+			return "", err
+		}
 		want := r.Expand(text)
 		if strings.Contains(output, want) {
 			return want, nil
@@ -39,6 +44,7 @@ func Printed(c kit.Cmd, text string) kit.Check {
 func CheckPasses(member string) kit.Check {
 	return expect.That("redis-cli --cluster check finds no problem", "redis-cli --cluster check 没有发现问题",
 		func(ctx context.Context, r *kit.Run) (string, error) {
+			r.CiteSource(kit.FromOutput)
 			output, err := r.Lab.Exec(ctx, r.Expand(Check(member).Line))
 			if err != nil {
 				return "", err

@@ -48,6 +48,7 @@ func PSyncMatches(en, zh string, fits func(r *kit.Run, id, offset, master string
 			return "", r.Errorf("node-1 has received no PSYNC in this step", "node-1 在这一步里还没有收到 PSYNC")
 		}
 		words := logs[i].Args
+		r.Cite(ctx, strings.Join(words, " "), "")
 		master, _, err := ReplIDAndOffset(ctx, r, node1)
 		if err == nil {
 			err = fits(r, words[1], words[2], master)

@@ -70,12 +70,13 @@ const (
 // StoreRunAndReplID returns an action that stores a node's run_id and replication ID.
 func StoreRunAndReplID(node string) expect.Action {
 	return func(ctx context.Context, r *kit.Run) error {
-		run, err := expect.Field(ctx, r, node, "server", "run_id")
-		if err != nil {
+		runID := func(ctx context.Context, r *kit.Run) (string, error) {
+			return expect.Field(ctx, r, node, "server", "run_id")
+		}
+		if err := expect.StoreBaseline(StoredRunIDVal, runID)(ctx, r); err != nil {
 			return err
 		}
 		repl, _, err := ReplIDAndOffset(ctx, r, node)
-		StoredRunIDVal.Set(r, run)
 		StoredReplIDVal.Set(r, repl)
 		return err
 	}
@@ -103,7 +104,7 @@ func RunIDChanged(node string, changed bool) kit.Check {
 	}
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
 		id, err := expect.Field(ctx, r, node, "server", "run_id")
-		before := StoredRunIDVal.Or(r, "")
+		before, _ := expect.Baseline(r, StoredRunIDVal) // without one, any run_id is new
 		switch {
 		case err != nil:
 		case changed && id == before:

@@ -21,6 +21,7 @@ func BusMessages(ctx context.Context, r *kit.Run, node, kind string) (int64, err
 		return 0, nil
 	}
 	number, _, _ := strings.Cut(after, "\r\n")
+	r.Cite(ctx, "cluster_stats_messages_"+kind+":"+number, "")
 	return strconv.ParseInt(number, 10, 64)
 }
 

@@ -3,6 +3,7 @@ package expect
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/redis/go-redis/v9"
 
@@ -10,11 +11,11 @@ import (
 	"redislab/lab"
 )
 
-// CiteSlotOwner cites a node's CLUSTER SLOTS as proof that owner has a slot. It cites nothing if no node that clients
-// can reach says so.
+// CiteSlotOwner cites CLUSTER SLOTS as proof that owner has a slot. It cites each node that clients can reach and that
+// says so.
 func CiteSlotOwner(ctx context.Context, r *kit.Run, slot int, owner string) {
 	for _, n := range r.Lab.Nodes() {
-		if !n.Spec().Cluster || n.State() != lab.StateUp || r.Lab.IsSilent(lab.ClientEnd, n.Addr()) {
+		if !n.Spec().Cluster || !isReachable(r, n) {
 			continue
 		}
 		// After an error, the next node is asked.
@@ -23,11 +24,58 @@ func CiteSlotOwner(ctx context.Context, r *kit.Run, slot int, owner string) {
 		for _, s := range ranges {
 			hasSlot := s.Start <= slot && slot <= s.End && len(s.Nodes) > 0
 			if hasSlot && NodeAt(r, s.Nodes[0].Addr) == owner {
-				r.Cite(fmt.Sprintf("%d-%d %s", s.Start, s.End, s.Nodes[0].Addr), owner)
-				return
+				r.Cite(ctx, fmt.Sprintf("%d-%d %s", s.Start, s.End, s.Nodes[0].Addr), owner)
 			}
 		}
 	}
+}
+
+// isReachable reports whether a client would get a reply from the node.
+func isReachable(r *kit.Run, n *lab.Node) bool {
+	return n.State() == lab.StateUp && !r.Lab.IsSilent(lab.ClientEnd, n.Addr())
+}
+
+// CiteMember cites the address, flags and slots in a line of CLUSTER NODES, and says whom the line is about. The
+// latest call to the observer must be that command.
+func CiteMember(ctx context.Context, r *kit.Run, observer string, m *lab.Member) {
+	words := []string{m.Addr, strings.Join(m.Flags, ",")}
+	for _, s := range m.Slots {
+		words = append(words, s.String())
+	}
+	meaning := NodeAt(r, m.Addr)
+	if m.MasterID != "" {
+		meaning = r.Say("%s, replica of %s", "%s，%s 的从节点", meaning, m.MasterID)
+	}
+	r.CiteFrom(ctx, observer, strings.Join(words, " "), meaning)
+}
+
+func baselineCallsVal[T any](key kit.Key[T]) kit.Key[[]kit.Citation] {
+	return kit.Key[[]kit.Citation]("calls of " + string(key))
+}
+
+// StoreBaseline returns an action that reads a value and stores it for [Baseline], with the calls that read it.
+func StoreBaseline[T any](key kit.Key[T], read func(context.Context, *kit.Run) (T, error)) Action {
+	return func(ctx context.Context, r *kit.Run) error {
+		calls, err := r.Capture(ctx, func(ctx context.Context) error {
+			v, err := read(ctx, r)
+			if err == nil {
+				key.Set(r, v)
+			}
+			return err
+		})
+		baselineCallsVal(key).Set(r, calls)
+		return err
+	}
+}
+
+// Baseline returns the value that [StoreBaseline] has stored, and cites its calls. So the screen shows both sides of a
+// comparison.
+func Baseline[T any](r *kit.Run, key kit.Key[T]) (T, error) {
+	for _, c := range baselineCallsVal(key).Or(r, nil) {
+		c.Before = true
+		r.CiteEarlier(c)
+	}
+	return key.Get(r)
 }
 
 // lastWriteVal is the latest acknowledged write of the lesson's program to a key.
@@ -44,9 +92,17 @@ func recordWrites(r *kit.Run) lab.CallFunc {
 	}
 }
 
-// CiteLastWrite cites the latest write to a key that the program of KeepWriting got acknowledged, if there is one.
-func CiteLastWrite(r *kit.Run, key string) {
-	if write, err := lastWriteVal(key).Get(r); err == nil {
-		r.CiteEarlier(kit.Citation{Call: write, Meaning: kit.T("the program's write", "程序的写入").In(r.Lang)})
+// CiteLastWrite cites the latest write to a key that the program of KeepWriting got acknowledged. It returns the node
+// that took the write, or "" if there is none.
+func CiteLastWrite(r *kit.Run, key string) (node string) {
+	write, err := lastWriteVal(key).Get(r)
+	if err == nil {
+		CiteProgramWrite(r, write)
 	}
+	return write.Node
+}
+
+// CiteProgramWrite cites a call as a write of the lesson's program.
+func CiteProgramWrite(r *kit.Run, write kit.Call) {
+	r.CiteEarlier(kit.Citation{Call: write, Meaning: kit.T("the program's write", "程序的写入")})
 }

@@ -26,6 +26,7 @@ func ClusterField(ctx context.Context, r *kit.Run, node, field string) (string, 
 	}
 	for line := range strings.Lines(text) {
 		if v, ok := strings.CutPrefix(strings.TrimSpace(line), field+":"); ok {
+			r.Cite(ctx, field+":"+v, "")
 			return v, nil
 		}
 	}
@@ -56,6 +57,7 @@ func Member(ctx context.Context, r *kit.Run, observer, about string) (*lab.Membe
 		return nil, err
 	}
 	if m := v.Member(about); m != nil {
+		CiteMember(ctx, r, n.ID(), m)
 		return m, nil
 	}
 	return nil, r.Errorf("%s does not know %s", "%s 不认识 %s", observer, about)
@@ -63,7 +65,7 @@ func Member(ctx context.Context, r *kit.Run, observer, about string) (*lab.Membe
 
 // clusterNodes returns a node's reply to CLUSTER NODES. If no client can reach the node, it returns what the node last told the lab.
 func clusterNodes(ctx context.Context, r *kit.Run, n *lab.Node) (*lab.ClusterView, error) {
-	if n.State() != lab.StateUp || r.Lab.IsSilent(lab.ClientEnd, n.Addr()) {
+	if !isReachable(r, n) {
 		return r.View(ctx).Node(n.ID()).Cluster, nil
 	}
 	text, err := Ask(ctx, r, n.ID(), "CLUSTER", "NODES")

@@ -53,7 +53,9 @@ func RefusedTimes(node, prefix string, n int64) kit.Check {
 		if err != nil {
 			return 0, err
 		}
-		return n.Errors(ctx, prefix)
+		count, err := n.Errors(ctx, prefix)
+		r.Cite(ctx, fmt.Sprintf("errorstat_%s:count=%d", prefix, count), "")
+		return count, err
 	})
 }
 
@@ -91,5 +93,7 @@ func Calls(ctx context.Context, r *kit.Run, node, command string) (int64, error)
 	if err != nil {
 		return 0, err
 	}
-	return n.Calls(ctx, command)
+	count, err := n.Calls(ctx, command)
+	r.Cite(ctx, fmt.Sprintf("cmdstat_%s:calls=%d", strings.ToLower(command), count), "")
+	return count, err
 }

@@ -36,6 +36,7 @@ func Field(ctx context.Context, r *kit.Run, node, section, field string) (string
 	if !ok {
 		return "", r.Errorf("%s: INFO %s has no field %s", "%s：INFO %s 中没有字段 %s", node, section, field)
 	}
+	r.Cite(ctx, field+":"+v, "")
 	return v, nil
 }
 
@@ -74,8 +75,9 @@ func Role(node, want string) kit.Check {
 func OneIsMaster(a, b string) kit.Check {
 	return That(a+" or "+b+" is a master", a+" 或 "+b+" 是主节点", func(ctx context.Context, r *kit.Run) (string, error) {
 		for _, node := range []string{a, b} {
-			if seen, err := Role(node, "master").Probe(ctx, r); err == nil {
-				return r.Say("%s has %s", "%s 显示 %s", node, seen), nil
+			if info, err := Section(ctx, r, node, "replication"); err == nil && info["role"] == "master" {
+				r.Cite(ctx, "role:master", "")
+				return r.Say("%s has role:master", "%s 显示 role:master", node), nil
 			}
 		}
 		return "", r.Errorf("neither %s nor %s is a master", "%s 和 %s 都不是主节点", a, b)
@@ -114,6 +116,7 @@ func Follows(replica, master string) kit.Check {
 			if info["role"] != "slave" || strings.Replace(addr, "localhost:", "127.0.0.1:", 1) != m.Addr() || info["master_link_status"] != "up" {
 				return seen, r.Errorf("not attached to %s", "没有连到 %s", m.Addr())
 			}
+			r.Cite(ctx, "master_port:"+info["master_port"]+", master_link_status:up", master)
 			return seen, nil
 		}).In(SyncWithin)
 }

@@ -64,16 +64,13 @@ func syncCountersVal(master string) kit.Key[Syncs] { return kit.Key[Syncs]("sync
 
 // StoreSyncs returns an action that stores the counters, for SyncsSince and Resynced in the same step.
 func StoreSyncs(master string) Action {
-	return func(ctx context.Context, r *kit.Run) error {
-		s, err := readSyncCounters(ctx, r, master)
-		syncCountersVal(master).Set(r, s)
-		return err
-	}
+	read := func(ctx context.Context, r *kit.Run) (Syncs, error) { return readSyncCounters(ctx, r, master) }
+	return StoreBaseline(syncCountersVal(master), read)
 }
 
 // SyncsSince returns how much the counters have grown since StoreSyncs.
 func SyncsSince(ctx context.Context, r *kit.Run, master string) (Syncs, error) {
-	before, err := syncCountersVal(master).Get(r)
+	before, err := Baseline(r, syncCountersVal(master))
 	if err != nil {
 		return Syncs{}, err
 	}

@@ -31,20 +31,18 @@ func Compare[T any](en, zh string, read func(context.Context, *kit.Run) (T, erro
 
 // compareWith is like Compare, and keeps the earlier value under base.
 func compareWith[T any](base kit.Key[T], name kit.Text, read func(context.Context, *kit.Run) (T, error), judge func(r *kit.Run, before, now T) (string, error)) kit.Check {
-	c := That(name.En, name.Zh, Using(base, func(ctx context.Context, r *kit.Run, before T) (string, error) {
+	c := That(name.En, name.Zh, func(ctx context.Context, r *kit.Run) (string, error) {
+		before, err := Baseline(r, base)
+		if err != nil {
+			return "", err
+		}
 		now, err := read(ctx, r)
 		if err != nil {
 			return "", err
 		}
 		return judge(r, before, now)
-	}))
-	c.Begin = func(ctx context.Context, r *kit.Run) error {
-		v, err := read(ctx, r)
-		if err == nil {
-			base.Set(r, v)
-		}
-		return err
-	}
+	})
+	c.Begin = StoreBaseline(base, read)
 	return c
 }
 
@@ -83,7 +81,9 @@ func ReportedMaster(ctx context.Context, r *kit.Run, sentinel, name string) (str
 	if len(addr) != 2 {
 		return "", r.Errorf("%s does not know %s", "%s 不认识 %s", sentinel, name)
 	}
-	return NodeAt(r, addr[0]+":"+addr[1]), nil
+	master := NodeAt(r, addr[0]+":"+addr[1])
+	r.Cite(ctx, "", master)
+	return master, nil
 }
 
 // typedCmd is a go-redis command with a reply of type T.

@@ -106,19 +106,16 @@ func Restarted(node string) kit.Check {
 	}
 	c := Event(node+" was restarted", node+" 已重启", Kind(lab.EventStarted, node))
 	started := c.Probe
-	c.Begin = func(ctx context.Context, r *kit.Run) error {
-		id, err := runID(ctx, r)
-		before.Set(r, id)
-		return err
-	}
+	c.Begin = StoreBaseline(before, runID)
 	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
+		oldID, _ := Baseline(r, before) // without one, any run_id is new
 		id, err := runID(ctx, r)
 		switch {
 		case err != nil:
 			return "", err
 		case id == "":
 			return started(ctx, r)
-		case id == before.Or(r, ""):
+		case id == oldID:
 			return fmt.Sprintf("run_id:%.8s…", id), r.Errorf("the same as before", "与之前相同")
 		}
 		_, err = started(ctx, r)

@@ -8,7 +8,10 @@ import (
 
 // Stored returns a check of a value that the lab has stored.
 func Stored[T any](key kit.Key[T], en, zh string, probe func(r *kit.Run, v T) (seen string, err error)) kit.Check {
-	return That(en, zh, Using(key, func(_ context.Context, r *kit.Run, v T) (string, error) { return probe(r, v) }))
+	return That(en, zh, Using(key, func(_ context.Context, r *kit.Run, v T) (string, error) {
+		r.CiteSource(kit.FromRecords)
+		return probe(r, v)
+	}))
 }
 
 // AnswerByValue answers a question with a value that the lab has stored.

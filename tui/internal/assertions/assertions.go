@@ -1,7 +1,7 @@
 // Package assertions describes what a check really did: its go-redis calls as Go code, their replies, and what else it read.
 //
 //	lines := assertions.Lines(theme, lang, name, expected, result)
-//	proof, ok := assertions.ProofOf(result) // node-3 ClusterKeySlot("{user}a") → 5474
+//	proofs := assertions.ProofsOf(result, lang) // node-3 ClusterKeySlot("{user}a") → 5474
 package assertions
 
 import (
@@ -21,6 +21,18 @@ const (
 	maxLineWidth  = 220
 	maxArgWidth   = 60
 )
+
+// sourceTexts has, for each source, its name before a finding, and a sentence.
+var sourceTexts = map[kit.Source]struct{ short, long kit.Text }{
+	kit.FromEvents:  {i18n.SourceEvents, i18n.ReadsEvents},
+	kit.FromView:    {i18n.SourceView, i18n.ReadsView},
+	kit.FromFiles:   {i18n.SourceFiles, i18n.ReadsFiles},
+	kit.FromWire:    {i18n.SourceWire, i18n.ReadsWire},
+	kit.FromRecords: {i18n.SourceRecords, i18n.ReadsStoredValues},
+	kit.FromBus:     {i18n.SourceBus, i18n.ReadsBus},
+	kit.FromProgram: {i18n.SourceProgram, i18n.ReadsProgram},
+	kit.FromOutput:  {i18n.SourceOutput, i18n.ReadsOutput},
+}
 
 // Lines describes the result of a check with this name. expected is what the check waits for.
 func Lines(t *widget.Theme, lang kit.Lang, name, expected string, r kit.Result) []string {
@@ -44,10 +56,7 @@ func Lines(t *widget.Theme, lang kit.Lang, name, expected string, r kit.Result) 
 		}
 	}
 	for _, s := range r.Trace.Sources {
-		lines = append(lines, "  "+map[kit.Source]string{
-			kit.FromEvents: i18n.ReadsEvents.In(lang), kit.FromView: i18n.ReadsView.In(lang),
-			kit.FromFiles: i18n.ReadsFiles.In(lang), kit.FromWire: i18n.ReadsWire.In(lang),
-		}[s])
+		lines = append(lines, "  "+sourceTexts[s].long.In(lang))
 	}
 	if len(lines) == 1 {
 		lines = append(lines, "  "+i18n.ReadsRecords.In(lang))

@@ -7,90 +7,219 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/charmbracelet/x/ansi"
 	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/kit"
-	"redislab/tui/widget"
+	"redislab/tui/i18n"
 )
 
-// Proof is the go-redis call that decided a check, and the part of its reply that did.
+// Proof is a call that has decided a check, and the part of its reply that did. If Call is empty, the check rests on
+// something else: Node then says on what, and Reply what the check found there.
 type Proof struct {
 	Node, Call, Reply string
-	Note              string // what the check made of the reply, if no part of it says that
-
-	relevance int // how much the reply's line has in common with the check
+	Note              string // what the reply means, if it doesn't say that itself
 }
 
-// maxProofs is how many different citations of a check are shown.
-const maxProofs = 3
-
-// ProofsOf returns the calls that a check cites. The same call with the same reply is listed once, for all its nodes.
-// For a check that cites none, it returns the guess of ProofOf, if there is one.
-func ProofsOf(r kit.Result) (proofs []Proof) {
-	for _, c := range r.Trace.Citations {
-		p := proofOf(c.Call, replyLines(c.Call), r)
-		p.Reply, p.Note = cmp.Or(ShortenIDs(oneLine(c.Part)), p.Reply), c.Meaning
-		same := slices.IndexFunc(proofs, func(o Proof) bool { return o.Call == p.Call && o.Reply == p.Reply })
-		if same < 0 {
-			proofs = append(proofs, p)
-		} else {
-			proofs[same].Node = joinNodes(proofs[same].Node, p.Node)
-		}
+// ProofsOf returns what a check that has passed rests on. That is the calls that it cites, its other calls with short
+// replies, and its sources other than calls. The same call with the same reply is listed once, for all its nodes.
+func ProofsOf(r kit.Result, lang kit.Lang) []Proof {
+	var proofs []Proof
+	for _, c := range callsToShow(r) {
+		proofs = addPart(proofs, proofOf(c, r, lang))
 	}
-	if guess, ok := ProofOf(r); ok && proofs == nil {
-		return []Proof{guess}
+	proofs = withBaselines(mergeNodes(proofs), r, lang)
+	if len(proofs) > maxProofs { // a series: one call stands for all
+		last := proofs[len(proofs)-1]
+		last.Note = joinOnce(last.Note, fmt.Sprintf(i18n.AndMoreCallsFmt.In(lang), len(r.Trace.Calls)+r.Trace.Omitted-1))
+		proofs = []Proof{last}
 	}
-	return proofs[max(0, len(proofs)-maxProofs):]
+	if source, ok := sourceProof(r, lang, len(proofs) > 0); ok {
+		proofs = append(proofs, source)
+	}
+	return proofs
 }
 
-// joinNodes adds a node to a list of nodes, without repeating what their names share: "sentinel-1,2,3".
-func joinNodes(list, node string) string {
-	kind := node[:strings.LastIndex(node, "-")+1]
-	if strings.HasPrefix(list, kind) {
-		node = strings.TrimPrefix(node, kind)
-	}
-	return list + "," + node
-}
+// maxProofs is how many different calls of a check are shown.
+const maxProofs = 5
 
-// ProofOf guesses the proof of a result. That is its last go-redis call other than PING, unless that has a long
-// reply and an earlier long reply has more to do with the check.
-// ok is false if the check made no call.
-func ProofOf(r kit.Result) (p Proof, ok bool) {
-	calls := slices.DeleteFunc(slices.Clone(r.Trace.Calls), func(c kit.Call) bool { return c.Raw })
-	if others := slices.DeleteFunc(slices.Clone(calls), func(c kit.Call) bool { return c.Cmd.Name() == "ping" }); len(others) > 0 {
-		calls = others
+// callsToShow returns the calls of a result that bear on its sentence, in their order, without baselines.
+func callsToShow(r kit.Result) (shown []kit.Citation) {
+	cited := slices.DeleteFunc(slices.Clone(r.Trace.Citations), func(c kit.Citation) bool { return c.Before })
+	if slices.Contains(r.Trace.Sources, kit.FromOutput) { // the other calls are the program's
+		return cited
 	}
-	for _, c := range slices.Backward(calls) {
-		lines := replyLines(c)
+	isCited := func(c kit.Call) bool {
+		return slices.ContainsFunc(cited, func(o kit.Citation) bool { return o.Cmd == c.Cmd })
+	}
+	var long []kit.Call
+	for _, c := range r.Trace.Calls {
 		switch {
-		case len(lines) == 1 && !ok:
-			return proofOf(c, lines, r), true
-		case len(lines) > 1:
-			if earlier := proofOf(c, lines, r); !ok || earlier.relevance > p.relevance {
-				p, ok = earlier, true
-			}
+		case isCited(c) || isRoutine(c, r):
+		case isLong(c):
+			long = append(long, c)
+		default:
+			shown = append(shown, kit.Citation{Call: c})
 		}
 	}
-	return p, ok
+	shown = slices.Concat(shown, cited, excerpts(long, r, len(cited) == 0))
+	position := func(c kit.Citation) int {
+		return slices.IndexFunc(r.Trace.Calls, func(o kit.Call) bool { return o.Cmd == c.Cmd })
+	}
+	slices.SortStableFunc(shown, func(a, b kit.Citation) int { return position(a) - position(b) })
+	return shown
 }
 
-func proofOf(c kit.Call, lines []string, r kit.Result) Proof {
-	method, params := methodOf(c)
-	p := Proof{Node: c.Node, Call: ShortenIDs(oneLine(method + "(" + strings.Join(params, ", ") + ")"))}
-	p.Reply, p.relevance = decisiveLine(lines, r.Trace.Seen.En, r.Check+" "+r.Awaited)
-	if list, isList := c.Cmd.(*redis.StringSliceCmd); isList && len(list.Val()) > maxListItems { // its beginning would prove nothing
-		p.Reply, p.Note = fmt.Sprint("len ", len(list.Val())), r.Seen
-	} else if p.Reply == "" && len(lines) > 1 { // rather than a line that decided nothing
-		p.Reply, p.Note = "…", r.Seen
-	}
-	p.Reply = ShortenIDs(oneLine(clusterNodePattern.ReplaceAllString(p.Reply, "$1 $2$3$4")))
-	p.Note = ShortenIDs(oneLine(p.Note))
-	return p
+// isRoutine reports whether a call only prepares others: a PING that was answered, or what go-redis sends by itself.
+func isRoutine(c kit.Call, r kit.Result) bool {
+	hasOthers := slices.ContainsFunc(r.Trace.Calls, func(o kit.Call) bool { return o.Cmd.Name() != "ping" })
+	return c.Cmd.Name() == "command" || c.Cmd.Name() == "ping" && c.Err == nil && hasOthers
 }
 
 // maxListItems is the longest list that a reader can check at a glance.
 const maxListItems = 8
+
+func proofOf(c kit.Citation, r kit.Result, lang kit.Lang) Proof {
+	method, params := methodOf(c.Call)
+	if c.Raw {
+		method = "conn.Do"
+	}
+	reply := cmp.Or(c.Part, strings.Join(replyLines(c.Call), " "))
+	if list, isList := c.Cmd.(*redis.StringSliceCmd); isList && c.Part == "" && len(list.Val()) > maxListItems {
+		reply = fmt.Sprint("len ", len(list.Val())) // its beginning would prove nothing
+	}
+	note := c.Meaning.In(lang)
+	if reply == unknownPart && note == "" && !c.Before {
+		note = r.SeenIn(lang)
+	}
+	return Proof{
+		Node: c.Node, Call: ShortenIDs(oneLine(method + "(" + strings.Join(params, ", ") + ")")),
+		Reply: ShortenIDs(oneLine(clusterNodePattern.ReplaceAllString(reply, "$1 $2$3$4"))), Note: ShortenIDs(oneLine(note)),
+	}
+}
+
+// addPart adds a proof to a list. If the list has that call on that node, the proof's part of the reply joins it.
+func addPart(proofs []Proof, p Proof) []Proof {
+	i := slices.IndexFunc(proofs, func(o Proof) bool { return o.Node == p.Node && o.Call == p.Call })
+	if i < 0 {
+		return append(proofs, p)
+	}
+	proofs[i].Reply, proofs[i].Note = joinOnce(proofs[i].Reply, p.Reply), joinOnce(proofs[i].Note, p.Note)
+	return proofs
+}
+
+// joinOnce appends a part to a list of parts, unless the list has it.
+func joinOnce(list, part string) string {
+	if list == "" || part == "" || slices.Contains(strings.Split(list, ", "), part) || list == part {
+		return cmp.Or(list, part)
+	}
+	return list + ", " + part
+}
+
+// mergeNodes lists a call that got the same reply from several nodes once.
+func mergeNodes(proofs []Proof) (merged []Proof) {
+	var nodes [][]string
+	for _, p := range proofs {
+		same := slices.IndexFunc(merged, func(o Proof) bool { return o.Call == p.Call && o.Reply == p.Reply })
+		if same < 0 {
+			merged, nodes = append(merged, p), append(nodes, []string{p.Node})
+		} else {
+			nodes[same] = append(nodes[same], p.Node)
+		}
+	}
+	for i := range merged {
+		merged[i].Node = joinNodes(nodes[i])
+	}
+	return merged
+}
+
+// joinNodes lists nodes without repeating what their names share: "sentinel-1,2,3".
+func joinNodes(nodes []string) string {
+	slices.SortFunc(nodes, func(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) })
+	names, lastKind := make([]string, len(nodes)), ""
+	for i, node := range nodes {
+		names[i] = node
+		kind := node[:strings.LastIndex(node, "-")+1]
+		if kind == lastKind {
+			names[i] = strings.TrimPrefix(node, kind)
+		}
+		lastKind = kind
+	}
+	return strings.Join(names, ",")
+}
+
+// withBaselines adds what the calls of a comparison replied before the learner's turn.
+func withBaselines(proofs []Proof, r kit.Result, lang kit.Lang) []Proof {
+	var before []Proof
+	for _, c := range r.Trace.Citations {
+		if c.Before {
+			if c.Part == "" && isLong(c.Call) {
+				c.Part = cmp.Or(mentionedLines(c.Call, r), unknownPart)
+			}
+			before = addPart(before, proofOf(c, r, lang))
+		}
+	}
+	for _, b := range mergeNodes(before) {
+		same := slices.IndexFunc(proofs, func(p Proof) bool { return p.Node == b.Node && p.Call == b.Call })
+		if same < 0 {
+			b.Note = i18n.BeforeTheStep.In(lang)
+			proofs = slices.Insert(proofs, 0, b)
+			continue
+		}
+		if b.Reply == unknownPart {
+			continue
+		}
+		was := fmt.Sprintf(i18n.WasBeforeFmt.In(lang), changedValues(b.Reply, proofs[same].Reply))
+		proofs[same].Note = joinOnce(proofs[same].Note, was)
+	}
+	return proofs
+}
+
+// fieldNamePattern matches what stands before a value in INFO, such as "errorstat_MOVED:count=".
+var fieldNamePattern = regexp.MustCompile(`\b[A-Za-z][\w|-]*: ?(?:\w+=)?`)
+
+// changedValues returns an earlier reply without the names of its fields, if the present reply has the same ones.
+func changedValues(before, now string) string {
+	if !slices.Equal(fieldNamePattern.FindAllString(before, -1), fieldNamePattern.FindAllString(now, -1)) {
+		return before
+	}
+	return fieldNamePattern.ReplaceAllString(before, "")
+}
+
+// sourceProof says on what a check rests besides its calls. A check that has neither reads what the lab has recorded.
+func sourceProof(r kit.Result, lang kit.Lang, hasCalls bool) (p Proof, ok bool) {
+	seen := ShortenIDs(oneLine(r.SeenIn(lang)))
+	hasRawCalls := slices.ContainsFunc(r.Trace.Calls, func(c kit.Call) bool { return c.Raw })
+	citesProgram := len(r.Trace.Citations) > 0 && len(r.Trace.Calls) == 0
+	var names []string
+	for _, s := range r.Trace.Sources {
+		isShownAsCall := s == kit.FromWire && hasRawCalls || s == kit.FromProgram && citesProgram
+		if !isShownAsCall {
+			names = append(names, sourceTexts[s].short.In(lang))
+		}
+	}
+	if len(names) == 0 && !hasCalls {
+		names = []string{sourceTexts[kit.FromRecords].short.In(lang)}
+	}
+	return Proof{Node: strings.Join(names, i18n.SourceSeparator.In(lang)), Reply: seen}, len(names) > 0
+}
+
+var figurePattern = regexp.MustCompile(`[0-9]+`)
+
+// figuresOf returns the numbers in a text, other than the address that all nodes share.
+func figuresOf(s string) []string {
+	return figurePattern.FindAllString(strings.ReplaceAll(s, "127.0.0.1", ""), -1)
+}
+
+// AddsToProofs reports whether what a check saw is worth a line besides its proofs: whether it has a number that their
+// replies and the check's name lack.
+func AddsToProofs(seen, name string, proofs []Proof) bool {
+	shown := figuresOf(name)
+	for _, p := range proofs {
+		shown = append(shown, figuresOf(p.Node+" "+p.Reply+" "+p.Note)...)
+	}
+	isNew := func(figure string) bool { return !slices.Contains(shown, figure) }
+	return slices.ContainsFunc(figuresOf(ShortenIDs(oneLine(seen))), isNew)
+}
 
 var (
 	idPattern = regexp.MustCompile(`\b([0-9a-f]{8})[0-9a-f]{32}\b`)
@@ -100,70 +229,3 @@ var (
 
 // ShortenIDs cuts the node IDs and run IDs in a text to their first eight digits.
 func ShortenIDs(s string) string { return idPattern.ReplaceAllString(s, "$1…") }
-
-// decisiveLine returns the line of a reply that has the most in common with what the check saw and with its name, and how much that is. Of
-// several lines, it returns none if they mention none.
-func decisiveLine(lines []string, seen, name string) (best string, bestScore int) {
-	if len(lines) == 1 {
-		return lines[0], 0
-	}
-	seenWords, nameWords := wordsOf(seen), wordsOf(name)
-	for _, line := range lines {
-		if score := 2*overlap(line, seenWords) + overlap(line, nameWords); score > bestScore && !strings.HasPrefix(line, "#") {
-			best, bestScore = strings.TrimSpace(line), score
-		}
-	}
-	return best, bestScore
-}
-
-var wordPattern = regexp.MustCompile(`[a-z0-9]+(?:[-_.][a-z0-9]+)*`)
-
-func wordsOf(s string) []string { return wordPattern.FindAllString(strings.ToLower(s), -1) }
-
-// overlap returns how much of a line is among words. A field's name counts more than a value, and a small number only counts beside its
-// field's name.
-func overlap(line string, words []string) (score int) {
-	for i, w := range wordsOf(line) {
-		switch {
-		case !slices.Contains(words, w) || w == "127.0.0.1": // every node has that address
-		case i == 0:
-			score += 3
-		case score > 0 || len(w) > 2 || w == "up" || w == "ok":
-			score++
-		}
-	}
-	return score
-}
-
-// Line returns the proof in one line of at most width cells. If it is longer, the call and the reply share the room.
-func (p Proof) Line(t *widget.Theme, width int) string {
-	const arrow = " → "
-	room, result := width-widget.Width(p.Node+" "+arrow), p.result(t)
-	call := shortenCall(p.Call, max(1, room*2/3, room-widget.Width(result)))
-	return widget.Truncate(p.Node+" "+t.Accent.Render(call)+arrow+result, width)
-}
-
-// Lines is like Line, but moves the reply to a second line rather than shorten it.
-func (p Proof) Lines(t *widget.Theme, width int) []string {
-	if widget.Width(p.Node+" "+p.Call+" → "+p.result(t)) <= width {
-		return []string{p.Line(t, width)}
-	}
-	return []string{p.Node + " " + t.Accent.Render(shortenCall(p.Call, width-widget.Width(p.Node)-1)), widget.Truncate("→ "+p.result(t), width)}
-}
-
-// result returns the reply, and the note as a comment, so that nobody takes it for Redis's words.
-func (p Proof) result(t *widget.Theme) string {
-	if p.Note == "" {
-		return t.Bold.Render(p.Reply)
-	}
-	return t.Bold.Render(p.Reply) + t.Faint.Render(" // "+p.Note)
-}
-
-// shortenCall cuts the middle out of a call that is wider than width, since its last arguments often matter.
-func shortenCall(call string, width int) string {
-	if widget.Width(call) <= width {
-		return call
-	}
-	end := ansi.TruncateLeft(call, widget.Width(call)-width/3, "")
-	return widget.Truncate(call, width-widget.Width(end)) + end
-}

@@ -2,6 +2,7 @@ package assertions_test
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -12,44 +13,90 @@ import (
 	"redislab/tui/internal/assertions"
 )
 
-func TestProofIsTheDecisiveCallAndLine(t *testing.T) {
-	ctx := t.Context()
-	slot := redis.NewIntCmd(ctx, "cluster", "keyslot", "{user}a")
-	slot.SetVal(5474)
-	info := redis.NewStringCmd(ctx, "info", "all")
-	info.SetVal("# Replication\r\nrole:slave\r\nmaster_link_status:up\r\nslave_read_only:1\r\nerrorstat_MOVED:count=1\r\n")
-	master := redis.NewMapStringStringCmd(ctx, "sentinel", "master", "mymaster")
-	master.SetVal(map[string]string{"flags": "s_down,master", "port": "9001", "quorum": "2"})
-	id, nodes := strings.Repeat("a", 40), redis.NewStringCmd(ctx, "cluster", "nodes")
-	nodes.SetVal(id + " 127.0.0.1:7001@17001 slave " + id + " 0 0 1 connected\n" + id + " 127.0.0.1:7002@17002 master - 0 0 1 connected 0-9\n")
-	list := redis.NewStringSliceCmd(ctx, "lrange", "k", 0, -1)
-	list.SetVal(strings.Split("abcdefghi", ""))
-	long := redis.NewCmd(ctx, "SENTINEL", "IS-MASTER-DOWN-BY-ADDR", "127.0.0.1", "9001", "7", "bob")
-	long.SetVal("a")
-	for _, c := range []struct {
-		cmd              redis.Cmder
-		err              error
-		name, seen, want string
-	}{
-		{slot, nil, "", "", `node-3 ClusterKeySlot("{user}a") → 5474`},
-		{long, nil, "", "", `node-3 Do("SENTINEL", "IS-MASTER-DOWN-BY-ADDR", …, "9001", "7", "bob") → "a"`},
-		{master, nil, "", "master_link_status:up", `node-1 Info("all") → master_link_status:up`},
-		{slot, errors.New("EOF"), "", "", `node-3 ClusterKeySlot("{user}a") → err: EOF`},
-		{info, nil, "the link is up", "up", `node-3 Info("all") → master_link_status:up`},
-		{info, nil, "it refuses with MOVED", "errorstat_MOVED went from 0 to 1", `node-3 Info("all") → errorstat_MOVED:count=1`},
-		{info, nil, "something else", "1", `node-3 Info("all") → … // 1`},
-		{nodes, nil, "", "127.0.0.1:7002 has 10 slots", `node-3 ClusterNodes() → 127.0.0.1:7002 master 0-9`},
-		{list, nil, "", "1 of 10 lost", `node-3 LRange("k", 0, -1) → len 9 // 1 of 10 lost`},
-		{redis.NewStatusCmd(ctx, "ping"), nil, "", "role", `node-1 Info("all") → role:slave`},
-		{master, nil, "the master is down", "flags s_down,master", `node-3 Master("mymaster") → flags: s_down,master`},
-	} {
-		calls := []kit.Call{{Node: "node-1", Cmd: info}, {Node: "node-3", Cmd: c.cmd, Err: c.err}, {Node: "node-2", Cmd: info, Raw: true}}
-		p, _ := assertions.ProofOf(kit.Result{Check: c.name, Seen: c.seen, Trace: kit.Trace{Calls: calls, Seen: kit.T(c.seen, c.seen)}})
-		if got := p.Line(golden.PlainTheme(), 76); got != c.want {
-			t.Errorf("proof = %q, want %q", got, c.want)
-		}
+func textCall(t *testing.T, node, reply string, args ...any) kit.Call {
+	cmd := redis.NewStringCmd(t.Context(), args...)
+	cmd.SetVal(reply)
+	return kit.Call{Node: node, Cmd: cmd}
+}
+
+func TestProofs(t *testing.T) {
+	const info = "# Replication\r\nrole:slave\r\nmaster_link_status:up\r\nerrorstat_MOVED:count=3\r\n"
+	get, ping := textCall(t, "node-1", "bar", "get", "foo"), textCall(t, "node-1", "PONG", "ping")
+	refused := kit.Call{Node: "node-1", Cmd: ping.Cmd, Err: errors.New("refused")}
+	info1, info2 := textCall(t, "node-1", info, "info", "all"), textCall(t, "node-2", info, "info", "all")
+	earlier := textCall(t, "node-1", info, "info", "all")
+	var series []kit.Call
+	for i := range 9 {
+		series = append(series, textCall(t, "node-1", "v", "get", fmt.Sprint("k", i)))
 	}
-	if p, ok := assertions.ProofOf(kit.Result{Trace: kit.Trace{Calls: []kit.Call{{Cmd: info, Raw: true}}}}); ok {
-		t.Errorf("proof of a raw call = %v, want none", p)
+	for _, c := range []struct {
+		name  string
+		trace kit.Trace
+		seen  string
+		want  string
+	}{
+		{"a short reply", kit.Trace{Calls: []kit.Call{ping, get}}, "bar", `node-1 Get("foo") → "bar"`},
+		{"an error", kit.Trace{Calls: []kit.Call{refused}}, "", `node-1 Ping() → err: refused`},
+		{
+			"a citation hides other long replies",
+			kit.Trace{Calls: []kit.Call{info1, info2}, Citations: []kit.Citation{
+				{Call: info2, Part: "role:slave", Meaning: kit.T("a replica", "从节点")},
+			}},
+			"", `node-2 Info("all") → role:slave // a replica`,
+		},
+		{
+			"nodes that agree",
+			kit.Trace{Calls: []kit.Call{info2, info1}}, "master_link_status is up",
+			`node-1,2 Info("all") → master_link_status:up`,
+		},
+		{
+			"a comparison",
+			kit.Trace{Calls: []kit.Call{info1}, Citations: []kit.Citation{
+				{Call: earlier, Part: "errorstat_MOVED:count=2", Before: true}, {Call: info1, Part: "errorstat_MOVED:count=3"},
+			}},
+			"", `node-1 Info("all") → errorstat_MOVED:count=3 // was 2`,
+		},
+		{"no line is guessed", kit.Trace{Calls: []kit.Call{info1}}, "1 is up", `node-1 Info("all") → … // 1 is up`},
+		{"a series", kit.Trace{Calls: series}, "", `node-1 Get("k8") → "v" // +8 more`},
+		{
+			"events besides a call",
+			kit.Trace{Calls: []kit.Call{get}, Sources: []kit.Source{kit.FromEvents}}, "2 votes",
+			`node-1 Get("foo") → "bar"` + "\nthe lab's events → 2 votes",
+		},
+		{
+			"the calls of redis-cli",
+			kit.Trace{Calls: []kit.Call{get}, Sources: []kit.Source{kit.FromOutput}}, "[OK]", "the command's output → [OK]",
+		},
+		{"no call at all", kit.Trace{}, "7 packets", "the lab's records → 7 packets"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			c.trace.Seen = kit.T(c.seen, c.seen)
+			var lines []string
+			for _, p := range assertions.ProofsOf(kit.Result{Trace: c.trace}, kit.En) {
+				lines = append(lines, p.Line(golden.PlainTheme(), 76))
+			}
+			if got := strings.Join(lines, "\n"); got != c.want {
+				t.Errorf("proofs = %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+func TestLongCallKeepsItsLastArguments(t *testing.T) {
+	p := assertions.Proof{
+		Node: "node-3", Call: `Do("SENTINEL", "IS-MASTER-DOWN-BY-ADDR", "127.0.0.1", "9001", "7", "bob")`, Reply: `"a"`,
+	}
+	want := `node-3 Do("SENTINEL", "IS-MASTER-DOWN-BY-ADDR", …, "9001", "7", "bob") → "a"`
+	if got := p.Line(golden.PlainTheme(), 76); got != want {
+		t.Errorf("line = %q, want %q", got, want)
+	}
+}
+
+func TestAddsToProofs(t *testing.T) {
+	proofs := []assertions.Proof{{Node: "node-2", Call: `LRange("k", 0, -1)`, Reply: "master_port:7001"}}
+	for seen, want := range map[string]bool{"up, to 127.0.0.1:7001": false, "role:master": false, "0 lost": true} {
+		if got := assertions.AddsToProofs(seen, "node-2 follows node-1", proofs); got != want {
+			t.Errorf("AddsToProofs(%q) = %t, want %t", seen, got, want)
+		}
 	}
 }

@@ -3,7 +3,6 @@ package lesson
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"redislab/exercises/kit"
@@ -37,18 +36,9 @@ func (m *stepModel) checkLines(w, h int) []string {
 	return lines
 }
 
-// checkDetail is how much a check that has passed shows.
-type checkDetail int
-
-const (
-	fullCheck  checkDetail = iota // its name, its decisive call and what it saw
-	briefCheck                    // its name, and the call or else what it saw
-	shortCheck                    // a line for the name, and one for the call
-)
-
-// fitChecks returns the checks with these indices in the most detail that fits into h lines, or else in the least.
+// fitChecks returns the checks with these indices in full if that fits into h lines, and otherwise in brief.
 func (m *stepModel) fitChecks(indices []int, w, h int) (lines []string) {
-	for detail := fullCheck; detail <= shortCheck && (lines == nil || len(lines) > h); detail++ {
+	for detail := inFull; detail <= inBrief && (lines == nil || len(lines) > h); detail++ {
 		lines = nil
 		for _, i := range indices {
 			lines = append(lines, m.linesOfCheck(i, w, detail)...)
@@ -58,22 +48,19 @@ func (m *stepModel) fitChecks(indices []int, w, h int) (lines []string) {
 }
 
 // linesOfCheck returns the check with this index.
-func (m *stepModel) linesOfCheck(i, w int, detail checkDetail) []string {
+func (m *stepModel) linesOfCheck(i, w int, detail resultDetail) []string {
 	name, proof, seen := m.checkParts(i, w)
-	switch {
-	case i >= len(m.results()) || !m.results()[i].OK || detail == fullCheck || detail == briefCheck && proof == nil:
+	if i >= len(m.results()) || !m.results()[i].OK || detail == inFull {
 		return slices.Concat(name, proof, seen)
-	case detail == briefCheck:
-		return slices.Concat(name, proof)
 	}
 	lines := []string{m.common.Theme.Good.Render("✓ ") + widget.Truncate(m.checkName(m.current().Checks[i]), w-2)}
 	if m.panes.sideBySide() { // the checks' own pane is too narrow to cut more
-		return append(lines, proof...)
+		return slices.Concat(lines, proof, seen[:min(1, len(seen))])
 	}
-	for _, p := range assertions.ProofsOf(m.results()[i]) {
+	for _, p := range assertions.ProofsOf(m.results()[i], m.common.Lang) {
 		lines = append(lines, "  "+p.Line(m.common.Theme, w-2))
 	}
-	return lines
+	return append(lines, seen[:min(1, len(seen))]...)
 }
 
 // checkParts returns the lines of the check with this index: its state and name, its decisive call if it has passed, and what it saw.
@@ -95,10 +82,11 @@ func (m *stepModel) checkParts(i, w int) (name, proof, seen []string) {
 		}
 		isShown := false // what the check saw
 		if r.OK {
-			for _, p := range assertions.ProofsOf(r) {
+			proofs := assertions.ProofsOf(r, lang)
+			for _, p := range proofs {
 				proof = append(proof, widget.Indent("  ", p.Lines(t, w-2))...)
-				isShown = isShown || p.Note != "" || strings.Contains(p.Reply, r.Seen)
 			}
+			isShown = !assertions.AddsToProofs(r.SeenIn(lang), m.checkName(c), proofs)
 		}
 		if r.Seen != "" && !isShown {
 			texts = append(texts, i18n.GotLabel.In(lang)+r.SeenIn(lang))
@@ -131,20 +119,24 @@ const maxProofLines = 8
 
 // proofLines repeats the checks of a passed step in its text, unless their own pane is on the screen. If they are too many, it prefers those
 // with a go-redis call, and the later ones, which tend to be the step's conclusion.
-func (m *stepModel) proofLines(w int) []string {
+func (m *stepModel) proofLines(w int, detail resultDetail) []string {
 	if m.panes.sideBySide() && !m.hasLoadProgram() {
 		return nil
 	}
 	var withCall, others []int
 	for i, r := range m.results() {
-		if len(assertions.ProofsOf(r)) > 0 {
+		if assertions.ProofsOf(r, m.common.Lang)[0].Call != "" {
 			withCall = append(withCall, i)
 		} else {
 			others = append(others, i)
 		}
 	}
 	all := slices.Concat(others, withCall)
-	if lines := m.fitChecks(slices.Sorted(slices.Values(all)), w, maxProofLines); len(lines) <= maxProofLines {
+	room := maxProofLines
+	if detail == inBrief {
+		room = 0
+	}
+	if lines := m.fitChecks(slices.Sorted(slices.Values(all)), w, room); len(lines) <= maxProofLines {
 		return lines
 	}
 	const shown = (maxProofLines - 1) / 2

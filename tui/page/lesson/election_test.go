@@ -161,7 +161,9 @@ func TestTheCandidatesQuorumCounts(t *testing.T) {
 	for i := 0; i < 20 && !strings.Contains(d.m.View(), "▶votes"); i++ {
 		d.press("left")
 	}
-	d.wantText("sentinel-2 votes for sentinel-1, which now has 2 of the 2 it needs.")
+	d.wantText("sentinel-3 votes for sentinel-1 too: 3 in all (2 needed).")
+	d.press("left").wantText("sentinel-2 votes for sentinel-1, which now has 2 of the 2 it needs.")
+	d.press("left").wantText("▶request", "agrees") // sentinel-2 stands by that until it votes
 }
 
 func TestAForcedFailoverHasNoVotes(t *testing.T) {

@@ -23,3 +23,6 @@ func (m *Model) Passed() []kit.Result {
 	}
 	return m.step.results()
 }
+
+// AwaitsLearner reports whether it is the learner's turn.
+func (m *Model) AwaitsLearner() bool { return m.step.phase == phaseLearnersTurn }

@@ -66,14 +66,18 @@ type lessonReader struct {
 }
 
 func startLessonReader(t *testing.T, ex kit.Exercise) *lessonReader {
+	return startLessonReaderIn(t, ex, kit.Do)
+}
+
+func startLessonReaderIn(t *testing.T, ex kit.Exercise, mode kit.Mode) *lessonReader {
 	b := inproc.Sim()
 	if len(kit.Missing(ex, b)) > 0 {
 		t.Skip("the lesson doesn't run in simulated time")
 	}
 	c := page.NewCommon(golden.PlainTheme(), kit.En)
-	c.Mode, c.WrapWaitingCmd = kit.Do, func(tea.Cmd) tea.Cmd { return nil }
+	c.Mode, c.WrapWaitingCmd = mode, func(tea.Cmd) tea.Cmd { return nil }
 	r := &lessonReader{driver: &driver{t: t, common: c, rec: &recorder{}}, ex: ex, places: map[string]string{}}
-	r.session = session.NewRegistry().Open(ex, b, kit.Do, kit.En)
+	r.session = session.NewRegistry().Open(ex, b, mode, kit.En)
 	r.session.Observe(func(p kit.Progress) {
 		if x := p.Typed; x != nil && x.Reply != "" && (x.Cmd.Node != kit.LabNode || lab.IsProgramLine(x.Cmd.Line)) {
 			r.lastTyped = *x
@@ -217,8 +221,8 @@ func (r *lessonReader) wantProofs(screen []string) error {
 		slices.Reverse(results)
 	}
 	for _, result := range results {
-		proofs := assertions.ProofsOf(result)
-		if len(proofs) == 0 {
+		proofs := assertions.ProofsOf(result, r.common.Lang)
+		if proofs[0].Call == "" {
 			continue
 		}
 		p := proofs[0]

@@ -18,19 +18,32 @@ func (m *eventsModel) failoverBody(w, h int) paneBody {
 	t, lang := m.common.Theme, m.common.Lang
 	all := m.seen.failovers()
 	lines := lanes.Draw(all, m.seen.view, t, lang, w)
+	latest := lastIndex(lines, "") + 1 // where the latest table begins
 	if m.failoverAxis.TimePerCell > 0 && len(all) > 0 {
-		lines = lanes.DrawAxis(all[len(all)-1], m.failoverAxis, m.seen.view, t, lang, w)
+		lines, latest = lanes.DrawAxis(all[len(all)-1], m.failoverAxis, m.seen.view, t, lang, w), 0
 	}
 	if why := lanes.ExplainNoFailover(m.seen.view, t, lang, w); len(why) > 0 {
 		if len(lines) > 0 {
 			lines = append(lines, "")
 		}
+		latest = len(lines)
 		lines = append(lines, why...)
 	}
 	if len(lines) == 0 {
 		lines = []string{t.Faint.Render(widget.Truncate(i18n.NoFailoverYet.In(m.common.Lang), w))}
 	}
-	return scrollableBody(lines, h)
+	b := scrollableBody(lines, h)
+	b.lastItemLines = len(lines) - latest
+	return b
+}
+
+// lastIndex returns the index of the last line that equals want, or -1.
+func lastIndex(lines []string, want string) int {
+	i := len(lines) - 1
+	for i >= 0 && lines[i] != want {
+		i--
+	}
+	return i
 }
 
 // handleAxisKey handles the keys that show the latest failover to scale, zoom and scroll.

@@ -81,6 +81,9 @@ func (m *menusModel) openFaultMenu() {
 		return
 	}
 	all := m.commonFaults()
+	if m.seen.inCluster() {
+		all = append(all, m.reshardItem())
+	}
 	if more := m.deploymentFaults(); len(more) > 0 {
 		all = append(all, m.moreFaultsItem(more))
 	}

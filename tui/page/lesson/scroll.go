@@ -2,7 +2,7 @@ package lesson
 
 import "redislab/tui/page"
 
-// offsetAtEnd is an offset that shows the last lines, even when more arrive; or the last item from its beginning (see paneBody.lastItemStart).
+// offsetAtEnd is an offset that shows the last lines, even when more arrive; or the last item from its beginning (see paneBody.lastItemLines).
 const offsetAtEnd = -1
 
 // paneBody is the content of a pane, which scrolls.
@@ -12,7 +12,7 @@ type paneBody struct {
 	visibleRows int
 
 	extraTailLines int // lines at the end that the learner need not read to go on
-	lastItemStart  int // where the last item begins, such as an answer; 0 if the last lines are all alike
+	lastItemLines  int // the length of the last item, such as an answer or a table; 0 if the last lines are all alike
 }
 
 func scrollableBody(lines []string, rows int) paneBody {
@@ -26,8 +26,8 @@ func (b paneBody) lastPage() int { return max(0, b.lineCount-b.extraTailLines-b.
 func (b paneBody) firstVisible(offset int) int {
 	last := max(0, b.lineCount-b.visibleRows)
 	switch {
-	case offset == offsetAtEnd && b.lastItemStart > 0:
-		return min(last, b.lastItemStart)
+	case offset == offsetAtEnd && b.lastItemLines > 0:
+		return min(last, b.lineCount-b.lastItemLines)
 	case offset == offsetAtEnd:
 		return last
 	}
@@ -73,6 +73,12 @@ func (m *Model) readOn() {
 	m.panes.scrollTo(stepPane, min(b.firstVisible(m.panes.scrollOffsets[stepPane])+max(1, b.visibleRows-1), b.lastPage()))
 }
 
+// pageCount returns how many pages readOn needs for some lines.
+func pageCount(lines, rows int) int {
+	step := max(1, rows-1)
+	return 1 + (max(0, lines-rows)+step-1)/step
+}
+
 // questionSeen reports whether the end of the question is visible.
 func (m *Model) questionSeen() bool {
 	return m.showsStepPane() && !m.step.showsEarlier() && !m.hasUnreadText()
@@ -82,7 +88,7 @@ func (m *Model) questionSeen() bool {
 func (m *Model) scrollBy(p pane, n int) {
 	b := m.visibleBody(p)
 	offset := min(max(0, b.firstVisible(m.panes.scrollOffsets[p])+n), max(0, b.lineCount-b.visibleRows))
-	if p == eventsPane && offset+b.visibleRows >= b.lineCount {
+	if p == eventsPane && offset == b.firstVisible(offsetAtEnd) { // it follows what comes next
 		offset = offsetAtEnd
 	}
 	m.panes.scrollTo(p, offset)

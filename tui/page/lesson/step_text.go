@@ -30,7 +30,7 @@ func (m *stepModel) View(w, h int, drawGraph func(w, h int) []string) paneBody {
 		}
 	}
 	text := append(m.introLines(w), m.proseLines(w)...)
-	task, optional := m.taskLines(w), m.optionalCommands(w)
+	task, optional := m.taskLines(w, h), m.optionalCommands(w)
 	if len(task)+len(optional) == 0 {
 		return scrollableBody(text, h)
 	}
@@ -40,9 +40,9 @@ func (m *stepModel) View(w, h int, drawGraph func(w, h int) []string) paneBody {
 		return scrollableBody(dense, h)
 	}
 	b := scrollableBody(lines, h)
-	b.lastItemStart = len(text) + 1
+	b.lastItemLines = len(task) + len(optional)
 	if m.commandsHidden() && !m.isPassed() {
-		b.lastItemStart += m.newestHintStart(task)
+		b.lastItemLines -= m.newestHintStart(task)
 	}
 	if !m.isPassed() && len(task) > 0 {
 		b.extraTailLines = len(optional)
@@ -97,44 +97,59 @@ func (m *stepModel) proseLines(w int) []string {
 }
 
 // taskLines returns what there is to do in the step: the question or the lines to type, and finally the answer.
-func (m *stepModel) taskLines(w int) []string {
+// The answer is brief if that saves a page of h lines.
+func (m *stepModel) taskLines(w, h int) []string {
 	if m.run.session == nil {
 		return nil
 	}
 	if m.showsEarlier() {
-		return m.resultLines(m.reading, w)
+		return m.resultLines(m.reading, w, inFull)
 	}
 	if m.phase == phasePredicting {
 		return m.questionLines(w)
 	}
-	var lines []string
 	switch {
 	case m.isPassed():
-		lines = m.proofLines(w)
+		full, brief := m.passedLines(w, inFull), m.passedLines(w, inBrief)
+		if pageCount(len(brief), h) < pageCount(len(full), h) {
+			return brief
+		}
+		return full
 	case m.isUnsolvable():
 		return m.unsolvableReason(w)
-	default:
-		lines = append(m.commandLines(w), m.failingCheckLines(w)...)
 	}
-	lines = append(lines, m.resultLines(m.index, w)...)
-	if m.phase == phaseFinished {
-		if end := m.summaryLines(w); len(end) > 0 && len(lines) > 0 {
-			lines = append(append(lines, ""), end...)
-		} else {
-			lines = append(lines, end...)
-		}
+	return slices.Concat(m.commandLines(w), m.failingCheckLines(w), m.resultLines(m.index, w, inFull))
+}
+
+// resultDetail is how much the page says of a result.
+type resultDetail int
+
+const (
+	inFull  resultDetail = iota
+	inBrief              // a line for each check and each proof, and the answer without its question
+)
+
+// passedLines returns the result of the current step, which has passed.
+func (m *stepModel) passedLines(w int, detail resultDetail) []string {
+	lines := append(m.proofLines(w, detail), m.resultLines(m.index, w, detail)...)
+	if m.phase != phaseFinished {
+		return lines
 	}
-	return lines
+	end := m.summaryLines(w)
+	if len(end) > 0 && len(lines) > 0 && detail == inFull {
+		lines = append(lines, "")
+	}
+	return append(lines, end...)
 }
 
 // resultLines returns what a step showed: its measurements and the answer to its question.
-func (m *stepModel) resultLines(step, w int) []string {
+func (m *stepModel) resultLines(step, w int, detail resultDetail) []string {
 	var lines []string
 	if !m.hasLoadProgram() { // the figures of a program have a pane of their own
 		lines = m.measureLines(m.ex.Steps[step], w)
 	}
 	if o := m.steps[step].outcome; o != nil {
-		lines = append(lines, m.predictionOutcome(*o, m.ex.Steps[step].Question, w)...)
+		lines = append(lines, m.predictionOutcome(*o, m.ex.Steps[step].Question, w, detail)...)
 	}
 	if end := m.ex.Steps[step].Ending.In(m.common.Lang); end != "" && (step < m.index || m.isPassed()) {
 		lines = append(lines, m.common.Markdown.Lines(m.withContainerNote(m.run.session.Expand(end)), w)...)
@@ -225,7 +240,7 @@ func (m *stepModel) formatInline(text kit.Text) string {
 }
 
 // predictionOutcome compares the prediction with the result of the run.
-func (m *stepModel) predictionOutcome(o kit.Outcome, q *kit.Question, w int) []string {
+func (m *stepModel) predictionOutcome(o kit.Outcome, q *kit.Question, w int, detail resultDetail) []string {
 	t, lang := m.common.Theme, m.common.Lang
 	verdict, style := i18n.NoPrediction.In(lang), t.Bold
 	switch {
@@ -234,9 +249,16 @@ func (m *stepModel) predictionOutcome(o kit.Outcome, q *kit.Question, w int) []s
 	case o.Guess >= 0:
 		verdict, style = fmt.Sprintf(i18n.PredictionWrong.In(lang), m.formatInline(q.Choices[o.Guess].Text)), t.Warn
 	}
-	text := append(widget.WrapStyled(t.Faint, "? "+m.formatInline(q.Text), w), widget.WrapStyled(style, verdict, w)...)
-	if !o.Right {
-		text = append(text, widget.WrapLines(fmt.Sprintf(i18n.ActualOutcomeFmt.In(lang), m.formatInline(q.Choices[o.Correct].Text)), w)...)
+	actual := fmt.Sprintf(i18n.ActualOutcomeFmt.In(lang), m.formatInline(q.Choices[o.Correct].Text))
+	if detail == inBrief && !o.Right && o.Guess >= 0 {
+		verdict = "✗ " + actual
+	}
+	text := widget.WrapStyled(style, verdict, w)
+	if detail == inFull {
+		text = append(widget.WrapStyled(t.Faint, "? "+m.formatInline(q.Text), w), text...)
+	}
+	if !o.Right && (detail == inFull || o.Guess < 0) {
+		text = append(text, widget.WrapLines(actual, w)...)
 	}
 	return append(text, m.common.Markdown.Lines(m.withContainerNote(m.run.session.Expand(q.Explain.In(lang))), w)...)
 }

@@ -63,5 +63,5 @@ func (m *stepModel) failingCheckLines(w int) []string {
 	if !m.showsFailingCheck() {
 		return nil
 	}
-	return m.linesOfCheck(m.firstOpenCheck(), w, fullCheck)
+	return m.linesOfCheck(m.firstOpenCheck(), w, inFull)
 }

@@ -94,7 +94,7 @@ func (m *Model) firstHiddenLine() string {
 		m.primaryAction()
 		screens += readPage()
 	}
-	lines := m.step.taskLines(w)
+	lines := m.step.taskLines(w, h)
 	if m.step.phase == phasePredicting {
 		screens = readPage()
 	} else if m.step.phase == phaseLearnersTurn {
