@@ -112,6 +112,7 @@ func expectMaskIsModulo() kit.Check {
 				}
 			}
 			got, err := clusterkit.VerifySlot(ctx, r, "hello", "hello")
-			return "hello: " + got, err
+			r.CiteSource(kit.FromRecords)
+			return r.Say("computed for all 65536; hello has slot %s", "已对全部 65536 个值计算；hello 的槽是 %s", got), err
 		})
 }

@@ -174,7 +174,8 @@ func expectPingsMoreThanOthers() kit.Check {
 					err = r.Errorf("too few compared with %s", "与 %s 相比还不够多", id)
 				}
 			}
-			return r.Say("pings: %s", "ping：%s", clusterkit.FormatByNode(by)), err
+			return r.Say("pings by %s; from node-1 to %s", "发出的 ping：%s；node-1 发给：%s",
+				clusterkit.FormatByNode(by), clusterkit.FormatByNode(to)), err
 		}).In(expect.GossipWithin)
 }
 

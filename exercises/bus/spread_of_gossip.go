@@ -174,7 +174,8 @@ func drawGossipRoundsChart(_ context.Context, r *kit.Run) error {
 func expectRoundsGrowSlowly() kit.Check {
 	return expect.That("a thousand times as many nodes need less than four times as many rounds", "节点是一千倍，轮数不到四倍", func(_ context.Context, r *kit.Run) (string, error) {
 		few, many := simulateGossipRounds(10), simulateGossipRounds(10_000)
-		return fmt.Sprintf("%d, %d", few, many), expect.ErrorIf(r, many >= 4*few, "four times as many or more", "达到四倍或更多")
+		seen := r.Say("a model needs %d rounds for 10 nodes, and %d for 10000", "模型中，10 个节点需要 %d 轮，10000 个需要 %d 轮", few, many)
+		return seen, expect.ErrorIf(r, many >= 4*few, "four times as many or more", "达到四倍或更多")
 	})
 }
 

@@ -181,7 +181,8 @@ func expectFewerPingsWithLongerTimeout() kit.Check {
 	return expect.That("the nodes with twice the timeout send clearly fewer pings", "超时加倍的节点发送的 ping 明显更少", func(_ context.Context, r *kit.Run) (string, error) {
 		t := longerTimeoutTrafficVal.Or(r, busTraffic{})
 		usual, doubled := t.pingsByTimeoutGroup()
-		return fmt.Sprintf("%d, %d", usual, doubled), expect.ErrorIf(r, !t.longerTimeoutPingsLess(), "not clearly fewer", "没有明显更少")
+		seen := r.Say("pings: %d with the usual timeout, %d with twice that", "ping：原超时 %d 个，两倍超时 %d 个", usual, doubled)
+		return seen, expect.ErrorIf(r, !t.longerTimeoutPingsLess(), "not clearly fewer", "没有明显更少")
 	})
 }
 

@@ -96,7 +96,11 @@ func expectNodeLineHas(at, about, flags, master, slots string) kit.Check {
 			err = r.Errorf("not %s %s … connected %s", "不是 %s %s … connected %s", flags, id, slots)
 		}
 		seen := fmt.Sprintf("%s %s … %d %s %s", l.flags, l.masterID, l.epoch, l.linkState, l.slots)
-		r.Cite(ctx, seen, about)
+		meaning := about
+		if master != "" {
+			meaning = r.Say("the line of %s; that is the ID of %s", "%s 的一行；这是 %s 的 ID", about, master)
+		}
+		r.Cite(ctx, seen, meaning)
 		return seen, err
 	}).In(expect.GossipWithin)
 }

@@ -112,7 +112,7 @@ func tourAskRedirectStep() kit.Step {
 		Look:     []kit.Cmd{kit.At(node2, "GET "+remainingCartKey)},
 		Checks: []kit.Check{
 			expect.Refused(node2, "ASK").Named("node-2 has answered your GET with ASK", "node-2 用 ASK 回复了你的 GET"),
-			expect.Called(node1, "get", 1).Named("node-1 has run your GET, right after ASKING", "node-1 执行了紧跟在 ASKING 后面的 GET"),
+			expect.Called(node1, "get", 1).Named("node-1 has run your GET", "node-1 执行了你的 GET"),
 		},
 	}
 }

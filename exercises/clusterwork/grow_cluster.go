@@ -107,11 +107,13 @@ func expectReadsAreShared() kit.Check {
 	return expect.That(fmt.Sprintf("when a client reads all %d keys, %s answers about a quarter", clusterkit.FillKeyCount, node7),
 		fmt.Sprintf("客户端读全部 %d 个键时，约四分之一由 %s 返回", clusterkit.FillKeyCount, node7),
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			n, err := expect.CallsDuring(ctx, r, node7, "get", func() error { return readFilledKeys(ctx, r) })
+			n, err := expect.CallsDuring(ctx, r, node7, "get", func() error {
+				return readFilledKeys(lab.WithCalls(ctx, nil), r) // the counter is the evidence
+			})
 			share := float64(n) / clusterkit.FillKeyCount
 			if err == nil && (share < 0.2 || share > 0.3) {
 				err = r.Errorf("a quarter would be %d", "四分之一应为 %d", clusterkit.FillKeyCount/4)
 			}
-			return r.Say("%d of %d reads", "%d 次（共 %d 次读取）", n, clusterkit.FillKeyCount), err
+			return r.Say("%d of %d reads", "%[2]d 次读取中的 %[1]d 次", n, clusterkit.FillKeyCount), err
 		})
 }

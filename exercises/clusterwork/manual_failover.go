@@ -77,7 +77,7 @@ func expectElectedByVotes(node string, some bool) kit.Check {
 	}
 	return expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
 		votes := len(clusterkit.EventsOfKind(r, event.ClusterVote, node))
-		seen := r.Say("%s", "%s 票", kit.Count(votes, "vote", "votes"))
+		seen := r.Say("%d of the 3 masters", "3 个主节点中的 %d 个", votes)
 		switch {
 		case some && votes < 2:
 			return seen, r.Errorf("two votes are needed", "需要两票")

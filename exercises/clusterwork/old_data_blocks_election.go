@@ -2,7 +2,6 @@ package clusterwork
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"redislab/exercises/internal/clusterkit"
@@ -58,6 +57,7 @@ func expectDisconnectedTooLong() kit.Check {
 			if need := 2*clusterkit.NodeTimeoutVal.Or(r, 0) + 3*time.Second; time.Duration(alone)*time.Second < need {
 				err = r.Errorf("it must be %s", "要达到 %s", need)
 			}
-			return fmt.Sprint("master_link_down_since_seconds:", alone), err
+			timeout := kit.Seconds(clusterkit.NodeTimeoutVal.Or(r, 0))
+			return r.Say("%d s; the node timeout is %s", "%d 秒；节点超时是 %s", alone, timeout), err
 		}).In(clusterkit.ElectionTimeout)
 }

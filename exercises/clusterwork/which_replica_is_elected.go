@@ -69,6 +69,12 @@ func expectBothInSync() kit.Check {
 					err = r.Errorf("both must be online and at offset %s", "两个都要在线，偏移量都要是 %s", at)
 				}
 			}
+			var parts []string
+			for _, name := range []string{"slave0", "slave1"} {
+				_, state, _ := strings.Cut(info[name], ",state=")
+				parts = append(parts, name+":…state="+state)
+			}
+			r.Cite(ctx, strings.Join(append(parts, "master_repl_offset:"+at), " "), "")
 			return r.Say("offset %s, replicas: %s; %s", "偏移量 %s，从节点：%s；%s", at, info["slave0"], info["slave1"]), err
 		})
 }

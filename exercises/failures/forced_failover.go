@@ -69,7 +69,7 @@ func expectFailoverAborted() kit.Check {
 				began = e.At
 			case state == "timeout" && !began.IsZero():
 				r.Measure("given up after", "放弃前经过的时间", e.At.Sub(began))
-				return kit.Seconds(e.At.Sub(began)), nil
+				return r.Say("accepted, and timed out after %s", "已接受，%s 后超时", kit.Seconds(e.At.Sub(began))), nil
 			}
 		}
 		if began.IsZero() {

@@ -60,7 +60,8 @@ func expectWasPaused() kit.Check {
 		if len(clusterkit.EventsOfKind(r, lab.EventPaused, node1)) == 0 {
 			return "", r.Errorf("node-1 has not been paused", "node-1 还没有暂停过")
 		}
-		return expect.Up(node1).Probe(ctx, r)
+		reply, err := expect.Up(node1).Probe(ctx, r)
+		return r.Say("paused earlier, and now %s", "之前被暂停，现在回复 %s", reply), err
 	})
 }
 

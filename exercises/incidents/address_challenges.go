@@ -57,6 +57,7 @@ func expectPresentAddresses(node string) kit.Check {
 				err = r.Errorf("it has a wrong address for %s", "它记录的 %s 的地址不对", n.ID())
 			}
 		}
+		r.Cite(ctx, "…", r.Say("each ID with its present address", "每个 ID 都对应现在的地址"))
 		return "", err
 	})
 }
@@ -68,6 +69,7 @@ func expectNoBrokenLink(node string) kit.Check {
 		if err != nil {
 			return "", err
 		}
+		r.Cite(ctx, expect.Either(strings.Contains(text, "role:master"), "role:master", "master_link_status:up"), "")
 		return "", expect.ErrorIf(r, strings.Contains(text, "master_link_status:down"), "the link is down", "复制连接已断开")
 	})
 }

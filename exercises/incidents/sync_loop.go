@@ -2,7 +2,6 @@ package incidents
 
 import (
 	"context"
-	"strconv"
 	"strings"
 	"time"
 
@@ -45,7 +44,7 @@ func expectStillWriting() kit.Check {
 				rate = load.PerSecond
 			}
 		}
-		return strconv.Itoa(rate), expect.ErrorIf(r, rate == 0, "start it again: @lab load writes 10 100kb", "请重新启动：@lab load writes 10 100kb")
+		return r.Say("%d writes a second", "每秒写入 %d 次", rate), expect.ErrorIf(r, rate == 0, "start it again: @lab load writes 10 100kb", "请重新启动：@lab load writes 10 100kb")
 	})
 }
 

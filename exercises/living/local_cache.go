@@ -183,7 +183,7 @@ func expectSeesNewPrice() kit.Check {
 			return price, r.Errorf("a program still shows the old price", "仍有程序显示旧价格")
 		}
 		r.Measure("old price shown for", "旧价格显示了", wrong)
-		return price, nil
+		return r.Say("%s, after %s with the old price", "%s，此前有 %s 显示旧价格", price, kit.Seconds(wrong)), nil
 	})
 }
 

@@ -160,7 +160,7 @@ func writeAndReadBackAsReplica(ctx context.Context, r *kit.Run) error {
 	if !slices.Equal(got, sent) {
 		return r.Errorf("the commands arrived in another order", "命令到达的顺序不同")
 	}
-	orderedCountVal.Set(r, r.Say("1000 commands", "1000 条命令"))
+	orderedCountVal.Set(r, r.Say("1000 commands in the stream, in order", "复制流中的 1000 条命令，顺序不变"))
 	r.Measure("1000 commands read from the stream in", "从命令流中读出 1000 条命令用时", r.Lab.Clock().Now().Sub(from))
 	return nil
 }

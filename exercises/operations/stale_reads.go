@@ -188,7 +188,8 @@ func expectFreshReads(way string, want int) kit.Check {
 			if err == nil && n != want {
 				err = r.Errorf("expected %d", "应为 %d", want)
 			}
-			return fmt.Sprint(n), err
+			r.CiteSource(kit.FromProgram)
+			return r.Say("%d of %d had the value just written", "%[2]d 次中有 %[1]d 次读到刚写入的值", n, readRounds), err
 		})
 }
 

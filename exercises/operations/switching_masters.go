@@ -79,6 +79,6 @@ func expectLoggedInOrder(node string, parts ...string) kit.Check {
 			if err == nil && len(lines) < len(parts) {
 				err = r.Errorf("the log does not have %q", "日志里没有 %q", names[len(lines)])
 			}
-			return r.Say("%d of %d", "%d 项，共 %d 项", len(lines), len(parts)), err
+			return r.Say("%d of these %d lines, in this order", "按此顺序找到了 %d 行，共 %d 行", len(lines), len(parts)), err
 		}).In(expect.SyncWithin)
 }

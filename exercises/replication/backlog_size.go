@@ -117,6 +117,7 @@ func expectGapMatchesBacklog() kit.Check {
 			if err == nil && kept != held {
 				err = r.Errorf("the two numbers should be equal", "两个数应该相等")
 			}
+			r.CiteSource(kit.FromRecords)
 			return r.Say("CONTINUE up to a gap of %d bytes; the backlog holds %d",
 				"缺口不超过 %d 字节时得到 CONTINUE；积压缓冲区里有 %d 字节", kept, held), err
 		}))

@@ -103,7 +103,7 @@ func expectOffsetGrewBy(node string, want func(context.Context, *kit.Run) (int64
 				return r.Say("%+d bytes", "%+d 字节", now-from[0]), r.Errorf("+%d is expected", "应为 +%d", size)
 			}
 			setSizeVal.Set(r, size)
-			return r.Say("%+d bytes", "%+d 字节", size), nil
+			return r.Say("it was %d, and the command has %d bytes", "之前是 %d，这条命令有 %d 字节", now-size, size), nil
 		})
 }
 

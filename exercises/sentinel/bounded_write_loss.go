@@ -63,7 +63,10 @@ func expectWritesStoppedInTime() kit.Check {
 			if n := len(seen.Outages); seen.Errors["NOREPLICAS"] == 0 || n == 0 || !seen.Outages[n-1].To.IsZero() {
 				return kit.Seconds(d), r.Errorf("the master still accepts writes", "主节点仍在接受写入")
 			}
-			return measureDuration(r, "last-ack", "writes accepted after the cut for", "网络分区后仍接受写入的时间", d, 1, maximum)
+			r.CiteSource(kit.FromProgram)
+			lastAck, err := measureDuration(r, "last-ack", "writes accepted after the cut for", "网络分区后仍接受写入的时间", d, 1, maximum)
+			return r.Say("the last OK came %s after the cut, then NOREPLICAS (%d×)", "断开 %s 后得到最后一个 OK，之后是 NOREPLICAS（%d 次）",
+				lastAck, seen.Errors["NOREPLICAS"]), err
 		})).In(expect.SyncWithin)
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -297,6 +298,9 @@ func expectUnreplicatedDataLost() kit.Check {
 				return "", err
 			}
 			list := candidateRankingVal.Or(r, nil)
+			if len(list) > 1 {
+				r.Cite(ctx, fmt.Sprint("master_repl_offset:", have), r.Say("another replica had %d", "另一个从节点是 %d", list[1].offset))
+			}
 			return r.Say("%s is the master, offset %d", "%s 是主节点，偏移量 %d", id, have),
 				expect.ErrorIf(r, len(list) < 2 || have >= list[1].offset, "it lacks nothing", "它没有缺少数据")
 		})).In(newMasterTimeout)

@@ -180,6 +180,7 @@ func expectWritesReachNewMaster() kit.Check {
 			}
 			before := length.Or(r, now)
 			length.Set(r, now)
+			r.Cite(ctx, now, r.Say("%s a moment ago", "刚才是 %s", before))
 			return to + ": LLEN " + writerListKey + " " + now, expect.ErrorIf(r, before == now, "no write arrives", "没有写入到达")
 		})).In(newMasterTimeout)
 }

@@ -80,7 +80,7 @@ func writeNotifyScript(_ context.Context, r *kit.Run) error {
 }
 
 func expectPingsSeen() kit.Check {
-	return expect.Called(node1, "ping", 3).Named("the sentinels ping the master, each of them once a second", "每个哨兵每秒 PING 主节点一次")
+	return expect.Called(node1, "ping", 3).Named("the master keeps getting PINGs", "主节点不断收到 PING")
 }
 
 func expectHasScript(sentinel string) kit.Check {
@@ -126,7 +126,8 @@ func expectScriptCalled(event, about string) kit.Check {
 			if err != nil && !os.IsNotExist(err) {
 				return "", err
 			}
-			return findLineWithPrefix(r, strings.Split(strings.TrimSpace(string(text)), "\n"), event+" "+about)
+			line, err := findLineWithPrefix(r, strings.Split(strings.TrimSpace(string(text)), "\n"), event+" "+about)
+			return r.Say("the script's %s: %s", "脚本写入的 %s：%s", notifyScriptLog, line), err
 		}).In(downDetectionTimeout)
 }
 
@@ -166,6 +167,7 @@ func subscribeToSentinelEvents(ctx context.Context, r *kit.Run) error {
 func expectSubscriberReceived(event, about string) kit.Check {
 	return expect.That("a subscriber at "+sentinel2+" was told "+event, sentinel2+" 上的订阅者收到了 "+event,
 		func(_ context.Context, r *kit.Run) (string, error) {
+			r.CiteSource(kit.FromProgram)
 			return findLineWithPrefix(r, receivedMessagesVal.Or(r, nil), event+" "+about)
 		}).In(newMasterTimeout)
 }

@@ -118,7 +118,9 @@ func expectOutageUntilPromotion() kit.Check {
 					return kit.Seconds(d), r.Errorf("writes worked before the promotion", "提升之前写入就恢复了")
 				}
 				maximum := downAfterVal.Or(r, 0) + failedElectionTime(f) + 15*time.Second
-				return kit.Seconds(d), expect.ErrorIf(r, !r.AtMost(d, maximum), "longer than %s", "超过了 %s", maximum)
+				seen := r.Say("promoted after %s, writes again after %s", "%s 后完成提升，%s 后恢复写入",
+					kit.Seconds(promoted.At.Sub(killed.At)), kit.Seconds(out.To.Sub(killed.At)))
+				return seen, expect.ErrorIf(r, !r.AtMost(d, maximum), "longer than %s", "超过了 %s", maximum)
 			}
 			return r.Say("no outage", "没有中断"), r.Errorf("writes should have failed for a while", "写入应该中断过一段时间")
 		}))

@@ -144,6 +144,7 @@ func expectRunIDIsTheNodes(sentinel string) kit.Check {
 			if err != nil {
 				return "", err
 			}
+			r.Cite(ctx, "runid: "+f["runid"], r.Say("length %d", "长度 %d", len(f["runid"])))
 			own, err := expect.Field(ctx, r, node1, "server", "run_id")
 			if err != nil {
 				return "", err

@@ -138,7 +138,8 @@ func expectScriptKilled() kit.Check {
 	return expect.That("the server that answers -BUSY was sent SCRIPT KILL", "返回 -BUSY 的服务器收到了 SCRIPT KILL",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			id := sentScriptKillVal.Or(r, "")
-			return id, expect.ErrorIf(r, id != "busy", "the sentinel has not sent it", "哨兵还没有发送")
+			seen := r.Say("SCRIPT KILL has arrived at %q", "%q 收到了 SCRIPT KILL", id)
+			return expect.Either(id == "", "", seen), expect.ErrorIf(r, id != "busy", "the sentinel has not sent it", "哨兵还没有发送")
 		}).In(expect.SyncWithin)
 }
 

@@ -107,7 +107,9 @@ func expectMaxMemoryNotRaised() kit.Check {
 		if err != nil {
 			return "", err
 		}
-		if limit := memoryLimitVal.Or(r, 0); now == 0 || now > limit {
+		limit := memoryLimitVal.Or(r, 0)
+		r.Cite(ctx, fmt.Sprint("maxmemory:", now), r.Say("the machine has %d", "机器有 %d", limit))
+		if now == 0 || now > limit {
 			err = r.Errorf("the machine has only %d bytes", "机器只有 %d 字节", limit)
 		}
 		return fmt.Sprint(now), err
@@ -275,7 +277,8 @@ func expectConnectionSurvives() kit.Check {
 		if listed.Text == "" {
 			return "", r.Errorf("%s has closed the connection", "%s 关闭了连接", node1)
 		}
-		_, err = c.conn.Do("PING")
+		_, err = r.AskOn(ctx, c.conn, node1, "PING")
+		r.Cite(ctx, "", r.Say("after %s without a command", "%s 没有发命令之后", kit.Seconds(now.Sub(c.lastCommandAt))))
 		return "id=" + c.id, err
 	}).In(5 * pause)
 }

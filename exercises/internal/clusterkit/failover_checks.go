@@ -133,7 +133,8 @@ func NobodyElected(master string) kit.Check {
 				return "", r.Errorf("%s is still connected to the other nodes", "%s 与其他节点的连接仍然正常", master)
 			}
 			saw, want := r.Lab.Clock().Now().Sub(began), 4*NodeTimeoutVal.Or(r, 0)
-			seen := r.Say("no election for %s", "%s 内没有从节点当选", kit.Seconds(saw))
+			seen := r.Say("no election for %s; the node timeout is %s", "%s 内没有从节点当选；节点超时是 %s",
+				kit.Seconds(saw), kit.Seconds(NodeTimeoutVal.Or(r, 0)))
 			return seen, expect.ErrorIf(r, saw < want, "the lab watches for %s", "实验环境要观察 %s", kit.Seconds(want))
 		},
 		Lost: func(r *kit.Run) bool { _, elected := probe(r); return elected != "" },
@@ -145,6 +146,7 @@ func ElectionBlockedBy(observer, master, rule string) kit.Check {
 	return expect.That(fmt.Sprintf("%s says why %s is not replaced: %s", observer, master, rule),
 		fmt.Sprintf("在 %s 看来，%s 无人接替的原因：%s", observer, master, rule),
 		func(_ context.Context, r *kit.Run) (string, error) {
+			r.CiteSource(kit.FromView)
 			var texts []string
 			for _, reason := range r.Lab.WhyNoElection(master)[observer] {
 				if reason.Rule == rule {

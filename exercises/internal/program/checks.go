@@ -49,7 +49,7 @@ func CheckPasses(member string) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			return lastLine(output), nil
+			return r.Say("%s Exit status 0.", "%s 退出码为 0。", lastLine(output)), nil
 		}).In(expect.GossipWithin)
 }
 

@@ -69,10 +69,13 @@ func callsToShow(r kit.Result) (shown []kit.Citation) {
 	return shown
 }
 
-// isRoutine reports whether a call only prepares others: a PING that was answered, or what go-redis sends by itself.
+// isRoutine reports whether a call only prepares others: a PING that was answered, what go-redis sends by itself, or a
+// search for a cluster's members that has met another server.
 func isRoutine(c kit.Call, r kit.Result) bool {
 	hasOthers := slices.ContainsFunc(r.Trace.Calls, func(o kit.Call) bool { return o.Cmd.Name() != "ping" })
-	return c.Cmd.Name() == "command" || c.Cmd.Name() == "ping" && c.Err == nil && hasOthers
+	isOutsider := hasOthers && redis.HasErrorPrefix(c.Err, "This instance has cluster support disabled") &&
+		fmt.Sprint(c.Cmd.Args()) == "[cluster nodes]"
+	return isOutsider || c.Cmd.Name() == "command" || c.Cmd.Name() == "ping" && c.Err == nil && hasOthers
 }
 
 // maxListItems is the longest list that a reader can check at a glance.

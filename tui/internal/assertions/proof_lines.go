@@ -1,8 +1,6 @@
 package assertions
 
 import (
-	"strings"
-
 	"github.com/charmbracelet/x/ansi"
 
 	"redislab/tui/widget"
@@ -19,22 +17,25 @@ func (p Proof) Line(t *widget.Theme, width int) string {
 	return widget.Truncate(p.Node+" "+t.Accent.Render(call)+arrow+result, width)
 }
 
-// maxSourceLines is how many lines a proof without a call may take.
-const maxSourceLines = 3
+// maxProofLines is how many lines a proof may take.
+const maxProofLines = 3
 
-// Lines is like Line, but moves the reply to a second line rather than shorten it.
+// Lines is like Line, but moves the reply to further lines rather than shorten it.
 func (p Proof) Lines(t *widget.Theme, width int) []string {
-	if p.Call == "" {
-		lines := widget.WrapLines(p.fromSource(t), width)
-		if last := maxSourceLines - 1; len(lines) > maxSourceLines {
-			return append(lines[:last], widget.Truncate(strings.Join(lines[last:], " "), width))
-		}
-		return lines
-	}
-	if widget.Width(p.Node+" "+p.Call+" → "+p.result(t)) <= width {
+	var lines []string
+	switch {
+	case p.Call == "":
+		lines = widget.WrapLines(p.fromSource(t), width)
+	case widget.Width(p.Node+" "+p.Call+" → "+p.result(t)) <= width:
 		return []string{p.Line(t, width)}
+	default:
+		call := p.Node + " " + t.Accent.Render(shortenCall(p.Call, width-widget.Width(p.Node)-1))
+		lines = append([]string{call}, widget.Indent("→ ", widget.WrapLines(p.result(t), width-2))...)
 	}
-	return []string{p.Node + " " + t.Accent.Render(shortenCall(p.Call, width-widget.Width(p.Node)-1)), widget.Truncate("→ "+p.result(t), width)}
+	if last := maxProofLines - 1; len(lines) > maxProofLines {
+		return append(lines[:last], widget.Truncate(lines[last]+" …", width))
+	}
+	return lines
 }
 
 // fromSource returns a proof that has no call.

@@ -114,8 +114,8 @@ func (m *stepModel) checkParts(i, w int) (name, proof, seen []string) {
 // minShownDuration is the shortest wait for a check that is worth showing.
 const minShownDuration = 100 * time.Millisecond
 
-// maxProofLines is how many lines the checks may take above a step's answer: one page of the smallest pane.
-const maxProofLines = 8
+// maxResultCheckLines is how many lines the checks may take above a step's answer: one page of the smallest pane.
+const maxResultCheckLines = 8
 
 // proofLines repeats the checks of a passed step in its text, unless their own pane is on the screen. If they are too many, it prefers those
 // with a go-redis call, and the later ones, which tend to be the step's conclusion.
@@ -132,16 +132,16 @@ func (m *stepModel) proofLines(w int, detail resultDetail) []string {
 		}
 	}
 	all := slices.Concat(others, withCall)
-	room := maxProofLines
+	room := maxResultCheckLines
 	if detail == inBrief {
 		room = 0
 	}
-	if lines := m.fitChecks(slices.Sorted(slices.Values(all)), w, room); len(lines) <= maxProofLines {
+	if lines := m.fitChecks(slices.Sorted(slices.Values(all)), w, room); len(lines) <= maxResultCheckLines {
 		return lines
 	}
-	const shown = (maxProofLines - 1) / 2
+	const shown = (maxResultCheckLines - 1) / 2
 	more := fmt.Sprintf(i18n.MoreChecks.In(m.common.Lang), len(all)-shown)
-	return append(m.fitChecks(all[len(all)-shown:], w, maxProofLines-1), m.common.Theme.Faint.Render(more))
+	return append(m.fitChecks(all[len(all)-shown:], w, maxResultCheckLines-1), m.common.Theme.Faint.Render(more))
 }
 
 func (m *stepModel) checkName(c kit.Check) string {

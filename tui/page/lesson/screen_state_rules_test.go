@@ -109,6 +109,7 @@ func (x *groundTruth) check(f lesson.Frame) {
 	x.checkFigures(f)
 	x.checkLostWrites(f)
 	x.checkNodeNumbers(f)
+	x.checkElectionNumbers(f)
 	x.checkShards(f)
 	x.checkCaption(f)
 	x.checkReshard(f)

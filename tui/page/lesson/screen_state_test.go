@@ -57,7 +57,7 @@ func wantAllRules(t *testing.T, checked map[string]int) {
 		ruleSameMoment, ruleNoFalseDown, ruleFailoverListed, ruleNoNeedlessWhy, ruleFailoverCount, ruleSameWriteCounts, ruleSameOutage,
 		ruleSlotRanges, ruleDeadShard, ruleCaptionInPicture, ruleRejoinerNamed,
 		ruleMovedCount, ruleOpenSlots, ruleClusterDown, ruleAnimationEnds, ruleNoFalseCountdown,
-		ruleLostWrites, ruleIslandWrites, ruleNodeNumbers,
+		ruleLostWrites, ruleIslandWrites, ruleNodeNumbers, ruleEpochs, ruleVotes, ruleLaneTimes,
 	} {
 		if checked[rule] == 0 {
 			t.Errorf("no frame had anything for the rule %q", rule)
