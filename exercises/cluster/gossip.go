@@ -198,7 +198,7 @@ func expectSharedFailMessages() kit.Check {
 				knows[p.From], knows[p.To] = true, true
 				ways = append(ways, p.From+" → "+p.To)
 			}
-			seen := strings.Join(ways, ", ")
+			seen := "FAIL " + strings.Join(ways, ", ")
 			for _, id := range clusterkit.OtherRunningNodes(r, node3) {
 				if !knows[id] {
 					return seen, r.Errorf("%s has neither sent nor received one", "%s 没有收发过", id)

@@ -96,9 +96,12 @@ func expectOldIDKept(en, zh, node string) kit.Check {
 		info, err := n.Info(ctx, "replication")
 		id, second, end := info["master_replid"], info["master_replid2"], info["second_repl_offset"]
 		old, want := replkit.StoredReplIDVal.Or(r, ""), end
+		earlier := r.Say("the old id was %.8s…", "原来的 ID 是 %.8s…", old)
 		if shared, e := lastSharedOffsetVal.Get(r); e == nil {
 			want = fmt.Sprint(shared + 1)
+			earlier = r.Say("%s, up to %d", "%s，到 %d 为止", earlier, shared)
 		}
+		r.Cite(ctx, fmt.Sprintf("master_replid:%s, master_replid2:%s, second_repl_offset:%s", id, second, end), earlier)
 		if err == nil && (second != old || id == old || end != want) {
 			err = r.Errorf("the second id should be %.8s…, up to offset %s", "第二个 ID 应为 %.8s…，到偏移量 %s 为止", old, want)
 		}

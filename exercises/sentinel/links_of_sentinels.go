@@ -154,7 +154,8 @@ func expectHelloHasEightFields() kit.Check {
 			if h.malformedHello != "" {
 				return h.malformedHello, r.Errorf("this message has another number of fields", "这条消息的字段数不同")
 			}
-			return h.lastHello, expect.ErrorIf(r, h.lastHello == "", "no message was heard", "没有收到消息")
+			seen := r.Say("none had another number; the last was %s", "没有一条例外；最后一条是 %s", h.lastHello)
+			return expect.Either(h.lastHello == "", "", seen), expect.ErrorIf(r, h.lastHello == "", "no message was heard", "没有收到消息")
 		}))
 }
 

@@ -3,6 +3,7 @@ package expect
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/redis/go-redis/v9"
@@ -26,6 +27,18 @@ func CiteSlotOwner(ctx context.Context, r *kit.Run, slot int, owner string) {
 			if hasSlot && NodeAt(r, s.Nodes[0].Addr) == owner {
 				r.Cite(ctx, fmt.Sprintf("%d-%d %s", s.Start, s.End, s.Nodes[0].Addr), owner)
 			}
+		}
+	}
+}
+
+// citeNamedNode cites the latest call if it has a node's cluster ID among its arguments, and says whose that is.
+func citeNamedNode(ctx context.Context, r *kit.Run, args []string) {
+	if len(args) < 3 || !strings.EqualFold(args[0], "CLUSTER") {
+		return
+	}
+	for _, n := range r.Lab.Nodes() {
+		if id := n.ClusterID(); id != "" && slices.Contains(args, id) {
+			r.Cite(ctx, "", r.Say("about %s", "关于 %s", n.ID()))
 		}
 	}
 }

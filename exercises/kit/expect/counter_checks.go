@@ -94,6 +94,11 @@ func Calls(ctx context.Context, r *kit.Run, node, command string) (int64, error)
 		return 0, err
 	}
 	count, err := n.Calls(ctx, command)
-	r.Cite(ctx, fmt.Sprintf("cmdstat_%s:calls=%d", strings.ToLower(command), count), "")
+	r.Cite(ctx, callsPart(command, count), "")
 	return count, err
+}
+
+// callsPart returns the beginning of a command's line in INFO commandstats.
+func callsPart(command string, count int64) string {
+	return fmt.Sprintf("cmdstat_%s:calls=%d", strings.ToLower(command), count)
 }

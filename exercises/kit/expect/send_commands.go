@@ -37,6 +37,7 @@ func askWith(ctx context.Context, r *kit.Run, node string, args []string, how se
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", node, err)
 	}
+	citeNamedNode(ctx, r, args)
 	return fmt.Sprint(v), nil
 }
 

@@ -12,14 +12,19 @@ import (
 
 // CallsDuring returns how often a node runs a command while do is carried out.
 func CallsDuring(ctx context.Context, r *kit.Run, node, command string, do func() error) (int64, error) {
-	before, err := Calls(ctx, r, node, command)
+	n, err := r.Node(node)
+	if err != nil {
+		return 0, err
+	}
+	before, err := n.Calls(ctx, command)
 	if err != nil {
 		return 0, err
 	}
 	if err := do(); err != nil {
 		return 0, err
 	}
-	after, err := Calls(ctx, r, node, command)
+	after, err := n.Calls(ctx, command)
+	r.CiteFrom(ctx, n.ID(), callsPart(command, after), r.Say("was %d", "之前为 %d", before))
 	return after - before, err
 }
 
