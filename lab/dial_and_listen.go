@@ -42,6 +42,7 @@ func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
 		return nil, ErrClosed
 	}
 	if l.inBubble() {
+		l.endTurnAtMaster(ctx, addr)
 		var err error
 		if ctx, err = l.keepTimeGoing(ctx, end, addr); err != nil {
 			l.clientNames.noteConnect(end)

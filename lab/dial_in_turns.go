@@ -24,21 +24,35 @@ var failoverClientDNSMu sync.Mutex
 
 // newFailoverClient returns an observed client. The lab closes it.
 func (o *Observer) newFailoverClient(fo *redis.FailoverOptions) *redis.Client {
-	t := dialTurns{o.lab, make(chan struct{}, 1)}
-	inBubble := o.lab.inBubble()
-	if inBubble {
-		fo.Dialer = t.endingAtMaster(fo.Dialer)
-	}
 	failoverClientDNSMu.Lock()
 	c := redis.NewFailoverClient(fo)
 	failoverClientDNSMu.Unlock()
 	c.AddHook(failoverHook{o})
-	if inBubble {
-		c.AddHook(t)
-	}
-	closeWithLab(o.lab, closerInTurn{t, c})
+	o.lab.Adopt(c)
 	return c
 }
+
+// Adopt prepares a go-redis client of your own for the lab, and keeps all its options. The lab closes it. In simulated
+// time, call Adopt before the first command of a failover client that several goroutines share. Otherwise they wait for a
+// mutex in go-redis while one of them asks the sentinels, and that stops the clock.
+//
+//	c := redis.NewFailoverClient(&redis.FailoverOptions{
+//		MasterName: lab.MyMaster, SentinelAddrs: l.AllSentinelAddrs(), Dialer: l.Dialer("client"),
+//	})
+//	l.Adopt(c)
+func (l *Lab) Adopt(client redis.UniversalClient) {
+	c, isPlain := client.(*redis.Client)
+	if !isPlain || c.Options().Addr != failoverClientAddr || !l.inBubble() {
+		closeWithLab(l, client)
+		return
+	}
+	t := dialTurns{l, make(chan struct{}, 1)}
+	c.AddHook(t)
+	closeWithLab(l, closerInTurn{t, c})
+}
+
+// failoverClientAddr is the address that go-redis gives a failover client.
+const failoverClientAddr = "FailoverClient"
 
 // DialHook implements redis.Hook.
 func (t dialTurns) DialHook(next redis.DialHook) redis.DialHook {
@@ -56,14 +70,15 @@ func (t dialTurns) DialHook(next redis.DialHook) redis.DialHook {
 	}
 }
 
-// endingAtMaster returns a dialer that ends the turn once the sentinels have answered, so that dials to the master don't wait for each other.
-func (t dialTurns) endingAtMaster(dial dialFunc) dialFunc {
-	return func(ctx context.Context, network, addr string) (net.Conn, error) {
-		end, hasTurn := ctx.Value(endTurnKey{}).(func())
-		if n := t.lab.Node(t.lab.addresses.NodeIDs()[addr]); hasTurn && n != nil && !n.spec.Sentinel {
-			end()
-		}
-		return dial(ctx, network, addr)
+// endTurnAtMaster ends a dial's turn once the sentinels have answered, so that dials to the master don't wait for each
+// other.
+func (l *Lab) endTurnAtMaster(ctx context.Context, addr string) {
+	end, hasTurn := ctx.Value(endTurnKey{}).(func())
+	if !hasTurn {
+		return
+	}
+	if n := l.Node(l.addresses.NodeIDs()[addr]); n != nil && !n.spec.Sentinel {
+		end()
 	}
 }
 

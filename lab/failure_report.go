@@ -30,7 +30,7 @@ func (l *Lab) failureReport(clients []string) string {
 			b.WriteString(title + ":\n  " + strings.Join(lines, "\n  ") + "\n")
 		}
 	}
-	list("problems in the lab when the test ended", l.problems(v))
+	list("problems in the lab when the test ended", append(l.missingDialerHint(clients), l.problems(v)...))
 	for i := range v.Nodes { // events name a sentinel by its run ID, which a dead one no longer tells
 		if n := &v.Nodes[i]; n.Role == SentinelRole && n.Sentinel == nil {
 			n.Sentinel = &SentinelView{MyID: l.clusterOrSentinelID(n.ID)}
@@ -53,6 +53,28 @@ func (l *Lab) failureReport(clients []string) string {
 		list("data of "+n.ID, lines)
 	}
 	return b.String()
+}
+
+// missingDialerHint returns a hint if a node that has never ended has refused a client in simulated time. The lab's
+// network wouldn't do that, so the client has dialled a real socket.
+func (l *Lab) missingDialerHint(clientLog []string) []string {
+	if !l.inBubble() {
+		return nil
+	}
+	events := l.Events()
+	for _, n := range l.Nodes() {
+		hasRefused := func(line string) bool {
+			return strings.Contains(line, n.Addr()+": ") && strings.Contains(line, "refused")
+		}
+		isItsEnd := func(e Event) bool {
+			return e.Node == n.ID() && slices.Contains([]string{EventKilled, EventStopped, EventExited, EventNewIP}, e.Kind)
+		}
+		if n.isRunning() && slices.ContainsFunc(clientLog, hasRefused) && !slices.ContainsFunc(events, isItsEnd) {
+			return []string{fmt.Sprintf("a client has dialled %s outside the simulated network: give it Dialer: l.Dialer(%q)",
+				n.ID(), ClientEnd)}
+		}
+	}
+	return nil
 }
 
 // problems returns what is wrong in the lab: conditions that don't hold, faults in force, and why nobody replaces a missing master.

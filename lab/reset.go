@@ -112,6 +112,7 @@ func (l *Lab) forgetLoadsAndMasters() {
 	l.knownMasters = nil
 	ledger := new(Ledger)
 	ledger.history = *l.Ledger().history.Branch() // a search goes on watching
+	ledger.history.AckedInLedger()                // the earlier ledger's writes are void
 	l.ledger.Store(ledger)
 }
 

@@ -113,8 +113,8 @@ func (l *Lab) checkPlayedOut(ctx context.Context, rule expect.Rule) error {
 	return nil
 }
 
-// CheckFaultsStruck returns an error if the lab has accepted a fault that touched nothing, such as a cut of links that don't exist, or
-// if a scenario's only faults were Redis commands that changed nothing.
+// CheckFaultsStruck returns an error if the lab has accepted a fault that touched nothing, such as a cut of links that don't exist or an
+// [Answer] to a command that nobody sent, or if a scenario's only faults were Redis commands that changed nothing.
 func (l *Lab) CheckFaultsStruck() error {
 	if names := l.clientNames.neverConnected(); len(names) > 0 {
 		return say.Errorf("a fault names %s, which never connected", "故障针对的 %s 从未连接过", strings.Join(names, ", "))
@@ -141,6 +141,9 @@ func (l *Lab) CheckFaultsStruck() error {
 		case c == BusLink && !l.Topology().isCluster(), c == SentinelLink && len(l.Sentinels()) == 0, hasClient && c != "" && c != ClientLink:
 			return say.Errorf("%q names links that don't exist; leave out %s", "%q 指定的链路不存在；请去掉 %s", t.Line, c)
 		}
+	}
+	if unused := l.cannedAnswers.Unused(); len(unused) > 0 {
+		return say.Errorf("no command met this fault: %s", "没有命令遇到这个故障：%s", unused[0])
 	}
 	return l.typedLines.checkCommandsStruck()
 }

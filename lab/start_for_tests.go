@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"redislab/lab/internal/goredis"
+	"redislab/lab/internal/history"
 	"redislab/lab/internal/lifetime"
 )
 
@@ -56,6 +57,9 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 	}
 	l.test = t
 	l.life.SetTest(t)
+	if history.Of(t) == nil { // a search has bound its own lab
+		l.Ledger().History().Bind(t)
+	}
 	warnOnce(b.Capabilities().Warning().En)
 	stopCapture := goredis.CaptureLog(slices.Collect(maps.Keys(l.addresses.NodeIDs())))
 	t.Cleanup(func() {

@@ -159,7 +159,7 @@ func (g *Ledger) record(found map[string]ledger.Finding) {
 // find it.
 func (g *Ledger) Acked(names ...string) {
 	for _, name := range names {
-		g.history.Acked(history.Write{name})
+		g.history.AckedInLedger(history.Write{name})
 	}
 }
 

@@ -15,6 +15,7 @@ package check
 
 import (
 	"fmt"
+	"runtime"
 	"sync"
 	"testing"
 	"time"
@@ -53,9 +54,13 @@ func (h *History) Acked(id string) { h.rules.Acked(history.Write{id}) }
 const NothingAcked = "no write was acknowledged, so none could be lost"
 
 // NoneLost fails the test unless has returns true for each acknowledged write. Call it after the lab's Settle.
+// If [History.Acked] got no write, NoneLost looks for those that the Acked of the lab's ledger got.
 func (h *History) NoneLost(has func(id string) (bool, error)) {
 	h.t.Helper()
 	acked := h.rules.Writes()
+	if len(acked) == 0 {
+		acked = history.Of(h.t).LedgerWrites()
+	}
 	if len(acked) == 0 {
 		h.t.Log(NothingAcked)
 	}
@@ -144,21 +149,52 @@ func (h *History) AnswersWithin(limit time.Duration) (try func(operation func() 
 	}
 }
 
+// blockedGrace lets a late operation end by its own timeouts, since its error says more than "it blocks".
+const blockedGrace = 30 * time.Second
+
 // RecoversWithin calls an operation of the program until it succeeds. The test fails if that takes longer than limit. Call it after the
-// lab's WaitRecovered, and before Settle. It can't interrupt an operation that blocks; a search reports that as a hang.
+// lab's WaitRecovered, and before Settle. If an operation still blocks 30 seconds after the limit, the test ends.
 func (h *History) RecoversWithin(limit time.Duration, operation func() error) {
 	h.t.Helper()
 	const name = "the program"
 	own := h.rules.Branch()
 	own.Expect(name, limit)
 	defer own.GiveUp() // the operation may end the test
-	err := operation()
-	for ; err != nil && own.HasDeadline(); err = operation() {
-		time.Sleep(min(limit/20, time.Second))
+	var err error
+	returned := finishesWithin(limit+blockedGrace, func() {
+		for err = operation(); err != nil && own.HasDeadline(); err = operation() {
+			time.Sleep(min(limit/20, time.Second))
+		}
+	})
+	if !returned {
+		h.t.Fatalf("%v; its operation has not returned after %s", own.Works(name), limit+blockedGrace)
 	}
 	if late := own.Works(name); late != nil && err != nil {
 		h.t.Errorf("%v; the last error: %v", late, err)
 	} else if late != nil {
 		h.t.Errorf("%v", late)
+	}
+}
+
+// finishesWithin runs f, and reports whether it has returned in time. If f ends its goroutine, as t.Fatal does, the
+// caller's ends too.
+func finishesWithin(limit time.Duration, f func()) bool {
+	hasReturned := make(chan bool, 1)
+	go func() {
+		isReturn := false
+		defer func() { hasReturned <- isReturn }()
+		f()
+		isReturn = true
+	}()
+	timer := time.NewTimer(limit)
+	defer timer.Stop()
+	select {
+	case isReturn := <-hasReturned:
+		if !isReturn {
+			runtime.Goexit()
+		}
+		return true
+	case <-timer.C:
+		return false
 	}
 }

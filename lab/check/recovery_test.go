@@ -2,7 +2,9 @@ package check_test
 
 import (
 	"io"
+	"runtime"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -29,4 +31,25 @@ func TestRecoversWithin(t *testing.T) {
 			testkit.Equal(t, "failures", strings.Join(test.errors, "\n"), want)
 		})
 	}
+}
+
+// fatalRecorder is an errorRecorder whose test can end.
+type fatalRecorder struct{ errorRecorder }
+
+func (r *fatalRecorder) Fatalf(format string, args ...any) {
+	r.Errorf(format, args...)
+	runtime.Goexit()
+}
+
+func TestRecoversWithinEndsABlockedOperation(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		test := &fatalRecorder{errorRecorder{TB: t}}
+		var testGoroutine sync.WaitGroup
+		testGoroutine.Go(func() {
+			check.New(test).RecoversWithin(10*time.Second, func() error { <-t.Context().Done(); return nil })
+		})
+		testGoroutine.Wait()
+		testkit.Equal(t, "failures", strings.Join(test.errors, "\n"),
+			"the program has not worked again within 10s; its operation has not returned after 40s")
+	})
 }

@@ -35,8 +35,9 @@
 //   - A loop that only polls the time never ends, because no time passes while it runs. Make it sleep. After 20 seconds, the test's output
 //     names the loop. [Explore] and [Replay] end such a run after 10 seconds.
 //   - A loop that writes nonstop never blocks, because the in-memory network takes no time. Sleep briefly between writes.
-//   - A go-redis client with default options must connect once (Ping) before its links become slow or lossy, because it holds a lock
-//     during its first handshake. It also holds one while it asks the sentinels, and while a subscriber reconnects. So the dial of a
+//   - A failover client holds a lock while it asks the sentinels. If goroutines share it, pass it to [lab.Lab.Adopt].
+//   - A go-redis client with default options must connect once (Ping) before its links become slow or lossy, because it
+//     holds a lock during its first handshake. It also holds one while a subscriber reconnects. So the dial of a
 //     PubSub.Channel to a node that is paused or cut off times out at once, and is repeated until the node answers.
 //   - Every goroutine that the test starts must end with the test: loop while t.Context().Err() == nil. Otherwise you get the panic
 //     "deadlock: main bubble goroutine has exited but blocked goroutines remain", which names the goroutine.

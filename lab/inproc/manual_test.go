@@ -72,9 +72,17 @@ func TestOrdersAfterAFailover(t *testing.T) {
 	}
 }
 
+func openShop(l *lab.Lab) shop {
+	c := redis.NewFailoverClient(&redis.FailoverOptions{ // with the options that your service has in production
+		MasterName: lab.MyMaster, SentinelAddrs: l.AllSentinelAddrs(), Dialer: l.Dialer("client"),
+	})
+	l.Adopt(c) // keeps go-redis's locks from stopping the clock, and closes the client with the lab
+	return shop{c}
+}
+
 func TestAFailoverInSimulatedTime(t *testing.T) {
 	inproc.Simulate(t, lab.Sentinel(3, 2), func(t *testing.T, l *lab.Lab) {
-		s := shop{l.FailoverClient(lab.MyMaster)}
+		s := openShop(l)
 
 		old := l.Master(t)
 		old.Kill()
@@ -106,7 +114,7 @@ func TestOrdersOnACluster(t *testing.T) {
 
 func TestWhichOrdersAreLost(t *testing.T) {
 	inproc.Simulate(t, lab.Sentinel(3, 2), func(t *testing.T, l *lab.Lab) {
-		s, old := shop{l.FailoverClient(lab.MyMaster)}, l.Master(t)
+		s, old := openShop(l), l.Master(t)
 		order := func(id string) {
 			if err := s.order(t.Context(), id); err != nil {
 				t.Fatal(err)
@@ -115,11 +123,15 @@ func TestWhichOrdersAreLost(t *testing.T) {
 		}
 
 		order("1")
-		l.WaitReady(t.Context()) // the replicas have it
+		if err := l.WaitReady(t.Context()); err != nil { // the replicas have it
+			t.Fatal(err)
+		}
 		l.Cut(old.ID(), "*", lab.ReplicationLink)
 		order("2") // on the master only
 		old.Kill()
-		l.WaitFailover(t.Context(), lab.MyMaster, old.Addr())
+		if _, err := l.WaitFailover(t.Context(), lab.MyMaster, old.Addr()); err != nil {
+			t.Fatal(err)
+		}
 
 		lost, err := l.Ledger().Missing(func(id string) (bool, error) { return s.has(t.Context(), id) })
 		if err != nil || !slices.Equal(lost, []string{"2"}) {
@@ -151,7 +163,7 @@ func TestOrdersSurvive(t *testing.T) {
 }
 
 func ordersSurvive(t *testing.T, l *lab.Lab) { // runs once for each schedule of faults
-	s, h := shop{l.FailoverClient(lab.MyMaster)}, check.New(t)
+	s, h := openShop(l), check.New(t)
 	for i := range 50 { // meanwhile nodes die and links break
 		if id := fmt.Sprint(i); s.orderSafely(t.Context(), id) == nil { // errors are fine
 			h.Acked(id)
@@ -164,7 +176,7 @@ func ordersSurvive(t *testing.T, l *lab.Lab) { // runs once for each schedule of
 
 func TestOrdersRecover(t *testing.T) {
 	inproc.Explore(t, lab.Sentinel(3, 2), func(t *testing.T, l *lab.Lab) {
-		s, h := shop{l.FailoverClient(lab.MyMaster)}, check.New(t)
+		s, h := openShop(l), check.New(t)
 		order := func() error { return s.order(t.Context(), "7") }
 		for range 10 {
 			_ = order()

@@ -14,6 +14,8 @@ type Table struct {
 	mu    sync.Mutex
 	rules []nodeAnswer
 	given int
+
+	clearedUnused []string // answers that ended before they were ever given
 }
 
 type nodeAnswer struct {
@@ -22,10 +24,15 @@ type nodeAnswer struct {
 	wasUsed bool // at least once
 }
 
-// Unused lists the answers that were never given.
-func (s *Table) Unused() (list []string) {
+// Unused lists the answers that were never given, including those that Clear has ended.
+func (s *Table) Unused() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	return s.unused()
+}
+
+func (s *Table) unused() []string {
+	list := slices.Clone(s.clearedUnused)
 	for _, r := range s.rules {
 		if !r.wasUsed {
 			list = append(list, r.node+" answers "+r.String())
@@ -60,7 +67,7 @@ func (s *Table) SetError(node, text string) {
 func (s *Table) Clear() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.rules = nil
+	s.clearedUnused, s.rules = s.unused(), nil
 }
 
 // TakeMatching returns the first answer that matches a command and counts it as given. Without a match it returns the zero Answer.

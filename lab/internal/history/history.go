@@ -44,7 +44,8 @@ type Write []string
 type History struct {
 	parent                *History
 	ranIDs, holdersByLock sync.Map
-	openDeadlines         atomic.Int32 // here and in the branches
+	openDeadlines         atomic.Int32            // here and in the branches
+	ledger                atomic.Pointer[History] // of a root: see AckedInLedger
 
 	mu        sync.Mutex
 	writes    []Write
@@ -119,6 +120,27 @@ func (h *History) Acked(writes ...Write) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.writes = append(h.writes, writes...)
+}
+
+// AckedInLedger is like Acked for the lab's own ledger. LedgerWrites then finds these writes from any branch.
+func (h *History) AckedInLedger(writes ...Write) {
+	h.Acked(writes...)
+	h.root().ledger.Store(h)
+}
+
+// LedgerWrites returns the acknowledged writes of the lab's ledger. h may be nil.
+func (h *History) LedgerWrites() []Write {
+	if h == nil || h.root().ledger.Load() == nil {
+		return nil
+	}
+	return h.root().ledger.Load().Writes()
+}
+
+func (h *History) root() *History {
+	for h.parent != nil {
+		h = h.parent
+	}
+	return h
 }
 
 // Writes returns the acknowledged writes so far.

@@ -221,7 +221,10 @@ func brokenSimulationRule(state, frames string) string {
 	switch caller := firstCaller(frames); {
 	case isLock && strings.Contains(caller, "/go-redis/") && (strings.Contains(caller, "(*PubSub)") || strings.Contains(caller, "(*channel)")):
 		return "go-redis holds a subscriber's lock while it connects, and the node or a sentinel doesn't answer at once."
-	case isLock && (strings.Contains(caller, "(*sentinelFailover)") || strings.Contains(caller, "(*sentinelClient)")):
+	case isLock && strings.Contains(caller, "(*sentinelFailover)"):
+		return "The client holds this lock while it looks for the master, and a sentinel doesn't answer at once.\n" +
+			"  Pass the client to Lab.Adopt before its first command, and let the lab close it."
+	case isLock && strings.Contains(caller, "(*sentinelClient)"):
 		return "The client holds this lock while it looks for the master, and a sentinel or the master doesn't answer at once."
 	case isLock && strings.Contains(caller, "/go-redis/"):
 		return "go-redis holds this lock while it waits for a node, usually in the first handshake. Let the client connect (Ping) before its links get slow."
