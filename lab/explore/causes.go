@@ -93,7 +93,9 @@ func (r runRecord) findLostInFailover(about commandFilter) *finding {
 		cause:   say.Textf("%s acknowledged %s at %s, but %s. %s %s", "%s 在 %[3]s 确认了 %[2]s，但%[4]s。%[5]s%[6]s", k.node, k, formatOffset(k.at), why, end, lossSummary(lost)),
 		entries: []Entry{ackEntry(k)},
 		advice: []say.Text{say.Textf("Send WAIT after a write, on the same connection, and count the write as done only if all replicas have it. Any of them may become the master.",
-			"写入后在同一连接上发送 WAIT，所有从节点都收到后才算写入成功：其中任何一个都可能成为主节点。")},
+			"写入后在同一连接上发送 WAIT，所有从节点都收到后才算写入成功：其中任何一个都可能成为主节点。"),
+			say.Textf("That has a price: the program then refuses every write while one node is dead.",
+				"这样做有代价：只要有一个节点宕机，程序就会拒绝所有写入。")},
 	}
 	if r.sentWait {
 		f.advice[0] = say.Textf("The program sends WAIT. That helps only if it asks for all replicas, checks the reply, and uses the connection of the write: "+

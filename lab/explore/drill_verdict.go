@@ -30,7 +30,7 @@ func (d *drillRun) sort(habits []traffic.Habit, mayEnd func(traffic.Habit) bool)
 		switch {
 		case d.routine.isIgnored(h):
 			s.ignored = append(s.ignored, h)
-		case !h.IsRegular || h.BackAt.IsZero() && mayEnd(h):
+		case !h.IsRegular || h.BackAt.IsZero() && mayEnd(h), h.HasFullCache && !d.routine.isRequired(h):
 			s.unwatched = append(s.unwatched, h)
 		case h.BackAt.IsZero():
 			s.stuck = append(s.stuck, h)
@@ -88,6 +88,8 @@ func (d *drillRun) judge(log *traffic.Log, m drillMoment) {
 	}
 	served := m.now.Sub(m.redis.At)
 	calm := min(m.now.Sub(m.disturbedAt), served)
+	wait, isWaitShort := log.ShortWait()
+	isWaitIgnored := d.routine.isIgnored(traffic.Habit{Activity: traffic.Activity{Command: "WAIT"}})
 	switch {
 	case len(row.Watched) == 0:
 		row.set(verdict.NotJudged, "idle", d.idleReason(row, m.now))
@@ -98,6 +100,9 @@ func (d *drillRun) judge(log *traffic.Log, m drillMoment) {
 	case len(s.stuck) > 0:
 		row.Verdict = verdict.Failed
 		d.isFinal = calm > 0 && served > d.Timeout && isRoutineFinal
+	case isWaitShort && !isWaitIgnored && !d.fault.isControl():
+		row.set(verdict.NotJudged, "short-wait", shortWait(wait))
+		d.isFinal = calm > 0 && served > d.Timeout && m.now.Sub(wait.Since) > steadyTime && isRoutineFinal
 	case isProven && m.now.Sub(backAt) >= steadyTime:
 		if row.Verdict, row.ProgramBack = verdict.Passed, backAt.Sub(m.faultAt); d.fault.PrecedesStart {
 			row.RedisBack, row.ProgramBack = 0, max(0, startTimeOf(s.back, d.launchedAt)-usualStart)
@@ -121,6 +126,13 @@ func (d *drillRun) idleReason(row DrillRow, now time.Time) say.Text {
 	}
 	return say.Textf("The program did nothing regularly in its first %s. Give it some load, or raise --warm-up.",
 		"程序在最初的 %s 内没有规律地做任何事。请给它一些负载，或增大 --warm-up。", d.WarmUp)
+}
+
+func shortWait(w traffic.ShortWait) say.Text {
+	return say.Textf("The program's commands work, but WAIT now reports %d of the %d replicas that it asks for. "+
+		"If it refuses such writes, it is down while a node is dead. If it accepts them, add --ignore WAIT.",
+		"程序的命令能执行，但 WAIT 现在只报告 %d 个从节点，而它要求 %d 个。"+
+			"如果程序因此拒绝写入，那么只要有节点宕机，它就不可用。如果它仍然接受写入，请加上 --ignore WAIT。", w.Got, w.Asked)
 }
 
 func noRecovery(redis traffic.State) say.Text {

@@ -49,7 +49,7 @@ func (r *Run) startWatching(l *lab.Lab) {
 	}
 	w.traffic = &traffic.Log{Now: l.Clock().Now, Shards: l.View(context.Background()).SlotOwners()}
 	if r.job.drill != nil { // it measures the program, whose clock is the machine's
-		w.traffic.Now = time.Now
+		w.traffic.Now, w.traffic.Named = time.Now, r.job.drill.Require
 		return
 	}
 	l.Meanwhile(func(ctx context.Context) error {

@@ -49,7 +49,7 @@ func (l *Log) watch(c *conn) net.Conn {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.conns == nil {
-		l.conns, l.patterns = map[*conn]bool{}, map[string]bool{}
+		l.conns, l.patterns, l.misses = map[*conn]bool{}, map[string]bool{}, misses{}
 	}
 	c.log, c.reader.Limits, c.lastKept, l.conns[c] = l, resp.DefaultLimits(), map[Activity]time.Time{}, true
 	if c.openedAt = l.Now(); !c.ToSentinel {
@@ -111,11 +111,12 @@ const resolution = 100 * time.Millisecond
 func (c *conn) finish(u *use) {
 	u.to = c.log.Now()
 	isRoutine := u.isAnswered && u.refusal == "" && !u.isDropped
-	if u.Kind == "" || isRoutine && u.to.Sub(c.lastKept[u.Activity]) < resolution {
+	activity := c.log.namedActivity(u)
+	if u.Kind == "" || isRoutine && u.to.Sub(c.lastKept[activity]) < resolution {
 		return
 	}
 	if isRoutine {
-		c.lastKept[u.Activity] = u.to
+		c.lastKept[activity] = u.to
 	}
 	c.log.uses = append(c.log.uses, u)
 }
@@ -164,7 +165,9 @@ func (c *conn) noteCommand(args [][]byte) {
 		c.unsubscribe(name, false, args[1:]...)
 	default:
 		c.hasSubscribed = c.hasSubscribed || call.kind == Subscribed
-		c.pending = append(c.pending, c.newUse(name, call))
+		u := c.newUse(name, call)
+		u.askedReplicas = askedReplicas(name, args)
+		c.pending = append(c.pending, u)
 	}
 }
 
@@ -210,8 +213,14 @@ func (c *conn) noteReply(v resp.Value) {
 		if len(v.Items) == len(done) { // as from EXEC
 			reply = v.Items[i]
 		}
-		if u.isAnswered = true; reply.Err() != nil {
+		u.isAnswered = true
+		switch {
+		case reply.Err() != nil:
 			u.refusal = reply.Text
+		case u.askedReplicas > 0:
+			c.log.waits.note(u.askedReplicas, reply.Int, c.log.Now())
+		default:
+			u.isFill = c.log.misses.note(u, reply, c.log.Now())
 		}
 		c.finish(u)
 	}

@@ -20,6 +20,7 @@ type Habit struct {
 	Pause           time.Duration // the longest one that is normal for it
 	BackAt          time.Time     // since when it works as before, and Redis too; zero if it doesn't
 	Why             Reason        // if it is not back although Redis is
+	HasFullCache    bool          // it is not back, but it only fills a cache, which has had no misses
 
 	uses      []*use
 	nodes     []string     // those that it has used before the fault
@@ -64,7 +65,7 @@ func (l *Log) Judge(origin, faultAt, now time.Time) []Habit {
 	for i := range habits {
 		h := &habits[i]
 		if h.BackAt = m.backAt(*h); h.BackAt.IsZero() {
-			h.Why = m.diagnose(*h)
+			h.Why, h.HasFullCache = m.diagnose(*h), m.hasFullCache(*h)
 		}
 	}
 	m.dropGuesses(habits)
@@ -95,10 +96,27 @@ func (m moment) habits() (habits []Habit) {
 			habits = append(slices.DeleteFunc(habits, func(h Habit) bool { return !h.IsRegular && sumOf(h.Activity) == a }), sum)
 		}
 	}
+	habits = append(habits, m.namedHabits()...)
 	slices.SortFunc(habits, func(a, b Habit) int {
 		return cmp.Or(cmp.Compare(a.Pattern, b.Pattern), cmp.Compare(a.Name(), b.Name()), cmp.Compare(a.Kind, b.Kind),
 			cmp.Compare(a.Client, b.Client), cmp.Compare(a.Shard, b.Shard))
 	})
+	return habits
+}
+
+// namedHabits returns the habits of the keys in Log.Named.
+func (m moment) namedHabits() (habits []Habit) {
+	usesByActivity := map[Activity][]*use{}
+	for _, u := range m.all {
+		if a := m.namedActivity(u); a != u.Activity {
+			usesByActivity[a] = append(usesByActivity[a], u)
+		}
+	}
+	for a, uses := range usesByActivity {
+		if h := m.learn(a, uses); h.IsRegular {
+			habits = append(habits, h)
+		}
+	}
 	return habits
 }
 

@@ -102,13 +102,15 @@ type Route struct {
 // use is a command from its sending to its reply, or a subscription from its command to its end.
 type use struct {
 	Activity
-	conn         *conn
-	command, key string
-	database     int
-	from, to     time.Time // to is zero while it goes on
-	isAnswered   bool
-	refusal      string // the error reply
-	isDropped    bool   // the node or the network has ended it, not the client
+	conn          *conn
+	command, key  string
+	database      int
+	from, to      time.Time // to is zero while it goes on
+	isAnswered    bool
+	refusal       string // the error reply
+	isDropped     bool   // the node or the network has ended it, not the client
+	isFill        bool   // it writes a key that a read had found missing
+	askedReplicas int64  // by WAIT
 }
 
 func (u *use) isOpen(at time.Time) bool {
@@ -135,6 +137,10 @@ type Log struct {
 	Now    func() time.Time
 	Shards []view.SlotOwner // of a cluster, at the start
 
+	// Named has activities with a literal key, such as "RPOP queue:2". Such a key is also a habit of its own, if it is
+	// regular by itself. Otherwise other keys of its pattern could stand in for it.
+	Named []string
+
 	mu       sync.Mutex
 	uses     []*use         // those that have ended
 	conns    map[*conn]bool // those that are open
@@ -142,6 +148,8 @@ type Log struct {
 	patterns map[string]bool
 	states   []State
 	look     *Look
+	misses   misses
+	waits    waits
 }
 
 // Look is what a program did at the ports of dead nodes for a while. Its connections don't show that.
@@ -208,6 +216,21 @@ func (l *Log) LastAsked() string {
 		return u.conn.Node
 	}
 	return ""
+}
+
+// namedActivity returns the activity of a use with its own key as the pattern, if Named has that. Otherwise it
+// returns the use's activity.
+func (l *Log) namedActivity(u *use) Activity {
+	own := u.Activity
+	own.Pattern = u.key
+	isNamed := func(name string) bool {
+		name = strings.TrimSpace(strings.ReplaceAll(name, "`", ""))
+		return strings.EqualFold(name, own.Name()) || strings.EqualFold(name, own.Command+" "+u.key)
+	}
+	if slices.ContainsFunc(l.Named, isNamed) {
+		return own
+	}
+	return u.Activity
 }
 
 // maxPatterns limits the activities of a program whose keys have random parts without digits.
