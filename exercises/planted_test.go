@@ -33,7 +33,7 @@ var plantedBugs = []struct{ lesson, name, file, right, wrong, check string }{
 	{"living/hot-slot", "hash tags do not count", "slot/slot.go",
 		"Tag(key)", "key", "node-2 has all 5000 keys of that slot"},
 	{"living/big-key", "MEMORY USAGE leaves the value out", "data/object.go",
-		"int64(n)", "int64(len(c.Argv[2]))", "one key of node-2 takes more memory than its 1000 others together"},
+		"int64(n)", "int64(len(c.Argv[2]))", "one key of node-2 takes more memory than 1000 small ones"},
 	{"living/odd-setting", "CONFIG SET has no effect on new hashes", "internal/core/settings.go",
 		`int(s.Int("hash-max-listpack-entries"))`, "512", "the same hash still takes at least twice as much on node-2"},
 	{"living/local-cache", "INFO does not count calls", "internal/clients/call_stats.go",

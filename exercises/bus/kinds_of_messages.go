@@ -74,14 +74,24 @@ func subscribeAtNode6(ctx context.Context, r *kit.Run) error {
 func expectMessageReceived() kit.Check {
 	return expect.That("the subscriber at node-6 gets the message", "node-6 上的订阅者收到消息", func(_ context.Context, r *kit.Run) (string, error) {
 		text := messageTextVal.Or(r, "")
-		return text, expect.ErrorIf(r, text == "", "no message has arrived", "还没有收到消息")
+		if text == "" {
+			return "", r.Errorf("no message has arrived", "还没有收到消息")
+		}
+		return r.Say("the subscriber at node-6 received %q", "node-6 上的订阅者收到了 %q", text), nil
 	}).In(expect.GossipWithin)
 }
 
 func expectPublishBroadcast() kit.Check {
 	return expect.That("node-1 has sent it to all five others", "node-1 把它发给了其他五个节点", func(_ context.Context, r *kit.Run) (string, error) {
 		told := clusterkit.RecordedPackets(r, func(p lab.BusPacket) bool { return p.Type == bus.Publish && p.From == node1 })
-		return r.Say("%s", "%s 个节点", kit.Count(len(told), "node", "nodes")), expect.ErrorIf(r, len(told) < 5, "fewer than 5", "不到 5 个")
+		var receivers []string
+		for _, p := range told {
+			receivers = append(receivers, p.To)
+		}
+		slices.Sort(receivers)
+		seen := r.Say("%s from node-1, to [%s]", "node-1 发出 %s 个 publish 包，发往 [%s]",
+			kit.Count(len(told), "publish packet", "publish packets"), strings.Join(slices.Compact(receivers), ", "))
+		return seen, expect.ErrorIf(r, len(told) < 5, "fewer than 5", "不到 5 个")
 	}).In(expect.GossipWithin)
 }
 

@@ -82,7 +82,8 @@ func countPings(ctx context.Context, r *kit.Run) error {
 // expectFewPings expects at most two pings a second. A busy machine can only reduce their number.
 func expectFewPings() kit.Check {
 	return expect.Stored(defaultPingRateVal, "node-1 sends two pings a second at most", "node-1 每秒最多发送两个 ping", func(r *kit.Run, often packetRate) (string, error) {
-		return often.String(), expect.ErrorIf(r, often > 2.5, "more than two a second", "每秒超过两个")
+		seen := r.Say("pings sent by node-1: %s", "node-1 发送 ping 的频率：%s", often.String())
+		return seen, expect.ErrorIf(r, often > 2.5, "more than two a second", "每秒超过两个")
 	})
 }
 
@@ -102,7 +103,9 @@ const gossipEntriesPerPing = 3
 
 func expectThreeGossipEntries() kit.Check {
 	return expect.Stored(clusterkit.SamplePingVal, "a ping mentions three of the five others", "一个 ping 提到其他五个节点中的三个", func(r *kit.Run, p lab.BusPacket) (string, error) {
-		return r.Say("%s", "%s 个节点", kit.Count(len(p.Gossip), "node", "nodes")),
+		return r.Say("a ping of %s has gossip about %d of the %d other nodes",
+				"%s 的一个 ping 提到其他 %[3]d 个节点中的 %[2]d 个",
+				p.From, len(p.Gossip), len(r.Lab.Nodes())-1),
 			expect.ErrorIf(r, len(p.Gossip) != gossipEntriesPerPing, "not %d", "不是 %d 个", gossipEntriesPerPing)
 	})
 }

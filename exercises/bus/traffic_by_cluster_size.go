@@ -129,7 +129,10 @@ func expectTrafficMoreThanDoubled() kit.Check {
 		case r.Simulated() && 5*b.bytes < 11*a.bytes:
 			err = r.Errorf("the traffic has not more than doubled", "流量没有增加到两倍以上")
 		}
-		return r.Say("%d pairs, %s; %d pairs, %s", "%d 对，%s；%d 对，%s", len(a.nodePairs), a.formatRate(), len(b.nodePairs), b.formatRate()), err
+		return r.Say("sender-receiver pairs heard: %d of %d × %d, at %s; %d of %d × %d, at %s",
+			"有消息往来的收发节点对：%d 对（共 %d × %d），%s；%d 对（共 %d × %d），%s",
+			len(a.nodePairs), smallClusterSize, smallClusterSize-1, a.formatRate(),
+			len(b.nodePairs), largeClusterSize, largeClusterSize-1, b.formatRate()), err
 	})
 }
 

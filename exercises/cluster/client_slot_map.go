@@ -110,7 +110,8 @@ func readWithAndWithoutSlotMap(ctx context.Context, r *kit.Run) error {
 // expectRedirected expects a client to have been redirected this often.
 func expectRedirected(count kit.Key[int], minimum, maximum int, en, zh string) kit.Check {
 	return expect.Stored(count, en, zh, func(r *kit.Run, n int) (string, error) {
-		return r.Say("%d of %d", "%d/%d", n, readCount),
+		return r.Say("%s in %d reads", "%[2]d 次读取中有 %[1]s 次重定向",
+				kit.Count(n, "redirection", "redirections"), readCount),
 			expect.ErrorIf(r, n < minimum || n > maximum, "not %d to %d", "不在 %d 到 %d 之间", minimum, maximum)
 	})
 }

@@ -32,11 +32,17 @@ func expectPlanRequested() kit.Check {
 
 // expectBesideMaster plans six nodes on these hosts, and counts the replicas that share a host with their master.
 func expectBesideMaster(hosts string, want int) kit.Check {
-	return expect.Is(fmt.Sprintf("replicas beside their master in a plan for hosts %s: %d", hosts, want),
-		fmt.Sprintf("主机为 %s 时，方案中有 %d 个从节点与主节点同机", hosts, want), fmt.Sprint(want),
-		func(context.Context, *kit.Run) (string, error) {
+	return expect.That(fmt.Sprintf("replicas beside their master in a plan for hosts %s: %d", hosts, want),
+		fmt.Sprintf("主机为 %s 时，方案中有 %d 个从节点与主节点同机", hosts, want),
+		func(_ context.Context, r *kit.Run) (string, error) {
 			made, err := lab.Cluster(6, 0).WithHosts(strings.Fields(hosts)...).Planned(1)
-			return fmt.Sprint(len(made.Beside())), err
+			if err != nil {
+				return "", err
+			}
+			got := len(made.Beside())
+			return r.Say("the plan for hosts %s puts %s on the same host as the master",
+				"主机为 %s 时，方案让 %s 个从节点与主节点同机",
+				hosts, kit.Count(got, "replica", "replicas")), expect.ErrorIf(r, got != want, "not %v", "不是 %v", want)
 		})
 }
 

@@ -97,10 +97,13 @@ func expectHasSections(want ...string) kit.Check {
 
 // expectPingHasGossip expects a ping to contain all of the sender's slots, and to mention only some of the other nodes.
 func expectPingHasGossip() kit.Check {
-	return expect.Stored(clusterkit.SamplePingVal, "it has all of the sender's slots, and mentions some of the others", "它带有发送者的全部槽，并提到其他节点中的一部分",
+	return expect.Stored(clusterkit.SamplePingVal,
+		"it has the sender's slots 0-5460, and mentions some of the other nodes",
+		"它带有发送者的槽 0-5460，并提到其他节点中的一部分",
 		func(r *kit.Run, p lab.BusPacket) (string, error) {
 			others := len(r.Lab.Nodes()) - 1
-			seen := r.Say("slots %s; %d of %d others", "槽 %s；提到其他 %[3]d 个节点中的 %[2]d 个", p.Slots, len(p.Gossip), others)
+			seen := r.Say("the ping of %s has slots %s, and gossip about %d of the %d other nodes",
+				"%s 的 ping 带有槽 %s，并提到其他 %[4]d 个节点中的 %[3]d 个", p.From, p.Slots, len(p.Gossip), others)
 			switch {
 			case p.Slots.String() != "0-5460":
 				return seen, r.Errorf("the slots are not 0-5460", "槽不是 0-5460")
@@ -253,11 +256,13 @@ func expectStartsWithPongs() kit.Check {
 // expectPingsAreAnswered compares the pings from one node to another with the pongs that came back. Some may be missing, because
 // the connection may have been replaced.
 func expectPingsAreAnswered() kit.Check {
-	return expect.That("otherwise pongs answer pings", "其他时候，pong 是对 ping 的响应",
+	return expect.That("otherwise pongs answer pings: node-2 answers at least half of node-1's",
+		"其他时候，pong 是对 ping 的响应：node-1 的 ping 至少一半得到 node-2 的响应",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			pings := clusterkit.RecordedPackets(r, func(p lab.BusPacket) bool { return p.Type == bus.Ping && p.From == node1 && p.To == node2 })
 			pongs := clusterkit.RecordedPackets(r, func(p lab.BusPacket) bool { return p.Type == bus.Pong && p.From == node2 && p.To == node1 })
-			return r.Say("%s → %s: %s, %s came back", "%s → %s：%s 个 ping，收到 %s 个 pong",
+			return r.Say("%[1]s sent %[3]s to %[2]s, and %[2]s sent %[4]s back",
+					"%[1]s 向 %[2]s 发送了 %[3]s 个 ping，%[2]s 发回 %[4]s 个 pong",
 					node1, node2, kit.Count(len(pings), "ping", "pings"), kit.Count(len(pongs), "pong", "pongs")),
 				expect.ErrorIf(r, len(pongs) == 0 || 2*len(pongs) < len(pings), "most pings have no answer", "大多数 ping 没有得到响应")
 		})

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -136,12 +137,19 @@ func expectNodesConfListsAll(node string) kit.Check {
 	return expect.That("nodes.conf of "+node+" has a line for each node", node+" 的 nodes.conf 里每个节点占一行",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			text, err := readNodesConf(r, node)
-			for _, o := range r.Lab.Nodes() {
-				if err == nil && !strings.Contains(text, o.ClusterID()+" "+o.Addr()+"@") {
-					err = r.Errorf("no line for %s", "没有 %s 的那一行", o.ID())
-				}
+			if err != nil {
+				return strings.TrimSpace(text), err
 			}
-			return strings.TrimSpace(text), err
+			var lines []string
+			for _, o := range r.Lab.Nodes() {
+				start := o.ClusterID() + " " + o.Addr()
+				if !strings.Contains(text, start+"@") {
+					return strings.TrimSpace(text), r.Errorf("no line for %s", "没有 %s 的那一行", o.ID())
+				}
+				lines = append(lines, fmt.Sprintf("%s (%s)", start, o.ID()))
+			}
+			return r.Say("lines for %d of %d nodes: %s", "%d/%d 个节点各有一行：%s",
+				len(lines), len(r.Lab.Nodes()), strings.Join(lines, ", ")), nil
 		}).In(expect.SyncWithin)
 }
 

@@ -121,6 +121,6 @@ func expectAllFit() kit.Check {
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			stored, err := storeValues(ctx, r)
 			storedCountVal.Set(r, stored)
-			return fmt.Sprint(stored), err
+			return r.Say("%d of %d values stored", "已存下 %d 个值，共 %d 个", stored, valueCount), err
 		}).In(expect.GossipWithin)
 }

@@ -51,17 +51,21 @@ func failoverLesson() kit.Exercise {
 
 // expectOneVoteEach expects that no master has voted twice in an epoch.
 func expectOneVoteEach() kit.Check {
-	return expect.That("each master has one vote in each epoch", "每个主节点在每个纪元只有一票", func(_ context.Context, r *kit.Run) (string, error) {
-		var votes []string
-		for _, e := range clusterkit.EventsOfKind(r, event.ClusterVote, "") {
-			vote := r.Say("%s in epoch %s", "%s（纪元 %s）", e.Node, e.Fields["epoch"])
-			if slices.Contains(votes, vote) {
-				return vote, r.Errorf("%s voted twice in epoch %s", "%s 在纪元 %s 投了两次票", e.Node, e.Fields["epoch"])
+	return expect.That("no master votes twice in one epoch", "没有主节点在一个纪元里投两次票",
+		func(_ context.Context, r *kit.Run) (string, error) {
+			var votes []string
+			for _, e := range clusterkit.EventsOfKind(r, event.ClusterVote, "") {
+				vote := r.Say("%s in epoch %s", "%s（纪元 %s）", e.Node, e.Fields["epoch"])
+				if slices.Contains(votes, vote) {
+					return vote, r.Errorf("%s voted twice in epoch %s", "%s 在纪元 %s 投了两次票", e.Node, e.Fields["epoch"])
+				}
+				votes = append(votes, vote)
 			}
-			votes = append(votes, vote)
-		}
-		return strings.Join(votes, ", "), expect.ErrorIf(r, len(votes) == 0, "no master has voted yet", "还没有主节点投票")
-	})
+			if len(votes) == 0 {
+				return "", r.Errorf("no master has voted yet", "还没有主节点投票")
+			}
+			return r.Say("%s in all: %s", "共 %s 票：%s", kit.Count(len(votes), "vote", "votes"), strings.Join(votes, ", ")), nil
+		})
 }
 
 // timeToElection is the time between the fault and the replica's election.

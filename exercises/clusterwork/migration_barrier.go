@@ -36,7 +36,7 @@ func migrationBarrierLesson() kit.Exercise {
 
 // expectReplicaMigrated expects node-1 to have one replica left, and node-4 to have the other.
 func expectReplicaMigrated() kit.Check {
-	return expect.That("node-1 keeps one replica, the other follows node-4", "node-1 留下一个从节点，另一个改为复制 node-4",
+	return expect.That("node-1 and node-4 now have one replica each", "node-1 和 node-4 现在各有一个从节点",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			kept, err := expect.Number(ctx, r, node1, "replication", "connected_slaves")
 			if err != nil {

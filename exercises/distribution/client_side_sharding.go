@@ -121,7 +121,8 @@ func expectTwoThirdsFound() kit.Check {
 			}
 		}
 		r.Measure("keys still found", "仍能找到的键", fmt.Sprintf("%d / %d", there, ringKeyCount))
-		return r.Say("%d keys", "%d 个键", there), checkInRange(r, float64(there), ringKeyCount/2, ringKeyCount*8/10)
+		seen := r.Say("%d of %d keys found", "找到 %d 个键，共 %d 个", there, ringKeyCount)
+		return seen, checkInRange(r, float64(there), ringKeyCount/2, ringKeyCount*8/10)
 	})).In(expect.GossipWithin)
 }
 

@@ -180,7 +180,7 @@ func measureDirectAndProxied(ctx context.Context, r *kit.Run) error {
 func expectFourHops() kit.Check {
 	return expect.That("a read takes at least 10 ms from the master, and 20 ms through the proxy", "直接读取至少要 10 毫秒，经过代理至少要 20 毫秒", func(_ context.Context, r *kit.Run) (string, error) {
 		a, b := directLatencyVal.Or(r, 0), proxiedLatencyVal.Or(r, 0)
-		seen := fmt.Sprintf("%s, %s", a, b)
+		seen := r.Say("fastest GET: %s from the master, %s through the proxy", "最快的 GET：直接读取 %s，经过代理 %s", a, b)
 		return seen, expect.ErrorIf(r, a < 2*oneWayDelay || b < 4*oneWayDelay, "faster than the network", "比网络还快")
 	})
 }

@@ -93,6 +93,10 @@ func expectAnswered(f rawExchange) kit.Check {
 		if err == nil && !strings.HasPrefix(got, f.replyPrefix) {
 			err = r.Errorf("not %s", "不是 %s", f.replyPrefix)
 		}
-		return got, err
+		if err != nil {
+			return got, err
+		}
+		r.CiteSource(kit.FromWire)
+		return r.Say("sent %s, received %s", "发送 %s，收到 %s", f.request, got), nil
 	})
 }

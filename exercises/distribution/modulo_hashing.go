@@ -125,10 +125,12 @@ func compareServerCounts(_ context.Context, r *kit.Run) error {
 func expectServersLoseKeys(en, zh string, c resize, servers int, minimum, maximum float64) kit.Check {
 	return expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
 		share, lost := c.movedKeyShare()
-		seen := formatPercent(share)
+		var losses []string
 		for _, n := range slices.Sorted(maps.Keys(lost)) {
-			seen += fmt.Sprintf(", node-%d: %d", n+1, lost[n])
+			losses = append(losses, fmt.Sprintf("node-%d: %d", n+1, lost[n]))
 		}
+		seen := r.Say("%s of the keys moved; keys taken from %s: %s", "%s 的键迁移了，来自 %s 台服务器：%s",
+			formatPercent(share), kit.Count(len(lost), "server", "servers"), strings.Join(losses, ", "))
 		if len(lost) != servers {
 			return seen, r.Errorf("from %s, not %d", "来自 %s 台服务器，应为 %d 台", kit.Count(len(lost), "server", "servers"), servers)
 		}

@@ -102,7 +102,8 @@ func expectMaxLoadOfFour(points int, minimum, maximum float64) kit.Check {
 	return expect.That(fmt.Sprintf("points of each server: %d. The fullest of four has %.1f to %.1f times its share", points, minimum, maximum),
 		fmt.Sprintf("每台服务器的点数：%d。四台中最满的是平均值的 %.1f 到 %.1f 倍", points, minimum, maximum), func(_ context.Context, r *kit.Run) (string, error) {
 			x := maxLoadFactor(4, placeByRing(4, points))
-			return fmt.Sprintf("× %.2f", x), checkInRange(r, x, minimum, maximum)
+			seen := r.Say("the fullest server has %.2f × the average number of keys", "最满的服务器的键数是平均值的 %.2f 倍", x)
+			return seen, checkInRange(r, x, minimum, maximum)
 		})
 }
 
@@ -113,7 +114,8 @@ func expectSlotsAreEven() kit.Check {
 			share, _ := c.movedKeyShare()
 			x := maxLoadFactor(4, c.after)
 			err := cmp.Or(checkInRange(r, share, 0.25-shareTolerance, 0.25+shareTolerance), checkInRange(r, x, 1, 1.02))
-			return fmt.Sprintf("%s, × %.3f", formatPercent(share), x), err
+			return r.Say("%s of the keys moved; the fullest server has %.3f × the average",
+				"%s 的键迁移了；最满的服务器是平均值的 %.3f 倍", formatPercent(share), x), err
 		})
 }
 

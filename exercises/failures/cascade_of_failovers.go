@@ -56,7 +56,8 @@ func expectOneTakesOver() kit.Check {
 		}
 		firstPromotedVal.Set(r, n.ID())
 		lastReplicaVal.Set(r, left)
-		return n.ID(), nil
+		return r.Say("%s, a former replica of node-1, owns slot %d", "node-1 原来的从节点 %s 负责槽 %d",
+			n.ID(), clusterkit.FirstSlot1), nil
 	}).In(threeElectionsTimeout)
 }
 

@@ -135,7 +135,7 @@ func expectSomeWritesFailed() kit.Check {
 		took := program.Unwritable()
 		writeOutageVal.Set(r, kit.Seconds(took))
 		r.Measure("writes failed for", "写入失败的时间", took)
-		return kit.Seconds(took), nil
+		return r.Say("writes failed for %s, and work again", "写入失败了 %s，现已恢复", kit.Seconds(took)), nil
 	}).In(clusterkit.ElectionTimeout)
 }
 

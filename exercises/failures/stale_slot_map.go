@@ -108,6 +108,10 @@ func writeFromTwoSeedNodes(ctx context.Context, r *kit.Run) error {
 }
 
 func expectWriteResult(first, want string) kit.Check {
-	return expect.Is(fmt.Sprintf("the client that began at %s got %s", first, want), fmt.Sprintf("从 %s 开始的客户端得到 %s", first, want), want,
-		func(_ context.Context, r *kit.Run) (string, error) { return writeResultVal(first).Get(r) })
+	return expect.Stored(writeResultVal(first), fmt.Sprintf("the client that began at %s got %s", first, want),
+		fmt.Sprintf("从 %s 开始的客户端得到 %s", first, want),
+		func(r *kit.Run, got string) (string, error) {
+			return r.Say("its write, starting from %s, ended with %s", "它从 %s 开始写入，结果是 %s", first, got),
+				expect.ErrorIf(r, got != want, "not %v", "不是 %v", want)
+		})
 }

@@ -57,7 +57,10 @@ func expectPresentAddresses(node string) kit.Check {
 				err = r.Errorf("it has a wrong address for %s", "它记录的 %s 的地址不对", n.ID())
 			}
 		}
-		r.Cite(ctx, "…", r.Say("each ID with its present address", "每个 ID 都对应现在的地址"))
+		if err == nil {
+			r.Cite(ctx, "…", r.Say("all %d node IDs are listed with their current addresses",
+				"%d 个节点 ID 都对应现在的地址", len(r.Lab.Nodes())))
+		}
 		return "", err
 	})
 }

@@ -49,7 +49,8 @@ func expectSafeRollout() kit.Check {
 					why = r.Errorf("the last update stopped node-1 before node-2 had synced", "上次更新在 node-2 完成同步之前就停止了 node-1")
 				}
 			case e.Fields["name"] == "+switch-master" && safe:
-				return e.Text, nil
+				return r.Say("in order: node-2 replaced, its link up, node-1 replaced, %s",
+					"依次发生：替换 node-2，它完成同步，替换 node-1，%s", e.Text), nil
 			}
 		}
 		return "", why

@@ -84,21 +84,21 @@ func bigAndSmallKeyMemory(ctx context.Context, r *kit.Run) (big, small int64, er
 }
 
 func expectBigKeyOutweighsOthers() kit.Check {
-	return expect.That("one key of node-2 takes more memory than its 1000 others together", "node-2 的一个键比其他 1000 个键加起来还占内存",
+	return expect.That("one key of node-2 takes more memory than 1000 small ones", "node-2 的一个键比 1000 个小键还占内存",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			big, small, err := bigAndSmallKeyMemory(ctx, r)
 			if err != nil {
 				return "", err
 			}
 			r.Measure("memory of the big key", "大键占用的内存", fmt.Sprintf("%d kB", big/1000))
-			return compareByteCounts(r, big, small)
+			return r.Say("the big key has %d bytes; 1000 keys like the sample have %d",
+				"大键占 %d 字节；1000 个与样本相同的键占 %d 字节", big, 1000*small), checkThousandfold(r, big, small)
 		})
 }
 
-// compareByteCounts says two numbers of bytes. It returns an error unless the first is at least a thousand times the second.
-func compareByteCounts(r *kit.Run, big, small int64) (string, error) {
-	return r.Say("%d bytes and %d bytes", "%d 字节和 %d 字节", big, small),
-		expect.ErrorIf(r, big < 1000*small, "that is less than 1000 times as much", "不到 1000 倍")
+// checkThousandfold returns an error unless big is at least a thousand times small.
+func checkThousandfold(r *kit.Run, big, small int64) error {
+	return expect.ErrorIf(r, big < 1000*small, "that is less than 1000 times as much", "不到 1000 倍")
 }
 
 func isBigKeyDominant(ctx context.Context, r *kit.Run) (bool, error) {
@@ -139,7 +139,9 @@ func replySize(ctx context.Context, r *kit.Run, args ...string) (int64, error) {
 func expectFieldsAreCheaper() kit.Check {
 	return expect.That("HGETALL sends more than a thousand times as much", "HGETALL 返回的数据多一千倍以上",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			return compareByteCounts(r, allFieldsBytesVal.Or(r, 0), someFieldsBytesVal.Or(r, 1))
+			all, some := allFieldsBytesVal.Or(r, 0), someFieldsBytesVal.Or(r, 1)
+			return r.Say("HGETALL sent %d bytes, HMGET of three fields %d", "HGETALL 返回 %d 字节，HMGET 三个字段返回 %d 字节",
+				all, some), checkThousandfold(r, all, some)
 		})
 }
 

@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/say"
 	"redislab/node/version"
 )
 
@@ -98,6 +99,9 @@ func compareBacklogSizes(ctx context.Context, r *kit.Run) error {
 			return err
 		}
 		replkit.WasFullResyncVal(try.method).Set(r, rep.Full)
+		replkit.PSyncRequestVal(try.method).Set(r, say.Textf(
+			"PSYNC after an outage of %d bytes, with a backlog of %d; used_memory was %d",
+			"断线期间写入 %d 字节后的 PSYNC（积压缓冲区 %d 字节，used_memory 为 %d）", outage, try.size, used))
 	}
 	trafficBasedBacklogVal.Set(r, outage*3/2)
 	replkit.StoreAndShow(r, memoryBasedBacklogVal, "10 % of the memory in use", "已用内存的 10%", tenth)

@@ -131,6 +131,15 @@ func expectWriteWaited(busy string, long bool) kit.Check {
 			case !first && !long:
 				err = r.Errorf("the write was answered after the slow command ended", "慢命令结束之后，写入才得到响应")
 			}
-			return lagVal("busy-"+busy).Or(r, 0).Round(10 * time.Microsecond).String(), err
+			took := lagVal("busy-"+busy).Or(r, 0).Round(10 * time.Microsecond)
+			switch {
+			case err != nil:
+				return took.String(), err
+			case first:
+				return r.Say("SET took %v, and returned before the slow command ended",
+					"SET 用时 %v，在慢命令结束之前返回", took), nil
+			}
+			return r.Say("SET took %v, and returned after the slow command ended",
+				"SET 用时 %v，在慢命令结束之后才返回", took), nil
 		})
 }

@@ -233,7 +233,9 @@ func expectLagMeasured() kit.Check {
 	return expect.That("either way the last write took at least as long as the link", "两种设置下，最后一次写入到达的时间都不小于链路延迟",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			a, b := lagVal("tcp-nodelay").Or(r, 0), lagVal("nagle").Or(r, 0)
-			return r.Say("%v and %v", "%v 和 %v", a.Round(time.Millisecond), b.Round(time.Millisecond)),
+			return r.Say("%v with tcp-nodelay, %v with Nagle, over a link of %v",
+					"tcp-nodelay 用时 %v，Nagle 用时 %v，链路延迟 %v",
+					a.Round(time.Millisecond), b.Round(time.Millisecond), linkDelay),
 				expect.ErrorIf(r, min(a, b) < linkDelay/2, "the link alone takes %v", "仅链路延迟就有 %v", linkDelay)
 		})
 }

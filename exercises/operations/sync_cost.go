@@ -132,6 +132,9 @@ func expectBytesSent(full bool) kit.Check {
 		case n == 0 || n > fullSyncBytesVal.Or(r, 0)/10:
 			err = r.Errorf("a full copy was %d bytes", "全量同步是 %d 字节", fullSyncBytesVal.Or(r, 0))
 		}
+		if !full && err == nil {
+			return r.Say("%d bytes; the full copy sent %d", "%d 字节；全量同步发送了 %d 字节", n, fullSyncBytesVal.Or(r, 0)), nil
+		}
 		return r.Say("%d bytes", "%d 字节", n), err
 	}).In(expect.SyncWithin)
 }
@@ -231,7 +234,8 @@ func expectStagesAddUp() kit.Check {
 				if sum := s.perStage[0] + s.perStage[1] + s.perStage[2] + s.perStage[3]; sum != s.total {
 					err = r.Errorf("%s: the stages make %v of %v", "%s：各阶段合计 %v，总时间 %v", s.name, sum, s.total)
 				}
-				seen = append(seen, fmt.Sprintf("%s: %v", s.name, s.total))
+				seen = append(seen, fmt.Sprintf("%s: %v + %v + %v + %v = %v",
+					s.name, s.perStage[0], s.perStage[1], s.perStage[2], s.perStage[3], s.total))
 			}
 			if far := all[len(all)-1].total; err == nil && far < 2*slowLinkDelay {
 				err = r.Errorf("%v is too fast for a link of %v", "链路延迟为 %[2]v 时，%[1]v 太快", far, slowLinkDelay)
@@ -261,7 +265,8 @@ func expectAofRewritten(node string, does bool) kit.Check {
 		if err == nil && (n > before.Or(r, 0)) != does {
 			err = r.Errorf("the opposite is expected", "情况应该相反")
 		}
-		return r.Say("new AOFs so far: %d", "至今新写了 %d 份 AOF", n), err
+		return r.Say("new AOFs: %d before this step, %d now", "新写的 AOF：这一步之前 %d 份，现在 %d 份",
+			before.Or(r, 0), n), err
 	}).In(expect.SyncWithin)
 	c.Begin = func(ctx context.Context, r *kit.Run) error {
 		n, err := count(ctx, r)

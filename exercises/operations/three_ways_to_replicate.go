@@ -116,7 +116,11 @@ func expectDifferByOneLine() kit.Check {
 			if err == nil && (len(linesMissingFrom(a, b)) != 1 || len(linesMissingFrom(b, a)) != 0 || !strings.HasPrefix(extra, "replicaof ")) {
 				err = r.Errorf("the difference should be one line that begins with replicaof", "应该只差以 replicaof 开头的一行")
 			}
-			return extra, err
+			if err != nil {
+				return extra, err
+			}
+			return r.Say("only the file of %s has %q; the rest is as in that of %s", "只有 %s 的文件里有 %q，其余与 %s 的相同",
+				node2, extra, replicaByCommand), nil
 		})
 }
 

@@ -86,7 +86,8 @@ func expectCopiesSent(key kit.Key[int64], times int64) kit.Check {
 			if want := times * treeWriteBytes; err == nil && (n < want*9/10 || n > want*12/10) {
 				err = r.Errorf("expected about %d", "应为约 %d", want)
 			}
-			return r.Say("%d bytes", "%d 字节", n), err
+			return r.Say("the master sent %d bytes: %.1f × %d", "主节点发送了 %d 字节：%.1f × %d",
+				n, float64(n)/treeWriteBytes, treeWriteBytes), err
 		})
 }
 
@@ -116,7 +117,9 @@ func expectLagGrowsPerLevel() kit.Check {
 	return expect.That("each level is later than the one above", "每一层都比上一层晚",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			a, b, c := lagVal(node2).Or(r, 0), lagVal(node3).Or(r, 0), lagVal(node4).Or(r, 0)
-			return fmt.Sprintf("%v, %v, %v", a.Round(time.Millisecond), b.Round(time.Millisecond), c.Round(time.Millisecond)),
+			return r.Say("the write reached node-2 after %v, node-3 after %v, node-4 after %v",
+					"写入到达 node-2 用时 %v，node-3 %v，node-4 %v",
+					a.Round(time.Millisecond), b.Round(time.Millisecond), c.Round(time.Millisecond)),
 				expect.ErrorIf(r, a < treeLinkDelay/2 || b <= a || c <= b || c < 2*treeLinkDelay, "each hop should add its delay", "每一跳都应该增加自己的延迟")
 		})
 }

@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/say"
 )
 
 const (
@@ -111,6 +112,8 @@ func psyncWithOldID(ctx context.Context, r *kit.Run) error {
 			return err
 		}
 		replkit.WasFullResyncVal(attempt).Set(r, rep.Full)
+		replkit.PSyncRequestVal(attempt).Set(r, say.Textf("PSYNC %.8s… %d, with the old id and second_repl_offset:%d",
+			"PSYNC %.8s… %d（旧 ID，second_repl_offset:%d）", old, offset, upto))
 	}
 	return nil
 }

@@ -125,7 +125,7 @@ func expectContinueLines(psync2, bare bool) kit.Check {
 			if err == nil && (a != line[psync2] || b != line[bare]) {
 				err = r.Errorf("expected %q and %q", "应为 %q 和 %q", line[psync2], line[bare])
 			}
-			return r.Say("%q and %q", "%q 和 %q", a, b), err
+			return r.Say("%q with capa psync2, %q without", "声明 capa psync2 时是 %q，不声明时是 %q", a, b), err
 		})
 }
 

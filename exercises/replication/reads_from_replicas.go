@@ -76,7 +76,8 @@ func expectReadsServedBy(m, a, b int64) kit.Check {
 		fmt.Sprintf("120 次读取中，主节点执行 %d 次，node-2 %d 次，node-3 %d 次", m, a, b),
 		func(_ context.Context, r *kit.Run) (string, error) {
 			got := [3]int64{readsServedVal(node1).Or(r, -1), readsServedVal(node2).Or(r, -1), readsServedVal(node3).Or(r, -1)}
-			return fmt.Sprintf("%d, %d, %d", got[0], got[1], got[2]),
+			return r.Say("GETs served: node-1 %d, node-2 %d, node-3 %d", "执行的 GET：node-1 %d 次，node-2 %d 次，node-3 %d 次",
+					got[0], got[1], got[2]),
 				expect.ErrorIf(r, got != [3]int64{m, a, b}, "expected %d, %d, %d", "应为 %d, %d, %d", m, a, b)
 		})
 }

@@ -89,12 +89,14 @@ var replicaOfLine = regexp.MustCompile(`(?im)^\s*(replicaof|slaveof)\s`)
 func expectReplicaOfInFiles(ids ...string) kit.Check {
 	return expect.That("both files have a replicaof line", "两个配置文件里都有 replicaof 行", func(_ context.Context, r *kit.Run) (string, error) {
 		r.CiteSource(kit.FromFiles)
+		var lines []string
 		for _, id := range ids {
 			if !replicaOfLine.MatchString(r.Lab.MustNode(id).SavedConfig()) {
 				return "", r.Errorf("%s/redis.conf has none, so a restart would make it a master", "%s/redis.conf 里没有，节点重启后会变成主节点", id)
 			}
+			lines = append(lines, id+": "+strings.TrimSpace(replicaOfLine.FindString(r.Lab.MustNode(id).SavedConfig())))
 		}
-		return replicaOfLine.FindString(r.Lab.MustNode(ids[0]).SavedConfig()), nil
+		return strings.Join(lines, "; "), nil
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/say"
 )
 
 // fullResyncReasonsLesson: the two reasons for a full resynchronisation.
@@ -71,6 +72,8 @@ func tryPSync(attempt, id string, offset func(end int64) int64) expect.Action {
 			return fmt.Errorf("PSYNC %s %d: %w", id, at, err)
 		}
 		replkit.WasFullResyncVal(attempt).Set(r, rep.Full)
+		replkit.PSyncRequestVal(attempt).Set(r, say.Textf("PSYNC %.8s… %d, with the master at %.8s… %d",
+			"PSYNC %.8s… %d（主节点位于 %.8s… %d）", id, at, master, end))
 		request := fmt.Sprintf("PSYNC %.8s… %d →", id, at)
 		r.Measure(request, request, replkit.PSyncReplyWord(rep.Full))
 		return nil

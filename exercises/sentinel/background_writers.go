@@ -52,7 +52,9 @@ func expectSentinelThenMaster(client kit.Key[*lab.Observer]) kit.Check {
 			}
 			master := slices.Index(dialled, node1)
 			first := slices.IndexFunc(dialled, func(id string) bool { return !strings.HasPrefix(id, "sentinel-") })
-			return strings.Join(dialled, ", "), expect.ErrorIf(r, master < 1 || first != master, "that is another order", "顺序不同")
+			seen := r.Say("its connections, in order: [%s]; the master is %s", "它依次连接了 [%s]；主节点是 %s",
+				strings.Join(dialled, ", "), node1)
+			return seen, expect.ErrorIf(r, master < 1 || first != master, "that is another order", "顺序不同")
 		}))
 }
 

@@ -64,7 +64,7 @@ var subscriberPattern = regexp.MustCompile(` sub=[1-9]`)
 
 // expectListensAtASentinel expects a sentinel to have a subscriber. It must be the client, because sentinels only subscribe at data nodes.
 func expectListensAtASentinel() kit.Check {
-	return expect.That("the client listens at a sentinel for +switch-master", "客户端在某个哨兵上订阅了 +switch-master",
+	return expect.That("a sentinel has a client that subscribes to its events", "某个哨兵上有客户端订阅了它的事件",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			for _, s := range r.Lab.Sentinels() {
 				v, err := expect.AskSentinel(ctx, r, s.ID(), "CLIENT", "LIST")
@@ -72,7 +72,7 @@ func expectListensAtASentinel() kit.Check {
 					return "", err
 				}
 				if sub := subscriberPattern.FindString(v.Raw()); sub != "" {
-					r.Cite(ctx, strings.TrimSpace(sub), "")
+					r.Cite(ctx, strings.TrimSpace(sub), r.Say("channels that one client subscribes to", "一个客户端订阅的频道数"))
 					return s.ID() + ": CLIENT LIST …" + sub, nil
 				}
 			}
@@ -187,14 +187,17 @@ func expectWritesReachNewMaster() kit.Check {
 
 // expectNoStaleConnection expects the client to have no connection left to the former master, which is running and would accept its writes.
 func expectNoStaleConnection() kit.Check {
-	return expect.That("none of the client's connections is left at the former master", "客户端在前一个主节点上没有残留连接",
+	return expect.That("none of the client's writing connections is left at the former master",
+		"客户端在前一个主节点上没有残留的写入连接",
 		expect.Using(formerMasterVal, func(ctx context.Context, r *kit.Run, from string) (string, error) {
 			list, err := expect.Ask(ctx, r, from, "CLIENT", "LIST")
 			if err != nil {
 				return "", err
 			}
 			left := strings.Count(list, "cmd=rpush")
-			return r.Say("%s has %s", "%s 上有 %s 个写入的连接", from, kit.Count(left, "connection that writes", "connections that write")),
+			return r.Say("%s, the former master, lists %s, %d with cmd=rpush, the client's write",
+					"前一个主节点 %s 列出 %s 条连接，其中 %d 条是 cmd=rpush（客户端的写命令）",
+					from, kit.Count(strings.Count(list, " cmd="), "connection", "connections"), left),
 				expect.ErrorIf(r, left > 0, "the client still writes there", "客户端仍在那里写入")
 		})).In(newMasterTimeout)
 }

@@ -42,8 +42,10 @@ func detectionLesson() kit.Exercise {
 					expectMasterFlag(sentinel1, fiveSentinelMaster, "s_down", "o_down").For(282),
 					expectReportsMaster(sentinel1, oneSentinelMaster, oneSentinelReplica).For(282),
 					expect.Role(oneSentinelMaster, "master").For(282), expect.Role(oneSentinelReplica, "master").For(282),
-					expect.NoEvent("the others do not agree: neither by-three nor by-five is o_down", "其他哨兵不同意：by-three 和 by-five 都没有成为 o_down",
-						2*time.Minute, 2500*time.Millisecond, matchDownEvent(threeSentinelMaster, "+sdown"), matchDownEvent(threeSentinelMaster, "+odown").Or(matchDownEvent(fiveSentinelMaster, "+odown"))).For(282),
+					withWatchedEvents("+odown", expect.NoEvent("the others do not agree: neither by-three nor by-five is o_down",
+						"其他哨兵不同意：by-three 和 by-five 都没有成为 o_down",
+						2*time.Minute, 2500*time.Millisecond, matchDownEvent(threeSentinelMaster, "+sdown"),
+						matchDownEvent(threeSentinelMaster, "+odown").Or(matchDownEvent(fiveSentinelMaster, "+odown")))).For(282),
 					expectMasterFlag(sentinel2, threeSentinelMaster, "master", "s_down").For(282),
 				},
 			},
@@ -109,7 +111,10 @@ func expectDetectedDown(name string) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			return measureDuration(r, "found-"+name, "until "+name+" is o_down", name+" 成为 o_down 用时", took, minDetectionTime(r), downAfterVal.Or(r, 0)+8*time.Second)
+			seen, err := measureDuration(r, "found-"+name, "until "+name+" is o_down", name+" 成为 o_down 用时",
+				took, minDetectionTime(r), downAfterVal.Or(r, 0)+8*time.Second)
+			return r.Say("+odown came %s after the kill; down-after-milliseconds is %s",
+				"杀死后 %s 出现 +odown；down-after-milliseconds 是 %s", seen, kit.Seconds(downAfterVal.Or(r, 0))), err
 		}).In(downDetectionTimeout)
 }
 

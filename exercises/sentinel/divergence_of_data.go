@@ -113,8 +113,10 @@ func expectNoSentinelAction() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			return r.Say("%s; changes by sentinels: %q", "全量同步 %s 次；哨兵所做的改动：%q",
-					kit.Count(copies, "full copy", "full copies"), action),
+			before := fullSyncsBeforeVal.Or(r, 0)
+			return r.Say("sync_full went from %d to %d; failovers or reconfigurations by sentinels: %s",
+					"sync_full 从 %d 变为 %d；哨兵所做的故障转移或配置改动：%s",
+					before, before+copies, expect.Either(action == "", r.Say("none", "无"), action)),
 				expect.ErrorIf(r, action != "" || copies != 0, "there should be none", "不应该有")
 		})
 }

@@ -71,7 +71,7 @@ func expectODownReached(sentinel, master, end string) kit.Check {
 			for _, e := range attempt {
 				text := e.Node + ": " + e.Text
 				if (sentinel == "" || e.Node == sentinel) && strings.HasSuffix(e.Fields["payload"], end) {
-					return text, nil
+					return r.Say("%s; +try-failover for %s was reported too", "%s；也有针对 %s 的 +try-failover", text, n.ID()), nil
 				}
 				seen = append(seen, text)
 			}
@@ -104,8 +104,22 @@ func OdownEventsAtLastAttempt(events []lab.Event, addr string) (attempt map[stri
 
 // expectNoFailover expects that no sentinel wins an election or announces a master for some time after an event of this step.
 func expectNoFailover(long, short time.Duration, from expect.Match) kit.Check {
-	return expect.NoEvent("no sentinel is elected, no other master announced", "没有哨兵当选，也没有公布新的主节点",
+	c := expect.NoEvent("no sentinel is elected, no other master announced", "没有哨兵当选，也没有公布新的主节点",
 		long, short, from, matchEvent("", "+elected-leader").Or(matchEvent("", "+switch-master")))
+	return withWatchedEvents("+elected-leader, +switch-master", c)
+}
+
+// withWatchedEvents makes a check of expect.NoEvent name the events that did not come.
+func withWatchedEvents(events string, c kit.Check) kit.Check {
+	quiet := c.Probe
+	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
+		seen, err := quiet(ctx, r)
+		if err != nil {
+			return seen, err
+		}
+		return r.Say("watched for %s: %s", "观察 %s：%s", events, seen), nil
+	}
+	return c
 }
 
 // answerFailedOver returns "yes" if a master that was considered down in this step was replaced, and "no" otherwise.
@@ -128,7 +142,14 @@ func expectFailoverBlockedBy(sentinel, rule string) kit.Check {
 
 // expectReadyToFailOver expects that a sentinel could fail over at once: the only reason against it is that the master answers.
 func expectReadyToFailOver(sentinel string) kit.Check {
-	return expect.That(sentinel+" could fail over if it had to", sentinel+" 随时可以做故障转移", probeBlockingRule(sentinel, lab.RuleNotDown, true)).In(downDetectionTimeout)
+	return expect.That(sentinel+" could fail over if it had to", sentinel+" 随时可以做故障转移",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			seen, err := probeBlockingRule(sentinel, lab.RuleNotDown, true)(ctx, r)
+			if err != nil {
+				return seen, err
+			}
+			return r.Say("its only obstacle is that the master is not down: %s", "唯一的阻碍是主节点没有下线：%s", seen), nil
+		}).In(downDetectionTimeout)
 }
 
 // probeBlockingRule returns a probe that looks for a rule that prevents a failover at a sentinel. With only, no other rule may prevent it.

@@ -70,7 +70,10 @@ func expectNotBeforeDownAfter() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			return measureDuration(r, "switch-after", "from kill to the new address", "从杀死到公布新地址", took, minDetectionTime(r), 0)
+			seen, err := measureDuration(r, "switch-after", "from kill to the new address", "从杀死到公布新地址",
+				took, minDetectionTime(r), 0)
+			return r.Say("the switch came %s after the kill; down-after-milliseconds is %s",
+				"杀死后 %s 完成切换；down-after-milliseconds 是 %s", seen, kit.Seconds(downAfterVal.Or(r, 0))), err
 		}).In(newMasterTimeout)
 }
 

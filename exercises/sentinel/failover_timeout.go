@@ -70,7 +70,10 @@ func expectAbortedAfterTimeout() kit.Check {
 				return "", cmp.Or(err, r.Errorf("%s still waits for the promotion", "%s 还在等待提升", sentinel1))
 			}
 			limit := failoverTimeoutVal.Or(r, 0)
-			return measureDuration(r, "promotion-wait", "waited for the promotion", "等待提升的时间", took, limit-eventTimeTolerance, limit+time.Second)
+			seen, err := measureDuration(r, "promotion-wait", "waited for the promotion", "等待提升的时间",
+				took, limit-eventTimeTolerance, limit+time.Second)
+			return r.Say("it gave up after %s; failover-timeout is %s", "它在 %s 后放弃；failover-timeout 是 %s",
+				seen, kit.Seconds(limit)), err
 		})
 }
 

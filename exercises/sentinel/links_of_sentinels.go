@@ -1,7 +1,6 @@
 package sentinel
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -116,7 +115,8 @@ func expectLinksFromAll(node, kind string) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			return checkOneLinkPerSentinel(r, node, links)
+			counts, err := checkOneLinkPerSentinel(r, node, links)
+			return r.Say("%s links from %s", "%s 连接数：%s", kind, counts), err
 		}).In(expect.SyncWithin)
 }
 
@@ -144,7 +144,11 @@ func expectLinksAmongSentinels(node string) kit.Check {
 				return seen, err
 			}
 			others, err := linksTo(ctx, r, node, pubsubLinkKind)
-			return seen, cmp.Or(err, expect.ErrorIf(r, len(others) > 0, "there is a %s link", "有 %s 连接", pubsubLinkKind))
+			if err != nil {
+				return seen, err
+			}
+			seen = r.Say("%s; sentinels with a %s link: %d", "%s；有 %s 连接的哨兵：%d 个", seen, pubsubLinkKind, len(others))
+			return seen, expect.ErrorIf(r, len(others) > 0, "there is a %s link", "有 %s 连接", pubsubLinkKind)
 		}).In(expect.SyncWithin)
 }
 
@@ -188,7 +192,7 @@ func probeMedianInterval(what string, maximum time.Duration) probeFunc {
 				err = r.Errorf("%s: not between %v and %v", "%s：不在 %v 与 %v 之间", id, minimum, maximum)
 			}
 		}
-		return formatByNode(usual), err
+		return r.Say("median interval of %s", "间隔的中位数：%s", formatByNode(usual)), err
 	})
 }
 
@@ -203,6 +207,8 @@ func expectInfoIsFresh() kit.Check {
 			if !h.wasInfoRefreshed {
 				return seen, r.Errorf("it has not fallen back", "它没有回落")
 			}
+			seen = r.Say("info-refresh peaked at %s and fell back", "info-refresh 最高升到 %s，随后回落",
+				kit.Seconds(h.maxInfoAge))
 			return seen, expect.ErrorIf(r, !r.AtMost(h.maxInfoAge, maximum), "more than %s", "超过了 %s", maximum)
 		}))
 }

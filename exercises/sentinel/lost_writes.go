@@ -2,6 +2,7 @@ package sentinel
 
 import (
 	"context"
+	"time"
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
@@ -52,8 +53,12 @@ func expectAcknowledgedAfterSwitch() kit.Check {
 		expect.Using(minorityWriterVal, func(_ context.Context, r *kit.Run, b *minorityWriter) (string, error) {
 			switched, ok := expect.FirstEvent(r, matchEvent("", "+switch-master"))
 			_, alone, last := b.acked()
-			return r.Say("%d acknowledged so far", "目前已确认 %d 次", len(alone)),
-				expect.ErrorIf(r, !ok || !last.After(switched.At), "none since the switch", "切换之后还没有确认过写入")
+			seen := r.Say("%d acknowledged so far", "目前已确认 %d 次", len(alone))
+			if !ok || !last.After(switched.At) {
+				return seen, r.Errorf("none since the switch", "切换之后还没有确认过写入")
+			}
+			return r.Say("%s; the latest OK came %v after +switch-master", "%s；最近一个 OK 出现在 +switch-master 之后 %v",
+				seen, last.Sub(switched.At).Round(time.Microsecond)), nil
 		})).In(expect.SyncWithin)
 }
 

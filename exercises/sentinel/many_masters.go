@@ -104,15 +104,19 @@ func wasSecondFailoverDelayed(r *kit.Run) (bool, time.Duration, error) {
 }
 
 func expectSecondFailoverPrompt() kit.Check {
-	return expect.That("the second failover did not wait for 2 × failover-timeout after the first",
-		"第二次故障转移没有等到第一次之后的 2 × failover-timeout",
+	return expect.That("the first failover did not delay the second", "第一次故障转移没有推迟第二次",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			waited, took, err := wasSecondFailoverDelayed(r)
 			if err != nil {
 				return "", err
 			}
 			r.Measure("from o_down to the failover", "从 o_down 到开始故障转移", took)
-			return kit.Seconds(took), expect.ErrorIf(r, waited, "it waited", "它等待了")
+			seen := r.Say("+try-failover for %s came %s after its +odown", "%s 的 +try-failover 出现在 +odown 之后 %s",
+				secondMaster, kit.Seconds(took))
+			if waited {
+				return seen, r.Errorf("it waited", "它等待了")
+			}
+			return r.Say(`%s, with no "Next failover delay" in between`, `%s，其间日志里没有 "Next failover delay"`, seen), nil
 		})
 }
 

@@ -133,7 +133,9 @@ func expectDemotedAfterHellos() kit.Check {
 			if back.IsZero() || told.IsZero() {
 				return "", r.Errorf("no sentinel has told %s to follow", "还没有哨兵让 %s 复制新的主节点", node1)
 			}
-			return measureDuration(r, "demotion-after", "from its return to its demotion", "从恢复到被降级", told.Sub(back), demotionDelay, 0)
+			seen, err := measureDuration(r, "demotion-after", "from its return to its demotion", "从恢复到被降级",
+				told.Sub(back), demotionDelay, 0)
+			return r.Say("%s was told to follow %s after its return", "%s 恢复 %s 后被要求复制新的主节点", node1, seen), err
 		}).In(demotionTimeout)
 }
 

@@ -56,7 +56,7 @@ func oneSentinelLesson() kit.Exercise {
 func expectRoleUnchanged(node, role, after string) kit.Check {
 	c := expect.NoEvent(node+" stays "+role+", long after "+after+" died", after+" 宕机很久之后，"+node+" 仍是 "+role,
 		4*time.Minute, 4*time.Second, expect.Kind(lab.EventKilled, after), matchEvent("", "+switch-master"))
-	quiet := c.Probe
+	quiet := withWatchedEvents("+switch-master", c).Probe
 	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
 		seen, err := quiet(ctx, r)
 		if err != nil {

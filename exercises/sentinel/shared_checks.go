@@ -293,9 +293,6 @@ func measureDuration(r *kit.Run, key, en, zh string, took, minimum, maximum time
 	r.Measure(en, zh, took)
 	seen := kit.Seconds(took)
 	kit.Key[string](key).Set(r, seen)
-	if took >= minimum && minimum >= time.Second {
-		seen = r.Say("%s, and at least %s is expected", "%s，至少应为 %s", seen, kit.Seconds(minimum))
-	}
 	if took < minimum {
 		return seen, r.Errorf("sooner than %s", "早于 %s", minimum)
 	}

@@ -138,10 +138,11 @@ func writeBulkData(ctx context.Context, r *kit.Run) error {
 func expectBulkWentTo(node string, all bool) kit.Check {
 	en, zh := node+" was sent the whole megabyte", node+" 收到了整整 1 MB"
 	if !all {
-		en, zh = node+" was sent none of it", node+" 没有收到这些数据"
+		en, zh = node+" was sent next to nothing", node+" 几乎没有收到数据"
 	}
 	return expect.Stored(bytesReceivedVal(node), en, zh, func(r *kit.Run, got int64) (string, error) {
-		return r.Say("%d bytes", "%d 字节", got),
+		return r.Say("%s received %d bytes while %d were written", "%s 收到 %d 字节，其间共写入 %d 字节",
+				node, got, bulkBytes),
 			expect.ErrorIf(r, all && got < bulkBytes || !all && got > bulkBytes/4, "%d bytes were written", "共写入 %d 字节", bulkBytes)
 	})
 }

@@ -106,7 +106,11 @@ func expectTriedAgainLater() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			return measureDuration(r, "retry-gap", "from one attempt to the next", "两次尝试之间", gap, 2*failoverTimeoutVal.Or(r, 0)-eventTimeTolerance, 0)
+			timeout := failoverTimeoutVal.Or(r, 0)
+			seen, err := measureDuration(r, "retry-gap", "from one attempt to the next", "两次尝试之间",
+				gap, 2*timeout-eventTimeTolerance, 0)
+			return r.Say("%s between the attempts; failover-timeout is %s", "两次尝试相隔 %s；failover-timeout 是 %s",
+				seen, kit.Seconds(timeout)), err
 		})
 }
 

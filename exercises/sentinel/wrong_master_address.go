@@ -87,7 +87,12 @@ func expectAfterRoleTimeout() kit.Check {
 				if e.Fields["name"] == "+monitor" {
 					began = e.At
 				} else if !began.IsZero() {
-					return measureDuration(r, "wrong-role", "from SENTINEL MONITOR to s_down", "从 SENTINEL MONITOR 到 s_down", e.At.Sub(began), wrongRoleTimeoutVal.Or(r, 0)-logReadTolerance, 0)
+					limit, downAfter := wrongRoleTimeoutVal.Or(r, 0), downAfterVal.Or(r, 0)
+					seen, err := measureDuration(r, "wrong-role", "from SENTINEL MONITOR to s_down",
+						"从 SENTINEL MONITOR 到 s_down", e.At.Sub(began), limit-logReadTolerance, 0)
+					return r.Say("+sdown came %s after +monitor; down-after is %s, two INFO periods are %s",
+						"+monitor 之后 %s 出现 +sdown；down-after 是 %s，两个 INFO 周期是 %s",
+						seen, kit.Seconds(downAfter), kit.Seconds(limit-downAfter)), err
 				}
 			}
 			return "", r.Errorf("%s has not reported +sdown", "%s 还没有发出 +sdown", sentinel1)

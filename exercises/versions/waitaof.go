@@ -68,14 +68,22 @@ func answerKeySurvives(key string) func(context.Context, *kit.Run) (string, erro
 
 // expectAofInConfigFile expects a node's configuration file to turn the append-only file on, so that the node loads it after a restart.
 func expectAofInConfigFile(node string) kit.Check {
-	return expect.Is("the configuration file of "+node+" has appendonly yes", node+" 的配置文件里有 appendonly yes", true,
-		func(_ context.Context, r *kit.Run) (bool, error) {
+	return expect.That("the configuration file of "+node+" has appendonly yes", node+" 的配置文件里有 appendonly yes",
+		func(_ context.Context, r *kit.Run) (string, error) {
 			n, err := r.Node(node)
 			if err != nil {
-				return false, err
+				return "", err
 			}
 			text, err := r.ReadFile(n.ConfigFile())
-			return strings.Contains(string(text), "appendonly yes"), err
+			if err != nil {
+				return "", err
+			}
+			for line := range strings.Lines(string(text)) {
+				if strings.Contains(line, "appendonly yes") {
+					return r.Say("the file of %s has %q", "%s 的文件里有 %q", node, strings.TrimSpace(line)), nil
+				}
+			}
+			return "", r.Errorf("the file has no such line", "文件里没有这一行")
 		})
 }
 

@@ -171,8 +171,9 @@ func NoFailedWrites(settle time.Duration) kit.Check {
 		} else if settle > 0 && wasStartedWithin(r, settle) {
 			err = r.Errorf("writes must work for %s after the last restart", "最后一次重启之后，写入要保持正常 %s", kit.Seconds(settle))
 		}
-		return r.Say("%s, %s", "重定向 %s 次，中断 %s 次",
-			kit.Count(seen.Redirects, "redirection", "redirections"), kit.Count(len(found), "outage", "outages")), err
+		return r.Say("%s, %s, %s", "命令 %s 条，重定向 %s 次，写入中断 %s 次",
+			kit.Count(seen.Commands, "command", "commands"), kit.Count(seen.Redirects, "redirection", "redirections"),
+			kit.Count(len(found), "write outage", "write outages")), err
 	})
 	c.Lost = func(r *kit.Run) bool {
 		_, found, err := WriterOutages(r)

@@ -25,7 +25,7 @@ func TestChecksOfAnElection(t *testing.T) {
 		b.Do(clusterkit.DisableFailover("node-5"), nobody.Begin)
 		b.Fails(nobody, "still connected")
 		b.Fails(voted, "no node has noticed")
-		b.Holds(unmarked, "no node has")
+		b.Holds(unmarked, "event about node-1")
 
 		b.At(kit.LabNode, "kill node-1")
 		b.Holds(nobody, "no election for 8")
@@ -61,7 +61,7 @@ func TestChecksOfTheWriter(t *testing.T) {
 		b.Lost(noFailures, true)
 		b.Do(expect.Await(clusterkit.SlotTakenOver(0, "node-5")), kit.Lines(kit.AtLab("wait 3s")))
 		b.Do(clusterkit.IgnoreOutages)
-		b.Holds(noFailures, "0 outages")
+		b.Holds(noFailures, "0 write outages")
 		b.Holds(clusterkit.SomeWritesLost(), "writes lost")
 		b.Fails(clusterkit.NoWritesLost(), "the cluster lacks")
 	})

@@ -24,7 +24,11 @@ func MastersVoted(dead string) kit.Check {
 			if err == nil && !slices.Equal(voters, others) {
 				err = r.Errorf("votes of %s and %s are needed, and no others", "需要 %s 和 %s 的投票，不能有别的", others[0], others[1])
 			}
-			return strings.Join(voters, ", "), err
+			if len(voters) == 0 {
+				return "", err
+			}
+			return r.Say("voters: %s; other masters: %s", "投票者：%s；其他主节点：%s",
+				strings.Join(voters, ", "), strings.Join(others, ", ")), err
 		})
 }
 
@@ -143,14 +147,15 @@ func NobodyElected(master string) kit.Check {
 
 // ElectionBlockedBy expects that a running node names this rule as the reason why a master is not replaced.
 func ElectionBlockedBy(observer, master, rule string) kit.Check {
-	return expect.That(fmt.Sprintf("%s says why %s is not replaced: %s", observer, master, rule),
+	return expect.That(fmt.Sprintf("as %s sees it, the rule that blocks a failover of %s: %s", observer, master, rule),
 		fmt.Sprintf("在 %s 看来，%s 无人接替的原因：%s", observer, master, rule),
 		func(_ context.Context, r *kit.Run) (string, error) {
 			r.CiteSource(kit.FromView)
 			var texts []string
 			for _, reason := range r.Lab.WhyNoElection(master)[observer] {
 				if reason.Rule == rule {
-					return r.In(reason.Text()), nil
+					return r.Say("%s blocks the failover of %s: %s", "%s 阻止了 %s 的故障转移：%s",
+						rule, master, r.In(reason.Text())), nil
 				}
 				texts = append(texts, r.In(reason.Text()))
 			}
@@ -172,7 +177,7 @@ func NeverMarkedFailing(node string, kinds ...string) kit.Check {
 		if by := marked(r); by != "" {
 			return "", r.Errorf("%s has marked it", "%s 标记过它", by)
 		}
-		return r.Say("no node has", "没有节点标记过它"), nil
+		return r.Say("no %s event about %s", "没有关于 %[2]s 的 %[1]s 事件", strings.Join(kinds, "/"), node), nil
 	})
 	c.Lost = func(r *kit.Run) bool { return marked(r) != "" }
 	return c

@@ -67,6 +67,11 @@ func PSyncHasMasterID() kit.Check {
 // WasFullResyncVal stores whether the reply to an attempt was FULLRESYNC.
 func WasFullResyncVal(attempt string) kit.Key[bool] { return kit.Key[bool]("full:" + attempt) }
 
+// PSyncRequestVal stores what an attempt asked for, and the state of the master that decided the reply.
+func PSyncRequestVal(attempt string) kit.Key[kit.Text] {
+	return kit.Key[kit.Text]("request:" + attempt)
+}
+
 // PSyncReplyWord returns the first word of the reply to PSYNC.
 func PSyncReplyWord(full bool) string {
 	return expect.Either(full, "FULLRESYNC", "CONTINUE")
@@ -84,7 +89,11 @@ func PSyncAnswered(attempt string, full bool) kit.Check {
 			if err == nil && got != full {
 				err = r.Errorf("expected %s", "应为 %s", word)
 			}
-			return PSyncReplyWord(got), err
+			seen := PSyncReplyWord(got)
+			if request, err := PSyncRequestVal(attempt).Get(r); err == nil {
+				seen = r.Say("%s in reply to %s", "%[2]s，得到 %[1]s", seen, r.In(request))
+			}
+			return seen, err
 		})
 }
 
