@@ -83,7 +83,7 @@ type Document struct {
 // Documents lists the source documents in order.
 func Documents() []Document {
 	return []Document{
-		{kit.T("From one node to a cluster", "从单节点到集群"), 1, 107},
+		{kit.T("One node to a cluster", "从单节点到集群"), 1, 107},
 		{kit.T("Redis Cluster, its slots and failovers", "Redis 集群：槽与故障转移"), 108, 170},
 		{kit.T("Replication and PSYNC", "主从复制与 PSYNC"), 171, 201},
 		{kit.T("Notes on replicas, sentinels and clusters", "主从、哨兵与集群笔记"), 202, 248},

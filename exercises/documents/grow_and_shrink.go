@@ -161,7 +161,7 @@ func failoverSteps() []kit.Step {
 			Name:     "detect",
 			Do:       awaitReplicasInSync,
 			Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
-			Look:     []kit.Cmd{cli(node2, "cluster nodes | grep fail")},
+			Look:     []kit.Cmd{cli(node2, "cluster nodes | grep master")},
 			Checks:   []kit.Check{expect.Considers(node2, node1, lab.HealthFail).In(clusterkit.ElectionTimeout)},
 		},
 		{

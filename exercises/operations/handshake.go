@@ -34,7 +34,7 @@ func handshakeLesson() kit.Exercise {
 			{
 				Name:     "words",
 				Commands: []kit.Cmd{replkit.ReplicaOf(node2, node1)},
-				Look:     []kit.Cmd{kit.At(node1, "SLOWLOG GET 20")},
+				Look:     []kit.Cmd{kit.AtLab("redis-cli -p {port:node-1} slowlog get -1 | grep -i psync")},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1),
 					expectHandshakeCommands(node1, "PING", "REPLCONF listening-port", "REPLCONF capa", "PSYNC").For(206),

@@ -66,7 +66,7 @@ func ckquorumCommands(names ...int) (all []kit.Cmd) {
 // expectCkquorumTable expects the first sentinel's reply for each name when this many of the other sentinels are dead. Of the n
 // sentinels of of-n, the same number are dead.
 func expectCkquorumTable(dead int) (all []kit.Check) {
-	for n := dead + 1; n <= maxSentinels; n++ {
+	for n := maxSentinels; n > dead; n-- { // a small screen shows the last checks, so the failing names come last
 		c := expectCkquorumOK(sentinel1, masterNameForCount(n), n-dead)
 		if n-dead < n/2+1 {
 			c = expectCkquorumFails(sentinel1, masterNameForCount(n), n-dead, noMajorityReply)

@@ -13,7 +13,10 @@ func outlines() []outline {
 		}},
 		{"document-4", false, []sectionOutline{
 			{"1", 202, 211, nil}, {"2", 212, 212, nil}, {"3", 213, 219, nil}, {"4", 220, 225, nil},
-			{"5", 226, 231, nil}, {"6", 232, 237, nil}, {"7", 238, 242, nil}, {"8", 243, 248, nil},
+			{"5", 226, 231, []stretch{
+				{"cluster/by-hand", "outsider"}, {"bus/greeting", "slots"}, {"cluster/redirects", "spread"},
+			}},
+			{"6", 232, 237, nil}, {"7", 238, 242, nil}, {"8", 243, 248, nil},
 		}},
 		{"document-5", false, highAvailability()},
 	}

@@ -6,6 +6,7 @@
 package walkthrough
 
 import (
+	"cmp"
 	"embed"
 	"slices"
 	"strings"
@@ -108,13 +109,14 @@ func (o outline) build(lessons []kit.Exercise) Document {
 
 	d := Document{ID: o.id, Title: texts.Title, Summary: texts.Summary, IsHandsOn: o.isHandsOn}
 	stepsTaken := map[string]int{} // by lesson
+	lastSteps := o.lastStepsBySection(lessons)
 	for i, s := range o.sections {
 		section := Section{Number: s.number, Title: texts.Steps[i].Title}
 		section.Summary = kit.T(en.Steps[s.number].Body, zh.Steps[s.number].Body)
 		for claim := s.firstClaim; claim <= s.lastClaim; claim++ {
 			section.Claims = append(section.Claims, claim)
 		}
-		for _, last := range s.lastSteps(lessons) {
+		for _, last := range lastSteps[i] {
 			for ; stepsTaken[last.Lesson.ID] <= last.Index; stepsTaken[last.Lesson.ID]++ {
 				section.Steps = append(section.Steps, Step{last.Lesson, stepsTaken[last.Lesson.ID]})
 			}
@@ -122,6 +124,22 @@ func (o outline) build(lessons []kit.Exercise) Document {
 		d.Sections = append(d.Sections, section)
 	}
 	return d
+}
+
+// lastStepsBySection is lastSteps for all sections. The last section that takes a lesson for its claims takes it to
+// the end, since a lesson often comes to its point after the step that proves a claim.
+func (o outline) lastStepsBySection(lessons []kit.Exercise) [][]Step {
+	all, isContinued := make([][]Step, len(o.sections)), map[string]bool{}
+	for i, s := range slices.Backward(o.sections) {
+		all[i] = s.lastSteps(lessons)
+		for j, last := range all[i] {
+			if len(s.stretches) == 0 && !isContinued[last.Lesson.ID] {
+				all[i][j].Index = len(last.Lesson.Steps) - 1
+			}
+			isContinued[last.Lesson.ID] = true
+		}
+	}
+	return all
 }
 
 // lastSteps returns the last step of each lesson that the section takes.
@@ -143,7 +161,21 @@ func (s sectionOutline) lastSteps(lessons []kit.Exercise) (last []Step) {
 			last[at].Index = max(last[at].Index, proof.Index)
 		}
 	}
-	return last
+	return inTeachingOrder(last, lessons)
+}
+
+// inTeachingOrder keeps the chapters in the order of their first steps. Within a chapter, it puts the lessons in the
+// curriculum's order, since later ones build on earlier ones.
+func inTeachingOrder(steps []Step, lessons []kit.Exercise) []Step {
+	chapterPlace := func(st Step) int {
+		return slices.IndexFunc(steps, func(o Step) bool { return o.Lesson.Chapter == st.Lesson.Chapter })
+	}
+	lessonPlace := func(st Step) int {
+		return slices.IndexFunc(lessons, func(ex kit.Exercise) bool { return ex.ID == st.Lesson.ID })
+	}
+	return slices.SortedFunc(slices.Values(steps), func(a, b Step) int {
+		return cmp.Or(chapterPlace(a)-chapterPlace(b), lessonPlace(a)-lessonPlace(b))
+	})
 }
 
 // ProofOf returns the step whose checks prove or disprove a claim, in the lesson that lists the claim among its Items.

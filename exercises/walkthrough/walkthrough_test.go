@@ -144,3 +144,14 @@ func TestWhereALearnerGoesOn(t *testing.T) {
 		t.Error("a section that can't run has a step to take, or counts as done")
 	}
 }
+
+func TestOtherDocumentsTakeTheirLessonsToTheEnd(t *testing.T) {
+	for _, d := range walkthrough.Documents()[2:] {
+		taken := stepsByLesson(d.Sections)
+		for _, ex := range d.Lessons() {
+			if len(taken[ex.ID]) != len(ex.Steps) {
+				t.Errorf("%s takes %d steps of %s, want %d", d.ID, len(taken[ex.ID]), ex.ID, len(ex.Steps))
+			}
+		}
+	}
+}

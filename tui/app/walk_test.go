@@ -42,7 +42,7 @@ func TestADocumentGoesOnWhereItWasLeft(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.press("b 2 enter")
-	s.wantText("3.2 Create the cluster", "step 2/20")
+	s.wantText("3.2 Create the cluster", "step 1/1")
 	s.press("q y")
 	s.wantText("▸ ○ 3.2")
 }

@@ -101,6 +101,7 @@ var (
 	MeasureFmt               = text("%s: %s", "%s：%s")
 	PredictionRight          = text("✓ Correct. %s", "✓ 预测正确。%s")
 	PredictionWrong          = text("✗ You predicted “%s”", "✗ 你的预测是“%s”")
+	PredictionMissed         = text("✗ Not quite. ", "✗ 预测有误。")
 	NoPrediction             = text("You made no prediction.", "没有做预测。")
 	ActualOutcomeFmt         = text("What happened: %s", "实际结果：%s")
 	ExpectedLabel            = text("expected: ", "期望：")

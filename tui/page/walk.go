@@ -8,16 +8,16 @@ type Walk struct {
 	Leg      []walkthrough.Position
 }
 
-// SectionOf returns the section of the lesson's step with this index, and reports whether that step begins it. ok is
+// SectionOf returns the section of the lesson's step with this index, and the step's index in that section. ok is
 // false for a step before the leg, and without a walk.
-func (w *Walk) SectionOf(step int) (s walkthrough.Section, begins, ok bool) {
+func (w *Walk) SectionOf(step int) (s walkthrough.Section, index int, ok bool) {
 	if w == nil {
-		return s, false, false
+		return s, 0, false
 	}
 	for _, p := range w.Leg {
 		if w.Document.At(p).Index == step {
-			return w.Document.Sections[p.Section], p.Step == 0, true
+			return w.Document.Sections[p.Section], p.Step, true
 		}
 	}
-	return s, false, false
+	return s, 0, false
 }

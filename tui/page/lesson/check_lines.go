@@ -139,9 +139,15 @@ func (m *stepModel) proofLines(w int, detail resultDetail) []string {
 	if lines := m.fitChecks(slices.Sorted(slices.Values(all)), w, room); len(lines) <= maxResultCheckLines {
 		return lines
 	}
-	const shown = (maxResultCheckLines - 1) / 2
-	more := fmt.Sprintf(i18n.MoreChecks.In(m.common.Lang), len(all)-shown)
-	return append(m.fitChecks(all[len(all)-shown:], w, maxResultCheckLines-1), m.common.Theme.Faint.Render(more))
+	shown := 1
+	for shown < len(all) && len(m.fitChecks(all[len(all)-shown-1:], w, 0)) < maxResultCheckLines {
+		shown++
+	}
+	lines := m.fitChecks(all[len(all)-shown:], w, maxResultCheckLines-1)
+	if shown == len(all) {
+		return lines
+	}
+	return append(lines, m.common.Theme.Faint.Render(fmt.Sprintf(i18n.MoreChecks.In(m.common.Lang), len(all)-shown)))
 }
 
 func (m *stepModel) checkName(c kit.Check) string {

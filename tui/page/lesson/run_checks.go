@@ -194,7 +194,7 @@ func (m *stepModel) checkCount() string {
 	switch {
 	case m.phase == phaseFailed && len(m.state().results) > 0:
 		mark = " ✗"
-	case m.isPassed():
+	case m.isPassed() && ok == len(m.current().Checks): // a replay shows an earlier moment
 		mark = " ✓"
 	}
 	return fmt.Sprintf("%d/%d%s", ok, len(m.current().Checks), mark)

@@ -138,7 +138,7 @@ func (m *stepModel) status() (text string, style lipgloss.Style) {
 			return i18n.DemoDone.In(lang), t.Good
 		}
 		if m.common.Walk != nil {
-			return fmt.Sprintf(i18n.AllChecksPassedFmt.In(lang), n), t.Good
+			return fmt.Sprintf(i18n.WalkOnFmt.In(lang), n), t.Good
 		}
 		return i18n.LessonDone.In(lang), t.Good
 	}

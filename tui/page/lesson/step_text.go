@@ -9,6 +9,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/lab/say"
 	"redislab/tui/container"
@@ -55,19 +56,26 @@ func (m *stepModel) showsOnlyAnswer() bool {
 	return m.ex.Shown && m.isPassed()
 }
 
-// introLines returns what the lesson is about. It stands above the first step. In a document, the summary of a
-// section stands above the section's first step instead.
-func (m *stepModel) introLines(w int) []string {
-	text := ""
-	if section, begins, _ := m.common.Walk.SectionOf(m.reading); begins {
-		text = section.Summary.In(m.common.Lang)
-	} else if m.reading == 0 {
-		text = m.ex.Summary.In(m.common.Lang)
-	}
-	if text == "" || m.showsOnlyAnswer() {
+// introLines returns what the lesson is about, above its first step. In a document, a section's summary stands above
+// the section's first step, and a borrowed lesson is introduced by its title too.
+func (m *stepModel) introLines(w int) (lines []string) {
+	if m.showsOnlyAnswer() {
 		return nil
 	}
-	return append(m.common.Markdown.Lines(text, w), "")
+	lang := m.common.Lang
+	section, index, inDocument := m.common.Walk.SectionOf(m.reading)
+	beginsSection, isBorrowed := inDocument && index == 0, inDocument && m.ex.Chapter != documents.ChapterID
+	if beginsSection {
+		lines = append(m.common.Markdown.Lines(section.Summary.In(lang), w), "")
+	}
+	if isBorrowed && (m.reading == 0 || beginsSection) {
+		lines = append(lines, widget.WrapStyled(m.common.Theme.Bold, m.ex.Title.In(lang), w)...)
+	}
+	summary := m.ex.Summary.In(lang)
+	if summary != "" && m.reading == 0 && (isBorrowed || !beginsSection) {
+		lines = append(append(lines, m.common.Markdown.Lines(summary, w)...), "")
+	}
+	return lines
 }
 
 func (m *stepModel) proseLines(w int) []string {
@@ -251,7 +259,7 @@ func (m *stepModel) predictionOutcome(o kit.Outcome, q *kit.Question, w int, det
 	}
 	actual := fmt.Sprintf(i18n.ActualOutcomeFmt.In(lang), m.formatInline(q.Choices[o.Correct].Text))
 	if detail == inBrief && !o.Right && o.Guess >= 0 {
-		verdict = "✗ " + actual
+		verdict = i18n.PredictionMissed.In(lang) + actual
 	}
 	text := widget.WrapStyled(style, verdict, w)
 	if detail == inFull {

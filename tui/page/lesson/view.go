@@ -119,12 +119,12 @@ func (m *Model) tabBar(width int, note string) string {
 func (m *Model) header() string {
 	c, lang := m.common, m.common.Lang
 	var facts []string
-	if !m.step.ex.Free {
-		facts = append(facts, fmt.Sprintf(i18n.StepNOfMFmt.In(lang), m.step.index+1, len(m.step.ex.Steps)), m.common.NameOfMode(m.step.mode))
+	title, index, count := m.step.ex.Title.In(lang), m.step.index, len(m.step.ex.Steps)
+	if section, inSection, ok := c.Walk.SectionOf(index); ok {
+		title, index, count = section.Heading(lang), inSection, len(section.Steps)
 	}
-	title := m.step.ex.Title.In(lang)
-	if section, _, ok := c.Walk.SectionOf(m.step.index); ok {
-		title = section.Heading(lang)
+	if !m.step.ex.Free {
+		facts = append(facts, fmt.Sprintf(i18n.StepNOfMFmt.In(lang), index+1, count), m.common.NameOfMode(m.step.mode))
 	}
 	return c.Header([]string{title}, append(facts, m.stage.clockLabel(), c.BackendLabel())...)
 }
