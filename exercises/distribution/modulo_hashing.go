@@ -30,8 +30,10 @@ func moduloLesson() kit.Exercise {
 				Answer: answerIsItBetterWithMore,
 				Do:     compareServerCounts,
 				Checks: []kit.Check{
-					expectServersLoseKeys("5 servers, then 6: 83.3 % of the keys move", "服务器从 5 台变成 6 台：83.3 % 的键需要迁移", resizeModulo(5, 6), 5, 0.823, 0.843).For(65),
-					expectServersLoseKeys("5 servers, then 4: 80.0 % of the keys move", "服务器从 5 台变成 4 台：80.0 % 的键需要迁移", resizeModulo(5, 4), 5, 0.79, 0.81).For(65),
+					expectServersLoseKeys("5 servers, then 6: about 83 % of the keys move", "服务器从 5 台变成 6 台：约 83 % 的键需要迁移",
+						resizeModulo(5, 6), 5, 0.823, 0.843).For(65),
+					expectServersLoseKeys("5 servers, then 4: about 80 % of the keys move", "服务器从 5 台变成 4 台：约 80 % 的键需要迁移",
+						resizeModulo(5, 4), 5, 0.79, 0.81).For(65),
 				},
 			},
 		},

@@ -280,6 +280,11 @@ func expectPromotes(en, zh string, place int) kit.Check {
 		if left := slices.DeleteFunc(slices.Clone(list), func(k candidateInfo) bool { return k.id == got }); place != preferredRank && len(left) > 0 {
 			laggingReplicaVal.Set(r, left[0].id) // the lab cuts this replica off in the next step
 		}
+		if place == preferredRank {
+			for _, k := range list {
+				_, _ = expect.ConfigValue(ctx, r, k.id, "replica-priority") // only for the screen, which also shows an error
+			}
+		}
 		role, err := expect.Role(want, "master").Probe(ctx, r)
 		seen := r.Say("%s has %s; promoted: %q, of %s", "%s 显示 %s；提升的是 %q，候选从节点：%s", want, role, got, strings.Join(all, ", "))
 		return seen, cmp.Or(expect.ErrorIf(r, got != want, "it should be %s", "应该是 %s", want), err)

@@ -97,6 +97,7 @@ func expectOnlyVolatileKeysEvicted() kit.Check {
 		if err == nil && !strings.HasPrefix(seen, "volatile-") { // the policy's name would give away too much
 			return "", r.Errorf("writes fail when the memory is full, or orders are deleted", "内存满时写入会失败，或者会删除订单")
 		}
+		r.Cite(ctx, "", r.Say("it evicts only keys with a TTL", "只淘汰设有 TTL 的键"))
 		return seen, err
 	})
 }

@@ -69,6 +69,11 @@ func (m *Model) selectOpenSection() {
 	walk := m.common.Walk
 	stepsTaken := m.Status().Step - walk.Document.At(walk.Leg[0]).Index
 	at := walk.Leg[max(0, stepsTaken)] // after a restart of the lesson, the learner may be before the leg
+	step := walk.Document.At(at)
+	isJustPassed := !m.common.CannotResume && m.lessonList.HasPassed(step.Lesson.ID, step.Name())
+	if next, ok := walk.Document.After(at); ok && isJustPassed { // the nodes are kept for the next step
+		at = next
+	}
 	m.handout.ShowSection(page.OpenSection{DocumentID: walk.Document.ID, Index: at.Section})
 }
 

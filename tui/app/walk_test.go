@@ -70,3 +70,13 @@ func TestTheTourGoesOnWhereItWasLeft(t *testing.T) {
 	s.press("y 2 q") // a scene always begins at its own step
 	s.wantText("step 3/6", "Leave? The lab stops.")
 }
+
+func TestLeavingAPassedSectionSelectsTheNext(t *testing.T) {
+	s := newAppDriver(t, t.TempDir())
+	s.press("b 1 enter")
+	for presses := 0; !s.lessonList.HasPassed(documents.ReplicasID, "start") && presses < 100; presses++ {
+		s.press("enter")
+	}
+	s.press("q y")
+	s.wantText("▸ ○ 2.2")
+}
