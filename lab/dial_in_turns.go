@@ -33,8 +33,8 @@ func (o *Observer) newFailoverClient(fo *redis.FailoverOptions) *redis.Client {
 }
 
 // Adopt prepares a go-redis client of your own for the lab, and keeps all its options. The lab closes it. In simulated
-// time, call Adopt before the first command of a failover client that several goroutines share. Otherwise they wait for a
-// mutex in go-redis while one of them asks the sentinels, and that stops the clock.
+// time, call Adopt before the first command of a failover client that several goroutines share. Otherwise they wait
+// for a mutex in go-redis while one of them asks the sentinels, and that stops the clock.
 //
 //	c := redis.NewFailoverClient(&redis.FailoverOptions{
 //		MasterName: lab.MyMaster, SentinelAddrs: l.AllSentinelAddrs(), Dialer: l.Dialer("client"),

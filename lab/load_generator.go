@@ -123,8 +123,8 @@ type loadWrite struct {
 	cmd  redis.Cmder
 }
 
-// LastLoadWrite returns the latest write that the load of writes got acknowledged, and its node as in [CallFunc]. cmd is
-// nil before the first.
+// LastLoadWrite returns the latest write that the load of writes got acknowledged, and its node as in [CallFunc].
+// cmd is nil before the first.
 func (l *Lab) LastLoadWrite() (node string, cmd redis.Cmder) {
 	if w := l.observers.lastLoadWrite.Load(); w != nil {
 		return w.node, w.cmd

@@ -113,8 +113,9 @@ func (l *Lab) checkPlayedOut(ctx context.Context, rule expect.Rule) error {
 	return nil
 }
 
-// CheckFaultsStruck returns an error if the lab has accepted a fault that touched nothing, such as a cut of links that don't exist or an
-// [Answer] to a command that nobody sent, or if a scenario's only faults were Redis commands that changed nothing.
+// CheckFaultsStruck returns an error if the lab has accepted a fault that touched nothing, such as a cut of links that
+// don't exist, or an [Answer] to a command that nobody sent. It also does if a scenario's only faults were Redis
+// commands that changed nothing.
 func (l *Lab) CheckFaultsStruck() error {
 	if names := l.clientNames.neverConnected(); len(names) > 0 {
 		return say.Errorf("a fault names %s, which never connected", "故障针对的 %s 从未连接过", strings.Join(names, ", "))

@@ -44,7 +44,8 @@ func expectStillWriting() kit.Check {
 				rate = load.PerSecond
 			}
 		}
-		return r.Say("%d writes a second", "每秒写入 %d 次", rate), expect.ErrorIf(r, rate == 0, "start it again: @lab load writes 10 100kb", "请重新启动：@lab load writes 10 100kb")
+		return r.Say("%d writes a second", "每秒写入 %d 次", rate), expect.ErrorIf(r, rate == 0,
+			"start it again: @lab load writes 10 100kb", "请重新启动：@lab load writes 10 100kb")
 	})
 }
 

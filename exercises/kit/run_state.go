@@ -202,7 +202,7 @@ func (r *Run) Ask(ctx context.Context, id string, args ...string) (resp.Value, e
 	return reply, err
 }
 
-// AskOn is like Ask on a raw connection to that node that the caller has opened, for commands that depend on earlier ones.
+// AskOn is like Ask on the caller's own connection to the node, for commands that depend on earlier ones.
 func (r *Run) AskOn(ctx context.Context, c *wire.Conn, id string, args ...string) (resp.Value, error) {
 	reply, err := c.Do(args...)
 	r.tracer.Load().addRawCall(ctx, id, args, reply, err)

@@ -159,7 +159,8 @@ func expectHelloHasEightFields() kit.Check {
 				return h.malformedHello, r.Errorf("this message has another number of fields", "这条消息的字段数不同")
 			}
 			seen := r.Say("none had another number; the last was %s", "没有一条例外；最后一条是 %s", h.lastHello)
-			return expect.Either(h.lastHello == "", "", seen), expect.ErrorIf(r, h.lastHello == "", "no message was heard", "没有收到消息")
+			return expect.Either(h.lastHello == "", "", seen),
+				expect.ErrorIf(r, h.lastHello == "", "no message was heard", "没有收到消息")
 		}))
 }
 

@@ -34,7 +34,8 @@ func TestNamedKeyIsJudgedByItself(t *testing.T) {
 	}
 	s.failOver(State{}, old)
 	s.repeat(s.dial("node-2"), "RPOP queue:1", "$-1|")
-	if all, named := s.judged(t, "RPOP queue:#"), s.judged(t, "RPOP queue:2"); all.BackAt.IsZero() || !named.BackAt.IsZero() {
+	all, named := s.judged(t, "RPOP queue:#"), s.judged(t, "RPOP queue:2")
+	if all.BackAt.IsZero() || !named.BackAt.IsZero() {
 		t.Errorf("the queues are back at %v, and queue:2 at %v; want only the former", all.BackAt, named.BackAt)
 	}
 }

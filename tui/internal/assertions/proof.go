@@ -96,7 +96,7 @@ func proofOf(c kit.Citation, r kit.Result, lang kit.Lang) Proof {
 	}
 	return Proof{
 		Node: c.Node, Call: ShortenIDs(oneLine(method + "(" + strings.Join(params, ", ") + ")")),
-		Reply: ShortenIDs(oneLine(clusterNodePattern.ReplaceAllString(reply, "$1 $2$3$4"))), Note: ShortenIDs(oneLine(note)),
+		Reply: ShortenIDs(oneLine(reply)), Note: ShortenIDs(oneLine(note)),
 	}
 }
 
@@ -224,11 +224,7 @@ func AddsToProofs(seen, name string, proofs []Proof) bool {
 	return slices.ContainsFunc(figuresOf(ShortenIDs(oneLine(seen))), isNew)
 }
 
-var (
-	idPattern = regexp.MustCompile(`\b([0-9a-f]{8})[0-9a-f]{32}\b`)
-	// clusterNodePattern matches a line of CLUSTER NODES. Its groups are the address, the flags, any master, and the slots.
-	clusterNodePattern = regexp.MustCompile(`^[0-9a-f]{40} (\S*)@\S+ (\S+)(?: -|( [0-9a-f]{40})) \d+ \d+ \d+ \w+(.*)$`)
-)
+var idPattern = regexp.MustCompile(`\b([0-9a-f]{8})[0-9a-f]{32}\b`)
 
 // ShortenIDs cuts the node IDs and run IDs in a text to their first eight digits.
 func ShortenIDs(s string) string { return idPattern.ReplaceAllString(s, "$1…") }

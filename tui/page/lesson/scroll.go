@@ -2,7 +2,8 @@ package lesson
 
 import "redislab/tui/page"
 
-// offsetAtEnd is an offset that shows the last lines, even when more arrive; or the last item from its beginning (see paneBody.lastItemLines).
+// offsetAtEnd is an offset that shows the last lines, even when more arrive; or the last item from its beginning
+// (see paneBody.lastItemLines).
 const offsetAtEnd = -1
 
 // paneBody is the content of a pane, which scrolls.
