@@ -100,6 +100,9 @@ func exploreCommand(root *settings) *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("--out: %w", err)
 			}
+			if note := defaultTimeoutNote(s.topology); note.En != "" {
+				fmt.Fprintln(cmd.ErrOrStderr(), note.In(lang))
+			}
 			progress, stop := s.printProgress(cmd.ErrOrStderr(), lang)
 			r, err := s.run(cmd.Context(), settings, lang, progress)
 			if stop(); r.Failure == nil || len(r.Failure.Scenario.Lines) == 0 {
@@ -155,6 +158,19 @@ func (s *searchFlags) takeArgs(cmd *cobra.Command, args []string, worker bool) (
 		return errors.New("--speed and --parallel are for your own program: name it after --. Without one, the search runs in simulated time")
 	}
 	return err
+}
+
+// defaultTimeoutNote says that a topology has Redis's long failure timeout, or returns no text. Without settings, a
+// search shortens that timeout, so an unrelated setting changes more than it seems to.
+func defaultTimeoutNote(text string) say.Text {
+	name, _, _ := strings.Cut(text, " ")
+	_, short, hasTimeout := strings.Cut(play.WithShortTimeout(name), " ")
+	setting, _, _ := strings.Cut(short, "=")
+	if !hasTimeout || strings.Contains(strings.ToLower(text), setting) {
+		return say.Text{}
+	}
+	return say.Textf("Note: with settings, %s has Redis's default. Add %s to search as without settings.",
+		"注意：给出设置后，%s 使用 Redis 的默认值。加上 %s 即可与不带设置时一致。", setting, short)
 }
 
 // hide returns text without passwords.
