@@ -10,6 +10,11 @@ linters:
     staticcheck:
       # The default checks, without ST1005 on how Go words errors: ours are often Redis's own words.
       checks: [all, -ST1000, -ST1003, -ST1016, -ST1020, -ST1021, -ST1022, -ST1005]
+  exclusions:
+    rules:
+      # These tests are written to be copied. The lab itself fails a test that ignores the error of a fault.
+      - path: ^(exercises/practice/shop|lab/examples)/.*_test\.go$
+        linters: [errcheck]
 issues:
   max-issues-per-linter: 0
   max-same-issues: 0

@@ -1,0 +1,5 @@
+// Package examples has one plain test file for each topology. They use only the lab and go-redis, and are written to
+// be copied.
+//
+//	go test ./lab/examples -v
+package examples
