@@ -65,7 +65,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 		t.Run(bug.lesson, func(t *testing.T) {
 			chapter, lesson, _ := strings.Cut(bug.lesson, "/")
 			passed, out := take(t, bug.name, chapter, lesson)
-			text := regexp.MustCompile(`ok=false in \S+: ` + bug.check + ".*").FindString(out)
+			text := regexp.MustCompile(`✗ ` + bug.check + ".*").FindString(out)
 			if passed || text == "" {
 				t.Errorf("%s, and no check fails that says %q:\n%.4000s", bug.name, bug.check, out)
 			}

@@ -58,7 +58,7 @@ func importRules() []importRule {
 			reason:    "the parsers of deployment files stay out of the module that other people's tests import"},
 		{from: []string{"node/...", "lab/...", "exercises/..."}, reason: "it is for tests",
 			forbidden: []string{"node/internal/nodetest", "lab/internal/testkit", "exercises/internal/lessontest"}},
-		{from: []string{"exercises/..."}, except: []string{"exercises/internal/lessontest"},
+		{from: []string{"exercises/..."}, except: []string{"exercises/internal/lessontest", "exercises/suite"},
 			forbidden: append([]string{"node/...", "tui/..."}, backends...), allowed: wire,
 			reason: "a lesson runs on every backend alike and without a terminal"},
 		{from: []string{"tui/topo", "tui/lanes", "tui/flow", "tui/slots", "tui/beliefs"}, forbidden: []string{"lab", "lab/backend", "lab/netfault"}, isDirectOnly: true,

@@ -10,7 +10,6 @@ import (
 	"os"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"syscall"
 	"testing"
@@ -22,8 +21,8 @@ import (
 )
 
 // lessonTestTimeout bounds one lesson in one mode, so that a hang fails and says where. It is far more than the longest lesson
-// takes on a busy machine, even with two elections that nobody wins.
-const lessonTestTimeout = 4 * time.Minute
+// takes on a busy machine, where real servers sync a file for each slot of a reshard.
+const lessonTestTimeout = 10 * time.Minute
 
 // maxParallelLessons is how many lessons Test runs in parallel: they spend most of their time waiting for a cron of the servers.
 const maxParallelLessons = 10
@@ -194,11 +193,15 @@ func (j Judge) runAndReport(ctx context.Context, t *testing.T, ex Exercise, fres
 	return reportLessonResult(t, ex, rep, typed, err)
 }
 
-func runOnce(ctx context.Context, t *testing.T, r *Runner) (rep Report, typed []string, err error) {
+// typedLines has the lines that were typed in each step, by the step's name.
+type typedLines map[string][]Typed
+
+func runOnce(ctx context.Context, t *testing.T, r *Runner) (rep Report, typed typedLines, err error) {
 	t.Helper()
+	typed = typedLines{}
 	r.Observe(func(p Progress) {
 		if p.Kind == TypedLine {
-			typed = append(typed, p.Step+": "+p.Typed.Cmd.Node+"> "+p.Typed.Cmd.Line+"\n"+p.Typed.Reply)
+			typed[p.Step] = append(typed[p.Step], *p.Typed)
 		}
 		if p.Kind == Entered {
 			checkPlaceholdersFilled(t, r)
@@ -211,35 +214,27 @@ func runOnce(ctx context.Context, t *testing.T, r *Runner) (rep Report, typed []
 	return rep, typed, err
 }
 
-func reportLessonResult(t *testing.T, ex Exercise, rep Report, typed []string, err error) Answers {
+func reportLessonResult(t *testing.T, ex Exercise, rep Report, typed typedLines, err error) Answers {
 	t.Helper()
 	answers := Answers{}
 	var skip *SkipError
 	if errors.As(err, &skip) {
 		t.Skip(skip.Error())
 	}
+	printLesson(t.Output(), ex, rep, typed, err != nil)
 	for _, s := range rep.Steps {
-		for _, res := range s.Results {
-			if !res.OK || testing.Verbose() {
-				t.Logf("%s: ok=%v in %v: %s: saw %s", s.Step, res.OK, res.Took, res.Awaited, res.Seen)
-			}
-		}
 		if s.Outcome != nil {
-			t.Logf("%s: answer %q", s.Step, s.Outcome.Choice)
 			answers[ex.ID+"/"+s.Step] = s.Outcome.Key
 			if u := Unfilled(s.Outcome.Explain); u != "" {
 				t.Errorf("%s: the explanation has an unfilled %s", s.Step, u)
 			}
 		}
 	}
-	for _, m := range rep.Measures {
-		t.Logf("%s: %s = %s", m.Step, m.Name.En, m.Value)
-	}
 	if note := rep.Overload.Note(err == nil); note.En != "" {
 		t.Log(note.En)
 	}
 	if err != nil {
-		t.Errorf("%v\ntyped:\n%s", err, strings.Join(typed, "\n"))
+		t.Error(err)
 	}
 	return answers
 }

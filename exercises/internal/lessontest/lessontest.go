@@ -9,14 +9,14 @@ package lessontest
 
 import (
 	"net"
+	"os"
 	"testing"
 
 	"github.com/redis/go-redis/v9/logging"
 	"go.uber.org/goleak"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
-	"redislab/lab/inproc"
+	"redislab/exercises/suite"
 	"redislab/node/testset"
 )
 
@@ -26,18 +26,25 @@ func Main(m *testing.M) {
 	logging.Disable() // lessons break connections on purpose
 	// Otherwise a simulated lesson creates a channel in Go's resolver, and the next lesson crashes on it.
 	_, _ = net.LookupHost("localhost")
+	if !suite.IsSimulated() { // Docker's client keeps goroutines
+		os.Exit(m.Run())
+	}
 	goleak.VerifyTestMain(m)
 }
 
-// Run lets the learner act in each lesson. It also judges the checks of each step.
+// Run lets the learner act in each lesson, on the backend that package suite chooses. In simulated time, it also judges
+// the checks of each step, and the answers.
 func Run(t *testing.T, lessons []kit.Exercise) {
+	if !suite.IsSimulated() {
+		suite.Run(t, lessons, nil)
+		return
+	}
 	judge := kit.Judge(func(t *testing.T, ex kit.Exercise, rep kit.Report) {
 		JudgeAssertions(t, ex, rep)
 		judgeExceptions(t, ex, rep)
 		judgeWording(t, ex, rep)
 	})
-	simulated := func(testing.TB) lab.Backend { return inproc.Sim() }
-	CheckAnswers(t, judge.TestSimIn(t, simulated, Sample(lessons), kit.Do))
+	CheckAnswers(t, suite.Run(t, Sample(lessons), judge))
 }
 
 // Sample returns all lessons, or every eighth with -short. A short run looks for data races, and lessons share most of their

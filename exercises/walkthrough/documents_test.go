@@ -1,0 +1,21 @@
+package walkthrough_test
+
+import (
+	"testing"
+
+	"redislab/exercises/internal/lessontest"
+	"redislab/exercises/suite"
+	"redislab/exercises/walkthrough"
+)
+
+func TestMain(m *testing.M) { lessontest.Main(m) }
+
+// TestDocuments takes the lessons of each document, in its order.
+func TestDocuments(t *testing.T) {
+	if !testing.Verbose() && suite.IsSimulated() {
+		t.Skip("the chapters' tests take the same lessons: add -v to read them by document")
+	}
+	for _, d := range walkthrough.Documents() {
+		t.Run(d.ID, func(t *testing.T) { lessontest.Run(t, d.Lessons()) })
+	}
+}
