@@ -8,9 +8,11 @@ import (
 	"net"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"redislab/lab/internal/adminconn"
+	"redislab/lab/internal/caller"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
@@ -21,6 +23,15 @@ import (
 // that faults on client links affect them. A connection that can't be made fails after five seconds at most: go-redis leaves such a limit to
 // the dialer, and closing a FailoverClient waits for a dial that is under way.
 func (l *Lab) Dialer(end string) func(ctx context.Context, network, addr string) (net.Conn, error) {
+	_, at := caller.CalledLabMethod()
+	origin, dial := strings.TrimSuffix(caller.FormatPosition(at), ": "), l.dialer(end)
+	return func(ctx context.Context, network, addr string) (net.Conn, error) {
+		return dial(context.WithValue(ctx, originKey{}, origin), network, addr)
+	}
+}
+
+// dialer is Dialer for the lab's own clients.
+func (l *Lab) dialer(end string) dialFunc {
 	return func(ctx context.Context, _, addr string) (net.Conn, error) {
 		ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 		defer cancel()
@@ -39,6 +50,7 @@ func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
 	// go-redis dials in the background. A failover client that reaches a sentinel after Lab.Close has closed the client subscribes there, and
 	// tries to do so again forever.
 	if l.ctx.Err() != nil {
+		l.noteLateDial(ctx)
 		return nil, ErrClosed
 	}
 	if l.inBubble() {
@@ -49,7 +61,7 @@ func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
 			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: err}
 		}
 	}
-	return l.dial(ctx, end, addr)
+	return l.dialRecorded(ctx, end, addr)
 }
 
 // inBubble reports whether the lab is in a synctest bubble, where waiting for a mutex stops time. A lab in simulated time that has real

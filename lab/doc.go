@@ -56,7 +56,7 @@
 //
 // [Failovers] returns the stages of each failover with their times, and [Lab.WhyNoFailover] the rules that prevent one. For a cluster, use
 // [Elections] and [Lab.WhyNoElection]. [view.View.Suspects] separates masters that are really lost from those that are only suspected. The
-// log of a failed test shows the lab's last events and the end of each node's log, and says if an [Overload] may be the cause.
+// log of a failed test shows what happened (see [Run]), and says if an [Overload] may be the cause.
 //
 // A closed lab leaves nothing behind. If its process is killed, folders may remain, and on Linux processes too; the next lab to start removes
 // them (see [Owner]). Run closes the lab in a test cleanup. To check for leaked goroutines, call t.Cleanup(func() { goleak.VerifyNone(t) })
@@ -139,6 +139,7 @@
 //	internal/history       records what a program believes, for the ledger and the checks
 //	internal/gateway       gives an outside program addresses of its own
 //	internal/forward       what the proxies share
+//	internal/story         tells what happened in a failed test
 //	internal/traffic       tells from connections what a program does
 //
 // The machinery for other people's deployments:
@@ -160,6 +161,7 @@
 //
 // Tests:
 //
+//	examples               a plain test file for each topology
 //	labtest                the suite that every backend must pass
 //	lives                  the soak test
 //	explore/libraries      the search on public Go libraries

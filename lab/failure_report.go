@@ -3,22 +3,43 @@ package lab
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
+	"testing"
 	"unicode/utf8"
 
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/story"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
 
 // How much of each kind, the latest first, goes into the log of a failed test.
 const (
+	maxReportCauses    = 2
 	maxReportEvents    = 40
 	maxReportLogLines  = 8 // lines of each node
 	maxReportKeys      = 20
 	maxReportLineWidth = 200 // characters of a line
 )
+
+// logFailure adds to the log of a failed test what may explain the failure.
+func (l *Lab) logFailure(t testing.TB, clientLog []string, isSearch bool) {
+	s, wantsLogs := l.story.Load(), os.Getenv(logsEnvVar) != ""
+	if s == nil || isSearch {
+		t.Log(l.failureReport(clientLog))
+		return
+	}
+	v := l.freshView()
+	causes := append(l.missingDialerHint(clientLog), whyNoSuccessor(v)...)
+	lines := slices.Concat(story.Short(l.storyLines(), s.began), causes[:min(len(causes), maxReportCauses)])
+	hint := "what happened (" + logsEnvVar + "=1 adds logs and data):"
+	if wantsLogs {
+		hint, lines = "what happened:", append(lines, l.failureReport(clientLog))
+	}
+	t.Log(strings.Join(append([]string{hint}, lines...), "\n"))
+}
 
 // failureReport describes the lab at the end of a test: first what is wrong in it, since that is often the cause, then the latest events, what
 // go-redis logged, and the end of each node's log.
@@ -83,6 +104,11 @@ func (l *Lab) problems(v View) []string {
 	for _, f := range v.Faults {
 		list = append(list, "in force: "+f.String())
 	}
+	return append(lists.Map(list, v.WithNames), whyNoSuccessor(v)...)
+}
+
+// whyNoSuccessor says why nobody replaces a missing master.
+func whyNoSuccessor(v View) (list []string) {
 	for _, k := range v.Watched() {
 		for _, n := range v.Nodes {
 			if w := n.Sentinel.Master(k.Name); w != nil && v.Missed(k) && n.State == StateUp && len(w.Why) > 0 {

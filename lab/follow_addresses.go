@@ -12,7 +12,7 @@ type dialFunc = func(ctx context.Context, network, addr string) (net.Conn, error
 // dialerFollowing is like Dialer, but the present addresses of the nodes go on leading to them when they move, as the host names in a
 // program's configuration do.
 func (l *Lab) dialerFollowing(end string, nodes ...*Node) dialFunc {
-	dial, byAddr := l.Dialer(end), map[string]*Node{}
+	dial, byAddr := l.dialer(end), map[string]*Node{}
 	for _, n := range nodes {
 		byAddr[n.Addr()] = n
 	}
@@ -27,7 +27,7 @@ func (l *Lab) dialerFollowing(end string, nodes ...*Node) dialFunc {
 // clusterService returns a seed address that leads to any node that is up, like a Service of Kubernetes, and a dialer that knows it. A
 // cluster's client can't use dialerFollowing: its seeds are also in its slot map, where an old address must fail.
 func (l *Lab) clusterService(end string) (seeds []string, dial dialFunc) {
-	nodes, plain := l.seedNodes(), l.Dialer(end)
+	nodes, plain := l.seedNodes(), l.dialer(end)
 	if len(nodes) == 0 || !nodes[0].spec.HasOwnIP() {
 		return nil, plain
 	}

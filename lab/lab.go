@@ -50,11 +50,12 @@ type Lab struct {
 	starting         startState
 	startMoment      *Moment // where the lab begins; nil for the beginning
 	crashes          crashReports
-	test             testing.TB         // the test that the lab was started for; nil for none
-	password         string             // see WithPassword
-	clientTLS        *tls.Config        // how clients connect; nil without TLS
-	certHosts        []string           // see CertifiedAs
-	cancel           context.CancelFunc // ends what runs in the background
+	story            atomic.Pointer[testStory] // nil unless the lab runs a simulated test
+	test             testing.TB                // the test that the lab was started for; nil for none
+	password         string                    // see WithPassword
+	clientTLS        *tls.Config               // how clients connect; nil without TLS
+	certHosts        []string                  // see CertifiedAs
+	cancel           context.CancelFunc        // ends what runs in the background
 	ctx              context.Context
 	life             *lifetime.Scope
 	beforeResets     resetHistory

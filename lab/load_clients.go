@@ -27,7 +27,7 @@ func (h loadHost) Client(s load.Shard, reads bool) (c redis.UniversalClient) {
 		c = h.clusterClient(reads)
 	case i == 0 && l.EndpointAddr() != "":
 		c = o.EndpointClient(func(options *redis.Options) {
-			options.PoolSize, options.Dialer = simPoolSize, withStepTimeout(l.Dialer(o.clientName))
+			options.PoolSize, options.Dialer = simPoolSize, withStepTimeout(l.dialer(o.clientName))
 			if l.endpoint.Settings().Setting(backend.EndpointSetting) == "any-master" {
 				options.ConnMaxLifetime = balancedConnLifetime
 			}
@@ -79,7 +79,7 @@ func (h loadHost) sentinelClient(g dataGroup, reads bool) *redis.Client {
 		})
 	}
 	d := &goredis.SentinelDialer{
-		Sentinels: h.servers(sentinels), Name: g.Name, Replicas: reads, DialNode: o.DialHook(l.Dialer(o.clientName)),
+		Sentinels: h.servers(sentinels), Name: g.Name, Replicas: reads, DialNode: o.DialHook(l.dialer(o.clientName)),
 	}
 	if !reads {
 		h.Go(func() { d.Watch(h.life) })

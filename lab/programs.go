@@ -120,7 +120,7 @@ func (h programHost) Dial(ctx context.Context, network, addr string, ownTLS bool
 	if ownTLS { // otherwise the lab does the handshake
 		return l.backend.Dial(ctx, ClientEnd, addr)
 	}
-	return l.Dialer(ClientEnd)(ctx, network, addr)
+	return l.dialer(ClientEnd)(ctx, network, addr)
 }
 
 func (h programHost) NoteMembers(command string, ids []string) {

@@ -33,8 +33,9 @@ func warnOnce(text string) {
 //
 //	l := lab.Run(t, lab.OneToMany(2), inproc.New())
 //
-// If the test fails, its log shows the lab's last events, the end of each node's log, and what go-redis has logged in the meantime. While a
-// test has a lab, go-redis does not log to standard error.
+// If the test fails, its log shows the lab's last events, the end of each node's log, and what go-redis has logged in the meantime. In
+// simulated time, the log has a short story instead, unless REDISLAB_LOGS is set: the faults, and the clients' commands
+// with their results. While a test has a lab, go-redis does not log to standard error.
 //
 // If a node panics, only that node ends, as if it were killed, and the test fails with the node's report. After DEBUG SEGFAULT and the
 // like, which ask for a crash, the test continues.
@@ -57,6 +58,7 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 	}
 	l.test = t
 	l.life.SetTest(t)
+	isSearch := history.Of(t).IsWatched()
 	if history.Of(t) == nil { // a search has bound its own lab
 		l.Ledger().History().Bind(t)
 	}
@@ -79,7 +81,7 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 			}
 		}
 		if clients := stopCapture(); t.Failed() {
-			t.Log(l.failureReport(clients))
+			l.logFailure(t, clients, isSearch)
 		}
 		if note := l.Overload().Note(!t.Failed()).En; note != "" && t.Failed() {
 			t.Log(note)
@@ -99,5 +101,6 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 	if err != nil {
 		t.Fatal(err)
 	}
+	l.beginStory(t, isSearch)
 	return l
 }

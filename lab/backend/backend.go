@@ -158,7 +158,9 @@ func (a Answer) String() string {
 	if a.Cut {
 		words = append(words, "by closing the connection")
 	}
-	if a.Times > 0 {
+	if a.Times == 1 {
+		words = append(words, "(once)")
+	} else if a.Times > 0 {
 		words = append(words, fmt.Sprintf("(%d times)", a.Times))
 	}
 	return strings.Join(words, " ")

@@ -9,6 +9,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/internal/history"
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/story"
 	"redislab/lab/say"
 	"redislab/node/event"
 )
@@ -36,7 +37,7 @@ func lossSummary(lost []*recordedCommand) say.Text {
 func (r runRecord) reachedNewMaster(k *recordedCommand) bool {
 	return r.firstEventAfter(k.at, func(e timedEvent) bool {
 		second, _ := strconv.ParseInt(e.Fields["second"], 10, 64)
-		return isPromotion(e.Event) && e.Fields["replid2"] == k.replID && k.offset+1 < second
+		return story.IsPromotion(e.Event) && e.Fields["replid2"] == k.replID && k.offset+1 < second
 	}) != nil
 }
 
@@ -45,7 +46,7 @@ func (r runRecord) reachedNewMaster(k *recordedCommand) bool {
 func (r runRecord) demotionEvent(k *recordedCommand) *timedEvent {
 	e := r.firstEventAfter(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == event.Role })
 	start := r.firstEventAfter(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == lab.EventStarted })
-	if e == nil || start == nil || r.firstEventAfter(start.at, func(e timedEvent) bool { return isPromotion(e.Event) && e.Fields["replid2"] == k.replID }) != nil {
+	if e == nil || start == nil || r.firstEventAfter(start.at, func(e timedEvent) bool { return story.IsPromotion(e.Event) && e.Fields["replid2"] == k.replID }) != nil {
 		return e
 	}
 	if sync := r.firstEventAfter(start.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == event.ReplicaOnline }); sync != nil && sync.at < e.at {
@@ -57,7 +58,7 @@ func (r runRecord) demotionEvent(k *recordedCommand) *timedEvent {
 // lastingSuccessor returns the replica that has replaced the node of a write and is still a master when the run ends, or "". A run may end
 // before the old master learns of it.
 func (r runRecord) lastingSuccessor(k *recordedCommand) string {
-	e := r.firstEventAfter(0, func(e timedEvent) bool { return isPromotion(e.Event) && e.Fields["replid2"] == k.replID })
+	e := r.firstEventAfter(0, func(e timedEvent) bool { return story.IsPromotion(e.Event) && e.Fields["replid2"] == k.replID })
 	if e == nil || e.Node == k.node || r.firstEventAfter(e.at, func(o timedEvent) bool { return o.Node == e.Node && o.Kind == event.Role && o.Seq > e.Seq }) != nil {
 		return ""
 	}
@@ -82,7 +83,7 @@ func (r runRecord) findLostInFailover(about commandFilter) *finding {
 	}
 	why := say.Textf("%s never received it", "%s 从未收到这次写入", newMaster)
 	if e := r.firstEventAfter(0, func(e timedEvent) bool {
-		return e.Node == newMaster && isPromotion(e.Event) && e.Fields["replid2"] == k.replID
+		return e.Node == newMaster && story.IsPromotion(e.Event) && e.Fields["replid2"] == k.replID
 	}); e != nil && e.at < k.at {
 		why = say.Textf("%s had replaced it at %s", "%s 已在 %s 取代了它", newMaster, formatOffset(e.at))
 	} else if at, ok := r.lastLinkFaultBefore(k.at, k.node, newMaster); ok {
@@ -307,7 +308,7 @@ func (r runRecord) isReplicaAt(node string, at time.Duration) bool {
 	is := r.nodeSpec(node).Follows != ""
 	for _, e := range r.events {
 		if e.Node == node && e.Kind == event.Role && e.at <= at {
-			is = !isPromotion(e.Event)
+			is = !story.IsPromotion(e.Event)
 		}
 	}
 	return is

@@ -107,9 +107,3 @@ func (r runRecord) lateRestartRemedy(id string) Remedy {
 	return Remedy{Directives: []lab.Directive{lab.Set(backend.RestartDelaySetting, delay)},
 		Text: say.Textf("Let the orchestrator wait until a replica has replaced the master (`restart-delay=%s`).", "让编排器等到从节点接替主节点之后再重启（`restart-delay=%s`）。", delay)}
 }
-
-// isDeploymentEvent reports whether an event of the deployment belongs in a timeline.
-func isDeploymentEvent(e lab.Event) bool {
-	return slices.Contains([]string{lab.EventNewIP, lab.EventRestartDue, lab.EventNotLive, lab.EventDiskLost, lab.EventRollout, lab.EventEndpoint}, e.Kind) ||
-		e.Kind == event.Sentinel && e.Fields["name"] == event.Tilt
-}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/internal/story"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -146,7 +147,7 @@ func (p *faultPlayer) awaitTimeOrMoment(ctx context.Context, until time.Duration
 		case e := <-p.events:
 			p.isSettling = p.isSettling || e.Kind == lab.EventSettling
 			p.awaitsRecovery = p.awaitsRecovery || e.Kind == view.EventAwaitingRecovery
-			if isPromotion(e) {
+			if story.IsPromotion(e) {
 				p.lastPromotionAt = e.At.Sub(p.labStartedAt)
 			}
 			if m != "" && momentOf(e) == m || m == momentUnreplicatedWrite && p.hasStoppedWorking() {

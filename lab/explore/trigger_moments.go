@@ -2,6 +2,7 @@ package explore
 
 import (
 	"redislab/lab"
+	"redislab/lab/internal/story"
 	"redislab/node/event"
 )
 
@@ -33,7 +34,7 @@ func momentOf(e lab.Event) Moment {
 		return momentVoteRequest
 	case name == event.ElectedLeader, e.Kind == event.ClusterVote:
 		return momentElected
-	case isPromotion(e):
+	case story.IsPromotion(e):
 		return momentPromotion
 	case e.Kind == event.FullSync, e.Kind == event.Continue:
 		return momentSyncStart
@@ -42,5 +43,3 @@ func momentOf(e lab.Event) Moment {
 	}
 	return ""
 }
-
-func isPromotion(e lab.Event) bool { return e.Kind == event.Role && e.Fields["role"] == "master" }

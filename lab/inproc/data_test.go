@@ -80,6 +80,7 @@ user  hash  "name" "Ann" "age" "7"
 }
 
 func TestFailureShowsTheData(t *testing.T) {
+	t.Setenv("REDISLAB_LOGS", "1")
 	inproc.Bubble(t, func(t *testing.T) {
 		r := &fakeTest{TB: t, failed: true}
 		l := lab.Run(r, lab.OneToOne(), inproc.Sim())

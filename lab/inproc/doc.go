@@ -34,13 +34,15 @@
 //     hangs is aborted after a few seconds, with the goroutine's name, its line and the rule that it breaks.
 //   - A loop that only polls the time never ends, because no time passes while it runs. Make it sleep. After 20 seconds, the test's output
 //     names the loop. [Explore] and [Replay] end such a run after 10 seconds.
+//   - A loop that retries a failing command must sleep too. Otherwise the test is aborted after five seconds.
+//   - If a test only waits for replies without a deadline, it is aborted after a simulated hour and five real seconds.
 //   - A loop that writes nonstop never blocks, because the in-memory network takes no time. Sleep briefly between writes.
 //   - A failover client holds a lock while it asks the sentinels. If goroutines share it, pass it to [lab.Lab.Adopt].
 //   - A go-redis client with default options must connect once (Ping) before its links become slow or lossy, because it
 //     holds a lock during its first handshake. It also holds one while a subscriber reconnects. So the dial of a
 //     PubSub.Channel to a node that is paused or cut off times out at once, and is repeated until the node answers.
-//   - Every goroutine that the test starts must end with the test: loop while t.Context().Err() == nil. Otherwise you get the panic
-//     "deadlock: main bubble goroutine has exited but blocked goroutines remain", which names the goroutine.
+//   - Every goroutine that the test starts must end with the test: loop while t.Context().Err() == nil. Otherwise the test
+//     fails, and names the goroutine or the client that is still open.
 //   - t.Run and t.Parallel don't work inside the body. Put t.Run around Simulate, and simulate one test at a time.
 //   - The clock starts at midnight of 1 January 2000, UTC.
 //

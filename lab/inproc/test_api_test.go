@@ -76,6 +76,7 @@ func TestFailureReport(t *testing.T) {
 // Two of three sentinels are dead. The log must say that the third one finds nobody to agree with, and must still show the kill in spite
 // of the replica's many vain dials.
 func TestFailureNamesTheCause(t *testing.T) {
+	t.Setenv("REDISLAB_LOGS", "1")
 	inproc.Bubble(t, func(t *testing.T) {
 		r := &fakeTest{TB: t}
 		l := lab.Run(r, lab.Sentinel(3, 1), inproc.Sim())

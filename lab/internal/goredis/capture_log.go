@@ -9,6 +9,8 @@ import (
 	"sync"
 
 	"github.com/redis/go-redis/v9"
+
+	"redislab/lab/internal/lifetime"
 )
 
 // logger is go-redis's logger while tests have labs. All clients of a process share it, so it belongs to no single lab.
@@ -55,7 +57,7 @@ func (c *sharedLogger) Printf(_ context.Context, format string, args ...any) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.captures) == 0 {
+	if len(c.captures) == 0 && !strings.Contains(line, lifetime.ErrClosed.Error()) { // a test's clients dial as it ends
 		fmt.Fprintln(os.Stderr, "redis:", line)
 	}
 	concerns := func(h *logCapture) bool {

@@ -63,6 +63,16 @@ func (h *History) Watch(f func(Violation)) {
 	h.watcher = f
 }
 
+// IsWatched reports whether h has a watcher, as in a search. h may be nil.
+func (h *History) IsWatched() bool {
+	if h == nil {
+		return false
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.watcher != nil
+}
+
 // Report tells the watchers of a violation, and returns its error.
 func (h *History) Report(v Violation) error {
 	for ; h != nil; h = h.parent {

@@ -18,6 +18,7 @@ import (
 // A bubble in which somebody waits for a lock does not end: its time stands still, and with it everything that could release the lock.
 // Nobody inside can report that. So the watchdog runs outside, on wall time, and looks at the goroutines.
 const (
+	checksUntilLook     = 5                // checks without progress after which it looks at the goroutines
 	idleChecksUntilHang = 3                // looks in a row that must find no running goroutine
 	busyWarningDelay    = 20 * time.Second // of wall time after which it says who has been running all the time
 )
@@ -56,21 +57,29 @@ type hangWatchdog struct {
 	bubbleName       atomic.Pointer[string] // the bubble's name in stack traces: "synctest bubble 7"
 	simulatedSeconds atomic.Int64           // seconds that have passed inside
 	done             chan struct{}
+	activity         Activity
+	progress         progress
 }
 
 // startWatchdog starts a watchdog for a test. Call it, and the function that it returns, outside of the bubble.
 func startWatchdog(t *testing.T, interval checkInterval, limits wallLimits) (w *hangWatchdog, stop func()) {
 	w = &hangWatchdog{testName: t.Name(), interval: interval, limits: limits, done: make(chan struct{})}
+	activities.Store(w.testName, &w.activity)
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		if hang := w.watch(); hang != "" {
-			panic(w.testName + " hangs: " + hang + "\n\n" + RealTimeHint)
+		hang := w.watch()
+		if strings.HasPrefix(hang, StandsStill) {
+			hang += "\n\n" + RealTimeHint
+		}
+		if hang != "" {
+			panic(w.testName + " hangs: " + hang)
 		}
 	}()
 	return w, func() {
 		close(w.done)
 		<-ended
+		activities.Delete(w.testName)
 	}
 }
 
@@ -107,9 +116,11 @@ func (w *hangWatchdog) watch() string {
 		}
 		if now := w.simulatedSeconds.Load(); now != last {
 			last, stoodFor, still = now, 0, 0
-			continue
 		}
-		if stoodFor < 5*time.Duration(w.interval) {
+		if stuck := w.findStuckClient(stoodFor); stuck != "" {
+			return stuck
+		}
+		if stoodFor < checksUntilLook*time.Duration(w.interval) {
 			continue
 		}
 		blockers, alive := w.findBlockers()
@@ -141,8 +152,8 @@ type goroutine struct {
 
 func (g goroutine) isRunning() bool { return strings.HasPrefix(g.state, "runn") }
 
-// activeGoroutines returns the goroutines of the bubble that keep its time from passing.
-func (w *hangWatchdog) activeGoroutines() (active []goroutine) {
+// goroutines returns the goroutines of the bubble.
+func (w *hangWatchdog) goroutines() (all []goroutine) {
 	bubble := w.bubbleName.Load()
 	if bubble == nil {
 		return nil
@@ -150,13 +161,18 @@ func (w *hangWatchdog) activeGoroutines() (active []goroutine) {
 	buf := make([]byte, 4<<20)
 	for stack := range strings.SplitSeq(string(buf[:runtime.Stack(buf, true)]), "\n\n") {
 		head, frames, _ := strings.Cut(stack, "\n")
-		if bubbleNameIn(head) == *bubble && !strings.Contains(head, "(durable)") {
+		if bubbleNameIn(head) == *bubble {
 			name, state, _ := strings.Cut(head, " [")
 			state, _, _ = strings.Cut(state, ",")
-			active = append(active, goroutine{name, state, frames})
+			all = append(all, goroutine{name, state, frames})
 		}
 	}
-	return active
+	return all
+}
+
+// activeGoroutines returns the goroutines of the bubble that keep its time from passing.
+func (w *hangWatchdog) activeGoroutines() []goroutine {
+	return slices.DeleteFunc(w.goroutines(), func(g goroutine) bool { return strings.Contains(g.state, "(durable)") })
 }
 
 // findBlockers reports whether any goroutine of the bubble runs. If none does, it describes those that keep time from passing, one for each place.

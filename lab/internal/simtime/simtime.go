@@ -25,6 +25,7 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -92,11 +93,24 @@ func runWatched(t *testing.T, interval checkInterval, limits wallLimits, body fu
 	initProcessGlobals()
 	watchdog, stop := startWatchdog(t, interval, limits)
 	defer stop()
+	if interval != workerCheckInterval { // a worker must end, or its leftovers would reach the next schedule
+		defer failForLeftovers(t, watchdog)
+	}
 	synctest.Test(t, func(t *testing.T) {
 		t.Cleanup(func() { time.Sleep(bubbleDrainTime) }) // registered first, so done last
 		t.Cleanup(watchdog.countSimulatedSeconds())
 		body(t)
 	})
+}
+
+// failForLeftovers turns synctest's panic about goroutines that outlive a test into a failure that names them. Defer it.
+func failForLeftovers(t *testing.T, w *hangWatchdog) {
+	reason := recover()
+	if err, ok := reason.(error); ok && strings.Contains(err.Error(), "blocked goroutines remain") {
+		t.Error(w.describeLeftovers())
+	} else if reason != nil {
+		panic(reason)
+	}
 }
 
 // initProcessGlobals creates, outside of the bubble, what the process has only once. If it came from one bubble, it would be fatal in the next.

@@ -100,3 +100,6 @@ func parseCall(args [][]byte) call {
 
 // KindOf returns a command's kind. It is "" for what isn't work, such as PING.
 func KindOf(args [][]byte) Kind { return parseCall(args).kind }
+
+// KeyOf returns a command's first key, or "" if it has none.
+func KeyOf(args [][]byte) string { return parseCall(args).key }

@@ -1,0 +1,165 @@
+package inproc_test
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/lab/internal/testkit"
+	"redislab/lab/view"
+	"redislab/node/testset"
+)
+
+// storyOf returns what the lab logs when a simulated test fails.
+func storyOf(t *testing.T, topology lab.Topology, body func(*testing.T, *lab.Lab)) string {
+	t.Setenv("REDISLAB_LOGS", "")
+	var test *failures
+	inproc.Bubble(t, func(t *testing.T) {
+		test = &failures{TB: t}
+		body(t, lab.Run(test, topology, inproc.Sim()))
+	})
+	return test.text
+}
+
+func ownClient(l *lab.Lab, maxRetries int) *redis.Client {
+	addr := l.MustNode("node-1").Addr()
+	c := redis.NewClient(&redis.Options{Addr: addr, Dialer: l.Dialer("client"), MaxRetries: maxRetries})
+	l.Adopt(c)
+	return c
+}
+
+func TestFailureTellsAShortStory(t *testing.T) {
+	got := storyOf(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		ctx, c := t.Context(), ownClient(l, -1)
+		l.Master(t).Do(ctx, "SET", "seeded-by-the-test", 1)
+		for range 3 {
+			c.Incr(ctx, "visits")
+		}
+		testkit.Must(t, l.Answer("master", lab.Answer{To: "incr", Cut: true, Times: 1}))
+		c.Incr(ctx, "visits")
+		c.LPush(ctx, "visits", "a b")
+		c.BLPop(ctx, time.Second, "jobs")
+	})
+	testkit.Equal(t, "story", got, `what happened (REDISLAB_LOGS=1 adds logs and data):
+ +0.000 s  INCR visits → node-1: 1  (+2 similar)
+ +0.000 s  ▶ node-1 answers incr by closing the connection (once)
+ +0.000 s  INCR visits → node-1: connection lost, no reply
+ +0.000 s  LPUSH visits "a b" → node-1: WRONGTYPE Operation against a key holding the wr…
+ +0.000 s  BLPOP jobs 1 → node-1: nil, after 1.0 s
+`)
+}
+
+func TestLongStoryKeepsItsEnd(t *testing.T) {
+	got := storyOf(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		c := ownClient(l, -1)
+		for key := range strings.SplitSeq("abcdefghijklmnopqrstuvwxyz", "") {
+			c.Get(t.Context(), key)
+		}
+	})
+	lines := strings.Split(strings.TrimSpace(got), "\n")
+	testkit.Equal(t, "second line", lines[1], "(15 earlier lines)")
+	testkit.Equal(t, "from the 13th line on", lines[12:], []string{" +0.000 s  GET z → node-1: nil"})
+}
+
+func TestRecordingShowsTheFailover(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "run.json")
+	t.Setenv("REDISLAB_RECORD", file)
+	var newMaster string
+	inproc.Simulate(t, lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "1000")), func(t *testing.T, l *lab.Lab) {
+		old := l.Master(t)
+		testkit.Must(t, old.Kill())
+		master, err := l.WaitFailover(t.Context(), lab.MyMaster, old.Addr())
+		testkit.Must(t, err)
+		testkit.Must(t, openShop(l).order(t.Context(), "7"))
+		newMaster = master.ID()
+	})
+	var recording view.Recording
+	text, err := os.ReadFile(file)
+	testkit.Must(t, err)
+	testkit.Must(t, json.Unmarshal(text, &recording))
+	frames, story := recording.Frames, recording.Story
+	testkit.Equal(t, "its role at first", frames[0].Node(newMaster).Role, lab.Replica)
+	testkit.Equal(t, "its role at last", frames[len(frames)-1].Node(newMaster).Role, lab.Master)
+	testkit.Equal(t, "first line", story[0].Text.En, "▶ node-1 killed")
+	isOrder := func(line view.StoryLine) bool { return line.Key == "order:7" && line.Node == newMaster }
+	testkit.Equal(t, "the order has a line", slices.ContainsFunc(story, isOrder), true)
+}
+
+// failsWith runs the calling test again in a child process, where body must fail with a short text that has each of want.
+func failsWith(t *testing.T, topology lab.Topology, body func(*testing.T, *lab.Lab), want ...string) {
+	if os.Getenv("TEST_IS_CHILD") != "" {
+		inproc.Simulate(t, topology, body)
+		return
+	}
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.timeout=3m")
+	cmd.Env = append(os.Environ(), "TEST_IS_CHILD=1")
+	out, err := cmd.CombinedOutput()
+	message, _, _ := strings.Cut(string(out), "\ngoroutine ")
+	for _, text := range want {
+		if err == nil || !strings.Contains(message, text) {
+			t.Errorf("want a failure with %q, got %v:\n%s", text, err, out)
+		}
+	}
+}
+
+func TestForgottenCloseIsNamed(t *testing.T) {
+	failsWith(t, lab.Sentinel(3, 1), func(t *testing.T, l *lab.Lab) {
+		options := &redis.FailoverOptions{MasterName: lab.MyMaster, SentinelAddrs: l.AllSentinelAddrs()}
+		options.Dialer = l.Dialer("client")
+		testkit.Must(t, redis.NewFailoverClient(options).Ping(t.Context()).Err())
+	}, "a client is still open: it got its dialer at failure_story_test.go:", "l.Adopt")
+}
+
+func TestForgottenGoroutineIsNamed(t *testing.T) {
+	failsWith(t, lab.Single(), func(*testing.T, *lab.Lab) {
+		go func() { <-make(chan bool) }()
+	}, "a goroutine is still in redislab/lab/inproc_test.TestForgottenGoroutineIsNamed")
+}
+
+func TestEndlessReadIsNamed(t *testing.T) {
+	testset.All.Only(t)
+	failsWith(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		ownClient(l, 0).BLPop(t.Context(), 0, "jobs")
+	}, "a read without a deadline", "failure_story_test.go:")
+}
+
+func TestRetriesWithoutAPauseAreNamed(t *testing.T) {
+	testset.All.Only(t)
+	failsWith(t, lab.OneToOne(), func(t *testing.T, l *lab.Lab) {
+		for c := l.MustNode("node-2").Client(); c.Incr(t.Context(), "visits").Err() != nil; {
+			continue
+		}
+	}, "retries without a pause", "failure_story_test.go:", "INCR visits → node-2: READONLY")
+}
+
+func TestDialsWithoutAPauseAreNamed(t *testing.T) {
+	testset.All.Only(t)
+	failsWith(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		c := ownClient(l, -1)
+		testkit.Must(t, l.Master(t).Kill())
+		for c.Incr(t.Context(), "visits").Err() != nil {
+			continue
+		}
+	}, "retries without a pause", "failure_story_test.go:", "node-1: connection refused")
+}
+
+func TestIdleWorkerIsNoHang(t *testing.T) {
+	testset.All.Only(t)
+	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		c := ownClient(l, 0)
+		go func() {
+			time.Sleep(24 * time.Hour)
+			c.RPush(t.Context(), "jobs", "late")
+		}()
+		testkit.Equal(t, "job", c.BLPop(t.Context(), 0, "jobs").Val(), []string{"jobs", "late"})
+	})
+}

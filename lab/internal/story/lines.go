@@ -1,0 +1,132 @@
+package story
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"redislab/lab/internal/traffic"
+	"redislab/lab/say"
+	"redislab/lab/view"
+)
+
+// Lines returns the story: the events that matter, and between them the commands. Commands that differ only in their
+// IDs share a line, until a fault, a promotion or another outcome comes between them. nameAt returns the ID of the
+// node at an address.
+func (t *Transcript) Lines(events []view.Event, nameAt func(addr string) string) (lines []view.StoryLine) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	exchanges := slices.DeleteFunc(slices.Clone(t.exchanges), func(e *exchange) bool { return e.isHidden })
+	style := styleFor(exchanges)
+	waiting := eventLines(events, nameAt)
+	lineOf := map[similarity]int{}
+	for _, e := range exchanges {
+		for ; len(waiting) > 0 && e.follows(waiting[0]); waiting = waiting[1:] {
+			lines = append(lines, waiting[0])
+			if waiting[0].Kind != view.StoryEvent {
+				clear(lineOf)
+			}
+		}
+		if i, ok := lineOf[e.similarity()]; ok {
+			lines[i].Count++
+			continue
+		}
+		maps.DeleteFunc(lineOf, func(s similarity, _ int) bool { return s.request == e.similarity().request })
+		lineOf[e.similarity()] = len(lines)
+		lines = append(lines, e.line(style))
+	}
+	for i, line := range lines {
+		if line.Count > 1 {
+			lines[i].Text = say.Textf("%s  (+%d similar)", "%s（另有 %d 条类似）", line.Text, line.Count-1)
+		}
+	}
+	return append(lines, waiting...)
+}
+
+// follows reports whether an exchange came after an event. A node refuses connections before its end is an event.
+func (e *exchange) follows(event view.StoryLine) bool {
+	isRefusedByIt := e.name == dialName && event.Kind == view.StoryFault && event.Node == e.Node
+	return event.Seq <= e.seq || isRefusedByIt && event.At.Equal(e.sentAt) && event.Seq == e.seq+1
+}
+
+// similarity is what the commands of one line have in common.
+type similarity struct {
+	request
+	outcome   string
+	isWaiting bool
+}
+
+type request struct{ client, node, name, keyPattern string }
+
+func (e *exchange) similarity() similarity {
+	s := similarity{request{e.Client, e.Node, e.name, traffic.Pattern(e.key)}, e.failure, e.endedAt.IsZero()}
+	if e.name == "WAIT" || e.result.En == "nil" { // here the reply says whether it worked
+		s.outcome = e.result.En
+	}
+	return s
+}
+
+// style says what a story must add to tell its commands apart.
+type style struct{ namesClients, numbersConns bool }
+
+func styleFor(exchanges []*exchange) (s style) {
+	for _, e := range exchanges {
+		s.namesClients = s.namesClients || e.Client != exchanges[0].Client
+		s.numbersConns = s.numbersConns || e.name == "WAIT" // it waits only for its own connection's writes
+	}
+	return s
+}
+
+// minShownWait is the time from which a line says how long its command took.
+const minShownWait = 100 * time.Millisecond
+
+func (e *exchange) line(s style) view.StoryLine {
+	line := view.StoryLine{At: e.sentAt, Seq: e.seq, Kind: view.StoryCommand}
+	line.Client, line.Node, line.Key, line.Count = e.Client, e.Node, e.key, 1
+	result := e.result
+	if took := e.endedAt.Sub(e.sentAt); e.endedAt.IsZero() {
+		result = say.Textf("no reply", "没有回复")
+	} else if took >= minShownWait {
+		result = say.Textf("%s, after %.1f s", "%s，耗时 %.1f 秒", result, took.Seconds())
+	}
+	if e.failure != "" {
+		line.Kind = view.StoryFailedCommand
+	}
+	command, arrow, node := e.text, "→", say.Text{En: e.Node}
+	if s.namesClients {
+		command = strings.TrimPrefix(e.Client, "client-") + ": " + command
+	}
+	if e.name == messageName {
+		arrow = "←"
+	}
+	if s.numbersConns && e.conn > 0 {
+		node = say.Textf("%s (connection %d)", "%s（连接 %d）", e.Node, e.conn)
+	}
+	line.Text = say.Textf("%s %s %s: %s", "%s %s %s：%s", command, arrow, node, result)
+	return line
+}
+
+// maxShortLines leaves room on a terminal of 24 lines for a test's own message.
+const maxShortLines = 12
+
+// Short returns the most telling lines of a story, with their times since began. It first leaves out the steps of
+// failovers, and then the oldest lines.
+func Short(lines []view.StoryLine, began time.Time) (texts []string) {
+	lines = slices.Clone(lines)
+	for i := 0; i < len(lines) && len(lines) > maxShortLines; i++ {
+		if lines[i].Kind == view.StoryEvent {
+			lines = slices.Delete(lines, i, i+1)
+			i--
+		}
+	}
+	if len(lines) > maxShortLines {
+		omitted := len(lines) - maxShortLines + 1
+		texts, lines = []string{fmt.Sprintf("(%d earlier lines)", omitted)}, lines[omitted:]
+	}
+	for _, line := range lines {
+		texts = append(texts, fmt.Sprintf("%+7.3f s  %s", line.At.Sub(began).Seconds(), line.Text.En))
+	}
+	return texts
+}

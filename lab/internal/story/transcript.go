@@ -1,0 +1,118 @@
+// Package story tells what happened in a simulated test: the faults, the clients' commands, where they went and what
+// they got.
+//
+//	transcript := story.NewTranscript(lastSeq, activity)
+//	conn = transcript.Watch(conn, story.Route{Client: "client", Node: "node-1"})
+//	fmt.Print(story.Short(transcript.Lines(events, nameAt), began))
+package story
+
+import (
+	"errors"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"redislab/lab/internal/simtime"
+	"redislab/lab/say"
+)
+
+// maxExchanges is how many of the latest commands a transcript keeps at least.
+const maxExchanges = 2000
+
+// Route names the ends of a connection.
+type Route struct {
+	Client, Node string
+	ToSentinel   bool
+	Origin       string // where the test made the client's dialer, as "file.go:12"; "" for the lab's own clients
+}
+
+// exchange is a command with its result, or a failed attempt to connect.
+type exchange struct {
+	Route
+	conn     int // the connection's number
+	sentAt   time.Time
+	seq      uint64 // of the last event before it
+	name     string // in upper case
+	text     string // as it is typed, shortened
+	key      string
+	isHidden bool // libraries send it by themselves
+
+	endedAt time.Time // zero while it waits
+	result  say.Text
+	failure string // the kind of failure, such as "READONLY"; "" if it worked
+}
+
+// Transcript records the commands of a lab's clients. It is safe for concurrent use.
+type Transcript struct {
+	lastSeq  func() uint64
+	activity *simtime.Activity
+
+	mu        sync.Mutex
+	exchanges []*exchange
+	conns     int
+	hasOwn    bool // a client of the test's own has dialled
+}
+
+// NewTranscript returns an empty transcript. lastSeq returns the number of the lab's latest event. activity may be nil.
+func NewTranscript(lastSeq func() uint64, activity *simtime.Activity) *Transcript {
+	return &Transcript{lastSeq: lastSeq, activity: activity}
+}
+
+// Watch returns the client's end of a connection, with its traffic recorded.
+func (t *Transcript) Watch(c net.Conn, r Route) net.Conn {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.noteClient(r)
+	if !r.ToSentinel && (r.Origin != "" || !t.hasOwn) {
+		t.conns++
+	}
+	return newConn(c, t, r, t.conns)
+}
+
+// NoteFailedDial records that a client could not connect.
+func (t *Transcript) NoteFailedDial(r Route, began time.Time, err error) {
+	var opErr *net.OpError
+	if errors.As(err, &opErr) {
+		err = opErr.Err
+	}
+	e := &exchange{Route: r, sentAt: began, seq: t.lastSeq(), name: dialName, text: dialName}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.noteClient(r)
+	t.add(e)
+	reason := strings.TrimPrefix(err.Error(), "connect: ")
+	t.fail(e, reason, say.Text{En: reason})
+}
+
+// noteClient forgets the lab's own clients once the test uses one of its own: the story is about that one.
+func (t *Transcript) noteClient(r Route) {
+	if r.Origin != "" && !t.hasOwn {
+		t.hasOwn, t.exchanges, t.conns = true, nil, 0
+	}
+}
+
+func (t *Transcript) add(e *exchange) {
+	if e.isHidden || t.hasOwn && e.Origin == "" {
+		return
+	}
+	if len(t.exchanges) == 2*maxExchanges {
+		t.exchanges = slices.Clone(t.exchanges[maxExchanges:])
+	}
+	t.exchanges = append(t.exchanges, e)
+}
+
+func (t *Transcript) succeed(e *exchange, reply string) {
+	e.endedAt, e.result = time.Now(), say.Text{En: reply}
+	if !e.isHidden {
+		t.activity.NoteSuccess()
+	}
+}
+
+func (t *Transcript) fail(e *exchange, kind string, result say.Text) {
+	e.endedAt, e.result, e.failure = time.Now(), result, kind
+	if !e.isHidden {
+		t.activity.NoteFailure(e.text + " → " + e.Node + ": " + result.En)
+	}
+}
