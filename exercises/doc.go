@@ -20,6 +20,9 @@
 //	walkthrough          the steps in the order of the source documents
 //	own                  lessons that are written in Markdown alone
 //	play                 playgrounds and the demo
+//	practice             the exercises in which the learner writes a client
+//	practice/shop        their solutions and tests
+//	suite                runs lessons under go test, on any backend
 //	internal/replkit     helpers for the chapters on replication
 //	internal/clusterkit  helpers for the chapters on the cluster
 //	internal/program     command lines of Redis's own programs

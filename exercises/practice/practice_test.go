@@ -1,0 +1,41 @@
+package practice_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"unicode"
+
+	"redislab/exercises"
+	"redislab/exercises/kit"
+	"redislab/exercises/practice"
+	"redislab/lab/say"
+)
+
+func TestEachExerciseIsComplete(t *testing.T) {
+	files, lessons := practice.Files(), exercises.All()
+	for _, ex := range practice.Exercises() {
+		if starter := files[ex.File]; starter == "" || starter == ex.Solution() {
+			t.Errorf("%s: the learner's %s is missing, or is the solution", ex.ID, ex.File)
+		}
+		if !slices.ContainsFunc(lessons, func(l kit.Exercise) bool { return l.ID == ex.Lesson }) {
+			t.Errorf("%s: there is no lesson %s", ex.ID, ex.Lesson)
+		}
+		if len(ex.Hints) != 2 {
+			t.Errorf("%s has %d hints, want 2", ex.ID, len(ex.Hints))
+		}
+		for _, text := range append([]say.Text{ex.Title, ex.Task, ex.Explanation}, ex.Hints...) {
+			if !strings.ContainsFunc(text.Zh, func(r rune) bool { return unicode.Is(unicode.Han, r) }) {
+				t.Errorf("%s: %q has no Chinese", ex.ID, text.En)
+			}
+		}
+	}
+}
+
+func TestShopKnowsNothingOfTheLab(t *testing.T) {
+	for name, text := range practice.Files() {
+		if !strings.HasSuffix(name, "_test.go") && strings.Contains(text, `"redislab/`) {
+			t.Errorf("%s imports the lab, want plain go-redis", name)
+		}
+	}
+}

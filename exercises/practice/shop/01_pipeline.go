@@ -1,0 +1,43 @@
+package shop
+
+import (
+	"context"
+	"errors"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// Prices reads the keys "price:SKU", which hold a price in cents.
+type Prices struct{ rdb *redis.Client }
+
+func OpenPrices(env Env) *Prices {
+	rdb := redis.NewClient(&redis.Options{Addr: env.Master, Dialer: env.Dialer})
+	env.CloseAtExit(rdb)
+	return &Prices{rdb}
+}
+
+// Lookup returns the prices of some products. It leaves out products that have no price.
+// It returns an error if Redis can't tell.
+func (p *Prices) Lookup(ctx context.Context, skus ...string) (map[string]int, error) {
+	pipe := p.rdb.Pipeline()
+	replies := map[string]*redis.StringCmd{}
+	for _, sku := range skus {
+		replies[sku] = pipe.Get(ctx, "price:"+sku)
+	}
+	// Exec returns the first command's error, and a missing key counts as one. So look at each reply too.
+	if _, err := pipe.Exec(ctx); err != nil && !errors.Is(err, redis.Nil) {
+		return nil, err
+	}
+	prices := map[string]int{}
+	for sku, reply := range replies {
+		cents, err := reply.Int()
+		if errors.Is(err, redis.Nil) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		prices[sku] = cents
+	}
+	return prices, nil
+}

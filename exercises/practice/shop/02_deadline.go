@@ -1,0 +1,24 @@
+package shop
+
+import (
+	"context"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// Shelf reads the keys "stock:SKU", which hold how many items are left.
+type Shelf struct{ rdb *redis.Client }
+
+func OpenShelf(env Env) *Shelf {
+	rdb := redis.NewClient(&redis.Options{
+		Addr: env.Master, Dialer: env.Dialer,
+		ContextTimeoutEnabled: true, // otherwise only ReadTimeout ends a read
+	})
+	env.CloseAtExit(rdb)
+	return &Shelf{rdb}
+}
+
+// Left returns how many items are left. It waits for Redis until the deadline of ctx, and no longer.
+func (s *Shelf) Left(ctx context.Context, sku string) (int, error) {
+	return s.rdb.Get(ctx, "stock:"+sku).Int()
+}

@@ -1,0 +1,28 @@
+package shop
+
+import (
+	"context"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// Payments hears from the payment service, which publishes on the channel "paid:ORDER".
+type Payments struct{ rdb *redis.Client }
+
+func OpenPayments(env Env) *Payments {
+	rdb := redis.NewClient(&redis.Options{Addr: env.Master, Dialer: env.Dialer})
+	env.CloseAtExit(rdb)
+	return &Payments{rdb}
+}
+
+// Await returns the next message about an order's payment, or an error at the deadline of ctx.
+// The shop calls it for every order, all day long.
+func (p *Payments) Await(ctx context.Context, orderID string) (string, error) {
+	sub := p.rdb.Subscribe(ctx, "paid:"+orderID)
+	defer func() { _ = sub.Close() }() // each subscription has a connection of its own
+	msg, err := sub.ReceiveMessage(ctx)
+	if err != nil {
+		return "", err
+	}
+	return msg.Payload, nil
+}

@@ -1,0 +1,35 @@
+package shop
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// Sessions finds the keys "session:ID".
+type Sessions struct{ rdb *redis.ClusterClient }
+
+func OpenSessions(env Env) *Sessions {
+	rdb := redis.NewClusterClient(&redis.ClusterOptions{Addrs: env.Nodes, Dialer: env.Dialer})
+	env.CloseAtExit(rdb)
+	return &Sessions{rdb}
+}
+
+// All returns the key of every session once, in any order. It must not use KEYS, which blocks a node.
+func (s *Sessions) All(ctx context.Context) ([]string, error) {
+	var mu sync.Mutex         // ForEachMaster visits the masters at the same time
+	seen := map[string]bool{} // SCAN may return a key twice
+	err := s.rdb.ForEachMaster(ctx, func(ctx context.Context, master *redis.Client) error {
+		keys := master.Scan(ctx, 0, "session:*", 100).Iterator() // a cursor belongs to one node
+		for keys.Next(ctx) {
+			mu.Lock()
+			seen[keys.Val()] = true
+			mu.Unlock()
+		}
+		return keys.Err()
+	})
+	return slices.Collect(maps.Keys(seen)), err
+}

@@ -1,0 +1,52 @@
+package shop
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/lab"
+)
+
+// waitingService confirms an order once some replicas have it.
+type waitingService struct {
+	rdb      *redis.Client
+	replicas int
+}
+
+func (s waitingService) Place(ctx context.Context, id string) error {
+	pipe := s.rdb.Pipeline()
+	pipe.Set(ctx, "order:"+id, "placed", 0)
+	wait := pipe.Do(ctx, "WAIT", s.replicas, 1000)
+	if _, err := pipe.Exec(ctx); err != nil {
+		return err
+	}
+	if got, _ := wait.Int(); got < s.replicas {
+		return errors.New("too few replicas have the order")
+	}
+	return nil
+}
+
+func (s waitingService) Has(ctx context.Context, id string) (bool, error) {
+	count, err := s.rdb.Exists(ctx, "order:"+id).Result()
+	return count == 1, err
+}
+
+func TestYourTest(t *testing.T) {
+	for _, replicas := range []int{2, 0, 1} {
+		withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
+			env := labEnv(l, "client-shop")
+			rdb := redis.NewFailoverClient(&redis.FailoverOptions{
+				MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer,
+			})
+			env.CloseAtExit(rdb)
+
+			isBroken := replicas < 2
+			if got := losesOrders(t, l, waitingService{rdb, replicas}); got != isBroken {
+				t.Fatalf("the service waits for %d of 2 replicas: losesOrders = %t, want %t", replicas, got, isBroken)
+			}
+		})
+	}
+}

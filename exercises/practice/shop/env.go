@@ -1,0 +1,26 @@
+// Package shop is a small web shop on Redis. Each numbered file is one exercise, and its test breaks Redis under it.
+package shop
+
+import (
+	"context"
+	"net"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// Env tells a part of the shop where Redis is. In production, it would come from the configuration.
+type Env struct {
+	Master   string   // the master's address when the shop starts; a cluster has several, so use Nodes there
+	Replicas []string // the addresses of its replicas
+
+	MasterName string   // the name under which the sentinels know the master
+	Sentinels  []string // the addresses of the sentinels
+
+	Nodes []string // the addresses of a cluster's nodes
+
+	// Dialer connects to the simulated network. Put it in the options of every client.
+	Dialer func(ctx context.Context, network, addr string) (net.Conn, error)
+
+	// CloseAtExit closes a client when the shop shuts down. Call it right after you make a client.
+	CloseAtExit func(redis.UniversalClient)
+}

@@ -1,0 +1,105 @@
+package shop
+
+import (
+	"os"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/lab/proc"
+)
+
+// withLab runs a test in simulated time. With REDISLAB_BACKEND=redis, it runs on the redis-server on your PATH.
+func withLab(t *testing.T, topology lab.Topology, test func(t *testing.T, l *lab.Lab)) {
+	t.Helper()
+	switch backend := os.Getenv("REDISLAB_BACKEND"); backend {
+	case "", "sim":
+		inproc.Simulate(t, topology, test)
+	case "redis":
+		servers, err := proc.Redis()
+		noError(t, "starting Redis", err)
+		test(t, lab.Run(t, topology, servers))
+	default:
+		t.Fatalf("REDISLAB_BACKEND=%s: these tests run on sim or redis", backend)
+	}
+}
+
+// sentinelLab is a master with two replicas and three sentinels, which replace a master after two seconds.
+func sentinelLab() lab.Topology {
+	return lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "2000"), lab.Set("failover-timeout", "5000"))
+}
+
+// clusterLab is three masters with a replica each, which replace a master after two seconds.
+func clusterLab() lab.Topology { return lab.Cluster(3, 1, lab.Set("cluster-node-timeout", "2000")) }
+
+// labEnv returns the configuration of one instance of the shop. Faults know the instance by its name.
+func labEnv(l *lab.Lab, name string) Env {
+	env := Env{MasterName: lab.MyMaster, Sentinels: l.AllSentinelAddrs(), Dialer: l.Dialer(name), CloseAtExit: l.Adopt}
+	for _, n := range l.Nodes() {
+		if !n.Spec().Sentinel {
+			env.Nodes = append(env.Nodes, n.Addr())
+		}
+	}
+	env.Master, env.Replicas = env.Nodes[0], env.Nodes[1:]
+	return env
+}
+
+// killAndReplaceMaster kills the master once its replicas have all data, and waits for the sentinels to replace it.
+func killAndReplaceMaster(t *testing.T, l *lab.Lab) (old *lab.Node) {
+	t.Helper()
+	noError(t, "waiting for the replicas", l.WaitReady(t.Context()))
+	old = l.Master(t)
+	old.Kill()
+	_, err := l.WaitFailover(t.Context(), lab.MyMaster, old.Addr())
+	noError(t, "waiting for the failover", err)
+	return old
+}
+
+// noError ends the test if something that must work has failed.
+func noError(t *testing.T, what string, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatalf("%s: %v", what, err)
+	}
+}
+
+// returnsWithin calls f and returns its error. It ends the test if f takes longer than limit.
+func returnsWithin(t *testing.T, limit time.Duration, what string, f func() error) error {
+	t.Helper()
+	result := make(chan error, 1)
+	go func() { result <- f() }()
+	select {
+	case err := <-result:
+		return err
+	case <-time.After(limit):
+		t.Fatalf("%s has not returned after %s", what, limit)
+		return nil
+	}
+}
+
+// worksWithin calls f until it returns nil. It ends the test if that takes longer than limit.
+func worksWithin(t *testing.T, limit time.Duration, what string, f func() error) {
+	t.Helper()
+	var lastError atomic.Pointer[error]
+	hasWorked := make(chan struct{})
+	go func() {
+		for err := f(); err != nil; err = f() {
+			lastError.Store(&err)
+			if t.Context().Err() != nil {
+				return
+			}
+			time.Sleep(100 * time.Millisecond)
+		}
+		close(hasWorked)
+	}()
+	select {
+	case <-hasWorked:
+	case <-time.After(limit):
+		if err := lastError.Load(); err != nil {
+			t.Fatalf("%s doesn't work within %s: %v", what, limit, *err)
+		}
+		t.Fatalf("%s doesn't work within %s: the call has not returned", what, limit)
+	}
+}

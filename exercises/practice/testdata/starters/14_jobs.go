@@ -1,0 +1,32 @@
+package shop
+
+import (
+	"context"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// Mailer sends the mails that wait in the list "mails". Several workers share that list.
+type Mailer struct{ rdb *redis.Client }
+
+func OpenMailer(env Env) *Mailer {
+	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
+		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer,
+	})
+	env.CloseAtExit(rdb)
+	return &Mailer{rdb}
+}
+
+// Work sends mails until ctx ends. A worker may crash at any moment, and then starts again under the same name.
+// No mail may get lost. Only a mail that was in the middle of a crash may be sent twice.
+func (m *Mailer) Work(ctx context.Context, name string, send func(mail string)) {
+	for ctx.Err() == nil {
+		reply, err := m.rdb.BLPop(ctx, time.Second, "mails").Result()
+		if err != nil {
+			time.Sleep(100 * time.Millisecond)
+			continue
+		}
+		send(reply[1])
+	}
+}

@@ -1,0 +1,36 @@
+package shop
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"redislab/lab"
+)
+
+// Service is somebody else's order service.
+type Service interface {
+	// Place stores an order. If it returns nil, the order must survive a failover. It may refuse an order.
+	Place(ctx context.Context, id string) error
+	// Has reports whether the master has an order.
+	Has(ctx context.Context, id string) (bool, error)
+}
+
+// losesOrders is your test. It reports whether the service loses an order that it has confirmed.
+// The lab has the master node-1, the replicas node-2 and node-3, and three sentinels.
+func losesOrders(t *testing.T, l *lab.Lab, service Service) bool {
+	ctx, old := t.Context(), l.Master(t)
+	noError(t, "Place", service.Place(ctx, "1"))
+	noError(t, "waiting for the replicas", l.WaitReady(ctx))
+
+	old.Kill()
+	_, err := l.WaitFailover(ctx, lab.MyMaster, old.Addr())
+	noError(t, "waiting for the failover", err)
+
+	var isStored bool
+	worksWithin(t, 10*time.Second, "Has", func() (err error) {
+		isStored, err = service.Has(ctx, "1")
+		return err
+	})
+	return !isStored
+}
