@@ -32,6 +32,7 @@
 //	page/handout         the documents' sections, and their claims with our verdicts
 //	page/recap           the summary of the first path
 //	page/follow          redislab watch
+//	page/coding          redislab practice
 //
 // Behind the pages:
 //
@@ -42,6 +43,7 @@
 //	widget               frames, menus, Markdown and word wrap; it knows nothing of Redis
 //	internal/watch       the source of views for redislab watch
 //	internal/kept        stores the nodes of the hands-on lessons
+//	internal/workspace   the learner's own Go module, for redislab practice
 //	internal/savedtest   turns a learner's actions into a Go test
 //
 // Pictures and panes:

@@ -19,6 +19,7 @@ import (
 	"redislab/tui/i18n"
 	"redislab/tui/internal/kept"
 	"redislab/tui/page"
+	"redislab/tui/page/coding"
 	"redislab/tui/page/curriculum"
 	"redislab/tui/page/follow"
 	"redislab/tui/page/handout"
@@ -68,6 +69,8 @@ type Config struct {
 	StartWatching func() follow.Source
 	OnlyWatches   bool // the program begins at that page, and ends with it
 
+	Practice Practice
+
 	// What a teacher has chosen.
 	HasClassPlan   bool          // the first chapter is the plan of the class, and takes the place of the first path
 	FirstLessonID  string        // the ID of the lesson or the demonstration with which the class begins
@@ -87,6 +90,7 @@ type Model struct {
 	modePrompt  *welcome.Model
 	lesson      *lesson.Model
 	watch       *follow.Model
+	practice    *coding.Model
 
 	mouseState
 	wasFinished    bool // the lesson was already finished when it was opened
@@ -117,6 +121,7 @@ func New(cfg Config) *Model {
 	c.Mode, c.Backend, c.CanKeepRunning, c.IsGuest = cmp.Or(cfg.Mode, c.Mode), cfg.Backend, cfg.CanKeepRunning, cfg.IsGuest
 	c.MustAskMode, c.Container, c.ServerVersion, c.SearchFaults = cfg.Mode == "", cfg.Container, cfg.ServerVersion, cfg.SearchFaults
 	c.HasClassPlan, c.CanWatch = cfg.HasClassPlan, cfg.StartWatching != nil && !cfg.IsGuest
+	c.CanPractice = cfg.Practice.Open != nil && !cfg.IsGuest
 	m := &Model{cfg: cfg, common: c, warnsUnsaved: cfg.WhyUnsaved != nil}
 	m.lessonList = curriculum.New(c, cfg.Chapters, cfg.Store, m.missingCapabilities)
 	m.lessonList.SelectNext(cfg.LastLessonID)
@@ -151,6 +156,9 @@ func (m *Model) missingCapabilities(ex kit.Exercise) string {
 func (m *Model) Init() tea.Cmd {
 	if m.cfg.OnlyWatches {
 		return m.openWatch()
+	}
+	if m.cfg.Practice.IsOnlyPage {
+		return m.openPractice()
 	}
 	id := cmp.Or(m.cfg.OpenLessonID, m.firstLesson())
 	if id == "" {
@@ -216,6 +224,8 @@ func (m *Model) navigate(msg tea.Msg) tea.Cmd {
 		return m.openPlayground(msg.Topology)
 	case page.OpenWatch:
 		return m.openWatch()
+	case page.OpenPractice:
+		return m.openPractice()
 	case page.OpenHandout:
 		m.openHandout()
 	case page.OpenDocument:
@@ -255,6 +265,8 @@ func (m *Model) forwardToPage(msg tea.Msg) tea.Cmd {
 	switch key, isKey := msg.(tea.KeyMsg); {
 	case m.watch != nil:
 		cmd = m.watch.Update(msg)
+	case m.practice != nil:
+		cmd = m.practice.Update(msg)
 	case !isKey: // the other pages take only keys
 	case m.modePrompt != nil:
 		cmd = m.modePrompt.Update(key)
@@ -279,6 +291,7 @@ func (m *Model) closePage(at string) {
 		m.selectOpenSection()
 	}
 	m.closeWatch()
+	m.ClosePractice()
 	m.closeLesson()
 	m.lessonList.Select(at)
 	if err := m.cfg.KeptLabs.TakeError(); err != nil {
@@ -390,6 +403,8 @@ func (m *Model) view() string {
 		view = m.lesson.View()
 	case m.watch != nil:
 		view = m.watch.View()
+	case m.practice != nil:
+		view = m.practice.View()
 	case m.modePrompt != nil:
 		view = m.modePrompt.View()
 	case m.recap != nil:

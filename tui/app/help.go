@@ -30,6 +30,8 @@ func (m *Model) helpView() []string {
 		}
 	case m.watch != nil:
 		lines, end = m.helpSection(i18n.HelpWatchHeading.In(lang), page.WatchKeys()), i18n.HelpShowSymbolsHint.In(lang)
+	case m.practice != nil:
+		lines = m.helpSection(i18n.HelpPracticeHeading.In(lang), page.PracticeKeys())
 	case m.lesson == nil && m.recap != nil:
 		lines = m.helpSection(i18n.HelpRecapHeading.In(lang), page.RecapKeys())
 	case m.lesson == nil && m.handout != nil:

@@ -101,6 +101,7 @@ type settings struct {
 	openAsScene                          bool    // open that lesson as a scene, in which the lab acts
 	playground                           *kit.Exercise
 	watching                             *watch.Options    // what to watch at once; nil for the usual pages
+	practice                             *practiceFlags    // the exercises to open at once; nil for the usual pages
 	preferSavedLang                      bool              // the learner's last choice of language takes precedence over lang
 	asciiOnly                            bool              // draw with ASCII characters only
 	lessonDirs                           []string          // folders with lessons written without Go
@@ -131,7 +132,7 @@ func Command() *cobra.Command {
 	f.StringArrayVar(&s.lessonDirs, "lessons", nil, "add your own lessons from `DIR`; see redislab lint --help")
 	addOpenFlags(root, &s)
 	root.AddCommand(demoCommand(&s), tourCommand(&s), playCommand(&s), exploreCommand(&s), drillCommand(&s), explainCommand(&s), whatIfCommand(&s), collectCommand(&s),
-		watchCommand(&s),
+		watchCommand(&s), practiceCommand(&s),
 		listCommand(&s), runCommand(&s), gradeCommand(&s), upCommand(&s), ctlCommand(), lintCommand(&s), serveCommand(&s),
 		reportCommand(&s), programsCommand(&s), versionCommand())
 	return root

@@ -103,7 +103,10 @@ func openTUI(ctx context.Context, s settings) (err error) {
 		own, _ := watchOptions(nil, connectFlags{timeout: collect.DefaultTimeout}) // these flags are valid
 		return watch.Start(ctx, *cmp.Or(s.watching, &own))
 	}
+	flags := cmp.Or(s.practice, new(practiceFlags))
+	cfg.Practice = app.Practice{Open: flags.opener, IsOnlyPage: s.practice != nil, ExerciseID: flags.exerciseID}
 	screen := app.New(cfg)
+	defer screen.ClosePractice()
 	if err = runScreen(ctx, os.Stdin, screen, tea.WithMouseCellMotion()); err != nil || !screen.KeepsLabRunning() {
 		return err
 	}

@@ -67,6 +67,7 @@ const (
 	DismissStopped
 	AddNodes
 	EnterPassword
+	PlayRun
 )
 
 // Binding is one line of a key map: keys, how they are shown, and what they do. Label is a function because the

@@ -77,3 +77,23 @@ func WatchKeys() KeyMap {
 		bind(ShowHelp, "?", i18n.HelpKeyLabel.In, "?", "f1"),
 	}
 }
+
+// PracticeKeys are the keys of the page on which the learner writes a client.
+func PracticeKeys() KeyMap {
+	scroll := i18n.ScrollKeys.In
+	return KeyMap{
+		bind(PrimaryAction, "enter", i18n.PracticeEnterKey.In, "enter", " "),
+		bind(AskHint, "h", i18n.PracticeHintKey.In, "h"),
+		bind(PlayRun, "p", i18n.PracticePlayKey.In, "p"),
+		bind(SolveStep, "s", i18n.PracticeSolutionKey.In, "s"),
+		bind(LaterStep, "←→", i18n.PracticeExerciseKey.In, "right"),
+		bind(EarlierStep, "←", i18n.PracticeExerciseKey.In, "left"),
+		bind(Down, "↑↓", scroll, "down"),
+		bind(Up, "↑", scroll, "up"),
+		bind(PageUp, "pgup", scroll, "pgup"),
+		bind(PageDown, "pgdn", scroll, "pgdown"),
+		bind(GoBack, "q", i18n.BackKeyLabel.In, "q", "esc"),
+		bind(ToggleLang, "L", i18n.OtherLanguageName.In, "L"),
+		bind(ShowHelp, "?", i18n.HelpKeyLabel.In, "?", "f1"),
+	}
+}

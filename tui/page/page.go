@@ -49,6 +49,7 @@ type Common struct {
 	ServerVersion  string        // the real server: "Valkey 8.0.1"; "" for our nodes
 	CanKeepRunning bool          // the lab may keep running when the program's screen closes
 	CanWatch       bool          // the learner may look at this machine's own Redis processes
+	CanPractice    bool          // the learner may run their own Go code on this machine
 	IsGuest        bool          // the learner has no access to the machine apart from this program
 	Container      string        // the container that the nodes run in, as docker exec calls it; "" for none
 	SearchFaults   FaultSearcher // nil where learners may not search
@@ -173,6 +174,8 @@ type (
 	}
 	// OpenWatch opens the page that follows the user's own nodes.
 	OpenWatch struct{}
+	// OpenPractice opens the exercises in which the learner writes a client.
+	OpenPractice struct{}
 	// OpenDemo starts the demonstration.
 	OpenDemo struct{}
 	// ContinueAfterDemo continues after the demonstration: at the start screen, or with the plan of the class.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/charmbracelet/bubbles/key"
 
@@ -22,7 +21,6 @@ const (
 	minPictureWidth = 72
 	minCardWidth    = 26
 	cardHeight      = 3
-	captionTime     = 15 * time.Second // for which the picture tells of an election that is over
 )
 
 // groupTarget is the ID of the group whose card is under the pointer.
@@ -106,28 +104,9 @@ func (m *Model) card(g watch.Group, box widget.Box) []string {
 func (m *Model) picture(g watch.Group, box widget.Box) []string {
 	c := m.common
 	width, height := box.InnerSize()
-	scene := topo.Scene{View: g.View, Election: electionOf(g), BeatProgress: 1, FromOutside: true}
+	scene := topo.Scene{View: g.View, Election: lanes.Current(g.Failovers, g.View), BeatProgress: 1, FromOutside: true}
 	scene.IsCluster = g.Kind == watch.Cluster || g.Kind == watch.Unjoined
 	return box.Render(c.Theme, m.stages[g.ID].Draw(scene, c.Theme, c.Lang, width, height))
-}
-
-// electionOf returns the election that is about to begin, is going on, or has just ended.
-func electionOf(g watch.Group) (e lanes.Election) {
-	if len(g.Failovers) > 0 {
-		f := g.Failovers[len(g.Failovers)-1]
-		e = lanes.ElectionOf(f, g.View).WithoutStale(g.View)
-		last := len(e.Beats) - 1
-		for last > 0 && e.Beats[last].At.IsZero() {
-			last--
-		}
-		if (e.IsOver || e.HasPromoted()) && last >= 0 && g.View.At.Sub(e.Beats[last].At) > captionTime {
-			e = lanes.Election{}
-		}
-	}
-	if next, waits := lanes.PendingElection(g.View); waits && (len(e.Beats) == 0 || e.IsOver || e.OldMaster != next.OldMaster) {
-		return next
-	}
-	return e
 }
 
 func (m *Model) emptyLines(height int) []string {

@@ -135,6 +135,11 @@ func (m *StartScreen) learnEntries(demo func(w, h int) []string) (all []menuEntr
 	}
 	all = append(all, menuEntry{"d", i18n.MenuDemo.In(lang), demoNote, i18n.AboutDemo.In(lang), demo, page.OpenDemo{}})
 	all = append(all, path, m.documentsEntry())
+	if m.common.CanPractice {
+		all = append(all, menuEntry{
+			"g", i18n.MenuPractice.In(lang), "Go", i18n.AboutPractice.In(lang), m.exerciseList, page.OpenPractice{},
+		})
+	}
 	if m.common.CanWatch {
 		all = append(all, menuEntry{"f", i18n.MenuFollowTutorial.In(lang), i18n.MenuOwnShellNote.In(lang), i18n.AboutFollowing.In(lang), demo, page.OpenWatch{}})
 	}

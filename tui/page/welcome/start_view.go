@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"redislab/exercises/kit"
+	"redislab/exercises/practice"
 	"redislab/lab"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
@@ -145,6 +146,14 @@ func topologySymbols(t lab.Topology) string {
 
 func (m *StartScreen) pathList(w, h int) []string {
 	return m.lessonList(m.course.PathLessons(), m.course.NextOnPath(), w, h)
+}
+
+func (m *StartScreen) exerciseList(w, h int) []string {
+	var lines []string
+	for _, ex := range practice.Exercises() {
+		lines = append(lines, m.common.Theme.Faint.Render(fmt.Sprintf("%2d ", ex.Number))+ex.Title.In(m.common.Lang))
+	}
+	return splitIntoColumns(lines, w, h)
 }
 
 // lessonList lists lessons, and marks the finished ones and the next.

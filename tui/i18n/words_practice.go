@@ -1,0 +1,41 @@
+package i18n
+
+// The page of redislab practice.
+var (
+	MenuPractice  = text("Write a client", "编写客户端")
+	AboutPractice = text("Fix a small shop's Go code until it survives each fault. You edit `~/redislab-practice` "+
+		"in your own editor, and each save runs a test.",
+		"修改一家小商店的 Go 代码，让它经受住各种故障。你在自己的编辑器中修改 `~/redislab-practice`，每次保存都会运行测试。")
+	HelpPracticeHeading = text("While you write a client", "编写客户端时")
+
+	PracticeTitle     = text("Practice", "编程练习")
+	PracticeEdit      = text("Edit and save", "编辑并保存")
+	PracticePassedFmt = text("%d/%d passed", "已通过 %d/%d")
+	PracticeLessonFmt = text("The lesson behind it: `redislab %s`", "相关课程：`redislab %s`")
+	PracticeHints     = text("Hints", "提示")
+	PracticeSolution  = text("Our solution", "参考解答")
+	PracticeError     = text("Error", "错误")
+	PracticeYourRun   = text("Your run", "你的运行")
+	PracticeStory     = text("What happened", "经过")
+	PracticeWellDone  = text("Your code passes. Here is what our solution does:", "你的代码通过了。参考解答是这样做的：")
+	PracticeAllDone   = text("You have passed every exercise. Here is what our last solution does:",
+		"你已通过全部练习。最后一题的参考解答是这样做的：")
+
+	PracticeRunningFmt   = text("Compiling and testing… %d s", "正在编译和测试… %d 秒")
+	PracticeRecordingFmt = text("Running the test again to record it… %d s", "正在重新运行测试并录制… %d 秒")
+	PracticeFirstBuild   = text("The first run compiles the lab, which can take two minutes. Later runs take seconds.",
+		"第一次运行要编译实验环境，可能需要两分钟。之后每次只需几秒。")
+
+	PracticeEnterKey    = text("test again, or go on", "重新测试，或继续")
+	PracticeNextKey     = text("next exercise", "下一题")
+	PracticeRetryKey    = text("try again", "重试")
+	PracticeResultKey   = text("result", "结果")
+	PracticeExerciseKey = text("exercise", "换题")
+	PracticeHintKey     = text("hint", "提示")
+	PracticeSolutionKey = text("solution", "解答")
+	PracticePlayKey     = text("play the run", "播放运行")
+	PracticeStepKey     = text("step", "单步")
+	PracticePauseKey    = text("pause", "暂停")
+	PracticeResumeKey   = text("resume", "继续")
+	PracticeAgainKey    = text("play again", "重新播放")
+)

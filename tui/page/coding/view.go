@@ -1,0 +1,197 @@
+package coding
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/charmbracelet/bubbles/key"
+
+	"redislab/lab/say"
+	"redislab/tui/i18n"
+	"redislab/tui/internal/workspace"
+	"redislab/tui/page"
+	"redislab/tui/widget"
+)
+
+// slowJob is the time after which the page explains a wait.
+const slowJob = 8 * time.Second
+
+// View draws the page.
+func (m *Model) View() string {
+	c := m.common
+	if m.replay != nil {
+		return c.Screen(slices.Concat([]string{m.header()}, m.replay.view(c, c.Height-2), []string{m.footer()}))
+	}
+	top := m.layOut()
+	pane := m.pager.View(c.Theme)
+	if len(m.pager.Text) == 0 { // the pager would count its lines
+		pane = widget.Box{Title: m.pager.Title, Width: c.Width, Height: len(pane), Focused: true}.Render(c.Theme, nil)
+	}
+	return c.Screen(slices.Concat(top, pane, []string{m.footer()}))
+}
+
+// layOut fills the pane, and returns the lines above it.
+func (m *Model) layOut() []string {
+	c := m.common
+	top := []string{m.header()}
+	if m.workspace != nil {
+		ex := m.exercises[m.current]
+		top = append(top, widget.Indent(" ", c.Markdown.Lines(ex.Task.In(c.Lang), c.Width-2))...)
+		edit := " " + i18n.PracticeEdit.In(c.Lang) + " " + c.Theme.Accent.Render(withTilde(m.workspace.Path(ex)))
+		top = append(top, widget.WrapLines(edit, c.Width)...)
+	}
+	title, lines := m.pane(c.Width - 4)
+	m.pager.Title = title
+	m.pager.SetSize(c.Width, c.Height-len(top)-1)
+	m.pager.SetText(lines, false)
+	return top
+}
+
+func withTilde(path string) string {
+	home, err := os.UserHomeDir()
+	if rest, isInHome := strings.CutPrefix(path, home+"/"); isInHome && err == nil {
+		return "~/" + rest
+	}
+	return path
+}
+
+func (m *Model) header() string {
+	c := m.common
+	crumbs := []string{i18n.PracticeTitle.In(c.Lang)}
+	if m.workspace == nil {
+		return c.Header(crumbs)
+	}
+	ex := m.exercises[m.current]
+	crumbs = append(crumbs, fmt.Sprintf("%d. %s", ex.Number, ex.Title.In(c.Lang)))
+	progress := fmt.Sprintf(i18n.PracticePassedFmt.In(c.Lang), m.countPassed(), len(m.exercises))
+	if !c.IsWide() {
+		return c.Header(crumbs, progress)
+	}
+	var marks strings.Builder
+	for i, other := range m.exercises {
+		switch {
+		case i == m.current:
+			marks.WriteString("●")
+		case slices.Contains(m.passed, other.ID):
+			marks.WriteString("✓")
+		default:
+			marks.WriteString("○")
+		}
+	}
+	return c.Header(crumbs, marks.String(), progress)
+}
+
+func (m *Model) countPassed() (count int) {
+	for _, ex := range m.exercises {
+		if slices.Contains(m.passed, ex.ID) {
+			count++
+		}
+	}
+	return count
+}
+
+// pane returns the title and the text of the lower pane.
+func (m *Model) pane(width int) (title string, lines []string) {
+	c := m.common
+	switch {
+	case m.shown == page.AskHint:
+		return i18n.PracticeHints.In(c.Lang), m.hintLines(width)
+	case m.shown == page.SolveStep:
+		ex := m.exercises[m.current]
+		code := strings.Split(strings.ReplaceAll(strings.TrimSpace(ex.Solution()), "\t", "  "), "\n")
+		explanation := c.Markdown.Lines(ex.Explanation.In(c.Lang), width)
+		return i18n.PracticeSolution.In(c.Lang), slices.Concat(explanation, []string{""}, code)
+	case m.job != nil:
+		return m.busyPane(width)
+	case m.err != nil:
+		return i18n.PracticeError.In(c.Lang), widget.WrapLines(widget.StripControls(say.In(c.Lang, m.err)), width)
+	case m.attempt == nil:
+		return "", nil
+	case m.hasPassed():
+		return "✓ " + m.attempt.Outcome.Text().In(c.Lang), m.passedLines(width)
+	}
+	return "✗ " + m.attempt.Outcome.Text().In(c.Lang), m.outputLines(width)
+}
+
+func (m *Model) busyPane(width int) (title string, lines []string) {
+	c, took := m.common, time.Duration(m.job.ticks)*tickInterval
+	activity := i18n.PracticeRunningFmt
+	if m.job.isRecording {
+		activity = i18n.PracticeRecordingFmt
+	}
+	if took > slowJob && m.attempt == nil {
+		lines = widget.WrapStyled(c.Theme.Faint, i18n.PracticeFirstBuild.In(c.Lang), width)
+	}
+	return fmt.Sprintf(activity.In(c.Lang), int(took.Seconds())), lines
+}
+
+func (m *Model) hintLines(width int) (lines []string) {
+	c, ex := m.common, m.exercises[m.current]
+	for i, hint := range ex.Hints[:m.hints] {
+		lines = append(lines, c.Markdown.Lines(fmt.Sprintf("**%d/%d** %s", i+1, len(ex.Hints), hint.In(c.Lang)), width)...)
+		lines = append(lines, "")
+	}
+	return append(lines, c.Markdown.Lines(fmt.Sprintf(i18n.PracticeLessonFmt.In(c.Lang), ex.Lesson), width)...)
+}
+
+func (m *Model) passedLines(width int) []string {
+	c, ex := m.common, m.exercises[m.current]
+	verdict := i18n.PracticeWellDone
+	if m.countPassed() == len(m.exercises) {
+		verdict = i18n.PracticeAllDone
+	}
+	lines := append(widget.WrapStyled(c.Theme.Good, verdict.In(c.Lang), width), "")
+	lines = append(append(lines, c.Markdown.Lines(ex.Explanation.In(c.Lang), width)...), "")
+	return append(lines, c.Markdown.Lines(fmt.Sprintf(i18n.PracticeLessonFmt.In(c.Lang), ex.Lesson), width)...)
+}
+
+// outputLines draws a failure. Its first line says what is wrong, and the others how it came about.
+func (m *Model) outputLines(width int) (lines []string) {
+	t := m.common.Theme
+	for i, line := range m.attempt.Output {
+		line = widget.StripControls(strings.ReplaceAll(line, "\t", "  "))
+		switch {
+		case i == 0 || m.attempt.Outcome == workspace.DoesNotCompile:
+			lines = append(lines, widget.WrapStyled(t.Bad, line, width)...)
+		case strings.Contains(line, "▶"):
+			lines = append(lines, t.Warn.Render(line))
+		default:
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+func (m *Model) footer() string {
+	c := m.common
+	var hints []key.Binding
+	offer := func(isOfUse bool, action page.Action, label say.Text) {
+		if isOfUse {
+			hints = append(hints, m.keys.FooterHint(c.Lang, action, label.In(c.Lang)))
+		}
+	}
+	if m.replay != nil {
+		offer(true, page.PrimaryAction, m.replay.enterLabel())
+		offer(true, page.LaterStep, i18n.PracticeStepKey)
+		offer(true, page.GoBack, i18n.BackKeyLabel)
+		return c.Footer(hints...)
+	}
+	_, hasNext := m.nextToDo()
+	isOpen, showsResult := m.workspace != nil, m.shown == page.NoAction
+	offer(!showsResult, page.PrimaryAction, i18n.PracticeResultKey)
+	offer(showsResult && hasNext, page.PrimaryAction, i18n.PracticeNextKey)
+	offer(!isOpen && m.job == nil, page.PrimaryAction, i18n.PracticeRetryKey)
+	offer(isOpen && !m.hasPassed(), page.AskHint, say.Text{})
+	offer(m.canPlay(), page.PlayRun, say.Text{})
+	offer(!m.pager.AtEnd(), page.Down, say.Text{})
+	offer(isOpen, page.SolveStep, say.Text{})
+	offer(isOpen, page.LaterStep, say.Text{})
+	offer(showsResult && m.Quits, page.GoBack, i18n.QuitKeyLabel)
+	offer(showsResult && !m.Quits, page.GoBack, say.Text{})
+	offer(true, page.ToggleLang, say.Text{})
+	offer(true, page.ShowHelp, say.Text{})
+	return c.Footer(hints...)
+}
