@@ -52,7 +52,12 @@ func (s *Stage) trackReshard(v view.View) {
 	if len(owners) == 0 {
 		return
 	}
-	if from, to, count := s.slotsMovedSince(owners, v.At.Sub(r.activeAt) < reshardLingerTime); count > 0 {
+	from, to, count := s.slotsMovedSince(owners, v.At.Sub(r.activeAt) < reshardLingerTime)
+	seemsUndone := count > 0 && s.isSameReshard(to, from)
+	if seemsUndone && !v.Node(r.from).Answers() {
+		owners, count = r.owners, 0 // the source waits in MIGRATE, and not all nodes have heard of the last slots
+	}
+	if count > 0 {
 		isLate := r.hasEnded && r.movedSlots < r.finalCount // most nodes have only now heard of its last slots
 		if !isLate || !s.isSameReshard(from, to) || !s.IsResharding(v) {
 			s.continueReshard(v, from, to)

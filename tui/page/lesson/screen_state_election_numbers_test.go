@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"redislab/lab"
 	"redislab/node/event"
@@ -68,13 +69,15 @@ func isTimeOfAnEvent(events []lab.Event, seconds float64) bool {
 		lab.EventKilled, lab.EventStopped, lab.EventPaused, lab.EventFault, lab.EventNewIP, lab.EventOutage,
 		event.ClusterPFail, event.ClusterElection,
 	}
-	for i, first := range events {
+	for _, first := range events {
 		name := first.Fields["name"]
 		if !slices.Contains(beginnings, first.Kind) && name != "+sdown" && name != "+try-failover" {
 			continue
 		}
-		isAtThatTime := func(e lab.Event) bool { return math.Abs(e.At.Sub(first.At).Seconds()-seconds) < rounding }
-		if slices.ContainsFunc(events[i:], isAtThatTime) {
+		waited, _ := time.ParseDuration(first.Fields["waited"]) // an outage begins when its first write was sent
+		began := first.At.Add(-waited)
+		isAtThatTime := func(e lab.Event) bool { return math.Abs(e.At.Sub(began).Seconds()-seconds) < rounding }
+		if slices.ContainsFunc(events, isAtThatTime) {
 			return true
 		}
 	}

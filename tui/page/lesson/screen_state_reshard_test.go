@@ -78,6 +78,8 @@ type reshardTruth struct {
 	targetShard []string
 	moved       int // slots that a master of the target's shard has taken from the source
 
+	sourceWaitedAt time.Time // when the source may last have waited for the target
+
 	movedBefore int       // until changedAt
 	changedAt   time.Time // of moved
 	hasOrphans  bool      // the target took slots that its successor doesn't have, so the cluster has a fourth shard without a master

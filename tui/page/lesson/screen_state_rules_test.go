@@ -175,6 +175,13 @@ func (x *groundTruth) isRunning(id string) bool { return x.lab.MustNode(id).Stat
 
 // majorityReaches reports whether a majority reaches a node: of the sentinels if there are any, else of the masters.
 func (x *groundTruth) majorityReaches(id string) bool {
+	source, target := x.reshard.from, x.reshard.to
+	if id == source && x.lab.MustNode(target).State() != lab.StateKilled && !x.majorityReaches(target) {
+		x.reshard.sourceWaitedAt = time.Now()
+	}
+	if id == source && time.Since(x.reshard.sourceWaitedAt) < 500*time.Millisecond { // until the frame after the repair
+		return false // it answers nobody while it waits in MIGRATE for a silent target
+	}
 	voters, reach := 0, 0
 	for _, n := range x.lab.Nodes() {
 		if !n.Spec().Sentinel && !(n.Spec().Cluster && x.masters[n.ID()]) {
