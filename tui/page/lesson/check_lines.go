@@ -27,11 +27,27 @@ func (m *stepModel) checkLines(w, h int) []string {
 		all[i] = i
 	}
 	lines := m.fitChecks(all, w, h)
+	if len(lines) > h && m.panes.sideBySide() {
+		lines = m.checksWithCallsOnly(w)
+	}
 	if note := m.overloadNote(); note != "" {
 		lines = append(append(lines, ""), widget.WrapLines(t.Warn.Render(note), w)...)
 	}
 	if m.phase == phaseFailed && m.shouldRecheck() {
 		lines = append(append(lines, ""), widget.WrapLines(t.Faint.Render(i18n.KeepsChecking.In(lang)), w)...)
+	}
+	return lines
+}
+
+// checksWithCallsOnly returns the checks in brief, and only the name of a passed check that has made no go-redis call.
+func (m *stepModel) checksWithCallsOnly(w int) (lines []string) {
+	results := m.results()
+	for i := range m.current().Checks {
+		own := m.linesOfCheck(i, w, inBrief)
+		if i < len(results) && results[i].OK && assertions.ProofsOf(results[i], m.common.Lang)[0].Call == "" {
+			own = own[:1]
+		}
+		lines = append(lines, own...)
 	}
 	return lines
 }
@@ -54,10 +70,11 @@ func (m *stepModel) linesOfCheck(i, w int, detail resultDetail) []string {
 		return slices.Concat(name, proof, seen)
 	}
 	lines := []string{m.common.Theme.Good.Render("✓ ") + widget.Truncate(m.checkName(m.current().Checks[i]), w-2)}
-	if m.panes.sideBySide() { // the checks' own pane is too narrow to cut more
+	proofs := assertions.ProofsOf(m.results()[i], m.common.Lang)
+	if m.panes.sideBySide() && proofs[0].Call != "" { // the checks' own pane is too narrow to cut a call
 		return slices.Concat(lines, proof, seen[:min(1, len(seen))])
 	}
-	for _, p := range assertions.ProofsOf(m.results()[i], m.common.Lang) {
+	for _, p := range proofs {
 		lines = append(lines, "  "+p.Line(m.common.Theme, w-2))
 	}
 	return append(lines, seen[:min(1, len(seen))]...)
