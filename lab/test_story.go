@@ -63,7 +63,7 @@ func (l *Lab) dialRecorded(ctx context.Context, end, addr string) (net.Conn, err
 	if s == nil || l.clientTLS != nil {
 		return l.dial(ctx, end, addr)
 	}
-	n, began := l.Node(l.addresses.NodeIDs()[addr]), time.Now()
+	n := l.Node(l.addresses.NodeIDs()[addr])
 	conn, err := l.dial(ctx, end, addr)
 	if n == nil { // a server of the test's own
 		return conn, err
@@ -71,7 +71,7 @@ func (l *Lab) dialRecorded(ctx context.Context, end, addr string) (net.Conn, err
 	route := story.Route{Client: end, Node: n.ID(), ToSentinel: n.spec.Sentinel}
 	route.Origin, _ = ctx.Value(originKey{}).(string)
 	if err != nil {
-		s.transcript.NoteFailedDial(route, began, err)
+		s.transcript.NoteFailedDial(route, err)
 		return nil, err
 	}
 	return s.transcript.Watch(conn, route), nil

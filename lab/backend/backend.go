@@ -149,13 +149,18 @@ type Answer struct {
 // String describes the answer: "get cart:* by an error: LOADING …, 2 times".
 func (a Answer) String() string {
 	words := []string{strings.TrimSpace(a.To + " " + a.Key)}
+	if words[0] == "*" {
+		words[0] = "any command with a key"
+	}
 	if a.Late > 0 {
 		words = append(words, "after "+a.Late.String())
 	}
 	if a.Error != "" {
 		words = append(words, "by an error: "+a.Error)
 	}
-	if a.Cut {
+	if a.Cut && a.Error == "" {
+		words = append(words, "by running it and closing the connection")
+	} else if a.Cut {
 		words = append(words, "by closing the connection")
 	}
 	if a.Times == 1 {

@@ -51,9 +51,9 @@ func TestFailureTellsAShortStory(t *testing.T) {
 	})
 	testkit.Equal(t, "story", got, `what happened (REDISLAB_LOGS=1 adds logs and data):
  +0.000 s  INCR visits → node-1: 1  (+2 similar)
- +0.000 s  ▶ node-1 answers incr by closing the connection (once)
+ +0.000 s  ▶ node-1 answers incr by running it and closing the connection (once)
  +0.000 s  INCR visits → node-1: connection lost, no reply
- +0.000 s  LPUSH visits "a b" → node-1: WRONGTYPE Operation against a key holding the wr…
+ +0.000 s  LPUSH visits "a b" → node-1: WRONGTYPE Operation against a key holding the wrong kind…
  +0.000 s  BLPOP jobs 1 → node-1: nil, after 1.0 s
 `)
 }

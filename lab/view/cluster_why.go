@@ -2,6 +2,7 @@ package view
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"redislab/lab/say"
@@ -49,9 +50,14 @@ func WhyNoSuccessor(v View, master string) say.Text {
 	reasons := ElectionBlockers(v, master)
 	replicas := slices.DeleteFunc(ClusterNodes(v), func(n NodeView) bool { return n.MasterID != master })
 	for _, n := range append(replicas, ClusterNodes(v)...) {
-		if list := reasons[n.ID]; len(list) > 0 {
-			return say.Textf(" (%s: %s)", "（%s：%s）", n.ID, list[0].Text())
+		list := reasons[n.ID]
+		if len(list) == 0 {
+			continue
 		}
+		if strings.HasPrefix(list[0].Text().En, n.ID+": ") { // a replica's reason names the replica
+			return say.Textf(" (%s)", "（%s）", list[0].Text())
+		}
+		return say.Textf(" (%s: %s)", "（%s：%s）", n.ID, list[0].Text())
 	}
 	return say.Text{}
 }

@@ -36,5 +36,6 @@ const (
 	StoryPromotion     StoryKind = "promotion" // a node became a master
 	StoryEvent         StoryKind = "event"     // another step of a failover
 	StoryCommand       StoryKind = "command"
+	StoryIdleWait      StoryKind = "idle-wait" // a blocking command that got nothing
 	StoryFailedCommand StoryKind = "failed-command"
 )

@@ -57,7 +57,8 @@ func (c *sharedLogger) Printf(_ context.Context, format string, args ...any) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.captures) == 0 && !strings.Contains(line, lifetime.ErrClosed.Error()) { // a test's clients dial as it ends
+	isAboutClosing := strings.Contains(line, lifetime.ErrClosed.Error()) || strings.Contains(line, redis.ErrClosed.Error())
+	if len(c.captures) == 0 && !isAboutClosing { // a test's clients may be dialling when it ends
 		fmt.Fprintln(os.Stderr, "redis:", line)
 	}
 	concerns := func(h *logCapture) bool {

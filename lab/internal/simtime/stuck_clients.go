@@ -107,7 +107,8 @@ func (w *hangWatchdog) describeLeftovers() string {
 		places = creators
 	}
 	return "goroutines are still running five simulated minutes after the test:\n" + strings.Join(distinct(places), "\n") +
-		"\nClose each client, or pass it to l.Adopt. End your goroutines when t.Context() ends."
+		"\nClose each client and subscription; l.Adopt closes a client for you." +
+		"\nEnd your goroutines when t.Context() ends."
 }
 
 // userPlace returns the innermost call in the user's own code, or "" if the goroutine has none.

@@ -229,7 +229,7 @@ const (
 	maxScriptWidth  = 6
 	maxCommandWidth = 36
 	maxReplyWidth   = 24
-	maxErrorWidth   = 48
+	maxErrorWidth   = 56
 )
 
 func commandText(name string, args [][]byte) string {

@@ -80,10 +80,14 @@ func (r *Repeats) Has(e view.Event, text say.Text) bool {
 // eventLines returns the faults, and the events that matter.
 func eventLines(events []view.Event, nameAt func(addr string) string) (lines []view.StoryLine) {
 	var repeats Repeats
+	mayNeedHealing := false
 	for _, e := range events {
 		line := view.StoryLine{At: e.At, Seq: e.Seq, Kind: view.StoryEvent, Node: e.Node, Text: DescribeEvent(e, nameAt)}
 		switch {
+		case e.Kind == view.EventHealed && !mayNeedHealing:
+			continue
 		case isFault(e):
+			mayNeedHealing = true
 			line.Kind, line.Text = view.StoryFault, say.Text{En: "▶ " + e.In(say.En), Zh: "▶ " + e.In(say.Zh)}
 		case line.Text.En == "" || repeats.Has(e, line.Text):
 			continue

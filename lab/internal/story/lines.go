@@ -19,36 +19,56 @@ func (t *Transcript) Lines(events []view.Event, nameAt func(addr string) string)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	exchanges := slices.DeleteFunc(slices.Clone(t.exchanges), func(e *exchange) bool { return e.isHidden })
-	style := styleFor(exchanges)
-	waiting := eventLines(events, nameAt)
-	lineOf := map[similarity]int{}
+	style, waiting := styleFor(exchanges), eventLines(events, nameAt)
+	groupOf := groupSimilar(exchanges, waiting)
 	for _, e := range exchanges {
 		for ; len(waiting) > 0 && e.follows(waiting[0]); waiting = waiting[1:] {
 			lines = append(lines, waiting[0])
-			if waiting[0].Kind != view.StoryEvent {
-				clear(lineOf)
-			}
 		}
-		if i, ok := lineOf[e.similarity()]; ok {
-			lines[i].Count++
-			continue
-		}
-		maps.DeleteFunc(lineOf, func(s similarity, _ int) bool { return s.request == e.similarity().request })
-		lineOf[e.similarity()] = len(lines)
-		lines = append(lines, e.line(style))
-	}
-	for i, line := range lines {
-		if line.Count > 1 {
-			lines[i].Text = say.Textf("%s  (+%d similar)", "%s（另有 %d 条类似）", line.Text, line.Count-1)
+		line, g := e.line(style), groupOf[e]
+		switch {
+		case g.size < minGroupSize:
+			lines = append(lines, line)
+		case g.first == e:
+			line.Count, line.Text = g.size, say.Textf("%s  (+%d similar)", "%s（另有 %d 条类似）", line.Text, g.size-1)
+			lines = append(lines, line)
 		}
 	}
 	return append(lines, waiting...)
 }
 
+// minGroupSize is how many similar commands it takes to share a line.
+const minGroupSize = 3
+
+// group is a run of similar commands.
+type group struct {
+	first *exchange
+	size  int
+}
+
+func groupSimilar(exchanges []*exchange, events []view.StoryLine) map[*exchange]*group {
+	groupOf, open := map[*exchange]*group{}, map[similarity]*group{}
+	for _, e := range exchanges {
+		for ; len(events) > 0 && e.follows(events[0]); events = events[1:] {
+			if events[0].Kind != view.StoryEvent {
+				clear(open)
+			}
+		}
+		own := e.similarity()
+		if open[own] == nil {
+			maps.DeleteFunc(open, func(other similarity, _ *group) bool { return other.request == own.request })
+			open[own] = &group{first: e}
+		}
+		groupOf[e] = open[own]
+		open[own].size++
+	}
+	return groupOf
+}
+
 // follows reports whether an exchange came after an event. A node refuses connections before its end is an event.
 func (e *exchange) follows(event view.StoryLine) bool {
 	isRefusedByIt := e.name == dialName && event.Kind == view.StoryFault && event.Node == e.Node
-	return event.Seq <= e.seq || isRefusedByIt && event.At.Equal(e.sentAt) && event.Seq == e.seq+1
+	return event.Seq <= e.seq || isRefusedByIt && event.At.Equal(e.sentAt)
 }
 
 // similarity is what the commands of one line have in common.
@@ -85,14 +105,16 @@ const minShownWait = 100 * time.Millisecond
 func (e *exchange) line(s style) view.StoryLine {
 	line := view.StoryLine{At: e.sentAt, Seq: e.seq, Kind: view.StoryCommand}
 	line.Client, line.Node, line.Key, line.Count = e.Client, e.Node, e.key, 1
-	result := e.result
-	if took := e.endedAt.Sub(e.sentAt); e.endedAt.IsZero() {
+	result, took := e.result, e.endedAt.Sub(e.sentAt)
+	if e.endedAt.IsZero() {
 		result = say.Textf("no reply", "没有回复")
 	} else if took >= minShownWait {
 		result = say.Textf("%s, after %.1f s", "%s，耗时 %.1f 秒", result, took.Seconds())
 	}
 	if e.failure != "" {
 		line.Kind = view.StoryFailedCommand
+	} else if e.result.En == "nil" && took >= minShownWait {
+		line.Kind = view.StoryIdleWait
 	}
 	command, arrow, node := e.text, "→", say.Text{En: e.Node}
 	if s.namesClients {
@@ -112,11 +134,11 @@ func (e *exchange) line(s style) view.StoryLine {
 const maxShortLines = 12
 
 // Short returns the most telling lines of a story, with their times since began. It first leaves out the steps of
-// failovers, and then the oldest lines.
+// failovers and the idle waits, and then the oldest lines.
 func Short(lines []view.StoryLine, began time.Time) (texts []string) {
 	lines = slices.Clone(lines)
 	for i := 0; i < len(lines) && len(lines) > maxShortLines; i++ {
-		if lines[i].Kind == view.StoryEvent {
+		if lines[i].Kind == view.StoryEvent || lines[i].Kind == view.StoryIdleWait {
 			lines = slices.Delete(lines, i, i+1)
 			i--
 		}

@@ -72,12 +72,12 @@ func (t *Transcript) Watch(c net.Conn, r Route) net.Conn {
 }
 
 // NoteFailedDial records that a client could not connect.
-func (t *Transcript) NoteFailedDial(r Route, began time.Time, err error) {
+func (t *Transcript) NoteFailedDial(r Route, err error) {
 	var opErr *net.OpError
 	if errors.As(err, &opErr) {
 		err = opErr.Err
 	}
-	e := &exchange{Route: r, sentAt: began, seq: t.lastSeq(), name: dialName, text: dialName}
+	e := &exchange{Route: r, sentAt: time.Now(), seq: t.lastSeq(), name: dialName, text: dialName}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.noteClient(r)
