@@ -35,7 +35,7 @@ var wrongFixes = map[string]edit{
 	"pipeline": {starter, []string{ // ignores every error
 		"return nil, err", "_ = err",
 		"prices[sku], _ = reply.Int()", "if cents, err := reply.Int(); err == nil { prices[sku] = cents }",
-	}, "Redis is dead"},
+	}, "isn't a number"},
 	"deadline": {starter, []string{dialer, dialer + ", ReadTimeout: 400e6, MaxRetries: -1"}, "a round trip takes 2s"},
 	"retry":    {starter, []string{dialer, dialer + ", MaxRetries: -1"}, "the balance is 700, want 800"},
 	"leak":     {solution, []string{"sub.Close()", "sub.Unsubscribe(ctx)"}, "connections open"},
@@ -67,7 +67,7 @@ var wrongFixes = map[string]edit{
 	"resubscribe": {starter, []string{ // reconnects, but doesn't read the key again
 		"for {", "for msg := range sub.Channel() { show(msg.Payload) }\nfor {",
 	}, "after a change"},
-	"jobs": {solution, []string{`own := "mails:" + name`, `own := "mails:sending"`}, `"bob" "bob"`},
+	"jobs": {solution, []string{`own := "mails:" + name`, `own := "mails:sending"`}, "have sent the same mail"},
 	"hash-tags": {starter, []string{
 		`"cart:" + user`, `"{shop}cart:" + user`, `"last-order:" + user`, `"{shop}last-order:" + user`,
 	}, "use 1 of the cluster's slots"},

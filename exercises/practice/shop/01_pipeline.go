@@ -17,7 +17,7 @@ func OpenPrices(env Env) *Prices {
 }
 
 // Lookup returns the prices of some products. It leaves out products that have no price.
-// It returns an error if Redis can't tell.
+// It returns an error if Redis can't tell, or if a price isn't a number.
 func (p *Prices) Lookup(ctx context.Context, skus ...string) (map[string]int, error) {
 	pipe := p.rdb.Pipeline()
 	replies := map[string]*redis.StringCmd{}

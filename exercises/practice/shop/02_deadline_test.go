@@ -11,7 +11,7 @@ import (
 
 func TestDeadline(t *testing.T) {
 	withLab(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
-		shelf := OpenShelf(labEnv(l, "client-shop"))
+		shelf := OpenShelf(labEnv(t, l, "client-shop"))
 		ask := func(stock int, timeout time.Duration) error {
 			ctx, cancel := context.WithTimeout(t.Context(), timeout)
 			defer cancel()

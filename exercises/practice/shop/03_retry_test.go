@@ -14,7 +14,7 @@ func TestRetry(t *testing.T) {
 		charge := func(orderID string, want string) {
 			t.Helper()
 			worksWithin(t, 10*time.Second, "Charge", func() error {
-				return OpenWallet(labEnv(l, "client-shop")).Charge(ctx, orderID, "ann", 100)
+				return OpenWallet(labEnv(t, l, "client-shop")).Charge(ctx, orderID, "ann", 100)
 			})
 			l.Heal()
 			if got := admin.Get(ctx, "balance:ann").Val(); got != want {

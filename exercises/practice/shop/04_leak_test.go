@@ -12,11 +12,11 @@ import (
 
 func TestLeak(t *testing.T) {
 	withLab(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
-		payments, admin := OpenPayments(labEnv(l, "client-shop")), l.Master(t).Client()
+		payments, admin := OpenPayments(labEnv(t, l, "client-shop")), l.Master(t).Client()
 		connections := func() int { return strings.Count(admin.ClientList(t.Context()).Val(), "\n") }
 		before := connections()
 		for i := range 30 {
-			orderID, isPaid := fmt.Sprint("order-", i), i%2 == 0
+			orderID, isPaid := fmt.Sprint("order-", i), i < 20
 			if isPaid {
 				time.AfterFunc(150*time.Millisecond, func() { admin.Publish(t.Context(), "paid:"+orderID, "visa") })
 			}
@@ -30,10 +30,9 @@ func TestLeak(t *testing.T) {
 			if isPaid != (err == nil) || isPaid && got != "visa" {
 				t.Fatalf("Await(%s) = %q, %v; paid with visa: %t", orderID, got, err, isPaid)
 			}
-		}
-		time.Sleep(time.Second)
-		if open := connections() - before; open > 3 {
-			t.Fatalf("30 orders, half of them unpaid, have left %d connections open, want at most 3", open)
+			if open := connections() - before; open > 5 {
+				t.Fatalf("%d calls of Await have left %d connections open, want at most 5", i+1, open)
+			}
 		}
 	})
 }

@@ -11,7 +11,7 @@ import (
 
 func TestLock(t *testing.T) {
 	withLab(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
-		a, b := OpenLocks(labEnv(l, "client-a")), OpenLocks(labEnv(l, "client-b"))
+		a, b := OpenLocks(labEnv(t, l, "client-a")), OpenLocks(labEnv(t, l, "client-b"))
 		take := func(k *Locks, name string, ttl time.Duration) (unlock func() error) {
 			t.Helper()
 			worksWithin(t, 5*time.Second, "taking the lock "+name, func() (err error) {
@@ -35,7 +35,7 @@ func TestLock(t *testing.T) {
 		lateUnlock := take(a, "late", time.Second)
 		take(a, "late", time.Minute) // another goroutine of a gets it when it expires
 		_ = lateUnlock()
-		isHeld("late", "a holder whose lock had expired has released the next holder's lock")
+		isHeld("late", "two goroutines of a: the one whose lock had expired has released the next holder's lock")
 
 		slowUnlock, hasUnlocked := take(a, "slow", time.Second), make(chan error, 1)
 		l.Delay("client-a", "master", 700*time.Millisecond)

@@ -9,7 +9,7 @@ import (
 
 func TestOwnWrite(t *testing.T) {
 	withLab(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab) {
-		ctx, a, b := t.Context(), OpenProfiles(labEnv(l, "client-a")), OpenProfiles(labEnv(l, "client-b"))
+		ctx, a, b := t.Context(), OpenProfiles(labEnv(t, l, "client-a")), OpenProfiles(labEnv(t, l, "client-b"))
 		var version int64
 		save := func(address string) {
 			t.Helper()
@@ -32,8 +32,16 @@ func TestOwnWrite(t *testing.T) {
 			noError(t, "waiting for the replicas", l.WaitReady(ctx))
 		}
 
+		l.Cut("node-1", "*", lab.ReplicationLink)
+		save("Ash St")
+		l.Delay("client-b", "node-2", 400*time.Millisecond)
+		time.AfterFunc(800*time.Millisecond, func() { l.HealLink("node-1", "*") })
+		load("when the replica catches up in the middle of Load", "Ash St")
+		l.Heal()
+		noError(t, "waiting for the replicas", l.WaitReady(ctx))
+
 		l.Master(t).Kill()
-		load("with current replicas and no master", "Oak St")
+		load("with current replicas and no master", "Ash St")
 		if !l.MustNode("node-2").Exists("profile:ann") {
 			t.Fatal("Redis has no key profile:ann")
 		}

@@ -12,7 +12,7 @@ import (
 
 func TestWaitConnection(t *testing.T) {
 	withLab(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab) {
-		ctx, env := t.Context(), labEnv(l, "client-shop")
+		ctx, env := t.Context(), labEnv(t, l, "client-shop")
 		shared := redis.NewClient(&redis.Options{Addr: env.Master, Dialer: env.Dialer, PoolSize: 4, PoolFIFO: true})
 		env.CloseAtExit(shared)
 		conns := []*redis.Conn{shared.Conn(), shared.Conn(), shared.Conn()} // fill the pool, as a busy shop does

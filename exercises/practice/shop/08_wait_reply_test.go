@@ -9,7 +9,7 @@ import (
 
 func TestWaitReply(t *testing.T) {
 	withLab(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab) {
-		refunds, master := OpenRefunds(labEnv(l, "client-shop")), l.Master(t)
+		refunds, master := OpenRefunds(labEnv(t, l, "client-shop")), l.Master(t)
 		record := func(when, id string, want Durability) {
 			t.Helper()
 			var got Durability

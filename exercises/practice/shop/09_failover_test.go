@@ -10,7 +10,7 @@ import (
 func TestFailover(t *testing.T) {
 	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
 		ctx := t.Context()
-		visits, err := OpenVisits(ctx, labEnv(l, "client-shop"))
+		visits, err := OpenVisits(ctx, labEnv(t, l, "client-shop"))
 		noError(t, "OpenVisits", err)
 		add := func() error { return visits.Add(ctx) }
 		noError(t, "Add", add())

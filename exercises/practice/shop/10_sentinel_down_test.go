@@ -25,7 +25,7 @@ func TestSentinelDown(t *testing.T) {
 				}
 			}
 
-			settings := OpenSettings(labEnv(l, "client-shop")) // a new instance of the shop starts
+			settings := OpenSettings(labEnv(t, l, "client-shop")) // a new instance of the shop starts
 			worksWithin(t, 10*time.Second, "starting while only "+survivor.ID()+" is up", func() error {
 				got, err := settings.Get(ctx, "motto")
 				if err == nil && got != survivor.ID() {

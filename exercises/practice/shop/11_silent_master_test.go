@@ -10,7 +10,7 @@ import (
 
 func TestSilentMaster(t *testing.T) {
 	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
-		ctx, exports, old := t.Context(), OpenExports(labEnv(l, "client-shop")), l.Master(t)
+		ctx, exports, old := t.Context(), OpenExports(labEnv(t, l, "client-shop")), l.Master(t)
 		next := func(want string) error {
 			got, err := exports.Next(ctx)
 			if err == nil && got != want {
@@ -18,9 +18,9 @@ func TestSilentMaster(t *testing.T) {
 			}
 			return err
 		}
-		time.AfterFunc(20*time.Second, func() { old.Client().RPush(ctx, "exports", "march") })
+		time.AfterFunc(70*time.Second, func() { old.Client().RPush(ctx, "exports", "march") })
 		first := func() error { return next("march") }
-		noError(t, "Next on a list that is empty for 20s", returnsWithin(t, 22*time.Second, "Next", first))
+		noError(t, "Next on a list that is empty for 70s", returnsWithin(t, 75*time.Second, "Next", first))
 
 		time.AfterFunc(time.Second, func() {
 			for _, sentinel := range l.Sentinels() { // the sentinel that would tell the shop of the failover crashes

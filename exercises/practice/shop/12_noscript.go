@@ -24,6 +24,7 @@ func OpenStock(ctx context.Context, env Env) (*Stock, error) {
 }
 
 // Take takes one item of each product, and returns the products that it got. It never takes more than there are.
+// Redis may forget its scripts at any time: in a failover, at a restart, or by SCRIPT FLUSH.
 func (s *Stock) Take(ctx context.Context, skus ...string) (taken []string, err error) {
 	pipe := s.rdb.Pipeline()
 	var replies []*redis.Cmd

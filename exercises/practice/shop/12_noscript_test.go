@@ -12,7 +12,7 @@ func TestNoscript(t *testing.T) {
 	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
 		ctx := t.Context()
 		noError(t, "storing the stock", l.Master(t).Client().MSet(ctx, "stock:tea", 9, "stock:cup", 1).Err())
-		stock, err := OpenStock(ctx, labEnv(l, "client-shop"))
+		stock, err := OpenStock(ctx, labEnv(t, l, "client-shop"))
 		noError(t, "OpenStock", err)
 		take := func(when string, want ...string) {
 			t.Helper()
@@ -35,7 +35,8 @@ func TestNoscript(t *testing.T) {
 		time.AfterFunc(600*time.Millisecond, func() { master.Client().Set(ctx, "stock:tea", 0, 0) })
 		_, err = stock.Take(ctx, "tea")
 		noError(t, "Take beside another buyer", err)
-		master.Check(t, "stock:tea", "0")
-		master.Check(t, "stock:cup", "0")
+		if tea, cups := master.Get("stock:tea"), master.Get("stock:cup"); tea != "0" || cups != "0" {
+			t.Fatalf("another buyer took the last tea during Take. Oversold: %s tea and %s cups are left", tea, cups)
+		}
 	})
 }

@@ -27,7 +27,7 @@ func TestResubscribe(t *testing.T) {
 			}
 		}
 		shown.Store("")
-		banner := OpenBanner(labEnv(l, "client-shop"))
+		banner := OpenBanner(labEnv(t, l, "client-shop"))
 		time.AfterFunc(time.Second, func() { banner.Follow(ctx, func(text string) { shown.Store(text) }) })
 		change("Welcome", 2*time.Second, "before Follow began")
 		change("Sale", 500*time.Millisecond, "on a healthy master")

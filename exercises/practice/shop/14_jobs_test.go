@@ -13,7 +13,7 @@ func TestJobs(t *testing.T) {
 		ctx, want, sent := t.Context(), []string{"ann", "bob", "cat", "dan", "eve"}, make(chan string, 1000)
 		noError(t, "queueing mails", l.Master(t).Client().RPush(ctx, "mails", want).Err())
 
-		go OpenMailer(labEnv(l, "client-crashing")).Work(ctx, "worker-1", func(mail string) {
+		go OpenMailer(labEnv(t, l, "client-crashing")).Work(ctx, "worker-1", func(mail string) {
 			if mail == "bob" { // the worker's machine dies before the mail is out
 				l.Cut("client-crashing", "*")
 				<-ctx.Done()
@@ -24,7 +24,7 @@ func TestJobs(t *testing.T) {
 		killAndReplaceMaster(t, l)
 
 		for _, name := range []string{"worker-2", "worker-1"} {
-			go OpenMailer(labEnv(l, "client-"+name)).Work(ctx, name, func(mail string) {
+			go OpenMailer(labEnv(t, l, "client-"+name)).Work(ctx, name, func(mail string) {
 				time.Sleep(time.Second)
 				sent <- mail
 			})
@@ -37,8 +37,11 @@ func TestJobs(t *testing.T) {
 			got = append(got, <-sent)
 		}
 		slices.Sort(got)
-		if !slices.Equal(got, want) {
+		if !slices.Equal(slices.Compact(slices.Clone(got)), want) {
 			t.Fatalf("worker-1 crashed while sending to bob, and restarted. Mails went to %q, want %q", got, want)
+		}
+		if others := slices.DeleteFunc(got, func(mail string) bool { return mail == "bob" }); len(others) > 4 {
+			t.Fatalf("two healthy workers have sent the same mail. Apart from bob, mails went to %q", others)
 		}
 	})
 }

@@ -11,7 +11,7 @@ import (
 
 func TestHashTags(t *testing.T) {
 	withLab(t, clusterLab(), func(t *testing.T, l *lab.Lab) {
-		ctx, a, b := t.Context(), OpenCarts(labEnv(l, "client-a")), OpenCarts(labEnv(l, "client-b"))
+		ctx, a, b := t.Context(), OpenCarts(labEnv(t, l, "client-a")), OpenCarts(labEnv(t, l, "client-b"))
 		for i := range 60 {
 			user := fmt.Sprint("user-", i)
 			noError(t, "Add", a.Add(ctx, user, "tea"))

@@ -11,7 +11,7 @@ import (
 
 func TestMget(t *testing.T) {
 	withLab(t, clusterLab(), func(t *testing.T, l *lab.Lab) {
-		ctx, catalog, admin := t.Context(), OpenCatalog(labEnv(l, "client-shop")), l.ClusterClient()
+		ctx, catalog, admin := t.Context(), OpenCatalog(labEnv(t, l, "client-shop")), l.ClusterClient()
 		skus, want := []string{"unicorn"}, []string{""}
 		for i := range 100 {
 			skus, want = append(skus, fmt.Sprint(i)), append(want, fmt.Sprint("Tea no. ", i))
@@ -30,9 +30,9 @@ func TestMget(t *testing.T) {
 		noError(t, "Names", returnsWithin(t, 2*time.Second, "with round trips of 100ms, Names", names))
 		l.Heal()
 
-		l.MasterOf(t, "name:7").Kill()
-		if got, err := catalog.Names(ctx, "unicorn", "7"); err == nil && !slices.Equal(got, []string{"", "Tea no. 7"}) {
-			t.Fatalf("the master of name:7 is dead, but Names = %q without an error", got)
+		l.MasterOf(t, "name:0").Kill() // another master has name:unicorn
+		if got, err := catalog.Names(ctx, "unicorn", "0"); err == nil && !slices.Equal(got, want[:2]) {
+			t.Fatalf("the master of name:0 is dead, but Names = %q without an error", got)
 		}
 	})
 }

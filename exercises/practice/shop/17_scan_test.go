@@ -12,7 +12,7 @@ import (
 
 func TestScan(t *testing.T) {
 	withLab(t, clusterLab(), func(t *testing.T, l *lab.Lab) {
-		ctx, sessions, pipe := t.Context(), OpenSessions(labEnv(l, "client-shop")), l.ClusterClient().Pipeline()
+		ctx, sessions, pipe := t.Context(), OpenSessions(labEnv(t, l, "client-shop")), l.ClusterClient().Pipeline()
 		var want []string
 		for i := range 1000 {
 			want = append(want, fmt.Sprintf("session:%04d", i))
@@ -36,6 +36,11 @@ func TestScan(t *testing.T) {
 			if calls, _ := n.Calls(ctx, "keys"); calls > 0 {
 				t.Fatalf("All has sent KEYS to %s", n.ID())
 			}
+		}
+
+		l.MasterOf(t, want[0]).Kill()
+		if got, err := sessions.All(ctx); err == nil && len(got) != len(want) {
+			t.Fatalf("a master is dead, but All returned %d of 1000 sessions without an error", len(got))
 		}
 	})
 }

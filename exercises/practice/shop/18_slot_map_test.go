@@ -12,7 +12,7 @@ import (
 
 func TestSlotMap(t *testing.T) {
 	withLab(t, clusterLab(), func(t *testing.T, l *lab.Lab) {
-		ctx, env, dials := t.Context(), labEnv(l, "client-shop"), new(atomic.Int64)
+		ctx, env, dials := t.Context(), labEnv(t, l, "client-shop"), new(atomic.Int64)
 		dial := env.Dialer
 		env.Dialer = func(ctx context.Context, network, addr string) (net.Conn, error) {
 			dials.Add(1)

@@ -9,7 +9,7 @@ import (
 
 func TestReshard(t *testing.T) {
 	withLab(t, clusterLab(), func(t *testing.T, l *lab.Lab) {
-		ctx, loyalty := t.Context(), OpenLoyalty(labEnv(l, "client-shop"))
+		ctx, loyalty := t.Context(), OpenLoyalty(labEnv(t, l, "client-shop"))
 		noError(t, "storing points", l.ClusterClient().MSet(ctx, "points:{ann}", 100, "credit:{ann}", 0).Err())
 		redeemTen := func() error { return loyalty.Redeem(ctx, "ann", 10) }
 		noError(t, "Redeem", redeemTen())

@@ -3,6 +3,8 @@ package shop
 import (
 	"context"
 	"errors"
+	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/redis/go-redis/v9"
@@ -12,11 +14,13 @@ import (
 
 // waitingService confirms an order once some replicas have it.
 type waitingService struct {
-	rdb      *redis.Client
-	replicas int
+	rdb          *redis.Client
+	replicas     int
+	confirmed    sync.Map // by the order's ID
+	hasShownLoss atomic.Bool
 }
 
-func (s waitingService) Place(ctx context.Context, id string) error {
+func (s *waitingService) Place(ctx context.Context, id string) error {
 	pipe := s.rdb.Pipeline()
 	pipe.Set(ctx, "order:"+id, "placed", 0)
 	wait := pipe.Do(ctx, "WAIT", s.replicas, 1000)
@@ -26,26 +30,33 @@ func (s waitingService) Place(ctx context.Context, id string) error {
 	if got, _ := wait.Int(); got < s.replicas {
 		return errors.New("too few replicas have the order")
 	}
+	s.confirmed.Store(id, true)
 	return nil
 }
 
-func (s waitingService) Has(ctx context.Context, id string) (bool, error) {
+func (s *waitingService) Has(ctx context.Context, id string) (bool, error) {
 	count, err := s.rdb.Exists(ctx, "order:"+id).Result()
+	if _, isConfirmed := s.confirmed.Load(id); isConfirmed && count == 0 && err == nil {
+		s.hasShownLoss.Store(true)
+	}
 	return count == 1, err
 }
 
 func TestYourTest(t *testing.T) {
 	for _, replicas := range []int{2, 0, 1} {
 		withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
-			env := labEnv(l, "client-shop")
+			env := labEnv(t, l, "client-shop")
 			rdb := redis.NewFailoverClient(&redis.FailoverOptions{
 				MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer,
 			})
 			env.CloseAtExit(rdb)
 
-			isBroken := replicas < 2
-			if got := losesOrders(t, l, waitingService{rdb, replicas}); got != isBroken {
+			service, isBroken := &waitingService{rdb: rdb, replicas: replicas}, replicas < 2
+			if got := losesOrders(t, l, service); got != isBroken {
 				t.Fatalf("the service waits for %d of 2 replicas: losesOrders = %t, want %t", replicas, got, isBroken)
+			}
+			if isBroken && !service.hasShownLoss.Load() {
+				t.Fatal("losesOrders = true, but Has never showed that a confirmed order is gone")
 			}
 		})
 	}

@@ -17,7 +17,9 @@ type Service interface {
 }
 
 // losesOrders is your test. It reports whether the service loses an order that it has confirmed.
+// It may return true only after Has has shown such a loss.
 // The lab has the master node-1, the replicas node-2 and node-3, and three sentinels.
+// l.Cut("node-1", "node-2") breaks a link, and l.MustNode("node-2").Kill() kills a node.
 func losesOrders(t *testing.T, l *lab.Lab, service Service) bool {
 	ctx, old := t.Context(), l.Master(t)
 	l.Cut("node-1", "node-2")

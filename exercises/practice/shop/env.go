@@ -3,9 +3,8 @@ package shop
 
 import (
 	"context"
+	"io"
 	"net"
-
-	"github.com/redis/go-redis/v9"
 )
 
 // Env tells a part of the shop where Redis is. In production, it would come from the configuration.
@@ -21,6 +20,7 @@ type Env struct {
 	// Dialer connects to the simulated network. Put it in the options of every client.
 	Dialer func(ctx context.Context, network, addr string) (net.Conn, error)
 
-	// CloseAtExit closes a client when the shop shuts down. Call it right after you make a client.
-	CloseAtExit func(redis.UniversalClient)
+	// CloseAtExit closes a client when the shop shuts down. Call it right after you make a client, and for anything else
+	// that stays open for good, such as a shared subscription.
+	CloseAtExit func(io.Closer)
 }

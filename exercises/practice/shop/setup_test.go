@@ -1,10 +1,13 @@
 package shop
 
 import (
+	"io"
 	"os"
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
 	"redislab/lab/inproc"
@@ -35,8 +38,15 @@ func sentinelLab() lab.Topology {
 func clusterLab() lab.Topology { return lab.Cluster(3, 1, lab.Set("cluster-node-timeout", "2000")) }
 
 // labEnv returns the configuration of one instance of the shop. Faults know the instance by its name.
-func labEnv(l *lab.Lab, name string) Env {
-	env := Env{MasterName: lab.MyMaster, Sentinels: l.AllSentinelAddrs(), Dialer: l.Dialer(name), CloseAtExit: l.Adopt}
+func labEnv(t *testing.T, l *lab.Lab, name string) Env {
+	env := Env{MasterName: lab.MyMaster, Sentinels: l.AllSentinelAddrs(), Dialer: l.Dialer(name)}
+	env.CloseAtExit = func(c io.Closer) {
+		if client, ok := c.(redis.UniversalClient); ok {
+			l.Adopt(client)
+		} else {
+			t.Cleanup(func() { _ = c.Close() })
+		}
+	}
 	for _, n := range l.Nodes() {
 		if !n.Spec().Sentinel {
 			env.Nodes = append(env.Nodes, n.Addr())

@@ -15,7 +15,8 @@ func OpenShelf(env Env) *Shelf {
 	return &Shelf{rdb}
 }
 
-// Left returns how many items are left. It waits for Redis until the deadline of ctx, and no longer.
+// Left returns how many items are left. It never waits beyond the deadline of ctx.
+// If that deadline allows it, a reply that takes two seconds is still in time.
 func (s *Shelf) Left(ctx context.Context, sku string) (int, error) {
 	return s.rdb.Get(ctx, "stock:"+sku).Int()
 }

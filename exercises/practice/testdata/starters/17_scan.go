@@ -15,7 +15,7 @@ func OpenSessions(env Env) *Sessions {
 	return &Sessions{rdb}
 }
 
-// All returns the key of every session once, in any order. It must not use KEYS, which blocks a node.
+// All returns the key of every session once, in any order, or an error. It must not use KEYS, which blocks a node.
 func (s *Sessions) All(ctx context.Context) ([]string, error) {
 	var all []string
 	for cursor := uint64(0); ; {
