@@ -36,3 +36,16 @@ func TestExplore(t *testing.T) {
 		}
 	}
 }
+
+func TestDroppedTimeoutIsAnnounced(t *testing.T) {
+	for topology, want := range map[string]string{
+		"sentinel appendonly=yes":               "Add down-after-milliseconds=5000",
+		"cluster:4,1 appendonly=yes":            "Add cluster-node-timeout=5000",
+		"sentinel down-after-milliseconds=5000": "",
+		"single appendonly=yes":                 "",
+	} {
+		if got := defaultTimeoutNote(topology).En; !strings.Contains(got, want) || (got == "") != (want == "") {
+			t.Errorf("%s: note = %q, want %q", topology, got, want)
+		}
+	}
+}

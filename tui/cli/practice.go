@@ -132,7 +132,7 @@ func (p practiceFlags) runHeadless(cmd *cobra.Command, root *settings, lang kit.
 	if attempt.Outcome != workspace.Passed {
 		return exitStatus(exitFailed)
 	}
-	printParagraph(out, ex.Explanation.In(lang))
+	printParagraph(out, say.Sprintf(lang, "Our solution: %s", "参考解答：%s", ex.Explanation.In(lang)))
 	return nil
 }
 

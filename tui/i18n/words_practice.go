@@ -23,8 +23,9 @@ var (
 
 	PracticeRunningFmt   = text("Compiling and testing… %d s", "正在编译和测试… %d 秒")
 	PracticeRecordingFmt = text("Running the test again to record it… %d s", "正在重新运行测试并录制… %d 秒")
-	PracticeFirstBuild   = text("The first run compiles the lab, which can take two minutes. Later runs take seconds.",
-		"第一次运行要编译实验环境，可能需要两分钟。之后每次只需几秒。")
+	PracticeSlowRun      = text("The very first run compiles the lab, which can take two minutes. "+
+		"A test that hangs ends by itself. Saving a file starts a new run at once.",
+		"第一次运行要编译实验环境，可能需要两分钟。卡住的测试会自行结束。保存文件会立即开始新的运行。")
 
 	PracticeEnterKey    = text("test again, or go on", "重新测试，或继续")
 	PracticeNextKey     = text("next exercise", "下一题")

@@ -54,7 +54,8 @@ func worthReading(output, dir string) (lines []string) {
 	for _, line := range splitLines(stacks) {
 		place, isOwn := strings.CutPrefix(strings.TrimSpace(line), inDir)
 		place, _, _ = strings.Cut(place, " +0x")
-		if isOwn && !slices.Contains(lines, "at "+place) {
+		isTest := strings.Contains(place, "_test.go:") && !strings.Contains(place, "your_test.go:")
+		if isOwn && !isTest && !slices.Contains(lines, "at "+place) {
 			lines = append(lines, "at "+place)
 		}
 	}

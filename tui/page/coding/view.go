@@ -122,8 +122,8 @@ func (m *Model) busyPane(width int) (title string, lines []string) {
 	if m.job.isRecording {
 		activity = i18n.PracticeRecordingFmt
 	}
-	if took > slowJob && m.attempt == nil {
-		lines = widget.WrapStyled(c.Theme.Faint, i18n.PracticeFirstBuild.In(c.Lang), width)
+	if took > slowJob {
+		lines = widget.WrapStyled(c.Theme.Faint, i18n.PracticeSlowRun.In(c.Lang), width)
 	}
 	return fmt.Sprintf(activity.In(c.Lang), int(took.Seconds())), lines
 }
