@@ -33,9 +33,9 @@ func warnOnce(text string) {
 //
 //	l := lab.Run(t, lab.OneToMany(2), inproc.New())
 //
-// If the test fails, its log shows the lab's last events, the end of each node's log, and what go-redis has logged in the meantime. In
-// simulated time, the log has a short story instead, unless REDISLAB_LOGS is set: the faults, and the clients' commands
-// with their results. While a test has a lab, go-redis does not log to standard error.
+// If the test fails, its log shows the lab's last events, the end of each node's log, and what go-redis logged.
+// In simulated time, it shows a short story instead: the faults, and the clients' commands with their results.
+// REDISLAB_LOGS=1 adds the rest. While a test has a lab, go-redis does not log to standard error.
 //
 // If a node panics, only that node ends, as if it were killed, and the test fails with the node's report. After DEBUG SEGFAULT and the
 // like, which ask for a crash, the test continues.

@@ -72,7 +72,7 @@ var wrongFixes = map[string]edit{
 		`"cart:" + user`, `"{shop}cart:" + user`, `"last-order:" + user`, `"{shop}last-order:" + user`,
 	}, "use 1 of the cluster's slots"},
 	"mget":     {solution, []string{"pipe.Get(", "c.rdb.Get("}, "with round trips of 100ms"},
-	"scan":     {solution, []string{"for keys.Next(ctx)", "for i := 0; i < 100 && keys.Next(ctx); i++"}, "returned 300"},
+	"scan":     {solution, []string{"return keys.Err()", "return nil"}, "a master is dead"},
 	"slot-map": {starter, []string{dialer, dialer + ", MaxRedirects: 10"}, "Rate after the election"},
 	"reshard":  {solution, []string{"MaxRedirects: -1", "MaxRedirects: 3"}, "50 points and 50 credit"},
 	"search":   {solution, []string{`"WAIT", 2`, `"WAIT", 1`, "replicas < 2", "replicas < 1"}, "acknowledged writes"},

@@ -46,7 +46,7 @@ func (r runRecord) reachedNewMaster(k *recordedCommand) bool {
 func (r runRecord) demotionEvent(k *recordedCommand) *timedEvent {
 	e := r.firstEventAfter(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == event.Role })
 	start := r.firstEventAfter(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == lab.EventStarted })
-	if e == nil || start == nil || r.firstEventAfter(start.at, func(e timedEvent) bool { return story.IsPromotion(e.Event) && e.Fields["replid2"] == k.replID }) != nil {
+	if e == nil || start == nil || r.firstEventAfter(start.at, k.isSucceededAt) != nil {
 		return e
 	}
 	if sync := r.firstEventAfter(start.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == event.ReplicaOnline }); sync != nil && sync.at < e.at {
@@ -58,7 +58,7 @@ func (r runRecord) demotionEvent(k *recordedCommand) *timedEvent {
 // lastingSuccessor returns the replica that has replaced the node of a write and is still a master when the run ends, or "". A run may end
 // before the old master learns of it.
 func (r runRecord) lastingSuccessor(k *recordedCommand) string {
-	e := r.firstEventAfter(0, func(e timedEvent) bool { return story.IsPromotion(e.Event) && e.Fields["replid2"] == k.replID })
+	e := r.firstEventAfter(0, k.isSucceededAt)
 	if e == nil || e.Node == k.node || r.firstEventAfter(e.at, func(o timedEvent) bool { return o.Node == e.Node && o.Kind == event.Role && o.Seq > e.Seq }) != nil {
 		return ""
 	}
@@ -355,4 +355,9 @@ func (r runRecord) outlastsRedis(lastError time.Duration) bool {
 	state := r.traffic.StateAt(at)
 	hasReturned := len(r.lines) > 0 && state.At.After(r.origin.Add(r.lines[0].At))
 	return len(state.Missing) == 0 && (hasReturned || r.violation.Rule == history.NoAnswer) && at.Sub(state.At) > 3*minStuckTime
+}
+
+// isSucceededAt reports whether an event promotes a node that continues the history in which the command ran.
+func (k *recordedCommand) isSucceededAt(e timedEvent) bool {
+	return story.IsPromotion(e.Event) && e.Fields["replid2"] == k.replID
 }

@@ -41,8 +41,8 @@
 //   - A go-redis client with default options must connect once (Ping) before its links become slow or lossy, because it
 //     holds a lock during its first handshake. It also holds one while a subscriber reconnects. So the dial of a
 //     PubSub.Channel to a node that is paused or cut off times out at once, and is repeated until the node answers.
-//   - Every goroutine that the test starts must end with the test: loop while t.Context().Err() == nil. Otherwise the test
-//     fails, and names the goroutine or the client that is still open.
+//   - Every goroutine that the test starts must end with the test: loop while t.Context().Err() == nil. Otherwise
+//     the test fails, and names the goroutine or the client that is still open.
 //   - t.Run and t.Parallel don't work inside the body. Put t.Run around Simulate, and simulate one test at a time.
 //   - The clock starts at midnight of 1 January 2000, UTC.
 //

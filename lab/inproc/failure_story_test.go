@@ -94,7 +94,7 @@ func TestRecordingShowsTheFailover(t *testing.T) {
 	testkit.Equal(t, "the order has a line", slices.ContainsFunc(story, isOrder), true)
 }
 
-// failsWith runs the calling test again in a child process, where body must fail with a short text that has each of want.
+// failsWith runs the calling test again in a child process, where body must fail with each text of want.
 func failsWith(t *testing.T, topology lab.Topology, body func(*testing.T, *lab.Lab), want ...string) {
 	if os.Getenv("TEST_IS_CHILD") != "" {
 		inproc.Simulate(t, topology, body)

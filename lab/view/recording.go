@@ -19,7 +19,7 @@ type StoryLine struct {
 	Seq  uint64    `json:"seq"` // of the line's event, or of the last event before its command
 	Kind StoryKind `json:"kind"`
 	Text say.Text  `json:"text"`
-	Node string    `json:"node,omitempty"` // of the event, or to which the command went
+	Node string    `json:"node,omitempty"` // to which the command went, or that the fault has ended
 
 	// For a command:
 	Client string `json:"client,omitempty"`

@@ -101,7 +101,7 @@ func exploreCommand(root *settings) *cobra.Command {
 				return fmt.Errorf("--out: %w", err)
 			}
 			if note := defaultTimeoutNote(s.topology); note.En != "" {
-				fmt.Fprintln(cmd.ErrOrStderr(), note.In(lang))
+				cmd.PrintErrln(note.In(lang))
 			}
 			progress, stop := s.printProgress(cmd.ErrOrStderr(), lang)
 			r, err := s.run(cmd.Context(), settings, lang, progress)

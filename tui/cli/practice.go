@@ -109,7 +109,7 @@ func (p practiceFlags) runHeadless(cmd *cobra.Command, root *settings, lang kit.
 		return nil
 	case p.showsSolution:
 		printParagraph(out, ex.Explanation.In(lang))
-		fmt.Fprint(out, "\n", ex.Solution())
+		printLine(out, "\n"+strings.TrimSpace(ex.Solution()))
 		return nil
 	}
 	w, err := p.open(cmd.Context())
@@ -120,7 +120,7 @@ func (p practiceFlags) runHeadless(cmd *cobra.Command, root *settings, lang kit.
 	if p.checksAll {
 		return checkAllExercises(cmd.Context(), out, w, lang)
 	}
-	fmt.Fprintf(out, "%d. %s: %s\n", ex.Number, ex.Title.In(lang), w.Path(ex))
+	printLine(out, fmt.Sprintf("%d. %s: %s", ex.Number, ex.Title.In(lang), w.Path(ex)))
 	printParagraph(out, ex.Task.In(lang))
 	stop := root.showProgress(cmd.ErrOrStderr(), say.Textf("compiling and testing", "正在编译和测试"))
 	attempt, err := w.Run(cmd.Context(), ex)
@@ -128,7 +128,7 @@ func (p practiceFlags) runHeadless(cmd *cobra.Command, root *settings, lang kit.
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(out, "\n"+strings.Join(append(attempt.Output, attempt.Outcome.Text().In(lang)), "\n"))
+	printLine(out, "\n"+strings.Join(append(attempt.Output, attempt.Outcome.Text().In(lang)), "\n"))
 	if attempt.Outcome != workspace.Passed {
 		return exitStatus(exitFailed)
 	}
@@ -148,9 +148,9 @@ func checkAllExercises(ctx context.Context, out io.Writer, w *workspace.Workspac
 		return err
 	}
 	if attempts[0].Outcome == workspace.DoesNotCompile {
-		fmt.Fprintln(out, strings.Join(attempts[0].Output, "\n"))
+		printLine(out, strings.Join(attempts[0].Output, "\n"))
 	}
-	fmt.Fprintln(out, say.Sprintf(lang, "%d of %d exercises passed", "%[2]d 道练习中通过了 %[1]d 道", count, len(all)))
+	printLine(out, say.Sprintf(lang, "%d of %d exercises passed", "%[2]d 道练习中通过了 %[1]d 道", count, len(all)))
 	if count < len(all) {
 		return exitStatus(exitFailed)
 	}
@@ -162,7 +162,9 @@ func printExercise(out io.Writer, ex practice.Exercise, hasPassed bool, text str
 	if hasPassed {
 		mark = "✓"
 	}
-	fmt.Fprintf(out, "%s %2d  %-16s %s\n", mark, ex.Number, ex.ID, text)
+	printLine(out, fmt.Sprintf("%s %2d  %-16s %s", mark, ex.Number, ex.ID, text))
 }
 
-func printParagraph(out io.Writer, text string) { fmt.Fprintln(out, widget.Wrap(text, 79)) }
+func printParagraph(out io.Writer, text string) { printLine(out, widget.Wrap(text, 79)) }
+
+func printLine(out io.Writer, text string) { _, _ = fmt.Fprintln(out, text) } // the exit status has the verdict

@@ -24,6 +24,8 @@ func TestFailover(t *testing.T) {
 		noError(t, "waiting for it to become a replica", l.WaitReady(ctx))
 		worksWithin(t, 10*time.Second, "Add after the old master has returned as a replica", add)
 
-		l.Master(t).Check(t, "visits", "3")
+		if master := l.Master(t); master.Get("visits") != "3" {
+			t.Fatalf("Add has worked 3 times, but the master %s has counted %s", master.ID(), master.Get("visits"))
+		}
 	})
 }

@@ -28,7 +28,7 @@ func TestJobs(t *testing.T) {
 				time.Sleep(time.Second)
 				sent <- mail
 			})
-			time.Sleep(500 * time.Millisecond) // worker-2 is sending when worker-1 starts again
+			time.Sleep(1500 * time.Millisecond) // worker-2 is sending when worker-1 starts again
 		}
 		time.Sleep(10 * time.Second)
 

@@ -24,9 +24,9 @@ func (s *Sessions) All(ctx context.Context) ([]string, error) {
 	seen := map[string]bool{} // SCAN may return a key twice
 	err := s.rdb.ForEachMaster(ctx, func(ctx context.Context, master *redis.Client) error {
 		keys := master.Scan(ctx, 0, "session:*", 100).Iterator() // a cursor belongs to one node
-		for keys.Next(ctx) {
+		for key := range keys.Vals(ctx) {
 			mu.Lock()
-			seen[keys.Val()] = true
+			seen[key] = true
 			mu.Unlock()
 		}
 		return keys.Err()

@@ -58,7 +58,8 @@ func searchForFaults(t *testing.T) {
 	}, explore.Schedules(40), explore.Seed(1))
 
 	if f := report.Failure; f != nil {
-		t.Fatalf("after these faults:\n%s%s\n%s", f.Scenario, f.Output, explore.Story{Causes: f.Story.Causes}.In(say.En))
+		causes := explore.Story{Causes: f.Story.Causes}.In(say.En)
+		t.Fatalf("%s\nafter these faults:\n%s%s", f.Output, f.Scenario, causes)
 	}
 	if result, reason := report.Verdict(); result != verdict.Passed {
 		t.Fatal(reason)

@@ -103,7 +103,8 @@ func runWatched(t *testing.T, interval checkInterval, limits wallLimits, body fu
 	})
 }
 
-// failForLeftovers turns synctest's panic about goroutines that outlive a test into a failure that names them. Defer it.
+// failForLeftovers turns synctest's panic about goroutines that outlive a test into a failure that names them.
+// Defer it.
 func failForLeftovers(t *testing.T, w *hangWatchdog) {
 	reason := recover()
 	if err, ok := reason.(error); ok && strings.Contains(err.Error(), "blocked goroutines remain") {

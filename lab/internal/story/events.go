@@ -82,7 +82,7 @@ func eventLines(events []view.Event, nameAt func(addr string) string) (lines []v
 	var repeats Repeats
 	mayNeedHealing := false
 	for _, e := range events {
-		line := view.StoryLine{At: e.At, Seq: e.Seq, Kind: view.StoryEvent, Node: e.Node, Text: DescribeEvent(e, nameAt)}
+		line := view.StoryLine{At: e.At, Seq: e.Seq, Kind: view.StoryEvent, Text: DescribeEvent(e, nameAt)}
 		switch {
 		case e.Kind == view.EventHealed && !mayNeedHealing:
 			continue
@@ -93,6 +93,9 @@ func eventLines(events []view.Event, nameAt func(addr string) string) (lines []v
 			continue
 		case IsPromotion(e):
 			line.Kind = view.StoryPromotion
+		}
+		if e.Kind == view.EventKilled || e.Kind == view.EventStopped {
+			line.Node = e.Node
 		}
 		lines = append(lines, line)
 	}

@@ -78,6 +78,7 @@ type reshardTruth struct {
 	targetShard []string
 	moved       int // slots that a master of the target's shard has taken from the source
 
+	source         string    // like from, but it stays during the repair
 	sourceWaitedAt time.Time // when the source may last have waited for the target
 
 	movedBefore int       // until changedAt
@@ -87,6 +88,7 @@ type reshardTruth struct {
 
 func (r *reshardTruth) begin(v lab.View, from, to string) {
 	r.from, r.to, r.moved, r.sourceSlots, r.targetShard = from, to, 0, v.Node(from).Cluster.Me().Slots, nil
+	r.source = from
 	for _, n := range v.Nodes {
 		if n.ID == to || n.MasterID == to {
 			r.targetShard = append(r.targetShard, n.ID)

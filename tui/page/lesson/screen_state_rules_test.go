@@ -175,7 +175,7 @@ func (x *groundTruth) isRunning(id string) bool { return x.lab.MustNode(id).Stat
 
 // majorityReaches reports whether a majority reaches a node: of the sentinels if there are any, else of the masters.
 func (x *groundTruth) majorityReaches(id string) bool {
-	source, target := x.reshard.from, x.reshard.to
+	source, target := x.reshard.source, x.reshard.to
 	if id == source && x.lab.MustNode(target).State() != lab.StateKilled && !x.majorityReaches(target) {
 		x.reshard.sourceWaitedAt = time.Now()
 	}
