@@ -48,7 +48,7 @@
 //
 // [Explore] and [Replay] also run code that breaks the rules on dialers, servers and locks: see [explore.InProcessTime].
 //
-// With go-redis 9.7, clients in simulated time must not open their first connections at the same moment.
+// With go-redis 9.7, clients in simulated time must not open connections at the same moment, even after Adopt.
 //
 // # On a busy machine
 //

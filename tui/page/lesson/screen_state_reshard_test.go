@@ -36,7 +36,9 @@ func playBrokenReshard(t *testing.T, seed uint64, checked map[string]int) {
 					p.do(line)
 				}
 			}
-			if seed/9%3 != 0 {
+			// A source that waits in MIGRATE can't vote, so nobody replaces the target.
+			isSourceStuck := seed%3 == 1 && !p.lab.View(t.Context()).Node(masters[0]).Answers()
+			if seed/9%3 != 0 || isSourceStuck {
 				repair()
 			}
 			for len(done) == 0 {
