@@ -14,6 +14,7 @@ import (
 	"redislab/lab/internal/simtime"
 	"redislab/lab/internal/story"
 	"redislab/lab/view"
+	"redislab/node/files"
 )
 
 // The environment variables that ask a simulated test for more than its short story.
@@ -140,5 +141,5 @@ func writeRecording(file string, recording view.Recording) error {
 	if err := os.WriteFile(draft, text, 0o644); err != nil {
 		return err
 	}
-	return os.Rename(draft, file)
+	return files.Rename(draft, file)
 }

@@ -6,7 +6,6 @@ package suite
 
 import (
 	"context"
-	"fmt"
 	"net"
 	"os"
 	"os/exec"
@@ -22,6 +21,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
+	"redislab/lab/say"
 )
 
 // BackendVariable names the environment variable that chooses the backend: sim, which is the default, inproc, proc,
@@ -86,7 +86,8 @@ func openBackend(ctx context.Context, name string) (lab.Backend, error) {
 	case "proc":
 		program, err := exec.LookPath("redislab-node")
 		if err != nil {
-			return nil, fmt.Errorf("%w: run make build, and add the folder bin to PATH", err)
+			return nil, say.Errorf("%w: run make build, and add the folder bin to PATH",
+				"%w：请运行 make build，并把 bin 目录加入 PATH", err)
 		}
 		return proc.NodeAt(program)
 	case "redis":
@@ -96,5 +97,6 @@ func openBackend(ctx context.Context, name string) (lab.Backend, error) {
 	case "docker-redis":
 		return docker.Redis(ctx)
 	}
-	return nil, fmt.Errorf("unknown backend %q: use sim, inproc, proc, redis, docker or docker-redis", name)
+	return nil, say.Errorf("unknown backend %q: use sim, inproc, proc, redis, docker or docker-redis",
+		"未知的后端 %q：可用 sim、inproc、proc、redis、docker 或 docker-redis", name)
 }
