@@ -55,6 +55,11 @@ func solution(_ *testing.T, ex practice.Exercise) attempt { return attempt{sourc
 func TestStartersFail(t *testing.T)   { checkVerdicts(t, "sim", starter) }
 func TestWrongFixesFail(t *testing.T) { checkVerdicts(t, "sim", wrongFix) }
 
+func TestNearMissesFail(t *testing.T) {
+	testset.All.Only(t)
+	checkVerdicts(t, "sim", nearMiss)
+}
+
 // TestSolutionsPass repeats what package shop tests once.
 func TestSolutionsPass(t *testing.T) {
 	testset.All.Only(t)

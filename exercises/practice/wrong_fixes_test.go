@@ -19,6 +19,18 @@ func wrongFix(t *testing.T, ex practice.Exercise) attempt {
 	if !ok {
 		t.Fatalf("%s has no wrong fix", ex.ID)
 	}
+	return e.apply(t, ex)
+}
+
+// nearMiss returns a fix that only a race shows to be wrong. For the other exercises, it returns the starter.
+func nearMiss(t *testing.T, ex practice.Exercise) attempt {
+	if e, ok := nearMisses[ex.ID]; ok {
+		return e.apply(t, ex)
+	}
+	return starter(t, ex)
+}
+
+func (e edit) apply(t *testing.T, ex practice.Exercise) attempt {
 	source := e.base(t, ex).source
 	for i := 0; i < len(e.changes); i += 2 {
 		if !strings.Contains(source, e.changes[i]) {
@@ -79,4 +91,19 @@ var wrongFixes = map[string]edit{
 	"your-test": {solution, []string{ // takes a refused order for a lost one
 		"return false //", "return true //",
 	}, "losesOrders = true, want false"},
+}
+
+var nearMisses = map[string]edit{
+	"resubscribe": {starter, []string{ // reads the key first, and subscribes second
+		`sub := b.rdb.Subscribe(ctx, "banner")`, `for ctx.Err() == nil { b.follow(ctx, show) } }
+			func (b *Banner) follow(ctx context.Context, show func(text string)) {
+			text, err := b.rdb.Get(ctx, "banner").Result()
+			if err != nil { wait, cancel := context.WithTimeout(ctx, 1e8); <-wait.Done(); cancel(); return }
+			sub := b.rdb.Subscribe(ctx, "banner"); defer sub.Close()`,
+		`show(b.rdb.Get(ctx, "banner").Val())`, "show(text)",
+	}, "just before its SUBSCRIBE"},
+	"jobs": {solution, []string{ // looks at its own list only when it starts
+		"for ctx.Err() == nil {", "for isStarting := true; ctx.Err() == nil; {",
+		"if errors.Is(err, redis.Nil) {", "if !isStarting || errors.Is(err, redis.Nil) { isStarting = false",
+	}, "want hal too"},
 }

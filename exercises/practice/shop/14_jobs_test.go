@@ -43,5 +43,18 @@ func TestJobs(t *testing.T) {
 		if others := slices.DeleteFunc(got, func(mail string) bool { return mail == "bob" }); len(others) > 4 {
 			t.Fatalf("two healthy workers have sent the same mail. Apart from bob, mails went to %q", others)
 		}
+
+		admin := l.Master(t).Client()
+		noError(t, "queueing mails", admin.RPush(ctx, "mails", "fay", "gus").Err())
+		time.Sleep(500 * time.Millisecond) // both workers are sending
+		noError(t, "queueing a mail", admin.RPush(ctx, "mails", "hal").Err())
+		_ = l.Answer("master", lab.Answer{Key: "mails", Cut: true, Times: 1}) // real Redis lacks this fault
+		time.Sleep(10 * time.Second)
+		for got = nil; len(sent) > 0; {
+			got = append(got, <-sent)
+		}
+		if !slices.Contains(got, "hal") {
+			t.Fatalf("the reply with hal's mail got lost. Mails went to %q, want hal too", got)
+		}
 	})
 }

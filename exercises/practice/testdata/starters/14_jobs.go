@@ -20,6 +20,7 @@ func OpenMailer(env Env) *Mailer {
 
 // Work sends mails until ctx ends. A worker may crash at any moment, and then starts again under the same name.
 // No mail may get lost. Only a mail that was in the middle of a crash may be sent twice.
+// A mail must not wait for a restart just because a connection broke.
 func (m *Mailer) Work(ctx context.Context, name string, send func(mail string)) {
 	for ctx.Err() == nil {
 		reply, err := m.rdb.BLPop(ctx, time.Second, "mails").Result()
