@@ -109,11 +109,12 @@ func Search(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab.
 	if s.Speed > 0 {
 		play = players.inBubble // whose workers then use no bubble
 	}
-	lastReport := time.Now()
+	lastReport, lastSummary := time.Now(), say.Text{}
 	r, err := explore.Search(ctx, s, play, func(r explore.Report) {
-		if time.Since(lastReport) > 10*time.Second {
-			lastReport = time.Now()
-			fmt.Fprintln(t.Output(), r.Summary())
+		isNews := r.Summary() != lastSummary // it stays the same while a failure is reduced
+		if isNews && time.Since(lastReport) > 10*time.Second {
+			lastReport, lastSummary = time.Now(), r.Summary()
+			fmt.Fprintln(t.Output(), lastSummary)
 		}
 	})
 	if err != nil {
