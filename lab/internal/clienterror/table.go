@@ -14,6 +14,8 @@ var table = []entry{
 	}},
 	{ReadOnly, []wording{
 		of("server", "against a read only", "against a read-only"),
+		of("server", "unblocked force unblock from blocking operation"), // its master has become a replica
+		of("server", "redirect ").when(matches(`\bREDIRECT \S+:\d`)),    // a replica of Valkey names its master
 		of("redis-py", "readonlyerror", "the previous master is now a slave"),
 		of("StackExchange.Redis", "cannot be issued to a replica", "cannot be issued to a slave"),
 		of("Lettuce", "redisreadonlyexception"),
@@ -176,6 +178,7 @@ var table = []entry{
 	{Moved, []wording{
 		of("redis-cli", "(error) moved ", "err moved "),
 		of("server", ": moved ", "moved ").when(matches(`MOVED \d+ \S*[:.]`)).unless(matches(`Too many Cluster redirections`)),
+		of("server", "ask ").when(matches(`\bASK \d+ \S*:\d`)),
 		of("redis-py", "movederror"),
 		of("Jedis", "moveddataexception"),
 		of("StackExchange.Redis", "key has moved to endpoint"),
@@ -205,6 +208,7 @@ var table = []entry{
 	{Unresolved, []wording{
 		of("system", "enotfound").when(matches(`(?i)\benotfound`)),
 		of("system", "unknownhostexception", "no such host", "name or service not known", "getaddrinfo", "failure in name resolution"),
+		of("system", "name does not resolve", "nodename nor servname"), // musl and macOS
 		of("redis-rs", "could not resolve to any addresses"),
 	}},
 	{Refused, []wording{
@@ -212,6 +216,9 @@ var table = []entry{
 	}},
 	{Unreachable, []wording{
 		of("system", "connect timed out", "connection timed out", "etimedout", "no route to host", "ehostunreach"),
+		of("system", "host is unreachable", "operation timed out"), // musl and macOS
+		of("system", "cannot assign requested address", "can't assign requested address", "eaddrnotavail").
+			unless(hasAny("bind", "listen")),
 		of("go-redis", "i/o timeout").when(hasAny("dial tcp")),
 		of("redis-py", "timeout connecting to"),
 		of("StackExchange.Redis", "is not reachable at this point of time"),
