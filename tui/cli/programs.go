@@ -89,6 +89,7 @@ func printPrograms(w io.Writer, dir string, v version.Version, lang kit.Lang) {
 	for row := range slices.Chunk(names, len(programs.Names(version.All))) {
 		fmt.Fprintln(w, "  "+strings.Join(row, " "))
 	}
+	line("The folder also has a redis.conf and a sentinel.conf to copy.", "该目录里还有可供复制的 redis.conf 和 sentinel.conf。")
 	line("To use them in this terminal, run:", "要在当前终端中使用它们，请运行：")
 	for _, command := range pathCommands(runtime.GOOS, os.Getenv("SHELL"), dir) {
 		fmt.Fprintln(w, "  "+command)

@@ -34,6 +34,7 @@ func Names(v version.Version) []string {
 
 // Write creates dir if necessary and copies the program node there, once for each of [Names]. It replaces its own earlier copies, even
 // running ones, and removes those that v doesn't have. If any other file has one of the names, Write changes nothing.
+// It also adds a sample redis.conf and sentinel.conf, unless they exist.
 func Write(ctx context.Context, dir, node string, v version.Version) error {
 	names := Names(v)
 	if err := checkFree(dir, names); err != nil {
@@ -72,7 +73,7 @@ func Write(ctx context.Context, dir, node string, v version.Version) error {
 			return err
 		}
 	}
-	return nil
+	return writeSamples(dir)
 }
 
 func pathOf(dir, name string) string {

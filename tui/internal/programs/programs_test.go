@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -40,6 +41,7 @@ func TestWriteReplacesItsOwnCopiesOrNothing(t *testing.T) {
 		}
 		mark, _ := product.ReadMark(filepath.Join(dir, "redis-cli"))
 		files, _ := os.ReadDir(dir)
+		files = slices.DeleteFunc(files, func(f os.DirEntry) bool { return filepath.Ext(f.Name()) == ".conf" })
 		if mark.Name != "redis-cli" || mark.Speaks != c.want.String() || len(files) != c.files {
 			t.Errorf("%s: mark = %q, files = %v; want %d files for %s", c.says, mark, files, c.files, c.want)
 		}
@@ -61,5 +63,21 @@ func TestWriteLeavesOtherFilesAlone(t *testing.T) {
 	}
 	if files, _ := os.ReadDir(dir); len(files) != 2 {
 		t.Errorf("files = %v, want only the two that were there", files)
+	}
+}
+
+func TestSamplesKeepTheUsersEdits(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "redis.conf"), []byte("port 7000\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := programs.Write(t.Context(), dir, server(t, "Redis server v=7.2.4"), version.Redis72); err != nil {
+		t.Fatal(err)
+	}
+	for name, isSample := range map[string]bool{"redis.conf": false, "sentinel.conf": true} {
+		text, err := os.ReadFile(filepath.Join(dir, name))
+		if err != nil || programs.IsSample(name, string(text)) != isSample {
+			t.Errorf("%s: %q, %v; want the sample: %t", name, text, err, isSample)
+		}
 	}
 }
