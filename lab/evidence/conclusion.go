@@ -12,14 +12,28 @@ import (
 // report applies a table of rules, orders the findings, and gives the verdict and the summary.
 func (st *state) report(table []rule) *Report {
 	r := st.Report
-	r.Findings, r.Unknowns = st.apply(table)
+	all := st.apply(table)
+	var now judgement
+	if st.present != nil {
+		now = st.present.apply(table)
+		all = st.addHistory(now, all)
+	}
+	r.Findings, r.Unknowns = all.findings, all.unknowns
 	if st.isPractice {
 		r.Findings, r.Unknowns = forPractice(putWorstFirst(withoutKinds(r.Findings, ofProduction))), withoutKinds(r.Unknowns, ofProduction)
 	} else {
 		r.Findings = putWorstFirst(r.Findings)
 		st.advise(r.Findings, r.Unknowns)
 	}
-	open := lists.Filter(r.Unknowns, func(f Finding) bool { return f.IsOpen })
+	if st.isFragment() {
+		withoutErasing(r.Findings)
+		withoutErasing(r.Unknowns)
+	}
+	st.noteEdits(r.Findings)
+	nameSubjects(r.Findings)
+	nameSubjects(r.Unknowns)
+	r.Checks = st.checklist()
+	open := openAmong(r.Unknowns)
 	switch {
 	case len(r.Findings) > 0 && r.Findings[0].Tense.IsCurrent():
 		r.Verdict = verdict.Failed
@@ -27,8 +41,27 @@ func (st *state) report(table []rule) *Report {
 		r.Verdict = verdict.Passed
 	}
 	r.Summary = summarizer{st, r.Findings, r.Unknowns, open}.summary()
+	if st.present != nil {
+		r.Summary.Writes, r.Summary.Master = st.present.answers(now)
+	}
 	r.privateNames = func() map[string]string { return st.listPrivateNames(slices.Concat(r.Findings, r.Unknowns)) }
 	return &r
+}
+
+func nameSubjects(findings []Finding) {
+	for i, f := range findings {
+		names := appendNew(nil, f.addr)
+		for _, n := range append([]*Node{f.subject}, f.nodes...) {
+			if n != nil {
+				names = appendNew(names, n.String())
+			}
+		}
+		findings[i].Nodes = names
+	}
+}
+
+func openAmong(unknowns []Finding) []Finding {
+	return lists.Filter(unknowns, func(f Finding) bool { return f.IsOpen })
 }
 
 // putWorstFirst puts each symptom behind its cause, and orders the causes by tense, and then by their effect on writes and data.

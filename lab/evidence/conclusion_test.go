@@ -77,7 +77,7 @@ func TestGoodVerdictNeedsEvidence(t *testing.T) {
 
 func TestGoodVerdictSaysWhatItCovers(t *testing.T) {
 	const want = "The failover at 10:00:50 worked; nothing is known after 10:00:50."
-	if s := explain(t, files{"f": switched}).Summary; s.Happened.En != want || s.Master.En != "10.0.0.2:6379" {
+	if s := explain(t, files{"f": switched}).Summary; s.Happened.En != want || !strings.HasPrefix(s.Master.En, "10.0.0.2:6379") {
 		t.Errorf("summary %+v, want the new master and %q", s, want)
 	}
 }
@@ -127,7 +127,7 @@ func TestBlockedFailoverStopsWritesOnlyIfTheMasterIsDown(t *testing.T) {
 		attempt + aborted: true, aborted: false,
 		"master0:name=shop,status=sdown,address=10.0.0.1:6379,slaves=0,sentinels=1": false,
 	} {
-		if got := explain(t, files{"s": text}).Summary.Writes.En; strings.HasPrefix(got, "They fail") != want {
+		if got := explain(t, files{"s": text}).Summary.Writes.En; strings.Contains(got, "they fail") != want {
 			t.Errorf("%s\nwrites: %q, want failing: %v", text, got, want)
 		}
 	}

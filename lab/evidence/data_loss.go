@@ -120,6 +120,8 @@ func (st *state) judgeCopy(n *Node, c fullSync) inCopy {
 	switch {
 	case has == 0 && (had > 0 || wentBack) && !(st.isCluster && c.wasMaster):
 		return copiedEmptyMaster
+	case st.observed(n).WasEmpty:
+		return harmlessCopy
 	case c.wasMaster && (hadData || hasWritten && has == 0) && !st.isCluster && len(n.groups)+len(n.sentinels) == 0:
 		return overwroteMaster
 	case c.request != nil && n.reports("slave_read_only", "0"):
@@ -136,6 +138,7 @@ type inPromotion int
 const (
 	wasCurrent inPromotion = iota
 	neverSynced
+	mayNeverHaveSynced
 	wasCutOff
 	mayHaveBeenCutOff
 )
@@ -147,7 +150,7 @@ func (t inPromotion) matches(st *state, _ *rule) (all []match) {
 		}
 		m := saying(p.node).at(p.at)
 		switch t {
-		case neverSynced:
+		case neverSynced, mayNeverHaveSynced:
 			m = m.about(p.node, p.old).quoting(p.before.run.start.Quote, p.before.run.keys.quote())
 		case wasCutOff:
 			m = m.about(p.node, p.old).quoting(p.dropped.quote(), p.before.lost.quote())
@@ -167,10 +170,13 @@ func (st *state) judgePromotion(p promotion) inPromotion {
 	if p.at.source.node == p.node {
 		lag = time.Second / 2
 	}
+	showsNoSync := isKnown && s.run.start != nil && !p.hadSynced && s.dial.Line > 0
 	wasDropped := lost != nil && p.at.At.Sub(lost.At) > lag
 	switch {
-	case isKnown && s.run.start != nil && !p.hadSynced && s.dial.Line > 0:
+	case showsNoSync && p.node.logAt(p.at.At).file == s.run.start.Quote.File:
 		return neverSynced
+	case showsNoSync && !isRefused: // a rotated part with the sync may be missing
+		return mayNeverHaveSynced
 	case p.oldRun.demoted != nil && p.oldRun.demoted.At.After(p.at.At): // it has rejoined without a restart, so its offset shows what was lost
 		return wasCurrent
 	case isKnown && isRefused, wasDropped && areComparable(lost, p.at) && (isKnown || st.subject(lost) == p.node):

@@ -167,7 +167,8 @@ func TestFixOfOpenSlotKeepsOtherDatabases(t *testing.T) {
 		{"valkey_version:9.1.0\n10.0.0.1:7000> CONFIG GET cluster-databases\n1) \"cluster-databases\"\n2) \"16\"", ours, false},
 		{"valkey_version:9.1.0\n10.0.0.1:7000> CONFIG GET cluster-databases\n1) \"cluster-databases\"\n2) \"1\"", real, false},
 	} {
-		text := "10.0.0.1:7000> CLUSTER NODES" + cluster("0-5000", "0-5000 [7->-<b>]") + "\n10.0.0.1:7000> INFO\nrole:master\n" + c.info + "\n"
+		text := evidence.CollectedHeader + "\n10.0.0.1:7000> CLUSTER NODES" + cluster("0-5000", "0-5000 [7->-<b>]") +
+			"\n10.0.0.1:7000> INFO\nrole:master\n" + c.info + "\n"
 		var got string
 		for _, f := range explain(t, files{"n": text}).Findings {
 			got += fmt.Sprint(f.Steps)

@@ -17,9 +17,8 @@ func (in *Input) Explain() (*Report, error) {
 // state empties the Input.
 func (in *Input) state() (*state, error) {
 	j := joiner{warnings: in.warnings, hostZone: in.hostZone, state: &state{
-		Report: Report{Files: in.files, Timeline: []*Entry{}, Failovers: []Failover{}, Warnings: []Warning{},
-			byKey: map[string]*Node{}, byName: map[string]*Node{}},
-		sources: in.sources, unanswered: in.unanswered, errors: in.relevantErrors(), today: in.Today, isPractice: in.IsPractice,
+		Report: emptyReport(in.files), circumstances: circumstances{in.IsPractice, in.Today, in.Observations},
+		sources: in.sources, unanswered: in.unanswered, errors: in.relevantErrors(),
 	}}
 	if in.zone != nil {
 		j.statedZone = time.Duration(*in.zone) * time.Minute
@@ -31,9 +30,15 @@ func (in *Input) state() (*state, error) {
 		return nil, unusable
 	}
 	j.join()
+	j.present = newPresent(j.state)
 	reduce(j.state)
 	j.refused = j.findRefusedLines(checker, configs)
 	return j.state, nil
+}
+
+func emptyReport(files []File) Report {
+	return Report{Files: files, Timeline: []*Entry{}, Failovers: []Failover{}, Warnings: []Warning{},
+		byKey: map[string]*Node{}, byName: map[string]*Node{}}
 }
 
 // joiner is the last reader. It works out which sources and addresses are the same node, and puts all logs on one timeline.

@@ -104,7 +104,7 @@ func fileIdentity(file string) (key, name string) {
 // joinSources makes a node of the sources that belong together for certain: by ID, address, prefix or file name.
 func (j *joiner) joinSources() {
 	slices.SortStableFunc(j.sources, func(x, y *source) int { return cmp.Or(int(x.kind-y.kind), x.first.Compare(y.first)) })
-	byLink := map[string][]*Node{}
+	byLink := map[string][]*source{}                // not their nodes, which a later link may merge into others
 	for _, isOwnFile := range []bool{false, true} { // only after the first round is it known which files have a single node
 		owners := j.fileOwners()
 		for _, s := range j.sources {
@@ -118,10 +118,11 @@ func (j *joiner) joinSources() {
 			}
 			for _, link := range links {
 				known := byLink[link]
-				if i := slices.IndexFunc(known, func(n *Node) bool { return n == s.node || n.accepts(s.node) }); i >= 0 {
-					j.merge(known[i], s.node)
+				i := slices.IndexFunc(known, func(o *source) bool { return o.node == s.node || o.node.accepts(s.node) })
+				if i >= 0 {
+					j.merge(known[i].node, s.node)
 				} else {
-					byLink[link] = append(known[max(0, len(known)-maxCandidates):], s.node)
+					byLink[link] = append(known[max(0, len(known)-maxCandidates):], s)
 				}
 			}
 		}

@@ -50,6 +50,9 @@ type Input struct {
 	// Without it, a report can miss a misspelled directive or an invalid value.
 	Checker ConfigChecker
 
+	// Observations has what a watcher knows about nodes beyond their replies.
+	Observations []Observation
+
 	aclFiles     []*source
 	wholeConfigs []wholeConfig
 	filter       carry.Filter
@@ -143,7 +146,7 @@ func (in *Input) dropExamples(named []string) {
 // checkUsable returns an error if the input has nothing from Redis.
 func (in *Input) checkUsable() error {
 	isAlarming := in.errors.mentionRedis && len(in.warnings.groups) > 0 && in.template.Line == 0
-	if len(in.sources)+len(in.unanswered)+len(in.relevantErrors()) > 0 || isAlarming {
+	if len(in.sources)+len(in.unanswered)+len(in.relevantErrors())+len(in.Observations) > 0 || isAlarming {
 		return nil
 	}
 	if q := in.template; q.Line > 0 {
@@ -177,7 +180,7 @@ func readError(name string, err error) error {
 // Add reads one file, which may be compressed with gzip and may be in UTF-16. Quotes refer to it by name.
 // If the file is damaged, Add keeps what precedes the damage and sets File.Error.
 func (in *Input) Add(name string, r io.Reader) error {
-	f := fileReader{in: in, file: File{Name: stripControls(name)}, logs: map[logKey]*source{}, latest: map[string]*source{}}
+	f := in.newFileReader(name)
 	f.text.isDropped = in.Checker == nil
 	err := f.read(r)
 	f.readLine(f.held)
@@ -201,6 +204,10 @@ func (in *Input) Add(name string, r io.Reader) error {
 	f.keepWholeConfig()
 	in.files = append(in.files, f.file)
 	return nil
+}
+
+func (in *Input) newFileReader(name string) *fileReader {
+	return &fileReader{in: in, file: File{Name: stripControls(name)}, logs: map[logKey]*source{}, latest: map[string]*source{}}
 }
 
 // countingReader ends when the input is too large, and keeps returning its first error.

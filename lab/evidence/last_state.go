@@ -44,6 +44,7 @@ func (r *reducer) readFilesAndReplies() {
 	for _, n := range r.Nodes {
 		r.readOwnReplies(n)
 	}
+	r.readObservedRoles()
 	r.forgetUnlisted()
 	r.relateNodes()
 	r.describeNodes()

@@ -33,6 +33,7 @@ const (
 	kindReadOnly      = "config-not-saved"
 	kindBadAOF        = "bad-aof"
 	kindCrash         = "crash"
+	kindChildCrash    = "child-crash"
 	kindBacklog       = "backlog"
 	kindRDBVersion    = "rdb-version"
 	kindSaveError     = "save-failed"
@@ -108,7 +109,8 @@ var statePatterns = slices.Concat([]logPattern{
 		"Unable to connect to MASTER", "Unable to connect to PRIMARY", "Error reply to PING from", "Failed to read response from the server",
 		"Master did not re", "Primary did not re", "Master is currently unable to PSYNC", "Primary is currently unable to PSYNC", "Bad protocol from",
 		"Failed trying to load the", "Unable to AUTH to", "Unexpected reply to PSYNC", "MASTER aborted replication", "PRIMARY aborted replication",
-		"Sending command to …replication handshake", "Replica bio thread: Error", "Replica main thread detected"),
+		"Sending command to …replication handshake", "Replica bio thread: Error", "Replica main thread detected",
+		"Dual channel replication: Unable to AUTH to"),
 	each(kindScriptEnd, "Lua script killed by user", "Script killed by user"),
 )
 
@@ -152,7 +154,10 @@ func (p *logPattern) matches(message []byte) bool {
 	return len(message) >= len(p.prefix) && p.prefix[0] == message[0] && string(message[:len(p.prefix)]) == p.prefix && bytes.Contains(message, []byte(p.contains))
 }
 
-var peerVotePattern = logPattern{kind: kindPeerVote}
+var (
+	peerVotePattern   = logPattern{kind: kindPeerVote}
+	childCrashPattern = logPattern{kind: kindChildCrash}
+)
 
 var (
 	clientPattern     = regexp.MustCompile(` \(user request from .*`)

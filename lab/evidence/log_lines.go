@@ -214,7 +214,10 @@ func (f *fileReader) readLogLine(h logHead) bool {
 	if h.role == 0 && (s != nil && s.role != 0 || f.logs[logKey{key.label, key.pid, true, key.section}] != nil) {
 		return true // the journal has each line twice, from standard output and from syslog
 	}
-	isChildish := p == nil || p.kind == kindSaveError
+	if h.role == 'C' && p != nil && p.kind == kindCrash {
+		p = &childCrashPattern
+	}
+	isChildish := p == nil || p.kind == kindSaveError || p.kind == kindChildCrash
 	if parent := f.latest[key.label]; parent != nil && isChildish && (h.role == 'C' || s == nil && h.role == 0) {
 		return f.keep(parent, p, h)
 	}

@@ -131,6 +131,8 @@ func findMessage(line string) (h logHead, ok bool) {
 			_, word := cutLastWord(text[:start-1])
 			if before := text[start-1]; before == '"' || before == '`' || before == '\'' && len(word) == 0 {
 				message, _, _ = bytes.Cut(message, []byte{before})
+			} else if strings.IndexByte("*([", before) >= 0 && strings.Trim(string(word), "*([") == "" { // bold, or in brackets
+				message = bytes.TrimRight(message, "*)]")
 			} else if before != ' ' || isWord(string(word), "") { // in the middle of a sentence
 				continue
 			}

@@ -35,7 +35,8 @@ func (st *state) listedNodes() map[*Node]bool {
 }
 
 // forgetUnlisted marks the nodes that only logs and files know, where collect has the deployment's own list of its members.
-// Sentinels and a cluster remember a dead node until somebody removes it. A master alone doesn't, so there only an old log counts.
+// Sentinels and a cluster remember a dead node until somebody removes it. A master alone doesn't, so there a recent log must
+// show that its server has ended.
 func (r *reducer) forgetUnlisted() {
 	collected, ok := r.lastReplyTime(true)
 	listed := r.listedNodes()
@@ -63,21 +64,34 @@ func (r *reducer) forgetUnlisted() {
 		isOfOthers := len(n.groups)+len(n.watches) > 0 && !slices.ContainsFunc(n.groups, func(name string) bool { return names[name] }) &&
 			!slices.ContainsFunc(n.sortedWatches(), func(w *watch) bool { return names[w.name] })
 		age := collected.Add(r.zoneMin).Sub(log.last)
+		isPlainServer := !hasList && !r.isCluster && !n.isSentinel && log.node != nil // only a master lists it, while it is linked
+		isRecent := !r.isCluster && !isOfOthers && age <= day
+		mayRun := n.mayRunAsMaster() || isPlainServer && n.now().ended == "" && !n.isTrying()
 		switch {
 		case listed[n], log.last.After(collected.Add(r.zoneMax)):
-		case !r.isCluster && isKnown && age <= day && !isOfOthers && hasList && n.mayRunAsMaster():
+		case isRecent && mayRun && (isKnown || r.ranBesideAll(n)):
 			r.edit(n).isStray = true
 			r.forget(n, false)
 		case !isKnown && (log.node == nil || len(r.unanswered) > 0): // it may be a member's
-		case log.node != nil && age > day && !log.isUntimed, hasList && !isOfOthers && (!n.isTrying() || age > burstTime):
+		case log.node != nil && age > day && !log.isUntimed:
+			r.forget(n, isKnown)
+		case (hasList || isPlainServer) && !isOfOthers && (!n.isTrying() || age > burstTime):
 			r.forget(n, isKnown)
 		}
 	}
 }
 
+// ranBesideAll reports whether a log without an address can't be that of a server that has replied: each of those
+// wrote a log of its own at the same time.
+func (st *state) ranBesideAll(n *Node) bool {
+	return !slices.ContainsFunc(st.Nodes, func(o *Node) bool {
+		return hasAsked(o) && !o.isSentinel && !slices.ContainsFunc(o.sources, n.lastLog().overlaps)
+	})
+}
+
 // isDropped reports whether the sentinels have stopped monitoring a master, and go on with others. Those that have replied know best.
 func (st *state) isDropped(name string) bool {
-	sentinels := lists.Filter(st.Nodes, func(n *Node) bool { return n.isSentinel })
+	sentinels := st.sentinels
 	if replied := lists.Filter(sentinels, (*Node).hasListedMasters); len(replied) > 0 {
 		sentinels = replied
 	}
@@ -126,8 +140,10 @@ func (n *Node) mayRunAsMaster() bool {
 func (r *reducer) forget(n *Node, isRetired bool) {
 	s := r.edit(n)
 	s.isForgotten, n.IsRetired = true, isRetired
-	if isRetired {
+	if !s.isStray {
 		s.leave("")
+	}
+	if isRetired {
 		s.down, n.Slots, n.Watches = "", nil, nil
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"sort"
 	"time"
 
+	"redislab/lab/internal/lists"
 	"redislab/lab/view"
 )
 
@@ -47,7 +48,7 @@ type nodeState struct {
 	master          *Node
 	isFormer        bool // it was replaced as a master, and has shown no role since
 	isForgotten     bool // the replies from collect no longer list it
-	isStray         bool // it is forgotten, but may still run as a master
+	isStray         bool // it is forgotten, but its log shows no end
 	isDownInReplies bool // and not only in a log or a file
 	link
 
@@ -150,8 +151,11 @@ func (n *Node) now() nodeState {
 }
 
 // logsAt reports whether one of the node's own logs covers a time.
-func (n *Node) logsAt(t time.Time) bool {
-	return slices.ContainsFunc(n.sources, func(s *source) bool {
+func (n *Node) logsAt(t time.Time) bool { return n.logAt(t) != nil }
+
+// logAt returns the node's log that covers a time, or nil.
+func (n *Node) logAt(t time.Time) *source {
+	return lists.First(n.sources, func(s *source) bool {
 		return s.kind == logSource && !t.Before(s.first) && !t.After(s.last)
 	})
 }

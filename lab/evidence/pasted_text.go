@@ -67,10 +67,7 @@ func (f *fileReader) readPastedLine(line string, isCut bool) bool {
 		return true
 	}
 	if m := unansweredPattern.FindStringSubmatch(line); m != nil && strings.HasSuffix(q.File, "missing.txt") {
-		f.in.unanswered, f.in.pastedBytes = append(f.in.unanswered, Quote{q.File, q.Line, quotable(m[1])}), f.in.pastedBytes+len(line)+100
-		if addr, reason, _ := strings.Cut(m[1], ": "); !silencePattern.MatchString(reason) && !authErrorPattern.MatchString(reason) { // the server's own error
-			f.readCollectError(Quote{q.File, q.Line, m[1]}, quotable(addr))
-		}
+		f.readUnanswered(Quote{q.File, q.Line, m[1]})
 		return true
 	}
 	return f.readTextLine(q)
@@ -100,8 +97,8 @@ func (f *fileReader) readTextLine(q Quote) bool {
 	if addrs, ok := strings.CutPrefix(line, CollectedHeader); ok {
 		f.pasted, f.prompt, f.isCollected, f.addrs = nil, "", true, strings.Fields(quotable(addrs))
 	}
-	if strings.Contains(line, "(error) ERR") && f.pasted != nil && len(f.command) == 3 && f.command[0] == "config" {
-		f.pasted.noConfig = Quote{q.File, q.Line, "(error) ERR"}
+	if strings.Contains(line, "(error) ERR") {
+		f.readUnknownCommand(q)
 	}
 	if line[0] == '#' && !rootPromptPattern.MatchString(line) {
 		return isComment || f.isCollected || f.readClientError(q) || f.readClusterLine(Quote{q.File, q.Line, strings.TrimLeft(line, "# ")}) ||
@@ -209,11 +206,23 @@ func (f *fileReader) readPrompt(line string) bool {
 			f.isCollected, f.addrs = false, nil
 		}
 	}
-	f.prompt, f.command = addr, strings.Fields(command)
+	f.prompt = addr
+	f.setCommand(strings.Fields(command))
+	return true
+}
+
+func (f *fileReader) setCommand(words []string) {
+	f.command = slices.Clone(words)
 	for i := range min(2, len(f.command)) {
 		f.command[i] = strings.ToLower(f.command[i])
 	}
-	return true
+}
+
+// readUnknownCommand reads the error ERR, which matters only as the reply to CONFIG GET.
+func (f *fileReader) readUnknownCommand(q Quote) {
+	if f.pasted != nil && len(f.command) >= 3 && f.command[0] == "config" {
+		f.pasted.noConfig = Quote{q.File, q.Line, "(error) ERR"}
+	}
 }
 
 func lastOf(list []string) string {
@@ -253,6 +262,9 @@ func (f *fileReader) readInfoField(q Quote) bool {
 	if !infoFieldPattern.MatchString(name) && (f.pasted == nil || len(f.pasted.info) == 0) || templatePattern.MatchString(value) {
 		return false
 	}
+	value, _, _ = strings.Cut(value, " #") // somebody's remark
+	value = strings.TrimSpace(value)
+	q.Text = name + ":" + value
 	if statusFieldPattern.MatchString(name) && !slices.Contains([]string{"ok", "err", "up", "down", "fail"}, value) {
 		f.warn([]byte(q.Text), true, nil)
 	}

@@ -217,3 +217,20 @@ func BenchmarkReadLog(b *testing.B) {
 		check(b, in.Add("m", strings.NewReader(log)))
 	}
 }
+
+// BenchmarkManyMasters should take four times as long for four times as many masters.
+func BenchmarkManyMasters(b *testing.B) {
+	for _, count := range []int{4000, 16000} {
+		var log strings.Builder
+		for i := range count {
+			master := fmt.Sprintf("master m%d 10.0.%d.%d 6379", i, i/250, i%250+1)
+			head := fmt.Sprintf("1:X 01 Mar 2026 %02d:%02d:%02d.000 #", 10+i/3600, i/60%60, i%60)
+			fmt.Fprintf(&log, "%s +monitor %s quorum 2\n%[1]s +sdown %[2]s\n", head, master)
+		}
+		b.Run(fmt.Sprint(count), func(b *testing.B) {
+			for b.Loop() {
+				explain(b, files{"log": log.String()})
+			}
+		})
+	}
+}

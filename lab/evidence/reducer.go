@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/internal/lists"
 	"redislab/lab/view"
 	"redislab/node/event"
 )
@@ -28,6 +29,7 @@ func reduce(st *state) {
 	st.outcomes, st.blockers = map[string]Outcome{}, map[*Entry]blocker{}
 	st.isCluster = slices.ContainsFunc(st.Nodes, func(n *Node) bool { return !n.isSentinel && len(n.IDs) > 0 }) ||
 		slices.ContainsFunc(st.Timeline, func(e *Entry) bool { return strings.HasPrefix(e.Kind, "cluster.") })
+	st.sentinels = lists.Filter(st.Nodes, func(n *Node) bool { return n.isSentinel })
 	for r.index, r.Entry = range st.Timeline {
 		r.writer = r.source.node
 		if r.readProcess(); r.writer.isSentinel {

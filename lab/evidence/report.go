@@ -15,6 +15,7 @@ import (
 type Report struct {
 	Verdict verdict.Verdict `json:"verdict"` // Failed with findings that are current; Passed only if something is shown to work, and no unknown is open
 	Summary Summary         `json:"summary"`
+	Checks  []Check         `json:"checks"` // what the verdict covers, and what it doesn't
 
 	Files     []File     `json:"files"`
 	Nodes     []*Node    `json:"nodes"`
@@ -220,13 +221,16 @@ type Finding struct {
 	Fix      Text      `json:"fix" anonymize:"no"`
 	Lesson   string    `json:"lesson,omitempty" anonymize:"no"` // the ID of the lesson that teaches it
 
-	Steps  []Step `json:"steps,omitempty"`                // what to do now, in order
-	Cause  string `json:"cause,omitempty" anonymize:"no"` // of a symptom: the Kind of the last finding before it that has no Cause
-	IsOver bool   `json:"over,omitempty"`                 // it is past, and it lost no data
-	IsOpen bool   `json:"open,omitempty"`                 // of an unknown: it rules out a good verdict
+	Nodes  []string `json:"nodes,omitempty"`                // that it is about, each by its address if that is known. With Kind, the first identifies it
+	Steps  []Step   `json:"steps,omitempty"`                // what to do now, in order
+	Cause  string   `json:"cause,omitempty" anonymize:"no"` // of a symptom: the Kind of the last finding before it that has no Cause
+	IsOver bool     `json:"over,omitempty"`                 // it is past, and it lost no data
+	IsOpen bool     `json:"open,omitempty"`                 // of an unknown: it rules out a good verdict
 
-	rule  *rule
-	match // its effect includes the rule's
+	rule    *rule
+	order   int   // of the rule in its table
+	subject *Node // nil if it is about no single node
+	match         // its effect includes the rule's
 }
 
 // Step is one step of a procedure.

@@ -20,14 +20,33 @@ import (
 //	}
 //
 // Then add a row to TestTenses, or to lived for a rule about several nodes.
-var rules = slices.Concat(setupRules, failoverRules, sentinelRules, clusterRules, serverRules, processRules, dataRules, linkRules, roleRules,
-	readinessRules, loginRules, driftRules, clientRules, connectionRules, gapRules)
+var rules = slices.Concat(observedRules, setupRules, failoverRules, sentinelRules, clusterRules, serverRules, processRules, dataRules,
+	linkRules, roleRules, readinessRules, withTopic(ofFiles, loginRules, driftRules), clientRules, connectionRules,
+	gapRules, withTopic(ofInput, inputRules), checklistRules)
+
+// topic is what a rule speaks of. Fresh replies can refute only what it says about the nodes.
+type topic int
+
+const (
+	ofNodes topic = iota
+	ofFiles       // what a restart or a failover would do with the nodes' files
+	ofInput       // what the evidence lacks
+)
+
+func withTopic(t topic, tables ...[]rule) []rule {
+	all := slices.Concat(tables...)
+	for i := range all {
+		all[i].topic = t
+	}
+	return all
+}
 
 // rule is an entry of the table.
 type rule struct {
 	kind     string   // programs select findings by it, so it never changes. Several rules may share one
 	standing standing // a note is a finding with the tense Note
-	test     test     // mostly inLog, inReply, repeated, inEach or inState
+	topic    topic
+	test     test // mostly inLog, inReply, repeated, inEach or inState
 
 	tense  Tense  // unless the test or later says otherwise
 	later  ending // for a match from a log, one of those in tenses.go; nil if nothing ends it
@@ -108,7 +127,11 @@ type match struct {
 func saying(args ...any) match { return match{args: args} }
 
 func (m match) quoting(quotes ...Quote) match {
-	m.quotes = append(slices.Clip(m.quotes), quotes...)
+	const maxKept = 8 * maxQuotes // a rule may quote a line for each of thousands of nodes
+	kept := m.quotes[:min(len(m.quotes), maxKept)]
+	if len(quotes) > 0 {
+		m.quotes = append(slices.Clip(kept), quotes...)
+	}
 	return m
 }
 
@@ -116,6 +139,19 @@ func (m match) quoting(quotes ...Quote) match {
 func (m match) about(nodes ...*Node) match {
 	m.nodes = slices.DeleteFunc(slices.Clone(nodes), func(n *Node) bool { return n == nil })
 	return m
+}
+
+// findSubject returns the first node that a match is about or names, or nil.
+func (m match) findSubject() *Node {
+	if len(m.nodes) > 0 {
+		return m.nodes[0]
+	}
+	for _, arg := range m.args {
+		if n, ok := arg.(*Node); ok {
+			return n
+		}
+	}
+	return nil
 }
 
 // at dates a match by a line of a log.
@@ -148,13 +184,13 @@ func found(kinds ...string) func([]Finding) bool {
 
 func foundAny(earlier []Finding) bool { return len(earlier) > 0 }
 
-// apply returns the findings and the unknowns of a table, in its order. A sentence appears once in each tense.
-func (st *state) apply(table []rule) (findings, unknowns []Finding) {
+// apply judges the state by a table. A sentence appears once in each tense.
+func (st *state) apply(table []rule) judgement {
 	type sentence struct {
 		text  Text
 		tense Tense
 	}
-	findings, unknowns = []Finding{}, []Finding{}
+	findings, unknowns := []Finding{}, []Finding{}
 	var current []Finding
 	said, isCollected, masters := map[sentence]int{}, st.isCollected(), st.masters()
 	for i := range table {
@@ -165,6 +201,7 @@ func (st *state) apply(table []rule) (findings, unknowns []Finding) {
 		isKnown := r.unless != nil && r.unless(current)
 		for _, m := range r.test.matches(st, r) {
 			f := st.findingOf(r, m, isCollected, masters)
+			f.order = i
 			if at, isSaid := said[sentence{f.Text, f.Tense}]; isSaid && at < len(*list) && (*list)[at].Text == f.Text {
 				if f.At.After((*list)[at].At) {
 					(*list)[at].At = f.At
@@ -178,14 +215,14 @@ func (st *state) apply(table []rule) (findings, unknowns []Finding) {
 			}
 		}
 	}
-	return findings, unknowns
+	return judgement{findings, unknowns}
 }
 
 // findingOf words and weighs a match.
 func (st *state) findingOf(r *rule, m match, isCollected bool, masters []*Node) Finding {
 	a := cmp.Or(m.advice, &r.advice)
 	f := Finding{Kind: r.kind, Tense: r.tenseOf(st, m), Text: joinSentences(m.lead, textf(r.words.En, r.words.Zh, m.args...), m.detail),
-		Evidence: selectQuotes(m.quotes), Fix: a.text, Lesson: a.lesson, rule: r, match: m}
+		Evidence: selectQuotes(m.quotes), Fix: a.text, Lesson: a.lesson, rule: r, match: m, subject: m.findSubject()}
 	if m.lacksWords {
 		f.Text = m.lead
 	}

@@ -18,6 +18,14 @@ var fixSlots = []runbook.Procedure{runbook.FixSlots}
 
 // clusterRules are about what CLUSTER NODES, nodes.conf and CLUSTER INFO show to be wrong.
 var clusterRules = []rule{{
+	kind: "copied-id", tense: Now, unless: found("unassigned-slots"),
+	test:  inState(copiedNodeIDs),
+	words: Text{"%s and %s have the same node ID, from a copied nodes.conf.", "%s 和 %s 的节点 ID 相同，来自复制的 nodes.conf。"},
+	advice: advice{lesson: "cluster/nodes-file", text: Text{
+		"Stop the copy, move its nodes.conf and data files away, and start it again.",
+		"请停止复制出来的那个节点，移走它的 nodes.conf 和数据文件，再重新启动。"}},
+	explains: "stranger slots-disagree",
+}, {
 	kind: "open-slot", tense: Now,
 	test:   inState(openSlots),
 	words:  Text{"These slots are half moved from %s to %s: %s.", "这些槽从 %s 到 %s 的迁移没有完成：%s。"},
@@ -298,6 +306,25 @@ func strangers(st *state) (all []match) {
 		first := replies[0]
 		if s.isCollected && first.isCollected && first.members[s.id].Line == 0 && filepath.Dir(s.file) == filepath.Dir(first.file) {
 			all = append(all, saying(first.node, s.node).about(s.node).quoting(first.idQuote, s.idQuote))
+		}
+	}
+	return all
+}
+
+// copiedNodeIDs finds two processes that have given one collect the same ID.
+func copiedNodeIDs(st *state) (all []match) {
+	first := map[string]*source{}
+	for _, s := range st.sources {
+		if !s.isCollected || s.isSentinel || s.id == "" {
+			continue
+		}
+		key := filepath.Dir(s.file) + " " + s.id
+		o := cmp.Or(first[key], s)
+		first[key] = o
+		if o.info["run_id"] != s.info["run_id"] {
+			m := saying(cmp.Or(o.addr, o.dialed), cmp.Or(s.addr, s.dialed)).quoting(o.idQuote, s.idQuote)
+			m.addr, m.problem = s.addr, "copied-nodes-file"
+			all = append(all, m)
 		}
 	}
 	return all

@@ -77,6 +77,12 @@ var dataRules = []rule{{
 		"%s 启动以来从未完成同步，却成了主节点。旧主节点在此期间收到的写入它都没有。"},
 	advice: stalePromotionAdvice, procedures: restore, explains: "lost-writes emptied",
 }, {
+	kind: "stale-promotion", standing: question, tense: Now, later: pastOnceReplied, effect: mayLoseData,
+	test: inPromotion(mayNeverHaveSynced),
+	words: Text{"%s became the master, and its rotated logs show no sync since it started. Unless one is missing, it lacked data.",
+		"%s 成了主节点，而它轮转的日志里看不到启动以来有过同步。除非缺了某份日志，否则它当时缺少数据。"},
+	advice: stalePromotionAdvice,
+}, {
 	kind: "stale-promotion", tense: Now, later: pastOnceOldMasterIsBack, effect: mayLoseData,
 	test: inPromotion(wasCutOff),
 	words: Text{"%s lost its link while the old master still ran, and was promoted later. Any writes in between are lost.",
@@ -323,7 +329,7 @@ func (n *Node) mayHaveDiverged() bool {
 // hasCountedAll reports whether a node's command statistics cover all its data: it began empty, and never loaded a snapshot with keys.
 func (n *Node) hasCountedAll() bool {
 	s := n.now()
-	if !s.reply.isCollected || s.reply.calls("calls", "config|resetstat") > 0 {
+	if !s.reply.isCollected || s.reply.calls("calls", "config|resetstat") > 0 || n.reply().get("rdb_last_load_keys_loaded") > 0 {
 		return false
 	}
 	if s.run == nil || s.run.start == nil {
@@ -340,6 +346,9 @@ func slotsMovedWithoutKeys(st *state) []match {
 	var keys int64
 	var reassigned []Quote
 	isReshard := false
+	if slices.ContainsFunc(st.members(), func(n *Node) bool { return n.now().reply == nil && n.now().isGone() }) {
+		return nil // its counters might show the move
+	}
 	for _, s := range st.replies() {
 		if s.calls("calls", "migrate restore-asking restore") > 0 {
 			return nil

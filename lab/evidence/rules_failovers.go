@@ -39,6 +39,14 @@ var failoverRules = []rule{
 			"手动故障转移在 %s 上超时：从节点没能在 5 秒内追上进度或得到足够的选票。"},
 		advice: manualTimeoutAdvice,
 	}, {
+		kind: "failover-timeout", tense: Now, later: pastOnceReplied,
+		test: inLog{selects: func(e *Entry) bool { return e.name() == event.FailoverTimeout }},
+		words: Text{"A failover that %s led has timed out before all replicas had synced with the new master.",
+			"%s 主持的故障转移超时了，当时还有从节点没有与新主节点完成同步。"},
+		advice: advice{lesson: "sentinel/failover-timeout", text: Text{
+			"Check `INFO replication` on each replica. failover-timeout must be long enough for all their resyncs.",
+			"请在每个从节点上查看 `INFO replication`。failover-timeout 必须足够让它们全部完成同步。"}},
+	}, {
 		kind: "refused-vote", standing: question, tense: Now, later: noteOnceReplied,
 		test: inState(func(st *state) []match {
 			i := slices.IndexFunc(st.Timeline, func(e *Entry) bool { return e.Kind == event.ClusterRefused })
@@ -162,7 +170,7 @@ func (t inFailover) matches(st *state, _ *rule) (all []match) {
 			m.tense = Past
 		case f.Outcome == Recovered || f.Outcome == Replaced:
 			m.tense, m.effect = Latent, failedWrites
-		case f.Outcome == Blocked && st.isStillDown(f):
+		case (f.Outcome == Blocked || st.hasMissed(old)) && st.isStillDown(f):
 			m.effect = stopsWrites
 		}
 		if len(m.quotes) == 0 && len(f.Stages) > 0 {
@@ -214,6 +222,11 @@ func (st *state) isStillDown(f Failover) bool {
 	s := st.byName[f.Old].now()
 	hasAnswered := s.reply != nil && !st.precedes(s.reply, st.lastEntry(f))
 	return !hasAnswered && !f.blocker.mayRun && (f.isCluster || s.isGone())
+}
+
+// hasMissed reports whether a node, which may be nil, didn't answer collect at all.
+func (st *state) hasMissed(n *Node) bool {
+	return n != nil && slices.Contains(st.unanswered, n.now().downBy)
 }
 
 // outvotedSuspicions finds masters that one sentinel lost sight of. It is meant to be outvoted, and the master's own files would show more.

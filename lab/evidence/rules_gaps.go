@@ -96,7 +96,10 @@ var gapRules = []rule{{
 	}),
 	words:  Text{"%s answered collect once, but not a few seconds later.", "%s 回复了 collect 一次，但几秒之后就没有再回复。"},
 	advice: oldRepliesAdvice,
-}, {
+}}
+
+// inputRules are about the parts of the input that weren't read or understood.
+var inputRules = []rule{{
 	kind: "trimmed", standing: question, tense: Now, later: noteOnceReplied,
 	test: inState(func(st *state) (all []match) {
 		for _, s := range st.sources {
@@ -145,23 +148,15 @@ var gapRules = []rule{{
 		text: Text{"Read those warnings, and add the server's whole log and the folder from `redislab collect redis://HOST:PORT`.",
 			"请阅读这些警告，并补充服务器的完整日志和 `redislab collect redis://HOST:PORT` 生成的文件夹。"},
 		collected: Text{"Read those warnings. The replies don't show whether they still matter.", "请阅读这些警告。从回复里看不出它们现在是否还有影响。"}},
-}, {
-	kind: "no-evidence", standing: question, tense: Now, unless: foundAny,
-	test: inState(func(st *state) []match {
-		if _, works := st.whatWorks(); works {
-			return nil
-		}
-		return []match{{}}
-	}),
-	words: Text{"Nothing here shows a problem, but nothing shows a working server either.", "这些材料没有显示问题，但也没有显示服务器在正常工作。"},
-	advice: advice{text: Text{"Run `redislab collect redis://HOST:PORT`, and add its folder, the servers' whole logs and the client's error.",
-		"请运行 `redislab collect redis://HOST:PORT`，并提供它生成的文件夹、服务器的完整日志和客户端的错误信息。"}},
 }}
 
 // The advice that stands in several entries, or is too long for one.
 var (
 	notCollectedAdvice = advice{text: Text{"missing.txt says why, unless you collected with --only. If they run, collect from a host that reaches them.",
 		"原因见 missing.txt（使用 --only 时除外）。如果它们在运行，请在能连上它们的主机上收集。"}}
+	elsewhereAdvice = advice{text: Text{"To watch it too, press + and name it.", "要一并观察它，请按 + 输入它的地址。"}}
+	unwatchedAdvice = advice{text: Text{"Check that a node runs there, and that this machine can reach it.",
+		"请确认那里有节点在运行，并且本机能连上它。"}}
 	trimmedAdvice = advice{text: Text{"For an earlier incident, give only the part of the log around it.", "要分析更早的故障，请只提供那段时间的日志。"}}
 	unreadAdvice  = advice{text: Text{"Copy or unpack that file again, and give it to explain as plain, unwrapped text. Split input that is too large.",
 		"请重新复制或解压该文件，以没有折行的纯文本交给 explain。输入过大时请分批提供。"}}
@@ -211,11 +206,19 @@ func unansweredNodes(st *state) (all []match) {
 		addr, reason, _ := strings.Cut(q.Text, ": ")
 		isFinding := slices.ContainsFunc(st.errors, func(e *seenError) bool { return e.quote.File == q.File && e.quote.Line == q.Line })
 		s, m := st.byKey[addr].now(), saying(addr).quoting(q)
-		if silencePattern.MatchString(reason) {
+		m.addr = addr
+		switch isWatched := len(st.observations) > 0; {
+		case isWatched && reason == ElsewhereReason:
+			m.lead = textf("%s is on another machine, so it isn't watched.", "%s 在另一台机器上，因此没有观察它。", addr)
+			m.lacksWords, m.advice = true, &elsewhereAdvice
+		case isWatched:
+			m.lead = textf("Nothing is known about %s: %s.", "无法得知 %s 的状态：%s。", addr, reason)
+			m.lacksWords, m.advice = true, &unwatchedAdvice
+		case silencePattern.MatchString(reason):
 			m.detail = textf("Other nodes are connected to it, so it may just have frozen, or clients may not reach that address either.",
 				"其他节点与它仍有连接：它可能刚刚卡住，也可能客户端同样连不上这个地址。")
 		}
-		if s.reply == nil && !isFinding && (s.down == "" && st.byKey[addr] != nil && !st.byKey[addr].isSentinel || !silencePattern.MatchString(reason)) {
+		if s.reply == nil && !isFinding && (s.down == "" && st.byKey[addr] != nil || !silencePattern.MatchString(reason)) {
 			all = append(all, m)
 		}
 	}

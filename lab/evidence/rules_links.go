@@ -214,6 +214,9 @@ var syncErrors = []syncError{
 	{regexp.MustCompile(`SSL|tls`), silence, Text{"The TLS connection fails.", "TLS 连接失败。"}, linkClosedAdvice},
 	{regexp.MustCompile(`Name or service|name resolution|Name does not resolve`), silence,
 		Text{"The master's name doesn't resolve.", "主节点的主机名无法解析。"}, linkUnreachableAdvice},
+	{regexp.MustCompile(`^Unable to connect to \w+: Invalid argument`), silence, // getaddrinfo sets no errno of its own
+		Text{"The attempt ends before it reaches the network, usually because the master's name doesn't resolve.",
+			"连接还没发出就失败了，通常是因为主节点的主机名无法解析。"}, linkUnreachableAdvice},
 	{regexp.MustCompile(`Connection refused`), silence, Text{"That address refuses connections.", "该地址拒绝连接。"}, linkRefusedAdvice},
 	{regexp.MustCompile(`No route to host|unreachable|Timeout connecting|^Error condition.*timed out|^Unable to connect`), silence,
 		Text{"It gets no answer from that address.", "它得不到该地址的应答。"}, linkUnreachableAdvice},
@@ -252,6 +255,8 @@ func (t inLink) matches(st *state, _ *rule) (all []match) {
 		var master Text
 		if s.master != nil {
 			master = textf(", %s", " %s ", s.master)
+		} else if s.reply != nil && s.reply.info["master_host"] != "" { // the paste lacks the port
+			master = textf(", %s", " %s ", s.reply.info["master_host"])
 		}
 		m := saying(n, master).about(n, s.master).quoting(s.dial)
 		if s.reply != nil {

@@ -55,7 +55,8 @@ var loginRules = []rule{{
 	kind: "no-password", standing: question, tense: Latent, unless: found("wrong-password"),
 	test: inEach(func(st *state, n *Node) (match, bool) {
 		d, ok := n.fileSetting("requirepass")
-		return saying(n).quoting(d.Quote), ok && !n.isSentinel && len(st.Nodes) > 1 && !n.hasSetting("masterauth", "primaryauth")
+		hasPeers := len(st.Nodes) > 1 && (st.present == nil || len(st.present.Nodes) > 1)
+		return saying(n).quoting(d.Quote), ok && !n.isSentinel && hasPeers && !n.hasSetting("masterauth", "primaryauth")
 	}),
 	words: Text{"%s requires a password, but its file has no masterauth, which it needs whenever it is a replica.",
 		"%s 要求密码，但它的配置里没有 masterauth，而它作为从节点时需要这一项。"},

@@ -108,6 +108,14 @@ var processRules = []rule{{
 	advice:   advice{text: Text{"Read the bug report that follows this line in the log.", "请阅读日志中紧随这一行的错误报告。"}},
 	explains: explainedByExit,
 }, {
+	kind: kindChildCrash, tense: Now, later: pastOnceRecovered,
+	test: inLog{endLines: []string{savedLine, "Background AOF rewrite finished successfully"}},
+	words: Text{"A child process of %s crashed while it wrote a snapshot or an append-only file. That doesn't end the server.",
+		"%s 的子进程在写快照或 AOF 文件时崩溃了。这不会让服务器退出。"},
+	advice: advice{text: Text{"Check `INFO persistence`, and read the bug report in the log. A restart loses what isn't saved.",
+		"请查看 `INFO persistence`，并阅读日志里的错误报告。重启会丢失尚未保存的数据。"}},
+	explains: "save-failed aof-failed client-misconf",
+}, {
 	kind: "exited", tense: Now, later: pastOnceReplied,
 	test: inLog{isFatal: true, lines: []string{"Fatal error loading the DB", "Failed to configure TLS", "Can't load module from",
 		"Redis will now exit to prevent", "Valkey will now exit to prevent", "You can't have keys in a DB different than DB 0",

@@ -21,6 +21,15 @@ var readinessRules = []rule{{
 		"从未同步过的从节点仍会被视为可用。请为 master_link_status 设置告警。"}},
 	procedures: []runbook.Procedure{runbook.BarReplica},
 }, {
+	kind: "older-replica", tense: Latent,
+	test: inEach(olderReplica),
+	words: Text{"%s runs %s, and can't load a snapshot from the version of its master, %s. Its next full resync will fail.",
+		"%s 运行的是 %s，无法加载其主节点的版本 %s 写出的快照。它的下一次全量同步会失败。"},
+	advice: advice{lesson: "versions/upgrade", text: Text{
+		"Upgrade that replica to its master's product and version. Upgrades begin with the replicas.",
+		"请把该从节点升级到与主节点相同的产品和版本。升级应当从从节点开始。"}},
+	explains: "link-down empty-replica resync-loop rdb-version",
+}, {
 	kind: "too-few-replicas", tense: Latent,
 	test: inEach(demandingHeir),
 	words: Text{"After a failover, %s would refuse writes until the old master is back: its min-replicas-to-write is %d, and replicas left would be %d.",
@@ -217,17 +226,17 @@ func (n *Node) hasSetting(names ...string) bool {
 	return ok
 }
 
-// forgetfulMaster finds a master without persistence whose data is meant to last: its replicas have persistence, or there is a failover
-// for it and it isn't a cache. A deployment on a single host is taken for a test.
+// forgetfulMaster finds a master without persistence whose data is meant to last: its replicas have persistence, or it has one on
+// another host and isn't a cache. A deployment on a single host is taken for a test.
 func forgetfulMaster(st *state, n *Node) (match, bool) {
 	s, replicas := n.reply(), st.replicasOf(n)
 	if s.source == nil || !s.isMaster() || !s.keepsNothing() || n.keys() <= 0 {
 		return match{}, false
 	}
 	hasKeeper := slices.ContainsFunc(replicas, func(o *Node) bool { return o.now().reply != nil && !o.reply().keepsNothing() })
-	hasHeir := slices.ContainsFunc(replicas, func(o *Node) bool { return st.isHeir(o) && o.Host != n.Host && !isLoopback(o.String()) })
+	hasCopy := slices.ContainsFunc(replicas, func(o *Node) bool { return o.Host != n.Host && !isLoopback(o.String()) })
 	isCache := strings.HasPrefix(s.info["maxmemory_policy"], "allkeys") && s.get("maxmemory") > 0 || s.part("db0", "expires") == n.keys()
-	return saying(n).about(n).quoting(s.quotes("save aof_enabled db0")...), hasKeeper || hasHeir && !isCache
+	return saying(n).about(n).quoting(s.quotes("save aof_enabled db0")...), hasKeeper || hasCopy && !isCache && st.service == ""
 }
 
 // sentinelCommands are those without which a sentinel can't promote a replica.

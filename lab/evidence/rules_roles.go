@@ -24,7 +24,7 @@ var roleRules = []rule{{
 		return saying(n, q.Text).about(n).quoting(q, n.now().downBy), true
 	}),
 	words:  Text{"%s never finished starting. Its last warning: %s", "%s 没能完成启动。它的最后一条警告：%s"},
-	advice: exitedAdvice, procedures: recoverMaster,
+	advice: exitedAdvice, procedures: recoverMaster, explains: "master-down",
 }, {
 	kind: "master-down", tense: Now,
 	test: inEach(func(st *state, n *Node) (match, bool) {
@@ -88,18 +88,25 @@ var roleRules = []rule{{
 	advice: oldRepliesAdvice,
 }, {
 	kind: "stray-master", standing: question, tense: Now, effect: mayLoseData,
-	test: inState(func(st *state) (all []match) {
-		for _, n := range st.Nodes {
-			if s := n.now(); s.isStray && s.run != nil {
-				all = append(all, saying(n).about(n).quoting(s.run.start.quote(), s.run.last.Quote))
-			}
-		}
-		return all
-	}),
+	test: inState(func(st *state) []match { return st.strays(view.Master) }),
 	words: Text{"By its log, %s still runs as a master, but no sentinel or replica lists it. If a client writes there, that is a split brain.",
 		"按它的日志，%s 仍在作为主节点运行，但没有哨兵或从节点知道它。如果有客户端向它写入，就是脑裂。"},
 	advice: advice{lesson: "sentinel/lost-writes", text: Text{"Check whether that server runs, and if so, collect from it too. Nothing will demote it by itself.",
 		"请确认该服务器是否还在运行；如果是，也从它收集状态。没有谁会自动把它降为从节点。"}},
+}, {
+	kind: "stray-master", standing: question, tense: Now, effect: mayLoseData, unless: found("two-masters"),
+	test: inState(undemotedMasters),
+	words: Text{"%s was promoted while its master %s ran, and no log shows that master step down. That may be a split brain.",
+		"%s 被提升时，它的主节点 %s 仍在运行，日志里也看不到该主节点降级。这可能是脑裂。"},
+	advice: advice{lesson: "sentinel/lost-writes", text: Text{"Run `redislab collect` on both nodes, and explain both folders.",
+		"请对两个节点分别运行 `redislab collect`，再一起分析这两个文件夹。"}},
+}, {
+	kind: "node-down", standing: question, tense: Now,
+	test: inState(func(st *state) []match { return st.strays(view.Replica) }),
+	words: Text{"By its log, %s is a replica and wasn't shut down, but no master lists it.",
+		"按它的日志，%s 是从节点，也没有正常关闭，但没有主节点列出它。"},
+	advice: advice{lesson: "operations/health", text: Text{"Check whether it should still run. If it is retired, leave its log out.",
+		"请确认它是否仍应运行。如果它已退役，请不要提供它的日志。"}},
 }, {
 	kind: "node-down", tense: Now, unless: found("failed-node"),
 	test:   inState(func(st *state) []match { return st.downNodes(true) }),
@@ -141,11 +148,37 @@ var (
 			"请确认这些节点是否在运行、能否在各自的地址应答，并收集它们的日志。"}}
 )
 
+// strays finds the servers with a role whose logs show no end, and that no reply lists.
+func (st *state) strays(role view.Role) (all []match) {
+	for _, n := range st.Nodes {
+		s := n.now()
+		if s.isStray && s.run != nil && (role == view.Master) == n.mayRunAsMaster() {
+			all = append(all, saying(n).about(n).quoting(s.run.start.quote(), s.run.last.Quote))
+		}
+	}
+	return all
+}
+
+// undemotedMasters finds a promotion by hand after which the old master's log goes on as a master's.
+func undemotedMasters(st *state) (all []match) {
+	for _, p := range st.promotions {
+		if p.old == nil || st.isCluster || st.present != nil || len(p.old.groups) > 0 || p.node.Role != view.Master {
+			continue
+		}
+		if p.old.mayRunAsMaster() && !p.old.lastLog().last.Before(p.at.At) && p.old.now().run != nil {
+			all = append(all, saying(p.node, p.old).about(p.node, p.old).quoting(p.at.Quote, p.old.now().run.last.Quote))
+		}
+	}
+	return all
+}
+
 // isMissedMaster reports whether a node is down that nothing shows to be a replica, or replaced. A failover's rules judge its old master.
 func (st *state) isMissedMaster(n *Node) bool {
 	s := n.now()
 	switch {
 	case n.isSentinel, !s.isGone(), s.role == view.Replica, n.part == partOld, st.hasFailover(n.Name, false):
+		return false
+	case st.observed(n).IsReplaced, st.observed(n).PID != 0: // a process that runs needs no start
 		return false
 	case st.isCluster: // the rules for elections judge a master that others have flagged
 		return (s.ended != "" || slices.Contains(st.unanswered, s.downBy) && len(n.Slots) > 0) && (len(n.Slots) > 0 || len(st.snapshots) == 0)
@@ -171,7 +204,7 @@ func (st *state) downNodes(areCollected bool) []match {
 		isCollected := s.isDownInReplies && st.isCollected()
 		switch {
 		case n.isSentinel, s.down == "", isCollected != areCollected, st.hasFailover(n.Name, false), st.isMissedMaster(n):
-		case !isCollected && n.part == partOld && s.role != view.Replica:
+		case !isCollected && n.part == partOld && s.role != view.Replica, st.observed(n).PID != 0:
 		default:
 			m.nodes, m.quotes = append(m.nodes, n), append(m.quotes, s.downBy)
 		}
@@ -208,12 +241,18 @@ func (st *state) isNamedMaster(n *Node) bool {
 	return slices.ContainsFunc(n.sentinels, func(w *watch) bool { return w.master == n && w.isFrom(replySource) && w.addrSource.isCollected })
 }
 
-// rivalOf returns the master of which a master should be a replica: it was replaced, it has restarted and forgotten its master, or
-// sentinels list it as a replica. It returns nil if there is none.
+// rivalOf returns the master of which a master should be a replica: that one has continued its data, it has restarted and forgotten
+// its master, or sentinels list it as a replica. It returns nil if there is none.
 func (st *state) rivalOf(n *Node) (keep *Node) {
 	s := n.now()
 	if !st.repliedAsMaster(n) || !s.reply.isCollected {
 		return nil
+	}
+	for _, o := range st.replies() {
+		isSuccessor := o.info["master_replid2"] == s.reply.info["master_replid"] && isID(o.info["master_replid2"])
+		if isSuccessor && o.isCollected && o.node != n {
+			keep = o.node
+		}
 	}
 	for _, p := range st.promotions {
 		if p.old == n && n.part == partOld {
@@ -229,6 +268,9 @@ func (st *state) rivalOf(n *Node) (keep *Node) {
 		if w.master != n && w.isFrom(replySource) {
 			keep = w.master
 		}
+	}
+	if keep != nil && st.isNamedMaster(n) && !st.isNamedMaster(keep) { // the other one is the rival
+		return nil
 	}
 	if keep == nil || keep.Role != view.Master || keep.now().reply == nil {
 		return nil

@@ -182,6 +182,12 @@ var sentinelRules = []rule{{
 	test:   repeated{event.InvalidAddress, 3, 10 * time.Second},
 	words:  Text{"%s saw another sentinel take the same address %d times in a row.", "%s 连续 %d 次发现同一个地址被另一个哨兵占用。"},
 	advice: sharedAddressAdvice,
+}, {
+	kind: "shared-address", tense: Now, later: pastOnceQuiet, unless: found("shared-address"),
+	test: inState(contestedAddress),
+	words: Text{"%s has seen several sentinels take turns at the address %s, so they can't all be reached there.",
+		"%s 发现多个哨兵轮流使用地址 %s，因此无法通过它联系到每一个。"},
+	advice: sharedAddressAdvice,
 }}
 
 // The advice that stands in several entries, or is too long for one.
@@ -436,6 +442,24 @@ func jumpingID(st *state) (last []match) {
 		if len(list) == 3 && isID(id) && e.At.Sub(list[0].At) < 10*time.Second && list[0].Quote.Text == e.Quote.Text && list[1].Quote.Text != e.Quote.Text {
 			last = []match{runMatch(e.source.node, list).about()}
 			last[0].args = []any{id[:8]}
+		}
+	}
+	return last
+}
+
+// contestedAddress finds an address that a sentinel has taken back from another one. A sentinel that has only replaced
+// another never does.
+func contestedAddress(st *state) (last []match) {
+	lost := map[string]*Entry{} // by the writer, the ID and the address
+	for _, e := range st.Timeline {
+		key := e.Node + " " + e.fields["instance"] + " " + e.fields["addr"]
+		switch name := e.name(); {
+		case name == event.InvalidAddress:
+			lost[key] = e
+		case name == event.AddressSwitch && lost[key] != nil:
+			m := runMatch(e.source.node, []*Entry{lost[key], e})
+			m.args[1] = e.fields["addr"]
+			last = []match{m}
 		}
 	}
 	return last

@@ -80,6 +80,21 @@ var setupRules = []rule{{
 			"如果它要加入集群，请在它的配置里写上 `cluster-enabled yes` 并重启。"}},
 	explains: "unassigned-slots handshake few-masters",
 }, {
+	kind: "sentinel-on-cluster", tense: Now,
+	test: inWatch(func(_ *state, w *watch) (match, bool) {
+		if !w.isFrom(replySource) || w.master == nil || !w.master.reports("cluster_enabled", "1") {
+			return match{}, false
+		}
+		m := saying(w.sentinel, w.master).about(w.sentinel, w.master)
+		return m.quoting(w.addrQuote, w.master.now().reply.infoQuotes["cluster_enabled"]), true
+	}),
+	words: Text{"The sentinel %s monitors %s, which is a cluster node. Sentinels can't fail over a cluster.",
+		"哨兵 %s 监控的 %s 是集群节点。哨兵无法为集群做故障转移。"},
+	advice: advice{lesson: "cluster/settings", text: Text{
+		"Stop that sentinel if it is left from an earlier setup, or correct its `sentinel monitor` line.",
+		"如果这个哨兵是之前留下的，请停止它；否则请改正它的 `sentinel monitor` 行。"}},
+	explains: explainedBySetup,
+}, {
 	kind: RefusedCommand, tense: Latent,
 	test:   inEach(refusedCommand),
 	words:  Text{"%s has just refused %s.", "%s 刚刚拒绝了 %s。"},

@@ -28,7 +28,7 @@ func TestNothingCanDialOrRun(t *testing.T) {
 	for _, name := range p.Imports {
 		isSafe := slices.Contains([]string{"lab/internal/bytesize", "lab/internal/carry", "lab/internal/clienterror", "lab/internal/configcheck",
 			"lab/internal/lists", "lab/internal/runbook", "lab/say", "lab/secret", "lab/textfile", "lab/verdict", "lab/view",
-			"lab/internal/seal", "node/event", "node/resp", "node/version", "node/why"},
+			"lab/internal/seal", "node/event", "node/rdb", "node/resp", "node/version", "node/why"},
 			strings.TrimPrefix(name, "redislab/"))
 		if !isSafe && (strings.Contains(name, "redis") || name == "net" || name == "net/http" || name == "os/exec" || name == "syscall") {
 			t.Errorf("the package imports %s, want nothing that can dial or start a process", name)

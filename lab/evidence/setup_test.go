@@ -112,7 +112,7 @@ func TestPractice(t *testing.T) {
 
 func TestLogHeaderGivesZoneAndAddress(t *testing.T) {
 	const failed = "\n7:M 03 Mar 2026 17:00:00.000 # Background saving error\n"
-	for zone, want := range map[string]string{"+08:00": "save-failed past", "+00:00": "save-failed now"} {
+	for zone, want := range map[string]string{"+08:00": "save-failed past", "+00:00": "save-failed?"} {
 		r := explain(t, files{"a.log": evidence.LogHeader + " " + zone + " 127.0.0.1:6379" + failed, "b": local(6379, "role:master", "", "")})
 		if got := tenses(r); got != want || len(r.Nodes) != 1 {
 			t.Errorf("%s: %q about %d nodes, want %q about one", zone, got, len(r.Nodes), want)
@@ -155,6 +155,8 @@ func TestCheckStart(t *testing.T) {
 		{"port 7002\nlogfile “/lab/x.log”", "", "typographic quotes"},
 		{"port 7002\nbind 10.9.9.9", "", "10.9.9.9 in its `bind`"},
 		{"port 7001\nappendonly yes", "", "127.0.0.1:7001 already has its port"},
+		{"include base.conf\nport 7001\nappendonly yes", "", "already has its port"},
+		{"port 7001\ninclude own.conf\nappendonly yes", "", ""},
 		{"port 7002\nappendonly yes\nport 7001", "", "the last `port` line counts, line 3"},
 		{"port 7002\ncluster-enabled yes", "/lab", "already uses nodes.conf in /lab"},
 		{"port 7002\ncluster-enabled yes", "/lab/7001", ""},
@@ -167,6 +169,11 @@ func TestCheckStart(t *testing.T) {
 		if fails != (c.want != "") || !strings.Contains(f.Text.En, c.want) || strings.Contains(fmt.Sprint(f), "hunter2") {
 			t.Errorf("%q: %q, want %q", c.text, f.Text.En, c.want)
 		}
+	}
+	base := evidence.ParseConfigFile("/lab/base.conf", written.Add(time.Hour), "port 7001\nappendonly yes")
+	host.Servers[0].Config = evidence.ParseConfigFile("/lab/7001.conf", written, "include /lab/base.conf\nport 7001")
+	if f, fails := host.CheckStart(base, "FILE"); fails {
+		t.Errorf("a file that a running node includes: %q, want no finding", f.Text)
 	}
 	for _, text := range []string{"port = 5432", "port ${PORT}\nappendonly yes", "listen 80;"} {
 		if evidence.ParseConfigFile("/etc/other.conf", written, text) != nil {

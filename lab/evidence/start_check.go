@@ -22,6 +22,7 @@ type ConfigFile struct {
 
 	directives map[string]Setting // the last of each name
 	portLines  int
+	includes   []string
 }
 
 var (
@@ -38,7 +39,7 @@ func ParseConfigFile(path string, modified time.Time, text string) *ConfigFile {
 	}
 	f := &ConfigFile{Path: path, Modified: modified, Lines: strings.Split(text, "\n"), directives: map[string]Setting{}}
 	for i, line := range f.Lines {
-		words, _ := resp.SplitArgs(line) // the server's parser reports a bad line
+		words, _ := resp.SplitArgs(strings.TrimPrefix(line, byteOrderMark)) // the server's parser reports a bad line
 		if len(words) < 2 || strings.HasPrefix(words[0], "#") || words[1] == "=" {
 			continue
 		}
@@ -48,6 +49,9 @@ func ParseConfigFile(path string, modified time.Time, text string) *ConfigFile {
 		name := strings.ToLower(words[0])
 		if name == "port" {
 			f.portLines++
+		}
+		if name == "include" {
+			f.includes = append(f.includes, words[1])
 		}
 		f.directives[name] = Setting{name, words[1:], Quote{path, i + 1, quotable(strings.TrimSpace(line))}}
 	}
@@ -92,6 +96,21 @@ type RunningServer struct {
 	NodesFile  string // its cluster-config-file, if it is in cluster mode
 }
 
+// Uses reports whether the server was started with a file, or with one that includes it.
+func (s RunningServer) Uses(f *ConfigFile) bool {
+	if s.Config == nil {
+		return false
+	}
+	isIncluded := func(pattern string) bool {
+		if !filepath.IsAbs(pattern) { // it is relative to a folder that the server may have left
+			pattern = filepath.Join(filepath.Dir(f.Path), filepath.Base(pattern))
+		}
+		matches, _ := filepath.Match(filepath.Clean(pattern), f.Path) // a bad pattern matches nothing
+		return matches
+	}
+	return s.Config.Path == f.Path || slices.ContainsFunc(s.Config.includes, isIncluded)
+}
+
 // startRules are in the order in which a server meets these faults. Each test returns the line to blame, and the reason.
 var startRules = []struct {
 	kind   string
@@ -113,16 +132,25 @@ var startRules = []struct {
 }
 
 // CheckStart returns why no server can start with a file now, or false if it knows no reason. The finding calls the file name.
-// It is latent, since nobody may have tried yet.
+// It is latent, since nobody may have tried yet, and it is open, since the command line may override the file.
 func (h Host) CheckStart(f *ConfigFile, name string) (Finding, bool) {
 	for _, r := range startRules {
 		if q, reason := r.test(h, f); reason.En != "" {
 			text := textf("No node can start with %s: %s.", "无法用 %s 启动节点：%s。", stripControls(name), reason)
-			return Finding{Kind: r.kind, Tense: Latent, Text: text, Evidence: selectQuotes([]Quote{q}), Fix: r.advice.text, Lesson: r.advice.lesson}, true
+			return Finding{Kind: r.kind, Tense: Latent, Text: text, Evidence: selectQuotes([]Quote{q}), Fix: r.advice.text,
+				Lesson: r.advice.lesson, IsOpen: true}, true
 		}
 	}
 	return Finding{}, false
 }
+
+var (
+	commentedMasterAdvice = advice{lesson: "replication/start-all",
+		text: Text{"If it should be a replica, remove the # and restart it.", "如果它应当是从节点，请去掉 # 后重启。"}}
+	masterauthAdvice = advice{lesson: "replication/passwords", text: Text{
+		"Put `masterauth` in every server's file, the master's too, and restart.",
+		"请在每台服务器（包括主节点）的配置里写上 `masterauth`，然后重启。"}}
+)
 
 var commentedMasterPattern = regexp.MustCompile(`(?i)^\s*#\s*(replicaof|slaveof) +[\w.:-]+ +\d+\s*$`)
 
@@ -133,10 +161,10 @@ func (f *ConfigFile) CheckMaster(name string) (Finding, bool) {
 		return Finding{}, false
 	}
 	line := strings.TrimSpace(f.Lines[i])
-	return Finding{Kind: "commented-master", Tense: Latent, Lesson: "replication/start-all",
+	return Finding{Kind: "commented-master", Tense: Latent, Lesson: commentedMasterAdvice.lesson,
 		Text: textf("Line %d of %s is a comment, so that node has no master: `%s`.", "%[2]s 的第 %[1]d 行是注释，因此该节点没有主节点：`%[3]s`。",
 			i+1, stripControls(name), quotable(line)),
-		Fix: Text{"If it should be a replica, remove the # and restart it.", "如果它应当是从节点，请去掉 # 后重启。"}}, true
+		Fix: commentedMasterAdvice.text}, true
 }
 
 // CheckReturn returns why a master that runs with the file couldn't follow its successor after a failover.
@@ -144,10 +172,10 @@ func (f *ConfigFile) CheckReturn(name string) (Finding, bool) {
 	if f.Value("requirepass") == "" || f.Value("masterauth")+f.Value("primaryauth")+f.Value("include") != "" {
 		return Finding{}, false
 	}
-	return Finding{Kind: "no-password", Tense: Latent, Lesson: "replication/passwords",
+	return Finding{Kind: "no-password", Tense: Latent, Lesson: masterauthAdvice.lesson,
 		Text: textf("%s has `requirepass` but no `masterauth`. After a failover, that node can't log in to a new master with a password.",
 			"%s 有 `requirepass` 却没有 `masterauth`。故障转移之后，该节点无法登录有密码的新主节点。", stripControls(name)),
-		Fix: Text{"Put `masterauth` in every server's file, the master's too, and restart.", "请在每台服务器（包括主节点）的配置里写上 `masterauth`，然后重启。"}}, true
+		Fix: masterauthAdvice.text}, true
 }
 
 func (h Host) refusedLine(f *ConfigFile) (Quote, Text) {
@@ -160,11 +188,17 @@ func (h Host) refusedLine(f *ConfigFile) (Quote, Text) {
 		q.Text = firstWordPattern.FindString(q.Text) + " " + Hidden
 	}
 	reason := textf("%s", "%s", strings.TrimRight(quotable(refusal), "."))
-	if strings.Contains(q.Text, " #") {
+	switch {
+	case strings.HasPrefix(f.Lines[line-1], byteOrderMark):
+		return q, textf("it begins with a byte order mark (BOM), which Redis takes for a part of line 1: save it as plain UTF-8",
+			"它以字节顺序标记（BOM）开头，Redis 会把该标记当成第 1 行的一部分：请另存为不带 BOM 的 UTF-8")
+	case strings.Contains(q.Text, " #"):
 		reason = textf("a comment needs a line of its own", "注释必须单独成行")
 	}
 	return q, textf("line %d, `%s`, is refused (%s)", "第 %d 行 `%s` 被拒绝（%s）", line, q.Text, reason)
 }
+
+const byteOrderMark = "\ufeff"
 
 var (
 	mayHoldPassword  = regexp.MustCompile(`(?i)pas|aut|auh|req|^user`)
@@ -216,9 +250,11 @@ func (h Host) foreignBind(f *ConfigFile) (Quote, Text) {
 	return Quote{}, Text{}
 }
 
-// othersThan returns the servers that run with another known file. It returns none if f is in use, or may take its values from elsewhere.
-func (h Host) othersThan(f *ConfigFile) []RunningServer {
-	if f.Value("include") != "" || slices.ContainsFunc(h.Servers, func(s RunningServer) bool { return s.Config != nil && s.Config.Path == f.Path }) {
+// othersThan returns the servers that run with another known file. It returns none if f is in use, or may take the value of
+// a directive from elsewhere.
+func (h Host) othersThan(f *ConfigFile, directive string) []RunningServer {
+	mayBeIncluded := f.directives["include"].Quote.Line > f.directives[directive].Quote.Line // the last line counts
+	if mayBeIncluded || slices.ContainsFunc(h.Servers, func(s RunningServer) bool { return s.Uses(f) }) {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(h.Servers), func(s RunningServer) bool { return s.Config == nil })
@@ -232,7 +268,7 @@ func (f *ConfigFile) PortsInName() []string {
 // takenPort leaves out the file that others were copied from: it is older, has no other port in its name, and names no master.
 func (h Host) takenPort(f *ConfigFile) (Quote, Text) {
 	ports := f.PortsInName()
-	for _, s := range h.othersThan(f) {
+	for _, s := range h.othersThan(f, "port") {
 		isCopy := f.Modified.After(s.Config.Modified) || len(ports) > 0 && !slices.Contains(ports, f.Port()) || f.Value("replicaof")+f.Value("slaveof") != ""
 		switch {
 		case !isCopy || s.Port != f.Port() || s.Config.Value("bind") != f.Value("bind") && f.Value("bind") != "" && s.Config.Value("bind") != "":
@@ -252,7 +288,10 @@ func (h Host) takenPort(f *ConfigFile) (Quote, Text) {
 // takenNodesFile expects a file with a relative `dir` to be started as a neighbour was, unless that was started in its own folder.
 func (h Host) takenNodesFile(f *ConfigFile) (Quote, Text) {
 	name, dir := cmp.Or(f.Value("cluster-config-file"), "nodes.conf"), f.Value("dir")
-	others := h.othersThan(f)
+	others := h.othersThan(f, "cluster-config-file")
+	if f.Value("include") != "" { // it may set any of the three directives
+		return Quote{}, Text{}
+	}
 	if f.Value("cluster-enabled") != "yes" || slices.ContainsFunc(others, func(s RunningServer) bool { return s.Port == f.Port() }) {
 		return Quote{}, Text{}
 	}

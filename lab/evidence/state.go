@@ -12,6 +12,7 @@ type state struct {
 	Report // without findings, verdict and summary
 
 	sources    []*source
+	sentinels  []*Node
 	snapshots  []*source // of a cluster, the most recent first
 	unanswered []Quote   // as in Input
 	errors     []*seenError
@@ -20,8 +21,9 @@ type state struct {
 	managed    Quote           // the line that shows a managed service
 	service    string          // that service's name
 
-	isPractice       bool          // as in Input
-	today            time.Time     // as in Input
+	present *present // nil without fresh replies, and in the present's own state
+	circumstances
+
 	zoneMin, zoneMax time.Duration // how far the timeline may be ahead of UTC
 	unaligned        []*Node       // whose logs have no event in common with the others
 	oldReplies       []string      // the files whose replies are older than lastChange
@@ -32,6 +34,13 @@ type state struct {
 	promotions []promotion
 	outcomes   map[string]Outcome // of the latest failover of each node, by its name
 	blockers   map[*Entry]blocker // why a sentinel's suspicion or attempt, which the entry reports, led to nothing
+}
+
+// circumstances is what the caller knows beside the evidence, as in Input.
+type circumstances struct {
+	isPractice   bool
+	today        time.Time
+	observations []Observation
 }
 
 // event returns the entry at an index of the timeline as an event, whose Seq is that index plus one.

@@ -25,7 +25,7 @@ func (z summarizer) summary() Summary {
 	current, past := withTense(z.findings, Now, Latent), withTense(z.findings, Past)
 	switch {
 	case len(current) > 0:
-		s.Happened, s.Next = z.firstCause(current), current[0].firstStep()
+		s.Happened, s.Next = explainFirst(current, z.dated(current[0])), current[0].firstStep()
 	case len(z.open) > 0:
 		s.Happened, s.Next = textf("Can't tell. %s", "无法判断。%s", z.dated(z.open[0])), z.open[0].firstStep()
 	case len(past) > 0:
@@ -37,6 +37,9 @@ func (z summarizer) summary() Summary {
 	default:
 		s.Happened, _ = z.whatWorks()
 		s.Next = textf("Nothing is urgent here. If clients still fail, add their error.", "这里没有需要紧急处理的事。如果客户端仍然报错，请把错误信息也提供进来。")
+	}
+	if z.isFragment() {
+		return z.reported(s)
 	}
 	return s
 }
@@ -61,8 +64,8 @@ func (z summarizer) dated(f Finding) Text {
 	return textf("On %s: %s", "%s：%s", at.Format(time.DateOnly), f.Text)
 }
 
-// firstCause returns the worst finding, and the symptom by which it stops writes or will hurt most.
-func (z summarizer) firstCause(current []Finding) Text {
+// explainFirst adds to the words for the worst finding the symptom by which it stops writes or will hurt most.
+func explainFirst(current []Finding, words Text) Text {
 	cause := current[0]
 	symptoms := current[1:]
 	if end := slices.IndexFunc(symptoms, func(f Finding) bool { return f.Cause == "" }); end >= 0 {
@@ -75,7 +78,7 @@ func (z summarizer) firstCause(current []Finding) Text {
 	if cause.effect&stopsWrites != 0 {
 		worst = Finding{}
 	}
-	return joinSentences(z.dated(cause), worst.Text)
+	return joinSentences(words, worst.Text)
 }
 
 func (f Finding) firstStep() Text {
@@ -91,6 +94,9 @@ func (f Finding) firstStep() Text {
 func (f Finding) where() Text {
 	if len(f.nodes) == 0 {
 		return Text{f.Kind, f.Kind}
+	}
+	if f.Kind == "unknown" { // of a failover
+		return textf("%s is down", "%s 已下线", f.nodes[0])
 	}
 	return textf("%s on %s", "%[2]s：%[1]s", f.Kind, f.nodes[0])
 }
@@ -123,8 +129,19 @@ func (z summarizer) writes() Text {
 }
 
 func (z summarizer) master() Text {
+	masters := z.masters()
+	switch {
+	case found("no-master")(z.findings):
+		return textf("None.", "没有。")
+	case len(masters) == 0:
+		return textf("Unknown.", "未知。")
+	}
+	return describeMasters(masters)
+}
+
+func describeMasters(masters []*Node) Text {
 	var names []Text
-	for _, n := range z.masters() {
+	for _, n := range masters {
 		name := Text{n.String(), n.String()}
 		if n.isAnonymous() {
 			name = textf("a server whose address isn't in the evidence", "材料里没有给出地址的服务器")
@@ -133,12 +150,6 @@ func (z summarizer) master() Text {
 			name = textf("%s (reported down)", "%s（被报告为下线）", name)
 		}
 		names = append(names, name)
-	}
-	switch {
-	case found("no-master")(z.findings):
-		return textf("None.", "没有。")
-	case len(names) == 0:
-		return textf("Unknown.", "未知。")
 	}
 	return listOf(slices.Compact(names))
 }

@@ -85,3 +85,6 @@ func isEqual(x, y reflect.Value, seen map[uintptr]bool) bool {
 	}
 	return equal
 }
+
+// IsLoss reports whether a finding is about data that was or may have been lost.
+func IsLoss(f Finding) bool { return f.isLoss() }

@@ -47,9 +47,9 @@ func TestTenses(t *testing.T) {
 	)
 	for _, c := range []struct{ log, reply, want string }{
 		{failed, collectedAt(20, "rdb_last_bgsave_status:ok"), "save-failed past"},
-		{failed, collectedAt(5, "rdb_last_bgsave_status:ok"), "save-failed now"},
+		{failed, collectedAt(5, "rdb_last_bgsave_status:ok"), "save-failed?"},
 		{failed, collectedAt(20, "rdb_last_bgsave_status:err"), "save-failed now"},
-		{"M 10 User requested shutdown...", collectedAt(5, ""), "master-down now"},
+		{"M 10 User requested shutdown...", collectedAt(5, ""), "master-down?"},
 		{"M 10 CONFIG REWRITE failed: Permission denied", collectedAt(20, ""), "rewrite-failed latent"},
 		{"M 10 CONFIG REWRITE failed: Permission denied\nM 12 CONFIG REWRITE executed with success.", collectedAt(20, ""), "rewrite-failed past"},
 		{"M 10 Possible SECURITY ATTACK detected.", collectedAt(20, ""), "attack note"},
@@ -268,7 +268,7 @@ func TestAdviceFitsTheInput(t *testing.T) {
 		"memory on all servers": {deployment{servers: []string{full, full}, quorum: 2}.files(), "-h 10.0.0.2 -p 6379 CONFIG SET maxmemory", "%!"},
 		"a full server":         {files{"app": "ERR max number of clients reached"}, "ss -Htn", "CLIENT LIST"},
 		"a busy function":       {files{"app": "BUSY Redis is busy running a script. You can only call FUNCTION KILL or SHUTDOWN NOSAVE."}, "FUNCTION KILL", "SCRIPT KILL"},
-		"an open slot":          {files{"c": "[WARNING] Node 10.0.0.4:6379 has slots in importing state 812."}, "--cluster fix 10.0.0.4:6379", "--cluster check"},
+		"an open slot":          {files{"c": "[WARNING] Node 10.0.0.4:6379 has slots in importing state 812."}, "redislab collect", "--cluster fix"},
 		"a node on loopback":    {files{"n.txt": evidence.CollectedHeader + "\n127.0.0.1:6412> INFO\nrole:master\n" + full}, "-h 127.0.0.1 -p 6412", "HOST"},
 		"the roles are known":   {with(healthy().files(), "app", readOnly), "compare the client's address", "ROLE"},
 	} {
@@ -291,7 +291,7 @@ func TestPastesThatMisled(t *testing.T) {
 			"master0:name=shop,status=odown,address=10.0.0.1:6379,slaves=0,sentinels=1"}, "sentinel-cut-off; no-replica"},
 	})
 	r := explain(t, files{"s": "X 01 +slave slave 10.0.0.2:6379 10.0.0.2 6379 @ shop 10.0.   0.1 6379"})
-	if got := r.Summary.Master.En; got != "10.0.0.1:6379" {
+	if got := r.Summary.Master.En; !strings.HasPrefix(got, "10.0.0.1:6379,") {
 		t.Errorf("the master of a line with a broken address is %q, want 10.0.0.1:6379", got)
 	}
 }
@@ -301,7 +301,7 @@ func TestZoneOfARotatedLog(t *testing.T) {
 	const failed = "10.0.0.1 | 1:M 03 Mar 2026 %s.000 # Background saving error\n"
 	saved := fmt.Sprintf("rdb_last_save_time:%d", time.Date(2026, 3, 3, 9, 30, 0, 0, time.UTC).Unix())
 	for _, c := range []struct{ log, want string }{
-		{fmt.Sprintf(failed, "17:20:00"), "save-failed now"},
+		{fmt.Sprintf(failed, "17:20:00"), "save-failed?"},
 		{fmt.Sprintf(failed, "18:00:00"), "save-failed past"},
 		{fmt.Sprintf(failed, "17:20:00") + "10.0.0.1 | 1:M 03 Mar 2026 17:30:00.000 * Background saving terminated with success", "save-failed past"},
 	} {

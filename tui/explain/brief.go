@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"redislab/lab/evidence"
+	"redislab/lab/verdict"
 )
 
 // How much a brief page shows.
@@ -19,6 +20,9 @@ func (p Page) briefSections() []section {
 	sections := p.problems()
 	if slices.ContainsFunc(p.Report.Unknowns, func(f evidence.Finding) bool { return f.IsOpen && f.Kind == "warnings" }) {
 		sections = append(sections, section{p.say("Warnings that no rule explains", "没有规则能解释的警告"), p.warnings(maxBriefWarnings)})
+	}
+	if p.Report.Verdict == verdict.Passed && len(p.unchecked()) > 0 {
+		sections = append(sections, p.uncheckedSection())
 	}
 	var b block
 	b.Items = slices.Concat(p.briefFailovers(), p.briefOthers())

@@ -57,6 +57,7 @@ func (p Page) verdict() string {
 func (p Page) conclusions() []section {
 	return append(p.problems(), []section{
 		{p.say("Warnings that no rule explains", "没有规则能解释的警告"), p.warnings(len(p.Report.Warnings))},
+		p.uncheckedSection(),
 		{p.say("Earlier problems", "此前的问题"), p.findings(withTense(p.Report.Findings, evidence.Past), false)},
 		{p.say("Notes", "备注"), p.findings(withTense(p.Report.Findings, evidence.Note), false)},
 	}...)
@@ -68,6 +69,24 @@ func (p Page) problems() []section {
 		{p.say("Findings", "发现的问题"), p.findings(withTense(p.Report.Findings, evidence.Now, evidence.Latent), true)},
 		{p.say("Open questions", "尚待查明"), p.unknowns(true)},
 	}
+}
+
+func (p Page) uncheckedSection() section {
+	return section{p.say("Not checked", "没有检查的内容"), p.unchecked()}
+}
+
+// unchecked lists the checks for which the evidence isn't enough.
+func (p Page) unchecked() []block {
+	var b block
+	for _, c := range p.Report.Checks {
+		if !c.IsDone {
+			b.Items = append(b.Items, p.say("%s: %s", "%s：%s", c.Text.In(p.Lang), c.Gap.In(p.Lang)))
+		}
+	}
+	if len(b.Items) == 0 {
+		return nil
+	}
+	return []block{b}
 }
 
 func withTense(list []evidence.Finding, tenses ...evidence.Tense) []evidence.Finding {

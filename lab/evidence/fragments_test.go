@@ -1,0 +1,76 @@
+package evidence_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"redislab/lab/evidence"
+	"redislab/lab/verdict"
+)
+
+var startPattern = regexp.MustCompile(`version=|Running mode|Sentinel ID|, I'm `)
+
+func TestFragmentGetsReportedSpeech(t *testing.T) {
+	failed := 0
+	for i, d := range loadRecordings(t) {
+		for name, text := range d.logs {
+			lines := slices.DeleteFunc(slices.Collect(strings.Lines(text)), startPattern.MatchString)
+			from := rand.New(rand.NewPCG(uint64(i), uint64(len(text)))).IntN(len(lines) + 1)
+			var in evidence.Input
+			check(t, in.Add(name, strings.NewReader(strings.Join(lines[from:min(from+15, len(lines))], ""))))
+			r, err := in.Explain()
+			if err != nil { // those lines say nothing
+				continue
+			}
+			s := r.Summary
+			if strings.HasPrefix(s.Writes.En, "They") || strings.Contains(s.Master.En, "a server") {
+				t.Errorf("%s/%s: %+v, want no claim about writes, and no invented master", d.name, name, s)
+			}
+			if r.Verdict == verdict.Failed {
+				failed++
+			}
+			if r.Verdict == verdict.Failed && !strings.Contains(s.Happened.En, "lines show:") {
+				t.Errorf("%s/%s: %q, want reported speech", d.name, name, s.Happened)
+			}
+		}
+	}
+	if failed == 0 {
+		t.Error("no fragment shows a fault")
+	}
+}
+
+func TestFragmentGetsNoStepThatErases(t *testing.T) {
+	const crash = "M 10 Redis 7.0.15 crashed by signal: 11"
+	for text, mayErase := range map[string]bool{crash: false, started + crash: true} {
+		steps := fmt.Sprintf("%+v", explain(t, files{"m": text}).Findings)
+		if erases := strings.Contains(steps, "Before you start"); erases != mayErase {
+			t.Errorf("%q: has the steps of a recovery: %t, want %t", text, erases, mayErase)
+		}
+	}
+}
+
+func TestLinesThatWereMisread(t *testing.T) {
+	const peer = " 10.0.0.9 26379 @ @M\n"
+	for text, want := range map[string]string{
+		dial + "S 02 Dual channel replication: Unable to AUTH to Primary: -WRONGPASS invalid pair": "refused the login",
+		dial + "S 02 Unable to connect to MASTER: Invalid argument":                                "doesn't resolve",
+		"X 01 +failover-end-for-timeout master @M":                                                 "timed out",
+		"role:slave\nmaster_host:db\nmaster_link_status:down # for an hour":                        "no link to its master, db.",
+		"[**Failed to resolve hostname 'db'**]":                                                    "couldn't resolve",
+		"M 01 Saving...\n9:C 03 Mar 2026 10:00:02.000 # Valkey 9.1.0 crashed by signal: 11":        "A child process",
+		"X 01 +sentinel-invalid-addr sentinel <b>" + peer +
+			"X 50 +sentinel-address-switch master @M ip 10.0.0.9 port 26379 for <b>": "take turns",
+		"redis: Error 8 connecting to db:6379. nodename nor servname provided":    "resolve",
+		"redis: dial tcp 10.0.0.1:6379: connect: cannot assign requested address": "too many connections",
+		"UNBLOCKED force unblock from blocking operation, instance state changed": "writes to a replica",
+		"(error) ASK 3999 10.0.0.2:6379":                                          "redirects",
+	} {
+		if got := explain(t, files{"paste": text}).Summary.Happened.En; !strings.Contains(got, want) {
+			t.Errorf("%s\ngives %q, want %q", text, got, want)
+		}
+	}
+}
