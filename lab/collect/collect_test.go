@@ -59,7 +59,26 @@ func collectAndExplain(t *testing.T, o collect.Options) (*collect.Result, *evide
 			t.Errorf("%s: %d lines aren't understood, such as %q", f.Name, f.NotUnderstood, strings.Split(string(text), "\n")[f.FirstNotUnderstood-1])
 		}
 	}
+	check(t, result.AddTo(&in))
+	direct, err := in.Explain()
+	check(t, err)
+	if got, want := conclusionsOf(direct), conclusionsOf(report); got != want {
+		t.Errorf("without files, the report is\n%s\nwant\n%s", got, want)
+	}
 	return result, report
+}
+
+// conclusionsOf leaves out the names and the order of the nodes, which come from their files.
+func conclusionsOf(r *evidence.Report) string {
+	lines := []string{r.Verdict.String(), r.Summary.Writes.En}
+	for _, n := range r.Nodes {
+		lines = append(lines, fmt.Sprint(n.Addrs, n.Role, n.Master != "", n.IDs, n.Version, n.Slots, len(n.Settings)))
+	}
+	for _, f := range slices.Concat(r.Findings, r.Unknowns) {
+		lines = append(lines, f.Kind)
+	}
+	slices.Sort(lines)
+	return strings.Join(lines, "\n")
 }
 
 // checkWhole checks that a report has each node of a healthy lab once, with its own file and its role.

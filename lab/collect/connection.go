@@ -137,16 +137,19 @@ func makeWords(items []resp.Value) {
 
 // logIn tries logins until one works. A failure isn't an error yet: sentinels often have no password although their servers do.
 func (c *conn) logIn(logins []Login) {
+	// A server without a password accepts any for the user "default", but counts a bare AUTH as an error. So that form
+	// comes last. Redis before 6 and some managed services need it.
+	var withUser, bare [][]string
 	for _, l := range logins {
-		if l.Password == "" {
-			continue
+		if l.Password != "" {
+			withUser = append(withUser, []string{cmp.Or(l.User, "default"), l.Password})
 		}
-		// A server without a password accepts any for the user "default", but counts a bare AUTH as an error.
-		reply := c.auth(cmp.Or(l.User, "default"), l.Password)
-		if reply.Err() != nil && l.User == "" { // before Redis 6, and on some managed services, AUTH takes no user
-			reply = c.auth(l.Password)
+		if l.Password != "" && l.User == "" {
+			bare = append(bare, []string{l.Password})
 		}
-		c.isRejected = reply.Err() != nil
+	}
+	for _, args := range append(withUser, bare...) {
+		c.isRejected = c.auth(args...).Err() != nil
 		if !c.isRejected {
 			return
 		}

@@ -90,8 +90,7 @@ func (r *Result) Files() map[string]string {
 		add(addr, ".txt", fmt.Sprintf("%s\n# %s\n%s\n%s", header, r.At.Format(time.RFC3339), evidence.CollectedEndNotice, n.text()))
 	}
 	for _, l := range r.Logs {
-		header := strings.TrimSpace(fmt.Sprint(evidence.LogHeader, " ", r.At.Format("-07:00"), " ", l.Addr))
-		add(cmp.Or(l.Addr, l.Name), ".log", header+"\n"+printable(strings.Join(l.Lines, "\n"))+"\n")
+		add(cmp.Or(l.Addr, l.Name), ".log", l.text(r.At))
 	}
 	for _, m := range r.Missing {
 		files[MissingFile] += fmt.Sprintf("# %s: %v\n", m.Addr, m.Err)
@@ -99,12 +98,48 @@ func (r *Result) Files() map[string]string {
 	return files
 }
 
+// AddTo hands the result to package evidence. That is like reading its Files, but no reply is printed and parsed.
+func (r *Result) AddTo(in *evidence.Input) error {
+	for _, n := range r.Nodes {
+		replies := evidence.Replies{Dialed: n.Addr, Addrs: n.addrs}
+		for _, e := range n.exchanges() {
+			replies.Exchanges = append(replies.Exchanges, evidence.Exchange{Command: e.command, Reply: e.reply})
+		}
+		if !n.second.at.IsZero() {
+			replies.Exchanges = append(replies.Exchanges, evidence.Exchange{Command: infoCommand, Reply: n.second.reply})
+		}
+		replies.SampleErr = n.SampleErr
+		in.AddReplies(replies)
+	}
+	for _, m := range r.Missing {
+		in.AddUnanswered(m.Addr, m.Err)
+	}
+	for _, l := range r.Logs {
+		name := nameReplacer.Replace(cmp.Or(l.Addr, l.Name)) + ".log"
+		if err := in.Add(name, strings.NewReader(l.text(r.At))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// text returns a log with the header that gives its time zone.
+func (l Log) text(at time.Time) string {
+	header := strings.TrimSpace(fmt.Sprint(evidence.LogHeader, " ", at.Format("-07:00"), " ", l.Addr))
+	return header + "\n" + printable(strings.Join(l.Lines, "\n")) + "\n"
+}
+
+// exchanges returns all of a node's commands and replies but the second sample.
+func (n *Node) exchanges() []exchange {
+	return append([]exchange{{infoCommand, n.first.reply}}, n.transcript...)
+}
+
 var nameReplacer = strings.NewReplacer(":", "_", "%", "_", "/", "_", `\`, "_", "[", "", "]", "")
 
 // text returns a node's replies. The last line shows that the file hasn't been cut off.
 func (n *Node) text() string {
 	var b strings.Builder
-	for _, e := range append([]exchange{{infoCommand, n.first.reply}}, n.transcript...) {
+	for _, e := range n.exchanges() {
 		b.WriteString("\n" + n.format(e.command, e.reply))
 	}
 	text := b.String()

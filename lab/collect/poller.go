@@ -27,6 +27,8 @@ type Poller struct {
 	pacer    pacer
 	socket   atomic.Pointer[pacedSocket] // of conn
 
+	isSentinel atomic.Bool // by its last reply
+
 	conn    *conn
 	last    *Reply   // on that connection
 	samples []sample // the latest ones, oldest first
@@ -83,6 +85,11 @@ func (p *Poller) WithLogin(l Login) *Poller {
 	return &Poller{options: o, forPeers: p.forPeers, target: p.target}
 }
 
+// Renew returns a new Poller like p, for when p's context has ended.
+func (p *Poller) Renew() *Poller {
+	return &Poller{options: p.options, forPeers: p.forPeers, target: p.target}
+}
+
 // At returns a new Poller for the same node at another of its addresses. The caller vouches that it is the same node.
 func (p *Poller) At(addr string) *Poller {
 	t := p.target
@@ -120,13 +127,22 @@ func (p *Poller) open(ctx context.Context) (*conn, *pacedSocket, error) {
 	return c, socket, nil
 }
 
+// logIn spares a node that has answered as a sentinel the servers' password.
+func (p *Poller) logIn(c *conn) {
+	logins := p.options.loginsFor(p.target)
+	if p.isSentinel.Load() && p.target.isFirst && p.options.SentinelLogin.Password != "" {
+		logins = []Login{p.options.SentinelLogin, p.options.Login}
+	}
+	c.logIn(logins)
+}
+
 // Dial returns another connection to the node that has logged in, and a function that closes it. Each write must be one command.
 func (p *Poller) Dial(ctx context.Context) (_ net.Conn, close func(), _ error) {
 	c, _, err := p.open(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	c.logIn(p.options.loginsFor(p.target))
+	p.logIn(c)
 	return c.socket, c.close, nil // an error shows in the caller's first command
 }
 
@@ -148,7 +164,7 @@ func (p *Poller) Poll(ctx context.Context) (*Reply, error) {
 		}
 		p.conn = c
 		p.socket.Store(socket)
-		c.logIn(p.options.loginsFor(p.target))
+		p.logIn(c)
 	}
 	r, err := p.ask()
 	if p.conn.err != nil {
@@ -159,6 +175,7 @@ func (p *Poller) Poll(ctx context.Context) (*Reply, error) {
 		return nil, err
 	}
 	p.last = r
+	p.isSentinel.Store(r.Role == view.SentinelRole)
 	return r, nil
 }
 
@@ -290,7 +307,7 @@ func (p *Poller) Listen(ctx context.Context, got func(message string)) {
 		return
 	}
 	defer c.close()
-	c.logIn(p.options.loginsFor(p.target))
+	p.logIn(c)
 	if c.do([]string{"PSUBSCRIBE", "*"})[0].Err() != nil {
 		<-ctx.Done() // another try would count as another error on the node
 	}
@@ -308,7 +325,7 @@ func (p *Poller) FindSentinels(ctx context.Context, r *Reply) *Reply {
 	found := &Reply{node: &Node{Addr: r.node.Addr, dialed: r.node.dialed, isHere: r.node.isHere}}
 	if c, _, err := p.open(ctx); err == nil {
 		defer c.close()
-		c.logIn(p.options.loginsFor(p.target))
+		p.logIn(c)
 		found.node.listenForSentinels(ctx, c)
 	}
 	return found

@@ -22,7 +22,7 @@ import (
 
 func watchCommand(root *settings) *cobra.Command {
 	var f connectFlags
-	var asJSON, asLines bool
+	var asJSON, asLines, omitsLessons bool
 	cmd := &cobra.Command{
 		Use: "watch [PORT|FIRST-LAST|URL]...", Short: "Draw your own Redis nodes live, while you follow any tutorial",
 		Long: "Without arguments, find your own Redis and Valkey processes on this machine as they come and go. It scans no ports, and\n" +
@@ -37,6 +37,7 @@ func watchCommand(root *settings) *cobra.Command {
 			if err != nil {
 				return asUsageError(err)
 			}
+			o.OmitsLessons = omitsLessons
 			if asJSON || asLines || !isTerminal() {
 				return printChanges(cmd.Context(), cmd.OutOrStdout(), cmd.ErrOrStderr(), o, asJSON, lang)
 			}
@@ -50,6 +51,7 @@ func watchCommand(root *settings) *cobra.Command {
 	flags.Lookup("only").Usage = "ask only the nodes that you name, and dial no other address"
 	flags.BoolVar(&asLines, "lines", false, "print one line per change, even in a terminal")
 	flags.BoolVar(&asJSON, "json", false, "print each change as a line of JSON")
+	flags.BoolVar(&omitsLessons, "no-lessons", false, "leave out milestones, suggestions and lessons, as for production")
 	addASCIIFlag(cmd, root)
 	flags.StringVar(&root.stateDir, "state-dir", "", "the `DIR` in which the language is remembered")
 	return cmd
@@ -102,6 +104,8 @@ func printChange(out io.Writer, c watch.Change, asJSON bool, lang say.Lang) erro
 	}
 	text := c.Text
 	switch {
+	case c.Reason != "":
+		text += say.Sprintf(lang, " (%s)", "（%s）", c.Reason.Words())
 	case c.Cure != "":
 		text += say.Sprintf(lang, " Cure: %s", "对策：%s", c.Cure)
 	case c.Next != "":

@@ -3,7 +3,6 @@ package watch
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"time"
 
@@ -25,7 +24,9 @@ type Change struct {
 	Link   string    `json:"link,omitempty"`   // of a replica: "up", "syncing" or "down"
 	Slots  string    `json:"slots,omitempty"`
 
-	Kind   string         `json:"kind,omitempty"` // of a problem or a milestone
+	ID     int            `json:"id,omitempty"`     // of a problem or a question; its line of the type "solved" repeats it
+	Reason Reason         `json:"reason,omitempty"` // why it is solved
+	Kind   string         `json:"kind,omitempty"`   // of a problem or a milestone
 	Tense  evidence.Tense `json:"tense,omitempty"`
 	Cure   string         `json:"cure,omitempty"`
 	Next   string         `json:"next,omitempty"`
@@ -41,7 +42,8 @@ type Reporter struct {
 // fact is something that holds until a snapshot lacks its key.
 type fact struct {
 	key     string
-	isState bool // of a milestone: it can end
+	isState bool   // of a milestone: it can end
+	nodes   string // that a problem is about
 	Change
 }
 
@@ -52,10 +54,10 @@ func (r *Reporter) Changes(s *Snapshot) (changes []Change) {
 		return slices.IndexFunc(list, func(f fact) bool { return f.key == key })
 	}
 	for _, f := range before {
-		switch c := (Change{Kind: f.Kind, Text: f.Text}); {
+		switch c := (Change{ID: f.ID, Kind: f.Kind, Text: f.Text}); {
 		case find(facts, f.key) >= 0:
 		case f.Type == "problem" || f.Type == "question":
-			c.Type = "solved"
+			c.Type, c.Reason = "solved", cmp.Or(s.Ended[f.ID], Refuted)
 			changes = append(changes, c)
 		case f.Type == "milestone" && f.isState:
 			c.Type = "lost"
@@ -63,7 +65,8 @@ func (r *Reporter) Changes(s *Snapshot) (changes []Change) {
 		}
 	}
 	for _, f := range facts {
-		if i := find(before, f.key); i < 0 || f.Type == "node" && before[i].Change != f.Change {
+		i := find(before, f.key)
+		if i < 0 || f.Type == "node" && before[i].Change != f.Change || before[i].nodes != f.nodes {
 			changes = append(changes, f.Change)
 		}
 	}
@@ -75,36 +78,50 @@ func (r *Reporter) Changes(s *Snapshot) (changes []Change) {
 }
 
 func (r *Reporter) factsOf(s *Snapshot) (facts []fact) {
-	problems := slices.Clone(s.Starts)
+	var problems []Problem
 	for _, g := range s.Groups {
 		for _, n := range g.View.Nodes {
-			facts = append(facts, fact{n.ID, false, describeNode(n, r.Lang)})
+			facts = append(facts, fact{key: n.ID, Change: describeNode(n, r.Lang)})
 		}
 		for _, m := range g.Milestones {
 			if text := say.Sprintf(r.Lang, "%s: %s", "%s：%s", m.Name, m.Seen); m.IsReached {
 				c := Change{Type: "milestone", Kind: m.ID, Text: text, Next: m.Next.Text.In(r.Lang), Lesson: m.Next.Lesson}
-				facts = append(facts, fact{fmt.Sprint(g.ID, m.ID, m.At), m.At.IsZero(), c})
+				facts = append(facts, fact{key: fmt.Sprint(g.ID, m.ID, m.At), isState: m.At.IsZero(), Change: c})
 			}
 		}
 		problems = append(problems, g.Problems...)
 	}
+	problems = append(problems, s.Starts...)
 	if len(s.Groups) == 0 && len(s.Waiting) > 0 {
 		problems = append(problems, Problem{Kind: "waiting", IsQuestion: true,
 			Text: say.Textf("Nothing listens at %s yet.", "%s 上还没有节点在监听。", s.Waiting[0])})
 	}
 	for _, p := range problems {
-		c := Change{Type: "problem", Kind: p.Kind, Tense: p.Tense, Text: p.Text.In(r.Lang), Cure: p.Cure.In(r.Lang), Lesson: p.Lesson}
+		c := Change{Type: "problem", ID: p.ID, Kind: p.Kind, Tense: p.Tense, Text: p.Text.In(r.Lang), Cure: p.Cure.In(r.Lang), Lesson: p.Lesson}
 		if p.IsQuestion {
 			c.Type = "question"
 		}
-		if !p.IsSymptom {
-			facts = append(facts, fact{keyOf(p) + addrPattern.FindString(c.Text), false, c})
+		key := fmt.Sprint("problem ", p.ID)
+		wasTold := slices.ContainsFunc(r.told, func(f fact) bool { return f.key == key })
+		if !p.IsSymptom || wasTold { // a problem that gets a cause hasn't ended
+			facts = append(facts, fact{key: key, nodes: fmt.Sprint(p.Nodes), Change: c})
 		}
 	}
 	return facts
 }
 
-var addrPattern = regexp.MustCompile(`\S+(:\d+|\.conf|\.log)`)
+// Words returns the reason as a phrase.
+func (r Reason) Words() say.Text {
+	switch r {
+	case FileChanged:
+		return say.Textf("its file has changed", "它的文件已改动")
+	case Unlisted:
+		return say.Textf("the node has stopped, and its peers no longer list it", "该节点已停止，其他节点也不再列出它")
+	case Dismissed:
+		return say.Textf("dismissed", "已忽略")
+	}
+	return say.Textf("a new check no longer shows it", "重新检查后已不再出现")
+}
 
 func describeNode(n view.NodeView, lang say.Lang) Change {
 	c := Change{Type: "node", Node: n.ID, State: "up", Role: n.Role}

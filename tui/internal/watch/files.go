@@ -12,6 +12,7 @@ import (
 	"redislab/lab/evidence"
 	"redislab/lab/textfile"
 	"redislab/lab/view"
+	"redislab/tui/internal/programs"
 )
 
 const (
@@ -89,6 +90,8 @@ type fileReader struct {
 type configEntry struct {
 	info os.FileInfo
 	file *evidence.ConfigFile // nil if it is another program's
+
+	isSample bool // nobody means to start it, unless a node has
 }
 
 type logSource struct {
@@ -98,7 +101,7 @@ type logSource struct {
 
 func (w *Watcher) keepReadingFiles() {
 	r := fileReader{startChecker: startChecker{checker: w.options.Checker, since: time.Now().Add(-recentTime)}}
-	r.usedAt = map[string]time.Time{}
+	r.usedAt, r.ranAt = map[string]time.Time{}, map[string]time.Time{}
 	states := make(chan localState, 1)
 	every(w.ctx, logInterval, func() {
 		w.post(func() { states <- w.localState() })
@@ -144,9 +147,12 @@ func (r *fileReader) read(w *Watcher, s localState, now time.Time) {
 	}
 	r.logs, r.logOfNode = logs, sources
 	if isDue {
-		configs := r.files()
+		configs := r.files(s)
 		found := r.check(s, configs, logs, now)
-		w.post(func() { w.machine.configs, w.starts.found = configs, found })
+		w.post(func() {
+			w.machine.configs = configs
+			w.starts.take(found, configs, &w.ledger, now)
+		})
 	}
 }
 
@@ -169,10 +175,12 @@ func inFolder(folder, path string) string {
 	return filepath.Join(folder, path)
 }
 
-func (r *fileReader) files() (files []*evidence.ConfigFile) {
+func (r *fileReader) files(s localState) (files []*evidence.ConfigFile) {
 	for _, path := range slices.Sorted(maps.Keys(r.configs)) {
-		if f := r.configs[path].file; f != nil {
-			files = append(files, f)
+		e := r.configs[path]
+		isUsed := slices.ContainsFunc(s.nodes, func(l localNode) bool { return l.config == path })
+		if e.file != nil && (!e.isSample || isUsed) {
+			files = append(files, e.file)
 		}
 	}
 	return files
@@ -201,7 +209,7 @@ func (r *fileReader) readConfigs(s localState) {
 		e := r.configs[path]
 		if e == nil || !e.info.ModTime().Equal(info.ModTime()) || e.info.Size() != info.Size() {
 			text, _ := textfile.ReadBytes(path, maxConfigBytes) // what we can't read is no file of Redis
-			e = &configEntry{info, evidence.ParseConfigFile(path, info.ModTime(), string(text))}
+			e = &configEntry{info, evidence.ParseConfigFile(path, info.ModTime(), string(text)), programs.IsSample(path, string(text))}
 		}
 		configs[path] = e
 	}

@@ -31,13 +31,13 @@ type group struct {
 func (k Kind) isPool() bool { return k == Singles || k == Unjoined }
 
 // regroup finds the groups. Each keeps the identity of the group that one of its nodes was in, and with it its milestones.
-func (w *Watcher) regroup() {
+func (w *Watcher) regroup(now time.Time) {
 	var groups []*group
 	pools := map[Kind][]*node{}
 	add := func(kind Kind, nodes []*node) {
 		i := slices.IndexFunc(w.groups, func(g *group) bool {
 			isAlike := g.kind == kind || !g.kind.isPool() && !kind.isPool() && (g.kind == Cluster) == (kind == Cluster)
-			return isAlike && !slices.Contains(groups, g) && slices.ContainsFunc(nodes, func(n *node) bool { return slices.Contains(g.nodes, n) })
+			return isAlike && !slices.Contains(groups, g) && g.sharesNodeWith(nodes)
 		})
 		g := &group{id: w.lastGroupID + 1}
 		if i >= 0 {
@@ -59,6 +59,11 @@ func (w *Watcher) regroup() {
 		}
 	}
 	slices.SortFunc(groups, func(x, y *group) int { return x.id - y.id })
+	for _, g := range w.groups {
+		if !slices.Contains(groups, g) {
+			w.ledger.handOver(g, groups, now)
+		}
+	}
 	w.groups = groups
 }
 
@@ -105,7 +110,8 @@ func components(all []*node) (components [][]*node) {
 	shown := slices.DeleteFunc(slices.Clone(all), func(n *node) bool { return !n.isShown() })
 	for _, n := range shown {
 		for _, o := range n.ties() {
-			if o.reply == nil || o.self.ClusterMode == n.self.ClusterMode { // the port may have gone to the next chapter's node
+			isMonitored := n.answers() && n.self.Role == view.SentinelRole
+			if o.reply == nil || o.self.ClusterMode == n.self.ClusterMode || isMonitored { // the port may have gone to the next chapter's node
 				tie(n.addr, o.addr)
 			}
 		}

@@ -25,6 +25,7 @@ type links struct {
 	namedAs        []string          // the addresses by which the nodes that answer know it
 	isSentinelPeer bool              // a sentinel lists it as another sentinel
 	sameAs         *node             // its address has led to this node, so it is no longer asked
+	trusted        *collect.Poller   // that had its login, while it is asked without one
 
 	heard       *collect.Reply // whose peers are the sentinels that watch it
 	nextHearing time.Time
@@ -41,7 +42,7 @@ func (w *Watcher) addTargets(targets []collect.Options) {
 			addr, o.Addr = p.Addr, p.Addr
 		}
 		if n := w.nodes.byAddr[addr]; n != nil { // it may come with a password now
-			n.origin, n.isDismissed = byName, false
+			n.origin, n.isDismissed, n.trusted = byName, false, nil
 			w.poll(n, collect.NewPoller(o))
 		} else {
 			w.addNode(addr, collect.NewPoller(o), byName)
@@ -116,10 +117,24 @@ func (w *Watcher) linkNodes() {
 		}
 	}
 	for _, n := range slices.Clone(w.nodes.all) {
+		w.withholdLogin(n)
 		isGone := n.isDismissed || n.origin == byPeer && n.reply == nil && n.err != nil && n.process.PID == 0
 		if isGone && n.origin != byName && len(n.namedAs) == 0 || n.sameAs != nil && w.nodes.byAddr[n.sameAs.addr] != n.sameAs {
 			w.nodes.remove(n)
 		}
+	}
+}
+
+// withholdLogin stops sending passwords to a stopped node's address while nobody names it: another server may come there.
+func (w *Watcher) withholdLogin(n *node) {
+	isRetired := n.origin == byPeer && len(n.namedAs) == 0
+	switch {
+	case isRetired && n.refuses() && n.trusted == nil:
+		n.trusted = n.poller
+		w.poll(n, n.poller.WithLogin(collect.Login{}))
+	case !isRetired && n.trusted != nil:
+		w.poll(n, n.trusted.Renew())
+		n.trusted = nil
 	}
 }
 

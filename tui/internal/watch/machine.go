@@ -112,7 +112,7 @@ func (w *Watcher) tryPasswords() {
 			continue
 		}
 		var passwords []string
-		if n.wasPromptedFor || n.origin != byPeer || !isLoopback(n.addr) {
+		if n.wasPromptedFor || n.origin != byPeer || !isLoopback(n.addr) && n.trusted == nil {
 			passwords = slices.Clone(w.machine.typedPasswords)
 		}
 		for _, f := range w.machine.configs {

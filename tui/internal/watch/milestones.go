@@ -109,26 +109,39 @@ func sentinelsHaveQuorum(g *group) (c claim) {
 	return c
 }
 
+// slotsServed asks each master for its own list. The masters reply at different moments, so during a reshard the slots
+// that they claim for themselves don't add up.
 func slotsServed(g *group) (c claim) {
-	served := 0
-	for _, n := range g.answering(view.Master) {
-		me := n.self.Cluster.Me()
-		if me == nil || len(me.Slots) == 0 {
+	masters := g.answering(view.Master)
+	answers := func(m view.Member) bool {
+		return slices.ContainsFunc(masters, func(n *node) bool { return n.self.Cluster.Me() != nil && n.self.Cluster.Me().ID == m.ID })
+	}
+	for _, n := range masters {
+		if me := n.self.Cluster.Me(); me == nil || len(me.Slots) == 0 {
 			continue
 		}
-		if !n.self.Cluster.OK {
+		if !n.self.Cluster.OK || countSlots(n.self.Cluster, answers) != view.SlotCount {
 			return claim{}
-		}
-		for _, r := range me.Slots {
-			served += r.Last - r.First + 1
 		}
 		c.assertions = append(c.assertions, clusterIsOK(n))
 	}
-	if served != view.SlotCount {
-		return claim{}
+	if len(c.assertions) > 0 {
+		c.seen = say.Textf("all %d slots have a master that answers; masters: %d", "全部 %d 个槽都有可用的主节点，主节点共 %d 个",
+			view.SlotCount, len(c.assertions))
 	}
-	c.seen = say.Textf("all %d slots have a master that answers; masters: %d", "全部 %d 个槽都有可用的主节点，主节点共 %d 个", served, len(c.assertions))
 	return c
+}
+
+func countSlots(c *view.ClusterView, selects func(view.Member) bool) (count int) {
+	for _, m := range c.Members {
+		if !selects(m) {
+			continue
+		}
+		for _, r := range m.Slots {
+			count += r.Last - r.First + 1
+		}
+	}
+	return count
 }
 
 // failedOver keeps the latest promotion that replaced a master. REPLICAOF NO ONE beside a working master is none.
@@ -224,6 +237,10 @@ func whileMasterIsDown(g *group) Suggestion {
 		return suggest("sentinel/failover", "Wait for the election, which begins after down-after-milliseconds.",
 			"等待选举，它会在 down-after-milliseconds 之后开始。")
 	}
+	if slices.ContainsFunc(g.answering(view.Replica), func(n *node) bool { return n.followed != nil && n.followed.isRunning() }) {
+		return suggest("replication/master-dies", "Wait for the master, or promote a replica with `REPLICAOF NO ONE`.",
+			"等待主节点恢复，或用 `REPLICAOF NO ONE` 提升一个从节点。")
+	}
 	return suggest("replication/master-dies", "Start the master again, or promote a replica with `REPLICAOF NO ONE`.",
 		"重新启动主节点，或用 `REPLICAOF NO ONE` 提升一个从节点。")
 }
@@ -262,6 +279,8 @@ func afterFailover(g *group) Suggestion {
 	switch {
 	case g.failover != nil && g.failover.old.isSuspended():
 		return suggest(lesson, "Let the old master continue, and watch what it becomes.", "让旧主节点继续运行，看它会变成什么角色。")
+	case g.failover != nil && g.failover.old.isRunning() && !g.failover.old.answers():
+		return suggest(lesson, "Wait until the old master answers again, and watch what it becomes.", "等待旧主节点恢复应答，看它会变成什么角色。")
 	case g.failover == nil || !g.failover.old.answers() && g.kind != Replication:
 		return suggest(lesson, "Start the old master again, and watch it become a replica.", "重新启动旧主节点，看它如何变成从节点。")
 	case g.kind == Replication:

@@ -59,6 +59,11 @@ func (n *node) refuses() bool { return syserr.Is(n.err, syscall.ECONNREFUSED) }
 
 func (n *node) isStopped() bool { return n.refuses() && (n.reply != nil || n.process.PID != 0) }
 
+// isRunning reports whether one of the user's processes holds the node's port, whether it answers or not.
+func (n *node) isRunning() bool {
+	return n.process.PID != 0 && (n.err == nil || n.isSilent) && !n.refuses()
+}
+
 func (n *node) isSuspended() bool { return n.process.IsSuspended && !n.answers() && !n.refuses() }
 
 // isShown is false for an address at which no node has ever been seen, unless other nodes expect one there.

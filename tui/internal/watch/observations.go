@@ -6,68 +6,32 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/collect"
 	"redislab/lab/evidence"
-	"redislab/lab/say"
 	"redislab/lab/view"
 )
 
-// addObservations adds what only somebody who watches the user's processes can know. No reply and no log has it.
-func (m *machine) addObservations(g *group, problems []Problem, hasCluster bool) []Problem {
-	m.noteEdits(g, problems)
-	if g.kind == Unjoined && hasCluster { // spare nodes, and those that have left it
-		for i := range problems {
-			if problems[i].Kind == "unassigned-slots" {
-				problems[i].Tense = evidence.Latent
-			}
-		}
-	}
+// observe returns what only somebody who watches a group over time can know. No reply and no log has it.
+func (m *machine) observe(g *group) (all []evidence.Observation) {
 	for _, n := range g.nodes {
-		if p, ok := m.observe(n, g); ok {
-			at := 0
-			if p.Tense != evidence.Now {
-				at = len(slices.DeleteFunc(slices.Clone(problems), func(o Problem) bool { return o.Tense != evidence.Now }))
-			}
-			problems = slices.Insert(problems, at, p)
+		o := evidence.Observation{
+			Addr: n.addr, NeedsLogin: collect.NeedsLogin(n.err), IsSuspended: n.isSuspended(), FormerDir: n.formerDir,
+			Role: n.self.Role, IsSilent: n.isSilent,
+			WasEmpty:   n.self.Role == view.Replica && !n.mayHaveLostKeys,
+			IsReplaced: g.failover != nil && g.failover.old == n && g.failover.heir.answers(),
 		}
+		if !n.answers() && len(n.namedAs) > 0 { // as in its group's evidence
+			o.Addr = n.namedAs[0]
+		}
+		if n.isRunning() {
+			o.PID, o.FormerMaster = n.process.PID, n.formerMaster
+		}
+		if f := m.fileOf(n); f != nil {
+			o.File, o.FileName, o.IsEdited = f, shortPath(f.Path, m.configs), n.predates(f)
+		}
+		all = append(all, o)
 	}
-	return problems
-}
-
-func (m *machine) observe(n *node, g *group) (Problem, bool) {
-	isLoneMaster := g.kind == Singles && n.answers() && n.process.PID != 0
-	file := m.fileOf(n)
-	twin := slices.IndexFunc(g.nodes, func(o *node) bool {
-		return o != n && o.answers() && n.answers() && o.self.Cluster != nil && n.self.Cluster != nil && o.self.Cluster.MyID == n.self.Cluster.MyID
-	})
-	switch {
-	case g.kind == Cluster && twin > slices.Index(g.nodes, n):
-		return Problem{Kind: "copied-id", Tense: evidence.Now, Lesson: "cluster/nodes-file",
-			Text: say.Textf("%s and %s have the same node ID, from a copied nodes.conf.", "%s 和 %s 的节点 ID 相同，来自复制的 nodes.conf。", n.addr, g.nodes[twin].addr),
-			Cure: say.Textf("Stop the copy, move its nodes.conf and data files away, and start it again.",
-				"请停止复制出来的那个节点，移走它的 nodes.conf 和数据文件，再重新启动。")}, true
-	case n.isSuspended():
-		return Problem{Kind: "suspended", Tense: evidence.Now, Lesson: "sentinel/s-down",
-			Text: say.Textf("%s is suspended, as by Ctrl-Z or `kill -STOP`. It keeps its port, and answers nobody.",
-				"%s 已被挂起（例如按了 Ctrl-Z 或执行了 `kill -STOP`）。它仍占着端口，但不应答任何人。", n.addr),
-			Cure: say.Textf("`kill -CONT %d` lets it continue.", "`kill -CONT %d` 可以让它继续运行。", n.process.PID)}, true
-	case g.kind == Unjoined && n.answers() && n.formerDir != "" && n.reply.Settings["dir"] != "" && n.formerDir != n.reply.Settings["dir"]:
-		return Problem{Kind: "new-identity", Tense: evidence.Now, Lesson: "cluster/nodes-file",
-			Text: say.Textf("%s was a member of a cluster, and has restarted in another folder, without its nodes.conf.",
-				"%s 原是集群成员，这次却在另一个文件夹里启动，没有找到它的 nodes.conf。", n.addr),
-			Cure: say.Textf("Stop it, and start it in %s.", "请停止它，再到 %s 里启动。", n.formerDir)}, true
-	case isLoneMaster && n.formerMaster != "":
-		return Problem{Kind: "forgot-master", Tense: evidence.Latent, Lesson: "replication/restarts",
-			Text: say.Textf("%s was a replica of %s, and has restarted as a master of its own.", "%s 原是 %s 的从节点，重启后成了独立的主节点。", n.addr, n.formerMaster),
-			Cure: say.Textf("The command REPLICAOF lasts only until a restart. To stay a replica, it needs a `replicaof` line in its file.",
-				"REPLICAOF 命令在重启后就会失效。要一直做从节点，它的配置里必须有 `replicaof` 行。")}, true
-	case file != nil && isLoneMaster && n.promotion == nil:
-		f, ok := file.CheckMaster(shortPath(file.Path, m.configs))
-		return problemOf(f), ok
-	case file != nil && n.self.Role == view.Master && n.self.Replicas > 0 && (g.kind == Sentinels || g.kind == Cluster):
-		f, ok := file.CheckReturn(shortPath(file.Path, m.configs))
-		return problemOf(f), ok
-	}
-	return Problem{}, false
+	return all
 }
 
 // fileOf returns the file of one of the user's processes that answers, or nil.
@@ -80,20 +44,6 @@ func (m *machine) fileOf(n *node) *evidence.ConfigFile {
 		return m.configs[i]
 	}
 	return nil
-}
-
-// noteEdits adds to the cure of what is wrong that a node has yet to read its corrected file.
-func (m *machine) noteEdits(g *group, problems []Problem) {
-	if len(problems) == 0 || problems[0].Tense != evidence.Now {
-		return
-	}
-	for _, n := range g.nodes {
-		if f := m.fileOf(n); f != nil && n.predates(f) {
-			problems[0].Cure = say.Textf("%s has changed since %s started, so restart that node. %s", "%s 在 %s 启动之后有改动，请重启该节点。%s",
-				shortPath(f.Path, m.configs), n.addr, problems[0].Cure)
-			return
-		}
-	}
 }
 
 // predates reports whether somebody has edited a node's file since its start. If the node writes that file too, only another master

@@ -1,16 +1,13 @@
 package watch
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	"redislab/lab/collect"
 	"redislab/lab/evidence"
 	"redislab/lab/say"
-	"redislab/lab/view"
 )
 
 const (
@@ -25,17 +22,15 @@ const (
 
 // judgement is what the rules last said about a group.
 type judgement struct {
-	found      []Problem
-	firstSeen  map[string]time.Time // by keyOf
-	isShown    map[string]bool
-	wasMissing bool // one of those that are shown, the last time
+	found []*finding // the worst first
 
 	judgedSignature string // of the group, at that time
 	judgedAt        time.Time
 	isJudging       bool
 }
 
-// evidence returns what collect would save of the group, with the logs. A stopped node counts only while another one misses it.
+// evidence returns what collect would save of the group, with the logs. A stopped node counts only if the user has named it, or
+// while another one misses it.
 func (g *group) evidence(now time.Time) collect.Result {
 	r := collect.Result{At: now}
 	for _, n := range g.nodes {
@@ -44,7 +39,7 @@ func (g *group) evidence(now time.Time) collect.Result {
 		case n.answers():
 			others := slices.DeleteFunc(slices.Clone(n.namedAs), func(a string) bool { return a == n.addr })
 			r.Nodes = append(r.Nodes, n.reply.Node(append([]string{n.addr}, others...)...))
-		case collect.NeedsLogin(n.err) || n.refuses() && len(n.namedAs) == 0:
+		case collect.NeedsLogin(n.err) || n.refuses() && len(n.namedAs) == 0 && n.origin != byName:
 			continue
 		default:
 			addr = append(slices.Clip(n.namedAs), n.addr)[0]
@@ -90,118 +85,48 @@ func (w *Watcher) judge(g *group, now time.Time) {
 	}
 	g.isJudging = true
 	result, signature := g.evidence(now), g.signature
-	isLocal := !slices.ContainsFunc(g.nodes, func(n *node) bool { return n.answers() && n.process.PID == 0 })
+	in := evidence.Input{Today: now, Observations: w.machine.observe(g)}
+	in.IsPractice = !slices.ContainsFunc(g.nodes, func(n *node) bool { return n.reply != nil && n.process.PID == 0 })
+	witnesses := slices.DeleteFunc(slices.Clone(g.nodes), func(n *node) bool { return !n.answers() })
 	w.running.Go(func() {
-		found := applyRules(result, isLocal)
+		problems := applyRules(result, &in)
 		w.post(func() {
-			isSame := g.judgedSignature == signature
-			w.hasNews = w.hasNews || !isSame
+			isRepeat := g.judgedSignature == signature
+			w.hasNews = w.hasNews || !isRepeat
 			g.judgedSignature, g.judgedAt, g.isJudging = signature, now, false
-			g.take(g.withoutRefuted(found), now, isSame)
+			if slices.Contains(w.groups, g) { // or else another group has its findings
+				w.ledger.take(g, verdict{problems, witnesses, now, isRepeat})
+			}
 		})
 	})
 }
 
-// applyRules returns the current findings, the worst first, or else the first open question.
-func applyRules(r collect.Result, isPractice bool) (found []Problem) {
+// applyRules returns the current findings, the worst first, and then the open questions.
+func applyRules(r collect.Result, in *evidence.Input) (found []Problem) {
 	r.Logs = slices.Clone(r.Logs)
 	for i, l := range r.Logs {
 		r.Logs[i].Lines = l.Lines[max(0, len(l.Lines)-maxJudgedLines):]
 	}
-	in, files := evidence.Input{Today: r.At, IsPractice: isPractice}, r.Files()
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		_ = in.Add(name, strings.NewReader(files[name])) // it fails only beyond gigabytes
-	}
+	_ = r.AddTo(in) // it fails only beyond gigabytes
 	report, err := in.Explain()
 	if err != nil { // there is nothing to judge
 		return nil
 	}
-	for _, f := range report.Findings {
+	for _, f := range slices.Concat(report.Findings, report.Unknowns) {
 		if f.Tense.IsCurrent() {
 			found = append(found, problemOf(f))
 		}
 	}
-	i := slices.IndexFunc(report.Unknowns, func(f evidence.Finding) bool { return f.IsOpen })
-	switch {
-	case len(found) > 0 || i < 0:
-		return found
-	case report.Unknowns[i].Kind == "not-collected" && len(r.Missing) > 0:
-		return []Problem{unansweredProblem(r.Missing[0])}
-	}
-	return []Problem{problemOf(report.Unknowns[i])}
-}
-
-// unansweredProblem gives the reason that collect would write to missing.txt.
-func unansweredProblem(m collect.Missing) Problem {
-	p := Problem{Kind: "not-collected", Tense: evidence.Now, IsQuestion: true,
-		Text: say.Textf("Nothing is known about %s: %s.", "无法得知 %s 的状态：%s。", m.Addr, m.Err),
-		Cure: say.Textf("Check that a node runs there, and that this machine can reach it.", "请确认那里有节点在运行，并且本机能连上它。")}
-	if m.Err == errElsewhere {
-		p.Text = say.Textf("%s is on another machine, so it isn't watched.", "%s 在另一台机器上，因此没有观察它。", m.Addr)
-		p.Cure = say.Textf("To watch it too, press + and name it.", "要一并观察它，请按 + 输入它的地址。")
-	}
-	return p
-}
-
-func problemOf(f evidence.Finding) Problem {
-	p := Problem{Kind: f.Kind, Tense: f.Tense, IsQuestion: f.IsOpen, IsSymptom: f.Cause != "", Lesson: f.Lesson,
-		Text: say.Text(f.Text), Cure: say.Text(f.Fix), Steps: f.Steps}
-	for _, q := range f.Evidence {
-		p.Quotes = append(p.Quotes, q.Text)
-	}
-	return p
-}
-
-// keyOf leaves out numbers, since a finding may count something.
-func keyOf(p Problem) string {
-	return p.Kind + strings.Map(func(r rune) rune {
-		if unicode.IsDigit(r) {
-			return -1
-		}
-		return r
-	}, p.Text.En)
-}
-
-// withoutRefuted drops what watching has shown not to be so: that a resync may have erased keys, if each replica had none before; and
-// that a node must be started or replaced, if it is only suspended or has been replaced by hand.
-func (g *group) withoutRefuted(found []Problem) []Problem {
-	wereEmpty := !slices.ContainsFunc(g.nodes, func(n *node) bool { return n.self.Role == view.Replica && n.mayHaveLostKeys })
-	isDown := slices.ContainsFunc(g.nodes, func(n *node) bool { return !n.answers() && !n.isSuspended() })
-	isMissed := slices.ContainsFunc(g.nodes, func(n *node) bool {
-		return !n.answers() && !n.isSuspended() && (g.failover == nil || g.failover.old != n || !g.failover.heir.answers())
-	})
-	isExplained := slices.ContainsFunc(g.nodes, func(n *node) bool { return !n.answers() }) // or else it is about a node that isn't drawn
-	found = slices.DeleteFunc(found, func(p Problem) bool {
-		return p.IsQuestion && p.Kind == "emptied" && wereEmpty || isExplained && (p.Kind == "master-down" && !isMissed || p.Kind == "node-down" && !isDown)
-	})
-	if len(found) > 0 {
-		found[0].IsSymptom = false
-	}
 	return found
 }
 
-// take replaces the findings. If the group is the same, a shown one must be missing twice, so that the screen doesn't flicker.
-func (j *judgement) take(found []Problem, at time.Time, isSame bool) {
-	for _, p := range j.found {
-		isFresh := isSame && p.Kind == evidence.RefusedCommand && at.Sub(j.firstSeen[keyOf(p)]) < noticeTime
-		if isFresh && !slices.ContainsFunc(found, func(o Problem) bool { return o.Kind == p.Kind }) {
-			found = append(found, p)
-		}
+func problemOf(f evidence.Finding) Problem {
+	p := Problem{Kind: f.Kind, Nodes: f.Nodes, Tense: f.Tense, IsQuestion: f.IsOpen, IsSymptom: f.Cause != "",
+		Lesson: f.Lesson, Text: say.Text(f.Text), Cure: say.Text(f.Fix), Steps: f.Steps}
+	for _, q := range f.Evidence {
+		p.Quotes, p.sources = append(p.Quotes, q.Text), append(p.sources, q.File)
 	}
-	isMissing := func(p Problem) bool {
-		return j.isShown[keyOf(p)] && !slices.ContainsFunc(found, func(o Problem) bool { return keyOf(o) == keyOf(p) })
-	}
-	if j.wasMissing = isSame && !j.wasMissing && slices.ContainsFunc(j.found, isMissing); j.wasMissing {
-		return
-	}
-	firstSeen, isShown := map[string]time.Time{}, map[string]bool{}
-	for _, p := range found {
-		key := keyOf(p)
-		if firstSeen[key], isShown[key] = j.firstSeen[key], j.isShown[key]; firstSeen[key].IsZero() {
-			firstSeen[key] = at
-		}
-	}
-	j.found, j.firstSeen, j.isShown = found, firstSeen, isShown
+	return p
 }
 
 // endedBySync are the kinds of findings that hold until a replica has its first snapshot.
@@ -220,12 +145,12 @@ func (g *group) isSyncing() (isSyncing bool) {
 }
 
 // hasSettled reports whether a finding is more than a passing state.
-func (g *group) hasSettled(p Problem, now time.Time) bool {
-	lasted := g.judgedAt.Sub(g.firstSeen[keyOf(p)])
+func (g *group) hasSettled(p *finding, now time.Time) bool {
+	lasted := g.judgedAt.Sub(p.firstSeen)
 	if strings.HasPrefix(p.Kind, "client-") { // tutorials provoke single errors on purpose, and each shows between two samples
 		return lasted > collect.DefaultInterval+2*pollInterval
 	}
-	if p.Kind == evidence.RefusedCommand {
+	if p.Kind == evidence.RefusedCommand || p.Kind == evidence.NeedsPassword || p.Kind == evidence.Suspended {
 		return true
 	}
 	if p.Kind == "cluster-down" { // a node that has just joined says so for up to five seconds
@@ -234,36 +159,25 @@ func (g *group) hasSettled(p Problem, now time.Time) bool {
 	return lasted > maxSettleTime || now.Sub(g.changedAt) > settleTime && g.judgedAt.Sub(g.changedAt) > settleTime/2
 }
 
-// problems returns what to show, and whether that is all.
+// problems returns what to show, and whether that is all. A question appears only if nothing else is to be said, but
+// the one for a password always does.
 func (g *group) problems(now time.Time) (shown []Problem, isAll bool) {
-	var locked []say.Text
-	for _, n := range g.nodes {
-		if collect.NeedsLogin(n.err) {
-			locked = append(locked, say.Text{En: n.addr})
-		}
-	}
 	isAll = g.judgedSignature == g.signature
 	isSyncing := now.Sub(g.changedAt) < maxSettleTime && g.isSyncing()
-	for _, p := range g.found {
-		key := keyOf(p)
-		g.isShown[key] = g.isShown[key] || g.hasSettled(p, now)
-		if isSyncing && slices.Contains(endedBySync, p.Kind) {
-			g.isShown[key] = false
+	for i, f := range g.found {
+		isMinor := f.IsQuestion && i > 0 && f.Kind != evidence.NeedsPassword
+		if isMinor && !f.isShown {
+			continue
 		}
+		f.isShown = (f.isShown || g.hasSettled(f, now)) && !(isSyncing && slices.Contains(endedBySync, f.Kind))
+		f.wasShown, isAll = f.wasShown || f.isShown, isAll && f.isShown
 		switch {
-		case !g.isShown[key]:
-		case p.Kind == evidence.RefusedCommand: // the learner has just typed it
-			shown = slices.Insert(shown, 0, p)
+		case !f.isShown:
+		case f.Kind == evidence.RefusedCommand: // the learner has just typed it
+			shown = slices.Insert(shown, 0, f.Problem)
 		default:
-			shown = append(shown, p)
+			shown = append(shown, f.Problem)
 		}
-	}
-	isAll = isAll && len(shown) == len(g.found)
-	if len(locked) > 0 {
-		at := len(slices.DeleteFunc(slices.Clone(shown), func(p Problem) bool { return p.IsQuestion }))
-		shown = slices.Insert(shown, at, Problem{Kind: "needs-password", Tense: evidence.Now, IsQuestion: true,
-			Text: say.Textf("A password is needed to look at %s.", "查看 %s 需要密码。", say.Join(locked, ", ", "、")),
-			Cure: say.Textf("Press p to type it, or start watch with %s set.", "请按 p 输入，或在启动 watch 前设置 %s。", collect.PasswordVariable)})
 	}
 	return shown, isAll
 }

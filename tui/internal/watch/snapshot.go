@@ -15,8 +15,9 @@ import (
 type Snapshot struct {
 	At      time.Time
 	Groups  []Group
-	Starts  []Problem // why nodes have exited at once, or would
-	Waiting []string  // the targets at which nothing has listened yet
+	Starts  []Problem      // why nodes have exited at once, or would
+	Ended   map[int]Reason // the problems of the last minute, by ID
+	Waiting []string       // the targets at which nothing has listened yet
 
 	FindsNodes bool  // it adds the user's processes by itself
 	ScanErr    error // why it can't, although it has no targets
@@ -66,7 +67,10 @@ type Node struct {
 
 // Problem is a finding that still holds, or a question that the rules leave open.
 type Problem struct {
+	ID         int // it stays the same for as long as the problem lasts
 	Kind       string
+	Nodes      []string  // that it is about; may be empty
+	LastSeen   time.Time // if it is no longer seen, because a node that showed it doesn't answer
 	Tense      evidence.Tense
 	IsQuestion bool
 	IsSymptom  bool // of the problem before it
@@ -74,6 +78,17 @@ type Problem struct {
 	Lesson     string // may be empty
 	Quotes     []string
 	Steps      []evidence.Step // of its repair, if there is a procedure
+
+	sources []string // the address or the file behind each quote
+}
+
+// Sentence returns Text, with a note if nothing shows the problem now.
+func (p Problem) Sentence() say.Text {
+	if p.LastSeen.IsZero() {
+		return p.Text
+	}
+	return say.Textf("Last seen at %s, and not checked since: %s", "最后一次看到是在 %s，之后无法再确认：%s",
+		p.LastSeen.Format(time.TimeOnly), p.Text)
 }
 
 // Milestone is something that tutorials lead to.
@@ -92,6 +107,29 @@ type Milestone struct {
 type Suggestion struct {
 	Text   say.Text
 	Lesson string
+}
+
+// markAsSpare is for nodes in cluster mode beside a cluster that works. That they serve no slots hurts nobody now.
+func (g *Group) markAsSpare() {
+	for i, p := range g.Problems {
+		if p.Kind == "unassigned-slots" {
+			g.Problems[i].Tense = evidence.Latent
+		}
+	}
+}
+
+func (s *Snapshot) omitLessons() {
+	omit := func(problems []Problem) {
+		for i := range problems {
+			problems[i].Lesson = ""
+		}
+	}
+	omit(s.Starts)
+	for i := range s.Groups {
+		g := &s.Groups[i]
+		omit(g.Problems)
+		g.Milestones, g.Next, g.LacksMaster = nil, Suggestion{}, false
+	}
 }
 
 // Hide hides the passwords in a text from a server.

@@ -25,14 +25,12 @@ const recentTime = 10 * time.Minute
 const UnusedFile = "unused-file"
 
 // starts is why nodes have exited at once, or would. Such a process lives for milliseconds, so only files can tell.
-type starts struct {
-	found     []failedStart
-	dismissed map[startKey]bool
-}
+type starts struct{ found []failedStart }
 
 type failedStart struct {
 	Problem
 	startKey
+	isDismissed bool
 }
 
 type startKey struct {
@@ -40,16 +38,38 @@ type startKey struct {
 	at   time.Time // when the file was changed, or the log said so
 }
 
-func (s *starts) dismiss() {
-	s.dismissed = map[startKey]bool{}
+// take replaces the failed starts. Each is identified by its kind and its file, as that was when it failed.
+func (s *starts) take(found []failedStart, configs []*evidence.ConfigFile, l *ledger, now time.Time) {
+	for i := range found {
+		f := &found[i]
+		known := slices.IndexFunc(s.found, func(o failedStart) bool { return o.Kind == f.Kind && o.startKey == f.startKey })
+		if known < 0 {
+			f.ID = l.newID()
+			continue
+		}
+		f.ID, f.isDismissed = s.found[known].ID, s.found[known].isDismissed
+		s.found = slices.Delete(s.found, known, known+1)
+	}
 	for _, f := range s.found {
-		s.dismissed[f.startKey] = true
+		reason := Refuted
+		if slices.ContainsFunc(configs, func(c *evidence.ConfigFile) bool { return c.Modified.After(f.at) && c.Path == f.path }) {
+			reason = FileChanged
+		}
+		l.end(f.ID, reason, now)
+	}
+	s.found = found
+}
+
+func (s *starts) dismiss(l *ledger, now time.Time) {
+	for i, f := range s.found {
+		s.found[i].isDismissed = true
+		l.end(f.ID, Dismissed, now)
 	}
 }
 
 func (s *starts) shown() (problems []Problem) {
 	for _, f := range s.found {
-		if !s.dismissed[f.startKey] {
+		if !f.isDismissed {
 			problems = append(problems, f.Problem)
 		}
 	}
@@ -63,6 +83,7 @@ type startChecker struct {
 	otherLogs []string // that the recent configuration files name
 
 	usedAt   map[string]time.Time // when a file's port last had a node
+	ranAt    map[string]time.Time // when a node was last known that had started with a file as it is
 	refusals map[parseKey][]backend.ConfigError
 	verdicts map[startKey][]Problem
 }
@@ -97,9 +118,12 @@ func (c *startChecker) check(s localState, configs []*evidence.ConfigFile, logs 
 	var unused []*evidence.ConfigFile
 	isExplained := map[string]bool{} // by the path of a log
 	for _, f := range configs {
-		isRunning := slices.ContainsFunc(host.Servers, func(s evidence.RunningServer) bool { return s.Config == f })
+		isRunning := slices.ContainsFunc(host.Servers, func(s evidence.RunningServer) bool { return s.Uses(f) })
 		if isRunning {
 			c.usedAt[f.Path] = now.Add(2 * searchInterval) // a sentinel may rewrite it as it ends
+		}
+		if slices.ContainsFunc(s.nodes, func(l localNode) bool { return l.config == f.Path && l.started.After(f.Modified.Add(-time.Second)) }) {
+			c.ranAt[f.Path] = now
 		}
 		if f.Modified.Before(c.since) {
 			continue
@@ -108,14 +132,19 @@ func (c *startChecker) check(s localState, configs []*evidence.ConfigFile, logs 
 			lastEdit = f.Modified
 		}
 		own := logPathsOf(f, s.Folders)
-		if c.otherLogs = append(c.otherLogs, own...); isRunning || now.Sub(f.Modified) < time.Second {
+		c.otherLogs = append(c.otherLogs, own...)
+		hasRun := c.ranAt[f.Path].After(f.Modified) // so it can start, whatever we would guess
+		if hasRun || isRunning || now.Sub(f.Modified) < time.Second {
 			continue
 		}
 		if finding, fails := host.CheckStart(f, shortPath(f.Path, configs)); fails {
-			found = append(found, failedStart{problemOf(finding), startKey{f.Path, f.Modified}})
+			guess := failedStart{Problem: problemOf(finding), startKey: startKey{f.Path, f.Modified}}
 			for _, path := range own {
+				key, _, _ := lastFailedStart(path, cmp.Or(logs[path], new(logFile)), s.Servers)
 				isExplained[path] = true
+				guess.IsQuestion = guess.IsQuestion && !key.at.After(f.Modified) // its log shows that it was tried
 			}
+			found = append(found, guess)
 		} else if c.isUnused(f, s, configs, now) {
 			unused = append(unused, f)
 		}
@@ -161,7 +190,7 @@ func unusedProblem(unused, all []*evidence.ConfigFile) failedStart {
 			"So does a sentinel that can't write it.",
 			"哨兵的配置要用 `redis-sentinel` 或 `--sentinel` 启动，直接用 `redis-server` 会立即退出。配置文件不可写时，哨兵也会退出。")
 	}
-	return failedStart{p, startKey{last.Path, last.Modified}}
+	return failedStart{Problem: p, startKey: startKey{last.Path, last.Modified}}
 }
 
 // checkLogs judges the last start in each log, unless a file explains it or has been edited since.
@@ -177,10 +206,10 @@ func (c *startChecker) checkLogs(s localState, logs map[string]*logFile, isExpla
 			verdicts[key] = c.verdicts[key]
 		} else {
 			log := collect.Log{Name: fmt.Sprint("pid-", pid), Lines: lines}
-			verdicts[key] = applyRules(collect.Result{At: now, Logs: []collect.Log{log}}, true)
+			verdicts[key] = applyRules(collect.Result{At: now, Logs: []collect.Log{log}}, &evidence.Input{Today: now, IsPractice: true})
 		}
 		if all := verdicts[key]; len(all) > 0 {
-			found = append(found, failedStart{withLogName(all[0], shortPath(path, nil)), key})
+			found = append(found, failedStart{Problem: withLogName(all[0], shortPath(path, nil)), startKey: key})
 		}
 	}
 	c.verdicts = verdicts

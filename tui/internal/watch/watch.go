@@ -33,6 +33,8 @@ type Options struct {
 
 	Scan    func() (Scan, error)  // of this machine; nil if nothing is known about it
 	Checker backend.ConfigChecker // for configuration files; may be nil
+
+	OmitsLessons bool // and milestones and suggestions, as suits production
 }
 
 // Watcher watches nodes until it is closed. Its methods are safe for concurrent use.
@@ -50,6 +52,7 @@ type Watcher struct {
 	groups      []*group
 	lastGroupID int
 	starts      starts
+	ledger      ledger
 	hasNews     bool
 	publishedAt time.Time
 }
@@ -91,13 +94,16 @@ func (w *Watcher) SetPassword(password string) {
 	})
 }
 
-// Dismiss forgets the nodes that have stopped, and the starts that have failed.
+// Dismiss forgets the nodes that have stopped, the starts that have failed, and the problems that nobody sees any more.
 func (w *Watcher) Dismiss() {
 	w.post(func() {
 		for _, n := range w.nodes.all {
 			n.isDismissed = n.isStopped()
 		}
-		w.starts.dismiss()
+		for _, g := range w.groups {
+			w.ledger.dismiss(g, time.Now())
+		}
+		w.starts.dismiss(&w.ledger, time.Now())
 		w.hasNews = true
 	})
 }
@@ -143,8 +149,8 @@ func (w *Watcher) tick(now time.Time) {
 	}
 	w.linkNodes()
 	w.tryPasswords()
-	w.regroup()
-	s := &Snapshot{At: now, Waiting: w.nodes.waiting(), Starts: slices.Clone(w.starts.shown()), secrets: w.secrets()}
+	w.regroup(now)
+	s := &Snapshot{At: now, Waiting: w.nodes.waiting(), Starts: w.starts.shown(), secrets: w.secrets()}
 	if s.FindsNodes = w.machine.findsNodes && w.machine.err == nil; w.machine.findsNodes {
 		s.ScanErr = w.machine.err
 	}
@@ -152,11 +158,19 @@ func (w *Watcher) tick(now time.Time) {
 	for _, g := range w.groups {
 		g.update(now, &w.events)
 		w.judge(g, now)
-		w.verify(g, now)
+		if !w.options.OmitsLessons {
+			w.verify(g, now)
+		}
 		w.findSentinels(g, now)
 		shown := g.snapshot(now)
-		shown.Problems = w.machine.addObservations(g, shown.Problems, hasCluster)
+		if g.kind == Unjoined && hasCluster {
+			shown.markAsSpare()
+		}
 		s.Groups = append(s.Groups, shown)
+	}
+	s.Ended = w.ledger.reasons(now)
+	if w.options.OmitsLessons {
+		s.omitLessons()
 	}
 	w.hasNews, w.publishedAt = false, now
 	select {

@@ -37,8 +37,10 @@ type watched struct {
 }
 
 func startWatching(t *testing.T, l *lab.Lab, o watch.Options) *watched {
-	o.Connect.Dial = func(ctx context.Context, _, addr string) (net.Conn, error) {
-		return l.Dial(ctx, lab.ClientEnd, addr)
+	if o.Connect.Dial == nil {
+		o.Connect.Dial = func(ctx context.Context, _, addr string) (net.Conn, error) {
+			return l.Dial(ctx, lab.ClientEnd, addr)
+		}
 	}
 	return &watched{Watcher: watch.Start(t.Context(), o), t: t, lab: l, reporter: watch.Reporter{Lang: say.En}}
 }

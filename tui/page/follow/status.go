@@ -27,10 +27,9 @@ func needsAttention(p watch.Problem) bool {
 	return isWrongNow(p) && !slices.Contains(afterFailoverKinds, p.Kind)
 }
 
-// problems returns the failed starts, what is wrong now in any group, and the other problems of the selected one. A file that only
-// lacks its node comes after what is wrong, unless a cluster may be waiting for that node.
+// problems returns the failed starts, what is wrong now in any group, and the other problems of the selected one.
+// A guess from a file that nobody is known to have started comes last.
 func (m *Model) problems() []watch.Problem {
-	const usualClusterSize = 6
 	selected, _ := m.group()
 	var elsewhere []watch.Problem
 	for _, g := range m.shot.Groups {
@@ -42,11 +41,10 @@ func (m *Model) problems() []watch.Problem {
 	if isWrong(selected) {
 		wrong, rest = slices.Concat(selected.Problems, elsewhere), nil
 	}
-	starts := m.shot.Starts
-	if len(starts) > 0 && starts[0].Kind == watch.UnusedFile && (selected.Kind != watch.Unjoined || len(selected.Nodes) >= usualClusterSize) {
-		return slices.Concat(wrong, starts, rest)
-	}
-	return slices.Concat(starts, wrong, rest)
+	isGuess := func(p watch.Problem) bool { return p.IsQuestion }
+	failed := slices.DeleteFunc(slices.Clone(m.shot.Starts), isGuess)
+	guesses := slices.DeleteFunc(slices.Clone(m.shot.Starts), func(p watch.Problem) bool { return !isGuess(p) })
+	return slices.Concat(failed, wrong, rest, guesses)
 }
 
 func (m *Model) markOf(p watch.Problem) string {
@@ -70,7 +68,8 @@ func (m *Model) statusLines() []string {
 	c := m.common
 	g, hasGroup := m.group()
 	var lines []string
-	if hasGroup {
+	hasLessons := len(g.Milestones) > 0
+	if hasLessons {
 		lines = m.milestoneLines(g)
 	}
 	problems := m.problems()
@@ -88,7 +87,7 @@ func (m *Model) statusLines() []string {
 		verdict = m.hang(c.Theme.Faint.Render("…"), c.Theme.Faint.Render(i18n.WatchChecking.In(c.Lang)))
 	}
 	var news, next []string
-	if hasGroup {
+	if hasLessons {
 		news, next = m.latestEvent(g), m.hang(c.Theme.Accent.Render("→"), i18n.WatchNext.In(c.Lang)+m.suggestion(g.Next))
 	}
 	switch {
@@ -111,7 +110,7 @@ func (m *Model) statusLines() []string {
 
 func (m *Model) problemLines(problems []watch.Problem) (verdict, advice []string) {
 	c, p := m.common, problems[0]
-	text := p.Text.In(c.Lang)
+	text := p.Sentence().In(c.Lang)
 	if others := len(slices.DeleteFunc(slices.Clone(problems[1:]), func(o watch.Problem) bool { return o.IsSymptom })); others > 0 {
 		text += " " + c.Theme.Faint.Render(fmt.Sprintf(i18n.WatchMoreFmt.In(c.Lang), others))
 	}
@@ -185,7 +184,7 @@ func (m *Model) detailLines() (lines []string) {
 
 func (m *Model) findingLines(p watch.Problem, width int) []string {
 	t, lang := m.common.Theme, m.common.Lang
-	lines := widget.Indent(m.markOf(p)+" ", widget.WrapLines(p.Text.In(lang), width-2))
+	lines := widget.Indent(m.markOf(p)+" ", widget.WrapLines(p.Sentence().In(lang), width-2))
 	for _, quote := range slices.Compact(slices.Clone(p.Quotes)) {
 		lines = append(lines, "    "+t.Faint.Render(widget.Truncate(m.shot.Hide(quote), width-4)))
 	}

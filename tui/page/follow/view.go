@@ -169,7 +169,7 @@ func (m *Model) offeredActions() (actions []page.Action) {
 	offer(page.NextPane, len(m.shot.Groups) > 1)
 	offer(page.OpenNode, hasGroup)
 	offer(page.ShowFindings, len(m.problems()) > 0)
-	offer(page.ShowAssertions, hasGroup)
+	offer(page.ShowAssertions, len(g.Milestones) > 0)
 	offer(page.GoBack, true)
 	offer(page.DismissStopped, len(m.shot.Starts) > 0 || slices.ContainsFunc(g.View.Nodes, view.NodeView.Ended))
 	offer(page.ToggleFailoverLanes, len(g.Failovers) > 0)

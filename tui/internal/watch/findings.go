@@ -1,0 +1,195 @@
+package watch
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"redislab/lab/evidence"
+)
+
+// Reason says why a problem has ended. That nobody sees it any more is not a reason.
+type Reason string
+
+// The reasons.
+const (
+	Refuted     Reason = "refuted"      // all who showed it have been asked again, and no longer do
+	FileChanged Reason = "file-changed" // the file that it was about
+	Unlisted    Reason = "unlisted"     // its node has stopped, and that node's peers no longer list it
+	Dismissed   Reason = "dismissed"    // by the user
+)
+
+// reasonTime is how long snapshots keep the reason of an ended problem, for a reader who misses some.
+const reasonTime = time.Minute
+
+// ledger gives problems their IDs, and remembers why they ended.
+type ledger struct {
+	lastID int
+	ended  []ending
+}
+
+type ending struct {
+	id     int
+	reason Reason
+	at     time.Time
+}
+
+func (l *ledger) newID() int {
+	l.lastID++
+	return l.lastID
+}
+
+func (l *ledger) end(id int, reason Reason, now time.Time) {
+	l.ended = append(l.ended, ending{id, reason, now})
+}
+
+// reasons returns those of the problems that have ended lately, by ID.
+func (l *ledger) reasons(now time.Time) map[int]Reason {
+	l.ended = slices.DeleteFunc(l.ended, func(e ending) bool { return now.Sub(e.at) > reasonTime })
+	reasons := map[int]Reason{}
+	for _, e := range l.ended {
+		reasons[e.id] = e.reason
+	}
+	return reasons
+}
+
+// finding is a problem from the rules, followed over time.
+type finding struct {
+	Problem
+	witnesses []*node // that answered when the rules last found it
+
+	firstSeen, lastSeen time.Time
+	isShown, wasShown   bool
+	missedOnce          bool
+}
+
+// continues reports whether a problem is the same as the finding: it has its kind, and is about its node.
+func (f *finding) continues(p Problem) bool {
+	return p.Kind == f.Kind && (len(f.Nodes)+len(p.Nodes) == 0 || slices.Contains(p.Nodes, cmp.Or(f.Nodes...)))
+}
+
+// verdict is one application of the rules to a group.
+type verdict struct {
+	problems  []Problem
+	witnesses []*node // whose replies they got
+	at        time.Time
+	isRepeat  bool // the group is as it was the time before
+}
+
+// take updates a group's findings. One that was shown stays until there is a reason for it to end.
+func (l *ledger) take(g *group, v verdict) {
+	var found []*finding
+	missing := slices.Clone(g.found)
+	for _, p := range v.problems {
+		f := &finding{firstSeen: v.at}
+		if i := indexOfSame(missing, p); i >= 0 {
+			f = missing[i]
+			missing = slices.Delete(missing, i, i+1)
+		} else {
+			f.ID = l.newID()
+		}
+		p.ID = f.ID
+		f.Problem, f.witnesses, f.lastSeen, f.missedOnce = p, v.witnesses, v.at, false
+		found = append(found, f)
+	}
+	for _, f := range missing {
+		reason := f.whyEnded(v)
+		switch {
+		case !f.wasShown:
+		case reason == "":
+			f.LastSeen, f.IsSymptom = f.lastSeen, false
+			found = append(found, f)
+		case v.isRepeat && f.lingers(v):
+			f.missedOnce = true
+			found = append(found, f)
+		default:
+			l.end(f.ID, reason, v.at)
+		}
+	}
+	g.found = found
+}
+
+// indexOfSame prefers the finding whose first node is the problem's too.
+func indexOfSame(findings []*finding, p Problem) int {
+	i := slices.IndexFunc(findings, func(f *finding) bool { return f.continues(p) && cmp.Or(f.Nodes...) == cmp.Or(p.Nodes...) })
+	if i < 0 {
+		i = slices.IndexFunc(findings, func(f *finding) bool { return f.continues(p) })
+	}
+	return i
+}
+
+// lingers reports whether a finding that has ended stays a little longer. The screen would flicker if one miss were
+// enough, and a refused command shows only between two samples.
+func (f *finding) lingers(v verdict) bool {
+	isFreshNotice := f.Kind == evidence.RefusedCommand && v.at.Sub(f.firstSeen) < noticeTime
+	return isFreshNotice || !f.missedOnce
+}
+
+// whyEnded returns the reason why the rules no longer find it, or "" if they may only lack a reply.
+func (f *finding) whyEnded(v verdict) Reason {
+	reason := Refuted
+	for _, n := range f.witnesses {
+		switch n = cmp.Or(n.sameAs, n); {
+		case slices.Contains(v.witnesses, n), n.answers(): // it may be in another group by now
+		case n.isDismissed:
+			reason = Dismissed
+		case n.isUnlisted():
+			reason = Unlisted
+		case f.mayDoWithout(n, v):
+		default:
+			return ""
+		}
+	}
+	if len(v.witnesses) == 0 && reason == Refuted {
+		return ""
+	}
+	return reason
+}
+
+// mayDoWithout reports whether the replies can refute a finding although one of its witnesses is missing: it neither
+// quotes that node nor is about it, and the nodes that it is about have replied.
+func (f *finding) mayDoWithout(n *node, v verdict) bool {
+	hasReplied := func(addr string) bool {
+		return slices.ContainsFunc(v.witnesses, func(w *node) bool { return w.isAt(addr) })
+	}
+	basis := slices.Concat(f.Nodes, f.sources)
+	return len(basis) > 0 && !slices.ContainsFunc(basis, n.isAt) && !slices.ContainsFunc(basis, func(a string) bool { return !hasReplied(a) })
+}
+
+// isAt reports whether an address means the node.
+func (n *node) isAt(addr string) bool { return addr == n.addr || slices.Contains(n.namedAs, addr) }
+
+// isUnlisted reports whether a node has stopped, and the peers that it named go on without it.
+func (n *node) isUnlisted() bool {
+	return n.refuses() && len(n.namedAs) == 0 && slices.ContainsFunc(n.peers, (*node).answers)
+}
+
+// handOver moves the findings of a group that no longer exists to the group that has one of its nodes now.
+func (l *ledger) handOver(old *group, groups []*group, now time.Time) {
+	i := slices.IndexFunc(groups, func(g *group) bool { return g.sharesNodeWith(old.nodes) })
+	if i >= 0 {
+		groups[i].found = append(groups[i].found, old.found...)
+		return
+	}
+	reason := Refuted // its addresses have turned out to be those of other nodes, or of none
+	if slices.ContainsFunc(old.nodes, func(n *node) bool { return n.isDismissed }) {
+		reason = Dismissed
+	}
+	for _, f := range old.found {
+		l.end(f.ID, reason, now)
+	}
+}
+
+func (g *group) sharesNodeWith(nodes []*node) bool {
+	return slices.ContainsFunc(nodes, func(n *node) bool { return slices.Contains(g.nodes, n) })
+}
+
+// dismiss ends the findings that no reply shows any more.
+func (l *ledger) dismiss(g *group, now time.Time) {
+	g.found = slices.DeleteFunc(g.found, func(f *finding) bool {
+		if !f.LastSeen.IsZero() {
+			l.end(f.ID, Dismissed, now)
+		}
+		return !f.LastSeen.IsZero()
+	})
+}
