@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"redislab/lab/evidence"
+	"redislab/lab/internal/deploy"
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 )
@@ -111,7 +112,8 @@ func (t *Twin) withOwnCauses(f Failure) []evidence.Finding {
 
 // lacksProcesses reports whether the deployment files have processes that can't start.
 func (t *Twin) lacksProcesses() bool {
-	return t.origin.deployment != nil && slices.ContainsFunc(t.origin.flaws, func(f Flaw) bool { return len(f.CannotStart) > 0 })
+	leavesOut := func(f deploy.Flaw) bool { return len(f.CannotStart)+len(f.CannotJoin) > 0 }
+	return t.origin.deployment != nil && slices.ContainsFunc(t.origin.deployment.Flaws, leavesOut)
 }
 
 // lacksReplicas is the cause for a cluster that was created without replicas.

@@ -79,6 +79,7 @@ func (e *examiner) report(t *Twin) (*Report, error) {
 	}
 	r.Changes = e.Changes
 	if r.Changed, err = e.examine(changed, Kinds()); err == nil {
+		r.Changed.unlike = r.unlike
 		r.Changed.conclude(r.Differences)
 	}
 	return r, err
@@ -131,6 +132,7 @@ func (e *examiner) examineToday(t *Twin) (*Report, error) {
 	}
 	r.Present = t.original.Findings
 	differences := append(t.differences(seen().Seen, len(r.Findings())+len(t.origin.flaws) > 0), t.origin.doubts...)
+	r.unlike = t.unlike(seen())
 	for _, line := range seen().Refused {
 		differences = append(differences, textf("The twin refused `%s`, which was to give it your state.", "孪生环境拒绝了用来还原现状的 `%s`。", line))
 	}
@@ -168,6 +170,7 @@ func (r *Report) conclude(differences []evidence.Text) {
 	o := r.Twin.origin
 	r.Differences, r.Flaws, r.Unmodelled, r.Verdict = append([]evidence.Text{}, differences...), o.flaws, o.unmodelled, verdict.Passed
 	isUnlike := len(differences) > 0 || len(o.flaws) > 0 && o.deployment == nil // that twin starts the nodes which can't
+	r.withdrawOutcomes()
 	for i, f := range r.Failures {
 		if f.leavesNodeBehind() {
 			r.Verdict = verdict.Failed
@@ -180,6 +183,19 @@ func (r *Report) conclude(differences []evidence.Text) {
 		r.Verdict = verdict.Failed
 	} else if len(differences) > 0 {
 		r.Verdict = verdict.NotJudged
+	}
+}
+
+// withdrawOutcomes takes the verdict and its reasons from each failure that hits a shard in which the twin differs.
+func (r *Report) withdrawOutcomes() {
+	for i := range r.Failures {
+		f := &r.Failures[i]
+		f.Differs = slices.ContainsFunc(f.Nodes, func(id string) bool { return slices.Contains(r.unlike, id) })
+		if f.Differs {
+			f.Verdict = verdict.NotJudged
+			f.Causes, f.Unsynced, f.Unmodelled = nil, nil, nil
+			f.FastDNS, f.SlowDNS, f.WorstCase = nil, nil, nil
+		}
 	}
 }
 

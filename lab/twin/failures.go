@@ -49,8 +49,9 @@ type Failure struct {
 	Scenario lab.Scenario       `json:"-"`
 	File     string             `json:"scenario,omitempty"` // set by Report.Save
 
-	Unmodelled []string `json:"unmodelled,omitempty"` // the keys because of which it is not judged
-	Replaces   string   `json:"replaces,omitempty"`   // today's Target, if a proposal has renamed it
+	Unmodelled []string `json:"unmodelled,omitempty"`   // the keys because of which it is not judged
+	Differs    bool     `json:"twin_differs,omitempty"` // in a shard that it hits, so Outcome says nothing about the original
+	Replaces   string   `json:"replaces,omitempty"`     // today's Target, if a proposal has renamed it
 
 	// If sentinels look up the name of a master that dies, both are played, and Outcome is the worse.
 	FastDNS *Outcome `json:"fast_dns,omitempty"`
@@ -68,6 +69,14 @@ type Outcome struct {
 	IsStale      bool          `json:"stale,omitempty"`             // the master lacks all writes since its link broke, or since an old snapshot
 	IsSteered    bool          `json:"steered,omitempty"`           // the trial favoured one of several replicas as the successor
 	WorstCase    *WorstCase    `json:"worst_case,omitempty"`        // if a master has come back from its disk
+}
+
+// Text says what became of the writes, unless the twin differs from its original.
+func (f Failure) Text() evidence.Text {
+	if f.Differs {
+		return textf("can't tell: the twin differs", "无法判断：孪生环境不一致")
+	}
+	return f.Outcome.Text()
 }
 
 // NeedsFastDNS reports whether the failure does more harm with slow DNS than with fast DNS.

@@ -216,3 +216,17 @@ func TestALimitIsKeptInTheWorstCase(t *testing.T) {
 		t.Errorf("got\n%swant a restart that fails only in the worst case, and its fix", got)
 	}
 }
+
+func TestATwinThatDiffersReportsNoOutcome(t *testing.T) {
+	input := pair("", "", "").withInfo("redis_version:8.0.1", "master_link_status:up redis_version:7.0.15")
+	r := try(t, input, twin.Plan{})
+	got := summary(r)
+	if !regexp.MustCompile(`^not judged .*another version.*\n$`).MatchString(got) || len(r.Findings()) > 0 {
+		t.Errorf("got\n%swant the versions as the likely reason, and no outcome or proposal", got)
+	}
+	for _, f := range r.Failures {
+		if !strings.HasPrefix(f.Text().En, "can't tell") || f.Verdict != verdict.NotJudged {
+			t.Errorf("%s of %s = %v, %q, want no outcome", f.Kind, f.Target, f.Verdict, f.Text().En)
+		}
+	}
+}

@@ -220,6 +220,58 @@ func (t *Twin) imitate(seen observation, field string) {
 	}
 }
 
+// lacks reports whether a finding about the running original is missing from an observation of its twin.
+func (o observation) lacks(f evidence.Finding) bool {
+	isOfFiles := f.Kind == deploymentFlaw || f.Kind == driftFlaw
+	return !isOfFiles && !slices.ContainsFunc(o.Findings, func(own evidence.Finding) bool { return own.Kind == f.Kind })
+}
+
+// unlike returns the IDs of all nodes of the shards in which the running twin contradicts its original.
+func (t *Twin) unlike(look result) (ids []string) {
+	claims := t.differing(look.Seen)
+	isEverywhere := len(look.Refused) > 0 || slices.ContainsFunc(t.original.Findings, look.Seen.lacks)
+	shard := func(n *Node) string {
+		if !t.IsCluster {
+			return ""
+		}
+		return cmp.Or(n.Master, n.ID)
+	}
+	for _, n := range t.Nodes {
+		isInShard := func(id string) bool { return t.node(id) != nil && shard(t.node(id)) == shard(n) }
+		isAbout := func(c claim) bool { return isInShard(c.Node) || isInShard(c.Peer) }
+		if isEverywhere || slices.ContainsFunc(claims, isAbout) {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
+var (
+	hintSentinels = say.Textf(
+		" Sentinels find each other only if each can log in at the master, and has its own ID and address.",
+		"每个哨兵都要能登录主节点，并有自己的 ID 和地址，才能互相发现。")
+	hintVersions = say.Textf(
+		" The master runs another version, so the replica may be unable to load its snapshot in a full resync.",
+		"主节点运行的是另一个版本，因此从节点在全量同步时可能无法加载它的快照。")
+	hintPasswords = say.Textf(" The twin starts from the files, so a restart may break this: compare their passwords.",
+		"孪生环境按配置文件启动，因此重启可能造成同样的问题：请核对其中的密码。")
+)
+
+// hint returns what may explain a claim that the twin contradicts, or nothing.
+func (t *Twin) hint(c claim, seen observation) say.Text {
+	n := t.node(c.Node)
+	master := t.node(n.Master)
+	switch {
+	case c.Field == "num-other-sentinels":
+		return hintSentinels
+	case t.original.Claims[c] != "up" || seen.Claims[c] != "down":
+		return say.Text{}
+	case c.Field == linkField && master != nil && master.version() != n.version():
+		return hintVersions
+	}
+	return hintPasswords
+}
+
 // differences says how the twin differs from its original.
 func (t *Twin) differences(seen observation, hasFailed bool) []evidence.Text {
 	texts := slices.Clone(t.original.doubts)
@@ -228,25 +280,19 @@ func (t *Twin) differences(seen observation, hasFailed bool) []evidence.Text {
 			if !hasFailed {
 				texts = append(texts, f.Text)
 			}
-		} else if !slices.ContainsFunc(seen.Findings, func(o evidence.Finding) bool { return o.Kind == f.Kind }) {
+		} else if seen.lacks(f) {
 			texts = append(texts, textf("Only the input shows [%s]: %s", "只有输入里出现 [%s]：%s", f.Kind, say.Text(f.Text)))
 		}
 	}
-	byText := map[[3]string][]string{} // many nodes may say the same
+	byText := map[[3]string][]claim{} // many nodes may say the same
 	for _, c := range t.differing(seen) {
 		key := [3]string{cmp.Or(c.Peer, c.Field), t.original.Claims[c], cmp.Or(seen.Claims[c], "unknown")}
-		byText[key] = append(byText[key], c.Node)
+		byText[key] = append(byText[key], c)
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(byText), func(x, y [3]string) int { return slices.Compare(x[:], y[:]) }) {
-		var hint say.Text
-		if key[0] == "num-other-sentinels" {
-			hint = say.Textf(" Sentinels find each other only if each can log in at the master, and has its own ID and address.",
-				"每个哨兵都要能登录主节点，并有自己的 ID 和地址，才能互相发现。")
-		} else if key[1] == "up" && key[2] == "down" {
-			hint = say.Textf(" The twin starts from the files, so a restart may break this: compare their passwords.", "孪生环境按配置文件启动，因此重启可能造成同样的问题：请核对其中的密码。")
-		}
+		nodes := lists.Map(byText[key], func(c claim) string { return c.Node })
 		texts = append(texts, textf("%s reported %s as %s, but in the twin as %s.%s", "%s 报告的 %s 是 %s，在孪生环境里却是 %s。%s",
-			strings.Join(byText[key], ", "), key[0], key[1], key[2], hint))
+			strings.Join(nodes, ", "), key[0], key[1], key[2], t.hint(byText[key][0], seen)))
 	}
 	return texts
 }

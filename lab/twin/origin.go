@@ -51,7 +51,7 @@ func (b *builder) buildFromFiles() (*Twin, error) {
 	b.origin.deployment, b.origin.options = &d, b.Options
 	var stopped []string
 	for _, f := range d.Flaws {
-		stopped = append(stopped, f.CannotStart...)
+		stopped = slices.Concat(stopped, f.CannotStart, f.CannotJoin)
 		names := lists.Map(f.CannotStart, func(name string) string {
 			if b.Anonymize {
 				return b.label("other", name)

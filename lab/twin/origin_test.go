@@ -1,6 +1,7 @@
 package twin
 
 import (
+	"slices"
 	"testing"
 
 	"redislab/lab/internal/deploy"
@@ -28,5 +29,15 @@ func TestAnUnmodelledKeyTakesOnlyItsRows(t *testing.T) {
 		if isAccepted := (&Report{Failures: []Failure{f}}).IsAccepted(); f.Verdict != c.want || isAccepted != (c.want == verdict.Passed) {
 			t.Errorf("%s of %s with a key of b for %b: %v, accepted %v; want %v", c.kind, c.target, c.bearsOn, f.Verdict, isAccepted, c.want)
 		}
+	}
+}
+
+func TestOnlyTheShardThatDiffersIsUnlike(t *testing.T) {
+	link := claim{Node: "a2", Field: linkField}
+	tw := &Twin{IsCluster: true, original: &observation{Claims: map[claim]string{link: "up"}}}
+	tw.Nodes = []*Node{{ID: "a"}, {ID: "a2", Master: "a"}, {ID: "b"}, {ID: "b2", Master: "b"}}
+	got := tw.unlike(result{Seen: observation{Claims: map[claim]string{link: "down"}}})
+	if want := []string{"a", "a2"}; !slices.Equal(got, want) {
+		t.Errorf("unlike = %q, want %q", got, want)
 	}
 }

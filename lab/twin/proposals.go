@@ -43,6 +43,9 @@ func (e *examiner) needsRepair(f Failure) bool {
 
 // propose fixes the flaws of deployment files first. While one is left, more nodes would only paper over it.
 func (e *examiner) propose(r *Report) error {
+	if len(r.unlike) > 0 { // a change would be measured against outcomes that the original may not have
+		return nil
+	}
 	if len(r.Flaws) == 0 {
 		return e.proposeRemedies(r)
 	}

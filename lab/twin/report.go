@@ -37,11 +37,13 @@ type Report struct {
 	Changes     []string           `json:"changes,omitempty"` // that lead to Changed
 	Changed     *Report            `json:"changed,omitempty"`
 	File        string             `json:"topology,omitempty"` // set by Save
+
+	unlike []string // the IDs of the nodes whose shards were seen to differ from the original
 }
 
 // Findings returns the failures after which writes don't come back.
 func (r *Report) Findings() []Failure {
-	return lists.Filter(r.Failures, func(f Failure) bool { return !f.IsBack })
+	return lists.Filter(r.Failures, func(f Failure) bool { return !f.IsBack && !f.Differs })
 }
 
 // Find returns the report's failure of the same kind and target as f.

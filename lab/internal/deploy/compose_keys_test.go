@@ -36,19 +36,22 @@ func TestKeysThatAreNotModelled(t *testing.T) {
 		{"capabilities", server("cap_drop: [ALL]"), "unmodelled services.b.cap_drop"},
 		{"check in a swarm", server("healthcheck: {test: x}, " + swarm), "unmodelled services.b.healthcheck"},
 		{"autoheal", server("healthcheck: {test: x}") + "\n  heal: {image: someone/autoheal}", "unmodelled services.b.healthcheck"},
-		{"host's sysctl", server("sysctls: {vm.overcommit_memory: 1}"), "^1 proc\nflaw b: .*vm.overcommit_memory"},
+		{"host's sysctl", server("sysctls: {vm.overcommit_memory: 1}"), "^1 proc\nflaw b: .*vm.overcommit_memory\n^exits .b"},
 	})
 }
 
 func TestSwarmAddresses(t *testing.T) {
-	const note = "\n-- README.md\nStart Redis with `docker stack deploy -c compose.yml shop`."
+	const note = "\n-- README.md\nStart Redis:\n\n    $ docker stack deploy -c compose.yml shop"
+	const warning = "\n-- README.md\nRedis breaks under `docker stack deploy -c compose.yml shop`."
 	check(t, ".", []testCase{
+		{"in a sentence", watchedPair("", "") + warning, "^3 proc\n!Swarm"},
+		{"one of two ways", watchedPair("", "") + note + "\nOr use docker compose up.", "^3 proc\nalso shows\n!Swarm"},
 		{"virtual IP", watchedPair("", "") + note, "flaw b: .*dnsrr\ncut s .b"},
 		{"dnsrr", watchedPair("deploy: {endpoint_mode: dnsrr}", ""), "^3 proc\nSwarm\n!^cut"},
 		{"tasks", strings.ReplaceAll(watchedPair("", ""), " a 6379", " tasks.a 6379") + note, "^3 proc\n!^cut"},
 		{"announced", strings.Replace(watchedPair("", ""), "6379,", "6379 --replica-announce-ip b,", 1) + note, "unmodelled services.a.deploy.endp\n!^cut"},
 		{"fixed IP", strings.ReplaceAll(watchedPair("networks: {default: {ipv4_address: 10.0.0.9}}", ""), " a 6379", " 10.0.0.9 6379") + note,
-			"flaw b, s: a swarm ignores"},
+			"flaw b, s: a swarm ignores\n!^exits"},
 	})
 }
 

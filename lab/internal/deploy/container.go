@@ -41,6 +41,7 @@ type container struct {
 	fixes               []Change   // for that
 	exitedAt            say.Text   // where a script has exited
 	hasServer           bool
+	exitsAtStart        bool   // because of its failure
 	hasPackages         bool   // it has installed programs that the image lacks
 	isHost              bool   // it stands for the user's own shell, or for `docker exec`
 	isSetUp             bool   // by the entrypoint of Bitnami's image
@@ -113,8 +114,14 @@ func (c *container) addFix(flaw *Flaw, fix Change) {
 	}
 }
 
-// fail records why the process certainly can't start or join the others. The first reason stays, with the fixes of all.
+// fail is like failToJoin, for a process that Docker, its image or its version of Redis is known to refuse.
 func (c *container) fail(fix Change, en, zh string, args ...any) {
+	c.exitsAtStart = c.exitsAtStart || c.failure == say.Text{}
+	c.failToJoin(fix, en, zh, args...)
+}
+
+// failToJoin records why the process certainly can't join the others. The first reason stays, with the fixes of all.
+func (c *container) failToJoin(fix Change, en, zh string, args ...any) {
 	c.failure, c.fixes = cmp.Or(c.failure, say.Textf(en, zh, args...)), append(c.fixes, fix)
 }
 
@@ -432,7 +439,7 @@ func (c *container) serve(args []string) {
 		first.Host, first.isKeptAlive = c.Name, true
 		c.Process = Process{Name: c.Name, Host: c.Name, Platform: map[string]string{}}
 		c.background, c.confFile, c.failure, c.fixes = &first, "", say.Text{}, nil
-		c.saves = saveLines{}
+		c.saves, c.exitsAtStart = saveLines{}, false
 		c.assume("A container with a server and a sentinel counts as a host. When its main process dies, that whole host fails.",
 			"同时运行服务器和哨兵的容器算作一台主机。其主进程退出，就是整台主机故障。")
 	}

@@ -45,6 +45,9 @@ type Flaw struct {
 	// CannotStart has the Names of the processes that exit at their start because of it. They aren't among Processes.
 	// If no server is left, the deployment has flaws and no Processes.
 	CannotStart []string
+
+	// CannotJoin is like CannotStart, for processes that may well run, but never join the others.
+	CannotJoin []string
 }
 
 // Unmodelled is a key of the files that may change how failures end or whether processes start, and that the reader doesn't model.

@@ -200,13 +200,16 @@ func (c *container) resolve(host, port string) *container {
 	case len(found) > 1:
 		c.refuse("%s leads to several containers", "%s 指向多个容器", addr)
 	case len(found) == 0 && c.isSwarm && c.isFixedIP(host):
-		c.fail(noFix, "a swarm ignores `ipv4_address`, so %s leads to no server; use the service's name, and `endpoint_mode: dnsrr`",
+		c.failToJoin(noFix,
+			"a swarm ignores `ipv4_address`, so %s leads to no server; use the service's name, and `endpoint_mode: dnsrr`",
 			"Swarm 会忽略 `ipv4_address`，因此 %s 找不到服务器；请改用服务名，并设置 `endpoint_mode: dnsrr`", addr)
 	case len(found) == 0 && slices.Contains(c.service.ExtraHosts[host], "host-gateway") && c.services[host].Image != "":
-		c.fail(noFix, "`extra_hosts` sends %s to the Docker host, where no server publishes the port %s; remove that entry",
+		c.failToJoin(noFix,
+			"`extra_hosts` sends %s to the Docker host, where no server publishes the port %s; remove that entry",
 			"`extra_hosts` 把 %s 指向了 Docker 主机，但没有服务器在那里发布端口 %s；请删除这一项", host, port)
 	case len(found) == 0 && c.isKnown(host):
-		c.fail(noFix, "from this container, %s leads to no server; use the server's service name and inner port, on a shared network",
+		c.failToJoin(noFix,
+			"from this container, %s leads to no server; use the server's service name and inner port, on a shared network",
 			"从该容器访问 %s 找不到服务器；请在同一网络中使用服务器的服务名和容器内端口", strings.TrimPrefix(addr, ipPrefix))
 	default:
 		c.unknownHost = host
@@ -235,7 +238,11 @@ func (p *project) dropFailed() {
 			en, zh = "%s", "%s"
 		}
 		flaw := c.flaw(noFix, en, zh, c.failure)
-		flaw.CannotStart = append(flaw.CannotStart, c.Name)
+		if c.exitsAtStart {
+			flaw.CannotStart = append(flaw.CannotStart, c.Name)
+		} else {
+			flaw.CannotJoin = append(flaw.CannotJoin, c.Name)
+		}
 		for _, fix := range c.fixes {
 			c.addFix(flaw, fix)
 		}
@@ -264,7 +271,8 @@ func (p *project) connect() {
 			if c.IsSentinel || c.get("cluster-enabled") == "yes" {
 				c.unsupported("replicaof")
 			} else if c.Master == c.Name {
-				c.fail(noFix, "the server replicates itself; give `replicaof` the master's service name", "服务器复制的是自身；请在 `replicaof` 中写主节点的服务名")
+				c.failToJoin(noFix, "the server replicates itself; give `replicaof` the master's service name",
+					"服务器复制的是自身；请在 `replicaof` 中写主节点的服务名")
 			}
 		}
 		if c.IsSentinel {

@@ -18,20 +18,35 @@ var (
 	replicasFlag  = regexp.MustCompile(`--cluster-replicas +([^\s"';\x60]+)`)
 	unquote       = strings.NewReplacer(`"`, "", "'", "")
 	wrappedLine   = regexp.MustCompile(`(?:[\\^]| \x60)[ \t]*\n|\n[ \t]*(--\w|[\w.-]+:\d+\b)`)
+
+	// commandLine finds the lines of a document that are a command or an assignment, after a bullet or a prompt.
+	commandLine = regexp.MustCompile(`(?m)^[ \t]*(?:(?:[-*]|\d+\.) +)?\x60*(?:\S*[$#>] *)?(?:sudo +)?` +
+		`(?:\w+=|(?:docker|docker-compose|podman|helm3?|kubectl|echo|yes|\S*(?:redis|valkey)-cli\S*) ).*`)
 )
 
 func isScriptName(file string) bool { return oneOf(filepath.Ext(file), ".sh .bash .bat .cmd .ps1") }
 
-// commandsIn returns the text of a script, Makefile, README or note with each command on one line, and "" for other files.
+// isDocument reports whether a file is written for people.
+func isDocument(file string) bool {
+	name := strings.ToLower(filepath.Base(file))
+	return name == "readme" || oneOf(filepath.Ext(name), ".md .txt .rst .adoc")
+}
+
+// commandsIn returns the commands of a script, Makefile or document, each on one line, and "" for other files.
+// A command inside a sentence doesn't count, since the sentence may warn against it.
 func (in *input) commandsIn(file string) string {
-	if ext := strings.ToLower(filepath.Ext(file)); ext != "" && !oneOf(ext, ".md .txt .rst .adoc .mk") && !isScriptName(file) {
+	if ext := filepath.Ext(file); ext != "" && ext != ".mk" && !isDocument(file) && !isScriptName(file) {
 		return ""
 	}
 	text, _ := in.read(file)
 	if !mentionsRedis.MatchString(text) {
 		return ""
 	}
-	return wrappedLine.ReplaceAllString(commentLine.ReplaceAllString(strings.ReplaceAll(text, "\r", ""), ""), " $1")
+	text = wrappedLine.ReplaceAllString(commentLine.ReplaceAllString(strings.ReplaceAll(text, "\r", ""), ""), " $1")
+	if isDocument(file) {
+		return strings.Join(commandLine.FindAllString(text, -1), "\n")
+	}
+	return text
 }
 
 // findCreation takes the cluster's layout from the input's notes and scripts, if they have just one command that joins all nodes.

@@ -20,6 +20,9 @@ func describe(d *deploy.Deployment) string {
 	text := fmt.Sprintf("%d processes, files %v, pods %v\n%v\n", len(d.Processes), d.Files, d.Pods, d.Assumptions)
 	for _, flaw := range d.Flaws {
 		text += "flaw " + flaw.Text.En + "\n"
+		if flaw.CannotStart != nil {
+			text += fmt.Sprintln("exits", flaw.CannotStart)
+		}
 	}
 	for _, u := range d.Unmodelled {
 		if u.BearsOn == deploy.OnlyStart {

@@ -10,7 +10,10 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 )
 
-var stackCommand = regexp.MustCompile(`docker +stack +(deploy|up)\b.*`)
+var (
+	stackCommand = regexp.MustCompile(`docker +stack +(deploy|up)\b.*`)
+	composeUp    = regexp.MustCompile(`docker[ -]+compose\b.* up\b`)
+)
 
 // isStack reports whether the services are meant for `docker stack deploy`, which builds no images.
 func (p *project) isStack() bool {
@@ -34,7 +37,17 @@ func (p *project) isStack() bool {
 		}
 	}
 	return hasSwarmKeys || slices.ContainsFunc(p.files, func(file string) bool {
-		return strings.Contains(strings.Join(stackCommand.FindAllString(p.commandsIn(file), -1), " "), filepath.Base(p.Source))
+		stacks := strings.Join(stackCommand.FindAllString(p.commandsIn(file), -1), " ")
+		if !strings.Contains(stacks, filepath.Base(p.Source)) {
+			return false
+		}
+		text, _ := p.input.read(file)
+		if isDocument(file) && composeUp.MatchString(text) {
+			p.assume("%s also shows `docker stack deploy`. To check that, put the command into a script.",
+				"%s 还给出了 `docker stack deploy`。如要检查这种方式，请把该命令写进脚本。", file)
+			return false
+		}
+		return true
 	})
 }
 
