@@ -150,8 +150,8 @@ func (r *reading) substitute(text string, lookup template.Mapping) (string, erro
 
 func (p *project) requireSet(text string) {
 	if m := commandOutput.FindStringSubmatch(text); m != nil {
-		p.refuse("its configuration depends on what `%s` prints or decides at run time", "其配置取决于 `%s` 在运行时的输出或判断",
-			strings.ReplaceAll(m[1], "_", "-"))
+		p.refuse("can't tell its configuration, which depends on what `%s` prints or decides at run time",
+			"无法判断其配置：它取决于 `%s` 在运行时的输出或判断", strings.ReplaceAll(m[1], "_", "-"))
 	}
 	if m := unsetVariable.FindStringSubmatch(text); m != nil {
 		p.refuse("the value of %s is unknown; set it in %s", "%s 的值未知，请在 %s 中设置", m[1], p.hostPath(".env"))

@@ -32,6 +32,8 @@ type container struct {
 	folders, removed    []string // by its commands
 	sources             []string // the user's files that it has read
 	probes              int      // how often its commands have asked the network
+	messages            int      // how often they may have printed to the standard error
+	uses                []fileUse
 	doubts              []Unmodelled
 	saves               saveLines
 	confFile            string
@@ -42,6 +44,7 @@ type container struct {
 	exitedAt            say.Text   // where a script has exited
 	hasServer           bool
 	exitsAtStart        bool   // because of its failure
+	hasExitCode         bool   // a command has failed with another status than 1
 	hasPackages         bool   // it has installed programs that the image lacks
 	isHost              bool   // it stands for the user's own shell, or for `docker exec`
 	isSetUp             bool   // by the entrypoint of Bitnami's image
@@ -154,8 +157,21 @@ func (p *project) start(s types.ServiceConfig, n int) {
 		c.unsupported("network_mode")
 	}
 	c.requireSet(c.image.ref)
+	c.requireEscapes("entrypoint", s.Entrypoint)
+	c.requireEscapes("command", s.Command)
 	c.readEnvironment()
 	c.run(argv)
+}
+
+var letterEscape = regexp.MustCompile(`\\[a-z]`)
+
+// requireEscapes refuses a key whose text has lost an escape such as \n when it was split into words.
+func (c *container) requireEscapes(key string, words []string) {
+	count := func(text string) int { return len(letterEscape.FindAllString(text, -1)) }
+	if count(at[string](c.declared("services", c.service.Name), key)) > count(strings.Join(words, " ")) {
+		c.refuse("can't tell what reaches the shell, because Compose takes a backslash out of `%s`; write it as a list",
+			"Compose 会去掉 `%s` 中的反斜杠，无法判断 shell 收到的内容；请把它写成列表", key)
+	}
 }
 
 // run follows the container's command.
@@ -397,6 +413,9 @@ func (c *container) exists(name string) bool {
 	folder, _, _ := c.find(m.source)
 	isOutside := folder == nil && strings.Contains(m.target, "etc")
 	_, isGenerated := c.overlay[absolute(source)]
+	if slices.Contains(c.removed, c.abs(name)) {
+		return isWritten
+	}
 	return isWritten || isGenerated && !c.isHost || m.target == c.abs(name) || m.kind == copied || m.kind == bindMount && (file != nil || isOutside)
 }
 
@@ -483,7 +502,9 @@ func (c *container) load(name string) {
 		c.refuse("its includes don't end within the limit of %d directives", "其 include 在 %d 个配置项的上限内没有结束", maxDirectives)
 	}
 	if c.step() {
-		c.apply(c.parseConf(cmp.Or(c.sharedPath(c.abs(name)), name), c.readConf(name)))
+		text := c.readConf(name)
+		c.requireSet(commandOutput.FindString(commentLine.ReplaceAllString(text, "")))
+		c.apply(c.parseConf(cmp.Or(c.sharedPath(c.abs(name)), name), text))
 	}
 }
 

@@ -89,6 +89,9 @@ func (c *container) instruct(verb, flags, rest, dir string) bool {
 		c.entrypoint = argv
 	case "WORKDIR":
 		c.workdir = c.abs(rest)
+		c.folders = append(c.folders, c.workdir)
+	case "VOLUME":
+		c.folders = append(c.folders, words...)
 	case "USER":
 		c.user = rest
 	case "ENV":
@@ -106,7 +109,7 @@ func (c *container) instruct(verb, flags, rest, dir string) bool {
 			}
 		}
 	default:
-		return oneOf(verb, "EXPOSE LABEL MAINTAINER HEALTHCHECK VOLUME")
+		return oneOf(verb, "EXPOSE LABEL MAINTAINER HEALTHCHECK")
 	}
 	return true
 }

@@ -1,6 +1,7 @@
 package deploy
 
 import (
+	"bytes"
 	"io"
 	"io/fs"
 	"os"
@@ -13,9 +14,10 @@ import (
 
 // input is the only way to the disk. It opens the named files, and what lies in their folders or in the named folders.
 type input struct {
-	roots []*os.Root
-	named []string // the files among the arguments
-	files []string // those, and the files in the named folders
+	withCRLF []string // the absolute paths of the files whose line ends read has converted
+	roots    []*os.Root
+	named    []string // the files among the arguments
+	files    []string // those, and the files in the named folders
 
 	overlay map[string]string // texts that replace those on the disk, by absolute path
 
@@ -76,7 +78,7 @@ func (in *input) head(path string, limit int64) (string, bool) {
 	if text, ok := in.overlay[absolute(path)]; ok {
 		return text[:min(int64(len(text)), limit)], int64(len(text)) < limit
 	}
-	open := os.Open
+	open, whole := os.Open, absolute(path)
 	if !slices.Contains(in.named, path) {
 		root, name, info := in.find(path)
 		if root == nil || !info.Mode().IsRegular() {
@@ -90,6 +92,9 @@ func (in *input) head(path string, limit int64) (string, bool) {
 	}
 	defer f.Close()
 	data, err := io.ReadAll(io.LimitReader(textfile.NewReader(f), limit))
+	if bytes.Contains(data, []byte("\r\n")) {
+		in.withCRLF = lists.AppendNew(in.withCRLF, whole)
+	}
 	text, decodeErr := textfile.Decode(data)
 	if decodeErr != nil {
 		text = string(data) // Redis doesn't mind comments in a legacy encoding

@@ -1,7 +1,9 @@
 package deploy
 
 import (
+	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -17,9 +19,15 @@ type sedCommand struct {
 
 var (
 	sedLineAddress = regexp.MustCompile(`^(\d+|\$)`)
-	sedFlags       = regexp.MustCompile(`^[gpI]*`)
+	sedFlags       = regexp.MustCompile(`^(?:[pI]g|g?[pI]?)`)
+	sedTextStart   = regexp.MustCompile(`^ *(?:\\\n?)?`)
+	sedEnd         = regexp.MustCompile(`^ *(?:[;\n]|$)`)
+	sedGroup       = regexp.MustCompile(`\$\{(\d)\}`)
 	sedEscape      = regexp.MustCompile(`(?s)\\.|&|\$`)
-	posixToken     = regexp.MustCompile(`(?s)\[\^?\]?(?:\[:\w+:\]|[^\]])*\]|\\.|.`)
+
+	// perlSyntax finds what Go takes for a flag, a lazy repetition or a literal, and sed doesn't.
+	perlSyntax = regexp.MustCompile(`(?:^|[^\\])(?:[(*+?}]\?|\{[,}]|\{\d*,?\d*(?:[^\d,}]|$))|^\^[*+?]`)
+	posixToken = regexp.MustCompile(`(?s)\[\^?\]?(?:\[:\w+:\]|[^\]])*\]|\\.|.`)
 )
 
 // posixRegexp returns a basic or extended regular expression in Go's syntax, or nil if it has no equivalent.
@@ -27,23 +35,25 @@ func posixRegexp(expr string, isExtended, ignoresCase bool) *regexp.Regexp {
 	tokens := posixToken.FindAllString(expr, -1)
 	for i, token := range tokens {
 		switch {
-		case len(token) > 2 && token[0] == '[':
-			tokens[i] = strings.NewReplacer(`\t`, `\t`, `\n`, `\n`, `\`, `\\`).Replace(token)
-		case token == `\<` || token == `\>`:
-			tokens[i] = `\b`
-		case token == `\d`:
+		case !plainToken.MatchString(token):
 			return nil
-		case isExtended:
+		case isExtended, len(token) > 2:
+		case token == "^" && i > 0 && !oneOf(tokens[i-1], "( |"):
+			tokens[i] = `\^`
 		case len(token) == 2 && token[0] == '\\' && strings.Contains("(){}+?|", token[1:]):
 			tokens[i] = token[1:]
 		case strings.Contains("(){}+?|", token), token == "$" && i < len(tokens)-1 && !oneOf(tokens[i+1], `\) \|`):
 			tokens[i] = `\` + token
 		}
 	}
+	source, flags := strings.Join(tokens, ""), "(?s)"
 	if ignoresCase {
-		tokens = append([]string{"(?i)"}, tokens...)
+		flags = "(?si)"
 	}
-	re, err := regexp.Compile(strings.Join(tokens, ""))
+	if perlSyntax.MatchString(source) {
+		return nil
+	}
+	re, err := regexp.Compile(flags + source)
 	if err != nil {
 		return nil
 	}
@@ -72,9 +82,12 @@ func parseSed(script string, isExtended bool) (commands []sedCommand, ok bool) {
 		var c sedCommand
 		if line := sedLineAddress.FindString(script); line != "" {
 			c.line, script = number(line), script[len(line):]
+			if c.line == 0 {
+				return nil, false
+			}
 		} else if script[0] == '/' {
 			expr, rest, _ := cutDelimited(script[1:], '/')
-			if c.address, script = posixRegexp(expr, isExtended, false), rest; c.address == nil {
+			if c.address, script = posixRegexp(expr, isExtended, false), rest; c.address == nil || expr == "" {
 				return nil, false
 			}
 		}
@@ -84,13 +97,19 @@ func parseSed(script string, isExtended bool) (commands []sedCommand, ok bool) {
 		switch c.verb, script = script[0], script[1:]; c.verb {
 		case 'd', 'p':
 		case 'a', 'i', 'c':
-			c.text, script, _ = strings.Cut(strings.TrimLeft(script, " \\\n"), "\n")
-			c.text = strings.ReplaceAll(c.text, `\n`, "\n")
+			c.text, script, _ = strings.Cut(sedTextStart.ReplaceAllString(script, ""), "\n")
+			if !plainSedText.MatchString(c.text) {
+				return nil, false
+			}
+			c.text, script = strings.ReplaceAll(c.text, `\n`, "\n"), "\n"+script
 		case 's':
 			if script, ok = c.parseSubstitution(script, isExtended); !ok {
 				return nil, false
 			}
 		default:
+			return nil, false
+		}
+		if !sedEnd.MatchString(script) {
 			return nil, false
 		}
 		commands = append(commands, c)
@@ -121,21 +140,27 @@ func (c *sedCommand) parseSubstitution(script string, isExtended bool) (rest str
 			return last
 		}
 	})
-	return rest[len(c.flags):], ok && c.old != nil && expr != ""
+	hasEscapedDelimiter := script[0] != '/' && strings.Contains(expr, `\`+script[:1])
+	if !ok || c.old == nil || expr == "" || hasEscapedDelimiter || !plainReplacement.MatchString(text) {
+		return "", false
+	}
+	isMissing := func(group []string) bool { return number(group[1]) > c.old.NumSubexp() }
+	return rest[len(c.flags):], !slices.ContainsFunc(sedGroup.FindAllStringSubmatch(c.text, -1), isMissing)
 }
 
 // sed follows substitutions, deletions and insertions of lines.
 func (s shell) sed(args []string) (string, outcome) {
 	var scripts, files []string
-	flags := ""
+	flags, backup := "", ""
 	for i, arg := range args {
 		switch {
-		case i > 0 && isFlag(args[i-1]) && strings.HasSuffix(args[i-1], "e") && !strings.HasPrefix(args[i-1], "-i"):
+		case i > 0 && isFlag(args[i-1]) && strings.HasSuffix(args[i-1], "e") && !strings.Contains(args[i-1], "i"):
 			scripts = append(scripts, arg)
-		case strings.HasPrefix(arg, "-i"): // the rest is a suffix for the backup
-			flags += "i"
+		case plainSedFlag.MatchString(arg):
+			letters, _, _ := strings.Cut(arg, ".")
+			flags, backup = flags+letters, backup+arg[len(letters):]
 		case isFlag(arg):
-			flags += arg[1:]
+			s.unsupported(fmt.Sprintf("sed %.3s", arg))
 		default:
 			files = append(files, arg)
 		}
@@ -146,18 +171,23 @@ func (s shell) sed(args []string) (string, outcome) {
 	commands, ok := parseSed(strings.Join(scripts, "\n"), strings.ContainsAny(flags, "Er"))
 	isInPlace, isQuiet := strings.Contains(flags, "i"), strings.Contains(flags, "n")
 	switch {
-	case files == nil && (commandOutput.MatchString(s.stdin) || !ok):
-		return outputOf("sed"), succeeded
-	case !ok || strings.Trim(flags, "ienEr") != "":
+	case !ok || scripts == nil || isInPlace && len(files) == 0 || !isInPlace && len(files) > 1:
 		s.unsupported("sed")
 		return "", unknown
 	case !isInPlace:
 		text, status := s.cat(files)
+		if hasUnknownLines(text) && len(files) == 0 {
+			return outputOf("sed"), status
+		}
+		s.hasExitCode = s.hasExitCode || status == failed
 		out, _ := s.runSed(commands, text, isQuiet)
 		return out, status
 	}
 	status := succeeded
 	for _, file := range files {
+		if backup != "" {
+			s.copyFile(file, file+backup, false)
+		}
 		text, _ := s.runSed(commands, s.readFile(file), isQuiet)
 		_, touched := s.runSed(commands, text, isQuiet)
 		status = status.and(s.editInPlace(file, text, configuresRedis.MatchString(touched)))
@@ -169,9 +199,16 @@ func (s shell) sed(args []string) (string, outcome) {
 func (s shell) runSed(commands []sedCommand, text string, isQuiet bool) (out, touched string) {
 	var all, changed []string
 	lines := linesOf(text)
+	lacksLineEnd := false // sed leaves the last line without one, unless it prints something after that line
 	for i, line := range lines {
 		var after []string
-		isShown := !isQuiet
+		isShown, isUnended := !isQuiet, i == len(lines)-1 && !strings.HasSuffix(text, "\n")
+		show := func(text string, isUnended bool) {
+			all, lacksLineEnd = append(all, s.expanded(text)), isUnended
+		}
+		if hasUnknownLines(line) {
+			return commandOutput.FindString(line), ""
+		}
 	script:
 		for _, c := range commands {
 			if s.reread(line + "\n"); s.Refusal != nil {
@@ -184,14 +221,18 @@ func (s shell) runSed(commands []sedCommand, text string, isQuiet bool) (out, to
 			case 's':
 				if c.old.MatchString(line) {
 					line = s.substituteIn(line, c)
-					changed, isShown = append(changed, line), isShown || strings.Contains(c.flags, "p")
+					changed = append(changed, line)
+					if strings.Contains(c.flags, "p") {
+						show(line, isUnended)
+					}
 				}
 			case 'p':
-				all = append(all, s.expanded(line))
+				show(line, isUnended)
 			case 'a':
-				after, changed = append(after, s.expanded(c.text)), append(changed, c.text)
+				after, changed = append(after, c.text), append(changed, c.text)
 			case 'i', 'c':
-				all, changed = append(all, s.expanded(c.text)), append(changed, c.text)
+				show(c.text, false)
+				changed = append(changed, c.text)
 			}
 			if c.verb == 'd' || c.verb == 'c' {
 				isShown = false
@@ -199,11 +240,17 @@ func (s shell) runSed(commands []sedCommand, text string, isQuiet bool) (out, to
 			}
 		}
 		if isShown {
-			all = append(all, line)
+			show(line, isUnended)
 		}
-		all = append(all, after...)
+		for _, text := range after {
+			show(text, false)
+		}
 	}
-	return s.checked(joinLines(all), nil), joinLines(changed)
+	out = s.checked(joinLines(all), nil)
+	if lacksLineEnd {
+		out = strings.TrimSuffix(out, "\n")
+	}
+	return out, joinLines(changed)
 }
 
 func (s shell) substituteIn(line string, c sedCommand) string {

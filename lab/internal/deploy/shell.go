@@ -2,9 +2,9 @@ package deploy
 
 import (
 	"cmp"
-	"errors"
 	"maps"
 	"regexp"
+	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/expand"
@@ -19,31 +19,39 @@ import (
 type shell struct {
 	*container
 	*scope
-	stdin       string
+	stdin       *string   // what is left of it; nil for the container's own
+	busy        []fileUse // by the redirections and pipelines around the command
+	dialect     dialect
 	scriptFile  string // "" for an inline command
 	depth       int    // of scripts and functions
-	isDash      bool   // whose echo has no -e, and always expands escapes
 	isOnce      bool   // the commands don't run again at a restart
 	isUnsure    bool   // the commands may not run, or run many times
 	isExec      bool   // the command replaces the shell
 	isCondition bool   // set -e doesn't apply
 	isInLoop    bool
+	mayBreak    bool // the loop is in the same function and process
+	mayReturn   bool
 }
 
 // scope is the state of one shell process. Its exported variables are the container's env.
 type scope struct {
-	vars        variables
-	shadowed    variables // what the running function's local variables hide
-	functions   map[string]*syntax.Stmt
-	args        []string // from $1
-	status      outcome  // of the last command
-	jump        jump
-	leftEarly   variables // as they were where the loop or function may have ended; nil if it can't have
-	exitOnError bool
-	exportsAll  bool
-	zero        string // $0
-	lastUnset   string // the name of a variable that the last words lacked
-	lastUnknown string // a placeholder that the last word used
+	vars         variables
+	shadowed     variables // what the running function's local variables hide
+	functions    map[string]*syntax.Stmt
+	args         []string // from $1
+	status       outcome  // of the last command
+	substituted  outcome  // of the last substitution in the current command
+	jump         jump
+	leftEarly    variables // as they were where the loop or function may have ended; nil if it can't have
+	exitOnError  bool
+	exportsAll   bool
+	failsOnUnset bool
+	failsInPipe  bool
+	readOnly     []string
+	zero         string // $0
+	hasGlobbed   bool   // the last word was a pattern for files
+	lastUnset    string // the name of a variable that the last words lacked
+	lastUnknown  string // a placeholder that the last word used
 }
 
 // jump is a way out of the statements that are being followed.
@@ -72,6 +80,10 @@ func (s shell) follow(text string) (string, outcome) {
 		return s.checked("", err), unknown
 	}
 	defer func(where say.Text) { s.where = where }(s.where)
+	if strings.Contains(text, "\r") { // the parser skips it, and no shell does
+		s.refuseFor(errCRLF)
+	}
+	s.requireSubset(file)
 	return s.list(file.Stmts)
 }
 
@@ -79,7 +91,7 @@ func (s shell) follow(text string) (string, outcome) {
 func (s shell) subshell(run func(shell) (string, outcome)) (string, outcome) {
 	inner, env, workdir := *s.scope, maps.Clone(s.env), s.workdir
 	inner.vars, inner.shadowed, inner.functions = maps.Clone(s.vars), nil, maps.Clone(s.functions)
-	s.scope = &inner
+	s.scope, s.mayBreak = &inner, false
 	out, status := run(s)
 	if s.env = env; !s.hasServer {
 		s.workdir = workdir
@@ -98,10 +110,16 @@ func (s shell) list(stmts []*syntax.Stmt) (out string, status outcome) {
 	return out, status
 }
 
-func (s shell) statement(stmt *syntax.Stmt) (string, outcome) {
+// locate makes refusals name the line of a node.
+func (s shell) locate(node syntax.Node) {
 	if s.scriptFile != "" {
-		s.where = say.Textf("%s, service %s, %s:%d", "%s，服务 %s，%s:%d", s.Source, s.service.Name, s.scriptFile, stmt.Pos().Line())
+		s.where = say.Textf("%s, service %s, %s:%d", "%s，服务 %s，%s:%d",
+			s.Source, s.service.Name, s.scriptFile, node.Pos().Line())
 	}
+}
+
+func (s shell) statement(stmt *syntax.Stmt) (out string, status outcome) {
+	s.locate(stmt)
 	if s.hasServer && !s.isDetached {
 		s.refuse("its command has more to do after the server ends, or instead of it", "其命令在服务器结束之后还有内容，或另有分支")
 	}
@@ -109,50 +127,141 @@ func (s shell) statement(stmt *syntax.Stmt) (string, outcome) {
 		return "", unknown
 	}
 	s.isUnsure, s.isCondition = s.isUnsure || s.leftEarly != nil, s.isCondition || stmt.Negated
-	output, isDropped := s.redirect(stmt.Redirs)
-	out, status := s.compound(stmt.Cmd)
-	if output != nil {
-		s.write(strings.Join(s.fields(output.Word), " "), out, output.Op == syntax.AppOut || output.Op == syntax.AppAll)
-	}
-	if output != nil || isDropped {
-		out = ""
-	}
 	if stmt.Background {
-		s.isDetached, s.jump, status = s.isDetached || s.hasServer, noJump, succeeded
+		out = s.inBackground(stmt)
+	} else {
+		out, status = s.redirected(stmt)
 	}
 	if stmt.Negated {
 		status = status.negated()
 	}
-	if _, isSimple := stmt.Cmd.(*syntax.CallExpr); isSimple && status == failed && s.exitOnError && !s.isCondition && s.jump == noJump {
+	mustSucceed := s.exitOnError && !s.isCondition && s.jump == noJump && isCheckedByErrexit(stmt.Cmd)
+	switch {
+	case mustSucceed && status == unknown:
+		s.assumeNoExit()
+	case mustSucceed && (status == failed || status == failedOnce):
+		status = failed
 		s.leave(outOfShell)
 	}
 	s.status = status
 	return out, status
 }
 
-// redirect sets the standard input. It returns the redirection of the output to a file, or else whether the output goes elsewhere.
-func (s *shell) redirect(redirects []*syntax.Redirect) (output *syntax.Redirect, isDropped bool) {
-	for _, r := range redirects {
-		switch {
-		case r.Hdoc != nil:
-			s.stdin = r.Hdoc.Lit()
-			if r.Word.Lit() != "" && r.Word.Lit()[0] != '\\' {
-				s.stdin = s.expand(expand.Document, r.Hdoc)
+func (s shell) assumeNoExit() {
+	s.assume("No start command exits because of what it finds at run time.", "启动命令不会因运行时的情况而退出。")
+}
+
+// isCheckedByErrexit reports whether set -e looks at a command's own status, and not just at the commands inside.
+func isCheckedByErrexit(command syntax.Command) bool {
+	switch c := command.(type) {
+	case *syntax.CallExpr, *syntax.Subshell, *syntax.TestClause, *syntax.ArithmCmd:
+		return true
+	case *syntax.BinaryCmd:
+		return c.Op == syntax.Pipe
+	}
+	return false
+}
+
+// inBackground follows a statement that ends in &. Nothing says when it prints or writes.
+func (s shell) inBackground(stmt *syntax.Stmt) string {
+	start, hadServer := len(s.uses), s.hasServer
+	out, _ := s.subshell(func(s shell) (string, outcome) { return s.redirected(stmt) })
+	s.isDetached = s.isDetached || s.hasServer
+	_, isSimple := stmt.Cmd.(*syntax.CallExpr)
+	isOnlyLog := isSimple && stmt.Redirs != nil && s.hasServer != hadServer
+	if !isOnlyLog && slices.ContainsFunc(s.uses[start:], func(u fileUse) bool { return u.isWrite }) {
+		s.unsupported("> FILE &")
+	}
+	if out != "" {
+		return outputOf("background")
+	}
+	return ""
+}
+
+// redirected follows a command in the shell's order: it expands the words, opens the files, and then runs it.
+func (s shell) redirected(stmt *syntax.Stmt) (string, outcome) {
+	var argv []string
+	s.substituted = succeeded
+	if call, ok := stmt.Cmd.(*syntax.CallExpr); ok {
+		argv = s.fields(call.Args...)
+	}
+	inner, target, isAppended, takesErrors := s, "", false, false
+	for _, r := range stmt.Redirs {
+		switch operator := redirection(r); operator {
+		case "2>&1":
+			takesErrors = true
+		case "2>", "2>>":
+			s.write(s.fileName(r), outputOf("stderr"), false)
+		case ">", ">>", ">&2", "&>", "&>>":
+			if target != "" {
+				s.unsupported("> FILE > FILE")
 			}
-		case r.Op == syntax.WordHdoc:
-			s.stdin = s.expand(expand.Literal, r.Word) + "\n"
-		case r.N != nil && r.N.Value == "2":
-		case r.Op == syntax.DplOut || strings.HasPrefix(r.Word.Lit(), "/dev/"):
-			isDropped = isDropped || r.Op != syntax.RdrIn
-		case r.Op == syntax.RdrIn:
-			s.stdin = s.readFile(strings.Join(s.fields(r.Word), " "))
-		case r.Op == syntax.RdrOut || r.Op == syntax.AppOut || r.Op == syntax.RdrAll || r.Op == syntax.AppAll:
-			output = r
-		default:
-			s.checked("", errors.ErrUnsupported)
+			target, isAppended = s.fileName(r), strings.HasSuffix(operator, ">>")
+			takesErrors = takesErrors || operator[0] == '&'
+			if !isIgnoredFile(target) {
+				inner.busy = append(slices.Clip(s.busy), fileUse{s.abs(target), true})
+			}
 		}
 	}
-	return output, isDropped
+	for _, r := range stmt.Redirs {
+		if r.Op.String()[0] == '<' {
+			inner.stdin = new(inner.inputOf(r))
+		}
+	}
+	messages := s.messages
+	out, status := inner.compound(stmt.Cmd, argv)
+	if target == "/dev/stderr" || status == failed {
+		s.messages++
+	}
+	if takesErrors && s.messages > messages {
+		out = outputOf("stderr")
+	}
+	if target == "" || target == "/dev/stdout" {
+		return out, status
+	}
+	s.write(target, out, isAppended)
+	return "", status
+}
+
+func (s shell) fileName(r *syntax.Redirect) string {
+	if r.Op == syntax.DplOut {
+		return "/dev/stderr"
+	}
+	name := s.expand(expand.Literal, r.Word)
+	if name == "" || strings.ContainsAny(name, " \t\n*?[{") { // bash expands these, and dash doesn't
+		s.unsupported(r.Op.String() + " PATTERN")
+	}
+	return name
+}
+
+var leadingTabs = regexp.MustCompile(`(?m)^\t+`)
+
+// inputOf returns the text that a redirection gives a command.
+func (s shell) inputOf(r *syntax.Redirect) string {
+	switch {
+	case r.Op == syntax.RdrIn:
+		return s.readFile(s.fileName(r))
+	case r.Op == syntax.WordHdoc:
+		return s.expand(expand.Literal, r.Word) + "\n"
+	case r.Hdoc == nil:
+		return ""
+	}
+	text := r.Hdoc.Lit()
+	if delimiter := r.Word.Lit(); delimiter != "" && !strings.Contains(delimiter, `\`) {
+		text = s.expand(expand.Document, r.Hdoc)
+	}
+	if r.Op == syntax.DashHdoc {
+		return leadingTabs.ReplaceAllString(text, "")
+	}
+	return text
+}
+
+// takeInput returns the standard input. How much of it a program leaves for the next one is unknown.
+func (s shell) takeInput() (text string) {
+	if s.stdin != nil && *s.stdin != "" {
+		text, *s.stdin = *s.stdin, outputOf("stdin")
+	}
+	return text
 }
 
 func (s shell) leave(to jump) {
@@ -161,11 +270,11 @@ func (s shell) leave(to jump) {
 	}
 }
 
-func (s shell) compound(command syntax.Command) (out string, status outcome) {
+func (s shell) compound(command syntax.Command, argv []string) (out string, status outcome) {
 	switch c := command.(type) {
 	case nil:
 	case *syntax.CallExpr:
-		return s.simple(c)
+		return s.simple(c, argv)
 	case *syntax.DeclClause:
 		s.declare(c)
 	case *syntax.FuncDecl:
@@ -181,28 +290,27 @@ func (s shell) compound(command syntax.Command) (out string, status outcome) {
 	case *syntax.CaseClause:
 		return s.caseClause(c)
 	case *syntax.WhileClause:
-		return s.whileLoop(c), succeeded
+		return s.whileLoop(c)
 	case *syntax.ForClause:
-		return s.forLoop(c), succeeded
+		return s.forLoop(c)
 	case *syntax.TestClause:
 		return "", s.testExpression(c.X)
 	case *syntax.ArithmCmd:
 		return "", s.arithmetic(c.X)
-	default:
-		s.checked("", errors.ErrUnsupported)
 	}
 	return "", succeeded
 }
 
 // simple follows assignments, or a command with its own variables.
-func (s shell) simple(c *syntax.CallExpr) (string, outcome) {
-	argv := s.fields(c.Args...)
+func (s shell) simple(c *syntax.CallExpr, argv []string) (string, outcome) {
 	if len(argv) == 0 {
-		s.status = succeeded // or that of a substitution
 		s.assign(c.Assigns)
-		return "", s.status
+		return "", s.substituted
 	}
 	for _, a := range c.Assigns {
+		if a.Append || oneOf(argv[0], ": . eval set shift unset") { // dash keeps the value afterwards, and bash doesn't
+			s.unsupported("NAME=… " + program(argv[0]))
+		}
 		defer s.put(a.Name.Value, s.lookUp(a.Name.Value))
 		s.put(a.Name.Value, variable{value: s.expand(expand.Literal, a.Value), isSet: true, isExported: true})
 	}
@@ -217,6 +325,7 @@ func (s shell) function(body *syntax.Stmt, args []string) (string, outcome) {
 		s.refuseFor(errDepth)
 	}
 	outer := *s.scope
+	s.mayBreak, s.mayReturn = false, true
 	s.args, s.shadowed, s.leftEarly = args, variables{}, nil
 	out, status := s.statement(body)
 	if s.leftEarly != nil {
@@ -237,18 +346,28 @@ func (s shell) condition(stmts ...*syntax.Stmt) (string, outcome) {
 	return s.list(stmts)
 }
 
-func (s shell) binary(c *syntax.BinaryCmd) (string, outcome) {
-	out, status := s.condition(c.X)
+// pipe follows each side in a process of its own.
+func (s shell) pipe(c *syntax.BinaryCmd) (string, outcome) {
+	start := len(s.uses)
+	text, first := s.subshell(func(s shell) (string, outcome) { return s.statement(c.X) })
+	s.stdin, s.busy = &text, slices.Concat(s.busy, s.uses[start:])
+	out, last := s.subshell(func(s shell) (string, outcome) { return s.statement(c.Y) })
 	switch {
-	case s.jump != noJump:
+	case s.failsInPipe:
+		last = first.and(last)
+	case first == likely && last == succeeded:
+		last = likely
+	}
+	return out, last
+}
+
+func (s shell) binary(c *syntax.BinaryCmd) (string, outcome) {
+	if c.Op == syntax.Pipe {
+		return s.pipe(c)
+	}
+	out, status := s.condition(c.X)
+	if s.jump != noJump {
 		return out, status
-	case c.Op == syntax.Pipe || c.Op == syntax.PipeAll:
-		s.stdin = out
-		out, last := s.statement(c.Y)
-		if status == likely && last == succeeded {
-			last = likely
-		}
-		return out, last
 	}
 	yes, no := []*syntax.Stmt{c.Y}, []*syntax.Stmt(nil)
 	if c.Op == syntax.OrStmt {
@@ -299,7 +418,7 @@ func (s shell) branch(status outcome, yes, no []*syntax.Stmt, isDecision bool) (
 		s.jump = noJump // what follows would run instead of the server
 	}
 	if s.jump == outOfFunction && last.isCertain() && !s.isInLoop {
-		last = likelyIf(last.isTrue())
+		last = status.withTruth(last.isTrue())
 	}
 	return out, last
 }
@@ -328,6 +447,7 @@ func (s shell) either(ways ...way) (out string) {
 	for _, w := range ways {
 		switch {
 		case w.jump == outOfShell:
+			s.assumeNoExit()
 			continue
 		case isFirst:
 			s.restore(w.vars)
@@ -356,9 +476,6 @@ func (s shell) caseClause(c *syntax.CaseClause) (string, outcome) {
 	}
 	for _, item := range c.Items {
 		for _, p := range item.Patterns {
-			if item.Op != syntax.Break {
-				s.unsupported(item.Op.String())
-			}
 			if s.matches(word, p) {
 				return s.list(item.Stmts)
 			}
@@ -377,9 +494,9 @@ func (s shell) matches(text string, glob *syntax.Word) bool {
 }
 
 // loop follows the body for as long as next returns a true outcome. A loop that waits for other containers is taken to end.
-func (s shell) loop(body []*syntax.Stmt, next func(shell) outcome) (out string) {
+func (s shell) loop(body []*syntax.Stmt, next func(shell) outcome) (out string, last outcome) {
 	outer := s.leftEarly
-	s.isInLoop, s.leftEarly = true, nil
+	s.isInLoop, s.mayBreak, s.leftEarly = true, true, nil
 	for s.step() {
 		status := next(s)
 		if s.jump != noJump || status == failed {
@@ -390,7 +507,8 @@ func (s shell) loop(body []*syntax.Stmt, next func(shell) outcome) (out string) 
 			out += s.either(s.aside(nil), s.aside(body))
 			break
 		}
-		text, _ := s.list(body)
+		var text string
+		text, last = s.list(body)
 		if out = s.checked(out+text, nil); s.jump == toNextRound {
 			s.jump = noJump
 		}
@@ -405,48 +523,35 @@ func (s shell) loop(body []*syntax.Stmt, next func(shell) outcome) (out string) 
 		s.merge(s.leftEarly)
 	}
 	s.leftEarly = outer
-	return out
+	if !last.isCertain() { // a loop that waits has ended well
+		last = succeeded
+	}
+	return out, last
 }
 
-func (s shell) whileLoop(c *syntax.WhileClause) string {
+func (s shell) whileLoop(c *syntax.WhileClause) (string, outcome) {
 	var last variables
-	lines, isReading := s.stdin, isRead(c.Cond)
+	lastLeft := 0
 	return s.loop(c.Do, func(s shell) outcome {
-		now := s.snapshot()
-		switch {
-		case isReading && isUnknown(lines):
-			s.condition(c.Cond...)
+		if s.leftEarly != nil {
 			return unknown
-		case isReading && lines == "":
-			return failed
-		case isReading:
-			s.stdin, lines, _ = strings.Cut(lines, "\n")
-			s.stdin += "\n"
-		case s.leftEarly != nil:
-			return unknown
-		case maps.Equal(now, last): // it never ends
+		}
+		now, left := s.snapshot(), len(s.args)+len(*cmp.Or(s.stdin, new("")))
+		_, status := s.condition(c.Cond...)
+		if c.Until {
+			status = status.negated()
+		}
+		if status.isTrue() && last != nil && left == lastLeft && maps.Equal(now, last) { // it never ends
 			s.isKeptAlive = s.hasServer
 			s.leave(outOfShell)
 			return failed
 		}
-		last = now
-		_, status := s.condition(c.Cond...)
-		if c.Until {
-			return status.negated()
-		}
+		last, lastLeft = now, left
 		return status
 	})
 }
 
-func isRead(condition []*syntax.Stmt) bool {
-	if len(condition) != 1 {
-		return false
-	}
-	call, ok := condition[0].Cmd.(*syntax.CallExpr)
-	return ok && len(call.Args) > 0 && call.Args[0].Lit() == "read"
-}
-
-func (s shell) forLoop(c *syntax.ForClause) string {
+func (s shell) forLoop(c *syntax.ForClause) (string, outcome) {
 	if counted, ok := c.Loop.(*syntax.CStyleLoop); ok {
 		step := counted.Init
 		return s.loop(c.Do, func(s shell) outcome {
@@ -461,7 +566,7 @@ func (s shell) forLoop(c *syntax.ForClause) string {
 		items = s.args
 	}
 	probes := s.probes
-	out := s.loop(c.Do, func(s shell) outcome {
+	out, status := s.loop(c.Do, func(s shell) outcome {
 		if len(items) == 0 {
 			return failed
 		}
@@ -475,7 +580,7 @@ func (s shell) forLoop(c *syntax.ForClause) string {
 	if len(items) > 0 && number(items[0]) < 0 && s.probes > probes && !s.isUnsure { // numbers only count attempts
 		s.refuse("its loop takes the first host that answers, which only the run shows", "其循环会选取第一个应答的主机，这只有运行时才能得知")
 	}
-	return out
+	return out, status
 }
 
 // depthOf returns how deeply a script's substitutions and blocks are nested. A long chain of commands is not deep.

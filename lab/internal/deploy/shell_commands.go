@@ -18,7 +18,7 @@ const ipPrefix = "ip-of."
 
 // Commands that change nothing that matters, and commands that images may lack.
 const (
-	silentCommands = "true : umask ulimit sync clear tput sysctl addgroup adduser groupadd useradd usermod dos2unix update-ca-certificates"
+	silentCommands = "true : umask ulimit sync clear tput sysctl addgroup adduser groupadd useradd usermod update-ca-certificates"
 	opaqueCommands = "date ls ps df free uname whoami which type stat ip ifconfig netstat ss pgrep pidof openssl redis-benchmark"
 	notInDebian    = "ping nc nslookup dig host envsubst"
 	notInAlpine    = "dig host envsubst"
@@ -73,6 +73,7 @@ func (s shell) call(argv []string) (string, outcome) {
 	name, args := program(argv[0]), argv[1:]
 	s.requireSet(argv[0])
 	s.requireTool(name)
+	s.requireFlags(name, args)
 	switch file := s.findScript(argv[0]); {
 	case strings.ContainsAny(argv[0], " \n=") || name == "":
 		s.checked("", errors.ErrUnsupported)
@@ -150,22 +151,27 @@ func (s shell) interpreter(name string, args []string) (string, outcome) {
 		s.refuse("its command needs `%s`, which the image %s doesn't have; install it in a Dockerfile",
 			"其命令需要 `%s`，而镜像 %s 中没有该程序；请在 Dockerfile 中安装", name, s.image.ref)
 	}
-	flags, text := "", s.stdin
-	for len(args) > 0 && (isFlag(args[0]) || args[0] == "pipefail") {
-		flags, args = flags+flagLetters(args[:1]), args[1:]
-	}
 	return s.subshell(func(s shell) (string, outcome) {
 		s.scope = s.newShell().scope
-		s.scriptFile, s.zero, s.exitOnError = "", name, strings.Contains(flags, "e")
+		s.scriptFile, s.zero, s.dialect = "", name, dash
+		if name == "bash" {
+			s.dialect = bash
+		} else if name != "dash" && s.image.isAlpine() {
+			s.dialect = ash
+		}
+		var text string
+		args, isCommand := s.takeOptions(args)
 		switch {
 		case len(args) == 0:
-		case strings.Contains(flags, "c"):
-			text, s.args = args[0], args[min(2, len(args)):]
+			text = s.takeInput()
+		case isCommand && len(args) > 1:
+			text, s.zero, s.args = args[0], args[1], args[2:]
+		case isCommand:
+			text = args[0]
 		default:
 			text, s.scriptFile, s.zero, s.args = s.readScript(args[0]), s.sourceOf(args[0]), args[0], args[1:]
 		}
-		s.isDash = name == "dash" || name == "sh" && !s.image.isAlpine() && s.image.product != ""
-		s.stdin, s.isExec, s.isCondition, s.isInLoop = "", false, false, false
+		s.isExec, s.isCondition, s.isInLoop, s.mayReturn = false, false, false, false
 		return s.follow(text)
 	})
 }
@@ -174,7 +180,12 @@ func (s shell) readScript(name string) string {
 	if name, _, _ = strings.Cut(name, " "); !s.exists(name) { // the rest may be a command with a password
 		s.refuseScript(name)
 	}
-	return s.readFile(name)
+	text := s.readFile(name)
+	_, isRewritten := s.written[s.abs(name)] // as by dos2unix
+	if slices.Contains(s.withCRLF, absolute(s.sourceOf(name))) && !isRewritten && !s.isHost {
+		s.refuseFor(errCRLF)
+	}
+	return text
 }
 
 // server follows the start of a server or a sentinel.
@@ -231,7 +242,9 @@ func (s shell) wrapper(name string, args []string) (out string, status outcome, 
 		s.requireSet(commandOutput.FindString(strings.Join(args, " ")))
 		out, status = s.follow(strings.Join(args, " "))
 	case oneOf(name, ". source") && len(args) == 1:
-		s.scriptFile = s.sourceOf(args[0])
+		s.requireDialect(leastDialect(name, ".", "source"), name)
+		s.requireDialect(onlyIf(!strings.Contains(args[0], "/"), bash), ". NAME") // the others search only PATH
+		s.scriptFile, s.mayReturn = s.sourceOf(args[0]), true
 		if out, status = s.follow(s.readScript(args[0])); s.jump == outOfFunction {
 			s.jump = noJump
 		}
@@ -249,27 +262,33 @@ func (s shell) wrapper(name string, args []string) (out string, status outcome, 
 // builtin follows a command that acts on the shell itself, waits, or does nothing that matters.
 func (s shell) builtin(name string, args []string) (out string, status outcome, ok bool) {
 	line := strings.Join(args, " ")
+	count := number(cmp.Or(line, "1"))
 	switch {
-	case oneOf(name, "exit return"):
+	case name == "exit", name == "return" && s.mayReturn:
 		if status = s.status; line != "" {
 			status = judge(line == "0", line)
+			s.hasExitCode = s.hasExitCode || !oneOf(line, "0 1")
 		}
 		s.leave(map[string]jump{"exit": outOfShell, "return": outOfFunction}[name])
-	case oneOf(name, "break continue") && line == "":
+	case oneOf(name, "break continue") && line == "" && s.mayBreak:
 		s.leave(map[string]jump{"break": outOfLoop, "continue": toNextRound}[name])
-	case name == "set":
-		s.setOptions(args)
-	case name == "shift":
-		s.args = s.args[min(max(number(line), 1), len(s.args)):]
+	case name == "set" && len(args) > 0:
+		if rest, _ := s.takeOptions(args); len(rest) > 0 || slices.Contains(args, "--") {
+			s.args = rest
+		}
+	case name == "shift" && count >= 0 && count <= len(s.args) && s.isCounted(count):
+		s.args = s.args[count:]
 	case name == "unset":
-		for _, name := range args {
+		for _, name := range operands(args) {
+			s.setVariable(name, "") // it may be read-only
 			s.put(name, variable{})
 		}
 	case name == "read":
 		status = s.readLine(args)
 	case name == "cd" && len(args) == 1 && !s.isUnsure:
+		s.requireFolder(s.abs(line))
 		s.workdir = s.abs(line)
-	case name == "[" && len(args) > 0:
+	case name == "[" && len(args) > 0 && args[len(args)-1] == "]":
 		status = s.test(args[:len(args)-1])
 	case name == "test":
 		status = s.test(args)
@@ -302,24 +321,36 @@ func (s shell) checkRestart(isOnce bool) {
 	}
 }
 
-func (s shell) setOptions(args []string) {
-	for i, arg := range args {
-		switch {
-		case arg == "--":
-			s.args = args[i+1:]
-			return
-		case i > 0 && strings.HasSuffix(args[i-1], "o"):
-			s.exitOnError, s.exportsAll = s.exitOnError || arg == "errexit", s.exportsAll || arg == "allexport"
-		case !isFlag(arg) && !strings.HasPrefix(arg, "+"):
-			s.args = args[i:]
-			return
-		case strings.Contains(arg, "e"):
-			s.exitOnError = isFlag(arg)
+// takeOptions applies the options of set or of a new shell. It returns the other arguments, and whether -c was given.
+func (s shell) takeOptions(args []string) (rest []string, isCommand bool) {
+	for len(args) > 0 && (isFlag(args[0]) || strings.HasPrefix(args[0], "+")) {
+		flag, isOn := args[0], isFlag(args[0])
+		args = args[1:]
+		if flag == "--" {
+			break
 		}
-		if strings.HasPrefix(arg, "-a") || strings.HasPrefix(arg, "+a") {
-			s.exportsAll = isFlag(arg)
+		for _, option := range strings.Split(flag[1:], "") {
+			if option == "o" && len(args) > 0 {
+				option, args = args[0], args[1:]
+			}
+			switch option {
+			case "c":
+				isCommand = true
+			case "e", "errexit":
+				s.exitOnError = isOn
+			case "a", "allexport":
+				s.exportsAll = isOn
+			case "u", "nounset":
+				s.failsOnUnset = isOn
+			case "pipefail":
+				s.requireDialect(ash, "set -o pipefail")
+				s.failsInPipe = isOn
+			default:
+				s.requireDialect(leastDialect(option, harmlessOptions), fmt.Sprintf("set -%.12s", option))
+			}
 		}
 	}
+	return args, isCommand
 }
 
 // lookUpHost follows a command that asks the network about a host, and prints what it does while that host runs.
@@ -369,10 +400,11 @@ func (s shell) cli(args []string) (string, outcome) {
 		}
 	}
 	s.probes++
+	input := *cmp.Or(s.stdin, new(""))
 	query := strings.ToLower(strings.Join(words, " "))
 	switch action := options["--cluster"]; {
 	case action == "create":
-		if !slices.Contains(args, "--cluster-yes") && strings.TrimSpace(s.stdin) != "yes" {
+		if !slices.Contains(args, "--cluster-yes") && strings.TrimSpace(input) != "yes" {
 			s.assume("Somebody answers yes when %s asks whether to create the cluster.", "%s 询问是否创建集群时，有人回答 yes。", s.Name)
 		}
 		s.requireSet(commandOutput.FindString(strings.Join(args, " ")))
@@ -383,7 +415,7 @@ func (s shell) cli(args []string) (string, outcome) {
 			return outputOf("redis-cli"), succeededOnce
 		}
 	case oneOf(action, "check info"):
-	case action != "" || s.stdin != "" && query == "" || !harmlessQuery.MatchString(query):
+	case action != "" || input != "" && query == "" || !harmlessQuery.MatchString(query):
 		s.unsupported("redis-cli")
 	case query == "ping":
 		return "PONG\n", likely

@@ -46,6 +46,14 @@ func (o outcome) negated() outcome {
 	return [...]outcome{failed, succeeded, unlikely, likely, failedOnce, succeededOnce, unknown}[o]
 }
 
+// withTruth returns an outcome that is as certain as o.
+func (o outcome) withTruth(isTrue bool) outcome {
+	if o.isTrue() == isTrue {
+		return o
+	}
+	return o.negated()
+}
+
 func (o outcome) and(other outcome) outcome {
 	switch {
 	case o == failed || other == succeeded:
@@ -85,23 +93,27 @@ func judge(isTrue bool, texts ...string) outcome {
 
 // test follows the command test.
 func (s shell) test(args []string) outcome {
-	if i := slices.Index(args, "-o"); i > 0 {
-		return s.test(args[:i]).or(s.test(args[i+1:]))
-	}
-	if i := slices.Index(args, "-a"); i > 0 {
-		return s.test(args[:i]).and(s.test(args[i+1:]))
-	}
+	isComparison := len(args) == 3 && oneOf(args[1], comparisons)
+	or, and := slices.Index(args, "-o"), slices.Index(args, "-a")
 	switch {
+	case isComparison:
+		s.requireDialect(onlyIf(args[1] == "==", ash), "[ a == b ]")
+		return s.compare(args[0], args[1], args[2])
+	case or > 0 && or < len(args)-1:
+		return s.test(args[:or]).or(s.test(args[or+1:]))
+	case and > 0 && and < len(args)-1:
+		return s.test(args[:and]).and(s.test(args[and+1:]))
 	case len(args) == 0:
 		return failed
 	case len(args) > 1 && args[0] == "!":
 		return s.test(args[1:]).negated()
 	case len(args) == 1:
 		return s.testOne("-n", args[0])
-	case len(args) == 2:
+	case len(args) == 2 && oneOf(args[0], unaryTests):
 		return s.testOne(args[0], args[1])
-	case len(args) == 3 && (args[1] != "==" || !s.isDash):
-		return compare(args[0], args[1], args[2])
+	case !slices.ContainsFunc(args, isUnknown):
+		s.refuse("can't tell what a malformed `[ … ]` does; look for an empty variable without quotes",
+			"无法判断格式有误的 `[ … ]` 会怎样；请检查是否有未加引号的空变量")
 	}
 	return unknown
 }
@@ -116,9 +128,19 @@ func (s shell) testOne(operator, arg string) outcome {
 	switch {
 	case oneOf(operator, "-n -z"):
 		return judge((arg == "") == (operator == "-z"), arg)
+	case !oneOf(operator, unaryTests):
+		s.unsupported("[ " + operator + " ]")
+		return unknown
+	case operator == "-d" && arg != "" && s.isListedFolder(s.abs(arg)):
+		return succeeded
+	case operator == "-d" && isUnder(s.abs(arg), "/data") && !isUnknown(arg) && !s.exists(arg):
+		return failedOnce
 	case isUnknown(arg) || !oneOf(operator, "-f -e -s -r"):
 		return unknown
+	case s.written[s.abs(arg)].text == outputOf("if"), arg != "" && s.isListedFolder(s.abs(arg)):
+		return unknown
 	case s.exists(arg):
+		s.use(arg, false)
 		if operator == "-s" && s.readFile(arg) == "" {
 			return failedOnce
 		}
@@ -128,6 +150,7 @@ func (s shell) testOne(operator, arg string) outcome {
 	case imageFile.MatchString(s.abs(arg)) && !strings.HasSuffix(arg, ".conf"):
 		return unknown
 	}
+	s.use(arg, false)
 	return failedOnce
 }
 
@@ -139,7 +162,7 @@ func (s shell) isAbsent(name string) bool {
 	return !s.exists(name) && (isUnder(s.abs(name), "/run/secrets") || m.isReadOnly && m.kind == bindMount || slices.Contains(s.removed, s.abs(name)))
 }
 
-func compare(a, operator, b string) outcome {
+func (s shell) compare(a, operator, b string) outcome {
 	if oneOf(operator, "= == !=") {
 		return judge((a == b) == (operator != "!="), a, b)
 	}
@@ -147,6 +170,9 @@ func compare(a, operator, b string) outcome {
 	y, errB := strconv.Atoi(strings.TrimSpace(b))
 	isTrue, ok := map[string]bool{"-eq": x == y, "-ne": x != y, "-lt": x < y, "-le": x <= y, "-gt": x > y, "-ge": x >= y}[operator]
 	if !ok || cmp.Or(errA, errB) != nil {
+		if !isUnknown(a+b) && !isLive(a+b) {
+			s.unsupported("[ TEXT " + operator + " TEXT ]")
+		}
 		return unknown
 	}
 	return certainly(isTrue)
@@ -154,9 +180,6 @@ func compare(a, operator, b string) outcome {
 
 // testExpression follows a test in double brackets.
 func (s shell) testExpression(expr syntax.TestExpr) outcome {
-	if s.isDash {
-		s.refuse("its sh is dash, which has no `[[`; run the script with bash", "其 sh 是 dash，不支持 `[[`；请用 bash 运行该脚本")
-	}
 	text := func(x syntax.TestExpr) string {
 		word, _ := x.(*syntax.Word)
 		return s.expand(expand.Literal, word)
@@ -179,7 +202,7 @@ func (s shell) testExpression(expr syntax.TestExpr) outcome {
 			left := text(x.X)
 			return judge(s.matches(left, x.Y.(*syntax.Word)) == (x.Op != syntax.TsNoMatch), left)
 		}
-		return compare(text(x.X), x.Op.String(), text(x.Y))
+		return s.compare(text(x.X), x.Op.String(), text(x.Y))
 	}
 	return s.testOne("-n", text(expr))
 }

@@ -16,12 +16,52 @@ var (
 	logName   = regexp.MustCompile(`\.(log|pid)$`)
 )
 
+// isIgnoredFile reports whether Redis never reads what is written to a file.
+func isIgnoredFile(name string) bool {
+	return isUnder(name, "/dev") || isUnder(name, "/proc") || isUnder(name, "/sys") || logName.MatchString(name)
+}
+
+func (s shell) readFile(name string) string {
+	if name == "/dev/null" {
+		return ""
+	}
+	s.use(name, false)
+	if slices.Contains(s.removed, s.abs(name)) && !s.exists(name) {
+		s.unsupported("rm " + name)
+	}
+	return s.container.readFile(name)
+}
+
+// isListedFolder reports whether the image or a command has made a folder.
+func (s shell) isListedFolder(dir string) bool {
+	known := slices.Concat(strings.Fields(imageFolders), s.folders, []string{s.workdir})
+	return s.spend(len(known)) && slices.ContainsFunc(known, func(name string) bool { return isUnder(name, dir) })
+}
+
+// requireFolder refuses a folder that may not exist. The model knows the folders of the official images only.
+func (s shell) requireFolder(dir string) {
+	m, _ := s.mountOf(dir)
+	isOfficial := s.image.product != "" && !s.image.isBitnami && s.image.variant == "" && !s.hasPackages
+	_, isFile := s.written[dir]
+	hasMount := slices.ContainsFunc(s.mounts, func(m mount) bool { return isUnder(m.target, dir) })
+	isMounted := hasMount || s.exists(dir) || m.kind == volumeMount
+	if isFile || isOfficial && !isMounted && !s.isListedFolder(dir) {
+		s.refuse("can't tell whether the folder %s exists; create it with `mkdir -p`",
+			"无法判断目录 %s 是否存在；请用 `mkdir -p` 创建它", dir)
+	}
+}
+
 func (s shell) write(name, text string, isAppended bool) {
-	if strings.HasPrefix(name, "/dev/") || strings.HasPrefix(name, "/proc/") || strings.HasPrefix(name, "/sys/") || logName.MatchString(name) {
+	if isIgnoredFile(name) {
 		return
 	}
 	s.requireSet(name)
 	name = s.abs(name)
+	s.use(name, true)
+	s.requireFolder(path.Dir(name))
+	if s.isListedFolder(name) {
+		s.unsupported("> " + name)
+	}
 	old, isOld := s.written[name]
 	file := writtenFile{text: text, isRenewed: !s.isOnce, isRoots: old.isRoots || !isOld && s.isRoot()}
 	m, _ := s.mountOf(name)
@@ -59,19 +99,35 @@ func (s shell) fileCommand(name string, args []string) (out string, status outco
 		isKept := strings.Contains(flags, "n")
 		s.isOnce = s.isOnce || isKept
 		if !isKept || !s.exists(target) {
-			s.write(target, s.readFile(files[0]), false)
+			s.copyFile(files[0], target, name == "mv")
 		}
 	case name == "tee" && len(files) == 1:
-		s.write(files[0], s.stdin, strings.Contains(flags, "a"))
-		out = s.stdin
+		out = s.takeInput()
+		s.write(files[0], out, strings.Contains(flags, "a"))
+	case name == "dos2unix" && len(files) > 0:
+		for _, file := range lists.Filter(files, s.exists) {
+			s.editInPlace(file, strings.ReplaceAll(s.readFile(file), "\r\n", "\n"), false)
+		}
 	case name == "touch":
 		for _, file := range slices.DeleteFunc(files, s.exists) {
 			s.write(file, "", true)
 		}
 	case name == "mkdir":
-		s.folders = append(s.folders, lists.Map(files, s.abs)...)
+		for _, dir := range lists.Map(files, s.abs) {
+			if !strings.Contains(flags, "p") {
+				s.requireFolder(path.Dir(dir))
+				status = status.and(certainly(!s.isListedFolder(dir)))
+			}
+			if _, isFile := s.written[dir]; isFile {
+				s.unsupported("mkdir " + dir)
+			}
+			s.folders = append(s.folders, dir)
+		}
 	case name == "rm":
 		for _, file := range files {
+			if !strings.Contains(flags, "f") && !s.exists(file) {
+				status = failedOnce
+			}
 			s.remove(s.abs(file))
 		}
 	case name == "chown" && len(files) > 1 && !isRootUser(files[0]), name == "chmod" && len(files) > 1 && openMode.MatchString(files[0]):
@@ -84,10 +140,28 @@ func (s shell) fileCommand(name string, args []string) (out string, status outco
 	default:
 		return "", unknown, false
 	}
-	return out, succeeded, true
+	return out, status, true
+}
+
+func (s shell) copyFile(source, target string, isMove bool) {
+	text := s.readFile(source)
+	s.busy = append(slices.Clip(s.busy), fileUse{s.abs(source), false})
+	s.write(target, text, false)
+	if m, _ := s.mountOf(s.abs(source)); isMove && m.kind == "" {
+		delete(s.written, s.abs(source))
+	}
 }
 
 func (s shell) remove(name string) {
+	s.use(name, true)
+	if s.isListedFolder(name) && !stateName.MatchString(name) {
+		s.unsupported("rm " + name)
+	}
+	for file := range s.written {
+		if matches, _ := path.Match(name, file); file != name && (matches || isUnder(file, name)) {
+			s.unsupported("rm " + name)
+		}
+	}
 	m, _ := s.mountOf(name)
 	switch _, isWritten := s.written[name]; {
 	case stateName.MatchString(name) && !s.isOnce:

@@ -14,7 +14,8 @@ import (
 )
 
 var (
-	echoFlags    = regexp.MustCompile(`^-[ne]+$`)
+	echoFlags    = regexp.MustCompile(`^-[neE]+$`)
+	formatVerb   = regexp.MustCompile(`%.`)
 	envReference = regexp.MustCompile(`\$(?:\{(\w+)\}|([A-Za-z_]\w*))`)
 	lineCount    = regexp.MustCompile(`^-(?:n ?)?(\+?)(\d+)$`)
 	cutOptions   = regexp.MustCompile(`^(?:-d ?(.) )?-f ?(\d+)(-?)(?: -d ?(.))?$`)
@@ -29,23 +30,29 @@ func (s shell) printer(name string, args []string) (out string, status outcome, 
 	case name == "echo":
 		out = s.echo(args)
 	case name == "printf" && len(args) > 0 && args[0] != "-v":
-		out = s.printf(args[0], args[1:])
+		if !isPlainPrintf(args[0], args[1:]) {
+			s.unsupported("printf FORMAT")
+		}
+		out = outputOf(name)
+		if plainEscapes.MatchString(args[0]) {
+			out = s.printf(args[0], args[1:])
+		}
 	case name == "yes":
 		out = cmp.Or(strings.Join(args, " "), "y") + "\n"
 	case name == "seq":
 		out = s.seq(args)
 	case name == "pwd":
 		out = s.workdir + "\n"
-	case name == "dirname" && len(args) == 1:
+	case name == "dirname" && len(args) == 1 && !strings.HasSuffix(args[0], "/"):
 		out = path.Dir(args[0]) + "\n"
-	case name == "basename" && len(args) == 1:
+	case name == "basename" && len(args) == 1 && args[0] != "":
 		out = path.Base(args[0]) + "\n"
 	case name == "id" && slices.Equal(args, []string{"-u"}) && s.isRoot() && !s.image.isBitnami:
 		out = "0\n"
 	case name == "id" && slices.Equal(args, []string{"-u"}) && oneOf(s.user, "redis valkey"):
 		out = "999\n"
 	case name == "mktemp" && len(args) == 0:
-		out = "/tmp/tmp." + strconv.Itoa(len(s.written)) + "\n"
+		out = "/tmp/tmp." + strconv.Itoa(s.steps) + "\n"
 	case oneOf(name, "id expr printenv") || name == "env" && len(args) == 0:
 		out = outputOf(name)
 	default:
@@ -56,17 +63,34 @@ func (s shell) printer(name string, args []string) (out string, status outcome, 
 
 func (s shell) echo(args []string) string {
 	flags := ""
-	if len(args) > 0 && echoFlags.MatchString(args[0]) && (!s.isDash || args[0] == "-n") {
+	if s.dialect == dash && len(args) > 0 && args[0] == "-n" {
 		flags, args = args[0], args[1:]
 	}
+	for s.dialect != dash && len(args) > 0 && echoFlags.MatchString(args[0]) {
+		flags, args = flags+args[0], args[1:]
+	}
 	line := strings.Join(args, " ")
-	if s.isDash || strings.Contains(flags, "e") {
-		line = s.printf("%b", []string{line})
+	if s.dialect == dash || strings.LastIndex(flags, "e") > strings.LastIndex(flags, "E") {
+		if !plainEscapes.MatchString(line) {
+			return outputOf("echo")
+		}
+		line = s.printf(strings.ReplaceAll(line, "%", "%%"), []string{})
 	}
 	if strings.Contains(flags, "n") {
 		return line
 	}
 	return line + "\n"
+}
+
+func isPlainPrintf(format string, args []string) bool {
+	verbs := formatVerb.FindAllString(strings.ReplaceAll(format, "%%", ""), -1)
+	for i, arg := range args {
+		isNumber := verbs != nil && verbs[i%len(verbs)] == "%d"
+		if isNumber && !isUnknown(arg) && !plainNumber.MatchString(arg) {
+			return false
+		}
+	}
+	return plainFormat.MatchString(format)
 }
 
 func (s shell) printf(format string, args []string) string {
@@ -112,17 +136,22 @@ func (s shell) filter(name string, args []string) (out string, status outcome, o
 	case "envsubst":
 		return s.envsubst(line), succeeded, true
 	case "awk", "xargs":
-		if name == "xargs" && line != "" || strings.Contains(line, ">") || strings.Contains(line, "system") {
+		if line != "" && !awkProgram.MatchString(line) {
 			return "", unknown, false
 		}
-	case "head", "tail", "cut", "tr", "sort", "uniq", "wc", "paste", "base64", "column":
+	case "uniq":
+		if len(operands(args)) > 0 {
+			return "", unknown, false
+		}
+	case "head", "tail", "cut", "tr", "sort", "wc", "paste", "base64", "column":
 	default:
 		return "", unknown, false
 	}
-	if isUnknown(s.stdin + line) {
-		return unsetVariable.FindString(s.stdin + line), succeeded, true
+	input := s.takeInput()
+	if isUnknown(input + line) {
+		return unsetVariable.FindString(input + line), succeeded, true
 	}
-	if out, ok = transform(name, args, s.stdin); !ok {
+	if out, ok = transform(name, args, input); !ok {
 		out = outputOf(name)
 	}
 	return out, succeeded, true
@@ -130,11 +159,12 @@ func (s shell) filter(name string, args []string) (out string, status outcome, o
 
 func (s shell) cat(files []string) (out string, status outcome) {
 	if len(files) == 0 {
-		return s.stdin, succeeded
+		return s.takeInput(), succeeded
 	}
 	for _, file := range files {
 		switch {
 		case s.isAbsent(file):
+			s.use(file, false)
 			status = failed
 		case !s.exists(file) && (imageFile.MatchString(file) || s.isUnsure):
 			out += outputOf("cat")
@@ -149,7 +179,7 @@ func (s shell) cat(files []string) (out string, status outcome) {
 func (s shell) envsubst(format string) string {
 	name := func(use string) string { return envReference.ReplaceAllString(use, "$1$2") }
 	only := lists.Map(envReference.FindAllString(format, -1), name)
-	return envReference.ReplaceAllStringFunc(s.stdin, func(use string) string {
+	return envReference.ReplaceAllStringFunc(s.takeInput(), func(use string) string {
 		if format != "" && !slices.Contains(only, name(use)) {
 			return use
 		}
@@ -159,25 +189,34 @@ func (s shell) envsubst(format string) string {
 
 func (s shell) grep(isExtended bool, args []string) (string, outcome) {
 	flags, words := flagLetters(args), operands(args)
-	if len(words) == 0 || len(words) > 2 || strings.Trim(flags, "qEFiovs") != "" || len(words) == 2 && !s.exists(words[1]) {
+	if len(words) == 0 || len(words) > 2 || len(words) == 2 && !s.exists(words[1]) {
 		return outputOf("grep"), unknown
 	}
-	text, expr := s.stdin, words[0]
+	text, expr := "", words[0]
 	if len(words) == 2 {
 		text = s.readFile(words[1])
+	} else {
+		text = s.takeInput()
 	}
 	if strings.Contains(flags, "F") {
 		expr, isExtended = regexp.QuoteMeta(expr), true
 	}
 	re := posixRegexp(expr, isExtended || strings.Contains(flags, "E"), strings.Contains(flags, "i"))
-	if re == nil || isUnknown(expr) || len(words) == 1 && isUnknown(text) {
+	if isUnknown(expr) || len(words) == 1 && isUnknown(text) || hasUnknownLines(text) {
 		return cmp.Or(unsetVariable.FindString(text), outputOf("grep")), unknown
+	}
+	isInverted, isPartial := strings.Contains(flags, "v"), strings.Contains(flags, "o")
+	if re == nil || strings.Trim(flags, grepFlags) != "" || isPartial && (isInverted || re.MatchString("")) {
+		if !isLive(text) {
+			s.unsupported("grep")
+		}
+		return outputOf("grep"), unknown
 	}
 	var found []string
 	for _, line := range linesOf(text) {
-		if strings.Contains(flags, "o") {
+		if isPartial {
 			found = append(found, re.FindAllString(line, -1)...)
-		} else if re.MatchString(line) != strings.Contains(flags, "v") {
+		} else if re.MatchString(line) != isInverted {
 			found = append(found, line)
 		}
 	}
@@ -191,6 +230,11 @@ func (s shell) grep(isExtended bool, args []string) (string, outcome) {
 		found = nil
 	}
 	return joinLines(found), status
+}
+
+// hasUnknownLines reports whether a text has a placeholder that may stand for whole lines.
+func hasUnknownLines(text string) bool {
+	return commandOutput.MatchString(commentLine.ReplaceAllString(text, ""))
 }
 
 func linesOf(text string) []string {
@@ -210,8 +254,12 @@ func joinLines(lines []string) string {
 // transform returns the output of a simple filter, and whether its arguments are understood.
 func transform(name string, args []string, text string) (string, bool) {
 	line, lines := strings.Join(args, " "), linesOf(text)
+	isWhole := text == "" || strings.HasSuffix(text, "\n")
+	if oneOf(name, "head tail") && !isWhole || name == "xargs" && strings.ContainsAny(text, `"'\`) {
+		return "", false
+	}
 	switch count, cut := lineCount.FindStringSubmatch(line), cutOptions.FindStringSubmatch(line); {
-	case name == "head" && count != nil:
+	case name == "head" && count != nil && count[1] == "":
 		return joinLines(lines[:min(max(number(count[2]), 0), len(lines))]), true
 	case name == "tail" && count != nil && count[1] == "+":
 		return joinLines(lines[min(max(number(count[2])-1, 0), len(lines)):]), true
@@ -255,7 +303,8 @@ func translate(first, second, text string) (string, bool) {
 	if first == "-d" {
 		from, to = to, ""
 	}
-	if len(to) > 1 || len(from) > 1 && strings.ContainsAny(from, `-[\`) {
+	isSet := len(from) > 1 && strings.ContainsAny(from, `-[\`)
+	if len(to) > 1 || isSet || second == "" {
 		return "", false
 	}
 	for _, r := range from {

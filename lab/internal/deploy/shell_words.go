@@ -1,8 +1,10 @@
 package deploy
 
 import (
+	"cmp"
 	"errors"
 	"io"
+	"io/fs"
 	"maps"
 	"regexp"
 	"slices"
@@ -27,7 +29,11 @@ const (
 	itemMark = "\x00"
 
 	// imageVariables have values that the files don't show.
-	imageVariables = "PATH HOME REDIS_VERSION VALKEY_VERSION RANDOM SECONDS UID EUID PPID BASH_SOURCE $ !"
+	imageVariables = "PATH HOME REDIS_VERSION VALKEY_VERSION PPID OLDPWD OPTIND $ ! -"
+
+	// bashVariables are like imageVariables, but dash lacks them.
+	bashVariables = "RANDOM SECONDS UID EUID BASH BASH_SOURCE BASH_VERSION BASH_REMATCH BASHPID FUNCNAME OSTYPE " +
+		"PIPESTATUS SHELL SHLVL _"
 )
 
 var (
@@ -60,6 +66,12 @@ func (s shell) put(name string, v variable) {
 }
 
 func (s shell) setVariable(name, value string) {
+	if name == "IFS" && strings.Trim(value, " \t\n") != "" { // the library drops empty fields
+		s.unsupported("IFS=")
+	}
+	if slices.Contains(s.readOnly, name) {
+		s.unsupported("readonly")
+	}
 	s.put(name, variable{value, true, s.lookUp(name).isExported || s.exportsAll})
 }
 
@@ -95,6 +107,12 @@ func (s shell) merge(other variables) {
 	}
 }
 
+// isCounted reports whether the first n arguments are known to be n words. A placeholder may stand for any number.
+func (s shell) isCounted(n int) bool {
+	first := strings.Join(s.args[:min(n, len(s.args))], " ")
+	return s.spend(len(first)) && !commandOutput.MatchString(first)
+}
+
 // Get, Set and Each implement expand.WriteEnviron. Every user has a home, so that ~NAME isn't looked up on this machine.
 func (s shell) Get(name string) expand.Variable {
 	v := s.lookUp(name)
@@ -102,8 +120,12 @@ func (s shell) Get(name string) expand.Variable {
 	case name == "@" || name == "*":
 		s.spend(len(strings.Join(s.args, " ")))
 		return expand.Variable{Set: true, Kind: expand.Indexed, List: append([]string{}, s.args...)}
+	case name == "#" && !s.isCounted(len(s.args)), n > 1 && !s.isCounted(n-1):
+		v = variable{value: outputOf("set"), isSet: true}
 	case name == "#":
 		v = variable{value: strconv.Itoa(len(s.args)), isSet: true}
+	case name == "?" && s.status == failed && s.hasExitCode:
+		v = variable{value: outputOf("exit"), isSet: true}
 	case name == "?":
 		v = variable{value: s.status.code(), isSet: true}
 	case n == 0:
@@ -114,9 +136,11 @@ func (s shell) Get(name string) expand.Variable {
 		v = variable{value: s.workdir, isSet: true}
 	case strings.HasPrefix(name, "HOME "):
 		v = variable{value: "~" + name[len("HOME "):], isSet: true}
-	case !v.isSet && oneOf(name, imageVariables):
+	case !v.isSet && oneOf(name, imageVariables), !v.isSet && s.dialect != dash && oneOf(name, bashVariables):
 		v = variable{value: outputOf(name), isSet: true}
-	case !v.isSet && name != "IFS":
+	case !v.isSet && name == "IFS":
+		v = variable{value: " \t\n", isSet: true}
+	case !v.isSet:
 		s.lastUnset = name
 	}
 	if !s.spend(len(v.value)) || !v.isSet {
@@ -139,11 +163,22 @@ func (s shell) Set(name string, v expand.Variable) error {
 func (shell) Each(func(string, expand.Variable) bool) {}
 
 func (s shell) config() *expand.Config {
-	return &expand.Config{Env: s,
-		ProcSubst: func(*syntax.ProcSubst) (string, error) { return outputOf("<()"), nil },
+	return &expand.Config{Env: s, NoUnset: s.failsOnUnset,
+		ReadDir2: func(string) ([]fs.DirEntry, error) {
+			s.hasGlobbed = true
+			return nil, nil
+		},
 		CmdSubst: func(w io.Writer, sub *syntax.CmdSubst) error {
-			out, status := s.subshell(func(s shell) (string, outcome) { return s.list(sub.Stmts) })
-			if s.status = status; isUnknown(out) {
+			out, status := s.subshell(func(s shell) (string, outcome) {
+				s.exitOnError = s.exitOnError && s.dialect != bash
+				s.isCondition = false
+				return s.list(sub.Stmts)
+			})
+			s.substituted = status
+			if s.dialect == bash {
+				s.status = status
+			}
+			if isUnknown(out) {
 				s.lastUnknown = unsetVariable.FindString(out)
 			}
 			_, err := io.WriteString(w, out)
@@ -164,8 +199,8 @@ func (s shell) checked(text string, err error) string {
 		s.refuseFor(errExpanded)
 	}
 	if err != nil {
-		s.refuse("its shell command is invalid or too complex to follow; check its quotes and line breaks",
-			"其 shell 命令无效或过于复杂，请检查引号和换行")
+		s.refuse("can't tell what its shell command does: it is invalid or too complex; check its quotes and line breaks",
+			"无法判断其 shell 命令的效果：它无效或过于复杂，请检查引号和换行")
 		return ""
 	}
 	return text
@@ -190,11 +225,23 @@ func computes(word *syntax.Word) (does bool) {
 	return does
 }
 
+// requireArithmetic applies requireNumbers to a word, but not to the commands in it.
+func (s shell) requireArithmetic(word *syntax.Word) {
+	syntax.Walk(word, func(n syntax.Node) bool {
+		if arithmetic, ok := n.(*syntax.ArithmExp); ok {
+			s.requireNumbers(arithmetic.X)
+		}
+		_, isCommand := n.(*syntax.CmdSubst)
+		return !isCommand
+	})
+}
+
 // expand returns the text of a word, as one of the library's functions expands it.
 func (s shell) expand(how func(*expand.Config, *syntax.Word) (string, error), word *syntax.Word) string {
 	if word == nil {
 		return ""
 	}
+	s.requireArithmetic(word)
 	s.lastUnknown = ""
 	text, err := how(s.config(), word)
 	if s.lastUnknown != "" && computes(word) {
@@ -206,7 +253,8 @@ func (s shell) expand(how func(*expand.Config, *syntax.Word) (string, error), wo
 func (s shell) fields(words ...*syntax.Word) (fields []string) {
 	s.lastUnset = ""
 	for _, word := range words {
-		s.lastUnknown = ""
+		s.requireArithmetic(word)
+		s.lastUnknown, s.hasGlobbed = "", false
 		start := len(fields)
 		for field, err := range expand.FieldsSeq(s.config(), word) {
 			if err != nil && s.lastUnknown != "" {
@@ -220,6 +268,9 @@ func (s shell) fields(words ...*syntax.Word) (fields []string) {
 		if s.lastUnknown != "" && (computes(word) || len(fields) == start) {
 			fields = append(fields[:start], s.lastUnknown)
 		}
+		if s.hasGlobbed && !oneOf(words[0].Lit(), "rm chown chmod chgrp") { // these take the pattern itself
+			fields = append(fields[:start], outputOf("glob"))
+		}
 	}
 	return fields
 }
@@ -228,6 +279,7 @@ func (s shell) arithmetic(expr syntax.ArithmExpr) outcome {
 	if expr == nil {
 		return succeeded
 	}
+	s.requireNumbers(expr)
 	before := s.snapshot()
 	s.lastUnknown = ""
 	n, err := expand.Arithm(s.config(), expr)
@@ -290,20 +342,24 @@ func (s shell) array(a *syntax.ArrayExpr) (value string) {
 
 // declare follows export, local, readonly and declare.
 func (s shell) declare(c *syntax.DeclClause) {
+	isLocal := oneOf(c.Variant.Value, "local declare")
+	if c.Variant.Value == "local" && !s.mayReturn {
+		s.unsupported("local")
+	}
 	for _, a := range c.Args {
 		if a.Name == nil { // a flag, or assignments that a command prints
 			for _, word := range s.fields(a.Value) {
 				if name, value, ok := strings.Cut(word, "="); ok && c.Variant.Value == "export" {
 					s.put(name, variable{value, true, true})
-				} else if !oneOf(word, "-a -r -i") {
+				} else if !oneOf(word, "-a -r") || s.dialect != bash {
 					s.unsupported(c.Variant.Value)
 				}
 			}
 			continue
 		}
 		name := a.Name.Value
-		if _, isHidden := s.shadowed[name]; c.Variant.Value == "local" && s.shadowed != nil && !isHidden {
-			if s.shadowed[name] = s.lookUp(name); a.Naked && !s.isDash {
+		if _, isHidden := s.shadowed[name]; isLocal && s.shadowed != nil && !isHidden {
+			if s.shadowed[name] = s.lookUp(name); a.Naked && s.dialect != dash {
 				s.put(name, variable{})
 			}
 		}
@@ -311,27 +367,39 @@ func (s shell) declare(c *syntax.DeclClause) {
 		if v := s.lookUp(name); c.Variant.Value == "export" {
 			s.put(name, variable{v.value, v.isSet, true})
 		}
+		if c.Variant.Value == "readonly" || c.Args[0].Name == nil && c.Args[0].Value.Lit() == "-r" && !s.mayReturn {
+			s.readOnly = append(slices.Clip(s.readOnly), name)
+		}
 	}
 }
 
 // readLine follows the command read.
 func (s shell) readLine(args []string) outcome {
-	names := operands(args)
-	line, _, _ := strings.Cut(s.stdin, "\n")
-	if len(names) == 0 || s.stdin == "" || strings.Trim(flagLetters(args), "ra") != "" {
+	names, flags := operands(args), flagLetters(args)
+	if len(names) == 0 || s.stdin == nil {
 		s.unsupported("read")
 		return unknown
 	}
-	if strings.Contains(flagLetters(args), "a") {
-		s.setVariable(names[0], itemMark+strings.Join(expand.ReadFields(s.config(), line, -1, true), itemMark))
-		return succeeded
+	line, rest, isWhole := strings.Cut(*s.stdin, "\n")
+	*s.stdin = rest
+	if strings.Contains(line, `\`) && !strings.Contains(flags, "r") {
+		s.unsupported(`read \`)
 	}
 	values := append(expand.ReadFields(s.config(), line, len(names), true), make([]string, len(names))...)
-	for i, name := range names {
-		if isUnknown(line) {
-			values[i] = unsetVariable.FindString(line)
-		}
-		s.setVariable(name, values[i])
+	if strings.Contains(flags, "a") {
+		s.requireDialect(bash, "read -a")
+		items := expand.ReadFields(s.config(), line, -1, true)
+		names, values = names[:1], []string{itemMark + strings.Join(items, itemMark)}
 	}
-	return succeeded
+	for i, name := range names {
+		s.setVariable(name, cmp.Or(unsetVariable.FindString(line), values[i]))
+	}
+	if commandOutput.MatchString(line) { // it may stand for any number of lines
+		if s.exitOnError && !s.isCondition {
+			s.requireSet(line)
+		}
+		*s.stdin = line
+		return unknown
+	}
+	return certainly(isWhole)
 }
