@@ -126,12 +126,18 @@ func (t *Twin) lacksReplicas(f Failure) []evidence.Finding {
 		Fix: textf("Run %d servers, and create the cluster with `--cluster-replicas 1`.", "请运行 %d 个服务器，并用 `--cluster-replicas 1` 创建集群。", 2*len(t.masters()))}}
 }
 
-func slowDNSCause() evidence.Finding {
+func (t *Twin) slowDNSCause() evidence.Finding {
+	fix := textf("Give the servers fixed IPs (ipv4_address), and monitor the master's IP.",
+		"为服务器指定固定的 IP（ipv4_address），并监控主节点的 IP。")
+	if t.origin.hasNoFixedIPs {
+		fix = textf("A swarm has no fixed IPs. Pin each server to a host, use the host's network, and monitor that host's IP.",
+			"Swarm 没有固定的 IP。请把每个服务器固定在一台主机上，使用主机网络，并监控该主机的 IP。")
+	}
 	return evidence.Finding{Kind: "slow-dns",
 		Text: textf("The sentinels look up the master's name, which Docker drops when its container dies. If your DNS takes %v to say so, "+
 			"each look-up blocks them, and they stay in TILT mode.",
 			"哨兵要解析主节点的主机名，而容器停止后 Docker 会删除这个名字。如果你的 DNS 要 %v 才返回结果，每次查询都会阻塞哨兵，使它们一直处于 TILT 模式。", SlowLookup),
-		Fix: textf("Give the servers fixed IPs (ipv4_address), and monitor the master's IP.", "为服务器指定固定的 IP（ipv4_address），并监控主节点的 IP。")}
+		Fix: fix}
 }
 
 // hasSnapshot reports whether a node relies on snapshots, and has saved one.

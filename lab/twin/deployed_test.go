@@ -82,3 +82,33 @@ func TestProposalsChangeTheUsersFiles(t *testing.T) {
 		})
 	}
 }
+
+func TestASwarmGetsNoAdviceThatItIgnores(t *testing.T) {
+	const stack = `services:
+  db: {image: 'redis:7.4', deploy: {endpoint_mode: dnsrr}}
+  copy: {image: 'redis:7.4', command: --replicaof db 6379, deploy: {endpoint_mode: dnsrr}}
+  watcher:
+    image: bitnami/redis-sentinel:7.4
+    environment: {REDIS_MASTER_HOST: db, REDIS_SENTINEL_QUORUM: 1, REDIS_SENTINEL_DOWN_AFTER_MILLISECONDS: 2000}
+`
+	testset.All.Only(t)
+	got := ""
+	for _, f := range whatIf(t, load(t, files{"compose.yaml": stack}, twin.Options{})).Failures {
+		for _, cause := range f.Causes {
+			got += cause.Fix.En
+		}
+	}
+	if strings.Contains(got, "ipv4_address") || !strings.Contains(got, "host's network") {
+		t.Errorf("fixes = %q, want the host's network as the fix, and no ipv4_address", got)
+	}
+}
+
+func TestReportNamesZonesThatCannotBeLabels(t *testing.T) {
+	for _, isAnonymous := range []bool{false, true} {
+		tw, err := build(sentinelFiles([]int{2}, nil, 0, ""), twin.Options{Zones: "上海 10.0.0.1", Anonymize: isAnonymous})
+		check(t, err)
+		if got := fmt.Sprint(tw.Assumptions); strings.Contains(got, `zone-1 stands for "上海"`) == isAnonymous {
+			t.Errorf("assumptions = %s, want the zone's name unless anonymous (%t)", got, isAnonymous)
+		}
+	}
+}

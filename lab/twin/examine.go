@@ -253,7 +253,7 @@ func (e *examiner) addFailures(r *Report, failures []Failure, more []trial) erro
 			f.FastDNS, f.SlowDNS = new(worstOf(fast).Outcome), new(worstOf(slow).Outcome)
 		}
 		if f.NeedsFastDNS() {
-			f.Causes = []evidence.Finding{slowDNSCause()}
+			f.Causes = []evidence.Finding{r.Twin.slowDNSCause()}
 		}
 		r.Twin.markUnmodelled(&f)
 		r.Failures = append(r.Failures, f)

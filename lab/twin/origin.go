@@ -37,6 +37,8 @@ type origin struct {
 	flaws      []Flaw
 	unmodelled []Unmodelled
 	intended   *Twin // if the master can't start: the twin that the files aim at, or nil if that is unclear
+
+	hasNoFixedIPs bool // as in deploy.Deployment
 }
 
 // twinOfFiles returns the twin of deployment files. It has no nodes if flaws keep a master from starting.
@@ -106,7 +108,7 @@ func (t *Twin) errNoNodes() error {
 
 // takeOrigin records the members' names, and the keys that bear on them.
 func (b *builder) takeOrigin() {
-	b.origin.processes = map[string]string{}
+	b.origin.processes, b.origin.hasNoFixedIPs = map[string]string{}, b.deployment.HasNoFixedIPs
 	for i, n := range b.Nodes {
 		b.origin.processes[n.ID] = b.members[i].Name
 	}

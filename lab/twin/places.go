@@ -123,6 +123,15 @@ func (b *builder) membersCalled(word string, hosts []string) (found []int) {
 	return found
 }
 
+// placeLabel returns the label of a host or zone. If its own name can't be the label, an assumption has both.
+func (b *builder) placeLabel(kind, name string) string {
+	label := b.label(kind, name)
+	if !b.Anonymize && !strings.EqualFold(label, name) {
+		b.assume(textf("%s stands for %q.", "%s 代表 %q。", label, name))
+	}
+	return label
+}
+
 func (b *builder) labelPlaces(hosts, zones []string, guessed []bool) error {
 	for i, n := range b.Nodes {
 		zone := zones[i]
@@ -136,7 +145,7 @@ func (b *builder) labelPlaces(hosts, zones []string, guessed []bool) error {
 			}
 		}
 		if hosts[i] != "" {
-			n.Host = b.label("host", hosts[i])
+			n.Host = b.placeLabel("host", hosts[i])
 		} else {
 			b.assume(textf("The host is unknown. Each of these nodes is assumed to have its own; --zones can say otherwise.",
 				"主机未知，假定这些节点各占一台主机；可用 --zones 指定。"), n.ID)
@@ -146,7 +155,7 @@ func (b *builder) labelPlaces(hosts, zones []string, guessed []bool) error {
 				"文件同名或在同一文件夹的服务器和哨兵，假定在同一台主机上。"), n.ID)
 		}
 		if zone != "" {
-			n.Zone = b.label("zone", zone)
+			n.Zone = b.placeLabel("zone", zone)
 		} else {
 			b.assume(textf("The zone is unknown, so no zone's failure affects these nodes; --zones can name it.",
 				"可用区未知，因此可用区故障不会影响这些节点；可用 --zones 指定。"), n.ID)

@@ -137,7 +137,7 @@ func upgrade(t *Twin) []evidence.Text {
 }
 
 func useFixedIPs(t *Twin) []evidence.Text {
-	if !t.DropsNames {
+	if !t.DropsNames || t.origin.hasNoFixedIPs {
 		return nil
 	}
 	t.DropsNames = false

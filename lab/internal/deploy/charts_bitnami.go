@@ -130,7 +130,7 @@ func (r *release) bitnamiCluster() {
 	port := r.count(r.product+".containerPorts."+r.product, 6379)
 	p.set("port", fmt.Sprint(port))
 	r.configure(p, r.product+".configmap", r.conf(r.product+".configmap", ""))
-	p.set("appendonly", asTyped(oneOf(r.text(r.product+".useAOFPersistence", "yes"), "yes true")))
+	p.set("appendonly", r.clusterAOF())
 	p.listen(port, password)
 	r.count(r.product+".containerPorts.bus", 16379)
 	nodes, replicas := r.count("cluster.nodes", 6), r.count("cluster.replicas", 1)
@@ -144,4 +144,19 @@ func (r *release) bitnamiCluster() {
 	r.formCluster(r.Processes, replicas)
 	r.assume("The image's start script, which updates the IPs in nodes.conf, is left out.",
 		"不模拟镜像中更新 nodes.conf 内 IP 的启动脚本。")
+}
+
+// clusterAOF returns the cluster chart's value for appendonly. Up to at least 11.4.1, the chart passes on `true` as it is.
+func (r *release) clusterAOF() string {
+	key := r.product + ".useAOFPersistence"
+	_, isUnquoted := r.values[key].(bool)
+	switch {
+	case isUnquoted && r.name == "redis-cluster" && r.isBefore(11, 4, 2):
+		r.checkRendered(key, true)
+	case isUnquoted:
+		r.notModelled(key, OnlyStart, say.Textf(
+			"Some versions of the chart start only if this value is \"yes\" or \"no\", in quotes.",
+			"某些版本的 chart 只有在该值是带引号的 \"yes\" 或 \"no\" 时才能启动。"))
+	}
+	return asTyped(oneOf(r.text(key, "yes"), "yes true"))
 }

@@ -41,11 +41,11 @@ func (r *release) redisHA() {
 
 func (r *release) haServer(im image, password string) *Process {
 	readiness := "synced"
-	if r.isBefore(4, 29) { // its probe only sent PING
+	if r.isBefore(4, 28, 1) { // its probe only sent PING
 		readiness = "ping"
 	}
 	p := r.template("redis", im, "persistentVolume", readiness)
-	if r.isBefore(4, 12) && (!r.isVendored || !strings.Contains(r.templates(), "readinessProbe")) {
+	if r.isBefore(4, 12, 2) && (!r.isVendored || !strings.Contains(r.templates(), "readinessProbe")) {
 		p.Platform["readiness"] = "none"
 	}
 	port := cmp.Or(r.count("redis.port", 6379), 6379) // 0 leaves only tlsPort

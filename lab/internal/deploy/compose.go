@@ -72,6 +72,7 @@ func (p *project) readFiles(files []string) bool {
 		})
 	}
 	p.isSwarm, p.editor = p.isStack(), p.change
+	p.HasNoFixedIPs = p.isSwarm
 	for _, s := range p.active(p.services) {
 		p.enter(s.Name)
 		if s.GetScale()+len(p.containers) > maxProcesses {

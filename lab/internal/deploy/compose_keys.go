@@ -140,8 +140,13 @@ func (c *container) checkStop(keys object) {
 			"Redis 等待从节点或保存数据时，可能被 Docker 强制终止。")
 	}
 	if c.missesSignals && !c.IsSentinel && !c.isDetached && c.get("appendonly") != "yes" {
-		c.unmodelledKey("entrypoint", RollingRestart, "Its script starts Redis without `exec`, so Redis gets no SIGTERM and is killed before it saves.",
-			"其脚本启动 Redis 时没有用 `exec`，Redis 收不到 SIGTERM，来不及保存就被强制终止。")
+		key := "entrypoint"
+		if c.entrypoint == nil {
+			key = "command"
+		}
+		c.unmodelledKey(key, RollingRestart,
+			"A shell starts Redis without `exec`, so Redis gets no SIGTERM and is killed before it saves.",
+			"shell 启动 Redis 时没有用 `exec`，Redis 收不到 SIGTERM，来不及保存就被强制终止。")
 	}
 }
 

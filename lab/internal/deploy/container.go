@@ -30,6 +30,7 @@ type container struct {
 	written             map[string]writtenFile
 	owned               []ownership
 	folders, removed    []string // by its commands
+	volumes             []string // that its Dockerfile declares
 	sources             []string // the user's files that it has read
 	probes              int      // how often its commands have asked the network
 	messages            int      // how often they may have printed to the standard error
@@ -49,7 +50,7 @@ type container struct {
 	isHost              bool   // it stands for the user's own shell, or for `docker exec`
 	isSetUp             bool   // by the entrypoint of Bitnami's image
 	isBalanced          bool   // another process reaches it through a swarm's virtual IP
-	missesSignals       bool   // the server is the child of a script
+	missesSignals       bool   // the server is the child of a shell
 	isDetached          bool   // the server runs in the background
 	isKeptAlive         bool   // by another command than the server
 	seenAs              string // the Docker host, if the container reaches the others through it
@@ -567,7 +568,9 @@ func (c *container) checkServer() {
 		file = c.confFile
 	}
 	m, _ := c.mountOf(file)
-	hasOwnVolume := isUnder(file, "/data") && !c.image.isBitnami && c.image.variant == ""
+	hasOwnVolume := slices.ContainsFunc(append(c.image.volumes(), c.volumes...), func(dir string) bool {
+		return isUnder(file, dir)
+	})
 	switch {
 	case c.hasFailed():
 	case m.isReadOnly || c.service.ReadOnly && m.kind == "" && !hasOwnVolume:

@@ -25,6 +25,8 @@ type Deployment struct {
 	Flaws       []Flaw
 	Unmodelled  []Unmodelled
 
+	HasNoFixedIPs bool // the platform ignores ipv4_address, as a swarm does
+
 	// Refusal names a file that decides what can't be known, such as a start script, and gives the collect command. There are no
 	// Processes then. Replies of the running nodes make up for it.
 	Refusal error

@@ -92,6 +92,7 @@ func (c *container) instruct(verb, flags, rest, dir string) bool {
 		c.folders = append(c.folders, c.workdir)
 	case "VOLUME":
 		c.folders = append(c.folders, words...)
+		c.volumes = append(c.volumes, words...)
 	case "USER":
 		c.user = rest
 	case "ENV":

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 )
 
@@ -36,19 +37,27 @@ var (
 	// knownPublisher also finds the former stable repository, from which these charts came, and redis-ha's first maintainer.
 	knownPublisher = regexp.MustCompile(`(?i)bitnami|dandy|ssalaues|kubernetes-charts\.storage|charts\.helm\.sh/stable`)
 	chartMention   = regexp.MustCompile(`(?:bitnami\w*|dandy\w*)/((?:redis|valkey)(?:-cluster|-ha)?)(?:[^\w-]|$)`)
-	chartVersion   = regexp.MustCompile(`^[v^~= ]*(\d+)(?:\.(\d+))?`)
+	chartVersion   = regexp.MustCompile(`^[v^~= ]*(\d+)(?:\.(\d+))?(?:\.(\d+))?`)
 	argoMention    = regexp.MustCompile(`argo\w*/argo-cd|argoproj/argo-helm`)
 	argoName       = regexp.MustCompile(`(^|[./])argo-?cd\.?$`)
 )
 
 // isBefore reports whether the chart is known to be older than a version. A range such as 17.x stands for its newest version.
-func (c chart) isBefore(major, minor int) bool {
+func (c chart) isBefore(release ...int) bool {
 	m := chartVersion.FindStringSubmatch(c.version)
 	if m == nil {
 		return false
 	}
-	hasMinor := m[2] != "" && !strings.HasPrefix(c.version, "^")
-	return number(m[1]) < major || number(m[1]) == major && hasMinor && number(m[2]) < minor
+	parts := m[1:]
+	switch c.version[0] { // a range allows later releases
+	case '^':
+		parts = parts[:1]
+	case '~':
+		parts = parts[:2]
+	}
+	known := lists.Map(lists.Filter(parts, func(part string) bool { return part != "" }), number)
+	n := min(len(known), len(release))
+	return slices.Compare(known[:n], release[:n]) < 0
 }
 
 // publishedChart returns a chart, with a mark in its name if its source is none of the known publishers.

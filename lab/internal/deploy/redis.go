@@ -35,6 +35,14 @@ func (im image) isAlpine() bool {
 	return strings.Contains(im.ref, "alpine") || strings.Contains(im.ref, "busybox")
 }
 
+// volumes returns the folders that the image declares as a VOLUME. Valkey's images have had none since August 2025.
+func (im image) volumes() []string {
+	if im.product == "redis" && !im.isBitnami && im.variant == "" {
+		return []string{"/data"}
+	}
+	return nil
+}
+
 // isWithdrawn reports whether the image is among those that Bitnami took off Docker Hub in 2025. Only some kept the tag latest.
 func (im image) isWithdrawn() bool {
 	return im.isBitnami && dockerHub.MatchString(im.ref) && (cmp.Or(im.tag, "latest") != "latest" || im.variant == "cluster")

@@ -27,6 +27,7 @@ type shell struct {
 	isOnce      bool   // the commands don't run again at a restart
 	isUnsure    bool   // the commands may not run, or run many times
 	isExec      bool   // the command replaces the shell
+	hasParent   bool   // a shell above this one stays process 1
 	isCondition bool   // set -e doesn't apply
 	isInLoop    bool
 	mayBreak    bool // the loop is in the same function and process

@@ -152,7 +152,7 @@ func (s shell) interpreter(name string, args []string) (string, outcome) {
 			"其命令需要 `%s`，而镜像 %s 中没有该程序；请在 Dockerfile 中安装", name, s.image.ref)
 	}
 	return s.subshell(func(s shell) (string, outcome) {
-		s.scope = s.newShell().scope
+		s.scope, s.hasParent = s.newShell().scope, s.staysParent()
 		s.scriptFile, s.zero, s.dialect = "", name, dash
 		if name == "bash" {
 			s.dialect = bash
@@ -207,8 +207,14 @@ func (s shell) server(name string, args []string) (string, outcome) {
 		s.refuseUnset(s.lastUnset)
 	}
 	s.serve(args)
-	s.missesSignals = s.scriptFile != "" && !s.isExec
+	s.missesSignals = s.staysParent()
 	return "", succeeded
+}
+
+// staysParent reports whether a shell remains process 1 while a command runs. It passes no SIGTERM on.
+// Unlike bash and ash, Debian's dash doesn't let the last command of -c replace it.
+func (s shell) staysParent() bool {
+	return s.hasParent || !s.isExec && (s.scriptFile != "" || s.dialect == dash)
 }
 
 func flagsWithoutValue(args []string) (flags []string) {

@@ -40,7 +40,11 @@ func TestScriptsAreFollowed(t *testing.T) {
 			"OWN=x; export H=a; envsubst </etc/r/s.conf >/tmp/s; exec redis-sentinel /tmp/s"), "{m a 2}.*rejoin:first"},
 		{"colours", mounted(`echo -e "\033[1m" [INFO] *; exec redis-server`), "^2 proc"},
 		{"dos2unix", mounted(`printf 'hz=4\r\n' > /tmp/v; dos2unix /tmp/v; . /tmp/v; exec redis-server --hz $hz`), `\[hz 4\]`},
-		{"no exec", mounted("redis-server"), "unmodelled services.b.entrypoint"},
+		{"no exec", mounted("redis-server"), "unmodelled services.b.command"},
+		{"dash stays", script("redis-server"), "unmodelled services.b.command"},
+		{"dash above a script", built("redis:7.2", "", "exec redis-server\n-- compose.override.yml\n"+
+			"services: {b: {entrypoint: sh -c go.sh}}"), "unmodelled services.b.entrypoint"},
+		{"bash is replaced", server("command: bash -c redis-server"), "^2 proc\n!unmodelled"},
 		{"deletes data", mounted("rm -f /data/*.rdb; exec redis-server"), "unmodelled rm /data"},
 	})
 }
