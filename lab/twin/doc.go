@@ -16,8 +16,8 @@
 //
 //   - Compose: several named files merge as with -f. An override file, or the base file of an overlay, is added by itself.
 //     Variables come from .env, or else .env.example.
-//   - A container's shell script is interpreted, not run. It is refused if its result would depend on the run. Containers may
-//     read 64 MB, in 5,000 commands of up to 1 MB each.
+//   - A container's shell script is interpreted, not run. It is refused if it leaves the supported subset, or if its
+//     result would depend on the run. Containers may read 64 MB, in 5,000 commands of up to 1 MB each.
 //   - Deployment files can expand to at most 8 MB, 50,000 YAML values and 100 levels.
 //   - Without its --cluster create command, a cluster's verdict is "can't tell".
 //   - On a swarm, a service's name is a virtual IP address, unless endpoint_mode is dnsrr.
@@ -33,7 +33,7 @@
 //   - Dead nodes, broken links and failing saves stay as they are. A restart undoes what CONFIG SET has changed.
 //   - A node without a configuration gets that of another node, except for replica-priority and cluster-replica-no-failover.
 //   - Package evidence observes the twin. Any difference from the original in roles, links, counts, error states or findings
-//     gives "can't tell".
+//     gives "can't tell", and the failures in that shard get no outcome. A finding that the twin lacks counts for all shards.
 //   - A replica with other users or lower limits than its master also gives "can't tell", since only the real application would
 //     notice the difference. So does a server whose file disagrees with its running settings.
 //   - redislab up, play and explore start every node, without broken links, full disks or an impossible quorum, and warn about
@@ -58,5 +58,6 @@
 // # Output
 //
 // In JSON, lost is -1 if the writes can't be read back, and worst_case has the loss that --max-lost judges. A second run replaces
-// its own files in the folder of --out, so rename any that you have edited.
+// its own files in the folder of --out, so rename any that you have edited. If a failure has twin_differs, its figures
+// describe only the twin.
 package twin

@@ -41,7 +41,7 @@ type Report struct {
 	unlike []string // the IDs of the nodes whose shards were seen to differ from the original
 }
 
-// Findings returns the failures after which writes don't come back.
+// Findings returns the failures after which writes don't come back, except where the twin differs.
 func (r *Report) Findings() []Failure {
 	return lists.Filter(r.Failures, func(f Failure) bool { return !f.IsBack && !f.Differs })
 }
