@@ -130,7 +130,8 @@ func (t *Twin) slowDNSCause() evidence.Finding {
 	fix := textf("Give the servers fixed IPs (ipv4_address), and monitor the master's IP.",
 		"为服务器指定固定的 IP（ipv4_address），并监控主节点的 IP。")
 	if t.origin.hasNoFixedIPs {
-		fix = textf("A swarm has no fixed IPs. Pin each server to a host, use the host's network, and monitor that host's IP.",
+		fix = textf(
+			"A swarm has no fixed IPs. Pin each server to a host, use the host's network, and monitor that host's IP.",
 			"Swarm 没有固定的 IP。请把每个服务器固定在一台主机上，使用主机网络，并监控该主机的 IP。")
 	}
 	return evidence.Finding{Kind: "slow-dns",

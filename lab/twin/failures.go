@@ -50,7 +50,7 @@ type Failure struct {
 	File     string             `json:"scenario,omitempty"` // set by Report.Save
 
 	Unmodelled []string `json:"unmodelled,omitempty"`   // the keys because of which it is not judged
-	Differs    bool     `json:"twin_differs,omitempty"` // in a shard that it hits, so Outcome says nothing about the original
+	Differs    bool     `json:"twin_differs,omitempty"` // in a shard that it hits, so Outcome is only the twin's
 	Replaces   string   `json:"replaces,omitempty"`     // today's Target, if a proposal has renamed it
 
 	// If sentinels look up the name of a master that dies, both are played, and Outcome is the worse.

@@ -146,7 +146,7 @@ func (r *release) bitnamiCluster() {
 		"不模拟镜像中更新 nodes.conf 内 IP 的启动脚本。")
 }
 
-// clusterAOF returns the cluster chart's value for appendonly. Up to at least 11.4.1, the chart passes on `true` as it is.
+// clusterAOF returns the cluster chart's appendonly. Up to at least 11.4.1, the chart passes `true` on as it is.
 func (r *release) clusterAOF() string {
 	key := r.product + ".useAOFPersistence"
 	_, isUnquoted := r.values[key].(bool)

@@ -36,7 +36,8 @@ func TestKeysThatAreNotModelled(t *testing.T) {
 		{"capabilities", server("cap_drop: [ALL]"), "unmodelled services.b.cap_drop"},
 		{"check in a swarm", server("healthcheck: {test: x}, " + swarm), "unmodelled services.b.healthcheck"},
 		{"autoheal", server("healthcheck: {test: x}") + "\n  heal: {image: someone/autoheal}", "unmodelled services.b.healthcheck"},
-		{"host's sysctl", server("sysctls: {vm.overcommit_memory: 1}"), "^1 proc\nflaw b: .*vm.overcommit_memory\n^exits .b"},
+		{"host's sysctl", server("sysctls: {vm.overcommit_memory: 1}"),
+			"^1 proc\nflaw b: .*vm.overcommit_memory\n^exits .b"},
 	})
 }
 

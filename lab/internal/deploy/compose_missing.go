@@ -81,7 +81,8 @@ func (c *container) readConf(name string) string {
 		return c.readFile(name) // another container may write it into the mounted folder
 	case c.isInCheckout(file):
 		c.failToJoin(noFix,
-			"the checkout lacks the file mounted at %s, so Docker mounts an empty folder and Redis can't start as configured; add or generate it",
+			"the checkout lacks the file mounted at %s, so Docker mounts an empty folder "+
+				"and Redis can't start as configured; add or generate it",
 			"代码库里没有挂载到 %s 的文件，Docker 会挂载一个空目录，Redis 无法按配置启动；请添加或生成该文件", m.target)
 	default:
 		c.refuse("%s is missing. If the Docker host has it, add it to the input. If not, Docker mounts an empty folder and Redis can't start as configured",

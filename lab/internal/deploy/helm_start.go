@@ -82,7 +82,8 @@ func (r *release) checkSysctlContainer() {
 		deciding = deciding[len(deciding)-1:]
 	}
 	// Later versions of redis-ha give this container the security context of Redis, which has no privileges.
-	isPrivileged := r.name != "redis-ha" || r.isBefore(4, 20) || r.values["containerSecurityContext.privileged"] == true ||
+	isPrivileged := r.name != "redis-ha" || r.isBefore(4, 20) ||
+		r.values["containerSecurityContext.privileged"] == true ||
 		r.isVendored && strings.Contains(r.templates(), "privileged: true")
 	switch {
 	case !r.isSet(section+".mountHostSys") && slices.ContainsFunc(deciding, hostSysWrite.MatchString):

@@ -201,7 +201,8 @@ func (c *container) resolve(host, port string) *container {
 		c.refuse("%s leads to several containers", "%s 指向多个容器", addr)
 	case len(found) == 0 && c.isSwarm && c.isFixedIP(host):
 		c.failToJoin(noFix,
-			"a swarm ignores `ipv4_address`, so %s leads to no server; use the service's name, and `endpoint_mode: dnsrr`",
+			"a swarm ignores `ipv4_address`, so %s leads to no server; "+
+				"use the service's name, and `endpoint_mode: dnsrr`",
 			"Swarm 会忽略 `ipv4_address`，因此 %s 找不到服务器；请改用服务名，并设置 `endpoint_mode: dnsrr`", addr)
 	case len(found) == 0 && slices.Contains(c.service.ExtraHosts[host], "host-gateway") && c.services[host].Image != "":
 		c.failToJoin(noFix,
@@ -209,7 +210,8 @@ func (c *container) resolve(host, port string) *container {
 			"`extra_hosts` 把 %s 指向了 Docker 主机，但没有服务器在那里发布端口 %s；请删除这一项", host, port)
 	case len(found) == 0 && c.isKnown(host):
 		c.failToJoin(noFix,
-			"from this container, %s leads to no server; use the server's service name and inner port, on a shared network",
+			"from this container, %s leads to no server; "+
+				"use the server's service name and inner port, on a shared network",
 			"从该容器访问 %s 找不到服务器；请在同一网络中使用服务器的服务名和容器内端口", strings.TrimPrefix(addr, ipPrefix))
 	default:
 		c.unknownHost = host

@@ -18,7 +18,8 @@ const ipPrefix = "ip-of."
 
 // Commands that change nothing that matters, and commands that images may lack.
 const (
-	silentCommands = "true : umask ulimit sync clear tput sysctl addgroup adduser groupadd useradd usermod update-ca-certificates"
+	silentCommands = "true : umask ulimit sync clear tput sysctl addgroup adduser groupadd useradd usermod " +
+		"update-ca-certificates"
 	opaqueCommands = "date ls ps df free uname whoami which type stat ip ifconfig netstat ss pgrep pidof openssl redis-benchmark"
 	notInDebian    = "ping nc nslookup dig host envsubst"
 	notInAlpine    = "dig host envsubst"

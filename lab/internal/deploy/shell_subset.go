@@ -15,7 +15,7 @@ import (
 //
 //   - dialectFor has the syntax, and supportedFlags and the patterns below have the arguments of commands.
 //   - The commands are those that shell.call finds. It refuses any other by name.
-//   - A file may be in use by only one part of a command or pipeline that writes it, in a folder that is known to exist.
+//   - A command or pipeline that writes a file must not use it otherwise, and its folder must be known to exist.
 //
 // Anything else is refused by name, or yields a placeholder that is refused once Redis would get it.
 // TestShellAgreesWithRealOnes compares the subset with dash, bash and GNU sed. Extend its scripts with the subset.
@@ -95,7 +95,8 @@ func dialectFor(node syntax.Node) (dialect, string) {
 	case *syntax.ProcSubst:
 		return noShell, n.Op.String() + "…)"
 	}
-	return noShell, strings.ToLower(strings.TrimSuffix(strings.TrimPrefix(fmt.Sprintf("%T", node), "*syntax."), "Clause"))
+	kind := strings.TrimPrefix(fmt.Sprintf("%T", node), "*syntax.") // such as LetClause
+	return noShell, strings.ToLower(strings.TrimSuffix(kind, "Clause"))
 }
 
 func dialectForParameter(p *syntax.ParamExp) (dialect, string) {
@@ -155,8 +156,8 @@ var supportedFlags = map[string]string{
 const (
 	harmlessOptions = "l m v x xtrace E errtrace" // of set and of a new shell, beside those that takeOptions applies
 	grepFlags       = "qEFiovs"
-	imageFolders    = "/data /etc /home /mnt /opt /root /run /srv /tmp /usr/bin /usr/local/bin /usr/local/etc /usr/share " +
-		"/var/lib /var/log /var/run /var/tmp" // of the official images
+	imageFolders    = "/data /etc /home /mnt /opt /root /run /srv /tmp /usr/bin /usr/local/bin /usr/local/etc " +
+		"/usr/share /var/lib /var/log /var/run /var/tmp" // of the official images
 	comparisons = "= == != -eq -ne -lt -le -gt -ge"
 	unaryTests  = "-n -z -e -f -r -s -d -w -x -L -S -t" // those from -w on may go either way
 )
@@ -178,7 +179,7 @@ var (
 var errCRLF = say.Errorf("can't tell what a script with Windows line ends (CRLF) does; save it with LF",
 	"无法判断使用 Windows 换行符（CRLF）的脚本会做什么；请改用 LF 保存")
 
-// requireSubset refuses a script with syntax outside the subset. A shell may stop at such syntax even where it doesn't run.
+// requireSubset refuses a script with syntax outside the subset. A shell may reject it even in an unused branch.
 func (s shell) requireSubset(file *syntax.File) {
 	syntax.Walk(file, func(node syntax.Node) bool {
 		if node == nil || s.Refusal != nil {
@@ -203,7 +204,7 @@ func (s shell) requireDialect(least dialect, construct string) {
 	}
 }
 
-// requireFlags refuses the flags that supportedFlags lacks. It names only a flag's start, since the rest may be a password.
+// requireFlags refuses the flags that supportedFlags lacks. It names one letter, as the rest may be a password.
 func (s shell) requireFlags(name string, args []string) {
 	letters, isListed := supportedFlags[name]
 	for _, arg := range args {

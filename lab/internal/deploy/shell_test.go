@@ -39,7 +39,8 @@ func TestScriptsAreFollowed(t *testing.T) {
 		{"envsubst", built("redis:7.2", "sentinel resolve-hostnames yes\nsentinel monitor m$OWN ${H} 6379 $N",
 			"OWN=x; export H=a; envsubst </etc/r/s.conf >/tmp/s; exec redis-sentinel /tmp/s"), "{m a 2}.*rejoin:first"},
 		{"colours", mounted(`echo -e "\033[1m" [INFO] *; exec redis-server`), "^2 proc"},
-		{"dos2unix", mounted(`printf 'hz=4\r\n' > /tmp/v; dos2unix /tmp/v; . /tmp/v; exec redis-server --hz $hz`), `\[hz 4\]`},
+		{"dos2unix", mounted(`printf 'hz=4\r\n' > /tmp/v; dos2unix /tmp/v; . /tmp/v; exec redis-server --hz $hz`),
+			`\[hz 4\]`},
 		{"no exec", mounted("redis-server"), "unmodelled services.b.command"},
 		{"dash stays", script("redis-server"), "unmodelled services.b.command"},
 		{"dash above a script", built("redis:7.2", "", "exec redis-server\n-- compose.override.yml\n"+
@@ -68,7 +69,8 @@ func TestScriptsAreNotGuessed(t *testing.T) {
 		{"tool is missing", mounted("until nc -z a 6379; do sleep 1; done; exec redis-server"), "refused.*`nc`.*doesn't have"},
 		{"trap", mounted("trap 'redis-cli failover' TERM; redis-server & wait"), "refused.*redis-cli"},
 		{"recursion", mounted("f() { f; }; f"), "refused.*100 levels"},
-		{"empties its input", mounted("echo hz 1 > r; sed s/1/2/ r > r; exec redis-server r"), "refused.*/data/r.*empties"},
+		{"empties its input", mounted("echo hz 1 > r; sed s/1/2/ r > r; exec redis-server r"),
+			"refused.*/data/r.*empties"},
 		{"bash's syntax", script("f() { a=(1); }; exec redis-server"), "refused.*`NAME=\\(…\\)` does in dash"},
 		{"pipefail", script("set -eo pipefail; exec redis-server"), "refused.*pipefail. does in dash"},
 		{"other syntax", mounted("\nlet n=1; exec redis-server"), "refused.*go.sh:2: can't tell what `let`"},
@@ -77,7 +79,8 @@ func TestScriptsAreNotGuessed(t *testing.T) {
 		{"pattern", mounted("exec redis-server --bind *"), "refused.*`glob`"},
 		{"no folder", mounted("echo hz 1 > /etc/redis/r; exec redis-server /etc/redis/r"), "refused.*/etc/redis exists"},
 		{"CRLF", mounted("exec redis-server\r"), "refused.*CRLF"},
-		{"lost backslash", server(`command: 'sh -c "printf ''hz 1\nport 2'' > r; redis-server r"'`), "refused.*backslash"},
+		{"lost backslash", server(`command: 'sh -c "printf ''hz 1\nport 2'' > r; redis-server r"'`),
+			"refused.*backslash"},
 		{"sed on a mount", server("command: sh -c 'sed -i s/1/2/ /r; redis-server /r', volumes: ['./r:/r']") + "\n-- r\nhz 1", "refused.*is a mount"},
 	})
 }

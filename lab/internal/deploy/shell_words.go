@@ -199,7 +199,7 @@ func (s shell) checked(text string, err error) string {
 		s.refuseFor(errExpanded)
 	}
 	if err != nil {
-		s.refuse("can't tell what its shell command does: it is invalid or too complex; check its quotes and line breaks",
+		s.refuse("can't tell what its shell command does: it is invalid or too complex; check quotes and line breaks",
 			"无法判断其 shell 命令的效果：它无效或过于复杂，请检查引号和换行")
 		return ""
 	}

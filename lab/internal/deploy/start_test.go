@@ -84,13 +84,15 @@ func TestVolumesOfImages(t *testing.T) {
 	const valkey = master + "\n  b: {image: 'valkey/valkey:8.1'}"
 	check(t, ".", []testCase{
 		{"Valkey has none", valkey, "^a: .*disk:kept\n^b: .*disk:emptydir"},
-		{"declared", master + "\n  b: {build: .}\n-- Dockerfile\nFROM valkey/valkey:8.1\nVOLUME /data", "^b: .*disk:kept"},
+		{"declared", master + "\n  b: {build: .}\n-- Dockerfile\nFROM valkey/valkey:8.1\nVOLUME /data",
+			"^b: .*disk:kept"},
 	})
 }
 
 func TestReleasesOfCharts(t *testing.T) {
 	installed := func(chart, version, values string) string {
-		return "-- values.yaml\n" + values + "\n-- Makefile\nup:\n\thelm install x " + chart + " -f values.yaml --version " + version
+		return "-- values.yaml\n" + values +
+			"\n-- Makefile\nup:\n\thelm install x " + chart + " -f values.yaml --version " + version
 	}
 	cluster := func(version, value string) string {
 		return installed("bitnami/redis-cluster", version, "redis: {useAOFPersistence: "+value+"}")
@@ -105,7 +107,8 @@ func TestReleasesOfCharts(t *testing.T) {
 		{"later", cluster("11.4.2", "yes"), "^6 proc\n^start redis.useAOFPersistence"},
 		{"range", cluster("~11.4.0", "yes"), "^6 proc"},
 		{"no probe", ha("4.12.1", ""), "server-0: .*readiness:none"},
-		{"PING", ha("4.28.0", "redis: {readinessProbe: {initialDelaySeconds: 1}}"), "server-0: .*readiness:ping.*\\[port 6379"},
+		{"PING", ha("4.28.0", "redis: {readinessProbe: {initialDelaySeconds: 1}}"),
+			"server-0: .*readiness:ping.*\\[port 6379"},
 		{"role", ha("4.28.1", "redis: {readinessProbe: {initialDelaySeconds: 1}}"), "!readiness:ping.*\\[port 6379"},
 		{"privileged", ha("4.19.0", tuning), "^start sysctlImage.command"},
 		{"unprivileged", ha("4.20.0", tuning), "^unmodelled sysctlImage.command"},
