@@ -12,7 +12,8 @@
 //
 // Readers cut the input into sources: one process's log, one configuration file, or one node's replies. They work out which sources and
 // addresses are the same node, and put the logs on one clock. One reducer makes the state of that, and the table in rules.go judges
-// the state.
+// the state. Fresh replies also get a state of their own, the present, which no log or file can change. If there is one,
+// its findings stand, and history.go decides what the others may add.
 //
 // The manual is lab/EXPLAIN.md. The following sections have the details that it leaves out.
 //
@@ -37,6 +38,8 @@
 //
 // # Limits
 //
+//   - Without sentinels or a cluster, only the master lists a replica. So the log of an unlisted server gives "can't
+//     tell" for a day, unless it ends with a shutdown.
 //   - The loss of a data set keeps the tense "now" for a day.
 //   - A warning that no rule knows prevents a pass, unless a later reply shows that all is well.
 //   - When a frozen master rejoins, the sentinels' queued messages look like lost writes. The verdict is then "can't tell".

@@ -217,8 +217,8 @@ func (o *operator) follow(kind string) (erases string) {
 			if strings.Contains(s.Text.En+s.Text.Zh+s.Erases.En+s.Erases.Zh, "%!") {
 				o.Errorf("bad format in %#v", s)
 			}
-			if strings.HasPrefix(s.Command, "redislab collect") && o.logsOnly {
-				o.logsOnly = false
+			if strings.HasPrefix(s.Command, "redislab collect") && (o.logsOnly || o.paste != "") {
+				o.logsOnly, o.paste = false, ""
 				return o.follow(kind)
 			}
 			erases += s.Erases.En
