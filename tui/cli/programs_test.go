@@ -34,7 +34,9 @@ func checkMarks(t *testing.T, dir, want string) {
 	var got []string
 	for _, e := range entries {
 		mark, _ := product.ReadMark(filepath.Join(dir, e.Name()))
-		got = append(got, e.Name()+"="+mark.Speaks)
+		if filepath.Ext(e.Name()) != ".conf" { // package programs tests the samples
+			got = append(got, e.Name()+"="+mark.Speaks)
+		}
 	}
 	if !slices.Equal(got, strings.Fields(want)) {
 		t.Errorf("the folder has %v, want %s", got, want)
