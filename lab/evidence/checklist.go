@@ -57,7 +57,8 @@ func (st *state) gapInReplies() Text {
 	return st.present.gapInSources(replySource, noReplyWords)
 }
 
-// gapInSources names the members that have no source of a kind. Once nodes have replied, only the nodes that they list count.
+// gapInSources names the members that have no source of a kind. Once nodes have replied, only the nodes that they list
+// count.
 func (st *state) gapInSources(kind sourceKind, words Text) Text {
 	members := st.members()
 	if st.present != nil {

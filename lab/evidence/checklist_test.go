@@ -23,7 +23,7 @@ func TestPassNamesWhatWasNotChecked(t *testing.T) {
 				open = append(open, string(c.ID))
 			}
 		}
-		if got := strings.Join(open, " "); !strings.HasPrefix(got, want) || want == "" && got != "" || r.Verdict != verdict.Passed {
+		if got := strings.Join(open, " "); got != want || r.Verdict != verdict.Passed {
 			t.Errorf("%v without the checks %q, want a pass without %q", r.Verdict, got, want)
 		}
 	}

@@ -77,7 +77,8 @@ func TestGoodVerdictNeedsEvidence(t *testing.T) {
 
 func TestGoodVerdictSaysWhatItCovers(t *testing.T) {
 	const want = "The failover at 10:00:50 worked; nothing is known after 10:00:50."
-	if s := explain(t, files{"f": switched}).Summary; s.Happened.En != want || !strings.HasPrefix(s.Master.En, "10.0.0.2:6379") {
+	s := explain(t, files{"f": switched}).Summary
+	if s.Happened.En != want || !strings.HasPrefix(s.Master.En, "10.0.0.2:6379") {
 		t.Errorf("summary %+v, want the new master and %q", s, want)
 	}
 }

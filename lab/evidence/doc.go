@@ -12,8 +12,8 @@
 //
 // Readers cut the input into sources: one process's log, one configuration file, or one node's replies. They work out which sources and
 // addresses are the same node, and put the logs on one clock. One reducer makes the state of that, and the table in rules.go judges
-// the state. Fresh replies also get a state of their own, the present, which no log or file can change. If there is one,
-// its findings stand, and history.go decides what the others may add.
+// the state. Fresh replies also get a state of their own, the present, which no log or file can change. If there is
+// one, its findings stand, and history.go decides what the others may add.
 //
 // The manual is lab/EXPLAIN.md. The following sections have the details that it leaves out.
 //

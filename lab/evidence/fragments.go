@@ -12,7 +12,8 @@ func (st *state) isFragment() bool {
 }
 
 var collectFirstStep = Step{
-	Text: Text{"Run `redislab collect redis://HOST:PORT` before you change anything, and explain its folder with the logs.",
+	Text: Text{
+		"Run `redislab collect redis://HOST:PORT` before you change anything, and explain its folder with the logs.",
 		"改动之前，请先运行 `redislab collect redis://HOST:PORT`，再把它生成的文件夹和日志一起分析。"},
 	Command: "redislab collect redis://HOST:PORT --out prod",
 }

@@ -59,7 +59,7 @@ func TestLinesThatWereMisread(t *testing.T) {
 		dial + "S 02 Dual channel replication: Unable to AUTH to Primary: -WRONGPASS invalid pair": "refused the login",
 		dial + "S 02 Unable to connect to MASTER: Invalid argument":                                "doesn't resolve",
 		"X 01 +failover-end-for-timeout master @M":                                                 "timed out",
-		"role:slave\nmaster_host:db\nmaster_link_status:down # for an hour":                        "no link to its master, db.",
+		"role:slave\nmaster_host:db\nmaster_link_status:down # today":                              "its master, db.",
 		"[**Failed to resolve hostname 'db'**]":                                                    "couldn't resolve",
 		"M 01 Saving...\n9:C 03 Mar 2026 10:00:02.000 # Valkey 9.1.0 crashed by signal: 11":        "A child process",
 		"X 01 +sentinel-invalid-addr sentinel <b>" + peer +

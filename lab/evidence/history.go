@@ -46,7 +46,8 @@ func (st *state) addHistory(now, whole judgement) judgement {
 }
 
 // confirm returns the current findings of the present, and those of all evidence that are not among them. If a log
-// knows more about one, such as its reason, the log gives the words. The tense and the effect stay those of the present.
+// knows more about one, such as its reason, the log gives the words. The tense and the effect stay those of the
+// present.
 func (p *present) confirm(now, whole []Finding) (confirmed, others []Finding) {
 	confirmed, others = []Finding{}, slices.Clone(whole)
 	for _, f := range now {

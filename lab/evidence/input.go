@@ -207,7 +207,8 @@ func (in *Input) Add(name string, r io.Reader) error {
 }
 
 func (in *Input) newFileReader(name string) *fileReader {
-	return &fileReader{in: in, file: File{Name: stripControls(name)}, logs: map[logKey]*source{}, latest: map[string]*source{}}
+	return &fileReader{in: in, file: File{Name: stripControls(name)},
+		logs: map[logKey]*source{}, latest: map[string]*source{}}
 }
 
 // countingReader ends when the input is too large, and keeps returning its first error.

@@ -35,8 +35,8 @@ func (st *state) listedNodes() map[*Node]bool {
 }
 
 // forgetUnlisted marks the nodes that only logs and files know, where collect has the deployment's own list of its members.
-// Sentinels and a cluster remember a dead node until somebody removes it. A master alone doesn't, so there a recent log must
-// show that its server has ended.
+// Sentinels and a cluster remember a dead node until somebody removes it. A master alone doesn't, so there a recent
+// log must show that its server has ended.
 func (r *reducer) forgetUnlisted() {
 	collected, ok := r.lastReplyTime(true)
 	listed := r.listedNodes()
@@ -64,7 +64,8 @@ func (r *reducer) forgetUnlisted() {
 		isOfOthers := len(n.groups)+len(n.watches) > 0 && !slices.ContainsFunc(n.groups, func(name string) bool { return names[name] }) &&
 			!slices.ContainsFunc(n.sortedWatches(), func(w *watch) bool { return names[w.name] })
 		age := collected.Add(r.zoneMin).Sub(log.last)
-		isPlainServer := !hasList && !r.isCluster && !n.isSentinel && log.node != nil // only a master lists it, while it is linked
+		// Without sentinels or a cluster, only a master lists a replica, and only while it is linked.
+		isPlainServer := !hasList && !r.isCluster && !n.isSentinel && log.node != nil
 		isRecent := !r.isCluster && !isOfOthers && age <= day
 		mayRun := n.mayRunAsMaster() || isPlainServer && n.now().ended == "" && !n.isTrying()
 		switch {

@@ -20,7 +20,7 @@ import (
 	"redislab/node/testset"
 )
 
-var presentSeeds = flag.Int("present-seeds", testset.Count(2, 10), "how often each recorded deployment's logs are changed")
+var presentSeeds = flag.Int("present-seeds", testset.Count(2, 10), "how often each deployment's logs are changed")
 
 // recordedDeployment is a deployment of Redis 7.0 or Valkey 9.1 with a past. Its answers are model-labelled.
 type recordedDeployment struct {

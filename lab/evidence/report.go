@@ -221,11 +221,13 @@ type Finding struct {
 	Fix      Text      `json:"fix" anonymize:"no"`
 	Lesson   string    `json:"lesson,omitempty" anonymize:"no"` // the ID of the lesson that teaches it
 
-	Nodes  []string `json:"nodes,omitempty"`                // that it is about, each by its address if that is known. With Kind, the first identifies it
-	Steps  []Step   `json:"steps,omitempty"`                // what to do now, in order
-	Cause  string   `json:"cause,omitempty" anonymize:"no"` // of a symptom: the Kind of the last finding before it that has no Cause
-	IsOver bool     `json:"over,omitempty"`                 // it is past, and it lost no data
-	IsOpen bool     `json:"open,omitempty"`                 // of an unknown: it rules out a good verdict
+	// Nodes are those that it is about, each by its address if that is known. Kind and the first of them identify it.
+	Nodes []string `json:"nodes,omitempty"`
+
+	Steps  []Step `json:"steps,omitempty"`                // what to do now, in order
+	Cause  string `json:"cause,omitempty" anonymize:"no"` // of a symptom: the Kind of the last finding before it that has no Cause
+	IsOver bool   `json:"over,omitempty"`                 // it is past, and it lost no data
+	IsOpen bool   `json:"open,omitempty"`                 // of an unknown: it rules out a good verdict
 
 	rule    *rule
 	order   int   // of the rule in its table

@@ -20,9 +20,9 @@ import (
 //	}
 //
 // Then add a row to TestTenses, or to lived for a rule about several nodes.
-var rules = slices.Concat(observedRules, setupRules, failoverRules, sentinelRules, clusterRules, serverRules, processRules, dataRules,
-	linkRules, roleRules, readinessRules, withTopic(ofFiles, loginRules, driftRules), clientRules, connectionRules,
-	gapRules, withTopic(ofInput, inputRules), checklistRules)
+var rules = slices.Concat(observedRules, setupRules, failoverRules, sentinelRules, clusterRules, serverRules,
+	processRules, dataRules, linkRules, roleRules, readinessRules, withTopic(ofFiles, loginRules, driftRules),
+	clientRules, connectionRules, gapRules, withTopic(ofInput, inputRules), checklistRules)
 
 // topic is what a rule speaks of. Fresh replies can refute only what it says about the nodes.
 type topic int

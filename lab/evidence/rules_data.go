@@ -79,7 +79,8 @@ var dataRules = []rule{{
 }, {
 	kind: "stale-promotion", standing: question, tense: Now, later: pastOnceReplied, effect: mayLoseData,
 	test: inPromotion(mayNeverHaveSynced),
-	words: Text{"%s became the master, and its rotated logs show no sync since it started. Unless one is missing, it lacked data.",
+	words: Text{
+		"%s became the master, and its rotated logs show no sync since it started. Unless one is missing, it lacked data.",
 		"%s 成了主节点，而它轮转的日志里看不到启动以来有过同步。除非缺了某份日志，否则它当时缺少数据。"},
 	advice: stalePromotionAdvice,
 }, {
@@ -329,7 +330,10 @@ func (n *Node) mayHaveDiverged() bool {
 // hasCountedAll reports whether a node's command statistics cover all its data: it began empty, and never loaded a snapshot with keys.
 func (n *Node) hasCountedAll() bool {
 	s := n.now()
-	if !s.reply.isCollected || s.reply.calls("calls", "config|resetstat") > 0 || n.reply().get("rdb_last_load_keys_loaded") > 0 {
+	if !s.reply.isCollected || s.reply.calls("calls", "config|resetstat") > 0 {
+		return false
+	}
+	if n.reply().get("rdb_last_load_keys_loaded") > 0 { // its log may be cut before that load
 		return false
 	}
 	if s.run == nil || s.run.start == nil {

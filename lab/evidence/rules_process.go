@@ -110,9 +110,11 @@ var processRules = []rule{{
 }, {
 	kind: kindChildCrash, tense: Now, later: pastOnceRecovered,
 	test: inLog{endLines: []string{savedLine, "Background AOF rewrite finished successfully"}},
-	words: Text{"A child process of %s crashed while it wrote a snapshot or an append-only file. That doesn't end the server.",
+	words: Text{
+		"A child process of %s crashed while it wrote a snapshot or an append-only file. That doesn't end the server.",
 		"%s 的子进程在写快照或 AOF 文件时崩溃了。这不会让服务器退出。"},
-	advice: advice{text: Text{"Check `INFO persistence`, and read the bug report in the log. A restart loses what isn't saved.",
+	advice: advice{text: Text{
+		"Check `INFO persistence`, and read the bug report in the log. A restart loses what isn't saved.",
 		"请查看 `INFO persistence`，并阅读日志里的错误报告。重启会丢失尚未保存的数据。"}},
 	explains: "save-failed aof-failed client-misconf",
 }, {

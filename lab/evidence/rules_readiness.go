@@ -23,7 +23,8 @@ var readinessRules = []rule{{
 }, {
 	kind: "older-replica", tense: Latent,
 	test: inEach(olderReplica),
-	words: Text{"%s runs %s, and can't load a snapshot from the version of its master, %s. Its next full resync will fail.",
+	words: Text{
+		"%s runs %s, and can't load a snapshot from the version of its master, %s. Its next full resync will fail.",
 		"%s 运行的是 %s，无法加载其主节点的版本 %s 写出的快照。它的下一次全量同步会失败。"},
 	advice: advice{lesson: "versions/upgrade", text: Text{
 		"Upgrade that replica to its master's product and version. Upgrades begin with the replicas.",
@@ -226,8 +227,8 @@ func (n *Node) hasSetting(names ...string) bool {
 	return ok
 }
 
-// forgetfulMaster finds a master without persistence whose data is meant to last: its replicas have persistence, or it has one on
-// another host and isn't a cache. A deployment on a single host is taken for a test.
+// forgetfulMaster finds a master without persistence whose data is meant to last: its replicas have persistence, or it
+// has one on another host and isn't a cache. A deployment on a single host is taken for a test.
 func forgetfulMaster(st *state, n *Node) (match, bool) {
 	s, replicas := n.reply(), st.replicasOf(n)
 	if s.source == nil || !s.isMaster() || !s.keepsNothing() || n.keys() <= 0 {
@@ -236,7 +237,8 @@ func forgetfulMaster(st *state, n *Node) (match, bool) {
 	hasKeeper := slices.ContainsFunc(replicas, func(o *Node) bool { return o.now().reply != nil && !o.reply().keepsNothing() })
 	hasCopy := slices.ContainsFunc(replicas, func(o *Node) bool { return o.Host != n.Host && !isLoopback(o.String()) })
 	isCache := strings.HasPrefix(s.info["maxmemory_policy"], "allkeys") && s.get("maxmemory") > 0 || s.part("db0", "expires") == n.keys()
-	return saying(n).about(n).quoting(s.quotes("save aof_enabled db0")...), hasKeeper || hasCopy && !isCache && st.service == ""
+	isMeantToLast := hasKeeper || hasCopy && !isCache && st.service == ""
+	return saying(n).about(n).quoting(s.quotes("save aof_enabled db0")...), isMeantToLast
 }
 
 // sentinelCommands are those without which a sentinel can't promote a replica.

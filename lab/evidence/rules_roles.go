@@ -96,16 +96,19 @@ var roleRules = []rule{{
 }, {
 	kind: "stray-master", standing: question, tense: Now, effect: mayLoseData, unless: found("two-masters"),
 	test: inState(undemotedMasters),
-	words: Text{"%s was promoted while its master %s ran, and no log shows that master step down. That may be a split brain.",
+	words: Text{
+		"%s was promoted while its master %s ran, and no log shows that master step down. That may be a split brain.",
 		"%s 被提升时，它的主节点 %s 仍在运行，日志里也看不到该主节点降级。这可能是脑裂。"},
-	advice: advice{lesson: "sentinel/lost-writes", text: Text{"Run `redislab collect` on both nodes, and explain both folders.",
+	advice: advice{lesson: "sentinel/lost-writes", text: Text{
+		"Run `redislab collect` on both nodes, and explain both folders.",
 		"请对两个节点分别运行 `redislab collect`，再一起分析这两个文件夹。"}},
 }, {
 	kind: "node-down", standing: question, tense: Now,
 	test: inState(func(st *state) []match { return st.strays(view.Replica) }),
 	words: Text{"By its log, %s is a replica and wasn't shut down, but no master lists it.",
 		"按它的日志，%s 是从节点，也没有正常关闭，但没有主节点列出它。"},
-	advice: advice{lesson: "operations/health", text: Text{"Check whether it should still run. If it is retired, leave its log out.",
+	advice: advice{lesson: "operations/health", text: Text{
+		"Check whether it should still run. If it is retired, leave its log out.",
 		"请确认它是否仍应运行。如果它已退役，请不要提供它的日志。"}},
 }, {
 	kind: "node-down", tense: Now, unless: found("failed-node"),
@@ -241,8 +244,8 @@ func (st *state) isNamedMaster(n *Node) bool {
 	return slices.ContainsFunc(n.sentinels, func(w *watch) bool { return w.master == n && w.isFrom(replySource) && w.addrSource.isCollected })
 }
 
-// rivalOf returns the master of which a master should be a replica: that one has continued its data, it has restarted and forgotten
-// its master, or sentinels list it as a replica. It returns nil if there is none.
+// rivalOf returns the master of which a master should be a replica: that one has continued its data, it has restarted
+// and forgotten its master, or sentinels list it as a replica. It returns nil if there is none.
 func (st *state) rivalOf(n *Node) (keep *Node) {
 	s := n.now()
 	if !st.repliedAsMaster(n) || !s.reply.isCollected {

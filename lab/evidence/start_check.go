@@ -190,7 +190,8 @@ func (h Host) refusedLine(f *ConfigFile) (Quote, Text) {
 	reason := textf("%s", "%s", strings.TrimRight(quotable(refusal), "."))
 	switch {
 	case strings.HasPrefix(f.Lines[line-1], byteOrderMark):
-		return q, textf("it begins with a byte order mark (BOM), which Redis takes for a part of line 1: save it as plain UTF-8",
+		return q, textf(
+			"it begins with a byte order mark (BOM), which Redis takes for a part of line 1: save it as plain UTF-8",
 			"它以字节顺序标记（BOM）开头，Redis 会把该标记当成第 1 行的一部分：请另存为不带 BOM 的 UTF-8")
 	case strings.Contains(q.Text, " #"):
 		reason = textf("a comment needs a line of its own", "注释必须单独成行")
@@ -250,8 +251,8 @@ func (h Host) foreignBind(f *ConfigFile) (Quote, Text) {
 	return Quote{}, Text{}
 }
 
-// othersThan returns the servers that run with another known file. It returns none if f is in use, or may take the value of
-// a directive from elsewhere.
+// othersThan returns the servers that run with another known file. It returns none if f is in use, or may take the
+// value of a directive from elsewhere.
 func (h Host) othersThan(f *ConfigFile, directive string) []RunningServer {
 	mayBeIncluded := f.directives["include"].Quote.Line > f.directives[directive].Quote.Line // the last line counts
 	if mayBeIncluded || slices.ContainsFunc(h.Servers, func(s RunningServer) bool { return s.Uses(f) }) {

@@ -268,9 +268,11 @@ func TestAdviceFitsTheInput(t *testing.T) {
 		"memory on all servers": {deployment{servers: []string{full, full}, quorum: 2}.files(), "-h 10.0.0.2 -p 6379 CONFIG SET maxmemory", "%!"},
 		"a full server":         {files{"app": "ERR max number of clients reached"}, "ss -Htn", "CLIENT LIST"},
 		"a busy function":       {files{"app": "BUSY Redis is busy running a script. You can only call FUNCTION KILL or SHUTDOWN NOSAVE."}, "FUNCTION KILL", "SCRIPT KILL"},
-		"an open slot":          {files{"c": "[WARNING] Node 10.0.0.4:6379 has slots in importing state 812."}, "redislab collect", "--cluster fix"},
-		"a node on loopback":    {files{"n.txt": evidence.CollectedHeader + "\n127.0.0.1:6412> INFO\nrole:master\n" + full}, "-h 127.0.0.1 -p 6412", "HOST"},
-		"the roles are known":   {with(healthy().files(), "app", readOnly), "compare the client's address", "ROLE"},
+		"an open slot": {files{"c": "[WARNING] Node 10.0.0.4:6379 has slots in importing state 812."},
+			"redislab collect", "--cluster fix"},
+		"a node on loopback": {files{"n.txt": evidence.CollectedHeader + "\n127.0.0.1:6412> INFO\nrole:master\n" + full},
+			"-h 127.0.0.1 -p 6412", "HOST"},
+		"the roles are known": {with(healthy().files(), "app", readOnly), "compare the client's address", "ROLE"},
 	} {
 		var got string
 		for _, f := range explain(t, c.input).Findings {

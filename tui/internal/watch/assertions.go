@@ -56,7 +56,8 @@ func (w *Watcher) verify(g *group, now time.Time) {
 		c, p := goal.reached(g), g.proofs[goal.id]
 		p.isCurrent = p.isCurrent && c.seen.En != "" && c.at.Equal(p.at)
 		hasChanged := c.seen != p.seen // it still holds, as with one more replica, so it stays reached meanwhile
-		isDue := c.seen.En != "" && !p.isRunning && (!p.isCurrent || hasChanged || !p.result.OK && now.Sub(p.ranAt) > retryInterval)
+		mayRetry := !p.result.OK && now.Sub(p.ranAt) > retryInterval
+		isDue := c.seen.En != "" && !p.isRunning && (!p.isCurrent || hasChanged || mayRetry)
 		p.isRunning = p.isRunning || isDue
 		if g.proofs[goal.id] = p; isDue {
 			w.running.Go(func() {

@@ -209,7 +209,8 @@ func (r *fileReader) readConfigs(s localState) {
 		e := r.configs[path]
 		if e == nil || !e.info.ModTime().Equal(info.ModTime()) || e.info.Size() != info.Size() {
 			text, _ := textfile.ReadBytes(path, maxConfigBytes) // what we can't read is no file of Redis
-			e = &configEntry{info, evidence.ParseConfigFile(path, info.ModTime(), string(text)), programs.IsSample(path, string(text))}
+			e = &configEntry{info, evidence.ParseConfigFile(path, info.ModTime(), string(text)),
+				programs.IsSample(path, string(text))}
 		}
 		configs[path] = e
 	}

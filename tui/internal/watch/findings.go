@@ -111,7 +111,9 @@ func (l *ledger) take(g *group, v verdict) {
 
 // indexOfSame prefers the finding whose first node is the problem's too.
 func indexOfSame(findings []*finding, p Problem) int {
-	i := slices.IndexFunc(findings, func(f *finding) bool { return f.continues(p) && cmp.Or(f.Nodes...) == cmp.Or(p.Nodes...) })
+	i := slices.IndexFunc(findings, func(f *finding) bool {
+		return f.continues(p) && cmp.Or(f.Nodes...) == cmp.Or(p.Nodes...)
+	})
 	if i < 0 {
 		i = slices.IndexFunc(findings, func(f *finding) bool { return f.continues(p) })
 	}
@@ -149,11 +151,11 @@ func (f *finding) whyEnded(v verdict) Reason {
 // mayDoWithout reports whether the replies can refute a finding although one of its witnesses is missing: it neither
 // quotes that node nor is about it, and the nodes that it is about have replied.
 func (f *finding) mayDoWithout(n *node, v verdict) bool {
-	hasReplied := func(addr string) bool {
-		return slices.ContainsFunc(v.witnesses, func(w *node) bool { return w.isAt(addr) })
+	isMissing := func(addr string) bool {
+		return !slices.ContainsFunc(v.witnesses, func(w *node) bool { return w.isAt(addr) })
 	}
 	basis := slices.Concat(f.Nodes, f.sources)
-	return len(basis) > 0 && !slices.ContainsFunc(basis, n.isAt) && !slices.ContainsFunc(basis, func(a string) bool { return !hasReplied(a) })
+	return len(basis) > 0 && !slices.ContainsFunc(basis, n.isAt) && !slices.ContainsFunc(basis, isMissing)
 }
 
 // isAt reports whether an address means the node.

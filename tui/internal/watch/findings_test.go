@@ -49,7 +49,8 @@ func TestLosingRepliesSolvesNothing(t *testing.T) {
 			w.send("node-1", "CONFIG", "SET", "maxmemory", "1")
 			w.reports("problem out-of-memory")
 			nodes := l.Nodes()
-			rand.New(rand.NewPCG(uint64(seed), 0)).Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+			random := rand.New(rand.NewPCG(uint64(seed), 0))
+			random.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
 			for _, n := range nodes {
 				w.must(n.Pause())
 				for _, c := range w.changesIn(5*time.Second, "solved") {

@@ -110,8 +110,9 @@ func components(all []*node) (components [][]*node) {
 	shown := slices.DeleteFunc(slices.Clone(all), func(n *node) bool { return !n.isShown() })
 	for _, n := range shown {
 		for _, o := range n.ties() {
+			// The port may have gone to the next chapter's node. That matters only if a sentinel still monitors it.
 			isMonitored := n.answers() && n.self.Role == view.SentinelRole
-			if o.reply == nil || o.self.ClusterMode == n.self.ClusterMode || isMonitored { // the port may have gone to the next chapter's node
+			if o.reply == nil || o.self.ClusterMode == n.self.ClusterMode || isMonitored {
 				tie(n.addr, o.addr)
 			}
 		}

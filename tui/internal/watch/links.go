@@ -125,7 +125,8 @@ func (w *Watcher) linkNodes() {
 	}
 }
 
-// withholdLogin stops sending passwords to a stopped node's address while nobody names it: another server may come there.
+// withholdLogin stops sending passwords to a stopped node's address while nobody names it: another server may come
+// there.
 func (w *Watcher) withholdLogin(n *node) {
 	isRetired := n.origin == byPeer && len(n.namedAs) == 0
 	switch {

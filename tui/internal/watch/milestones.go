@@ -114,7 +114,10 @@ func sentinelsHaveQuorum(g *group) (c claim) {
 func slotsServed(g *group) (c claim) {
 	masters := g.answering(view.Master)
 	answers := func(m view.Member) bool {
-		return slices.ContainsFunc(masters, func(n *node) bool { return n.self.Cluster.Me() != nil && n.self.Cluster.Me().ID == m.ID })
+		return slices.ContainsFunc(masters, func(n *node) bool {
+			me := n.self.Cluster.Me()
+			return me != nil && me.ID == m.ID
+		})
 	}
 	for _, n := range masters {
 		if me := n.self.Cluster.Me(); me == nil || len(me.Slots) == 0 {
@@ -237,7 +240,8 @@ func whileMasterIsDown(g *group) Suggestion {
 		return suggest("sentinel/failover", "Wait for the election, which begins after down-after-milliseconds.",
 			"等待选举，它会在 down-after-milliseconds 之后开始。")
 	}
-	if slices.ContainsFunc(g.answering(view.Replica), func(n *node) bool { return n.followed != nil && n.followed.isRunning() }) {
+	hasRunningMaster := func(n *node) bool { return n.followed != nil && n.followed.isRunning() }
+	if slices.ContainsFunc(g.answering(view.Replica), hasRunningMaster) {
 		return suggest("replication/master-dies", "Wait for the master, or promote a replica with `REPLICAOF NO ONE`.",
 			"等待主节点恢复，或用 `REPLICAOF NO ONE` 提升一个从节点。")
 	}

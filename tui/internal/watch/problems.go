@@ -29,8 +29,8 @@ type judgement struct {
 	isJudging       bool
 }
 
-// evidence returns what collect would save of the group, with the logs. A stopped node counts only if the user has named it, or
-// while another one misses it.
+// evidence returns what collect would save of the group, with the logs. A stopped node counts only if the user has
+// named it, or while another one misses it.
 func (g *group) evidence(now time.Time) collect.Result {
 	r := collect.Result{At: now}
 	for _, n := range g.nodes {

@@ -52,7 +52,8 @@ func (s *starts) take(found []failedStart, configs []*evidence.ConfigFile, l *le
 	}
 	for _, f := range s.found {
 		reason := Refuted
-		if slices.ContainsFunc(configs, func(c *evidence.ConfigFile) bool { return c.Modified.After(f.at) && c.Path == f.path }) {
+		isEdited := func(c *evidence.ConfigFile) bool { return c.Path == f.path && c.Modified.After(f.at) }
+		if slices.ContainsFunc(configs, isEdited) {
 			reason = FileChanged
 		}
 		l.end(f.ID, reason, now)
@@ -122,7 +123,8 @@ func (c *startChecker) check(s localState, configs []*evidence.ConfigFile, logs 
 		if isRunning {
 			c.usedAt[f.Path] = now.Add(2 * searchInterval) // a sentinel may rewrite it as it ends
 		}
-		if slices.ContainsFunc(s.nodes, func(l localNode) bool { return l.config == f.Path && l.started.After(f.Modified.Add(-time.Second)) }) {
+		hasRead := func(l localNode) bool { return l.config == f.Path && f.Modified.Sub(l.started) < time.Second }
+		if slices.ContainsFunc(s.nodes, hasRead) {
 			c.ranAt[f.Path] = now
 		}
 		if f.Modified.Before(c.since) {
@@ -206,7 +208,8 @@ func (c *startChecker) checkLogs(s localState, logs map[string]*logFile, isExpla
 			verdicts[key] = c.verdicts[key]
 		} else {
 			log := collect.Log{Name: fmt.Sprint("pid-", pid), Lines: lines}
-			verdicts[key] = applyRules(collect.Result{At: now, Logs: []collect.Log{log}}, &evidence.Input{Today: now, IsPractice: true})
+			in := evidence.Input{Today: now, IsPractice: true}
+			verdicts[key] = applyRules(collect.Result{At: now, Logs: []collect.Log{log}}, &in)
 		}
 		if all := verdicts[key]; len(all) > 0 {
 			found = append(found, failedStart{Problem: withLogName(all[0], shortPath(path, nil)), startKey: key})
