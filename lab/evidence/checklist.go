@@ -79,7 +79,8 @@ func (st *state) gapInSources(kind sourceKind, words Text) Text {
 var checklistRules = []rule{{
 	kind: "no-evidence", standing: question, tense: Now, unless: foundAny,
 	test: inState(func(st *state) []match {
-		if st.gapInWork() == (Text{}) {
+		isOnlyObserved := len(st.observations) > 0 && len(st.sources) == 0 // their watcher sees that none answers
+		if isOnlyObserved || st.gapInWork() == (Text{}) {
 			return nil
 		}
 		return []match{{}}

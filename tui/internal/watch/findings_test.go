@@ -98,6 +98,18 @@ func TestProblemEndsWithItsReason(t *testing.T) {
 	}
 }
 
+func TestStoppingAllProcessesRaisesNoQuestion(t *testing.T) {
+	inproc.Simulate(t, lab.OneToOne(), func(t *testing.T, l *lab.Lab) {
+		w := startWatching(t, l, asProcesses(l))
+		defer w.Close()
+		w.reports("milestone in-sync")
+		w.do("kill node-1").reports("problem master-down")
+		if got := w.do("kill node-2").changesIn(20*time.Second, "question", "solved"); len(got) > 0 {
+			t.Errorf("changes = %+v, want no question, and nothing solved", got)
+		}
+	})
+}
+
 func TestReshardLosesNoMilestone(t *testing.T) {
 	inproc.Simulate(t, lab.Cluster(3, 1), func(t *testing.T, l *lab.Lab) {
 		w := watchByName(t, l, watch.Options{}, "node-1")

@@ -74,13 +74,15 @@ func (m *Model) statusLines() []string {
 	}
 	problems := m.problems()
 	var verdict, advice []string
+	haveAllStopped := hasGroup && !slices.ContainsFunc(g.View.Nodes, func(n view.NodeView) bool { return !n.Ended() })
+	isSeen := func(p watch.Problem) bool { return p.LastSeen.IsZero() }
 	switch {
+	case haveAllStopped && !slices.ContainsFunc(problems, isSeen):
+		return widget.FitBlock(append(lines, m.hang("■", i18n.WatchAllStopped.In(c.Lang))...), c.Width, statusHeight)
 	case len(problems) > 0:
 		verdict, advice = m.problemLines(problems)
 	case !hasGroup:
 		return nil
-	case !slices.ContainsFunc(g.View.Nodes, func(n view.NodeView) bool { return !n.Ended() }):
-		return widget.FitBlock(append(lines, m.hang("■", i18n.WatchAllStopped.In(c.Lang))...), c.Width, statusHeight)
 	case g.IsJudged:
 		verdict = m.hang(c.Theme.Good.Render("●"), i18n.WatchNoProblem.In(c.Lang))
 	default:
