@@ -2,6 +2,7 @@ package evidence_test
 
 import (
 	"archive/tar"
+	"bytes"
 	"compress/gzip"
 	"encoding/json"
 	"flag"
@@ -34,10 +35,9 @@ type recordedDeployment struct {
 }
 
 func loadRecordings(t *testing.T) (all []*recordedDeployment) {
-	f, err := os.Open("testdata/deployments.tar.gz")
+	zipped, err := os.ReadFile("testdata/deployments.tar.gz")
 	check(t, err)
-	defer f.Close()
-	unzipped, err := gzip.NewReader(f)
+	unzipped, err := gzip.NewReader(bytes.NewReader(zipped))
 	check(t, err)
 	for archive := tar.NewReader(unzipped); ; {
 		header, err := archive.Next()

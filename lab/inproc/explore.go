@@ -114,7 +114,7 @@ func Search(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab.
 		isNews := r.Summary() != lastSummary // it stays the same while a failure is reduced
 		if isNews && time.Since(lastReport) > 10*time.Second {
 			lastReport, lastSummary = time.Now(), r.Summary()
-			fmt.Fprintln(t.Output(), lastSummary)
+			_, _ = fmt.Fprintln(t.Output(), lastSummary) // a test's output doesn't fail
 		}
 	})
 	if err != nil {

@@ -114,7 +114,7 @@ func TestReshardLosesNoMilestone(t *testing.T) {
 	inproc.Simulate(t, lab.Cluster(3, 1), func(t *testing.T, l *lab.Lab) {
 		w := watchByName(t, l, watch.Options{}, "node-1")
 		w.reports("milestone slots-served")
-		l.Delay(lab.ClientEnd, "node-2", 40*time.Millisecond) // so the masters reply at different moments
+		w.must(l.Delay(lab.ClientEnd, "node-2", 40*time.Millisecond)) // so the masters reply at different moments
 		from, to := l.MustNode("node-1").Client(), l.MustNode("node-2").Client()
 		fromID, toID := from.ClusterMyID(t.Context()).Val(), to.ClusterMyID(t.Context()).Val()
 		go func() {
@@ -137,8 +137,8 @@ func TestRunningMasterGetsNoAdviceToStart(t *testing.T) {
 		w := startWatching(t, l, asProcesses(l))
 		defer w.Close()
 		w.reports("milestone in-sync")
-		l.Cut("node-1", "node-2")
-		l.Cut("node-1", lab.ClientEnd)
+		w.must(l.Cut("node-1", "node-2"))
+		w.must(l.Cut("node-1", lab.ClientEnd))
 		w.reports("problem stalled: node-1 runs")
 		g := w.shot.Groups[0]
 		if advice := fmt.Sprint(g.Problems, g.Next); strings.Contains(advice, "Start ") {
@@ -171,7 +171,7 @@ func TestRetiredAddressGetsNoPassword(t *testing.T) {
 		}
 		w := watchByName(t, l, o, "node-1")
 		w.reports("milestone in-sync")
-		l.Cut("node-1", "node-2")
+		w.must(l.Cut("node-1", "node-2"))
 		w.do("kill node-2").send("node-1", "CLIENT", "KILL", "TYPE", "replica")
 		w.changesIn(5 * time.Second)
 		loginsAtReplica := func() (count int) {
@@ -187,7 +187,7 @@ func TestRetiredAddressGetsNoPassword(t *testing.T) {
 		if count := loginsAtReplica(); count > 0 {
 			t.Errorf("%d logins at an address that nobody names, want none", count)
 		}
-		l.Heal()
+		w.must(l.Heal())
 		w.changesIn(90 * time.Second)
 		if loginsAtReplica() == 0 {
 			t.Error("no login once the master names that address again")

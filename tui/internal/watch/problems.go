@@ -169,7 +169,8 @@ func (g *group) problems(now time.Time) (shown []Problem, isAll bool) {
 		if isMinor && !f.isShown {
 			continue
 		}
-		f.isShown = (f.isShown || g.hasSettled(f, now)) && !(isSyncing && slices.Contains(endedBySync, f.Kind))
+		isAboutToEnd := isSyncing && slices.Contains(endedBySync, f.Kind)
+		f.isShown = (f.isShown || g.hasSettled(f, now)) && !isAboutToEnd
 		f.wasShown, isAll = f.wasShown || f.isShown, isAll && f.isShown
 		switch {
 		case !f.isShown:
