@@ -1,12 +1,17 @@
 package inproc_test
 
 import (
+	"bytes"
+	"context"
 	"encoding/json"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -150,6 +155,39 @@ func TestDialsWithoutAPauseAreNamed(t *testing.T) {
 			continue
 		}
 	}, "retries without a pause", "failure_story_test.go:", "node-1: connection refused")
+}
+
+// starvedConn runs without getting anywhere until it is released, like any code on a very busy machine.
+type starvedConn struct {
+	net.Conn
+	isReleased *atomic.Bool
+}
+
+func (c starvedConn) Write(p []byte) (int, error) {
+	for bytes.Contains(p, []byte("starve")) && !c.isReleased.Load() {
+		runtime.Gosched()
+	}
+	return c.Conn.Write(p)
+}
+
+func TestSlowMachineIsNoRetryLoop(t *testing.T) {
+	testset.All.Only(t)
+	var isReleased atomic.Bool
+	time.AfterFunc(9*time.Second, func() { isReleased.Store(true) }) // after the watchdog has begun to look
+	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		dial := l.Dialer("client")
+		options := &redis.Options{Addr: l.Master(t).Addr()}
+		options.Dialer = func(ctx context.Context, network, addr string) (net.Conn, error) {
+			conn, err := dial(ctx, network, addr)
+			return starvedConn{conn, &isReleased}, err
+		}
+		c := redis.NewClient(options)
+		t.Cleanup(func() { _ = c.Close() })
+		if c.Do(t.Context(), "NOSUCH").Err() == nil {
+			t.Fatal("an unknown command has worked")
+		}
+		testkit.Equal(t, "echo", c.Echo(t.Context(), "starve").Val(), "starve")
+	})
 }
 
 func TestIdleWorkerIsNoHang(t *testing.T) {

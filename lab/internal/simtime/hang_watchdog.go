@@ -103,21 +103,24 @@ func (w *hangWatchdog) countSimulatedSeconds() (leave func()) {
 func (w *hangWatchdog) watch() string {
 	var total, stoodFor time.Duration
 	last, lastCheck, still, warned := int64(0), time.Now(), 0, false
+	var work uint64 // between the checks, whose own allocations don't count
 	for {
+		before := allocations()
 		select {
 		case <-w.done:
 			return ""
 		case <-time.After(time.Duration(w.interval)):
 		}
+		work += allocations() - before
 		passed := min(time.Since(lastCheck), time.Duration(w.interval)+time.Second) // a stop in a debugger doesn't count
 		total, stoodFor, lastCheck = total+passed, stoodFor+passed, time.Now()
 		if w.limits.total > 0 && total > w.limits.total {
 			return fmt.Sprintf("%s, or nearly: only %d s have passed in %s of wall time.\n\n%s", StandsStill, last, w.limits.total, w.findSpinners())
 		}
 		if now := w.simulatedSeconds.Load(); now != last {
-			last, stoodFor, still = now, 0, 0
+			last, stoodFor, still, work = now, 0, 0, 0
 		}
-		if stuck := w.findStuckClient(stoodFor); stuck != "" {
+		if stuck := w.findStuckClient(stoodFor, work); stuck != "" {
 			return stuck
 		}
 		if stoodFor < checksUntilLook*time.Duration(w.interval) {

@@ -1,6 +1,7 @@
 package simtime
 
 import (
+	"runtime/metrics"
 	"slices"
 	"strings"
 	"time"
@@ -8,6 +9,17 @@ import (
 
 // maxBlockedTime is how long a whole test may wait, in simulated time, for a reply that has no deadline.
 const maxBlockedTime = time.Hour
+
+// minLoopWork is how many objects the program must allocate while time stands still, before that counts as a loop.
+// Wall time can't tell: on a busy machine, a single command may take seconds.
+const minLoopWork = 300_000
+
+// allocations returns how many objects the program has allocated so far.
+func allocations() uint64 {
+	sample := []metrics.Sample{{Name: "/gc/heap/allocs:objects"}}
+	metrics.Read(sample)
+	return sample[0].Value.Uint64()
+}
 
 // progress is when the watchdog last saw a command work.
 type progress struct {
@@ -17,8 +29,8 @@ type progress struct {
 }
 
 // findStuckClient describes a client that keeps the test from ending, or returns "". stoodFor is the wall time for
-// which simulated time has stood still.
-func (w *hangWatchdog) findStuckClient(stoodFor time.Duration) string {
+// which simulated time has stood still, and work is how many objects the program has allocated meanwhile.
+func (w *hangWatchdog) findStuckClient(stoodFor time.Duration, work uint64) string {
 	now, last := w.simulatedSeconds.Load(), &w.progress
 	if successes := w.activity.successes.Load(); successes != last.successes {
 		*last = progress{successes: successes, atSecond: now}
@@ -33,7 +45,7 @@ func (w *hangWatchdog) findStuckClient(stoodFor time.Duration) string {
 		}
 	}
 	failure := w.activity.failure.Load()
-	if failure == nil || stoodFor < checksUntilLook*time.Duration(w.interval) {
+	if failure == nil || work < minLoopWork || stoodFor < checksUntilLook*time.Duration(w.interval) {
 		return ""
 	}
 	return w.findRetryLoop(*failure)
