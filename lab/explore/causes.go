@@ -95,8 +95,8 @@ func (r runRecord) findLostInFailover(about commandFilter) *finding {
 		entries: []Entry{ackEntry(k)},
 		advice: []say.Text{say.Textf("Send WAIT after a write, on the same connection, and count the write as done only if all replicas have it. Any of them may become the master.",
 			"写入后在同一连接上发送 WAIT，所有从节点都收到后才算写入成功：其中任何一个都可能成为主节点。"),
-			say.Textf("That has a price: the program then refuses every write while one node is dead.",
-				"这样做有代价：只要有一个节点宕机，程序就会拒绝所有写入。")},
+			say.Textf("That has a price: while a master or one of its replicas is dead, all writes to their keys fail.",
+				"这样做有代价：只要主节点或它的一个从节点宕机，对它们的键的写入都会失败。")},
 	}
 	if r.sentWait {
 		f.advice[0] = say.Textf("The program sends WAIT. That helps only if it asks for all replicas, checks the reply, and uses the connection of the write: "+
