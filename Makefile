@@ -69,7 +69,7 @@ TESTED = $(or $(PKG),$(PACKAGES))
 RACE_PACKAGES = ./exercises/... ./node/internal/wiretest ./node/host ./node/link ./node/transport ./node/persist ./lab/... \
 	./tui/session ./tui/headless ./tui/roster ./tui/web ./tui/internal/savedtest ./tui/internal/assertions
 
-.PHONY: help lab practice containers test test-all test-release one-address picture screens lint check manifests race race-build bench compat lives explore fuzz mutants program build image systems dist module export release
+.PHONY: help lab practice containers test test-all test-release one-address findings picture screens lint check manifests race race-build bench compat lives explore fuzz mutants program build image systems dist module export release
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -102,7 +102,7 @@ test: ## run the tests that need only Go, with every lesson in simulated time (P
 
 test-all: ## also the long tests, and those with real Redis, Chromium and Docker
 	REDISLAB_TESTS=all $(GOTESTSUM) '$(TESTED)' $(TESTLIMITS) $(TESTFLAGS)
-	@$(if $(PKG),,$(MAKE) --no-print-directory -j3 one-address module manifests)
+	@$(if $(PKG),,$(MAKE) --no-print-directory -j3 one-address module manifests findings)
 
 test-release: image ## also every lesson in containers, Windows under Wine, and the long searches (hours)
 	REDISLAB_TESTS=release $(GOTESTSUM) '$(TESTED)' $(TESTLIMITS) -timeout 4h $(TESTFLAGS)
@@ -110,6 +110,9 @@ test-release: image ## also every lesson in containers, Windows under Wine, and 
 
 one-address: build ## take the first path on a machine that has only the loopback address 127.0.0.1, as macOS does
 	@.ci/one-address bin/redislab run --mode do --backend inproc first-path
+
+findings: # the part of make explore that checks the reports' causes and advice, with one client
+	cd lab/explore/libraries && $(GO) test -vet=off -run TestFindingsAreExplained/go-redis .
 
 lint: # golangci-lint alone
 	$(if $(LINTED_SINCE),$(GO) run $(GOLANGCI) run --new-from-rev $(LINTED_SINCE) $(TESTED), \

@@ -3,6 +3,7 @@ package libraries
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,6 +18,9 @@ type program func(t *testing.T, l *lab.Lab, followsAdvice bool)
 
 // explanation is what a report must say: a part of its cause, and a part of its advice. The zero value stands for "no rule explains this".
 type explanation struct{ cause, advice string }
+
+// waitPrice follows each advice about WAIT, and no other.
+const waitPrice = "That has a price"
 
 // TestFindingsAreExplained checks the cause and the advice of each finding, and that its scenario passes once the advice is followed.
 func TestFindingsAreExplained(t *testing.T) {
@@ -76,8 +80,12 @@ func TestFindingsAreExplained(t *testing.T) {
 				t.Fatalf("got %+v after %s, want a failure with a scenario", r.Failure, r.Summary())
 			}
 			t.Log(r.Summary(), "\n", r.Failure.In(say.En))
-			if story := r.Failure.Story; !says(story.Causes, c.want.cause) || !says(story.Advice, c.want.advice) {
-				t.Fatalf("want the cause %q and the advice %q", c.want.cause, c.want.advice)
+			advice := []string{c.want.advice}
+			if c.want == lostInFailover || c.want == tooFewReplicas {
+				advice = append(advice, waitPrice)
+			}
+			if story := r.Failure.Story; !says(story.Causes, c.want.cause) || !says(story.Advice, advice...) {
+				t.Fatalf("want the cause %q and the advice %q", c.want.cause, advice)
 			}
 			if c.want == (explanation{}) {
 				return
@@ -95,15 +103,15 @@ func TestFindingsAreExplained(t *testing.T) {
 	}
 }
 
-// says reports whether there is one text, and it contains one of the choices, which | separates. No choices stand for no texts.
-func says(texts []say.Text, choices string) bool {
-	if len(texts) != 1 || choices == "" {
-		return len(texts) == 0 && choices == ""
+// says reports whether there is one text for each of wanted, and it contains one of the choices, which | separates.
+// No choices stand for no texts.
+func says(texts []say.Text, wanted ...string) bool {
+	if wanted[0] == "" {
+		return len(texts) == 0
 	}
-	for choice := range strings.SplitSeq(choices, "|") {
-		if strings.Contains(texts[0].En, choice) {
-			return true
-		}
-	}
-	return false
+	return slices.EqualFunc(texts, wanted, func(text say.Text, choices string) bool {
+		return slices.ContainsFunc(strings.Split(choices, "|"), func(choice string) bool {
+			return strings.Contains(text.En, choice)
+		})
+	})
 }
