@@ -130,6 +130,9 @@ func (z summarizer) data() say.Text {
 		earlier = say.Textf("Some was lost earlier%s (%s).", "此前%s有丢失（%s）。", z.when(f), f.Where())
 	} else if f, ok := rules.WithEffect(past, rules.MayLoseData); ok {
 		earlier = say.Textf("Can't tell whether any was lost earlier%s (%s).", "无法判断之前%s是否丢失过数据（%s）。", z.when(f), f.Where())
+	} else if n := lists.First(z.Masters(), hasUnloggedChange); n != nil {
+		earlier = say.Textf("Loss wasn't checked: %s was promoted or restarted, and its log is missing.",
+			"没有检查是否丢失过数据：%s 曾被提升或重启，而材料里没有它的日志。", n)
 	} else if risk == (say.Text{}) {
 		earlier = z.noLoss()
 	}
@@ -137,6 +140,15 @@ func (z summarizer) data() say.Text {
 		evicted = say.Textf("Keys were evicted, which suits only a cache.", "有键被淘汰，这只适合缓存。")
 	}
 	return sentence.Join(risk, earlier, evicted)
+}
+
+// hasUnloggedChange reports whether a master continues an earlier replication history, and has no log. Only that log
+// shows whether another node was ahead.
+func hasUnloggedChange(master *state.Node) bool {
+	reply := master.Reply()
+	hasChanged := master.Part == state.NewMaster || reply.Source != nil && reply.Get("second_repl_offset") > 0
+	isLog := func(s *state.Source) bool { return s.Kind == state.LogSource }
+	return hasChanged && !slices.ContainsFunc(master.Sources, isLog)
 }
 
 func (z summarizer) noLoss() say.Text {

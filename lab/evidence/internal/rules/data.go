@@ -177,11 +177,6 @@ var dataRules = []rule{{
 	},
 	advice: lostWritesAdvice,
 }, {
-	kind: kinds.LostWrites, tense: Now, effect: MayLoseData,
-	test:   inState(surplusWrites),
-	words:  say.Text{En: "%s has executed %d more writes than its master %s.", Zh: "%s 比它的主节点 %[3]s 多执行了 %[2]d 次写入。"},
-	advice: lostWritesAdvice,
-}, {
 	kind: kinds.LostWrites, tense: Now, later: pastOnceReplied, effect: LosesData,
 	test: inDivergence(moreThanMessages),
 	words: say.Text{
@@ -218,10 +213,7 @@ var dataRules = []rule{{
 }, {
 	kind: kinds.NoKeys, standing: question, tense: Now, effect: MayLoseData, unless: found(kinds.Flushed, kinds.Emptied),
 	test: inReply{fields: "expired_keys cmdstat_del cmdstat_unlink cmdstat_expire cmdstat_set",
-		holds: func(s state.Reply) bool {
-			isServing := len(s.Node.Slots) > 0 || s.Info["cluster_enabled"] != "1"
-			return s.IsMaster() && s.Node.Keys() == 0 && s.Writes() > 0 && s.Calls("calls", "migrate") == 0 && isServing
-		}},
+		holds: hasRunEmpty},
 	words: say.Text{
 		En: "%s has stored keys, but has none now: they were deleted or have expired.",
 		Zh: "%s 写入过键，但现在一个也没有：它们已被删除或已过期。",
@@ -377,97 +369,44 @@ func restartsWithoutLog(st *state.State) (all []match) {
 	return all
 }
 
-// linkedReplies returns the replies of replicas whose counters can be compared with their masters'.
-func linkedReplies(st *state.State) []state.Reply {
-	return slices.DeleteFunc(st.Replies(), func(s state.Reply) bool {
-		m := s.Node.Now().Master.Reply()
-		return m.Source == nil || s.Node.Now().Status != state.LinkUp ||
-			s.Info["master_repl_offset"] != m.Info["master_repl_offset"] && m.Get("instantaneous_ops_per_sec") > 50
-	})
+// hasRunEmpty reports whether a node has stored keys, and has none now. A replica counts only if its master can't say
+// so itself, as after a restart.
+func hasRunEmpty(s state.Reply) bool {
+	master := s
+	if !s.IsMaster() {
+		master = s.Node.Now().Master.Reply()
+		if master.Source == nil || master.Node.Keys() != 0 || master.Writes() > 0 {
+			return false
+		}
+	}
+	isServing := len(master.Node.Slots) > 0 || s.Info["cluster_enabled"] != "1"
+	hasMigrated := master.Calls("calls", "migrate") > 0
+	return s.Node.Keys() == 0 && s.Writes() > 0 && isServing && !hasMigrated
 }
 
-// surplusWrites finds replicas that have executed writes which their master hasn't.
-func surplusWrites(st *state.State) (all []match) {
-	for _, s := range linkedReplies(st) {
+// differingKeys compares key counts. Command counters would prove nothing: a replica gets INCRBYFLOAT as SET, and
+// counts what its earlier masters sent.
+func differingKeys(st *state.State) (all []match) {
+	for _, s := range st.Replies() {
 		n, master := s.Node, s.Node.Now().Master
-		surplus := s.Writes() - master.Reply().Writes()
-		if surplus <= 0 || !hasCountedAll(master) || !mayHaveDiverged(n) ||
-			s.Get("master_repl_offset") > master.Reply().Get("master_repl_offset") {
+		if master.Reply().Source == nil || n.Now().Status != state.LinkUp {
 			continue
 		}
-		if st.IsCluster && n.Part != state.OldMaster && mayHaveChangedShard(s.Node) {
+		areComparable := min(n.Keys(), master.Keys()) >= 0 &&
+			master.Reports("master_repl_offset", s.Info["master_repl_offset"])
+		if !areComparable || n.Keys() == master.Keys() {
 			continue
 		}
-		m := saying(n, surplus, master).about(master, n).quoting(s.Quotes("cmdstat_set slave_read_only")...).
-			quoting(master.Reply().Quotes("cmdstat_set role")...)
-		m.tense = Past // its link is up, so it has the master's data again
-		switch {
-		case n.Part == state.OldMaster:
-			m.detail = say.Textf("It went on taking writes while it was being replaced (split brain).", "它在被替换期间仍在接受写入（脑裂）。")
-		case s.Info["slave_read_only"] == "0":
-			m.detail, m.tense = say.Textf("It is a writable replica, and a resync erases such writes.", "它是可写的从节点，全量同步会抹掉这类写入。"),
-				Now
-		case master.Part == state.NewMaster:
-			m.detail = say.Textf("The replica that was promoted was behind.", "被提升的从节点当时落后于它。")
-		default:
-			m.detail = say.Textf("The present master never got them, or has lost them.", "现在的主节点没有收到过它们，或已把它们丢失。")
-		}
-		if 2*surplus > s.Writes() { // that is the data set, and not the writes of a few seconds
-			m.tense = Now
-		}
-		if master.Keys() == 0 {
-			m.detail, m.effect, m.advice = say.Textf("Both are empty now.", "两者现在都是空的。"), LosesData, &emptiedAdvice
+		m := saying(n, n.Keys(), master.Keys()).about(n, master).
+			quoting(s.Quotes("db0 slave_read_only master_repl_offset")...).quoting(master.Reply().Quotes("db0")...)
+		if n.Keys() > master.Keys() && s.Info["slave_read_only"] == "0" {
+			m.detail = say.Textf("It is a writable replica, and a resync erases what clients wrote to it.",
+				"它是可写的从节点，全量同步会抹掉客户端直接写入它的数据。")
+			m.effect = MayLoseData
 		}
 		all = append(all, m)
 	}
 	return all
-}
-
-// mayHaveChangedShard reports whether a cluster's replica may have counted the writes of another shard. It follows the
-// new owner of its master's last slot, and operators move it with CLUSTER REPLICATE.
-func mayHaveChangedShard(n *state.Node) bool {
-	return n.Reply().Calls("calls", "cluster|replicate") > 1 ||
-		n.Now().Master.Reply().Calls("calls", "cluster|setslot") > 0
-}
-
-func differingKeys(st *state.State) (all []match) {
-	for _, s := range linkedReplies(st) {
-		n, master := s.Node, s.Node.Now().Master
-		if n.Keys() >= 0 && master.Keys() >= 0 && n.Keys() != master.Keys() &&
-			master.Reports("master_repl_offset", s.Info["master_repl_offset"]) {
-			all = append(all, saying(n, n.Keys(), master.Keys()).about(n, master).
-				quoting(s.Quotes("db0 slave_read_only master_repl_offset")...).quoting(master.Reply().Quotes("db0")...))
-		}
-	}
-	return all
-}
-
-// mayHaveDiverged is false for a former master that rejoined with a partial resync. It has also counted commands that
-// changed nothing, and that weren't replicated.
-func mayHaveDiverged(n *state.Node) bool {
-	r := n.Now().Run
-	if r == nil {
-		return n.Now().Master.Reply().Get("sync_full") > 0
-	}
-	return r.Demoted == nil || n.Reports("slave_read_only", "0") ||
-		slices.ContainsFunc(r.Copies, func(c state.FullSync) bool { return !c.Begin.At.Before(r.Demoted.At) })
-}
-
-// hasCountedAll reports whether a node's command statistics cover all its data: it began empty, and never loaded a
-// snapshot with keys.
-func hasCountedAll(n *state.Node) bool {
-	s := n.Now()
-	if !s.Reply.IsCollected || s.Reply.Calls("calls", "config|resetstat") > 0 {
-		return false
-	}
-	if n.Reply().Get("rdb_last_load_keys_loaded") > 0 { // its log may be cut before that load
-		return false
-	}
-	if s.Run == nil || s.Run.Start == nil {
-		return s.Reply.Info["rdb_last_load_keys_loaded"] == "0" && s.Reply.Info["aof_enabled"] == "0"
-	}
-	return s.Run.Loaded == nil &&
-		!slices.ContainsFunc(s.Run.Copies, func(c state.FullSync) bool { return c.Keys.KeyCount() != 0 })
 }
 
 // slotsMovedWithoutKeys finds slots that changed hands although no node has moved a key. A reshard of empty slots is
