@@ -51,7 +51,7 @@ type Input struct {
 	Today time.Time
 
 	// IsPractice says that the nodes are somebody's own processes on one machine, as in a tutorial. Then hosts aren't
-	// judged, and a finding has a short cure in place of a procedure that protects data.
+	// judged, and a finding has a short cure in place of a procedure, unless that cure could erase keys.
 	IsPractice bool
 
 	// Checker, if set, finds the lines of configuration files that keep a server from starting.

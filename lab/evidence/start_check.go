@@ -12,6 +12,7 @@ import (
 	"redislab/lab/evidence/internal/reading"
 	"redislab/lab/internal/kinds"
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/runbook"
 	"redislab/lab/say"
 	"redislab/node/resp"
 )
@@ -139,7 +140,7 @@ var startRules = []struct {
 		text: Text{"Write 127.0.0.1 or your own IP address there, and start the node again.",
 			"请改成 127.0.0.1 或你自己的 IP，再启动节点。"}}},
 	{kinds.CantListen, Host.takenPort, advice{lesson: "replication/start-all",
-		text: Text{"Give each node its own `port`, or stop the other node first.", "请给每个节点设置不同的 `port`，或先停止另一个节点。"}}},
+		text: Text{"Give each node its own `port`, and start this one again.", "请给每个节点设置不同的 `port`，再启动这个节点。"}}},
 	{kinds.BadNodesFile, Host.takenNodesFile, advice{lesson: "cluster/nodes-file",
 		text: Text{"Give each node its own `cluster-config-file` or `dir`, and start the node again.",
 			"请给每个节点设置不同的 `cluster-config-file` 或 `dir`，再启动节点。"}}},
@@ -159,6 +160,10 @@ func (h Host) CheckStart(f *ConfigFile, name string) (Finding, bool) {
 	}
 	return Finding{}, false
 }
+
+// MasterStartWarning returns the sentence that must follow any advice to start a node, such as that of
+// [Host.CheckStart], while a replica with keys waits for its master.
+func MasterStartWarning() Text { return Text(runbook.StartsMaster.Warning()) }
 
 var (
 	commentedMasterAdvice = advice{lesson: "replication/start-all",

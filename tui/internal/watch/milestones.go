@@ -254,8 +254,10 @@ func whileMasterIsDown(g *group) Suggestion {
 		return suggest("replication/master-dies", "Wait for the master, or promote a replica with `REPLICAOF NO ONE`.",
 			"等待主节点恢复，或用 `REPLICAOF NO ONE` 提升一个从节点。")
 	}
-	return suggest("replication/master-dies", "Start the master again, or promote a replica with `REPLICAOF NO ONE`.",
-		"重新启动主节点，或用 `REPLICAOF NO ONE` 提升一个从节点。")
+	next := suggest("replication/master-dies", "Promote a replica with `REPLICAOF NO ONE`.",
+		"用 `REPLICAOF NO ONE` 提升一个从节点。")
+	next.Text = withStartWarning(next.Text)
+	return next
 }
 
 func afterSync(g *group) Suggestion {
@@ -299,14 +301,17 @@ func afterFailover(g *group) Suggestion {
 	case g.failover != nil && g.failover.old.isRunning() && !g.failover.old.answers():
 		return suggest(lesson, "Wait until the old master answers again, and watch what it becomes.", "等待旧主节点恢复应答，看它会变成什么角色。")
 	case g.failover == nil || !g.failover.old.answers() && g.kind != Replication:
-		return suggest(lesson, "Start the old master again, and watch it become a replica.", "重新启动旧主节点，看它如何变成从节点。")
+		return suggest(lesson,
+			"Start the old master again, and watch it become a replica. It loses any keys that only it has.",
+			"重新启动旧主节点，看它如何变成从节点。只有它才有的键会丢失。")
 	case g.kind == Cluster && !slices.Contains(g.nodes, g.failover.old):
 		return suggest("cluster/nodes-file",
 			"The old master is back without its nodes.conf, so it is a new node. Join it with `CLUSTER MEET`.",
 			"旧主节点回来了，但没有原来的 nodes.conf，所以它是一个新节点。请用 `CLUSTER MEET` 让它加入。")
 	case g.kind == Replication:
-		return suggest(lesson, "Once the old master runs, point it at the new one with `REPLICAOF`. No node follows a new master by itself.",
-			"旧主节点启动后，请用 `REPLICAOF` 让它复制新主节点。节点不会自己改为复制新主节点。")
+		return suggest(lesson, "Once the old master runs, point it at the new one with `REPLICAOF`, "+
+			"which erases any keys that only it has. No node follows a new master by itself.",
+			"旧主节点启动后，请用 `REPLICAOF` 让它复制新主节点，只有它才有的键会被清除。节点不会自己改为复制新主节点。")
 	}
 	return suggest(lesson, "Wait for the old master to become a replica.", "等待旧主节点变成从节点。")
 }

@@ -9,6 +9,7 @@ import (
 	"redislab/lab/collect"
 	"redislab/lab/evidence"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 const (
@@ -128,6 +129,18 @@ func problemOf(f evidence.Finding) Problem {
 		p.Quotes, p.sources = append(p.Quotes, q.Text), append(p.sources, q.File)
 	}
 	return p
+}
+
+// hasKeysAtRisk reports whether a replica may have keys, and would replace them with those of a master that starts now.
+func (g *group) hasKeysAtRisk() bool {
+	return slices.ContainsFunc(g.nodes, func(n *node) bool {
+		isLinked := n.answers() && n.self.LinkStatus == "up"
+		return n.self.Role == view.Replica && n.self.Keys > 0 && !isLinked
+	})
+}
+
+func withStartWarning(advice say.Text) say.Text {
+	return say.Textf("%s %s", "%s%s", advice, say.Text(evidence.MasterStartWarning()))
 }
 
 // endedBySync are the kinds of findings that hold until a replica has its first snapshot.

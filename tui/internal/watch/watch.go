@@ -176,6 +176,11 @@ func (w *Watcher) tick(now time.Time) {
 		}
 		s.Groups = append(s.Groups, shown)
 	}
+	if slices.ContainsFunc(w.groups, (*group).hasKeysAtRisk) {
+		for i, p := range s.Starts { // any of them may be that master
+			s.Starts[i].Cure = withStartWarning(p.Cure)
+		}
+	}
 	s.Ended = w.ledger.reasons(now)
 	if w.options.OmitsLessons {
 		s.omitLessons()

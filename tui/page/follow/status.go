@@ -220,7 +220,8 @@ func (m *Model) findingLines(p watch.Problem, width int) []string {
 	for i, step := range p.Steps {
 		lines = append(lines, widget.Indent(fmt.Sprintf("  %d. ", i+1), widget.WrapLines(step.Text.In(lang), width-6))...)
 		if erases := step.Erases.In(lang); erases != "" {
-			lines = append(lines, "     "+t.Bad.Render(fmt.Sprintf(i18n.WatchErasesFmt.In(lang), erases)))
+			warning := t.Bad.Render(fmt.Sprintf(i18n.WatchErasesFmt.In(lang), erases))
+			lines = append(lines, widget.Indent("     ", widget.WrapLines(warning, width-6))...)
 		}
 		if step.Command != "" {
 			lines = append(lines, "     "+t.Accent.Render(step.Command))

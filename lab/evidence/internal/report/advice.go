@@ -6,6 +6,7 @@ import (
 
 	"redislab/lab/evidence/internal/address"
 	"redislab/lab/evidence/internal/rules"
+	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/kinds"
 	"redislab/lab/internal/lists"
@@ -19,6 +20,8 @@ type adviser struct {
 	nodes  map[*state.Node]*runbook.Node
 	shards map[*state.Node]*runbook.Shard
 	done   map[attempt]bool
+
+	servers []*runbook.Node // of all shards
 }
 
 // attempt is a procedure for what it repairs. With a problem, it is one that didn't fit and needn't be tried again.
@@ -33,8 +36,7 @@ type attempt struct {
 // advise adds procedures to findings that are current, which must be in their final order. A cause and its symptoms get
 // one procedure for each shard. The first that ends an outage stands under the cause, so that the summary begins with
 // it.
-func advise(st *state.State, findings, unknowns []rules.Finding) {
-	v := newAdviser(st)
+func (v *adviser) advise(findings, unknowns []rules.Finding) {
 	var cause *rules.Finding
 	var treated map[*runbook.Shard]bool
 	for i := range findings {
@@ -59,6 +61,15 @@ func advise(st *state.State, findings, unknowns []rules.Finding) {
 		if unknowns[i].IsOpen {
 			unknowns[i].Steps = v.steps(&unknowns[i])
 		}
+	}
+}
+
+// warn adds the runbook's warning to advice that can erase keys.
+func (v *adviser) warn(findings []rules.Finding) {
+	for i := range findings {
+		f := &findings[i]
+		f.Risk = f.Risk.Among(v.servers)
+		f.Fix = sentence.Join(f.Fix, f.Risk.Warning())
 	}
 }
 
@@ -109,8 +120,8 @@ func (v *adviser) steps(f *rules.Finding) (steps []runbook.Step) {
 }
 
 func newAdviser(st *state.State) *adviser {
-	v := &adviser{runbook.Situation{Managed: st.Service.Name}, map[*state.Node]*runbook.Node{}, findShards(st),
-		map[attempt]bool{}}
+	v := &adviser{base: runbook.Situation{Managed: st.Service.Name}, nodes: map[*state.Node]*runbook.Node{},
+		shards: findShards(st), done: map[attempt]bool{}}
 	votes := 0
 	for _, n := range st.Nodes {
 		r := forRunbook(n)
@@ -119,6 +130,9 @@ func newAdviser(st *state.State) *adviser {
 			continue
 		}
 		v.shards[n].Servers = append(v.shards[n].Servers, r)
+		if !n.IsSentinel {
+			v.servers = append(v.servers, r)
+		}
 		if st.IsCluster && !n.IsSentinel {
 			v.base.Cluster = append(v.base.Cluster, r)
 		}

@@ -31,7 +31,7 @@ var collectFirstStep = runbook.Step{
 // withoutErasing replaces each procedure that erases data. A fragment can't show that it is still needed, or safe.
 func withoutErasing(findings []rules.Finding) {
 	for i, f := range findings {
-		if slices.ContainsFunc(f.Steps, func(s runbook.Step) bool { return s.Erases != say.Text{} }) {
+		if runbook.Erases(f.Steps) {
 			findings[i].Steps = []runbook.Step{collectFirstStep}
 		}
 	}

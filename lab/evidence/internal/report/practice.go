@@ -9,6 +9,7 @@ import (
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/kinds"
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/runbook"
 	"redislab/lab/say"
 )
 
@@ -24,14 +25,36 @@ func withoutKinds(findings []rules.Finding, unwanted []kinds.Kind) []rules.Findi
 	return slices.DeleteFunc(findings, func(f rules.Finding) bool { return slices.Contains(unwanted, f.Kind) })
 }
 
-// forPractice gives findings their short cures, and puts the first minor one of each kind behind the others.
-func forPractice(findings []rules.Finding) []rules.Finding {
+// shorten gives findings their short cures. Nodes on this machine may still hold somebody's only copy of the data, so a
+// procedure stays if it protects keys.
+func (v *adviser) shorten(findings []rules.Finding) {
+	for i := range findings {
+		f := &findings[i]
+		cure, risk := f.PracticeCure()
+		if needsMaster(f) {
+			risk = runbook.StartsMaster // whatever keeps it from running, the reader will start it next
+		}
+		if runbook.Erases(f.Steps) && risk.Among(v.servers) != runbook.NoRisk {
+			f.Risk = cmp.Or(f.Risk, risk)
+		} else {
+			f.Fix, f.Risk, f.Steps = cure, risk, nil
+		}
+	}
+}
+
+// needsMaster reports whether a finding is about a master that is down, and that no replica has replaced.
+func needsMaster(f *rules.Finding) bool {
+	isRecovery := func(p runbook.Procedure) bool { return p.Name == runbook.RecoverMaster.Name }
+	return runbook.Erases(f.Steps) && slices.ContainsFunc(f.Repair.Procedures, isRecovery)
+}
+
+// orderForPractice puts the first minor finding of each kind behind the others.
+func orderForPractice(findings []rules.Finding) []rules.Finding {
 	var minor []rules.Finding
-	for i, f := range findings {
-		findings[i].Fix = cmp.Or(f.PracticeCure(), f.Fix)
+	for _, f := range findings {
 		if slices.Contains(minorInPractice, f.Kind) &&
 			!slices.ContainsFunc(minor, func(o rules.Finding) bool { return o.Kind == f.Kind }) {
-			minor = append(minor, findings[i])
+			minor = append(minor, f)
 		}
 	}
 	isMeeting := func(f rules.Finding) bool { return f.Kind == kinds.Handshake && f.Cause == "" }
@@ -52,4 +75,5 @@ func noteEdits(st *state.State, findings []rules.Finding) {
 	edited := say.Textf("%s has changed since %s started, so restart that node.", "%s 在 %s 启动之后有改动，请重启该节点。",
 		o.EditedFile, o.Addr)
 	findings[0].Fix = sentence.Join(edited, findings[0].Fix)
+	findings[0].Risk = runbook.ResetsNode // its backups also cover the other risks
 }

@@ -26,18 +26,24 @@ func New(st *state.State) Report {
 	}
 
 	r := Report{Checks: checklist(st, now)}
+	v := newAdviser(st)
 	if st.IsPractice {
-		r.Findings = forPractice(rules.PutWorstFirst(withoutKinds(all.Findings, ofProduction)))
+		r.Findings = rules.PutWorstFirst(withoutKinds(all.Findings, ofProduction))
+		v.advise(r.Findings, nil)
+		v.shorten(r.Findings)
+		r.Findings = orderForPractice(r.Findings)
 		r.Unknowns = withoutKinds(all.Unknowns, ofProduction)
 	} else {
 		r.Findings, r.Unknowns = rules.PutWorstFirst(all.Findings), all.Unknowns
-		advise(st, r.Findings, r.Unknowns)
+		v.advise(r.Findings, r.Unknowns)
 	}
 	if isFragment(st) {
 		withoutErasing(r.Findings)
 		withoutErasing(r.Unknowns)
 	}
 	noteEdits(st, r.Findings)
+	v.warn(r.Findings)
+	v.warn(r.Unknowns)
 
 	open := rules.OpenAmong(r.Unknowns)
 	switch {

@@ -100,7 +100,7 @@ func firstStep(f rules.Finding) say.Text {
 	}
 	en, _, _ := strings.Cut(f.Fix.En, ". ")
 	zh, _, _ := strings.Cut(f.Fix.Zh, "。")
-	return say.Text{En: strings.TrimSuffix(en, ".") + ".", Zh: zh + "。"}
+	return sentence.Join(say.Text{En: strings.TrimSuffix(en, ".") + ".", Zh: zh + "。"}, f.Risk.Warning())
 }
 
 // data begins with what is lost or at risk now. It adds losses that are past, and evictions.

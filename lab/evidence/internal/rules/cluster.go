@@ -30,7 +30,7 @@ var clusterRules = []rule{{
 		En: "%s and %s have the same node ID, from a copied nodes.conf.",
 		Zh: "%s 和 %s 的节点 ID 相同，来自复制的 nodes.conf。",
 	},
-	advice: advice{lesson: "cluster/nodes-file", text: say.Text{
+	advice: advice{risk: runbook.ResetsNode, lesson: "cluster/nodes-file", text: say.Text{
 		En: "Stop the copy, move its nodes.conf and data files away, and start it again.",
 		Zh: "请停止复制出来的那个节点，移走它的 nodes.conf 和数据文件，再重新启动。",
 	}},

@@ -19,7 +19,8 @@ type Finding struct {
 	Text     say.Text
 	Evidence []state.Quote
 	Fix      say.Text
-	Lesson   string // the ID of the lesson that teaches it
+	Risk     runbook.Risk // of following Fix; the report adds the warning
+	Lesson   string       // the ID of the lesson that teaches it
 	Effect   Effect
 
 	Subject  *state.Node   // nil if it is about no single node

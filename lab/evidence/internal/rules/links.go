@@ -110,7 +110,7 @@ var linkRules = []rule{{
 	kind: kinds.LinkDown, tense: Now,
 	test:   inLink(downLink),
 	words:  say.Text{En: "%s has no link to its master%s.", Zh: "%s 与主节点%s的复制连接已断开。"},
-	advice: linkAdvice, explains: explainedByDownLink,
+	advice: linkAdvice, procedures: []runbook.Procedure{runbook.SetMasterauth}, explains: explainedByDownLink,
 }, {
 	kind: kinds.LinkWasDown, standing: question, tense: Now,
 	test:  inLink(unfinishedLink),

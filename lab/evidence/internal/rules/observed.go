@@ -6,6 +6,7 @@ import (
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/kinds"
+	"redislab/lab/internal/runbook"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -64,7 +65,7 @@ var observedRules = []rule{{
 			return match{}, false
 		}
 		m := saying(o.Addr)
-		m.advice = &advice{lesson: "cluster/nodes-file",
+		m.advice = &advice{risk: runbook.ResetsNode, lesson: "cluster/nodes-file",
 			text: say.Textf("Stop it, and start it in %s.", "请停止它，再到 %s 里启动。", o.FormerDir)}
 		return m, cmp.Or(n.Reply().Value("dir"), o.FormerDir) != o.FormerDir
 	}),
@@ -82,7 +83,7 @@ var observedRules = []rule{{
 		En: "%s was a replica of %s, and has restarted as a master of its own.",
 		Zh: "%s 原是 %s 的从节点，重启后成了独立的主节点。",
 	},
-	advice: advice{lesson: "replication/restarts", text: say.Text{
+	advice: advice{risk: runbook.ResetsNode, lesson: "replication/restarts", text: say.Text{
 		En: "The command REPLICAOF lasts only until a restart. To stay a replica, it needs a `replicaof` line in its file.",
 		Zh: "REPLICAOF 命令在重启后就会失效。要一直做从节点，它的配置里必须有 `replicaof` 行。",
 	}},
@@ -99,7 +100,7 @@ var observedRules = []rule{{
 		En: "%s has changed since %s started. A node reads its file only when it starts.",
 		Zh: "%s 在 %s 启动之后改动过。节点只在启动时读取配置文件。",
 	},
-	advice: advice{lesson: "replication/start-all",
+	advice: advice{risk: runbook.ResetsNode, lesson: "replication/start-all",
 		text: say.Text{En: "Restart that node, with the same file.", Zh: "请用同一个文件重启该节点。"}},
 }, {
 	kind: kinds.CommentedMaster, tense: Latent, unless: found(kinds.ForgotMaster),
@@ -130,11 +131,12 @@ var observedRules = []rule{{
 	}},
 }}
 
-var fileFaultAdvice = advice{text: say.Text{En: "Correct that file, and restart the node.", Zh: "请改正该文件，然后重启节点。"}}
+var fileFaultAdvice = advice{risk: runbook.ResetsNode,
+	text: say.Text{En: "Correct that file, and restart the node.", Zh: "请改正该文件，然后重启节点。"}}
 
 func fileFaultMatch(f state.FileFault) (match, bool) {
 	m := saying(f.Text)
-	m.advice = &advice{lesson: f.Lesson, text: f.Fix}
+	m.advice = &advice{risk: runbook.ResetsNode, lesson: f.Lesson, text: f.Fix}
 	return m, f != state.FileFault{}
 }
 

@@ -1,25 +1,47 @@
 package rules
 
 import (
+	"cmp"
+
 	"redislab/lab/internal/kinds"
+	"redislab/lab/internal/runbook"
 	"redislab/lab/say"
 )
 
-// PracticeCure returns the zero Text if the usual advice is as good. A match's own advice is more specific than its
-// kind.
-func (f Finding) PracticeCure() say.Text {
+// PracticeCure returns the advice for somebody who follows a tutorial, and its risk. A match's own advice is more
+// specific than its kind.
+func (f Finding) PracticeCure() (say.Text, runbook.Risk) {
 	switch kind := f.Repair.Problem; {
 	case f.advice == nil || kind == kinds.ReplicaAuth:
-		return practiceCures[kind]
+		return cmp.Or(practiceCures[kind], f.Fix), cmp.Or(practiceRisks[kind], f.Risk)
 	case *f.advice == emptiedAdvice:
-		return practiceCures[kinds.Emptied]
+		return practiceCures[kinds.Emptied], runbook.NoRisk
 	case *f.advice == linkRefusedAdvice:
-		return say.Text{En: "Start that master, or give this replica another master.", Zh: "请启动该主节点，或给这个从节点换一个主节点。"}
+		return linkRefusedCure, runbook.StartsMaster
 	}
-	return say.Text{}
+	return f.Fix, f.Risk
 }
 
-// practiceCures replace advice that is written for a deployment with data to lose. They go by kind.
+var linkRefusedCure = say.Text{
+	En: "Start that master, or give this replica another master.",
+	Zh: "请启动该主节点，或给这个从节点换一个主节点。",
+}
+
+// practiceRisks has the practiceCures that can erase keys.
+var practiceRisks = map[kinds.Kind]runbook.Risk{
+	kinds.MasterDown:      runbook.StartsMaster,
+	kinds.ReplicaAuth:     runbook.SyncsReplica,
+	kinds.NoMaster:        runbook.SyncsReplica,
+	kinds.NodeDown:        runbook.SyncsReplica,
+	kinds.FailedNode:      runbook.SyncsReplica,
+	kinds.TwoMasters:      runbook.ResetsNode,
+	kinds.EmptyRestart:    runbook.ResetsNode,
+	kinds.ClientProtected: runbook.ResetsNode,
+	kinds.Stranger:        runbook.ResetsNode,
+	kinds.UnassignedSlots: runbook.ResetsNode,
+}
+
+// practiceCures are shorter than the usual advice and its procedure. They go by kind.
 var practiceCures = map[kinds.Kind]say.Text{
 	kinds.ReplicaAuth: {
 		En: "Put `masterauth` with the master's password in the replica's file, and restart it. " +
@@ -37,8 +59,8 @@ var practiceCures = map[kinds.Kind]say.Text{
 		Zh: "用 `REPLICAOF` 指向真正的主节点端口，或向应当做主节点的节点发送 `REPLICAOF NO ONE`。文件里如有 `replicaof` 行，也要改正。",
 	},
 	kinds.CantListen: {
-		En: "Give each node its own `port`, or stop the other node first. Each address in `bind` must be this machine's.",
-		Zh: "请给每个节点设置不同的 `port`，或先停掉另一个节点。`bind` 里的地址必须属于本机。",
+		En: "Give each node its own `port`. Each address in `bind` must be this machine's.",
+		Zh: "请给每个节点设置不同的 `port`。`bind` 里的地址必须属于本机。",
 	},
 	kinds.EmptyRestart: {
 		En: "Start it in the same folder and with the same `dir` and `dbfilename` as before. " +

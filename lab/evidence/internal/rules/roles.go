@@ -189,11 +189,10 @@ var roleRules = []rule{{
 
 // The advice that stands in several entries, or is too long for one.
 var (
-	masterDownAdvice = advice{lesson: "operations/empty-master",
+	masterDownAdvice = advice{risk: runbook.StartsMaster, lesson: "operations/empty-master",
 		text: say.Text{
-			En: "Find out why it ended, from the end of its log and from `dmesg`. " +
-				"A master that restarts without an append-only file can empty its replicas.",
-			Zh: "请从日志末尾和 `dmesg` 查明它为什么退出。没有 AOF 的主节点重启后可能清空它的从节点。",
+			En: "Find out why it ended, from the end of its log and from `dmesg`.",
+			Zh: "请从日志末尾和 `dmesg` 查明它为什么退出。",
 		}}
 	oldRepliesAdvice = advice{lesson: "sentinel/failover",
 		text: say.Text{

@@ -84,12 +84,13 @@ const (
 	RisksData // in the next failure
 )
 
-// advice says what to check, and how to prevent a problem. It names no node, and no command that changes a server:
-// those belong in a procedure, where a test runs them.
+// advice says what to check, and how to prevent a problem. Commands that change a server belong in a procedure, where a
+// test runs them. Advice that still has the reader start, restart or repoint a server must state its risk.
 type advice struct {
 	lesson    string // its ID
 	text      say.Text
 	collected say.Text // replaces text if the input has replies from collect, for which text would ask
+	risk      runbook.Risk
 }
 
 // tenseOf weighs a match against newer evidence.
@@ -159,7 +160,7 @@ func findingOf(st *state.State, r *rule, m match, isCollected bool, masters []*s
 	f := Finding{
 		Kind: r.kind, Tense: r.tenseOf(st, m),
 		Text:     sentence.Join(m.lead, say.Textf(r.words.En, r.words.Zh, m.args...), m.detail),
-		Evidence: selectQuotes(m.quotes), Fix: a.text, Lesson: a.lesson, Effect: m.effect | r.effect,
+		Evidence: selectQuotes(m.quotes), Fix: a.text, Risk: a.risk, Lesson: a.lesson, Effect: m.effect | r.effect,
 		Subject: m.findSubject(), Nodes: m.nodes, Addr: m.addr, Entry: m.entry, Failover: m.failover,
 		Repair: Repair{Steps: m.steps, Problem: cmp.Or(m.problem, r.kind)},
 		rule:   r, advice: m.advice, isOfCluster: m.isOfCluster,

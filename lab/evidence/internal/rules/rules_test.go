@@ -1,11 +1,13 @@
 package rules
 
 import (
+	"regexp"
 	"slices"
 	"testing"
 
 	"redislab/lab/internal/clienterror"
 	"redislab/lab/internal/kinds"
+	"redislab/lab/internal/runbook"
 )
 
 func TestEveryRuleIsWhole(t *testing.T) {
@@ -31,6 +33,21 @@ func TestEveryRuleIsWhole(t *testing.T) {
 		}
 		if !slices.ContainsFunc(rules, isOfKind) {
 			t.Errorf("no rule reports the client error %s", kind)
+		}
+	}
+}
+
+func TestAdviceThatChangesAServerStatesItsRisk(t *testing.T) {
+	changesServer := regexp.MustCompile("(?i)(^|[.,] |and |then )(re)?start( it| th(e|at) (node|master)| what|\\.)|" +
+		"send [^.]*`REPLICAOF|CLUSTER RESET|files away")
+	for _, r := range rules {
+		if changesServer.MatchString(r.advice.text.En) && r.advice.risk == runbook.NoRisk {
+			t.Errorf("the advice for %s has no risk: %s", r.kind, r.advice.text.En)
+		}
+	}
+	for kind, cure := range practiceCures {
+		if changesServer.MatchString(cure.En) && practiceRisks[kind] == runbook.NoRisk {
+			t.Errorf("the short cure for %s has no risk: %s", kind, cure.En)
 		}
 	}
 }

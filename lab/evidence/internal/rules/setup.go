@@ -10,6 +10,7 @@ import (
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/kinds"
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/runbook"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -30,7 +31,7 @@ var setupRules = []rule{{
 			"`bind` doesn't turn it off.",
 		Zh: "保护模式拒绝了不是从 127.0.0.1 连到 %s 的连接。从 Redis 7.0 起，`bind` 不再关闭保护模式。",
 	},
-	advice: advice{lesson: "cluster/protected",
+	advice: advice{risk: runbook.ResetsNode, lesson: "cluster/protected",
 		text: say.Text{
 			En: "On a private network, put `protected-mode no` in every node's file and restart the nodes. Elsewhere, " +
 				"set `requirepass` and `masterauth`.",
@@ -44,7 +45,7 @@ var setupRules = []rule{{
 		En: "%s can't reach the master at %s, which is not an address of this machine.",
 		Zh: "%s 连不上主节点 %s，这不是本机的地址。",
 	},
-	advice: advice{lesson: "sentinel/wrong-address",
+	advice: advice{risk: runbook.SyncsReplica, lesson: "sentinel/wrong-address",
 		text: say.Text{
 			En: "If you copied it from a tutorial, write 127.0.0.1 or your own IP address in `replicaof` and `sentinel " +
 				"monitor`, and restart.",
@@ -58,7 +59,7 @@ var setupRules = []rule{{
 		En: "%s can't reach the master at %s, because that server has `bind %s`.",
 		Zh: "%s 连不上主节点 %s，因为该服务器配置了 `bind %s`。",
 	},
-	advice: advice{lesson: "single/bind",
+	advice: advice{risk: runbook.ResetsNode, lesson: "single/bind",
 		text: say.Text{
 			En: "Add that IP address to the master's `bind`, or name the master by an address that it binds. " +
 				"Then restart what you changed.",
@@ -69,7 +70,7 @@ var setupRules = []rule{{
 	kind: kinds.NeverReached, tense: Now, effect: StopsWrites,
 	test:  inState(absentMasters),
 	words: say.Text{En: "%s has never reached the master at %s, where nothing listens.", Zh: "%s 从未连上过主节点 %s，那里没有进程在监听。"},
-	advice: advice{lesson: "replication/start-all",
+	advice: advice{risk: runbook.StartsMaster, lesson: "replication/start-all",
 		text: say.Text{
 			En: "Start the master, or correct the port in `replicaof` and `sentinel monitor` and restart.",
 			Zh: "请启动主节点，或改正 `replicaof` 和 `sentinel monitor` 里的端口后重启。",
@@ -111,7 +112,7 @@ var setupRules = []rule{{
 		En: "%s can't join the cluster of its neighbours, because it isn't in cluster mode.",
 		Zh: "%s 不在集群模式，无法加入相邻节点的集群。",
 	},
-	advice: advice{lesson: "cluster/settings",
+	advice: advice{risk: runbook.ResetsNode, lesson: "cluster/settings",
 		text: say.Text{
 			En: "If it is meant for the cluster, put `cluster-enabled yes` in its file and restart it.",
 			Zh: "如果它要加入集群，请在它的配置里写上 `cluster-enabled yes` 并重启。",
@@ -433,7 +434,7 @@ var (
 				"To join a cluster, use `--cluster add-node` or `CLUSTER MEET`.",
 			Zh: "请用这些地址（而不是教程里的）运行 `redis-cli --cluster create`，并完整输入 `yes`。加入已有集群用 `--cluster add-node` 或 `CLUSTER MEET`。",
 		}}
-	freshFilesAdvice = advice{lesson: "cluster/nodes-file",
+	freshFilesAdvice = advice{risk: runbook.ResetsNode, lesson: "cluster/nodes-file",
 		text: say.Text{
 			En: "For a new cluster, stop those nodes, move their nodes.conf and data files away, and start them again. " +
 				"A former member needs its files.",
