@@ -150,6 +150,7 @@ func (r *reading) substitute(text string, lookup template.Mapping) (string, erro
 }
 
 func (p *project) requireSet(text string) {
+	p.requireComputed(text)
 	if m := commandOutput.FindStringSubmatch(text); m != nil {
 		p.refuse("can't tell its configuration, which depends on what `%s` prints or decides at run time",
 			"无法判断其配置：它取决于 `%s` 在运行时的输出或判断", strings.ReplaceAll(m[1], "_", "-"))

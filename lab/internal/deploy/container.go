@@ -46,6 +46,7 @@ type container struct {
 	hasServer           bool
 	exitsAtStart        bool   // because of its failure
 	hasExitCode         bool   // a command has failed with another status than 1
+	lastSkipped         string // the name of a command; see shell.skip
 	hasPackages         bool   // it has installed programs that the image lacks
 	isHost              bool   // it stands for the user's own shell, or for `docker exec`
 	isSetUp             bool   // by the entrypoint of Bitnami's image
@@ -180,6 +181,8 @@ func (c *container) run(argv []string) {
 	case c.hasServer:
 		c.register()
 	case slices.ContainsFunc(c.creations, func(create creation) bool { return create.by == c }):
+	case status == uncomputed:
+		first.requireStatus(status)
 	case status == failed:
 		c.where = cmp.Or(c.exitedAt, c.where)
 		c.refuse("its command fails here, before it starts Redis; check the variables and files that it needs",

@@ -131,6 +131,7 @@ func (c *container) exists(name string) bool {
 
 func (c *container) readFile(name string) string {
 	if file, ok := c.written[c.abs(name)]; ok {
+		c.requireComputed(file.text)
 		return c.reread(file.text)
 	}
 	switch m, source := c.mountOf(c.abs(name)); m.kind {

@@ -122,7 +122,8 @@ func (c *container) runInBuild(command string, args types.Mapping, file string) 
 	}
 	env, s := c.env, c.newShell()
 	c.env, s.isOnce = env.Clone().Merge(args), true
-	s.call(argv)
+	_, status := s.call(argv)
+	s.requireStatus(status) // a failure would end the build
 	if c.env = env; c.hasServer {
 		c.unsupported(file + ": RUN")
 	}

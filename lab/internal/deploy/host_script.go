@@ -26,6 +26,7 @@ func (p *project) followOnHost(script, service string) map[string]string {
 	texts := map[string]string{}
 	for name, file := range host.written {
 		if source := host.sharedPath(name); source != "" {
+			p.requireComputed(file.text) // a container may read it
 			texts[filepath.FromSlash(source)] = file.text
 		}
 	}

@@ -168,9 +168,14 @@ func (s shell) sed(args []string) (string, outcome) {
 	if scripts == nil && files != nil {
 		scripts, files = files[:1], files[1:]
 	}
-	commands, ok := parseSed(strings.Join(scripts, "\n"), strings.ContainsAny(flags, "Er"))
+	script := strings.Join(scripts, "\n")
+	commands, ok := parseSed(script, strings.ContainsAny(flags, "Er"))
 	isInPlace, isQuiet := strings.Contains(flags, "i"), strings.Contains(flags, "n")
+	onlyPrints := !isInPlace && printingSed.MatchString(script)
 	switch {
+	case onlyPrints && (!ok || len(files) > 1):
+		s.takeInput()
+		return s.skip("sed")
 	case !ok || scripts == nil || isInPlace && len(files) == 0 || !isInPlace && len(files) > 1:
 		s.unsupported("sed")
 		return "", unknown

@@ -32,6 +32,7 @@ type shell struct {
 	isInLoop    bool
 	mayBreak    bool // the loop is in the same function and process
 	mayReturn   bool
+	isCopying   bool // the word that is being expanded passes its values on unchanged
 }
 
 // scope is the state of one shell process. Its exported variables are the container's env.
@@ -138,6 +139,8 @@ func (s shell) statement(stmt *syntax.Stmt) (out string, status outcome) {
 	}
 	mustSucceed := s.exitOnError && !s.isCondition && s.jump == noJump && isCheckedByErrexit(stmt.Cmd)
 	switch {
+	case mustSucceed && status == uncomputed:
+		s.requireStatus(status)
 	case mustSucceed && status == unknown:
 		s.assumeNoExit()
 	case mustSucceed && (status == failed || status == failedOnce):
@@ -184,7 +187,7 @@ func (s shell) redirected(stmt *syntax.Stmt) (string, outcome) {
 	var argv []string
 	s.substituted = succeeded
 	if call, ok := stmt.Cmd.(*syntax.CallExpr); ok {
-		argv = s.fields(call.Args...)
+		argv = s.copying().fields(call.Args...)
 	}
 	inner, target, isAppended, takesErrors := s, "", false, false
 	for _, r := range stmt.Redirs {
@@ -214,7 +217,7 @@ func (s shell) redirected(stmt *syntax.Stmt) (string, outcome) {
 	if target == "/dev/stderr" || status == failed {
 		s.messages++
 	}
-	if takesErrors && s.messages > messages {
+	if takesErrors && s.messages > messages && !uncomputedOutput.MatchString(out) {
 		out = outputOf("stderr")
 	}
 	if target == "" || target == "/dev/stdout" {
@@ -249,7 +252,7 @@ func (s shell) inputOf(r *syntax.Redirect) string {
 	}
 	text := r.Hdoc.Lit()
 	if delimiter := r.Word.Lit(); delimiter != "" && !strings.Contains(delimiter, `\`) {
-		text = s.expand(expand.Document, r.Hdoc)
+		text = s.copying().expand(expand.Document, r.Hdoc)
 	}
 	if r.Op == syntax.DashHdoc {
 		return leadingTabs.ReplaceAllString(text, "")
@@ -344,7 +347,9 @@ func (s shell) function(body *syntax.Stmt, args []string) (string, outcome) {
 
 func (s shell) condition(stmts ...*syntax.Stmt) (string, outcome) {
 	s.isCondition = true
-	return s.list(stmts)
+	out, status := s.list(stmts)
+	s.requireStatus(status)
+	return out, status
 }
 
 // pipe follows each side in a process of its own.
@@ -366,10 +371,16 @@ func (s shell) binary(c *syntax.BinaryCmd) (string, outcome) {
 	if c.Op == syntax.Pipe {
 		return s.pipe(c)
 	}
-	out, status := s.condition(c.X)
+	left := s
+	left.isCondition = true
+	out, status := left.list([]*syntax.Stmt{c.X})
 	if s.jump != noJump {
 		return out, status
 	}
+	if status == uncomputed && s.ignoresStatus(c) {
+		return out, succeeded
+	}
+	s.requireStatus(status)
 	yes, no := []*syntax.Stmt{c.Y}, []*syntax.Stmt(nil)
 	if c.Op == syntax.OrStmt {
 		yes, no = no, yes

@@ -66,15 +66,17 @@ func flagLetters(args []string) string {
 	return strings.ReplaceAll(strings.Join(lists.Filter(args, isFlag), ""), "-", "")
 }
 
-// call follows a simple command.
-func (s shell) call(argv []string) (string, outcome) {
-	if len(argv) == 0 || !s.step() {
-		return "", succeeded
-	}
+// dispatch finds the model of a simple command, and follows it.
+func (s shell) dispatch(argv []string) (string, outcome) {
 	name, args := program(argv[0]), argv[1:]
 	s.requireSet(argv[0])
 	s.requireTool(name)
-	s.requireFlags(name, args)
+	if flag := unsupportedFlag(name, args); flag != "" {
+		if onlyPrints(name, args) && s.findScript(argv[0]) == "" {
+			return s.skipWithFlags(name, args)
+		}
+		s.unsupported(name + " " + flag)
+	}
 	switch file := s.findScript(argv[0]); {
 	case strings.ContainsAny(argv[0], " \n=") || name == "":
 		s.checked("", errors.ErrUnsupported)

@@ -22,6 +22,7 @@ const (
 	succeededOnce // a test for a file, which may go the other way at a restart
 	failedOnce
 	unknown
+	uncomputed // of a skipped command; see shell.skip
 )
 
 func certainly(isTrue bool) outcome {
@@ -43,7 +44,7 @@ func (o outcome) isCertain() bool { return o == succeeded || o == failed }
 func (o outcome) isOnce() bool    { return o == succeededOnce || o == failedOnce }
 
 func (o outcome) negated() outcome {
-	return [...]outcome{failed, succeeded, unlikely, likely, failedOnce, succeededOnce, unknown}[o]
+	return [...]outcome{failed, succeeded, unlikely, likely, failedOnce, succeededOnce, unknown, uncomputed}[o]
 }
 
 // withTruth returns an outcome that is as certain as o.
@@ -60,6 +61,8 @@ func (o outcome) and(other outcome) outcome {
 		return o
 	case other == failed || o == succeeded || o == other:
 		return other
+	case o == uncomputed || other == uncomputed:
+		return uncomputed
 	}
 	return unknown
 }

@@ -80,7 +80,9 @@ func (s shell) write(name, text string, isAppended bool) {
 			s.flagSecondMonitor()
 		}
 		file.isRenewed = file.isRenewed || !s.isOnce && configuresRedis.MatchString(s.expanded(text))
-		if s.exists(name) {
+		if uncomputedOutput.MatchString(old.text) { // appending doesn't read it
+			file.text = old.text
+		} else if s.exists(name) {
 			file.text = s.checked(s.readFile(name)+text, nil)
 		}
 	}

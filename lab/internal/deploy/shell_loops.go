@@ -38,7 +38,7 @@ func (s shell) loop(body []*syntax.Stmt, next func(shell) outcome) (out string, 
 		s.merge(s.leftEarly)
 	}
 	s.leftEarly = outer
-	if !last.isCertain() { // a loop that waits has ended well
+	if !last.isCertain() && last != uncomputed { // a loop that waits has ended well
 		last = succeeded
 	}
 	return out, last

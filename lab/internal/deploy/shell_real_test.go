@@ -110,7 +110,8 @@ var beyondSubset = grammar{
 	"print": {
 		"echo -ne «word»", "echo -n -e «word»", "echo -E «word»", `printf '%5s|%b\n' «word» «word»`, "printf «word»",
 		"printf %d «word»", `printf '\x41\101\"'`, "printf -- «word»", "cat -n b.conf", "cat - < b.conf",
-		"cat b.conf b.conf", "seq -w 9 10", "echo «word»",
+		"cat b.conf b.conf", "seq -w 9 10", "echo «word»", `printf '%-9s %03d %.1f\n' «word» $n «word»`,
+		`printf '%*s%c%x' $n «word» «word» «word»`,
 	},
 	"filter": {
 		"head -n 1", "tail -n 1", "tail -n +2", "head -c 3", "sort", "sort -o a.conf", "uniq", "tr a-z A-Z",
@@ -143,7 +144,8 @@ var beyondSubset = grammar{
 		"cp -n a.conf «file»", "rm «file»", "rm -f *.conf", "rm -rf d", "a=1 :", "a=1 eval :", "source ./a.conf",
 		"let n++", "declare -i n; n=n+1", "read a < «file»", "read -n 1 a < b.conf", "sed -ie «sed» «file»",
 		"a=«word» & wait", "touch -c c", "echo a\r", "printf -v a x", "set «word»", "a=$(set -e; false; echo on)",
-		"«test» || exit 1", "export a=$b", "mkdir d; cd d", "alias echo=false",
+		"«test» || exit 1", "export a=$b", "mkdir d; cd d", "alias echo=false", "«print»", "«print» | «filter»",
+		"«filter» < b.conf || true", "printf %-9s «word»", "printf %5d «word»", "a=$(printf %5s «word»)",
 	},
 	"statement": {
 		"case a in a) «simple» ;& b) «simple» ;; esac", "f() { return 3; }; f || a=$?",

@@ -14,10 +14,11 @@ import (
 // This file states the subset of the shell that the model supports, as lists of what is allowed:
 //
 //   - dialectFor has the syntax, and supportedFlags and the patterns below have the arguments of commands.
-//   - The commands are those that shell.call finds. It refuses any other by name.
+//   - The commands are those that shell.dispatch finds. It refuses any other by name.
 //   - A command or pipeline that writes a file must not use it otherwise, and its folder must be known to exist.
 //
 // Anything else is refused by name, or yields a placeholder that is refused once Redis would get it.
+// shell_uncomputed.go has the exception for commands whose output nothing reads.
 // TestShellAgreesWithRealOnes compares the subset with dash, bash and GNU sed. Extend its scripts with the subset.
 
 // dialect is a kind of shell. Within the subset, each has all syntax of those before it.
@@ -204,15 +205,16 @@ func (s shell) requireDialect(least dialect, construct string) {
 	}
 }
 
-// requireFlags refuses the flags that supportedFlags lacks. It names one letter, as the rest may be a password.
-func (s shell) requireFlags(name string, args []string) {
+// unsupportedFlag returns a flag that supportedFlags lacks, or "". It names one letter, as the rest may be a password.
+func unsupportedFlag(name string, args []string) string {
 	letters, isListed := supportedFlags[name]
 	for _, arg := range args {
 		unknown := strings.TrimLeft(strings.TrimPrefix(arg, "-"), letters)
 		if isListed && isFlag(arg) && unknown != "" {
-			s.unsupported(fmt.Sprintf("%s -%.1s", name, unknown))
+			return fmt.Sprintf("-%.1s", unknown)
 		}
 	}
+	return ""
 }
 
 // requireNumbers refuses arithmetic with anything but decimal numbers, since the shells differ there.

@@ -30,8 +30,9 @@ func (s shell) printer(name string, args []string) (out string, status outcome, 
 	case name == "echo":
 		out = s.echo(args)
 	case name == "printf" && len(args) > 0 && args[0] != "-v":
-		if !isPlainPrintf(args[0], args[1:]) {
-			s.unsupported("printf FORMAT")
+		if !isPlainPrintf(args[0], args[1:]) || slices.ContainsFunc(args, uncomputedOutput.MatchString) {
+			out, status = s.skipPrintf(args)
+			return out, status, true
 		}
 		out = outputOf(name)
 		if plainEscapes.MatchString(args[0]) {
@@ -136,9 +137,15 @@ func (s shell) filter(name string, args []string) (out string, status outcome, o
 	case "envsubst":
 		return s.envsubst(line), succeeded, true
 	case "awk", "xargs":
-		if line != "" && !awkProgram.MatchString(line) {
+		if line == "" || awkProgram.MatchString(line) {
+			break
+		}
+		if name == "xargs" || isUnknown(line) || awkEffect.MatchString(line) {
 			return "", unknown, false
 		}
+		s.takeInput()
+		out, status = s.skip(name)
+		return out, status, true
 	case "uniq":
 		if len(operands(args)) > 0 {
 			return "", unknown, false
@@ -208,7 +215,7 @@ func (s shell) grep(isExtended bool, args []string) (string, outcome) {
 	isInverted, isPartial := strings.Contains(flags, "v"), strings.Contains(flags, "o")
 	if re == nil || strings.Trim(flags, grepFlags) != "" || isPartial && (isInverted || re.MatchString("")) {
 		if !isLive(text) {
-			s.unsupported("grep")
+			return s.skip("grep")
 		}
 		return outputOf("grep"), unknown
 	}

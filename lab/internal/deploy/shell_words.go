@@ -59,6 +59,7 @@ func (s shell) put(name string, v variable) {
 	delete(s.env, name)
 	delete(s.vars, name)
 	if v.isExported && v.isSet {
+		s.requireComputed(v.value) // an image's own scripts may read it
 		s.env[name] = v.value
 	} else if v != (variable{}) {
 		s.vars[name] = v
@@ -110,6 +111,7 @@ func (s shell) merge(other variables) {
 // isCounted reports whether the first n arguments are known to be n words. A placeholder may stand for any number.
 func (s shell) isCounted(n int) bool {
 	first := strings.Join(s.args[:min(n, len(s.args))], " ")
+	s.requireComputed(first)
 	return s.spend(len(first)) && !commandOutput.MatchString(first)
 }
 
@@ -118,7 +120,9 @@ func (s shell) Get(name string) expand.Variable {
 	v := s.lookUp(name)
 	switch n := number(name); {
 	case name == "@" || name == "*":
-		s.spend(len(strings.Join(s.args, " ")))
+		all := strings.Join(s.args, " ")
+		s.spend(len(all))
+		s.useValue(all)
 		return expand.Variable{Set: true, Kind: expand.Indexed, List: append([]string{}, s.args...)}
 	case name == "#" && !s.isCounted(len(s.args)), n > 1 && !s.isCounted(n-1):
 		v = variable{value: outputOf("set"), isSet: true}
@@ -127,6 +131,7 @@ func (s shell) Get(name string) expand.Variable {
 	case name == "?" && s.status == failed && s.hasExitCode:
 		v = variable{value: outputOf("exit"), isSet: true}
 	case name == "?":
+		s.requireStatus(s.status)
 		v = variable{value: s.status.code(), isSet: true}
 	case n == 0:
 		v = variable{value: s.zero, isSet: true}
@@ -147,6 +152,7 @@ func (s shell) Get(name string) expand.Variable {
 		return expand.Variable{}
 	}
 	if mark := unsetVariable.FindString(v.value); mark != "" {
+		s.useValue(v.value)
 		s.lastUnknown = mark
 	}
 	if items, isArray := strings.CutPrefix(v.value, itemMark); isArray {
@@ -171,7 +177,7 @@ func (s shell) config() *expand.Config {
 		CmdSubst: func(w io.Writer, sub *syntax.CmdSubst) error {
 			out, status := s.subshell(func(s shell) (string, outcome) {
 				s.exitOnError = s.exitOnError && s.dialect != bash
-				s.isCondition = false
+				s.isCondition, s.isCopying = false, false
 				return s.list(sub.Stmts)
 			})
 			s.substituted = status
@@ -179,6 +185,7 @@ func (s shell) config() *expand.Config {
 				s.status = status
 			}
 			if isUnknown(out) {
+				s.useValue(out)
 				s.lastUnknown = unsetVariable.FindString(out)
 			}
 			_, err := io.WriteString(w, out)
@@ -243,6 +250,7 @@ func (s shell) expand(how func(*expand.Config, *syntax.Word) (string, error), wo
 	}
 	s.requireArithmetic(word)
 	s.lastUnknown = ""
+	s.isCopying = s.isCopying && !computes(word)
 	text, err := how(s.config(), word)
 	if s.lastUnknown != "" && computes(word) {
 		return s.lastUnknown
@@ -252,7 +260,9 @@ func (s shell) expand(how func(*expand.Config, *syntax.Word) (string, error), wo
 
 func (s shell) fields(words ...*syntax.Word) (fields []string) {
 	s.lastUnset = ""
+	isCopying := s.isCopying
 	for _, word := range words {
+		s.isCopying = isCopying && !computes(word)
 		s.requireArithmetic(word)
 		s.lastUnknown, s.hasGlobbed = "", false
 		start := len(fields)
@@ -296,7 +306,7 @@ func (s shell) assign(assigns []*syntax.Assign) {
 		if a.Naked {
 			continue
 		}
-		name, value := a.Name.Value, s.expand(expand.Literal, a.Value)
+		name, value := a.Name.Value, s.copying().expand(expand.Literal, a.Value)
 		if s.Refusal == nil && s.scriptFile == "" &&
 			strings.Contains(s.reread(strings.Join(slices.Concat(s.entrypoint, s.command), " ")), placeholder(name)) {
 			s.refuse("Compose replaces $%s before the shell sets it; write $$ instead of $",
