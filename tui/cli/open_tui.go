@@ -64,6 +64,12 @@ type storeWithLabs struct {
 
 func (s storeWithLabs) Reset() error { return errors.Join(s.Store.Reset(), s.labs.Forget()) }
 
+// keepLabs makes the hands-on lessons keep their nodes in the state folder, and continue with them.
+func keepLabs(cfg *app.Config, reg *session.Registry, stateDir, backend string) {
+	cfg.KeptLabs = kept.In(stateDir, backend)
+	cfg.Store, reg.Keep = storeWithLabs{cfg.Store, cfg.KeptLabs}, cfg.KeptLabs.Save
+}
+
 // openTUI runs the terminal program. However the program ends, no lab is left running.
 func openTUI(ctx context.Context, s settings) (err error) {
 	s.writeQueue = new(state.WriteQueue)
@@ -83,8 +89,7 @@ func openTUI(ctx context.Context, s settings) (err error) {
 	}
 	dir, _ := state.Dir(s.stateDir, os.Getenv) // without a folder, the queue stays empty
 	if cfg.WhyUnsaved == nil {                 // a class keeps no labs, since its students share one disk
-		cfg.KeptLabs = kept.In(dir, s.backend)
-		cfg.Store, reg.Keep = storeWithLabs{cfg.Store, cfg.KeptLabs}, cfg.KeptLabs.Save
+		keepLabs(&cfg, reg, dir, s.backend)
 	}
 	finishSaving := retrySaves(s.writeQueue, dir, os.Stdout)
 	forcedExiterFromContext(ctx).exitCode.Store(exitOK) // from now on a signal is a normal end

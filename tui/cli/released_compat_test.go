@@ -31,6 +31,15 @@ func copyReleasedDir(t *testing.T, name string) (dir string) {
 	return dir
 }
 
+func textOf(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
 func TestReleasedProgressOpens(t *testing.T) {
 	s, notice, err := state.Open(copyReleasedDir(t, "state"))
 	if err != nil || notice != "" {
@@ -57,7 +66,7 @@ func TestReleasedProgressOpens(t *testing.T) {
 // TestReleasedStepsExist checks that every step that a learner may have passed still exists, perhaps in a merged lesson: the progress stores names.
 func TestReleasedStepsExist(t *testing.T) {
 	var text []byte
-	for _, name := range []string{"steps.txt", "steps-ac3955e3.txt"} {
+	for _, name := range []string{"steps.txt", "steps-ac3955e3.txt", "steps-b63409f4.txt"} {
 		steps, err := os.ReadFile("testdata/released/" + name)
 		if err != nil {
 			t.Fatal(err)

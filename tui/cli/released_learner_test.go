@@ -1,0 +1,156 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/node/testset"
+	"redislab/tui/app"
+	"redislab/tui/golden"
+)
+
+// The program of b63409f4 wrote the folders walkthrough and practice in testdata/released. Their absolute paths were
+// changed to begin with /gone, and the names in practice got the suffix .txt, which hides them from Go's tools.
+
+// The learner took section 3.2 of the first document, added keys of their own, and left after the failover to node-2.
+func TestReleasedWalkthroughContinues(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		cues := []cue{{"Walk through a document", "b"}, {"✓ 3.2", "1"}, {"▸ ○ 3.3", "enter"}}
+		l := continueWalkthrough(t, cues, "4. The old master returns", "✗ killed", "mymaster = node-2")
+		wantReply := func(node, command, want string) {
+			t.Helper()
+			got, err := l.Exec(t.Context(), "redis-cli --raw -p "+node+" "+command)
+			got = strings.Join(strings.Fields(got), " ")
+			if err != nil || !regexp.MustCompile("^"+want+"$").MatchString(got) {
+				t.Errorf("%s on %s = %q, %v; want %q", command, node, got, err, want)
+			}
+		}
+		masterPort := fmt.Sprint(l.MustNode("node-2").Port())
+		wantReply("node-2", "role", "master .*")
+		wantReply("node-3", "role", `slave \S+ `+masterPort+" .*")
+		for _, sentinel := range []string{"sentinel-1", "sentinel-2", "sentinel-3"} {
+			wantReply(sentinel, "sentinel get-master-addr-by-name mymaster", `\S+ `+masterPort)
+			wantReply(sentinel, "sentinel master mymaster", ".* config-epoch 1 .* failover-timeout 10000 .*")
+		}
+		for _, node := range []string{"node-2", "node-3"} {
+			wantReply(node, "dbsize", "8")
+			wantReply(node, "mget name mine later", "king née 数 soon")
+			wantReply(node, "expiretime later", "4000000000")
+			wantReply(node, "lrange list 0 -1", "a b c")
+			wantReply(node, "hgetall hash", "f v")
+			wantReply(node, "smembers set", "7")
+			wantReply(node, "zrange zset 0 -1 withscores", `a 1\.5`)
+			wantReply(node, "xrange stream - +", "1-1 f v")
+			wantReply(node, "-n 3 get other", "db")
+		}
+	})
+}
+
+// continueWalkthrough follows cues until the screen has shown some texts, and returns the open lab.
+// The network is simulated, because the kept nodes have fixed ports.
+func continueWalkthrough(t *testing.T, cues []cue, shows ...string) *lab.Lab {
+	s := settings{backend: "inproc", ports: "free", lang: "en", stateDir: copyReleasedDir(t, "walkthrough")}
+	sim := backend{name: "sim", open: func(settings) (lab.Backend, error) { return inproc.Sim(), nil }}
+	cfg, reg, err := newAppConfigOn(sim, s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	keepLabs(&cfg, reg, s.stateDir, s.backend)
+	cfg.Theme = golden.PlainTheme()
+	n := &newcomer{Model: app.New(cfg), cues: cues, unseen: shows, passed: func() bool { return true }}
+	t.Cleanup(func() {
+		n.CancelBackgroundWork()
+		if err := reg.CloseAll(); err != nil {
+			t.Error(err)
+		}
+	})
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	p := tea.NewProgram(n, tea.WithContext(ctx), tea.WithInput(nil), tea.WithOutput(io.Discard),
+		tea.WithoutRenderer(), tea.WithoutSignalHandler())
+	go p.Send(tea.WindowSizeMsg{Width: 80, Height: 24})
+	if _, err := p.Run(); err != nil {
+		t.Fatalf("%v with the keys %v left and %q not shown, at\n%s", err, n.cues, n.unseen, n.View())
+	}
+	return reg.Labs()[0]
+}
+
+// releasedSolved lists the exercises that the learner has solved. They have also begun sentinel-down.
+const releasedSolved = "pipeline deadline retry leak lock own-write wait-connection wait-reply failover hash-tags"
+
+// releasedPractice returns a function that runs redislab practice in a copy of the stored folder, and returns its
+// output. That function fails the test if a file changes that the learner has edited.
+func releasedPractice(t *testing.T) func(wantStatus int, args ...string) string {
+	dir := copyReleasedDir(t, "practice")
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	edited := map[string]string{}
+	for _, e := range entries {
+		path := filepath.Join(dir, strings.TrimSuffix(e.Name(), ".txt"))
+		if err := os.Rename(path+".txt", path); err != nil {
+			t.Fatal(err)
+		}
+		text := textOf(t, path)
+		if strings.Contains(text, "// My note:") {
+			edited[path] = text
+		}
+	}
+	return func(wantStatus int, args ...string) string {
+		t.Helper()
+		var out strings.Builder
+		line := append([]string{"practice", "--lang", "en", "--dir", dir, "--source", "../.."}, args...)
+		status := execute(t.Context(), line, &out, &out)
+		if status != wantStatus {
+			t.Errorf("practice %v: status %d, want %d:\n%s", args, status, wantStatus, &out)
+		}
+		for path, want := range edited {
+			if textOf(t, path) != want {
+				t.Errorf("practice %v has changed the learner's %s", args, filepath.Base(path))
+			}
+		}
+		return out.String()
+	}
+}
+
+func checkSolved(t *testing.T, list string) {
+	t.Helper()
+	var solved []string
+	for _, m := range regexp.MustCompile(`(?m)^✓ +\d+ +(\S+)`).FindAllStringSubmatch(list, -1) {
+		solved = append(solved, m[1])
+	}
+	if strings.Join(solved, " ") != releasedSolved {
+		t.Errorf("solved = %v, want %s:\n%s", solved, releasedSolved, list)
+	}
+}
+
+func TestReleasedPracticeContinues(t *testing.T) {
+	practice := releasedPractice(t)
+	checkSolved(t, practice(exitOK, "--list"))
+	got, want := practice(exitOK, "--hint"), practice(exitOK, "--hint", "sentinel-down")
+	if got != want {
+		t.Errorf("the next exercise has the hints\n%s\nwant those of sentinel-down:\n%s", got, want)
+	}
+}
+
+func TestReleasedPracticeSolutionsPass(t *testing.T) {
+	testset.All.Only(t)
+	practice := releasedPractice(t)
+	practice(exitOK, "--check", "failover") // compiles all the learner's files
+	if testset.Release.Runs() {
+		checkSolved(t, practice(exitFailed, "--all"))
+	}
+	checkSolved(t, practice(exitOK, "--list"))
+}
