@@ -42,6 +42,8 @@ type File struct {
 	isSealed bool     // see CheckSealed
 	isStream bool     // a device, a pipe or an inherited descriptor, which is only appended to
 	standard *os.File // standard output or error, if name leads there
+
+	onBackup *BackupFunc // nil for none; a pointer keeps File comparable
 }
 
 // Check returns the place for a result, or nil if name is empty. It changes nothing.
@@ -67,6 +69,23 @@ func CheckSealed(name string, isResult func(text string) bool, inputs ...string)
 	f, err := CheckWhole(name, mayReplace, inputs...)
 	if f != nil {
 		f.isSealed = true
+	}
+	return f, err
+}
+
+// BackupFunc is told that the content of the file name is now kept in the file backup.
+type BackupFunc func(name, backup string)
+
+// CheckWithBackup is like CheckSealed, but backs up an edited result instead of refusing it, so that a script can
+// post-process its results. Clear and Write call onBackup, unless it is nil, after each backup.
+func CheckWithBackup(name string, isResult func(string) bool, onBackup BackupFunc, inputs ...string) (*File, error) {
+	f, err := CheckWhole(name, isResult, inputs...)
+	if f == nil {
+		return nil, err
+	}
+	f.isSealed = true
+	if onBackup != nil {
+		f.onBackup = &onBackup
 	}
 	return f, err
 }
@@ -159,7 +178,14 @@ func (f *File) prepareToReplace() (isEmpty bool, err error) {
 	if err != nil || !f.isSealed {
 		return isEmpty, err
 	}
-	return isEmpty, f.advise("back up", seal.BackUp(f.path))
+	backup, err := seal.BackUpNamed(f.path)
+	if err != nil {
+		return isEmpty, f.advise("back up", err)
+	}
+	if backup != "" && f.onBackup != nil {
+		(*f.onBackup)(f.name, backup)
+	}
+	return isEmpty, nil
 }
 
 // MakePrivate lets only the user read the new file.

@@ -132,7 +132,7 @@ func (b watchedServers) Dial(ctx context.Context, from, addr string) (net.Conn, 
 }
 
 func (f *drillFlags) run(cmd *cobra.Command, args []string) error {
-	junit, err := verdictFile("--junit", f.junitFile, isJUnit, args)
+	junit, err := verdictFile(cmd, "--junit", f.junitFile, isJUnit, args)
 	if err != nil {
 		return err
 	}

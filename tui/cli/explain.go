@@ -103,7 +103,7 @@ func readEvidence(paths []string, stdin io.Reader) (*evidence.Report, error) {
 }
 
 func (f explainFlags) run(cmd *cobra.Command, root *settings, paths []string, lang say.Lang) (*evidence.Report, error) {
-	paths, err := f.checkPage(paths)
+	paths, err := f.checkPage(cmd, paths)
 	if err != nil {
 		return nil, err
 	}

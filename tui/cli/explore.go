@@ -31,6 +31,8 @@ import (
 
 // searchFlags describes a search, as flags do. A worker gets the same flags.
 type searchFlags struct {
+	onBackup output.BackupFunc // for the file of --out
+
 	topology, faultBudget string
 	excludedFaults        []string
 	acceptsLoss           bool
@@ -71,7 +73,7 @@ func exploreCommand(root *settings) *cobra.Command {
 		Example: "  redislab explore sentinel:3,2\n  redislab explore sentinel appendonly=yes min-replicas-to-write=1\n" +
 			"  redislab explore sentinel ips=changing --accept-loss\n  redislab explore cluster --budget minority --without kill,wipe\n  redislab explore sentinel --speed 10 -- python orders.py",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			junit, err := verdictFile("--junit", junitFile, isJUnit, args)
+			junit, err := verdictFile(cmd, "--junit", junitFile, isJUnit, args)
 			if err != nil {
 				return err
 			}
@@ -96,7 +98,8 @@ func exploreCommand(root *settings) *cobra.Command {
 				}
 				return runAsTest([]string{"-test.v"}, func(t *testing.T) { inproc.Work(t, settings, program) })
 			}
-			earlier, err := output.CheckSealed(file, isFinding, args...)
+			s.onBackup = backupPrinter(cmd)
+			earlier, err := output.CheckWithBackup(file, isFinding, s.onBackup, args...)
 			if err != nil {
 				return fmt.Errorf("--out: %w", err)
 			}

@@ -30,12 +30,12 @@ func (f *reportFlags) addTo(cmd *cobra.Command) {
 }
 
 // checkPage prepares the file of --html. It returns paths without the earlier page, which a pattern like * matches in a second run.
-func (f *reportFlags) checkPage(paths []string, otherInputs ...string) (_ []string, err error) {
+func (f *reportFlags) checkPage(cmd *cobra.Command, paths []string, otherInputs ...string) (_ []string, err error) {
 	others := slices.DeleteFunc(slices.Clone(paths), func(path string) bool { return output.Same(path, f.htmlFile) })
 	if info, err := os.Stat(f.htmlFile); err == nil && info.Size() > 0 && len(others) > 0 {
 		paths = others // unless it is a page, it is refused for its content
 	}
-	f.page, err = verdictFile("--html", f.htmlFile, isPage, slices.Concat(paths, otherInputs))
+	f.page, err = verdictFile(cmd, "--html", f.htmlFile, isPage, slices.Concat(paths, otherInputs))
 	return paths, err
 }
 

@@ -7,46 +7,57 @@ import (
 	"regexp"
 	"strings"
 
-	"redislab/lab"
+	"github.com/spf13/cobra"
+
 	"redislab/lab/output"
+	"redislab/lab/say"
 )
 
-// How each kind of result begins, in every release. A command replaces only a file of its own kind, to which nothing was added.
+// A command replaces only a result of its own kind, from any release. A script may have changed that result, or have
+// passed it through a tool that drops comments, sorts keys and changes quotes.
+
+// prolog matches what may stand before the root of XML or HTML: a byte order mark, declarations and comments.
+const prolog = `^\x{FEFF}?(?:\s|<[?!][^>]*>)*`
+
 var (
-	junitStart = regexp.MustCompile(`^<\?xml.*\s*<testsuites name="redislab"`)
-	scoreStart = regexp.MustCompile(`^\{[^{]*"lessons_passed":`)
-	pageStart  = regexp.MustCompile(`^<!doctype html>\s*<html lang="\w*">\s*<meta charset="utf-8">\s*<meta [^>]*"default-src 'none'; style-src`)
-	foundStart = regexp.MustCompile(`^# Found by a search with seed \d+ and budget \S+\.\n(# The next line can't describe the topology\. Replay this with explore\.On\.\n)?`)
+	junitStart      = regexp.MustCompile(prolog + `<testsuites\b`)
+	namedJUnitStart = regexp.MustCompile(prolog + `<testsuites\b[^>]*\sname=["']redislab["']`)
+	htmlStart       = regexp.MustCompile(prolog + `(?i)<html\b`)
+	pageStyle       = regexp.MustCompile(`(?s)default-src 'none'; style-src.*\barticle\.bad\b`)
+	checksumComment = regexp.MustCompile(`<!-- \w+_checksum: [0-9a-f]{16} -->`) // sed may have replaced "redislab"
+	foundStart      = regexp.MustCompile(`^(?:#.*\n)*# Found by a search with seed \d+ and budget `)
 )
-
-// endsAtFirst reports whether a text has only space after the first occurrence of end.
-func endsAtFirst(text, end string) bool {
-	_, rest, ok := strings.Cut(text, end)
-	return ok && strings.TrimSpace(rest) == ""
-}
 
 func isJUnit(text string) bool {
-	return junitStart.MatchString(text) && endsAtFirst(text, "</testsuites>")
+	return namedJUnitStart.MatchString(text) || junitStart.MatchString(text) && checksumComment.MatchString(text)
 }
 
-func isScore(text string) bool { return scoreStart.MatchString(text) && json.Valid([]byte(text)) }
+func isScore(text string) bool {
+	var fields map[string]json.RawMessage
+	err := json.NewDecoder(strings.NewReader(text)).Decode(&fields)
+	return err == nil && (fields["lessons_passed"] != nil || fields["redislab_checksum"] != nil)
+}
 
-func isPage(text string) bool { return pageStart.MatchString(text) && endsAtFirst(text, "</html>") }
+// isPage reports whether a text is a page of explain or whatif. A class report is not.
+func isPage(text string) bool {
+	return htmlStart.MatchString(text) && (pageStyle.MatchString(text) || checksumComment.MatchString(text))
+}
 
-// checksumLine ends a scenario: see [output.CheckSealed].
-var checksumLine = regexp.MustCompile(`# redislab_checksum: \w+\n$`)
+// isFinding reports whether a text is a scenario that the search has saved.
+func isFinding(text string) bool { return foundStart.MatchString(text) }
 
-// isFinding reports whether a text is a scenario as the search saves it, without anybody's comments, lines or expectations.
-func isFinding(text string) bool {
-	header := foundStart.FindString(text)
-	if header == "" {
-		return false
+var backupNotice = say.Text{
+	En: "redislab: %s may have been edited, so it was backed up as %s\n",
+	Zh: "redislab: %s 可能已被修改，已备份为 %s\n",
+}
+
+// backupPrinter returns a function that reports each backup on the command's standard error.
+func backupPrinter(cmd *cobra.Command) output.BackupFunc {
+	return func(name, backup string) {
+		chosen := settings{lang: cmd.Flag("lang").Value.String()}
+		lang, _ := chosen.language() // the command reports an unknown language
+		cmd.PrintErrf(backupNotice.In(lang), name, backup)
 	}
-	if checksumLine.MatchString(text) {
-		return true // CheckSealed verifies the checksum
-	}
-	s, err := lab.ParseScenario(text)
-	return err == nil && len(s.Expectations()) == 0 && header+s.String() == text
 }
 
 // freeName returns the first name that doesn't exist, of a format with one number.
@@ -60,8 +71,10 @@ func freeName(format string) string {
 
 // verdictFile checks the file that a flag names, and removes the earlier verdict from it. Call it before anything else can fail.
 // It returns nil for an empty name.
-func verdictFile(flag, name string, isResult func(string) bool, inputs []string) (*output.File, error) {
-	file, err := output.CheckSealed(name, isResult, inputs...)
+func verdictFile(
+	cmd *cobra.Command, flag, name string, isResult func(string) bool, inputs []string,
+) (*output.File, error) {
+	file, err := output.CheckWithBackup(name, isResult, backupPrinter(cmd), inputs...)
 	if err == nil {
 		err = file.Clear()
 	}

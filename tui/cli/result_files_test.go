@@ -105,13 +105,6 @@ func TestEditedResultsStay(t *testing.T) {
 		{"report ann.jsonl --out", "a.csv", "\n", ",grade\n"},
 		{"report ann.jsonl --out", "b.csv", "ann,", "ann (was ill),"}, // only the checksum shows this
 		{"report ann.jsonl --out", "c.html", "</body>", "<p>well done</p></body>"},
-		{"explore single --seed 1 --out", "e.txt", "topology single", "topology single maxmemory=1gb"},
-		{"run --backend sim a.scn --junit", "r.xml", "</testsuites>", "</testsuites>\nmy notes"},
-		{"grade --backend sim single/first-node --out", "s.json", "\n}", "\n}\nmy notes"},
-		{"run --backend sim a.scn --junit", "inside.xml", "a.scn", "my name"},
-		{"grade --backend sim single/first-node --out", "inside.json", "true", "false"},
-		{"explain c --html", "inside.html", "</html>", "<p>my notes</p></html>"},
-		{"explain c --html", "p.html", "</html>", "</html>\nmy notes"},
 	} {
 		run(c.args + " " + c.file + " --state-dir state")
 		path := filepath.Join(dir, c.file)
@@ -123,6 +116,71 @@ func TestEditedResultsStay(t *testing.T) {
 		status, out := run(c.args + " " + c.file + " --state-dir state")
 		if now, _ := os.ReadFile(path); status != exitUsage || string(now) != edited {
 			t.Errorf("%s %s after an edit: status %d and %q, want a refusal", c.args, c.file, status, out)
+		}
+	}
+}
+
+func TestPostProcessedResultsAreBackedUp(t *testing.T) {
+	dir, _ := userFolder(t)
+	const sum = "redislab_checksum: 0123456789abcdef" // from before the edit
+	for _, c := range []struct{ args, file, edited string }{
+		{"run --backend sim a.scn --junit r.xml", "r.xml", `<testsuites name="redislab"><!-- ` + sum + " --></testsuites>"},
+		{"grade --backend sim single/first-node --out s.json", "s.json", `{"redislab_checksum":"0123456789abcdef"}`},
+		{"explain c --html c/p.html --lang zh", "c/p.html", "<html><!-- " + sum + " --></html>"},
+		{"explore single --seed 1 --out e.txt", "e.txt", "# Found by a search with seed 1 and budget one-node.\n# " + sum},
+		{"whatif d --out w", "w/death-b.scenario", "# death of node b: my note\n# " + sum},
+	} {
+		path, edited := filepath.Join(dir, c.file), c.edited
+		const earlier = "an earlier backup"
+		for name, text := range map[string]string{path: edited, path + ".redislab-1.bak": earlier} {
+			if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		cmd := programCmd(t, strings.Fields(c.args)...)
+		cmd.Dir = dir
+		status, _, errOut := runProgram(t, cmd)
+
+		if status == exitUsage || strings.Count(errOut, c.file+".redislab-2.bak") != 1 {
+			t.Errorf("%s: status %d and %q, want a verdict and one notice of the backup", c.args, status, errOut)
+			continue
+		}
+		got := [2]string{textOf(t, path+".redislab-1.bak"), textOf(t, path+".redislab-2.bak")}
+		if want := [2]string{earlier, edited}; got != want {
+			t.Errorf("%s: backups = %q, want %q", c.args, got, want)
+		}
+		if textOf(t, path) == edited {
+			t.Errorf("%s wrote no new result", c.args)
+		}
+	}
+}
+
+func TestResultsAreRecognizedAfterPostProcessing(t *testing.T) {
+	kinds := map[string]func(string) bool{"junit": isJUnit, "score": isScore, "page": isPage, "finding": isFinding}
+	const (
+		checksum = "<!-- redislab_checksum: 0123456789abcdef -->"
+		policy   = `<meta content="default-src 'none'; style-src 'unsafe-inline'"/>`
+	)
+	for _, c := range []struct{ want, text string }{
+		{"junit", `<testsuites name="redislab" tests="1"><testsuite /></testsuites>`},
+		{"junit", "\ufeff<?xml version='1.0'?>\r\n<!-- job 7 -->\r\n<testsuites failures='0' name='redislab'/>"},
+		{"junit", `<testsuites name="nightly">` + checksum + "</testsuites>\nmy notes"},
+		{"score", `{"lessons":[{"id":"a"}],"lessons_passed":1}`},
+		{"score", `{"passed":1,"redislab_checksum":"0123456789abcdef"}` + "\nmy notes"},
+		{"page", "<!DOCTYPE html><html><head>" + policy + "<style>article.bad{}</style></head></html>"},
+		{"page", "<!doctype html><html><p>my notes</p>" + checksum + "</html>"},
+		{"finding", "# job 7\n# Found by a search with seed 1 and budget one-node.\ntopology single\n"},
+		{"", `<testsuites name="pytest"><testsuite name="redislab"/></testsuites>`},
+		{"", `My notes on <testsuites name="redislab">` + checksum},
+		{"", `{"ann":{"lessons_passed":1}}`},
+		{"", "<!doctype html><html>" + policy + "</html>"},
+		{"", "topology single\n"},
+	} {
+		for kind, matches := range kinds {
+			if got := matches(c.text); got != (kind == c.want) {
+				t.Errorf("%q is a %s: %t, want %t", c.text, kind, got, !got)
+			}
 		}
 	}
 }

@@ -67,7 +67,7 @@ func runCommand(root *settings) *cobra.Command {
 		Example: "  redislab run all\n  redislab run --mode do --backend redis replication\n  redislab run --json single/first-node\n" +
 			"  redislab run --strict --backend sim --runs 20 --junit report.xml outage.txt\n  redislab run --strict --speed 10 outage.txt -- mvn test",
 		RunE: func(cmd *cobra.Command, words []string) error {
-			junit, err := verdictFile("--junit", f.junitPath, isJUnit, words)
+			junit, err := verdictFile(cmd, "--junit", f.junitPath, isJUnit, words)
 			if err != nil {
 				return err
 			}
@@ -168,7 +168,7 @@ func gradeCommand(root *settings) *cobra.Command {
 			"The exit status is 0 if everything passed, 1 if something failed, and 2 for a usage error.",
 		Example: "  redislab grade --out score.json all",
 		RunE: func(cmd *cobra.Command, words []string) error {
-			file, err := verdictFile("score file", f.scorePath, isScore, words)
+			file, err := verdictFile(cmd, "score file", f.scorePath, isScore, words)
 			if err != nil {
 				return err
 			}

@@ -59,7 +59,7 @@ func whatIfCommand(root *settings) *cobra.Command {
 			case len(paths) == 0:
 				return asUsageError(say.Errorf("name the files or folders that describe the deployment", "请给出描述这套部署的文件或文件夹"))
 			}
-			t, err := f.prepare(paths, cmd.InOrStdin())
+			t, err := f.prepare(cmd, paths)
 			if err != nil {
 				return exitStatus(failReport(cmd, lang, err))
 			}
@@ -94,21 +94,21 @@ func whatIfCommand(root *settings) *cobra.Command {
 const whatIfDirFormat = "whatif-%d"
 
 // prepare removes earlier results, which may be in a folder of the input, builds the twin, and checks that its results can be saved.
-func (f *whatIfFlags) prepare(paths []string, stdin io.Reader) (*twin.Twin, error) {
+func (f *whatIfFlags) prepare(cmd *cobra.Command, paths []string) (*twin.Twin, error) {
 	dir := cmp.Or(f.dir, freeName(whatIfDirFormat))
 	absDir, _ := filepath.Abs(dir) // these fail only without a working directory, which the checks report
 	pageDir, _ := filepath.Abs(filepath.Dir(f.htmlFile))
 	if sep := string(filepath.Separator); !isFolder(pageDir) && strings.HasPrefix(absDir+sep, pageDir+sep) {
 		f.dir, _ = dir, os.MkdirAll(pageDir, 0o755) // the page goes with the scenarios; checkPage reports an error
 	}
-	paths, err := f.checkPage(paths, f.zonesFile)
+	paths, err := f.checkPage(cmd, paths, f.zonesFile)
 	if err == nil && f.dir != "" {
-		err = twin.ClearDir(dir, append([]string{f.zonesFile}, paths...)...)
+		err = twin.ClearDirWithBackup(dir, backupPrinter(cmd), append([]string{f.zonesFile}, paths...)...)
 	}
 	if err != nil {
 		return nil, err
 	}
-	t, err := f.load(paths, stdin)
+	t, err := f.load(paths, cmd.InOrStdin())
 	if err != nil {
 		return nil, err
 	}

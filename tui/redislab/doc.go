@@ -62,9 +62,10 @@
 // --timeout counts real time, even on the backend sim. After a signal or timeout, a command cleans up within two seconds. It can take longer
 // if it waits for your program, removes containers or saves data.
 //
-// --junit, --html and --out overwrite only an earlier result that nobody has edited. If the file has any other content, the command exits
-// with status 2. These flags write each file whole or not at all, and append to pipes and devices. They refuse to replace an input, an
-// empty .log, .conf or .aof file, or an earlier result to which something was added. Checksums show every edit.
+// --junit, --html and --out overwrite only an earlier result. If the file has any other content, the command exits
+// with status 2. A result that may have been edited is first copied to NAME.redislab-1.bak, or the next free number,
+// but an edited class report is refused. These flags write each file whole or not at all, and append to pipes and
+// devices. They refuse to replace an input, or an empty .log, .conf or .aof file.
 // Outdated results are removed first, so a failed run leaves no old verdict.
 //
 // Errors, events and results show (hidden) for a password in a URL, setting, flag, Redis command or echo line. A password of four or more

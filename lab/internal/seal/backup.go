@@ -19,23 +19,29 @@ func IsBackup(path string) bool { return backupName.MatchString(path) }
 // BackUp copies a file to PATH.redislab-1.bak, or the next free number, unless it is missing, empty or [Intact].
 // It never saves the same content twice. Only the user can read a copy, which may hold passwords.
 func BackUp(path string) error {
+	_, err := BackUpNamed(path)
+	return err
+}
+
+// BackUpNamed is like BackUp, and returns the name of the copy, or "" if the file needs none.
+func BackUpNamed(path string) (string, error) {
 	content, err := os.ReadFile(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return nil
+		return "", nil
 	case err != nil:
-		return err
+		return "", err
 	case len(content) == 0 || Check(string(content)) == Intact:
-		return nil
+		return "", nil
 	}
 	for n := 1; ; n++ {
 		backup := fmt.Sprintf("%s.redislab-%d.bak", path, n)
 		if err := create(backup, content); !errors.Is(err, fs.ErrExist) {
-			return err
+			return backup, err
 		}
 		earlier, _ := os.ReadFile(backup) // an unreadable file counts as different
 		if bytes.Equal(earlier, content) {
-			return nil
+			return backup, nil
 		}
 	}
 }
