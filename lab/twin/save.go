@@ -49,18 +49,7 @@ func (f Failure) fileName() string { return fmt.Sprintf("%s-%s.scenario", f.Kind
 
 // ClearDir removes what [Report.Save] has written to dir, and nothing else. It refuses if one of those files is among inputs.
 // Edited files stay, and files without a checksum get a backup: see [output.CheckSealed].
-func ClearDir(dir string, inputs ...string) error { return clearDir(dir, checkSaved, inputs) }
-
-// ClearDirWithBackup is like ClearDir, but also backs up and removes edited files: see [output.CheckWithBackup].
-func ClearDirWithBackup(dir string, onBackup output.BackupFunc, inputs ...string) error {
-	check := func(path string, inputs ...string) (*output.File, error) {
-		return output.CheckWithBackup(path, savedKind(path).MatchString, onBackup, inputs...)
-	}
-	return clearDir(dir, check, inputs)
-}
-
-// clearDir removes the files that have a savedKind, and that check accepts.
-func clearDir(dir string, check func(path string, inputs ...string) (*output.File, error), inputs []string) error {
+func ClearDir(dir string, inputs ...string) error {
 	var saved []*output.File
 	changed := filepath.Join(dir, changedDir)
 	for _, dir := range []string{dir, changed} {
@@ -70,10 +59,10 @@ func clearDir(dir string, check func(path string, inputs ...string) (*output.Fil
 			if savedKind(path) == nil || !e.Type().IsRegular() {
 				continue
 			}
-			if _, err := check(path); errors.Is(err, output.ErrRefused) {
+			if _, err := checkSaved(path); errors.Is(err, output.ErrRefused) {
 				continue
 			}
-			file, err := check(path, inputs...)
+			file, err := checkSaved(path, inputs...)
 			if err != nil {
 				return err
 			}

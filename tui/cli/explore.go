@@ -31,8 +31,6 @@ import (
 
 // searchFlags describes a search, as flags do. A worker gets the same flags.
 type searchFlags struct {
-	onBackup output.BackupFunc // for the file of --out
-
 	topology, faultBudget string
 	excludedFaults        []string
 	acceptsLoss           bool
@@ -98,8 +96,7 @@ func exploreCommand(root *settings) *cobra.Command {
 				}
 				return runAsTest([]string{"-test.v"}, func(t *testing.T) { inproc.Work(t, settings, program) })
 			}
-			s.onBackup = backupPrinter(cmd)
-			earlier, err := output.CheckWithBackup(file, isFinding, s.onBackup, args...)
+			earlier, err := output.CheckSealed(file, isFinding, args...)
 			if err != nil {
 				return fmt.Errorf("--out: %w", err)
 			}

@@ -104,7 +104,7 @@ func (s searchFlags) cases(r explore.Report, err error, lang say.Lang) (cases []
 func (s searchFlags) printFailure(out io.Writer, lang say.Lang, r explore.Report, file string) error {
 	fmt.Fprintln(out, s.hide(r.Failure.In(lang)))
 	file = cmp.Or(file, freeName("explore-%d.txt"))
-	place, err := output.CheckWithBackup(file, isFinding, s.onBackup)
+	place, err := output.CheckSealed(file, isFinding)
 	if err == nil {
 		err = place.WriteString(r.File())
 	}

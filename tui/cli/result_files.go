@@ -5,16 +5,16 @@ import (
 	"fmt"
 	"os"
 	"regexp"
-	"strings"
 
 	"github.com/spf13/cobra"
 
+	"redislab/lab"
 	"redislab/lab/output"
 	"redislab/lab/say"
 )
 
 // A command replaces only a result of its own kind, from any release. A script may have changed that result, or have
-// passed it through a tool that drops comments, sorts keys and changes quotes.
+// passed it through a tool that drops comments, sorts keys and changes quotes. Text after its end is somebody's notes.
 
 // prolog matches what may stand before the root of XML or HTML: a byte order mark, declarations and comments.
 const prolog = `^\x{FEFF}?(?:\s|<[?!][^>]*>)*`
@@ -25,26 +25,44 @@ var (
 	htmlStart       = regexp.MustCompile(prolog + `(?i)<html\b`)
 	pageStyle       = regexp.MustCompile(`(?s)default-src 'none'; style-src.*\barticle\.bad\b`)
 	checksumComment = regexp.MustCompile(`<!-- \w+_checksum: [0-9a-f]{16} -->`) // sed may have replaced "redislab"
-	foundStart      = regexp.MustCompile(`^(?:#.*\n)*# Found by a search with seed \d+ and budget `)
+	markupEnd       = regexp.MustCompile(`>\s*$`)
+	foundStart      = regexp.MustCompile(`^# Found by a search with seed \d+ and budget \S+\.\n` +
+		`(# The next line can't describe the topology\. Replay this with explore\.On\.\n)?`)
 )
 
 func isJUnit(text string) bool {
-	return namedJUnitStart.MatchString(text) || junitStart.MatchString(text) && checksumComment.MatchString(text)
+	isOurs := namedJUnitStart.MatchString(text) || checksumComment.MatchString(text)
+	return isOurs && junitStart.MatchString(text) && markupEnd.MatchString(text)
 }
 
 func isScore(text string) bool {
 	var fields map[string]json.RawMessage
-	err := json.NewDecoder(strings.NewReader(text)).Decode(&fields)
+	err := json.Unmarshal([]byte(text), &fields)
 	return err == nil && (fields["lessons_passed"] != nil || fields["redislab_checksum"] != nil)
 }
 
 // isPage reports whether a text is a page of explain or whatif. A class report is not.
 func isPage(text string) bool {
-	return htmlStart.MatchString(text) && (pageStyle.MatchString(text) || checksumComment.MatchString(text))
+	isOurs := pageStyle.MatchString(text) || checksumComment.MatchString(text)
+	return isOurs && htmlStart.MatchString(text) && markupEnd.MatchString(text)
 }
 
-// isFinding reports whether a text is a scenario that the search has saved.
-func isFinding(text string) bool { return foundStart.MatchString(text) }
+// checksumLine ends a scenario: see [output.CheckSealed].
+var checksumLine = regexp.MustCompile(`# redislab_checksum: \w+\n$`)
+
+// isFinding reports whether a text is a scenario as the search saves it, without anybody's comments, lines or
+// expectations. An edited scenario is somebody's test, so it must stay in its place.
+func isFinding(text string) bool {
+	header := foundStart.FindString(text)
+	if header == "" {
+		return false
+	}
+	if checksumLine.MatchString(text) {
+		return true // CheckSealed verifies the checksum
+	}
+	s, err := lab.ParseScenario(text)
+	return err == nil && len(s.Expectations()) == 0 && header+s.String() == text
+}
 
 var backupNotice = say.Text{
 	En: "redislab: %s may have been edited, so it was backed up as %s\n",

@@ -105,6 +105,10 @@ func TestEditedResultsStay(t *testing.T) {
 		{"report ann.jsonl --out", "a.csv", "\n", ",grade\n"},
 		{"report ann.jsonl --out", "b.csv", "ann,", "ann (was ill),"}, // only the checksum shows this
 		{"report ann.jsonl --out", "c.html", "</body>", "<p>well done</p></body>"},
+		{"explore single --seed 1 --out", "e.txt", "topology single", "topology single maxmemory=1gb"},
+		{"run --backend sim a.scn --junit", "r.xml", "</testsuites>", "</testsuites>\nmy notes"},
+		{"grade --backend sim single/first-node --out", "s.json", "\n}", "\n}\nmy notes"},
+		{"explain c --html", "p.html", "</html>", "</html>\nmy notes"},
 	} {
 		run(c.args + " " + c.file + " --state-dir state")
 		path := filepath.Join(dir, c.file)
@@ -127,8 +131,6 @@ func TestPostProcessedResultsAreBackedUp(t *testing.T) {
 		{"run --backend sim a.scn --junit r.xml", "r.xml", `<testsuites name="redislab"><!-- ` + sum + " --></testsuites>"},
 		{"grade --backend sim single/first-node --out s.json", "s.json", `{"redislab_checksum":"0123456789abcdef"}`},
 		{"explain c --html c/p.html --lang zh", "c/p.html", "<html><!-- " + sum + " --></html>"},
-		{"explore single --seed 1 --out e.txt", "e.txt", "# Found by a search with seed 1 and budget one-node.\n# " + sum},
-		{"whatif d --out w", "w/death-b.scenario", "# death of node b: my note\n# " + sum},
 	} {
 		path, edited := filepath.Join(dir, c.file), c.edited
 		const earlier = "an earlier backup"
@@ -165,12 +167,12 @@ func TestResultsAreRecognizedAfterPostProcessing(t *testing.T) {
 	for _, c := range []struct{ want, text string }{
 		{"junit", `<testsuites name="redislab" tests="1"><testsuite /></testsuites>`},
 		{"junit", "\ufeff<?xml version='1.0'?>\r\n<!-- job 7 -->\r\n<testsuites failures='0' name='redislab'/>"},
-		{"junit", `<testsuites name="nightly">` + checksum + "</testsuites>\nmy notes"},
+		{"junit", `<testsuites name="nightly">` + checksum + "</testsuites>\n<!-- job 7 -->"},
 		{"score", `{"lessons":[{"id":"a"}],"lessons_passed":1}`},
-		{"score", `{"passed":1,"redislab_checksum":"0123456789abcdef"}` + "\nmy notes"},
+		{"score", `{"passed":1,"redislab_checksum":"0123456789abcdef"}`},
 		{"page", "<!DOCTYPE html><html><head>" + policy + "<style>article.bad{}</style></head></html>"},
 		{"page", "<!doctype html><html><p>my notes</p>" + checksum + "</html>"},
-		{"finding", "# job 7\n# Found by a search with seed 1 and budget one-node.\ntopology single\n"},
+		{"", "# job 7\n# Found by a search with seed 1 and budget one-node.\ntopology single\n"},
 		{"", `<testsuites name="pytest"><testsuite name="redislab"/></testsuites>`},
 		{"", `My notes on <testsuites name="redislab">` + checksum},
 		{"", `{"ann":{"lessons_passed":1}}`},

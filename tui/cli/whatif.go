@@ -103,7 +103,7 @@ func (f *whatIfFlags) prepare(cmd *cobra.Command, paths []string) (*twin.Twin, e
 	}
 	paths, err := f.checkPage(cmd, paths, f.zonesFile)
 	if err == nil && f.dir != "" {
-		err = twin.ClearDirWithBackup(dir, backupPrinter(cmd), append([]string{f.zonesFile}, paths...)...)
+		err = twin.ClearDir(dir, append([]string{f.zonesFile}, paths...)...)
 	}
 	if err != nil {
 		return nil, err

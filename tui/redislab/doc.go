@@ -64,8 +64,9 @@
 //
 // --junit, --html and --out overwrite only an earlier result. If the file has any other content, the command exits
 // with status 2. A result that may have been edited is first copied to NAME.redislab-1.bak, or the next free number,
-// but an edited class report is refused. These flags write each file whole or not at all, and append to pipes and
-// devices. They refuse to replace an input, or an empty .log, .conf or .aof file.
+// but an edited scenario or class report is refused. These flags write each file whole or not at all, and append to
+// pipes and devices. They refuse to replace an input, an empty .log, .conf or .aof file, or a result with notes after
+// its end.
 // Outdated results are removed first, so a failed run leaves no old verdict.
 //
 // Errors, events and results show (hidden) for a password in a URL, setting, flag, Redis command or echo line. A password of four or more
