@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"redislab/exercises"
-	"redislab/exercises/internal/lessontest"
 	"redislab/exercises/kit"
 	"redislab/lab/inproc"
 	"redislab/node/testset"
@@ -49,7 +48,7 @@ var whyUnchecked = map[string]string{
 // A step must not pass while one of its commands is missing.
 func TestEachCommandIsNeeded(t *testing.T) {
 	testset.All.Only(t)
-	for _, ex := range lessontest.Sample(exercises.All()) {
+	for _, ex := range sampleOfLessons(9, exercises.All()) {
 		for at, step := range ex.Steps {
 			// A challenge takes any cure. TestLessons takes each step without any command.
 			if ex.Challenge || step.Solve != nil || len(step.Commands) < 2 {

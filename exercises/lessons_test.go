@@ -19,9 +19,22 @@ import (
 func simulatedBackend(testing.TB) lab.Backend { return inproc.Sim() }
 func realTimeBackend(testing.TB) lab.Backend  { return inproc.New() }
 
+var topologyLessons = []string{
+	"single/append-only", "replication/first-write", "sentinel/failover", "clusterwork/failover",
+}
+
+// sampleOfLessons returns every nth lesson, and one for each topology. The set Release gets all lessons.
+func sampleOfLessons(n int, all []kit.Exercise) []kit.Exercise {
+	ids := slices.Clone(topologyLessons)
+	for _, ex := range testset.Sample(n, all) {
+		ids = append(ids, ex.ID)
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(ex kit.Exercise) bool { return !slices.Contains(ids, ex.ID) })
+}
+
 // TestOneLessonPerTopology is the smoke test in real time, over loopback TCP.
 func TestOneLessonPerTopology(t *testing.T) {
-	ids := []string{"single/append-only", "replication/first-write", "sentinel/failover", "clusterwork/failover"}
+	ids := topologyLessons
 	lessons := slices.DeleteFunc(exercises.All(), func(ex kit.Exercise) bool { return !slices.Contains(ids, ex.ID) })
 	if len(lessons) != len(ids) {
 		t.Fatalf("found %d of the lessons %q, want all", len(lessons), ids)
@@ -29,24 +42,24 @@ func TestOneLessonPerTopology(t *testing.T) {
 	lessontest.CheckAnswers(t, kit.Test(t, realTimeBackend, lessons))
 }
 
-// TestLessonsWatched lets the lab act in every lesson, with the limits of redislab serve.
+// TestLessonsWatched lets the lab act in the lessons, with the limits of redislab serve.
 func TestLessonsWatched(t *testing.T) {
 	testset.All.Only(t)
 	inClass := func(testing.TB) lab.Backend { return inproc.Sim(inproc.Apart(32 << 20)) }
-	lessontest.CheckAnswers(t, kit.TestSimIn(t, inClass, lessontest.Sample(lessonsUnderTest()), kit.Watch))
+	lessontest.CheckAnswers(t, kit.TestSimIn(t, inClass, sampleOfLessons(7, lessonsUnderTest()), kit.Watch))
 }
 
-// TestLessonsInRealTime takes every lesson on our nodes over loopback TCP.
+// TestLessonsInRealTime takes the lessons on our nodes over loopback TCP.
 func TestLessonsInRealTime(t *testing.T) {
 	testset.All.Only(t)
 	if testing.Short() {
 		t.Skip("a short run is in simulated time only")
 	}
 	t.Parallel() // most of the time is waiting
-	lessontest.CheckAnswers(t, kit.Test(t, realTimeBackend, lessonsUnderTest()))
+	lessontest.CheckAnswers(t, kit.Test(t, realTimeBackend, sampleOfLessons(11, lessonsUnderTest())))
 }
 
-// TestLessonsOnRealRedis takes every lesson on redis-server processes, which are the reference.
+// TestLessonsOnRealRedis takes the lessons on redis-server processes, which are the reference.
 func TestLessonsOnRealRedis(t *testing.T) {
 	testset.NeedPeers(t)
 	program, err := proc.FindServer()
@@ -62,7 +75,7 @@ func TestLessonsOnRealRedis(t *testing.T) {
 			t.Fatal(err)
 		}
 		return b
-	}, lessonsUnderTest())
+	}, sampleOfLessons(4, lessonsUnderTest()))
 	if server.Version.Behaves(version.Redis72) {
 		delete(answers, "cluster/nodes-file/shared") // these servers answer differently, as the lesson says
 	}

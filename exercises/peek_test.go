@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"redislab/exercises"
-	"redislab/exercises/internal/lessontest"
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/inproc"
@@ -19,7 +18,7 @@ import (
 func TestPeekingChangesNothing(t *testing.T) {
 	lessons := exercises.Path().Lessons[:3]
 	if testset.All.Runs() {
-		lessons = lessontest.Sample(exercises.All())
+		lessons = sampleOfLessons(8, exercises.All())
 	}
 	var tasks, seen int
 	for _, ex := range lessons {

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/internal/lessontest"
 	"redislab/node/planted"
+	"redislab/node/testset"
 )
 
 // plantedBugs are bugs in our nodes that matter to a lesson, each with the check that must fail because of it.
@@ -56,6 +57,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 			t.Errorf("no planted bug for %s", ex.ID)
 		}
 	}
+	testset.Release.Only(t) // it compiles the server and every lesson again
 	tests := planted.Build(t, bugs)
 	take := func(t *testing.T, bug, chapter, lesson string) (passed bool, out string) {
 		t.Parallel()

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"redislab/exercises/internal/lessontest"
 	"redislab/exercises/kit"
 	"redislab/lab/inproc"
 	"redislab/node/testset"
@@ -17,7 +16,7 @@ const readingPause = 3 * time.Minute
 // A lesson waits for its learner: no step may fail because of the time since the previous one, or since the lab did its part.
 func TestSlowReaders(t *testing.T) {
 	testset.All.Only(t)
-	for _, ex := range lessontest.Sample(lessonsUnderTest()) {
+	for _, ex := range sampleOfLessons(13, lessonsUnderTest()) {
 		t.Run(ex.ID, func(t *testing.T) {
 			inproc.Bubble(t, func(t *testing.T) { runWithReadingPauses(t, ex) })
 		})

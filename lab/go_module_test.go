@@ -83,6 +83,9 @@ func TestUseItFromYourModule(t *testing.T) {
 		t.Errorf("the README's test did not run:\n%s", out)
 	}
 	checkShop("with a copy")
+	if !testset.Release.Runs() {
+		return // each way compiles the module again
+	}
 
 	u.run(filepath.Join(u.home, "redislab"), release)
 	newShop()

@@ -27,7 +27,8 @@ import (
 )
 
 var (
-	scenarioCount = flag.Int("scenarios", testset.Count(6, 36), "how many scenarios TestRandomScenarios plays")
+	scenarioCount = flag.Int("scenarios", testset.Count(6, testset.SampleSize(18, 36)),
+		"how many scenarios TestRandomScenarios plays")
 	firstScenario = flag.Int("first-scenario", 1, "the seed of the first")
 )
 

@@ -18,7 +18,8 @@ import (
 // redirection, so that must not happen, whenever the learner types the command.
 func TestReshardRedirectsTheProgramAtAnyMoment(t *testing.T) {
 	testset.All.Only(t)
-	for pause := 900 * time.Millisecond; pause < 1200*time.Millisecond; pause += 15 * time.Millisecond {
+	step := 300 * time.Millisecond / time.Duration(testset.SampleSize(4, 20))
+	for pause := 900 * time.Millisecond; pause < 1200*time.Millisecond; pause += step {
 		inproc.Bubble(t, func(t *testing.T) {
 			all := clusterwork.Lessons()
 			ex := all[slices.IndexFunc(all, func(ex kit.Exercise) bool { return ex.ID == "clusterwork/reshard" })]

@@ -22,7 +22,7 @@ import (
 	"redislab/node/testset"
 )
 
-var presentSeeds = flag.Int("present-seeds", testset.Count(2, 6), "how often each deployment's logs are changed")
+var presentSeeds = flag.Int("present-seeds", testset.SampleSize(2, 6), "how often a deployment's logs are changed")
 
 // recordedDeployment is a deployment of Redis 7.0 or Valkey 9.1 with a past. Its answers are model-labelled.
 type recordedDeployment struct {

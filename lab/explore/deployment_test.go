@@ -10,6 +10,7 @@ import (
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
+	"redislab/node/testset"
 )
 
 func parseTopology(t *testing.T, text string) lab.Topology {
@@ -59,6 +60,7 @@ func TestEachDeploymentFaultStrikes(t *testing.T) {
 }
 
 func TestSearchFindsWhatDeploymentsSufferFrom(t *testing.T) {
+	testset.Release.Only(t)
 	skipUnlessLong(t)
 	for _, c := range []struct {
 		name, topology string

@@ -170,7 +170,7 @@ func TestMoveIsInterruptedAtEveryStep(t *testing.T) {
 	testset.All.Only(t)
 	for _, faults := range []string{"kill node-2", "kill node-1", "pause node-2", "pause node-1", "isolate node-2", "isolate node-1"} {
 		stride := 4
-		if strings.HasPrefix(faults, "kill") {
+		if strings.HasPrefix(faults, "kill") && testset.Release.Runs() {
 			stride = 1
 		}
 		for step := 1; (interruptedMove{faults, step, false, "fix-slots"}).simulate(t); {

@@ -17,7 +17,7 @@ import (
 func TestLostWritesDuringAPartition(t *testing.T) {
 	seeds := uint64(1)
 	if testset.All.Runs() && !testing.Short() {
-		seeds = 50
+		seeds = uint64(testset.SampleSize(4, 50))
 	}
 	for _, topology := range []string{
 		"sentinel down-after-milliseconds=2000 failover-timeout=2000", "cluster cluster-node-timeout=2000", "one-to-many",

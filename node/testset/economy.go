@@ -19,6 +19,25 @@ func Variants[T any](quick int, all []T) []T {
 	return all[:Count(quick, len(all))]
 }
 
+// SampleSize returns how many seeds a long sweep takes: full in the set Release, and sample in the smaller sets.
+func SampleSize(sample, full int) int {
+	if Release.Runs() {
+		return full
+	}
+	return sample
+}
+
+// Sample returns the cases of a long sweep: all of them in the set Release, and every nth in the smaller sets.
+func Sample[T any](n int, all []T) (some []T) {
+	if Release.Runs() {
+		return all
+	}
+	for i := 0; i < len(all); i += n {
+		some = append(some, all[i])
+	}
+	return some
+}
+
 // OneThread is for the TestMain of a package whose tests run in simulated time. Simulated nodes take turns, so a second thread only spins.
 // In the set Quick, it gives this process and its children one thread, and calls [KeepMemory]. The larger sets and the race detector keep
 // real parallelism, and so does a process whose environment sets GOMAXPROCS.

@@ -2,7 +2,7 @@
 //
 //	make test          needs only Go; tests are in this set unless they say otherwise
 //	make test-all      adds tests that take long or need another program
-//	make test-release  adds tests that take too long for every CI run
+//	make test-release  adds tests that take too long for every CI run, and the rest of each [Sample]
 //
 // The environment variable REDISLAB_TESTS selects the set: empty, "all" or "release". A test declares its set on its first line:
 //

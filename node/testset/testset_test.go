@@ -38,6 +38,9 @@ func TestSets(t *testing.T) {
 			"a test with a peer runs":  {runs(func(t testing.TB) { testset.Peer(t, program) }), hasPeers},
 			"it runs without its peer": {runs(func(t testing.TB) { testset.Peer(t, program+"-missing") }), false},
 			"Optional finds a peer":    {found, hasPeers},
+			"a sweep takes all cases":  {len(testset.Sample(2, []int{1, 2, 3})) == 3, name == "release"},
+			"it takes every second":    {len(testset.Sample(2, []int{1, 2, 3})) == 2, name != "release"},
+			"a sweep takes all seeds":  {testset.SampleSize(1, 9) == 9, name == "release"},
 			"all variants run":         {len(testset.Variants(1, []int{1, 2})) == 2, name != ""},
 		} {
 			if c.got != c.want {

@@ -258,7 +258,8 @@ func TestShellAgreesWithRealOnes(t *testing.T) {
 		t.Fatal(err)
 	}
 	answered, started := 0, 0
-	for seed := range generatedScripts {
+	scripts := testset.SampleSize(400, generatedScripts)
+	for seed := range scripts {
 		script, shell := generate(seed)
 		got, err := modelFiles(script, shell)
 		if err != nil {
@@ -273,5 +274,5 @@ func TestShellAgreesWithRealOnes(t *testing.T) {
 			started++
 		}
 	}
-	t.Logf("the model answered for %d of %d scripts, of which %d start the server", answered, generatedScripts, started)
+	t.Logf("the model answered for %d of %d scripts, of which %d start the server", answered, scripts, started)
 }

@@ -27,8 +27,11 @@ import (
 // Every lesson opens at its first line, and keeps its evidence on the screen when a step has passed: at both sizes, in both languages.
 func TestLessonsKeepTheirEvidence(t *testing.T) {
 	quick := []string{"sentinel/wait", "replication/read-only", "clusterwork/old-data"}
+	lessons := append(testset.Sample(8, exercises.All()), play.Demo())
 	for _, ex := range append(exercises.All(), play.Demo()) {
-		if !testset.All.Runs() && !slices.Contains(quick, ex.ID) {
+		isSampled := slices.ContainsFunc(lessons, func(o kit.Exercise) bool { return o.ID == ex.ID })
+		runs := slices.Contains(quick, ex.ID) || isSampled && testset.All.Runs()
+		if !runs {
 			continue
 		}
 		t.Run(ex.ID, func(t *testing.T) {

@@ -26,10 +26,7 @@ import (
 func TestScreenMatchesLabState(t *testing.T) {
 	testset.All.Only(t)
 	checked := map[string]int{}
-	seeds := uint64(110)
-	if testset.Release.Runs() {
-		seeds = 200
-	}
+	seeds := uint64(testset.SampleSize(32, 200))
 	for seed := range seeds {
 		playSeed(t, seed, checked)
 	}
