@@ -68,8 +68,12 @@ TESTED = $(or $(PKG),$(PACKAGES))
 # take a part of the lessons, in simulated time only.
 RACE_PACKAGES = ./exercises/... ./node/internal/wiretest ./node/host ./node/link ./node/transport ./node/persist ./lab/... \
 	./tui/session ./tui/headless ./tui/roster ./tui/web ./tui/internal/savedtest ./tui/internal/assertions
+# The sample leaves out what only computes or plays more of the same on those nodes, such as evidence, twin and most chapters.
+RACE_SAMPLE = $(filter-out ./exercises/... ./lab/... ./tui/internal/%,$(RACE_PACKAGES)) ./exercises ./exercises/kit ./lab \
+	$(addprefix ./lab/,clock collect control explore inproc miniredis netfault proc) \
+	$(filter-out %/deploy/ %/runbook/,$(sort $(dir $(wildcard ./lab/internal/*/*_test.go))))
 
-.PHONY: help lab practice containers test test-all test-release one-address findings picture screens lint check manifests race race-build bench compat lives explore fuzz mutants program build image systems dist module export release
+.PHONY: help lab practice containers test test-all test-release one-address findings picture screens lint check manifests race race-sample race-build bench compat lives explore fuzz mutants program build image systems dist module export release
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -104,9 +108,10 @@ test-all: ## also the long tests, and those with real Redis, Chromium and Docker
 	REDISLAB_TESTS=all $(GOTESTSUM) '$(TESTED)' $(TESTLIMITS) $(TESTFLAGS)
 	@$(if $(PKG),,$(MAKE) --no-print-directory -j3 one-address module manifests findings)
 
-test-release: image ## also every lesson in containers, Windows under Wine, and the long searches (hours)
+test-release: image ## also every seed, every lesson on every backend, make race, and Windows under Wine (hours)
 	REDISLAB_TESTS=release $(GOTESTSUM) '$(TESTED)' $(TESTLIMITS) -timeout 4h $(TESTFLAGS)
-	@$(if $(PKG),,$(MAKE) --no-print-directory one-address module manifests systems explore lives LIVES=5m)
+	@$(if $(PKG),,$(MAKE) --no-print-directory one-address module manifests systems race explore lives LIVES=5m)
+	@$(if $(PKG),,[ "$$(uname)" != Linux ] || .ci/like-mac $(MAKE) --no-print-directory test)
 
 one-address: build ## take the first path on a machine that has only the loopback address 127.0.0.1, as macOS does
 	@.ci/one-address bin/redislab run --mode do --backend inproc first-path
@@ -132,8 +137,12 @@ manifests: ## check docker/kubernetes against the types of Kubernetes (a Go modu
 race: ## run the tests of what is concurrent under the race detector
 	REDISLAB_TESTS=all CGO_ENABLED=1 $(TEST) -race -short -p 3 $(TESTFLAGS) $(RACE_PACKAGES)
 
-race-build: # compiles what make race needs, so that .ci/run can do it while other tests wait
-	@CGO_ENABLED=1 $(GO) list -race -test -deps -export $(RACE_PACKAGES) >/dev/null
+# GOMAXPROCS keeps package testset from giving these tests only one thread.
+race-sample: ## the part of make race that CI runs: the tests of make test, in fewer packages
+	REDISLAB_TESTS= GOMAXPROCS=2 CGO_ENABLED=1 $(TEST) -race -short -p 3 $(TESTFLAGS) $(RACE_SAMPLE)
+
+race-build: # compiles what make race-sample needs, so that .ci/run can do it while other tests wait
+	@CGO_ENABLED=1 $(GO) list -race -test -deps -export $(RACE_SAMPLE) >/dev/null
 
 picture: ## film the tour for the README's animated picture (two minutes)
 	$(GO) test ./tui/cli -count=1 -run TestPicture -picture ../screen.svg
