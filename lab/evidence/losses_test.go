@@ -20,7 +20,8 @@ func TestCommandCountersProveNoLoss(t *testing.T) {
 	}{
 		{"rewritten commands", "cmdstat_incrbyfloat:calls=100\ndb0:keys=1", "db0:keys=1", verdict.Passed, "Unknown without"},
 		{"changed roles", "second_repl_offset:500\ndb0:keys=1", "db0:keys=1", verdict.Passed, "Loss wasn't checked"},
-		{"master restarted empty", "", "", verdict.NotJudged, "Can't tell whether any is lost"},
+		{"master restarted empty", "uptime_in_seconds:60", "uptime_in_seconds:900", verdict.NotJudged, "Can't tell"},
+		{"rewritten and expired", "uptime_in_seconds:900", "uptime_in_seconds:60", verdict.Passed, "Unknown without"},
 		{"writes to the replica", "db0:keys=1", "slave_read_only:0\ndb0:keys=9", verdict.Failed, "May be lost"},
 	} {
 		r := explain(t, files{
@@ -30,5 +31,13 @@ func TestCommandCountersProveNoLoss(t *testing.T) {
 		if r.Verdict != c.verdict || !strings.HasPrefix(r.Summary.Data.En, c.data) {
 			t.Errorf("%s: %v with %q and %q, want %v and %q", c.name, r.Verdict, tenses(r), r.Summary.Data, c.verdict, c.data)
 		}
+	}
+
+	const member = both + "cluster_enabled:1\nuptime_in_seconds:"
+	nodes := "\n> CLUSTER NODES\n" + strings.Repeat("a", 40) +
+		" 127.0.0.1:6379@16379 myself,master - 0 0 1 connected 0-16383\n"
+	r := explain(t, files{"a": local(6379, master+member+"60", "", nodes), "b": local(6380, replica+member+"900", "", "")})
+	if got := tenses(r); strings.Contains(got, "no-keys") {
+		t.Errorf("a replica that has moved to an empty shard: %q, want no doubt about its keys", got)
 	}
 }

@@ -370,18 +370,21 @@ func restartsWithoutLog(st *state.State) (all []match) {
 }
 
 // hasRunEmpty reports whether a node has stored keys, and has none now. A replica counts only if its master can't say
-// so itself, as after a restart.
+// so itself, as after a restart. In a cluster it never does, since it may have come from another shard.
 func hasRunEmpty(s state.Reply) bool {
-	master := s
-	if !s.IsMaster() {
-		master = s.Node.Now().Master.Reply()
-		if master.Source == nil || master.Node.Keys() != 0 || master.Writes() > 0 {
-			return false
-		}
+	isServing := s.IsMaster() && len(s.Node.Slots) > 0 || s.Info["cluster_enabled"] != "1"
+	if !isServing || s.Node.Keys() != 0 || s.Writes() <= 0 {
+		return false
 	}
-	isServing := len(master.Node.Slots) > 0 || s.Info["cluster_enabled"] != "1"
-	hasMigrated := master.Calls("calls", "migrate") > 0
-	return s.Node.Keys() == 0 && s.Writes() > 0 && isServing && !hasMigrated
+	if s.IsMaster() {
+		return s.Calls("calls", "migrate") == 0
+	}
+	master := s.Node.Now().Master.Reply()
+	if master.Source == nil {
+		return false
+	}
+	hasRestarted := master.Get("uptime_in_seconds") < s.Get("uptime_in_seconds")
+	return hasRestarted && master.Node.Keys() == 0 && master.Writes() == 0
 }
 
 // differingKeys compares key counts. Command counters would prove nothing: a replica gets INCRBYFLOAT as SET, and
