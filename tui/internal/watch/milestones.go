@@ -254,8 +254,8 @@ func whileMasterIsDown(g *group) Suggestion {
 		return suggest("replication/master-dies", "Wait for the master, or promote a replica with `REPLICAOF NO ONE`.",
 			"等待主节点恢复，或用 `REPLICAOF NO ONE` 提升一个从节点。")
 	}
-	next := suggest("replication/master-dies", "Promote a replica with `REPLICAOF NO ONE`.",
-		"用 `REPLICAOF NO ONE` 提升一个从节点。")
+	next := suggest("replication/master-dies", "Let a replica take over with `REPLICAOF NO ONE`.",
+		"用 `REPLICAOF NO ONE` 让从节点接替。")
 	next.Text = withStartWarning(next.Text)
 	return next
 }
