@@ -2,6 +2,7 @@ package wiretest
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -240,6 +241,19 @@ func (a *scenarioServer) recordReplicationLog() {
 	}
 }
 
+// awaitStreamStart waits until a master logs the end of a sync. If the replica's first acknowledgement overtakes the
+// end of the transfer, INFO shows it in sync a second before that.
+func (a *scenarioServer) awaitStreamStart() {
+	a.p.t.Helper()
+	isStart := func(line string) bool { return strings.Contains(line, "Synchronization with replica") }
+	eventually(a.p.t, a.name+": the start of the stream", func() error {
+		if !slices.ContainsFunc(logLinesIn(a.p.t, a.dir), isStart) {
+			return errors.New("the log doesn't have it")
+		}
+		return nil
+	})
+}
+
 func TestReplicationOfLaterVersions(t *testing.T) {
 	comparePlaysLater(t, func(p *scenarioRun) {
 		m, r := p.start("m", "--logfile", "log", "--appendonly", "yes"), p.start("r", "--logfile", "log")
@@ -248,6 +262,7 @@ func TestReplicationOfLaterVersions(t *testing.T) {
 		m.recordReplication()
 		r.replicateFrom(m)
 		m.awaitReplicasSynced(r)
+		m.awaitStreamStart()
 		r.replicateFrom(m)
 		m.do("CLIENT", "KILL", "TYPE", "replica")
 		m.awaitField("stats", "sync_partial_ok", "1")
