@@ -69,11 +69,13 @@ TESTED = $(or $(PKG),$(PACKAGES))
 RACE_PACKAGES = ./exercises/... ./node/internal/wiretest ./node/host ./node/link ./node/transport ./node/persist ./lab/... \
 	./tui/session ./tui/headless ./tui/roster ./tui/web ./tui/internal/savedtest ./tui/internal/assertions
 # The sample leaves out what only computes or plays more of the same on those nodes, such as evidence, twin and most chapters.
-RACE_SAMPLE = $(filter-out ./exercises/... ./lab/... ./tui/internal/%,$(RACE_PACKAGES)) ./exercises ./exercises/kit ./lab \
-	$(addprefix ./lab/,clock collect control explore inproc miniredis netfault proc) \
-	$(filter-out %/deploy/ %/runbook/,$(sort $(dir $(wildcard ./lab/internal/*/*_test.go))))
+RACE_SAMPLE = $(filter ./node/%,$(RACE_PACKAGES)) ./lab/inproc ./lab ./exercises ./exercises/kit ./tui/session ./tui/roster \
+	$(addprefix ./lab/,clock control miniredis netfault proc) \
+	$(addprefix ./lab/internal/,balancer eventlog forward gateway ledger lifetime load traffic)
+# These tests of package lab play many similar scenarios, or only read the sources.
+RACE_SWEEPS = ^Test(SeededScenariosRepeat|PassMustBeEarned|EveryExpectation|ReleasedNames|Boundaries)
 
-.PHONY: help lab practice containers test test-all test-release one-address findings picture screens lint check manifests race race-sample race-build bench compat lives explore fuzz mutants program build image systems dist module export release
+.PHONY: help lab practice containers test test-all test-release one-address findings picture screens lint check manifests race race-sample bench compat lives explore fuzz mutants program build image systems dist module export release
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -139,10 +141,7 @@ race: ## run the tests of what is concurrent under the race detector
 
 # GOMAXPROCS keeps package testset from giving these tests only one thread.
 race-sample: ## the part of make race that CI runs: the tests of make test, in fewer packages
-	REDISLAB_TESTS= GOMAXPROCS=2 CGO_ENABLED=1 $(TEST) -race -short -p 3 $(TESTFLAGS) $(RACE_SAMPLE)
-
-race-build: # compiles what make race-sample needs, so that .ci/run can do it while other tests wait
-	@CGO_ENABLED=1 $(GO) list -race -test -deps -export $(RACE_SAMPLE) >/dev/null
+	REDISLAB_TESTS= GOMAXPROCS=2 CGO_ENABLED=1 $(KEEP_PAGES) $(TEST) -race -short -p 3 -skip '$(RACE_SWEEPS)' $(TESTFLAGS) $(RACE_SAMPLE)
 
 picture: ## film the tour for the README's animated picture (two minutes)
 	$(GO) test ./tui/cli -count=1 -run TestPicture -picture ../screen.svg

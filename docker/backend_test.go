@@ -2,6 +2,7 @@ package docker_test
 
 import (
 	"runtime"
+	"slices"
 	"testing"
 
 	"redislab/docker"
@@ -49,7 +50,14 @@ func maxParallelLessons() int { return min(2*runtime.NumCPU(), 10) }
 
 func TestFirstPath(t *testing.T) {
 	skipWithoutEngine(t)
-	kit.TestAtMost(t, maxParallelLessons(), ourNodesBackend, exercises.Path().Lessons)
+	onePerTopology := []string{"single/first-node", "replication/first-write", "sentinel/old-master", exercises.TourID}
+	lessons := slices.DeleteFunc(exercises.Path().Lessons, func(ex kit.Exercise) bool {
+		return !testset.Release.Runs() && !slices.Contains(onePerTopology, ex.ID)
+	})
+	if len(lessons) < len(onePerTopology) {
+		t.Fatalf("the path has %d of the lessons %q, want all", len(lessons), onePerTopology)
+	}
+	kit.TestAtMost(t, maxParallelLessons(), ourNodesBackend, lessons)
 }
 
 func TestLessons(t *testing.T) {

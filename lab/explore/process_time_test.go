@@ -18,10 +18,12 @@ import (
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
+	"redislab/node/testset"
 )
 
 // needProcessTime keeps the second build out of the quick tests.
 func needProcessTime(t *testing.T) {
+	testset.Release.Only(t) // it compiles the package and the server again
 	skipUnlessLong(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("process time needs Linux")

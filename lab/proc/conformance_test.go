@@ -55,6 +55,9 @@ func buildNode(t *testing.T) string {
 }
 
 func TestConformanceOfOurNode(t *testing.T) {
+	if !testing.Short() { // make race takes a sample
+		testset.Release.Only(t)
+	}
 	program := buildNode(t)
 	labtest.Run(t, labtest.Subject{Sample: true, New: func(t testing.TB) lab.Backend {
 		b, err := proc.NodeAt(program)

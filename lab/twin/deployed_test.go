@@ -13,7 +13,7 @@ import (
 )
 
 func TestDeployedTwins(t *testing.T) {
-	testset.All.Only(t)
+	testset.Release.Only(t)
 	if testing.Short() {
 		t.Skip("one trial is like another to the race detector")
 	}

@@ -45,6 +45,9 @@ func TestWatchFollowsTheDocuments(t *testing.T) {
 		for document, follow := range map[string]func(*reader){"first": followFirstDocument, "second": followSecondDocument} {
 			running.Go(func() {
 				t.Run(document+"-"+name, func(t *testing.T) {
+					if document == "second" && name == "ours" {
+						testset.Release.Only(t)
+					}
 					if inNamespace(t, programsVariable+"="+folder) {
 						r := &reader{learner: newLearner(t)}
 						r.run("export PATH=$" + programsVariable + ":$PATH")

@@ -484,13 +484,13 @@ func TestProceduresOnRealServers(t *testing.T) {
 	testset.Peer(t, "redis-server")
 	testset.Peer(t, "redis-cli")
 	signal.Ignore(syscall.Signal(25)) // servers inherit this, so they get an error at a file size limit instead of SIGXFSZ
-	modes := []string{"none", "aof"}
-	if testset.Release.Runs() {
-		modes = append(modes, "snapshots")
-	}
 	var group sync.WaitGroup
 	slots := make(chan bool, 10) // the cases mostly wait, so t.Parallel would run too few at a time
-	for _, in := range incidents() {
+	for i, in := range incidents() {
+		modes := []string{"none", "aof", "snapshots"}
+		if !testset.Release.Runs() {
+			modes = []string{modes[i%2]}
+		}
 		for _, mode := range modes {
 			slots <- true
 			group.Go(func() {
