@@ -128,6 +128,9 @@ func (r *Rewrite) Create(write func(io.Writer) error) error {
 	return createWithPeriodicSync(r.fs, r.tempPath, write, r.fsyncEveryBytes)
 }
 
+// Discard removes the base that Create has written. It needs no lock, so it also works after the node has ended.
+func (r *Rewrite) Discard() { _ = r.fs.Remove(r.tempPath) }
+
 func (a *AOF) beginIncr() error {
 	if err := a.makeDir(); err != nil {
 		return err
@@ -167,7 +170,7 @@ func (a *AOF) beginIncr() error {
 // EndRewrite puts the new base in place. cause is the error that Create returned. An aborted rewrite is only cleaned up.
 func (a *AOF) EndRewrite(r *Rewrite, cause error) {
 	if a.current != r {
-		_ = a.fs.Remove(r.tempPath)
+		r.Discard()
 		return
 	}
 	if errors.Is(cause, ErrAborted) {
@@ -186,7 +189,7 @@ func (a *AOF) EndRewrite(r *Rewrite, cause error) {
 		a.host.Warnf("%v", cause)
 		a.lastFailed = true
 		a.consecutiveFailures++
-		_ = a.fs.Remove(r.tempPath)
+		r.Discard()
 		a.dropTempIncr()
 		return
 	}

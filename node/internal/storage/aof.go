@@ -82,6 +82,7 @@ func (disk *Disk) rewriteAOF() error {
 	disk.Host.Go(func() {
 		err := base.Create(r.Encode)
 		if !disk.Enter() {
+			base.Discard()
 			return
 		}
 		disk.EndSnapshot(r)

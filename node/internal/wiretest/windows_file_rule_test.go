@@ -181,3 +181,15 @@ func strictSentinel(t *testing.T) {
 	_, c, _ := strictNode(t, "", "--sentinel")
 	mustDo(t, c, "SENTINEL", "FLUSHCONFIG")
 }
+
+func TestShutdownRemovesAWrittenBase(t *testing.T) {
+	n, c, dir := strictNode(t, "save \"\"\nrdb-key-save-delay 600000000\n")
+	mustDo(t, c, "SET", "k", "v")
+	mustDo(t, c, "BGREWRITEAOF")
+	awaitField(t, c, dir, "current_save_keys_processed", "1") // the delay follows the last key
+	c.Shutdown(t.Context())
+	<-n.Done()
+	if left := filesNamed(dir, "temp-"); len(left) > 0 {
+		t.Errorf("the rewrite left %v, want no files", left)
+	}
+}
