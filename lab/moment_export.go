@@ -3,7 +3,6 @@ package lab
 import (
 	"context"
 	"encoding/json"
-	"path/filepath"
 	"time"
 
 	"redislab/lab/backend"
@@ -34,38 +33,17 @@ func (l *Lab) Export(ctx context.Context) ([]byte, error) {
 		return nil, backend.Lacks(l.backend, "moments")
 	}
 	out := exportedLab{Version: exportVersion, Dir: l.dir, Topology: l.Topology(), Nodes: map[string]exportedNode{}}
-	for i, spec := range out.Topology.Nodes {
-		n := l.Node(spec.ID)
-		err := n.saveSnapshot(ctx)
-		saved := exportedNode{State: n.State(), Addr: n.Addr(), ClusterID: n.ClusterID()}
-		if err == nil {
-			l.syncNodeFiles()
-			saved.Files, err = n.readFolder()
-		}
-		if err != nil {
-			return nil, say.Errorf("node %s: copying it: %w", "%s：复制：%w", n.ID(), err)
-		}
-		out.Topology.Nodes[i].Port, out.Nodes[n.ID()] = n.Port(), saved
+	nodes := l.Nodes()
+	saved, err := saveNodes(ctx, nodes, forExport)
+	if err != nil {
+		return nil, err
+	}
+	for i, n := range nodes {
+		s := saved[n.ID()]
+		out.Topology.Nodes[i].Port = n.Port()
+		out.Nodes[n.ID()] = exportedNode{State: s.State, Addr: n.Addr(), ClusterID: s.ClusterID, Files: s.DiskFiles}
 	}
 	return json.Marshal(out)
-}
-
-// saveSnapshot sends SAVE to a node that runs and has data.
-func (n *Node) saveSnapshot(ctx context.Context) error {
-	if n.spec.Sentinel || n.State() != StateUp {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
-	defer cancel()
-	conn := n.adminConn()
-	defer conn.Close()
-	return n.retryWhileLoading(ctx, func() error {
-		replies, err := conn.Do(ctx, []string{"SAVE"})
-		if err != nil {
-			return err
-		}
-		return replies[0].Err()
-	})
 }
 
 // Import returns the moment that [Lab.Export] has returned, for [From]. The lab must run on the same kind of backend.
@@ -81,28 +59,16 @@ func Import(data []byte) (*Moment, error) {
 	if err := in.Topology.Validate(); err != nil {
 		return nil, err
 	}
-	m := &Moment{dir: in.Dir, topology: in.Topology, nodes: map[string]nodeSnapshot{}, at: time.Now()}
+	m := &Moment{dir: in.Dir, topology: in.Topology, nodes: savedNodes{}, extras: map[string]nodeExtras{}, at: time.Now()}
 	m.ledger = new(Ledger).snapshot()
 	for _, spec := range in.Topology.Nodes {
 		n := in.Nodes[spec.ID]
-		if !n.isValid() {
+		saved := savedNode{State: n.State, ClusterID: n.ClusterID, DiskFiles: n.Files}
+		if !saved.isValid() || n.Addr == "" {
 			return nil, say.Errorf("node %s of the exported lab is damaged", "导出的实验环境中，%s 已损坏", spec.ID)
 		}
-		saved := nodeSnapshot{state: n.State, addr: n.Addr, firstAddr: n.Addr, clusterID: n.ClusterID, diskFiles: n.Files}
-		if n.State == StateUp || n.State == StatePaused {
-			saved.startFiles = map[string][]byte{} // it starts, with the files that it has on disk
-		}
+		m.extras[spec.ID] = nodeExtras{addr: n.Addr, firstAddr: n.Addr}
 		m.nodes[spec.ID] = saved
 	}
 	return m, nil
-}
-
-// isValid reports whether the node has an address, and files that stay in its folder.
-func (n exportedNode) isValid() bool {
-	for name := range n.Files {
-		if !filepath.IsLocal(name) {
-			return false
-		}
-	}
-	return n.Addr != ""
 }

@@ -13,9 +13,9 @@ import (
 
 	"redislab/lab/internal/addresses"
 	"redislab/lab/internal/expect"
+	"redislab/lab/internal/lifecycle"
 	"redislab/lab/internal/logfile"
 	"redislab/lab/internal/nodeconf"
-	"redislab/lab/internal/simtime"
 	"redislab/node/version"
 )
 
@@ -26,15 +26,10 @@ type Node struct {
 	dir   string
 	lease *addresses.Lease
 
-	lifecycleMu simtime.Mutex // held while the node is launched, killed, stopped, paused or resumed
+	process *lifecycle.Process
 
 	mu              sync.Mutex
-	state           NodeState
-	lastInstance    Instance // of the current or last life
-	endedByLab      bool     // the lab ended this life itself
 	client          *redis.Client
-	launchCount     int
-	launchesAtReset int // launchCount at the last Reset
 	activeDiskFault DiskFault
 	savedMaxMemory  string // its own maxmemory while FillMemory has replaced it; "" otherwise
 
@@ -85,34 +80,22 @@ func (n *Node) Dir() string {
 }
 
 // State returns whether the node is up, paused, stopped or killed.
-func (n *Node) State() NodeState {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.state
-}
+func (n *Node) State() NodeState { return n.process.Status().State }
 
 // isRunning reports whether the node is up or paused.
-func (n *Node) isRunning() bool {
-	s := n.State()
-	return s == StateUp || s == StatePaused
-}
+func (n *Node) isRunning() bool { return n.process.Status().IsRunning() }
 
 // PID returns the ID of the process in which the node runs; 0 when it does not run.
 func (n *Node) PID() int {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.lastInstance == nil || n.state == StateKilled || n.state == StateStopped {
+	s := n.process.Status()
+	if !s.IsRunning() {
 		return 0
 	}
-	return n.lastInstance.PID()
+	return s.Instance.PID()
 }
 
 // instance returns the node's current or last instance.
-func (n *Node) instance() Instance {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.lastInstance
-}
+func (n *Node) instance() Instance { return n.process.Status().Instance }
 
 // ClusterID returns the ID that the node has in the cluster, 40 hexadecimal digits, as far as the lab knows it; "" outside of a cluster.
 func (n *Node) ClusterID() string {

@@ -30,8 +30,8 @@ func (l *Lab) newIPs(ctx context.Context, nodes []*Node) error {
 	}
 	nodes = slices.DeleteFunc(l.Nodes(), func(n *Node) bool { return !slices.Contains(nodes, n) }) // each once, and in one order for the locks
 	for _, n := range nodes {
-		n.lifecycleMu.Lock()
-		defer n.lifecycleMu.Unlock()
+		n.process.Lock()
+		defer n.process.Unlock()
 	}
 	for _, n := range nodes {
 		if err := n.stopIfRunningLocked(ctx); err != nil {
@@ -64,8 +64,8 @@ func (n *Node) takeIP(ctx context.Context, other *Node) error {
 	}
 	for _, o := range l.Nodes() {
 		if o == n || o == other {
-			o.lifecycleMu.Lock()
-			defer o.lifecycleMu.Unlock()
+			o.process.Lock()
+			defer o.process.Unlock()
 		}
 	}
 	former, takesPresent := l.addresses.GivenUpBy(other.ID()), other != n && !other.isRunning()
@@ -98,7 +98,8 @@ func (n *Node) renewIP(isNewPod bool) error {
 	return nil
 }
 
-// moveTo gives a node that has ended another address, and updates its configuration file. The caller holds n.lifecycleMu.
+// moveTo gives a node that has ended another address, and updates its configuration file.
+// The caller locks n.process.
 func (n *Node) moveTo(addr string) error {
 	old := n.conf().AddressDirectives()
 	return n.lab.addresses.Move(n.lease, addr, func() error { return n.replaceDirectives(old, n.conf().AddressDirectives()) })

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"redislab/lab/backend"
+	"redislab/lab/internal/lifecycle"
 	"redislab/lab/internal/logfile"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -26,7 +27,8 @@ func (l *Lab) registerNode(ctx context.Context, s NodeSpec) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &Node{lab: l, spec: s, lease: lease, dir: filepath.Join(l.dir, s.ID), state: StateStopped, probeLock: make(chan struct{}, 1)}
+	n := &Node{lab: l, spec: s, lease: lease, dir: filepath.Join(l.dir, s.ID), process: lifecycle.New()}
+	n.probeLock = make(chan struct{}, 1)
 	if s.Cluster {
 		n.clusterID = l.clusterOrSentinelID(s.ID)
 	}
@@ -54,8 +56,8 @@ func (l *Lab) unregisterNode(n *Node) {
 }
 
 func (n *Node) launch(ctx context.Context) error {
-	n.lifecycleMu.Lock()
-	defer n.lifecycleMu.Unlock()
+	n.process.Lock()
+	defer n.process.Unlock()
 	return n.launchLocked(ctx)
 }
 
@@ -89,15 +91,12 @@ func (n *Node) prepareAddress() (isNewPod bool, err error) {
 	return isNewPod, n.renewIP(isNewPod)
 }
 
-// startInstance starts the node from its file and the options, and returns the backend's error. The caller holds lifecycleMu.
+// startInstance starts the node from its file and the options, and returns the backend's error.
+// The caller locks n.process.
 func (n *Node) startInstance(ctx context.Context, options []string) error {
 	ctx, cancel := n.lab.life.UntilClosed(ctx)
 	defer cancel()
-	n.mu.Lock()
-	n.launchCount++
-	generation, fresh := n.launchCount, n.launchCount == n.launchesAtReset+1
-	n.endedByLab = false
-	n.mu.Unlock()
+	generation, fresh := n.process.BeginLaunch()
 	conf, settings := n.conf(), n.startSettings(options)
 	n.logLevel.Note(conf.LogLevel(settings))
 	n.logFiles.Add(cmp.Or(logfile.Resolve(n.lab.dir, n.dir, settings["dir"], settings["logfile"]), n.defaultLogFile()))
@@ -110,9 +109,7 @@ func (n *Node) startInstance(ctx context.Context, options []string) error {
 	if err != nil {
 		return err
 	}
-	n.mu.Lock()
-	n.lastInstance, n.state = inst, StateUp
-	n.mu.Unlock()
+	n.process.Launched(inst)
 	n.resetClients()
 	n.lab.publishEvent(n.spec.ID, EventStarted, say.Textf("%s started on %s", "%s 已启动：%s", n.spec.ID, n.Addr()), map[string]string{"addr": n.Addr()})
 	n.lab.life.Go(func() { n.awaitExit(inst, generation) })
@@ -123,16 +120,7 @@ func (n *Node) startInstance(ctx context.Context, options []string) error {
 // records that.
 func (n *Node) awaitExit(inst Instance, generation int) {
 	<-inst.Done()
-	n.mu.Lock()
-	unexpected := n.launchCount == generation && !n.endedByLab
-	if unexpected {
-		n.state = StateStopped
-		if inst.Err() != nil {
-			n.state = StateKilled
-		}
-	}
-	n.mu.Unlock()
-	if !unexpected {
+	if !n.process.Exited(generation, inst.Err()) {
 		return
 	}
 	n.resetClients()
@@ -145,18 +133,17 @@ func (n *Node) awaitExit(inst Instance, generation int) {
 
 // requireInstance returns the node's instance, paused or not. Its error says that the node does not run.
 func (n *Node) requireInstance(verb string) (Instance, error) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.lastInstance == nil || n.state == StateStopped || n.state == StateKilled {
-		return nil, say.Errorf("node %s: cannot %s a node that is %s", "%s：不能执行 %s：节点%s", n.spec.ID, verb, n.state)
+	s := n.process.Status()
+	if !s.IsRunning() {
+		return nil, say.Errorf("node %s: cannot %s a node that is %s", "%s：不能执行 %s：节点%s", n.spec.ID, verb, s.State)
 	}
-	return n.lastInstance, nil
+	return s.Instance, nil
 }
 
 // Kill ends the node at once, as SIGKILL does: nothing is flushed.
 func (n *Node) Kill() error {
-	n.lifecycleMu.Lock()
-	defer n.lifecycleMu.Unlock()
+	n.process.Lock()
+	defer n.process.Unlock()
 	asked := n.lab.Clock().Now() // from now on the node is gone, though a container engine may take seconds to say so
 	if err := n.terminate("kill", StateKilled, func(i Instance) error { return i.Kill() }); err != nil {
 		return n.lab.failIfIgnoredFrom("Kill", err)
@@ -167,8 +154,8 @@ func (n *Node) Kill() error {
 
 // Stop ends the node cleanly, as SIGTERM does: the node saves its data if save points are set.
 func (n *Node) Stop(ctx context.Context) error {
-	n.lifecycleMu.Lock()
-	defer n.lifecycleMu.Unlock()
+	n.process.Lock()
+	defer n.process.Unlock()
 	return n.lab.failIfIgnoredFrom("Stop", n.stopLocked(ctx))
 }
 
@@ -192,22 +179,12 @@ func (n *Node) publishExitEvent(at time.Time, event string) {
 }
 
 func (n *Node) terminate(verb string, state NodeState, end func(Instance) error) error {
-	inst, err := n.requireInstance(verb)
-	if err != nil {
+	if _, err := n.requireInstance(verb); err != nil {
 		return err
 	}
-	n.mu.Lock()
-	n.endedByLab = true
-	n.mu.Unlock()
-	if err := end(inst); err != nil {
-		n.mu.Lock()
-		n.endedByLab = false
-		n.mu.Unlock()
+	if err := n.process.End(state, end); err != nil {
 		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, verb, err)
 	}
-	n.mu.Lock()
-	n.state = state
-	n.mu.Unlock()
 	n.resetClients()
 	return nil
 }
@@ -215,8 +192,8 @@ func (n *Node) terminate(verb string, state NodeState, end func(Instance) error)
 // Restart starts the node again with the same disk, and at the same address unless it has the setting ips=changing. If the node still
 // runs, Restart stops it first. With orchestrator=kubernetes, a start after a stop replaces the pod, and so its IP and an emptydir.
 func (n *Node) Restart(ctx context.Context) error {
-	n.lifecycleMu.Lock() // held for the stop and the launch, so that two concurrent restarts don't start it twice
-	defer n.lifecycleMu.Unlock()
+	n.process.Lock() // held for the stop and the launch, so that two concurrent restarts don't start it twice
+	defer n.process.Unlock()
 	err := n.stopIfRunningLocked(ctx)
 	if err == nil {
 		err = n.launchLocked(ctx)
@@ -233,8 +210,8 @@ func (n *Node) stopIfRunningLocked(ctx context.Context) error {
 
 // Pause freezes the node, as SIGSTOP does: its sockets stay open, but nothing answers.
 func (n *Node) Pause() error {
-	n.lifecycleMu.Lock()
-	defer n.lifecycleMu.Unlock()
+	n.process.Lock()
+	defer n.process.Unlock()
 	if n.State() == StatePaused {
 		return nil
 	}
@@ -243,8 +220,8 @@ func (n *Node) Pause() error {
 
 // Resume continues a paused node.
 func (n *Node) Resume() error {
-	n.lifecycleMu.Lock()
-	defer n.lifecycleMu.Unlock()
+	n.process.Lock()
+	defer n.process.Unlock()
 	return n.resumeLocked()
 }
 
@@ -266,9 +243,7 @@ func (n *Node) setPaused(verb string, state NodeState, event string, do func(Ins
 	if err := do(inst); err != nil {
 		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, verb, err)
 	}
-	n.mu.Lock()
-	n.state = state
-	n.mu.Unlock()
+	n.process.SetPaused(state == StatePaused)
 	n.lab.publishEvent(n.spec.ID, event, say.Textf("%s %s", "%s %s", n.spec.ID, say.Text{En: verb + "d", Zh: state.In(say.Zh)}), nil)
 	return nil
 }
@@ -279,17 +254,14 @@ const saveTimeout = 30 * time.Second
 // shutDown ends the node when the lab closes, or when the node is removed. If the lab's folder is kept, a running node saves its data as after
 // SIGTERM.
 func (n *Node) shutDown() error {
-	n.lifecycleMu.Lock()
-	defer n.lifecycleMu.Unlock()
+	n.process.Lock()
+	defer n.process.Unlock()
 	inst, err := n.requireInstance("end")
 	if err != nil {
 		return nil // it has ended already
 	}
-	n.mu.Lock()
-	saves := !n.lab.isTempDir && n.state == StateUp
-	n.endedByLab = true
-	n.state = StateKilled
-	n.mu.Unlock()
+	saves := !n.lab.isTempDir && n.State() == StateUp
+	n.process.SetEnded(StateKilled, true)
 	if saves {
 		ctx, cancel := context.WithTimeout(context.Background(), saveTimeout)
 		defer cancel()

@@ -81,8 +81,8 @@ func (n *Node) fillMemory(ctx context.Context) error {
 func (n *Node) Wipe() error { return n.lab.failIfIgnored(n.wipe()) }
 
 func (n *Node) wipe() error {
-	n.lifecycleMu.Lock()
-	defer n.lifecycleMu.Unlock()
+	n.process.Lock()
+	defer n.process.Unlock()
 	if err := n.requireDataNode(); err != nil {
 		return err
 	}

@@ -104,9 +104,7 @@ func (n *Node) acquireProber(ctx context.Context) (*prober, error) {
 	case <-ctx.Done():
 		return nil, say.Errorf("node %s: %w", "%s：%w", n.ID(), ctx.Err())
 	}
-	n.mu.Lock()
-	life := n.launchCount
-	n.mu.Unlock()
+	life := n.process.Status().Generation
 	if n.cachedProber == nil || n.cachedProber.generation != life {
 		if n.cachedProber != nil {
 			n.lab.life.CloseEarly(n.cachedProber)

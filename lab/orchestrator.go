@@ -10,7 +10,8 @@ import (
 
 func (n *Node) isOnKubernetes() bool { return n.spec.IsOnKubernetes() }
 
-// startsInNewPod reports whether the node's next start replaces its pod, and not only its container. The caller holds n.lifecycleMu.
+// startsInNewPod reports whether the node's next start replaces its pod, and not only its container.
+// The caller locks n.process.
 func (n *Node) startsInNewPod() bool {
 	_, state := n.processStateLocked()
 	hasMoved := !n.lease.WasUsed()
@@ -21,35 +22,31 @@ func (n *Node) isOrchestrated() bool { return n.spec.Uses(backend.OrchestratorSe
 
 // ProcessState returns the number of the node's last start, and what has become of it. It waits for a start or stop that is under way.
 func (n partNode) ProcessState() (life int, state orchestrate.State) {
-	n.lifecycleMu.Lock()
-	defer n.lifecycleMu.Unlock()
+	n.process.Lock()
+	defer n.process.Unlock()
 	return n.processStateLocked()
 }
 
 func (n *Node) processStateLocked() (life int, state orchestrate.State) {
-	isOff := n.IsPoweredOff()
-	n.mu.Lock()
-	defer n.mu.Unlock()
+	s := n.process.Status()
 	switch {
-	case n.state == StateUp || n.state == StatePaused:
-		return n.launchCount, orchestrate.Running
-	case n.state == StateStopped && n.endedByLab, isOff:
-		return n.launchCount, orchestrate.Stopped
+	case s.IsRunning():
+		return s.Generation, orchestrate.Running
+	case s.State == StateStopped && s.EndedByLab, n.IsPoweredOff():
+		return s.Generation, orchestrate.Stopped
 	}
-	return n.launchCount, orchestrate.Dead
+	return s.Generation, orchestrate.Dead
 }
 
 // RestartAfterLife starts the node, unless somebody else has done so since the given life.
 func (n partNode) RestartAfterLife(ctx context.Context, life int) {
-	n.lifecycleMu.Lock()
-	defer n.lifecycleMu.Unlock()
+	n.process.Lock()
+	defer n.process.Unlock()
 	if now, _ := n.processStateLocked(); now != life || ctx.Err() != nil {
 		return
 	}
 	if err := n.launchLocked(ctx); err != nil && ctx.Err() == nil {
-		n.mu.Lock()
-		n.launchCount, n.endedByLab = life+1, false // however early the start has failed, the supervisor must see another death
-		n.mu.Unlock()
+		n.process.LaunchFailed(life + 1) // however early the start has failed, the supervisor must see another death
 		n.lab.publishEvent(n.ID(), EventRestartFailed, say.Textf("the orchestrator can't restart %s", "编排器无法重启 %s", n.ID()), map[string]string{"error": err.Error()})
 	}
 }
@@ -57,8 +54,8 @@ func (n partNode) RestartAfterLife(ctx context.Context, life int) {
 // KillUnresponsive kills the node for its failed liveness probes, unless the given life has ended.
 // On Kubernetes, the node gets SIGTERM and the grace period first.
 func (n partNode) KillUnresponsive(ctx context.Context, life int, probeErr error) {
-	n.lifecycleMu.Lock()
-	defer n.lifecycleMu.Unlock()
+	n.process.Lock()
+	defer n.process.Unlock()
 	isAlive := func() bool {
 		now, state := n.processStateLocked()
 		return now == life && state == orchestrate.Running
@@ -71,9 +68,9 @@ func (n partNode) KillUnresponsive(ctx context.Context, life int, probeErr error
 	grace, cancel := n.lab.life.WithClockTimeout(ctx, orchestrate.StopGracePeriod)
 	defer cancel()
 	for n.isOnKubernetes() && n.State() == StatePaused && grace.Err() == nil { // SIGTERM stays pending until somebody resumes the node
-		n.lifecycleMu.Unlock()
+		n.process.Unlock()
 		_ = n.lab.Clock().Sleep(grace, orchestrate.SuperviseInterval)
-		n.lifecycleMu.Lock()
+		n.process.Lock()
 	}
 	end := func(i Instance) error {
 		if n.isOnKubernetes() && grace.Err() == nil && i.Stop(grace) == nil {

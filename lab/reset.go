@@ -121,8 +121,9 @@ func (n *Node) erase() error {
 	if err := n.Kill(); err != nil && n.PID() != 0 {
 		return err
 	}
+	n.process.Reset()
 	n.mu.Lock()
-	n.launchesAtReset, n.activeDiskFault, n.savedMaxMemory, n.lastSelfMember = n.launchCount, DiskFault{}, "", Member{}
+	n.activeDiskFault, n.savedMaxMemory, n.lastSelfMember = DiskFault{}, "", Member{}
 	n.isSpare.Store(false)
 	n.mu.Unlock()
 	if n.spec.Cluster {
@@ -133,8 +134,5 @@ func (n *Node) erase() error {
 
 // restarts returns how often the node was started again, with or without success, other than by a reset.
 func (n *Node) restarts() int {
-	earlier := n.lab.beforeResets.get().restarts[n.ID()]
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return earlier + max(0, n.launchCount-n.launchesAtReset-1)
+	return n.lab.beforeResets.get().restarts[n.ID()] + n.process.Restarts()
 }

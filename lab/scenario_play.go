@@ -279,9 +279,7 @@ func (p scenarioPlayer) send(ctx context.Context, t TypedLine) (refused []Refusa
 	if err != nil || len(words) == 0 || isStreamingCommand(words) {
 		return nil, err
 	}
-	n.mu.Lock()
-	key := nodeGeneration{n, n.launchCount}
-	n.mu.Unlock()
+	key := nodeGeneration{n, n.process.Status().Generation}
 	if p.conns[key] == nil {
 		p.conns[key] = n.Client(func(o *redis.Options) { o.PoolSize = 1 })
 	}
