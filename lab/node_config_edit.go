@@ -1,7 +1,6 @@
 package lab
 
 import (
-	"errors"
 	"os"
 	"strings"
 
@@ -9,8 +8,8 @@ import (
 	"redislab/lab/internal/nodeconf"
 	"redislab/lab/internal/program"
 	"redislab/lab/internal/topology"
+	"redislab/lab/output"
 	"redislab/lab/say"
-	"redislab/node/files"
 )
 
 const maxConfigBytes = 256 << 10
@@ -28,15 +27,7 @@ func (n *Node) editConfig(redirect, text string) error {
 	if len(old)+len(text) > maxConfigBytes {
 		return say.Errorf("a configuration can have at most %d KB: shorten it", "配置最多 %d KB：请缩短", maxConfigBytes>>10)
 	}
-	tmp, err := os.CreateTemp(n.dir, "edited-*")
-	if err == nil {
-		defer files.Remove(tmp.Name())
-		_, err = tmp.Write(append(old, text...))
-		if err = errors.Join(err, tmp.Chmod(0o644), tmp.Close()); err == nil {
-			err = files.Rename(tmp.Name(), path)
-		}
-	}
-	if err != nil {
+	if err := output.Replace(path, append(old, text...), 0o644); err != nil {
 		return say.Errorf("node %s: writing its configuration file: %w", "%s：写配置文件：%w", n.spec.ID, err)
 	}
 	saved := string(old) + text

@@ -13,8 +13,8 @@ import (
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/internal/story"
+	"redislab/lab/output"
 	"redislab/lab/view"
-	"redislab/node/files"
 )
 
 // The environment variables that ask a simulated test for more than its short story.
@@ -137,9 +137,5 @@ func writeRecording(file string, recording view.Recording) error {
 	if err != nil {
 		return err
 	}
-	draft := file + "." + Owner()
-	if err := os.WriteFile(draft, text, 0o644); err != nil {
-		return err
-	}
-	return files.Rename(draft, file)
+	return output.Replace(file, text, 0)
 }

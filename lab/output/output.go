@@ -8,7 +8,6 @@ package output
 
 import (
 	"bytes"
-	"crypto/rand"
 	"errors"
 	"io"
 	"io/fs"
@@ -240,7 +239,7 @@ func (f *File) WriteString(text string) error {
 		text = seal.Add(text)
 	}
 	if !isEmpty { // whoever has created an empty file may still have it open, and wouldn't see a new one
-		err = f.replace(text)
+		err = Replace(f.path, []byte(text), fs.FileMode(f.perm))
 	}
 	if isEmpty || errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EBUSY) || errors.Is(err, syscall.EROFS) {
 		if err = os.WriteFile(f.path, []byte(text), 0o600); err != nil {
@@ -250,37 +249,14 @@ func (f *File) WriteString(text string) error {
 	return f.advise("write", err)
 }
 
-func (f *File) replace(text string) error {
-	temp, err := createBeside(f.path)
-	if err != nil {
-		return err
-	}
-	if f.perm != 0 {
-		_ = temp.Chmod(fs.FileMode(f.perm)) // some file systems have no permissions
-	}
-	if err = writeAndClose(temp, text); err == nil {
-		err = files.Rename(temp.Name(), f.path)
-	}
-	if err != nil {
-		_ = files.Remove(temp.Name()) // the first error says more
-	}
-	return err
-}
-
 func writeAndClose(file *os.File, text string) error {
 	_, err := file.WriteString(text)
 	return errors.Join(err, file.Close())
 }
 
-// createBeside creates a temporary file in the folder of path. Unlike os.CreateTemp, it leaves the mode to the umask.
-func createBeside(path string) (*os.File, error) {
-	dir, _ := filepath.Split(path)
-	return os.OpenFile(dir+".redislab-"+rand.Text(), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
-}
-
 // probe returns the error of creating a file in the folder of path.
 func probe(path string) error {
-	temp, err := createBeside(path)
+	temp, err := createBeside(path, 0)
 	if err != nil {
 		return err
 	}

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
+	"redislab/lab/output"
 	"redislab/lab/say"
 	"redislab/tui/serve"
-	"redislab/tui/state"
 	"redislab/tui/web"
 )
 
@@ -51,7 +51,7 @@ func (c *classroom) webPassword() (string, error) {
 		c.webPasswordFile = filepath.Join(c.stateDir, "web_password")
 		if info, err := os.Stat(c.webPasswordFile); errors.Is(err, fs.ErrNotExist) || err == nil && info.Size() == 0 { // a full disk may have left it empty
 			password := strings.ToLower(rand.Text()[:12])
-			if err := state.WriteAtomically(c.webPasswordFile, []byte(password+"\n"), 0o600); err != nil {
+			if err := output.Replace(c.webPasswordFile, []byte(password+"\n"), 0o600); err != nil {
 				return "", say.Errorf("the web page's password can't be saved: %w; give your own with --web-password-file",
 					"无法保存网页密码：%w；请用 --web-password-file 指定密码文件", err)
 			}

@@ -12,6 +12,7 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
+	"redislab/lab/output"
 	"redislab/lab/textfile"
 )
 
@@ -128,7 +129,7 @@ func repairRecord(path string) error {
 		return err
 	}
 	if text := repaired(data); !bytes.Equal(text, data) {
-		return WriteAtomically(path, text, 0o644)
+		return output.Replace(path, text, 0o644)
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"redislab/lab/output"
 	"redislab/lab/say"
 )
 
@@ -59,7 +60,7 @@ func (b *WriteQueue) copyUnsavedTo(dir, parent string) (to string, err error) {
 			err = os.MkdirAll(filepath.Dir(filepath.Join(to, name)), 0o755)
 		}
 		if err == nil {
-			err = WriteAtomically(filepath.Join(to, name), content, b.pendingByPath[path].perm())
+			err = output.Replace(filepath.Join(to, name), content, b.pendingByPath[path].perm())
 		}
 		if err != nil {
 			return "", errors.Join(err, os.RemoveAll(to))

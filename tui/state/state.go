@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"redislab/exercises"
+	"redislab/lab/output"
 	"redislab/lab/textfile"
 	"redislab/node/files"
 )
@@ -91,7 +92,7 @@ func (b *WriteQueue) OpenStore(dir string) (s *Store, notice string, err error) 
 	if err := MakeDir(dir); err != nil {
 		return nil, "", fmt.Errorf("progress folder %s: %w; name another with --state-dir", dir, err)
 	}
-	removeTempFiles(dir)
+	output.RemoveUnfinished(dir)
 	if err = repairRecord(s.recordPath()); err == nil || IsDiskFull(err) {
 		s.attempts, err = ReadRecord(s.recordPath())
 	}
@@ -135,20 +136,6 @@ func emptyProgress() progressFile {
 	return progressFile{Version: formatVersion, Lessons: map[string]*LessonProgress{}}
 }
 
-// tempFilePattern is the name pattern of a file that is still being written.
-const tempFilePattern = ".progress-*"
-
-// removeTempFiles removes files that programs left when they were killed while writing. It spares files younger than a minute,
-// because a program may still write them.
-func removeTempFiles(dir string) {
-	names, _ := filepath.Glob(filepath.Join(dir, tempFilePattern)) // an error means that the folder's name is not a valid pattern; then the files stay
-	for _, name := range names {
-		if info, err := os.Stat(name); err == nil && time.Since(info.ModTime()) > time.Minute {
-			_ = os.Remove(name)
-		}
-	}
-}
-
 // MakeDir creates a state folder if necessary, and returns an error if it can't be written. A full disk is no error, because a WriteQueue waits for room.
 func MakeDir(dir string) error {
 	err := os.MkdirAll(dir, 0o755)
@@ -163,7 +150,7 @@ func MakeDir(dir string) error {
 
 // CheckWritable returns an error if no file can be created in dir.
 func CheckWritable(dir string) error {
-	f, err := os.CreateTemp(dir, tempFilePattern)
+	f, err := os.CreateTemp(dir, ".writable-*")
 	if err != nil {
 		return err
 	}

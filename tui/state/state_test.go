@@ -70,7 +70,7 @@ func TestTwoProgramsAtOnce(t *testing.T) {
 // such a file too.
 func TestLeftoverTempFilesAreRemoved(t *testing.T) {
 	dir := t.TempDir()
-	for name, age := range map[string]time.Duration{".progress-old": time.Hour, ".progress-new": 0} {
+	for name, age := range map[string]time.Duration{".redislab-temp-old": time.Hour, ".redislab-temp-new": 0} {
 		file, at := filepath.Join(dir, name), time.Now().Add(-age)
 		if err := errors.Join(os.WriteFile(file, nil, 0o600), os.Chtimes(file, at, at)); err != nil {
 			t.Fatal(err)
@@ -78,8 +78,8 @@ func TestLeftoverTempFilesAreRemoved(t *testing.T) {
 	}
 	openStore(t, dir)
 	left, err := os.ReadDir(dir)
-	if err != nil || len(left) != 1 || left[0].Name() != ".progress-new" {
-		t.Errorf("left: %v, %v; want no error, len(left) = 1, left[0].Name() = %q", left, err, ".progress-new")
+	if err != nil || len(left) != 1 || left[0].Name() != ".redislab-temp-new" {
+		t.Errorf("left: %v, %v; want no error, len(left) = 1, left[0].Name() = %q", left, err, ".redislab-temp-new")
 	}
 }
 

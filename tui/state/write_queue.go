@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"redislab/lab/output"
 	"redislab/lab/say"
 )
 
@@ -28,6 +29,7 @@ type WriteQueue struct {
 	mu            sync.Mutex
 	pendingByPath map[string]*pendingWrite // by path
 	write         writeFunc                // nil except in tests
+	replace       func(path string) error  // likewise
 }
 
 type writeFunc func(*os.File, []byte) (int, error)
@@ -145,7 +147,10 @@ func (b *WriteQueue) writeFile(path string, u *pendingWrite) error {
 	if err != nil {
 		return err
 	}
-	return replaceFile(path, content, u.perm(), b.writer())
+	if b.replace != nil {
+		return b.replace(path)
+	}
+	return output.Replace(path, content, u.perm())
 }
 
 func (b *WriteQueue) writer() writeFunc {

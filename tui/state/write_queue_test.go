@@ -13,6 +13,7 @@ import (
 
 // simulateFullDisk makes each write of a backlog stop half-way, as on a full disk, until the returned function is called.
 func simulateFullDisk(b *WriteQueue) (free func()) {
+	b.replace = func(path string) error { return &os.PathError{Op: "write", Path: path, Err: syscall.ENOSPC} }
 	b.write = func(f *os.File, data []byte) (int, error) {
 		n, _ := f.Write(data[:len(data)/2])
 		return n, &os.PathError{Op: "write", Path: f.Name(), Err: syscall.ENOSPC}
@@ -20,7 +21,7 @@ func simulateFullDisk(b *WriteQueue) (free func()) {
 	return func() {
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		b.write = nil
+		b.write, b.replace = nil, nil
 	}
 }
 

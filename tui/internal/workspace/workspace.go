@@ -20,8 +20,8 @@ import (
 	"time"
 
 	"redislab/exercises/practice"
+	"redislab/lab/output"
 	"redislab/lab/say"
-	"redislab/tui/state"
 )
 
 // Workspace is a learner's module.
@@ -106,7 +106,7 @@ func (w *Workspace) addMissingFiles() error {
 		if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		if err := state.WriteAtomically(path, []byte(files[name]), 0o644); err != nil {
+		if err := output.Replace(path, []byte(files[name]), 0o644); err != nil {
 			return err
 		}
 	}
@@ -200,7 +200,7 @@ func (w *Workspace) readLines(name string) []string {
 func (w *Workspace) writeLines(name string, lines []string) error {
 	slices.Sort(lines)
 	text := strings.Join(slices.Compact(lines), "\n") + "\n"
-	return state.WriteAtomically(filepath.Join(w.Dir, name), []byte(text), 0o644)
+	return output.Replace(filepath.Join(w.Dir, name), []byte(text), 0o644)
 }
 
 func splitLines(text string) []string {

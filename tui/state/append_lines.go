@@ -3,37 +3,10 @@ package state
 import (
 	"errors"
 	"io"
-	"io/fs"
 	"os"
-	"path/filepath"
-
-	"redislab/node/files"
 )
 
-// Both ways to write close a file before they rename or shorten it, because Windows allows neither for an open file.
-
-// WriteAtomically writes a file of a state folder in one step, so that a crash or a full disk leaves either the old or the new content.
-func WriteAtomically(path string, data []byte, perm fs.FileMode) error {
-	return replaceFile(path, data, perm, (*os.File).Write)
-}
-
-func replaceFile(path string, data []byte, perm fs.FileMode, write writeFunc) error {
-	tmp, err := os.CreateTemp(filepath.Dir(path), tempFilePattern)
-	if err != nil {
-		return err
-	}
-	_ = tmp.Chmod(perm) // some file systems have no permissions
-	_, err = write(tmp, data)
-	if err = errors.Join(err, tmp.Close()); err == nil {
-		err = files.Rename(tmp.Name(), path)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(tmp.Name()))
-	}
-	return nil
-}
-
-// appendLines appends all lines to a record, or none.
+// appendLines appends all lines to a record, or none. It closes the file before it shortens it, as Windows requires.
 func appendLines(path string, lines []byte, write writeFunc) error {
 	if !endsWithNewline(path) {
 		if err := repairRecord(path); err != nil {
