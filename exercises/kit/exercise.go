@@ -54,6 +54,8 @@ type Exercise struct {
 	From *lab.Moment // where the lab begins; nil for the beginning
 	// FromStep is the index of the step that the lesson has reached at that moment.
 	FromStep int
+	// FromValues is what its steps had stored by then; nil for nothing.
+	FromValues *SavedValues
 	// Challenge means that the learner is only told the symptoms. The last hint says what to type.
 	Challenge bool
 	// Searchable means that the learner may have the lab search for faults that lose a write, as in every playground.

@@ -38,6 +38,7 @@ type Run struct {
 func newRun(l *lab.Lab, r *Runner) *Run {
 	run := &Run{Lab: l, Lang: r.lang, backend: r.backend, onProgress: r.notifyProgress, waitBeforeTyping: r.waitForPace}
 	run.ctx, run.cancel = context.WithCancel(context.Background())
+	run.Values.restore(r.exercise.FromValues)
 	return run
 }
 

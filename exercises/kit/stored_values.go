@@ -1,6 +1,7 @@
 package kit
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"sync"
@@ -86,6 +87,11 @@ func (k Key[T]) Get(r *Run) (T, error) {
 	if !ok {
 		var zero T
 		return zero, r.Errorf("no value %q in this run yet", "还没有 %q 的值", string(k))
+	}
+	if saved, ok := x.(SavedValue); ok {
+		var v T
+		err := json.Unmarshal(saved.JSON, &v)
+		return v, err
 	}
 	v, ok := x.(T)
 	if !ok {
