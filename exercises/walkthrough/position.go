@@ -13,6 +13,22 @@ type Position struct{ Section, Step int }
 // At returns the step at a position.
 func (d Document) At(p Position) Step { return d.Sections[p.Section].Steps[p.Step] }
 
+// Has reports whether the document has a step at a position.
+func (d Document) Has(p Position) bool {
+	hasSection := p.Section >= 0 && p.Section < len(d.Sections)
+	return hasSection && p.Step >= 0 && p.Step < len(d.Sections[p.Section].Steps)
+}
+
+// PositionOf returns where the document first takes the step of a lesson that has this index.
+func (d Document) PositionOf(lessonID string, index int) (p Position, ok bool) {
+	for ok = true; ok; p, ok = d.After(p) {
+		if d.At(p).Lesson.ID == lessonID && d.At(p).Index == index {
+			return p, true
+		}
+	}
+	return p, false
+}
+
 // Leg returns the positions from p on that one lab can take without a break: consecutive steps of one lesson. A leg
 // may cross several sections.
 func (d Document) Leg(p Position) (leg []Position) {

@@ -26,6 +26,7 @@ import (
 	"redislab/tui/page/lesson"
 	"redislab/tui/page/recap"
 	"redislab/tui/page/welcome"
+	"redislab/tui/state"
 	"redislab/tui/widget"
 )
 
@@ -33,7 +34,7 @@ import (
 type Store interface {
 	curriculum.Progress
 	lesson.ProgressRecorder
-	SaveSettings(lang i18n.Lang, mode kit.Mode, lesson string) error
+	SetSettings(state.Settings) error
 }
 
 // Config has the settings and content of the program.
@@ -58,6 +59,8 @@ type Config struct {
 	LastLessonID    string     // the ID of the lesson that was taken last
 	OpenLessonID    string     // the ID of the lesson to open at once; "" for the list
 	OpenAsScene     bool       // open OpenLessonID as a scene: see page.OpenLesson
+	// LastWalk is set if the learner has taken a walkthrough since their last lesson.
+	LastWalk state.WalkPlace
 	// SaveSummary writes the summary of the path to a new file, and returns the name of the file.
 	SaveSummary         func(markdown string) (file string, err error)
 	OpenSession         func(ex kit.Exercise, mode kit.Mode, l i18n.Lang) (lesson.Session, error)
@@ -124,6 +127,7 @@ func New(cfg Config) *Model {
 	c.CanPractice = cfg.Practice.Open != nil && !cfg.IsGuest
 	m := &Model{cfg: cfg, common: c, warnsUnsaved: cfg.WhyUnsaved != nil}
 	m.lessonList = curriculum.New(c, cfg.Chapters, cfg.Store, m.missingCapabilities)
+	m.recordCheckpointedSteps()
 	m.lessonList.SelectNext(cfg.LastLessonID)
 	if cfg.ShowStartScreen {
 		m.openStart()
@@ -233,6 +237,13 @@ func (m *Model) navigate(msg tea.Msg) tea.Cmd {
 		m.handout.ShowDocument(msg.ID)
 	case page.OpenSection:
 		return m.openSection(msg)
+	case continueWalkMsg:
+		return m.continueWalk()
+	case lesson.OpenAt:
+		return m.reopenAt(msg)
+	case lesson.OpenPlayground:
+		m.closePage("")
+		return m.openLessonAt(msg.Playground, 0, m.cfg.Store)
 	case page.OpenRecap:
 		m.openRecap()
 	case page.OpenStartScreen:
@@ -287,6 +298,7 @@ func (m *Model) closePage(at string) {
 	if m.lesson == nil && m.modePrompt == nil {
 		m.handout, m.recap = nil, nil
 	}
+	m.recordCheckpointedSteps()
 	if m.common.Walk != nil {
 		m.selectOpenSection()
 	}
@@ -294,8 +306,8 @@ func (m *Model) closePage(at string) {
 	m.ClosePractice()
 	m.closeLesson()
 	m.lessonList.Select(at)
-	if err := m.cfg.KeptLabs.TakeError(); err != nil {
-		m.showNotice(say.In(m.common.Lang, err))
+	if m.startScreen != nil {
+		m.offerWalk()
 	}
 }
 
@@ -381,7 +393,9 @@ func (m *Model) saveSettings() tea.Cmd {
 	if m.common.MustAskMode {
 		mode = ""
 	}
-	if err := m.cfg.Store.SaveSettings(m.common.Lang, mode, m.cfg.LastLessonID); err != nil {
+	set := state.Settings{Lang: string(m.common.Lang), Mode: string(mode)}
+	set.Lesson, set.Walk = m.cfg.LastLessonID, m.cfg.LastWalk
+	if err := m.cfg.Store.SetSettings(set); err != nil {
 		return page.Send(page.Notice{Text: fmt.Sprintf(i18n.ProgressNotSaved.In(m.common.Lang), err)})
 	}
 	return nil

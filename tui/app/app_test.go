@@ -61,7 +61,8 @@ func (s *memoryStore) Finish(l, mode string) error {
 	return s.saveErr
 }
 
-func (s *memoryStore) SaveSettings(l i18n.Lang, m kit.Mode, _ string) error {
+func (s *memoryStore) SetSettings(set state.Settings) error {
+	l, m := i18n.Lang(set.Lang), kit.Mode(set.Mode)
 	s.settings = append(s.settings, string(l)+" "+string(m))
 	return s.saveErr
 }

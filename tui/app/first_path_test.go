@@ -31,10 +31,6 @@ func (s diskStore) RecordAttempt(a state.Attempt) error {
 	return s.Store.RecordAttempt(a)
 }
 
-func (s diskStore) SaveSettings(l i18n.Lang, mode kit.Mode, lesson string) error {
-	return s.SetSettings(state.Settings{Lang: string(l), Mode: string(mode), Lesson: lesson})
-}
-
 // appDriver is the program with the real curriculum and a real state folder. Its labs are fakes.
 type appDriver struct {
 	*Model
@@ -45,7 +41,7 @@ type appDriver struct {
 	saveErr        error
 }
 
-func newAppDriver(t *testing.T, dir string) *appDriver {
+func newAppDriver(t *testing.T, dir string, options ...func(*Config)) *appDriver {
 	t.Helper()
 	store, _, err := state.Open(dir)
 	if err != nil {
@@ -55,9 +51,13 @@ func newAppDriver(t *testing.T, dir string) *appDriver {
 	cfg := s.config()
 	cfg.Chapters, cfg.Store, cfg.ShowStartScreen = exercises.PathFirst(exercises.Chapters()), s.diskStore, true
 	cfg.Mode, cfg.LastLessonID = kit.Mode(store.Settings().Mode), store.Settings().Lesson
+	cfg.LastWalk = store.Settings().Walk
 	cfg.SaveSummary = func(text string) (string, error) {
 		s.savedSummaries = append(s.savedSummaries, text)
 		return "summary.md", s.saveErr
+	}
+	for _, apply := range options {
+		apply(&cfg)
 	}
 	s.Model = New(cfg)
 	s.common.WrapWaitingCmd = func(tea.Cmd) tea.Cmd { return nil }

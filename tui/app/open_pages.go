@@ -16,6 +16,7 @@ import (
 	"redislab/tui/page/lesson"
 	"redislab/tui/page/recap"
 	"redislab/tui/page/welcome"
+	"redislab/tui/state"
 )
 
 // openLesson opens a lesson, or the one that follows the open lesson if msg has no ID.
@@ -54,6 +55,12 @@ func (m *Model) openLesson(msg page.OpenLesson) tea.Cmd {
 	m.lessonList.Select(ex.ID)
 	if !ex.Free {
 		m.cfg.LastLessonID, m.wasFinished = ex.ID, m.lessonList.Finished(ex.ID)
+		m.cfg.LastWalk = state.WalkPlace{}
+	}
+	history := m.cfg.KeptLabs.Of(ex.ID)
+	current := history.Current()
+	if current.Exists() && msg.Step == "" {
+		return m.openOwnNodes(ex, history, current.Start())
 	}
 	from, record := stepIndex(ex, msg.Step), lesson.ProgressRecorder(m.cfg.Store)
 	switch next := m.lessonList.ResumeStepIndex(ex); {
@@ -130,8 +137,18 @@ func (m *Model) closeLesson() {
 
 // openLessonAt opens the lesson page at a step.
 func (m *Model) openLessonAt(ex kit.Exercise, step int, record lesson.ProgressRecorder) tea.Cmd {
-	m.lesson = lesson.New(m.common, ex, step, m.sessionOpener(step, m.common.ModeFor(ex)), record)
+	history := m.cfg.KeptLabs.Of(ex.ID)
+	if history != nil && !m.common.InScene { // a scene is the lab's own, and leaves the learner's nodes alone
+		return m.openOwnNodes(ex, history, history.StartAt(step))
+	}
+	m.lesson = m.newLessonPage(ex, step, record)
 	return tea.Batch(m.lesson.Init(), m.saveSettings())
+}
+
+func (m *Model) newLessonPage(ex kit.Exercise, step int, record lesson.ProgressRecorder) *lesson.Model {
+	openSession, mode, lang := m.cfg.OpenSession, m.common.ModeFor(ex), m.common.Lang
+	open := func(ex kit.Exercise) (lesson.Session, error) { return openSession(ex, mode, lang) }
+	return lesson.New(m.common, ex, step, open, record)
 }
 
 // openPlayground opens the playground of a topology.
@@ -148,6 +165,7 @@ func (m *Model) openPlayground(topology string) tea.Cmd {
 // openStart opens the start screen. It offers to continue if the learner has taken a lesson and there is one to go on with.
 func (m *Model) openStart() {
 	m.startScreen, m.handout, m.recap = welcome.NewStartScreen(m.common, m.lessonList), nil, nil
+	m.offerWalk()
 	if last, ok := m.findLesson(m.cfg.LastLessonID); !ok || last.Free {
 		return
 	}

@@ -3,17 +3,17 @@ package app
 import (
 	"fmt"
 	"slices"
-	"sync/atomic"
 
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
-	"redislab/lab/say"
 	"redislab/tui/i18n"
+	"redislab/tui/internal/kept"
 	"redislab/tui/page"
 	"redislab/tui/page/handout"
-	"redislab/tui/page/lesson"
+	"redislab/tui/page/welcome"
+	"redislab/tui/state"
 )
 
 // openHandout opens the page of the documents, at their claims.
@@ -26,19 +26,61 @@ func (m *Model) openHandout() {
 // openSection begins or continues a section. The page has made sure that one of its steps can run.
 func (m *Model) openSection(msg page.OpenSection) tea.Cmd {
 	d, _ := walkthrough.Find(msg.DocumentID)
-	step, _ := d.Sections[msg.Index].StepToTake(m.lessonList)
-	return m.openLeg(d, walkthrough.Position{Section: msg.Index, Step: step})
+	section := d.Sections[msg.Index]
+	step, _ := section.StepToTake(m.lessonList)
+	next := walkthrough.Position{Section: msg.Index, Step: step}
+	own, ok := m.ownPlace(d, section.Steps[0].Lesson.ID)
+	if !ok || own.at.Section != msg.Index {
+		return m.openLeg(d, next)
+	}
+	if own.history.IsFinished(own.start) && next.Step > own.at.Step { // the section goes on with another lesson
+		return m.openLeg(d, next)
+	}
+	return m.openPlace(own)
 }
 
-// openLeg opens the lesson that a document takes at a position. The lesson ends where the document leaves it.
+// place is a step of a document. history is nil unless the learner has left their own nodes there.
+type place struct {
+	document walkthrough.Document
+	at       walkthrough.Position
+	history  *kept.History
+	start    kept.Start
+}
+
+// ownPlace returns where in a document the learner has left the nodes of a lesson.
+func (m *Model) ownPlace(d walkthrough.Document, lessonID string) (p place, ok bool) {
+	history := m.cfg.KeptLabs.Of(lessonID)
+	current := history.Current()
+	if !current.Exists() {
+		return p, false
+	}
+	at, ok := d.PositionOf(lessonID, history.StepIndex(current.Start()))
+	return place{d, at, history, current.Start()}, ok
+}
+
+func (m *Model) openPlace(p place) tea.Cmd {
+	if p.history == nil {
+		return m.openLeg(p.document, p.at)
+	}
+	return m.openOwnNodes(m.enterLeg(p.document, p.at), p.history, p.start)
+}
+
+// openLeg opens the lesson that a document takes at a position.
 func (m *Model) openLeg(d walkthrough.Document, from walkthrough.Position) tea.Cmd {
+	first := d.At(from)
+	return m.openLessonAt(m.enterLeg(d, from), first.Index, partialRunRecorder{m.cfg.Store, *first.Lesson})
+}
+
+// enterLeg notes that the learner is at a position, and returns its lesson up to where the document leaves it.
+func (m *Model) enterLeg(d walkthrough.Document, from walkthrough.Position) kit.Exercise {
 	m.closeLesson()
 	first, leg := d.At(from), d.Leg(from)
 	m.common.Walk = &page.Walk{Document: d, Leg: leg}
 	m.common.CannotResume = m.lessonList.HasPassed(first.Lesson.ID, first.Name())
+	m.cfg.LastWalk = state.WalkPlace{Document: d.ID, Section: from.Section, Step: from.Step}
 	part := *first.Lesson
 	part.Steps = part.Steps[:first.Index+len(leg)]
-	return m.openLessonAt(part, first.Index, partialRunRecorder{m.cfg.Store, *first.Lesson})
+	return part
 }
 
 // walkOn opens what follows the open leg. Before a lesson that can't run, and at the document's end, it returns to
@@ -46,15 +88,12 @@ func (m *Model) openLeg(d walkthrough.Document, from walkthrough.Position) tea.C
 func (m *Model) walkOn() tea.Cmd {
 	d, leg := m.common.Walk.Document, m.common.Walk.Leg
 	next, ok := d.After(leg[len(leg)-1])
-	err := m.cfg.KeptLabs.TakeError()
-	if ok && err == nil && m.lessonList.CanRun(*d.At(next).Lesson) {
+	if ok && m.lessonList.CanRun(*d.At(next).Lesson) {
 		return m.openLeg(d, next)
 	}
 	m.closeLesson()
 	m.handout.ShowDocument(d.ID)
 	switch lang := m.common.Lang; {
-	case err != nil:
-		m.showNotice(say.In(lang, err))
 	case ok:
 		skipped := *d.At(next).Lesson
 		m.showNotice(fmt.Sprintf(i18n.LessonSkipped.In(lang), skipped.Title.In(lang), m.missingCapabilities(skipped)))
@@ -71,23 +110,55 @@ func (m *Model) selectOpenSection() {
 	at := walk.Leg[max(0, stepsTaken)] // after a restart of the lesson, the learner may be before the leg
 	step := walk.Document.At(at)
 	isJustPassed := !m.common.CannotResume && m.lessonList.HasPassed(step.Lesson.ID, step.Name())
-	if next, ok := walk.Document.After(at); ok && isJustPassed { // the nodes are kept for the next step
+	if next, ok := walk.Document.After(at); ok && isJustPassed {
 		at = next
+	}
+	own, isOwn := m.ownPlace(walk.Document, step.Lesson.ID)
+	if isOwn && m.common.CannotResume && slices.Contains(walk.Leg, own.at) { // the progress doesn't show a second pass
+		at = own.at
 	}
 	m.handout.ShowSection(page.OpenSection{DocumentID: walk.Document.ID, Index: at.Section})
 }
 
-// sessionOpener returns the function that opens a lesson's sessions. The first session continues with the nodes that
-// were kept at the step, if there are any. Later ones are restarts, and get new nodes.
-func (m *Model) sessionOpener(step int, mode kit.Mode) func(kit.Exercise) (lesson.Session, error) {
-	open, labs, lang := m.cfg.OpenSession, m.cfg.KeptLabs, m.common.Lang
-	var isRestart atomic.Bool
-	return func(ex kit.Exercise) (_ lesson.Session, err error) {
-		if !isRestart.Swap(true) {
-			if ex, err = labs.Resume(ex, step); err != nil {
-				return nil, err
-			}
-		}
-		return open(ex, mode, lang)
+// continueWalkMsg returns to the walkthrough that the learner took last.
+type continueWalkMsg struct{}
+
+// placeToContinue returns where that walkthrough goes on: with the learner's nodes, or at the next step to pass.
+func (m *Model) placeToContinue() (p place, ok bool) {
+	last := m.cfg.LastWalk
+	if last.Document == "" {
+		return p, false
 	}
+	d, ok := walkthrough.Find(last.Document)
+	at := walkthrough.Position{Section: last.Section, Step: last.Step}
+	if !ok || !d.Has(at) {
+		return p, false
+	}
+	if own, ok := m.ownPlace(d, d.At(at).Lesson.ID); ok {
+		return own, true
+	}
+	for ; ok; at, ok = d.After(at) {
+		step := d.At(at)
+		if m.lessonList.CanRun(*step.Lesson) && !m.lessonList.HasPassed(step.Lesson.ID, step.Name()) {
+			return place{document: d, at: at}, true
+		}
+	}
+	return p, false
+}
+
+// offerWalk makes the start screen's Continue lead to the last walkthrough, if that goes on.
+func (m *Model) offerWalk() {
+	m.startScreen.ResumeWalk = nil
+	if p, ok := m.placeToContinue(); ok {
+		m.startScreen.ResumeWalk = &welcome.Walk{Document: p.document, At: p.at, Msg: continueWalkMsg{}}
+	}
+}
+
+func (m *Model) continueWalk() tea.Cmd {
+	p, ok := m.placeToContinue()
+	if !ok {
+		return nil
+	}
+	m.openHandout()
+	return m.openPlace(p)
 }

@@ -51,11 +51,6 @@ func (l learnerStore) RecordAttempt(a state.Attempt) error {
 	return l.Store.RecordAttempt(a)
 }
 
-// SaveSettings saves the language, the mode and the last lesson for the next start.
-func (l learnerStore) SaveSettings(lang i18n.Lang, mode kit.Mode, lesson string) error {
-	return l.SetSettings(state.Settings{Lang: string(lang), Mode: string(mode), Lesson: lesson})
-}
-
 // storeWithLabs is a store that also deletes the kept labs when the progress is reset.
 type storeWithLabs struct {
 	app.Store
@@ -65,9 +60,9 @@ type storeWithLabs struct {
 func (s storeWithLabs) Reset() error { return errors.Join(s.Store.Reset(), s.labs.Forget()) }
 
 // keepLabs makes the hands-on lessons keep their nodes in the state folder, and continue with them.
-func keepLabs(cfg *app.Config, reg *session.Registry, stateDir, backend string) {
+func keepLabs(cfg *app.Config, stateDir, backend string) {
 	cfg.KeptLabs = kept.In(stateDir, backend)
-	cfg.Store, reg.Keep = storeWithLabs{cfg.Store, cfg.KeptLabs}, cfg.KeptLabs.Save
+	cfg.Store = storeWithLabs{cfg.Store, cfg.KeptLabs}
 }
 
 // openTUI runs the terminal program. However the program ends, no lab is left running.
@@ -89,18 +84,22 @@ func openTUI(ctx context.Context, s settings) (err error) {
 	}
 	dir, _ := state.Dir(s.stateDir, os.Getenv) // without a folder, the queue stays empty
 	if cfg.WhyUnsaved == nil {                 // a class keeps no labs, since its students share one disk
-		keepLabs(&cfg, reg, dir, s.backend)
+		keepLabs(&cfg, dir, s.backend)
 	}
 	finishSaving := retrySaves(s.writeQueue, dir, os.Stdout)
 	forcedExiterFromContext(ctx).exitCode.Store(exitOK) // from now on a signal is a normal end
 	defer func() {
 		release := delayExit(ctx)
+		notKept := reg.SaveAll()
+		if notKept != nil {
+			forcedExiterFromContext(ctx).exitCode.Store(exitFailed)
+		}
 		unsaved := finishSaving()
 		release()
-		if err == nil && unsaved == nil {
+		if err == nil && unsaved == nil && notKept == nil {
 			forcedExiterFromContext(ctx).triggerShutdown() // on the screen, ctrl-c is a key
 		}
-		err = errors.Join(unsaved, cmp.Or(err, reg.CloseAll()), cfg.KeptLabs.TakeError())
+		err = errors.Join(unsaved, cmp.Or(errors.Join(err, notKept), reg.CloseAll()))
 	}()
 	cfg.Theme, cfg.CanKeepRunning, cfg.Container = terminalTheme(), true, container.Name()
 	cfg.Theme.ASCII, cfg.SearchFaults = s.asciiOnly, searchFromScreen
@@ -212,6 +211,7 @@ func newAppConfigOn(chosen backend, s settings) (app.Config, *session.Registry, 
 	cfg.WhyUnsaved = store.whyUnsaved
 	saved := store.Settings()
 	cfg.LastLessonID, _, _ = exercises.Current(saved.Lesson, "", "")
+	cfg.LastWalk = saved.Walk
 	cfg.OpenLessonID, cfg.OpenAsScene = s.openLessonID, s.openAsScene
 	if l, err := i18n.Parse(saved.Lang); err == nil && (s.lang == "" || s.preferSavedLang) {
 		cfg.Lang = l

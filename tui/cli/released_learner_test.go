@@ -66,7 +66,7 @@ func continueWalkthrough(t *testing.T, cues []cue, shows ...string) *lab.Lab {
 	if err != nil {
 		t.Fatal(err)
 	}
-	keepLabs(&cfg, reg, s.stateDir, s.backend)
+	keepLabs(&cfg, s.stateDir, s.backend)
 	cfg.Theme = golden.PlainTheme()
 	n := &newcomer{Model: app.New(cfg), cues: cues, unseen: shows, passed: func() bool { return true }}
 	t.Cleanup(func() {

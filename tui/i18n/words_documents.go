@@ -24,15 +24,14 @@ var (
 	OpenSectionOrProof = text("take the section, or prove the claim", "学习这一节，或验证这条说法")
 	TakeSectionLabel   = text("take it", "开始")
 	EndSearchLabel     = text("end search", "结束搜索")
-	WalkOnFmt          = text("✓ All checks passed (%d). Press enter to leave these nodes and go on.",
-		"✓ 检查通过（共 %d 项）。按 enter 离开这组节点并继续。")
+	WalkOnFmt          = text("✓ All checks passed (%d). Press enter to discard these nodes and go on.",
+		"✓ 检查通过（共 %d 项）。按 enter 丢弃这组节点并继续。")
 	WalkOnKeyLabel = text("go on", "继续")
 	SectionsLegend = text("Begin at any section: the lab repeats the steps that it needs.",
 		"可以从任意一节开始：实验环境会先重做所需的步骤。")
 
 	LessonSkipped = text("Left out: %s. %s", "已略过“%s”。%s")
 	DocumentEnd   = text("✓ That was the document's last section.", "✓ 这是讲义的最后一节。")
-	NodesKept     = text("Your nodes and keys are as you left them.", "你的节点和键都和离开时一样。")
 	ReplayingStep = text("Repeating step %d of %d: %s", "正在重做第 %d 步（共 %d 步）：%s")
 
 	LeaveForGoodConfirm = text("Leave? The lab stops.", "离开吗？实验环境会关闭。")

@@ -56,7 +56,6 @@ var (
 	TypeInConsole             = text("Type commands here, in the console.", "请在这个控制台里输入命令。")
 	EmptyLineHint             = text("The line is empty. Press esc to leave the console, then q to leave the lesson.", "没有输入内容。按 esc 离开控制台，再按 q 离开本课。")
 	SolveConfirm              = text("Let the lab solve this step?", "让实验环境替你完成这一步？")
-	SolveResets               = text("restarts the step with new nodes", "将用新节点重新开始这一步")
 	SolveYes                  = text("yes, show me", "是，做给我看")
 	SolveNo                   = text("no, I'll try", "不，我自己来")
 	RestartingAtStep          = text("Starting a fresh lab at step %d …", "正在重建实验环境，回到第 %d 步 …")

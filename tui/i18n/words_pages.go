@@ -25,7 +25,7 @@ var (
 	MoveKeyLabel         = text("move", "移动")
 	SwitchChapterLabel   = text("switch chapter", "切换章节")
 	SelectKeyLabel       = text("select", "选择")
-	ResetProgressConfirm = text("Delete all progress?", "清除全部学习进度？")
+	ResetProgressConfirm = text("Delete all progress, and the nodes that you kept?", "清除全部学习进度和保存的节点？")
 	ResetProgressDone    = text("Your progress has been reset.", "进度已重置。")
 	Yes                  = text("yes", "是")
 	No                   = text("no", "否")

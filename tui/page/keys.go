@@ -68,6 +68,7 @@ const (
 	AddNodes
 	EnterPassword
 	PlayRun
+	PlayOwnNodes
 )
 
 // Binding is one line of a key map: keys, how they are shown, and what they do. Label is a function because the
@@ -222,6 +223,9 @@ func PlaygroundKeys() KeyMap {
 }
 
 func saveTestKey() Binding { return bind(SaveTest, "T", i18n.SaveTestLabel.In, "T") }
+
+// PlayOwnNodesKey is the key that opens the nodes of a hands-on lesson in the playground.
+func PlayOwnNodesKey() Binding { return bind(PlayOwnNodes, "P", i18n.PlayOwnNodes.In, "P") }
 
 // FaultSearchKey is the key that has the lab search for faults, in playgrounds and in the lessons that allow it.
 func FaultSearchKey() Binding {

@@ -113,9 +113,25 @@ func (p Ports) CheckRange(nodes int) error {
 
 // WithPortAdvice adds advice to an error if a port is taken. It returns other errors unchanged.
 func WithPortAdvice(err error) error {
-	if err == nil || !syserr.Is(err, syscall.EADDRINUSE) && !strings.Contains(strings.ToLower(err.Error()), "address already in use") {
+	if !isPortTaken(err) {
 		return err
 	}
 	return say.Errorf("%w: another program has that port; stop it, or use --ports free",
 		"%w：该端口被其他程序占用：请停止那个程序，或使用 --ports free", err)
+}
+
+// WithFixedPortAdvice is like WithPortAdvice for saved nodes, which can't move to other ports.
+func WithFixedPortAdvice(err error) error {
+	if !isPortTaken(err) {
+		return err
+	}
+	return say.Errorf("Your nodes need a port that is in use. Stop the program that has it, such as another Redis Lab.\n%w",
+		"你的节点需要的端口已被占用。请停止占用它的程序，比如另一个 Redis Lab。\n%w", err)
+}
+
+func isPortTaken(err error) bool {
+	if err == nil {
+		return false
+	}
+	return syserr.Is(err, syscall.EADDRINUSE) || strings.Contains(strings.ToLower(err.Error()), "address already in use")
 }

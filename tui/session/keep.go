@@ -1,39 +1,41 @@
 package session
 
 import (
-	"context"
-	"sync/atomic"
-
-	"redislab/exercises/kit"
+	"errors"
+	"sync"
 )
 
-// resumePoint is the step at which a kept lab would go on.
-type resumePoint struct {
-	isValid     atomic.Bool  // the lab has started, and no replay has stopped within a step
-	afterPassed atomic.Int64 // the index after the last step that was passed
+// lastSave is what a session does once before its lab closes.
+type lastSave struct {
+	mu     sync.Mutex
+	save   func() error // nil for nothing
+	isDone bool
+	err    error
 }
 
-// SkipTo takes the lab to a step, as kit.Runner.SkipTo does.
-func (s *Session) SkipTo(ctx context.Context, step int) error {
-	err := s.Runner.SkipTo(ctx, step)
-	if err != nil {
-		s.resume.isValid.Store(false)
+func (l *lastSave) run() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.isDone && l.save != nil {
+		l.err = l.save()
 	}
-	return err
+	l.isDone = true
+	return l.err
 }
 
-// Check runs the step's checks, as kit.Runner.Check does.
-func (s *Session) Check(ctx context.Context) []kit.Result {
-	results := s.Runner.Check(ctx)
-	if kit.AllOK(results) {
-		s.resume.afterPassed.Store(int64(s.At() + 1))
-	}
-	return results
+// SaveOnClose makes the session call save before its lab closes. It returns false if that is too late.
+func (s *Session) SaveOnClose(save func() error) bool {
+	s.lastSave.mu.Lock()
+	defer s.lastSave.mu.Unlock()
+	s.lastSave.save = save
+	return !s.lastSave.isDone
 }
 
-// keep passes the lab to the registry's Keep.
-func (s *Session) keep() {
-	if s.reg.Keep != nil && s.resume.isValid.Load() {
-		s.reg.Keep(s.Lab(), s.Exercise().ID, max(s.At(), int(s.resume.afterPassed.Load())))
+// SaveAll does the saving that CloseAll would do. A program that ends must wait for that, but not for the rest.
+func (r *Registry) SaveAll() error {
+	var errs []error
+	for _, s := range r.open() {
+		errs = append(errs, s.lastSave.run())
 	}
+	return errors.Join(errs...)
 }

@@ -21,7 +21,6 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/node/resp"
-	"redislab/tui/internal/kept"
 	"redislab/tui/internal/savedtest"
 	"redislab/tui/ports"
 )
@@ -36,7 +35,7 @@ type Session struct {
 	closeOnce sync.Once
 	closeErr  error
 	journal   *savedtest.Journal
-	resume    resumePoint
+	lastSave  lastSave
 
 	startMu sync.Mutex // held while the lab starts
 	ctx     context.Context
@@ -46,8 +45,6 @@ type Session struct {
 // Registry knows all open sessions.
 type Registry struct {
 	ScenarioDir string // where to keep scenarios; "" means the working directory
-	// Keep gets each lab before it closes, with the index of the step at which its lesson would go on. It may be nil.
-	Keep func(l *lab.Lab, lessonID string, step int)
 
 	mu          sync.Mutex
 	sessions    map[*Session]bool
@@ -67,13 +64,16 @@ func (r *Registry) Open(ex kit.Exercise, b lab.Backend, mode kit.Mode, l kit.Lan
 	return s
 }
 
+func (r *Registry) open() []*Session {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Collect(maps.Keys(r.sessions))
+}
+
 // CloseAll closes all labs that still run.
 func (r *Registry) CloseAll() error {
-	r.mu.Lock()
-	left := slices.Collect(maps.Keys(r.sessions))
-	r.mu.Unlock()
 	var errs []error
-	for _, s := range left {
+	for _, s := range r.open() {
 		errs = append(errs, s.Close())
 	}
 	return errors.Join(errs...)
@@ -109,12 +109,11 @@ func (s *Session) Start(ctx context.Context) error {
 		return err
 	}
 	if err := s.Runner.Start(ctx); err != nil {
-		if ex := s.Exercise(); ex.From != nil && !ex.Free {
-			return kept.CannotResume(err)
+		if s.Exercise().From != nil {
+			return ports.WithFixedPortAdvice(err)
 		}
 		return ports.WithPortAdvice(err)
 	}
-	s.resume.isValid.Store(true)
 	s.reg.mu.Lock()
 	defer s.reg.mu.Unlock()
 	if s.Exercise().Free && s.Exercise().From != nil && s.reg.lastJournal != nil {
@@ -131,8 +130,7 @@ func (s *Session) Close() error {
 	s.closeOnce.Do(func() {
 		s.startMu.Lock()
 		defer s.startMu.Unlock()
-		s.keep()
-		s.closeErr = s.Runner.Close()
+		s.closeErr = errors.Join(s.lastSave.run(), s.Runner.Close())
 		if s.Lab() == nil {
 			s.closeErr = errors.Join(s.closeErr, s.backend.Close())
 		}

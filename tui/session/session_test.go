@@ -139,29 +139,27 @@ func TestSkippedLessonLeavesNothing(t *testing.T) {
 	}
 }
 
-// A lab is kept at the step where its lesson goes on, unless a replay has left it within a step.
-func TestKeep(t *testing.T) {
-	failing := kit.Step{Name: "two", Do: func(context.Context, *kit.Run) error { return errors.New("stopped") }}
-	for name, c := range map[string]struct {
-		act  func(*session.Session)
-		want []int
-	}{
-		"at a step":      {func(s *session.Session) { _ = s.SkipTo(t.Context(), 1) }, []int{1}},
-		"after a pass":   {func(s *session.Session) { s.Check(t.Context()) }, []int{1}},
-		"nothing done":   {func(*session.Session) {}, []int{0}},
-		"replay stopped": {func(s *session.Session) { _ = s.SkipTo(t.Context(), 2) }, nil},
-	} {
-		var got []int
-		reg, ex := session.NewRegistry(), lessonOn(lab.Single())
-		reg.Keep = func(_ *lab.Lab, _ string, step int) { got = append(got, step) }
-		ex.Steps = append(ex.Steps, failing, kit.Step{Name: "three"})
-		s := reg.Open(ex, inproc.New(), kit.Do, kit.En)
-		if err := s.Start(t.Context()); err != nil {
-			t.Fatal(err)
+func TestSaveOnClose(t *testing.T) {
+	reg := session.NewRegistry()
+	s := reg.Open(lessonOn(lab.Single()), inproc.New(), kit.Do, kit.En)
+	if err := s.Start(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	full := errors.New("full")
+	var states []lab.NodeState
+	s.SaveOnClose(func() error {
+		states = append(states, s.Lab().Nodes()[0].State())
+		return full
+	})
+	for _, err := range []error{reg.SaveAll(), reg.CloseAll()} {
+		if !errors.Is(err, full) {
+			t.Errorf("error = %v, want %v", err, full)
 		}
-		c.act(s)
-		if err := s.Close(); err != nil || !slices.Equal(got, c.want) {
-			t.Errorf("%s: kept at the steps %v, error %v; want %v", name, got, err, c.want)
-		}
+	}
+	if !slices.Equal(states, []lab.NodeState{lab.StateUp}) {
+		t.Errorf("states at the saves = %v, want one save while the node is up", states)
+	}
+	if s.SaveOnClose(nil) {
+		t.Error("SaveOnClose after Close = true, want false")
 	}
 }

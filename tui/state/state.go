@@ -38,9 +38,17 @@ type LessonProgress struct {
 
 // Settings are the choices that survive a restart of the program.
 type Settings struct {
-	Lang   string `json:"lang,omitempty"`
-	Mode   string `json:"mode,omitempty"`
-	Lesson string `json:"lesson,omitempty"` // the last lesson taken
+	Lang   string    `json:"lang,omitempty"`
+	Mode   string    `json:"mode,omitempty"`
+	Lesson string    `json:"lesson,omitempty"` // the last lesson taken
+	Walk   WalkPlace `json:"walk,omitzero"`    // set if the learner has taken a walkthrough since
+}
+
+// WalkPlace is the step of a walkthrough at which the learner last started a lab.
+type WalkPlace struct {
+	Document string `json:"document"`
+	Section  int    `json:"section"` // an index, as Step is within the section
+	Step     int    `json:"step"`
 }
 
 type progressFile struct {

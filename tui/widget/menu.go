@@ -20,6 +20,7 @@ const (
 // Menu is a small list that lies over a page.
 type Menu struct {
 	Title, Hint string
+	Text        string // a paragraph above the items
 	Items       []MenuItem
 	Cursor      int
 }
@@ -76,7 +77,7 @@ func (m Menu) View(t *Theme, width, height int) []string {
 	for _, it := range m.Items {
 		label = max(label, Width(it.Label))
 	}
-	inner := max(Width(m.Title)+4, Width(m.Hint))
+	inner := max(Width(m.Title)+4, Width(m.Hint), Width(m.Text))
 	rows := make([]string, len(m.Items))
 	for i, it := range m.Items {
 		rows[i] = m.row(t, i, it, label)
@@ -88,13 +89,19 @@ func (m Menu) View(t *Theme, width, height int) []string {
 			rows[i] = t.Target(FitWidth(rows[i], inner), append(Arrows(m.Cursor, i, m.selectable), Press("enter")...))
 		}
 	}
-	note := ""
-	if room := max(1, height-3); len(rows) > room {
+	var text []string
+	if m.Text != "" {
+		text = WrapLines(m.Text, inner)
+		text = text[:min(len(text), height/2)]
+	}
+	note, room := "", max(1, height-3-len(text))
+	if len(rows) > room {
 		note = fmt.Sprintf("%d/%d", m.Cursor+1, len(rows))
 		from := min(max(0, m.Cursor-room/2), len(rows)-room)
 		rows = rows[from : from+room]
 		inner = min(max(inner, Width(m.Title)+Width(note)+7), width-4) // so that there is room for the note
 	}
+	rows = append(text, rows...)
 	if m.Hint != "" {
 		rows = append(rows, t.Faint.Render(Truncate(m.Hint, inner)))
 	}

@@ -1,19 +1,23 @@
 package kept_test
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/output"
 	"redislab/lab/proc"
 	"redislab/node/testset"
 	"redislab/tui/internal/kept"
+	"redislab/tui/session"
 )
 
 func lessonAt(id, step string) (kit.Exercise, int) {
@@ -29,24 +33,31 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// leaveAt takes a lesson to a step, runs a line of the learner's own, and keeps the lab.
-func leaveAt(t testing.TB, labs *kept.Labs, b lab.Backend, ex kit.Exercise, step int, line string) {
-	r := kit.New(ex, b, kit.Do, kit.En)
-	defer func() { must(t, r.Close()) }()
-	must(t, r.Start(t.Context()))
-	must(t, r.SkipTo(t.Context(), step))
-	must(t, r.Lab().Do(t.Context(), line))
-	labs.Save(r.Lab(), ex.ID, step)
-	must(t, labs.TakeError())
+// open starts a lesson at a step, with the nodes that are kept for it.
+func open(t testing.TB, h *kept.History, b lab.Backend, step int) (*session.Session, *kept.Keeper) {
+	return openAt(t, h, b, h.StartAt(step))
 }
 
-func resume(t testing.TB, labs *kept.Labs, b lab.Backend, ex kit.Exercise, step int) *kit.Runner {
-	ex, err := labs.Resume(ex, step)
+func openAt(t testing.TB, h *kept.History, b lab.Backend, start kept.Start) (*session.Session, *kept.Keeper) {
+	ex, keeper, err := h.Open(h.Lesson, start)
 	must(t, err)
-	r := kit.New(ex, b, kit.Do, kit.En)
-	t.Cleanup(func() { must(t, r.Close()) })
-	must(t, r.Start(t.Context()))
-	return r
+	s := session.NewRegistry().Open(ex, b, kit.Do, kit.En)
+	t.Cleanup(func() { must(t, s.Close()) })
+	must(t, s.Start(t.Context()))
+	must(t, s.SkipTo(t.Context(), start.Step))
+	keeper.Begin(s)
+	must(t, keeper.Err())
+	return s, keeper
+}
+
+const setOwnKey = "redis-cli -c -p node-1 set mine 42"
+
+func wantOwnKey(t testing.TB, s *session.Session) {
+	t.Helper()
+	got, err := s.Lab().Exec(t.Context(), "redis-cli -c -p node-1 get mine")
+	if !strings.Contains(got, `"42"`) {
+		t.Fatalf("the learner's key = %q, %v, want 42", got, err)
+	}
 }
 
 // A learner who comes back has their own key, and can finish the step.
@@ -65,80 +76,121 @@ func TestResume(t *testing.T) {
 		for _, c := range cases {
 			t.Run(name+"/"+c[0], func(t *testing.T) {
 				ex, step := lessonAt(c[0], c[1])
-				labs := kept.In(t.TempDir(), name)
-				leaveAt(t, labs, backend(t), ex, step, "redis-cli -c -p node-1 set mine 42")
-				r := resume(t, labs, backend(t), ex, step)
+				h := kept.In(t.TempDir(), name).Of(ex.ID)
+				r, _ := open(t, h, backend(t), step)
+				must(t, r.Lab().Do(t.Context(), setOwnKey))
+				must(t, r.Close())
+				r, _ = open(t, h, backend(t), step)
 				must(t, r.RunDo(t.Context()))
 				must(t, r.Solve(t.Context()))
 				if results := r.Check(t.Context()); r.At() != step || !kit.AllOK(results) {
 					t.Errorf("at step %d, the checks give %+v; want all to hold at step %d", r.At(), results, step)
 				}
-				got, err := r.Lab().Exec(t.Context(), "redis-cli -c -p node-1 get mine")
-				if !strings.Contains(got, "42") {
-					t.Errorf("the learner's key = %q, %v, want 42", got, err)
-				}
+				wantOwnKey(t, r)
 			})
 		}
 	}
 }
 
-func TestOnlyTheStepThatWasLeftResumes(t *testing.T) {
+func TestLabsBelongToTheirBackendUntilForgotten(t *testing.T) {
 	dir := t.TempDir()
-	ex, step := lessonAt(documents.SingleID, "write")
-	labs := kept.In(dir, "inproc")
-	leaveAt(t, labs, inproc.New(), ex, step, "redis-cli set mine 42")
-	resumes := func(labs *kept.Labs, step int) bool {
-		got, err := labs.Resume(ex, step)
-		must(t, err)
-		return got.From != nil
+	isKept := func(backend string) bool { return kept.In(dir, backend).Of(documents.SingleID).Current().Exists() }
+	s, _ := open(t, kept.In(dir, "inproc").Of(documents.SingleID), inproc.New(), 0)
+	must(t, s.Close())
+	if !isKept("inproc") || isKept("redis") {
+		t.Error("want a kept lab for its own backend, and for no other")
 	}
-	if !resumes(labs, step) || resumes(labs, 0) || resumes(kept.In(dir, "redis"), step) || resumes(nil, step) {
-		t.Error("want a kept lab for its own step and backend, and for no other")
-	}
-	if must(t, labs.Forget()); resumes(labs, step) {
+	must(t, kept.In(dir, "redis").Forget())
+	if isKept("inproc") {
 		t.Error("the lab is still kept after Forget")
 	}
+}
+
+func TestTheLimitDropsTheOldestCheckpointsBetween(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		h := kept.In(t.TempDir(), "inproc").Of(documents.ReplicasID)
+		wantSteps := func(want ...int) {
+			t.Helper()
+			var got []int
+			for _, c := range h.List() {
+				got = append(got, c.Step)
+			}
+			if !slices.Equal(got, want) {
+				t.Errorf("steps with a checkpoint = %v, want %v", got, want)
+			}
+		}
+		_, keeper := open(t, h, inproc.Sim(), 0)
+		for _, step := range []int{5, 0, 1, 2} {
+			must(t, keeper.Pass(step))
+		}
+		wantSteps(3, 2, 1, 6, 0)
+		h.Limit = 1
+		must(t, keeper.LeaveFor(h.List()[2].Start()))
+		wantSteps(3, 1, 6) // the way back, the goal, and the furthest
+	})
 }
 
 func TestADamagedFileIsReportedAndLeftAlone(t *testing.T) {
 	ex, step := lessonAt(documents.SingleID, "write")
 	const node = `{"version":1,"dir":"/x","topology":{"Nodes":[{"ID":"a"}]},"nodes":{"a":{"addr":"x:1","files":`
 	for text, want := range map[string]string{
-		`{"version":1,"dir`:       "not an exported lab",
-		`{"version":2,"dir":"/"}`: "newer redislab",
-		node + `{"../b":""}}}}`:   "damaged",
+		`{"version":1,"dir`:        "not an exported lab",
+		`{"version":99,"dir":"/"}`: "newer redislab",
+		node + `{"../b":""}}}}`:    "damaged",
 	} {
 		dir := t.TempDir()
 		file := filepath.Join(dir, "labs", "inproc", "build-single", "write.json")
 		must(t, os.MkdirAll(filepath.Dir(file), 0o700))
 		must(t, os.WriteFile(file, []byte(text), 0o600))
-		_, err := kept.In(dir, "inproc").Resume(ex, step)
+		h := kept.In(dir, "inproc").Of(ex.ID)
+		_, _, err := h.Open(ex, h.StartAt(step))
 		if left, _ := os.ReadFile(file); err == nil || !strings.Contains(err.Error(), want) || string(left) != text {
 			t.Errorf("%s: error = %v, want %q and the same file", text, err, want)
 		}
 	}
 }
 
-func TestAFailedSaveIsReportedOnce(t *testing.T) {
-	notAFolder := filepath.Join(t.TempDir(), "file")
-	must(t, os.WriteFile(notAFolder, nil, 0o600))
-	labs := kept.In(notAFolder, "inproc")
-	labs.Save(inproc.Run(t, lab.Single()), documents.SingleID, 1)
-	if first, second := labs.TakeError(), labs.TakeError(); first == nil || second != nil {
-		t.Errorf("errors = %v, %v, want one and then none", first, second)
+// BenchmarkEightNodes compares checkpoints of the second document's cluster with exporting it to a file, and with
+// starting it from there. A start ends when the cluster serves a key.
+func BenchmarkEightNodes(b *testing.B) {
+	ex, step := lessonAt(documents.ResizeID, "drain")
+	h, file := kept.In(b.TempDir(), "inproc").Of(ex.ID), filepath.Join(b.TempDir(), "export")
+	s, keeper := open(b, h, inproc.New(), step)
+	must(b, s.Lab().Do(b.Context(), setOwnKey))
+	took := map[string]time.Duration{}
+	measure := func(name string, f func()) {
+		began := time.Now()
+		f()
+		took[name] += time.Since(began)
+	}
+	for b.Loop() {
+		measure("checkpoint", func() { must(b, keeper.Pass(step-1)) })
+		measure("export", func() {
+			data, err := s.Lab().Export(b.Context())
+			must(b, errors.Join(err, output.Replace(file, data, 0o600)))
+		})
+		start := h.Current().Start()
+		measure("back", func() { must(b, errors.Join(keeper.LeaveFor(start), s.Close())) })
+		measure("import", func() { s = startExport(b, ex, file) })
+		must(b, s.Close())
+		measure("back", func() {
+			s, keeper = openAt(b, h, inproc.New(), start)
+			wantOwnKey(b, s)
+		})
+	}
+	for name, sum := range took {
+		b.ReportMetric(sum.Seconds()*1000/float64(b.N), "ms/"+name)
 	}
 }
 
-// BenchmarkReopen reopens the second document's cluster, with all eight nodes, until it serves a key.
-func BenchmarkReopen(b *testing.B) {
-	ex, step := lessonAt(documents.ResizeID, "drain")
-	labs := kept.In(b.TempDir(), "inproc")
-	leaveAt(b, labs, inproc.New(), ex, step, "redis-cli -c -p node-1 set mine 42")
-	for b.Loop() {
-		r := resume(b, labs, inproc.New(), ex, step)
-		if got, err := r.Lab().Exec(b.Context(), "redis-cli -c -p node-1 get mine"); !strings.Contains(got, "42") {
-			b.Fatalf("the learner's key = %q, %v, want 42", got, err)
-		}
-		must(b, r.Close())
-	}
+func startExport(b *testing.B, ex kit.Exercise, file string) *session.Session {
+	data, err := os.ReadFile(file)
+	must(b, err)
+	ex.From, err = lab.Import(data)
+	must(b, err)
+	ex.Begin = nil
+	s := session.NewRegistry().Open(ex, inproc.New(), kit.Do, kit.En)
+	must(b, s.Start(b.Context()))
+	wantOwnKey(b, s)
+	return s
 }

@@ -24,6 +24,8 @@ func (m *Model) handleAction(a page.Action) tea.Cmd {
 		m.openMenuFor(a)
 	case page.PrimaryAction:
 		return m.primaryAction()
+	case page.PlayOwnNodes:
+		return m.playOwnNodes()
 	case page.OpenConsole:
 		m.panes.setFocus(consolePane)
 	case page.ToggleProjector:
@@ -117,8 +119,12 @@ func (m *Model) primaryAction() tea.Cmd {
 		m.step.showStepText(m.step.index)
 		return nil
 	}
-	if m.step.mustReset() {
+	if m.step.mustReset() && m.run.own.areKept() {
 		return m.resetStep()
+	}
+	if m.step.mustReset() { // here a reset can't be undone
+		m.askWhatToRestart()
+		return nil
 	}
 	if m.step.isPassed() && m.step.showAnswer() {
 		return nil
@@ -150,7 +156,7 @@ func (m *Model) primaryAction() tea.Cmd {
 	case phaseLearnersTurn, phaseFailed:
 		return m.step.checkOnRequest()
 	case phasePassed:
-		return m.step.nextStep()
+		return m.nextStep()
 	case phaseFinished:
 		if m.step.ex.Shown {
 			return m.Close(page.ContinueAfterDemo{})
@@ -171,8 +177,9 @@ func (m *Model) askToSolve() {
 	}
 	menu := widget.NewMenu(i18n.SolveConfirm.In(lang), []widget.MenuItem{{Key: "s", Label: i18n.SolveYes.In(lang)}, {Key: "n", Label: i18n.SolveNo.In(lang)}})
 	menu.Cursor = 1
-	if m.step.state().ranProgram {
-		menu.Items[0].Note = i18n.SolveResets.In(lang)
+	menu.Text = i18n.SolveMayDiscard.In(lang)
+	if m.run.own.areKept() {
+		menu.Text = i18n.SolveMayGoBack.In(lang)
 	}
 	m.menus.askConfirmation(menu, func() tea.Cmd { return m.restartIfNeeded(m.step.solve()) })
 }

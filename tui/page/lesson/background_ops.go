@@ -11,12 +11,14 @@ import (
 	"redislab/lab"
 	"redislab/lab/explore"
 	"redislab/tui/i18n"
+	"redislab/tui/internal/kept"
 	"redislab/tui/page"
 )
 
 type (
 	startedMsg struct {
 		session Session
+		keeper  *kept.Keeper
 		err     error
 	}
 	operationDoneMsg struct {
@@ -52,7 +54,7 @@ func (m *Model) handleStarted(msg startedMsg) tea.Cmd {
 	if m.step.phase == phaseClosing { // the learner left while the lab was starting
 		return HandleOrphanedMsg(sessionMsg{m.run.sessionToken, msg})
 	}
-	m.run.setSession(msg.session)
+	m.run.setSession(msg.session, msg.keeper)
 	if msg.err != nil {
 		m.step.failToStart(msg.err)
 		return nil
@@ -64,20 +66,29 @@ func (m *Model) handleStarted(msg startedMsg) tea.Cmd {
 	if m.seen.inCluster() {
 		m.console.Print(i18n.ConsoleRedirectsNotFollowed.In(m.common.Lang))
 	}
-	cmd := m.step.enterStep()
+	var cmd tea.Cmd
+	if m.run.own.beginsFinished() {
+		m.step.phase = phaseFinished
+	} else {
+		cmd = m.step.enterStep()
+	}
 	m.showOpeningNotice()
+	m.step.warnIfUnsaved()
 	return tea.Batch(cmd, m.step.requestView(true), m.run.waitForInbox(), m.console.fetchCommandNames(m.seen.topologySpec.Nodes), m.events.pollSlots())
 }
 
 // showOpeningNotice tells the learner if the lesson continues at a later step, or if its ports are taken.
 func (m *Model) showOpeningNotice() {
 	switch {
-	case m.run.hasKeptNodes():
-		m.notice.say(i18n.NodesKept)
+	case m.run.own.areKept():
+		m.showOrigin()
 	case m.isResumed && m.common.Walk == nil: // a document often enters a lesson at a later step
 		m.notice.set(fmt.Sprintf(i18n.WelcomeBack.In(m.common.Lang), m.step.index+1))
 	}
 	m.isResumed = false
+	if m.run.own.start.From.Exists() || m.step.ex.From != nil { // saved nodes have the ports that they had
+		return
+	}
 	if taken := m.run.session.TakenPorts(); len(taken) > 0 {
 		text := fmt.Sprintf(i18n.PortsTaken.In(m.common.Lang), strings.Trim(fmt.Sprint(taken), "[]"))
 		m.console.Print(text)    // the line at the bottom disappears at the next key
@@ -165,7 +176,7 @@ func (m *Model) DrainInbox() tea.Cmd {
 }
 
 func (m *Model) handleClosed() tea.Cmd {
-	m.run.setSession(nil)
+	m.run.setSession(nil, nil)
 	if again, ok := m.msgAfterClose.(restartMsg); ok {
 		return m.restart(again)
 	}

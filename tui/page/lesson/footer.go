@@ -83,12 +83,18 @@ func (m *Model) stepHints(election []key.Binding) (hints []key.Binding) {
 	if step.phase == phasePredicting && m.panes.focus == stepPane && m.questionSeen() {
 		hints = append(hints, widget.KeyHint("↑↓", i18n.ChooseKeyLabel.In(lang)))
 	}
+	addIf(step.canPlayOwnNodes(), page.PlayOwnNodes, "")
 	searches := step.ex.Searchable && step.phase == phaseLearnersTurn
 	addIf(step.isInProgress() && step.solutionHidden(), page.AskHint, "")
 	addIf(searches && m.common.Width < minWideWidth, page.OpenFaultMenu, "")
 	addIf(searches && m.common.SearchFaults != nil, page.SearchFaults, "")
 	addIf(step.phase == phaseLearnersTurn || step.phase == phaseFailed && step.hasLearnerTask(), page.SolveStep, "")
-	addIf(!step.mustReset() && (step.phase == phaseFailed || step.inTrouble()), page.RestartLesson, i18n.RestartStep.In(lang))
+	if m.run.own.areKept() {
+		addIf(step.phase != phasePassed, page.RestartLesson, i18n.GoBackLabel.In(lang))
+	} else {
+		hasFailed := step.phase == phaseFailed || step.inTrouble()
+		addIf(hasFailed && !step.mustReset(), page.RestartLesson, i18n.RestartStep.In(lang))
+	}
 	if step.ex.Shown {
 		return slices.Concat(hints, step.testHints(), election)
 	}

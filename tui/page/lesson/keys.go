@@ -9,6 +9,9 @@ import (
 
 // handleKey handles one key, or pasted text.
 func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
+	if m.run.own.isSaving {
+		return nil
+	}
 	m.notice.clear()
 	m.step.dismissError()
 	if cmd, taken := m.catchStrayTyping(msg); taken {
@@ -240,8 +243,10 @@ func (m *Model) handleSlotKey(msg tea.KeyMsg) (tea.Cmd, bool) {
 func (m *Model) Interrupt() tea.Cmd {
 	m.notice.clear()
 	switch {
-	case m.step.phase == phaseClosing || m.menus.asksToLeave():
+	case m.step.phase == phaseClosing || m.run.own.isSaving: // the program still waits for the save at its end
 		return page.Send(page.Quit{})
+	case m.menus.asksToLeave():
+		return m.saveOnLeaving(func() tea.Cmd { return page.Send(page.Quit{}) })
 	case m.panes.pager != nil:
 		m.panes.closePager()
 	case m.menus.isOpen():

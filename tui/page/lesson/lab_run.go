@@ -14,6 +14,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/tui/i18n"
+	"redislab/tui/internal/kept"
 	"redislab/tui/page"
 )
 
@@ -61,6 +62,7 @@ type labRun struct {
 	inbox        *inbox
 	pacer        *typingPacer
 	replaying    *atomic.Int64 // the number of the step that the start repeats now; 0 for none
+	own          ownNodes
 
 	op       operation
 	opGen    int
@@ -80,9 +82,16 @@ func (r *labRun) start(open func(kit.Exercise) (Session, error), ex kit.Exercise
 	ctx, cancel := context.WithCancel(r.ctx)
 	done := make(chan struct{})
 	r.op, r.cancelOp, r.startDone = opStart, cancel, done
-	replaying := r.replaying
+	replaying, own := r.replaying, r.own
 	return r.withSpinner(func() tea.Msg {
 		defer close(done)
+		var keeper *kept.Keeper
+		if own.areKept() {
+			var err error
+			if ex, keeper, err = own.history.Open(ex, own.start); err != nil {
+				return startedMsg{err: err}
+			}
+		}
 		s, err := open(ex)
 		if err == nil {
 			err = startAtStep(ctx, s, step, replaying)
@@ -90,7 +99,10 @@ func (r *labRun) start(open func(kit.Exercise) (Session, error), ex kit.Exercise
 		if err != nil {
 			return startedMsg{err: err}
 		}
-		return startedMsg{session: s}
+		if keeper != nil {
+			keeper.Begin(s.(kept.Session))
+		}
+		return startedMsg{session: s, keeper: keeper}
 	})
 }
 
@@ -101,14 +113,15 @@ func startAtStep(ctx context.Context, s Session, step int, replaying *atomic.Int
 		replaying.Store(int64(next))
 		err = s.SkipTo(ctx, next)
 	}
-	if err != nil {
+	if err = cmp.Or(err, ctx.Err()); err != nil {
 		return errors.Join(err, s.Close())
 	}
 	return nil
 }
 
 // setSession ends a start or a shutdown. s is nil if no lab runs now.
-func (r *labRun) setSession(s Session) {
+func (r *labRun) setSession(s Session, keeper *kept.Keeper) {
+	r.own.keeper, r.own.isSaving = keeper, false
 	r.session, r.unsubscribe, r.op = s, nil, opNone
 	if s == nil {
 		return
@@ -157,12 +170,6 @@ func (r *labRun) beginOperation(op operation, free <-chan struct{}, f func(conte
 
 func (r *labRun) endOperation() { r.op, r.cancelOp = opNone, nil }
 
-// hasKeptNodes reports whether the lab goes on with the nodes that the learner left at this step.
-func (r *labRun) hasKeptNodes() bool {
-	s, ok := r.session.(interface{ Exercise() kit.Exercise })
-	return ok && s.Exercise().From != nil && !s.Exercise().Free
-}
-
 // isUp reports whether the lab has started and is not closing.
 func (r *labRun) isUp() bool { return r.session != nil && r.op != opClose }
 
@@ -210,7 +217,7 @@ func newSpinner() spinner.Model {
 }
 
 func (r *labRun) advanceSpinner(msg spinner.TickMsg) tea.Cmd {
-	if !r.busy() {
+	if !r.busy() && !r.own.isSaving {
 		return nil
 	}
 	var cmd tea.Cmd

@@ -84,6 +84,30 @@ func (m *menusModel) openNumberedMenu(title string, items []widget.MenuItem, pic
 	m.pushMenu(widget.NewMenu(title, items), pick)
 }
 
+// choice is a line of a menu. It either closes all menus and calls pick, or opens a further menu.
+type choice struct {
+	label, note string
+	pick        func() tea.Cmd
+	open        func()
+}
+
+// offer opens a menu of choices below a text.
+func (m *menusModel) offer(title, text string, choices []choice) {
+	items := make([]widget.MenuItem, len(choices))
+	for i, c := range choices {
+		items[i] = widget.MenuItem{Label: c.label, Note: c.note}
+	}
+	m.openNumberedMenu(title, items, func(i int) tea.Cmd {
+		if choices[i].open != nil {
+			choices[i].open()
+			return nil
+		}
+		m.closeAll()
+		return choices[i].pick()
+	})
+	m.top().Text = text
+}
+
 // askConfirmation opens a menu whose first line means yes.
 func (m *menusModel) askConfirmation(menu widget.Menu, yes func() tea.Cmd) {
 	m.pushMenu(menu, func(i int) tea.Cmd {
@@ -100,6 +124,10 @@ func (m *menusModel) askToLeave(isPlayground bool, leave func() tea.Cmd) {
 	menu := m.common.ConfirmMenu(i18n.LeaveLessonConfirm.In(lang))
 	if m.common.CannotResume {
 		menu = m.common.ConfirmMenu(i18n.LeaveForGoodConfirm.In(lang))
+	}
+	menu.Text = i18n.LeaveDiscards.In(lang)
+	if m.run.own.areKept() {
+		menu = m.common.ConfirmMenu(i18n.LeaveKeptConfirm.In(lang))
 	}
 	answers := []func() tea.Cmd{leave, func() tea.Cmd { return nil }}
 	if isPlayground {

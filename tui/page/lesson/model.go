@@ -48,12 +48,13 @@ func New(c *page.Common, ex kit.Exercise, step int, open func(kit.Exercise) (Ses
 	m := &Model{common: c, openSession: open, run: run, seen: seen, notice: notice, isResumed: step > 0 && !c.CannotResume}
 	m.console = &consoleModel{common: c, run: run}
 	m.panes = &paneSet{common: c, run: run, console: m.console}
-	m.step = &stepModel{common: c, run: run, panes: m.panes, notice: notice, console: m.console, recorder: r, mode: mode, keys: keysFor(c, ex, mode)}
+	m.step = &stepModel{common: c, run: run, panes: m.panes, notice: notice, console: m.console, recorder: r, mode: mode}
 	m.stage = stageModel{common: c, run: run, seen: seen, step: m.step}
 	m.program = programPane{common: c, run: run, seen: seen}
 	m.events = eventsModel{common: c, run: run, seen: seen, panes: m.panes}
 	m.menus = &menusModel{common: c, run: run, seen: seen, notice: notice, runCommand: m.step.runLabCommand}
 	m.step.load(ex, step)
+	m.step.keys = m.step.keysNow()
 	m.reset(ex.Topology())
 	return m
 }
@@ -128,8 +129,14 @@ func (m *Model) SetLang() {
 	m.SetSize()        // the drawing of the nodes may have a different height now
 }
 
-// Close shuts the lab down in the background and then sends next.
+// Close shuts the lab down in the background and then sends next. It saves the learner's own nodes first. If that
+// fails, the learner may choose to stay.
 func (m *Model) Close(next tea.Msg) tea.Cmd {
+	return m.saveOnLeaving(func() tea.Cmd { return m.stopLab(next) })
+}
+
+// stopLab is like Close, after the save.
+func (m *Model) stopLab(next tea.Msg) tea.Cmd {
 	m.msgAfterClose = next
 	if m.step.phase == phaseClosing {
 		return nil
@@ -223,6 +230,10 @@ func (m *Model) handle(msg tea.Msg) tea.Cmd {
 		return m.events.Update(msg)
 	case heldKeysDueMsg:
 		return m.handleHeldKeysDue(msg)
+	case savedMsg:
+		return m.handleSaved(msg)
+	case copiedMsg:
+		return m.handleCopied(msg)
 	case closedMsg:
 		return m.handleClosed()
 	case nil:

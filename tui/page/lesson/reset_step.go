@@ -5,17 +5,25 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/tui/i18n"
+	"redislab/tui/internal/kept"
 )
 
 // restartMsg is sent when the old lab has closed. It restarts the lesson or only its current step.
 type restartMsg struct {
 	wholeLesson bool
 	ex          *kit.Exercise // the exercise to start instead; nil for the same one
+	start       *kept.Start   // where a hands-on lab begins instead; nil for the same start
 }
 
-// resetStep restores the lab to the beginning of the current step: it starts a new lab and repeats the earlier steps
-// there.
-func (m *Model) resetStep() tea.Cmd { return m.Close(restartMsg{}) }
+// resetStep restores the lab to the beginning of the current step. A hands-on lab goes back to a checkpoint. Any other
+// starts anew, and repeats the earlier steps.
+func (m *Model) resetStep() tea.Cmd {
+	keeper, step := m.run.own.keeper, m.step.index
+	if keeper != nil {
+		return m.goTo(keeper.StepStarts(step)[step])
+	}
+	return m.Close(restartMsg{})
+}
 
 // restartIfNeeded returns the step's command, or restarts the step if it asks for that.
 func (m *Model) restartIfNeeded(cmd tea.Cmd, needsRestart bool) tea.Cmd {
@@ -29,6 +37,8 @@ func (m *Model) restartIfNeeded(cmd tea.Cmd, needsRestart bool) tea.Cmd {
 func (m *Model) restart(again restartMsg) tea.Cmd {
 	topology := m.seen.topologySpec
 	switch {
+	case again.start != nil:
+		m.run.own.start = *again.start
 	case again.ex != nil:
 		topology, m.rewound = again.ex.Topology(), true
 		m.step.load(*again.ex, 0)
@@ -46,6 +56,10 @@ func (m *Model) askWhatToRestart() {
 		m.openRewindMenu()
 		return
 	}
+	if m.run.own.areKept() {
+		m.openGoBackMenu()
+		return
+	}
 	m.menus.openChoiceMenu(i18n.RestartMenuTitle.In(lang), []string{i18n.RestartStep.In(lang), i18n.RestartLesson.In(lang)}, func(i int) tea.Cmd {
 		m.menus.closeAll()
 		m.step.cancelSolving() // the learner wants to try it without the lab's help
@@ -54,4 +68,5 @@ func (m *Model) askWhatToRestart() {
 		}
 		return m.Close(restartMsg{wholeLesson: !m.step.ex.Challenge}) // a challenge has only one step, and hints already given still count
 	})
+	m.menus.top().Text = i18n.RestartDiscards.In(lang)
 }

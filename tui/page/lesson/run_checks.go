@@ -9,6 +9,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/tui/i18n"
+	"redislab/tui/internal/kept"
 )
 
 // The checks of the learner's step run in the background, because some wait for a failover or for gossip. The learner can go on
@@ -71,8 +72,8 @@ func (m *stepModel) shouldRecheck() bool {
 }
 
 func (m *stepModel) startChecks() tea.Cmd {
-	s := m.run.session
-	return m.startRound(func(ctx context.Context, round int) tea.Msg { return checksDoneMsg{round, runChecks(ctx, s)} })
+	s, judge := m.run.session, m.judge()
+	return m.startRound(func(ctx context.Context, round int) tea.Msg { return checksDoneMsg{round, judge.check(ctx, s)} })
 }
 
 // startRound runs a round of the checks in the background.
@@ -176,13 +177,33 @@ func (m *stepModel) showAnswer() bool {
 	return unread
 }
 
-// runChecks runs the checks and, if all hold, computes the answer to the question.
-func runChecks(ctx context.Context, s Session) operationDoneMsg {
+// stepJudge checks one step in the background.
+type stepJudge struct {
+	step   int
+	keeper *kept.Keeper // nil unless the lab keeps its nodes
+}
+
+func (m *stepModel) judge() stepJudge { return stepJudge{m.index, m.run.own.keeper} }
+
+// check runs the checks. If all hold, it computes the answer to the question, and saves a checkpoint. So a step is on
+// disk before the screen calls it passed.
+func (j stepJudge) check(ctx context.Context, s Session) operationDoneMsg {
 	done := operationDoneMsg{results: s.Check(ctx)}
-	if kit.AllOK(done.results) {
-		done.outcome, done.err = s.Answer(ctx)
+	if !kit.AllOK(done.results) {
+		return done
+	}
+	done.outcome, done.err = s.Answer(ctx)
+	if done.err == nil && j.keeper != nil {
+		_ = j.keeper.Pass(j.step) // see warnIfUnsaved
 	}
 	return done
+}
+
+func (j stepJudge) solveAndCheck(ctx context.Context, s Session) operationDoneMsg {
+	if err := s.Solve(ctx); err != nil {
+		return operationDoneMsg{err: err}
+	}
+	return j.check(ctx, s)
 }
 
 // checkCount returns how many checks hold: "2/3".

@@ -38,6 +38,8 @@ func (m *Model) statusText() (text string, style lipgloss.Style) {
 	t, lang := m.common.Theme, m.common.Lang
 	pageKey, isPageKey := m.pageKeyOnPrompt()
 	switch {
+	case m.run.own.isSaving:
+		return m.run.spinner.View() + " " + i18n.SavingNodes.In(lang), t.Bold
 	case m.notice.text != "":
 		return m.notice.text, t.Bold
 	case m.panes.pager != nil: // enter belongs to the pager now
@@ -71,6 +73,8 @@ func (m *Model) idleStatus() (text string, style lipgloss.Style) {
 		return m.step.troubleStatus(), t.Bad
 	case m.slotsFocused():
 		return m.events.slots.Status(lang), t.Bold
+	case m.run.own.beginsFinished():
+		return i18n.LabFinished.In(lang), t.Good
 	case m.hasUnreadText() && m.step.isPassed():
 		return fmt.Sprintf(i18n.ChecksPassedReadOn.In(lang), len(m.step.results())), t.Good
 	case m.hasUnreadText() && m.step.phase != phaseFailed:
@@ -137,6 +141,9 @@ func (m *stepModel) status() (text string, style lipgloss.Style) {
 		if m.ex.Shown {
 			return i18n.DemoDone.In(lang), t.Good
 		}
+		if m.canPlayOwnNodes() {
+			return i18n.LabJustFinished.In(lang), t.Good
+		}
 		if m.common.Walk != nil {
 			return fmt.Sprintf(i18n.WalkOnFmt.In(lang), n), t.Good
 		}
@@ -150,6 +157,9 @@ func (m *Model) busyText() string {
 	starts := fmt.Sprintf(i18n.StartingNodesFmt.In(lang), len(m.seen.topologySpec.Nodes))
 	if m.step.index > 0 {
 		starts = fmt.Sprintf(i18n.RestartingAtStep.In(lang), m.step.index+1)
+	}
+	if m.run.own.start.From.Exists() {
+		starts = i18n.NodesStarting.In(lang)
 	}
 	if n := int(m.run.replaying.Load()); m.run.op == opStart && n > 0 {
 		starts = fmt.Sprintf(i18n.ReplayingStep.In(lang), n, m.step.index, m.step.ex.Steps[n-1].Title.In(lang))

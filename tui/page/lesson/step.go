@@ -7,6 +7,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
+	"redislab/exercises/play"
 	"redislab/tui/console"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
@@ -196,8 +197,19 @@ func (m *stepModel) current() kit.Step { return m.ex.Steps[m.index] }
 
 func (m *stepModel) state() *stepState { return &m.steps[m.index] }
 
+// keysNow returns the keys for the lesson and the present mode.
+func (m *stepModel) keysNow() page.KeyMap {
+	keys := keysFor(m.common, m.ex, m.mode)
+	if m.run.own.areKept() {
+		return append(keys, page.PlayOwnNodesKey())
+	}
+	return keys
+}
+
 func keysFor(c *page.Common, ex kit.Exercise, mode kit.Mode) page.KeyMap {
 	switch {
+	case ex.ID == play.OwnNodesID:
+		return page.PlaygroundKeys().Without(page.SaveScenario, page.SaveTest, page.SearchFaults)
 	case ex.Free:
 		return slices.DeleteFunc(page.PlaygroundKeys(), func(b page.Binding) bool { return b.Action == page.SearchFaults && c.SearchFaults == nil })
 	case ex.Shown:
@@ -220,7 +232,7 @@ func (m *stepModel) toggleMode() tea.Cmd {
 		return nil
 	}
 	m.mode = m.mode.Next()
-	m.keys = keysFor(m.common, m.ex, m.mode)
+	m.keys = m.keysNow()
 	cmd := page.Send(page.SetMode{Mode: m.mode})
 	if m.phase != phasePredicting { // the commands to type may give the answer away
 		m.suggestCommands()
@@ -237,7 +249,8 @@ func (m *stepModel) applyUndo(before keyUndo) tea.Cmd {
 	changed := m.state().effort.hintsAsked != before.prevHintCount
 	m.state().effort.hintsAsked = before.prevHintCount
 	if m.mode != before.prevMode && !m.run.busy() && !m.isInProgress() { // in these phases the learner's turn has already begun in the new mode
-		m.mode, m.keys, changed = before.prevMode, keysFor(m.common, m.ex, before.prevMode), true
+		m.mode, changed = before.prevMode, true
+		m.keys = m.keysNow()
 		cmds = append(cmds, page.Send(page.SetMode{Mode: m.mode}))
 	}
 	if changed && m.phase != phasePredicting {

@@ -145,11 +145,12 @@ func (m *stepModel) runWholeStep() tea.Cmd {
 	default: // nothing is typed; measured values appear below the text
 		m.panes.setFocus(stepPane)
 	}
+	judge := m.judge()
 	return m.startOperation(opRunStep, func(ctx context.Context, s Session) operationDoneMsg {
 		if err := s.RunDo(ctx); err != nil {
 			return operationDoneMsg{err: err}
 		}
-		return solveAndCheck(ctx, s)
+		return judge.solveAndCheck(ctx, s)
 	})
 }
 
@@ -165,19 +166,12 @@ func (m *stepModel) solve() (cmd tea.Cmd, needsRestart bool) {
 	m.state().solvedByLab, m.state().effort.sawSolution = true, true
 	m.state().results = nil
 	m.panes.showPane(checksPane)
-	return m.startOperation(opSolve, solveAndCheck), false
+	return m.startOperation(opSolve, m.judge().solveAndCheck), false
 }
 
 func (m *stepModel) canSolve() bool { return !m.run.busy() && m.hasLearnerTask() && m.isInProgress() }
 
 func (m *stepModel) cancelSolving() { m.solveAfterRestart = false }
-
-func solveAndCheck(ctx context.Context, s Session) operationDoneMsg {
-	if err := s.Solve(ctx); err != nil {
-		return operationDoneMsg{err: err}
-	}
-	return runChecks(ctx, s)
-}
 
 // runLabCommand runs a command for the lab that the learner chose in a menu.
 func (m *stepModel) runLabCommand(text string) tea.Cmd {
@@ -290,6 +284,7 @@ func (m *stepModel) evaluateStep(msg operationDoneMsg, asked bool) {
 	if err != nil {
 		m.notice.set(errorLine(m.common.Lang, err))
 	}
+	m.warnIfUnsaved()
 }
 
 // nextStep goes to the next step.

@@ -116,7 +116,8 @@ func (m *Model) mustHold(msg tea.KeyMsg) bool {
 	}
 	a := m.step.keys.Match(msg)
 	mayBeLs := isSecond && a == page.SolveStep
-	return a == page.SaveTest || a == page.SaveScenario || mayBeLs || isSecond && (len(s.held) > 0 || m.inspector != nil)
+	isFinal := a == page.SaveTest || a == page.SaveScenario || a == page.PlayOwnNodes
+	return isFinal || mayBeLs || isSecond && (len(s.held) > 0 || m.inspector != nil)
 }
 
 // typeStrayLetters puts the letters on the prompt, and undoes what they did as keys.

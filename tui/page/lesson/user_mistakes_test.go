@@ -21,7 +21,7 @@ func TestUnsolvableStepIsReset(t *testing.T) {
 			d.s.StepTrouble = kit.Trouble{Lost: kit.T("nobody takes over", "没有节点接管")}
 			d.refreshView().compareScreen("lost-" + string(lang))
 			d.s.StepTrouble = kit.Trouble{}
-			d.press("enter")
+			d.press("enter", "enter")
 			d.wantText(map[kit.Lang]string{kit.En: "Your turn", kit.Zh: "轮到你"}[lang])
 			d.wantCalls("start", "guess 1", "do", "close", "start", "guess 1", "do")
 		}
@@ -31,12 +31,13 @@ func TestUnsolvableStepIsReset(t *testing.T) {
 // refreshView makes the page take a new view.
 func (d *driver) refreshView() *driver { return d.press("c", "x", "enter", "esc") }
 
-// If a node was killed between steps, the next step says so, and one key restores its beginning.
+// If a node was killed between steps, the next step says so, and enter restores its beginning.
 func TestChangesBetweenStepsAreUndone(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("2", "enter", "enter", "enter")
 	d.s.StepTrouble = kit.Trouble{Changed: []kit.Change{{Node: "node-3", State: lab.StateKilled}}, Faults: []string{"cut node-1 node-2"}}
 	d.press("f", "h").press("x").wantText("node-3 killed, cut node-1 node-2", "[enter] reset this step")
 	d.s.StepTrouble = kit.Trouble{}
+	d.press("enter").wantText("Your own keys and changes are lost")
 	d.press("enter").wantText("step 2/3", "[enter] run step")
 	if calls := d.s.Calls(); !slices.Contains(calls, "skip to 1") {
 		t.Errorf("calls %v, want it to contain %q", calls, "skip to 1")

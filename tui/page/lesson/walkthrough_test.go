@@ -74,7 +74,7 @@ func TestLabFailureIsReportedAndRetried(t *testing.T) {
 	d.press("enter", "enter")
 	d.wantText("Failed: node node-1: it does not answer", "[enter] reset this step")
 	d.s.DoErr = nil
-	d.press("enter", "enter")
+	d.press("enter", "enter", "enter")
 	d.wantText("All checks passed (2)")
 }
 
@@ -105,7 +105,7 @@ func TestCancel(t *testing.T) {
 	d.m.Update(<-result)
 	d.wantText("Cancelled.")
 	close(d.s.BlockRunDo)
-	d.press("enter", "enter").wantText("All checks passed (2)")
+	d.press("enter", "enter", "enter").wantText("All checks passed (2)")
 }
 
 func TestFaultMenusTypeLines(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
+	"redislab/exercises/walkthrough"
 	"redislab/lab"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
@@ -29,6 +30,7 @@ type Course interface {
 // StartScreen is the start screen. It has two menus side by side, and below them a preview of the selected entry.
 type StartScreen struct {
 	ResumeLesson *kit.Exercise // the lesson to continue with; nil if there is none
+	ResumeWalk   *Walk         // the walkthrough to continue with instead; nil if there is none
 	Notice       string        // shown until the next key
 
 	common       *page.Common
@@ -38,6 +40,13 @@ type StartScreen struct {
 	submenu      submenu
 	selectedKey  string // the key of the selected entry; "" for the first
 	card         *Model // shown instead of the menus; nil if there is none
+}
+
+// Walk is the step at which a walkthrough goes on. Msg leads there.
+type Walk struct {
+	Document walkthrough.Document
+	At       walkthrough.Position
+	Msg      tea.Msg
 }
 
 // NewStartScreen returns the start screen.
@@ -113,7 +122,13 @@ func (m *StartScreen) menus() [2]menu {
 // learnEntries returns the entries of the left main menu.
 func (m *StartScreen) learnEntries(demo func(w, h int) []string) (all []menuEntry) {
 	lang := m.common.Lang
-	if ex := m.ResumeLesson; ex != nil {
+	walk, ex := m.ResumeWalk, m.ResumeLesson
+	if walk != nil {
+		section := walk.Document.Sections[walk.At.Section]
+		about := fmt.Sprintf(i18n.AboutResumeWalk.In(lang), section.Heading(lang))
+		preview := m.topologyPreview(walk.Document.At(walk.At).Lesson.Topology())
+		all = append(all, menuEntry{"c", i18n.MenuResume.In(lang), "", about, preview, walk.Msg})
+	} else if ex != nil {
 		about := fmt.Sprintf(i18n.AboutResume.In(lang), ex.Title.In(lang))
 		all = append(all, menuEntry{"c", i18n.MenuResume.In(lang), "", about, m.topologyPreview(ex.Topology()), page.OpenLesson{ID: ex.ID}})
 	}

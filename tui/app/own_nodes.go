@@ -1,0 +1,52 @@
+package app
+
+import (
+	"errors"
+	"fmt"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/exercises/kit"
+	"redislab/tui/i18n"
+	"redislab/tui/internal/kept"
+	"redislab/tui/page/lesson"
+)
+
+// openOwnNodes opens a hands-on lesson, or its first part, at a start of its history.
+func (m *Model) openOwnNodes(ex kit.Exercise, h *kept.History, s kept.Start) tea.Cmd {
+	m.lesson = m.newLessonPage(ex, h.StepIndex(s), partialRunRecorder{m.cfg.Store, h.Lesson})
+	m.lesson.KeepNodes(h, s)
+	return tea.Batch(m.lesson.Init(), m.saveSettings())
+}
+
+// reopenAt takes the open hands-on lesson to another start.
+func (m *Model) reopenAt(msg lesson.OpenAt) tea.Cmd {
+	h, walk := msg.History, m.common.Walk
+	if walk != nil {
+		if at, ok := walk.Document.PositionOf(h.Lesson.ID, h.StepIndex(msg.Start)); ok {
+			return m.openOwnNodes(m.enterLeg(walk.Document, at), h, msg.Start)
+		}
+	}
+	m.closeLesson()
+	return m.openOwnNodes(h.Lesson, h, msg.Start)
+}
+
+// recordCheckpointedSteps records the passed steps that the progress lacks. A step's checkpoint is saved first, so
+// the program may have ended between the two.
+func (m *Model) recordCheckpointedSteps() {
+	for _, h := range m.cfg.KeptLabs.All() {
+		for _, c := range h.List() {
+			if c.Kind != kept.Passed || c.Step == 0 {
+				continue
+			}
+			id, step, mode := h.Lesson.ID, h.Lesson.Steps[c.Step-1].Name, string(kit.Do)
+			if m.lessonList.HasPassed(id, step) {
+				continue
+			}
+			record := partialRunRecorder{m.cfg.Store, h.Lesson}
+			if err := errors.Join(record.Pass(id, mode, step), record.Finish(id, mode)); err != nil {
+				m.showNotice(fmt.Sprintf(i18n.ProgressNotSaved.In(m.common.Lang), err))
+			}
+		}
+	}
+}

@@ -1,0 +1,65 @@
+package i18n
+
+// Where the nodes of a hands-on lab come from.
+var (
+	NodesKept = text("Your nodes and keys are as you left them. They restarted; TTLs kept running.",
+		"你的节点和键都和离开时一样。节点已重启，TTL 照常计时。")
+	NodesInterrupted = text("The lab wasn't saved at its end. What you did after %s is lost.",
+		"上次结束时没有保存，%s 之后的操作已丢失。")
+	NodesRestored = text("Your nodes and keys are as they were at %s.", "你的节点和键已回到 %s 的状态。")
+	NodesReplayed = text("The lab took your nodes from step %d to here. Press r to go back.",
+		"实验环境用你的节点从第 %d 步做到了这里。按 r 可以回退。")
+	NodesNew = text("These are new nodes. Press r to get your earlier ones back.",
+		"这些是新节点。按 r 可以找回之前的节点。")
+	NodesUndoHint  = text(" Press r to undo.", "按 r 可以撤销。")
+	NodesRestarted = text("A restart resets connections, counters and cached scripts. TTLs keep running.",
+		"重启会重置连接、计数器和脚本缓存。TTL 照常计时。")
+	NodesStarting    = text("Starting your nodes …", "正在启动你的节点 …")
+	NodesCannotStart = text("Your checkpoints are unchanged. Press enter to try again, or r to choose an earlier one.",
+		"你的检查点没有改动。按 enter 重试，或按 r 选择更早的检查点。")
+	LabFinished = text("✓ This lab is done. Press P to play with your nodes, or enter to go on.",
+		"✓ 这个实验已完成。按 P 在试验场中使用你的节点，按 enter 继续。")
+	LabJustFinished = text("✓ All checks passed. Press P to play with your nodes, or enter to go on.",
+		"✓ 检查全部通过。按 P 在试验场中使用你的节点，按 enter 继续。")
+	PlayOwnNodes      = text("playground", "试验场")
+	PlayAfterLastStep = text("The playground opens after this lab's last step.", "完成这个实验的最后一步后，才能打开试验场。")
+)
+
+// Going back.
+var (
+	GoBackText = text("The lab saves first, so you can undo this. Your nodes then restart: "+
+		"connections and counters reset, and TTLs keep running.",
+		"实验环境会先保存，所以可以撤销。随后节点重启：连接和计数器重置，TTL 照常计时。")
+	GoBackLabel    = text("rewind", "回退")
+	GoBackThisStep = text("the start of this step", "这一步开始时")
+	GoBackUndo     = text("where you were before (undo)", "之前所在的位置（撤销）")
+	GoBackEarlier  = text("the start of an earlier step …", "更早的某一步开始时 …")
+	GoBackAny      = text("any checkpoint …", "任意检查点 …")
+	GoBackNew      = text("this step, with new nodes", "这一步，使用新节点")
+
+	CheckpointsTitle   = text("Checkpoints, newest first", "检查点（从新到旧）")
+	CheckpointFinished = text("after the last step", "最后一步之后")
+	CheckpointLeft     = text("%s, on leaving", "%s，离开时")
+	CheckpointWentBack = text("%s, before going back", "%s，回退之前")
+	CheckpointReplays  = text("redone from step %d", "从第 %d 步重做")
+	CheckpointNone     = text("new nodes, without your keys", "新节点，没有你的键")
+	CheckpointFailed   = text("%s, did not start", "%s，启动失败")
+
+	RestartDiscards = text("You get new nodes. Your own keys and changes are lost.", "将使用新节点，你自己的键和改动都会丢失。")
+	LeaveDiscards   = text("Your own keys and changes to these nodes are lost.", "你在这些节点上的键和改动都会丢失。")
+	SolveMayDiscard = text("If the step needs a reset first, your own keys and changes are lost.",
+		"如果需要先重置这一步，你自己的键和改动都会丢失。")
+	SolveMayGoBack = text("The lab may go back to the start of this step first. You can undo that with r.",
+		"实验环境可能先回到这一步开始时。按 r 可以撤销。")
+)
+
+// Saving.
+var (
+	LeaveKeptConfirm = text("Leave? Your nodes and keys are saved.", "离开吗？你的节点和键会保存。")
+	SavingNodes      = text("Saving your nodes …", "正在保存你的节点 …")
+	NotSavedTitle    = text("Not saved. Your nodes still run", "保存失败，节点仍在运行")
+	NotSavedStay     = text("stay here", "留在这里")
+	NotSavedGoOn     = text("go on without this checkpoint", "不保存这个检查点，继续")
+	NotSavedDiscard  = text("go anyway, and lose what isn't saved", "仍然离开，丢弃未保存的内容")
+	AboutResumeWalk  = text("Continue your walkthrough at “%s”.", "从“%s”继续学习讲义。")
+)

@@ -1,0 +1,192 @@
+package kept
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"redislab/exercises/kit"
+	"redislab/lab"
+	"redislab/lab/say"
+)
+
+// Session is a running lesson.
+type Session interface {
+	Lab() *lab.Lab
+	SaveValues() *kit.SavedValues
+	// SaveOnClose makes the session call save before its lab closes. It returns false if that is too late.
+	SaveOnClose(save func() error) bool
+}
+
+// Keeper saves the checkpoints of one running lab. It is safe for concurrent use, and methods that only read never wait
+// for a save.
+type Keeper struct {
+	Origin Origin
+
+	history  *History
+	start    Start
+	position atomic.Pointer[position]
+	isEnded  atomic.Bool // nothing more is saved
+
+	saving  sync.Mutex
+	session Session
+}
+
+// position is how far a lab has got.
+type position struct {
+	step      int // as in Checkpoint
+	ancestors []ID
+	undo      ID
+	err       error // of the last save
+}
+
+// saveTimeout is how long the nodes may take to hand over their data.
+const saveTimeout = 30 * time.Second
+
+// Begin notes that the lab runs, at the step of its start. Err reports a failure.
+func (k *Keeper) Begin(s Session) {
+	k.session = s
+	if !s.SaveOnClose(k.Leave) {
+		k.Discard()
+	}
+	_ = k.update(func(at *position) error {
+		err := k.history.writeNote(note{Current: k.start.From.ID, Undo: at.undo})
+		isSaved := k.start.From.Exists() && k.start.From.Step == at.step
+		if isSaved || !k.history.savesEveryStep {
+			return err
+		}
+		return k.save(at, Prepared, "")
+	})
+}
+
+// Pass saves the lab after a step has passed. It may be repeated if it fails.
+func (k *Keeper) Pass(step int) error {
+	return k.update(func(at *position) error {
+		at.step = step + 1
+		if !k.history.savesEveryStep {
+			return nil
+		}
+		own := k.history.only(at.ancestors)
+		start := startOf(own, step)
+		at.ancestors = nil
+		for _, c := range own {
+			if c.Step != step || c.ID == start.ID { // a learner who takes the step again doesn't want it half done
+				at.ancestors = append(at.ancestors, c.ID)
+			}
+		}
+		return k.save(at, Passed, "")
+	})
+}
+
+// Leave saves the lab for the last time. After a failure, the keeper goes on as before.
+func (k *Keeper) Leave() error {
+	return k.update(func(at *position) error { return k.save(at, Left, "") })
+}
+
+// LeaveFor is like Leave, before the learner goes to another start.
+func (k *Keeper) LeaveFor(s Start) error {
+	return k.update(func(at *position) error { return k.save(at, WentBack, s.From.ID) })
+}
+
+// Discard ends the keeper without saving.
+func (k *Keeper) Discard() { k.isEnded.Store(true) }
+
+// IsActive reports whether the lab still has to be saved before it closes. A nil Keeper is not active.
+func (k *Keeper) IsActive() bool { return k != nil && !k.isEnded.Load() }
+
+// Err returns the error of the last save. A nil Keeper has none.
+func (k *Keeper) Err() error {
+	if k == nil {
+		return nil
+	}
+	return k.position.Load().err
+}
+
+// update runs one save at a time, on a copy of the position.
+func (k *Keeper) update(save func(*position) error) error {
+	k.saving.Lock()
+	defer k.saving.Unlock()
+	if !k.IsActive() {
+		return nil
+	}
+	at := *k.position.Load()
+	at.err = k.explain(save(&at))
+	k.position.Store(&at)
+	return at.err
+}
+
+func (k *Keeper) explain(err error) error {
+	if err == nil {
+		return nil
+	}
+	var onDisk *fs.PathError
+	if errors.As(err, &onDisk) && filepath.Dir(onDisk.Path) == k.history.dir { // a temporary file's name helps nobody
+		err = say.Errorf("%w (%s)", "%w（%s）", onDisk.Err, k.history.dir)
+	}
+	return say.Errorf("your nodes were not saved: %w", "你的节点没能保存：%w", err)
+}
+
+// save adds a checkpoint, and makes it the current one. The limit doesn't drop the checkpoint that is needed next.
+func (k *Keeper) save(at *position, kind Kind, needed ID) error {
+	data, err := k.checkpoint()
+	if err != nil {
+		return err
+	}
+	id, err := k.history.add(at.step, kind, content{Ancestors: at.ancestors, Values: k.session.SaveValues(), lab: data})
+	if err != nil {
+		return err
+	}
+	at.ancestors = append(slices.Clip(at.ancestors), id)
+	isLast := kind == Left || kind == WentBack
+	if err := k.history.writeNote(note{Current: id, Undo: at.undo, IsLeft: isLast}); err != nil {
+		return err
+	}
+	k.history.prune(id, at.undo, needed)
+	if isLast {
+		k.isEnded.Store(true)
+	}
+	return nil
+}
+
+func (k *Keeper) checkpoint() ([]byte, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), saveTimeout)
+	defer cancel()
+	return k.session.Lab().Checkpoint(ctx)
+}
+
+// Copy returns the lab's present state, without saving it.
+func (k *Keeper) Copy() (*lab.Moment, error) {
+	data, err := k.checkpoint()
+	if err != nil {
+		return nil, err
+	}
+	return lab.ReadCheckpoint(data)
+}
+
+// StepStarts returns, for each step up to the given one, the way back to its start with these nodes.
+func (k *Keeper) StepStarts(last int) (starts []Start) {
+	own := k.history.only(k.position.Load().ancestors)
+	for step := range last + 1 {
+		starts = append(starts, Start{step, cmp.Or(startOf(own, step), newestBefore(own, step))})
+	}
+	return starts
+}
+
+// startOf returns a step's oldest checkpoint in one line of ancestors, or none.
+func startOf(own []Checkpoint, step int) Checkpoint {
+	for _, c := range slices.Backward(own) {
+		if c.Step == step {
+			return c
+		}
+	}
+	return Checkpoint{}
+}
+
+// Undo returns where the learner was before they last went to another checkpoint, or none.
+func (k *Keeper) Undo() Checkpoint { return k.history.find(k.position.Load().undo) }

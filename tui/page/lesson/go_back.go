@@ -1,0 +1,106 @@
+package lesson
+
+import (
+	"fmt"
+	"slices"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/tui/i18n"
+	"redislab/tui/internal/kept"
+	"redislab/tui/widget"
+)
+
+// goTo saves the learner's nodes, and takes the lesson to another start.
+func (m *Model) goTo(s kept.Start) tea.Cmd {
+	own := m.run.own
+	var next tea.Msg = OpenAt{own.history, s}
+	if s.Step == m.step.index { // the page keeps the step's prediction
+		next = restartMsg{start: &s}
+	}
+	return m.saveFirst(saveRequest{
+		save:   func() error { return own.keeper.LeaveFor(s) },
+		then:   func() tea.Cmd { return m.stopLab(next) },
+		isLast: true,
+	})
+}
+
+// openGoBackMenu asks where a hands-on lab should go back to.
+func (m *Model) openGoBackMenu() {
+	keeper, lang, step := m.run.own.keeper, m.common.Lang, m.step.index
+	if keeper == nil {
+		m.openCheckpointMenu()
+		return
+	}
+	starts := keeper.StepStarts(step)
+	choices := []choice{m.choiceFor(i18n.GoBackThisStep.In(lang), starts[step])}
+	undo := keeper.Undo()
+	if undo.Exists() {
+		choices = append(choices, m.choiceFor(i18n.GoBackUndo.In(lang), undo.Start()))
+	}
+	if step > 0 {
+		choices = append(choices, choice{label: i18n.GoBackEarlier.In(lang), open: func() { m.openStepMenu(starts[:step]) }})
+	}
+	choices = append(choices, choice{label: i18n.GoBackAny.In(lang), open: m.openCheckpointMenu})
+	m.menus.offer(i18n.RewindTitle.In(lang), i18n.GoBackText.In(lang), choices)
+}
+
+func (m *Model) openStepMenu(starts []kept.Start) {
+	var choices []choice
+	for _, s := range starts {
+		choices = append(choices, m.choiceFor(m.stepLabel(s), s))
+	}
+	m.menus.offer(i18n.RewindTitle.In(m.common.Lang), "", choices)
+	m.menus.top().Cursor = len(choices) - 1
+}
+
+// openCheckpointMenu offers all checkpoints, and new nodes. After a failed start, it selects the next older checkpoint.
+func (m *Model) openCheckpointMenu() {
+	own, lang := m.run.own, m.common.Lang
+	all := own.history.List()
+	var choices []choice
+	for _, c := range all {
+		choices = append(choices, m.choiceFor(m.stepLabel(c.Start()), c.Start()))
+	}
+	choices = append(choices, m.choiceFor(i18n.GoBackNew.In(lang), kept.Start{Step: m.step.index}))
+	failed := -1
+	if m.step.phase == phaseStartFailed && own.start.Step == own.start.From.Step {
+		failed = slices.IndexFunc(all, func(c kept.Checkpoint) bool { return c.ID == own.start.From.ID })
+	}
+	if failed >= 0 {
+		choices[failed].note = fmt.Sprintf(i18n.CheckpointFailed.In(lang), savedAt(all[failed]))
+	}
+	m.menus.offer(i18n.CheckpointsTitle.In(lang), "", choices)
+	m.menus.top().Cursor = failed + 1
+}
+
+// maxStepLabelWidth leaves room for a checkpoint's time in a narrow terminal.
+const maxStepLabelWidth = 32
+
+func (m *Model) stepLabel(s kept.Start) string {
+	history, lang := m.run.own.history, m.common.Lang
+	if history.IsFinished(s) {
+		return i18n.CheckpointFinished.In(lang)
+	}
+	label := fmt.Sprintf("%d. %s", s.Step+1, history.Lesson.Steps[s.Step].Title.In(lang))
+	return widget.Truncate(label, maxStepLabelWidth)
+}
+
+// choiceFor returns the line of a menu that leads to a start, and says which nodes the learner gets there.
+func (m *Model) choiceFor(label string, s kept.Start) choice {
+	lang, note := m.common.Lang, savedAt(s.From)
+	switch {
+	case !s.From.Exists():
+		note = i18n.CheckpointNone.In(lang)
+	case s.From.Step < s.Step:
+		note = fmt.Sprintf(i18n.CheckpointReplays.In(lang), s.From.Step+1)
+	case s.From.Kind == kept.Left:
+		note = fmt.Sprintf(i18n.CheckpointLeft.In(lang), note)
+	case s.From.Kind == kept.WentBack:
+		note = fmt.Sprintf(i18n.CheckpointWentBack.In(lang), note)
+	}
+	return choice{label: label, note: note, pick: func() tea.Cmd {
+		m.step.cancelSolving() // the learner wants to try it without the lab's help
+		return m.goTo(s)
+	}}
+}

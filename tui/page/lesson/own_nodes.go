@@ -1,0 +1,186 @@
+package lesson
+
+import (
+	"fmt"
+	"time"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/play"
+	"redislab/lab"
+	"redislab/lab/say"
+	"redislab/tui/i18n"
+	"redislab/tui/internal/kept"
+)
+
+// ownNodes is what a hands-on lesson needs to keep the learner's nodes. Other lessons have the zero value.
+type ownNodes struct {
+	history  *kept.History
+	start    kept.Start   // of the lab that runs, starts, or has failed to
+	keeper   *kept.Keeper // nil while no lab runs
+	isSaving bool         // the page waits for a save, and takes no keys
+}
+
+func (o ownNodes) areKept() bool { return o.history != nil }
+
+// beginsFinished reports whether the lab starts after the lesson's last step.
+func (o ownNodes) beginsFinished() bool { return o.areKept() && o.history.IsFinished(o.start) }
+
+// Messages to the root.
+type (
+	// OpenAt opens a hands-on lesson at another step, which may belong to another part of a document.
+	OpenAt struct {
+		History *kept.History
+		Start   kept.Start
+	}
+	// OpenPlayground opens a playground.
+	OpenPlayground struct{ Playground kit.Exercise }
+)
+
+// KeepNodes makes the page begin at a start of a history, and add to that history. Call it before Init.
+// The sessions must implement kept.Session.
+func (m *Model) KeepNodes(h *kept.History, s kept.Start) {
+	m.run.own = ownNodes{history: h, start: s}
+	m.step.keys = m.step.keysNow()
+}
+
+// saveRequest is a save that the learner waits for.
+type saveRequest struct {
+	save   func() error
+	then   func() tea.Cmd
+	isLast bool // the nodes end afterwards
+}
+
+type savedMsg struct {
+	request saveRequest
+	err     error
+}
+
+// saveFirst saves in the background. The nodes keep running, so that the learner has a choice if that fails.
+func (m *Model) saveFirst(r saveRequest) tea.Cmd {
+	if !m.run.own.keeper.IsActive() {
+		return r.then()
+	}
+	m.run.own.isSaving = true
+	m.menus.closeAll()
+	return m.run.withSpinner(func() tea.Msg { return savedMsg{r, r.save()} })
+}
+
+// saveOnLeaving is saveFirst for a lab that the learner leaves.
+func (m *Model) saveOnLeaving(then func() tea.Cmd) tea.Cmd {
+	return m.saveFirst(saveRequest{save: m.run.own.keeper.Leave, then: then, isLast: true})
+}
+
+func (m *Model) handleSaved(msg savedMsg) tea.Cmd {
+	m.run.own.isSaving = false
+	if msg.err == nil {
+		return msg.request.then()
+	}
+	m.step.cancelSolving()
+	lang, r := m.common.Lang, msg.request
+	without := i18n.NotSavedGoOn
+	if r.isLast {
+		without = i18n.NotSavedDiscard
+	}
+	giveUp := func() tea.Cmd {
+		if r.isLast {
+			m.run.own.keeper.Discard()
+		}
+		return r.then()
+	}
+	m.inspector = nil // it would take the menu's keys, and so would the pager
+	m.panes.closePager()
+	m.menus.offer(i18n.NotSavedTitle.In(lang), say.In(lang, msg.err), []choice{
+		{label: i18n.Retry.In(lang), pick: func() tea.Cmd { return m.saveFirst(r) }},
+		{label: i18n.NotSavedStay.In(lang), pick: func() tea.Cmd { return nil }},
+		{label: without.In(lang), pick: giveUp},
+	})
+	return nil
+}
+
+// nextStep goes to the next step. If the passed one has no checkpoint, it tries that again first.
+func (m *Model) nextStep() tea.Cmd {
+	keeper, passed := m.run.own.keeper, m.step.index
+	if keeper.Err() == nil {
+		return m.step.nextStep()
+	}
+	return m.saveFirst(saveRequest{save: func() error { return keeper.Pass(passed) }, then: m.step.nextStep})
+}
+
+// warnIfUnsaved reports a failed save that the learner didn't wait for.
+func (m *stepModel) warnIfUnsaved() {
+	if err := m.run.own.keeper.Err(); err != nil {
+		text := "✗ " + errorLine(m.common.Lang, err)
+		m.notice.set(text)
+		m.console.Print(text)
+	}
+}
+
+// showOrigin says where the nodes come from. The console keeps that after the next key.
+func (m *Model) showOrigin() {
+	own, lang := m.run.own, m.common.Lang
+	from, text := own.start.From, ""
+	switch own.keeper.Origin {
+	case kept.FirstNodes:
+		return
+	case kept.NewNodes:
+		text = i18n.NodesNew.In(lang)
+	case kept.AsLeft:
+		text = i18n.NodesKept.In(lang)
+	case kept.Interrupted:
+		text = fmt.Sprintf(i18n.NodesInterrupted.In(lang), savedAt(from))
+	case kept.Replayed:
+		text = fmt.Sprintf(i18n.NodesReplayed.In(lang), from.Step+1)
+	case kept.Restored:
+		text = fmt.Sprintf(i18n.NodesRestored.In(lang), savedAt(from))
+		if own.keeper.Undo().Exists() {
+			text += i18n.NodesUndoHint.In(lang)
+		}
+	}
+	m.notice.set(text)
+	m.console.Print(text)
+	if from.Exists() {
+		m.console.Print(i18n.NodesRestarted.In(lang))
+	}
+}
+
+// savedAt returns the time of a checkpoint, with its day unless that is today.
+func savedAt(c kept.Checkpoint) string {
+	if c.At.Format(time.DateOnly) == time.Now().Format(time.DateOnly) {
+		return c.At.Format(time.TimeOnly)
+	}
+	return c.At.Format("2006-01-02 15:04")
+}
+
+// canPlayOwnNodes reports whether the learner may take their nodes to the playground.
+func (m *stepModel) canPlayOwnNodes() bool { return m.run.own.areKept() && m.phase == phaseFinished }
+
+// copiedMsg has a copy of the learner's nodes for the playground.
+type copiedMsg struct {
+	moment *lab.Moment
+	err    error
+}
+
+// playOwnNodes opens a copy of the learner's nodes in the playground.
+func (m *Model) playOwnNodes() tea.Cmd {
+	if !m.step.canPlayOwnNodes() {
+		m.notice.say(i18n.PlayAfterLastStep)
+		return nil
+	}
+	keeper := m.run.own.keeper
+	m.run.own.isSaving = true
+	return m.run.withSpinner(func() tea.Msg {
+		moment, err := keeper.Copy()
+		return copiedMsg{moment, err}
+	})
+}
+
+func (m *Model) handleCopied(msg copiedMsg) tea.Cmd {
+	m.run.own.isSaving = false
+	if msg.err != nil {
+		m.step.err = msg.err
+		return nil
+	}
+	return m.Close(OpenPlayground{play.OnOwnNodes(msg.moment)})
+}
