@@ -73,6 +73,9 @@ func (m *Model) handleStarted(msg startedMsg) tea.Cmd {
 		cmd = m.step.enterStep()
 	}
 	m.showOpeningNotice()
+	if msg.keeper != nil && msg.keeper.Origin == kept.Restored { // the learner chose this, and now needs the status line
+		cmd = tea.Batch(cmd, m.run.sendAfter(noticeTime, noticeReadMsg{m.notice.text}))
+	}
 	m.step.warnIfUnsaved()
 	return tea.Batch(cmd, m.step.requestView(true), m.run.waitForInbox(), m.console.fetchCommandNames(m.seen.topologySpec.Nodes), m.events.pollSlots())
 }

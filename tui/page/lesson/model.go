@@ -230,6 +230,8 @@ func (m *Model) handle(msg tea.Msg) tea.Cmd {
 		return m.events.Update(msg)
 	case heldKeysDueMsg:
 		return m.handleHeldKeysDue(msg)
+	case noticeReadMsg:
+		m.notice.expire(msg)
 	case savedMsg:
 		return m.handleSaved(msg)
 	case copiedMsg:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/charmbracelet/lipgloss"
 
@@ -23,6 +24,18 @@ type noticeLine struct {
 func (n *noticeLine) set(text string)   { n.text = widget.Truncate(text, 400) }
 func (n *noticeLine) say(text say.Text) { n.set(text.In(n.common.Lang)) }
 func (n *noticeLine) clear()            { n.text = "" }
+
+// noticeTime is long enough to read a notice.
+const noticeTime = 8 * time.Second
+
+// noticeReadMsg ends a notice without a key, unless another has replaced it.
+type noticeReadMsg struct{ text string }
+
+func (n *noticeLine) expire(msg noticeReadMsg) {
+	if n.text == msg.text {
+		n.clear()
+	}
+}
 
 func (m *Model) statusLine() string {
 	t := m.common.Theme
