@@ -45,6 +45,11 @@ func (s Stage) Draw(scene Scene, t *widget.Theme, lang i18n.Lang, width, height 
 	d := s.drawer(scene, t, lang)
 	f := layoutWithin(d.layouts(width), height)
 	lines, split := d.drawIslands(width, min(height, max(f.height, height-2, 5)))
+	if split && len(d.view.Clients) > 0 && len(d.Election.Beats) > 0 { // a warning, a caption and the client need room
+		if lower, ok := d.drawIslands(width, height-3); ok {
+			lines = lower
+		}
+	}
 	if !split {
 		lines = f.draw()
 	}
@@ -230,7 +235,12 @@ func (d drawer) footer(width, room int) []string {
 	notes := d.noteLines(width, room-len(lines)-caption-below)
 	lines = append(lines, notes...)
 	left := room - len(lines)
+	isSplit := len(d.view.Islands) > 1 || len(d.rivalMasters) > 0
+	keepsClient := isSplit && len(d.view.Clients) > 0 && left > 0 // its writes are what a split brain loses
 	isCrowded := len(notes)+len(endpoint) > 0
+	if keepsClient && !isCrowded {
+		left--
+	}
 	if isCrowded { // then the election and the warnings make do with the lines that are left
 		warnings = warnings[:max(0, min(len(warnings), left-below-caption))]
 		left -= below + len(warnings)
@@ -248,6 +258,9 @@ func (d drawer) footer(width, room int) []string {
 		faults = append(faults[:left-1], strings.Join(faults[left-1:], " "))
 	}
 	lines = append(lines, faults...)
+	if keepsClient && !isCrowded {
+		lines = lines[:min(len(lines), room-1)]
+	}
 	clients := append(d.clientLines(width, room-len(lines)-len(endpoint)), endpoint...)
 	if len(clients) > 0 { // they keep their place at the bottom
 		lines = append(lines, make([]string, max(0, min(room, 6)-len(lines)-len(clients)))...)

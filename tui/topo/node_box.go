@@ -33,7 +33,7 @@ func boxColumns(n, width int) (starts []int, each int, ok bool) {
 // shardColour returns the colour of a node's shard.
 func (d drawer) shardColour(id string) lipgloss.Style {
 	if number, ok := d.shardByNode[id]; ok {
-		return d.theme.ShardStyles[number%len(d.theme.ShardStyles)]
+		return d.theme.ShardStyles[d.hueByShard[number]%len(d.theme.ShardStyles)]
 	}
 	return d.theme.Border
 }
@@ -87,7 +87,8 @@ func (d drawer) drawBox(c canvas, at image.Rectangle, n view.NodeView, lines []s
 	d.drawPlaces(c, at, n)
 }
 
-// drawBoxTitle writes a node's name and address into the top edge of its box. If there is little room, the address gives way to a cluster's wires.
+// drawBoxTitle writes a node's name and address into the top edge of its box. If there is little room, a cluster's wires
+// take the spaces around them.
 func (d drawer) drawBoxTitle(c canvas, at image.Rectangle, n view.NodeView) {
 	inset, addr := wireInset, " "+d.shortAddr(n)+" "
 	name := " " + d.theme.Bold.Render(widget.Truncate(n.ID, at.Dx()-2*inset-2)) + " "
@@ -100,6 +101,13 @@ func (d drawer) drawBoxTitle(c canvas, at image.Rectangle, n view.NodeView) {
 	}
 	if !d.IsCluster && widget.Width(name+addr)+2*inset > at.Dx() {
 		inset, addr = 1, addr[1:]
+	}
+	room, port := at.Dx()-2*inset, d.shortAddr(n)
+	isTight := widget.Width(name+addr) > room && widget.Width(n.ID+port) <= room
+	if isTight && d.IsCluster && d.Evidence == nil && strings.HasPrefix(port, ":") {
+		gap := strings.Repeat(" ", room-widget.Width(n.ID+port))
+		c.writeStyled(at.Min.X+inset, at.Min.Y, d.theme.Bold.Render(n.ID)+gap+d.styleAddr(n, port))
+		return
 	}
 	c.writeStyled(at.Min.X+inset, at.Min.Y, name)
 	forms := []string{" " + n.Addr + " ", addr}
@@ -357,6 +365,11 @@ func (d drawer) compactNode(n view.NodeView, width int) string {
 	addr, role := " "+d.styleAddr(n, d.shortAddr(n)), d.roleLabel(n)
 	if n.ID == n.Addr {
 		addr = ""
+	}
+	hidesPort := last == d.keyCountLabel(n) && width < minBoxWidth-1 && widget.Width(addr) <= rest
+	isIdleMaster := d.IsCluster && isActiveMaster(n) && !d.IsResharding(d.view)
+	if hidesPort && isIdleMaster && place == "" && addr != "" { // redis-cli needs the port
+		last = ""
 	}
 	follows := role
 	if master := cmp.Or(n.MasterID, n.MasterAddr); n.Role == view.Replica && master != "" {

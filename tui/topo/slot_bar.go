@@ -74,7 +74,7 @@ func (d drawer) slotCountLabel(slots []view.Slots) string {
 	return cmp.Or(few[n], fmt.Sprintf(i18n.DiagramSlotCountFmt.In(d.lang), n))
 }
 
-// drawSlotRange draws one owner's part of the bar.
+// drawSlotRange draws one owner's part of the bar. It begins with a line, since colours repeat in a large cluster.
 func (d drawer) drawSlotRange(owner string, slots []view.Slots, width int) string {
 	style, fill, name := d.shardColour(owner).Reverse(true), " ", cmp.Or(owner, i18n.DiagramSlotsUnowned.In(d.lang))
 	if d.theme.Plain {
@@ -94,7 +94,7 @@ func (d drawer) drawSlotRange(owner string, slots []view.Slots, width int) strin
 	label := firstFitting(width-2, full, " "+name+" ", name[strings.LastIndexByte(name, '-')+1:], "")
 	before := max(0, (width-widget.Width(label))/2-1)
 	after := max(0, width-1-before-widget.Width(label))
-	return style.Render(map[bool]string{true: "▏", false: fill}[d.theme.Plain] + strings.Repeat(fill, before) + label + strings.Repeat(fill, after))
+	return style.Render("▏" + strings.Repeat(fill, before) + label + strings.Repeat(fill, after))
 }
 
 // clusterWarningLines returns lines if slots are left open, or nodes refuse commands or disagree about the slots.

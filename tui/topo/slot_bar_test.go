@@ -2,10 +2,15 @@ package topo_test
 
 import (
 	"fmt"
+	"io"
 	"testing"
+
+	"github.com/charmbracelet/lipgloss"
 
 	"redislab/lab/netfault/rule"
 	"redislab/lab/view"
+	"redislab/tui/topo"
+	"redislab/tui/widget"
 )
 
 // clusterView returns a view with three masters and one replica each. owned has the slots of each master, on
@@ -57,5 +62,27 @@ func TestSlotMap(t *testing.T) {
 		"cluster": whole, "cluster moving": moving, "cluster with a gap": clusterView([]view.Slots{first}, nil, []view.Slots{third}),
 	} {
 		compareTopoGolden(t, name, v, [][2]int{{78, 12}, {78, 6}, {118, 16}, {40, 8}})
+	}
+}
+
+// Six nodes begin as six masters. Those that became replicas must not use up the colours.
+func TestANewMasterGetsItsOwnColour(t *testing.T) {
+	var stage topo.Stage
+	apart, grown := clusterView(), clusterView()
+	for i := range apart.Nodes {
+		apart.Nodes[i].MasterID, apart.Nodes[i].Role = "", view.Master
+	}
+	added := masterView()
+	added.ID = "node-7"
+	grown.Nodes = append(grown.Nodes, added)
+	stage.AddView(apart)
+	stage.AddView(grown)
+	theme := widget.NewTheme(lipgloss.NewRenderer(io.Discard), true, false)
+	colours := map[lipgloss.TerminalColor]string{}
+	for _, id := range []string{"node-1", "node-2", "node-3", "node-7"} {
+		colours[stage.ShardColour(theme, id).GetForeground()] = id
+	}
+	if len(colours) != 4 {
+		t.Errorf("colours = %v, want one for each of four masters", colours)
 	}
 }

@@ -11,8 +11,9 @@ import (
 type Stage struct {
 	traffic traffic
 	// shardByNode numbers the groups of nodes that hold the same data. A node keeps its number when its master dies or it becomes one, so the
-	// number decides its place and its colour.
+	// number decides its place.
 	shardByNode  map[string]int
+	hueByShard   map[int]int // the index of each shard's colour, which wraps around
 	reshard      reshardState
 	deepestShard int // the most nodes that a shard has had
 	deployment
@@ -54,6 +55,30 @@ func (s *Stage) updateShards(v view.View) {
 			s.shardByNode[n.ID] = s.freeShardNumber()
 		}
 	}
+	s.updateHues()
+}
+
+// updateHues gives each new shard the first colour that no other has. Shard numbers can't serve for that, since
+// replicas leave gaps in them.
+func (s *Stage) updateHues() {
+	shards := slices.Compact(slices.Sorted(maps.Values(s.shardByNode)))
+	hues, isUsed := map[int]int{}, map[int]bool{}
+	for _, shard := range shards {
+		if hue, ok := s.hueByShard[shard]; ok {
+			hues[shard], isUsed[hue] = hue, true
+		}
+	}
+	free := 0
+	for _, shard := range shards {
+		if _, ok := hues[shard]; ok {
+			continue
+		}
+		for isUsed[free] {
+			free++
+		}
+		hues[shard], isUsed[free] = free, true
+	}
+	s.hueByShard = hues
 }
 
 // hasLeftShard reports whether a master of a cluster no longer belongs to its shard: another one has the shard's slots, and it claims none of them.
