@@ -10,7 +10,8 @@ func (r rect) inner() (w, h int) { return max(0, r.w-4), max(0, r.h-2) }
 // layout has the size of everything on the page. The stage is on top. On a wide screen the step and the checks stand below it, and below
 // them the console or the events pane; a pane that is not shown has the size that it would get. Otherwise one pane fills the rest of the screen.
 //
-// The layout depends on the screen and the lesson's topology, and never on what happens in the lesson. Text that doesn't fit scrolls.
+// The layout depends on the screen and the lesson's topology, and never on what happens in a step. Only a long step of
+// a walkthrough takes rows from the console. Text that doesn't fit scrolls.
 type layout struct {
 	wide                          bool
 	topo                          rect
@@ -31,6 +32,7 @@ const (
 	minWideWidth, minWideHeight = 120, 40 // from this size on, several panes are visible
 	maxTextWidth                = 100     // of the step's pane: longer lines are hard to read
 	minPaneHeight               = 10      // of the console on a wide screen
+	minConsoleHeight            = 7       // the same, below a long step
 	minWideTextHeight           = 14      // of the step's pane on a wide screen
 )
 
@@ -57,6 +59,14 @@ func (m *Model) wideLayout(w, h int) layout {
 	top := m.stage.heightWithin(w, min(h*9/20, h-minWideTextHeight-min(small, minPaneHeight)))
 	low := rect{w, max(small, (h-top)*2/5)}
 	left, text := min(maxTextWidth, w*7/12), h-top-low.h
+	if m.common.Walk != nil { // it has a section's summary to show too, and long commands
+		left = max(left, page.MinWidth)
+	}
+	if m.common.Walk != nil && !m.panes.eventsViewVisible() {
+		textWidth, rows := rect{left, text}.inner()
+		borrowed := max(0, min(m.step.rowsToRead(textWidth)-rows, low.h-minConsoleHeight))
+		text, low.h = text+borrowed, low.h-borrowed
+	}
 	if m.panes.consoleBesideEvents() {
 		low.w = w / 2
 	}
@@ -64,4 +74,16 @@ func (m *Model) wideLayout(w, h int) layout {
 		wide: true, topo: rect{w, top}, step: rect{left, text}, checks: rect{w - left, text},
 		console: low, events: rect{max(low.w, w-low.w), low.h},
 	}
+}
+
+// rowsToRead returns how many rows show the step's text at once with its question, or with its commands.
+func (m *stepModel) rowsToRead(w int) int {
+	if m.run.session == nil {
+		return 0
+	}
+	task := len(m.appendCommands(nil, "", m.run.session.Commands(), w))
+	if m.current().Question != nil {
+		task = max(task, len(m.questionLines(w)))
+	}
+	return len(m.introLines(w)) + len(m.proseLines(w)) + 1 + task
 }

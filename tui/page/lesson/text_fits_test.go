@@ -7,7 +7,9 @@ import (
 	"testing"
 
 	"redislab/exercises"
+	"redislab/exercises/documents"
 	"redislab/exercises/kit"
+	"redislab/exercises/walkthrough"
 	"redislab/lab"
 	"redislab/tui/golden"
 	"redislab/tui/page"
@@ -141,4 +143,37 @@ func (m *Model) countNamedNodes(size rect) (n int) {
 		n += min(1, strings.Count(picture, node.ID))
 	}
 	return n
+}
+
+// On a wide screen, a hands-on step shows its text and its commands or question at once.
+func TestHandsOnStepsFitAWideScreen(t *testing.T) {
+	for _, lang := range kit.Langs() {
+		c := page.NewCommon(golden.PlainTheme(), lang)
+		c.Mode = kit.Do
+		c.SetSize(minWideWidth, minWideHeight)
+		for _, ex := range documents.Lessons() {
+			prose, err := ex.Page(lang)
+			if err != nil {
+				t.Fatal(err)
+			}
+			m := New(c, ex, 0, nil, nil)
+			for i, step := range ex.Steps {
+				for _, d := range walkthrough.Documents() {
+					if at, ok := d.PositionOf(ex.ID, i); ok {
+						c.Walk = &page.Walk{Document: d, Leg: d.Leg(at)}
+					}
+				}
+				m.run.session = textOnlySession{page: map[kit.Lang]kit.Page{lang: prose}, step: step}
+				m.step.index, m.step.reading, m.step.phase = i, i, phaseLearnersTurn
+				isPaged := m.hasUnreadText()
+				if step.Question != nil {
+					m.step.phase = phasePredicting
+					isPaged = isPaged || m.hasUnreadText()
+				}
+				if isPaged {
+					t.Errorf("%s, step %s, %s: the text is paged, want one page", ex.ID, step.Name, lang)
+				}
+			}
+		}
+	}
 }
