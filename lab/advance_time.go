@@ -27,8 +27,7 @@ func (l *Lab) advanceKeyTime(d time.Duration) error {
 	if d < 0 {
 		return fmt.Errorf("keys do not get younger: advancing by %s", d)
 	}
-	b.Advance(d)
-	l.keyTimeOffset.Add(int64(d + time.Millisecond)) // as the backend rounds it
+	l.keyTime.advance(b, d)
 	l.publishEvent("", EventAdvanced, say.Textf("all keys are older by %s", "所有键的时间前进了 %s", d), map[string]string{"by": d.String()})
 	return nil
 }

@@ -59,13 +59,13 @@ type Lab struct {
 	ctx              context.Context
 	life             *lifetime.Scope
 	beforeResets     resetHistory
-	keyTimeOffset    atomic.Int64 // how far the keys' time is ahead of the clock, see Advance
+	keyTime          keyClock
+	knownMasters     knownMasters
 
 	mu           sync.Mutex
 	topology     Topology
 	nodes        []*Node
-	savedMoments []*Moment        // see Remember
-	knownMasters []view.Incumbent // what wait-failover compares with; nil for the topology's masters
+	savedMoments []*Moment // see Remember
 	closed       bool
 }
 

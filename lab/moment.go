@@ -2,45 +2,29 @@ package lab
 
 import (
 	"context"
-	"net/netip"
 	"slices"
 	"time"
 
 	"redislab/lab/backend"
 	"redislab/lab/internal/addresses"
+	"redislab/lab/internal/answers"
+	"redislab/lab/internal/ledger"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/load"
 	"redislab/lab/internal/orchestrate"
+	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // Moment is the state of a lab at some time: the nodes with their data, the faults, the programs and what they had measured. With [From],
 // another lab begins there. Only what was under way begins again, such as the time for which a sentinel has had no answer.
 type Moment struct {
-	dir            string // of the lab that it is from; the configuration files name it
-	topology       Topology
-	password       string
-	nodes          savedNodes
-	extras         map[string]nodeExtras
-	addresses      addresses.Snapshot
-	faults         []Fault
-	dnsFaults      map[string]DNSFault
-	rollout        orchestrate.Rollout
-	endpoint       NodeSpec // its settings
-	loads          []load.State
-	ledger         *ledgerSnapshot
-	events         []Event
-	typedLines     []TypedLine
-	at             time.Time
-	elapsed        time.Duration // since the lab's start
-	earlierMoments []*Moment
+	purpose momentPurpose
+	state   savedState
+	history savedHistory // only for a rewind
 }
 
-type nodeExtras struct {
-	addr, firstAddr string
-	diskFault       DiskFault
-	savedMaxMemory  string
-}
-
-// momentPurpose says what a moment is saved for.
+// momentPurpose says what a moment is saved for. Each purpose keeps more than the one before it.
 type momentPurpose int
 
 const (
@@ -49,46 +33,61 @@ const (
 	forRewind                          // also the lab's history
 )
 
+// savedState is what the parts of a lab have saved. Its JSON is the format of checkpoints: see checkpointVersion.
+type savedState struct {
+	Dir      string    `json:"dir"` // of the saved lab; the configuration files name it
+	At       time.Time `json:"at"`  // on that lab's clock
+	Topology Topology  `json:"topology"`
+	Password string    `json:"password,omitempty"`
+
+	Nodes            savedNodes             `json:"nodes"`
+	Configs          map[string]string      `json:"configs,omitempty"` // see Node.SavedConfig
+	Addresses        addresses.Snapshot     `json:"addresses"`
+	DNS              map[string]DNSFault    `json:"dns,omitempty"`
+	Links            []Fault                `json:"links,omitempty"`
+	KeyTime          savedKeyTime           `json:"key_time,omitzero"`
+	Damage           map[string]damageState `json:"damage,omitempty"`
+	Answers          []answers.Rule         `json:"answers,omitempty"`
+	CommandsWithKeys *map[string]bool       `json:"commands_with_keys,omitempty"`
+	Rollout          orchestrate.Rollout    `json:"rollout,omitzero"`
+	Endpoint         []Directive            `json:"endpoint,omitempty"`
+	KnownMasters     []view.Incumbent       `json:"known_masters,omitempty"`
+	LastStamp        ledger.Stamp           `json:"last_stamp,omitempty"` // the data has the stamps up to this one
+}
+
+// savedHistory is what had happened in a lab up to a moment.
+type savedHistory struct {
+	events         []Event
+	typedLines     []TypedLine
+	elapsed        time.Duration // since the lab's start
+	earlierMoments []*Moment
+	ledger         *ledgerSnapshot
+	loads          []load.State
+}
+
 const (
 	maxMoments      = 8        // how many moments a lab remembers
 	maxMomentBytes  = 16 << 20 // the most that their files may take, in bytes
 	maxMomentEvents = 1_000    // how many events each of them keeps
 )
 
+// Topology returns the nodes that the lab had at the moment.
+func (m *Moment) Topology() Topology { return m.state.Topology.clone() }
+
 // Remember keeps the present state for [Lab.Moment]. It works only if the nodes run in this process and have little data.
 func (l *Lab) Remember() error {
-	if l.clientTLS != nil {
-		return backend.Lacks(l.backend, "moments")
-	}
-	l.mu.Lock()
-	nodes := slices.Clone(l.nodes)
-	m := &Moment{dir: l.dir, password: l.password, extras: map[string]nodeExtras{}, topology: l.topology.clone()}
-	l.mu.Unlock()
-	m.at, m.rollout, m.endpoint = l.Clock().Now(), l.orchestrator.Rollout(), l.endpoint.Settings()
-	m.ledger = l.Ledger().snapshot() // first: then the nodes have all that it knows, and maybe more
-	m.loads = l.observers.loadStates()
-	var err error
-	if m.nodes, err = saveNodes(l.ctx, nodes, forRewind); err != nil {
+	m, err := l.saveMoment(l.ctx, forRewind)
+	if err != nil {
 		return err
 	}
-	for i, n := range nodes {
-		m.topology.Nodes[i].Port = int(netip.MustParseAddrPort(n.lease.First()).Port())
-		n.mu.Lock()
-		m.extras[n.ID()] = nodeExtras{n.Addr(), n.lease.First(), n.activeDiskFault, n.savedMaxMemory}
-		n.mu.Unlock()
-	}
-	m.addresses = l.addresses.Snapshot()
-	m.faults, m.dnsFaults, m.events = l.Faults(), l.names.Snapshot(), l.Events()
-	m.events = slices.Clone(m.events[max(0, len(m.events)-maxMomentEvents):])
-	s := l.Scenario()
-	m.typedLines, m.elapsed = s.Lines, m.at.Sub(l.typedLines.labStartedAt)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if last := len(l.savedMoments) - 1; last >= 0 && len(l.savedMoments[last].typedLines) == len(m.typedLines) {
+	last := len(l.savedMoments) - 1
+	if last >= 0 && len(l.savedMoments[last].history.typedLines) == len(m.history.typedLines) {
 		l.savedMoments = l.savedMoments[:last:last] // nothing was done since
 	}
 	l.savedMoments = append(l.savedMoments, m)
-	limit := max(1, min(maxMoments, maxMomentBytes/max(1, m.nodes.size())))
+	limit := max(1, min(maxMoments, maxMomentBytes/max(1, m.state.Nodes.size())))
 	l.savedMoments = slices.Delete(l.savedMoments, 0, max(0, len(l.savedMoments)-limit))
 	return nil
 }
@@ -99,46 +98,53 @@ func (l *Lab) Moment(at time.Duration, lines int) *Moment {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i, m := range slices.Backward(l.savedMoments) {
-		if m.elapsed <= at && len(m.typedLines) == lines {
+		if m.history.elapsed <= at && len(m.history.typedLines) == lines {
 			found := *m
-			found.earlierMoments = slices.Clone(l.savedMoments[:i])
+			found.history.earlierMoments = slices.Clone(l.savedMoments[:i])
 			return &found
 		}
 	}
 	return nil
 }
 
-// restore starts the lab's nodes as they were at the moment from which the lab begins.
-func (m *Moment) restore(ctx context.Context, l *Lab) error {
-	l.names.Restore(m.dnsFaults)
-	if err := m.nodes.register(ctx, l, m.topology, m.dir); err != nil {
+// saveMoment saves the parts that the purpose needs. It starts over if a node is added, removed or moved meanwhile,
+// because the parts would disagree about that node.
+func (l *Lab) saveMoment(ctx context.Context, purpose momentPurpose) (*Moment, error) {
+	if l.clientTLS != nil {
+		return nil, backend.Lacks(l.backend, "moments")
+	}
+	const maxAttempts = 5
+	for range maxAttempts {
+		nodes := l.Nodes()
+		addrs := lists.Map(nodes, (*Node).Addr)
+		m := &Moment{purpose: purpose, state: savedState{Dir: l.dir, At: l.Clock().Now(), Password: l.password}}
+		if err := l.saveParts(ctx, m); err != nil {
+			return nil, err
+		}
+		if slices.Equal(nodes, l.Nodes()) && slices.Equal(addrs, lists.Map(nodes, (*Node).Addr)) {
+			return m, nil
+		}
+	}
+	return nil, say.Errorf("the nodes' addresses keep changing: try again", "节点的地址一直在变化：请重试")
+}
+
+// validate returns an error if no lab can begin at a state that was read from outside.
+func (s *savedState) validate() error {
+	if s.Dir == "" {
+		return say.Errorf("the lab's folder is not named", "没有记录实验环境的目录")
+	}
+	if err := s.Topology.Validate(); err != nil {
 		return err
 	}
-	addrsOf := func(id string) (string, string) { return m.extras[id].firstAddr, m.extras[id].addr }
-	if err := l.addresses.Restore(m.addresses, addrsOf); err != nil {
-		return err
+	for _, spec := range s.Topology.Nodes {
+		if !s.Nodes[spec.ID].isValid() || !s.Addresses.Nodes[spec.ID].IsValid() {
+			return say.Errorf("node %s has a bad state, address or file name", "%s 的状态、地址或文件名无效", spec.ID)
+		}
 	}
-	for _, f := range m.faults {
-		if err := l.backend.Faults().Apply(f); err != nil {
+	for _, f := range s.Links {
+		if err := f.Validate(); err != nil {
 			return err
 		}
 	}
-	if err := m.nodes.launch(ctx, l, m.dir, m.at); err != nil {
-		return err
-	}
-	for _, n := range l.Nodes() {
-		n.mu.Lock()
-		n.activeDiskFault, n.savedMaxMemory = m.extras[n.ID()].diskFault, m.extras[n.ID()].savedMaxMemory
-		n.mu.Unlock()
-	}
-	if err := l.startDeployment(ctx, m.rollout); err != nil {
-		return err
-	}
-	l.ledger.Store(m.ledger.restore())
-	now := l.Clock().Now()
-	l.typedLines.labStartedAt, l.typedLines.lines = now.Add(-m.elapsed), slices.Clone(m.typedLines)
-	l.savedMoments = slices.Clone(m.earlierMoments)
-	l.events.Restore(m.events, now.Sub(m.at))
-	l.resumeLoads(m.loads, now.Sub(m.at))
-	return nil
+	return NodeSpec{Directives: s.Endpoint}.ValidateDeployment()
 }

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"redislab/lab/backend"
+	"redislab/lab/internal/addresses"
 	"redislab/lab/say"
 )
 
@@ -29,19 +29,15 @@ type exportedNode struct {
 // Export makes the running nodes save their data, and returns all nodes with their ports and files, for [Import].
 // The nodes continue from there as after a restart. Faults, loads and events are left out.
 func (l *Lab) Export(ctx context.Context) ([]byte, error) {
-	if l.clientTLS != nil {
-		return nil, backend.Lacks(l.backend, "moments")
-	}
-	out := exportedLab{Version: exportVersion, Dir: l.dir, Topology: l.Topology(), Nodes: map[string]exportedNode{}}
-	nodes := l.Nodes()
-	saved, err := saveNodes(ctx, nodes, forExport)
+	m, err := l.saveMoment(ctx, forExport)
 	if err != nil {
 		return nil, err
 	}
-	for i, n := range nodes {
-		s := saved[n.ID()]
-		out.Topology.Nodes[i].Port = n.Port()
-		out.Nodes[n.ID()] = exportedNode{State: s.State, Addr: n.Addr(), ClusterID: s.ClusterID, Files: s.DiskFiles}
+	out := exportedLab{Version: exportVersion, Dir: l.dir, Topology: m.state.Topology, Nodes: map[string]exportedNode{}}
+	for i, spec := range out.Topology.Nodes {
+		n, addr := m.state.Nodes[spec.ID], m.state.Addresses.Nodes[spec.ID].Present
+		out.Topology.Nodes[i].Port = portOf(addr)
+		out.Nodes[spec.ID] = exportedNode{State: n.State, Addr: addr, ClusterID: n.ClusterID, Files: n.DiskFiles}
 	}
 	return json.Marshal(out)
 }
@@ -52,23 +48,18 @@ func Import(data []byte) (*Moment, error) {
 	if err := json.Unmarshal(data, &in); err != nil {
 		return nil, say.Errorf("this is not an exported lab: %w", "这不是导出的实验环境：%w", err)
 	}
-	if in.Version != exportVersion || in.Dir == "" {
+	if in.Version != exportVersion {
 		return nil, say.Errorf("an exported lab of version %d needs a newer redislab",
 			"版本为 %d 的实验环境需要更新的 redislab", in.Version)
 	}
-	if err := in.Topology.Validate(); err != nil {
-		return nil, err
+	s := savedState{Dir: in.Dir, At: time.Now(), Topology: in.Topology, Nodes: savedNodes{}}
+	s.Addresses.Nodes = map[string]addresses.SavedLease{}
+	for id, n := range in.Nodes {
+		s.Nodes[id] = savedNode{State: n.State, ClusterID: n.ClusterID, DiskFiles: n.Files}
+		s.Addresses.Nodes[id] = addresses.SavedLease{First: n.Addr, Present: n.Addr}
 	}
-	m := &Moment{dir: in.Dir, topology: in.Topology, nodes: savedNodes{}, extras: map[string]nodeExtras{}, at: time.Now()}
-	m.ledger = new(Ledger).snapshot()
-	for _, spec := range in.Topology.Nodes {
-		n := in.Nodes[spec.ID]
-		saved := savedNode{State: n.State, ClusterID: n.ClusterID, DiskFiles: n.Files}
-		if !saved.isValid() || n.Addr == "" {
-			return nil, say.Errorf("node %s of the exported lab is damaged", "导出的实验环境中，%s 已损坏", spec.ID)
-		}
-		m.extras[spec.ID] = nodeExtras{addr: n.Addr, firstAddr: n.Addr}
-		m.nodes[spec.ID] = saved
+	if err := s.validate(); err != nil {
+		return nil, say.Errorf("the exported lab is damaged: %w", "导出的实验环境已损坏：%w", err)
 	}
-	return m, nil
+	return &Moment{purpose: forExport, state: s}, nil
 }

@@ -124,6 +124,19 @@ func (l *Lab) Faults() []Fault {
 	return nil
 }
 
+// restoreFaults applies faults that Faults has returned, without events.
+func (l *Lab) restoreFaults(faults []Fault) error {
+	for _, f := range faults {
+		if need, ok := missingCapability(l.backend.Capabilities(), f); ok {
+			return backend.Lacks(l.backend, need)
+		}
+		if err := l.backend.Faults().Apply(f); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (l *Lab) applyFault(f Fault, classes []Class) error {
 	if len(classes) == 0 {
 		classes = []Class{f.Class}

@@ -27,11 +27,10 @@ type Node struct {
 	lease *addresses.Lease
 
 	process *lifecycle.Process
+	damage  damage
 
-	mu              sync.Mutex
-	client          *redis.Client
-	activeDiskFault DiskFault
-	savedMaxMemory  string // its own maxmemory while FillMemory has replaced it; "" otherwise
+	mu     sync.Mutex
+	client *redis.Client
 
 	savedConfig atomic.Pointer[string] // see SavedConfig
 	logLevel    expect.HighestLevel
@@ -67,8 +66,10 @@ func (n *Node) Host() string {
 }
 
 // Port returns the port part of Addr.
-func (n *Node) Port() int {
-	_, port, _ := net.SplitHostPort(n.Addr())
+func (n *Node) Port() int { return portOf(n.Addr()) }
+
+func portOf(addr string) int {
+	_, port, _ := net.SplitHostPort(addr)
 	p, _ := strconv.Atoi(port)
 	return p
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"redislab/lab/backend"
@@ -12,11 +13,30 @@ import (
 	"redislab/node/files"
 )
 
-func (n *Node) diskFault() DiskFault {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.activeDiskFault
+// damage holds the faults of a node's disk and memory.
+type damage struct {
+	mu    sync.Mutex
+	state damageState
 }
+
+type damageState struct {
+	Disk      DiskFault `json:"disk,omitzero"`
+	MaxMemory string    `json:"maxmemory,omitempty"` // the node's own, while FillMemory has replaced it
+}
+
+func (d *damage) get() damageState {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.state
+}
+
+func (d *damage) update(change func(*damageState)) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	change(&d.state)
+}
+
+func (n *Node) diskFault() DiskFault { return n.damage.get().Disk }
 
 // FillDisk makes the node's snapshots and the writes of its append-only file fail, until [Node.Repair]. After the first failure the node refuses
 // writes with MISCONF; with appendfsync always it ends. The log and the configuration can still be written.
@@ -41,9 +61,7 @@ func (n *Node) setDiskFault(kind string, text say.Text, change func(*DiskFault))
 	if err := n.requireDataNode(); err != nil {
 		return err
 	}
-	n.mu.Lock()
-	change(&n.activeDiskFault)
-	n.mu.Unlock()
+	n.damage.update(func(d *damageState) { change(&d.Disk) })
 	n.lab.publishEvent(n.ID(), EventDamaged, text, map[string]string{"kind": kind})
 	return nil
 }
@@ -67,11 +85,10 @@ func (n *Node) fillMemory(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.mu.Lock()
-	if was := replies[0].Strings(); n.savedMaxMemory == "" && len(was) == 2 {
-		n.savedMaxMemory = was[1]
+	was := replies[0].Strings()
+	if len(was) == 2 {
+		n.damage.update(func(d *damageState) { d.MaxMemory = cmp.Or(d.MaxMemory, was[1]) })
 	}
-	n.mu.Unlock()
 	n.lab.publishEvent(n.ID(), EventDamaged, say.Textf("the memory of %s is full", "%s 的内存已满", n.ID()), map[string]string{"kind": "fill-memory"})
 	return nil
 }
@@ -109,10 +126,8 @@ func (n *Node) Repair(ctx context.Context) error { return n.lab.failIfIgnored(n.
 
 func (n *Node) repair(ctx context.Context) error {
 	n.RepairDNS()
-	n.mu.Lock()
-	damaged, memory := n.activeDiskFault != DiskFault{} || n.savedMaxMemory != "", n.savedMaxMemory
-	n.activeDiskFault = DiskFault{}
-	n.mu.Unlock()
+	was := n.damage.get()
+	n.damage.update(func(d *damageState) { d.Disk = DiskFault{} })
 	var err error
 	switch n.State() {
 	case StatePaused:
@@ -120,10 +135,10 @@ func (n *Node) repair(ctx context.Context) error {
 	case StateKilled, StateStopped:
 		err = n.restartAfterFix(ctx)
 	}
-	if err == nil && memory != "" {
-		err = n.restoreMaxMemory(ctx, memory)
+	if err == nil && was.MaxMemory != "" {
+		err = n.restoreMaxMemory(ctx, was.MaxMemory)
 	}
-	if err == nil && damaged {
+	if err == nil && was != (damageState{}) {
 		n.lab.publishEvent(n.ID(), EventRepaired, say.Textf("disk and memory of %s are in order again", "%s 的磁盘和内存已恢复正常", n.ID()), nil)
 	}
 	return err
@@ -136,9 +151,7 @@ func (n *Node) restoreMaxMemory(ctx context.Context, was string) error {
 	}
 	_, err := n.probeWithRetry(ctx, commands...)
 	if err == nil {
-		n.mu.Lock()
-		n.savedMaxMemory = ""
-		n.mu.Unlock()
+		n.damage.update(func(d *damageState) { d.MaxMemory = "" })
 	}
 	return err
 }

@@ -1,8 +1,6 @@
 package lab
 
 import (
-	"cmp"
-
 	"redislab/lab/internal/addresses"
 	"redislab/lab/internal/adminconn"
 	"redislab/lab/internal/balancer"
@@ -23,7 +21,8 @@ func (l *Lab) makeParts() {
 	l.poller = poll.New(l.life, &l.events, l.addresses.NodeIDs)
 	l.orchestrator = orchestrate.New(func() []orchestrate.Node { return lists.Map(l.Nodes(), asOrchestrated) }, l.life, l.publishEvent)
 	l.names = hostnames.New(l, l.publishEvent, func(n *Node, asker string) bool { return l.orchestrator.HasRecord(partNode{n}, asker) })
-	l.endpoint = balancer.NewEndpoint(endpointHost{l}, l.life, l.publishEvent, cmp.Or(l.startMoment, &Moment{}).endpoint)
+	l.endpoint = balancer.NewEndpoint(endpointHost{l}, l.life, l.publishEvent)
+	l.keyTime.backend = l.backend
 }
 
 // partNode implements poll.Node and orchestrate.Node, whose methods are not for the lab's users.

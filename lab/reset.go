@@ -6,10 +6,8 @@ import (
 	"errors"
 	"slices"
 	"sync/atomic"
-	"time"
 
 	"redislab/lab/internal/load"
-	"redislab/lab/internal/orchestrate"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/say"
 )
@@ -26,34 +24,14 @@ func (l *Lab) Reset(ctx context.Context) error {
 	}
 	l.beforeResets.resetting.Lock()
 	defer l.beforeResets.resetting.Unlock()
-	l.orchestrator.Stop()
+	l.orchestrator.Stop() // no node may restart while the evidence is collected
 	earlier := l.evidenceToKeep(ctx)
-	l.forgetLoadsAndMasters()
-	l.beforeResets.evidence.Store(&earlier)
 	stoppedAt := l.Clock().Now()
 	defer func() { l.resumeLoads(earlier.loads, l.Clock().Now().Sub(stoppedAt)) }()
-	var errs []error
-	for _, n := range slices.Backward(l.Nodes()) { // sentinels first, so that no failover begins
-		errs = append(errs, n.erase())
-	}
-	if l.cannedAnswers.Clear(); len(l.Faults()) > 0 {
-		errs = append(errs, l.Heal())
-	}
-	l.names.Repair(l.Nodes()...)
-	l.syncNodeFiles()
-	if b, ok := l.backend.(Advancer); ok { // a fast clock and Advance have put the keys' time ahead of the clients'
-		offset := time.Since(l.Clock().Now())
-		b.Advance(offset - time.Duration(l.keyTimeOffset.Swap(int64(offset))) - time.Millisecond)
-	}
-	order, err := l.Topology().plan().StartOrder()
-	if err = errors.Join(append(errs, err, l.addresses.Reset(), l.writeNodesConfs())...); err != nil {
+	err := l.clearParts()
+	l.beforeResets.evidence.Store(&earlier)
+	if err != nil {
 		return err
-	}
-	if ports, ok := l.backend.Faults().(interface{ ReserveAgain(string) }); ok { // a node that is refused by a later one dials again only after a second
-		for _, n := range l.Nodes() {
-			ports.ReserveAgain(n.Addr())
-			ports.ReserveAgain(n.lease.Place().Bus)
-		}
 	}
 	defer func() {
 		l.starting.awaitsReady.Store(false)
@@ -61,10 +39,7 @@ func (l *Lab) Reset(ctx context.Context) error {
 			l.life.Go(func() { _ = detectFailures(l.ctx, l) })
 		}
 	}()
-	if err := l.launchAll(ctx, order); err != nil {
-		return err
-	}
-	if err := l.startDeployment(ctx, orchestrate.Rollout{}); err != nil {
+	if err := l.restartParts(ctx); err != nil {
 		return err
 	}
 	l.starting.awaitsReady.Store(true)
@@ -105,15 +80,38 @@ func (l *Lab) evidenceToKeep(ctx context.Context) (e resetEvidence) {
 	return e
 }
 
-func (l *Lab) forgetLoadsAndMasters() {
+// forgetLoads ends the loads, and begins a new ledger.
+func (l *Lab) forgetLoads() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.observers.endLoads()
-	l.knownMasters = nil
 	ledger := new(Ledger)
 	ledger.history = *l.Ledger().history.Branch() // a search goes on watching
 	ledger.history.AckedInLedger()                // the earlier ledger's writes are void
 	l.ledger.Store(ledger)
+}
+
+func (l *Lab) eraseNodes() (err error) {
+	for _, n := range slices.Backward(l.Nodes()) { // sentinels first, so that no failover begins
+		err = errors.Join(err, n.erase())
+	}
+	l.syncNodeFiles()
+	return err
+}
+
+func (l *Lab) launchErasedNodes(ctx context.Context) error {
+	order, err := l.Topology().plan().StartOrder()
+	if err := errors.Join(err, l.writeNodesConfs()); err != nil {
+		return err
+	}
+	// A node that is refused by a later one dials again only after a second.
+	if ports, ok := l.backend.Faults().(interface{ ReserveAgain(string) }); ok {
+		for _, n := range l.Nodes() {
+			ports.ReserveAgain(n.Addr())
+			ports.ReserveAgain(n.lease.Place().Bus)
+		}
+	}
+	return l.launchAll(ctx, order)
 }
 
 // erase kills the node and deletes all its files but the log, so that its next start is like its first.
@@ -122,10 +120,8 @@ func (n *Node) erase() error {
 		return err
 	}
 	n.process.Reset()
-	n.mu.Lock()
-	n.activeDiskFault, n.savedMaxMemory, n.lastSelfMember = DiskFault{}, "", Member{}
+	n.setSelfMember(Member{})
 	n.isSpare.Store(false)
-	n.mu.Unlock()
 	if n.spec.Cluster {
 		n.setClusterID(n.lab.clusterOrSentinelID(n.spec.ID))
 	}

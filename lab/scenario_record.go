@@ -140,8 +140,17 @@ func (t *typedLineLog) checkCommandsStruck() error {
 
 // RestartTimeline makes the present the moment from which scenarios count their times, for a program that begins long after the lab.
 // Call it before a scenario plays.
-func (l *Lab) RestartTimeline() {
-	l.typedLines.mu.Lock()
-	defer l.typedLines.mu.Unlock()
-	l.typedLines.labStartedAt, l.typedLines.lines = l.Clock().Now(), nil
+func (l *Lab) RestartTimeline() { l.typedLines.restore(nil, l.Clock().Now()) }
+
+// snapshot returns the lines, and the time from the lab's start until now.
+func (t *typedLineLog) snapshot(now time.Time) ([]TypedLine, time.Duration) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return slices.Clone(t.lines), now.Sub(t.labStartedAt)
+}
+
+func (t *typedLineLog) restore(lines []TypedLine, labStartedAt time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.lines, t.labStartedAt = slices.Clone(lines), labStartedAt
 }

@@ -79,7 +79,7 @@ func Start(ctx context.Context, t Topology, b Backend, opts ...Option) (*Lab, er
 	}
 	l.makeParts()
 	if l.startMoment != nil {
-		t, l.password = l.startMoment.topology, l.startMoment.password // which is in the topology already
+		t, l.password = l.startMoment.state.Topology, l.startMoment.state.Password // which is in the topology already
 		l.topology = Topology{Name: t.Name, Text: t.Text}
 	} else if l.password != "" {
 		t = Topology(t.plan().WithPassword(l.password))
@@ -117,7 +117,7 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 		return err
 	}
 	if l.startMoment != nil {
-		return l.startMoment.restore(ctx, l)
+		return l.restoreParts(ctx, l.startMoment)
 	}
 	if !l.isTempDir {
 		configFile := func(s NodeSpec) string { return (&Node{lab: l, spec: s, dir: filepath.Join(l.dir, s.ID)}).ConfigFile() }
@@ -152,16 +152,11 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	}
 	l.starting.awaitsReady.Store(l.starting.untilReady)
 	if err == nil {
-		err = l.startDeployment(ctx, orchestrate.Rollout{})
+		l.orchestrator.Start(orchestrate.Rollout{})
+		err = l.endpoint.Start(ctx)
 	}
 	l.typedLines.labStartedAt = l.Clock().Now()
 	return err
-}
-
-// startDeployment starts what stands around the nodes, once they all run.
-func (l *Lab) startDeployment(ctx context.Context, rollout orchestrate.Rollout) error {
-	l.orchestrator.Start(rollout)
-	return l.endpoint.Start(ctx)
 }
 
 func (l *Lab) makeDir() error {

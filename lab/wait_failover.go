@@ -2,6 +2,7 @@ package lab
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"redislab/lab/say"
@@ -29,11 +30,27 @@ func (l *Lab) WaitFailover(ctx context.Context, name, before string) (*Node, err
 	return l.Node(id), err
 }
 
+// knownMasters is what wait-failover compares with.
+type knownMasters struct {
+	mu      sync.Mutex
+	masters []view.Incumbent // nil for the topology's masters; replaced, but never changed
+}
+
+func (k *knownMasters) get() []view.Incumbent {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.masters
+}
+
+func (k *knownMasters) set(masters []view.Incumbent) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.masters = masters
+}
+
 // waitAnyFailover waits until a master has been replaced since noteMastersUnless, and returns the ID of the new master.
 func (l *Lab) waitAnyFailover(ctx context.Context, timeout time.Duration) (id string, err error) {
-	l.mu.Lock()
-	before := l.knownMasters
-	l.mu.Unlock()
+	before := l.knownMasters.get()
 	if before == nil {
 		before = l.Topology().plan().Incumbents()
 	}
@@ -53,10 +70,7 @@ func (l *Lab) waitAnyFailover(ctx context.Context, timeout time.Duration) (id st
 // noteMastersUnless records the present masters for the next wait-failover if err is nil. It returns err.
 func (l *Lab) noteMastersUnless(err error) error {
 	if err == nil {
-		masters := view.Incumbents(l.lastView())
-		l.mu.Lock()
-		l.knownMasters = masters
-		l.mu.Unlock()
+		l.knownMasters.set(view.Incumbents(l.lastView()))
 	}
 	return err
 }

@@ -51,7 +51,10 @@ type Book struct {
 }
 
 // formerAddr is an address that a node has given up.
-type formerAddr struct{ nodeID, addr string }
+type formerAddr struct {
+	NodeID string `json:"node"`
+	Addr   string `json:"addr"`
+}
 
 // New returns an empty book. leases returns those of the nodes that are in the lab now.
 func New(b backend.Backend, leases func() []*Lease, publish eventlog.PublishFunc) *Book {
@@ -93,7 +96,11 @@ func (b *Book) reserve(s backend.NodeSpec, addr string) (backend.Place, error) {
 	if err := b.CheckMovable(); err != nil {
 		return backend.Place{}, err
 	}
-	changer, at := b.backend.(backend.IPChanger), netip.MustParseAddrPort(addr)
+	at, err := netip.ParseAddrPort(addr)
+	if err != nil {
+		return backend.Place{}, err
+	}
+	changer := b.backend.(backend.IPChanger)
 	if s.HasOwnIP() {
 		return changer.PlaceAt(s, at.Addr().String(), 0)
 	}
@@ -136,7 +143,7 @@ func (b *Book) Move(l *Lease, addr string, reconfigure func() error) error {
 	l.place.Store(&place)
 	l.wasUsed.Store(false)
 	b.mu.Lock()
-	b.givenUp = append(slices.DeleteFunc(b.givenUp, func(f formerAddr) bool { return collide(f.addr, place.Addr) }), formerAddr{id, old.Addr})
+	b.givenUp = append(slices.DeleteFunc(b.givenUp, func(f formerAddr) bool { return collide(f.Addr, place.Addr) }), formerAddr{id, old.Addr})
 	b.mu.Unlock()
 	if err := reconfigure(); err != nil {
 		return err
@@ -173,8 +180,8 @@ func (b *Book) former() []formerAddr {
 // GivenUpBy returns the addresses that a node has given up and no node has had since, oldest first.
 func (b *Book) GivenUpBy(id string) (addrs []string) {
 	for _, f := range b.former() {
-		if f.nodeID == id {
-			addrs = append(addrs, f.addr)
+		if f.NodeID == id {
+			addrs = append(addrs, f.Addr)
 		}
 	}
 	return addrs
@@ -184,7 +191,7 @@ func (b *Book) GivenUpBy(id string) (addrs []string) {
 func (b *Book) NodeIDs() map[string]string {
 	ids := map[string]string{}
 	for _, f := range b.former() {
-		ids[f.addr] = f.nodeID
+		ids[f.Addr] = f.NodeID
 	}
 	for _, l := range b.leases() {
 		id, addr := l.spec.ID, l.Place().Addr
@@ -195,21 +202,40 @@ func (b *Book) NodeIDs() map[string]string {
 
 // Snapshot is the state of a Book.
 type Snapshot struct {
-	usedIPs int64
-	givenUp []formerAddr
+	Nodes   map[string]SavedLease `json:"nodes"` // by ID
+	UsedIPs uint32                `json:"used_ips,omitempty"`
+	GivenUp []formerAddr          `json:"given_up,omitempty"`
+}
+
+// SavedLease is the state of a Lease.
+type SavedLease struct {
+	First   string `json:"first"`
+	Present string `json:"present"`
+}
+
+// IsValid reports whether both addresses have a host and a port.
+func (s SavedLease) IsValid() bool {
+	_, _, firstErr := net.SplitHostPort(s.First)
+	_, _, presentErr := net.SplitHostPort(s.Present)
+	return firstErr == nil && presentErr == nil
 }
 
 // Snapshot returns the present state, for Restore.
-func (b *Book) Snapshot() Snapshot { return Snapshot{b.usedIPs.Load(), b.former()} }
-
-// Restore continues from another lab's book. addrsOf returns a node's first and present address there. No node may run yet.
-func (b *Book) Restore(s Snapshot, addrsOf func(id string) (first, present string)) error {
-	b.usedIPs.Store(s.usedIPs)
-	present := map[*Lease]string{}
+func (b *Book) Snapshot() Snapshot {
+	s := Snapshot{Nodes: map[string]SavedLease{}, UsedIPs: uint32(b.usedIPs.Load()), GivenUp: b.former()}
 	for _, l := range b.leases() {
-		l.first, present[l] = addrsOf(l.spec.ID)
+		s.Nodes[l.spec.ID] = SavedLease{First: l.first, Present: l.Place().Addr}
 	}
-	return b.putAll(func(l *Lease) string { return present[l] }, s.givenUp)
+	return s
+}
+
+// Restore continues from another lab's book. No node may run yet.
+func (b *Book) Restore(s Snapshot) error {
+	b.usedIPs.Store(int64(s.UsedIPs))
+	for _, l := range b.leases() {
+		l.first = s.Nodes[l.spec.ID].First
+	}
+	return b.putAll(func(l *Lease) string { return s.Nodes[l.spec.ID].Present }, s.GivenUp)
 }
 
 // Reset gives all nodes the addresses with which they began, and releases all other addresses. The nodes must have ended, and need new
@@ -228,6 +254,9 @@ func (b *Book) putAll(addrOf func(*Lease) string, givenUp []formerAddr) error {
 	var moved []*Lease
 	for _, l := range b.leases() {
 		if l.wasUsed.Store(false); l.Place().Addr != addrOf(l) {
+			if err := b.CheckMovable(); err != nil {
+				return errNoAddress(l.spec, err)
+			}
 			b.backend.(backend.IPChanger).Vacate(l.Place()) // first all, since one may need the address of another
 			moved = append(moved, l)
 		}

@@ -70,12 +70,11 @@ func TestMoveResetAndRestore(t *testing.T) {
 	testkit.Equal(t, "after the moves", state(), moved)
 
 	snapshot := book.Snapshot()
-	present := map[string]string{"a": a.Place().Addr, "b": b.Place().Addr}
 	n.vacated = nil
 	testkit.Must(t, book.Reset())
 	testkit.Equal(t, "after Reset", state(), "127.1.0.1:6379, [], []")
 	testkit.Match(t, "vacated", n.vacated, "[127.1.0.2:6379]")
-	testkit.Must(t, book.Restore(snapshot, func(id string) (string, string) { return "", present[id] }))
+	testkit.Must(t, book.Restore(snapshot))
 	testkit.Equal(t, "after Restore", state(), moved)
 
 	n.isFixed = true

@@ -12,16 +12,31 @@ import (
 // Table holds the answers in force, oldest first.
 type Table struct {
 	mu    sync.Mutex
-	rules []nodeAnswer
+	rules []Rule
 	given int
 
 	clearedUnused []string // answers that ended before they were ever given
 }
 
-type nodeAnswer struct {
-	node string // or netfault.AnyNode
-	backend.Answer
-	wasUsed bool // at least once
+// Rule is an answer in force.
+type Rule struct {
+	Node           string `json:"node"` // or netfault.AnyNode
+	backend.Answer `json:"answer"`
+	WasUsed        bool `json:"was_used,omitempty"` // at least once
+}
+
+// Snapshot returns the answers in force, each with the Times that it has left.
+func (s *Table) Snapshot() []Rule {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.rules)
+}
+
+// Restore replaces the answers in force with those of a Snapshot.
+func (s *Table) Restore(rules []Rule) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.rules = slices.Clone(rules)
 }
 
 // Unused lists the answers that were never given, including those that Clear has ended.
@@ -34,8 +49,8 @@ func (s *Table) Unused() []string {
 func (s *Table) unused() []string {
 	list := slices.Clone(s.clearedUnused)
 	for _, r := range s.rules {
-		if !r.wasUsed {
-			list = append(list, r.node+" answers "+r.String())
+		if !r.WasUsed {
+			list = append(list, r.Node+" answers "+r.String())
 		}
 	}
 	return list
@@ -51,16 +66,16 @@ func (s *Table) Given() int {
 func (s *Table) Add(node string, a backend.Answer) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.rules = append(s.rules, nodeAnswer{node: node, Answer: a})
+	s.rules = append(s.rules, Rule{Node: node, Answer: a})
 }
 
 // SetError replaces the error with which a node answers every command; "" removes it.
 func (s *Table) SetError(node, text string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.rules = slices.DeleteFunc(s.rules, func(r nodeAnswer) bool { return r.node == node && r.To == "" && r.Key == "" })
+	s.rules = slices.DeleteFunc(s.rules, func(r Rule) bool { return r.Node == node && r.To == "" && r.Key == "" })
 	if text != "" {
-		s.rules = append(s.rules, nodeAnswer{node: node, Answer: backend.Answer{Error: text}})
+		s.rules = append(s.rules, Rule{Node: node, Answer: backend.Answer{Error: text}})
 	}
 }
 
@@ -76,11 +91,11 @@ func (s *Table) TakeMatching(node, command string, hasKey func(pattern string) b
 	defer s.mu.Unlock()
 	for i := range s.rules {
 		r := &s.rules[i]
-		if r.node != netfault.AnyNode && r.node != node || r.To != "" && r.To != command || r.Key != "" && !hasKey(r.Key) {
+		if r.Node != netfault.AnyNode && r.Node != node || r.To != "" && r.To != command || r.Key != "" && !hasKey(r.Key) {
 			continue
 		}
 		found := r.Answer
-		r.wasUsed = true
+		r.WasUsed = true
 		s.given++
 		switch r.Times {
 		case 0: // until Heal

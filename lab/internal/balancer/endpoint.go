@@ -38,20 +38,22 @@ type Endpoint struct {
 	nodeAddrs map[string]string // by ID: where the last health check has found the node
 }
 
-// NewEndpoint returns an endpoint that is not open yet. settings are those of an earlier endpoint, or zero for those of its first node.
-func NewEndpoint(h Host, life *lifetime.Scope, publish eventlog.PublishFunc, settings backend.NodeSpec) *Endpoint {
-	return &Endpoint{host: h, life: life, publish: publish, settings: settings}
+// NewEndpoint returns an endpoint that is not open yet.
+func NewEndpoint(h Host, life *lifetime.Scope, publish eventlog.PublishFunc) *Endpoint {
+	return &Endpoint{host: h, life: life, publish: publish}
 }
 
 // Start opens the endpoint if it has nodes. If it is open already, it keeps its address and forgets everything else.
-func (e *Endpoint) Start(ctx context.Context) error {
+// settings are those of an earlier endpoint. Without any, it takes those of its first node.
+func (e *Endpoint) Start(ctx context.Context, settings ...backend.Directive) error {
 	nodes := e.host.Nodes()
 	if len(nodes) == 0 {
 		return nil
 	}
 	e.mu.Lock()
-	if e.addr != "" || e.settings.Directives == nil {
-		e.settings = nodes[0]
+	e.settings = nodes[0]
+	if len(settings) > 0 {
+		e.settings.Directives = settings
 	}
 	e.router, e.nodeAddrs = Router{}, map[string]string{}
 	e.mu.Unlock()

@@ -62,7 +62,7 @@ func TestEndpointClosesConnectionsToAFormerTarget(t *testing.T) {
 		defer close(h.clients)
 		var published atomic.Value
 		publish := func(_, _ string, text say.Text, _ map[string]string) { published.Store(text) }
-		e := balancer.NewEndpoint(h, lifetime.New(t.Context(), h), publish, backend.NodeSpec{})
+		e := balancer.NewEndpoint(h, lifetime.New(t.Context(), h), publish)
 		testkit.Equal(t, "Set before Start", e.Set(nil), balancer.ErrNoEndpoint)
 		testkit.Must(t, e.Start(t.Context()))
 		testkit.Match(t, "View", *e.View(), "{front any-master delay=2s connections=close init-state=up [a b]}")

@@ -49,3 +49,13 @@ func cloneHistories(byKey map[string]*keyHistory) map[string]*keyHistory {
 	}
 	return c
 }
+
+// LastStamp returns the stamp of the latest write.
+func (a *Account) LastStamp() Stamp {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.lastStamp
+}
+
+// EmptyAfter returns the snapshot of an account that knows no writes, and uses only stamps above last.
+func EmptyAfter(last Stamp) Snapshot { return Snapshot{lastStamp: last} }

@@ -3,6 +3,7 @@ package orchestrate
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"slices"
 	"strconv"
 	"strings"
@@ -85,6 +86,27 @@ type Rollout struct {
 	wait      say.Text // what it waits for, if that is a readiness probe
 }
 
+// savedRollout is the JSON of a Rollout. The next probe finds out again what the update waits for.
+type savedRollout struct {
+	Nodes     []string `json:"nodes"`
+	Pending   []string `json:"pending,omitempty"`
+	Current   []string `json:"current,omitempty"`
+	Readiness string   `json:"readiness,omitempty"`
+}
+
+// MarshalJSON implements json.Marshaler.
+func (r Rollout) MarshalJSON() ([]byte, error) {
+	return json.Marshal(savedRollout{r.nodes, r.pending, r.current, r.readiness})
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (r *Rollout) UnmarshalJSON(data []byte) error {
+	var s savedRollout
+	err := json.Unmarshal(data, &s)
+	*r = Rollout{nodes: s.Nodes, pending: s.Pending, current: s.Current, readiness: s.Readiness}
+	return err
+}
+
 // IsUnderWay reports whether there is a rolling update.
 func (r Rollout) IsUnderWay() bool { return len(r.nodes) > 0 }
 
@@ -136,13 +158,13 @@ func (o *Orchestrator) Rollout() Rollout {
 func (o *Orchestrator) runRollout(ctx context.Context) {
 	for pause := lifetime.TimerOffset; o.life.Clock().Sleep(ctx, pause) == nil; pause = ProbePeriod {
 		r := o.Rollout()
-		if r.current == nil {
+		if len(r.current) == 0 {
 			var done bool
 			if r, done = o.advanceRollout(ctx, r, o.probeInTurn(ctx, r)); done {
 				return
 			}
 		}
-		if r.current != nil {
+		if len(r.current) > 0 {
 			o.replacePod(ctx, r.current[0])
 		}
 		o.mu.Lock()

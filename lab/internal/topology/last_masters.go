@@ -2,6 +2,7 @@ package topology
 
 import (
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -88,4 +89,21 @@ func (t Plan) replaceMaster(old, master string) {
 			}
 		}
 	}
+}
+
+// WithoutRemovedMasters returns the plan without its references to nodes that it no longer has.
+func (t Plan) WithoutRemovedMasters() Plan {
+	exists := map[string]bool{}
+	for _, s := range t.Nodes {
+		exists[s.ID] = true
+	}
+	watchesRemoved := func(w backend.Watch) bool { return !exists[w.Master] }
+	t.Nodes = slices.Clone(t.Nodes)
+	for i, s := range t.Nodes {
+		if !exists[s.Follows] {
+			t.Nodes[i].Follows = ""
+		}
+		t.Nodes[i].Watches = slices.DeleteFunc(slices.Clone(s.Watches), watchesRemoved)
+	}
+	return t
 }

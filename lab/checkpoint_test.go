@@ -1,0 +1,163 @@
+package lab_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"strings"
+	"testing"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/lab/internal/testkit"
+)
+
+func TestTTLsRunAfterCheckpointButNotAfterRemember(t *testing.T) {
+	var rewind, checkpoint *lab.Moment
+	inproc.Bubble(t, func(t *testing.T) {
+		time.Sleep(time.Hour)
+		l := lab.Run(t, lab.Single(), inproc.Sim())
+		doAll(t, l, "advance 24h", "redis-cli -p node-1 set foo 1 ex 600")
+		rewind, checkpoint = rememberedMoment(t, l), checkpointMoment(t, l)
+	})
+	for _, c := range []struct {
+		name        string
+		moment      *lab.Moment
+		later, want time.Duration
+	}{
+		{"rewind", rewind, time.Hour, 10 * time.Minute},
+		{"checkpoint", checkpoint, 4 * time.Minute, 6 * time.Minute},
+		{"expired", checkpoint, time.Hour, 0},
+		{"wall clock set back", checkpoint, -time.Hour, 10 * time.Minute},
+	} {
+		inproc.Bubble(t, func(t *testing.T) { // every bubble begins at the same time
+			time.Sleep(time.Hour + c.later)
+			l := lab.Run(t, lab.Topology{}, inproc.Sim(), lab.From(c.moment))
+			l = continueAt(t, l, checkpointMoment(t, l))
+			ttl := l.MustNode("node-1").Client().TTL(t.Context(), "foo").Val()
+			testkit.Equal(t, c.name, ttl.Round(time.Minute), c.want)
+		})
+	}
+}
+
+func TestCheckpointKeepsTheKeyTimeOfAPausedClock(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		l, err := lab.Start(t.Context(), lab.Single(), inproc.New(inproc.Apart(64<<20)))
+		testkit.Must(t, err)
+		defer l.Close()
+		doAll(t, l, "redis-cli -p node-1 set foo 1 ex 600")
+		clock, _ := l.ControlClock()
+		clock.Pause()
+		time.Sleep(time.Minute)
+		l = continueAt(t, l, checkpointMoment(t, l))
+		ttl := l.MustNode("node-1").Client().TTL(t.Context(), "foo").Val()
+		testkit.Equal(t, "TTL", ttl.Round(time.Minute), 10*time.Minute)
+	})
+}
+
+func TestCheckpointHasNoHistory(t *testing.T) {
+	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		for range 3 { // each lab finds the stamps of the earlier ones in its data
+			doAll(t, l, "load reads 10", "load writes 10", "wait 1s")
+			events := len(l.Events())
+			checkpointMoment(t, l)
+			testkit.Equal(t, "events", len(l.Events()), events)
+			testkit.Equal(t, "remembered moment", l.Moment(time.Hour, 2), nil)
+
+			l = continueAt(t, l, rememberedMoment(t, l))
+			doAll(t, l, "wait 3s")
+			r := l.Ledger().Report()
+			if r.Acknowledged == 0 || r.Lost+r.Duplicated+r.Stale > 0 {
+				t.Errorf("ledger = %+v, want only good writes", r)
+			}
+
+			l = continueAt(t, l, checkpointMoment(t, l))
+			history := []int{len(l.Events()), len(l.Scenario().Lines), len(l.Loads()), l.Ledger().Report().Acknowledged}
+			testkit.Equal(t, "events, lines, loads and writes", history, []int{0, 0, 0, 0})
+		}
+	}, lab.WithPassword("secret"))
+}
+
+func TestCheckpointKeepsWhatRepairRestores(t *testing.T) {
+	inproc.Simulate(t, topologyOf(t, "single maxmemory=9000000"), func(t *testing.T, l *lab.Lab) {
+		doAll(t, l, "fill-memory node-1")
+		l = continueAt(t, l, checkpointMoment(t, l))
+		doAll(t, l, "repair node-1")
+		got := l.MustNode("node-1").Client().ConfigGet(t.Context(), "maxmemory").Val()
+		testkit.Equal(t, "maxmemory", got["maxmemory"], "9000000")
+	})
+}
+
+func TestCheckpointKeepsTheKnownMasters(t *testing.T) {
+	inproc.Simulate(t, topologyOf(t, "sentinel down-after-milliseconds=500"), func(t *testing.T, l *lab.Lab) {
+		doAll(t, l, "kill master", "wait-failover", "settle")
+		l = continueAt(t, l, checkpointMoment(t, l))
+		testkit.Match(t, "wait-failover", l.Do(t.Context(), "wait-failover 2s"), "no failover…")
+	})
+}
+
+func TestCheckpointAfterAMasterWasRemoved(t *testing.T) {
+	inproc.Simulate(t, lab.Sentinel(1, 1), func(t *testing.T, l *lab.Lab) {
+		testkit.Must(t, l.RemoveNode(t.Context(), "node-1"))
+		want := len(l.Nodes())
+		testkit.Equal(t, "nodes", len(continueAt(t, l, checkpointMoment(t, l)).Nodes()), want)
+		if _, err := l.Checkpoint(t.Context()); !errors.Is(err, lab.ErrClosed) {
+			t.Errorf("checkpoint of a closed lab: %v, want ErrClosed", err)
+		}
+	})
+}
+
+func TestReadCheckpointReadsExportsAndIndentedJSON(t *testing.T) {
+	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		doAll(t, l, "redis-cli -p node-1 set foo 1", "isolate node-1")
+		checkpoint, err := l.Checkpoint(t.Context())
+		testkit.Must(t, err)
+		var indented bytes.Buffer
+		testkit.Must(t, json.Indent(&indented, checkpoint, "", " "))
+		export, err := l.Export(t.Context())
+		testkit.Must(t, err)
+		for wantFaults, data := range [][]byte{export, indented.Bytes()} {
+			m, err := lab.ReadCheckpoint(data)
+			testkit.Must(t, err)
+			l = continueAt(t, l, m)
+			testkit.Equal(t, "foo", l.MustNode("node-1").Client().Get(t.Context(), "foo").Val(), "1")
+			testkit.Equal(t, "faults", len(l.Faults()), wantFaults)
+		}
+	})
+}
+
+func TestReadCheckpointRefusesBadData(t *testing.T) {
+	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		doAll(t, l, "isolate node-1")
+		data, err := l.Checkpoint(t.Context())
+		testkit.Must(t, err)
+		var file struct{ State json.RawMessage }
+		testkit.Must(t, json.Unmarshal(data, &file))
+		edited := func(from, to string) string { // with a matching checksum
+			state := bytes.ReplaceAll(file.State, []byte(from), []byte(to))
+			return fmt.Sprintf(`{"checkpoint":1,"crc32":%d,"state":%s}`, crc32.ChecksumIEEE(state), state)
+		}
+		for i, c := range []struct{ data, want string }{
+			{"", "damaged"},
+			{"null", "no version"},
+			{`{"checkpoint":1}`, "damaged"},
+			{`{"checkpoint":2,"state":[]}`, "newer redislab"},
+			{`{"version":1}`, "damaged"},
+			{`{"version":2}`, "newer redislab"},
+			{string(data[:len(data)/2]), "damaged"},
+			{strings.Replace(string(data), `"up"`, `"killed"`, 1), "checksum"},
+			{edited(`"redis.conf"`, `"../redis.conf"`), "damaged: node node-1"},
+			{edited(`"node-1"`, `"../node-1"`), "damaged: node ID"},
+			{edited(`"up"`, `"asleep"`), "damaged: node node-1"},
+			{edited(l.MustNode("node-1").Addr(), "nowhere"), "damaged: node node-1"},
+			{edited(`"addresses":{`, `"addresses":{"used_ips":-1,`), "damaged"},
+			{edited(`"cut"`, `"fray"`), "damaged"},
+		} {
+			_, err := lab.ReadCheckpoint([]byte(c.data))
+			testkit.Match(t, fmt.Sprint("case ", i), err, "…"+c.want+"…")
+		}
+	})
+}
