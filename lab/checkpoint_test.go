@@ -92,7 +92,8 @@ func TestCheckpointKeepsWhatRepairRestores(t *testing.T) {
 }
 
 func TestCheckpointKeepsTheKnownMasters(t *testing.T) {
-	inproc.Simulate(t, topologyOf(t, "sentinel down-after-milliseconds=500"), func(t *testing.T, l *lab.Lab) {
+	topology := topologyOf(t, "sentinel:1,1 down-after-milliseconds=2000")
+	inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
 		doAll(t, l, "kill master", "wait-failover", "settle")
 		l = continueAt(t, l, checkpointMoment(t, l))
 		testkit.Match(t, "wait-failover", l.Do(t.Context(), "wait-failover 2s"), "no failover…")

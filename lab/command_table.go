@@ -13,6 +13,7 @@ import (
 
 // CommandSpec is an entry in the table of faults and other commands. The parser, scenarios, the help, the faults menu, the search, saved
 // tests and the manual all read that table, so a new fault needs only an entry.
+// If the fault keeps state outside the nodes, it also needs a part in moment_parts.go.
 type CommandSpec struct {
 	Name, Args string
 	Help       say.Text

@@ -52,6 +52,17 @@
 // [Lab.CreateCluster]. [Topology.Planned] picks masters and replicas by host, as redis-cli --cluster create does. [Lab.MoveSlots] reshards,
 // [Lab.RecordBus] records the cluster bus, and [Lab.View] shows who owns which slots and what each node believes.
 //
+// # Going back
+//
+// [Lab.Reset] returns a lab to its start. With [From], a new lab begins at a [Moment] of a closed one. Its nodes start
+// again, so their connections and statistics are gone. There are three ways to get a moment:
+//
+//   - [Lab.Remember] and [Lab.Moment] keep the nodes, the faults and the history in memory. TTLs stand still meanwhile.
+//   - [Lab.Checkpoint] and [ReadCheckpoint] keep the nodes and the faults as JSON. TTLs run meanwhile.
+//   - [Lab.Export] and [Import] keep only the nodes' states and files, after a SAVE.
+//
+// No moment has the clock's speed, or the commands of [Lab.Handle].
+//
 // # Afterwards
 //
 // [Failovers] returns the stages of each failover with their times, and [Lab.WhyNoFailover] the rules that prevent one. For a cluster, use

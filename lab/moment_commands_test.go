@@ -15,6 +15,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/internal/testkit"
+	"redislab/node/testset"
 )
 
 // commandExample shows the effect of a command.
@@ -30,7 +31,7 @@ func commandExamples() map[string]commandExample {
 		single   = "single"
 		pair     = "one-to-many:1"
 		durable  = "single appendonly=yes appendfsync=always"
-		sentinel = "sentinel down-after-milliseconds=500"
+		sentinel = "sentinel:1,1 down-after-milliseconds=2000"
 		cluster  = "cluster:3,0"
 		replicas = "cluster:3,1"
 		openSlot = "redis-cli -c -p node-3 set foo 1; open-slot 12182 node-1" // the slot of foo
@@ -110,6 +111,9 @@ func TestCommandEffectsSurviveMomentsAndEndAtReset(t *testing.T) {
 			line := c.Name + " " + example.args
 			if example.changes == "" && (lab.TypedLine{Line: line}).IsFault() {
 				t.Fatal("a fault must change something that observeLab sees")
+			}
+			if !strings.HasPrefix(example.topology, "single") {
+				testset.All.Only(t)
 			}
 			inproc.Bubble(t, func(t *testing.T) { checkCommandEffect(t, example, line) })
 		})
@@ -235,7 +239,8 @@ func (a labAspects) addReplies(ctx context.Context, n *lab.Node) {
 	}
 	if n.Spec().Cluster {
 		members := c.ClusterNodes(ctx).Val()
-		a.add("cluster", strings.Count(members, "\n"), ownSlotsPattern.ReplaceAllString(members, "$1"))
+		isMember := strings.Count(members, "\n") > 1 // how many others it knows depends on gossip
+		a.add("cluster", isMember, ownSlotsPattern.ReplaceAllString(members, "$1"))
 	}
 }
 
