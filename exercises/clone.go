@@ -21,6 +21,7 @@ func cloneStep(s kit.Step) kit.Step {
 		s.Question = &q
 	}
 	s.Commands, s.Look = slices.Clone(s.Commands), slices.Clone(s.Look)
+	s.Roles, s.Needs = slices.Clone(s.Roles), slices.Clone(s.Needs)
 	s.Hints = slices.Clone(s.Hints)
 	s.Pitfalls = cloneEach(s.Pitfalls, func(p kit.Pitfall) kit.Pitfall {
 		p.Commands = slices.Clone(p.Commands)

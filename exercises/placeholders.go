@@ -13,6 +13,7 @@ import (
 // timeout comes from the topology. A value that differs from run to run becomes X.
 func ExpandWithoutRun(ex kit.Exercise, text string) string {
 	timeouts := map[string]string{"down-after": "down-after-milliseconds", "failover-timeout": "failover-timeout", "node-timeout": "cluster-node-timeout"}
+	text = ex.WithDefaultRoles(text)
 	for _, p := range kit.Placeholders(text) {
 		kind, name := p[0], p[1]
 		value := name

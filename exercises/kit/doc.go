@@ -62,6 +62,14 @@
 // owns a slot. Learners see the check's last call, so make the deciding call last, and name the deciding field in what the check saw.
 // Use events only for what no command can show, such as the order of votes.
 //
+// A step on a learner's own nodes can't know what they have done before. It takes its nodes from the live lab (see
+// [Role]), says what it needs (see [Need]), and checks its goal, to which Commands is only one route:
+//
+//	Roles:    []kit.Role{replica},
+//	Needs:    []kit.Need{expect.NoFaults, expect.Running("node-1")},
+//	Commands: []kit.Cmd{kit.AtLab("kill " + replica.String())},
+//	Checks:   []kit.Check{expect.Down(replica.String())},
+//
 // Lessons can be written without Go too: see package own, which reads the same Markdown.
 //
 // A check must also pass on a busy machine, where everything takes longer. So compare order and counts, or ask for a minimum time

@@ -56,6 +56,10 @@ type Exercise struct {
 	FromStep int
 	// FromValues is what its steps had stored by then; nil for nothing.
 	FromValues *SavedValues
+	// ChecksTogether means that a step passes only if its checks of the present state hold at the same time. Checks
+	// that write, read only events or files, or are marked with Check.Once aren't read again. Without it, each check has
+	// to hold once, in order.
+	ChecksTogether bool
 	// Challenge means that the learner is only told the symptoms. The last hint says what to type.
 	Challenge bool
 	// Searchable means that the learner may have the lab search for faults that lose a write, as in every playground.
@@ -74,6 +78,13 @@ type Step struct {
 
 	// Answer returns the key of the right choice, computed from the finished step. A step with a question must have one.
 	Answer func(ctx context.Context, r *Run) (key string, err error)
+
+	// Roles are the nodes and numbers that the step takes from the live lab.
+	Roles []Role
+
+	// Needs is what the step needs of the lab, the most basic first. A step with needs accepts any other change to the
+	// nodes and links, which would otherwise be Trouble.
+	Needs []Need
 
 	// Do is the lab's own part in every mode (a load, a fault).
 	Do func(ctx context.Context, r *Run) error
@@ -146,6 +157,8 @@ type Check struct {
 	// Lost reports whether the check can no longer hold in this step, whatever the learner does. The learner is then told
 	// at once. Lost is called often and must not ask any node. nil means that the check can always recover.
 	Lost func(r *Run) bool
+	// IsOnce is set by Once.
+	IsOnce bool
 }
 
 // For adds curriculum items that the check proves.

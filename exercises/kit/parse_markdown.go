@@ -307,7 +307,7 @@ var placeholderPattern = regexp.MustCompile(`\{(host|port|addr|dir|id|val):([^{}
 // Expand fills in {host:ID}, {port:ID}, {addr:ID}, {dir:ID}, {id:ID} and {val:NAME} from the run. Placeholders without a known value
 // stay as they are.
 func (r *Run) Expand(s string) string {
-	return placeholderPattern.ReplaceAllStringFunc(s, func(m string) string {
+	return placeholderPattern.ReplaceAllStringFunc(r.withRoles(s), func(m string) string {
 		sub := placeholderPattern.FindStringSubmatch(m)
 		if sub[1] == "val" {
 			if v, ok := r.Values.get(sub[2]); ok {

@@ -12,14 +12,17 @@ import (
 
 // Peek returns how many of the current step's checks hold now, counted from the first up to one that doesn't. It
 // reports no progress and changes nothing, so it may run while the learner works. A check that would have to send
-// more than reads counts as not holding.
+// more than reads counts as not holding. Peek also looks at the step's needs, for Trouble, and returns 0 unless they
+// hold.
 func (r *Runner) Peek(ctx context.Context) (holding int) {
 	run, step, err := r.requireRunAndStep()
 	if err != nil {
 		return 0
 	}
-	guard := new(readGuard)
-	ctx = context.WithValue(lab.WithGuard(ctx, guard.allow), readGuardKey{}, guard)
+	if !run.lookAtNeeds(ctx, step) {
+		return 0
+	}
+	ctx, guard := withReadGuard(ctx)
 	for _, c := range step.Checks {
 		if _, err := run.probeCheck(ctx, c); err != nil || guard.hasRefused.Load() {
 			break
@@ -34,13 +37,18 @@ type readGuard struct{ hasRefused atomic.Bool }
 
 type readGuardKey struct{}
 
+func withReadGuard(ctx context.Context) (context.Context, *readGuard) {
+	guard := new(readGuard)
+	return context.WithValue(lab.WithGuard(ctx, guard.allow), readGuardKey{}, guard), guard
+}
+
 var errNotARead = errors.New("a check that runs by itself may only read")
 
 // readPattern matches the commands that checks read with, and those of a client's handshake.
 var readPattern = regexp.MustCompile(`(?i)^(` +
 	`hello|auth|select|readonly|command|client (setinfo|setname|maint_notifications|list)|` +
 	`ping|info|role|dbsize|lastsave|config get|acl list|debug digest|slowlog get|memory usage|` +
-	`get|mget|exists|type|p?ttl|strlen|llen|lindex|lrange|hlen|hget|hgetall|scard|xlen|xpending|` +
+	`get|mget|keys|exists|type|p?ttl|strlen|llen|lindex|lrange|hlen|hget|hgetall|scard|xlen|xpending|` +
 	`cluster (info|nodes|slots|shards|myid|myshardid|keyslot|countkeysinslot|getkeysinslot|count-failure-reports)|` +
 	`sentinel (masters?|replicas|sentinels|get-master-addr-by-name|ckquorum|myid)|` +
 	`redis-cli --cluster check)( |$)`)

@@ -6,6 +6,29 @@ import (
 	"redislab/lab"
 )
 
+// openCommands returns the step's commands. In a step with needs, it returns only those that end a running node or
+// start one that is down: the learner may have replaced any other by another route.
+func (r *Runner) openCommands(run *Run) []Cmd {
+	if len(r.Step().Needs) == 0 {
+		return r.Commands()
+	}
+	return slices.DeleteFunc(r.Commands(), func(c Cmd) bool {
+		spec, args := lab.LookupCommand(run.Lab.Shell().Equivalent(c.Line))
+		starts := slices.Contains(spec.Events, lab.EventStarted)
+		ends := slices.Contains(spec.Events, lab.EventKilled) || slices.Contains(spec.Events, lab.EventStopped)
+		return !slices.ContainsFunc(args, func(name string) bool {
+			n := run.Lab.Node(name)
+			if n == nil {
+				return false
+			}
+			if n.State() == lab.StateUp {
+				return ends
+			}
+			return starts
+		})
+	})
+}
+
 // firstPendingLabCommand returns the first of the lines for the lab that nobody has carried out since the learner's turn began. There is no point in
 // waiting for the effect of such a line. It returns "" if there is none, or if the lab no longer has all events since then.
 func (r *Run) firstPendingLabCommand(lines []Cmd) string {

@@ -13,13 +13,14 @@ type ProgressKind string
 
 // The kinds of progress.
 const (
-	Started   ProgressKind = "started"  // the lab is up
-	Entered   ProgressKind = "entered"  // a step began
-	Did       ProgressKind = "did"      // the lab's part of the step is done
-	TypedLine ProgressKind = "typed"    // a line was typed for the learner
-	Solved    ProgressKind = "solved"   // the reference solution was applied
-	Awaiting  ProgressKind = "awaiting" // a check does not hold yet, and what it sees has changed
-	Checked   ProgressKind = "checked"  // a check held or gave up
+	Started   ProgressKind = "started"   // the lab is up
+	Entered   ProgressKind = "entered"   // a step began
+	Did       ProgressKind = "did"       // the lab's part of the step is done
+	TypedLine ProgressKind = "typed"     // a line was typed for the learner
+	Solved    ProgressKind = "solved"    // the reference solution was applied
+	Awaiting  ProgressKind = "awaiting"  // a check does not hold yet, and what it sees has changed
+	Checked   ProgressKind = "checked"   // a check held or gave up
+	Rechecked ProgressKind = "rechecked" // a check that had held has a new result
 	Answered  ProgressKind = "answered"
 	Measured  ProgressKind = "measured"
 	Finished  ProgressKind = "finished" // all steps are done
@@ -36,7 +37,8 @@ type Progress struct {
 	Outcome *Outcome // Answered
 	Measure *Measure // Measured
 	Err     error
-	Trace   *Trace `json:"-"` // Awaiting: the latest attempt
+	Trace   *Trace  `json:"-"` // Awaiting: the latest attempt
+	Revised *Result `json:"-"` // Rechecked
 }
 
 // SeenIn returns Seen in a language.

@@ -28,6 +28,8 @@ type Run struct {
 	cancel           context.CancelFunc
 	background       sync.WaitGroup
 	tracer           atomic.Pointer[tracer] // of the running check; nil between checks
+	roles            []Role                 // of all steps
+	needs            needsState
 
 	mu             sync.Mutex
 	currentStep    string
@@ -38,6 +40,7 @@ type Run struct {
 func newRun(l *lab.Lab, r *Runner) *Run {
 	run := &Run{Lab: l, Lang: r.lang, backend: r.backend, onProgress: r.notifyProgress, waitBeforeTyping: r.waitForPace}
 	run.ctx, run.cancel = context.WithCancel(context.Background())
+	run.roles = r.exercise.roles()
 	run.Values.restore(r.exercise.FromValues)
 	return run
 }
@@ -59,7 +62,8 @@ func splitAddr(addr string) (host, port string) {
 }
 
 // Node returns the node with this ID; "master" means the current master. If there is none, the error lists the nodes.
-func (r *Run) Node(name string) (*lab.Node, error) { return r.Lab.FindNode(r.ctx, name) }
+// The name may be the placeholder of a role.
+func (r *Run) Node(name string) (*lab.Node, error) { return r.Lab.FindNode(r.ctx, r.withRoles(name)) }
 
 // Sleep waits on the lab's clock. Where time is simulated, that takes only milliseconds of real time.
 func (r *Run) Sleep(ctx context.Context, d time.Duration) error {
@@ -88,7 +92,7 @@ func (r *Run) Simulated() bool { return r.backend.Capabilities().SimulatedTime }
 func (r *Run) Until(ctx context.Context, d time.Duration, what string, probe func(context.Context) error) error {
 	check := Check{Probe: func(ctx context.Context, _ *Run) (string, error) { return "", probe(ctx) }}
 	if _, err := r.awaitCheck(ctx, check, d); err != nil {
-		return fmt.Errorf("%s: %w", what, err)
+		return &waitError{r.withRoles(what), err}
 	}
 	return nil
 }

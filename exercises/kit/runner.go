@@ -170,6 +170,7 @@ func (r *Runner) Start(ctx context.Context) error {
 			return errors.Join(fmt.Errorf("%s: beginning: %w", r.exercise.ID, err), r.Close())
 		}
 	}
+	r.takeRolesOf(ctx, r.At())
 	run.setBaseline(false, nil)
 	r.notifyProgress(Progress{Kind: Started})
 	return nil
@@ -267,11 +268,24 @@ func (r *Runner) Commands() []Cmd { return r.expandCommands(r.Step().Commands) }
 func (r *Runner) Look() []Cmd { return r.expandCommands(r.Step().Look) }
 
 func (r *Runner) expandCommands(cmds []Cmd) []Cmd {
-	out := append([]Cmd(nil), cmds...)
-	for i := range out {
-		out[i].Line = r.Expand(out[i].Line)
+	if run := r.currentRun(); run != nil {
+		return run.expandCommands(cmds)
+	}
+	return slices.Clone(cmds)
+}
+
+func (r *Run) expandCommands(cmds []Cmd) (out []Cmd) {
+	for _, c := range cmds {
+		out = append(out, At(r.withRoles(c.Node), r.Expand(c.Line)))
 	}
 	return out
+}
+
+// takeRolesOf takes the roles of the step with this index, if there is one.
+func (r *Runner) takeRolesOf(ctx context.Context, step int) {
+	if step < len(r.exercise.Steps) {
+		r.currentRun().takeRoles(ctx, r.exercise.Steps[step].Roles)
+	}
 }
 
 // Guess records the learner's prediction for the current step.

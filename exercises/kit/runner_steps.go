@@ -13,16 +13,20 @@ import (
 )
 
 // RunDo enters the current step: it runs the lab's part and stores the baselines that the checks compare with.
+// If one of the step's needs is unmet, it does nothing, and the error wraps an *Unmet.
 func (r *Runner) RunDo(ctx context.Context) error {
 	run, step, err := r.requireRunAndStep()
 	if err != nil {
 		return err
 	}
+	if err := run.awaitNeeds(ctx, step); err != nil {
+		return r.failStep("", err)
+	}
 	run.enterStep(step.Name)
 	r.notifyProgress(Progress{Kind: Entered, Step: step.Name})
 	if step.Do != nil {
 		if err := step.Do(ctx, run); err != nil {
-			return fmt.Errorf("%s: step %s: %w", r.exercise.ID, step.Name, err)
+			return r.failStep("", err)
 		}
 	}
 	for _, c := range step.Checks {
@@ -30,7 +34,7 @@ func (r *Runner) RunDo(ctx context.Context) error {
 			continue
 		}
 		if err := run.retry(ctx, func() error { return c.Begin(ctx, run) }); err != nil {
-			return fmt.Errorf("%s: step %s: before check %q: %w", r.exercise.ID, step.Name, c.Name.In(En), err)
+			return r.failStep(fmt.Sprintf(": before check %q", c.Name.In(En)), err)
 		}
 	}
 	run.setBaseline(true, r.Commands())
@@ -58,7 +62,7 @@ func (r *Runner) Solve(ctx context.Context) error {
 		_, err = run.Type(ctx, step.Commands...)
 	}
 	if err != nil {
-		return fmt.Errorf("%s: step %s: solve: %w", r.exercise.ID, step.Name, err)
+		return r.failStep(": solve", err)
 	}
 	r.notifyProgress(Progress{Kind: Solved, Step: step.Name})
 	return nil
@@ -66,11 +70,11 @@ func (r *Runner) Solve(ctx context.Context) error {
 
 // Check waits for every check of the current step, each for its own time. After the first failure it looks at the remaining checks
 // only once. It also looks only once if the step asks for something that was not done, such as a kill; the first failed check then
-// says so.
+// says so. If the checks hold while a need is unmet, one more result says that.
 func (r *Runner) Check(ctx context.Context) []Result {
 	run, failed, undone := r.currentRun(), false, ""
 	if run != nil {
-		undone = run.firstPendingLabCommand(r.Commands())
+		undone = run.firstPendingLabCommand(r.openCommands(run))
 	}
 	results := r.runChecks(ctx, func(c Check) time.Duration {
 		if failed || undone != "" {
@@ -84,8 +88,33 @@ func (r *Runner) Check(ctx context.Context) []Result {
 		}
 		failed = failed || !res.OK
 	})
-	if run != nil && !failed {
+	if run == nil {
+		return results
+	}
+	if failed {
+		run.lookAtNeeds(ctx, r.Step())
+		return results
+	}
+	return r.passStep(ctx, run, results)
+}
+
+// passStep ends a step whose checks have each held, unless a need is unmet or a check no longer holds.
+func (r *Runner) passStep(ctx context.Context, run *Run, results []Result) []Result {
+	step, from := r.Step(), run.Lab.Clock().Now()
+	if err := run.awaitNeeds(ctx, step); err != nil {
+		return append(results, r.unmetResult(ctx, err))
+	}
+	sinceFirst := run.Lab.Clock().Now().Sub(from)
+	for i := 1; i < len(results); i++ {
+		sinceFirst += results[i].Took
+	}
+	mayBeStale := sinceFirst >= pollInterval || len(step.Roles) > 0 // otherwise they have just held in one go
+	if r.exercise.ChecksTogether && mayBeStale {
+		r.confirmTogether(ctx, run, step, results)
+	}
+	if AllOK(results) {
 		run.updateBaseline(r.Trouble().Changed)
+		r.takeRolesOf(ctx, r.At()+1)
 	}
 	return results
 }
@@ -102,29 +131,36 @@ func (r *Runner) runChecks(ctx context.Context, within func(Check) time.Duration
 	}
 	out := make([]Result, 0, len(step.Checks))
 	for _, c := range step.Checks {
-		from := run.Lab.Clock().Now()
-		var trace Trace
-		err := clock.ContextErr(ctx)
-		if err == nil {
-			_, err = run.awaitCheck(ctx, r.withProgress(ctx, c, step.Name, from, &trace), within(c))
-		}
-		stopped := err != nil && ctx.Err() != nil
-		if stopped {
-			trace.Seen = stoppedText(ctx.Err(), trace.Seen)
-		}
-		res := Result{
-			Step: step.Name, Check: run.Expand(c.Name.In(r.lang)), Items: c.Items, OK: err == nil,
-			Awaited: run.Expand(c.waitingText(r.lang)), Seen: trace.Seen.In(r.lang), Took: run.Lab.Clock().Now().Sub(from), Trace: trace,
-			Stopped: stopped,
-		}
-		if err != nil {
-			res.Overload = run.Lab.Overload()
-		}
+		res := r.runCheck(ctx, run, step, c, within(c))
 		after(&res)
 		r.notifyProgress(Progress{Kind: Checked, Step: step.Name, Result: &res})
 		out = append(out, res)
 	}
 	return out
+}
+
+// runCheck waits for one check.
+func (r *Runner) runCheck(ctx context.Context, run *Run, step Step, c Check, within time.Duration) Result {
+	c = untilUnmet(ctx, c, step)
+	from := run.Lab.Clock().Now()
+	var trace Trace
+	err := clock.ContextErr(ctx)
+	if err == nil {
+		_, err = run.awaitCheck(ctx, r.withProgress(ctx, c, step.Name, from, &trace), within)
+	}
+	stopped := err != nil && ctx.Err() != nil
+	if stopped {
+		trace.Seen = stoppedText(ctx.Err(), trace.Seen)
+	}
+	res := Result{
+		Step: step.Name, Check: run.Expand(c.Name.In(r.lang)), Items: c.Items, OK: err == nil,
+		Awaited: run.Expand(c.waitingText(r.lang)), Seen: trace.Seen.In(r.lang),
+		Took: run.Lab.Clock().Now().Sub(from), Trace: trace, Stopped: stopped,
+	}
+	if err != nil {
+		res.Overload = run.Lab.Overload()
+	}
+	return res
 }
 
 // stoppedText says why a check has no result, and what it saw last, if anything.
@@ -176,7 +212,7 @@ func (r *Runner) Answer(ctx context.Context) (*Outcome, error) {
 		return err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("%s: step %s: answer: %w", r.exercise.ID, step.Name, err)
+		return nil, r.failStep(": answer", err)
 	}
 	q := step.Question
 	if q == nil {

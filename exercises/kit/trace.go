@@ -118,10 +118,10 @@ func (r *Run) traceProbe(ctx context.Context, c Check) (Trace, error) {
 	trace := t.trace
 	t.trace = Trace{} // a goroutine of the check may still report calls
 	for _, lang := range Langs() {
-		setText(&trace.Seen, lang, t.translate(describeCheck(lang, seen, err), r.Lang, lang))
+		setText(&trace.Seen, lang, r.withRoles(t.translate(describeCheck(lang, seen, plainError(err)), r.Lang, lang)))
 		for i := range trace.Citations {
 			meaning := &trace.Citations[i].Meaning
-			setText(meaning, lang, t.translate(meaning.In(lang), r.Lang, lang))
+			setText(meaning, lang, r.withRoles(t.translate(meaning.In(lang), r.Lang, lang)))
 		}
 	}
 	return trace, err

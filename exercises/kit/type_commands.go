@@ -26,7 +26,7 @@ type Typed struct {
 func (r *Run) Type(ctx context.Context, cmds ...Cmd) ([]Typed, error) {
 	var out []Typed
 	for _, c := range cmds {
-		c.Line = r.Expand(c.Line)
+		c = At(r.withRoles(c.Node), r.Expand(c.Line))
 		if u := Unfilled(c.Line); u != "" {
 			return out, fmt.Errorf("%s> %s: nothing known for %s", c.Node, c.Line, u)
 		}

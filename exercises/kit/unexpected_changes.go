@@ -13,6 +13,7 @@ type Trouble struct {
 	Lost    Text     // the name of a check that can no longer hold, whatever is done now; empty if there is none
 	Changed []Change // nodes in a state that the step does not expect; the learner can undo this
 	Faults  []string // unexpected faults on links; the learner can undo these too
+	Unmet   *Unmet   // what the step lacked at the latest RunDo, Peek or Check; nil for nothing
 }
 
 // Change is a node in a state that the step does not expect.
@@ -22,7 +23,9 @@ type Change struct {
 }
 
 // None reports whether there is no trouble.
-func (t Trouble) None() bool { return t.Lost == Text{} && len(t.Changed) == 0 && len(t.Faults) == 0 }
+func (t Trouble) None() bool {
+	return t.Lost == Text{} && len(t.Changed) == 0 && len(t.Faults) == 0 && t.Unmet == nil
+}
 
 // expectedLabState is the state of the lab that the current step builds on.
 type expectedLabState struct {
@@ -75,7 +78,7 @@ func (r *Runner) Trouble() Trouble {
 	if s == nil {
 		return Trouble{}
 	}
-	step, t := r.Step(), Trouble{}
+	step, t := r.Step(), Trouble{Unmet: run.needs.unmet.Load()}
 	if s.isLearnersTurn {
 		for _, c := range step.Checks {
 			if c.Lost != nil && c.Lost(run) {
@@ -86,6 +89,9 @@ func (r *Runner) Trouble() Trouble {
 		if step.Solve != nil || r.exercise.Challenge { // only the solution knows what it does, and in a challenge the learner may try anything
 			return t
 		}
+	}
+	if len(step.Needs) > 0 {
+		return t
 	}
 	t.Changed = run.changedNodes(s)
 	if len(s.expectedLabWords) == 0 { // a requested line for the lab may itself be a fault on links
@@ -158,6 +164,9 @@ func (r *Runner) SkipTo(ctx context.Context, step int) error {
 		clock.SetSpeed(skipClockSpeed)
 	}
 	for r.At() < step {
+		if err := run.repair(ctx, r.Step()); err != nil {
+			return r.failStep("", err)
+		}
 		if _, err := r.takeStep(ctx, false); err != nil {
 			return err
 		}

@@ -75,11 +75,11 @@ func validateShape(ex Exercise, report func(string, ...any)) {
 			report("step name %q is empty or used twice", s.Name)
 		}
 		names[s.Name] = true
-		validateStep(s, report)
+		validateStep(ex, s, report)
 	}
 }
 
-func validateStep(s Step, report func(string, ...any)) {
+func validateStep(ex Exercise, s Step, report func(string, ...any)) {
 	if len(s.Checks) == 0 {
 		report("step %s has no check", s.Name)
 	}
@@ -91,7 +91,7 @@ func validateStep(s Step, report func(string, ...any)) {
 	for _, c := range append(slices.Clone(s.Commands), s.Look...) {
 		if c.Node == "" || c.Line == "" {
 			report("step %s: command %q at %q is incomplete", s.Name, c.Line, c.Node)
-		} else if err := c.Readable(); err != nil {
+		} else if err := At(c.Node, ex.WithDefaultRoles(c.Line)).Readable(); err != nil {
 			report("step %s: command %q at %s: %v", s.Name, c.Line, c.Node, err)
 		}
 	}

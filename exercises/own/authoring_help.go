@@ -57,6 +57,8 @@ func labBlockHelpRows() [][3]string {
 		{"since RELEASE", "before the first step: the oldest server for this lesson, such as 7.2, valkey-8.0 or both", "写在第一步之前：本课需要的最低版本，如 7.2、valkey-8.0，或两者都写"},
 		{"before RELEASE", "before the first step: the lesson is only true for older servers", "写在第一步之前：本课只适用于更早的版本"},
 		{"only redis|valkey", "before the first step: the lesson is about one family of servers", "写在第一步之前：本课只适用于 Redis 或 Valkey"},
+		{togetherKeyword, "before the first step: a step's checks must hold at the same time, not one after another",
+			"写在第一步之前：每一步的各项检查必须同时成立，而不是先后成立"},
 		{"node-1> COMMAND", "a command that the learner runs on a node; \"master\" is the current master", "学生在节点上执行的命令；\"master\" 表示当前的主节点"},
 		{"lab> COMMAND", "a lab command that the learner runs, such as kill node-1 or wait 2s; \"@lab help\" in the console lists them",
 			"学生执行的 @lab 命令，如 kill node-1、wait 2s；在控制台输入 \"@lab help\" 查看全部"},

@@ -20,8 +20,9 @@ const (
 	sinceKeyword    = "since"    // likewise, and the next two: which servers the lesson is for
 	beforeKeyword   = "before"
 	onlyKeyword     = "only"
-	firstKeyword    = "first" // before a line that the lab itself types, before the learner's turn
-	lookKeyword     = "look"  // before a line that only shows something
+	togetherKeyword = "checks-together" // above the first step: see kit.Exercise.ChecksTogether
+	firstKeyword    = "first"           // before a line that the lab itself types, before the learner's turn
+	lookKeyword     = "look"            // before a line that only shows something
 	checkKeyword    = "check"
 	answerKeyword   = "answer" // the key of the right choice, perhaps with "if" and a check
 	commentPrefix   = "#"
@@ -88,13 +89,19 @@ func (s *labBlockParser) parseTopology(told []kit.Line) lab.Topology {
 			text, at = textfile.Command(rest), line.At
 		case afterKeyword:
 			s.exercise.After = append(s.exercise.After, strings.Fields(textfile.Plain(rest))...)
+		case togetherKeyword:
+			s.exercise.ChecksTogether = true
+			if rest != "" {
+				s.errorf(line.At, "write %q alone on its line", "%q 要单独写一行", togetherKeyword)
+			}
 		case sinceKeyword, beforeKeyword, onlyKeyword:
 			s.parseVersionConstraint(line.At, word, rest)
 			serversAt = line.At
 		case "", commentPrefix:
 		default:
-			s.errorf(line.At, "only \"topology\", \"after\", \"since\", \"before\" and \"only\" are allowed before the first step: move this line into a step",
-				"第一步之前只能写 \"topology\"、\"after\"、\"since\"、\"before\" 和 \"only\"：请把这一行移到某一步的标题下面")
+			s.errorf(line.At, "only \"topology\", \"after\", \"since\", \"before\", \"only\" and \"checks-together\" "+
+				"are allowed before the first step: move this line into a step",
+				"第一步之前只能写 \"topology\"、\"after\"、\"since\"、\"before\"、\"only\" 和 \"checks-together\"：请把这一行移到某一步的标题下面")
 		}
 	}
 	s.applyServerFamily(serversAt)

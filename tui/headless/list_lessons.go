@@ -71,7 +71,7 @@ func listLessons(chapters []kit.Chapter, l kit.Lang) []ListedLesson {
 			for _, st := range ex.Steps {
 				s := ListedStep{Name: st.Name, Title: st.Title.In(l), Predict: st.Question != nil, Do: st.Solvable(), Checks: []string{}}
 				for _, c := range st.Checks {
-					s.Checks = append(s.Checks, c.Name.In(l))
+					s.Checks = append(s.Checks, ex.WithDefaultRoles(c.Name.In(l)))
 				}
 				e.Steps = append(e.Steps, s)
 			}

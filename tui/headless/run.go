@@ -284,7 +284,7 @@ func (l *LessonResult) copyReport(ex kit.Exercise, rep kit.Report, typed map[str
 			s.OK = len(rep.Steps[i].Results) == len(st.Checks) && kit.AllOK(rep.Steps[i].Results)
 		}
 		for _, c := range st.Checks[min(len(s.Checks), len(st.Checks)):] {
-			s.unchecked = append(s.unchecked, c.Name.In(lang))
+			s.unchecked = append(s.unchecked, ex.WithDefaultRoles(c.Name.In(lang)))
 		}
 		for _, c := range s.Checks {
 			if c.OK {

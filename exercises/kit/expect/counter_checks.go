@@ -12,7 +12,7 @@ import (
 // fallen, it was reset, so the check compares with zero. Other numbers, such as the number of
 // replicas, can simply fall.
 func increasedBy(name kit.Text, field string, by int64, counter bool, read func(context.Context, *kit.Run) (int64, error)) kit.Check {
-	return compareWith(kit.Key[int64]("base:"+name.En), name, read, func(r *kit.Run, from, now int64) (string, error) {
+	c := compareWith(kit.Key[int64]("base:"+name.En), name, read, func(r *kit.Run, from, now int64) (string, error) {
 		if counter && now < from {
 			from = 0
 		}
@@ -21,7 +21,9 @@ func increasedBy(name kit.Text, field string, by int64, counter bool, read func(
 			seen = r.Say("%s is still %d", "%s 仍是 %d", field, now)
 		}
 		return seen, ErrorIf(r, now-from < by, "expected at least %d", "至少应为 %d", from+by)
-	}).In(SyncWithin)
+	})
+	c.IsOnce = counter
+	return c.In(SyncWithin)
 }
 
 // Rises expects a number in INFO to grow by at least by during the step.

@@ -34,6 +34,7 @@ func Is[T comparable](en, zh string, want T, read func(ctx context.Context, r *k
 // Both returns one check that holds when two checks do, and has the name of the first. It looks at the second only when the first holds.
 func Both(first, second kit.Check) kit.Check {
 	c := first.For(second.Items...).In(max(first.Within, second.Within))
+	c.IsOnce = first.IsOnce || second.IsOnce
 	c.Begin = Sequence(first.Begin, second.Begin)
 	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
 		seen, err := first.Probe(ctx, r)
