@@ -49,9 +49,12 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	set, err := config.ParseFor(usual, cfg.Args, cfg.Stdin, core.ConfigReader(&cfg))
+	set, err := config.ParseFor(usual, cfg.Args, cfg.Stdin, configReader(&cfg))
 	if err == nil {
 		err = core.CheckBounds(&cfg, set)
+	}
+	if err == nil {
+		err = prepareImage(&cfg, set)
 	}
 	if err != nil {
 		return nil, err
@@ -139,6 +142,7 @@ func (n *Node) start(ctx context.Context) error {
 	if !n.env.Enter() {
 		return nil // a client has ended the node already
 	}
+	n.replication.RestoreLinkAge()
 	if host, port, ok := n.env.Directives.ReplicaOf(); ok {
 		n.replication.Step(repl.Follow{Host: host, Port: port, Starting: true})
 	}
@@ -223,11 +227,6 @@ func (n *Node) SetDataSet(size int64) error { return n.disk.SetDataSet(size) }
 
 // SkipDataSetDelays says whether the data that the node stands for takes no time to save, send and load.
 func (n *Node) SkipDataSetDelays(skip bool) { n.disk.SkipDataSetDelays(skip) }
-
-// Copy returns the files that another node needs to continue from this node's state, by file name: the configuration and the data.
-// It changes nothing here, not even the counters of saves, and works on a frozen node too. Clients wait meanwhile, so it refuses data that
-// takes more than the given number of bytes of memory.
-func (n *Node) Copy(limit int64) (files map[string][]byte, err error) { return n.disk.CopyFiles(limit) }
 
 // ErrInsisted is the error of a node that was interrupted again while it waited for its replicas.
 var ErrInsisted = shutdown.ErrInsisted

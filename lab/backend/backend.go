@@ -91,6 +91,8 @@ type LaunchSpec struct {
 
 	// Options follow ConfigFile on the server's command line: "--appendonly", "yes".
 	Options []string
+	// Image is what the node continues from, whatever its files say. It is nil unless the backend is an [Imager].
+	Image *Image
 }
 
 // Instance is a running node.

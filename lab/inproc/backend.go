@@ -187,7 +187,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 			a := spec.Answer(client, command, hasKey)
 			return node.Trouble{Error: a.Error, Cut: a.Cut, Late: a.Late}
 		},
-		Own: spec.Own, Resolve: spec.Resolve,
+		Own: spec.Own, Resolve: spec.Resolve, Image: (*node.Image)(spec.Image),
 	}
 	disk := persist.NewPageCache(b.clock.Now)
 	cfg.Files, cfg.StandIn = disk, true

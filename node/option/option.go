@@ -18,6 +18,9 @@ type Config struct {
 	// [file.conf] [-] [--directive value …].
 	Args  []string
 	Stdin io.Reader
+	// Image makes the node continue from another node's memory, instead of reading its configuration, users and data from
+	// files. Args must still name a configuration file. WorkDir should have the other node's files of the same instant.
+	Image *Image
 
 	// Net, Clock and Seed replace the operating system's TCP, the wall clock and the random seed. With Seed 0 each node gets a new one.
 	Net   Net

@@ -79,6 +79,19 @@ var ErrAborted = errors.New("the snapshot was aborted")
 
 // BeginSnapshot starts a walk. The caller must hold the lock. It returns nil while another walk is under way.
 func BeginSnapshot(gate Gate, ks *store.Keyspace, now time.Time, c SnapshotConfig) *Snapshot {
+	s := newSnapshot(gate, ks, now, c)
+	s.walk = ks.BeginWalk(s.addKey)
+	if s.walk == nil {
+		return nil
+	}
+	for _, p := range s.walk.Parts() {
+		s.dbSizes[p[0]] = [2]int{p[1], p[2]}
+		s.Total += int64(p[1])
+	}
+	return s
+}
+
+func newSnapshot(gate Gate, ks *store.Keyspace, now time.Time, c SnapshotConfig) *Snapshot {
 	tooOld := !c.Commands && c.RDB.Version < rdb.Version12 && ks.HasExpiringFields()
 	if tooOld && !c.KeepVersion {
 		c.RDB.Version = rdb.Version12
@@ -92,14 +105,27 @@ func BeginSnapshot(gate Gate, ks *store.Keyspace, now time.Time, c SnapshotConfi
 	} else {
 		s.format = &rdbFormat{options: c.RDB, aux: c.Aux, libraries: c.Libraries, imports: c.Imports, lockedSerializer: rdb.NewSerializer(c.RDB.Compress)}
 	}
-	if s.walk = ks.BeginWalk(s.addKey); s.walk == nil {
-		return nil
-	}
-	for _, p := range s.walk.Parts() {
-		s.dbSizes[p[0]] = [2]int{p[1], p[2]}
-		s.Total += int64(p[1])
-	}
 	return s
+}
+
+// EncodeKeyspace writes a snapshot of ks to w while the caller holds the lock. Another snapshot may be under way.
+func EncodeKeyspace(w io.Writer, ks *store.Keyspace, c SnapshotConfig) error {
+	s := newSnapshot(nil, ks, time.Time{}, c)
+	if s.refusal != nil {
+		return s.refusal
+	}
+	s.loans = nil
+	if err := s.format.begin(w); err != nil {
+		return err
+	}
+	for key := range ks.AllSaved {
+		s.addKey(key)
+		if err := s.batch.write(s.format, func() {}); err != nil {
+			return err
+		}
+		s.batch.reset()
+	}
+	return s.format.end()
 }
 
 // addKey adds one key to the batch. The keyspace calls it under the lock.

@@ -150,6 +150,8 @@ func (f *Follower) Step(now time.Time, in Input) {
 		f.unfollow()
 	case Recovered:
 		f.canPsync = true
+	case LinkLost:
+		f.downSince = in.At
 	case LinkUp:
 		f.beginHandshake()
 	case Line:

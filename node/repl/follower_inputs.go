@@ -21,6 +21,9 @@ type Unfollow struct{}
 // Recovered tells that the data set comes from a file which says where in a master's history it belongs.
 type Recovered struct{}
 
+// LinkLost tells when an earlier life of the node lost the link to its master, in milliseconds of Unix time.
+type LinkLost struct{ At int64 }
+
 // LinkUp tells that the connection requested with Dial is up.
 type LinkUp struct{}
 
@@ -68,6 +71,7 @@ type ReplicasChanged struct{}
 func (Follow) input()          {}
 func (Unfollow) input()        {}
 func (Recovered) input()       {}
+func (LinkLost) input()        {}
 func (LinkUp) input()          {}
 func (Line) input()            {}
 func (Configured) input()      {}

@@ -172,6 +172,12 @@ func (m *Machine) emit(out Output) {
 	}
 }
 
+// Lines returns the lines that the machine would save now.
+func (m *Machine) Lines() []Line {
+	s := m.State()
+	return s.lines(&m.timing, m.cfg.Speaks)
+}
+
 // requestSave asks the shell to write the state. It replaces a Save directly before it.
 func (m *Machine) requestSave() {
 	s := m.State()

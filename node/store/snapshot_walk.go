@@ -97,13 +97,32 @@ func (w *Walk) emitOnce(p walkedDB, n *Entry[Object]) {
 		return
 	}
 	n.Val.snapshotEpoch = w.ks.snapshotEpoch
+	w.emit(p.saved(n))
+}
+
+func (p walkedDB) saved(n *Entry[Object]) Saved {
 	var at int64
 	if p.expires.Len() != 0 {
 		if e := p.expires.FindString(n.Key()); e != nil {
 			at = e.Val
 		}
 	}
-	w.emit(Saved{DB: p.id, Key: n.Key(), Object: &n.Val, ExpireAt: at})
+	return Saved{DB: p.id, Key: n.Key(), Object: &n.Val, ExpireAt: at}
+}
+
+// AllSaved yields the keys that a walk would emit, in one go. It doesn't disturb a walk that is under way.
+func (ks *Keyspace) AllSaved(yield func(Saved) bool) {
+	for _, db := range ks.dbs {
+		p := walkedDB{db.ID, db.table(), db.expiryTable()}
+		more := true
+		p.keys.Each(func(n *Entry[Object]) bool {
+			more = yield(p.saved(n))
+			return more
+		})
+		if !more {
+			return
+		}
+	}
 }
 
 // beforeWrite passes the object to a running walk, if necessary, before it is changed.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 
 	"redislab/node/acl"
 	"redislab/node/command"
@@ -56,8 +57,24 @@ func ACLRuleIDs(table *command.Table, catalog *acl.Catalog) []int {
 	return ids
 }
 
+// UsersText returns the users as an ACL file.
+func (reg *Registry) UsersText() string { return strings.Join(reg.acl.users.Lines(), "\n") }
+
+// restoreUsers replaces the users by those that UsersText has returned.
+func (reg *Registry) restoreUsers(text string) error {
+	if text == reg.UsersText() {
+		return nil
+	}
+	_, err := reg.acl.users.Load("image", text)
+	reg.UpdateAuthRequired()
+	return err
+}
+
 // LoadUsers reads aclfile, if there is one, when the node starts.
 func (reg *Registry) LoadUsers() error {
+	if reg.Config.Image != nil {
+		return reg.restoreUsers(reg.Config.Image.Users)
+	}
 	for _, line := range reg.Directives.UserLines() {
 		if name := line.Args[0]; !reg.acl.users.Find(name).Enabled() {
 			reg.Noticef("The user '%s' is disabled (there is no 'on' modifier in the user description). Make sure this is not a configuration error.", name)

@@ -79,7 +79,7 @@ func (sh *Shell) Open() error {
 	name := sh.Directives.String("cluster-config-file")
 	sh.repliesByCommandID, sh.dropPacketType, sh.execSlot = map[uint64][]byte{}, -1, noSlot
 	sh.file = clusterFile{path: sh.FilePath(name), name: name, noSync: sh.Config.NoSync}
-	state, err := sh.file.open(sh.Version)
+	state, err := sh.file.open(sh.Version, sh.Config.Image)
 	if err != nil {
 		return err
 	}

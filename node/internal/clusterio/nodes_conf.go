@@ -10,6 +10,7 @@ import (
 
 	"redislab/node/cluster"
 	"redislab/node/files"
+	"redislab/node/option"
 	"redislab/node/persist"
 	"redislab/node/process"
 	"redislab/node/syserr"
@@ -44,8 +45,8 @@ func (f *clusterFile) lock() error {
 }
 
 // open locks and reads the file, or creates it if there is none. A file that cannot be used stays as it is. The
-// errors have Redis's words.
-func (f *clusterFile) open(v version.Version) (state cluster.State, err error) {
+// errors have Redis's words. If there is an image, its state counts instead of the file's.
+func (f *clusterFile) open(v version.Version, image *option.Image) (state cluster.State, err error) {
 	if err = f.lock(); errors.Is(err, errClusterLocked) {
 		kind := "Redis Cluster"
 		if v.IsValkey() {
@@ -59,6 +60,9 @@ func (f *clusterFile) open(v version.Version) (state cluster.State, err error) {
 	}
 	text, err := io.ReadAll(f.lockedFile)
 	f.size = len(text)
+	if image != nil {
+		text = []byte(image.NodesConf)
+	}
 	if err == nil {
 		state, err = cluster.LoadAs(v, text)
 	}

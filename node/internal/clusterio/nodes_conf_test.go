@@ -33,7 +33,7 @@ func TestStateReplacesTheOldOne(t *testing.T) {
 			t.Errorf("step %d: the file has %d bytes, want %d (%v)", i, len(got), len(want), err)
 		}
 		if second := (&clusterFile{name: f.name, path: f.path}); i > 0 { // at first, the file is not locked
-			if _, err := second.open(version.All); err == nil || !strings.Contains(err.Error(), "already used") {
+			if _, err := second.open(version.All, nil); err == nil || !strings.Contains(err.Error(), "already used") {
 				t.Errorf("step %d: a second node: %v; want it to contain %q", i, err, "already used")
 			}
 		}

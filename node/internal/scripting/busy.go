@@ -130,3 +130,6 @@ func (rt *Runtime) releaseScriptTurn(run *scriptRun) {
 		<-rt.Config.Bounds.Turns
 	}
 }
+
+// IsHalfDone reports whether a script runs, and the data may have only a part of its writes or of its transaction's.
+func (rt *Runtime) IsHalfDone() bool { return rt.Running() && (rt.currentRun.hasWritten || rt.InExec) }

@@ -72,6 +72,9 @@ func (sh *Shell) LoadConfig() error {
 	}
 	sh.initialState = state
 	sh.Host.SetLogRole('X')
+	if sh.Config.Image != nil {
+		return nil // a sentinel that runs survives the loss of its file
+	}
 	return sh.checkSentinelFile()
 }
 
@@ -210,13 +213,26 @@ func (sh *Shell) LinkDown(id sentinel.ConnID, err error) {
 // Machine returns the state machine for reading; nil unless the node runs as a sentinel.
 func (sh *Shell) Machine() *sentinel.Machine { return sh.machine }
 
-// saveSentinelConfig writes the sentinel's state to the configuration file. If that fails, the sentinel continues, as in Redis.
-func (sh *Shell) saveSentinelConfig(out sentinel.Save) {
-	lines := make([]config.SentinelLine, len(out.Lines))
-	for i, l := range out.Lines {
+// ConfigLines returns the sentinel's state as lines of its file; nil unless the node runs as a sentinel.
+func (sh *Shell) ConfigLines() []config.SentinelLine {
+	if sh.machine == nil {
+		return nil
+	}
+	return toConfigLines(sh.machine.Lines())
+}
+
+func toConfigLines(from []sentinel.Line) []config.SentinelLine {
+	lines := make([]config.SentinelLine, len(from))
+	for i, l := range from {
 		lines[i] = config.SentinelLine(l)
 	}
-	err := sh.Directives.RewriteSentinel(lines, sentinel.Owned())
+	return lines
+}
+
+// saveSentinelConfig writes the sentinel's state to the configuration file.
+// If that fails, the sentinel continues, as in Redis.
+func (sh *Shell) saveSentinelConfig(out sentinel.Save) {
+	err := sh.Directives.RewriteSentinel(toConfigLines(out.Lines), sentinel.Owned())
 	sh.saveFailed = err != nil
 	if err != nil {
 		sh.Warnf("WARNING: Sentinel was not able to save the new configuration on disk!!!: %v", err)

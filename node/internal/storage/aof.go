@@ -174,8 +174,8 @@ func (disk *Disk) CmdBgrewriteaof(ctx *command.Ctx) {
 	}
 }
 
-// writeEmptyAOFBase writes the base of a log that starts without data.
-func (disk *Disk) writeEmptyAOFBase(w io.Writer) error {
+// writeAOFBase writes the base of the log while the node starts.
+func (disk *Disk) writeAOFBase(w io.Writer) error {
 	r := disk.beginSnapshot(persist.ForRewrite, !disk.Directives.Bool("aof-use-rdb-preamble"))
 	defer disk.EndSnapshot(r)
 	return r.EncodeLocked(w)

@@ -65,7 +65,7 @@ func (disk *Disk) replayAOF(stored *persist.Stored) error {
 	if found {
 		disk.Noticef("DB loaded from append only file: %.3f seconds", disk.Host.Now().Sub(began).Seconds())
 	}
-	return disk.AOF.Start(disk.writeEmptyAOFBase)
+	return disk.AOF.Start(disk.writeAOFBase)
 }
 
 // aofReplay runs the commands of an append-only file. Its client has no connection and is trusted like our master: each command was

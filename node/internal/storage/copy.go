@@ -1,50 +1,11 @@
 package storage
 
 import (
-	"bytes"
-	"errors"
-	"os"
-	"path/filepath"
 	"strings"
 
-	"redislab/node/persist"
 	"redislab/node/store"
 	"redislab/node/thread"
 )
-
-// CopyFiles implements node.Node.Copy.
-func (disk *Disk) CopyFiles(limit int64) (files map[string][]byte, err error) {
-	files = map[string][]byte{}
-	disk.Host.Inspect(func() {
-		if disk.Host.Ended() {
-			err = errors.New("the node has ended")
-			return
-		}
-		var old []byte
-		if old, err = os.ReadFile(disk.Directives.File()); err != nil {
-			return
-		}
-		name := filepath.Base(disk.Directives.File())
-		if files[name] = old; disk.Directives.Sentinel() { // it saves every change itself
-			return
-		}
-		files[name] = disk.Directives.Rewrite(old)
-		switch {
-		case disk.runningSnapshot != nil:
-			err = errors.New("the node is saving its data")
-			return
-		case disk.Keys.Used() > limit:
-			err = errors.New("the node has too much data")
-			return
-		}
-		snapshot := disk.beginSnapshot(persist.ForSave, false)
-		var data bytes.Buffer
-		err = snapshot.EncodeLocked(&data)
-		disk.EndSnapshot(snapshot)
-		files[disk.Directives.String("dbfilename")] = data.Bytes()
-	})
-	return files, err
-}
 
 // bucketsPerCopyStep is how many buckets of the keyspace are copied before others may take the lock.
 const bucketsPerCopyStep = 256

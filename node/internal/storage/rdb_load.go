@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"syscall"
 
@@ -51,6 +52,10 @@ func (disk *Disk) BeginLoad(ctx context.Context, total int64) *persist.Load {
 		Pace: func() persist.Pace {
 			return persist.Pace{KeyDelay: disk.Directives.Int("key-load-delay"), Interval: disk.Directives.Int("loading-process-events-interval-bytes")}
 		},
+	}
+	if disk.Config.Image != nil && !disk.CronsStarted {
+		// The start from an image takes no time on the clock, and nobody gets LOADING.
+		l.Pace = func() persist.Pace { return persist.Pace{Interval: math.MaxInt64} }
 	}
 	disk.loading = loadState{active: true, Load: l}
 	return l

@@ -45,23 +45,12 @@ func (disk *Disk) beginSnapshot(purpose persist.Purpose, commands bool) *persist
 }
 
 func (disk *Disk) BeginSnapshotOf(purpose persist.Purpose, commands bool, omits RDBFilter) *persist.Snapshot {
-	keys, libraries := disk.Keys, disk.Scripts.Libraries().Texts()
+	keys := disk.Keys
 	if omits.Keys {
 		keys = disk.Keys.Sibling()
 	}
-	if omits.Functions {
-		libraries = nil
-	}
 	disk.FinishForkCopy()
-	policy := disk.Settings.MaxmemoryPolicy
-	r := persist.BeginSnapshot(disk.Host, keys, disk.Now, persist.SnapshotConfig{
-		Purpose: purpose, Commands: commands, Aux: disk.rdbAuxFields(purpose), Libraries: libraries, Imports: disk.Cluster.SlotImports(),
-		RDB:         rdb.Options{Compress: disk.Directives.Bool("rdbcompression"), Checksum: disk.Directives.Bool("rdbchecksum"), Version: cmp.Or(omits.Format, data.DefaultRDBVersion(disk.Version))},
-		KeepVersion: omits.Format != 0,
-		Freq:        policy == "allkeys-lfu" || policy == "volatile-lfu",
-		Idle:        policy == "allkeys-lru" || policy == "volatile-lru",
-		KeyDelay:    disk.Directives.Int("rdb-key-save-delay"),
-	})
+	r := persist.BeginSnapshot(disk.Host, keys, disk.Now, disk.snapshotConfig(purpose, commands, omits))
 	if r == nil {
 		return nil
 	}
@@ -70,6 +59,27 @@ func (disk *Disk) BeginSnapshotOf(purpose persist.Purpose, commands bool, omits 
 	}
 	disk.runningSnapshot = r
 	return r
+}
+
+func (disk *Disk) snapshotConfig(purpose persist.Purpose, commands bool, omits RDBFilter) persist.SnapshotConfig {
+	libraries := disk.Scripts.Libraries().Texts()
+	if omits.Functions {
+		libraries = nil
+	}
+	policy := disk.Settings.MaxmemoryPolicy
+	return persist.SnapshotConfig{
+		Purpose: purpose, Commands: commands,
+		Aux: disk.rdbAuxFields(purpose), Libraries: libraries, Imports: disk.Cluster.SlotImports(),
+		RDB: rdb.Options{
+			Compress: disk.Directives.Bool("rdbcompression"),
+			Checksum: disk.Directives.Bool("rdbchecksum"),
+			Version:  cmp.Or(omits.Format, data.DefaultRDBVersion(disk.Version)),
+		},
+		KeepVersion: omits.Format != 0,
+		Freq:        policy == "allkeys-lfu" || policy == "volatile-lfu",
+		Idle:        policy == "allkeys-lru" || policy == "volatile-lru",
+		KeyDelay:    disk.Directives.Int("rdb-key-save-delay"),
+	}
 }
 
 // rdbAuxFields returns the metadata at the head of an RDB file. The replication ID lets a restarted node resume with its replicas or

@@ -117,6 +117,10 @@ func (disk *Disk) WriteInfo(t *core.InfoText) {
 
 // ListenAndLoad opens the data file before it listens, so that no client is served without the data.
 func (disk *Disk) ListenAndLoad(ctx context.Context, listen func() error) error {
+	image := disk.Config.Image
+	if image != nil && len(image.Data) > 0 {
+		return disk.listenAndLoadImage(ctx, image, listen)
+	}
 	if disk.Directives.Bool("appendonly") {
 		return disk.listenAndReplayAOF(ctx, listen)
 	}

@@ -1,0 +1,42 @@
+package inproc
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/internal/lists"
+	"redislab/node"
+)
+
+// Hold implements [backend.Imager].
+func (b *Backend) Hold(ctx context.Context, instances []lab.Instance, visit func(backend.TakeImage) error) error {
+	var visitErr error
+	err := node.Hold(ctx, lists.Map(instances, nodeOf), func(held []node.Held) {
+		visitErr = visit(func(inst lab.Instance, limit int64) (*backend.Image, error) {
+			return takeImage(held[slices.Index(instances, inst)], limit)
+		})
+	})
+	return cmp.Or(err, visitErr)
+}
+
+// IsLinked implements [backend.Imager].
+func (b *Backend) IsLinked(inst lab.Instance) bool { return nodeOf(inst).IsLinked() }
+
+func nodeOf(inst lab.Instance) *node.Node { return inst.(*instance).node }
+
+func takeImage(held node.Held, limit int64) (*backend.Image, error) {
+	image, err := held.Image(limit)
+	switch {
+	case errors.Is(err, node.ErrEnded):
+		return nil, nil
+	case errors.Is(err, node.ErrTooMuchData):
+		return nil, backend.ErrTooMuchData
+	case errors.Is(err, node.ErrScriptWrote):
+		return nil, backend.ErrScriptWrote
+	}
+	return (*backend.Image)(image), err
+}
