@@ -11,6 +11,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/lab/backend"
 	"redislab/lab/internal/addresses"
 	"redislab/lab/internal/expect"
 	"redislab/lab/internal/lifecycle"
@@ -39,6 +40,7 @@ type Node struct {
 	sentinelKnownLines []string             // lines for a sentinel's configuration file about nodes that it knows from the start
 	initialAge         time.Duration        // LaunchSpec.Age for its first life
 	failoverTimes      map[string]time.Time // LaunchSpec.Tried, likewise
+	startImage         *backend.Image       // LaunchSpec.Image, likewise
 
 	clusterID      string // its ID in the cluster
 	lastSelfMember Member // what it last said about itself in the cluster

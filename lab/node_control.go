@@ -11,6 +11,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/internal/lifecycle"
 	"redislab/lab/internal/logfile"
+	"redislab/lab/internal/nodeconf"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -98,6 +99,11 @@ func (n *Node) startInstance(ctx context.Context, options []string) error {
 	defer cancel()
 	generation, fresh := n.process.BeginLaunch()
 	conf, settings := n.conf(), n.startSettings(options)
+	image := n.startImage
+	n.startImage = nil
+	if image != nil {
+		settings = nodeconf.ParseSettings(image.Config, nil)
+	}
 	n.logLevel.Note(conf.LogLevel(settings))
 	n.logFiles.Add(cmp.Or(logfile.Resolve(n.lab.dir, n.dir, settings["dir"], settings["logfile"]), n.defaultLogFile()))
 	age, tried := n.initialAge, n.failoverTimes
@@ -105,6 +111,7 @@ func (n *Node) startInstance(ctx context.Context, options []string) error {
 	inst, err := n.lab.backend.Launch(ctx, LaunchSpec{
 		ID: n.spec.ID, Addr: n.Addr(), Dir: n.dir, ConfigFile: n.ConfigFile(), LogFile: n.LogFile(), Options: append(options, conf.LabOptions(settings)...),
 		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.lease.Place().Bus, Fresh: fresh, Age: age, Tried: tried, TLS: n.lab.clientTLS, Observe: n.publishObservation, Answer: n.nextCannedAnswer, Disk: n.diskFault, Resolve: n.resolve, Own: n.lab.commandHandlers.find,
+		Image: image,
 	})
 	if err != nil {
 		return err

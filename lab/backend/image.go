@@ -2,8 +2,9 @@ package backend
 
 import (
 	"context"
-	"errors"
 	"time"
+
+	"redislab/lab/say"
 )
 
 // Image is what a running node has in memory. [redislab/node/option.Image] documents the fields.
@@ -39,6 +40,6 @@ type TakeImage func(inst Instance, limit int64) (*Image, error)
 
 // The errors of a [TakeImage].
 var (
-	ErrTooMuchData = errors.New("too much data")
-	ErrScriptWrote = errors.New("a script has written, and has not ended")
+	ErrTooMuchData = say.Errorf("there is too much data", "数据太多")
+	ErrScriptWrote = say.Errorf("a script has written and still runs", "有脚本已写入数据且仍在运行")
 )

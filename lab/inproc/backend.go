@@ -247,7 +247,4 @@ func (i *instance) Pause() error { i.node.Pause(); return nil }
 
 func (i *instance) Resume() error { i.node.Resume(); return nil }
 
-// Copy returns the files with which another node continues from here, see [lab.Lab.Remember].
-func (i *instance) Copy(maxBytes int64) (map[string][]byte, error) { return i.node.Copy(maxBytes) }
-
 func (i *instance) Stop(ctx context.Context) error { return i.node.Stop(ctx) }

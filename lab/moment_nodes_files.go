@@ -1,0 +1,179 @@
+package lab
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"redislab/lab/internal/adminconn"
+	"redislab/lab/internal/goredis"
+	"redislab/lab/internal/nodeconf"
+	"redislab/lab/say"
+	"redislab/node/resp"
+)
+
+// saveThroughFiles makes each running node save its data, and returns the nodes with their files.
+func saveThroughFiles(ctx context.Context, nodes []*Node, purpose momentPurpose) (savedNodes, error) {
+	all, budget := savedNodes{}, newSizeBudget(purpose)
+	for _, n := range nodes {
+		if err := n.saveSnapshot(ctx, purpose); err != nil {
+			return nil, n.copyError(err)
+		}
+		n.lab.syncNodeFiles()
+		budget.beginNode()
+		n.process.Lock()
+		saved, _ := n.saveStatus()
+		err := saved.readFolder(n, budget)
+		n.process.Unlock()
+		if err != nil {
+			return nil, n.copyError(err)
+		}
+		all[n.ID()] = saved
+	}
+	return all, nil
+}
+
+// saveSnapshot sends SAVE to a node that runs and has data. For a checkpoint, it fails if the files would be stale.
+func (n *Node) saveSnapshot(ctx context.Context, purpose momentPurpose) error {
+	state := n.State()
+	switch {
+	case n.spec.Sentinel:
+		return nil
+	case state == StatePaused && purpose == forCheckpoint:
+		return say.Errorf("it is frozen and can't save its data: resume it first", "它已冻结，无法保存数据：请先 resume")
+	case state != StateUp:
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
+	defer cancel()
+	conn := n.adminConn()
+	defer conn.Close()
+	if err := n.saveWhenIdle(ctx, conn); err != nil {
+		return say.Errorf("SAVE failed: %w", "SAVE 失败：%w", err)
+	}
+	if purpose == forExport {
+		return nil
+	}
+	return n.checkRestartFindsData(ctx, conn)
+}
+
+// saveWhenIdle repeats SAVE for as long as the node is loading or saving.
+func (n *Node) saveWhenIdle(ctx context.Context, conn *adminconn.Conn) (err error) {
+	waitErr := n.lab.life.WaitUntilMet(ctx, say.Textf("the node is busy", "节点正忙"), func() []say.Text {
+		var replies []Reply
+		replies, err = conn.Do(ctx, []string{"SAVE"})
+		if err != nil {
+			return nil
+		}
+		err = replies[0].Err()
+		if goredis.ErrorKind(err) == "LOADING" || strings.Contains(replies[0].Text, "already in progress") {
+			return []say.Text{say.Textf("%s", "%s", err)}
+		}
+		return nil
+	})
+	return cmp.Or(waitErr, err)
+}
+
+// checkRestartFindsData fails if the node's configuration file names other data files than the node writes.
+func (n *Node) checkRestartFindsData(ctx context.Context, conn *adminconn.Conn) error {
+	file := n.startSettings(nil)
+	dir := file["dir"]
+	if !filepath.IsAbs(dir) {
+		dir = filepath.Join(n.dir, dir)
+	}
+	wanted := []Directive{
+		{Name: "dbfilename", Value: cmp.Or(file["dbfilename"], "dump.rdb")},
+		{Name: "dir", Value: filepath.Base(dir)}, // the server may know the folder by another path
+	}
+	if strings.EqualFold(file["appendonly"], "yes") {
+		wanted = append(wanted, Directive{Name: "appendonly", Value: "yes"})
+	}
+	for _, want := range wanted {
+		replies, err := conn.Do(ctx, []string{"CONFIG", "GET", want.Name})
+		if err != nil {
+			return err
+		}
+		pair := replies[0].Strings() // empty if CONFIG was renamed
+		if len(pair) == 2 && filepath.Base(pair[1]) != want.Value {
+			return say.Errorf("its configuration file has another %s, so a restart would lose data: run CONFIG REWRITE",
+				"配置文件中的 %s 与当前值不同，重启会丢失数据：请执行 CONFIG REWRITE", want.Name)
+		}
+	}
+	return nil
+}
+
+// readFolder adds the node's files, except for its log and temporary files.
+func (s *savedNode) readFolder(n *Node, budget *sizeBudget) error {
+	log := n.LogFile()
+	_, err := os.Stat(log)
+	s.HasLog = err == nil
+	s.DiskFiles = map[string][]byte{}
+	return fs.WalkDir(os.DirFS(n.dir), ".", func(name string, entry fs.DirEntry, err error) error {
+		path := filepath.Join(n.dir, name)
+		switch {
+		case err != nil, name == ".", path == log:
+		case entry.IsDir():
+			s.Folders = append(s.Folders, name)
+		case entry.Type().IsRegular() && !strings.HasPrefix(entry.Name(), "temp-"):
+			err = s.readFile(name, path, budget)
+		}
+		if errors.Is(err, fs.ErrNotExist) { // a file may disappear at any time
+			return nil
+		}
+		return err
+	})
+}
+
+func (s *savedNode) readFile(name, path string, budget *sizeBudget) error {
+	info, err := os.Stat(path)
+	if err != nil {
+		return err
+	}
+	if err := budget.addFile(info.Size()); err != nil {
+		return err
+	}
+	data, err := os.ReadFile(path)
+	if err == nil {
+		s.DiskFiles[name] = data
+	}
+	return err
+}
+
+// writeFolder gives a node the saved files, and an empty log if it had one. oldDir is the folder of the saved lab.
+func (s savedNode) writeFolder(n *Node, oldDir string) error {
+	for _, name := range s.Folders {
+		if err := os.MkdirAll(filepath.Join(n.dir, name), 0o755); err != nil {
+			return err
+		}
+	}
+	if s.HasLog {
+		log, err := os.OpenFile(n.LogFile(), os.O_WRONLY|os.O_CREATE, 0o644)
+		if err != nil {
+			return err
+		}
+		_ = log.Close() // nothing was written
+	}
+	for name, data := range s.DiskFiles {
+		path := filepath.Join(n.dir, name)
+		if filepath.Ext(name) == filepath.Ext(nodeconf.ConfigName) {
+			data = []byte(replaceDir(string(data), oldDir, n.lab.dir))
+		}
+		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+			return err
+		}
+		if err := os.WriteFile(path, data, 0o644); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// replaceDir returns a configuration that names newDir where it named oldDir, with or without quotes.
+func replaceDir(config, oldDir, newDir string) string {
+	opened := func(dir string) string { return strings.TrimSuffix(resp.Quote(dir), `"`) }
+	return strings.NewReplacer(opened(oldDir), opened(newDir), oldDir, newDir).Replace(config)
+}
