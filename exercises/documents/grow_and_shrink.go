@@ -196,8 +196,17 @@ func reshard(slots int, from, to string) kit.Cmd { return program.ReshardVia(nod
 
 // prepareTwoMoreNodes writes the folders of node-7 and node-8, for the learner to start.
 func prepareTwoMoreNodes(ctx context.Context, r *kit.Run) error {
-	if r.Lab.Node(node7) != nil { // the learner has come back to this step
+	if r.Lab.Node(node8) != nil { // the learner has come back to this step
 		return nil
 	}
-	return expect.Sequence(clusterkit.StartUnjoined(node7, node8), program.Unstarted("", node7, node8))(ctx, r)
+	// Leaving must not stop this halfway: later, a node that the lab has left running would look like the learner's.
+	ctx = context.WithoutCancel(ctx)
+	if r.Lab.Node(node7) == nil {
+		return expect.Sequence(clusterkit.StartUnjoined(node7, node8), program.Unstarted("", node7, node8))(ctx, r)
+	}
+	// An earlier attempt has failed at node-8.
+	if err := r.Lab.MustNode(node7).Repair(ctx); err != nil {
+		return err
+	}
+	return expect.Sequence(clusterkit.StartUnjoined(node8), program.Unstarted("", node7, node8))(ctx, r)
 }
