@@ -189,6 +189,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 		},
 		Own: spec.Own, Resolve: spec.Resolve, Image: (*node.Image)(spec.Image),
 	}
+	cfg.Seed = seedAfter(spec.Image, cfg.Seed)
 	disk := persist.NewPageCache(b.clock.Now)
 	cfg.Files, cfg.StandIn = disk, true
 	b.fabric.PowerOn(spec.ID)

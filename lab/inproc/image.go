@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"hash/crc32"
 	"slices"
 
 	"redislab/lab"
@@ -39,4 +40,13 @@ func takeImage(held node.Held, limit int64) (*backend.Image, error) {
 		return nil, backend.ErrScriptWrote
 	}
 	return (*backend.Image)(image), err
+}
+
+// seedAfter returns the seed for a node that may start from an image. The saved lab's backend may have had the same
+// seeds, and the node must not draw its own ID again for a handshake, or its old replication ID as the new one.
+func seedAfter(image *backend.Image, seed uint64) uint64 {
+	if image == nil || seed == 0 {
+		return seed
+	}
+	return seed ^ uint64(crc32.ChecksumIEEE(image.Data))<<1
 }
