@@ -47,7 +47,7 @@ func TestCheckpointKeepsTheKeyTimeOfAPausedClock(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		l, err := lab.Start(t.Context(), lab.Single(), inproc.New(inproc.Apart(64<<20)))
 		testkit.Must(t, err)
-		defer l.Close()
+		t.Cleanup(func() { testkit.Must(t, l.Close()) })
 		doAll(t, l, "redis-cli -p node-1 set foo 1 ex 600")
 		clock, _ := l.ControlClock()
 		clock.Pause()

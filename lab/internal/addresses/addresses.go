@@ -143,7 +143,8 @@ func (b *Book) Move(l *Lease, addr string, reconfigure func() error) error {
 	l.place.Store(&place)
 	l.wasUsed.Store(false)
 	b.mu.Lock()
-	b.givenUp = append(slices.DeleteFunc(b.givenUp, func(f formerAddr) bool { return collide(f.Addr, place.Addr) }), formerAddr{id, old.Addr})
+	b.givenUp = slices.DeleteFunc(b.givenUp, func(f formerAddr) bool { return collide(f.Addr, place.Addr) })
+	b.givenUp = append(b.givenUp, formerAddr{id, old.Addr})
 	b.mu.Unlock()
 	if err := reconfigure(); err != nil {
 		return err
