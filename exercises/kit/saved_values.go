@@ -15,8 +15,8 @@ type SavedValues struct {
 
 // SavedValue is the value of one Key. Key.Get decodes it, since only the key knows its type.
 type SavedValue struct {
-	JSON json.RawMessage `json:"json"`
-	Text string          `json:"text"`
+	JSON string `json:"json"`
+	Text string `json:"text"`
 }
 
 // String returns the value as prose shows it.
@@ -57,7 +57,7 @@ func saveValue(x any) (saved SavedValue, ok bool) {
 	if !encodesItself && !reflect.DeepEqual(again.Elem().Interface(), x) {
 		return saved, false
 	}
-	return SavedValue{JSON: data, Text: formatValue(x)}, true
+	return SavedValue{JSON: string(data), Text: formatValue(x)}, true
 }
 
 // restore adds saved values, which may be nil.

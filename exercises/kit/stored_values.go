@@ -90,7 +90,7 @@ func (k Key[T]) Get(r *Run) (T, error) {
 	}
 	if saved, ok := x.(SavedValue); ok {
 		var v T
-		err := json.Unmarshal(saved.JSON, &v)
+		err := json.Unmarshal([]byte(saved.JSON), &v)
 		return v, err
 	}
 	v, ok := x.(T)
