@@ -352,12 +352,31 @@ func TestNoTimePassesWhileNodesAreRestored(t *testing.T) {
 	testkit.Equal(t, "the clock is paused", clock.Paused(), false)
 }
 
+// yieldingBackend gives a key the chance to move after each node's copy.
+type yieldingBackend struct {
+	*inproc.Backend
+	moved <-chan struct{}
+}
+
+func (b yieldingBackend) Hold(ctx context.Context, all []lab.Instance, visit func(backend.TakeImage) error) error {
+	return b.Backend.Hold(ctx, all, func(take backend.TakeImage) error {
+		return visit(func(inst lab.Instance, limit int64) (*backend.Image, error) {
+			image, err := take(inst, limit)
+			select {
+			case <-b.moved:
+			case <-time.After(2 * time.Millisecond):
+			}
+			return image, err
+		})
+	})
+}
+
 func TestCheckpointHasKeysUnderMigration(t *testing.T) {
-	s := newNodeScript(t, "one-to-one", realTimeNodes)
+	moved := make(chan struct{})
+	s := newNodeScript(t, "one-to-one", func() lab.Backend { return yieldingBackend{inproc.New(), moved} })
 	s.play("node-2 replicaof no one; node-1 set b mine")
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	moved := make(chan struct{})
 	go func() {
 		defer close(moved)
 		from, to := s.lab.MustNode("node-1"), s.lab.MustNode("node-2")
@@ -376,7 +395,7 @@ func TestCheckpointHasKeysUnderMigration(t *testing.T) {
 		}
 	}()
 	var checkpoints [][]byte
-	for range testset.Count(20, 100) {
+	for range testset.SampleSize(20, 200) {
 		<-moved
 		data, err := s.lab.Checkpoint(ctx)
 		testkit.Must(t, err)
