@@ -1,6 +1,7 @@
 package app
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -302,5 +303,24 @@ func TestACheckpointCountsAsProgress(t *testing.T) {
 				t.Errorf("%s is passed = %v, want %v", step, got, want)
 			}
 		}
+	})
+}
+
+func TestTryingAgainFindsWhatAnotherTerminalSaved(t *testing.T) {
+	inSecondStep(t, "inproc", func(t *testing.T, first *builder) {
+		second := newBuilder(t, first.dir, "inproc")
+		open := second.cfg.OpenSession
+		second.cfg.OpenSession = func(ex kit.Exercise, mode kit.Mode, l kit.Lang) (lesson.Session, error) {
+			if first.lesson != nil {
+				return nil, errors.New("the port is in use")
+			}
+			return open(ex, mode, l)
+		}
+		second.press("c enter")
+		second.wantText("the port is in use")
+		first.passStep()
+		first.leave()
+		second.press("enter")
+		second.wantKeys("a b", "as you left them")
 	})
 }

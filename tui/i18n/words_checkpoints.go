@@ -35,7 +35,7 @@ var (
 	GoBackUndo     = text("where you were before (undo)", "之前所在的位置（撤销）")
 	GoBackEarlier  = text("the start of an earlier step …", "更早的某一步开始时 …")
 	GoBackAny      = text("any checkpoint …", "任意检查点 …")
-	GoBackNew      = text("this step, with new nodes", "这一步，使用新节点")
+	GoBackNew      = text("this step", "这一步")
 
 	CheckpointsTitle   = text("Checkpoints, newest first", "检查点（从新到旧）")
 	CheckpointFinished = text("after the last step", "最后一步之后")

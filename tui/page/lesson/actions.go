@@ -136,7 +136,7 @@ func (m *Model) primaryAction() tea.Cmd {
 	}
 	switch m.step.phase {
 	case phaseStartFailed:
-		return m.restart(restartMsg{})
+		return m.retryStart()
 	case phasePredicting:
 		if !m.questionSeen() { // nobody can answer a question that is not visible
 			m.step.showStepText(m.step.index)

@@ -14,6 +14,7 @@ import (
 // goTo saves the learner's nodes, and takes the lesson to another start.
 func (m *Model) goTo(s kept.Start) tea.Cmd {
 	own := m.run.own
+	m.run.own.continues = false
 	var next tea.Msg = OpenAt{own.history, s}
 	if s.Step == m.step.index { // the page keeps the step's prediction
 		next = restartMsg{start: &s}

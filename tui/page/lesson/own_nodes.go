@@ -16,10 +16,11 @@ import (
 
 // ownNodes is what a hands-on lesson needs to keep the learner's nodes. Other lessons have the zero value.
 type ownNodes struct {
-	history  *kept.History
-	start    kept.Start   // of the lab that runs, starts, or has failed to
-	keeper   *kept.Keeper // nil while no lab runs
-	isSaving bool         // the page waits for a save, and takes no keys
+	history   *kept.History
+	start     kept.Start   // of the lab that runs, starts, or has failed to
+	keeper    *kept.Keeper // nil while no lab runs
+	continues bool         // start is where the learner was last, and not a checkpoint that they chose
+	isSaving  bool         // the page waits for a save, and takes no keys
 }
 
 func (o ownNodes) areKept() bool { return o.history != nil }
@@ -41,8 +42,19 @@ type (
 // KeepNodes makes the page begin at a start of a history, and add to that history. Call it before Init.
 // The sessions must implement kept.Session.
 func (m *Model) KeepNodes(h *kept.History, s kept.Start) {
-	m.run.own = ownNodes{history: h, start: s}
+	m.run.own = ownNodes{history: h, start: s, continues: s == h.Current().Start()}
 	m.step.keys = m.step.keysNow()
+}
+
+// retryStart starts the lab again after a failure. A learner who wanted to continue gets the newest nodes: the other
+// terminal that had the ports may have saved since.
+func (m *Model) retryStart() tea.Cmd {
+	own := m.run.own
+	current := own.history.Current()
+	if own.continues && current.ID != own.start.From.ID {
+		return m.stopLab(OpenAt{own.history, current.Start()})
+	}
+	return m.restart(restartMsg{})
 }
 
 // saveRequest is a save that the learner waits for.
