@@ -27,7 +27,7 @@ const (
 
 // Lessons lists the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(lessonMarkdown,
+	return kit.BindTogether(lessonMarkdown,
 		tourLesson(),
 		slotsLesson(),
 		redirectsLesson(),

@@ -21,7 +21,7 @@ const (
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(lessonMarkdown,
+	return kit.BindTogether(lessonMarkdown,
 		failoverLesson(),
 		replicaRankLesson(),
 		versusSentinelLesson(),

@@ -15,5 +15,5 @@ var lessonMarkdown embed.FS
 
 // Lessons lists the chapter's challenges, from easier to harder.
 func Lessons() []kit.Exercise {
-	return kit.Bind(lessonMarkdown, powerCut(), syncLoop(), newIPsChallenge(), rememberedIP(), slowDNS(), rollingUpdate(), balancer(), mergedDeploymentsChallenge())
+	return kit.BindTogether(lessonMarkdown, powerCut(), syncLoop(), newIPsChallenge(), rememberedIP(), slowDNS(), rollingUpdate(), balancer(), mergedDeploymentsChallenge())
 }

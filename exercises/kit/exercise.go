@@ -57,8 +57,8 @@ type Exercise struct {
 	// FromValues is what its steps had stored by then; nil for nothing.
 	FromValues *SavedValues
 	// ChecksTogether means that a step passes only if its checks of the present state hold at the same time. Checks
-	// that write, read only events or files, or are marked with Check.Once aren't read again. Without it, each check has
-	// to hold once, in order.
+	// that write, measure, read only events or files, or are marked with Check.Once aren't read again. Without it, each
+	// check has to hold once, in order.
 	ChecksTogether bool
 	// Challenge means that the learner is only told the symptoms. The last hint says what to type.
 	Challenge bool

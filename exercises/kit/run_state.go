@@ -225,6 +225,8 @@ func (r *Run) ask(ctx context.Context, id string, args []string) (resp.Value, er
 
 // Measure records a measured value and shows it to the learner under a name in each language.
 func (r *Run) Measure(en, zh string, value any) {
+	t := r.tracer.Load()
+	t.record(func() { t.trace.hasMeasured = true })
 	m, news := r.recordMeasure(en, zh, value, false)
 	if !news {
 		return // a check looked again and saw the same: more events would push out those of the lab

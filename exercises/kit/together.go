@@ -29,7 +29,7 @@ func readsPresent(c Check, t Trace) bool {
 		return !readPattern.MatchString(strings.TrimSpace(fmt.Sprintln(call.Cmd.Args()...)))
 	})
 	asks := len(t.Calls) > 0 || slices.Contains(t.Sources, FromView) || slices.Contains(t.Sources, FromOutput)
-	return asks && !writes && !c.IsOnce
+	return asks && !writes && !t.hasMeasured && !c.IsOnce
 }
 
 // maxRereadings ends the wait for checks that take turns in holding.
@@ -38,8 +38,9 @@ const maxRereadings = 10
 // confirmTogether reads the checks of the present again, until they all hold in one go or one gives up. It updates
 // their results, which must all be OK.
 func (r *Runner) confirmTogether(ctx context.Context, run *Run, step Step, results []Result) {
+	i := len(results) // none has just held
 	for round := 1; ; round++ {
-		i := r.firstStale(ctx, run, step, results)
+		i = r.firstStale(ctx, run, step, results, i)
 		if i < 0 {
 			return
 		}
@@ -60,11 +61,11 @@ func (r *Runner) notifyRechecked(res Result) {
 }
 
 // firstStale returns the index of the first check of the present that no longer holds, or -1. It updates the results up
-// to that one.
-func (r *Runner) firstStale(ctx context.Context, run *Run, step Step, results []Result) int {
+// to that one, and leaves out the check that has just held.
+func (r *Runner) firstStale(ctx context.Context, run *Run, step Step, results []Result, justHeld int) int {
 	for i, c := range step.Checks {
 		res := &results[i]
-		if !readsPresent(c, res.Trace) {
+		if i == justHeld || !readsPresent(c, res.Trace) {
 			continue
 		}
 		guarded, guard := withReadGuard(ctx)

@@ -22,6 +22,8 @@ type Trace struct {
 	Seen    Text     // Result.Seen in both languages
 
 	Citations []Citation // the calls that the check names as its proof; see Run.Cite
+
+	hasMeasured bool // a later attempt would change a figure that the learner sees
 }
 
 // Call is a command that a check sent.

@@ -21,7 +21,7 @@ const node1, node2, node3, node4 = "node-1", "node-2", "node-3", "node-4"
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(lessonMarkdown,
+	return kit.BindTogether(lessonMarkdown,
 		threeWaysToReplicateLesson(),
 		handshakeLesson(),
 		noResendLesson(),

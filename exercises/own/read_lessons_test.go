@@ -241,3 +241,13 @@ func FuzzRead(f *testing.F) {
 		}
 	})
 }
+
+func TestChecksTogetherIsOptIn(t *testing.T) {
+	for block, want := range map[string]bool{"": false, "```lab\nchecks-together\n```\n": true} {
+		files := folderWithFiles("x.md", "# T\n\nAbout.\n\n"+block+validLessonText[13:])
+		read := own.Read(files, "d")
+		if len(read.Mistakes) > 0 || read.Chapter.Lessons[0].ChecksTogether != want {
+			t.Errorf("with %q: mistakes = %v, want none and ChecksTogether = %t", block, read.Mistakes, want)
+		}
+	}
+}

@@ -16,7 +16,7 @@ import (
 func Demo() kit.Exercise {
 	const often = "SENTINEL DEBUG INFO-PERIOD 1000"                                    // sentinels find an old master sooner if they ask nodes for their roles every second
 	awaitFailover := expect.Await(expectFailovers(2, lab.StageSwitch).In(demoTimeout)) // until the sentinels have chosen another master
-	return kit.Bind(lessonMarkdown, kit.Exercise{
+	return kit.BindTogether(lessonMarkdown, kit.Exercise{
 		ID: "play/demo", Chapter: "play", Shown: true,
 		Needs:    []lab.Capability{lab.CanFault},
 		Topology: demoTopology,

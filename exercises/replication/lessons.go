@@ -18,7 +18,7 @@ const chapterID = "replication"
 
 // Lessons lists the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(lessonMarkdown,
+	return kit.BindTogether(lessonMarkdown,
 		startAllLesson(),
 		firstWriteLesson(),
 		readOnlyLesson(),

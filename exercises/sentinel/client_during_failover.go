@@ -182,7 +182,7 @@ func expectWritesReachNewMaster() kit.Check {
 			length.Set(r, now)
 			r.Cite(ctx, now, r.Say("%s a moment ago", "刚才是 %s", before))
 			return to + ": LLEN " + writerListKey + " " + now, expect.ErrorIf(r, before == now, "no write arrives", "没有写入到达")
-		})).In(newMasterTimeout)
+		})).In(newMasterTimeout).Once()
 }
 
 // expectNoStaleConnection expects the client to have no connection left to the former master, which is running and would accept its writes.
@@ -199,7 +199,7 @@ func expectNoStaleConnection() kit.Check {
 					"前一个主节点 %s 列出 %s 条连接，其中 %d 条是 cmd=rpush（客户端的写命令）",
 					from, kit.Count(strings.Count(list, " cmd="), "connection", "connections"), left),
 				expect.ErrorIf(r, left > 0, "the client still writes there", "客户端仍在那里写入")
-		})).In(newMasterTimeout)
+		})).In(newMasterTimeout).Once()
 }
 
 // expectPlannedFailoverLoss counts the writes lost in the planned failover. Their number depends on timing, but some are always lost.

@@ -105,7 +105,7 @@ func expectConsidersDown(sentinel, node string) kit.Check {
 				return expectListsReplica(sentinel, node, "s_down").Probe(ctx, r)
 			}
 			return "flags " + f["flags"], expect.ErrorIf(r, !expect.HasFlag(f, "s_down"), "the flag %s is missing", "缺少标记 %s", "s_down")
-		}).In(downDetectionTimeout)
+		}).In(downDetectionTimeout).Once()
 }
 
 func expectDeniesScripts(sentinel string) kit.Check {

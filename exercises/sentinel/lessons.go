@@ -20,7 +20,7 @@ const chapterID = "sentinel"
 
 // Lessons lists the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(lessonMarkdown,
+	return kit.BindTogether(lessonMarkdown,
 		firstLookLesson(),
 		sentinelModeLesson(),
 		discoveryLesson(),

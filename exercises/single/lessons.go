@@ -16,7 +16,7 @@ var lessonMarkdown embed.FS
 
 // Lessons lists the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(lessonMarkdown,
+	return kit.BindTogether(lessonMarkdown,
 		own.Builtin(lessonMarkdown, "single/first-node"),
 		rdbCompressionLesson(),
 		separateFilesLesson(),

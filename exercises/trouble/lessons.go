@@ -23,7 +23,7 @@ const chapterID = "trouble"
 
 // Lessons lists the chapter's challenges, from easier to harder.
 func Lessons() []kit.Exercise {
-	return kit.Bind(lessonMarkdown,
+	return kit.BindTogether(lessonMarkdown,
 		noReplicasChallenge(), noAnswerChallenge(), idleClientsChallenge(), wrongDatabaseChallenge(), noMemoryChallenge(),
 		noReadsChallenge(), divergedReplicaChallenge(), brokenReplicaChainChallenge(), needsRedis70(noPermissionChallenge()), noMasterChallenge(),
 		noQuorumChallenge(), noCandidateChallenge(), staleSentinelsChallenge(), needsRedis70(wrongAnnouncedAddressChallenge()),

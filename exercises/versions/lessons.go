@@ -16,7 +16,7 @@ const chapterID = "versions"
 
 // Lessons lists the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(lessonMarkdown, waitAOFLesson(), shardIDLesson(), twoConnectionsLesson(), coordinatedLesson(), atomicMigrationLesson(), upgradeLesson())
+	return kit.BindTogether(lessonMarkdown, waitAOFLesson(), shardIDLesson(), twoConnectionsLesson(), coordinatedLesson(), atomicMigrationLesson(), upgradeLesson())
 }
 
 // The nodes of the lessons.
