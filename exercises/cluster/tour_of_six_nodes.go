@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/internal/program"
@@ -29,107 +30,145 @@ func tourLesson() kit.Exercise {
 }
 
 func tourKeySlotStep() kit.Step {
+	owner := clusterkit.OwnerRole("foo-master", node3, lab.SlotOf("foo"))
+	other := clusterkit.OtherMasterRole("not-foo-master", node1, owner)
+	right, wrong := owner.String(), other.String()
 	return kit.Step{
-		Name: "slot",
+		Name:  "slot",
+		Roles: []kit.Role{owner, other},
+		Needs: clusterkit.Needs(clusterkit.Healthy),
 		Answer: expect.Shown(
-			expect.If(expect.Moved(node1, node3, "SET", "foo", "bar"), "redirects"),
-			expect.If(expect.Reply(node1, "1", "CLUSTER", "COUNTKEYSINSLOT", fmt.Sprint(lab.SlotOf("foo"))), "stores"),
-			expect.If(expect.Get(node1, "foo", "bar"), "forwards"),
+			expect.If(expect.Moved(wrong, right, "SET", "foo", "bar"), "redirects"),
+			expect.If(expect.Reply(wrong, "1", "CLUSTER", "COUNTKEYSINSLOT", fmt.Sprint(lab.SlotOf("foo"))), "stores"),
+			expect.If(expect.Get(wrong, "foo", "bar"), "forwards"),
 		),
-		Commands: []kit.Cmd{kit.At(node1, "SET foo bar"), kit.At(node3, "SET foo bar")},
-		Look:     []kit.Cmd{kit.At(node1, "CLUSTER KEYSLOT foo")},
-		Checks:   []kit.Check{expect.Refused(node1, "MOVED"), expect.Get(node3, "foo", "bar")},
+		Commands: []kit.Cmd{kit.At(wrong, "SET foo bar"), kit.At(right, "SET foo bar")},
+		Look:     []kit.Cmd{kit.At(wrong, "CLUSTER KEYSLOT foo")},
+		Checks:   []kit.Check{expect.RefusedByAny("MOVED"), expect.Get(right, "foo", "bar")},
 	}
 }
 
-// tourHashTagsStep uses a user whose two keys and whose hash tag all belong to node-2, in three different slots.
+// tourHashTagsStep uses a user whose two keys and whose hash tag all belong to one master, in three different slots.
 func tourHashTagsStep() kit.Step {
+	owner := clusterkit.OwnerRole("user-master", node2, lab.SlotOf("user:48"))
+	node := owner.String()
 	return kit.Step{
-		Name: "tags",
+		Name:  "tags",
+		Roles: []kit.Role{owner},
+		Needs: clusterkit.Needs(clusterkit.Healthy, needOwnerOf(owner, "user:48:name"), needOwnerOf(owner, "user:48:city")),
 		Answer: expect.Shown(
-			expect.If(expect.Fails(node2, "CROSSSLOT", "MSET", "user:48:name", "Ann", "user:48:city", "Oslo"), "refuses"),
-			expect.If(expect.Get(node2, "user:48:city", "Oslo"), "both"),
-			expect.If(expect.Get(node2, "user:48:name", "Ann"), "first"),
+			expect.If(expect.Fails(node, "CROSSSLOT", "MSET", "user:48:name", "Ann", "user:48:city", "Oslo"), "refuses"),
+			expect.If(expect.Get(node, "user:48:city", "Oslo"), "both"),
+			expect.If(expect.Get(node, "user:48:name", "Ann"), "first"),
 		),
 		Commands: []kit.Cmd{
-			kit.At(node2, "MSET user:48:name Ann user:48:city Oslo"),
-			kit.At(node2, "MSET {user:48}:name Ann {user:48}:city Oslo"),
+			kit.At(node, "MSET user:48:name Ann user:48:city Oslo"),
+			kit.At(node, "MSET {user:48}:name Ann {user:48}:city Oslo"),
 		},
-		Look: []kit.Cmd{kit.At(node2, "CLUSTER KEYSLOT {user:48}:cart")},
+		Look: []kit.Cmd{kit.At(node, "CLUSTER KEYSLOT {user:48}:cart")},
 		Checks: []kit.Check{
-			expect.Refused(node2, "CROSSSLOT"),
-			expect.Reply(node2, "[Ann Oslo]", "MGET", "{user:48}:name", "{user:48}:city").
-				Named("node-2 has both keys with the hash tag", "node-2 上有这两个带哈希标签的键"),
+			expect.RefusedByAny("CROSSSLOT"),
+			expect.Reply(node, "2", "EXISTS", "{user:48}:name", "{user:48}:city").
+				Named(node+" has both keys with the hash tag", node+" 上有这两个带哈希标签的键"),
 		},
 	}
 }
 
 func tourKillMasterStep() kit.Step {
+	victim, successor := tourVictim(), tourSuccessor()
+	observer := clusterkit.OtherMasterRole("observer", node1, victim)
+	hasTakenOver := func(node string) kit.Check { return clusterkit.SlotTakenOver(clusterkit.FirstSlot3, node) }
 	return kit.Step{
 		Name:     "kill",
+		Roles:    []kit.Role{victim, successor, observer, tourVoters()},
+		Needs:    clusterkit.Needs(clusterkit.HealthyExcept(victim), needWatchedElection),
 		Answer:   answerWhoVoted,
-		Do:       expect.Sequence(expect.Await(expect.Follows(node4, node3)), startTourWriter),
-		Commands: []kit.Cmd{kit.AtLab("kill " + node3)},
-		Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node4, "GET foo")},
+		Do:       startTourWriter,
+		Commands: []kit.Cmd{kit.AtLab("kill " + victim.String())},
+		Look:     []kit.Cmd{kit.At(observer.String(), "CLUSTER NODES"), kit.At(successor.String(), "GET foo")},
+		Checks:   []kit.Check{expect.OfRole(successor, hasTakenOver), expectTourVotes(), expectWritesRecovered()},
+	}
+}
+
+func expectTourVotes() kit.Check {
+	c := clusterkit.MastersVoted(node3)
+	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
+		return clusterkit.OnlyTheseVoted(tourVictim().In(r), strings.Fields(tourVoters().In(r))).Probe(ctx, r)
+	}
+	return c
+}
+
+func tourRejoinStep() kit.Step {
+	victim, successor := clusterkit.Fixed(tourVictim()), tourSuccessor()
+	old := victim.String()
+	keepsSlot := func(node string) kit.Check { return expect.HasSlot(node, clusterkit.FirstSlot3) }
+	return kit.Step{
+		Name:     "back",
+		Roles:    []kit.Role{victim, successor},
+		Needs:    clusterkit.Needs(clusterkit.HealthyExcept(victim), clusterkit.Replaced(victim), needVictimInItsShard),
+		Answer:   expect.AnswerWhen("master", "replica", clusterkit.IsMaster(old)),
+		Commands: []kit.Cmd{program.Server(old)},
+		Look:     []kit.Cmd{kit.At(old, "ROLE")},
 		Checks: []kit.Check{
-			clusterkit.SlotTakenOver(clusterkit.FirstSlot3, node4), clusterkit.MastersVoted(node3),
-			expectWritesRecovered(),
+			expect.Follows(old, successor.String()).In(clusterkit.ElectionTimeout), expect.OfRole(successor, keepsSlot),
 		},
 	}
 }
 
-func tourRejoinStep() kit.Step {
-	return kit.Step{
-		Name:     "back",
-		Answer:   expect.AnswerWhen("master", "replica", clusterkit.IsMaster(node3)),
-		Commands: []kit.Cmd{program.Server(node3)},
-		Look:     []kit.Cmd{kit.At(node3, "ROLE")},
-		Checks:   []kit.Check{expect.Follows(node3, node4).In(clusterkit.ElectionTimeout), expect.HasSlot(node4, clusterkit.FirstSlot3)},
-	}
-}
-
-// Two keys in the lowest slot of node-2, where the reshard begins.
+// Two keys in the lowest slot of the second master, where the reshard begins.
 const (
 	migratedCartKey  = "{cart:17899}:tea"
 	remainingCartKey = "{cart:17899}:jam"
 )
 
 func tourAskRedirectStep() kit.Step {
+	from, to := tourSource().String(), tourTarget().String()
+	openSlot := kit.Lines(
+		kit.At(from, "MSET "+migratedCartKey+" 2 "+remainingCartKey+" 1"),
+		kit.At(to, fmt.Sprint("CLUSTER SETSLOT ", clusterkit.FirstSlot2, " IMPORTING {id:", from, "}")),
+		kit.At(from, fmt.Sprint("CLUSTER SETSLOT ", clusterkit.FirstSlot2, " MIGRATING {id:", to, "}")),
+		kit.At(from, "MIGRATE {host:"+to+"} {port:"+to+"} "+migratedCartKey+" 0 60000"),
+	)
 	return kit.Step{
-		Name: "ask",
+		Name:  "ask",
+		Roles: []kit.Role{tourSource(), tourTarget()},
+		Needs: clusterkit.Needs(clusterkit.Healthy, needHalfMovedSlot),
 		Answer: expect.Shown(
-			expect.If(expect.Fails(node2, "ASK", "GET", migratedCartKey), "ask"),
-			expect.If(expect.Fails(node2, "MOVED", "GET", migratedCartKey), "moved"),
-			expect.If(expect.NoKey(node2, migratedCartKey), "nil"),
+			expect.If(expect.Fails(from, "ASK", "GET", migratedCartKey), "ask"),
+			expect.If(expect.Fails(from, "MOVED", "GET", migratedCartKey), "moved"),
+			expect.If(expect.NoKey(from, migratedCartKey), "nil"),
 		),
-		Do: kit.Lines(
-			kit.At(node2, "MSET "+migratedCartKey+" 2 "+remainingCartKey+" 1"),
-			kit.At(node1, fmt.Sprint("CLUSTER SETSLOT ", clusterkit.FirstSlot2, " IMPORTING {id:node-2}")),
-			kit.At(node2, fmt.Sprint("CLUSTER SETSLOT ", clusterkit.FirstSlot2, " MIGRATING {id:node-1}")),
-			kit.At(node2, "MIGRATE {host:node-1} {port:node-1} "+migratedCartKey+" 0 60000"),
-		),
-		Commands: []kit.Cmd{kit.At(node2, "GET "+migratedCartKey), kit.At(node1, "ASKING"), kit.At(node1, "GET "+migratedCartKey)},
-		Look:     []kit.Cmd{kit.At(node2, "GET "+remainingCartKey)},
+		Do: func(ctx context.Context, r *kit.Run) error {
+			isSlotOpenedVal.Set(r, true)
+			return openSlot(ctx, r)
+		},
+		Commands: []kit.Cmd{kit.At(from, "GET "+migratedCartKey), kit.At(to, "ASKING"), kit.At(to, "GET "+migratedCartKey)},
+		Look:     []kit.Cmd{kit.At(from, "GET "+remainingCartKey)},
 		Checks: []kit.Check{
-			expect.Refused(node2, "ASK").Named("node-2 has answered your GET with ASK", "node-2 用 ASK 回复了你的 GET"),
-			expect.Called(node1, "get", 1).Named("node-1 has run your GET", "node-1 执行了你的 GET"),
+			expect.Refused(from, "ASK").Named(from+" has answered your GET with ASK", from+" 用 ASK 回复了你的 GET"),
+			expect.Called(to, "get", 1).Named(to+" has run your GET", to+" 执行了你的 GET"),
 		},
 	}
 }
 
-// tourMovedSlotCount is how many slots move from node-2 to node-1.
+// tourMovedSlotCount is how many slots move from the second master to the first.
 const tourMovedSlotCount = 3000
 
 func tourReshardStep() kit.Step {
+	source, target := clusterkit.Fixed(tourSource()), clusterkit.Fixed(tourTarget())
+	from, to := source.String(), target.String()
+	hasLastSlot := func(node string) kit.Check { return expect.HasSlot(node, tourLastMovedSlot) }
 	return kit.Step{
 		Name:     "reshard",
+		Roles:    []kit.Role{source, target},
+		Needs:    clusterkit.Needs(clusterkit.Healthy, needMovableSlots, needAllWrites),
 		Answer:   answerWhatBecameOfTheWrites,
 		Do:       expect.Sequence(clusterkit.IgnoreOutages, ignoreEarlierLostWrites),
-		Commands: []kit.Cmd{kit.AtLab(fmt.Sprintf("reshard %d %s %s over 14s", tourMovedSlotCount, node2, node1))},
-		Look:     []kit.Cmd{kit.At(node1, "DBSIZE"), kit.At(node2, "DBSIZE")},
+		Commands: []kit.Cmd{kit.AtLab(fmt.Sprintf("reshard %d %s %s over 14s", tourMovedSlotCount, from, to))},
+		Look:     []kit.Cmd{kit.At(to, "DBSIZE"), kit.At(from, "DBSIZE")},
 		Checks: []kit.Check{
-			expect.HasSlot(node1, clusterkit.FirstSlot2+tourMovedSlotCount-1).In(clusterkit.ElectionTimeout).
-				Named("the last of the 3000 slots has arrived on node-1", "3000 个槽中的最后一个已迁到 node-1"),
+			expect.OfRole(target, hasLastSlot).In(clusterkit.ElectionTimeout).
+				Named("the last of the 3000 slots has arrived on "+to, "3000 个槽中的最后一个已迁到 "+to),
 			clusterkit.NoFailedWrites(0),
 			clusterkit.NoWritesLost(),
 		},
@@ -153,10 +192,11 @@ func expectWritesRecovered() kit.Check {
 		if err := clusterkit.WritesRecovered(r); err != nil {
 			return "", err
 		}
-		if expect.CiteLastWrite(r, lab.KeyIn(clusterkit.FirstSlot3)) != node4 {
-			return "", r.Errorf("it has not written to %s yet", "程序还没有写入 %s", node4)
+		successor := tourSuccessor().In(r)
+		if expect.CiteLastWrite(r, lab.KeyIn(clusterkit.FirstSlot3)) != successor {
+			return "", r.Errorf("it has not written to %s yet", "程序还没有写入 %s", successor)
 		}
-		return r.Say("a write to %s", "一次写入到达 %s", node4), nil
+		return r.Say("a write to %s", "一次写入到达 %s", successor), nil
 	}).In(clusterkit.ElectionTimeout)
 }
 
@@ -170,11 +210,12 @@ func ignoreEarlierLostWrites(ctx context.Context, r *kit.Run) error {
 }
 
 func answerWhoVoted(_ context.Context, r *kit.Run) (string, error) {
-	voters, err := clusterkit.FailoverVoters(r, node3)
+	voters, err := clusterkit.FailoverVoters(r, tourVictim().In(r))
+	masters := strings.Fields(tourVoters().In(r))
 	switch {
 	case len(voters) == 0:
 		return "nobody", err
-	case slices.Contains(voters, node5) || slices.Contains(voters, node6):
+	case slices.ContainsFunc(voters, func(id string) bool { return !slices.Contains(masters, id) }):
 		return "all", err
 	}
 	return "masters", err

@@ -1,6 +1,7 @@
 package documents
 
 import (
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
@@ -13,6 +14,11 @@ const taggedKey1, taggedKey2 = "mykey1:{100}", "mykey2:{100}"
 // clusterLesson: the learner creates a cluster of six nodes, writes to it, and kills a master.
 func clusterLesson() kit.Exercise {
 	create := createCommand()
+	owner := clusterkit.OwnerRole("owner", node1, lab.SlotOf(taggedKey1))
+	victim := clusterkit.VictimRole(node1, lab.SlotOf(taggedKey1))
+	entry := clusterkit.OtherMasterRole("entry", node2, owner)
+	observer := clusterkit.OtherMasterRole("observer", node2, victim)
+	via := entry.String()
 	return kit.Exercise{
 		ID: ClusterID, Chapter: ChapterID,
 		Topology: func() lab.Topology { return lab.Cluster(6, 0).Unassembled() },
@@ -22,22 +28,27 @@ func clusterLesson() kit.Exercise {
 			createStep(),
 			{
 				Name:   "again",
+				Needs:  healthyCluster(needMembers(sixNodes()...)),
 				Answer: expect.Answer("creates", expect.If(program.NotEmpty(create, node1), "refuses")),
 				Do:     program.Try(create),
 				Checks: []kit.Check{program.NotEmpty(create, node1), expect.ClusterInfo(node1, "cluster_state", "ok")},
 			},
 			{
 				Name:     "tags",
-				Commands: []kit.Cmd{clusterCLI(node2, "set "+taggedKey1+" a"), clusterCLI(node2, "set "+taggedKey2+" b")},
-				Look:     []kit.Cmd{cli(node2, "cluster keyslot "+taggedKey1), cli(node2, "cluster keyslot "+taggedKey2)},
-				Checks:   []kit.Check{expect.Reply(node1, "[a b]", "MGET", taggedKey1, taggedKey2)},
+				Roles:    []kit.Role{owner, entry},
+				Needs:    healthyCluster(),
+				Commands: []kit.Cmd{clusterCLI(via, "set "+taggedKey1+" a"), clusterCLI(via, "set "+taggedKey2+" b")},
+				Look:     []kit.Cmd{cli(via, "cluster keyslot "+taggedKey1), cli(via, "cluster keyslot "+taggedKey2)},
+				Checks:   []kit.Check{clusterkit.Stored(taggedKey1), clusterkit.Stored(taggedKey2)},
 			},
 			{
 				Name:     "kill",
+				Roles:    []kit.Role{victim, observer},
+				Needs:    clusterkit.Needs(clusterkit.HealthyExcept(victim), clusterkit.HasKey(taggedKey1, "a")),
 				Do:       awaitReplicasInSync,
-				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
-				Look:     []kit.Cmd{cli(node2, "cluster nodes"), clusterCLI(node2, "get "+taggedKey1)},
-				Checks:   []kit.Check{expectReplaced(node1, taggedKey1), expectStored(taggedKey1, "a")},
+				Commands: []kit.Cmd{kit.AtLab("kill " + victim.String())},
+				Look:     []kit.Cmd{cli(observer.String(), "cluster nodes"), clusterCLI(observer.String(), "get "+taggedKey1)},
+				Checks:   []kit.Check{expectReplaced(victim, taggedKey1), clusterkit.Stored(taggedKey1)},
 			},
 		},
 	}

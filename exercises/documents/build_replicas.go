@@ -1,6 +1,9 @@
 package documents
 
 import (
+	"context"
+	"slices"
+
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
@@ -13,15 +16,24 @@ func replicasLesson() kit.Exercise {
 		ID: ReplicasID, Chapter: ChapterID,
 		Topology: func() lab.Topology { return lab.OneToMany(2) },
 		Begin:    program.Unstarted("replicaof", node1, node2, node3),
-		Steps:    append(replicationSteps(), failureSteps()...),
+		Steps:    slices.Concat(replicationSteps(), replicaFailureSteps(), masterFailureSteps()),
 	}
+}
+
+// masterAndReplicas returns the needs of a step in which node-1 is the master.
+func masterAndReplicas(more ...kit.Need) []kit.Need {
+	return append([]kit.Need{expect.NoFaults, needOneMaster(node1, 0)}, more...)
 }
 
 func replicationSteps() []kit.Step {
 	const slaveOf = "slaveof {host:node-1} {port:node-1}"
+	allRun, refused := expect.Running(threeNodes()...), expect.RefusedByAny("READONLY")
+	isWritable := kit.Unmetf("node-2 has replica-read-only no", "node-2 设置了 replica-read-only no").
+		RepairedBy(cli(node2, "config set replica-read-only yes"))
 	return []kit.Step{
 		{
 			Name:   "start",
+			Needs:  masterAndReplicas(),
 			Answer: expect.Answer("refuses", expect.If(expect.Follows(node2, node1), "works")),
 			Commands: []kit.Cmd{
 				program.Append("node-2/redis.conf", slaveOf),
@@ -33,54 +45,90 @@ func replicationSteps() []kit.Step {
 		},
 		{
 			Name:     "write",
+			Needs:    masterAndReplicas(allRun),
 			Commands: []kit.Cmd{cli(node1, "set name king")},
 			Look:     []kit.Cmd{cli(node2, "get name"), cli(node3, "get name")},
-			Checks:   []kit.Check{expect.Get(node2, "name", "king"), expect.Get(node3, "name", "king")},
+			Checks:   []kit.Check{expectAnyKey(node1), expectCopy(node2, node1), expectCopy(node3, node1)},
 		},
 		{
 			Name: "read-only",
-			Answer: expect.Shown(
-				expect.If(expect.Get(node2, "name", "king"), "refuses"),
-				expect.If(expect.Get(node1, "name", "queen"), "forwards"),
-				expect.If(expect.Get(node2, "name", "queen"), "stores"),
-			),
+			Needs: masterAndReplicas(allRun, expect.Needed(expect.Config(node2, "replica-read-only", "yes"), isWritable),
+				needTrueCopies),
+			Answer:   expect.Shown(expect.If(refused, "refuses")),
 			Commands: []kit.Cmd{cli(node2, "set name queen")},
-			Checks:   []kit.Check{expect.Refused(node2, "READONLY"), expect.Get(node2, "name", "king")},
+			Checks:   []kit.Check{refused, expectCopy(node2, node1)},
 		},
 	}
 }
 
-func failureSteps() []kit.Step {
+// needTrueCopies needs the running replicas to have the data of node-1.
+func needTrueCopies(ctx context.Context, r *kit.Run) error {
+	for _, id := range runningOf(r, node2, node3) {
+		differs := kit.Unmetf("%s has other data than its master", "%s 的数据与主节点不同", id).Lasting(expect.GossipWithin)
+		if err := expect.Needed(expectCopy(id, node1), differs)(ctx, r); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func replicaFailureSteps() []kit.Step {
+	dead := kit.Role{Name: "dead-replica", Default: node3, Follows: true}
+	dead.Candidates = func(_ context.Context, r *kit.Run) ([]string, error) {
+		return without([]string{node2, node3}, runningOf(r, node2, node3)...), nil
+	}
+	other := kit.Role{Name: "other-replica", Default: node2, Follows: true}
+	other.Candidates = func(_ context.Context, r *kit.Run) ([]string, error) {
+		return without([]string{node2, node3}, dead.In(r)), nil
+	}
+	write := newWriteOf("replica-dies", node1, "paris")
 	return []kit.Step{
 		{
 			Name:     "replica-dies",
-			Commands: []kit.Cmd{kit.AtLab("kill " + node3), cli(node1, "set city paris")},
-			Checks:   []kit.Check{expect.Down(node3), expect.Get(node2, "city", "paris")},
+			Roles:    []kit.Role{dead, other, write.before, write.city},
+			Needs:    masterAndReplicas(needOthersRunning(dead.String()), needTrueCopies),
+			Commands: []kit.Cmd{kit.AtLab("kill " + dead.String()), write.command()},
+			Checks:   []kit.Check{expect.Down(dead.String()), write.check(), expectCopy(other.String(), node1)},
 		},
 		{
 			Name:     "replica-back",
-			Answer:   expect.Answer("missing", expect.If(expect.Get(node3, "city", "paris"), "copied")),
-			Commands: []kit.Cmd{program.Server(node3)},
-			Look:     []kit.Cmd{cli(node3, "get city")},
-			Checks:   []kit.Check{expect.Follows(node3, node1), expect.Get(node3, "city", "paris")},
+			Roles:    []kit.Role{dead},
+			Needs:    masterAndReplicas(needOthersRunning(dead.String()), needData(node1), needTrueCopies),
+			Answer:   expect.Answer("missing", expect.If(expectCopy(dead.String(), node1), "copied")),
+			Commands: []kit.Cmd{program.Server(dead.String())},
+			Look:     []kit.Cmd{cli(dead.String(), "get city")},
+			Checks:   []kit.Check{expect.Follows(dead.String(), node1), expectCopy(dead.String(), node1)},
 		},
+	}
+}
+
+func masterFailureSteps() []kit.Step {
+	write := newWriteOf("master-back", node2, "rome")
+	return []kit.Step{
 		{
 			Name:     "master-stops",
+			Needs:    masterAndReplicas(needOthersRunning(node1), needData(node1), needDataToRead),
 			Answer:   expect.Answer("nobody", expect.If(expect.OneIsMaster(node2, node3), "replica")),
 			Commands: []kit.Cmd{kit.AtLab("stop " + node1)},
 			Look:     []kit.Cmd{cli(node2, "get name"), cli(node2, "set name queen")},
-			Checks: []kit.Check{
-				expect.Down(node1), expect.LinkDown(node2), expect.LinkDown(node3),
-				expect.Get(node2, "name", "king"),
-			},
+			Checks:   []kit.Check{expect.Down(node1), expect.LinkDown(node2), expect.LinkDown(node3), expectAnyKey(node2)},
 		},
 		{
 			Name:     "master-back",
-			Commands: []kit.Cmd{program.Server(node1), cli(node1, "set city rome")},
+			Roles:    []kit.Role{write.before, write.city},
+			Needs:    masterAndReplicas(needOthersRunning(node1)),
+			Commands: []kit.Cmd{program.Server(node1), write.command()},
 			Look:     []kit.Cmd{cli(node3, "get name")},
-			Checks: []kit.Check{
-				expect.Get(node3, "city", "rome").In(expect.SyncWithin), expect.Get(node3, "name", "king"),
-			},
+			Checks:   []kit.Check{write.check(), expectCopy(node2, node1), expectCopy(node3, node1)},
 		},
 	}
+}
+
+// needDataToRead needs a key on node-2, which only its master can give it.
+func needDataToRead(ctx context.Context, r *kit.Run) error {
+	isEmpty := kit.Unmetf("node-2 has no keys to read, and needs its master to get some", "node-2 上没有键可读，需要先从主节点同步")
+	if isRunning(r, node1) {
+		return expect.Needed(expectAnyKey(node2), isEmpty.Lasting(expect.GossipWithin))(ctx, r)
+	}
+	return expect.Needed(expectAnyKey(node2), isEmpty.RepairedBy(program.Server(node1)))(ctx, r)
 }

@@ -2,6 +2,7 @@ package documents
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"redislab/exercises/internal/program"
@@ -17,49 +18,97 @@ const failoverWithin = 3 * time.Minute
 
 // sentinelsLesson: the learner configures three sentinels, and they replace a dead master.
 func sentinelsLesson() kit.Exercise {
-	const file = "sentinel-$i/sentinel.conf"
+	master := kit.Role{Name: "master", Default: node1, Candidates: leadingNodes, Follows: true}
 	return kit.Exercise{
 		ID: SentinelsID, Chapter: ChapterID,
 		Topology:  sentinelsWithDefaults,
 		ExtraTime: failoverWithin,
 		Begin:     program.Unstarted("sentinel", sentinel1, sentinel2, sentinel3),
-		Steps: []kit.Step{
-			{
-				Name: "start",
-				Commands: []kit.Cmd{
-					program.Each(3, program.Append(file, "sentinel monitor mymaster {host:node-1} {port:node-1} 2")),
-					program.Each(3, program.Append(file, "sentinel failover-timeout mymaster 10000")),
-					program.Each(3, program.Sentinel("sentinel-$i")),
-				},
-				Checks: []kit.Check{
-					onEverySentinel("port", "{port:node-1}"), onEverySentinel("failover-timeout", "10000"),
-				},
+		Steps:     append(monitoringSteps(master), sentinelFailoverSteps(master)...),
+	}
+}
+
+func monitoringSteps(master kit.Role) []kit.Step {
+	const file = "sentinel-$i/sentinel.conf"
+	id := master.String()
+	needs := []kit.Need{
+		expect.NoFaults, expect.Running(threeNodes()...), needMonitoring(master), needOneMaster(id, reconfigureTime),
+	}
+	return []kit.Step{
+		{
+			Name:  "start",
+			Roles: []kit.Role{master},
+			Needs: append([]kit.Need{needStartableSentinels}, needs...),
+			Commands: []kit.Cmd{
+				program.Each(3, program.Append(file, "sentinel monitor mymaster {host:"+id+"} {port:"+id+"} 2")),
+				program.Each(3, program.Append(file, "sentinel failover-timeout mymaster 10000")),
+				program.Each(3, program.Sentinel("sentinel-$i")),
 			},
-			{
-				Name:     "ask",
-				Answer:   expect.Answer("none", expect.If(onEverySentinel("num-slaves", "2"), "both")),
-				Commands: []kit.Cmd{cli(node1, "set name king")},
-				Look:     []kit.Cmd{cli(sentinel1, "sentinel master mymaster")},
-				Checks: []kit.Check{
-					expect.Get(node2, "name", "king"), expect.Get(node3, "name", "king"),
-					onEverySentinel("num-slaves", "2"), onEverySentinel("num-other-sentinels", "2"),
-				},
-			},
-			{
-				Name:     "kill",
-				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
-				Look:     []kit.Cmd{cli(sentinel1, "sentinel master mymaster")},
-				Checks:   []kit.Check{expect.Down(node1), expectSentinelsNameSuccessor(), expectKeyOnNewMaster()},
-			},
-			{
-				Name:     "return",
-				Answer:   expect.Answer("master", expect.If(expect.LinkUp(node1), "replica")),
-				Commands: []kit.Cmd{program.Server(node1)},
-				Look:     []kit.Cmd{cli(node1, "info replication")},
-				Checks:   []kit.Check{expect.LinkUp(node1).In(failoverWithin), expect.Get(node1, "name", "king")},
+			Checks: []kit.Check{onEverySentinel("port", "{port:"+id+"}")},
+		},
+		{
+			Name:     "ask",
+			Roles:    []kit.Role{master},
+			Needs:    append([]kit.Need{needStartableSentinels, expect.Running(threeSentinels()...)}, needs...),
+			Answer:   expect.Answer("none", expect.If(onEverySentinel("num-slaves", "2"), "both")),
+			Commands: []kit.Cmd{cli(id, "set name king")},
+			Look:     []kit.Cmd{cli(sentinel1, "sentinel master mymaster")},
+			Checks: []kit.Check{
+				expectKeyOnAllThree(), onEverySentinel("num-slaves", "2"), onEverySentinel("num-other-sentinels", "2"),
 			},
 		},
 	}
+}
+
+func sentinelFailoverSteps(master kit.Role) []kit.Step {
+	victim := kit.Role{Name: "victim", Default: node1, Follows: true}
+	victim.Candidates = func(_ context.Context, r *kit.Run) ([]string, error) {
+		if !isRunning(r, victim.In(r)) {
+			return []string{victim.In(r)}, nil
+		}
+		return []string{master.In(r)}, nil
+	}
+	returning := kit.Role{Name: victim.Name, Default: node1}
+	returning.Candidates = func(_ context.Context, r *kit.Run) ([]string, error) {
+		others := without(threeNodes(), master.In(r))
+		return firstFilled(without(others, runningOf(r, others...)...), others), nil
+	}
+	id := victim.String()
+	needs := []kit.Need{
+		expect.NoFaults, needStartableSentinels, expect.Running(threeSentinels()...), needOthersRunning(id),
+		needMonitoring(master), needPromotableReplica(master), needData(master.String()),
+	}
+	return []kit.Step{
+		{
+			Name:     "kill",
+			Roles:    []kit.Role{master, victim},
+			Needs:    needs,
+			Commands: []kit.Cmd{kit.AtLab("kill " + id)},
+			Look:     []kit.Cmd{cli(sentinel1, "sentinel master mymaster")},
+			Checks:   []kit.Check{expect.Down(id), expectSentinelsNameSuccessor(victim), expectKeyOnNewMaster()},
+		},
+		{
+			Name:     "return",
+			Roles:    []kit.Role{master, returning},
+			Needs:    slices.Concat(needs, []kit.Need{needSuccessor(victim, master)}),
+			Answer:   expect.Answer("master", expect.If(expect.LinkUp(id), "replica")),
+			Commands: []kit.Cmd{program.Server(id)},
+			Look:     []kit.Cmd{cli(id, "info replication")},
+			Checks:   []kit.Check{expect.LinkUp(id).In(failoverWithin), expectCopy(id, master.String())},
+		},
+	}
+}
+
+func expectKeyOnAllThree() kit.Check {
+	return expect.That("the master and both replicas have your key", "主节点和两个从节点上都有你写入的键",
+		func(ctx context.Context, r *kit.Run) (seen string, err error) {
+			for _, id := range threeNodes() {
+				if seen, err = expectAnyKey(id).Probe(ctx, r); err != nil {
+					return r.Say("%s: %s", "%s：%s", id, seen), err
+				}
+			}
+			return seen, nil
+		}).In(expect.SyncWithin)
 }
 
 // sentinelsWithDefaults returns the document's topology, whose sentinels have yet to discover anything.
@@ -84,7 +133,7 @@ func onEverySentinel(field, want string) kit.Check {
 		}).In(expect.GossipWithin)
 }
 
-func expectSentinelsNameSuccessor() kit.Check {
+func expectSentinelsNameSuccessor(old kit.Role) kit.Check {
 	return expect.That("all sentinels name the same new master", "所有哨兵都给出同一个新的主节点",
 		func(ctx context.Context, r *kit.Run) (master string, err error) {
 			for _, s := range r.Lab.Sentinels() {
@@ -92,7 +141,7 @@ func expectSentinelsNameSuccessor() kit.Check {
 				if err != nil {
 					return "", err
 				}
-				if named == node1 || master != "" && named != master {
+				if named == old.In(r) || master != "" && named != master {
 					return "", r.Errorf("%s names %s", "%s 给出的是 %s", s.ID(), named)
 				}
 				master = named
@@ -108,6 +157,6 @@ func expectKeyOnNewMaster() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			return expect.Get(master, "name", "king").Probe(ctx, r)
+			return expectAnyKey(master).Probe(ctx, r)
 		})
 }

@@ -16,15 +16,17 @@ func singleLesson() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "start",
+				Needs:    []kit.Need{expect.NoFaults},
 				Commands: []kit.Cmd{program.Server(node1)},
 				Look:     []kit.Cmd{kit.AtLab("cat node-1/redis.conf")},
 				Checks:   []kit.Check{expect.Role(node1, "master")},
 			},
 			{
 				Name:     "write",
+				Needs:    []kit.Need{expect.NoFaults, expect.Running(node1)},
 				Commands: []kit.Cmd{cli(node1, "set name king")},
 				Look:     []kit.Cmd{cli(node1, "get name")},
-				Checks:   []kit.Check{expect.Get(node1, "name", "king")},
+				Checks:   []kit.Check{expectAnyKey(node1)},
 			},
 		},
 	}

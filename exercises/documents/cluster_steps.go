@@ -2,7 +2,6 @@ package documents
 
 import (
 	"context"
-	"fmt"
 
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/internal/program"
@@ -13,10 +12,14 @@ import (
 
 func sixNodes() []string { return []string{node1, node2, node3, node4, node5, node6} }
 
+func inClusterMode(node string) kit.Check {
+	return expect.Info(node, "cluster", "cluster_enabled", "1")
+}
+
 func startSixNodesStep() kit.Step {
-	inClusterMode := func(node string) kit.Check { return expect.Info(node, "cluster", "cluster_enabled", "1") }
 	return kit.Step{
-		Name: "start",
+		Name:  "start",
+		Needs: []kit.Need{expect.NoFaults, clusterkit.InClusterMode},
 		Commands: []kit.Cmd{
 			program.Each(6, program.Append("node-$i/redis.conf", "cluster-enabled yes")),
 			program.Each(6, program.Server("node-$i")),
@@ -30,16 +33,36 @@ func createCommand() kit.Cmd { return kit.AtLab(program.Create(sixNodes()...).Li
 
 func createStep() kit.Step {
 	isUp := func(node string) kit.Check { return expect.ClusterInfo(node, "cluster_state", "ok") }
+	started := []kit.Need{expect.Running(sixNodes()...), expect.NoFaults, clusterkit.InClusterMode}
 	return kit.Step{
 		Name:     "create",
+		Needs:    append(started, clusterkit.Needs(needCreatable)...),
 		Commands: []kit.Cmd{createCommand()},
-		Checks: []kit.Check{
-			expect.HasSlot(node1, clusterkit.FirstSlot1),
-			expect.HasSlot(node2, clusterkit.FirstSlot2),
-			expect.HasSlot(node3, clusterkit.FirstSlot3),
-			expect.EachNode(isUp),
-		},
+		Checks:   []kit.Check{expectThreeMasters(), expectReplicaForEach(), expect.EachNode(isUp)},
 	}
+}
+
+func expectThreeMasters() kit.Check {
+	return clusterkit.Expect("three masters share all the slots", "三个主节点分担所有的槽",
+		func(r *kit.Run, l clusterkit.Layout) ([]string, error) {
+			if !l.IsCovered() {
+				return l.Masters(), r.Errorf("slots without a master: %d", "没有主节点的槽：%d 个", l.Slots(""))
+			}
+			return l.Masters(), expect.ErrorIf(r, len(l.Masters()) != shardCount, "not three masters", "不是三个主节点")
+		})
+}
+
+func expectReplicaForEach() kit.Check {
+	return clusterkit.Expect("each master has a replica", "每个主节点都有从节点",
+		func(r *kit.Run, l clusterkit.Layout) (replicas []string, err error) {
+			for _, master := range l.Masters() {
+				if len(l.Replicas(master)) == 0 {
+					return nil, r.Errorf("%s has no replica", "%s 没有从节点", master)
+				}
+				replicas = append(replicas, l.Replicas(master)...)
+			}
+			return replicas, expect.ErrorIf(r, len(replicas) == 0, "no node is a replica", "还没有从节点")
+		})
 }
 
 // awaitReplicasInSync waits until each replica has its master's data. Otherwise it could not take over.
@@ -60,32 +83,17 @@ func awaitReplicasInSync(ctx context.Context, r *kit.Run) error {
 }
 
 // expectReplaced expects most nodes to name another master for a key than the old one.
-func expectReplaced(old, key string) kit.Check {
+func expectReplaced(old kit.Role, key string) kit.Check {
 	slot := lab.SlotOf(key)
-	en := fmt.Sprintf("a replica has taken slot %d over from %s", slot, old)
-	zh := fmt.Sprintf("一个从节点接管了 %s 的槽 %d", old, slot)
-	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
+	name := kit.Textf("a replica has taken slot %d over from %s", "一个从节点接管了 %[2]s 的槽 %[1]d", slot, old.String())
+	return expect.That(name.En, name.Zh, func(ctx context.Context, r *kit.Run) (string, error) {
 		owner, err := expect.SlotOwner(ctx, r, slot)
 		if err != nil {
 			return "", err
 		}
-		if owner.Node == old || owner.Node == "" {
+		if owner.Node == old.In(r) || owner.Node == "" {
 			return "", r.Errorf("no replica has been elected yet", "还没有从节点当选")
 		}
 		return clusterkit.SlotTakenOver(slot, owner.Node).Probe(ctx, r)
 	}).In(clusterkit.ElectionTimeout)
-}
-
-// expectStored expects a key to have a value on its present master. It sends MGET, so that other checks can count the
-// learner's GET.
-func expectStored(key, want string) kit.Check {
-	en, zh := fmt.Sprintf("the master of %s has the value %q", key, want), fmt.Sprintf("%s 的主节点上，它的值是 %q", key, want)
-	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		owner, err := expect.SlotOwner(ctx, r, lab.SlotOf(key))
-		if err != nil {
-			return "", err
-		}
-		expect.CiteSlotOwner(ctx, r, lab.SlotOf(key), owner.Node)
-		return expect.Reply(owner.Node, "["+want+"]", "MGET", key).Probe(ctx, r)
-	}).In(expect.GossipWithin)
 }

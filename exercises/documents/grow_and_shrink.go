@@ -12,11 +12,8 @@ import (
 	"redislab/lab"
 )
 
-// How many slots the three masters get when the cluster is created.
-const slotsOfNode1, slotsOfNode2, slotsOfNode3 = 5461, 5462, 5461
-
-// How many slots the document moves: from node-1 to the new master, and then all those of node-3 in three parts.
-const slotsToGrow, largePart, smallPart = 1000, 2731, 1365
+// slotsToGrow is how many slots the document gives to the new master.
+const slotsToGrow = "1000"
 
 // resizeLesson: one cluster is created, checked, written to, grown, shrunk and failed over.
 func resizeLesson() kit.Exercise {
@@ -29,32 +26,33 @@ func resizeLesson() kit.Exercise {
 			barrier := lab.Set(clusterkit.MigrationBarrierDirective, "2")
 			return lab.Cluster(6, 0, lab.Set("appendonly", "yes"), timeout, barrier).Unassembled()
 		},
-		Steps: slices.Concat(setUpSteps(), keySteps(), growSteps(), shrinkSteps(), failoverSteps()),
+		Steps: slices.Concat(setUpSteps(), keySteps(), growSteps(), drainSteps(), leaveSteps(), failoverSteps()),
 	})
 	ex.Begin = program.Unstarted("cluster-enabled", sixNodes()...)
 	return ex
 }
 
 func setUpSteps() []kit.Step {
+	asCreated := healthyCluster(needMembers(sixNodes()...), needThreeMasters)
 	return []kit.Step{
 		startSixNodesStep(),
 		createStep(),
 		{
 			Name:   "plan",
-			Answer: expect.Answer("equal", expect.If(expect.SlotCount(node2, slotsOfNode2), "one-more")),
+			Needs:  asCreated,
+			Answer: expect.AnswerWhen("equal", "one-more", areSlotsEven),
 			Look:   []kit.Cmd{cli(node1, "cluster nodes | grep master")},
-			Checks: []kit.Check{
-				expect.SlotCount(node1, slotsOfNode1), expect.SlotCount(node2, slotsOfNode2),
-				expect.SlotCount(node3, slotsOfNode3),
-			},
+			Checks: []kit.Check{expectThreeMasters()},
 		},
 		{
 			Name:   "check",
+			Needs:  asCreated,
 			Look:   []kit.Cmd{program.Check(node1)},
 			Checks: []kit.Check{program.CheckPasses(node1), expect.ClusterInfo(node1, "cluster_slots_ok", "16384")},
 		},
 		{
 			Name:   "info",
+			Needs:  asCreated,
 			Answer: expect.Answer("six", expect.If(expect.ClusterInfo(node1, "cluster_size", "3"), "three")),
 			Look:   []kit.Cmd{cli(node1, "cluster nodes"), cli(node1, "cluster info")},
 			Checks: []kit.Check{
@@ -65,134 +63,204 @@ func setUpSteps() []kit.Step {
 }
 
 func keySteps() []kit.Step {
+	foo := clusterkit.OwnerRole("foo-master", node3, lab.SlotOf("foo"))
+	notFoo := clusterkit.OtherMasterRole("not-foo-master", node1, foo)
+	hello := clusterkit.OwnerRole("hello-master", node1, lab.SlotOf("hello"))
+	notHello := clusterkit.OtherMasterRole("not-hello-master", node3, hello)
+	redirects := expect.Moved(notFoo.String(), foo.String(), "GET", "foo")
 	return []kit.Step{
 		{
 			Name:     "moved",
-			Answer:   expect.Answer("forwards", expect.If(expect.Moved(node1, node3, "GET", "foo"), "redirects")),
-			Commands: []kit.Cmd{cli(node1, "set foo bar"), cli(node3, "set foo bar")},
-			Checks:   []kit.Check{expect.Refused(node1, "MOVED"), expect.Get(node3, "foo", "bar")},
+			Roles:    []kit.Role{foo, notFoo},
+			Needs:    healthyCluster(),
+			Answer:   expect.Answer("forwards", expect.If(redirects, "redirects")),
+			Commands: []kit.Cmd{cli(notFoo.String(), "set foo bar"), cli(foo.String(), "set foo bar")},
+			Checks:   []kit.Check{expect.RefusedByAny("MOVED"), clusterkit.Stored("foo")},
 		},
 		{
 			Name:     "follow",
-			Commands: []kit.Cmd{clusterCLI(node3, "set hello world")},
-			Look:     []kit.Cmd{clusterCLI(node1, "get foo")},
-			Checks:   []kit.Check{expect.Get(node1, "hello", "world")},
+			Roles:    []kit.Role{hello, notHello},
+			Needs:    healthyCluster(clusterkit.HasKey("foo", "bar")),
+			Commands: []kit.Cmd{clusterCLI(notHello.String(), "set hello world")},
+			Look:     []kit.Cmd{clusterCLI(hello.String(), "get foo")},
+			Checks:   []kit.Check{clusterkit.Stored("hello")},
 		},
 	}
+}
+
+func needBothKeys(ctx context.Context, r *kit.Run, l clusterkit.Layout) error {
+	return clusterkit.All(clusterkit.HasKey("foo", "bar"), clusterkit.HasKey("hello", "world"))(ctx, r, l)
 }
 
 func growSteps() []kit.Step {
-	addReplica := program.AddNode(node8, node1).Line + " --cluster-slave --cluster-master-id {id:node-7}"
+	master, replica := newMasterRole(), newReplicaRole()
+	entry, giver := entryRole(master), clusterkit.OtherMasterRole("giver", node1, master)
+	added, via := master.String(), entry.String()
+	addReplica := program.AddNode(replica.String(), via).Line + " --cluster-slave --cluster-master-id {id:" + added + "}"
+	const quarter = lab.SlotCount / 4
 	return []kit.Step{
 		{
 			Name:     "spare",
+			Needs:    []kit.Need{expect.NoFaults, expect.Running(sixNodes()...), clusterkit.InClusterMode},
 			Do:       prepareTwoMoreNodes,
 			Commands: []kit.Cmd{program.Server(node7), program.Server(node8)},
-			Checks: []kit.Check{
-				expect.ClusterInfo(node7, "cluster_known_nodes", "1"), expect.ClusterInfo(node8, "cluster_known_nodes", "1"),
-			},
+			Checks:   []kit.Check{inClusterMode(node7), inClusterMode(node8)},
 		},
 		{
 			Name:     "join",
-			Answer:   expect.Answer("share", expect.If(expect.SlotCount(node7, 0), "none")),
-			Commands: []kit.Cmd{program.AddNode(node7, node1)},
-			Checks:   []kit.Check{clusterkit.KnownToOthers(node7, true), program.CheckPasses(node7)},
+			Roles:    []kit.Role{master, entry},
+			Needs:    append(healthyCluster(needBothKeys, needNoReplica(master)), expect.Running(added)),
+			Do:       addKeysToWatch,
+			Answer:   expect.AnswerWhen("share", "none", hasSlots(master, quarter)),
+			Commands: []kit.Cmd{program.AddNode(added, via)},
+			Checks:   []kit.Check{expectKnownToAll(master), program.CheckPasses(added)},
 		},
 		{
 			Name:     "reshard",
-			Commands: []kit.Cmd{reshard(slotsToGrow, node1, node7)},
-			Look:     []kit.Cmd{clusterCLI(node1, "get hello")},
-			Checks: []kit.Check{
-				expect.SlotCount(node7, slotsToGrow), expect.Get(node7, "hello", "world"), program.CheckPasses(node1),
-			},
+			Roles:    []kit.Role{master, entry, giver},
+			Needs:    healthyCluster(needBothKeys, needMembers(added), needNoReplica(master)),
+			Commands: []kit.Cmd{program.ReshardVia(via, slotsToGrow, giver.String(), added)},
+			Look:     []kit.Cmd{clusterCLI(via, "get hello")},
+			Checks:   []kit.Check{expectSomeSlots(master), clusterkit.Stored("hello"), expectMoveEnded(via)},
 		},
 		{
-			Name:     "replica",
+			Name:  "replica",
+			Roles: []kit.Role{master, replica, entry},
+			Needs: append(healthyCluster(needBothKeys, needJoinableAsReplica(replica, master)),
+				expect.Running(replica.String())),
 			Commands: []kit.Cmd{kit.AtLab(addReplica)},
-			Look:     []kit.Cmd{cli(node7, "cluster nodes | grep myself")},
-			Checks:   []kit.Check{expect.Follows(node8, node7), program.CheckPasses(node1)},
+			Look:     []kit.Cmd{cli(added, "cluster nodes | grep myself")},
+			Checks:   []kit.Check{expect.Follows(replica.String(), added), expectKnownToAll(replica), program.CheckPasses(via)},
 		},
 	}
 }
 
-func shrinkSteps() []kit.Step {
-	const afterGrowing = slotsOfNode1 - slotsToGrow
+// drainSteps empty a master in three parts. Two halvings of 5461 slots give the document's numbers.
+func drainSteps() []kit.Step {
+	leaver := leaverRole()
+	entry := entryRole(leaver)
+	via := entry.String()
+	drain := func(name, usualTaker string, count kit.Role, goal kit.Check) kit.Step {
+		taker := clusterkit.OtherMasterRole(name+"-to", usualTaker, leaver)
+		return kit.Step{
+			Name:     name,
+			Roles:    []kit.Role{leaver, entry, taker, count},
+			Needs:    healthyCluster(needBothKeys),
+			Commands: []kit.Cmd{program.ReshardVia(via, count.String(), leaver.String(), taker.String())},
+			Checks:   []kit.Check{goal, clusterkit.Stored("foo"), expectMoveEnded(via)},
+		}
+	}
+	drainHalf := func(name, usualTaker, usualBefore, usualHalf string) kit.Step {
+		before := slotsLeftRole(name+"-before", usualBefore, func(left int) int { return left })
+		half := slotsLeftRole(name+"-count", usualHalf, func(left int) int { return max(1, (left+1)/2) })
+		step := drain(name, usualTaker, half, expectFewerSlots(leaver, before))
+		step.Roles = append(step.Roles, before)
+		return step
+	}
+	first := drainHalf("drain", node1, "5461", "2731")
+	first.Look = []kit.Cmd{clusterCLI(leaver.String(), "get foo")}
+	last := drain("drain-rest", node2, lastSlotsRole(), expectNoSlots(leaver))
+	last.Answer = expect.AnswerWhen("master", "replica", isMemberAndMaster(leaver))
+	last.Look = []kit.Cmd{program.Check(via)}
+	return []kit.Step{first, drainHalf("drain-more", node7, "2730", "1365"), last}
+}
+
+func leaveSteps() []kit.Step {
+	leaver, master := leaverRole(), addedShardRole()
+	entry, replica := entryRole(leaver), secondReplicaRole(master)
+	isForgotten := func(node string) kit.Check { return clusterkit.KnownToOthers(node, false) }
 	return []kit.Step{
 		{
-			Name:     "drain",
-			Commands: []kit.Cmd{reshard(largePart, node3, node1)},
-			Look:     []kit.Cmd{clusterCLI(node3, "get foo")},
-			Checks: []kit.Check{
-				expect.SlotCount(node1, afterGrowing+largePart), expect.Get(node1, "foo", "bar"), program.CheckPasses(node1),
-			},
-		},
-		{
-			Name:     "drain-more",
-			Commands: []kit.Cmd{reshard(smallPart, node3, node7)},
-			Checks:   []kit.Check{expect.SlotCount(node7, slotsToGrow+smallPart), program.CheckPasses(node1)},
-		},
-		{
-			Name:     "drain-rest",
-			Answer:   expect.Answer("master", expect.If(expect.Role(node3, "slave"), "replica")),
-			Commands: []kit.Cmd{reshard(smallPart, node3, node2)},
-			Look:     []kit.Cmd{program.Check(node1)},
-			Checks: []kit.Check{
-				expect.SlotCount(node2, slotsOfNode2+smallPart), expect.Follows(node3, node2), program.CheckPasses(node1),
-			},
-		},
-		{
 			Name:     "leave",
-			Answer:   expect.Answer("stops", expect.If(expect.Up(node3), "runs")),
-			Commands: []kit.Cmd{program.DelNode(node3, node1)},
-			Checks:   []kit.Check{clusterkit.KnownToOthers(node3, false)},
+			Roles:    []kit.Role{leaver, entry},
+			Needs:    append(healthyCluster(needBothKeys, needEmptied(leaver)), expect.Running(leaver.String())),
+			Answer:   expect.Answer("stops", expect.If(expect.Up(leaver.String()), "runs")),
+			Commands: []kit.Cmd{program.DelNode(leaver.String(), entry.String())},
+			Checks:   []kit.Check{expect.OfRole(leaver, isForgotten)},
 		},
 		{
 			Name:     "orphan",
-			Commands: []kit.Cmd{cli(node4, "cluster replicate {id:node-7}")},
-			Look:     []kit.Cmd{cli(node4, "info replication")},
-			Checks:   []kit.Check{expect.Follows(node4, node7), expect.KnowsMaster(node2, node4, node7)},
+			Roles:    []kit.Role{master, replica},
+			Needs:    healthyCluster(needBothKeys),
+			Commands: []kit.Cmd{program.Replicate(replica.String(), master.String())},
+			Look:     []kit.Cmd{cli(replica.String(), "info replication")},
+			Checks:   []kit.Check{expectTwoReplicas(master), expect.Follows(replica.String(), master.String())},
 		},
 	}
 }
 
 func failoverSteps() []kit.Step {
+	victim := clusterkit.VictimRole(node1, lab.SlotOf("foo"))
+	observer, promoted := clusterkit.OtherMasterRole("observer", node2, victim), promotedRole()
+	returning := clusterkit.Fixed(clusterkit.Role(victim.Name, node1, func(_ *kit.Run, l clusterkit.Layout) []string {
+		return firstFilled(without(l.Members, l.Where(l.Runs)...), l.Members)
+	}))
+	entry := entryRole(promoted)
+	dead, via := victim.String(), entry.String()
+	hasFailed := func(node string) kit.Check { return expect.Considers(observer.String(), node, lab.HealthFail) }
 	return []kit.Step{
 		{
 			Name:     "detect",
+			Roles:    []kit.Role{victim, observer},
+			Needs:    clusterkit.Needs(clusterkit.HealthyExcept(victim), needBothKeys),
 			Do:       awaitReplicasInSync,
-			Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
-			Look:     []kit.Cmd{cli(node2, "cluster nodes | grep master")},
-			Checks:   []kit.Check{expect.Considers(node2, node1, lab.HealthFail).In(clusterkit.ElectionTimeout)},
+			Commands: []kit.Cmd{kit.AtLab("kill " + dead)},
+			Look:     []kit.Cmd{cli(observer.String(), "cluster nodes | grep master")},
+			Checks:   []kit.Check{expect.OfRole(victim, hasFailed).In(clusterkit.ElectionTimeout)},
 		},
 		{
 			Name:     "recover",
-			Answer:   expect.Answer("master", expect.If(expect.LinkUp(node1), "replica")),
-			Do:       expect.Await(expectReplaced(node1, "foo")),
-			Commands: []kit.Cmd{program.Server(node1)},
-			Look:     []kit.Cmd{cli(node1, "cluster nodes")},
-			Checks:   []kit.Check{expect.LinkUp(node1), expectReplaced(node1, "foo")},
+			Roles:    []kit.Role{returning},
+			Needs:    clusterkit.Needs(clusterkit.HealthyExcept(victim), clusterkit.Replaced(victim), needBothKeys),
+			Answer:   expect.Answer("master", expect.If(expect.LinkUp(dead), "replica")),
+			Commands: []kit.Cmd{program.Server(dead)},
+			Look:     []kit.Cmd{cli(dead, "cluster nodes")},
+			Checks:   []kit.Check{expect.LinkUp(dead), expectReplaced(victim, "foo")},
 		},
 		{
 			Name:     "manual",
-			Do:       expect.Sequence(awaitReplicasInSync, expect.Await(program.CheckPasses(node4))),
-			Commands: []kit.Cmd{cli(node4, "cluster failover")},
-			Look:     []kit.Cmd{cli(node4, "info replication")},
+			Roles:    []kit.Role{formerMastersRole(), addedShardRole(), promoted, entry},
+			Needs:    healthyCluster(needBothKeys),
+			Do:       expect.Sequence(awaitReplicasInSync, expect.Await(program.CheckPasses(promoted.String()))),
+			Commands: []kit.Cmd{cli(promoted.String(), "cluster failover")},
+			Look:     []kit.Cmd{cli(promoted.String(), "info replication")},
 			Checks: []kit.Check{
-				clusterkit.SlotTakenOver(lab.SlotOf("hello"), node4), expect.Follows(node7, node4), expect.Follows(node8, node4),
-				program.CheckPasses(node1), // a node that has heard only from the old master knows no owner of the slots
+				expectSwappedRoles(),
+				program.CheckPasses(via), // a node that has heard only from the old master knows no owner of the slots
 			},
 		},
 		{
 			Name:     "read",
-			Commands: []kit.Cmd{clusterCLI(node1, "get hello")},
-			Look:     []kit.Cmd{clusterCLI(node1, "get foo")},
-			Checks:   []kit.Check{expect.Called(node4, "get", 1), expectStored("hello", "world"), expectStored("foo", "bar")},
+			Roles:    []kit.Role{entry},
+			Needs:    healthyCluster(needBothKeys),
+			Commands: []kit.Cmd{clusterCLI(via, "get hello")},
+			Look:     []kit.Cmd{clusterCLI(via, "get foo")},
+			Checks:   []kit.Check{expect.CalledOnAny("get"), clusterkit.Stored("hello"), clusterkit.Stored("foo")},
 		},
 	}
 }
 
-// reshard is like program.Reshard, but always enters the cluster through node-1, as the document does.
-func reshard(slots int, from, to string) kit.Cmd { return program.ReshardVia(node1, slots, from, to) }
+// addKeysToWatch writes to each master directly, since the lab's cluster client may ask the two new nodes for the
+// slot map.
+func addKeysToWatch(ctx context.Context, r *kit.Run) error {
+	l, err := clusterkit.ReadLayout(ctx, r)
+	if err != nil {
+		return err
+	}
+	for _, master := range l.Masters() {
+		pipe := r.Lab.MustNode(master).Client().Pipeline()
+		for i := range clusterkit.FillKeyCount {
+			key := clusterkit.FillKeyName(i)
+			if l.Owner(lab.SlotOf(key)) == master {
+				pipe.SetNX(ctx, key, i, 0)
+			}
+		}
+		if _, err := pipe.Exec(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
 
 // prepareTwoMoreNodes writes the folders of node-7 and node-8, for the learner to start.
 func prepareTwoMoreNodes(ctx context.Context, r *kit.Run) error {

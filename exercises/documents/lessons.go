@@ -1,8 +1,9 @@
 // Package documents is the chapter "Build and keep". It has the hands-on parts of the first two source documents,
 // with their commands, keys and ports. Package walkthrough puts the steps into the documents' sections.
 //
-// A learner may leave at any step, and come back to the same nodes. So no step uses the values or events of an earlier
-// one, and each Do may run twice.
+// A learner may leave at any step, and come back to the same nodes. So no step uses the events of an earlier
+// one, each Do may run twice, and a step lists every role that it uses. A learner may also take another route than the
+// commands, so the checks judge only the goal, and the needs say what a step can't do without.
 //
 //	for _, ex := range documents.Lessons() { … }
 package documents
@@ -10,6 +11,7 @@ package documents
 import (
 	"embed"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 )
 
@@ -35,13 +37,11 @@ const (
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.Bind(lessonMarkdown, singleLesson(), replicasLesson(), sentinelsLesson(), clusterLesson(), resizeLesson())
+	return kit.BindTogether(lessonMarkdown, singleLesson(), replicasLesson(), sentinelsLesson(), clusterLesson(), resizeLesson())
 }
 
 // cli returns a command for a node, written for a shell as in the documents.
-func cli(node, command string) kit.Cmd {
-	return kit.AtLab("redis-cli -p {port:" + node + "} " + command)
-}
+func cli(node, command string) kit.Cmd { return program.CLI(node, command) }
 
 // clusterCLI is like cli, but redis-cli follows redirections.
 func clusterCLI(node, command string) kit.Cmd {

@@ -17,7 +17,11 @@ import (
 
 // MastersVoted expects that exactly the other two masters have voted for the replica of a dead master.
 func MastersVoted(dead string) kit.Check {
-	others := slices.DeleteFunc(Masters(), func(id string) bool { return id == dead })
+	return OnlyTheseVoted(dead, slices.DeleteFunc(Masters(), func(id string) bool { return id == dead }))
+}
+
+// OnlyTheseVoted is like MastersVoted for a cluster whose other masters are given. They are at least two.
+func OnlyTheseVoted(dead string, others []string) kit.Check {
 	return expect.That("the other masters voted for it, and only they", "只有另外两个主节点投了票",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			voters, err := FailoverVoters(r, dead)

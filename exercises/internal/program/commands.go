@@ -34,6 +34,17 @@ func Create(nodes ...string) kit.Cmd {
 // Check checks the cluster that member belongs to.
 func Check(member string) kit.Cmd { return cluster("check {addr:%s}", member) }
 
+// Fix ends the moves of half-moved slots in the cluster that member belongs to.
+func Fix(member string) kit.Cmd { return cluster("fix {addr:%s}", member) }
+
+// CLI sends one command to a node.
+func CLI(node, command string) kit.Cmd {
+	return kit.AtLab("redis-cli -p {port:" + node + "} " + command)
+}
+
+// Replicate makes a node of a cluster a replica of a master.
+func Replicate(node, master string) kit.Cmd { return CLI(node, "cluster replicate {id:"+master+"}") }
+
 // AddNode adds a node to the cluster that member belongs to, as a master without slots.
 func AddNode(node, member string) kit.Cmd {
 	return cluster("add-node {addr:%s} {addr:%s}", node, member)
@@ -43,11 +54,11 @@ func AddNode(node, member string) kit.Cmd {
 func DelNode(node, member string) kit.Cmd { return cluster("del-node {addr:%s} {id:%s}", member, node) }
 
 // Reshard moves the lowest slots of a master to another master.
-func Reshard(slots int, from, to string) kit.Cmd { return ReshardVia(to, slots, from, to) }
+func Reshard(slots int, from, to string) kit.Cmd { return ReshardVia(to, fmt.Sprint(slots), from, to) }
 
-// ReshardVia is like Reshard, and enters the cluster through member.
-func ReshardVia(member string, slots int, from, to string) kit.Cmd {
-	return cluster("reshard {addr:%s} --cluster-from {id:%s} --cluster-to {id:%s} --cluster-slots %d --cluster-yes",
+// ReshardVia is like Reshard, and enters the cluster through member. The number may be a placeholder.
+func ReshardVia(member, slots, from, to string) kit.Cmd {
+	return cluster("reshard {addr:%s} --cluster-from {id:%s} --cluster-to {id:%s} --cluster-slots %s --cluster-yes",
 		member, from, to, slots)
 }
 

@@ -119,10 +119,10 @@ func (m *Model) primaryAction() tea.Cmd {
 		m.step.showStepText(m.step.index)
 		return nil
 	}
-	if m.step.mustReset() && m.run.own.areKept() {
+	if m.step.mustReset() && m.run.own.areKept() && !m.step.mustGoBack() {
 		return m.resetStep()
 	}
-	if m.step.mustReset() { // here a reset can't be undone
+	if m.step.mustReset() { // here a reset can't be undone, or may not go back far enough
 		m.askWhatToRestart()
 		return nil
 	}

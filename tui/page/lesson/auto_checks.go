@@ -24,9 +24,13 @@ type (
 	peekDoneMsg struct{ round, holding int }
 )
 
+func (m *stepModel) wantsPeeks() bool {
+	return m.phase == phaseLearnersTurn || m.phase == phaseReady && m.unmet() != nil
+}
+
 // schedulePeek returns the command that leads to the next peek.
 func (m *stepModel) schedulePeek() tea.Cmd {
-	if _, canPeek := m.run.session.(peeker); !canPeek || m.phase != phaseLearnersTurn {
+	if _, canPeek := m.run.session.(peeker); !canPeek || !m.wantsPeeks() {
 		return nil
 	}
 	return m.run.sendAfter(peekInterval, peekDueMsg{m.checks.round})
@@ -34,9 +38,9 @@ func (m *stepModel) schedulePeek() tea.Cmd {
 
 func (m *stepModel) handlePeekDue(msg peekDueMsg) tea.Cmd {
 	switch {
-	case msg.round != m.checks.round || m.phase != phaseLearnersTurn || m.checks.running():
+	case msg.round != m.checks.round || !m.wantsPeeks() || m.checks.running():
 		return nil
-	case m.run.busy() || m.console.Busy() || m.inTrouble():
+	case m.run.busy() || m.console.Busy() || !m.trouble.None():
 		return m.schedulePeek()
 	}
 	s := m.run.session.(peeker)
@@ -51,11 +55,15 @@ func (m *stepModel) handlePeekDone(msg peekDoneMsg) tea.Cmd {
 	}
 	m.checks.cancel, m.checks.isPeek = nil, false
 	m.state().holding = msg.holding
+	m.updateOffer()
+	if m.needsSetup() && m.unmet() == nil { // the learner has repaired the lab
+		return m.runSetup()
+	}
 	if m.checks.userRequested { // enter came during the peek
 		return m.startChecks()
 	}
 	_, hasMoreToType := m.console.NextRequired()
-	if msg.holding < len(m.current().Checks) || hasMoreToType {
+	if msg.holding < len(m.current().Checks) || hasMoreToType || m.phase == phaseReady {
 		return m.schedulePeek()
 	}
 	m.keyPressedSinceCheck = true // the learner stays in the console, to read the last reply

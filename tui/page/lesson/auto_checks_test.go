@@ -29,7 +29,7 @@ func TestAStepPassesByItself(t *testing.T) {
 			t.Fatal(err)
 		}
 		peek()
-		r.wantText("Checks 1/1", "Your turn") // the learner has yet to type the step's command
+		r.wantText("Checks 1/1", "Press enter to check") // the learner hasn't typed the step's command
 		r.press("right", "enter")
 		peek()
 		r.wantText("All checks passed (1)", "[Console]")

@@ -143,6 +143,9 @@ func (m *Model) primaryLabel() string {
 	if m.step.showsEarlier() || m.step.phase == phasePredicting && !m.step.mustReset() && !m.questionSeen() {
 		return fmt.Sprintf(i18n.BackToStep.In(lang), m.step.index+1)
 	}
+	if m.step.mustGoBack() {
+		return i18n.GoBackLabel.In(lang)
+	}
 	if m.step.mustReset() {
 		return i18n.RestartStep.In(lang)
 	}

@@ -3,6 +3,7 @@ package lesson
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	tea "github.com/charmbracelet/bubbletea"
@@ -123,6 +124,15 @@ func (m *stepModel) handleCheckUpdate(p kit.Progress) {
 	}
 }
 
+// reviseResult replaces the result of a check that was read again, while the lab still waits for the others.
+func (m *stepModel) reviseResult(res kit.Result) {
+	isSame := func(old kit.Result) bool { return old.Step == res.Step && old.Check == res.Check }
+	i := slices.IndexFunc(m.results(), isSame)
+	if i >= 0 && !m.isPassed() {
+		m.state().results[i] = res
+	}
+}
+
 // handleCheckResult takes the verdict of a round.
 func (m *stepModel) handleCheckResult(msg checksDoneMsg) tea.Cmd {
 	if msg.round != m.checks.round {
@@ -131,6 +141,11 @@ func (m *stepModel) handleCheckResult(msg checksDoneMsg) tea.Cmd {
 	}
 	asked := m.checks.userRequested
 	m.checks.cancel, m.checks.userRequested = nil, false
+	m.state().holding = 0
+	m.updateOffer()
+	if m.unmet() != nil {
+		return m.waitForRepair()
+	}
 	m.evaluateStep(msg.done, asked)
 	if msg.done.err != nil || m.phase != phaseFailed { // otherwise the error is that of a command for the lab
 		m.err = msg.done.err

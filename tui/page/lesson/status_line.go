@@ -128,6 +128,9 @@ func (m *stepModel) status() (text string, style lipgloss.Style) {
 		if m.checks.isShownRunning() {
 			return m.waitingLine("…"), t.Bold
 		}
+		if m.isGoalReached() {
+			return i18n.GoalReached.In(lang), t.Good
+		}
 		if _, more := m.console.Next(); more && m.panes.focus == consolePane {
 			return i18n.YourTurnInConsole.In(lang), t.Bold
 		} else if more {
@@ -192,5 +195,5 @@ func (m *Model) busyText() string {
 
 // errorLine puts an error's text on one line.
 func errorLine(lang kit.Lang, err error) string {
-	return strings.ReplaceAll(say.In(lang, err), "\n", "; ")
+	return strings.ReplaceAll(kit.FailureText(err).In(lang), "\n", "; ")
 }

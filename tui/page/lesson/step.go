@@ -37,6 +37,7 @@ type stepState struct {
 	holding       int    // how many checks held at the last peek
 	checkProgress string // what the current check sees while it waits
 	replies       lastReplies
+	offer         stepOffer
 	effort        stepEffort
 	typosInARow   int                 // commands in a row that were not understood
 	duration      time.Duration       // how long the step took

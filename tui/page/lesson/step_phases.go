@@ -70,9 +70,11 @@ func (m *stepModel) suggestCommands() {
 		}
 		return out
 	}
-	var typed []console.Suggestion
-	if m.mode != kit.Watch && !m.isPassed() {
-		typed = lines(m.visibleCommands())
+	m.state().offer.commands = m.offeredCommands()
+	typed := lines(m.state().offer.commands)
+	if m.unmet() != nil {
+		m.console.Suggest(typed, nil)
+		return
 	}
 	if m.solutionHidden() && !m.isPassed() || m.needsSetup() {
 		m.console.Suggest(nil, nil)
@@ -207,6 +209,10 @@ func (m *stepModel) handleDone(msg operationDoneMsg) (cmd tea.Cmd, needsRestart 
 	m.err = msg.err
 	if msg.searchReport != nil {
 		return m.requestView(false), false
+	}
+	m.updateOffer()
+	if m.unmet() != nil && msg.op != opLabCommand {
+		return m.waitForRepair(), false
 	}
 	switch msg.op {
 	case opLabCommand:
@@ -358,6 +364,8 @@ func (m *stepModel) handleProgress(p kit.Progress) {
 			m.run.session.RecordRedirect(r)
 		}
 	case m.checks.stale:
+	case p.Kind == kit.Rechecked:
+		m.reviseResult(*p.Revised)
 	case p.Step == m.current().Name && m.checks.running():
 		m.handleCheckUpdate(p)
 	case p.Kind == kit.Awaiting && p.Step == m.current().Name && m.run.busy():

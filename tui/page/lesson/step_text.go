@@ -42,7 +42,7 @@ func (m *stepModel) View(w, h int, drawGraph func(w, h int) []string) paneBody {
 	}
 	b := scrollableBody(lines, h)
 	b.lastItemLines = len(task) + len(optional)
-	if m.commandsHidden() && !m.isPassed() {
+	if m.commandsHidden() && !m.isPassed() && m.unmet() == nil {
 		b.lastItemLines -= m.newestHintStart(task)
 	}
 	if !m.isPassed() && len(task) > 0 {
@@ -125,8 +125,10 @@ func (m *stepModel) taskLines(w, h int) []string {
 		return full
 	case m.isUnsolvable():
 		return m.unsolvableReason(w)
+	case m.unmet() != nil:
+		return m.unmetLines(w)
 	}
-	return slices.Concat(m.commandLines(w), m.failingCheckLines(w), m.resultLines(m.index, w, inFull))
+	return slices.Concat(m.commandLines(w), m.failingCheckLines(w), m.failureLines(w), m.resultLines(m.index, w, inFull))
 }
 
 // resultDetail is how much the page says of a result.
@@ -198,6 +200,9 @@ func (m *stepModel) unsolvableReason(w int) []string {
 // optionalCommands returns commands that only show something.
 func (m *stepModel) optionalCommands(w int) []string {
 	if m.run.session == nil || m.showsEarlier() || m.phase == phasePredicting || m.needsSetup() || m.isPassed() {
+		return nil
+	}
+	if m.unmet() != nil {
 		return nil
 	}
 	if m.commandsHidden() && m.state().effort.hintsAsked == 0 { // where to look is a hint too

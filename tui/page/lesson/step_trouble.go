@@ -22,6 +22,7 @@ func (m *stepModel) currentPosition() lessonPosition {
 // setTrouble stores what keeps the step from succeeding, unless the report is out of date.
 func (m *stepModel) setTrouble(t kit.Trouble, seen lessonPosition) {
 	if seen == m.currentPosition() && !m.run.busy() {
+		t.Unmet = nil // updateOffer takes it, together with the commands
 		m.trouble = t
 	}
 }
@@ -30,13 +31,16 @@ func (m *stepModel) setTrouble(t kit.Trouble, seen lessonPosition) {
 func (m *stepModel) inTrouble() bool {
 	switch m.phase {
 	case phasePredicting, phaseReady, phaseLearnersTurn, phaseFailed:
-		return !m.trouble.None()
+		return !m.trouble.None() || m.unmet() != nil
 	}
 	return false
 }
 
 // mustReset reports whether the step has to be restarted, because going on would only waste time.
 func (m *stepModel) mustReset() bool {
+	if m.inTrouble() && m.unmet() != nil && !m.isUnsolvable() {
+		return m.mustGoBack()
+	}
 	switch m.phase {
 	case phasePredicting, phaseReady:
 		return m.inTrouble()
@@ -56,6 +60,8 @@ func (m *stepModel) troubleStatus() string {
 	switch {
 	case m.isUnsolvable():
 		return i18n.StepUnsolvable.In(lang)
+	case m.unmet() != nil:
+		return m.unmetStatus()
 	case m.mustReset():
 		return fmt.Sprintf(i18n.UndoChanges.In(lang), m.unexpectedChanges())
 	case m.panes.focus == consolePane: // letters are text there, so the hint names other keys

@@ -15,7 +15,8 @@ import (
 const reminderHeight = 2
 
 func (m *stepModel) needsReminder() bool {
-	return m.run.session != nil && m.hasLearnerTask() && m.isInProgress() && !m.panes.sideBySide()
+	hasTask := m.hasLearnerTask() && m.isInProgress() || m.unmet() != nil
+	return m.run.session != nil && hasTask && !m.panes.sideBySide()
 }
 
 // reminderLines returns the step's title and the next command. After the last command, or if the commands are hidden,
@@ -39,11 +40,11 @@ func (m *stepModel) reminderLines(w int) []string {
 
 // firstOpenCheck returns the index of the first check that isn't known to hold, or -1.
 func (m *stepModel) firstOpenCheck() int {
-	if i := slices.IndexFunc(m.results(), func(r kit.Result) bool { return !r.OK }); i >= 0 {
-		return i
+	i := slices.IndexFunc(m.results(), func(r kit.Result) bool { return !r.OK })
+	if i < 0 {
+		i = len(m.results())
 	}
-	i := len(m.results())
-	if i == 0 {
+	if len(m.results()) == 0 {
 		i = m.state().holding
 	}
 	if i >= len(m.current().Checks) {
