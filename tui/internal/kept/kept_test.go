@@ -134,7 +134,7 @@ func TestADamagedFileIsReportedAndLeftAlone(t *testing.T) {
 	ex, step := lessonAt(documents.SingleID, "write")
 	const node = `{"version":1,"dir":"/x","topology":{"Nodes":[{"ID":"a"}]},"nodes":{"a":{"addr":"x:1","files":`
 	for text, want := range map[string]string{
-		`{"version":1,"dir`:        "not an exported lab",
+		`{"version":1,"dir`:        "damaged",
 		`{"version":99,"dir":"/"}`: "newer redislab",
 		node + `{"../b":""}}}}`:    "damaged",
 	} {
