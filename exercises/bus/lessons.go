@@ -19,5 +19,7 @@ const node1, node2, node3, node4, node5, node6 = "node-1", "node-2", "node-3", "
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.BindTogether(lessonMarkdown, meetHandshakeLesson(), pingsLesson(), messageTypesLesson(), gossipSpreadLesson(), trafficLesson())
+	return kit.BindTogether(lessonMarkdown,
+		meetHandshakeLesson(), pingsLesson(), messageTypesLesson(), gossipSpreadLesson(), trafficLesson(),
+	)
 }

@@ -26,7 +26,9 @@ const (
 
 // Lessons lists the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.BindTogether(lessonMarkdown, moduloLesson(), hashRingLesson(), clientSideShardingLesson(), respFramesLesson(), proxyLesson())
+	return kit.BindTogether(lessonMarkdown,
+		moduloLesson(), hashRingLesson(), clientSideShardingLesson(), respFramesLesson(), proxyLesson(),
+	)
 }
 
 // standaloneTopology returns a topology of servers that don't know each other.

@@ -21,5 +21,8 @@ const (
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.BindTogether(lessonMarkdown, twoMastersLesson(), rackFailureLesson(), cascadingFailoverLesson(), pausedMasterLesson(), staleMapLesson(), forcedFailoverLesson(), rollingRestartLesson())
+	return kit.BindTogether(lessonMarkdown,
+		twoMastersLesson(), rackFailureLesson(), cascadingFailoverLesson(), pausedMasterLesson(), staleMapLesson(),
+		forcedFailoverLesson(), rollingRestartLesson(),
+	)
 }

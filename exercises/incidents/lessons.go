@@ -15,5 +15,8 @@ var lessonMarkdown embed.FS
 
 // Lessons lists the chapter's challenges, from easier to harder.
 func Lessons() []kit.Exercise {
-	return kit.BindTogether(lessonMarkdown, powerCut(), syncLoop(), newIPsChallenge(), rememberedIP(), slowDNS(), rollingUpdate(), balancer(), mergedDeploymentsChallenge())
+	return kit.BindTogether(lessonMarkdown,
+		powerCut(), syncLoop(), newIPsChallenge(), rememberedIP(), slowDNS(), rollingUpdate(), balancer(),
+		mergedDeploymentsChallenge(),
+	)
 }

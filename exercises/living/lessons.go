@@ -17,5 +17,8 @@ const node1, node2, node3, node6, node7 = "node-1", "node-2", "node-3", "node-6"
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.BindTogether(lessonMarkdown, slotSkewLesson(), hotSlotLesson(), bigKeyLesson(), configDriftLesson(), localCacheLesson(), replaceNodeLesson())
+	return kit.BindTogether(lessonMarkdown,
+		slotSkewLesson(), hotSlotLesson(), bigKeyLesson(), configDriftLesson(), localCacheLesson(),
+		replaceNodeLesson(),
+	)
 }

@@ -57,8 +57,9 @@ func TestReadSaysWhatToWriteInstead(t *testing.T) {
 		{folderWithFiles("x.md", strings.Replace(validLessonText, "check", "answer c\ncheck", 1)+question), `x.md:11: "c" is not one of the choices [a] [b]`},
 		{folderWithFiles("x.md", validLessonText+"\n### Q?\n\n- [a] A\n- B\n\nSo.\n"), `x.md:17: step a: choice "- B": write "- [key] text"`},
 		{folderWithFiles("x.md", "# T\n\nAbout.\n\n```lab\ntopology ring\n```\n"+validLessonText[13:]), `x.md:6: no such topology: "ring"; use single,`},
-		{folderWithFiles("x.md", "# T\n\nAbout.\n\n```lab\nnode-1> PING\n```\n"+validLessonText[13:]), `x.md:6: only "topology", "after", "since", "before", "only" and "checks-together" ` +
-			`are allowed before the first step`},
+		{folderWithFiles("x.md", "# T\n\nAbout.\n\n```lab\nnode-1> PING\n```\n"+validLessonText[13:]),
+			`x.md:6: only "topology", "after", "since", "before", "only" and "checks-together" ` +
+				`are allowed before the first step`},
 		{folderWithFiles("x.md", lessonHeader+"Text.\n\n##b: B\n"), `x.md:11: this heading is read as text`},
 		{folderWithFiles("x.md", lessonHeader+" ### Q?\n"), `x.md:9: this heading is read as text`},
 		{folderWithFiles("x.md", "# \xb1\xea"), `x.md: line 1: the text is not UTF-8`},

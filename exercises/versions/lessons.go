@@ -16,7 +16,10 @@ const chapterID = "versions"
 
 // Lessons lists the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.BindTogether(lessonMarkdown, waitAOFLesson(), shardIDLesson(), twoConnectionsLesson(), coordinatedLesson(), atomicMigrationLesson(), upgradeLesson())
+	return kit.BindTogether(lessonMarkdown,
+		waitAOFLesson(), shardIDLesson(), twoConnectionsLesson(), coordinatedLesson(), atomicMigrationLesson(),
+		upgradeLesson(),
+	)
 }
 
 // The nodes of the lessons.
