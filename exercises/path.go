@@ -58,7 +58,7 @@ func DocumentPorts(lessonID string) []int {
 		return []int{9001}
 	case "cluster/settings", "cluster/create", documents.ClusterID:
 		return []int{7001}
-	case documents.SingleID, documents.ResizeID:
+	case documents.SingleID, documents.ResizeID, documents.PSyncID:
 		return []int{6379, 7001}
 	case "cluster/redirects", "clusterwork/grow", "clusterwork/shrink": // these follow the second document, whose port is often taken
 		return []int{6379, 7001}

@@ -101,8 +101,8 @@ const spreadKeyCount = 3000
 
 // writeByClusterClient writes keys with a cluster client that knows only one node at first.
 func writeByClusterClient(ctx context.Context, r *kit.Run) error {
-	for _, n := range r.Lab.Nodes() {
-		if err := clusterkit.SendHidden(ctx, r, n.ID(), "FLUSHALL"); err != nil {
+	for _, id := range clusterkit.Masters() {
+		if err := clusterkit.SendHidden(ctx, r, id, "FLUSHALL"); err != nil {
 			return err
 		}
 	}
@@ -117,12 +117,12 @@ func writeByClusterClient(ctx context.Context, r *kit.Run) error {
 	return err
 }
 
-// keyCounts returns the number of keys on every node, and their sum.
+// keyCounts returns the number of keys on every master, and their sum.
 func keyCounts(ctx context.Context, r *kit.Run) (each []int, sum int, err error) {
-	for _, n := range r.Lab.Nodes() {
-		size, err := n.Client().DBSize(ctx).Result()
+	for _, id := range clusterkit.Masters() {
+		size, err := r.Lab.MustNode(id).Client().DBSize(ctx).Result()
 		if err != nil {
-			return nil, 0, fmt.Errorf("%s: %w", n.ID(), err)
+			return nil, 0, fmt.Errorf("%s: %w", id, err)
 		}
 		each, sum = append(each, int(size)), sum+int(size)
 	}

@@ -72,7 +72,13 @@ func timeUntilWritesRefused() clusterkit.MeasuredInterval {
 			if len(cuts) == 0 || seen.Errors["CLUSTERDOWN"] == 0 || n == 0 || !found[n-1].To.IsZero() {
 				return 0, r.Errorf("%s has not refused a write yet", "%s 还没有拒绝写入", node1)
 			}
-			return found[n-1].From.Sub(cuts[0].At), nil
+			cut := cuts[0]
+			for _, e := range cuts { // in a walkthrough, the lab has had other faults before
+				if e.At.Before(found[n-1].From) {
+					cut = e
+				}
+			}
+			return found[n-1].From.Sub(cut.At), nil
 		},
 	}
 }

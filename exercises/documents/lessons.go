@@ -1,4 +1,4 @@
-// Package documents is the chapter "Build and keep". It has the hands-on parts of the first two source documents,
+// Package documents is the chapter "Build and keep". It has the hands-on parts of the first three source documents,
 // with their commands, keys and ports. Package walkthrough puts the steps into the documents' sections.
 //
 // A learner may leave at any step, and come back to the same nodes. So no step uses the events of an earlier
@@ -21,13 +21,14 @@ var lessonMarkdown embed.FS
 // ChapterID is the ID of this chapter.
 const ChapterID = "documents"
 
-// The IDs of the lessons. The first four follow the first document, and ResizeID follows the second.
+// The IDs of the lessons. The first four follow the first document, ResizeID the second, and PSyncID the third.
 const (
 	SingleID    = ChapterID + "/build-single"
 	ReplicasID  = ChapterID + "/build-replicas"
 	SentinelsID = ChapterID + "/build-sentinels"
 	ClusterID   = ChapterID + "/build-cluster"
 	ResizeID    = ChapterID + "/grow-and-shrink"
+	PSyncID     = ChapterID + "/follow-psync"
 )
 
 const (
@@ -37,7 +38,8 @@ const (
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
-	return kit.BindTogether(lessonMarkdown, singleLesson(), replicasLesson(), sentinelsLesson(), clusterLesson(), resizeLesson())
+	return kit.BindTogether(lessonMarkdown,
+		singleLesson(), replicasLesson(), sentinelsLesson(), clusterLesson(), resizeLesson(), psyncLesson())
 }
 
 // cli returns a command for a node, written for a shell as in the documents.

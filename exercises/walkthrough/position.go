@@ -53,6 +53,18 @@ type Learner interface {
 	CanRun(kit.Exercise) bool
 }
 
+// IsPassed reports whether the learner has passed the step, here or in the lesson that it comes from.
+func (s Step) IsPassed(l Learner) bool {
+	origin := s.Origin()
+	return l.HasPassed(origin.Lesson.ID, origin.Name())
+}
+
+// Counts reports whether one of the section's steps counts as passed. On a main route, all of them count for a learner
+// who has finished the section's long version.
+func (s Section) Counts(step Step, l Learner) bool {
+	return step.IsPassed(l) || Section{Steps: s.longSteps}.IsDone(l)
+}
+
 // Progress returns how many of the section's steps the learner has passed, of those that can run.
 func (s Section) Progress(l Learner) (passed, runnable int) {
 	for _, step := range s.Steps {
@@ -60,7 +72,7 @@ func (s Section) Progress(l Learner) (passed, runnable int) {
 			continue
 		}
 		runnable++
-		if l.HasPassed(step.Lesson.ID, step.Name()) {
+		if s.Counts(step, l) {
 			passed++
 		}
 	}
@@ -78,7 +90,7 @@ func (s Section) IsDone(l Learner) bool {
 func (s Section) StepToTake(l Learner) (index int, ok bool) {
 	isDone := s.IsDone(l)
 	index = slices.IndexFunc(s.Steps, func(step Step) bool {
-		return l.CanRun(*step.Lesson) && (isDone || !l.HasPassed(step.Lesson.ID, step.Name()))
+		return l.CanRun(*step.Lesson) && (isDone || !s.Counts(step, l))
 	})
 	return index, index >= 0
 }
@@ -89,7 +101,8 @@ func (s Section) StepToTake(l Learner) (index int, ok bool) {
 func (d Document) SectionToTake(l Learner) int {
 	lastBegun := 0
 	for i, s := range d.Sections {
-		if passed, _ := s.Progress(l); passed > 0 && s.isOwn() {
+		isBegun := slices.ContainsFunc(s.Steps, func(step Step) bool { return l.CanRun(*step.Lesson) && step.IsPassed(l) })
+		if isBegun && s.isOwn() {
 			lastBegun = i
 		}
 	}

@@ -1,4 +1,5 @@
 // Package walkthrough arranges the lessons' steps in the order of the five source documents, section by section.
+// Routes returns the short main routes that the screens show, and Documents the long versions that redislab run takes.
 //
 //	for _, s := range walkthrough.Documents()[1].Sections {
 //		fmt.Println(s.Number, s.Title.En, s.Steps)
@@ -16,9 +17,10 @@ import (
 	"redislab/exercises/kit"
 )
 
-// sectionMarkdown has the titles and summaries, in the format of a lesson whose steps are the sections.
+// sectionMarkdown has the titles and summaries, in the format of a lesson whose steps are the sections. The
+// folder stories has the texts of the stories.
 //
-//go:embed *.md
+//go:embed *.md stories
 var sectionMarkdown embed.FS
 
 // Document is the walkthrough of a source document.
@@ -35,6 +37,10 @@ type Section struct {
 	Title, Summary kit.Text
 	Claims         []int // the numbers of its exercises.Item
 	Steps          []Step
+	// Deeper lists whole lessons with the material that a main route leaves out. Only Routes sets it.
+	Deeper []*kit.Exercise
+
+	longSteps []Step // on a main route, the Steps that the section has in Documents
 }
 
 // Step is a step of a lesson.
@@ -49,21 +55,34 @@ func (s Step) Name() string { return s.Lesson.Steps[s.Index].Name }
 // Documents returns the walkthroughs in order. All callers share the result, and must not change it.
 func Documents() []Document { return builtDocuments() }
 
+var curriculum = sync.OnceValue(exercises.All)
+
 var builtDocuments = sync.OnceValue(func() (all []Document) {
-	lessons := exercises.All()
 	for _, o := range outlines() {
-		all = append(all, o.build(lessons))
+		all = append(all, o.build(curriculum()))
 	}
 	return all
 })
 
 // Find returns the walkthrough with an ID.
-func Find(id string) (Document, bool) {
-	at := slices.IndexFunc(Documents(), func(d Document) bool { return d.ID == id })
+func Find(id string) (Document, bool) { return findDocument(Documents(), id) }
+
+func findDocument(all []Document, id string) (Document, bool) {
+	at := slices.IndexFunc(all, func(d Document) bool { return d.ID == id })
 	if at < 0 {
 		return Document{}, false
 	}
-	return Documents()[at], true
+	return all[at], true
+}
+
+// findLesson returns a lesson that this package names, and that therefore exists.
+func findLesson(lessons []kit.Exercise, id string) *kit.Exercise {
+	return &lessons[slices.IndexFunc(lessons, func(ex kit.Exercise) bool { return ex.ID == id })]
+}
+
+func findStep(lessons []kit.Exercise, lessonID, name string) Step {
+	lesson := findLesson(lessons, lessonID)
+	return Step{lesson, slices.IndexFunc(lesson.Steps, func(st kit.Step) bool { return st.Name == name })}
 }
 
 // Lessons returns the lessons that the walkthrough has steps of, in the order of their first step.
@@ -145,9 +164,7 @@ func (o outline) lastStepsBySection(lessons []kit.Exercise) [][]Step {
 // lastSteps returns the last step of each lesson that the section takes.
 func (s sectionOutline) lastSteps(lessons []kit.Exercise) (last []Step) {
 	for _, part := range s.stretches {
-		lesson := &lessons[slices.IndexFunc(lessons, func(ex kit.Exercise) bool { return ex.ID == part.lesson })]
-		index := slices.IndexFunc(lesson.Steps, func(st kit.Step) bool { return st.Name == part.lastStep })
-		last = append(last, Step{lesson, index})
+		last = append(last, findStep(lessons, part.lesson, part.lastStep))
 	}
 	if len(s.stretches) > 0 {
 		return last

@@ -68,7 +68,8 @@ func TestLessonsAreReadFromTheirFirstStep(t *testing.T) {
 }
 
 func TestHandsOnLessonsAreTakenWhole(t *testing.T) {
-	taken := stepsByLesson(slices.Concat(walkthrough.Documents()[0].Sections, walkthrough.Documents()[1].Sections))
+	routes := walkthrough.Routes()
+	taken := stepsByLesson(slices.Concat(routes[0].Sections, routes[1].Sections, routes[2].Sections))
 	for _, ex := range documents.Lessons() {
 		if len(taken[ex.ID]) != len(ex.Steps) {
 			t.Errorf("the documents take %d steps of %s, want %d", len(taken[ex.ID]), ex.ID, len(ex.Steps))

@@ -59,6 +59,7 @@ type Config struct {
 	LastLessonID    string     // the ID of the lesson that was taken last
 	OpenLessonID    string     // the ID of the lesson to open at once; "" for the list
 	OpenAsScene     bool       // open OpenLessonID as a scene: see page.OpenLesson
+	OpenDocumentID  string     // the ID of the walkthrough whose sections to list at once
 	// LastWalk is set if the learner has taken a walkthrough since their last lesson.
 	LastWalk state.WalkPlace
 	// SaveSummary writes the summary of the path to a new file, and returns the name of the file.
@@ -131,6 +132,9 @@ func New(cfg Config) *Model {
 	m.lessonList.SelectNext(cfg.LastLessonID)
 	if cfg.ShowStartScreen {
 		m.openStart()
+	}
+	if cfg.OpenDocumentID != "" {
+		m.navigate(page.OpenDocument{ID: cfg.OpenDocumentID})
 	}
 	m.showNotice(cfg.StartupNotice)
 	return m
@@ -237,6 +241,8 @@ func (m *Model) navigate(msg tea.Msg) tea.Cmd {
 		m.handout.ShowDocument(msg.ID)
 	case page.OpenSection:
 		return m.openSection(msg)
+	case page.OpenDeeper:
+		return m.openDeeper(msg)
 	case continueWalkMsg:
 		return m.continueWalk()
 	case lesson.OpenAt:
@@ -299,7 +305,7 @@ func (m *Model) closePage(at string) {
 		m.handout, m.recap = nil, nil
 	}
 	m.recordCheckpointedSteps()
-	if m.common.Walk != nil {
+	if m.common.Walk.IsOnRoute() {
 		m.selectOpenSection()
 	}
 	m.closeWatch()

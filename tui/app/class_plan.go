@@ -12,6 +12,12 @@ func (m *Model) Status() (s page.LearnerStatus) {
 	if m.lesson != nil {
 		s = m.lesson.Status()
 	}
+	if at, ok := m.common.Walk.PositionOf(s.Step); ok {
+		d := m.common.Walk.Document
+		origin := d.At(at).Origin() // the teacher's polls count the attempts, which are recorded there
+		s.Lesson, s.Step = *origin.Lesson, origin.Index
+		s.Section, s.StepInSection = &d.Sections[at.Section], at.Step
+	}
 	s.Lang, s.WindowTooSmall = m.common.Lang, m.common.TooSmall()
 	s.PlanDone = m.isPlanDone() && (m.lesson == nil || s.Lesson.Free || m.lessonList.Finished(s.Lesson.ID)) // a student can get stuck in a further lesson too
 	return s

@@ -255,7 +255,7 @@ func TestAFinishedLabOpensInThePlayground(t *testing.T) {
 	inSecondStep(t, "inproc", func(t *testing.T, b *builder) {
 		b.leave()
 		b.takeSection(4)
-		b.wantKeys("a b", "took your nodes from step 3")
+		b.wantKeys("a b", "took your nodes from section 2.3, step 1")
 		b.passStep()
 		b.passStep()
 		b.crash()

@@ -25,7 +25,7 @@ func (m *Model) openHandout() {
 
 // openSection begins or continues a section. The page has made sure that one of its steps can run.
 func (m *Model) openSection(msg page.OpenSection) tea.Cmd {
-	d, _ := walkthrough.Find(msg.DocumentID)
+	d, _ := walkthrough.FindRoute(msg.DocumentID)
 	section := d.Sections[msg.Index]
 	step, _ := section.StepToTake(m.lessonList)
 	next := walkthrough.Position{Section: msg.Index, Step: step}
@@ -33,10 +33,19 @@ func (m *Model) openSection(msg page.OpenSection) tea.Cmd {
 	if !ok || own.at.Section != msg.Index {
 		return m.openLeg(d, next)
 	}
-	if own.history.IsFinished(own.start) && next.Step > own.at.Step { // the section goes on with another lesson
-		return m.openLeg(d, next)
-	}
 	return m.openPlace(own)
+}
+
+// openDeeper opens a lesson beside a main route. It begins at its first step, even if the route has borrowed that one.
+func (m *Model) openDeeper(msg page.OpenDeeper) tea.Cmd {
+	ex, ok := m.findLesson(msg.LessonID)
+	if !ok {
+		return nil
+	}
+	d, _ := walkthrough.FindRoute(msg.DocumentID)
+	m.closeLesson()
+	m.common.Walk, m.common.CannotResume = &page.Walk{Document: d}, true
+	return m.openLessonAt(ex, 0, m.cfg.Store)
 }
 
 // place is a step of a document. history is nil unless the learner has left their own nodes there.
@@ -68,24 +77,26 @@ func (m *Model) openPlace(p place) tea.Cmd {
 // openLeg opens the lesson that a document takes at a position.
 func (m *Model) openLeg(d walkthrough.Document, from walkthrough.Position) tea.Cmd {
 	first := d.At(from)
-	return m.openLessonAt(m.enterLeg(d, from), first.Index, partialRunRecorder{m.cfg.Store, *first.Lesson})
+	return m.openLessonAt(m.enterLeg(d, from), first.Index, routeRecorder{m.cfg.Store, first.Lesson})
 }
 
-// enterLeg notes that the learner is at a position, and returns its lesson up to where the document leaves it.
+// enterLeg notes that the learner is at a position, and returns its lesson.
 func (m *Model) enterLeg(d walkthrough.Document, from walkthrough.Position) kit.Exercise {
 	m.closeLesson()
 	first, leg := d.At(from), d.Leg(from)
 	m.common.Walk = &page.Walk{Document: d, Leg: leg}
-	m.common.CannotResume = m.lessonList.HasPassed(first.Lesson.ID, first.Name())
+	m.common.CannotResume = first.IsPassed(m.lessonList)
 	m.cfg.LastWalk = state.WalkPlace{Document: d.ID, Section: from.Section, Step: from.Step}
-	part := *first.Lesson
-	part.Steps = part.Steps[:first.Index+len(leg)]
-	return part
+	return *first.Lesson
 }
 
 // walkOn opens what follows the open leg. Before a lesson that can't run, and at the document's end, it returns to
 // the list of sections and says why.
 func (m *Model) walkOn() tea.Cmd {
+	if !m.common.Walk.IsOnRoute() {
+		m.closeLesson()
+		return nil
+	}
 	d, leg := m.common.Walk.Document, m.common.Walk.Leg
 	next, ok := d.After(leg[len(leg)-1])
 	if ok && m.lessonList.CanRun(*d.At(next).Lesson) {
@@ -106,10 +117,9 @@ func (m *Model) walkOn() tea.Cmd {
 // selectOpenSection selects, in the list below the open leg, the section that the learner is in.
 func (m *Model) selectOpenSection() {
 	walk := m.common.Walk
-	stepsTaken := m.Status().Step - walk.Document.At(walk.Leg[0]).Index
-	at := walk.Leg[max(0, stepsTaken)] // after a restart of the lesson, the learner may be before the leg
+	at, _ := walk.PositionOf(m.lesson.Status().Step)
 	step := walk.Document.At(at)
-	isJustPassed := !m.common.CannotResume && m.lessonList.HasPassed(step.Lesson.ID, step.Name())
+	isJustPassed := !m.common.CannotResume && step.IsPassed(m.lessonList)
 	if next, ok := walk.Document.After(at); ok && isJustPassed {
 		at = next
 	}
@@ -129,7 +139,7 @@ func (m *Model) placeToContinue() (p place, ok bool) {
 	if last.Document == "" {
 		return p, false
 	}
-	d, ok := walkthrough.Find(last.Document)
+	d, ok := walkthrough.FindRoute(last.Document)
 	at := walkthrough.Position{Section: last.Section, Step: last.Step}
 	if !ok || !d.Has(at) {
 		return p, false
@@ -139,7 +149,7 @@ func (m *Model) placeToContinue() (p place, ok bool) {
 	}
 	for ; ok; at, ok = d.After(at) {
 		step := d.At(at)
-		if m.lessonList.CanRun(*step.Lesson) && !m.lessonList.HasPassed(step.Lesson.ID, step.Name()) {
+		if m.lessonList.CanRun(*step.Lesson) && !d.Sections[at.Section].Counts(step, m.lessonList) {
 			return place{document: d, at: at}, true
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	tea "github.com/charmbracelet/bubbletea"
+
 	"redislab/exercises"
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
@@ -13,11 +15,11 @@ import (
 
 // Enter alone leads through every section of a document, in order.
 func TestWalkThroughADocument(t *testing.T) {
-	s, d := newAppDriver(t, t.TempDir()), walkthrough.Documents()[0]
+	s, d := newAppDriver(t, t.TempDir()), walkthrough.Routes()[0]
 	s.press("b 1 enter")
 	var sections []string
 	for presses := 0; s.lesson != nil && presses < 1000; presses++ {
-		section, _, _ := s.common.Walk.SectionOf(s.Status().Step)
+		section, _, _ := s.common.Walk.SectionOf(s.lesson.Status().Step)
 		sections = append(sections, section.Number)
 		s.press("enter")
 	}
@@ -57,7 +59,7 @@ func TestAWalkStopsBeforeALessonThatCannotRun(t *testing.T) {
 	}
 	s.press("b 1 enter")
 	s.finishLesson()
-	s.wantText("Left out: Build a master with two replicas", "▸ ○ 2.3")
+	s.wantText("Left out: Build a master with two replicas", "▸ ○ 3.1")
 }
 
 func TestTheTourGoesOnWhereItWasLeft(t *testing.T) {
@@ -79,4 +81,45 @@ func TestLeavingAPassedSectionSelectsTheNext(t *testing.T) {
 	}
 	s.press("q y")
 	s.wantText("▸ ○ 2.2")
+}
+
+func TestAStepHasOneNumber(t *testing.T) {
+	s := newAppDriver(t, t.TempDir())
+	s.press("b 4 j enter")
+	s.wantText("2 Failover by hand", "step 1/3", "1. Promote and re-point")
+	if got := s.Status(); got.Section.Number != "2" || got.StepInSection != 0 {
+		t.Errorf("a teacher sees section %s, index %d, want section 2, index 0", got.Section.Number, got.StepInSection)
+	}
+	sendMsg(s.Model, tea.KeyMsg{Type: tea.KeyLeft})
+	s.wantText("1 › 3. The replicas reconnect", "to step 1")
+}
+
+func TestBorrowedStepsCountForTheirLessons(t *testing.T) {
+	s := newAppDriver(t, t.TempDir())
+	if err := s.diskStore.Pass("sentinel/discovery", "do", "replica"); err != nil {
+		t.Fatal(err)
+	}
+	s.press("b 4 j j enter")
+	s.wantText("step 2/3", "2. Add a sentinel")
+	for presses := 0; !s.lessonList.Finished("sentinel/o-down") && presses < 100; presses++ {
+		s.press("enter")
+	}
+	if len(s.diskStore.Attempts("sentinel/o-down")) == 0 || !s.lessonList.Finished("sentinel/o-down") {
+		t.Error("the route took both steps of sentinel/o-down, but that lesson lacks their records")
+	}
+	if s.lessonList.Finished("sentinel/links") {
+		t.Error("sentinel/links is finished after one of its steps")
+	}
+}
+
+func TestGoingDeeperLeadsBackToTheSections(t *testing.T) {
+	s := newAppDriver(t, t.TempDir())
+	s.press("b 4 j")
+	s.wantText("Press d to go deeper: Manual failover")
+	s.press("d enter")
+	s.wantText("› Manual failover", "step 1/4")
+	s.finishLesson()
+	s.wantText("▸ ✓ └ Manual failover")
+	s.press("d")
+	s.wantText("▸ ✓ 2 Failover by hand")
 }

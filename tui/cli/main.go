@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"redislab/exercises/kit"
+	"redislab/exercises/walkthrough"
 	"redislab/lab/output"
 	"redislab/lab/proc"
 	"redislab/lab/say"
@@ -97,6 +98,7 @@ type settings struct {
 	lang, backend, ports, node, stateDir string
 	speed                                float64 // of the lab's clock
 	server                               string  // the real server's program or image; "" for the usual one
+	openDocumentID                       string  // the ID of the walkthrough to open at once
 	openLessonID                         string  // the ID of the lesson to open at once
 	openAsScene                          bool    // open that lesson as a scene, in which the lab acts
 	playground                           *kit.Exercise
@@ -117,7 +119,9 @@ func Command() *cobra.Command {
 		Use:   "redislab [LESSON]",
 		Short: "Learn how Redis fails over, on live nodes",
 		Long: "Redis Lab teaches replication, Sentinel and Cluster on live nodes, in English and Chinese.\n\n" +
-			"Run it without arguments for the start screen, or name a lesson to open it.\nOf the commands, only demo, tour and play need a terminal.",
+			"Run it without arguments for the start screen, or name a lesson to open it.\n" +
+			"The names document-1 to document-5 open the walkthroughs.\n" +
+			"Of the commands, only demo, tour and play need a terminal.",
 		Args:          s.acceptLessonArg,
 		SilenceErrors: true, SilenceUsage: true,
 		RunE: func(cmd *cobra.Command, _ []string) error { return openTUI(cmd.Context(), s) },
@@ -152,7 +156,7 @@ func addBackendFlags(cmd *cobra.Command, s *settings, at string) {
 	f.StringVar(&s.ports, "ports", at, "ports for the nodes:"+ports.Usage()+"\n")
 }
 
-// acceptLessonArg handles the optional argument, which is the ID of a lesson.
+// acceptLessonArg handles the optional argument, which is the ID of a lesson or a walkthrough.
 func (s *settings) acceptLessonArg(cmd *cobra.Command, args []string) error {
 	if len(args) != 1 {
 		return noArgs(cmd, args)
@@ -162,9 +166,13 @@ func (s *settings) acceptLessonArg(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	found, err := headless.MatchLessons(all, args)
+	_, isDocument := walkthrough.Find(args[0])
 	switch {
 	case err == nil && len(found) == 1:
 		s.openLessonID = found[0].ID
+		return nil
+	case isDocument:
+		s.openDocumentID = args[0]
 		return nil
 	case err == nil:
 		return asUsageError(fmt.Errorf("%s has %d lessons: name one of them, such as %s", args[0], len(found), found[0].ID))

@@ -211,7 +211,7 @@ func newAppConfigOn(chosen backend, s settings) (app.Config, *session.Registry, 
 	cfg.WhyUnsaved = store.whyUnsaved
 	saved := store.Settings()
 	cfg.LastLessonID, _, _ = exercises.Current(saved.Lesson, "", "")
-	cfg.LastWalk = saved.Walk
+	cfg.LastWalk, cfg.OpenDocumentID = saved.Walk, s.openDocumentID
 	cfg.OpenLessonID, cfg.OpenAsScene = s.openLessonID, s.openAsScene
 	if l, err := i18n.Parse(saved.Lang); err == nil && (s.lang == "" || s.preferSavedLang) {
 		cfg.Lang = l

@@ -27,7 +27,7 @@ import (
 func TestReleasedWalkthroughContinues(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		cues := []cue{{"Walk through a document", "b"}, {"✓ 3.2", "1"}, {"▸ ○ 3.3", "enter"}}
-		l := continueWalkthrough(t, cues, "4. The old master returns", "✗ killed", "mymaster = node-2")
+		l := continueWalkthrough(t, cues, "1. The old master returns", "✗ killed", "mymaster = node-2")
 		wantReply := func(node, command, want string) {
 			t.Helper()
 			got, err := l.Exec(t.Context(), "redis-cli --raw -p "+node+" "+command)

@@ -7,8 +7,8 @@ var (
 	NodesInterrupted = text("The lab wasn't saved at its end. What you did after %s is lost.",
 		"上次结束时没有保存，%s 之后的操作已丢失。")
 	NodesRestored = text("Your nodes and keys are as they were at %s.", "你的节点和键已回到 %s 的状态。")
-	NodesReplayed = text("The lab took your nodes from step %d to here. Press r to go back.",
-		"实验环境用你的节点从第 %d 步做到了这里。按 r 可以回退。")
+	NodesReplayed = text("The lab took your nodes from %s to here. r goes back.",
+		"实验环境用你的节点从%s做到了这里。按 r 可以回退。")
 	NodesNew = text("These are new nodes. Press r to get your earlier ones back.",
 		"这些是新节点。按 r 可以找回之前的节点。")
 	NodesUndoHint  = text(" Press r to undo.", "按 r 可以撤销。")
@@ -41,7 +41,7 @@ var (
 	CheckpointFinished = text("after the last step", "最后一步之后")
 	CheckpointLeft     = text("%s, on leaving", "%s，离开时")
 	CheckpointWentBack = text("%s, before going back", "%s，回退之前")
-	CheckpointReplays  = text("redone from step %d", "从第 %d 步重做")
+	CheckpointReplays  = text("redone from %s", "从%s重做")
 	CheckpointNone     = text("new nodes, without your keys", "新节点，没有你的键")
 	CheckpointFailed   = text("%s, did not start", "%s，启动失败")
 

@@ -4,9 +4,9 @@ package i18n
 var (
 	MenuDocuments  = text("Walk through a document", "按讲义逐节学习")
 	AboutDocuments = text(
-		"Follow one of five guides to Redis from its first section to its last. In the first two, you type the real "+
+		"Follow one of five guides to Redis from its first section to its last. In the first three, you type the real "+
 			"commands, and keep what you build.",
-		"五份 Redis 讲义，任选一份，从第一节学到最后一节。前两份要亲手输入真实的命令，搭好的节点会保留。")
+		"五份 Redis 讲义，任选一份，从第一节学到最后一节。前三份要亲手输入真实的命令，搭好的节点会保留。")
 	MenuBesides = text("Also", "其他")
 	MenuClaims  = text("The documents' claims", "讲义中的说法")
 	AboutClaims = text("See which claims of the five documents hold, and open the step that tests each.",
@@ -32,7 +32,19 @@ var (
 
 	LessonSkipped = text("Left out: %s. %s", "已略过“%s”。%s")
 	DocumentEnd   = text("✓ That was the document's last section.", "✓ 这是讲义的最后一节。")
-	ReplayingStep = text("Repeating step %d of %d: %s", "正在重做第 %d 步（共 %d 步）：%s")
+	ReplayingStep = text("Repeating %s (%d to go): %s", "正在重做%s（还剩 %d 步）：%s")
+
+	StepN          = text("step %d", "第 %d 步")
+	StepNOfSection = text("section %s, step %d", "第 %s 节第 %d 步")
+	TitleInSection = text("sec. %s › %d. %s", "第 %s 节 › %d. %s")
+	MinutesShort   = text("%d min", "%d 分钟")
+	RouteLength    = text("main route: about %d min", "主线：约 %d 分钟")
+	SectionsDone   = text(" Sections done: %d/%d.", "已完成 %d/%d 节。")
+	GoDeeperLabel  = text("go deeper", "深入学习")
+	GoDeeperHelp   = text("list or hide the section's further lessons", "展开或收起这一节的深入课程")
+	GoDeeperOffer  = text("Press d to go deeper: %s", "按 d 深入学习：%s")
+	DeeperLesson   = text("This lesson is optional, and has its own nodes.", "这一课是选学内容，使用单独的节点。")
+	NothingDeeper  = text("This section has no further lessons.", "这一节没有更多课程。")
 
 	LeaveForGoodConfirm = text("Leave? The lab stops.", "离开吗？实验环境会关闭。")
 )

@@ -51,6 +51,7 @@ const (
 	SaveRecap
 	RetryQuestions
 	ToggleDoubtfulClaims
+	GoDeeper
 	AskHint
 	SaveScenario
 	ShowDemo
@@ -176,6 +177,7 @@ func CurriculumKeys() KeyMap {
 func HandoutKeys() KeyMap {
 	own := KeyMap{
 		bind(PrimaryAction, "enter", i18n.OpenSectionOrProof.In, "enter"),
+		bind(GoDeeper, "d", i18n.GoDeeperHelp.In, "d"),
 		bind(ShowHandout, "c", i18n.SectionsOrClaims.In, "c"),
 		bind(ToggleDoubtfulClaims, "f", i18n.OnlyDoubtfulClaims.In, "f"),
 		bind(GoBack, "q", i18n.BackKeyLabel.In, "q", "esc"),

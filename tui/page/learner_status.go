@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
+	"redislab/exercises/walkthrough"
 )
 
 // LearnerStatus says where a learner is and what stands in the way, for a teacher.
@@ -14,6 +15,10 @@ type LearnerStatus struct {
 	FailedCheck kit.Text // the first check that has failed; it may have placeholders
 	TyposInARow int      // how many commands in a row were not understood
 	StartErr    error    // why the lab did not start
+
+	// On a main route, the learner sees these in place of the lesson's title and Step. Section is nil elsewhere.
+	Section       *walkthrough.Section
+	StepInSection int
 
 	LabBusy        bool // the lab is working, and the learner waits
 	StepUnsolvable bool // the learner has changed the lab so that the step cannot succeed

@@ -110,6 +110,10 @@ func (r *Roster) studentRow(name string, s *student, lang kit.Lang) Row {
 		row.Step = fmt.Sprintf("%d/%d", s.status.Step+1, len(ex.Steps))
 		row.Detail = plainText(ex, ex.Steps[s.status.Step].Title, lang)
 	}
+	if s.status.Section != nil {
+		row.Lesson = s.status.Section.Heading(lang)
+		row.Step = fmt.Sprintf("%d/%d", s.status.StepInSection+1, len(s.status.Section.Steps))
+	}
 	if missing := plainText(ex, s.status.FailedCheck, lang); missing != "" {
 		row.Detail += " · " + fmt.Sprintf(i18n.CheckNotYetPassed.In(lang), missing)
 	}

@@ -61,13 +61,16 @@ func (m *Model) filter() {
 // lessonsOfMatchingSections returns the IDs of the lessons in the documents' sections whose titles match the search.
 func (m *Model) lessonsOfMatchingSections() map[string]bool {
 	ids := map[string]bool{}
-	for _, d := range walkthrough.Documents() {
+	for _, d := range walkthrough.Routes() {
 		for _, s := range d.Sections {
 			if !m.search.Matches(s.Title.En, s.Title.Zh) {
 				continue
 			}
 			for _, step := range s.Steps {
-				ids[step.Lesson.ID] = true
+				ids[step.Origin().Lesson.ID] = true
+			}
+			for _, ex := range s.Deeper {
+				ids[ex.ID] = true
 			}
 		}
 	}

@@ -1,5 +1,6 @@
 // Package handout is the page of the source documents. It lists a document's sections with the learner's progress, or
 // the claims of those sections with our verdicts. Enter opens a section, or the step that tests a claim.
+// The key d lists the lessons that go deeper than a section's main route.
 //
 //	h := handout.New(common, exercises.Items(), exercises.Chapters(), learner)
 //	h.ShowDocument("document-2")
@@ -14,6 +15,7 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
+	"redislab/tui/i18n"
 	"redislab/tui/page"
 )
 
@@ -35,9 +37,10 @@ type Model struct {
 
 	list         page.List[row]
 	search       page.SearchQuery
-	documentID   string // the document to list; "" for all. A search always covers all
-	showsClaims  bool   // in place of the sections
-	onlyDoubtful bool   // only the claims that are wrong or vague
+	unfolded     *walkthrough.Section // the section whose deeper lessons are listed; nil for none
+	documentID   string               // the document to list; "" for all. A search always covers all
+	showsClaims  bool                 // in place of the sections
+	onlyDoubtful bool                 // only the claims that are wrong or vague
 }
 
 // New returns the page, with the claims of all documents. chapters has the lessons that prove the claims.
@@ -55,7 +58,7 @@ func New(c *page.Common, claims []exercises.Item, chapters []kit.Chapter, learne
 
 // ShowDocument lists the sections of one document, and selects the one to go on with.
 func (m *Model) ShowDocument(id string) {
-	d, _ := walkthrough.Find(id)
+	d, _ := walkthrough.FindRoute(id)
 	m.ShowSection(page.OpenSection{DocumentID: id, Index: d.SectionToTake(m.learner)})
 }
 
@@ -92,6 +95,9 @@ func (m Model) Update(key tea.KeyMsg) (Model, tea.Cmd) {
 	case page.PrimaryAction:
 		m.search.Typing = false // so that letters are keys again when the learner comes back
 		return m.openSelected()
+	case page.GoDeeper:
+		m.toggleDeeper()
+		return m, nil
 	case page.ShowHandout:
 		m.showsClaims, m.onlyDoubtful = !m.showsClaims, false
 		m.filter()
@@ -103,11 +109,35 @@ func (m Model) Update(key tea.KeyMsg) (Model, tea.Cmd) {
 	return m, action.Cmd()
 }
 
-// openSelected opens the selected section, or the step that proves the selected claim.
+// toggleDeeper lists the deeper lessons of the selected section and selects the first, or hides them again.
+func (m *Model) toggleDeeper() {
+	r := m.list.Selected()
+	switch {
+	case r.Heading():
+	case len(r.section.Deeper) == 0:
+		m.Notice = i18n.NothingDeeper.In(m.common.Lang)
+	case m.unfolded == r.section && !m.showsClaims:
+		m.unfolded = nil
+		m.filter()
+	default:
+		m.unfolded = r.section
+		m.ShowSection(r.open)
+		m.list.Cursor++
+	}
+}
+
+// openSelected opens the selected section or lesson, or the step that proves the selected claim.
 func (m Model) openSelected() (Model, tea.Cmd) {
 	r := m.list.Selected()
 	if r.Heading() {
 		return m, nil
+	}
+	if r.deeper != nil {
+		m.Notice = m.learner.WhyNot(*r.deeper)
+		if m.Notice != "" {
+			return m, nil
+		}
+		return m, page.Send(page.OpenDeeper{DocumentID: r.open.DocumentID, LessonID: r.deeper.ID})
 	}
 	if r.claim == 0 {
 		if _, canRun := r.section.StepToTake(m.learner); canRun {

@@ -8,22 +8,35 @@ import (
 	"redislab/tui/page"
 )
 
-// row is a line of the list: a heading, a section or a claim.
+// row is a line of the list: a heading, a section, one of its deeper lessons, or a claim.
 type row struct {
 	title   kit.Text             // of a heading
 	section *walkthrough.Section // nil for a heading; for a claim, the section that makes it
 	open    page.OpenSection     // opens that section
 	claim   int                  // 0 for none
+	deeper  *kit.Exercise        // nil for none
 }
 
 // Heading reports whether the row can't be selected.
 func (r row) Heading() bool { return r.section == nil }
 
+// course returns the row's section, or its deeper lesson as a section.
+func (r row) course() walkthrough.Section {
+	if r.deeper == nil {
+		return *r.section
+	}
+	s := walkthrough.Section{Number: "└", Title: r.deeper.Title, Summary: r.deeper.Summary}
+	for i := range r.deeper.Steps {
+		s.Steps = append(s.Steps, walkthrough.Step{Lesson: r.deeper, Index: i})
+	}
+	return s
+}
+
 // filter lists what the learner has asked for. The cursor stays on its row, or else in its section.
 func (m *Model) filter() {
 	selected := m.list.Selected()
 	m.list = page.List[row]{}
-	for _, d := range walkthrough.Documents() {
+	for _, d := range walkthrough.Routes() {
 		if m.documentID != "" && m.documentID != d.ID && m.search.Text == "" {
 			continue
 		}
@@ -49,7 +62,13 @@ func (m *Model) filter() {
 func (m *Model) rowsOf(section row) []row {
 	s, isSearch := section.section, m.search.Text != ""
 	if !isSearch && !m.showsClaims {
-		return []row{section}
+		rows := []row{section}
+		if s == m.unfolded {
+			for _, ex := range s.Deeper {
+				rows = append(rows, row{section: s, open: section.open, deeper: ex})
+			}
+		}
+		return rows
 	}
 	var claims []row
 	for _, number := range s.Claims {

@@ -42,6 +42,12 @@ const detailHeight = 8
 func (m Model) View() string {
 	c := m.common
 	title, count, hint := i18n.MenuDocuments.In(c.Lang), "", i18n.SectionsLegend.In(c.Lang)
+	if d, ok := walkthrough.FindRoute(m.documentID); ok {
+		count = fmt.Sprintf(i18n.RouteLength.In(c.Lang), d.Minutes())
+	}
+	if m.list.Selected().deeper != nil {
+		hint = i18n.DeeperLesson.In(c.Lang)
+	}
 	if m.showsClaims {
 		count, hint = m.claimCount(), i18n.ClaimsLegend.In(c.Lang)
 	}
@@ -84,7 +90,8 @@ func (m Model) footer() string {
 	hints := []key.Binding{open, m.keys.FooterHint(lang, page.Search, "")}
 	switch {
 	case !m.showsClaims:
-		hints = append(hints, m.keys.FooterHint(lang, page.ShowHandout, i18n.ClaimsLabel.In(lang)))
+		hints = append(hints, m.keys.FooterHint(lang, page.GoDeeper, i18n.GoDeeperLabel.In(lang)),
+			m.keys.FooterHint(lang, page.ShowHandout, i18n.ClaimsLabel.In(lang)))
 	case m.onlyDoubtful:
 		hints = append(hints, m.keys.FooterHint(lang, page.ToggleDoubtfulClaims, i18n.AllClaims.In(lang)))
 	default:
@@ -117,9 +124,11 @@ func (m Model) drawRow(i, width int) string {
 		v := verdictStyles[m.claims[r.claim].Verdict]
 		mark, text = v.style(t).Render(v.symbol), m.claims[r.claim].Claim.In(lang)
 	} else {
-		passed, runnable := r.section.Progress(m.learner)
-		mark, text, note = t.Faint.Render("○"), r.section.Heading(lang), fmt.Sprintf(" %d/%d", passed, runnable)
-		if r.section.IsDone(m.learner) {
+		s := r.course()
+		passed, runnable := s.Progress(m.learner)
+		minutes := fmt.Sprintf(i18n.MinutesShort.In(lang), s.Minutes())
+		mark, text, note = t.Faint.Render("○"), s.Heading(lang), fmt.Sprintf(" %s  %d/%d", minutes, passed, runnable)
+		if s.IsDone(m.learner) {
 			mark = t.Good.Render("✓")
 		}
 	}
@@ -139,7 +148,7 @@ func (m Model) drawDetails(width, height int) []string {
 	case r.claim != 0:
 		lines = m.claimLines(m.claims[r.claim], w)
 	case r.section != nil:
-		lines = m.sectionLines(*r.section, w)
+		lines = m.sectionLines(r.course(), w)
 	}
 	return box.Render(m.common.Theme, lines)
 }
@@ -160,7 +169,7 @@ func (m Model) claimLines(it exercises.Item, w int) []string {
 	return lines
 }
 
-// sectionLines returns a section's summary, why any of its lessons can't run, and the titles of its steps.
+// sectionLines returns a section's summary, why it can't run, and the titles of its steps and deeper lessons.
 func (m Model) sectionLines(s walkthrough.Section, w int) []string {
 	t, lang := m.common.Theme, m.common.Lang
 	lines := slices.Clone(m.common.Markdown.Lines(s.Summary.In(lang), w))
@@ -174,5 +183,18 @@ func (m Model) sectionLines(s walkthrough.Section, w int) []string {
 			lines = append(lines, widget.WrapStyled(t.Warn, skipped, w)...)
 		}
 	}
-	return append(lines, widget.WrapStyled(t.Faint, strings.ReplaceAll(strings.Join(titles, " · "), "`", ""), w)...)
+	lines = append(lines, widget.WrapStyled(t.Faint, joinTitles(titles), w)...)
+	if len(s.Deeper) == 0 {
+		return lines
+	}
+	var deeper []string
+	for _, ex := range s.Deeper {
+		deeper = append(deeper, ex.Title.In(lang))
+	}
+	offer := fmt.Sprintf(i18n.GoDeeperOffer.In(lang), joinTitles(deeper))
+	return append(lines, widget.WrapLines(widget.Truncate(offer, w+w/2), w)...) // two lines
+}
+
+func joinTitles(titles []string) string {
+	return strings.ReplaceAll(strings.Join(titles, " · "), "`", "")
 }

@@ -141,7 +141,7 @@ func (m *Model) primaryLabel() string {
 		return i18n.SeeAnswer.In(lang)
 	}
 	if m.step.showsEarlier() || m.step.phase == phasePredicting && !m.step.mustReset() && !m.questionSeen() {
-		return fmt.Sprintf(i18n.BackToStep.In(lang), m.step.index+1)
+		return fmt.Sprintf(i18n.BackToStep.In(lang), m.step.number())
 	}
 	if m.step.mustGoBack() {
 		return i18n.GoBackLabel.In(lang)

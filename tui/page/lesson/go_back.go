@@ -83,7 +83,7 @@ func (m *Model) stepLabel(s kept.Start) string {
 	if history.IsFinished(s) {
 		return i18n.CheckpointFinished.In(lang)
 	}
-	label := fmt.Sprintf("%d. %s", s.Step+1, history.Lesson.Steps[s.Step].Title.In(lang))
+	label := m.step.numbered(s.Step, history.Lesson.Steps[s.Step].Title.In(lang))
 	return widget.Truncate(label, maxStepLabelWidth)
 }
 
@@ -94,7 +94,7 @@ func (m *Model) choiceFor(label string, s kept.Start) choice {
 	case !s.From.Exists():
 		note = i18n.CheckpointNone.In(lang)
 	case s.From.Step < s.Step:
-		note = fmt.Sprintf(i18n.CheckpointReplays.In(lang), s.From.Step+1)
+		note = fmt.Sprintf(i18n.CheckpointReplays.In(lang), m.step.mention(s.From.Step))
 	case s.From.Kind == kept.Left:
 		note = fmt.Sprintf(i18n.CheckpointLeft.In(lang), note)
 	case s.From.Kind == kept.WentBack:

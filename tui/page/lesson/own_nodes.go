@@ -143,7 +143,7 @@ func (m *Model) showOrigin() {
 	case kept.Interrupted:
 		text = fmt.Sprintf(i18n.NodesInterrupted.In(lang), savedAt(from))
 	case kept.Replayed:
-		text = fmt.Sprintf(i18n.NodesReplayed.In(lang), from.Step+1)
+		text = fmt.Sprintf(i18n.NodesReplayed.In(lang), m.step.mention(from.Step))
 	case kept.Restored:
 		text = fmt.Sprintf(i18n.NodesRestored.In(lang), savedAt(from))
 		if own.keeper.Undo().Exists() {

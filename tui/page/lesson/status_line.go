@@ -79,7 +79,7 @@ func (m *Model) idleStatus() (text string, style lipgloss.Style) {
 	case m.step.phase == phaseStartFailed:
 		return i18n.StartFailed.In(lang), t.Bad
 	case m.step.showsEarlier() && !m.slotsFocused():
-		return fmt.Sprintf(i18n.EarlierStepStatus.In(lang), m.step.index+1), t.Bold
+		return fmt.Sprintf(i18n.EarlierStepStatus.In(lang), m.step.number()), t.Bold
 	case m.step.err != nil:
 		return fmt.Sprintf(i18n.OperationFailedFmt.In(lang), errorLine(m.common.Lang, m.step.err)), t.Bad
 	case m.step.inTrouble():
@@ -172,13 +172,14 @@ func (m *Model) busyText() string {
 	lang := m.common.Lang
 	starts := fmt.Sprintf(i18n.StartingNodesFmt.In(lang), len(m.seen.topologySpec.Nodes))
 	if m.step.index > 0 {
-		starts = fmt.Sprintf(i18n.RestartingAtStep.In(lang), m.step.index+1)
+		starts = fmt.Sprintf(i18n.RestartingAtStep.In(lang), m.step.number())
 	}
 	if m.run.own.start.From.Exists() {
 		starts = i18n.NodesStarting.In(lang)
 	}
 	if n := int(m.run.replaying.Load()); m.run.op == opStart && n > 0 {
-		starts = fmt.Sprintf(i18n.ReplayingStep.In(lang), n, m.step.index, m.step.ex.Steps[n-1].Title.In(lang))
+		title := m.step.ex.Steps[n-1].Title.In(lang)
+		starts = fmt.Sprintf(i18n.ReplayingStep.In(lang), m.step.mention(n-1), m.step.index-n+1, title)
 	}
 	text := map[operation]string{
 		opStart: starts, opSetup: i18n.LabWorking.In(lang), opRunStep: i18n.LabWorking.In(lang),

@@ -68,7 +68,7 @@ func (m *stepModel) introLines(w int) (lines []string) {
 	if beginsSection {
 		lines = append(m.common.Markdown.Lines(section.Summary.In(lang), w), "")
 	}
-	if isBorrowed && (m.reading == 0 || beginsSection) {
+	if isBorrowed && m.reading == 0 {
 		lines = append(lines, widget.WrapStyled(m.common.Theme.Bold, m.ex.Title.In(lang), w)...)
 	}
 	summary := m.ex.Summary.In(lang)
@@ -83,7 +83,7 @@ func (m *stepModel) proseLines(w int) []string {
 	step := m.ex.Steps[m.reading]
 	title := cmp.Or(step.Title.In(lang), step.Name)
 	if !m.ex.Free {
-		title = fmt.Sprintf("%d. %s", m.reading+1, title)
+		title = m.numbered(m.reading, title)
 	}
 	lines := widget.WrapStyled(t.Title, title, w)
 	if m.run.session == nil || m.showsOnlyAnswer() {

@@ -19,7 +19,7 @@ func (m *StartScreen) documentsEntry() menuEntry {
 	lang := m.common.Lang
 	var lines []string
 	for _, e := range m.documentEntries() {
-		lines = append(lines, m.common.Theme.Faint.Render(widget.FitWidth(e.note, 6))+e.label)
+		lines = append(lines, m.common.Theme.Faint.Render(widget.FitWidth(e.note, 9))+e.label)
 	}
 	preview := func(int, int) []string { return lines }
 	label, about := i18n.MenuDocuments.In(lang), i18n.AboutDocuments.In(lang)
@@ -39,10 +39,10 @@ func (m *StartScreen) documentMenus() [2]menu {
 	}
 }
 
-// documentEntries returns an entry for each document, with the number of its sections that are done.
+// documentEntries returns an entry for each document, with the estimated time of its main route.
 func (m *StartScreen) documentEntries() (entries []menuEntry) {
 	lang := m.common.Lang
-	for i, d := range walkthrough.Documents() {
+	for i, d := range walkthrough.Routes() {
 		var lines []string
 		done, next := 0, d.SectionToTake(m.course)
 		for j, s := range d.Sections {
@@ -52,9 +52,10 @@ func (m *StartScreen) documentEntries() (entries []menuEntry) {
 			}
 			lines = append(lines, m.marked(s.Heading(lang), isDone, j == next))
 		}
+		progress := fmt.Sprintf(i18n.SectionsDone.In(lang), done, len(d.Sections))
 		entries = append(entries, menuEntry{
-			key: fmt.Sprint(i + 1), label: d.Title.In(lang), note: fmt.Sprintf("%d/%d", done, len(d.Sections)),
-			description: d.Summary.In(lang), msg: page.OpenDocument{ID: d.ID},
+			key: fmt.Sprint(i + 1), label: d.Title.In(lang), note: fmt.Sprintf(i18n.MinutesShort.In(lang), d.Minutes()),
+			description: d.Summary.In(lang) + progress, msg: page.OpenDocument{ID: d.ID},
 			preview: func(w, h int) []string { return splitIntoColumns(lines, w, h) },
 		})
 	}

@@ -1,0 +1,177 @@
+package documents
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"redislab/exercises/internal/program"
+	"redislab/exercises/internal/replkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+)
+
+// psyncLesson: the learner causes full and partial resyncs. Restored nodes have new counters and an empty backlog, so
+// each step causes what it counts.
+func psyncLesson() kit.Exercise {
+	return kit.Exercise{
+		ID: PSyncID, Chapter: ChapterID,
+		Topology: func() lab.Topology { return replkit.With(lab.OneToMany(2), replkit.NoReplPings()) },
+		Begin:    program.Unstarted("replicaof", node1, node2, node3),
+		Steps:    slices.Concat(psyncRequestSteps(), psyncArgumentSteps(), fullResyncSteps(), partialResyncSteps()),
+	}
+}
+
+func psyncRequestSteps() []kit.Step {
+	id := historyRole("replid", "REPLID", func(id string, _ int64) string { return id })
+	next := historyRole("next-offset", "OFFSET", func(_ string, offset int64) string { return fmt.Sprint(offset + 1) })
+	return []kit.Step{
+		{
+			Name:  "start",
+			Needs: []kit.Need{expect.NoFaults, ifRunning(node1, leadsPSync), ifRunning(node2, copiesNode1(node2))},
+			Commands: []kit.Cmd{
+				program.Append("node-2/redis.conf", "replicaof {host:node-1} {port:node-1}"),
+				program.Server(node1),
+				program.Server(node2),
+			},
+			Look:   []kit.Cmd{cli(node1, "info replication")},
+			Checks: []kit.Check{expect.Follows(node2, node1)},
+		},
+		{
+			Name:     "write",
+			Needs:    psyncNeeds(node2),
+			Answer:   expect.AnswerWhen("master", "replica", masterRunsReads),
+			Commands: []kit.Cmd{cli(node1, "set name king")},
+			Look:     []kit.Cmd{cli(node1, "get name"), cli(node2, "get name")},
+			Checks:   []kit.Check{offsetGrows(), expect.InSync(node2, node1)},
+		},
+		{
+			Name:     "ask-all",
+			Needs:    psyncNeeds(node2),
+			Commands: []kit.Cmd{kit.At(node1, "PSYNC ? -1")},
+			Checks:   []kit.Check{servesFullResync()},
+		},
+		{
+			Name:     "ask-rest",
+			Roles:    []kit.Role{id, next},
+			Needs:    psyncNeeds(node2),
+			Commands: []kit.Cmd{kit.At(node1, "PSYNC "+id.String()+" "+next.String())},
+			Look:     []kit.Cmd{infoLines(node1, "replication", "master_repl")},
+			Checks:   []kit.Check{servesPartialResync()},
+		},
+	}
+}
+
+const shrinkBacklog = "config set repl-backlog-size 16kb"
+
+func overflowBacklog() kit.Cmd { return kit.AtLab("write " + node1 + " 200000") }
+
+func psyncArgumentSteps() []kit.Step {
+	return []kit.Step{
+		{
+			Name:     "offset",
+			Needs:    psyncNeeds(node2),
+			Commands: []kit.Cmd{cli(node1, "set city paris")},
+			Look: []kit.Cmd{
+				infoLines(node1, "replication", "master_repl_offset"), infoLines(node2, "replication", "slave_repl_offset"),
+			},
+			Checks: []kit.Check{offsetGrows(), expect.InSync(node2, node1)},
+		},
+		{
+			Name:     "backlog",
+			Needs:    psyncNeeds(node2),
+			Commands: []kit.Cmd{cli(node1, shrinkBacklog), overflowBacklog()},
+			Look:     []kit.Cmd{infoLines(node1, "replication", "backlog")},
+			Checks: []kit.Check{
+				expect.Config(node1, "repl-backlog-size", "16384"),
+				expect.Rises(node1, "replication", "repl_backlog_first_byte_offset", 1).
+					Named("the backlog has dropped its oldest bytes", "积压缓冲区丢弃了最旧的字节"),
+			},
+		},
+		{
+			Name:     "run-id",
+			Needs:    restartNeeds(),
+			Commands: []kit.Cmd{kit.AtLab("stop " + node2), program.Server(node2)},
+			Look:     []kit.Cmd{infoLines(node2, "server", "run_id"), infoLines(node2, "replication", "master_replid")},
+			Checks:   []kit.Check{hasNewRunID(node2), expect.Follows(node2, node1), sharesHistory(node2, node1)},
+		},
+	}
+}
+
+func fullResyncSteps() []kit.Step {
+	standsAlone := expect.Needed(expect.Role(node3, "master"),
+		kit.Unmetf("node-3 is a replica already, so it takes no writes", "node-3 已经是从节点，不接受写入").
+			RepairedBy(cli(node3, "replicaof no one")))
+	return []kit.Step{
+		{
+			Name:     "third",
+			Needs:    append(psyncNeeds(), ifRunning(node3, standsAlone)),
+			Commands: []kit.Cmd{program.Server(node3), cli(node3, "set stray 1")},
+			Checks:   []kit.Check{expect.Reply(node3, "1", "EXISTS", "stray")},
+		},
+		{
+			Name:     "full",
+			Needs:    append(psyncNeeds(), expect.Running(node3), masterLacksStray()),
+			Answer:   expect.Answer("kept", expect.If(expect.NoKey(node3, "stray"), "gone")),
+			Commands: []kit.Cmd{attach(node3, node1)},
+			Look:     []kit.Cmd{cli(node3, "get stray"), cli(node3, "get name")},
+			Checks:   []kit.Check{expect.Follows(node3, node1), sharesHistory(node3, node1), expect.NoKey(node3, "stray")},
+		},
+	}
+}
+
+func partialResyncSteps() []kit.Step {
+	stop, start := kit.AtLab("stop "+node2), program.Server(node2)
+	counters := []kit.Cmd{infoLines(node1, "stats", "sync_")}
+	return []kit.Step{
+		{
+			Name:     "reconnect",
+			Needs:    psyncNeeds(node2, node3),
+			Commands: []kit.Cmd{cli(node1, "client kill type replica")},
+			Look:     counters,
+			Checks:   []kit.Check{servesPartialResync(), expect.InSync(node2, node1), expect.InSync(node3, node1)},
+		},
+		{
+			Name:     "short-break",
+			Needs:    restartNeeds(),
+			Answer:   expect.Answer("full", expect.If(servesPartialResync(), "partial")),
+			Commands: []kit.Cmd{stop, cli(node1, "set city rome"), start},
+			Look:     counters,
+			Checks:   []kit.Check{hasNewRunID(node2), offsetGrows(), servesPartialResync(), expect.InSync(node2, node1)},
+		},
+		{
+			Name:     "long-break",
+			Needs:    restartNeeds(),
+			Do:       kit.Lines(kit.At(node1, shrinkBacklog)), // a restore has undone the learner's setting
+			Commands: []kit.Cmd{stop, overflowBacklog(), start},
+			Look:     counters,
+			Checks:   []kit.Check{hasNewRunID(node2), servesFullResync(), expect.InSync(node2, node1)},
+		},
+		{
+			Name:     "promote",
+			Needs:    []kit.Need{expect.NoFaults, expect.Running(node2, node3), siblingsUntilPromotion},
+			Answer:   expect.Answer("full", expect.If(expect.Info(node2, "stats", "sync_full", "0"), "partial")),
+			Commands: []kit.Cmd{kit.AtLab("kill " + node1), cli(node2, "replicaof no one"), attach(node3, node2)},
+			Look:     []kit.Cmd{infoLines(node2, "replication", "master_replid"), infoLines(node2, "stats", "sync_")},
+			Checks: []kit.Check{
+				expect.Down(node1), expect.Role(node2, "master"), expect.Follows(node3, node2), sharesHistory(node3, node2),
+			},
+		},
+	}
+}
+
+func infoLines(node, section, part string) kit.Cmd { return cli(node, "info "+section+" | grep "+part) }
+
+func attach(replica, master string) kit.Cmd {
+	return cli(replica, "replicaof {host:"+master+"} {port:"+master+"}")
+}
+
+// historyRole returns a role that follows the master's replication ID and offset.
+func historyRole(name, standIn string, value func(id string, offset int64) string) kit.Role {
+	read := func(ctx context.Context, r *kit.Run) ([]string, error) {
+		id, offset, err := replkit.ReplIDAndOffset(ctx, r, node1)
+		return []string{value(id, offset)}, err
+	}
+	return kit.Role{Name: name, Default: standIn, Candidates: read, Follows: true}
+}

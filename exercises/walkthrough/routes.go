@@ -1,0 +1,116 @@
+package walkthrough
+
+import (
+	"slices"
+	"sync"
+
+	"redislab/exercises/documents"
+	"redislab/exercises/kit"
+)
+
+// Routes returns the main routes of the documents. A route has its document's ID, sections and claims, but fewer steps.
+// It takes each of its lessons whole, on one lab. Some of those lessons aren't in the curriculum: see Step.Origin.
+// All callers share the result, and must not change it.
+func Routes() []Document { return builtRoutes() }
+
+// FindRoute returns the main route of the document with an ID.
+func FindRoute(id string) (Document, bool) { return findDocument(Routes(), id) }
+
+var builtRoutes = sync.OnceValue(func() (all []Document) {
+	lessons := slices.Clone(curriculum())
+	for _, s := range stories(curriculum()) {
+		lessons = append(lessons, s.build(curriculum()))
+	}
+	for i, labs := range routeLabs() {
+		all = append(all, buildRoute(Documents()[i], labs, lessons))
+	}
+	return all
+})
+
+// routeLab is a lesson of a main route, with the step at which each of its sections begins.
+type routeLab struct {
+	lesson     string
+	firstSteps []string
+}
+
+func on(lesson string, firstSteps ...string) routeLab { return routeLab{lesson, firstSteps} }
+
+// routeLabs returns the labs of each document.
+func routeLabs() [][]routeLab {
+	return [][]routeLab{
+		{
+			on(documents.SingleID, "start"),
+			on(documents.ReplicasID, "start", "write", "read-only", "master-stops"),
+			on(documents.SentinelsID, "start", "ask", "return"),
+			on(documents.ClusterID, "start", "tags"),
+			on("stories/inside-a-cluster", "distribution/modulo/others", "cluster/slots/share", "cluster/gossip/ping",
+				"cluster/redirects/moved", "cluster/suspicion/one"),
+		},
+		{
+			on("stories/slots-and-settings", "cluster/slots/number", "clusterwork/coverage/shard"),
+			on(documents.ResizeID,
+				"start", "create", "plan", "check", "info", "moved", "spare", "drain", "detect", "recover", "manual"),
+		},
+		{
+			on(documents.PSyncID, "start", "ask-all", "offset", "third", "reconnect", "promote"),
+			on("stories/sentinels-at-work", "sentinel/special-server/no-data"),
+			on("stories/several-masters", "cluster/redirects/moved"),
+		},
+		{
+			on("stories/replica-protocol", "operations/handshake/words", "operations/manual-failover/promote"),
+			on("stories/sentinel-protocol", "sentinel/discovery/replica", "sentinel/o-down/alone"),
+			on("stories/cluster-protocol",
+				"bus/greeting/meet", "clusterwork/half-moved/open", "cluster/six-by-hand/replicas", "cluster/gossip/promoted"),
+		},
+		{
+			on("stories/arrange-replicas", "replication/master-dies/reads-go-on", "operations/tree/star",
+				"operations/switching/leave", "operations/limits/loop"),
+			on("stories/sentinels-at-work", "sentinel/special-server/no-data"),
+			on("stories/build-and-split", "distribution/ring/one-point", "cluster/six-by-hand/chain", "bus/spread/six",
+				"cluster/suspicion/one", "clusterwork/partition/split"),
+			on("stories/operate-a-cluster", "clusterwork/which-replica/equal", "clusterwork/manual-failover/planned",
+				"distribution/proxy/unaware", "clusterwork/no-majority/two"),
+		},
+	}
+}
+
+func buildRoute(long Document, labs []routeLab, lessons []kit.Exercise) Document {
+	route := long
+	route.Sections = nil
+	taken := map[string]int{} // how many steps of each lesson of the curriculum
+	for _, l := range labs {
+		lesson := findLesson(lessons, l.lesson)
+		route.IsHandsOn = route.IsHandsOn || lesson.Chapter == documents.ChapterID
+		for i := range lesson.Steps {
+			step := Step{lesson, i}
+			if slices.Contains(l.firstSteps, step.Name()) {
+				next := long.Sections[len(route.Sections)]
+				next.Steps, next.longSteps = nil, next.Steps
+				route.Sections = append(route.Sections, next)
+			}
+			section := &route.Sections[len(route.Sections)-1]
+			section.Steps = append(section.Steps, step)
+			taken[step.Origin().Lesson.ID]++
+		}
+	}
+	isTakenWhole := func(ex *kit.Exercise) bool { return taken[ex.ID] == len(ex.Steps) }
+	for i, s := range long.Sections {
+		route.Sections[i].Deeper = slices.DeleteFunc(s.material(), isTakenWhole)
+	}
+	return route
+}
+
+// material returns the lessons that a section has steps of, and then the others that prove its claims.
+func (s Section) material() (lessons []*kit.Exercise) {
+	steps := slices.Clone(s.Steps)
+	for _, claim := range s.Claims {
+		proof, _ := ProofOf(claim, curriculum()) // every claim has one
+		steps = append(steps, proof)
+	}
+	for _, step := range steps {
+		if !slices.Contains(lessons, step.Lesson) {
+			lessons = append(lessons, step.Lesson)
+		}
+	}
+	return lessons
+}
