@@ -206,6 +206,10 @@ func canBeReplaced(master string) Rule {
 			}
 			blocker = reasons[id][i]
 		}
+		if blocker.Rule == lab.RuleOldData { // its own text has an age, which changes at every look
+			return kit.Unmetf("nobody can replace %s: its replica has restarted, or has been without it for too long",
+				"没有节点能接替 %s：它的从节点重启过，或与它断开得太久", master).RepairedBy(restart)
+		}
 		return kit.Unmetf("nobody can replace %s (%s)", "没有节点能接替 %s（%s）", master, blocker.Text()).RepairedBy(restart)
 	}
 }
