@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"net"
 	"strings"
 	"testing"
 	"time"
@@ -161,4 +162,18 @@ func TestReadCheckpointRefusesBadData(t *testing.T) {
 			testkit.Match(t, fmt.Sprint("case ", i), err, "…"+c.want+"…")
 		}
 	})
+}
+
+func TestARestoredDeadNodeRefusesConnections(t *testing.T) {
+	l := inproc.Run(t, lab.Single())
+	doAll(t, l, "kill node-1")
+	m := checkpointMoment(t, l)
+	testkit.Must(t, l.Close())
+	l, err := lab.Start(t.Context(), m.Topology(), inproc.New(), lab.From(m))
+	testkit.Must(t, err)
+	t.Cleanup(func() { testkit.Must(t, l.Close()) })
+	if conn, err := net.Dial("tcp", l.MustNode("node-1").Addr()); err == nil {
+		t.Errorf("the dead node's port accepts a connection, want it refused (closing: %v)", conn.Close())
+	}
+	doAll(t, l, "restart node-1", "redis-cli -p node-1 ping")
 }

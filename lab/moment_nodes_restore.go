@@ -106,6 +106,10 @@ func (s savedNode) start(ctx context.Context, n *Node, oldDir string) error {
 	if !s.isRunning() {
 		n.process.SetEnded(s.State, s.EndedByLab)
 		n.lease.MarkUsed()
+		if ports, ok := n.lab.backend.Faults().(interface{ RefuseUntilStart(string) }); ok && !s.IsPoweredOff {
+			ports.RefuseUntilStart(n.Addr())
+			ports.RefuseUntilStart(n.lease.Place().Bus)
+		}
 		return nil
 	}
 	if s.Image != nil {

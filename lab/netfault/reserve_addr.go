@@ -170,6 +170,14 @@ func (f *Fabric) ReserveAgain(addr string) {
 	}
 }
 
+// RefuseUntilStart undoes ReserveAgain: the address refuses connections, like that of a node that has ended.
+func (f *Fabric) RefuseUntilStart(addr string) {
+	l := f.takeReservedListener(addr)
+	if l != nil {
+		_ = f.holdPort(l) // at worst, the port is free until the node starts
+	}
+}
+
 // Release gives up a reserved address, so that somebody else's socket can use it.
 func (f *Fabric) Release(addr string) {
 	if l := f.takeReservedListener(addr); l != nil {
