@@ -143,7 +143,7 @@ func partialResyncSteps() []kit.Step {
 		{
 			Name:     "long-break",
 			Needs:    restartNeeds(),
-			Do:       kit.Lines(kit.At(node1, shrinkBacklog)), // a restore has undone the learner's setting
+			Do:       kit.Lines(kit.At(node1, shrinkBacklog)), // a restart may have undone the learner's setting
 			Commands: []kit.Cmd{stop, overflowBacklog(), start},
 			Look:     counters,
 			Checks:   []kit.Check{hasNewRunID(node2), servesFullResync(), expect.InSync(node2, node1)},

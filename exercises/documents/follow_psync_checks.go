@@ -44,7 +44,7 @@ func copiesNode1(node string) kit.Need {
 		}
 		if info["master_port"] != fmt.Sprint(r.Lab.MustNode(node1).Port()) {
 			return kit.Unmetf("%s isn't a replica of node-1", "%s 不是 node-1 的从节点", node).
-				RepairedBy(attach(node, node1), cli(node, "config rewrite"))
+				Erasing(node).RepairedBy(attach(node, node1), cli(node, "config rewrite"))
 		}
 		noLink := kit.Unmetf("%s can't sync with node-1", "%s 无法与 node-1 同步", node).Lasting(2 * expect.SyncWithin)
 		return ifRunning(node1, expect.Needed(expect.LinkUp(node), noLink))(ctx, r)

@@ -32,6 +32,9 @@ func newReplicaRole() kit.Role {
 func leaverRole() kit.Role {
 	const name kit.Key[string] = "leaver"
 	return clusterkit.Role(string(name), node3, func(r *kit.Run, l clusterkit.Layout) []string {
+		if !l.IsCovered() { // a master that was reset isn't one that the learner has emptied
+			return nil
+		}
 		leaver := name.Or(r, node3)
 		if len(l.Masters()) > shardCount {
 			return append([]string{l.Owner(lab.SlotCount - 1)}, l.Masters()...)

@@ -82,6 +82,9 @@ func needOneMaster(name string, wait time.Duration) kit.Need {
 				unmet = kit.Unmetf("%s replicates %s, but your master is at {addr:%s}", "%s 复制的是 %s，但你的主节点在 {addr:%s}",
 					id, actual, master)
 			}
+			if id != master {
+				unmet = unmet.Erasing(id)
+			}
 			return unmet.RepairedBy(cli(id, repair), cli(id, "config rewrite")).Lasting(wait)
 		}
 		return nil

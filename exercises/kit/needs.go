@@ -3,6 +3,7 @@ package kit
 import (
 	"context"
 	"errors"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -29,6 +30,12 @@ func Unmetf(en, zh string, args ...any) *Unmet { return &Unmet{Why: say.Textf(en
 // RepairedBy returns a copy with these commands as its repair.
 func (u Unmet) RepairedBy(cmds ...Cmd) *Unmet {
 	u.Repair = cmds
+	return &u
+}
+
+// Erasing returns a copy whose reason warns that the repair deletes a node's data.
+func (u Unmet) Erasing(node string) *Unmet {
+	u.Why = say.Textf("%s. The repair deletes the keys that only %s has", "%s。修复会删除只在 %s 上的键", u.Why, node)
 	return &u
 }
 
@@ -74,7 +81,7 @@ func (r *Run) lookAtNeeds(ctx context.Context, step Step) bool {
 	var unmet *Unmet
 	if !errors.As(err, &unmet) {
 		problem = "unreadable" // the error's text may differ each time
-		unmet = Unmetf("the lab can't read the nodes: %s", "实验环境无法读取节点：%s", plainError(err)).Lasting(unreadableTime)
+		unmet = unreadable(err)
 	}
 	if problem != s.problem {
 		s.problem, s.since = problem, s.lookedAt
@@ -86,6 +93,16 @@ func (r *Run) lookAtNeeds(ctx context.Context, step Step) bool {
 	why := T(r.Expand(unmet.Why.En), r.Expand(unmet.Why.Zh))
 	s.unmet.Store(&Unmet{Why: why, Repair: r.expandCommands(unmet.Repair)})
 	return false
+}
+
+// unreadable returns what to tell the learner when a need can't read the nodes.
+func unreadable(err error) *Unmet {
+	if !strings.Contains(err.Error(), "NOAUTH") {
+		return Unmetf("the lab can't read the nodes: %s", "实验环境无法读取节点：%s", plainError(err)).Lasting(unreadableTime)
+	}
+	const remove = `redis-cli -p PORT -a PASSWORD config set requirepass ""`
+	return Unmetf("the checks don't know your password (%s). Remove it with %s",
+		"检查不知道你设置的密码（%s）。请用 %s 取消密码", err, remove)
 }
 
 func (r *Run) firstUnmet(ctx context.Context, needs []Need) error {

@@ -93,7 +93,7 @@ func InClusterMode(ctx context.Context, r *kit.Run) error {
 		if enabled != "1" {
 			enable := program.Append(id+"/redis.conf", "cluster-enabled yes")
 			return kit.Unmetf("%s has started without cluster-enabled yes", "%s 启动时没有 cluster-enabled yes", id).
-				RepairedBy(enable, kit.AtLab("kill "+id), program.Server(id))
+				Erasing(id).RepairedBy(enable, kit.AtLab("kill "+id), program.Server(id))
 		}
 	}
 	return nil

@@ -3,6 +3,7 @@ package expect
 import (
 	"context"
 	"path/filepath"
+	"strings"
 
 	"redislab/exercises/kit"
 	"redislab/lab"
@@ -50,10 +51,11 @@ func NoFaults(ctx context.Context, r *kit.Run) error {
 // Needed returns the need that a check holds. The check must not need its Begin.
 func Needed(c kit.Check, otherwise *kit.Unmet) kit.Need {
 	return func(ctx context.Context, r *kit.Run) error {
-		if _, err := c.Probe(ctx, r); err != nil {
-			return otherwise
+		_, err := c.Probe(ctx, r)
+		if err == nil || strings.Contains(err.Error(), "NOAUTH") { // such a reply says nothing about the need
+			return err
 		}
-		return nil
+		return otherwise
 	}
 }
 
