@@ -60,7 +60,7 @@ func (m *Model) openLesson(msg page.OpenLesson) tea.Cmd {
 	history := m.cfg.KeptLabs.Of(ex.ID)
 	current := history.Current()
 	if current.Exists() && msg.Step == "" {
-		return m.openOwnNodes(ex, history, current.Start())
+		return m.openOwnNodes(history, current.Start())
 	}
 	from, record := stepIndex(ex, msg.Step), lesson.ProgressRecorder(m.cfg.Store)
 	switch next := m.lessonList.ResumeStepIndex(ex); {
@@ -139,7 +139,8 @@ func (m *Model) closeLesson() {
 func (m *Model) openLessonAt(ex kit.Exercise, step int, record lesson.ProgressRecorder) tea.Cmd {
 	history := m.cfg.KeptLabs.Of(ex.ID)
 	if history != nil && !m.common.InScene { // a scene is the lab's own, and leaves the learner's nodes alone
-		return m.openOwnNodes(ex, history, history.StartAt(step))
+		m.showOwnNodes(history, history.StartAt(step))
+		return tea.Batch(m.lesson.InitOrAsk(), m.saveSettings())
 	}
 	m.lesson = m.newLessonPage(ex, step, record)
 	return tea.Batch(m.lesson.Init(), m.saveSettings())

@@ -12,11 +12,16 @@ import (
 	"redislab/tui/page/lesson"
 )
 
-// openOwnNodes opens a hands-on lesson, or its first part, at a start of its history.
-func (m *Model) openOwnNodes(ex kit.Exercise, h *kept.History, s kept.Start) tea.Cmd {
-	m.lesson = m.newLessonPage(ex, h.StepIndex(s), partialRunRecorder{m.cfg.Store, h.Lesson})
-	m.lesson.KeepNodes(h, s)
+// openOwnNodes opens a hands-on lesson at a start of its history.
+func (m *Model) openOwnNodes(h *kept.History, s kept.Start) tea.Cmd {
+	m.showOwnNodes(h, s)
 	return tea.Batch(m.lesson.Init(), m.saveSettings())
+}
+
+// showOwnNodes is like openOwnNodes, but doesn't start the lab.
+func (m *Model) showOwnNodes(h *kept.History, s kept.Start) {
+	m.lesson = m.newLessonPage(h.Lesson, h.StepIndex(s), partialRunRecorder{m.cfg.Store, h.Lesson})
+	m.lesson.KeepNodes(h, s)
 }
 
 // reopenAt takes the open hands-on lesson to another start.
@@ -24,11 +29,11 @@ func (m *Model) reopenAt(msg lesson.OpenAt) tea.Cmd {
 	h, walk := msg.History, m.common.Walk
 	if walk != nil {
 		if at, ok := walk.Document.PositionOf(h.Lesson.ID, h.StepIndex(msg.Start)); ok {
-			return m.openOwnNodes(m.enterLeg(walk.Document, at), h, msg.Start)
+			return m.openPlace(place{walk.Document, at, h, msg.Start})
 		}
 	}
 	m.closeLesson()
-	return m.openOwnNodes(h.Lesson, h, msg.Start)
+	return m.openOwnNodes(h, msg.Start)
 }
 
 // recordCheckpointedSteps records the passed steps that the progress lacks. A step's checkpoint is saved first, so

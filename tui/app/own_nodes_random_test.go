@@ -113,10 +113,6 @@ func (l *randomLearner) open(terminal int) {
 		b.takeSection(section)
 	}
 	l.t.Logf("terminal %d: open section %d, after %s", terminal, section, current.ID)
-	if b.lesson.LessonID() != b.history.Lesson.ID { // section 2.3 ends with a borrowed lesson
-		b.leave()
-		return
-	}
 	must(l.t, b.Status().StartErr)
 	if section == 0 {
 		b.wantKeys(l.keys[current.ID])

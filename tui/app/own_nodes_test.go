@@ -57,6 +57,9 @@ func (b *builder) shows(text string) bool { return strings.Contains(b.View(), te
 func (b *builder) takeSection(n int) {
 	sendMsg(b.Model, page.OpenDocument{ID: "document-1"})
 	sendMsg(b.Model, page.OpenSection{DocumentID: "document-1", Index: n})
+	if b.shows("You left your nodes at another step") {
+		b.press("enter")
+	}
 }
 
 func (b *builder) enterUntil(text string) {
@@ -322,5 +325,45 @@ func TestTryingAgainFindsWhatAnotherTerminalSaved(t *testing.T) {
 		first.leave()
 		second.press("enter")
 		second.wantKeys("a b", "as you left them")
+	})
+}
+
+func TestSkippingAsksFirstAndCanBeUndone(t *testing.T) {
+	inSecondStep(t, "inproc", func(t *testing.T, b *builder) {
+		b.leave()
+		b.press("j enter")
+		b.wantText("may overwrite or", "delete your keys")
+		b.press("q")
+		b.wantText("Sections")
+		sendMsg(b.Model, page.OpenSection{DocumentID: "document-1", Index: 4})
+		b.pick("continue where I was")
+		b.wantKeys("a b", "as you left them")
+		b.leave()
+		b.takeSection(4)
+		b.write("c")
+		b.press("r")
+		b.pick("undo")
+		b.wantKeys("a b", "› 2.3")
+	})
+}
+
+func TestKeysWrittenAfterAPassSurviveTheNextStep(t *testing.T) {
+	inSecondStep(t, "inproc", func(t *testing.T, b *builder) {
+		b.passStep()
+		b.write("c")
+		b.enterUntil("s solve for me")
+		b.crash()
+		b = newBuilder(t, b.dir, "inproc")
+		b.press("c r enter")
+		b.wantKeys("a b c")
+	})
+}
+
+func TestAnUnknownPasswordIsExplained(t *testing.T) {
+	inSecondStep(t, "inproc", func(t *testing.T, b *builder) {
+		must(t, b.session.Lab().Do(t.Context(), "redis-cli -p node-3 config set requirepass secret"))
+		b.leave()
+		b.enterUntil("don't know your password")
+		b.wantKeys("a b")
 	})
 }

@@ -71,7 +71,8 @@ func (m *Model) openPlace(p place) tea.Cmd {
 	if p.history == nil {
 		return m.openLeg(p.document, p.at)
 	}
-	return m.openOwnNodes(m.enterLeg(p.document, p.at), p.history, p.start)
+	m.enterLeg(p.document, p.at)
+	return m.openOwnNodes(p.history, p.start)
 }
 
 // openLeg opens the lesson that a document takes at a position.

@@ -32,13 +32,14 @@ var (
 		"实验环境会先保存，所以可以撤销。随后节点重启：连接和计数器重置，TTL 照常计时。")
 	GoBackLabel    = text("rewind", "回退")
 	GoBackThisStep = text("the start of this step", "这一步开始时")
-	GoBackUndo     = text("where you were before (undo)", "之前所在的位置（撤销）")
+	GoBackUndo     = text("undo: %s", "撤销：%s")
 	GoBackEarlier  = text("the start of an earlier step …", "更早的某一步开始时 …")
 	GoBackAny      = text("any checkpoint …", "任意检查点 …")
 	GoBackNew      = text("this step", "这一步")
 
 	CheckpointsTitle   = text("Checkpoints, newest first", "检查点（从新到旧）")
 	CheckpointFinished = text("after the last step", "最后一步之后")
+	CheckpointPassed   = text("%s, on passing", "%s，通过上一步时")
 	CheckpointLeft     = text("%s, on leaving", "%s，离开时")
 	CheckpointWentBack = text("%s, before going back", "%s，回退之前")
 	CheckpointReplays  = text("redone from %s", "从%s重做")
@@ -51,6 +52,18 @@ var (
 		"如果需要先重置这一步，你自己的键和改动都会丢失。")
 	SolveMayGoBack = text("The lab may go back to the start of this step first. You can undo that with r.",
 		"实验环境可能先回到这一步开始时。按 r 可以撤销。")
+)
+
+// Opening another step than the one at which the learner has left their nodes.
+var (
+	MoveTitle    = text("You left your nodes at another step", "你的节点停在另一步")
+	MoveRestores = text("This step uses your nodes and keys of %s, without later changes.", "这一步使用 %s 的节点和键，不含之后的改动。")
+	MoveBuilds   = text("This step gets new nodes, without your keys.", "这一步将使用新节点，没有你的键。")
+	MoveReplays  = text("The lab takes the steps between on your nodes, which may overwrite or delete your keys.",
+		"实验环境会在你的节点上完成中间的步骤，可能覆盖或删除你的键。")
+	MoveCanBeUndone = text(" What you have now stays saved, and r returns to it.", "现在的状态仍然保存着，按 r 可以回去。")
+	MoveHere        = text("open this step", "打开这一步")
+	MoveNot         = text("continue where I was", "从上次的位置继续")
 )
 
 // Saving.

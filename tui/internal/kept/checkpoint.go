@@ -19,7 +19,7 @@ type Kind string
 // The kinds of checkpoints.
 const (
 	Passed   Kind = "passed"   // the learner had just passed the step before
-	Prepared Kind = "prepared" // the lab had just taken the nodes to the step
+	Prepared Kind = "prepared" // the step was about to begin
 	Left     Kind = "left"     // the learner left
 	WentBack Kind = "back"     // the learner went to another checkpoint
 )

@@ -19,8 +19,8 @@ import (
 
 // History is the folder with the checkpoints of one lesson.
 type History struct {
-	Lesson kit.Exercise // with all its steps; a walkthrough may open only a part
-	Limit  int64        // in bytes, see prune
+	Lesson kit.Exercise
+	Limit  int64 // in bytes, see prune
 
 	dir            string
 	savesEveryStep bool

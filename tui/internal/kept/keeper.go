@@ -65,7 +65,7 @@ func (k *Keeper) Begin(s Session) {
 	})
 }
 
-// Pass saves the lab after a step has passed. It may be repeated if it fails.
+// Pass saves the lab after a step has passed.
 func (k *Keeper) Pass(step int) error {
 	return k.update(func(at *position) error {
 		at.step = step + 1
@@ -81,6 +81,23 @@ func (k *Keeper) Pass(step int) error {
 			}
 		}
 		return k.save(at, Passed, "")
+	})
+}
+
+// Enter saves the lab as the next step begins, since the learner may have gone on typing after Pass.
+func (k *Keeper) Enter() error {
+	return k.update(func(at *position) error {
+		if !k.history.savesEveryStep {
+			return nil
+		}
+		entered := *at
+		passed := startOf(k.history.only(at.ancestors), at.step)
+		entered.ancestors = slices.DeleteFunc(slices.Clone(at.ancestors), func(id ID) bool { return id == passed.ID })
+		err := k.save(&entered, Prepared, "")
+		if err == nil {
+			*at = entered
+		}
+		return err
 	})
 }
 

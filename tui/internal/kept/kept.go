@@ -5,6 +5,7 @@
 //	ex, keeper, err := history.Open(ex, history.StartAt(step)) // ex begins with the learner's nodes
 //	keeper.Begin(session)                                      // once its lab has reached the step
 //	keeper.Pass(step)
+//	keeper.Enter()
 //	err = keeper.Leave()
 //
 // Each lesson has a folder. A checkpoint is a file in it that is written once and never changed. A separate note says

@@ -78,12 +78,12 @@ func originOf(s Start, n note) Origin {
 	return Restored
 }
 
-// Open returns the lesson, or its first part, so that it begins with the nodes of a start. It changes no file.
+// Open returns the lesson so that it begins with the nodes of a start. It changes no file.
 func (h *History) Open(ex kit.Exercise, s Start) (kit.Exercise, *Keeper, error) {
 	n := h.readNote()
 	k := &Keeper{Origin: originOf(s, n), history: h, start: s}
 	at := &position{step: s.Step, undo: n.Current}
-	if s.From.ID == n.Current {
+	if s.From.ID == n.Current && s.From.Step == s.Step { // the learner only continues
 		at.undo = n.Undo
 	}
 	k.position.Store(at)

@@ -26,6 +26,36 @@ func (m *Model) goTo(s kept.Start) tea.Cmd {
 	})
 }
 
+// InitOrAsk is like Init, but asks first if the lab wouldn't begin where the learner has left their nodes.
+func (m *Model) InitOrAsk() tea.Cmd {
+	own, lang := &m.run.own, m.common.Lang
+	current := own.history.Current()
+	if own.continues || !current.Exists() {
+		return m.Init()
+	}
+	text := fmt.Sprintf(i18n.MoveRestores.In(lang), savedAt(own.start.From))
+	switch {
+	case !own.start.From.Exists():
+		text = i18n.MoveBuilds.In(lang)
+	case own.start.From.Step < own.start.Step:
+		text = i18n.MoveReplays.In(lang)
+	}
+	move := func() tea.Cmd {
+		own.asksToMove = false
+		return m.Init()
+	}
+	stay := func() tea.Cmd {
+		own.asksToMove = false
+		return m.stopLab(OpenAt{own.history, current.Start()})
+	}
+	own.asksToMove = true
+	m.menus.offer(i18n.MoveTitle.In(lang), text+i18n.MoveCanBeUndone.In(lang), []choice{
+		{label: i18n.MoveHere.In(lang), pick: move},
+		{label: i18n.MoveNot.In(lang), note: m.stepLabel(current.Start()), pick: stay},
+	})
+	return nil
+}
+
 // openGoBackMenu asks where a hands-on lab should go back to.
 func (m *Model) openGoBackMenu() {
 	keeper, lang, step := m.run.own.keeper, m.common.Lang, m.step.index
@@ -37,7 +67,8 @@ func (m *Model) openGoBackMenu() {
 	choices := []choice{m.choiceFor(i18n.GoBackThisStep.In(lang), starts[step])}
 	undo := keeper.Undo()
 	if undo.Exists() {
-		choices = append(choices, m.choiceFor(i18n.GoBackUndo.In(lang), undo.Start()))
+		label := fmt.Sprintf(i18n.GoBackUndo.In(lang), m.stepLabel(undo.Start()))
+		choices = append(choices, m.choiceFor(label, undo.Start()))
 	}
 	if step > 0 {
 		choices = append(choices, choice{label: i18n.GoBackEarlier.In(lang), open: func() { m.openStepMenu(starts[:step]) }})
@@ -95,6 +126,8 @@ func (m *Model) choiceFor(label string, s kept.Start) choice {
 		note = i18n.CheckpointNone.In(lang)
 	case s.From.Step < s.Step:
 		note = fmt.Sprintf(i18n.CheckpointReplays.In(lang), m.step.mention(s.From.Step))
+	case s.From.Kind == kept.Passed:
+		note = fmt.Sprintf(i18n.CheckpointPassed.In(lang), note)
 	case s.From.Kind == kept.Left:
 		note = fmt.Sprintf(i18n.CheckpointLeft.In(lang), note)
 	case s.From.Kind == kept.WentBack:

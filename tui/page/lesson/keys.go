@@ -10,6 +10,7 @@ import (
 // handleKey handles one key, or pasted text.
 func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	if m.run.own.isSaving {
+		m.run.own.heldKeys = append(m.run.own.heldKeys, msg)
 		return nil
 	}
 	m.notice.clear()
@@ -213,6 +214,9 @@ func (m *Model) handleMenuKey(msg tea.KeyMsg) tea.Cmd {
 	if hasPicked {
 		m.console.forgetLetters() // the letter was meant for the menu
 	}
+	if m.run.own.asksToMove && !m.menus.isOpen() {
+		return m.leaveNow()
+	}
 	return cmd
 }
 
@@ -247,6 +251,8 @@ func (m *Model) Interrupt() tea.Cmd {
 		return page.Send(page.Quit{})
 	case m.menus.asksToLeave():
 		return m.saveOnLeaving(func() tea.Cmd { return page.Send(page.Quit{}) })
+	case m.run.own.asksToMove:
+		return m.leaveNow()
 	case m.panes.pager != nil:
 		m.panes.closePager()
 	case m.menus.isOpen():

@@ -16,11 +16,13 @@ import (
 
 // ownNodes is what a hands-on lesson needs to keep the learner's nodes. Other lessons have the zero value.
 type ownNodes struct {
-	history   *kept.History
-	start     kept.Start   // of the lab that runs, starts, or has failed to
-	keeper    *kept.Keeper // nil while no lab runs
-	continues bool         // start is where the learner was last, and not a checkpoint that they chose
-	isSaving  bool         // the page waits for a save, and takes no keys
+	history    *kept.History
+	start      kept.Start   // of the lab that runs, starts, or has failed to
+	keeper     *kept.Keeper // nil while no lab runs
+	continues  bool         // start is where the learner was last, and not a checkpoint that they chose
+	isSaving   bool         // the page waits for a save
+	heldKeys   []tea.KeyMsg // pressed meanwhile
+	asksToMove bool         // no lab starts until the learner has answered: see InitOrAsk
 }
 
 func (o ownNodes) areKept() bool { return o.history != nil }
@@ -85,9 +87,14 @@ func (m *Model) saveOnLeaving(then func() tea.Cmd) tea.Cmd {
 }
 
 func (m *Model) handleSaved(msg savedMsg) tea.Cmd {
-	m.run.own.isSaving = false
+	held := m.run.own.heldKeys
+	m.run.own.isSaving, m.run.own.heldKeys = false, nil
 	if msg.err == nil {
-		return msg.request.then()
+		cmd := msg.request.then()
+		for _, key := range held {
+			cmd = tea.Batch(cmd, m.handleKey(key))
+		}
+		return cmd
 	}
 	m.step.cancelSolving()
 	lang, r := m.common.Lang, msg.request
@@ -111,13 +118,9 @@ func (m *Model) handleSaved(msg savedMsg) tea.Cmd {
 	return nil
 }
 
-// nextStep goes to the next step. If the passed one has no checkpoint, it tries that again first.
+// nextStep saves the start of the next step, and goes there.
 func (m *Model) nextStep() tea.Cmd {
-	keeper, passed := m.run.own.keeper, m.step.index
-	if keeper.Err() == nil {
-		return m.step.nextStep()
-	}
-	return m.saveFirst(saveRequest{save: func() error { return keeper.Pass(passed) }, then: m.step.nextStep})
+	return m.saveFirst(saveRequest{save: m.run.own.keeper.Enter, then: m.step.nextStep})
 }
 
 // warnIfUnsaved reports a failed save that the learner didn't wait for.
@@ -189,7 +192,7 @@ func (m *Model) playOwnNodes() tea.Cmd {
 }
 
 func (m *Model) handleCopied(msg copiedMsg) tea.Cmd {
-	m.run.own.isSaving = false
+	m.run.own.isSaving, m.run.own.heldKeys = false, nil
 	if msg.err != nil {
 		m.step.err = msg.err
 		return nil

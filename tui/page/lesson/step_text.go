@@ -310,7 +310,7 @@ func (m *stepModel) summaryLines(w int) []string {
 func (m *stepModel) startErrorLines(w int) []string {
 	if m.run.own.start.From.Exists() { // what to do comes first, since the error may fill the pane
 		advice := widget.WrapStyled(m.common.Theme.Bold, i18n.NodesCannotStart.In(m.common.Lang), w)
-		return append(advice, widget.WrapLines(say.In(m.common.Lang, m.err), w)...)
+		return append(advice, widget.WrapLines(kit.FailureText(m.err).In(m.common.Lang), w)...)
 	}
 	lines := []string{m.common.Theme.Bad.Render(i18n.StartFailed.In(m.common.Lang)), ""}
 	lines = append(lines, widget.WrapLines(say.In(m.common.Lang, m.err), w)...)

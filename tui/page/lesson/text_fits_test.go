@@ -158,7 +158,7 @@ func TestHandsOnStepsFitAWideScreen(t *testing.T) {
 			}
 			m := New(c, ex, 0, nil, nil)
 			for i, step := range ex.Steps {
-				for _, d := range walkthrough.Documents() {
+				for _, d := range walkthrough.Routes() {
 					if at, ok := d.PositionOf(ex.ID, i); ok {
 						c.Walk = &page.Walk{Document: d, Leg: d.Leg(at)}
 					}
