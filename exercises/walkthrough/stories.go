@@ -121,6 +121,7 @@ func operateACluster() story {
 			"clusterwork/manual-failover/planned": failBack,
 			"living/skew/uneven":                  first(moveSpare),
 			"clusterwork/no-majority/two": func(s *kit.Step) { // the lesson's own answer would count the earlier elections
+				first(kit.Lines(kit.At(node2, "SAVE")))(s) // otherwise its restart would empty its replica
 				s.Answer = expect.Answer("nobody", expect.If(expect.OneIsMaster(node5, node6), "one"))
 			},
 			"clusterwork/no-majority/one-back": func(s *kit.Step) { // the rebalancing has changed who has which slots

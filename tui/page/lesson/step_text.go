@@ -184,6 +184,9 @@ func (m *stepModel) commandLines(w int) []string {
 		}
 	}
 	lines := m.appendCommands(nil, head, m.run.session.Commands(), w)
+	if m.phase == phaseReady && m.current().Do != nil && m.common.Walk.IsOnRoute() { // the text is ahead of the picture
+		lines = append(widget.WrapStyled(m.common.Theme.Faint, i18n.NotSetUpYet.In(lang), w), lines...)
+	}
 	if m.isInProgress() && m.hasLearnerTask() && len(m.run.session.Commands()) == 0 {
 		lines = append(lines, widget.WrapLines(i18n.SolveHint.In(lang), w)...)
 	}
