@@ -34,7 +34,7 @@ var (
 	DocumentEnd   = text("✓ That was the document's last section.", "✓ 这是讲义的最后一节。")
 	ReplayingStep = text("Repeating %s (%d to go): %s", "正在重做%s（还剩 %d 步）：%s")
 
-	NotSetUpYet    = text("The picture shows the lab's part after you press enter.", "按 enter 之后，图中才会出现实验环境的操作。")
+	NotSetUpYet    = text("None of this has happened yet: enter runs the step.", "以上操作还没有发生：按 enter 运行这一步。")
 	StepN          = text("step %d", "第 %d 步")
 	StepNOfSection = text("section %s, step %d", "第 %s 节第 %d 步")
 	TitleInSection = text("sec. %s › %d. %s", "第 %s 节 › %d. %s")

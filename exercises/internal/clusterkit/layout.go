@@ -185,5 +185,5 @@ func (l Layout) describe(node string) kit.Text {
 	if master := l.MasterOf(node); master != "" {
 		return kit.Textf("%s replicates %s", "%s 复制 %s", node, master)
 	}
-	return kit.Textf("%s has %s", "%s 有 %s 个槽", node, kit.Count(l.Slots(node), "slot", "slots"))
+	return say.Textf("%s has %s", "%s 有 %s 个槽", node, kit.Count(l.Slots(node), "slot", "slots"))
 }

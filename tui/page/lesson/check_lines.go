@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/lab/say"
 	"redislab/tui/i18n"
@@ -168,6 +169,9 @@ func (m *stepModel) proofLines(w int, detail resultDetail) []string {
 }
 
 func (m *stepModel) checkName(c kit.Check) string {
+	if m.run.session == nil {
+		return exercises.ExpandWithoutRun(m.ex, c.Name.In(m.common.Lang))
+	}
 	return m.run.expandPlaceholders(c.Name.In(m.common.Lang))
 }
 
