@@ -41,7 +41,6 @@ func monitoringSteps(master kit.Role) []kit.Step {
 			Needs: append([]kit.Need{needStartableSentinels}, needs...),
 			Commands: []kit.Cmd{
 				program.Each(3, program.Append(file, "sentinel monitor mymaster {host:"+id+"} {port:"+id+"} 2")),
-				program.Each(3, program.Append(file, "sentinel failover-timeout mymaster 10000")),
 				program.Each(3, program.Sentinel("sentinel-$i")),
 			},
 			Checks: []kit.Check{onEverySentinel("port", "{port:"+id+"}")},
@@ -83,6 +82,7 @@ func sentinelFailoverSteps(master kit.Role) []kit.Step {
 			Name:     "kill",
 			Roles:    []kit.Role{master, victim},
 			Needs:    needs,
+			Do:       shortenFailovers,
 			Commands: []kit.Cmd{kit.AtLab("kill " + id)},
 			Look:     []kit.Cmd{cli(sentinel1, "sentinel master mymaster")},
 			Checks:   []kit.Check{expect.Down(id), expectSentinelsNameSuccessor(victim), expectKeyOnNewMaster()},
@@ -97,6 +97,16 @@ func sentinelFailoverSteps(master kit.Role) []kit.Step {
 			Checks:   []kit.Check{expect.LinkUp(id).In(failoverWithin), expectCopy(id, master.String())},
 		},
 	}
+}
+
+// shortenFailovers lets a second election begin within failoverWithin, also with the document's own configuration.
+func shortenFailovers(ctx context.Context, r *kit.Run) error {
+	for _, id := range threeSentinels() {
+		if _, err := expect.Ask(ctx, r, id, "SENTINEL", "SET", lab.MyMaster, "failover-timeout", "10000"); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func expectKeyOnAllThree() kit.Check {

@@ -15,13 +15,8 @@ import (
 	"redislab/lab"
 )
 
-const (
-	// reconfigureTime is how long sentinels may take to bring a node into line.
-	reconfigureTime = time.Minute
-	// maxFailoverTimeoutMs lets a second election begin within failoverWithin.
-	maxFailoverTimeoutMs = 60000
-	shortenFailover      = "sentinel set mymaster failover-timeout 10000"
-)
+// reconfigureTime is how long sentinels may take to bring a node into line.
+const reconfigureTime = time.Minute
 
 func threeSentinels() []string { return []string{sentinel1, sentinel2, sentinel3} }
 
@@ -84,14 +79,12 @@ func needMonitoring(master kit.Role) kit.Need {
 // monitoringMistake judges a sentinel's reply to SENTINEL MASTER, and returns nil if all is well.
 func monitoringMistake(r *kit.Run, sentinel, master string, fields map[string]string) *kit.Unmet {
 	monitor := cli(sentinel, "sentinel monitor mymaster {host:"+master+"} {port:"+master+"} 2")
-	shorten := cli(sentinel, shortenFailover)
 	if len(fields) == 0 {
 		return kit.Unmetf("%s monitors no master named mymaster", "%s 没有监控名为 mymaster 的主节点", sentinel).
-			RepairedBy(monitor, shorten)
+			RepairedBy(monitor)
 	}
 	watched := nodeAt(r, fields["ip"], fields["port"])
-	quorum, _ := strconv.Atoi(fields["quorum"]) // the sentinel has checked both numbers
-	timeout, _ := strconv.Atoi(fields["failover-timeout"])
+	quorum, _ := strconv.Atoi(fields["quorum"]) // the sentinel has checked the number
 	switch {
 	case watched != master:
 		unmet := kit.Unmetf("%s monitors %s, but your master is at {addr:%s}", "%s 监控的是 %s，但你的主节点在 {addr:%s}",
@@ -103,13 +96,10 @@ func monitoringMistake(r *kit.Run, sentinel, master string, fields map[string]st
 		if fields["num-slaves"] != "0" { // it has been a master, so a failover may be under way
 			unmet = unmet.Lasting(reconfigureTime)
 		}
-		return unmet.RepairedBy(cli(sentinel, "sentinel remove mymaster"), monitor, shorten)
+		return unmet.RepairedBy(cli(sentinel, "sentinel remove mymaster"), monitor)
 	case quorum > len(threeSentinels()):
 		return kit.Unmetf("%s has a quorum of %d, which three sentinels can't reach", "%s 的 quorum 是 %d，三个哨兵无法达到",
 			sentinel, quorum).RepairedBy(cli(sentinel, "sentinel set mymaster quorum 2"))
-	case timeout > maxFailoverTimeoutMs:
-		return kit.Unmetf("%s has failover-timeout %d, so a split vote would cost you minutes",
-			"%s 的 failover-timeout 是 %d，一轮选举没有结果就要等好几分钟", sentinel, timeout).RepairedBy(shorten)
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package expect
 
 import (
 	"context"
+	"os"
 	"path/filepath"
 	"strings"
 
@@ -22,12 +23,21 @@ func Running(nodes ...string) kit.Need {
 					RepairedBy(kit.AtLab("resume " + n.ID()))
 			}
 			if n.State() != lab.StateUp {
-				return kit.Unmetf("%s isn't running, but this step needs it", "%s 没有运行，但这一步需要它", n.ID()).
-					RepairedBy(startCommand(n))
+				return notRunning(n).RepairedBy(startCommand(n))
 			}
 		}
 		return nil
 	}
+}
+
+// notRunning says that a node is down, and what its start may cost.
+func notRunning(n *lab.Node) *kit.Unmet {
+	unmet := kit.Unmetf("%s isn't running, but this step needs it", "%s 没有运行，但这一步需要它", n.ID())
+	if _, err := os.Stat(n.LogFile()); err != nil || n.Spec().Sentinel { // without a log, it has never run
+		return unmet
+	}
+	return kit.Unmetf("%s. If it returns as a master, its replicas lose the keys that it hadn't saved",
+		"%s。如果它以主节点身份恢复，它没有存盘的键在从节点上也会丢失", unmet.Why)
 }
 
 func startCommand(n *lab.Node) kit.Cmd {
