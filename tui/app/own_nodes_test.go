@@ -364,6 +364,25 @@ func TestAnUnknownPasswordIsExplained(t *testing.T) {
 		must(t, b.session.Lab().Do(t.Context(), "redis-cli -p node-3 config set requirepass secret"))
 		b.leave()
 		b.enterUntil("don't know your password")
+		b.wantKeys("a b", "? NOAUTH")
+		if b.shows("╳") {
+			t.Errorf("a link is drawn as down, want it unknown:\n%s", b.View())
+		}
+	})
+}
+
+func TestARepairWarnsAndCanBeUndone(t *testing.T) {
+	inSecondStep(t, "inproc", func(t *testing.T, b *builder) {
+		must(t, b.session.Lab().Do(t.Context(), "kill node-1"))
+		b.enterUntil("Repair that first")
+		b.wantText("hadn't saved")
+		for _, line := range []string{"restart node-1", "wait 10s"} {
+			must(t, b.session.Lab().Do(t.Context(), line))
+		}
+		b.wantKeys("")
+		b.press("r")
+		b.pick("any checkpoint")
+		b.pick("before a repair")
 		b.wantKeys("a b")
 	})
 }

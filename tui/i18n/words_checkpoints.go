@@ -32,6 +32,7 @@ var (
 		"实验环境会先保存，所以可以撤销。随后节点重启：连接和计数器重置，TTL 照常计时。")
 	GoBackLabel    = text("rewind", "回退")
 	GoBackThisStep = text("the start of this step", "这一步开始时")
+	GoBackPassed   = text("the end of the step before", "上一步通过时")
 	GoBackUndo     = text("undo: %s", "撤销：%s")
 	GoBackEarlier  = text("the start of an earlier step …", "更早的某一步开始时 …")
 	GoBackAny      = text("any checkpoint …", "任意检查点 …")
@@ -40,6 +41,7 @@ var (
 	CheckpointsTitle   = text("Checkpoints, newest first", "检查点（从新到旧）")
 	CheckpointFinished = text("after the last step", "最后一步之后")
 	CheckpointPassed   = text("%s, on passing", "%s，通过上一步时")
+	CheckpointBroken   = text("%s, before a repair", "%s，修复之前")
 	CheckpointLeft     = text("%s, on leaving", "%s，离开时")
 	CheckpointWentBack = text("%s, before going back", "%s，回退之前")
 	CheckpointReplays  = text("redone from %s", "从%s重做")
@@ -50,8 +52,8 @@ var (
 	LeaveDiscards   = text("Your own keys and changes to these nodes are lost.", "你在这些节点上的键和改动都会丢失。")
 	SolveMayDiscard = text("If the step needs a reset first, your own keys and changes are lost.",
 		"如果需要先重置这一步，你自己的键和改动都会丢失。")
-	SolveMayGoBack = text("The lab may go back to the start of this step first. You can undo that with r.",
-		"实验环境可能先回到这一步开始时。按 r 可以撤销。")
+	SolveMayGoBack = text("The lab may first go back to the start of this step, without your newer keys. r undoes that.",
+		"实验环境可能先回到这一步开始时，不含之后写入的键。按 r 可以撤销。")
 )
 
 // Opening another step than the one at which the learner has left their nodes.

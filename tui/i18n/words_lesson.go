@@ -51,7 +51,7 @@ var (
 	TypingResume              = text("continue", "继续")
 	ShowDetails               = text("details", "详情")
 	HideDetails               = text("hide details", "收起详情")
-	PortsTaken                = text("Ports %s are in use, so the lab uses free ones.", "端口 %s 已被占用，实验环境改用空闲端口。")
+	PortsTaken                = text("The lab uses free ports. Already taken: %s", "端口 %s 已被占用，实验环境改用空闲端口。")
 	PageKeyOnPrompt           = text("Press enter to use the key %s (%s), or type on.", "按 enter 使用快捷键 %s（%s），也可以继续输入命令。")
 	TypeInConsole             = text("Type commands here, in the console.", "请在这个控制台里输入命令。")
 	EmptyLineHint             = text("The line is empty. Press esc to leave the console, then q to leave the lesson.", "没有输入内容。按 esc 离开控制台，再按 q 离开本课。")

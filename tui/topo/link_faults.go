@@ -26,7 +26,7 @@ func (d drawer) linkStyleOf(to view.NodeView) linkStyle {
 	case to.State == view.StatePlanned:
 	case to.Ended():
 		k = linkStyle{style: d.theme.Faint, broken: true}
-	case d.Evidence != nil && to.LinkStatus == "":
+	case d.Evidence != nil && to.LinkStatus == "", wantsPassword(to):
 		k = linkStyle{style: d.theme.Faint, label: i18n.StepLinkUnknown.In(d.lang), shortLabel: "?"}
 	case linkStateOf(to) == linkSync:
 		k = linkStyle{style: d.theme.Warn, label: i18n.TopoSyncing.In(d.lang), shortLabel: "…"}

@@ -148,6 +148,8 @@ func (d drawer) stateStyle(n view.NodeView) (glyph string, style lipgloss.Style,
 		return "⚠", t.Warn, word
 	case n.State == view.StateUp && n.Silent && d.FromOutside && n.Error != "":
 		return "?", t.Warn, n.Error
+	case wantsPassword(n):
+		return "?", t.Warn, "NOAUTH"
 	case n.State == view.StateUp && n.Silent:
 		return "?", t.Warn, i18n.TopoNoAnswer.In(d.lang)
 	case n.State == view.StateUp && d.isIsolated(n):
@@ -166,6 +168,11 @@ func (d drawer) stateStyle(n view.NodeView) (glyph string, style lipgloss.Style,
 		return "‖", t.Warn, word
 	}
 	return "○", t.Faint, "" // planned
+}
+
+// wantsPassword reports whether a node runs, but tells nothing without a password.
+func wantsPassword(n view.NodeView) bool {
+	return n.State == view.StateUp && n.Silent && strings.Contains(n.Error, "NOAUTH")
 }
 
 // abnormalState returns a node's state if it is not simply running, or else "".
@@ -243,6 +250,9 @@ func (d drawer) detailLines(n view.NodeView, width int) []string {
 		return append(lines, d.theme.Faint.Render(d.fitName(d.evidenceRelation(n), n.MasterID, width)))
 	}
 	if n.Ended() || n.State == view.StatePlanned || d.isOutsider(n) || d.FromOutside && !n.Answers() {
+		return lines
+	}
+	if wantsPassword(n) {
 		return lines
 	}
 	offset := i18n.TopoOffset.In(d.lang) + " " + strconv.FormatInt(n.Offset, 10)

@@ -20,6 +20,7 @@ type Kind string
 const (
 	Passed   Kind = "passed"   // the learner had just passed the step before
 	Prepared Kind = "prepared" // the step was about to begin
+	Broken   Kind = "broken"   // the screen had just offered a repair
 	Left     Kind = "left"     // the learner left
 	WentBack Kind = "back"     // the learner went to another checkpoint
 )

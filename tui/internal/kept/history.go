@@ -37,7 +37,7 @@ func (h *History) stepNames() (names []string) {
 }
 
 // namePattern matches a checkpoint's number, step, kind and random part.
-var namePattern = regexp.MustCompile(`^(\d{1,9})\.([^.]+)\.(passed|prepared|left|back)\.\w+\.gz$`)
+var namePattern = regexp.MustCompile(`^(\d{1,9})\.([^.]+)\.(passed|prepared|broken|left|back)\.\w+\.gz$`)
 
 // List returns the checkpoints, newest first. It opens none, so it includes damaged ones.
 func (h *History) List() (all []Checkpoint) {

@@ -101,6 +101,16 @@ func (k *Keeper) Enter() error {
 	})
 }
 
+// BeforeRepair saves the lab, since a repair may cost data.
+func (k *Keeper) BeforeRepair() error {
+	return k.update(func(at *position) error {
+		if !k.history.savesEveryStep {
+			return nil
+		}
+		return k.save(at, Broken, "")
+	})
+}
+
 // Leave saves the lab for the last time. After a failure, the keeper goes on as before.
 func (k *Keeper) Leave() error {
 	return k.update(func(at *position) error { return k.save(at, Left, "") })

@@ -102,3 +102,10 @@ func (h *History) Open(ex kit.Exercise, s Start) (kit.Exercise, *Keeper, error) 
 	at.ancestors = append(saved.Ancestors, s.From.ID)
 	return ex, k, nil
 }
+
+// PassedBefore returns the checkpoint from when the step before a start had just passed, or none.
+func (h *History) PassedBefore(s Start) Checkpoint {
+	return first(h.List(), func(c Checkpoint) bool {
+		return c.Kind == Passed && c.Step == s.Step && c.number < s.From.number
+	})
+}

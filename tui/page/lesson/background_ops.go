@@ -68,7 +68,7 @@ func (m *Model) handleStarted(msg startedMsg) tea.Cmd {
 	}
 	var cmd tea.Cmd
 	if m.run.own.beginsFinished() {
-		m.step.phase = phaseFinished
+		m.step.phase, m.step.state().holding = phaseFinished, len(m.step.current().Checks)
 	} else {
 		cmd = m.step.enterStep()
 	}

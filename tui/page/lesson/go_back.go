@@ -65,6 +65,11 @@ func (m *Model) openGoBackMenu() {
 	}
 	starts := keeper.StepStarts(step)
 	choices := []choice{m.choiceFor(i18n.GoBackThisStep.In(lang), starts[step])}
+	passed := m.run.own.history.PassedBefore(starts[step])
+	beganBroken := m.step.unmet() != nil && !m.step.state().setupDone
+	if beganBroken && passed.Exists() {
+		choices = slices.Insert(choices, 0, m.choiceFor(i18n.GoBackPassed.In(lang), passed.Start()))
+	}
 	undo := keeper.Undo()
 	if undo.Exists() {
 		label := fmt.Sprintf(i18n.GoBackUndo.In(lang), m.stepLabel(undo.Start()))
@@ -128,6 +133,8 @@ func (m *Model) choiceFor(label string, s kept.Start) choice {
 		note = fmt.Sprintf(i18n.CheckpointReplays.In(lang), m.step.mention(s.From.Step))
 	case s.From.Kind == kept.Passed:
 		note = fmt.Sprintf(i18n.CheckpointPassed.In(lang), note)
+	case s.From.Kind == kept.Broken:
+		note = fmt.Sprintf(i18n.CheckpointBroken.In(lang), note)
 	case s.From.Kind == kept.Left:
 		note = fmt.Sprintf(i18n.CheckpointLeft.In(lang), note)
 	case s.From.Kind == kept.WentBack:

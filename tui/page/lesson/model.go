@@ -195,7 +195,8 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		if m.stage.deferVerdict(msg.msg) {
 			return nil
 		}
-		return m.handle(msg.msg)
+		cmd := m.handle(msg.msg)
+		return tea.Batch(cmd, m.step.saveBeforeRepair())
 	}
 	return m.console.Update(msg)
 }
@@ -232,6 +233,8 @@ func (m *Model) handle(msg tea.Msg) tea.Cmd {
 		return m.handleHeldKeysDue(msg)
 	case noticeReadMsg:
 		m.notice.expire(msg)
+	case savedBeforeRepairMsg:
+		m.step.warnIfUnsaved()
 	case savedMsg:
 		return m.handleSaved(msg)
 	case copiedMsg:

@@ -90,6 +90,9 @@ func (m *stageModel) currentScene() topo.Scene {
 }
 
 func (m *stageModel) drawTopology(w, h int) []string {
+	if len(m.seen.view.Nodes) == 0 && m.run.own.areKept() { // the lesson's plan would pass for the learner's nodes
+		return nil
+	}
 	return m.seen.picture.Draw(m.currentScene(), m.common.Theme, m.common.Lang, w, h)
 }
 

@@ -18,6 +18,7 @@ import (
 type stepOffer struct {
 	unmet    *kit.Unmet // nil if the step has what it needs
 	commands []kit.Cmd  // as last passed to the console
+	isSaved  bool       // the nodes were saved since this need became unmet
 }
 
 func (m *stepModel) unmet() *kit.Unmet { return m.state().offer.unmet }
@@ -45,6 +46,7 @@ func (m *stepModel) updateOffer() {
 	isNews := unmet != nil && (offer.unmet == nil || offer.unmet.Why != unmet.Why)
 	offer.unmet = unmet
 	if isNews {
+		offer.isSaved = false
 		m.notice.clear()
 		m.console.Print("✗ " + unmet.In(m.common.Lang))
 		m.panes.scrollTo(stepPane, offsetAtEnd)
@@ -57,6 +59,21 @@ func (m *stepModel) updateOffer() {
 		m.console.Suggest(nil, nil)
 	}
 }
+
+// saveBeforeRepair saves the learner's nodes once for each repair that the page offers.
+func (m *stepModel) saveBeforeRepair() tea.Cmd {
+	offer, keeper := &m.state().offer, m.run.own.keeper
+	if offer.unmet == nil || m.mustGoBack() || offer.isSaved || !keeper.IsActive() {
+		return nil
+	}
+	offer.isSaved = true
+	return m.run.tagWithSession(func() tea.Msg {
+		_ = keeper.BeforeRepair() // see warnIfUnsaved
+		return savedBeforeRepairMsg{}
+	})
+}
+
+type savedBeforeRepairMsg struct{}
 
 // isGoalReached reports whether all checks held at the last peek, in a step that accepts any route.
 func (m *stepModel) isGoalReached() bool {

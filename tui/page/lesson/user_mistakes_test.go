@@ -121,7 +121,7 @@ func TestHelpForChangesFitsTheConsole(t *testing.T) {
 func TestTakenPortsAreReportedOnce(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24)
 	d.s.BusyPorts = []int{9001, 9002, 9003, 19001, 19002, 19003}
-	d.start().wantText("Ports 9001 9002 9003 19001 19002 19003 are in use, so the lab uses free ones.")
+	d.start().wantText("taken: 9001 9002 9003 19001 19002 19003")
 	d.press("r", "enter").wantText("Predict first")
 }
 
