@@ -103,8 +103,11 @@ func (d drawer) drawBoxTitle(c canvas, at image.Rectangle, n view.NodeView) {
 		inset, addr = 1, addr[1:]
 	}
 	room, port := at.Dx()-2*inset, d.shortAddr(n)
-	isTight := widget.Width(name+addr) > room && widget.Width(n.ID+port) <= room
-	if isTight && d.IsCluster && d.Evidence == nil && strings.HasPrefix(port, ":") {
+	isTight := widget.Width(name+addr) > room && d.IsCluster && d.Evidence == nil && strings.HasPrefix(port, ":")
+	if isTight && at.Dx() < minBoxWidth { // it has made room for a rail, so no wire ends in its edge
+		inset, room = 2, at.Dx()-4
+	}
+	if isTight && widget.Width(n.ID+port) <= room {
 		gap := strings.Repeat(" ", room-widget.Width(n.ID+port))
 		c.writeStyled(at.Min.X+inset, at.Min.Y, d.theme.Bold.Render(n.ID)+gap+d.styleAddr(n, port))
 		return
