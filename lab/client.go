@@ -175,7 +175,7 @@ func (l *Lab) ClusterOptions(end string) *redis.ClusterOptions {
 // seedNodes returns the nodes that a client may ask for the slot map first. It leaves out those that started alone, which may not know
 // the cluster, unless there are no others.
 func (l *Lab) seedNodes() []*Node {
-	all := l.clusterNodes()
+	all := l.withoutOutsiders(l.clusterNodes())
 	if some := slices.DeleteFunc(slices.Clone(all), func(n *Node) bool { return n.spec.Alone }); len(some) > 0 {
 		return some
 	}
@@ -187,4 +187,19 @@ func withOptions[T any](o *T, opts []func(*T)) *T {
 		f(o)
 	}
 	return o
+}
+
+// withoutOutsiders leaves out the nodes that knew no other node when the lab last asked, if a running one did.
+func (l *Lab) withoutOutsiders(nodes []*Node) []*Node {
+	knownTo := func(n *Node) int {
+		last := l.poller.Last(partNode{n}).Cluster
+		if last == nil {
+			return 0
+		}
+		return len(last.Members)
+	}
+	if !slices.ContainsFunc(nodes, func(n *Node) bool { return n.State() == StateUp && knownTo(n) > 1 }) {
+		return nodes
+	}
+	return slices.DeleteFunc(nodes, func(n *Node) bool { return knownTo(n) == 1 })
 }

@@ -74,6 +74,21 @@ const (
 // Topology returns the nodes that the lab had at the moment.
 func (m *Moment) Topology() Topology { return m.state.Topology.clone() }
 
+// WithMaster returns a copy in whose topology all other nodes follow the given one, as after a failover by hand. Loads
+// then write to that node. It changes nothing in the nodes, and is only for labs without sentinels or a cluster.
+func (m *Moment) WithMaster(id string) *Moment {
+	changed := *m
+	changed.state.Topology = m.Topology()
+	for i := range changed.state.Topology.Nodes {
+		n := &changed.state.Topology.Nodes[i]
+		n.Follows = id
+		if n.ID == id {
+			n.Follows = ""
+		}
+	}
+	return &changed
+}
+
 // Remember keeps the present state for [Lab.Moment]. It works only if the nodes run in this process and have little data.
 func (l *Lab) Remember() error {
 	m, err := l.saveMoment(l.ctx, forRewind)

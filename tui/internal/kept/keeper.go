@@ -187,13 +187,23 @@ func (k *Keeper) checkpoint() ([]byte, error) {
 	return k.session.Lab().Checkpoint(ctx)
 }
 
-// Copy returns the lab's present state, without saving it.
+// Copy returns the lab's present state, without saving it. A client there finds the present master.
 func (k *Keeper) Copy() (*lab.Moment, error) {
 	data, err := k.checkpoint()
 	if err != nil {
 		return nil, err
 	}
-	return lab.ReadCheckpoint(data)
+	m, err := lab.ReadCheckpoint(data)
+	if err != nil {
+		return nil, err
+	}
+	l := k.session.Lab()
+	v := l.View(context.Background()) // each node has a time limit
+	master := slices.IndexFunc(v.Nodes, func(n lab.NodeView) bool { return n.Answers() && n.Role == lab.Master })
+	if master < 0 || v.IsCluster() || len(l.Sentinels()) > 0 {
+		return m, nil
+	}
+	return m.WithMaster(v.Nodes[master].ID), nil
 }
 
 // StepStarts returns, for each step up to the given one, the way back to its start with these nodes.

@@ -11,6 +11,7 @@ import (
 
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
+	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/output"
@@ -193,4 +194,34 @@ func startExport(b *testing.B, ex kit.Exercise, file string) *session.Session {
 	must(b, s.Start(b.Context()))
 	wantOwnKey(b, s)
 	return s
+}
+
+// The learner may have promoted a replica, or removed a node from the cluster.
+func TestThePlaygroundWritesToEachFinishedLab(t *testing.T) {
+	for _, h := range kept.In(t.TempDir(), "inproc").All() {
+		t.Run(h.Lesson.ID, func(t *testing.T) {
+			if h.Lesson.ID == documents.ResizeID {
+				testset.Release.Only(t)
+			}
+			inproc.Bubble(t, func(t *testing.T) {
+				s, keeper := open(t, h, inproc.Sim(), len(h.Lesson.Steps)-1)
+				must(t, errors.Join(s.RunDo(t.Context()), s.Solve(t.Context())))
+				s.Check(t.Context())
+				moment, err := keeper.Copy()
+				must(t, errors.Join(err, s.Close()))
+				r := kit.New(play.OnOwnNodes(moment), inproc.Sim(), kit.Do, kit.En)
+				t.Cleanup(func() { must(t, r.Close()) })
+				must(t, r.Start(t.Context()))
+				must(t, r.Lab().Do(t.Context(), "wait 5s"))
+				writes := r.Lab().WriteLoad()
+				if writes.Done == 0 || writes.Failed() > 0 {
+					t.Errorf("%d writes, with the errors %v; want some, without errors", writes.Done, writes.Errors)
+				}
+				removed := r.Lab().Node("node-3")
+				if h.Lesson.ID == documents.ResizeID && slices.Contains(r.Lab().ClusterOptions("client").Addrs, removed.Addr()) {
+					t.Error("clients ask node-3 for the slots, want only members asked")
+				}
+			})
+		})
+	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/charmbracelet/bubbles/key"
 
+	"redislab/exercises/play"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/assertions"
 	"redislab/tui/page"
@@ -43,7 +44,7 @@ func (m *stepModel) testHints() (hints []key.Binding) {
 	if hasResults {
 		hints = append(hints, m.keys.FooterHint(m.common.Lang, page.ShowAssertions, ""))
 	}
-	if m.ex.Shown && hasResults || m.phase == phasePlayground {
+	if m.ex.Shown && hasResults || m.phase == phasePlayground && m.ex.ID != play.OwnNodesID {
 		hints = append(hints, m.keys.FooterHint(m.common.Lang, page.SaveTest, ""))
 	}
 	return hints
