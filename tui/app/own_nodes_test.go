@@ -382,7 +382,7 @@ func TestARepairWarnsAndCanBeUndone(t *testing.T) {
 		b.wantKeys("")
 		b.press("r")
 		b.pick("any checkpoint")
-		b.pick("before a repair")
+		b.pick("repair offered")
 		b.wantKeys("a b")
 	})
 }

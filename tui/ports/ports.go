@@ -125,7 +125,7 @@ func WithFixedPortAdvice(err error) error {
 	if !isPortTaken(err) {
 		return err
 	}
-	return say.Errorf("Your nodes need a port that is in use. Stop the program that has it, such as another Redis Lab.\n%w",
+	return say.Errorf("Your nodes need a port that is in use. Stop what has it, such as another Redis Lab.\n%w",
 		"你的节点需要的端口已被占用。请停止占用它的程序，比如另一个 Redis Lab。\n%w", err)
 }
 

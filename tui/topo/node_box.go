@@ -87,8 +87,8 @@ func (d drawer) drawBox(c canvas, at image.Rectangle, n view.NodeView, lines []s
 	d.drawPlaces(c, at, n)
 }
 
-// drawBoxTitle writes a node's name and address into the top edge of its box. If there is little room, a cluster's wires
-// take the spaces around them.
+// drawBoxTitle writes a node's name and address into the top edge of its box. If there is little room, a cluster's
+// wires take the spaces around them.
 func (d drawer) drawBoxTitle(c canvas, at image.Rectangle, n view.NodeView) {
 	inset, addr := wireInset, " "+d.shortAddr(n)+" "
 	name := " " + d.theme.Bold.Render(widget.Truncate(n.ID, at.Dx()-2*inset-2)) + " "

@@ -64,22 +64,28 @@ func (m *Model) openGoBackMenu() {
 		return
 	}
 	starts := keeper.StepStarts(step)
-	choices := []choice{m.choiceFor(i18n.GoBackThisStep.In(lang), starts[step])}
-	passed := m.run.own.history.PassedBefore(starts[step])
+	none := i18n.GoBackNone.In(lang) // such lines stay, so that the others keep their numbers
+	undo := choice{label: i18n.GoBackUndo.In(lang), whyNot: none}
+	before := keeper.Undo()
+	if before.Exists() {
+		undo = m.choiceFor(undo.label+i18n.Colon.In(lang)+m.stepLabel(before.Start()), before.Start())
+	}
+	earlier := choice{label: i18n.GoBackEarlier.In(lang), open: func() { m.openStepMenu(starts[:step]) }}
+	if step == 0 {
+		earlier.whyNot = none
+	}
+	choices := []choice{
+		m.choiceFor(i18n.GoBackThisStep.In(lang), starts[step]), undo, earlier,
+		{label: i18n.GoBackAny.In(lang), open: m.openCheckpointMenu},
+	}
+	passed, selected := m.run.own.history.PassedBefore(starts[step]), 0
 	beganBroken := m.step.unmet() != nil && !m.step.state().setupDone
 	if beganBroken && passed.Exists() {
-		choices = slices.Insert(choices, 0, m.choiceFor(i18n.GoBackPassed.In(lang), passed.Start()))
+		selected = len(choices)
+		choices = append(choices, m.choiceFor(i18n.GoBackPassed.In(lang), passed.Start()))
 	}
-	undo := keeper.Undo()
-	if undo.Exists() {
-		label := fmt.Sprintf(i18n.GoBackUndo.In(lang), m.stepLabel(undo.Start()))
-		choices = append(choices, m.choiceFor(label, undo.Start()))
-	}
-	if step > 0 {
-		choices = append(choices, choice{label: i18n.GoBackEarlier.In(lang), open: func() { m.openStepMenu(starts[:step]) }})
-	}
-	choices = append(choices, choice{label: i18n.GoBackAny.In(lang), open: m.openCheckpointMenu})
 	m.menus.offer(i18n.RewindTitle.In(lang), i18n.GoBackText.In(lang), choices)
+	m.menus.top().Cursor = selected
 }
 
 func (m *Model) openStepMenu(starts []kept.Start) {

@@ -87,6 +87,7 @@ func (m *menusModel) openNumberedMenu(title string, items []widget.MenuItem, pic
 // choice is a line of a menu. It either closes all menus and calls pick, or opens a further menu.
 type choice struct {
 	label, note string
+	whyNot      string // set if the line can't be chosen now
 	pick        func() tea.Cmd
 	open        func()
 }
@@ -95,7 +96,7 @@ type choice struct {
 func (m *menusModel) offer(title, text string, choices []choice) {
 	items := make([]widget.MenuItem, len(choices))
 	for i, c := range choices {
-		items[i] = widget.MenuItem{Label: c.label, Note: c.note}
+		items[i] = widget.MenuItem{Label: c.label, Note: c.note, DisabledReason: c.whyNot}
 	}
 	m.openNumberedMenu(title, items, func(i int) tea.Cmd {
 		if choices[i].open != nil {
