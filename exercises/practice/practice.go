@@ -5,7 +5,8 @@
 //	}
 //
 // The folder shop has the solutions and the tests. testdata/starters has the files that the learner begins with, and
-// the files course.*.md have the tasks and hints.
+// the files course.*.md have the tasks and hints. To add an exercise, write those, and add it to outline.
+// edition1.txtar has what older folders were written from: see [Edition].
 package practice
 
 import (
@@ -19,7 +20,7 @@ import (
 	"redislab/lab/say"
 )
 
-//go:embed shop testdata/starters course.*.md readme.*.md
+//go:embed shop testdata/starters course.*.md readme.*.md edition1.txtar
 var content embed.FS
 
 const solutionsDir, startersDir = "shop", "testdata/starters"
@@ -38,7 +39,7 @@ type Exercise struct {
 	Explanation say.Text // of the solution and its cost
 }
 
-// outline lists the exercises in order, each with its lesson.
+// outline lists the exercises in order, each with its lesson. An edition has those that its course describes.
 var outline = []struct{ id, lesson string }{
 	{"pipeline", "single/first-node"},
 	{"deadline", "trouble/no-answer"},
@@ -61,33 +62,50 @@ var outline = []struct{ id, lesson string }{
 	{"reshard", "clusterwork/half-moved"},
 	{"search", "trouble/lose-a-write"},
 	{"your-test", "sentinel/lost-writes"},
+	{"your-sweep", "sentinel/twice-done"},
 }
 
-// Exercises returns the course in order.
+// Exercises returns the latest edition of the course in order.
 func Exercises() (all []Exercise) {
-	english, chinese := sections("course.en.md"), sections("course.zh.md")
+	texts := courseTexts(read("course.en.md"), read("course.zh.md"))
 	for i, o := range outline {
-		ex := Exercise{Number: i + 1, ID: o.id, Lesson: o.lesson, Test: "Test"}
-		ex.File = fmt.Sprintf("%02d_%s.go", ex.Number, strings.ReplaceAll(o.id, "-", "_"))
+		paragraphs, ok := texts[o.id]
+		if !ok {
+			continue
+		}
+		ex := Exercise{Number: i + 1, ID: o.id, File: starterName(i + 1), Lesson: o.lesson, Test: "Test"}
 		for word := range strings.SplitSeq(o.id, "-") {
 			ex.Test += strings.ToUpper(word[:1]) + word[1:]
 		}
-		var texts []say.Text
-		for j, text := range english[o.id] {
-			texts = append(texts, say.Text{En: text, Zh: chinese[o.id][j]})
-		}
-		last := len(texts) - 1
-		ex.Title, ex.Task, ex.Hints, ex.Explanation = texts[0], texts[1], texts[2:last], texts[last]
+		last := len(paragraphs) - 1
+		ex.Title, ex.Task, ex.Hints, ex.Explanation = paragraphs[0], paragraphs[1], paragraphs[2:last], paragraphs[last]
 		all = append(all, ex)
 	}
 	return all
 }
 
+// starterName returns the name of the starter that begins with an exercise's number.
+func starterName(number int) string {
+	matches, _ := fs.Glob(content, fmt.Sprintf("%s/%02d_*.go", startersDir, number)) // the pattern is valid
+	return path.Base(matches[0])                                                     // a test reads every starter
+}
+
+// courseTexts returns the paragraphs of each exercise in both languages.
+func courseTexts(english, chinese string) map[string][]say.Text {
+	texts, translations := map[string][]say.Text{}, sections(chinese)
+	for id, paragraphs := range sections(english) {
+		for i, paragraph := range paragraphs {
+			texts[id] = append(texts[id], say.Text{En: paragraph, Zh: translations[id][i]})
+		}
+	}
+	return texts
+}
+
 // sections returns the paragraphs of each exercise in a course's file: the title, the task, the hints, and the
 // explanation of the solution.
-func sections(file string) map[string][]string {
+func sections(course string) map[string][]string {
 	all := map[string][]string{}
-	for _, section := range strings.Split("\n"+read(file), "\n## ")[1:] {
+	for _, section := range strings.Split("\n"+course, "\n## ")[1:] {
 		id, rest, _ := strings.Cut(strings.TrimSpace(section), ": ")
 		all[id] = strings.Split(rest, "\n\n")
 	}
@@ -97,9 +115,12 @@ func sections(file string) map[string][]string {
 // Solution returns the source of a solution.
 func (ex Exercise) Solution() string { return read(path.Join(solutionsDir, ex.File)) }
 
-// Files returns the files of a learner's module by name, except for go.mod and go.sum.
-func Files() map[string]string {
-	files := map[string]string{"README.md": readme("readme.en.md", say.En), "README.zh.md": readme("readme.zh.md", say.Zh)}
+// Files returns the files of a new learner's module by name, except for go.mod and go.sum.
+func Files() map[string]string { return Latest.Files() }
+
+// latestCode returns the Go files of the latest edition by name.
+func latestCode() map[string]string {
+	files := map[string]string{}
 	for _, dir := range []string{solutionsDir, startersDir} { // a starter replaces its solution
 		entries, _ := fs.ReadDir(content, dir) // the folders are embedded
 		for _, e := range slices.DeleteFunc(entries, fs.DirEntry.IsDir) {
@@ -110,9 +131,9 @@ func Files() map[string]string {
 }
 
 // readme returns the module's introduction, followed by all tasks, for learners who use only an editor.
-func readme(file string, lang say.Lang) string {
+func readme(file string, lang say.Lang, exercises []Exercise) string {
 	text := read(file)
-	for _, ex := range Exercises() {
+	for _, ex := range exercises {
 		text += fmt.Sprintf("\n## %d. %s\n\n`%s` · `go test -run %s`\n\n%s\n",
 			ex.Number, ex.Title.In(lang), ex.File, ex.Test, ex.Task.In(lang))
 	}

@@ -1,0 +1,64 @@
+package practice
+
+import (
+	"fmt"
+	"strings"
+
+	"redislab/lab/say"
+)
+
+// Edition is a set of starters and tests that compile together. A learner's folder keeps its edition until the
+// learner asks for the latest one. Before you change a released edition, store it as editionN.txtar, and raise Latest.
+type Edition int
+
+// The editions.
+const (
+	First  Edition = 1 // plays one fault in each test
+	Latest Edition = 2 // also sweeps
+)
+
+// Exercises returns an edition's exercises in order, with its own tasks and hints.
+// The solutions and their explanations are always the latest, since people copy them.
+func (e Edition) Exercises() (all []Exercise) {
+	if e == Latest {
+		return Exercises()
+	}
+	files := e.archive()
+	texts := courseTexts(files["course.en.md"], files["course.zh.md"])
+	for _, ex := range Exercises() {
+		if paragraphs, ok := texts[ex.ID]; ok {
+			ex.Title, ex.Task, ex.Hints = paragraphs[0], paragraphs[1], paragraphs[2:]
+			all = append(all, ex)
+		}
+	}
+	return all
+}
+
+// Files returns the files of a learner's module by name, except for go.mod and go.sum.
+func (e Edition) Files() map[string]string {
+	files, exercises := e.code(), e.Exercises()
+	files["README.md"] = readme("readme.en.md", say.En, exercises)
+	files["README.zh.md"] = readme("readme.zh.md", say.Zh, exercises)
+	return files
+}
+
+func (e Edition) code() map[string]string {
+	if e == Latest {
+		return latestCode()
+	}
+	files := e.archive()
+	delete(files, "course.en.md")
+	delete(files, "course.zh.md")
+	return files
+}
+
+// archive returns the stored files of an earlier edition. Each begins with a line "-- NAME --".
+func (e Edition) archive() map[string]string {
+	files := map[string]string{}
+	archive := strings.TrimSuffix(read(fmt.Sprintf("edition%d.txtar", e)), "\n")
+	for _, file := range strings.Split(archive, "\n-- ")[1:] {
+		name, text, _ := strings.Cut(file, " --\n")
+		files[name] = text + "\n"
+	}
+	return files
+}
