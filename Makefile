@@ -71,7 +71,7 @@ RACE_PACKAGES = ./exercises/... ./node/internal/wiretest ./node/host ./node/link
 # The sample leaves out what only computes or plays more of the same on those nodes, such as evidence, twin and most chapters.
 RACE_SAMPLE = $(filter ./node/%,$(RACE_PACKAGES)) ./lab/inproc ./lab ./exercises ./exercises/kit ./tui/session ./tui/roster \
 	$(addprefix ./lab/,clock control miniredis netfault proc) \
-	$(addprefix ./lab/internal/,balancer eventlog forward gateway ledger lifetime load traffic)
+	$(addprefix ./lab/internal/,balancer eventlog forward gateway ledger lifetime load tap traffic)
 # These tests of package lab play many similar scenarios, or only read the sources.
 RACE_SWEEPS = ^Test(SeededScenariosRepeat|PassMustBeEarned|EveryExpectation|ReleasedNames|Boundaries)
 

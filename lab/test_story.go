@@ -7,12 +7,14 @@ import (
 	"net"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/internal/story"
+	"redislab/lab/internal/tap"
 	"redislab/lab/output"
 	"redislab/lab/view"
 )
@@ -60,22 +62,36 @@ type originKey struct{}
 
 // dialRecorded is dial for a client. In a simulated test, it records the client's commands.
 func (l *Lab) dialRecorded(ctx context.Context, end, addr string) (net.Conn, error) {
-	s := l.story.Load()
-	if s == nil || l.clientTLS != nil {
-		return l.dial(ctx, end, addr)
-	}
-	n := l.Node(l.addresses.NodeIDs()[addr])
 	conn, err := l.dial(ctx, end, addr)
-	if n == nil { // a server of the test's own
+	s := l.story.Load()
+	if s == nil {
 		return conn, err
 	}
-	route := story.Route{Client: end, Node: n.ID(), ToSentinel: n.spec.Sentinel}
-	route.Origin, _ = ctx.Value(originKey{}).(string)
+	if err == nil {
+		addr = conn.RemoteAddr().String() // a node has several names
+	}
+	route, ok := l.routeTo(end, addr)
+	if !ok {
+		return conn, err
+	}
+	origin, _ := ctx.Value(originKey{}).(string)
 	if err != nil {
-		s.transcript.NoteFailedDial(route, err)
+		s.transcript.NoteFailedDial(story.Route{Route: route, Origin: origin}, err)
 		return nil, err
 	}
-	return s.transcript.Watch(conn, route), nil
+	tapped := tap.On(conn, route)
+	s.transcript.Watch(tapped, origin)
+	return tapped, nil
+}
+
+// routeTo names a client's connection to a node or the endpoint. It reports false for a server of the test's own.
+func (l *Lab) routeTo(end, addr string) (tap.Route, bool) {
+	addr = strings.Replace(addr, "localhost:", "127.0.0.1:", 1)
+	n := l.Node(l.addresses.NodeIDs()[addr])
+	if n == nil {
+		return tap.Route{Client: end, Node: endpointName}, addr == l.EndpointAddr()
+	}
+	return tap.Route{Client: end, Node: n.ID(), ToSentinel: n.spec.Sentinel}, true
 }
 
 // noteLateDial remembers a client that dials after Close.

@@ -5,19 +5,17 @@ import (
 	"context"
 	"errors"
 	"net"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-	"sync/atomic"
-	"syscall"
 	"time"
 
 	"redislab/lab"
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/tap"
 	"redislab/lab/internal/traffic"
 	"redislab/lab/netfault"
 	"redislab/lab/view"
+	"redislab/node/resp"
 )
 
 // Command is a command of a client that a node has run.
@@ -96,7 +94,8 @@ func (r *Run) Served(c Command) {
 	k.kind = traffic.KindOf(c.Argv)
 	k.words = lists.Map(c.Argv, func(word []byte) string { return string(word) })
 	r.commands = append(r.commands, k)
-	if k.isAnswered = conn.Conn == nil; !k.isAnswered { // nobody sees the replies to a client that dials the nodes itself
+	k.isAnswered = conn.isDirect
+	if !conn.isDirect {
 		conn.unanswered = append(conn.unanswered, k)
 	}
 }
@@ -122,9 +121,11 @@ func (r *Run) dial(ctx context.Context, from, addr string, dial func(ctx context
 		}
 		return nil, err
 	}
-	c := &clientConn{Conn: conn, run: r, name: from, number: len(r.clientsByAddr)}
+	c := &clientConn{run: r, name: from, number: len(r.clientsByAddr)}
 	r.clientsByAddr[conn.LocalAddr().String()], r.profile.clients[from] = c, true
-	return c, nil
+	tapped := tap.On(conn, tap.Route{Client: from, Node: node.ID()})
+	tapped.Observe(tap.Observer{Sent: c.noteCommand, Delay: c.noteWrite, Read: c.noteRead})
+	return tapped, nil
 }
 
 // nodeDialedBy returns the node at addr. It returns nil for the program's own servers, and for dials that are not the program's.
@@ -145,17 +146,14 @@ func (r *Run) nodeDialedBy(from, addr string) *lab.Node {
 // requestLatency is how long a request of a client takes. Without it, a program that never sleeps would be done before any fault could strike.
 const requestLatency = time.Millisecond
 
-// clientConn is a connection of the program to a node that keeps data.
+// clientConn is what a run knows about a connection of the program to a node that keeps data.
 type clientConn struct {
-	net.Conn
-	run    *Run
-	name   string
-	number int
-
-	sendsArrays atomic.Bool // then a request that looks like an inline command is part of a value
+	run      *Run
+	name     string
+	number   int
+	isDirect bool // the client has dialled the node itself, so nobody sees its replies
 
 	// Guarded by the run's lock:
-	isUserCommand bool               // the last request was the program's own
 	hasReadFailed bool               // a read has failed; go-redis reads once more before it gives up
 	unanswered    []*recordedCommand // run, but not answered yet
 }
@@ -163,54 +161,48 @@ type clientConn struct {
 // zeroLatencyCommands lists the commands that take no time. Libraries hold locks while they wait for the replies, and that would stop simulated time.
 const zeroLatencyCommands = " hello auth select client command cluster readonly role ping subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe "
 
-func (c *clientConn) Write(p []byte) (int, error) {
-	if name := c.commandOf(p); name != "" {
-		working := !strings.Contains(zeroLatencyCommands, " "+name+" ") && !(c.run.isRealTime && name == "info") // some clients send INFO when they connect
-		c.run.mu.Lock()
-		if c.isUserCommand = working; working || namesChannel([]byte(name)) {
-			c.run.profile.commands[strings.Replace(name, "multi", "exec", 1)] = true
-		}
-		c.run.mu.Unlock()
-		switch {
-		case c.run.isRealTime && (working || strings.HasSuffix(name, "subscribe")):
-			c.run.realTime.onCommand()
-		case working && c.run.inBubble():
-			// The request takes its time on the network. Libraries rely on a Write that doesn't wait, as with TCP.
-			return c.Conn.(delayedWriter).WriteDelayed(p, Apart(requestLatency, firstClientTimerSlot+c.number%timerSlotsPerNode))
-		}
+// isWork reports whether a command, in lower case, is the program's own.
+func (c *clientConn) isWork(name string) bool {
+	isHandshake := c.run.isRealTime && name == "info" // some clients send INFO when they connect
+	return !isHandshake && !strings.Contains(zeroLatencyCommands, " "+name+" ")
+}
+
+// noteWrite records the first command of a write, and returns how long the write takes on the network.
+func (c *clientConn) noteWrite(first tap.Command) time.Duration {
+	r, name := c.run, strings.ToLower(first.Name)
+	isWork := c.isWork(name)
+	if isWork || namesChannel(first.Args[0]) {
+		r.mu.Lock()
+		r.profile.commands[strings.Replace(name, "multi", "exec", 1)] = true
+		r.mu.Unlock()
 	}
-	return c.Conn.Write(p)
-}
-
-// commandOf returns the name of the command with which a request begins; "" if it is the rest of a long request.
-func (c *clientConn) commandOf(request []byte) string {
-	if bytes.HasPrefix(request, []byte("*")) {
-		c.sendsArrays.Store(true)
-	} else if name := inlineCommandPattern.FindSubmatch(request[:min(len(request), 64)]); name != nil && !c.sendsArrays.Load() {
-		return strings.ToLower(string(name[1]))
+	switch {
+	case r.isRealTime && (isWork || first.IsSubscription()):
+		r.realTime.onCommand()
+	case isWork && r.inBubble():
+		return Apart(requestLatency, firstClientTimerSlot+c.number%timerSlotsPerNode)
 	}
-	return commandName(request)
+	return 0
 }
 
-// delayedWriter is a connection of the network in memory.
-type delayedWriter interface {
-	WriteDelayed(p []byte, delay time.Duration) (int, error)
-}
-
-// inlineCommandPattern matches the beginning of a command as it is typed, with its name.
-var inlineCommandPattern = regexp.MustCompile(`^([A-Za-z]+)( |\r?\n)`)
-
-// commandName is commandOf for a request that is an array.
-func commandName(request []byte) string {
-	lines := bytes.SplitN(request[:min(len(request), 64)], []byte("\r\n"), 4) // "*2", "$3", "GET", …
-	if len(lines) < 4 || !bytes.HasPrefix(lines[0], []byte("*")) || string(lines[1]) != "$"+strconv.Itoa(len(lines[2])) {
-		return ""
+func (c *clientConn) noteCommand(command tap.Command) func(resp.Value) {
+	if !c.isWork(strings.ToLower(command.Name)) {
+		return nil
 	}
-	return strings.ToLower(string(lines[2]))
+	return c.noteReply
 }
 
-func (c *clientConn) Read(p []byte) (int, error) {
-	n, err := c.Conn.Read(p)
+func (c *clientConn) noteReply(v resp.Value) {
+	if v.Err() == nil {
+		return
+	}
+	code := strings.TrimSuffix(v.Text, strings.TrimLeft(v.Text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ"))
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	c.run.clientErrors = append(c.run.clientErrors, clientError{c.run.elapsed(), code, code})
+}
+
+func (c *clientConn) noteRead(n int, err error) {
 	r := c.run
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -218,16 +210,10 @@ func (c *clientConn) Read(p []byte) (int, error) {
 		k.isAnswered = n > 0
 	}
 	c.unanswered = nil
-	switch {
-	case n == 0 && err != nil && !errors.Is(err, net.ErrClosed) && !c.hasReadFailed && c.name != view.EndpointEnd: // that one also ends when the program closes its own
+	hasFailed := n == 0 && err != nil && !errors.Is(err, net.ErrClosed)
+	isEndpoint := c.name == view.EndpointEnd // its connection also ends when the program closes its own
+	if hasFailed && !c.hasReadFailed && !isEndpoint {
 		c.hasReadFailed = true
 		r.clientErrors = append(r.clientErrors, newClientError(r.elapsed(), err))
-	case n > 0 && p[0] == '-' && c.isUserCommand:
-		code := p[1 : 1+len(p[1:n])-len(bytes.TrimLeft(p[1:n], "ABCDEFGHIJKLMNOPQRSTUVWXYZ"))]
-		r.clientErrors = append(r.clientErrors, clientError{r.elapsed(), string(code), string(code)})
 	}
-	return n, err
 }
-
-// SyscallConn lets go-redis see whether a connection in its pool has ended.
-func (c *clientConn) SyscallConn() (syscall.RawConn, error) { return traffic.SyscallConn(c.Conn) }

@@ -62,9 +62,9 @@ func (r *Run) startAtFirstCommand(l *lab.Lab, start func()) {
 func (r *Run) noteDirectClient(c Command) {
 	r.mu.Lock()
 	conn := r.clientsByAddr[c.Addr]
-	isDirect := r.lab != nil && !r.realTime.labAddrs[c.Addr] && (conn == nil || conn.Conn == nil)
+	isDirect := r.lab != nil && !r.realTime.labAddrs[c.Addr] && (conn == nil || conn.isDirect)
 	if isDirect {
-		r.clientsByAddr[c.Addr] = cmp.Or(conn, &clientConn{run: r, name: lab.ClientEnd})
+		r.clientsByAddr[c.Addr] = cmp.Or(conn, &clientConn{run: r, name: lab.ClientEnd, isDirect: true})
 		r.profile.clients[lab.ClientEnd], r.profile.commands[strings.ToLower(string(c.Argv[0]))] = true, true
 	}
 	r.mu.Unlock()

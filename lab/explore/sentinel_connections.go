@@ -1,13 +1,14 @@
 package explore
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"net"
 	"syscall"
 
 	"redislab/lab"
-	"redislab/lab/internal/traffic"
+	"redislab/lab/internal/tap"
 	"redislab/node/syserr"
 )
 
@@ -39,7 +40,8 @@ func dialSentinel(ctx context.Context, l *lab.Lab, from, addr string, dial func(
 }
 
 func (c sentinelConn) Write(p []byte) (int, error) {
-	if commandName(p) != "ping" && c.isSilent() { // subscribers send PING, and don't hold a lock until its reply
+	isPing := bytes.Contains(bytes.ToLower(p), []byte("\r\nping\r\n"))
+	if !isPing && c.isSilent() { // subscribers send PING, and don't hold a lock until its reply
 		c.Close()
 		return 0, errSentinelUnreachable
 	}
@@ -47,7 +49,7 @@ func (c sentinelConn) Write(p []byte) (int, error) {
 }
 
 // SyscallConn lets go-redis see whether a connection in its pool has ended.
-func (c sentinelConn) SyscallConn() (syscall.RawConn, error) { return traffic.SyscallConn(c.Conn) }
+func (c sentinelConn) SyscallConn() (syscall.RawConn, error) { return tap.SyscallConn(c.Conn) }
 
 // unreachableConn stands for a dial that has failed.
 type unreachableConn struct{ net.Conn }

@@ -10,6 +10,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/internal/history"
+	"redislab/lab/internal/tap"
 	"redislab/lab/internal/traffic"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
@@ -116,12 +117,14 @@ func (r *Run) Dial(ctx context.Context, from, addr string, dial func(ctx context
 	if node == nil || r.watch.traffic == nil {
 		return conn, err
 	}
-	route := traffic.Route{Client: from, Node: node.ID(), ToSentinel: node.Spec().Sentinel}
+	route := tap.Route{Client: from, Node: node.ID(), ToSentinel: node.Spec().Sentinel}
 	r.watch.traffic.NoteDial(route)
 	if err != nil {
 		return nil, err
 	}
-	return r.watch.traffic.Watch(conn, route), nil
+	tapped := tap.On(conn, route)
+	r.watch.traffic.Watch(tapped)
+	return tapped, nil
 }
 
 // Accepted returns a node's end of a connection that has not come through [Run.Dial], watched like one that has.
@@ -132,7 +135,9 @@ func (r *Run) Accepted(node string, conn net.Conn) net.Conn {
 		return conn
 	}
 	isSentinel := r.settings.hasNode(func(n lab.NodeSpec) bool { return n.ID == node && n.Sentinel })
-	return r.watch.traffic.WatchAtNode(conn, traffic.Route{Client: lab.ClientEnd, Node: node, ToSentinel: isSentinel})
+	tapped := tap.AtNode(conn, tap.Route{Client: lab.ClientEnd, Node: node, ToSentinel: isSentinel})
+	r.watch.traffic.Watch(tapped)
+	return tapped
 }
 
 // hangLimit returns how long the program may go on, on its own clock, once the faults are over and Redis serves.

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -25,12 +26,12 @@ import (
 )
 
 // storyOf returns what the lab logs when a simulated test fails.
-func storyOf(t *testing.T, topology lab.Topology, body func(*testing.T, *lab.Lab)) string {
+func storyOf(t *testing.T, topology lab.Topology, body func(*testing.T, *lab.Lab), opts ...lab.Option) string {
 	t.Setenv("REDISLAB_LOGS", "")
 	var test *failures
 	inproc.Bubble(t, func(t *testing.T) {
 		test = &failures{TB: t}
-		body(t, lab.Run(test, topology, inproc.Sim()))
+		body(t, lab.Run(test, topology, inproc.Sim(), opts...))
 	})
 	return test.text
 }
@@ -73,6 +74,40 @@ func TestLongStoryKeepsItsEnd(t *testing.T) {
 	lines := strings.Split(strings.TrimSpace(got), "\n")
 	testkit.Equal(t, "second line", lines[1], "(15 earlier lines)")
 	testkit.Equal(t, "from the 13th line on", lines[12:], []string{" +0.000 s  GET z → node-1: nil"})
+}
+
+func TestLongStoryKeepsItsFaultsAndRoutes(t *testing.T) {
+	got := storyOf(t, lab.OneToOne(), func(t *testing.T, l *lab.Lab) {
+		master := l.Master(t)
+		readAll := func() {
+			for key := range strings.SplitSeq("abcdefghijklmnopqrstuvwxyz", "") {
+				master.Do(t.Context(), "GET", key)
+			}
+		}
+		l.MustNode("node-2").Do(t.Context(), "GET", "early")
+		readAll()
+		testkit.Must(t, l.MustNode("node-2").Kill())
+		readAll()
+	})
+	testkit.Match(t, "story", got, "…GET early → node-2…(25 more lines)…▶ node-2 killed\n +0.000 s  GET a …GET z…")
+	testkit.Equal(t, "lines", strings.Count(got, "\n"), 13)
+}
+
+func TestStoryHasEveryRoute(t *testing.T) {
+	for _, opts := range [][]lab.Option{nil, {lab.WithTLS()}} {
+		got := storyOf(t, lab.Single().With(lab.Set("endpoint", "master")), func(t *testing.T, l *lab.Lab) {
+			n := l.Master(t)
+			port := ":" + strconv.Itoa(n.Port())
+			for key, addr := range map[string]string{"a": "localhost" + port, "b": n.HostName() + port, "c": l.EndpointAddr()} {
+				c := redis.NewClient(&redis.Options{Addr: addr, Dialer: l.Dialer("client")})
+				l.Adopt(c)
+				c.Get(t.Context(), key)
+			}
+		}, opts...)
+		for _, want := range []string{"GET a → node-1: nil", "GET b → node-1: nil", "GET c → endpoint: nil"} {
+			testkit.Match(t, "story", got, "…"+want+"…")
+		}
+	}
 }
 
 func TestRecordingShowsTheFailover(t *testing.T) {

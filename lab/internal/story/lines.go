@@ -1,7 +1,6 @@
 package story
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -128,27 +127,4 @@ func (e *exchange) line(s style) view.StoryLine {
 	}
 	line.Text = say.Textf("%s %s %s: %s", "%s %s %s：%s", command, arrow, node, result)
 	return line
-}
-
-// maxShortLines leaves room on a terminal of 24 lines for a test's own message.
-const maxShortLines = 12
-
-// Short returns the most telling lines of a story, with their times since began. It first leaves out the steps of
-// failovers and the idle waits, and then the oldest lines.
-func Short(lines []view.StoryLine, began time.Time) (texts []string) {
-	lines = slices.Clone(lines)
-	for i := 0; i < len(lines) && len(lines) > maxShortLines; i++ {
-		if lines[i].Kind == view.StoryEvent || lines[i].Kind == view.StoryIdleWait {
-			lines = slices.Delete(lines, i, i+1)
-			i--
-		}
-	}
-	if len(lines) > maxShortLines {
-		omitted := len(lines) - maxShortLines + 1
-		texts, lines = []string{fmt.Sprintf("(%d earlier lines)", omitted)}, lines[omitted:]
-	}
-	for _, line := range lines {
-		texts = append(texts, fmt.Sprintf("%+7.3f s  %s", line.At.Sub(began).Seconds(), line.Text.En))
-	}
-	return texts
 }

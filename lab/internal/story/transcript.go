@@ -2,7 +2,7 @@
 // they got.
 //
 //	transcript := story.NewTranscript(lastSeq, activity)
-//	conn = transcript.Watch(conn, story.Route{Client: "client", Node: "node-1"})
+//	transcript.Watch(tapped, "shop_test.go:12")
 //	fmt.Print(story.Short(transcript.Lines(events, nameAt), began))
 package story
 
@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"redislab/lab/internal/simtime"
+	"redislab/lab/internal/tap"
 	"redislab/lab/say"
 )
 
@@ -23,9 +24,8 @@ const maxExchanges = 2000
 
 // Route names the ends of a connection.
 type Route struct {
-	Client, Node string
-	ToSentinel   bool
-	Origin       string // where the test made the client's dialer, as "file.go:12"; "" for the lab's own clients
+	tap.Route
+	Origin string // where the test made the client's dialer, as "file.go:12"; "" for the lab's own clients
 }
 
 // exchange is a command with its result, or a failed attempt to connect.
@@ -60,15 +60,17 @@ func NewTranscript(lastSeq func() uint64, activity *simtime.Activity) *Transcrip
 	return &Transcript{lastSeq: lastSeq, activity: activity}
 }
 
-// Watch returns the client's end of a connection, with its traffic recorded.
-func (t *Transcript) Watch(c net.Conn, r Route) net.Conn {
+// Watch records the traffic of a connection. origin is as in [Route].
+func (t *Transcript) Watch(tapped *tap.Conn, origin string) {
+	r := Route{tapped.Route, origin}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.noteClient(r)
 	if !r.ToSentinel && (r.Origin != "" || !t.hasOwn) {
 		t.conns++
 	}
-	return newConn(c, t, r, t.conns)
+	c := &conn{route: r, number: t.conns, transcript: t}
+	tapped.Observe(c.observer())
 }
 
 // NoteFailedDial records that a client could not connect.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/tap"
 	"redislab/lab/say"
 )
 
@@ -24,7 +25,7 @@ func TestFacts(t *testing.T) {
 		s.pass(time.Second)
 		exchange(replica, "SET order:2 tea", "-READONLY no|")
 		exchange(master, "INCR hits", ":1|")
-		s.NoteDial(Route{Client: "client", Node: "node-1"})
+		s.NoteDial(tap.Route{Client: "client", Node: "node-1"})
 	}
 	habits := s.Judge(s.faultAt, s.faultAt, s.now)
 	stuck := lists.Filter(habits, func(h Habit) bool { return h.BackAt.IsZero() })

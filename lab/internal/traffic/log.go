@@ -2,7 +2,7 @@
 // and why not. It reads the bytes, so it works for any client and any server:
 //
 //	log := &traffic.Log{Now: time.Now}
-//	conn = log.Watch(conn, traffic.Route{Client: "client", Node: "node-1"})
+//	log.Watch(tap.On(conn, tap.Route{Client: "client", Node: "node-1"}))
 //	log.NoteState(state) // again and again
 //	for _, h := range log.Judge(began, faultAt, time.Now()) { … }
 package traffic
@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"redislab/lab/internal/tap"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -92,12 +93,6 @@ var idPattern = regexp.MustCompile(`[0-9A-Za-z-]*[0-9][0-9A-Za-z-]*`)
 
 // Pattern returns a key with "#" for the parts that differ from one use to the next.
 func Pattern(key string) string { return idPattern.ReplaceAllString(key, "#") }
-
-// Route names the ends of a connection.
-type Route struct {
-	Client, Node string
-	ToSentinel   bool
-}
 
 // use is a command from its sending to its reply, or a subscription from its command to its end.
 type use struct {
@@ -182,7 +177,7 @@ func (l *Log) NoteState(s State) {
 }
 
 // NoteDial records that a client has tried to connect.
-func (l *Log) NoteDial(r Route) {
+func (l *Log) NoteDial(r tap.Route) {
 	if r.Client == view.EndpointEnd { // its health checks are not the program's attempts
 		return
 	}

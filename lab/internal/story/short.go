@@ -1,0 +1,93 @@
+package story
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"redislab/lab/view"
+)
+
+// maxShortLines leaves room on a terminal of 24 lines for a test's own message.
+const maxShortLines = 12
+
+// Short returns the most telling lines of a story, with their times since began. It first leaves out the steps of
+// failovers and the idle waits, and then the oldest lines. It keeps all faults, the commands around the first fault,
+// and the last command of each client at each node, even if the story gets longer than usual.
+func Short(lines []view.StoryLine, began time.Time) (texts []string) {
+	lines = withoutDetails(lines)
+	isOmitted := chooseOmitted(lines)
+	gap := 0
+	for i, line := range lines {
+		switch {
+		case isOmitted[i]:
+			gap++
+			continue
+		case gap == 1: // a note would take as much room
+			texts = append(texts, timedText(lines[i-1], began))
+		case gap > 0 && gap == i:
+			texts = append(texts, fmt.Sprintf("(%d earlier lines)", gap))
+		case gap > 0:
+			texts = append(texts, fmt.Sprintf("(%d more lines)", gap))
+		}
+		gap = 0
+		texts = append(texts, timedText(line, began))
+	}
+	return texts
+}
+
+func timedText(line view.StoryLine, began time.Time) string {
+	return fmt.Sprintf("%+7.3f s  %s", line.At.Sub(began).Seconds(), line.Text.En)
+}
+
+// withoutDetails leaves out the steps of failovers and the idle waits, oldest first, until the story is short.
+func withoutDetails(lines []view.StoryLine) (kept []view.StoryLine) {
+	excess := len(lines) - maxShortLines
+	for _, line := range lines {
+		isDetail := line.Kind == view.StoryEvent || line.Kind == view.StoryIdleWait
+		if isDetail && excess > 0 {
+			excess--
+		} else {
+			kept = append(kept, line)
+		}
+	}
+	return kept
+}
+
+// chooseOmitted marks the oldest lines that aren't essential, until the rest is short. Each gap takes one line.
+func chooseOmitted(lines []view.StoryLine) []bool {
+	isEssential, isOmitted := essentialLines(lines), make([]bool, len(lines))
+	length := len(lines)
+	for i := 0; i < len(lines)-1 && length > maxShortLines; i++ {
+		isOmitted[i] = !isEssential[i]
+		if isOmitted[i] && i > 0 && isOmitted[i-1] {
+			length--
+		}
+	}
+	return isOmitted
+}
+
+// linesAfterFault is how many lines show the effect of the first fault.
+const linesAfterFault = 3
+
+func essentialLines(lines []view.StoryLine) []bool {
+	type route struct{ client, node string }
+	isEssential, hasLine := make([]bool, len(lines)), map[route]bool{}
+	firstFault := len(lines)
+	for i, line := range slices.Backward(lines) {
+		r := route{line.Client, line.Node}
+		isEssential[i] = line.Kind == view.StoryFault || line.Client != "" && !hasLine[r]
+		hasLine[r] = true
+		if line.Kind == view.StoryFault {
+			firstFault = i
+		}
+	}
+	left := linesAfterFault
+	for i := max(0, firstFault-1); i < len(lines) && left > 0; i++ {
+		isEssential[i] = true
+		if i > firstFault && lines[i].Kind != view.StoryFault {
+			left--
+		}
+	}
+	return isEssential
+}

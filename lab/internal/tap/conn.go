@@ -1,0 +1,191 @@
+package tap
+
+import (
+	"errors"
+	"io"
+	"net"
+	"os"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"redislab/lab/internal/simtime"
+	"redislab/node/resp"
+)
+
+// Conn is a tapped connection.
+type Conn struct {
+	net.Conn
+	Route
+	isNodeSide  bool
+	hasDeadline atomic.Bool
+	isBroken    atomic.Bool
+	actor       Actor
+
+	mu       sync.Mutex
+	dialogue dialogue
+	backlog  backlog
+}
+
+// On taps the client's end of a connection. If that has a tap already, On returns it, so the bytes are parsed once.
+func On(conn net.Conn, r Route) *Conn {
+	if tapped, ok := conn.(*Conn); ok {
+		return tapped
+	}
+	c := &Conn{Conn: conn, Route: r}
+	c.dialogue.reader.Limits = resp.DefaultLimits()
+	return c
+}
+
+// AtNode taps the node's end of a connection. Such a tap can only observe.
+func AtNode(conn net.Conn, r Route) *Conn {
+	c := On(conn, r)
+	c.isNodeSide = true
+	return c
+}
+
+// Observe adds an observer. Call it before the connection is used.
+func (c *Conn) Observe(o Observer) { c.dialogue.observers = append(c.dialogue.observers, o) }
+
+// Write records before it writes, since the other end may answer before Write returns.
+func (c *Conn) Write(p []byte) (int, error) {
+	if c.isNodeSide {
+		c.mu.Lock()
+		c.dialogue.noteReplies(p)
+		c.mu.Unlock()
+		return c.Conn.Write(p)
+	}
+	if c.isBroken.Load() {
+		return 0, &net.OpError{Op: "write", Net: "tcp", Addr: c.RemoteAddr(), Err: syscall.EPIPE}
+	}
+	c.mu.Lock()
+	requests := c.dialogue.parseRequests(p)
+	c.mu.Unlock()
+	if c.actor != nil && c.holdForActions(requests) {
+		return len(p), nil
+	}
+	return c.send(p, requests...)
+}
+
+// delayedWriter is a connection of the network in memory.
+type delayedWriter interface {
+	WriteDelayed(p []byte, delay time.Duration) (int, error)
+}
+
+// send passes the bytes of some requests on to the node.
+func (c *Conn) send(p []byte, requests ...request) (int, error) {
+	c.mu.Lock()
+	delay := c.dialogue.noteSent(requests)
+	c.mu.Unlock()
+	if w, ok := c.Conn.(delayedWriter); ok && delay > 0 {
+		return w.WriteDelayed(p, delay) // libraries rely on a Write that doesn't wait, as with TCP
+	}
+	return c.Conn.Write(p)
+}
+
+func (c *Conn) Read(p []byte) (n int, err error) {
+	for n == 0 && err == nil && len(p) > 0 { // an action may withhold all that was read
+		if c.hasDeadline.Load() || c.isNodeSide {
+			n, err = c.Conn.Read(p)
+		} else {
+			n, err = simtime.ReadWithoutDeadline(c.Conn, p)
+		}
+		if c.isBroken.Load() {
+			n, err = 0, io.EOF
+		}
+		n = c.noteRead(p[:n], err)
+	}
+	return n, err
+}
+
+// noteRead records the result of a read, and returns how many of its bytes the reader gets.
+func (c *Conn) noteRead(p []byte, err error) int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	d, n := &c.dialogue, len(p)
+	if c.isNodeSide {
+		d.noteSent(d.parseRequests(p))
+	} else {
+		n = d.noteReplies(p)
+	}
+	for _, o := range d.observers {
+		if o.Read != nil {
+			o.Read(n, err)
+		}
+	}
+	if err != nil && !errors.Is(err, os.ErrDeadlineExceeded) {
+		d.end(!c.isNodeSide)
+	}
+	return n
+}
+
+// Close closes the connection. As with TCP, requests that are under way still arrive.
+func (c *Conn) Close() error {
+	c.mu.Lock()
+	for _, o := range c.dialogue.observers {
+		if o.Closed != nil {
+			o.Closed()
+		}
+	}
+	c.dialogue.end(c.isNodeSide)
+	mustWait := c.backlog.isForwarding
+	c.backlog.closesAtEnd = mustWait
+	c.mu.Unlock()
+	switch {
+	case c.isBroken.Load():
+		return nil
+	case mustWait:
+		return c.Conn.SetReadDeadline(time.Unix(1, 0)) // ends a read
+	}
+	return c.Conn.Close()
+}
+
+// SetDeadline implements net.Conn.
+func (c *Conn) SetDeadline(t time.Time) error {
+	c.hasDeadline.Store(!t.IsZero())
+	return c.unlessBroken(c.Conn.SetDeadline(t))
+}
+
+// SetReadDeadline implements net.Conn.
+func (c *Conn) SetReadDeadline(t time.Time) error {
+	c.hasDeadline.Store(!t.IsZero())
+	return c.unlessBroken(c.Conn.SetReadDeadline(t))
+}
+
+// SetWriteDeadline implements net.Conn.
+func (c *Conn) SetWriteDeadline(t time.Time) error { return c.unlessBroken(c.Conn.SetWriteDeadline(t)) }
+
+// unlessBroken hides that Break has closed the socket: a client learns of a broken network only by reading or writing.
+func (c *Conn) unlessBroken(err error) error {
+	if c.isBroken.Load() {
+		return nil
+	}
+	return err
+}
+
+// CloseWrite closes the writing side, if the tapped connection can.
+func (c *Conn) CloseWrite() error {
+	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
+		return half.CloseWrite()
+	}
+	return errors.ErrUnsupported
+}
+
+// SyscallConn lets go-redis see whether a connection in its pool has ended.
+func (c *Conn) SyscallConn() (syscall.RawConn, error) { return SyscallConn(c.Conn) }
+
+// SyscallConn returns the socket of c, for a type that wraps c. A connection without one, as under TLS, looks healthy.
+func SyscallConn(c net.Conn) (syscall.RawConn, error) {
+	if inner, ok := c.(syscall.Conn); ok {
+		return inner.SyscallConn()
+	}
+	return hiddenSocket{}, nil
+}
+
+// hiddenSocket is a socket that can't be looked at.
+type hiddenSocket struct{}
+
+func (hiddenSocket) Control(func(uintptr)) error    { return nil }
+func (hiddenSocket) Read(func(uintptr) bool) error  { return nil }
+func (hiddenSocket) Write(func(uintptr) bool) error { return nil }
