@@ -84,6 +84,7 @@
 //
 //	inproc                 runs nodes in this process, in real or simulated time
 //	proc                   runs nodes as child processes, ours or real Redis
+//	sweep                  tries every fault at every command
 //	explore                the fault search and the drill
 //	check                  checks for lost writes, repeated jobs, locks and stale reads
 //	check/linear           checks that a history is linearizable
@@ -160,6 +161,7 @@
 //	internal/history       records what a program believes, for the ledger and the checks
 //	internal/gateway       gives an outside program addresses of its own
 //	internal/forward       what the proxies share
+//	internal/tap           reads a client's commands and replies, and acts between them
 //	internal/story         tells what happened in a failed test
 //	internal/traffic       tells from connections what a program does
 //

@@ -37,6 +37,11 @@ func (l *Lab) Note(node, kind, text string, fields map[string]string) {
 	l.publishEvent(node, kind, say.Text{En: text}, fields)
 }
 
+// NoteText is [Lab.Note] for a text in both languages.
+func (l *Lab) NoteText(node, kind string, text say.Text, fields map[string]string) {
+	l.publishEvent(node, kind, text, fields)
+}
+
 func (l *Lab) publishEvent(node, kind string, text say.Text, fields map[string]string) {
 	l.events.Publish(view.NewEvent(l.Clock().Now(), node, kind, text, fields))
 }

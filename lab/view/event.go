@@ -50,6 +50,7 @@ const (
 	EventSettling = "lab.settling" // a test has called Lab.Settle
 
 	EventAwaitingRecovery = "lab.awaiting-recovery" // a test has called Lab.WaitRecovered
+	EventChecking         = "lab.checking"          // a sweep's operation is over, and the test's checks begin
 
 	EventRestartDue    = "orchestrator.restart-due"    // a node was found dead; fields delay, deaths (more than 1 in a back-off)
 	EventRestartFailed = "orchestrator.restart-failed" // the node didn't start; fields error

@@ -17,7 +17,8 @@ func CalledLabMethod() (method string, at runtime.Frame) {
 	frames := runtime.CallersFrames(calls[:runtime.Callers(2, calls)])
 	for {
 		f, more := frames.Next()
-		if !strings.HasPrefix(f.Function, "redislab/lab.") {
+		isSweepDialer := f.Function == "redislab/lab/sweep.(*Case).Dialer"
+		if !strings.HasPrefix(f.Function, "redislab/lab.") && !isSweepDialer {
 			return method, f
 		}
 		method = f.Function[strings.LastIndexByte(f.Function, '.')+1:]

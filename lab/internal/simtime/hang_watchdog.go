@@ -27,7 +27,11 @@ const (
 type wallLimits struct {
 	perSecond time.Duration // for one second of simulated time
 	total     time.Duration
+	verdict   string // begins the message about a hang
 }
+
+// caseLimits returns the limits of a sweep's case. They are far above what a busy machine needs.
+func caseLimits() wallLimits { return wallLimits{perSecond: time.Minute, verdict: "not judged: "} }
 
 // scheduleLimits returns the limits of one schedule or replay, which usually takes less than a second.
 func scheduleLimits() wallLimits {
@@ -73,7 +77,7 @@ func startWatchdog(t *testing.T, interval checkInterval, limits wallLimits) (w *
 			hang += "\n\n" + RealTimeHint
 		}
 		if hang != "" {
-			panic(w.testName + " hangs: " + hang)
+			panic(limits.verdict + w.testName + " hangs: " + hang)
 		}
 	}()
 	return w, func() {

@@ -46,6 +46,7 @@ const (
 	Worker                 // no simulated time yet: body runs jobs in the next two modes, and the process does nothing else
 	BubbleJob              // a bubble whose watchdog gives up soon
 	ProcessJob             // process time; see WantsProcessTime
+	Case                   // one of many bubbles in a row; see PrepareCases
 )
 
 // How long simulated time continues after a test's clean-up, so that the timers and goroutines of clients can end.
@@ -61,7 +62,7 @@ const socketCheckInterval = 250 * time.Millisecond
 func Run(t *testing.T, mode Mode, seed int64, body func(t *testing.T)) {
 	t.Helper()
 	if mode == Repeat || mode == Replay {
-		makeDeterministic(t, t.Setenv)
+		t.Cleanup(makeDeterministic(t.Setenv))
 	}
 	if mode != Bubble && mode != Worker {
 		seedGlobalRand(seed)
@@ -76,6 +77,8 @@ func Run(t *testing.T, mode Mode, seed int64, body func(t *testing.T)) {
 		runWorker(t, body)
 	case BubbleJob:
 		runWatched(t, workerCheckInterval, scheduleLimits(), body)
+	case Case:
+		runWatched(t, defaultCheckInterval, caseLimits(), body)
 	case ProcessJob:
 		runtime.GC() // see runWorker
 		t.Cleanup(func() { time.Sleep(processDrainTime) })
@@ -144,15 +147,36 @@ var disableSimulatedDNS = sync.OnceFunc(func() {
 	}
 })
 
-// makeDeterministic takes from the process, for one test, what makes two runs of a schedule differ: a second core, and the seed of math/rand.
-func makeDeterministic(t *testing.T, setenv func(name, value string)) {
+// makeDeterministic takes from the process what makes two runs of a schedule differ: a second core, and
+// the seed of math/rand.
+func makeDeterministic(setenv func(name, value string)) (undo func()) {
 	setenv("GODEBUG", os.Getenv("GODEBUG")+",randseednop=0")
 	cores := runtime.GOMAXPROCS(1)
-	t.Cleanup(func() {
+	return func() {
 		flushTimerPool()
 		runtime.GOMAXPROCS(cores)
 		seedGlobalRand(time.Now().UnixNano())
-	})
+	}
+}
+
+// PrepareCases makes the process run many bubbles in the mode Case fast and alike, until undo is called.
+func PrepareCases(t *testing.T) (undo func()) {
+	undoDeterminism := makeDeterministic(t.Setenv)
+	tempDir := os.Getenv("TMPDIR")
+	useTmpfs(t.Setenv)
+	ballast := allocateGCBallast()
+	return func() {
+		runtime.KeepAlive(ballast)
+		t.Setenv("TMPDIR", tempDir)
+		undoDeterminism()
+	}
+}
+
+// useTmpfs puts temporary files into memory, where the system has a folder for that.
+func useTmpfs(setenv func(name, value string)) {
+	if dir, err := os.MkdirTemp(tmpfsDir, ""); err == nil && files.Remove(dir) == nil {
+		setenv("TMPDIR", tmpfsDir)
+	}
 }
 
 // seedGlobalRand seeds the source from which go-redis draws its pauses between retries and its choice of nodes.
@@ -169,10 +193,8 @@ func runWorker(t *testing.T, body func(t *testing.T)) {
 		disableSimulatedDNS()
 	}
 	setenv := func(name, value string) { _ = os.Setenv(name, value) } // the names are valid; t.Setenv would refuse a parallel test
-	makeDeterministic(t, setenv)
-	if dir, err := os.MkdirTemp(tmpfsDir, ""); err == nil && files.Remove(dir) == nil {
-		setenv("TMPDIR", tmpfsDir)
-	}
+	t.Cleanup(makeDeterministic(setenv))
+	useTmpfs(setenv)
 	// Each bubble collects garbage before and after. A collection in between would take time, and change the order of goroutines.
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(ballastSize + workerGCLimitBytes))

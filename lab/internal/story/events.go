@@ -16,7 +16,7 @@ func DescribeEvent(e view.Event, nameAt func(addr string) string) say.Text {
 	switch name := f["name"]; {
 	case e.Kind == view.EventSettling:
 		return say.Textf("the program waits until the lab has recovered", "程序等待实验环境恢复")
-	case e.Kind == view.EventExited, isDeploymentEvent(e):
+	case e.Kind == view.EventExited, e.Kind == view.EventChecking, isDeploymentEvent(e):
 		return say.Text{En: e.In(say.En), Zh: e.In(say.Zh)}
 	case name == event.ODown:
 		return say.Textf("the sentinels agree that %s is down", "哨兵一致认为 %s 已下线", nameAt(f["addr"]))

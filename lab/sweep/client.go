@@ -1,0 +1,100 @@
+package sweep
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"net"
+	"sync"
+	"time"
+
+	"redislab/lab/internal/tap"
+)
+
+// errDead is what the swept client gets for a dial once it has died.
+var errDead = errors.New("the sweep has killed this client")
+
+// client stands for the process that runs the operation: its context, and all connections from its dialers.
+type client struct {
+	ctx    context.Context
+	cancel context.CancelFunc
+
+	mu        sync.Mutex
+	conns     map[*tap.Conn]bool
+	isDead    bool
+	deadDials int           // since it has died
+	resumed   chan struct{} // closed at the end of a stall; nil before
+}
+
+func newClient(ctx context.Context) *client {
+	c := &client{conns: map[*tap.Conn]bool{}}
+	c.ctx, c.cancel = context.WithCancel(ctx)
+	return c
+}
+
+// checkAlive returns the error for a dial of a dead client.
+func (c *client) checkAlive() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.isDead {
+		return nil
+	}
+	c.deadDials++
+	return &net.OpError{Op: "dial", Net: "tcp", Err: errDead}
+}
+
+func (c *client) state() (isDead bool, deadDials int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.isDead, c.deadDials
+}
+
+// add makes a new connection share the client's fate.
+func (c *client) add(conn *tap.Conn) {
+	conn.Observe(tap.Observer{Closed: func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		delete(c.conns, conn)
+	}})
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.conns[conn] = true
+	if c.isDead {
+		conn.Break()
+	}
+}
+
+// kill ends the context and cuts all connections. awaitTurn keeps the client from sending anything in between.
+func (c *client) kill() {
+	c.mu.Lock()
+	c.isDead = true
+	conns := maps.Clone(c.conns)
+	c.mu.Unlock()
+	c.cancel()
+	for conn := range conns {
+		conn.Break()
+	}
+}
+
+// stall makes awaitTurn wait until resume is called.
+func (c *client) stall() (resume func()) {
+	resumed := make(chan struct{})
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.resumed = resumed
+	return func() { close(resumed) }
+}
+
+// awaitTurn is called before a command leaves. It waits while the client stalls, and cuts a dead client's connection.
+func (c *client) awaitTurn(conn *tap.Conn, mayWait bool) {
+	c.mu.Lock()
+	isDead, resumed := c.isDead, c.resumed
+	c.mu.Unlock()
+	if isDead {
+		conn.Break()
+	}
+	if resumed != nil && mayWait {
+		<-resumed
+		_ = conn.SetWriteDeadline(time.Time{}) // the stall began just before the client set it
+	}
+}

@@ -1,0 +1,129 @@
+package sweep
+
+import (
+	"strings"
+
+	"redislab/lab/internal/lists"
+	"redislab/lab/internal/traffic"
+	"redislab/lab/say"
+)
+
+// Fault is what goes wrong at one command.
+type Fault string
+
+// The faults. One whose name ends in After strikes when the node has run the command, before the client has the reply.
+const (
+	LoseRequest Fault = "lose-request" // the connection breaks before the command arrives
+	LoseReply   Fault = "lose-reply"   // the node runs the command, and the connection breaks
+	NoReply     Fault = "no-reply"     // the node runs the command, and the connection stays silent for good
+
+	KillClient      Fault = "kill-client" // the operation's context ends, and its connections stay cut
+	KillClientAfter Fault = "kill-client-after"
+
+	RefuseWrites    Fault = "refuse-writes"  // the master answers writes with NOREPLICAS for the [Outage]
+	ForgetScripts   Fault = "forget-scripts" // the node answers EVALSHA with NOSCRIPT
+	RestartMaster   Fault = "restart-master" // the master dies, and is back at once
+	KillMaster      Fault = "kill-master"    // the master dies, and is replaced or is back after the [Outage]
+	KillMasterAfter Fault = "kill-master-after"
+	FreezeMaster    Fault = "freeze-master" // the master goes silent, and is replaced or wakes up after the [Outage]
+
+	HalfMoveSlot Fault = "half-move-slot" // the command's first key has moved; the rest follows after the [Outage]
+	MoveSlot     Fault = "move-slot"      // the key's slot has moved to another master
+
+	Rival               Fault = "rival"                  // the rival runs before the command arrives
+	RivalOverlaps       Fault = "rival-overlaps"         // the same, but the command arrives as soon as the rival waits
+	RivalAfterLostReply Fault = "rival-after-lost-reply" // the rival runs before the client notices a lost reply
+	RivalAfterExpiry    Fault = "rival-after-expiry"     // the client stalls until short-lived keys expire; the rival runs
+
+	LoseWrites Fault = "lose-writes" // the master dies with the writes from this command on; see [WithLostWrites]
+)
+
+// Faults returns all faults, in the order in which they strike each command.
+func Faults() []Fault { return lists.Map(faultKinds(), func(k faultKind) Fault { return k.name }) }
+
+// moment says when a fault strikes, relative to its command.
+type moment int
+
+const (
+	onTheWay    moment = iota // the client has sent the command, and the node has yet to get it
+	beforeReply               // the node has run the command
+	inClient                  // the client is about to send the command
+)
+
+// faultKind is a row of the table of faults.
+type faultKind struct {
+	name   Fault
+	moment moment
+	fits   func(p point, calm outcome) bool
+	apply  func(hit) error
+	text   say.Text // with %s for the command
+}
+
+func faultKinds() []faultKind {
+	return []faultKind{
+		{LoseRequest, onTheWay, always, hit.breakConnection,
+			say.Text{En: "%s is lost on its way", Zh: "%s 在途中丢失"}},
+		{LoseReply, beforeReply, hasEffect, hit.breakConnection,
+			say.Text{En: "%s runs, but its reply is lost", Zh: "%s 已执行，但回复丢失"}},
+		{NoReply, beforeReply, hasEffect, hit.staySilent,
+			say.Text{En: "%s runs, but its reply never comes", Zh: "%s 已执行，但回复一直没有到达"}},
+		{KillClient, onTheWay, always, hit.killClient,
+			say.Text{En: "the client dies before %s arrives", Zh: "客户端在 %s 到达之前崩溃"}},
+		{KillClientAfter, beforeReply, hasEffect, hit.killClient,
+			say.Text{En: "%s runs, and the client dies", Zh: "%s 已执行，随后客户端崩溃"}},
+		{RefuseWrites, onTheWay, mayWrite, hit.refuseWrites,
+			say.Text{En: "the master refuses writes from %s on", Zh: "主节点从 %s 起拒绝写入"}},
+		{ForgetScripts, onTheWay, needsScript, hit.forgetScripts,
+			say.Text{En: "the node forgets its scripts before %s", Zh: "节点在 %s 之前清空了脚本缓存"}},
+		{RestartMaster, onTheWay, always, hit.restartMaster,
+			say.Text{En: "the master restarts before %s arrives", Zh: "主节点在 %s 到达之前重启"}},
+		{KillMaster, onTheWay, always, hit.killMaster,
+			say.Text{En: "the master dies before %s arrives", Zh: "主节点在 %s 到达之前宕机"}},
+		{KillMasterAfter, beforeReply, hasEffect, hit.killMasterWithReply,
+			say.Text{En: "%s runs, and the master dies before the reply", Zh: "%s 已执行，主节点在回复之前宕机"}},
+		{FreezeMaster, onTheWay, always, hit.freezeMaster,
+			say.Text{En: "the master freezes before %s arrives", Zh: "主节点在 %s 到达之前卡住"}},
+		{HalfMoveSlot, onTheWay, hasSlot, hit.halfMoveSlot,
+			say.Text{En: "the slot is half moved before %s arrives", Zh: "槽在 %s 到达之前迁移了一半"}},
+		{MoveSlot, onTheWay, hasSlot, hit.moveSlot,
+			say.Text{En: "the slot moves before %s arrives", Zh: "槽在 %s 到达之前迁走"}},
+		{Rival, onTheWay, hasRival, hit.runRival,
+			say.Text{En: "the rival runs before %s arrives", Zh: "竞争者在 %s 到达之前运行"}},
+		{RivalOverlaps, onTheWay, hasSlowRival, hit.startRival,
+			say.Text{En: "the rival starts before %s arrives", Zh: "竞争者在 %s 到达之前启动"}},
+		{RivalAfterLostReply, beforeReply, hasRivalAndEffect, hit.runRivalAndLoseReply,
+			say.Text{En: "the reply to %s is lost, and the rival runs", Zh: "%s 的回复丢失，随后竞争者运行"}},
+		{RivalAfterExpiry, inClient, hasRivalAndMayStall, hit.runRivalAfterExpiry,
+			say.Text{En: "the client stalls before %s, keys expire, and the rival runs",
+				Zh: "客户端在 %s 之前停顿，键过期，随后竞争者运行"}},
+		{LoseWrites, onTheWay, mayWrite, hit.loseWrites,
+			say.Text{En: "only the master's memory gets the writes from %s on", Zh: "从 %s 起，写入只保存在主节点的内存中"}},
+	}
+}
+
+func always(point, outcome) bool { return true }
+
+// hasEffect leaves out MULTI: to lose its reply is the same as to lose the request.
+func hasEffect(p point, _ outcome) bool { return p.command != "MULTI" }
+
+func mayWrite(p point, _ outcome) bool {
+	return p.kind != traffic.Reading && p.kind != traffic.Subscribed
+}
+
+// needsScript includes EXEC, since a transaction may have queued EVALSHA.
+func needsScript(p point, _ outcome) bool {
+	return strings.HasPrefix(p.command, "EVALSHA") || p.command == "EXEC"
+}
+
+func hasSlot(p point, _ outcome) bool { return p.inCluster && p.key != "" }
+
+func hasRival(_ point, calm outcome) bool { return calm.hasRival }
+
+func hasSlowRival(_ point, calm outcome) bool { return calm.rivalWaits }
+
+func hasRivalAndEffect(p point, calm outcome) bool { return calm.hasRival && hasEffect(p, calm) }
+
+// hasRivalAndMayStall leaves out subscriptions, which go-redis sends under a mutex. That would stop the clock.
+func hasRivalAndMayStall(p point, calm outcome) bool {
+	return calm.hasRival && p.kind != traffic.Subscribed
+}

@@ -1,0 +1,114 @@
+package sweep
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/internal/lists"
+	"redislab/lab/netfault"
+	"redislab/lab/say"
+	"redislab/lab/view"
+)
+
+// master is the master of the node that gets a command.
+type master struct {
+	*lab.Node
+	isReplaceable bool // sentinels or a cluster will promote a replica
+}
+
+// minVotingMasters is how many masters a cluster needs to replace one of them.
+const minVotingMasters = 3
+
+func (h hit) masters() (nodes []*lab.Node) {
+	for _, n := range h.lab.View(h.aborted).Nodes {
+		if n.Role == lab.Master && n.State == lab.StateUp {
+			nodes = append(nodes, h.lab.Node(n.ID))
+		}
+	}
+	return nodes
+}
+
+func (h hit) findMaster() (master, error) {
+	v, id := h.lab.View(h.aborted), h.at.node
+	if h.lab.Node(id) == nil {
+		id = lists.Last(v.Endpoint.Targets)
+	}
+	for range v.Nodes { // a replica may follow another replica
+		if v.Node(id).Role == lab.Replica {
+			id = v.Node(id).MasterID
+		}
+	}
+	n := h.lab.Node(id)
+	if n == nil || n.State() != lab.StateUp {
+		return master{}, errUnfit // the test has taken it away
+	}
+	hasReplica := slices.ContainsFunc(v.Nodes, func(r lab.NodeView) bool { return r.MasterID == id && r.Answers() })
+	hasSentinels := slices.ContainsFunc(h.lab.Topology().Groups(), func(g view.Group) bool {
+		return len(g.Sentinels) > 0 && slices.Contains(g.Nodes, id)
+	})
+	hasVoters := n.Spec().Cluster && len(v.SlotOwners()) >= minVotingMasters
+	return master{n, hasReplica && (hasSentinels || hasVoters)}, nil
+}
+
+// secureMaster returns the master once its replicas and its disk have all its writes.
+func (h hit) secureMaster() (master, error) {
+	m, err := h.findMaster()
+	if err != nil {
+		return m, err
+	}
+	// The odd nanosecond keeps clients from writing between the last look and the fault.
+	err = h.waitUntil(time.Millisecond+time.Nanosecond, maxSyncTime, func(v lab.View) []say.Text {
+		return view.Lagging(v, v)
+	})
+	if err != nil {
+		return m, err
+	}
+	_, err = h.do(m.Node, "SAVE")
+	return m, err
+}
+
+const (
+	maxSyncTime     = 5 * time.Second
+	maxRecoveryTime = 15 * time.Minute // sentinels repeat a failed election after six minutes
+)
+
+func (h hit) awaitSuccessor() error {
+	return h.waitUntil(time.Second, maxRecoveryTime, h.whyNotServing)
+}
+
+func (h hit) whyNotServing(v lab.View) []say.Text {
+	_, missing := v.Serving(h.lab.Topology().Groups())
+	return missing
+}
+
+// awaitRecovery waits until the checks can use every node.
+func (h hit) awaitRecovery() error {
+	letOthersRun()
+	return h.waitUntil(time.Second, maxRecoveryTime, func(v lab.View) []say.Text {
+		isDown := func(n lab.NodeView) bool { return n.State != lab.StateUp }
+		isCut := func(f lab.Fault) bool { return f.Kind == netfault.Cut }
+		if slices.ContainsFunc(v.Nodes, isDown) || slices.ContainsFunc(v.Faults, isCut) {
+			return h.whyNotServing(v) // the test's own faults stay, so the lab may never be ready
+		}
+		return slices.Concat(h.whyNotServing(v), view.Unmet(h.lab.Ready()), view.FailingOver(v))
+	})
+}
+
+// waitUntil looks at the lab until nothing is missing. Looks cost more than simulated time, so they get rarer.
+func (h hit) waitUntil(pause, limit time.Duration, missing func(lab.View) []say.Text) error {
+	began := time.Now()
+	for {
+		reasons := missing(h.lab.View(h.aborted))
+		if len(reasons) == 0 {
+			return nil
+		}
+		if time.Since(began) > limit {
+			return fmt.Errorf("after %s, %s", limit, say.Join(reasons, "; ", "；").En)
+		}
+		if err := h.lab.Clock().Sleep(h.aborted, pause+time.Since(began)/8); err != nil {
+			return err
+		}
+	}
+}

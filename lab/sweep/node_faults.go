@@ -1,0 +1,204 @@
+package sweep
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/internal/lists"
+	"redislab/lab/say"
+)
+
+// do runs a command on a connection that no fault affects.
+func (h hit) do(n *lab.Node, command ...string) (lab.Reply, error) {
+	replies, err := n.Probe(h.aborted, command)
+	if err != nil {
+		return lab.Reply{}, err
+	}
+	if err := replies[0].Err(); err != nil {
+		return lab.Reply{}, fmt.Errorf("%s refuses %s: %w", n.ID(), command[0], err)
+	}
+	return replies[0], nil
+}
+
+// later calls f when the operation returns, or after d.
+func (h hit) later(d time.Duration, f func() error) {
+	h.faults.Go(func() {
+		select {
+		case <-h.aborted.Done():
+			return
+		case <-h.returned:
+		case <-time.After(d):
+		}
+		h.noteResult(f())
+	})
+}
+
+func (h hit) refuseWrites() error {
+	const setting = "min-replicas-to-write" // unlike maxmemory, it refuses all writes and evicts nothing
+	m, err := h.findMaster()
+	if err != nil {
+		return err
+	}
+	was, err := h.do(m.Node, "CONFIG", "GET", setting)
+	if err != nil {
+		return err
+	}
+	h.later(h.settings.outage, func() error {
+		h.lab.NoteText(m.ID(), lab.EventRepaired, say.Textf("%s takes writes again", "%s 恢复接受写入", m.ID()), nil)
+		_, err := h.do(m.Node, "CONFIG", "SET", setting, lists.Last(was.Strings()))
+		return err
+	})
+	_, err = h.do(m.Node, "CONFIG", "SET", setting, strconv.Itoa(len(h.lab.Nodes())))
+	return err
+}
+
+func (h hit) forgetScripts() error {
+	m, err := h.findMaster()
+	if err != nil {
+		return err
+	}
+	_, err = h.do(cmp.Or(h.lab.Node(h.at.node), m.Node), "SCRIPT", "FLUSH")
+	return err
+}
+
+func (h hit) restartMaster() error {
+	m, err := h.secureMaster()
+	if err != nil {
+		return err
+	}
+	h.later(h.settings.timeLimit, h.awaitRecovery)
+	return errors.Join(m.Kill(), m.Restart(h.aborted))
+}
+
+func (h hit) killMaster() error { return h.takeMasterDown((*lab.Node).Kill) }
+
+func (h hit) freezeMaster() error { return h.takeMasterDown((*lab.Node).Pause) }
+
+func (h hit) killMasterWithReply() error {
+	defer h.conn.Break() // it may lead to a replica
+	return h.killMaster()
+}
+
+func (h hit) takeMasterDown(fault func(*lab.Node) error) error {
+	m, err := h.secureMaster()
+	if err != nil {
+		return err
+	}
+	if err := fault(m.Node); err != nil {
+		return err
+	}
+	h.reviveLater(m)
+	return nil
+}
+
+// reviveLater brings a master back. One that can be replaced stays away until the operation has returned, since its
+// return could cure a client that is stuck.
+func (h hit) reviveLater(m master) {
+	if !m.isReplaceable {
+		h.later(h.settings.outage, func() error { return h.revive(m) })
+		return
+	}
+	h.later(h.settings.timeLimit, func() error {
+		if err := h.awaitSuccessor(); err != nil {
+			return err
+		}
+		if m.State() == lab.StatePaused { // it would acknowledge the commands that wait for it, and then lose them
+			if err := m.Kill(); err != nil {
+				return err
+			}
+		}
+		return h.revive(m)
+	})
+}
+
+func (h hit) revive(m master) error {
+	if h.Fault() == LoseWrites {
+		if err := h.lab.Heal(); err != nil {
+			return err
+		}
+	}
+	if err := m.Repair(h.aborted); err != nil {
+		return err
+	}
+	return h.awaitRecovery()
+}
+
+// lossWindow is for how long a master takes writes that it will lose.
+const lossWindow = 500 * time.Millisecond
+
+// fsyncTime is enough for a node with appendfsync everysec to have its writes on disk.
+const fsyncTime = 1200 * time.Millisecond
+
+// prepare lets the set-up's writes reach the replicas and, if the fault cuts the power, the disk.
+func (c *Case) prepare() {
+	letOthersRun()
+	if c.Fault() == LoseWrites {
+		time.Sleep(fsyncTime)
+	}
+}
+
+func (h hit) loseWrites() error {
+	m, err := h.secureMaster()
+	if err != nil {
+		return err
+	}
+	h.later(lossWindow, func() error {
+		defer h.reviveLater(m)
+		return m.PowerOff()
+	})
+	if len(h.lab.Nodes()) == 1 {
+		return nil
+	}
+	return h.lab.Cut(m.ID(), "*", lab.ReplicationLink)
+}
+
+// openSlot begins to move the command's slot to another master.
+func (h hit) openSlot() (*lab.SlotMove, error) {
+	slot := lab.SlotOf(cmp.Or(h.at.key, h.strike.key)) // a client may wait for MULTI's reply before it names a key
+	owner, err := h.lab.FindOwner(h.aborted, slot)
+	if err != nil {
+		return nil, err
+	}
+	target := lists.First(h.masters(), func(n *lab.Node) bool { return n != owner && n.Spec().Cluster })
+	if target == nil {
+		return nil, errUnfit
+	}
+	return h.lab.OpenSlot(h.aborted, slot, target.ID())
+}
+
+func (h hit) moveSlot() error {
+	move, err := h.openSlot()
+	if err != nil {
+		return err
+	}
+	h.later(h.settings.timeLimit, h.awaitRecovery)
+	_, err = move.Finish(h.aborted)
+	return err
+}
+
+func (h hit) halfMoveSlot() error {
+	move, err := h.openSlot()
+	if err != nil {
+		return err
+	}
+	key := cmp.Or(h.at.key, h.strike.key)
+	migrate := []string{"MIGRATE", move.To.Host(), strconv.Itoa(move.To.Port()), key, "0", "5000"}
+	if move.To.Spec().Password() != "" {
+		migrate = append(migrate, "AUTH", move.To.Spec().Password())
+	}
+	if _, err := h.do(move.From, migrate...); err != nil {
+		return err
+	}
+	h.later(h.settings.outage, func() error {
+		if _, err := move.Finish(h.aborted); err != nil {
+			return err
+		}
+		h.lab.NoteText("", lab.EventRepaired, say.Textf("the slot has moved to %s", "槽已迁到 %s", move.To.ID()), nil)
+		return h.awaitRecovery()
+	})
+	return nil
+}
