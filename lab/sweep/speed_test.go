@@ -47,7 +47,7 @@ func timeRuns(t *testing.T) {
 					return operation(t.Context())
 				})
 			}, explore.Seed(1), explore.Schedules(timedRuns))
-			fmt.Print(runsPrefix, r.Ran, "\n")
+			fmt.Print(runsPrefix, r.Tried, "\n")
 		})
 	}
 }
