@@ -12,7 +12,9 @@ import (
 	"time"
 
 	"redislab/lab/internal/adminconn"
+	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/caller"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
@@ -53,15 +55,28 @@ func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
 		l.noteLateDial(ctx)
 		return nil, ErrClosed
 	}
-	if l.inBubble() {
-		l.endTurnAtMaster(ctx, addr)
-		var err error
-		if ctx, err = l.keepTimeGoing(ctx, end, addr); err != nil {
+	if !l.inBubble() {
+		return l.dialRecorded(ctx, end, addr)
+	}
+	dial := func(ctx context.Context) (net.Conn, error) {
+		ctx, err := l.keepTimeGoing(ctx, end, addr)
+		if err != nil {
 			l.clientNames.noteConnect(end)
 			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: err}
 		}
+		return l.dialRecorded(ctx, end, addr)
 	}
-	return l.dialRecorded(ctx, end, addr)
+	n := l.nodeDialedAt(addr)
+	if n != nil && n.spec.Sentinel {
+		return l.adopted.DialSentinel(ctx, dial)
+	}
+	return dial(ctx)
+}
+
+// nodeDialedAt returns the node that has an address, with its IP or its host name, or nil.
+func (l *Lab) nodeDialedAt(addr string) *Node {
+	hasAddr := func(n *Node) bool { return n.Addr() == addr || view.NamedAddr(n.ID(), n.Addr()) == addr }
+	return lists.First(l.Nodes(), hasAddr)
 }
 
 // inBubble reports whether the lab is in a synctest bubble, where waiting for a mutex stops time. A lab in simulated time that has real
@@ -74,16 +89,15 @@ func (l *Lab) inBubble() bool {
 // IsSilent reports whether a client with the given name would wait in vain for the node at addr, because the node is paused, their link is cut
 // or a slow look-up of a host name is in the way.
 func (l *Lab) IsSilent(end, addr string) bool {
-	nodes := l.Nodes()
-	i := slices.IndexFunc(nodes, func(n *Node) bool { return n.Addr() == addr || view.NamedAddr(n.ID(), n.Addr()) == addr })
-	if i < 0 {
+	n := l.nodeDialedAt(addr)
+	if n == nil {
 		return l.addresses.IsVacant(addr)
 	}
-	id := nodes[i].ID()
-	if nodes[i].Addr() != addr && l.names.Fault(id).Slow > 0 || l.names.MayBlock(nodes[i].spec) {
+	id := n.ID()
+	if n.Addr() != addr && l.names.Fault(id).Slow > 0 || l.names.MayBlock(n.spec) {
 		return true
 	}
-	return nodes[i].State() == StatePaused || l.isCut(end, id, ClientLink)
+	return n.State() == StatePaused || l.isCut(end, id, ClientLink)
 }
 
 // isCut reports whether a link is cut in at least one direction.
@@ -98,7 +112,21 @@ const sentinelRedialDelay = 50 * time.Millisecond
 
 // keepTimeGoing adapts a dial to the libraries whose reconnects would stop simulated time.
 func (l *Lab) keepTimeGoing(ctx context.Context, end, addr string) (context.Context, error) {
-	switch simtime.CallingDialer() {
+	dialer := simtime.CallingDialer()
+	n := l.nodeDialedAt(addr)
+	if n == nil {
+		n = l.Node(l.addresses.NodeIDs()[addr]) // it may have moved
+	}
+	if n != nil && !n.spec.Sentinel {
+		holdsMutex, err := adopt.BeforeDataNode(ctx)
+		if err != nil {
+			return ctx, err
+		}
+		if holdsMutex {
+			dialer = simtime.HoldsMutex
+		}
+	}
+	switch dialer {
 	case simtime.HoldsMutex:
 		if l.IsSilent(end, addr) {
 			return ctx, os.ErrDeadlineExceeded

@@ -134,6 +134,7 @@
 //	internal/dump          a node's data as text
 //	internal/overload      measures how late the machine is
 //	internal/simtime       simulated time
+//	internal/adopt         keeps go-redis's locks from stopping simulated time
 //	internal/lifecycle     whether a node runs, how often it was launched, and who ended it
 //	internal/lifetime      ties goroutines and waits to a lab
 //	internal/owner         cleans up after a killed process

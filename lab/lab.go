@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"redislab/lab/internal/addresses"
+	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/answers"
 	"redislab/lab/internal/balancer"
 	"redislab/lab/internal/caller"
@@ -40,6 +41,7 @@ type Lab struct {
 	cannedAnswers    answers.Table
 	commandsWithKeys atomic.Pointer[map[string]bool] // see prepareLostReply
 	clientNames      clientNames
+	adopted          adopt.Clients
 	observers        observerSet
 	commandHandlers  commandHandlers
 	typedLines       typedLineLog

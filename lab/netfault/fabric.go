@@ -238,6 +238,7 @@ const (
 type impatientKey struct{}
 
 // WithoutWaiting returns a context in which a dial times out at once if it would hang, because its link is cut or nobody has the address.
+// On a slow or lossy link, the dial takes no time. In memory, neither do the bytes that are sent in the same instant.
 func WithoutWaiting(ctx context.Context) context.Context {
 	return context.WithValue(ctx, impatientKey{}, true)
 }
@@ -281,6 +282,12 @@ func (f *Fabric) awaitHandshake(ctx context.Context, from, to string, class Clas
 }
 
 func (f *Fabric) simulateHandshake(ctx context.Context, there, back rule.Effect, chance func() float64) error {
+	if isImpatient(ctx) {
+		if max(there.Drop, back.Drop) >= 1 {
+			return os.ErrDeadlineExceeded
+		}
+		return nil
+	}
 	wait := there.Delay + back.Delay
 	if p := 1 - (1-there.Drop)*(1-back.Drop); p > 0 {
 		again, lost := retransmitDelay(p, chance, synRetryDelay, dialTimeout, maxSynAttempts)

@@ -29,6 +29,8 @@ type flow struct {
 	rand  func() float64
 	beat  beat
 
+	undelayedAt time.Time // bytes that are sent at this instant take no time; see WithoutWaiting
+
 	mu             sync.Mutex
 	changed        signal // readers and writers wait here, also for their deadline and for the connection's end
 	chunks         []chunk
@@ -177,6 +179,9 @@ func (q *flow) enqueue(data []byte, end error, delay time.Duration) {
 // arrivalTime returns when size bytes arrive that are sent now, and whether they are dropped so often that TCP gives up at that time.
 func (q *flow) arrivalTime(c rule.Effect, size int) (due time.Time, lost bool) {
 	now, wait := q.clock.Now(), c.Delay
+	if now.Equal(q.undelayedAt) {
+		return now, false
+	}
 	if c.Bandwidth > 0 {
 		wait += q.link.occupy(now, int64(size))
 	}

@@ -84,6 +84,9 @@ func (m *memNetwork) dial(ctx context.Context, f *Fabric, from string, to addrOw
 	there := newFlow(f, f.link(from, to.nodeID, class))
 	back := newFlow(f, f.link(to.nodeID, from, class))
 	there.beat, back.beat = f.beatOf(there.link, "requests"), f.beatOf(back.link, "replies")
+	if isImpatient(ctx) {
+		there.undelayedAt, back.undelayedAt = f.clock.Now(), f.clock.Now()
+	}
 	mine := newMemConn(f, local, l.addr, back, there)
 	if IsClient(from) || from == LabEnd { // deadlines of programs are on the machine's time, as with loopback TCP
 		mine.rd, mine.wd = newDeadline(clock.Wall{}), newDeadline(clock.Wall{})

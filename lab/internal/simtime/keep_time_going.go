@@ -33,17 +33,37 @@ const (
 
 // CallingDialer recognizes the library that dials by the caller's stack.
 func CallingDialer() Dialer {
-	var callers [64]uintptr
-	frames := runtime.CallersFrames(callers[:runtime.Callers(3, callers[:])])
-	for more := true; more; {
-		var f runtime.Frame
-		switch f, more = frames.Next(); {
-		case strings.Contains(f.Function, "/go-redis/") && strings.Contains(f.Function, ".(*channel).init"), // the goroutines of PubSub.Channel
-			strings.HasSuffix(f.Function, "/rueidis.(*sentinelClient)._switchTarget"):
+	for function := range callers {
+		// The first are the goroutines of PubSub.Channel.
+		switch {
+		case strings.Contains(function, "/go-redis/") && strings.Contains(function, ".(*channel).init"),
+			strings.HasSuffix(function, "/rueidis.(*sentinelClient)._switchTarget"):
 			return HoldsMutex
-		case strings.HasSuffix(f.Function, "/rueidis.(*sentinelClient).refreshRetry"):
+		case strings.HasSuffix(function, "/rueidis.(*sentinelClient).refreshRetry"):
 			return NeverPauses
 		}
 	}
 	return Harmless
+}
+
+// AsksAllSentinels reports whether the caller is one of the goroutines with which go-redis asks all sentinels at once.
+func AsksAllSentinels() bool {
+	for function := range callers {
+		if strings.Contains(function, ".(*sentinelFailover).MasterAddr.func") {
+			return true
+		}
+	}
+	return false
+}
+
+// callers yields the functions on the caller's stack, the innermost first.
+func callers(yield func(function string) bool) {
+	var counters [64]uintptr
+	frames := runtime.CallersFrames(counters[:runtime.Callers(3, counters[:])])
+	for {
+		frame, more := frames.Next()
+		if !yield(frame.Function) || !more {
+			return
+		}
+	}
 }

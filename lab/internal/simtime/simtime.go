@@ -15,6 +15,7 @@
 //   - allocateGCBallast: Go keeps free memory in proportion to the heap.
 //   - The watchdog: runtime.Stack marks goroutines with "synctest bubble N" and "(durable)", and names what they wait for.
 //   - [CallingDialer] and the watchdog's advice: the names of private functions in go-redis and rueidis.
+//   - [Tag]: goroutines inherit profiler labels, and the runtime lets other modules link to their getter.
 //   - [Mutex]: waiting for a channel lets a bubble's time pass, and waiting for a sync.Mutex doesn't.
 package simtime
 
