@@ -33,7 +33,6 @@ func (c *Conn) Break() {
 type backlog struct {
 	requests     []request
 	isForwarding bool // a goroutine works through the requests
-	closesAtEnd  bool // the client has closed the connection meanwhile
 	dropsRest    bool // see Action.After
 }
 
@@ -90,7 +89,7 @@ func (c *Conn) nextInBacklog() (r request, ok bool) {
 		return r, true
 	}
 	b.isForwarding = false
-	if b.closesAtEnd {
+	if c.isClosed.Load() {
 		_ = c.Conn.Close() // the client's Close has returned already
 	}
 	return r, false

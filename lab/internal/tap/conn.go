@@ -20,6 +20,7 @@ type Conn struct {
 	Route
 	isNodeSide  bool
 	hasDeadline atomic.Bool
+	isClosed    atomic.Bool
 	isBroken    atomic.Bool
 	actor       Actor
 
@@ -55,6 +56,9 @@ func (c *Conn) Write(p []byte) (int, error) {
 		c.dialogue.noteReplies(p)
 		c.mu.Unlock()
 		return c.Conn.Write(p)
+	}
+	if c.isClosed.Load() { // the backlog would take the bytes
+		return 0, &net.OpError{Op: "write", Net: "tcp", Addr: c.RemoteAddr(), Err: net.ErrClosed}
 	}
 	if c.isBroken.Load() {
 		return 0, &net.OpError{Op: "write", Net: "tcp", Addr: c.RemoteAddr(), Err: syscall.EPIPE}
@@ -122,6 +126,7 @@ func (c *Conn) noteRead(p []byte, err error) int {
 
 // Close closes the connection. As with TCP, requests that are under way still arrive.
 func (c *Conn) Close() error {
+	c.isClosed.Store(true)
 	c.mu.Lock()
 	for _, o := range c.dialogue.observers {
 		if o.Closed != nil {
@@ -130,7 +135,6 @@ func (c *Conn) Close() error {
 	}
 	c.dialogue.end(c.isNodeSide)
 	mustWait := c.backlog.isForwarding
-	c.backlog.closesAtEnd = mustWait
 	c.mu.Unlock()
 	switch {
 	case c.isBroken.Load():

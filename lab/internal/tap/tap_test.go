@@ -2,6 +2,7 @@ package tap_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -28,6 +29,7 @@ type wire struct {
 func (w *wire) Write(p []byte) (int, error)    { return w.requests.Write(p) }
 func (w *wire) Read(p []byte) (int, error)     { return w.replies.Read(p) }
 func (*wire) SetWriteDeadline(time.Time) error { return nil }
+func (*wire) RemoteAddr() net.Addr             { return nil }
 func (*wire) SetReadDeadline(time.Time) error  { return nil }
 
 func (w *wire) Close() error {
@@ -94,7 +96,10 @@ func actingAtB(w *wire, action tap.Action) *tap.Conn {
 func TestHeldRequestsArriveAfterClose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, release := &wire{}, make(chan struct{})
-		testkit.Must(t, actingAtB(w, tap.Action{Before: func() { <-release }}).Close())
+		conn := actingAtB(w, tap.Action{Before: func() { <-release }})
+		testkit.Must(t, conn.Close())
+		_, err := conn.Write([]byte(lines("PING|")))
+		testkit.Equal(t, "a later write fails", errors.Is(err, net.ErrClosed), true)
 		testkit.Equal(t, "during the action", fmt.Sprint(w.requests.String(), w.isClosed), lines("GET a|false"))
 		close(release)
 		synctest.Wait()
