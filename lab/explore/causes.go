@@ -346,6 +346,25 @@ func (r runRecord) findOutage(commandFilter) *finding {
 	return f
 }
 
+// findQuotedRedirection finds a redirection that the program has reported as its failure.
+func (r runRecord) findQuotedRedirection(failure string) *finding {
+	i := slices.IndexFunc(r.clientErrors, func(e clientError) bool {
+		return (e.kind == "MOVED" || e.kind == "ASK") && containsToken(failure, e.kind)
+	})
+	if i < 0 {
+		return nil
+	}
+	e := r.clientErrors[i]
+	return &finding{
+		code: "redirection",
+		cause: say.Textf("A client got its first %s at %s, and the program has reported a redirection as an error.",
+			"客户端在 %[2]s 第一次收到 %[1]s，程序把重定向当作了错误。", e.kind, formatOffset(e.at)),
+		entries: []Entry{{e.at, say.Textf("a client gets the first %s", "客户端第一次收到 %s", e.kind)}},
+		advice: []say.Text{say.Textf("Use a cluster client, which follows redirections, and try again if it gives up.",
+			"请使用会跟随重定向的集群客户端，并在它放弃时重试。")},
+	}
+}
+
 // outlastsRedis reports whether the program's trouble has gone on long after Redis was back.
 func (r runRecord) outlastsRedis(lastError time.Duration) bool {
 	at := r.origin.Add(lastError)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/story"
 	"redislab/lab/internal/traffic"
 	"redislab/lab/say"
@@ -56,8 +57,8 @@ func (r *Run) buildRecord(events []lab.Event) runRecord {
 // maxTimelineEntries is how many events of nodes a timeline has.
 const maxTimelineEntries = 30
 
-// timeline returns the scenario's lines and the events that matter. Of an event that several nodes report, it has the first.
-func (r runRecord) timeline() (list []Entry) {
+// eventEntries returns the events that matter. Of an event that several nodes report, it has the first.
+func (r runRecord) eventEntries() (list []Entry) {
 	var repeats story.Repeats
 	for _, e := range r.events {
 		text := story.DescribeEvent(e.Event, r.nodeNameAt)
@@ -65,14 +66,23 @@ func (r runRecord) timeline() (list []Entry) {
 			list = append(list, Entry{e.at, text})
 		}
 	}
-	var lines []Entry
+	return list
+}
+
+// scenarioEntries returns an entry for each line of the scenario.
+func (r runRecord) scenarioEntries() (lines []Entry) {
 	for _, l := range r.lines {
 		if l.Node != "" {
 			l.Line = "@" + l.Node + " " + l.Line
 		}
 		lines = append(lines, Entry{l.At, say.Text{En: "▶ " + l.Line}})
 	}
-	return append(lines, list...)
+	return lines
+}
+
+// firstFaultAt returns the time of the scenario's first fault, or 0 if it has none.
+func (r runRecord) firstFaultAt() time.Duration {
+	return lists.First(r.lines, lab.TypedLine.IsFault).At
 }
 
 func (r runRecord) nodeNameAt(addr string) string { return cmp.Or(r.nodeIDsByAddr[addr], addr) }

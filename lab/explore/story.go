@@ -8,6 +8,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/internal/history"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -37,7 +38,9 @@ type finder func(commandFilter) *finding
 // story explains a failed run. It names only what can lead to the run's violation, and only commands that have the violation's IDs or a
 // key that the program has printed in failure. If no rule fits, it has just the timeline and the facts.
 func (r runRecord) story(failure string) (s Story) {
-	s.Timeline = r.timeline()
+	faultAt := r.firstFaultAt()
+	r.clientErrors = lists.Filter(r.clientErrors, func(e clientError) bool { return e.at >= faultAt })
+	s.Timeline = r.eventEntries()
 	findings := r.explain(strings.TrimSpace(labReportPattern.ReplaceAllString(failure, "")))
 	if len(findings) == 0 || slices.ContainsFunc(findings, func(f *finding) bool { return !f.isAboutData() }) {
 		s.Facts = r.activityFacts()
@@ -54,12 +57,13 @@ func (r runRecord) story(failure string) (s Story) {
 		s.Code = cmp.Or(s.Code, f.code)
 		s.Advice, s.Remedies = append(s.Advice, f.advice...), append(s.Remedies, f.remedies...)
 	}
-	slices.SortStableFunc(s.Timeline, func(a, b Entry) int { return cmp.Compare(a.At, b.At) })
 	seen := map[Entry]bool{}
 	s.Timeline = slices.DeleteFunc(s.Timeline, func(e Entry) (again bool) {
 		again, seen[e] = seen[e], true
 		return again
 	})
+	s.Timeline = append(r.scenarioEntries(), s.Timeline...) // last, so that no fault is dropped
+	slices.SortStableFunc(s.Timeline, func(a, b Entry) int { return cmp.Compare(a.At, b.At) })
 	return s
 }
 
@@ -74,19 +78,23 @@ func (r runRecord) explain(failure string) []*finding {
 	// The test has failed by a rule of its own, so everything that has gone wrong is a candidate.
 	about, stuck := r.withKeysIn(failure), firstFinding(anyCommand, r.findStuckClient)
 	if found == nil {
-		for _, find := range []finder{r.findLostInFailover, r.findLostInRestart, r.findRepeatedWrite, r.findUnansweredPop, r.findStaleRead} {
+		for _, find := range []finder{r.findLostInFailover, r.findLostInRestart, r.findRepeatedWrite, r.findUnansweredPop} {
 			found = append(found, firstFinding(about, find)...)
 		}
+		found = append(found, firstFinding(r.sinceFirstFault(about), r.findStaleRead)...)
 	}
 	if found == nil {
 		found = firstFinding(about, r.findDoubleLock)
 	}
 	isQuoted := slices.ContainsFunc(r.clientErrors, func(e clientError) bool { return containsToken(strings.ToLower(failure), strings.ToLower(e.text)) })
+	redirection := r.findQuotedRedirection(failure)
 	switch {
 	case stuck != nil && isQuoted:
 		return stuck
 	case stuck != nil:
 		return append(stuck, found...)
+	case redirection != nil:
+		return []*finding{redirection}
 	case isQuoted:
 		return firstFinding(anyCommand, r.findNoFailover, r.findOutage)
 	case r.endsAtAnError() || failure == "" && found == nil:
@@ -106,14 +114,14 @@ func (r runRecord) endsAtAnError() bool {
 }
 
 func (r runRecord) explainViolation() []*finding {
-	about := r.mentioning(r.violation.IDs...)
+	about := r.untilViolation(r.mentioning(r.violation.IDs...))
 	switch r.violation.Rule {
 	case history.LostWrite:
 		return firstFinding(about, r.findLostInFailover, r.findLostInRestart, r.findUnansweredPop)
 	case history.TwoHolders:
 		return firstFinding(about, r.findDoubleLock)
 	case history.StaleRead:
-		return firstFinding(about, r.findStaleRead, r.findLostInFailover, r.findLostInRestart)
+		return r.explainStaleRead(about)
 	case history.RanTwice:
 		return r.explainRunTwice(r.violation.IDs[0])
 	case history.NoRecovery:
@@ -126,18 +134,42 @@ func (r runRecord) explainViolation() []*finding {
 	return nil
 }
 
+// explainStaleRead explains why a read went back in time. A run may have both late replicas and lost writes, so the
+// last read and the last write come first. The others matter only if clients work concurrently.
+func (r runRecord) explainStaleRead(about commandFilter) []*finding {
+	var lastRead, lastWrite *recordedCommand
+	for _, k := range r.commands {
+		switch {
+		case !k.isAnswered || !about(k):
+		case k.isWrite:
+			lastWrite = k
+		default:
+			lastRead = k
+		}
+	}
+	isLast := func(k *recordedCommand) bool { return k == lastRead || k == lastWrite }
+	finders := []finder{r.findStaleRead, r.findLostInFailover, r.findLostInRestart}
+	found := firstFinding(isLast, finders...)
+	if found == nil {
+		found = firstFinding(about, finders...)
+	}
+	return found
+}
+
 // explainRunTwice explains why something has taken effect twice: it was sent twice, its lock had two holders, or Redis forgot that it was done.
 func (r runRecord) explainRunTwice(id string) []*finding {
 	about := r.mentioning(id)
 	if !slices.ContainsFunc(r.commands, func(k *recordedCommand) bool { return !about(k) }) { // Redis has never seen the ID, or nothing else
-		if found := firstFinding(anyCommand, r.findDoubleLock); found != nil {
+		found := firstFinding(r.untilViolation(anyCommand), r.findDoubleLock)
+		if found != nil {
 			return found
 		}
 	}
-	if found := firstFinding(about, r.findRepeatedWrite, r.findDoubleLock); found != nil {
+	found := firstFinding(r.untilViolation(about), r.findRepeatedWrite, r.findDoubleLock)
+	if found != nil {
 		return found
 	}
-	found := firstFinding(r.withOwnKeys(about), r.findLostInFailover, r.findLostInRestart)
+	found = firstFinding(r.untilViolation(r.withOwnKeys(about)), r.findLostInFailover, r.findLostInRestart)
 	if found == nil {
 		return firstFinding(about, r.findOutageBeforeRerun)
 	}
@@ -155,6 +187,18 @@ func firstFinding(about commandFilter, finders ...finder) []*finding {
 		}
 	}
 	return nil
+}
+
+// untilViolation narrows a filter to the commands that can have caused the violation. A program often goes on after it.
+func (r runRecord) untilViolation(about commandFilter) commandFilter {
+	end := r.violation.at.Sub(r.origin)
+	return func(k *recordedCommand) bool { return k.at <= end && about(k) }
+}
+
+// sinceFirstFault narrows a filter to the commands that a fault can have affected.
+func (r runRecord) sinceFirstFault(about commandFilter) commandFilter {
+	start := r.firstFaultAt()
+	return func(k *recordedCommand) bool { return k.at >= start && about(k) }
 }
 
 // mentioning returns a filter for the commands that have one of the IDs in their key or, if no key has one, in another argument. If no
