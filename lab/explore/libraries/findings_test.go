@@ -68,14 +68,9 @@ func TestFindingsAreExplained(t *testing.T) {
 				opts = append(opts, explore.Only(explore.Failover))
 			}
 			if c.want == staleReplica { // a failover can also take the profile back, by losing the write
-				opts = append(opts, explore.KeepGoing())
+				opts = append(opts, explore.Only(explore.Delay))
 			}
 			r := inproc.Search(t, c.topology, func(t *testing.T, l *lab.Lab) { c.program(t, l, false) }, opts...)
-			for _, f := range r.Failures() {
-				if f.Story.Code == "stale-read" {
-					r.Failure = f
-				}
-			}
 			if r.Failure == nil || len(r.Failure.Scenario.Lines) == 0 {
 				t.Fatalf("got %+v after %s, want a failure with a scenario", r.Failure, r.Summary())
 			}

@@ -113,6 +113,11 @@ func readOwnWrites(t *testing.T, write func(version string) error, read func() (
 func goRedisProfile(t *testing.T, l *lab.Lab, followsAdvice bool) {
 	c := redis.NewClusterClient(&redis.ClusterOptions{Addrs: nodeAddrs(l), Dialer: l.Dialer("client-a"), ReadOnly: !followsAdvice})
 	defer c.Close()
+	// go-redis avoids a replica that CLUSTER SHARDS lists as loading. That lasts until the replica has received a write
+	// and has told the other nodes.
+	c.Set(t.Context(), "profile", 0, 0)
+	time.Sleep(2 * time.Second)
+	c.ReloadState(t.Context())
 	readOwnWrites(t, func(version string) error { return c.Set(t.Context(), "profile", version, 0).Err() },
 		func() (int64, error) { return c.Get(t.Context(), "profile").Int64() })
 }
