@@ -2,7 +2,11 @@
 // program in simulated time. When one fails, it reduces the schedule to the fewest steps and explains it. Tests use it through inproc.Explore:
 //
 //	inproc.Explore(t, lab.Sentinel(3, 2), func(t *testing.T, l *lab.Lab) {
-//		s := orders.Open(l.FailoverClient(lab.MyMaster))
+//		c := redis.NewFailoverClient(&redis.FailoverOptions{ // with your service's options, including its retries
+//			MasterName: lab.MyMaster, SentinelAddrs: l.AllSentinelAddrs(), Dialer: l.Dialer("client"),
+//		})
+//		l.Adopt(c)
+//		s := orders.Open(c)
 //		placed := s.PlaceMany(t.Context(), 100)
 //		l.Settle(t)
 //		s.MustHave(t, placed)
@@ -44,6 +48,7 @@
 // # Limits of the report
 //
 // The report can't explain stale reads from a client-side cache. It explains a lost reply only if the client uses the lab's dialer.
+// It blames no error from before the first fault. Of data races, it shows only the first.
 //
 // # A search on a busy machine
 //

@@ -163,6 +163,11 @@ func (f *Failure) In(l say.Lang) string {
 		title := say.Textf("The scenario, which failed in %d of %d replays:", "场景（重放 %[2]d 次，失败 %[1]d 次）：", f.Repeated, f.Replays)
 		text += formatSection(title.In(l), splitLines(f.scenarioText()))
 	}
+	if len(f.Scenario.Lines) > 0 && f.Replays > 0 && f.Repeated == 0 {
+		text += say.Sprintf(l, "\nNo replay has failed, so this scenario is no use as a test. The failure needs more than\n"+
+			"these faults: look for a race, a random number, or state that an earlier run has left.\n",
+			"\n重放全部没有失败，所以这个场景不能用作测试。仅凭这些故障不会导致失败：请检查竞态、随机数，或之前的运行留下的状态。\n")
+	}
 	if f.ReplayError != nil {
 		text += formatSection(say.Textf("Some replays don't count:", "有些重放不计入结果：").In(l), splitLines(say.In(l, f.ReplayError)))
 	}
@@ -205,8 +210,14 @@ const (
 	maxLineWidth   = 400
 )
 
-// shortenOutput returns the beginning of a panic or the end of a log, without the indentation that package testing gives it.
+// shortenOutput returns what matters in a test's output. A data race comes first.
 func shortenOutput(output string) string {
+	race, log := cutRaceReports(output)
+	return strings.Join(append(race, splitLines(shortenLog(log))...), "\n")
+}
+
+// shortenLog returns the beginning of a panic or the end of a log, without the indentation of package testing.
+func shortenLog(output string) string {
 	lines := splitLines(output)
 	if strings.Contains(output, "blocked goroutines remain") {
 		return leakedGoroutines(lines)

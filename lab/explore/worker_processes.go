@@ -91,7 +91,7 @@ type worker struct {
 	stdout *bufio.Reader
 
 	tempDir, owner string // where its labs have their folders, and its lab.Owner; known from its first line
-	isSpent        bool   // see spentLine
+	isSpent        bool   // it is replaced after this job
 }
 
 // removeLeftovers removes the folders of a worker that has ended within a job.
@@ -147,6 +147,7 @@ func (p *Pool) Do(ctx context.Context, job Job) (o Outcome, err error) {
 func (w *worker) runJob(job Job) (o Outcome, alive bool) {
 	_ = json.NewEncoder(w.stdin).Encode(job) // the output of a worker that has ended says why
 	var output, own string                   // own: what came before the lab's account
+	limit, hasRace := maxOutputBytes, false
 	for {
 		line, err := simtime.ReadLine(w.stdout)
 		if strings.HasSuffix(line, spentLine) {
@@ -158,7 +159,13 @@ func (w *worker) runJob(job Job) (o Outcome, alive bool) {
 			continue
 		}
 		text, report, isReport := strings.Cut(line, reportLinePrefix)
-		if len(output) < maxOutputBytes && !strings.HasPrefix(text, "=== ") {
+		if !hasRace && strings.Contains(text, raceHeading) {
+			hasRace = true
+			w.isSpent = true // a process reports each race only once, so a replay would pass here
+			limit = len(output) + maxOutputBytes
+			own = "" // the race may come during the clean-up
+		}
+		if len(output) < limit && !strings.HasPrefix(text, "=== ") {
 			output += text
 		}
 		if isReport {

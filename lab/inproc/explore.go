@@ -24,14 +24,20 @@ import (
 
 // Explore searches for faults that a program doesn't survive. It runs body once for each schedule of faults, as [Simulate] does, while nodes die and
 // links break. If body fails, the test fails with the fewest faults that repeat the failure, a timeline and the likely cause. Explore also writes the faults
-// as a scenario to a file in testdata/explore, for [Replay].
+// as a scenario to a file in testdata/explore, for [Replay], unless that scenario passes all its replays.
 //
 //	inproc.Explore(t, lab.Sentinel(3, 2), func(t *testing.T, l *lab.Lab) {
-//		s := orders.Open(l.FailoverClient(lab.MyMaster))
+//		c := redis.NewFailoverClient(&redis.FailoverOptions{ // with your service's options, including its retries
+//			MasterName: lab.MyMaster, SentinelAddrs: l.AllSentinelAddrs(), Dialer: l.Dialer("client"),
+//		})
+//		l.Adopt(c)
+//		s := orders.Open(c)
 //		placed := s.PlaceMany(t.Context(), 100) // meanwhile nodes die and links break
 //		l.Settle(t)                             // everything is repaired, and time passes
 //		s.MustHave(t, placed)
 //	})
+//
+// Use your service's own client. Most of the lab's ready-made clients don't retry, and so hide writes that run twice.
 //
 // body runs in other processes of the test's program. They run the test up to this call, and nothing of it afterwards. What body does to variables is not
 // seen here. Schedules that stop simulated time are played again with [explore.InProcessTime]. The manual is lab/EXPLORE.md.
@@ -70,8 +76,14 @@ func saveScenario(t *testing.T, r explore.Report) string {
 	name := regexp.MustCompile(`[^\pL\pN_-]+`).ReplaceAllString(t.Name(), "-")
 	file := fmt.Sprintf("testdata/explore/%s-%x.txt", name[:min(len(name), 100)], sum[:3])
 	again := fmt.Sprintf("To search the same way again: REDISLAB_SEED=%d go test -run %s", r.Seed, say.ShellWords(exactTestPattern(t.Name())))
+	if r.Failure.Replays > 0 && r.Failure.Repeated == 0 {
+		return again
+	}
 	if err := writeScenario(file, r.File()); err != nil {
 		return fmt.Sprintf("Copy the scenario to a file yourself: %v\n%s", err, again)
+	}
+	if r.Failure.Replays == 0 {
+		return fmt.Sprintf("The scenario is in %s, but no replay has confirmed it.\n%s", file, again)
 	}
 	args := "body"
 	if r.Failure.ProcessTime {
