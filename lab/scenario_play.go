@@ -286,8 +286,8 @@ func (p scenarioPlayer) send(ctx context.Context, t TypedLine) (refused []Refusa
 	c, wasReachable := p.conns[key], n.State() == StateUp && !l.IsSilent(ClientEnd, n.Addr())
 	defer context.AfterFunc(ctx, func() { _ = c.Close() })() // go-redis waits for a reply whether or not ctx is canceled
 	noteEffect := p.watchEffect(ctx, t, n)
+	l.Record(t.Node, t.Line) // now, since a command that blocks its node has its effect long before its reply
 	reply, err := c.Do(ctx, lists.Map(words, func(w string) any { return w })...).Result()
-	l.Record(t.Node, t.Line)
 	noteEffect(fmt.Sprint(reply), err == nil)
 	var fromNode redis.Error
 	switch {
@@ -304,7 +304,7 @@ func (p scenarioPlayer) send(ctx context.Context, t TypedLine) (refused []Refusa
 }
 
 // watchEffect finds out what the Redis commands of a line change on some nodes. Call it just before the line is sent, and its result
-// when the line has been recorded.
+// when the line has been recorded and answered.
 func (p scenarioPlayer) watchEffect(ctx context.Context, t TypedLine, nodes ...*Node) func(reply string, succeeded bool) {
 	l, servers := p.lab, lists.Map(nodes, asFaultServer)
 	t.Line = l.Shell().WithAddresses(t.Line)

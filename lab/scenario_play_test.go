@@ -94,3 +94,19 @@ func TestScenarioMayShowARefusal(t *testing.T) {
 		t.Errorf("error = %v, refused = %q; want only line 2 refused", err, refused)
 	}
 }
+
+// Otherwise the failover that it causes would seem to come before the first fault.
+func TestBlockingCommandIsRecordedWhenSent(t *testing.T) {
+	s, err := lab.ParseScenario("topology single enable-debug-command=yes\n1s @node-1 DEBUG SLEEP 10")
+	if err != nil {
+		t.Fatal(err)
+	}
+	topology, _ := s.Topology()
+	inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
+		err := s.Play(t.Context(), l)
+		got := l.Scenario().Lines
+		if err != nil || !reflect.DeepEqual(got, s.Lines) {
+			t.Errorf("recorded %v, %v; want %v", got, err, s.Lines)
+		}
+	})
+}
