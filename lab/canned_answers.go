@@ -17,6 +17,10 @@ import (
 //
 //	l.Answer("master", lab.Answer{To: "get", Error: "LOADING Redis is loading the dataset in memory", Times: 2})
 //	l.Answer("master", lab.Answer{Key: "cart:*", Cut: true}) // was it written or not?
+//
+// An answer also applies to a command that the node would refuse, such as a write on a replica. Only these errors come
+// first, and don't count towards a.Times: those for a wrong number of arguments or a missing permission, and a cluster
+// master's routing errors, such as MOVED.
 func (l *Lab) Answer(node string, a Answer) error { return l.failIfIgnored(l.addCannedAnswer(node, a)) }
 
 func (l *Lab) addCannedAnswer(node string, a Answer) error {

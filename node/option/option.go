@@ -94,7 +94,7 @@ type (
 // Trouble is what goes wrong with a command because Config.Trouble says so. The zero value means nothing.
 type Trouble struct {
 	Error string        // the reply; the command is not carried out
-	Cut   bool          // the connection ends where the reply should come; the command has been carried out unless there is an Error
+	Cut   bool          // the connection ends where the reply should come; the command has run, unless it got an error
 	Late  time.Duration // delays all of that; others are served meanwhile
 }
 

@@ -80,22 +80,20 @@ func (d *Dispatcher) Dispatch(c *clients.Client, argv [][]byte) (waits bool) {
 	}
 	flags := d.Scripts.CommandFlags(spec, argv)
 	refusal := d.accessRefusal(c, spec, argv)
-	if refusal == "" && d.ClusterOpen {
+	if refusal != "" {
+		return d.refuse(c, spec, argv, refusal)
+	}
+	if d.ClusterOpen {
 		if away := d.Cluster.RouteError(c, spec, argv, flags); away != "" {
-			d.CmdStats[spec.ID].Rejected++
-			c.ReplyRedirect(spec, away)
-			return false
+			return d.redirect(c, spec, argv, away)
 		}
 	}
-	if refusal == "" && c.HasFlag(clients.FlagCapaRedirect) && d.Replication.NeedsRedirect(c, spec, flags) {
-		return d.Replication.RedirectToMaster(c, spec, argv)
+	if c.HasFlag(clients.FlagCapaRedirect) && d.Replication.NeedsRedirect(c, spec, flags) {
+		return d.refuseWithFault(c, spec, argv, func() bool { return d.Replication.RedirectToMaster(c, spec, argv) })
 	}
-	if refusal == "" {
-		refusal = d.stateRefusal(c, spec, argv, flags)
-	}
+	refusal = d.stateRefusal(c, spec, argv, flags)
 	if refusal != "" {
-		d.CmdStats[spec.ID].Rejected++
-		return c.Reject(spec, argv, refusal)
+		return d.refuseWithFault(c, spec, argv, func() bool { return d.refuse(c, spec, argv, refusal) })
 	}
 	if d.Clients.Pause.Blocks(c, spec, flags) { // in a transaction too: a write is not even queued
 		d.Clients.Pause.Postpone(c, argv)
@@ -125,6 +123,25 @@ func (d *Dispatcher) Dispatch(c *clients.Client, argv [][]byte) (waits bool) {
 		c.WriteOffset = d.Replication.Offset() // the offset that WAIT waits for, whoever wrote last
 	}
 	return c.Block != nil
+}
+
+// refuse counts a command as rejected, and replies with an error.
+func (d *Dispatcher) refuse(c *clients.Client, spec *command.Spec, argv [][]byte, text string) (waits bool) {
+	d.CmdStats[spec.ID].Rejected++
+	return c.Reject(spec, argv, text)
+}
+
+// redirect replies with a cluster's routing error. A master leaves injected faults to the node that serves the key.
+func (d *Dispatcher) redirect(c *clients.Client, spec *command.Spec, argv [][]byte, away string) (waits bool) {
+	reply := func() bool {
+		d.CmdStats[spec.ID].Rejected++
+		c.ReplyRedirect(spec, away)
+		return false
+	}
+	if d.Replication.IsReplica() {
+		return d.refuseWithFault(c, spec, argv, reply)
+	}
+	return reply()
 }
 
 // handleUnknownCommand handles what the table can't run. Like dispatch, it returns true if the reply is still to come.

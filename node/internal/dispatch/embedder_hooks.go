@@ -26,6 +26,23 @@ func (d *Dispatcher) injectedFault(c *clients.Client, spec *command.Spec, argv [
 	})
 }
 
+// refuseWithFault calls refuse, unless an injected fault delays or replaces the refusal. Like refuse, it returns true
+// if the reply is still to come.
+func (d *Dispatcher) refuseWithFault(c *clients.Client, spec *command.Spec, argv [][]byte, refuse func() bool) bool {
+	fault := d.injectedFault(c, spec, argv)
+	if fault.Late > 0 {
+		d.delayCommand(c, argv, fault)
+		return true
+	}
+	if fault.Cut {
+		defer c.CloseAsync()
+	}
+	if fault.Error != "" {
+		return c.Reject(spec, argv, fault.Error)
+	}
+	return refuse()
+}
+
 // delayCommand delays a command by t.Late and then runs it with the rest of its trouble.
 func (d *Dispatcher) delayCommand(c *clients.Client, argv [][]byte, t option.Trouble) {
 	c.Block = &clients.Block{WaitsForUnpause: true, Argv: core.CopyArgs(argv)}
