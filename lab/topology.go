@@ -39,6 +39,8 @@ func Tree(fanout ...int) Topology { return Topology(topology.Tree(fanout...)) }
 
 // With returns the topology with more directives for every node that keeps data. Sentinels are left out, since they understand few of
 // these directives. Only [Speaks] and the settings of the deployment, such as "ips", are for them too.
+//
+// "hosts" and "zones" spread the nodes that the topology has so far, as in [ParseTopology]. They also update its Text.
 func (t Topology) With(directives ...Directive) Topology {
 	return Topology(t.plan().With(directives...))
 }

@@ -3,7 +3,6 @@ package topology
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -93,7 +92,7 @@ func errTooManyNodes() error {
 
 // takeOwnSettings applies those settings of the first line that concern the topology as a whole, and returns the others.
 func (t Plan) takeOwnSettings(words []string) (_ Plan, settings []nodeSetting, password string, _ error) {
-	places := map[string]int{}
+	var places []backend.Directive
 	for _, w := range words {
 		name, value, ok := strings.Cut(w, "=")
 		if !ok || name == "" {
@@ -109,11 +108,7 @@ func (t Plan) takeOwnSettings(words []string) (_ Plan, settings []nodeSetting, p
 		case "host", "zone":
 			return t, nil, "", say.Errorf("%s is for a node's own line; here write %[1]ss=NUMBER", "%s 应写在单个节点的行里；这里请写 %[1]ss=NUMBER", lower)
 		case "hosts", "zones":
-			most := map[string]int{"hosts": len(t.Nodes), "zones": min(len(t.Nodes), 26)}[lower]
-			if places[lower], _ = strconv.Atoi(value); places[lower] < 1 || places[lower] > most {
-				return t, nil, "", say.Errorf("%s is a number from 1 to %d; on a node's own line, write zone=NAME and host=NAME",
-					"%s 应为 1 到 %d 之间的数；在单个节点的行里请写 zone=NAME 和 host=NAME", lower, most)
-			}
+			places = append(places, set(lower, value))
 		default:
 			s := nodeSetting{Directive: set(name, value)}
 			if id, rest, ok := strings.Cut(name, "."); ok && (strings.HasPrefix(id, "node-") || strings.HasPrefix(id, "sentinel-")) {
@@ -122,24 +117,8 @@ func (t Plan) takeOwnSettings(words []string) (_ Plan, settings []nodeSetting, p
 			settings = append(settings, s)
 		}
 	}
-	if hosts := places["hosts"]; hosts > 0 && hosts < places["zones"] {
-		return t, nil, "", say.Errorf("%d zones need at least as many hosts", "%d 个可用区至少需要同样多的主机", places["zones"])
-	}
-	return t.spreadOver(places["hosts"], places["zones"]), settings, password, nil
-}
-
-// spreadOver returns the topology on numbered hosts in lettered zones. Without a number of hosts, each zone has at least one.
-func (t Plan) spreadOver(hosts, zones int) Plan {
-	if hosts == 0 && zones == 0 {
-		return t
-	}
-	labels := make([]string, cmp.Or(hosts, max(zones, len(t.Places()))))
-	for i := range labels {
-		if labels[i] = fmt.Sprintf("host-%d", i+1); zones > 0 {
-			labels[i] = fmt.Sprintf("zone-%c/%s", 'a'+i%zones, labels[i])
-		}
-	}
-	return t.WithHosts(labels...)
+	t, err := t.spreadOver(places)
+	return t, settings, password, err
 }
 
 // applySetting gives a setting to the nodes that it is for. A setting of sentinels goes to each master that they watch.

@@ -67,6 +67,13 @@ func (t Plan) deferredError() (err error) {
 	return err
 }
 
+// withDeferredError adds a mistaken node that stands for err.
+func (t Plan) withDeferredError(err error) Plan {
+	id := errorNodeIDPrefix + err.Error() + errorChineseSeparator + say.In(say.Zh, err)
+	t.Nodes = append(t.Nodes, backend.NodeSpec{ID: id})
+	return t
+}
+
 // requireMinCount adds a mistaken node unless count is at least least.
 func (t Plan) requireMinCount(what string, count, least int) Plan {
 	if count < least {
@@ -133,7 +140,9 @@ func Cluster(masters, replicas int, directives ...backend.Directive) Plan {
 
 // Sentinel returns a master with replicas and sentinels.
 func Sentinel(sentinels, replicas int, settings ...backend.Directive) Plan {
-	isForAll := func(d backend.Directive) bool { return d.IsForSentinelsToo() || d.IsDeploymentSetting() }
+	isForAll := func(d backend.Directive) bool {
+		return d.IsForSentinelsToo() || d.IsDeploymentSetting() || isPlacement(d)
+	}
 	watch := backend.Watch{Name: MyMaster, Master: nodeID(1), Quorum: majorityOf(sentinels), Settings: slices.DeleteFunc(slices.Clone(settings), isForAll)}
 	return OneToMany(replicas).withName("sentinel").WithSentinels(sentinels, watch).
 		With(slices.DeleteFunc(slices.Clone(settings), func(d backend.Directive) bool { return !isForAll(d) })...)
@@ -153,7 +162,7 @@ func (t Plan) WithSentinels(n int, watches ...backend.Watch) Plan {
 		t.Nodes = append(t.Nodes, t.WithCommonVersion(backend.NodeSpec{ID: fmt.Sprintf("sentinel-%d", len(t.sentinels())+1), Sentinel: true, Watches: watches}))
 	}
 	if err := cmp.Or(errs...); err != nil {
-		t.Nodes = append(t.Nodes, backend.NodeSpec{ID: errorNodeIDPrefix + err.Error() + errorChineseSeparator + say.In(say.Zh, err)})
+		return t.withDeferredError(err)
 	}
 	return t
 }
@@ -175,17 +184,17 @@ func extractQuorumSetting(w *backend.Watch, sentinels int) (err error) {
 	return err
 }
 
-// With adds directives to the nodes that understand them.
+// With adds directives to the nodes that understand them. "hosts" and "zones" spread the nodes instead.
 func (t Plan) With(directives ...backend.Directive) Plan {
 	t = t.Clone()
 	for i, s := range t.Nodes {
 		for _, d := range directives {
-			if !s.Sentinel || d.IsForSentinelsToo() {
+			if !isPlacement(d) && (!s.Sentinel || d.IsForSentinelsToo()) {
 				t.Nodes[i].Directives = append(t.Nodes[i].Directives, d)
 			}
 		}
 	}
-	return t
+	return t.withPlacements(lists.Filter(directives, isPlacement))
 }
 
 // WithPassword returns the topology with a password for all data.
@@ -239,7 +248,11 @@ func (t Plan) WithHosts(hosts ...string) Plan {
 
 // Places returns the zones, and then the hosts.
 func (t Plan) Places() []string {
-	var zones, hosts []string
+	zones, hosts := t.zonesAndHosts()
+	return append(zones, hosts...)
+}
+
+func (t Plan) zonesAndHosts() (zones, hosts []string) {
 	for _, s := range t.Nodes {
 		zone, host, inZone := strings.Cut(s.Host, "/")
 		if !inZone {
@@ -252,7 +265,7 @@ func (t Plan) Places() []string {
 			hosts = append(hosts, host)
 		}
 	}
-	return append(zones, hosts...)
+	return zones, hosts
 }
 
 func (t Plan) sentinels() []backend.NodeSpec {
