@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"redislab/lab/internal/story"
 	"redislab/lab/internal/tap"
 )
 
@@ -19,11 +20,12 @@ type client struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 
-	mu        sync.Mutex
-	conns     map[*tap.Conn]bool
-	isDead    bool
-	deadDials int           // since it has died
-	resumed   chan struct{} // closed at the end of a stall; nil before
+	mu          sync.Mutex
+	conns       map[*tap.Conn]bool
+	isDead      bool
+	deadDials   int           // since it has died
+	resumed     chan struct{} // closed at the end of a stall; nil before
+	lostCommand string        // the text of a command that never arrives; "" for none
 }
 
 func newClient(ctx context.Context) *client {
@@ -74,6 +76,18 @@ func (c *client) kill() {
 	for conn := range conns {
 		conn.Break()
 	}
+}
+
+func (c *client) setLostCommand(text string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.lostCommand = text
+}
+
+func (c *client) loses(command tap.Command) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.lostCommand != "" && c.lostCommand == story.CommandText(command)
 }
 
 // stall makes awaitTurn wait until resume is called.

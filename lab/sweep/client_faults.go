@@ -21,6 +21,16 @@ func (h hit) breakConnection() error {
 	return nil
 }
 
+// loseRetries lets an operation see one command fail for good, and go on with the next.
+func (h hit) loseRetries() error {
+	h.client.setLostCommand(h.at.text)
+	h.later(h.settings.outage, func() error {
+		h.client.setLostCommand("")
+		return nil
+	})
+	return h.breakConnection()
+}
+
 // staySilent has nothing to do, since the tap withholds the reply.
 func (hit) staySilent() error { return nil }
 

@@ -14,6 +14,7 @@ type Fault string
 // The faults. One whose name ends in After strikes when the node has run the command, before the client has the reply.
 const (
 	LoseRequest Fault = "lose-request" // the connection breaks before the command arrives
+	LoseRetries Fault = "lose-retries" // the same at each retry for the [Outage], while other commands work
 	LoseReply   Fault = "lose-reply"   // the node runs the command, and the connection breaks
 	NoReply     Fault = "no-reply"     // the node runs the command, and the connection stays silent for good
 
@@ -67,6 +68,8 @@ func faultKinds() []faultKind {
 			say.Text{En: "%s runs, but its reply is lost", Zh: "%s 已执行，但回复丢失"}},
 		{NoReply, beforeReply, hasEffect, hit.staySilent,
 			say.Text{En: "%s runs, but its reply never comes", Zh: "%s 已执行，但回复一直没有到达"}},
+		{LoseRetries, onTheWay, always, hit.loseRetries,
+			say.Text{En: "%s is lost on its way, and so are its retries", Zh: "%s 及其重试都在途中丢失"}},
 		{KillClient, onTheWay, always, hit.killClient,
 			say.Text{En: "the client dies before %s arrives", Zh: "客户端在 %s 到达之前崩溃"}},
 		{KillClientAfter, beforeReply, hasEffect, hit.killClient,

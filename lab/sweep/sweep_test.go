@@ -69,13 +69,13 @@ func TestCorrectOperationSurvives(t *testing.T) {
 		option   sweep.Option
 		want     int
 	}{
-		{"single", lab.Single(), sweep.Lab(), 21},
-		{"replicas", lab.OneToOne(), sweep.Lab(), 21},
-		{"sentinels", sentinels(), sweep.Lab(), 21},
-		{"cluster", cluster(), sweep.Lab(lab.WithPassword("secret")), 25},
-		{"cluster without replicas", lab.Cluster(3, 0), sweep.Lab(), 25},
-		{"endpoint", sentinels().With(lab.Set("endpoint", "master")), sweep.Lab(), 21},
-		{"TLS", lab.Single(), secure, 21},
+		{"single", lab.Single(), sweep.Lab(), 23},
+		{"replicas", lab.OneToOne(), sweep.Lab(), 23},
+		{"sentinels", sentinels(), sweep.Lab(), 23},
+		{"cluster", cluster(), sweep.Lab(lab.WithPassword("secret")), 27},
+		{"cluster without replicas", lab.Cluster(3, 0), sweep.Lab(), 27},
+		{"endpoint", sentinels().With(lab.Set("endpoint", "master")), sweep.Lab(), 23},
+		{"TLS", lab.Single(), secure, 23},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := inproc.Sweep(t, c.topology, func(t *testing.T, l *lab.Lab, c *sweep.Case) {
@@ -133,6 +133,7 @@ func TestEachFaultIsWhatItSays(t *testing.T) {
 	}, sweep.WithLostWrites())
 	testkit.Equal(t, "error, value and death", got, map[string]string{
 		"node-1,EVALSHA,1,lose-request":      "EOF 0 false",
+		"node-1,EVALSHA,1,lose-retries":      "EOF 0 false",
 		"node-1,EVALSHA,1,lose-reply":        "EOF 1 false",
 		"node-1,EVALSHA,1,no-reply":          "i/o 1 false",
 		"node-1,EVALSHA,1,kill-client":       "EOF 0 true",
@@ -144,6 +145,20 @@ func TestEachFaultIsWhatItSays(t *testing.T) {
 		"node-1,EVALSHA,1,kill-master-after": "EOF 1 false",
 		"node-1,EVALSHA,1,freeze-master":     "i/o 1 false",
 		"node-1,EVALSHA,1,lose-writes":       "ok 0 false",
+	})
+}
+
+func TestLostRetriesSpareOtherCommands(t *testing.T) {
+	got := observe(t, lab.Single(), func(_ *testing.T, l *lab.Lab, c *sweep.Case) (results string) {
+		rdb := connect(l, c.Dialer())
+		_ = c.Run(func(ctx context.Context) error {
+			results = brief(rdb.Exists(ctx, "k").Err()) + " " + brief(rdb.Incr(ctx, "k").Err())
+			return nil
+		})
+		return results
+	}, sweep.Only(sweep.LoseRetries))
+	testkit.Equal(t, "errors", got, map[string]string{
+		"node-1,EXISTS,1,lose-retries": "EOF ok", "node-1,INCR,1,lose-retries": "ok EOF",
 	})
 }
 

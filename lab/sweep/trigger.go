@@ -110,6 +110,11 @@ func (c *Case) watch(conn *tap.Conn) {
 		switch {
 		case err != nil:
 			c.abort(err)
+		case c.client.loses(command):
+			action.Before = func() {
+				time.Sleep(time.Millisecond) // so that the outage ends, even for a client that retries at once
+				conn.Break()
+			}
 		case p == nil:
 		case c.strike.kind.moment == onTheWay:
 			action.Before = apply

@@ -98,7 +98,7 @@ func TestOperationsThatDoNotPass(t *testing.T) {
 		"not judged: the sweep can't follow": func(ctx context.Context, _ *testing.T, rdb *redis.Client) {
 			rdb.Do(ctx, "CLIENT", "REPLY", "OFF")
 		},
-		"not judged: 9 of 9 cases never reached": func(ctx context.Context, _ *testing.T, rdb *redis.Client) {
+		"not judged: 10 of 10 cases never reached": func(ctx context.Context, _ *testing.T, rdb *redis.Client) {
 			once.Do(func() { rdb.Get(ctx, "k") })
 		},
 		"The test fails without any fault": func(_ context.Context, t *testing.T, _ *redis.Client) { t.Fatal("wrong") },
