@@ -2,6 +2,7 @@ package practice
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 
 	"redislab/lab/say"
@@ -36,20 +37,19 @@ func (e Edition) Exercises() (all []Exercise) {
 
 // Files returns the files of a learner's module by name, except for go.mod and go.sum.
 func (e Edition) Files() map[string]string {
-	files, exercises := e.code(), e.Exercises()
-	files["README.md"] = readme("readme.en.md", say.En, exercises)
-	files["README.zh.md"] = readme("readme.zh.md", say.Zh, exercises)
+	files, exercises := e.sources(), e.Exercises()
+	english, chinese := files["readme.en.md"], files["readme.zh.md"]
+	maps.DeleteFunc(files, func(name, _ string) bool { return !strings.HasSuffix(name, ".go") })
+	files["README.md"] = readme(english, say.En, exercises)
+	files["README.zh.md"] = readme(chinese, say.Zh, exercises)
 	return files
 }
 
-func (e Edition) code() map[string]string {
+func (e Edition) sources() map[string]string {
 	if e == Latest {
-		return latestCode()
+		return latestSources()
 	}
-	files := e.archive()
-	delete(files, "course.en.md")
-	delete(files, "course.zh.md")
-	return files
+	return e.archive()
 }
 
 // archive returns the stored files of an earlier edition. Each begins with a line "-- NAME --".

@@ -11,9 +11,9 @@ import (
 
 func TestFirstEditionIsAsReleased(t *testing.T) {
 	files := practice.First.Files()
-	released, err := filepath.Glob("../../tui/cli/testdata/released/practice/*.go.txt")
-	if err != nil || len(files) != len(released)+2 {
-		t.Fatalf("the edition has %d files, %v; want %d and two READMEs", len(files), err, len(released))
+	released, err := filepath.Glob("../../tui/cli/testdata/released/practice/*.[gm][od].txt") // .go and .md
+	if err != nil || len(files) != len(released) {
+		t.Fatalf("the edition has %d files, %v; want %d", len(files), err, len(released))
 	}
 	for _, path := range released {
 		name := strings.TrimSuffix(filepath.Base(path), ".txt")

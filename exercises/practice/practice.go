@@ -7,6 +7,9 @@
 // The folder shop has the solutions and the tests. testdata/starters has the files that the learner begins with, and
 // the files course.*.md have the tasks and hints. To add an exercise, write those, and add it to outline.
 // edition1.txtar has what older folders were written from: see [Edition].
+//
+// In a test, give the hand-placed fault and each sweep a sub-test of its own. redislab practice tells runs apart only
+// by their sub-tests, when it shows one run's prints and plays it.
 package practice
 
 import (
@@ -118,9 +121,9 @@ func (ex Exercise) Solution() string { return read(path.Join(solutionsDir, ex.Fi
 // Files returns the files of a new learner's module by name, except for go.mod and go.sum.
 func Files() map[string]string { return Latest.Files() }
 
-// latestCode returns the Go files of the latest edition by name.
-func latestCode() map[string]string {
-	files := map[string]string{}
+// latestSources returns the Go files and the introductions of the latest edition by name.
+func latestSources() map[string]string {
+	files := map[string]string{"readme.en.md": read("readme.en.md"), "readme.zh.md": read("readme.zh.md")}
 	for _, dir := range []string{solutionsDir, startersDir} { // a starter replaces its solution
 		entries, _ := fs.ReadDir(content, dir) // the folders are embedded
 		for _, e := range slices.DeleteFunc(entries, fs.DirEntry.IsDir) {
@@ -131,8 +134,7 @@ func latestCode() map[string]string {
 }
 
 // readme returns the module's introduction, followed by all tasks, for learners who use only an editor.
-func readme(file string, lang say.Lang, exercises []Exercise) string {
-	text := read(file)
+func readme(text string, lang say.Lang, exercises []Exercise) string {
 	for _, ex := range exercises {
 		text += fmt.Sprintf("\n## %d. %s\n\n`%s` · `go test -run %s`\n\n%s\n",
 			ex.Number, ex.Title.In(lang), ex.File, ex.Test, ex.Task.In(lang))

@@ -14,6 +14,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/practice"
 	"redislab/lab/say"
+	"redislab/tui/i18n"
 	"redislab/tui/internal/savedtest"
 	"redislab/tui/internal/workspace"
 	"redislab/tui/page/coding"
@@ -25,7 +26,7 @@ type practiceFlags struct {
 	dir, source string
 	exerciseID  string // "" for the next one
 
-	checks, checksAll, lists, showsHints, showsSolution bool
+	checks, checksAll, lists, showsHints, showsSolution, upgrades bool
 }
 
 const practiceHelp = `Fix a small shop's Go code until it survives each fault. The first start writes a Go module to a
@@ -43,7 +44,7 @@ func practiceCommand(root *settings) *cobra.Command {
 			if p.exerciseID, err = findExercise(args); err != nil {
 				return asUsageError(err)
 			}
-			if p.checks || p.checksAll || p.lists || p.showsHints || p.showsSolution || !isTerminal() {
+			if p.asksForText() || p.upgrades || !isTerminal() {
 				return p.runHeadless(cmd, root, lang)
 			}
 			s := *root
@@ -59,7 +60,12 @@ func practiceCommand(root *settings) *cobra.Command {
 	f.BoolVar(&p.lists, "list", false, "list the exercises, and mark those that you have passed")
 	f.BoolVar(&p.showsHints, "hint", false, "print the hints")
 	f.BoolVar(&p.showsSolution, "solution", false, "print our solution")
+	f.BoolVar(&p.upgrades, "upgrade", false, "give an older folder the latest tests and exercises; keeps your code")
 	return cmd
+}
+
+func (p practiceFlags) asksForText() bool {
+	return p.checks || p.checksAll || p.lists || p.showsHints || p.showsSolution
 }
 
 // findExercise returns the ID of the exercise that the arguments name, or "" without arguments.
@@ -88,17 +94,57 @@ func (p practiceFlags) open(ctx context.Context) (*workspace.Workspace, error) {
 // opener is open for the page.
 func (p practiceFlags) opener(ctx context.Context) (coding.Workspace, error) { return p.open(ctx) }
 
+func (p practiceFlags) upgrade(cmd *cobra.Command, root *settings, lang kit.Lang) error {
+	w, err := p.open(cmd.Context())
+	if err != nil {
+		return err
+	}
+	defer delayExit(cmd.Context())() // until all files are written
+	stop := root.showProgress(cmd.ErrOrStderr(), say.Textf("running the new tests", "正在运行新的测试"))
+	upgraded, err := w.Upgrade(cmd.Context())
+	stop()
+	if err != nil {
+		return err
+	}
+	for _, paragraph := range upgraded.Paragraphs() {
+		printParagraph(cmd.OutOrStdout(), paragraph.In(lang))
+	}
+	return nil
+}
+
+// chosenExercise returns the exercise that the command line names, or else the next one.
+func (p practiceFlags) chosenExercise(all []practice.Exercise, passed []string) (practice.Exercise, error) {
+	if p.exerciseID == "" {
+		return all[workspace.Next(all, passed)], nil
+	}
+	i := slices.IndexFunc(all, func(ex practice.Exercise) bool { return ex.ID == p.exerciseID })
+	if i < 0 {
+		return practice.Exercise{}, say.Errorf("your folder is older than the exercise %s: add --upgrade to get it",
+			"你的目录中还没有练习 %s：请加上 --upgrade 来获取", p.exerciseID)
+	}
+	return all[i], nil
+}
+
 func (p practiceFlags) runHeadless(cmd *cobra.Command, root *settings, lang kit.Lang) error {
-	out, all := cmd.OutOrStdout(), practice.Exercises()
-	passed := (&workspace.Workspace{Dir: p.folder()}).Passed()
-	ex := all[workspace.Next(all, passed)]
-	if i := slices.IndexFunc(all, func(ex practice.Exercise) bool { return ex.ID == p.exerciseID }); i >= 0 {
-		ex = all[i]
+	if p.upgrades {
+		if err := p.upgrade(cmd, root, lang); err != nil || !p.asksForText() {
+			return err
+		}
+	}
+	out, folder := cmd.OutOrStdout(), &workspace.Workspace{Dir: p.folder()}
+	edition, passed := folder.Edition(), folder.Passed()
+	all := edition.Exercises()
+	ex, err := p.chosenExercise(all, passed)
+	if err != nil {
+		return asUsageError(err)
 	}
 	switch {
 	case p.lists:
 		for _, ex := range all {
 			printExercise(out, ex, slices.Contains(passed, ex.ID), ex.Title.In(lang))
+		}
+		if edition != practice.Latest {
+			printLine(cmd.ErrOrStderr(), i18n.PracticeUpgradeFlag.In(lang))
 		}
 		return nil
 	case p.showsHints:
@@ -128,7 +174,15 @@ func (p practiceFlags) runHeadless(cmd *cobra.Command, root *settings, lang kit.
 	if err != nil {
 		return err
 	}
-	printLine(out, "\n"+strings.Join(append(attempt.Output, attempt.Outcome.Text().In(lang)), "\n"))
+	return printAttempt(out, ex, attempt, lang)
+}
+
+func printAttempt(out io.Writer, ex practice.Exercise, attempt workspace.Attempt, lang kit.Lang) error {
+	printLine(out, strings.Join(append([]string{""}, attempt.Output...), "\n"))
+	if len(attempt.Prints) > 0 {
+		printLine(out, i18n.PracticePrints.In(lang)+"\n  "+strings.Join(attempt.Prints, "\n  "))
+	}
+	printLine(out, attempt.Verdict().In(lang))
 	if attempt.Outcome != workspace.Passed {
 		return exitStatus(exitFailed)
 	}
@@ -137,9 +191,9 @@ func (p practiceFlags) runHeadless(cmd *cobra.Command, root *settings, lang kit.
 }
 
 func checkAllExercises(ctx context.Context, out io.Writer, w *workspace.Workspace, lang kit.Lang) error {
-	all, count := practice.Exercises(), 0
+	all, count := w.Edition().Exercises(), 0
 	attempts, err := w.RunEach(ctx, all, func(ex practice.Exercise, a workspace.Attempt) {
-		printExercise(out, ex, a.Outcome == workspace.Passed, a.Outcome.Text().In(lang))
+		printExercise(out, ex, a.Outcome == workspace.Passed, a.Verdict().In(lang))
 		if a.Outcome == workspace.Passed {
 			count++
 		}

@@ -15,7 +15,7 @@ func TestPracticeWithoutGo(t *testing.T) {
 		{"--hint retry", exitOK, "redislab sentinel/twice-done"},
 		{"--lang zh --hint 3", exitOK, "调用方也会重试"},
 		{"--solution", exitOK, "func (p *Prices) Lookup"},
-		{"99", exitUsage, "a number from 1 to 21"},
+		{"99", exitUsage, "a number from 1 to 2"},
 		{"--check", exitFailed, "https://go.dev/dl"},
 	} {
 		t.Setenv("PATH", "")

@@ -17,6 +17,7 @@ var (
 	PracticeError     = text("Error", "错误")
 	PracticeYourRun   = text("Your run", "你的运行")
 	PracticeStory     = text("What happened", "经过")
+	PracticePrints    = text("Printed in this run:", "本次运行的打印输出：")
 	PracticeWellDone  = text("Your code passes. Here is what our solution does:", "你的代码通过了。参考解答是这样做的：")
 	PracticeAllDone   = text("You have passed every exercise. Here is what our last solution does:",
 		"你已通过全部练习。最后一题的参考解答是这样做的：")
@@ -27,6 +28,27 @@ var (
 		"A test that hangs ends by itself. Saving a file starts a new run at once.",
 		"第一次运行要编译实验环境，可能需要两分钟。卡住的测试会自行结束。保存文件会立即开始新的运行。")
 
+	PracticeUpgradeTitle = text("Stricter tests", "更严格的测试")
+	PracticeUpgradeOffer = text("Stricter tests and a new exercise are available: press u.", "有更严格的测试和一道新练习：请按 u。")
+	PracticeUpgradeFlag  = text("Stricter tests and a new exercise are available: add --upgrade.",
+		"有更严格的测试和一道新练习：请加上 --upgrade。")
+	PracticeUpgradeAbout = text("The new tests try each fault at each of your commands. If you upgrade:\n\n"+
+		"- A subfolder keeps a copy of your present files and passes.\n"+
+		"- Your code stays. Our comments above it then state what the tests judge.\n"+
+		"- Our tests and the files that you haven't edited are replaced.\n"+
+		"- Your passed exercises are judged again, and some may fail.\n\n"+
+		"Save your files first. Press `enter` to upgrade, or `q` to keep your tests.",
+		"新的测试会在你的每条命令上尝试每种故障。升级时：\n\n"+
+			"- 现有的文件和通过记录会复制到一个子目录中。\n"+
+			"- 你的代码保持不变，代码上方我们写的注释会换成新的要求。\n"+
+			"- 我们的测试和你没有改过的文件会被替换。\n"+
+			"- 已通过的练习会重新判定，有些可能不再通过。\n\n"+
+			"请先保存文件。按 `enter` 升级，按 `q` 保留现在的测试。")
+	PracticeUpgradingFmt = text("Running the new tests… %d s", "正在运行新的测试… %d 秒")
+	PracticeUpgrading    = text("Each exercise that you have passed is judged again, which can take a few minutes. "+
+		"Your folder changes only after that.", "正在重新判定已通过的练习，可能需要几分钟。完成之后才会修改你的目录。")
+
+	PracticeUpgradeKey  = text("upgrade the tests", "升级测试")
 	PracticeEnterKey    = text("test again, or go on", "重新测试，或继续")
 	PracticeNextKey     = text("next exercise", "下一题")
 	PracticeRetryKey    = text("try again", "重试")

@@ -70,6 +70,7 @@ const (
 	EnterPassword
 	PlayRun
 	PlayOwnNodes
+	UpgradeTests
 )
 
 // Binding is one line of a key map: keys, how they are shown, and what they do. Label is a function because the

@@ -86,6 +86,7 @@ func PracticeKeys() KeyMap {
 		bind(AskHint, "h", i18n.PracticeHintKey.In, "h"),
 		bind(PlayRun, "p", i18n.PracticePlayKey.In, "p"),
 		bind(SolveStep, "s", i18n.PracticeSolutionKey.In, "s"),
+		bind(UpgradeTests, "u", i18n.PracticeUpgradeKey.In, "u"),
 		bind(LaterStep, "←→", i18n.PracticeExerciseKey.In, "right"),
 		bind(EarlierStep, "←", i18n.PracticeExerciseKey.In, "left"),
 		bind(Down, "↑↓", scroll, "down"),

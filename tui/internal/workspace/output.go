@@ -6,60 +6,130 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
+
+	"github.com/charmbracelet/x/ansi"
 )
 
-// maxOutputBytes is how much of the end of a test's output is kept at least.
-const maxOutputBytes = 1 << 20
+// An attempt shows this many of the last lines, and this many characters of each.
+const (
+	maxOutputLines = 200
+	maxLineWidth   = 2000
+)
 
-// boundedOutput keeps the end of what a test prints, since a learner's loop may print forever.
-type boundedOutput struct{ kept []byte }
-
-func (o *boundedOutput) Write(p []byte) (int, error) {
-	o.kept = append(o.kept, p...)
-	if len(o.kept) > 2*maxOutputBytes {
-		o.kept = slices.Clone(o.kept[len(o.kept)-maxOutputBytes:])
-	}
-	return len(p), nil
-}
-
-func (o *boundedOutput) String() string { return string(o.kept) }
-
-// maxOutputLines is how many of the last lines an attempt shows.
-const maxOutputLines = 200
+// With these words, a test says what its pass covers.
+const (
+	sweptPrefix    = "survived "
+	notSweptPrefix = "not swept"
+)
 
 var (
-	// framingPattern matches the lines that package testing adds.
-	framingPattern = regexp.MustCompile(`^\s*(=== [A-Z]+ |--- [A-Z]+: |(PASS|FAIL)$|running tests:$|Test\w+ \(\d\w+\)$)`)
-	// positionPattern matches the position before a test's message.
-	positionPattern = regexp.MustCompile(`^(\S+\.go):\d+: `)
+	// messagePattern matches the first line of a test's message, which may follow a print without a newline.
+	messagePattern = regexp.MustCompile(`^(.*?)    ((\S+\.go):\d+: )(.*)$`)
+	// crashPattern matches the beginning of the runtime's last words.
+	crashPattern = regexp.MustCompile(`panic: |fatal error: |runtime: |runtime/cgo: |SIG[A-Z]+: `)
+	// crashNoisePattern matches the lines before the stack traces that don't help a learner.
+	crashNoisePattern = regexp.MustCompile(`^\s*(running tests:$|Test\S+ \(\d\w+\)$|SIGQUIT: |PC=0x|$)`)
+	// notJudgedPattern matches the message of a sweep that can't judge.
+	notJudgedPattern = regexp.MustCompile(`^(\S+\.go:\d+: )?not judged: `)
+	// machineFaultPattern matches the errors of a system that lacks a resource, or the test's backend.
+	machineFaultPattern = regexp.MustCompile(`too many open files|cannot allocate memory|runtime: out of memory|` +
+		`failed to create new OS thread|pthread_create failed|fork/exec |TempDir: |: starting Redis: |run on sim or redis|` +
+		`: (no space left on device|disk quota exceeded|read-only file system|permission denied)`)
+	// labDialerPattern and adoptPattern match the lab's names for what a learner gets from Env.
+	labDialerPattern = regexp.MustCompile(`\bl\.Dialer\([^)]*\)(, or search with \S+)?|\b(Lab|Case)\.Dialer\b`)
+	adoptPattern     = regexp.MustCompile(`\b(l|Lab)\.Adopt\b`)
 )
 
-// worthReading returns a test's own messages. Of a panic's stack traces, it keeps the lines in the learner's folder.
-func worthReading(output, dir string) (lines []string) {
-	inDir := filepath.ToSlash(dir) + "/"
-	messages, stacks, _ := strings.Cut(output, "\n\ngoroutine ")
-	for _, line := range splitLines(messages) {
-		if framingPattern.MatchString(line) || strings.TrimSpace(line) == "" {
-			continue
+// outputLine is a line of a test's message, or of a print.
+type outputLine struct {
+	file     string // that has logged the message; "" for a print
+	position string // such as "a_test.go:7: ", in a message's first line
+	text     string
+}
+
+func (l outputLine) isNote() bool {
+	return l.position != "" && (strings.HasPrefix(l.text, sweptPrefix) || strings.HasPrefix(l.text, notSweptPrefix))
+}
+
+// parseOutput tells the messages of package testing from prints. It drops empty lines.
+func parseOutput(text string) (lines []outputLine) {
+	const indent = "    "
+	file := "" // of the latest message
+	for _, line := range splitLines(text) {
+		match := messagePattern.FindStringSubmatch(line)
+		switch {
+		case file != "" && strings.HasPrefix(line, indent+indent):
+			lines = append(lines, outputLine{file: file, text: line[2*len(indent):]})
+		case match != nil:
+			file = match[3]
+			lines = append(lines, outputLine{text: match[1]}, outputLine{file, match[2], match[4]})
+		case file != "" && strings.HasPrefix(line, indent): // from T.Output, which adds no position
+			lines = append(lines, outputLine{file: file, text: line[len(indent):]})
+		default:
+			lines = append(lines, outputLine{text: line})
 		}
-		line = strings.TrimPrefix(strings.TrimPrefix(line, "    "), "    ")
-		if at := positionPattern.FindStringSubmatch(line); at != nil && !isInFolder(dir, at[1]) {
-			line = line[len(at[0]):] // a line of the lab
-		}
-		lines = append(lines, strings.ReplaceAll(line, inDir, ""))
 	}
-	if strings.Contains(messages, ".go:") && strings.Contains(messages, " hangs: ") {
-		stacks = "" // the lab has named the place
+	return slices.DeleteFunc(lines, func(l outputLine) bool { return strings.TrimSpace(plainText(l.text)) == "" })
+}
+
+// crashStart returns the index at which the runtime's report begins, or the length of a text without one.
+func crashStart(text string) int {
+	at := crashPattern.FindStringIndex(text)
+	if at == nil {
+		return len(text)
+	}
+	return at[0]
+}
+
+// crashSummary returns the reason for a crash. Of the stack traces, it keeps the lines that the learner has written.
+func crashSummary(crash, dir, ownFile string) []string {
+	reason, stacks, _ := strings.Cut(crash, "\n\ngoroutine ")
+	reason, _, _ = strings.Cut(reason, "\n\nruntime stack:")
+	lines := slices.DeleteFunc(splitLines(reason), crashNoisePattern.MatchString)
+	if strings.Contains(reason, ".go:") && strings.Contains(reason, " hangs: ") {
+		return lines // the lab has named the place
 	}
 	for _, line := range splitLines(stacks) {
-		place, isOwn := strings.CutPrefix(strings.TrimSpace(line), inDir)
-		place, _, _ = strings.Cut(place, " +0x")
-		isTest := strings.Contains(place, "_test.go:") && !strings.Contains(place, "your_test.go:")
-		if isOwn && !isTest && !slices.Contains(lines, "at "+place) {
+		place, isInDir := strings.CutPrefix(strings.TrimSpace(line), filepath.ToSlash(dir)+"/")
+		place, _, _ = strings.Cut(place, " ")
+		isOurs := strings.Contains(place, "_test.go:") && !strings.HasPrefix(place, ownFile+":")
+		if isInDir && !isOurs && !slices.Contains(lines, "at "+place) {
 			lines = append(lines, "at "+place)
 		}
 	}
-	return lines[max(0, len(lines)-maxOutputLines):]
+	return lines
+}
+
+// withEnvAdvice rewords the lab's advice for code that has an Env, and no Lab.
+func withEnvAdvice(lines []string) (reworded []string) {
+	for _, line := range lines {
+		line = labDialerPattern.ReplaceAllString(line, "env.Dialer")
+		reworded = append(reworded, adoptPattern.ReplaceAllString(line, "env.CloseAtExit"))
+	}
+	return reworded
+}
+
+// forDisplay returns the last lines as plain text, without the folder in their paths.
+func forDisplay(lines []string, dir string) (shown []string) {
+	if len(lines) > maxOutputLines {
+		shown, lines = []string{"…"}, lines[len(lines)-maxOutputLines:]
+	}
+	for _, line := range lines {
+		line = strings.ReplaceAll(plainText(line), filepath.ToSlash(dir)+"/", "")
+		shown = append(shown, ansi.Truncate(line, maxLineWidth, "…"))
+	}
+	return shown
+}
+
+// plainText removes escape codes, and all control characters but tabs.
+func plainText(line string) string {
+	return strings.Map(func(r rune) rune {
+		if r != '\t' && unicode.IsControl(r) {
+			return -1
+		}
+		return r
+	}, ansi.Strip(strings.ToValidUTF8(line, "�")))
 }
 
 func isInFolder(dir, name string) bool {

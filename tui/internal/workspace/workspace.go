@@ -18,6 +18,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"redislab/exercises/practice"
 	"redislab/lab/output"
@@ -38,8 +39,8 @@ func DefaultDir() string {
 	return filepath.Join(home, "redislab-practice")
 }
 
-// Open writes the files that the module in dir lacks, and points it at the lab's source. It replaces no file but
-// go.mod and go.sum, which keep what the learner has added.
+// Open writes the files that the module in dir lacks, from its own edition, and points it at the lab's source.
+// It replaces no file but go.mod and go.sum, which keep what the learner has added or raised.
 func Open(ctx context.Context, dir, source string) (*Workspace, error) {
 	requirements, err := labRequirements(ctx, source)
 	if err != nil {
@@ -49,10 +50,12 @@ func Open(ctx context.Context, dir, source string) (*Workspace, error) {
 	if w.Dir, err = filepath.Abs(dir); err != nil {
 		return nil, err
 	}
-	if err := w.checkOwnership(); err != nil {
+	edition := w.Edition()
+	if err := cmp.Or(w.checkOwnership(), checkSource(source, edition)); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(os.MkdirAll(w.Dir, 0o755), w.addMissingFiles(), w.linkToLab(ctx, source, requirements)); err != nil {
+	err = cmp.Or(os.MkdirAll(w.Dir, 0o755), w.addMissingFiles(edition), w.linkToLab(ctx, source, requirements))
+	if err != nil {
 		return nil, say.Errorf("can't write the exercises: %w; name another folder with --dir",
 			"无法写入练习：%w；请用 --dir 指定其他目录", err)
 	}
@@ -88,7 +91,8 @@ func (w *Workspace) checkOwnership() error {
 	ours, hasOurs, hasOthers := practice.Files(), false, false
 	for _, e := range entries {
 		isCode := filepath.Ext(e.Name()) == ".go"
-		hasOurs = hasOurs || isCode && e.Name() != "env.go" && e.Name() != "setup_test.go" && ours[e.Name()] != ""
+		isNumbered := unicode.IsDigit(rune(e.Name()[0])) // any project may have an env.go
+		hasOurs = hasOurs || isNumbered && ours[e.Name()] != ""
 		hasOthers = hasOthers || isCode || e.Name() == "go.mod"
 	}
 	if hasOthers && !hasOurs {
@@ -98,10 +102,13 @@ func (w *Workspace) checkOwnership() error {
 	return nil
 }
 
-func (w *Workspace) addMissingFiles() error {
-	files := practice.Files()
+func (w *Workspace) addMissingFiles(edition practice.Edition) error {
+	files := edition.Files()
+	if edition != practice.First {
+		files[editionFile] = fmt.Sprintln(edition)
+	}
 	files["go.mod"] = moduleLine + "\n\ngo 1.26.0\n"
-	for _, name := range slices.Sorted(maps.Keys(files)) { // an exercise comes first, and marks the folder as ours
+	for _, name := range slices.Sorted(maps.Keys(files)) { // the edition comes first, then an exercise marks the folder as ours
 		path := filepath.Join(w.Dir, name)
 		if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
 			continue
@@ -118,9 +125,16 @@ func (w *Workspace) linkToLab(ctx context.Context, source string, requirements [
 	if err != nil {
 		return err
 	}
+	required, err := w.requiredVersions(ctx)
+	if err != nil {
+		return err
+	}
 	args := []string{"mod", "edit", "-require=redislab@v0.0.0", "-replace=redislab=" + source}
 	for _, module := range requirements {
-		args = append(args, "-require="+module)
+		path, version, _ := strings.Cut(module, "@")
+		if required[path] == "" || compareVersions(required[path], version) < 0 {
+			args = append(args, "-require="+module)
+		}
 	}
 	if out, err := goCommand(ctx, w.Dir, args...).CombinedOutput(); err != nil {
 		return fmt.Errorf("%w: %s", err, strings.TrimSpace(string(out)))
@@ -173,7 +187,11 @@ func (w *Workspace) Stamp() string {
 func (w *Workspace) Passed() []string { return w.readLines(progressFile) }
 
 func (w *Workspace) setPassed(id string, hasPassed bool) error {
-	passed := w.Passed()
+	text, err := w.read(progressFile)
+	if err != nil {
+		return err // writing now would erase the other passes
+	}
+	passed := splitLines(text)
 	if slices.Contains(passed, id) == hasPassed {
 		return nil
 	}
@@ -192,9 +210,18 @@ func Next(exercises []practice.Exercise, passed []string) int {
 	return i
 }
 
+// read returns a file's text, or "" if the file is missing.
+func (w *Workspace) read(name string) (string, error) {
+	text, err := os.ReadFile(filepath.Join(w.Dir, name))
+	if errors.Is(err, fs.ErrNotExist) {
+		return "", nil
+	}
+	return string(text), err
+}
+
 func (w *Workspace) readLines(name string) []string {
-	text, _ := os.ReadFile(filepath.Join(w.Dir, name)) // a missing file has no lines
-	return splitLines(string(text))
+	text, _ := w.read(name) // an unreadable file has no lines
+	return splitLines(text)
 }
 
 func (w *Workspace) writeLines(name string, lines []string) error {

@@ -26,7 +26,9 @@ type Workspace interface {
 	Stamp() string
 	Passed() []string
 	Run(context.Context, practice.Exercise) (workspace.Attempt, error)
-	Record(context.Context, practice.Exercise) (view.Recording, error)
+	Record(context.Context, practice.Exercise, workspace.Attempt) (view.Recording, error)
+	Edition() practice.Edition
+	Upgrade(context.Context) (workspace.Upgraded, error)
 }
 
 // Opener returns the learner's module, and writes it first if necessary.
@@ -47,13 +49,14 @@ type Model struct {
 	current   int // -1 for the next one that is not passed
 	passed    []string
 	stamp     string
+	upgrade   upgrade
 
 	job     *job               // nil while nothing runs
 	jobs    sync.WaitGroup     // including those that were cancelled
 	attempt *workspace.Attempt // the last one of this exercise; nil before the first
 	err     error
 
-	shown  page.Action // AskHint or SolveStep, while the pane shows that instead of the result
+	shown  page.Action // AskHint, SolveStep or UpgradeTests, while the pane shows that instead of the result
 	hints  int         // how many the learner has asked for
 	pager  widget.Pager
 	replay *replay // nil unless it is shown
@@ -64,6 +67,7 @@ type job struct {
 	cancel      context.CancelFunc
 	ticks       int
 	isRecording bool
+	isUpgrading bool
 }
 
 type (
@@ -120,7 +124,12 @@ func (m *Model) openWorkspace() tea.Cmd {
 			if err != nil {
 				return nil
 			}
-			m.workspace, m.passed = w, w.Passed()
+			m.workspace = w
+			m.loadCourse()
+			if m.current >= len(m.exercises) { // only a later edition has it
+				m.current = -1
+				m.show(page.UpgradeTests)
+			}
 			if m.current < 0 {
 				m.current = workspace.Next(m.exercises, m.passed)
 			}
@@ -136,6 +145,9 @@ func (m *Model) runTest() tea.Cmd {
 		attempt, err := w.Run(ctx, ex)
 		return func() tea.Cmd {
 			m.attempt, m.err, m.passed = &attempt, err, w.Passed()
+			if err != nil {
+				m.attempt = nil
+			}
 			if m.shown == page.NoAction {
 				m.show(page.NoAction)
 			}
@@ -145,10 +157,10 @@ func (m *Model) runTest() tea.Cmd {
 }
 
 func (m *Model) record() tea.Cmd {
-	w, ex := m.workspace, m.exercises[m.current]
+	w, ex, attempt := m.workspace, m.exercises[m.current], *m.attempt
 	m.show(page.NoAction)
 	cmd := m.start(func(ctx context.Context) func() tea.Cmd {
-		recording, err := w.Record(ctx, ex)
+		recording, err := w.Record(ctx, ex, attempt)
 		return func() tea.Cmd {
 			m.err = err
 			if err == nil {
@@ -186,7 +198,7 @@ func (m *Model) onTick() tea.Cmd {
 	if m.replay != nil {
 		m.replay.tick()
 	}
-	if m.workspace == nil || m.workspace.Stamp() == m.stamp {
+	if m.workspace == nil || m.isUpgrading() || m.workspace.Stamp() == m.stamp {
 		return nil
 	}
 	m.replay = nil
@@ -206,6 +218,9 @@ func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 		m.replay = nil
 	case m.replay != nil:
 		m.replay.do(action)
+	case m.isUpgrading() && action != page.GoBack: // another job would cancel the upgrade
+	case m.asksToUpgrade() && action == page.PrimaryAction:
+		return m.startUpgrade()
 	case m.shown != page.NoAction && (action == page.GoBack || action == page.PrimaryAction):
 		m.show(page.NoAction)
 	case action == page.GoBack && m.Quits:
@@ -237,6 +252,8 @@ func (m *Model) do(action page.Action, msg tea.KeyMsg) tea.Cmd {
 		}
 		m.show(action)
 	case page.SolveStep:
+		m.show(action)
+	case page.UpgradeTests:
 		m.show(action)
 	case page.PlayRun:
 		if m.canPlay() {

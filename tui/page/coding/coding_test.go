@@ -27,6 +27,7 @@ type fakeWorkspace struct {
 	isSolved  bool
 	passed    []string
 	recording view.Recording
+	isOld     bool
 }
 
 func (w *fakeWorkspace) Path(ex practice.Exercise) string { return "/practice/" + ex.File }
@@ -47,8 +48,20 @@ func (w *fakeWorkspace) Run(_ context.Context, ex practice.Exercise) (workspace.
 	return workspace.Attempt{Output: []string{ex.Test + ": wrong\x1b[2J", " +0.000 s  ▶ node-1 paused"}}, nil
 }
 
-func (w *fakeWorkspace) Record(context.Context, practice.Exercise) (view.Recording, error) {
+func (w *fakeWorkspace) Record(context.Context, practice.Exercise, workspace.Attempt) (view.Recording, error) {
 	return w.recording, nil
+}
+
+func (w *fakeWorkspace) Edition() practice.Edition {
+	if w.isOld {
+		return practice.First
+	}
+	return practice.Latest
+}
+
+func (w *fakeWorkspace) Upgrade(context.Context) (workspace.Upgraded, error) {
+	w.isOld, w.passed = false, nil
+	return workspace.Upgraded{Backup: "/practice/_edition1", Reopened: []string{"01_pipeline.go"}}, nil
 }
 
 type screen struct {
@@ -103,6 +116,35 @@ func TestSavingRerunsTheTest(t *testing.T) {
 
 	s.press("enter")
 	s.want("4. A leaked connection", "TestLeak: wrong")
+}
+
+func TestUpgradeNeedsConsent(t *testing.T) {
+	w := &fakeWorkspace{isOld: true, passed: []string{"pipeline"}}
+	s := openScreen(t, say.En, w, nil)
+	s.press("u", "q", "enter")
+	s.want("1/21 passed", "press u.", "TestDeadline: wrong")
+
+	s.press("u")
+	s.want("Your code stays", "[enter] upgrade")
+	upgrade := s.Update(widget.Press("enter")[0])
+	w.isSolved = true // neither changed files nor keys interrupt it
+	s.finish(s.Update(tickMsg{s.Model}))
+	s.press("→")
+	s.finish(upgrade)
+	s.want(" 0/2", "_edition1", "not the new ones")
+
+	s.press("enter")
+	s.want("TestPipeline: wrong")
+	s.press("u")
+	s.want("[enter] result")
+}
+
+func TestPassShowsPrintsAndCoverage(t *testing.T) {
+	s := openScreen(t, say.En, new(fakeWorkspace), nil)
+	s.attempt = &workspace.Attempt{
+		Outcome: workspace.Passed, IsUnswept: true, Output: []string{"not swept: real Redis"}, Prints: []string{"n=1"},
+	}
+	s.want("✓ passed, but not swept", "not swept: real Redis", "n=1")
 }
 
 func TestResultOfACancelledRunIsDropped(t *testing.T) {

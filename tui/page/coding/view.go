@@ -43,6 +43,9 @@ func (m *Model) layOut() []string {
 		edit := " " + i18n.PracticeEdit.In(c.Lang) + " " + c.Theme.Accent.Render(withTilde(m.workspace.Path(ex)))
 		top = append(top, widget.WrapLines(edit, c.Width)...)
 	}
+	if m.upgrade.isAvailable && m.shown != page.UpgradeTests && !m.isUpgrading() {
+		top = append(top, widget.WrapStyled(c.Theme.Faint, " "+i18n.PracticeUpgradeOffer.In(c.Lang), c.Width)...)
+	}
 	title, lines := m.pane(c.Width - 4)
 	m.pager.Title = title
 	m.pager.SetSize(c.Width, c.Height-len(top)-1)
@@ -104,16 +107,45 @@ func (m *Model) pane(width int) (title string, lines []string) {
 		code := strings.Split(strings.ReplaceAll(strings.TrimSpace(ex.Solution()), "\t", "  "), "\n")
 		explanation := c.Markdown.Lines(ex.Explanation.In(c.Lang), width)
 		return i18n.PracticeSolution.In(c.Lang), slices.Concat(explanation, []string{""}, code)
+	case m.shown == page.UpgradeTests:
+		return i18n.PracticeUpgradeTitle.In(c.Lang), m.upgradeLines(width)
 	case m.job != nil:
 		return m.busyPane(width)
 	case m.err != nil:
-		return i18n.PracticeError.In(c.Lang), widget.WrapLines(widget.StripControls(say.In(c.Lang, m.err)), width)
+		return i18n.PracticeError.In(c.Lang), plainLines(strings.Split(say.In(c.Lang, m.err), "\n"), width)
 	case m.attempt == nil:
 		return "", nil
 	case m.hasPassed():
-		return "✓ " + m.attempt.Outcome.Text().In(c.Lang), m.passedLines(width)
+		return "✓ " + m.attempt.Verdict().In(c.Lang), paragraphs(plainLines(m.attempt.Output, width),
+			m.printLines(width), m.passedLines(width))
 	}
-	return "✗ " + m.attempt.Outcome.Text().In(c.Lang), m.outputLines(width)
+	return "✗ " + m.attempt.Verdict().In(c.Lang), paragraphs(m.outputLines(width), m.printLines(width))
+}
+
+// paragraphs joins blocks of lines, with an empty line between them.
+func paragraphs(blocks ...[]string) (lines []string) {
+	for _, block := range blocks {
+		if len(lines) > 0 && len(block) > 0 {
+			lines = append(lines, "")
+		}
+		lines = append(lines, block...)
+	}
+	return lines
+}
+
+func plainLines(texts []string, width int) (lines []string) {
+	for _, text := range texts {
+		lines = append(lines, widget.WrapLines(widget.StripControls(text), width)...)
+	}
+	return lines
+}
+
+func (m *Model) printLines(width int) []string {
+	if len(m.attempt.Prints) == 0 {
+		return nil
+	}
+	heading := m.common.Theme.Faint.Render(i18n.PracticePrints.In(m.common.Lang))
+	return append([]string{heading}, plainLines(m.attempt.Prints, width)...)
 }
 
 func (m *Model) busyPane(width int) (title string, lines []string) {
@@ -122,7 +154,10 @@ func (m *Model) busyPane(width int) (title string, lines []string) {
 	if m.job.isRecording {
 		activity = i18n.PracticeRecordingFmt
 	}
-	if took > slowJob {
+	if m.job.isUpgrading {
+		activity = i18n.PracticeUpgradingFmt
+		lines = widget.WrapStyled(c.Theme.Faint, i18n.PracticeUpgrading.In(c.Lang), width)
+	} else if took > slowJob {
 		lines = widget.WrapStyled(c.Theme.Faint, i18n.PracticeSlowRun.In(c.Lang), width)
 	}
 	return fmt.Sprintf(activity.In(c.Lang), int(took.Seconds())), lines
@@ -176,6 +211,11 @@ func (m *Model) footer() string {
 	if m.replay != nil {
 		offer(true, page.PrimaryAction, m.replay.enterLabel())
 		offer(true, page.LaterStep, i18n.PracticeStepKey)
+		offer(true, page.GoBack, i18n.BackKeyLabel)
+		return c.Footer(hints...)
+	}
+	if m.asksToUpgrade() || m.isUpgrading() {
+		offer(m.asksToUpgrade(), page.PrimaryAction, i18n.PracticeUpgradeKey)
 		offer(true, page.GoBack, i18n.BackKeyLabel)
 		return c.Footer(hints...)
 	}
