@@ -31,6 +31,7 @@ func TestJudge(t *testing.T) {
 		{"failed case", run + "first" + otherCase + "¶=== RUN   TestA/2\nmine    lab.go:1: wrong\n         +0 s\n" +
 			"¶--- FAIL: TestA/2 (0s)\n" + fail, exit, "failed", "wrong| +0 s", "mine"},
 		{"sweep can't judge", run + "    lab.go:1: not judged: why\n" + fail, exit, "not judged", "not judged: why", ""},
+		{"clock stops", run + "panic: not judged: why\n", exit, "not judged", "panic: not judged: why", ""},
 		{"full disk", run + "    lab.go:1: write x: no space left on device\n" + fail, exit,
 			"not judged: the test couldn't run", "write x: no space left on device", ""},
 		{"advice", run + "    lab.go:1: give it l.Dialer(\"client\"); call Lab.Adopt\n" + fail, exit,

@@ -31,7 +31,7 @@ var (
 	// crashNoisePattern matches the lines before the stack traces that don't help a learner.
 	crashNoisePattern = regexp.MustCompile(`^\s*(running tests:$|Test\S+ \(\d\w+\)$|SIGQUIT: |PC=0x|$)`)
 	// notJudgedPattern matches the message of a sweep that can't judge.
-	notJudgedPattern = regexp.MustCompile(`^(\S+\.go:\d+: )?not judged: `)
+	notJudgedPattern = regexp.MustCompile(`^(\S+\.go:\d+: |panic: )?not judged: `)
 	// machineFaultPattern matches the errors of a system that lacks a resource, or the test's backend.
 	machineFaultPattern = regexp.MustCompile(`too many open files|cannot allocate memory|runtime: out of memory|` +
 		`failed to create new OS thread|pthread_create failed|fork/exec |TempDir: |: starting Redis: |run on sim or redis|` +
