@@ -99,7 +99,7 @@ func (e *Engine) runLibraryBody(l *Library, text string, timeout time.Duration) 
 	defer environment.RawSetString("__index", e.globals)
 	began := e.guard.clock()
 	e.guard.begin(func() error {
-		if e.guard.clock()-began > timeout {
+		if e.guard.clock()-began+e.SimulatedWork() > timeout {
 			return errLoadTimeout
 		}
 		return nil

@@ -20,6 +20,7 @@ type resourceGuard struct {
 
 	instructionCount uint
 	librarySteps     uint // like instructionCount, for functions of the libraries
+	work             workMeter
 	lastCheckAt      time.Duration
 	baselineBytes    int64             // bytes of the process when the script began
 	gcThreshold      int64             // … at which the garbage is collected, to see how much is left
@@ -40,6 +41,7 @@ func (g *resourceGuard) begin(busy func() error) {
 	g.onBusy = busy
 	g.instructionCount, g.err, g.stopped = 0, nil, nil
 	g.lastCheckAt = 0
+	g.work.restart(g.librarySteps)
 	g.baselineBytes, g.gcThreshold = 0, 0
 	if g.checkEveryInstruction {
 		g.lastCheckAt, g.baselineBytes = g.clock(), g.readMetric(heapBytesMetric)
@@ -85,7 +87,15 @@ func (g *resourceGuard) checkTime() {
 	if g.lastCheckAt == 0 {
 		g.lastCheckAt = now
 	}
-	if now-g.lastCheckAt < guardCheckInterval || g.err != nil {
+	steps := g.instructionCount + g.librarySteps
+	switch {
+	case g.err != nil:
+		return
+	case now-g.lastCheckAt >= guardCheckInterval:
+		g.work.restart(steps)
+	case g.work.isDue(steps):
+		g.work.endSlice(steps)
+	default:
 		return
 	}
 	err := g.checkMemory()

@@ -45,8 +45,14 @@ func (rt *Runtime) admitClients(run *scriptRun) error {
 	if run.busy {
 		rt.Transport.Poll(run.caller, rt.Dispatcher.FlushBatch)
 	}
+	owed := run.engine.SimulatedWork() - run.slept
+	run.slept += owed
+	wait := func() {
+		time.Sleep(owed)
+		rt.awaitScriptTurn(run)
+	}
 	rt.Transport.WhileUnlocked(func() {
-		runs = rt.Host.RunUnlockedOrPause(func() { rt.awaitScriptTurn(run) }, func() { rt.releaseScriptTurn(run) })
+		runs = rt.Host.RunUnlockedOrPause(wait, func() { rt.releaseScriptTurn(run) })
 	})
 	rt.Keys.Now, rt.Clients.Current = now, run.caller // a script sees no time pass
 	switch {

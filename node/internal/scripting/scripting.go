@@ -78,6 +78,7 @@ type scriptRun struct {
 
 	startedAt     time.Duration // when it began, on the node's clock
 	blockingSince time.Time     // since when others are held, on the machine's clock: the node's clock may stand still
+	slept         time.Duration // for its work, in simulated time
 	blocksOthers  bool          // others get in only when Busy lets them
 	busy          bool          // it has taken so long that clients are let in and told
 	hasTurn       bool          // it holds one of Bounds.Turns
