@@ -237,20 +237,27 @@ var bubblePattern = regexp.MustCompile(`synctest bubble \d+`)
 
 func bubbleNameIn(text string) string { return bubblePattern.FindString(text) }
 
+const adoptAdvice = "  Lab.Adopt prevents that, if it gets the client before its first dial. With MinIdleConns, a\n" +
+	"  client dials as soon as it is made: then let a millisecond pass before the first fault."
+
 // brokenSimulationRule returns the rule in package inproc's comment that is broken by a goroutine in this state.
 func brokenSimulationRule(state, frames string) string {
 	isLock := strings.HasPrefix(state, "sync.") || strings.HasPrefix(state, "semacquire")
 	isSystem := strings.HasPrefix(state, "IO wait") || strings.HasPrefix(state, "syscall")
 	switch caller := firstCaller(frames); {
 	case isLock && strings.Contains(caller, "/go-redis/") && (strings.Contains(caller, "(*PubSub)") || strings.Contains(caller, "(*channel)")):
-		return "go-redis holds a subscriber's lock while it connects, and the node or a sentinel doesn't answer at once."
+		return "go-redis holds a subscriber's lock while it connects, and the node or a sentinel doesn't answer at once.\n" +
+			"  Receive with PubSub.Channel on an adopted client, and change subscriptions only while the node answers."
+	case isLock && strings.HasSuffix(caller, "(*sentinelFailover).Close"):
+		return "Close waits for a lock that the client holds while it looks for the master.\n" +
+			"  Don't close the client yourself during a fault: the lab closes an adopted client."
 	case isLock && strings.Contains(caller, "(*sentinelFailover)"):
 		return "The client holds this lock while it looks for the master, and a sentinel doesn't answer at once.\n" +
-			"  Pass the client to Lab.Adopt before its first command, and let the lab close it."
+			adoptAdvice
 	case isLock && strings.Contains(caller, "(*sentinelClient)"):
 		return "The client holds this lock while it looks for the master, and a sentinel or the master doesn't answer at once."
 	case isLock && strings.Contains(caller, "/go-redis/"):
-		return "go-redis holds this lock while it waits for a node, usually in the first handshake. Let the client connect (Ping) before its links get slow."
+		return "go-redis holds this lock while it waits for a node, usually in the first handshake.\n" + adoptAdvice
 	case isLock:
 		return "Another goroutine holds this lock while it waits for the network or for time. Release the lock first, or use a channel as the lock."
 	case isSystem && strings.Contains(frames, ").Accept("):

@@ -123,6 +123,7 @@ func TestLockIsBlamedOnItsLibrary(t *testing.T) {
 	for function, want := range map[string]string{
 		"github.com/redis/go-redis/v9.(*PubSub).Ping":                 "subscriber's lock",
 		"github.com/redis/go-redis/v9.(*sentinelFailover).MasterAddr": "looks for the master",
+		"github.com/redis/go-redis/v9.(*sentinelFailover).Close":      "Don't close the client yourself",
 		"github.com/redis/rueidis.(*sentinelClient).Close":            "looks for the master",
 		"github.com/redis/go-redis/v9.(*baseClient).initConn":         "first handshake",
 		"shop.(*Cache).Get": "Another goroutine holds",

@@ -1,6 +1,7 @@
 package simtime
 
 import (
+	"cmp"
 	"runtime/metrics"
 	"slices"
 	"strings"
@@ -71,26 +72,29 @@ func (w *hangWatchdog) findEndlessReads() string {
 		"\nGive the command a timeout. A context ends a read only through its deadline, and with ContextTimeoutEnabled."
 }
 
-// findRetryLoop describes the test's goroutine that is nearly always in go-redis, although time stands still.
+// findRetryLoop describes the goroutines that are nearly always in a command, although time stands still.
 func (w *hangWatchdog) findRetryLoop(failure string) string {
 	const samples = 10
-	counts := map[string]int{}
+	counts, hasRun := map[string]int{}, map[string]bool{}
 	for range samples {
 		all := w.goroutines()
 		if !slices.ContainsFunc(all, goroutine.isRunning) {
 			continue // a lock may be the cause
 		}
 		for _, g := range all {
-			isBusy := g.isRunning() || strings.Contains(g.frames, "netfault.(*memConn).Read")
-			if isBusy && strings.Contains(g.frames, "/go-redis/") && g.userPlace() != "" {
-				counts[g.userPlace()]++
+			isInCommand := g.isRunning() && strings.Contains(g.frames, "/go-redis/") ||
+				strings.Contains(g.frames, "netfault.(*memConn).")
+			place := cmp.Or(g.userPlace(), g.libraryPlace())
+			if isInCommand && place != "" {
+				counts[place]++
 			}
+			hasRun[place] = hasRun[place] || g.isRunning() // unlike a subscriber that only waits
 		}
 		time.Sleep(time.Millisecond)
 	}
 	var places []string
 	for place, count := range counts {
-		if count > samples/2 {
+		if count > samples/2 && hasRun[place] {
 			places = append(places, place)
 		}
 	}
@@ -99,7 +103,8 @@ func (w *hangWatchdog) findRetryLoop(failure string) string {
 	}
 	return "a loop retries without a pause:\n  " + strings.Join(distinct(places), "\n  ") +
 		"\nThe last error: " + failure +
-		"\nSimulated time passes only while every goroutine waits, so sleep between tries."
+		"\nSimulated time passes only while every goroutine waits, so sleep between tries." +
+		"\nIf the loop is a library's, let its tries take time with the fault `delay client * 1ms`, or use inproc.Run."
 }
 
 // describeLeftovers says which goroutines and clients have outlived the test.
@@ -131,6 +136,20 @@ func (g goroutine) userPlace() string {
 		isLibrary := strings.Contains(call.file, "@v") || strings.Contains(function, "/go-redis/")
 		if !isLab && !isLibrary && !strings.HasPrefix(call.file, "_testmain.go") {
 			return function + " at " + call.file
+		}
+	}
+	return ""
+}
+
+// libraryPlace returns the outermost call of a goroutine that a library other than go-redis runs, or "".
+func (g goroutine) libraryPlace() string {
+	for _, call := range slices.Backward(framesOutsideStdlib(g.frames)) {
+		switch {
+		case strings.HasPrefix(call.function, "created by "):
+		case strings.HasPrefix(call.function, "redislab/"), strings.Contains(call.function, "/go-redis/"):
+			return ""
+		default:
+			return call.function + " at " + call.file
 		}
 	}
 	return ""
