@@ -68,7 +68,7 @@ func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
 	}
 	n := l.nodeDialedAt(addr)
 	if n != nil && n.spec.Sentinel {
-		return l.adopted.DialSentinel(ctx, dial)
+		return l.adopted.DialSentinel(ctx, slices.Index(l.Sentinels(), n), dial)
 	}
 	return dial(ctx)
 }

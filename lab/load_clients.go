@@ -9,6 +9,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/backend"
+	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/load"
@@ -61,7 +62,7 @@ func (h loadHost) servers(nodes []*Node) goredis.Servers {
 	return func() (all []*redis.Options) {
 		for _, n := range nodes {
 			o := n.ClientOptions(h.observer.clientName)
-			o.ReadTimeout, o.Dialer = stepTimeout, withStepTimeout(o.Dialer)
+			o.ReadTimeout, o.Dialer = stepTimeout, adopt.WithoutLocks(withStepTimeout(o.Dialer))
 			all = append(all, o)
 		}
 		return all

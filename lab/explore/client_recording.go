@@ -104,7 +104,7 @@ func (r *Run) Served(c Command) {
 func (r *Run) dial(ctx context.Context, from, addr string, dial func(ctx context.Context, from, addr string) (net.Conn, error)) (net.Conn, error) {
 	node := r.nodeDialedBy(from, addr)
 	if node != nil && node.Spec().Sentinel && r.inBubble() {
-		return dialSentinel(ctx, r.lab, from, node.Addr(), dial)
+		return r.dialSentinel(ctx, from, node.Addr(), dial)
 	}
 	conn, err := dial(ctx, from, addr)
 	r.mu.Lock()

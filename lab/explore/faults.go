@@ -105,6 +105,9 @@ func basicFaultKinds() []faultKind {
 }
 
 func faultKindOf(f Fault) faultKind {
+	if f == pauseHost {
+		return pauseHostKind()
+	}
 	return lists.First(faultKinds(), func(k faultKind) bool { return k.name == f })
 }
 
@@ -117,6 +120,7 @@ type planContext struct {
 	baseline Profile
 	budget   Budget
 	lastKey  string // the last one that a client has used
+	sentinel string // see Step.Sentinel
 }
 
 func pickRandom[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }

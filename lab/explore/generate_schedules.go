@@ -42,7 +42,7 @@ func newScheduleGenerator(s Settings, baseline Outcome) *scheduleGenerator {
 	g.lastingFaults = s.lastingFaults(baseline.Profile)
 	singles := g.singleFaultSteps(s, baseline.Moments)
 	// Lasting faults strike early, when a client's periodic refresh is furthest away, and again when even a slow program is at work.
-	early, late := min(g.baselineDuration/5, 3*time.Second), g.baselineDuration*3/5
+	early, late := earlyIn(g.baselineDuration), g.baselineDuration*3/5
 	g.singleFaults = g.standardSchedules(s, baseline.Moments, early)
 	lasting := g.lastingSteps(baseline.Moments, late)
 	if !s.canFailOver() { // then no standard failure lasts
@@ -55,6 +55,9 @@ func newScheduleGenerator(s Settings, baseline Outcome) *scheduleGenerator {
 	g.repeats = g.repeatedFaults(s)
 	return g
 }
+
+// earlyIn returns when the standard failures strike a program that works for the given time.
+func earlyIn(work time.Duration) time.Duration { return min(work/5, 3*time.Second) }
 
 // keepIfNewState keeps a schedule if it has reached a new state.
 func (g *scheduleGenerator) keepIfNewState(steps []Step, o Outcome) {

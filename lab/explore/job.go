@@ -52,6 +52,7 @@ type Step struct {
 
 	Aim       CommandMoment `json:",omitzero"`  // the command that a systematic step strikes next to
 	IsLasting bool          `json:",omitempty"` // For is only the least length: the node stays away while the program works
+	Sentinel  string        `json:",omitempty"` // the one that freezes together with the target
 }
 
 // CommandMoment is a moment in the run without faults at which a node runs one kind of command.
@@ -112,6 +113,8 @@ type Outcome struct {
 	Folder     string          `json:",omitempty"` // the lab's temporary folder, which a worker that dies leaves behind
 	Missed     int             `json:",omitempty"` // how many of the strikes failed, were refused or met no command
 	Violation  string          `json:",omitempty"` // the rule of the first ready-made check that failed, such as "lost-write"
+
+	SkippedSilence bool `json:",omitempty"` // a client got an error at once from a sentinel that was silent
 
 	miss say.Text // why a line was not played
 }

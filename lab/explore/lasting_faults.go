@@ -52,9 +52,11 @@ func (g *scheduleGenerator) lastingSteps(moments []CommandMoment, at time.Durati
 // serves without the node, the strike loses its end: only Settle repairs it then.
 func (p *faultPlayer) prolong(ctx context.Context, s *Strike) bool {
 	isOver := p.isSettling || s.For >= lastingTime+p.settings.failureTimeout()
-	if isOver || p.awaitsRecovery {
+	// A client that is stuck on a frozen sentinel may need many minutes to get through its work.
+	awaitsRecovery := p.awaitsRecovery || s.Fault == pauseHost && p.job.Calm.AwaitsRecovery
+	if isOver || awaitsRecovery {
 		serves := len(stateOf(ctx, p.lab).Missing) == 0
-		if serves && p.awaitsRecovery && !p.isSettling {
+		if serves && awaitsRecovery && !p.isSettling {
 			s.End, isOver = nil, true
 		} else if !serves && s.Fault == PowerOff && p.settings.canFailOver() && s.For < maxLastingTime {
 			isOver = false // it would return as the master, without what it hasn't synced

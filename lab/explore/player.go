@@ -184,6 +184,7 @@ func (p *faultPlayer) planStrike(s Step, v lab.View, actor string) Strike {
 		scene.baseline.Commands = []string{s.Aim.Command}
 	}
 	scene.target = pickRandom(scene.rand, targets...)
+	scene.sentinel = s.Sentinel
 	strike := k.plan(scene)
 	strike.Fault, strike.For = s.Fault, s.For
 	return strike

@@ -229,7 +229,8 @@ func TestClientLosesItsSentinel(t *testing.T) {
 	for _, fault := range []string{"pause sentinel-1", "cut client sentinel-1", "kill sentinel-1"} {
 		t.Run(fault, func(t *testing.T) {
 			replay(t, "topology sentinel:3,1\n3s "+fault+"\n", func(t *testing.T, l *lab.Lab) {
-				c := l.FailoverClient(lab.MyMaster)
+				c := redis.NewFailoverClient(l.FailoverOptions(lab.ClientEnd, lab.MyMaster)) // not adopted, so it can't wait
+				defer c.Close()
 				if err := c.Ping(t.Context()).Err(); err != nil {
 					t.Fatal(err)
 				}

@@ -63,12 +63,18 @@ func (s searcher) search(ctx context.Context, progress func(Report)) (Report, er
 	}
 	g := newScheduleGenerator(s.Settings, baseline)
 	r.SingleFaults, r.Moments = len(g.singleFaults), len(baseline.Moments)
+	frozenHosts := s.frozenHostSchedules(baseline)
+	r.Wanted += len(frozenHosts)
 	q := s.newQueue(ctx)
 	defer q.drain()
 	reduced := reducedFailures{}
-	for failures := 0; r.Tried < s.Schedules && !s.isConclusive(r, failures) && ctx.Err() == nil; {
+	for failures := 0; r.Tried < r.Wanted && !s.isConclusive(r, failures) && ctx.Err() == nil; {
 		for len(q.pending) < min(s.Schedules-r.Tried, s.inFlight) {
 			q.add(Job{Steps: g.nextSchedule(), Calm: baseline.Profile})
+		}
+		for r.Tried >= s.Schedules && len(frozenHosts) > 0 && len(q.pending) < s.inFlight {
+			q.add(Job{Steps: frozenHosts[0], Calm: baseline.Profile})
+			frozenHosts = frozenHosts[1:]
 		}
 		job, o, err := q.next(s.isRealTime)
 		if ctx.Err() != nil || err != nil && r.Failure != nil { // what was found stays true

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/secret"
@@ -35,6 +36,9 @@ type Report struct {
 	SingleFaults int // how many schedules it takes to try each fault on each role at each moment
 	SinglesTried int // of those
 	singlesIdle  int // of those, the ones that could not strike
+
+	FrozenHosts    int // schedules tried in which a master froze with a sentinel; they come on top of Settings.Schedules
+	SkippedSilence int // schedules that passed with Outcome.SkippedSilence
 
 	Failure *Failure // nil if none was found; see also Verdict
 }
@@ -87,18 +91,25 @@ func (r Report) Verdict() (verdict.Verdict, say.Text) {
 }
 
 func (r *Report) addOutcome(job Job, o Outcome) {
-	singles := 0
-	if len(job.Steps) > 0 && job.Steps[0].Aim.Node != "" {
+	singles, frozenHosts := 0, 0
+	if len(job.Steps) > 0 && job.Steps[0].Fault == pauseHost {
+		frozenHosts = 1
+	} else if len(job.Steps) > 0 && job.Steps[0].Aim.Node != "" {
 		singles = 1
 	}
 	struck := max(0, len(o.Strikes)-o.Missed)
 	if o.Verdict == Passed && struck == 0 && o.Lasted > 0 { // a Player of the user's may report only verdicts
 		r.Idle++
 		r.singlesIdle += singles
+		r.Wanted -= frozenHosts // no other schedule takes its place
 		return
 	}
 	r.Tried++
 	r.SinglesTried += singles
+	r.FrozenHosts += frozenHosts
+	if o.SkippedSilence && o.Verdict == Passed {
+		r.SkippedSilence++
+	}
 	if o.Verdict != Stalled {
 		r.Faults += struck
 	}
@@ -125,10 +136,22 @@ func (r Report) Summary() say.Text {
 		r.Tried-r.Stalled, r.Wanted, faults, r.States, r.Simulated.Round(time.Second), r.Took.Round(100*time.Millisecond), r.Seed, r.Budget)
 }
 
-// Coverage says what the search has tried.
+// Coverage says what the search has tried, and which faults it had to soften.
 func (r Report) Coverage() say.Text {
+	if r.SkippedSilence == 0 {
+		return r.describeSchedules()
+	}
+	return say.Textf("%s\nSchedules with a softened fault: %d. %s", "%s\n故障被减弱的故障计划：%d。%s",
+		r.describeSchedules(), r.SkippedSilence, adopt.SkippedSilence())
+}
+
+func (r Report) describeSchedules() say.Text {
 	text := say.Textf("Single faults: %d of %d (each kind on each role, at each of the program's distinct commands: %d). Random schedules: %d.",
-		"单一故障：%d/%d（每种故障作用于每种角色，针对程序的 %d 种不同命令）。随机故障计划：%d。", r.SinglesTried, r.SingleFaults, r.Moments, r.Tried-r.SinglesTried)
+		"单一故障：%d/%d（每种故障作用于每种角色，针对程序的 %d 种不同命令）。随机故障计划：%d。",
+		r.SinglesTried, r.SingleFaults, r.Moments, r.Tried-r.SinglesTried-r.FrozenHosts)
+	if r.FrozenHosts > 0 {
+		text = say.Textf("%s Master frozen with a sentinel: %d.", "%s主节点和哨兵同时卡住：%d。", text, r.FrozenHosts)
+	}
 	if r.Idle > 0 {
 		text = say.Textf("%s Not counted, since no fault struck: %d.", "%s没有制造故障而未计入：%d。", text, r.Idle)
 	}

@@ -7,7 +7,7 @@ import (
 	"net"
 	"syscall"
 
-	"redislab/lab"
+	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/tap"
 	"redislab/node/syserr"
 )
@@ -15,21 +15,36 @@ import (
 // Libraries hold a mutex while they ask the sentinels for the master, so any wait there would stop simulated time. That includes the pauses between the
 // retries of a refused dial. So a question to a sentinel that can't answer fails at once, with an error that libraries don't retry, and they ask the next
 // sentinel. A subscription just stays silent, as on a real network, and misses the news of a failover.
+// Adopted clients can wait, and get none of this. For the others, the outcome says that a silence was skipped.
 var errSentinelUnreachable = errors.New("the sentinel is unreachable")
 
 // sentinelConn is a connection of the program to a sentinel in simulated time.
 type sentinelConn struct {
 	net.Conn
-	isSilent func() bool
+	skipsSilence func() bool
 }
 
-// dialSentinel connects to a sentinel without waiting. If the sentinel can't be reached, the connection fails when it is used.
-func dialSentinel(ctx context.Context, l *lab.Lab, from, addr string, dial func(ctx context.Context, from, addr string) (net.Conn, error)) (net.Conn, error) {
-	isSilent := func() bool { return l.IsSilent(from, addr) }
-	if !isSilent() {
+// dialSentinel connects to a sentinel. If the sentinel can't be reached and the client can't wait, the connection fails
+// when it is used.
+func (r *Run) dialSentinel(
+	ctx context.Context, from, addr string, dial func(ctx context.Context, from, addr string) (net.Conn, error),
+) (net.Conn, error) {
+	if adopt.CallerCanWait(ctx) {
+		return dial(ctx, from, addr)
+	}
+	skipsSilence := func() bool {
+		if !r.lab.IsSilent(from, addr) || adopt.CallerCanWait(ctx) { // the client may have been adopted since the dial
+			return false
+		}
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.outcome.SkippedSilence = true
+		return true
+	}
+	if !skipsSilence() {
 		conn, err := dial(ctx, from, addr)
 		if err == nil {
-			return sentinelConn{conn, isSilent}, nil
+			return sentinelConn{conn, skipsSilence}, nil
 		}
 		if !syserr.Is(err, syscall.ECONNREFUSED) {
 			return nil, err
@@ -41,7 +56,7 @@ func dialSentinel(ctx context.Context, l *lab.Lab, from, addr string, dial func(
 
 func (c sentinelConn) Write(p []byte) (int, error) {
 	isPing := bytes.Contains(bytes.ToLower(p), []byte("\r\nping\r\n"))
-	if !isPing && c.isSilent() { // subscribers send PING, and don't hold a lock until its reply
+	if !isPing && c.skipsSilence() { // subscribers send PING, and don't hold a lock until its reply
 		c.Close()
 		return 0, errSentinelUnreachable
 	}

@@ -3,6 +3,8 @@ package inproc_test
 import (
 	"context"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -176,5 +178,21 @@ func TestAdoptedSubscriberReconnects(t *testing.T) {
 		admin.ClientKillByFilter(t.Context(), "type", "pubsub")
 		testkit.Equal(t, "subscribers before a slow sentinel answers", subscribersAfter("1900ms"), 0)
 		testkit.Equal(t, "subscribers afterwards", subscribersAfter("2300ms"), 1)
+	})
+}
+
+func TestReplayKeepsASentinelSilent(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "frozen.txt")
+	scenario := "topology sentinel down-after-milliseconds=2000\n3s pause sentinel-1\n3s pause node-1\n"
+	testkit.Must(t, os.WriteFile(file, []byte(scenario), 0o600))
+	inproc.Replay(t, file, func(t *testing.T, l *lab.Lab) {
+		c := newClientOfKind(l, "failover")
+		l.Adopt(c)
+		testkit.Must(t, c.Set(t.Context(), "k", 1, 0).Err())
+		time.Sleep(5 * time.Second)
+		l.WaitRecovered(t)
+		if c.Set(t.Context(), "k", 2, 0).Err() == nil {
+			t.Error("the write has worked, want go-redis to be stuck on the frozen sentinel")
+		}
 	})
 }

@@ -35,18 +35,37 @@
 //   - A loop that only polls the time never ends, because no time passes while it runs. Make it sleep. After 20 seconds, the test's output
 //     names the loop. [Explore] and [Replay] end such a run after 10 seconds.
 //   - A loop that retries a failing command must sleep too. Otherwise the test is aborted after five seconds.
+//     If the loop is in a library, make its tries take time with the fault "delay client * 1ms".
 //   - If a test only waits for replies without a deadline, it is aborted after a simulated hour and five real seconds.
 //   - A loop that writes nonstop never blocks, because the in-memory network takes no time. Sleep briefly between writes.
-//   - A failover client holds a lock while it asks the sentinels. If goroutines share it, pass it to [lab.Lab.Adopt].
-//   - A go-redis client with default options must connect once (Ping) before its links become slow or lossy, because it
-//     holds a lock during its first handshake. It also holds one while a subscriber reconnects. So the dial of a
-//     PubSub.Channel to a node that is paused or cut off times out at once, and is repeated until the node answers.
+//   - go-redis holds locks while it connects. Pass each client of your own to [lab.Lab.Adopt] before its first command.
 //   - Every goroutine that the test starts must end with the test: loop while t.Context().Err() == nil. Otherwise
 //     the test fails, and names the goroutine or the client that is still open.
 //   - t.Run and t.Parallel don't work inside the body. Put t.Run around Simulate, and simulate one test at a time.
+//   - A Lua script takes no time for its first ten million steps. Then it slows down more and more, so an endless
+//     script soon makes its node answer BUSY. Beyond about 50 million steps, a script takes far longer than in Redis.
 //   - The clock starts at midnight of 1 January 2000, UTC.
 //
 // [Explore] and [Replay] also run code that breaks the rules on dialers, servers and locks: see [explore.InProcessTime].
+//
+// # Adopted clients
+//
+// In simulated time, an adopted client waits for slow links and silent nodes as it would on a real network. These
+// details differ:
+//
+//   - Of the sentinels that answer in the same instant, it chooses the first in the topology.
+//   - It asks the sentinels for one dial at a time.
+//   - CLIENT MAINT_NOTIFICATIONS, which no node knows, is refused without a round trip.
+//   - When a PubSub.Channel reconnects, its handshake takes no time. Its dial to a silent node times out at once, and
+//     go-redis repeats it every 100 ms. This also holds for clients that aren't adopted.
+//
+// These cases still stop the clock, and the test is aborted with the cause:
+//
+//   - You close a failover client while it waits for a sentinel. Let the lab close it.
+//   - A PubSub waits for its node in Subscribe or Receive, and another goroutine uses or closes it. Use Channel, and
+//     change subscriptions only while the node answers.
+//   - A PubSub.Channel reconnects to a node that is blocked by DEBUG SLEEP or a script. Pause the node instead.
+//   - A client with MinIdleConns is made during a fault, and dials before Adopt. Make it a millisecond before the fault.
 //
 // With go-redis 9.7, clients in simulated time must not open connections at the same moment, even after Adopt.
 //

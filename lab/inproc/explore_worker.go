@@ -9,6 +9,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/clock"
 	"redislab/lab/explore"
+	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/netfault"
 	"redislab/node"
@@ -54,7 +55,13 @@ func playJob(t *testing.T, s explore.Settings, job explore.Job, bubble simtime.M
 		run := explore.NewRun(s, job, progress)
 		b.exploreRun, b.isStaggered = run, true
 		l := lab.Run(t, topology, b, s.Lab...)
-		t.Cleanup(func() { progress(run.End()) })
+		t.Cleanup(func() {
+			o := run.End()
+			if o.SkippedSilence && bubble == simtime.Replay {
+				t.Log("the replay has softened a fault.", adopt.SkippedSilence())
+			}
+			progress(o)
+		})
 		if err := run.Begin(l); err != nil {
 			t.Fatal(err)
 		}

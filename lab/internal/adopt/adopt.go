@@ -23,6 +23,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/internal/lists"
+	"redislab/lab/say"
 	"redislab/lab/view"
 )
 
@@ -115,11 +116,36 @@ func (cs *Clients) callersFinder() *masterFinder {
 // DialFunc makes one connection.
 type DialFunc func(context.Context) (net.Conn, error)
 
-type clientsKey struct{}
+// The keys of a dial's context.
+type (
+	clientsKey struct{}
+	noLocksKey struct{}
+)
+
+type dialer = func(ctx context.Context, network, addr string) (net.Conn, error)
+
+// WithoutLocks marks the dialer of a client that holds no lock while it waits, and so counts as adopted.
+func WithoutLocks(dial dialer) dialer {
+	return func(ctx context.Context, network, addr string) (net.Conn, error) {
+		return dial(context.WithValue(ctx, noLocksKey{}, true), network, addr)
+	}
+}
 
 // CallerCanWait reports whether the calling goroutine works for an adopted client, and so can wait for a sentinel.
 // dialCtx is the context with which [Clients.DialSentinel] has dialed that sentinel.
 func CallerCanWait(dialCtx context.Context) bool {
+	if dialCtx.Value(noLocksKey{}) != nil {
+		return true
+	}
 	cs, ok := dialCtx.Value(clientsKey{}).(*Clients)
 	return ok && cs.callersFinder() != nil
+}
+
+// SkippedSilence tells the user what a search or replay has done for a client that can't wait for a sentinel.
+func SkippedSilence() say.Text {
+	return say.Textf("A silent sentinel gave a client an error at once, to keep simulated time going. "+
+		"On a real network, that client would wait, and might stay stuck. "+
+		"To test that, pass a go-redis client to Lab.Adopt, or use explore.InProcessTime().",
+		"为了让模拟时间继续，无响应的哨兵立即向客户端返回了错误。在真实网络中，该客户端会等待，并可能一直卡住。"+
+			"要测试这种情况，请把 go-redis 客户端传给 Lab.Adopt，或使用 explore.InProcessTime()。")
 }

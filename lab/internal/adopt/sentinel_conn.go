@@ -27,8 +27,9 @@ func (c *sentinelChoice) finish() {
 	}
 }
 
-// DialSentinel must make each connection of a client to a sentinel.
-func (cs *Clients) DialSentinel(ctx context.Context, dial DialFunc) (net.Conn, error) {
+// DialSentinel must make each connection of a client to a sentinel. Of the sentinels that answer in the same instant,
+// an adopted client chooses the one with the lowest rank, so that runs repeat. Ranks begin at 0.
+func (cs *Clients) DialSentinel(ctx context.Context, rank int, dial DialFunc) (net.Conn, error) {
 	f := cs.callersFinder()
 	if f != nil && simtime.CallingDialer() == simtime.HoldsMutex {
 		f.choice.Load().finish() // the subscriber starts after the choice
@@ -37,7 +38,7 @@ func (cs *Clients) DialSentinel(ctx context.Context, dial DialFunc) (net.Conn, e
 	if f == nil || err != nil {
 		return conn, err
 	}
-	held := &sentinelConn{Conn: conn, finder: f}
+	held := &sentinelConn{Conn: conn, finder: f, rank: rank}
 	if raw, ok := conn.(syscall.Conn); ok {
 		return checkableConn{held, raw}, nil
 	}
@@ -48,6 +49,7 @@ func (cs *Clients) DialSentinel(ctx context.Context, dial DialFunc) (net.Conn, e
 type sentinelConn struct {
 	net.Conn
 	finder   *masterFinder
+	rank     int
 	linesDue atomic.Int32 // until the master's address is complete
 }
 
@@ -91,8 +93,15 @@ func (c *sentinelConn) holdBack(received []byte) error {
 	}
 	lines := int32(bytes.Count(received, []byte("\n")))
 	namesMaster := c.linesDue.Load() > 0 && c.linesDue.Add(-lines) == 0
+	if !namesMaster {
+		return nil
+	}
 	choice := c.finder.choice.Load()
-	if !namesMaster || !choice.hasAnswer.Swap(true) {
+	select {
+	case <-choice.finished:
+	case <-time.After(time.Duration(c.rank) * time.Nanosecond):
+	}
+	if !choice.hasAnswer.Swap(true) {
 		return nil
 	}
 	select {
