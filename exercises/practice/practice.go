@@ -8,8 +8,8 @@
 // the files course.*.md have the tasks and hints. To add an exercise, write those, and add it to outline.
 // edition1.txtar has what older folders were written from: see [Edition].
 //
-// In a test, give the hand-placed fault and each sweep a sub-test of its own. redislab practice tells runs apart only
-// by their sub-tests, when it shows one run's prints and plays it.
+// In a test, give each sweep a sub-test of its own. When redislab practice shows one run's prints, or plays it, it
+// can tell a sweep's runs without faults from the hand-placed fault only by their sub-test.
 package practice
 
 import (

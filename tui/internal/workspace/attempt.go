@@ -64,9 +64,12 @@ func (a Attempt) erasesPass() bool {
 
 // judge returns the result of a test program that has run in dir, and has ended with err.
 func judge(t *transcript, err error, dir string) Attempt {
-	crash := t.close()
+	crash, writesTest := t.close(), strings.HasSuffix(t.ownFile, "_test.go")
 	if err == nil && t.hasPassed {
 		isUnswept := slices.ContainsFunc(t.notes, func(note string) bool { return strings.HasPrefix(note, notSweptPrefix) })
+		if writesTest && !isUnswept {
+			t.notes = nil // the judge's flawed services also "survive" their sweeps
+		}
 		return Attempt{
 			Outcome: Passed, IsUnswept: isUnswept, replays: replays(t),
 			Output: forDisplay(slices.Compact(t.notes), dir), Prints: forDisplay(t.firstPrints, dir),
@@ -80,7 +83,7 @@ func judge(t *transcript, err error, dir string) Attempt {
 	if !t.hasEnded && strings.Contains(t.failed, "/") {
 		messages = append(messages, "in the case "+t.failed)
 	}
-	if !strings.HasSuffix(t.ownFile, "_test.go") {
+	if !writesTest {
 		messages = withEnvAdvice(messages)
 	}
 	a := Attempt{Output: forDisplay(messages, dir), Prints: forDisplay(prints, dir), replays: replays(t)}

@@ -34,7 +34,8 @@ func TestJudge(t *testing.T) {
 		{"clock stops", run + "panic: not judged: why\n", exit, "not judged", "panic: not judged: why", ""},
 		{"full disk", run + "    lab.go:1: write x: no space left on device\n" + fail, exit,
 			"not judged: the test couldn't run", "write x: no space left on device", ""},
-		{"advice", run + "    lab.go:1: give it l.Dialer(\"client\"); call Lab.Adopt\n" + fail, exit,
+		{"advice", run + "    lab.go:1: give it l.Dialer(\"client\"); call Lab.Adopt\n" +
+			"        or use inproc.Run in its place\n" + fail, exit,
 			"failed", "give it env.Dialer; call env.CloseAtExit", ""},
 		{"panic", run + "herepanic: oops" + stack, exit, "failed", "panic: oops|at a.go:12", "here"},
 		{"hang", run + "¶=== RUN   TestA/2\nSIGQUIT: quit\nPC=0x1" + stack, errStalled,

@@ -39,6 +39,8 @@ var (
 	// labDialerPattern and adoptPattern match the lab's names for what a learner gets from Env.
 	labDialerPattern = regexp.MustCompile(`\bl\.Dialer\([^)]*\)(, or search with \S+)?|\b(Lab|Case)\.Dialer\b`)
 	adoptPattern     = regexp.MustCompile(`\b(l|Lab)\.Adopt\b`)
+	// testAdvicePattern matches advice that only a test's author can follow.
+	testAdvicePattern = regexp.MustCompile(`\b(give|use) inproc\.(Explore|Run) `)
 )
 
 // outputLine is a line of a test's message, or of a print.
@@ -104,6 +106,9 @@ func crashSummary(crash, dir, ownFile string) []string {
 // withEnvAdvice rewords the lab's advice for code that has an Env, and no Lab.
 func withEnvAdvice(lines []string) (reworded []string) {
 	for _, line := range lines {
+		if testAdvicePattern.MatchString(line) {
+			continue
+		}
 		line = labDialerPattern.ReplaceAllString(line, "env.Dialer")
 		reworded = append(reworded, adoptPattern.ReplaceAllString(line, "env.CloseAtExit"))
 	}
