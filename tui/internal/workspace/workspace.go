@@ -108,7 +108,7 @@ func (w *Workspace) addMissingFiles(edition practice.Edition) error {
 		files[editionFile] = fmt.Sprintln(edition)
 	}
 	files["go.mod"] = moduleLine + "\n\ngo 1.26.0\n"
-	for _, name := range slices.Sorted(maps.Keys(files)) { // the edition comes first, then an exercise marks the folder as ours
+	for _, name := range slices.Sorted(maps.Keys(files)) { // the edition and an exercise come first, and mark the folder
 		path := filepath.Join(w.Dir, name)
 		if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
 			continue
