@@ -26,7 +26,7 @@
 //     them.
 //   - Single faults follow. Each kind strikes each role before and after each distinct command, and during subscriptions and
 //     blocking reads. Together with the standard failures, they take up to two thirds of the schedules.
-//   - Random combinations come next, often during an unreplicated write or a vote. To leave room for such moments, requests take
+//   - Random combinations come last, often during an unreplicated write or a vote. To leave room for such moments, requests take
 //     1 ms, and replication and bus messages 2 ms.
 //   - If a node shares a host or zone with a sentinel, the master then freezes together with each sentinel in turn.
 //     These schedules come on top of [Schedules]. They need [Pause], and [KillHost] or [KillZone].

@@ -65,7 +65,7 @@
 //   - A PubSub waits for its node in Subscribe or Receive, and another goroutine uses or closes it. Use Channel, and
 //     change subscriptions only while the node answers.
 //   - A PubSub.Channel reconnects to a node that is blocked by DEBUG SLEEP or a script. Pause the node instead.
-//   - A client with MinIdleConns is made during a fault, and dials before Adopt. Make it a millisecond before the fault.
+//   - A client with MinIdleConns is made during a fault, and dials before Adopt. Make it 1 ms before the fault.
 //
 // With go-redis 9.7, clients in simulated time must not open connections at the same moment, even after Adopt.
 //
