@@ -1,12 +1,15 @@
 package practice_test
 
 import (
+	"context"
 	"encoding/json"
 	"flag"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"redislab/exercises/practice"
@@ -17,8 +20,10 @@ var runs = flag.Int("runs", 1, "how often each attempt is tested")
 
 // attempt is a version of an exercise's file, and the verdict that it deserves.
 type attempt struct {
-	source  string
-	failure string // a part of the test's message; "" if it must pass
+	exercise practice.Exercise
+	name     string
+	source   string
+	failure  string // a part of the test's message; "" if it must pass
 }
 
 // starterFailures has the reason for which each starter must fail.
@@ -35,91 +40,118 @@ var starterFailures = map[string]string{
 	"sentinel-down":   "starting while only sentinel-3 is up",
 	"silent-master":   "Next after a failover",
 	"noscript":        "NOSCRIPT",
-	"resubscribe":     `shows "Sale", want "New teas"`,
-	"jobs":            `Mails went to ["ann" "cat" "dan" "eve"]`,
+	"resubscribe":     `shows "Sale", want "Closed"`,
+	"jobs":            `mails went to ["bob" "cat"]`,
 	"hash-tags":       "CROSSSLOT",
 	"mget":            "CROSSSLOT",
-	"scan":            "want the 1000 sessions",
+	"scan":            "want the 30 sessions",
 	"slot-map":        "Rate after the election",
 	"reshard":         "TRYAGAIN",
-	"search":          "after these faults",
+	"search":          "acknowledged writes",
 	"your-test":       "losesOrders = false, want true",
+	"your-sweep":      "cleared a service that loses the voucher",
 }
 
-func starter(_ *testing.T, ex practice.Exercise) attempt {
-	return attempt{practice.Files()[ex.File], starterFailures[ex.ID]}
+func starter(ex practice.Exercise) attempt {
+	return attempt{ex, "starter", practice.Files()[ex.File], starterFailures[ex.ID]}
 }
 
-func solution(_ *testing.T, ex practice.Exercise) attempt { return attempt{source: ex.Solution()} }
+func solution(ex practice.Exercise) attempt { return attempt{ex, "solution", ex.Solution(), ""} }
 
-func TestStartersFail(t *testing.T)   { checkVerdicts(t, "sim", starter) }
-func TestWrongFixesFail(t *testing.T) { checkVerdicts(t, "sim", wrongFix) }
+func forEachExercise(attemptAt func(practice.Exercise) attempt) (attempts []attempt) {
+	for _, ex := range practice.Exercises() {
+		attempts = append(attempts, attemptAt(ex))
+	}
+	return attempts
+}
 
-func TestNearMissesFail(t *testing.T) {
+func TestStartersFail(t *testing.T) { checkVerdicts(t, "sim", forEachExercise(starter)) }
+
+// TestWrongFixesFail tries each exercise's first wrong fix in CI, and all of them before a release.
+func TestWrongFixesFail(t *testing.T) {
 	testset.All.Only(t)
-	checkVerdicts(t, "sim", nearMiss)
+	all := rounds(t, wrongFixes)
+	for _, round := range all[:testset.SampleSize(1, len(all))] {
+		checkVerdicts(t, "sim", round)
+	}
+}
+
+func TestRightFixesPass(t *testing.T) {
+	testset.Release.Only(t)
+	for _, round := range rounds(t, rightFixes) {
+		checkVerdicts(t, "sim", round)
+	}
 }
 
 // TestSolutionsPass repeats what package shop tests once.
 func TestSolutionsPass(t *testing.T) {
-	testset.All.Only(t)
-	checkVerdicts(t, "sim", solution)
+	testset.Release.Only(t)
+	checkVerdicts(t, "sim", forEachExercise(solution))
 }
 
 func TestVerdictsOnRealRedis(t *testing.T) {
 	testset.Peer(t, "redis-server")
 	testset.Release.Only(t)
-	t.Run("starters", func(t *testing.T) { checkVerdicts(t, "redis", starter) })
-	t.Run("wrong fixes", func(t *testing.T) { checkVerdicts(t, "redis", wrongFix) })
-	t.Run("solutions", func(t *testing.T) { checkVerdicts(t, "redis", solution) })
+	t.Run("starters", func(t *testing.T) { checkVerdicts(t, "redis", forEachExercise(starter)) })
+	t.Run("solutions", func(t *testing.T) { checkVerdicts(t, "redis", forEachExercise(solution)) })
 }
 
-// checkVerdicts builds the shop with an attempt at each exercise, and runs each exercise's test.
-func checkVerdicts(t *testing.T, backend string, attemptAt func(*testing.T, practice.Exercise) attempt) {
+// checkVerdicts builds the shop with attempts at different exercises, and runs their tests.
+func checkVerdicts(t *testing.T, backend string, attempts []attempt) {
 	if testing.Short() {
 		t.Skip("it builds another test program, which has no race detector")
 	}
-	program := buildShop(t, attemptAt)
-	for _, ex := range practice.Exercises() {
-		if backend == "redis" && ex.ID == "search" {
-			continue // the search needs the lab's own server
-		}
-		want := attemptAt(t, ex).failure
-		for range *runs {
-			cmd := exec.CommandContext(t.Context(), program, "-test.run=^"+ex.Test+"$")
-			cmd.Dir = t.TempDir()
-			cmd.Env = append(cmd.Environ(), "REDISLAB_BACKEND="+backend, "REDISLAB_LOGS=")
-			out, err := cmd.CombinedOutput()
-			if (err == nil) != (want == "") || !strings.Contains(string(out), want) {
-				t.Errorf("%s: want the failure %q, got %v:\n%s", ex.ID, want, err, out)
+	dir := t.TempDir()
+	build := sync.OnceValues(func() (string, error) { return buildShop(t.Context(), dir, attempts) })
+	for _, a := range attempts {
+		t.Run(a.exercise.ID+"/"+a.name, func(t *testing.T) {
+			program, err := build()
+			if err != nil {
+				t.Fatal(err)
 			}
-			if lines := strings.Count(string(out), "\n"); backend == "sim" && lines > 24 {
-				t.Errorf("%s prints %d lines, want at most 24:\n%s", ex.ID, lines, out)
+			if backend == "redis" {
+				t.Parallel() // real time is mostly waiting
 			}
-		}
+			for range *runs {
+				a.check(t, program, backend)
+			}
+		})
 	}
 }
 
-func buildShop(t *testing.T, attemptAt func(*testing.T, practice.Exercise) attempt) (program string) {
-	dir, replace := t.TempDir(), map[string]string{}
-	write := func(name, text string) string {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
-			t.Fatal(err)
+func (a attempt) check(t *testing.T, program, backend string) {
+	cmd := exec.CommandContext(t.Context(), program, "-test.run=^"+a.exercise.Test+"$")
+	cmd.Dir = t.TempDir()
+	cmd.Env = append(cmd.Environ(), "REDISLAB_BACKEND="+backend, "REDISLAB_LOGS=")
+	out, err := cmd.CombinedOutput()
+	if (err == nil) != (a.failure == "") || !strings.Contains(string(out), a.failure) {
+		t.Fatalf("want the failure %q, got %v:\n%s", a.failure, err, out)
+	}
+	lines := strings.Count(string(out), "\n")
+	if backend == "sim" && a.name == "starter" && lines > 24 {
+		t.Fatalf("the test prints %d lines, want at most 24:\n%s", lines, out)
+	}
+}
+
+func buildShop(ctx context.Context, dir string, attempts []attempt) (program string, err error) {
+	replace := map[string]string{}
+	for _, a := range attempts {
+		file := filepath.Join(dir, a.exercise.File)
+		replace[filepath.Join("shop", a.exercise.File)] = file
+		if err := os.WriteFile(file, []byte(a.source), 0o644); err != nil {
+			return "", err
 		}
-		return filepath.Join(dir, name)
 	}
-	for _, ex := range practice.Exercises() {
-		replace[filepath.Join("shop", ex.File)] = write(ex.File, attemptAt(t, ex).source)
-	}
-	overlay, err := json.Marshal(map[string]map[string]string{"Replace": replace})
-	if err != nil {
-		t.Fatal(err)
+	overlay := filepath.Join(dir, "overlay.json")
+	text, _ := json.Marshal(map[string]map[string]string{"Replace": replace}) // strings can't fail
+	if err := os.WriteFile(overlay, text, 0o644); err != nil {
+		return "", err
 	}
 	program = filepath.Join(dir, "shop.test.exe")
-	args := []string{"test", "-c", "-vet=off", "-ldflags=-s -w", "-overlay", write("overlay.json", string(overlay))}
-	out, err := exec.CommandContext(t.Context(), "go", append(args, "-o", program, "./shop")...).CombinedOutput()
+	args := []string{"test", "-c", "-vet=off", "-ldflags=-s -w", "-overlay", overlay, "-o", program, "./shop"}
+	out, err := exec.CommandContext(ctx, "go", args...).CombinedOutput()
 	if err != nil {
-		t.Fatalf("building the shop: %v\n%s", err, out)
+		return "", fmt.Errorf("building the shop: %w\n%s", err, out)
 	}
-	return program
+	return program, nil
 }

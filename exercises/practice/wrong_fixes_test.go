@@ -1,109 +1,179 @@
 package practice_test
 
-import (
-	"strings"
-	"testing"
-
-	"redislab/exercises/practice"
+const (
+	dialer    = "Dialer: env.Dialer"
+	noRetries = "MaxRetries: -1,"
 )
 
-// edit turns a starter or a solution into a plausible wrong fix.
-type edit struct {
-	base    func(*testing.T, practice.Exercise) attempt
-	changes []string // pairs of old and new text
-	failure string
-}
-
-func wrongFix(t *testing.T, ex practice.Exercise) attempt {
-	e, ok := wrongFixes[ex.ID]
-	if !ok {
-		t.Fatalf("%s has no wrong fix", ex.ID)
-	}
-	return e.apply(t, ex)
-}
-
-// nearMiss returns a fix that only a race shows to be wrong. For the other exercises, it returns the starter.
-func nearMiss(t *testing.T, ex practice.Exercise) attempt {
-	if e, ok := nearMisses[ex.ID]; ok {
-		return e.apply(t, ex)
-	}
-	return starter(t, ex)
-}
-
-func (e edit) apply(t *testing.T, ex practice.Exercise) attempt {
-	source := e.base(t, ex).source
-	for i := 0; i < len(e.changes); i += 2 {
-		if !strings.Contains(source, e.changes[i]) {
-			t.Fatalf("%s has no %q", ex.File, e.changes[i])
-		}
-		source = strings.Replace(source, e.changes[i], e.changes[i+1], 1)
-	}
-	return attempt{source, e.failure}
-}
-
-const dialer = "Dialer: env.Dialer"
-
-var wrongFixes = map[string]edit{
-	"pipeline": {starter, []string{ // ignores every error
-		"return nil, err", "_ = err",
-		"prices[sku], _ = reply.Int()", "if cents, err := reply.Int(); err == nil { prices[sku] = cents }",
-	}, "isn't a number"},
-	"deadline": {starter, []string{dialer, dialer + ", ReadTimeout: 400e6, MaxRetries: -1"}, "a round trip takes 2s"},
-	"retry":    {starter, []string{dialer, dialer + ", MaxRetries: -1"}, "the balance is 700, want 800"},
-	"leak":     {solution, []string{"sub.Close()", "sub.Unsubscribe(ctx)"}, "connections open"},
-	"lock": {solution, []string{ // compares and deletes in two commands
-		"return deleteIfOurs.Run(ctx, k.rdb, []string{key}, token).Err()",
-		"if k.rdb.Get(ctx, key).Val() != token { return nil }; return k.rdb.Del(ctx, key).Err()",
-	}, "in the middle of its unlock"},
-	"own-write": {starter, []string{"p.replica.HGet", "p.master.HGet"}, "with current replicas and no master"},
-	"wait-connection": {solution, []string{ // MULTI makes WAIT return at once
-		"o.rdb.Pipeline()", "o.rdb.TxPipeline()",
-	}, "Place "},
-	"wait-reply": {solution, []string{"return AtRisk", "return NotStored"}, `Record = "not stored", want "at risk"`},
-	"failover": {starter, []string{ // asks again after a network error, but not after READONLY
-		"struct{ rdb *redis.Client }", "struct{ rdb *redis.Client; env Env }",
-		"&Visits{rdb}", "&Visits{rdb, env}",
-		`return v.rdb.Incr(ctx, "visits").Err()`, `err := v.rdb.Incr(ctx, "visits").Err()
-			if _, isReply := err.(redis.Error); err != nil && !isReply {
-				if again, err := OpenVisits(ctx, v.env); err == nil { *v = *again }
-			}
-			return err`,
-	}, "READONLY"},
-	"sentinel-down": {starter, []string{"Sentinels[:1]", "Sentinels[1:]"}, "starting while only sentinel-1 is up"},
-	"silent-master": {starter, []string{ // go-redis ignores this deadline
-		"reply, err :=", "ctx, cancel := context.WithTimeout(ctx, 30e9); defer cancel(); reply, err :=",
-	}, "Next after a failover"},
-	"noscript": {starter, []string{ // in a pipeline, Run can't fall back to EVAL
-		"pipe.EvalSha(ctx, s.sha,", "redis.NewScript(takeOne).Run(ctx, pipe,",
-	}, "NOSCRIPT"},
-	"resubscribe": {starter, []string{ // reconnects, but doesn't read the key again
-		"for {", "for msg := range sub.Channel() { show(msg.Payload) }\nfor {",
-	}, "after a change"},
-	"jobs": {solution, []string{`own := "mails:" + name`, `own := "mails:sending"`}, "have sent the same mail"},
-	"hash-tags": {starter, []string{
-		`"cart:" + user`, `"{shop}cart:" + user`, `"last-order:" + user`, `"{shop}last-order:" + user`,
-	}, "use 1 of the cluster's slots"},
-	"mget":     {solution, []string{"pipe.Get(", "c.rdb.Get("}, "with round trips of 100ms"},
-	"scan":     {solution, []string{"return keys.Err()", "return nil"}, "a master is dead"},
-	"slot-map": {starter, []string{dialer, dialer + ", MaxRedirects: 10"}, "Rate after the election"},
-	"reshard":  {solution, []string{"MaxRedirects: -1", "MaxRedirects: 3"}, "50 points and 50 credit"},
-	"search":   {solution, []string{`"WAIT", 2`, `"WAIT", 1`, "replicas < 2", "replicas < 1"}, "acknowledged writes"},
-	"your-test": {solution, []string{ // takes a refused order for a lost one
-		"return false //", "return true //",
-	}, "losesOrders = true, want false"},
-}
-
-var nearMisses = map[string]edit{
-	"resubscribe": {starter, []string{ // reads the key first, and subscribes second
-		`sub := b.rdb.Subscribe(ctx, "banner")`, `for ctx.Err() == nil { b.follow(ctx, show) } }
-			func (b *Banner) follow(ctx context.Context, show func(text string)) {
-			text, err := b.rdb.Get(ctx, "banner").Result()
-			if err != nil { wait, cancel := context.WithTimeout(ctx, 1e8); <-wait.Done(); cancel(); return }
-			sub := b.rdb.Subscribe(ctx, "banner"); defer sub.Close()`,
-		`show(b.rdb.Get(ctx, "banner").Val())`, "show(text)",
-	}, "just before its SUBSCRIBE"},
-	"jobs": {solution, []string{ // looks at its own list only when it starts
-		"for ctx.Err() == nil {", "for isStarting := true; ctx.Err() == nil; {",
-		"if errors.Is(err, redis.Nil) {", "if !isStarting || errors.Is(err, redis.Nil) { isStarting = false",
-	}, "want hal too"},
+// wrongFixes has plausible fixes that break their exercise's contract.
+var wrongFixes = map[string][]fix{
+	"pipeline": {
+		wrong("ignores every error", starter, "isn't an integer",
+			"return nil, err", "_ = err", "return nil, err", "continue"),
+		wrong("takes 0 for missing", solution, "Lookup = ", "if errors.Is(err, redis.Nil)", "if cents == 0"),
+		wrong("takes empty for missing", solution, "isn't an integer",
+			"if errors.Is(err, redis.Nil)", `if reply.Val() == ""`),
+	},
+	"deadline": {
+		wrong("abandons a goroutine", starter, "still waits",
+			"return s.rdb…Int()", `done := make(chan *redis.StringCmd, 1)
+			go func() { done <- s.rdb.Get(ctx, "stock:"+sku) }()
+			select { case cmd := <-done: return cmd.Int(); case <-ctx.Done(): return 0, ctx.Err() }`),
+		wrong("short timeout", starter, "20ms has not returned", dialer, dialer+", ReadTimeout: 400e6, MaxRetries: -1"),
+		wrong("both timeouts", solution, "a round trip takes", dialer, dialer+", ReadTimeout: 3e9"),
+	},
+	"retry": {
+		wrong("MULTI without WATCH", starter, "want 800", dialer, dialer+", MaxRetries: -1", "return w.rdb…Err()",
+			`n, err := w.rdb.Exists(ctx, orderID).Result()
+			if err != nil || n > 0 { return err }
+			if _, err := w.rdb.Get(ctx, "balance:"+user).Int(); err != nil { return err }
+			tx := w.rdb.TxPipeline(); tx.DecrBy(ctx, "balance:"+user, cents); tx.Set(ctx, orderID, 1, 0)
+			_, err = tx.Exec(ctx); return err`),
+		wrong("no retries", starter, "is 700, want 800", dialer, dialer+", MaxRetries: -1"),
+		wrong("short mark", solution, "is 700, want 800", "2 * 86400", "3600"),
+		wrong("marks first", solution, "want -50", `"EXISTS", KEYS[1]) == 0`, `"SETNX", KEYS[1], 1) == 1`),
+	},
+	"leak": {
+		wrong("unsubscribes", solution, "connections open", "sub.Close()", "sub.Unsubscribe(ctx)"),
+		wrong("closes on success", starter, "8 disconnected calls",
+			"return msg.Payload, nil", "return msg.Payload, sub.Close()"),
+		wrong("closes with ctx", starter, "8 paid calls",
+			"msg, err :=", "context.AfterFunc(ctx, func() { sub.Close() }); msg, err :="),
+	},
+	"lock": {
+		wrong("GET and DEL", starter, "has lost it", "return k.rdb.Del",
+			"if v, err := k.rdb.Get(ctx, key).Result(); v != token { return err }; return k.rdb.Del"),
+		wrong("token of the instance", solution, "Lock", "rand.Text()", `fmt.Sprintf("%p", k)`),
+		wrong("plain SETNX", solution, "nobody does", " || holder == token", "; _ = holder"),
+		wrong("keeps ctx", solution, "after ctx has ended", "ctx = context.WithoutCancel(ctx)", ""),
+		wrong("hides errors", solution, "still there",
+			"return deleteIfOurs", "_ = deleteIfOurs", ".Err() }", "; return nil }"),
+	},
+	"own-write": {
+		wrong("version after address", starter, "while the replica catches up", "if err == nil {",
+			`if v, _ := p.replica.HGet(ctx, "profile:"+user, "version").Int64(); err == nil && v >= version {`),
+		wrong("always the master", starter, "has asked the master", "p.replica.HGet", "p.master.HGet"),
+		wrong("equal versions", solution, "has asked the master", ">= max", "== max"),
+		wrong("missing hash", solution, "want redis.Nil", "max(version, 1)", "version"),
+		wrong("needs the replica", solution, "with a dead replica",
+			"if err == nil &&", `if err != nil { return "", err }; if`),
+	},
+	"wait-connection": {
+		wrong("MULTI", solution, "Place ", "o.rdb.Pipeline()", "o.rdb.TxPipeline()"),
+		wrong("keeps its Conn", starter, "still in use",
+			"if err := o.rdb", "c := o.rdb.Conn(); if err := c", "o.rdb.Wait", "c.Wait"),
+		wrong("waits forever", solution, "still in use", "2, 1000", "2, 0"),
+		wrong("checks only WAIT", solution, "Place confirmed order 1", "if _, err := pipe.Exec…}", "pipe.Exec(ctx)"),
+		wrong("trusts the deadline", solution, "has not returned", "go func()", "func()"),
+	},
+	"wait-reply": {
+		wrong("not stored", solution, `"not stored", want "at risk"`, "return AtRisk", "return NotStored"),
+		wrong("one replica", solution, `"safe", want "at risk"`, "replicas < 2", "replicas < 1"),
+		wrong("no deadline", solution, "has not returned", ", ContextTimeoutEnabled: true", ""),
+	},
+	"failover": {
+		wrong("default retries", solution, "counted 2 visits", noRetries, ""),
+		wrong("asks again after an error", starter, "after a planned failover",
+			"*redis.Client }", "*redis.Client; env Env }", "&Visits{rdb}", "&Visits{rdb, env}", "return v.rdb…Err()",
+			`err := v.rdb.Incr(ctx, "visits").Err()
+			if err != nil { if again, err := OpenVisits(ctx, v.env); err == nil { *v = *again } }
+			return err`),
+	},
+	"sentinel-down": {
+		wrong("two sentinels", starter, "only sentinel-1 is up", "Sentinels[:1]", "Sentinels[1:]"),
+		wrong("reads a replica", solution, "Get after a failover", dialer, dialer+", ReplicaOnly: true"),
+	},
+	"silent-master": {
+		wrong("default ReadTimeout", solution, "Next after a failover", "ReadTimeout: time.Second,", ""),
+		wrong("no loop", starter, "empty for", "ctx, 0,", "ctx, 5*time.Second,"),
+		wrong("hides errors", solution, `Next = "may"`,
+			"errors.Is(err, redis.Nil) {", "err != nil && ctx.Err() == nil { time.Sleep(1e8)"),
+		wrong("blocks a minute", solution, "Next after a failover", "2*time.Second", "time.Minute"),
+	},
+	"noscript": {
+		wrong("loads in the pipeline", starter, "forget-scripts",
+			"var replies", "pipe.ScriptLoad(ctx, takeOne); var replies"),
+		wrong("Run in a pipeline", starter, "NOSCRIPT",
+			"pipe.EvalSha(ctx, s.sha,", "redis.NewScript(takeOne).Run(ctx, pipe,"),
+		wrong("repeats the pipeline", starter, "3 and 0 are left", "return nil, err",
+			`if redis.HasErrorPrefix(err, "NOSCRIPT") { s.rdb.ScriptLoad(ctx, takeOne); return s.Take(ctx, skus...) }
+			return nil, err`),
+		wrong("default retries", solution, "are left", noRetries, ""),
+	},
+	"resubscribe": {
+		wrong("reads before it subscribes", starter, `want "Open"`,
+			"b.listen(ctx, show)", "b.showStored(ctx, show); b.listen(ctx, show)"),
+		wrong("reads before the confirmation", starter, `want "Open"`,
+			"defer func()", "b.showStored(ctx, show); defer func()"),
+		wrong("reads at each PONG", solution, "has read the key", "*redis.Message:", "*redis.Message, *redis.Pong:"),
+		wrong("trusts the message", solution, "slow editor",
+			"*redis.Message:…show)", "*redis.Message: show(event.(*redis.Message).Payload)"),
+		wrong("shows an error as empty", solution, "it shows",
+			"err == nil || errors.Is(err, redis.Nil)", "_ = err; true"),
+		wrong("trusts the channel", solution, "frozen master", "defer func()…switch",
+			`context.AfterFunc(ctx, func() { sub.Close() })
+			for event := range sub.ChannelWithSubscriptions() { switch`),
+	},
+	"jobs": {
+		wrong("acknowledges once", solution, "without a crash",
+			"err == nil || isLastTry", "err == nil || isLastTry || true"),
+		wrong("one list for all", solution, "mails went to", `"mails:" + name`, `"mails:sending"`),
+		wrong("recovers only at the start", solution, "without a crash",
+			"for ctx.Err() == nil {", "for isStarting := true; ctx.Err() == nil; {",
+			"if errors.Is(err, redis.Nil) {", "if !isStarting || errors.Is(err, redis.Nil) { isStarting = false"),
+		wrong("acknowledges with ctx", solution, "shut down cleanly", "context.WithoutCancel(ctx)", "ctx"),
+		wrong("pops to recover", solution, "2 mails went to", "LIndex(ctx, own, 0)", "LPop(ctx, own)"),
+		wrong("DEL and retries", solution, "2 mails went to",
+			noRetries, "", "LRem(try, own, 1, mail)", "Del(try, own)"),
+	},
+	"hash-tags": {
+		wrong("one tag", starter, "use 1 of the cluster's slots",
+			`"cart:"`, `"{shop}cart:"`, `"last-order:"`, `"{shop}order:"`),
+		wrong("retries", solution, "has added cup once", "return true", "return false"),
+		wrong("shows in two steps", solution, "beside a Checkout", "TxPipeline", "Pipeline"),
+	},
+	"mget": {
+		wrong("one by one", solution, "with round trips of 100ms", "pipe.Get(", "c.rdb.Get("),
+		wrong("checks only Exec", solution, "without an error", "if err := reply.Err()…}", ""),
+	},
+	"scan": {
+		wrong("hides errors", solution, "a master is dead", "return keys.Err()", "return nil"),
+		wrong("scans replicas", solution, "a session that has ended", "rdb.ForEachMaster", "rdb.ForEachShard"),
+		wrong("huge COUNT", solution, "has blocked", ", 100)", ", 100000)"),
+		wrong("keeps duplicates", solution, "while a session moves", "map[string]bool{}", "[]string{}",
+			"seen[key] = true", "seen = append(seen, key)", "slices.Collect(maps.Keys(seen))", "seen"),
+	},
+	"slot-map": {
+		wrong("more retries", starter, "Rate after the election", dialer, dialer+", MaxRedirects: 10"),
+		wrong("reloads rarely", starter, "Rate after the election",
+			dialer, dialer+", ClusterStateReloadInterval: 10e9"),
+		wrong("reloads after timeouts", solution, "Rate after the election", "err != nil", "os.IsTimeout(err)"),
+		wrong("reloads after refusals", solution, "Rate after the election",
+			"err != nil", "err != nil && !os.IsTimeout(err)"),
+	},
+	"reshard": {
+		wrong("redirects", solution, "80 points and 20 credit", "MaxRedirects: -1", "MaxRedirects: 3"),
+		wrong("retries timeouts", solution, "80 points and 20 credit",
+			"!wasTurnedAway(err)", "!wasTurnedAway(err) && !os.IsTimeout(err)"),
+		wrong("forgets ASK", solution, "ASK", ` || isReply("ASK")`, ""),
+		wrong("gives up", solution, "long reshard",
+			"for {", "for i := 0; ; i++ {", "!wasTurnedAway(err)", "!wasTurnedAway(err) || i > 200"),
+	},
+	"search": {
+		wrong("accepts one replica", solution, "acknowledged writes", "replicas < 2", "replicas < 1"),
+		wrong("trusts a stored sale", solution, "acknowledged writes", "pipe :=",
+			`if c.rdb.Exists(ctx, "sale:"+id).Val() == 1 { return nil }; pipe :=`),
+	},
+	"your-test": {
+		wrong("takes a refusal for a loss", solution, "= true, want false", "return false //", "return true //"),
+		wrong("takes an error for a loss", solution, "never showed", "return err", "return nil"),
+		wrong("cuts both replicas", solution, "= false, want true",
+			"if service.Place", `l.Cut("node-1", "node-3"); if service.Place`),
+	},
+	"your-sweep": {
+		wrong("no rival", solution, "pays twice", "c.Rival(func(ctx context.Context) { _…})", "",
+			"return errors.Join", `other.Cash(t.Context(), "gift", "ann"); return errors.Join`),
+		wrong("checks only at the end", solution, "returns nil although", "err == nil &&", "false &&"),
+		wrong("takes an error for a flaw", solution, "keeps its promises", "err == nil &&", ""),
+	},
 }

@@ -16,8 +16,8 @@ func OpenPrices(env Env) *Prices {
 	return &Prices{rdb}
 }
 
-// Lookup returns the prices of some products. It leaves out products that have no price.
-// It returns an error if Redis can't tell, or if a price isn't a number.
+// Lookup returns the prices of zero or more products. It leaves out products that have no key.
+// It returns an error if it can't read one of the keys, or if a price isn't an integer.
 func (p *Prices) Lookup(ctx context.Context, skus ...string) (map[string]int, error) {
 	pipe := p.rdb.Pipeline()
 	replies := map[string]*redis.StringCmd{}

@@ -18,8 +18,9 @@ func OpenShelf(env Env) *Shelf {
 	return &Shelf{rdb}
 }
 
-// Left returns how many items are left. It never waits beyond the deadline of ctx.
-// If that deadline allows it, a reply that takes two seconds is still in time.
+// Left returns how many items are left now, or an error. A reply that takes up to four seconds is in time.
+// But if ctx has a deadline, Left returns by then, and leaves nothing behind that still waits for Redis.
+// It need not notice that ctx is cancelled.
 func (s *Shelf) Left(ctx context.Context, sku string) (int, error) {
 	return s.rdb.Get(ctx, "stock:"+sku).Int()
 }

@@ -11,28 +11,50 @@ import (
 
 func TestDeadline(t *testing.T) {
 	withLab(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
-		shelf := OpenShelf(labEnv(t, l, "client-shop"))
-		ask := func(stock int, timeout time.Duration) error {
+		env, master := labEnv(t, l, "client-shop"), l.Master(t)
+		conns := spyOnConnections(&env)
+		shelf := OpenShelf(env)
+		ask := func(timeout time.Duration) (left int, err error) {
+			t.Helper()
 			ctx, cancel := context.WithTimeout(t.Context(), timeout)
 			defer cancel()
-			left, err := shelf.Left(ctx, "tea")
-			if err == nil && left != stock {
-				return fmt.Errorf("got %d, want %d", left, stock)
+			err = returnsWithin(t, timeout, fmt.Sprint("Left with a deadline of ", timeout), func() error {
+				left, err = shelf.Left(ctx, "tea")
+				return err
+			})
+			return left, err
+		}
+		mustDo(t, master, "SET", "stock:tea", 7)
+		left, err := shelf.Left(t.Context(), "tea")
+		if left != 7 || err != nil {
+			t.Fatalf("without a deadline, Left = %d, %v; want 7", left, err)
+		}
+
+		master.Pause() // the first call has a connection, and the others need a new one
+		for _, timeout := range []time.Duration{500 * time.Millisecond, 20 * time.Millisecond, 7 * time.Second} {
+			left, err = ask(timeout)
+			if err == nil {
+				t.Fatalf("Redis is frozen, but Left = %d without an error", left)
 			}
-			return err
+			time.Sleep(100 * time.Millisecond)
+			if conns.reading.Load() > 0 {
+				t.Fatal("Left has returned, but its connection still waits for a reply")
+			}
 		}
-		noError(t, "storing the stock", l.Master(t).Client().Set(t.Context(), "stock:tea", 7, 0).Err())
-		noError(t, "Left", ask(7, 10*time.Second))
+		master.Resume()
+		_, err = ask(time.Second)
+		noError(t, "Left after Redis has woken up", err)
 
-		noError(t, "selling one", l.Master(t).Client().Decr(t.Context(), "stock:tea").Err())
-		l.Delay("client-shop", "master", time.Second)
-		noError(t, "Left with a deadline of 10s, while a round trip takes 2s", ask(6, 10*time.Second))
-		l.Heal()
-
-		l.Master(t).Pause()
-		impatient := func() error { return ask(6, 500*time.Millisecond) }
-		if returnsWithin(t, 1500*time.Millisecond, "Left with a deadline of 500ms", impatient) == nil {
-			t.Fatal("Redis is frozen, but Left returned no error")
+		mustDo(t, master, "DECR", "stock:tea")
+		master.Pause()
+		time.AfterFunc(3800*time.Millisecond, func() { master.Resume() })
+		left, err = ask(4 * time.Second)
+		if left != 6 || err != nil {
+			t.Fatalf("with a reply just before the deadline, Left = %d, %v; want 6", left, err)
 		}
+
+		l.Delay("client-shop", "master", 1900*time.Millisecond)
+		_, err = ask(time.Minute)
+		noError(t, "Left with a deadline of a minute, while a round trip takes 3.8s", err)
 	})
 }

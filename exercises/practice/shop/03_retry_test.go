@@ -1,23 +1,26 @@
 package shop
 
 import (
+	"context"
 	"testing"
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/sweep"
 )
 
 func TestRetry(t *testing.T) {
 	withLab(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
-		ctx, admin := t.Context(), l.Master(t).Client()
-		noError(t, "storing the balance", admin.Set(ctx, "balance:ann", 1000, 0).Err())
+		ctx, master := t.Context(), l.Master(t)
+		mustDo(t, master, "SET", "balance:ann", 1000)
 		charge := func(orderID string, want string) {
 			t.Helper()
 			worksWithin(t, 10*time.Second, "Charge", func() error {
 				return OpenWallet(labEnv(t, l, "client-shop")).Charge(ctx, orderID, "ann", 100)
 			})
 			l.Heal()
-			if got := admin.Get(ctx, "balance:ann").Val(); got != want {
+			got := master.Get("balance:ann")
+			if got != want {
 				t.Fatalf("after charging 100 for %s, the balance is %s, want %s", orderID, got, want)
 			}
 		}
@@ -25,10 +28,39 @@ func TestRetry(t *testing.T) {
 
 		l.Answer("master", lab.Answer{Key: "*", Cut: true, Times: 1}) // Redis runs a command, but its reply is lost
 		charge("order-2", "800")
-		l.Answer("master", lab.Answer{To: "exec", Cut: true, Times: 1})
-		charge("order-3", "700")
-		_ = l.Answer("master", lab.Answer{Key: "balance:*", Cut: true, Times: 1}) // real Redis lacks this fault
-		charge("order-4", "600")
-		charge("order-4", "600") // the caller didn't hear of the success
+		expireKeysWithin(t, l, 24*time.Hour-time.Minute)
+		charge("order-1", "800") // the caller didn't hear of the success
+
+		mustDo(t, master, "SET", "balance:ann", "n/a")
+		err := OpenWallet(labEnv(t, l, "client-shop")).Charge(ctx, "order-3", "ann", 100)
+		if err == nil {
+			t.Fatal("the balance isn't a number, but Charge returned nil")
+		}
+		mustDo(t, master, "SET", "balance:ann", 50)
+		charge("order-3", "-50")
 	})
+
+	for _, rivalsOrder := range []string{"order-1", "order-2"} {
+		sweepLab(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+			wallet, other, master := OpenWallet(sweptEnv(t, l, c)), OpenWallet(labEnv(t, l, "client-b")), l.Master(t)
+			mustDo(t, master, "SET", "balance:ann", 1000)
+			charge := func(ctx context.Context, w *Wallet, orderID string) error {
+				err := w.Charge(ctx, orderID, "ann", 100)
+				if err == nil && master.Get("balance:ann") == "1000" {
+					t.Fatal("Charge returned nil, but nothing is charged")
+				}
+				return err
+			}
+			c.Rival(func(ctx context.Context) { _ = charge(ctx, other, rivalsOrder) })
+			_ = c.Run(func(ctx context.Context) error { return charge(ctx, wallet, "order-1") })
+
+			for _, id := range []string{"order-1", "order-2"} {
+				worksWithin(t, 5*time.Minute, "a later Charge", func() error { return charge(t.Context(), other, id) })
+			}
+			got := master.Get("balance:ann")
+			if got != "800" {
+				t.Fatalf("two orders of 100 have left %s of 1000, want 800", got)
+			}
+		})
+	}
 }

@@ -3,7 +3,6 @@ package shop
 import (
 	"context"
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
@@ -12,27 +11,65 @@ import (
 
 func TestLeak(t *testing.T) {
 	withLab(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
-		payments, admin := OpenPayments(labEnv(t, l, "client-shop")), l.Master(t).Client()
-		connections := func() int { return strings.Count(admin.ClientList(t.Context()).Val(), "\n") }
-		before := connections()
-		for i := range 30 {
-			orderID, isPaid := fmt.Sprint("order-", i), i < 20
-			if isPaid {
-				time.AfterFunc(150*time.Millisecond, func() { admin.Publish(t.Context(), "paid:"+orderID, "visa") })
+		env, admin := labEnv(t, l, "client-shop"), l.Master(t).Client()
+		conns := spyOnConnections(&env)
+		payments := OpenPayments(env)
+		await := func(orderID string, timeout time.Duration) (message string, err error) {
+			ctx, cancel := context.WithTimeout(t.Context(), timeout)
+			t.Cleanup(cancel) // the caller's context lives on
+			return payments.Await(ctx, orderID)
+		}
+		soon := func(command ...any) {
+			time.AfterFunc(150*time.Millisecond, func() { admin.Do(t.Context(), command...) })
+		}
+		paid := func(orderID string) error {
+			soon("PUBLISH", "paid:"+orderID, "visa for "+orderID)
+			got, err := await(orderID, time.Minute)
+			if got != "visa for "+orderID || err != nil {
+				return fmt.Errorf("got %q, %v; want the message for %s", got, err, orderID)
 			}
-			ctx, cancel := context.WithTimeout(t.Context(), 400*time.Millisecond)
-			var got string
-			err := returnsWithin(t, 2*time.Second, "Await with a deadline of 400ms", func() (err error) {
-				got, err = payments.Await(ctx, orderID)
-				return err
-			})
-			cancel()
-			if isPaid != (err == nil) || isPaid && got != "visa" {
-				t.Fatalf("Await(%s) = %q, %v; paid with visa: %t", orderID, got, err, isPaid)
+			return nil
+		}
+		unpaid := func(orderID string) error {
+			got, err := await(orderID, 400*time.Millisecond)
+			if err == nil {
+				return fmt.Errorf("got %q without an error, but nobody has paid %s", got, orderID)
 			}
-			if open := connections() - before; open > 5 {
-				t.Fatalf("%d calls of Await have left %d connections open, want at most 5", i+1, open)
+			return nil
+		}
+		repeat := func(kind string, call func(orderID string) error) {
+			t.Helper()
+			for i := range 8 {
+				once := func() error { return call(fmt.Sprint(kind, "-", i)) }
+				noError(t, "Await", returnsWithin(t, 400*time.Millisecond, "Await", once))
+			}
+			open, channels := conns.open.Load(), len(admin.PubSubChannels(t.Context(), "*").Val())
+			if open > 5 || channels > 5 {
+				t.Fatalf("8 %s calls have left %d connections open, and %d subscriptions", kind, open, channels)
 			}
 		}
-	})
+		repeat("paid", paid)
+		repeat("unpaid", unpaid)
+
+		results := make(chan error, 4)
+		go func() {
+			_, _ = await("a", 50*time.Millisecond) // gives up while the others still wait
+			results <- unpaid("c")
+		}()
+		for _, orderID := range []string{"a", "a", "b"} {
+			go func() { results <- paid(orderID) }()
+		}
+		for range cap(results) {
+			err := returnsWithin(t, time.Second, "Await", func() error { return <-results })
+			noError(t, "Await beside other calls", err)
+		}
+
+		repeat("disconnected", func(orderID string) error {
+			soon("CLIENT", "KILL", "TYPE", "pubsub")
+			return unpaid(orderID)
+		})
+		l.Master(t).Pause()
+		frozen := func() error { return unpaid("d") }
+		noError(t, "Await", returnsWithin(t, 400*time.Millisecond, "on a frozen node, Await", frozen))
+	}) // the lab fails a test that leaves a goroutine behind
 }

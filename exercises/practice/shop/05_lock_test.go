@@ -1,47 +1,81 @@
 package shop
 
 import (
-	"cmp"
-	"errors"
+	"context"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/sweep"
 )
 
 func TestLock(t *testing.T) {
 	withLab(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
-		a, b := OpenLocks(labEnv(t, l, "client-a")), OpenLocks(labEnv(t, l, "client-b"))
-		take := func(k *Locks, name string, ttl time.Duration) (unlock func() error) {
+		locks, master := OpenLocks(labEnv(t, l, "client-shop")), l.Master(t)
+		take := func(ttl time.Duration) (unlock func() error) {
 			t.Helper()
-			worksWithin(t, 5*time.Second, "taking the lock "+name, func() (err error) {
-				if unlock, err = k.Lock(t.Context(), name, ttl); unlock == nil {
-					return cmp.Or(err, errors.New("it is still held"))
-				}
-				return nil
-			})
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			unlock, err := locks.Lock(ctx, "job", ttl)
+			if unlock == nil || err != nil {
+				t.Fatalf("nobody should hold the lock, but Lock didn't get it (error: %v)", err)
+			}
 			return unlock
 		}
-		isHeld := func(name, problem string) {
+		isHeld := func(problem string) {
 			t.Helper()
-			if unlock, _ := b.Lock(t.Context(), name, time.Minute); unlock != nil || !l.Master(t).Exists("lock:"+name) {
+			unlock, err := locks.Lock(t.Context(), "job", time.Minute)
+			noError(t, "Lock of a held lock", err)
+			if unlock != nil || !master.Exists("lock:job") {
 				t.Fatal(problem)
 			}
 		}
-		noError(t, "unlock", take(a, "free", time.Minute)())
-		take(b, "free", time.Minute)
-		isHeld("free", "lock:free doesn't keep a second holder out")
-
-		lateUnlock := take(a, "late", time.Second)
-		take(a, "late", time.Minute) // another goroutine of a gets it when it expires
+		lateUnlock := take(1800 * time.Millisecond)
+		time.Sleep(1100 * time.Millisecond)
+		isHeld("lock:job doesn't keep a second holder out until it expires")
+		time.Sleep(800 * time.Millisecond)
+		unlock := take(time.Minute)
 		_ = lateUnlock()
-		isHeld("late", "two goroutines of a: the one whose lock had expired has released the next holder's lock")
+		isHeld("a holder whose lock had expired has released the next holder's lock")
 
-		slowUnlock, hasUnlocked := take(a, "slow", time.Second), make(chan error, 1)
-		l.Delay("client-a", "master", 700*time.Millisecond)
-		go func() { hasUnlocked <- slowUnlock() }()
-		take(b, "slow", time.Minute)
-		<-hasUnlocked
-		isHeld("slow", "a's lock expired in the middle of its unlock, which then released b's lock")
+		time.Sleep(11 * time.Second) // the job takes a while
+		noError(t, "unlock after ctx has ended", unlock())
+		take(time.Minute)
+		_ = unlock()
+		isHeld("a second call of unlock has released the next holder's lock")
+	})
+
+	sweepLab(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+		locks, other, master := OpenLocks(sweptEnv(t, l, c)), OpenLocks(labEnv(t, l, "client-b")), l.Master(t)
+		var rivalHolds atomic.Bool
+		c.Rival(func(ctx context.Context) {
+			unlock, _ := other.Lock(ctx, "job", time.Hour)
+			rivalHolds.Store(unlock != nil)
+		})
+		_ = c.Run(func(ctx context.Context) error {
+			expiry := time.Now().Add(time.Minute)
+			unlock, err := locks.Lock(ctx, "job", time.Minute)
+			if unlock == nil && err == nil && !rivalHolds.Load() {
+				t.Fatal("Lock says that somebody else holds the lock, but nobody does")
+			}
+			if unlock == nil || err != nil {
+				return err
+			}
+			if rivalHolds.Load() && time.Now().Before(expiry) {
+				t.Fatal("two holders have the lock")
+			}
+			err = unlock()
+			if err == nil && !rivalHolds.Load() && master.State() == lab.StateUp && master.Exists("lock:job") {
+				t.Fatal("unlock returned nil, but the lock is still there")
+			}
+			return err
+		})
+		if rivalHolds.Load() && master.TTL("lock:job") < 30*time.Minute {
+			t.Fatal("the rival took the lock for an hour, and has lost it")
+		}
+		if master.Client().TTL(t.Context(), "lock:job").Val() == -1 {
+			t.Fatal("the lock never expires")
+		}
 	})
 }

@@ -1,49 +1,95 @@
 package shop
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"testing"
 	"time"
 
+	"github.com/redis/go-redis/v9"
+
 	"redislab/lab"
+	"redislab/lab/sweep"
 )
 
 func TestOwnWrite(t *testing.T) {
 	withLab(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab) {
-		ctx, a, b := t.Context(), OpenProfiles(labEnv(t, l, "client-a")), OpenProfiles(labEnv(t, l, "client-b"))
-		var version int64
-		save := func(address string) {
+		ctx, env, master := t.Context(), labEnv(t, l, "client-b"), l.Master(t)
+		toMaster := spyOnConnections(&env, env.Master)
+		a, b := OpenProfiles(labEnv(t, l, "client-a")), OpenProfiles(env)
+		save := func(user, address string) (version int64) {
 			t.Helper()
-			noError(t, "Save", returnsWithin(t, 2*time.Second, "Save", func() (err error) {
-				version, err = a.Save(ctx, "ann", address)
+			noError(t, "Save", returnsWithin(t, 0, "Save", func() (err error) {
+				version, err = a.Save(ctx, user, address)
 				return err
 			}))
+			return version
 		}
-		load := func(when, want string) { // the next request reaches another instance
+		load := func(when, user string, version int64, want string) { // the next request reaches another instance
 			t.Helper()
-			if got, err := b.Load(ctx, "ann", version); got != want || err != nil {
-				t.Fatalf("%s, Load = %q, %v; want %q", when, got, err, want)
+			var got string
+			err := returnsWithin(t, time.Minute, when+", Load", func() (err error) {
+				got, err = b.Load(ctx, user, version)
+				return err
+			})
+			if got != want || err != nil {
+				t.Fatalf("%s, Load of version %d = %q, %v; want %q", when, version, got, err, want)
 			}
 		}
-		for _, address := range []string{"Elm St", "Oak St"} {
+		var version int64
+		for i := range 11 {
+			address := fmt.Sprint(i+1, " Elm St")
 			l.Cut("node-1", "*", lab.ReplicationLink)
-			save(address)
-			load("while the replicas lag", address)
+			version = save("ann", address)
+			load("while the replicas lag", "ann", version, address)
 			l.Heal()
 			noError(t, "waiting for the replicas", l.WaitReady(ctx))
 		}
-
-		l.Cut("node-1", "*", lab.ReplicationLink)
-		save("Ash St")
-		l.Delay("client-b", "node-2", 400*time.Millisecond)
-		time.AfterFunc(800*time.Millisecond, func() { l.HealLink("node-1", "*") })
-		load("when the replica catches up in the middle of Load", "Ash St")
-		l.Heal()
-		noError(t, "waiting for the replicas", l.WaitReady(ctx))
-
-		l.Master(t).Kill()
-		load("with current replicas and no master", "Ash St")
-		if !l.MustNode("node-2").Exists("profile:ann") {
+		if !master.Exists("profile:ann") {
 			t.Fatal("Redis has no key profile:ann")
 		}
+		got, err := b.Load(ctx, "nobody", 0)
+		if !errors.Is(err, redis.Nil) {
+			t.Fatalf("for an unknown customer, Load = %q, %v; want redis.Nil", got, err)
+		}
+
+		before := toMaster.writes.Load()
+		for _, cookie := range []int64{version, version - 2, 0} {
+			load("with current replicas", "ann", cookie, "11 Elm St")
+		}
+		if toMaster.writes.Load() > before {
+			t.Fatal("the replica has the address, but Load has asked the master")
+		}
+
+		l.Cut("node-1", "*", lab.ReplicationLink)
+		save("bob", "Ash St")
+		load("for a new customer without a cookie", "bob", 0, "Ash St")
+		version = save("ann", "Oak St")
+		master.Pause()
+		got, err = b.Load(ctx, "ann", version)
+		if err == nil {
+			t.Fatalf("the replicas lag and the master is frozen, but Load = %q without an error", got)
+		}
+		master.Resume()
+		l.MustNode("node-2").Kill()
+		load("with a dead replica", "ann", version, "Oak St")
+	})
+
+	sweepLab(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+		a, b := OpenProfiles(labEnv(t, l, "client-a")), OpenProfiles(sweptEnv(t, l, c))
+		_, err := a.Save(t.Context(), "ann", "Elm St")
+		noError(t, "Save", errors.Join(err, l.WaitReady(t.Context())))
+		l.Delay("node-1", "*", 300*time.Millisecond, lab.ReplicationLink)
+		version, err := a.Save(t.Context(), "ann", "Oak St")
+		noError(t, "Save", err)
+		c.Rival(func(context.Context) { time.Sleep(400 * time.Millisecond) }) // the replicas catch up
+		_ = c.Run(func(ctx context.Context) error {
+			got, err := b.Load(ctx, "ann", version)
+			if err == nil && got != "Oak St" {
+				t.Fatalf("while the replica catches up, Load = %q, want Oak St", got)
+			}
+			return err
+		})
 	})
 }

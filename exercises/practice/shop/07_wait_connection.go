@@ -3,6 +3,7 @@ package shop
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -13,8 +14,24 @@ type Orders struct{ rdb *redis.Client }
 // NewOrders uses the master's client that the whole shop shares. You can't change its options.
 func NewOrders(shared *redis.Client) *Orders { return &Orders{shared} }
 
-// Place stores an order. It returns nil only if both replicas have the order, and gives up after a second.
+// Place stores an order, perhaps for the second time. It returns nil only if both replicas have the order.
+// It gives them one second, and then frees its connection. Even with a silent master, it returns within two seconds.
+// After an error, the order may be stored or not.
 func (o *Orders) Place(ctx context.Context, id string) error {
+	ctx, cancel := context.WithTimeout(ctx, 1800*time.Millisecond)
+	defer cancel()
+	// The shared client may ignore deadlines. Its ReadTimeout then ends the goroutine.
+	result := make(chan error, 1)
+	go func() { result <- o.store(ctx, id) }()
+	select {
+	case err := <-result:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (o *Orders) store(ctx context.Context, id string) error {
 	// WAIT waits for the writes of its own connection. A pipeline uses one connection, also when go-redis retries it.
 	pipe := o.rdb.Pipeline()
 	pipe.Set(ctx, "order:"+id, "placed", 0)

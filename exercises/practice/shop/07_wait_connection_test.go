@@ -1,40 +1,67 @@
 package shop
 
 import (
-	"fmt"
+	"context"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
+	"redislab/lab/sweep"
 )
 
 func TestWaitConnection(t *testing.T) {
+	place := func(ctx context.Context, t *testing.T, l *lab.Lab, orders *Orders, id string) error {
+		t.Helper()
+		err := returnsWithin(t, 2*time.Second, "Place", func() error { return orders.Place(ctx, id) })
+		for _, replica := range l.Nodes()[1:] {
+			if err == nil && !replica.Exists("order:"+id) {
+				t.Fatalf("Place confirmed order %s, but the replica %s doesn't have it", id, replica.ID())
+			}
+		}
+		return err
+	}
 	withLab(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab) {
-		ctx, env := t.Context(), labEnv(t, l, "client-shop")
-		shared := redis.NewClient(&redis.Options{Addr: env.Master, Dialer: env.Dialer, PoolSize: 4, PoolFIFO: true})
-		env.CloseAtExit(shared)
-		conns := []*redis.Conn{shared.Conn(), shared.Conn(), shared.Conn()} // fill the pool, as a busy shop does
-		for _, conn := range conns {
-			noError(t, "connecting", conn.Ping(ctx).Err())
-		}
-		for _, conn := range conns {
-			noError(t, "returning a connection", conn.Close())
-		}
+		ctx, shared := t.Context(), busySharedClient(t, labEnv(t, l, "client-shop"))
 		orders := NewOrders(shared)
-
-		for i := range 5 {
-			noError(t, "Place with healthy replicas", orders.Place(ctx, fmt.Sprint(i)))
-		}
+		noError(t, "Place with healthy replicas", orders.Place(ctx, "1"))
 
 		time.Sleep(2 * time.Second) // the replicas acknowledge everything so far
 		l.Cut("node-1", "node-3")
-		if returnsWithin(t, 3*time.Second, "Place", func() error { return orders.Place(ctx, "9") }) == nil {
-			t.Fatal("Place confirmed order 9, but the replica node-3 is cut off and doesn't have it")
+		for range 5 {
+			_ = place(ctx, t, l, orders, "9")
+			time.Sleep(100 * time.Millisecond)
+			pool := shared.PoolStats()
+			isBlocked := strings.Contains(l.Master(t).Client().ClientList(ctx).Val(), "flags=b")
+			if isBlocked || pool.IdleConns < pool.TotalConns {
+				t.Fatal("Place has returned, but a connection is still in use")
+			}
 		}
-		if !l.MustNode("node-3").Exists("order:4") {
-			t.Fatal("Place confirmed order 4, but the replica node-3 has no key order:4")
-		}
+		l.Heal()
+		noError(t, "waiting for the replicas", l.WaitReady(ctx))
+
+		l.Delay("node-1", "node-2", 350*time.Millisecond)
+		noError(t, "Place with a replica that takes 700ms", place(ctx, t, l, orders, "10"))
+		noError(t, "Place for the second time", place(ctx, t, l, orders, "9"))
 	})
+
+	sweepLab(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+		orders := NewOrders(busySharedClient(t, sweptEnv(t, l, c)))
+		l.Delay("node-1", "node-2", 200*time.Millisecond)
+		_ = c.Run(func(ctx context.Context) error { return place(ctx, t, l, orders, "1") })
+	})
+}
+
+// busySharedClient returns a client whose pool has several connections, and uses them in turn.
+func busySharedClient(t *testing.T, env Env) *redis.Client {
+	shared := redis.NewClient(&redis.Options{Addr: env.Master, Dialer: env.Dialer, PoolSize: 4, PoolFIFO: true})
+	env.CloseAtExit(shared)
+	for range 3 {
+		conn := shared.Conn()
+		defer func() { _ = conn.Close() }()
+		noError(t, "connecting", conn.Ping(t.Context()).Err())
+	}
+	return shared
 }

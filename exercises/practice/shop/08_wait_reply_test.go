@@ -1,38 +1,71 @@
 package shop
 
 import (
+	"context"
+	"fmt"
 	"testing"
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/sweep"
 )
 
 func TestWaitReply(t *testing.T) {
+	record := func(ctx context.Context, t *testing.T, refunds *Refunds, id string) (got Durability) {
+		t.Helper()
+		_ = returnsWithin(t, 2*time.Second, "Record", func() error {
+			got = refunds.Record(ctx, id, 250)
+			return nil
+		})
+		return got
+	}
 	withLab(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab) {
-		refunds, master := OpenRefunds(labEnv(t, l, "client-shop")), l.Master(t)
-		record := func(when, id string, want Durability) {
+		env, master, id := labEnv(t, l, "client-shop"), l.Master(t), 0
+		conns := spyOnConnections(&env)
+		refunds := OpenRefunds(env)
+		expect := func(when string, want Durability) {
 			t.Helper()
-			var got Durability
-			_ = returnsWithin(t, 5*time.Second, "Record", func() error {
-				got = refunds.Record(t.Context(), id, 250)
-				return nil
-			})
+			id++
+			got := record(t.Context(), t, refunds, fmt.Sprint(id))
 			if got != want {
 				t.Fatalf("%s, Record = %q, want %q", when, got, want)
 			}
 			if want != NotStored {
-				master.Check(t, "refund:"+id, "250")
+				master.Check(t, fmt.Sprint("refund:", id), "250")
 			}
 		}
-		record("with healthy replicas", "1", Safe)
+		l.Delay("node-1", "node-2", 350*time.Millisecond)
+		expect("with a replica that takes 700ms", Safe)
 
 		l.Cut("node-1", "node-3")
-		record("with one of two replicas cut off", "2", AtRisk)
+		expect("with one of two replicas cut off", AtRisk)
+		l.Cut("node-1", "node-2")
+		for range 5 {
+			expect("with both replicas cut off", AtRisk)
+		}
+		if conns.open.Load() > 4 {
+			t.Fatalf("7 calls of Record have left %d connections open", conns.open.Load())
+		}
 
 		l.Answer("master", lab.Answer{To: "wait", Cut: true})
-		record("when the reply to WAIT is lost", "3", AtRisk)
-
+		expect("when the reply to WAIT is lost", AtRisk)
 		master.Kill()
-		record("with a dead master", "4", NotStored)
+		expect("with a dead master", NotStored)
+	})
+
+	sweepLab(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+		refunds := OpenRefunds(sweptEnv(t, l, c))
+		l.Delay("node-1", "node-2", 200*time.Millisecond)
+		var got Durability
+		_ = c.Run(func(ctx context.Context) error {
+			got = record(ctx, t, refunds, "1")
+			if got == Safe && !l.MustNode("node-2").Exists("refund:1") {
+				t.Fatalf("Record = %q, but the replica node-2 doesn't have the refund", got)
+			}
+			return nil
+		})
+		if got != NotStored && !l.Master(t).Exists("refund:1") {
+			t.Fatalf("Record = %q, but the master doesn't have the refund", got)
+		}
 	})
 }

@@ -1,31 +1,61 @@
 package shop
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/sweep"
 )
 
 func TestFailover(t *testing.T) {
 	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
-		ctx := t.Context()
-		visits, err := OpenVisits(ctx, labEnv(t, l, "client-shop"))
+		ctx, env, count := t.Context(), labEnv(t, l, "client-shop"), 0
+		conns := spyOnConnections(&env)
+		visits, err := OpenVisits(ctx, env)
 		noError(t, "OpenVisits", err)
-		add := func() error { return visits.Add(ctx) }
-		noError(t, "Add", add())
+		add := func(what string, master *lab.Node) {
+			t.Helper()
+			worksWithin(t, time.Second, what, func() error { return visits.Add(ctx) })
+			count++
+			got := master.Get("visits")
+			if got != fmt.Sprint(count) {
+				t.Fatalf("%s: the master %s has counted %s of %d visits", what, master.ID(), got, count)
+			}
+		}
+		add("Add", l.Master(t))
 
-		old := killAndReplaceMaster(t, l)
-		worksWithin(t, 10*time.Second, "Add after a failover", add)
-		noError(t, "restarting the old master", old.Restart(ctx))
+		killAndReplaceMaster(t, l)
+		time.Sleep(5 * time.Second)
+		add("Add after a failover", l.Master(t))
 
-		old = killAndReplaceMaster(t, l)
-		noError(t, "restarting the old master", old.Restart(ctx))
-		noError(t, "waiting for it to become a replica", l.WaitReady(ctx))
-		worksWithin(t, 10*time.Second, "Add after the old master has returned as a replica", add)
+		old := l.Master(t) // this one stays alive, and takes writes for some seconds more
+		worksWithin(t, time.Minute, "SENTINEL FAILOVER", func() error {
+			return l.Sentinels()[0].Do(ctx, "SENTINEL", "FAILOVER", lab.MyMaster).Err()
+		})
+		master, err := l.WaitFailover(ctx, lab.MyMaster, old.Addr())
+		noError(t, "waiting for the failover", err)
+		time.Sleep(5 * time.Second)
+		add("Add after a planned failover", master)
 
-		if master := l.Master(t); master.Get("visits") != "3" {
-			t.Fatalf("Add has worked 3 times, but the master %s has counted %s", master.ID(), master.Get("visits"))
+		conns.dials.Store(0)
+		for range 20 {
+			add("Add", master)
+		}
+		if conns.dials.Load() > 10 {
+			t.Fatalf("20 calls of Add have opened %d connections", conns.dials.Load())
+		}
+	})
+
+	sweepLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+		visits, err := OpenVisits(t.Context(), sweptEnv(t, l, c))
+		noError(t, "OpenVisits", err)
+		mustDo(t, l.Master(t), "SET", "visits", 0)
+		err = c.Run(visits.Add)
+		got := l.Master(t).Get("visits")
+		if got != "1" && (err == nil || got != "0") {
+			t.Fatalf("one call of Add has counted %s visits, and returned %v", got, err)
 		}
 	})
 }

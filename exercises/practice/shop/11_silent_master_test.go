@@ -1,31 +1,32 @@
 package shop
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/sweep"
 )
 
 func TestSilentMaster(t *testing.T) {
-	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
-		ctx, exports, old := t.Context(), OpenExports(labEnv(t, l, "client-shop")), l.Master(t)
-		next := func(want string) error {
+	next := func(ctx context.Context, exports *Exports, want string) func() error {
+		return func() error {
 			got, err := exports.Next(ctx)
 			if err == nil && got != want {
 				return fmt.Errorf("got %q, want %q", got, want)
 			}
 			return err
 		}
-		time.AfterFunc(70*time.Second, func() { old.Client().RPush(ctx, "exports", "march") })
-		first := func() error { return next("march") }
-		noError(t, "Next on a list that is empty for 70s", returnsWithin(t, 75*time.Second, "Next", first))
-
+	}
+	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
+		ctx, exports, old := t.Context(), OpenExports(labEnv(t, l, "client-shop")), l.Master(t)
 		time.AfterFunc(time.Second, func() {
-			for _, sentinel := range l.Sentinels() { // the sentinel that would tell the shop of the failover crashes
-				if listeners, _ := sentinel.Do(ctx, "CLIENT", "LIST", "TYPE", "pubsub").Text(); listeners != "" {
-					sentinel.Kill()
+			for _, sentinel := range l.Sentinels() { // the sentinel that would tell the shop is on the same host
+				listeners, _ := sentinel.Do(ctx, "CLIENT", "LIST", "TYPE", "pubsub").Text()
+				if listeners != "" {
+					sentinel.Pause()
 					break
 				}
 			}
@@ -34,6 +35,43 @@ func TestSilentMaster(t *testing.T) {
 				master.Client().RPush(ctx, "exports", "april")
 			}
 		})
-		worksWithin(t, time.Minute, "Next after a failover", func() error { return next("april") })
+		worksWithin(t, 61*time.Second, "Next after a failover", next(ctx, exports, "april"))
+	})
+
+	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		exports, master := OpenExports(labEnv(t, l, "client-shop")), l.Master(t)
+		for _, idle := range []time.Duration{127 * time.Second, 2100 * time.Millisecond} {
+			time.AfterFunc(idle, func() { master.Client().RPush(ctx, "exports", "may") })
+			what := fmt.Sprint("Next on a list that is empty for ", idle)
+			noError(t, what, returnsWithin(t, idle+time.Second, what, next(ctx, exports, "may")))
+		}
+
+		time.AfterFunc(100*time.Millisecond, cancel)
+		err := returnsWithin(t, 31*time.Second, "with a cancelled context, Next", next(ctx, exports, ""))
+		if err == nil {
+			t.Fatal("ctx has ended, and Next returned neither a request nor an error")
+		}
+		mustDo(t, master, "RPUSH", "exports", "june")
+		time.Sleep(time.Second)
+		if !master.Exists("exports") {
+			t.Fatal("Next has taken a request after it had returned")
+		}
+	})
+
+	sweepLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+		exports := OpenExports(sweptEnv(t, l, c))
+		mustDo(t, l.Master(t), "RPUSH", "exports", "april", "may", "june")
+		var got string
+		err := c.Run(func(ctx context.Context) (err error) {
+			got, err = exports.Next(ctx)
+			return err
+		})
+		left := l.Master(t).Client().LRange(t.Context(), "exports", 0, -1).Val()
+		isRight := got == "april" && len(left) == 2
+		if len(left) < 2 || err == nil && !isRight {
+			t.Fatalf("of april, may and june, Next = %q, %v, and %q are left", got, err, left)
+		}
 	})
 }

@@ -2,6 +2,7 @@ package shop
 
 import (
 	"context"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -17,14 +18,17 @@ type Stock struct{ rdb *redis.Client }
 
 func OpenStock(ctx context.Context, env Env) (*Stock, error) {
 	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
-		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer,
+		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer, ContextTimeoutEnabled: true,
+		ReadTimeout: time.Second, // gets past a frozen sentinel: see exercise 11
+		MaxRetries:  -1,          // after a lost reply, a retry would take a second item
 	})
 	env.CloseAtExit(rdb)
 	return &Stock{rdb}, rdb.Ping(ctx).Err()
 }
 
-// Take takes one item of each product, and returns the products that it got. It never takes more than there are.
-// Redis may forget its scripts at any time: in a failover, at a restart, or by SCRIPT FLUSH.
+// Take takes one item for each entry of skus that is in stock, and returns those entries in order.
+// It never takes more than there are. After an error, it has taken at most one item for each entry.
+// Redis may forget its scripts between any two commands. Neither that nor another buyer makes Take fail.
 func (s *Stock) Take(ctx context.Context, skus ...string) (taken []string, err error) {
 	pipe := s.rdb.Pipeline()
 	var replies []*redis.Cmd

@@ -1,42 +1,66 @@
 package shop
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/sweep"
 )
 
 func TestNoscript(t *testing.T) {
 	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
-		ctx := t.Context()
-		noError(t, "storing the stock", l.Master(t).Client().MSet(ctx, "stock:tea", 9, "stock:cup", 1).Err())
-		stock, err := OpenStock(ctx, labEnv(t, l, "client-shop"))
+		mustDo(t, l.Master(t), "MSET", "stock:tea", 5, "stock:cup", 1)
+		stock, err := OpenStock(t.Context(), labEnv(t, l, "client-shop"))
 		noError(t, "OpenStock", err)
 		take := func(when string, want ...string) {
 			t.Helper()
-			if got, err := stock.Take(ctx, "tea", "cup"); !slices.Equal(got, want) || err != nil {
+			got, err := stock.Take(t.Context(), "tea", "unicorn", "cup", "tea")
+			if !slices.Equal(got, want) || err != nil {
 				t.Fatalf("%s, Take = %q, %v; want %q", when, got, err, want)
 			}
 		}
-		take("at first", "tea", "cup")
+		take("at first", "tea", "cup", "tea")
 
 		killAndReplaceMaster(t, l)
 		time.Sleep(5 * time.Second) // the client has long heard of the new master
-		take("after a failover", "tea")
+		take("after a failover", "tea", "tea")
 
-		noError(t, "SCRIPT FLUSH", l.Master(t).Client().ScriptFlush(ctx).Err())
+		mustDo(t, l.Master(t), "SCRIPT", "FLUSH")
 		take("after SCRIPT FLUSH", "tea")
-
-		master := l.Master(t)
-		master.Check(t, "stock:tea", "6")
-		l.Delay("client-shop", "master", 400*time.Millisecond) // the rest sells out between two commands of Take
-		time.AfterFunc(600*time.Millisecond, func() { master.Client().Set(ctx, "stock:tea", 0, 0) })
-		_, err = stock.Take(ctx, "tea")
-		noError(t, "Take beside another buyer", err)
-		if tea, cups := master.Get("stock:tea"), master.Get("stock:cup"); tea != "0" || cups != "0" {
-			t.Fatalf("another buyer took the last tea during Take. Oversold: %s tea and %s cups are left", tea, cups)
-		}
+		l.Master(t).Check(t, "stock:tea", "0")
 	})
+
+	for _, isForgotten := range []bool{false, true} { // the second sweep strikes the code that handles NOSCRIPT
+		sweepLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+			mustDo(t, l.Master(t), "MSET", "stock:tea", 5, "stock:cup", 1)
+			stock, err := OpenStock(t.Context(), sweptEnv(t, l, c))
+			noError(t, "OpenStock", err)
+			other, err := OpenStock(t.Context(), labEnv(t, l, "client-b"))
+			noError(t, "OpenStock", err)
+			if isForgotten {
+				mustDo(t, l.Master(t), "SCRIPT", "FLUSH")
+			}
+			var got, rivalGot []string
+			c.Rival(func(ctx context.Context) { rivalGot, _ = other.Take(ctx, "cup") })
+			err = c.Run(func(ctx context.Context) (err error) {
+				got, err = stock.Take(ctx, "tea", "cup")
+				return err
+			})
+			if c.Fault() == sweep.ForgetScripts || c.Fault() == sweep.Rival {
+				noError(t, "Take", err)
+			}
+
+			left := l.Master(t).Get("stock:tea") + " and " + l.Master(t).Get("stock:cup")
+			isRight := left == "4 and 0" && slices.Equal(slices.Concat(got, rivalGot), []string{"tea", "cup"})
+			if err != nil {
+				isRight = slices.Contains([]string{"4 and 0", "5 and 0", "4 and 1", "5 and 1"}, left)
+			}
+			if !isRight {
+				t.Fatalf("of 5 teas and 1 cup, %s are left. Take = %q, %v; the rival got %q", left, got, err, rivalGot)
+			}
+		})
+	}
 }

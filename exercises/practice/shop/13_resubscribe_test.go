@@ -1,82 +1,126 @@
 package shop
 
 import (
-	"bytes"
 	"context"
-	"net"
+	"fmt"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/sweep"
 )
 
 func TestResubscribe(t *testing.T) {
 	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
-		ctx, env, shown, latest := t.Context(), labEnv(t, l, "client-shop"), new(atomic.Value), new(atomic.Value)
-		edit := func(text string, before ...any) error {
-			latest.Store(text)
-			tx := l.Master(t).Client().TxPipeline()
-			if before != nil {
-				tx.Do(ctx, before...)
-			}
-			tx.Set(ctx, "banner", text, 0)
-			tx.Publish(ctx, "banner", text)
-			_, err := tx.Exec(ctx)
-			return err
-		}
-		change := func(text string, limit time.Duration, when string, before ...any) {
-			t.Helper()
-			noError(t, "changing the banner", edit(text, before...))
-			time.Sleep(limit)
-			if got, want := shown.Load(), latest.Load(); got != want {
-				t.Fatalf("%s after a change %s, the banner shows %q, want %q", limit, when, got, want)
-			}
-		}
-		var isRushed atomic.Bool
-		beforeSubscribe(&env, func() {
-			if isRushed.Load() {
-				_ = edit(latest.Load().(string) + "!")
-			}
-		})
-		shown.Store("")
-		banner := OpenBanner(env)
-		time.AfterFunc(time.Second, func() { banner.Follow(ctx, func(text string) { shown.Store(text) }) })
-		change("Welcome", 2*time.Second, "before Follow began")
-		change("Sale", 500*time.Millisecond, "on a healthy master")
+		ctx, page := t.Context(), new(bannerPage)
+		page.stored.Store("")
+		page.follow(ctx, labEnv(t, l, "client-shop"))
+		page.expect(t, time.Second, "without a key")
+		page.edit(l.Master(t), "Sale")
+		page.expect(t, time.Second, "on a healthy master")
+		page.edit(l.Master(t), "Closed", "CLIENT", "KILL", "TYPE", "pubsub")
+		page.expect(t, 30*time.Second, "after a change while its connection was down")
 
-		killAndReplaceMaster(t, l)
-		change("New teas", 10*time.Second, "on the new master")
-		change("Closed", 10*time.Second, "while its connection was down", "CLIENT", "KILL", "TYPE", "pubsub")
-		change("Open", 500*time.Millisecond, "on a healthy master")
-		isRushed.Store(true)
-		change("Closing", 10*time.Second, "just before its SUBSCRIBE", "CLIENT", "KILL", "TYPE", "pubsub")
-		if reads, _ := l.Master(t).Calls(ctx, "get"); reads > 12 {
-			t.Fatalf("Follow has sent GET %d times to the new master, want at most 12", reads)
+		noError(t, "waiting for the replicas", l.WaitReady(ctx))
+		old := l.Master(t)
+		old.Pause()
+		master, err := l.WaitFailover(ctx, lab.MyMaster, old.Addr())
+		noError(t, "waiting for the failover", err)
+		page.edit(master, "New teas")
+		page.expect(t, 30*time.Second, "after the failover of a frozen master")
+		time.Sleep(30 * time.Second)
+
+		page.edit(master, "Open")
+		mustDo(t, master, "PUBLISH", "banner", "New teas")
+		time.Sleep(time.Second)
+		page.expect(t, 0, "after a slow editor's message")
+
+		mustDo(t, master, "CONFIG", "RESETSTAT")
+		time.Sleep(35 * time.Second)
+		stats, err := master.Info(ctx, "stats")
+		noError(t, "INFO", err)
+		if stats["keyspace_hits"] != "0" {
+			t.Fatalf("nothing has changed for 35s, but Follow has read the key %s times", stats["keyspace_hits"])
+		}
+
+		page.stop(t)
+		time.Sleep(time.Second)
+		if master.Client().Publish(ctx, "banner", "Open").Val() > 0 {
+			t.Fatal("Follow has returned, but is still subscribed")
+		}
+	})
+
+	sweepLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+		master, page := l.Master(t), new(bannerPage)
+		page.edit(master, "Sale")
+		c.Rival(func(context.Context) { page.edit(master, "Open") })
+		_ = c.Run(func(ctx context.Context) error {
+			page.follow(ctx, sweptEnv(t, l, c))
+			time.Sleep(time.Second)
+			page.expect(t, 40*time.Second, "at the start")
+			page.edit(master, "Closed", "CLIENT", "KILL", "TYPE", "pubsub")
+			page.expect(t, 40*time.Second, "after a broken connection")
+			time.Sleep(time.Second)
+			page.expect(t, 40*time.Second, "after a change while Follow subscribed")
+			page.stop(t)
+			return nil
+		})
+		if page.wasEmpty.Load() && !c.ClientDied() {
+			t.Fatal("Follow has shown an empty banner, which the key never had")
 		}
 	})
 }
 
-// beforeSubscribe makes the shop's connections call f before they subscribe to the banner.
-func beforeSubscribe(env *Env, f func()) {
-	dial := env.Dialer
-	env.Dialer = func(ctx context.Context, network, addr string) (net.Conn, error) {
-		conn, err := dial(ctx, network, addr)
-		if err != nil {
-			return nil, err
+// bannerPage knows what Follow shows, and what it should show.
+type bannerPage struct {
+	shown, stored atomic.Value
+	wasEmpty      atomic.Bool
+	hasEnded      func() bool
+	stop          func(t *testing.T)
+}
+
+func (p *bannerPage) follow(ctx context.Context, env Env) {
+	ctx, cancel := context.WithCancel(ctx)
+	returned := make(chan error)
+	go func() {
+		defer close(returned)
+		OpenBanner(env).Follow(ctx, func(text string) {
+			p.shown.Store(text)
+			p.wasEmpty.CompareAndSwap(false, text == "")
+		})
+	}()
+	p.hasEnded = func() bool { return ctx.Err() != nil }
+	p.stop = func(t *testing.T) {
+		t.Helper()
+		cancel()
+		_ = returnsWithin(t, 30*time.Second, "with a cancelled context, Follow", func() error { return <-returned })
+	}
+}
+
+// edit changes the banner, unless a fault prevents that. It runs the command before in the same transaction.
+func (p *bannerPage) edit(master *lab.Node, text string, before ...any) {
+	if master.State() != lab.StateUp {
+		return
+	}
+	ctx, tx := context.Background(), master.Client().TxPipeline()
+	if before != nil {
+		tx.Do(ctx, before...)
+	}
+	tx.Set(ctx, "banner", text, 0)
+	tx.Publish(ctx, "banner", text)
+	if _, err := tx.Exec(ctx); err == nil {
+		p.stored.Store(text)
+	}
+}
+
+func (p *bannerPage) expect(t *testing.T, limit time.Duration, when string) {
+	t.Helper()
+	worksWithin(t, limit, "Follow "+when, func() error {
+		got, want := p.shown.Load(), p.stored.Load()
+		if got != want && !p.hasEnded() {
+			return fmt.Errorf("it shows %#v, want %#v", got, want)
 		}
-		return subscribingConn{conn, f}, nil
-	}
-}
-
-type subscribingConn struct {
-	net.Conn
-	before func()
-}
-
-func (c subscribingConn) Write(p []byte) (int, error) {
-	if bytes.Contains(p, []byte("subscribe\r\n$6\r\nbanner")) {
-		c.before()
-	}
-	return c.Conn.Write(p)
+		return nil
+	})
 }

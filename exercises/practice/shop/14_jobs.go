@@ -8,20 +8,27 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// Mailer sends the mails that wait in the list "mails". Several workers share that list.
+// Mailer sends the mails that wait in the list "mails". Each mail has an ID, so no two are equal.
 type Mailer struct{ rdb *redis.Client }
 
 func OpenMailer(env Env) *Mailer {
 	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
-		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer,
+		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer, ContextTimeoutEnabled: true,
+		ReadTimeout: time.Second, // gets past a frozen sentinel: see exercise 11
+		MaxRetries:  -1,          // after a lost reply, a retry would take a second mail
 	})
 	env.CloseAtExit(rdb)
 	return &Mailer{rdb}
 }
 
-// Work sends mails until ctx ends. A worker may crash at any moment, and then starts again under the same name.
-// No mail may get lost. Only a mail that was in the middle of a crash may be sent twice.
-// A mail must not wait for a restart just because a connection broke.
+// Work sends mails until ctx ends. Several workers run at once, each with its own name, and send may take minutes.
+// A worker may crash at any moment, and then starts again under the same name.
+//
+// Unless Redis itself loses writes, every mail is sent once. Only a crash may repeat a mail, and only one.
+// After a restart, a broken connection or a time of refused writes, the waiting mails go out within a minute.
+//
+// When ctx ends, Work lets send finish, and then returns within 30 seconds.
+// That counts as a crash only if Redis fails at the same time.
 func (m *Mailer) Work(ctx context.Context, name string, send func(mail string)) {
 	own := "mails:" + name // keeps a mail until it is sent
 	for ctx.Err() == nil {
@@ -34,6 +41,20 @@ func (m *Mailer) Work(ctx context.Context, name string, send func(mail string)) 
 			continue
 		}
 		send(mail)
-		m.rdb.LRem(ctx, own, 1, mail) // if this fails, the mail is sent again
+		m.acknowledge(ctx, own, mail)
+	}
+}
+
+// acknowledge removes a sent mail, and tries until that works. At a shutdown, it makes one last try.
+func (m *Mailer) acknowledge(ctx context.Context, own, mail string) {
+	for {
+		isLastTry := ctx.Err() != nil
+		try, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
+		err := m.rdb.LRem(try, own, 1, mail).Err()
+		cancel()
+		if err == nil || isLastTry {
+			return
+		}
+		time.Sleep(100 * time.Millisecond)
 	}
 }

@@ -1,60 +1,126 @@
 package shop
 
 import (
+	"context"
+	"runtime"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/sweep"
 )
 
 func TestJobs(t *testing.T) {
 	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
-		ctx, want, sent := t.Context(), []string{"ann", "bob", "cat", "dan", "eve"}, make(chan string, 1000)
-		noError(t, "queueing mails", l.Master(t).Client().RPush(ctx, "mails", want).Err())
-
-		go OpenMailer(labEnv(t, l, "client-crashing")).Work(ctx, "worker-1", func(mail string) {
-			if mail == "bob" { // the worker's machine dies before the mail is out
-				l.Cut("client-crashing", "*")
-				<-ctx.Done()
-			}
-			sent <- mail
-		})
-		time.Sleep(2 * time.Second)
+		ctx, sent := t.Context(), new(sentMails)
+		mustDo(t, l.Master(t), "RPUSH", "mails", "ann", "bob", "cat")
+		crashWhileSending(t, l, "worker-1")
 		killAndReplaceMaster(t, l)
 
-		for _, name := range []string{"worker-2", "worker-1"} {
-			go OpenMailer(labEnv(t, l, "client-"+name)).Work(ctx, name, func(mail string) {
-				time.Sleep(time.Second)
-				sent <- mail
-			})
-			time.Sleep(1500 * time.Millisecond) // worker-2 is sending when worker-1 starts again
-		}
-		time.Sleep(10 * time.Second)
-
-		var got []string
-		for len(sent) > 0 {
-			got = append(got, <-sent)
-		}
-		slices.Sort(got)
-		if !slices.Equal(slices.Compact(slices.Clone(got)), want) {
-			t.Fatalf("worker-1 crashed while sending to bob, and restarted. Mails went to %q, want %q", got, want)
-		}
-		if others := slices.DeleteFunc(got, func(mail string) bool { return mail == "bob" }); len(others) > 4 {
-			t.Fatalf("two healthy workers have sent the same mail. Apart from bob, mails went to %q", others)
-		}
-
-		admin := l.Master(t).Client()
-		noError(t, "queueing mails", admin.RPush(ctx, "mails", "fay", "gus").Err())
-		time.Sleep(500 * time.Millisecond) // both workers are sending
-		noError(t, "queueing a mail", admin.RPush(ctx, "mails", "hal").Err())
-		_ = l.Answer("master", lab.Answer{Key: "mails", Cut: true, Times: 1}) // real Redis lacks this fault
-		time.Sleep(10 * time.Second)
-		for got = nil; len(sent) > 0; {
-			got = append(got, <-sent)
-		}
-		if !slices.Contains(got, "hal") {
-			t.Fatalf("the reply with hal's mail got lost. Mails went to %q, want hal too", got)
-		}
+		go OpenMailer(labEnv(t, l, "client-b")).Work(ctx, "worker-10", func(mail string) {
+			sent.add(mail)
+			<-ctx.Done() // this worker is slow, but alive
+		})
+		time.Sleep(time.Second)
+		go OpenMailer(labEnv(t, l, "client-shop")).Work(ctx, "worker-1", sent.add)
+		time.Sleep(65 * time.Second)
+		sent.expect(t, "worker-1 has crashed while sending, and restarted", 0)
 	})
+
+	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
+		master, sent := l.Master(t), new(sentMails)
+		mustDo(t, master, "RPUSH", "mails", "ann")
+		workOnce := func(meanwhile func()) { // the shutdown begins in the middle of a mail
+			t.Helper()
+			ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+			defer stop()
+			_ = returnsWithin(t, 62*time.Second, "at a shutdown, Work", func() error {
+				OpenMailer(labEnv(t, l, "client-shop")).Work(ctx, "worker-1", func(mail string) {
+					sent.add(mail)
+					stop()
+					meanwhile()
+				})
+				return nil
+			})
+		}
+		workOnce(func() { time.Sleep(31 * time.Second) })
+		mustDo(t, master, "RPUSH", "mails", "bob")
+		workOnce(func() {})
+		mustDo(t, master, "RPUSH", "mails", "cat")
+		workOnce(func() { master.Do(t.Context(), "CONFIG", "SET", "min-replicas-to-write", 3) })
+		sent.expect(t, "worker-1 has shut down cleanly after each mail", 0)
+	})
+
+	sweepLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+		sent := new(sentMails)
+		mustDo(t, l.Master(t), "RPUSH", "mails", "ann", "bob", "cat")
+		crashWhileSending(t, l, "worker-1")
+		work := func(ctx context.Context, env Env) error { // until all mails are out
+			working, stop := context.WithTimeout(ctx, 90*time.Second)
+			defer stop()
+			OpenMailer(env).Work(working, "worker-1", func(mail string) {
+				if ctx.Err() == nil { // a dead worker sends nothing
+					sent.add(mail)
+				}
+				if sent.hasAll() {
+					stop()
+				}
+			})
+			return nil
+		}
+		_ = c.Run(func(ctx context.Context) error { return work(ctx, sweptEnv(t, l, c)) })
+		if !c.ClientDied() {
+			sent.expect(t, "worker-1 has run for up to 90s without a crash", 0)
+			return
+		}
+		if !sent.hasAll() {
+			_ = work(t.Context(), labEnv(t, l, "client-b"))
+		}
+		sent.expect(t, "worker-1 has crashed again, and restarted", 1)
+	})
+}
+
+// crashWhileSending starts a worker whose machine dies before its first mail is out.
+func crashWhileSending(t *testing.T, l *lab.Lab, name string) {
+	t.Helper()
+	crashed := make(chan error, 10)
+	go OpenMailer(labEnv(t, l, "client-crashing")).Work(t.Context(), name, func(string) {
+		crashed <- l.Cut("client-crashing", "*")
+		<-t.Context().Done()
+		runtime.Goexit()
+	})
+	noError(t, "crashing", returnsWithin(t, time.Minute, "the wait for a mail", func() error { return <-crashed }))
+}
+
+// sentMails records the mails to ann, bob and cat.
+type sentMails struct {
+	mu    sync.Mutex
+	mails []string
+}
+
+func (s *sentMails) add(mail string) {
+	s.mu.Lock()
+	s.mails = append(s.mails, mail)
+	s.mu.Unlock()
+	time.Sleep(50 * time.Millisecond) // sending takes time
+}
+
+func (s *sentMails) sorted() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Sorted(slices.Values(s.mails))
+}
+
+func (s *sentMails) hasAll() bool {
+	return slices.Equal(slices.Compact(s.sorted()), []string{"ann", "bob", "cat"})
+}
+
+func (s *sentMails) expect(t *testing.T, story string, maxRepeats int) {
+	t.Helper()
+	got := s.sorted()
+	if !s.hasAll() || len(got) > 3+maxRepeats {
+		t.Fatalf("%s. %d mails went to %q, want one each to ann, bob and cat", story, len(got), slices.Compact(got))
+	}
 }

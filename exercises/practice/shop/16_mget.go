@@ -11,13 +11,16 @@ import (
 type Catalog struct{ rdb *redis.ClusterClient }
 
 func OpenCatalog(env Env) *Catalog {
-	rdb := redis.NewClusterClient(&redis.ClusterOptions{Addrs: env.Nodes, Dialer: env.Dialer})
+	rdb := redis.NewClusterClient(&redis.ClusterOptions{
+		Addrs: env.Nodes, Dialer: env.Dialer, ContextTimeoutEnabled: true,
+	})
 	env.CloseAtExit(rdb)
 	return &Catalog{rdb}
 }
 
-// Names returns the names of some products, in their order, with "" for an unknown one.
-// A page shows a hundred products, and has no time for a hundred round trips.
+// Names returns the current name for each of zero or more SKUs, in their order, with "" for one that has no key.
+// It returns an error if it can't read one of the keys. A slot that moves doesn't make it fail.
+// Once it is connected, a hundred products take no longer than ten round trips.
 func (c *Catalog) Names(ctx context.Context, skus ...string) ([]string, error) {
 	// A cluster's pipeline sends each master its share of the commands, all at the same time.
 	pipe := c.rdb.Pipeline()

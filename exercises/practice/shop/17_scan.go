@@ -13,12 +13,18 @@ import (
 type Sessions struct{ rdb *redis.ClusterClient }
 
 func OpenSessions(env Env) *Sessions {
-	rdb := redis.NewClusterClient(&redis.ClusterOptions{Addrs: env.Nodes, Dialer: env.Dialer})
+	rdb := redis.NewClusterClient(&redis.ClusterOptions{
+		Addrs: env.Nodes, Dialer: env.Dialer, ContextTimeoutEnabled: true,
+	})
 	env.CloseAtExit(rdb)
 	return &Sessions{rdb}
 }
 
-// All returns the key of every session once, in any order, or an error. It must not use KEYS, which blocks a node.
+// All returns the key of every session that the masters have, in any order, and never a key twice.
+// It may miss a session that begins, ends or moves to another master meanwhile.
+// It returns an error if it can't read a master, and works again once that master has been replaced.
+// (On Redis 7.0, it may go on failing until the old master is back, since go-redis still lists it.)
+// It must not block a node: no KEYS, and no COUNT above 1000. It holds no mutex while it waits for Redis.
 func (s *Sessions) All(ctx context.Context) ([]string, error) {
 	var mu sync.Mutex         // ForEachMaster visits the masters at the same time
 	seen := map[string]bool{} // SCAN may return a key twice

@@ -2,6 +2,7 @@ package shop
 
 import (
 	"context"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -10,17 +11,23 @@ import (
 type Ratings struct{ rdb *redis.ClusterClient }
 
 func OpenRatings(env Env) *Ratings {
-	rdb := redis.NewClusterClient(&redis.ClusterOptions{Addrs: env.Nodes, Dialer: env.Dialer})
+	rdb := redis.NewClusterClient(&redis.ClusterOptions{
+		Addrs: env.Nodes, Dialer: env.Dialer, ContextTimeoutEnabled: true,
+		// Give up on a silent node quickly, also while asking it for the slot map.
+		ReadTimeout: 500 * time.Millisecond, DialTimeout: 500 * time.Millisecond, DialerRetries: 1,
+	})
 	env.CloseAtExit(rdb)
 	return &Ratings{rdb}
 }
 
-// Rate stores a rating. It may fail while a master is dead, but must work within five seconds of its replacement.
-// It reuses its connections.
+// Rate stores a rating, or returns an error. It reuses its connections, and leaks none.
+// It may fail while a master is dead or silent. A caller who keeps trying succeeds within five seconds of the election.
 func (r *Ratings) Rate(ctx context.Context, sku string, stars int) error {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
 	err := r.rdb.Set(ctx, "stars:"+sku, stars, 0).Err()
 	if err != nil {
-		r.rdb.ReloadState(ctx) // a dead master can't reply MOVED, so nothing else tells the client to look again
+		r.rdb.ReloadState(ctx) // a dead master can't reply MOVED, which would make the client look again
 	}
 	return err
 }

@@ -12,28 +12,39 @@ type Loyalty struct{ rdb *redis.ClusterClient }
 
 func OpenLoyalty(env Env) *Loyalty {
 	rdb := redis.NewClusterClient(&redis.ClusterOptions{
-		Addrs: env.Nodes, Dialer: env.Dialer,
+		Addrs: env.Nodes, Dialer: env.Dialer, ContextTimeoutEnabled: true,
+		// Give up on a silent node quickly, also while asking it for the slot map.
+		ReadTimeout: 500 * time.Millisecond, DialTimeout: 500 * time.Millisecond, DialerRetries: 1,
 		MaxRedirects: -1, // never send a command twice: it might redeem twice
 	})
 	env.CloseAtExit(rdb)
 	return &Loyalty{rdb}
 }
 
-const redeem = `redis.call("DECRBY", KEYS[1], ARGV[1]) return redis.call("INCRBY", KEYS[2], ARGV[1])`
+// redeem first adds 0: if the credit isn't a number, the script fails before it takes any points.
+const redeem = `
+	redis.call("INCRBY", KEYS[2], 0)
+	redis.call("DECRBY", KEYS[1], ARGV[1])
+	return redis.call("INCRBY", KEYS[2], ARGV[1])`
 
-// Redeem turns points into credit, at most once. A reshard may slow it down, but must not make it fail.
+// Redeem turns points into credit in one step: once if it returns nil, and at most once otherwise.
+// The points may become negative. If a key doesn't hold a number, it fails at once.
+// A reshard of any length may make it wait, but not fail. When ctx ends, it returns within two seconds.
+// It may fail if a connection or a master does. A caller who keeps trying succeeds within five seconds of an election.
 func (y *Loyalty) Redeem(ctx context.Context, user string, points int) error {
 	keys := []string{"points:{" + user + "}", "credit:{" + user + "}"}
 	for {
 		err := y.rdb.Eval(ctx, redeem, keys, points).Err()
+		if err != nil {
+			y.rdb.ReloadState(ctx)
+		}
 		if !wasTurnedAway(err) {
 			return err
 		}
-		y.rdb.ReloadState(ctx)
 		select {
 		case <-ctx.Done():
-			return err
-		case <-time.After(100 * time.Millisecond):
+			return ctx.Err()
+		case <-time.After(250 * time.Millisecond):
 		}
 	}
 }

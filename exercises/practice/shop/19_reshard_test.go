@@ -1,33 +1,74 @@
 package shop
 
 import (
+	"context"
+	"errors"
 	"testing"
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/sweep"
 )
 
 func TestReshard(t *testing.T) {
+	account := func(t *testing.T, l *lab.Lab) string {
+		master := l.MasterOf(t, "ann")
+		return master.Get("points:{ann}") + " points and " + master.Get("credit:{ann}") + " credit"
+	}
 	withLab(t, clusterLab(), func(t *testing.T, l *lab.Lab) {
 		ctx, loyalty := t.Context(), OpenLoyalty(labEnv(t, l, "client-shop"))
-		noError(t, "storing points", l.ClusterClient().MSet(ctx, "points:{ann}", 100, "credit:{ann}", 0).Err())
+		mustDo(t, l.MasterOf(t, "ann"), "MSET", "points:{ann}", 100, "credit:{ann}", 0)
 		redeemTen := func() error { return loyalty.Redeem(ctx, "ann", 10) }
 		noError(t, "Redeem", redeemTen())
 
 		move, err := l.OpenSlot(ctx, lab.SlotOf("ann"), l.MasterOf(t, "bob").ID())
 		noError(t, "opening the slot", err)
-		_, err = move.Keys(ctx, 1) // one of ann's two keys has moved, and the other follows in three seconds
+		_, err = move.Keys(ctx, 1)
 		noError(t, "moving a key", err)
 		l.Note("", lab.EventFault, "ann's slot begins to move to "+move.To.ID()+", with one of its two keys", nil)
-		time.AfterFunc(3*time.Second, func() { _, _ = move.Finish(ctx) })
-		noError(t, "Redeem during a reshard", returnsWithin(t, 15*time.Second, "Redeem", redeemTen))
-		noError(t, "Redeem after a reshard", returnsWithin(t, 15*time.Second, "Redeem", redeemTen))
+		impatient, cancel := context.WithCancel(ctx)
+		time.AfterFunc(7*time.Second, cancel)
+		err = returnsWithin(t, 9*time.Second, "with a context that ends after 7s, Redeem", func() error {
+			return loyalty.Redeem(impatient, "ann", 10)
+		})
+		if err == nil || impatient.Err() == nil {
+			t.Fatalf("during a reshard, Redeem = %v; want it to wait until ctx ends, and then to fail", err)
+		}
 
-		l.Answer(move.To.ID(), lab.Answer{Key: "*", Cut: true, Times: 1})
-		_ = returnsWithin(t, 15*time.Second, "Redeem", redeemTen) // it may fail: its reply is lost
-		points, credit := move.To.Get("points:{ann}"), move.To.Get("credit:{ann}")
-		if points != "60" || credit != "40" {
-			t.Fatalf("after redeeming 4 × 10 points, ann has %s points and %s credit, want 60 and 40", points, credit)
+		time.AfterFunc(62*time.Second, func() { _, _ = move.Keys(ctx, 1) })
+		moved := make(chan error, 1)
+		time.AfterFunc(66*time.Second, func() {
+			_, err := move.Finish(ctx)
+			moved <- err
+		})
+		noError(t, "Redeem during a long reshard", returnsWithin(t, 3*time.Minute, "Redeem", redeemTen))
+		noError(t, "moving the slot", errors.Join(<-moved, l.WaitReady(ctx)))
+
+		move.To.Kill()
+		master, err := l.WaitMasterOf(ctx, "ann", move.To)
+		noError(t, "waiting for the election", err)
+		worksWithin(t, 5*time.Second, "Redeem after an election", redeemTen)
+		if account(t, l) != "70 points and 30 credit" {
+			t.Fatalf("after redeeming 3 × 10 of 100 points, ann has %s", account(t, l))
+		}
+
+		mustDo(t, master, "SET", "credit:{ann}", "n/a")
+		err = returnsWithin(t, time.Second, "with a credit that isn't a number, Redeem", redeemTen)
+		if err == nil || master.Get("points:{ann}") != "70" {
+			t.Fatalf("Redeem = %v, and ann has %s; want an error and 70 points", err, account(t, l))
+		}
+	})
+
+	sweepLab(t, clusterLab(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+		loyalty := OpenLoyalty(sweptEnv(t, l, c))
+		mustDo(t, l.MasterOf(t, "ann"), "MSET", "points:{ann}", 100, "credit:{ann}", 0)
+		err := c.Run(func(ctx context.Context) error { return loyalty.Redeem(ctx, "ann", 10) })
+		if c.Fault() == sweep.MoveSlot || c.Fault() == sweep.HalfMoveSlot {
+			noError(t, "Redeem during a reshard", err)
+		}
+		got := account(t, l)
+		if got != "90 points and 10 credit" && (err == nil || got != "100 points and 0 credit") {
+			t.Fatalf("after redeeming 10 of 100 points, ann has %s. Redeem = %v", got, err)
 		}
 	})
 }

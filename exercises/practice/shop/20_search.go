@@ -3,6 +3,7 @@ package shop
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -12,7 +13,8 @@ type Checkout struct{ rdb *redis.Client }
 
 func OpenCheckout(env Env) *Checkout {
 	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
-		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer,
+		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer, ContextTimeoutEnabled: true,
+		ReadTimeout: time.Second, // gets past a frozen sentinel: see exercise 11
 	})
 	env.CloseAtExit(rdb)
 	return &Checkout{rdb}
@@ -20,22 +22,25 @@ func OpenCheckout(env Env) *Checkout {
 
 // sellOnce takes a teapot only for a new sale. It writes the sale each time, so that WAIT has a write to wait for.
 const sellOnce = `
-	if not redis.call("SET", KEYS[1], "teapot", "GET") then
+	if redis.call("EXISTS", KEYS[1]) == 0 then
 		redis.call("DECR", KEYS[2])
 	end
+	redis.call("SET", KEYS[1], "teapot")
 	return 1`
 
-// Buy stores the key "sale:ID", and takes one from the key "teapots".
-// After an error, the caller buys the same ID again.
-// Whatever fails, a sale that returned nil is never lost, and each stored sale has taken exactly one teapot.
+// Buy stores the key "sale:ID", and takes one from the key "teapots", which may become negative.
+// Any instance of the shop may buy the same ID again, even at the same time.
+// Whichever nodes or links fail, a sale that returned nil is never lost, and each stored sale has taken one teapot.
+// Buy may fail meanwhile, but returns within a minute, and works again within 30 seconds of the repair.
 func (c *Checkout) Buy(ctx context.Context, id string) error {
 	pipe := c.rdb.Pipeline()
 	pipe.Eval(ctx, sellOnce, []string{"sale:" + id, "teapots"})
-	wait := pipe.Do(ctx, "WAIT", 2, 1000) // either replica may become the master
+	wait := pipe.Do(ctx, "WAIT", 2, 500) // either replica may become the master
 	if _, err := pipe.Exec(ctx); err != nil {
 		return err
 	}
-	if replicas, _ := wait.Int(); replicas < 2 {
+	replicas, _ := wait.Int() // Exec has returned any error
+	if replicas < 2 {
 		return fmt.Errorf("only %d of 2 replicas have sale %s", replicas, id)
 	}
 	return nil

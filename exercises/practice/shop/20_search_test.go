@@ -1,8 +1,8 @@
 package shop
 
 import (
+	"context"
 	"fmt"
-	"os"
 	"testing"
 	"time"
 
@@ -11,27 +11,39 @@ import (
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
+	"redislab/lab/sweep"
 	"redislab/lab/verdict"
 )
 
 func TestSearch(t *testing.T) {
-	if os.Getenv("REDISLAB_BACKEND") == "redis" {
-		t.Skip("the fault search runs only on the lab's own server")
+	if !isOnRealRedis() && !t.Run("faults", searchForFaults) {
+		return
 	}
-	if t.Run("faults", searchForFaults) {
-		t.Run("retry", retryOnAnotherInstance)
-	}
-}
 
-// The search has one instance of the shop, so it can't find this.
-func retryOnAnotherInstance(t *testing.T) {
-	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
-		l.Cut("node-1", "*", lab.ReplicationLink)
-		for _, instance := range []string{"client-a", "client-b"} {
-			buy := func() error { return OpenCheckout(labEnv(t, l, instance)).Buy(t.Context(), "7") }
-			if returnsWithin(t, time.Minute, "Buy", buy) == nil {
-				t.Fatalf("%s has confirmed sale 7, but no replica has it: a failover would lose it", instance)
+	// The search has one instance of the shop, so it can't find what follows.
+	for _, replica := range []string{"node-2", "node-3"} {
+		withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
+			a, b := OpenCheckout(labEnv(t, l, "client-a")), OpenCheckout(labEnv(t, l, "client-b"))
+			noError(t, "Buy", b.Buy(t.Context(), "6"))
+			l.Cut("node-1", replica, lab.ReplicationLink)
+			for _, checkout := range []*Checkout{a, b, a} {
+				err := returnsWithin(t, time.Minute, "Buy", func() error { return checkout.Buy(t.Context(), "7") })
+				if err == nil {
+					t.Fatalf("Buy has confirmed sale 7, but a failover to %s would lose acknowledged writes", replica)
+				}
 			}
+		})
+	}
+
+	sweepLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+		checkout, other := OpenCheckout(sweptEnv(t, l, c)), OpenCheckout(labEnv(t, l, "client-b"))
+		mustDo(t, l.Master(t), "SET", "teapots", 5)
+		c.Rival(func(ctx context.Context) { _ = other.Buy(ctx, "7") })
+		_ = c.Run(func(ctx context.Context) error { return checkout.Buy(ctx, "7") })
+		worksWithin(t, 30*time.Second, "Buy after the repair", func() error { return other.Buy(t.Context(), "7") })
+		left := l.Master(t).Get("teapots")
+		if left != "4" {
+			t.Fatalf("one sale has left %s of 5 teapots", left)
 		}
 	})
 }

@@ -17,6 +17,7 @@ type waitingService struct {
 	rdb          *redis.Client
 	replicas     int
 	confirmed    sync.Map // by the order's ID
+	wasAsked     atomic.Bool
 	hasShownLoss atomic.Bool
 }
 
@@ -35,6 +36,9 @@ func (s *waitingService) Place(ctx context.Context, id string) error {
 }
 
 func (s *waitingService) Has(ctx context.Context, id string) (bool, error) {
+	if !s.wasAsked.Swap(true) {
+		return false, errors.New("the service is busy: ask again")
+	}
 	count, err := s.rdb.Exists(ctx, "order:"+id).Result()
 	if _, isConfirmed := s.confirmed.Load(id); isConfirmed && count == 0 && err == nil {
 		s.hasShownLoss.Store(true)

@@ -10,13 +10,15 @@ import (
 
 // Service is somebody else's order service.
 type Service interface {
-	// Place stores an order. If it returns nil, the order must survive a failover. It may refuse an order.
+	// Place stores an order. If it returns nil, the order must survive a failover to either replica.
+	// It may refuse an order.
 	Place(ctx context.Context, id string) error
-	// Has reports whether the master has an order.
+	// Has reports whether the master has an order. Any call may fail, which proves nothing: ask again.
 	Has(ctx context.Context, id string) (bool, error)
 }
 
-// losesOrders is your test. It reports whether the service loses an order that it has confirmed.
+// losesOrders is your test. It reports whether the service can lose an order that it has confirmed,
+// even though one of the replicas survives with its data.
 // It may return true only after Has has shown such a loss.
 // The lab has the master node-1, the replicas node-2 and node-3, and three sentinels.
 // l.Cut("node-1", "node-2") breaks a link, and l.MustNode("node-2").Kill() kills a node.

@@ -18,9 +18,10 @@ type Env struct {
 	Nodes []string // the addresses of a cluster's nodes
 
 	// Dialer connects to the simulated network. Put it in the options of every client.
+	// Simulated time stops while a goroutine waits for a mutex, so hold none while you sleep or wait for Redis.
 	Dialer func(ctx context.Context, network, addr string) (net.Conn, error)
 
-	// CloseAtExit closes a client when the shop shuts down. Call it right after you make a client, and for anything else
-	// that stays open for good, such as a shared subscription.
+	// CloseAtExit closes a client when the shop shuts down. Call it right after you make a client, and for anything
+	// else that stays open for good, such as a shared subscription.
 	CloseAtExit func(io.Closer)
 }

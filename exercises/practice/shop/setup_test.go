@@ -1,8 +1,12 @@
 package shop
 
 import (
+	"context"
+	"fmt"
 	"io"
+	"net"
 	"os"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -12,6 +16,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
+	"redislab/lab/sweep"
 )
 
 // withLab runs a test in simulated time. With REDISLAB_BACKEND=redis, it runs on the redis-server on your PATH.
@@ -26,6 +31,20 @@ func withLab(t *testing.T, topology lab.Topology, test func(t *testing.T, l *lab
 		test(t, lab.Run(t, topology, servers))
 	default:
 		t.Fatalf("REDISLAB_BACKEND=%s: these tests run on sim or redis", backend)
+	}
+}
+
+func isOnRealRedis() bool { return os.Getenv("REDISLAB_BACKEND") == "redis" }
+
+// sweepLab runs a test once for each fault at each command of its operation, until one case fails.
+func sweepLab(t *testing.T, topology lab.Topology, test sweep.Body) {
+	t.Helper()
+	switch {
+	case t.Failed():
+	case isOnRealRedis():
+		t.Log("not swept: a sweep needs the lab's own server")
+	default:
+		inproc.Sweep(t, topology, test)
 	}
 }
 
@@ -56,6 +75,32 @@ func labEnv(t *testing.T, l *lab.Lab, name string) Env {
 	return env
 }
 
+// sweptEnv returns the configuration of the instance that a sweep's faults strike.
+func sweptEnv(t *testing.T, l *lab.Lab, c *sweep.Case) Env {
+	env := labEnv(t, l, sweep.ClientName)
+	env.Dialer = c.Dialer()
+	return env
+}
+
+// mustDo runs a command of the test's own on a node.
+func mustDo(t *testing.T, n *lab.Node, command ...any) {
+	t.Helper()
+	noError(t, fmt.Sprint(command), n.Do(t.Context(), command...).Err())
+}
+
+// expireKeysWithin deletes the keys that would expire within d, which is quicker than to wait.
+func expireKeysWithin(t *testing.T, l *lab.Lab, d time.Duration) {
+	t.Helper()
+	l.Note("", lab.EventFault, fmt.Sprint("keys expire as if ", d, " had passed"), nil)
+	master := l.Master(t)
+	for _, key := range master.Keys() {
+		ttl := master.TTL(key)
+		if ttl > 0 && ttl < d {
+			mustDo(t, master, "DEL", key)
+		}
+	}
+}
+
 // killAndReplaceMaster kills the master once its replicas have all data, and waits for the sentinels to replace it.
 func killAndReplaceMaster(t *testing.T, l *lab.Lab) (old *lab.Node) {
 	t.Helper()
@@ -75,6 +120,14 @@ func noError(t *testing.T, what string, err error) {
 	}
 }
 
+// timingTolerance returns by how much a call may miss a time limit.
+func timingTolerance() time.Duration {
+	if isOnRealRedis() {
+		return time.Second
+	}
+	return 10 * time.Millisecond
+}
+
 // returnsWithin calls f and returns its error. It ends the test if f takes longer than limit.
 func returnsWithin(t *testing.T, limit time.Duration, what string, f func() error) error {
 	t.Helper()
@@ -83,7 +136,7 @@ func returnsWithin(t *testing.T, limit time.Duration, what string, f func() erro
 	select {
 	case err := <-result:
 		return err
-	case <-time.After(limit):
+	case <-time.After(limit + timingTolerance()):
 		t.Fatalf("%s has not returned after %s", what, limit)
 		return nil
 	}
@@ -106,10 +159,55 @@ func worksWithin(t *testing.T, limit time.Duration, what string, f func() error)
 	}()
 	select {
 	case <-hasWorked:
-	case <-time.After(limit):
+	case <-time.After(limit + timingTolerance()):
 		if err := lastError.Load(); err != nil {
 			t.Fatalf("%s doesn't work within %s: %v", what, limit, *err)
 		}
 		t.Fatalf("%s doesn't work within %s: the call has not returned", what, limit)
 	}
+}
+
+// connectionSpy counts what an instance of the shop does with its connections.
+type connectionSpy struct {
+	dials, writes atomic.Int64 // so far
+	open, reading atomic.Int64 // now
+}
+
+// spyOnConnections makes env's dialer count the connections to some addresses, or to all if it gets none.
+func spyOnConnections(env *Env, addrs ...string) *connectionSpy {
+	spy, dial := new(connectionSpy), env.Dialer
+	env.Dialer = func(ctx context.Context, network, addr string) (net.Conn, error) {
+		conn, err := dial(ctx, network, addr)
+		if err != nil || len(addrs) > 0 && !slices.Contains(addrs, addr) {
+			return conn, err
+		}
+		spy.dials.Add(1)
+		spy.open.Add(1)
+		return &spiedConn{Conn: conn, spy: spy}, nil
+	}
+	return spy
+}
+
+type spiedConn struct {
+	net.Conn
+	spy      *connectionSpy
+	isClosed atomic.Bool
+}
+
+func (c *spiedConn) Read(p []byte) (int, error) {
+	c.spy.reading.Add(1)
+	defer c.spy.reading.Add(-1)
+	return c.Conn.Read(p)
+}
+
+func (c *spiedConn) Write(p []byte) (int, error) {
+	c.spy.writes.Add(1)
+	return c.Conn.Write(p)
+}
+
+func (c *spiedConn) Close() error {
+	if !c.isClosed.Swap(true) {
+		c.spy.open.Add(-1)
+	}
+	return c.Conn.Close()
 }

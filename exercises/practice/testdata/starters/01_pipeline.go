@@ -15,8 +15,8 @@ func OpenPrices(env Env) *Prices {
 	return &Prices{rdb}
 }
 
-// Lookup returns the prices of some products. It leaves out products that have no price.
-// It returns an error if Redis can't tell, or if a price isn't a number.
+// Lookup returns the prices of zero or more products. It leaves out products that have no key.
+// It returns an error if it can't read one of the keys, or if a price isn't an integer.
 func (p *Prices) Lookup(ctx context.Context, skus ...string) (map[string]int, error) {
 	pipe := p.rdb.Pipeline()
 	replies := map[string]*redis.StringCmd{}
@@ -28,7 +28,11 @@ func (p *Prices) Lookup(ctx context.Context, skus ...string) (map[string]int, er
 	}
 	prices := map[string]int{}
 	for sku, reply := range replies {
-		prices[sku], _ = reply.Int()
+		cents, err := reply.Int()
+		if err != nil {
+			return nil, err
+		}
+		prices[sku] = cents
 	}
 	return prices, nil
 }

@@ -10,13 +10,15 @@ import (
 type Payments struct{ rdb *redis.Client }
 
 func OpenPayments(env Env) *Payments {
-	rdb := redis.NewClient(&redis.Options{Addr: env.Master, Dialer: env.Dialer})
+	rdb := redis.NewClient(&redis.Options{Addr: env.Master, Dialer: env.Dialer, ContextTimeoutEnabled: true})
 	env.CloseAtExit(rdb)
 	return &Payments{rdb}
 }
 
 // Await returns the next message about an order's payment, or an error at the deadline of ctx.
-// The shop calls it for every order, all day long.
+// If its connection breaks, it may fail earlier or miss the message. It need not notice that ctx is cancelled.
+// Many calls run at the same time, even for one order.
+// Calls that have returned don't pile up connections, subscriptions or goroutines.
 func (p *Payments) Await(ctx context.Context, orderID string) (string, error) {
 	sub := p.rdb.Subscribe(ctx, "paid:"+orderID)
 	msg, err := sub.ReceiveMessage(ctx)

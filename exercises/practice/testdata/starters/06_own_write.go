@@ -2,6 +2,7 @@ package shop
 
 import (
 	"context"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -10,14 +11,17 @@ import (
 type Profiles struct{ master, replica *redis.Client }
 
 func OpenProfiles(env Env) *Profiles {
-	master := redis.NewClient(&redis.Options{Addr: env.Master, Dialer: env.Dialer})
+	master := redis.NewClient(&redis.Options{Addr: env.Master, Dialer: env.Dialer, ContextTimeoutEnabled: true})
 	env.CloseAtExit(master)
-	replica := redis.NewClient(&redis.Options{Addr: env.Replicas[0], Dialer: env.Dialer})
+	replica := redis.NewClient(&redis.Options{
+		Addr: env.Replicas[0], Dialer: env.Dialer, ContextTimeoutEnabled: true,
+		ReadTimeout: time.Second, DialTimeout: time.Second, DialerRetries: 1, MaxRetries: -1, // give up early
+	})
 	env.CloseAtExit(replica)
 	return &Profiles{master, replica}
 }
 
-// Save stores an address, even while the replicas lag. It returns a version, which the customer's cookie keeps.
+// Save stores an address, without waiting for replicas. It returns a version, which the customer's cookie keeps.
 func (p *Profiles) Save(ctx context.Context, user, address string) (version int64, err error) {
 	tx := p.master.TxPipeline()
 	tx.HSet(ctx, "profile:"+user, "address", address)
@@ -26,8 +30,13 @@ func (p *Profiles) Save(ctx context.Context, user, address string) (version int6
 	return next.Val(), err
 }
 
-// Load returns an address that is at least as new as the version in the customer's cookie.
-// It uses the master only if the replica can't give such an address.
+// Load returns an address that is at least as new as the version in the cookie, on any instance of the shop.
+// Without a cookie, the version is 0. If the customer has never saved an address, the error is redis.Nil.
+// Load asks the master if, and only if, the replica is down or has no such address. If neither can tell, it fails.
 func (p *Profiles) Load(ctx context.Context, user string, version int64) (string, error) {
-	return p.replica.HGet(ctx, "profile:"+user, "address").Result()
+	address, err := p.replica.HGet(ctx, "profile:"+user, "address").Result()
+	if err == nil {
+		return address, nil
+	}
+	return p.master.HGet(ctx, "profile:"+user, "address").Result()
 }

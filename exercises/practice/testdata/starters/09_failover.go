@@ -3,6 +3,7 @@ package shop
 import (
 	"context"
 	"net"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -17,10 +18,17 @@ func OpenVisits(ctx context.Context, env Env) (*Visits, error) {
 	if err != nil {
 		return nil, err
 	}
-	rdb := redis.NewClient(&redis.Options{Addr: net.JoinHostPort(master[0], master[1]), Dialer: env.Dialer})
+	rdb := redis.NewClient(&redis.Options{
+		Addr: net.JoinHostPort(master[0], master[1]), Dialer: env.Dialer, ContextTimeoutEnabled: true,
+		ReadTimeout: time.Second,
+		MaxRetries:  -1, // after a lost reply, a retry would count twice
+	})
 	env.CloseAtExit(rdb)
 	return &Visits{rdb}, nil
 }
 
-// Add counts a visit. It may fail during a failover, but must work again soon after.
+// Add counts a visit: once if it returns nil, and at most once otherwise. It reuses its connections.
+// During a failover, it may fail, and Redis may lose the latest visits.
+// Five seconds after a failover, it counts on the new master, whether the old one is dead or alive.
+// In this exercise, all sentinels stay up.
 func (v *Visits) Add(ctx context.Context) error { return v.rdb.Incr(ctx, "visits").Err() }

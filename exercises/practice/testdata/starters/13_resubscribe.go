@@ -2,33 +2,67 @@ package shop
 
 import (
 	"context"
+	"errors"
+	"os"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 )
 
 // Banner follows the text in the key "banner".
-// Editors set the key, and then publish the text on the channel "banner".
+// Editors set the key, and then publish the text on the channel "banner". Two editors may publish out of order.
 type Banner struct{ rdb *redis.Client }
 
 func OpenBanner(env Env) *Banner {
 	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
-		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer,
+		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer, ContextTimeoutEnabled: true,
+		ReadTimeout: time.Second, // gets past a frozen sentinel: see exercise 11
+		MaxRetries:  -1,          // Follow has its own retries
 	})
 	env.CloseAtExit(rdb)
 	return &Banner{rdb}
 }
 
-// Follow calls show with the current text, and again whenever it changes, until ctx ends.
-// Showing a text twice does no harm. Follow must not keep asking Redis while nothing changes.
+// Follow calls show with the key's text, or "" while there is no key, and again within a second of each change.
+// It may skip a text or show it twice. While nothing changes or fails, it may send PING, but doesn't read the key.
+// It catches up within 30 seconds after a connection breaks, or a dead or frozen master is replaced.
+// It need not notice that a master has been replaced while that master still answers.
+// Follow returns only when ctx ends: within 30 seconds, and without leaving a subscription behind.
 func (b *Banner) Follow(ctx context.Context, show func(text string)) {
+	b.showStored(ctx, show)
+	for ctx.Err() == nil {
+		b.listen(ctx, show)
+		time.Sleep(100 * time.Millisecond)
+	}
+}
+
+// listen subscribes, and returns when its connection is broken or silent. sub.Channel wouldn't notice silence.
+func (b *Banner) listen(ctx context.Context, show func(text string)) {
 	sub := b.rdb.Subscribe(ctx, "banner")
-	context.AfterFunc(ctx, func() { _ = sub.Close() })
-	show(b.rdb.Get(ctx, "banner").Val())
-	for {
-		msg, err := sub.ReceiveMessage(ctx)
+	defer func() { _ = sub.Close() }()
+	for ctx.Err() == nil {
+		event, err := sub.ReceiveTimeout(ctx, 3*time.Second)
+		if os.IsTimeout(err) && sub.Ping(ctx) == nil {
+			event, err = sub.ReceiveTimeout(ctx, 3*time.Second)
+		}
 		if err != nil {
 			return
 		}
-		show(msg.Payload)
+		switch event.(type) {
+		case *redis.Message:
+			b.showStored(ctx, show)
+		}
+	}
+}
+
+// showStored reads the key until that works, and shows its text.
+func (b *Banner) showStored(ctx context.Context, show func(text string)) {
+	for ctx.Err() == nil {
+		text, err := b.rdb.Get(ctx, "banner").Result()
+		if err == nil || errors.Is(err, redis.Nil) {
+			show(text)
+			return
+		}
+		time.Sleep(100 * time.Millisecond)
 	}
 }

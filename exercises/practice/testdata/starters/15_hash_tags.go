@@ -6,11 +6,15 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// Carts keeps each customer's cart and last order in two lists. You may choose their keys.
+// Carts keeps each customer's cart and last order in two lists. A user is one or more letters, digits or dashes.
+// You may choose the keys, but two customers must rarely share a slot.
+// A call that returns nil has taken effect once, and one that fails at most once.
 type Carts struct{ rdb *redis.ClusterClient }
 
 func OpenCarts(env Env) *Carts {
-	rdb := redis.NewClusterClient(&redis.ClusterOptions{Addrs: env.Nodes, Dialer: env.Dialer})
+	rdb := redis.NewClusterClient(&redis.ClusterOptions{
+		Addrs: env.Nodes, Dialer: env.Dialer, ContextTimeoutEnabled: true,
+	})
 	env.CloseAtExit(rdb)
 	return &Carts{rdb}
 }
@@ -18,21 +22,29 @@ func OpenCarts(env Env) *Carts {
 func cartKey(user string) string      { return "cart:" + user }
 func lastOrderKey(user string) string { return "last-order:" + user }
 
-// Add puts a product into a cart.
+// cartWrite is a command that go-redis doesn't repeat after a lost reply. It still follows MOVED and ASK.
+type cartWrite struct{ *redis.Cmd }
+
+func (cartWrite) NoRetry() bool { return true }
+
+// Add puts a product at the end of a cart.
 func (c *Carts) Add(ctx context.Context, user, sku string) error {
-	return c.rdb.RPush(ctx, cartKey(user), sku).Err()
+	return c.rdb.Process(ctx, cartWrite{redis.NewCmd(ctx, "rpush", cartKey(user), sku)})
 }
 
-// Checkout turns the cart into the last order. A product that is added meanwhile must end up in one of the two.
+// Checkout replaces the last order with the cart, and empties the cart. With an empty cart, it fails and does nothing.
+// Even if the shop crashes, or a product is added meanwhile, each product ends up in exactly one of the two.
 func (c *Carts) Checkout(ctx context.Context, user string) error {
-	return c.rdb.Rename(ctx, cartKey(user), lastOrderKey(user)).Err()
+	return c.rdb.Process(ctx, cartWrite{redis.NewCmd(ctx, "rename", cartKey(user), lastOrderKey(user))})
 }
 
-// Show returns the products in the cart and in the last order.
+// Show returns the products in the cart and in the last order, as they were at one moment.
 func (c *Carts) Show(ctx context.Context, user string) (cart, order []string, err error) {
-	if cart, err = c.rdb.LRange(ctx, cartKey(user), 0, -1).Result(); err != nil {
+	tx := c.rdb.TxPipeline()
+	inCart := tx.LRange(ctx, cartKey(user), 0, -1)
+	inOrder := tx.LRange(ctx, lastOrderKey(user), 0, -1)
+	if _, err := tx.Exec(ctx); err != nil {
 		return nil, nil, err
 	}
-	order, err = c.rdb.LRange(ctx, lastOrderKey(user), 0, -1).Result()
-	return cart, order, err
+	return inCart.Val(), inOrder.Val(), nil
 }

@@ -1,0 +1,109 @@
+package practice_test
+
+// rightFixes has fixes that keep their exercise's contract in another way than the solution.
+var rightFixes = map[string][]fix{
+	"pipeline": {right("one by one", solution, "pipe.Get(", "p.rdb.Get(")},
+	"deadline": {
+		right("no ReadTimeout", solution, dialer, dialer+", ReadTimeout: -1"),
+		right("WithTimeout", starter, dialer, dialer+", MaxRetries: -1", "return s.rdb", `rdb := s.rdb
+			if end, ok := ctx.Deadline(); ok { rdb = rdb.WithTimeout(max(1, time.Until(end))) }
+			return rdb`),
+	},
+	"retry": {right("WATCH", starter, "return w.rdb…Err()", `key := "balance:" + user
+		return w.rdb.Watch(ctx, func(tx *redis.Tx) error {
+			if seen, err := tx.SIsMember(ctx, "charged", orderID).Result(); seen || err != nil { return err }
+			n, err := tx.Get(ctx, key).Int64()
+			if err != nil && err != redis.Nil { return err }
+			p := tx.TxPipeline(); p.Set(ctx, key, n-cents, 0); p.SAdd(ctx, "charged", orderID)
+			_, err = p.Exec(ctx); return err
+		}, key, "charged")`)},
+	"leak": {
+		right("channel", solution, "msg, err :=…Payload, nil",
+			`select { case msg := <-sub.Channel(): return msg.Payload, nil; case <-ctx.Done(): return "", ctx.Err() }`),
+		right("also closes with ctx", solution,
+			"msg, err :=", "defer context.AfterFunc(ctx, func() { sub.Close() })(); msg, err :="),
+	},
+	"lock": {
+		right("WATCH", starter, "k.rdb.Del(ctx, key).Err()", `k.rdb.Watch(ctx, func(tx *redis.Tx) error {
+			v, err := tx.Get(ctx, key).Result()
+			if err == redis.Nil { return nil }
+			if v != token { return err }
+			p := tx.TxPipeline(); p.Del(ctx, key); _, err = p.Exec(ctx); return err
+		}, key)`),
+		right("no retries", solution, dialer, dialer+", MaxRetries: -1", " || holder == token", "; _ = holder"),
+	},
+	"own-write": {right("version before address", starter, "if err == nil {", "if err == nil && v >= version {",
+		"address, err :=", `v, _ := p.replica.HGet(ctx, "profile:"+user, "version").Int64(); address, err :=`)},
+	"wait-connection": {right("Conn", starter,
+		"if err := o.rdb", "c := o.rdb.Conn(); defer c.Close(); if err := c", "o.rdb.Wait", "c.Wait")},
+	"wait-reply": {right("waits twice", solution, "replicas, err :=…Result()",
+		"conn.Wait(ctx, 2, 5e8); replicas, err := conn.Wait(ctx, 2, 5e8).Result()")},
+	"failover": {
+		right("default timeouts", solution, "ReadTimeout: time.Second,", "", "rdb.Ping(ctx).Err()", "nil"),
+		right("short-lived connections", starter, "defer func()…}()", "env.CloseAtExit(sentinel)", "[1]), "+dialer,
+			`[1]), ConnMaxLifetime: 2e9, Dialer: func(ctx context.Context, network, _ string) (net.Conn, error) {
+				m, err := sentinel.GetMasterAddrByName(ctx, env.MasterName).Result()
+				if err != nil { return nil, err }
+				return env.Dialer(ctx, network, net.JoinHostPort(m[0], m[1]))
+			}`),
+	},
+	"sentinel-down": {right("probes first", starter, "rdb :=", `for len(env.Sentinels) > 1 {
+			s := redis.NewSentinelClient(&redis.Options{Addr: env.Sentinels[0], Dialer: env.Dialer, ReadTimeout: 5e8})
+			err := s.Ping(context.Background()).Err(); s.Close()
+			if err == nil { break }
+			env.Sentinels = env.Sentinels[1:]
+		}
+		rdb :=`)},
+	"silent-master": {
+		right("polls", solution,
+			"BLPop(ctx, 2*time.Second,", "LPop(ctx,", "continue", "time.Sleep(5e8); continue", "reply[1]", "reply"),
+		right("blocks longer", solution, "2*time.Second", "20*time.Second"),
+	},
+	"noscript": {
+		right("Run for each", solution, "pipe.Eval(ctx, takeOne,", "redis.NewScript(takeOne).Run(ctx, s.rdb,",
+			"if reply.Val()", "if reply.Err() != nil { return nil, reply.Err() }; if reply.Val()"),
+		right("loads in MULTI", starter, "Pipeline()", "TxPipeline(); pipe.ScriptLoad(ctx, takeOne)"),
+	},
+	"resubscribe": {
+		right("awaits the confirmation", starter, "sub.Close() }()",
+			`sub.Close() }()
+			if _, err := sub.ReceiveTimeout(ctx, 3e9); err != nil { return }
+			b.showStored(ctx, show)`),
+		right("pauses longer", solution, "100 * time.Millisecond", "5 * time.Second", noRetries, ""),
+	},
+	"jobs": {
+		right("puts mails back", solution, "LIndex(ctx, own, 0).Result()",
+			`LMove(ctx, own, "mails", "LEFT", "RIGHT").Result(); if err == nil { continue }`),
+		right("script and hash", solution, "mail, err := m.rdb.LIndex…}", "mail, err := m.rdb.Eval(ctx, `"+`
+			local mail = redis.call("HGET", KEYS[2], ARGV[1]) or redis.call("LPOP", KEYS[1])
+			if mail then redis.call("HSET", KEYS[2], ARGV[1], mail) end
+			return mail`+"`"+`, []string{"mails", "sending"}, own).Text()`,
+			"LRem(try, own, 1, mail)", `HDel(try, "sending", own)`, noRetries, ""),
+	},
+	"hash-tags": {right("one key is the other's tag", starter, `"last-order:" + user`, `"{cart:" + user + "}:order"`)},
+	"mget": {right("goroutines", solution, "var replies…\n\t}", `replies := make([]*redis.StringCmd, len(skus))
+		var wg sync.WaitGroup
+		for i, sku := range skus { wg.Go(func() { replies[i] = c.rdb.Get(ctx, "name:"+sku) }) }
+		wg.Wait()`)},
+	"scan": {
+		right("largest COUNT", solution, ", 100)", ", 1000)"),
+		right("the cluster's iterator", starter,
+			"for cursor…\n\t}", `keys := s.rdb.Scan(ctx, 0, "session:*", 0).Iterator()
+			for keys.Next(ctx) { seen[keys.Val()] = true }
+			return slices.Collect(maps.Keys(seen)), keys.Err()`),
+	},
+	"slot-map": {
+		right("reloads often", starter, dialer, dialer+", ClusterStateReloadInterval: time.Second"),
+		right("new client", solution, "ClusterClient }", "ClusterClient; env Env }", "{rdb}", "{rdb, env}",
+			"r.rdb.ReloadState(ctx)", "r.rdb.Close(); *r = *OpenRatings(r.env)"),
+	},
+	"reshard": {right("marker key", solution, "MaxRedirects: -1", "MaxRedirects: 3",
+		"for {", `keys = append(keys, "{"+user+"}"+rand.Text()); for {`,
+		`redis.call("DECRBY"`, `if redis.call("SETNX", KEYS[3], 1) == 0 then return 0 end redis.call("DECRBY"`)},
+	"search": {right("Conn", solution, "pipe := c.rdb", "conn := c.rdb.Conn(); defer conn.Close(); pipe := conn")},
+	"your-test": {right("the other replica", solution,
+		"if service.Place", `l.Heal(); l.Cut("node-1", "node-3"); if service.Place`,
+		`MustNode("node-3").Kill`, `MustNode("node-2").Pause`)},
+	"your-sweep": {right("also checks the voucher", solution,
+		`balance != "130"`, `balance != "130" || master.Exists("voucher:gift")`)},
+}
