@@ -84,7 +84,7 @@ var wrongFixes = map[string][]fix{
 		wrong("reads a replica", solution, "Get after a failover", dialer, dialer+", ReplicaOnly: true"),
 	},
 	"silent-master": {
-		wrong("default ReadTimeout", solution, "Next after a failover", "ReadTimeout: time.Second,", ""),
+		wrong("default options", solution, "Next after a failover", "ContextTimeoutEnabled…time.Second,", ""),
 		wrong("no loop", starter, "empty for", "ctx, 0,", "ctx, 5*time.Second,"),
 		wrong("hides errors", solution, `Next = "may"`,
 			"errors.Is(err, redis.Nil) {", "err != nil && ctx.Err() == nil { time.Sleep(1e8)"),

@@ -15,7 +15,7 @@ func OpenExports(env Env) *Exports {
 	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
 		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer, ContextTimeoutEnabled: true,
 		MaxRetries: -1, // after a lost reply, a retry would hide that a request is gone
-		// A dial first asks a sentinel. If a frozen one uses up the whole DialTimeout, go-redis never tries another.
+		// A dial first asks a sentinel. If a frozen one uses up the whole DialTimeout, go-redis asks it again.
 		// Both timeouts are five seconds by default.
 		ReadTimeout: time.Second,
 	})

@@ -37,13 +37,12 @@ func (b *Banner) Follow(ctx context.Context, show func(text string)) {
 
 // listen subscribes, and returns when its connection is broken or silent. sub.Channel wouldn't notice silence.
 func (b *Banner) listen(ctx context.Context, show func(text string)) {
-	sub := b.rdb.Subscribe(ctx, "banner")
+	dialing, cancel := context.WithTimeout(ctx, 5*time.Second) // DialTimeout doesn't limit this dial
+	defer cancel()
+	sub := b.rdb.Subscribe(dialing, "banner")
 	defer func() { _ = sub.Close() }()
 	for ctx.Err() == nil {
-		event, err := sub.ReceiveTimeout(ctx, 3*time.Second)
-		if os.IsTimeout(err) && sub.Ping(ctx) == nil {
-			event, err = sub.ReceiveTimeout(ctx, 3*time.Second)
-		}
+		event, err := b.receive(ctx, sub)
 		if err != nil {
 			return
 		}
@@ -54,6 +53,17 @@ func (b *Banner) listen(ctx context.Context, show func(text string)) {
 			b.showStored(ctx, show)
 		}
 	}
+}
+
+// receive returns the next event. After three quiet seconds, it asks for a sign of life.
+func (b *Banner) receive(ctx context.Context, sub *redis.PubSub) (any, error) {
+	ctx, cancel := context.WithTimeout(ctx, 7*time.Second) // each of these calls may dial again
+	defer cancel()
+	event, err := sub.ReceiveTimeout(ctx, 3*time.Second)
+	if os.IsTimeout(err) && sub.Ping(ctx) == nil {
+		return sub.ReceiveTimeout(ctx, 3*time.Second)
+	}
+	return event, err
 }
 
 // showStored reads the key until that works, and shows its text.

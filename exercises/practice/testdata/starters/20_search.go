@@ -33,6 +33,8 @@ const sellOnce = `
 // Whichever nodes or links fail, a sale that returned nil is never lost, and each stored sale has taken one teapot.
 // Buy may fail meanwhile, but returns within a minute, and works again within 30 seconds of the repair.
 func (c *Checkout) Buy(ctx context.Context, id string) error {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
 	pipe := c.rdb.Pipeline()
 	pipe.Eval(ctx, sellOnce, []string{"sale:" + id, "teapots"})
 	wait := pipe.Do(ctx, "WAIT", 1, 500) // with the master, that is a majority
