@@ -84,20 +84,21 @@ func TestYourSweep(t *testing.T) {
 		{cash: cashInScript, maxRetries: -1},
 		{cash: cashInScript},
 	} {
-		isCaught := false
-		hasRun := t.Run("service", func(t *testing.T) {
-			inproc.Sweep(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+		isCaught, isWhole := false, false
+		ok := t.Run("service", func(t *testing.T) {
+			report := inproc.Sweep(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
 				err := checkVouchers(t, l, c, service.open)
 				if err != nil && service.flaw == "" {
 					t.Fatalf("this service keeps its promises, but checkVouchers says: %v", err)
 				}
 				isCaught = isCaught || err != nil
 			}, sweep.Only(sweep.LoseRequest, sweep.LoseReply, sweep.KillClient, sweep.Rival))
+			isWhole = report.LeftOut == 0 // go test -run may choose one case
 		})
-		if !hasRun {
+		if !ok {
 			return
 		}
-		if !isCaught && service.flaw != "" {
+		if isWhole && !isCaught && service.flaw != "" {
 			t.Fatalf("checkVouchers has cleared a service that %s", service.flaw)
 		}
 	}

@@ -85,7 +85,7 @@ func sweptEnv(t *testing.T, l *lab.Lab, c *sweep.Case) Env {
 // mustDo runs a command of the test's own on a node.
 func mustDo(t *testing.T, n *lab.Node, command ...any) {
 	t.Helper()
-	noError(t, fmt.Sprint(command), n.Do(t.Context(), command...).Err())
+	noError(t, fmt.Sprint(command[0], " on ", n.ID()), n.Do(t.Context(), command...).Err())
 }
 
 // expireKeysWithin deletes the keys that would expire within d, which is quicker than to wait.
