@@ -129,6 +129,7 @@ func (l *Lab) keepTimeGoing(ctx context.Context, end, addr string) (context.Cont
 	switch dialer {
 	case simtime.HoldsMutex:
 		if l.IsSilent(end, addr) {
+			l.adopted.SoftenedDials.Add(1)
 			return ctx, os.ErrDeadlineExceeded
 		}
 		return netfault.WithoutWaiting(ctx), nil // a name may be stale, and a node may move in this very instant
@@ -137,6 +138,10 @@ func (l *Lab) keepTimeGoing(ctx context.Context, end, addr string) (context.Cont
 	}
 	return ctx, nil
 }
+
+// SoftenedDials returns how many dials to a silent node have timed out at once, because a wait would have stopped
+// simulated time. That happens to the reconnects of go-redis's PubSub.Channel and of rueidis's sentinel client.
+func (l *Lab) SoftenedDials() int { return int(l.adopted.SoftenedDials.Load()) }
 
 // dial connects to a node as the given end.
 func (l *Lab) dial(ctx context.Context, end, addr string) (net.Conn, error) {

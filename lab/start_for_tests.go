@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/history"
 	"redislab/lab/internal/lifetime"
@@ -74,6 +75,9 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 		}
 		for _, name := range l.clientNames.neverConnected() {
 			t.Log("no client called " + name + " has connected, so faults on its links had no effect")
+		}
+		if l.SoftenedDials() > 0 && !t.Failed() {
+			t.Log("the lab has softened a fault.", adopt.SoftenedDial())
 		}
 		if b.Capabilities().RealRedis {
 			if err := l.CheckEvents(l.ctx); err != nil {

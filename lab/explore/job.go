@@ -115,6 +115,7 @@ type Outcome struct {
 	Violation  string          `json:",omitempty"` // the rule of the first ready-made check that failed, such as "lost-write"
 
 	SkippedSilence bool `json:",omitempty"` // a client got an error at once from a sentinel that was silent
+	SoftenedDials  int  `json:",omitempty"` // see lab.Lab.SoftenedDials
 
 	miss say.Text // why a line was not played
 }

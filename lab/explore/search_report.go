@@ -39,6 +39,7 @@ type Report struct {
 
 	FrozenHosts    int // schedules tried in which a master froze with a sentinel; they come on top of Settings.Schedules
 	SkippedSilence int // schedules that passed with Outcome.SkippedSilence
+	SoftenedDials  int // schedules that passed with Outcome.SoftenedDials
 
 	Failure *Failure // nil if none was found; see also Verdict
 }
@@ -107,6 +108,9 @@ func (r *Report) addOutcome(job Job, o Outcome) {
 	r.Tried++
 	r.SinglesTried += singles
 	r.FrozenHosts += frozenHosts
+	if o.SoftenedDials > 0 && o.Verdict == Passed {
+		r.SoftenedDials++
+	}
 	if o.SkippedSilence && o.Verdict == Passed {
 		r.SkippedSilence++
 	}
@@ -138,11 +142,15 @@ func (r Report) Summary() say.Text {
 
 // Coverage says what the search has tried, and which faults it had to soften.
 func (r Report) Coverage() say.Text {
-	if r.SkippedSilence == 0 {
-		return r.describeSchedules()
+	text := withSoftened(r.describeSchedules(), r.SkippedSilence, adopt.SkippedSilence())
+	return withSoftened(text, r.SoftenedDials, adopt.SoftenedDial())
+}
+
+func withSoftened(text say.Text, schedules int, how say.Text) say.Text {
+	if schedules == 0 {
+		return text
 	}
-	return say.Textf("%s\nSchedules with a softened fault: %d. %s", "%s\n故障被减弱的故障计划：%d。%s",
-		r.describeSchedules(), r.SkippedSilence, adopt.SkippedSilence())
+	return say.Textf("%s\nSchedules with a softened fault: %d. %s", "%s\n故障被减弱的故障计划：%d。%s", text, schedules, how)
 }
 
 func (r Report) describeSchedules() say.Text {

@@ -15,6 +15,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/explore"
+	"redislab/lab/internal/caller"
 	"redislab/lab/internal/seal"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/say"
@@ -75,7 +76,8 @@ func saveScenario(t *testing.T, r explore.Report) string {
 	sum := sha256.Sum256([]byte(r.Failure.Scenario.String()))
 	name := regexp.MustCompile(`[^\pL\pN_-]+`).ReplaceAllString(t.Name(), "-")
 	file := fmt.Sprintf("testdata/explore/%s-%x.txt", name[:min(len(name), 100)], sum[:3])
-	again := fmt.Sprintf("To search the same way again: REDISLAB_SEED=%d go test -run %s", r.Seed, say.ShellWords(exactTestPattern(t.Name())))
+	pattern := say.ShellWords(caller.TestPattern(t.Name()))
+	again := fmt.Sprintf("To search the same way again: REDISLAB_SEED=%d go test -run %s", r.Seed, pattern)
 	if r.Failure.Replays > 0 && r.Failure.Repeated == 0 {
 		return again
 	}
@@ -166,7 +168,7 @@ func contextBeforeDeadline(t *testing.T) (context.Context, context.CancelFunc) {
 
 // workerCommand returns the command that runs this program again, for one sub-test only. It passes on the flags that the program itself defines.
 func workerCommand(test, ports string) *exec.Cmd {
-	args := []string{"-test.v", "-test.run=" + exactTestPattern(test)}
+	args := []string{"-test.v", "-test.run=" + caller.TestPattern(test)}
 	flag.Visit(func(f *flag.Flag) {
 		if !strings.HasPrefix(f.Name, "test.") || f.Name == "test.short" {
 			args = append(args, "-"+f.Name+"="+f.Value.String())
@@ -179,11 +181,6 @@ func workerCommand(test, ports string) *exec.Cmd {
 	cmd := exec.Command(program, append(append(args, "--"), flag.Args()...)...)
 	cmd.Env = append(os.Environ(), workerEnvVar+"="+test, portsEnvVar+"="+ports)
 	return cmd
-}
-
-// exactTestPattern returns what go test -run takes for exactly one test.
-func exactTestPattern(test string) string {
-	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
 }
 
 // Replay runs body beside the scenario in a file, as [Explore] has run it. It makes a regression test of what Explore has found:

@@ -191,6 +191,7 @@ func (c *Case) finish() outcome {
 	o := c.outcome
 	progress, text := c.trigger.result()
 	o.progress, o.commands = progress, c.trigger.commands()
+	o.isSoftened = c.lab.SoftenedDials() > 0
 	_, deadDials := c.client.state()
 	switch {
 	case !c.t.Failed() && !c.hasRun && c.strike == nil:

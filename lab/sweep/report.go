@@ -3,6 +3,8 @@ package sweep
 import (
 	"fmt"
 	"strings"
+
+	"redislab/lab/internal/adopt"
 )
 
 // progress says how far a case has got with its fault.
@@ -27,6 +29,7 @@ func (p progress) String() string {
 type outcome struct {
 	progress    progress
 	isNotJudged bool
+	isSoftened  bool
 
 	// Only of a run without faults:
 	commands   []point
@@ -40,6 +43,7 @@ type Report struct {
 	Failed     []string
 	NotJudged  []string
 	NotReached []string // the operation took another path than without faults
+	Softened   []string // see lab.Lab.SoftenedDials
 	LeftOut    int      // by go test -run or -skip
 }
 
@@ -61,6 +65,8 @@ func (r *Report) add(s strike, o outcome, passed bool) {
 		r.LeftOut++
 	case o.progress == notReached:
 		r.NotReached = append(r.NotReached, s.name())
+	case o.isSoftened:
+		r.Softened = append(r.Softened, s.name())
 	}
 	if o.progress == struck {
 		r.Cases[s.kind.name]++
@@ -101,6 +107,9 @@ func (r Report) String() string {
 	text := "survived " + countCases(r.Total()) + ": " + strings.Join(counts, ", ")
 	if len(r.NotReached) > 0 {
 		text += fmt.Sprintf("\n%d more never reached their command, such as %s", len(r.NotReached), r.NotReached[0])
+	}
+	if len(r.Softened) > 0 {
+		text += fmt.Sprintf("\n%s had a softened fault. %s", countCases(len(r.Softened)), adopt.SoftenedDial().En)
 	}
 	if r.LeftOut > 0 {
 		text += fmt.Sprintf("\ngo test -run or -skip leaves out %d more", r.LeftOut)

@@ -292,3 +292,20 @@ func TestUnreachedCommandIsNotCounted(t *testing.T) {
 	testkit.Equal(t, "report", r.String(),
 		"survived 1 case: 1 lose-reply\n1 more never reached their command, such as node-1,GET,1,lose-reply")
 }
+
+func TestSoftenedFaultIsReported(t *testing.T) {
+	r := inproc.Sweep(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+		rdb := connect(l, c.Dialer())
+		news := rdb.Subscribe(t.Context(), "news")
+		defer news.Close()
+		news.Channel()
+		_ = c.Run(func(ctx context.Context) error { return rdb.Publish(ctx, "news", "a").Err() })
+		if c.Fault() == sweep.LoseReply {
+			n := l.Master(t)
+			testkit.Must(t, n.Kill())
+			testkit.Must(t, l.Cut(sweep.ClientName, n.ID()))
+			time.Sleep(time.Second)
+		}
+	}, sweep.Only(sweep.LoseRequest, sweep.LoseReply))
+	testkit.Match(t, "report", r, "survived 2 cases…\n1 case had a softened fault. …")
+}

@@ -19,6 +19,7 @@ import (
 	"net"
 	"reflect"
 	"sync"
+	"sync/atomic"
 
 	"github.com/redis/go-redis/v9"
 
@@ -36,6 +37,8 @@ type Network struct {
 
 // Clients holds a lab's adopted clients. The zero value is ready, and it is safe for concurrent use.
 type Clients struct {
+	SoftenedDials atomic.Int64 // see Lab.SoftenedDials
+
 	mu      sync.Mutex
 	finders []*masterFinder
 }
@@ -148,4 +151,10 @@ func SkippedSilence() say.Text {
 		"To test that, pass a go-redis client to Lab.Adopt, or use explore.InProcessTime().",
 		"为了让模拟时间继续，无响应的哨兵立即向客户端返回了错误。在真实网络中，该客户端会等待，并可能一直卡住。"+
 			"要测试这种情况，请把 go-redis 客户端传给 Lab.Adopt，或使用 explore.InProcessTime()。")
+}
+
+// SoftenedDial explains a pass in which Lab.SoftenedDials isn't zero.
+func SoftenedDial() say.Text {
+	return say.Textf("A reconnect to a silent node failed at once, because the client held a mutex. A real one would wait.",
+		"客户端持有互斥锁，所以对无响应节点的重连立即失败了。真实的重连会等待。")
 }
