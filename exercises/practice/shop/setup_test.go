@@ -44,7 +44,7 @@ func sweepLab(t *testing.T, topology lab.Topology, test sweep.Body) {
 	case isOnRealRedis():
 		t.Log("not swept: a sweep needs the lab's own server")
 	default:
-		inproc.Sweep(t, topology, test)
+		t.Run("sweep", func(t *testing.T) { inproc.Sweep(t, topology, test) })
 	}
 }
 
