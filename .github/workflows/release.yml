@@ -29,7 +29,7 @@ jobs:
         run: |
           [[ $TAG =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$ ]] || { echo "a version is like v0.3.0" >&2; exit 1; }
 
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v6
         with:
           ref: refs/tags/${{ env.TAG }}
           fetch-depth: 2
@@ -45,7 +45,7 @@ jobs:
 
       - run: make dist VERSION="$TAG"
 
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: dist
           path: bin/dist
@@ -60,7 +60,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: dist
           path: dist
