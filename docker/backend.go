@@ -14,6 +14,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/proc"
+	"redislab/lab/say"
 )
 
 // Backend runs the nodes of a lab in containers. Everything in the lab works as with other backends.
@@ -21,6 +22,9 @@ type Backend struct {
 	*proc.Backend
 	pod      *pod
 	hasShell bool
+
+	engineText say.Text
+	namedImage string // "" for the lab's own
 }
 
 // Node returns a backend of our own nodes.
@@ -34,13 +38,26 @@ func InImage(ctx context.Context, name string) (*Backend, error) {
 // Redis returns a backend of a real server. It takes the program that [proc.FindServer] finds, with the libraries that it loads.
 func Redis(ctx context.Context) (*Backend, error) { return openBackend(ctx, settings{realRedis: true}) }
 
+// Open returns a backend as [Image], [RealRedis], [WithNetwork] and [UseDockerContext] describe it. Options that
+// describe a topology or a lab have no effect on a backend.
+func Open(ctx context.Context, opts ...Option) (*Backend, error) {
+	var s settings
+	for _, o := range opts {
+		o(&s)
+	}
+	if s.err != nil {
+		return nil, s.err
+	}
+	return openBackend(ctx, s)
+}
+
 func openBackend(ctx context.Context, s settings) (*Backend, error) {
-	engine, err := openEngine(ctx)
+	engine, endpoint, err := openEngine(ctx, s.usesContext)
 	if err != nil {
 		return nil, err
 	}
 	p := newPod(engine, s)
-	b := &Backend{pod: p}
+	b := &Backend{pod: p, engineText: endpoint.Text(), namedImage: s.image}
 	if err = removeOrphanedContainers(ctx, engine); err == nil {
 		err = b.makeImages(ctx, s)
 	}
@@ -64,6 +81,11 @@ func (b *Backend) makeImages(ctx context.Context, s settings) error {
 	version, err := p.engine.ServerVersion(ctx, client.ServerVersionOptions{})
 	if err != nil {
 		return fmt.Errorf("asking for the engine's processor: %w", err)
+	}
+	b.engineText = say.Textf("Docker %s at %s", "Docker %s，%s", version.Version, b.engineText)
+	if version.Os == "windows" {
+		return say.Errorf("%s runs Windows containers: switch it to Linux containers",
+			"%s 运行的是 Windows 容器：请切换到 Linux 容器", b.engineText)
 	}
 	relay, err := findProgram(ctx, relayPackagePath, version.Arch)
 	if err != nil {
@@ -126,7 +148,7 @@ func (p *pod) useImage(ctx context.Context, name string, relay imageFiles) error
 	if p.helperImage, err = buildImage(ctx, p.engine, scratchImage, relay); err != nil || p.serverProgram == nodePathInImage {
 		return err
 	}
-	p.server, err = p.detectServerVersion(ctx)
+	p.server, err = p.detectServerVersion(ctx, name)
 	return err
 }
 

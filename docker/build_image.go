@@ -18,6 +18,8 @@ import (
 	"github.com/moby/moby/api/pkg/authconfig"
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
+
+	"redislab/docker/internal/engine"
 )
 
 // imageName is the name of the images that labs make. The tag of an image is derived from its contents.
@@ -62,7 +64,7 @@ func buildImage(ctx context.Context, c client.APIClient, base string, f imageFil
 // findImage returns an image that the user has named. If the engine has none of that name, findImage pulls it, from the user's mirror if
 // there is one.
 func findImage(ctx context.Context, c client.APIClient, name string) (client.ImageInspectResult, error) {
-	source := mirroredImageName(name, testcontainersProperties())
+	source := mirroredImageName(name, engine.UserSettings().Properties)
 	for _, local := range []string{name, source} {
 		if found, err := c.ImageInspect(ctx, local); !errdefs.IsNotFound(err) {
 			return found, err

@@ -5,10 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log"
 	"os"
-	"path/filepath"
-	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -17,40 +15,77 @@ import (
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 
+	"redislab/docker/internal/engine"
 	"redislab/lab/say"
 )
 
 // ErrNoEngine is wrapped in the error when no Docker engine answers.
-var ErrNoEngine = say.Errorf("no Docker engine answers", "没有 Docker 引擎回应")
+var ErrNoEngine = engine.ErrNoAnswer
 
-func noEngine(cause error) error {
-	return say.Errorf("%w: %w\nstart Docker, or set DOCKER_HOST to its address",
-		"%w：%w\n请启动 Docker，或把 DOCKER_HOST 设为它的地址", ErrNoEngine, cause)
-}
+// noEngineError is an ErrNoEngine with its own text, for settings that name no usable engine.
+type noEngineError struct{ error }
 
-// engineTimeout is how long an engine may take to answer at all. For anything else it may take startupTimeout, since the machine may be
-// busy.
-const (
-	engineTimeout  = 10 * time.Second
-	startupTimeout = 2 * time.Minute
-)
+func (e noEngineError) Unwrap() error      { return e.error }
+func (noEngineError) Is(target error) bool { return target == ErrNoEngine }
 
-// openEngine connects to the Docker engine that testcontainers-go chooses.
-func openEngine(ctx context.Context) (c *testcontainers.DockerClient, err error) {
+// startupTimeout is how long an engine may take for anything but a ping, since the machine may be busy.
+const startupTimeout = 2 * time.Minute
+
+// openEngine connects testcontainers-go to the engine on which a lab starts. See [UseDockerContext] for usesContext.
+func openEngine(ctx context.Context, usesContext bool) (*testcontainers.DockerClient, engine.Endpoint, error) {
 	ctx, cancel := context.WithTimeout(ctx, startupTimeout)
 	defer cancel()
+	user := engine.UserSettings()
+	e, err := chooseEngine(ctx, user, usesContext)
+	if err != nil {
+		return nil, e, noEngineError{err}
+	}
+	if err := configureReaper(ctx, e, user.Properties); err != nil {
+		return nil, e, err
+	}
+	c, err := connectTestcontainers(ctx, e)
+	if err != nil {
+		return nil, e, say.Errorf("%w: testcontainers-go: %w\nset DOCKER_HOST=%s before the program starts",
+			"%w：testcontainers-go：%w\n请在程序启动前设置 DOCKER_HOST=%s", ErrNoEngine, err, e.Host)
+	}
+	if e.IsAt(c.DaemonHost()) {
+		return c, e, nil
+	}
+	detour := engine.Detour(e, c.DaemonHost()) // it has chosen earlier, or has a provider
+	if usesContext {
+		return nil, e, errors.Join(errors.New(detour), c.Close())
+	}
+	log.Print("redislab: ", detour)
+	return c, engine.Endpoint{Host: c.DaemonHost()}, nil
+}
+
+func chooseEngine(ctx context.Context, user engine.Settings, usesContext bool) (engine.Endpoint, error) {
+	if usesContext {
+		return user.ForLab(ctx)
+	}
+	e, warning, err := user.ForTest(ctx)
+	if warning != "" {
+		log.Print("redislab: ", warning)
+	}
+	return e, err
+}
+
+// connectTestcontainers returns the client of testcontainers-go, which looks for its engine once per process. So a
+// context's address is in DOCKER_HOST only during this call, and later child processes don't inherit it.
+func connectTestcontainers(ctx context.Context, e engine.Endpoint) (c *testcontainers.DockerClient, err error) {
 	defer func() {
-		if trouble := recover(); trouble != nil { // testcontainers-go panics when the engine does not answer in time
-			err = noEngine(fmt.Errorf("%v", trouble))
+		trouble := recover()
+		if trouble != nil { // testcontainers-go panics when the engine does not answer in time
+			err = fmt.Errorf("%v", trouble)
 		}
 	}()
-	if err := configureReaper(ctx); err != nil {
-		return nil, noEngine(err)
+	if e.Context != "" {
+		if err := os.Setenv(client.EnvOverrideHost, e.Host); err != nil {
+			return nil, err
+		}
+		defer func() { err = errors.Join(err, os.Unsetenv(client.EnvOverrideHost)) }()
 	}
-	if c, err = testcontainers.NewDockerClientWithOpts(ctx); err != nil {
-		return nil, noEngine(err)
-	}
-	return c, nil
+	return testcontainers.NewDockerClientWithOpts(ctx)
 }
 
 // Environment variables with settings of testcontainers-go, which reads them when it is first used.
@@ -67,10 +102,11 @@ func reaperImage() string {
 // configureReaper turns the reaper off if its image is missing and the user has not chosen. The reaper removes what a killed program has left, but
 // our containers end with their lab in any case.
 //
-// testcontainers-go reads its settings once, when it looks for the engine. So configureReaper has to find the engine without it.
-func configureReaper(ctx context.Context) error {
-	chosen := testcontainersProperties()
-	c, err := findEngine(ctx, chosen)
+// It also does so for a context, whose socket the reaper cannot mount if the engine is in a virtual machine.
+//
+// testcontainers-go reads its settings once, when it looks for the engine. So configureReaper connects without it.
+func configureReaper(ctx context.Context, e engine.Endpoint, chosen *properties.Properties) error {
+	c, err := e.Connect(ctx)
 	if err != nil {
 		return err
 	}
@@ -79,63 +115,21 @@ func configureReaper(ctx context.Context) error {
 	if _, inFile := chosen.Get("ryuk.disabled"); inEnvironment || inFile {
 		return nil
 	}
-	if _, err := c.ImageInspect(ctx, mirroredImageName(reaperImage(), chosen)); errdefs.IsNotFound(err) {
+	_, err = c.ImageInspect(ctx, mirroredImageName(reaperImage(), chosen))
+	if errdefs.IsNotFound(err) || e.Context != "" {
 		return os.Setenv(reaperDisabledEnvVar, "true")
 	}
 	return nil
 }
 
-// testcontainersProperties returns what is in ~/.testcontainers.properties. As for testcontainers-go, a file that cannot be read is empty.
-func testcontainersProperties() *properties.Properties {
-	if home, err := os.UserHomeDir(); err == nil {
-		if p, err := properties.LoadFile(filepath.Join(home, ".testcontainers.properties"), properties.UTF8); err == nil {
-			return p
-		}
-	}
-	return properties.NewProperties()
-}
-
-// FindEngine returns a client of the user's Docker engine. It starts nothing. The caller must close the client.
+// FindEngine returns a client of the engine that the settings of testcontainers-go name, or else of the one that
+// docker ps uses. It starts nothing. The caller must close the client.
 func FindEngine(ctx context.Context) (*client.Client, error) {
-	c, err := findEngine(ctx, testcontainersProperties())
+	e, err := engine.UserSettings().Chosen(ctx)
 	if err != nil {
-		return nil, noEngine(err)
+		return nil, noEngineError{err}
 	}
-	return c, nil
-}
-
-// findEngine returns a client of the first engine that answers.
-func findEngine(ctx context.Context, chosen *properties.Properties) (*client.Client, error) {
-	var errs []error
-	for _, host := range engineHosts(chosen) {
-		opts := []client.Opt{client.FromEnv, client.WithHost(host)}
-		if dir := chosen.GetString("docker.cert.path", ""); chosen.GetInt("docker.tls.verify", 0) == 1 {
-			opts = append(opts, client.WithTLSClientConfig(filepath.Join(dir, "ca.pem"), filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")))
-		}
-		c, err := client.New(opts...)
-		if err == nil {
-			alive, cancel := context.WithTimeout(ctx, engineTimeout)
-			_, err = c.Ping(alive, client.PingOptions{})
-			if cancel(); err == nil {
-				return c, nil
-			}
-			c.Close()
-		}
-		errs = append(errs, fmt.Errorf("%s: %w", host, err))
-	}
-	return nil, errors.Join(errs...)
-}
-
-// engineHosts returns where an engine may be, in the order in which testcontainers-go looks.
-func engineHosts(chosen *properties.Properties) []string {
-	hosts := []string{chosen.GetString("tc.host", ""), os.Getenv(client.EnvOverrideHost), client.DefaultDockerHost, chosen.GetString("docker.host", "")}
-	home, _ := os.UserHomeDir()
-	for _, dir := range []string{os.Getenv("XDG_RUNTIME_DIR"), home + "/.docker/run", home + "/.docker/desktop", "/run/user/" + strconv.Itoa(os.Getuid())} {
-		if _, err := os.Stat(dir + "/docker.sock"); err == nil && dir != "" {
-			hosts = append(hosts, "unix://"+dir+"/docker.sock")
-		}
-	}
-	return slices.DeleteFunc(hosts, func(host string) bool { return host == "" })
+	return e.Connect(ctx)
 }
 
 // mirroredImageName returns the name under which an image of Docker Hub is pulled from the user's mirror, if there is one.

@@ -23,6 +23,7 @@ type settings struct {
 	network                      *testcontainers.DockerNetwork
 	aliasPrefix                  string
 	copyFiles                    bool // even if containers could mount the lab's folder
+	usesContext                  bool
 	logWriter                    io.Writer
 	labOpts                      []lab.Option
 	err                          error // of an option that cannot be obeyed
@@ -57,6 +58,11 @@ func RealRedis() Option { return func(s *settings) { s.realRedis, s.image = true
 // image, it is pulled, from the mirror of testcontainers-go's settings if there is one. The image's entrypoint is not used,
 // so the modules that it loads in redis:8 need one [Set] each: Set("loadmodule", "/usr/local/lib/redis/modules/rejson.so").
 func Image(name string) Option { return func(s *settings) { s.realRedis, s.image = false, name } }
+
+// UseDockerContext prefers the current Docker context to an engine that testcontainers-go finds without any setting,
+// and fails if the chosen engine is down. It moves all containers of this process, so it must precede any other use of
+// testcontainers-go. Without it, the context counts only if testcontainers-go finds no engine.
+func UseDockerContext() Option { return func(s *settings) { s.usesContext = true } }
 
 // WithNetwork lets containers in an ordinary Docker network reach the nodes. Each node has its name as an alias there, with the default port
 // of Redis: node-1:6379, sentinel-1:26379. Give such containers [Deployment.NetworkConnectionString]. Faults affect them like any client.

@@ -119,6 +119,10 @@ func TestBadImages(t *testing.T) {
 	if _, err := docker.RunSingle(t.Context(), docker.Image(empty)); err == nil || !strings.Contains(err.Error(), "no redis-server or valkey-server on its PATH") {
 		t.Errorf("an image without a server: %v", err)
 	}
+	_, err := docker.Open(t.Context(), docker.Image(empty))
+	if err == nil || !strings.Contains(err.Error(), "cannot run a server in "+empty) {
+		t.Errorf("Open = %v, want the image named before any node starts", err)
+	}
 	prefix, asked := startEmptyRegistry(t)
 	t.Setenv("TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX", prefix) // testcontainers-go has read its settings by now
 	if _, err := docker.RunSingle(t.Context(), docker.Image("valkey/valkey:0")); err == nil || !strings.Contains(err.Error(), "cannot pull "+prefix+"/valkey/valkey:0") {

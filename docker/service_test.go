@@ -198,7 +198,12 @@ func testEngineOverTCP(t *testing.T, program string, args []string) {
 	}
 }
 
-func forwardToEngine(c *net.TCPConn, socket string) {
+type halfCloser interface {
+	net.Conn
+	CloseWrite() error
+}
+
+func forwardToEngine(c halfCloser, socket string) {
 	defer c.Close()
 	engine, err := net.DialUnix("unix", nil, &net.UnixAddr{Name: socket})
 	if err != nil {

@@ -34,7 +34,7 @@ func backends() []backend {
 		{"sim", "in this process, in simulated time; for run and grade only", func(settings) (lab.Backend, error) { return inproc.Sim(), nil }, true},
 		{"proc", "as redislab-node processes", openProcBackend, false},
 		{"redis", "as real redis-server or valkey-server processes", openRedisBackend, false},
-		{"docker", "in containers of redislab-node", func(s settings) (lab.Backend, error) { return openDockerBackend(s, docker.Node) }, false},
+		{"docker", "in containers of redislab-node", openDockerNode, false},
 		{"docker-redis", "in containers of real redis-server", openDockerRedis, false},
 	}
 }
@@ -118,18 +118,20 @@ func openRedisBackend(s settings) (lab.Backend, error) {
 	return proc.Redis()
 }
 
+func openDockerNode(s settings) (lab.Backend, error) { return openDockerBackend(s) }
+
 // openDockerRedis runs the image named by --server, or else makes one of the program that package proc finds.
 func openDockerRedis(s settings) (lab.Backend, error) {
 	if s.server != "" {
-		return openDockerBackend(s, func(ctx context.Context) (*docker.Backend, error) { return docker.InImage(ctx, s.server) })
+		return openDockerBackend(s, docker.Image(s.server))
 	}
-	return openDockerBackend(s, docker.Redis)
+	return openDockerBackend(s, docker.RealRedis())
 }
 
 // openDockerBackend silences testcontainers-go, which would otherwise write messages over the screen.
-func openDockerBackend(s settings, open func(context.Context) (*docker.Backend, error)) (lab.Backend, error) {
+func openDockerBackend(s settings, opts ...docker.Option) (lab.Backend, error) {
 	log.SetDefault(log.NewNoopLogger())
-	b, err := open(cmp.Or(s.ctx, context.Background()))
+	b, err := docker.Open(cmp.Or(s.ctx, context.Background()), append(opts, docker.UseDockerContext())...)
 	if err != nil {
 		return nil, err
 	}
