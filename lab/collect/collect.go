@@ -36,6 +36,9 @@ type Options struct {
 	Timeout       time.Duration // for each node
 	OnlyFirst     bool          // dial no other address
 
+	// ProbesFirst has a Poller send PING on each connection, and nothing more unless Redis answers. Run ignores it.
+	ProbesFirst bool
+
 	// Interval is the time between two samples of INFO, which tell a growing counter from an old one. Zero takes only one sample.
 	Interval time.Duration
 

@@ -27,7 +27,8 @@ type Poller struct {
 	pacer    pacer
 	socket   atomic.Pointer[pacedSocket] // of conn
 
-	isSentinel atomic.Bool // by its last reply
+	isSentinel  atomic.Bool // by its last reply
+	hasMetRedis atomic.Bool
 
 	conn    *conn
 	last    *Reply   // on that connection
@@ -129,6 +130,9 @@ func (p *Poller) open(ctx context.Context) (*conn, *pacedSocket, error) {
 
 // logIn spares a node that has answered as a sentinel the servers' password.
 func (p *Poller) logIn(c *conn) {
+	if p.options.ProbesFirst && c.probe() {
+		p.hasMetRedis.Store(true)
+	}
 	logins := p.options.loginsFor(p.target)
 	if p.isSentinel.Load() && p.target.isFirst && p.options.SentinelLogin.Password != "" {
 		logins = []Login{p.options.SentinelLogin, p.options.Login}

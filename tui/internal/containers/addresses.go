@@ -18,15 +18,37 @@ import (
 
 // addresses are those of the server in a container. See watch.Container.
 type addresses struct {
-	port, endpoint, hostPort string
-	aliases                  []watch.Alias
+	endpoint, hostPort string
+	aliases            []watch.Alias
+}
+
+// locate finds the ports and addresses of a container's servers.
+func (e *entry) locate(all []container.Summary, engineAddr string) {
+	holder := networkHolder(e.summary, all)
+	isOnHost := holder.HostConfig.NetworkMode == "host"
+	isNeighbour := func(o container.Summary) bool {
+		return o.ID != e.summary.ID && !hasStopped(o) && networkHolder(o, all).ID == holder.ID
+	}
+	e.ports = e.findPorts(isOnHost || slices.ContainsFunc(all, isNeighbour))
+	for _, port := range e.ports.all {
+		a := addressesOf(e.details, holder, port, engineAddr)
+		if len(e.ports.all) > 1 && !isOnHost { // its servers may know each other by loopback addresses
+			a.aliases = append(a.aliases, watch.Alias{Network: holder.ID, Addr: "127.0.0.1:" + port},
+				watch.Alias{Network: holder.ID, Addr: "localhost:" + port})
+		}
+		e.addresses[port] = a
+	}
 }
 
 // networkHolder returns the container whose network a container uses, which is mostly itself.
 func networkHolder(s container.Summary, all []container.Summary) container.Summary {
 	id, isShared := strings.CutPrefix(s.HostConfig.NetworkMode, "container:")
+	if !isShared {
+		return s
+	}
 	isHolder := func(o container.Summary) bool { return o.ID == id || slices.Contains(o.Names, "/"+id) }
-	if i := slices.IndexFunc(all, isHolder); isShared && i >= 0 {
+	i := slices.IndexFunc(all, isHolder)
+	if i >= 0 {
 		return all[i]
 	}
 	return s
@@ -34,7 +56,7 @@ func networkHolder(s container.Summary, all []container.Summary) container.Summa
 
 // addressesOf prefers a published port as the endpoint, since that works on every machine.
 func addressesOf(c container.InspectResponse, holder container.Summary, port, engineAddr string) addresses {
-	a, host := addresses{port: port}, "127.0.0.1"
+	a, host := addresses{}, "127.0.0.1"
 	if engine, err := url.Parse(engineAddr); err == nil && engine.Scheme == "tcp" {
 		host = engine.Hostname()
 	}
@@ -59,8 +81,9 @@ func addressesOf(c container.InspectResponse, holder container.Summary, port, en
 		for _, host := range hostNames(c, holder, name) {
 			a.aliases = append(a.aliases, watch.Alias{Network: name, Addr: net.JoinHostPort(host, port)})
 		}
+		isReachable := (host == "127.0.0.1" || host == "localhost") && isAttached(link) // engines use the same subnets
 		for _, ip := range ipsOf(link) {
-			alias := watch.Alias{Network: name, Addr: net.JoinHostPort(ip.String(), port), IsUnreachable: !isAttached(link)}
+			alias := watch.Alias{Network: name, Addr: net.JoinHostPort(ip.String(), port), IsUnreachable: !isReachable}
 			if a.aliases = append(a.aliases, alias); !alias.IsUnreachable {
 				a.endpoint = cmp.Or(a.endpoint, alias.Addr)
 			}

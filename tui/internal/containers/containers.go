@@ -5,17 +5,20 @@ package containers
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
+	"github.com/charmbracelet/x/ansi"
+	"github.com/containerd/errdefs"
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
 	"redislab/tui/internal/watch"
+	"redislab/tui/widget"
 )
 
 // The labels that Compose gives its containers.
@@ -39,11 +42,14 @@ type Lister struct {
 
 // entry is what a Lister remembers about a container.
 type entry struct {
-	summary   container.Summary
-	details   container.InspectResponse // as of its last change of state
-	log       logTail
-	isListed  bool
-	addresses addresses // the last ones, since the engine forgets those of a stopped container
+	summary  container.Summary
+	details  container.InspectResponse // as of its last change of state
+	log      logTail
+	isListed bool
+
+	// These are the last ones, since the engine forgets those of a stopped container.
+	ports     serverPorts
+	addresses map[string]addresses // by port
 }
 
 // NewLister returns a Lister of one Compose project, or of all containers if project is "".
@@ -53,7 +59,7 @@ func NewLister(engine *client.Client, project string) *Lister {
 }
 
 // List returns the containers that run. It includes a stopped one if it has been listed before, or if its project is
-// named or still runs a server.
+// named or still runs a server. After an error about one container, it still returns the others.
 func (l *Lister) List(ctx context.Context) ([]watch.Container, error) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
@@ -63,7 +69,7 @@ func (l *Lister) List(ctx context.Context) ([]watch.Container, error) {
 	}
 	all, err := l.engine.ContainerList(ctx, options)
 	if err != nil {
-		return nil, err
+		return nil, plainError(err)
 	}
 	maps.DeleteFunc(l.known, func(id string, _ *entry) bool {
 		return !slices.ContainsFunc(all.Items, func(s container.Summary) bool { return s.ID == id })
@@ -79,109 +85,89 @@ func (l *Lister) List(ctx context.Context) ([]watch.Container, error) {
 			if hasStopped(s) != isStopped || isStopped && !wasListed && !isActive[project] || !mayServe(s) {
 				continue
 			}
-			if e := l.update(ctx, s); e != nil && e.serves() {
+			err = cmp.Or(err, l.update(ctx, s))
+			e := l.known[s.ID]
+			if e == nil {
+				continue
+			}
+			servers := l.describe(e, all.Items)
+			if len(servers) > 0 {
 				e.isListed, isActive[project] = true, project != ""
-				found = append(found, l.describe(e, all.Items))
+				found = append(found, servers...)
 			}
 		}
 	}
-	return found, nil
+	return found, plainError(err)
+}
+
+// plain removes what could control a terminal. An image can bring its own labels.
+func plain(text string) string { return strings.TrimSpace(widget.StripControls(ansi.Strip(text))) }
+
+func plainError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return errors.New(plain(err.Error()))
 }
 
 func hasStopped(s container.Summary) bool {
 	return s.State != container.StateRunning && s.State != container.StatePaused
 }
 
-var (
-	productPattern = regexp.MustCompile(`(?i)redis|valkey|sentinel`)
-	serverPattern  = regexp.MustCompile(`\b(redis|valkey)-(server|sentinel)\b`)
-)
-
-// mayServe spares the logs of unrelated containers.
-func mayServe(s container.Summary) bool {
-	hasRedisPort := slices.ContainsFunc(s.Ports, func(p container.PortSummary) bool { return p.PrivatePort == 6379 })
-	isRelated := hasRedisPort || productPattern.MatchString(s.Image+" "+s.Command+" "+strings.Join(s.Names, " "))
-	return isRelated && s.State != container.StateCreated && !strings.EqualFold(s.Labels[oneOffLabel], "true")
-}
-
-// serves reports whether a container runs a server. One with a log file prints nothing, so its command must tell, or
-// else a port that it publishes.
-func (e *entry) serves() bool {
-	isPublished := func(p container.PortSummary) bool { return p.PublicPort != 0 }
-	isQuiet := len(e.log.lines) == 0 && slices.ContainsFunc(e.summary.Ports, isPublished) &&
-		slices.ContainsFunc(e.summary.Ports, func(p container.PortSummary) bool { return p.PrivatePort == 6379 })
-	return e.isListed || e.log.showsServer || serverPattern.MatchString(e.summary.Command) || isQuiet
-}
-
-// update returns nil if the engine doesn't describe the container, which may have just been removed.
-func (l *Lister) update(ctx context.Context, s container.Summary) *entry {
-	e := cmp.Or(l.known[s.ID], new(entry))
+// update reads what is new about a container, which may have just been removed.
+func (l *Lister) update(ctx context.Context, s container.Summary) error {
+	e := cmp.Or(l.known[s.ID], &entry{addresses: map[string]addresses{}})
 	hasChanged := e.summary.State != s.State
 	if hasChanged {
 		reply, err := l.engine.ContainerInspect(ctx, s.ID, client.ContainerInspectOptions{})
+		if errdefs.IsNotFound(err) {
+			return nil
+		}
 		if err != nil || reply.Container.Config == nil || reply.Container.State == nil {
-			return l.known[s.ID]
+			return err
 		}
 		e.details = reply.Container
 	}
 	l.known[s.ID], e.summary = e, s
 	if hasChanged || s.State == container.StateRunning {
-		e.log.update(ctx, l.engine, e.details)
+		return e.log.update(ctx, l.engine, e.details)
 	}
-	return e
+	return nil
 }
 
-func (l *Lister) describe(e *entry, all []container.Summary) watch.Container {
-	name, port := strings.TrimPrefix(e.details.Name, "/"), e.port()
-	c := watch.Container{
-		Addr: l.nameOf(name, e.summary.Labels) + ":" + port, Name: name, Password: e.password(),
-		IsPaused: e.summary.State == container.StatePaused, HasStopped: hasStopped(e.summary),
-		Log: e.log.lines, LogCount: e.log.count, LogZone: e.log.zone,
+// describe returns a node for each port of a container that may have a server.
+func (l *Lister) describe(e *entry, all []container.Summary) (servers []watch.Container) {
+	if !hasStopped(e.summary) || !e.isListed {
+		e.locate(all, l.engine.DaemonHost())
 	}
-	if !c.HasStopped || e.addresses.aliases == nil {
-		e.addresses = addressesOf(e.details, networkHolder(e.summary, all), port, l.engine.DaemonHost())
+	name := plain(strings.TrimPrefix(e.details.Name, "/"))
+	for _, port := range e.ports.all {
+		a, log := e.addresses[port], e.log.of(port, e.ports)
+		isGuess := port != e.ports.certain
+		if isGuess && a.endpoint == "" {
+			continue
+		}
+		servers = append(servers, watch.Container{
+			Addr: l.nameOf(name, e.summary.Labels) + ":" + port, Name: name, Password: e.password(),
+			Endpoint: a.endpoint, Aliases: a.aliases, HostPort: a.hostPort,
+			IsPaused: e.summary.State == container.StatePaused, HasStopped: hasStopped(e.summary), IsGuess: isGuess,
+			Log: log.lines, LogCount: log.count, LogZone: e.log.zone,
+		})
 	}
-	c.Endpoint, c.Aliases, c.HostPort = e.addresses.endpoint, e.addresses.aliases, e.addresses.hostPort
-	return c
+	return servers
 }
 
 // nameOf returns a container's service, or its own name if another container has had that one first.
 func (l *Lister) nameOf(name string, labels map[string]string) string {
-	service := cmp.Or(labels[serviceLabel], name)
-	if number := labels[numberLabel]; number != "" && number != "1" {
+	service := cmp.Or(plain(labels[serviceLabel]), name)
+	number := plain(labels[numberLabel])
+	if number != "" && number != "1" {
 		service += "-" + number
 	}
 	if l.owners[service] = cmp.Or(l.owners[service], name); l.owners[service] != name {
 		return name
 	}
 	return service
-}
-
-var portArgumentPattern = regexp.MustCompile(`--port['"]? ['"]?([1-9]\d*)`)
-
-// port returns the port on which the server listens inside its container. Without a log, it is a guess.
-func (e *entry) port() string {
-	if e.log.port != "" {
-		return e.log.port
-	}
-	if m := portArgumentPattern.FindStringSubmatch(e.summary.Command); m != nil {
-		return m[1]
-	}
-	var published []int
-	for _, p := range e.summary.Ports {
-		if p.PublicPort != 0 {
-			published = append(published, int(p.PrivatePort))
-		}
-	}
-	switch {
-	case len(published) > 0: // a cluster's bus port is higher
-		return strconv.Itoa(slices.Min(published))
-	case e.addresses.port != "": // a stopped container publishes nothing
-		return e.addresses.port
-	case strings.Contains(e.summary.Command, "sentinel"):
-		return "26379"
-	}
-	return "6379"
 }
 
 var passwordArgumentPattern = regexp.MustCompile(`--requirepass\s+(?:"([^"$]+)"|'([^']+)'|([^\s"'$;]+))`)
@@ -192,7 +178,9 @@ func (e *entry) password() string {
 	if i := slices.Index(args, "--requirepass"); i >= 0 && i+1 < len(args) {
 		return args[i+1]
 	}
-	if m := passwordArgumentPattern.FindStringSubmatch(strings.Join(args, " ")); m != nil { // in a shell's script
+	script := strings.Join(slices.Concat(args, e.details.Config.Env), " ") // redis-stack has its flags in REDIS_ARGS
+	m := passwordArgumentPattern.FindStringSubmatch(script)
+	if m != nil {
 		return m[1] + m[2] + m[3]
 	}
 	for _, name := range []string{"REDIS_SENTINEL_PASSWORD", "VALKEY_SENTINEL_PASSWORD", "REDIS_PASSWORD",

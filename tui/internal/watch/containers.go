@@ -3,8 +3,10 @@ package watch
 import (
 	"cmp"
 	"context"
+	"errors"
 	"net"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -23,6 +25,7 @@ type Container struct {
 	Password string // from its command or environment; may be ""
 
 	IsPaused, HasStopped bool
+	IsGuess              bool // only a reply of Redis shows that this port has a server
 
 	Log      []string       // its end
 	LogCount int            // of all lines that Log has had
@@ -36,7 +39,10 @@ type Alias struct {
 }
 
 // containerLink has the latest description of a node's container. The node's Poller reads it too.
-type containerLink struct{ atomic.Pointer[Container] }
+type containerLink struct {
+	atomic.Pointer[Container]
+	hasMetRedis bool // only for the Watcher's own goroutine
+}
 
 // get returns the zero Container for a node that has none.
 func (l *containerLink) get() Container {
@@ -55,10 +61,48 @@ var (
 
 func (w *Watcher) keepListingContainers() {
 	every(w.ctx, scanInterval, func() {
-		if all, err := w.options.Containers(w.ctx); err == nil { // without the engine, the nodes' replies still count
-			w.post(func() { w.takeContainers(all, time.Now()) })
-		}
+		all, err := w.options.Containers(w.ctx)
+		w.post(func() {
+			w.noteEngineError(err)
+			if err == nil || len(all) > 0 { // without the engine, the nodes' replies still count
+				w.takeContainers(all, time.Now())
+			}
+		})
 	})
+}
+
+// noteEngineError keeps one question open for as long as the engine fails.
+func (w *Watcher) noteEngineError(err error) {
+	if err == nil || w.ctx.Err() != nil {
+		w.engineProblems = nil
+		return
+	}
+	if w.engineProblems != nil {
+		return
+	}
+	w.engineProblems = []Problem{{
+		ID: w.ledger.newID(), Kind: "engine-error", IsQuestion: true,
+		Text: say.Textf("Docker gives an error, so containers may be missing or out of date: %s.",
+			"Docker 报错，容器可能显示不全或已过时：%s。", strings.TrimRight(err.Error(), ".?")),
+		Cure: say.Textf("Check that `docker ps` and `docker logs` work.", "请确认 `docker ps` 和 `docker logs` 能正常运行。"),
+	}}
+}
+
+// isUnconfirmed reports whether a node is only a container's port at which Redis has never answered.
+func (n *node) isUnconfirmed() bool { return n.container.get().IsGuess && !n.container.hasMetRedis }
+
+// probePause returns how long to leave a container's port alone after some failed polls. A server may start late.
+func probePause(c Container, p *collect.Poller, err error, failures int) time.Duration {
+	const maxPause, otherProtocolPause = 10 * time.Second, time.Hour
+	switch {
+	case p.HasMetRedis():
+		return 0
+	case errors.Is(err, collect.ErrNotRedis):
+		return otherProtocolPause
+	case c.IsGuess:
+		return min(maxPause, time.Duration(failures)*pollInterval)
+	}
+	return 0
 }
 
 func (w *Watcher) takeContainers(all []Container, now time.Time) {
@@ -94,6 +138,7 @@ func (w *Watcher) addContainer(c Container) *node {
 		dial = new(net.Dialer).DialContext
 	}
 	o.Addr, o.Login.Password = c.Addr, cmp.Or(o.Login.Password, c.Password)
+	o.ProbesFirst = true
 	o.Dial = func(ctx context.Context, network, _ string) (net.Conn, error) {
 		switch c := link.get(); {
 		case c.HasStopped: // its address may be another's by now
@@ -104,9 +149,10 @@ func (w *Watcher) addContainer(c Container) *node {
 			return dial(ctx, network, c.Endpoint)
 		}
 	}
-	n := w.addNode(c.Addr, collect.NewPoller(o), byContainer)
+	n := w.addNode(c.Addr, nil, byContainer)
 	if n != nil {
 		n.container = link
+		w.poll(n, collect.NewPoller(o))
 	}
 	return n
 }
@@ -138,7 +184,7 @@ func (s *nodeSet) containerAt(from *node, addr string) (found *node, alias Alias
 		count := 0
 		for _, n := range s.all {
 			c := n.container.get()
-			if i := slices.IndexFunc(c.Aliases, isMeant); i >= 0 && c.HasStopped == hasStopped {
+			if i := slices.IndexFunc(c.Aliases, isMeant); i >= 0 && c.HasStopped == hasStopped && !n.isUnconfirmed() {
 				found, alias, count = n, c.Aliases[i], count+1
 			}
 		}
@@ -156,7 +202,7 @@ func (s *nodeSet) publishedAt(from *node, addr string, m *machine) *node {
 	host, port, _ := net.SplitHostPort(addr)
 	isOnHost := !slices.ContainsFunc(from.container.get().Aliases, func(a Alias) bool { return a.Network != "host" })
 	isHere := host == "host.docker.internal" || m.owns(addr) && (isOnHost || !isLoopback(addr))
-	isPublished := func(n *node) bool { return n.container.get().HostPort == port }
+	isPublished := func(n *node) bool { return n.container.get().HostPort == port && !n.isUnconfirmed() }
 	if i := slices.IndexFunc(s.all, isPublished); i >= 0 && isHere {
 		return s.all[i]
 	}

@@ -2,8 +2,13 @@ package watch_test
 
 import (
 	"context"
+	"errors"
+	"io"
+	"net"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"redislab/lab"
 	"redislab/lab/inproc"
@@ -72,4 +77,55 @@ func TestSilentSentinelIsNoDeadMaster(t *testing.T) {
 			}
 		}
 	}, lab.WithPassword("hunter22"))
+}
+
+func TestWebPortGetsOnePingAndNoPassword(t *testing.T) {
+	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		requests := make(chan string, 100)
+		o := watch.Options{Containers: func(context.Context) ([]watch.Container, error) {
+			return []watch.Container{
+				{Addr: "stack:6379", Endpoint: l.Nodes()[0].Addr(), Password: "hunter22", IsGuess: true},
+				{Addr: "stack:8001", Endpoint: "web", Password: "hunter22", IsGuess: true},
+			}, nil
+		}}
+		o.Connect.Dial = func(ctx context.Context, _, addr string) (net.Conn, error) {
+			if addr != "web" {
+				return l.Backend().Dial(ctx, lab.ClientEnd, addr)
+			}
+			near, far := net.Pipe()
+			go func() { _, _ = io.WriteString(far, "HTTP/1.1 400 Bad Request\r\n") }()
+			go func() {
+				request, _ := io.ReadAll(far)
+				requests <- string(request)
+			}()
+			return near, nil
+		}
+		w := watch.Start(t.Context(), o)
+		defer w.Close()
+		time.Sleep(15 * time.Second) // simulated
+		groups := (<-w.Snapshots()).Groups
+		if len(groups) != 1 || len(groups[0].Nodes) != 1 || !groups[0].IsJudged || len(groups[0].Problems) > 0 {
+			t.Errorf("groups = %+v, want one healthy node", groups)
+		}
+		first := <-requests
+		if first != "PING\r\n" || len(requests) > 0 {
+			t.Errorf("the web server got %q and %d more requests, want one PING", first, len(requests))
+		}
+	}, lab.WithPassword("hunter22"))
+}
+
+func TestEngineErrorIsReported(t *testing.T) {
+	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		var isBack atomic.Bool
+		w := startWatching(t, l, watch.Options{Containers: func(context.Context) ([]watch.Container, error) {
+			if isBack.Load() {
+				return nil, nil
+			}
+			return nil, errors.New("access denied")
+		}})
+		defer w.Close()
+		w.reports("question engine-error: .*access denied")
+		isBack.Store(true)
+		w.reports("solved engine-error")
+	})
 }

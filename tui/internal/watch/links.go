@@ -53,7 +53,7 @@ func (w *Watcher) addTargets(targets []collect.Options) {
 	}
 }
 
-// addNode returns nil if there are too many nodes.
+// addNode returns nil if there are too many nodes. If p is nil, the caller begins the polling.
 func (w *Watcher) addNode(addr string, p *collect.Poller, o origin) *node {
 	s := &w.nodes
 	if len(s.all) >= collect.MaxAddrs {
@@ -69,7 +69,9 @@ func (w *Watcher) addNode(addr string, p *collect.Poller, o origin) *node {
 		s.byAddr = map[string]*node{}
 	}
 	s.byAddr[addr] = n
-	w.poll(n, p)
+	if p != nil {
+		w.poll(n, p)
+	}
 	return n
 }
 

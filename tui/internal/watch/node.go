@@ -77,6 +77,9 @@ func (n *node) isOwn() bool { return n.process.PID != 0 || n.origin == byContain
 
 // isShown is false for an address at which no node has ever been seen, unless other nodes expect one there.
 func (n *node) isShown() bool {
+	if n.isUnconfirmed() {
+		return false
+	}
 	mayLogIn := collect.NeedsLogin(n.err) && n.process.PID != 0 && time.Since(n.lockedAt) < 2*searchInterval // its file may have the password
 	if n.sameAs != nil || n.isDismissed || n.reply == nil && (n.err == nil && !n.isSilent || mayLogIn) {
 		return false
@@ -111,7 +114,7 @@ func (w *Watcher) poll(n *node, p *collect.Poller) {
 	w.running.Go(func() {
 		defer p.Close()
 		var listening sync.Mutex
-		wasAnswering := false
+		wasAnswering, failures := false, 0
 		every(ctx, pollInterval, func() {
 			r, err := p.Poll(ctx)
 			if err != nil && wasAnswering { // a server may close a connection and go on, as after CLIENT KILL
@@ -131,6 +134,10 @@ func (w *Watcher) poll(n *node, p *collect.Poller) {
 			if collect.NeedsLogin(err) { // each try counts as an error on the server
 				pause(ctx, 3*pollInterval)
 			}
+			if err != nil && n.container != nil {
+				pause(ctx, probePause(n.container.get(), p, err, failures))
+				failures++
+			}
 		})
 	})
 }
@@ -138,6 +145,9 @@ func (w *Watcher) poll(n *node, p *collect.Poller) {
 func (w *Watcher) takeReply(n *node, r *collect.Reply, err error) {
 	if collect.NeedsLogin(err) && !collect.NeedsLogin(n.err) {
 		n.lockedAt = time.Now()
+	}
+	if n.container != nil && n.poller.HasMetRedis() {
+		n.container.hasMetRedis = true
 	}
 	n.err, n.isLoggingIn = err, false
 	if err == nil {

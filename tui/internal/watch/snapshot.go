@@ -16,6 +16,7 @@ type Snapshot struct {
 	At      time.Time
 	Groups  []Group
 	Starts  []Problem      // why nodes have exited at once, or would
+	Engine  []Problem      // why the list of containers may be wrong
 	Ended   map[int]Reason // the problems of the last minute, by ID
 	Waiting []string       // the targets at which nothing has listened yet
 

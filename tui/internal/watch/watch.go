@@ -33,6 +33,7 @@ type Options struct {
 
 	Scan func() (Scan, error) // of this machine; nil if nothing is known about it
 	// Containers lists the nodes to watch, in place of the processes. It may be nil.
+	// With an error, it may still return those that it knows.
 	Containers func(context.Context) ([]Container, error)
 
 	Checker backend.ConfigChecker // for configuration files; may be nil
@@ -58,6 +59,8 @@ type Watcher struct {
 	ledger      ledger
 	hasNews     bool
 	publishedAt time.Time
+
+	engineProblems []Problem // at most one; never changed, only replaced
 }
 
 // Start begins to watch.
@@ -162,6 +165,7 @@ func (w *Watcher) tick(now time.Time) {
 		s.ScanErr = w.machine.err
 	}
 	s.FindsContainers = w.options.Containers != nil
+	s.Engine = w.engineProblems
 	hasCluster := slices.ContainsFunc(w.groups, func(g *group) bool { return g.kind == Cluster && slotsServed(g).seen.En != "" })
 	for _, g := range w.groups {
 		g.update(now, &w.events)

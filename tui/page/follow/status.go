@@ -50,7 +50,7 @@ func (m *Model) problems() []watch.Problem {
 	isGuess := func(p watch.Problem) bool { return p.IsQuestion }
 	failed := slices.DeleteFunc(slices.Clone(m.shot.Starts), isGuess)
 	guesses := slices.DeleteFunc(slices.Clone(m.shot.Starts), func(p watch.Problem) bool { return !isGuess(p) })
-	return slices.Concat(failed, wrong, rest, minor, guesses)
+	return slices.Concat(failed, wrong, m.shot.Engine, rest, minor, guesses)
 }
 
 func (m *Model) markOf(p watch.Problem) string {
