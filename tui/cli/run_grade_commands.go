@@ -60,6 +60,7 @@ func runCommand(root *settings) *cobra.Command {
 		Long: "Run lessons without a terminal, each on fresh nodes. A FILE is a scenario, such as one saved in a playground.\n" +
 			"A scenario fails if one of its expect lines isn't met or can't be judged, as in this one:\n\n" +
 			"  topology sentinel down-after-milliseconds=5000\n  2s kill master\n  20s end\n  expect no lost writes\n  expect outage under 10s\n\n" +
+			"In a terminal, a lesson's steps and diagrams appear as they happen.\n" +
 			"With --mode do, each step's checks must fail before the solution is applied, and pass afterwards.\n" +
 			"A lesson that the backend can't run is skipped, with the reason. The exit status is 0 only if nothing failed.\n\n" +
 			"With a COMMAND, one scenario plays while COMMAND runs, counting from its first Redis command. If COMMAND fails, run exits with\n" +
@@ -82,10 +83,17 @@ func runCommand(root *settings) *cobra.Command {
 			if !f.asJSON {
 				o.ResultOut = cmd.OutOrStdout()
 			}
+			if len(o.Lessons) > 0 {
+				o.Terminal = liveTerminal(o.ResultOut, f.asciiOnly)
+			}
 			return f.run(cmd, o, func(sum headless.Summary) error {
 				err := junit.Write(func(w io.Writer) error { return headless.PrintJUnit(w, sum, o.Lang) })
 				if f.asJSON {
 					return errors.Join(err, headless.PrintJSON(cmd.OutOrStdout(), sum))
+				}
+				if o.Terminal != nil {
+					o.Terminal.PrintSummary(sum, o.Lang)
+					return err
 				}
 				headless.PrintSummary(cmd.OutOrStdout(), sum, o.Lang)
 				return err
@@ -94,6 +102,7 @@ func runCommand(root *settings) *cobra.Command {
 	}
 	f.addTo(cmd, kit.Watch)
 	addSpeedFlag(cmd, &f.settings)
+	addASCIIFlag(cmd, &f.settings)
 	cmd.Flags().BoolVar(&f.asJSON, "json", false, "print the results as one JSON document")
 	cmd.Flags().StringVar(&f.junitPath, "junit", "", "also write the results to `FILE` as JUnit XML")
 	cmd.Flags().BoolVar(&f.strict, "strict", false, "also fail if a fault was refused, COMMAND missed the faults, or nothing was checked")

@@ -40,6 +40,9 @@ type Options struct {
 	// OnReady is called with each lab that is ready, before its lesson begins. It may be nil.
 	OnReady   func(*lab.Lab)
 	ResultOut io.Writer // receives the result of each lesson as soon as it has ended; may be nil
+	// Terminal shows each lesson while it runs, in place of ResultOut and ProgressOut. It may be nil. Scenarios don't
+	// use it, since they are judged only at their end.
+	Terminal *Terminal
 	// ProgressOut receives a line every few seconds while ResultOut receives nothing. It may be nil.
 	ProgressOut io.Writer
 	// StopGracePeriod is how long to wait for a lesson that was interrupted or has timed out; 0 means without limit. After it, the run is Abandoned.
@@ -145,10 +148,16 @@ func Run(ctx context.Context, o Options) Summary {
 	var at runPosition
 	var isShown bool // the last result
 	scenarios := o.addScenarios()
-	showProgress := func() func() { return StartProgress(o.ProgressOut, func() string { return at.text(o) }) }
 	for i, stop := 0, func() {}; i < len(o.Lessons) && ctx.Err() == nil && !sum.Abandoned; i++ {
+		own := scenarios[i].options(o)
+		if scenarios[i] != nil {
+			own.Terminal = nil
+		}
+		if own.Terminal != nil {
+			own.Terminal.printTitle(o.Lessons[i], o.Lang)
+		}
 		if at.startLesson(i); i == 0 || isShown {
-			stop = showProgress()
+			stop = StartProgress(own.progressWriter(), func() string { return at.text(o) })
 			defer stop()
 		}
 		grace := o.StopGracePeriod
@@ -156,7 +165,6 @@ func Run(ctx context.Context, o Options) Summary {
 			grace = 0
 		}
 		began := time.Now()
-		own := scenarios[i].options(o)
 		if o.AllowsExtraTime {
 			own.LessonTimeout += o.Lessons[i].ExtraTime
 		}
@@ -171,9 +179,10 @@ func Run(ctx context.Context, o Options) Summary {
 		}
 		l.Seconds, sum.Abandoned = time.Since(began).Seconds(), took.abandoned
 		sum.add(l)
-		if isShown = o.ResultOut != nil && sum.isWorthShowing(l, o.Runs); isShown {
+		isShown = own.Terminal != nil || o.ResultOut != nil && sum.isWorthShowing(l, o.Runs)
+		if isShown {
 			stop()
-			fmt.Fprint(o.ResultOut, lessonText(l, o.Lang))
+			own.printResult(l)
 		}
 	}
 	sum.Seconds = time.Since(began).Seconds()
@@ -185,6 +194,21 @@ func Run(ctx context.Context, o Options) Summary {
 		sum.Score.Percent = float64(sum.Score.Passed*1000/sum.Score.Total) / 10
 	}
 	return sum
+}
+
+func (o Options) progressWriter() io.Writer {
+	if o.Terminal != nil {
+		return progressLine{o.Terminal}
+	}
+	return o.ProgressOut
+}
+
+func (o Options) printResult(l LessonResult) {
+	if o.Terminal != nil {
+		o.Terminal.printEnding(l, o.Lang)
+		return
+	}
+	_, _ = fmt.Fprint(o.ResultOut, lessonText(l, o.Lang)) // the exit status still has the result
 }
 
 func (s *Summary) add(l LessonResult) {
@@ -264,6 +288,9 @@ func runLesson(ctx context.Context, o Options, ex kit.Exercise, at *runPosition)
 			t.typedByStep[p.Step] = append(t.typedByStep[p.Step], p.Typed.Cmd.Echo())
 		}
 	})
+	if o.Terminal != nil {
+		o.Terminal.follow(ctx, r, o.Lang)
+	}
 	t.report, err = r.RunAll(ctx)
 	t.err = ports.WithPortAdvice(err)
 	if r.Lab() == nil { // the backend never became a lab's
@@ -299,25 +326,34 @@ func (l *LessonResult) copyReport(ex kit.Exercise, rep kit.Report, typed map[str
 func (s *StepResult) copyReport(rep kit.StepReport) {
 	s.Reached = true
 	if rep.Unsolved != nil {
-		held := 0
-		for _, r := range rep.Unsolved {
-			if r.OK {
-				held++
-			}
-		}
-		s.Unsolved = fmt.Sprintf("%d/%d", held, len(rep.Unsolved))
+		s.Unsolved = heldOf(rep.Unsolved)
 	}
 	for _, r := range rep.Results {
-		c := CheckResult{Name: r.Check, OK: r.OK, Verdict: verdict.Of(r.OK), Seen: r.Seen, Millis: r.Took.Milliseconds()}
-		if !r.OK {
-			c.Awaited = r.Awaited
-		}
-		if r.Stopped {
-			c.Verdict = verdict.NotJudged
-		}
-		s.Checks = append(s.Checks, c)
+		s.Checks = append(s.Checks, checkResultOf(r))
 	}
 	if rep.Outcome != nil {
 		s.Answer = rep.Outcome.Choice
 	}
+}
+
+// heldOf returns how many checks held: "1/2".
+func heldOf(results []kit.Result) string {
+	held := 0
+	for _, r := range results {
+		if r.OK {
+			held++
+		}
+	}
+	return fmt.Sprintf("%d/%d", held, len(results))
+}
+
+func checkResultOf(r kit.Result) CheckResult {
+	c := CheckResult{Name: r.Check, OK: r.OK, Verdict: verdict.Of(r.OK), Seen: r.Seen, Millis: r.Took.Milliseconds()}
+	if !r.OK {
+		c.Awaited = r.Awaited
+	}
+	if r.Stopped {
+		c.Verdict = verdict.NotJudged
+	}
+	return c
 }

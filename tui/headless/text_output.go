@@ -16,15 +16,20 @@ import (
 func lessonText(l LessonResult, lang kit.Lang) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s  %s\n", l.name(), l.Title)
-	if l.Status == "skipped" {
-		fmt.Fprintf(&b, "  %s%s\n", i18n.RunSkipped.In(lang), l.Error)
-		return b.String()
-	}
 	for _, s := range l.Steps {
-		if s.Reached {
+		if s.Reached && l.Status != "skipped" {
 			stepText(&b, s, lang)
 		}
 	}
+	return b.String() + endingText(l, lang)
+}
+
+// endingText formats what follows a lesson's steps.
+func endingText(l LessonResult, lang kit.Lang) string {
+	if l.Status == "skipped" {
+		return fmt.Sprintf("  %s%s\n", i18n.RunSkipped.In(lang), l.Error)
+	}
+	var b strings.Builder
 	if l.Checks == 0 || l.File != "" {
 		for _, name := range l.measureLabels {
 			fmt.Fprintf(&b, "    %s: %s\n", name, l.Measures[name])
@@ -55,25 +60,37 @@ func stepText(b *strings.Builder, s StepResult, lang i18n.Lang) {
 		fmt.Fprintf(b, "    %s\n", line)
 	}
 	for _, c := range s.Checks {
-		mark, lead := "✓", i18n.RunGot.In(lang)
-		switch c.Verdict {
-		case verdict.Failed:
-			mark = "✗"
-		case verdict.NotJudged:
-			mark, lead = "?", say.Sprintf(lang, "not judged: ", "无法判定：")
-		}
+		mark, seen, expected := c.texts(lang)
 		fmt.Fprintf(b, "    %s %s", mark, c.Name)
-		if c.Seen != "" {
-			fmt.Fprintf(b, " — %s%s", lead, strings.Join(strings.Fields(c.Seen), " "))
+		if seen != "" {
+			fmt.Fprintf(b, " — %s", seen)
 		}
 		b.WriteByte('\n')
-		if c.Awaited != "" && c.Awaited != c.Name {
-			fmt.Fprintf(b, "      %s%s\n", i18n.RunExpected.In(lang), c.Awaited)
+		if expected != "" {
+			fmt.Fprintf(b, "      %s\n", expected)
 		}
 	}
 	if s.Answer != "" {
 		fmt.Fprintf(b, "    "+i18n.RunPredictionAnswer.In(lang)+"\n", s.Answer)
 	}
+}
+
+// texts returns a check's mark, what it saw and what it expected. The last two may be empty.
+func (c CheckResult) texts(lang i18n.Lang) (mark, seen, expected string) {
+	mark, lead := "✓", i18n.RunGot.In(lang)
+	switch c.Verdict {
+	case verdict.Failed:
+		mark = "✗"
+	case verdict.NotJudged:
+		mark, lead = "?", say.Sprintf(lang, "not judged: ", "无法判定：")
+	}
+	if c.Seen != "" {
+		seen = lead + strings.Join(strings.Fields(c.Seen), " ")
+	}
+	if c.Awaited != "" && c.Awaited != c.Name {
+		expected = i18n.RunExpected.In(lang) + c.Awaited
+	}
+	return mark, seen, expected
 }
 
 // PrintSummary prints the last line of a run.

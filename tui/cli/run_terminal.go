@@ -1,0 +1,58 @@
+package cli
+
+import (
+	"context"
+	"io"
+	"os"
+
+	"github.com/charmbracelet/x/term"
+
+	"redislab/docker"
+	"redislab/lab"
+	"redislab/lab/say"
+	"redislab/tui/headless"
+)
+
+// liveTerminal returns the terminal on which run shows each step, or nil if out is not one.
+func liveTerminal(out io.Writer, asciiOnly bool) *headless.Terminal {
+	const minWidth, usualWidth = 20, 80
+	file, ok := out.(*os.File)
+	if !ok || !isTerminalFile(file) {
+		return nil
+	}
+	width := func() int {
+		columns, _, err := term.GetSize(file.Fd())
+		if err != nil || columns < minWidth {
+			return usualWidth
+		}
+		return columns
+	}
+	theme := terminalTheme()
+	theme.ASCII = asciiOnly
+	return &headless.Terminal{Out: out, Theme: theme, Width: width, Describe: describeContainers}
+}
+
+// describeContainers returns nil for a backend without containers.
+func describeContainers(ctx context.Context, b lab.Backend) []headless.Detail {
+	inDocker, ok := b.(*docker.Backend)
+	if !ok {
+		return nil
+	}
+	d := inDocker.Describe(ctx)
+	image, server := d.Image, b.Capabilities().Server
+	if server != "" {
+		image += " (" + server + ")"
+	}
+	details := []headless.Detail{
+		{Label: say.Textf("engine", "引擎"), Values: []say.Text{d.Engine}},
+		{Label: say.Textf("image", "镜像"), Values: []say.Text{{En: image}}},
+	}
+	if len(d.Containers) == 0 { // the lesson starts its nodes itself
+		return details
+	}
+	names := headless.Detail{Label: say.Textf("containers", "容器")}
+	for _, name := range d.Containers {
+		names.Values = append(names.Values, say.Text{En: name})
+	}
+	return append(details, names)
+}
