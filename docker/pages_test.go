@@ -11,10 +11,12 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 
+	"redislab/docker"
 	"redislab/node/testset"
 )
 
@@ -31,6 +33,7 @@ func pageExamples() []pageExample {
 	return []pageExample{
 		{page: "README.md", name: "compose", mark: "docker/up sentinel", run: runComposeExample},
 		{page: "README.md", name: "backend", mark: "redis-cli -p 7001", run: runBackendExample},
+		{page: "README.md", name: "image", mark: "make containers", run: runImageExample},
 		{page: "README.md", name: "one container", mark: "docker run", run: runOneContainerExample},
 		{page: "README.md", name: "Python", mark: "DockerContainer(", whyNot: "Debian lacks Testcontainers for Python" + sameSteps},
 		{page: "README.md", name: "Java", mark: "GenericContainer<>(", whyNot: "Debian lacks Testcontainers for Java" + sameSteps},
@@ -116,6 +119,26 @@ func runGoExample(t *testing.T, registry, imports, block, then string) {
 	cmd.Env = append(cmd.Env, "TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX="+registry, "TESTCONTAINERS_HOST_OVERRIDE=127.0.0.1")
 	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), "--- PASS: TestExample") {
 		t.Fatalf("%v\n%s", err, out)
+	}
+}
+
+// runImageExample runs make in a terminal, with an image of this machine's server.
+func runImageExample(t *testing.T, block string) {
+	testset.Release.Only(t)
+	if runtime.GOOS != "linux" {
+		t.Skip("this machine's server doesn't run in a container")
+	}
+	files := must(docker.WithLibraries(t.Context(), testset.Peer(t, "redis-server"), "/usr/bin/redis-server"))(t)
+	command, _, _ := strings.Cut(strings.TrimPrefix(block, "$ "), "IMAGE=")
+	command += "IMAGE=" + must(docker.BuildImage(t.Context(), "scratch", files))(t)
+	cmd := exec.CommandContext(t.Context(), testset.Peer(t, "script"), "-qec", command, os.DevNull)
+	cmd.Dir, cmd.Env = "..", append(os.Environ(), "NO_COLOR=1", "LC_ALL=C.UTF-8")
+	out, err := cmd.CombinedOutput()
+	step := strings.Split(block, "…\n")[1] // the heading varies
+	for line := range strings.Lines(step) {
+		if err != nil || !strings.Contains(string(out), strings.TrimSpace(line)) {
+			t.Fatalf("%s: %v; want %q in:\n%s", command, err, line, out)
+		}
 	}
 }
 

@@ -19,7 +19,8 @@ var (
 	separatorPattern = regexp.MustCompile(`[;&|\n(]|\s--\s`)
 	// wrapperPattern matches a word that may precede a program: another program that starts it, a flag or a variable.
 	wrapperPattern = regexp.MustCompile(
-		`^((\S*/)?([bd]?a?sh|exec|env|nohup|tini|dumb-init|setpriv|[^/]*entrypoint[^/]*)|then|else|do|-[celgsux]+|--\S+=.*|\w+=.*)$`)
+		`^((\S*/)?([bd]?a?sh|exec|env|nohup|tini|dumb-init|setpriv|[^/]*entrypoint[^/]*)|` +
+			`then|else|do|-[celgsux]+|--\S+=.*|\w+=.*)$`)
 	switchUserPattern = regexp.MustCompile(`\b(gosu|su-exec)\s+\S+`)
 )
 

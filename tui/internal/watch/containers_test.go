@@ -114,6 +114,14 @@ func TestWebPortGetsOnePingAndNoPassword(t *testing.T) {
 	}, lab.WithPassword("hunter22"))
 }
 
+func TestOneOfSeveralServersIsKilledAlone(t *testing.T) {
+	inproc.Simulate(t, lab.Sentinel(3, 1), func(t *testing.T, l *lab.Lab) {
+		w := startWatching(t, l, asContainers(l, func(c *watch.Container) { c.Name, c.IsGuess = "all", true }))
+		defer w.Close()
+		w.reports("milestone quorum: .*`docker exec all sh -c 'kill [1-9]")
+	}, lab.WithPassword("hunter22"))
+}
+
 func TestEngineErrorIsReported(t *testing.T) {
 	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
 		var isBack atomic.Bool

@@ -285,12 +285,21 @@ func suggestFailure(g *group) Suggestion {
 		return suggest(lesson, "To try failures on a copy, save these nodes with w, and give the folder to `redislab play`.",
 			"想在副本上演练故障，请按 w 保存这些节点，再把文件夹交给 `redislab play`。")
 	}
-	command := fmt.Sprint("kill ", masters[0].process.PID)
-	if name := masters[0].container.get().Name; name != "" {
-		command = "docker kill " + name
-	}
 	return suggest(lesson, "If this is for practice, `%s` stops the master %s. Then watch the election.",
-		"如果这只是练习，可以用 `%s` 停止主节点 %s，然后观看选举。", command, masters[0].addr)
+		"如果这只是练习，可以用 `%s` 停止主节点 %s，然后观看选举。", killCommand(g, masters[0]), masters[0].addr)
+}
+
+// killCommand returns the command that stops one node, and spares the other servers in its container.
+func killCommand(g *group, n *node) string {
+	name := n.container.get().Name
+	isNeighbour := func(o *node) bool { return o != n && o.container.get().Name == name }
+	switch {
+	case name == "":
+		return fmt.Sprint("kill ", n.process.PID)
+	case slices.ContainsFunc(g.nodes, isNeighbour):
+		return fmt.Sprintf("docker exec %s sh -c 'kill %d'", name, view.Number(n.reply.Info, "process_id", 0))
+	}
+	return "docker kill " + name
 }
 
 func afterFailover(g *group) Suggestion {
