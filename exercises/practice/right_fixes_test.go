@@ -47,13 +47,8 @@ var rightFixes = map[string][]fix{
 				return env.Dialer(ctx, network, net.JoinHostPort(m[0], m[1]))
 			}`),
 	},
-	"sentinel-down": {right("probes first", starter, "rdb :=", `for len(env.Sentinels) > 1 {
-			s := redis.NewSentinelClient(&redis.Options{Addr: env.Sentinels[0], Dialer: env.Dialer, ReadTimeout: 5e8})
-			err := s.Ping(context.Background()).Err(); s.Close()
-			if err == nil { break }
-			env.Sentinels = env.Sentinels[1:]
-		}
-		rdb :=`)},
+	"sentinel-down": {right("another order", starter,
+		"env.Sentinels[:1]", "slices.Concat(env.Sentinels[1:], env.Sentinels[:1])")},
 	"silent-master": {
 		right("polls", solution,
 			"BLPop(ctx, 2*time.Second,", "LPop(ctx,", "continue", "time.Sleep(5e8); continue", "reply[1]", "reply"),
@@ -104,6 +99,6 @@ var rightFixes = map[string][]fix{
 	"your-test": {right("the other replica", solution,
 		"if service.Place", `l.Heal(); l.Cut("node-1", "node-3"); if service.Place`,
 		`MustNode("node-3").Kill`, `MustNode("node-2").Pause`)},
-	"your-sweep": {right("also checks the voucher", solution,
-		`balance != "130"`, `balance != "130" || master.Exists("voucher:gift")`)},
+	"your-sweep": {right("also tries again", solution,
+		"return errors.Join", `other.Cash(t.Context(), "gift", "ann"); return errors.Join`)},
 }

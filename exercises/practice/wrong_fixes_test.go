@@ -48,6 +48,8 @@ var wrongFixes = map[string][]fix{
 		wrong("keeps ctx", solution, "after ctx has ended", "ctx = context.WithoutCancel(ctx)", ""),
 		wrong("hides errors", solution, "still there",
 			"return deleteIfOurs", "_ = deleteIfOurs", ".Err() }", "; return nil }"),
+		wrong("unlocks once", solution, "still there", "return deleteIfOurs",
+			`if key == "" { return nil }; defer func() { key = "" }(); return deleteIfOurs`),
 	},
 	"own-write": {
 		wrong("version after address", starter, "while the replica catches up", "if err == nil {",
@@ -81,7 +83,8 @@ var wrongFixes = map[string][]fix{
 	},
 	"sentinel-down": {
 		wrong("two sentinels", starter, "only sentinel-1 is up", "Sentinels[:1]", "Sentinels[1:]"),
-		wrong("reads a replica", solution, "Get after a failover", dialer, dialer+", ReplicaOnly: true"),
+		wrong("reads a replica", solution, "Get after a failover", "MasterName:", "ReplicaOnly: true, MasterName:"),
+		wrong("slow dials", solution, "out of reach", "ctx, 500*time.Millisecond", "ctx, time.Minute"),
 	},
 	"silent-master": {
 		wrong("default options", solution, "Next after a failover", "ContextTimeoutEnabled…time.Second,", ""),
@@ -113,6 +116,7 @@ var wrongFixes = map[string][]fix{
 		wrong("trusts the channel", solution, "frozen master", "defer func()…switch",
 			`context.AfterFunc(ctx, func() { sub.Close() })
 			for event := range sub.ChannelWithSubscriptions() { switch`),
+		wrong("reads in the background", solution, "overtaken", "b.showStored", "go b.showStored"),
 	},
 	"jobs": {
 		wrong("acknowledges once", solution, "without a crash",
@@ -125,6 +129,7 @@ var wrongFixes = map[string][]fix{
 		wrong("pops to recover", solution, "2 mails went to", "LIndex(ctx, own, 0)", "LPop(ctx, own)"),
 		wrong("DEL and retries", solution, "2 mails went to",
 			noRetries, "", "LRem(try, own, 1, mail)", "Del(try, own)"),
+		wrong("stops acknowledging", solution, "for a long time", "for {", "for range 1000 {"),
 	},
 	"hash-tags": {
 		wrong("one tag", starter, "use 1 of the cluster's slots",
@@ -171,9 +176,10 @@ var wrongFixes = map[string][]fix{
 			"if service.Place", `l.Cut("node-1", "node-3"); if service.Place`),
 	},
 	"your-sweep": {
-		wrong("no rival", solution, "pays twice", "c.Rival(func(ctx context.Context) { _…})", "",
+		wrong("no rival", solution, "pays twice", "var rivalsProblem…})", "var rivalsProblem error",
 			"return errors.Join", `other.Cash(t.Context(), "gift", "ann"); return errors.Join`),
 		wrong("checks only at the end", solution, "returns nil although", "err == nil &&", "false &&"),
 		wrong("takes an error for a flaw", solution, "keeps its promises", "err == nil &&", ""),
+		wrong("trusts the rival", solution, "to a rival", `"ann") == nil`, `"ann") == nil && false`),
 	},
 }

@@ -19,8 +19,8 @@ func OpenShelf(env Env) *Shelf {
 }
 
 // Left returns how many items are left now, or an error. A reply that takes up to four seconds is in time.
-// But if ctx has a deadline, Left returns by then, and leaves nothing behind that still waits for Redis.
-// It need not notice that ctx is cancelled.
+// But if ctx has a deadline, Left returns by then, and leaves nothing behind that still waits for a reply.
+// It need not notice that ctx is cancelled, and go-redis may go on dialling in the background.
 func (s *Shelf) Left(ctx context.Context, sku string) (int, error) {
 	return s.rdb.Get(ctx, "stock:"+sku).Int()
 }

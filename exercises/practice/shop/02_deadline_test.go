@@ -56,5 +56,16 @@ func TestDeadline(t *testing.T) {
 		l.Delay("client-shop", "master", 1900*time.Millisecond)
 		_, err = ask(time.Minute)
 		noError(t, "Left with a deadline of a minute, while a round trip takes 3.8s", err)
+
+		l.Heal()
+		l.Delay("client-shop", "master", 150*time.Millisecond)
+		for _, timeout := range []time.Duration{400 * time.Millisecond, 700 * time.Millisecond, time.Second} {
+			shelf = OpenShelf(env) // its handshake takes several round trips
+			_, _ = ask(timeout)
+			time.Sleep(50 * time.Millisecond)
+			if conns.reading.Load() > 0 {
+				t.Fatal("Left has returned during a slow handshake, but its connection still waits for a reply")
+			}
+		}
 	})
 }

@@ -2,6 +2,8 @@ package shop
 
 import (
 	"context"
+	"fmt"
+	"strconv"
 	"testing"
 	"time"
 
@@ -28,7 +30,7 @@ func TestRetry(t *testing.T) {
 
 		l.Answer("master", lab.Answer{Key: "*", Cut: true, Times: 1}) // Redis runs a command, but its reply is lost
 		charge("order-2", "800")
-		expireKeysWithin(t, l, 24*time.Hour-time.Minute)
+		ageKeys(t, l, 24*time.Hour-time.Minute)
 		charge("order-1", "800") // the caller didn't hear of the success
 
 		mustDo(t, master, "SET", "balance:ann", "n/a")
@@ -38,6 +40,17 @@ func TestRetry(t *testing.T) {
 		}
 		mustDo(t, master, "SET", "balance:ann", 50)
 		charge("order-3", "-50")
+		ageKeys(t, l, 24*time.Hour-time.Minute)
+		charge("order-3", "-50") // each order has its own day
+
+		mustDo(t, master, "SET", "balance:bob", 0)
+		confirmed := atOnce(t, l, 40, func(env Env, i int) error {
+			return OpenWallet(env).Charge(ctx, fmt.Sprint("bulk-", i), "bob", 1)
+		})
+		balance, _ := strconv.Atoi(master.Get("balance:bob"))
+		if -balance < confirmed || -balance > 40 {
+			t.Fatalf("of 40 simultaneous orders, %d returned nil and %d are charged", confirmed, -balance)
+		}
 	})
 
 	for _, rivalsOrder := range []string{"order-1", "order-2"} {

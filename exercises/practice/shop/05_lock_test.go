@@ -40,6 +40,14 @@ func TestLock(t *testing.T) {
 		isHeld("a holder whose lock had expired has released the next holder's lock")
 
 		time.Sleep(11 * time.Second) // the job takes a while
+		accept := refuseWrites(t, l, master)
+		time.AfterFunc(5*time.Second, accept)
+		for range 2 {
+			if unlock() == nil && master.Exists("lock:job") {
+				t.Fatal("Redis refuses writes and unlock returned nil, but the lock is still there")
+			}
+		}
+		time.Sleep(6 * time.Second)
 		noError(t, "unlock after ctx has ended", unlock())
 		take(time.Minute)
 		_ = unlock()

@@ -54,7 +54,10 @@ func TestOwnWrite(t *testing.T) {
 			t.Fatalf("for an unknown customer, Load = %q, %v; want redis.Nil", got, err)
 		}
 
+		cleared := save("eve", "")
+		noError(t, "waiting for the replicas", l.WaitReady(ctx))
 		before := toMaster.writes.Load()
+		load("with an empty address", "eve", cleared, "")
 		for _, cookie := range []int64{version, version - 2, 0} {
 			load("with current replicas", "ann", cookie, "11 Elm St")
 		}

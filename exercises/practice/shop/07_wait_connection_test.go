@@ -45,6 +45,14 @@ func TestWaitConnection(t *testing.T) {
 		l.Delay("node-1", "node-2", 350*time.Millisecond)
 		noError(t, "Place with a replica that takes 700ms", place(ctx, t, l, orders, "10"))
 		noError(t, "Place for the second time", place(ctx, t, l, orders, "9"))
+
+		refuseWrites(t, l, l.Master(t))
+		_ = place(ctx, t, l, orders, "11")
+		time.Sleep(3 * time.Second)
+		pool := shared.PoolStats()
+		if pool.IdleConns < pool.TotalConns {
+			t.Fatal("Redis has refused an order, and its connection is still in use")
+		}
 	})
 
 	sweepLab(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab, c *sweep.Case) {

@@ -43,10 +43,22 @@ func TestWaitReply(t *testing.T) {
 		for range 5 {
 			expect("with both replicas cut off", AtRisk)
 		}
+		accept := refuseWrites(t, l, master)
+		for range 5 {
+			expect("while the master refuses writes", NotStored)
+		}
+		accept()
 		if conns.open.Load() > 4 {
-			t.Fatalf("7 calls of Record have left %d connections open", conns.open.Load())
+			t.Fatalf("12 calls of Record have left %d connections open", conns.open.Load())
 		}
 
+		time.AfterFunc(500*time.Millisecond, func() { master.Kill() })
+		got := record(t.Context(), t, refunds, "late")
+		if got != AtRisk {
+			t.Fatalf("when the master dies during WAIT, Record = %q, want %q", got, AtRisk)
+		}
+		noError(t, "restarting the master", master.Restart(t.Context()))
+		refunds = OpenRefunds(env)
 		l.Answer("master", lab.Answer{To: "wait", Cut: true})
 		expect("when the reply to WAIT is lost", AtRisk)
 		master.Kill()

@@ -39,6 +39,10 @@ func TestSentinelDown(t *testing.T) {
 		mustDo(t, master, "HSET", "settings", "motto", "new")
 		expect("Get after a failover", func() *Settings { return running })
 
+		var idle []*Settings // started while all sentinels were up
+		for range 2 * len(l.Sentinels()) {
+			idle = append(idle, start())
+		}
 		for _, takeDown := range []func(*lab.Node) error{(*lab.Node).Kill, (*lab.Node).Pause} {
 			for _, survivor := range slices.Backward(l.Sentinels()) {
 				for _, sentinel := range l.Sentinels() {
@@ -48,7 +52,25 @@ func TestSentinelDown(t *testing.T) {
 					}
 				}
 				expect("starting while only "+survivor.ID()+" is up", start)
+				expect("the first Get while only "+survivor.ID()+" is up", func() *Settings { return idle[0] })
+				idle = idle[1:]
 			}
 		}
 	})
+
+	for i := range 3 { // the shop listens to one of the sentinels
+		withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
+			ctx, settings, old := t.Context(), OpenSettings(labEnv(t, l, "client-shop")), l.Master(t)
+			_, _ = settings.Get(ctx, "motto")
+			l.Cut("client-shop", l.Sentinels()[i].ID())
+			l.Isolate(old.ID()) // it still answers the shop
+			master, err := l.WaitFailover(ctx, lab.MyMaster, old.Addr())
+			noError(t, "waiting for the failover", err)
+			mustDo(t, master, "HSET", "settings", "motto", "new")
+			worksWithin(t, 10*time.Second, "Get after a failover, with a sentinel out of reach,", func() error {
+				_, err := settings.Get(ctx, "motto")
+				return err
+			})
+		})
+	}
 }

@@ -42,7 +42,7 @@ func TestSilentMaster(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		exports, master := OpenExports(labEnv(t, l, "client-shop")), l.Master(t)
-		for _, idle := range []time.Duration{127 * time.Second, 2100 * time.Millisecond} {
+		for _, idle := range []time.Duration{longestWait(), 2100 * time.Millisecond} {
 			time.AfterFunc(idle, func() { master.Client().RPush(ctx, "exports", "may") })
 			what := fmt.Sprint("Next on a list that is empty for ", idle)
 			noError(t, what, returnsWithin(t, idle+time.Second, what, next(ctx, exports, "may")))
@@ -58,6 +58,14 @@ func TestSilentMaster(t *testing.T) {
 		if !master.Exists("exports") {
 			t.Fatal("Next has taken a request after it had returned")
 		}
+
+		master.Pause()
+		for _, sentinel := range l.Sentinels() { // so that no failover ends the wait
+			sentinel.Pause()
+		}
+		frozen, stop := context.WithCancel(t.Context())
+		time.AfterFunc(100*time.Millisecond, stop)
+		_ = returnsWithin(t, 31*time.Second, "cancelled on a frozen master, Next", next(frozen, exports, ""))
 	})
 
 	sweepLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {

@@ -31,6 +31,19 @@ func TestNoscript(t *testing.T) {
 		mustDo(t, l.Master(t), "SCRIPT", "FLUSH")
 		take("after SCRIPT FLUSH", "tea")
 		l.Master(t).Check(t, "stock:tea", "0")
+
+		mustDo(t, l.Master(t), "SET", "stock:tea", 35)
+		served := atOnce(t, l, 40, func(env Env, _ int) error {
+			buyer, err := OpenStock(t.Context(), env)
+			if err == nil {
+				_, err = buyer.Take(t.Context(), "tea")
+			}
+			return err
+		})
+		if served < 40 {
+			t.Fatalf("Take has failed for %d of 40 simultaneous buyers", 40-served)
+		}
+		l.Master(t).Check(t, "stock:tea", "0")
 	})
 
 	for _, isForgotten := range []bool{false, true} { // the second sweep strikes the code that handles NOSCRIPT

@@ -3,6 +3,7 @@ package shop
 import (
 	"context"
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -15,12 +16,24 @@ func TestResubscribe(t *testing.T) {
 	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
 		ctx, page := t.Context(), new(bannerPage)
 		page.stored.Store("")
-		page.follow(ctx, labEnv(t, l, "client-shop"))
+		env, isSlow := labEnv(t, l, "client-shop"), make(chan error, 100)
+		spyOnConnections(&env).onRead = func(reply string) {
+			if strings.Contains(reply, "Slow") {
+				isSlow <- nil
+				time.Sleep(300 * time.Millisecond)
+			}
+		}
+		page.follow(ctx, env)
 		page.expect(t, time.Second, "without a key")
 		page.edit(l.Master(t), "Sale")
 		page.expect(t, time.Second, "on a healthy master")
 		page.edit(l.Master(t), "Closed", "CLIENT", "KILL", "TYPE", "pubsub")
 		page.expect(t, 30*time.Second, "after a change while its connection was down")
+		page.edit(l.Master(t), "Slow", "CLIENT", "KILL", "TYPE", "pubsub")
+		_ = returnsWithin(t, 30*time.Second, "the wait for Follow's next read", func() error { return <-isSlow })
+		page.edit(l.Master(t), "Quick")
+		time.Sleep(time.Second)
+		page.expect(t, 0, "after a change has overtaken a slow reply")
 
 		noError(t, "waiting for the replicas", l.WaitReady(ctx))
 		old := l.Master(t)

@@ -53,6 +53,18 @@ func TestJobs(t *testing.T) {
 		sent.expect(t, "worker-1 has shut down cleanly after each mail", 0)
 	})
 
+	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
+		master, sent := l.Master(t), new(sentMails)
+		mustDo(t, master, "RPUSH", "mails", "ann", "bob", "cat")
+		beginOutage := sync.OnceFunc(func() { time.AfterFunc(longestWait(), refuseWrites(t, l, master)) })
+		go OpenMailer(labEnv(t, l, "client-shop")).Work(t.Context(), "worker-1", func(mail string) {
+			sent.add(mail)
+			beginOutage()
+		})
+		time.Sleep(longestWait() + 61*time.Second)
+		sent.expect(t, "Redis has refused writes for a long time, without a crash", 0)
+	})
+
 	sweepLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
 		sent := new(sentMails)
 		mustDo(t, l.Master(t), "RPUSH", "mails", "ann", "bob", "cat")

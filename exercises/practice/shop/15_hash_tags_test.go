@@ -44,6 +44,7 @@ func TestHashTags(t *testing.T) {
 
 		buy("x", "pot")
 		buy("x", "tea", "tea", "cup")
+		buy("X", "pot") // another customer
 		if a.Checkout(ctx, "x") == nil {
 			t.Fatal("Checkout of an empty cart returned nil")
 		}

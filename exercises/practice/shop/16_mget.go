@@ -7,7 +7,7 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// Catalog reads the keys "name:SKU". Another team writes them, so you can't rename them.
+// Catalog reads the strings "name:SKU". Another team writes them, so you can't rename them.
 type Catalog struct{ rdb *redis.ClusterClient }
 
 func OpenCatalog(env Env) *Catalog {

@@ -30,6 +30,9 @@ func TestSlotMap(t *testing.T) {
 				rated := make(chan error, 1)
 				go func() { // the customer keeps trying, also before the election
 					for ratings.Rate(ctx, sku, 5) != nil && ctx.Err() == nil {
+						if sku == "cup" {
+							_ = ratings.Rate(ctx, "tea", 5) // other customers reach a healthy master
+						}
 						time.Sleep(100 * time.Millisecond)
 					}
 					rated <- nil

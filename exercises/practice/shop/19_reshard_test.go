@@ -35,13 +35,13 @@ func TestReshard(t *testing.T) {
 			t.Fatalf("during a reshard, Redeem = %v; want it to wait until ctx ends, and then to fail", err)
 		}
 
-		time.AfterFunc(62*time.Second, func() { _, _ = move.Keys(ctx, 1) })
+		time.AfterFunc(longestWait()-4*time.Second, func() { _, _ = move.Keys(ctx, 1) })
 		moved := make(chan error, 1)
-		time.AfterFunc(66*time.Second, func() {
+		time.AfterFunc(longestWait(), func() {
 			_, err := move.Finish(ctx)
 			moved <- err
 		})
-		noError(t, "Redeem during a long reshard", returnsWithin(t, 3*time.Minute, "Redeem", redeemTen))
+		noError(t, "Redeem during a long reshard", returnsWithin(t, 2*longestWait(), "Redeem", redeemTen))
 		noError(t, "moving the slot", errors.Join(<-moved, l.WaitReady(ctx)))
 
 		move.To.Kill()

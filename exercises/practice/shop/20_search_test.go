@@ -32,6 +32,9 @@ func TestSearch(t *testing.T) {
 					t.Fatalf("Buy has confirmed sale 7, but a failover to %s would lose acknowledged writes", replica)
 				}
 			}
+			if atOnce(t, l, 5, func(env Env, _ int) error { return OpenCheckout(env).Buy(t.Context(), "8") }) > 0 {
+				t.Fatalf("one of five simultaneous calls has confirmed sale 8, which %s doesn't have", replica)
+			}
 		})
 	}
 

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 
@@ -17,7 +18,7 @@ type waitingService struct {
 	rdb          *redis.Client
 	replicas     int
 	confirmed    sync.Map // by the order's ID
-	wasAsked     atomic.Bool
+	firstAsked   func() time.Time
 	hasShownLoss atomic.Bool
 }
 
@@ -36,7 +37,7 @@ func (s *waitingService) Place(ctx context.Context, id string) error {
 }
 
 func (s *waitingService) Has(ctx context.Context, id string) (bool, error) {
-	if !s.wasAsked.Swap(true) {
+	if time.Since(s.firstAsked()) < 8*time.Second {
 		return false, errors.New("the service is busy: ask again")
 	}
 	count, err := s.rdb.Exists(ctx, "order:"+id).Result()
@@ -56,6 +57,7 @@ func TestYourTest(t *testing.T) {
 			env.CloseAtExit(rdb)
 
 			service, isBroken := &waitingService{rdb: rdb, replicas: replicas}, replicas < 2
+			service.firstAsked = sync.OnceValue(time.Now)
 			if got := losesOrders(t, l, service); got != isBroken {
 				t.Fatalf("the service waits for %d of 2 replicas: losesOrders = %t, want %t", replicas, got, isBroken)
 			}

@@ -11,9 +11,9 @@ import (
 // Service is somebody else's order service.
 type Service interface {
 	// Place stores an order. If it returns nil, the order must survive a failover to either replica.
-	// It may refuse an order.
+	// It may refuse an order, and treats both replicas alike.
 	Place(ctx context.Context, id string) error
-	// Has reports whether the master has an order. Any call may fail, which proves nothing: ask again.
+	// Has reports whether the master has an order. It may fail for ten seconds, which proves nothing: ask again.
 	Has(ctx context.Context, id string) (bool, error)
 }
 
@@ -35,7 +35,7 @@ func losesOrders(t *testing.T, l *lab.Lab, service Service) bool {
 	noError(t, "waiting for the failover", err)
 
 	var isStored bool
-	worksWithin(t, 10*time.Second, "Has", func() (err error) {
+	worksWithin(t, 15*time.Second, "Has", func() (err error) {
 		isStored, err = service.Has(ctx, "1")
 		return err
 	})

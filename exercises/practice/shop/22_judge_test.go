@@ -3,6 +3,7 @@ package shop
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"testing"
 
 	"github.com/redis/go-redis/v9"
@@ -72,6 +73,22 @@ func cashWithoutWatch(ctx context.Context, rdb *redis.Client, voucher, balance s
 	return err
 }
 
+func cashAndKeepVoucher(ctx context.Context, rdb *redis.Client, voucher, balance string) error {
+	const script = `return redis.call("INCRBY", KEYS[2], redis.call("GETSET", KEYS[1], 0) or 0)`
+	return rdb.Eval(ctx, script, []string{voucher, balance}).Err()
+}
+
+// sharedFlag tells all instances that one of them is at work.
+type sharedFlag struct{ atomic.Bool }
+
+func (busy *sharedFlag) cashUnlessBusy(ctx context.Context, rdb *redis.Client, voucher, balance string) error {
+	if busy.Swap(true) {
+		return nil
+	}
+	defer busy.Store(false)
+	return cashInScript(ctx, rdb, voucher, balance)
+}
+
 func TestYourSweep(t *testing.T) {
 	if isOnRealRedis() {
 		t.Log("not swept on real Redis: this exercise always runs on the lab's own server")
@@ -81,6 +98,8 @@ func TestYourSweep(t *testing.T) {
 		{cash: cashWithoutWatch, maxRetries: -1, flaw: "pays twice if two instances cash a voucher at once"},
 		{cash: cashAndHideErrors, maxRetries: -1, flaw: "returns nil although its request was lost"},
 		{cash: cashAndDeleteOnError, maxRetries: -1, flaw: "deletes the voucher after an error"},
+		{cash: cashAndKeepVoucher, flaw: "never deletes the voucher"},
+		{cash: new(sharedFlag).cashUnlessBusy, flaw: "returns nil to a rival while the first call is under way"},
 		{cash: cashInScript, maxRetries: -1},
 		{cash: cashInScript},
 	} {

@@ -14,7 +14,7 @@ import (
 type Vouchers interface {
 	// Cash adds the cents in the key "voucher:CODE" to the key "balance:USER", and deletes the voucher.
 	// Any instance may repeat the call, even at the same time, and the voucher never counts twice.
-	// If Cash returns nil, the balance has the cents by then. It may fail, but then a later call still gets them.
+	// If Cash returns nil, both have happened by then. It may fail, but then a later call still gets the cents.
 	Cash(ctx context.Context, code, user string) error
 }
 
@@ -33,12 +33,20 @@ func checkVouchers(t *testing.T, l *lab.Lab, c *sweep.Case, open func(Env) Vouch
 		if balance != "130" {
 			return fmt.Errorf("%s, the balance is %s, want 130", when, balance)
 		}
+		if master.Exists("voucher:gift") {
+			return fmt.Errorf("%s, the voucher is still there", when)
+		}
 		return nil
 	}
 
 	// The rival races with the operation in some cases. In all others, it is the caller who tries again.
 	other := open(labEnv(t, l, "client-b"))
-	c.Rival(func(ctx context.Context) { _ = other.Cash(ctx, "gift", "ann") })
+	var rivalsProblem error
+	c.Rival(func(ctx context.Context) {
+		if other.Cash(ctx, "gift", "ann") == nil {
+			rivalsProblem = checkBalance("when the rival's Cash returns nil")
+		}
+	})
 
 	var problem error
 	_ = c.Run(func(ctx context.Context) error {
@@ -48,5 +56,5 @@ func checkVouchers(t *testing.T, l *lab.Lab, c *sweep.Case, open func(Env) Vouch
 		}
 		return err
 	})
-	return errors.Join(problem, checkBalance("after two calls"))
+	return errors.Join(problem, rivalsProblem, checkBalance("after two calls"))
 }

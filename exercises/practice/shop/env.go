@@ -1,4 +1,11 @@
 // Package shop is a small web shop on Redis. Each numbered file is one exercise, and its test breaks Redis under it.
+//
+// Each function's comment is its contract. Unless it says otherwise, it promises nothing in these cases:
+//
+//   - Redis loses a write that it has acknowledged, or a key has another type than the comment names.
+//   - The network delays a request that has timed out, so that it arrives after a later one.
+//   - A sentinel's host is off, or a sentinel is cut off from the shop or from other sentinels. See exercise 10.
+//   - An outage, a reshard or a wait lasts for more than ten minutes.
 package shop
 
 import (

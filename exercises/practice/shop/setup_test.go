@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -88,17 +89,51 @@ func mustDo(t *testing.T, n *lab.Node, command ...any) {
 	noError(t, fmt.Sprint(command[0], " on ", n.ID()), n.Do(t.Context(), command...).Err())
 }
 
-// expireKeysWithin deletes the keys that would expire within d, which is quicker than to wait.
-func expireKeysWithin(t *testing.T, l *lab.Lab, d time.Duration) {
+// ageKeys shortens the life of all keys by d, which is quicker than to wait.
+func ageKeys(t *testing.T, l *lab.Lab, d time.Duration) {
 	t.Helper()
 	l.Note("", lab.EventFault, fmt.Sprint("keys expire as if ", d, " had passed"), nil)
 	master := l.Master(t)
 	for _, key := range master.Keys() {
 		ttl := master.TTL(key)
-		if ttl > 0 && ttl < d {
-			mustDo(t, master, "DEL", key)
+		if ttl > 0 {
+			mustDo(t, master, "PEXPIRE", key, (ttl - d).Milliseconds())
 		}
 	}
+}
+
+// refuseWrites makes a master answer all writes with an error, until the result is called.
+func refuseWrites(t *testing.T, l *lab.Lab, master *lab.Node) (accept func()) {
+	t.Helper()
+	l.Note("", lab.EventFault, master.ID()+" refuses writes", nil)
+	mustDo(t, master, "CONFIG", "SET", "min-replicas-to-write", 9)
+	return func() { mustDo(t, master, "CONFIG", "SET", "min-replicas-to-write", 0) }
+}
+
+// longestWait returns the longest outage that a contract covers. In real time, that would take too long.
+func longestWait() time.Duration {
+	if isOnRealRedis() {
+		return 30 * time.Second
+	}
+	return 10*time.Minute - 10*time.Second
+}
+
+// atOnce runs a call in many instances of the shop, over slow links so that their commands interleave.
+// It returns how many calls have returned nil.
+func atOnce(t *testing.T, l *lab.Lab, instances int, call func(env Env, i int) error) int {
+	l.Delay("client-crowd", "master", 2*time.Millisecond)
+	var calls sync.WaitGroup
+	var successes atomic.Int64
+	for i := range instances {
+		env := labEnv(t, l, "client-crowd")
+		calls.Go(func() {
+			if call(env, i) == nil {
+				successes.Add(1)
+			}
+		})
+	}
+	calls.Wait()
+	return int(successes.Load())
 }
 
 // killAndReplaceMaster kills the master once its replicas have all data, and waits for the sentinels to replace it.
@@ -169,8 +204,9 @@ func worksWithin(t *testing.T, limit time.Duration, what string, f func() error)
 
 // connectionSpy counts what an instance of the shop does with its connections.
 type connectionSpy struct {
-	dials, writes atomic.Int64 // so far
-	open, reading atomic.Int64 // now
+	dials, writes atomic.Int64       // so far
+	open, reading atomic.Int64       // now
+	onRead        func(reply string) // runs before the shop gets the bytes; may be nil
 }
 
 // spyOnConnections makes env's dialer count the connections to some addresses, or to all if it gets none.
@@ -197,7 +233,11 @@ type spiedConn struct {
 func (c *spiedConn) Read(p []byte) (int, error) {
 	c.spy.reading.Add(1)
 	defer c.spy.reading.Add(-1)
-	return c.Conn.Read(p)
+	n, err := c.Conn.Read(p)
+	if c.spy.onRead != nil {
+		c.spy.onRead(string(p[:n]))
+	}
+	return n, err
 }
 
 func (c *spiedConn) Write(p []byte) (int, error) {

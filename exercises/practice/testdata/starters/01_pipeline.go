@@ -6,7 +6,7 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// Prices reads the keys "price:SKU", which hold a price in cents.
+// Prices reads the strings "price:SKU", which hold a price in cents.
 type Prices struct{ rdb *redis.Client }
 
 func OpenPrices(env Env) *Prices {

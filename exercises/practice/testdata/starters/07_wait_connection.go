@@ -11,7 +11,7 @@ import (
 // Orders stores orders in the keys "order:ID".
 type Orders struct{ rdb *redis.Client }
 
-// NewOrders uses the master's client that the whole shop shares. You can't change its options.
+// NewOrders uses the master's client that the whole shop shares. You can't change its default timeouts.
 func NewOrders(shared *redis.Client) *Orders { return &Orders{shared} }
 
 // Place stores an order, perhaps for the second time. It returns nil only if both replicas have the order.

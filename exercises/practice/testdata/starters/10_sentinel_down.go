@@ -2,6 +2,7 @@ package shop
 
 import (
 	"context"
+	"net"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -11,11 +12,19 @@ import (
 type Settings struct{ rdb *redis.Client }
 
 // OpenSettings starts an instance of the shop. Within ten seconds of that start, Get works.
-// Any one sentinel is enough for that: the others may be dead or frozen.
+// Any one sentinel is enough, then and later: the others may be dead, frozen or out of the shop's reach.
 func OpenSettings(env Env) *Settings {
 	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
-		MasterName: env.MasterName, SentinelAddrs: env.Sentinels[:1], Dialer: env.Dialer, ContextTimeoutEnabled: true,
-		ReadTimeout: 500 * time.Millisecond, // gets past a frozen sentinel: see exercise 11
+		MasterName: env.MasterName, SentinelAddrs: env.Sentinels[:1], ContextTimeoutEnabled: true,
+		ReadTimeout:     500 * time.Millisecond, // gets past a frozen sentinel: see exercise 11
+		ConnMaxLifetime: 3 * time.Second,        // leaves an old master even if no sentinel announces the new one
+		DialerRetries:   1,
+		Dialer: func(ctx context.Context, network, addr string) (net.Conn, error) {
+			// A sentinel whose host is off must not use up DialTimeout, or go-redis asks it again for minutes.
+			ctx, cancel := context.WithTimeout(ctx, 500*time.Millisecond)
+			defer cancel()
+			return env.Dialer(ctx, network, addr)
+		},
 	})
 	env.CloseAtExit(rdb)
 	return &Settings{rdb}

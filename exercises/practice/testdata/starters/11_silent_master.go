@@ -22,7 +22,7 @@ func OpenExports(env Env) *Exports {
 	return &Exports{rdb}
 }
 
-// Next takes the first request. If there is none, it waits, even for hours, and takes a new one within a second.
+// Next takes the first request. If there is none, it waits, and takes a new one within a second.
 // It fails only if Redis or a connection fails, or if ctx ends. The caller may then call it again.
 // A call that fails may lose one request. No other call loses any, though Redis may in a failover.
 //

@@ -20,7 +20,7 @@ func OpenSessions(env Env) *Sessions {
 }
 
 // All returns the key of every session that the masters have, in any order, and never a key twice.
-// It may miss a session that begins, ends or moves to another master meanwhile.
+// It may miss a session that begins, ends or moves to another master meanwhile, or whose master restarts.
 // It returns an error if it can't read a master, and works again once that master has been replaced.
 // (On Redis 7.0, it may go on failing until the old master is back, since go-redis still lists it.)
 // It must not block a node: no KEYS, and no COUNT above 1000. It holds no mutex while it waits for Redis.

@@ -21,15 +21,16 @@ func OpenLoyalty(env Env) *Loyalty {
 	return &Loyalty{rdb}
 }
 
-// redeem first adds 0: if the credit isn't a number, the script fails before it takes any points.
+// redeem first tries the credit out: if that isn't a number or overflows, the script fails before it takes points.
 const redeem = `
-	redis.call("INCRBY", KEYS[2], 0)
+	redis.call("INCRBY", KEYS[2], ARGV[1])
+	redis.call("DECRBY", KEYS[2], ARGV[1])
 	redis.call("DECRBY", KEYS[1], ARGV[1])
 	return redis.call("INCRBY", KEYS[2], ARGV[1])`
 
 // Redeem turns points into credit in one step: once if it returns nil, and at most once otherwise.
 // The points may become negative. If a key doesn't hold a number, it fails at once.
-// A reshard of any length may make it wait, but not fail. When ctx ends, it returns within two seconds.
+// A reshard may make it wait, but not fail. When ctx ends, it returns within two seconds.
 // It may fail if a connection or a master does. A caller who keeps trying succeeds within five seconds of an election.
 func (y *Loyalty) Redeem(ctx context.Context, user string, points int) error {
 	keys := []string{"points:{" + user + "}", "credit:{" + user + "}"}

@@ -13,7 +13,7 @@ import (
 type Vouchers interface {
 	// Cash adds the cents in the key "voucher:CODE" to the key "balance:USER", and deletes the voucher.
 	// Any instance may repeat the call, even at the same time, and the voucher never counts twice.
-	// If Cash returns nil, the balance has the cents by then. It may fail, but then a later call still gets them.
+	// If Cash returns nil, both have happened by then. It may fail, but then a later call still gets the cents.
 	Cash(ctx context.Context, code, user string) error
 }
 
@@ -31,6 +31,9 @@ func checkVouchers(t *testing.T, l *lab.Lab, c *sweep.Case, open func(Env) Vouch
 		balance := master.Get("balance:ann")
 		if balance != "130" {
 			return fmt.Errorf("%s, the balance is %s, want 130", when, balance)
+		}
+		if master.Exists("voucher:gift") {
+			return fmt.Errorf("%s, the voucher is still there", when)
 		}
 		return nil
 	}
