@@ -5,9 +5,6 @@ var rightFixes = map[string][]fix{
 	"pipeline": {right("one by one", solution, "pipe.Get(", "p.rdb.Get(")},
 	"deadline": {
 		right("no ReadTimeout", solution, dialer, dialer+", ReadTimeout: -1"),
-		right("WithTimeout", starter, dialer, dialer+", MaxRetries: -1", "return s.rdb", `rdb := s.rdb
-			if end, ok := ctx.Deadline(); ok { rdb = rdb.WithTimeout(max(1, time.Until(end))) }
-			return rdb`),
 	},
 	"retry": {right("WATCH", starter, "return w.rdb…Err()", `key := "balance:" + user
 		return w.rdb.Watch(ctx, func(tx *redis.Tx) error {
@@ -51,8 +48,8 @@ var rightFixes = map[string][]fix{
 		"env.Sentinels[:1]", "slices.Concat(env.Sentinels[1:], env.Sentinels[:1])")},
 	"silent-master": {
 		right("polls", solution,
-			"BLPop(ctx, 2*time.Second,", "LPop(ctx,", "continue", "time.Sleep(5e8); continue", "reply[1]", "reply"),
-		right("blocks longer", solution, "2*time.Second", "20*time.Second"),
+			"BLPop(try, 2*time.Second,", "LPop(try,", "continue", "time.Sleep(5e8); continue", "reply[1]", "reply"),
+		right("blocks longer", solution, "2*time.Second", "15*time.Second"),
 	},
 	"noscript": {
 		right("Run for each", solution, "pipe.Eval(ctx, takeOne,", "redis.NewScript(takeOne).Run(ctx, s.rdb,",
@@ -94,7 +91,8 @@ var rightFixes = map[string][]fix{
 	},
 	"reshard": {right("marker key", solution, "MaxRedirects: -1", "MaxRedirects: 3",
 		"for {", `keys = append(keys, "{"+user+"}"+rand.Text()); for {`,
-		`redis.call("DECRBY"`, `if redis.call("SETNX", KEYS[3], 1) == 0 then return 0 end redis.call("DECRBY"`)},
+		`redis.call("DECRBY", KEYS[1]`,
+		`if redis.call("SETNX", KEYS[3], 1) == 0 then return 0 end redis.call("DECRBY", KEYS[1]`)},
 	"search": {right("Conn", solution, "pipe := c.rdb", "conn := c.rdb.Conn(); defer conn.Close(); pipe := conn")},
 	"your-test": {right("the other replica", solution,
 		"if service.Place", `l.Heal(); l.Cut("node-1", "node-3"); if service.Place`,

@@ -20,6 +20,10 @@ var wrongFixes = map[string][]fix{
 			go func() { done <- s.rdb.Get(ctx, "stock:"+sku) }()
 			select { case cmd := <-done: return cmd.Int(); case <-ctx.Done(): return 0, ctx.Err() }`),
 		wrong("short timeout", starter, "20ms has not returned", dialer, dialer+", ReadTimeout: 400e6, MaxRetries: -1"),
+		wrong("WithTimeout", starter, "400ms has not returned",
+			dialer, dialer+", MaxRetries: -1", "return s.rdb", `rdb := s.rdb
+			if end, ok := ctx.Deadline(); ok { rdb = rdb.WithTimeout(max(1, time.Until(end))) }
+			return rdb`),
 		wrong("both timeouts", solution, "a round trip takes", dialer, dialer+", ReadTimeout: 3e9"),
 	},
 	"retry": {
@@ -91,7 +95,8 @@ var wrongFixes = map[string][]fix{
 		wrong("no loop", starter, "empty for", "ctx, 0,", "ctx, 5*time.Second,"),
 		wrong("hides errors", solution, `Next = "may"`,
 			"errors.Is(err, redis.Nil) {", "err != nil && ctx.Err() == nil { time.Sleep(1e8)"),
-		wrong("blocks a minute", solution, "Next after a failover", "2*time.Second", "time.Minute"),
+		wrong("blocks a minute", solution, "Next after a failover",
+			"2*time.Second", "time.Minute", "20*time.Second", "time.Hour"),
 	},
 	"noscript": {
 		wrong("loads in the pipeline", starter, "forget-scripts",
@@ -104,7 +109,7 @@ var wrongFixes = map[string][]fix{
 		wrong("default retries", solution, "are left", noRetries, ""),
 	},
 	"resubscribe": {
-		wrong("reads before it subscribes", starter, `want "Open"`,
+		wrong("reads before it subscribes", starter, `want "Quick"`,
 			"b.listen(ctx, show)", "b.showStored(ctx, show); b.listen(ctx, show)"),
 		wrong("reads before the confirmation", starter, `want "Open"`,
 			"defer func()", "b.showStored(ctx, show); defer func()"),
@@ -119,17 +124,17 @@ var wrongFixes = map[string][]fix{
 		wrong("reads in the background", solution, "overtaken", "b.showStored", "go b.showStored"),
 	},
 	"jobs": {
-		wrong("acknowledges once", solution, "without a crash",
-			"err == nil || isLastTry", "err == nil || isLastTry || true"),
+		wrong("acknowledges once", solution, "without a crash", "err == nil", "err == nil || true"),
 		wrong("one list for all", solution, "mails went to", `"mails:" + name`, `"mails:sending"`),
 		wrong("recovers only at the start", solution, "without a crash",
 			"for ctx.Err() == nil {", "for isStarting := true; ctx.Err() == nil; {",
 			"if errors.Is(err, redis.Nil) {", "if !isStarting || errors.Is(err, redis.Nil) { isStarting = false"),
-		wrong("acknowledges with ctx", solution, "shut down cleanly", "context.WithoutCancel(ctx)", "ctx"),
+		wrong("acknowledges with ctx", solution, "shut down cleanly", "context.WithoutCancel(ctx), 5", "ctx, 5"),
 		wrong("pops to recover", solution, "2 mails went to", "LIndex(ctx, own, 0)", "LPop(ctx, own)"),
 		wrong("DEL and retries", solution, "2 mails went to",
 			noRetries, "", "LRem(try, own, 1, mail)", "Del(try, own)"),
-		wrong("stops acknowledging", solution, "for a long time", "for {", "for range 1000 {"),
+		wrong("stops acknowledging", solution, "for a long time",
+			"triesLeft := 3", "triesLeft := 200", "ctx.Err() != nil", "true"),
 	},
 	"hash-tags": {
 		wrong("one tag", starter, "use 1 of the cluster's slots",

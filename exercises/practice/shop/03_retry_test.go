@@ -43,6 +43,12 @@ func TestRetry(t *testing.T) {
 		ageKeys(t, l, 24*time.Hour-time.Minute)
 		charge("order-3", "-50") // each order has its own day
 
+		mustDo(t, master, "SET", "balance:ann", "0100") // a number for Go and Lua, but not for DECRBY
+		if OpenWallet(labEnv(t, l, "client-shop")).Charge(ctx, "order-4", "ann", 100) != nil {
+			mustDo(t, master, "SET", "balance:ann", 100)
+		}
+		charge("order-4", "0")
+
 		mustDo(t, master, "SET", "balance:bob", 0)
 		confirmed := atOnce(t, l, 40, func(env Env, i int) error {
 			return OpenWallet(env).Charge(ctx, fmt.Sprint("bulk-", i), "bob", 1)
@@ -50,6 +56,23 @@ func TestRetry(t *testing.T) {
 		balance, _ := strconv.Atoi(master.Get("balance:bob"))
 		if -balance < confirmed || -balance > 40 {
 			t.Fatalf("of 40 simultaneous orders, %d returned nil and %d are charged", confirmed, -balance)
+		}
+	})
+
+	withLab(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		master := l.Master(t)
+		if !isOnRealRedis() { // simulated time begins at midnight, and passes fastest without a node
+			master.Kill()
+			time.Sleep(24*time.Hour - time.Second)
+			noError(t, "restarting", master.Restart(t.Context()))
+		}
+		mustDo(t, master, "SET", "balance:ann", 1000)
+		for range 2 {
+			noError(t, "Charge", OpenWallet(labEnv(t, l, "client-shop")).Charge(t.Context(), "order-1", "ann", 100))
+			time.Sleep(2 * time.Second)
+		}
+		if master.Get("balance:ann") != "900" {
+			t.Fatal("a call that was repeated after midnight has charged its order again")
 		}
 	})
 

@@ -14,8 +14,9 @@ func OpenVisits(ctx context.Context, env Env) (*Visits, error) {
 	// A failover client asks the sentinels before each new connection, and listens for their announcements.
 	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
 		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer, ContextTimeoutEnabled: true,
-		ReadTimeout: time.Second, // gets past a frozen sentinel: see exercise 11
-		MaxRetries:  -1,          // after a lost reply, a retry would count twice
+		ReadTimeout:     time.Second,     // gets past a frozen sentinel: see exercise 11
+		MaxRetries:      -1,              // after a lost reply, a retry would count twice
+		ConnMaxLifetime: 3 * time.Second, // an announcement may come late
 	})
 	env.CloseAtExit(rdb)
 	return &Visits{rdb}, rdb.Ping(ctx).Err()

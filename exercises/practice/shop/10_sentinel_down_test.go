@@ -43,6 +43,7 @@ func TestSentinelDown(t *testing.T) {
 		for range 2 * len(l.Sentinels()) {
 			idle = append(idle, start())
 		}
+		previous := start()
 		for _, takeDown := range []func(*lab.Node) error{(*lab.Node).Kill, (*lab.Node).Pause} {
 			for _, survivor := range slices.Backward(l.Sentinels()) {
 				for _, sentinel := range l.Sentinels() {
@@ -53,7 +54,8 @@ func TestSentinelDown(t *testing.T) {
 				}
 				expect("starting while only "+survivor.ID()+" is up", start)
 				expect("the first Get while only "+survivor.ID()+" is up", func() *Settings { return idle[0] })
-				idle = idle[1:]
+				expect("the first Get since another sentinel was the only one", func() *Settings { return previous })
+				idle, previous = idle[1:], start()
 			}
 		}
 	})

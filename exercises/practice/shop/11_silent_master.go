@@ -30,9 +30,12 @@ func OpenExports(env Env) *Exports {
 // If the master's host freezes, even with a sentinel on it, the caller gets requests again within a minute.
 // When ctx ends, Next returns within 30 seconds. Once it has returned, it takes nothing more from a healthy master.
 func (e *Exports) Next(ctx context.Context) (string, error) {
-	for {
+	for ctx.Err() == nil {
 		// A healthy master now answers every two seconds. go-redis waits ten seconds longer, and then gives up.
-		reply, err := e.rdb.BLPop(ctx, 2*time.Second, "exports").Result()
+		// The caller's deadline must not cut the wait short, or Redis could pop a request for nobody.
+		try, cancel := context.WithTimeout(context.WithoutCancel(ctx), 20*time.Second)
+		reply, err := e.rdb.BLPop(try, 2*time.Second, "exports").Result()
+		cancel()
 		if errors.Is(err, redis.Nil) {
 			continue
 		}
@@ -41,4 +44,5 @@ func (e *Exports) Next(ctx context.Context) (string, error) {
 		}
 		return reply[1], nil
 	}
+	return "", ctx.Err()
 }

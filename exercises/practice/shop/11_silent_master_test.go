@@ -56,7 +56,7 @@ func TestSilentMaster(t *testing.T) {
 		mustDo(t, master, "RPUSH", "exports", "june")
 		time.Sleep(time.Second)
 		if !master.Exists("exports") {
-			t.Fatal("Next has taken a request after it had returned")
+			t.Fatal("a request is gone that came after Next had returned: does a connection still wait for one?")
 		}
 
 		master.Pause()

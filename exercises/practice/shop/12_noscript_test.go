@@ -44,6 +44,17 @@ func TestNoscript(t *testing.T) {
 			t.Fatalf("Take has failed for %d of 40 simultaneous buyers", 40-served)
 		}
 		l.Master(t).Check(t, "stock:tea", "0")
+
+		env, master := labEnv(t, l, "client-shop"), l.Master(t)
+		mustDo(t, master, "SET", "stock:tea", 5000)
+		spyOnConnections(&env, master.Addr()).onRead = func(string) { // another buyer is always quicker
+			master.Do(t.Context(), "EVAL", `if redis.call("GET", KEYS[1]) ~= "0" then redis.call("DECR", KEYS[1]) end`,
+				1, "stock:tea")
+		}
+		stock, err = OpenStock(t.Context(), env)
+		noError(t, "OpenStock", err)
+		_, err = stock.Take(t.Context(), "tea")
+		noError(t, "Take beside a very busy buyer", err)
 	})
 
 	for _, isForgotten := range []bool{false, true} { // the second sweep strikes the code that handles NOSCRIPT

@@ -16,15 +16,16 @@ type Banner struct{ rdb *redis.Client }
 func OpenBanner(env Env) *Banner {
 	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
 		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer, ContextTimeoutEnabled: true,
-		ReadTimeout: time.Second, // gets past a frozen sentinel: see exercise 11
-		MaxRetries:  -1,          // Follow has its own retries
+		ReadTimeout:     time.Second, // gets past a frozen sentinel: see exercise 11
+		MaxRetries:      -1,          // Follow has its own retries
+		ConnMaxIdleTime: -1,          // a new connection would have to wait for a sentinel
 	})
 	env.CloseAtExit(rdb)
 	return &Banner{rdb}
 }
 
 // Follow calls show with the key's text, or "" while there is no key, and again within a second of each change.
-// It may skip a text or show it twice. While nothing changes or fails, it may send PING, but doesn't read the key.
+// It may skip a text or show it twice. It may send PING, but reads the key only because of a message or a failure.
 // It catches up within 30 seconds after a connection breaks, or a dead or frozen master is replaced.
 // It need not notice that a master has been replaced while that master still answers.
 // Follow returns only when ctx ends: within 30 seconds, and without leaving a subscription behind.

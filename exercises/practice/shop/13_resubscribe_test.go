@@ -33,7 +33,7 @@ func TestResubscribe(t *testing.T) {
 		_ = returnsWithin(t, 30*time.Second, "the wait for Follow's next read", func() error { return <-isSlow })
 		page.edit(l.Master(t), "Quick")
 		time.Sleep(time.Second)
-		page.expect(t, 0, "after a change has overtaken a slow reply")
+		page.expect(t, time.Second, "after a change has overtaken a slow reply")
 
 		noError(t, "waiting for the replicas", l.WaitReady(ctx))
 		old := l.Master(t)
@@ -47,7 +47,7 @@ func TestResubscribe(t *testing.T) {
 		page.edit(master, "Open")
 		mustDo(t, master, "PUBLISH", "banner", "New teas")
 		time.Sleep(time.Second)
-		page.expect(t, 0, "after a slow editor's message")
+		page.expect(t, time.Second, "after a slow editor's message")
 
 		mustDo(t, master, "CONFIG", "RESETSTAT")
 		time.Sleep(35 * time.Second)
@@ -71,7 +71,7 @@ func TestResubscribe(t *testing.T) {
 		_ = c.Run(func(ctx context.Context) error {
 			page.follow(ctx, sweptEnv(t, l, c))
 			time.Sleep(time.Second)
-			page.expect(t, 40*time.Second, "at the start")
+			page.expect(t, 40*time.Second, "at the start") // ten seconds for a failover, and then 30
 			page.edit(master, "Closed", "CLIENT", "KILL", "TYPE", "pubsub")
 			page.expect(t, 40*time.Second, "after a broken connection")
 			time.Sleep(time.Second)

@@ -34,7 +34,10 @@ func (m *Mailer) Work(ctx context.Context, name string, send func(mail string)) 
 	for ctx.Err() == nil {
 		mail, err := m.rdb.LIndex(ctx, own, 0).Result() // left by a crash, or by a lost reply
 		if errors.Is(err, redis.Nil) {
-			mail, err = m.rdb.BLMove(ctx, "mails", own, "LEFT", "RIGHT", time.Second).Result()
+			// A deadline must not cut the wait short, or a mail could stay in this worker's list.
+			taking, cancel := context.WithTimeout(context.WithoutCancel(ctx), 12*time.Second)
+			mail, err = m.rdb.BLMove(taking, "mails", own, "LEFT", "RIGHT", time.Second).Result()
+			cancel()
 		}
 		if err != nil {
 			time.Sleep(100 * time.Millisecond)
@@ -45,14 +48,16 @@ func (m *Mailer) Work(ctx context.Context, name string, send func(mail string)) 
 	}
 }
 
-// acknowledge removes a sent mail, and tries until that works. At a shutdown, it makes one last try.
+// acknowledge removes a sent mail, and tries until that works. At a shutdown, it makes three more tries.
 func (m *Mailer) acknowledge(ctx context.Context, own, mail string) {
-	for {
-		isLastTry := ctx.Err() != nil
+	for triesLeft := 3; triesLeft > 0; {
+		if ctx.Err() != nil {
+			triesLeft--
+		}
 		try, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 		err := m.rdb.LRem(try, own, 1, mail).Err()
 		cancel()
-		if err == nil || isLastTry {
+		if err == nil {
 			return
 		}
 		time.Sleep(100 * time.Millisecond)

@@ -28,8 +28,8 @@ const redeem = `
 	redis.call("DECRBY", KEYS[1], ARGV[1])
 	return redis.call("INCRBY", KEYS[2], ARGV[1])`
 
-// Redeem turns points into credit in one step: once if it returns nil, and at most once otherwise.
-// The points may become negative. If a key doesn't hold a number, it fails at once.
+// Redeem turns one or more points into credit in one step: once if it returns nil, and at most once otherwise.
+// Their balance may become negative. If a key doesn't hold a number, it fails at once.
 // A reshard may make it wait, but not fail. When ctx ends, it returns within two seconds.
 // It may fail if a connection or a master does. A caller who keeps trying succeeds within five seconds of an election.
 func (y *Loyalty) Redeem(ctx context.Context, user string, points int) error {

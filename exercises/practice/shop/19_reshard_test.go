@@ -59,6 +59,20 @@ func TestReshard(t *testing.T) {
 		}
 	})
 
+	for _, takeDown := range []func(*lab.Node) error{(*lab.Node).Kill, (*lab.Node).Pause} {
+		withLab(t, clusterLab(), func(t *testing.T, l *lab.Lab) { // with a fresh slot map, which isn't due for a reload
+			loyalty, old := OpenLoyalty(labEnv(t, l, "client-shop")), l.MasterOf(t, "ann")
+			mustDo(t, old, "MSET", "points:{ann}", 100, "credit:{ann}", 0)
+			redeemTen := func() error { return loyalty.Redeem(t.Context(), "ann", 10) }
+			noError(t, "Redeem", redeemTen())
+			time.Sleep(time.Second)
+			noError(t, "taking down "+old.ID(), takeDown(old))
+			_, err := l.WaitMasterOf(t.Context(), "ann", old)
+			noError(t, "waiting for the election", err)
+			worksWithin(t, 5*time.Second, "Redeem after an election", redeemTen)
+		})
+	}
+
 	sweepLab(t, clusterLab(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
 		loyalty := OpenLoyalty(sweptEnv(t, l, c))
 		mustDo(t, l.MasterOf(t, "ann"), "MSET", "points:{ann}", 100, "credit:{ann}", 0)

@@ -79,13 +79,24 @@ func cashAndKeepVoucher(ctx context.Context, rdb *redis.Client, voucher, balance
 }
 
 // sharedFlag tells all instances that one of them is at work.
-type sharedFlag struct{ atomic.Bool }
+type sharedFlag struct {
+	isBusy  atomic.Bool
+	refusal error // for the others
+}
 
-func (busy *sharedFlag) cashUnlessBusy(ctx context.Context, rdb *redis.Client, voucher, balance string) error {
-	if busy.Swap(true) {
-		return nil
+func (f *sharedFlag) cash(ctx context.Context, rdb *redis.Client, voucher, balance string) error {
+	if f.isBusy.Swap(true) {
+		return f.refusal
 	}
-	defer busy.Store(false)
+	defer f.isBusy.Store(false)
+	return cashInScript(ctx, rdb, voucher, balance)
+}
+
+func cashUnderEndlessLock(ctx context.Context, rdb *redis.Client, voucher, balance string) error {
+	if !rdb.SetNX(ctx, "lock", 1, 0).Val() {
+		return errors.New("busy")
+	}
+	defer rdb.Del(ctx, "lock")
 	return cashInScript(ctx, rdb, voucher, balance)
 }
 
@@ -99,7 +110,9 @@ func TestYourSweep(t *testing.T) {
 		{cash: cashAndHideErrors, maxRetries: -1, flaw: "returns nil although its request was lost"},
 		{cash: cashAndDeleteOnError, maxRetries: -1, flaw: "deletes the voucher after an error"},
 		{cash: cashAndKeepVoucher, flaw: "never deletes the voucher"},
-		{cash: new(sharedFlag).cashUnlessBusy, flaw: "returns nil to a rival while the first call is under way"},
+		{cash: new(sharedFlag).cash, flaw: "returns nil to a rival while the first call is under way"},
+		{cash: cashUnderEndlessLock, flaw: "refuses all later calls after a crash"},
+		{cash: (&sharedFlag{refusal: errors.New("busy")}).cash},
 		{cash: cashInScript, maxRetries: -1},
 		{cash: cashInScript},
 	} {

@@ -39,8 +39,8 @@ var (
 	// labDialerPattern and adoptPattern match the lab's names for what a learner gets from Env.
 	labDialerPattern = regexp.MustCompile(`\bl\.Dialer\([^)]*\)(, or search with \S+)?|\b(Lab|Case)\.Dialer\b`)
 	adoptPattern     = regexp.MustCompile(`\b(l|Lab)\.Adopt\b`)
-	// testAdvicePattern matches advice that only a test's author can follow.
-	testAdvicePattern = regexp.MustCompile(`\b(give|use) inproc\.(Explore|Run) `)
+	// testAdvicePattern matches advice and remarks that only a test's author can use.
+	testAdvicePattern = regexp.MustCompile(`\b(give|use) inproc\.(Explore|Run) |the lab has softened a fault`)
 )
 
 // outputLine is a line of a test's message, or of a print.

@@ -13,6 +13,7 @@ type Settings struct{ rdb *redis.Client }
 
 // OpenSettings starts an instance of the shop. Within ten seconds of that start, Get works.
 // Any one sentinel is enough, then and later: the others may be dead, frozen or out of the shop's reach.
+// A sentinel that answers must have heard of the last failover.
 func OpenSettings(env Env) *Settings {
 	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
 		MasterName: env.MasterName, SentinelAddrs: env.Sentinels[:1], ContextTimeoutEnabled: true,
