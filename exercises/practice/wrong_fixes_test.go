@@ -30,7 +30,7 @@ var wrongFixes = map[string][]fix{
 		wrong("MULTI without WATCH", starter, "want 800", dialer, dialer+", MaxRetries: -1", "return w.rdb…Err()",
 			`n, err := w.rdb.Exists(ctx, orderID).Result()
 			if err != nil || n > 0 { return err }
-			if _, err := w.rdb.Get(ctx, "balance:"+user).Int(); err != nil { return err }
+			if err := w.rdb.IncrBy(ctx, "balance:"+user, 0).Err(); err != nil { return err }
 			tx := w.rdb.TxPipeline(); tx.DecrBy(ctx, "balance:"+user, cents); tx.Set(ctx, orderID, 1, 0)
 			_, err = tx.Exec(ctx); return err`),
 		wrong("no retries", starter, "is 700, want 800", dialer, dialer+", MaxRetries: -1"),
@@ -134,7 +134,7 @@ var wrongFixes = map[string][]fix{
 		wrong("DEL and retries", solution, "2 mails went to",
 			noRetries, "", "LRem(try, own, 1, mail)", "Del(try, own)"),
 		wrong("stops acknowledging", solution, "for a long time",
-			"triesLeft := 3", "triesLeft := 200", "ctx.Err() != nil", "true"),
+			"triesLeft := 3", "triesLeft := 200", "if ctx.Err() != nil", "if true"),
 	},
 	"hash-tags": {
 		wrong("one tag", starter, "use 1 of the cluster's slots",

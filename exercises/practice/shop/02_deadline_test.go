@@ -56,6 +56,8 @@ func TestDeadline(t *testing.T) {
 		l.Delay("client-shop", "master", 1900*time.Millisecond)
 		_, err = ask(time.Minute)
 		noError(t, "Left with a deadline of a minute, while a round trip takes 3.8s", err)
+		_, err = shelf.Left(t.Context(), "tea")
+		noError(t, "Left without a deadline, while a round trip takes 3.8s", err)
 
 		l.Heal()
 		l.Delay("client-shop", "master", 150*time.Millisecond)

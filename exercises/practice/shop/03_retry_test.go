@@ -20,7 +20,6 @@ func TestRetry(t *testing.T) {
 			worksWithin(t, 10*time.Second, "Charge", func() error {
 				return OpenWallet(labEnv(t, l, "client-shop")).Charge(ctx, orderID, "ann", 100)
 			})
-			l.Heal()
 			got := master.Get("balance:ann")
 			if got != want {
 				t.Fatalf("after charging 100 for %s, the balance is %s, want %s", orderID, got, want)
@@ -30,6 +29,7 @@ func TestRetry(t *testing.T) {
 
 		l.Answer("master", lab.Answer{Key: "*", Cut: true, Times: 1}) // Redis runs a command, but its reply is lost
 		charge("order-2", "800")
+		l.Heal()
 		ageKeys(t, l, 24*time.Hour-time.Minute)
 		charge("order-1", "800") // the caller didn't hear of the success
 

@@ -35,11 +35,11 @@ func TestLock(t *testing.T) {
 		time.Sleep(1100 * time.Millisecond)
 		isHeld("lock:job doesn't keep a second holder out until it expires")
 		time.Sleep(800 * time.Millisecond)
-		unlock := take(time.Minute)
+		unlock := take(time.Hour)
 		_ = lateUnlock()
 		isHeld("a holder whose lock had expired has released the next holder's lock")
 
-		time.Sleep(11 * time.Second) // the job takes a while
+		time.Sleep(longestWait()) // the job takes a while
 		accept := refuseWrites(t, l, master)
 		time.AfterFunc(5*time.Second, accept)
 		for range 2 {

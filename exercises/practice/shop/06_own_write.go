@@ -33,7 +33,7 @@ func (p *Profiles) Save(ctx context.Context, user, address string) (version int6
 // Load returns an address that is at least as new as the version in the cookie, on any instance of the shop.
 // Without a cookie, the version is 0. If the customer has never saved an address, the error is redis.Nil.
 // Load asks the master if, and only if, the replica doesn't answer, or its address is missing or too old.
-// If the master doesn't answer then, Load fails.
+// If the master doesn't answer then, Load fails. It may take some seconds to notice that the replica is back.
 func (p *Profiles) Load(ctx context.Context, user string, version int64) (string, error) {
 	var profile struct {
 		Address string `redis:"address"`

@@ -25,7 +25,7 @@ func OpenRefunds(env Env) *Refunds {
 	return &Refunds{rdb}
 }
 
-// Record stores a refund, gives the replicas one second to confirm it, and says how safe it is.
+// Record stores a refund, gives the replicas at least a second to confirm it, and says how safe it is.
 // It returns within two seconds, never takes a refund back, and leaks no connection.
 func (r *Refunds) Record(ctx context.Context, id string, cents int) Durability {
 	ctx, cancel := context.WithTimeout(ctx, 1800*time.Millisecond)

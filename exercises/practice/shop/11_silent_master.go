@@ -36,7 +36,7 @@ func (e *Exports) Next(ctx context.Context) (string, error) {
 		try, cancel := context.WithTimeout(context.WithoutCancel(ctx), 20*time.Second)
 		reply, err := e.rdb.BLPop(try, 2*time.Second, "exports").Result()
 		cancel()
-		if errors.Is(err, redis.Nil) {
+		if errors.Is(err, redis.ErrPoolTimeout) || errors.Is(err, redis.Nil) {
 			continue
 		}
 		if err != nil {

@@ -16,10 +16,10 @@ func TestResubscribe(t *testing.T) {
 	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
 		ctx, page := t.Context(), new(bannerPage)
 		page.stored.Store("")
-		env, isSlow := labEnv(t, l, "client-shop"), make(chan error, 100)
+		env, isSlow := labEnv(t, l, "client-shop"), make(chan bool, 100)
 		spyOnConnections(&env).onRead = func(reply string) {
 			if strings.Contains(reply, "Slow") {
-				isSlow <- nil
+				isSlow <- true
 				time.Sleep(300 * time.Millisecond)
 			}
 		}
@@ -29,8 +29,13 @@ func TestResubscribe(t *testing.T) {
 		page.expect(t, time.Second, "on a healthy master")
 		page.edit(l.Master(t), "Closed", "CLIENT", "KILL", "TYPE", "pubsub")
 		page.expect(t, 30*time.Second, "after a change while its connection was down")
+		time.Sleep(time.Second)
 		page.edit(l.Master(t), "Slow", "CLIENT", "KILL", "TYPE", "pubsub")
-		_ = returnsWithin(t, 30*time.Second, "the wait for Follow's next read", func() error { return <-isSlow })
+		select {
+		case <-isSlow:
+		case <-time.After(30 * time.Second):
+			t.Fatal("Follow hasn't read the key within 30s of a second broken connection")
+		}
 		page.edit(l.Master(t), "Quick")
 		time.Sleep(time.Second)
 		page.expect(t, time.Second, "after a change has overtaken a slow reply")

@@ -22,7 +22,7 @@ func OpenMailer(env Env) *Mailer {
 }
 
 // Work sends mails until ctx ends. Several workers run at once, each with its own name, and send may take minutes.
-// A worker may crash at any moment, and then starts again under the same name.
+// A worker may crash at any moment. After a crash or a shutdown, it starts again under the same name.
 //
 // Unless Redis itself loses writes, every mail is sent once. Only a crash may repeat a mail, and only one.
 // After a restart, a broken connection or a time of refused writes, the waiting mails go out within a minute.
@@ -34,12 +34,9 @@ func (m *Mailer) Work(ctx context.Context, name string, send func(mail string)) 
 	for ctx.Err() == nil {
 		mail, err := m.rdb.LIndex(ctx, own, 0).Result() // left by a crash, or by a lost reply
 		if errors.Is(err, redis.Nil) {
-			// A deadline must not cut the wait short, or a mail could stay in this worker's list.
-			taking, cancel := context.WithTimeout(context.WithoutCancel(ctx), 12*time.Second)
-			mail, err = m.rdb.BLMove(taking, "mails", own, "LEFT", "RIGHT", time.Second).Result()
-			cancel()
+			mail, err = m.rdb.BLMove(ctx, "mails", own, "LEFT", "RIGHT", time.Second).Result()
 		}
-		if err != nil {
+		if err != nil || ctx.Err() != nil {
 			time.Sleep(100 * time.Millisecond)
 			continue
 		}

@@ -133,6 +133,7 @@ func (s *sentMails) expect(t *testing.T, story string, maxRepeats int) {
 	t.Helper()
 	got := s.sorted()
 	if !s.hasAll() || len(got) > 3+maxRepeats {
-		t.Fatalf("%s. %d mails went to %q, want one each to ann, bob and cat", story, len(got), slices.Compact(got))
+		first := got[:min(len(got), 8)]
+		t.Fatalf("%s. %d mails went to %q, want one each to ann, bob and cat", story, len(got), first)
 	}
 }

@@ -38,6 +38,10 @@ func TestMget(t *testing.T) {
 		want[2] = "Green tea"
 		noError(t, "changing a name", admin.Set(ctx, "name:0", want[2], 0).Err())
 		noError(t, "Names after a change", returnsWithin(t, time.Second, "with round trips of 100ms, Names", names))
+		noError(t, "Names", returnsWithin(t, time.Second, "with round trips of 100ms and no key, Names", func() error {
+			_, err := catalog.Names(ctx, want...) // no product has such a SKU
+			return err
+		}))
 		l.Heal()
 
 		isHonest := func(problem string) {

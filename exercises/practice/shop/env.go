@@ -5,7 +5,7 @@
 //   - Redis loses a write that it has acknowledged, or a key has another type than the comment names.
 //   - The network delays a request that has timed out, so that it arrives after a later one.
 //   - A sentinel's host is off, or a sentinel is cut off from the shop or from other sentinels.
-//   - A node leaves its cluster, or a cluster's old master is cut off from the others but still answers the shop.
+//   - A node leaves its cluster, or is cut off from the rest of its cluster but still answers the shop.
 //   - An outage, a reshard or a wait lasts for more than ten minutes.
 package shop
 

@@ -21,7 +21,7 @@ func OpenMailer(env Env) *Mailer {
 }
 
 // Work sends mails until ctx ends. Several workers run at once, each with its own name, and send may take minutes.
-// A worker may crash at any moment, and then starts again under the same name.
+// A worker may crash at any moment. After a crash or a shutdown, it starts again under the same name.
 //
 // Unless Redis itself loses writes, every mail is sent once. Only a crash may repeat a mail, and only one.
 // After a restart, a broken connection or a time of refused writes, the waiting mails go out within a minute.

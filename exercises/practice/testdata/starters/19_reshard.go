@@ -31,7 +31,8 @@ const redeem = `
 // Redeem turns one or more points into credit in one step: once if it returns nil, and at most once otherwise.
 // Their balance may become negative. If a key doesn't hold a number, it fails at once.
 // A reshard may make it wait, but not fail. When ctx ends, it returns within two seconds.
-// It may fail if a connection or a master does. A caller who keeps trying succeeds within five seconds of an election.
+// It may fail if a connection or a master does, or if a reply takes half a second, as while a large key moves.
+// A caller who keeps trying succeeds within five seconds of an election.
 func (y *Loyalty) Redeem(ctx context.Context, user string, points int) error {
 	keys := []string{"points:{" + user + "}", "credit:{" + user + "}"}
 	err := y.rdb.Eval(ctx, redeem, keys, points).Err()
