@@ -11,8 +11,9 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// failoverClientDNSMu is held while go-redis makes a failover client, for which it looks up a host name. Go shares the result with everybody in the process
-// who looks up the same name meanwhile, and between simulated time and the rest of the process that is fatal.
+// failoverClientDNSMu is held while go-redis makes a failover client, for which it looks up a host name. Go shares the
+// result with everybody in the process who looks up the same name meanwhile, and between simulated time and the rest
+// of the process that is fatal.
 var failoverClientDNSMu sync.Mutex
 
 // newFailoverClient returns an observed client. The lab closes it.

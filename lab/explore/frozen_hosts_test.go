@@ -35,7 +35,7 @@ func searchFrozenHost(t *testing.T, adopts bool, readTimeout time.Duration) expl
 		if adopts {
 			l.Adopt(c)
 		} else {
-			defer c.Close()
+			defer func() { _ = c.Close() }()
 		}
 		write := func() error { return c.Set(t.Context(), "k", 1, 0).Err() }
 		for range 10 { // for a stuck client, that takes longer than other faults last

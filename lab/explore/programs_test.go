@@ -230,7 +230,7 @@ func TestClientLosesItsSentinel(t *testing.T) {
 		t.Run(fault, func(t *testing.T) {
 			replay(t, "topology sentinel:3,1\n3s "+fault+"\n", func(t *testing.T, l *lab.Lab) {
 				c := redis.NewFailoverClient(l.FailoverOptions(lab.ClientEnd, lab.MyMaster)) // not adopted, so it can't wait
-				defer c.Close()
+				defer func() { _ = c.Close() }()
 				if err := c.Ping(t.Context()).Err(); err != nil {
 					t.Fatal(err)
 				}

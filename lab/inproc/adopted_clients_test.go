@@ -124,7 +124,7 @@ func useAdoptedClient(t *testing.T, kind, atStart, faults string) {
 		defer stop()
 		users.Go(func() {
 			sub := c.Subscribe(ctx, "b")
-			defer sub.Close()
+			defer func() { _ = sub.Close() }()
 			sub.Channel()
 			<-ctx.Done()
 		})
@@ -161,7 +161,7 @@ func TestAdoptedSubscriberReconnects(t *testing.T) {
 		c := newClientOfKind(l, "failover")
 		l.Adopt(c)
 		sub := c.Subscribe(t.Context(), "news")
-		defer sub.Close()
+		defer func() { _ = sub.Close() }()
 		sub.Channel()
 		admin := l.Master(t).Client(func(o *redis.Options) { o.Dialer = l.Dialer("client-admin") })
 		subscribersAfter := func(pause string) int64 {

@@ -167,7 +167,7 @@ func TestFailoverLosesWritesOnlyOnRequest(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			got := observe(t, topology, func(t *testing.T, l *lab.Lab, c *sweep.Case) string {
 				rdb := withoutRetries(l, c)
-				l.Delay("node-1", "*", 50*time.Millisecond, lab.ReplicationLink)
+				testkit.Must(t, l.Delay("node-1", "*", 50*time.Millisecond, lab.ReplicationLink))
 				rdb.Set(t.Context(), "b", 1, 0) // in a cluster, node-1 has this key
 				err := c.Run(func(ctx context.Context) error { return rdb.Incr(ctx, "b").Err() })
 				role, _ := l.MustNode("node-1").Role(t.Context())
@@ -297,7 +297,7 @@ func TestSoftenedFaultIsReported(t *testing.T) {
 	r := inproc.Sweep(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
 		rdb := connect(l, c.Dialer())
 		news := rdb.Subscribe(t.Context(), "news")
-		defer news.Close()
+		defer func() { _ = news.Close() }()
 		news.Channel()
 		_ = c.Run(func(ctx context.Context) error { return rdb.Publish(ctx, "news", "a").Err() })
 		if c.Fault() == sweep.LoseReply {

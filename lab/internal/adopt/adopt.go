@@ -155,6 +155,7 @@ func SkippedSilence() say.Text {
 
 // SoftenedDial explains a pass in which Lab.SoftenedDials isn't zero.
 func SoftenedDial() say.Text {
-	return say.Textf("A reconnect to a silent node failed at once, because the client held a mutex. A real one would wait.",
+	return say.Textf(
+		"A reconnect to a silent node failed at once, because the client held a mutex. A real one would wait.",
 		"客户端持有互斥锁，所以对无响应节点的重连立即失败了。真实的重连会等待。")
 }
