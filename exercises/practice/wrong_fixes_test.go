@@ -121,7 +121,7 @@ var wrongFixes = map[string][]fix{
 		wrong("trusts the channel", solution, "frozen master", "defer func()…switch",
 			`context.AfterFunc(ctx, func() { sub.Close() })
 			for event := range sub.ChannelWithSubscriptions() { switch`),
-		wrong("reads in the background", solution, "overtaken", "b.showStored", "go b.showStored"),
+		wrong("reads in the background", solution, "overtaken", "b.showStored", "go b.showStored", "PoolSize: 1,", ""),
 	},
 	"jobs": {
 		wrong("acknowledges once", solution, "without a crash", "err == nil", "err == nil || true"),
