@@ -24,6 +24,7 @@ import (
 
 // By seed, a learner takes other routes and makes mistakes. Then they do only what the screen offers.
 func TestGeneratedLearner(t *testing.T) {
+	testset.All.Only(t)
 	isOther := func(ex kit.Exercise) bool { return ex.ID != cluster.TourID }
 	lessons := append(documents.Lessons(), slices.DeleteFunc(cluster.Lessons(), isOther)...)
 	for i := range testset.SampleSize(len(lessons), 500) {

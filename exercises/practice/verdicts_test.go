@@ -65,7 +65,10 @@ func forEachExercise(attemptAt func(practice.Exercise) attempt) (attempts []atte
 	return attempts
 }
 
-func TestStartersFail(t *testing.T) { checkVerdicts(t, "sim", forEachExercise(starter)) }
+func TestStartersFail(t *testing.T) {
+	testset.All.Only(t)
+	checkVerdicts(t, "sim", forEachExercise(starter))
+}
 
 // TestWrongFixesFail tries each exercise's first wrong fix in CI, and all of them before a release.
 func TestWrongFixesFail(t *testing.T) {

@@ -19,7 +19,13 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/internal/testkit"
 	"redislab/lab/sweep"
+	"redislab/node/testset"
 )
+
+func TestMain(m *testing.M) {
+	testset.OneThread()
+	m.Run()
+}
 
 type dialer = func(ctx context.Context, network, addr string) (net.Conn, error)
 
@@ -63,7 +69,7 @@ func redeemsOnce(t *testing.T, l *lab.Lab, dial dialer, run func(func(context.Co
 
 func TestCorrectOperationSurvives(t *testing.T) {
 	secure := sweep.Lab(lab.WithPassword("secret"), lab.WithTLS())
-	for _, c := range []struct {
+	for _, c := range testset.Variants(2, []struct {
 		name     string
 		topology lab.Topology
 		option   sweep.Option
@@ -76,7 +82,7 @@ func TestCorrectOperationSurvives(t *testing.T) {
 		{"cluster without replicas", lab.Cluster(3, 0), sweep.Lab(), 27},
 		{"endpoint", sentinels().With(lab.Set("endpoint", "master")), sweep.Lab(), 23},
 		{"TLS", lab.Single(), secure, 23},
-	} {
+	}) {
 		t.Run(c.name, func(t *testing.T) {
 			r := inproc.Sweep(t, c.topology, func(t *testing.T, l *lab.Lab, c *sweep.Case) {
 				redeemsOnce(t, l, c.Dialer(), c.Run)

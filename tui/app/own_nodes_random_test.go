@@ -30,10 +30,7 @@ type randomLearner struct {
 
 // Whatever a learner does, the menu of checkpoints leads back to the keys of each.
 func TestRandomHistoriesLoseNoKeys(t *testing.T) {
-	count := uint64(4)
-	if testset.Release.Runs() {
-		count = 1000
-	}
+	count := uint64(testset.SampleSize(testset.Count(2, 4), 1000))
 	for seed := range count {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			inproc.Bubble(t, func(t *testing.T) {
