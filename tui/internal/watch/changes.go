@@ -120,6 +120,8 @@ func (r Reason) Words() say.Text {
 		return say.Textf("the node has stopped, and its peers no longer list it", "该节点已停止，其他节点也不再列出它")
 	case Dismissed:
 		return say.Textf("dismissed", "已忽略")
+	case Outdated:
+		return say.Textf("it is out of date, but no node has confirmed a fix", "它已过时，但没有节点证实问题已修复")
 	}
 	return say.Textf("a new check no longer shows it", "重新检查后已不再出现")
 }

@@ -149,11 +149,22 @@ func (r *fileReader) read(w *Watcher, s localState, now time.Time) {
 	if isDue {
 		configs := r.files(s)
 		found := r.check(s, configs, logs, now)
+		e := startEvidence{configs, r.startTimes(s)}
 		w.post(func() {
 			w.machine.configs = configs
-			w.starts.take(found, configs, &w.ledger, now)
+			w.starts.take(found, e, &w.ledger, now)
 		})
 	}
+}
+
+func (r *fileReader) startTimes(s localState) map[string]time.Time {
+	byPath := map[string]time.Time{}
+	for _, l := range s.nodes {
+		if l.isUp {
+			byPath[l.config], byPath[r.logPathOf(l)] = l.started, l.started
+		}
+	}
+	return byPath
 }
 
 // logPathOf asks a node's file where the node doesn't say it, as a sentinel doesn't.

@@ -17,6 +17,7 @@ const (
 	FileChanged Reason = "file-changed" // the file that it was about
 	Unlisted    Reason = "unlisted"     // its node has stopped, and that node's peers no longer list it
 	Dismissed   Reason = "dismissed"    // by the user
+	Outdated    Reason = "outdated"     // of a failed start: the user has moved on, and no node shows that it works
 )
 
 // reasonTime is how long snapshots keep the reason of an ended problem, for a reader who misses some.
@@ -60,7 +61,7 @@ type finding struct {
 	subjects  []*node // that it is about, and that didn't answer then
 
 	firstSeen, lastSeen time.Time
-	isShown, wasShown   bool
+	isShown             bool
 	missedOnce          bool
 }
 
@@ -97,8 +98,8 @@ func (l *ledger) take(g *group, v verdict) {
 	for _, f := range missing {
 		reason := f.whyEnded(v)
 		switch {
-		case !f.wasShown:
-		case reason == "":
+		case !f.isShown:
+		case reason == "", reason == Refuted && g.awaitsSync(f):
 			f.LastSeen, f.IsSymptom = f.lastSeen, false
 			found = append(found, f)
 		case reason == Refuted && f.awaitsReply():

@@ -222,6 +222,12 @@ func TestGuessFromAFileIsAQuestion(t *testing.T) {
 		if solved := w.changesIn(3*time.Second, "solved"); len(solved) != 1 || solved[0].Reason != watch.FileChanged {
 			t.Errorf("solved = %+v, want one because its file has changed", solved)
 		}
+		w.reports("question .*redis.conf")
+		w.must(os.Remove(filepath.Join(dir, "redis.conf")))
+		solved := w.changesIn(3*time.Second, "solved")
+		if len(solved) != 1 || solved[0].Reason != watch.Outdated {
+			t.Errorf("solved = %+v, want one that is outdated, since no node has started", solved)
+		}
 	})
 }
 
@@ -260,5 +266,27 @@ func TestSentinelsOfDifferentMastersHaveNoQuorum(t *testing.T) {
 		if slices.ContainsFunc(w.shot.Groups[0].Milestones, isQuorum) {
 			t.Error("the milestone quorum is reached, want it missing")
 		}
+	})
+}
+
+func TestUnfinishedSyncSolvesNothing(t *testing.T) {
+	inproc.Simulate(t, lab.OneToOne(), func(t *testing.T, l *lab.Lab) {
+		w := watchByName(t, l, watch.Options{}, "node-1")
+		w.reports("milestone in-sync")
+		w.send("node-2", "CONFIG", "SET", "masterauth", "wrong")
+		w.send("node-1", "CLIENT", "KILL", "TYPE", "replica")
+		w.reports("problem link-down")
+		w.send("node-1", "SET", "larger-than-the-backlog", strings.Repeat("x", 2<<20))
+		w.send("node-1", "SET", "k", "v")
+		w.send("node-1", "CONFIG", "SET", "rdb-key-save-delay", "10000000") // 10 s for each key
+		w.send("node-2", "CONFIG", "SET", "masterauth", "")
+		if solved := w.changesIn(15*time.Second, "solved"); len(solved) > 0 {
+			t.Fatalf("during the sync: %+v, want nothing solved", solved)
+		}
+		saysToWait := func(p watch.Problem) bool { return p.Kind == "link-down" && strings.Contains(p.Cure.En, "Wait") }
+		if problems := w.shot.Groups[0].Problems; !slices.ContainsFunc(problems, saysToWait) {
+			t.Errorf("problems = %+v, want link-down with the advice to wait", problems)
+		}
+		w.reports("link up", "solved link-down")
 	})
 }

@@ -146,6 +146,18 @@ func withStartWarning(advice say.Text) say.Text {
 // endedBySync are the kinds of findings that hold until a replica has its first snapshot.
 var endedBySync = []string{"link-down", "syncing", "empty-replica", "replica-auth", "no-replica", "min-replicas", "too-few-replicas"}
 
+// awaitsSync reports whether a sync that is running may end a finding. It may also fail.
+func (g *group) awaitsSync(f *finding) bool {
+	return slices.Contains(endedBySync, f.Kind) && g.isSyncing()
+}
+
+func withAdviceToWait(p Problem) Problem {
+	p.Cure = say.Textf("A full sync has begun, and may solve this. Wait for it to finish.",
+		"全量同步已经开始，可能会解决这个问题。请等它完成。")
+	p.Steps = nil
+	return p
+}
+
 // isSyncing reports whether all replicas without a link are getting a snapshot, and there are some.
 func (g *group) isSyncing() (isSyncing bool) {
 	for _, n := range g.view.Nodes {
@@ -179,17 +191,18 @@ func (g *group) problems(now time.Time) (shown []Problem, isAll bool) {
 	awaitsOutage := slices.ContainsFunc(g.outages, (*outage).isPending) // which must be reported first
 	isAll = g.judgedSignature == g.signature && !awaitsOutage
 	hasOutage := slices.ContainsFunc(g.outages, (*outage).isReported)
-	isSyncing := now.Sub(g.changedAt) < maxSettleTime && g.isSyncing()
 	for i, f := range g.found {
 		isMinor := f.IsQuestion && (i > 0 || hasOutage) && f.Kind != evidence.NeedsPassword
 		if (isMinor || awaitsOutage) && !f.isShown {
 			continue
 		}
-		isAboutToEnd := isSyncing && slices.Contains(endedBySync, f.Kind)
-		f.isShown = (f.isShown || g.hasSettled(f, now)) && !isAboutToEnd
-		f.wasShown, isAll = f.wasShown || f.isShown, isAll && f.isShown
+		mayEndSoon := g.awaitsSync(f) && (now.Sub(g.changedAt) < maxSettleTime || !f.LastSeen.IsZero())
+		f.isShown = f.isShown || g.hasSettled(f, now) && !mayEndSoon
+		isAll = isAll && f.isShown
 		switch {
 		case !f.isShown:
+		case mayEndSoon:
+			shown = append(shown, withAdviceToWait(f.Problem))
 		case f.Kind == evidence.RefusedCommand: // the learner has just typed it
 			shown = slices.Insert(shown, 0, f.Problem)
 		default:

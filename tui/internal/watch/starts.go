@@ -35,8 +35,25 @@ type startKey struct {
 	at   time.Time // when the file was changed, or the log said so
 }
 
+// startEvidence is what can end a failed start.
+type startEvidence struct {
+	configs   []*evidence.ConfigFile
+	startedAt map[string]time.Time // of the nodes that are up, by the paths of their configuration files and logs
+}
+
+func (e startEvidence) whyEnded(f failedStart) Reason {
+	isEdited := func(c *evidence.ConfigFile) bool { return c.Path == f.path && c.Modified.After(f.at) }
+	switch {
+	case slices.ContainsFunc(e.configs, isEdited):
+		return FileChanged
+	case e.startedAt[f.path].After(f.at):
+		return Refuted
+	}
+	return Outdated
+}
+
 // take replaces the failed starts. Each is identified by its kind and its file, as that was when it failed.
-func (s *starts) take(found []failedStart, configs []*evidence.ConfigFile, l *ledger, now time.Time) {
+func (s *starts) take(found []failedStart, e startEvidence, l *ledger, now time.Time) {
 	for i := range found {
 		f := &found[i]
 		known := slices.IndexFunc(s.found, func(o failedStart) bool { return o.Kind == f.Kind && o.startKey == f.startKey })
@@ -48,12 +65,7 @@ func (s *starts) take(found []failedStart, configs []*evidence.ConfigFile, l *le
 		s.found = slices.Delete(s.found, known, known+1)
 	}
 	for _, f := range s.found {
-		reason := Refuted
-		isEdited := func(c *evidence.ConfigFile) bool { return c.Path == f.path && c.Modified.After(f.at) }
-		if slices.ContainsFunc(configs, isEdited) {
-			reason = FileChanged
-		}
-		l.end(f.ID, reason, now)
+		l.end(f.ID, e.whyEnded(f), now)
 	}
 	s.found = found
 }
