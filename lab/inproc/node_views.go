@@ -60,7 +60,7 @@ func (i *instance) ClusterView() (lab.ClusterView, bool) {
 	v, ok := i.node.VisitClusterView(func(n *cluster.NodeView, count int) {
 		members = append(slices.Grow(members, count-len(members)), lab.Member{
 			ID: n.ID, Addr: joinHostPort(n.IP, n.Port), Flags: n.Flags, MasterID: n.Master, Epoch: n.ConfigEpoch, Linked: n.Connected,
-			Slots: n.Slots.Ranges(), Reports: n.Reports, Why: n.Why,
+			Slots: n.Slots.Ranges(), Reports: n.Reports, Why: n.Why, HostName: n.Hostname,
 		})
 	})
 	if !ok {

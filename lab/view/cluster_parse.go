@@ -29,6 +29,8 @@ func (v *ClusterView) parseMember(f []string) (Member, bool) {
 	}
 	addr, _, _ := strings.Cut(f[1], "@")
 	m := Member{ID: f[0], Addr: addr, Flags: strings.Split(f[2], ","), Linked: f[7] == "connected", MasterID: strings.TrimPrefix(f[3], "-")}
+	_, afterPorts, _ := strings.Cut(f[1], ",")
+	m.HostName, _, _ = strings.Cut(afterPorts, ",")
 	m.ReadFlags()
 	m.Epoch, _ = strconv.ParseUint(f[6], 10, 64) // it is a number
 	if ms, err := strconv.ParseInt(f[4], 10, 64); err == nil && ms > 0 {

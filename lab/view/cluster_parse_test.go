@@ -21,7 +21,7 @@ func TestParseMember(t *testing.T) {
 	}
 	want := []Member{
 		{ID: "aa", Addr: "127.0.0.1:7001", Flags: []string{"myself", "master"}, Me: true, Health: HealthOK, Role: Master, Epoch: 4, Linked: true,
-			Slots: []Slots{{First: 0, Last: 5460}, {First: 7000, Last: 7000}}},
+			Slots: []Slots{{First: 0, Last: 5460}, {First: 7000, Last: 7000}}, HostName: "one"},
 		{ID: "bb", Addr: "127.0.0.1:7002", Flags: []string{"master", "fail?"}, Health: HealthPFail, Role: Master, Epoch: 2, Slots: []Slots{{First: 5461, Last: 5461}}},
 		{ID: "cc", Addr: ":0", Flags: []string{"slave", "fail", "noaddr"}, Health: HealthFail, Role: Replica, MasterID: "bb", Epoch: 2},
 	}

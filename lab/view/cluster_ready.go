@@ -51,6 +51,8 @@ func describeDisagreement(n NodeView, nodes []NodeView, majority []Owned) say.Te
 			return say.Textf("%s has no link to %s", "%s 没有连接到 %s", n.ID, o.ID)
 		case self != nil && (m.Role != self.Role || m.MasterID != self.MasterID):
 			return say.Textf("%s takes %s for %s", "%s 认为 %s 是%s", n.ID, o.ID, roleText(m))
+		case self != nil && o.HostName != "" && self.HostName != "" && m.HostName == "": // MOVED would name "?"
+			return say.Textf("%s does not know the host name of %s", "%s 不知道 %s 的主机名", n.ID, o.ID)
 		}
 	}
 	for _, s := range majority {

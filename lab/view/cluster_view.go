@@ -33,6 +33,8 @@ type Member struct {
 	Why      []Reason `json:"why_no_election,omitempty"` // of a master with slots that does not answer: why no replica has taken its place
 
 	Pinged time.Time `json:"pinged,omitzero"` // when the PING was sent that it has not answered yet, if CLUSTER NODES says so
+
+	HostName string `json:"host_name,omitempty"` // that it has announced
 }
 
 // Health is a node's opinion of another node in its cluster.
