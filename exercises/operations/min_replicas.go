@@ -46,8 +46,9 @@ func minReplicasLesson() kit.Exercise {
 				},
 			},
 			{
-				Name:     "resume",
-				Commands: []kit.Cmd{kit.AtLab("resume " + node2), kit.AtLab("wait 1500ms"), kit.At(node1, "SET name queen")},
+				Name: "resume",
+				// The replica reports once a second, and the master counts its good replicas once a second.
+				Commands: []kit.Cmd{kit.AtLab("resume " + node2), kit.AtLab("wait 3s"), kit.At(node1, "SET name queen")},
 				Checks: []kit.Check{
 					expect.Get(node1, "name", "queen"),
 					replkit.AcceptsWrites(node1).In(expect.SyncWithin).For(209, 276),
