@@ -257,8 +257,9 @@ func BenchmarkReset(b *testing.B) {
 }
 
 func TestRecoveryRepairsNothingAndNeedsProof(t *testing.T) {
-	a := serve(t, "sentinel down-after-milliseconds=1000 failover-timeout=2000", control.Options{})
-	a.do("speed 20", "works mail", "kill master", "recovers jobs 1h", "works jobs", "check", "recovers mail 1h")
+	// With one replica, a busy machine can't cause a second failover.
+	a := serve(t, "sentinel:3,1 down-after-milliseconds=1000 failover-timeout=2000", control.Options{})
+	a.do("works mail", "kill master", "speed 20", "recovers jobs 1h", "works jobs", "check", "recovers mail 1h")
 	if state, master := a.lab.MustNode("node-1").State(), a.do("find master").Answer; state != lab.StateKilled || master == "node-1" {
 		t.Errorf("node-1 is %s and the master is %v, want it killed and replaced", state, master)
 	}
