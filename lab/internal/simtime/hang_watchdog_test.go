@@ -119,6 +119,15 @@ func TestWatchdogNamesRealListener(t *testing.T) {
 	}
 }
 
+func TestOldGoRedisGetsAdviceToUpgrade(t *testing.T) {
+	frames := "github.com/redis/go-redis/v9.(*hooksMixin).dialHook(0x1)\n" +
+		"\t/mod/github.com/redis/go-redis/v9@v9.7.0/redis.go:179 +0x1"
+	got := brokenSimulationRule("sync.Mutex.Lock", frames)
+	if !strings.Contains(got, "Upgrade") {
+		t.Errorf("got %q, want the advice to upgrade", got)
+	}
+}
+
 func TestLockIsBlamedOnItsLibrary(t *testing.T) {
 	for function, want := range map[string]string{
 		"github.com/redis/go-redis/v9.(*PubSub).Ping":                 "subscriber's lock",
