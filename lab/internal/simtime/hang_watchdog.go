@@ -264,8 +264,9 @@ func brokenSimulationRule(state, frames string) string {
 			adoptAdvice
 	case isLock && strings.Contains(caller, "(*sentinelClient)"):
 		return "The client holds this lock while it looks for the master, and a sentinel or the master doesn't answer at once."
-	case isLock && strings.Contains(caller, "/go-redis/") && strings.Contains(frames, "/go-redis/v9@v9.7."):
-		return "go-redis 9.7 holds this lock while it connects, even after Lab.Adopt.\n" +
+	case isLock && strings.Contains(caller, "/go-redis/") && strings.Contains(frames, "/go-redis/v9@v9.7."),
+		isLock && strings.Contains(caller, "(*cmdsInfoCache)"):
+		return "This version of go-redis holds the lock while it connects, even after Lab.Adopt.\n" +
 			"  Upgrade it: go get github.com/redis/go-redis/v9@latest"
 	case isLock && strings.Contains(caller, "/go-redis/"):
 		return "go-redis holds this lock while it waits for a node, usually in the first handshake.\n" + adoptAdvice

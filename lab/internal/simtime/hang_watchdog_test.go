@@ -135,6 +135,7 @@ func TestLockIsBlamedOnItsLibrary(t *testing.T) {
 		"github.com/redis/go-redis/v9.(*sentinelFailover).Close":      "Don't close the client yourself",
 		"github.com/redis/rueidis.(*sentinelClient).Close":            "looks for the master",
 		"github.com/redis/go-redis/v9.(*baseClient).initConn":         "first handshake",
+		"github.com/redis/go-redis/v9.(*cmdsInfoCache).Get":           "Upgrade",
 		"shop.(*Cache).Get": "Another goroutine holds",
 	} {
 		frames := "sync.(*Mutex).Lock(...)\n\t" + stdlibDir() + "sync/mutex.go:46\n" + function + "(0x1)\n\t/src/a.go:1 +0x1\n" +
