@@ -71,6 +71,9 @@
 //
 // With go-redis 9.7, clients in simulated time must not open connections at the same moment, even after Adopt.
 //
+// Under -race, Go 1.26 can crash with "ThreadSanitizer: CHECK failed" when two threads fire simulated timers at once.
+// This is rare, and isn't a race in your code. Add -cpu 1 to avoid it.
+//
 // # On a busy machine
 //
 // This section applies to every backend that runs in real time. [lab.Run] and a reset return with the masters that the topology
