@@ -99,7 +99,10 @@ func (l *ledger) take(g *group, v verdict) {
 		reason := f.whyEnded(v)
 		switch {
 		case !f.isShown:
-		case reason == "", reason == Refuted && g.awaitsSync(f):
+		case reason == Refuted && g.awaitsSync(f):
+			f.LastSeen = f.lastSeen
+			found = append(found, f)
+		case reason == "":
 			f.LastSeen, f.IsSymptom = f.lastSeen, false
 			found = append(found, f)
 		case reason == Refuted && f.awaitsReply():

@@ -271,22 +271,24 @@ func TestSentinelsOfDifferentMastersHaveNoQuorum(t *testing.T) {
 
 func TestUnfinishedSyncSolvesNothing(t *testing.T) {
 	inproc.Simulate(t, lab.OneToOne(), func(t *testing.T, l *lab.Lab) {
-		w := watchByName(t, l, watch.Options{}, "node-1")
+		w := startWatching(t, l, withLogFiles(l))
+		defer w.Close()
 		w.reports("milestone in-sync")
 		w.send("node-2", "CONFIG", "SET", "masterauth", "wrong")
 		w.send("node-1", "CLIENT", "KILL", "TYPE", "replica")
-		w.reports("problem link-down")
+		w.reports("problem replica-auth")
 		w.send("node-1", "SET", "larger-than-the-backlog", strings.Repeat("x", 2<<20))
 		w.send("node-1", "SET", "k", "v")
 		w.send("node-1", "CONFIG", "SET", "rdb-key-save-delay", "10000000") // 10 s for each key
 		w.send("node-2", "CONFIG", "SET", "masterauth", "")
-		if solved := w.changesIn(15*time.Second, "solved"); len(solved) > 0 {
-			t.Fatalf("during the sync: %+v, want nothing solved", solved)
+		got := w.changesIn(15*time.Second, "solved", "problem")
+		if len(got) > 0 {
+			t.Fatalf("during the sync: %+v, want nothing solved, and no new problem", got)
 		}
 		saysToWait := func(p watch.Problem) bool { return p.Kind == "link-down" && strings.Contains(p.Cure.En, "Wait") }
 		if problems := w.shot.Groups[0].Problems; !slices.ContainsFunc(problems, saysToWait) {
 			t.Errorf("problems = %+v, want link-down with the advice to wait", problems)
 		}
-		w.reports("link up", "solved link-down")
+		w.reports("link up", "solved replica-auth")
 	})
 }
