@@ -269,18 +269,30 @@ func TestSentinelsOfDifferentMastersHaveNoQuorum(t *testing.T) {
 	})
 }
 
+// breakLink gives a replica a wrong password, and waits for that problem.
+func (w *watched) breakLink(replica string) {
+	w.t.Helper()
+	w.send(replica, "CONFIG", "SET", "masterauth", "wrong")
+	w.send(replica, "CLIENT", "KILL", "TYPE", "master")
+	w.reports("problem (link-down|replica-auth): .*" + replica)
+}
+
+// startSlowSync repairs what breakLink did to a replica of node-1. The full sync that follows takes 20 s.
+func (w *watched) startSlowSync(replica string) {
+	w.t.Helper()
+	w.send("node-1", "SET", "{b}larger-than-the-backlog", strings.Repeat("x", 2<<20))
+	w.send("node-1", "SET", "{b}", "v") // in a cluster, node-1 has this slot
+	w.send("node-1", "CONFIG", "SET", "rdb-key-save-delay", "10000000") // 10 s for each key
+	w.send(replica, "CONFIG", "SET", "masterauth", "")
+}
+
 func TestUnfinishedSyncSolvesNothing(t *testing.T) {
 	inproc.Simulate(t, lab.OneToOne(), func(t *testing.T, l *lab.Lab) {
 		w := startWatching(t, l, withLogFiles(l))
 		defer w.Close()
 		w.reports("milestone in-sync")
-		w.send("node-2", "CONFIG", "SET", "masterauth", "wrong")
-		w.send("node-1", "CLIENT", "KILL", "TYPE", "replica")
-		w.reports("problem replica-auth")
-		w.send("node-1", "SET", "larger-than-the-backlog", strings.Repeat("x", 2<<20))
-		w.send("node-1", "SET", "k", "v")
-		w.send("node-1", "CONFIG", "SET", "rdb-key-save-delay", "10000000") // 10 s for each key
-		w.send("node-2", "CONFIG", "SET", "masterauth", "")
+		w.breakLink("node-2")
+		w.startSlowSync("node-2")
 		got := w.changesIn(15*time.Second, "solved", "problem")
 		if len(got) > 0 {
 			t.Fatalf("during the sync: %+v, want nothing solved, and no new problem", got)
@@ -290,5 +302,42 @@ func TestUnfinishedSyncSolvesNothing(t *testing.T) {
 			t.Errorf("problems = %+v, want link-down with the advice to wait", problems)
 		}
 		w.reports("link up", "solved replica-auth")
+	})
+}
+
+func TestSyncConcernsOnlyItsOwnShard(t *testing.T) {
+	inproc.Simulate(t, lab.Cluster(3, 1), func(t *testing.T, l *lab.Lab) {
+		w := watchByName(t, l, watch.Options{}, "node-1")
+		w.reports("milestone in-sync")
+		w.send("node-2", "CONFIG", "SET", "min-replicas-to-write", "2")
+		w.reports("problem min-replicas")
+		w.breakLink("node-5")
+		w.startSlowSync("node-5")
+		w.changesIn(4 * time.Second)
+		for _, p := range w.shot.Groups[0].Problems {
+			if p.Kind == "min-replicas" && strings.Contains(p.Cure.En, "Wait") {
+				t.Errorf("cure = %q, want no advice to wait for another shard", p.Cure.En)
+			}
+		}
+		w.send("node-2", "CONFIG", "SET", "min-replicas-to-write", "0")
+		solved := w.changesIn(8*time.Second, "solved")
+		if len(solved) != 1 || solved[0].Kind != "min-replicas" {
+			t.Errorf("solved = %+v, want only min-replicas", solved)
+		}
+	})
+}
+
+func TestUnfinishedSyncSolvesNothingBesideABrokenLink(t *testing.T) {
+	inproc.Simulate(t, lab.Cluster(3, 1), func(t *testing.T, l *lab.Lab) {
+		w := watchByName(t, l, watch.Options{}, "node-1")
+		w.reports("milestone in-sync")
+		w.breakLink("node-5")
+		w.breakLink("node-4")
+		w.startSlowSync("node-5")
+		solved := w.changesIn(15*time.Second, "solved")
+		if len(solved) > 0 {
+			t.Fatalf("during the sync: %+v, want nothing solved", solved)
+		}
+		w.reports("solved link-down: .*node-5")
 	})
 }

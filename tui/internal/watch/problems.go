@@ -148,7 +148,22 @@ var endedBySync = []string{"link-down", "syncing", "empty-replica", "replica-aut
 
 // awaitsSync reports whether a sync that is running may end a finding. It may also fail.
 func (g *group) awaitsSync(f *finding) bool {
-	return slices.Contains(endedBySync, f.Kind) && g.isSyncing()
+	if !slices.Contains(endedBySync, f.Kind) {
+		return false
+	}
+	unlinked := slices.DeleteFunc(g.replicasConcerned(f), func(n *node) bool { return n.self.LinkStatus != "down" })
+	isStuck := func(n *node) bool { return !n.isSyncing() }
+	return len(unlinked) > 0 && !slices.ContainsFunc(unlinked, isStuck)
+}
+
+// replicasConcerned returns the answering replicas that a finding names, or else those of the masters that it names.
+func (g *group) replicasConcerned(f *finding) []*node {
+	isNamed := func(n *node) bool { return n != nil && slices.ContainsFunc(f.Nodes, n.isAt) }
+	replicas := g.answering(view.Replica)
+	if slices.ContainsFunc(replicas, isNamed) {
+		return slices.DeleteFunc(replicas, func(n *node) bool { return !isNamed(n) })
+	}
+	return slices.DeleteFunc(replicas, func(n *node) bool { return !isNamed(n.followed) })
 }
 
 func withAdviceToWait(p Problem) Problem {
@@ -156,18 +171,6 @@ func withAdviceToWait(p Problem) Problem {
 		"全量同步已经开始，可能会解决这个问题。请等它完成。")
 	p.Steps = nil
 	return p
-}
-
-// isSyncing reports whether all replicas without a link are getting a snapshot, and there are some.
-func (g *group) isSyncing() (isSyncing bool) {
-	for _, n := range g.view.Nodes {
-		if n.Answers() && n.LinkStatus == "down" {
-			if isSyncing = n.SyncInProgress; !isSyncing {
-				break
-			}
-		}
-	}
-	return isSyncing
 }
 
 // hasSettled reports whether a finding is more than a passing state.
