@@ -168,7 +168,7 @@ explore: ## run the fault search at length, and measure the figures in lab/MEASU
 	$(TEST) -count=1 -v -timeout 0 -run Trial ./lab/explore
 	REDISLAB_SEED=$(SEED) $(TEST) -count=1 -v -run TestFlawsAreFound ./lab/explore
 	REDISLAB_SCHEDULES=10000 $(TEST) -count=1 -v -timeout 0 -run CorrectedServices ./lab/explore
-	cd lab/explore/libraries && $(GO) test -count=1 -v .
+	cd lab/explore/libraries && $(GO) test -count=1 -v -timeout 40m .
 
 fuzz: ## run every fuzz target for FUZZTIME (5s)
 	@set -e; for f in $$(grep -rl --include='*_test.go' '^func Fuzz' $(CODE)); do \
