@@ -1,6 +1,8 @@
 package evidence
 
 import (
+	"time"
+
 	"redislab/lab/evidence/internal/reading"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/view"
@@ -27,6 +29,8 @@ type Observation struct {
 	File     *ConfigFile // that its process was started with
 	FileName string      // what sentences call that file
 	IsEdited bool        // that file, since the process has read it
+
+	LastReply time.Time // of a node that no longer answers
 }
 
 // parsed returns the observation with what its file shows, and without the file's text.
@@ -36,6 +40,7 @@ func (o Observation) parsed() state.Observation {
 		PID: o.PID, IsSuspended: o.IsSuspended, IsReplaced: o.IsReplaced, WasEmpty: o.WasEmpty,
 		Name: reading.StripControls(o.Name), Aliases: o.Aliases, Container: reading.StripControls(o.Container),
 		CameBackEmpty: o.CameBackEmpty, FormerMaster: o.FormerMaster, FormerDir: reading.StripControls(o.FormerDir),
+		LastReply: o.LastReply.UTC(),
 	}
 	if o.IsEdited {
 		parsed.EditedFile = reading.StripControls(o.FileName)

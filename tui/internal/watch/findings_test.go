@@ -281,7 +281,7 @@ func (w *watched) breakLink(replica string) {
 func (w *watched) startSlowSync(replica string) {
 	w.t.Helper()
 	w.send("node-1", "SET", "{b}larger-than-the-backlog", strings.Repeat("x", 2<<20))
-	w.send("node-1", "SET", "{b}", "v") // in a cluster, node-1 has this slot
+	w.send("node-1", "SET", "{b}", "v")                                 // in a cluster, node-1 has this slot
 	w.send("node-1", "CONFIG", "SET", "rdb-key-save-delay", "10000000") // 10 s for each key
 	w.send(replica, "CONFIG", "SET", "masterauth", "")
 }

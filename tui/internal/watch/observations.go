@@ -23,6 +23,9 @@ func (m *machine) observe(g *group) (all []evidence.Observation) {
 		if !n.answers() && len(n.namedAs) > 0 { // as in its group's evidence
 			o.Addr = n.namedAs[0]
 		}
+		if !n.answers() && n.reply != nil {
+			o.LastReply = n.reply.At
+		}
 		if n.origin == byContainer || len(n.unreachedAs) > 0 { // its peers' names for it aren't in the picture
 			o.Name, o.Aliases = n.addr, slices.Clone(n.namedAs)
 		}

@@ -58,10 +58,14 @@ func (o *outage) isSubjectOf(p Problem) bool {
 	return slices.Contains(p.Nodes, o.addr) || o.master != nil && slices.ContainsFunc(p.Nodes, o.master.isAt)
 }
 
+// linkKinds are the findings about a replica's link. No repair of a link brings a master back.
+var linkKinds = []string{"link-down", "link-flaps", "replica-auth", "buffer-limit", "sync-timeout", "backlog",
+	"resync-loop"}
+
 func (o *outage) diagnosisIn(problems []Problem) (d diagnosis) {
 	var root Problem
 	for _, p := range problems {
-		if !p.IsSymptom {
+		if !p.IsSymptom || slices.Contains(linkKinds, root.Kind) {
 			root = p
 		}
 		if !o.isSubjectOf(p) || p.Tense != evidence.Now || p.IsQuestion {
@@ -70,7 +74,7 @@ func (o *outage) diagnosisIn(problems []Problem) (d diagnosis) {
 		if saysOnlyDown(p) {
 			d.quotes, d.steps = p.Quotes, p.Steps
 		}
-		isEffect := saysOnlyDown(root) || root.Kind == "link-down" || root.Kind == "node-down"
+		isEffect := saysOnlyDown(root) || slices.Contains(linkKinds, root.Kind) || root.Kind == "node-down"
 		isOfOtherMaster := slices.ContainsFunc(o.members, func(n *node) bool {
 			return n != o.master && n.answersAsMaster() && n.isAt(cmp.Or(root.Nodes...))
 		})

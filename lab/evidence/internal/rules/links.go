@@ -20,7 +20,7 @@ var explainedByLink = []kinds.Kind{kinds.ResyncLoop, kinds.LinkFlaps, kinds.Link
 
 // linkRules are about the links between replicas and their masters.
 var linkRules = []rule{{
-	kind: kinds.ReplicaAuth, tense: Now, later: pastOnceSynced,
+	kind: kinds.ReplicaAuth, tense: Now, later: pastOnceLoggedIn,
 	test: inLog{lines: []string{"(Non critical) …-NOAUTH", "(Non critical) …-NOPERM"}, endLines: syncedLines},
 	words: say.Text{
 		En: "The master refused the login of %s: masterauth is missing or wrong, or its user lacks permissions.",
@@ -375,7 +375,7 @@ func judgeLink(st *state.State, n *state.Node, m *match) inLink {
 			return e.SyncFault == reason.fault || reason.fault == anyFault
 		})
 		switch {
-		case at < 0:
+		case at < 0, reason.nature != silence && hasDialFailedAfter(s.Failures()[at], s.Failures()):
 			continue
 		case s.Reply == nil && (s.Failures()[at].Kind == kinds.ReplicaAuth || reason.advice == linkAdvice && hasOwnRule),
 			isExplained && reason.nature != refusal:
@@ -407,6 +407,14 @@ func judgeLink(st *state.State, n *state.Node, m *match) inLink {
 	}
 	*m = m.about().quoting(s.Lost.QuoteOrNone(), s.Errors[0].QuoteOrNone())
 	return unfinishedLink
+}
+
+// hasDialFailedAfter reports whether a replica no longer reaches the master that gave it an error.
+func hasDialFailedAfter(answer *state.Entry, failures []*state.Entry) bool {
+	return slices.ContainsFunc(failures, func(e *state.Entry) bool {
+		isDial := e.SyncFault == state.DialRefused || e.SyncFault == state.DialUnanswered
+		return isDial && e.Fields["answered"] == "" && e.Last.After(answer.Last)
+	})
 }
 
 // refusesReplica reports whether a server has turned a replica's handshake away between its two samples.

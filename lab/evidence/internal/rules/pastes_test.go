@@ -15,13 +15,22 @@ func TestPastesGetTheirOwnCause(t *testing.T) {
 	failedSave := func(file string) string {
 		return statetest.Log('M', "Failed opening the RDB file "+file+" (in server root dir /data) for saving: Bad address")
 	}
-	failedSync := func(line string) string { return statetest.Log('S', "Connecting to MASTER 192.0.2.1:6379", line) }
+	failedSync := func(lines ...string) string {
+		return statetest.Log('S', append([]string{"Connecting to MASTER 192.0.2.1:6379"}, lines...)...)
+	}
+	const (
+		denied  = "Error reply to PING from master: '-DENIED Redis is running in protected mode'"
+		refused = "Error condition on socket for SYNC: Connection refused"
+	)
 	for _, c := range []struct{ paste, want, wrong string }{
 		{failedSave("authorized_keys"), "intruder", "is writable"},
 		{failedSave("shell.php"), "intruder", "is writable"},
 		{failedSave("root.rdb"), "is writable", "intruder"},
 		{failedSync("I/O error trying to sync with MASTER: connection lost"), "output buffer", "stranger"},
 		{failedSync("I/O error reading bulk count from MASTER: Connection reset by peer"), "output buffer", "stranger"},
+		{failedSync(denied, refused), "refuses connections", "is in protected mode"},
+		{failedSync(refused, denied), "is in protected mode", "refuses connections"},
+		{failedSync(denied, refused, denied), "is in protected mode", "refuses connections"},
 		{"CLUSTERDOWN The cluster is down", "A node considers", "The cluster is down"},
 		{"ERR unknown command `sentinel`, with args beginning with: `masters`", "not a sentinel", "too old"},
 		{"ERR unknown command 'get', with args beginning with: 'sentinel'", "it is a sentinel", "not a sentinel"},

@@ -23,8 +23,8 @@ func (f Finding) PracticeCure() (say.Text, runbook.Risk) {
 }
 
 var linkRefusedCure = say.Text{
-	En: "Start that master, or give this replica another master.",
-	Zh: "请启动该主节点，或给这个从节点换一个主节点。",
+	En: "If another node has taken over, point this replica at it with `REPLICAOF`. Otherwise, start its master.",
+	Zh: "如果已有其他节点接替，请用 `REPLICAOF` 让这个从节点复制它。否则请启动原来的主节点。",
 }
 
 // practiceRisks has the practiceCures that can erase keys.

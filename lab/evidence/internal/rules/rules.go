@@ -103,6 +103,8 @@ func (r *rule) tenseOf(st *state.State, m match) Tense {
 		return cmp.Or(m.tense, r.tense)
 	case m.entry.Source.Node.IsRetired && r.effect&(LosesData|MayLoseData) == 0:
 		return Past
+	case r.later != nil && r.effect&(LosesData|MayLoseData) == 0 && wasOutlived(st, m.entry):
+		return Past
 	case r.later != nil:
 		return cmp.Or(r.later(st, m), r.tense)
 	}

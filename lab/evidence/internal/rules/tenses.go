@@ -80,6 +80,22 @@ func pastOnceSynced(st *state.State, m match) Tense {
 	return pastOnceQuiet(st, m)
 }
 
+// pastOnceLoggedIn also ends a refused login of a node that has synced since, and was gone when collect asked.
+func pastOnceLoggedIn(st *state.State, m match) Tense {
+	if m.hasRecovered && st.IsCollected() && m.entry.Source.Node.Now().IsGone() {
+		return Past
+	}
+	return pastOnceSynced(st, m)
+}
+
+// wasOutlived reports whether a node that no longer answers its watcher went on doing so well after an entry. The
+// watcher has judged that entry by those replies, and their end must not revive it.
+func wasOutlived(st *state.State, e *state.Entry) bool {
+	const margin = 6 * time.Second // a server retries a failed save every five seconds
+	last := st.Observed(e.Source.Node).LastReply
+	return !last.IsZero() && !e.IsFatal && st.IsLater(last.Add(-margin), e)
+}
+
 func isUnsynced(n *state.Node) bool {
 	s := n.Reply()
 	if s.Source == nil {

@@ -126,6 +126,8 @@ type Observation struct {
 
 	EditedFile string     // the name of its file, if that has changed since the process read it
 	File       ConfigFile // that its process was started with
+
+	LastReply time.Time // of a node that no longer answers, in UTC
 }
 
 // Observed returns the zero value for a node that nobody watches.
