@@ -1,6 +1,7 @@
 package watch_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -54,6 +55,26 @@ func TestDeathRevivesNoRepairedLogin(t *testing.T) {
 			if c.Kind == "replica-auth" {
 				t.Errorf("got %q, want no refused login", c.Text)
 			}
+		}
+	})
+}
+
+func TestDeadMasterOutranksTheLoginThatItRefused(t *testing.T) {
+	testset.All.Only(t)
+	inproc.Simulate(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab) {
+		w := startWatching(t, l, withLogFiles(l))
+		defer w.Close()
+		w.reports("milestone in-sync")
+		w.breakLink("node-3")
+		w.do("kill node-1").tellsOfOutages("has stopped")
+		w.send("node-2", "REPLICAOF", "NO", "ONE")
+		w.tellsOfOutages("refuted")
+		var got []string
+		for _, p := range w.shot.Groups[0].Problems {
+			got = append(got, p.Kind)
+		}
+		if slices.Index(got, "link-down") != 0 || !slices.Contains(got, "replica-auth") {
+			t.Errorf("problems = %q, want link-down first, and replica-auth still open", got)
 		}
 	})
 }

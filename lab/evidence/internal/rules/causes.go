@@ -63,7 +63,7 @@ func findRoots(findings []Finding) []int {
 					symptom := findings[s]
 					isAtSameTime := cause.Tense != Note && symptom.Tense != Note &&
 						cause.Tense.IsCurrent() == symptom.Tense.IsCurrent()
-					if roots[s] == s && rootOf(c) != s && isAtSameTime && cause.isNear(symptom) {
+					if roots[s] == s && rootOf(c) != s && isAtSameTime && cause.mayCause(symptom) {
 						roots[s] = c
 					}
 				}
@@ -89,6 +89,12 @@ func indexesOf(findings []Finding, areFailovers bool) (indexes []int) {
 		}
 	}
 	return indexes
+}
+
+// mayCause reports whether a finding can explain one whose kind its rule lists. No password makes a dial fail.
+func (f Finding) mayCause(o Finding) bool {
+	isFailedDial := o.advice != nil && (*o.advice == linkRefusedAdvice || *o.advice == linkUnreachableAdvice)
+	return f.isNear(o) && (f.Kind != kinds.ReplicaAuth || !isFailedDial)
 }
 
 // isNear reports whether two findings may be about the same master and its replicas.

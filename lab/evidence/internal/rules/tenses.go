@@ -80,12 +80,17 @@ func pastOnceSynced(st *state.State, m match) Tense {
 	return pastOnceQuiet(st, m)
 }
 
-// pastOnceLoggedIn also ends a refused login of a node that has synced since, and was gone when collect asked.
+// pastOnceLoggedIn also ends a refused login of a node that has synced since, and was gone when collect asked. While
+// its master is out of reach, the login is only the next problem.
 func pastOnceLoggedIn(st *state.State, m match) Tense {
-	if m.hasRecovered && st.IsCollected() && m.entry.Source.Node.Now().IsGone() {
+	s := m.entry.Source.Node.Now()
+	switch {
+	case pastOnceSynced(st, m) == Past, m.hasRecovered && st.IsCollected() && s.IsGone():
 		return Past
+	case st.IsCollected() && hasDialFailedAfter(m.entry, s.Failures()):
+		return Latent
 	}
-	return pastOnceSynced(st, m)
+	return ""
 }
 
 // wasOutlived reports whether a node that no longer answers its watcher went on doing so well after an entry. The
