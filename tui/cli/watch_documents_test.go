@@ -109,7 +109,10 @@ func followFirstDocument(r *reader) {
 	r.reads("127.0.0.1:9001", "✓ in sync", healthy)
 	startSentinels := func(monitored int) {
 		for i := 1; i <= 3; i++ {
-			r.write(fmt.Sprintf("redis2%d/sentinel.conf", i), fmt.Sprintf("port 1900%d\nsentinel monitor mymaster %s %d 2\n", i, documentsIP, monitored))
+			conf := fmt.Sprintf("port 1900%d\nsentinel monitor mymaster %s %d 2\n", i, documentsIP, monitored)
+			// The document lacks this line. On a slow disk the vote can split, and the next would be six minutes later.
+			conf += "sentinel failover-timeout mymaster 10000\n"
+			r.write(fmt.Sprintf("redis2%d/sentinel.conf", i), conf)
 		}
 		r.do("for d in redis2?; do (cd $d; ./redis-sentinel sentinel.conf >/dev/null &); done", 19001, 19002, 19003)
 	}
