@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/redis/go-redis/v9"
+
+	"redislab/lab/internal/readonly"
 )
 
 // Guard is asked before a command is sent. If it returns an error, the command fails with that error instead.
@@ -16,6 +18,10 @@ type guardKey struct{}
 func WithGuard(ctx context.Context, g Guard) context.Context {
 	return context.WithValue(ctx, guardKey{}, g)
 }
+
+// OnlyReads reports whether a Redis command with these arguments changes nothing, so that a [Guard] may let it through.
+// It returns false if it can't tell, as for EVALSHA or the command of a module.
+func OnlyReads(words []string) bool { return readonly.Is(words) }
 
 func guardOf(ctx context.Context) Guard {
 	g, _ := ctx.Value(guardKey{}).(Guard)

@@ -31,12 +31,19 @@ func onTwoNodes(t *testing.T, ex kit.Exercise, body func(t *testing.T, r *kit.Ru
 }
 
 func TestChecksHoldTogether(t *testing.T) {
+	rawGet := func(ctx context.Context, r *kit.Run) (string, error) {
+		reply, err := r.Ask(ctx, "node-1", "GET", "k")
+		return reply.Text, err
+	}
 	hasOld := expect.Get("node-1", "k", "old")
 	for name, c := range map[string]struct {
 		first            kit.Check
 		together, passes bool
 	}{
 		"stale":      {hasOld, true, false},
+		"any read":   {expect.Reply("node-1", "old", "GETRANGE", "k", "0", "-1"), true, false},
+		"script":     {expect.Reply("node-1", "old", "EVAL", "return redis.call('get', 'k')", "0"), true, false},
+		"raw read":   {expect.Is("", "", "old", rawGet), true, false},
 		"in order":   {hasOld, false, true},
 		"happened":   {hasOld.Once(), true, true},
 		"writes":     {expect.Reply("node-1", "1", "INCR", "n"), true, true},

@@ -44,27 +44,27 @@ func withReadGuard(ctx context.Context) (context.Context, *readGuard) {
 
 var errNotARead = errors.New("a check that runs by itself may only read")
 
-// readPattern matches the commands that checks read with, and those of a client's handshake.
-var readPattern = regexp.MustCompile(`(?i)^(` +
-	`hello|auth|select|readonly|command|client (setinfo|setname|maint_notifications|list)|` +
-	`ping|info|role|dbsize|lastsave|config get|acl list|debug digest|slowlog get|memory usage|` +
-	`get|mget|keys|exists|type|p?ttl|strlen|llen|lindex|lrange|hlen|hget|hgetall|scard|xlen|xpending|` +
-	`cluster (info|nodes|slots|shards|myid|myshardid|keyslot|countkeysinslot|getkeysinslot|count-failure-reports)|` +
-	`sentinel (masters?|replicas|sentinels|get-master-addr-by-name|ckquorum|myid)|` +
-	`redis-cli --cluster check)( |$)`)
+// harmlessPattern matches what a check may send besides reads: a client's handshake, and redis-cli's cluster check.
+var harmlessPattern = regexp.MustCompile(`(?i)^(` +
+	`hello|auth|select|readonly|client (setinfo|setname|maint_notifications)|redis-cli --cluster check)( |$)`)
+
+func changesNothing(words []string) bool {
+	return lab.OnlyReads(words) || harmlessPattern.MatchString(strings.Join(words, " "))
+}
 
 func (g *readGuard) allow(words []string) error {
-	if readPattern.MatchString(strings.Join(words, " ")) {
+	if changesNothing(words) {
 		return nil
 	}
 	g.hasRefused.Store(true)
 	return errNotARead
 }
 
-// refuseWhilePeeking returns an error within Peek. It is for raw connections, which can send anything.
-func refuseWhilePeeking(ctx context.Context) error {
+// refuseWhilePeeking returns an error within Peek, unless the command only reads. It is for raw connections. command is
+// nil for one that can send anything.
+func refuseWhilePeeking(ctx context.Context, command []string) error {
 	if g, ok := ctx.Value(readGuardKey{}).(*readGuard); ok {
-		return g.allow(nil)
+		return g.allow(command)
 	}
 	return nil
 }

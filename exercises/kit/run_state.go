@@ -189,7 +189,12 @@ func (r *Run) Wire(ctx context.Context, id string) (*wire.Conn, error) {
 
 // WireAddr opens a raw connection to an address on the lab's network.
 func (r *Run) WireAddr(ctx context.Context, addr string) (*wire.Conn, error) {
-	if err := refuseWhilePeeking(ctx); err != nil {
+	return r.wireFor(ctx, addr, nil)
+}
+
+// wireFor opens a raw connection for one command, or for any if that is nil.
+func (r *Run) wireFor(ctx context.Context, addr string, command []string) (*wire.Conn, error) {
+	if err := refuseWhilePeeking(ctx, command); err != nil {
 		return nil, err
 	}
 	r.tracer.Load().addSource(FromWire)
@@ -215,7 +220,11 @@ func (r *Run) AskOn(ctx context.Context, c *wire.Conn, id string, args ...string
 }
 
 func (r *Run) ask(ctx context.Context, id string, args []string) (resp.Value, error) {
-	c, err := r.Wire(ctx, id)
+	n, err := r.Node(id)
+	if err != nil {
+		return resp.Value{}, err
+	}
+	c, err := r.wireFor(ctx, n.Addr(), args)
 	if err != nil {
 		return resp.Value{}, err
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
-	"strings"
 )
 
 // BindTogether is like [Bind], and sets ChecksTogether in each lesson.
@@ -26,7 +25,11 @@ func (c Check) Once() Check {
 // readsPresent reports whether a check has asked the nodes something, and has only read.
 func readsPresent(c Check, t Trace) bool {
 	writes := slices.ContainsFunc(t.Calls, func(call Call) bool {
-		return !readPattern.MatchString(strings.TrimSpace(fmt.Sprintln(call.Cmd.Args()...)))
+		var words []string
+		for _, arg := range call.Cmd.Args() {
+			words = append(words, fmt.Sprint(arg))
+		}
+		return !changesNothing(words)
 	})
 	asks := len(t.Calls) > 0 || slices.Contains(t.Sources, FromView) || slices.Contains(t.Sources, FromOutput)
 	return asks && !writes && !t.hasMeasured && !c.IsOnce

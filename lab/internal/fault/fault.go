@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"redislab/lab/backend"
+	"redislab/lab/internal/readonly"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -54,14 +55,13 @@ var (
 	// scriptFaultPattern finds a loop, which can block the node, and a call of any command that is not a literal.
 	scriptFaultPattern = regexp.MustCompile(`\b(while|for|repeat|function)\b|\.p?call\b\s*($|[^(\s]|\(\s*[^\s'"\\])`)
 	scriptCallPattern  = regexp.MustCompile(`\.p?call\s*\(\s*\\?['"](\w*)`)
-	readPattern        = regexp.MustCompile(`(?i)^(ping|echo|time|info|dbsize|exists|type|p?ttl|[mh]?get|hmget|hgetall|\w+len|[sz]card|[lz]range|smembers|keys|scan)$`)
 )
 
 // IsRedisCommand reports whether a line is a Redis command that can disturb a node. An [Effect] tells whether it did.
 func IsRedisCommand(line string) bool {
 	if name, script, _ := strings.Cut(line, " "); strings.EqualFold(name, "eval") {
 		// There is no script if redis-cli takes it from a file.
-		mayWrite := func(call []string) bool { return !readPattern.MatchString(call[1]) }
+		mayWrite := func(call []string) bool { return !readonly.Always(call[1]) }
 		return script == "" || scriptFaultPattern.MatchString(script) || slices.ContainsFunc(scriptCallPattern.FindAllStringSubmatch(script, -1), mayWrite)
 	}
 	return redisCommandPattern.MatchString(line) && !debugReadPattern.MatchString(line)

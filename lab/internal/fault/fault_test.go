@@ -16,6 +16,7 @@ func TestIsRedisCommand(t *testing.T) {
 		"CONFIG GET hz": false, "DEBUG OBJECT k": false, "SET save 1": false, "saved": false,
 		"EVAL": true, `EVAL "while 1 do end" 0`: true, `EVAL "redis.call(ARGV[1])" 0`: true,
 		`EVAL "redis.call('del','k')" 0`: true, `EVAL "redis.call('get','k')" 0`: false,
+		`EVAL "redis.call('SISMEMBER','k','a')" 0`: false,
 	} {
 		testkit.Equal(t, line, fault.IsRedisCommand(line), want)
 	}
