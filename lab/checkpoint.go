@@ -24,7 +24,7 @@ type checkpointFile struct {
 
 // Checkpoint returns the lab's present state as JSON, for [ReadCheckpoint]: the nodes with their data, files and
 // addresses, the password in plain text, the keys' time and all faults. It leaves out the events, the typed lines,
-// the ledger and the loads. It works while the lab's clock is paused.
+// the ledger and the loads. It works while the lab's clock is paused, but not with TLS.
 func (l *Lab) Checkpoint(ctx context.Context) ([]byte, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err

@@ -2,6 +2,7 @@ package lab_test
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/internal/testkit"
+	"redislab/node/version"
 )
 
 func TestTTLsRunAfterCheckpointButNotAfterRemember(t *testing.T) {
@@ -176,4 +178,37 @@ func TestARestoredDeadNodeRefusesConnections(t *testing.T) {
 		t.Errorf("the dead node's port accepts a connection, want it refused (closing: %v)", conn.Close())
 	}
 	doAll(t, l, "restart node-1", "redis-cli -p node-1 ping")
+}
+
+func TestCheckpointWithTLSNamesTLS(t *testing.T) {
+	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		_, err := l.Checkpoint(t.Context())
+		if !errors.Is(err, lab.ErrUnsupported) || !strings.Contains(err.Error(), "with TLS") {
+			t.Errorf("error = %v, want ErrUnsupported because of TLS", err)
+		}
+	}, lab.WithTLS())
+}
+
+func TestAnUnreadableMomentNamesItsServer(t *testing.T) {
+	for _, save := range []func(*lab.Lab, context.Context) ([]byte, error){(*lab.Lab).Checkpoint, (*lab.Lab).Export} {
+		var data []byte
+		var err error
+		t.Setenv(version.Variable, version.Valkey91.String())
+		inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) { data, err = save(l, t.Context()) })
+		testkit.Must(t, err)
+		moment, err := lab.ReadCheckpoint(data)
+		testkit.Must(t, err)
+
+		t.Setenv(version.Variable, version.Redis70.String())
+		inproc.Bubble(t, func(t *testing.T) {
+			l, err := lab.Start(t.Context(), lab.Topology{}, inproc.Sim(), lab.From(moment))
+			if err == nil {
+				testkit.Must(t, l.Close())
+			}
+			const want = "Valkey 9.1.0 saved these nodes, and Redis 7.0"
+			if !strings.Contains(fmt.Sprint(err), want) {
+				t.Errorf("error = %v, want %q", err, want)
+			}
+		})
+	}
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab/backend"
 	"redislab/lab/internal/addresses"
 	"redislab/lab/internal/answers"
 	"redislab/lab/internal/ledger"
@@ -126,7 +125,7 @@ func (l *Lab) Moment(at time.Duration, lines int) *Moment {
 // because the parts would disagree about that node.
 func (l *Lab) saveMoment(ctx context.Context, purpose momentPurpose) (*Moment, error) {
 	if l.clientTLS != nil {
-		return nil, backend.Lacks(l.backend, "moments")
+		return nil, tlsMomentError{}
 	}
 	const maxAttempts = 5
 	for range maxAttempts {

@@ -63,7 +63,8 @@ func (s savedNodes) hasImages() bool {
 // node takes a later one for dead.
 func (s savedNodes) startAll(ctx context.Context, l *Lab, oldDir string, savedAt time.Time) error {
 	if _, ok := l.backend.(backend.Imager); !ok && s.hasImages() {
-		return backend.Lacks(l.backend, "moments")
+		return say.Errorf("these nodes were saved on the backend inproc, so start them there, not on %s: %w",
+			"这些节点保存于后端 inproc，请在那里启动，而不是 %s：%w", l.backend.Name(), backend.ErrUnsupported)
 	}
 	order, err := l.Topology().plan().StartOrder()
 	if err != nil {
@@ -85,7 +86,7 @@ func (s savedNodes) startAll(ctx context.Context, l *Lab, oldDir string, savedAt
 			sentinels++
 		}
 		if err := saved.start(ctx, n, oldDir); err != nil {
-			return err
+			return s.withServerNames(err, l.backend.Capabilities())
 		}
 		l.skipDataSetDelays(true) // the node had its data at that moment
 		if s.wasLeftBehind(l, n.ID()) {
