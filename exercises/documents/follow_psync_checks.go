@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 
+	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
+	"redislab/lab"
 )
 
 // psyncNeeds returns the needs that node-1 runs as a master, with these replicas.
@@ -66,6 +68,31 @@ func siblingsUntilPromotion(ctx context.Context, r *kit.Run) error {
 		}
 	}
 	return nil
+}
+
+// replicaHasNotStopped is unmet if node-2 would have to catch up from a backlog that a restore has emptied.
+func replicaHasNotStopped(_ context.Context, r *kit.Run) error {
+	if !hasEnded(r, node2) {
+		return nil
+	}
+	return kit.Unmetf("node-1 lost its backlog when your nodes restarted, so start node-2 and take the step again",
+		"节点重启时 node-1 丢失了积压缓冲区，请启动 node-2，再重做这一步").RepairedBy(program.Server(node2))
+}
+
+// promotionHasNotBegun is unmet if a restore has cost node-2 the backlog or the ID with which node-3 could continue.
+func promotionHasNotBegun(ctx context.Context, r *kit.Run) error {
+	lost := kit.Unmetf("your nodes restarted during the promotion, which changes how node-3 resyncs",
+		"节点在提升过程中重启过，这会改变 node-3 的同步方式")
+	if hasEnded(r, node1) {
+		return lost
+	}
+	isAsBefore := expect.Both(expect.Role(node2, "slave"), expect.Info(node2, "stats", "sync_full", "0"))
+	return ifRunning(node2, expect.Needed(isAsBefore, lost))(ctx, r)
+}
+
+func hasEnded(r *kit.Run, node string) bool {
+	state := r.Lab.MustNode(node).State()
+	return state == lab.StateStopped || state == lab.StateKilled
 }
 
 func masterLacksStray() kit.Need {

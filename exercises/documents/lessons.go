@@ -3,7 +3,8 @@
 //
 // A learner may leave at any step, and come back to the same nodes. So no step uses the events of an earlier
 // one, each Do may run twice, and a step lists every role that it uses. A learner may also take another route than the
-// commands, so the checks judge only the goal, and the needs say what a step can't do without.
+// commands, so the checks judge only the goal, and the needs say what a step can't do without. A step whose answer
+// depends on what a restore loses has a ResumeNeed.
 //
 //	for _, ex := range documents.Lessons() { … }
 package documents

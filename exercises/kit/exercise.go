@@ -86,6 +86,11 @@ type Step struct {
 	// nodes and links, which would otherwise be Trouble.
 	Needs []Need
 
+	// ResumeNeed is for a step that depends on what a restore loses, such as the replication backlog. It must be unmet
+	// while the step is half done. If it is unmet when the lab starts at Exercise.From, the step doesn't begin until it
+	// holds. nil means that the step can go on from any moment.
+	ResumeNeed Need
+
 	// Do is the lab's own part in every mode (a load, a fault).
 	Do func(ctx context.Context, r *Run) error
 

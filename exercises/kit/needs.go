@@ -61,12 +61,17 @@ type needsState struct {
 	problem  string // "" if all needs hold
 	since    time.Time
 	unmet    atomic.Pointer[Unmet] // the problem, once it has lasted
+
+	afterRestore Need // a Step.ResumeNeed that hasn't held since the start
 }
 
 // lookAtNeeds brings the step's roles and the run's unmet need up to date. It reports whether all needs hold.
 func (r *Run) lookAtNeeds(ctx context.Context, step Step) bool {
 	r.takeRoles(ctx, step.Roles)
-	err := r.firstUnmet(ctx, step.Needs)
+	err := r.unmetSinceRestore(ctx)
+	if err == nil {
+		err = r.firstUnmet(ctx, step.Needs)
+	}
 	s := &r.needs
 	s.lookedAt = r.Lab.Clock().Now()
 	if err == nil {

@@ -171,6 +171,9 @@ func (r *Runner) Start(ctx context.Context) error {
 		}
 	}
 	r.takeRolesOf(ctx, r.At())
+	if r.exercise.From != nil && r.At() < len(r.exercise.Steps) {
+		run.noteRestore(ctx, r.Step())
+	}
 	run.setBaseline(false, nil)
 	r.notifyProgress(Progress{Kind: Started})
 	return nil

@@ -99,7 +99,7 @@ func InClusterMode(ctx context.Context, r *kit.Run) error {
 	return nil
 }
 
-// noStrays needs all members to forget a node that has left.
+// noStrays needs all members to forget a node that has left, and that node to claim no slots.
 func noStrays(_ context.Context, _ *kit.Run, l Layout) error {
 	for _, n := range l.running.Nodes {
 		if len(n.Cluster.Members) > 1 {
@@ -113,6 +113,11 @@ func noStrays(_ context.Context, _ *kit.Run, l Layout) error {
 			if id != n.ID {
 				forget = append(forget, program.CLI(id, "cluster forget "+l.running.Node(id).Cluster.Member(n.ID).ID))
 			}
+		}
+		if len(forget) == 0 { // CLUSTER RESET leaves a replica's keys in its append-only file
+			claims := kit.Unmetf("%s is outside the cluster, but claims slots, as a node does that restarts with old keys",
+				"%s 不在集群中，却认领了一些槽：节点带着旧键重启时就会这样", n.ID)
+			return claims.Erasing(n.ID).RepairedBy(program.CLI(n.ID, "flushall"), program.CLI(n.ID, "cluster reset"))
 		}
 		return kit.Unmetf("%s has left the cluster, but some nodes still know it", "%s 已离开集群，但还有节点认识它", n.ID).
 			RepairedBy(forget...).Lasting(CommandTime)

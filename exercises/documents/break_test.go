@@ -1,0 +1,129 @@
+package documents_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"redislab/exercises/documents"
+	"redislab/exercises/internal/lessontest"
+	"redislab/exercises/kit"
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/node/testset"
+)
+
+type saveFunc func(*lab.Lab, context.Context) ([]byte, error)
+
+// The learner leaves after each command of each step with a question. Either the step goes on to its usual answer, or
+// it says that it can't, and gives that answer from its start.
+func TestABreakNeverChangesAnAnswer(t *testing.T) {
+	ways := map[string]saveFunc{
+		"memory": (*lab.Lab).Checkpoint,
+		"files":  (*lab.Lab).Export, // as the backends with processes save
+	}
+	for _, ex := range documents.Lessons() {
+		for name, save := range ways {
+			t.Run(ex.ID+"/"+name, func(t *testing.T) {
+				var want []string
+				switch ex.ID {
+				case documents.PSyncID:
+					want = []string{"short-break 1", "short-break 2", "promote 1", "promote 2", "promote 3"}
+				case documents.ResizeID:
+					testset.Release.Only(t)
+				default:
+					testset.All.Only(t)
+				}
+				inproc.Bubble(t, func(t *testing.T) {
+					got := newLearner(t, ex).takeWithBreaks(save)
+					if !slices.Equal(got, want) {
+						t.Errorf("breaks that lead back to the step's start = %q, want %q", got, want)
+					}
+				})
+			})
+		}
+	}
+}
+
+func (l *learner) takeWithBreaks(save saveFunc) (retaken []string) {
+	for more := true; more; more = l.Next() {
+		step := l.Step()
+		if step.Answer == nil {
+			l.repair()
+			l.takeStep()
+			continue
+		}
+		l.repair()
+		start, hadKey := l.savedWith(save), l.hasKey
+		for typed := range len(step.Commands) + 1 {
+			l.hasKey = hadKey
+			if !l.breakAfter(typed, start, save) {
+				retaken = append(retaken, fmt.Sprint(step.Name, " ", typed))
+			}
+			lessontest.CheckAnswers(l.t, kit.Answers{l.Exercise().ID + "/" + step.Name: l.pass()})
+		}
+	}
+	return retaken
+}
+
+// breakAfter solves a step from its start, with a break after some commands. It reports whether the step could resume.
+func (l *learner) breakAfter(typed int, start kit.Exercise, save saveFunc) (resumed bool) {
+	l.reopen(start)
+	l.repair()
+	l.typeAll(l.Commands()[:typed])
+	l.reopen(l.savedWith(save))
+	resumed = l.CanResume()
+	if !resumed {
+		if l.RunDo(l.t.Context()) == nil {
+			l.t.Errorf("step %s begins, although it can't resume", l.Step().Name)
+		}
+		l.reopen(start)
+		typed = 0
+	}
+	l.repair()
+	l.typeAll(l.Commands()[typed:])
+	time.Sleep(time.Minute)
+	if !kit.AllOK(l.Glance(l.t.Context())) { // a check counts only commands since the break
+		l.solve()
+	}
+	return resumed
+}
+
+func (l *learner) savedWith(save saveFunc) kit.Exercise {
+	data, err := save(l.Lab(), l.t.Context())
+	l.must(err)
+	ex := l.Exercise()
+	ex.FromStep, ex.FromValues, ex.Begin = l.At(), l.SaveValues(), nil
+	ex.From, err = lab.ReadCheckpoint(data)
+	l.must(err)
+	return ex
+}
+
+func (l *learner) reopen(ex kit.Exercise) {
+	l.must(l.Close())
+	l.open(ex)
+}
+
+// repair enters the step, after the repairs that it offers.
+func (l *learner) repair() {
+	const maxRepairs = 5
+	for range maxRepairs {
+		if l.RunDo(l.t.Context()) == nil {
+			return
+		}
+		unmet := l.Trouble().Unmet
+		if unmet != nil {
+			l.typeAll(unmet.Repair)
+		}
+	}
+	l.enter()
+}
+
+func (l *learner) typeAll(cmds []kit.Cmd) {
+	for _, c := range cmds {
+		reply, err := l.Lab().Exec(l.t.Context(), c.Line)
+		l.t.Logf("%s: %s: %.60q, %v", l.Step().Name, c.Line, reply, err) // some steps are about a refusal
+	}
+}
