@@ -139,8 +139,7 @@ func (m *Model) closeLesson() {
 func (m *Model) openLessonAt(ex kit.Exercise, step int, record lesson.ProgressRecorder) tea.Cmd {
 	history := m.cfg.KeptLabs.Of(ex.ID)
 	if history != nil && !m.common.InScene { // a scene is the lab's own, and leaves the learner's nodes alone
-		m.showOwnNodes(history, history.StartAt(step))
-		return tea.Batch(m.lesson.InitOrAsk(), m.saveSettings())
+		return m.openOwnNodes(history, history.StartAt(step))
 	}
 	m.lesson = m.newLessonPage(ex, step, record)
 	return tea.Batch(m.lesson.Init(), m.saveSettings())

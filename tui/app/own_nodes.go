@@ -12,10 +12,10 @@ import (
 	"redislab/tui/page/lesson"
 )
 
-// openOwnNodes opens a hands-on lesson at a start of its history.
+// openOwnNodes opens a hands-on lesson at a start of its history. It asks first if the learner has left other nodes.
 func (m *Model) openOwnNodes(h *kept.History, s kept.Start) tea.Cmd {
 	m.showOwnNodes(h, s)
-	return tea.Batch(m.lesson.Init(), m.saveSettings())
+	return tea.Batch(m.lesson.InitOrAsk(), m.saveSettings())
 }
 
 // showOwnNodes is like openOwnNodes, but doesn't start the lab.
@@ -24,16 +24,17 @@ func (m *Model) showOwnNodes(h *kept.History, s kept.Start) {
 	m.lesson.KeepNodes(h, s)
 }
 
-// reopenAt takes the open hands-on lesson to another start.
+// reopenAt takes the open hands-on lesson to another start, which the learner has chosen.
 func (m *Model) reopenAt(msg lesson.OpenAt) tea.Cmd {
 	h, walk := msg.History, m.common.Walk
+	m.closeLesson()
 	if walk != nil {
 		if at, ok := walk.Document.PositionOf(h.Lesson.ID, h.StepIndex(msg.Start)); ok {
-			return m.openPlace(place{walk.Document, at, h, msg.Start})
+			m.enterLeg(walk.Document, at)
 		}
 	}
-	m.closeLesson()
-	return m.openOwnNodes(h, msg.Start)
+	m.showOwnNodes(h, msg.Start)
+	return tea.Batch(m.lesson.Init(), m.saveSettings())
 }
 
 // recordCheckpointedSteps records the passed steps that the progress lacks. A step's checkpoint is saved first, so

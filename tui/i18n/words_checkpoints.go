@@ -11,6 +11,12 @@ var (
 		"实验环境用你的节点从%s做到了这里。按 r 可以回退。")
 	NodesNew = text("These are new nodes. Press r to get your earlier ones back.",
 		"这些是新节点。按 r 可以找回之前的节点。")
+	NodesLost = text("Your last lab wasn't saved, so its keys are lost. These are new nodes.",
+		"上次的实验没有保存，其中的键已丢失。这些是新节点。")
+	NodesRetaken = text("This step can't resume halfway, so you're back at its start. r undoes that.",
+		"这一步无法从中途继续，已回到它开始时。按 r 可以撤销。")
+	NodesRetakenWhy = text("A restart would change this step's result. The nodes and keys that you left stay saved.",
+		"重启会改变这一步的结果。你离开时的节点和键仍然保存着。")
 	NodesUndoHint  = text(" Press r to undo.", "按 r 可以撤销。")
 	NodesRestarted = text("A restart resets connections, counters and cached scripts. TTLs keep running.",
 		"重启会重置连接、计数器和脚本缓存。TTL 照常计时。")
@@ -67,6 +73,19 @@ var (
 	MoveCanBeUndone = text(" What you have now stays saved, and r returns to it.", "现在的状态仍然保存着，按 r 可以回去。")
 	MoveHere        = text("open this step", "打开这一步")
 	MoveNot         = text("continue where I was", "从上次的位置继续")
+)
+
+// Opening a lab that last ran on another backend.
+var (
+	ElsewhereTitle = text("You left your nodes on another backend", "你的节点在另一个后端上")
+	ElsewhereSaved = text("Your nodes and keys of %[2]s stay saved there. To get them back, quit and run:\n"+
+		"redislab --backend %[1]s",
+		"你在 %[2]s 的节点和键仍保存在那里。要找回它们，请退出并运行：\nredislab --backend %[1]s")
+	ElsewhereLost = text("Your lab on the backend %s wasn't saved, so its keys are lost.",
+		"你在后端 %s 上的实验没有保存，其中的键已丢失。")
+	ElsewhereGoOn       = text("go on here", "在这里继续")
+	ElsewhereOlderNodes = text("your older nodes of %s", "你在 %s 的旧节点")
+	ElsewhereLeave      = text("leave", "离开")
 )
 
 // Saving.

@@ -3,6 +3,7 @@ package kept
 import (
 	"bytes"
 	"compress/gzip"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"io"
@@ -56,18 +57,44 @@ type content struct {
 	lab []byte
 }
 
+// maxContentBytes is the most that a checkpoint takes unpacked. It leaves room beyond the 384 MB of keys and files that
+// lab.Checkpoint allows, which are a third larger in JSON.
+const maxContentBytes = 640 << 20
+
 func (c content) encode() ([]byte, error) {
+	c.Version = formatVersion
+	head, err := json.Marshal(c)
+	if err != nil {
+		return nil, err
+	}
+	if len(head)+len(c.lab) >= maxContentBytes {
+		return nil, say.Errorf("they have too much data: delete some keys", "数据太多：请删除一些键")
+	}
 	var file bytes.Buffer
 	w, _ := gzip.NewWriterLevel(&file, gzip.BestSpeed) // the level is valid
-	c.Version = formatVersion
-	headErr := json.NewEncoder(w).Encode(c)
-	_, err := w.Write(c.lab)
+	_, headErr := w.Write(append(head, '\n'))
+	_, err = w.Write(c.lab)
 	err = errors.Join(headErr, err, w.Close())
 	return file.Bytes(), err
 }
 
+// readFile is like os.ReadFile, but doesn't open a file that is larger than the limit, or that may never end.
+func readFile(path string, limit int64) ([]byte, error) {
+	info, err := os.Stat(path)
+	switch {
+	case err != nil:
+		return nil, err
+	case !info.Mode().IsRegular():
+		return nil, say.Errorf("this is not a regular file: %s", "这不是普通文件：%s", path)
+	case info.Size() > limit:
+		return nil, say.Errorf("this file is too large for a checkpoint (%d MB, at most %d): %s",
+			"这个文件太大，不可能是检查点（%d MB，上限为 %d）：%s", info.Size()>>20, limit>>20, path)
+	}
+	return os.ReadFile(path)
+}
+
 func (h *History) read(c Checkpoint) (content, error) {
-	file, err := os.ReadFile(h.path(c.ID))
+	file, err := readFile(h.path(c.ID), maxContentBytes)
 	if err != nil || c.isExport() {
 		return content{lab: file}, err
 	}
@@ -81,14 +108,23 @@ func (h *History) read(c Checkpoint) (content, error) {
 	return found, nil
 }
 
+var errWrongSize = errors.New("it unpacks to more than it may")
+
 func decode(file []byte) (c content, err error) {
 	r, err := gzip.NewReader(bytes.NewReader(file))
 	if err != nil {
 		return c, err
 	}
-	data, err := io.ReadAll(r)
+	size := int64(binary.LittleEndian.Uint32(file[len(file)-4:])) // gzip ends with the unpacked size
+	if size > maxContentBytes {
+		return c, errWrongSize
+	}
+	data, err := io.ReadAll(io.LimitReader(r, size+1))
 	if err != nil {
 		return c, err
+	}
+	if int64(len(data)) != size {
+		return c, errWrongSize
 	}
 	head, rest, _ := bytes.Cut(data, []byte("\n"))
 	c.lab = rest

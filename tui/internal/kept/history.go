@@ -28,6 +28,12 @@ type History struct {
 
 func (h *History) path(id ID) string { return filepath.Join(h.dir, string(id)) }
 
+// savesStartOf reports whether a step gets a checkpoint as it begins. On every backend, it does if a learner who leaves
+// it half done must return there.
+func (h *History) savesStartOf(step int) bool {
+	return h.savesEveryStep || step < len(h.Lesson.Steps) && h.Lesson.Steps[step].ResumeNeed != nil
+}
+
 // stepNames returns how file names call each value of Checkpoint.Step.
 func (h *History) stepNames() (names []string) {
 	for _, s := range h.Lesson.Steps {
@@ -99,43 +105,27 @@ func (h *History) add(step int, kind Kind, c content) (ID, error) {
 	return id, output.Replace(h.path(id), data, 0o600)
 }
 
-// prune drops the oldest checkpoints until the rest fits the limit. It spares the given ones, the one that has got
-// furthest, and the exports, which an earlier release may still use.
-func (h *History) prune(spared ...ID) {
-	all, size := h.List(), int64(0)
-	furthest := Checkpoint{Step: -1}
-	for _, c := range all {
-		size += c.size
-		if c.Step > furthest.Step {
-			furthest = c
-		}
-	}
-	for _, c := range slices.Backward(all) {
-		if size <= h.Limit {
-			return
-		}
-		isSpared := c.ID == furthest.ID || c.isExport() || slices.Contains(spared, c.ID)
-		if !isSpared && files.Remove(h.path(c.ID)) == nil {
-			size -= c.size
-		}
-	}
-}
-
 // note says where the learner is.
 type note struct {
 	Current ID   `json:"current"`
 	Undo    ID   `json:"undo,omitempty"` // where they were before they last went to another checkpoint
 	IsLeft  bool `json:"left"`           // the nodes haven't run since Current was saved
+
+	hasRun bool // a lab has begun, whether or not it was saved
 }
 
-const noteName = "position.json"
+const (
+	noteName     = "position.json"
+	maxNoteBytes = 1 << 20
+)
 
 // readNote returns the note. If that is missing or names no checkpoint, the newest checkpoint is the current one.
 func (h *History) readNote() (n note) {
-	data, _ := os.ReadFile(h.path(noteName))
+	data, err := readFile(h.path(noteName), maxNoteBytes)
 	if json.Unmarshal(data, &n) != nil || !h.find(n.Current).Exists() {
-		return note{Current: h.newest().ID}
+		n = note{Current: h.newest().ID}
 	}
+	n.hasRun = err == nil
 	return n
 }
 

@@ -19,6 +19,7 @@ import (
 // Session is a running lesson.
 type Session interface {
 	Lab() *lab.Lab
+	CanResume() bool
 	SaveValues() *kit.SavedValues
 	// SaveOnClose makes the session call save before its lab closes. It returns false if that is too late.
 	SaveOnClose(save func() error) bool
@@ -58,7 +59,7 @@ func (k *Keeper) Begin(s Session) {
 	_ = k.update(func(at *position) error {
 		err := k.history.writeNote(note{Current: k.start.From.ID, Undo: at.undo})
 		isSaved := k.start.From.Exists() && k.start.From.Step == at.step
-		if isSaved || !k.history.savesEveryStep {
+		if isSaved || !k.history.savesStartOf(at.step) {
 			return err
 		}
 		return k.save(at, Prepared, "")
@@ -87,7 +88,7 @@ func (k *Keeper) Pass(step int) error {
 // Enter saves the lab as the next step begins, since the learner may have gone on typing after Pass.
 func (k *Keeper) Enter() error {
 	return k.update(func(at *position) error {
-		if !k.history.savesEveryStep {
+		if !k.history.savesStartOf(at.step) {
 			return nil
 		}
 		entered := *at
@@ -213,6 +214,16 @@ func (k *Keeper) StepStarts(last int) (starts []Start) {
 		starts = append(starts, Start{step, cmp.Or(startOf(own, step), newestBefore(own, step))})
 	}
 	return starts
+}
+
+// Start returns where the lab has begun.
+func (k *Keeper) Start() Start { return k.start }
+
+// Retake returns the start of the step that the lab has begun in the middle of. It returns false if that start has no
+// checkpoint.
+func (k *Keeper) Retake() (s Start, ok bool) {
+	from := startOf(k.history.only(k.position.Load().ancestors), k.start.Step)
+	return from.Start(), from.Exists() && from.ID != k.start.From.ID && !k.history.IsFinished(k.start)
 }
 
 // startOf returns a step's oldest checkpoint in one line of ancestors, or none.

@@ -53,17 +53,21 @@ type Origin int
 
 // The origins.
 const (
-	FirstNodes  Origin = iota // the lesson had no checkpoint
+	FirstNodes  Origin = iota // the lesson has never run
+	Lost                      // it has run, but has no checkpoint
 	NewNodes                  // it has some, but the lab uses none
 	AsLeft                    // nothing has happened since the learner left
 	Interrupted               // the last lab ran on after this checkpoint, and wasn't saved
 	Replayed                  // the lab has taken the nodes of a checkpoint to a later step
+	Retaken                   // the start of a step that can't go on where it was left: see Keeper.Retake
 	Restored                  // any other checkpoint
 )
 
 func originOf(s Start, n note) Origin {
 	isCurrent := s.From.ID == n.Current && !s.From.isExport() // nobody noted what came after an export
 	switch {
+	case n.Current == "" && n.hasRun:
+		return Lost
 	case n.Current == "":
 		return FirstNodes
 	case !s.From.Exists():

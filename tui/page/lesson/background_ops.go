@@ -94,8 +94,9 @@ func (m *Model) showOpeningNotice() {
 	}
 	if taken := m.run.session.TakenPorts(); len(taken) > 0 {
 		text := fmt.Sprintf(i18n.PortsTaken.In(m.common.Lang), strings.Trim(fmt.Sprint(taken), "[]"))
-		m.console.Print(text)    // the line at the bottom disappears at the next key
-		if !m.portsNoticeShown { // after a reset, the line at the bottom is needed for something else
+		m.console.Print(text) // the line at the bottom disappears at the next key
+		saysOrigin := m.run.own.areKept() && m.notice.text != ""
+		if !m.portsNoticeShown && !saysOrigin { // after a reset, the line at the bottom is needed for something else
 			m.notice.set(text)
 		}
 		m.portsNoticeShown = true

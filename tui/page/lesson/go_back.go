@@ -26,36 +26,6 @@ func (m *Model) goTo(s kept.Start) tea.Cmd {
 	})
 }
 
-// InitOrAsk is like Init, but asks first if the lab wouldn't begin where the learner has left their nodes.
-func (m *Model) InitOrAsk() tea.Cmd {
-	own, lang := &m.run.own, m.common.Lang
-	current := own.history.Current()
-	if own.continues || !current.Exists() {
-		return m.Init()
-	}
-	text := fmt.Sprintf(i18n.MoveRestores.In(lang), savedAt(own.start.From))
-	switch {
-	case !own.start.From.Exists():
-		text = i18n.MoveBuilds.In(lang)
-	case own.start.From.Step < own.start.Step:
-		text = i18n.MoveReplays.In(lang)
-	}
-	move := func() tea.Cmd {
-		own.asksToMove = false
-		return m.Init()
-	}
-	stay := func() tea.Cmd {
-		own.asksToMove = false
-		return m.stopLab(OpenAt{own.history, current.Start()})
-	}
-	own.asksToMove = true
-	m.menus.offer(i18n.MoveTitle.In(lang), text+i18n.MoveCanBeUndone.In(lang), []choice{
-		{label: i18n.MoveHere.In(lang), pick: move},
-		{label: i18n.MoveNot.In(lang), note: m.stepLabel(current.Start()), pick: stay},
-	})
-	return nil
-}
-
 // openGoBackMenu asks where a hands-on lab should go back to.
 func (m *Model) openGoBackMenu() {
 	keeper, lang, step := m.run.own.keeper, m.common.Lang, m.step.index

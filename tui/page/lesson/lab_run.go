@@ -85,38 +85,41 @@ func (r *labRun) start(open func(kit.Exercise) (Session, error), ex kit.Exercise
 	replaying, own := r.replaying, r.own
 	return r.withSpinner(func() tea.Msg {
 		defer close(done)
-		var keeper *kept.Keeper
-		if own.areKept() {
-			var err error
-			if ex, keeper, err = own.history.Open(ex, own.start); err != nil {
-				return startedMsg{err: err}
-			}
+		started := own.startLab(ctx, open, ex)
+		if started.err != nil {
+			return started
 		}
-		s, err := open(ex)
-		if err == nil {
-			err = startAtStep(ctx, s, step, replaying)
+		if err := skipToStep(ctx, started.session, step, replaying); err != nil {
+			return startedMsg{err: errors.Join(err, started.session.Close())}
 		}
-		if err != nil {
-			return startedMsg{err: err}
+		if started.keeper != nil {
+			started.keeper.Begin(started.session.(kept.Session))
 		}
-		if keeper != nil {
-			keeper.Begin(s.(kept.Session))
-		}
-		return startedMsg{session: s, keeper: keeper}
+		return started
 	})
 }
 
-// startAtStep starts the lab and takes it to the given step.
-func startAtStep(ctx context.Context, s Session, step int, replaying *atomic.Int64) error {
-	err := s.Start(ctx)
-	for next := 1; err == nil && next <= step; next++ {
+// startSession opens a session and starts its lab. After an error, nothing is left running.
+func startSession(ctx context.Context, open func(kit.Exercise) (Session, error), ex kit.Exercise) startedMsg {
+	s, err := open(ex)
+	if err != nil {
+		return startedMsg{err: err}
+	}
+	if err := s.Start(ctx); err != nil {
+		return startedMsg{err: errors.Join(err, s.Close())}
+	}
+	return startedMsg{session: s}
+}
+
+// skipToStep takes a lab to the given step.
+func skipToStep(ctx context.Context, s Session, step int, replaying *atomic.Int64) error {
+	for next := 1; next <= step; next++ {
 		replaying.Store(int64(next))
-		err = s.SkipTo(ctx, next)
+		if err := s.SkipTo(ctx, next); err != nil {
+			return err
+		}
 	}
-	if err = cmp.Or(err, ctx.Err()); err != nil {
-		return errors.Join(err, s.Close())
-	}
-	return nil
+	return ctx.Err()
 }
 
 // setSession ends a start or a shutdown. s is nil if no lab runs now.
@@ -125,6 +128,9 @@ func (r *labRun) setSession(s Session, keeper *kept.Keeper) {
 	r.session, r.unsubscribe, r.op = s, nil, opNone
 	if s == nil {
 		return
+	}
+	if keeper != nil {
+		r.own.start = keeper.Start()
 	}
 	s.Observe(r.inbox.addProgress)
 	s.Pace(r.pacer.wait)
@@ -143,7 +149,7 @@ func (r *labRun) stop() tea.Cmd {
 		if s != nil {
 			unsubscribe()
 			_ = s.Close() // the page goes on either way
-		} else if started != nil { // startAtStep notices the cancelled context and closes the lab; the next lab must wait for that
+		} else if started != nil { // the start notices the cancelled context, and closes its lab before the next one begins
 			<-started
 		}
 		return closedMsg{}

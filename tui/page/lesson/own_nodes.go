@@ -1,6 +1,7 @@
 package lesson
 
 import (
+	"context"
 	"fmt"
 	"time"
 
@@ -22,13 +23,43 @@ type ownNodes struct {
 	continues  bool         // start is where the learner was last, and not a checkpoint that they chose
 	isSaving   bool         // the page waits for a save
 	heldKeys   []tea.KeyMsg // pressed meanwhile
-	asksToMove bool         // no lab starts until the learner has answered: see InitOrAsk
+	asksToMove bool         // no lab starts until the learner has answered: see ask_first.go
 }
 
 func (o ownNodes) areKept() bool { return o.history != nil }
 
 // beginsFinished reports whether the lab starts after the lesson's last step.
 func (o ownNodes) beginsFinished() bool { return o.areKept() && o.history.IsFinished(o.start) }
+
+// startLab starts the lesson's lab, with the learner's nodes if it keeps any. A learner who wants to continue a step
+// that can't be resumed gets the start of that step.
+func (o ownNodes) startLab(ctx context.Context, open func(kit.Exercise) (Session, error), ex kit.Exercise) startedMsg {
+	if !o.areKept() {
+		return startSession(ctx, open, ex)
+	}
+	restored, keeper, err := o.history.Open(ex, o.start)
+	if err != nil {
+		return startedMsg{err: err}
+	}
+	started := startSession(ctx, open, restored)
+	if started.err != nil {
+		return started
+	}
+	started.keeper = keeper
+	stepStart, hasStepStart := keeper.Retake()
+	if !o.continues || !hasStepStart || started.session.(kept.Session).CanResume() {
+		return started
+	}
+	if err := started.session.Close(); err != nil {
+		return startedMsg{err: err}
+	}
+	o.start, o.continues = stepStart, false
+	started = o.startLab(ctx, open, ex)
+	if started.err == nil {
+		started.keeper.Origin = kept.Retaken
+	}
+	return started
+}
 
 // Messages to the root.
 type (
@@ -139,6 +170,10 @@ func (m *Model) showOrigin() {
 	switch own.keeper.Origin {
 	case kept.FirstNodes:
 		return
+	case kept.Lost:
+		text = i18n.NodesLost.In(lang)
+	case kept.Retaken:
+		text = i18n.NodesRetaken.In(lang)
 	case kept.NewNodes:
 		text = i18n.NodesNew.In(lang)
 	case kept.AsLeft:
@@ -155,7 +190,9 @@ func (m *Model) showOrigin() {
 	}
 	m.notice.set(text)
 	m.console.Print(text)
-	if from.Exists() {
+	if own.keeper.Origin == kept.Retaken {
+		m.console.Print(i18n.NodesRetakenWhy.In(lang))
+	} else if from.Exists() {
 		m.console.Print(i18n.NodesRestarted.In(lang))
 	}
 }
