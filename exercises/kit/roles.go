@@ -66,7 +66,9 @@ func fillRoles(text string, roles []Role, value func(Role) string) string {
 		if !strings.Contains(text, "{val:") {
 			break
 		}
-		text = strings.ReplaceAll(text, role.String(), value(role))
+		if strings.Contains(text, role.String()) { // a role that no text shows may be as large as the learner's data
+			text = strings.ReplaceAll(text, role.String(), value(role))
+		}
 	}
 	return text
 }

@@ -278,3 +278,13 @@ func TestViewFitsItsSize(t *testing.T) {
 		}
 	}
 }
+
+func TestTheOutputIsLimitedInBytes(t *testing.T) {
+	var m Model
+	m.width = 80
+	m.Print(strings.Repeat(strings.Repeat("x", maxLineBytes)+"\n", 50) + "last")
+	kept := strings.Join(m.outputLines, "")
+	if len(kept) > maxOutputBytes || !strings.HasSuffix(kept, "xlast") {
+		t.Errorf("the console keeps %d bytes, want the last %d at most", len(kept), maxOutputBytes)
+	}
+}

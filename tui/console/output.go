@@ -1,26 +1,38 @@
 package console
 
 import (
+	"slices"
 	"strings"
 
 	"redislab/tui/widget"
 )
 
-// maxOutputLines and maxLineBytes limit the memory of a long session. They also keep the screen fast, because each new text wraps all kept
-// lines again.
+// These limit the memory of a long session. They also keep the screen fast, because each new text wraps all kept lines
+// again.
 const (
 	maxOutputLines = 1000
+	maxOutputBytes = 256 << 10
 	maxLineBytes   = 8 << 10 // bytes
 )
 
 // Print appends text to the output.
 func (m *Model) Print(text string) {
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-	m.outputLines = append(m.outputLines, sanitized(lines[max(0, len(lines)-maxOutputLines):])...)
-	if len(m.outputLines) > maxOutputLines {
-		m.outputLines = append([]string(nil), m.outputLines[len(m.outputLines)-maxOutputLines:]...)
-	}
+	m.outputLines = slices.Clone(lastLines(append(m.outputLines, sanitized(lastLines(lines))...)))
 	m.rewrap()
+}
+
+// lastLines returns as many of the last lines as the console keeps.
+func lastLines(lines []string) []string {
+	lines = lines[max(0, len(lines)-maxOutputLines):]
+	size := 0
+	for i, line := range slices.Backward(lines) {
+		size += min(len(line), maxLineBytes)
+		if size > maxOutputBytes {
+			return lines[i+1:]
+		}
+	}
+	return lines
 }
 
 // sanitized returns a copy of lines that is safe for the screen.

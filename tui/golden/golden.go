@@ -35,7 +35,7 @@ func PlainTheme() *widget.Theme {
 }
 
 // CompareText compares a text with testdata/NAME.txt.
-func CompareText(t *testing.T, name, got string) {
+func CompareText(t testing.TB, name, got string) {
 	t.Helper()
 	path := filepath.Join("testdata", name+".txt")
 	if isUpdating() {
@@ -57,7 +57,7 @@ func CompareText(t *testing.T, name, got string) {
 
 // CompareScreen is like CompareText for a whole screen, which must be exactly width × height cells. The file has no spaces at the ends
 // of lines.
-func CompareScreen(t *testing.T, name, view string, width, height int) {
+func CompareScreen(t testing.TB, name, view string, width, height int) {
 	t.Helper()
 	lines := strings.Split(view, "\n")
 	if len(lines) != height {

@@ -9,6 +9,7 @@ import (
 
 	"redislab/lab/view"
 	"redislab/node/resp"
+	"redislab/tui/widget"
 )
 
 // BatchSender sends commands to a node in one batch. An error reply is a value, not an error.
@@ -184,7 +185,7 @@ func (q Query) probeKeys(ctx context.Context, ask BatchSender, keys []keyLocatio
 		for i := range rows {
 			rows[i].replies[end] = noReply()
 			if err == nil {
-				rows[i].replies[end] = replies[i]
+				rows[i].replies[end] = clipped(replies[i])
 			}
 		}
 	}
@@ -192,6 +193,20 @@ func (q Query) probeKeys(ctx context.Context, ask BatchSender, keys []keyLocatio
 		rows[i].lastRedirect, rows[i].clientReply = q.followRedirects(ctx, ask, rows[i].command, rows[i].replies[0])
 	}
 	return rows
+}
+
+// maxShownBytes is more than a column shows of a key or a value.
+const maxShownBytes = 256
+
+// clipped shortens the values in a reply, since each frame formats them.
+func clipped(reply resp.Value) resp.Value {
+	if reply.Err() == nil {
+		reply.Text = widget.Clip(reply.Text, maxShownBytes)
+	}
+	for i, item := range reply.Items {
+		reply.Items[i] = clipped(item)
+	}
+	return reply
 }
 
 // pickKeyPair chooses two keys, if possible one from each master.
@@ -224,7 +239,7 @@ func (q Query) followRedirects(ctx context.Context, ask BatchSender, command []s
 		if err != nil {
 			return by, noReply()
 		}
-		reply = replies[len(replies)-1]
+		reply = clipped(replies[len(replies)-1])
 	}
 	return by, reply
 }

@@ -86,6 +86,7 @@ func (d drawer) rowLabel(r replyRow) string {
 
 // displayKey returns a key in readable form. It quotes a key with unprintable bytes.
 func displayKey(name string) string {
+	name = widget.Clip(name, maxShownBytes)
 	if strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) || r == unicode.ReplacementChar }) {
 		return resp.Quote(name)
 	}

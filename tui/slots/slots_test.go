@@ -160,3 +160,18 @@ func TestManyKeys(t *testing.T) {
 		u.press("up").wantLines("● has the key keys 114–119 of 120")
 	})
 }
+
+// Each frame formats what the pane keeps.
+func TestThePaneKeepsOnlyTheBeginningOfAValue(t *testing.T) {
+	slotsOnCluster(t, func(u *slotsDriver) {
+		const size = 1 << 20
+		if err := u.l.ClusterClient().Set(u.Context(), "{user:7}:a", strings.Repeat("x", size), 0).Err(); err != nil {
+			u.Fatal(err)
+		}
+		u.press("/", "{user:7}:a", "enter").wantLines(`{user:7}:a ● "xxx`)
+		kept := len(fmt.Sprintf("%#v", u.m))
+		if kept > size/2 {
+			u.Errorf("the pane keeps %d bytes, want far fewer than the value's %d", kept, size)
+		}
+	})
+}

@@ -208,6 +208,19 @@ func Truncate(s string, width int) string {
 	return ansi.Truncate(s, width, "…")
 }
 
+// Clip shortens plain text to n bytes and a mark. Unlike Truncate, it reads no further, and the result doesn't keep the
+// rest in memory. So it suits data of any size.
+func Clip(s string, n int) string {
+	if len(s) <= n {
+		return s
+	}
+	end := n
+	for end > max(0, n-utf8.UTFMax) && !utf8.RuneStart(s[end]) {
+		end--
+	}
+	return s[:end] + "…"
+}
+
 // FitBlock makes a block of exactly width × height cells.
 func FitBlock(lines []string, width, height int) []string {
 	out := make([]string, height)

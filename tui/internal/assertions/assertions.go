@@ -1,7 +1,8 @@
 // Package assertions describes what a check really did: its go-redis calls as Go code, their replies, and what else it read.
 //
-//	lines := assertions.Lines(theme, lang, name, expected, result)
-//	proofs := assertions.ProofsOf(result, lang) // node-3 ClusterKeySlot("{user}a") → 5474
+//	record := assertions.RecordOf(result)
+//	lines := record.Lines(theme, lang, name, expected)
+//	proofs := record.Proofs(lang) // node-3 ClusterKeySlot("{user}a") → 5474
 package assertions
 
 import (
@@ -17,9 +18,13 @@ import (
 
 // The most that is shown of a call and its reply.
 const (
-	maxReplyLines = 8
-	maxLineWidth  = 220
-	maxArgWidth   = 60
+	maxReplyLines  = 8
+	maxLineWidth   = 220
+	maxLineBytes   = 4 * maxLineWidth
+	maxArgWidth    = 60
+	maxArgs        = 12
+	argsOfLongCall = 2                // of one with more than maxArgs
+	maxItems       = maxLineWidth / 2 // of a list in one line
 )
 
 // sourceTexts has, for each source, its name before a finding, and a sentence.
@@ -36,33 +41,36 @@ var sourceTexts = map[kit.Source]struct{ short, long kit.Text }{
 
 // Lines describes the result of a check with this name. expected is what the check waits for.
 func Lines(t *widget.Theme, lang kit.Lang, name, expected string, r kit.Result) []string {
+	r.Check, r.Awaited = name, expected
+	return RecordOf(r).Lines(t, lang, name, expected)
+}
+
+// Lines lists the check's calls with their replies, under its name. expected is what the check waits for.
+func (r Record) Lines(t *widget.Theme, lang kit.Lang, name, expected string) []string {
 	mark := t.Bad.Render("✗")
 	if r.OK {
 		mark = t.Good.Render("✓")
 	}
 	lines := []string{mark + " " + t.Bold.Render(name)}
-	for i, c := range r.Trace.Calls {
-		if r.Trace.Omitted > 0 && i == len(r.Trace.Calls)-1 {
-			lines = append(lines, "  "+t.Faint.Render(fmt.Sprintf(i18n.MoreCalls.In(lang), r.Trace.Omitted)))
+	for i, c := range r.calls {
+		if r.omittedCalls > 0 && i == len(r.calls)-1 {
+			lines = append(lines, "  "+t.Faint.Render(fmt.Sprintf(i18n.MoreCalls.In(lang), r.omittedCalls)))
 		}
-		lines = append(lines, "  "+c.Node+"  "+t.Accent.Render(oneLine(goCall(c))))
-		reply, omitted := shorten(replyLines(c), name+" "+expected+" "+r.Seen)
-		lines = append(lines, "    → "+oneLine(reply[0]))
-		for _, line := range reply[1:] {
-			lines = append(lines, "      "+oneLine(line))
-		}
-		if omitted > 0 {
-			lines = append(lines, "      "+t.Faint.Render(fmt.Sprintf(i18n.MoreReplyLines.In(lang), omitted)))
+		lines = append(lines, "  "+c.node+"  "+t.Accent.Render(c.code))
+		lines = append(lines, widget.Indent("    → ", c.reply)...)
+		if c.omittedLines > 0 {
+			lines = append(lines, "      "+t.Faint.Render(fmt.Sprintf(i18n.MoreReplyLines.In(lang), c.omittedLines)))
 		}
 	}
-	for _, s := range r.Trace.Sources {
+	for _, s := range r.sources {
 		lines = append(lines, "  "+sourceTexts[s].long.In(lang))
 	}
 	if len(lines) == 1 {
 		lines = append(lines, "  "+i18n.ReadsRecords.In(lang))
 	}
 	lines = append(lines, "  "+i18n.ExpectedLabel.In(lang)+expected)
-	if seen := r.SeenIn(lang); seen != "" {
+	seen := r.Seen.In(lang)
+	if seen != "" {
 		lines = append(lines, "  "+i18n.GotLabel.In(lang)+oneLine(seen))
 	}
 	return lines
@@ -70,12 +78,13 @@ func Lines(t *widget.Theme, lang kit.Lang, name, expected string, r kit.Result) 
 
 // oneLine shortens a node's text and keeps its control characters away from the terminal.
 func oneLine(s string) string {
+	s = widget.Clip(s, maxLineBytes)
 	return widget.Truncate(strings.Join(strings.FieldsFunc(strings.ToValidUTF8(s, "·"), unicode.IsControl), " "), maxLineWidth)
 }
 
 // shorten cuts a long reply. It keeps the "field:value" lines that the check's texts mention, and fills up with the first lines.
-func shorten(lines []string, texts string) (kept []string, omitted int) {
-	kept = slices.Clone(lines)
+func shorten(lines []string, texts string) []string {
+	kept := slices.Clone(lines)
 	for i := len(kept) - 1; i >= 0 && len(kept) > maxReplyLines; i-- {
 		field, value, ok := strings.Cut(kept[i], ":")
 		value = strings.TrimSpace(value)
@@ -84,6 +93,5 @@ func shorten(lines []string, texts string) (kept []string, omitted int) {
 			kept = slices.Delete(kept, i, i+1)
 		}
 	}
-	kept = kept[:min(len(kept), maxReplyLines)]
-	return kept, len(lines) - len(kept)
+	return kept[:min(len(kept), maxReplyLines)]
 }

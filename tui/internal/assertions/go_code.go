@@ -1,9 +1,7 @@
 package assertions
 
 import (
-	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -40,14 +38,21 @@ func methodOf(c kit.Call) (method string, params []string) {
 	if _, isDo := c.Cmd.(*redis.Cmd); !isDo {
 		method, args = typedMethod(args)
 	}
+	isCut := len(args) > maxArgs
+	if isCut {
+		args = args[:argsOfLongCall]
+	}
 	for _, a := range args {
 		if b, ok := a.([]byte); ok {
 			a = string(b)
 		}
 		if s, ok := a.(string); ok {
-			a = fmt.Sprintf("%q", widget.Truncate(s, maxArgWidth))
+			a = fmt.Sprintf("%q", widget.Truncate(widget.Clip(s, maxLineBytes), maxArgWidth))
 		}
 		params = append(params, fmt.Sprint(a))
+	}
+	if isCut {
+		params = append(params, "…")
 	}
 	return method, params
 }
@@ -69,55 +74,4 @@ func typedMethod(args []any) (method string, params []any) {
 		}
 	}
 	return "Do", args
-}
-
-// replyLines returns at least one line. A map, or a list of long items, has a line for each entry.
-func replyLines(c kit.Call) []string {
-	val := reflect.ValueOf(c.Cmd).MethodByName("Val") // each type of command has its own
-	switch {
-	case errors.Is(c.Err, redis.Nil):
-		return []string{"redis.Nil"}
-	case c.Err != nil:
-		return []string{"err: " + c.Err.Error()}
-	case !val.IsValid():
-		return []string{c.Cmd.String()}
-	}
-	reply := val.Call(nil)[0].Interface()
-	if s, ok := reply.(string); ok && !c.Raw && !strings.Contains(s, "\n") {
-		return []string{fmt.Sprintf("%q", s)}
-	}
-	if log, ok := reply.([]redis.SlowLog); ok && len(log) > 0 { // lessons use it to see what a node was sent
-		var lines []string
-		for _, entry := range log {
-			lines = append(lines, strings.Join(entry.Args, " "))
-		}
-		return lines
-	}
-	if lines := entryLines(reflect.ValueOf(reply)); len(lines) > 0 {
-		return lines
-	}
-	return strings.Split(strings.TrimSpace(fmt.Sprint(reply)), "\n")
-}
-
-// entryLines returns the fields of a map, the fields of each map in a list, or the structs of a list. It returns nil for other values.
-func entryLines(v reflect.Value) (lines []string) {
-	if v.Kind() == reflect.Interface {
-		v = v.Elem()
-	}
-	switch {
-	case v.Kind() == reflect.Map:
-		for name, value := range v.Seq2() {
-			lines = append(lines, fmt.Sprintf("%v: %v", name, value))
-		}
-		slices.Sort(lines)
-	case v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Struct:
-		for _, item := range v.Seq2() {
-			lines = append(lines, fmt.Sprint(item))
-		}
-	case v.Kind() == reflect.Slice && v.Len() > 0 && len(entryLines(v.Index(0))) > 0:
-		for _, item := range v.Seq2() {
-			lines = append(lines, entryLines(item)...)
-		}
-	}
-	return lines
 }

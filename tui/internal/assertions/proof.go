@@ -11,6 +11,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/tui/i18n"
+	"redislab/tui/widget"
 )
 
 // Proof is a call that has decided a check, and the part of its reply that did. If Call is empty, the check rests on
@@ -81,14 +82,25 @@ func isRoutine(c kit.Call, r kit.Result) bool {
 // maxListItems is the longest list that a reader can check at a glance.
 const maxListItems = 8
 
+// listLen returns the length of a reply that is a list of keys or values, and otherwise 0.
+func listLen(cmd redis.Cmder) int {
+	switch list := cmd.(type) {
+	case *redis.StringSliceCmd:
+		return len(list.Val())
+	case *redis.SliceCmd:
+		return len(list.Val())
+	}
+	return 0
+}
+
 func proofOf(c kit.Citation, r kit.Result, lang kit.Lang) Proof {
 	method, params := methodOf(c.Call)
 	if c.Raw {
 		method = "conn.Do"
 	}
 	reply := cmp.Or(c.Part, strings.Join(replyLines(c.Call), " "))
-	if list, isList := c.Cmd.(*redis.StringSliceCmd); isList && c.Part == "" && len(list.Val()) > maxListItems {
-		reply = fmt.Sprint("len ", len(list.Val())) // its beginning would prove nothing
+	if c.Part == "" && listLen(c.Cmd) > maxListItems {
+		reply = fmt.Sprint("len ", listLen(c.Cmd)) // its beginning would prove nothing
 	}
 	note := c.Meaning.In(lang)
 	if reply == unknownPart && note == "" && !c.Before {
@@ -115,7 +127,7 @@ func joinOnce(list, part string) string {
 	if list == "" || part == "" || slices.Contains(strings.Split(list, ", "), part) || list == part {
 		return cmp.Or(list, part)
 	}
-	return list + ", " + part
+	return widget.Clip(list+", "+part, maxLineBytes)
 }
 
 // mergeNodes lists a call that got the same reply from several nodes once.

@@ -7,7 +7,6 @@ import (
 
 	"redislab/exercises/play"
 	"redislab/tui/i18n"
-	"redislab/tui/internal/assertions"
 	"redislab/tui/page"
 )
 
@@ -29,7 +28,7 @@ func (m *stepModel) showAssertions() {
 	for i, c := range checks[:min(len(checks), len(results))] {
 		name := m.run.expandPlaceholders(c.Name.In(lang))
 		expected := cmp.Or(m.run.expandPlaceholders(c.Await.In(lang)), name)
-		lines = append(append(lines, ""), assertions.Lines(m.common.Theme, lang, name, expected, results[i])...)
+		lines = append(append(lines, ""), results[i].Lines(m.common.Theme, lang, name, expected)...)
 	}
 	if len(lines) == 0 {
 		m.notice.say(i18n.AssertionsNotYet)

@@ -15,13 +15,24 @@ type peeker interface {
 	Peek(ctx context.Context) (holding int)
 }
 
-// peekInterval is the time between two peeks.
-const peekInterval = 500 * time.Millisecond
+// The time between two peeks.
+const (
+	peekInterval    = 500 * time.Millisecond
+	maxPeekInterval = 3 * time.Second
+)
+
+// pauseAfterPeek keeps checks that compare much data from taking a processor for themselves.
+func pauseAfterPeek(took time.Duration) time.Duration {
+	return min(max(peekInterval, 4*took), maxPeekInterval)
+}
 
 // The messages carry the round of the checks, so that any other round ends the peeks.
 type (
 	peekDueMsg  struct{ round int }
-	peekDoneMsg struct{ round, holding int }
+	peekDoneMsg struct {
+		round, holding int
+		took           time.Duration
+	}
 )
 
 func (m *stepModel) wantsPeeks() bool {
@@ -33,7 +44,7 @@ func (m *stepModel) schedulePeek() tea.Cmd {
 	if _, canPeek := m.run.session.(peeker); !canPeek || !m.wantsPeeks() {
 		return nil
 	}
-	return m.run.sendAfter(peekInterval, peekDueMsg{m.checks.round})
+	return m.run.sendAfter(pauseAfterPeek(m.checks.peekTook), peekDueMsg{m.checks.round})
 }
 
 func (m *stepModel) handlePeekDue(msg peekDueMsg) tea.Cmd {
@@ -44,7 +55,11 @@ func (m *stepModel) handlePeekDue(msg peekDueMsg) tea.Cmd {
 		return m.schedulePeek()
 	}
 	s := m.run.session.(peeker)
-	cmd := m.startRound(func(ctx context.Context, round int) tea.Msg { return peekDoneMsg{round, s.Peek(ctx)} })
+	cmd := m.startRound(func(ctx context.Context, round int) tea.Msg {
+		began := time.Now()
+		holding := s.Peek(ctx)
+		return peekDoneMsg{round, holding, time.Since(began)}
+	})
 	m.checks.isPeek = true
 	return cmd
 }
@@ -53,7 +68,7 @@ func (m *stepModel) handlePeekDone(msg peekDoneMsg) tea.Cmd {
 	if msg.round != m.checks.round {
 		return nil
 	}
-	m.checks.cancel, m.checks.isPeek = nil, false
+	m.checks.cancel, m.checks.isPeek, m.checks.peekTook = nil, false, msg.took
 	m.state().holding = msg.holding
 	m.updateOffer()
 	if m.needsSetup() && m.unmet() == nil { // the learner has repaired the lab

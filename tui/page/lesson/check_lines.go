@@ -45,7 +45,7 @@ func (m *stepModel) checksWithCallsOnly(w int) (lines []string) {
 	results := m.results()
 	for i := range m.current().Checks {
 		own := m.linesOfCheck(i, w, inBrief)
-		if i < len(results) && results[i].OK && assertions.ProofsOf(results[i], m.common.Lang)[0].Call == "" {
+		if i < len(results) && results[i].OK && results[i].Proofs(m.common.Lang)[0].Call == "" {
 			own = own[:1]
 		}
 		lines = append(lines, own...)
@@ -71,7 +71,7 @@ func (m *stepModel) linesOfCheck(i, w int, detail resultDetail) []string {
 		return slices.Concat(name, proof, seen)
 	}
 	lines := []string{m.common.Theme.Good.Render("✓ ") + widget.Truncate(m.checkName(m.current().Checks[i]), w-2)}
-	proofs := assertions.ProofsOf(m.results()[i], m.common.Lang)
+	proofs := m.results()[i].Proofs(m.common.Lang)
 	if m.panes.sideBySide() && proofs[0].Call != "" { // the checks' own pane is too narrow to cut a call
 		return slices.Concat(lines, proof, seen[:min(1, len(seen))])
 	}
@@ -100,14 +100,14 @@ func (m *stepModel) checkParts(i, w int) (name, proof, seen []string) {
 		}
 		isShown := false // what the check saw
 		if r.OK {
-			proofs := assertions.ProofsOf(r, lang)
+			proofs := r.Proofs(lang)
 			for _, p := range proofs {
 				proof = append(proof, widget.Indent("  ", p.Lines(t, w-2))...)
 			}
-			isShown = !assertions.AddsToProofs(r.SeenIn(lang), m.checkName(c), proofs)
+			isShown = !assertions.AddsToProofs(r.Seen.In(lang), m.checkName(c), proofs)
 		}
-		if r.Seen != "" && !isShown {
-			texts = append(texts, i18n.GotLabel.In(lang)+r.SeenIn(lang))
+		if r.Seen.In(lang) != "" && !isShown {
+			texts = append(texts, i18n.GotLabel.In(lang)+r.Seen.In(lang))
 		}
 	case len(results) == 0 && i < m.state().holding:
 		mark = t.Good.Render("✓")
@@ -143,7 +143,7 @@ func (m *stepModel) proofLines(w int, detail resultDetail) []string {
 	}
 	var withCall, others []int
 	for i, r := range m.results() {
-		if assertions.ProofsOf(r, m.common.Lang)[0].Call != "" {
+		if r.Proofs(m.common.Lang)[0].Call != "" {
 			withCall = append(withCall, i)
 		} else {
 			others = append(others, i)

@@ -8,9 +8,9 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/tui/i18n"
+	"redislab/tui/internal/assertions"
 	"redislab/tui/lanes"
 	"redislab/tui/widget"
 )
@@ -31,7 +31,7 @@ type beatTickMsg struct{}
 type replayFrame struct {
 	view         lab.View
 	lastEventSeq uint64 // of the last event
-	results      []kit.Result
+	results      []assertions.Record
 	election     lanes.Election
 }
 

@@ -1,6 +1,6 @@
 package lesson
 
-import "redislab/exercises/kit"
+import "redislab/tui/internal/assertions"
 
 // StageHeight returns how many lines below the header belong to the picture.
 func (m *Model) StageHeight() int { return m.layout().topo.h }
@@ -17,7 +17,7 @@ func (m *Model) EnterReadsOn() bool {
 }
 
 // Passed returns the results of the current step, or nil if it isn't passed.
-func (m *Model) Passed() []kit.Result {
+func (m *Model) Passed() []assertions.Record {
 	if !m.step.isPassed() {
 		return nil
 	}

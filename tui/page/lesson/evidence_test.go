@@ -18,7 +18,6 @@ import (
 	"redislab/node/testset"
 	"redislab/tui/golden"
 	"redislab/tui/i18n"
-	"redislab/tui/internal/assertions"
 	"redislab/tui/page"
 	"redislab/tui/page/lesson"
 	"redislab/tui/session"
@@ -73,7 +72,10 @@ func startLessonReader(t *testing.T, ex kit.Exercise) *lessonReader {
 }
 
 func startLessonReaderIn(t *testing.T, ex kit.Exercise, mode kit.Mode) *lessonReader {
-	b := inproc.Sim()
+	return startLessonReaderOn(t, ex, mode, inproc.Sim())
+}
+
+func startLessonReaderOn(t testing.TB, ex kit.Exercise, mode kit.Mode, b lab.Backend) *lessonReader {
 	if len(kit.Missing(ex, b)) > 0 {
 		t.Skip("the lesson doesn't run in simulated time")
 	}
@@ -224,7 +226,7 @@ func (r *lessonReader) wantProofs(screen []string) error {
 		slices.Reverse(results)
 	}
 	for _, result := range results {
-		proofs := assertions.ProofsOf(result, r.common.Lang)
+		proofs := result.Proofs(r.common.Lang)
 		if proofs[0].Call == "" {
 			continue
 		}

@@ -19,6 +19,7 @@ type lastReplies struct {
 const (
 	errorReplyPrefix = "(error) "
 	arrow            = " → "
+	maxKeptBytes     = 1 << 10 // of a command, and of its reply
 )
 
 // logPrefixPattern matches the process, the time and the level in a line of a server's log.
@@ -35,6 +36,7 @@ func (r *lastReplies) add(t kit.Typed) {
 	if strings.HasPrefix(r.last.Reply, errorReplyPrefix) {
 		r.refusal = r.last
 	}
+	t.Cmd.Line, t.Reply = widget.Clip(t.Cmd.Line, maxKeptBytes), widget.Clip(t.Reply, maxKeptBytes)
 	r.last = t
 }
 

@@ -4,8 +4,8 @@ import (
 	"regexp"
 	"slices"
 
-	"redislab/exercises/kit"
 	"redislab/tui/console"
+	"redislab/tui/internal/assertions"
 	"redislab/tui/page"
 )
 
@@ -15,7 +15,8 @@ func (m *Model) Status() page.LearnerStatus {
 	if m.step.phase == phaseStartFailed {
 		s.StartErr = m.step.err
 	}
-	if i := slices.IndexFunc(m.step.state().results, func(r kit.Result) bool { return !r.OK }); i >= 0 && i < len(m.step.current().Checks) {
+	i := slices.IndexFunc(m.step.results(), func(r assertions.Record) bool { return !r.OK })
+	if i >= 0 && i < len(m.step.current().Checks) {
 		s.FailedCheck = m.step.current().Checks[i].Name
 	}
 	s.ClockPaused = !m.step.ex.Free && m.run.clockPaused()

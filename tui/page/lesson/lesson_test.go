@@ -108,7 +108,7 @@ func (r *recorder) Finish(lesson, mode string) error {
 
 // driver runs a page without a program: it runs commands at once and passes their messages back.
 type driver struct {
-	t          *testing.T
+	t          testing.TB
 	common     *page.Common
 	m          *lesson.Model
 	s          *fake.Session

@@ -10,6 +10,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/tui/i18n"
+	"redislab/tui/internal/assertions"
 	"redislab/tui/internal/kept"
 )
 
@@ -24,6 +25,7 @@ type checkState struct {
 	cancel        context.CancelFunc // nil if no round runs
 	roundDone     chan struct{}      // closed when the round no longer uses the session
 	isPeek        bool               // the round only peeks: see auto_checks.go
+	peekTook      time.Duration      // once that peek is done
 	stale         bool               // a cancelled round may still report results
 }
 
@@ -107,29 +109,26 @@ func (m *stepModel) handleCheckUpdate(p kit.Progress) {
 	st, i := m.state(), m.checks.resultCount
 	switch {
 	case p.Kind == kit.Awaiting && i < len(st.results):
-		st.results[i].Seen = p.Seen
-		if p.Trace != nil {
-			st.results[i].Trace = *p.Trace
-		}
+		st.results[i] = st.results[i].WithAttempt(p)
 	case p.Kind == kit.Awaiting:
-		st.checkProgress = p.SeenIn(m.common.Lang)
+		st.checkProgress = assertions.ClipSeen(p.SeenIn(m.common.Lang))
 	case p.Result != nil:
 		st.checkProgress = ""
 		m.checks.resultCount++
 		if i < len(st.results) {
-			st.results[i] = *p.Result
+			st.results[i] = assertions.RecordOf(*p.Result)
 		} else {
-			st.results = append(st.results, *p.Result)
+			st.results = append(st.results, assertions.RecordOf(*p.Result))
 		}
 	}
 }
 
 // reviseResult replaces the result of a check that was read again, while the lab still waits for the others.
 func (m *stepModel) reviseResult(res kit.Result) {
-	isSame := func(old kit.Result) bool { return old.Step == res.Step && old.Check == res.Check }
+	isSame := func(old assertions.Record) bool { return old.Step == res.Step && old.Check == res.Check }
 	i := slices.IndexFunc(m.results(), isSame)
 	if i >= 0 && !m.isPassed() {
-		m.state().results[i] = res
+		m.state().results[i] = assertions.RecordOf(res)
 	}
 }
 
@@ -236,7 +235,7 @@ func (m *stepModel) checkCount() string {
 	return fmt.Sprintf("%d/%d%s", ok, len(m.current().Checks), mark)
 }
 
-func countFailed(results []kit.Result) (n int) {
+func countFailed(results []assertions.Record) (n int) {
 	for _, r := range results {
 		if !r.OK {
 			n++

@@ -11,6 +11,7 @@ import (
 	"redislab/lab"
 	"redislab/node/resp"
 	"redislab/tui/console"
+	"redislab/tui/internal/assertions"
 	"redislab/tui/page"
 	"redislab/tui/topo"
 	"redislab/tui/widget"
@@ -31,7 +32,7 @@ type stageModel struct {
 // stagedStep is what the stage needs to know about the current step.
 type stagedStep interface {
 	currentPosition() lessonPosition
-	results() []kit.Result
+	results() []assertions.Record
 	isPlayground() bool
 	isOpenChallenge() bool
 	offersChoice(key string) bool

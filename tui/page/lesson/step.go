@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/tui/console"
 	"redislab/tui/i18n"
+	"redislab/tui/internal/assertions"
 	"redislab/tui/page"
 )
 
@@ -33,7 +34,7 @@ const (
 type stepState struct {
 	guess         int // -1 if there is none
 	outcome       *kit.Outcome
-	results       []kit.Result
+	results       []assertions.Record
 	holding       int    // how many checks held at the last peek
 	checkProgress string // what the current check sees while it waits
 	replies       lastReplies
@@ -166,10 +167,10 @@ func (m *stepModel) noteKeyPress() { m.keyPressedSinceCheck = m.keyPressedSinceC
 
 func (m *stepModel) choose(choice int) { m.choiceCursor, m.mustConfirmChoice = choice, false }
 
-func (m *stepModel) results() []kit.Result { return m.state().results }
+func (m *stepModel) results() []assertions.Record { return m.state().results }
 
 // withResults returns a copy that shows earlier results of the checks.
-func (m *stepModel) withResults(results []kit.Result) *stepModel {
+func (m *stepModel) withResults(results []assertions.Record) *stepModel {
 	then := *m
 	then.steps = slices.Clone(m.steps)
 	then.state().results, then.state().checkProgress = results, ""

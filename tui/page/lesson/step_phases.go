@@ -14,6 +14,7 @@ import (
 	"redislab/lab/say"
 	"redislab/tui/console"
 	"redislab/tui/i18n"
+	"redislab/tui/internal/assertions"
 )
 
 // enterStep begins the current step.
@@ -248,7 +249,10 @@ func (m *stepModel) handleDone(msg operationDoneMsg) (cmd tea.Cmd, needsRestart 
 func (m *stepModel) evaluateStep(msg operationDoneMsg, asked bool) {
 	st := m.state()
 	if msg.results != nil || msg.err == nil {
-		st.results = msg.results
+		st.results = nil
+		for _, r := range msg.results {
+			st.results = append(st.results, assertions.RecordOf(r))
+		}
 	}
 	if msg.err != nil || !kit.AllOK(msg.results) {
 		m.phase = phaseFailed
@@ -370,10 +374,10 @@ func (m *stepModel) handleProgress(p kit.Progress) {
 		m.handleCheckUpdate(p)
 	case p.Kind == kit.Awaiting && p.Step == m.current().Name && m.run.busy():
 		m.panes.switchToChecks()
-		m.state().checkProgress = p.SeenIn(m.common.Lang)
+		m.state().checkProgress = assertions.ClipSeen(p.SeenIn(m.common.Lang))
 	case p.Result != nil && p.Step == m.current().Name && m.run.busy():
 		m.panes.switchToChecks()
 		m.state().checkProgress = ""
-		m.state().results = append(m.state().results, *p.Result)
+		m.state().results = append(m.state().results, assertions.RecordOf(*p.Result))
 	}
 }

@@ -40,7 +40,7 @@ func (m *stepModel) reminderLines(w int) []string {
 
 // firstOpenCheck returns the index of the first check that isn't known to hold, or -1.
 func (m *stepModel) firstOpenCheck() int {
-	i := slices.IndexFunc(m.results(), func(r kit.Result) bool { return !r.OK })
+	i := slices.IndexFunc(m.results(), func(r assertions.Record) bool { return !r.OK })
 	if i < 0 {
 		i = len(m.results())
 	}
