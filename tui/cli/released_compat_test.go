@@ -66,7 +66,7 @@ func TestReleasedProgressOpens(t *testing.T) {
 // TestReleasedStepsExist checks that every step that a learner may have passed still exists, perhaps in a merged lesson: the progress stores names.
 func TestReleasedStepsExist(t *testing.T) {
 	var text []byte
-	for _, name := range []string{"steps.txt", "steps-ac3955e3.txt", "steps-b63409f4.txt"} {
+	for _, name := range []string{"steps.txt", "steps-ac3955e3.txt", "steps-b63409f4.txt", "steps-e507c643.txt"} {
 		steps, err := os.ReadFile("testdata/released/" + name)
 		if err != nil {
 			t.Fatal(err)
