@@ -18,6 +18,8 @@ import (
 	"redislab/node/testset"
 	"redislab/tui/app"
 	"redislab/tui/golden"
+	"redislab/tui/page"
+	"redislab/tui/session"
 )
 
 // The program of b63409f4 wrote the folders walkthrough and practice in testdata/released. Their absolute paths were
@@ -27,40 +29,43 @@ import (
 func TestReleasedWalkthroughContinues(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		cues := []cue{{"Walk through a document", "b"}, {"✓ 3.2", "1"}, {"▸ ○ 3.3", "enter"}}
-		l := continueWalkthrough(t, cues, "1. The old master returns", "✗ killed", "mymaster = node-2")
-		wantReply := func(node, command, want string) {
-			t.Helper()
-			got, err := l.Exec(t.Context(), "redis-cli --raw -p "+node+" "+command)
-			got = strings.Join(strings.Fields(got), " ")
-			if err != nil || !regexp.MustCompile("^"+want+"$").MatchString(got) {
-				t.Errorf("%s on %s = %q, %v; want %q", command, node, got, err, want)
-			}
-		}
+		shows := []string{"1. The old master returns", "✗ killed", "mymaster = node-2"}
+		l, _ := continueWalkthrough(t, "walkthrough", cues, shows...)
 		masterPort := fmt.Sprint(l.MustNode("node-2").Port())
-		wantReply("node-2", "role", "master .*")
-		wantReply("node-3", "role", `slave \S+ `+masterPort+" .*")
+		wantReply(t, l, "node-2", "role", "master .*")
+		wantReply(t, l, "node-3", "role", `slave \S+ `+masterPort+" .*")
 		for _, sentinel := range []string{"sentinel-1", "sentinel-2", "sentinel-3"} {
-			wantReply(sentinel, "sentinel get-master-addr-by-name mymaster", `\S+ `+masterPort)
-			wantReply(sentinel, "sentinel master mymaster", ".* config-epoch 1 .* failover-timeout 10000 .*")
+			wantReply(t, l, sentinel, "sentinel get-master-addr-by-name mymaster", `\S+ `+masterPort)
+			wantReply(t, l, sentinel, "sentinel master mymaster", ".* config-epoch 1 .* failover-timeout 10000 .*")
 		}
 		for _, node := range []string{"node-2", "node-3"} {
-			wantReply(node, "dbsize", "8")
-			wantReply(node, "mget name mine later", "king née 数 soon")
-			wantReply(node, "expiretime later", "4000000000")
-			wantReply(node, "lrange list 0 -1", "a b c")
-			wantReply(node, "hgetall hash", "f v")
-			wantReply(node, "smembers set", "7")
-			wantReply(node, "zrange zset 0 -1 withscores", `a 1\.5`)
-			wantReply(node, "xrange stream - +", "1-1 f v")
-			wantReply(node, "-n 3 get other", "db")
+			wantReply(t, l, node, "dbsize", "8")
+			wantReply(t, l, node, "mget name mine later", "king née 数 soon")
+			wantReply(t, l, node, "expiretime later", "4000000000")
+			wantReply(t, l, node, "lrange list 0 -1", "a b c")
+			wantReply(t, l, node, "hgetall hash", "f v")
+			wantReply(t, l, node, "smembers set", "7")
+			wantReply(t, l, node, "zrange zset 0 -1 withscores", `a 1\.5`)
+			wantReply(t, l, node, "xrange stream - +", "1-1 f v")
+			wantReply(t, l, node, "-n 3 get other", "db")
 		}
 	})
 }
 
-// continueWalkthrough follows cues until the screen has shown some texts, and returns the open lab.
+// wantReply matches the words of a node's reply against a regular expression.
+func wantReply(t *testing.T, l *lab.Lab, node, command, want string) {
+	t.Helper()
+	got, err := l.Exec(t.Context(), "redis-cli --raw -p "+node+" "+command)
+	got = strings.Join(strings.Fields(got), " ")
+	if err != nil || !regexp.MustCompile("^"+want+"$").MatchString(got) {
+		t.Errorf("%s on %s = %q, %v; want %q", command, node, got, err, want)
+	}
+}
+
+// releasedAppConfig prepares the program with a copy of a stored state folder.
 // The network is simulated, because the kept nodes have fixed ports.
-func continueWalkthrough(t *testing.T, cues []cue, shows ...string) *lab.Lab {
-	s := settings{backend: "inproc", ports: "free", lang: "en", stateDir: copyReleasedDir(t, "walkthrough")}
+func releasedAppConfig(t *testing.T, folder string) (app.Config, *session.Registry) {
+	s := settings{backend: "inproc", ports: "free", lang: "en", stateDir: copyReleasedDir(t, folder)}
 	sim := backend{name: "sim", open: func(settings) (lab.Backend, error) { return inproc.Sim(), nil }}
 	cfg, reg, err := newAppConfigOn(sim, s)
 	if err != nil {
@@ -68,14 +73,22 @@ func continueWalkthrough(t *testing.T, cues []cue, shows ...string) *lab.Lab {
 	}
 	keepLabs(&cfg, s.stateDir, s.backend)
 	cfg.Theme = golden.PlainTheme()
-	n := &newcomer{Model: app.New(cfg), cues: cues, unseen: shows, passed: func() bool { return true }}
+	return cfg, reg
+}
+
+// continueWalkthrough follows cues until the screen has shown some texts, and a lab waits for the learner.
+// It returns that lab, and where the learner is.
+func continueWalkthrough(t *testing.T, folder string, cues []cue, shows ...string) (*lab.Lab, page.LearnerStatus) {
+	cfg, reg := releasedAppConfig(t, folder)
+	n := &newcomer{Model: app.New(cfg), cues: cues, unseen: shows}
+	n.passed = func() bool { return n.Status().StartErr != nil || len(reg.Labs()) > 0 && !n.Status().LabBusy }
 	t.Cleanup(func() {
 		n.CancelBackgroundWork()
 		if err := reg.CloseAll(); err != nil {
 			t.Error(err)
 		}
 	})
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute) // of simulated time
 	defer cancel()
 	p := tea.NewProgram(n, tea.WithContext(ctx), tea.WithInput(nil), tea.WithOutput(io.Discard),
 		tea.WithoutRenderer(), tea.WithoutSignalHandler())
@@ -83,7 +96,10 @@ func continueWalkthrough(t *testing.T, cues []cue, shows ...string) *lab.Lab {
 	if _, err := p.Run(); err != nil {
 		t.Fatalf("%v with the keys %v left and %q not shown, at\n%s", err, n.cues, n.unseen, n.View())
 	}
-	return reg.Labs()[0]
+	if err := n.Status().StartErr; err != nil {
+		t.Fatal(err)
+	}
+	return reg.Labs()[0], n.Status()
 }
 
 // releasedSolved lists the exercises that the learner has solved. They have also begun sentinel-down.
