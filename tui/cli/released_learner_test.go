@@ -24,6 +24,7 @@ import (
 
 // The program of b63409f4 wrote the folders walkthrough and practice in testdata/released. Their absolute paths were
 // changed to begin with /gone, and the names in practice got the suffix .txt, which hides them from Go's tools.
+// The program of e507c643 wrote practice-e507c643, of edition 2, which was stored in the same way.
 
 // The learner took section 3.2 of the first document, added keys of their own, and left after the failover to node-2.
 func TestReleasedWalkthroughContinues(t *testing.T) {
@@ -102,26 +103,46 @@ func continueWalkthrough(t *testing.T, folder string, cues []cue, shows ...strin
 	return reg.Labs()[0], n.Status()
 }
 
-// releasedSolved lists the exercises that the learner has solved. They have also begun sentinel-down.
-const releasedSolved = "pipeline deadline retry leak lock own-write wait-connection wait-reply failover hash-tags"
+// practiceFolder is a stored folder of redislab practice. Each file that the learner has edited has learnersNote.
+type practiceFolder struct {
+	name      string
+	exercises int
+	solved    string
+	begun     string // the first exercise that isn't solved
+}
 
-// releasedPractice returns a function that runs redislab practice in a copy of the stored folder, and returns its
-// output. That function fails the test if a file changes that the learner has edited.
-func releasedPractice(t *testing.T) func(wantStatus int, args ...string) string {
-	dir := copyReleasedDir(t, "practice")
+const learnersNote = "// My note:"
+
+var practiceFolders = []practiceFolder{
+	{
+		"practice", 21,
+		"pipeline deadline retry leak lock own-write wait-connection wait-reply failover hash-tags", "sentinel-down",
+	},
+	{"practice-e507c643", 22, "pipeline deadline retry failover hash-tags", "leak"},
+}
+
+// open returns a function that runs redislab practice in a copy of the folder, and returns its output. That function
+// fails the test if a Go file differs from the stored one. The copy lacks the unedited files that match lost.
+func (f practiceFolder) open(t *testing.T, lost string) func(wantStatus int, args ...string) string {
+	dir := copyReleasedDir(t, f.name)
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	edited := map[string]string{}
+	stored := map[string]string{}
 	for _, e := range entries {
 		path := filepath.Join(dir, strings.TrimSuffix(e.Name(), ".txt"))
 		if err := os.Rename(path+".txt", path); err != nil {
 			t.Fatal(err)
 		}
 		text := textOf(t, path)
-		if strings.Contains(text, "// My note:") {
-			edited[path] = text
+		if filepath.Ext(path) == ".go" {
+			stored[path] = text
+		}
+		if isLost, _ := filepath.Match(lost, filepath.Base(path)); isLost && !strings.Contains(text, learnersNote) {
+			if err := os.Remove(path); err != nil {
+				t.Fatal(err)
+			}
 		}
 	}
 	return func(wantStatus int, args ...string) string {
@@ -132,7 +153,7 @@ func releasedPractice(t *testing.T) func(wantStatus int, args ...string) string 
 		if status != wantStatus {
 			t.Errorf("practice %v: status %d, want %d:\n%s", args, status, wantStatus, &out)
 		}
-		for path, want := range edited {
+		for path, want := range stored {
 			if textOf(t, path) != want {
 				t.Errorf("practice %v has changed the learner's %s", args, filepath.Base(path))
 			}
@@ -141,32 +162,52 @@ func releasedPractice(t *testing.T) func(wantStatus int, args ...string) string 
 	}
 }
 
-func checkSolved(t *testing.T, list string) {
+func (f practiceFolder) checkSolved(t *testing.T, list string) {
 	t.Helper()
 	var solved []string
 	for _, m := range regexp.MustCompile(`(?m)^✓ +\d+ +(\S+)`).FindAllStringSubmatch(list, -1) {
 		solved = append(solved, m[1])
 	}
-	if strings.Join(solved, " ") != releasedSolved {
-		t.Errorf("solved = %v, want %s:\n%s", solved, releasedSolved, list)
+	if strings.Join(solved, " ") != f.solved {
+		t.Errorf("solved = %v, want %s:\n%s", solved, f.solved, list)
 	}
 }
 
 func TestReleasedPracticeContinues(t *testing.T) {
-	practice := releasedPractice(t)
-	checkSolved(t, practice(exitOK, "--list"))
-	got, want := practice(exitOK, "--hint"), practice(exitOK, "--hint", "sentinel-down")
-	if got != want {
-		t.Errorf("the next exercise has the hints\n%s\nwant those of sentinel-down:\n%s", got, want)
+	for _, f := range practiceFolders {
+		t.Run(f.name, func(t *testing.T) {
+			practice := f.open(t, "")
+			list := practice(exitOK, "--list")
+			f.checkSolved(t, list)
+			if got := len(regexp.MustCompile(`(?m)^✓? +\d+ `).FindAllString(list, -1)); got != f.exercises {
+				t.Errorf("%d exercises, want %d:\n%s", got, f.exercises, list)
+			}
+			got, want := practice(exitOK, "--hint"), practice(exitOK, "--hint", f.begun)
+			if got != want {
+				t.Errorf("the next exercise has the hints\n%s\nwant those of %s:\n%s", got, f.begun, want)
+			}
+		})
 	}
 }
 
 func TestReleasedPracticeSolutionsPass(t *testing.T) {
 	testset.All.Only(t)
-	practice := releasedPractice(t)
-	practice(exitOK, "--check", "failover") // compiles all the learner's files
-	if testset.Release.Runs() {
-		checkSolved(t, practice(exitFailed, "--all"))
+	for _, f := range practiceFolders {
+		t.Run(f.name, func(t *testing.T) {
+			practice := f.open(t, "")
+			practice(exitOK, "--check", "failover") // compiles all the learner's files
+			if testset.Release.Runs() {
+				f.checkSolved(t, practice(exitFailed, "--all"))
+			}
+			f.checkSolved(t, practice(exitOK, "--list"))
+		})
 	}
-	checkSolved(t, practice(exitOK, "--list"))
+}
+
+// Deleted files come back as the release wrote them. If this fails after you changed an exercise, see practice.Edition.
+func TestReleasedPracticeKeepsItsEdition(t *testing.T) {
+	testset.All.Only(t)
+	for _, f := range practiceFolders {
+		t.Run(f.name, func(t *testing.T) { f.open(t, "*.go")(exitOK, "--check", "pipeline") })
+	}
 }
