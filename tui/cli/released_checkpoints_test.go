@@ -67,7 +67,7 @@ func simulateFrom(t *testing.T, m *lab.Moment, body func(*testing.T, *lab.Lab)) 
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer l.Close()
+		defer closeLab(t, l)
 		body(t, l)
 	})
 }
@@ -151,7 +151,7 @@ func TestReleasedCheckpointOfProcessesOpens(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer l.Close()
+	defer closeLab(t, l)
 	if err := l.WaitReady(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -174,4 +174,10 @@ func TestReleasedLabCheckpointOpens(t *testing.T) {
 			t.Errorf("faults = %v, want %v", got, want)
 		}
 	})
+}
+
+func closeLab(t *testing.T, l *lab.Lab) {
+	if err := l.Close(); err != nil {
+		t.Error(err)
+	}
 }
