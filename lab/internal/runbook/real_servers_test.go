@@ -212,6 +212,14 @@ func incidents() []incident {
 			o.restartEmpty(o.master)
 			o.awaitReplicas()
 		}},
+		{"appendonly hides the last snapshot", "restore", "empty-restart", pair, func(o *operator) {
+			o.send(o.master, "SAVE")
+			o.must(o.master.Kill())
+			o.must(os.RemoveAll(filepath.Join(o.master.Dir(), "appendonlydir")))
+			o.start(o.master, "appendonly yes\nsave 3600 1")
+			o.send(o.master, "SET session 1")
+			o.awaitReplicas()
+		}},
 		{"a replica survives an empty master", "restore", "empty-restart", pair, func(o *operator) {
 			o.send(o.replica, "CONFIG SET masteruser copy masterauth wrong")
 			o.restartEmpty(o.master)

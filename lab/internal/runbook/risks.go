@@ -28,18 +28,22 @@ var warnings = map[Risk]say.Text{
 		Zh: "从节点会丢失主节点上没有的键，请先备份这些键。",
 	},
 	ResetsNode: {
-		En: "The repair can erase keys: first send `SAVE` to each node that has some, and copy its data folder.",
-		Zh: "修复时可能丢失键：请先对每个有键的节点执行 `SAVE`，并复制它的数据目录。",
+		En: "The repair can erase keys: first copy each node's data folder, then send `SAVE` and copy it again.",
+		Zh: "修复时可能丢失键：请先复制每个节点的数据目录，再执行 `SAVE`，然后再复制一份。",
 	},
 }
 
 // Warning returns the sentence that must follow the advice, or the zero Text for NoRisk.
 func (r Risk) Warning() say.Text { return warnings[r] }
 
-// Among returns NoRisk if the servers that would lose their keys are known to be empty. Otherwise it returns r.
+// Among returns NoRisk if the servers that would lose their keys are empty, and nothing suggests that their files
+// have more. Otherwise it returns r.
 func (r Risk) Among(servers []*Node) Risk {
 	exposed := filter(servers, r.exposes)
-	mayHaveKeys := func(n *Node) bool { return n.Keys != 0 || n.IsDown }
+	mayHaveKeys := func(n *Node) bool {
+		mayIgnoreSnapshot := n.HasAOF && r == ResetsNode // which its next save or stop overwrites
+		return n.Keys != 0 || n.IsDown || n.MayBeWiped || mayIgnoreSnapshot
+	}
 	if len(exposed) == 0 || slices.ContainsFunc(exposed, mayHaveKeys) {
 		return r
 	}
@@ -59,4 +63,20 @@ func (r Risk) exposes(n *Node) bool {
 // Erases reports whether one of the steps destroys data.
 func Erases(steps []Step) bool {
 	return slices.ContainsFunc(steps, func(s Step) bool { return s.Erases != say.Text{} })
+}
+
+// CopyWarning returns the sentence that must precede all advice after a suspected wipe.
+func CopyWarning() say.Text {
+	return say.Text{
+		En: "Copy the data files now, before any SAVE, stop, restart or resync: they may be the last copy.",
+		Zh: "请立即复制数据文件，在此之前不要 SAVE、停止、重启或重新同步：它们可能是仅存的一份数据。",
+	}
+}
+
+// CopyFirst returns steps that begin by copying the files of some nodes.
+func CopyFirst(nodes []*Node, steps []Step) []Step {
+	var p plan
+	p.copyFiles(nodes...)
+	isDone := func(s Step) bool { return slices.Contains(p.steps, s) }
+	return slices.Concat(p.steps, slices.DeleteFunc(slices.Clone(steps), isDone))
 }

@@ -24,6 +24,8 @@ type Node struct {
 
 	IsMaster, IsDown, HasSlots bool
 
+	MayBeWiped bool // its files may have keys that its memory has lost
+
 	HasReplied                bool // the fields below are known
 	Offset, Memory, MaxMemory int64
 	IsLinked                  bool // to its master
