@@ -268,6 +268,10 @@ type Finding struct {
 	IsOver bool   `json:"over,omitempty"` // it is past, and it lost no data
 	IsOpen bool   `json:"open,omitempty"` // of an unknown: it rules out a good verdict
 
+	// IsWipe is true if the finding is current, and shows or suggests that a master restarted without its data.
+	// All current advice of its report then begins with [WipeWarning], unless a provider runs the servers.
+	IsWipe bool `json:"-"`
+
 	failover int // its index in Report.Failovers plus one
 }
 

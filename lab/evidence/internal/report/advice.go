@@ -22,6 +22,7 @@ type adviser struct {
 	done   map[attempt]bool
 
 	servers []*runbook.Node // of all shards
+	wiped   []*runbook.Node // the servers of the shards with a suspected wipe
 }
 
 // attempt is a procedure for what it repairs. With a problem, it is one that didn't fit and needn't be tried again.

@@ -30,6 +30,9 @@ func withoutKinds(findings []rules.Finding, unwanted []kinds.Kind) []rules.Findi
 func (v *adviser) shorten(findings []rules.Finding) {
 	for i := range findings {
 		f := &findings[i]
+		if f.IsWipe() && f.Kind != kinds.Emptied {
+			continue
+		}
 		cure, risk := f.PracticeCure()
 		if needsMaster(f) {
 			risk = runbook.StartsMaster // whatever keeps it from running, the reader will start it next

@@ -6,6 +6,7 @@ import (
 	"redislab/lab/evidence/internal/rules"
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
+	"redislab/lab/internal/runbook"
 	"redislab/lab/verdict"
 )
 
@@ -30,6 +31,7 @@ func New(st *state.State) Report {
 
 	r := Report{Checks: checklist(st, now), IsExcerpt: isExcerpt(st, all.Findings)}
 	v := newAdviser(st)
+	v.noteWipes(all)
 	if st.IsPractice {
 		r.Findings = rules.PutWorstFirst(withoutKinds(all.Findings, ofProduction))
 		v.advise(r.Findings, nil)
@@ -47,6 +49,8 @@ func New(st *state.State) Report {
 	noteEdits(st, r.Findings)
 	v.warn(r.Findings)
 	v.warn(r.Unknowns)
+	v.copyFirst(r.Findings)
+	v.copyFirst(r.Unknowns)
 
 	open := rules.OpenAmong(r.Unknowns)
 	switch {
@@ -56,6 +60,9 @@ func New(st *state.State) Report {
 		r.Verdict = verdict.Passed
 	}
 	r.Summary = summarizer{st, r.Findings, r.Unknowns, open}.summary()
+	if len(v.wiped) > 0 {
+		r.Summary.Next = runbook.CopyWarning()
+	}
 	if r.Verdict == verdict.Passed {
 		r.Summary.Happened = sentence.Join(r.Summary.Happened, describeReplicas(st))
 	}

@@ -7,97 +7,20 @@ import (
 	"redislab/lab/internal/kinds"
 	"redislab/lab/internal/runbook"
 	"redislab/lab/say"
-	"redislab/lab/view"
-	"redislab/node/event"
 )
-
-var explainedByRestart = []kinds.Kind{kinds.Emptied, kinds.LostWrites, kinds.NoReplica, kinds.ClientLoading}
 
 var restore = []runbook.Procedure{runbook.Restore}
 
-// dataRules are about data that was lost: in a restart, in a full resync, or in a failover.
+// dataRules are about data that was lost other than by a wipe, as in a full resync or a failover.
 var dataRules = []rule{{
-	kind: kinds.EmptyRestart, tense: Now, later: pastAfterADay, effect: LosesData,
-	test: inRestart(ignoredSnapshot),
-	words: say.Text{
-		En: "The master %s restarted with appendonly newly on, so it ignored its snapshot and came up empty.",
-		Zh: "主节点 %s 重启时新开启了 appendonly，因此忽略了快照，启动后是空的。",
-	},
-	advice: emptyRestartAdvice, procedures: restore, explains: explainedByRestart,
-}, {
-	kind: kinds.EmptyRestart, tense: Now, later: pastAfterADay, effect: LosesData,
-	test: inRestart(missedFiles),
-	words: say.Text{
-		En: "The master %s saved its data, but restarted without it. Probably `dir`, dbfilename, " +
-			"the volume or appendonly has changed.",
-		Zh: "主节点 %s 保存了数据，重启时却没有加载。很可能是 `dir`、dbfilename、存储卷或 appendonly 变了。",
-	},
-	advice: emptyRestartAdvice, procedures: restore, explains: explainedByRestart,
-}, {
-	kind: kinds.EmptyRestart, tense: Now, later: pastIfCache, effect: MayLoseData,
-	test: inRestart(loadedNothing),
-	words: say.Text{
-		En: "The master %s restarted without loading any data, so whatever it held is gone from its memory.",
-		Zh: "主节点 %s 重启时没有加载任何数据，之前如果有数据，现在已不在内存里。",
-	},
-	advice: emptyRestartAdvice, procedures: restore, explains: explainedByRestart,
-}, {
-	kind: kinds.EmptyRestart, tense: Now, effect: LosesData, unless: found(kinds.EmptyRestart),
-	test: inObservation(func(_ *state.State, n *state.Node, o state.Observation) (match, bool) {
-		return saying(o.Addr), o.CameBackEmpty && n != nil && n.Role == view.Master && n.Keys() == 0
-	}),
-	words: say.Text{
-		En: "The master %s had keys, and has restarted without any.",
-		Zh: "主节点 %s 原本有键，重启后却一个也没有。",
-	},
-	advice: emptyRestartAdvice, procedures: restore, explains: explainedByRestart,
-}, {
-	kind: kinds.OldSnapshot, tense: Now, later: pastAfterADay, effect: MayLoseData,
-	test: inRestart(ignoredAOF),
-	words: say.Text{
-		En: "The master %s restarted with appendonly off, from an old snapshot. " +
-			"Its append-only file may still have the later writes.",
-		Zh: "主节点 %s 重启时没有开启 appendonly，加载的是旧快照。之后的写入可能还在它的 AOF 文件里。",
-	},
-	advice: oldSnapshotAdvice, procedures: restore, explains: explainedByRestart,
-}, {
-	kind: kinds.OldSnapshot, tense: Now, later: pastAfterADay, effect: LosesData,
-	test: inRestart(loadedOldAOF),
-	words: say.Text{
-		En: "The master %s restarted from an append-only file that it hadn't kept up, and ignored its newer snapshot.",
-		Zh: "主节点 %s 重启时加载了此前并未更新的 AOF 文件，忽略了较新的快照。",
-	},
-	advice: oldSnapshotAdvice, procedures: restore, explains: explainedByRestart,
-}, {
-	kind: kinds.OldSnapshot, tense: Now, later: pastIfCache, effect: MayLoseData,
-	test: inRestart(loadedOldSnapshot),
-	words: say.Text{
-		En: "The master %s restarted from a snapshot that wasn't taken when it ended. " +
-			"Any writes after that snapshot are lost.",
-		Zh: "主节点 %s 重启时加载的快照并不是它退出时生成的，快照之后如有写入，都已丢失。",
-	},
-	advice: oldSnapshotAdvice, procedures: restore, explains: explainedByRestart,
-}, {
 	kind: kinds.Emptied, standing: question, tense: Now, later: pastAfterADay, effect: MayLoseData,
-	test: inRestart(becameReplica),
+	test: inState(restartsAsReplica),
 	words: say.Text{
 		En: "The master %s restarted as a replica without a failover, and replaced its data with another server's. " +
 			"Its file may have a stale replicaof line.",
 		Zh: "主节点 %s 没有经过故障转移，重启后却成了从节点，数据被另一台服务器的覆盖。它的配置里可能有过时的 replicaof。",
 	},
 	advice: emptiedAdvice, procedures: restore,
-}, {
-	kind: kinds.RestartedMaster, standing: question, tense: Now, later: pastIfLoaded,
-	test: inState(restartsWithoutLog),
-	words: say.Text{
-		En: "%s restarted and was still the master. Whether it kept its data is unknown.",
-		Zh: "%s 重启后仍是主节点，它的数据是否还在未知。",
-	},
-	advice: advice{lesson: "operations/empty-master",
-		text: say.Text{
-			En: "Read its log from that start. Without persistence it came back empty, and its replicas copied that.",
-			Zh: "请查看它这次启动后的日志。如果没有持久化，它重启后是空的，从节点也会随之清空。",
-		}},
 }, {
 	kind: kinds.AOFTruncated, tense: Now, later: pastOnceReplied, effect: MayLoseData,
 	test: inLog{lines: []string{"!!! Warning: short read while loading the AOF", "!!! Truncating the AOF",
@@ -147,7 +70,7 @@ var dataRules = []rule{{
 	},
 	advice: stalePromotionAdvice,
 }, {
-	kind: kinds.Emptied, tense: Now, later: pastIfCache, effect: LosesData,
+	kind: kinds.Emptied, tense: Now, later: pastIfCache, effect: LosesData, isWipe: true,
 	test:   inCopy(copiedEmptyMaster),
 	words:  say.Text{En: "%s replaced its data with a copy of an empty master.", Zh: "%s 用一个空主节点的副本覆盖了自己的数据。"},
 	advice: emptiedAdvice, procedures: restore,
@@ -273,18 +196,6 @@ var dataRules = []rule{{
 
 // The advice that stands in several entries, or is too long for one.
 var (
-	emptyRestartAdvice = advice{lesson: "operations/empty-master",
-		text: say.Text{
-			En: "Check that `dir` and dbfilename lead to the old files, on a volume that survives a restart. " +
-				"A master without persistence must not restart before a replica has taken over.",
-			Zh: "请确认 `dir` 和 dbfilename 指向原有文件，且所在的卷重启后仍在。没有持久化的主节点，在从节点接替之前不能重启。",
-		}}
-	oldSnapshotAdvice = advice{lesson: "single/append-only",
-		text: say.Text{
-			En: "Compare the age of the loaded file with the time of the restart. An append-only file narrows that gap, " +
-				"but switching it on only in redis.conf makes the next start ignore the snapshot.",
-			Zh: "请比较所加载文件的时间和重启的时间。AOF 能缩小这个差距，但如果只在 redis.conf 里开启它，下次启动就会忽略快照。",
-		}}
 	emptiedAdvice = advice{lesson: "operations/empty-master",
 		text: say.Text{
 			En: "Read the master's log from before that resync: " +
@@ -338,15 +249,6 @@ func pastIfCache(st *state.State, m match) Tense {
 	return pastAfterADay(st, m)
 }
 
-// pastIfLoaded is for a master's restart that only sentinels have logged.
-func pastIfLoaded(st *state.State, m match) Tense {
-	s := m.nodes[0].Reply()
-	if s.Source != nil && (s.Get("rdb_last_load_keys_loaded") > 0 || s.Get("aof_enabled") == 1 && s.Node.Keys() > 0) {
-		return pastOnceReplied(st, m)
-	}
-	return pastAfterADay(st, m)
-}
-
 // tenseOfFlush takes a flush for old if the server has about as much data again as it ever had. Where clients select
 // databases and only one was flushed, it is enough that the keys fit the writes.
 func tenseOfFlush(s state.Reply) Tense {
@@ -357,37 +259,16 @@ func tenseOfFlush(s state.Reply) Tense {
 		2*s.Node.Keys() > min(s.Writes(), 1000))
 }
 
-// restartsWithoutLog finds restarts of a master that only sentinels have logged.
-func restartsWithoutLog(st *state.State) (all []match) {
-	for _, e := range st.Timeline {
-		n := st.ByKey[e.Fields["master_addr"]]
-		if e.Name() == event.Reboot && e.Fields["role"] == "master" && n != nil && len(n.Runs) == 0 &&
-			n.Part != state.OldMaster {
-			all = append(all, saying(n).about(n).at(e).quoting(e.Quote))
-		}
-	}
-	return all
-}
-
-// hasRunEmpty reports whether a node has stored keys, and has none now. A replica counts only if its master can't say
-// so itself, as after a restart. In a cluster it never does, since it may have come from another shard.
+// hasRunEmpty reports whether a master has stored keys, and has none now.
 func hasRunEmpty(s state.Reply) bool {
-	isServing := s.IsMaster() && len(s.Node.Slots) > 0 || s.Info["cluster_enabled"] != "1"
+	isServing := s.IsMaster() && (len(s.Node.Slots) > 0 || s.Info["cluster_enabled"] != "1")
 	if !isServing || s.Node.Keys() != 0 || s.Writes() <= 0 {
 		return false
 	}
-	if s.IsMaster() {
-		stored, _ := s.Growth((*state.Source).Writes)
-		isBusy := stored > 0 // locks, short-lived keys and a queue whose workers keep up leave nothing behind
-		mayHaveLostKeys := s.Get("expired_keys")+s.Calls("calls", "del unlink") > 0 || hasBeenReplica(s)
-		return !isBusy && mayHaveLostKeys && s.Calls("calls", "migrate") == 0
-	}
-	master := s.Node.Now().Master.Reply()
-	if master.Source == nil {
-		return false
-	}
-	hasRestarted := master.Get("uptime_in_seconds") < s.Get("uptime_in_seconds")
-	return hasRestarted && master.Node.Keys() == 0 && master.Writes() == 0
+	stored, _ := s.Growth((*state.Source).Writes)
+	isBusy := stored > 0 // locks, short-lived keys and a queue whose workers keep up leave nothing behind
+	mayHaveLostKeys := s.Get("expired_keys")+s.Calls("calls", "del unlink") > 0 || hasBeenReplica(s)
+	return !isBusy && mayHaveLostKeys && s.Calls("calls", "migrate") == 0
 }
 
 // differingKeys compares key counts. Command counters would prove nothing: a replica gets INCRBYFLOAT as SET, and

@@ -8,82 +8,18 @@ import (
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/kinds"
 	"redislab/lab/internal/lists"
-	"redislab/lab/view"
 )
 
-// inRestart is the test for one way in which a master comes back as a master without its data.
-type inRestart int
-
-const (
-	keptData inRestart = iota
-	becameReplica
-	ignoredSnapshot
-	ignoredAOF
-	missedFiles
-	loadedNothing
-	loadedOldAOF
-	loadedOldSnapshot
-)
-
-func (t inRestart) matches(st *state.State, _ *rule) (all []match) {
-	for _, n := range st.Nodes {
-		var before *state.Run // the last one that served clients
-		for _, r := range n.Runs {
-			if before != nil && before.LastRole == view.Master && r.Start != nil && r.Ready != nil && !n.IsSentinel &&
-				judgeRestart(before, r) == t {
-				m := saying(n).about(n).at(r.Ready).quoting(t.quotes(before, r)...)
-				if t == loadedNothing && before.Keys.KeyCount() > 0 {
-					m.effect = LosesData
-				}
-				all = append(all, m)
-			}
-			if r.Ready != nil || r.Start == nil {
-				before = r
-			}
+// restartsAsReplica finds masters that came back as replicas, although nobody had taken over.
+func restartsAsReplica(st *state.State) (all []match) {
+	for _, r := range loggedRestarts(st) {
+		wasReplaced := r.before.WasReplaced || r.after.WasReplaced
+		if !wasReplaced && r.after.Ready.Role == 'S' && len(r.after.Copies) > 0 {
+			m := saying(r.node).about(r.node).at(r.after.Ready)
+			all = append(all, m.quoting(r.before.Last.Quote, r.after.Copies[0].Begin.Quote))
 		}
 	}
 	return all
-}
-
-func (t inRestart) quotes(before, r *state.Run) []state.Quote {
-	quotes := []state.Quote{before.Last.Quote, r.Start.Quote, r.Snapshot.QuoteOrNone(), r.Loaded.QuoteOrNone(),
-		r.Ready.Quote}
-	switch t {
-	case becameReplica:
-		return []state.Quote{before.Last.Quote, r.Copies[0].Begin.Quote}
-	case ignoredSnapshot:
-		return append(quotes, r.NewAOF.Quote)
-	case ignoredAOF:
-		return append(quotes, before.NewAOF.Quote)
-	}
-	return quotes
-}
-
-func judgeRestart(before, r *state.Run) inRestart {
-	isSoonReplaced := r.WasReplaced && r.Last.At.Sub(r.Ready.At) < time.Minute ||
-		r.Demoted != nil && r.Demoted.At.Sub(r.Ready.At) < time.Minute
-	isAOF := r.Loaded != nil && r.Loaded.IsAOF
-	isOlder := before.FinalRDB != nil && r.Snapshot != nil && !r.Snapshot.Untimed &&
-		before.FinalRDB.At.Sub(r.Snapshot.At.Add(-r.Snapshot.Age)) > time.Second
-	switch {
-	case !before.WasReplaced && !r.WasReplaced && r.Ready.Role == 'S' && len(r.Copies) > 0:
-		return becameReplica
-	case before.WasReplaced, isSoonReplaced, r.Ready.Role == 'S', r.Demoted == nil && r.LastRole == view.Replica:
-		return keptData
-	case r.Loaded == nil && r.NewAOF != nil && before.FinalRDB != nil && before.FinalAOF == nil:
-		return ignoredSnapshot
-	case r.Loaded != nil && !isAOF && before.NewAOF != nil && before.FinalRDB == nil:
-		return ignoredAOF
-	case r.Loaded == nil && (before.FinalRDB != nil || before.FinalAOF != nil):
-		return missedFiles
-	case r.Loaded == nil:
-		return loadedNothing
-	case isAOF && before.FinalRDB != nil && before.FinalAOF == nil:
-		return loadedOldAOF
-	case !isAOF && (before.FinalRDB == nil || isOlder):
-		return loadedOldSnapshot
-	}
-	return keptData
 }
 
 // inCopy is the test for one way in which a full resync erases data.
@@ -126,7 +62,10 @@ func judgeCopy(st *state.State, n *state.Node, c state.FullSync) inCopy {
 	hadData := had > 0 || requested > idleOffset
 	wentBack := hadData && !c.WasReplaced && (offered >= 0 || c.IsSameMaster) && requested > 2*offered
 	hasWritten := n.Now().Reply != nil && n.Now().Reply.Writes() > 0
+	isJudgedByWatcher := c.IsSameMaster && c.Master != nil && st.Observed(c.Master).CheckedRestarts > 0
 	switch {
+	case has == 0 && isJudgedByWatcher:
+		return harmlessCopy
 	case has == 0 && (had > 0 || wentBack) && (!st.IsCluster || !c.WasMaster):
 		return copiedEmptyMaster
 	case st.Observed(n).WasEmpty:

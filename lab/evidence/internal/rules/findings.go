@@ -85,6 +85,9 @@ func (f Finding) IsSameAs(o Finding) bool {
 // IsLoss reports whether a finding is about data that was or may have been lost.
 func (f Finding) IsLoss() bool { return f.Effect&(LosesData|MayLoseData) != 0 }
 
+// IsWipe reports whether a finding is current, and shows or suggests that a master restarted without its data.
+func (f Finding) IsWipe() bool { return f.rule != nil && f.rule.isWipe && f.Tense.IsCurrent() }
+
 // IsRelated reports whether one of two findings explains the other.
 func (f Finding) IsRelated(o Finding) bool {
 	explains := func(cause, symptom Finding) bool {

@@ -35,7 +35,6 @@ var practiceRisks = map[kinds.Kind]runbook.Risk{
 	kinds.NodeDown:        runbook.SyncsReplica,
 	kinds.FailedNode:      runbook.SyncsReplica,
 	kinds.TwoMasters:      runbook.ResetsNode,
-	kinds.EmptyRestart:    runbook.ResetsNode,
 	kinds.ClientProtected: runbook.ResetsNode,
 	kinds.Stranger:        runbook.ResetsNode,
 	kinds.UnassignedSlots: runbook.ResetsNode,
@@ -61,11 +60,6 @@ var practiceCures = map[kinds.Kind]say.Text{
 	kinds.CantListen: {
 		En: "Give each node its own `port`. Each address in `bind` must be this machine's.",
 		Zh: "请给每个节点设置不同的 `port`。`bind` 里的地址必须属于本机。",
-	},
-	kinds.EmptyRestart: {
-		En: "Start it in the same folder and with the same `dir` and `dbfilename` as before. " +
-			"It keeps only what it has saved, and its replicas copy the loss.",
-		Zh: "请在原来的目录下，用原来的 `dir` 和 `dbfilename` 启动它。只有已保存的数据才会保留，从节点也会跟着丢失数据。",
 	},
 	kinds.TwoMasters: {
 		En: "Sentinels end this within about 20 s. Without them, choose the master to keep, " +

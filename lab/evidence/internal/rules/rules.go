@@ -25,7 +25,8 @@ import (
 // Then add a row to TestTenses, or to lived for a rule about several nodes.
 var rules = slices.Concat(startRules, observedRules, masterFileRules,
 	setupRules, failoverRules, sentinelRules, clusterRules, barredReplicaRules, serverRules,
-	processRules, dataRules, linkRules, roleRules, readinessRules, withTopic(ofFiles, loginRules, driftRules),
+	processRules, wipeRules, dataRules, linkRules, roleRules, readinessRules,
+	withTopic(ofFiles, loginRules, driftRules),
 	clientRules, connectionRules, gapRules, withTopic(ofInput, inputRules), checklistRules)
 
 // topic is what a rule speaks of. Fresh replies can refute only what it says about the nodes.
@@ -55,6 +56,7 @@ type rule struct {
 	tense  Tense  // unless the test or later says otherwise
 	later  ending // for a match from a log, one of those in tenses.go; nil if nothing ends it
 	effect Effect
+	isWipe bool // it shows or suggests one, so files may be the last copy of the data
 
 	words      say.Text            // a format that takes the match's args
 	advice     advice              // required

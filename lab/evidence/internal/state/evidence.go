@@ -120,9 +120,11 @@ type Observation struct {
 	IsSuspended   bool   // that process or container
 	IsReplaced    bool   // it was a master, and a replica that took over answers
 	WasEmpty      bool   // when it became a replica
-	CameBackEmpty bool   // its last process had keys, and the present one has had none
+	CameBackEmpty bool   // it restarted as a master without its keys, whatever it holds or is now
 	FormerMaster  string // of the process before the present one
 	FormerDir     string // of its last process that was a member of a cluster
+
+	CheckedRestarts int // how many of its latest restarts the watcher has judged by their key counts
 
 	EditedFile string     // the name of its file, if that has changed since the process read it
 	File       ConfigFile // that its process was started with

@@ -3,7 +3,6 @@ package state
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"redislab/lab/internal/carry"
@@ -111,21 +110,16 @@ func (n *Node) Setting(names ...string) (Setting, bool) {
 }
 
 // Keys returns how many keys the node has by its reply, or -1 if that is unknown.
-func (n *Node) Keys() (count int64) {
+func (n *Node) Keys() int64 {
 	s := n.Now().Reply
 	if s == nil || n.IsSentinel || s.Info["loading"] == "1" {
 		return -1
 	}
-	isKnown := s.IsCollected
-	for name := range s.Info {
-		if db, ok := strings.CutPrefix(name, "db"); ok && Number([]byte(db)) >= 0 {
-			count, isKnown = count+s.Subfield(name, "keys"), true
-		}
-	}
-	if !isKnown {
+	all := s.Keyspace()
+	if !all.IsListed && !s.IsCollected {
 		return -1
 	}
-	return count
+	return all.Keys
 }
 
 // HasAsked reports whether a node of the whole state has given a fresh reply.

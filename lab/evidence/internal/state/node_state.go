@@ -105,14 +105,26 @@ type Run struct {
 	LastRole                   view.Role
 	LostReplica                *Entry           // since it last synced one
 	dropped                    map[*Node]*Entry // the same for each replica; nil stands for an unknown one
+
+	copiedBy  map[*Node]bool // the replicas that took a full copy while it was their master; nil is an unknown one
+	successor *Node          // the first node that took over from it
+}
+
+// HasPassedDataOn reports whether its successor began with a full copy from this process, or may have.
+func (r *Run) HasPassedDataOn() bool {
+	if r.successor == nil || len(r.successor.Addrs) == 0 {
+		return len(r.copiedBy) > 0
+	}
+	return r.copiedBy[r.successor] || r.copiedBy[nil]
 }
 
 // FullSync is a full resync, which replaces a node's data.
 type FullSync struct {
 	Begin, Request, KeysBefore, Keys *Entry
-	WasMaster                        bool // and nobody had taken over from it
-	WasReplaced                      bool // so its offset may only count the sentinels' messages
-	IsSameMaster                     bool // as before its link broke
+	WasMaster                        bool  // and nobody had taken over from it
+	WasReplaced                      bool  // so its offset may only count the sentinels' messages
+	IsSameMaster                     bool  // as before its link broke
+	Master                           *Node // nil if it is unknown
 }
 
 // Promotion is a replica's change into a master.

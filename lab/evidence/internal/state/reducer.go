@@ -87,7 +87,7 @@ func (r *reducer) readProcess() {
 		if s.Run != nil || r.Kind == kinds.Start {
 			*s = NodeState{Down: s.Down, downAt: s.downAt, DownBy: s.DownBy}
 		}
-		s.Run = &Run{pid: r.Source.PID, dropped: map[*Node]*Entry{},
+		s.Run = &Run{pid: r.Source.PID, dropped: map[*Node]*Entry{}, copiedBy: map[*Node]bool{},
 			WasReplaced: len(r.writer.Runs) > 0 && r.writer.Runs[len(r.writer.Runs)-1].isStillReplaced()}
 		r.writer.Runs = append(r.writer.Runs, s.Run)
 	}
@@ -152,7 +152,7 @@ func (r *reducer) readRun() {
 	case event.FullSync:
 		p.Copies = append(p.Copies,
 			FullSync{r.Entry, p.request, p.Keys, nil, p.Demoted != nil && !p.WasReplaced && !p.HasSynced,
-				p.WasReplaced || p.Demoted != nil, s.Lost != nil})
+				p.WasReplaced || p.Demoted != nil, s.Lost != nil, s.Master})
 		p.request = nil
 	case event.ReplicaGone:
 		if s.Ended == "" {
@@ -160,6 +160,10 @@ func (r *reducer) readRun() {
 		}
 	case event.ReplicaOnline, kinds.SyncRequest:
 		p.LostReplica, p.dropped[r.Subject(r.Entry)], p.dropped[nil] = nil, nil, nil
+		isFirstTerm := p.Demoted == nil && !p.WasReplaced && !p.HasSynced
+		if r.Kind == event.ReplicaOnline && isFirstTerm {
+			p.copiedBy[r.Subject(r.Entry)] = true
+		}
 	case kinds.BusyScript:
 		s.Pending = r.Entry
 	case kinds.ScriptEnd:
@@ -259,6 +263,9 @@ func (r *reducer) promote(next, old *Node) {
 	r.mark(next, say.Textf("promoted", "已提升"))
 	if s.Run != nil {
 		s.Run.WasReplaced = false
+	}
+	if o.Run != nil {
+		o.Run.successor = cmp.Or(o.Run.successor, next)
 	}
 	if old == nil || o.Role == view.Replica {
 		return

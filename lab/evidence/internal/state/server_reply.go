@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strconv"
 	"strings"
+	"time"
 
 	"redislab/lab/view"
 )
@@ -23,7 +24,12 @@ func (n *Node) Reports(field, value string) bool {
 }
 
 // Get returns a number in INFO, or 0 if the field is missing.
-func (s Reply) Get(field string) int64 { return view.Number(s.Info, field, 0) }
+func (s *Source) Get(field string) int64 { return view.Number(s.Info, field, 0) }
+
+// Uptime returns 0 if it is unknown.
+func (s *Source) Uptime() time.Duration {
+	return time.Duration(s.Get("uptime_in_seconds")) * time.Second
+}
 
 // Value returns a setting, or "" if it is unknown.
 func (s Reply) Value(names ...string) string {
@@ -95,8 +101,11 @@ const otherWrites = "del unlink delex delifeq getdel getex copy move migrate ren
 	"function|load function|delete function|flush function|restore"
 
 // HasAcceptedWrite reports whether any write command has succeeded, even if it changed nothing.
-func (s *Source) HasAcceptedWrite() bool {
-	return s.Writes() > 0 || s.Calls("calls", otherWrites) > s.Calls("failed_calls", otherWrites)
+func (s *Source) HasAcceptedWrite() bool { return s.AllWrites() > 0 }
+
+// AllWrites returns how many write commands have succeeded.
+func (s *Source) AllWrites() int64 {
+	return s.Writes() + s.Calls("calls", otherWrites) - s.Calls("failed_calls", otherWrites)
 }
 
 // Writes returns how many of AddingCommands have succeeded.

@@ -1,0 +1,54 @@
+package evidence
+
+import (
+	"strconv"
+	"strings"
+	"time"
+
+	"redislab/lab/evidence/internal/reading"
+	"redislab/lab/evidence/internal/rules"
+	"redislab/lab/evidence/internal/state"
+	"redislab/lab/internal/lists"
+	"redislab/lab/internal/runbook"
+)
+
+// Restart is what a watcher has seen of a master that came back as a master.
+type Restart struct {
+	Before map[string]string // the last INFO ALL with its data, from the master or a replica
+	After  map[string]string // the first one of its new process, once that has loaded its files
+	Gap    time.Duration     // between the two
+	Log    []string          // the end of the master's log; may be empty
+}
+
+// Check returns a finding if the master has lost many keys, or an open question if it may have. name is what the
+// sentence calls the master. The watcher must then set [Observation.CameBackEmpty], which makes all other advice safe.
+func (r Restart) Check(name string) (Finding, bool) {
+	return publishIfFound(rules.JudgeRestart(rules.Restart{
+		Name: reading.StripControls(name), Gap: r.Gap, Run: r.loggedRun(),
+		Before: &state.Source{Info: r.Before}, After: &state.Source{Info: r.After},
+	}))
+}
+
+// loggedRun returns nil unless the log is known to end with the new process. In a container, all have the same ID.
+func (r Restart) loggedRun() *state.Run {
+	pid := r.After["process_id"]
+	if len(r.Log) == 0 || pid == r.Before["process_id"] {
+		return nil
+	}
+	var in Input
+	_ = in.Add("log", strings.NewReader(strings.Join(r.Log, "\n"))) // it fails only beyond gigabytes
+	st, err := in.state()
+	if err != nil {
+		return nil
+	}
+	for _, n := range st.Nodes {
+		run := lists.Last(n.Runs)
+		if run != nil && strconv.Itoa(run.Last.Source.PID) == pid {
+			return run
+		}
+	}
+	return nil
+}
+
+// WipeWarning returns the sentence that must precede all advice after a suspected wipe: see [Finding.IsWipe].
+func WipeWarning() Text { return Text(runbook.CopyWarning()) }
