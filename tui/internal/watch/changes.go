@@ -44,7 +44,14 @@ type fact struct {
 	key     string
 	isState bool   // of a milestone: it can end
 	nodes   string // that a problem is about
+	repeats int    // of a problem
 	Change
+}
+
+// differsFrom reports whether a fact must be told again.
+func (f fact) differsFrom(told fact) bool {
+	hasNodeChanged := f.Type == "node" && f.Change != told.Change
+	return hasNodeChanged || f.nodes != told.nodes || f.repeats != told.repeats
 }
 
 // Changes returns what is new in a snapshot.
@@ -66,7 +73,7 @@ func (r *Reporter) Changes(s *Snapshot) (changes []Change) {
 	}
 	for _, f := range facts {
 		i := find(before, f.key)
-		if i < 0 || f.Type == "node" && before[i].Change != f.Change || before[i].nodes != f.nodes {
+		if i < 0 || f.differsFrom(before[i]) {
 			changes = append(changes, f.Change)
 		}
 	}
@@ -91,7 +98,7 @@ func (r *Reporter) factsOf(s *Snapshot) (facts []fact) {
 		}
 		problems = append(problems, g.Problems...)
 	}
-	problems = slices.Concat(OutagesFirst(problems), s.Starts, s.Engine)
+	problems = slices.Concat(UrgentFirst(problems), s.Starts, s.Engine)
 	if len(s.Groups) == 0 && len(s.Waiting) > 0 {
 		problems = append(problems, Problem{Kind: "waiting", IsQuestion: true,
 			Text: say.Textf("Nothing listens at %s yet.", "%s 上还没有节点在监听。", s.Waiting[0])})
@@ -105,7 +112,7 @@ func (r *Reporter) factsOf(s *Snapshot) (facts []fact) {
 		key := fmt.Sprint("problem ", p.ID)
 		wasTold := slices.ContainsFunc(r.told, func(f fact) bool { return f.key == key })
 		if !p.IsSymptom || wasTold { // a problem that gets a cause hasn't ended
-			facts = append(facts, fact{key: key, nodes: fmt.Sprint(p.Nodes), Change: c})
+			facts = append(facts, fact{key: key, nodes: fmt.Sprint(p.Nodes), repeats: p.repeats, Change: c})
 		}
 	}
 	return facts

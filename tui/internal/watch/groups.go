@@ -23,7 +23,9 @@ type group struct {
 	failovers []view.Failover
 	eventSeq  uint64 // of the last event that failovers reflects
 
-	outages outages
+	outages    outages
+	wipes      []*wipe
+	awaitsWipe bool // a restart looks like one, and has no verdict yet
 	judgement
 	progress
 }
@@ -226,5 +228,6 @@ func (g *group) snapshot(now time.Time) Group {
 	}
 	s.Problems, s.IsJudged = g.problems(now)
 	s.Milestones, s.Next = g.milestones()
+	s.mayBeWiped = g.mayBeWiped()
 	return s
 }

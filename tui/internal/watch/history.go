@@ -23,7 +23,6 @@ type history struct {
 	demotedAt       time.Time // when it was first seen as a replica
 	formerMaster    string    // of the process before the present one, unless that has been a replica too
 	formerDir       string    // of the last process that was a member of a cluster
-	cameBackEmpty   bool      // its last process was a master with keys, and the present one has had none
 	mayHaveLostKeys bool      // it wasn't seen to be empty before that
 }
 
@@ -53,8 +52,6 @@ func (n *node) remember(before *collect.Reply, nodes *nodeSet) {
 	} else if !isSameProcess && before != nil && before.Role == view.Replica {
 		n.formerMaster = net.JoinHostPort(before.Info["master_host"], before.Info["master_port"])
 	}
-	hadKeys := n.cameBackEmpty || !isSameProcess && before != nil && before.Role == view.Master && hasKeys(before)
-	n.cameBackEmpty = hadKeys && !hasKeys(n.reply) && n.self.Role == view.Master
 	if c := n.self.Cluster; c != nil && len(c.Members) > 1 {
 		n.formerDir = n.reply.Settings["dir"]
 	}

@@ -48,6 +48,7 @@ type node struct {
 
 	links
 	history
+	data           dataTrail
 	log            []string
 	hasLog         bool
 	triedPasswords []string
@@ -66,6 +67,11 @@ func (n *node) answersAsMaster() bool {
 
 // isLinked reports whether a replica answers, and has its link up.
 func (n *node) isLinked() bool { return n.answers() && n.self.LinkStatus == "up" }
+
+// wasLinked reports whether a replica whose link is down has had one since it started.
+func (n *node) wasLinked() bool {
+	return view.Number(n.reply.Info, "master_link_down_since_seconds", -1) >= 0
+}
 
 // isMember reports whether a node last had an ID in its cluster, and slots.
 func (n *node) isMember(id string) bool {
@@ -179,6 +185,7 @@ func (w *Watcher) takeReply(n *node, r *collect.Reply, err error) {
 		n.reply, n.isSilent, n.isDismissed, n.triedPasswords = r, false, false, nil
 		w.readReply(n)
 		n.remember(before, &w.nodes)
+		w.wipes.takeReply(n)
 	}
 	w.noteState(n, time.Now())
 }

@@ -16,9 +16,9 @@ func (m *machine) observe(g *group) (all []evidence.Observation) {
 	for _, n := range g.nodes {
 		o := evidence.Observation{
 			Addr: n.addr, NeedsLogin: collect.NeedsLogin(n.err), IsSuspended: n.isSuspended(), FormerDir: n.formerDir,
-			Role: n.self.Role, IsSilent: n.isSilent, CameBackEmpty: n.cameBackEmpty,
+			Role: n.self.Role, IsSilent: n.isSilent, CameBackEmpty: g.isWiped(n),
 			WasEmpty:   n.self.Role == view.Replica && !n.mayHaveLostKeys,
-			IsReplaced: n.isReplaced,
+			IsReplaced: n.isReplaced, CheckedRestarts: g.checkedRestarts(n),
 		}
 		if !n.answers() && len(n.namedAs) > 0 { // as in its group's evidence
 			o.Addr = n.namedAs[0]

@@ -98,7 +98,7 @@ func (w *Watcher) judge(g *group, now time.Time) {
 			w.hasNews = w.hasNews || !isRepeat
 			g.judgedSignature, g.judgedAt, g.isJudging = signature, now, false
 			if slices.Contains(w.groups, g) { // or else another group has its findings
-				w.ledger.take(g, verdict{g.diagnose(problems), witnesses, now, isRepeat})
+				w.ledger.take(g, verdict{g.diagnose(g.diagnoseWipes(problems)), witnesses, now, isRepeat})
 			}
 		})
 	})
@@ -120,12 +120,17 @@ func applyRules(r collect.Result, in *evidence.Input) (found []Problem) {
 			found = append(found, problemOf(f))
 		}
 	}
+	hasWipe := slices.ContainsFunc(found, func(p Problem) bool { return p.suspectsWipe })
+	for i := range found {
+		found[i].saysToCopy = hasWipe
+	}
 	return found
 }
 
 func problemOf(f evidence.Finding) Problem {
 	p := Problem{Kind: f.Kind, Nodes: f.Nodes, Tense: f.Tense, IsQuestion: f.IsOpen, IsSymptom: f.Cause != "",
-		Lesson: f.Lesson, Text: say.Text(f.Text), Cure: say.Text(f.Fix), Steps: f.Steps}
+		Lesson: f.Lesson, Text: say.Text(f.Text), Cure: say.Text(f.Fix), Steps: f.Steps,
+		loggedAt: f.At, suspectsWipe: f.IsWipe}
 	for _, q := range f.Evidence {
 		p.Quotes, p.sources = append(p.Quotes, q.Text), append(p.sources, q.File)
 	}
@@ -169,7 +174,7 @@ func (g *group) replicasConcerned(f *finding) []*node {
 func withAdviceToWait(p Problem) Problem {
 	p.Cure = say.Textf("A full sync has begun, and may solve this. Wait for it to finish.",
 		"全量同步已经开始，可能会解决这个问题。请等它完成。")
-	p.Steps = nil
+	p.Steps, p.saysToCopy = nil, false
 	return p
 }
 
@@ -189,14 +194,16 @@ func (g *group) hasSettled(p *finding, now time.Time) bool {
 }
 
 // problems returns what to show, and whether that is all. A question appears only if nothing else is to be said, but
-// the one for a password always does.
+// those about a password or a wipe always do.
 func (g *group) problems(now time.Time) (shown []Problem, isAll bool) {
-	awaitsOutage := slices.ContainsFunc(g.outages, (*outage).isPending) // which must be reported first
-	isAll = g.judgedSignature == g.signature && !awaitsOutage
-	hasOutage := slices.ContainsFunc(g.outages, (*outage).isReported)
+	awaitsUrgent := g.awaitsWipe || slices.ContainsFunc(g.outages, (*outage).isPending) // which must be reported first
+	isAll = g.judgedSignature == g.signature && !awaitsUrgent
+	wipes := g.wipeProblems()
+	hasUrgent := len(wipes) > 0 || slices.ContainsFunc(g.outages, (*outage).isReported)
 	for i, f := range g.found {
-		isMinor := f.IsQuestion && (i > 0 || hasOutage) && f.Kind != evidence.NeedsPassword
-		if (isMinor || awaitsOutage) && !f.isShown {
+		mayWait := f.IsQuestion && f.Kind != evidence.NeedsPassword && !f.suspectsWipe
+		isMinor := mayWait && (i > 0 || hasUrgent)
+		if (isMinor || awaitsUrgent) && !f.isShown {
 			continue
 		}
 		mayEndSoon := g.awaitsSync(f) && (now.Sub(g.changedAt) < maxSettleTime || !f.LastSeen.IsZero())
@@ -212,5 +219,5 @@ func (g *group) problems(now time.Time) (shown []Problem, isAll bool) {
 			shown = append(shown, f.Problem)
 		}
 	}
-	return append(g.outages.problems(shown), shown...), isAll
+	return slices.Concat(g.outages.problems(shown), wipes, shown), isAll
 }

@@ -168,8 +168,7 @@ func (g *group) latestWatches(n *node) []view.WatchView {
 // missesMaster reports whether a replica's link shows that its master is down. If neither the replica nor we have ever
 // reached that address, a firewall and a wrong password would look the same.
 func (n *node) missesMaster() bool {
-	wasLinked := view.Number(n.reply.Info, "master_link_down_since_seconds", -1) >= 0
-	isConfirmed := n.followed.refuses() || wasLinked && n.followed.isMute()
+	isConfirmed := n.followed.refuses() || n.wasLinked() && n.followed.isMute()
 	return n.self.LinkStatus == "down" && isConfirmed
 }
 

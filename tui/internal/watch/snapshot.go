@@ -50,11 +50,12 @@ type Group struct {
 	ChangedAt time.Time // when a role, a link or a state last changed
 
 	IsJudged   bool      // the rules have seen its present state, and have nothing to say beyond Problems
-	Problems   []Problem // its outages, and then the worst first
+	Problems   []Problem // its outages, its wipes, and then the worst first
 	Milestones []Milestone
 	Next       Suggestion
 
-	result collect.Result
+	result     collect.Result
+	mayBeWiped bool
 }
 
 // Node is what a view leaves out.
@@ -76,13 +77,18 @@ type Problem struct {
 	Tense      evidence.Tense
 	IsQuestion bool
 	IsSymptom  bool // of the problem before it
+	IsWipe     bool // a master was seen to restart without its data, or may have; it can be dismissed
 	CauseID    int  // of an outage: the problem that explains it, or 0
 	Text, Cure say.Text
 	Lesson     string // may be empty
 	Quotes     []string
 	Steps      []evidence.Step // of its repair, if there is a procedure
 
-	sources []string // the address or the file behind each quote
+	sources      []string  // the address or the file behind each quote
+	loggedAt     time.Time // zero unless a log shows it
+	suspectsWipe bool      // as evidence.Finding.IsWipe
+	saysToCopy   bool      // its Cure begins with evidence.WipeWarning
+	repeats      int       // how often it has happened again
 }
 
 // Sentence returns Text, with a note if nothing shows the problem now.
@@ -135,13 +141,16 @@ func (s *Snapshot) omitLessons() {
 	}
 }
 
-// OutagesFirst moves the outages to the front of some problems, and returns that slice.
-func OutagesFirst(problems []Problem) []Problem {
+// UrgentFirst moves the outages and then the wipes to the front of some problems, and returns that slice.
+func UrgentFirst(problems []Problem) []Problem {
 	rank := func(p Problem) int {
-		if p.IsOutage() {
+		switch {
+		case p.IsOutage():
 			return 0
+		case p.IsWipe:
+			return 1
 		}
-		return 1
+		return 2
 	}
 	slices.SortStableFunc(problems, func(x, y Problem) int { return rank(x) - rank(y) })
 	return problems

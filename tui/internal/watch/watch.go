@@ -57,6 +57,7 @@ type Watcher struct {
 	lastGroupID int
 	starts      starts
 	outages     outages
+	wipes       wipes
 	ledger      ledger
 	hasNews     bool
 	publishedAt time.Time
@@ -102,7 +103,7 @@ func (w *Watcher) SetPassword(password string) {
 	})
 }
 
-// Dismiss forgets the outages, the stopped nodes, the failed starts, and the problems that nobody sees any more.
+// Dismiss forgets the outages, wipes, stopped nodes and failed starts, and the problems that nobody sees any more.
 func (w *Watcher) Dismiss() {
 	w.post(func() {
 		for _, n := range w.nodes.all {
@@ -112,6 +113,7 @@ func (w *Watcher) Dismiss() {
 			w.ledger.dismiss(g, time.Now())
 		}
 		w.outages.dismiss(&w.ledger, time.Now())
+		w.wipes.dismiss(&w.ledger, time.Now())
 		w.starts.dismiss(&w.ledger, time.Now())
 		w.hasNews = true
 	})
@@ -163,6 +165,7 @@ func (w *Watcher) tick(now time.Time) {
 	w.tryPasswords()
 	w.regroup(now)
 	w.trackOutages(now)
+	w.trackWipes(now)
 	s := &Snapshot{At: now, Waiting: w.nodes.waiting(), Starts: w.starts.shown(), secrets: w.secrets()}
 	if s.FindsNodes = w.machine.findsNodes && w.machine.err == nil; w.machine.findsNodes {
 		s.ScanErr = w.machine.err
@@ -188,6 +191,7 @@ func (w *Watcher) tick(now time.Time) {
 			s.Starts[i].Cure = withStartWarning(p.Cure)
 		}
 	}
+	s.putCopyFirst()
 	s.Ended = w.ledger.reasons(now)
 	if w.options.OmitsLessons {
 		s.omitLessons()

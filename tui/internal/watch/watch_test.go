@@ -36,11 +36,13 @@ type watched struct {
 	shot     *watch.Snapshot
 }
 
+func dialerOf(l *lab.Lab) func(context.Context, string, string) (net.Conn, error) {
+	return func(ctx context.Context, _, addr string) (net.Conn, error) { return l.Dial(ctx, lab.ClientEnd, addr) }
+}
+
 func startWatching(t *testing.T, l *lab.Lab, o watch.Options) *watched {
 	if o.Connect.Dial == nil {
-		o.Connect.Dial = func(ctx context.Context, _, addr string) (net.Conn, error) {
-			return l.Dial(ctx, lab.ClientEnd, addr)
-		}
+		o.Connect.Dial = dialerOf(l)
 	}
 	return &watched{Watcher: watch.Start(t.Context(), o), t: t, lab: l, reporter: watch.Reporter{Lang: say.En}}
 }
@@ -67,8 +69,18 @@ func (w *watched) must(err error) {
 	}
 }
 
+// do runs a command of the lab, or sends one to the node whose ID begins the line.
 func (w *watched) do(line string) *watched {
 	w.t.Helper()
+	words := strings.Fields(line)
+	if w.lab.Node(words[0]) != nil {
+		var command []any
+		for _, word := range words[1:] {
+			command = append(command, word)
+		}
+		w.send(words[0], command...)
+		return w
+	}
 	_, err := w.lab.Exec(w.t.Context(), line)
 	w.must(err)
 	return w

@@ -374,7 +374,8 @@ func TestWhatOnlyWatchingShows(t *testing.T) {
 		s.reads("1 key")
 		checkErr(t, n.Kill())
 		checkErr(t, n.Restart(t.Context()))
-		s.reads("had keys, and has restarted without any")
+		s.reads("its key count fell", "→ Copy the data files now", "d dismiss")
+		s.watcher.Dismiss()
 
 		checkErr(t, n.Do(t.Context(), "REPLICAOF", "192.0.2.7", "6379").Err())
 		s.reads("replica of")

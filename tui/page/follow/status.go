@@ -28,8 +28,11 @@ func needsAttention(p watch.Problem) bool {
 	return isWrongNow(p) && !slices.Contains(afterFailoverKinds, p.Kind)
 }
 
-// problems returns all outages, the failed starts, what is wrong now in any group, the other problems of the selected
-// one, and then the first of each other group.
+// isUrgent reports whether a problem comes first, whichever group is selected.
+func isUrgent(p watch.Problem) bool { return p.IsOutage() || p.IsWipe }
+
+// problems returns all outages and wipes, the failed starts, what is wrong now in any group, the other problems of the
+// selected one, and then the first of each other group.
 // A guess from a file that nobody is known to have started comes last.
 func (m *Model) problems() []watch.Problem {
 	selected, _ := m.group()
@@ -38,7 +41,7 @@ func (m *Model) problems() []watch.Problem {
 		i := slices.IndexFunc(g.Problems, needsAttention)
 		switch {
 		case g.ID == selected.ID:
-		case i >= 0 && g.Problems[i].IsOutage():
+		case i >= 0 && isUrgent(g.Problems[i]):
 			elsewhere = append(elsewhere, g.Problems...)
 		case i >= 0:
 			elsewhere = append(elsewhere, g.Problems[i])
@@ -53,7 +56,7 @@ func (m *Model) problems() []watch.Problem {
 	isGuess := func(p watch.Problem) bool { return p.IsQuestion }
 	failed := slices.DeleteFunc(slices.Clone(m.shot.Starts), isGuess)
 	guesses := slices.DeleteFunc(slices.Clone(m.shot.Starts), func(p watch.Problem) bool { return !isGuess(p) })
-	return watch.OutagesFirst(slices.Concat(failed, wrong, m.shot.Engine, rest, minor, guesses))
+	return watch.UrgentFirst(slices.Concat(failed, wrong, m.shot.Engine, rest, minor, guesses))
 }
 
 func (m *Model) markOf(p watch.Problem) string {
@@ -98,7 +101,7 @@ func (m *Model) statusLines() []string {
 		verdict = m.hang(c.Theme.Faint.Render("…"), c.Theme.Faint.Render(i18n.WatchChecking.In(c.Lang)))
 	}
 	var news, next []string
-	if hasLessons && !slices.ContainsFunc(g.Problems, watch.Problem.IsOutage) {
+	if hasLessons && !slices.ContainsFunc(g.Problems, isUrgent) {
 		news, next = m.latestEvent(g), m.hang(c.Theme.Accent.Render("→"), i18n.WatchNext.In(c.Lang)+m.suggestion(g.Next))
 	}
 	switch {
@@ -125,7 +128,8 @@ func (m *Model) statusLines() []string {
 }
 
 // headlines returns the first problem, or the first few outages. After those comes the problem to fix next, if there
-// is one: a failed start, the first outage's cause, or what is wrong in a selected group that the outage doesn't touch.
+// is one: a wipe, a failed start, the first outage's cause, or what is wrong in a selected group that the outage
+// doesn't touch.
 func (m *Model) headlines(problems []watch.Problem) (shown []watch.Problem, toFix watch.Problem) {
 	const maxOutages = 3
 	first := problems[0]
@@ -141,6 +145,10 @@ func (m *Model) headlines(problems []watch.Problem) (shown []watch.Problem, toFi
 	isInOutage := func(p watch.Problem) bool { return selected.View.Node(p.Nodes[0]).ID != "" }
 	isWrongApart := isWrong(selected) && !slices.ContainsFunc(shown, isInOutage)
 	for _, p := range problems[len(shown):] {
+		if p.IsWipe {
+			p.Cure = say.Text(evidence.WipeWarning()) // the rest needs a running master
+			return append(shown, p), p
+		}
 		isStart := slices.ContainsFunc(m.shot.Starts, func(o watch.Problem) bool { return o.ID == p.ID })
 		leadsSelected := isWrongApart && selected.Problems[0].ID == p.ID
 		if isStart && !p.IsQuestion || leadsSelected || p.ID == first.CauseID {
