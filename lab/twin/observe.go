@@ -119,6 +119,10 @@ func (b *builder) observeOriginal() {
 		}
 		return
 	}
+	if slices.ContainsFunc(findingsOf(b.report), func(f evidence.Finding) bool { return f.IsWipe }) {
+		b.Warning = textf("%s A master may have restarted without its data: see redislab explain.",
+			"%s有主节点可能在重启时丢了数据：请查看 redislab explain。", say.Text(evidence.WipeWarning()))
+	}
 	for _, f := range lists.Filter(findingsOf(b.report), func(f evidence.Finding) bool { return !isHarmless(f) }) {
 		if f.Steps = nil; b.Anonymize {
 			f = evidence.Finding{Kind: f.Kind, Text: textf("See redislab explain --anonymize.", "请查看 redislab explain --anonymize。")}
@@ -167,6 +171,7 @@ func (r *run) observe(withLogs bool) (o observation, err error) {
 		return twinNamePattern.ReplaceAllStringFunc(text, func(name string) string { return cmp.Or(names[strings.Split(name, "#")[0]], name) })
 	}
 	for _, f := range findingsOf(report) {
+		f.Fix = withoutWipeWarning(f.Fix)
 		text := evidence.Text{En: rename(f.Text.En), Zh: rename(f.Text.Zh)}
 		o.Findings = append(o.Findings, evidence.Finding{Kind: f.Kind, Text: text, Fix: f.Fix, Lesson: f.Lesson, Cause: f.Cause,
 			Tense: f.Tense, IsOpen: f.IsOpen})
@@ -174,6 +179,12 @@ func (r *run) observe(withLogs bool) (o observation, err error) {
 	o.Findings = append(o.Findings, r.denials()...)
 	o.Claims = claimsOf(originalsOf(report), ids, r.Twin.MasterName)
 	return o, nil
+}
+
+// withoutWipeWarning is for advice about a trial, whose wipes put no real file at risk.
+func withoutWipeWarning(fix evidence.Text) evidence.Text {
+	warning := evidence.WipeWarning()
+	return evidence.Text{En: strings.TrimPrefix(fix.En, warning.En+" "), Zh: strings.TrimPrefix(fix.Zh, warning.Zh)}
 }
 
 var processIDPattern = regexp.MustCompile(`(?m)^(process_id:)?\d+(:[MSXC] |\r)`)

@@ -23,6 +23,9 @@ type Twin struct {
 	Unseen      []evidence.Text `json:"unseen"`                // what the input can't show, and could change the verdict
 	DropsNames  bool            `json:"drops_names,omitempty"` // a dead node's host name doesn't resolve, as in Compose
 
+	// Warning must precede all advice. It is zero unless a master of the original may have restarted without its data.
+	Warning evidence.Text `json:"warning,omitzero"`
+
 	original *observation // of the input; nil for a twin that Build hasn't made
 	origin   origin
 }

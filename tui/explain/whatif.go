@@ -40,6 +40,9 @@ func (p WhatIf) WriteHTML(w io.Writer) error {
 func (p WhatIf) sections() []section {
 	r := p.Report
 	all := []section{{p.say("Today", "现状"), p.verdict(r)}}
+	if r.Twin != nil && r.Twin.Warning.En != "" {
+		all[0].Blocks = slices.Insert(all[0].Blocks, 0, block{Heading: r.Twin.Warning.In(p.Lang), IsBad: true})
+	}
 	helped := section{p.say("Changes that helped on the twin", "在孪生环境里有效的改动"), p.proposals()}
 	if len(r.Failures) == 0 && len(helped.Blocks) == 0 { // it can't start, or takes no writes
 		return all
