@@ -22,11 +22,12 @@ type Observation struct {
 	IsSuspended   bool   // that process or container
 	IsReplaced    bool   // it was a master, and a replica that took over answers
 	WasEmpty      bool   // when it became a replica
-	CameBackEmpty bool   // it restarted as a master without its keys, whatever it holds or is now
+	CameBackEmpty bool   // its last process had keys, and the present one has had none
+	WasWiped      bool   // it restarted as a master without its keys, whatever it holds or is now
 	FormerMaster  string // of the process before the present one
 	FormerDir     string // of its last process that was a member of a cluster
 
-	CheckedRestarts int // how many of its latest restarts the watcher has settled with [Restart.Check]
+	CheckedRestarts []CheckedRestart // its latest ones, oldest first
 
 	File     *ConfigFile // that its process was started with
 	FileName string      // what sentences call that file
@@ -42,7 +43,10 @@ func (o Observation) parsed() state.Observation {
 		PID: o.PID, IsSuspended: o.IsSuspended, IsReplaced: o.IsReplaced, WasEmpty: o.WasEmpty,
 		Name: reading.StripControls(o.Name), Aliases: o.Aliases, Container: reading.StripControls(o.Container),
 		CameBackEmpty: o.CameBackEmpty, FormerMaster: o.FormerMaster, FormerDir: reading.StripControls(o.FormerDir),
-		LastReply: o.LastReply.UTC(), CheckedRestarts: o.CheckedRestarts,
+		LastReply: o.LastReply.UTC(), WasWiped: o.WasWiped,
+	}
+	for _, r := range o.CheckedRestarts {
+		parsed.CheckedRestarts = append(parsed.CheckedRestarts, state.CheckedRestart(r))
 	}
 	if o.IsEdited {
 		parsed.EditedFile = reading.StripControls(o.FileName)

@@ -21,12 +21,29 @@ type Restart struct {
 }
 
 // Check returns a finding if the master has lost many keys, or an open question if it may have. name is what the
-// sentence calls the master. The watcher must then set [Observation.CameBackEmpty], which makes all other advice safe.
+// sentence calls the master. The watcher must then set [Observation.WasWiped], which makes all other advice safe.
 func (r Restart) Check(name string) (Finding, bool) {
 	return publishIfFound(rules.JudgeRestart(rules.Restart{
 		Name: reading.StripControls(name), Gap: r.Gap, Run: r.loggedRun(),
 		Before: &state.Source{Info: r.Before}, After: &state.Source{Info: r.After},
 	}))
+}
+
+// CheckedRestart is what the rules about logs need to know of a [Restart] that a watcher has checked.
+type CheckedRestart struct {
+	KeptKeys bool // the master loaded at least as many keys as it last had
+	WasSaved bool // and its last reply before showed no unsaved write
+}
+
+// Checked returns the restart's entry in [Observation.CheckedRestarts].
+func (r Restart) Checked() CheckedRestart {
+	before, after := state.Source{Info: r.Before}, state.Source{Info: r.After}
+	loaded := after.Keyspace().Keys
+	if after.KnowsLoadedKeys() {
+		loaded = after.LoadedKeys()
+	}
+	keptKeys := loaded >= before.Keyspace().Keys
+	return CheckedRestart{KeptKeys: keptKeys, WasSaved: keptKeys && r.Before["rdb_changes_since_last_save"] == "0"}
 }
 
 // loggedRun returns nil unless the log is known to end with the new process. In a container, all have the same ID.

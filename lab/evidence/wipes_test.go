@@ -107,3 +107,28 @@ func TestAllAdviceAfterAWipeBeginsWithACopy(t *testing.T) {
 		}
 	}
 }
+
+func TestAWatcherSettlesACrashAfterASave(t *testing.T) {
+	const full = "db0:keys=1000 rdb_changes_since_last_save:"
+	for _, c := range []struct{ before, after, want string }{
+		{full + "0", "loaded:1000", ""},
+		{full + "7", "loaded:1000", "restarted-master"},
+		{full + "7", "loaded:993", "old-snapshot"},
+		{full + "0", "loaded:993", "old-snapshot"},
+	} {
+		r := evidence.Restart{Before: view.ParseInfo(infoOf(c.before)), After: view.ParseInfo(infoOf(c.after))}
+		seen := evidence.Observation{Addr: "10.0.0.1:6379", CheckedRestarts: []evidence.CheckedRestart{r.Checked()}}
+		in := evidence.Input{Observations: []evidence.Observation{seen}}
+		header := evidence.LogHeader + " +00:00 " + seen.Addr + "\n"
+		report := explainWith(t, in, files{"m.log": header + started + restart + loadedRDB + ready})
+		got := ""
+		for _, f := range slices.Concat(report.Findings, report.Unknowns) {
+			if f.IsWipe {
+				got += f.Kind
+			}
+		}
+		if got != c.want {
+			t.Errorf("%s, then %s: wipe = %q, want %q", c.before, c.after, got, c.want)
+		}
+	}
+}

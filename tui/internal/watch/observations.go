@@ -16,7 +16,7 @@ func (m *machine) observe(g *group) (all []evidence.Observation) {
 	for _, n := range g.nodes {
 		o := evidence.Observation{
 			Addr: n.addr, NeedsLogin: collect.NeedsLogin(n.err), IsSuspended: n.isSuspended(), FormerDir: n.formerDir,
-			Role: n.self.Role, IsSilent: n.isSilent, CameBackEmpty: g.isWiped(n),
+			Role: n.self.Role, IsSilent: n.isSilent, WasWiped: g.isWiped(n),
 			WasEmpty:   n.self.Role == view.Replica && !n.mayHaveLostKeys,
 			IsReplaced: n.isReplaced, CheckedRestarts: g.checkedRestarts(n),
 		}

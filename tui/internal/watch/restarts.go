@@ -23,7 +23,7 @@ type dataTrail struct {
 	runID    string         // of the last process that had loaded its files
 	received int64          // the bytes that its replicas had got by then
 
-	checkedRestarts int // as in evidence.Observation
+	checkedRestarts []evidence.CheckedRestart
 }
 
 // takeReply notes a node's new reply, which may show a restart.
@@ -36,9 +36,10 @@ func (ws *wipes) takeReply(n *node) {
 		n.data.runID = n.self.RunID
 		if isMaster && hasStartedSince(n.reply, before) {
 			ws.pending = append(ws.pending, restart{n, before, n.reply, n.successor, n.data.received})
-			n.data.checkedRestarts++
+			seen := evidence.Restart{Before: before.Info, After: n.reply.Info}
+			n.data.checkedRestarts = append(n.data.checkedRestarts, seen.Checked())
 		} else {
-			n.data.checkedRestarts = 0
+			n.data.checkedRestarts = nil
 		}
 	}
 	n.data.reply = nil
@@ -84,11 +85,12 @@ func (n *node) receivedByReplicas() (bytes int64) {
 	return bytes
 }
 
-// hasMissedKeys reports whether an empty master passed on many writes between its last reply and its end.
+// hasMissedKeys reports whether a master that had nothing to lose at its last reply passed on many writes afterwards.
 func (r restart) hasMissedKeys() bool {
 	const chatter = 4 << 10 // pings, and the sentinels' messages
 	sentSince := view.Number(r.master.reply.Info, "total_net_repl_output_bytes", 0)
-	return keysIn(r.before) == 0 && r.master.receivedByReplicas()-r.received-sentSince > chatter
+	hadNothingToLose := keysIn(r.before) == 0 || r.before.Info["rdb_changes_since_last_save"] == "0"
+	return hadNothingToLose && r.master.receivedByReplicas()-r.received-sentSince > chatter
 }
 
 // hasStartedSince is false for nil, and for an address that has only moved to another running server.

@@ -65,11 +65,14 @@ func (g *group) takeEcho(p Problem) bool {
 	return isEcho
 }
 
-// checkedRestarts is 0 while the rules suspect a wipe that we didn't see, since no later restart refutes that.
-func (g *group) checkedRestarts(n *node) int {
-	isSuspected := slices.ContainsFunc(g.found, func(f *finding) bool { return f.isShown && f.suspectsWipe })
+// checkedRestarts is nil while the rules suspect a wipe that we didn't see, since no later restart refutes that.
+func (g *group) checkedRestarts(n *node) []evidence.CheckedRestart {
+	isSuspected := slices.ContainsFunc(g.found, func(f *finding) bool {
+		isAboutChecked := f.IsQuestion && n.hasLog && !f.loggedAt.IsZero() // its own log leaves no other question
+		return f.isShown && f.suspectsWipe && !isAboutChecked
+	})
 	if isSuspected {
-		return 0
+		return nil
 	}
 	return n.data.checkedRestarts
 }

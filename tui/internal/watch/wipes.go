@@ -89,7 +89,7 @@ func (ws *wipes) judge(r restart, l *ledger, now time.Time) {
 	finding, isWipe := r.check()
 	if !isWipe {
 		if r.hasMissedKeys() {
-			r.master.data.checkedRestarts = 0 // the logs and replies may know more
+			r.master.data.checkedRestarts = nil // the logs and replies may know more
 		}
 		for _, w := range ws.all {
 			if w.isUndoneBy(r) {

@@ -60,6 +60,8 @@ var restartStories = []restartStory{
 	}, saveAndStop, ""},
 
 	{"unsaved keys may have expired", cannotTell, (*watched).storeBriefly, "kill node-1; wipe node-1; wait 2s", ""},
+
+	{"crash after a save", noWipe, (*watched).store, "wait 2s; node-1 save; wait 3s; kill node-1", ""},
 }
 
 func TestWipesUnderRandomRestarts(t *testing.T) {

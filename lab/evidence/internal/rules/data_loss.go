@@ -62,7 +62,7 @@ func judgeCopy(st *state.State, n *state.Node, c state.FullSync) inCopy {
 	hadData := had > 0 || requested > idleOffset
 	wentBack := hadData && !c.WasReplaced && (offered >= 0 || c.IsSameMaster) && requested > 2*offered
 	hasWritten := n.Now().Reply != nil && n.Now().Reply.Writes() > 0
-	isJudgedByWatcher := c.IsSameMaster && c.Master != nil && st.Observed(c.Master).CheckedRestarts > 0
+	isJudgedByWatcher := c.IsSameMaster && c.Master != nil && len(st.Observed(c.Master).CheckedRestarts) > 0
 	switch {
 	case has == 0 && isJudgedByWatcher:
 		return harmlessCopy

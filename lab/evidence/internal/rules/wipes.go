@@ -7,6 +7,7 @@ import (
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/kinds"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // wipe is an event: a master restarted, and it or its replica then held far fewer keys. No later write or failover
@@ -68,7 +69,7 @@ func findWipes(st *state.State) []wipe {
 		isKnown := slices.ContainsFunc(all, func(o wipe) bool {
 			return o.findSubject() == w.findSubject() && o.tense.IsCurrent()
 		})
-		isSettled := !w.isShown && st.Observed(w.findSubject()).CheckedRestarts > 0
+		isSettled := !w.isShown && len(st.Observed(w.findSubject()).CheckedRestarts) > 0
 		if !isKnown && !isSettled {
 			all = append(all, w)
 		}
@@ -80,7 +81,11 @@ func findWipes(st *state.State) []wipe {
 func observedWipes(st *state.State) (all []wipe) {
 	for _, o := range st.Observations {
 		n := st.ByKey[o.Addr]
-		if !o.CameBackEmpty || n == nil {
+		if n == nil {
+			continue
+		}
+		isStillEmpty := o.CameBackEmpty && n.Role == view.Master && n.Keys() == 0
+		if !o.WasWiped && !isStillEmpty {
 			continue
 		}
 		m := wipeOf(n, observedWipeWords)

@@ -42,10 +42,15 @@ func wasMaster(r, next *state.Run) bool {
 	return r.LastRole == view.Master || r.LastRole == "" && next.HasPassedDataOn()
 }
 
-// isJudgedByWatcher reports whether a watcher has counted the keys on both sides of the restart.
-func (r loggedRestart) isJudgedByWatcher(st *state.State) bool {
+// asWatched returns false unless a watcher has counted the keys on both sides of the restart.
+func (r loggedRestart) asWatched(st *state.State) (seen state.CheckedRestart, ok bool) {
 	served := lists.Filter(r.node.Runs, func(run *state.Run) bool { return run.Ready != nil })
-	return slices.Contains(lists.Tail(served, max(0, st.Observed(r.node).CheckedRestarts)), r.after)
+	checked := st.Observed(r.node).CheckedRestarts
+	i := len(checked) - len(served) + slices.Index(served, r.after) // both lists end with the present process
+	if i < 0 {
+		return seen, false
+	}
+	return checked[i], true
 }
 
 // hasSuccessor reports whether another node took over with the data from before the restart. A replica that has copied
@@ -91,7 +96,12 @@ func (r loggedRestart) wipeCause() *wipeCause {
 func wipesInOwnLogs(st *state.State) (all []wipe) {
 	for _, r := range loggedRestarts(st) {
 		cause, run := r.wipeCause(), r.after
-		isSettled := run.Loaded == nil && r.isJudgedByWatcher(st) // old files can lose writes without losing keys
+		seen, isWatched := r.asWatched(st)
+		mayBeRecent := seen.KeptKeys && r.before.FinalRDB == nil
+		if cause == &loadedOldSnapshot && mayBeRecent { // old files can lose writes without losing keys
+			cause = &loadedRecentSnapshot
+		}
+		isSettled := run.Loaded == nil && isWatched || cause == &loadedRecentSnapshot && seen.WasSaved
 		if cause == nil || r.hasSuccessor() || isSettled {
 			continue
 		}
@@ -107,7 +117,7 @@ func wipesInOwnLogs(st *state.State) (all []wipe) {
 		if run.Loaded == nil && r.before.Keys.KeyCount() > 0 {
 			m.effect = LosesData
 		}
-		w := wipe{match: m, isShown: true, hasOldFiles: run.Loaded != nil}
+		w := wipe{match: m, isShown: cause != &loadedRecentSnapshot, hasOldFiles: run.Loaded != nil}
 		all = append(all, w.loggedAt(st, run.Ready, cause.later))
 	}
 	return all
@@ -223,6 +233,11 @@ var (
 	loadedOldAOF = wipeCause{LosesData, pastAfterADay, say.Text{
 		En: "The master %s restarted from an append-only file that it hadn't kept up, and ignored its newer snapshot.",
 		Zh: "主节点 %s 重启时加载了此前并未更新的 AOF 文件，忽略了较新的快照。",
+	}}
+	loadedRecentSnapshot = wipeCause{MayLoseData, pastIfCache, say.Text{
+		En: "The master %s ended without saving, and restarted from a snapshot with as many keys. " +
+			"Can't tell whether it took writes after that snapshot.",
+		Zh: "主节点 %s 退出时没有保存，重启时加载的快照里键数没有减少。无法判断快照之后是否还有写入。",
 	}}
 	loadedOldSnapshot = wipeCause{MayLoseData, pastIfCache, say.Text{
 		En: "The master %s restarted from a snapshot that wasn't taken when it ended. " +

@@ -120,11 +120,12 @@ type Observation struct {
 	IsSuspended   bool   // that process or container
 	IsReplaced    bool   // it was a master, and a replica that took over answers
 	WasEmpty      bool   // when it became a replica
-	CameBackEmpty bool   // it restarted as a master without its keys, whatever it holds or is now
+	CameBackEmpty bool   // its last process had keys, and the present one has had none
+	WasWiped      bool   // it restarted as a master without its keys, whatever it holds or is now
 	FormerMaster  string // of the process before the present one
 	FormerDir     string // of its last process that was a member of a cluster
 
-	CheckedRestarts int // how many of its latest restarts the watcher has judged by their key counts
+	CheckedRestarts []CheckedRestart // its latest ones, oldest first
 
 	EditedFile string     // the name of its file, if that has changed since the process read it
 	File       ConfigFile // that its process was started with
@@ -154,4 +155,10 @@ func (f *File) AddNotUnderstood(line, count int) {
 func (st *State) HasUnreadEdit(o Observation) bool {
 	reply := st.ByKey[o.Addr].Now().Reply
 	return o.EditedFile != "" && reply != nil && reply.Calls("calls", "config|set") == 0
+}
+
+// CheckedRestart is a master's restart that a watcher has judged by its key counts.
+type CheckedRestart struct {
+	KeptKeys bool // the master loaded at least as many keys as it last had
+	WasSaved bool // and its last reply before showed no unsaved write
 }
