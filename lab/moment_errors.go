@@ -24,8 +24,8 @@ func (e tlsMomentError) Error() string      { return e.In(say.En) }
 func (tlsMomentError) Is(target error) bool { return target == backend.ErrUnsupported }
 
 func (tlsMomentError) In(lang say.Lang) string {
-	return say.Sprintf(lang, "a lab with TLS can't be saved or rewound: start it without TLS",
-		"启用了 TLS 的实验环境无法保存或回退：请不带 TLS 启动")
+	return say.Textf("a lab with TLS can't be saved or rewound: start it without TLS",
+		"启用了 TLS 的实验环境无法保存或回退：请不带 TLS 启动").In(lang)
 }
 
 // withServerNames adds to the error of a node's start which server has saved the nodes, if that is another one.
